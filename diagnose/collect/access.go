@@ -15,7 +15,10 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 )
 
 // Access tries once what the bot does with Kafka all the time.
@@ -35,7 +38,7 @@ func (r *Runner) Access(ctx context.Context) diagnose.Access {
 // checkAccess tries the bootstrap servers, then each broker, then each permission. It ends at the first step that
 // no server passes.
 func (pr *prober) checkAccess(ctx context.Context, now func() time.Time) diagnose.Access {
-	cfg := pr.client.cfg
+	cfg := pr.client.Config
 	out := diagnose.Access{
 		Principal: principal(cfg),
 		IAM:       strings.EqualFold(cfg.SASL.Mechanism, readkafka.MechanismIAM),
@@ -46,11 +49,11 @@ func (pr *prober) checkAccess(ctx context.Context, now func() time.Time) diagnos
 		return out
 	}
 
-	topo, err := pr.client.readTopology(ctx, now())
+	topo, err := pr.client.ReadTopology(ctx, now())
 	if err != nil {
-		f := kafkaFailure(err, "")
-		out.Bootstrap[0].Said = f.text
-		out.Bootstrap[0].Hint = f.hint
+		f := outcome.KafkaFailure(err, "")
+		out.Bootstrap[0].Said = f.Text
+		out.Bootstrap[0].Hint = f.Hint
 		return out
 	}
 
@@ -63,18 +66,18 @@ func (pr *prober) checkAccess(ctx context.Context, now func() time.Time) diagnos
 	out.ACLs, out.ACLReading = pr.readACLs(ctx, now())
 	out.Rights = rightsProbe{pr.client, out.Brokers[i].ID, now()}.probeAll(ctx, topo, out.ACLs)
 	out.Ahead = pr.measureClock(ctx, topo, now)
-	out.CheckpointTopic = topo.findCheckpointTopic()
+	out.CheckpointTopic = topo.FindCheckpointTopic()
 	return out
 }
 
 // explainDoors finds out what is behind an address that doesn't let the bot in.
 func (pr *prober) explainDoors(ctx context.Context, all []diagnose.Address) {
-	var wg together
+	var wg source.Group
 	for i := range all {
-		if said := all[i].Said; said != "" && !strings.HasPrefix(said, noCredentials) {
+		if said := all[i].Said; said != "" && !strings.HasPrefix(said, outcome.NoCredentials) {
 			wg.Go(func() {
 				pr.explainDoor(ctx, &all[i])
-				all[i].Hint = fitHint(pr.client.cfg, all[i].Hint)
+				all[i].Hint = outcome.FitHint(pr.client.Config, all[i].Hint)
 			})
 		}
 	}
@@ -86,26 +89,26 @@ func (pr *prober) explainDoor(ctx context.Context, a *diagnose.Address) {
 	if err != nil {
 		_, err = pr.client.Hello(ctx, a.Address, true)
 		switch {
-		case err == nil && pr.client.cfg.TLS.Enabled:
-			a.Said, a.Hint = "it doesn't speak TLS", hintTLSOff
-		case err == nil, !pr.client.cfg.TLS.Enabled && strings.Contains(err.Error(), "remote error: tls: "): // it wants a certificate
-			a.Said, a.Hint = "it wants TLS", hintTLSOn
+		case err == nil && pr.client.Config.TLS.Enabled:
+			a.Said, a.Hint = "it doesn't speak TLS", outcome.HintTLSOff
+		case err == nil, !pr.client.Config.TLS.Enabled && strings.Contains(err.Error(), "remote error: tls: "): // it wants a certificate
+			a.Said, a.Hint = "it wants TLS", outcome.HintTLSOn
 		case webServer(ctx, a.Address):
 			a.Said, a.Hint = "a web server answers there, not Kafka", "check the port"
 		}
 		return
 	}
-	ours := strings.ToUpper(strings.TrimSpace(pr.client.cfg.SASL.Mechanism))
+	ours := strings.ToUpper(strings.TrimSpace(pr.client.Config.SASL.Mechanism))
 	switch {
 	case len(offered) == 0 && ours != "":
-		a.Said, a.Hint = "it takes no login", hintSASLOff
+		a.Said, a.Hint = "it takes no login", outcome.HintSASLOff
 	case len(offered) == 0:
 	case ours == "":
-		a.Said, a.Hint = "it wants a login by SASL", hintSASLOn+strings.Join(offered, " or ")
+		a.Said, a.Hint = "it wants a login by SASL", outcome.HintSASLOn+strings.Join(offered, " or ")
 	case slices.Contains(offered, ours) && ours == readkafka.MechanismIAM:
 		a.Said, a.Hint = "it refuses the IAM login", "allow kafka-cluster:Connect on the cluster in the IAM policy"
 	case slices.Contains(offered, ours):
-		a.Said, a.Hint = "it refuses the login of "+principal(pr.client.cfg), hintLogin
+		a.Said, a.Hint = "it refuses the login of "+principal(pr.client.Config), outcome.HintLogin
 	default:
 		a.Said, a.Hint = "it doesn't take "+ours, "set sasl.mechanism to "+strings.Join(offered, " or ")
 	}
@@ -129,15 +132,15 @@ func webServer(ctx context.Context, address string) bool {
 }
 
 // brokerAddresses asks each broker something small, where it says it is.
-func (pr *prober) brokerAddresses(ctx context.Context, topo *topology, now func() time.Time) []diagnose.BrokerAddress {
-	out := make([]diagnose.BrokerAddress, len(topo.brokers))
-	var wg together
-	for i, b := range topo.brokers {
+func (pr *prober) brokerAddresses(ctx context.Context, topo *cluster.Topology, now func() time.Time) []diagnose.BrokerAddress {
+	out := make([]diagnose.BrokerAddress, len(topo.Brokers))
+	var wg source.Group
+	for i, b := range topo.Brokers {
 		out[i] = diagnose.BrokerAddress{ID: b.ID, Address: diagnose.Address{Address: net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))}}
 		wg.Go(func() {
 			if _, err := pr.client.MaxVersions(ctx, b.ID, now()); err != nil {
-				f := kafkaFailure(err, "")
-				out[i].Said, out[i].Hint = f.text, f.hint
+				f := outcome.KafkaFailure(err, "")
+				out[i].Said, out[i].Hint = f.Text, f.Hint
 			}
 		})
 	}

@@ -4,17 +4,19 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"testing/synctest"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // Each right is tried by itself, so that a missing one is named alone. That of reading a
 // group's settings is tried in e2e: the fake asks for none.
 func TestAccessNamesTheMissingRight(t *testing.T) {
-	all := append(slices.Clone(readerRights), right{kmsg.ACLResourceTypeTopic, "*", kmsg.ACLOperationDescribeConfigs})
+	all := append(slices.Clone(kafkatest.ReaderRights), kafkatest.Right{Resource: kmsg.ACLResourceTypeTopic, Name: "*", Operation: kmsg.ACLOperationDescribeConfigs})
 	want := []string{"Describe group *", "Describe topic *", "Read topic __consumer_offsets", "Describe cluster ", "DescribeConfigs cluster ", "DescribeConfigs topic *"}
 	for i := range sample.Size(len(all)+1, 2) {
 		rights, missing := all, []string(nil)
@@ -22,7 +24,7 @@ func TestAccessNamesTheMissingRight(t *testing.T) {
 			rights, missing = slices.Delete(slices.Clone(all), i, i+1), want[i:i+1]
 		}
 		t.Run(fmt.Sprint("without ", missing), func(t *testing.T) {
-			inFakeTime(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				a := guarded(t, rights).runner(nil, nil).Access(t.Context())
 				var got []string
 				for _, r := range a.Rights {
@@ -40,8 +42,8 @@ func TestAccessNamesTheMissingRight(t *testing.T) {
 
 // A login that fails has one of three reasons, and a fix for each.
 func TestAccessNamesTheLogin(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
-		f := guarded(t, readerRights)
+	synctest.Test(t, func(t *testing.T) {
+		f := guarded(t, kafkatest.ReaderRights)
 		for _, tc := range []struct {
 			sasl       SASLConfig
 			said, hint string
@@ -50,7 +52,7 @@ func TestAccessNamesTheLogin(t *testing.T) {
 			{SASLConfig{Mechanism: "OAUTHBEARER", OAuth: OAuthConfig{TokenFile: "/dev/null"}}, "it doesn't take OAUTHBEARER", "set sasl.mechanism to PLAIN or SCRAM-SHA-256 or SCRAM-SHA-512"},
 			{SASLConfig{Mechanism: "SCRAM-SHA-512", Username: "bot", Password: "wrong"}, "it refuses the login of User:bot", "check the sasl block: user, and password or token"},
 		} {
-			f.k = f.client(KafkaConfig{SASL: tc.sasl})
+			f.k = newKafka(f.Connect(KafkaConfig{SASL: tc.sasl}))
 			if a := f.runner(nil, nil).Access(t.Context()).Bootstrap[0]; a.Said != tc.said || a.Hint != tc.hint {
 				t.Errorf("%s: %+v", tc.sasl.Mechanism, a)
 			}

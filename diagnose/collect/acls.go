@@ -13,15 +13,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
-
-// aclCaution ends every hint at a missing ACL. With allow.everyone.if.no.acl.found=true the
-// first ACL on a resource closes it, and only check looks at which resources are open.
-const aclCaution = "; run kafka-oncall check first, as a new ACL can lock other clients out"
-
-// adviseACL words the hint for a missing permission, such as "Describe on Group orders".
-func adviseACL(need string) string { return "needs " + need + aclCaution }
 
 // readACLs lists the ACLs on the cluster, groups and topics, sorted by name.
 func (pr *prober) readACLs(ctx context.Context, now time.Time) ([]diagnose.ACL, diagnose.Reading) {
@@ -32,7 +26,7 @@ func (pr *prober) readACLs(ctx context.Context, now time.Time) ([]diagnose.ACL, 
 	case errors.Is(err, kerr.SecurityDisabled):
 		return nil, diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: now, Source: source, Error: "the broker has no authorizer"}
 	case err != nil:
-		return nil, kafkaFailure(err, "").reading(source, now)
+		return nil, outcome.KafkaFailure(err, "").Reading(source, now)
 	}
 
 	var acls []diagnose.ACL
@@ -58,7 +52,7 @@ func (pr *prober) readACLs(ctx context.Context, now time.Time) ([]diagnose.ACL, 
 	}
 
 	slices.SortStableFunc(acls, func(a, b diagnose.ACL) int { return cmp.Compare(a.Name, b.Name) })
-	return acls, ok(source, now)
+	return acls, outcome.OK(source, now)
 }
 
 // spellOperation turns DESCRIBE_CONFIGS into DescribeConfigs.

@@ -12,25 +12,28 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/topicwatch"
 )
 
 // readUncleanTopics lists the topics that allow unclean elections.
-func (pr *prober) readUncleanTopics(ctx context.Context, topo *topology, now func() time.Time) ([]string, diagnose.Reading) {
+func (pr *prober) readUncleanTopics(ctx context.Context, topo *cluster.Topology, now func() time.Time) ([]string, diagnose.Reading) {
 	const config, need = "unclean.leader.election.enable", "DescribeConfigs on the topics"
 	var out []string
-	reading := ok(srcMinInSync, now())
-	for topics := range slices.Chunk(slices.Sorted(maps.Keys(topo.topics)), maxMinTopics) {
-		resp, err := pr.client.TopicConfigs(ctx, topo.brokers[0].ID, topics, config)
+	reading := outcome.OK(srcMinInSync, now())
+	for topics := range slices.Chunk(slices.Sorted(maps.Keys(topo.Topics)), maxMinTopics) {
+		resp, err := pr.client.TopicConfigs(ctx, topo.Brokers[0].ID, topics, config)
 		if err != nil {
-			return nil, kafkaFailure(err, need).reading(srcMinInSync, now())
+			return nil, outcome.KafkaFailure(err, need).Reading(srcMinInSync, now())
 		}
 		for _, r := range resp.Resources {
 			switch err := kerr.ErrorForCode(r.ErrorCode); {
 			case r.ResourceType != kmsg.ConfigResourceTypeTopic:
 			case err != nil:
-				reading = kafkaFailure(err, need).reading(srcMinInSync, now())
+				reading = outcome.KafkaFailure(err, need).Reading(srcMinInSync, now())
 			case slices.ContainsFunc(r.Configs, func(c kmsg.DescribeConfigsResponseResourceConfig) bool {
 				return c.Name == config && c.Value != nil && *c.Value == "true"
 			}):
@@ -46,7 +49,7 @@ const maxSizedDisks, maxSizedTopics = 3, 3
 
 // readLargestTopics sizes the topics on the fullest disks: those of the broker asked about,
 // and those that are half full.
-func (pr *prober) readLargestTopics(ctx context.Context, topo *topology, disks []diagnose.Disk, asked *int32) []diagnose.StoredTopic {
+func (pr *prober) readLargestTopics(ctx context.Context, topo *cluster.Topology, disks []diagnose.Disk, asked *int32) []diagnose.StoredTopic {
 	rank := func(d diagnose.Disk) float64 {
 		free := float64(d.Usable) / float64(d.Total)
 		if asked != nil && *asked == d.Broker {
@@ -76,11 +79,11 @@ func (pr *prober) readLargestTopics(ctx context.Context, topo *topology, disks [
 }
 
 // sizeTopics returns a disk's largest topics, none where its broker doesn't answer.
-func (pr *prober) sizeTopics(ctx context.Context, topo *topology, d diagnose.Disk) []diagnose.StoredTopic {
+func (pr *prober) sizeTopics(ctx context.Context, topo *cluster.Topology, d diagnose.Disk) []diagnose.StoredTopic {
 	hosted := map[string][]int32{}
-	for name, t := range topo.topics {
-		for i, p := range t.parts {
-			if slices.Contains(p.replicas, d.Broker) {
+	for name, t := range topo.Topics {
+		for i, p := range t.Partitions {
+			if slices.Contains(p.Replicas, d.Broker) {
 				hosted[name] = append(hosted[name], int32(i))
 			}
 		}
@@ -114,12 +117,12 @@ func (pr *prober) sizeTopics(ctx context.Context, topo *topology, d diagnose.Dis
 var pauseProbes = []float64{0.2, 0.45, 0.95, 1.7, 3.1, 6.7, 13, 29}
 
 // readWrites dates a topic's records by the logs' time index. No record is read.
-func (pr *prober) readWrites(ctx context.Context, topo *topology, topic string, now time.Time) (out diagnose.TopicWrites, parts []diagnose.WrittenPartition) {
-	out = diagnose.TopicWrites{Reading: ok("kafka: ListOffsets", now)}
-	all := topo.partitionsOf(topic)
+func (pr *prober) readWrites(ctx context.Context, topo *cluster.Topology, topic string, now time.Time) (out diagnose.TopicWrites, parts []diagnose.WrittenPartition) {
+	out = diagnose.TopicWrites{Reading: outcome.OK("kafka: ListOffsets", now)}
+	all := topo.PartitionsOf(topic)
 	// find returns the earliest and the latest of the partitions' answers.
 	find := func(timestamp int64) (first, last time.Time) {
-		marks, _ := askLeaders(ctx, byLeader(topo, all), pr.client.atTimestamp(timestamp), pickMark)
+		marks, _ := cluster.AskLeaders(ctx, cluster.ByLeader(topo, all), pr.client.AtTimestamp(timestamp), cluster.PickMark)
 		if timestamp == readkafka.AtNewest {
 			parts = listWrittenPartitions(topo, topic, marks)
 		}
@@ -128,8 +131,8 @@ func (pr *prober) readWrites(ctx context.Context, topo *topology, topic string, 
 		}
 		var times []time.Time
 		for _, m := range marks {
-			if m.offset >= 0 && m.at.UnixMilli() > 0 {
-				times = append(times, m.at)
+			if m.Offset >= 0 && m.At.UnixMilli() > 0 {
+				times = append(times, m.At)
 			}
 		}
 		if len(times) == 0 {
@@ -161,7 +164,7 @@ func (pr *prober) readWrites(ctx context.Context, topo *topology, topic string, 
 
 // addPartitionPauses looks for each partition's pauses from before some fell silent. Where the records don't reach back
 // for about as long as that silence, no pause is known.
-func (pr *prober) addPartitionPauses(ctx context.Context, topo *topology, topic string, parts []diagnose.WrittenPartition, now time.Time) {
+func (pr *prober) addPartitionPauses(ctx context.Context, topo *cluster.Topology, topic string, parts []diagnose.WrittenPartition, now time.Time) {
 	since := topicwatch.FindLastRest(parts, now)
 	if since.IsZero() || now.Sub(since) >= topicwatch.NewLevelAfter {
 		return
@@ -178,11 +181,11 @@ func (pr *prober) addPartitionPauses(ctx context.Context, topo *topology, topic 
 			return
 		}
 		probe := since.Add(-back)
-		marks := pr.client.marksAt(ctx, byLeader(topo, topo.partitionsOf(topic)), probe)
+		marks := pr.client.MarksAt(ctx, cluster.ByLeader(topo, topo.PartitionsOf(topic)), probe)
 		for i, p := range parts {
 			next := now
-			if m, found := marks[diagnose.TopicPartition{Topic: topic, Partition: p.Partition}]; found && m.offset >= 0 {
-				next = m.at
+			if m, found := marks[diagnose.TopicPartition{Topic: topic, Partition: p.Partition}]; found && m.Offset >= 0 {
+				next = m.At
 			}
 			parts[i].PauseSeconds = max(p.PauseSeconds, 1, int(next.Sub(probe).Seconds()))
 		}
@@ -191,16 +194,16 @@ func (pr *prober) addPartitionPauses(ctx context.Context, topo *topology, topic 
 
 // listWrittenPartitions returns a topic's partitions with their leaders and newest records, those without a leader or a
 // recent write first.
-func listWrittenPartitions(topo *topology, topic string, newest map[diagnose.TopicPartition]mark) (all []diagnose.WrittenPartition) {
-	for _, tp := range topo.partitionsOf(topic) {
-		p := diagnose.WrittenPartition{Partition: tp.Partition, Leader: topo.leader(tp)}
-		if m := newest[tp]; m.offset >= 0 && m.at.UnixMilli() > 0 {
-			p.Last = m.at
+func listWrittenPartitions(topo *cluster.Topology, topic string, newest map[diagnose.TopicPartition]cluster.Mark) (all []diagnose.WrittenPartition) {
+	for _, tp := range topo.PartitionsOf(topic) {
+		p := diagnose.WrittenPartition{Partition: tp.Partition, Leader: topo.Leader(tp)}
+		if m := newest[tp]; m.Offset >= 0 && m.At.UnixMilli() > 0 {
+			p.Last = m.At
 		}
 		all = append(all, p)
 	}
 	slices.SortStableFunc(all, func(a, b diagnose.WrittenPartition) int {
-		return cmp.Or(first(a.Leader < 0, b.Leader < 0), a.Last.Compare(b.Last))
+		return cmp.Or(source.TrueFirst(a.Leader < 0, b.Leader < 0), a.Last.Compare(b.Last))
 	})
 	return all[:min(len(all), diagnose.MaxProgress)]
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 )
 
 func TestFirstCommitIsNoGrowthOfLag(t *testing.T) {
@@ -14,7 +15,7 @@ func TestFirstCommitIsNoGrowthOfLag(t *testing.T) {
 		lag        int64
 	}{{1, 16_600}, {2, 33_300}, {3, 50_000}, {3, 50_010}} {
 		at := time.Unix(int64(60*i), 0)
-		r.addLag(diagnose.LagPoint{At: at, Total: step.lag, EndTotal: step.lag}, step.partitions, ok(srcLag, at))
+		r.addLag(diagnose.LagPoint{At: at, Total: step.lag, EndTotal: step.lag}, step.partitions, outcome.OK(srcLag, at))
 	}
 	if growth := r.lag.last.total() - r.lag.first.total(); growth != 10 {
 		t.Errorf("lag grew by %d, want 10", growth)

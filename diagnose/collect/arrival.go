@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 )
 
@@ -68,7 +69,7 @@ func (h endHistory) samples(tp diagnose.TopicPartition, now time.Time) []diagnos
 
 // recheckEnds reads those ends again whose timestamps show no recent record. A topic that
 // grows and still shows none is misdated.
-func (pr *prober) recheckEnds(ctx context.Context, topo *topology, e *logEnds, groups []*sweptGroup) {
+func (pr *prober) recheckEnds(ctx context.Context, topo *cluster.Topology, e *logEnds, groups []*sweptGroup) {
 	var doubted []diagnose.TopicPartition
 	for _, g := range groups {
 		if len(g.snapshot.Members) > 0 {
@@ -76,7 +77,7 @@ func (pr *prober) recheckEnds(ctx context.Context, topo *topology, e *logEnds, g
 		}
 	}
 	recent := e.at.Add(-clockSlack)
-	current := topicsWithRecord(pr.client.marksAt(ctx, byLeader(topo, doubted), recent))
+	current := topicsWithRecord(pr.client.MarksAt(ctx, cluster.ByLeader(topo, doubted), recent))
 	doubted = slices.DeleteFunc(doubted, func(tp diagnose.TopicPartition) bool { return current[tp.Topic] && !e.misdated[tp.Topic] })
 	if deadline, ok := ctx.Deadline(); len(doubted) == 0 || ok && time.Until(deadline) < 2*recheckAfter {
 		return
@@ -86,22 +87,22 @@ func (pr *prober) recheckEnds(ctx context.Context, topo *topology, e *logEnds, g
 		return
 	case <-time.After(recheckAfter - time.Since(e.readAt)):
 	}
-	ends, _ := askLeaders(ctx, byLeader(topo, doubted), pr.client.atTimestamp(readkafka.AtEnd), pickOffset)
+	ends, _ := cluster.AskLeaders(ctx, cluster.ByLeader(topo, doubted), pr.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	after := time.Since(e.readAt)
 	grown := slices.DeleteFunc(doubted, func(tp diagnose.TopicPartition) bool { return ends[tp] <= e.end[tp] })
-	marks := pr.client.marksAt(ctx, byLeader(topo, grown), recent)
+	marks := pr.client.MarksAt(ctx, cluster.ByLeader(topo, grown), recent)
 	for tp, end := range ends {
 		e.rechecks[tp] = diagnose.Recheck{AfterMS: after.Milliseconds(), Written: max(0, end-e.end[tp])}
-		if marks[tp].offset < 0 {
+		if marks[tp].Offset < 0 {
 			e.misdated[tp.Topic] = true
 		}
 	}
 }
 
-func topicsWithRecord(marks map[diagnose.TopicPartition]mark) map[string]bool {
+func topicsWithRecord(marks map[diagnose.TopicPartition]cluster.Mark) map[string]bool {
 	out := map[string]bool{}
 	for tp, m := range marks {
-		if m.offset >= 0 {
+		if m.Offset >= 0 {
 			out[tp.Topic] = true
 		}
 	}

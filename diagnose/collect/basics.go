@@ -10,7 +10,10 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/prom"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
 )
 
@@ -37,24 +40,24 @@ func (pr *prober) probeBootstrap(ctx context.Context) []diagnose.Address {
 			out = append(out, diagnose.Address{Address: pr.seeds[i]})
 			continue
 		}
-		f := kafkaFailure(err, "")
+		f := outcome.KafkaFailure(err, "")
 		var op *net.OpError
-		open := f.status != diagnose.StatusTimeout && !(errors.As(err, &op) && op.Op == "dial")
+		open := f.Status != diagnose.StatusTimeout && !(errors.As(err, &op) && op.Op == "dial")
 		var fault diagnose.ConnectionFault
 		if errors.Is(err, syscall.ECONNREFUSED) {
 			fault = diagnose.ConnectionRefused
 		}
-		if findLoginGap(err) == coverage.Login {
+		if outcome.FindLoginGap(err) == coverage.Login {
 			fault = diagnose.ConnectionLoginRefused
 		}
-		if f.status == diagnose.StatusTimeout {
-			f.text = fmt.Sprintf("no answer in %d s", int(time.Since(start).Round(time.Second).Seconds()))
-			f.hint = "a firewall may drop the connection, or the broker hangs"
+		if f.Status == diagnose.StatusTimeout {
+			f.Text = fmt.Sprintf("no answer in %d s", int(time.Since(start).Round(time.Second).Seconds()))
+			f.Hint = "a firewall may drop the connection, or the broker hangs"
 			if i == 0 { // the answer is about the first, and each try may take a second
 				fault = pr.findTimeoutFault(ctx, pr.seeds[i])
 			}
 		}
-		out = append(out, diagnose.Address{Address: pr.seeds[i], Said: f.text, Hint: fitHint(pr.client.cfg, f.hint), Open: open, Fault: fault})
+		out = append(out, diagnose.Address{Address: pr.seeds[i], Said: f.Text, Hint: outcome.FitHint(pr.client.Config, f.Hint), Open: open, Fault: fault})
 	}
 	return out
 }
@@ -64,7 +67,7 @@ func (pr *prober) findTimeoutFault(ctx context.Context, address string) diagnose
 	switch err := pr.client.Dial(ctx, address); {
 	case err == nil:
 		return diagnose.ConnectionHung
-	case ctx.Err() == nil && kafkaFailure(err, "").status == diagnose.StatusTimeout:
+	case ctx.Err() == nil && outcome.KafkaFailure(err, "").Status == diagnose.StatusTimeout:
 		return diagnose.ConnectionDropped
 	}
 	return ""
@@ -79,8 +82,8 @@ type basicsResult struct {
 }
 
 func (c *collection) beginBasics(ctx context.Context) section[basicsResult] {
-	fail := func(f failure) basicsResult {
-		return basicsResult{partitions: noPartitions(f.reading(srcMetadata, c.now())), disks: disks{reading: f.reading(srcDisks, c.now())}}
+	fail := func(f outcome.Failure) basicsResult {
+		return basicsResult{partitions: noPartitions(f.Reading(cluster.SrcMetadata, c.now())), disks: disks{reading: f.Reading(srcDisks, c.now())}}
 	}
 	k := c.r.cfg.Kafka
 	if c.kafkaDown() {
@@ -94,7 +97,7 @@ func (c *collection) beginBasics(ctx context.Context) section[basicsResult] {
 		}
 		var out basicsResult
 		found := make(chan disks, 1)
-		go func() { found <- k.prober.readDisks(ctx, c.topo.ids(), c.now) }()
+		go func() { found <- k.prober.readDisks(ctx, c.topo.BrokerIDs(), c.now) }()
 		out.partitions = k.prober.readPartitions(ctx, c.topo, c.now)
 		out.disks = <-found
 		return out
@@ -105,7 +108,7 @@ func (c *collection) beginBasics(ctx context.Context) section[basicsResult] {
 // about a group costs no request.
 func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activity] {
 	k, p, target := c.r.cfg.Kafka, c.r.cfg.Prometheus, c.q.Target
-	unasked := skipped("not needed for this question")
+	unasked := outcome.Skipped("not needed for this question")
 	known := diagnose.Activity{
 		TrafficReading: unasked, Writes: diagnose.TopicWrites{Reading: unasked, MetersReading: unasked},
 		Unclean: diagnose.UncleanElections{Counter: c.prom.UncleanElections, TopicsReading: unasked},
@@ -113,20 +116,20 @@ func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activit
 	if known.Unclean.Counter.Status == "" {
 		known.Unclean.Counter.Reading = c.prom.Source.Reading
 	}
-	if c.kafkaDown() || len(c.topo.brokers) == 0 {
+	if c.kafkaDown() || len(c.topo.Brokers) == 0 {
 		return never(known)
 	}
-	var isrs isrHistory
+	var isrs cluster.ISRHistory
 	if w := c.r.cfg.Watcher; w != nil {
 		isrs = w.recallISRs()
 	}
 	until := c.q.At
 	if !c.q.past {
-		isrs, until = isrs.add(c.topo), c.now()
+		isrs, until = isrs.Add(c.topo), c.now()
 	}
-	known.Drops, known.Unclean.Changes = isrs.within(c.q.sp.from, until)
+	known.Drops, known.Unclean.Changes = isrs.Within(c.q.sp.from, until)
 	disks := slices.Clone(c.basics.disks.list)
-	return begin(c.r, "activity", func(failure) diagnose.Activity { return known }, func() diagnose.Activity {
+	return begin(c.r, "activity", func(outcome.Failure) diagnose.Activity { return known }, func() diagnose.Activity {
 		out := known
 		if n, _ := out.Unclean.Count(c.q.sp.from); n > 0 {
 			out.Unclean.Topics, out.Unclean.TopicsReading = k.prober.readUncleanTopics(ctx, c.topo, c.now)
@@ -134,12 +137,12 @@ func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activit
 		if target.Group != "" {
 			return out
 		}
-		var wg together
+		var wg source.Group
 		wg.Go(func() { out.Stored = k.prober.readLargestTopics(ctx, c.topo, disks, target.Broker) })
 		if p != nil {
 			wg.Go(func() { out.TrafficReading, out.Traffic = p.client.Traffic(ctx, c.q.At, prom.Result(c.prom)) })
 		}
-		if w := &out.Writes; c.topo.topics[target.Topic] != nil && !c.q.past {
+		if w := &out.Writes; c.topo.Topics[target.Topic] != nil && !c.q.past {
 			*w, out.Partitions = k.prober.readWrites(ctx, c.topo, target.Topic, c.now())
 			w.Overdue = slices.ContainsFunc(c.r.cfg.Watcher.SilentTopics(), func(s SilentTopic) bool { return s.Topic == target.Topic })
 			if w.MetersReading = c.prom.Source.Reading; p != nil {
@@ -189,7 +192,7 @@ func (c *collection) absent() []diagnose.AbsentBroker {
 }
 
 // deaf are the brokers that are listed and do not answer.
-func (c *collection) deaf() map[int32]failure {
+func (c *collection) deaf() map[int32]outcome.Failure {
 	if c.sweep.sweep == nil {
 		return nil
 	}
@@ -203,7 +206,7 @@ func (c *collection) isAsked() func(diagnose.FaultyPartition) bool {
 	topics := map[string]bool{t.Topic: true}
 	offsets := int32(-1)
 	if t.Group != "" && c.topo != nil {
-		offsets, _, _ = offsetsPartition(c.topo, t.Group)
+		offsets, _, _ = cluster.FindOffsetsPartition(c.topo, t.Group)
 		if c.sweep.sweep != nil && c.sweep.groups[t.Group] != nil {
 			for _, cm := range c.sweep.groups[t.Group].commits {
 				topics[cm.Topic] = true
@@ -216,7 +219,7 @@ func (c *collection) isAsked() func(diagnose.FaultyPartition) bool {
 		}
 	}
 	return func(p diagnose.FaultyPartition) bool {
-		return topics[p.Topic] || offsets >= 0 && p.Topic == offsetsTopic && p.Partition == offsets ||
+		return topics[p.Topic] || offsets >= 0 && p.Topic == cluster.OffsetsTopic && p.Partition == offsets ||
 			t.Broker != nil && slices.Contains(p.Replicas, *t.Broker)
 	}
 }

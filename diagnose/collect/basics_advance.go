@@ -6,6 +6,9 @@ import (
 	"sync"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 )
 
@@ -28,7 +31,7 @@ func (c *collection) beginAdvances(ctx context.Context) section[advances] {
 	if len(silent) == 0 || c.q.past {
 		return never[advances](nil)
 	}
-	return begin(c.r, "commits on silent brokers", func(failure) advances { return nil }, func() advances {
+	return begin(c.r, "commits on silent brokers", func(outcome.Failure) advances { return nil }, func() advances {
 		if found, read := c.history.findAdvances(ctx, silent); read {
 			return found
 		}
@@ -38,10 +41,10 @@ func (c *collection) beginAdvances(ctx context.Context) section[advances] {
 
 // findAdvances reads the newest commits of all groups until each silent broker has an advance. It reports
 // whether it could read any group's record.
-func (r *historyReader) findAdvances(ctx context.Context, silent map[int32]failure) (found advances, read bool) {
+func (r *historyReader) findAdvances(ctx context.Context, silent map[int32]outcome.Failure) (found advances, read bool) {
 	var partitions []int32
-	for _, tp := range r.topo.partitionsOf(offsetsTopic) {
-		leader := r.topo.leader(tp)
+	for _, tp := range r.topo.PartitionsOf(cluster.OffsetsTopic) {
+		leader := r.topo.Leader(tp)
 		if _, isSilent := silent[leader]; leader >= 0 && !isSilent {
 			partitions = append(partitions, tp.Partition)
 		}
@@ -52,7 +55,7 @@ func (r *historyReader) findAdvances(ctx context.Context, silent map[int32]failu
 		if len(found) == len(silent) || ctx.Err() != nil {
 			break
 		}
-		var wg together
+		var wg source.Group
 		for _, p := range some {
 			// A shared tail may have far more to catch up on.
 			one := &historyReader{topic: r.topic, topo: r.topo, tails: &tails{}, sp: span{to: now}, now: r.now, maxBytes: advanceBytes, counter: r.counter}
@@ -63,7 +66,7 @@ func (r *historyReader) findAdvances(ctx context.Context, silent map[int32]failu
 					defer mu.Unlock()
 					read = read || len(c.d.Groups()) > 0
 					for _, a := range listAdvances(c.d) {
-						leader := r.topo.leader(a.TopicPartition)
+						leader := r.topo.Leader(a.TopicPartition)
 						if _, isSilent := silent[leader]; isSilent && a.GoesOn(now) && a.At.After(found[leader].At) {
 							found[leader] = a
 						}

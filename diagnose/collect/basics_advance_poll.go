@@ -6,6 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
@@ -46,7 +49,7 @@ func (sw *sweeper) pollAdvances(ctx context.Context, s *sweep, now func() time.T
 func choosePolled(brokers []brokerSweep, s *sweep) map[int32][]listedGroup {
 	silent, lists := s.silentBrokers(), map[int32][]listedGroup{}
 	var known, others []listedGroup
-	onSilent := func(c committed) bool { _, ok := silent[s.topo.leader(c.TopicPartition)]; return ok }
+	onSilent := func(c committed) bool { _, ok := silent[s.topo.Leader(c.TopicPartition)]; return ok }
 	for _, b := range brokers {
 		for _, g := range b.lists {
 			switch swept := s.groups[g.id]; {
@@ -70,14 +73,14 @@ func choosePolled(brokers []brokerSweep, s *sweep) map[int32][]listedGroup {
 }
 
 // fetchCommits reads nothing but the groups' offsets.
-func (sw *sweeper) fetchCommits(ctx context.Context, topo *topology, lists map[int32][]listedGroup, now func() time.Time) *sweep {
+func (sw *sweeper) fetchCommits(ctx context.Context, topo *cluster.Topology, lists map[int32][]listedGroup, now func() time.Time) *sweep {
 	s := &sweep{at: now(), topo: topo, groups: map[string]*sweptGroup{}}
 	want := everything()
 	want.describe = noGroup
 	for id, groups := range lists {
 		s.brokers = append(s.brokers, brokerSweep{id: id, lists: groups})
 	}
-	var wg together
+	var wg source.Group
 	for i := range s.brokers {
 		wg.Go(func() { sw.askCoordinator(ctx, &s.brokers[i], want, now) })
 	}
@@ -89,12 +92,12 @@ func (sw *sweeper) fetchCommits(ctx context.Context, topo *topology, lists map[i
 }
 
 // find returns the advances that go on. waited says that every other offset has stood still for longer than between two commits.
-func (p *polledCommits) find(topo *topology, silent map[int32]failure, now time.Time) (found advances, waited bool) {
+func (p *polledCommits) find(topo *cluster.Topology, silent map[int32]outcome.Failure, now time.Time) (found advances, waited bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	found, waited = advances{}, true
 	for key, c := range p.of {
-		leader := topo.leader(key.TopicPartition)
+		leader := topo.Leader(key.TopicPartition)
 		if _, isSilent := silent[leader]; !isSilent {
 			continue
 		}

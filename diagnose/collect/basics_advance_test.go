@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -13,6 +14,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -21,14 +25,14 @@ func blamesBrokers(d diagnose.Diagnosis) bool {
 }
 
 // forEachRoute runs a test for each way in which a route breaks, in a command and in a server.
-func forEachRoute(t *testing.T, test func(t *testing.T, tr *traffic, r *Runner, broken route)) {
-	for _, broken := range []route{routeRefuses, routeDrops, routeHangs} {
+func forEachRoute(t *testing.T, test func(t *testing.T, tr *traffic, r *Runner, broken kafkatest.Route)) {
+	for _, broken := range []kafkatest.Route{kafkatest.RouteRefuses, kafkatest.RouteDrops, kafkatest.RouteHangs} {
 		for _, watched := range []bool{false, true} {
-			if testing.Short() && (broken != routeHangs || !watched) { // that one has the most goroutines
+			if testing.Short() && (broken != kafkatest.RouteHangs || !watched) { // that one has the most goroutines
 				continue
 			}
 			t.Run(fmt.Sprintf("%s, watched %v", broken, watched), func(t *testing.T) {
-				inFakeTime(t, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
 					tr := newTraffic(t)
 					var w *Watcher
 					if watched {
@@ -44,7 +48,7 @@ func forEachRoute(t *testing.T, test func(t *testing.T, tr *traffic, r *Runner, 
 // While commits advance on a partition that a silent broker leads, nothing is put down to it.
 func TestOnlyTheBotIsCutOff(t *testing.T) {
 	sample.SkipLong(t)
-	forEachRoute(t, func(t *testing.T, tr *traffic, r *Runner, broken route) {
+	forEachRoute(t, func(t *testing.T, tr *traffic, r *Runner, broken kafkatest.Route) {
 		tr.start(tr.nameOn(0))
 		tr.start(tr.nameOn(2))
 		hung, stuck := tr.start(tr.nameOn(1)), tr.start(tr.nameOn(0))
@@ -52,7 +56,7 @@ func TestOnlyTheBotIsCutOff(t *testing.T) {
 		hung.hung, stuck.stuck[1] = true, true
 		tr.run(3 * time.Minute)
 		causes := map[string]diagnose.Class{hung.group: diagnose.SlowBatch, stuck.group: diagnose.StuckPartition}
-		tr.setRoute(2, broken)
+		tr.SetRoute(2, broken)
 		for _, after := range []time.Duration{0, 2 * time.Minute} {
 			tr.run(after)
 			for _, a := range tr.apps {
@@ -83,10 +87,10 @@ func TestOnlyTheBotIsCutOff(t *testing.T) {
 
 // The cluster lists a killed broker for some seconds, in which consumers commit what they had fetched from it.
 func TestCommitsAfterAKillAreNoReading(t *testing.T) {
-	forEachRoute(t, func(t *testing.T, tr *traffic, r *Runner, broken route) {
+	forEachRoute(t, func(t *testing.T, tr *traffic, r *Runner, broken kafkatest.Route) {
 		consumer := tr.start(tr.nameOn(0))
 		tr.run(time.Minute)
-		tr.setRoute(2, broken)
+		tr.SetRoute(2, broken)
 
 		// It commits records from its buffer, and then the same offset again.
 		for _, isDrained := range []bool{false, false, true} {
@@ -109,14 +113,14 @@ func TestCommitsAfterAKillAreNoReading(t *testing.T) {
 
 // The ISR stays whole when the listener for clients breaks, and consumers go on committing the same offsets.
 func TestBrokenClientListenerIsAnOutage(t *testing.T) {
-	forEachRoute(t, func(t *testing.T, tr *traffic, r *Runner, broken route) {
+	forEachRoute(t, func(t *testing.T, tr *traffic, r *Runner, broken kafkatest.Route) {
 		a := tr.start(tr.nameOn(0))
 		tr.run(3 * time.Minute)
-		tr.setRoute(2, broken)
+		tr.SetRoute(2, broken)
 		a.stuck[2] = true
 		tr.run(25 * time.Second)
 		want := diagnose.AdvertisedAddress
-		if broken == routeHangs {
+		if broken == kafkatest.RouteHangs {
 			want = diagnose.BrokerUnresponsive
 		}
 		for _, group := range []string{"", a.group} {
@@ -131,11 +135,11 @@ func TestBrokenClientListenerIsAnOutage(t *testing.T) {
 // Without the offsets topic, OffsetFetch tells the bot's own trouble from an outage, and when the one becomes the other.
 func TestCutOffWithoutTheOffsetsTopic(t *testing.T) {
 	sample.SkipLong(t)
-	forEachRoute(t, func(t *testing.T, tr *traffic, r *Runner, broken route) {
+	forEachRoute(t, func(t *testing.T, tr *traffic, r *Runner, broken kafkatest.Route) {
 		a, hung := tr.start(tr.nameOn(0)), tr.start(tr.nameOn(1))
-		tr.c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: offsetsTopic, Err: kerr.TopicAuthorizationFailed, Count: -1})
+		tr.Server.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: cluster.OffsetsTopic, Err: kerr.TopicAuthorizationFailed, Count: -1})
 		tr.run(3 * time.Minute)
-		tr.setRoute(2, broken)
+		tr.SetRoute(2, broken)
 		ask := func(group string) diagnose.Diagnosis {
 			var consumer sync.WaitGroup
 			defer consumer.Wait()
@@ -167,12 +171,12 @@ func TestCutOffWithoutTheOffsetsTopic(t *testing.T) {
 }
 
 func TestSlowLogDirsHoldUpNothingElse(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		tr := newTraffic(t)
 		a := tr.start(tr.nameOn(0))
 		tr.run(3 * time.Minute)
 		for id := range int32(trafficBrokers) {
-			tr.silence(id, kmsg.DescribeLogDirs)
+			tr.Silence(id, kmsg.DescribeLogDirs)
 		}
 		r := tr.runner(nil, nil)
 		for _, group := range []string{"", a.group, ""} {
@@ -187,15 +191,15 @@ func TestSlowLogDirsHoldUpNothingElse(t *testing.T) {
 
 // A connection that a firewall has forgotten is no silent broker.
 func TestSilenceIsConfirmedOnANewConnection(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 2)
 		r := f.runner(nil, nil)
 		f.collect(r, diagnose.Request{})
-		f.setRoute(1, routeHangs)
-		mend := time.AfterFunc(2*time.Second, func() { f.setRoute(1, "") })
+		f.SetRoute(1, kafkatest.RouteHangs)
+		mend := time.AfterFunc(2*time.Second, func() { f.SetRoute(1, "") })
 		defer mend.Stop()
 		e := f.collect(r, diagnose.Request{})
-		if !isSilence(e.Brokers[1].Slots.Reading) || e.GroupsReading.OK() || len(e.Basics.Silent) > 0 {
+		if !outcome.IsSilence(e.Brokers[1].Slots.Reading) || e.GroupsReading.OK() || len(e.Basics.Silent) > 0 {
 			t.Errorf("settings %+v, groups %+v, silent %+v", e.Brokers[1].Slots, e.GroupsReading, e.Basics.Silent)
 		}
 	})

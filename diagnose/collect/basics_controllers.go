@@ -10,6 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 )
 
 const srcQuorum = "kafka: DescribeQuorum"
@@ -60,30 +62,30 @@ func isKRaft(versions map[int32]map[int16]int16) bool {
 
 // readControllers asks the quorum where there is one: in KRaft clusters the
 // controller in Metadata is any live broker.
-func (pr *prober) readControllers(ctx context.Context, topo *topology, kraft bool, now func() time.Time) quorum {
+func (pr *prober) readControllers(ctx context.Context, topo *cluster.Topology, kraft bool, now func() time.Time) quorum {
 	if !kraft {
-		return quorum{Controllers: diagnose.Controllers{Reading: ok(srcMetadata, topo.at), Leader: topo.controller}}
+		return quorum{Controllers: diagnose.Controllers{Reading: outcome.OK(cluster.SrcMetadata, topo.At), Leader: topo.Controller}}
 	}
 	start := now()
-	ids := topo.ids()
+	ids := topo.BrokerIDs()
 	p, err := pr.client.Quorum(ctx, ids[:min(maxQuorumAsked, len(ids))], quorumTime)
 	at := now()
 	if err != nil {
-		q := noQuorum(took(kafkaFailure(err, "Describe on the Cluster").reading(srcQuorum, at), start, at))
+		q := noQuorum(outcome.Took(outcome.KafkaFailure(err, "Describe on the Cluster").Reading(srcQuorum, at), start, at))
 		q.Quorum = true
 		return q
 	}
-	q := quorum{Controllers: diagnose.Controllers{Reading: took(ok(srcQuorum, at), start, at), Quorum: true, Leader: p.LeaderID}}
+	q := quorum{Controllers: diagnose.Controllers{Reading: outcome.Took(outcome.OK(srcQuorum, at), start, at), Quorum: true, Leader: p.LeaderID}}
 	q.addReplicas(p, at)
 	return q
 }
 
 // unless says that nobody knows who leads where a broker hangs: it may be the one that
 // the question was passed on to. Only while all others answer is silence an answer.
-func (q *quorum) unless(deaf map[int32]failure) diagnose.Controllers {
+func (q *quorum) unless(deaf map[int32]outcome.Failure) diagnose.Controllers {
 	c := q.Controllers
 	for _, id := range slices.Sorted(maps.Keys(deaf)) {
-		if c.Quorum && c.Status == diagnose.StatusTimeout && deaf[id].status == diagnose.StatusTimeout {
+		if c.Quorum && c.Status == diagnose.StatusTimeout && deaf[id].Status == diagnose.StatusTimeout {
 			c.Status, c.Error = diagnose.StatusFailed, fmt.Sprintf("no answer in time, and broker %d answers nothing at all", id)
 		}
 	}

@@ -10,6 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 )
 
 const srcDisks = "kafka: DescribeLogDirs"
@@ -27,34 +29,34 @@ type disks struct {
 // there is (KIP-827); all say which directory has failed.
 func (pr *prober) readDisks(ctx context.Context, brokers []int32, now func() time.Time) disks {
 	start := now()
-	failed := map[int32]failure{}
+	failed := map[int32]outcome.Failure{}
 	var out disks
 	var mu sync.Mutex
-	var wg together
+	var wg source.Group
 	for _, id := range brokers {
 		wg.Go(func() {
 			found, err := pr.disksOf(ctx, id, now)
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
-				failed[id] = kafkaFailure(err, "Describe on the Cluster")
+				failed[id] = outcome.KafkaFailure(err, "Describe on the Cluster")
 			}
 			out.list = append(out.list, found...)
 		})
 	}
 	wg.Wait()
 	at := now()
-	out.reading = took(ok(srcDisks, at), start, at)
+	out.reading = outcome.Took(outcome.OK(srcDisks, at), start, at)
 	switch {
 	case len(failed) > 0 && len(failed) == len(brokers):
 		for _, f := range failed {
-			out.reading = took(f.reading(srcDisks, at), start, at)
+			out.reading = outcome.Took(f.Reading(srcDisks, at), start, at)
 		}
 	case len(failed) > 0:
-		out.reading.Status, out.reading.Error = diagnose.StatusPartial, describeFailures(failed)
+		out.reading.Status, out.reading.Error = diagnose.StatusPartial, outcome.DescribeFailures(failed)
 	case len(out.list) == 0:
 		out.reading.Status, out.reading.Error = diagnose.StatusEmpty, "the brokers name no log directory"
-		out.reading.Hint = adviseACL("Describe on the Cluster") // brokers before 3.2 refuse with an empty answer
+		out.reading.Hint = outcome.AdviseACL("Describe on the Cluster") // brokers before 3.2 refuse with an empty answer
 	}
 	return out
 }
@@ -67,9 +69,9 @@ func (pr *prober) disksOf(ctx context.Context, broker int32, now func() time.Tim
 	at := now()
 	var out []diagnose.Disk
 	for _, d := range dirs[:min(maxDirs, len(dirs))] {
-		disk := diagnose.Disk{Reading: ok(srcDisks, at), Broker: broker, Dir: d.Dir, Total: d.TotalBytes, Usable: d.UsableBytes}
+		disk := diagnose.Disk{Reading: outcome.OK(srcDisks, at), Broker: broker, Dir: d.Dir, Total: d.TotalBytes, Usable: d.UsableBytes}
 		if err := d.Err; err != nil {
-			disk.Reading = kafkaFailure(err, "").reading(srcDisks, at)
+			disk.Reading = outcome.KafkaFailure(err, "").Reading(srcDisks, at)
 			disk.Failed = errors.Is(err, kerr.KafkaStorageError)
 			disk.Total, disk.Usable = -1, -1
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 )
 
 // placementConfig is where Confluent Server says how many of a topic's replicas are observers.
@@ -46,7 +47,7 @@ func parsePlacement(text string) (p placement) {
 // dropObservers returns a partition's replicas without its observers. They are listed last, but
 // trade roles with other replicas in a failover, so only their number is relied on. One that is
 // offline stays: its broker is missed.
-func (pl placement) dropObservers(p diagnose.FaultyPartition, topo *topology) []int32 {
+func (pl placement) dropObservers(p diagnose.FaultyPartition, topo *cluster.Topology) []int32 {
 	if p.Leader < 0 || pl.synchronous <= 0 || pl.observers <= 0 {
 		return p.Replicas
 	}
@@ -55,7 +56,7 @@ func (pl placement) dropObservers(p diagnose.FaultyPartition, topo *topology) []
 		if spare <= 0 || slices.Contains(p.InSync, id) {
 			continue
 		}
-		if spare--; topo.has(id) && !slices.Contains(p.Offline, id) {
+		if spare--; topo.HasBroker(id) && !slices.Contains(p.Offline, id) {
 			kept = slices.Delete(kept, i, i+1)
 		}
 	}

@@ -3,44 +3,13 @@ package collect
 import (
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 )
-
-// topologyOf has one partition of topic "t", and the listed brokers.
-func topologyOf(listed []int32, p kmsg.MetadataResponseTopicPartition) *topology {
-	resp := kmsg.NewPtrMetadataResponse()
-	for _, id := range listed {
-		resp.Brokers = append(resp.Brokers, kmsg.MetadataResponseBroker{NodeID: id})
-	}
-	resp.Topics = []kmsg.MetadataResponseTopic{{Topic: new("t"), Partitions: []kmsg.MetadataResponseTopicPartition{p}}}
-	return newTopology(resp, time.Now())
-}
-
-func TestUnlistedBrokerNeitherLeadsNorIsInSync(t *testing.T) {
-	all := []int32{0, 1, 2}
-	for _, x := range []struct {
-		name             string
-		listed, replicas []int32
-		leader, want     int32
-		inSync           []int32 // nil: no fault
-	}{
-		{"all there", all, all, 2, 2, nil},
-		{"the only replica", all[:2], all[2:], 2, -1, all[2:]},
-		{"a follower", all[:2], all, 0, 0, all[:2]},
-		{"no broker is listed", nil, all, 2, 2, nil},
-	} {
-		topo := topologyOf(x.listed, part(0, x.leader, x.replicas, x.replicas, nil))
-		var inSync []int32
-		if len(topo.faults) > 0 {
-			inSync = topo.faults[0].InSync
-		}
-		if got := topo.leader(tp("t", 0)); got != x.want || !slices.Equal(inSync, x.inSync) {
-			t.Errorf("%s: leader %d, faults %+v", x.name, got, topo.faults)
-		}
-	}
-}
 
 func TestObserversAreNotMissingFromTheISR(t *testing.T) {
 	const twoAndTwo = `{"version":2,"replicas":[{"count":1,"constraints":{"rack":"a"}},{"count":1,"constraints":{"rack":"b"}}],"observers":[{"count":2,"constraints":{"rack":"c"}}]}`
@@ -59,9 +28,9 @@ func TestObserversAreNotMissingFromTheISR(t *testing.T) {
 		{"a placement without replicas", `{"observers":[{"count":4}]}`, all, all[:2], all},
 	} {
 		t.Run(x.name, func(t *testing.T) {
-			inFakeTime(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := newFake(t, 1)
-				f.c.ControlKey(kmsg.DescribeConfigs.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+				f.Server.ControlKey(kmsg.DescribeConfigs.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
 					resp := r.ResponseKind().(*kmsg.DescribeConfigsResponse)
 					for _, in := range r.(*kmsg.DescribeConfigsRequest).Resources {
 						out := kmsg.DescribeConfigsResponseResource{ResourceType: in.ResourceType, ResourceName: in.ResourceName}
@@ -72,7 +41,7 @@ func TestObserversAreNotMissingFromTheISR(t *testing.T) {
 					}
 					return resp, nil, true
 				})
-				p := f.k.prober.readPartitions(f.ctx(), topologyOf(x.listed, part(0, x.inSync[0], all, x.inSync, nil)), time.Now)
+				p := f.k.prober.readPartitions(f.Ctx(), kafkatest.TopologyOf(x.listed, kafkatest.MetadataPartition(0, x.inSync[0], all, x.inSync, nil)), time.Now)
 				var replicas []int32
 				if len(p.Faulty) > 0 {
 					replicas = p.Faulty[0].Replicas

@@ -13,6 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -27,18 +29,18 @@ const (
 // readPartitions sums up the partitions of a topology. A healthy cluster costs no
 // request; where replicas are missing, one asks for min.insync.replicas and observers, and
 // one for running reassignments.
-func (pr *prober) readPartitions(ctx context.Context, topo *topology, now func() time.Time) diagnose.Partitions {
-	out := diagnose.Partitions{Reading: ok(srcMetadata, topo.at), Total: topo.partitions}
-	if len(topo.faults) == 0 {
-		out.MinReading = skipped("every replica is in sync")
+func (pr *prober) readPartitions(ctx context.Context, topo *cluster.Topology, now func() time.Time) diagnose.Partitions {
+	out := diagnose.Partitions{Reading: outcome.OK(cluster.SrcMetadata, topo.At), Total: topo.PartitionCount}
+	if len(topo.Faults) == 0 {
+		out.MinReading = outcome.Skipped("every replica is in sync")
 		return out
 	}
 	wanted, reading := pr.readReplication(ctx, topo, now)
 	out.MinReading = reading
-	moving := pr.readMoving(ctx, topo.faults)
-	for _, p := range topo.faults {
+	moving := pr.readMoving(ctx, topo.Faults)
+	for _, p := range topo.Faults {
 		p.MinInSync, p.Moving = cmp.Or(wanted.minInSync[p.Topic], wanted.usualMin), moving[p.TopicPartition]
-		if p.Replicas = wanted.placements[p.Topic].dropObservers(p, topo); !lacksReplica(p) {
+		if p.Replicas = wanted.placements[p.Topic].dropObservers(p, topo); !cluster.LacksReplica(p) {
 			continue
 		}
 		out.Faulty = append(out.Faulty, p)
@@ -94,35 +96,35 @@ type replication struct {
 }
 
 // readReplication reads the settings of the topics that lack a replica.
-func (pr *prober) readReplication(ctx context.Context, topo *topology, now func() time.Time) (replication, diagnose.Reading) {
-	topics := make([]string, 0, len(topo.faults))
-	for _, p := range topo.faults {
+func (pr *prober) readReplication(ctx context.Context, topo *cluster.Topology, now func() time.Time) (replication, diagnose.Reading) {
+	topics := make([]string, 0, len(topo.Faults))
+	for _, p := range topo.Faults {
 		topics = append(topics, p.Topic)
 	}
 	slices.Sort(topics)
 	topics = slices.Compact(topics)
-	if len(topo.brokers) == 0 {
-		return replication{}, diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: topo.at, Source: srcMetadata, Error: "the cluster lists no broker to ask"}
+	if len(topo.Brokers) == 0 {
+		return replication{}, diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: topo.At, Source: cluster.SrcMetadata, Error: "the cluster lists no broker to ask"}
 	}
 	start := now()
-	resp, err := pr.client.TopicConfigs(ctx, topo.brokers[0].ID, topics[:min(maxMinTopics, len(topics))], minInSyncConfig, placementConfig)
+	resp, err := pr.client.TopicConfigs(ctx, topo.Brokers[0].ID, topics[:min(maxMinTopics, len(topics))], minInSyncConfig, placementConfig)
 	at := now()
 	const need = "DescribeConfigs on the topics"
 	if err != nil {
-		return replication{}, took(kafkaFailure(err, need).reading(srcMinInSync, at), start, at)
+		return replication{}, outcome.Took(outcome.KafkaFailure(err, need).Reading(srcMinInSync, at), start, at)
 	}
 	byTopic, usual, refused := minInSync(resp)
-	reading := took(ok(srcMinInSync, at), start, at)
+	reading := outcome.Took(outcome.OK(srcMinInSync, at), start, at)
 	if lacking := len(topics) - len(byTopic); lacking > 0 {
 		reading.Status, reading.Error = diagnose.StatusPartial, minInSyncConfig+" of "+say.Plural(lacking, "topic", "topics")+" was not read: the brokers' own value is used"
 		if refused != nil {
-			reading.Hint = kafkaFailure(refused, need).hint
+			reading.Hint = outcome.KafkaFailure(refused, need).Hint
 		}
 		if usual == 0 {
 			reading.Error = minInSyncConfig + " of " + say.Plural(lacking, "topic", "topics") + " was not read"
 		}
 		if usual == 0 && len(byTopic) == 0 && refused != nil {
-			reading = took(kafkaFailure(refused, need).reading(srcMinInSync, at), start, at)
+			reading = outcome.Took(outcome.KafkaFailure(refused, need).Reading(srcMinInSync, at), start, at)
 		}
 	}
 	return replication{byTopic, usual, findPlacements(resp)}, reading

@@ -9,7 +9,10 @@ import (
 	"sync"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 )
 
@@ -22,11 +25,11 @@ func (c *collection) skipSilentBrokers(ctx context.Context) context.Context {
 	}
 	c.silent = map[int32]diagnose.Reading{}
 	var mu sync.Mutex
-	var wg together
-	for _, b := range c.topo.brokers {
+	var wg source.Group
+	for _, b := range c.topo.Brokers {
 		if r := w.recallFailure(b.ID); r.Status == diagnose.StatusTimeout {
 			wg.Go(func() {
-				if r = c.r.cfg.Kafka.prober.confirmSilence(ctx, b, r); isSilence(r) {
+				if r = c.r.cfg.Kafka.prober.confirmSilence(ctx, b, r); outcome.IsSilence(r) {
 					mu.Lock()
 					defer mu.Unlock()
 					r.AsOf = c.now()
@@ -47,9 +50,9 @@ func (c *collection) listSilentBrokers() []diagnose.SilentBroker {
 	}
 	var out []diagnose.SilentBroker
 	deaf := c.deaf()
-	for _, b := range c.topo.brokers {
+	for _, b := range c.topo.Brokers {
 		r := c.facts.settings[b.ID].reach
-		if _, failed := deaf[b.ID]; failed && isSilence(r) {
+		if _, failed := deaf[b.ID]; failed && outcome.IsSilence(r) {
 			out = append(out, diagnose.SilentBroker{
 				Reading: r, ID: b.ID, Host: b.Host, Port: b.Port,
 				Since:   c.r.cfg.Kafka.sweeper.silentSince(b.ID),
@@ -65,14 +68,14 @@ func (c *collection) findMissingCoordinator() *diagnose.MissingCoordinator {
 	if c.kafkaDown() || c.q.past || c.sweep.sweep == nil {
 		return nil
 	}
-	if c.topo.topics[offsetsTopic] == nil {
+	if c.topo.Topics[cluster.OffsetsTopic] == nil {
 		return c.checkOffsetsReplicas()
 	}
 	id := c.q.Target.Group
 	if id == "" || c.sweep.groups[id] != nil {
 		return nil
 	}
-	partition, leader, _ := offsetsPartition(c.topo, id)
+	partition, leader, _ := cluster.FindOffsetsPartition(c.topo, id)
 	switch {
 	case leader < 0:
 		return &diagnose.MissingCoordinator{Reason: diagnose.CoordinatorLeaderless, Partition: partition}
@@ -85,14 +88,14 @@ func (c *collection) findMissingCoordinator() *diagnose.MissingCoordinator {
 // checkOffsetsReplicas finds a cluster too small to create __consumer_offsets. Where a group
 // is listed or a broker is offline, an ACL may merely hide the topic.
 func (c *collection) checkOffsetsReplicas() *diagnose.MissingCoordinator {
-	if len(c.sweep.groups) > 0 || len(c.topo.absent) > 0 || len(c.topo.brokers) == 0 || !c.listsReading().OK() {
+	if len(c.sweep.groups) > 0 || len(c.topo.Absent) > 0 || len(c.topo.Brokers) == 0 || !c.listsReading().OK() {
 		return nil
 	}
-	replicas, err := strconv.Atoi(c.facts.settings[c.topo.brokers[0].ID].others[offsetsReplicasConfig].Value)
-	if err != nil || replicas <= len(c.topo.brokers) {
+	replicas, err := strconv.Atoi(c.facts.settings[c.topo.Brokers[0].ID].others[offsetsReplicasConfig].Value)
+	if err != nil || replicas <= len(c.topo.Brokers) {
 		return nil
 	}
-	return &diagnose.MissingCoordinator{Reason: diagnose.CoordinatorUncreated, Replicas: replicas, Brokers: len(c.topo.brokers)}
+	return &diagnose.MissingCoordinator{Reason: diagnose.CoordinatorUncreated, Replicas: replicas, Brokers: len(c.topo.Brokers)}
 }
 
 // hasDeniedClients says that a broker has counted a failed authorization, login or fetch, or still counts a routine error. A group's

@@ -5,13 +5,15 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 )
 
 // Nobody lists a group whose coordinator is offline, and that doesn't make it a typing error.
 func TestGroupWithoutCoordinatorIsNotMissing(t *testing.T) {
 	c := &collection{
-		topo:     &topology{brokers: []BrokerInfo{{ID: 1}}, topics: map[string]*topicInfo{offsetsTopic: {parts: []partInfo{{leader: -1, replicas: []int32{2}}}}}},
-		topoRead: ok(srcMetadata, time.Time{}), sweep: sweepResult{sweep: &sweep{}},
+		topo:     &cluster.Topology{Brokers: []cluster.Broker{{ID: 1}}, Topics: map[string]*cluster.Topic{cluster.OffsetsTopic: {Partitions: []cluster.Partition{{Leader: -1, Replicas: []int32{2}}}}}},
+		topoRead: outcome.OK(cluster.SrcMetadata, time.Time{}), sweep: sweepResult{sweep: &sweep{}},
 	}
 	c.q.Target.Group = "orders"
 	c.groups = []diagnose.Group{{ID: "orders", Reading: c.notListed(t.Context(), "orders")}}
@@ -37,7 +39,7 @@ func TestOutgrownTopicsOfAClassicGroup(t *testing.T) {
 		{"app-results", 4, 2, false},
 	} {
 		c := &collection{
-			topo:  &topology{topics: map[string]*topicInfo{"in": {parts: make([]partInfo, x.input)}, x.internal: {parts: make([]partInfo, x.size)}}},
+			topo:  &cluster.Topology{Topics: map[string]*cluster.Topic{"in": {Partitions: make([]cluster.Partition, x.input)}, x.internal: {Partitions: make([]cluster.Partition, x.size)}}},
 			sweep: sweepResult{sweep: &sweep{groups: map[string]*sweptGroup{"app-eu": {}}}},
 		}
 		g := &sweptGroup{listedGroup: listedGroup{id: "app"}, commits: []committed{{TopicPartition: diagnose.TopicPartition{Topic: "in", Partition: 1}}}}

@@ -20,14 +20,14 @@ func (c *collection) findOutgrownTopics(g *sweptGroup) []diagnose.StreamsTopic {
 		read[commit.Topic] = max(read[commit.Topic], int(commit.Partition)+1)
 	}
 	for _, source := range slices.Sorted(maps.Keys(read)) {
-		now := c.topo.count(source)
+		now := c.topo.CountPartitions(source)
 		if now <= read[source] || c.isInternalTopic(g.id, source) {
 			continue
 		}
 		out := []diagnose.StreamsTopic{{Topic: source, Role: diagnose.StreamsSource, Partitions: now}}
-		for name, t := range c.topo.topics {
-			if len(t.parts) == read[source] && c.isInternalTopic(g.id, name) {
-				out = append(out, diagnose.StreamsTopic{Topic: name, Role: name[strings.LastIndex(name, "-")+1:], Partitions: len(t.parts), Needs: now})
+		for name, t := range c.topo.Topics {
+			if len(t.Partitions) == read[source] && c.isInternalTopic(g.id, name) {
+				out = append(out, diagnose.StreamsTopic{Topic: name, Role: name[strings.LastIndex(name, "-")+1:], Partitions: len(t.Partitions), Needs: now})
 			}
 		}
 		if len(out) > 1 {

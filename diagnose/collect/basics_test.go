@@ -8,8 +8,8 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -17,6 +17,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -38,10 +41,6 @@ func answering(text string, hangUp bool) func() (net.Conn, error) {
 	}
 }
 
-func refused() (net.Conn, error) {
-	return nil, &net.OpError{Op: "dial", Err: os.NewSyscallError("connect", syscall.ECONNREFUSED)}
-}
-
 // Each address tells what its connection said and what to check, without a secret and
 // in good time.
 func TestAddressesSayWhatTheConnectionSaid(t *testing.T) {
@@ -51,17 +50,17 @@ func TestAddressesSayWhatTheConnectionSaid(t *testing.T) {
 		said, hint string
 		within     time.Duration
 	}{
-		{"nobody listens", refused, "connection refused", "port", 500 * time.Millisecond},
+		{"nobody listens", kafkatest.Refuse, "connection refused", "port", 500 * time.Millisecond},
 		{"wrong name", func() (net.Conn, error) { return nil, &net.OpError{Op: "dial", Err: &net.DNSError{IsNotFound: true}} }, "no such host", "DNS", 500 * time.Millisecond},
 		{"a web server", answering("HTTP/1.1 400 Bad Request\r\n\r\n", true), "it isn't Kafka", "port", 500 * time.Millisecond},
-		{"a TLS listener", answering("\x15\x03\x03\x00\x02\x02\x46", true), "it wants TLS", hintTLSOn, 500 * time.Millisecond},
+		{"a TLS listener", answering("\x15\x03\x03\x00\x02\x02\x46", true), "it wants TLS", outcome.HintTLSOn, 500 * time.Millisecond},
 		{"hangs up", answering("", true), "closed the connection at once", "tls and sasl", 500 * time.Millisecond},
 		{"silent", answering("", false), "no answer in 2 s", "firewall", 2 * time.Second},
 		{"packets are dropped", func() (net.Conn, error) { return nil, &net.OpError{Op: "dial", Err: os.ErrDeadlineExceeded} }, "no answer", "firewall", 3 * time.Second},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			inFakeTime(t, func(t *testing.T) {
-				k, err := NewKafkaWith(KafkaConfig{BootstrapServers: []string{"kafka-1:9092"}}, quiet(), KafkaOptions{
+			synctest.Test(t, func(t *testing.T) {
+				k, err := NewKafkaWith(KafkaConfig{BootstrapServers: []string{"kafka-1:9092"}}, kafkatest.Quiet(), KafkaOptions{
 					Dialer: func(context.Context, string, string) (net.Conn, error) { return tc.dial() },
 				})
 				if err != nil {
@@ -73,7 +72,7 @@ func TestAddressesSayWhatTheConnectionSaid(t *testing.T) {
 				if took := time.Since(start); took > tc.within {
 					t.Errorf("took %s, want at most %s", took, tc.within)
 				}
-				if open := tc.hint == hintTLSOn || tc.name == "a web server" || tc.name == "hangs up"; len(got) == 1 && got[0].Open != open {
+				if open := tc.hint == outcome.HintTLSOn || tc.name == "a web server" || tc.name == "hangs up"; len(got) == 1 && got[0].Open != open {
 					t.Errorf("open: %v, want %v", got[0].Open, open)
 				}
 				faults := map[string]diagnose.ConnectionFault{"nobody listens": diagnose.ConnectionRefused, "silent": diagnose.ConnectionHung, "packets are dropped": diagnose.ConnectionDropped}
@@ -90,14 +89,14 @@ func TestAddressesSayWhatTheConnectionSaid(t *testing.T) {
 
 // One server that answers is enough.
 func TestKafkaIsThereWhenOneAddressAnswers(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1)
-		k, err := NewKafkaWith(KafkaConfig{BootstrapServers: []string{"gone:9092", "localhost:9092"}}, quiet(), KafkaOptions{
+		k, err := NewKafkaWith(KafkaConfig{BootstrapServers: []string{"gone:9092", "localhost:9092"}}, kafkatest.Quiet(), KafkaOptions{
 			Dialer: func(ctx context.Context, network, host string) (net.Conn, error) {
 				if strings.HasPrefix(host, "gone") {
-					return refused()
+					return kafkatest.Refuse()
 				}
-				return f.net.DialContext(ctx, network, host)
+				return f.Net.DialContext(ctx, network, host)
 			},
 		})
 		if err != nil {
@@ -112,10 +111,10 @@ func TestKafkaIsThereWhenOneAddressAnswers(t *testing.T) {
 
 // With a wrong address the answer names it, and comes at once.
 func TestWrongAddressesAreNamed(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1)
-		k, err := NewKafkaWith(KafkaConfig{BootstrapServers: []string{"a:1", "b:2", "c:3", "d:4", "e:5", "f:6"}}, quiet(), KafkaOptions{
-			Dialer: func(context.Context, string, string) (net.Conn, error) { return refused() },
+		k, err := NewKafkaWith(KafkaConfig{BootstrapServers: []string{"a:1", "b:2", "c:3", "d:4", "e:5", "f:6"}}, kafkatest.Quiet(), KafkaOptions{
+			Dialer: func(context.Context, string, string) (net.Conn, error) { return kafkatest.Refuse() },
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -140,38 +139,31 @@ func TestWrongAddressesAreNamed(t *testing.T) {
 	})
 }
 
-// part is a partition of a Metadata answer.
-func part(p, leader int32, replicas, inSync, offline []int32) kmsg.MetadataResponseTopicPartition {
-	out := kmsg.NewMetadataResponseTopicPartition()
-	out.Partition, out.Leader, out.Replicas, out.ISR, out.OfflineReplicas = p, leader, replicas, inSync, offline
-	return out
-}
-
 // wounded is a cluster of brokers 0 and 1 that has lost broker 2.
-func wounded(now time.Time) *topology {
+func wounded(now time.Time) *cluster.Topology {
 	resp := kmsg.NewPtrMetadataResponse()
 	for id := range int32(2) {
 		resp.Brokers = append(resp.Brokers, kmsg.MetadataResponseBroker{NodeID: id, Host: "localhost", Port: 9092 + id})
 	}
 	all := []int32{0, 1, 2}
 	for name, parts := range map[string][]kmsg.MetadataResponseTopicPartition{
-		"whole":  {part(0, 0, []int32{0, 1}, []int32{0, 1}, nil)},
-		"strict": {part(0, 0, all, []int32{0, 1}, []int32{2}), part(1, 1, all, []int32{0, 1}, []int32{2})},
-		"usual":  {part(0, 0, all, []int32{0, 1}, []int32{2})},
-		"single": {part(0, -1, []int32{2}, []int32{2}, []int32{2})},
+		"whole":  {kafkatest.MetadataPartition(0, 0, []int32{0, 1}, []int32{0, 1}, nil)},
+		"strict": {kafkatest.MetadataPartition(0, 0, all, []int32{0, 1}, []int32{2}), kafkatest.MetadataPartition(1, 1, all, []int32{0, 1}, []int32{2})},
+		"usual":  {kafkatest.MetadataPartition(0, 0, all, []int32{0, 1}, []int32{2})},
+		"single": {kafkatest.MetadataPartition(0, -1, []int32{2}, []int32{2}, []int32{2})},
 	} {
 		topic := kmsg.NewMetadataResponseTopic()
 		topic.Topic, topic.Partitions = kmsg.StringPtr(name), parts
 		resp.Topics = append(resp.Topics, topic)
 	}
-	return newTopology(resp, now)
+	return cluster.NewTopology(resp, now)
 }
 
 func TestPartitionsThatLackSomething(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 2)
-		f.c.ControlKey(kmsg.DescribeConfigs.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
-			f.c.KeepControl()
+		f.Server.ControlKey(kmsg.DescribeConfigs.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			f.Server.KeepControl()
 			resp := r.ResponseKind().(*kmsg.DescribeConfigsResponse)
 			for _, in := range r.(*kmsg.DescribeConfigsRequest).Resources {
 				out := kmsg.NewDescribeConfigsResponseResource()
@@ -193,7 +185,7 @@ func TestPartitionsThatLackSomething(t *testing.T) {
 			}
 			return resp, nil, true
 		})
-		f.c.ControlKey(kmsg.ListPartitionReassignments.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		f.Server.ControlKey(kmsg.ListPartitionReassignments.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
 			resp := r.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
 			moving := kmsg.NewListPartitionReassignmentsResponseTopic()
 			moving.Topic = "usual"
@@ -201,7 +193,7 @@ func TestPartitionsThatLackSomething(t *testing.T) {
 			resp.Topics = append(resp.Topics, moving)
 			return resp, nil, true
 		})
-		p := f.k.prober.readPartitions(f.ctx(), wounded(time.Now()), time.Now)
+		p := f.k.prober.readPartitions(f.Ctx(), wounded(time.Now()), time.Now)
 		if p.Total != 5 || p.Leaderless != 1 || p.UnderReplicated != 3 || p.BelowMin != 2 {
 			t.Errorf("%+v, want 1 of 5 without a leader, 3 short of a copy, 2 that refuse writes", p)
 		}
@@ -219,12 +211,12 @@ func TestPartitionsThatLackSomething(t *testing.T) {
 
 // A healthy cluster is not asked for more.
 func TestWholePartitionsCostNoRequest(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 2, kfake.SeedTopics(4, "t"))
-		topo := f.topology()
-		f.calls.reset()
-		p := f.k.prober.readPartitions(f.ctx(), topo, time.Now)
-		if n, _ := f.calls.total(); n != 0 || !p.OK() || p.Total != 4 || len(p.Faulty) != 0 {
+		topo := f.Topology()
+		f.Calls.Reset()
+		p := f.k.prober.readPartitions(f.Ctx(), topo, time.Now)
+		if n, _ := f.Calls.Total(); n != 0 || !p.OK() || p.Total != 4 || len(p.Faulty) != 0 {
 			t.Errorf("%d requests, %+v", n, p)
 		}
 	})
@@ -232,7 +224,7 @@ func TestWholePartitionsCostNoRequest(t *testing.T) {
 
 func TestWorstPartitionsComeFirst(t *testing.T) {
 	one := func(topic string, leader int32, inSync int) diagnose.FaultyPartition {
-		return diagnose.FaultyPartition{TopicPartition: tp(topic, 0), Leader: leader, InSync: make([]int32, inSync), Replicas: make([]int32, 3), MinInSync: 2}
+		return diagnose.FaultyPartition{TopicPartition: kafkatest.TP(topic, 0), Leader: leader, InSync: make([]int32, inSync), Replicas: make([]int32, 3), MinInSync: 2}
 	}
 	ps := []diagnose.FaultyPartition{one("a-short", 1, 2), one("b-refuses", 1, 1), one("c-leaderless", -1, 1), one("d-asked", 1, 2)}
 	for range diagnose.MaxFaulty {
@@ -273,33 +265,33 @@ func TestAbsentBrokers(t *testing.T) {
 	if v := q.Voters; len(v) != 3 || v[0].Behind != 0 || v[2].Behind != 40 || !v[2].CaughtUp.Equal(now.Add(-2*time.Minute)) {
 		t.Errorf("voters %+v", v)
 	}
-	got := absentBrokers(wounded(now), q, map[int32]failure{1: {}}) // 1 is only out of the bot's reach
+	got := absentBrokers(wounded(now), q, map[int32]outcome.Failure{1: {}}) // 1 is only out of the bot's reach
 	want := []diagnose.AbsentBroker{{ID: 3, LastSeen: now.Add(-20 * time.Second)}, {ID: 2, Partitions: 4, LastSeen: now.Add(-31 * time.Second)}}
 	if len(got) != 2 || !got[0].LastSeen.Equal(want[0].LastSeen) || got[0].ID != 3 || got[1].ID != 2 || got[1].Partitions != 4 || !got[1].LastSeen.Equal(want[1].LastSeen) {
 		t.Errorf("absent %+v\nwant %+v", got, want)
 	}
 	q.followers[4].silent = true // broker 1, which the cluster still lists
-	if got := absentBrokers(wounded(now), q, map[int32]failure{1: {}}); len(got) != 3 || got[0].ID != 1 || got[0].Partitions != 4 {
+	if got := absentBrokers(wounded(now), q, map[int32]outcome.Failure{1: {}}); len(got) != 3 || got[0].ID != 1 || got[0].Partitions != 4 {
 		t.Errorf("a broker that has just died: %+v", got)
 	}
 	nobody := noQuorum(diagnose.Reading{Status: diagnose.StatusTimeout})
 	nobody.Quorum = true
-	dead := map[int32]failure{0: {status: diagnose.StatusTimeout}, 1: {status: diagnose.StatusUnreachable}}
+	dead := map[int32]outcome.Failure{0: {Status: diagnose.StatusTimeout}, 1: {Status: diagnose.StatusUnreachable}}
 	if got := absentBrokers(wounded(now), nobody, dead); len(got) != 2 || got[0].ID != 1 || got[1].ID != 2 {
 		t.Errorf("without a controller: %+v, want the one that refuses connections, and the one that is not listed", got)
 	}
 }
 
 func TestDisks(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 3)
-		f.c.ControlKey(kmsg.DescribeLogDirs.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
-			f.c.KeepControl()
+		f.Server.ControlKey(kmsg.DescribeLogDirs.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			f.Server.KeepControl()
 			if topics := r.(*kmsg.DescribeLogDirsRequest).Topics; topics == nil {
 				t.Error("asked for every partition of the broker")
 			}
 			resp := r.ResponseKind().(*kmsg.DescribeLogDirsResponse)
-			switch f.c.CurrentNode() {
+			switch f.Server.CurrentNode() {
 			case 0:
 				good, bad := kmsg.NewDescribeLogDirsResponseDir(), kmsg.NewDescribeLogDirsResponseDir()
 				good.Dir, good.TotalBytes, good.UsableBytes = "/a", 1000, 10
@@ -314,7 +306,7 @@ func TestDisks(t *testing.T) {
 			}
 			return resp, nil, true
 		})
-		got := f.k.prober.readDisks(f.ctx(), []int32{0, 1, 2}, time.Now)
+		got := f.k.prober.readDisks(f.Ctx(), []int32{0, 1, 2}, time.Now)
 		if got.reading.Status != diagnose.StatusPartial || !strings.Contains(got.reading.Error, "broker 1") {
 			t.Errorf("reading %+v", got.reading)
 		}
@@ -404,33 +396,33 @@ func TestWhoWasLastInAGroup(t *testing.T) {
 // and how old the oldest record is. Retired ones are only counted.
 func TestUnreadGroups(t *testing.T) {
 	sample.SkipLong(t)
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 2, kfake.SeedTopics(2, "t"), kfake.SeedTopics(1, "other"))
-		log := f.offsetsLog(4)
-		f.produce("t", 2, 5)
-		f.commit("replay", "t", 2, 2) // never had a member
+		log := f.CreateOffsetsLog(4)
+		f.Produce("t", 2, 5)
+		f.Commit("replay", "t", 2, 2) // never had a member
 		for _, g := range []string{"retired", "orders", "done"} {
-			cl := f.member(g, "t")
-			f.waitStable(g, 1)
+			cl := f.Member(g, "t")
+			f.WaitStable(g, 1)
 			cl.Close()
 		}
 		for _, g := range []string{"retired", "orders", "done"} {
-			f.commit(g, "t", 2, 4) // kfake forgets an empty group without commits
+			f.Commit(g, "t", 2, 4) // kfake forgets an empty group without commits
 		}
 		time.Sleep(50 * time.Hour)
 		old := time.Now().Add(-50 * time.Hour)
-		log.record("retired", old, 1, "r")
-		log.record("retired", old.Add(time.Second), 2)
+		log.Record("retired", old, 1, "r")
+		log.Record("retired", old.Add(time.Second), 2)
 
-		f.produce("t", 2, 5)
-		f.commit("orders", "t", 2, 5)
-		f.commit("done", "t", 2, 100)
+		f.Produce("t", 2, 5)
+		f.Commit("orders", "t", 2, 5)
+		f.Commit("done", "t", 2, 100)
 		stopped := time.Now()
-		log.record("orders", stopped.Add(-time.Hour), 1, "a")
-		log.commits("orders", stopped.Add(-time.Minute), stopped, 1)
-		log.record("orders", stopped, 2)
+		log.Record("orders", stopped.Add(-time.Hour), 1, "a")
+		log.Commits("orders", stopped.Add(-time.Minute), stopped, 1)
+		log.Record("orders", stopped, 2)
 		time.Sleep(3 * time.Hour)
-		f.produce("t", 2, 5)
+		f.Produce("t", 2, 5)
 
 		b := f.collect(f.runner(nil, nil), diagnose.Request{}).Basics
 		if !b.UnreadReading.OK() || len(b.Unread) != 1 || b.UnreadMore != 2 {

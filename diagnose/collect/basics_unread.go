@@ -7,6 +7,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 )
 
 const (
@@ -30,7 +33,7 @@ func (c *collection) beginUnread(ctx context.Context) section[unreadResult] {
 	if c.sweep.sweep == nil {
 		return never(unreadResult{reading: c.sweep.failed})
 	}
-	fail := func(f failure) unreadResult { return unreadResult{reading: f.reading(srcUnread, c.now())} }
+	fail := func(f outcome.Failure) unreadResult { return unreadResult{reading: f.Reading(srcUnread, c.now())} }
 	return begin(c.r, "unread groups", fail, func() unreadResult { return c.readUnread(ctx) })
 }
 
@@ -70,13 +73,13 @@ func (c *collection) readUnread(ctx context.Context) unreadResult {
 	}
 	// A retired group must not hide a job that stopped today.
 	told := func(u unreadGroup) bool { return u.asked || !u.retired(now) }
-	slices.SortFunc(all, func(a, b unreadGroup) int { return cmp.Or(first(told(a), told(b)), compareUnread(a, b)) })
+	slices.SortFunc(all, func(a, b unreadGroup) int { return cmp.Or(source.TrueFirst(told(a), told(b)), compareUnread(a, b)) })
 	n := 0
 	for n < len(all) && told(all[n]) && (all[n].asked || n < maxUnread) {
 		n++
 	}
 	var open []*unread
-	var wg together
+	var wg source.Group
 	for i := range all[:n] {
 		u := &all[i]
 		wg.Go(func() { u.take(c.history.findLastStay(ctx, u.UnreadGroup, u.asked)) })
@@ -114,7 +117,7 @@ func (u unreadGroup) stopped() time.Time {
 func (u unreadGroup) retired(now time.Time) bool { return now.Sub(u.stopped()) >= retiredAfter }
 
 func compareUnread(a, b unreadGroup) int {
-	return cmp.Or(first(a.asked, b.asked), first(!a.Assigns, !b.Assigns), b.stopped().Compare(a.stopped()), cmp.Compare(a.Group, b.Group))
+	return cmp.Or(source.TrueFirst(a.asked, b.asked), source.TrueFirst(!a.Assigns, !b.Assigns), b.stopped().Compare(a.stopped()), cmp.Compare(a.Group, b.Group))
 }
 
 // take fills in what is known better now: the offsets topic dates to the
@@ -132,7 +135,7 @@ func (u *unreadGroup) take(s stay) {
 // findLastStay reads the group's log backwards until it shows when the last members came.
 // asked says that the question is about this group.
 func (r *historyReader) findLastStay(ctx context.Context, u diagnose.UnreadGroup, asked bool) (s stay) {
-	partition, _, found := offsetsPartition(r.topo, u.Group)
+	partition, _, found := cluster.FindOffsetsPartition(r.topo, u.Group)
 	if !found {
 		return s
 	}

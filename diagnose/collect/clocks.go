@@ -4,7 +4,9 @@ import (
 	"context"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
 
 const (
@@ -17,15 +19,15 @@ const (
 
 // measureClock says how far the brokers' clocks are ahead of the bot's, 0 where that is unknown.
 // If even the newest commit seems old, it waits for another. It needs Kafka 3.0, and no right to read.
-func (pr *prober) measureClock(ctx context.Context, topo *topology, now func() time.Time) time.Duration {
+func (pr *prober) measureClock(ctx context.Context, topo *cluster.Topology, now func() time.Time) time.Duration {
 	ctx, cancel := context.WithTimeout(ctx, commitWait)
 	defer cancel()
-	parts := byLeader(topo, topo.partitionsOf(offsetsTopic))
-	before, _ := askLeaders(ctx, parts, pr.client.atTimestamp(readkafka.AtNewest), pickMark)
+	parts := cluster.ByLeader(topo, topo.PartitionsOf(cluster.OffsetsTopic))
+	before, _ := cluster.AskLeaders(ctx, parts, pr.client.AtTimestamp(readkafka.AtNewest), cluster.PickMark)
 	var newest time.Time
 	for _, m := range before {
-		if m.offset >= 0 {
-			newest = latest(newest, m.at)
+		if m.Offset >= 0 {
+			newest = facts.Latest(newest, m.At)
 		}
 	}
 	if newest.IsZero() {
@@ -40,10 +42,10 @@ func (pr *prober) measureClock(ctx context.Context, topo *topology, now func() t
 			return 0
 		case <-time.After(commitPoll):
 		}
-		after, _ := askLeaders(ctx, parts, pr.client.atTimestamp(readkafka.AtNewest), pickMark)
+		after, _ := cluster.AskLeaders(ctx, parts, pr.client.AtTimestamp(readkafka.AtNewest), cluster.PickMark)
 		for tp, m := range after {
-			if was, read := before[tp]; read && m.offset > was.offset {
-				return m.at.Add(pr.client.Ahead()).Sub(now())
+			if was, read := before[tp]; read && m.Offset > was.Offset {
+				return m.At.Add(pr.client.Ahead()).Sub(now())
 			}
 		}
 	}

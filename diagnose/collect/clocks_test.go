@@ -3,9 +3,12 @@ package collect
 import (
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -15,11 +18,11 @@ var clockErrors = []time.Duration{2 * time.Minute, 0, -2 * time.Minute}
 func TestAgesDoNotDependOnTheBotsClock(t *testing.T) {
 	for _, botAhead := range clockErrors[:sample.Size(len(clockErrors), 1)] {
 		t.Run(fmt.Sprint(botAhead), func(t *testing.T) {
-			inFakeTime(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				now := func() time.Time { return time.Now().Add(botAhead) }
 				tr := newTraffic(t)
 				a := tr.start("billing")
-				r := NewRunner(RunnerConfig{Cluster: "c1", Kafka: tr.k, Watcher: tr.watch(WatcherConfig{Now: now}), Now: now}, quiet())
+				r := NewRunner(RunnerConfig{Cluster: "c1", Kafka: tr.k, Watcher: tr.watch(WatcherConfig{Now: now}), Now: now}, kafkatest.Quiet())
 				expect := func(when string, urgent bool) {
 					t.Helper()
 					if f := tr.diagnose(r, a.group).Primary(); (f.Urgency == diagnose.ActNow) != urgent {
@@ -56,15 +59,15 @@ func TestAgesDoNotDependOnTheBotsClock(t *testing.T) {
 func TestAccessMeasuresTheClocks(t *testing.T) {
 	for _, botAhead := range clockErrors[:sample.Size(len(clockErrors), 1)] {
 		for _, commits := range []bool{true, false} {
-			inFakeTime(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				tr := newTraffic(t)
 				a := tr.start("billing")
 				tr.run(time.Minute)
 				a.hung = !commits
 				tr.run(5 * time.Minute)
-				var wg together
+				var wg source.Group
 				wg.Go(func() { tr.run(10 * time.Second) })
-				got := NewRunner(RunnerConfig{Kafka: tr.k, Now: func() time.Time { return time.Now().Add(botAhead) }}, quiet()).Access(t.Context()).Ahead
+				got := NewRunner(RunnerConfig{Kafka: tr.k, Now: func() time.Time { return time.Now().Add(botAhead) }}, kafkatest.Quiet()).Access(t.Context()).Ahead
 				wg.Wait()
 				if commits && (got+botAhead).Abs() > time.Second || !commits && got != 0 {
 					t.Errorf("the bot is %s ahead, commits %v: the brokers are found %s ahead", botAhead, commits, got)

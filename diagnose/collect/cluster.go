@@ -14,6 +14,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 )
 
 const (
@@ -46,7 +49,7 @@ var brokerConfigs = []string{
 // clusterFacts are what the admin API says about brokers, apart from groups.
 type clusterFacts struct {
 	versions map[int32]map[int16]int16
-	failed   map[int32]failure // ApiVersions
+	failed   map[int32]outcome.Failure // ApiVersions
 	quorum   quorum
 	settings map[int32]brokerSettings
 }
@@ -60,28 +63,28 @@ type brokerSettings struct {
 
 // readFacts asks every broker for its API versions and settings, and the
 // cluster for its controller.
-func (pr *prober) readFacts(ctx context.Context, topo *topology, silent map[int32]diagnose.Reading, now func() time.Time) clusterFacts {
+func (pr *prober) readFacts(ctx context.Context, topo *cluster.Topology, silent map[int32]diagnose.Reading, now func() time.Time) clusterFacts {
 	f := clusterFacts{
-		versions: map[int32]map[int16]int16{}, failed: map[int32]failure{},
+		versions: map[int32]map[int16]int16{}, failed: map[int32]outcome.Failure{},
 		settings: map[int32]brokerSettings{},
 	}
 	var mu sync.Mutex
-	var wg together
-	for _, b := range topo.brokers {
+	var wg source.Group
+	for _, b := range topo.Brokers {
 		id := b.ID
 		wg.Go(func() {
 			v, err := pr.client.MaxVersions(ctx, id, now())
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
-				f.failed[id] = kafkaFailure(err, "")
+				f.failed[id] = outcome.KafkaFailure(err, "")
 				return
 			}
 			f.versions[id] = v
 		})
 		wg.Go(func() {
 			s := pr.readSettings(ctx, id, now)
-			if s.reach = silent[id]; !isSilence(s.reach) {
+			if s.reach = silent[id]; !outcome.IsSilence(s.reach) {
 				s.reach = pr.confirmSilence(ctx, b, s.slots.Reading)
 			}
 			mu.Lock()
@@ -92,7 +95,7 @@ func (pr *prober) readFacts(ctx context.Context, topo *topology, silent map[int3
 	wg.Wait()
 	if len(f.versions) == 0 {
 		f.quorum = noQuorum(diagnose.Reading{Status: diagnose.StatusFailed, AsOf: now(), Source: srcQuorum,
-			Error: "no broker said what it can do: " + describeFailures(f.failed)})
+			Error: "no broker said what it can do: " + outcome.DescribeFailures(f.failed)})
 		return f
 	}
 	f.quorum = pr.readControllers(ctx, topo, isKRaft(f.versions), now)
@@ -108,11 +111,11 @@ func (pr *prober) readSettings(ctx context.Context, id int32, now func() time.Ti
 		err = kerr.ErrorForCode(resp.Resources[0].ErrorCode)
 	}
 	if err != nil {
-		r := took(kafkaFailure(err, "DescribeConfigs on the Cluster").reading(source, at), start, at)
+		r := outcome.Took(outcome.KafkaFailure(err, "DescribeConfigs on the Cluster").Reading(source, at), start, at)
 		return brokerSettings{slots: diagnose.Setting{Reading: r}, others: sameForAll(r)}
 	}
 	found := settingsFound(resp, source, start, at)
-	return splitSettings(found, took(diagnose.Reading{Status: diagnose.StatusUnsupported, AsOf: at, Source: source,
+	return splitSettings(found, outcome.Took(diagnose.Reading{Status: diagnose.StatusUnsupported, AsOf: at, Source: source,
 		Error: "this broker version has no such setting"}, start, at))
 }
 
@@ -138,7 +141,7 @@ func (pr *prober) readGroupSettings(ctx context.Context, broker int32, group, pr
 	if err == nil {
 		return settingsFound(resp, source, start, at)
 	}
-	r := took(kafkaFailure(err, "DescribeConfigs on Group "+group).reading(source, at), start, at)
+	r := outcome.Took(outcome.KafkaFailure(err, "DescribeConfigs on Group "+group).Reading(source, at), start, at)
 	out := map[string]diagnose.Setting{}
 	for _, name := range groupConfigs(protocol) {
 		out[name] = diagnose.Setting{Reading: r}
@@ -150,7 +153,7 @@ func settingsFound(resp *kmsg.DescribeConfigsResponse, source string, start, at 
 	found := map[string]diagnose.Setting{}
 	for _, res := range resp.Resources {
 		for _, c := range res.Configs {
-			s := diagnose.Setting{Reading: took(ok(source, at), start, at), Origin: c.Source.String()}
+			s := diagnose.Setting{Reading: outcome.Took(outcome.OK(source, at), start, at), Origin: c.Source.String()}
 			if c.Value != nil {
 				s.Value = *c.Value
 			}
@@ -183,14 +186,14 @@ func splitSettings(found map[string]diagnose.Setting, absent diagnose.Reading) b
 }
 
 // fillCluster writes the cluster section.
-func (pr *prober) fillCluster(topo *topology, f clusterFacts, r diagnose.Reading) diagnose.Cluster {
-	c := diagnose.Cluster{Reading: r, ID: topo.clusterID, ControllerID: f.quorum.Leader, Flavour: pr.flavour}
+func (pr *prober) fillCluster(topo *cluster.Topology, f clusterFacts, r diagnose.Reading) diagnose.Cluster {
+	c := diagnose.Cluster{Reading: r, ID: topo.ClusterID, ControllerID: f.quorum.Leader, Flavour: pr.flavour}
 	if c.Flavour == "" {
-		c.Flavour = flavourOf(topo.clusterID, slices.Concat(pr.seeds, topo.hosts()))
+		c.Flavour = flavourOf(topo.ClusterID, slices.Concat(pr.seeds, topo.Hosts()))
 	}
 	c.Version, c.ShardedCache = releases(f.versions)
 	if len(f.failed) > 0 {
-		c.Status, c.Error = diagnose.StatusPartial, describeFailures(f.failed)
+		c.Status, c.Error = diagnose.StatusPartial, outcome.DescribeFailures(f.failed)
 	}
 	if pr.version != "" {
 		sharded := !olderThan38(pr.version)
@@ -206,7 +209,7 @@ func (pr *prober) fillCluster(topo *topology, f clusterFacts, r diagnose.Reading
 // that all classes apply.
 func flavourOf(clusterID string, hosts []string) string {
 	switch {
-	case isRedpanda(clusterID):
+	case cluster.IsRedpanda(clusterID):
 		return "redpanda"
 	case strings.HasPrefix(clusterID, "vci_"): // the id of a virtual cluster
 		return "warpstream"
@@ -233,15 +236,6 @@ var namedDomains = []struct{ domain, flavour string }{
 	{".servicebus.chinacloudapi.cn", "azure-event-hubs"},
 	{".servicebus.usgovcloudapi.net", "azure-event-hubs"},
 	{".warpstream.com", "warpstream"},
-}
-
-// hosts are the brokers' hosts.
-func (t *topology) hosts() []string {
-	out := make([]string, 0, len(t.brokers))
-	for _, b := range t.brokers {
-		out = append(out, b.Host)
-	}
-	return out
 }
 
 // olderThan38 reads an override like "3.7.2".

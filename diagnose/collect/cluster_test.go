@@ -3,6 +3,7 @@ package collect
 import (
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -10,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 )
 
 func maxVersions(v *kversion.Versions) map[int16]int16 {
@@ -55,7 +57,7 @@ func TestVersionOverrideWins(t *testing.T) {
 	facts := clusterFacts{versions: map[int32]map[int16]int16{1: {kmsg.ListGroups.Int16(): 5}}}
 	for version, sharded := range map[string]bool{"3.7.2": false, "2.8": false, "3.8": true, "3.10": true, "4.4.0": true, "managed": true} {
 		k := &prober{version: version, flavour: "lookalike"}
-		c := k.fillCluster(&topology{clusterID: "redpanda.1"}, facts, diagnose.Reading{Status: diagnose.StatusOK})
+		c := k.fillCluster(&cluster.Topology{ClusterID: "redpanda.1"}, facts, diagnose.Reading{Status: diagnose.StatusOK})
 		if c.Version != version || c.ShardedCache == nil || *c.ShardedCache != sharded || c.Flavour != "lookalike" {
 			t.Errorf("%s: %+v", version, c)
 		}
@@ -85,7 +87,7 @@ func TestFlavourIsTold(t *testing.T) {
 		}
 	}
 	k := &prober{seeds: []string{"orders.servicebus.windows.net:9093"}}
-	c := k.fillCluster(&topology{brokers: []BrokerInfo{{ID: 0, Host: "10.0.0.1"}}}, clusterFacts{}, diagnose.Reading{Status: diagnose.StatusOK})
+	c := k.fillCluster(&cluster.Topology{Brokers: []cluster.Broker{{ID: 0, Host: "10.0.0.1"}}}, clusterFacts{}, diagnose.Reading{Status: diagnose.StatusOK})
 	if c.Flavour != "azure-event-hubs" {
 		t.Errorf("by its bootstrap server: %s", c.Flavour)
 	}
@@ -101,10 +103,10 @@ func TestTimeoutBoundsAreAskedFor(t *testing.T) {
 		"group.consumer.heartbeat.interval.ms": "4000",
 	}
 	ofGroup := map[string]string{"consumer.session.timeout.ms": "50000", "consumer.heartbeat.interval.ms": "6000"}
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(2, "t"))
-		f.c.ControlKey(kmsg.DescribeConfigs.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
-			f.c.KeepControl()
+		f.Server.ControlKey(kmsg.DescribeConfigs.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			f.Server.KeepControl()
 			return describe(r.(*kmsg.DescribeConfigsRequest), map[kmsg.ConfigResourceType]map[string]string{
 				kmsg.ConfigResourceTypeBroker: ofBroker, kmsg.ConfigResourceTypeGroupConfig: ofGroup,
 			}), nil, true

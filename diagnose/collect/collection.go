@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/connect"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/loki"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 )
 
 // collection is one Collect under way: what each source brought.
@@ -19,7 +21,7 @@ type collection struct {
 	q   question
 	now func() time.Time
 
-	topo *topology
+	topo *cluster.Topology
 	// topoRead is how reading the topology went; topo may be an older one.
 	topoRead diagnose.Reading
 	// heard is the watcher's word that all brokers answer, and sample stands for asking each. Both are zero
@@ -117,7 +119,7 @@ func (c *collection) run(outer context.Context) {
 	histories := target.wait(outer)
 	maps.Copy(histories, more.wait(outer))
 	c.ends = ends.wait(outer)
-	noGroups := func(f failure) []diagnose.Group { return c.brokenGroups(chosen, f) }
+	noGroups := func(f outcome.Failure) []diagnose.Group { return c.brokenGroups(chosen, f) }
 	c.groups = begin(c.r, "chosen groups", noGroups, func() []diagnose.Group {
 		return c.addRelatedTopics(ctx, c.dateCommitGaps(ctx, c.addArrivals(ctx, c.markCaughtUp(ctx, c.buildGroups(ctx, chosen, histories)))))
 	}).wait(outer)
@@ -150,11 +152,11 @@ func (c *collection) run(outer context.Context) {
 
 func (c *collection) memory() diagnose.Watcher {
 	if c.r.cfg.Watcher == nil {
-		return diagnose.Watcher{Reading: skipped("no watcher runs beside this command")}
+		return diagnose.Watcher{Reading: outcome.Skipped("no watcher runs beside this command")}
 	}
 	if g := c.q.Target.Group; g != "" && c.r.cfg.Watcher.leftOut(g) {
 		// That it saw nobody leave would read as health.
-		return diagnose.Watcher{Reading: skipped(fmt.Sprintf("the cluster has more groups than the %d that the watcher keeps, and this one is not among them", c.r.cfg.Watcher.cfg.MaxGroups))}
+		return diagnose.Watcher{Reading: outcome.Skipped(fmt.Sprintf("the cluster has more groups than the %d that the watcher keeps, and this one is not among them", c.r.cfg.Watcher.cfg.MaxGroups))}
 	}
 	return c.r.cfg.Watcher.memory(c.q.Window, c.q.At)
 }
@@ -166,24 +168,24 @@ func (c *collection) readTopology(ctx context.Context) {
 	defer cancel()
 	start := c.now()
 	type result struct {
-		topo *topology
-		f    *failure
+		topo *cluster.Topology
+		f    *outcome.Failure
 	}
-	read := begin(c.r, "topology", func(f failure) result { return result{f: &f} }, func() result {
+	read := begin(c.r, "topology", func(f outcome.Failure) result { return result{f: &f} }, func() result {
 		topo, err := c.r.readTopologyOnce(ctx, start)
 		if err != nil {
 			c.r.log.Warn("topology was not read", "error", err)
-			f := kafkaFailure(err, "Describe on the Cluster")
+			f := outcome.KafkaFailure(err, "Describe on the Cluster")
 			return result{f: &f}
 		}
 		return result{topo: topo}
 	}).wait(ctx)
 	if read.f == nil {
-		c.topo, c.topoRead = read.topo, took(ok(srcMetadata, start), start, c.now())
+		c.topo, c.topoRead = read.topo, outcome.Took(outcome.OK(cluster.SrcMetadata, start), start, c.now())
 		c.r.remember(read.topo)
 		return
 	}
-	c.topoRead = took(read.f.reading(srcMetadata, start), start, c.now())
+	c.topoRead = outcome.Took(read.f.Reading(cluster.SrcMetadata, start), start, c.now())
 	c.topo = c.r.known()
 }
 
@@ -193,14 +195,16 @@ func (c *collection) kafkaDown() bool { return !c.topoRead.OK() }
 func (c *collection) beginPrometheus(ctx context.Context) section[PrometheusResult] {
 	p := c.r.metrics
 	if p == nil {
-		return never(PrometheusResult{Source: diagnose.MetricsSource{Reading: skipped("no Prometheus is configured")}})
+		return never(PrometheusResult{Source: diagnose.MetricsSource{Reading: outcome.Skipped("no Prometheus is configured")}})
 	}
 	var known []BrokerInfo
 	if c.topo != nil {
-		known = c.topo.brokers
+		for _, b := range c.topo.Brokers {
+			known = append(known, BrokerInfo(b))
+		}
 	}
-	fail := func(f failure) PrometheusResult {
-		return PrometheusResult{Source: diagnose.MetricsSource{Reading: f.reading("prometheus", c.now())}}
+	fail := func(f outcome.Failure) PrometheusResult {
+		return PrometheusResult{Source: diagnose.MetricsSource{Reading: f.Reading("prometheus", c.now())}}
 	}
 	return begin(c.r, "prometheus", fail, func() PrometheusResult {
 		return p.Brokers(ctx, c.q.At, c.q.metricsRange, known)
@@ -213,16 +217,16 @@ func (c *collection) beginAlert(ctx context.Context) section[diagnose.Alert] {
 	p, t := c.r.metrics, c.q.Trigger
 	switch {
 	case t == nil:
-		return never(diagnose.Alert{Reading: skipped("no alert asks")})
+		return never(diagnose.Alert{Reading: outcome.Skipped("no alert asks")})
 	case !t.EndsAt.IsZero():
-		return never(diagnose.Alert{Reading: skipped("the alert has ended")})
+		return never(diagnose.Alert{Reading: outcome.Skipped("the alert has ended")})
 	case p == nil:
-		return never(diagnose.Alert{Reading: skipped("no Prometheus is configured")})
+		return never(diagnose.Alert{Reading: outcome.Skipped("no Prometheus is configured")})
 	case c.q.past:
-		return never(diagnose.Alert{Reading: skipped("Prometheus' rules show the present, not the moment asked for")})
+		return never(diagnose.Alert{Reading: outcome.Skipped("Prometheus' rules show the present, not the moment asked for")})
 	}
-	fail := func(f failure) diagnose.Alert {
-		return diagnose.Alert{Reading: f.reading("prometheus: rules", c.now())}
+	fail := func(f outcome.Failure) diagnose.Alert {
+		return diagnose.Alert{Reading: f.Reading("prometheus: rules", c.now())}
 	}
 	return begin(c.r, "alert", fail, func() diagnose.Alert { return p.Alert(ctx, c.q.At, c.q.metricsRange, *t) })
 }
@@ -230,16 +234,16 @@ func (c *collection) beginAlert(ctx context.Context) section[diagnose.Alert] {
 func (c *collection) beginLogs(ctx context.Context) section[loki.Result] {
 	l := c.r.cfg.Loki
 	if l == nil {
-		return never(loki.Result{Reading: skipped("no log source is configured")})
+		return never(loki.Result{Reading: outcome.Skipped("no log source is configured")})
 	}
-	fail := func(f failure) loki.Result { return loki.Result{Reading: f.reading(loki.Source, c.now())} }
+	fail := func(f outcome.Failure) loki.Result { return loki.Result{Reading: f.Reading(loki.Source, c.now())} }
 	return begin(c.r, "logs", fail, func() loki.Result { return l.client.Read(ctx, c.q.Request, c.now) })
 }
 
 // beginConnect needs the groups, to tell whose they are. Connect knows only the present.
 func (c *collection) beginConnect(ctx context.Context) section[diagnose.Connect] {
 	if c.r.cfg.Connect == nil || c.q.past || !concernsConnect(c.q.Target, c.groups) {
-		return never(diagnose.Connect{Reading: skipped("connect.url is not set, or the question is not about Connect now")})
+		return never(diagnose.Connect{Reading: outcome.Skipped("connect.url is not set, or the question is not about Connect now")})
 	}
 	groups, swept, start := slices.Clone(c.groups), c.sweep.sweep, c.now()
 	listed := func(id string) (found bool) {
@@ -248,7 +252,9 @@ func (c *collection) beginConnect(ctx context.Context) section[diagnose.Connect]
 		}
 		return found
 	}
-	fail := func(f failure) diagnose.Connect { return diagnose.Connect{Reading: f.reading(connect.Source, start)} }
+	fail := func(f outcome.Failure) diagnose.Connect {
+		return diagnose.Connect{Reading: f.Reading(connect.Source, start)}
+	}
 	return begin(c.r, "connect", fail, func() diagnose.Connect {
 		ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/3)
 		defer cancel()
@@ -257,14 +263,14 @@ func (c *collection) beginConnect(ctx context.Context) section[diagnose.Connect]
 			out.Outputs = c.r.cfg.Connect.listOutputs(ctx, out, asked.Names, c.r.cfg.Watcher.listReaders)
 		}
 		out.Source, out.AsOf = connect.Source, start
-		out.Reading = took(out.Reading, start, c.now())
+		out.Reading = outcome.Took(out.Reading, start, c.now())
 		return out
 	})
 }
 
 func (c *collection) beginFacts(ctx context.Context) section[clusterFacts] {
-	none := func(f failure) clusterFacts {
-		return clusterFacts{quorum: noQuorum(f.reading(srcQuorum, c.now()))}
+	none := func(f outcome.Failure) clusterFacts {
+		return clusterFacts{quorum: noQuorum(f.Reading(srcQuorum, c.now()))}
 	}
 	if c.kafkaDown() {
 		return never(clusterFacts{quorum: noQuorum(c.topoRead)})
@@ -282,7 +288,9 @@ func (c *collection) beginSweep(ctx context.Context) section[sweepResult] {
 	if c.sweep.sweep != nil {
 		return never(c.sweep)
 	}
-	fail := func(f failure) sweepResult { return sweepResult{failed: f.reading("kafka: ListGroups", c.now())} }
+	fail := func(f outcome.Failure) sweepResult {
+		return sweepResult{failed: f.Reading("kafka: ListGroups", c.now())}
+	}
 	return begin(c.r, "groups", fail, func() sweepResult { return sweepResult{sweep: c.sweepAsked(ctx)} })
 }
 
@@ -311,10 +319,10 @@ func (c *collection) beginHistories(ctx context.Context, ids []string) section[m
 	if len(ids) == 0 || c.kafkaDown() {
 		return never(map[string]groupLog{})
 	}
-	fail := func(f failure) map[string]groupLog {
+	fail := func(f outcome.Failure) map[string]groupLog {
 		out := map[string]groupLog{}
 		for _, id := range ids {
-			out[id] = groupLog{GroupHistory: diagnose.GroupHistory{Reading: f.reading(srcOffsets, c.now()), OffsetsPartition: -1}}
+			out[id] = groupLog{GroupHistory: diagnose.GroupHistory{Reading: f.Reading(srcOffsets, c.now()), OffsetsPartition: -1}}
 		}
 		return out
 	}
@@ -327,7 +335,7 @@ func (c *collection) beginHistories(ctx context.Context, ids []string) section[m
 // and in the offsets topic where the memory does not cover the window.
 func (c *collection) beginScan(ctx context.Context) section[scanResult] {
 	if !c.q.Scan {
-		return never(scanResult{reading: skipped("not asked for")})
+		return never(scanResult{reading: outcome.Skipped("not asked for")})
 	}
 	var seen []suspect
 	covered := false
@@ -337,8 +345,8 @@ func (c *collection) beginScan(ctx context.Context) section[scanResult] {
 	if covered || len(seen) >= maxScanGroups && c.q.Trigger != nil || c.kafkaDown() {
 		return never(scanResult{reading: c.watcher.Reading, suspects: seen})
 	}
-	fail := func(f failure) scanResult {
-		return scanResult{reading: f.reading(srcOffsets, c.now()), suspects: seen}
+	fail := func(f outcome.Failure) scanResult {
+		return scanResult{reading: f.Reading(srcOffsets, c.now()), suspects: seen}
 	}
 	var brokers []int32
 	if b := c.q.Target.Broker; b != nil {
@@ -376,7 +384,7 @@ func (c *collection) beginExported(ctx context.Context) section[diagnose.Exporte
 		ids = append(ids, g.ID)
 	}
 	none := func(why string) section[diagnose.ExportedGroups] {
-		return never(diagnose.ExportedGroups{Reading: skipped(why)})
+		return never(diagnose.ExportedGroups{Reading: outcome.Skipped(why)})
 	}
 	switch {
 	case p == nil:
@@ -384,8 +392,8 @@ func (c *collection) beginExported(ctx context.Context) section[diagnose.Exporte
 	case len(ids) == 0 || c.q.Target.Group == "" && !c.q.Scan && c.q.Target.Topic == "":
 		return none("only read for a question about groups")
 	}
-	fail := func(f failure) diagnose.ExportedGroups {
-		return diagnose.ExportedGroups{Reading: f.reading("prometheus", c.now())}
+	fail := func(f outcome.Failure) diagnose.ExportedGroups {
+		return diagnose.ExportedGroups{Reading: f.Reading("prometheus", c.now())}
 	}
 	return begin(c.r, "group exporters", fail, func() diagnose.ExportedGroups {
 		return p.Groups(ctx, c.q.At, c.q.metricsRange, ids)
@@ -407,10 +415,10 @@ func (c *collection) beginLocks(ctx context.Context) section[diagnose.ShareLocks
 	case g == nil:
 		return never(diagnose.ShareLocks{})
 	case p == nil:
-		return never(diagnose.ShareLocks{Reading: skipped("no Prometheus is configured")})
+		return never(diagnose.ShareLocks{Reading: outcome.Skipped("no Prometheus is configured")})
 	}
-	fail := func(f failure) diagnose.ShareLocks {
-		return diagnose.ShareLocks{Reading: f.reading("prometheus", c.now())}
+	fail := func(f outcome.Failure) diagnose.ShareLocks {
+		return diagnose.ShareLocks{Reading: f.Reading("prometheus", c.now())}
 	}
 	return begin(c.r, "share groups' locks", fail, func() diagnose.ShareLocks {
 		return p.ShareLocks(ctx, c.q.At, c.q.metricsRange, g.ID)
@@ -431,14 +439,14 @@ func (c *collection) beginClients(ctx context.Context) section[clientsResult] {
 	ids := c.clientIDs()
 	switch {
 	case p == nil:
-		return never(clientsResult{reading: skipped("no Prometheus is configured")})
+		return never(clientsResult{reading: outcome.Skipped("no Prometheus is configured")})
 	case len(c.groups) == 0 || c.q.Target.Group == "" && !c.q.Scan:
-		return never(clientsResult{reading: skipped("only read for a question about groups")})
+		return never(clientsResult{reading: outcome.Skipped("only read for a question about groups")})
 	case len(ids) == 0:
 		return never(clientsResult{reading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.now(), Source: "prometheus",
 			Error: "no member of the group is known, so there is no client id to look for"}})
 	}
-	fail := func(f failure) clientsResult { return clientsResult{reading: f.reading("prometheus", c.now())} }
+	fail := func(f outcome.Failure) clientsResult { return clientsResult{reading: f.Reading("prometheus", c.now())} }
 	return begin(c.r, "client metrics", fail, func() clientsResult {
 		r, clients := p.Clients(ctx, c.q.At, c.q.metricsRange, ids)
 		return clientsResult{r, clients}
@@ -452,14 +460,14 @@ func (c *collection) beginPods(ctx context.Context) section[podsResult] {
 	names := diagnose.PodNames(append(c.ofMembers(func(m aMember) string { return m.instance }), c.clientIDs()...)...)
 	switch {
 	case p == nil:
-		return never(podsResult{reading: skipped("no Prometheus is configured")})
+		return never(podsResult{reading: outcome.Skipped("no Prometheus is configured")})
 	case len(c.groups) == 0 || c.q.Target.Group == "" && !c.q.Scan:
-		return never(podsResult{reading: skipped("only read for a question about groups")})
+		return never(podsResult{reading: outcome.Skipped("only read for a question about groups")})
 	case len(hosts) == 0:
 		return never(podsResult{reading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.now(), Source: "prometheus",
 			Error: "no member of the group is known, so there is no address to look for"}})
 	}
-	fail := func(f failure) podsResult { return podsResult{reading: f.reading("prometheus", c.now())} }
+	fail := func(f outcome.Failure) podsResult { return podsResult{reading: f.Reading("prometheus", c.now())} }
 	return begin(c.r, "pods", fail, func() podsResult {
 		r, pods := p.Pods(ctx, c.q.At, c.q.metricsRange, hosts, names)
 		return podsResult{r, pods}

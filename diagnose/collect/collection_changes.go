@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 )
 
@@ -57,10 +59,10 @@ func (c *collection) beginRereading(ctx context.Context) section[struct{}] {
 		}
 	default:
 	}
-	return begin(c.r, "journal", func(failure) struct{} { return struct{}{} }, func() struct{} {
+	return begin(c.r, "journal", func(outcome.Failure) struct{} { return struct{}{} }, func() struct{} {
 		ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/5)
 		defer cancel()
-		var wg together
+		var wg source.Group
 		for a, of := range settings {
 			wg.Go(func() { r.readSettings(ctx, a, of) })
 		}
@@ -81,7 +83,7 @@ func (c *collection) addChanges(e *diagnose.Evidence) {
 		j, compared = r.j, append(compared, r.j.Coverage(around, c.now())...)
 	} else {
 		members, history := journal.FindMembers(e, subject)
-		uncompared := slices.DeleteFunc(journal.Uncompared(around, skipped("only a working server keeps earlier readings")), func(x diagnose.Comparison) bool {
+		uncompared := slices.DeleteFunc(journal.Uncompared(around, outcome.Skipped("only a working server keeps earlier readings")), func(x diagnose.Comparison) bool {
 			return len(history) > 0 && x.Aspect == diagnose.AspectGroups
 		})
 		dated, compared = append(dated, members...), slices.Concat(compared, history, uncompared)

@@ -4,6 +4,8 @@ import (
 	"sort"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -33,7 +35,7 @@ func (c *collection) evidence() diagnose.Evidence {
 		LogText:        c.logs.Text,
 		Connect:        c.connect,
 	}
-	kafka := c.r.cfg.Kafka.client.cfg
+	kafka := c.r.cfg.Kafka.client.Config
 	e.Cluster.Secured = kafka.TLS.Enabled || kafka.SASL.Mechanism != ""
 	e.Cluster.CommandConfig = readkafka.FindToolConfig(kafka)
 	if !c.q.past {
@@ -47,7 +49,7 @@ func (c *collection) clusterSection() diagnose.Cluster {
 	if c.topo == nil || c.kafkaDown() {
 		out := c.r.cfg.Kafka.prober.statedCluster(c.topoRead)
 		if c.topo != nil {
-			out.ID = c.topo.clusterID
+			out.ID = c.topo.ClusterID
 		}
 		return out
 	}
@@ -68,7 +70,7 @@ func (c *collection) brokers() []diagnose.Broker {
 		by[b.ID] = &b
 	}
 	if c.topo != nil {
-		for _, info := range c.topo.brokers {
+		for _, info := range c.topo.Brokers {
 			b := by[info.ID]
 			if b == nil {
 				r := c.prom.Source.Reading
@@ -106,7 +108,7 @@ func (c *collection) coordinatorOnly() *int32 {
 		return nil
 	}
 	id := c.groups[0].Coordinator
-	if c.topo == nil || !c.topo.has(id) {
+	if c.topo == nil || !c.topo.HasBroker(id) {
 		return nil
 	}
 	return &id
@@ -141,7 +143,7 @@ func (c *collection) demand() func(int32) diagnose.Demand {
 		return unknown(c.sweep.failed)
 	}
 	if c.asksOneGroup() {
-		return unknown(skipped("not read for a question about a group"))
+		return unknown(outcome.Skipped("not read for a question about a group"))
 	}
 	in := demandInput{
 		topo: c.topo, groups: c.sweep.groups, fetchers: fetcherCounts(c.facts.settings),
@@ -166,7 +168,7 @@ func (c *collection) demand() func(int32) diagnose.Demand {
 		if d, ok := all[id]; ok {
 			return d
 		}
-		return unknown(diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.ended, Source: srcMetadata, Error: "the broker is not in the cluster's metadata"})(id)
+		return unknown(diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.ended, Source: cluster.SrcMetadata, Error: "the broker is not in the cluster's metadata"})(id)
 	}
 }
 
@@ -175,20 +177,20 @@ func (c *collection) listsReading() diagnose.Reading {
 	if c.sweep.sweep == nil {
 		return c.sweep.failed
 	}
-	r := ok("kafka: ListGroups, DescribeGroups, ConsumerGroupDescribe, OffsetFetch", c.sweep.at)
-	failed := map[int32]failure{}
+	r := outcome.OK("kafka: ListGroups, DescribeGroups, ConsumerGroupDescribe, OffsetFetch", c.sweep.at)
+	failed := map[int32]outcome.Failure{}
 	hint := ""
 	for _, b := range c.sweep.brokers {
 		r.DurationMS = max(r.DurationMS, b.list.DurationMS)
 		if !b.list.OK() {
-			failed[b.id] = failure{status: b.list.Status, text: b.list.Error}
+			failed[b.id] = outcome.Failure{Status: b.list.Status, Text: b.list.Error}
 			hint = b.list.Hint
 		}
 	}
 	if len(failed) == 0 {
 		return r
 	}
-	r.Status, r.Error, r.Hint = diagnose.StatusPartial, "groups of some brokers are not known: "+describeFailures(failed), hint
+	r.Status, r.Error, r.Hint = diagnose.StatusPartial, "groups of some brokers are not known: "+outcome.DescribeFailures(failed), hint
 	if len(failed) == len(c.sweep.brokers) {
 		for _, b := range c.sweep.brokers {
 			r.Status = b.list.Status
@@ -214,7 +216,7 @@ func (c *collection) groupsReading() diagnose.Reading {
 	}
 	if len(c.sweep.groups) == 0 && r.OK() {
 		r.Status, r.Error = diagnose.StatusEmpty, "the brokers list no group"
-		r.Hint = "if there should be some: the bot " + adviseACL("Describe on the groups")
+		r.Hint = "if there should be some: the bot " + outcome.AdviseACL("Describe on the groups")
 	}
 	if c.q.past && r.Usable() {
 		r.Status, r.Error = diagnose.StatusPartial, presentOnly

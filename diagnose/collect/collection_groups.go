@@ -12,6 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 )
 
 // choice is which groups go into the evidence.
@@ -97,7 +99,7 @@ func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[s
 		g := c.buildGroup(ctx, id)
 		policy := c.r.getPolicies().match(id)
 		g.MaxLagSeconds, g.Kind = int(policy.MaxLag.Seconds()), policy.Kind
-		why := skipped("the group's partitions were not asked about")
+		why := outcome.Skipped("the group's partitions were not asked about")
 		g.Progress = diagnose.Progress{Reading: why, TransactionsReading: why, QuotasReading: why}
 		h, read := histories[id]
 		switch {
@@ -111,7 +113,7 @@ func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[s
 		case c.kafkaDown():
 			g.History = diagnose.GroupHistory{Reading: c.topoRead, OffsetsPartition: -1}
 		default:
-			g.History = diagnose.GroupHistory{Reading: skipped(ch.why), OffsetsPartition: -1}
+			g.History = diagnose.GroupHistory{Reading: outcome.Skipped(ch.why), OffsetsPartition: -1}
 		}
 		out = append(out, g)
 	}
@@ -124,10 +126,10 @@ func (c *collection) hasOffsets(id string) bool {
 }
 
 // brokenGroups stands in when the groups could not be put together.
-func (c *collection) brokenGroups(ch choice, f failure) []diagnose.Group {
+func (c *collection) brokenGroups(ch choice, f outcome.Failure) []diagnose.Group {
 	var out []diagnose.Group
 	for _, id := range ch.ids {
-		r := f.reading("kafka: ListGroups", c.now())
+		r := f.Reading("kafka: ListGroups", c.now())
 		out = append(out, diagnose.Group{
 			ID: id, Reading: r, Coordinator: -1, LagReading: r, History: diagnose.GroupHistory{Reading: r, OffsetsPartition: -1},
 			Progress: diagnose.Progress{Reading: r, TransactionsReading: r, QuotasReading: r},
@@ -138,7 +140,7 @@ func (c *collection) brokenGroups(ch choice, f failure) []diagnose.Group {
 
 // buildGroup joins what the watcher remembers with the present sweep.
 func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
-	g := diagnose.Group{ID: id, Coordinator: -1, LagReading: skipped("the group was not read")}
+	g := diagnose.Group{ID: id, Coordinator: -1, LagReading: outcome.Skipped("the group was not read")}
 	committed := 0
 	if w := c.r.cfg.Watcher; w != nil {
 		// The whole memory: changes only, and what came before the window is
@@ -155,7 +157,7 @@ func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
 	}
 	swept := c.sweep.groups[id]
 	if swept == nil {
-		if _, leader, ok := offsetsPartition(c.topo, id); ok && g.Coordinator < 0 {
+		if _, leader, ok := cluster.FindOffsetsPartition(c.topo, id); ok && g.Coordinator < 0 {
 			g.Coordinator = leader
 		}
 		g.Reading = c.notListed(ctx, id)
@@ -188,8 +190,8 @@ func (c *collection) addSwept(g *diagnose.Group, swept *sweptGroup) {
 	}
 	if len(swept.hidden) > 0 && g.Reading.OK() {
 		g.Reading.Status = diagnose.StatusPartial
-		g.Reading.Error = "assigned topics are not visible: " + nameList(swept.hidden)
-		g.Reading.Hint = adviseACL("Describe on Topic " + nameList(swept.hidden))
+		g.Reading.Error = "assigned topics are not visible: " + outcome.ListNames(swept.hidden)
+		g.Reading.Hint = outcome.AdviseACL("Describe on Topic " + outcome.ListNames(swept.hidden))
 	}
 	if c.q.past {
 		c.onlyPast(g, swept)
@@ -212,10 +214,10 @@ const presentOnly = "the admin API shows the present, not the moment asked for"
 func (c *collection) onlyPast(g *diagnose.Group, swept *sweptGroup) {
 	g.LagReading = diagnose.Reading{Status: diagnose.StatusUnsupported, AsOf: swept.lag.At, Source: srcLag, Error: presentOnly}
 	if len(g.Lag) > 0 {
-		g.LagReading = ok("watcher: "+srcLag, g.Lag[len(g.Lag)-1].At)
+		g.LagReading = outcome.OK("watcher: "+srcLag, g.Lag[len(g.Lag)-1].At)
 	}
 	if len(g.Snapshots) > 0 {
-		g.Reading = ok("watcher: "+swept.describeSource(), g.Snapshots[len(g.Snapshots)-1].Until)
+		g.Reading = outcome.OK("watcher: "+swept.describeSource(), g.Snapshots[len(g.Snapshots)-1].Until)
 		return
 	}
 	if swept.reading.Usable() {
@@ -244,7 +246,7 @@ func appendSnapshot(have []diagnose.GroupSnapshot, s diagnose.GroupSnapshot) []d
 // anything else, so any broker may be asked.
 func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading {
 	for _, b := range c.sweep.brokers {
-		if _, leader, ok := offsetsPartition(c.topo, id); !b.list.OK() && (!ok || leader == b.id) {
+		if _, leader, ok := cluster.FindOffsetsPartition(c.topo, id); !b.list.OK() && (!ok || leader == b.id) {
 			r := b.list
 			r.Error = fmt.Sprintf("broker %d, its coordinator: %s", b.id, r.Error)
 			if !ok {
@@ -253,13 +255,13 @@ func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading 
 			return r
 		}
 	}
-	partition, broker, ok := offsetsPartition(c.topo, id)
-	if c.topo.topics[offsetsTopic] != nil && broker < 0 {
-		return diagnose.Reading{Status: diagnose.StatusUnreachable, AsOf: c.topo.at, Source: srcMetadata,
-			Error: fmt.Sprintf("it has no coordinator: %s-%d has no leader", offsetsTopic, partition)}
+	partition, broker, ok := cluster.FindOffsetsPartition(c.topo, id)
+	if c.topo.Topics[cluster.OffsetsTopic] != nil && broker < 0 {
+		return diagnose.Reading{Status: diagnose.StatusUnreachable, AsOf: c.topo.At, Source: cluster.SrcMetadata,
+			Error: fmt.Sprintf("it has no coordinator: %s-%d has no leader", cluster.OffsetsTopic, partition)}
 	}
-	if !ok && len(c.topo.brokers) > 0 {
-		broker = c.topo.brokers[0].ID
+	if !ok && len(c.topo.Brokers) > 0 {
+		broker = c.topo.Brokers[0].ID
 	}
 	err := c.r.cfg.Kafka.sweeper.checkGroup(ctx, broker, id)
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
@@ -267,8 +269,8 @@ func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading 
 		// Only the coordinator can say that there is no such group. Where an ACL or another hash
 		// hides which broker that is, it may be one that is offline or didn't list its groups.
 		askedCoordinator := ok && !errors.Is(err, kerr.NotCoordinator)
-		if f := kafkaFailure(err, needGroup(id)); askedCoordinator || len(c.topo.absent) > 0 || !c.listsReading().OK() || f.status == diagnose.StatusForbidden {
-			return f.reading(srcDescribe, c.now())
+		if f := outcome.KafkaFailure(err, needGroup(id)); askedCoordinator || len(c.topo.Absent) > 0 || !c.listsReading().OK() || f.Status == diagnose.StatusForbidden {
+			return f.Reading(srcDescribe, c.now())
 		}
 	}
 	return diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.now(), Source: "kafka: ListGroups",
@@ -319,9 +321,9 @@ func (c *collection) beginProgress(ctx context.Context, ids []string) section[*l
 	if len(groups) == 0 {
 		return never[*logEnds](nil)
 	}
-	none := func(failure) *logEnds { return nil }
+	none := func(outcome.Failure) *logEnds { return nil }
 	return begin(c.r, "partitions of the groups", none, func() *logEnds {
-		return c.r.cfg.Kafka.prober.readEnds(ctx, c.topo.without(c.deaf()), groups, c.r.cfg.Watcher.endHistory(), c.now())
+		return c.r.cfg.Kafka.prober.readEnds(ctx, c.topo.Without(c.deaf()), groups, c.r.cfg.Watcher.endHistory(), c.now())
 	})
 }
 
@@ -340,14 +342,14 @@ func (c *collection) sweepTarget(ctx context.Context) *sweep {
 		return nil
 	}
 	g := listedGroup{id: c.q.Target.Group}
-	_, g.coordinator, _ = offsetsPartition(c.topo, g.id)
+	_, g.coordinator, _ = cluster.FindOffsetsPartition(c.topo, g.id)
 	if w := c.r.cfg.Watcher; w != nil {
 		mem, known := w.group(g.id, c.q.At, c.q.At)
-		if g.protocol = mem.protocol; known && c.topo.topics[offsetsTopic] == nil {
+		if g.protocol = mem.protocol; known && c.topo.Topics[cluster.OffsetsTopic] == nil {
 			g.coordinator = mem.coordinator
 		}
 	}
-	if !c.topo.has(g.coordinator) || g.isNewer() {
+	if !c.topo.HasBroker(g.coordinator) || g.isNewer() {
 		return nil
 	}
 
@@ -368,7 +370,7 @@ func (c *collection) sweepTarget(ctx context.Context) *sweep {
 // hasOffsetsTopic reports whether __consumer_offsets is known to exist. Where an ACL hides it, a group that a broker
 // has just listed shows that.
 func (c *collection) hasOffsetsTopic() bool {
-	if c.topo.topics[offsetsTopic] != nil {
+	if c.topo.Topics[cluster.OffsetsTopic] != nil {
 		return true
 	}
 	return c.watcher.OK() && c.r.cfg.Watcher.listsGroup(c.q.Target.Group, c.topo)
@@ -391,11 +393,11 @@ func (c *collection) markCaughtUp(ctx context.Context, groups []diagnose.Group) 
 			}
 		}
 	}
-	atCommit := c.r.cfg.Kafka.client.atMoments(func(tp diagnose.TopicPartition) time.Time { return asked[tp].CommitAt.Add(-inFlight) })
-	marks, _ := askLeaders(ctx, byLeader(c.topo, slices.Collect(maps.Keys(asked))), atCommit, pickMark)
+	atCommit := c.r.cfg.Kafka.client.AtMoments(func(tp diagnose.TopicPartition) time.Time { return asked[tp].CommitAt.Add(-inFlight) })
+	marks, _ := cluster.AskLeaders(ctx, cluster.ByLeader(c.topo, slices.Collect(maps.Keys(asked))), atCommit, cluster.PickMark)
 	for tp, m := range marks {
 		if p := asked[tp]; p != nil {
-			p.CaughtUpAtCommit = m.offset >= 0 && m.offset <= p.Committed
+			p.CaughtUpAtCommit = m.Offset >= 0 && m.Offset <= p.Committed
 		}
 	}
 	return groups

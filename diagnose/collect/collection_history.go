@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 )
 
 func (c *collection) newHistoryReader() *historyReader {
@@ -35,10 +36,10 @@ func (c *collection) beginDepartures(ctx context.Context) section[diagnose.Depar
 		}
 	}
 	if len(brokers) == 0 {
-		return never(diagnose.Departures{Reading: skipped("the offsets topic shows no change of membership")})
+		return never(diagnose.Departures{Reading: outcome.Skipped("the offsets topic shows no change of membership")})
 	}
-	fail := func(f failure) diagnose.Departures {
-		return diagnose.Departures{Reading: f.reading(srcOffsets, c.now())}
+	fail := func(f outcome.Failure) diagnose.Departures {
+		return diagnose.Departures{Reading: f.Reading(srcOffsets, c.now())}
 	}
 	return begin(c.r, "departures", fail, func() diagnose.Departures {
 		s := c.history.scanOffsets(ctx, c.q.sp.from.Add(-departuresMargin), brokers...)

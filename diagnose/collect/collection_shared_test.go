@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"maps"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -15,6 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
@@ -40,14 +41,6 @@ func watchScripted(t *testing.T, o KafkaOptions, run func(context.Context)) (*Ru
 	return r, w
 }
 
-func newLarge(size scriptedkafka.Size, roundTrip time.Duration) *scriptedkafka.Large {
-	ports := make([]int, size.Brokers)
-	for i := range ports {
-		ports[i] = 9092 + i
-	}
-	return scriptedkafka.NewLarge(size, ports, roundTrip)
-}
-
 func askAbout(t *testing.T, r *Runner, group string) diagnose.Evidence {
 	t.Helper()
 	return r.Collect(t.Context(), diagnose.Request{Target: diagnose.Target{Group: group}})
@@ -59,7 +52,7 @@ func TestAGroupCostsNoMoreOnALargerCluster(t *testing.T) {
 	for _, size := range []scriptedkafka.Size{{Brokers: 20, Topics: 50, Groups: 30}, {Brokers: 60, Topics: 500, Groups: 300}} {
 		synctest.Test(t, func(t *testing.T) {
 			size.Uncompacted = time.Minute
-			kafka := newLarge(size, 0)
+			kafka := scriptedkafka.NewLarge(size, kafkatest.Ports(size.Brokers), 0)
 			r, _ := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
 			kafka.TakeUsage()
 			e := askAbout(t, r, kafka.Group(7).ID)
@@ -76,30 +69,9 @@ func TestAGroupCostsNoMoreOnALargerCluster(t *testing.T) {
 	}
 }
 
-func TestAllTopicsAreAskedOfOneBrokerHoweverSlowItIs(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		kafka := newLarge(scriptedkafka.Size{Brokers: 3, Topics: 300}, 1200*time.Millisecond)
-		k, err := NewKafkaWith(KafkaConfig{BootstrapServers: []string{"127.0.0.1:9092"}}, slog.New(slog.DiscardHandler), KafkaOptions{Dialer: kafka.Dial})
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer time.Sleep(time.Minute) // for the answers that are under way
-		defer k.Close()
-		for range 2 {
-			if topo, err := k.client.readTopology(t.Context(), time.Now()); err != nil || topo.partitions != 6050 {
-				t.Fatal(err)
-			}
-			const oneAnswer = 6050 * 42
-			if got := kafka.TakeUsage()[kmsg.Metadata].Bytes; got < oneAnswer || got > oneAnswer*3/2 {
-				t.Errorf("%d bytes, where one answer has about %d", got, oneAnswer)
-			}
-		}
-	})
-}
-
 func TestSlowAnswersMakeNoGroupCostTheCluster(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		kafka := newLarge(scriptedkafka.Size{Brokers: 6, Topics: largePartitions / 20, Groups: 20, Uncompacted: 10 * time.Second}, 0)
+		kafka := scriptedkafka.NewLarge(scriptedkafka.Size{Brokers: 6, Topics: cluster.LargePartitions / 20, Groups: 20, Uncompacted: 10 * time.Second}, kafkatest.Ports(6), 0)
 		r, _ := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
 		defer time.Sleep(time.Minute) // for the answers that are under way
 		defer r.cfg.Kafka.Close()
@@ -112,23 +84,6 @@ func TestSlowAnswersMakeNoGroupCostTheCluster(t *testing.T) {
 			if fast = cmp.Or(fast, bytes); bytes > 2*fast || len(e.Groups) != 1 || !e.Groups[0].LagReading.OK() {
 				t.Errorf("round trips of %s: %d bytes of Metadata against %d, and the groups %+v", roundTrip, bytes, fast, e.Groups)
 			}
-		}
-	})
-}
-
-func TestManyTopicsAreAskedOfOneBrokerHoweverSlowItIs(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		kafka := newLarge(scriptedkafka.Size{Brokers: 3, Topics: 300}, 0)
-		r, _ := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
-		defer time.Sleep(time.Minute) // for the answers that are under way
-		defer r.cfg.Kafka.Close()
-		topo := r.known()
-		kafka.SetRoundTrip(1200 * time.Millisecond)
-		kafka.TakeUsage()
-		confirmed := r.cfg.Kafka.client.confirmTopics(t.Context(), topo, slices.Collect(maps.Keys(topo.topics)))
-		const oneAnswer = 6050 * 42
-		if got := kafka.TakeUsage()[kmsg.Metadata].Bytes; !confirmed || got > oneAnswer*3/2 {
-			t.Errorf("confirmed: %t, with %d bytes, where one answer has about %d", confirmed, got, oneAnswer)
 		}
 	})
 }
@@ -177,7 +132,7 @@ func TestSharingHidesNothingOfAGroup(t *testing.T) {
 func TestHistoryThatIsAskedForOutlastsTheRest(t *testing.T) {
 	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
-		kafka := newLarge(scriptedkafka.Size{Brokers: 3, Topics: 20, Groups: 20, Uncompacted: 30 * time.Minute}, 0)
+		kafka := scriptedkafka.NewLarge(scriptedkafka.Size{Brokers: 3, Topics: 20, Groups: 20, Uncompacted: 30 * time.Minute}, kafkatest.Ports(3), 0)
 		r, w := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
 		fetch := func(group int) int64 {
 			time.Sleep(time.Second)

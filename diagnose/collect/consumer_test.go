@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -17,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
@@ -63,10 +65,10 @@ func recorded848(t *testing.T) []line848 {
 
 // play848 writes the recorded records so that the last is as old as end, and
 // returns the moment of a's loss.
-func (l *offsetsLog) play848(lines []line848, end time.Time) time.Time {
-	l.f.t.Helper()
-	l.f.c.CreateTopic(topic848, 4, nil)
-	id := l.f.topology().topics[topic848].id
+func play848(l *kafkatest.OffsetsLog, lines []line848, end time.Time) time.Time {
+	l.Cluster.T.Helper()
+	l.Cluster.Server.CreateTopic(topic848, 4, nil)
+	id := l.Cluster.Topology().Topics[topic848].ID
 	last := lines[len(lines)-1].ms
 	var lost time.Time
 	for _, x := range lines {
@@ -74,17 +76,17 @@ func (l *offsetsLog) play848(lines []line848, end time.Time) time.Time {
 		if x.value == nil && lost.IsZero() {
 			lost = at
 		}
-		l.write(group848, at, x.key, bytes.ReplaceAll(x.value, []byte(id848), id[:]))
+		l.Write(group848, at, x.key, bytes.ReplaceAll(x.value, []byte(id848), id[:]))
 	}
 	return lost
 }
 
 func TestHistoryOfAConsumerProtocolGroup(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1)
-		log := f.offsetsLog(8)
+		log := f.CreateOffsetsLog(8)
 		now := time.Now()
-		lost := log.play848(recorded848(t), now.Add(-time.Minute))
+		lost := play848(log, recorded848(t), now.Add(-time.Minute))
 		h := f.history(group848, span{now.Add(-10 * time.Minute), now})
 		if !h.OK() || !h.Baseline {
 			t.Errorf("reading %+v, baseline %v", h.Reading, h.Baseline)
@@ -97,7 +99,7 @@ func TestHistoryOfAConsumerProtocolGroup(t *testing.T) {
 		if !after.At.Equal(lost.Truncate(time.Millisecond)) || len(before.Members) != 2 || len(after.Members) != 1 || after.Members[0].ClientID != "b" {
 			t.Errorf("the loss at %v reads %+v after %+v", lost, after, before)
 		}
-		if got, want := after.Members[0].Partitions, []diagnose.TopicPartition{tp(topic848, 0), tp(topic848, 1)}; !slices.Equal(got, want) {
+		if got, want := after.Members[0].Partitions, []diagnose.TopicPartition{kafkatest.TP(topic848, 0), kafkatest.TP(topic848, 1)}; !slices.Equal(got, want) {
 			t.Errorf("b holds %v, want %v under the topic's name", got, want)
 		}
 		if len(h.Commits) == 0 {
@@ -111,46 +113,46 @@ func TestReadingsOfAConsumerProtocolGroup(t *testing.T) {
 	// The batch that drops a begins at 55, the epoch before it at 6.
 	for _, tc := range []struct {
 		name     string
-		setup    func(t *testing.T, l *offsetsLog, now time.Time)
+		setup    func(t *testing.T, l *kafkatest.OffsetsLog, now time.Time)
 		status   diagnose.Status
 		baseline bool
 		text     string
 	}{
-		{"joined hours before the window", func(t *testing.T, l *offsetsLog, now time.Time) {
+		{"joined hours before the window", func(t *testing.T, l *kafkatest.OffsetsLog, now time.Time) {
 			all := recorded848(t)
-			l.play848(all[:27], now.Add(-3*time.Hour))
-			l.commits("other", now.Add(-2*time.Hour), now.Add(-20*time.Minute), 3000)
-			l.play848(all[27:60], now.Add(-time.Minute))
+			play848(l, all[:27], now.Add(-3*time.Hour))
+			l.Commits("other", now.Add(-2*time.Hour), now.Add(-20*time.Minute), 3000)
+			play848(l, all[27:60], now.Add(-time.Minute))
 		}, diagnose.StatusOK, true, ""},
-		{"the log begins after the joins", func(t *testing.T, l *offsetsLog, now time.Time) {
-			l.play848(recorded848(t)[27:60], now.Add(-time.Minute))
+		{"the log begins after the joins", func(t *testing.T, l *kafkatest.OffsetsLog, now time.Time) {
+			play848(l, recorded848(t)[27:60], now.Add(-time.Minute))
 		}, diagnose.StatusPartial, false, "who left is not visible"},
-		{"an epoch is there, the join of the lost member is not", func(t *testing.T, l *offsetsLog, now time.Time) {
-			l.play848(recorded848(t)[6:27], now.Add(-time.Hour))
-			l.play848(recorded848(t)[27:60], now.Add(-time.Minute))
+		{"an epoch is there, the join of the lost member is not", func(t *testing.T, l *kafkatest.OffsetsLog, now time.Time) {
+			play848(l, recorded848(t)[6:27], now.Add(-time.Hour))
+			play848(l, recorded848(t)[27:60], now.Add(-time.Minute))
 		}, diagnose.StatusPartial, true, "the joins of 1 lost members were not found"},
-		{"a value version of the future", func(t *testing.T, l *offsetsLog, now time.Time) {
+		{"a value version of the future", func(t *testing.T, l *kafkatest.OffsetsLog, now time.Time) {
 			lines := recorded848(t)[:27]
 			for i := range lines {
 				if lines[i].key[1] == 8 {
 					lines[i].value[1] = 7
 				}
 			}
-			l.play848(lines, now.Add(-time.Minute))
+			play848(l, lines, now.Add(-time.Minute))
 		}, diagnose.StatusPartial, true, "value version 7 of key type 8 is not known"},
-		{"only value versions of the future", func(t *testing.T, l *offsetsLog, now time.Time) {
+		{"only value versions of the future", func(t *testing.T, l *kafkatest.OffsetsLog, now time.Time) {
 			lines := recorded848(t)[:5]
 			for i := range lines {
 				lines[i].value[1] = 7
 			}
-			l.play848(lines, now.Add(-time.Minute))
+			play848(l, lines, now.Add(-time.Minute))
 		}, diagnose.StatusUnsupported, false, "could not be decoded: value version 7"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			inFakeTime(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := newFake(t, 1)
 				now := time.Now()
-				tc.setup(t, f.offsetsLog(8), now)
+				tc.setup(t, f.CreateOffsetsLog(8), now)
 				h := f.history(group848, span{now.Add(-10 * time.Minute), now})
 				if h.Status != tc.status || h.Baseline != tc.baseline || !strings.Contains(h.Error, tc.text) || tc.text == "" && h.Error != "" {
 					t.Errorf("reading %+v, baseline %v; want %s, %v, %q", h.Reading, h.Baseline, tc.status, tc.baseline, tc.text)
@@ -161,10 +163,10 @@ func TestReadingsOfAConsumerProtocolGroup(t *testing.T) {
 }
 
 func TestScanFindsConsumerProtocolGroups(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1)
 		now := time.Now()
-		f.offsetsLog(8).play848(recorded848(t), now.Add(-time.Minute))
+		play848(f.CreateOffsetsLog(8), recorded848(t), now.Add(-time.Minute))
 		s := f.scan(span{now.Add(-10 * time.Minute), now})
 		if want := []suspect{{group848, 1, false}}; !s.reading.OK() || !slices.Equal(s.suspects, want) {
 			t.Errorf("suspects %+v (%+v), want %+v", s.suspects, s.reading, want)
@@ -175,12 +177,12 @@ func TestScanFindsConsumerProtocolGroups(t *testing.T) {
 // The type that a group is listed with decides which request describes it.
 func TestGroupTypeDecidesTheRequest(t *testing.T) {
 	consumer := func(f *fakeKafka, group string) {
-		f.member(group, "t", kgo.ServerSideBalancer())
-		f.waitStable(group, 1)
+		f.Member(group, "t", kgo.ServerSideBalancer())
+		f.WaitStable(group, 1)
 	}
 	refuse35 := func(f *fakeKafka) {
-		f.c.ControlKey(kmsg.ConsumerGroupDescribe.Int16(), func(kreq kmsg.Request) (kmsg.Response, error, bool) {
-			f.c.KeepControl()
+		f.Server.ControlKey(kmsg.ConsumerGroupDescribe.Int16(), func(kreq kmsg.Request) (kmsg.Response, error, bool) {
+			f.Server.KeepControl()
 			resp := kreq.ResponseKind().(*kmsg.ConsumerGroupDescribeResponse)
 			for _, id := range kreq.(*kmsg.ConsumerGroupDescribeRequest).Groups {
 				g := kmsg.NewConsumerGroupDescribeResponseGroup()
@@ -191,8 +193,8 @@ func TestGroupTypeDecidesTheRequest(t *testing.T) {
 		})
 	}
 	converted := func(f *fakeKafka) {
-		f.c.ControlKey(kmsg.DescribeGroups.Int16(), func(kreq kmsg.Request) (kmsg.Response, error, bool) {
-			f.c.KeepControl()
+		f.Server.ControlKey(kmsg.DescribeGroups.Int16(), func(kreq kmsg.Request) (kmsg.Response, error, bool) {
+			f.Server.KeepControl()
 			resp := kreq.ResponseKind().(*kmsg.DescribeGroupsResponse)
 			for _, id := range kreq.(*kmsg.DescribeGroupsRequest).Groups {
 				g := kmsg.NewDescribeGroupsResponseGroup()
@@ -212,32 +214,32 @@ func TestGroupTypeDecidesTheRequest(t *testing.T) {
 		text              string
 	}{
 		{"4.x, new protocol", nil, func(f *fakeKafka) { consumer(f, "g") }, diagnose.StatusOK, "consumer", 0, 1, ""},
-		{"4.x, classic", nil, func(f *fakeKafka) { f.commit("g", "t", 2, 1) }, diagnose.StatusOK, "classic", 1, 0, ""},
+		{"4.x, classic", nil, func(f *fakeKafka) { f.Commit("g", "t", 2, 1) }, diagnose.StatusOK, "classic", 1, 0, ""},
 		{"4.x, converted between list and describe", nil, func(f *fakeKafka) {
-			f.commit("g", "t", 2, 1)
+			f.Commit("g", "t", 2, 1)
 			converted(f)
 		}, diagnose.StatusPartial, "classic", 1, 0, "of the new protocol by now"},
 		{"3.9, preview of the new protocol", nil, func(f *fakeKafka) {
 			consumer(f, "g")
 			refuse35(f)
 		}, diagnose.StatusUnsupported, "consumer", 0, 1, "cannot describe them"},
-		{"3.9, classic", kversion.V3_9_0(), func(f *fakeKafka) { f.commit("g", "t", 2, 1) }, diagnose.StatusOK, "classic", 1, 0, ""},
-		{"3.7, no types", kversion.V3_7_0(), func(f *fakeKafka) { f.commit("g", "t", 2, 1) }, diagnose.StatusOK, "classic", 1, 0, ""},
+		{"3.9, classic", kversion.V3_9_0(), func(f *fakeKafka) { f.Commit("g", "t", 2, 1) }, diagnose.StatusOK, "classic", 1, 0, ""},
+		{"3.7, no types", kversion.V3_7_0(), func(f *fakeKafka) { f.Commit("g", "t", 2, 1) }, diagnose.StatusOK, "classic", 1, 0, ""},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			inFakeTime(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				opts := []kfake.Opt{kfake.SeedTopics(2, "t")}
 				if tc.versions != nil {
 					opts = append(opts, kfake.MaxVersions(tc.versions))
 				}
 				f := newFake(t, 1, opts...)
 				tc.setup(f)
-				f.calls.reset()
+				f.Calls.Reset()
 				g := f.sweep().groups["g"]
 				if g == nil || g.reading.Status != tc.status || g.protocol != tc.protocol || !strings.Contains(g.reading.Error, tc.text) {
 					t.Fatalf("group %+v", g)
 				}
-				if a, b := f.calls.of(kmsg.DescribeGroups), f.calls.of(kmsg.ConsumerGroupDescribe); a != tc.classic || b != tc.consumer {
+				if a, b := f.Calls.Of(kmsg.DescribeGroups), f.Calls.Of(kmsg.ConsumerGroupDescribe); a != tc.classic || b != tc.consumer {
 					t.Errorf("%d DescribeGroups, %d ConsumerGroupDescribe; want %d, %d", a, b, tc.classic, tc.consumer)
 				}
 			})

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 )
 
 // How old the records are that nobody has read yet: the index of the logs tells, and no
@@ -29,62 +31,56 @@ const datingRounds, datedReaders = 2, 3
 // burstRounds more halve what is left, where those two were far off because records came in a burst.
 const burstRounds = 3
 
-// mark is the first record of a partition at or after a moment.
-type mark struct {
-	offset int64 // -1: none
-	at     time.Time
-}
-
 // unread is a record whose age is looked for: it lies between two records whose times
 // are known.
 type unread struct {
 	groupPartition
 	offset   int64
-	from, to mark
+	from, to cluster.Mark
 	rounds   int
 }
 
 // learn takes the first record at or after a moment.
-func (u *unread) learn(m mark, at time.Time) {
+func (u *unread) learn(m cluster.Mark, at time.Time) {
 	switch {
-	case m.at.IsZero(): // not answered
-	case m.offset == u.offset:
+	case m.At.IsZero(): // not answered
+	case m.Offset == u.offset:
 		u.from, u.to = m, m
-	case m.offset < 0 || m.offset > u.offset:
-		if at.Before(u.to.at) {
-			u.to = mark{max(m.offset, u.offset+1), at}
+	case m.Offset < 0 || m.Offset > u.offset:
+		if at.Before(u.to.At) {
+			u.to = cluster.Mark{max(m.Offset, u.offset+1), at}
 		}
-	case m.at.After(u.from.at) && !m.at.After(u.to.at):
+	case m.At.After(u.from.At) && !m.At.After(u.to.At):
 		u.from = m
 	}
 }
 
 // doubt is what a person would not notice.
 func (u *unread) doubt(now time.Time) time.Duration {
-	return max(15*time.Second, now.Sub(u.to.at)/20)
+	return max(15*time.Second, now.Sub(u.to.At)/20)
 }
 
 func (u *unread) vague(now time.Time) bool {
-	return u.from.at.IsZero() || u.to.at.Sub(u.from.at) > u.doubt(now)
+	return u.from.At.IsZero() || u.to.At.Sub(u.from.At) > u.doubt(now)
 }
 
 // wantsRound reports whether another request is worth it.
 func (u *unread) wantsRound(now time.Time) bool {
-	farOff := !u.from.at.IsZero() && u.to.at.Sub(u.from.at) > 3*u.doubt(now)
+	farOff := !u.from.At.IsZero() && u.to.At.Sub(u.from.At) > 3*u.doubt(now)
 	return u.rounds < datingRounds && u.vague(now) || u.rounds < datingRounds+burstRounds && farOff
 }
 
 // guess is the next moment to look at: where the record lies if they came at a steady pace,
 // a little later or earlier, so that two rounds close in on it from both sides.
 func (u *unread) guess(now time.Time, later bool) time.Time {
-	if u.from.at.IsZero() {
-		return u.to.at.Add(-9 * max(time.Minute, now.Sub(u.to.at)))
+	if u.from.At.IsZero() {
+		return u.to.At.Add(-9 * max(time.Minute, now.Sub(u.to.At)))
 	}
-	span := u.to.at.Sub(u.from.at)
+	span := u.to.At.Sub(u.from.At)
 	if u.rounds >= datingRounds {
-		return u.from.at.Add(span / 2)
+		return u.from.At.Add(span / 2)
 	}
-	at := u.from.at.Add(time.Duration(float64(span) * float64(u.offset-u.from.offset) / float64(max(1, u.to.offset-u.from.offset))))
+	at := u.from.At.Add(time.Duration(float64(span) * float64(u.offset-u.from.Offset) / float64(max(1, u.to.Offset-u.from.Offset))))
 	edge := u.doubt(now) / 3
 	if later {
 		at = at.Add(edge)
@@ -92,17 +88,17 @@ func (u *unread) guess(now time.Time, later bool) time.Time {
 		at = at.Add(-edge)
 	}
 	// Never outside, or nothing is learnt.
-	if least := u.from.at.Add(span / 20); at.Before(least) {
+	if least := u.from.At.Add(span / 20); at.Before(least) {
 		return least
 	}
-	if most := u.to.at.Add(-span / 20); at.After(most) {
+	if most := u.to.At.Add(-span / 20); at.After(most) {
 		return most
 	}
 	return at
 }
 
 // closeIn narrows the doubt for all partitions at once, round by round.
-func (pr *prober) closeIn(ctx context.Context, topo *topology, open []*unread, now time.Time) {
+func (pr *prober) closeIn(ctx context.Context, topo *cluster.Topology, open []*unread, now time.Time) {
 	for range datingRounds * datedReaders {
 		asks := pickUnread(open, now)
 		if len(asks) == 0 { // every group has had its turn
@@ -116,7 +112,7 @@ func (pr *prober) closeIn(ctx context.Context, topo *topology, open []*unread, n
 			next[tp] = u.guess(now, u.rounds%2 == 0)
 			u.rounds++
 		}
-		found, _ := askLeaders(ctx, byLeader(topo, slices.Collect(maps.Keys(asks))), pr.client.atMoments(func(tp diagnose.TopicPartition) time.Time { return next[tp] }), pickMark)
+		found, _ := cluster.AskLeaders(ctx, cluster.ByLeader(topo, slices.Collect(maps.Keys(asks))), pr.client.AtMoments(func(tp diagnose.TopicPartition) time.Time { return next[tp] }), cluster.PickMark)
 		for _, u := range open {
 			if m, ok := found[u.TopicPartition]; ok {
 				u.learn(m, next[u.TopicPartition])
@@ -142,22 +138,22 @@ func pickFirst(open []*unread, wanted func(*unread) bool) map[diagnose.TopicPart
 }
 
 // dateWaiting bounds the age of what waits for each group without members.
-func (pr *prober) dateWaiting(ctx context.Context, topo *topology, groups []*sweptGroup, now time.Time) map[string][]*unread {
+func (pr *prober) dateWaiting(ctx context.Context, topo *cluster.Topology, groups []*sweptGroup, now time.Time) map[string][]*unread {
 	out := map[string][]*unread{}
 	var all []diagnose.TopicPartition
 	for _, g := range groups {
 		for _, c := range g.commits {
 			if c.end > c.offset && len(all) < maxDated {
-				out[g.id] = append(out[g.id], &unread{groupPartition: groupPartition{g.id, c.TopicPartition}, offset: c.offset, to: mark{c.end, now}})
+				out[g.id] = append(out[g.id], &unread{groupPartition: groupPartition{g.id, c.TopicPartition}, offset: c.offset, to: cluster.Mark{c.end, now}})
 				all = append(all, c.TopicPartition)
 			}
 		}
 	}
-	parts := byLeader(topo, all)
-	marks := make([]map[diagnose.TopicPartition]mark, len(ages))
-	var wg together
+	parts := cluster.ByLeader(topo, all)
+	marks := make([]map[diagnose.TopicPartition]cluster.Mark, len(ages))
+	var wg source.Group
 	for i, age := range ages {
-		wg.Go(func() { marks[i] = pr.client.marksAt(ctx, parts, now.Add(-age)) })
+		wg.Go(func() { marks[i] = pr.client.MarksAt(ctx, parts, now.Add(-age)) })
 	}
 	wg.Wait()
 	for _, open := range out {
@@ -175,8 +171,8 @@ func (pr *prober) dateWaiting(ctx context.Context, topo *topology, groups []*swe
 func oldest(all []*unread, now time.Time) time.Time {
 	var at time.Time
 	for _, u := range all {
-		if known := !u.from.at.IsZero() || u.to.at.Before(now); known && (at.IsZero() || u.to.at.Before(at)) {
-			at = u.to.at
+		if known := !u.from.At.IsZero() || u.to.At.Before(now); known && (at.IsZero() || u.to.At.Before(at)) {
+			at = u.to.At
 		}
 	}
 	return at

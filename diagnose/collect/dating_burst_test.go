@@ -3,6 +3,8 @@ package collect
 import (
 	"testing"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 )
 
 func TestARecordIsDatedInFewRoundsAndInABurstToo(t *testing.T) {
@@ -10,11 +12,11 @@ func TestARecordIsDatedInFewRoundsAndInABurstToo(t *testing.T) {
 	now, written := start.Add(450*time.Second), start.Add(56*time.Second)
 	for burst, most := range map[int64]int{0: datingRounds, 400: datingRounds + burstRounds} {
 		// A record comes every 4 s, and the burst with the one at offset 14.
-		firstAfter := func(at time.Time) mark {
+		firstAfter := func(at time.Time) cluster.Mark {
 			n := int64((at.Sub(start) + 4*time.Second - 1) / (4 * time.Second))
-			m := mark{n, start.Add(time.Duration(n) * 4 * time.Second)}
-			if m.at.After(written) {
-				m.offset += burst
+			m := cluster.Mark{n, start.Add(time.Duration(n) * 4 * time.Second)}
+			if m.At.After(written) {
+				m.Offset += burst
 			}
 			return m
 		}
@@ -23,7 +25,7 @@ func TestARecordIsDatedInFewRoundsAndInABurstToo(t *testing.T) {
 			at := u.guess(now, u.rounds%2 == 0)
 			u.learn(firstAfter(at), at)
 		}
-		if late := u.to.at.Sub(written); late < 0 || late > time.Minute || u.rounds > most {
+		if late := u.to.At.Sub(written); late < 0 || late > time.Minute || u.rounds > most {
 			t.Errorf("with a burst of %d it is dated %v late, after %d rounds", burst, late, u.rounds)
 		}
 	}

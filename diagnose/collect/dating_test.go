@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 )
 
 func TestGroupsOfOnePartitionAreDatedInTurn(t *testing.T) {
 	now, orders := time.Unix(1_800_000_000, 0), diagnose.TopicPartition{Topic: "orders"}
 	var open []*unread
 	for group, offset := range map[string]int64{"healthy": 690, "stuck": 106, "hung": 191} {
-		open = append(open, &unread{groupPartition: groupPartition{group, orders}, offset: offset, from: mark{0, now.Add(-10 * time.Minute)}, to: mark{700, now}})
+		open = append(open, &unread{groupPartition: groupPartition{group, orders}, offset: offset, from: cluster.Mark{0, now.Add(-10 * time.Minute)}, to: cluster.Mark{700, now}})
 	}
 	var asked []int64
 	for u := pickUnread(open, now)[orders]; u != nil; u = pickUnread(open, now)[orders] {

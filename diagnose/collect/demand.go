@@ -9,13 +9,15 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // demandInput is what the demand for fetch sessions follows from.
 type demandInput struct {
-	topo *topology
+	topo *cluster.Topology
 	// groups are all described groups of the cluster.
 	groups map[string]*sweptGroup
 	// fetchers is num.replica.fetchers by follower; a broker that is not in the
@@ -42,12 +44,12 @@ const maxByGroup = 10
 // leader.
 func demand(in demandInput) map[int32]diagnose.Demand {
 	members := membersByBroker(in)
-	preferred := membersByLeader(in, in.topo.preferredLeader)
+	preferred := membersByLeader(in, in.topo.PreferredLeader)
 	followers := followersByBroker(in)
 	clients, hosts := namedByBroker(in, clientFamily), namedByBroker(in, func(m diagnose.Member) string { return m.Host })
 	base := groupsReading(in.groups)
 	out := map[int32]diagnose.Demand{}
-	for _, b := range in.topo.brokers {
+	for _, b := range in.topo.Brokers {
 		d := diagnose.Demand{Reading: base, Followers: followers[b.ID], Connections: -1}
 		if n, ok := in.connections[b.ID]; ok {
 			d.Connections = n
@@ -78,7 +80,7 @@ func sumMembers(byGroup map[string]int) int {
 // partition led there, leaving out those whose member id betrays a library
 // without sessions.
 func membersByBroker(in demandInput) map[int32]map[string]int {
-	return membersByLeader(in, in.topo.leader)
+	return membersByLeader(in, in.topo.Leader)
 }
 
 func membersByLeader(in demandInput, leader func(diagnose.TopicPartition) int32) map[int32]map[string]int {
@@ -123,11 +125,11 @@ func sessionlessID(memberID string) bool {
 func followersByBroker(in demandInput) map[int32]int {
 	type pair struct{ leader, follower int32 }
 	parts := map[pair]int{}
-	for _, t := range in.topo.topics {
-		for _, p := range t.parts {
-			for _, r := range p.replicas {
-				if r != p.leader && p.leader >= 0 && in.topo.has(r) {
-					parts[pair{p.leader, r}]++
+	for _, t := range in.topo.Topics {
+		for _, p := range t.Partitions {
+			for _, r := range p.Replicas {
+				if r != p.Leader && p.Leader >= 0 && in.topo.HasBroker(r) {
+					parts[pair{p.Leader, r}]++
 				}
 			}
 		}
@@ -167,7 +169,7 @@ func namedByBroker(in demandInput, name func(diagnose.Member) string) map[int32]
 			if who == "" || sessionlessID(m.ID) {
 				continue
 			}
-			for _, b := range leadersOf(m, in.topo.leader) {
+			for _, b := range leadersOf(m, in.topo.Leader) {
 				if out[b] == nil {
 					out[b] = map[string]*diagnose.NamedDemand{}
 				}
@@ -256,7 +258,7 @@ func groupsReading(groups map[string]*sweptGroup) diagnose.Reading {
 	}
 	if hidden > 0 {
 		why = append(why, say.Plural(hidden, "group", "groups")+" with topics that are not visible")
-		r.Hint = adviseACL("Describe on all topics")
+		r.Hint = outcome.AdviseACL("Describe on all topics")
 	}
 	if len(why) > 0 {
 		r.Status, r.Error = diagnose.StatusPartial, strings.Join(why, "; ")

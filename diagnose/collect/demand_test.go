@@ -7,18 +7,20 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 )
 
 // demandCase is a cluster of brokers 1, 2, 3 where topic t has partitions
 // 0 (leader 1, follower 2), 1 (leader 1, followers 2 and 3) and 2 (leader 2,
 // follower 4, which is down).
-func demandTopology() *topology {
-	part := func(leader int32, replicas ...int32) partInfo { return partInfo{leader, replicas} }
-	return &topology{
-		brokers: []BrokerInfo{{ID: 1}, {ID: 2}, {ID: 3}},
-		topics: map[string]*topicInfo{
-			"t":    {parts: []partInfo{part(1, 1, 2), part(1, 1, 2, 3), part(2, 2, 4)}},
-			"dead": {parts: []partInfo{part(-1, 1, 2)}},
+func demandTopology() *cluster.Topology {
+	part := func(leader int32, replicas ...int32) cluster.Partition { return cluster.Partition{leader, replicas} }
+	return &cluster.Topology{
+		Brokers: []cluster.Broker{{ID: 1}, {ID: 2}, {ID: 3}},
+		Topics: map[string]*cluster.Topic{
+			"t":    {Partitions: []cluster.Partition{part(1, 1, 2), part(1, 1, 2, 3), part(2, 2, 4)}},
+			"dead": {Partitions: []cluster.Partition{part(-1, 1, 2)}},
 		},
 	}
 }
@@ -30,7 +32,7 @@ func groupOf(members ...diagnose.Member) *sweptGroup {
 func on(id string, parts ...int32) diagnose.Member {
 	m := diagnose.Member{ID: id}
 	for _, p := range parts {
-		m.Partitions = append(m.Partitions, tp("t", p))
+		m.Partitions = append(m.Partitions, kafkatest.TP("t", p))
 	}
 	return m
 }
@@ -60,8 +62,8 @@ func TestDemand(t *testing.T) {
 
 func TestDemandFollowsThePreferredLeaders(t *testing.T) {
 	topo := demandTopology()
-	for _, topic := range topo.topics {
-		topic.parts[0].leader = 2 // broker 1 has restarted
+	for _, topic := range topo.Topics {
+		topic.Partitions[0].Leader = 2 // broker 1 has restarted
 	}
 	groups := map[string]*sweptGroup{"a": groupOf(on("a-1", 0), on("a-2", 0), on("a-3", 2))}
 

@@ -2,6 +2,7 @@ package collect
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -11,14 +12,14 @@ import (
 )
 
 func TestEpisodesOfAWatcher(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(4, "t"))
-		f.produce("t", 4, 10)
-		f.commit("orders", "t", 4, 3)
-		f.member("orders", "t", kgo.DisableAutoCommit())
-		f.waitStable("orders", 1)
-		victim := f.member("orders", "t", kgo.ClientID("victim"), kgo.DisableAutoCommit())
-		f.waitStable("orders", 2)
+		f.Produce("t", 4, 10)
+		f.Commit("orders", "t", 4, 3)
+		f.Member("orders", "t", kgo.DisableAutoCommit())
+		f.WaitStable("orders", 1)
+		victim := f.Member("orders", "t", kgo.ClientID("victim"), kgo.DisableAutoCommit())
+		f.WaitStable("orders", 2)
 		w := f.watch(WatcherConfig{})
 		time.Sleep(2 * time.Minute)
 		if got := w.Spells(); len(got) != 0 {

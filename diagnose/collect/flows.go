@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/topicwatch"
@@ -46,10 +48,10 @@ func (c *collection) comparesWrites() bool {
 
 func (c *collection) beginFlows(ctx context.Context) section[flowsResult] {
 	if !c.comparesWrites() {
-		return never(flowsResult{reading: skipped("not needed for this question")})
+		return never(flowsResult{reading: outcome.Skipped("not needed for this question")})
 	}
-	topics, topo := c.listComparedTopics(), c.topo.without(c.deaf())
-	fail := func(f failure) flowsResult { return flowsResult{reading: f.reading(srcFlows, c.now())} }
+	topics, topo := c.listComparedTopics(), c.topo.Without(c.deaf())
+	fail := func(f outcome.Failure) flowsResult { return flowsResult{reading: f.Reading(srcFlows, c.now())} }
 	return begin(c.r, "topics' writes", fail, func() flowsResult {
 		ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget*2/3)
 		defer cancel()
@@ -74,22 +76,22 @@ func (c *collection) listComparedTopics() []string {
 		}
 	}
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(topics)), func(name string) bool {
-		info, w := c.topo.topics[name], c.r.cfg.Watcher
+		info, w := c.topo.Topics[name], c.r.cfg.Watcher
 		return info == nil || name != t.Topic && w != nil && w.isTopicIgnored(name) ||
-			t.Broker != nil && !slices.ContainsFunc(info.parts, func(p partInfo) bool { return p.leader == *t.Broker })
+			t.Broker != nil && !slices.ContainsFunc(info.Partitions, func(p cluster.Partition) bool { return p.Leader == *t.Broker })
 	})
 }
 
-func (c *collection) readFlows(ctx context.Context, topo *topology, topics []string) flowsResult {
+func (c *collection) readFlows(ctx context.Context, topo *cluster.Topology, topics []string) flowsResult {
 	now, observed := c.now(), c.r.cfg.Watcher.listTopicEnds(topics)
-	out, unread, room := flowsResult{reading: ok(srcFlows, now)}, 0, maxScreened
+	out, unread, room := flowsResult{reading: outcome.OK(srcFlows, now)}, 0, maxScreened
 	topics = slices.DeleteFunc(topics, func(name string) bool {
 		if ends := observed[name]; name != c.q.Target.Topic && len(ends) > 0 && now.Sub(ends[0].T) >= watchedEnough {
 			if _, fell := topicwatch.FindFall(ends); !fell {
 				return true
 			}
 		}
-		if room -= len(topo.topics[name].parts); room < 0 && name != c.q.Target.Topic {
+		if room -= len(topo.Topics[name].Partitions); room < 0 && name != c.q.Target.Topic {
 			unread++
 			return true
 		}
@@ -131,7 +133,7 @@ func (c *collection) readFlows(ctx context.Context, topo *topology, topics []str
 	}
 	logs.addPrecedents(ctx, out.flows, falls)
 	logs.markMisdated(ctx, out.flows, now)
-	if out.reading = took(out.reading, now, c.now()); unread > 0 {
+	if out.reading = outcome.Took(out.reading, now, c.now()); unread > 0 {
 		out.reading.Status, out.reading.Error = diagnose.StatusPartial, say.Plural(unread, "topic", "topics")+" could not be looked up"
 	}
 	return out

@@ -10,6 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
@@ -56,7 +58,7 @@ const maxUnseen = 2000
 // The error code is that of a missing group.
 const notClassic = "is not a classic group."
 
-func (g *sweptGroup) takeDescription(d description, topo *topology, at time.Time) {
+func (g *sweptGroup) takeDescription(d description, topo *cluster.Topology, at time.Time) {
 	switch d.protocol {
 	case protocolConsumer:
 		g.takeConsumerDescription(d, at)
@@ -69,7 +71,7 @@ func (g *sweptGroup) takeDescription(d description, topo *topology, at time.Time
 	}
 }
 
-func (g *sweptGroup) takeClassicDescription(d description, topo *topology, at time.Time) {
+func (g *sweptGroup) takeClassicDescription(d description, topo *cluster.Topology, at time.Time) {
 	partial := func(why string) diagnose.Reading {
 		return diagnose.Reading{Status: diagnose.StatusPartial, AsOf: at, Source: srcDescribe, Error: why}
 	}
@@ -87,19 +89,19 @@ func (g *sweptGroup) takeClassicDescription(d description, topo *topology, at ti
 		return
 	}
 
-	g.reading = ok(srcDescribe, at)
+	g.reading = outcome.OK(srcDescribe, at)
 	g.protocol = protocolClassic
 	if d.protocolType != "" {
 		g.protocolType = d.protocolType
 	}
 
 	// A client writes the assignment and no broker checks it. So keep the cluster's partitions, and a few more.
-	g.takeMembers(d, topo.partitions+maxUnseen, at)
+	g.takeMembers(d, topo.PartitionCount+maxUnseen, at)
 }
 
 func (g *sweptGroup) takeConsumerDescription(d description, at time.Time) {
 	if d.err == nil {
-		g.reading = ok(srcConsumer, at)
+		g.reading = outcome.OK(srcConsumer, at)
 		g.takeMembers(d, math.MaxInt, at)
 		return
 	}
@@ -108,11 +110,11 @@ func (g *sweptGroup) takeConsumerDescription(d description, at time.Time) {
 	switch {
 	case errors.Is(d.err, kerr.TopicAuthorizationFailed):
 		// The broker refuses the whole group when one of its topics may not be described, and does not say which.
-		g.reading.Hint = adviseACL("Describe on every topic that the group subscribes to")
+		g.reading.Hint = outcome.AdviseACL("Describe on every topic that the group subscribes to")
 	case errors.Is(d.err, kerr.UnsupportedVersion):
 		// Measured on 3.9.2, where the new protocol is a preview.
 		g.reading.Error = "this broker lists groups of the new protocol (KIP-848) and cannot describe them"
-		g.reading.Hint = "the group's records in " + offsetsTopic + " and the watcher's memory are what is left; Kafka 4.0 can"
+		g.reading.Hint = "the group's records in " + cluster.OffsetsTopic + " and the watcher's memory are what is left; Kafka 4.0 can"
 	}
 }
 
@@ -122,7 +124,7 @@ func (g *sweptGroup) takeShareDescription(d description, at time.Time) {
 		return
 	}
 
-	g.reading = ok(srcShare, at)
+	g.reading = outcome.OK(srcShare, at)
 	g.takeMembers(d, math.MaxInt, at)
 }
 
@@ -130,12 +132,12 @@ func (g *sweptGroup) takeStreamsDescription(d description, at time.Time) {
 	if d.err != nil {
 		g.reading = g.goneOr(d.err, at)
 		if errors.Is(d.err, kerr.TopicAuthorizationFailed) {
-			g.reading.Hint = adviseACL("Describe on every topic of the application")
+			g.reading.Hint = outcome.AdviseACL("Describe on every topic of the application")
 		}
 		return
 	}
 
-	g.reading = ok(srcStreams, at)
+	g.reading = outcome.OK(srcStreams, at)
 	g.streams = d.streams
 	g.takeMembers(d, math.MaxInt, at)
 }
@@ -182,7 +184,7 @@ func listAssigned(assignment []topicPartitions, most int) (kept []diagnose.Topic
 		}
 	}
 
-	sortPartitions(kept)
+	cluster.SortPartitions(kept)
 	return kept, all - len(kept)
 }
 
@@ -201,7 +203,7 @@ func (g *sweptGroup) goneOr(err error, at time.Time) diagnose.Reading {
 	if errors.Is(err, kerr.GroupIDNotFound) {
 		return diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: at, Source: g.describeSource(), Error: "the group no longer exists"}
 	}
-	return kafkaFailure(err, needGroup(g.id)).reading(g.describeSource(), at)
+	return outcome.KafkaFailure(err, needGroup(g.id)).Reading(g.describeSource(), at)
 }
 
 // readMemberHost drops an address that names no host: Azure Event Hubs gives 0.0.0.0 for every member.

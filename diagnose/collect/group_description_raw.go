@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 )
 
 func decodeClassicGroup(in *kmsg.DescribeGroupsResponseGroup) description {
@@ -57,7 +58,7 @@ func listClassicAssignment(assignment *kmsg.ConsumerMemberAssignment) []topicPar
 	return topics
 }
 
-func decodeConsumerGroup(in *kmsg.ConsumerGroupDescribeResponseGroup, topo *topology) description {
+func decodeConsumerGroup(in *kmsg.ConsumerGroupDescribeResponseGroup, topo *cluster.Topology) description {
 	d := description{
 		protocol: protocolConsumer,
 		err:      kerr.ErrorForCode(in.ErrorCode),
@@ -77,7 +78,7 @@ func decodeConsumerGroup(in *kmsg.ConsumerGroupDescribeResponseGroup, topo *topo
 			byPattern:       orEmpty(m.SubscribedTopicRegex) != "",
 		}
 		for _, t := range m.Assignment.TopicPartitions {
-			name := cmp.Or(t.Topic, topo.names[t.TopicID])
+			name := cmp.Or(t.Topic, topo.TopicNames[t.TopicID])
 			member.assignment = append(member.assignment, topicPartitions{topic: name, partitions: t.Partitions})
 		}
 		d.members = append(d.members, member)
@@ -108,7 +109,7 @@ func decodeShareGroup(in *kmsg.ShareGroupDescribeResponseGroup) description {
 	return d
 }
 
-func decodeStreamsGroup(in *kmsg.StreamsGroupDescribeResponseGroup, topo *topology) description {
+func decodeStreamsGroup(in *kmsg.StreamsGroupDescribeResponseGroup, topo *cluster.Topology) description {
 	d := description{
 		protocol: protocolStreams,
 		err:      kerr.ErrorForCode(in.ErrorCode),
@@ -120,7 +121,7 @@ func decodeStreamsGroup(in *kmsg.StreamsGroupDescribeResponseGroup, topo *topolo
 	}
 
 	if in.Topology != nil {
-		d.streams = streamsTopics(in.Topology.Subtopologies, topo.count)
+		d.streams = streamsTopics(in.Topology.Subtopologies, topo.CountPartitions)
 	}
 	reads := map[string][]string{} // topics by subtopology
 	for _, t := range d.streams {
@@ -139,7 +140,7 @@ func decodeStreamsGroup(in *kmsg.StreamsGroupDescribeResponseGroup, topo *topolo
 }
 
 // decodeCommits needs the topology, as topics come as ids from version 10 on.
-func decodeCommits(in *kmsg.OffsetFetchResponseGroup, topo *topology) groupOffsets {
+func decodeCommits(in *kmsg.OffsetFetchResponseGroup, topo *cluster.Topology) groupOffsets {
 	if err := kerr.ErrorForCode(in.ErrorCode); err != nil {
 		return groupOffsets{err: err}
 	}
@@ -151,7 +152,7 @@ func decodeCommits(in *kmsg.OffsetFetchResponseGroup, topo *topology) groupOffse
 
 	o := groupOffsets{commits: make([]committed, 0, partitions)}
 	for _, t := range in.Topics {
-		name := cmp.Or(t.Topic, topo.names[t.TopicID])
+		name := cmp.Or(t.Topic, topo.TopicNames[t.TopicID])
 		for _, p := range t.Partitions {
 			o.addCommit(diagnose.TopicPartition{Topic: name, Partition: p.Partition}, p.Offset, kerr.ErrorForCode(p.ErrorCode))
 		}

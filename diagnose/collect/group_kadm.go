@@ -11,6 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 )
 
 // The group that a diagnosis is about is read through kadm. kadm also talks to other brokers than the coordinator,
@@ -34,7 +36,7 @@ func (a subjectAnswers) hasOffsetsOf(id string) bool {
 func (sw *sweeper) readSubject(ctx context.Context, g listedGroup) subjectAnswers {
 	answers := subjectAnswers{id: g.id}
 
-	var wg together
+	var wg source.Group
 	wg.Go(func() { answers.description = sw.describeSubject(ctx, g) })
 	wg.Go(func() {
 		if g.protocol == protocolShare {
@@ -115,7 +117,7 @@ func (sw *sweeper) readShareOffsets(ctx context.Context, id string) *groupOffset
 	return new(convertShareOffsets(answer.Offsets))
 }
 
-func (g *sweptGroup) takeSubjectAnswers(answers subjectAnswers, topo *topology, at time.Time) {
+func (g *sweptGroup) takeSubjectAnswers(answers subjectAnswers, topo *cluster.Topology, at time.Time) {
 	if answers.description != nil {
 		g.takeDescription(*answers.description, topo, at)
 	}

@@ -15,6 +15,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
 
@@ -35,7 +38,7 @@ func newGroupOfEachProtocol() (*scriptedkafka.Cluster, map[string]*scriptedkafka
 func connectScripted(t *testing.T, kafka *scriptedkafka.Cluster, hooks ...kgo.Hook) *Kafka {
 	t.Helper()
 
-	k, err := NewKafkaWith(KafkaConfig{BootstrapServers: []string{"127.0.0.1:9092"}}, quiet(), KafkaOptions{Dialer: kafka.Dial, Hooks: hooks})
+	k, err := NewKafkaWith(KafkaConfig{BootstrapServers: []string{"127.0.0.1:9092"}}, kafkatest.Quiet(), KafkaOptions{Dialer: kafka.Dial, Hooks: hooks})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,7 +52,7 @@ func TestKadmReadsAGroupAsTheSweepDoes(t *testing.T) {
 		k := connectScripted(t, kafka)
 		go kafka.Run(t.Context())
 
-		topo, err := k.client.readTopology(t.Context(), time.Now())
+		topo, err := k.client.ReadTopology(t.Context(), time.Now())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -106,14 +109,14 @@ func TestKadmReadsAGroupAsTheSweepDoes(t *testing.T) {
 func TestDiagnosisReadsItsGroupThroughKadm(t *testing.T) {
 	for _, setup := range []struct{ watcher, offsetsVisible bool }{{false, false}, {false, true}, {true, false}, {true, true}} {
 		t.Run(fmt.Sprintf("%+v", setup), func(t *testing.T) {
-			inFakeTime(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := newFake(t, 3, kfake.SeedTopics(4, "t"))
 				if setup.offsetsVisible {
-					f.offsetsLog(4)
+					f.CreateOffsetsLog(4)
 				}
-				f.commit("orders", "t", 4, 0)
-				f.member("orders", "t")
-				f.waitStable("orders", 1)
+				f.Commit("orders", "t", 4, 0)
+				f.Member("orders", "t")
+				f.WaitStable("orders", 1)
 
 				var w *Watcher
 				if setup.watcher {
@@ -122,7 +125,7 @@ func TestDiagnosisReadsItsGroupThroughKadm(t *testing.T) {
 				}
 
 				describedByKadm := make(chan struct{}, 10)
-				f.c.ControlKey(kmsg.DescribeGroups.Int16(), func(req kmsg.Request) (kmsg.Response, error, bool) {
+				f.Server.ControlKey(kmsg.DescribeGroups.Int16(), func(req kmsg.Request) (kmsg.Response, error, bool) {
 					if req.(*kmsg.DescribeGroupsRequest).IncludeAuthorizedOperations {
 						describedByKadm <- struct{}{}
 					}
@@ -145,13 +148,13 @@ func TestDiagnosisReadsItsGroupThroughKadm(t *testing.T) {
 
 // FindCoordinator makes a broker create __consumer_offsets, or __transaction_state.
 func TestNoLookupCreatesAnInternalTopic(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 2, kfake.SeedTopics(4, "t"))
-		f.commit("deleted", "t", 4, 0)
+		f.Commit("deleted", "t", 4, 0)
 
 		w := f.watch(WatcherConfig{})
 		time.Sleep(time.Minute)
-		if _, err := kadm.NewClient(f.admin).DeleteGroup(f.ctx(), "deleted"); err != nil {
+		if _, err := kadm.NewClient(f.Admin).DeleteGroup(f.Ctx(), "deleted"); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(15 * time.Second)
@@ -167,7 +170,7 @@ func TestNoLookupCreatesAnInternalTopic(t *testing.T) {
 			}
 		}
 
-		if n := f.calls.of(kmsg.FindCoordinator); n > 0 {
+		if n := f.Calls.Of(kmsg.FindCoordinator); n > 0 {
 			t.Errorf("%d lookups on a cluster without groups", n)
 		}
 	})
@@ -203,24 +206,24 @@ func TestFrozenBrokerHidesNothingThatKadmReads(t *testing.T) {
 		kafka := scriptedkafka.New("127.0.0.1", 9092, 2)
 		frozen := kafka.AddBroker()
 		kafka.CreateTopic("events", 2, 5)
-		for _, id := range names(12) {
+		for _, id := range kafkatest.GroupNames(12) {
 			kafka.AddGroup(id, "events", 1, 2, time.Now())
 		}
 
 		k := connectScripted(t, kafka)
-		topo, err := k.client.readTopology(t.Context(), time.Now())
+		topo, err := k.client.ReadTopology(t.Context(), time.Now())
 		if err != nil {
 			t.Fatal(err)
 		}
 		frozen.Mute(true)
 
 		delayed := 0
-		for _, id := range names(12) {
+		for _, id := range kafkatest.GroupNames(12) {
 			want := everything()
 			want.subject = id
 
 			start := time.Now()
-			s := k.sweeper.sweepOne(t.Context(), topo, listedGroup{id: id, coordinator: 1}, want, ok("watcher", start), time.Now)
+			s := k.sweeper.sweepOne(t.Context(), topo, listedGroup{id: id, coordinator: 1}, want, outcome.OK("watcher", start), time.Now)
 			if g := s.groups[id]; !g.reading.OK() || !g.lagReading.OK() || len(g.commits) != 2 {
 				t.Errorf("%s is %+v", id, g)
 			}
@@ -255,30 +258,30 @@ func TestProducersOfOneTopicOrLeaderHideNoOther(t *testing.T) {
 	}{
 		"nothing is wrong": {
 			breakOne: func(*fakeKafka) {},
-			want:     []diagnose.TopicPartition{tp("a", 0), tp("a", 1), tp("b", 0), tp("b", 1)},
+			want:     []diagnose.TopicPartition{kafkatest.TP("a", 0), kafkatest.TP("a", 1), kafkatest.TP("b", 0), kafkatest.TP("b", 1)},
 		},
 		"a topic is denied": {
 			breakOne: func(f *fakeKafka) {
-				f.c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeProducers}, Topic: "a", Err: kerr.TopicAuthorizationFailed, Count: -1})
+				f.Server.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeProducers}, Topic: "a", Err: kerr.TopicAuthorizationFailed, Count: -1})
 			},
-			want: []diagnose.TopicPartition{tp("b", 0), tp("b", 1)},
+			want: []diagnose.TopicPartition{kafkatest.TP("b", 0), kafkatest.TP("b", 1)},
 		},
 		"a leader is frozen": {
-			breakOne: func(f *fakeKafka) { f.setRoute(1, routeHangs) },
-			want:     []diagnose.TopicPartition{tp("a", 0), tp("b", 0)},
+			breakOne: func(f *fakeKafka) { f.SetRoute(1, kafkatest.RouteHangs) },
+			want:     []diagnose.TopicPartition{kafkatest.TP("a", 0), kafkatest.TP("b", 0)},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inFakeTime(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := newFake(t, 2, kfake.SeedTopics(2, "a", "b"))
-				all := []diagnose.TopicPartition{tp("a", 0), tp("a", 1), tp("b", 0), tp("b", 1)}
+				all := []diagnose.TopicPartition{kafkatest.TP("a", 0), kafkatest.TP("a", 1), kafkatest.TP("b", 0), kafkatest.TP("b", 1)}
 				for _, p := range all {
-					if err := f.c.MoveTopicPartition(p.Topic, p.Partition, p.Partition); err != nil {
+					if err := f.Server.MoveTopicPartition(p.Topic, p.Partition, p.Partition); err != nil {
 						t.Fatal(err)
 					}
 				}
 
-				topo, err := f.k.client.readTopology(f.ctx(), time.Now())
+				topo, err := f.k.client.ReadTopology(f.Ctx(), time.Now())
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -286,11 +289,11 @@ func TestProducersOfOneTopicOrLeaderHideNoOther(t *testing.T) {
 				tc.breakOne(f)
 
 				var got []diagnose.TopicPartition
-				for partition := range f.k.prober.countMarkerWriters(f.ctx(), byLeader(topo, all)) {
+				for partition := range f.k.prober.countMarkerWriters(f.Ctx(), cluster.ByLeader(topo, all)) {
 					got = append(got, partition)
 				}
 
-				sortPartitions(got)
+				cluster.SortPartitions(got)
 				if !slices.Equal(got, tc.want) {
 					t.Errorf("answered are %v, want %v", got, tc.want)
 				}

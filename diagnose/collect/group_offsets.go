@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 )
 
 // groupOffsets is how far a coordinator says that a group has read. kadm's answers and raw ones are both brought
@@ -49,7 +51,7 @@ func (g *sweptGroup) takeOffsets(o groupOffsets, at time.Time) {
 		return
 	}
 
-	g.lagReading = ok(source, at)
+	g.lagReading = outcome.OK(source, at)
 	if o.isShare {
 		g.takeShareLag(o.shares)
 		return
@@ -57,7 +59,7 @@ func (g *sweptGroup) takeOffsets(o groupOffsets, at time.Time) {
 
 	g.lag.Hidden += o.hidden
 	g.commits = o.commits
-	slices.SortFunc(g.commits, func(a, b committed) int { return comparePartitions(a.TopicPartition, b.TopicPartition) })
+	slices.SortFunc(g.commits, func(a, b committed) int { return cluster.ComparePartitions(a.TopicPartition, b.TopicPartition) })
 }
 
 // takeShareLag takes the broker's own count: records between the group's first offset and the

@@ -9,6 +9,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -46,7 +49,7 @@ func (r *historyReader) readHistories(ctx context.Context, groups []string) map[
 	byPartition := map[int32][]string{}
 	hidden := sync.OnceValue(func() diagnose.Reading { return r.topic.offsetsHidden(ctx, r.now) })
 	for _, id := range groups {
-		if partition, _, ok := offsetsPartition(r.topo, id); ok {
+		if partition, _, ok := cluster.FindOffsetsPartition(r.topo, id); ok {
 			byPartition[partition] = append(byPartition[partition], id)
 		} else {
 			out[id] = groupLog{GroupHistory: diagnose.GroupHistory{Reading: hidden(), OffsetsPartition: -1}}
@@ -66,11 +69,11 @@ func (r *historyReader) readHistories(ctx context.Context, groups []string) map[
 				h.since = from
 			}
 			if !h.since.IsZero() {
-				h.since = latest(h.since, c.forgotten)
-				h.CompleteFrom = latest(h.since, c.compacted)
+				h.since = facts.Latest(h.since, c.forgotten)
+				h.CompleteFrom = facts.Latest(h.since, c.compacted)
 			}
 			h.Baseline = h.Baseline || err == nil && c.compacted.IsZero() && beginsGroup(h.Records)
-			h.Reading = took(c.describeHistory(id, h.GroupHistory, err), start, r.now())
+			h.Reading = outcome.Took(c.describeHistory(id, h.GroupHistory, err), start, r.now())
 			if at, ok := r.synced.Load(c.d); ok { // reading backwards took time, and brought nothing newer
 				h.AsOf, _ = at.(time.Time)
 			}
@@ -103,8 +106,8 @@ func (c *cursor) describeHistory(group string, h diagnose.GroupHistory, err erro
 	switch {
 	case err != nil && !whole:
 		f := c.describeStop(err)
-		if r.Error, r.Hint = f.text, f.hint; len(h.Records) == 0 && len(h.Commits) == 0 {
-			r.Status = f.status
+		if r.Error, r.Hint = f.Text, f.Hint; len(h.Records) == 0 && len(h.Commits) == 0 {
+			r.Status = f.Status
 		}
 	case len(h.Records) == 0 && undecoded > 0:
 		r.Status, r.Error = diagnose.StatusUnsupported, "records of the new consumer protocol (KIP-848) could not be decoded: "+why.Error()
@@ -125,15 +128,15 @@ func (c *cursor) describeHistory(group string, h diagnose.GroupHistory, err erro
 }
 
 // describeStop says why reading ended early, and where.
-func (c *cursor) describeStop(err error) failure {
-	f := kafkaFailure(err, needOffsets)
+func (c *cursor) describeStop(err error) outcome.Failure {
+	f := outcome.KafkaFailure(err, needOffsets)
 	if errors.Is(err, errByteLimit) {
-		f = failure{status: diagnose.StatusPartial, text: "reached the limit of " + say.Bytes(float64(c.r.maxBytes)), hint: "raise --history-max-mb (history.max_mb)"}
+		f = outcome.Failure{Status: diagnose.StatusPartial, Text: "reached the limit of " + say.Bytes(float64(c.r.maxBytes)), Hint: "raise --history-max-mb (history.max_mb)"}
 	}
 	if c.lo < c.hi {
-		f.text = "read back only to " + say.Clock(c.since) + ": " + f.text
-		if f.status == diagnose.StatusTimeout {
-			f.hint = "raise --budget"
+		f.Text = "read back only to " + say.Clock(c.since) + ": " + f.Text
+		if f.Status == diagnose.StatusTimeout {
+			f.Hint = "raise --budget"
 		}
 	}
 	return f

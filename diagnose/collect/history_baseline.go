@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 )
@@ -34,11 +35,11 @@ type sighting struct {
 func (s sighting) confirms(r diagnose.GroupRecord) bool {
 	assigned := map[string][]diagnose.TopicPartition{}
 	for _, m := range r.Members {
-		assigned[m.ID] = slices.SortedFunc(slices.Values(m.Partitions), comparePartitions)
+		assigned[m.ID] = slices.SortedFunc(slices.Values(m.Partitions), cluster.ComparePartitions)
 	}
 	differs := func(m diagnose.Member) bool {
 		partitions, listed := assigned[m.ID]
-		return !listed || !slices.Equal(partitions, slices.SortedFunc(slices.Values(m.Partitions), comparePartitions))
+		return !listed || !slices.Equal(partitions, slices.SortedFunc(slices.Values(m.Partitions), cluster.ComparePartitions))
 	}
 	return len(assigned) > 0 && slices.ContainsFunc(s.snapshots, func(x diagnose.GroupSnapshot) bool {
 		return len(x.Members) == len(assigned) && !slices.ContainsFunc(x.Members, differs)

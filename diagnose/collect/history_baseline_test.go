@@ -10,6 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
@@ -20,7 +22,7 @@ import (
 func newBusyPartition(t *testing.T, uncompacted time.Duration) (*scriptedkafka.Large, *scriptedkafka.LargeGroup) {
 	t.Helper()
 	size := scriptedkafka.Size{Brokers: 3, Topics: 150, Groups: 100, Mirrors: 1, Uncompacted: uncompacted}
-	kafka := newLarge(size, 0)
+	kafka := scriptedkafka.NewLarge(size, kafkatest.Ports(size.Brokers), 0)
 	for n := 1; n < size.Groups; n++ {
 		if g := kafka.Group(n); offsets.Partition(g.ID, 50) == offsets.Partition(kafka.Group(0).ID, 50) {
 			return kafka, g
@@ -48,7 +50,7 @@ func askAfterReadingAll(t *testing.T, r *Runner, group string) diagnose.Evidence
 	defer func() { f.tails.of = kept }()
 	c := r.newCollection(diagnose.Request{})
 	c.topo = r.known()
-	partition, _, _ := offsetsPartition(c.topo, group)
+	partition, _, _ := cluster.FindOffsetsPartition(c.topo, group)
 	c.newHistoryReader().read(t.Context(), map[int32][]string{partition: nil}, windowFrom(time.Time{}), func(*cursor) bool { return true }, func(c *cursor, err error) {
 		if err != nil || !c.atStart {
 			t.Errorf("the log wasn't read to its start: %v", err)
@@ -103,13 +105,13 @@ func TestAStableGroupCostsItsWindowHoweverLongTheLog(t *testing.T) {
 }
 
 func TestOnlyTheSameMembersConfirmARecord(t *testing.T) {
-	own := []diagnose.TopicPartition{tp("t", 1), tp("t", 0)}
+	own := []diagnose.TopicPartition{kafkatest.TP("t", 1), kafkatest.TP("t", 0)}
 	record := diagnose.GroupRecord{Members: []diagnose.RecordMember{{ID: "a-1", InstanceID: "a", Partitions: own}}}
 	for name, tc := range map[string]struct {
 		seen []diagnose.Member
 		want bool
 	}{
-		"the same":                   {[]diagnose.Member{{ID: "a-1", Partitions: []diagnose.TopicPartition{tp("t", 0), tp("t", 1)}}}, true},
+		"the same":                   {[]diagnose.Member{{ID: "a-1", Partitions: []diagnose.TopicPartition{kafkatest.TP("t", 0), kafkatest.TP("t", 1)}}}, true},
 		"a static member's next id":  {[]diagnose.Member{{ID: "a-2", InstanceID: "a", Partitions: own}}, false},
 		"other partitions":           {[]diagnose.Member{{ID: "a-1", Partitions: own[:1]}}, false},
 		"one more member":            {[]diagnose.Member{{ID: "a-1", Partitions: own}, {ID: "b-1"}}, false},

@@ -14,7 +14,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 )
 
 const (
@@ -97,20 +99,20 @@ func (f *historyFollower) retention() time.Duration {
 }
 
 // isClosed says that the offsets topic is hidden, or that an ACL denies reading it.
-func (f *historyFollower) isClosed(topo *topology) bool {
-	return topo.topics[offsetsTopic] == nil || f.now().Sub(f.deniedAt) < deniedPause
+func (f *historyFollower) isClosed(topo *cluster.Topology) bool {
+	return topo.Topics[cluster.OffsetsTopic] == nil || f.now().Sub(f.deniedAt) < deniedPause
 }
 
 // follow does one round. It reports whether a partition has another leader than the topology says.
-func (f *historyFollower) follow(ctx context.Context, topo *topology) (moved bool) {
+func (f *historyFollower) follow(ctx context.Context, topo *cluster.Topology) (moved bool) {
 	now := f.now()
 	r := &historyReader{topic: f.topic, topo: topo, tails: &f.tails, sp: span{to: now}, now: f.now, counter: f.bytes.WithLabelValues("follow")}
-	info := topo.topics[offsetsTopic]
+	info := topo.Topics[cluster.OffsetsTopic]
 	if info == nil {
 		return false
 	}
-	f.trim(len(info.parts), now)
-	unfollowed := len(info.parts)
+	f.trim(len(info.Partitions), now)
+	unfollowed := len(info.Partitions)
 	defer func() { f.unfollowed.Set(float64(unfollowed)) }()
 	if f.rate < 0 || f.isClosed(topo) {
 		return false
@@ -125,7 +127,7 @@ func (f *historyFollower) follow(ctx context.Context, topo *topology) (moved boo
 		err := b.fetchAll(ctx)
 		if errors.Is(err, kerr.TopicAuthorizationFailed) {
 			f.deniedAt = now
-			f.log.Info("an ACL denies reading " + offsetsTopic + ": it is not followed")
+			f.log.Info("an ACL denies reading " + cluster.OffsetsTopic + ": it is not followed")
 			break
 		}
 		if err == nil {
@@ -160,18 +162,18 @@ func (b backlog) fetchAll(ctx context.Context) error {
 // listBacklogs sorts the smallest first: one busy group must not cost all others their history.
 func (f *historyFollower) listBacklogs(ctx context.Context, r *historyReader) (out []backlog, moved bool) {
 	byLeader := map[int32][]int32{}
-	for p, part := range r.topo.topics[offsetsTopic].parts {
-		if part.leader >= 0 {
-			byLeader[part.leader] = append(byLeader[part.leader], int32(p))
+	for p, part := range r.topo.Topics[cluster.OffsetsTopic].Partitions {
+		if part.Leader >= 0 {
+			byLeader[part.Leader] = append(byLeader[part.Leader], int32(p))
 		}
 	}
-	ctx, cancel := halfOf(ctx) // a silent broker leaves time for the others
+	ctx, cancel := source.HalfOf(ctx) // a silent broker leaves time for the others
 	defer cancel()
 	var mu sync.Mutex
-	var wg together
+	var wg source.Group
 	for leader, partitions := range byLeader {
 		wg.Go(func() {
-			resp, err := f.topic.client.ListOffsets(ctx, leader, map[string][]int32{offsetsTopic: partitions}, readkafka.AtEnd)
+			resp, err := f.topic.client.ListOffsets(ctx, leader, map[string][]int32{cluster.OffsetsTopic: partitions}, readkafka.AtEnd)
 			if err != nil || len(resp.Topics) == 0 {
 				return // counted as unfollowed
 			}
@@ -251,10 +253,10 @@ func (t *tail) trim(before time.Time) int {
 
 // listRebalanced finds the groups with a membership record after a moment, each with the last one
 // that dropped a member, if any did. What is over between two lists of the groups shows only here.
-func (f *historyFollower) listRebalanced(topo *topology, since time.Time) map[string]time.Time {
+func (f *historyFollower) listRebalanced(topo *cluster.Topology, since time.Time) map[string]time.Time {
 	out := map[string]time.Time{}
-	if info := topo.topics[offsetsTopic]; info != nil {
-		for p := range info.parts {
+	if info := topo.Topics[cluster.OffsetsTopic]; info != nil {
+		for p := range info.Partitions {
 			t := f.tails.get(int32(p))
 			if !t.tryAcquire() { // a question is reading it; the next round looks back far enough
 				continue

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
@@ -11,28 +12,30 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 )
 
 func TestHistoryIsWholeWhetherFollowedOrNot(t *testing.T) {
 	for rate, followed := range map[int64]bool{0: true, 1: false, -1: false} {
-		inFakeTime(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			f := newFake(t, 2)
-			log := f.offsetsLog(1)
+			log := f.CreateOffsetsLog(1)
 			w := f.watch(WatcherConfig{FollowRate: rate})
 			time.Sleep(time.Second)
-			log.record("orders", time.Now(), 1, "a", "b")
-			log.commits("orders", time.Now(), time.Now(), 20)
+			log.Record("orders", time.Now(), 1, "a", "b")
+			log.Commits("orders", time.Now(), time.Now(), 20)
 			time.Sleep(time.Minute)
-			_, leader, _ := offsetsPartition(f.topology(), "orders")
-			if err := f.c.MoveTopicPartition(offsetsTopic, 0, 1-leader); err != nil {
+			_, leader, _ := cluster.FindOffsetsPartition(f.Topology(), "orders")
+			if err := f.Server.MoveTopicPartition(cluster.OffsetsTopic, 0, 1-leader); err != nil {
 				t.Fatal(err)
 			}
-			log.record("orders", time.Now(), 2, "a")
+			log.Record("orders", time.Now(), 2, "a")
 			time.Sleep(5 * time.Minute)
-			r := f.reader(span{time.Now().Add(-10 * time.Minute), time.Now()}, RunnerConfig{Watcher: w})
-			h := r.readHistories(f.ctx(), []string{"orders"})["orders"]
+			r := f.newReader(span{time.Now().Add(-10 * time.Minute), time.Now()}, RunnerConfig{Watcher: w})
+			h := r.readHistories(f.Ctx(), []string{"orders"})["orders"]
 			if !h.OK() || len(h.Commits) != 20 || !slices.Equal(generations(h.GroupHistory), []int32{1, 2}) {
 				t.Errorf("rate %d: %+v", rate, h.GroupHistory)
 			}
@@ -45,20 +48,20 @@ func TestHistoryIsWholeWhetherFollowedOrNot(t *testing.T) {
 
 func TestCompactionLosesNothingSilently(t *testing.T) {
 	for rate, followed := range map[int64]bool{0: true, -1: false} {
-		inFakeTime(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			f := newFake(t, 1)
-			log := f.offsetsLog(1)
+			log := f.CreateOffsetsLog(1)
 			w := f.watch(WatcherConfig{FollowRate: rate})
 			time.Sleep(time.Second)
-			log.record("orders", time.Now(), 1, "a", "b")
+			log.Record("orders", time.Now(), 1, "a", "b")
 			time.Sleep(11 * time.Minute)
-			log.record("orders", time.Now(), 2, "a")
-			log.record("orders", time.Now(), 3, "a", "c")
+			log.Record("orders", time.Now(), 2, "a")
+			log.Record("orders", time.Now(), 3, "a", "c")
 			time.Sleep(time.Minute)
-			log.record("other", time.Now(), 1, "a") // the active segment isn't compacted
-			f.c.Compact()
-			r := f.reader(span{time.Now().Add(-10 * time.Minute), time.Now()}, RunnerConfig{Watcher: w})
-			h := r.readHistories(f.ctx(), []string{"orders"})["orders"]
+			log.Record("other", time.Now(), 1, "a") // the active segment isn't compacted
+			f.Server.Compact()
+			r := f.newReader(span{time.Now().Add(-10 * time.Minute), time.Now()}, RunnerConfig{Watcher: w})
+			h := r.readHistories(f.Ctx(), []string{"orders"})["orders"]
 			if got := generations(h.GroupHistory); followed && (!h.OK() || !slices.Equal(got, []int32{1, 2, 3})) {
 				t.Errorf("followed: generations %v, %+v", got, h.Reading)
 			}
@@ -72,24 +75,24 @@ func TestCompactionLosesNothingSilently(t *testing.T) {
 // The commit that an earlier read saw last is not where the group stood minutes later:
 // taken for that, it shows a backlog that has since been worked off.
 func TestCommitsCompactedBetweenTwoReadsAreUnknown(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1)
-		log := f.offsetsLog(1)
+		log := f.CreateOffsetsLog(1)
 		w := f.watch(WatcherConfig{FollowRate: -1})
 		read := func() groupLog {
-			r := f.reader(span{time.Now().Add(-10 * time.Minute), time.Now()}, RunnerConfig{Watcher: w})
-			return r.readHistories(f.ctx(), []string{"orders"})["orders"]
+			r := f.newReader(span{time.Now().Add(-10 * time.Minute), time.Now()}, RunnerConfig{Watcher: w})
+			return r.readHistories(f.Ctx(), []string{"orders"})["orders"]
 		}
-		log.record("orders", time.Now().Add(-time.Hour), 1, "a", "b")
-		log.commits("orders", time.Now().Add(-10*time.Minute), time.Now(), 2)
+		log.Record("orders", time.Now().Add(-time.Hour), 1, "a", "b")
+		log.Commits("orders", time.Now().Add(-10*time.Minute), time.Now(), 2)
 		read()
 		time.Sleep(5 * time.Minute)
-		log.commits("orders", time.Now().Add(-5*time.Minute), time.Now(), 40)
-		f.c.Compact()
-		p := tp("t", 0)
+		log.Commits("orders", time.Now().Add(-5*time.Minute), time.Now(), 40)
+		f.Server.Compact()
+		p := kafkatest.TP("t", 0)
 		ends := &logEnds{at: time.Now(), end: map[diagnose.TopicPartition]int64{p: 50}}
 		for range moments {
-			ends.before = append(ends.before, map[diagnose.TopicPartition]mark{p: {offset: 30, at: time.Now()}})
+			ends.before = append(ends.before, map[diagnose.TopicPartition]cluster.Mark{p: {Offset: 30, At: time.Now()}})
 		}
 		x := diagnose.PartitionProgress{TopicPartition: p, End: 50, Committed: 38}
 		ends.walk(&x, read())
@@ -114,7 +117,7 @@ func TestAbortedCommitsAreNoProgress(t *testing.T) {
 	commit(earlier, 3)
 	joinTransactions(d, earlier, later)
 	for _, when := range []string{"read", "forgotten"} {
-		if steps := d.Trail("g")[tp("t", 0)]; len(steps) != 1 || steps[0].Offset != 1 {
+		if steps := d.Trail("g")[kafkatest.TP("t", 0)]; len(steps) != 1 || steps[0].Offset != 1 {
 			t.Errorf("%s: %+v, want only the committed offset 1", when, steps)
 		}
 		d.Forget(at.Add(time.Hour))
@@ -122,29 +125,27 @@ func TestAbortedCommitsAreNoProgress(t *testing.T) {
 }
 
 func TestAGroupQuestionListsNoGroups(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(2, "t"))
-		log := f.offsetsLog(2)
+		log := f.CreateOffsetsLog(2)
 		for _, g := range []string{"orders", "neighbour"} {
-			log.record(g, time.Now(), 1, "a", "b")
-			log.record(g, time.Now(), 2, "a")
+			log.Record(g, time.Now(), 1, "a", "b")
+			log.Record(g, time.Now(), 2, "a")
 		}
-		f.member("orders", "t")
-		f.waitStable("orders", 1)
-		f.calls.reset()
-		e := f.runner(nil, nil).Collect(f.ctx(), diagnose.Request{Target: diagnose.Target{Group: "orders"}})
-		f.calls.mu.Lock()
-		defer f.calls.mu.Unlock()
-		if n := f.calls.by[0][kmsg.ListGroups.Int16()]; n > 0 || !e.Groups[0].OK() || len(e.Departures.Losses) != 2 {
+		f.Member("orders", "t")
+		f.WaitStable("orders", 1)
+		f.Calls.Reset()
+		e := f.runner(nil, nil).Collect(f.Ctx(), diagnose.Request{Target: diagnose.Target{Group: "orders"}})
+		if n := f.Calls.To(0, kmsg.ListGroups); n > 0 || !e.Groups[0].OK() || len(e.Departures.Losses) != 2 {
 			t.Errorf("%d ListGroups requests, group %+v, departures %+v", n, e.Groups[0].Reading, e.Departures)
 		}
 	})
 }
 
 func TestMemberThatNoSampleListedMakesASuspect(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1)
-		log := f.offsetsLog(1)
+		log := f.CreateOffsetsLog(1)
 		w := f.watch(WatcherConfig{})
 		time.Sleep(time.Second)
 		w.mu.Lock()
@@ -157,12 +158,12 @@ func TestMemberThatNoSampleListedMakesASuspect(t *testing.T) {
 			defer w.mu.Unlock()
 			return !ring.upset.IsZero()
 		}
-		log.record("orders", time.Now(), 1, "a")
-		log.record("orders", time.Now(), 2, "a", "b")
+		log.Record("orders", time.Now(), 1, "a")
+		log.Record("orders", time.Now(), 2, "a", "b")
 		if wasUpset() {
 			t.Error("a new member is a loss")
 		}
-		log.record("orders", time.Now(), 3, "a")
+		log.Record("orders", time.Now(), 3, "a")
 		if !wasUpset() {
 			t.Error("the dropped member went unnoticed")
 		}

@@ -1,37 +1,19 @@
 package collect
 
 import (
-	"math/rand/v2"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/cespare/xxhash/v2"
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
-
-// One more bucket takes its share of the keys from the others, and moves no key between them.
-func TestJumpHash(t *testing.T) {
-	for _, x := range []struct {
-		key           uint64
-		buckets, want int32
-	}{{1, 1, 0}, {42, 57, 43}, {0xDEAD10CC, 666, 361}, {256, 1024, 520}} {
-		if got := jumpHash(x.key, x.buckets); got != x.want {
-			t.Errorf("%+v: %d", x, got)
-		}
-	}
-	random := rand.New(rand.NewPCG(1, 2))
-	for range 1000 {
-		key, n := random.Uint64(), 1+random.Int32N(100)
-		if was, is := jumpHash(key, n), jumpHash(key, n+1); was >= n || is != was && is != n {
-			t.Fatalf("key %d is in bucket %d of %d, and in %d with one more", key, was, n, is)
-		}
-	}
-}
 
 // Wherever a cluster keeps a group's records, a healthy group is not Act now. A hung one is, if
 // the bot knows the place or has watched it.
@@ -43,14 +25,14 @@ func TestGroupsAreJudgedWhereverTheirRecordsAre(t *testing.T) {
 		found           bool
 	}{
 		{"Apache Kafka", "apache", func(g string) int32 { return offsets.Partition(g, 6) }, true},
-		{"Redpanda", "redpanda.1", func(g string) int32 { return jumpHash(xxhash.Sum64String(g), 6) }, true},
+		{"Redpanda", "redpanda.1", func(g string) int32 { return placeOnRedpanda(g, 6) }, true},
 		{"an unknown hash", "other", func(g string) int32 { return (offsets.Partition(g, 6) + 1) % 6 }, false},
 	} {
 		if testing.Short() && x.name != "Redpanda" {
 			continue
 		}
 		t.Run(x.name, func(t *testing.T) {
-			inFakeTime(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				tr := newTraffic(t, kfake.ClusterID(x.clusterID))
 				tr.place = x.place
 				healthy, hung := tr.start("billing"), tr.start("shipping")
@@ -84,40 +66,40 @@ func TestWhenNoCommitProvesThatThereWasNone(t *testing.T) {
 	const parts = 4
 	ago := func(d time.Duration) time.Time { return time.Now().Add(-d) }
 	// neighbours fills the group's partition with more than one read takes, of groups that belong there or not.
-	neighbours := func(belong bool) func(*offsetsLog) {
-		return func(l *offsetsLog) {
+	neighbours := func(belong bool) func(*kafkatest.OffsetsLog) {
+		return func(l *kafkatest.OffsetsLog) {
 			n := 0
-			l.commits("orders", ago(3*time.Hour), ago(3*time.Hour), 1)
-			for _, id := range names(100) {
+			l.Commits("orders", ago(3*time.Hour), ago(3*time.Hour), 1)
+			for _, id := range kafkatest.GroupNames(100) {
 				if (offsets.Partition(id, parts) == offsets.Partition("orders", parts)) != belong || n == 20 {
 					continue
 				}
 				n++
 				for range 50 {
-					l.write("orders", ago(time.Minute), append([]byte{0, 2, 0, byte(len(id))}, id...), nil)
+					l.Write("orders", ago(time.Minute), append([]byte{0, 2, 0, byte(len(id))}, id...), nil)
 				}
 			}
 		}
 	}
 	for _, x := range []struct {
 		name     string
-		write    func(*offsetsLog)
+		write    func(*kafkatest.OffsetsLog)
 		unproven bool
 	}{
-		{"its membership is there", func(l *offsetsLog) { l.record("orders", ago(time.Hour), 3, "a") }, false},
-		{"the whole log lacks it", func(*offsetsLog) {}, true},
-		{"commits can't be decoded", func(l *offsetsLog) {
-			l.record("orders", ago(time.Hour), 3, "a")
-			l.write("orders", ago(time.Minute), []byte("\x00\x01\x00\x06orders\x00\x01t\x00\x00\x00\x00"), []byte{0, 3, 1})
+		{"its membership is there", func(l *kafkatest.OffsetsLog) { l.Record("orders", ago(time.Hour), 3, "a") }, false},
+		{"the whole log lacks it", func(*kafkatest.OffsetsLog) {}, true},
+		{"commits can't be decoded", func(l *kafkatest.OffsetsLog) {
+			l.Record("orders", ago(time.Hour), 3, "a")
+			l.Write("orders", ago(time.Minute), []byte("\x00\x01\x00\x06orders\x00\x01t\x00\x00\x00\x00"), []byte{0, 3, 1})
 		}, true},
 		{"read in part, among groups of the same hash", neighbours(true), false},
 		{"read in part, among groups of another hash", neighbours(false), true},
 	} {
 		t.Run(x.name, func(t *testing.T) {
-			inFakeTime(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := newFake(t, 1)
-				x.write(f.offsetsLog(parts))
-				h := f.reader(span{ago(10 * time.Minute), time.Now()}, RunnerConfig{HistoryBytes: 1}).readHistories(f.ctx(), []string{"orders"})["orders"]
+				x.write(f.CreateOffsetsLog(parts))
+				h := f.newReader(span{ago(10 * time.Minute), time.Now()}, RunnerConfig{HistoryBytes: 1}).readHistories(f.Ctx(), []string{"orders"})["orders"]
 				if h.unproven != x.unproven || len(h.trail) > 0 {
 					t.Errorf("unproven %v, commits %v, reading %+v", h.unproven, h.trail, h.Reading)
 				}
@@ -128,11 +110,11 @@ func TestWhenNoCommitProvesThatThereWasNone(t *testing.T) {
 
 // The broker that the hash names isn't the coordinator, and the one that is doesn't answer.
 func TestGroupOfASilentCoordinatorIsNotDeleted(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		tr := newTraffic(t)
-		i := slices.IndexFunc(names(100), func(id string) bool { return tr.c.CoordinatorFor(id) == 2 && tr.place(id)%trafficBrokers != 2 })
-		a := tr.start(names(100)[i])
-		tr.setRoute(2, routeRefuses)
+		i := slices.IndexFunc(kafkatest.GroupNames(100), func(id string) bool { return tr.Server.CoordinatorFor(id) == 2 && tr.place(id)%trafficBrokers != 2 })
+		a := tr.start(kafkatest.GroupNames(100)[i])
+		tr.SetRoute(2, kafkatest.RouteRefuses)
 		e := tr.collect(tr.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Group: a.group}})
 		if !e.TargetReading.OK() || e.Groups[0].Usable() {
 			t.Errorf("target %+v, group %+v", e.TargetReading, e.Groups[0].Reading)
@@ -141,11 +123,17 @@ func TestGroupOfASilentCoordinatorIsNotDeleted(t *testing.T) {
 }
 
 func TestScanOfUndecodedRecordsIsPartial(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1)
-		f.offsetsLog(2).write("orders", time.Now(), []byte("\x00\x02\x00\x06orders"), []byte{0, 3, 1})
+		f.CreateOffsetsLog(2).Write("orders", time.Now(), []byte("\x00\x02\x00\x06orders"), []byte{0, 3, 1})
 		if s := f.scan(span{time.Now().Add(-time.Minute), time.Now()}); s.reading.Status != diagnose.StatusPartial {
 			t.Errorf("%+v", s.reading)
 		}
 	})
+}
+
+func placeOnRedpanda(group string, partitions int) int32 {
+	topo := &cluster.Topology{ClusterID: "redpanda.1", Topics: map[string]*cluster.Topic{cluster.OffsetsTopic: {Partitions: make([]cluster.Partition, partitions)}}}
+	partition, _, _ := cluster.FindOffsetsPartition(topo, group)
+	return partition
 }

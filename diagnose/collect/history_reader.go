@@ -10,6 +10,9 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 )
 
 // partitionsAtOnce bounds the partitions that one question reads at the same time.
@@ -38,7 +41,7 @@ func (ts *tails) get(partition int32) *tail {
 // historyReader reads the offsets topic for one question, within one limit of bytes.
 type historyReader struct {
 	topic *topicReader
-	topo  *topology
+	topo  *cluster.Topology
 	tails *tails
 	// recallSighting is the watcher's; nil where the tails are not its own.
 	recallSighting func(group string, since time.Time) sighting
@@ -58,7 +61,7 @@ type historyReader struct {
 
 // readerConfig is what one question asks of the offsets topic.
 type readerConfig struct {
-	topo *topology
+	topo *cluster.Topology
 	// sp is the span that is judged.
 	sp span
 	// past says that it ended a while ago, so that the log's end isn't its end.
@@ -87,7 +90,7 @@ func (t *topicReader) newReader(cfg readerConfig) *historyReader {
 	}
 }
 
-func (r *historyReader) topicID() [16]byte { return r.topo.topics[offsetsTopic].id }
+func (r *historyReader) topicID() [16]byte { return r.topo.Topics[cluster.OffsetsTopic].ID }
 
 func (r *historyReader) bytesLeft() int64 { return r.maxBytes - r.bytes.Load() }
 
@@ -102,7 +105,7 @@ func (r *historyReader) countBytes(n int) {
 }
 
 func (r *historyReader) newCursor(partition int32) *cursor {
-	return &cursor{tail: r.tails.get(partition), r: r, partition: partition, leader: r.topo.topics[offsetsTopic].parts[partition].leader}
+	return &cursor{tail: r.tails.get(partition), r: r, partition: partition, leader: r.topo.Topics[cluster.OffsetsTopic].Partitions[partition].Leader}
 }
 
 // read has each partition read by readWindow, and then further back while needed. groups names the
@@ -164,7 +167,7 @@ func (c *cursor) open(ctx context.Context) error {
 		c.tryAcquire()
 		c.reset(0)
 	}
-	c.d.NameTopics(c.r.topo.names)
+	c.d.NameTopics(c.r.topo.TopicNames)
 	return err
 }
 
@@ -186,7 +189,7 @@ func (c *cursor) syncOrRelease(ctx context.Context) error {
 }
 
 func forEachPartition(partitions []int32, do func(int32)) {
-	var wg together
+	var wg source.Group
 	slots := make(chan struct{}, partitionsAtOnce)
 	for _, p := range partitions {
 		slots <- struct{}{}

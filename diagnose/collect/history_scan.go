@@ -8,6 +8,9 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -40,18 +43,18 @@ type scanResult struct {
 // scanOffsets finds the groups that lost members since a moment, on some coordinators or,
 // if none is named, on all.
 func (r *historyReader) scanOffsets(ctx context.Context, from time.Time, brokers ...int32) scanResult {
-	info := r.topo.topics[offsetsTopic]
+	info := r.topo.Topics[cluster.OffsetsTopic]
 	if info == nil {
 		return scanResult{reading: r.topic.offsetsHidden(ctx, r.now)}
 	}
 	partitions := map[int32][]string{}
-	for p, part := range info.parts {
-		if part.leader >= 0 && (len(brokers) == 0 || slices.Contains(brokers, part.leader)) {
+	for p, part := range info.Partitions {
+		if part.Leader >= 0 && (len(brokers) == 0 || slices.Contains(brokers, part.Leader)) {
 			partitions[int32(p)] = nil
 		}
 	}
 	var out scanResult
-	failed := map[int32]failure{}
+	failed := map[int32]outcome.Failure{}
 	looked, complete := false, from
 	lacksBaseline := func(c *cursor) bool {
 		return slices.ContainsFunc(c.d.Changed(from), func(id string) bool { return !c.d.Baseline(id, from) })
@@ -74,24 +77,24 @@ func (r *historyReader) scanOffsets(ctx context.Context, from time.Time, brokers
 		}
 		switch {
 		case !c.covers(from):
-			failed[c.leader], complete = c.describeStop(err), latest(complete, c.since)
+			failed[c.leader], complete = c.describeStop(err), facts.Latest(complete, c.since)
 		case c.d.Stats().Dropped > 0:
-			failed[c.leader] = failure{status: diagnose.StatusPartial, text: fmt.Sprintf("%s-%d holds more groups than one scan decodes", offsetsTopic, c.partition)}
+			failed[c.leader] = outcome.Failure{Status: diagnose.StatusPartial, Text: fmt.Sprintf("%s-%d holds more groups than one scan decodes", cluster.OffsetsTopic, c.partition)}
 		case c.d.Stats().Malformed > 0:
-			failed[c.leader] = failure{status: diagnose.StatusPartial, text: fmt.Sprintf("%s-%d holds records that could not be decoded", offsetsTopic, c.partition)}
+			failed[c.leader] = outcome.Failure{Status: diagnose.StatusPartial, Text: fmt.Sprintf("%s-%d holds records that could not be decoded", cluster.OffsetsTopic, c.partition)}
 		}
-		looked, complete = looked || c.lo < c.hi, latest(complete, c.compacted)
+		looked, complete = looked || c.lo < c.hi, facts.Latest(complete, c.compacted)
 	})
-	out.reading = ok(srcOffsets+" from "+say.Clock(complete)+", all partitions of the coordinator", r.now())
-	if n := len(info.parts) - len(partitions); n > 0 && len(brokers) == 0 {
-		out.reading.Status, out.reading.Error = diagnose.StatusPartial, "no leader for "+say.Plural(n, "partition", "partitions")+" of "+offsetsTopic
+	out.reading = outcome.OK(srcOffsets+" from "+say.Clock(complete)+", all partitions of the coordinator", r.now())
+	if n := len(info.Partitions) - len(partitions); n > 0 && len(brokers) == 0 {
+		out.reading.Status, out.reading.Error = diagnose.StatusPartial, "no leader for "+say.Plural(n, "partition", "partitions")+" of "+cluster.OffsetsTopic
 	}
 	if len(failed) > 0 {
-		out.reading.Status, out.reading.Error = diagnose.StatusPartial, describeFailures(failed)
+		out.reading.Status, out.reading.Error = diagnose.StatusPartial, outcome.DescribeFailures(failed)
 		for _, f := range failed {
-			out.reading.Hint = f.hint
+			out.reading.Hint = f.Hint
 			if !looked && len(out.suspects) == 0 {
-				out.reading.Status = f.status
+				out.reading.Status = f.Status
 			}
 		}
 	}

@@ -5,14 +5,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 )
 
@@ -141,7 +144,7 @@ func (c *cursor) sync(ctx context.Context) (err error) {
 	}
 	if c.continuesTo(end) {
 		// The other half is for reading backwards, should the backlog be too long.
-		half, cancel := halfOf(ctx)
+		half, cancel := source.HalfOf(ctx)
 		defer cancel()
 		if c.backlog(end) <= c.r.bytesLeft() {
 			if err = c.catchUp(half, end); err == nil || half.Err() == nil || ctx.Err() != nil {
@@ -181,10 +184,10 @@ func (c *cursor) catchUp(ctx context.Context, end int64) error {
 		c.transactions = joinTransactions(c.d, c.transactions, p.transactions)
 		c.perNewOffset = float64(f.Bytes) / float64(f.Next-c.hi)
 		if c.hi = f.Next; !p.compacted.IsZero() {
-			c.missed = append(c.missed, span{c.syncedAt, latest(c.missedUntil(), p.compacted)})
+			c.missed = append(c.missed, span{c.syncedAt, facts.Latest(c.missedUntil(), p.compacted)})
 		}
 	}
-	c.syncedAt, c.unwrittenAt = latest(c.syncedAt, c.r.sp.to), c.r.sp.to
+	c.syncedAt, c.unwrittenAt = facts.Latest(c.syncedAt, c.r.sp.to), c.r.sp.to
 	return nil
 }
 
@@ -204,7 +207,7 @@ func (c *cursor) readBackTo(ctx context.Context, from time.Time) error {
 		err = c.readPiece(ctx, max(0, start-1))
 	}
 	if err == nil {
-		c.since = earliest(c.since, from)
+		c.since = facts.Earliest(c.since, from)
 	}
 	return err
 }
@@ -261,9 +264,9 @@ func (c *cursor) readPiece(ctx context.Context, floor int64) error {
 		c.perOffset /= 4
 	}
 	c.transactions = joinTransactions(c.d, p.transactions, c.transactions)
-	c.lo, c.since, c.atStart = lo, earliest(c.since, p.oldest), lo <= logStart
+	c.lo, c.since, c.atStart = lo, facts.Earliest(c.since, p.oldest), lo <= logStart
 	if c.atStart && logStart > 0 { // what came before was deleted
-		c.compacted = latest(c.compacted, p.oldest)
+		c.compacted = facts.Latest(c.compacted, p.oldest)
 	}
 	return nil
 }
@@ -304,7 +307,7 @@ func (c *cursor) decode(piece []readkafka.Fetched, lo, hi int64, until time.Time
 	if next < hi {
 		p.compacted = until
 	}
-	c.compacted = latest(c.compacted, p.compacted)
+	c.compacted = facts.Latest(c.compacted, p.compacted)
 	return p, nil
 }
 
@@ -314,7 +317,7 @@ func (c *cursor) fetch(ctx context.Context, offset int64, size int32) (readkafka
 	}
 
 	got, err := c.r.topic.client.Fetch(ctx, readkafka.FetchSpec{
-		Broker: c.leader, Topic: offsetsTopic, TopicID: c.topicID, Offsets: map[int32]int64{c.partition: offset}, MaxBytes: size,
+		Broker: c.leader, Topic: cluster.OffsetsTopic, TopicID: c.topicID, Offsets: map[int32]int64{c.partition: offset}, MaxBytes: size,
 	})
 	if err != nil {
 		return readkafka.Fetched{}, err
@@ -331,7 +334,7 @@ func (c *cursor) fetch(ctx context.Context, offset int64, size int32) (readkafka
 }
 
 func (c *cursor) offsetAt(ctx context.Context, at int64) (int64, error) {
-	resp, err := c.r.topic.client.ListOffsets(ctx, c.leader, map[string][]int32{offsetsTopic: {c.partition}}, at)
+	resp, err := c.r.topic.client.ListOffsets(ctx, c.leader, map[string][]int32{cluster.OffsetsTopic: {c.partition}}, at)
 	if err != nil {
 		return 0, err
 	}
@@ -345,22 +348,19 @@ func (c *cursor) offsetAt(ctx context.Context, at int64) (int64, error) {
 	return p.Offset, nil
 }
 
-func latest(ts ...time.Time) time.Time   { return slices.MaxFunc(ts, time.Time.Compare) }
-func earliest(ts ...time.Time) time.Time { return slices.MinFunc(ts, time.Time.Compare) }
-
 const (
-	srcOffsets  = "kafka: " + offsetsTopic
-	needOffsets = "Describe and Read on Topic " + offsetsTopic
+	srcOffsets  = "kafka: " + cluster.OffsetsTopic
+	needOffsets = "Describe and Read on Topic " + cluster.OffsetsTopic
 )
 
 // offsetsHidden explains why the offsets topic is not in the metadata.
 func (t *topicReader) offsetsHidden(ctx context.Context, now func() time.Time) diagnose.Reading {
-	err := t.client.topicVisible(ctx, offsetsTopic)
+	err := t.client.TopicVisible(ctx, cluster.OffsetsTopic)
 	switch {
 	case err == nil:
 		return diagnose.Reading{Status: diagnose.StatusFailed, AsOf: now(), Source: srcOffsets, Error: "the topic has no leader for this partition"}
 	case errors.Is(err, kerr.UnknownTopicOrPartition):
-		return diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: now(), Source: srcOffsets, Error: "the topic does not exist here, or is hidden by the service", Hint: adviseACL(needOffsets)}
+		return diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: now(), Source: srcOffsets, Error: "the topic does not exist here, or is hidden by the service", Hint: outcome.AdviseACL(needOffsets)}
 	}
-	return kafkaFailure(err, needOffsets).reading(srcOffsets, now())
+	return outcome.KafkaFailure(err, needOffsets).Reading(srcOffsets, now())
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -11,33 +12,26 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-func (f *fakeKafka) topology() *topology {
-	f.t.Helper()
-	topo, err := f.k.client.readTopology(f.ctx(), time.Now())
-	if err != nil {
-		f.t.Fatal(err)
-	}
-	return topo
-}
-
 func (f *fakeKafka) history(group string, sp span) diagnose.GroupHistory {
-	f.t.Helper()
-	return f.reader(sp, RunnerConfig{}).readHistories(f.ctx(), []string{group})[group].GroupHistory
+	f.T.Helper()
+	return f.newReader(sp, RunnerConfig{}).readHistories(f.Ctx(), []string{group})[group].GroupHistory
 }
 
-func (f *fakeKafka) reader(sp span, cfg RunnerConfig) *historyReader {
+func (f *fakeKafka) newReader(sp span, cfg RunnerConfig) *historyReader {
 	cfg.Kafka = f.k
-	c := NewRunner(cfg, quiet()).newCollection(diagnose.Request{At: sp.to, Window: sp.to.Sub(sp.from)})
-	c.topo = f.topology()
+	c := NewRunner(cfg, kafkatest.Quiet()).newCollection(diagnose.Request{At: sp.to, Window: sp.to.Sub(sp.from)})
+	c.topo = f.Topology()
 	return c.newHistoryReader()
 }
 
 func (f *fakeKafka) scan(sp span, brokers ...int32) scanResult {
-	return f.reader(sp, RunnerConfig{}).scanOffsets(f.ctx(), sp.from, brokers...)
+	return f.newReader(sp, RunnerConfig{}).scanOffsets(f.Ctx(), sp.from, brokers...)
 }
 
 func generations(h diagnose.GroupHistory) []int32 {
@@ -52,18 +46,18 @@ func generations(h diagnose.GroupHistory) []int32 {
 // before it, and only with it can one tell who left.
 func TestHistoryGoesBackToTheBaseline(t *testing.T) {
 	sample.SkipLong(t)
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1)
-		log := f.offsetsLog(1)
+		log := f.CreateOffsetsLog(1)
 		now := time.Now()
 		ago := func(d time.Duration) time.Time { return now.Add(-d) }
-		log.record("orders", ago(5*time.Hour), 6, "a", "b", "c")
-		log.record("orders", ago(4*time.Hour), 7, "a", "b")
-		log.commits("other", ago(4*time.Hour), ago(15*time.Minute), 3000)
-		log.commits("orders", ago(15*time.Minute), ago(5*time.Minute), 50)
-		log.record("orders", ago(4*time.Minute), 8, "a")
-		log.commits("orders", ago(4*time.Minute), now, 20)
-		f.calls.reset()
+		log.Record("orders", ago(5*time.Hour), 6, "a", "b", "c")
+		log.Record("orders", ago(4*time.Hour), 7, "a", "b")
+		log.Commits("other", ago(4*time.Hour), ago(15*time.Minute), 3000)
+		log.Commits("orders", ago(15*time.Minute), ago(5*time.Minute), 50)
+		log.Record("orders", ago(4*time.Minute), 8, "a")
+		log.Commits("orders", ago(4*time.Minute), now, 20)
+		f.Calls.Reset()
 		h := f.history("orders", span{ago(10 * time.Minute), now})
 		if !h.OK() || !h.Baseline || h.OffsetsPartition != 0 {
 			t.Errorf("reading %+v, baseline %v", h.Reading, h.Baseline)
@@ -74,7 +68,7 @@ func TestHistoryGoesBackToTheBaseline(t *testing.T) {
 		if len(h.Commits) == 0 || !h.Commits[0].At.Before(ago(14*time.Minute)) {
 			t.Errorf("%d commits from %v, want those that date the change", len(h.Commits), h.Commits)
 		}
-		if !strings.Contains(h.Source, offsetsTopic+"[0]") {
+		if !strings.Contains(h.Source, cluster.OffsetsTopic+"[0]") {
 			t.Errorf("source %q", h.Source)
 		}
 	})
@@ -82,9 +76,9 @@ func TestHistoryGoesBackToTheBaseline(t *testing.T) {
 
 func TestHistoryReadings(t *testing.T) {
 	ago := func(d time.Duration) time.Time { return time.Now().Add(-d) }
-	stable := func(l *offsetsLog) {
-		l.record("orders", ago(time.Hour), 7, "a", "b")
-		l.record("orders", ago(time.Minute), 8, "a")
+	stable := func(l *kafkatest.OffsetsLog) {
+		l.Record("orders", ago(time.Hour), 7, "a", "b")
+		l.Record("orders", ago(time.Minute), 8, "a")
 	}
 	for _, tc := range []struct {
 		name     string
@@ -94,29 +88,29 @@ func TestHistoryReadings(t *testing.T) {
 		text     string // in Error
 		hint     string // in Hint
 	}{
-		{"whole", func(f *fakeKafka) { stable(f.offsetsLog(3)) }, diagnose.StatusOK, true, "", ""},
+		{"whole", func(f *fakeKafka) { stable(f.CreateOffsetsLog(3)) }, diagnose.StatusOK, true, "", ""},
 		{"no such topic", func(*fakeKafka) {}, diagnose.StatusEmpty, false, "does not exist", "Describe and Read on Topic __consumer_offsets"},
 		{"topic refused", func(f *fakeKafka) {
-			f.c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Metadata}, Topic: offsetsTopic, Err: kerr.TopicAuthorizationFailed, Count: -1})
+			f.Server.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Metadata}, Topic: cluster.OffsetsTopic, Err: kerr.TopicAuthorizationFailed, Count: -1})
 		}, diagnose.StatusForbidden, false, "not authorized", "Describe and Read on Topic __consumer_offsets"},
 		{"reading refused", func(f *fakeKafka) {
-			stable(f.offsetsLog(3))
-			f.c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: offsetsTopic, Err: kerr.TopicAuthorizationFailed, Count: -1})
+			stable(f.CreateOffsetsLog(3))
+			f.Server.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: cluster.OffsetsTopic, Err: kerr.TopicAuthorizationFailed, Count: -1})
 		}, diagnose.StatusForbidden, false, "not authorized", "Describe and Read on Topic __consumer_offsets"},
 		{"silent leader", func(f *fakeKafka) {
-			stable(f.offsetsLog(3))
-			f.silence(0, kmsg.Fetch)
+			stable(f.CreateOffsetsLog(3))
+			f.Silence(0, kmsg.Fetch)
 		}, diagnose.StatusTimeout, false, "no answer in time", ""},
-		{"nothing about the group", func(f *fakeKafka) { f.offsetsLog(3).record("another", ago(time.Minute), 1, "a") },
+		{"nothing about the group", func(f *fakeKafka) { f.CreateOffsetsLog(3).Record("another", ago(time.Minute), 1, "a") },
 			diagnose.StatusEmpty, false, "no membership record", ""},
-		{"no record before the window", func(f *fakeKafka) { f.offsetsLog(3).record("orders", ago(time.Minute), 8, "a") },
+		{"no record before the window", func(f *fakeKafka) { f.CreateOffsetsLog(3).Record("orders", ago(time.Minute), 8, "a") },
 			diagnose.StatusPartial, false, "who left is not visible", ""},
 		{"KIP-848, no epoch before the window", func(f *fakeKafka) {
-			f.offsetsLog(3).write("orders", ago(time.Minute), []byte{0, 3, 0, 6, 'o', 'r', 'd', 'e', 'r', 's'}, []byte{0, 0, 0, 0, 0, 5, 0})
+			f.CreateOffsetsLog(3).Write("orders", ago(time.Minute), []byte{0, 3, 0, 6, 'o', 'r', 'd', 'e', 'r', 's'}, []byte{0, 0, 0, 0, 0, 5, 0})
 		}, diagnose.StatusPartial, false, "who left is not visible", ""},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			inFakeTime(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := newFake(t, 1)
 				tc.setup(f)
 				h := f.history("orders", span{ago(10 * time.Minute), time.Now()})
@@ -134,15 +128,15 @@ func TestHistoryReadings(t *testing.T) {
 // A bound costs the past, never the present.
 func TestTailKeepsTheNewestWithinItsBound(t *testing.T) {
 	sample.SkipLong(t)
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1)
-		log := f.offsetsLog(1)
+		log := f.CreateOffsetsLog(1)
 		now := time.Now()
-		log.record("orders", now.Add(-2*time.Hour), 7, "a", "b")
-		log.commits("orders", now.Add(-time.Hour), now.Add(-2*time.Minute), 4000)
-		log.record("orders", now.Add(-time.Minute), 8, "a")
-		r := f.reader(span{now.Add(-10 * time.Minute), now}, RunnerConfig{HistoryBytes: 1})
-		h := r.readHistories(f.ctx(), []string{"orders"})["orders"].GroupHistory
+		log.Record("orders", now.Add(-2*time.Hour), 7, "a", "b")
+		log.Commits("orders", now.Add(-time.Hour), now.Add(-2*time.Minute), 4000)
+		log.Record("orders", now.Add(-time.Minute), 8, "a")
+		r := f.newReader(span{now.Add(-10 * time.Minute), now}, RunnerConfig{HistoryBytes: 1})
+		h := r.readHistories(f.Ctx(), []string{"orders"})["orders"].GroupHistory
 		if got := generations(h); !slices.Equal(got, []int32{8}) {
 			t.Errorf("generations %v, want the newest only", got)
 		}
@@ -154,12 +148,12 @@ func TestTailKeepsTheNewestWithinItsBound(t *testing.T) {
 
 // Compaction leaves a segment's last commits side by side, with no gap between them.
 func TestCompactedCommitsAreNotCovered(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f, now := newFake(t, 1), time.Now()
-		log := f.offsetsLog(1)
-		log.record("orders", now.Add(-time.Hour), 7, "a", "b")
-		log.commits("orders", now.Add(-20*time.Minute), now, 40)
-		f.c.Compact()
+		log := f.CreateOffsetsLog(1)
+		log.Record("orders", now.Add(-time.Hour), 7, "a", "b")
+		log.Commits("orders", now.Add(-20*time.Minute), now, 40)
+		f.Server.Compact()
 		if h := f.history("orders", span{now.Add(-10 * time.Minute), now}); !h.OK() || len(h.Commits) > 3 || now.Sub(h.CompleteFrom) > 2*time.Minute {
 			t.Errorf("%d commits, complete from %v: %+v", len(h.Commits), h.CompleteFrom, h.Reading)
 		}
@@ -168,17 +162,17 @@ func TestCompactedCommitsAreNotCovered(t *testing.T) {
 
 // A broker's OFFSET_OUT_OF_RANGE carries -1 for the log's start; kfake's carries the offset.
 func TestHistoryOfALogThatStartsLate(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f, now := newFake(t, 1), time.Now()
-		log := f.offsetsLog(1)
-		log.commits("orders", now.Add(-2*time.Hour), now.Add(-time.Hour), 10)
-		log.record("orders", now.Add(-time.Hour), 7, "a", "b")
-		log.record("orders", now.Add(-time.Minute), 8, "a")
-		if err := f.c.DeleteRecords(offsetsTopic, 0, 10); err != nil {
+		log := f.CreateOffsetsLog(1)
+		log.Commits("orders", now.Add(-2*time.Hour), now.Add(-time.Hour), 10)
+		log.Record("orders", now.Add(-time.Hour), 7, "a", "b")
+		log.Record("orders", now.Add(-time.Minute), 8, "a")
+		if err := f.Server.DeleteRecords(cluster.OffsetsTopic, 0, 10); err != nil {
 			t.Fatal(err)
 		}
-		f.c.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
-			f.c.KeepControl()
+		f.Server.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			f.Server.KeepControl()
 			asked, resp := r.(*kmsg.FetchRequest).Topics[0], r.ResponseKind().(*kmsg.FetchResponse)
 			p := kmsg.NewFetchResponseTopicPartition()
 			p.ErrorCode = kerr.OffsetOutOfRange.Code
@@ -193,12 +187,12 @@ func TestHistoryOfALogThatStartsLate(t *testing.T) {
 
 // A past moment is read as it was.
 func TestHistoryOfThePast(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1)
-		log := f.offsetsLog(1)
+		log := f.CreateOffsetsLog(1)
 		now := time.Now()
 		for i, ago := range []time.Duration{5 * time.Hour, 3 * time.Hour, time.Minute} {
-			log.record("orders", now.Add(-ago), int32(i+5), "a")
+			log.Record("orders", now.Add(-ago), int32(i+5), "a")
 		}
 		at := now.Add(-3*time.Hour + time.Minute)
 		h := f.history("orders", span{at.Add(-10 * time.Minute), at})
@@ -209,23 +203,23 @@ func TestHistoryOfThePast(t *testing.T) {
 }
 
 func TestScanFindsTheWorstGroups(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 2)
-		log := f.offsetsLog(8)
+		log := f.CreateOffsetsLog(8)
 		now := time.Now()
 		ago := func(d time.Duration) time.Time { return now.Add(-d) }
-		log.record("calm", ago(2*time.Hour), 3, "a", "b")
-		log.record("hurt", ago(2*time.Hour), 3, "a", "b")
-		log.record("worse", ago(2*time.Hour), 3, "a", "b", "c")
-		log.record("grew", ago(2*time.Hour), 3, "a")
+		log.Record("calm", ago(2*time.Hour), 3, "a", "b")
+		log.Record("hurt", ago(2*time.Hour), 3, "a", "b")
+		log.Record("worse", ago(2*time.Hour), 3, "a", "b", "c")
+		log.Record("grew", ago(2*time.Hour), 3, "a")
 		for _, g := range []string{"calm", "hurt", "worse", "grew"} {
-			log.commits(g, ago(100*time.Minute), ago(12*time.Minute), 40)
+			log.Commits(g, ago(100*time.Minute), ago(12*time.Minute), 40)
 		}
-		log.record("hurt", ago(5*time.Minute), 4, "a")
-		log.record("worse", ago(4*time.Minute), 4, "a")
-		log.record("grew", ago(3*time.Minute), 4, "a", "b")
-		log.record("unclear", ago(2*time.Minute), 9, "a")
-		topo := f.topology()
+		log.Record("hurt", ago(5*time.Minute), 4, "a")
+		log.Record("worse", ago(4*time.Minute), 4, "a")
+		log.Record("grew", ago(3*time.Minute), 4, "a", "b")
+		log.Record("unclear", ago(2*time.Minute), 9, "a")
+		topo := f.Topology()
 		sp := span{ago(10 * time.Minute), now}
 
 		all := f.scan(sp)
@@ -236,12 +230,12 @@ func TestScanFindsTheWorstGroups(t *testing.T) {
 		for _, b := range []int32{0, 1} {
 			one := f.scan(sp, b)
 			for _, s := range one.suspects {
-				if _, leader, _ := offsetsPartition(topo, s.group); leader != b {
+				if _, leader, _ := cluster.FindOffsetsPartition(topo, s.group); leader != b {
 					t.Errorf("%s is on broker %d, not %d", s.group, leader, b)
 				}
 			}
 		}
-		f.c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: offsetsTopic, Err: kerr.TopicAuthorizationFailed, Count: -1})
+		f.Server.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: cluster.OffsetsTopic, Err: kerr.TopicAuthorizationFailed, Count: -1})
 		if no := f.scan(sp); no.reading.Status != diagnose.StatusForbidden || no.reading.Hint == "" {
 			t.Errorf("refused: %+v", no.reading)
 		}
@@ -251,9 +245,9 @@ func TestScanFindsTheWorstGroups(t *testing.T) {
 // Two consumers that start together leave no record of generation 1.
 func TestANewGroupsHistoryIsWhole(t *testing.T) {
 	for generation, want := range map[int32]bool{2: true, 40: false} {
-		inFakeTime(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			f, now := newFake(t, 1), time.Now()
-			f.offsetsLog(1).record("orders", now.Add(-time.Minute), generation, "a", "b")
+			f.CreateOffsetsLog(1).Record("orders", now.Add(-time.Minute), generation, "a", "b")
 			if h := f.history("orders", span{now.Add(-10 * time.Minute), now}); h.Baseline != want || h.OK() != want {
 				t.Errorf("generation %d: baseline %t, %+v", generation, h.Baseline, h.Reading)
 			}

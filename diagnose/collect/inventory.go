@@ -46,7 +46,7 @@ func (r *Runner) Inventory(ctx context.Context, e diagnose.Evidence, earlier dia
 	} else if e.Cluster.Usable() {
 		if s, err := r.cfg.Kafka.sweeper.sweepAll(ctx, nil, sweepWant{describe: noGroup}, r.cfg.Now); err == nil {
 			out.HasGroup = func(name string) bool { return s.groups[name] != nil }
-			out.HasTopic = func(name string) bool { return s.topo.topics[name] != nil }
+			out.HasTopic = func(name string) bool { return s.topo.Topics[name] != nil }
 		}
 	}
 	return out
@@ -61,5 +61,5 @@ func (w *Watcher) hasGroup(name string) bool {
 func (w *Watcher) hasTopic(name string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.brokers.lastTopo != nil && w.brokers.lastTopo.topics[name] != nil
+	return w.brokers.lastTopo != nil && w.brokers.lastTopo.Topics[name] != nil
 }

@@ -14,7 +14,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
@@ -42,7 +45,7 @@ type journalReader struct {
 	j   *journal.Journal
 	now func() time.Time
 	// topo is the newest that a sweep had. acls is how many the last listing had.
-	topo atomic.Pointer[topology]
+	topo atomic.Pointer[cluster.Topology]
 	acls atomic.Int64
 	// sampled has one partition of each topic that groups read.
 	sampled atomic.Pointer[[]diagnose.TopicPartition]
@@ -86,7 +89,7 @@ func (w *Watcher) readJournal(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, journalTick)
 	defer cancel()
 	const pause = journalPause - journalTick/2 // a reading that began a moment after its tick is not left for the next
-	var wg together
+	var wg source.Group
 	for aspect, least := range map[diagnose.Aspect]int{
 		diagnose.AspectTopicSettings: configsChunk, diagnose.AspectGroupSettings: configsChunk, diagnose.AspectBrokerSettings: brokersChunk,
 	} {
@@ -101,7 +104,7 @@ func (w *Watcher) readJournal(ctx context.Context) {
 
 // pickBroker returns a broker to ask, and what to call with the outcome.
 func (r *journalReader) pickBroker() (int32, func(error)) {
-	turn, brokers := r.turn.Load(), r.topo.Load().brokers
+	turn, brokers := r.turn.Load(), r.topo.Load().Brokers
 	return brokers[turn%int64(len(brokers))].ID, func(err error) {
 		if err != nil && !readkafka.IsRefusal(err) {
 			r.turn.CompareAndSwap(turn, turn+1)
@@ -111,7 +114,7 @@ func (r *journalReader) pickBroker() (int32, func(error)) {
 
 func (r *journalReader) readSettings(ctx context.Context, a diagnose.Aspect, of []diagnose.Entity) {
 	if a == diagnose.AspectBrokerSettings { // only a broker itself knows its own
-		var wg together
+		var wg source.Group
 		for _, b := range of {
 			if id, err := strconv.ParseInt(b.Name, 10, 32); err == nil {
 				wg.Go(func() { _ = r.describeConfigs(ctx, int32(id), a, []diagnose.Entity{b}) }) // the journal has the failure
@@ -140,7 +143,7 @@ func (r *journalReader) describeConfigs(ctx context.Context, broker int32, a dia
 	resource, began := configResources[of[0].Kind], r.now()
 	resp, err := r.k.client.AllConfigs(ctx, broker, resource.kind, listNames(of))
 	if err != nil {
-		r.j.Fail(a, kafkaFailure(err, resource.need).reading(srcConfigs, began), of...)
+		r.j.Fail(a, outcome.KafkaFailure(err, resource.need).Reading(srcConfigs, began), of...)
 		return err
 	}
 	sheets := map[diagnose.Entity]journal.Sheet{}
@@ -148,9 +151,9 @@ func (r *journalReader) describeConfigs(ctx context.Context, broker int32, a dia
 		e := diagnose.Entity{Kind: of[0].Kind, Name: res.ResourceName}
 		switch err := kerr.ErrorForCode(res.ErrorCode); {
 		case errors.Is(err, kerr.InvalidRequest), err == nil && len(res.Configs) == 0:
-			r.j.Fail(a, failure{status: diagnose.StatusUnsupported, text: "the broker tells no such settings"}.reading(srcConfigs, began), e)
+			r.j.Fail(a, outcome.Failure{Status: diagnose.StatusUnsupported, Text: "the broker tells no such settings"}.Reading(srcConfigs, began), e)
 		case err != nil:
-			r.j.Fail(a, kafkaFailure(err, resource.need).reading(srcConfigs, began), e)
+			r.j.Fail(a, outcome.KafkaFailure(err, resource.need).Reading(srcConfigs, began), e)
 		default:
 			sheets[e] = describeSettings(res)
 		}
@@ -176,7 +179,7 @@ func (r *journalReader) confirmDeletions(ctx context.Context) {
 	}
 	resp, err := r.k.client.Metadata(ctx, listNames(missing))
 	if err != nil {
-		r.j.Fail(diagnose.AspectTopics, kafkaFailure(err, "").reading(srcMetadata, began), missing...)
+		r.j.Fail(diagnose.AspectTopics, outcome.KafkaFailure(err, "").Reading(cluster.SrcMetadata, began), missing...)
 		return
 	}
 	reading := journal.Reading{Aspect: diagnose.AspectTopics, Began: began, Ended: r.now()}
@@ -186,7 +189,7 @@ func (r *journalReader) confirmDeletions(ctx context.Context) {
 		case errors.Is(err, kerr.UnknownTopicOrPartition):
 			reading.Gone = append(reading.Gone, journal.Topic(*t.Topic))
 		default:
-			r.j.Fail(diagnose.AspectTopics, kafkaFailure(err, "Describe on the topics").reading(srcMetadata, began), journal.Topic(*t.Topic))
+			r.j.Fail(diagnose.AspectTopics, outcome.KafkaFailure(err, "Describe on the topics").Reading(cluster.SrcMetadata, began), journal.Topic(*t.Topic))
 		}
 	}
 	r.j.Observe(reading)
@@ -201,7 +204,7 @@ func (r *journalReader) readAccess(ctx context.Context, pause time.Duration) {
 	if began := r.now(); r.j.IsListingDue(diagnose.AspectQuotas, began, pause) {
 		quotas, err := r.k.client.Quotas(ctx)
 		if err != nil {
-			r.j.Fail(diagnose.AspectQuotas, kafkaFailure(err, "DescribeConfigs on the Cluster").reading(srcQuotas, began))
+			r.j.Fail(diagnose.AspectQuotas, outcome.KafkaFailure(err, "DescribeConfigs on the Cluster").Reading(srcQuotas, began))
 		} else {
 			r.j.Observe(journal.Reading{Aspect: diagnose.AspectQuotas, Extent: journal.All, Began: began, Ended: r.now(), Sheets: describeQuotas(quotas)})
 		}
@@ -222,7 +225,7 @@ func (r *journalReader) readAccess(ctx context.Context, pause time.Duration) {
 
 // noteFailure says that no broker gave metadata.
 func (r *journalReader) noteFailure(err error) {
-	why := kafkaFailure(err, "").reading(srcMetadata, r.now())
+	why := outcome.KafkaFailure(err, "").Reading(cluster.SrcMetadata, r.now())
 	for _, a := range []diagnose.Aspect{diagnose.AspectTopics, diagnose.AspectBrokers, diagnose.AspectGroups} {
 		r.j.Fail(a, why)
 	}
@@ -230,16 +233,16 @@ func (r *journalReader) noteFailure(err error) {
 
 // noteSweep takes in what a sweep has read. listsAll says that it asked every broker for its groups.
 func (r *journalReader) noteSweep(s *sweep, listsAll bool) {
-	if !r.j.IsOpen() || len(s.topo.brokers) == 0 {
+	if !r.j.IsOpen() || len(s.topo.Brokers) == 0 {
 		return
 	}
 	now := r.now()
 	// A topology without its silent brokers would tell that they have left.
-	if known := r.topo.Load(); (known == nil || s.topo.at.After(known.at)) && len(s.topo.silent) == 0 {
+	if known := r.topo.Load(); (known == nil || s.topo.At.After(known.At)) && len(s.topo.Silent) == 0 {
 		r.topo.Store(s.topo)
-		r.j.Identify(s.topo.clusterID)
-		r.j.Observe(journal.Reading{Aspect: diagnose.AspectBrokers, Extent: journal.All, Began: s.topo.at, Ended: now, Sheets: describeBrokers(s.topo)})
-		r.j.Observe(journal.Reading{Aspect: diagnose.AspectTopics, Extent: journal.Visible, Began: s.topo.at, Ended: now, Sheets: describeTopics(s.topo)})
+		r.j.Identify(s.topo.ClusterID)
+		r.j.Observe(journal.Reading{Aspect: diagnose.AspectBrokers, Extent: journal.All, Began: s.topo.At, Ended: now, Sheets: describeBrokers(s.topo)})
+		r.j.Observe(journal.Reading{Aspect: diagnose.AspectTopics, Extent: journal.Visible, Began: s.topo.At, Ended: now, Sheets: describeTopics(s.topo)})
 	}
 	groups := journal.Reading{Aspect: diagnose.AspectGroups, Began: s.at, Ended: now, Sheets: map[diagnose.Entity]journal.Sheet{}}
 	if listsAll && len(s.answered()) == len(s.brokers) {

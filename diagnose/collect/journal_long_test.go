@@ -10,14 +10,15 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
 
 func TestTheJournalOfALargeCluster(t *testing.T) {
 	sample.NeedsAll(t)
-	inFakeTime(t, func(t *testing.T) {
-		kafka := newLarge(scriptedkafka.Size{Brokers: 30, Topics: 5000, Groups: 3000, Mirrors: 10}, 0)
+	synctest.Test(t, func(t *testing.T) {
+		kafka := scriptedkafka.NewLarge(scriptedkafka.Size{Brokers: 30, Topics: 5000, Groups: 3000, Mirrors: 10}, kafkatest.Ports(30), 0)
 		_, w := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
 		heap := func() int64 {
 			var m runtime.MemStats

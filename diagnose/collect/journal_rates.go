@@ -10,7 +10,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 )
 
@@ -44,8 +47,8 @@ func (r *journalReader) readRecordSizes(ctx context.Context, pause time.Duration
 	var mu sync.Mutex
 	var counts []journal.Count
 	var refusal error
-	var wg together
-	for leader, parts := range byLeader(r.topo.Load(), *sampled) {
+	var wg source.Group
+	for leader, parts := range cluster.ByLeader(r.topo.Load(), *sampled) {
 		wg.Go(func() {
 			some, err := r.k.prober.countBytes(ctx, leader, parts)
 			mu.Lock()
@@ -57,7 +60,7 @@ func (r *journalReader) readRecordSizes(ctx context.Context, pause time.Duration
 	}
 	wg.Wait()
 	if len(counts) == 0 && refusal != nil {
-		r.j.Fail(diagnose.AspectRecordSizes, kafkaFailure(refusal, "Describe on the Cluster").reading(srcSizes, began))
+		r.j.Fail(diagnose.AspectRecordSizes, outcome.KafkaFailure(refusal, "Describe on the Cluster").Reading(srcSizes, began))
 		return
 	}
 	r.j.ObserveCounts(diagnose.AspectRecordSizes, began, counts)
@@ -72,7 +75,7 @@ func (pr *prober) countBytes(ctx context.Context, leader int32, parts map[string
 		return nil, kerr.ClusterAuthorizationFailed
 	}
 
-	ends, _ := askLeaders(ctx, map[int32]map[string][]int32{leader: parts}, pr.client.atTimestamp(readkafka.AtEnd), pickOffset)
+	ends, _ := cluster.AskLeaders(ctx, map[int32]map[string][]int32{leader: parts}, pr.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	for _, p := range listCurrentLogs(dirs) {
 		if end, known := ends[diagnose.TopicPartition{Topic: p.Topic, Partition: p.Partition}]; known {
 			counts = append(counts, journal.Count{Of: journal.Topic(p.Topic), Records: end, Bytes: p.Size, Over: int(leader)<<20 + int(p.Partition)})

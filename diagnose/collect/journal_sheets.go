@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
@@ -34,23 +35,23 @@ var (
 	measureKey = regexp.MustCompile(`\.(ms|seconds|bytes|length|iterations)$`)
 )
 
-func describeBrokers(t *topology) map[diagnose.Entity]journal.Sheet {
+func describeBrokers(t *cluster.Topology) map[diagnose.Entity]journal.Sheet {
 	sheets := map[diagnose.Entity]journal.Sheet{}
-	for _, id := range t.ids() {
+	for _, id := range t.BrokerIDs() {
 		sheets[journal.Broker(id)] = journal.Sheet{}
 	}
 	return sheets
 }
 
-func describeTopics(t *topology) map[diagnose.Entity]journal.Sheet {
-	sheets := make(map[diagnose.Entity]journal.Sheet, len(t.topics))
+func describeTopics(t *cluster.Topology) map[diagnose.Entity]journal.Sheet {
+	sheets := make(map[diagnose.Entity]journal.Sheet, len(t.Topics))
 	var assignment []byte
 	var brokers []int32
-	for name, info := range t.topics {
+	for name, info := range t.Topics {
 		assignment, brokers = assignment[:0], brokers[:0]
-		for _, p := range info.parts {
-			assignment, brokers = append(assignment, byte(len(p.replicas))), append(brokers, p.replicas...)
-			for _, id := range p.replicas {
+		for _, p := range info.Partitions {
+			assignment, brokers = append(assignment, byte(len(p.Replicas))), append(brokers, p.Replicas...)
+			for _, id := range p.Replicas {
 				assignment = binary.AppendVarint(assignment, int64(id))
 			}
 		}
@@ -60,10 +61,10 @@ func describeTopics(t *topology) map[diagnose.Entity]journal.Sheet {
 			ids = append(ids, strconv.Itoa(int(id)))
 		}
 		values := append(make([]journal.Value, 0, 3),
-			journal.Value{Kind: diagnose.ChangePartitions, Text: strconv.Itoa(len(info.parts))},
+			journal.Value{Kind: diagnose.ChangePartitions, Text: strconv.Itoa(len(info.Partitions))},
 			journal.Value{Kind: diagnose.ChangeReplicas, Text: strings.Join(ids, ","), Digest: journal.Digest(assignment)})
-		if info.id != [16]byte{} {
-			values = append(values, journal.Value{Kind: diagnose.ChangeRecreated, Digest: journal.Digest(info.id[:])})
+		if info.ID != [16]byte{} {
+			values = append(values, journal.Value{Kind: diagnose.ChangeRecreated, Digest: journal.Digest(info.ID[:])})
 		}
 		sheets[journal.Topic(name)] = journal.Sheet{Values: values}
 	}

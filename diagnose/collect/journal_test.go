@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -13,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
@@ -39,47 +41,28 @@ func listJournal(w *Watcher, since time.Time) []string {
 	return spellChanges(w.Journal().List(since, time.Now(), func(diagnose.Change) bool { return true }))
 }
 
-func must[T any](t *testing.T) func(T, error) {
-	return func(_ T, err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-}
-
-func (f *fakeKafka) setRetention(topic, ms string) {
-	must[kadm.AlterConfigsResponses](f.t)(kadm.NewClient(f.admin).AlterTopicConfigs(f.ctx(), []kadm.AlterConfig{{Name: "retention.ms", Value: &ms}}, topic))
-}
-
-func (f *fakeKafka) setQuota(client string, bytes float64) {
-	must[kadm.AlteredClientQuotas](f.t)(kadm.NewClient(f.admin).AlterClientQuotas(f.ctx(), []kadm.AlterClientQuotaEntry{{
-		Entity: kadm.ClientQuotaEntity{{Type: "client-id", Name: &client}}, Ops: []kadm.AlterClientQuotaOp{{Key: "consumer_byte_rate", Value: bytes}},
-	}}))
-}
-
-var journalRights = append(slices.Clone(readerRights), right{kmsg.ACLResourceTypeTopic, "*", kmsg.ACLOperationDescribeConfigs})
+var journalRights = append(slices.Clone(kafkatest.ReaderRights), kafkatest.Right{Resource: kmsg.ACLResourceTypeTopic, Name: "*", Operation: kmsg.ACLOperationDescribeConfigs})
 
 func TestTheJournalNoticesChanges(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := guarded(t, journalRights)
-		admin, start := kadm.NewClient(f.admin), time.Now()
-		must[kadm.CreateTopicResponse](t)(admin.CreateTopic(f.ctx(), 1, 1, nil, "old"))
+		admin, start := kadm.NewClient(f.Admin), time.Now()
+		kafkatest.Must[kadm.CreateTopicResponse](t)(admin.CreateTopic(f.Ctx(), 1, 1, nil, "old"))
 		w := f.watch(WatcherConfig{})
 		runJournal(t, w)
 		time.Sleep(3 * time.Minute)
 		if got := listJournal(w, start); len(got) > 0 {
 			t.Fatalf("nothing has changed: %q", got)
 		}
-		f.setRetention("t", "60000")
-		f.setQuota("billing", 2048)
-		must[kadm.CreatePartitionsResponses](t)(admin.CreatePartitions(f.ctx(), 1, "t"))
-		must[kadm.CreateTopicResponse](t)(admin.CreateTopic(f.ctx(), 4, 1, nil, "new"))
-		must[kadm.DeleteTopicResponse](t)(admin.DeleteTopic(f.ctx(), "old"))
-		must[kadm.CreateACLsResults](t)(admin.CreateACLs(f.ctx(), kadm.NewACLs().Topics("t").ResourcePatternType(kadm.ACLPatternLiteral).Deny("User:eve").DenyHosts("*").Operations(kadm.OpRead)))
-		must[kadm.AlterConfigsResponses](t)(admin.AlterBrokerConfigs(f.ctx(), []kadm.AlterConfig{{Name: "log.retention.ms", Value: new("5000")}}))
-		f.member("orders", "t")
-		f.member("audit", "t")
+		f.SetRetention("t", "60000")
+		f.SetQuota("billing", 2048)
+		kafkatest.Must[kadm.CreatePartitionsResponses](t)(admin.CreatePartitions(f.Ctx(), 1, "t"))
+		kafkatest.Must[kadm.CreateTopicResponse](t)(admin.CreateTopic(f.Ctx(), 4, 1, nil, "new"))
+		kafkatest.Must[kadm.DeleteTopicResponse](t)(admin.DeleteTopic(f.Ctx(), "old"))
+		kafkatest.Must[kadm.CreateACLsResults](t)(admin.CreateACLs(f.Ctx(), kadm.NewACLs().Topics("t").ResourcePatternType(kadm.ACLPatternLiteral).Deny("User:eve").DenyHosts("*").Operations(kadm.OpRead)))
+		kafkatest.Must[kadm.AlterConfigsResponses](t)(admin.AlterBrokerConfigs(f.Ctx(), []kadm.AlterConfig{{Name: "log.retention.ms", Value: new("5000")}}))
+		f.Member("orders", "t")
+		f.Member("audit", "t")
 		time.Sleep(90 * time.Second)
 		want := []string{
 			"broker 0 setting log.retention.ms >5000", "broker 1 setting log.retention.ms >5000",
@@ -94,15 +77,15 @@ func TestTheJournalNoticesChanges(t *testing.T) {
 
 func TestALostACLIsNoChange(t *testing.T) {
 	sample.SkipLong(t)
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := guarded(t, journalRights)
-		admin, start, w := kadm.NewClient(f.admin), time.Now(), f.watch(WatcherConfig{Interval: time.Minute, FollowRate: -1})
-		f.setRetention("t", "60000")
-		f.setQuota("billing", 2048)
+		admin, start, w := kadm.NewClient(f.Admin), time.Now(), f.watch(WatcherConfig{Interval: time.Minute, FollowRate: -1})
+		f.SetRetention("t", "60000")
+		f.SetQuota("billing", 2048)
 		runJournal(t, w)
 		time.Sleep(2 * time.Minute)
 		denial := kadm.NewACLs().Topics("*").Groups("*").Clusters().ResourcePatternType(kadm.ACLPatternLiteral).Deny("User:bot").DenyHosts("*").Operations(kadm.OpAll)
-		must[kadm.CreateACLsResults](t)(admin.CreateACLs(f.ctx(), denial))
+		kafkatest.Must[kadm.CreateACLsResults](t)(admin.CreateACLs(f.Ctx(), denial))
 		time.Sleep(5 * time.Minute)
 		around := diagnose.Surroundings{Subject: journal.Group("orders"), Topics: []string{"t"}, Brokers: []string{"0"}, Clients: []string{"kgo"}}
 		for _, c := range w.Journal().Coverage(around, time.Now()) {
@@ -110,7 +93,7 @@ func TestALostACLIsNoChange(t *testing.T) {
 				t.Errorf("without ACLs: %+v", c)
 			}
 		}
-		must[kadm.DeleteACLsResults](t)(admin.DeleteACLs(f.ctx(), denial))
+		kafkatest.Must[kadm.DeleteACLsResults](t)(admin.DeleteACLs(f.Ctx(), denial))
 		time.Sleep(65 * time.Minute)
 		if got := listJournal(w, start); len(got) > 0 {
 			t.Errorf("nothing has changed: %q", got)
@@ -124,16 +107,16 @@ func TestALostACLIsNoChange(t *testing.T) {
 }
 
 func TestADiagnosisReadsItsSubjectAgain(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := guarded(t, journalRights)
-		f.member("orders", "t", kgo.ClientID("billing"))
-		f.waitStable("orders", 2)
+		f.Member("orders", "t", kgo.ClientID("billing"))
+		f.WaitStable("orders", 2)
 		w, ask := f.watch(WatcherConfig{}), diagnose.Request{Target: diagnose.Target{Group: "orders"}}
 		runJournal(t, w)
 		time.Sleep(40 * time.Second) // the background reads next in 35 s
-		f.setRetention("t", "60000")
-		f.setQuota("billing", 2048)
-		f.setQuota("neighbour", 1)
+		f.SetRetention("t", "60000")
+		f.SetQuota("billing", 2048)
+		f.SetQuota("neighbour", 1)
 		isSetting := func(s string) bool { return !strings.Contains(s, "retention") && !strings.Contains(s, "rate") }
 		e := f.collect(f.runner(nil, w), ask)
 		want := []string{"client billing setting consumer_byte_rate >2048", "topic t setting retention.ms >60000"}
@@ -168,15 +151,15 @@ func TestSecretsStayOutOfTheJournal(t *testing.T) {
 
 func TestTheJournalNoticesMoreAndLargerRecords(t *testing.T) {
 	sample.SkipLong(t)
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(1, "t"))
-		f.member("orders", "t")
-		w, start, producer := f.watch(WatcherConfig{Interval: 30 * time.Second, FollowRate: -1}), time.Now(), f.kgo(kgo.ProducerBatchCompression(kgo.NoCompression()))
+		f.Member("orders", "t")
+		w, start, producer := f.watch(WatcherConfig{Interval: 30 * time.Second, FollowRate: -1}), time.Now(), f.NewKgo(kgo.ProducerBatchCompression(kgo.NoCompression()))
 		runJournal(t, w)
 		write := func(d time.Duration, records, size int) {
 			for range d / (10 * time.Second) {
 				for range records {
-					producer.Produce(f.ctx(), &kgo.Record{Topic: "t", Value: make([]byte, size)}, nil)
+					producer.Produce(f.Ctx(), &kgo.Record{Topic: "t", Value: make([]byte, size)}, nil)
 				}
 				time.Sleep(10 * time.Second)
 			}

@@ -1,9 +1,9 @@
 package collect
 
 import (
-	"fmt"
 	"log/slog"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
 )
@@ -31,7 +31,7 @@ type KafkaOptions = readkafka.Options
 
 // Kafka reads one cluster. It has no way to write: see package readkafka.
 type Kafka struct {
-	client  *client
+	client  *cluster.Client
 	sweeper *sweeper
 	offsets *topicReader
 	prober  *prober
@@ -45,21 +45,20 @@ func NewKafka(cfg KafkaConfig, log *slog.Logger) (*Kafka, error) {
 
 // NewKafkaWith is [NewKafka] with options.
 func NewKafkaWith(cfg KafkaConfig, log *slog.Logger, o KafkaOptions) (*Kafka, error) {
-	cfg, err := cfg.Resolve()
-	if err != nil {
-		return nil, fmt.Errorf("kafka configuration: %w", err)
-	}
-	c, err := readkafka.New(cfg, log, o)
+	c, err := cluster.Connect(cfg, log, o)
 	if err != nil {
 		return nil, err
 	}
-	client := newClient(c, cfg)
+	return newKafka(c), nil
+}
+
+func newKafka(c *cluster.Client) *Kafka {
 	return &Kafka{
-		client:  client,
-		sweeper: newSweeper(client),
-		offsets: newTopicReader(client),
-		prober:  newProber(client),
-	}, nil
+		client:  c,
+		sweeper: newSweeper(c),
+		offsets: newTopicReader(c),
+		prober:  newProber(c),
+	}
 }
 
 // Close ends all connections.

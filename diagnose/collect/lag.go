@@ -2,13 +2,13 @@ package collect
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -23,7 +23,7 @@ func (sw *sweeper) readLag(ctx context.Context, s *sweep, now func() time.Time) 
 		}
 	}
 	s.endsAsked = slices.Collect(maps.Keys(wanted))
-	parts, silent := byLeader(s.topo, s.endsAsked), s.silentBrokers()
+	parts, silent := cluster.ByLeader(s.topo, s.endsAsked), s.silentBrokers()
 	sw.polled.add(s, silent)
 	sw.silences.update(s, now())
 	for leader := range silent {
@@ -31,7 +31,7 @@ func (sw *sweeper) readLag(ctx context.Context, s *sweep, now func() time.Time) 
 		delete(parts, leader)
 	}
 	s.requests += len(parts)
-	ends, failed := askLeaders(ctx, parts, sw.client.atTimestamp(readkafka.AtEnd), pickOffset)
+	ends, failed := cluster.AskLeaders(ctx, parts, sw.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	maps.Copy(failed, silent)
 	s.ends, s.endsAt = ends, now()
 	for _, g := range s.groups {
@@ -41,11 +41,11 @@ func (sw *sweeper) readLag(ctx context.Context, s *sweep, now func() time.Time) 
 }
 
 // silentBrokers are those that did not answer as coordinators.
-func (s *sweep) silentBrokers() map[int32]failure {
-	out := map[int32]failure{}
+func (s *sweep) silentBrokers() map[int32]outcome.Failure {
+	out := map[int32]outcome.Failure{}
 	for _, b := range s.brokers {
-		if isSilence(b.list) {
-			out[b.id] = failure{status: b.list.Status, text: b.list.Error}
+		if outcome.IsSilence(b.list) {
+			out[b.id] = outcome.Failure{Status: b.list.Status, Text: b.list.Error}
 		}
 	}
 	return out
@@ -73,7 +73,7 @@ func (g *sweptGroup) countLag(ends map[diagnose.TopicPartition]int64, at time.Ti
 }
 
 // explainLag makes the reading say what the sum lacks.
-func (g *sweptGroup) explainLag(failed map[int32]failure) {
+func (g *sweptGroup) explainLag(failed map[int32]outcome.Failure) {
 	if !g.lagReading.Usable() {
 		return
 	}
@@ -87,33 +87,15 @@ func (g *sweptGroup) explainLag(failed map[int32]failure) {
 	g.lagReading.Status = diagnose.StatusPartial
 	g.lagReading.Error = say.Plural(g.lag.Hidden, "partition", "partitions") + " could not be read"
 	if len(failed) > 0 {
-		g.lagReading.Error += "; " + describeFailures(failed)
+		g.lagReading.Error += "; " + outcome.DescribeFailures(failed)
 	}
 	if len(g.hidden) > 0 {
-		g.lagReading.Hint = adviseACL("Describe on Topic " + nameList(g.hidden))
+		g.lagReading.Hint = outcome.AdviseACL("Describe on Topic " + outcome.ListNames(g.hidden))
 	}
-}
-
-// describeFailures says which brokers failed and how, in order of their ids.
-func describeFailures(failed map[int32]failure) string {
-	var parts []string
-	for _, id := range slices.Sorted(maps.Keys(failed)) {
-		parts = append(parts, fmt.Sprintf("broker %d: %s", id, failed[id].text))
-	}
-	return strings.Join(parts, "; ")
-}
-
-// nameList shows at most three names.
-func nameList(names []string) string {
-	const most = 3
-	if len(names) <= most {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
 }
 
 // add takes in a sweep's commits. An advance is dated by the answer before it, so that it never seems fresher than it is.
-func (p *polledCommits) add(s *sweep, silent map[int32]failure) {
+func (p *polledCommits) add(s *sweep, silent map[int32]outcome.Failure) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.of == nil {
@@ -127,7 +109,7 @@ func (p *polledCommits) add(s *sweep, silent map[int32]failure) {
 		for _, c := range g.commits {
 			key := groupPartition{id, c.TopicPartition}
 			was, known := p.of[key]
-			if _, isSilent := silent[s.topo.leader(c.TopicPartition)]; !isSilent || s.at.Before(was.seen) { // another diagnosis was faster
+			if _, isSilent := silent[s.topo.Leader(c.TopicPartition)]; !isSilent || s.at.Before(was.seen) { // another diagnosis was faster
 				continue
 			}
 			next := polledCommit{offset: c.offset, since: s.at, seen: s.at}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 )
 
 // scopeToError returns the request with the error that it or its alert names, and with the scan that this error needs.
@@ -35,15 +36,15 @@ func (c *collection) countFetchedPartitions() map[int32]int {
 	switch target := c.q.Target; {
 	case target.Group != "":
 		partitions = c.listFetchedPartitions(target.Group)
-	case target.Topic != "" && c.topo.topics[target.Topic] != nil:
-		partitions = listPartitions(c.topo, []string{target.Topic})
+	case target.Topic != "" && c.topo.Topics[target.Topic] != nil:
+		partitions = cluster.ListPartitions(c.topo, []string{target.Topic})
 	default:
 		return nil
 	}
 
 	led := map[int32]int{}
 	for _, partition := range partitions {
-		if leader := c.topo.leader(partition); leader >= 0 {
+		if leader := c.topo.Leader(partition); leader >= 0 {
 			led[leader]++
 		}
 	}

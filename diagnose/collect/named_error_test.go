@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
 
@@ -64,7 +65,7 @@ func TestUnknownMemberIDOnABrokerReadsTheGroupsThatLostMembers(t *testing.T) {
 
 func TestOnlyAFetchSessionErrorMakesAGroupReadTheOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		kafka := newLarge(scriptedkafka.Size{Brokers: 6, Topics: 20, Groups: 20, Uncompacted: 10 * time.Second}, 0)
+		kafka := scriptedkafka.NewLarge(scriptedkafka.Size{Brokers: 6, Topics: 20, Groups: 20, Uncompacted: 10 * time.Second}, kafkatest.Ports(6), 0)
 		runner, _ := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
 
 		measure := func(name diagnose.ErrorName) scriptedkafka.Usage {

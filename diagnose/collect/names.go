@@ -8,6 +8,8 @@ import (
 	"strconv"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 )
 
 // Names lists the cluster's groups, topics and brokers: the watcher's once it has seen all
@@ -18,7 +20,7 @@ func (r *Runner) Names(ctx context.Context) diagnose.Names {
 		r.cfg.Watcher.withConnectors(func(c *connectorWatch) { names.Sources = maps.Clone(c.fed) })
 		return names
 	}
-	return begin(r, "names", func(failure) diagnose.Names { return diagnose.Names{} }, func() diagnose.Names {
+	return begin(r, "names", func(outcome.Failure) diagnose.Names { return diagnose.Names{} }, func() diagnose.Names {
 		s, err := r.cfg.Kafka.sweeper.sweepAll(ctx, nil, sweepWant{describe: noGroup}, r.cfg.Now)
 		if err != nil {
 			return diagnose.Names{}
@@ -28,7 +30,7 @@ func (r *Runner) Names(ctx context.Context) diagnose.Names {
 }
 
 // listNames returns no topology unless the watcher holds every group.
-func (w *Watcher) listNames() ([]string, *topology) {
+func (w *Watcher) listNames() ([]string, *cluster.Topology) {
 	if w == nil {
 		return nil, nil
 	}
@@ -40,15 +42,15 @@ func (w *Watcher) listNames() ([]string, *topology) {
 	return slices.Collect(maps.Keys(w.groups.rings)), w.brokers.lastTopo
 }
 
-func newNames(groups []string, t *topology) diagnose.Names {
+func newNames(groups []string, t *cluster.Topology) diagnose.Names {
 	names := diagnose.Names{Groups: groups, Topics: map[string]int{}, Brokers: map[int32][]string{}}
-	for name, topic := range t.topics {
-		names.Topics[name] = len(topic.parts)
+	for name, topic := range t.Topics {
+		names.Topics[name] = len(topic.Partitions)
 	}
-	for id := range t.absent {
+	for id := range t.Absent {
 		names.Brokers[id] = nil
 	}
-	for _, b := range t.brokers {
+	for _, b := range t.Brokers {
 		names.Brokers[b.ID] = []string{net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))}
 	}
 	return names

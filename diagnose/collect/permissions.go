@@ -12,13 +12,16 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 )
 
 // rightsProbe asks one broker what the bot may do. The broker decides, not a copy of its rules:
 // super users, mapped principals and allow.everyone.if.no.acl.found can't be read.
 type rightsProbe struct {
-	client *client
+	client *cluster.Client
 	broker int32
 	now    time.Time
 }
@@ -35,7 +38,7 @@ const probeBatch = 500
 var errUnanswered = errors.New("the answer lacks the resource")
 
 // probeAll tries every permission that the bot uses.
-func (p rightsProbe) probeAll(ctx context.Context, topo *topology, acls []diagnose.ACL) []diagnose.Right {
+func (p rightsProbe) probeAll(ctx context.Context, topo *cluster.Topology, acls []diagnose.ACL) []diagnose.Right {
 	groups, topics := listPatterns(acls, "group"), listPatterns(acls, "topic")
 	one := func(operation, resource, name string, err error) []diagnose.Right {
 		return []diagnose.Right{{Operation: operation, Resource: resource, Name: name, Reading: p.judgeAnswer(err)}}
@@ -51,10 +54,10 @@ func (p rightsProbe) probeAll(ctx context.Context, topo *topology, acls []diagno
 		func() []diagnose.Right {
 			return p.probePatterns(ctx, "DescribeConfigs", topics, p.describeTopicConfigs)
 		},
-		func() []diagnose.Right { return one("Read", "topic", offsetsTopic, p.readOffsets(ctx, topo)) },
+		func() []diagnose.Right { return one("Read", "topic", cluster.OffsetsTopic, p.readOffsets(ctx, topo)) },
 	}
 	found := make([][]diagnose.Right, len(probes))
-	var wg together
+	var wg source.Group
 	for i, probe := range probes {
 		wg.Go(func() { found[i] = probe() })
 	}
@@ -102,9 +105,9 @@ func (p rightsProbe) judgeAnswer(err error) diagnose.Reading {
 	}
 	if err == nil || is(kerr.UnknownTopicOrPartition, kerr.InvalidTopicException, kerr.OffsetOutOfRange, kerr.NotLeaderForPartition, kerr.LeaderNotAvailable,
 		kerr.GroupIDNotFound, kerr.InvalidGroupID, kerr.NotCoordinator, kerr.CoordinatorNotAvailable, kerr.CoordinatorLoadInProgress) {
-		return ok("kafka", p.now)
+		return outcome.OK("kafka", p.now)
 	}
-	r := kafkaFailure(err, "").reading("kafka", p.now)
+	r := outcome.KafkaFailure(err, "").Reading("kafka", p.now)
 	if r.Status == diagnose.StatusForbidden && !is(kerr.TopicAuthorizationFailed, kerr.GroupAuthorizationFailed, kerr.ClusterAuthorizationFailed) {
 		r.Status = diagnose.StatusFailed // a failed login doesn't show that the resource is closed
 	}
@@ -113,7 +116,7 @@ func (p rightsProbe) judgeAnswer(err error) diagnose.Reading {
 
 // describeCluster asks about any partition: Kafka authorizes before it looks whether that exists.
 func (p rightsProbe) describeCluster(ctx context.Context) error {
-	_, err := p.client.Reassignments(ctx, kadm.TopicsSet{offsetsTopic: {0: {}}}, 3*time.Second)
+	_, err := p.client.Reassignments(ctx, kadm.TopicsSet{cluster.OffsetsTopic: {0: {}}}, 3*time.Second)
 	return err
 }
 
@@ -174,14 +177,14 @@ func (p rightsProbe) describeConfigs(ctx context.Context, kind kmsg.ConfigResour
 }
 
 // readOffsets reads a byte of a partition that has a leader.
-func (p rightsProbe) readOffsets(ctx context.Context, topo *topology) error {
-	if topic := topo.topics[offsetsTopic]; topic != nil {
-		for i, part := range topic.parts {
-			if part.leader < 0 {
+func (p rightsProbe) readOffsets(ctx context.Context, topo *cluster.Topology) error {
+	if topic := topo.Topics[cluster.OffsetsTopic]; topic != nil {
+		for i, part := range topic.Partitions {
+			if part.Leader < 0 {
 				continue
 			}
 			got, err := p.client.Fetch(ctx, readkafka.FetchSpec{
-				Broker: part.leader, Topic: offsetsTopic, TopicID: topic.id, Offsets: map[int32]int64{int32(i): 0}, MaxBytes: 1,
+				Broker: part.Leader, Topic: cluster.OffsetsTopic, TopicID: topic.ID, Offsets: map[int32]int64{int32(i): 0}, MaxBytes: 1,
 			})
 			if err != nil {
 				return err
@@ -191,11 +194,11 @@ func (p rightsProbe) readOffsets(ctx context.Context, topo *topology) error {
 			}
 			break
 		}
-	} else if err := p.client.topicVisible(ctx, offsetsTopic); errors.Is(err, kerr.TopicAuthorizationFailed) {
+	} else if err := p.client.TopicVisible(ctx, cluster.OffsetsTopic); errors.Is(err, kerr.TopicAuthorizationFailed) {
 		return err
 	}
 	// Before the first consumer there is no such topic. DescribeProducers needs Read all the same.
-	partitions, err := p.client.ProducersAt(ctx, p.broker, map[string][]int32{offsetsTopic: {0}})
+	partitions, err := p.client.ProducersAt(ctx, p.broker, map[string][]int32{cluster.OffsetsTopic: {0}})
 	if err != nil {
 		return err
 	}

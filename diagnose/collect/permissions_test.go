@@ -15,82 +15,34 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
-	saslplain "github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 )
-
-// right is one ACL of the bot.
-type right struct {
-	resource kmsg.ACLResourceType
-	name     string
-	op       kmsg.ACLOperation
-}
-
-// readerRights are all that the bot needs.
-var readerRights = []right{
-	{kmsg.ACLResourceTypeGroup, "*", kmsg.ACLOperationDescribe},
-	{kmsg.ACLResourceTypeTopic, "*", kmsg.ACLOperationDescribe},
-	{kmsg.ACLResourceTypeTopic, offsetsTopic, kmsg.ACLOperationRead},
-	{kmsg.ACLResourceTypeCluster, "kafka-cluster", kmsg.ACLOperationDescribe},
-	{kmsg.ACLResourceTypeCluster, "kafka-cluster", kmsg.ACLOperationDescribeConfigs},
-}
-
-func without(drop right) []right {
-	var out []right
-	for _, r := range readerRights {
-		if r != drop {
-			out = append(out, r)
-		}
-	}
-	return out
-}
-
-// guarded is a cluster with ACLs, one group with a member, and its log.
-func guarded(t *testing.T, rights []right) *fakeKafka {
-	t.Helper()
-	var acls []kfake.ACL
-	for _, r := range rights {
-		acls = append(acls, kfake.ACL{Resource: r.resource, Name: r.name, Pattern: kmsg.ACLResourcePatternTypeLiteral, Operation: r.op, Allow: true})
-	}
-	admin := kgo.SASL(saslplain.Auth{User: "root", Pass: "r"}.AsMechanism())
-	f := newFakeAs(t, 2, admin, kfake.SeedTopics(2, "t"), kfake.EnableSASL(), kfake.EnableACLs(),
-		kfake.Superuser("PLAIN", "root", "r"), kfake.User("SCRAM-SHA-512", "bot", "b", acls...))
-	f.k.Close() // without a login it would reconnect for as long as the test lasts
-	f.k = f.client(KafkaConfig{SASL: SASLConfig{Mechanism: "SCRAM-SHA-512", Username: "bot", Password: "b"}})
-	log := f.offsetsLog(4)
-	f.produce("t", 2, 5)
-	f.member("orders", "t")
-	f.waitStable("orders", 1)
-	now := time.Now()
-	log.record("orders", now.Add(-time.Hour), 3, "a", "b")
-	log.record("orders", now.Add(-time.Minute), 4, "a")
-	time.Sleep(15 * time.Second)
-	return f
-}
 
 // Each right that is missing costs its own section and is named.
 func TestRights(t *testing.T) {
 	for _, tc := range []struct {
 		name   string
-		rights []right
+		rights []kafkatest.Right
 		group, history, slots,
 		cluster diagnose.Status
 		hint string
 	}{
-		{"all", readerRights, "ok", "ok", "ok", "ok", ""},
-		{"no Read on the offsets topic", without(readerRights[2]), "ok", "forbidden", "ok", "ok", "needs Describe and Read on Topic __consumer_offsets" + aclCaution},
-		{"no Describe on topics", without(readerRights[1]), "partial", "ok", "ok", "ok", "needs Describe on Topic t" + aclCaution},
-		{"no DescribeConfigs", without(readerRights[4]), "ok", "ok", "forbidden", "ok", "needs DescribeConfigs on the Cluster" + aclCaution},
-		{"no Describe on groups", without(readerRights[0]), "forbidden", "ok", "ok", "ok", "needs Describe on Group orders" + aclCaution},
+		{"all", kafkatest.ReaderRights, "ok", "ok", "ok", "ok", ""},
+		{"no Read on the offsets topic", kafkatest.RightsWithout(kafkatest.ReaderRights[2]), "ok", "forbidden", "ok", "ok", outcome.AdviseACL("Describe and Read on Topic __consumer_offsets")},
+		{"no Describe on topics", kafkatest.RightsWithout(kafkatest.ReaderRights[1]), "partial", "ok", "ok", "ok", outcome.AdviseACL("Describe on Topic t")},
+		{"no DescribeConfigs", kafkatest.RightsWithout(kafkatest.ReaderRights[4]), "ok", "ok", "forbidden", "ok", outcome.AdviseACL("DescribeConfigs on the Cluster")},
+		{"no Describe on groups", kafkatest.RightsWithout(kafkatest.ReaderRights[0]), "forbidden", "ok", "ok", "ok", outcome.AdviseACL("Describe on Group orders")},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			inFakeTime(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := guarded(t, tc.rights)
 				e := f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Group: "orders"}})
 				g := e.Groups[0]
@@ -108,12 +60,12 @@ func TestRights(t *testing.T) {
 
 // A broker counts every denied fetch, and its counter doesn't say that the client was the bot.
 func TestTheBotSendsNoFetchThatWouldBeDenied(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
-		f := guarded(t, without(readerRights[2]))
+	synctest.Test(t, func(t *testing.T) {
+		f := guarded(t, kafkatest.RightsWithout(kafkatest.ReaderRights[2]))
 
 		var fetches atomic.Int32
-		f.c.ControlKey(int16(kmsg.Fetch), func(req kmsg.Request) (kmsg.Response, error, bool) {
-			f.c.KeepControl()
+		f.Server.ControlKey(int16(kmsg.Fetch), func(req kmsg.Request) (kmsg.Response, error, bool) {
+			f.Server.KeepControl()
 			if req.(*kmsg.FetchRequest).MaxWaitMillis == 0 { // the group's own consumer waits for records
 				fetches.Add(1)
 			}
@@ -139,37 +91,33 @@ func TestOnlyReadsReachTheBrokers(t *testing.T) {
 	} {
 		reads[k.Int16()] = true
 	}
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 2, kfake.SeedTopics(4, "t"), kfake.AllowAutoTopicCreation())
-		log := f.offsetsLog(4)
-		f.member("orders", "t")
-		f.waitStable("orders", 1)
-		log.record("orders", time.Now().Add(-time.Minute), 3, "a", "b")
+		log := f.CreateOffsetsLog(4)
+		f.Member("orders", "t")
+		f.WaitStable("orders", 1)
+		log.Record("orders", time.Now().Add(-time.Minute), 3, "a", "b")
 		w := f.watch(WatcherConfig{})
 		time.Sleep(3 * time.Minute)
 		r, broker := f.runner(nil, w), int32(1)
 		for _, target := range []diagnose.Target{{Group: "orders"}, {Topic: "no-such-topic"}, {Broker: &broker}, {}} {
 			f.collect(r, diagnose.Request{Target: target, Scan: target == diagnose.Target{}})
 		}
-		f.calls.mu.Lock()
-		for _, sent := range f.calls.by {
-			for key := range sent {
-				if !reads[key] {
-					t.Errorf("%s was sent", kmsg.NameForKey(key))
-				}
+		for _, key := range f.Calls.Keys() {
+			if !reads[key] {
+				t.Errorf("%s was sent", kmsg.NameForKey(key))
 			}
 		}
-		f.calls.mu.Unlock()
-		if topics := f.sweep().topo.topics; topics["t"] == nil || topics["no-such-topic"] != nil {
+		if topics := f.Topology().Topics; topics["t"] == nil || topics["no-such-topic"] != nil {
 			t.Error("a question created a topic")
 		}
 	})
 }
 
 func TestWrongPassword(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
-		f := guarded(t, readerRights)
-		f.k = f.client(KafkaConfig{SASL: SASLConfig{Mechanism: "SCRAM-SHA-512", Username: "bot", Password: "guess-4711"}})
+	synctest.Test(t, func(t *testing.T) {
+		f := guarded(t, kafkatest.ReaderRights)
+		f.k = newKafka(f.Connect(KafkaConfig{SASL: SASLConfig{Mechanism: "SCRAM-SHA-512", Username: "bot", Password: "guess-4711"}}))
 		e := f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Group: "orders"}})
 		if e.Cluster.OK() || e.Cluster.Error == "" || strings.Contains(e.Cluster.Error+e.Cluster.Hint, "4711") {
 			t.Errorf("cluster %+v", e.Cluster.Reading)
@@ -209,12 +157,12 @@ func TestTLS(t *testing.T) {
 			if tc.status != "" { // a busy machine must not turn the answer into a timeout
 				timeout = 30 * time.Second
 			}
-			k, err := NewKafka(KafkaConfig{BootstrapServers: c.ListenAddrs(), TLS: tc.cfg, RequestTimeout: timeout}, quiet())
+			k, err := NewKafka(KafkaConfig{BootstrapServers: c.ListenAddrs(), TLS: tc.cfg, RequestTimeout: timeout}, kafkatest.Quiet())
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer k.Close()
-			e := NewRunner(RunnerConfig{Cluster: "c1", Kafka: k}, quiet()).Collect(t.Context(), diagnose.Request{})
+			e := NewRunner(RunnerConfig{Cluster: "c1", Kafka: k}, kafkatest.Quiet()).Collect(t.Context(), diagnose.Request{})
 			checkReadings(t, e)
 			r := e.Cluster.Reading
 			if tc.status == "" && r.OK() || tc.status != "" && r.Status != tc.status || !strings.Contains(r.Hint, tc.hint) {

@@ -4,12 +4,13 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 )
 
 // prober asks the brokers of one cluster what a sweep doesn't tell. It keeps nothing between two
 // questions, and is safe for concurrent use.
 type prober struct {
-	client *client
+	client *cluster.Client
 	// version and flavour are what the configuration states, "" where it leaves them to be found out.
 	version string
 	flavour string
@@ -18,12 +19,12 @@ type prober struct {
 }
 
 // newProber sends no request.
-func newProber(c *client) *prober {
+func newProber(c *cluster.Client) *prober {
 	return &prober{
 		client:  c,
-		version: c.cfg.Version,
-		flavour: strings.ToLower(c.cfg.Flavour),
-		seeds:   c.cfg.BootstrapServers,
+		version: c.Config.Version,
+		flavour: strings.ToLower(c.Config.Flavour),
+		seeds:   c.Config.BootstrapServers,
 	}
 }
 

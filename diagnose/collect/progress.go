@@ -9,7 +9,10 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 )
 
@@ -18,7 +21,7 @@ import (
 // partition of a group stood minutes ago, so that nobody has to look twice. The number of
 // requests does not depend on the number of partitions: each asks a leader for all of them.
 
-const srcProgress = "kafka: ListOffsets by time, " + offsetsTopic
+const srcProgress = "kafka: ListOffsets by time, " + cluster.OffsetsTopic
 
 // moments are the ages at which the logs are looked up, from the oldest on. Growth is judged
 // over two minutes, and the answers of a busy broker take some seconds of them.
@@ -39,16 +42,16 @@ type logEnds struct {
 	// misdated are the topics whose timestamps don't tell when records came.
 	misdated map[string]bool
 	// before are the ends at each of the moments. Where the watcher has samples, only a late group needs them.
-	before []map[diagnose.TopicPartition]mark
+	before []map[diagnose.TopicPartition]cluster.Mark
 	// firsts are the first records of the logs that end before a committed offset.
-	firsts map[diagnose.TopicPartition]mark
+	firsts map[diagnose.TopicPartition]cluster.Mark
 	// markerWriters counts the transactional producers of partitions with a small lag.
 	markerWriters map[diagnose.TopicPartition]*int
 	// oldest dates the first unread records.
 	oldest map[groupPartition]time.Time
 	topics map[string]diagnose.TopicProgress
 	// failed are the leaders that did not answer.
-	failed map[int32]failure
+	failed map[int32]outcome.Failure
 	at     time.Time
 
 	transactions       []diagnose.Transaction
@@ -57,13 +60,13 @@ type logEnds struct {
 	quotaReading       diagnose.Reading
 }
 
-func (pr *prober) readEnds(ctx context.Context, topo *topology, groups []*sweptGroup, watched endHistory, now time.Time) *logEnds {
+func (pr *prober) readEnds(ctx context.Context, topo *cluster.Topology, groups []*sweptGroup, watched endHistory, now time.Time) *logEnds {
 	e := &logEnds{
 		late: map[string]bool{}, watched: watched, rechecks: map[diagnose.TopicPartition]diagnose.Recheck{}, readAt: time.Now().Add(-now.Sub(groups[0].lag.At)),
-		of: map[string]bool{}, failed: map[int32]failure{}, oldest: map[groupPartition]time.Time{}, at: now,
-		end: map[diagnose.TopicPartition]int64{}, before: make([]map[diagnose.TopicPartition]mark, len(moments)),
+		of: map[string]bool{}, failed: map[int32]outcome.Failure{}, oldest: map[groupPartition]time.Time{}, at: now,
+		end: map[diagnose.TopicPartition]int64{}, before: make([]map[diagnose.TopicPartition]cluster.Mark, len(moments)),
 		transactionReading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: now, Source: srcTransactions, Error: "no transaction holds the group back"},
-		quotaReading:       skipped("the group isn't late"),
+		quotaReading:       outcome.Skipped("the group isn't late"),
 	}
 	var all, unknown []diagnose.TopicPartition
 	for _, g := range groups {
@@ -80,33 +83,35 @@ func (pr *prober) readEnds(ctx context.Context, topo *topology, groups []*sweptG
 			unknown = append(unknown, tp)
 		}
 	}
-	parts := byLeader(topo, all)
-	var wg together
+	parts := cluster.ByLeader(topo, all)
+	var wg source.Group
 	var ends map[diagnose.TopicPartition]int64
-	var failed [3]map[int32]failure
+	var failed [3]map[int32]outcome.Failure
 	wg.Go(func() {
-		e.starts, failed[0] = askLeaders(ctx, parts, pr.client.atTimestamp(readkafka.AtStart), pickOffset)
+		e.starts, failed[0] = cluster.AskLeaders(ctx, parts, pr.client.AtTimestamp(readkafka.AtStart), cluster.PickOffset)
 	})
-	wg.Go(func() { e.misdated = topicsWithRecord(pr.client.marksAt(ctx, parts, now.Add(clockSlack))) })
-	wg.Go(func() { e.stable, failed[1] = askLeaders(ctx, parts, pr.client.StableEnds, pickOffset) })
-	wg.Go(func() { pr.lookUpMoments(ctx, e, byLeader(topo, slices.DeleteFunc(slices.Clone(all), e.isWatched))) })
+	wg.Go(func() { e.misdated = topicsWithRecord(pr.client.MarksAt(ctx, parts, now.Add(clockSlack))) })
+	wg.Go(func() { e.stable, failed[1] = cluster.AskLeaders(ctx, parts, pr.client.StableEnds, cluster.PickOffset) })
 	wg.Go(func() {
-		ends, failed[2] = askLeaders(ctx, byLeader(topo, unknown), pr.client.atTimestamp(readkafka.AtEnd), pickOffset)
+		pr.lookUpMoments(ctx, e, cluster.ByLeader(topo, slices.DeleteFunc(slices.Clone(all), e.isWatched)))
+	})
+	wg.Go(func() {
+		ends, failed[2] = cluster.AskLeaders(ctx, cluster.ByLeader(topo, unknown), pr.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	})
 	wg.Wait()
 	maps.Copy(e.end, ends)
-	maps.Copy(e.failed, topo.silent)
+	maps.Copy(e.failed, topo.Silent)
 	for _, f := range failed {
 		maps.Copy(e.failed, f)
 	}
-	e.firsts = pr.client.marksAt(ctx, byLeader(topo, e.listOvershot(groups)), time.UnixMilli(0))
+	e.firsts = pr.client.MarksAt(ctx, cluster.ByLeader(topo, e.listOvershot(groups)), time.UnixMilli(0))
 	groups, all = slices.DeleteFunc(slices.Clone(groups), func(g *sweptGroup) bool { return !e.isLate(topo, g) && !e.mayHaveLoneRecord(g) }), nil
 	for _, g := range groups {
 		e.late[g.id] = true
 		all = append(all, g.partitions(topo)...)
 	}
 	if len(groups) > 0 {
-		pr.readReasons(ctx, topo, e, groups, byLeader(topo, all))
+		pr.readReasons(ctx, topo, e, groups, cluster.ByLeader(topo, all))
 	}
 	return e
 }
@@ -117,10 +122,10 @@ func (e *logEnds) isWatched(tp diagnose.TopicPartition) bool {
 
 // lookUpMoments adds some partitions to before.
 func (pr *prober) lookUpMoments(ctx context.Context, e *logEnds, parts map[int32]map[string][]int32) {
-	var wg together
+	var wg source.Group
 	for i, age := range moments {
 		wg.Go(func() {
-			marks := pr.client.marksAt(ctx, parts, e.at.Add(-age))
+			marks := pr.client.MarksAt(ctx, parts, e.at.Add(-age))
 			maps.Copy(marks, e.before[i])
 			e.before[i] = marks
 		})
@@ -157,7 +162,7 @@ func (e *logEnds) listOvershot(groups []*sweptGroup) []diagnose.TopicPartition {
 
 // isLate says that the group may be behind by more than a transaction's marker and what is
 // written in a minute. Most groups are not: of them no more is asked.
-func (e *logEnds) isLate(topo *topology, g *sweptGroup) bool {
+func (e *logEnds) isLate(topo *cluster.Topology, g *sweptGroup) bool {
 	at := g.committedOffsets()
 	return slices.ContainsFunc(g.partitions(topo), func(tp diagnose.TopicPartition) bool {
 		return known(e.end, tp)-max(at(tp), e.start(tp)) > max(1, e.countArrivals(tp)) || at(tp) >= 0 && at(tp) < e.start(tp)
@@ -170,12 +175,12 @@ func (e *logEnds) mayHaveLoneRecord(g *sweptGroup) bool {
 }
 
 // readReasons finds out how late a group is, and what may hold it.
-func (pr *prober) readReasons(ctx context.Context, topo *topology, e *logEnds, groups []*sweptGroup, parts map[int32]map[string][]int32) {
-	var wg together
+func (pr *prober) readReasons(ctx context.Context, topo *cluster.Topology, e *logEnds, groups []*sweptGroup, parts map[int32]map[string][]int32) {
+	var wg source.Group
 	wg.Go(func() { pr.dateUnread(ctx, topo, e, groups, parts) })
 	wg.Go(func() { pr.recheckEnds(ctx, topo, e, groups) })
 	wg.Go(func() { pr.readTransactions(ctx, topo, e) })
-	wg.Go(func() { e.markerWriters = pr.countMarkerWriters(ctx, byLeader(topo, e.listSmallLags(groups))) })
+	wg.Go(func() { e.markerWriters = pr.countMarkerWriters(ctx, cluster.ByLeader(topo, e.listSmallLags(groups))) })
 	wg.Go(func() { e.topics = pr.readRetention(ctx, topo, parts) })
 	wg.Go(func() { e.quotas, e.quotaReading = pr.readQuotas(ctx, topo, groups, e.at) })
 	wg.Wait()
@@ -190,12 +195,12 @@ func (pr *prober) readReasons(ctx context.Context, topo *topology, e *logEnds, g
 
 // partitions are those that the group committed to or holds, and the other partitions of
 // those topics and of what it subscribes to.
-func (g *sweptGroup) partitions(topo *topology) []diagnose.TopicPartition {
+func (g *sweptGroup) partitions(topo *cluster.Topology) []diagnose.TopicPartition {
 	var out []diagnose.TopicPartition
 	for _, t := range g.listTopics() {
-		out = append(out, topo.partitionsOf(t)...)
+		out = append(out, topo.PartitionsOf(t)...)
 	}
-	sortPartitions(out)
+	cluster.SortPartitions(out)
 	return out
 }
 
@@ -211,26 +216,26 @@ func (e *logEnds) endAt(i int, tp diagnose.TopicPartition) int64 {
 	switch {
 	case !known || !has:
 		return -1
-	case m.offset < 0:
+	case m.Offset < 0:
 		return end // nothing was written since
 	default:
-		return m.offset
+		return m.Offset
 	}
 }
 
 // dateUnread dates the oldest unread record of each partition of the groups.
-func (pr *prober) dateUnread(ctx context.Context, topo *topology, e *logEnds, groups []*sweptGroup, parts map[int32]map[string][]int32) {
+func (pr *prober) dateUnread(ctx context.Context, topo *cluster.Topology, e *logEnds, groups []*sweptGroup, parts map[int32]map[string][]int32) {
 	// Old records may lie in remote storage, and the answer can do without their age.
-	ctx, cancel := halfOf(ctx)
+	ctx, cancel := source.HalfOf(ctx)
 	defer cancel()
 	var watched []diagnose.TopicPartition
 	for _, g := range groups {
 		watched = append(watched, slices.DeleteFunc(g.partitions(topo), func(tp diagnose.TopicPartition) bool { return !e.isWatched(tp) })...)
 	}
-	var wg together
-	wg.Go(func() { pr.lookUpMoments(ctx, e, byLeader(topo, watched)) })
+	var wg source.Group
+	wg.Go(func() { pr.lookUpMoments(ctx, e, cluster.ByLeader(topo, watched)) })
 	// The first record since 1970 is the first of the log, and comes with its time.
-	first := pr.client.marksAt(ctx, parts, time.UnixMilli(0))
+	first := pr.client.MarksAt(ctx, parts, time.UnixMilli(0))
 	wg.Wait()
 	var open []*unread
 	for _, g := range groups {
@@ -238,10 +243,10 @@ func (pr *prober) dateUnread(ctx context.Context, topo *topology, e *logEnds, gr
 		for _, tp := range g.partitions(topo) {
 			end, known := e.end[tp]
 			offset := max(e.start(tp), at(tp))
-			if undated := first[tp].offset < 0; !known || end <= offset || undated {
+			if undated := first[tp].Offset < 0; !known || end <= offset || undated {
 				continue
 			}
-			u := &unread{groupPartition: groupPartition{g.id, tp}, offset: offset, to: mark{end, e.at}}
+			u := &unread{groupPartition: groupPartition{g.id, tp}, offset: offset, to: cluster.Mark{end, e.at}}
 			u.learn(first[tp], time.Time{})
 			for i, age := range moments {
 				u.learn(e.before[i][tp], e.at.Add(-age))
@@ -251,7 +256,7 @@ func (pr *prober) dateUnread(ctx context.Context, topo *topology, e *logEnds, gr
 	}
 	pr.closeIn(ctx, topo, open, e.at)
 	for _, u := range open {
-		e.oldest[u.groupPartition] = u.to.at
+		e.oldest[u.groupPartition] = u.to.At
 	}
 }
 
@@ -270,9 +275,9 @@ func (g *sweptGroup) committedOffsets() func(diagnose.TopicPartition) int64 {
 }
 
 // progress joins what the leaders say with the group's commits.
-func (e *logEnds) progress(topo *topology, g *sweptGroup, log groupLog) diagnose.Progress {
+func (e *logEnds) progress(topo *cluster.Topology, g *sweptGroup, log groupLog) diagnose.Progress {
 	p := diagnose.Progress{
-		Reading: ok(srcProgress, e.at), Since: log.since,
+		Reading: outcome.OK(srcProgress, e.at), Since: log.since,
 		TransactionsReading: e.transactionReading, QuotasReading: e.quotaReading, Quotas: e.quotas,
 	}
 	owners := findOwners(g.snapshot)
@@ -281,14 +286,14 @@ func (e *logEnds) progress(topo *topology, g *sweptGroup, log groupLog) diagnose
 	unknown := 0
 	for _, tp := range all {
 		x := diagnose.PartitionProgress{
-			TopicPartition: tp, Leader: topo.leader(tp), Owner: owners[tp], Start: e.start(tp), End: known(e.end, tp), Stable: known(e.stable, tp),
+			TopicPartition: tp, Leader: topo.Leader(tp), Owner: owners[tp], Start: e.start(tp), End: known(e.end, tp), Stable: known(e.stable, tp),
 			Committed: committed(tp), Oldest: e.oldest[groupPartition{g.id, tp}], TransactionalProducers: e.markerWriters[tp],
 		}
 		if x.End < 0 {
 			unknown++
 		}
-		if m, read := e.firsts[tp]; read && m.offset >= 0 {
-			x.FirstAt = m.at
+		if m, read := e.firsts[tp]; read && m.Offset >= 0 {
+			x.FirstAt = m.At
 		}
 		e.walk(&x, log)
 		p.Partitions = append(p.Partitions, x)
@@ -312,7 +317,7 @@ func (e *logEnds) progress(topo *topology, g *sweptGroup, log groupLog) diagnose
 	case unknown > 0:
 		p.Status, p.Error = diagnose.StatusPartial, strconv.Itoa(unknown)+" partitions could not be read"
 		if len(e.failed) > 0 {
-			p.Error += "; " + describeFailures(e.failed)
+			p.Error += "; " + outcome.DescribeFailures(e.failed)
 		}
 	}
 	p.Partitions, p.Rest = standOut(p.Partitions)
@@ -389,8 +394,8 @@ func standOut(ps []diagnose.PartitionProgress) ([]diagnose.PartitionProgress, di
 	}
 	slices.SortStableFunc(ps, func(a, b diagnose.PartitionProgress) int {
 		return cmp.Or(
-			first(a.Leader < 0, b.Leader < 0),
-			first(a.Owner == "" && a.Waiting() > 0, b.Owner == "" && b.Waiting() > 0),
+			source.TrueFirst(a.Leader < 0, b.Leader < 0),
+			source.TrueFirst(a.Owner == "" && a.Waiting() > 0, b.Owner == "" && b.Waiting() > 0),
 			still(a).Compare(still(b)), cmp.Compare(b.Waiting(), a.Waiting()))
 	})
 	for _, p := range ps[diagnose.MaxProgress:] {
@@ -438,15 +443,4 @@ func valueAt(s []diagnose.Sample, at time.Time) (int64, bool) {
 		return 0, false
 	}
 	return int64(s[i].V), true
-}
-
-// first sorts what is true before what is not.
-func first(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return -1
-	}
-	return 1
 }

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 )
 
 // arrivalRounds bounds the requests to a leader that look for records which came after members' last commits.
@@ -20,10 +22,10 @@ func (c *collection) addArrivals(ctx context.Context, groups []diagnose.Group) [
 		for i := range g.Progress.Partitions {
 			p := &g.Progress.Partitions[i]
 			for _, after := range listCommitsBeforeDepartures(g, *p) {
-				open[p.TopicPartition] = append(open[p.TopicPartition], nextRecord{after, func(m mark) {
+				open[p.TopicPartition] = append(open[p.TopicPartition], nextRecord{after, func(m cluster.Mark) {
 					a := diagnose.Arrival{After: after, Offset: p.End}
-					if m.offset >= 0 {
-						a.Offset, a.At = m.offset, m.at
+					if m.Offset >= 0 {
+						a.Offset, a.At = m.Offset, m.At
 					}
 					p.Arrivals = slices.Insert(p.Arrivals, 0, a)
 				}})
@@ -37,16 +39,16 @@ func (c *collection) addArrivals(ctx context.Context, groups []diagnose.Group) [
 // nextRecord asks for a partition's first record after a moment.
 type nextRecord struct {
 	after  time.Time
-	answer func(mark)
+	answer func(cluster.Mark)
 }
 
 // findNextRecords answers each partition's questions in their order, one in each request.
 func (c *collection) findNextRecords(ctx context.Context, open map[diagnose.TopicPartition][]nextRecord) {
-	ctx, cancel := halfOf(ctx)
+	ctx, cancel := source.HalfOf(ctx)
 	defer cancel()
 	for round := 0; round < arrivalRounds && len(open) > 0 && ctx.Err() == nil; round++ {
-		next := c.r.cfg.Kafka.client.atMoments(func(tp diagnose.TopicPartition) time.Time { return open[tp][round].after })
-		marks, _ := askLeaders(ctx, byLeader(c.topo.without(c.deaf()), slices.Collect(maps.Keys(open))), next, pickMark)
+		next := c.r.cfg.Kafka.client.AtMoments(func(tp diagnose.TopicPartition) time.Time { return open[tp][round].after })
+		marks, _ := cluster.AskLeaders(ctx, cluster.ByLeader(c.topo.Without(c.deaf()), slices.Collect(maps.Keys(open))), next, cluster.PickMark)
 		for tp, m := range marks {
 			if round < len(open[tp]) {
 				open[tp][round].answer(m)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
@@ -66,9 +67,9 @@ func (c *collection) dateCommitGaps(ctx context.Context, groups []diagnose.Group
 	for _, g := range groups {
 		for _, p := range g.Progress.Partitions {
 			for i, gap := range slices.Backward(p.Gaps) {
-				open[p.TopicPartition] = append(open[p.TopicPartition], nextRecord{gap.From, func(m mark) {
-					if m.offset >= 0 {
-						p.Gaps[i].Written = m.at
+				open[p.TopicPartition] = append(open[p.TopicPartition], nextRecord{gap.From, func(m cluster.Mark) {
+					if m.Offset >= 0 {
+						p.Gaps[i].Written = m.At
 					}
 				}})
 			}

@@ -12,7 +12,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 )
 
 // What limits a group from outside: how long records are kept, transactions that
@@ -29,7 +32,7 @@ const (
 
 // readRetention reads how long the topics keep their records. What a topic does not say is
 // the broker's; what could not be read stays 0.
-func (pr *prober) readRetention(ctx context.Context, topo *topology, parts map[int32]map[string][]int32) map[string]diagnose.TopicProgress {
+func (pr *prober) readRetention(ctx context.Context, topo *cluster.Topology, parts map[int32]map[string][]int32) map[string]diagnose.TopicProgress {
 	out := map[string]diagnose.TopicProgress{}
 	var topics []string
 	for _, of := range parts {
@@ -39,10 +42,10 @@ func (pr *prober) readRetention(ctx context.Context, topo *topology, parts map[i
 	}
 	slices.Sort(topics)
 	topics = slices.Compact(topics)
-	if len(topo.brokers) == 0 || len(topics) == 0 {
+	if len(topo.Brokers) == 0 || len(topics) == 0 {
 		return out
 	}
-	resp, err := pr.client.TopicConfigs(ctx, topo.brokers[0].ID, topics[:min(maxMinTopics, len(topics))], "retention.ms", "retention.bytes", "cleanup.policy")
+	resp, err := pr.client.TopicConfigs(ctx, topo.Brokers[0].ID, topics[:min(maxMinTopics, len(topics))], "retention.ms", "retention.bytes", "cleanup.policy")
 	if err != nil {
 		return out
 	}
@@ -72,7 +75,7 @@ func (pr *prober) readRetention(ctx context.Context, topo *topology, parts map[i
 
 // readTransactions finds out who holds back readers of committed records. Most of the time
 // nobody does, and nothing is asked.
-func (pr *prober) readTransactions(ctx context.Context, topo *topology, e *logEnds) {
+func (pr *prober) readTransactions(ctx context.Context, topo *cluster.Topology, e *logEnds) {
 	var held []diagnose.TopicPartition
 	for tp, stable := range e.stable {
 		if stable >= 0 && stable < e.end[tp] {
@@ -83,10 +86,10 @@ func (pr *prober) readTransactions(ctx context.Context, topo *topology, e *logEn
 		e.transactionReading = diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: e.at, Source: srcTransactions, Error: "no transaction is open there"}
 		return
 	}
-	e.transactionReading = ok(srcTransactions, e.at)
-	producers, err := pr.openProducers(ctx, byLeader(topo, held))
+	e.transactionReading = outcome.OK(srcTransactions, e.at)
+	producers, err := pr.openProducers(ctx, cluster.ByLeader(topo, held))
 	if err != nil {
-		e.transactionReading = kafkaFailure(err, "Read on the topics").reading(srcTransactions, e.at)
+		e.transactionReading = outcome.KafkaFailure(err, "Read on the topics").Reading(srcTransactions, e.at)
 		return
 	}
 	ids := make([]int64, 0, len(producers))
@@ -96,8 +99,8 @@ func (pr *prober) readTransactions(ctx context.Context, topo *topology, e *logEn
 	slices.Sort(ids)
 	known, err := pr.transactionsOf(ctx, topo, slices.Compact(ids))
 	if err != nil {
-		f := kafkaFailure(err, "Describe on the transactional ids")
-		e.transactionReading.Status, e.transactionReading.Error, e.transactionReading.Hint = diagnose.StatusPartial, "whose transactions they are: "+f.text, f.hint
+		f := outcome.KafkaFailure(err, "Describe on the transactional ids")
+		e.transactionReading.Status, e.transactionReading.Error, e.transactionReading.Hint = diagnose.StatusPartial, "whose transactions they are: "+f.Text, f.Hint
 	}
 	for i := range producers {
 		t := &producers[i]
@@ -147,15 +150,15 @@ func (pr *prober) openProducers(ctx context.Context, parts map[int32]map[string]
 
 // transactionsOf asks every broker for the transactions of these producers that it
 // coordinates.
-func (pr *prober) transactionsOf(ctx context.Context, topo *topology, producers []int64) (map[int64]kmsg.DescribeTransactionsResponseTransactionState, error) {
+func (pr *prober) transactionsOf(ctx context.Context, topo *cluster.Topology, producers []int64) (map[int64]kmsg.DescribeTransactionsResponseTransactionState, error) {
 	out := map[int64]kmsg.DescribeTransactionsResponseTransactionState{}
 	if len(producers) == 0 {
 		return out, nil
 	}
 	var failed error
 	var mu sync.Mutex
-	var wg together
-	for _, b := range topo.ids() {
+	var wg source.Group
+	for _, b := range topo.BrokerIDs() {
 		wg.Go(func() {
 			states, err := pr.client.Transactions(ctx, b, producers)
 			mu.Lock()
@@ -176,9 +179,9 @@ func (pr *prober) transactionsOf(ctx context.Context, topo *topology, producers 
 
 // readQuotas lists the limits that may hold for the groups' clients: those for their
 // client ids, for any client, and for users, whom nobody but the broker knows.
-func (pr *prober) readQuotas(ctx context.Context, topo *topology, groups []*sweptGroup, now time.Time) ([]diagnose.ClientQuota, diagnose.Reading) {
-	if len(topo.brokers) == 0 {
-		return nil, skipped("there is no broker to ask")
+func (pr *prober) readQuotas(ctx context.Context, topo *cluster.Topology, groups []*sweptGroup, now time.Time) ([]diagnose.ClientQuota, diagnose.Reading) {
+	if len(topo.Brokers) == 0 {
+		return nil, outcome.Skipped("there is no broker to ask")
 	}
 	clients := map[string]bool{"": true, "*": true}
 	for _, g := range groups {
@@ -188,7 +191,7 @@ func (pr *prober) readQuotas(ctx context.Context, topo *topology, groups []*swep
 	}
 	quotas, err := pr.client.Quotas(ctx)
 	if err != nil {
-		return nil, kafkaFailure(err, "DescribeConfigs on the Cluster").reading(srcQuotas, now)
+		return nil, outcome.KafkaFailure(err, "DescribeConfigs on the Cluster").Reading(srcQuotas, now)
 	}
 	var out []diagnose.ClientQuota
 	for _, entry := range quotas {
@@ -218,7 +221,7 @@ func (pr *prober) readQuotas(ctx context.Context, topo *topology, groups []*swep
 	if len(out) == 0 {
 		return nil, diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: now, Source: srcQuotas, Error: "no quota holds for these clients"}
 	}
-	return boundQuotas(out, ok(srcQuotas, now))
+	return boundQuotas(out, outcome.OK(srcQuotas, now))
 }
 
 // boundQuotas drops named users' quotas first, and never keeps one without those that override it.
@@ -227,7 +230,7 @@ func boundQuotas(all []diagnose.ClientQuota, r diagnose.Reading) ([]diagnose.Cli
 		return all, r
 	}
 	slices.SortStableFunc(all, func(a, b diagnose.ClientQuota) int {
-		return cmp.Or(first(!a.OfNamedUser(), !b.OfNamedUser()), a.Precedence()-b.Precedence())
+		return cmp.Or(source.TrueFirst(!a.OfNamedUser(), !b.OfNamedUser()), a.Precedence()-b.Precedence())
 	})
 	r.Status, r.Error = diagnose.StatusPartial, strconv.Itoa(len(all)-maxQuotas)+" more quotas may hold"
 	return all[:maxQuotas], r
@@ -238,9 +241,9 @@ func boundQuotas(all []diagnose.ClientQuota, r diagnose.Reading) ([]diagnose.Cli
 func (pr *prober) readRecordSizes(ctx context.Context, parts map[int32]map[string][]int32, e *logEnds) {
 	bytes, records := map[string]int64{}, map[string]int64{}
 	// Sizes count local segments only. Brokers without tiered storage give the start, or an error.
-	local := pr.client.marksAt(ctx, parts, time.UnixMilli(readkafka.AtLocalStart))
+	local := pr.client.MarksAt(ctx, parts, time.UnixMilli(readkafka.AtLocalStart))
 	var mu sync.Mutex
-	var wg together
+	var wg source.Group
 	for leader, of := range parts {
 		wg.Go(func() {
 			dirs, err := pr.client.PartitionSizes(ctx, leader, of)
@@ -253,7 +256,7 @@ func (pr *prober) readRecordSizes(ctx context.Context, parts map[int32]map[strin
 				tp := diagnose.TopicPartition{Topic: p.Topic, Partition: p.Partition}
 				if start := e.start(tp); start >= 0 {
 					bytes[p.Topic] += p.Size
-					records[p.Topic] += known(e.end, tp) - max(start, local[tp].offset)
+					records[p.Topic] += known(e.end, tp) - max(start, local[tp].Offset)
 				}
 			}
 		})

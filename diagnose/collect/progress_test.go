@@ -3,6 +3,7 @@ package collect
 import (
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -10,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -18,25 +20,25 @@ import (
 func TestWhereAGroupStands(t *testing.T) {
 	sample.SkipLong(t)
 	for _, partitions := range []int32{3, 300} {
-		inFakeTime(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			f := newFake(t, 1, kfake.SeedTopics(partitions, "t"))
-			log := f.offsetsLog(4)
-			f.produce("t", partitions, 10)
-			f.commit("orders", "t", partitions, 10)
+			log := f.CreateOffsetsLog(4)
+			f.Produce("t", partitions, 10)
+			f.Commit("orders", "t", partitions, 10)
 			start := time.Now()
 			time.Sleep(20 * time.Minute)
-			f.produce("t", partitions, 5)
-			log.commits("orders", start, start.Add(time.Minute), 10)
+			f.Produce("t", partitions, 5)
+			log.Commits("orders", start, start.Add(time.Minute), 10)
 			time.Sleep(8 * time.Minute)
-			f.member("orders", "t", kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()), kgo.DisableAutoCommit())
-			f.waitStable("orders", 1)
-			f.calls.reset()
+			f.Member("orders", "t", kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()), kgo.DisableAutoCommit())
+			f.WaitStable("orders", 1)
+			f.Calls.Reset()
 			e := f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Group: "orders"}})
 			// Each connection begins with ApiVersions; a running bot has them already. Four
 			// requests check that the timestamps of this late group's records can be believed,
 			// and one is kadm's first lookup of its coordinator.
-			if _, most := f.calls.total(); most-f.calls.by[0][kmsg.ApiVersions.Int16()] > 20 {
-				t.Errorf("%d requests to one broker, want 20 at most: %v", most, f.calls.by)
+			if _, most := f.Calls.Total(); most-f.Calls.To(0, kmsg.ApiVersions) > 20 {
+				t.Errorf("%d requests to one broker, want 20 at most: %v", most, f.Calls)
 			}
 			p := e.Groups[0].Progress
 			if !p.OK() || len(p.Partitions)+p.Rest.Partitions != int(partitions) {
@@ -54,17 +56,17 @@ func TestWhereAGroupStands(t *testing.T) {
 }
 
 func TestRecordSizesLeaveOutTieredStorage(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(1, "t"))
-		f.produce("t", 1, 100)
+		f.Produce("t", 1, 100)
 		tp := diagnose.TopicPartition{Topic: "t"}
 		measure := func() float64 {
 			e := &logEnds{starts: map[diagnose.TopicPartition]int64{tp: 0}, end: map[diagnose.TopicPartition]int64{tp: 100}, topics: map[string]diagnose.TopicProgress{}}
-			f.k.prober.readRecordSizes(f.ctx(), byLeader(f.topology(), []diagnose.TopicPartition{tp}), e)
+			f.k.prober.readRecordSizes(f.Ctx(), cluster.ByLeader(f.Topology(), []diagnose.TopicPartition{tp}), e)
 			return e.topics["t"].RecordBytes
 		}
 		allLocal := measure()
-		f.c.ControlKey(kmsg.ListOffsets.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		f.Server.ControlKey(kmsg.ListOffsets.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
 			resp := r.ResponseKind().(*kmsg.ListOffsetsResponse)
 			resp.Topics = []kmsg.ListOffsetsResponseTopic{{Topic: "t", Partitions: []kmsg.ListOffsetsResponseTopicPartition{{Offset: 75}}}}
 			return resp, nil, r.(*kmsg.ListOffsetsRequest).Topics[0].Partitions[0].Timestamp == -4
@@ -76,18 +78,18 @@ func TestRecordSizesLeaveOutTieredStorage(t *testing.T) {
 }
 
 func TestCaughtUpAtTheLastCommit(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(1, "t"))
-		f.produce("t", 1, 10)
+		f.Produce("t", 1, 10)
 		time.Sleep(time.Minute)
 		left := time.Now()
-		f.produce("t", 1, 5)
-		c := &collection{r: f.runner(nil, nil), topo: f.topology()}
+		f.Produce("t", 1, 5)
+		c := &collection{r: f.runner(nil, nil), topo: f.Topology()}
 		for committed, want := range map[int64]bool{10: true, 4: false} {
 			var g diagnose.Group
 			g.History.Records = []diagnose.GroupRecord{{Generation: 2}}
 			g.Progress.Partitions = []diagnose.PartitionProgress{{TopicPartition: diagnose.TopicPartition{Topic: "t"}, End: 15, Committed: committed, CommitAt: left}}
-			if got := c.markCaughtUp(f.ctx(), []diagnose.Group{g})[0].Progress.Partitions[0].CaughtUpAtCommit; got != want {
+			if got := c.markCaughtUp(f.Ctx(), []diagnose.Group{g})[0].Progress.Partitions[0].CaughtUpAtCommit; got != want {
 				t.Errorf("committed %d of 10: caught up %t", committed, got)
 			}
 		}
@@ -114,11 +116,11 @@ func TestManyUsersDontHideAClientsOwnQuota(t *testing.T) {
 }
 
 func TestFirstRecordIsDatedWhereTheOffsetLiesPastTheEnd(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(1, "t"))
 		written := time.Now()
-		f.produce("t", 1, 10)
-		f.commit("orders", "t", 1, 15)
+		f.Produce("t", 1, 10)
+		f.Commit("orders", "t", 1, 15)
 		time.Sleep(time.Hour)
 		e := f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Group: "orders"}})
 		if x := e.Groups[0].Progress.Partitions[0]; x.FirstAt.Sub(written).Abs() > time.Minute {

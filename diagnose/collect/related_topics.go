@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
@@ -19,8 +21,8 @@ func (c *collection) addRelatedTopics(ctx context.Context, groups []diagnose.Gro
 	if c.topo == nil || c.kafkaDown() {
 		return groups
 	}
-	exists := func(topic string) bool { return c.topo.topics[topic] != nil }
-	besideMirror := len(groups) > 0 && c.topo.findCheckpointTopic() != ""
+	exists := func(topic string) bool { return c.topo.Topics[topic] != nil }
+	besideMirror := len(groups) > 0 && c.topo.FindCheckpointTopic() != ""
 	for i := range groups {
 		g := &groups[i]
 		if len(g.Progress.Topics) > 0 {
@@ -37,16 +39,6 @@ func (c *collection) addRelatedTopics(ctx context.Context, groups []diagnose.Gro
 		c.addDiversions(ctx, groups)
 	}
 	return groups
-}
-
-// findCheckpointTopic returns the first by name of MirrorMaker's checkpoint topics, "" without one.
-func (t *topology) findCheckpointTopic() (first string) {
-	for name := range t.topics {
-		if readers.IsCheckpointTopic(name) && (first == "" || name < first) {
-			first = name
-		}
-	}
-	return first
 }
 
 // addDiversions counts once for the group that is asked about, or for all readers of the topic that is.
@@ -82,7 +74,7 @@ func (c *collection) addDiversions(ctx context.Context, groups []diagnose.Group)
 // listDiversions finds the retry and dead-letter topics of some topics.
 func (c *collection) listDiversions(sources []string) (all []diagnose.Diversion) {
 	for _, source := range sources {
-		for topic := range c.topo.topics {
+		for topic := range c.topo.Topics {
 			if _, found := readers.CutFailureSuffix(topic, source); found {
 				all = append(all, diagnose.Diversion{Topic: topic, Source: source, Seconds: int(diversionSpan.Seconds())})
 			}
@@ -117,17 +109,17 @@ func (c *collection) countDiversions(ctx context.Context, all []diagnose.Diversi
 	asked := map[diagnose.TopicPartition]bool{}
 	for _, d := range all {
 		for _, topic := range []string{d.Topic, d.Source} {
-			if t := c.topo.topics[topic]; t != nil {
-				for number := range t.parts {
+			if t := c.topo.Topics[topic]; t != nil {
+				for number := range t.Partitions {
 					asked[diagnose.TopicPartition{Topic: topic, Partition: int32(number)}] = true //nolint:gosec // Kafka counts them in an int32
 				}
 			}
 		}
 	}
-	k, now, parts := c.r.cfg.Kafka, c.now(), byLeader(c.topo, slices.Collect(maps.Keys(asked)))
-	firsts := k.client.marksAt(ctx, parts, now.Add(-diversionSpan))
-	ends, _ := askLeaders(ctx, parts, k.client.atTimestamp(readkafka.AtEnd), pickOffset)
-	reading, written := ok(srcDiversions, now), map[string]int64{}
+	k, now, parts := c.r.cfg.Kafka, c.now(), cluster.ByLeader(c.topo, slices.Collect(maps.Keys(asked)))
+	firsts := k.client.MarksAt(ctx, parts, now.Add(-diversionSpan))
+	ends, _ := cluster.AskLeaders(ctx, parts, k.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
+	reading, written := outcome.OK(srcDiversions, now), map[string]int64{}
 	for tp := range asked {
 		first, dated := firsts[tp]
 		end, read := ends[tp]
@@ -135,8 +127,8 @@ func (c *collection) countDiversions(ctx context.Context, all []diagnose.Diversi
 			reading.Status, reading.Error = diagnose.StatusFailed, "the offsets of "+tp.Name()+" were not read"
 			return nil, reading
 		}
-		if first.offset >= 0 {
-			written[tp.Topic] += max(0, end-first.offset)
+		if first.Offset >= 0 {
+			written[tp.Topic] += max(0, end-first.Offset)
 		}
 	}
 	for i, d := range all {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -15,16 +16,16 @@ import (
 )
 
 func TestTopicsThatAreNamedAfterAGroupsOwnAreRead(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(1, "dc1.pay", "dc1.pay-retry-5000", "dc1.pay-dlt", "dc1.pay-archive", "dc1.checkpoints.internal"))
-		f.offsetsLog(4)
-		f.produce("dc1.pay", 1, 10)
-		f.produce("dc1.pay-retry-5000", 1, 3)
-		f.commit("billing", "dc1.pay", 1, 10)
-		f.commit("billing-retry-5000", "dc1.pay-retry-5000", 1, 3)
+		f.CreateOffsetsLog(4)
+		f.Produce("dc1.pay", 1, 10)
+		f.Produce("dc1.pay-retry-5000", 1, 3)
+		f.Commit("billing", "dc1.pay", 1, 10)
+		f.Commit("billing-retry-5000", "dc1.pay-retry-5000", 1, 3)
 		time.Sleep(10 * time.Minute)
-		f.produce("dc1.pay", 1, 30)
-		f.produce("dc1.pay-retry-5000", 1, 29)
+		f.Produce("dc1.pay", 1, 30)
+		f.Produce("dc1.pay-retry-5000", 1, 29)
 		want := []diagnose.Diversion{
 			{Topic: "dc1.pay-dlt", Source: "dc1.pay", SourceRecords: 30, Seconds: 120},
 			{Topic: "dc1.pay-retry-5000", Source: "dc1.pay", Records: 29, SourceRecords: 30, Seconds: 120, Own: true},
@@ -86,7 +87,7 @@ func TestAStatedKindMustBeKnown(t *testing.T) {
 }
 
 func TestAccessNamesAMirrorUntilItsGroupsAreStated(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(1, "pay", "dc1.checkpoints.internal"))
 		r := f.runner(nil, nil)
 		if got := r.Access(t.Context()).CheckpointTopic; got != "dc1.checkpoints.internal" {

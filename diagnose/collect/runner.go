@@ -12,6 +12,9 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 )
 
 // RunnerConfig wires a [Runner].
@@ -62,7 +65,7 @@ type Runner struct {
 
 	// mu also guards cfg.Groups.
 	mu   sync.Mutex
-	topo *topology // the last one read: groups share it, and it stands in when Kafka does not answer
+	topo *cluster.Topology // the last one read: groups share it, and it stands in when Kafka does not answer
 	// sample is nil while the last read of all brokers had a failure.
 	sample *brokerSample
 	// reads joins the collections that want all topics at the same time.
@@ -93,7 +96,7 @@ func NewRunner(cfg RunnerConfig, log *slog.Logger) *Runner {
 	if cfg.Watcher != nil {
 		cfg.Watcher.follower.keepWindow(cfg.Window)
 	}
-	cfg.Now = clock(cfg.Now)
+	cfg.Now = source.Clock(cfg.Now)
 	r := &Runner{cfg: cfg, log: log.With("component", "collect")}
 	if cfg.Prometheus != nil {
 		r.metrics = cfg.Prometheus
@@ -155,29 +158,29 @@ func (r *Runner) newCollection(req diagnose.Request) *collection {
 }
 
 // remember keeps the topology for the next collection.
-func (r *Runner) remember(t *topology) {
+func (r *Runner) remember(t *cluster.Topology) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.topo = t
 }
 
 // readTopologyOnce shares a read that is under way.
-func (r *Runner) readTopologyOnce(ctx context.Context, now time.Time) (*topology, error) {
-	read, err, _ := r.reads.Do("", func() (any, error) { return r.cfg.Kafka.client.readTopology(ctx, now) })
+func (r *Runner) readTopologyOnce(ctx context.Context, now time.Time) (*cluster.Topology, error) {
+	read, err, _ := r.reads.Do("", func() (any, error) { return r.cfg.Kafka.client.ReadTopology(ctx, now) })
 	if errors.Is(err, context.Canceled) && ctx.Err() == nil { // whoever began it has given up
-		return r.cfg.Kafka.client.readTopology(ctx, now)
+		return r.cfg.Kafka.client.ReadTopology(ctx, now)
 	}
-	topo, _ := read.(*topology)
+	topo, _ := read.(*cluster.Topology)
 	return topo, err
 }
 
 // known is the newest topology, the watcher's or the runner's, nil if none.
-func (r *Runner) known() *topology {
+func (r *Runner) known() *cluster.Topology {
 	r.mu.Lock()
 	own := r.topo
 	r.mu.Unlock()
 	if r.cfg.Watcher != nil {
-		if t := r.cfg.Watcher.topology(); t != nil && (own == nil || !own.at.After(t.at)) {
+		if t := r.cfg.Watcher.topology(); t != nil && (own == nil || !own.At.After(t.At)) {
 			return t
 		}
 	}
@@ -187,18 +190,18 @@ func (r *Runner) known() *topology {
 // section is the result of one source that is still on its way.
 type section[T any] struct {
 	ch   chan T
-	fail func(failure) T
+	fail func(outcome.Failure) T
 }
 
 // begin reads one section beside the others. A panic in it becomes a failed
 // reading; the stack goes to the log.
-func begin[T any](r *Runner, name string, fail func(failure) T, read func() T) section[T] {
+func begin[T any](r *Runner, name string, fail func(outcome.Failure) T, read func() T) section[T] {
 	s := section[T]{ch: make(chan T, 1), fail: fail}
 	go func() {
 		defer func() {
 			if p := recover(); p != nil {
 				r.log.Error("section panicked", "section", name, "panic", p, "stack", string(debug.Stack()))
-				s.ch <- fail(failure{status: diagnose.StatusFailed, text: "an internal fault, see the bot's log"})
+				s.ch <- fail(outcome.Failure{Status: diagnose.StatusFailed, Text: "an internal fault, see the bot's log"})
 			}
 		}()
 		s.ch <- read()
@@ -227,7 +230,7 @@ func (s section[T]) wait(ctx context.Context) T {
 	case v := <-s.ch:
 		return v
 	default:
-		return s.fail(failure{status: diagnose.StatusTimeout, text: errOverBudget.Error()})
+		return s.fail(outcome.Failure{Status: diagnose.StatusTimeout, Text: errOverBudget.Error()})
 	}
 }
 

@@ -2,6 +2,8 @@ package collect
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 )
 
 // Recall answers a request about one group from the watcher's samples, without a request to any source. It does so only
@@ -27,25 +29,25 @@ func (r *Runner) recall(req diagnose.Request, ask func(*Watcher, string) (recall
 	}
 	g := last.group
 	at, topo := g.Lag[len(g.Lag)-1].At, w.topology()
-	late := failure{status: diagnose.StatusFailed, text: "not read yet: the bot is slow"}
+	late := outcome.Failure{Status: diagnose.StatusFailed, Text: "not read yet: the bot is slow"}
 	lateIf := func(configured bool, source string) diagnose.Reading {
 		if !configured {
-			return skipped("not configured")
+			return outcome.Skipped("not configured")
 		}
-		return late.reading(source, at)
+		return late.Reading(source, at)
 	}
-	g.History = diagnose.GroupHistory{Reading: late.reading(srcOffsets, at), OffsetsPartition: -1}
-	g.Progress.TransactionsReading, g.Progress.QuotasReading = late.reading(srcTransactions, at), late.reading(srcQuotas, at)
+	g.History = diagnose.GroupHistory{Reading: late.Reading(srcOffsets, at), OffsetsPartition: -1}
+	g.Progress.TransactionsReading, g.Progress.QuotasReading = late.Reading(srcTransactions, at), late.Reading(srcQuotas, at)
 	for i := range g.Progress.Partitions {
 		p := &g.Progress.Partitions[i]
-		p.Leader, p.Start, p.Stable, p.StillLonger = topo.leader(p.TopicPartition), -1, -1, p.Still.Before(at)
+		p.Leader, p.Start, p.Stable, p.StillLonger = topo.Leader(p.TopicPartition), -1, -1, p.Still.Before(at)
 	}
 	g.Progress.Partitions, g.Progress.Rest = standOut(g.Progress.Partitions)
 
 	c.ended, c.groups, c.watcher = at, []diagnose.Group{g}, w.memory(c.q.Window, at)
-	c.topo, c.topoRead, c.exists = topo, ok(srcMetadata, topo.at), ok(srcMetadata, topo.at)
-	c.facts.quorum, c.sweep.failed = noQuorum(late.reading(srcQuorum, at)), late.reading(srcDescribe, at)
-	c.basics = basicsResult{partitions: noPartitions(late.reading(srcMetadata, at)), disks: disks{reading: late.reading(srcDisks, at)}}
+	c.topo, c.topoRead, c.exists = topo, outcome.OK(cluster.SrcMetadata, topo.At), outcome.OK(cluster.SrcMetadata, topo.At)
+	c.facts.quorum, c.sweep.failed = noQuorum(late.Reading(srcQuorum, at)), late.Reading(srcDescribe, at)
+	c.basics = basicsResult{partitions: noPartitions(late.Reading(cluster.SrcMetadata, at)), disks: disks{reading: late.Reading(srcDisks, at)}}
 	c.unread.reading, c.departures.Reading = g.LagReading, g.History.Reading
 	if len(g.Snapshots[len(g.Snapshots)-1].Members) == 0 {
 		u := unreadGroup{UnreadGroup: last.unread}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -16,6 +17,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 )
 
 // fakeMetrics stands in for Prometheus, whose sockets cannot run on a fake
@@ -32,7 +36,7 @@ func (m *fakeMetrics) Brokers(ctx context.Context, at time.Time, rng time.Durati
 	if m.brokers != nil {
 		return m.brokers(ctx, known)
 	}
-	r := ok("prometheus", at)
+	r := outcome.OK("prometheus", at)
 	out := PrometheusResult{Source: diagnose.MetricsSource{Reading: r}, Connections: map[int32]int{}}
 	for _, b := range known {
 		out.Brokers = append(out.Brokers, diagnose.Broker{ID: b.ID, Identity: r, SoftwareReading: r, SoftwareGoneReading: r})
@@ -43,51 +47,51 @@ func (m *fakeMetrics) Brokers(ctx context.Context, at time.Time, rng time.Durati
 
 func (m *fakeMetrics) Clients(_ context.Context, at time.Time, _ time.Duration, ids []string) (diagnose.Reading, []diagnose.Client) {
 	m.asked = ids
-	return ok("prometheus", at), []diagnose.Client{{ClientID: ids[0]}}
+	return outcome.OK("prometheus", at), []diagnose.Client{{ClientID: ids[0]}}
 }
 
 func (m *fakeMetrics) Groups(_ context.Context, at time.Time, _ time.Duration, ids []string) diagnose.ExportedGroups {
-	return diagnose.ExportedGroups{Reading: ok("prometheus", at), Groups: []diagnose.ExportedGroup{{ID: ids[0], Exporter: "kminion"}}}
+	return diagnose.ExportedGroups{Reading: outcome.OK("prometheus", at), Groups: []diagnose.ExportedGroup{{ID: ids[0], Exporter: "kminion"}}}
 }
 
 func (m *fakeMetrics) ShareLocks(_ context.Context, at time.Time, _ time.Duration, group string) diagnose.ShareLocks {
-	return diagnose.ShareLocks{Reading: ok("prometheus: "+group, at)}
+	return diagnose.ShareLocks{Reading: outcome.OK("prometheus: "+group, at)}
 }
 
 func (m *fakeMetrics) Pods(_ context.Context, at time.Time, _ time.Duration, hosts, _ []string) (diagnose.Reading, []diagnose.Pod) {
 	m.hosts = hosts
-	return ok("prometheus", at), nil
+	return outcome.OK("prometheus", at), nil
 }
 
 func (m *fakeMetrics) Alert(_ context.Context, at time.Time, _ time.Duration, t diagnose.Trigger) diagnose.Alert {
-	return diagnose.Alert{Reading: ok("prometheus: rules", at), Expression: "rule of " + t.AlertName}
+	return diagnose.Alert{Reading: outcome.OK("prometheus: rules", at), Expression: "rule of " + t.AlertName}
 }
 
 func (f *fakeKafka) runner(m metricsReader, w *Watcher) *Runner {
-	r := NewRunner(RunnerConfig{Cluster: "c1", Kafka: f.k, Watcher: w}, quiet())
+	r := NewRunner(RunnerConfig{Cluster: "c1", Kafka: f.k, Watcher: w}, kafkatest.Quiet())
 	r.metrics = m
 	return r
 }
 
 // collect checks what holds for every evidence.
 func (f *fakeKafka) collect(r *Runner, req diagnose.Request) diagnose.Evidence {
-	f.t.Helper()
+	f.T.Helper()
 	start := time.Now()
-	e := r.Collect(f.ctx(), req)
+	e := r.Collect(f.Ctx(), req)
 	if took := time.Since(start); took > r.cfg.Budget {
-		f.t.Errorf("took %s of a budget of %s", took, r.cfg.Budget)
+		f.T.Errorf("took %s of a budget of %s", took, r.cfg.Budget)
 	}
-	checkReadings(f.t, e)
+	checkReadings(f.T, e)
 	b, err := json.Marshal(e)
 	if err != nil {
-		f.t.Fatal(err)
+		f.T.Fatal(err)
 	}
 	var back diagnose.Evidence
 	if err := json.Unmarshal(b, &back); err != nil {
-		f.t.Fatal(err)
+		f.T.Fatal(err)
 	}
 	if again, _ := json.Marshal(back); string(again) != string(b) {
-		f.t.Errorf("evidence changes on its way through JSON:\n%s\n%s", b, again)
+		f.T.Errorf("evidence changes on its way through JSON:\n%s\n%s", b, again)
 	}
 	return e
 }
@@ -142,24 +146,24 @@ func walk(v reflect.Value, path string, see func(string, diagnose.Reading)) {
 func busy(t *testing.T) *fakeKafka {
 	t.Helper()
 	f := newFake(t, 3, kfake.SeedTopics(6, "t"), kfake.BrokerConfigs(map[string]string{slotsConfig: "2000"}))
-	log := f.offsetsLog(6)
-	f.produce("t", 6, 10)
-	f.commit("idle", "t", 6, 2)
-	f.member("orders", "t", kgo.ClientID("app-1"))
-	f.waitStable("orders", 1)
+	log := f.CreateOffsetsLog(6)
+	f.Produce("t", 6, 10)
+	f.Commit("idle", "t", 6, 2)
+	f.Member("orders", "t", kgo.ClientID("app-1"))
+	f.WaitStable("orders", 1)
 	now := time.Now()
-	log.record("orders", now.Add(-2*time.Hour), 4, "gone", "stays")
-	log.record("orders", now.Add(-2*time.Minute), 5, "stays")
+	log.Record("orders", now.Add(-2*time.Hour), 4, "gone", "stays")
+	log.Record("orders", now.Add(-2*time.Minute), 5, "stays")
 	time.Sleep(15 * time.Second)
 	return f
 }
 
 // The brokers know how it was before: nobody waits for a second look.
 func TestOneLookAtAGroup(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 3, kfake.SeedTopics(6, "t"))
-		f.offsetsLog(6)
-		f.commit("orders", "t", 6, 2)
+		f.CreateOffsetsLog(6)
+		f.Commit("orders", "t", 6, 2)
 		now := time.Now()
 		e := f.collect(f.runner(&fakeMetrics{}, nil), diagnose.Request{Target: diagnose.Target{Group: "orders"}})
 		if took := time.Since(now); len(e.Groups) != 1 || took >= time.Second {
@@ -169,7 +173,7 @@ func TestOneLookAtAGroup(t *testing.T) {
 }
 
 func TestCollectForAGroup(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := busy(t)
 		m := &fakeMetrics{}
 		e := f.collect(f.runner(m, nil), diagnose.Request{Target: diagnose.Target{Group: "orders"}})
@@ -205,9 +209,9 @@ func TestCollectForAGroup(t *testing.T) {
 }
 
 func TestCollectForABroker(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := busy(t)
-		id := f.c.LeaderFor("t", 0)
+		id := f.Server.LeaderFor("t", 0)
 		m := &fakeMetrics{}
 		e := f.collect(f.runner(m, nil), diagnose.Request{Target: diagnose.Target{Broker: &id}, Window: time.Minute})
 		if e.WindowSeconds != 60 || m.rng < 360*time.Second {
@@ -242,7 +246,7 @@ func TestCollectForABroker(t *testing.T) {
 }
 
 func TestCollectForATopic(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := busy(t)
 		e := f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Topic: "t"}})
 		if len(e.Groups) != 2 || e.Groups[0].ID != "idle" || e.Groups[1].ID != "orders" {
@@ -259,17 +263,17 @@ func TestCollectForATopic(t *testing.T) {
 
 // A membership alert that names no group.
 func TestCollectScansACoordinator(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := busy(t)
-		topo := f.topology()
-		_, leader, _ := offsetsPartition(topo, "orders")
+		topo := f.Topology()
+		_, leader, _ := cluster.FindOffsetsPartition(topo, "orders")
 		e := f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Broker: &leader}, Scan: true})
 		if len(e.Groups) != 1 || e.Groups[0].ID != "orders" || !e.Groups[0].History.Baseline {
 			t.Errorf("groups %+v, want the one that lost a member", e.Groups)
 		}
 		w := f.watch(WatcherConfig{Keep: time.Hour})
-		victim := f.member("orders", "t")
-		f.waitStable("orders", 2)
+		victim := f.Member("orders", "t")
+		f.WaitStable("orders", 2)
 		time.Sleep(11 * time.Minute)
 		victim.Close()
 		time.Sleep(2 * time.Minute)
@@ -302,25 +306,25 @@ func TestCollectKeepsSectionsApart(t *testing.T) {
 			m.brokers = func(context.Context, []BrokerInfo) PrometheusResult { panic("bug") }
 		}, map[string]diagnose.Status{"metrics": diagnose.StatusFailed}},
 		{"settings refused", func(f *fakeKafka, _ *fakeMetrics) {
-			f.c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeConfigs}, Err: kerr.ClusterAuthorizationFailed, Count: -1})
+			f.Server.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeConfigs}, Err: kerr.ClusterAuthorizationFailed, Count: -1})
 		}, map[string]diagnose.Status{"slots": diagnose.StatusForbidden}},
 		{"offsets topic refused", func(f *fakeKafka, _ *fakeMetrics) {
-			f.c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: offsetsTopic, Err: kerr.TopicAuthorizationFailed, Count: -1})
+			f.Server.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: cluster.OffsetsTopic, Err: kerr.TopicAuthorizationFailed, Count: -1})
 		}, map[string]diagnose.Status{"history": diagnose.StatusForbidden}},
 		{"group refused", func(f *fakeKafka, _ *fakeMetrics) {
-			f.c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeGroups}, Group: "orders", Err: kerr.GroupAuthorizationFailed, Count: -1})
+			f.Server.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeGroups}, Group: "orders", Err: kerr.GroupAuthorizationFailed, Count: -1})
 		}, map[string]diagnose.Status{"group": diagnose.StatusForbidden, "groups": diagnose.StatusPartial}},
 		{"end offsets refused", func(f *fakeKafka, _ *fakeMetrics) {
-			f.c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.ListOffsets}, Topic: "t", Err: kerr.TopicAuthorizationFailed, Count: -1})
+			f.Server.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.ListOffsets}, Topic: "t", Err: kerr.TopicAuthorizationFailed, Count: -1})
 		}, map[string]diagnose.Status{"lag": diagnose.StatusPartial}},
 		{"settings hang", func(f *fakeKafka, _ *fakeMetrics) {
 			for node := range int32(3) {
-				f.silence(node, kmsg.DescribeConfigs)
+				f.Silence(node, kmsg.DescribeConfigs)
 			}
 		}, map[string]diagnose.Status{"slots": diagnose.StatusTimeout, "group": "", "lag": "", "groups": "", "history": "", "clients": "", "cluster": ""}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			inFakeTime(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := busy(t)
 				m := &fakeMetrics{}
 				tc.fail(f, m)
@@ -349,14 +353,14 @@ func TestCollectKeepsSectionsApart(t *testing.T) {
 }
 
 func TestCollectWithoutKafka(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := busy(t)
 		w := f.watch(WatcherConfig{})
 		m := &fakeMetrics{}
 		r := f.runner(m, w)
 		time.Sleep(2 * time.Minute)
 		for node := range int32(3) {
-			f.silence(node, kmsg.Metadata)
+			f.Silence(node, kmsg.Metadata)
 		}
 		e := f.collect(r, diagnose.Request{Target: diagnose.Target{Group: "orders"}})
 		if e.Cluster.Status != diagnose.StatusTimeout || e.GroupsReading.Status != diagnose.StatusTimeout {
@@ -375,15 +379,15 @@ func TestCollectWithoutKafka(t *testing.T) {
 }
 
 func TestCollectUnreachable(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		vn := &kfake.VirtualNetwork{}
-		k, err := NewKafkaWith(KafkaConfig{BootstrapServers: []string{"localhost:9092"}}, quiet(), KafkaOptions{Dialer: vn.DialContext})
+		k, err := NewKafkaWith(KafkaConfig{BootstrapServers: []string{"localhost:9092"}}, kafkatest.Quiet(), KafkaOptions{Dialer: vn.DialContext})
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer k.Close()
 		id := int32(3)
-		r := NewRunner(RunnerConfig{Cluster: "c1", Kafka: k}, quiet())
+		r := NewRunner(RunnerConfig{Cluster: "c1", Kafka: k}, kafkatest.Quiet())
 		for _, target := range []diagnose.Target{{Group: "orders"}, {Broker: &id}, {Topic: "t"}, {}} {
 			e := r.Collect(t.Context(), diagnose.Request{Target: target, Scan: target == diagnose.Target{}})
 			checkReadings(t, e)
@@ -398,15 +402,15 @@ func TestCollectUnreachable(t *testing.T) {
 }
 
 func TestCollectForAGroupThatIsNotThere(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := busy(t)
 		e := f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Group: "typo"}})
 		if g := e.Groups[0]; g.Status != diagnose.StatusEmpty || !strings.Contains(g.Error, "misspelled") {
 			t.Errorf("%+v", g.Reading)
 		}
-		f.c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeGroups}, Group: "secret", Err: kerr.GroupAuthorizationFailed, Count: -1})
+		f.Server.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeGroups}, Group: "secret", Err: kerr.GroupAuthorizationFailed, Count: -1})
 		e = f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Group: "secret"}})
-		if g := e.Groups[0]; g.Status != diagnose.StatusForbidden || g.Hint != "needs Describe on Group secret"+aclCaution {
+		if g := e.Groups[0]; g.Status != diagnose.StatusForbidden || g.Hint != outcome.AdviseACL("Describe on Group secret") {
 			t.Errorf("%+v", g.Reading)
 		}
 	})

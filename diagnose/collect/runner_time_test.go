@@ -2,17 +2,18 @@ package collect
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 func TestCollectThePast(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := busy(t)
 		w := f.watch(WatcherConfig{})
-		victim := f.member("orders", "t")
-		f.waitStable("orders", 2)
+		victim := f.Member("orders", "t")
+		f.WaitStable("orders", 2)
 		time.Sleep(5 * time.Minute)
 		then := time.Now()
 		time.Sleep(5 * time.Minute)

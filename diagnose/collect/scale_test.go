@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"runtime"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -19,21 +21,21 @@ import (
 func TestALookAt20000Groups(t *testing.T) {
 	sample.NeedsAll(t)
 	const groups, partitions = 20_000, 12
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(partitions, "t"))
 		fakeGroups(f, groups, partitions)
-		w, err := NewWatcher(WatcherConfig{Cluster: "c"}, f.k, quiet())
+		w, err := NewWatcher(WatcherConfig{Cluster: "c"}, f.k, kafkatest.Quiet())
 		if err != nil {
 			t.Fatal(err)
 		}
-		w.Look(f.ctx()) // connections and versions are known from here on
+		w.Look(f.Ctx()) // connections and versions are known from here on
 		time.Sleep(time.Minute)
-		f.calls.reset()
+		f.Calls.Reset()
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		w.Look(f.ctx())
+		w.Look(f.Ctx())
 		runtime.ReadMemStats(&after)
-		if _, most := f.calls.total(); most > 10 {
+		if _, most := f.Calls.Total(); most > 10 {
 			t.Errorf("%d requests to one broker, want at most 10", most)
 		}
 		if n := (after.Mallocs - before.Mallocs) / groups; n > 60 {
@@ -55,8 +57,8 @@ func fakeGroups(f *fakeKafka, groups, partitions int) {
 	}
 	member := kmsg.DescribeGroupsResponseGroupMember{MemberID: "m", ClientID: "c", ClientHost: "/10.1.2.3", MemberAssignment: assigned.AppendTo(nil)}
 	answer := func(key kmsg.Key, fill func(kmsg.Request, kmsg.Response)) {
-		f.c.ControlKey(key.Int16(), func(req kmsg.Request) (kmsg.Response, error, bool) {
-			f.c.KeepControl()
+		f.Server.ControlKey(key.Int16(), func(req kmsg.Request) (kmsg.Response, error, bool) {
+			f.Server.KeepControl()
 			resp := req.ResponseKind()
 			fill(req, resp)
 			return resp, nil, true

@@ -7,14 +7,16 @@ import (
 	"strconv"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 )
 
 // confirmSilence tries a new connection where a request got no answer. On the old one, three
 // things look alike: an address that takes no connection, a broker that takes one and doesn't
 // answer, and a single connection that is held up or broken.
-func (pr *prober) confirmSilence(ctx context.Context, b BrokerInfo, r diagnose.Reading) diagnose.Reading {
-	if !isSilence(r) {
+func (pr *prober) confirmSilence(ctx context.Context, b cluster.Broker, r diagnose.Reading) diagnose.Reading {
+	if !outcome.IsSilence(r) {
 		return r
 	}
 	address := net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
@@ -28,12 +30,8 @@ func (pr *prober) confirmSilence(ctx context.Context, b BrokerInfo, r diagnose.R
 	case err == nil:
 		r.Status, r.Error, r.Hint = diagnose.StatusOK, "", ""
 	case errors.Is(err, readkafka.ErrTimeout):
-		f := kafkaFailure(err, "")
-		r.Status, r.Error, r.Hint = f.status, f.text, f.hint
+		f := outcome.KafkaFailure(err, "")
+		r.Status, r.Error, r.Hint = f.Status, f.Text, f.Hint
 	}
 	return r
-}
-
-func isSilence(r diagnose.Reading) bool {
-	return r.Status == diagnose.StatusTimeout || r.Status == diagnose.StatusUnreachable
 }

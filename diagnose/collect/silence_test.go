@@ -2,6 +2,7 @@ package collect
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -9,28 +10,30 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func (tr *traffic) closeOffsetsTopic() {
-	tr.c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: offsetsTopic, Err: kerr.TopicAuthorizationFailed, Count: -1})
+	tr.Server.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: cluster.OffsetsTopic, Err: kerr.TopicAuthorizationFailed, Count: -1})
 }
 
 func TestSilentBrokerIsNotWaitedForAgain(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		tr := newTraffic(t)
 		r, a := tr.runner(nil, tr.watch(WatcherConfig{})), tr.start(tr.nameOn(0))
 		ask := diagnose.Request{Target: diagnose.Target{Group: a.group}}
 		tr.run(3 * time.Minute)
-		tr.setRoute(2, routeHangs)
+		tr.SetRoute(2, kafkatest.RouteHangs)
 		tr.run(time.Minute)
 		start := time.Now()
 		e := tr.collect(r, ask)
 		if took := time.Since(start); took >= 4*time.Second || len(e.Basics.Silent) != 1 || e.Basics.Silent[0].Status != diagnose.StatusTimeout {
 			t.Errorf("after %s these are silent: %+v", took, e.Basics.Silent)
 		}
-		tr.setRoute(2, "")
+		tr.SetRoute(2, "")
 		if e := tr.collect(r, ask); len(e.Basics.Silent) > 0 || !e.Groups[0].LagReading.OK() {
 			t.Errorf("it is back before the watcher knows: silent %+v, lag %+v", e.Basics.Silent, e.Groups[0].LagReading)
 		}
@@ -42,13 +45,13 @@ func TestSamplesDateTroubleWithinARound(t *testing.T) {
 	phases := []time.Duration{5 * time.Second, 25 * time.Second, 45 * time.Second}
 	for _, phase := range phases[:sample.Size(len(phases), 1)] {
 		t.Run(phase.String(), func(t *testing.T) {
-			inFakeTime(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				tr := newTraffic(t)
 				tr.closeOffsetsTopic()
 				w := tr.watch(WatcherConfig{})
 				r, hung, left := tr.runner(nil, w), tr.start(tr.nameOn(0)), tr.start(tr.nameOn(1))
 				tr.run(4*time.Minute + phase)
-				tr.setRoute(2, routeHangs)
+				tr.SetRoute(2, kafkatest.RouteHangs)
 				cutAt := time.Now()
 				tr.run(time.Minute)
 				hung.hung = true
@@ -78,12 +81,12 @@ func TestSamplesDateTroubleWithinARound(t *testing.T) {
 
 // Brokers list every group to whoever may describe the cluster, so only a full round meets the ACL.
 func TestForbiddenGroupIsUnseenSinceItsLastDescription(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		tr := newTraffic(t)
 		tr.start(tr.nameOn(0))
 		w := tr.watch(WatcherConfig{})
 		tr.run(2*time.Minute + 5*time.Second)
-		tr.c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeGroups}, Err: kerr.GroupAuthorizationFailed, Count: -1})
+		tr.Server.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeGroups}, Err: kerr.GroupAuthorizationFailed, Count: -1})
 		deniedAt := time.Now()
 		tr.run(90 * time.Second)
 		if unseen := w.Coverage().Groups.Unseen; len(unseen) != 1 || unseen[0].Reason != coverage.Forbidden || deniedAt.Sub(unseen[0].Since).Abs() > 10*time.Second {

@@ -12,6 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
@@ -21,53 +23,53 @@ import (
 // must never be answered with "nothing wrong": there is nothing to be wrong.
 func (c *collection) subject(ctx context.Context) diagnose.Reading {
 	if c.topo == nil || c.kafkaDown() {
-		return skipped("the cluster's metadata was not read")
+		return outcome.Skipped("the cluster's metadata was not read")
 	}
 	switch t := c.q.Target; {
 	case t.Broker == nil && c.q.Unresolved != "":
-		r := ok(srcMetadata, c.topo.at)
+		r := outcome.OK(cluster.SrcMetadata, c.topo.At)
 		r.Status, r.Error = diagnose.StatusPartial, "the alert names “"+source.Clip(c.q.Unresolved)+"”, which is not known to be a broker; all brokers were looked at"
 		r.Hint = "map it under labels.brokers, or put a label broker_id on the scrape targets"
 		return r
-	case t.Broker != nil && !c.topo.has(*t.Broker):
+	case t.Broker != nil && !c.topo.HasBroker(*t.Broker):
 		return c.noBroker(*t.Broker)
 	case t.Group != "":
 		return c.noGroup(t.Group)
-	case t.Topic != "" && c.topo.topics[t.Topic] == nil:
+	case t.Topic != "" && c.topo.Topics[t.Topic] == nil:
 		return c.noTopic(ctx, t.Topic)
 	default:
-		return ok(srcMetadata, c.topo.at)
+		return outcome.OK(cluster.SrcMetadata, c.topo.At)
 	}
 }
 
 // noBroker tells a broker that is down, to which partitions are still assigned,
 // from one that there never was.
 func (c *collection) noBroker(id int32) diagnose.Reading {
-	ids := make([]string, 0, len(c.topo.brokers))
-	for _, b := range c.topo.brokers {
+	ids := make([]string, 0, len(c.topo.Brokers))
+	for _, b := range c.topo.Brokers {
 		ids = append(ids, fmt.Sprint(b.ID))
 	}
 	have := "; the cluster has " + strings.Join(ids[:min(20, len(ids))], ", ")
-	if n := c.topo.assigned(id); n > 0 {
-		return diagnose.Reading{Status: diagnose.StatusUnreachable, AsOf: c.topo.at, Source: srcMetadata,
+	if n := c.topo.CountReplicas(id); n > 0 {
+		return diagnose.Reading{Status: diagnose.StatusUnreachable, AsOf: c.topo.At, Source: cluster.SrcMetadata,
 			Error: fmt.Sprintf("broker %d is down: the cluster does not list it, and %s assigned to it", id, say.Plural(n, "partition is", "partitions are"))}
 	}
 	if slices.ContainsFunc(c.absent(), func(a diagnose.AbsentBroker) bool { return a.ID == id }) {
-		return diagnose.Reading{Status: diagnose.StatusUnreachable, AsOf: c.topo.at, Source: srcMetadata,
+		return diagnose.Reading{Status: diagnose.StatusUnreachable, AsOf: c.topo.At, Source: cluster.SrcMetadata,
 			Error: fmt.Sprintf("broker %d is down: the controllers know it, and the cluster does not list it", id)}
 	}
-	return diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.topo.at, Source: srcMetadata,
+	return diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.topo.At, Source: cluster.SrcMetadata,
 		Error: fmt.Sprintf("there is no broker %d%s", id, have)}
 }
 
 func (c *collection) noGroup(id string) diagnose.Reading {
 	i := slices.IndexFunc(c.groups, func(g diagnose.Group) bool { return g.ID == id })
 	if i < 0 {
-		return skipped("the group was not read")
+		return outcome.Skipped("the group was not read")
 	}
 	g := c.groups[i]
 	if g.Status != diagnose.StatusEmpty || c.findMissingCoordinator() != nil {
-		return ok(srcMetadata, c.topo.at)
+		return outcome.OK(cluster.SrcMetadata, c.topo.At)
 	}
 	r := g.Reading
 	if at, gone := deletedAt(g); gone {
@@ -76,7 +78,7 @@ func (c *collection) noGroup(id string) diagnose.Reading {
 	}
 	lost := slices.ContainsFunc(c.watcher.Losses, func(l diagnose.Loss) bool { return l.Group == id })
 	if g.Seen() || lost {
-		return ok(srcMetadata, c.topo.at)
+		return outcome.OK(cluster.SrcMetadata, c.topo.At)
 	}
 	r.Error = "there is no group " + source.Clip(id)
 	if c.sweep.sweep != nil {
@@ -100,11 +102,11 @@ func deletedAt(g diagnose.Group) (time.Time, bool) {
 }
 
 func (c *collection) noTopic(ctx context.Context, topic string) diagnose.Reading {
-	c.near = near(topic, slices.Collect(maps.Keys(c.topo.topics)))
-	r := diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.topo.at, Source: srcMetadata,
+	c.near = near(topic, slices.Collect(maps.Keys(c.topo.Topics)))
+	r := diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.topo.At, Source: cluster.SrcMetadata,
 		Error: "there is no topic " + source.Clip(topic) + didYouMean(c.near)}
-	if err := c.r.cfg.Kafka.client.topicVisible(ctx, topic); errors.Is(err, kerr.TopicAuthorizationFailed) {
-		r.Status, r.Error, r.Hint = diagnose.StatusForbidden, "topic "+source.Clip(topic)+" is hidden from the bot, or there is none", adviseACL("Describe on Topic "+source.Clip(topic))
+	if err := c.r.cfg.Kafka.client.TopicVisible(ctx, topic); errors.Is(err, kerr.TopicAuthorizationFailed) {
+		r.Status, r.Error, r.Hint = diagnose.StatusForbidden, "topic "+source.Clip(topic)+" is hidden from the bot, or there is none", outcome.AdviseACL("Describe on Topic "+source.Clip(topic))
 	}
 	return r
 }

@@ -1,6 +1,8 @@
 package collect
 
 import (
+	"testing/synctest"
+
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 
 	"strings"
@@ -12,7 +14,7 @@ import (
 
 // A name that nobody uses is said so, whatever kind of thing it names.
 func TestSubjectsThatAreNotThere(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := busy(t)
 		id := func(n int32) *int32 { return &n }
 		for name, c := range map[string]struct {

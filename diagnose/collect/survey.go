@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
@@ -65,7 +66,7 @@ func (c *collection) chooseSuspects(all []string) choice {
 	}
 	slices.SortStableFunc(ids, func(a, b string) int {
 		x, y := c.sweep.groups[a], c.sweep.groups[b]
-		return cmp.Or(first(c.lostMembers(a), c.lostMembers(b)), first(!x.unread(), !y.unread()), cmp.Compare(y.lag.Total, x.lag.Total))
+		return cmp.Or(source.TrueFirst(c.lostMembers(a), c.lostMembers(b)), source.TrueFirst(!x.unread(), !y.unread()), cmp.Compare(y.lag.Total, x.lag.Total))
 	})
 	c.survey.Unjudged += max(0, len(ids)-maxSurveyed)
 	ids = ids[:min(len(ids), maxSurveyed)]

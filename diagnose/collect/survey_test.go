@@ -3,6 +3,7 @@ package collect
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -14,12 +15,12 @@ import (
 )
 
 func TestSurveyReadsOnlyGroupsThatStandOut(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(2, "t"))
-		f.offsetsLog(4)
-		f.produce("t", 2, 10)
+		f.CreateOffsetsLog(4)
+		f.Produce("t", 2, 10)
 		for group, at := range map[string]int64{"level": 10, "marker": 9, "late": 2, "tmp/late": 2} {
-			f.commit(group, "t", 2, at)
+			f.Commit(group, "t", 2, at)
 		}
 		time.Sleep(5 * time.Minute)
 		r := f.runner(nil, nil)
@@ -37,17 +38,17 @@ func TestSurveyReadsOnlyGroupsThatStandOut(t *testing.T) {
 func TestArrivalDoesNotRestOnTimestamps(t *testing.T) {
 	shifts := []time.Duration{-time.Hour, -90 * time.Second, 0, time.Hour}
 	for _, shift := range shifts[:sample.Size(len(shifts), 1)] {
-		inFakeTime(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			f := newFake(t, 1, kfake.SeedTopics(1, "t"))
-			f.offsetsLog(1)
-			f.commit("orders", "t", 1, 0)
-			f.member("orders", "t", kgo.DisableAutoCommit())
-			f.waitStable("orders", 1)
-			w, producer, done := f.watch(WatcherConfig{}), f.kgo(), make(chan struct{})
+			f.CreateOffsetsLog(1)
+			f.Commit("orders", "t", 1, 0)
+			f.Member("orders", "t", kgo.DisableAutoCommit())
+			f.WaitStable("orders", 1)
+			w, producer, done := f.watch(WatcherConfig{}), f.NewKgo(), make(chan struct{})
 			go func() {
 				defer close(done)
 				for range 200 {
-					producer.Produce(f.ctx(), &kgo.Record{Topic: "t", Timestamp: time.Now().Add(shift)}, nil)
+					producer.Produce(f.Ctx(), &kgo.Record{Topic: "t", Timestamp: time.Now().Add(shift)}, nil)
 					time.Sleep(time.Second)
 				}
 			}()

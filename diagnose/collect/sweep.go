@@ -15,7 +15,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
@@ -81,7 +84,7 @@ type sweep struct {
 	// coordinatorLoading says that an unlisted group was asked for, and its coordinator was not ready.
 	coordinatorLoading atomic.Bool
 	at                 time.Time
-	topo               *topology
+	topo               *cluster.Topology
 	brokers            []brokerSweep // by id
 	groups             map[string]*sweptGroup
 	// undecided are expected groups that are neither listed nor known to be deleted, with the answer that they got.
@@ -152,9 +155,9 @@ type committed struct {
 
 // sweepAll reads topology and groups. With a topology that is still known from
 // an earlier sweep, lists and metadata travel at the same time, unless the brokers take turns.
-func (sw *sweeper) sweepAll(ctx context.Context, known *topology, want sweepWant, now func() time.Time) (*sweep, error) {
+func (sw *sweeper) sweepAll(ctx context.Context, known *cluster.Topology, want sweepWant, now func() time.Time) (*sweep, error) {
 	if known == nil || want.atOnce > 0 {
-		topo, err := sw.client.readTopology(ctx, now())
+		topo, err := sw.client.ReadTopology(ctx, now())
 		if err != nil {
 			return nil, err
 		}
@@ -162,22 +165,22 @@ func (sw *sweeper) sweepAll(ctx context.Context, known *topology, want sweepWant
 		s.requests++
 		return s, nil
 	}
-	var fresh *topology
+	var fresh *cluster.Topology
 	var err error
-	s := sw.collectBrokers(ctx, known.ids(), want, now, func() { fresh, err = sw.client.readTopology(ctx, now()) })
+	s := sw.collectBrokers(ctx, known.BrokerIDs(), want, now, func() { fresh, err = sw.client.ReadTopology(ctx, now()) })
 	if err != nil {
 		return nil, err
 	}
 	s.topo = fresh
 	s.requests++
-	s.addBrokers(sw.collectBrokers(ctx, missing(fresh.ids(), known.ids()), want, now, nil))
+	s.addBrokers(sw.collectBrokers(ctx, missing(fresh.BrokerIDs(), known.BrokerIDs()), want, now, nil))
 	sw.finish(ctx, s, want, now)
 	return s, nil
 }
 
 // sweepGroups reads groups with a topology that was just read.
-func (sw *sweeper) sweepGroups(ctx context.Context, topo *topology, want sweepWant, now func() time.Time) *sweep {
-	s := sw.collectBrokers(ctx, topo.ids(), want, now, nil)
+func (sw *sweeper) sweepGroups(ctx context.Context, topo *cluster.Topology, want sweepWant, now func() time.Time) *sweep {
+	s := sw.collectBrokers(ctx, topo.BrokerIDs(), want, now, nil)
 	s.topo = topo
 	sw.finish(ctx, s, want, now)
 	return s
@@ -186,7 +189,7 @@ func (sw *sweeper) sweepGroups(ctx context.Context, topo *topology, want sweepWa
 // collectBrokers asks the coordinators, and does beside in the meantime.
 func (sw *sweeper) collectBrokers(ctx context.Context, ids []int32, want sweepWant, now func() time.Time, beside func()) *sweep {
 	s := &sweep{at: now(), brokers: make([]brokerSweep, len(ids)), groups: map[string]*sweptGroup{}}
-	var wg together
+	var wg source.Group
 	slots := make(chan struct{}, cmp.Or(want.atOnce, len(ids)))
 	for i, id := range ids {
 		slots <- struct{}{}
@@ -234,7 +237,7 @@ func (sw *sweeper) finish(ctx context.Context, s *sweep, want sweepWant, now fun
 	}
 	for _, g := range s.groups {
 		if g.unlisted { // its offsets were read without the ends
-			g.lagReading = skipped("not asked for")
+			g.lagReading = outcome.Skipped("not asked for")
 		}
 	}
 }
@@ -250,10 +253,10 @@ func (sw *sweeper) sweepBroker(ctx context.Context, id int32, want sweepWant, no
 	}
 	b.listed, b.listErr = now(), err
 	if err != nil {
-		b.list = took(kafkaFailure(err, "Describe on the groups").reading("kafka: ListGroups", b.listed), start, b.listed)
+		b.list = outcome.Took(outcome.KafkaFailure(err, "Describe on the groups").Reading("kafka: ListGroups", b.listed), start, b.listed)
 		return b
 	}
-	b.list = took(ok("kafka: ListGroups", b.listed), start, b.listed)
+	b.list = outcome.Took(outcome.OK("kafka: ListGroups", b.listed), start, b.listed)
 	b.lists = listed(id, resp)
 	sw.askCoordinator(ctx, &b, want, now)
 	return b
@@ -304,7 +307,7 @@ func (sw *sweeper) askCoordinator(ctx context.Context, b *brokerSweep, want swee
 	b.requests += chunks(classic) + chunks(consumer) + chunks(offsets) + chunks(share) + chunks(shareOffsets) + chunks(streams)
 
 	raw.describeFailed, raw.offsetsFailed = map[string]error{}, map[string]error{}
-	var wg together
+	var wg source.Group
 	var mu sync.Mutex // describeFailed is shared by two of them
 	wg.Go(func() {
 		raw.described = inChunks(classic, raw.describeFailed, &mu, func(gs []string) (*kmsg.DescribeGroupsResponse, error) {
@@ -381,7 +384,7 @@ func (sw *sweeper) fetchOffsets(ctx context.Context, broker int32, groups []stri
 		})
 	}
 	var out []*kmsg.OffsetFetchResponse
-	var wg together
+	var wg source.Group
 	slots := make(chan struct{}, oldOffsetsAtOnce)
 	for _, g := range groups {
 		slots <- struct{}{}
@@ -436,8 +439,8 @@ func missing(a, b []int32) []int32 {
 }
 
 // listGroupIDs asks one broker after the other for its groups. It leaves out those of a broker that fails.
-func (sw *sweeper) listGroupIDs(ctx context.Context, topo *topology) (ids []string) {
-	for _, broker := range topo.ids() {
+func (sw *sweeper) listGroupIDs(ctx context.Context, topo *cluster.Topology) (ids []string) {
+	for _, broker := range topo.BrokerIDs() {
 		if resp, err := sw.client.ListGroups(ctx, broker); err == nil {
 			for _, g := range resp.Groups {
 				ids = append(ids, g.Group)

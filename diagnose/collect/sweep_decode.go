@@ -1,11 +1,12 @@
 package collect
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 )
 
 const (
@@ -18,7 +19,7 @@ const (
 func (s *sweep) merge(b *brokerSweep) {
 	mine := map[string]*sweptGroup{}
 	for _, l := range b.lists {
-		g := &sweptGroup{listedGroup: l, reading: skipped("not asked for"), lagReading: skipped("not asked for")}
+		g := &sweptGroup{listedGroup: l, reading: outcome.Skipped("not asked for"), lagReading: outcome.Skipped("not asked for")}
 		g.snapshot.Epoch = -1
 		g.snapshot.State = string(l.state)
 		mine[l.id] = g
@@ -67,12 +68,12 @@ func (g *sweptGroup) better(other *sweptGroup) bool { return g.reading.OK() && !
 func (b *brokerSweep) applyFailures(mine map[string]*sweptGroup) {
 	for id, err := range b.raw.describeFailed {
 		if g := mine[id]; g != nil {
-			g.reading = kafkaFailure(err, needGroup(id)).reading(g.describeSource(), b.raw.describedAt)
+			g.reading = outcome.KafkaFailure(err, needGroup(id)).Reading(g.describeSource(), b.raw.describedAt)
 		}
 	}
 	for id, err := range b.raw.offsetsFailed {
 		if g := mine[id]; g != nil {
-			g.lagReading = kafkaFailure(err, needGroup(id)).reading(srcLag, b.raw.describedAt)
+			g.lagReading = outcome.KafkaFailure(err, needGroup(id)).Reading(srcLag, b.raw.describedAt)
 		}
 	}
 }
@@ -91,7 +92,7 @@ func (g *sweptGroup) describeSource() string {
 
 // findHidden names assigned topics that metadata does not show. OffsetFetch
 // leaves their partitions out without a word.
-func (g *sweptGroup) findHidden(topo *topology) {
+func (g *sweptGroup) findHidden(topo *cluster.Topology) {
 	for _, m := range g.snapshot.Members {
 		for ps := m.Partitions; len(ps) > 0; { // they are sorted
 			name, n := ps[0].Topic, 1
@@ -99,7 +100,7 @@ func (g *sweptGroup) findHidden(topo *topology) {
 				n++
 			}
 			ps = ps[n:]
-			if topo.topics[name] != nil {
+			if topo.Topics[name] != nil {
 				continue
 			}
 			g.lag.Hidden += n
@@ -116,10 +117,4 @@ func needGroup(id string) string { return "Describe on Group " + id }
 
 func sortMembers(ms []diagnose.Member) {
 	slices.SortFunc(ms, func(a, b diagnose.Member) int { return strings.Compare(a.ID, b.ID) })
-}
-
-func sortPartitions(ps []diagnose.TopicPartition) { slices.SortFunc(ps, comparePartitions) }
-
-func comparePartitions(a, b diagnose.TopicPartition) int {
-	return cmp.Or(strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 }

@@ -6,12 +6,7 @@ import "time"
 // together would all run out of time together, in every round. So they go one part after the other, and the round may take longer.
 
 const (
-	// largePartitions take about 0.3 s of a core in a full round.
-	largePartitions = 20_000
-	largeAtOnce     = 8
+	largeAtOnce = 8
 	// brokerTurn is how long a broker may keep others waiting. A silent one costs no CPU.
 	brokerTurn = time.Second
 )
-
-// isLarge may be called on nil.
-func (t *topology) isLarge() bool { return t != nil && t.partitions >= largePartitions }

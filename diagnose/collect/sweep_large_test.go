@@ -12,6 +12,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
 
@@ -31,7 +33,7 @@ func (c mutedConn) Write(req []byte) (int, error) {
 func TestSilentBrokersKeepNoOtherFromItsTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const brokers, answering = 60, 20
-		kafka := newLarge(scriptedkafka.Size{Brokers: brokers, Topics: largePartitions / 20, Groups: 50}, 0)
+		kafka := scriptedkafka.NewLarge(scriptedkafka.Size{Brokers: brokers, Topics: cluster.LargePartitions / 20, Groups: 50}, kafkatest.Ports(brokers), 0)
 		var muted atomic.Bool
 		dial := func(ctx context.Context, network, address string) (net.Conn, error) {
 			conn, err := kafka.Dial(ctx, network, address)
@@ -43,7 +45,7 @@ func TestSilentBrokersKeepNoOtherFromItsTurn(t *testing.T) {
 		muted.Store(true)
 		ctx, cancel := context.WithTimeout(t.Context(), w.poller.limitRound())
 		defer cancel()
-		s := w.k.sweeper.collectBrokers(ctx, topo.ids(), sweepWant{atOnce: largeAtOnce}, time.Now, nil)
+		s := w.k.sweeper.collectBrokers(ctx, topo.BrokerIDs(), sweepWant{atOnce: largeAtOnce}, time.Now, nil)
 		if silent := slices.Sorted(maps.Keys(s.silentBrokers())); len(silent) != brokers-answering || slices.Max(silent) != brokers-answering {
 			t.Errorf("silent: %v, want the first %d", silent, brokers-answering)
 		}

@@ -9,6 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 )
 
 // Kafka 4 has two more kinds of groups. Share groups (KIP-932) hand out records instead of
@@ -46,7 +49,7 @@ type newerAnswers struct {
 
 func (sw *sweeper) describeNewer(ctx context.Context, broker int32, share, shareOffsets, streams []string) newerAnswers {
 	a := newerAnswers{failed: map[string]error{}, lagFailed: map[string]error{}}
-	var wg together
+	var wg source.Group
 	var mu sync.Mutex // failed is shared by two of them
 	wg.Go(func() {
 		a.share = inChunks(share, a.failed, &mu, func(gs []string) (*kmsg.ShareGroupDescribeResponse, error) {
@@ -67,15 +70,15 @@ func (sw *sweeper) describeNewer(ctx context.Context, broker int32, share, share
 	return a
 }
 
-func (a newerAnswers) merge(mine map[string]*sweptGroup, topo *topology, at time.Time) {
+func (a newerAnswers) merge(mine map[string]*sweptGroup, topo *cluster.Topology, at time.Time) {
 	for id, err := range a.failed {
 		if g := mine[id]; g != nil {
-			g.reading = kafkaFailure(err, needGroup(id)).reading(g.describeSource(), at)
+			g.reading = outcome.KafkaFailure(err, needGroup(id)).Reading(g.describeSource(), at)
 		}
 	}
 	for id, err := range a.lagFailed {
 		if g := mine[id]; g != nil {
-			g.lagReading = kafkaFailure(err, needGroup(id)).reading(srcShareLag, at)
+			g.lagReading = outcome.KafkaFailure(err, needGroup(id)).Reading(srcShareLag, at)
 		}
 	}
 	for _, resp := range a.share {
@@ -102,24 +105,16 @@ func (a newerAnswers) merge(mine map[string]*sweptGroup, topo *topology, at time
 }
 
 // listTaskPartitions returns the partitions that tasks read. A subtopology's topics may have fewer than it has tasks.
-func listTaskPartitions(tasks []kmsg.TaskIDs, reads map[string][]string, topo *topology) []topicPartitions {
+func listTaskPartitions(tasks []kmsg.TaskIDs, reads map[string][]string, topo *cluster.Topology) []topicPartitions {
 	var assignment []topicPartitions
 	for _, task := range tasks {
 		for _, topic := range reads[task.SubtopologyID] {
-			isMissing := func(partition int32) bool { return int(partition) >= topo.count(topic) }
+			isMissing := func(partition int32) bool { return int(partition) >= topo.CountPartitions(topic) }
 			partitions := slices.DeleteFunc(slices.Clone(task.Partitions), isMissing)
 			assignment = append(assignment, topicPartitions{topic: topic, partitions: partitions})
 		}
 	}
 	return assignment
-}
-
-// count is the number of a topic's partitions, 0 without such a topic.
-func (t *topology) count(topic string) int {
-	if info := t.topics[topic]; info != nil {
-		return len(info.parts)
-	}
-	return 0
 }
 
 // streamsTopics lists the topics of an application, and how many partitions the brokers want

@@ -5,14 +5,17 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // sweepOne reads one group at its presumed coordinator without listing any, so that its cost
 // doesn't depend on their number. It returns nil where only the lists can tell: for a group
 // that is unknown, has moved, or is a share or streams group. The other brokers are pinged, unless heard is OK.
-func (sw *sweeper) sweepOne(ctx context.Context, topo *topology, g listedGroup, want sweepWant, heard diagnose.Reading, now func() time.Time) *sweep {
-	s := &sweep{at: now(), topo: topo, brokers: make([]brokerSweep, len(topo.brokers)), groups: map[string]*sweptGroup{}}
+func (sw *sweeper) sweepOne(ctx context.Context, topo *cluster.Topology, g listedGroup, want sweepWant, heard diagnose.Reading, now func() time.Time) *sweep {
+	s := &sweep{at: now(), topo: topo, brokers: make([]brokerSweep, len(topo.Brokers)), groups: map[string]*sweptGroup{}}
 	protocols := []string{protocolClassic, protocolConsumer}
 	if g.protocol == protocolConsumer {
 		protocols = protocols[1:]
@@ -20,8 +23,8 @@ func (sw *sweeper) sweepOne(ctx context.Context, topo *topology, g listedGroup, 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	found := false
-	var wg together
-	for i, id := range topo.ids() {
+	var wg source.Group
+	for i, id := range topo.BrokerIDs() {
 		if heard.OK() && id != g.coordinator {
 			s.brokers[i] = brokerSweep{id: id, list: heard}
 			continue
@@ -29,9 +32,9 @@ func (sw *sweeper) sweepOne(ctx context.Context, topo *topology, g listedGroup, 
 		wg.Go(func() {
 			const source = "kafka: ApiVersions"
 			b := &s.brokers[i]
-			b.id, b.list = id, ok(source, s.at)
+			b.id, b.list = id, outcome.OK(source, s.at)
 			if err := sw.client.Ping(ctx, id); err != nil {
-				b.list = kafkaFailure(err, "").reading(source, now())
+				b.list = outcome.KafkaFailure(err, "").Reading(source, now())
 			}
 			if id != g.coordinator {
 				return

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -14,29 +15,33 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 )
 
 // The promise: at most 5 requests per broker + 2, whatever the number of groups.
 func TestSweepRequestsDoNotDependOnGroups(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 3, kfake.SeedTopics(6, "t"))
 		var counts []int
 		for _, n := range []int{12, 150} {
-			for _, g := range names(n) {
-				f.commit(g, "t", 6, 0)
+			for _, g := range kafkatest.GroupNames(n) {
+				f.Commit(g, "t", 6, 0)
 			}
-			f.member("live", "t")
-			f.member("new", "t", kgo.ServerSideBalancer())
-			f.waitStable("live", len(counts)+1)
-			f.waitStable("new", len(counts)+1)
+			f.Member("live", "t")
+			f.Member("new", "t", kgo.ServerSideBalancer())
+			f.WaitStable("live", len(counts)+1)
+			f.WaitStable("new", len(counts)+1)
 			first := f.sweep() // connections and versions are known from here on
-			f.calls.reset()
-			s, err := f.k.sweeper.sweepAll(f.ctx(), first.topo, everything(), clock(nil))
+			f.Calls.Reset()
+			s, err := f.k.sweeper.sweepAll(f.Ctx(), first.topo, everything(), source.Clock(nil))
 			if err != nil {
 				t.Fatal(err)
 			}
-			total, most := f.calls.total()
+			total, most := f.Calls.Total()
 			if len(s.groups) != n+2 {
 				t.Errorf("%d groups seen, want %d", len(s.groups), n+2)
 			}
@@ -55,14 +60,14 @@ func TestSweepRequestsDoNotDependOnGroups(t *testing.T) {
 }
 
 func TestSweepReadsBothProtocols(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 2, kfake.SeedTopics(4, "t"), kfake.BrokerConfigs(map[string]string{"group.consumer.heartbeat.interval.ms": "100"}))
-		f.produce("t", 4, 10)
-		f.member("classic", "t", kgo.ClientID("old-app"), kgo.InstanceID("i-1"))
-		f.member("kip848", "t", kgo.ClientID("new-app"), kgo.ServerSideBalancer())
-		f.waitStable("classic", 1)
-		f.waitStable("kip848", 1)
-		f.commit("empty", "t", 4, 3)
+		f.Produce("t", 4, 10)
+		f.Member("classic", "t", kgo.ClientID("old-app"), kgo.InstanceID("i-1"))
+		f.Member("kip848", "t", kgo.ClientID("new-app"), kgo.ServerSideBalancer())
+		f.WaitStable("classic", 1)
+		f.WaitStable("kip848", 1)
+		f.Commit("empty", "t", 4, 3)
 		time.Sleep(15 * time.Second) // auto commits
 		s := f.sweep()
 		for group, want := range map[string]struct {
@@ -89,7 +94,7 @@ func TestSweepReadsBothProtocols(t *testing.T) {
 				continue
 			}
 			m := g.snapshot.Members[0]
-			all := []diagnose.TopicPartition{tp("t", 0), tp("t", 1), tp("t", 2), tp("t", 3)}
+			all := []diagnose.TopicPartition{kafkatest.TP("t", 0), kafkatest.TP("t", 1), kafkatest.TP("t", 2), kafkatest.TP("t", 3)}
 			if m.ClientID != want.client || m.InstanceID != want.instance || !slices.Equal(m.Partitions, all) {
 				t.Errorf("%s: member %+v", group, m)
 			}
@@ -112,19 +117,19 @@ func TestSweepKeepsFailuresApart(t *testing.T) {
 		status diagnose.Status
 		hint   string
 	}{
-		{"refused", kerr.GroupAuthorizationFailed, diagnose.StatusForbidden, "needs Describe on Group bad" + aclCaution},
+		{"refused", kerr.GroupAuthorizationFailed, diagnose.StatusForbidden, outcome.AdviseACL("Describe on Group bad")},
 		{"moving", kerr.NotCoordinator, diagnose.StatusFailed, ""},
 		{"loading", kerr.CoordinatorLoadInProgress, diagnose.StatusFailed, ""},
 		{"gone", kerr.GroupIDNotFound, diagnose.StatusEmpty, ""},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			inFakeTime(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := newFake(t, 1, kfake.SeedTopics(2, "t"))
-				f.produce("t", 2, 5)
+				f.Produce("t", 2, 5)
 				for _, g := range []string{"bad", "good"} {
-					f.commit(g, "t", 2, 1)
+					f.Commit(g, "t", 2, 1)
 				}
-				h := f.c.Fault(kfake.Fault{Keys: describe, Group: "bad", Err: tc.err, Count: -1})
+				h := f.Server.Fault(kfake.Fault{Keys: describe, Group: "bad", Err: tc.err, Count: -1})
 				s := f.sweep()
 				if h.Hits() == 0 {
 					t.Fatal("the fault was not met")
@@ -146,21 +151,21 @@ func TestSweepKeepsFailuresApart(t *testing.T) {
 
 // OffsetFetch leaves partitions of a refused topic out without a word.
 func TestSweepNamesTopicsItMayNotSee(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(2, "secret", "open"))
-		f.produce("open", 2, 5)
-		f.member("mixed", "secret", kgo.ConsumeTopics("secret", "open"))
-		f.member("plain", "open")
-		f.waitStable("mixed", 1)
-		f.waitStable("plain", 1)
+		f.Produce("open", 2, 5)
+		f.Member("mixed", "secret", kgo.ConsumeTopics("secret", "open"))
+		f.Member("plain", "open")
+		f.WaitStable("mixed", 1)
+		f.WaitStable("plain", 1)
 		time.Sleep(15 * time.Second)
-		f.c.ControlKey(kmsg.Metadata.Int16(), hideTopic(f, "secret"))
+		f.Server.ControlKey(kmsg.Metadata.Int16(), hideTopic(f, "secret"))
 		s := f.sweep()
 		mixed, plain := s.groups["mixed"], s.groups["plain"]
 		if !slices.Equal(mixed.hidden, []string{"secret"}) || mixed.lag.Hidden == 0 {
 			t.Errorf("hidden %v, %+v; want the topic named", mixed.hidden, mixed.lag)
 		}
-		if mixed.lagReading.Status != diagnose.StatusPartial || mixed.lagReading.Hint != "needs Describe on Topic secret"+aclCaution {
+		if mixed.lagReading.Status != diagnose.StatusPartial || mixed.lagReading.Hint != outcome.AdviseACL("Describe on Topic secret") {
 			t.Errorf("lag reading %+v", mixed.lagReading)
 		}
 		if !plain.lagReading.OK() || plain.lag.EndTotal != 10 {
@@ -188,7 +193,7 @@ func TestSweepBoundsAssignments(t *testing.T) {
 		m.MemberID, m.MemberAssignment = id, assigned.AppendTo(nil)
 		in.Members = append(in.Members, m)
 	}
-	s := &sweep{groups: map[string]*sweptGroup{}, topo: &topology{partitions: 4, topics: map[string]*topicInfo{"t": {parts: make([]partInfo, 4)}}}}
+	s := &sweep{groups: map[string]*sweptGroup{}, topo: &cluster.Topology{PartitionCount: 4, Topics: map[string]*cluster.Topic{"t": {Partitions: make([]cluster.Partition, 4)}}}}
 	s.merge(&brokerSweep{lists: []listedGroup{{id: "g"}}, raw: rawAnswers{described: []*kmsg.DescribeGroupsResponse{{Groups: []kmsg.DescribeGroupsResponseGroup{in}}}}})
 	g := s.groups["g"]
 	kept := 0
@@ -201,10 +206,10 @@ func TestSweepBoundsAssignments(t *testing.T) {
 }
 
 func hideTopic(f *fakeKafka, topic string) func(kmsg.Request) (kmsg.Response, error, bool) {
-	info := f.c.TopicInfo("open")
+	info := f.Server.TopicInfo("open")
 	port := int32(9092)
 	return func(kreq kmsg.Request) (kmsg.Response, error, bool) {
-		f.c.KeepControl()
+		f.Server.KeepControl()
 		req := kreq.(*kmsg.MetadataRequest)
 		resp := req.ResponseKind().(*kmsg.MetadataResponse)
 		b := kmsg.NewMetadataResponseBroker()
@@ -235,12 +240,12 @@ func TestSweepOldBrokers(t *testing.T) {
 		{"2.4: no states either", kversion.V2_4_0()},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			inFakeTime(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := newFake(t, 1, kfake.SeedTopics(2, "t"), kfake.MaxVersions(tc.versions))
-				f.produce("t", 2, 5)
-				f.commit("a", "t", 2, 1)
-				f.member("b", "t")
-				f.waitStable("b", 1)
+				f.Produce("t", 2, 5)
+				f.Commit("a", "t", 2, 1)
+				f.Member("b", "t")
+				f.WaitStable("b", 1)
 				time.Sleep(90 * time.Second) // a partition whose offset comes late waits out a fetch of the other
 				s := f.sweep()
 				a, b := s.groups["a"], s.groups["b"]
@@ -260,10 +265,10 @@ func TestSweepOldBrokers(t *testing.T) {
 
 // Share and streams groups are described by requests of their own, and like others only when that is wanted.
 func TestSweepOfShareAndStreamsGroups(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(1, "t"))
-		f.c.ControlKey(kmsg.ListGroups.Int16(), func(kreq kmsg.Request) (kmsg.Response, error, bool) {
-			f.c.KeepControl()
+		f.Server.ControlKey(kmsg.ListGroups.Int16(), func(kreq kmsg.Request) (kmsg.Response, error, bool) {
+			f.Server.KeepControl()
 			resp := kreq.ResponseKind().(*kmsg.ListGroupsResponse)
 			for id, typ := range map[string]string{"s": "Share", "k": "Streams"} {
 				g := kmsg.NewListGroupsResponseGroup()
@@ -278,7 +283,7 @@ func TestSweepOfShareAndStreamsGroups(t *testing.T) {
 				t.Errorf("%s: %+v", id, g)
 			}
 		}
-		watched := f.k.sweeper.sweepGroups(f.ctx(), asked.topo, sweepWant{describe: func(listedGroup) bool { return false }}, clock(nil))
+		watched := f.k.sweeper.sweepGroups(f.Ctx(), asked.topo, sweepWant{describe: func(listedGroup) bool { return false }}, source.Clock(nil))
 		for id, g := range watched.groups {
 			if g.reading.Known() != diagnose.StatusSkipped {
 				t.Errorf("%s: %+v", id, g.reading)
@@ -289,13 +294,13 @@ func TestSweepOfShareAndStreamsGroups(t *testing.T) {
 
 // A broker that does not answer costs its groups and its time, nothing else.
 func TestSweepWithASilentBroker(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 3, kfake.SeedTopics(3, "t"))
-		for _, g := range names(30) {
-			f.commit(g, "t", 3, 0)
+		for _, g := range kafkatest.GroupNames(30) {
+			f.Commit(g, "t", 3, 0)
 		}
 		all := f.sweep()
-		f.silence(1, kmsg.ListGroups)
+		f.Silence(1, kmsg.ListGroups)
 		start := time.Now()
 		s := f.sweep()
 		if took := time.Since(start); took > 9*time.Second {
@@ -322,14 +327,24 @@ func TestSweepWithASilentBroker(t *testing.T) {
 func TestTooLargeAnswersAreAskedForInHalves(t *testing.T) {
 	failed, asked := map[string]error{}, 0
 	var mu sync.Mutex
-	got := inChunks(names(20), failed, &mu, func(gs []string) ([]string, error) {
+	got := inChunks(kafkatest.GroupNames(20), failed, &mu, func(gs []string) ([]string, error) {
 		asked++
-		if slices.Contains(gs, names(20)[7]) {
+		if slices.Contains(gs, kafkatest.GroupNames(20)[7]) {
 			return nil, fmt.Errorf("DescribeGroups: %w", readkafka.ErrTooLarge)
 		}
 		return gs, nil
 	})
-	if all := slices.Concat(got...); len(all) != 19 || len(failed) != 1 || failed[names(20)[7]] == nil || asked > 11 {
+	if all := slices.Concat(got...); len(all) != 19 || len(failed) != 1 || failed[kafkatest.GroupNames(20)[7]] == nil || asked > 11 {
 		t.Errorf("%d groups read with %d requests, failed %v", len(all), asked, failed)
 	}
+}
+
+// sweep looks at everything.
+func (f *fakeKafka) sweep() *sweep {
+	f.T.Helper()
+	s, err := f.k.sweeper.sweepAll(f.Ctx(), nil, everything(), source.Clock(nil))
+	if err != nil {
+		f.T.Fatal(err)
+	}
+	return s
 }

@@ -8,6 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
@@ -27,7 +29,7 @@ func (sw *sweeper) findUnlisted(ctx context.Context, s *sweep, expected []listed
 		return
 	}
 	asked := make([]brokerSweep, len(s.brokers))
-	var wg together
+	var wg source.Group
 	for i, id := range s.answered() {
 		asked[i] = brokerSweep{id: id, lists: slices.Clone(lacking)}
 		for n := range lacking {
@@ -47,7 +49,7 @@ func (sw *sweeper) findUnlisted(ctx context.Context, s *sweep, expected []listed
 			switch {
 			case unknown && len(g.commits) > 0:
 				at := g.reading.AsOf
-				g.reading = ok(srcLag, at)
+				g.reading = outcome.OK(srcLag, at)
 				g.state = groupstate.Empty
 				g.snapshot = diagnose.GroupSnapshot{At: at, Until: at, State: string(groupstate.Empty), Epoch: -1}
 				fallthrough

@@ -1,10 +1,14 @@
 package collect
 
-import "time"
+import (
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+)
 
 // sweeper reads the groups of one cluster. It is safe for concurrent use.
 type sweeper struct {
-	client *client
+	client *cluster.Client
 	// polled outlasts a diagnosis, which is too short for groups that commit rarely.
 	polled polledCommits
 	// silences also outlast a diagnosis: the first cannot know when a silence began.
@@ -12,7 +16,7 @@ type sweeper struct {
 }
 
 // newSweeper sends no request.
-func newSweeper(c *client) *sweeper { return &sweeper{client: c} }
+func newSweeper(c *cluster.Client) *sweeper { return &sweeper{client: c} }
 
 // silentSince is when sweeps first found a broker silent, zero for one that isn't known to be.
 func (sw *sweeper) silentSince(broker int32) time.Time { return sw.silences.since(broker) }

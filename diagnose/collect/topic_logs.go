@@ -7,28 +7,30 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/topicwatch"
 )
 
 // topicLogs looks up the past of some topics.
 type topicLogs struct {
 	prober *prober
-	topo   *topology
+	topo   *cluster.Topology
 	ends   map[diagnose.TopicPartition]int64
 	// horizons are from when on each topic has all its records. One that didn't answer has none.
 	horizons map[string]time.Time
 	readAt   time.Time
 }
 
-func (pr *prober) openLogs(ctx context.Context, topo *topology, topics []string) topicLogs {
+func (pr *prober) openLogs(ctx context.Context, topo *cluster.Topology, topics []string) topicLogs {
 	l, firsts := topicLogs{prober: pr, topo: topo, horizons: map[string]time.Time{}, readAt: time.Now()}, map[string]time.Time{}
-	l.ends, _ = askLeaders(ctx, byLeader(topo, listPartitions(topo, topics)), pr.client.atTimestamp(readkafka.AtEnd), pickOffset)
+	l.ends, _ = cluster.AskLeaders(ctx, cluster.ByLeader(topo, cluster.ListPartitions(topo, topics)), pr.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	for _, name := range topics {
 		firsts[name] = time.UnixMilli(0)
 	}
 	for name, oldest := range pr.findRecords(ctx, topo, firsts) {
-		if !slices.ContainsFunc(topo.partitionsOf(name), func(tp diagnose.TopicPartition) bool { return known(l.ends, tp) < 0 }) {
+		if !slices.ContainsFunc(topo.PartitionsOf(name), func(tp diagnose.TopicPartition) bool { return known(l.ends, tp) < 0 }) {
 			l.horizons[name] = topicwatch.FindHorizon(oldest)
 		}
 	}
@@ -37,7 +39,7 @@ func (pr *prober) openLogs(ctx context.Context, topo *topology, topics []string)
 
 func (l topicLogs) sumPresentEnds(topic string, now time.Time) diagnose.Sample {
 	sum := diagnose.Sample{T: now}
-	for _, tp := range l.topo.partitionsOf(topic) {
+	for _, tp := range l.topo.PartitionsOf(topic) {
 		sum.V += float64(l.ends[tp])
 	}
 	return sum
@@ -62,11 +64,11 @@ func (l topicLogs) sumEndsAt(ctx context.Context, moments map[string][]time.Time
 		}
 	}
 	answers := make([]map[diagnose.TopicPartition]int64, len(rounds))
-	var wg together
+	var wg source.Group
 	for i, at := range rounds {
 		wg.Go(func() {
-			parts := byLeader(l.topo, listPartitions(l.topo, slices.Collect(maps.Keys(at))))
-			answers[i], _ = askLeaders(ctx, parts, l.prober.client.atMoments(func(tp diagnose.TopicPartition) time.Time { return at[tp.Topic] }), pickOffset)
+			parts := cluster.ByLeader(l.topo, cluster.ListPartitions(l.topo, slices.Collect(maps.Keys(at))))
+			answers[i], _ = cluster.AskLeaders(ctx, parts, l.prober.client.AtMoments(func(tp diagnose.TopicPartition) time.Time { return at[tp.Topic] }), cluster.PickOffset)
 		})
 	}
 	wg.Wait()
@@ -92,7 +94,7 @@ func keepFrom(horizon time.Time, moments []time.Time) []time.Time {
 }
 
 func (l topicLogs) sumAnswers(topic string, offsets map[diagnose.TopicPartition]int64) (sum float64, whole bool) {
-	for _, tp := range l.topo.partitionsOf(topic) {
+	for _, tp := range l.topo.PartitionsOf(topic) {
 		offset, answered := offsets[tp]
 		if !answered {
 			return 0, false
@@ -142,9 +144,9 @@ func (l topicLogs) markMisdated(ctx context.Context, flows []diagnose.TopicFlow,
 		return
 	case <-time.After(recheckAfter - time.Since(l.readAt)):
 	}
-	parts := byLeader(l.topo, listPartitions(l.topo, doubted))
-	ends, _ := askLeaders(ctx, parts, l.prober.client.atTimestamp(readkafka.AtEnd), pickOffset)
-	current := topicsWithRecord(l.prober.client.marksAt(ctx, parts, now.Add(-clockSlack)))
+	parts := cluster.ByLeader(l.topo, cluster.ListPartitions(l.topo, doubted))
+	ends, _ := cluster.AskLeaders(ctx, parts, l.prober.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
+	current := topicsWithRecord(l.prober.client.MarksAt(ctx, parts, now.Add(-clockSlack)))
 	for tp, end := range ends {
 		if end > l.ends[tp] && !current[tp.Topic] {
 			flows[slices.IndexFunc(flows, func(f diagnose.TopicFlow) bool { return f.Topic == tp.Topic })] = diagnose.TopicFlow{Topic: tp.Topic, Misdated: true}
@@ -153,13 +155,13 @@ func (l topicLogs) markMisdated(ctx context.Context, flows []diagnose.TopicFlow,
 }
 
 // findRecords is a [topicwatch.Ask].
-func (pr *prober) findRecords(ctx context.Context, topo *topology, at map[string]time.Time) map[string][]topicwatch.Record {
-	all, out := listPartitions(topo, slices.Collect(maps.Keys(at))), map[string][]topicwatch.Record{}
-	marks, _ := askLeaders(ctx, byLeader(topo, all), pr.client.atMoments(func(tp diagnose.TopicPartition) time.Time { return at[tp.Topic] }), pickMark)
+func (pr *prober) findRecords(ctx context.Context, topo *cluster.Topology, at map[string]time.Time) map[string][]topicwatch.Record {
+	all, out := cluster.ListPartitions(topo, slices.Collect(maps.Keys(at))), map[string][]topicwatch.Record{}
+	marks, _ := cluster.AskLeaders(ctx, cluster.ByLeader(topo, all), pr.client.AtMoments(func(tp diagnose.TopicPartition) time.Time { return at[tp.Topic] }), cluster.PickMark)
 	for tp, m := range marks {
 		records := out[tp.Topic]
-		if m.offset >= 0 {
-			records = append(records, topicwatch.Record{Offset: m.offset, At: m.at})
+		if m.Offset >= 0 {
+			records = append(records, topicwatch.Record{Offset: m.Offset, At: m.At})
 		}
 		out[tp.Topic] = records
 	}
@@ -169,13 +171,4 @@ func (pr *prober) findRecords(ctx context.Context, topo *topology, at map[string
 		}
 	}
 	return out
-}
-
-func listPartitions(topo *topology, topics []string) (all []diagnose.TopicPartition) {
-	for _, topic := range topics {
-		if topo.topics[topic] != nil {
-			all = append(all, topo.partitionsOf(topic)...)
-		}
-	}
-	return all
 }

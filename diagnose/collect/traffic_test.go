@@ -9,6 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 )
@@ -24,7 +26,7 @@ const (
 // the partitions that leave a remainder of n.
 type traffic struct {
 	*fakeKafka
-	log *offsetsLog
+	log *kafkatest.OffsetsLog
 	end int64
 	// place is the cluster's hash for groups.
 	place func(group string) int32
@@ -46,10 +48,10 @@ func newTraffic(t *testing.T, opts ...kfake.Opt) *traffic {
 	t.Helper()
 	const offsetsPartitions = 6
 	f := newFake(t, trafficBrokers, append(opts, kfake.SeedTopics(trafficBrokers, "t"))...)
-	tr := &traffic{fakeKafka: f, log: f.offsetsLog(offsetsPartitions), place: func(g string) int32 { return offsets.Partition(g, offsetsPartitions) }}
-	for topic, n := range map[string]int32{"t": trafficBrokers, offsetsTopic: offsetsPartitions} {
+	tr := &traffic{fakeKafka: f, log: f.CreateOffsetsLog(offsetsPartitions), place: func(g string) int32 { return offsets.Partition(g, offsetsPartitions) }}
+	for topic, n := range map[string]int32{"t": trafficBrokers, cluster.OffsetsTopic: offsetsPartitions} {
 		for p := range n {
-			if err := f.c.MoveTopicPartition(topic, p, p%trafficBrokers); err != nil {
+			if err := f.Server.MoveTopicPartition(topic, p, p%trafficBrokers); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -59,16 +61,16 @@ func newTraffic(t *testing.T, opts ...kfake.Opt) *traffic {
 
 // nameOn finds a group that one broker both coordinates and keeps the records of.
 func (tr *traffic) nameOn(broker int32) string {
-	for _, id := range names(1000) {
+	for _, id := range kafkatest.GroupNames(1000) {
 		taken := false
 		for _, a := range tr.apps {
 			taken = taken || a.group == id
 		}
-		if !taken && tr.c.CoordinatorFor(id) == broker && tr.place(id)%trafficBrokers == broker {
+		if !taken && tr.Server.CoordinatorFor(id) == broker && tr.place(id)%trafficBrokers == broker {
 			return id
 		}
 	}
-	tr.t.Fatalf("no name for a group on broker %d", broker)
+	tr.T.Fatalf("no name for a group on broker %d", broker)
 	return ""
 }
 
@@ -80,8 +82,8 @@ func (tr *traffic) start(group string) *app {
 }
 
 func (tr *traffic) join(a *app) {
-	a.cl = tr.member(a.group, "t", kgo.DisableAutoCommit())
-	tr.waitStable(a.group, 1)
+	a.cl = tr.Member(a.group, "t", kgo.DisableAutoCommit())
+	tr.WaitStable(a.group, 1)
 	id, _ := a.cl.GroupMetadata()
 	assigned := kmsg.ConsumerMemberAssignment{Topics: []kmsg.ConsumerMemberAssignmentTopic{{Topic: "t", Partitions: []int32{0, 1, 2}}}}
 
@@ -101,13 +103,13 @@ func (tr *traffic) writeMembers(a *app, members ...kmsg.GroupMetadataValueMember
 	a.generation++
 	k := kmsg.GroupMetadataKey{Version: 2, Group: a.group}
 	v := kmsg.GroupMetadataValue{Version: 3, ProtocolType: "consumer", Generation: a.generation, CurrentStateTimestamp: time.Now().UnixMilli(), Members: members}
-	tr.send(&kgo.Record{Topic: offsetsTopic, Partition: tr.place(a.group), Key: k.AppendTo(nil), Value: v.AppendTo(nil)})
+	tr.send(&kgo.Record{Topic: cluster.OffsetsTopic, Partition: tr.place(a.group), Key: k.AppendTo(nil), Value: v.AppendTo(nil)})
 }
 
 func (tr *traffic) send(records ...*kgo.Record) {
-	tr.t.Helper()
-	if err := tr.log.cl.ProduceSync(tr.ctx(), records...).FirstErr(); err != nil {
-		tr.t.Fatal(err)
+	tr.T.Helper()
+	if err := tr.log.Producer.ProduceSync(tr.Ctx(), records...).FirstErr(); err != nil {
+		tr.T.Fatal(err)
 	}
 }
 
@@ -139,11 +141,11 @@ func (tr *traffic) commitStep(a *app) (records []*kgo.Record) {
 		commits[p] = kgo.EpochOffset{Epoch: -1, Offset: a.committed[p]}
 		k := kmsg.OffsetCommitKey{Version: 1, Group: a.group, Topic: "t", Partition: p}
 		v := kmsg.OffsetCommitValue{Version: 3, Offset: a.committed[p], CommitTimestamp: time.Now().UnixMilli()}
-		records = append(records, &kgo.Record{Topic: offsetsTopic, Partition: tr.place(a.group), Key: k.AppendTo(nil), Value: v.AppendTo(nil)})
+		records = append(records, &kgo.Record{Topic: cluster.OffsetsTopic, Partition: tr.place(a.group), Key: k.AppendTo(nil), Value: v.AppendTo(nil)})
 	}
-	a.cl.CommitOffsetsSync(tr.ctx(), map[string]map[int32]kgo.EpochOffset{"t": commits}, func(_ *kgo.Client, _ *kmsg.OffsetCommitRequest, _ *kmsg.OffsetCommitResponse, err error) {
+	a.cl.CommitOffsetsSync(tr.Ctx(), map[string]map[int32]kgo.EpochOffset{"t": commits}, func(_ *kgo.Client, _ *kmsg.OffsetCommitRequest, _ *kmsg.OffsetCommitResponse, err error) {
 		if err != nil {
-			tr.t.Error(err)
+			tr.T.Error(err)
 		}
 	})
 	return records
@@ -151,6 +153,6 @@ func (tr *traffic) commitStep(a *app) (records []*kgo.Record) {
 
 // diagnose asks about a group, or about the cluster.
 func (tr *traffic) diagnose(r *Runner, group string) diagnose.Diagnosis {
-	tr.t.Helper()
+	tr.T.Helper()
 	return rules.Classify(tr.collect(r, diagnose.Request{Target: diagnose.Target{Group: group}}), diagnose.DefaultLimits())
 }

@@ -13,6 +13,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
@@ -71,17 +74,8 @@ func (c WatcherConfig) withDefaults() WatcherConfig {
 		c.MaxGroups = 50_000
 	}
 	c.FollowRate = cmp.Or(c.FollowRate, defaultFollowRate)
-	c.Now = clock(c.Now)
+	c.Now = source.Clock(c.Now)
 	return c
-}
-
-// clock gives the moments of an evidence: UTC, without the monotonic part, to
-// the millisecond as Kafka and Prometheus have them.
-func clock(now func() time.Time) func() time.Time {
-	if now == nil {
-		now = time.Now
-	}
-	return func() time.Time { return now().UTC().Truncate(time.Millisecond) }
 }
 
 const (
@@ -169,7 +163,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 	tick := time.NewTicker(w.cfg.Tick)
 	defer tick.Stop()
 	looked := make(chan struct{}, 1)
-	var polls together
+	var polls source.Group
 	defer polls.Wait()
 	polls.Go(func() {
 		for range looked {
@@ -263,7 +257,7 @@ func (w *Watcher) Look(ctx context.Context) {
 // planLagAfterGap makes the next round read the lag once a broker answers that missed the last reading.
 func (p *poller) planLagAfterGap(s *sweep) {
 	if s.ends != nil {
-		p.missedLag = missing(s.topo.ids(), s.answered())
+		p.missedLag = missing(s.topo.BrokerIDs(), s.answered())
 	} else if len(missing(p.missedLag, s.answered())) < len(p.missedLag) {
 		p.lastLag = time.Time{}
 	}
@@ -280,7 +274,7 @@ func (w *Watcher) noteDrops() {
 func (gs *watchedGroups) noteDrops(drops map[string]time.Time) {
 	for id, at := range drops {
 		if r := gs.rings[id]; r != nil {
-			r.upset = latest(r.upset, at)
+			r.upset = facts.Latest(r.upset, at)
 		}
 	}
 }
@@ -291,7 +285,7 @@ func (w *Watcher) noKafka(err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.brokers.setBasics(watchedBasics{asked: true})
-	w.brokers.roundFailed = cmp.Or(findLoginGap(err), coverage.ReasonOf(kafkaFailure(err, "").status))
+	w.brokers.roundFailed = cmp.Or(outcome.FindLoginGap(err), coverage.ReasonOf(outcome.KafkaFailure(err, "").Status))
 }
 
 // readGroups chooses the groups of a round by what is remembered of them, and has them read.
@@ -344,7 +338,7 @@ func (gs *watchedGroups) addDense(s *sweep, from time.Time) {
 			r.dense.add(packed(g.lag))
 			r.dense.forget(from)
 		}
-		g.lagReading = skipped("not asked for")
+		g.lagReading = outcome.Skipped("not asked for")
 	}
 }
 
@@ -551,7 +545,7 @@ func (gs *watchedGroups) entries() int {
 // limitRound is the time that a round may take. It stays short of a gap in the watch.
 func (p *poller) limitRound() time.Duration {
 	limit := max(p.cfg.Interval, 5*time.Second)
-	if p.topo.isLarge() {
+	if p.topo.IsLarge() {
 		return max(limit, gapFactor*p.cfg.Interval*5/6)
 	}
 	return limit

@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
@@ -81,10 +82,10 @@ func (pr *prober) detectKRaft(ctx context.Context, s *sweep, now func() time.Tim
 // answers.
 func (bs *watchedBrokers) meet(s *sweep, now time.Time) {
 	silent := s.silentBrokers()
-	for _, b := range s.topo.brokers {
+	for _, b := range s.topo.Brokers {
 		known := bs.known[b.ID]
 		if known == nil {
-			known = &knownBroker{seen: s.topo.at, points: map[string][]diagnose.DiskPoint{}}
+			known = &knownBroker{seen: s.topo.At, points: map[string][]diagnose.DiskPoint{}}
 			bs.known[b.ID] = known
 		}
 		known.host = b.Host
@@ -342,7 +343,7 @@ func (m *basicsMetrics) Collect(ch chan<- prometheus.Metric) {
 		gauge(m.broker, 0, strconv.Itoa(int(id)))
 	}
 	for id, known := range m.w.brokers.known {
-		if slices.Contains(b.absent, id) || !m.w.brokers.lastTopo.has(id) {
+		if slices.Contains(b.absent, id) || !m.w.brokers.lastTopo.HasBroker(id) {
 			continue
 		}
 		gauge(m.broker, 1, strconv.Itoa(int(id)))
@@ -398,7 +399,7 @@ func asNumber(b bool) float64 {
 }
 
 // recallISRs returns what was seen of the ISRs.
-func (w *Watcher) recallISRs() isrHistory {
+func (w *Watcher) recallISRs() cluster.ISRHistory {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.brokers.isrs

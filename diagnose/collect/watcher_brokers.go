@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
 )
 
@@ -12,9 +13,9 @@ import (
 type watchedBrokers struct {
 	cfg *WatcherConfig
 
-	lastTopo *topology
+	lastTopo *cluster.Topology
 	known    map[int32]*knownBroker
-	isrs     isrHistory
+	isrs     cluster.ISRHistory
 
 	// since is when the watch without a gap began; looked is the last time any broker answered.
 	since  time.Time
@@ -47,7 +48,7 @@ func newWatchedBrokers(cfg *WatcherConfig, logins loginLog) watchedBrokers {
 // noteSweep takes in a sweep, and reports whether every broker listed its groups.
 func (bs *watchedBrokers) noteSweep(s *sweep, now time.Time) (complete bool) {
 	bs.lastTopo = s.topo
-	bs.isrs = bs.isrs.add(s.topo)
+	bs.isrs = bs.isrs.Add(s.topo)
 
 	bs.meet(s, now)
 	complete = bs.noteBrokers(s, now)

@@ -53,7 +53,7 @@ func (gs *watchedGroups) addCoverage(out *coverage.Cluster) {
 func (bs *watchedBrokers) addCoverage(out *coverage.Cluster) {
 	for id, b := range bs.known {
 		switch reason := cmp.Or(bs.findBrokerGap(id), findDelay(bs.looked, out.At, bs.cfg.Interval)); {
-		case !bs.lastTopo.has(id) && !slices.Contains(bs.basics.absent, id): // it was taken out, with its replicas
+		case !bs.lastTopo.HasBroker(id) && !slices.Contains(bs.basics.absent, id): // it was taken out, with its replicas
 		case reason == "": // that includes one that the cluster reports offline
 			out.Brokers.Judged++
 		default:

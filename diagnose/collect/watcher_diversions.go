@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
@@ -38,7 +39,7 @@ func (w *Watcher) readDiversions(ctx context.Context) {
 		return
 	}
 	sources, read := map[string]string{}, sync.OnceValue(w.listReadTopics)
-	for topic := range topo.topics {
+	for topic := range topo.Topics {
 		if source, found := readers.FindFailureSource(topic); found && read()[source] != topicwatch.Unwanted {
 			sources[topic] = source
 		}
@@ -46,7 +47,7 @@ func (w *Watcher) readDiversions(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, diversionSpan/4)
 	defer cancel()
 	topics := slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(slices.Collect(maps.Keys(sources)), maps.Values(sources)))))
-	ends, _ := askLeaders(ctx, byLeader(topo, listPartitions(topo, topics)), w.k.client.atTimestamp(readkafka.AtEnd), pickOffset)
+	ends, _ := cluster.AskLeaders(ctx, cluster.ByLeader(topo, cluster.ListPartitions(topo, topics)), w.k.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	written := map[string]int64{}
 	for tp, before := range w.diversions.ends[0] {
 		written[tp.Topic] += max(0, ends[tp]-before)

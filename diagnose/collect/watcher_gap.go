@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
@@ -62,7 +64,7 @@ func (p *poller) trackGap(ctx context.Context, s *sweep) (gap diagnose.WatchGap,
 	switch {
 	case s == nil || len(s.answered()) == 0:
 		t.blind++
-	case len(s.answered()) < len(s.brokers) || slices.ContainsFunc(s.topo.faults, func(p diagnose.FaultyPartition) bool { return p.Leader < 0 }):
+	case len(s.answered()) < len(s.brokers) || slices.ContainsFunc(s.topo.Faults, func(p diagnose.FaultyPartition) bool { return p.Leader < 0 }):
 		t.partial++
 	case t.blind+t.partial == 0:
 		t.sound = s.at
@@ -80,14 +82,14 @@ func (p *poller) trackGap(ctx context.Context, s *sweep) (gap diagnose.WatchGap,
 
 // hadCommits reports whether the offsets topic got a record in each of some steps of time until a moment. Its index tells,
 // so the bot needn't be allowed to read it.
-func (pr *prober) hadCommits(ctx context.Context, topo *topology, until time.Time, step time.Duration, steps int) bool {
-	ctx, cancel := halfOf(ctx)
+func (pr *prober) hadCommits(ctx context.Context, topo *cluster.Topology, until time.Time, step time.Duration, steps int) bool {
+	ctx, cancel := source.HalfOf(ctx)
 	defer cancel()
-	parts := byLeader(topo, topo.partitionsOf(offsetsTopic))
+	parts := cluster.ByLeader(topo, topo.PartitionsOf(cluster.OffsetsTopic))
 	for range steps {
 		found := false
-		for _, m := range pr.client.marksAt(ctx, parts, until.Add(-step)) {
-			found = found || m.offset >= 0 && !m.at.After(until)
+		for _, m := range pr.client.MarksAt(ctx, parts, until.Add(-step)) {
+			found = found || m.Offset >= 0 && !m.At.After(until)
 		}
 		if !found {
 			return false

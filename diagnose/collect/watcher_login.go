@@ -2,34 +2,16 @@ package collect
 
 import (
 	"cmp"
-	"errors"
 	"log/slog"
-	"strings"
 
-	"github.com/twmb/franz-go/pkg/kerr"
-
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
 )
 
-// Open connections outlive a changed password. So a refused login shows at one broker, perhaps days later, when that one restarts.
-
-// findLoginGap returns why a request did not get past the login, "" if it did or failed before.
-func findLoginGap(err error) coverage.Reason {
-	switch {
-	case err == nil:
-		return ""
-	case errors.Is(err, readkafka.ErrCredentials):
-		return coverage.Credentials
-	case errors.Is(err, kerr.SaslAuthenticationFailed), errors.Is(err, kerr.UnsupportedSaslMechanism), strings.Contains(readTLSAlert(err), "certificate"):
-		return coverage.Login
-	}
-	return ""
-}
-
 // loginLog follows which brokers don't let the bot in.
 type loginLog struct {
-	client *client
+	client *cluster.Client
 	log    *slog.Logger
 	failed map[int32]coverage.Reason
 }
@@ -38,14 +20,14 @@ type loginLog struct {
 func (l *loginLog) noteLogins(s *sweep) {
 	failed := map[int32]coverage.Reason{}
 	for _, b := range s.brokers {
-		reason := findLoginGap(b.listErr)
+		reason := outcome.FindLoginGap(b.listErr)
 		if reason != "" {
 			failed[b.id] = reason
 		}
 		switch {
 		case reason == l.failed[b.id]:
 		case reason != "":
-			l.log.Error("the login to Kafka failed", "broker", b.id, "reason", reason.Why(), "hint", fitHint(l.client.cfg, b.list.Hint), "error", b.listErr)
+			l.log.Error("the login to Kafka failed", "broker", b.id, "reason", reason.Why(), "hint", outcome.FitHint(l.client.Config, b.list.Hint), "error", b.listErr)
 		case b.list.OK():
 			l.log.Info("the login to Kafka works again", "broker", b.id)
 		}
@@ -55,8 +37,8 @@ func (l *loginLog) noteLogins(s *sweep) {
 
 // logFailedRound tells of a round that got no metadata.
 func (l *loginLog) logFailedRound(err error) {
-	if reason := findLoginGap(err); reason != "" {
-		l.log.Error("the login to Kafka failed", "reason", reason.Why(), "hint", fitHint(l.client.cfg, kafkaFailure(err, "").hint), "error", err)
+	if reason := outcome.FindLoginGap(err); reason != "" {
+		l.log.Error("the login to Kafka failed", "reason", reason.Why(), "hint", outcome.FitHint(l.client.Config, outcome.KafkaFailure(err, "").Hint), "error", err)
 		return
 	}
 	l.log.Warn("groups could not be listed", "error", err)

@@ -13,6 +13,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -24,14 +27,14 @@ func TestWatcherMemoryInAStorm(t *testing.T) {
 	w.cfg.Now = func() time.Time { return now }
 	before := heapMB()
 	for round := range 70 {
-		s := &sweep{at: now, topo: &topology{at: now}, brokers: []brokerSweep{{id: 1, list: ok("x", now)}}, groups: map[string]*sweptGroup{}}
+		s := &sweep{at: now, topo: &cluster.Topology{At: now}, brokers: []brokerSweep{{id: 1, list: outcome.OK("x", now)}}, groups: map[string]*sweptGroup{}}
 		for i := range 2000 {
-			g := &sweptGroup{listedGroup: listedGroup{id: fmt.Sprintf("group-%d", i), coordinator: 1}, reading: ok("x", now), lagReading: ok("x", now)}
+			g := &sweptGroup{listedGroup: listedGroup{id: fmt.Sprintf("group-%d", i), coordinator: 1}, reading: outcome.OK("x", now), lagReading: outcome.OK("x", now)}
 			g.snapshot = diagnose.GroupSnapshot{At: now, Until: now, State: "Stable", Epoch: -1}
 			for m := range 5 {
 				g.snapshot.Members = append(g.snapshot.Members, diagnose.Member{
 					ID: fmt.Sprintf("consumer-group-%d-%d-%08d-0000-0000-000000000000", i, m, round), ClientID: "consumer-1", Host: "/10.1.2.3",
-					Partitions: []diagnose.TopicPartition{tp("topic", int32(m))},
+					Partitions: []diagnose.TopicPartition{kafkatest.TP("topic", int32(m))},
 				})
 			}
 			s.groups[g.id] = g
@@ -59,7 +62,7 @@ func TestWatcherRemembers20000Groups(t *testing.T) {
 	sample.NeedsAll(t)
 	const groups, partitions, looks = 20_000, 12, 30
 	reg := prometheus.NewRegistry()
-	w, err := NewWatcher(WatcherConfig{Interval: 2 * time.Minute, Registerer: reg}, nil, quiet())
+	w, err := NewWatcher(WatcherConfig{Interval: 2 * time.Minute, Registerer: reg}, nil, kafkatest.Quiet())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,18 +73,18 @@ func TestWatcherRemembers20000Groups(t *testing.T) {
 		ids[i] = fmt.Sprintf("group-%d", i)
 	}
 	for p := range all {
-		all[p] = tp("topic", int32(p))
+		all[p] = kafkatest.TP("topic", int32(p))
 	}
 	before := heapMB()
 	for look := range int64(looks) {
-		s := &sweep{at: now, topo: &topology{at: now}, brokers: []brokerSweep{{id: 1, list: ok("x", now)}}, groups: make(map[string]*sweptGroup, groups)}
+		s := &sweep{at: now, topo: &cluster.Topology{At: now}, brokers: []brokerSweep{{id: 1, list: outcome.OK("x", now)}}, groups: make(map[string]*sweptGroup, groups)}
 		commits := make([]committed, partitions)
 		for p := range commits {
 			commits[p] = committed{all[p], 1000 * look, 1000*look + 6}
 		}
 		for _, id := range ids {
 			s.groups[id] = &sweptGroup{
-				listedGroup: listedGroup{id: id, coordinator: 1}, reading: ok("x", now), lagReading: ok("x", now), commits: commits,
+				listedGroup: listedGroup{id: id, coordinator: 1}, reading: outcome.OK("x", now), lagReading: outcome.OK("x", now), commits: commits,
 				lag:      diagnose.LagPoint{At: now, EndTotal: 12*1000*look + 72, CommittedTotal: 12 * 1000 * look, Total: 72},
 				snapshot: diagnose.GroupSnapshot{At: now, Until: now, State: "Stable", Epoch: -1, Members: []diagnose.Member{{ID: id, Partitions: all}}},
 			}

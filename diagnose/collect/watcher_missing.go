@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
@@ -50,13 +51,13 @@ func (w *Watcher) recallListing(id string) listedGroup {
 }
 
 // listsGroup reports whether the last round found a group in a broker's list, on the cluster that topo shows.
-func (w *Watcher) listsGroup(id string, topo *topology) bool {
+func (w *Watcher) listsGroup(id string, topo *cluster.Topology) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.groups.isListed(id, topo)
 }
 
-func (gs *watchedGroups) isListed(id string, topo *topology) bool {
+func (gs *watchedGroups) isListed(id string, topo *cluster.Topology) bool {
 
 	r := gs.rings[id]
 	if r == nil || r.missed > 0 || r.unlisted {
@@ -65,7 +66,7 @@ func (gs *watchedGroups) isListed(id string, topo *topology) bool {
 
 	// A cluster that was set up anew has another id. One that showed __consumer_offsets before may have lost it.
 	last := gs.brokers.lastTopo
-	return last != nil && last.clusterID == topo.clusterID && last.topics[offsetsTopic] == nil
+	return last != nil && last.ClusterID == topo.ClusterID && last.Topics[cluster.OffsetsTopic] == nil
 }
 
 // noteMissing finds the groups that were deleted, in a sweep that all brokers answered. It reports whether

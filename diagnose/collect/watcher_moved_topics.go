@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
@@ -17,9 +18,9 @@ func (w *Watcher) markMovedTopics(g *diagnose.Group) {
 	var groupsLastMove time.Time
 
 	for _, p := range g.Progress.Partitions {
-		lastMoves[p.Topic] = latest(lastMoves[p.Topic], p.Still)
+		lastMoves[p.Topic] = facts.Latest(lastMoves[p.Topic], p.Still)
 		held[p.Topic] = held[p.Topic] || p.Owner != ""
-		groupsLastMove = latest(groupsLastMove, p.Still)
+		groupsLastMove = facts.Latest(groupsLastMove, p.Still)
 	}
 	holdsAny := slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Owner != "" })
 

@@ -3,6 +3,7 @@ package collect
 import (
 	"cmp"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -25,24 +26,24 @@ func TestATopicMovesOnlyToANewGroupThatTakesItOver(t *testing.T) {
 		"a console consumer":          {group: "console-consumer-4711", topic: "letters", clientID: "console-consumer"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inFakeTime(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := newFake(t, 1, kfake.SeedTopics(1, "orders", "letters"))
-				f.offsetsLog(1)
-				f.produce("orders", 1, 10)
-				f.produce("letters", 1, 10)
-				f.commit("shared", "letters", 1, 5)
+				f.CreateOffsetsLog(1)
+				f.Produce("orders", 1, 10)
+				f.Produce("letters", 1, 10)
+				f.Commit("shared", "letters", 1, 5)
 
 				startOther := func() {
-					f.commit(c.group, c.topic, 1, 5)
-					f.member(c.group, c.topic, kgo.ClientID(cmp.Or(c.clientID, "service")))
+					f.Commit(c.group, c.topic, 1, 5)
+					f.Member(c.group, c.topic, kgo.ClientID(cmp.Or(c.clientID, "service")))
 				}
 				if c.isOlder {
 					startOther()
 				}
 
-				f.member("shared", "orders")
-				secondService := f.member("shared", "letters")
-				f.waitStable("shared", 2)
+				f.Member("shared", "orders")
+				secondService := f.Member("shared", "letters")
+				f.WaitStable("shared", 2)
 				watcher := f.watch(WatcherConfig{})
 				time.Sleep(2 * time.Minute)
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 )
 
 // Once the brokers are back, nothing shows which groups they had cut off. So the watcher notes that while it lasts.
@@ -33,7 +34,7 @@ func (bs *watchedBrokers) followOutages(s *sweep, rings map[string]*groupRing, a
 	log := &bs.outages
 	leaderless := map[diagnose.TopicPartition]int32{}
 	if s != nil {
-		for _, p := range s.topo.faults {
+		for _, p := range s.topo.Faults {
 			if p.Leader < 0 && len(p.Replicas) > 0 {
 				leaderless[p.TopicPartition] = slices.Concat(p.InSync, p.Replicas)[0]
 			}
@@ -69,7 +70,7 @@ func (bs *watchedBrokers) findOutage(s *sweep, r *groupRing, leaderless map[diag
 		return diagnose.GroupOutage{Of: diagnose.OutageOfCluster, Broker: r.coordinator}, true
 	}
 	status := bs.failed[r.coordinator].Status
-	partition, _, isLed := offsetsPartition(s.topo, r.id)
+	partition, _, isLed := cluster.FindOffsetsPartition(s.topo, r.id)
 	if status == diagnose.StatusUnreachable || status == diagnose.StatusTimeout || partition >= 0 && !isLed {
 		return diagnose.GroupOutage{Of: diagnose.OutageOfCoordinator, Broker: r.coordinator}, true
 	}

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 )
 
 // poller decides what each round reads, and reads it. It knows nothing of what the rounds have found.
@@ -15,7 +17,7 @@ type poller struct {
 	prober  *prober
 
 	// topo is that of the last sweep. staleTopo says that the next one has to read it anew.
-	topo      *topology
+	topo      *cluster.Topology
 	staleTopo bool
 
 	lastFull time.Time
@@ -60,7 +62,7 @@ func (p *poller) hasRebalanced(group string) bool {
 
 // readGroups does a round's sweep. Between two full ones it keeps the topology, unless that is in doubt.
 func (p *poller) readGroups(ctx context.Context, r round, want sweepWant, brokersChanged bool) (s *sweep, err error) {
-	if (r.full || r.lag) && p.topo.isLarge() {
+	if (r.full || r.lag) && p.topo.IsLarge() {
 		want.atOnce = largeAtOnce
 	}
 
@@ -82,18 +84,18 @@ func (p *poller) readGroups(ctx context.Context, r round, want sweepWant, broker
 
 // areBasicsDue reports whether a sweep has a topology that is new enough, or has other brokers.
 func (p *poller) areBasicsDue(s *sweep) bool {
-	return s.topo.at.Sub(p.basicsAt) >= p.cfg.FullInterval/2 || !slices.Equal(s.topo.ids(), p.basicsOf)
+	return s.topo.At.Sub(p.basicsAt) >= p.cfg.FullInterval/2 || !slices.Equal(s.topo.BrokerIDs(), p.basicsOf)
 }
 
 // readBasics takes one request to the controllers, and one to each broker when it is time for the disks.
 func (p *poller) readBasics(ctx context.Context, s *sweep) (watchedBasics, []diagnose.Disk) {
-	p.basicsAt = s.topo.at
-	p.basicsOf = s.topo.ids()
+	p.basicsAt = s.topo.At
+	p.basicsOf = s.topo.BrokerIDs()
 
 	found := watchedBasics{asked: true, reachable: true}
 	found.partitions = p.prober.readPartitions(ctx, s.topo, p.cfg.Now)
 
-	q := noQuorum(skipped("no broker answered"))
+	q := noQuorum(outcome.Skipped("no broker answered"))
 	if kraft, known := p.prober.detectKRaft(ctx, s, p.cfg.Now); known {
 		q = p.prober.readControllers(ctx, s.topo, kraft, p.cfg.Now)
 	}

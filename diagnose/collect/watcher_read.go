@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -93,11 +95,11 @@ func (gs *watchedGroups) reading(at time.Time) diagnose.Reading {
 	case at.Sub(gs.brokers.looked) > gapFactor*gs.cfg.Interval:
 		r.Status, r.Error = diagnose.StatusPartial, "no broker has answered the watcher for a while"
 	case len(gs.brokers.failed) > 0:
-		failed := map[int32]failure{}
+		failed := map[int32]outcome.Failure{}
 		for id, f := range gs.brokers.failed {
-			failed[id] = failure{text: f.Error}
+			failed[id] = outcome.Failure{Text: f.Error}
 		}
-		r.Status, r.Error = diagnose.StatusPartial, "groups of some brokers are not watched: "+describeFailures(failed)
+		r.Status, r.Error = diagnose.StatusPartial, "groups of some brokers are not watched: "+outcome.DescribeFailures(failed)
 	case gs.overflow > 0:
 		r.Status, r.Error = diagnose.StatusPartial, fmt.Sprintf("%s beyond the limit of %d not watched", say.Plural(gs.overflow, "group", "groups"), gs.cfg.MaxGroups)
 	case !gs.shortened.IsZero():
@@ -162,7 +164,7 @@ func (w *Watcher) stillSince(group string, tp diagnose.TopicPartition, offset in
 }
 
 // topology is the last one that was read, nil before the first sample.
-func (w *Watcher) topology() *topology {
+func (w *Watcher) topology() *cluster.Topology {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.brokers.lastTopo

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 )
 
@@ -44,9 +46,9 @@ func (l *returnLog) noteListing(listed bool, at time.Time) (returned bool) {
 
 // lastUpset is when the broker last began to fail, left or came back.
 func (l *returnLog) lastUpset() time.Time {
-	at := latest(l.left, l.failing)
+	at := facts.Latest(l.left, l.failing)
 	if len(l.returns) > 0 {
-		return latest(at, l.returns[len(l.returns)-1])
+		return facts.Latest(at, l.returns[len(l.returns)-1])
 	}
 	return at
 }
@@ -64,10 +66,10 @@ func (l *returnLog) listReturns(until time.Time) []time.Time {
 
 // noteReturns takes in what a round saw of the brokers. Any broker may have given its metadata, also one that is behind,
 // so a broker in doubt is left to pollBrokers.
-func (bs *watchedBrokers) noteReturns(topo *topology, now time.Time) {
+func (bs *watchedBrokers) noteReturns(topo *cluster.Topology, now time.Time) {
 	for id, b := range bs.known {
 		if !b.isInDoubt(now) {
-			bs.noteListing(b, topo.has(id), topo.at)
+			bs.noteListing(b, topo.HasBroker(id), topo.At)
 		}
 		if _, failed := bs.failed[id]; failed {
 			b.failing = cmp.Or(b.failing, now)
@@ -79,20 +81,20 @@ func (bs *watchedBrokers) noteReturns(topo *topology, now time.Time) {
 
 func (bs *watchedBrokers) noteListing(b *knownBroker, listed bool, at time.Time) {
 	if b.noteListing(listed, at) {
-		bs.basicsChanged = latest(bs.basicsChanged, at)
+		bs.basicsChanged = facts.Latest(bs.basicsChanged, at)
 	}
 }
 
 // haveBrokersChanged reports whether a broker has left or come back since the topology was read.
-func (w *Watcher) haveBrokersChanged(topo *topology) bool {
+func (w *Watcher) haveBrokersChanged(topo *cluster.Topology) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.brokers.haveChanged(topo)
 }
 
-func (bs *watchedBrokers) haveChanged(topo *topology) bool {
+func (bs *watchedBrokers) haveChanged(topo *cluster.Topology) bool {
 	for id, b := range bs.known {
-		if topo.has(id) != b.left.IsZero() {
+		if topo.HasBroker(id) != b.left.IsZero() {
 			return true
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
 
 // maxSnapshots bounds the memory of one group: the oldest changes go first.
@@ -184,7 +185,7 @@ func (r *groupRing) addLag(p diagnose.LagPoint, committed int, reading diagnose.
 // dateCommit returns the latest moment of a commit that came between two samples. Members that left meanwhile made it before.
 func (r *groupRing) dateCommit(after, by time.Time) time.Time {
 	if len(r.snaps) > 1 && !r.hasMembers() && r.last().At.After(after) {
-		return earliest(r.last().At, by)
+		return facts.Earliest(r.last().At, by)
 	}
 	return by
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 )
 
 // rest is an offset that has not changed while records waited. The watcher keeps one for
@@ -35,7 +36,7 @@ func (r *groupRing) addRests(commits []committed, at time.Time) {
 		if c.end <= c.offset {
 			continue
 		}
-		for len(was) > 0 && comparePartitions(was[0].TopicPartition, c.TopicPartition) < 0 {
+		for len(was) > 0 && cluster.ComparePartitions(was[0].TopicPartition, c.TopicPartition) < 0 {
 			was = was[1:]
 		}
 		x := rest{c.TopicPartition, c.offset, at.UnixMilli()}
@@ -68,7 +69,7 @@ func (r *groupRing) stillest(now time.Time) (tp diagnose.TopicPartition, longest
 }
 
 func (r *groupRing) restsSince(tp diagnose.TopicPartition, offset int64) (time.Time, bool) {
-	i, known := slices.BinarySearchFunc(r.rests, tp, func(x rest, tp diagnose.TopicPartition) int { return comparePartitions(x.TopicPartition, tp) })
+	i, known := slices.BinarySearchFunc(r.rests, tp, func(x rest, tp diagnose.TopicPartition) int { return cluster.ComparePartitions(x.TopicPartition, tp) })
 	if !known || r.rests[i].offset != offset {
 		return time.Time{}, false
 	}

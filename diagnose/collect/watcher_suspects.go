@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
@@ -72,7 +74,7 @@ func (gs *watchedGroups) listSuspects(failedSinks map[string]time.Time, diverted
 			continue
 		}
 
-		s := Suspect{Group: id, Changed: latest(latest(r.last().At, r.upset), failedAt)}
+		s := Suspect{Group: id, Changed: facts.Latest(facts.Latest(r.last().At, r.upset), failedAt)}
 		if r.isLate() {
 			s.Sign = r.health.Signs[0].Kind
 			s.Urgency = r.health.Urgency
@@ -122,7 +124,7 @@ func (r *groupRing) isLate() bool {
 func (r *groupRing) hasJustLostMember(now time.Time) bool { return now.Sub(r.upset) < suspectFor }
 
 // noteUnowned looks for partitions that the samples of lag leave out, as no commit names them, and that no member holds either.
-func (r *groupRing) noteUnowned(g *sweptGroup, topo *topology) {
+func (r *groupRing) noteUnowned(g *sweptGroup, topo *cluster.Topology) {
 	if r.last() == nil || groupstate.Of(*r.last()) != groupstate.Stable {
 		return
 	}
@@ -139,9 +141,9 @@ func (r *groupRing) noteUnowned(g *sweptGroup, topo *topology) {
 	}
 	count := 0
 	for topic, held := range known {
-		if t := topo.topics[topic]; t != nil {
+		if t := topo.Topics[topic]; t != nil {
 			slices.Sort(held)
-			count += max(0, len(t.parts)-len(slices.Compact(held)))
+			count += max(0, len(t.Partitions)-len(slices.Compact(held)))
 		}
 	}
 	if count = min(count, math.MaxUint16); count > int(r.unowned) {

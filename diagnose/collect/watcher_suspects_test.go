@@ -2,6 +2,7 @@ package collect
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -9,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
@@ -90,16 +92,16 @@ func TestAYoungGroupIsASuspectUntilItsLossIsJudged(t *testing.T) {
 }
 
 func TestAJobThatStartsUnderWatchIsNoVisitor(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(1, "t"))
 		w := f.watch(WatcherConfig{})
 		time.Sleep(time.Minute)
-		f.produce("t", 1, 10)
-		f.commit("set-by-a-tool", "t", 1, 5)
+		f.Produce("t", 1, 10)
+		f.Commit("set-by-a-tool", "t", 1, 5)
 		for i := range int64(30) {
-			f.produce("t", 1, 10)
+			f.Produce("t", 1, 10)
 			if i < 12 {
-				f.commit("job", "t", 1, 10*(i+1))
+				f.Commit("job", "t", 1, 10*(i+1))
 			}
 			time.Sleep(15 * time.Second)
 		}
@@ -111,19 +113,19 @@ func TestAJobThatStartsUnderWatchIsNoVisitor(t *testing.T) {
 
 func TestPartitionsThatNobodyHoldsMakeASuspect(t *testing.T) {
 	sample.SkipLong(t)
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(2, "t"))
-		f.produce("t", 2, 1)
-		f.member("orders", "t", kgo.MetadataMaxAge(time.Hour))
+		f.Produce("t", 2, 1)
+		f.Member("orders", "t", kgo.MetadataMaxAge(time.Hour))
 		w := f.watch(WatcherConfig{})
 		time.Sleep(5 * time.Minute)
 		before := w.Suspects().Groups
-		must[kadm.CreatePartitionsResponses](t)(kadm.NewClient(f.admin).CreatePartitions(f.ctx(), 2, "t"))
+		kafkatest.Must[kadm.CreatePartitionsResponses](t)(kadm.NewClient(f.Admin).CreatePartitions(f.Ctx(), 2, "t"))
 		time.Sleep(5 * time.Minute)
 		after := w.Suspects().Groups
 		time.Sleep(unownedFor)
 		later := w.Suspects().Groups
-		must[kadm.CreatePartitionsResponses](t)(kadm.NewClient(f.admin).CreatePartitions(f.ctx(), 1, "t"))
+		kafkatest.Must[kadm.CreatePartitionsResponses](t)(kadm.NewClient(f.Admin).CreatePartitions(f.Ctx(), 1, "t"))
 		time.Sleep(3 * time.Minute)
 		if again := w.Suspects().Groups; len(before) != 0 || len(after) != 1 || len(later) != 0 || len(again) != 1 {
 			t.Errorf("before: %v, after: %v, later: %v, after one more: %v", before, after, later, again)

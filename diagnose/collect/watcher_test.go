@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -21,23 +22,26 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 )
 
 // watch starts a watcher that ends with the test.
 func (f *fakeKafka) watch(cfg WatcherConfig) *Watcher {
-	f.t.Helper()
+	f.T.Helper()
 	cfg.Cluster = "c1"
-	w, err := NewWatcher(cfg, f.k, quiet())
+	w, err := NewWatcher(cfg, f.k, kafkatest.Quiet())
 	if err != nil {
-		f.t.Fatal(err)
+		f.T.Fatal(err)
 	}
-	ctx, cancel := context.WithCancel(f.ctx())
+	ctx, cancel := context.WithCancel(f.Ctx())
 	done := make(chan error, 1)
 	go func() { done <- w.Run(ctx) }()
-	f.t.Cleanup(func() {
+	f.T.Cleanup(func() {
 		cancel()
 		if err := <-done; err != nil {
-			f.t.Errorf("Run returned %v", err)
+			f.T.Errorf("Run returned %v", err)
 		}
 	})
 	return w
@@ -46,13 +50,13 @@ func (f *fakeKafka) watch(cfg WatcherConfig) *Watcher {
 const lostMetric = "kafka_oncall_group_member_lost_total"
 
 func TestWatcherSeesAMemberDie(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 2, kfake.SeedTopics(4, "t"))
-		f.member("orders", "t")
-		f.commit("idle", "t", 4, 0)
-		f.waitStable("orders", 1)
-		victim := f.member("orders", "t", kgo.ClientID("victim"))
-		f.waitStable("orders", 2)
+		f.Member("orders", "t")
+		f.Commit("idle", "t", 4, 0)
+		f.WaitStable("orders", 1)
+		victim := f.Member("orders", "t", kgo.ClientID("victim"))
+		f.WaitStable("orders", 2)
 		reg := prometheus.NewRegistry()
 		w := f.watch(WatcherConfig{Registerer: reg})
 		time.Sleep(5 * time.Minute)
@@ -113,20 +117,17 @@ func TestWatcherSeesAMemberDie(t *testing.T) {
 
 // Fast rebalances leave no trace in the lists: the full look finds them.
 func TestWatcherDescribesLittle(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(4, "t"))
-		f.member("orders", "t")
-		f.waitStable("orders", 1)
-		f.offsetsLog(1)
+		f.Member("orders", "t")
+		f.WaitStable("orders", 1)
+		f.CreateOffsetsLog(1)
 		f.watch(WatcherConfig{FullInterval: 5 * time.Minute, LagInterval: time.Minute})
 		time.Sleep(11 * time.Second)
-		f.calls.reset()
+		f.Calls.Reset()
 		time.Sleep(5 * time.Minute)
-		f.calls.mu.Lock()
-		defer f.calls.mu.Unlock()
-		got := f.calls.by[0]
 		for key, want := range map[kmsg.Key]int{kmsg.ListGroups: 30, kmsg.DescribeGroups: 1, kmsg.OffsetFetch: 5} {
-			if n := got[key.Int16()]; n != want {
+			if n := f.Calls.To(0, key); n != want {
 				t.Errorf("%s: %d requests in 5 min, want %d", kmsg.NameForKey(key.Int16()), n, want)
 			}
 		}
@@ -175,14 +176,14 @@ func TestWatcherTellsRestartsOfStaticMembersFromLosses(t *testing.T) {
 // While a coordinator does not answer, or has just moved, its groups are
 // unknown, not lost.
 func TestWatcherDoesNotInventLosses(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 3, kfake.SeedTopics(4, "t"))
-		f.member("orders", "t")
-		f.waitStable("orders", 1)
+		f.Member("orders", "t")
+		f.WaitStable("orders", 1)
 		w := f.watch(WatcherConfig{})
 		time.Sleep(2 * time.Minute)
-		node := f.c.CoordinatorFor("orders")
-		f.silence(node, kmsg.ListGroups)
+		node := f.Server.CoordinatorFor("orders")
+		f.Silence(node, kmsg.ListGroups)
 		time.Sleep(2 * time.Minute)
 		m := w.memory(10*time.Minute, time.Now())
 		if len(m.Losses) != 0 {
@@ -191,7 +192,7 @@ func TestWatcherDoesNotInventLosses(t *testing.T) {
 		if m.Status != diagnose.StatusPartial || !strings.Contains(m.Error, fmt.Sprintf("broker %d", node)) {
 			t.Errorf("reading %+v", m.Reading)
 		}
-		f.unsilence(node, kmsg.ListGroups)
+		f.Unsilence(node, kmsg.ListGroups)
 		time.Sleep(time.Minute)
 		if m := w.memory(10*time.Minute, time.Now()); len(m.Losses) != 0 || !m.OK() {
 			t.Errorf("after it came back: %+v", m)
@@ -205,9 +206,9 @@ func TestWatcherSeesAGroupVanish(t *testing.T) {
 	now := time.Unix(1000, 0).UTC()
 	w.cfg.Now = func() time.Time { return now }
 	look := func(listed bool) {
-		s := &sweep{at: now, topo: &topology{at: now}, brokers: []brokerSweep{{id: 1, list: ok("x", now)}}, groups: map[string]*sweptGroup{}}
+		s := &sweep{at: now, topo: &cluster.Topology{At: now}, brokers: []brokerSweep{{id: 1, list: outcome.OK("x", now)}}, groups: map[string]*sweptGroup{}}
 		if listed {
-			g := &sweptGroup{listedGroup: listedGroup{id: "g", coordinator: 1}, reading: ok("x", now)}
+			g := &sweptGroup{listedGroup: listedGroup{id: "g", coordinator: 1}, reading: outcome.OK("x", now)}
 			g.snapshot = diagnose.GroupSnapshot{At: now, Until: now, State: "Stable", Epoch: -1, Members: []diagnose.Member{{ID: "m"}}}
 			s.groups["g"] = g
 		}
@@ -244,9 +245,9 @@ func TestWatcherSeesAGroupVanish(t *testing.T) {
 
 // The watch starts anew after a gap without any answer.
 func TestWatcherKnowsSinceWhen(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(1, "t"))
-		f.commit("g", "t", 1, 0)
+		f.Commit("g", "t", 1, 0)
 		start := time.Now()
 		w := f.watch(WatcherConfig{})
 		time.Sleep(time.Minute)
@@ -255,8 +256,8 @@ func TestWatcherKnowsSinceWhen(t *testing.T) {
 		}
 		var broken atomic.Bool
 		broken.Store(true)
-		f.c.ControlKey(kmsg.ListGroups.Int16(), func(kreq kmsg.Request) (kmsg.Response, error, bool) {
-			f.c.KeepControl()
+		f.Server.ControlKey(kmsg.ListGroups.Int16(), func(kreq kmsg.Request) (kmsg.Response, error, bool) {
+			f.Server.KeepControl()
 			resp := kreq.ResponseKind().(*kmsg.ListGroupsResponse)
 			resp.ErrorCode = 15 // COORDINATOR_NOT_AVAILABLE
 			return resp, nil, broken.Load()
@@ -279,10 +280,10 @@ func TestWatcherKnowsSinceWhen(t *testing.T) {
 }
 
 func TestWatcherBoundsGroups(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(1, "t"))
-		for _, g := range names(20) {
-			f.commit(g, "t", 1, 0)
+		for _, g := range kafkatest.GroupNames(20) {
+			f.Commit(g, "t", 1, 0)
 		}
 		reg := prometheus.NewRegistry()
 		w := f.watch(WatcherConfig{MaxGroups: 15, Registerer: reg})
@@ -298,7 +299,7 @@ kafka_oncall_watcher_groups_unwatched{cluster="c1"} 5
 			t.Error(err)
 		}
 		r := f.runner(nil, w)
-		watched, beyond := names(20)[0], names(20)[19]
+		watched, beyond := kafkatest.GroupNames(20)[0], kafkatest.GroupNames(20)[19]
 		if e := f.collect(r, diagnose.Request{Target: diagnose.Target{Group: beyond}}); e.Watcher.Usable() || !strings.Contains(e.Watcher.Error, "not among them") {
 			t.Errorf("a group that is not watched: %+v", e.Watcher)
 		}
@@ -319,9 +320,9 @@ func TestWatcherLogsItsLimitOnce(t *testing.T) {
 	now := time.Unix(1000, 0).UTC()
 	w.cfg.Now = func() time.Time { return now }
 	for _, groups := range [][]string{{"a"}, {"a", "b"}, {"a", "b", "c"}, {"a", "b"}, {"a"}, {"a"}} {
-		s := &sweep{at: now, brokers: []brokerSweep{{id: 1, list: ok("x", now)}}, groups: map[string]*sweptGroup{}, topo: &topology{}}
+		s := &sweep{at: now, brokers: []brokerSweep{{id: 1, list: outcome.OK("x", now)}}, groups: map[string]*sweptGroup{}, topo: &cluster.Topology{}}
 		for _, id := range groups {
-			s.groups[id] = &sweptGroup{listedGroup: listedGroup{id: id}, reading: ok("x", now), lagReading: skipped("")}
+			s.groups[id] = &sweptGroup{listedGroup: listedGroup{id: id}, reading: outcome.OK("x", now), lagReading: outcome.Skipped("")}
 		}
 		w.apply(s)
 		now = now.Add(10 * time.Second)
@@ -334,10 +335,10 @@ func TestWatcherLogsItsLimitOnce(t *testing.T) {
 // Brokers that are not written in Java may hand on a group's name as its client
 // sent it, and a label that is no UTF-8 makes the metrics library panic.
 func TestWatcherTakesAnyGroupName(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(1, "t"))
-		f.c.ControlKey(kmsg.ListGroups.Int16(), func(req kmsg.Request) (kmsg.Response, error, bool) {
-			f.c.KeepControl()
+		f.Server.ControlKey(kmsg.ListGroups.Int16(), func(req kmsg.Request) (kmsg.Response, error, bool) {
+			f.Server.KeepControl()
 			resp := req.ResponseKind().(*kmsg.ListGroupsResponse)
 			g := kmsg.NewListGroupsResponseGroup()
 			g.Group, g.ProtocolType = "orders\xff", "consumer"
@@ -354,16 +355,16 @@ func TestWatcherTakesAnyGroupName(t *testing.T) {
 
 // A panic in one look, here in a goroutine below it, costs that look only.
 func TestWatcherSurvivesAPanic(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(1, "t"))
-		f.commit("g", "t", 1, 0)
+		f.Commit("g", "t", 1, 0)
 		var calls atomic.Int32
 		w, err := NewWatcher(WatcherConfig{Now: func() time.Time {
 			if calls.Add(1) == 4 { // the first one beside the others
 				panic("no time")
 			}
 			return time.Now()
-		}}, f.k, quiet())
+		}}, f.k, kafkatest.Quiet())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -385,13 +386,13 @@ func TestWatcherCountsPartitions(t *testing.T) {
 	w.cfg.Now = func() time.Time { return now }
 	before := heapMB()
 	for look := range int32(60) {
-		g := &sweptGroup{listedGroup: listedGroup{id: "g", coordinator: 1}, reading: ok("x", now), lagReading: skipped("")}
+		g := &sweptGroup{listedGroup: listedGroup{id: "g", coordinator: 1}, reading: outcome.OK("x", now), lagReading: outcome.Skipped("")}
 		ps := make([]diagnose.TopicPartition, 50_000)
 		for i := range ps {
-			ps[i] = tp("t", int32(i)+look)
+			ps[i] = kafkatest.TP("t", int32(i)+look)
 		}
 		g.snapshot = diagnose.GroupSnapshot{At: now, Until: now, State: "Stable", Epoch: -1, Members: []diagnose.Member{{ID: "m", Partitions: ps}}}
-		w.apply(&sweep{at: now, brokers: []brokerSweep{{id: 1, list: ok("x", now)}}, groups: map[string]*sweptGroup{"g": g}, topo: &topology{}})
+		w.apply(&sweep{at: now, brokers: []brokerSweep{{id: 1, list: outcome.OK("x", now)}}, groups: map[string]*sweptGroup{"g": g}, topo: &cluster.Topology{}})
 		now = now.Add(10 * time.Second)
 	}
 	if held := heapMB() - before; held > 24 {
@@ -403,11 +404,11 @@ func TestWatcherCountsPartitions(t *testing.T) {
 func TestTwoWatchersShareARegistry(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	for _, c := range []string{"a", "b"} {
-		if _, err := NewWatcher(WatcherConfig{Cluster: c, Registerer: reg}, nil, quiet()); err != nil {
+		if _, err := NewWatcher(WatcherConfig{Cluster: c, Registerer: reg}, nil, kafkatest.Quiet()); err != nil {
 			t.Errorf("cluster %s: %v", c, err)
 		}
 	}
-	if _, err := NewWatcher(WatcherConfig{Cluster: "a", Registerer: reg}, nil, quiet()); err == nil {
+	if _, err := NewWatcher(WatcherConfig{Cluster: "a", Registerer: reg}, nil, kafkatest.Quiet()); err == nil {
 		t.Error("the same cluster twice was accepted")
 	}
 }
@@ -451,25 +452,25 @@ func TestRingSnapshotsOfASpan(t *testing.T) {
 // What is wrong with brokers, partitions, disks and groups is served as metrics; what
 // is not known has no series.
 func TestWatcherServesTheBasics(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 2, kfake.SeedTopics(2, "t"))
-		f.c.ControlKey(kmsg.DescribeLogDirs.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
-			f.c.KeepControl()
+		f.Server.ControlKey(kmsg.DescribeLogDirs.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			f.Server.KeepControl()
 			resp := r.ResponseKind().(*kmsg.DescribeLogDirsResponse)
 			d := kmsg.NewDescribeLogDirsResponseDir()
 			d.Dir, d.TotalBytes, d.UsableBytes = "/a", 1000, 10
 			resp.Dirs = append(resp.Dirs, d)
 			return resp, nil, true
 		})
-		f.produce("t", 2, 5)
-		f.commit("replay", "t", 2, 0) // never had a member
-		cl := f.member("orders", "t")
-		f.waitStable("orders", 1)
+		f.Produce("t", 2, 5)
+		f.Commit("replay", "t", 2, 0) // never had a member
+		cl := f.Member("orders", "t")
+		f.WaitStable("orders", 1)
 		reg := prometheus.NewRegistry()
 		w := f.watch(WatcherConfig{Registerer: reg})
 		time.Sleep(2 * time.Minute)
 		cl.Close()
-		f.commit("orders", "t", 2, 2)
+		f.Commit("orders", "t", 2, 2)
 		time.Sleep(3 * time.Minute)
 		want := `
 # HELP kafka_oncall_broker_up 1 for a broker that the cluster lists, 0 for one that is missing.
@@ -491,7 +492,7 @@ kafka_oncall_kafka_reachable{cluster="c1"} 1
 		if err := testutil.GatherAndCompare(reg, strings.NewReader(want), served...); err != nil {
 			t.Error(err)
 		}
-		f.c.Close()
+		f.Server.Close()
 		time.Sleep(2 * time.Minute)
 		want = want[strings.Index(want, "# HELP kafka_oncall_kafka_reachable"):]
 		if err := testutil.GatherAndCompare(reg, strings.NewReader(strings.Replace(want, "} 1", "} 0", 1)), served...); err != nil {
@@ -506,13 +507,13 @@ kafka_oncall_kafka_reachable{cluster="c1"} 1
 
 // The look at the basics stays within one more request to each broker a minute.
 func TestWatcherAsksLittleForTheBasics(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 3, kfake.SeedTopics(4, "t"))
 		f.watch(WatcherConfig{})
 		time.Sleep(11 * time.Second)
-		f.calls.reset()
+		f.Calls.Reset()
 		time.Sleep(10 * time.Minute)
-		if n := f.calls.of(kmsg.DescribeLogDirs) + f.calls.of(kmsg.DescribeQuorum) + f.calls.of(kmsg.DescribeConfigs); n == 0 || n > 30 {
+		if n := f.Calls.Of(kmsg.DescribeLogDirs) + f.Calls.Of(kmsg.DescribeQuorum) + f.Calls.Of(kmsg.DescribeConfigs); n == 0 || n > 30 {
 			t.Errorf("%d requests in 10 min, want 1 to 30", n)
 		}
 	})
@@ -524,7 +525,7 @@ func TestWatcherMetricsAreOnThePage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w, err := NewWatcher(WatcherConfig{}, nil, quiet())
+	w, err := NewWatcher(WatcherConfig{}, nil, kafkatest.Quiet())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -549,7 +550,7 @@ func TestWatcherMetricsAreOnThePage(t *testing.T) {
 // newIdleWatcher returns a watcher without a cluster, whose memory a test fills.
 func newIdleWatcher(t *testing.T, cfg WatcherConfig) *Watcher {
 	t.Helper()
-	w, err := NewWatcher(cfg, nil, quiet())
+	w, err := NewWatcher(cfg, nil, kafkatest.Quiet())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 )
 
 func TestTimeLag(t *testing.T) {
@@ -54,7 +55,7 @@ func TestTimeLagSeriesAreKnownAndBounded(t *testing.T) {
 	w.brokers.basics = watchedBasics{asked: true, reachable: true}
 	w.brokers.failed = map[int32]diagnose.Reading{7: {Status: diagnose.StatusTimeout}}
 	add := func(id string) *groupRing {
-		w.groups.rings[id] = &groupRing{id: id, reading: ok("", now), lagRead: ok("", now), lag: lagLog{last: ringLag{atMS: now.UnixMilli(), end: 1}}}
+		w.groups.rings[id] = &groupRing{id: id, reading: outcome.OK("", now), lagRead: outcome.OK("", now), lag: lagLog{last: ringLag{atMS: now.UnixMilli(), end: 1}}}
 		return w.groups.rings[id]
 	}
 	want := func(series int) {

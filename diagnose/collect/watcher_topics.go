@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/topicwatch"
@@ -142,7 +143,7 @@ func (w *Watcher) listReadTopics() map[string]topicwatch.Interest {
 func (gs *watchedGroups) listReadTopics(now time.Time) map[string]topicwatch.Interest {
 	read := map[string]topicwatch.Interest{}
 	topo := gs.brokers.lastTopo
-	exists := func(topic string) bool { return topo != nil && topo.topics[topic] != nil }
+	exists := func(topic string) bool { return topo != nil && topo.Topics[topic] != nil }
 	for id, r := range gs.rings {
 		if gs.overrides.isIgnored(id, now) {
 			continue
@@ -213,19 +214,19 @@ func (w *Watcher) checkSilence(ctx context.Context, reported diagnose.Silence) (
 	if topo == nil {
 		return &diagnose.Silence{Unread: names}, names[0]
 	}
-	all := listPartitions(topo, names)
-	ends, _ := askLeaders(ctx, byLeader(topo, all), w.k.client.atTimestamp(readkafka.AtEnd), pickOffset)
+	all := cluster.ListPartitions(topo, names)
+	ends, _ := cluster.AskLeaders(ctx, cluster.ByLeader(topo, all), w.k.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	w.topics.observe(w.cfg.Now(), all, ends)
 	var silent []string
 	w.topics.with(func(t *topicwatch.Watch) {
 		for _, f := range reported.Fallen {
-			if topo.topics[f.Topic] != nil {
+			if topo.Topics[f.Topic] != nil {
 				addFall(out, t, f, w.cfg.Now())
 			}
 		}
 		for _, s := range reported.Silent {
 			switch state := t.Check(s.Topic, s.Since, w.cfg.Now()); {
-			case topo.topics[s.Topic] == nil:
+			case topo.Topics[s.Topic] == nil:
 			case state == topicwatch.Silent:
 				out.Silent, silent = append(out.Silent, s), append(silent, s.Topic)
 			case state == topicwatch.Written:

@@ -1,4 +1,4 @@
-package collect
+package outcome
 
 import (
 	"context"
@@ -56,12 +56,12 @@ func TestKafkaFailure(t *testing.T) {
 		{"anything", errors.New("dial 10.1.2.3:9092 with hunter2"), diagnose.StatusFailed, "request failed", ""},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			f := kafkaFailure(fmt.Errorf("DescribeGroups: %w", tc.err), "Describe on Group g")
-			if f.status != tc.status || !strings.Contains(f.text, tc.text) || !strings.Contains(f.hint, tc.hint) {
+			f := KafkaFailure(fmt.Errorf("DescribeGroups: %w", tc.err), "Describe on Group g")
+			if f.Status != tc.status || !strings.Contains(f.Text, tc.text) || !strings.Contains(f.Hint, tc.hint) {
 				t.Errorf("%+v, want %s, %q, %q", f, tc.status, tc.text, tc.hint)
 			}
 			for _, bad := range []string{"10.1.2.3", "9092", "hunter2", "/etc"} {
-				if strings.Contains(f.text+f.hint, bad) {
+				if strings.Contains(f.Text+f.Hint, bad) {
 					t.Errorf("shows %q: %+v", bad, f)
 				}
 			}

@@ -1,12 +1,15 @@
-package collect
+package outcome
 
 import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
+	"fmt"
 	"io"
+	"maps"
 	"net"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -17,19 +20,20 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
+	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
 )
 
-// failure is an error in the words of a Reading. No address, secret or stack
+// Failure is an error in the words of a Reading. No address, secret or stack
 // trace is in it: it ends up in a Slack thread.
-type failure struct {
-	status diagnose.Status
-	text   string
-	hint   string
+type Failure struct {
+	Status diagnose.Status
+	Text   string
+	Hint   string
 }
 
-// kafkaFailure sorts an error of a Kafka request. need names the ACL that the
+// KafkaFailure sorts an error of a Kafka request. need names the ACL that the
 // request wants, for example "Describe on Group orders".
-func kafkaFailure(err error, need string) failure {
+func KafkaFailure(err error, need string) Failure {
 	var ke *kerr.Error
 	if errors.As(err, &ke) {
 		return codeFailure(ke, need)
@@ -37,33 +41,33 @@ func kafkaFailure(err error, need string) failure {
 	return transportFailure(err)
 }
 
-func codeFailure(ke *kerr.Error, need string) failure {
+func codeFailure(ke *kerr.Error, need string) Failure {
 	switch ke.Code {
 	case kerr.TopicAuthorizationFailed.Code, kerr.GroupAuthorizationFailed.Code, kerr.ClusterAuthorizationFailed.Code:
-		f := failure{status: diagnose.StatusForbidden, text: "the broker refused: not authorized"}
+		f := Failure{Status: diagnose.StatusForbidden, Text: "the broker refused: not authorized"}
 		if need != "" {
-			f.hint = adviseACL(need)
+			f.Hint = AdviseACL(need)
 		}
 		return f
 	case kerr.IllegalSaslState.Code:
-		return failure{diagnose.StatusForbidden, "it takes no login", hintSASLOff}
+		return Failure{diagnose.StatusForbidden, "it takes no login", HintSASLOff}
 	case kerr.SaslAuthenticationFailed.Code, kerr.UnsupportedSaslMechanism.Code:
-		return failure{diagnose.StatusForbidden, "the broker refused the bot's credentials", hintLogin}
+		return Failure{diagnose.StatusForbidden, "the broker refused the bot's credentials", HintLogin}
 	case kerr.UnsupportedVersion.Code:
-		return failure{diagnose.StatusUnsupported, "this broker version does not know the request", ""}
+		return Failure{Status: diagnose.StatusUnsupported, Text: "this broker version does not know the request"}
 	case kerr.RequestTimedOut.Code:
-		return failure{diagnose.StatusTimeout, "the broker gave up on the request in time", ""}
+		return Failure{Status: diagnose.StatusTimeout, Text: "the broker gave up on the request in time"}
 	case kerr.NotCoordinator.Code, kerr.CoordinatorNotAvailable.Code, kerr.CoordinatorLoadInProgress.Code:
-		return failure{diagnose.StatusFailed, "the group's coordinator is moving or loading; it is asked again next time", ""}
+		return Failure{Status: diagnose.StatusFailed, Text: "the group's coordinator is moving or loading; it is asked again next time"}
 	case kerr.NotLeaderForPartition.Code, kerr.LeaderNotAvailable.Code, kerr.FencedLeaderEpoch.Code:
-		return failure{diagnose.StatusFailed, "the partition's leader is moving; it is asked again next time", ""}
+		return Failure{Status: diagnose.StatusFailed, Text: "the partition's leader is moving; it is asked again next time"}
 	case kerr.UnknownTopicOrPartition.Code, kerr.UnknownTopicID.Code:
-		return failure{diagnose.StatusFailed, "the broker does not know the topic", ""}
+		return Failure{Status: diagnose.StatusFailed, Text: "the broker does not know the topic"}
 	}
-	return failure{diagnose.StatusFailed, "the broker answered " + ke.Message, ""}
+	return Failure{Status: diagnose.StatusFailed, Text: "the broker answered " + ke.Message}
 }
 
-const noCredentials = "the bot's Kafka credentials could not be loaded"
+const NoCredentials = "the bot's Kafka credentials could not be loaded"
 
 // readTLSAlert returns the alert with which the broker ended a handshake, "" if none. crypto/tls doesn't export its type.
 func readTLSAlert(err error) string {
@@ -82,11 +86,11 @@ func securityFailure(err error) (text, hint string) {
 	)
 	switch alert := readTLSAlert(err); {
 	case errors.As(err, &aws):
-		return noCredentials + ": " + aws.Error(), awsauth.Hint
+		return NoCredentials + ": " + aws.Error(), awsauth.Hint
 	case strings.Contains(err.Error(), "determine the region"): // the client exports no such error
-		return noCredentials, "the broker's name tells no AWS region: set AWS_REGION"
+		return NoCredentials, "the broker's name tells no AWS region: set AWS_REGION"
 	case errors.Is(err, readkafka.ErrCredentials):
-		return noCredentials, hintSecret
+		return NoCredentials, hintSecret
 	case errors.Is(err, readkafka.ErrCipherSuite):
 		return readkafka.ErrCipherSuite.Error(), "list all three TLS 1.3 suites, or none"
 	case errors.As(err, &name):
@@ -107,9 +111,9 @@ func securityFailure(err error) (text, hint string) {
 	return "", ""
 }
 
-func transportFailure(err error) failure {
+func transportFailure(err error) Failure {
 	if text, hint := securityFailure(err); text != "" {
-		return failure{diagnose.StatusFailed, text, hint}
+		return Failure{diagnose.StatusFailed, text, hint}
 	}
 	var (
 		first *kgo.ErrFirstReadEOF
@@ -120,50 +124,58 @@ func transportFailure(err error) failure {
 	)
 	switch {
 	case errors.As(err, &plain):
-		return failure{diagnose.StatusUnreachable, "it doesn't speak TLS", hintTLSOff}
+		return Failure{diagnose.StatusUnreachable, "it doesn't speak TLS", HintTLSOff}
 	case strings.Contains(err.Error(), "tls alert record"):
-		return failure{diagnose.StatusUnreachable, "it wants TLS", hintTLSOn}
+		return Failure{diagnose.StatusUnreachable, "it wants TLS", HintTLSOn}
 	case strings.Contains(err.Error(), "invalid large response size"), strings.Contains(err.Error(), "invalid negative response size"):
-		return failure{diagnose.StatusUnreachable, "it isn't Kafka", "check the port"}
+		return Failure{diagnose.StatusUnreachable, "it isn't Kafka", "check the port"}
 	case errors.As(err, &first):
-		return failure{diagnose.StatusUnreachable, "the broker closed the connection at once", hintListener}
+		return Failure{diagnose.StatusUnreachable, "the broker closed the connection at once", hintListener}
 	case errors.Is(err, readkafka.ErrTimeout), errors.Is(err, context.DeadlineExceeded), errors.As(err, &nerr) && nerr.Timeout():
-		return failure{diagnose.StatusTimeout, "no answer in time", ""}
+		return Failure{Status: diagnose.StatusTimeout, Text: "no answer in time"}
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return failure{diagnose.StatusUnreachable, "connection refused", "nothing listens there: check that the broker runs, and the port"}
+		return Failure{diagnose.StatusUnreachable, "connection refused", "nothing listens there: check that the broker runs, and the port"}
 	case errors.As(err, &dns) && dns.IsNotFound:
-		return failure{diagnose.StatusUnreachable, "no such host", "check the name and the DNS of the bot's machine"}
+		return Failure{diagnose.StatusUnreachable, "no such host", "check the name and the DNS of the bot's machine"}
 	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
-		return failure{diagnose.StatusUnreachable, "no way to this host", "check network and firewall"}
+		return Failure{diagnose.StatusUnreachable, "no way to this host", "check network and firewall"}
 	case errors.Is(err, context.Canceled):
-		return failure{diagnose.StatusSkipped, "stopped before it was read", ""}
+		return Failure{Status: diagnose.StatusSkipped, Text: "stopped before it was read"}
 	case errors.As(err, &op), errors.Is(err, io.EOF), errors.Is(err, net.ErrClosed),
 		strings.Contains(err.Error(), "unknown broker"), strings.Contains(err.Error(), "unable to dial"),
 		strings.Contains(err.Error(), "connection has died"):
-		return failure{diagnose.StatusUnreachable, "the broker cannot be reached", ""}
+		return Failure{Status: diagnose.StatusUnreachable, Text: "the broker cannot be reached"}
 	case strings.Contains(err.Error(), "broker is too old"):
-		return failure{diagnose.StatusUnsupported, "this broker version does not know the request", ""}
+		return Failure{Status: diagnose.StatusUnsupported, Text: "this broker version does not know the request"}
 	}
-	return failure{diagnose.StatusFailed, "the request failed", ""}
+	return Failure{Status: diagnose.StatusFailed, Text: "the request failed"}
 }
 
-// reading turns the failure into a Reading.
-func (f failure) reading(source string, asOf time.Time) diagnose.Reading {
-	return diagnose.Reading{Status: f.status, AsOf: asOf, Source: source, Error: f.text, Hint: f.hint}
+// Reading turns the failure into a Reading.
+func (f Failure) Reading(source string, asOf time.Time) diagnose.Reading {
+	return diagnose.Reading{Status: f.Status, AsOf: asOf, Source: source, Error: f.Text, Hint: f.Hint}
 }
 
-// ok is the reading of something that was read whole.
-func ok(source string, asOf time.Time) diagnose.Reading {
-	return diagnose.Reading{Status: diagnose.StatusOK, AsOf: asOf, Source: source}
+// DescribeFailures says which brokers failed and how, in order of their ids.
+func DescribeFailures(failed map[int32]Failure) string {
+	var parts []string
+	for _, id := range slices.Sorted(maps.Keys(failed)) {
+		parts = append(parts, fmt.Sprintf("broker %d: %s", id, failed[id].Text))
+	}
+	return strings.Join(parts, "; ")
 }
 
-// skipped is the reading of something nobody asked for, with the reason.
-func skipped(why string) diagnose.Reading {
-	return diagnose.Reading{Status: diagnose.StatusSkipped, Error: why}
-}
+// Open connections outlive a changed password. So a refused login shows at one broker, perhaps days later, when that one restarts.
 
-// took stamps the duration.
-func took(r diagnose.Reading, since, now time.Time) diagnose.Reading {
-	r.DurationMS = now.Sub(since).Milliseconds()
-	return r
+// FindLoginGap returns why a request did not get past the login, "" if it did or failed before.
+func FindLoginGap(err error) coverage.Reason {
+	switch {
+	case err == nil:
+		return ""
+	case errors.Is(err, readkafka.ErrCredentials):
+		return coverage.Credentials
+	case errors.Is(err, kerr.SaslAuthenticationFailed), errors.Is(err, kerr.UnsupportedSaslMechanism), strings.Contains(readTLSAlert(err), "certificate"):
+		return coverage.Login
+	}
+	return ""
 }

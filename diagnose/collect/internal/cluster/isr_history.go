@@ -1,4 +1,4 @@
-package collect
+package cluster
 
 import (
 	"slices"
@@ -10,9 +10,9 @@ import (
 // maxISRChanges bounds each list of an isrHistory.
 const maxISRChanges = 1000
 
-// isrHistory is what successive Metadata answers showed of the ISRs. The brokers' counters
+// ISRHistory is what successive Metadata answers showed of the ISRs. The brokers' counters
 // say how often they changed, and name neither follower nor partition.
-type isrHistory struct {
+type ISRHistory struct {
 	at time.Time
 	// short holds the partitions without a full ISR, each as it last had a leader.
 	short   map[diagnose.TopicPartition]diagnose.FaultyPartition
@@ -20,14 +20,14 @@ type isrHistory struct {
 	changes []diagnose.LeaderChange
 }
 
-// add returns the history after one more answer, and leaves h as it is.
-func (h isrHistory) add(t *topology) isrHistory {
-	if !t.at.After(h.at) {
+// Add returns the history after one more answer, and leaves h as it is.
+func (h ISRHistory) Add(t *Topology) ISRHistory {
+	if !t.At.After(h.at) {
 		return h
 	}
-	next := isrHistory{t.at, map[diagnose.TopicPartition]diagnose.FaultyPartition{}, slices.Clone(h.drops), slices.Clone(h.changes)}
+	next := ISRHistory{t.At, map[diagnose.TopicPartition]diagnose.FaultyPartition{}, slices.Clone(h.drops), slices.Clone(h.changes)}
 	seen := map[diagnose.ISRDrop]bool{}
-	for _, p := range t.faults {
+	for _, p := range t.Faults {
 		was, wasShort := h.short[p.TopicPartition]
 		if p.Leader < 0 {
 			if wasShort {
@@ -38,10 +38,10 @@ func (h isrHistory) add(t *topology) isrHistory {
 		next.short[p.TopicPartition] = p
 		wasInSync := func(id int32) bool { return !wasShort || slices.Contains(was.InSync, id) }
 		if wasShort && !slices.ContainsFunc(p.InSync, wasInSync) {
-			next.changes = append(next.changes, diagnose.LeaderChange{TopicPartition: p.TopicPartition, At: t.at, From: was.Leader, To: p.Leader})
+			next.changes = append(next.changes, diagnose.LeaderChange{TopicPartition: p.TopicPartition, At: t.At, From: was.Leader, To: p.Leader})
 		}
 		for _, id := range p.Replicas {
-			drop := diagnose.ISRDrop{At: t.at, Leader: p.Leader, Follower: id}
+			drop := diagnose.ISRDrop{At: t.At, Leader: p.Leader, Follower: id}
 			if wasInSync(id) && !slices.Contains(p.InSync, id) && !seen[drop] {
 				seen[drop], next.drops = true, append(next.drops, drop)
 			}
@@ -52,8 +52,8 @@ func (h isrHistory) add(t *topology) isrHistory {
 	return next
 }
 
-// within returns what was noticed from one moment to another.
-func (h isrHistory) within(from, to time.Time) ([]diagnose.ISRDrop, []diagnose.LeaderChange) {
+// Within returns what was noticed from one moment to another.
+func (h ISRHistory) Within(from, to time.Time) ([]diagnose.ISRDrop, []diagnose.LeaderChange) {
 	outside := func(t time.Time) bool { return t.Before(from) || t.After(to) }
 	return slices.DeleteFunc(slices.Clone(h.drops), func(d diagnose.ISRDrop) bool { return outside(d.At) }),
 		slices.DeleteFunc(slices.Clone(h.changes), func(c diagnose.LeaderChange) bool { return outside(c.At) })

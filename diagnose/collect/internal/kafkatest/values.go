@@ -1,0 +1,53 @@
+package kafkatest
+
+import (
+	"fmt"
+	"log/slog"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+)
+
+func Quiet() *slog.Logger { return slog.New(slog.DiscardHandler) }
+
+func Must[T any](t *testing.T) func(T, error) {
+	return func(_ T, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func TP(topic string, p int32) diagnose.TopicPartition {
+	return diagnose.TopicPartition{Topic: topic, Partition: p}
+}
+
+func GroupNames(n int) []string {
+	var out []string
+	for i := range n {
+		out = append(out, fmt.Sprintf("g%04d", i))
+	}
+	return out
+}
+
+// MetadataPartition is a partition of a Metadata answer.
+func MetadataPartition(p, leader int32, replicas, inSync, offline []int32) kmsg.MetadataResponseTopicPartition {
+	out := kmsg.NewMetadataResponseTopicPartition()
+	out.Partition, out.Leader, out.Replicas, out.ISR, out.OfflineReplicas = p, leader, replicas, inSync, offline
+	return out
+}
+
+// TopologyOf has one partition of topic "t", and the listed brokers.
+func TopologyOf(listed []int32, p kmsg.MetadataResponseTopicPartition) *cluster.Topology {
+	resp := kmsg.NewPtrMetadataResponse()
+	for _, id := range listed {
+		resp.Brokers = append(resp.Brokers, kmsg.MetadataResponseBroker{NodeID: id})
+	}
+	resp.Topics = []kmsg.MetadataResponseTopic{{Topic: new("t"), Partitions: []kmsg.MetadataResponseTopicPartition{p}}}
+	return cluster.NewTopology(resp, time.Now())
+}

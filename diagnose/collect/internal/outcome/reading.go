@@ -1,0 +1,38 @@
+package outcome
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// OK is the reading of something that was read whole.
+func OK(source string, asOf time.Time) diagnose.Reading {
+	return diagnose.Reading{Status: diagnose.StatusOK, AsOf: asOf, Source: source}
+}
+
+// Skipped is the reading of something nobody asked for, with the reason.
+func Skipped(why string) diagnose.Reading {
+	return diagnose.Reading{Status: diagnose.StatusSkipped, Error: why}
+}
+
+// Took stamps the duration.
+func Took(r diagnose.Reading, since, now time.Time) diagnose.Reading {
+	r.DurationMS = now.Sub(since).Milliseconds()
+	return r
+}
+
+func IsSilence(r diagnose.Reading) bool {
+	return r.Status == diagnose.StatusTimeout || r.Status == diagnose.StatusUnreachable
+}
+
+// ListNames shows at most three names.
+func ListNames(names []string) string {
+	const most = 3
+	if len(names) <= most {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+}
