@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // Arrival is what end offsets show. Looking a log up by time only stands in for having
@@ -69,11 +70,11 @@ func (h endHistory) samples(tp diagnose.TopicPartition, now time.Time) []diagnos
 
 // recheckEnds reads those ends again whose timestamps show no recent record. A topic that
 // grows and still shows none is misdated.
-func (pr *prober) recheckEnds(ctx context.Context, topo *cluster.Topology, e *logEnds, groups []*sweptGroup) {
+func (pr *prober) recheckEnds(ctx context.Context, topo *cluster.Topology, e *logEnds, groups []*sweep.Group) {
 	var doubted []diagnose.TopicPartition
 	for _, g := range groups {
-		if len(g.snapshot.Members) > 0 {
-			doubted = append(doubted, slices.DeleteFunc(g.partitions(topo), e.isWatched)...)
+		if len(g.Snapshot.Members) > 0 {
+			doubted = append(doubted, slices.DeleteFunc(g.Partitions(topo), e.isWatched)...)
 		}
 	}
 	recent := e.at.Add(-clockSlack)

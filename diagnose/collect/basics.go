@@ -193,10 +193,10 @@ func (c *collection) absent() []diagnose.AbsentBroker {
 
 // deaf are the brokers that are listed and do not answer.
 func (c *collection) deaf() map[int32]outcome.Failure {
-	if c.sweep.sweep == nil {
+	if c.sweep.Sweep == nil {
 		return nil
 	}
-	return c.sweep.silentBrokers()
+	return c.sweep.SilentBrokers()
 }
 
 // isAsked tells the partitions that the question is about: those of the topic, of
@@ -207,11 +207,11 @@ func (c *collection) isAsked() func(diagnose.FaultyPartition) bool {
 	offsets := int32(-1)
 	if t.Group != "" && c.topo != nil {
 		offsets, _, _ = cluster.FindOffsetsPartition(c.topo, t.Group)
-		if c.sweep.sweep != nil && c.sweep.groups[t.Group] != nil {
-			for _, cm := range c.sweep.groups[t.Group].commits {
+		if c.sweep.Sweep != nil && c.sweep.Groups[t.Group] != nil {
+			for _, cm := range c.sweep.Groups[t.Group].Commits {
 				topics[cm.Topic] = true
 			}
-			for _, m := range c.sweep.groups[t.Group].snapshot.Members {
+			for _, m := range c.sweep.Groups[t.Group].Snapshot.Members {
 				for _, tp := range m.Partitions {
 					topics[tp.Topic] = true
 				}

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 )
 
@@ -22,26 +23,23 @@ const (
 	advancesAtOnce = 12
 )
 
-// advances has, by broker, a commit that goes on advancing on a partition that it leads.
-type advances map[int32]diagnose.Advance
-
 // beginAdvances costs no request while every broker answers.
-func (c *collection) beginAdvances(ctx context.Context) section[advances] {
+func (c *collection) beginAdvances(ctx context.Context) section[sweep.Advances] {
 	silent := c.deaf()
 	if len(silent) == 0 || c.q.past {
-		return never[advances](nil)
+		return never[sweep.Advances](nil)
 	}
-	return begin(c.r, "commits on silent brokers", func(outcome.Failure) advances { return nil }, func() advances {
+	return begin(c.r, "commits on silent brokers", func(outcome.Failure) sweep.Advances { return nil }, func() sweep.Advances {
 		if found, read := c.history.findAdvances(ctx, silent); read {
 			return found
 		}
-		return c.r.cfg.Kafka.sweeper.pollAdvances(ctx, c.sweep.sweep, c.now)
+		return c.r.cfg.Kafka.sweeper.PollAdvances(ctx, c.sweep.Sweep, c.now)
 	})
 }
 
 // findAdvances reads the newest commits of all groups until each silent broker has an advance. It reports
 // whether it could read any group's record.
-func (r *historyReader) findAdvances(ctx context.Context, silent map[int32]outcome.Failure) (found advances, read bool) {
+func (r *historyReader) findAdvances(ctx context.Context, silent map[int32]outcome.Failure) (found sweep.Advances, read bool) {
 	var partitions []int32
 	for _, tp := range r.topo.PartitionsOf(cluster.OffsetsTopic) {
 		leader := r.topo.Leader(tp)
@@ -49,7 +47,7 @@ func (r *historyReader) findAdvances(ctx context.Context, silent map[int32]outco
 			partitions = append(partitions, tp.Partition)
 		}
 	}
-	found, now := advances{}, r.now()
+	found, now := sweep.Advances{}, r.now()
 	var mu sync.Mutex
 	for some := range slices.Chunk(partitions, advancesAtOnce) {
 		if len(found) == len(silent) || ctx.Err() != nil {

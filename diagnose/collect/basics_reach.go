@@ -55,7 +55,7 @@ func (c *collection) listSilentBrokers() []diagnose.SilentBroker {
 		if _, failed := deaf[b.ID]; failed && outcome.IsSilence(r) {
 			out = append(out, diagnose.SilentBroker{
 				Reading: r, ID: b.ID, Host: b.Host, Port: b.Port,
-				Since:   c.r.cfg.Kafka.sweeper.silentSince(b.ID),
+				Since:   c.r.cfg.Kafka.sweeper.SilentSince(b.ID),
 				Advance: c.advances[b.ID],
 			})
 		}
@@ -65,21 +65,21 @@ func (c *collection) listSilentBrokers() []diagnose.SilentBroker {
 
 // findMissingCoordinator says why the group asked about, or any group, has no coordinator.
 func (c *collection) findMissingCoordinator() *diagnose.MissingCoordinator {
-	if c.kafkaDown() || c.q.past || c.sweep.sweep == nil {
+	if c.kafkaDown() || c.q.past || c.sweep.Sweep == nil {
 		return nil
 	}
 	if c.topo.Topics[cluster.OffsetsTopic] == nil {
 		return c.checkOffsetsReplicas()
 	}
 	id := c.q.Target.Group
-	if id == "" || c.sweep.groups[id] != nil {
+	if id == "" || c.sweep.Groups[id] != nil {
 		return nil
 	}
 	partition, leader, _ := cluster.FindOffsetsPartition(c.topo, id)
 	switch {
 	case leader < 0:
 		return &diagnose.MissingCoordinator{Reason: diagnose.CoordinatorLeaderless, Partition: partition}
-	case c.sweep.coordinatorLoading.Load():
+	case c.sweep.CoordinatorLoading.Load():
 		return &diagnose.MissingCoordinator{Reason: diagnose.CoordinatorLoading, Partition: partition}
 	}
 	return nil
@@ -88,7 +88,7 @@ func (c *collection) findMissingCoordinator() *diagnose.MissingCoordinator {
 // checkOffsetsReplicas finds a cluster too small to create __consumer_offsets. Where a group
 // is listed or a broker is offline, an ACL may merely hide the topic.
 func (c *collection) checkOffsetsReplicas() *diagnose.MissingCoordinator {
-	if len(c.sweep.groups) > 0 || len(c.topo.Absent) > 0 || len(c.topo.Brokers) == 0 || !c.listsReading().OK() {
+	if len(c.sweep.Groups) > 0 || len(c.topo.Absent) > 0 || len(c.topo.Brokers) == 0 || !c.listsReading().OK() {
 		return nil
 	}
 	replicas, err := strconv.Atoi(c.facts.settings[c.topo.Brokers[0].ID].others[offsetsReplicasConfig].Value)

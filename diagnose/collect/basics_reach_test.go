@@ -7,13 +7,14 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // Nobody lists a group whose coordinator is offline, and that doesn't make it a typing error.
 func TestGroupWithoutCoordinatorIsNotMissing(t *testing.T) {
 	c := &collection{
 		topo:     &cluster.Topology{Brokers: []cluster.Broker{{ID: 1}}, Topics: map[string]*cluster.Topic{cluster.OffsetsTopic: {Partitions: []cluster.Partition{{Leader: -1, Replicas: []int32{2}}}}}},
-		topoRead: outcome.OK(cluster.SrcMetadata, time.Time{}), sweep: sweepResult{sweep: &sweep{}},
+		topoRead: outcome.OK(cluster.SrcMetadata, time.Time{}), sweep: sweepResult{Sweep: &sweep.Sweep{}},
 	}
 	c.q.Target.Group = "orders"
 	c.groups = []diagnose.Group{{ID: "orders", Reading: c.notListed(t.Context(), "orders")}}
@@ -40,9 +41,9 @@ func TestOutgrownTopicsOfAClassicGroup(t *testing.T) {
 	} {
 		c := &collection{
 			topo:  &cluster.Topology{Topics: map[string]*cluster.Topic{"in": {Partitions: make([]cluster.Partition, x.input)}, x.internal: {Partitions: make([]cluster.Partition, x.size)}}},
-			sweep: sweepResult{sweep: &sweep{groups: map[string]*sweptGroup{"app-eu": {}}}},
+			sweep: sweepResult{Sweep: &sweep.Sweep{Groups: map[string]*sweep.Group{"app-eu": {}}}},
 		}
-		g := &sweptGroup{listedGroup: listedGroup{id: "app"}, commits: []committed{{TopicPartition: diagnose.TopicPartition{Topic: "in", Partition: 1}}}}
+		g := &sweep.Group{Listing: sweep.Listing{ID: "app"}, Commits: []sweep.Commit{{TopicPartition: diagnose.TopicPartition{Topic: "in", Partition: 1}}}}
 		if got := c.findOutgrownTopics(g); (got != nil) != x.want {
 			t.Errorf("%+v: %+v", x, got)
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 const (
@@ -30,7 +31,7 @@ type unreadResult struct {
 }
 
 func (c *collection) beginUnread(ctx context.Context) section[unreadResult] {
-	if c.sweep.sweep == nil {
+	if c.sweep.Sweep == nil {
 		return never(unreadResult{reading: c.sweep.failed})
 	}
 	fail := func(f outcome.Failure) unreadResult { return unreadResult{reading: f.Reading(srcUnread, c.now())} }
@@ -42,19 +43,19 @@ func (c *collection) beginUnread(ctx context.Context) section[unreadResult] {
 func (c *collection) readUnread(ctx context.Context) unreadResult {
 	out := unreadResult{reading: c.listsReading()}
 	k, now := c.r.cfg.Kafka, c.now()
-	waiting := c.sweep.unread()
+	waiting := c.sweep.ListUnread()
 	if g := c.q.Target.Group; g != "" { // others have nothing to do with it
-		waiting = slices.DeleteFunc(waiting, func(l *sweptGroup) bool { return l.id != g })
+		waiting = slices.DeleteFunc(waiting, func(l *sweep.Group) bool { return l.ID != g })
 	}
 	if w := c.r.cfg.Watcher; w != nil && c.q.Target.Group == "" && !c.surveys() { // their health won't be in the evidence
-		waiting = slices.DeleteFunc(waiting, func(l *sweptGroup) bool { return w.isEmptyOnPurpose(l.id) })
+		waiting = slices.DeleteFunc(waiting, func(l *sweep.Group) bool { return w.isEmptyOnPurpose(l.ID) })
 	}
 	if c.q.Target.Group == "" && c.q.Target.Topic == "" {
-		waiting = slices.DeleteFunc(waiting, func(l *sweptGroup) bool { return c.ignores(l.id) })
+		waiting = slices.DeleteFunc(waiting, func(l *sweep.Group) bool { return c.ignores(l.ID) })
 	}
 	if topic := c.q.Target.Topic; topic != "" {
-		waiting = slices.DeleteFunc(waiting, func(l *sweptGroup) bool {
-			return !slices.ContainsFunc(l.commits, func(x committed) bool { return x.Topic == topic })
+		waiting = slices.DeleteFunc(waiting, func(l *sweep.Group) bool {
+			return !slices.ContainsFunc(l.Commits, func(x sweep.Commit) bool { return x.Topic == topic })
 		})
 	}
 	if len(waiting) == 0 {
@@ -64,10 +65,10 @@ func (c *collection) readUnread(ctx context.Context) unreadResult {
 	all := make([]unreadGroup, 0, len(waiting))
 	for _, g := range waiting {
 		u := unreadGroup{UnreadGroup: diagnose.UnreadGroup{
-			Group: g.id, Coordinator: g.coordinator, Waiting: g.lag.Total, Assigns: g.assigns(), Oldest: oldest(dated[g.id], now),
-		}, asked: g.id == c.q.Target.Group}
+			Group: g.ID, Coordinator: g.Coordinator, Waiting: g.Lag.Total, Assigns: g.Assigns(), Oldest: oldest(dated[g.ID], now),
+		}, asked: g.ID == c.q.Target.Group}
 		if w := c.r.cfg.Watcher; w != nil {
-			u.take(w.lastStay(g.id))
+			u.take(w.lastStay(g.ID))
 		}
 		all = append(all, u)
 	}

@@ -6,21 +6,17 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
 
-const (
-	// commitWait outlasts Kafka's default interval between commits, commitPoll is the pause between two looks.
-	commitWait = 6 * time.Second
-	commitPoll = 500 * time.Millisecond
-	// freshCommit is the age up to which a commit shows that the clocks agree well enough.
-	freshCommit = 10 * time.Second
-)
+// freshCommit is the age up to which a commit shows that the clocks agree well enough.
+const freshCommit = 10 * time.Second
 
 // measureClock says how far the brokers' clocks are ahead of the bot's, 0 where that is unknown.
 // If even the newest commit seems old, it waits for another. It needs Kafka 3.0, and no right to read.
 func (pr *prober) measureClock(ctx context.Context, topo *cluster.Topology, now func() time.Time) time.Duration {
-	ctx, cancel := context.WithTimeout(ctx, commitWait)
+	ctx, cancel := context.WithTimeout(ctx, sweep.CommitWait)
 	defer cancel()
 	parts := cluster.ByLeader(topo, topo.PartitionsOf(cluster.OffsetsTopic))
 	before, _ := cluster.AskLeaders(ctx, parts, pr.client.AtTimestamp(readkafka.AtNewest), cluster.PickMark)
@@ -40,7 +36,7 @@ func (pr *prober) measureClock(ctx context.Context, topo *cluster.Topology, now 
 		select {
 		case <-ctx.Done():
 			return 0
-		case <-time.After(commitPoll):
+		case <-time.After(sweep.CommitPoll):
 		}
 		after, _ := cluster.AskLeaders(ctx, parts, pr.client.AtTimestamp(readkafka.AtNewest), cluster.PickMark)
 		for tp, m := range after {

@@ -17,6 +17,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 const (
@@ -121,7 +122,7 @@ func (pr *prober) readSettings(ctx context.Context, id int32, now func() time.Ti
 
 // groupConfigs are the settings of a group that replace its coordinator's.
 func groupConfigs(protocol string) []string {
-	if protocol == protocolShare {
+	if protocol == sweep.ProtocolShare {
 		return []string{"share.record.lock.duration.ms", "share.delivery.count.limit", "errors.deadletterqueue.topic.name"}
 	}
 	return []string{"consumer.session.timeout.ms", "consumer.heartbeat.interval.ms"}
@@ -304,7 +305,7 @@ func release(v map[int16]int16) (string, int) {
 		return "3.5 or 3.6", 35
 	case fetch >= 13:
 		return "3.1 to 3.4", 31
-	case v[kmsg.OffsetFetch.Int16()] >= batchedOffsets:
+	case v[kmsg.OffsetFetch.Int16()] >= sweep.BatchedOffsets:
 		return "3.0", 30
 	}
 	return "older than 3.0", 20

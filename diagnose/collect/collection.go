@@ -13,6 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/connect"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/loki"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // collection is one Collect under way: what each source brought.
@@ -49,7 +50,7 @@ type collection struct {
 	activity   diagnose.Activity
 	unread     unreadResult
 	history    *historyReader
-	advances   advances
+	advances   sweep.Advances
 	departures diagnose.Departures
 	// exists says whether what was asked about does.
 	exists diagnose.Reading
@@ -60,7 +61,7 @@ type collection struct {
 
 // sweepResult is a sweep, or why there is none.
 type sweepResult struct {
-	*sweep
+	*sweep.Sweep
 	failed diagnose.Reading
 }
 
@@ -84,7 +85,7 @@ func (c *collection) run(outer context.Context) {
 	if c.sweepOnSharedTopology(ctx); c.topo == nil {
 		c.readTopology(ctx)
 	}
-	if c.sweep.sweep == nil {
+	if c.sweep.Sweep == nil {
 		ctx = c.skipSilentBrokers(ctx)
 	}
 	c.history = c.newHistoryReader()
@@ -245,10 +246,10 @@ func (c *collection) beginConnect(ctx context.Context) section[diagnose.Connect]
 	if c.r.cfg.Connect == nil || c.q.past || !concernsConnect(c.q.Target, c.groups) {
 		return never(diagnose.Connect{Reading: outcome.Skipped("connect.url is not set, or the question is not about Connect now")})
 	}
-	groups, swept, start := slices.Clone(c.groups), c.sweep.sweep, c.now()
+	groups, swept, start := slices.Clone(c.groups), c.sweep.Sweep, c.now()
 	listed := func(id string) (found bool) {
 		if swept != nil {
-			_, found = swept.groups[id]
+			_, found = swept.Groups[id]
 		}
 		return found
 	}
@@ -285,26 +286,26 @@ func (c *collection) beginSweep(ctx context.Context) section[sweepResult] {
 	if c.kafkaDown() {
 		return never(sweepResult{failed: c.topoRead})
 	}
-	if c.sweep.sweep != nil {
+	if c.sweep.Sweep != nil {
 		return never(c.sweep)
 	}
 	fail := func(f outcome.Failure) sweepResult {
 		return sweepResult{failed: f.Reading("kafka: ListGroups", c.now())}
 	}
-	return begin(c.r, "groups", fail, func() sweepResult { return sweepResult{sweep: c.sweepAsked(ctx)} })
+	return begin(c.r, "groups", fail, func() sweepResult { return sweepResult{Sweep: c.sweepAsked(ctx)} })
 }
 
-func (c *collection) sweepAsked(ctx context.Context) *sweep {
+func (c *collection) sweepAsked(ctx context.Context) *sweep.Sweep {
 	if s := c.sweepTarget(ctx); s != nil {
 		return s
 	}
-	want := everything()
+	want := sweep.Everything()
 	if id := c.q.Target.Group; id != "" { // nobody asks how late the others are
-		want.offsets = func(g listedGroup) bool { return g.id == id }
-		want.subject = id
-		want.expected = []listedGroup{c.r.cfg.Watcher.recallListing(id)}
+		want.Offsets = func(g sweep.Listing) bool { return g.ID == id }
+		want.Subject = id
+		want.Expected = []sweep.Listing{c.r.cfg.Watcher.recallListing(id)}
 	}
-	return c.r.cfg.Kafka.sweeper.sweepGroups(ctx, c.topo, want, c.now)
+	return c.r.cfg.Kafka.sweeper.SweepGroups(ctx, c.topo, want, c.now)
 }
 
 func targetGroup(q question) []string {
@@ -402,7 +403,7 @@ func (c *collection) beginExported(ctx context.Context) section[diagnose.Exporte
 
 // shareGroup is the group that was asked about, if it is a share group; else nil.
 func (c *collection) shareGroup() *diagnose.Group {
-	i := slices.IndexFunc(c.groups, func(g diagnose.Group) bool { return g.ID == c.q.Target.Group && g.Protocol == protocolShare })
+	i := slices.IndexFunc(c.groups, func(g diagnose.Group) bool { return g.ID == c.q.Target.Group && g.Protocol == sweep.ProtocolShare })
 	if i < 0 {
 		return nil
 	}

@@ -30,7 +30,7 @@ func (c *collection) openJournal() *journalReader {
 
 // beginRereading brings the journal up to date on the target. The background may be minutes behind.
 func (c *collection) beginRereading(ctx context.Context) section[struct{}] {
-	r, s := c.openJournal(), c.sweep.sweep
+	r, s := c.openJournal(), c.sweep.Sweep
 	if r == nil || s == nil || c.q.past {
 		return never(struct{}{})
 	}
@@ -52,8 +52,8 @@ func (c *collection) beginRereading(ctx context.Context) section[struct{}] {
 		add(diagnose.AspectBrokerSettings, subject)
 	case diagnose.EntityGroup:
 		add(diagnose.AspectGroupSettings, subject)
-		if g := s.groups[subject.Name]; g != nil {
-			for _, topic := range g.listNeededTopics() {
+		if g := s.Groups[subject.Name]; g != nil {
+			for _, topic := range g.ListNeededTopics() {
 				add(diagnose.AspectTopicSettings, journal.Topic(topic))
 			}
 		}

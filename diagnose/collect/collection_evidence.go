@@ -139,14 +139,14 @@ func (c *collection) demand() func(int32) diagnose.Demand {
 			return d
 		}
 	}
-	if c.sweep.sweep == nil {
+	if c.sweep.Sweep == nil {
 		return unknown(c.sweep.failed)
 	}
 	if c.asksOneGroup() {
 		return unknown(outcome.Skipped("not read for a question about a group"))
 	}
 	in := demandInput{
-		topo: c.topo, groups: c.sweep.groups, fetchers: fetcherCounts(c.facts.settings),
+		topo: c.topo, groups: c.sweep.Groups, fetchers: fetcherCounts(c.facts.settings),
 		software: map[int32][]diagnose.Software{}, connections: c.prom.Connections,
 	}
 	for _, b := range c.prom.Brokers {
@@ -174,26 +174,26 @@ func (c *collection) demand() func(int32) diagnose.Demand {
 
 // listsReading says whether every broker listed its groups.
 func (c *collection) listsReading() diagnose.Reading {
-	if c.sweep.sweep == nil {
+	if c.sweep.Sweep == nil {
 		return c.sweep.failed
 	}
-	r := outcome.OK("kafka: ListGroups, DescribeGroups, ConsumerGroupDescribe, OffsetFetch", c.sweep.at)
+	r := outcome.OK("kafka: ListGroups, DescribeGroups, ConsumerGroupDescribe, OffsetFetch", c.sweep.At)
 	failed := map[int32]outcome.Failure{}
 	hint := ""
-	for _, b := range c.sweep.brokers {
-		r.DurationMS = max(r.DurationMS, b.list.DurationMS)
-		if !b.list.OK() {
-			failed[b.id] = outcome.Failure{Status: b.list.Status, Text: b.list.Error}
-			hint = b.list.Hint
+	for _, b := range c.sweep.Brokers {
+		r.DurationMS = max(r.DurationMS, b.List.DurationMS)
+		if !b.List.OK() {
+			failed[b.ID] = outcome.Failure{Status: b.List.Status, Text: b.List.Error}
+			hint = b.List.Hint
 		}
 	}
 	if len(failed) == 0 {
 		return r
 	}
 	r.Status, r.Error, r.Hint = diagnose.StatusPartial, "groups of some brokers are not known: "+outcome.DescribeFailures(failed), hint
-	if len(failed) == len(c.sweep.brokers) {
-		for _, b := range c.sweep.brokers {
-			r.Status = b.list.Status
+	if len(failed) == len(c.sweep.Brokers) {
+		for _, b := range c.sweep.Brokers {
+			r.Status = b.List.Status
 			break
 		}
 	}
@@ -204,17 +204,17 @@ func (c *collection) listsReading() diagnose.Reading {
 // described, and a scan that could not look.
 func (c *collection) groupsReading() diagnose.Reading {
 	r := c.listsReading()
-	if c.sweep.sweep == nil {
+	if c.sweep.Sweep == nil {
 		return r
 	}
 	if n, hint := c.undescribed(); n > 0 && r.OK() {
 		r.Status, r.Error, r.Hint = diagnose.StatusPartial, say.Plural(n, "group", "groups")+" could not be described", hint
 	}
-	if c.q.Scan && !c.scan.reading.OK() && len(c.sweep.groups) > 0 {
+	if c.q.Scan && !c.scan.reading.OK() && len(c.sweep.Groups) > 0 {
 		r.Status = diagnose.StatusPartial
 		r.Error, r.Hint = "the scan for groups that lost members did not see all: "+c.scan.reading.Error, c.scan.reading.Hint
 	}
-	if len(c.sweep.groups) == 0 && r.OK() {
+	if len(c.sweep.Groups) == 0 && r.OK() {
 		r.Status, r.Error = diagnose.StatusEmpty, "the brokers list no group"
 		r.Hint = "if there should be some: the bot " + outcome.AdviseACL("Describe on the groups")
 	}
@@ -228,8 +228,8 @@ func (c *collection) groupsReading() diagnose.Reading {
 // missing for the first of them.
 func (c *collection) undescribed() (int, string) {
 	var ids []string
-	for id, g := range c.sweep.groups {
-		if g.reading.Usable() || g.reading.Status == diagnose.StatusUnsupported {
+	for id, g := range c.sweep.Groups {
+		if g.Reading.Usable() || g.Reading.Status == diagnose.StatusUnsupported {
 			continue
 		}
 		ids = append(ids, id)
@@ -238,5 +238,5 @@ func (c *collection) undescribed() (int, string) {
 		return 0, ""
 	}
 	sort.Strings(ids)
-	return len(ids), c.sweep.groups[ids[0]].reading.Hint
+	return len(ids), c.sweep.Groups[ids[0]].Reading.Hint
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // choice is which groups go into the evidence.
@@ -37,17 +38,17 @@ func (c *collection) choose() choice {
 			ids = append(ids, s.group)
 		}
 		return choice{ids: ids, withHistory: ids}
-	case c.sweep.sweep == nil:
+	case c.sweep.Sweep == nil:
 		return choice{}
 	case t.Topic != "":
-		ids, most := consumersOf(c.sweep.groups, t.Topic), maxByGroup
+		ids, most := consumersOf(c.sweep.Groups, t.Topic), maxByGroup
 		if c.q.Trigger == nil && !c.q.past { // a person asks about all of them
 			most, c.survey = maxReported, diagnose.Survey{Groups: len(ids), Unjudged: max(0, len(ids)-maxReported)}
 		}
 		ids = ids[:min(most, len(ids))]
 		return choice{ids: ids, withHistory: ids}
 	case t.Broker != nil:
-		members := membersByBroker(demandInput{topo: c.topo, groups: c.sweep.groups})
+		members := membersByBroker(demandInput{topo: c.topo, groups: c.sweep.Groups})
 		var ids []string
 		for _, g := range topGroups(members[*t.Broker]) {
 			ids = append(ids, g.Group)
@@ -59,12 +60,12 @@ func (c *collection) choose() choice {
 
 // consumersOf lists the groups that consume a topic, most members first, then
 // by lag.
-func consumersOf(groups map[string]*sweptGroup, topic string) []string {
+func consumersOf(groups map[string]*sweep.Group, topic string) []string {
 	var ids []string
 	members := map[string]int{}
 	for id, g := range groups {
 		uses := false
-		for _, m := range g.snapshot.Members {
+		for _, m := range g.Snapshot.Members {
 			for _, tp := range m.Partitions {
 				if tp.Topic == topic {
 					members[id]++
@@ -73,7 +74,7 @@ func consumersOf(groups map[string]*sweptGroup, topic string) []string {
 				}
 			}
 		}
-		for _, cm := range g.commits {
+		for _, cm := range g.Commits {
 			uses = uses || cm.Topic == topic
 		}
 		if uses {
@@ -85,8 +86,8 @@ func consumersOf(groups map[string]*sweptGroup, topic string) []string {
 		if members[a] != members[b] {
 			return members[a] > members[b]
 		}
-		if groups[a].lag.Total != groups[b].lag.Total {
-			return groups[a].lag.Total > groups[b].lag.Total
+		if groups[a].Lag.Total != groups[b].Lag.Total {
+			return groups[a].Lag.Total > groups[b].Lag.Total
 		}
 		return a < b
 	})
@@ -122,7 +123,7 @@ func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[s
 }
 
 func (c *collection) hasOffsets(id string) bool {
-	return c.sweep.sweep != nil && c.sweep.groups[id] != nil && len(c.sweep.groups[id].commits) > 0
+	return c.sweep.Sweep != nil && c.sweep.Groups[id] != nil && len(c.sweep.Groups[id].Commits) > 0
 }
 
 // brokenGroups stands in when the groups could not be put together.
@@ -151,11 +152,11 @@ func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
 			g.Outages = mem.outages
 		}
 	}
-	if c.sweep.sweep == nil {
+	if c.sweep.Sweep == nil {
 		g.Reading, g.LagReading = c.sweep.failed, c.sweep.failed
 		return g
 	}
-	swept := c.sweep.groups[id]
+	swept := c.sweep.Groups[id]
 	if swept == nil {
 		if _, leader, ok := cluster.FindOffsetsPartition(c.topo, id); ok && g.Coordinator < 0 {
 			g.Coordinator = leader
@@ -164,11 +165,11 @@ func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
 		g.LagReading = g.Reading
 		return g
 	}
-	if n := len(g.Lag); n > 0 && !c.q.past && len(swept.commits) > committed && swept.lag.Total > g.Lag[n-1].Total {
+	if n := len(g.Lag); n > 0 && !c.q.past && len(swept.Commits) > committed && swept.Lag.Total > g.Lag[n-1].Total {
 		g.Lag = nil // sums of fewer partitions, as in groupRing.addLag
 	}
 	c.addSwept(&g, swept)
-	if (g.Protocol == "consumer" || g.Protocol == protocolShare) && g.Coordinator >= 0 && !c.q.past && c.q.Target.Group == id {
+	if (g.Protocol == sweep.ProtocolConsumer || g.Protocol == sweep.ProtocolShare) && g.Coordinator >= 0 && !c.q.past && c.q.Target.Group == id {
 		g.Settings = c.r.cfg.Kafka.prober.readGroupSettings(ctx, g.Coordinator, id, g.Protocol, c.now)
 	}
 	return g
@@ -176,32 +177,32 @@ func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
 
 // addSwept adds the present to a group, or only says so when the past was asked
 // for.
-func (c *collection) addSwept(g *diagnose.Group, swept *sweptGroup) {
-	g.Reading, g.LagReading, g.Streams = swept.reading, swept.lagReading, swept.streams
-	if swept.protocol == "classic" && !c.q.past {
+func (c *collection) addSwept(g *diagnose.Group, swept *sweep.Group) {
+	g.Reading, g.LagReading, g.Streams = swept.Reading, swept.LagReading, swept.Streams
+	if swept.Protocol == sweep.ProtocolClassic && !c.q.past {
 		g.Streams = c.findOutgrownTopics(swept)
 	}
-	g.Coordinator = swept.coordinator
-	if swept.protocol != "" {
-		g.Protocol = swept.protocol
+	g.Coordinator = swept.Coordinator
+	if swept.Protocol != "" {
+		g.Protocol = swept.Protocol
 	}
-	if swept.protocolType != "" {
-		g.ProtocolType = swept.protocolType
+	if swept.ProtocolType != "" {
+		g.ProtocolType = swept.ProtocolType
 	}
-	if len(swept.hidden) > 0 && g.Reading.OK() {
+	if len(swept.HiddenTopics) > 0 && g.Reading.OK() {
 		g.Reading.Status = diagnose.StatusPartial
-		g.Reading.Error = "assigned topics are not visible: " + outcome.ListNames(swept.hidden)
-		g.Reading.Hint = outcome.AdviseACL("Describe on Topic " + outcome.ListNames(swept.hidden))
+		g.Reading.Error = "assigned topics are not visible: " + outcome.ListNames(swept.HiddenTopics)
+		g.Reading.Hint = outcome.AdviseACL("Describe on Topic " + outcome.ListNames(swept.HiddenTopics))
 	}
 	if c.q.past {
 		c.onlyPast(g, swept)
 		return
 	}
-	if swept.reading.Usable() && !swept.snapshot.At.IsZero() {
-		g.Snapshots = appendSnapshot(g.Snapshots, swept.snapshot)
+	if swept.Reading.Usable() && !swept.Snapshot.At.IsZero() {
+		g.Snapshots = appendSnapshot(g.Snapshots, swept.Snapshot)
 	}
-	if swept.lagReading.Usable() && !swept.lag.At.IsZero() {
-		g.Lag = append(g.Lag, swept.lag)
+	if swept.LagReading.Usable() && !swept.Lag.At.IsZero() {
+		g.Lag = append(g.Lag, swept.Lag)
 	}
 }
 
@@ -211,19 +212,19 @@ const presentOnly = "the admin API shows the present, not the moment asked for"
 
 // onlyPast keeps the watcher's memory of that moment. Without it the present
 // state is better than none, and marked.
-func (c *collection) onlyPast(g *diagnose.Group, swept *sweptGroup) {
-	g.LagReading = diagnose.Reading{Status: diagnose.StatusUnsupported, AsOf: swept.lag.At, Source: srcLag, Error: presentOnly}
+func (c *collection) onlyPast(g *diagnose.Group, swept *sweep.Group) {
+	g.LagReading = diagnose.Reading{Status: diagnose.StatusUnsupported, AsOf: swept.Lag.At, Source: sweep.SrcLag, Error: presentOnly}
 	if len(g.Lag) > 0 {
-		g.LagReading = outcome.OK("watcher: "+srcLag, g.Lag[len(g.Lag)-1].At)
+		g.LagReading = outcome.OK("watcher: "+sweep.SrcLag, g.Lag[len(g.Lag)-1].At)
 	}
 	if len(g.Snapshots) > 0 {
-		g.Reading = outcome.OK("watcher: "+swept.describeSource(), g.Snapshots[len(g.Snapshots)-1].Until)
+		g.Reading = outcome.OK("watcher: "+swept.DescribeSource(), g.Snapshots[len(g.Snapshots)-1].Until)
 		return
 	}
-	if swept.reading.Usable() {
+	if swept.Reading.Usable() {
 		g.Reading.Status, g.Reading.Error = diagnose.StatusPartial, presentOnly
-		if !swept.snapshot.At.IsZero() {
-			g.Snapshots = []diagnose.GroupSnapshot{swept.snapshot}
+		if !swept.Snapshot.At.IsZero() {
+			g.Snapshots = []diagnose.GroupSnapshot{swept.Snapshot}
 		}
 	}
 }
@@ -245,12 +246,12 @@ func appendSnapshot(have []diagnose.GroupSnapshot, s diagnose.GroupSnapshot) []d
 // whose coordinator did not answer. The broker checks the right before
 // anything else, so any broker may be asked.
 func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading {
-	for _, b := range c.sweep.brokers {
-		if _, leader, ok := cluster.FindOffsetsPartition(c.topo, id); !b.list.OK() && (!ok || leader == b.id) {
-			r := b.list
-			r.Error = fmt.Sprintf("broker %d, its coordinator: %s", b.id, r.Error)
+	for _, b := range c.sweep.Brokers {
+		if _, leader, ok := cluster.FindOffsetsPartition(c.topo, id); !b.List.OK() && (!ok || leader == b.ID) {
+			r := b.List
+			r.Error = fmt.Sprintf("broker %d, its coordinator: %s", b.ID, r.Error)
 			if !ok {
-				r.Error = fmt.Sprintf("not listed by the brokers that answered; broker %d: %s", b.id, b.list.Error)
+				r.Error = fmt.Sprintf("not listed by the brokers that answered; broker %d: %s", b.ID, b.List.Error)
 			}
 			return r
 		}
@@ -263,14 +264,14 @@ func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading 
 	if !ok && len(c.topo.Brokers) > 0 {
 		broker = c.topo.Brokers[0].ID
 	}
-	err := c.r.cfg.Kafka.sweeper.checkGroup(ctx, broker, id)
+	err := c.r.cfg.Kafka.sweeper.CheckGroup(ctx, broker, id)
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-		c.sweep.coordinatorLoading.Store(errors.Is(err, kerr.CoordinatorLoadInProgress) || errors.Is(err, kerr.CoordinatorNotAvailable))
+		c.sweep.CoordinatorLoading.Store(errors.Is(err, kerr.CoordinatorLoadInProgress) || errors.Is(err, kerr.CoordinatorNotAvailable))
 		// Only the coordinator can say that there is no such group. Where an ACL or another hash
 		// hides which broker that is, it may be one that is offline or didn't list its groups.
 		askedCoordinator := ok && !errors.Is(err, kerr.NotCoordinator)
-		if f := outcome.KafkaFailure(err, needGroup(id)); askedCoordinator || len(c.topo.Absent) > 0 || !c.listsReading().OK() || f.Status == diagnose.StatusForbidden {
-			return f.Reading(srcDescribe, c.now())
+		if f := outcome.KafkaFailure(err, sweep.NeedGroup(id)); askedCoordinator || len(c.topo.Absent) > 0 || !c.listsReading().OK() || f.Status == diagnose.StatusForbidden {
+			return f.Reading(sweep.SrcDescribe, c.now())
 		}
 	}
 	return diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.now(), Source: "kafka: ListGroups",
@@ -283,7 +284,7 @@ func (c *collection) addProgress(g *diagnose.Group, log groupLog) {
 	if c.ends == nil || !c.ends.of[g.ID] {
 		return
 	}
-	swept := c.sweep.groups[g.ID]
+	swept := c.sweep.Groups[g.ID]
 	g.Progress = c.ends.progress(c.topo, swept, log)
 	markCommitGaps(g.Progress.Partitions, log)
 	if w := c.r.cfg.Watcher; w != nil {
@@ -304,16 +305,16 @@ func (c *collection) addProgress(g *diagnose.Group, log groupLog) {
 // withOffsets leaves out share groups: they have no offset in a partition that would move.
 func (c *collection) withOffsets(ids []string) []string {
 	return slices.DeleteFunc(ids, func(id string) bool {
-		return c.sweep.sweep != nil && c.sweep.groups[id] != nil && c.sweep.groups[id].protocol == protocolShare
+		return c.sweep.Sweep != nil && c.sweep.Groups[id] != nil && c.sweep.Groups[id].Protocol == sweep.ProtocolShare
 	})
 }
 
 // beginProgress asks the leaders about every partition of the groups.
 func (c *collection) beginProgress(ctx context.Context, ids []string) section[*logEnds] {
-	var groups []*sweptGroup
-	if c.sweep.sweep != nil && !c.q.past {
+	var groups []*sweep.Group
+	if c.sweep.Sweep != nil && !c.q.past {
 		for _, id := range ids {
-			if g := c.sweep.groups[id]; g != nil && g.lagReading.Usable() {
+			if g := c.sweep.Groups[id]; g != nil && g.LagReading.Usable() {
 				groups = append(groups, g)
 			}
 		}
@@ -337,31 +338,31 @@ func (c *collection) asksOneGroup() bool {
 }
 
 // sweepTarget reads only the group that was asked about; nil where all have to be listed.
-func (c *collection) sweepTarget(ctx context.Context) *sweep {
+func (c *collection) sweepTarget(ctx context.Context) *sweep.Sweep {
 	if !c.asksOneGroup() {
 		return nil
 	}
-	g := listedGroup{id: c.q.Target.Group}
-	_, g.coordinator, _ = cluster.FindOffsetsPartition(c.topo, g.id)
+	g := sweep.Listing{ID: c.q.Target.Group}
+	_, g.Coordinator, _ = cluster.FindOffsetsPartition(c.topo, g.ID)
 	if w := c.r.cfg.Watcher; w != nil {
-		mem, known := w.group(g.id, c.q.At, c.q.At)
-		if g.protocol = mem.protocol; known && c.topo.Topics[cluster.OffsetsTopic] == nil {
-			g.coordinator = mem.coordinator
+		mem, known := w.group(g.ID, c.q.At, c.q.At)
+		if g.Protocol = mem.protocol; known && c.topo.Topics[cluster.OffsetsTopic] == nil {
+			g.Coordinator = mem.coordinator
 		}
 	}
-	if !c.topo.HasBroker(g.coordinator) || g.isNewer() {
+	if !c.topo.HasBroker(g.Coordinator) || g.IsShareOrStreams() {
 		return nil
 	}
 
-	want := everything()
+	want := sweep.Everything()
 	if c.hasOffsetsTopic() {
-		want.subject = g.id
+		want.Subject = g.ID
 	}
-	s := c.r.cfg.Kafka.sweeper.sweepOne(ctx, c.topo, g, want, c.heard, c.now)
+	s := c.r.cfg.Kafka.sweeper.SweepOne(ctx, c.topo, g, want, c.heard, c.now)
 
 	// Which application owns a Streams topic follows from the other groups' names.
-	alone := collection{topo: c.topo, sweep: sweepResult{sweep: s}}
-	if s != nil && s.groups[g.id] != nil && alone.findOutgrownTopics(s.groups[g.id]) != nil {
+	alone := collection{topo: c.topo, sweep: sweepResult{Sweep: s}}
+	if s != nil && s.Groups[g.ID] != nil && alone.findOutgrownTopics(s.Groups[g.ID]) != nil {
 		return nil
 	}
 	return s

@@ -48,14 +48,14 @@ func (c *collection) sweepOnSharedTopology(ctx context.Context) {
 	}
 	confirmed := outcome.Took(outcome.OK(cluster.SrcMetadata, shared.topo.At), start, c.now())
 	s := shared.sweepAsked(ctx)
-	g := s.groups[c.q.Target.Group]
-	if g == nil || !g.reading.OK() || g.lag.Hidden > 0 || len(s.silentBrokers()) > 0 || !k.client.ConfirmTopics(ctx, shared.topo, g.listNeededTopics()) {
+	g := s.Groups[c.q.Target.Group]
+	if g == nil || !g.Reading.OK() || g.Lag.Hidden > 0 || len(s.SilentBrokers()) > 0 || !k.client.ConfirmTopics(ctx, shared.topo, g.ListNeededTopics()) {
 		if ctx.Err() != nil && shared.topo.IsLarge() {
 			c.topo, c.topoRead = shared.topo, confirmed
 		}
 		return
 	}
-	c.topo, c.topoRead, c.sweep = shared.topo, outcome.Took(outcome.OK(cluster.SrcMetadata, start), start, c.now()), sweepResult{sweep: s}
+	c.topo, c.topoRead, c.sweep = shared.topo, outcome.Took(outcome.OK(cluster.SrcMetadata, start), start, c.now()), sweepResult{Sweep: s}
 	c.sample = c.r.findBrokerSample(c.topo, start)
 }
 

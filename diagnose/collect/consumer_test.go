@@ -11,12 +11,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kfake"
-	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
-	"github.com/twmb/franz-go/pkg/kversion"
-
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
@@ -172,79 +166,6 @@ func TestScanFindsConsumerProtocolGroups(t *testing.T) {
 			t.Errorf("suspects %+v (%+v), want %+v", s.suspects, s.reading, want)
 		}
 	})
-}
-
-// The type that a group is listed with decides which request describes it.
-func TestGroupTypeDecidesTheRequest(t *testing.T) {
-	consumer := func(f *fakeKafka, group string) {
-		f.Member(group, "t", kgo.ServerSideBalancer())
-		f.WaitStable(group, 1)
-	}
-	refuse35 := func(f *fakeKafka) {
-		f.Server.ControlKey(kmsg.ConsumerGroupDescribe.Int16(), func(kreq kmsg.Request) (kmsg.Response, error, bool) {
-			f.Server.KeepControl()
-			resp := kreq.ResponseKind().(*kmsg.ConsumerGroupDescribeResponse)
-			for _, id := range kreq.(*kmsg.ConsumerGroupDescribeRequest).Groups {
-				g := kmsg.NewConsumerGroupDescribeResponseGroup()
-				g.Group, g.ErrorCode = id, kerr.UnsupportedVersion.Code
-				resp.Groups = append(resp.Groups, g)
-			}
-			return resp, nil, true
-		})
-	}
-	converted := func(f *fakeKafka) {
-		f.Server.ControlKey(kmsg.DescribeGroups.Int16(), func(kreq kmsg.Request) (kmsg.Response, error, bool) {
-			f.Server.KeepControl()
-			resp := kreq.ResponseKind().(*kmsg.DescribeGroupsResponse)
-			for _, id := range kreq.(*kmsg.DescribeGroupsRequest).Groups {
-				g := kmsg.NewDescribeGroupsResponseGroup()
-				g.Group, g.State, g.ErrorCode, g.ErrorMessage = id, "Dead", kerr.GroupIDNotFound.Code, kmsg.StringPtr("Group "+id+" is not a classic group.")
-				resp.Groups = append(resp.Groups, g)
-			}
-			return resp, nil, true
-		})
-	}
-	for _, tc := range []struct {
-		name              string
-		versions          *kversion.Versions
-		setup             func(f *fakeKafka)
-		status            diagnose.Status
-		protocol          string
-		classic, consumer int // requests
-		text              string
-	}{
-		{"4.x, new protocol", nil, func(f *fakeKafka) { consumer(f, "g") }, diagnose.StatusOK, "consumer", 0, 1, ""},
-		{"4.x, classic", nil, func(f *fakeKafka) { f.Commit("g", "t", 2, 1) }, diagnose.StatusOK, "classic", 1, 0, ""},
-		{"4.x, converted between list and describe", nil, func(f *fakeKafka) {
-			f.Commit("g", "t", 2, 1)
-			converted(f)
-		}, diagnose.StatusPartial, "classic", 1, 0, "of the new protocol by now"},
-		{"3.9, preview of the new protocol", nil, func(f *fakeKafka) {
-			consumer(f, "g")
-			refuse35(f)
-		}, diagnose.StatusUnsupported, "consumer", 0, 1, "cannot describe them"},
-		{"3.9, classic", kversion.V3_9_0(), func(f *fakeKafka) { f.Commit("g", "t", 2, 1) }, diagnose.StatusOK, "classic", 1, 0, ""},
-		{"3.7, no types", kversion.V3_7_0(), func(f *fakeKafka) { f.Commit("g", "t", 2, 1) }, diagnose.StatusOK, "classic", 1, 0, ""},
-	} {
-		t.Run(tc.name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				opts := []kfake.Opt{kfake.SeedTopics(2, "t")}
-				if tc.versions != nil {
-					opts = append(opts, kfake.MaxVersions(tc.versions))
-				}
-				f := newFake(t, 1, opts...)
-				tc.setup(f)
-				f.Calls.Reset()
-				g := f.sweep().groups["g"]
-				if g == nil || g.reading.Status != tc.status || g.protocol != tc.protocol || !strings.Contains(g.reading.Error, tc.text) {
-					t.Fatalf("group %+v", g)
-				}
-				if a, b := f.Calls.Of(kmsg.DescribeGroups), f.Calls.Of(kmsg.ConsumerGroupDescribe); a != tc.classic || b != tc.consumer {
-					t.Errorf("%d DescribeGroups, %d ConsumerGroupDescribe; want %d, %d", a, b, tc.classic, tc.consumer)
-				}
-			})
-		})
-	}
 }
 
 // The two readers of one partition number agree.

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // How old the records are that nobody has read yet: the index of the logs tells, and no
@@ -34,7 +35,7 @@ const burstRounds = 3
 // unread is a record whose age is looked for: it lies between two records whose times
 // are known.
 type unread struct {
-	groupPartition
+	sweep.GroupPartition
 	offset   int64
 	from, to cluster.Mark
 	rounds   int
@@ -138,13 +139,13 @@ func pickFirst(open []*unread, wanted func(*unread) bool) map[diagnose.TopicPart
 }
 
 // dateWaiting bounds the age of what waits for each group without members.
-func (pr *prober) dateWaiting(ctx context.Context, topo *cluster.Topology, groups []*sweptGroup, now time.Time) map[string][]*unread {
+func (pr *prober) dateWaiting(ctx context.Context, topo *cluster.Topology, groups []*sweep.Group, now time.Time) map[string][]*unread {
 	out := map[string][]*unread{}
 	var all []diagnose.TopicPartition
 	for _, g := range groups {
-		for _, c := range g.commits {
-			if c.end > c.offset && len(all) < maxDated {
-				out[g.id] = append(out[g.id], &unread{groupPartition: groupPartition{g.id, c.TopicPartition}, offset: c.offset, to: cluster.Mark{c.end, now}})
+		for _, c := range g.Commits {
+			if c.End > c.Offset && len(all) < maxDated {
+				out[g.ID] = append(out[g.ID], &unread{GroupPartition: sweep.GroupPartition{Group: g.ID, TopicPartition: c.TopicPartition}, offset: c.Offset, to: cluster.Mark{c.End, now}})
 				all = append(all, c.TopicPartition)
 			}
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -19,7 +20,7 @@ import (
 type demandInput struct {
 	topo *cluster.Topology
 	// groups are all described groups of the cluster.
-	groups map[string]*sweptGroup
+	groups map[string]*sweep.Group
 	// fetchers is num.replica.fetchers by follower; a broker that is not in the
 	// map counts with the default of 1.
 	fetchers map[int32]int
@@ -86,7 +87,7 @@ func membersByBroker(in demandInput) map[int32]map[string]int {
 func membersByLeader(in demandInput, leader func(diagnose.TopicPartition) int32) map[int32]map[string]int {
 	out := map[int32]map[string]int{}
 	for id, g := range in.groups {
-		for _, m := range g.snapshot.Members {
+		for _, m := range g.Snapshot.Members {
 			if sessionlessID(m.ID) {
 				continue
 			}
@@ -164,7 +165,7 @@ func namedByBroker(in demandInput, name func(diagnose.Member) string) map[int32]
 	out := map[int32]map[string]*diagnose.NamedDemand{}
 	for _, g := range in.groups {
 		counted := map[*diagnose.NamedDemand]bool{}
-		for _, m := range g.snapshot.Members {
+		for _, m := range g.Snapshot.Members {
 			who := source.Clip(name(m))
 			if who == "" || sessionlessID(m.ID) {
 				continue
@@ -232,20 +233,20 @@ func clientFamily(m diagnose.Member) string {
 const maxClientID = 200
 
 // groupsReading says whether every group could be counted.
-func groupsReading(groups map[string]*sweptGroup) diagnose.Reading {
+func groupsReading(groups map[string]*sweep.Group) diagnose.Reading {
 	r := diagnose.Reading{Status: diagnose.StatusOK, Source: "kafka: Metadata, group members' assignments"}
 	unread, moving, hidden := 0, 0, 0
 	for _, g := range groups {
-		if g.reading.AsOf.After(r.AsOf) {
-			r.AsOf = g.reading.AsOf
+		if g.Reading.AsOf.After(r.AsOf) {
+			r.AsOf = g.Reading.AsOf
 		}
 		switch {
-		case g.protocol == "share" || g.protocol == "streams", g.reading.Known() == diagnose.StatusSkipped:
-		case !g.reading.Usable():
+		case g.IsShareOrStreams(), g.Reading.Known() == diagnose.StatusSkipped:
+		case !g.Reading.Usable():
 			unread++
-		case len(g.hidden) > 0:
+		case len(g.HiddenTopics) > 0:
 			hidden++
-		case g.state.IsJoiningOrSyncing():
+		case g.State.IsJoiningOrSyncing():
 			moving++
 		}
 	}

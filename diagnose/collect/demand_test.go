@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // demandCase is a cluster of brokers 1, 2, 3 where topic t has partitions
@@ -25,8 +26,8 @@ func demandTopology() *cluster.Topology {
 	}
 }
 
-func groupOf(members ...diagnose.Member) *sweptGroup {
-	return &sweptGroup{reading: diagnose.Reading{Status: diagnose.StatusOK}, snapshot: diagnose.GroupSnapshot{State: "Stable", Members: members}}
+func groupOf(members ...diagnose.Member) *sweep.Group {
+	return &sweep.Group{Reading: diagnose.Reading{Status: diagnose.StatusOK}, Snapshot: diagnose.GroupSnapshot{State: "Stable", Members: members}}
 }
 
 func on(id string, parts ...int32) diagnose.Member {
@@ -38,7 +39,7 @@ func on(id string, parts ...int32) diagnose.Member {
 }
 
 func TestDemand(t *testing.T) {
-	groups := map[string]*sweptGroup{
+	groups := map[string]*sweep.Group{
 		"a": groupOf(on("a-1", 0, 1), on("a-2", 2), on("a-3")), // two partitions of one leader: one session
 		"b": groupOf(on("b-1", 0, 2), on("b-2", 1)),            // one session on each of two leaders
 		"c": groupOf(on("rdkafka-1", 0), on("sarama-2", 1)),    // libraries without sessions
@@ -65,7 +66,7 @@ func TestDemandFollowsThePreferredLeaders(t *testing.T) {
 	for _, topic := range topo.Topics {
 		topic.Partitions[0].Leader = 2 // broker 1 has restarted
 	}
-	groups := map[string]*sweptGroup{"a": groupOf(on("a-1", 0), on("a-2", 0), on("a-3", 2))}
+	groups := map[string]*sweep.Group{"a": groupOf(on("a-1", 0), on("a-2", 0), on("a-3", 2))}
 
 	got := demand(demandInput{topo: topo, groups: groups})
 
@@ -81,7 +82,7 @@ func TestDemandFollowsThePreferredLeaders(t *testing.T) {
 }
 
 func TestDemandWithACensus(t *testing.T) {
-	groups := map[string]*sweptGroup{"a": groupOf(on("1", 0), on("2", 0), on("3", 0), on("4", 0))}
+	groups := map[string]*sweep.Group{"a": groupOf(on("1", 0), on("2", 0), on("3", 0), on("4", 0))}
 	for _, tc := range []struct {
 		name      string
 		census    []diagnose.Software
@@ -108,12 +109,12 @@ func TestDemandWithACensus(t *testing.T) {
 }
 
 func TestDemandSaysWhatItCouldNotCount(t *testing.T) {
-	refused := &sweptGroup{reading: diagnose.Reading{Status: diagnose.StatusForbidden}}
+	refused := &sweep.Group{Reading: diagnose.Reading{Status: diagnose.StatusForbidden}}
 	moving := groupOf(on("m"))
-	moving.state = "PreparingRebalance"
+	moving.State = "PreparingRebalance"
 	hidden := groupOf(on("h"))
-	hidden.hidden = []string{"secret"}
-	d := demand(demandInput{topo: demandTopology(), groups: map[string]*sweptGroup{"r": refused, "m": moving, "h": hidden}})[1]
+	hidden.HiddenTopics = []string{"secret"}
+	d := demand(demandInput{topo: demandTopology(), groups: map[string]*sweep.Group{"r": refused, "m": moving, "h": hidden}})[1]
 	if d.Status != diagnose.StatusPartial || !strings.Contains(d.Error, "1 group could not be described") || !strings.Contains(d.Error, "1 group in a rebalance") ||
 		!strings.Contains(d.Error, "1 group with topics that are not visible") || d.Hint == "" {
 		t.Errorf("%+v", d.Reading)
@@ -121,11 +122,11 @@ func TestDemandSaysWhatItCouldNotCount(t *testing.T) {
 }
 
 func TestDemandNamesTenGroups(t *testing.T) {
-	groups := map[string]*sweptGroup{}
+	groups := map[string]*sweep.Group{}
 	for i := range 30 {
 		g := groupOf()
 		for m := range i + 1 {
-			g.snapshot.Members = append(g.snapshot.Members, on(fmt.Sprint("m", m), 0))
+			g.Snapshot.Members = append(g.Snapshot.Members, on(fmt.Sprint("m", m), 0))
 		}
 		groups[fmt.Sprintf("g%02d", i)] = g
 	}
@@ -136,12 +137,12 @@ func TestDemandNamesTenGroups(t *testing.T) {
 }
 
 func TestDemandNamesClientsAndHosts(t *testing.T) {
-	groups := map[string]*sweptGroup{}
+	groups := map[string]*sweep.Group{}
 	for i := range 12 {
 		id := fmt.Sprintf("notifier-%d", i)
 		g := groupOf(on(id+"-a", 0), on("rdkafka-"+id, 1))
-		g.snapshot.Members[0].ClientID, g.snapshot.Members[0].Host = fmt.Sprintf("notifier-7f9c6d5b4d-x2x%dq", i), "/10.2.7.31"
-		g.snapshot.Members[1].ClientID, g.snapshot.Members[1].Host = "rdkafka", "/10.2.7.99"
+		g.Snapshot.Members[0].ClientID, g.Snapshot.Members[0].Host = fmt.Sprintf("notifier-7f9c6d5b4d-x2x%dq", i), "/10.2.7.31"
+		g.Snapshot.Members[1].ClientID, g.Snapshot.Members[1].Host = "rdkafka", "/10.2.7.99"
 		groups[id] = g
 	}
 	d := demand(demandInput{topo: demandTopology(), groups: groups})[1]

@@ -65,11 +65,11 @@ func (c *collection) listComparedTopics() []string {
 	t, topics := c.q.Target, map[string]bool{}
 	if t.Topic != "" && t.Group == "" {
 		topics[t.Topic] = true
-	} else if c.sweep.sweep != nil {
-		for id, g := range c.sweep.groups {
-			isReading := len(g.snapshot.Members) > 0 || g.assigns()
+	} else if c.sweep.Sweep != nil {
+		for id, g := range c.sweep.Groups {
+			isReading := len(g.Snapshot.Members) > 0 || g.Assigns()
 			if id == t.Group || t.Group == "" && isReading && !c.ignores(id) {
-				for _, name := range g.listTopics() {
+				for _, name := range g.ListTopics() {
 					topics[name] = true
 				}
 			}

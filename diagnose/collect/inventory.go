@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // Inventory returns the names by which alerts may refer to the cluster, given evidence about
@@ -44,9 +45,9 @@ func (r *Runner) Inventory(ctx context.Context, e diagnose.Evidence, earlier dia
 	if w := r.cfg.Watcher; w != nil {
 		out.HasGroup, out.HasTopic = w.hasGroup, w.hasTopic
 	} else if e.Cluster.Usable() {
-		if s, err := r.cfg.Kafka.sweeper.sweepAll(ctx, nil, sweepWant{describe: noGroup}, r.cfg.Now); err == nil {
-			out.HasGroup = func(name string) bool { return s.groups[name] != nil }
-			out.HasTopic = func(name string) bool { return s.topo.Topics[name] != nil }
+		if s, err := r.cfg.Kafka.sweeper.SweepAll(ctx, nil, sweep.Want{Describe: sweep.NoGroup}, r.cfg.Now); err == nil {
+			out.HasGroup = func(name string) bool { return s.Groups[name] != nil }
+			out.HasTopic = func(name string) bool { return s.Topology.Topics[name] != nil }
 		}
 	}
 	return out

@@ -18,6 +18,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
@@ -232,34 +233,34 @@ func (r *journalReader) noteFailure(err error) {
 }
 
 // noteSweep takes in what a sweep has read. listsAll says that it asked every broker for its groups.
-func (r *journalReader) noteSweep(s *sweep, listsAll bool) {
-	if !r.j.IsOpen() || len(s.topo.Brokers) == 0 {
+func (r *journalReader) noteSweep(s *sweep.Sweep, listsAll bool) {
+	if !r.j.IsOpen() || len(s.Topology.Brokers) == 0 {
 		return
 	}
 	now := r.now()
 	// A topology without its silent brokers would tell that they have left.
-	if known := r.topo.Load(); (known == nil || s.topo.At.After(known.At)) && len(s.topo.Silent) == 0 {
-		r.topo.Store(s.topo)
-		r.j.Identify(s.topo.ClusterID)
-		r.j.Observe(journal.Reading{Aspect: diagnose.AspectBrokers, Extent: journal.All, Began: s.topo.At, Ended: now, Sheets: describeBrokers(s.topo)})
-		r.j.Observe(journal.Reading{Aspect: diagnose.AspectTopics, Extent: journal.Visible, Began: s.topo.At, Ended: now, Sheets: describeTopics(s.topo)})
+	if known := r.topo.Load(); (known == nil || s.Topology.At.After(known.At)) && len(s.Topology.Silent) == 0 {
+		r.topo.Store(s.Topology)
+		r.j.Identify(s.Topology.ClusterID)
+		r.j.Observe(journal.Reading{Aspect: diagnose.AspectBrokers, Extent: journal.All, Began: s.Topology.At, Ended: now, Sheets: describeBrokers(s.Topology)})
+		r.j.Observe(journal.Reading{Aspect: diagnose.AspectTopics, Extent: journal.Visible, Began: s.Topology.At, Ended: now, Sheets: describeTopics(s.Topology)})
 	}
-	groups := journal.Reading{Aspect: diagnose.AspectGroups, Began: s.at, Ended: now, Sheets: map[diagnose.Entity]journal.Sheet{}}
-	if listsAll && len(s.answered()) == len(s.brokers) {
+	groups := journal.Reading{Aspect: diagnose.AspectGroups, Began: s.At, Ended: now, Sheets: map[diagnose.Entity]journal.Sheet{}}
+	if listsAll && len(s.Answered()) == len(s.Brokers) {
 		groups.Extent = journal.Visible
 	}
-	for id, g := range s.groups {
+	for id, g := range s.Groups {
 		// A group that is just forming has yet to say what it reads.
-		state := groupstate.Of(g.snapshot)
+		state := groupstate.Of(g.Snapshot)
 		isForming := state.IsRebalancing() && !r.j.HasRead(diagnose.AspectGroups, journal.Group(id))
-		if g.reading.OK() && state != groupstate.Dead && !isForming {
+		if g.Reading.OK() && state != groupstate.Dead && !isForming {
 			groups.Sheets[journal.Group(id)] = describeGroup(g)
 		} else {
 			groups.Unread = append(groups.Unread, journal.Group(id))
 		}
 	}
 	r.j.Observe(groups)
-	if listsAll && s.ends != nil {
+	if listsAll && s.Ends != nil {
 		r.noteCounts(s)
 	}
 }

@@ -14,27 +14,28 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 )
 
 const srcSizes = "kafka: DescribeLogDirs"
 
 // noteCounts sums the end offsets of each topic that groups read, and the committed offsets of each group.
-func (r *journalReader) noteCounts(s *sweep) {
-	counts, topics, firsts := make([]journal.Count, 0, len(s.groups)), map[string]journal.Count{}, map[string]diagnose.TopicPartition{}
-	for p, end := range s.ends {
+func (r *journalReader) noteCounts(s *sweep.Sweep) {
+	counts, topics, firsts := make([]journal.Count, 0, len(s.Groups)), map[string]journal.Count{}, map[string]diagnose.TopicPartition{}
+	for p, end := range s.Ends {
 		c, known := topics[p.Topic]
 		topics[p.Topic] = journal.Count{Of: journal.Topic(p.Topic), Records: c.Records + end, Over: c.Over + 1<<20 + int(p.Partition)}
 		if !known || p.Partition < firsts[p.Topic].Partition {
 			firsts[p.Topic] = p
 		}
 	}
-	for id, g := range s.groups {
-		if g.lagReading.OK() {
-			counts = append(counts, journal.Count{Of: journal.Group(id), Records: g.lag.CommittedTotal, Over: len(g.commits)})
+	for id, g := range s.Groups {
+		if g.LagReading.OK() {
+			counts = append(counts, journal.Count{Of: journal.Group(id), Records: g.Lag.CommittedTotal, Over: len(g.Commits)})
 		}
 	}
-	r.j.ObserveCounts(diagnose.AspectRates, s.at, slices.AppendSeq(counts, maps.Values(topics)))
+	r.j.ObserveCounts(diagnose.AspectRates, s.At, slices.AppendSeq(counts, maps.Values(topics)))
 	r.sampled.Store(new(slices.Collect(maps.Values(firsts))))
 }
 

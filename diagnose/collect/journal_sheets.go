@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
@@ -71,12 +72,12 @@ func describeTopics(t *cluster.Topology) map[diagnose.Entity]journal.Sheet {
 	return sheets
 }
 
-func describeGroup(g *sweptGroup) (s journal.Sheet) {
-	for _, m := range g.snapshot.Members {
+func describeGroup(g *sweep.Group) (s journal.Sheet) {
+	for _, m := range g.Snapshot.Members {
 		s.AddMember(m.ID, m.Host)
 		s.Clients = append(s.Clients, boundText(m.ClientID))
 	}
-	if groupstate.Of(g.snapshot) != groupstate.Stable { // a rebalance shows some members' word, or nobody's
+	if groupstate.Of(g.Snapshot) != groupstate.Stable { // a rebalance shows some members' word, or nobody's
 		return s
 	}
 	add := func(kind diagnose.ChangeKind, item, text string) {
@@ -84,10 +85,10 @@ func describeGroup(g *sweptGroup) (s journal.Sheet) {
 			s.Values = append(s.Values, journal.Value{Kind: kind, Item: boundText(item), Text: boundText(text)})
 		}
 	}
-	add(diagnose.ChangeProtocol, "", g.protocol)
-	add(diagnose.ChangeAssignor, "", g.snapshot.Assignor)
-	if !g.byPattern && len(g.subscribers) <= maxUnseen {
-		for topic := range g.subscribers {
+	add(diagnose.ChangeProtocol, "", g.Protocol)
+	add(diagnose.ChangeAssignor, "", g.Snapshot.Assignor)
+	if !g.ByPattern && len(g.Subscribers) <= sweep.MaxUnseen {
+		for topic := range g.Subscribers {
 			add(diagnose.ChangeSubscription, topic, journal.Present)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
 )
 
@@ -32,7 +33,7 @@ type KafkaOptions = readkafka.Options
 // Kafka reads one cluster. It has no way to write: see package readkafka.
 type Kafka struct {
 	client  *cluster.Client
-	sweeper *sweeper
+	sweeper *sweep.Sweeper
 	offsets *topicReader
 	prober  *prober
 }
@@ -55,7 +56,7 @@ func NewKafkaWith(cfg KafkaConfig, log *slog.Logger, o KafkaOptions) (*Kafka, er
 func newKafka(c *cluster.Client) *Kafka {
 	return &Kafka{
 		client:  c,
-		sweeper: newSweeper(c),
+		sweeper: sweep.NewSweeper(c),
 		offsets: newTopicReader(c),
 		prober:  newProber(c),
 	}

@@ -54,20 +54,20 @@ func (c *collection) countFetchedPartitions() map[int32]int {
 // listFetchedPartitions lists a group's assigned partitions. A group that rebalances, or whose consumers never
 // join, has none: its committed offsets then stand for them.
 func (c *collection) listFetchedPartitions(id string) []diagnose.TopicPartition {
-	if c.sweep.sweep == nil || c.sweep.groups[id] == nil {
+	if c.sweep.Sweep == nil || c.sweep.Groups[id] == nil {
 		return nil
 	}
-	group := c.sweep.groups[id]
+	group := c.sweep.Groups[id]
 
 	fetched := map[diagnose.TopicPartition]bool{}
-	for _, member := range group.snapshot.Members {
+	for _, member := range group.Snapshot.Members {
 		for _, partition := range member.Partitions {
 			fetched[partition] = true
 		}
 	}
 
 	if len(fetched) == 0 {
-		for _, commit := range group.commits {
+		for _, commit := range group.Commits {
 			fetched[commit.TopicPartition] = true
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // Names lists the cluster's groups, topics and brokers: the watcher's once it has seen all
@@ -21,11 +22,11 @@ func (r *Runner) Names(ctx context.Context) diagnose.Names {
 		return names
 	}
 	return begin(r, "names", func(outcome.Failure) diagnose.Names { return diagnose.Names{} }, func() diagnose.Names {
-		s, err := r.cfg.Kafka.sweeper.sweepAll(ctx, nil, sweepWant{describe: noGroup}, r.cfg.Now)
+		s, err := r.cfg.Kafka.sweeper.SweepAll(ctx, nil, sweep.Want{Describe: sweep.NoGroup}, r.cfg.Now)
 		if err != nil {
 			return diagnose.Names{}
 		}
-		return newNames(slices.Collect(maps.Keys(s.groups)), s.topo)
+		return newNames(slices.Collect(maps.Keys(s.Groups)), s.Topology)
 	}).wait(ctx)
 }
 

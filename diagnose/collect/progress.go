@@ -13,6 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 )
 
@@ -48,7 +49,7 @@ type logEnds struct {
 	// markerWriters counts the transactional producers of partitions with a small lag.
 	markerWriters map[diagnose.TopicPartition]*int
 	// oldest dates the first unread records.
-	oldest map[groupPartition]time.Time
+	oldest map[sweep.GroupPartition]time.Time
 	topics map[string]diagnose.TopicProgress
 	// failed are the leaders that did not answer.
 	failed map[int32]outcome.Failure
@@ -60,21 +61,21 @@ type logEnds struct {
 	quotaReading       diagnose.Reading
 }
 
-func (pr *prober) readEnds(ctx context.Context, topo *cluster.Topology, groups []*sweptGroup, watched endHistory, now time.Time) *logEnds {
+func (pr *prober) readEnds(ctx context.Context, topo *cluster.Topology, groups []*sweep.Group, watched endHistory, now time.Time) *logEnds {
 	e := &logEnds{
-		late: map[string]bool{}, watched: watched, rechecks: map[diagnose.TopicPartition]diagnose.Recheck{}, readAt: time.Now().Add(-now.Sub(groups[0].lag.At)),
-		of: map[string]bool{}, failed: map[int32]outcome.Failure{}, oldest: map[groupPartition]time.Time{}, at: now,
+		late: map[string]bool{}, watched: watched, rechecks: map[diagnose.TopicPartition]diagnose.Recheck{}, readAt: time.Now().Add(-now.Sub(groups[0].Lag.At)),
+		of: map[string]bool{}, failed: map[int32]outcome.Failure{}, oldest: map[sweep.GroupPartition]time.Time{}, at: now,
 		end: map[diagnose.TopicPartition]int64{}, before: make([]map[diagnose.TopicPartition]cluster.Mark, len(moments)),
 		transactionReading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: now, Source: srcTransactions, Error: "no transaction holds the group back"},
 		quotaReading:       outcome.Skipped("the group isn't late"),
 	}
 	var all, unknown []diagnose.TopicPartition
 	for _, g := range groups {
-		e.of[g.id] = true
-		all = append(all, g.partitions(topo)...)
-		for _, c := range g.commits {
-			if c.end > 0 {
-				e.end[c.TopicPartition] = c.end
+		e.of[g.ID] = true
+		all = append(all, g.Partitions(topo)...)
+		for _, c := range g.Commits {
+			if c.End > 0 {
+				e.end[c.TopicPartition] = c.End
 			}
 		}
 	}
@@ -105,10 +106,10 @@ func (pr *prober) readEnds(ctx context.Context, topo *cluster.Topology, groups [
 		maps.Copy(e.failed, f)
 	}
 	e.firsts = pr.client.MarksAt(ctx, cluster.ByLeader(topo, e.listOvershot(groups)), time.UnixMilli(0))
-	groups, all = slices.DeleteFunc(slices.Clone(groups), func(g *sweptGroup) bool { return !e.isLate(topo, g) && !e.mayHaveLoneRecord(g) }), nil
+	groups, all = slices.DeleteFunc(slices.Clone(groups), func(g *sweep.Group) bool { return !e.isLate(topo, g) && !e.mayHaveLoneRecord(g) }), nil
 	for _, g := range groups {
-		e.late[g.id] = true
-		all = append(all, g.partitions(topo)...)
+		e.late[g.ID] = true
+		all = append(all, g.Partitions(topo)...)
 	}
 	if len(groups) > 0 {
 		pr.readReasons(ctx, topo, e, groups, cluster.ByLeader(topo, all))
@@ -148,11 +149,11 @@ func (e *logEnds) countArrivals(tp diagnose.TopicPartition) int64 {
 }
 
 // listOvershot returns the partitions where a group has committed past the log's end.
-func (e *logEnds) listOvershot(groups []*sweptGroup) []diagnose.TopicPartition {
+func (e *logEnds) listOvershot(groups []*sweep.Group) []diagnose.TopicPartition {
 	var out []diagnose.TopicPartition
 	for _, g := range groups {
-		for _, c := range g.commits {
-			if end := known(e.end, c.TopicPartition); end >= 0 && c.offset > end && !slices.Contains(out, c.TopicPartition) {
+		for _, c := range g.Commits {
+			if end := known(e.end, c.TopicPartition); end >= 0 && c.Offset > end && !slices.Contains(out, c.TopicPartition) {
 				out = append(out, c.TopicPartition)
 			}
 		}
@@ -162,20 +163,20 @@ func (e *logEnds) listOvershot(groups []*sweptGroup) []diagnose.TopicPartition {
 
 // isLate says that the group may be behind by more than a transaction's marker and what is
 // written in a minute. Most groups are not: of them no more is asked.
-func (e *logEnds) isLate(topo *cluster.Topology, g *sweptGroup) bool {
-	at := g.committedOffsets()
-	return slices.ContainsFunc(g.partitions(topo), func(tp diagnose.TopicPartition) bool {
+func (e *logEnds) isLate(topo *cluster.Topology, g *sweep.Group) bool {
+	at := g.CommittedOffsets()
+	return slices.ContainsFunc(g.Partitions(topo), func(tp diagnose.TopicPartition) bool {
 		return known(e.end, tp)-max(at(tp), e.start(tp)) > max(1, e.countArrivals(tp)) || at(tp) >= 0 && at(tp) < e.start(tp)
 	})
 }
 
 // mayHaveLoneRecord reports whether the only group of a question has a lag of one somewhere. Its age tells a record from a marker.
-func (e *logEnds) mayHaveLoneRecord(g *sweptGroup) bool {
-	return len(e.of) == 1 && slices.ContainsFunc(g.commits, func(c committed) bool { return known(e.end, c.TopicPartition)-c.offset == 1 })
+func (e *logEnds) mayHaveLoneRecord(g *sweep.Group) bool {
+	return len(e.of) == 1 && slices.ContainsFunc(g.Commits, func(c sweep.Commit) bool { return known(e.end, c.TopicPartition)-c.Offset == 1 })
 }
 
 // readReasons finds out how late a group is, and what may hold it.
-func (pr *prober) readReasons(ctx context.Context, topo *cluster.Topology, e *logEnds, groups []*sweptGroup, parts map[int32]map[string][]int32) {
+func (pr *prober) readReasons(ctx context.Context, topo *cluster.Topology, e *logEnds, groups []*sweep.Group, parts map[int32]map[string][]int32) {
 	var wg source.Group
 	wg.Go(func() { pr.dateUnread(ctx, topo, e, groups, parts) })
 	wg.Go(func() { pr.recheckEnds(ctx, topo, e, groups) })
@@ -191,17 +192,6 @@ func (pr *prober) readReasons(ctx context.Context, topo *cluster.Topology, e *lo
 	if sized {
 		pr.readRecordSizes(ctx, parts, e)
 	}
-}
-
-// partitions are those that the group committed to or holds, and the other partitions of
-// those topics and of what it subscribes to.
-func (g *sweptGroup) partitions(topo *cluster.Topology) []diagnose.TopicPartition {
-	var out []diagnose.TopicPartition
-	for _, t := range g.listTopics() {
-		out = append(out, topo.PartitionsOf(t)...)
-	}
-	cluster.SortPartitions(out)
-	return out
 }
 
 // start is the first offset of a partition's log, -1 when unknown.
@@ -224,13 +214,13 @@ func (e *logEnds) endAt(i int, tp diagnose.TopicPartition) int64 {
 }
 
 // dateUnread dates the oldest unread record of each partition of the groups.
-func (pr *prober) dateUnread(ctx context.Context, topo *cluster.Topology, e *logEnds, groups []*sweptGroup, parts map[int32]map[string][]int32) {
+func (pr *prober) dateUnread(ctx context.Context, topo *cluster.Topology, e *logEnds, groups []*sweep.Group, parts map[int32]map[string][]int32) {
 	// Old records may lie in remote storage, and the answer can do without their age.
 	ctx, cancel := source.HalfOf(ctx)
 	defer cancel()
 	var watched []diagnose.TopicPartition
 	for _, g := range groups {
-		watched = append(watched, slices.DeleteFunc(g.partitions(topo), func(tp diagnose.TopicPartition) bool { return !e.isWatched(tp) })...)
+		watched = append(watched, slices.DeleteFunc(g.Partitions(topo), func(tp diagnose.TopicPartition) bool { return !e.isWatched(tp) })...)
 	}
 	var wg source.Group
 	wg.Go(func() { pr.lookUpMoments(ctx, e, cluster.ByLeader(topo, watched)) })
@@ -239,14 +229,14 @@ func (pr *prober) dateUnread(ctx context.Context, topo *cluster.Topology, e *log
 	wg.Wait()
 	var open []*unread
 	for _, g := range groups {
-		at := g.committedOffsets()
-		for _, tp := range g.partitions(topo) {
+		at := g.CommittedOffsets()
+		for _, tp := range g.Partitions(topo) {
 			end, known := e.end[tp]
 			offset := max(e.start(tp), at(tp))
 			if undated := first[tp].Offset < 0; !known || end <= offset || undated {
 				continue
 			}
-			u := &unread{groupPartition: groupPartition{g.id, tp}, offset: offset, to: cluster.Mark{end, e.at}}
+			u := &unread{GroupPartition: sweep.GroupPartition{Group: g.ID, TopicPartition: tp}, offset: offset, to: cluster.Mark{end, e.at}}
 			u.learn(first[tp], time.Time{})
 			for i, age := range moments {
 				u.learn(e.before[i][tp], e.at.Add(-age))
@@ -256,38 +246,24 @@ func (pr *prober) dateUnread(ctx context.Context, topo *cluster.Topology, e *log
 	}
 	pr.closeIn(ctx, topo, open, e.at)
 	for _, u := range open {
-		e.oldest[u.groupPartition] = u.to.At
-	}
-}
-
-// committedOffsets looks up the group's offsets, -1 where it never committed.
-func (g *sweptGroup) committedOffsets() func(diagnose.TopicPartition) int64 {
-	by := make(map[diagnose.TopicPartition]int64, len(g.commits))
-	for _, c := range g.commits {
-		by[c.TopicPartition] = c.offset
-	}
-	return func(tp diagnose.TopicPartition) int64 {
-		if o, ok := by[tp]; ok {
-			return o
-		}
-		return -1
+		e.oldest[u.GroupPartition] = u.to.At
 	}
 }
 
 // progress joins what the leaders say with the group's commits.
-func (e *logEnds) progress(topo *cluster.Topology, g *sweptGroup, log groupLog) diagnose.Progress {
+func (e *logEnds) progress(topo *cluster.Topology, g *sweep.Group, log groupLog) diagnose.Progress {
 	p := diagnose.Progress{
 		Reading: outcome.OK(srcProgress, e.at), Since: log.since,
 		TransactionsReading: e.transactionReading, QuotasReading: e.quotaReading, Quotas: e.quotas,
 	}
-	owners := findOwners(g.snapshot)
-	committed := g.committedOffsets()
-	all := g.partitions(topo)
+	owners := findOwners(g.Snapshot)
+	committed := g.CommittedOffsets()
+	all := g.Partitions(topo)
 	unknown := 0
 	for _, tp := range all {
 		x := diagnose.PartitionProgress{
 			TopicPartition: tp, Leader: topo.Leader(tp), Owner: owners[tp], Start: e.start(tp), End: known(e.end, tp), Stable: known(e.stable, tp),
-			Committed: committed(tp), Oldest: e.oldest[groupPartition{g.id, tp}], TransactionalProducers: e.markerWriters[tp],
+			Committed: committed(tp), Oldest: e.oldest[sweep.GroupPartition{Group: g.ID, TopicPartition: tp}], TransactionalProducers: e.markerWriters[tp],
 		}
 		if x.End < 0 {
 			unknown++
@@ -300,8 +276,8 @@ func (e *logEnds) progress(topo *cluster.Topology, g *sweptGroup, log groupLog) 
 		if n := len(p.Topics); n == 0 || p.Topics[n-1].Topic != tp.Topic {
 			t := e.topics[tp.Topic]
 			t.Topic, t.Subscribers = tp.Topic, -1
-			if g.subscribers != nil && !g.byPattern {
-				t.Subscribers = g.subscribers[tp.Topic]
+			if g.Subscribers != nil && !g.ByPattern {
+				t.Subscribers = g.Subscribers[tp.Topic]
 			}
 			p.Topics = append(p.Topics, t)
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // What limits a group from outside: how long records are kept, transactions that
@@ -179,13 +180,13 @@ func (pr *prober) transactionsOf(ctx context.Context, topo *cluster.Topology, pr
 
 // readQuotas lists the limits that may hold for the groups' clients: those for their
 // client ids, for any client, and for users, whom nobody but the broker knows.
-func (pr *prober) readQuotas(ctx context.Context, topo *cluster.Topology, groups []*sweptGroup, now time.Time) ([]diagnose.ClientQuota, diagnose.Reading) {
+func (pr *prober) readQuotas(ctx context.Context, topo *cluster.Topology, groups []*sweep.Group, now time.Time) ([]diagnose.ClientQuota, diagnose.Reading) {
 	if len(topo.Brokers) == 0 {
 		return nil, outcome.Skipped("there is no broker to ask")
 	}
 	clients := map[string]bool{"": true, "*": true}
 	for _, g := range groups {
-		for _, m := range g.snapshot.Members {
+		for _, m := range g.Snapshot.Members {
 			clients[m.ClientID] = true
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // maxMarkers bounds the lag that is checked for being transaction markers: one for each
@@ -12,11 +13,11 @@ import (
 const maxMarkers = 64
 
 // listSmallLags returns the partitions where a group's lag may be markers only.
-func (e *logEnds) listSmallLags(groups []*sweptGroup) []diagnose.TopicPartition {
+func (e *logEnds) listSmallLags(groups []*sweep.Group) []diagnose.TopicPartition {
 	var out []diagnose.TopicPartition
 	for _, g := range groups {
-		for _, c := range g.commits {
-			if lag := known(e.end, c.TopicPartition) - c.offset; lag > 0 && lag <= maxMarkers && !slices.Contains(out, c.TopicPartition) {
+		for _, c := range g.Commits {
+			if lag := known(e.end, c.TopicPartition) - c.Offset; lag > 0 && lag <= maxMarkers && !slices.Contains(out, c.TopicPartition) {
 				out = append(out, c.TopicPartition)
 			}
 		}

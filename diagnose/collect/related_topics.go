@@ -60,7 +60,7 @@ func (c *collection) addDiversions(ctx context.Context, groups []diagnose.Group)
 	flooded := slices.ContainsFunc(all, func(d diagnose.Diversion) bool { return health.IsDiverted(d.Records, d.SourceRecords) })
 	var ids []string
 	if flooded {
-		ids = c.r.cfg.Kafka.sweeper.listGroupIDs(ctx, c.topo) // the sweep for one group lists no other
+		ids = c.r.cfg.Kafka.sweeper.ListGroupIDs(ctx, c.topo) // the sweep for one group lists no other
 	}
 	for i := range groups {
 		g := &groups[i]

@@ -4,6 +4,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // Recall answers a request about one group from the watcher's samples, without a request to any source. It does so only
@@ -46,7 +47,7 @@ func (r *Runner) recall(req diagnose.Request, ask func(*Watcher, string) (recall
 
 	c.ended, c.groups, c.watcher = at, []diagnose.Group{g}, w.memory(c.q.Window, at)
 	c.topo, c.topoRead, c.exists = topo, outcome.OK(cluster.SrcMetadata, topo.At), outcome.OK(cluster.SrcMetadata, topo.At)
-	c.facts.quorum, c.sweep.failed = noQuorum(late.Reading(srcQuorum, at)), late.Reading(srcDescribe, at)
+	c.facts.quorum, c.sweep.failed = noQuorum(late.Reading(srcQuorum, at)), late.Reading(sweep.SrcDescribe, at)
 	c.basics = basicsResult{partitions: noPartitions(late.Reading(cluster.SrcMetadata, at)), disks: disks{reading: late.Reading(srcDisks, at)}}
 	c.unread.reading, c.departures.Reading = g.LagReading, g.History.Reading
 	if len(g.Snapshots[len(g.Snapshots)-1].Members) == 0 {

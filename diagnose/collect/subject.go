@@ -81,8 +81,8 @@ func (c *collection) noGroup(id string) diagnose.Reading {
 		return outcome.OK(cluster.SrcMetadata, c.topo.At)
 	}
 	r.Error = "there is no group " + source.Clip(id)
-	if c.sweep.sweep != nil {
-		c.near = near(id, slices.Collect(maps.Keys(c.sweep.groups)))
+	if c.sweep.Sweep != nil {
+		c.near = near(id, slices.Collect(maps.Keys(c.sweep.Groups)))
 		r.Error += didYouMean(c.near)
 	}
 	return r

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
@@ -22,7 +23,7 @@ const (
 
 // surveys says that a person, or an alert on nobody's lag in particular, asks about the whole cluster as it is now.
 func (c *collection) surveys() bool {
-	return c.q.Scan && (c.q.Trigger == nil || asksAnyGroup(c.q.Request)) && c.q.Target.Broker == nil && !c.q.past && c.sweep.sweep != nil
+	return c.q.Scan && (c.q.Trigger == nil || asksAnyGroup(c.q.Request)) && c.q.Target.Broker == nil && !c.q.past && c.sweep.Sweep != nil
 }
 
 // asksAnyGroup says that an alert is about lag or offsets, and has summed the group's name away.
@@ -34,7 +35,7 @@ func asksAnyGroup(r diagnose.Request) bool {
 // listSurveyed lists the groups that neither the configuration nor a lesson ignores.
 func (c *collection) listSurveyed() []string {
 	var ids []string
-	for id := range c.sweep.groups {
+	for id := range c.sweep.Groups {
 		if !c.ignores(id) {
 			ids = append(ids, id)
 		}
@@ -56,17 +57,17 @@ func (c *collection) chooseSuspects(all []string) choice {
 	c.survey.Groups = len(all)
 	var ids []string
 	for _, id := range all {
-		switch g := c.sweep.groups[id]; {
-		case c.lostMembers(id), c.r.cfg.Watcher.hasUnevenLag(id), c.ends != nil && c.ends.late[id], g.protocol == protocolShare && g.lag.Total > 0, g.lag.CommittedTotal > g.lag.EndTotal,
-			len(g.snapshot.Members) > 0 && !slices.ContainsFunc(g.snapshot.Members, func(m diagnose.Member) bool { return len(m.Partitions) > 0 }) && g.protocolType != "connect":
+		switch g := c.sweep.Groups[id]; {
+		case c.lostMembers(id), c.r.cfg.Watcher.hasUnevenLag(id), c.ends != nil && c.ends.late[id], g.Protocol == sweep.ProtocolShare && g.Lag.Total > 0, g.Lag.CommittedTotal > g.Lag.EndTotal,
+			len(g.Snapshot.Members) > 0 && !slices.ContainsFunc(g.Snapshot.Members, func(m diagnose.Member) bool { return len(m.Partitions) > 0 }) && g.ProtocolType != "connect":
 			ids = append(ids, id)
-		case c.ends == nil, !g.reading.Usable() && g.reading.Status != diagnose.StatusUnsupported, !g.lagReading.Usable() && g.reading.Usable(), g.lag.Hidden > 0:
+		case c.ends == nil, !g.Reading.Usable() && g.Reading.Status != diagnose.StatusUnsupported, !g.LagReading.Usable() && g.Reading.Usable(), g.Lag.Hidden > 0:
 			c.survey.Unjudged++
 		}
 	}
 	slices.SortStableFunc(ids, func(a, b string) int {
-		x, y := c.sweep.groups[a], c.sweep.groups[b]
-		return cmp.Or(source.TrueFirst(c.lostMembers(a), c.lostMembers(b)), source.TrueFirst(!x.unread(), !y.unread()), cmp.Compare(y.lag.Total, x.lag.Total))
+		x, y := c.sweep.Groups[a], c.sweep.Groups[b]
+		return cmp.Or(source.TrueFirst(c.lostMembers(a), c.lostMembers(b)), source.TrueFirst(!x.IsUnread(), !y.IsUnread()), cmp.Compare(y.Lag.Total, x.Lag.Total))
 	})
 	c.survey.Unjudged += max(0, len(ids)-maxSurveyed)
 	ids = ids[:min(len(ids), maxSurveyed)]

@@ -13,8 +13,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
@@ -241,24 +243,24 @@ func (w *Watcher) Look(ctx context.Context) {
 		return
 	}
 	w.apply(s)
-	w.followOutages(s, s.at)
+	w.followOutages(s, s.At)
 	w.noteEnds(s)
 	w.journal.noteSweep(s, true)
 	w.poller.planLagAfterGap(s)
 	w.lookAtBasics(ctx, s)
 	w.dateUnread(ctx, s)
-	if w.follower.follow(ctx, s.topo) {
+	if w.follower.follow(ctx, s.Topology) {
 		w.poller.staleTopo = true
 	}
-	w.poller.rebalanced = w.follower.listRebalanced(s.topo, start.Add(-2*w.cfg.Interval))
+	w.poller.rebalanced = w.follower.listRebalanced(s.Topology, start.Add(-2*w.cfg.Interval))
 	w.noteDrops()
 }
 
 // planLagAfterGap makes the next round read the lag once a broker answers that missed the last reading.
-func (p *poller) planLagAfterGap(s *sweep) {
-	if s.ends != nil {
-		p.missedLag = missing(s.topo.BrokerIDs(), s.answered())
-	} else if len(missing(p.missedLag, s.answered())) < len(p.missedLag) {
+func (p *poller) planLagAfterGap(s *sweep.Sweep) {
+	if s.Ends != nil {
+		p.missedLag = cluster.SubtractBrokers(s.Topology.BrokerIDs(), s.Answered())
+	} else if len(cluster.SubtractBrokers(p.missedLag, s.Answered())) < len(p.missedLag) {
 		p.lastLag = time.Time{}
 	}
 }
@@ -289,23 +291,23 @@ func (w *Watcher) noKafka(err error) {
 }
 
 // readGroups chooses the groups of a round by what is remembered of them, and has them read.
-func (w *Watcher) readGroups(ctx context.Context, now time.Time) (*sweep, error) {
+func (w *Watcher) readGroups(ctx context.Context, now time.Time) (*sweep.Sweep, error) {
 	round := w.poller.planRound(now)
 
-	want := sweepWant{expected: w.listExpected(round.lag)}
-	want.describe = func(g listedGroup) bool {
-		return round.full || w.poller.hasRebalanced(g.id) || w.changed(g)
+	want := sweep.Want{Expected: w.listExpected(round.lag)}
+	want.Describe = func(g sweep.Listing) bool {
+		return round.full || w.poller.hasRebalanced(g.ID) || w.changed(g)
 	}
 	if round.lag {
-		want.offsets = func(listedGroup) bool { return true }
+		want.Offsets = func(sweep.Listing) bool { return true }
 	}
 
 	// Only this goroutine adds or removes groups, so counting them needs no lock.
 	isDense := round.between && w.follower.isClosed(w.poller.topo) && len(w.groups.rings) <= maxDenseGroups
 	if isDense {
-		inUse := func(g listedGroup) bool { return g.state != groupstate.Empty || w.changed(g) }
-		want.describe = inUse
-		want.offsets = inUse
+		inUse := func(g sweep.Listing) bool { return g.State != groupstate.Empty || w.changed(g) }
+		want.Describe = inUse
+		want.Offsets = inUse
 	}
 
 	brokersChanged := round.between && w.haveBrokersChanged(w.poller.topo)
@@ -322,43 +324,43 @@ func (w *Watcher) readGroups(ctx context.Context, now time.Time) (*sweep, error)
 
 // keepDensePoints takes the commits out of a sweep between two of the lag. Those stand in for a closed
 // offsets topic, and only time a stall and a lost member's silence.
-func (w *Watcher) keepDensePoints(s *sweep) {
-	s.ends = nil
+func (w *Watcher) keepDensePoints(s *sweep.Sweep) {
+	s.Ends = nil
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.groups.addDense(s, s.at.Add(-w.follower.retention()))
+	w.groups.addDense(s, s.At.Add(-w.follower.retention()))
 }
 
 // addDense keeps such points from a moment on.
-func (gs *watchedGroups) addDense(s *sweep, from time.Time) {
-	for id, g := range s.groups {
-		if r := gs.rings[id]; r != nil && g.lagReading.Usable() {
-			r.addRests(g.commits, g.lag.At)
-			r.dense.add(packed(g.lag))
+func (gs *watchedGroups) addDense(s *sweep.Sweep, from time.Time) {
+	for id, g := range s.Groups {
+		if r := gs.rings[id]; r != nil && g.LagReading.Usable() {
+			r.addRests(g.Commits, g.Lag.At)
+			r.dense.add(packed(g.Lag))
 			r.dense.forget(from)
 		}
-		g.lagReading = outcome.Skipped("not asked for")
+		g.LagReading = outcome.Skipped("not asked for")
 	}
 }
 
 // changed says whether a listed group has to be described.
-func (w *Watcher) changed(g listedGroup) bool {
+func (w *Watcher) changed(g sweep.Listing) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.groups.changed(g)
 }
 
-func (gs *watchedGroups) changed(g listedGroup) bool {
-	r := gs.rings[g.id]
-	if r == nil || r.last() == nil || r.coordinator != g.coordinator || r.missed > 0 {
+func (gs *watchedGroups) changed(g sweep.Listing) bool {
+	r := gs.rings[g.ID]
+	if r == nil || r.last() == nil || r.coordinator != g.Coordinator || r.missed > 0 {
 		return true
 	}
-	return g.state.IsRebalancing() || g.state != groupstate.Of(*r.last())
+	return g.State.IsRebalancing() || g.State != groupstate.Of(*r.last())
 }
 
 // apply takes a sweep into the memory.
-func (w *Watcher) apply(s *sweep) {
+func (w *Watcher) apply(s *sweep.Sweep) {
 	now := w.cfg.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -373,16 +375,16 @@ func (w *Watcher) apply(s *sweep) {
 
 // noteBrokers keeps track of failing brokers and of gaps. It reports whether
 // every broker listed its groups.
-func (bs *watchedBrokers) noteBrokers(s *sweep, now time.Time) bool {
+func (bs *watchedBrokers) noteBrokers(s *sweep.Sweep, now time.Time) bool {
 	bs.logins.noteLogins(s)
 	clear(bs.failed)
 	bs.roundFailed = ""
-	for _, b := range s.brokers {
-		if !b.list.OK() {
-			bs.failed[b.id] = b.list
+	for _, b := range s.Brokers {
+		if !b.List.OK() {
+			bs.failed[b.ID] = b.List
 		}
 	}
-	if len(bs.failed) == len(s.brokers) {
+	if len(bs.failed) == len(s.Brokers) {
 		return false
 	}
 	if bs.looked.IsZero() || now.Sub(bs.looked) > gapFactor*bs.cfg.Interval {
@@ -407,50 +409,50 @@ func (gs *watchedGroups) noteOverflow(n int) {
 }
 
 // applyGroup is false for a group that has no place.
-func (gs *watchedGroups) applyGroup(g *sweptGroup) bool {
-	r := gs.rings[g.id]
+func (gs *watchedGroups) applyGroup(g *sweep.Group) bool {
+	r := gs.rings[g.ID]
 	if r == nil {
 		if len(gs.rings) >= gs.cfg.MaxGroups {
 			return false
 		}
-		if r = (&groupRing{id: g.id, met: gs.brokers.looked}); !gs.began.IsZero() {
+		if r = (&groupRing{id: g.ID, met: gs.brokers.looked}); !gs.began.IsZero() {
 			r.born = gs.brokers.looked
 		}
-		gs.rings[g.id] = r
+		gs.rings[g.ID] = r
 		if len(gs.rings) <= maxZeros {
-			gs.metrics.seen(g.id)
+			gs.metrics.seen(g.ID)
 		}
 	}
-	r.coordinator, r.missed, r.unlisted, r.undecided = g.coordinator, 0, g.unlisted, diagnose.Reading{}
-	if g.protocol != "" {
-		r.protocol = g.protocol
+	r.coordinator, r.missed, r.unlisted, r.undecided = g.Coordinator, 0, g.Unlisted, diagnose.Reading{}
+	if g.Protocol != "" {
+		r.protocol = g.Protocol
 	}
-	if g.protocolType != "" {
-		r.protocolType = g.protocolType
+	if g.ProtocolType != "" {
+		r.protocolType = g.ProtocolType
 	}
-	if g.reading.Known() != diagnose.StatusSkipped {
-		r.reading = g.reading
+	if g.Reading.Known() != diagnose.StatusSkipped {
+		r.reading = g.Reading
 	}
-	if g.reading.OK() {
-		r.hasHiddenTopics = len(g.hidden) > 0
-		gs.change(r, g.snapshot)
+	if g.Reading.OK() {
+		r.hasHiddenTopics = len(g.HiddenTopics) > 0
+		gs.change(r, g.Snapshot)
 	}
-	if g.lagReading.Known() != diagnose.StatusSkipped {
+	if g.LagReading.Known() != diagnose.StatusSkipped {
 		before := r.lag.last
-		r.addLag(g.lag, len(g.commits), g.lagReading)
-		r.hasReadablePart = g.lag.Hidden < len(g.commits)
-		if g.lagReading.OK() {
-			r.noteTimeLag(g.commits, gs.ends, g.lag.At)
+		r.addLag(g.Lag, len(g.Commits), g.LagReading)
+		r.hasReadablePart = g.Lag.Hidden < len(g.Commits)
+		if g.LagReading.OK() {
+			r.noteTimeLag(g.Commits, gs.ends, g.Lag.At)
 		}
-		if g.lagReading.Usable() {
-			r.addRests(g.commits, g.lag.At)
+		if g.LagReading.Usable() {
+			r.addRests(g.Commits, g.Lag.At)
 			gs.learnHabit(r, g)
 			r.noteUnowned(g, gs.brokers.lastTopo)
 			r.health, r.fellBehind = gs.measureHealth(r, g, before), r.hasMembers() && fellBehindUnseen(g, before, max(gs.cfg.LagInterval, gs.cfg.Interval))
 			r.unevenLag = (r.unevenLag || r.lag.last.total() >= timeline.FewRecords) && r.lagsAgainAndAgain()
 			r.noteSteadiness(g, before, max(gs.cfg.LagInterval, gs.cfg.Interval))
-			tp, span := r.stillest(g.lag.At)
-			gs.episodes.still(gs.episodeOf(r), tp, span, g.lag.At)
+			tp, span := r.stillest(g.Lag.At)
+			gs.episodes.still(gs.episodeOf(r), tp, span, g.Lag.At)
 		}
 	}
 	return true

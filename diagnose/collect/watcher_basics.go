@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
@@ -46,7 +47,7 @@ type watchedBasics struct {
 }
 
 // lookAtBasics samples brokers, partitions, controllers and disks when that is due.
-func (w *Watcher) lookAtBasics(ctx context.Context, s *sweep) {
+func (w *Watcher) lookAtBasics(ctx context.Context, s *sweep.Sweep) {
 	if !w.poller.areBasicsDue(s) {
 		return
 	}
@@ -69,8 +70,8 @@ func (bs *watchedBrokers) setBasics(b watchedBasics) {
 }
 
 // detectKRaft asks one broker that has just answered; the client remembers it.
-func (pr *prober) detectKRaft(ctx context.Context, s *sweep, now func() time.Time) (kraft, known bool) {
-	for _, id := range s.answered() {
+func (pr *prober) detectKRaft(ctx context.Context, s *sweep.Sweep, now func() time.Time) (kraft, known bool) {
+	for _, id := range s.Answered() {
 		if v, err := pr.client.MaxVersions(ctx, id, now()); err == nil {
 			return isKRaft(map[int32]map[int16]int16{id: v}), true
 		}
@@ -80,17 +81,17 @@ func (pr *prober) detectKRaft(ctx context.Context, s *sweep, now func() time.Tim
 
 // meet remembers the brokers of a sweep. A dead one may stay listed: it is seen when it
 // answers.
-func (bs *watchedBrokers) meet(s *sweep, now time.Time) {
-	silent := s.silentBrokers()
-	for _, b := range s.topo.Brokers {
+func (bs *watchedBrokers) meet(s *sweep.Sweep, now time.Time) {
+	silent := s.SilentBrokers()
+	for _, b := range s.Topology.Brokers {
 		known := bs.known[b.ID]
 		if known == nil {
-			known = &knownBroker{seen: s.topo.At, points: map[string][]diagnose.DiskPoint{}}
+			known = &knownBroker{seen: s.Topology.At, points: map[string][]diagnose.DiskPoint{}}
 			bs.known[b.ID] = known
 		}
 		known.host = b.Host
 		if _, isSilent := silent[b.ID]; !isSilent {
-			known.seen = s.at
+			known.seen = s.At
 		}
 	}
 	for id, b := range bs.known {
@@ -238,11 +239,11 @@ func (gs *watchedGroups) lastStay(group string) stay {
 // dateUnread finds out once how long a group has been waiting that was without a
 // reader when the watch began: else each restart of the bot would bring retired
 // groups back.
-func (w *Watcher) dateUnread(ctx context.Context, s *sweep) {
-	var unknown []*sweptGroup
+func (w *Watcher) dateUnread(ctx context.Context, s *sweep.Sweep) {
+	var unknown []*sweep.Group
 	w.mu.Lock()
-	for _, g := range s.unread() {
-		if r := w.groups.rings[g.id]; r != nil && r.read.IsZero() && !g.assigns() {
+	for _, g := range s.ListUnread() {
+		if r := w.groups.rings[g.ID]; r != nil && r.read.IsZero() && !g.Assigns() {
 			unknown = append(unknown, g)
 		}
 	}
@@ -251,12 +252,12 @@ func (w *Watcher) dateUnread(ctx context.Context, s *sweep) {
 		return
 	}
 	now := w.cfg.Now()
-	found := w.k.prober.dateWaiting(ctx, s.topo, unknown, now)
+	found := w.k.prober.dateWaiting(ctx, s.Topology, unknown, now)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, g := range unknown {
-		if r := w.groups.rings[g.id]; r != nil && r.read.IsZero() {
-			r.read = oldest(found[g.id], now)
+		if r := w.groups.rings[g.ID]; r != nil && r.read.IsZero() {
+			r.read = oldest(found[g.ID], now)
 		}
 	}
 }
@@ -266,7 +267,7 @@ func (w *Watcher) dateUnread(ctx context.Context, s *sweep) {
 func (r *groupRing) waiting(now time.Time) int64 {
 	last := r.last()
 	isEmpty := last != nil && groupstate.Of(*last) == groupstate.Empty && len(last.Members) == 0
-	neverJoins := r.protocol != "consumer" && r.protocolType == ""
+	neverJoins := r.protocol != sweep.ProtocolConsumer && r.protocolType == ""
 	if !isEmpty || neverJoins || r.lag.n == 0 || r.excused() || now.Sub(r.read) >= retiredAfter {
 		return 0
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
 )
 
@@ -46,12 +47,12 @@ func newWatchedBrokers(cfg *WatcherConfig, logins loginLog) watchedBrokers {
 }
 
 // noteSweep takes in a sweep, and reports whether every broker listed its groups.
-func (bs *watchedBrokers) noteSweep(s *sweep, now time.Time) (complete bool) {
-	bs.lastTopo = s.topo
-	bs.isrs = bs.isrs.Add(s.topo)
+func (bs *watchedBrokers) noteSweep(s *sweep.Sweep, now time.Time) (complete bool) {
+	bs.lastTopo = s.Topology
+	bs.isrs = bs.isrs.Add(s.Topology)
 
 	bs.meet(s, now)
 	complete = bs.noteBrokers(s, now)
-	bs.noteReturns(s.topo, now)
+	bs.noteReturns(s.Topology, now)
 	return complete
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
 )
 
@@ -81,10 +82,10 @@ func (gs *watchedGroups) dateGap(r *groupRing, reason coverage.Reason) time.Time
 }
 
 // noteSeen dates the groups of which a sweep leaves nothing unknown.
-func (gs *watchedGroups) noteSeen(s *sweep, now time.Time) {
+func (gs *watchedGroups) noteSeen(s *sweep.Sweep, now time.Time) {
 	for id, r := range gs.rings {
 		switch gap := gs.findGap(r); {
-		case gap == "" && (s.groups[id] != nil || r.unlisted && len(gs.brokers.failed) == 0): // one that is unlisted isn't asked for in each round
+		case gap == "" && (s.Groups[id] != nil || r.unlisted && len(gs.brokers.failed) == 0): // one that is unlisted isn't asked for in each round
 			r.seen = now
 		case gap.IsPermanent():
 			r.met = time.Time{}
@@ -127,7 +128,7 @@ func (gs *watchedGroups) findGap(r *groupRing) coverage.Reason {
 		return coverage.New
 	case lag.Status != diagnose.StatusPartial:
 		return coverage.ReasonOf(lag.Status)
-	case r.protocol == protocolShare:
+	case r.protocol == sweep.ProtocolShare:
 		return coverage.Unsupported
 	case r.hasHiddenTopics:
 		return coverage.Forbidden

@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
@@ -15,17 +16,17 @@ import (
 
 // fellBehindUnseen reports whether a sample follows a gap, and finds more waiting in a partition than comes in half of the
 // least patience. That spares the groups that kept up a diagnosis.
-func fellBehindUnseen(g *sweptGroup, before ringLag, interval time.Duration) bool {
-	gap := g.lag.At.Sub(before.at())
+func fellBehindUnseen(g *sweep.Group, before ringLag, interval time.Duration) bool {
+	gap := g.Lag.At.Sub(before.at())
 	if before.atMS == 0 || gap < interval*3/2 {
 		return false
 	}
-	arrived := float64(g.lag.EndTotal-before.end) / float64(max(1, len(g.commits)))
+	arrived := float64(g.Lag.EndTotal-before.end) / float64(max(1, len(g.Commits)))
 	usual := max(1, int64(arrived*(timeline.MinPatience/2).Seconds()/gap.Seconds()))
-	if len(g.commits) == 0 { // a share group has only its sum
-		return g.lag.Total > usual
+	if len(g.Commits) == 0 { // a share group has only its sum
+		return g.Lag.Total > usual
 	}
-	return slices.ContainsFunc(g.commits, func(c committed) bool { return c.end-c.offset > usual })
+	return slices.ContainsFunc(g.Commits, func(c sweep.Commit) bool { return c.End-c.Offset > usual })
 }
 
 const (
@@ -46,7 +47,7 @@ type gapTracker struct {
 }
 
 // followGap takes in a round, whose sweep is nil if it got no metadata.
-func (w *Watcher) followGap(ctx context.Context, s *sweep) {
+func (w *Watcher) followGap(ctx context.Context, s *sweep.Sweep) {
 	gap, wasSound := w.poller.trackGap(ctx, s)
 	if wasSound {
 		return
@@ -59,22 +60,22 @@ func (w *Watcher) followGap(ctx context.Context, s *sweep) {
 
 // trackGap returns the gap that a round ends, if it ends one. wasSound says that neither this round nor the one
 // before had any trouble.
-func (p *poller) trackGap(ctx context.Context, s *sweep) (gap diagnose.WatchGap, wasSound bool) {
+func (p *poller) trackGap(ctx context.Context, s *sweep.Sweep) (gap diagnose.WatchGap, wasSound bool) {
 	t := &p.gaps
 	switch {
-	case s == nil || len(s.answered()) == 0:
+	case s == nil || len(s.Answered()) == 0:
 		t.blind++
-	case len(s.answered()) < len(s.brokers) || slices.ContainsFunc(s.topo.Faults, func(p diagnose.FaultyPartition) bool { return p.Leader < 0 }):
+	case len(s.Answered()) < len(s.Brokers) || slices.ContainsFunc(s.Topology.Faults, func(p diagnose.FaultyPartition) bool { return p.Leader < 0 }):
 		t.partial++
 	case t.blind+t.partial == 0:
-		t.sound = s.at
+		t.sound = s.At
 		return gap, true
 	default:
 		if t.blind > 0 && t.partial <= edgeRounds && t.sound.Sub(t.mended) >= commitSpans*commitSpan {
-			gap = diagnose.WatchGap{From: t.sound, To: s.at, Commits: p.prober.hadCommits(ctx, s.topo, s.at, commitSpan, commitSpans)}
+			gap = diagnose.WatchGap{From: t.sound, To: s.At, Commits: p.prober.hadCommits(ctx, s.Topology, s.At, commitSpan, commitSpans)}
 		}
-		if t.sound, t.blind, t.partial = s.at, 0, 0; !gap.Commits {
-			t.mended = s.at
+		if t.sound, t.blind, t.partial = s.At, 0, 0; !gap.Commits {
+			t.mended = s.At
 		}
 	}
 	return gap, false

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // watchedGroups is what the watcher remembers of the groups. The watcher's lock guards it.
@@ -53,14 +54,14 @@ func newWatchedGroups(cfg *WatcherConfig, o *overrides, bs *watchedBrokers, m *w
 
 // noteSweep takes in a sweep after the brokers have. complete says that every broker listed its groups.
 // It reports whether a group is missing for the first time.
-func (gs *watchedGroups) noteSweep(s *sweep, complete bool, now time.Time) (missesGroup bool) {
-	gs.ends = gs.ends.add(s.ends, now)
+func (gs *watchedGroups) noteSweep(s *sweep.Sweep, complete bool, now time.Time) (missesGroup bool) {
+	gs.ends = gs.ends.add(s.Ends, now)
 
-	ids := slices.AppendSeq(make([]string, 0, len(s.groups)), maps.Keys(s.groups))
+	ids := slices.AppendSeq(make([]string, 0, len(s.Groups)), maps.Keys(s.Groups))
 	slices.Sort(ids)
 	beyond := 0
 	for _, id := range ids {
-		if !gs.applyGroup(s.groups[id]) {
+		if !gs.applyGroup(s.Groups[id]) {
 			beyond++
 		}
 	}

@@ -6,12 +6,13 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
 
-func (gs *watchedGroups) learnHabit(r *groupRing, g *sweptGroup) {
+func (gs *watchedGroups) learnHabit(r *groupRing, g *sweep.Group) {
 	now := r.last()
-	if now == nil || !g.lagReading.OK() {
+	if now == nil || !g.LagReading.OK() {
 		return
 	}
 	l := gs.habits[r.id]
@@ -21,7 +22,7 @@ func (gs *watchedGroups) learnHabit(r *groupRing, g *sweptGroup) {
 	}
 	rebalanced := len(r.snaps) > 1 && now.At.After(l.last.at)
 	l.add(habitSample{
-		at: g.lag.At, committed: g.lag.CommittedTotal, due: g.lag.EndTotal - int64(len(g.commits)),
+		at: g.Lag.At, committed: g.Lag.CommittedTotal, due: g.Lag.EndTotal - int64(len(g.Commits)),
 		hadMembers: len(now.Members) > 0 || rebalanced, rebalanced: rebalanced, planned: !l.IdleSince.IsZero() && gs.overrides.isPlannedSince(r.id, l.IdleSince),
 	}, max(gs.cfg.LagInterval, gs.cfg.Interval))
 	if r.read.IsZero() {

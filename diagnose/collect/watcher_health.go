@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 )
@@ -15,16 +16,16 @@ import (
 // measureHealth judges a group from the watcher's samples, as a diagnosis does from its
 // commits. before is the sample of its lag before this one. It returns nil for a group
 // that has read all that was there then, so that most groups cost nothing.
-func (gs *watchedGroups) measureHealth(r *groupRing, swept *sweptGroup, before ringLag) *diagnose.Health {
-	now := swept.lag.At
+func (gs *watchedGroups) measureHealth(r *groupRing, swept *sweep.Group, before ringLag) *diagnose.Health {
+	now := swept.Lag.At
 	resting := slices.ContainsFunc(r.rests, func(x rest) bool { return x.since().Before(now) })
 	switch last := r.last(); {
 	case gs.overrides.isIgnored(r.id, now):
 		return &diagnose.Health{State: diagnose.Well}
-	case last == nil, swept.lag.Total == 0, len(last.Members) > 0 && !resting && swept.lag.CommittedTotal >= before.end:
+	case last == nil, swept.Lag.Total == 0, len(last.Members) > 0 && !resting && swept.Lag.CommittedTotal >= before.end:
 		return nil
 	}
-	g := gs.assembleGroup(r, swept.commits, now)
+	g := gs.assembleGroup(r, swept.Commits, now)
 	e := diagnose.Evidence{At: now, WindowSeconds: int(defaultWindow.Seconds())}
 	e.Basics.Unread = []diagnose.UnreadGroup{{Group: r.id, LastCommit: r.read}}
 	h := health.Group(&facts.Facts{Evidence: &e}, &g)
@@ -32,7 +33,7 @@ func (gs *watchedGroups) measureHealth(r *groupRing, swept *sweptGroup, before r
 }
 
 // assembleGroup makes a group's evidence of its samples, of which the last has these commits.
-func (gs *watchedGroups) assembleGroup(r *groupRing, commits []committed, now time.Time) diagnose.Group {
+func (gs *watchedGroups) assembleGroup(r *groupRing, commits []sweep.Commit, now time.Time) diagnose.Group {
 	g := diagnose.Group{
 		Reading: r.reading, ID: r.id, Coordinator: r.coordinator, Protocol: r.protocol, ProtocolType: r.protocolType, MaxLagSeconds: int(gs.overrides.groups.match(r.id).MaxLag.Seconds()),
 		Snapshots: r.snapshots(time.Time{}, now), LagReading: r.lagRead, Lag: r.lagPoints(time.Time{}, now),
@@ -41,10 +42,10 @@ func (gs *watchedGroups) assembleGroup(r *groupRing, commits []committed, now ti
 	owners := findOwners(*r.last())
 	for _, c := range commits {
 		p := diagnose.PartitionProgress{
-			TopicPartition: c.TopicPartition, Owner: owners[c.TopicPartition], End: c.end, Committed: c.offset,
+			TopicPartition: c.TopicPartition, Owner: owners[c.TopicPartition], End: c.End, Committed: c.Offset,
 			Still: now, Ends: gs.ends.samples(c.TopicPartition, now), EndsObserved: true,
 		}
-		if since, rests := r.restsSince(c.TopicPartition, c.offset); rests {
+		if since, rests := r.restsSince(c.TopicPartition, c.Offset); rests {
 			p.Still = since
 		}
 		g.Progress.Partitions = append(g.Progress.Partitions, p)

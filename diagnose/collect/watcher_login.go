@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
 )
 
@@ -17,19 +18,19 @@ type loginLog struct {
 }
 
 // noteLogins keeps the brokers at which the login fails, and logs when that begins and ends.
-func (l *loginLog) noteLogins(s *sweep) {
+func (l *loginLog) noteLogins(s *sweep.Sweep) {
 	failed := map[int32]coverage.Reason{}
-	for _, b := range s.brokers {
-		reason := outcome.FindLoginGap(b.listErr)
+	for _, b := range s.Brokers {
+		reason := outcome.FindLoginGap(b.ListErr)
 		if reason != "" {
-			failed[b.id] = reason
+			failed[b.ID] = reason
 		}
 		switch {
-		case reason == l.failed[b.id]:
+		case reason == l.failed[b.ID]:
 		case reason != "":
-			l.log.Error("the login to Kafka failed", "broker", b.id, "reason", reason.Why(), "hint", outcome.FitHint(l.client.Config, b.list.Hint), "error", b.listErr)
-		case b.list.OK():
-			l.log.Info("the login to Kafka works again", "broker", b.id)
+			l.log.Error("the login to Kafka failed", "broker", b.ID, "reason", reason.Why(), "hint", outcome.FitHint(l.client.Config, b.List.Hint), "error", b.ListErr)
+		case b.List.OK():
+			l.log.Info("the login to Kafka works again", "broker", b.ID)
 		}
 	}
 	l.failed = failed

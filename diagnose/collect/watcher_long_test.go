@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -27,17 +28,17 @@ func TestWatcherMemoryInAStorm(t *testing.T) {
 	w.cfg.Now = func() time.Time { return now }
 	before := heapMB()
 	for round := range 70 {
-		s := &sweep{at: now, topo: &cluster.Topology{At: now}, brokers: []brokerSweep{{id: 1, list: outcome.OK("x", now)}}, groups: map[string]*sweptGroup{}}
+		s := &sweep.Sweep{At: now, Topology: &cluster.Topology{At: now}, Brokers: []sweep.Coordinator{{ID: 1, List: outcome.OK("x", now)}}, Groups: map[string]*sweep.Group{}}
 		for i := range 2000 {
-			g := &sweptGroup{listedGroup: listedGroup{id: fmt.Sprintf("group-%d", i), coordinator: 1}, reading: outcome.OK("x", now), lagReading: outcome.OK("x", now)}
-			g.snapshot = diagnose.GroupSnapshot{At: now, Until: now, State: "Stable", Epoch: -1}
+			g := &sweep.Group{Listing: sweep.Listing{ID: fmt.Sprintf("group-%d", i), Coordinator: 1}, Reading: outcome.OK("x", now), LagReading: outcome.OK("x", now)}
+			g.Snapshot = diagnose.GroupSnapshot{At: now, Until: now, State: "Stable", Epoch: -1}
 			for m := range 5 {
-				g.snapshot.Members = append(g.snapshot.Members, diagnose.Member{
+				g.Snapshot.Members = append(g.Snapshot.Members, diagnose.Member{
 					ID: fmt.Sprintf("consumer-group-%d-%d-%08d-0000-0000-000000000000", i, m, round), ClientID: "consumer-1", Host: "/10.1.2.3",
 					Partitions: []diagnose.TopicPartition{kafkatest.TP("topic", int32(m))},
 				})
 			}
-			s.groups[g.id] = g
+			s.Groups[g.ID] = g
 		}
 		w.apply(s)
 		now = now.Add(10 * time.Second)
@@ -77,20 +78,20 @@ func TestWatcherRemembers20000Groups(t *testing.T) {
 	}
 	before := heapMB()
 	for look := range int64(looks) {
-		s := &sweep{at: now, topo: &cluster.Topology{At: now}, brokers: []brokerSweep{{id: 1, list: outcome.OK("x", now)}}, groups: make(map[string]*sweptGroup, groups)}
-		commits := make([]committed, partitions)
+		s := &sweep.Sweep{At: now, Topology: &cluster.Topology{At: now}, Brokers: []sweep.Coordinator{{ID: 1, List: outcome.OK("x", now)}}, Groups: make(map[string]*sweep.Group, groups)}
+		commits := make([]sweep.Commit, partitions)
 		for p := range commits {
-			commits[p] = committed{all[p], 1000 * look, 1000*look + 6}
+			commits[p] = sweep.Commit{TopicPartition: all[p], Offset: 1000 * look, End: 1000*look + 6}
 		}
 		for _, id := range ids {
-			s.groups[id] = &sweptGroup{
-				listedGroup: listedGroup{id: id, coordinator: 1}, reading: outcome.OK("x", now), lagReading: outcome.OK("x", now), commits: commits,
-				lag:      diagnose.LagPoint{At: now, EndTotal: 12*1000*look + 72, CommittedTotal: 12 * 1000 * look, Total: 72},
-				snapshot: diagnose.GroupSnapshot{At: now, Until: now, State: "Stable", Epoch: -1, Members: []diagnose.Member{{ID: id, Partitions: all}}},
+			s.Groups[id] = &sweep.Group{
+				Listing: sweep.Listing{ID: id, Coordinator: 1}, Reading: outcome.OK("x", now), LagReading: outcome.OK("x", now), Commits: commits,
+				Lag:      diagnose.LagPoint{At: now, EndTotal: 12*1000*look + 72, CommittedTotal: 12 * 1000 * look, Total: 72},
+				Snapshot: diagnose.GroupSnapshot{At: now, Until: now, State: "Stable", Epoch: -1, Members: []diagnose.Member{{ID: id, Partitions: all}}},
 			}
 		}
 		if look == looks-1 {
-			s.groups[ids[groups-1]].snapshot.Members = nil
+			s.Groups[ids[groups-1]].Snapshot.Members = nil
 		}
 		w.apply(s)
 		now = now.Add(2 * time.Minute)

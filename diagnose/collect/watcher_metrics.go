@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // watcherMetrics are the watcher's own series. The cluster is a constant label,
@@ -77,16 +79,16 @@ func (m *watcherMetrics) forget(group string) { m.lostTotal.DeleteLabelValues(la
 // client chooses the name of its group.
 func label(s string) string { return strings.ToValidUTF8(s, "\uFFFD") }
 
-func (m *watcherMetrics) swept(s *sweep, err error, took time.Duration) {
+func (m *watcherMetrics) swept(s *sweep.Sweep, err error, took time.Duration) {
 	m.duration.Observe(took.Seconds())
 	if err != nil {
 		m.sweeps.WithLabelValues("failed").Inc()
 		return
 	}
-	m.requests.Set(float64(s.requests))
+	m.requests.Set(float64(s.Requests))
 	result := "ok"
-	for _, b := range s.brokers {
-		if !b.list.OK() {
+	for _, b := range s.Brokers {
+		if !b.List.OK() {
 			result = "partial"
 		}
 	}

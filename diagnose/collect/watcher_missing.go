@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
@@ -14,14 +15,14 @@ const undecidedFor = 24 * time.Hour
 
 // listExpected lists the groups that a round has to find. Those that are already known not to be listed wait for one
 // that reads the lag.
-func (w *Watcher) listExpected(readsLag bool) []listedGroup {
+func (w *Watcher) listExpected(readsLag bool) []sweep.Listing {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.groups.listExpected(readsLag)
 }
 
-func (gs *watchedGroups) listExpected(readsLag bool) []listedGroup {
-	out := make([]listedGroup, 0, len(gs.rings))
+func (gs *watchedGroups) listExpected(readsLag bool) []sweep.Listing {
+	out := make([]sweep.Listing, 0, len(gs.rings))
 	for _, r := range gs.rings {
 		if r.isExpected(readsLag) {
 			out = append(out, r.listing())
@@ -34,12 +35,12 @@ func (r *groupRing) isExpected(readsLag bool) bool {
 	return r.missed < goneAfter && (readsLag || !r.unlisted && r.undecided.Status == "")
 }
 
-func (r *groupRing) listing() listedGroup {
-	return listedGroup{id: r.id, protocol: cmp.Or(r.protocol, "classic"), protocolType: r.protocolType}
+func (r *groupRing) listing() sweep.Listing {
+	return sweep.Listing{ID: r.id, Protocol: cmp.Or(r.protocol, sweep.ProtocolClassic), ProtocolType: r.protocolType}
 }
 
 // recallListing is a group as it was last listed. One that never was is taken for a classic consumer group.
-func (w *Watcher) recallListing(id string) listedGroup {
+func (w *Watcher) recallListing(id string) sweep.Listing {
 	if w != nil {
 		w.mu.Lock()
 		defer w.mu.Unlock()
@@ -47,7 +48,7 @@ func (w *Watcher) recallListing(id string) listedGroup {
 			return r.listing()
 		}
 	}
-	return listedGroup{id: id, protocol: "classic", protocolType: "consumer"}
+	return sweep.Listing{ID: id, Protocol: sweep.ProtocolClassic, ProtocolType: "consumer"}
 }
 
 // listsGroup reports whether the last round found a group in a broker's list, on the cluster that topo shows.
@@ -71,16 +72,16 @@ func (gs *watchedGroups) isListed(id string, topo *cluster.Topology) bool {
 
 // noteMissing finds the groups that were deleted, in a sweep that all brokers answered. It reports whether
 // one is missing for the first time.
-func (gs *watchedGroups) noteMissing(s *sweep, now time.Time) (missesNewOne bool) {
+func (gs *watchedGroups) noteMissing(s *sweep.Sweep, now time.Time) (missesNewOne bool) {
 	for id, r := range gs.rings {
-		if s.groups[id] != nil || !r.isExpected(s.ends != nil) {
+		if s.Groups[id] != nil || !r.isExpected(s.Ends != nil) {
 			continue
 		}
 		if r.missed == 0 {
 			r.missedAt = now
 			missesNewOne = true
 		}
-		if r.undecided = s.undecided[id]; r.undecided.Status != "" && now.Sub(r.missedAt) < undecidedFor {
+		if r.undecided = s.Undecided[id]; r.undecided.Status != "" && now.Sub(r.missedAt) < undecidedFor {
 			r.missed = 1
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // Once the brokers are back, nothing shows which groups they had cut off. So the watcher notes that while it lasts.
@@ -24,17 +25,17 @@ type outageLog struct {
 }
 
 // followOutages takes in a round, whose sweep is nil if it got no metadata.
-func (w *Watcher) followOutages(s *sweep, at time.Time) {
+func (w *Watcher) followOutages(s *sweep.Sweep, at time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.brokers.followOutages(s, w.groups.rings, at)
 }
 
-func (bs *watchedBrokers) followOutages(s *sweep, rings map[string]*groupRing, at time.Time) {
+func (bs *watchedBrokers) followOutages(s *sweep.Sweep, rings map[string]*groupRing, at time.Time) {
 	log := &bs.outages
 	leaderless := map[diagnose.TopicPartition]int32{}
 	if s != nil {
-		for _, p := range s.topo.Faults {
+		for _, p := range s.Topology.Faults {
 			if p.Leader < 0 && len(p.Replicas) > 0 {
 				leaderless[p.TopicPartition] = slices.Concat(p.InSync, p.Replicas)[0]
 			}
@@ -62,15 +63,15 @@ func (bs *watchedBrokers) followOutages(s *sweep, rings map[string]*groupRing, a
 }
 
 // findOutage returns what a group with members was without in a round.
-func (bs *watchedBrokers) findOutage(s *sweep, r *groupRing, leaderless map[diagnose.TopicPartition]int32) (o diagnose.GroupOutage, isOut bool) {
+func (bs *watchedBrokers) findOutage(s *sweep.Sweep, r *groupRing, leaderless map[diagnose.TopicPartition]int32) (o diagnose.GroupOutage, isOut bool) {
 	if !r.hasMembers() {
 		return o, false
 	}
-	if s == nil || len(bs.failed) == len(s.brokers) {
+	if s == nil || len(bs.failed) == len(s.Brokers) {
 		return diagnose.GroupOutage{Of: diagnose.OutageOfCluster, Broker: r.coordinator}, true
 	}
 	status := bs.failed[r.coordinator].Status
-	partition, _, isLed := cluster.FindOffsetsPartition(s.topo, r.id)
+	partition, _, isLed := cluster.FindOffsetsPartition(s.Topology, r.id)
 	if status == diagnose.StatusUnreachable || status == diagnose.StatusTimeout || partition >= 0 && !isLed {
 		return diagnose.GroupOutage{Of: diagnose.OutageOfCoordinator, Broker: r.coordinator}, true
 	}

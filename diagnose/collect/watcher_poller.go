@@ -8,12 +8,13 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // poller decides what each round reads, and reads it. It knows nothing of what the rounds have found.
 type poller struct {
 	cfg     *WatcherConfig
-	sweeper *sweeper
+	sweeper *sweep.Sweeper
 	prober  *prober
 
 	// topo is that of the last sweep. staleTopo says that the next one has to read it anew.
@@ -61,18 +62,18 @@ func (p *poller) hasRebalanced(group string) bool {
 }
 
 // readGroups does a round's sweep. Between two full ones it keeps the topology, unless that is in doubt.
-func (p *poller) readGroups(ctx context.Context, r round, want sweepWant, brokersChanged bool) (s *sweep, err error) {
+func (p *poller) readGroups(ctx context.Context, r round, want sweep.Want, brokersChanged bool) (s *sweep.Sweep, err error) {
 	if (r.full || r.lag) && p.topo.IsLarge() {
-		want.atOnce = largeAtOnce
+		want.AtOnce = sweep.LargeAtOnce
 	}
 
 	if r.between && !p.staleTopo && !brokersChanged {
-		s = p.sweeper.sweepGroups(ctx, p.topo, want, p.cfg.Now)
-	} else if s, err = p.sweeper.sweepAll(ctx, p.topo, want, p.cfg.Now); err != nil {
+		s = p.sweeper.SweepGroups(ctx, p.topo, want, p.cfg.Now)
+	} else if s, err = p.sweeper.SweepAll(ctx, p.topo, want, p.cfg.Now); err != nil {
 		return nil, err
 	}
 
-	p.topo = s.topo
+	p.topo = s.Topology
 	if r.full {
 		p.lastFull = r.at
 	}
@@ -83,24 +84,24 @@ func (p *poller) readGroups(ctx context.Context, r round, want sweepWant, broker
 }
 
 // areBasicsDue reports whether a sweep has a topology that is new enough, or has other brokers.
-func (p *poller) areBasicsDue(s *sweep) bool {
-	return s.topo.At.Sub(p.basicsAt) >= p.cfg.FullInterval/2 || !slices.Equal(s.topo.BrokerIDs(), p.basicsOf)
+func (p *poller) areBasicsDue(s *sweep.Sweep) bool {
+	return s.Topology.At.Sub(p.basicsAt) >= p.cfg.FullInterval/2 || !slices.Equal(s.Topology.BrokerIDs(), p.basicsOf)
 }
 
 // readBasics takes one request to the controllers, and one to each broker when it is time for the disks.
-func (p *poller) readBasics(ctx context.Context, s *sweep) (watchedBasics, []diagnose.Disk) {
-	p.basicsAt = s.topo.At
-	p.basicsOf = s.topo.BrokerIDs()
+func (p *poller) readBasics(ctx context.Context, s *sweep.Sweep) (watchedBasics, []diagnose.Disk) {
+	p.basicsAt = s.Topology.At
+	p.basicsOf = s.Topology.BrokerIDs()
 
 	found := watchedBasics{asked: true, reachable: true}
-	found.partitions = p.prober.readPartitions(ctx, s.topo, p.cfg.Now)
+	found.partitions = p.prober.readPartitions(ctx, s.Topology, p.cfg.Now)
 
 	q := noQuorum(outcome.Skipped("no broker answered"))
 	if kraft, known := p.prober.detectKRaft(ctx, s, p.cfg.Now); known {
-		q = p.prober.readControllers(ctx, s.topo, kraft, p.cfg.Now)
+		q = p.prober.readControllers(ctx, s.Topology, kraft, p.cfg.Now)
 	}
-	found.controllers = q.unless(s.silentBrokers())
-	for _, b := range absentBrokers(s.topo, q, s.silentBrokers()) {
+	found.controllers = q.unless(s.SilentBrokers())
+	for _, b := range absentBrokers(s.Topology, q, s.SilentBrokers()) {
 		found.absent = append(found.absent, b.ID)
 	}
 
@@ -109,5 +110,5 @@ func (p *poller) readBasics(ctx context.Context, s *sweep) (watchedBasics, []dia
 		return found, nil
 	}
 	p.lastDisks = now
-	return found, p.prober.readDisks(ctx, s.answered(), p.cfg.Now).list
+	return found, p.prober.readDisks(ctx, s.Answered(), p.cfg.Now).list
 }

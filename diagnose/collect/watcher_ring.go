@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
 
@@ -245,7 +246,7 @@ type steadiness struct {
 	broke   bool
 	untilMS int64
 	// commits are those of the last sample, kept only while that shows it stopped. A pointer keeps all other groups small.
-	commits *[]committed
+	commits *[]sweep.Commit
 }
 
 // arrival is when the record at a committed offset arrived.

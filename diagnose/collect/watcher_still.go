@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // rest is an offset that has not changed while records waited. The watcher keeps one for
@@ -19,10 +20,10 @@ func (x rest) since() time.Time { return time.UnixMilli(x.sinceMS).UTC() }
 
 // addRests takes the commits of a sample, sorted. A partition without waiting records starts
 // anew.
-func (r *groupRing) addRests(commits []committed, at time.Time) {
+func (r *groupRing) addRests(commits []sweep.Commit, at time.Time) {
 	behind := 0
 	for _, c := range commits {
-		if c.end > c.offset {
+		if c.End > c.Offset {
 			behind++
 		}
 	}
@@ -33,13 +34,13 @@ func (r *groupRing) addRests(commits []committed, at time.Time) {
 	}
 	r.rests = make([]rest, 0, behind)
 	for _, c := range commits {
-		if c.end <= c.offset {
+		if c.End <= c.Offset {
 			continue
 		}
 		for len(was) > 0 && cluster.ComparePartitions(was[0].TopicPartition, c.TopicPartition) < 0 {
 			was = was[1:]
 		}
-		x := rest{c.TopicPartition, c.offset, at.UnixMilli()}
+		x := rest{c.TopicPartition, c.Offset, at.UnixMilli()}
 		if len(was) > 0 && was[0].TopicPartition == x.TopicPartition && was[0].offset == x.offset {
 			x.sinceMS = was[0].sinceMS
 		}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
@@ -19,27 +20,27 @@ const (
 )
 
 // noteSteadiness follows measureHealth.
-func (r *groupRing) noteSteadiness(g *sweptGroup, before ringLag, interval time.Duration) {
-	s, now := &r.steady, g.lag.At
-	waits := func(c committed) bool {
-		since, rests := r.restsSince(c.TopicPartition, c.offset)
-		return rests && since.Before(now) && c.end-c.offset > idleLag
+func (r *groupRing) noteSteadiness(g *sweep.Group, before ringLag, interval time.Duration) {
+	s, now := &r.steady, g.Lag.At
+	waits := func(c sweep.Commit) bool {
+		since, rests := r.restsSince(c.TopicPartition, c.Offset)
+		return rests && since.Before(now) && c.End-c.Offset > idleLag
 	}
-	moved := r.hasMembers() && before.atMS != 0 && g.lag.CommittedTotal > before.committed
+	moved := r.hasMembers() && before.atMS != 0 && g.Lag.CommittedTotal > before.committed
 	switch {
-	case !moved || r.health != nil && slices.ContainsFunc(g.commits, waits):
+	case !moved || r.health != nil && slices.ContainsFunc(g.Commits, waits):
 		s.run = 0
 	case s.run+1 < steadySamples:
 		s.run++
 	default:
 		s.untilMS = now.UnixMilli()
 	}
-	if len(g.commits) == 0 || r.health == nil || r.health.Urgency != diagnose.ActNow {
+	if len(g.Commits) == 0 || r.health == nil || r.health.Urgency != diagnose.ActNow {
 		s.commits, s.broke = nil, false
 		return
 	}
 	// Its last commit falls between the last steady sample and the next. A partition that had no lag rests from the one after.
-	s.commits, s.broke = new(g.commits), s.broke || r.health.Signs[0].Since.Sub(time.UnixMilli(s.untilMS)) <= interval*5/2
+	s.commits, s.broke = new(g.Commits), s.broke || r.health.Signs[0].Since.Sub(time.UnixMilli(s.untilMS)) <= interval*5/2
 }
 
 // showsStopped reports whether fresh samples prove that nobody reads a group's records.
@@ -121,7 +122,7 @@ func (w *Watcher) recallIf(id string, shows func(*groupRing, time.Time) bool) (_
 }
 
 func (gs *watchedGroups) recallLastSample(r *groupRing) recalled {
-	var commits []committed
+	var commits []sweep.Commit
 	if r.steady.commits != nil {
 		commits = *r.steady.commits
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
@@ -124,7 +125,7 @@ func (r *groupRing) isLate() bool {
 func (r *groupRing) hasJustLostMember(now time.Time) bool { return now.Sub(r.upset) < suspectFor }
 
 // noteUnowned looks for partitions that the samples of lag leave out, as no commit names them, and that no member holds either.
-func (r *groupRing) noteUnowned(g *sweptGroup, topo *cluster.Topology) {
+func (r *groupRing) noteUnowned(g *sweep.Group, topo *cluster.Topology) {
 	if r.last() == nil || groupstate.Of(*r.last()) != groupstate.Stable {
 		return
 	}
@@ -134,7 +135,7 @@ func (r *groupRing) noteUnowned(g *sweptGroup, topo *cluster.Topology) {
 			known[p.Topic] = append(known[p.Topic], p.Partition)
 		}
 	}
-	for _, c := range g.commits {
+	for _, c := range g.Commits {
 		if held := known[c.Topic]; held != nil {
 			known[c.Topic] = append(held, c.Partition)
 		}
@@ -147,7 +148,7 @@ func (r *groupRing) noteUnowned(g *sweptGroup, topo *cluster.Topology) {
 		}
 	}
 	if count = min(count, math.MaxUint16); count > int(r.unowned) {
-		r.unownedAt = int32(g.lag.At.Unix() / 60) //nolint:gosec // it lasts for 4,000 years
+		r.unownedAt = int32(g.Lag.At.Unix() / 60) //nolint:gosec // it lasts for 4,000 years
 	}
 	r.unowned = uint16(count) //nolint:gosec // it was just bounded
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // watch starts a watcher that ends with the test.
@@ -206,11 +207,11 @@ func TestWatcherSeesAGroupVanish(t *testing.T) {
 	now := time.Unix(1000, 0).UTC()
 	w.cfg.Now = func() time.Time { return now }
 	look := func(listed bool) {
-		s := &sweep{at: now, topo: &cluster.Topology{At: now}, brokers: []brokerSweep{{id: 1, list: outcome.OK("x", now)}}, groups: map[string]*sweptGroup{}}
+		s := &sweep.Sweep{At: now, Topology: &cluster.Topology{At: now}, Brokers: []sweep.Coordinator{{ID: 1, List: outcome.OK("x", now)}}, Groups: map[string]*sweep.Group{}}
 		if listed {
-			g := &sweptGroup{listedGroup: listedGroup{id: "g", coordinator: 1}, reading: outcome.OK("x", now)}
-			g.snapshot = diagnose.GroupSnapshot{At: now, Until: now, State: "Stable", Epoch: -1, Members: []diagnose.Member{{ID: "m"}}}
-			s.groups["g"] = g
+			g := &sweep.Group{Listing: sweep.Listing{ID: "g", Coordinator: 1}, Reading: outcome.OK("x", now)}
+			g.Snapshot = diagnose.GroupSnapshot{At: now, Until: now, State: "Stable", Epoch: -1, Members: []diagnose.Member{{ID: "m"}}}
+			s.Groups["g"] = g
 		}
 		w.apply(s)
 		now = now.Add(10 * time.Second)
@@ -320,9 +321,9 @@ func TestWatcherLogsItsLimitOnce(t *testing.T) {
 	now := time.Unix(1000, 0).UTC()
 	w.cfg.Now = func() time.Time { return now }
 	for _, groups := range [][]string{{"a"}, {"a", "b"}, {"a", "b", "c"}, {"a", "b"}, {"a"}, {"a"}} {
-		s := &sweep{at: now, brokers: []brokerSweep{{id: 1, list: outcome.OK("x", now)}}, groups: map[string]*sweptGroup{}, topo: &cluster.Topology{}}
+		s := &sweep.Sweep{At: now, Brokers: []sweep.Coordinator{{ID: 1, List: outcome.OK("x", now)}}, Groups: map[string]*sweep.Group{}, Topology: &cluster.Topology{}}
 		for _, id := range groups {
-			s.groups[id] = &sweptGroup{listedGroup: listedGroup{id: id}, reading: outcome.OK("x", now), lagReading: outcome.Skipped("")}
+			s.Groups[id] = &sweep.Group{Listing: sweep.Listing{ID: id}, Reading: outcome.OK("x", now), LagReading: outcome.Skipped("")}
 		}
 		w.apply(s)
 		now = now.Add(10 * time.Second)
@@ -386,13 +387,13 @@ func TestWatcherCountsPartitions(t *testing.T) {
 	w.cfg.Now = func() time.Time { return now }
 	before := heapMB()
 	for look := range int32(60) {
-		g := &sweptGroup{listedGroup: listedGroup{id: "g", coordinator: 1}, reading: outcome.OK("x", now), lagReading: outcome.Skipped("")}
+		g := &sweep.Group{Listing: sweep.Listing{ID: "g", Coordinator: 1}, Reading: outcome.OK("x", now), LagReading: outcome.Skipped("")}
 		ps := make([]diagnose.TopicPartition, 50_000)
 		for i := range ps {
 			ps[i] = kafkatest.TP("t", int32(i)+look)
 		}
-		g.snapshot = diagnose.GroupSnapshot{At: now, Until: now, State: "Stable", Epoch: -1, Members: []diagnose.Member{{ID: "m", Partitions: ps}}}
-		w.apply(&sweep{at: now, brokers: []brokerSweep{{id: 1, list: outcome.OK("x", now)}}, groups: map[string]*sweptGroup{"g": g}, topo: &cluster.Topology{}})
+		g.Snapshot = diagnose.GroupSnapshot{At: now, Until: now, State: "Stable", Epoch: -1, Members: []diagnose.Member{{ID: "m", Partitions: ps}}}
+		w.apply(&sweep.Sweep{At: now, Brokers: []sweep.Coordinator{{ID: 1, List: outcome.OK("x", now)}}, Groups: map[string]*sweep.Group{"g": g}, Topology: &cluster.Topology{}})
 		now = now.Add(10 * time.Second)
 	}
 	if held := heapMB() - before; held > 24 {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // A group's lag in seconds is the age of its oldest uncommitted record. The samples of end offsets tell when that arrived,
@@ -27,8 +28,8 @@ type crossing struct {
 }
 
 // findCrossing interpolates between two samples. Before the oldest, it extrapolates by their mean rate.
-func (h endHistory) findCrossing(c committed, target int64, now time.Time) crossing {
-	end, atMS := c.end, now.UnixMilli()
+func (h endHistory) findCrossing(c sweep.Commit, target int64, now time.Time) crossing {
+	end, atMS := c.End, now.UnixMilli()
 	goBack := func(records, spanMS int64) int64 {
 		return int64(max(undated, float64(atMS)-(float64(end-target)+0.5)*float64(spanMS)/float64(records)))
 	}
@@ -45,46 +46,46 @@ func (h endHistory) findCrossing(c committed, target int64, now time.Time) cross
 		}
 		end, atMS = earlier, s.at.UnixMilli()
 	}
-	if end == c.end {
+	if end == c.End {
 		return crossing{undated, -1}
 	}
-	return crossing{goBack(c.end-end, now.UnixMilli()-atMS), -1}
+	return crossing{goBack(c.End-end, now.UnixMilli()-atMS), -1}
 }
 
 // dateArrival returns when the oldest waiting record of a partition arrived. The first offset may be a transaction's
 // marker, which many consumers never commit: it counts only if the log was seen to end right before it.
-func (h endHistory) dateArrival(c committed, now time.Time) (atMS int64) {
-	switch first := h.findCrossing(c, c.offset+1, now); {
-	case first.before == c.offset:
+func (h endHistory) dateArrival(c sweep.Commit, now time.Time) (atMS int64) {
+	switch first := h.findCrossing(c, c.Offset+1, now); {
+	case first.before == c.Offset:
 		return first.atMS
-	case c.end == c.offset+1:
+	case c.End == c.Offset+1:
 		return onlyMarker
 	}
-	return h.findCrossing(c, c.offset+2, now).atMS
+	return h.findCrossing(c, c.Offset+2, now).atMS
 }
 
 // noteTimeLag takes the commits of a sample that has all their ends.
-func (r *groupRing) noteTimeLag(commits []committed, ends endHistory, now time.Time) {
+func (r *groupRing) noteTimeLag(commits []sweep.Commit, ends endHistory, now time.Time) {
 	earlier, oldestMS := r.arrivals, now.UnixMilli()
 	r.arrivals = nil
 	for _, c := range commits {
-		if c.end <= c.offset {
+		if c.End <= c.Offset {
 			continue
 		}
 		atMS := ends.dateArrival(c, now)
 		switch was, known := earlier[c.TopicPartition]; {
-		case known && was.offset == c.offset:
+		case known && was.offset == c.Offset:
 			atMS = was.atMS
 		case atMS == onlyMarker:
 			continue
-		case was.offset < c.offset: // no record is older than one before it
+		case was.offset < c.Offset: // no record is older than one before it
 			atMS = max(atMS, was.atMS)
 		}
 		if oldestMS = min(oldestMS, atMS); atMS != undated && now.Sub(time.UnixMilli(atMS)) > keepArrivalAfter {
 			if r.arrivals == nil {
 				r.arrivals = map[diagnose.TopicPartition]arrival{}
 			}
-			r.arrivals[c.TopicPartition] = arrival{c.offset, atMS}
+			r.arrivals[c.TopicPartition] = arrival{c.Offset, atMS}
 		}
 	}
 	if r.timeLag = -1; oldestMS != undated {
@@ -96,7 +97,7 @@ func (r *groupRing) noteTimeLag(commits []committed, ends endHistory, now time.T
 func (gs *watchedGroups) measureTimeLag(r *groupRing, now time.Time) (seconds float64, known bool) {
 	last := r.lag.last
 	isStale := now.Sub(last.at()) > gapFactor*max(gs.cfg.LagInterval, gs.cfg.Interval)
-	hasOnlySum := last.total() > 0 && r.protocol == protocolShare
+	hasOnlySum := last.total() > 0 && r.protocol == sweep.ProtocolShare
 	if !r.lagRead.OK() || isStale || hasOnlySum || gs.findSampleGap(r) != "" || gs.overrides.isIgnored(r.id, now) {
 		return 0, false
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 func TestTimeLag(t *testing.T) {
@@ -39,7 +40,7 @@ func TestTimeLag(t *testing.T) {
 		for m := range c.minutes + 1 {
 			now = now.Add(time.Minute)
 			offset, end := c.at(m)
-			commits := []committed{{tp, offset, end}}
+			commits := []sweep.Commit{{TopicPartition: tp, Offset: offset, End: end}}
 			ends = ends.add(map[diagnose.TopicPartition]int64{tp: end}, now)
 			r.noteTimeLag(commits, ends, now)
 		}
@@ -68,7 +69,7 @@ func TestTimeLagSeriesAreKnownAndBounded(t *testing.T) {
 	add("undated").timeLag = -1
 	add("partial").lagRead.Status = diagnose.StatusPartial
 	add("stale").lag.last.atMS -= time.Hour.Milliseconds()
-	add("share").protocol = protocolShare
+	add("share").protocol = sweep.ProtocolShare
 	add("silent coordinator").coordinator = 7
 	add("deleted").missed = goneAfter
 	want(0)

@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/topicwatch"
 )
@@ -57,12 +58,12 @@ func (t *watchedTopics) observe(at time.Time, asked []diagnose.TopicPartition, e
 }
 
 // noteEnds takes in a sweep that has read the lag.
-func (w *Watcher) noteEnds(s *sweep) {
-	if s.ends == nil {
+func (w *Watcher) noteEnds(s *sweep.Sweep) {
+	if s.Ends == nil {
 		return
 	}
 	w.noteCommittedTopics(s)
-	if w.topics.observe(s.endsAt, s.endsAsked, s.ends); !w.cfg.WatchTopics {
+	if w.topics.observe(s.EndsAt, s.EndsAsked, s.Ends); !w.cfg.WatchTopics {
 		return
 	}
 	select {
@@ -71,22 +72,22 @@ func (w *Watcher) noteEnds(s *sweep) {
 	}
 }
 
-func (w *Watcher) noteCommittedTopics(s *sweep) {
+func (w *Watcher) noteCommittedTopics(s *sweep.Sweep) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.groups.noteCommittedTopics(s)
 }
 
-func (gs *watchedGroups) noteCommittedTopics(s *sweep) {
+func (gs *watchedGroups) noteCommittedTopics(s *sweep.Sweep) {
 	committed := map[string][]string{}
 	for id, r := range gs.rings {
-		if !r.readsWithoutJoining(s.endsAt) {
+		if !r.readsWithoutJoining(s.EndsAt) {
 			continue
 		}
 		committed[id] = gs.committedTopics[id]
-		if g := s.groups[id]; g != nil && len(g.commits) > 0 {
+		if g := s.Groups[id]; g != nil && len(g.Commits) > 0 {
 			topics := map[string]bool{}
-			for _, c := range g.commits {
+			for _, c := range g.Commits {
 				topics[c.Topic] = true
 			}
 			committed[id] = slices.Collect(maps.Keys(topics))

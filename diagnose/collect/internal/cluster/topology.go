@@ -170,3 +170,18 @@ const LargePartitions = 20_000
 func (t *Topology) IsLarge() bool { return t != nil && t.PartitionCount >= LargePartitions }
 
 func IsRedpanda(clusterID string) bool { return strings.HasPrefix(clusterID, "redpanda.") }
+
+// SubtractBrokers returns the ids of a that are not in b.
+func SubtractBrokers(a, b []int32) []int32 {
+	have := map[int32]bool{}
+	for _, id := range b {
+		have[id] = true
+	}
+	var out []int32
+	for _, id := range a {
+		if !have[id] {
+			out = append(out, id)
+		}
+	}
+	return out
+}

@@ -1,4 +1,4 @@
-package collect
+package sweep
 
 import "time"
 
@@ -6,7 +6,7 @@ import "time"
 // together would all run out of time together, in every round. So they go one part after the other, and the round may take longer.
 
 const (
-	largeAtOnce = 8
+	LargeAtOnce = 8
 	// brokerTurn is how long a broker may keep others waiting. A silent one costs no CPU.
 	brokerTurn = time.Second
 )

@@ -1,4 +1,4 @@
-package collect
+package sweep
 
 import (
 	"context"
@@ -40,16 +40,19 @@ func TestSilentBrokersKeepNoOtherFromItsTurn(t *testing.T) {
 			broker := netip.MustParseAddrPort(address).Port() - 9091
 			return mutedConn{conn, func() bool { return muted.Load() && broker <= brokers-answering }}, err
 		}
-		_, w := watchScripted(t, KafkaOptions{Dialer: dial}, kafka.Run)
-		topo := w.topology()
+		sw := NewSweeper(kafkatest.DialScripted(t, dial))
+		first, err := sw.SweepAll(t.Context(), nil, Want{}, time.Now) // it opens the connections
+		if err != nil {
+			t.Fatal(err)
+		}
 		muted.Store(true)
-		ctx, cancel := context.WithTimeout(t.Context(), w.poller.limitRound())
+		ctx, cancel := context.WithTimeout(t.Context(), 25*time.Second)
 		defer cancel()
-		s := w.k.sweeper.collectBrokers(ctx, topo.BrokerIDs(), sweepWant{atOnce: largeAtOnce}, time.Now, nil)
-		if silent := slices.Sorted(maps.Keys(s.silentBrokers())); len(silent) != brokers-answering || slices.Max(silent) != brokers-answering {
+		s := sw.collectBrokers(ctx, first.Topology.BrokerIDs(), Want{AtOnce: LargeAtOnce}, time.Now, nil)
+		if silent := slices.Sorted(maps.Keys(s.SilentBrokers())); len(silent) != brokers-answering || slices.Max(silent) != brokers-answering {
 			t.Errorf("silent: %v, want the first %d", silent, brokers-answering)
 		}
-		if took := time.Since(s.at); took < 4*brokerTurn || took > 10*time.Second {
+		if took := time.Since(s.At); took < 4*brokerTurn || took > 10*time.Second {
 			t.Errorf("five turns and a timeout took %v", took)
 		}
 	})

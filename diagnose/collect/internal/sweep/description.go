@@ -1,4 +1,4 @@
-package collect
+package sweep
 
 import (
 	"errors"
@@ -51,119 +51,119 @@ type topicPartitions struct {
 	partitions []int32
 }
 
-// maxUnseen is how many partitions of topics that the bot may not see are kept of a group.
-const maxUnseen = 2000
+// MaxUnseen is how many partitions of topics that the bot may not see are kept of a group.
+const MaxUnseen = 2000
 
 // notClassic ends the message with which Kafka 4 refuses to describe a group of the new protocol the classic way.
 // The error code is that of a missing group.
 const notClassic = "is not a classic group."
 
-func (g *sweptGroup) takeDescription(d description, topo *cluster.Topology, at time.Time) {
+func (g *Group) takeDescription(d description, topo *cluster.Topology, at time.Time) {
 	switch d.protocol {
-	case protocolConsumer:
+	case ProtocolConsumer:
 		g.takeConsumerDescription(d, at)
-	case protocolShare:
+	case ProtocolShare:
 		g.takeShareDescription(d, at)
-	case protocolStreams:
+	case ProtocolStreams:
 		g.takeStreamsDescription(d, at)
 	default:
 		g.takeClassicDescription(d, topo, at)
 	}
 }
 
-func (g *sweptGroup) takeClassicDescription(d description, topo *cluster.Topology, at time.Time) {
+func (g *Group) takeClassicDescription(d description, topo *cluster.Topology, at time.Time) {
 	partial := func(why string) diagnose.Reading {
-		return diagnose.Reading{Status: diagnose.StatusPartial, AsOf: at, Source: srcDescribe, Error: why}
+		return diagnose.Reading{Status: diagnose.StatusPartial, AsOf: at, Source: SrcDescribe, Error: why}
 	}
 
 	switch {
 	case d.err != nil && strings.HasSuffix(d.message, notClassic):
-		g.reading = partial("listed as a classic group, but it is of the new protocol by now; it is asked again next time")
+		g.Reading = partial("listed as a classic group, but it is of the new protocol by now; it is asked again next time")
 		return
 	case d.err != nil:
-		g.reading = g.goneOr(d.err, at)
+		g.Reading = g.goneOr(d.err, at)
 		return
-	case groupstate.State(d.state) == groupstate.Dead && g.protocol == "":
+	case groupstate.State(d.state) == groupstate.Dead && g.Protocol == "":
 		// Brokers before 3.8 list KIP-848 groups (early access) without their type and describe them as dead.
-		g.reading = partial("listed, but described as dead: deleted just now, or a group of the new protocol")
+		g.Reading = partial("listed, but described as dead: deleted just now, or a group of the new protocol")
 		return
 	}
 
-	g.reading = outcome.OK(srcDescribe, at)
-	g.protocol = protocolClassic
+	g.Reading = outcome.OK(SrcDescribe, at)
+	g.Protocol = ProtocolClassic
 	if d.protocolType != "" {
-		g.protocolType = d.protocolType
+		g.ProtocolType = d.protocolType
 	}
 
 	// A client writes the assignment and no broker checks it. So keep the cluster's partitions, and a few more.
-	g.takeMembers(d, topo.PartitionCount+maxUnseen, at)
+	g.takeMembers(d, topo.PartitionCount+MaxUnseen, at)
 }
 
-func (g *sweptGroup) takeConsumerDescription(d description, at time.Time) {
+func (g *Group) takeConsumerDescription(d description, at time.Time) {
 	if d.err == nil {
-		g.reading = outcome.OK(srcConsumer, at)
+		g.Reading = outcome.OK(srcConsumer, at)
 		g.takeMembers(d, math.MaxInt, at)
 		return
 	}
 
-	g.reading = g.goneOr(d.err, at)
+	g.Reading = g.goneOr(d.err, at)
 	switch {
 	case errors.Is(d.err, kerr.TopicAuthorizationFailed):
 		// The broker refuses the whole group when one of its topics may not be described, and does not say which.
-		g.reading.Hint = outcome.AdviseACL("Describe on every topic that the group subscribes to")
+		g.Reading.Hint = outcome.AdviseACL("Describe on every topic that the group subscribes to")
 	case errors.Is(d.err, kerr.UnsupportedVersion):
 		// Measured on 3.9.2, where the new protocol is a preview.
-		g.reading.Error = "this broker lists groups of the new protocol (KIP-848) and cannot describe them"
-		g.reading.Hint = "the group's records in " + cluster.OffsetsTopic + " and the watcher's memory are what is left; Kafka 4.0 can"
+		g.Reading.Error = "this broker lists groups of the new protocol (KIP-848) and cannot describe them"
+		g.Reading.Hint = "the group's records in " + cluster.OffsetsTopic + " and the watcher's memory are what is left; Kafka 4.0 can"
 	}
 }
 
-func (g *sweptGroup) takeShareDescription(d description, at time.Time) {
+func (g *Group) takeShareDescription(d description, at time.Time) {
 	if d.err != nil {
-		g.reading = g.goneOr(d.err, at)
+		g.Reading = g.goneOr(d.err, at)
 		return
 	}
 
-	g.reading = outcome.OK(srcShare, at)
+	g.Reading = outcome.OK(srcShare, at)
 	g.takeMembers(d, math.MaxInt, at)
 }
 
-func (g *sweptGroup) takeStreamsDescription(d description, at time.Time) {
+func (g *Group) takeStreamsDescription(d description, at time.Time) {
 	if d.err != nil {
-		g.reading = g.goneOr(d.err, at)
+		g.Reading = g.goneOr(d.err, at)
 		if errors.Is(d.err, kerr.TopicAuthorizationFailed) {
-			g.reading.Hint = outcome.AdviseACL("Describe on every topic of the application")
+			g.Reading.Hint = outcome.AdviseACL("Describe on every topic of the application")
 		}
 		return
 	}
 
-	g.reading = outcome.OK(srcStreams, at)
-	g.streams = d.streams
+	g.Reading = outcome.OK(srcStreams, at)
+	g.Streams = d.streams
 	g.takeMembers(d, math.MaxInt, at)
 }
 
 // takeMembers makes the snapshot. Assigned partitions beyond mostPartitions are only counted, as hidden.
-func (g *sweptGroup) takeMembers(d description, mostPartitions int, at time.Time) {
-	g.state = groupstate.State(d.state)
-	g.snapshot = diagnose.GroupSnapshot{At: at, Until: at, State: d.state, Assignor: d.assignor, Epoch: d.epoch}
+func (g *Group) takeMembers(d description, mostPartitions int, at time.Time) {
+	g.State = groupstate.State(d.state)
+	g.Snapshot = diagnose.GroupSnapshot{At: at, Until: at, State: d.state, Assignor: d.assignor, Epoch: d.epoch}
 
 	for _, described := range d.members {
 		partitions, dropped := listAssigned(described.assignment, mostPartitions)
 		mostPartitions -= len(partitions)
-		g.lag.Hidden += dropped
+		g.Lag.Hidden += dropped
 
 		member := described.Member
 		member.Host = readMemberHost(member.Host)
 		member.Partitions = partitions
-		g.snapshot.Members = append(g.snapshot.Members, member)
+		g.Snapshot.Members = append(g.Snapshot.Members, member)
 
 		if described.hasSubscription {
 			g.subscribe(described.subscription)
 		}
-		g.byPattern = g.byPattern || described.byPattern
+		g.ByPattern = g.ByPattern || described.byPattern
 	}
 
-	sortMembers(g.snapshot.Members)
+	sortMembers(g.Snapshot.Members)
 }
 
 // listAssigned returns at most that many partitions, sorted, and says how many it dropped.
@@ -189,21 +189,21 @@ func listAssigned(assignment []topicPartitions, most int) (kept []diagnose.Topic
 }
 
 // subscribe counts a member for its topics. A classic member that subscribes by a pattern lists what matched.
-func (g *sweptGroup) subscribe(topics []string) {
-	if g.subscribers == nil {
-		g.subscribers = map[string]int{}
+func (g *Group) subscribe(topics []string) {
+	if g.Subscribers == nil {
+		g.Subscribers = map[string]int{}
 	}
 	for _, t := range topics {
-		g.subscribers[t]++
+		g.Subscribers[t]++
 	}
 }
 
 // goneOr tells a group that vanished between list and describe from an error.
-func (g *sweptGroup) goneOr(err error, at time.Time) diagnose.Reading {
+func (g *Group) goneOr(err error, at time.Time) diagnose.Reading {
 	if errors.Is(err, kerr.GroupIDNotFound) {
-		return diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: at, Source: g.describeSource(), Error: "the group no longer exists"}
+		return diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: at, Source: g.DescribeSource(), Error: "the group no longer exists"}
 	}
-	return outcome.KafkaFailure(err, needGroup(g.id)).Reading(g.describeSource(), at)
+	return outcome.KafkaFailure(err, NeedGroup(g.ID)).Reading(g.DescribeSource(), at)
 }
 
 // readMemberHost drops an address that names no host: Azure Event Hubs gives 0.0.0.0 for every member.

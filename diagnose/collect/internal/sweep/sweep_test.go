@@ -1,8 +1,9 @@
-package collect
+package sweep
 
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -37,19 +38,19 @@ func TestSweepRequestsDoNotDependOnGroups(t *testing.T) {
 			f.WaitStable("new", len(counts)+1)
 			first := f.sweep() // connections and versions are known from here on
 			f.Calls.Reset()
-			s, err := f.k.sweeper.sweepAll(f.Ctx(), first.topo, everything(), source.Clock(nil))
+			s, err := f.sweeper.SweepAll(f.Ctx(), first.Topology, Everything(), source.Clock(nil))
 			if err != nil {
 				t.Fatal(err)
 			}
 			total, most := f.Calls.Total()
-			if len(s.groups) != n+2 {
-				t.Errorf("%d groups seen, want %d", len(s.groups), n+2)
+			if len(s.Groups) != n+2 {
+				t.Errorf("%d groups seen, want %d", len(s.Groups), n+2)
 			}
 			if most > 5 || total > 5*3+2 {
 				t.Errorf("%d groups: %d requests, %d to one broker; want at most 17 and 5", n, total, most)
 			}
-			if s.requests != total {
-				t.Errorf("the sweep counts %d requests, the wire %d", s.requests, total)
+			if s.Requests != total {
+				t.Errorf("the sweep counts %d requests, the wire %d", s.Requests, total)
 			}
 			counts = append(counts, total)
 		}
@@ -79,30 +80,30 @@ func TestSweepReadsBothProtocols(t *testing.T) {
 			"kip848":  {"consumer", "new-app", "", 0, 1},
 			"empty":   {"classic", "", "", 28, 0},
 		} {
-			g := s.groups[group]
+			g := s.Groups[group]
 			if g == nil {
 				t.Errorf("%s is not listed", group)
 				continue
 			}
-			if !g.reading.OK() || !g.lagReading.OK() {
-				t.Errorf("%s: reading %+v, lag %+v", group, g.reading, g.lagReading)
+			if !g.Reading.OK() || !g.LagReading.OK() {
+				t.Errorf("%s: reading %+v, lag %+v", group, g.Reading, g.LagReading)
 			}
-			if g.protocol != want.protocol || g.lag.Total != want.lag || len(g.snapshot.Members) != want.members || g.lag.EndTotal != 40 {
-				t.Errorf("%s: protocol %s, lag %+v, members %+v; want %+v", group, g.protocol, g.lag, g.snapshot.Members, want)
+			if g.Protocol != want.protocol || g.Lag.Total != want.lag || len(g.Snapshot.Members) != want.members || g.Lag.EndTotal != 40 {
+				t.Errorf("%s: protocol %s, lag %+v, members %+v; want %+v", group, g.Protocol, g.Lag, g.Snapshot.Members, want)
 			}
 			if want.members == 0 {
 				continue
 			}
-			m := g.snapshot.Members[0]
+			m := g.Snapshot.Members[0]
 			all := []diagnose.TopicPartition{kafkatest.TP("t", 0), kafkatest.TP("t", 1), kafkatest.TP("t", 2), kafkatest.TP("t", 3)}
 			if m.ClientID != want.client || m.InstanceID != want.instance || !slices.Equal(m.Partitions, all) {
 				t.Errorf("%s: member %+v", group, m)
 			}
 		}
-		if e := s.groups["kip848"].snapshot.Epoch; e < 1 {
+		if e := s.Groups["kip848"].Snapshot.Epoch; e < 1 {
 			t.Errorf("epoch of the KIP-848 group is %d", e)
 		}
-		if e := s.groups["classic"].snapshot.Epoch; e != -1 {
+		if e := s.Groups["classic"].Snapshot.Epoch; e != -1 {
 			t.Errorf("epoch of the classic group is %d, want -1", e)
 		}
 	})
@@ -134,15 +135,15 @@ func TestSweepKeepsFailuresApart(t *testing.T) {
 				if h.Hits() == 0 {
 					t.Fatal("the fault was not met")
 				}
-				bad, good := s.groups["bad"], s.groups["good"]
-				if bad.reading.Status != tc.status || bad.reading.Hint != tc.hint || bad.reading.Error == "" {
-					t.Errorf("bad: %+v", bad.reading)
+				bad, good := s.Groups["bad"], s.Groups["good"]
+				if bad.Reading.Status != tc.status || bad.Reading.Hint != tc.hint || bad.Reading.Error == "" {
+					t.Errorf("bad: %+v", bad.Reading)
 				}
-				if bad.lagReading.Status != tc.status {
-					t.Errorf("lag of bad: %+v", bad.lagReading)
+				if bad.LagReading.Status != tc.status {
+					t.Errorf("lag of bad: %+v", bad.LagReading)
 				}
-				if !good.reading.OK() || good.lag.Total != 8 {
-					t.Errorf("good: %+v, lag %+v", good.reading, good.lag)
+				if !good.Reading.OK() || good.Lag.Total != 8 {
+					t.Errorf("good: %+v, lag %+v", good.Reading, good.Lag)
 				}
 			})
 		})
@@ -161,15 +162,15 @@ func TestSweepNamesTopicsItMayNotSee(t *testing.T) {
 		time.Sleep(15 * time.Second)
 		f.Server.ControlKey(kmsg.Metadata.Int16(), hideTopic(f, "secret"))
 		s := f.sweep()
-		mixed, plain := s.groups["mixed"], s.groups["plain"]
-		if !slices.Equal(mixed.hidden, []string{"secret"}) || mixed.lag.Hidden == 0 {
-			t.Errorf("hidden %v, %+v; want the topic named", mixed.hidden, mixed.lag)
+		mixed, plain := s.Groups["mixed"], s.Groups["plain"]
+		if !slices.Equal(mixed.HiddenTopics, []string{"secret"}) || mixed.Lag.Hidden == 0 {
+			t.Errorf("hidden %v, %+v; want the topic named", mixed.HiddenTopics, mixed.Lag)
 		}
-		if mixed.lagReading.Status != diagnose.StatusPartial || mixed.lagReading.Hint != outcome.AdviseACL("Describe on Topic secret") {
-			t.Errorf("lag reading %+v", mixed.lagReading)
+		if mixed.LagReading.Status != diagnose.StatusPartial || mixed.LagReading.Hint != outcome.AdviseACL("Describe on Topic secret") {
+			t.Errorf("lag reading %+v", mixed.LagReading)
 		}
-		if !plain.lagReading.OK() || plain.lag.EndTotal != 10 {
-			t.Errorf("plain: %+v, %+v", plain.lagReading, plain.lag)
+		if !plain.LagReading.OK() || plain.Lag.EndTotal != 10 {
+			t.Errorf("plain: %+v, %+v", plain.LagReading, plain.Lag)
 		}
 	})
 }
@@ -193,15 +194,15 @@ func TestSweepBoundsAssignments(t *testing.T) {
 		m.MemberID, m.MemberAssignment = id, assigned.AppendTo(nil)
 		in.Members = append(in.Members, m)
 	}
-	s := &sweep{groups: map[string]*sweptGroup{}, topo: &cluster.Topology{PartitionCount: 4, Topics: map[string]*cluster.Topic{"t": {Partitions: make([]cluster.Partition, 4)}}}}
-	s.merge(&brokerSweep{lists: []listedGroup{{id: "g"}}, raw: rawAnswers{described: []*kmsg.DescribeGroupsResponse{{Groups: []kmsg.DescribeGroupsResponseGroup{in}}}}})
-	g := s.groups["g"]
+	s := &Sweep{Groups: map[string]*Group{}, Topology: &cluster.Topology{PartitionCount: 4, Topics: map[string]*cluster.Topic{"t": {Partitions: make([]cluster.Partition, 4)}}}}
+	s.merge(&Coordinator{lists: []Listing{{ID: "g"}}, raw: rawAnswers{described: []*kmsg.DescribeGroupsResponse{{Groups: []kmsg.DescribeGroupsResponseGroup{in}}}}})
+	g := s.Groups["g"]
 	kept := 0
-	for _, m := range g.snapshot.Members {
+	for _, m := range g.Snapshot.Members {
 		kept += len(m.Partitions)
 	}
-	if len(g.snapshot.Members) != 2 || kept != 4+maxUnseen || g.lag.Hidden != 200_000-kept {
-		t.Errorf("%d members with %d partitions, %d hidden", len(g.snapshot.Members), kept, g.lag.Hidden)
+	if len(g.Snapshot.Members) != 2 || kept != 4+MaxUnseen || g.Lag.Hidden != 200_000-kept {
+		t.Errorf("%d members with %d partitions, %d hidden", len(g.Snapshot.Members), kept, g.Lag.Hidden)
 	}
 }
 
@@ -248,15 +249,15 @@ func TestSweepOldBrokers(t *testing.T) {
 				f.WaitStable("b", 1)
 				time.Sleep(90 * time.Second) // a partition whose offset comes late waits out a fetch of the other
 				s := f.sweep()
-				a, b := s.groups["a"], s.groups["b"]
+				a, b := s.Groups["a"], s.Groups["b"]
 				if a == nil || b == nil {
-					t.Fatalf("groups %v", s.groups)
+					t.Fatalf("groups %v", s.Groups)
 				}
-				if a.lag.Total != 8 || a.state != "Empty" || !a.reading.OK() {
-					t.Errorf("a: lag %+v, state %s, %+v %+v", a.lag, a.state, a.reading, a.lagReading)
+				if a.Lag.Total != 8 || a.State != "Empty" || !a.Reading.OK() {
+					t.Errorf("a: lag %+v, state %s, %+v %+v", a.Lag, a.State, a.Reading, a.LagReading)
 				}
-				if len(b.snapshot.Members) != 1 || b.state != "Stable" || b.protocol != "classic" || b.lag.Total != 0 || b.lag.EndTotal != 10 {
-					t.Errorf("b: %+v, lag %+v", b.snapshot, b.lag)
+				if len(b.Snapshot.Members) != 1 || b.State != "Stable" || b.Protocol != "classic" || b.Lag.Total != 0 || b.Lag.EndTotal != 10 {
+					t.Errorf("b: %+v, lag %+v", b.Snapshot, b.Lag)
 				}
 			})
 		})
@@ -279,14 +280,14 @@ func TestSweepOfShareAndStreamsGroups(t *testing.T) {
 		})
 		asked := f.sweep()
 		for id, source := range map[string]string{"s": srcShare, "k": srcStreams} {
-			if g := asked.groups[id]; g == nil || g.reading.Source != source {
+			if g := asked.Groups[id]; g == nil || g.Reading.Source != source {
 				t.Errorf("%s: %+v", id, g)
 			}
 		}
-		watched := f.k.sweeper.sweepGroups(f.Ctx(), asked.topo, sweepWant{describe: func(listedGroup) bool { return false }}, source.Clock(nil))
-		for id, g := range watched.groups {
-			if g.reading.Known() != diagnose.StatusSkipped {
-				t.Errorf("%s: %+v", id, g.reading)
+		watched := f.sweeper.SweepGroups(f.Ctx(), asked.Topology, Want{Describe: func(Listing) bool { return false }}, source.Clock(nil))
+		for id, g := range watched.Groups {
+			if g.Reading.Known() != diagnose.StatusSkipped {
+				t.Errorf("%s: %+v", id, g.Reading)
 			}
 		}
 	})
@@ -306,18 +307,18 @@ func TestSweepWithASilentBroker(t *testing.T) {
 		if took := time.Since(start); took > 9*time.Second {
 			t.Errorf("took %s, want the request timeout with its retry", took)
 		}
-		for _, b := range s.brokers {
+		for _, b := range s.Brokers {
 			want := diagnose.StatusOK
-			if b.id == 1 {
+			if b.ID == 1 {
 				want = diagnose.StatusTimeout
 			}
-			if b.list.Status != want {
-				t.Errorf("broker %d: %+v, want %s", b.id, b.list, want)
+			if b.List.Status != want {
+				t.Errorf("broker %d: %+v, want %s", b.ID, b.List, want)
 			}
 		}
-		for id, g := range all.groups {
-			if _, seen := s.groups[id]; seen != (g.coordinator != 1) {
-				t.Errorf("group %s of broker %d seen: %v", id, g.coordinator, seen)
+		for id, g := range all.Groups {
+			if _, seen := s.Groups[id]; seen != (g.Coordinator != 1) {
+				t.Errorf("group %s of broker %d seen: %v", id, g.Coordinator, seen)
 			}
 		}
 	})
@@ -339,12 +340,75 @@ func TestTooLargeAnswersAreAskedForInHalves(t *testing.T) {
 	}
 }
 
-// sweep looks at everything.
-func (f *fakeKafka) sweep() *sweep {
-	f.T.Helper()
-	s, err := f.k.sweeper.sweepAll(f.Ctx(), nil, everything(), source.Clock(nil))
-	if err != nil {
-		f.T.Fatal(err)
+// The type that a group is listed with decides which request describes it.
+func TestGroupTypeDecidesTheRequest(t *testing.T) {
+	consumer := func(f *fakeKafka, group string) {
+		f.Member(group, "t", kgo.ServerSideBalancer())
+		f.WaitStable(group, 1)
 	}
-	return s
+	refuse35 := func(f *fakeKafka) {
+		f.Server.ControlKey(kmsg.ConsumerGroupDescribe.Int16(), func(kreq kmsg.Request) (kmsg.Response, error, bool) {
+			f.Server.KeepControl()
+			resp := kreq.ResponseKind().(*kmsg.ConsumerGroupDescribeResponse)
+			for _, id := range kreq.(*kmsg.ConsumerGroupDescribeRequest).Groups {
+				g := kmsg.NewConsumerGroupDescribeResponseGroup()
+				g.Group, g.ErrorCode = id, kerr.UnsupportedVersion.Code
+				resp.Groups = append(resp.Groups, g)
+			}
+			return resp, nil, true
+		})
+	}
+	converted := func(f *fakeKafka) {
+		f.Server.ControlKey(kmsg.DescribeGroups.Int16(), func(kreq kmsg.Request) (kmsg.Response, error, bool) {
+			f.Server.KeepControl()
+			resp := kreq.ResponseKind().(*kmsg.DescribeGroupsResponse)
+			for _, id := range kreq.(*kmsg.DescribeGroupsRequest).Groups {
+				g := kmsg.NewDescribeGroupsResponseGroup()
+				g.Group, g.State, g.ErrorCode, g.ErrorMessage = id, "Dead", kerr.GroupIDNotFound.Code, kmsg.StringPtr("Group "+id+" is not a classic group.")
+				resp.Groups = append(resp.Groups, g)
+			}
+			return resp, nil, true
+		})
+	}
+	for _, tc := range []struct {
+		name              string
+		versions          *kversion.Versions
+		setup             func(f *fakeKafka)
+		status            diagnose.Status
+		protocol          string
+		classic, consumer int // requests
+		text              string
+	}{
+		{"4.x, new protocol", nil, func(f *fakeKafka) { consumer(f, "g") }, diagnose.StatusOK, "consumer", 0, 1, ""},
+		{"4.x, classic", nil, func(f *fakeKafka) { f.Commit("g", "t", 2, 1) }, diagnose.StatusOK, "classic", 1, 0, ""},
+		{"4.x, converted between list and describe", nil, func(f *fakeKafka) {
+			f.Commit("g", "t", 2, 1)
+			converted(f)
+		}, diagnose.StatusPartial, "classic", 1, 0, "of the new protocol by now"},
+		{"3.9, preview of the new protocol", nil, func(f *fakeKafka) {
+			consumer(f, "g")
+			refuse35(f)
+		}, diagnose.StatusUnsupported, "consumer", 0, 1, "cannot describe them"},
+		{"3.9, classic", kversion.V3_9_0(), func(f *fakeKafka) { f.Commit("g", "t", 2, 1) }, diagnose.StatusOK, "classic", 1, 0, ""},
+		{"3.7, no types", kversion.V3_7_0(), func(f *fakeKafka) { f.Commit("g", "t", 2, 1) }, diagnose.StatusOK, "classic", 1, 0, ""},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				opts := []kfake.Opt{kfake.SeedTopics(2, "t")}
+				if tc.versions != nil {
+					opts = append(opts, kfake.MaxVersions(tc.versions))
+				}
+				f := newFake(t, 1, opts...)
+				tc.setup(f)
+				f.Calls.Reset()
+				g := f.sweep().Groups["g"]
+				if g == nil || g.Reading.Status != tc.status || g.Protocol != tc.protocol || !strings.Contains(g.Reading.Error, tc.text) {
+					t.Fatalf("group %+v", g)
+				}
+				if a, b := f.Calls.Of(kmsg.DescribeGroups), f.Calls.Of(kmsg.ConsumerGroupDescribe); a != tc.classic || b != tc.consumer {
+					t.Errorf("%d DescribeGroups, %d ConsumerGroupDescribe; want %d, %d", a, b, tc.classic, tc.consumer)
+				}
+			})
+		})
+	}
 }

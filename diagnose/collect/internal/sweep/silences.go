@@ -1,4 +1,4 @@
-package collect
+package sweep
 
 import (
 	"sync"
@@ -17,7 +17,7 @@ type silences struct {
 type silence struct{ first, last time.Time }
 
 // update takes in which brokers a sweep has found silent, and which have answered it.
-func (m *silences) update(s *sweep, now time.Time) {
+func (m *silences) update(s *Sweep, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
@@ -25,10 +25,10 @@ func (m *silences) update(s *sweep, now time.Time) {
 		m.of = map[int32]silence{}
 	}
 
-	silent := s.silentBrokers()
-	for _, broker := range s.brokers {
-		if _, isSilent := silent[broker.id]; !isSilent {
-			delete(m.of, broker.id)
+	silent := s.SilentBrokers()
+	for _, broker := range s.Brokers {
+		if _, isSilent := silent[broker.ID]; !isSilent {
+			delete(m.of, broker.ID)
 		}
 	}
 
@@ -48,3 +48,6 @@ func (m *silences) since(broker int32) time.Time {
 	defer m.mu.Unlock()
 	return m.of[broker].first
 }
+
+// SilentSince is when sweeps first found a broker silent, zero for one that isn't known to be.
+func (sw *Sweeper) SilentSince(broker int32) time.Time { return sw.silences.since(broker) }

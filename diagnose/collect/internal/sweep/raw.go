@@ -1,4 +1,4 @@
-package collect
+package sweep
 
 import (
 	"cmp"
@@ -12,7 +12,7 @@ import (
 
 func decodeClassicGroup(in *kmsg.DescribeGroupsResponseGroup) description {
 	d := description{
-		protocol:     protocolClassic,
+		protocol:     ProtocolClassic,
 		err:          kerr.ErrorForCode(in.ErrorCode),
 		message:      orEmpty(in.ErrorMessage),
 		state:        in.State,
@@ -60,7 +60,7 @@ func listClassicAssignment(assignment *kmsg.ConsumerMemberAssignment) []topicPar
 
 func decodeConsumerGroup(in *kmsg.ConsumerGroupDescribeResponseGroup, topo *cluster.Topology) description {
 	d := description{
-		protocol: protocolConsumer,
+		protocol: ProtocolConsumer,
 		err:      kerr.ErrorForCode(in.ErrorCode),
 		state:    in.State,
 		assignor: in.AssignorName,
@@ -88,7 +88,7 @@ func decodeConsumerGroup(in *kmsg.ConsumerGroupDescribeResponseGroup, topo *clus
 
 func decodeShareGroup(in *kmsg.ShareGroupDescribeResponseGroup) description {
 	d := description{
-		protocol: protocolShare,
+		protocol: ProtocolShare,
 		err:      kerr.ErrorForCode(in.ErrorCode),
 		state:    in.GroupState,
 		assignor: in.Assignor,
@@ -111,7 +111,7 @@ func decodeShareGroup(in *kmsg.ShareGroupDescribeResponseGroup) description {
 
 func decodeStreamsGroup(in *kmsg.StreamsGroupDescribeResponseGroup, topo *cluster.Topology) description {
 	d := description{
-		protocol: protocolStreams,
+		protocol: ProtocolStreams,
 		err:      kerr.ErrorForCode(in.ErrorCode),
 		state:    in.State,
 		epoch:    in.Epoch,
@@ -150,7 +150,7 @@ func decodeCommits(in *kmsg.OffsetFetchResponseGroup, topo *cluster.Topology) gr
 		partitions += len(t.Partitions)
 	}
 
-	o := groupOffsets{commits: make([]committed, 0, partitions)}
+	o := groupOffsets{commits: make([]Commit, 0, partitions)}
 	for _, t := range in.Topics {
 		name := cmp.Or(t.Topic, topo.TopicNames[t.TopicID])
 		for _, p := range t.Partitions {

@@ -1,4 +1,4 @@
-package collect
+package sweep
 
 import (
 	"context"
@@ -33,16 +33,16 @@ func (a subjectAnswers) hasOffsetsOf(id string) bool {
 }
 
 // readSubject reads a group that exists, or that is on a cluster with __consumer_offsets: kadm would create that topic.
-func (sw *sweeper) readSubject(ctx context.Context, g listedGroup) subjectAnswers {
-	answers := subjectAnswers{id: g.id}
+func (sw *Sweeper) readSubject(ctx context.Context, g Listing) subjectAnswers {
+	answers := subjectAnswers{id: g.ID}
 
 	var wg source.Group
 	wg.Go(func() { answers.description = sw.describeSubject(ctx, g) })
 	wg.Go(func() {
-		if g.protocol == protocolShare {
-			answers.offsets = sw.readShareOffsets(ctx, g.id)
+		if g.Protocol == ProtocolShare {
+			answers.offsets = sw.readShareOffsets(ctx, g.ID)
 		} else {
-			answers.offsets = sw.readCommits(ctx, g.id)
+			answers.offsets = sw.readCommits(ctx, g.ID)
 		}
 	})
 	wg.Wait()
@@ -50,29 +50,29 @@ func (sw *sweeper) readSubject(ctx context.Context, g listedGroup) subjectAnswer
 	return answers
 }
 
-func (sw *sweeper) describeSubject(ctx context.Context, g listedGroup) *description {
+func (sw *Sweeper) describeSubject(ctx context.Context, g Listing) *description {
 	var d description
 	var coordinator kadm.BrokerDetail
 
-	switch g.protocol {
-	case protocolStreams:
+	switch g.Protocol {
+	case ProtocolStreams:
 		return nil // kadm lacks the call
-	case protocolShare:
-		group, err := sw.client.ShareGroup(ctx, g.id)
+	case ProtocolShare:
+		group, err := sw.client.ShareGroup(ctx, g.ID)
 		if err != nil {
 			return nil
 		}
 		d = convertShareGroup(group)
 		coordinator = group.Coordinator
-	case protocolConsumer:
-		group, err := sw.client.ConsumerGroup(ctx, g.id)
+	case ProtocolConsumer:
+		group, err := sw.client.ConsumerGroup(ctx, g.ID)
 		if err != nil {
 			return nil
 		}
 		d = convertConsumerGroup(group)
 		coordinator = group.Coordinator
 	default:
-		group, err := sw.client.ClassicGroup(ctx, g.id)
+		group, err := sw.client.ClassicGroup(ctx, g.ID)
 		if err != nil {
 			return nil
 		}
@@ -81,7 +81,7 @@ func (sw *sweeper) describeSubject(ctx context.Context, g listedGroup) *descript
 	}
 
 	// The sweep files the answer under the broker that it has asked, and must learn that the group has moved.
-	hasMoved := coordinator.NodeID != g.coordinator
+	hasMoved := coordinator.NodeID != g.Coordinator
 	hasFailed := d.err != nil && !errors.Is(d.err, kerr.GroupIDNotFound)
 	if hasMoved || hasFailed || lacksTopicNames(d) {
 		return nil
@@ -96,7 +96,7 @@ func lacksTopicNames(d description) bool {
 	})
 }
 
-func (sw *sweeper) readCommits(ctx context.Context, id string) *groupOffsets {
+func (sw *Sweeper) readCommits(ctx context.Context, id string) *groupOffsets {
 	answer, err := sw.client.Commits(ctx, id)
 	if err != nil || answer.Err != nil || answer.Fetched == nil {
 		return nil
@@ -109,7 +109,7 @@ func (sw *sweeper) readCommits(ctx context.Context, id string) *groupOffsets {
 	return new(convertCommits(answer.Fetched))
 }
 
-func (sw *sweeper) readShareOffsets(ctx context.Context, id string) *groupOffsets {
+func (sw *Sweeper) readShareOffsets(ctx context.Context, id string) *groupOffsets {
 	answer, err := sw.client.ShareOffsets(ctx, id)
 	if err != nil || answer.Err != nil || answer.Offsets == nil {
 		return nil
@@ -117,7 +117,7 @@ func (sw *sweeper) readShareOffsets(ctx context.Context, id string) *groupOffset
 	return new(convertShareOffsets(answer.Offsets))
 }
 
-func (g *sweptGroup) takeSubjectAnswers(answers subjectAnswers, topo *cluster.Topology, at time.Time) {
+func (g *Group) takeSubjectAnswers(answers subjectAnswers, topo *cluster.Topology, at time.Time) {
 	if answers.description != nil {
 		g.takeDescription(*answers.description, topo, at)
 	}
@@ -128,7 +128,7 @@ func (g *sweptGroup) takeSubjectAnswers(answers subjectAnswers, topo *cluster.To
 
 func convertClassicGroup(in kadm.DescribedGroup) description {
 	d := description{
-		protocol:     protocolClassic,
+		protocol:     ProtocolClassic,
 		err:          in.Err,
 		message:      in.ErrMessage,
 		state:        in.State,
@@ -168,7 +168,7 @@ func wasDecoded(subscription *kmsg.ConsumerMemberMetadata) bool {
 
 func convertConsumerGroup(in kadm.DescribedConsumerGroup) description {
 	d := description{
-		protocol: protocolConsumer,
+		protocol: ProtocolConsumer,
 		err:      in.Err,
 		state:    in.State,
 		assignor: in.AssignorName,
@@ -192,7 +192,7 @@ func convertConsumerGroup(in kadm.DescribedConsumerGroup) description {
 
 func convertShareGroup(in kadm.DescribedShareGroup) description {
 	d := description{
-		protocol: protocolShare,
+		protocol: ProtocolShare,
 		err:      in.Err,
 		state:    in.GroupState,
 		assignor: in.Assignor,
@@ -219,7 +219,7 @@ func convertAssignment(in kadm.TopicsSet) []topicPartitions {
 }
 
 func convertCommits(in kadm.OffsetResponses) groupOffsets {
-	o := groupOffsets{commits: []committed{}}
+	o := groupOffsets{commits: []Commit{}}
 	in.Each(func(p kadm.OffsetResponse) {
 		o.addCommit(diagnose.TopicPartition{Topic: p.Topic, Partition: p.Partition}, p.At, p.Err)
 	})

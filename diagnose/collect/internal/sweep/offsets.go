@@ -1,4 +1,4 @@
-package collect
+package sweep
 
 import (
 	"slices"
@@ -14,7 +14,7 @@ import (
 type groupOffsets struct {
 	err error
 
-	commits []committed
+	commits []Commit
 	// hidden counts the partitions that came with an error, or without their topic's name.
 	hidden int
 
@@ -35,49 +35,49 @@ func (o *groupOffsets) addCommit(partition diagnose.TopicPartition, offset int64
 	case err != nil || partition.Topic == "":
 		o.hidden++
 	case offset >= 0:
-		o.commits = append(o.commits, committed{TopicPartition: partition, offset: offset})
+		o.commits = append(o.commits, Commit{TopicPartition: partition, Offset: offset})
 	}
 }
 
-func (g *sweptGroup) takeOffsets(o groupOffsets, at time.Time) {
-	source := srcLag
+func (g *Group) takeOffsets(o groupOffsets, at time.Time) {
+	source := SrcLag
 	if o.isShare {
 		source = srcShareLag
 	}
 
 	if o.err != nil {
-		g.lagReading = g.goneOr(o.err, at)
-		g.lagReading.Source = source
+		g.LagReading = g.goneOr(o.err, at)
+		g.LagReading.Source = source
 		return
 	}
 
-	g.lagReading = outcome.OK(source, at)
+	g.LagReading = outcome.OK(source, at)
 	if o.isShare {
 		g.takeShareLag(o.shares)
 		return
 	}
 
-	g.lag.Hidden += o.hidden
-	g.commits = o.commits
-	slices.SortFunc(g.commits, func(a, b committed) int { return cluster.ComparePartitions(a.TopicPartition, b.TopicPartition) })
+	g.Lag.Hidden += o.hidden
+	g.Commits = o.commits
+	slices.SortFunc(g.Commits, func(a, b Commit) int { return cluster.ComparePartitions(a.TopicPartition, b.TopicPartition) })
 }
 
 // takeShareLag takes the broker's own count: records between the group's first offset and the
 // end may be done already, so the ends of the logs would say too much.
-func (g *sweptGroup) takeShareLag(partitions []shareOffset) {
+func (g *Group) takeShareLag(partitions []shareOffset) {
 	for _, p := range partitions {
 		// Measured on 4.4.0: a partition that the group has not begun has neither.
 		if p.err != nil || p.start < 0 || p.lag < 0 {
-			g.lag.Hidden++
+			g.Lag.Hidden++
 			continue
 		}
-		g.lag.Total += p.lag
-		g.lag.CommittedTotal += p.start
-		g.lag.EndTotal += p.start + p.lag
+		g.Lag.Total += p.lag
+		g.Lag.CommittedTotal += p.start
+		g.Lag.EndTotal += p.start + p.lag
 	}
 
-	if g.lag.Hidden > 0 && g.lag.Total == 0 { // none seen is not none
-		g.lagReading.Status = diagnose.StatusUnsupported
-		g.lagReading.Error = "the broker does not give the lag of every partition"
+	if g.Lag.Hidden > 0 && g.Lag.Total == 0 { // none seen is not none
+		g.LagReading.Status = diagnose.StatusUnsupported
+		g.LagReading.Error = "the broker does not give the lag of every partition"
 	}
 }
