@@ -127,11 +127,11 @@ func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activit
 	if !c.q.past {
 		isrs, until = isrs.Add(c.topo), c.now()
 	}
-	known.Drops, known.Unclean.Changes = isrs.Within(c.q.sp.from, until)
+	known.Drops, known.Unclean.Changes = isrs.Within(c.q.sp.From, until)
 	disks := slices.Clone(c.basics.disks.list)
 	return begin(c.r, "activity", func(outcome.Failure) diagnose.Activity { return known }, func() diagnose.Activity {
 		out := known
-		if n, _ := out.Unclean.Count(c.q.sp.from); n > 0 {
+		if n, _ := out.Unclean.Count(c.q.sp.From); n > 0 {
 			out.Unclean.Topics, out.Unclean.TopicsReading = k.prober.readUncleanTopics(ctx, c.topo, c.now)
 		}
 		if target.Group != "" {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
@@ -18,9 +18,6 @@ const (
 	// maxUnread is the number of groups that are told in detail, besides the one
 	// that was asked about.
 	maxUnread = 5
-	// stayBytes bounds what is read of the offsets topic to find the last member
-	// of a group that was not asked about.
-	stayBytes = 4 << 20
 )
 
 // unreadResult is the groups whose records nobody reads.
@@ -83,7 +80,7 @@ func (c *collection) readUnread(ctx context.Context) unreadResult {
 	var wg source.Group
 	for i := range all[:n] {
 		u := &all[i]
-		wg.Go(func() { u.take(c.history.findLastStay(ctx, u.UnreadGroup, u.asked)) })
+		wg.Go(func() { u.take(c.history.FindLastStay(ctx, u.UnreadGroup, u.asked)) })
 		open = append(open, dated[u.Group]...)
 	}
 	wg.Go(func() { k.prober.closeIn(ctx, c.topo, open, now) })
@@ -123,57 +120,12 @@ func compareUnread(a, b unreadGroup) int {
 
 // take fills in what is known better now: the offsets topic dates to the
 // millisecond, the watcher to its interval.
-func (u *unreadGroup) take(s stay) {
-	if !s.left.IsZero() {
-		u.Joined, u.Left, u.LastClient, u.LastHost = s.joined, s.left, cmp.Or(s.client, u.LastClient), cmp.Or(s.host, u.LastHost)
-		u.EmptyBeforeSeconds = max(u.EmptyBeforeSeconds, int(s.emptyBefore.Seconds()))
+func (u *unreadGroup) take(s history.Stay) {
+	if !s.Left.IsZero() {
+		u.Joined, u.Left, u.LastClient, u.LastHost = s.Joined, s.Left, cmp.Or(s.Client, u.LastClient), cmp.Or(s.Host, u.LastHost)
+		u.EmptyBeforeSeconds = max(u.EmptyBeforeSeconds, int(s.EmptyBefore.Seconds()))
 	}
-	if !s.commit.IsZero() {
-		u.LastCommit = s.commit
+	if !s.Commit.IsZero() {
+		u.LastCommit = s.Commit
 	}
-}
-
-// findLastStay reads the group's log backwards until it shows when the last members came.
-// asked says that the question is about this group.
-func (r *historyReader) findLastStay(ctx context.Context, u diagnose.UnreadGroup, asked bool) (s stay) {
-	partition, _, found := cluster.FindOffsetsPartition(r.topo, u.Group)
-	if !found {
-		return s
-	}
-	readWindow := windowFrom(r.sp.to)
-	if asked && r.recallSighting != nil { // its history reads the same tail
-		readWindow = func(ctx context.Context, c *cursor) error { return c.readWindowOf(ctx, []string{u.Group}) }
-	}
-	if !asked { // the server asks this every few minutes: catching up on a shared tail would evade its rate cap
-		r = &historyReader{topic: r.topic, topo: r.topo, tails: &tails{}, sp: r.sp, past: r.past, now: r.now,
-			commitsOf: []string{u.Group}, maxBytes: min(stayBytes, r.bytesLeft()), counter: r.counter}
-	}
-	needed := func(c *cursor) bool {
-		s := stayIn(c.d.History(u.Group, time.Time{}))
-		// The joins before an adopted record were compacted away.
-		return s.joined.IsZero() && !c.d.HasAdopted(u.Group) && (!u.Assigns || s.commit.IsZero())
-	}
-	// What came before an error counts; the rest stays unknown.
-	r.read(ctx, map[int32][]string{partition: {u.Group}}, readWindow, needed, func(c *cursor, _ error) {
-		s = stayIn(c.d.History(u.Group, time.Time{}))
-	})
-	return s
-}
-
-func stayIn(h diagnose.GroupHistory) stay {
-	var ps []presence
-	for _, r := range h.Records {
-		p := presence{at: r.At, first: r.Generation <= 1}
-		for _, m := range r.Members {
-			p.members = append(p.members, person{m.ID, m.ClientID, m.Host})
-		}
-		ps = append(ps, p)
-	}
-	s := lastStayOf(ps)
-	for _, c := range h.Commits {
-		if c.At.After(s.commit) {
-			s.commit = c.At
-		}
-	}
-	return s
 }

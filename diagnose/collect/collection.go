@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/connect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/loki"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
@@ -42,14 +43,14 @@ type collection struct {
 	watcher    diagnose.Watcher
 	logs       loki.Result
 	connect    diagnose.Connect
-	scan       scanResult
+	scan       history.Scan
 	survey     diagnose.Survey
 	groups     []diagnose.Group
 	ends       *logEnds // nil = the groups' partitions were not read
 	basics     basicsResult
 	activity   diagnose.Activity
 	unread     unreadResult
-	history    *historyReader
+	history    *history.Reader
 	advances   sweep.Advances
 	departures diagnose.Departures
 	// exists says whether what was asked about does.
@@ -316,63 +317,63 @@ func targetGroup(q question) []string {
 }
 
 // beginHistories reads the logs of groups.
-func (c *collection) beginHistories(ctx context.Context, ids []string) section[map[string]groupLog] {
+func (c *collection) beginHistories(ctx context.Context, ids []string) section[map[string]history.Log] {
 	if len(ids) == 0 || c.kafkaDown() {
-		return never(map[string]groupLog{})
+		return never(map[string]history.Log{})
 	}
-	fail := func(f outcome.Failure) map[string]groupLog {
-		out := map[string]groupLog{}
+	fail := func(f outcome.Failure) map[string]history.Log {
+		out := map[string]history.Log{}
 		for _, id := range ids {
-			out[id] = groupLog{GroupHistory: diagnose.GroupHistory{Reading: f.Reading(srcOffsets, c.now()), OffsetsPartition: -1}}
+			out[id] = history.Log{GroupHistory: diagnose.GroupHistory{Reading: f.Reading(history.SrcOffsets, c.now()), OffsetsPartition: -1}}
 		}
 		return out
 	}
-	return begin(c.r, "offsets topic", fail, func() map[string]groupLog {
-		return c.history.readHistories(ctx, ids)
+	return begin(c.r, "offsets topic", fail, func() map[string]history.Log {
+		return c.history.ReadGroups(ctx, ids)
 	})
 }
 
 // beginScan looks for the groups that lost members: in the watcher's memory,
 // and in the offsets topic where the memory does not cover the window.
-func (c *collection) beginScan(ctx context.Context) section[scanResult] {
+func (c *collection) beginScan(ctx context.Context) section[history.Scan] {
 	if !c.q.Scan {
-		return never(scanResult{reading: outcome.Skipped("not asked for")})
+		return never(history.Scan{Reading: outcome.Skipped("not asked for")})
 	}
-	var seen []suspect
+	var seen []history.Suspect
 	covered := false
 	if w := c.r.cfg.Watcher; w != nil {
 		seen, covered = w.suspects(c.q.Target.Broker, c.q.sp)
 	}
 	if covered || len(seen) >= maxScanGroups && c.q.Trigger != nil || c.kafkaDown() {
-		return never(scanResult{reading: c.watcher.Reading, suspects: seen})
+		return never(history.Scan{Reading: c.watcher.Reading, Suspects: seen})
 	}
-	fail := func(f outcome.Failure) scanResult {
-		return scanResult{reading: f.Reading(srcOffsets, c.now()), suspects: seen}
+	fail := func(f outcome.Failure) history.Scan {
+		return history.Scan{Reading: f.Reading(history.SrcOffsets, c.now()), Suspects: seen}
 	}
 	var brokers []int32
 	if b := c.q.Target.Broker; b != nil {
 		brokers = append(brokers, *b)
 	}
-	return begin(c.r, "scan", fail, func() scanResult {
-		out := c.history.scanOffsets(ctx, c.q.sp.from, brokers...)
-		out.suspects = mergeSuspects(seen, out.suspects)
+	return begin(c.r, "scan", fail, func() history.Scan {
+		out := c.history.Scan(ctx, c.q.sp.From, brokers...)
+		out.Suspects = mergeSuspects(seen, out.Suspects)
 		return out
 	})
 }
 
 // mergeSuspects joins two lists; a group in both keeps the larger count.
-func mergeSuspects(a, b []suspect) []suspect {
-	by := map[string]suspect{}
+func mergeSuspects(a, b []history.Suspect) []history.Suspect {
+	by := map[string]history.Suspect{}
 	for _, s := range slices.Concat(a, b) {
-		if was, ok := by[s.group]; !ok || s.lost > was.lost {
-			by[s.group] = s
+		if was, ok := by[s.Group]; !ok || s.Lost > was.Lost {
+			by[s.Group] = s
 		}
 	}
-	out := make([]suspect, 0, len(by))
+	out := make([]history.Suspect, 0, len(by))
 	for _, s := range by {
 		out = append(out, s)
 	}
-	rank(out)
+	history.Rank(out)
 	return out
 }
 

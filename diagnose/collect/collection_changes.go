@@ -75,7 +75,7 @@ func (c *collection) beginRereading(ctx context.Context) section[struct{}] {
 
 // addChanges puts into the evidence what the journal has on the target, and into the journal what only the evidence shows.
 func (c *collection) addChanges(e *diagnose.Evidence) {
-	subject, from := journal.SubjectOf(e.Target), c.q.sp.from.Add(-changesMargin)
+	subject, from := journal.SubjectOf(e.Target), c.q.sp.From.Add(-changesMargin)
 	around := journal.Surround(e, subject)
 	dated, compared := journal.FindDated(e, subject, from)
 	j := journal.New()

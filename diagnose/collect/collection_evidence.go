@@ -210,9 +210,9 @@ func (c *collection) groupsReading() diagnose.Reading {
 	if n, hint := c.undescribed(); n > 0 && r.OK() {
 		r.Status, r.Error, r.Hint = diagnose.StatusPartial, say.Plural(n, "group", "groups")+" could not be described", hint
 	}
-	if c.q.Scan && !c.scan.reading.OK() && len(c.sweep.Groups) > 0 {
+	if c.q.Scan && !c.scan.Reading.OK() && len(c.sweep.Groups) > 0 {
 		r.Status = diagnose.StatusPartial
-		r.Error, r.Hint = "the scan for groups that lost members did not see all: "+c.scan.reading.Error, c.scan.reading.Hint
+		r.Error, r.Hint = "the scan for groups that lost members did not see all: "+c.scan.Reading.Error, c.scan.Reading.Hint
 	}
 	if len(c.sweep.Groups) == 0 && r.OK() {
 		r.Status, r.Error = diagnose.StatusEmpty, "the brokers list no group"

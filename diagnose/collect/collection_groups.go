@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
@@ -34,8 +35,8 @@ func (c *collection) choose() choice {
 		return choice{ids: []string{t.Group}}
 	case c.q.Scan:
 		var ids []string
-		for _, s := range c.scan.suspects[:min(maxScanGroups, len(c.scan.suspects))] {
-			ids = append(ids, s.group)
+		for _, s := range c.scan.Suspects[:min(maxScanGroups, len(c.scan.Suspects))] {
+			ids = append(ids, s.Group)
 		}
 		return choice{ids: ids, withHistory: ids}
 	case c.sweep.Sweep == nil:
@@ -94,7 +95,7 @@ func consumersOf(groups map[string]*sweep.Group, topic string) []string {
 	return ids
 }
 
-func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[string]groupLog) []diagnose.Group {
+func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[string]history.Log) []diagnose.Group {
 	out := make([]diagnose.Group, 0, len(ch.ids))
 	for _, id := range ch.ids {
 		g := c.buildGroup(ctx, id)
@@ -105,8 +106,8 @@ func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[s
 		h, read := histories[id]
 		switch {
 		case read:
-			if h.unproven && c.hasOffsets(id) {
-				h = h.withoutProof()
+			if h.Unproven && c.hasOffsets(id) {
+				h = h.WithoutProof()
 			}
 			g.History = h.GroupHistory
 			g.History.Reading = newerHistory(g.Protocol, h.Reading)
@@ -280,7 +281,7 @@ func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading 
 
 // addProgress adds where the group stands in its partitions, and from that its lag before
 // anybody looked.
-func (c *collection) addProgress(g *diagnose.Group, log groupLog) {
+func (c *collection) addProgress(g *diagnose.Group, log history.Log) {
 	if c.ends == nil || !c.ends.of[g.ID] {
 		return
 	}

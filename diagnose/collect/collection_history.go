@@ -4,25 +4,36 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 )
 
-func (c *collection) newHistoryReader() *historyReader {
+const (
+	// maxScanGroups is the number of groups that a scan names.
+	maxScanGroups = 5
+	// maxDepartures bounds the departures in one Evidence, newest kept.
+	maxDepartures = 2000
+	// departuresMargin is how far before the window a departure can still show in a scraped counter.
+	departuresMargin = time.Minute
+)
+
+func (c *collection) newHistoryReader() *history.Reader {
 	cfg := &c.r.cfg
-	r := cfg.Kafka.offsets.newReader(readerConfig{
-		topo:      c.topo,
-		sp:        c.q.sp,
-		past:      c.q.past,
-		commitsOf: targetGroup(c.q),
-		maxBytes:  cfg.HistoryBytes,
-		progress:  cfg.Progress,
-		now:       c.now,
+	r := cfg.Kafka.offsets.NewReader(history.ReaderConfig{
+		Topology:  c.topo,
+		Window:    c.q.sp,
+		Past:      c.q.past,
+		CommitsOf: targetGroup(c.q),
+		MaxBytes:  cfg.HistoryBytes,
+		Progress:  cfg.Progress,
+		Now:       c.now,
 	})
 
 	if w := cfg.Watcher; w != nil {
-		w.follower.share(r, w.recallSighting)
+		w.follower.Share(r, w.recallSighting)
 	}
 	return r
 }
@@ -31,7 +42,7 @@ func (c *collection) newHistoryReader() *historyReader {
 func (c *collection) beginDepartures(ctx context.Context) section[diagnose.Departures] {
 	var brokers []int32
 	for _, g := range c.groups {
-		if g.Coordinator >= 0 && changedIn(g.History.Records, c.q.sp) && !isFirstJoin(g.History) {
+		if g.Coordinator >= 0 && history.HasChangedIn(g.History.Records, c.q.sp) && !isFirstJoin(g.History) {
 			brokers = append(brokers, g.Coordinator)
 		}
 	}
@@ -39,13 +50,13 @@ func (c *collection) beginDepartures(ctx context.Context) section[diagnose.Depar
 		return never(diagnose.Departures{Reading: outcome.Skipped("the offsets topic shows no change of membership")})
 	}
 	fail := func(f outcome.Failure) diagnose.Departures {
-		return diagnose.Departures{Reading: f.Reading(srcOffsets, c.now())}
+		return diagnose.Departures{Reading: f.Reading(history.SrcOffsets, c.now())}
 	}
 	return begin(c.r, "departures", fail, func() diagnose.Departures {
-		s := c.history.scanOffsets(ctx, c.q.sp.from.Add(-departuresMargin), brokers...)
-		slices.SortFunc(s.losses, func(a, b diagnose.Loss) int { return cmp.Or(a.By.Compare(b.By), cmp.Compare(a.MemberID, b.MemberID)) })
-		out := diagnose.Departures{Reading: s.reading, Losses: s.losses[max(0, len(s.losses)-maxDepartures):]}
-		if out.OK() && (len(s.losses) > maxDepartures || slices.ContainsFunc(s.suspects, func(s suspect) bool { return s.unknown })) {
+		s := c.history.Scan(ctx, c.q.sp.From.Add(-departuresMargin), brokers...)
+		slices.SortFunc(s.Losses, func(a, b diagnose.Loss) int { return cmp.Or(a.By.Compare(b.By), cmp.Compare(a.MemberID, b.MemberID)) })
+		out := diagnose.Departures{Reading: s.Reading, Losses: s.Losses[max(0, len(s.Losses)-maxDepartures):]}
+		if out.OK() && (len(s.Losses) > maxDepartures || slices.ContainsFunc(s.Suspects, func(s history.Suspect) bool { return s.Unknown })) {
 			out.Status, out.Error = diagnose.StatusPartial, "the earliest departures of some groups are missing"
 		}
 		return out

@@ -10,7 +10,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -37,7 +39,7 @@ func TestPromisesOfUnreadCommits(t *testing.T) {
 				time.Sleep(time.Duration(1+draw.IntN(12)) * time.Minute)
 			}
 			r, w := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, func(context.Context) {})
-			clear(w.follower.tails.of)
+			w.follower.Tails = &history.Tails{}
 			watchFor(t, w, 3)
 			for step := range 2 {
 				changes[draw.IntN(len(changes))]()
@@ -46,7 +48,7 @@ func TestPromisesOfUnreadCommits(t *testing.T) {
 					t.Fatalf("seed %d, step %d:\n%s\nwant\n%s", seed, step, got, want)
 				}
 			}
-			if w.follower.tails.get(offsets.Partition(g.ID, 50)).d.HasAdopted(g.ID) {
+			if h := askAbout(t, r, g.ID).Groups[0].History; h.Records[0].At.Before(h.From) { // older than all that was read
 				spared++
 			}
 		})
@@ -54,4 +56,21 @@ func TestPromisesOfUnreadCommits(t *testing.T) {
 	if t.Logf("commits stayed unread in %d of %d histories", spared, *baselineHistories); spared == 0 || spared == *baselineHistories {
 		t.Error("the histories must show both ways")
 	}
+}
+
+// askAfterReadingAll asks about a group with every record of its coordinator in memory, and puts back what was there.
+func askAfterReadingAll(t *testing.T, r *Runner, group string) diagnose.Evidence {
+	t.Helper()
+	f := r.cfg.Watcher.follower
+	kept := f.Tails
+	f.Tails = &history.Tails{}
+	defer func() { f.Tails = kept }()
+
+	c := r.newCollection(diagnose.Request{})
+	c.topo = r.known()
+	_, coordinator, _ := cluster.FindOffsetsPartition(c.topo, group)
+	if scan := c.newHistoryReader().Scan(t.Context(), time.Time{}, coordinator); !scan.Reading.OK() {
+		t.Errorf("the log wasn't read to its start: %+v", scan.Reading)
+	}
+	return askAbout(t, r, group)
 }

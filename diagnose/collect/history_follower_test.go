@@ -7,15 +7,15 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus/testutil"
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 )
 
 func TestHistoryIsWholeWhetherFollowedOrNot(t *testing.T) {
@@ -23,7 +23,8 @@ func TestHistoryIsWholeWhetherFollowedOrNot(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			f := newFake(t, 2)
 			log := f.CreateOffsetsLog(1)
-			w := f.watch(WatcherConfig{FollowRate: rate})
+			reg := prometheus.NewRegistry()
+			w := f.watch(WatcherConfig{FollowRate: rate, Registerer: reg})
 			time.Sleep(time.Second)
 			log.Record("orders", time.Now(), 1, "a", "b")
 			log.Commits("orders", time.Now(), time.Now(), 20)
@@ -34,13 +35,12 @@ func TestHistoryIsWholeWhetherFollowedOrNot(t *testing.T) {
 			}
 			log.Record("orders", time.Now(), 2, "a")
 			time.Sleep(5 * time.Minute)
-			r := f.newReader(span{time.Now().Add(-10 * time.Minute), time.Now()}, RunnerConfig{Watcher: w})
-			h := r.readHistories(f.Ctx(), []string{"orders"})["orders"]
-			if !h.OK() || len(h.Commits) != 20 || !slices.Equal(generations(h.GroupHistory), []int32{1, 2}) {
+			h, fetched := f.readHistory(w, "orders")
+			if !h.OK() || len(h.Commits) != 20 || !slices.Equal(kafkatest.Generations(h.GroupHistory), []int32{1, 2}) {
 				t.Errorf("rate %d: %+v", rate, h.GroupHistory)
 			}
-			if unfollowed := testutil.ToFloat64(w.follower.unfollowed); (r.bytes.Load() == 0) != followed || (unfollowed == 0) != followed {
-				t.Errorf("rate %d: the question fetched %d bytes, %v partitions are unfollowed", rate, r.bytes.Load(), unfollowed)
+			if unfollowed := readGauge(t, reg, "kafka_oncall_history_unfollowed_partitions"); (fetched == 0) != followed || (unfollowed == 0) != followed {
+				t.Errorf("rate %d: the question fetched %d bytes, %v partitions are unfollowed", rate, fetched, unfollowed)
 			}
 		})
 	}
@@ -60,9 +60,8 @@ func TestCompactionLosesNothingSilently(t *testing.T) {
 			time.Sleep(time.Minute)
 			log.Record("other", time.Now(), 1, "a") // the active segment isn't compacted
 			f.Server.Compact()
-			r := f.newReader(span{time.Now().Add(-10 * time.Minute), time.Now()}, RunnerConfig{Watcher: w})
-			h := r.readHistories(f.Ctx(), []string{"orders"})["orders"]
-			if got := generations(h.GroupHistory); followed && (!h.OK() || !slices.Equal(got, []int32{1, 2, 3})) {
+			h, _ := f.readHistory(w, "orders")
+			if got := kafkatest.Generations(h.GroupHistory); followed && (!h.OK() || !slices.Equal(got, []int32{1, 2, 3})) {
 				t.Errorf("followed: generations %v, %+v", got, h.Reading)
 			}
 			if !followed && (h.Status != diagnose.StatusPartial || !strings.Contains(h.Error, "compaction") || time.Since(h.CompleteFrom) > 2*time.Minute) {
@@ -78,10 +77,12 @@ func TestCommitsCompactedBetweenTwoReadsAreUnknown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1)
 		log := f.CreateOffsetsLog(1)
-		w := f.watch(WatcherConfig{FollowRate: -1})
-		read := func() groupLog {
-			r := f.newReader(span{time.Now().Add(-10 * time.Minute), time.Now()}, RunnerConfig{Watcher: w})
-			return r.readHistories(f.Ctx(), []string{"orders"})["orders"]
+		topic, now := history.NewTopic(f.Client), source.Clock(nil)
+		follower := history.NewFollower(topic, "c1", -1, 10*time.Second, now, kafkatest.Quiet())
+		read := func() history.Log {
+			r := topic.NewReader(history.ReaderConfig{Topology: f.Topology(), Window: history.Span{From: now().Add(-10 * time.Minute), To: now()}, MaxBytes: 1e9, Now: now})
+			follower.Share(r, func(string, time.Time) history.Sighting { return history.Sighting{} })
+			return r.ReadGroups(f.Ctx(), []string{"orders"})["orders"]
 		}
 		log.Record("orders", time.Now().Add(-time.Hour), 1, "a", "b")
 		log.Commits("orders", time.Now().Add(-10*time.Minute), time.Now(), 2)
@@ -100,28 +101,6 @@ func TestCommitsCompactedBetweenTwoReadsAreUnknown(t *testing.T) {
 			t.Errorf("commits %v at the ends %v, want only the one that the first read saw", x.Commits, x.Ends)
 		}
 	})
-}
-
-func TestAbortedCommitsAreNoProgress(t *testing.T) {
-	d, at := offsets.NewDecoder(), time.Unix(1e9, 0)
-	d.FollowCommits()
-	commit := func(ts transactions, record int64) {
-		k, v := kmsg.OffsetCommitKey{Version: 1, Group: "g", Topic: "t"}, kmsg.OffsetCommitValue{Version: 3, Offset: record}
-		ts.add(d, &readkafka.Record{Offset: record})
-		d.Add(offsets.Record{Offset: record, At: at, Key: k.AppendTo(nil), Value: v.AppendTo(nil)})
-	}
-	earlier, later := transactions{}, transactions{}
-	later.add(d, &readkafka.Record{Offset: 4, At: at, Control: true, Key: []byte{0, 0, 0, 0}})
-	commit(earlier, 1)
-	earlier.add(d, &readkafka.Record{Offset: 2, At: at, Control: true, Key: []byte{0, 0, 0, 1}})
-	commit(earlier, 3)
-	joinTransactions(d, earlier, later)
-	for _, when := range []string{"read", "forgotten"} {
-		if steps := d.Trail("g")[kafkatest.TP("t", 0)]; len(steps) != 1 || steps[0].Offset != 1 {
-			t.Errorf("%s: %+v, want only the committed offset 1", when, steps)
-		}
-		d.Forget(at.Add(time.Hour))
-	}
 }
 
 func TestAGroupQuestionListsNoGroups(t *testing.T) {
@@ -170,22 +149,34 @@ func TestMemberThatNoSampleListedMakesASuspect(t *testing.T) {
 	})
 }
 
-func TestEveryReplacedMemberIDIsADrop(t *testing.T) {
-	at := time.Date(2026, 12, 18, 11, 40, 0, 0, time.UTC)
-	type members = []diagnose.RecordMember
-	static, dynamic := diagnose.RecordMember{ID: "a-1", InstanceID: "a"}, diagnose.RecordMember{ID: "b-1"}
-	for name, tc := range map[string]struct {
-		next members
-		want time.Time
-	}{
-		"the static member has a new id":  {members{{ID: "a-2", InstanceID: "a"}, dynamic}, at},
-		"nobody changed":                  {members{static, dynamic}, time.Time{}},
-		"the static member is gone":       {members{dynamic}, at},
-		"the dynamic member has a new id": {members{static, {ID: "b-2"}}, at},
-	} {
-		records := []diagnose.GroupRecord{{At: at.Add(-time.Hour), Members: members{static, dynamic}}, {At: at, Members: tc.next}, {At: at.Add(time.Minute), Members: tc.next}}
-		if got := findLastDrop(records); !got.Equal(tc.want) {
-			t.Errorf("%s: last drop at %v, want %v", name, got, tc.want)
+// readHistory reads a group's last ten minutes as a diagnosis does, and says how many bytes that took.
+func (f *fakeKafka) readHistory(w *Watcher, group string) (log history.Log, fetched int64) {
+	now := source.Clock(nil)
+	r := f.k.offsets.NewReader(history.ReaderConfig{
+		Topology: f.Topology(),
+		Window:   history.Span{From: now().Add(-10 * time.Minute), To: now()},
+		MaxBytes: 1e9,
+		Progress: func(bytes int64) { fetched = bytes },
+		Now:      now,
+	})
+	w.follower.Share(r, w.recallSighting)
+
+	log = r.ReadGroups(f.Ctx(), []string{group})[group]
+	return log, fetched
+}
+
+func readGauge(t *testing.T, reg *prometheus.Registry, name string) float64 {
+	t.Helper()
+	families, err := reg.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, family := range families {
+		if family.GetName() == name {
+			return family.GetMetric()[0].GetGauge().GetValue()
 		}
 	}
+	t.Fatalf("no metric %s", name)
+	return 0
 }

@@ -4,6 +4,7 @@ import (
 	"log/slog"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
@@ -34,7 +35,7 @@ type KafkaOptions = readkafka.Options
 type Kafka struct {
 	client  *cluster.Client
 	sweeper *sweep.Sweeper
-	offsets *topicReader
+	offsets *history.Topic
 	prober  *prober
 }
 
@@ -57,7 +58,7 @@ func newKafka(c *cluster.Client) *Kafka {
 	return &Kafka{
 		client:  c,
 		sweeper: sweep.NewSweeper(c),
-		offsets: newTopicReader(c),
+		offsets: history.NewTopic(c),
 		prober:  newProber(c),
 	}
 }

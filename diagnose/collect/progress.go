@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
@@ -251,9 +252,9 @@ func (pr *prober) dateUnread(ctx context.Context, topo *cluster.Topology, e *log
 }
 
 // progress joins what the leaders say with the group's commits.
-func (e *logEnds) progress(topo *cluster.Topology, g *sweep.Group, log groupLog) diagnose.Progress {
+func (e *logEnds) progress(topo *cluster.Topology, g *sweep.Group, log history.Log) diagnose.Progress {
 	p := diagnose.Progress{
-		Reading: outcome.OK(srcProgress, e.at), Since: log.since,
+		Reading: outcome.OK(srcProgress, e.at), Since: log.Since,
 		TransactionsReading: e.transactionReading, QuotasReading: e.quotaReading, Quotas: e.quotas,
 	}
 	owners := findOwners(g.Snapshot)
@@ -318,10 +319,10 @@ func known(of map[diagnose.TopicPartition]int64, tp diagnose.TopicPartition) int
 }
 
 // walk fills in how a partition and its group moved.
-func (e *logEnds) walk(x *diagnose.PartitionProgress, log groupLog) {
-	steps := log.trail[x.TopicPartition]
+func (e *logEnds) walk(x *diagnose.PartitionProgress, log history.Log) {
+	steps := log.Trail[x.TopicPartition]
 	x.Ends, x.Misdated, x.Recheck = e.watched.samples(x.TopicPartition, e.at), e.misdated[x.Topic], e.rechecks[x.TopicPartition]
-	x.EndsObserved, x.Jump = x.Ends != nil, findJump(steps, log.Records, log.windowFrom)
+	x.EndsObserved, x.Jump = x.Ends != nil, findJump(steps, log.Records, log.WindowFrom)
 	for i, age := range moments {
 		if end := e.endAt(i, x.TopicPartition); end >= 0 && !x.EndsObserved {
 			x.Ends = append(x.Ends, diagnose.Sample{T: e.at.Add(-age), V: float64(end)})
@@ -329,22 +330,22 @@ func (e *logEnds) walk(x *diagnose.PartitionProgress, log groupLog) {
 	}
 	for _, end := range x.Ends {
 		at := end.T
-		if log.since.IsZero() || log.since.After(at) || x.Committed < 0 {
+		if log.Since.IsZero() || log.Since.After(at) || x.Committed < 0 {
 			continue
 		}
 		o := offsets.CommittedAt(steps, at)
 		if len(steps) == 0 {
 			o = x.Committed
 		}
-		if o >= 0 && (o == x.Committed || !log.hasMissed(at)) {
+		if o >= 0 && (o == x.Committed || !log.HasMissed(at)) {
 			x.Commits = append(x.Commits, diagnose.Sample{T: at, V: float64(o)})
 		}
 	}
-	if log.since.IsZero() || x.Committed < 0 {
+	if log.Since.IsZero() || x.Committed < 0 {
 		return
 	}
 	if len(steps) == 0 {
-		x.Still, x.StillLonger = log.since, true
+		x.Still, x.StillLonger = log.Since, true
 		return
 	}
 	still, pause := offsets.Still(steps)

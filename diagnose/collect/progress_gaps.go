@@ -7,19 +7,20 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // markCommitGaps gives its long gaps to the busiest of the partitions that have enough of them to add up.
-func markCommitGaps(parts []diagnose.PartitionProgress, log groupLog) {
-	if !log.OK() || len(log.missed) > 0 {
+func markCommitGaps(parts []diagnose.PartitionProgress, log history.Log) {
+	if !log.OK() || len(log.Missed) > 0 {
 		return
 	}
 	var busiest *diagnose.PartitionProgress
 	var most int64
 	for i, p := range parts {
-		steps := log.trail[p.TopicPartition]
+		steps := log.Trail[p.TopicPartition]
 		gaps := listGaps(steps, timeline.ShortestStall(time.Duration(p.PauseSeconds)*time.Second))
 		gaps = slices.DeleteFunc(gaps, func(gap diagnose.CommitGap) bool { return movesElsewhere(parts, p.Owner, gap, log) })
 		if len(gaps) < timeline.StallsAddUp || p.Misdated {
@@ -35,10 +36,10 @@ func markCommitGaps(parts []diagnose.PartitionProgress, log groupLog) {
 }
 
 // movesElsewhere reports whether a member committed progress during a gap. Then that partition only waited its turn.
-func movesElsewhere(parts []diagnose.PartitionProgress, member string, gap diagnose.CommitGap, log groupLog) bool {
+func movesElsewhere(parts []diagnose.PartitionProgress, member string, gap diagnose.CommitGap, log history.Log) bool {
 	const sameRound = 10 * time.Second
 	for _, p := range parts {
-		steps := log.trail[p.TopicPartition]
+		steps := log.Trail[p.TopicPartition]
 		for i := 1; i < len(steps) && p.Owner == member; i++ {
 			if s := steps[i]; s.Offset != steps[i-1].Offset && s.At.Sub(gap.From) > sameRound && gap.To.Sub(s.At) > sameRound {
 				return true

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 )
 
@@ -22,12 +23,12 @@ func TestPartitionThatWaitsItsTurnHasNoGaps(t *testing.T) {
 			{TopicPartition: diagnose.TopicPartition{Topic: "orders"}, Owner: "a", PauseSeconds: 5},
 			{TopicPartition: diagnose.TopicPartition{Topic: "orders", Partition: 1}, Owner: c.owner, PauseSeconds: 5},
 		}
-		var log groupLog
-		log.Status, log.trail = diagnose.StatusOK, map[diagnose.TopicPartition][]offsets.Step{}
+		var log history.Log
+		log.Status, log.Trail = diagnose.StatusOK, map[diagnose.TopicPartition][]offsets.Step{}
 		for i, p := range parts {
 			for s := 0; s < 600; s += 5 {
 				if s%180 < 90 {
-					log.trail[p.TopicPartition] = append(log.trail[p.TopicPartition], offsets.Step{At: time.Unix(int64(s+i*c.shift), 0), Offset: int64(s)})
+					log.Trail[p.TopicPartition] = append(log.Trail[p.TopicPartition], offsets.Step{At: time.Unix(int64(s+i*c.shift), 0), Offset: int64(s)})
 				}
 			}
 		}

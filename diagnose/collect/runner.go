@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 )
@@ -85,7 +86,7 @@ type metricsReader interface {
 // NewRunner prepares a Runner.
 func NewRunner(cfg RunnerConfig, log *slog.Logger) *Runner {
 	if cfg.Window <= 0 {
-		cfg.Window = defaultWindow
+		cfg.Window = history.DefaultWindow
 	}
 	if cfg.Budget <= 0 {
 		cfg.Budget = defaultBudget
@@ -94,7 +95,7 @@ func NewRunner(cfg RunnerConfig, log *slog.Logger) *Runner {
 		cfg.HistoryBytes = defaultHistoryBytes
 	}
 	if cfg.Watcher != nil {
-		cfg.Watcher.follower.keepWindow(cfg.Window)
+		cfg.Watcher.follower.KeepWindow(cfg.Window)
 	}
 	cfg.Now = source.Clock(cfg.Now)
 	r := &Runner{cfg: cfg, log: log.With("component", "collect")}
@@ -130,7 +131,7 @@ func (r *Runner) Collect(ctx context.Context, req diagnose.Request) diagnose.Evi
 // question is a request with its gaps filled.
 type question struct {
 	diagnose.Request
-	sp   span
+	sp   history.Span
 	past bool
 	// metricsRange is how far back samples are read.
 	metricsRange time.Duration
@@ -148,8 +149,8 @@ func (r *Runner) newCollection(req diagnose.Request) *collection {
 		q.At = now
 	}
 	q.At = q.At.UTC().Truncate(time.Millisecond)
-	q.past = now.Sub(q.At) > pastAfter
-	q.sp = span{from: q.At.Add(-q.Window), to: q.At}
+	q.past = now.Sub(q.At) > history.PastAfter
+	q.sp = history.Span{From: q.At.Add(-q.Window), To: q.At}
 	q.metricsRange = q.Window + metricsMargin
 	if q.Target.Cluster == "" {
 		q.Target.Cluster = r.cfg.Cluster

@@ -3,6 +3,7 @@ package collect
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
@@ -37,7 +38,7 @@ func (r *Runner) recall(req diagnose.Request, ask func(*Watcher, string) (recall
 		}
 		return late.Reading(source, at)
 	}
-	g.History = diagnose.GroupHistory{Reading: late.Reading(srcOffsets, at), OffsetsPartition: -1}
+	g.History = diagnose.GroupHistory{Reading: late.Reading(history.SrcOffsets, at), OffsetsPartition: -1}
 	g.Progress.TransactionsReading, g.Progress.QuotasReading = late.Reading(srcTransactions, at), late.Reading(srcQuotas, at)
 	for i := range g.Progress.Partitions {
 		p := &g.Progress.Partitions[i]

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -49,7 +50,7 @@ func (c *collection) ignores(id string) bool {
 }
 
 func (c *collection) lostMembers(id string) bool {
-	return slices.ContainsFunc(c.scan.suspects, func(s suspect) bool { return s.group == id })
+	return slices.ContainsFunc(c.scan.Suspects, func(s history.Suspect) bool { return s.Group == id })
 }
 
 // chooseSuspects picks the groups that their lag doesn't clear, those with members first.

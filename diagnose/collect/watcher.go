@@ -14,6 +14,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
@@ -75,7 +76,7 @@ func (c WatcherConfig) withDefaults() WatcherConfig {
 	if c.MaxGroups <= 0 {
 		c.MaxGroups = 50_000
 	}
-	c.FollowRate = cmp.Or(c.FollowRate, defaultFollowRate)
+	c.FollowRate = cmp.Or(c.FollowRate, history.DefaultFollowRate)
 	c.Now = source.Clock(c.Now)
 	return c
 }
@@ -114,7 +115,7 @@ type Watcher struct {
 	poller poller
 
 	// These look after their own locking.
-	follower *historyFollower
+	follower *history.Follower
 	journal  *journalReader
 	topics   watchedTopics
 
@@ -143,7 +144,7 @@ func NewWatcher(cfg WatcherConfig, k *Kafka, log *slog.Logger) (*Watcher, error)
 		k:         k,
 		log:       log.With("component", "watcher"),
 		metrics:   m,
-		follower:  newHistoryFollower(k.offsets, cfg.Cluster, cfg.FollowRate, cfg.Interval, cfg.Now, log),
+		follower:  history.NewFollower(k.offsets, cfg.Cluster, cfg.FollowRate, cfg.Interval, cfg.Now, log),
 		journal:   newJournalReader(k, cfg.Now),
 		topics:    watchedTopics{sampled: make(chan struct{}, 1)},
 		overrides: overrides{cluster: cfg.Cluster, groups: cfg.Groups, topics: cfg.Topics},
@@ -153,7 +154,7 @@ func NewWatcher(cfg WatcherConfig, k *Kafka, log *slog.Logger) (*Watcher, error)
 	w.groups = newWatchedGroups(&w.cfg, &w.overrides, &w.brokers, m, w.log)
 
 	if cfg.Registerer != nil {
-		if err := errors.Join(cfg.Registerer.Register(newBasicsMetrics(w)), w.follower.register(cfg.Registerer)); err != nil {
+		if err := errors.Join(cfg.Registerer.Register(newBasicsMetrics(w)), w.follower.Register(cfg.Registerer)); err != nil {
 			return nil, fmt.Errorf("registering the metrics of cluster %s: %w", cfg.Cluster, err)
 		}
 	}
@@ -249,10 +250,10 @@ func (w *Watcher) Look(ctx context.Context) {
 	w.poller.planLagAfterGap(s)
 	w.lookAtBasics(ctx, s)
 	w.dateUnread(ctx, s)
-	if w.follower.follow(ctx, s.Topology) {
+	if w.follower.Follow(ctx, s.Topology) {
 		w.poller.staleTopo = true
 	}
-	w.poller.rebalanced = w.follower.listRebalanced(s.Topology, start.Add(-2*w.cfg.Interval))
+	w.poller.rebalanced = w.follower.ListRebalanced(s.Topology, start.Add(-2*w.cfg.Interval))
 	w.noteDrops()
 }
 
@@ -303,7 +304,7 @@ func (w *Watcher) readGroups(ctx context.Context, now time.Time) (*sweep.Sweep, 
 	}
 
 	// Only this goroutine adds or removes groups, so counting them needs no lock.
-	isDense := round.between && w.follower.isClosed(w.poller.topo) && len(w.groups.rings) <= maxDenseGroups
+	isDense := round.between && w.follower.IsClosed(w.poller.topo) && len(w.groups.rings) <= maxDenseGroups
 	if isDense {
 		inUse := func(g sweep.Listing) bool { return g.State != groupstate.Empty || w.changed(g) }
 		want.Describe = inUse
@@ -329,7 +330,7 @@ func (w *Watcher) keepDensePoints(s *sweep.Sweep) {
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.groups.addDense(s, s.At.Add(-w.follower.retention()))
+	w.groups.addDense(s, s.At.Add(-w.follower.Retention()))
 }
 
 // addDense keeps such points from a moment on.

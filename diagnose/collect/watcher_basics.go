@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
@@ -206,30 +207,27 @@ func before(ps []diagnose.DiskPoint, now diagnose.Disk, at time.Time) *diagnose.
 }
 
 // lastStay is who was last seen in a group.
-func (w *Watcher) lastStay(group string) stay {
+func (w *Watcher) lastStay(group string) history.Stay {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.groups.lastStay(group)
 }
 
-func (gs *watchedGroups) lastStay(group string) stay {
+func (gs *watchedGroups) lastStay(group string) history.Stay {
 	r := gs.rings[group]
 	if r == nil {
-		return stay{}
+		return history.Stay{}
 	}
-	var ps []presence
-	for _, s := range r.snaps {
-		p := presence{at: s.At}
-		for _, m := range s.Members {
-			p.members = append(p.members, person{m.ID, m.ClientID, m.Host})
-		}
-		ps = append(ps, p)
+	snapshots := make([]diagnose.GroupSnapshot, len(r.snaps))
+	for i, s := range r.snaps {
+		snapshots[i] = s.GroupSnapshot
 	}
-	out := lastStayOf(ps)
+
+	out := history.FindStay(snapshots)
 	was := r.lag.first
 	for p := range r.lag.all() {
 		if p.committed > was.committed {
-			out.commit = r.dateCommit(was.at(), p.at())
+			out.Commit = r.dateCommit(was.at(), p.at())
 		}
 		was = p
 	}

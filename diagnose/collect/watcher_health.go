@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
@@ -26,7 +27,7 @@ func (gs *watchedGroups) measureHealth(r *groupRing, swept *sweep.Group, before 
 		return nil
 	}
 	g := gs.assembleGroup(r, swept.Commits, now)
-	e := diagnose.Evidence{At: now, WindowSeconds: int(defaultWindow.Seconds())}
+	e := diagnose.Evidence{At: now, WindowSeconds: int(history.DefaultWindow.Seconds())}
 	e.Basics.Unread = []diagnose.UnreadGroup{{Group: r.id, LastCommit: r.read}}
 	h := health.Group(&facts.Facts{Evidence: &e}, &g)
 	return &h

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
@@ -82,7 +83,7 @@ func (r *groupRing) lostMemberTo(next *groupRing) bool {
 		after := r.snaps[i].GroupSnapshot
 
 		isThen := after.At.Sub(next.born) <= handover && next.born.Sub(after.At) <= lateSuccessor
-		if isThen && len(lost(before, after, r.id, r.coordinator)) > 0 {
+		if isThen && len(history.CompareSnapshots(before, after, r.id, r.coordinator)) > 0 {
 			return true
 		}
 	}

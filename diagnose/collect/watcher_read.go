@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -143,7 +144,7 @@ func (gs *watchedGroups) recall(id string, from, to time.Time) (remembered, bool
 func (gs *watchedGroups) addDensePoints(r *groupRing, lag []diagnose.LagPoint, to time.Time) []diagnose.LagPoint {
 	for p := range r.dense.all() {
 		if slices.ContainsFunc(gs.losses, func(l diagnose.Loss) bool {
-			return l.Group == r.id && !l.By.After(to) && !p.at().After(to) && l.By.Sub(p.at()) < historyMargin && p.at().Sub(l.By) < gs.cfg.Interval
+			return l.Group == r.id && !l.By.After(to) && !p.at().After(to) && l.By.Sub(p.at()) < history.Margin && p.at().Sub(l.By) < gs.cfg.Interval
 		}) {
 			lag = append(lag, p.point())
 		}
@@ -172,24 +173,24 @@ func (w *Watcher) topology() *cluster.Topology {
 
 // suspects ranks the groups that lost members in a span, on one coordinator or
 // on all (nil). covered says whether the memory covers the span.
-func (w *Watcher) suspects(broker *int32, sp span) (found []suspect, covered bool) {
+func (w *Watcher) suspects(broker *int32, sp history.Span) (found []history.Suspect, covered bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.groups.rankByLosses(broker, sp)
 }
 
-func (gs *watchedGroups) rankByLosses(broker *int32, sp span) (found []suspect, covered bool) {
+func (gs *watchedGroups) rankByLosses(broker *int32, sp history.Span) (found []history.Suspect, covered bool) {
 	n := map[string]int{}
 	for _, l := range gs.losses {
-		if l.By.After(sp.from) && !l.By.After(sp.to) && (broker == nil || l.Coordinator == *broker) {
+		if l.By.After(sp.From) && !l.By.After(sp.To) && (broker == nil || l.Coordinator == *broker) {
 			n[l.Group]++
 		}
 	}
 	for g, lost := range n {
-		found = append(found, suspect{group: g, lost: lost})
+		found = append(found, history.Suspect{Group: g, Lost: lost})
 	}
-	rank(found)
-	return found, !gs.brokers.since.IsZero() && !gs.brokers.since.After(sp.from) && gs.reading(sp.to).OK()
+	history.Rank(found)
+	return found, !gs.brokers.since.IsZero() && !gs.brokers.since.After(sp.From) && gs.reading(sp.To).OK()
 }
 
 func (w *Watcher) endHistory() endHistory {
@@ -215,25 +216,25 @@ func (w *Watcher) knows(group string) bool {
 }
 
 // recallSighting returns what was seen of a group since a moment.
-func (w *Watcher) recallSighting(group string, since time.Time) sighting {
+func (w *Watcher) recallSighting(group string, since time.Time) history.Sighting {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.groups.recallSighting(group, since)
 }
 
-func (gs *watchedGroups) recallSighting(group string, since time.Time) sighting {
+func (gs *watchedGroups) recallSighting(group string, since time.Time) history.Sighting {
 	r := gs.rings[group]
 	if r == nil {
-		return sighting{}
+		return history.Sighting{}
 	}
-	s := sighting{behind: map[diagnose.TopicPartition]bool{}}
+	s := history.Sighting{Behind: map[diagnose.TopicPartition]bool{}}
 	for _, x := range r.snaps {
 		if !x.Until.Before(since) {
-			s.snapshots = append(s.snapshots, x.GroupSnapshot)
+			s.Snapshots = append(s.Snapshots, x.GroupSnapshot)
 		}
 	}
 	for _, x := range r.rests {
-		s.behind[x.TopicPartition] = true
+		s.Behind[x.TopicPartition] = true
 	}
 	return s
 }

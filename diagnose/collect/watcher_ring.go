@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
@@ -106,7 +107,7 @@ func (r *groupRing) add(s diagnose.GroupSnapshot) []diagnose.Loss {
 		prev.Until = s.At
 		return nil
 	}
-	losses := lost(*prev, s, r.id, r.coordinator)
+	losses := history.CompareSnapshots(*prev, s, r.id, r.coordinator)
 	if len(losses) > 0 {
 		if r.upset = s.At; len(s.Members) == 0 {
 			r.memberless++

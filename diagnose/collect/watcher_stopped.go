@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
@@ -62,7 +63,7 @@ func (r *groupRing) wasService() bool {
 			return false
 		}
 	}
-	return r.read.Sub(r.snaps[0].At) >= defaultWindow
+	return r.read.Sub(r.snaps[0].At) >= history.DefaultWindow
 }
 
 // areSamplesCurrent reports whether nothing has changed since the lag was last read, and no outage of brokers could be the reason.

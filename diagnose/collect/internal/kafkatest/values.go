@@ -51,3 +51,12 @@ func TopologyOf(listed []int32, p kmsg.MetadataResponseTopicPartition) *cluster.
 	resp.Topics = []kmsg.MetadataResponseTopic{{Topic: new("t"), Partitions: []kmsg.MetadataResponseTopicPartition{p}}}
 	return cluster.NewTopology(resp, time.Now())
 }
+
+// Generations lists those of a history's records.
+func Generations(h diagnose.GroupHistory) []int32 {
+	var out []int32
+	for _, r := range h.Records {
+		out = append(out, r.Generation)
+	}
+	return out
+}

@@ -1,4 +1,4 @@
-package collect
+package history
 
 import (
 	"context"
@@ -16,61 +16,66 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-const defaultWindow = 10 * time.Minute
-
-// span is the window that is judged.
-type span struct{ from, to time.Time }
-
-// groupLog is what the offsets topic says about a group.
-type groupLog struct {
+// Log is what the offsets topic says about a group.
+type Log struct {
 	diagnose.GroupHistory
-	trail offsets.Trail
-	// since is the moment from which the topic was read; zero when it was not. Of what was
+	Trail offsets.Trail
+	// Since is the moment from which the topic was read; zero when it was not. Of what was
 	// compacted before any read, each partition's last commit is left, so no older one misleads.
-	since time.Time
-	// missed are the spans that were compacted between two reads: the trail skips their commits.
-	missed []span
-	// windowFrom is where the judged window begins.
-	windowFrom time.Time
-	// unproven says that no commit was found, and that this doesn't show that there was none.
-	unproven bool
+	Since time.Time
+	// Missed are the spans that were compacted between two reads: the trail skips their commits.
+	Missed []Span
+	// WindowFrom is where the judged window begins.
+	WindowFrom time.Time
+	// Unproven says that no commit was found, and that this doesn't show that there was none.
+	Unproven bool
 }
 
-// hasMissed says that the last commit before a moment may be missing from the trail.
-func (l groupLog) hasMissed(at time.Time) bool {
-	return slices.ContainsFunc(l.missed, func(s span) bool { return at.After(s.from) && at.Before(s.to) })
+// HasMissed says that the last commit before a moment may be missing from the trail.
+func (l Log) HasMissed(at time.Time) bool {
+	return slices.ContainsFunc(l.Missed, func(s Span) bool { return at.After(s.From) && at.Before(s.To) })
 }
 
-// readHistories reads the logs of groups back to their last membership record before the
+// WithoutProof is the log of a group that has offsets, where it shows neither a commit nor that
+// there was none. Like a hidden topic it covers no span, so that nothing is dated by it.
+func (l Log) WithoutProof() Log {
+	l.Since, l.CompleteFrom = time.Time{}, time.Time{}
+	if l.Status == diagnose.StatusEmpty {
+		l.Error = "the group has offsets, and I found no record of them: this cluster may keep them elsewhere"
+	}
+	return l
+}
+
+// ReadGroups reads the logs of groups back to their last membership record before the
 // window; of a KIP-848 group to its last epoch before that, and to the join of those it lost.
-func (r *historyReader) readHistories(ctx context.Context, groups []string) map[string]groupLog {
-	start, from := r.now(), r.sp.from.Add(-historyMargin)
-	out := map[string]groupLog{}
+func (r *Reader) ReadGroups(ctx context.Context, groups []string) map[string]Log {
+	start, from := r.now(), r.sp.From.Add(-Margin)
+	out := map[string]Log{}
 	byPartition := map[int32][]string{}
 	hidden := sync.OnceValue(func() diagnose.Reading { return r.topic.offsetsHidden(ctx, r.now) })
 	for _, id := range groups {
 		if partition, _, ok := cluster.FindOffsetsPartition(r.topo, id); ok {
 			byPartition[partition] = append(byPartition[partition], id)
 		} else {
-			out[id] = groupLog{GroupHistory: diagnose.GroupHistory{Reading: hidden(), OffsetsPartition: -1}}
+			out[id] = Log{GroupHistory: diagnose.GroupHistory{Reading: hidden(), OffsetsPartition: -1}}
 		}
 	}
 	lacksBaseline := func(c *cursor) bool {
 		return slices.ContainsFunc(byPartition[c.partition], func(id string) bool {
-			return !c.d.Baseline(id, r.sp.from) || c.d.UnknownLost(id, r.sp.from) > 0
+			return !c.d.Baseline(id, r.sp.From) || c.d.UnknownLost(id, r.sp.From) > 0
 		})
 	}
 	readWindow := func(ctx context.Context, c *cursor) error { return c.readWindowOf(ctx, byPartition[c.partition]) }
 	r.read(ctx, byPartition, readWindow, lacksBaseline, func(c *cursor, err error) {
 		for _, id := range byPartition[c.partition] {
-			h := groupLog{GroupHistory: c.d.History(id, r.sp.from), trail: c.d.Trail(id), missed: slices.Clone(c.missed), windowFrom: r.sp.from}
-			h.OffsetsPartition, h.unproven = c.partition, len(h.trail) == 0 && !c.wouldShowCommits(id)
-			if h.since = h.From; c.covers(from) {
-				h.since = from
+			h := Log{GroupHistory: c.d.History(id, r.sp.From), Trail: c.d.Trail(id), Missed: slices.Clone(c.missed), WindowFrom: r.sp.From}
+			h.OffsetsPartition, h.Unproven = c.partition, len(h.Trail) == 0 && !c.wouldShowCommits(id)
+			if h.Since = h.From; c.covers(from) {
+				h.Since = from
 			}
-			if !h.since.IsZero() {
-				h.since = facts.Latest(h.since, c.forgotten)
-				h.CompleteFrom = facts.Latest(h.since, c.compacted)
+			if !h.Since.IsZero() {
+				h.Since = facts.Latest(h.Since, c.forgotten)
+				h.CompleteFrom = facts.Latest(h.Since, c.compacted)
 			}
 			h.Baseline = h.Baseline || err == nil && c.compacted.IsZero() && beginsGroup(h.Records)
 			h.Reading = outcome.Took(c.describeHistory(id, h.GroupHistory, err), start, r.now())
@@ -93,16 +98,16 @@ func beginsGroup(records []diagnose.GroupRecord) bool {
 // describeHistory says which span a history covers, and what it lacks.
 func (c *cursor) describeHistory(group string, h diagnose.GroupHistory, err error) diagnose.Reading {
 	const unseen = "who left is not visible"
-	r := diagnose.Reading{Status: diagnose.StatusPartial, AsOf: c.r.now(), Source: fmt.Sprintf("%s[%d]", srcOffsets, c.partition)}
+	r := diagnose.Reading{Status: diagnose.StatusPartial, AsOf: c.r.now(), Source: fmt.Sprintf("%s[%d]", SrcOffsets, c.partition)}
 	if !h.CompleteFrom.IsZero() {
 		r.Source += " from " + say.Clock(h.CompleteFrom)
 	}
-	from := c.r.sp.from
+	from := c.r.sp.From
 	undecoded, why := c.d.Undecoded(group)
 	unknown := c.d.UnknownLost(group, from)
-	changedUntil := func(t time.Time) bool { return changedIn(h.Records, span{from, t}) }
+	changedUntil := func(t time.Time) bool { return HasChangedIn(h.Records, Span{from, t}) }
 	// Reading may have gone on for another group's sake.
-	whole := h.Baseline && unknown == 0 && (c.covers(from.Add(-historyMargin)) || c.covers(from) && c.d.HasAdopted(group))
+	whole := h.Baseline && unknown == 0 && (c.covers(from.Add(-Margin)) || c.covers(from) && c.d.HasAdopted(group))
 	switch {
 	case err != nil && !whole:
 		f := c.describeStop(err)

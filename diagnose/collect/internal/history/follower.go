@@ -1,4 +1,4 @@
-package collect
+package history
 
 import (
 	"cmp"
@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	// defaultFollowRate is 17 GB a day at most.
-	defaultFollowRate = 200_000
+	// DefaultFollowRate is 17 GB a day at most.
+	DefaultFollowRate = 200_000
 	// followBurst is for how long an unused rate is saved up.
 	followBurst = time.Minute
 	// forgetEvery is how often old commits are dropped.
@@ -32,17 +32,18 @@ const (
 	deniedPause = time.Hour
 )
 
-// historyFollower keeps the tails of the offsets topic up to date within a rate of bytes, so that
+// Follower keeps the tails of the offsets topic up to date within a rate of bytes, so that
 // history is there before compaction removes it. What it leaves out, a question reads itself.
-type historyFollower struct {
-	topic *topicReader
+type Follower struct {
+	topic *Topic
 	log   *slog.Logger
 	now   func() time.Time
 	rate  int64
 	burst time.Duration
-	tails tails
-	// maxMemory bounds them together.
-	maxMemory int
+	// Tails are what it has read, and what questions have.
+	Tails *Tails
+	// MaxMemory bounds them together.
+	MaxMemory int
 	// window is the longest default window of the runners that read the tails.
 	window atomic.Int64
 
@@ -59,12 +60,12 @@ type historyFollower struct {
 	loggedAhead time.Duration
 }
 
-func newHistoryFollower(topic *topicReader, clusterName string, rate int64, interval time.Duration, now func() time.Time, log *slog.Logger) *historyFollower {
+func NewFollower(topic *Topic, clusterName string, rate int64, interval time.Duration, now func() time.Time, log *slog.Logger) *Follower {
 	opts := func(name, help string) prometheus.Opts {
 		return prometheus.Opts{Name: "kafka_oncall_history_" + name, Help: help, ConstLabels: prometheus.Labels{"cluster": clusterName}}
 	}
-	return &historyFollower{
-		topic: topic, log: log.With("component", "history"), now: now, rate: rate, burst: max(followBurst, interval), maxMemory: maxTailMemory,
+	return &Follower{
+		topic: topic, log: log.With("component", "history"), now: now, rate: rate, burst: max(followBurst, interval), Tails: &Tails{}, MaxMemory: maxTailMemory,
 		bytes: prometheus.NewCounterVec(prometheus.CounterOpts(opts("fetched_bytes_total",
 			"Bytes fetched from __consumer_offsets, by reason: follow or diagnosis.")), []string{"reason"}),
 		unfollowed: prometheus.NewGauge(prometheus.GaugeOpts(opts("unfollowed_partitions",
@@ -73,40 +74,40 @@ func newHistoryFollower(topic *topicReader, clusterName string, rate int64, inte
 	}
 }
 
-func (f *historyFollower) register(r prometheus.Registerer) error {
+func (f *Follower) Register(r prometheus.Registerer) error {
 	return errors.Join(r.Register(f.bytes), r.Register(f.unfollowed), r.Register(f.memory))
 }
 
-func (f *historyFollower) keepWindow(w time.Duration) { f.window.Store(max(f.window.Load(), int64(w))) }
+func (f *Follower) KeepWindow(w time.Duration) { f.window.Store(max(f.window.Load(), int64(w))) }
 
-// share counts a reader's bytes in the metrics. If the tails reach back far enough, the reader uses them too, and
+// Share counts a reader's bytes in the metrics. If the tails reach back far enough, the reader uses them too, and
 // takes from recall what the watcher has seen of a group. Call it before the reader's first read.
-func (f *historyFollower) share(r *historyReader, recall func(group string, since time.Time) sighting) {
+func (f *Follower) Share(r *Reader, recall func(group string, since time.Time) Sighting) {
 	r.counter = f.bytes.WithLabelValues("diagnosis")
 
-	window := r.sp.to.Sub(r.sp.from)
-	if r.past || window+historyMargin >= f.retention() {
+	window := r.sp.To.Sub(r.sp.From)
+	if r.past || window+Margin >= f.Retention() {
 		return
 	}
-	r.tails = &f.tails
+	r.tails = f.Tails
 	r.recallSighting = recall
 	r.commitsOf = nil
 }
 
-// retention is for how long commits are kept.
-func (f *historyFollower) retention() time.Duration {
-	return max(defaultWindow, time.Duration(f.window.Load())) + historyMargin + 2*pastAfter
+// Retention is for how long commits are kept.
+func (f *Follower) Retention() time.Duration {
+	return max(DefaultWindow, time.Duration(f.window.Load())) + Margin + 2*PastAfter
 }
 
-// isClosed says that the offsets topic is hidden, or that an ACL denies reading it.
-func (f *historyFollower) isClosed(topo *cluster.Topology) bool {
+// IsClosed says that the offsets topic is hidden, or that an ACL denies reading it.
+func (f *Follower) IsClosed(topo *cluster.Topology) bool {
 	return topo.Topics[cluster.OffsetsTopic] == nil || f.now().Sub(f.deniedAt) < deniedPause
 }
 
-// follow does one round. It reports whether a partition has another leader than the topology says.
-func (f *historyFollower) follow(ctx context.Context, topo *cluster.Topology) (moved bool) {
+// Follow does one round. It reports whether a partition has another leader than the topology says.
+func (f *Follower) Follow(ctx context.Context, topo *cluster.Topology) (moved bool) {
 	now := f.now()
-	r := &historyReader{topic: f.topic, topo: topo, tails: &f.tails, sp: span{to: now}, now: f.now, counter: f.bytes.WithLabelValues("follow")}
+	r := &Reader{topic: f.topic, topo: topo, tails: f.Tails, sp: Span{To: now}, now: f.now, counter: f.bytes.WithLabelValues("follow")}
 	info := topo.Topics[cluster.OffsetsTopic]
 	if info == nil {
 		return false
@@ -114,7 +115,7 @@ func (f *historyFollower) follow(ctx context.Context, topo *cluster.Topology) (m
 	f.trim(len(info.Partitions), now)
 	unfollowed := len(info.Partitions)
 	defer func() { f.unfollowed.Set(float64(unfollowed)) }()
-	if f.rate < 0 || f.isClosed(topo) {
+	if f.rate < 0 || f.IsClosed(topo) {
 		return false
 	}
 	earned := func(d time.Duration) int64 { return int64(float64(f.rate) * min(d, f.burst).Seconds()) }
@@ -160,7 +161,7 @@ func (b backlog) fetchAll(ctx context.Context) error {
 }
 
 // listBacklogs sorts the smallest first: one busy group must not cost all others their history.
-func (f *historyFollower) listBacklogs(ctx context.Context, r *historyReader) (out []backlog, moved bool) {
+func (f *Follower) listBacklogs(ctx context.Context, r *Reader) (out []backlog, moved bool) {
 	byLeader := map[int32][]int32{}
 	for p, part := range r.topo.Topics[cluster.OffsetsTopic].Partitions {
 		if part.Leader >= 0 {
@@ -205,25 +206,25 @@ func measureBacklog(c *cursor, end int64) backlog {
 
 // trim drops old commits, tails that nobody has read for long, and while there is too much those that
 // questions have needed least lately. The next question reads a dropped tail anew.
-func (f *historyFollower) trim(partitions int, now time.Time) {
+func (f *Follower) trim(partitions int, now time.Time) {
 	type sized struct {
 		*tail
 		partition, bytes int
 		askedMS          int64
 	}
-	all, total, keepFrom := make([]sized, partitions), 0, now.Add(-f.retention())
+	all, total, keepFrom := make([]sized, partitions), 0, now.Add(-f.Retention())
 	if f.isCrowded {
-		keepFrom = keepFrom.Add(historyMargin - paceMargin)
+		keepFrom = keepFrom.Add(Margin - paceMargin)
 	}
 	for p := range all {
-		t := f.tails.get(int32(p))
+		t := f.Tails.get(int32(p))
 		all[p] = sized{t, p, t.trim(keepFrom), t.askedMS.Load()}
 		total += all[p].bytes
 	}
-	f.isCrowded = total > f.maxMemory/2
+	f.isCrowded = total > f.MaxMemory/2
 	slices.SortFunc(all, func(a, b sized) int { return cmp.Or(cmp.Compare(a.askedMS, b.askedMS), b.bytes-a.bytes) })
 	for _, t := range all {
-		if total > f.maxMemory && t.bytes > 0 && t.tryAcquire() {
+		if total > f.MaxMemory && t.bytes > 0 && t.tryAcquire() {
 			f.log.Warn("the groups' history exceeds its memory: one partition is dropped, and read again when needed", "partition", t.partition, "bytes", t.bytes)
 			t.tailState, total = tailState{}, total-t.bytes
 			t.release()
@@ -245,19 +246,19 @@ func (t *tail) trim(before time.Time) int {
 	if before.Sub(t.forgotten) >= forgetEvery || t.grewBack {
 		t.d.Forget(before)
 		t.forgotten, t.grewBack = before, false
-		t.missed = slices.DeleteFunc(t.missed, func(s span) bool { return s.to.Before(before) })
+		t.missed = slices.DeleteFunc(t.missed, func(s Span) bool { return s.To.Before(before) })
 		maps.DeleteFunc(t.transactions, func(_ int64, p *producerEnds) bool { return len(p.open) == 0 && p.first.at.Before(before) })
 	}
 	return t.d.Size()
 }
 
-// listRebalanced finds the groups with a membership record after a moment, each with the last one
+// ListRebalanced finds the groups with a membership record after a moment, each with the last one
 // that dropped a member, if any did. What is over between two lists of the groups shows only here.
-func (f *historyFollower) listRebalanced(topo *cluster.Topology, since time.Time) map[string]time.Time {
+func (f *Follower) ListRebalanced(topo *cluster.Topology, since time.Time) map[string]time.Time {
 	out := map[string]time.Time{}
 	if info := topo.Topics[cluster.OffsetsTopic]; info != nil {
 		for p := range info.Partitions {
-			t := f.tails.get(int32(p))
+			t := f.Tails.get(int32(p))
 			if !t.tryAcquire() { // a question is reading it; the next round looks back far enough
 				continue
 			}

@@ -1,4 +1,4 @@
-package collect
+package history
 
 import (
 	"bytes"
@@ -32,7 +32,7 @@ type line848 struct {
 
 func recorded848(t *testing.T) []line848 {
 	t.Helper()
-	b, err := os.ReadFile("../offsets/testdata/session-848.records")
+	b, err := os.ReadFile("../../../offsets/testdata/session-848.records")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,7 +81,7 @@ func TestHistoryOfAConsumerProtocolGroup(t *testing.T) {
 		log := f.CreateOffsetsLog(8)
 		now := time.Now()
 		lost := play848(log, recorded848(t), now.Add(-time.Minute))
-		h := f.history(group848, span{now.Add(-10 * time.Minute), now})
+		h := f.history(group848, Span{now.Add(-10 * time.Minute), now})
 		if !h.OK() || !h.Baseline {
 			t.Errorf("reading %+v, baseline %v", h.Reading, h.Baseline)
 		}
@@ -147,7 +147,7 @@ func TestReadingsOfAConsumerProtocolGroup(t *testing.T) {
 				f := newFake(t, 1)
 				now := time.Now()
 				tc.setup(t, f.CreateOffsetsLog(8), now)
-				h := f.history(group848, span{now.Add(-10 * time.Minute), now})
+				h := f.history(group848, Span{now.Add(-10 * time.Minute), now})
 				if h.Status != tc.status || h.Baseline != tc.baseline || !strings.Contains(h.Error, tc.text) || tc.text == "" && h.Error != "" {
 					t.Errorf("reading %+v, baseline %v; want %s, %v, %q", h.Reading, h.Baseline, tc.status, tc.baseline, tc.text)
 				}
@@ -161,9 +161,9 @@ func TestScanFindsConsumerProtocolGroups(t *testing.T) {
 		f := newFake(t, 1)
 		now := time.Now()
 		play848(f.CreateOffsetsLog(8), recorded848(t), now.Add(-time.Minute))
-		s := f.scan(span{now.Add(-10 * time.Minute), now})
-		if want := []suspect{{group848, 1, false}}; !s.reading.OK() || !slices.Equal(s.suspects, want) {
-			t.Errorf("suspects %+v (%+v), want %+v", s.suspects, s.reading, want)
+		s := f.scan(Span{now.Add(-10 * time.Minute), now})
+		if want := []Suspect{{group848, 1, false}}; !s.Reading.OK() || !slices.Equal(s.Suspects, want) {
+			t.Errorf("suspects %+v (%+v), want %+v", s.Suspects, s.Reading, want)
 		}
 	})
 }

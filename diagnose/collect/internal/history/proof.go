@@ -1,10 +1,8 @@
-package collect
+package history
 
 import (
 	"slices"
-	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 )
 
@@ -29,14 +27,4 @@ func (c *cursor) wouldShowCommits(group string) bool {
 		partition, _, _ := cluster.FindOffsetsPartition(c.r.topo, id)
 		return partition != c.partition
 	})
-}
-
-// withoutProof is the log of a group that has offsets, where it shows neither a commit nor that
-// there was none. Like a hidden topic it covers no span, so that nothing is dated by it.
-func (l groupLog) withoutProof() groupLog {
-	l.since, l.CompleteFrom = time.Time{}, time.Time{}
-	if l.Status == diagnose.StatusEmpty {
-		l.Error = "the group has offsets, and I found no record of them: this cluster may keep them elsewhere"
-	}
-	return l
 }

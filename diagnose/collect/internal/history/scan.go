@@ -1,4 +1,4 @@
-package collect
+package history
 
 import (
 	"context"
@@ -14,38 +14,29 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-const (
-	// maxScanGroups is the number of groups that a scan names.
-	maxScanGroups = 5
-	// maxDepartures bounds the departures in one Evidence, newest kept.
-	maxDepartures = 2000
-	// departuresMargin is how far before the window a departure can still show in a scraped counter.
-	departuresMargin = time.Minute
-)
-
-// suspect is a group that lost members, or whose membership changed in a way
+// Suspect is a group that lost members, or whose membership changed in a way
 // that cannot be told.
-type suspect struct {
-	group string
-	// lost counts members that left; unknown says that the record before the
+type Suspect struct {
+	Group string
+	// Lost counts members that left; unknown says that the record before the
 	// change was not found.
-	lost    int
-	unknown bool
+	Lost    int
+	Unknown bool
 }
 
-// scanResult is what a scan of a coordinator found, worst first.
-type scanResult struct {
-	reading  diagnose.Reading
-	suspects []suspect
-	losses   []diagnose.Loss
+// Scan is what a scan of a coordinator found, worst first.
+type Scan struct {
+	Reading  diagnose.Reading
+	Suspects []Suspect
+	Losses   []diagnose.Loss
 }
 
-// scanOffsets finds the groups that lost members since a moment, on some coordinators or,
+// Scan finds the groups that lost members since a moment, on some coordinators or,
 // if none is named, on all.
-func (r *historyReader) scanOffsets(ctx context.Context, from time.Time, brokers ...int32) scanResult {
+func (r *Reader) Scan(ctx context.Context, from time.Time, brokers ...int32) Scan {
 	info := r.topo.Topics[cluster.OffsetsTopic]
 	if info == nil {
-		return scanResult{reading: r.topic.offsetsHidden(ctx, r.now)}
+		return Scan{Reading: r.topic.offsetsHidden(ctx, r.now)}
 	}
 	partitions := map[int32][]string{}
 	for p, part := range info.Partitions {
@@ -53,7 +44,7 @@ func (r *historyReader) scanOffsets(ctx context.Context, from time.Time, brokers
 			partitions[int32(p)] = nil
 		}
 	}
-	var out scanResult
+	var out Scan
 	failed := map[int32]outcome.Failure{}
 	looked, complete := false, from
 	lacksBaseline := func(c *cursor) bool {
@@ -70,9 +61,9 @@ func (r *historyReader) scanOffsets(ctx context.Context, from time.Time, brokers
 		for _, id := range c.d.Changed(from) {
 			records := c.d.Membership(id, from)
 			losses := findLosses(id, c.leader, records, from)
-			unknown := !c.d.Baseline(id, from) || changedIn(records, span{from, c.missedUntil()})
+			unknown := !c.d.Baseline(id, from) || HasChangedIn(records, Span{from, c.missedUntil()})
 			if len(losses) > 0 || unknown {
-				out.suspects, out.losses = append(out.suspects, suspect{id, len(losses), unknown}), append(out.losses, losses...)
+				out.Suspects, out.Losses = append(out.Suspects, Suspect{id, len(losses), unknown}), append(out.Losses, losses...)
 			}
 		}
 		switch {
@@ -85,40 +76,40 @@ func (r *historyReader) scanOffsets(ctx context.Context, from time.Time, brokers
 		}
 		looked, complete = looked || c.lo < c.hi, facts.Latest(complete, c.compacted)
 	})
-	out.reading = outcome.OK(srcOffsets+" from "+say.Clock(complete)+", all partitions of the coordinator", r.now())
+	out.Reading = outcome.OK(SrcOffsets+" from "+say.Clock(complete)+", all partitions of the coordinator", r.now())
 	if n := len(info.Partitions) - len(partitions); n > 0 && len(brokers) == 0 {
-		out.reading.Status, out.reading.Error = diagnose.StatusPartial, "no leader for "+say.Plural(n, "partition", "partitions")+" of "+cluster.OffsetsTopic
+		out.Reading.Status, out.Reading.Error = diagnose.StatusPartial, "no leader for "+say.Plural(n, "partition", "partitions")+" of "+cluster.OffsetsTopic
 	}
 	if len(failed) > 0 {
-		out.reading.Status, out.reading.Error = diagnose.StatusPartial, outcome.DescribeFailures(failed)
+		out.Reading.Status, out.Reading.Error = diagnose.StatusPartial, outcome.DescribeFailures(failed)
 		for _, f := range failed {
-			out.reading.Hint = f.Hint
-			if !looked && len(out.suspects) == 0 {
-				out.reading.Status = f.Status
+			out.Reading.Hint = f.Hint
+			if !looked && len(out.Suspects) == 0 {
+				out.Reading.Status = f.Status
 			}
 		}
 	}
-	rank(out.suspects)
+	Rank(out.Suspects)
 	return out
 }
 
-// rank sorts worst first.
-func rank(s []suspect) {
+// Rank sorts worst first.
+func Rank(s []Suspect) {
 	sort.Slice(s, func(i, j int) bool {
 		a, b := s[i], s[j]
-		if a.lost != b.lost {
-			return a.lost > b.lost
+		if a.Lost != b.Lost {
+			return a.Lost > b.Lost
 		}
-		if a.unknown != b.unknown {
-			return a.unknown
+		if a.Unknown != b.Unknown {
+			return a.Unknown
 		}
-		return a.group < b.group
+		return a.Group < b.Group
 	})
 }
 
-func changedIn(records []diagnose.GroupRecord, sp span) bool {
+func HasChangedIn(records []diagnose.GroupRecord, sp Span) bool {
 	for _, r := range records {
-		if r.At.After(sp.from) && !r.At.After(sp.to) {
+		if r.At.After(sp.From) && !r.At.After(sp.To) {
 			return true
 		}
 	}

@@ -1,4 +1,4 @@
-package collect
+package history
 
 import (
 	"time"
@@ -38,8 +38,8 @@ func findEarliestDrop(member diagnose.RecordMember, step timeline.Step) time.Tim
 	}
 }
 
-// lost lists the members that a group has lost between two samples.
-func lost(prev, now diagnose.GroupSnapshot, group string, coordinator int32) []diagnose.Loss {
+// CompareSnapshots lists the members that a group has lost between two samples.
+func CompareSnapshots(prev, now diagnose.GroupSnapshot, group string, coordinator int32) []diagnose.Loss {
 	step := timeline.Step{Before: timeline.ListSnapshot(prev), After: timeline.ListSnapshot(now)}
 	return listLosses(group, coordinator, step)
 }

@@ -1,4 +1,4 @@
-package collect
+package history
 
 import (
 	"context"
@@ -20,13 +20,13 @@ const partitionsAtOnce = 3
 
 var errByteLimit = errors.New("the byte limit was reached")
 
-// tails are the tails of the offsets topic by partition. A server's questions share them.
-type tails struct {
+// Tails are the tails of the offsets topic by partition. A server's questions share them.
+type Tails struct {
 	mu sync.Mutex
 	of map[int32]*tail
 }
 
-func (ts *tails) get(partition int32) *tail {
+func (ts *Tails) get(partition int32) *tail {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
 	if ts.of == nil {
@@ -38,14 +38,14 @@ func (ts *tails) get(partition int32) *tail {
 	return ts.of[partition]
 }
 
-// historyReader reads the offsets topic for one question, within one limit of bytes.
-type historyReader struct {
-	topic *topicReader
+// Reader reads the offsets topic for one question, within one limit of bytes.
+type Reader struct {
+	topic *Topic
 	topo  *cluster.Topology
-	tails *tails
+	tails *Tails
 	// recallSighting is the watcher's; nil where the tails are not its own.
-	recallSighting func(group string, since time.Time) sighting
-	sp             span
+	recallSighting func(group string, since time.Time) Sighting
+	sp             Span
 	past           bool
 	now            func() time.Time
 	// commitsOf are the groups whose commits are decoded; nil = all.
@@ -59,42 +59,42 @@ type historyReader struct {
 	synced sync.Map
 }
 
-// readerConfig is what one question asks of the offsets topic.
-type readerConfig struct {
-	topo *cluster.Topology
-	// sp is the span that is judged.
-	sp span
-	// past says that it ended a while ago, so that the log's end isn't its end.
-	past bool
-	// commitsOf are the groups whose commits are decoded; nil = all.
-	commitsOf []string
-	// maxBytes bounds all fetches together.
-	maxBytes int64
-	// progress may be nil. It is told the bytes fetched so far, from several goroutines.
-	progress func(bytes int64)
-	now      func() time.Time
+// ReaderConfig is what one question asks of the offsets topic.
+type ReaderConfig struct {
+	Topology *cluster.Topology
+	// Window is the span that is judged.
+	Window Span
+	// Past says that it ended a while ago, so that the log's end isn't its end.
+	Past bool
+	// CommitsOf are the groups whose commits are decoded; nil = all.
+	CommitsOf []string
+	// MaxBytes bounds all fetches together.
+	MaxBytes int64
+	// Progress may be nil. It is told the bytes fetched so far, from several goroutines.
+	Progress func(bytes int64)
+	Now      func() time.Time
 }
 
-// newReader returns a reader that starts with nothing in memory.
-func (t *topicReader) newReader(cfg readerConfig) *historyReader {
-	return &historyReader{
+// NewReader returns a reader that starts with nothing in memory.
+func (t *Topic) NewReader(cfg ReaderConfig) *Reader {
+	return &Reader{
 		topic:     t,
-		topo:      cfg.topo,
-		tails:     &tails{},
-		sp:        cfg.sp,
-		past:      cfg.past,
-		now:       cfg.now,
-		commitsOf: cfg.commitsOf,
-		maxBytes:  cfg.maxBytes,
-		progress:  cfg.progress,
+		topo:      cfg.Topology,
+		tails:     &Tails{},
+		sp:        cfg.Window,
+		past:      cfg.Past,
+		now:       cfg.Now,
+		commitsOf: cfg.CommitsOf,
+		maxBytes:  cfg.MaxBytes,
+		progress:  cfg.Progress,
 	}
 }
 
-func (r *historyReader) topicID() [16]byte { return r.topo.Topics[cluster.OffsetsTopic].ID }
+func (r *Reader) topicID() [16]byte { return r.topo.Topics[cluster.OffsetsTopic].ID }
 
-func (r *historyReader) bytesLeft() int64 { return r.maxBytes - r.bytes.Load() }
+func (r *Reader) bytesLeft() int64 { return r.maxBytes - r.bytes.Load() }
 
-func (r *historyReader) countBytes(n int) {
+func (r *Reader) countBytes(n int) {
 	total := r.bytes.Add(int64(n))
 	if r.progress != nil {
 		r.progress(total)
@@ -104,14 +104,14 @@ func (r *historyReader) countBytes(n int) {
 	}
 }
 
-func (r *historyReader) newCursor(partition int32) *cursor {
+func (r *Reader) newCursor(partition int32) *cursor {
 	return &cursor{tail: r.tails.get(partition), r: r, partition: partition, leader: r.topo.Topics[cluster.OffsetsTopic].Partitions[partition].Leader}
 }
 
 // read has each partition read by readWindow, and then further back while needed. groups names the
 // partitions, each with the groups that matter there (nil = all). use gets one partition at a
 // time, with the error that ended its reading.
-func (r *historyReader) read(ctx context.Context, groups map[int32][]string, readWindow func(context.Context, *cursor) error, needed func(*cursor) bool, use func(*cursor, error)) {
+func (r *Reader) read(ctx context.Context, groups map[int32][]string, readWindow func(context.Context, *cursor) error, needed func(*cursor) bool, use func(*cursor, error)) {
 	if deadline, ok := ctx.Deadline(); ok { // the rest is for sources that depend on the history
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, time.Until(deadline)*2/3)

@@ -1,4 +1,4 @@
-package collect
+package history
 
 import (
 	"cmp"
@@ -10,9 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -26,13 +24,13 @@ const (
 	// firstGuess is the assumed size of a record until one was read: commits
 	// take 93 B when packed and 140 B when not (measured).
 	firstGuess = 120
-	// historyMargin is how far before the window commits matter: an eviction by
+	// Margin is how far before the window commits matter: an eviction by
 	// max.poll.interval.ms (5 min by default) is dated by the last commit before
 	// it.
-	historyMargin = 6 * time.Minute
-	// pastAfter is the age from which a requested moment is the past, which the
+	Margin = 6 * time.Minute
+	// PastAfter is the age from which a requested moment is the past, which the
 	// admin API does not know.
-	pastAfter = 30 * time.Second
+	PastAfter = 30 * time.Second
 )
 
 // tail is the decoded end of one partition of the offsets topic. It grows at both ends and
@@ -64,7 +62,7 @@ type tailState struct {
 	// grewBack says that a search for an old record has added commits since, which nobody needs.
 	grewBack bool
 	// missed are the spans between two reads in which compaction came first, oldest first.
-	missed       []span
+	missed       []Span
 	transactions transactions
 }
 
@@ -73,7 +71,7 @@ func (t *tail) missedUntil() time.Time {
 	if len(t.missed) == 0 {
 		return time.Time{}
 	}
-	return t.missed[len(t.missed)-1].to
+	return t.missed[len(t.missed)-1].To
 }
 
 func newTail() *tail { return &tail{lock: make(chan struct{}, 1)} }
@@ -104,7 +102,7 @@ func (t *tail) release() { <-t.lock }
 // cursor is a tail that one reader holds.
 type cursor struct {
 	*tail
-	r                 *historyReader
+	r                 *Reader
 	partition, leader int32
 	// only are the groups to decode; nil = all.
 	only []string
@@ -119,7 +117,7 @@ func (c *cursor) reset(end int64) {
 	}
 	c.tailState = tailState{
 		d: d, topicID: c.r.topicID(), ahead: c.r.topic.client.Ahead(), lo: end, hi: end,
-		since: c.r.sp.to, syncedAt: c.r.sp.to, unwrittenAt: c.r.sp.to, perOffset: firstGuess,
+		since: c.r.sp.To, syncedAt: c.r.sp.To, unwrittenAt: c.r.sp.To, perOffset: firstGuess,
 	}
 }
 
@@ -133,7 +131,7 @@ func (c *cursor) continuesTo(end int64) bool {
 func (c *cursor) sync(ctx context.Context) (err error) {
 	end := int64(-1)
 	if c.r.past {
-		if end, err = c.offsetAt(ctx, c.r.sp.to.UnixMilli()); err != nil {
+		if end, err = c.offsetAt(ctx, c.r.sp.To.UnixMilli()); err != nil {
 			return err
 		}
 	}
@@ -174,7 +172,7 @@ func (c *cursor) catchUp(ctx context.Context, end int64) error {
 		if f.Next <= c.hi {
 			break
 		}
-		p, err := c.decode([]readkafka.Fetched{f}, c.hi, f.Next, c.r.sp.to)
+		p, err := c.decode([]readkafka.Fetched{f}, c.hi, f.Next, c.r.sp.To)
 		if err != nil {
 			return err
 		}
@@ -184,10 +182,10 @@ func (c *cursor) catchUp(ctx context.Context, end int64) error {
 		c.transactions = joinTransactions(c.d, c.transactions, p.transactions)
 		c.perNewOffset = float64(f.Bytes) / float64(f.Next-c.hi)
 		if c.hi = f.Next; !p.compacted.IsZero() {
-			c.missed = append(c.missed, span{c.syncedAt, facts.Latest(c.missedUntil(), p.compacted)})
+			c.missed = append(c.missed, Span{c.syncedAt, facts.Latest(c.missedUntil(), p.compacted)})
 		}
 	}
-	c.syncedAt, c.unwrittenAt = facts.Latest(c.syncedAt, c.r.sp.to), c.r.sp.to
+	c.syncedAt, c.unwrittenAt = facts.Latest(c.syncedAt, c.r.sp.To), c.r.sp.To
 	return nil
 }
 
@@ -326,7 +324,7 @@ func (c *cursor) fetch(ctx context.Context, offset int64, size int32) (readkafka
 		return readkafka.Fetched{}, errors.New("the answer of Fetch lacks the partition")
 	}
 	if errors.Is(got[0].Err, kerr.TopicAuthorizationFailed) {
-		c.r.topic.mayReadOffsets.Store(false)
+		c.r.topic.mayRead.Store(false)
 	}
 
 	c.r.countBytes(got[0].Bytes)
@@ -346,21 +344,4 @@ func (c *cursor) offsetAt(ctx context.Context, at int64) (int64, error) {
 		return 0, fmt.Errorf("ListOffsets: %w", err)
 	}
 	return p.Offset, nil
-}
-
-const (
-	srcOffsets  = "kafka: " + cluster.OffsetsTopic
-	needOffsets = "Describe and Read on Topic " + cluster.OffsetsTopic
-)
-
-// offsetsHidden explains why the offsets topic is not in the metadata.
-func (t *topicReader) offsetsHidden(ctx context.Context, now func() time.Time) diagnose.Reading {
-	err := t.client.TopicVisible(ctx, cluster.OffsetsTopic)
-	switch {
-	case err == nil:
-		return diagnose.Reading{Status: diagnose.StatusFailed, AsOf: now(), Source: srcOffsets, Error: "the topic has no leader for this partition"}
-	case errors.Is(err, kerr.UnknownTopicOrPartition):
-		return diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: now(), Source: srcOffsets, Error: "the topic does not exist here, or is hidden by the service", Hint: outcome.AdviseACL(needOffsets)}
-	}
-	return outcome.KafkaFailure(err, needOffsets).Reading(srcOffsets, now())
 }

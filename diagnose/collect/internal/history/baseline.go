@@ -1,4 +1,4 @@
-package collect
+package history
 
 import (
 	"context"
@@ -23,16 +23,16 @@ const (
 	paceMargin = 30 * time.Second
 )
 
-// sighting is what the watcher has seen of a group.
-type sighting struct {
-	snapshots []diagnose.GroupSnapshot
-	// behind are the partitions with lag at its last sample.
-	behind map[diagnose.TopicPartition]bool
+// Sighting is what the watcher has seen of a group.
+type Sighting struct {
+	Snapshots []diagnose.GroupSnapshot
+	// Behind are the partitions with lag at its last sample.
+	Behind map[diagnose.TopicPartition]bool
 }
 
 // confirms reports whether the group was seen with a record's members and assignments. A member id is given
 // out once, so none of them has left in between.
-func (s sighting) confirms(r diagnose.GroupRecord) bool {
+func (s Sighting) confirms(r diagnose.GroupRecord) bool {
 	assigned := map[string][]diagnose.TopicPartition{}
 	for _, m := range r.Members {
 		assigned[m.ID] = slices.SortedFunc(slices.Values(m.Partitions), cluster.ComparePartitions)
@@ -41,7 +41,7 @@ func (s sighting) confirms(r diagnose.GroupRecord) bool {
 		partitions, listed := assigned[m.ID]
 		return !listed || !slices.Equal(partitions, slices.SortedFunc(slices.Values(m.Partitions), cluster.ComparePartitions))
 	}
-	return len(assigned) > 0 && slices.ContainsFunc(s.snapshots, func(x diagnose.GroupSnapshot) bool {
+	return len(assigned) > 0 && slices.ContainsFunc(s.Snapshots, func(x diagnose.GroupSnapshot) bool {
 		return len(x.Members) == len(assigned) && !slices.ContainsFunc(x.Members, differs)
 	})
 }
@@ -49,7 +49,7 @@ func (s sighting) confirms(r diagnose.GroupRecord) bool {
 // readWindowOf reads the window and the margin before it. On a busy partition it spares the margin if
 // that can't matter: the groups were stable then, and their commits are dated.
 func (c *cursor) readWindowOf(ctx context.Context, groups []string) error {
-	from, margin := c.r.sp.from, c.r.sp.from.Add(-historyMargin)
+	from, margin := c.r.sp.From, c.r.sp.From.Add(-Margin)
 	if c.r.recallSighting == nil {
 		return c.readBackTo(ctx, margin)
 	}
@@ -76,18 +76,18 @@ func (c *cursor) readWindowOf(ctx context.Context, groups []string) error {
 func (c *cursor) isDated(group string) bool {
 	const paceSteps = 3
 	seen, trail := c.r.recallSighting(group, c.since), c.d.Trail(group)
-	if len(seen.snapshots) == 0 || len(trail) == 0 {
+	if len(seen.Snapshots) == 0 || len(trail) == 0 {
 		return false
 	}
-	for tp := range seen.behind {
+	for tp := range seen.Behind {
 		if len(trail[tp]) == 0 {
 			return false
 		}
 	}
 	for tp, steps := range trail {
 		moves := slices.CompactFunc(steps, func(a, b offsets.Step) bool { return a.Offset == b.Offset })
-		idle := len(moves) == 1 && !seen.behind[tp] && moves[0].At.Before(c.r.sp.from)
-		if !idle && (len(moves) < paceSteps || moves[paceSteps-1].At.After(c.r.sp.from)) {
+		idle := len(moves) == 1 && !seen.Behind[tp] && moves[0].At.Before(c.r.sp.From)
+		if !idle && (len(moves) < paceSteps || moves[paceSteps-1].At.After(c.r.sp.From)) {
 			return false
 		}
 	}

@@ -1,4 +1,4 @@
-package collect
+package history
 
 import (
 	"slices"
@@ -18,30 +18,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-func (f *fakeKafka) history(group string, sp span) diagnose.GroupHistory {
-	f.T.Helper()
-	return f.newReader(sp, RunnerConfig{}).readHistories(f.Ctx(), []string{group})[group].GroupHistory
-}
-
-func (f *fakeKafka) newReader(sp span, cfg RunnerConfig) *historyReader {
-	cfg.Kafka = f.k
-	c := NewRunner(cfg, kafkatest.Quiet()).newCollection(diagnose.Request{At: sp.to, Window: sp.to.Sub(sp.from)})
-	c.topo = f.Topology()
-	return c.newHistoryReader()
-}
-
-func (f *fakeKafka) scan(sp span, brokers ...int32) scanResult {
-	return f.newReader(sp, RunnerConfig{}).scanOffsets(f.Ctx(), sp.from, brokers...)
-}
-
-func generations(h diagnose.GroupHistory) []int32 {
-	var out []int32
-	for _, r := range h.Records {
-		out = append(out, r.Generation)
-	}
-	return out
-}
-
 // The group was stable for longer than the window: its last record lies far
 // before it, and only with it can one tell who left.
 func TestHistoryGoesBackToTheBaseline(t *testing.T) {
@@ -58,11 +34,11 @@ func TestHistoryGoesBackToTheBaseline(t *testing.T) {
 		log.Record("orders", ago(4*time.Minute), 8, "a")
 		log.Commits("orders", ago(4*time.Minute), now, 20)
 		f.Calls.Reset()
-		h := f.history("orders", span{ago(10 * time.Minute), now})
+		h := f.history("orders", Span{ago(10 * time.Minute), now})
 		if !h.OK() || !h.Baseline || h.OffsetsPartition != 0 {
 			t.Errorf("reading %+v, baseline %v", h.Reading, h.Baseline)
 		}
-		if got := generations(h); len(got) < 2 || got[len(got)-1] != 8 || got[len(got)-2] != 7 {
+		if got := kafkatest.Generations(h); len(got) < 2 || got[len(got)-1] != 8 || got[len(got)-2] != 7 {
 			t.Errorf("generations %v, want … 7, 8", got)
 		}
 		if len(h.Commits) == 0 || !h.Commits[0].At.Before(ago(14*time.Minute)) {
@@ -113,7 +89,7 @@ func TestHistoryReadings(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				f := newFake(t, 1)
 				tc.setup(f)
-				h := f.history("orders", span{ago(10 * time.Minute), time.Now()})
+				h := f.history("orders", Span{ago(10 * time.Minute), time.Now()})
 				if h.Status != tc.status || h.Baseline != tc.baseline {
 					t.Errorf("reading %+v, baseline %v; want %s, %v", h.Reading, h.Baseline, tc.status, tc.baseline)
 				}
@@ -135,9 +111,9 @@ func TestTailKeepsTheNewestWithinItsBound(t *testing.T) {
 		log.Record("orders", now.Add(-2*time.Hour), 7, "a", "b")
 		log.Commits("orders", now.Add(-time.Hour), now.Add(-2*time.Minute), 4000)
 		log.Record("orders", now.Add(-time.Minute), 8, "a")
-		r := f.newReader(span{now.Add(-10 * time.Minute), now}, RunnerConfig{HistoryBytes: 1})
-		h := r.readHistories(f.Ctx(), []string{"orders"})["orders"].GroupHistory
-		if got := generations(h); !slices.Equal(got, []int32{8}) {
+		r := f.newReader(Span{now.Add(-10 * time.Minute), now}, 1)
+		h := r.ReadGroups(f.Ctx(), []string{"orders"})["orders"].GroupHistory
+		if got := kafkatest.Generations(h); !slices.Equal(got, []int32{8}) {
 			t.Errorf("generations %v, want the newest only", got)
 		}
 		if r := h.Reading; r.Status != diagnose.StatusPartial || !strings.Contains(r.Error, "read back only to "+say.Clock(h.CompleteFrom)) || r.Hint == "" || h.Baseline {
@@ -154,7 +130,7 @@ func TestCompactedCommitsAreNotCovered(t *testing.T) {
 		log.Record("orders", now.Add(-time.Hour), 7, "a", "b")
 		log.Commits("orders", now.Add(-20*time.Minute), now, 40)
 		f.Server.Compact()
-		if h := f.history("orders", span{now.Add(-10 * time.Minute), now}); !h.OK() || len(h.Commits) > 3 || now.Sub(h.CompleteFrom) > 2*time.Minute {
+		if h := f.history("orders", Span{now.Add(-10 * time.Minute), now}); !h.OK() || len(h.Commits) > 3 || now.Sub(h.CompleteFrom) > 2*time.Minute {
 			t.Errorf("%d commits, complete from %v: %+v", len(h.Commits), h.CompleteFrom, h.Reading)
 		}
 	})
@@ -179,8 +155,8 @@ func TestHistoryOfALogThatStartsLate(t *testing.T) {
 			resp.Topics = []kmsg.FetchResponseTopic{{Topic: asked.Topic, TopicID: asked.TopicID, Partitions: []kmsg.FetchResponseTopicPartition{p}}}
 			return resp, nil, asked.Partitions[0].FetchOffset < 10
 		})
-		if h := f.history("orders", span{now.Add(-10 * time.Minute), now}); !h.OK() || !slices.Equal(generations(h), []int32{7, 8}) {
-			t.Errorf("generations %v: %+v", generations(h), h.Reading)
+		if h := f.history("orders", Span{now.Add(-10 * time.Minute), now}); !h.OK() || !slices.Equal(kafkatest.Generations(h), []int32{7, 8}) {
+			t.Errorf("generations %v: %+v", kafkatest.Generations(h), h.Reading)
 		}
 	})
 }
@@ -195,49 +171,9 @@ func TestHistoryOfThePast(t *testing.T) {
 			log.Record("orders", now.Add(-ago), int32(i+5), "a")
 		}
 		at := now.Add(-3*time.Hour + time.Minute)
-		h := f.history("orders", span{at.Add(-10 * time.Minute), at})
-		if got := generations(h); !slices.Equal(got, []int32{5, 6}) || !h.Baseline {
+		h := f.history("orders", Span{at.Add(-10 * time.Minute), at})
+		if got := kafkatest.Generations(h); !slices.Equal(got, []int32{5, 6}) || !h.Baseline {
 			t.Errorf("generations %v, baseline %v; want 5 and 6", got, h.Baseline)
-		}
-	})
-}
-
-func TestScanFindsTheWorstGroups(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		f := newFake(t, 2)
-		log := f.CreateOffsetsLog(8)
-		now := time.Now()
-		ago := func(d time.Duration) time.Time { return now.Add(-d) }
-		log.Record("calm", ago(2*time.Hour), 3, "a", "b")
-		log.Record("hurt", ago(2*time.Hour), 3, "a", "b")
-		log.Record("worse", ago(2*time.Hour), 3, "a", "b", "c")
-		log.Record("grew", ago(2*time.Hour), 3, "a")
-		for _, g := range []string{"calm", "hurt", "worse", "grew"} {
-			log.Commits(g, ago(100*time.Minute), ago(12*time.Minute), 40)
-		}
-		log.Record("hurt", ago(5*time.Minute), 4, "a")
-		log.Record("worse", ago(4*time.Minute), 4, "a")
-		log.Record("grew", ago(3*time.Minute), 4, "a", "b")
-		log.Record("unclear", ago(2*time.Minute), 9, "a")
-		topo := f.Topology()
-		sp := span{ago(10 * time.Minute), now}
-
-		all := f.scan(sp)
-		want := []suspect{{"worse", 2, false}, {"hurt", 1, false}, {"unclear", 0, true}}
-		if !all.reading.OK() || !slices.Equal(all.suspects, want) {
-			t.Errorf("suspects %+v (%+v), want %+v", all.suspects, all.reading, want)
-		}
-		for _, b := range []int32{0, 1} {
-			one := f.scan(sp, b)
-			for _, s := range one.suspects {
-				if _, leader, _ := cluster.FindOffsetsPartition(topo, s.group); leader != b {
-					t.Errorf("%s is on broker %d, not %d", s.group, leader, b)
-				}
-			}
-		}
-		f.Server.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: cluster.OffsetsTopic, Err: kerr.TopicAuthorizationFailed, Count: -1})
-		if no := f.scan(sp); no.reading.Status != diagnose.StatusForbidden || no.reading.Hint == "" {
-			t.Errorf("refused: %+v", no.reading)
 		}
 	})
 }
@@ -248,7 +184,7 @@ func TestANewGroupsHistoryIsWhole(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			f, now := newFake(t, 1), time.Now()
 			f.CreateOffsetsLog(1).Record("orders", now.Add(-time.Minute), generation, "a", "b")
-			if h := f.history("orders", span{now.Add(-10 * time.Minute), now}); h.Baseline != want || h.OK() != want {
+			if h := f.history("orders", Span{now.Add(-10 * time.Minute), now}); h.Baseline != want || h.OK() != want {
 				t.Errorf("generation %d: baseline %t, %+v", generation, h.Baseline, h.Reading)
 			}
 		})
