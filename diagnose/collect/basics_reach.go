@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
@@ -29,7 +30,7 @@ func (c *collection) skipSilentBrokers(ctx context.Context) context.Context {
 	for _, b := range c.topo.Brokers {
 		if r := w.recallFailure(b.ID); r.Status == diagnose.StatusTimeout {
 			wg.Go(func() {
-				if r = c.r.cfg.Kafka.prober.confirmSilence(ctx, b, r); outcome.IsSilence(r) {
+				if r = c.r.cfg.Kafka.prober.ConfirmSilence(ctx, b, r); outcome.IsSilence(r) {
 					mu.Lock()
 					defer mu.Unlock()
 					r.AsOf = c.now()
@@ -51,7 +52,7 @@ func (c *collection) listSilentBrokers() []diagnose.SilentBroker {
 	var out []diagnose.SilentBroker
 	deaf := c.deaf()
 	for _, b := range c.topo.Brokers {
-		r := c.facts.settings[b.ID].reach
+		r := c.facts.Settings[b.ID].Reach
 		if _, failed := deaf[b.ID]; failed && outcome.IsSilence(r) {
 			out = append(out, diagnose.SilentBroker{
 				Reading: r, ID: b.ID, Host: b.Host, Port: b.Port,
@@ -91,7 +92,7 @@ func (c *collection) checkOffsetsReplicas() *diagnose.MissingCoordinator {
 	if len(c.sweep.Groups) > 0 || len(c.topo.Absent) > 0 || len(c.topo.Brokers) == 0 || !c.listsReading().OK() {
 		return nil
 	}
-	replicas, err := strconv.Atoi(c.facts.settings[c.topo.Brokers[0].ID].others[offsetsReplicasConfig].Value)
+	replicas, err := strconv.Atoi(c.facts.Settings[c.topo.Brokers[0].ID].Others[probe.OffsetsReplicasConfig].Value)
 	if err != nil || replicas <= len(c.topo.Brokers) {
 		return nil
 	}

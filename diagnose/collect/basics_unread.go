@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
@@ -58,11 +59,11 @@ func (c *collection) readUnread(ctx context.Context) unreadResult {
 	if len(waiting) == 0 {
 		return out
 	}
-	dated := k.prober.dateWaiting(ctx, c.topo, waiting, now)
+	dated := k.prober.DateWaiting(ctx, c.topo, waiting, now)
 	all := make([]unreadGroup, 0, len(waiting))
 	for _, g := range waiting {
 		u := unreadGroup{UnreadGroup: diagnose.UnreadGroup{
-			Group: g.ID, Coordinator: g.Coordinator, Waiting: g.Lag.Total, Assigns: g.Assigns(), Oldest: oldest(dated[g.ID], now),
+			Group: g.ID, Coordinator: g.Coordinator, Waiting: g.Lag.Total, Assigns: g.Assigns(), Oldest: probe.FindOldest(dated[g.ID], now),
 		}, asked: g.ID == c.q.Target.Group}
 		if w := c.r.cfg.Watcher; w != nil {
 			u.take(w.lastStay(g.ID))
@@ -76,17 +77,17 @@ func (c *collection) readUnread(ctx context.Context) unreadResult {
 	for n < len(all) && told(all[n]) && (all[n].asked || n < maxUnread) {
 		n++
 	}
-	var open []*unread
+	var open []*probe.WaitingRecord
 	var wg source.Group
 	for i := range all[:n] {
 		u := &all[i]
 		wg.Go(func() { u.take(c.history.FindLastStay(ctx, u.UnreadGroup, u.asked)) })
 		open = append(open, dated[u.Group]...)
 	}
-	wg.Go(func() { k.prober.closeIn(ctx, c.topo, open, now) })
+	wg.Go(func() { k.prober.CloseIn(ctx, c.topo, open, now) })
 	wg.Wait()
 	for _, u := range all[:n] {
-		u.Oldest = oldest(dated[u.Group], now)
+		u.Oldest = probe.FindOldest(dated[u.Group], now)
 		if told(u) {
 			out.groups = append(out.groups, u.UnreadGroup)
 		}
@@ -112,7 +113,7 @@ func (u unreadGroup) stopped() time.Time {
 	return out
 }
 
-func (u unreadGroup) retired(now time.Time) bool { return now.Sub(u.stopped()) >= retiredAfter }
+func (u unreadGroup) retired(now time.Time) bool { return now.Sub(u.stopped()) >= probe.RetiredAfter }
 
 func compareUnread(a, b unreadGroup) int {
 	return cmp.Or(source.TrueFirst(a.asked, b.asked), source.TrueFirst(!a.Assigns, !b.Assigns), b.stopped().Compare(a.stopped()), cmp.Compare(a.Group, b.Group))

@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/loki"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
@@ -33,7 +34,7 @@ type collection struct {
 	// silent are the brokers that aren't asked, with the failure of a new connection.
 	silent map[int32]diagnose.Reading
 
-	facts      clusterFacts
+	facts      probe.Facts
 	sweep      sweepResult
 	prom       PrometheusResult
 	alert      diagnose.Alert
@@ -46,7 +47,7 @@ type collection struct {
 	scan       history.Scan
 	survey     diagnose.Survey
 	groups     []diagnose.Group
-	ends       *logEnds // nil = the groups' partitions were not read
+	ends       *probe.LogEnds // nil = the groups' partitions were not read
 	basics     basicsResult
 	activity   diagnose.Activity
 	unread     unreadResult
@@ -106,7 +107,7 @@ func (c *collection) run(outer context.Context) {
 	advances := c.beginAdvances(ctx)
 	flows := c.beginFlows(ctx)
 	var chosen choice
-	var ends section[*logEnds]
+	var ends section[*probe.LogEnds]
 	if c.surveys() {
 		all := c.listSurveyed()
 		c.ends = c.beginProgress(ctx, c.withOffsets(slices.Clone(all))).wait(outer)
@@ -270,17 +271,17 @@ func (c *collection) beginConnect(ctx context.Context) section[diagnose.Connect]
 	})
 }
 
-func (c *collection) beginFacts(ctx context.Context) section[clusterFacts] {
-	none := func(f outcome.Failure) clusterFacts {
-		return clusterFacts{quorum: noQuorum(f.Reading(srcQuorum, c.now()))}
+func (c *collection) beginFacts(ctx context.Context) section[probe.Facts] {
+	none := func(f outcome.Failure) probe.Facts {
+		return probe.Facts{Quorum: probe.NoQuorum(f.Reading(probe.SrcQuorum, c.now()))}
 	}
 	if c.kafkaDown() {
-		return never(clusterFacts{quorum: noQuorum(c.topoRead)})
+		return never(probe.Facts{Quorum: probe.NoQuorum(c.topoRead)})
 	}
 	if c.sample != nil {
 		return never(c.sample.facts)
 	}
-	return begin(c.r, "facts", none, func() clusterFacts { return c.r.cfg.Kafka.prober.readFacts(ctx, c.topo, c.silent, c.now) })
+	return begin(c.r, "facts", none, func() probe.Facts { return c.r.cfg.Kafka.prober.ReadFacts(ctx, c.topo, c.silent, c.now) })
 }
 
 func (c *collection) beginSweep(ctx context.Context) section[sweepResult] {

@@ -6,6 +6,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -47,13 +48,13 @@ func (c *collection) evidence() diagnose.Evidence {
 
 func (c *collection) clusterSection() diagnose.Cluster {
 	if c.topo == nil || c.kafkaDown() {
-		out := c.r.cfg.Kafka.prober.statedCluster(c.topoRead)
+		out := c.r.cfg.Kafka.prober.StatedCluster(c.topoRead)
 		if c.topo != nil {
 			out.ID = c.topo.ClusterID
 		}
 		return out
 	}
-	out := c.r.cfg.Kafka.prober.fillCluster(c.topo, c.facts, c.topoRead)
+	out := c.r.cfg.Kafka.prober.FillCluster(c.topo, c.facts, c.topoRead)
 	if c.q.past {
 		out.Hint = presentOnly
 	}
@@ -115,17 +116,17 @@ func (c *collection) coordinatorOnly() *int32 {
 }
 
 func (c *collection) settings(id int32) (diagnose.Setting, map[string]diagnose.Setting) {
-	if s, read := c.facts.settings[id]; read {
+	if s, read := c.facts.Settings[id]; read {
 		if c.q.past {
-			s.slots.Hint = presentOnly
+			s.Slots.Hint = presentOnly
 		}
-		return s.slots, s.others
+		return s.Slots, s.Others
 	}
 	r := c.topoRead
 	if r.OK() {
 		r = diagnose.Reading{Status: diagnose.StatusTimeout, AsOf: c.ended, Source: "kafka: DescribeConfigs", Error: errOverBudget.Error()}
 	}
-	return diagnose.Setting{Reading: r}, sameForAll(r)
+	return diagnose.Setting{Reading: r}, probe.UnreadSettings(r)
 }
 
 // demand returns the demand of a broker, or why it is not known.
@@ -145,16 +146,16 @@ func (c *collection) demand() func(int32) diagnose.Demand {
 	if c.asksOneGroup() {
 		return unknown(outcome.Skipped("not read for a question about a group"))
 	}
-	in := demandInput{
-		topo: c.topo, groups: c.sweep.Groups, fetchers: fetcherCounts(c.facts.settings),
-		software: map[int32][]diagnose.Software{}, connections: c.prom.Connections,
+	in := probe.DemandInput{
+		Topology: c.topo, Groups: c.sweep.Groups, Fetchers: probe.FetcherCounts(c.facts.Settings),
+		Software: map[int32][]diagnose.Software{}, Connections: c.prom.Connections,
 	}
 	for _, b := range c.prom.Brokers {
 		if b.SoftwareReading.Usable() {
-			in.software[b.ID] = b.Software
+			in.Software[b.ID] = b.Software
 		}
 	}
-	all := demand(in)
+	all := probe.CountDemand(in)
 	lists := c.listsReading()
 	for id, d := range all {
 		if !lists.OK() {

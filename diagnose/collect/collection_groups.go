@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
@@ -42,16 +43,15 @@ func (c *collection) choose() choice {
 	case c.sweep.Sweep == nil:
 		return choice{}
 	case t.Topic != "":
-		ids, most := consumersOf(c.sweep.Groups, t.Topic), maxByGroup
+		ids, most := consumersOf(c.sweep.Groups, t.Topic), probe.MaxByGroup
 		if c.q.Trigger == nil && !c.q.past { // a person asks about all of them
 			most, c.survey = maxReported, diagnose.Survey{Groups: len(ids), Unjudged: max(0, len(ids)-maxReported)}
 		}
 		ids = ids[:min(most, len(ids))]
 		return choice{ids: ids, withHistory: ids}
 	case t.Broker != nil:
-		members := membersByBroker(demandInput{topo: c.topo, groups: c.sweep.Groups})
 		var ids []string
-		for _, g := range topGroups(members[*t.Broker]) {
+		for _, g := range probe.ListTopGroups(c.topo, c.sweep.Groups, *t.Broker) {
 			ids = append(ids, g.Group)
 		}
 		return choice{ids: ids, why: "not read for a question about a broker"}
@@ -171,7 +171,7 @@ func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
 	}
 	c.addSwept(&g, swept)
 	if (g.Protocol == sweep.ProtocolConsumer || g.Protocol == sweep.ProtocolShare) && g.Coordinator >= 0 && !c.q.past && c.q.Target.Group == id {
-		g.Settings = c.r.cfg.Kafka.prober.readGroupSettings(ctx, g.Coordinator, id, g.Protocol, c.now)
+		g.Settings = c.r.cfg.Kafka.prober.ReadGroupSettings(ctx, g.Coordinator, id, g.Protocol, c.now)
 	}
 	return g
 }
@@ -282,11 +282,11 @@ func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading 
 // addProgress adds where the group stands in its partitions, and from that its lag before
 // anybody looked.
 func (c *collection) addProgress(g *diagnose.Group, log history.Log) {
-	if c.ends == nil || !c.ends.of[g.ID] {
+	if c.ends == nil || !c.ends.Asked[g.ID] {
 		return
 	}
 	swept := c.sweep.Groups[g.ID]
-	g.Progress = c.ends.progress(c.topo, swept, log)
+	g.Progress = c.ends.Progress(c.topo, swept, log)
 	markCommitGaps(g.Progress.Partitions, log)
 	if w := c.r.cfg.Watcher; w != nil {
 		for i := range g.Progress.Partitions { // it may remember more than was read of the offsets topic
@@ -296,7 +296,7 @@ func (c *collection) addProgress(g *diagnose.Group, log history.Log) {
 			}
 		}
 	}
-	before := lagBefore(g.Progress)
+	before := probe.LagBefore(g.Progress)
 	if len(g.Lag) > 0 {
 		before = slices.DeleteFunc(before, func(p diagnose.LagPoint) bool { return !p.At.Before(g.Lag[0].At) })
 	}
@@ -311,7 +311,7 @@ func (c *collection) withOffsets(ids []string) []string {
 }
 
 // beginProgress asks the leaders about every partition of the groups.
-func (c *collection) beginProgress(ctx context.Context, ids []string) section[*logEnds] {
+func (c *collection) beginProgress(ctx context.Context, ids []string) section[*probe.LogEnds] {
 	var groups []*sweep.Group
 	if c.sweep.Sweep != nil && !c.q.past {
 		for _, id := range ids {
@@ -321,11 +321,11 @@ func (c *collection) beginProgress(ctx context.Context, ids []string) section[*l
 		}
 	}
 	if len(groups) == 0 {
-		return never[*logEnds](nil)
+		return never[*probe.LogEnds](nil)
 	}
-	none := func(outcome.Failure) *logEnds { return nil }
-	return begin(c.r, "partitions of the groups", none, func() *logEnds {
-		return c.r.cfg.Kafka.prober.readEnds(ctx, c.topo.Without(c.deaf()), groups, c.r.cfg.Watcher.endHistory(), c.now())
+	none := func(outcome.Failure) *probe.LogEnds { return nil }
+	return begin(c.r, "partitions of the groups", none, func() *probe.LogEnds {
+		return c.r.cfg.Kafka.prober.ReadEnds(ctx, c.topo.Without(c.deaf()), groups, c.r.cfg.Watcher.endHistory(), c.now())
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 )
 
 // A question about one group costs what the group does, not what the cluster does. It reads anew the list of
@@ -23,8 +24,8 @@ const brokersShared = 6 * time.Minute
 type brokerSample struct {
 	at      time.Time
 	brokers []cluster.Broker
-	facts   clusterFacts
-	disks   disks
+	facts   probe.Facts
+	disks   probe.Disks
 }
 
 // sweepOnSharedTopology sets the topology and the sweep, only the first, or neither.
@@ -64,12 +65,12 @@ func (c *collection) keepBrokerSample() {
 	if c.sample != nil || c.kafkaDown() {
 		return
 	}
-	sample := &brokerSample{at: c.topo.At, brokers: c.topo.Brokers, facts: c.facts, disks: disks{c.basics.disks.reading, slices.Clone(c.basics.disks.list)}}
-	readings := []diagnose.Reading{c.facts.quorum.Reading, sample.disks.reading}
-	for _, s := range c.facts.settings {
-		readings = append(readings, s.slots.Reading)
+	sample := &brokerSample{at: c.topo.At, brokers: c.topo.Brokers, facts: c.facts, disks: probe.Disks{Reading: c.basics.disks.Reading, List: slices.Clone(c.basics.disks.List)}}
+	readings := []diagnose.Reading{c.facts.Quorum.Reading, sample.disks.Reading}
+	for _, s := range c.facts.Settings {
+		readings = append(readings, s.Slots.Reading)
 	}
-	if len(c.facts.versions) < len(c.topo.Brokers) || slices.ContainsFunc(readings, mayPass) {
+	if len(c.facts.Versions) < len(c.topo.Brokers) || slices.ContainsFunc(readings, mayPass) {
 		sample = nil
 	}
 	c.r.mu.Lock()

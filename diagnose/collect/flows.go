@@ -97,8 +97,8 @@ func (c *collection) readFlows(ctx context.Context, topo *cluster.Topology, topi
 		}
 		return false
 	})
-	logs := c.r.cfg.Kafka.prober.openLogs(ctx, topo, topics)
-	coarse := logs.sumEndsAt(ctx, listMomentsAgo(topics, now, coarseAges))
+	logs := c.r.cfg.Kafka.prober.OpenLogs(ctx, topo, topics)
+	coarse := logs.SumEndsAt(ctx, listMomentsAgo(topics, now, coarseAges))
 	var suspects []string
 	for _, name := range topics {
 		ends, answered := coarse[name]
@@ -106,15 +106,15 @@ func (c *collection) readFlows(ctx context.Context, topo *cluster.Topology, topi
 			unread++
 			continue
 		}
-		flow := joinEnds(name, append(ends, logs.sumPresentEnds(name, now)), observed[name])
-		if _, fell := topicwatch.FindFall(observed[name]); fell || topicwatch.MayHaveFallen(append(ends, logs.sumPresentEnds(name, now))) {
+		flow := joinEnds(name, append(ends, logs.SumPresentEnds(name, now)), observed[name])
+		if _, fell := topicwatch.FindFall(observed[name]); fell || topicwatch.MayHaveFallen(append(ends, logs.SumPresentEnds(name, now))) {
 			suspects = append(suspects, name)
 		} else if name == c.q.Target.Topic {
-			flow.DayBefore = logs.sumEndsAt(ctx, listMomentsAgo([]string{name}, now.Add(-24*time.Hour), []time.Duration{10, 0}))[name]
+			flow.DayBefore = logs.SumEndsAt(ctx, listMomentsAgo([]string{name}, now.Add(-24*time.Hour), []time.Duration{10, 0}))[name]
 			out.flows = append(out.flows, flow)
 		}
 	}
-	fine := logs.sumEndsAt(ctx, listMomentsAgo(suspects, now, fineAges))
+	fine := logs.SumEndsAt(ctx, listMomentsAgo(suspects, now, fineAges))
 	falls := map[string]topicwatch.Fall{}
 	for _, name := range suspects {
 		if _, answered := fine[name]; !answered || len(falls) == maxFlows {
@@ -122,7 +122,7 @@ func (c *collection) readFlows(ctx context.Context, topo *cluster.Topology, topi
 			continue
 		}
 		ends := slices.SortedFunc(slices.Values(slices.Concat(coarse[name], fine[name])), func(a, b diagnose.Sample) int { return a.T.Compare(b.T) })
-		flow := joinEnds(name, append(ends, logs.sumPresentEnds(name, now)), observed[name])
+		flow := joinEnds(name, append(ends, logs.SumPresentEnds(name, now)), observed[name])
 		fall, fell := topicwatch.FindFall(flow.Ends)
 		if fell {
 			falls[name] = fall
@@ -131,8 +131,8 @@ func (c *collection) readFlows(ctx context.Context, topo *cluster.Topology, topi
 			out.flows = append(out.flows, flow)
 		}
 	}
-	logs.addPrecedents(ctx, out.flows, falls)
-	logs.markMisdated(ctx, out.flows, now)
+	logs.AddPrecedents(ctx, out.flows, falls)
+	logs.MarkMisdated(ctx, out.flows, now)
 	if out.reading = outcome.Took(out.reading, now, c.now()); unread > 0 {
 		out.reading.Status, out.reading.Error = diagnose.StatusPartial, say.Plural(unread, "topic", "topics")+" could not be looked up"
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
@@ -205,7 +206,7 @@ func (r *journalReader) readAccess(ctx context.Context, pause time.Duration) {
 	if began := r.now(); r.j.IsListingDue(diagnose.AspectQuotas, began, pause) {
 		quotas, err := r.k.client.Quotas(ctx)
 		if err != nil {
-			r.j.Fail(diagnose.AspectQuotas, outcome.KafkaFailure(err, "DescribeConfigs on the Cluster").Reading(srcQuotas, began))
+			r.j.Fail(diagnose.AspectQuotas, outcome.KafkaFailure(err, "DescribeConfigs on the Cluster").Reading(probe.SrcQuotas, began))
 		} else {
 			r.j.Observe(journal.Reading{Aspect: diagnose.AspectQuotas, Extent: journal.All, Began: began, Ended: r.now(), Sheets: describeQuotas(quotas)})
 		}
@@ -214,7 +215,7 @@ func (r *journalReader) readAccess(ctx context.Context, pause time.Duration) {
 		pause = journalRounds * journalTick
 	}
 	if began := r.now(); r.j.IsListingDue(diagnose.AspectACLs, began, pause) {
-		acls, reading := r.k.prober.readACLs(ctx, began)
+		acls, reading := r.k.prober.ReadACLs(ctx, began)
 		if !reading.OK() {
 			r.j.Fail(diagnose.AspectACLs, reading)
 			return

@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
@@ -51,7 +52,7 @@ func (r *journalReader) readRecordSizes(ctx context.Context, pause time.Duration
 	var wg source.Group
 	for leader, parts := range cluster.ByLeader(r.topo.Load(), *sampled) {
 		wg.Go(func() {
-			some, err := r.k.prober.countBytes(ctx, leader, parts)
+			some, err := r.countBytes(ctx, leader, parts)
 			mu.Lock()
 			defer mu.Unlock()
 			if counts = append(counts, some...); err != nil {
@@ -67,8 +68,8 @@ func (r *journalReader) readRecordSizes(ctx context.Context, pause time.Duration
 	r.j.ObserveCounts(diagnose.AspectRecordSizes, began, counts)
 }
 
-func (pr *prober) countBytes(ctx context.Context, leader int32, parts map[string][]int32) (counts []journal.Count, err error) {
-	dirs, err := pr.client.PartitionSizes(ctx, leader, parts)
+func (r *journalReader) countBytes(ctx context.Context, leader int32, parts map[string][]int32) (counts []journal.Count, err error) {
+	dirs, err := r.k.client.PartitionSizes(ctx, leader, parts)
 	if err != nil {
 		return nil, err
 	}
@@ -76,8 +77,8 @@ func (pr *prober) countBytes(ctx context.Context, leader int32, parts map[string
 		return nil, kerr.ClusterAuthorizationFailed
 	}
 
-	ends, _ := cluster.AskLeaders(ctx, map[int32]map[string][]int32{leader: parts}, pr.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
-	for _, p := range listCurrentLogs(dirs) {
+	ends, _ := cluster.AskLeaders(ctx, map[int32]map[string][]int32{leader: parts}, r.k.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
+	for _, p := range probe.ListCurrentLogs(dirs) {
 		if end, known := ends[diagnose.TopicPartition{Topic: p.Topic, Partition: p.Partition}]; known {
 			counts = append(counts, journal.Count{Of: journal.Topic(p.Topic), Records: end, Bytes: p.Size, Over: int(leader)<<20 + int(p.Partition)})
 		}

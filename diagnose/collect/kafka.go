@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
@@ -36,7 +37,7 @@ type Kafka struct {
 	client  *cluster.Client
 	sweeper *sweep.Sweeper
 	offsets *history.Topic
-	prober  *prober
+	prober  *probe.Prober
 }
 
 // NewKafka checks the configuration and prepares the client; it does not
@@ -59,7 +60,7 @@ func newKafka(c *cluster.Client) *Kafka {
 		client:  c,
 		sweeper: sweep.NewSweeper(c),
 		offsets: history.NewTopic(c),
-		prober:  newProber(c),
+		prober:  probe.NewProber(c),
 	}
 }
 

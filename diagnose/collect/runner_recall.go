@@ -5,6 +5,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
@@ -39,17 +40,17 @@ func (r *Runner) recall(req diagnose.Request, ask func(*Watcher, string) (recall
 		return late.Reading(source, at)
 	}
 	g.History = diagnose.GroupHistory{Reading: late.Reading(history.SrcOffsets, at), OffsetsPartition: -1}
-	g.Progress.TransactionsReading, g.Progress.QuotasReading = late.Reading(srcTransactions, at), late.Reading(srcQuotas, at)
+	g.Progress.TransactionsReading, g.Progress.QuotasReading = late.Reading(probe.SrcTransactions, at), late.Reading(probe.SrcQuotas, at)
 	for i := range g.Progress.Partitions {
 		p := &g.Progress.Partitions[i]
 		p.Leader, p.Start, p.Stable, p.StillLonger = topo.Leader(p.TopicPartition), -1, -1, p.Still.Before(at)
 	}
-	g.Progress.Partitions, g.Progress.Rest = standOut(g.Progress.Partitions)
+	g.Progress.Partitions, g.Progress.Rest = probe.KeepStandingOut(g.Progress.Partitions)
 
 	c.ended, c.groups, c.watcher = at, []diagnose.Group{g}, w.memory(c.q.Window, at)
 	c.topo, c.topoRead, c.exists = topo, outcome.OK(cluster.SrcMetadata, topo.At), outcome.OK(cluster.SrcMetadata, topo.At)
-	c.facts.quorum, c.sweep.failed = noQuorum(late.Reading(srcQuorum, at)), late.Reading(sweep.SrcDescribe, at)
-	c.basics = basicsResult{partitions: noPartitions(late.Reading(cluster.SrcMetadata, at)), disks: disks{reading: late.Reading(srcDisks, at)}}
+	c.facts.Quorum, c.sweep.failed = probe.NoQuorum(late.Reading(probe.SrcQuorum, at)), late.Reading(sweep.SrcDescribe, at)
+	c.basics = basicsResult{partitions: noPartitions(late.Reading(cluster.SrcMetadata, at)), disks: probe.Disks{Reading: late.Reading(probe.SrcDisks, at)}}
 	c.unread.reading, c.departures.Reading = g.LagReading, g.History.Reading
 	if len(g.Snapshots[len(g.Snapshots)-1].Members) == 0 {
 		u := unreadGroup{UnreadGroup: last.unread}

@@ -145,7 +145,7 @@ func walk(v reflect.Value, path string, see func(string, diagnose.Reading)) {
 // busy is a cluster with a live group, an idle one, and an offsets topic.
 func busy(t *testing.T) *fakeKafka {
 	t.Helper()
-	f := newFake(t, 3, kfake.SeedTopics(6, "t"), kfake.BrokerConfigs(map[string]string{slotsConfig: "2000"}))
+	f := newFake(t, 3, kfake.SeedTopics(6, "t"), kfake.BrokerConfigs(map[string]string{"max.incremental.fetch.session.cache.slots": "2000"}))
 	log := f.CreateOffsetsLog(6)
 	f.Produce("t", 6, 10)
 	f.Commit("idle", "t", 6, 2)
@@ -233,8 +233,9 @@ func TestCollectForABroker(t *testing.T) {
 		if consumers == 0 {
 			t.Error("no demand for the group's member")
 		}
-		if n := e.Brokers[0].Settings[fetchersConfig]; n.Value == "" && n.Status != diagnose.StatusUnsupported {
-			t.Errorf("%s: %+v", fetchersConfig, n)
+		const fetchers = "num.replica.fetchers"
+		if n := e.Brokers[0].Settings[fetchers]; n.Value == "" && n.Status != diagnose.StatusUnsupported {
+			t.Errorf("%s: %+v", fetchers, n)
 		}
 		if len(e.Groups) != 1 || e.Groups[0].ID != "orders" || e.Groups[0].History.Status != diagnose.StatusSkipped {
 			t.Errorf("groups %+v, want the user of the broker without its log", e.Groups)

@@ -59,7 +59,7 @@ func (c *collection) chooseSuspects(all []string) choice {
 	var ids []string
 	for _, id := range all {
 		switch g := c.sweep.Groups[id]; {
-		case c.lostMembers(id), c.r.cfg.Watcher.hasUnevenLag(id), c.ends != nil && c.ends.late[id], g.Protocol == sweep.ProtocolShare && g.Lag.Total > 0, g.Lag.CommittedTotal > g.Lag.EndTotal,
+		case c.lostMembers(id), c.r.cfg.Watcher.hasUnevenLag(id), c.ends != nil && c.ends.Late[id], g.Protocol == sweep.ProtocolShare && g.Lag.Total > 0, g.Lag.CommittedTotal > g.Lag.EndTotal,
 			len(g.Snapshot.Members) > 0 && !slices.ContainsFunc(g.Snapshot.Members, func(m diagnose.Member) bool { return len(m.Partitions) > 0 }) && g.ProtocolType != "connect":
 			ids = append(ids, id)
 		case c.ends == nil, !g.Reading.Usable() && g.Reading.Status != diagnose.StatusUnsupported, !g.LagReading.Usable() && g.Reading.Usable(), g.Lag.Hidden > 0:

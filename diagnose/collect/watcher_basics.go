@@ -13,6 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
@@ -68,16 +69,6 @@ func (bs *watchedBrokers) setBasics(b watchedBasics) {
 		bs.basicsChanged = bs.cfg.Now()
 	}
 	bs.basics = b
-}
-
-// detectKRaft asks one broker that has just answered; the client remembers it.
-func (pr *prober) detectKRaft(ctx context.Context, s *sweep.Sweep, now func() time.Time) (kraft, known bool) {
-	for _, id := range s.Answered() {
-		if v, err := pr.client.MaxVersions(ctx, id, now()); err == nil {
-			return isKRaft(map[int32]map[int16]int16{id: v}), true
-		}
-	}
-	return false, false
 }
 
 // meet remembers the brokers of a sweep. A dead one may stay listed: it is seen when it
@@ -250,12 +241,12 @@ func (w *Watcher) dateUnread(ctx context.Context, s *sweep.Sweep) {
 		return
 	}
 	now := w.cfg.Now()
-	found := w.k.prober.dateWaiting(ctx, s.Topology, unknown, now)
+	found := w.k.prober.DateWaiting(ctx, s.Topology, unknown, now)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, g := range unknown {
 		if r := w.groups.rings[g.ID]; r != nil && r.read.IsZero() {
-			r.read = oldest(found[g.ID], now)
+			r.read = probe.FindOldest(found[g.ID], now)
 		}
 	}
 }
@@ -266,7 +257,7 @@ func (r *groupRing) waiting(now time.Time) int64 {
 	last := r.last()
 	isEmpty := last != nil && groupstate.Of(*last) == groupstate.Empty && len(last.Members) == 0
 	neverJoins := r.protocol != sweep.ProtocolConsumer && r.protocolType == ""
-	if !isEmpty || neverJoins || r.lag.n == 0 || r.excused() || now.Sub(r.read) >= retiredAfter {
+	if !isEmpty || neverJoins || r.lag.n == 0 || r.excused() || now.Sub(r.read) >= probe.RetiredAfter {
 		return 0
 	}
 	return r.lag.last.total()

@@ -29,7 +29,7 @@ func (w *Watcher) judgeFalls(ctx context.Context, wanted func(topic string) topi
 	w.topics.with(func(t *topicwatch.Watch) { falls = t.TakeFalls(w.cfg.Now(), wanted) })
 	var days, weeks map[string][]diagnose.Sample
 	if len(falls) > 0 {
-		days, weeks = w.k.prober.openLogs(ctx, w.topology(), slices.Collect(maps.Keys(falls))).readPrecedents(ctx, falls)
+		days, weeks = w.k.prober.OpenLogs(ctx, w.topology(), slices.Collect(maps.Keys(falls))).ReadPrecedents(ctx, falls)
 	}
 	if missed := len(falls) - len(days); missed > 0 {
 		w.log.Warn("the past of topics whose writes fell could not be looked up", "topics", missed)

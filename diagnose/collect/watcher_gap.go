@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
@@ -72,30 +70,11 @@ func (p *poller) trackGap(ctx context.Context, s *sweep.Sweep) (gap diagnose.Wat
 		return gap, true
 	default:
 		if t.blind > 0 && t.partial <= edgeRounds && t.sound.Sub(t.mended) >= commitSpans*commitSpan {
-			gap = diagnose.WatchGap{From: t.sound, To: s.At, Commits: p.prober.hadCommits(ctx, s.Topology, s.At, commitSpan, commitSpans)}
+			gap = diagnose.WatchGap{From: t.sound, To: s.At, Commits: p.prober.HadCommits(ctx, s.Topology, s.At, commitSpan, commitSpans)}
 		}
 		if t.sound, t.blind, t.partial = s.At, 0, 0; !gap.Commits {
 			t.mended = s.At
 		}
 	}
 	return gap, false
-}
-
-// hadCommits reports whether the offsets topic got a record in each of some steps of time until a moment. Its index tells,
-// so the bot needn't be allowed to read it.
-func (pr *prober) hadCommits(ctx context.Context, topo *cluster.Topology, until time.Time, step time.Duration, steps int) bool {
-	ctx, cancel := source.HalfOf(ctx)
-	defer cancel()
-	parts := cluster.ByLeader(topo, topo.PartitionsOf(cluster.OffsetsTopic))
-	for range steps {
-		found := false
-		for _, m := range pr.client.MarksAt(ctx, parts, until.Add(-step)) {
-			found = found || m.Offset >= 0 && !m.At.After(until)
-		}
-		if !found {
-			return false
-		}
-		until = until.Add(-step)
-	}
-	return true
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
@@ -31,7 +32,7 @@ type watchedGroups struct {
 
 	losses   []diagnose.Loss
 	episodes episodes
-	ends     endHistory
+	ends     probe.EndHistory
 
 	// overflow counts the groups beyond MaxGroups.
 	overflow int
@@ -55,7 +56,7 @@ func newWatchedGroups(cfg *WatcherConfig, o *overrides, bs *watchedBrokers, m *w
 // noteSweep takes in a sweep after the brokers have. complete says that every broker listed its groups.
 // It reports whether a group is missing for the first time.
 func (gs *watchedGroups) noteSweep(s *sweep.Sweep, complete bool, now time.Time) (missesGroup bool) {
-	gs.ends = gs.ends.add(s.Ends, now)
+	gs.ends = gs.ends.Add(s.Ends, now)
 
 	ids := slices.AppendSeq(make([]string, 0, len(s.Groups)), maps.Keys(s.Groups))
 	slices.Sort(ids)

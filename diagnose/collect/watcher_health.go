@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
@@ -40,11 +41,11 @@ func (gs *watchedGroups) assembleGroup(r *groupRing, commits []sweep.Commit, now
 		Snapshots: r.snapshots(time.Time{}, now), LagReading: r.lagRead, Lag: r.lagPoints(time.Time{}, now),
 		Progress: diagnose.Progress{Reading: r.lagRead}, Habit: gs.habitOf(r.id), Kind: gs.overrides.groups.match(r.id).Kind,
 	}
-	owners := findOwners(*r.last())
+	owners := probe.FindOwners(*r.last())
 	for _, c := range commits {
 		p := diagnose.PartitionProgress{
 			TopicPartition: c.TopicPartition, Owner: owners[c.TopicPartition], End: c.End, Committed: c.Offset,
-			Still: now, Ends: gs.ends.samples(c.TopicPartition, now), EndsObserved: true,
+			Still: now, Ends: gs.ends.Samples(c.TopicPartition, now), EndsObserved: true,
 		}
 		if since, rests := r.restsSince(c.TopicPartition, c.Offset); rests {
 			p.Still = since

@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
@@ -15,7 +16,7 @@ import (
 type poller struct {
 	cfg     *WatcherConfig
 	sweeper *sweep.Sweeper
-	prober  *prober
+	prober  *probe.Prober
 
 	// topo is that of the last sweep. staleTopo says that the next one has to read it anew.
 	topo      *cluster.Topology
@@ -94,14 +95,14 @@ func (p *poller) readBasics(ctx context.Context, s *sweep.Sweep) (watchedBasics,
 	p.basicsOf = s.Topology.BrokerIDs()
 
 	found := watchedBasics{asked: true, reachable: true}
-	found.partitions = p.prober.readPartitions(ctx, s.Topology, p.cfg.Now)
+	found.partitions = p.prober.ReadPartitions(ctx, s.Topology, p.cfg.Now)
 
-	q := noQuorum(outcome.Skipped("no broker answered"))
-	if kraft, known := p.prober.detectKRaft(ctx, s, p.cfg.Now); known {
-		q = p.prober.readControllers(ctx, s.Topology, kraft, p.cfg.Now)
+	q := probe.NoQuorum(outcome.Skipped("no broker answered"))
+	if kraft, known := p.prober.DetectKRaft(ctx, s, p.cfg.Now); known {
+		q = p.prober.ReadControllers(ctx, s.Topology, kraft, p.cfg.Now)
 	}
-	found.controllers = q.unless(s.SilentBrokers())
-	for _, b := range absentBrokers(s.Topology, q, s.SilentBrokers()) {
+	found.controllers = q.Unless(s.SilentBrokers())
+	for _, b := range probe.AbsentBrokers(s.Topology, q, s.SilentBrokers()) {
 		found.absent = append(found.absent, b.ID)
 	}
 
@@ -110,5 +111,5 @@ func (p *poller) readBasics(ctx context.Context, s *sweep.Sweep) (watchedBasics,
 		return found, nil
 	}
 	p.lastDisks = now
-	return found, p.prober.readDisks(ctx, s.Answered(), p.cfg.Now).list
+	return found, p.prober.ReadDisks(ctx, s.Answered(), p.cfg.Now).List
 }

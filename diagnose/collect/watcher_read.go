@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -193,7 +194,7 @@ func (gs *watchedGroups) rankByLosses(broker *int32, sp history.Span) (found []h
 	return found, !gs.brokers.since.IsZero() && !gs.brokers.since.After(sp.From) && gs.reading(sp.To).OK()
 }
 
-func (w *Watcher) endHistory() endHistory {
+func (w *Watcher) endHistory() probe.EndHistory {
 	if w == nil {
 		return nil
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
@@ -78,7 +79,7 @@ func (gs *watchedGroups) areSamplesCurrent(r *groupRing, now time.Time) bool {
 // hasStoppedMember reports whether a member has moved none of its offsets between two samples. One that moves some
 // may be working off a backlog.
 func (r *groupRing) hasStoppedMember() bool {
-	owners, read := findOwners(*r.last()), r.lag.last.at()
+	owners, read := probe.FindOwners(*r.last()), r.lag.last.at()
 	stopped := map[string]bool{}
 	for _, x := range r.rests {
 		owner := owners[x.TopicPartition]

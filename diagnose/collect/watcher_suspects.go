@@ -182,7 +182,7 @@ func (gs *watchedGroups) hasLoneRecord(r *groupRing, now time.Time) bool {
 		if r.lag.last.at().Sub(x.since()) < gs.cfg.LagInterval/2 {
 			return false
 		}
-		ends := gs.ends.samples(x.TopicPartition, now)
+		ends := gs.ends.Samples(x.TopicPartition, now)
 		return len(ends) > 0 && int64(ends[0].V) <= x.offset && int64(ends[len(ends)-1].V) == x.offset+1 &&
 			slices.ContainsFunc(ends, func(e diagnose.Sample) bool { return int64(e.V) == x.offset })
 	})

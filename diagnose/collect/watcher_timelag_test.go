@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
@@ -35,13 +36,13 @@ func TestTimeLag(t *testing.T) {
 		"the topic is created again":   {5, func(m int64) (int64, int64) { return 600 * (m % 5), 600*(m%5) + 10 }, unknown},
 	} {
 		var r groupRing
-		var ends endHistory
+		var ends probe.EndHistory
 		now, tp := time.Date(2031, 3, 3, 0, 0, 0, 0, time.UTC), diagnose.TopicPartition{Topic: "t"}
 		for m := range c.minutes + 1 {
 			now = now.Add(time.Minute)
 			offset, end := c.at(m)
 			commits := []sweep.Commit{{TopicPartition: tp, Offset: offset, End: end}}
-			ends = ends.add(map[diagnose.TopicPartition]int64{tp: end}, now)
+			ends = ends.Add(map[diagnose.TopicPartition]int64{tp: end}, now)
 			r.noteTimeLag(commits, ends, now)
 		}
 		if got := float64(r.timeLag); math.Abs(got-c.want) > 0.5 {

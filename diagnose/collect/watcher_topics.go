@@ -121,7 +121,7 @@ func (w *Watcher) judgeTopics(ctx context.Context) {
 	var questions []topicwatch.Question
 	w.topics.with(func(t *topicwatch.Watch) { questions = t.TakeQuestions(w.cfg.Now(), wanted) })
 	found := topicwatch.LookUp(questions, func(at map[string]time.Time) map[string][]topicwatch.Record {
-		return w.k.prober.findRecords(ctx, w.topology(), at)
+		return w.k.prober.FindRecords(ctx, w.topology(), at)
 	})
 	if missed := len(questions) - len(found); missed > 0 {
 		w.log.Warn("the past of silent topics could not be looked up", "topics", missed)

@@ -1,0 +1,324 @@
+package probe
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"sort"
+	"strconv"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// DemandInput is what the demand for fetch sessions follows from.
+type DemandInput struct {
+	Topology *cluster.Topology
+	// Groups are all described groups of the cluster.
+	Groups map[string]*sweep.Group
+	// Fetchers is num.replica.fetchers by follower; a broker that is not in the
+	// map counts with the default of 1.
+	Fetchers map[int32]int
+	// Software is the census of client libraries by broker, where exported.
+	Software map[int32][]diagnose.Software
+	// Connections is the number of client connections by broker.
+	Connections map[int32]int
+}
+
+// MaxByGroup bounds the named groups of one broker.
+const MaxByGroup = 10
+
+// CountDemand works out how many fetch sessions each broker must hold:
+//
+//	consumers = members with a partition led here, except of libraries that
+//	            use no sessions
+//	followers = Σ over followers of min(num.replica.fetchers, partitions they
+//	            replicate from here)
+//
+// It rests on topology alone, so clients outside groups are not in it, and a
+// member that fetches from a preferred read replica (KIP-392) counts at the
+// leader.
+func CountDemand(in DemandInput) map[int32]diagnose.Demand {
+	members := membersByBroker(in)
+	preferred := membersByLeader(in, in.Topology.PreferredLeader)
+	followers := followersByBroker(in)
+	clients, hosts := namedByBroker(in, clientFamily), namedByBroker(in, func(m diagnose.Member) string { return m.Host })
+	base := groupsReading(in.Groups)
+	out := map[int32]diagnose.Demand{}
+	for _, b := range in.Topology.Brokers {
+		d := diagnose.Demand{Reading: base, Followers: followers[b.ID], Connections: -1}
+		if n, ok := in.Connections[b.ID]; ok {
+			d.Connections = n
+		}
+		d.ByGroup = topGroups(members[b.ID])
+		d.ByClient, d.ByHost = topNamed(clients[b.ID]), topNamed(hosts[b.ID])
+		d.Consumers = sumMembers(members[b.ID])
+		if n := sumMembers(preferred[b.ID]); n != d.Consumers {
+			d.PreferredConsumers = &n
+		}
+		if census := in.Software[b.ID]; len(census) > 0 {
+			applyCensus(&d, census)
+		}
+		out[b.ID] = d
+	}
+	return out
+}
+
+func sumMembers(byGroup map[string]int) int {
+	total := 0
+	for _, n := range byGroup {
+		total += n
+	}
+	return total
+}
+
+// membersByBroker counts, for each broker and group, the members with a
+// partition led there, leaving out those whose member id betrays a library
+// without sessions.
+func membersByBroker(in DemandInput) map[int32]map[string]int {
+	return membersByLeader(in, in.Topology.Leader)
+}
+
+func membersByLeader(in DemandInput, leader func(diagnose.TopicPartition) int32) map[int32]map[string]int {
+	out := map[int32]map[string]int{}
+	for id, g := range in.Groups {
+		for _, m := range g.Snapshot.Members {
+			if sessionlessID(m.ID) {
+				continue
+			}
+			for _, b := range leadersOf(m, leader) {
+				if out[b] == nil {
+					out[b] = map[string]int{}
+				}
+				out[b][id]++
+			}
+		}
+	}
+	return out
+}
+
+// leadersOf lists each leader of a member's partitions once.
+func leadersOf(m diagnose.Member, leader func(diagnose.TopicPartition) int32) []int32 {
+	seen := map[int32]bool{}
+	var out []int32
+	for _, tp := range m.Partitions {
+		if l := leader(tp); l >= 0 && !seen[l] {
+			seen[l] = true
+			out = append(out, l)
+		}
+	}
+	return out
+}
+
+// sessionlessID recognises members of librdkafka and Sarama that kept the
+// default client id: the coordinator builds the member id from it.
+func sessionlessID(memberID string) bool {
+	return strings.HasPrefix(memberID, "rdkafka-") || strings.HasPrefix(memberID, "sarama-")
+}
+
+// followersByBroker adds up the replica fetchers. A partition whose leader is
+// unknown has no fetchers.
+func followersByBroker(in DemandInput) map[int32]int {
+	type pair struct{ leader, follower int32 }
+	parts := map[pair]int{}
+	for _, t := range in.Topology.Topics {
+		for _, p := range t.Partitions {
+			for _, r := range p.Replicas {
+				if r != p.Leader && p.Leader >= 0 && in.Topology.HasBroker(r) {
+					parts[pair{p.Leader, r}]++
+				}
+			}
+		}
+	}
+	out := map[int32]int{}
+	for pr, n := range parts {
+		fetchers := 1
+		if f, ok := in.Fetchers[pr.follower]; ok {
+			fetchers = f
+		}
+		out[pr.leader] += min(fetchers, n)
+	}
+	return out
+}
+
+// ListTopGroups returns the groups that have the most members with a partition on a broker.
+func ListTopGroups(topo *cluster.Topology, groups map[string]*sweep.Group, broker int32) []diagnose.GroupDemand {
+	return topGroups(membersByBroker(DemandInput{Topology: topo, Groups: groups})[broker])
+}
+
+func topGroups(members map[string]int) []diagnose.GroupDemand {
+	out := make([]diagnose.GroupDemand, 0, len(members))
+	for id, n := range members {
+		out = append(out, diagnose.GroupDemand{Group: id, Members: n})
+	}
+	sort.Slice(out, func(i, j int) bool {
+		if out[i].Members != out[j].Members {
+			return out[i].Members > out[j].Members
+		}
+		return out[i].Group < out[j].Group
+	})
+	return out[:min(MaxByGroup, len(out))]
+}
+
+// namedByBroker counts the members of membersByBroker by a name of theirs.
+func namedByBroker(in DemandInput, name func(diagnose.Member) string) map[int32]map[string]*diagnose.NamedDemand {
+	out := map[int32]map[string]*diagnose.NamedDemand{}
+	for _, g := range in.Groups {
+		counted := map[*diagnose.NamedDemand]bool{}
+		for _, m := range g.Snapshot.Members {
+			who := source.Clip(name(m))
+			if who == "" || sessionlessID(m.ID) {
+				continue
+			}
+			for _, b := range leadersOf(m, in.Topology.Leader) {
+				if out[b] == nil {
+					out[b] = map[string]*diagnose.NamedDemand{}
+				}
+				d := out[b][who]
+				if d == nil {
+					d = &diagnose.NamedDemand{Name: who}
+					out[b][who] = d
+				}
+				d.Members++
+				if !counted[d] {
+					counted[d] = true
+					d.Groups++
+				}
+			}
+		}
+	}
+	return out
+}
+
+func topNamed(all map[string]*diagnose.NamedDemand) []diagnose.NamedDemand {
+	var out []diagnose.NamedDemand
+	for _, d := range all {
+		out = append(out, *d)
+	}
+	sort.Slice(out, func(i, j int) bool {
+		if out[i].Members != out[j].Members {
+			return out[i].Members > out[j].Members
+		}
+		return out[i].Name < out[j].Name
+	})
+	return out[:min(MaxByGroup, len(out))]
+}
+
+var (
+	uuid      = regexp.MustCompile(`(?i)[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`)
+	idPart    = regexp.MustCompile(`[^-_.]+`)
+	starParts = regexp.MustCompile(`\*(?:[-_.]\*)+`)
+	numeral   = regexp.MustCompile(`^[0-9]+$`)
+	// random is a part as deployments add it: 7f9c6d5b4d, x2x9q; not reports1, s3sink.
+	random = regexp.MustCompile(`(?i)^[a-z]*[0-9]+[a-z]+[a-z]*[0-9][a-z0-9]*$`)
+)
+
+// clientFamily is a member's client id with * for what tells instances apart, UUIDs,
+// numbers and random parts: notifier-7f9c6d5b4d-x2x9q is one of notifier-*.
+func clientFamily(m diagnose.Member) string {
+	id := m.ClientID
+	if r := []rune(id); len(r) > maxClientID {
+		id = string(r[:maxClientID])
+	}
+	id = idPart.ReplaceAllStringFunc(uuid.ReplaceAllLiteralString(id, "*"), func(part string) string {
+		if numeral.MatchString(part) || len(part) >= 5 && random.MatchString(part) {
+			return "*"
+		}
+		return part
+	})
+	return starParts.ReplaceAllLiteralString(id, "*")
+}
+
+// maxClientID bounds the work on a client id, in characters.
+const maxClientID = 200
+
+// groupsReading says whether every group could be counted.
+func groupsReading(groups map[string]*sweep.Group) diagnose.Reading {
+	r := diagnose.Reading{Status: diagnose.StatusOK, Source: "kafka: Metadata, group members' assignments"}
+	unread, moving, hidden := 0, 0, 0
+	for _, g := range groups {
+		if g.Reading.AsOf.After(r.AsOf) {
+			r.AsOf = g.Reading.AsOf
+		}
+		switch {
+		case g.IsShareOrStreams(), g.Reading.Known() == diagnose.StatusSkipped:
+		case !g.Reading.Usable():
+			unread++
+		case len(g.HiddenTopics) > 0:
+			hidden++
+		case g.State.IsJoiningOrSyncing():
+			moving++
+		}
+	}
+	var why []string
+	if unread > 0 {
+		why = append(why, say.Plural(unread, "group", "groups")+" could not be described")
+	}
+	if moving > 0 {
+		why = append(why, say.Plural(moving, "group", "groups")+" in a rebalance without an assignment")
+	}
+	if hidden > 0 {
+		why = append(why, say.Plural(hidden, "group", "groups")+" with topics that are not visible")
+		r.Hint = outcome.AdviseACL("Describe on all topics")
+	}
+	if len(why) > 0 {
+		r.Status, r.Error = diagnose.StatusPartial, strings.Join(why, "; ")
+	}
+	return r
+}
+
+// applyCensus takes the share of connections that belong to libraries without
+// sessions off the count of members. Which member uses which library is not
+// known, so with both kinds present the result is an estimate and says so.
+func applyCensus(d *diagnose.Demand, census []diagnose.Software) {
+	with, without := 0, 0
+	for _, s := range census {
+		switch {
+		case s.Name == diagnose.BotSoftware:
+		case s.Sessionless():
+			without += s.Connections
+		default:
+			with += s.Connections
+		}
+	}
+	if without == 0 {
+		return
+	}
+
+	withSessions := func(members int) int {
+		return int(math.Round(float64(members) * float64(with) / float64(with+without)))
+	}
+	if d.PreferredConsumers != nil {
+		d.PreferredConsumers = new(withSessions(*d.PreferredConsumers))
+	}
+	if d.Consumers == 0 {
+		return
+	}
+
+	all := d.Consumers
+	d.Consumers = withSessions(all)
+	d.Status = diagnose.StatusPartial
+	why := fmt.Sprintf("%s, of which about %d use sessions: %d of %d client connections are of libraries without", say.Plural(all, "member", "members"), d.Consumers, without, with+without)
+	if d.Error != "" {
+		why = d.Error + "; " + why
+	}
+	d.Error = why
+}
+
+// FetcherCounts reads num.replica.fetchers by broker, where it is readable.
+func FetcherCounts(settings map[int32]brokerSettings) map[int32]int {
+	out := map[int32]int{}
+	for id, s := range settings {
+		if f := s.Others[fetchersConfig]; f.OK() {
+			if n, err := strconv.Atoi(f.Value); err == nil && n > 0 {
+				out[id] = n
+			}
+		}
+	}
+	return out
+}

@@ -1,0 +1,94 @@
+package probe
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+)
+
+const SrcDisks = "kafka: DescribeLogDirs"
+
+// maxDirs bounds the log directories of one broker.
+const maxDirs = 64
+
+// Disks are the log directories of a cluster.
+type Disks struct {
+	Reading diagnose.Reading
+	List    []diagnose.Disk
+}
+
+// ReadDisks asks each broker once. Only Kafka 3.3 and later say how much room
+// there is (KIP-827); all say which directory has failed.
+func (pr *Prober) ReadDisks(ctx context.Context, brokers []int32, now func() time.Time) Disks {
+	start := now()
+	failed := map[int32]outcome.Failure{}
+	var out Disks
+	var mu sync.Mutex
+	var wg source.Group
+	for _, id := range brokers {
+		wg.Go(func() {
+			found, err := pr.disksOf(ctx, id, now)
+			mu.Lock()
+			defer mu.Unlock()
+			if err != nil {
+				failed[id] = outcome.KafkaFailure(err, "Describe on the Cluster")
+			}
+			out.List = append(out.List, found...)
+		})
+	}
+	wg.Wait()
+	at := now()
+	out.Reading = outcome.Took(outcome.OK(SrcDisks, at), start, at)
+	switch {
+	case len(failed) > 0 && len(failed) == len(brokers):
+		for _, f := range failed {
+			out.Reading = outcome.Took(f.Reading(SrcDisks, at), start, at)
+		}
+	case len(failed) > 0:
+		out.Reading.Status, out.Reading.Error = diagnose.StatusPartial, outcome.DescribeFailures(failed)
+	case len(out.List) == 0:
+		out.Reading.Status, out.Reading.Error = diagnose.StatusEmpty, "the brokers name no log directory"
+		out.Reading.Hint = outcome.AdviseACL("Describe on the Cluster") // brokers before 3.2 refuse with an empty answer
+	}
+	return out
+}
+
+func (pr *Prober) disksOf(ctx context.Context, broker int32, now func() time.Time) ([]diagnose.Disk, error) {
+	dirs, err := pr.client.LogDirs(ctx, broker)
+	if err != nil {
+		return nil, err
+	}
+	at := now()
+	var out []diagnose.Disk
+	for _, d := range dirs[:min(maxDirs, len(dirs))] {
+		disk := diagnose.Disk{Reading: outcome.OK(SrcDisks, at), Broker: broker, Dir: d.Dir, Total: d.TotalBytes, Usable: d.UsableBytes}
+		if err := d.Err; err != nil {
+			disk.Reading = outcome.KafkaFailure(err, "").Reading(SrcDisks, at)
+			disk.Failed = errors.Is(err, kerr.KafkaStorageError)
+			disk.Total, disk.Usable = -1, -1
+		}
+		out = append(out, disk)
+	}
+	return out, nil
+}
+
+// ListCurrentLogs leaves out the copies that a move between directories is still making.
+func ListCurrentLogs(dirs []kadm.DescribedLogDir) []kadm.DescribedLogDirPartition {
+	var logs []kadm.DescribedLogDirPartition
+	for _, dir := range dirs {
+		for _, log := range dir.Topics.Sorted() {
+			if !log.IsFuture {
+				logs = append(logs, log)
+			}
+		}
+	}
+	return logs
+}
