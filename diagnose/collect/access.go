@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 )
 
 // Access tries once what the bot does with Kafka all the time.
@@ -14,7 +15,7 @@ func (r *Runner) Access(ctx context.Context) diagnose.Access {
 
 	out := r.cfg.Kafka.prober.CheckAccess(ctx, r.cfg.Now)
 
-	isMirror := func(p GroupPolicy) bool { return p.Kind == diagnose.ReaderMirror }
+	isMirror := func(p watch.GroupPolicy) bool { return p.Kind == diagnose.ReaderMirror }
 	if slices.ContainsFunc(r.getPolicies(), isMirror) { // the operator knows of it
 		out.CheckpointTopic = ""
 	}

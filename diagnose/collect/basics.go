@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/prom"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 )
 
 // basicsResult is what was read of the basics beside the other sections; the
@@ -59,8 +60,8 @@ func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activit
 		return never(known)
 	}
 	var isrs cluster.ISRHistory
-	if w := c.r.cfg.Watcher; w != nil {
-		isrs = w.recallISRs()
+	if w := c.r.watcher; w != nil {
+		isrs = w.RecallISRs()
 	}
 	until := c.q.At
 	if !c.q.past {
@@ -83,7 +84,7 @@ func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activit
 		}
 		if w := &out.Writes; c.topo.Topics[target.Topic] != nil && !c.q.past {
 			*w, out.Partitions = k.prober.ReadWrites(ctx, c.topo, target.Topic, c.now())
-			w.Overdue = slices.ContainsFunc(c.r.cfg.Watcher.SilentTopics(), func(s SilentTopic) bool { return s.Topic == target.Topic })
+			w.Overdue = slices.ContainsFunc(c.r.watcher.SilentTopics(), func(s watch.SilentTopic) bool { return s.Topic == target.Topic })
 			if w.MetersReading = c.prom.Source.Reading; p != nil {
 				var m prom.WriteMeters
 				w.MetersReading, m = p.client.Writes(ctx, c.q.At, prom.Result(c.prom), target.Topic)
@@ -109,8 +110,8 @@ func (c *collection) basicsSection() diagnose.Basics {
 	}
 	out.Partitions.Faulty = probe.WorstFirst(out.Partitions.Faulty, c.isAsked())
 	out.Absent, out.Silent, out.NoCoordinator = c.absent(), c.listSilentBrokers(), c.findMissingCoordinator()
-	if w := c.r.cfg.Watcher; w != nil {
-		w.remind(&out, c.q.At)
+	if w := c.r.watcher; w != nil {
+		w.Remind(&out, c.q.At)
 	}
 	if c.q.past {
 		for _, r := range []*diagnose.Reading{&out.Partitions.Reading, &out.DisksReading, &out.Controllers.Reading, &out.UnreadReading} {

@@ -20,7 +20,7 @@ import (
 // skipSilentBrokers spares the collection the wait for brokers that let the watcher's last round time out, and
 // don't answer on a new connection either. That wait would make every diagnosis slow while one broker is silent.
 func (c *collection) skipSilentBrokers(ctx context.Context) context.Context {
-	w := c.r.cfg.Watcher
+	w := c.r.watcher
 	if w == nil || c.kafkaDown() {
 		return ctx
 	}
@@ -28,7 +28,7 @@ func (c *collection) skipSilentBrokers(ctx context.Context) context.Context {
 	var mu sync.Mutex
 	var wg source.Group
 	for _, b := range c.topo.Brokers {
-		if r := w.recallFailure(b.ID); r.Status == diagnose.StatusTimeout {
+		if r := w.RecallFailure(b.ID); r.Status == diagnose.StatusTimeout {
 			wg.Go(func() {
 				if r = c.r.cfg.Kafka.prober.ConfirmSilence(ctx, b, r); outcome.IsSilence(r) {
 					mu.Lock()

@@ -45,8 +45,8 @@ func (c *collection) readUnread(ctx context.Context) unreadResult {
 	if g := c.q.Target.Group; g != "" { // others have nothing to do with it
 		waiting = slices.DeleteFunc(waiting, func(l *sweep.Group) bool { return l.ID != g })
 	}
-	if w := c.r.cfg.Watcher; w != nil && c.q.Target.Group == "" && !c.surveys() { // their health won't be in the evidence
-		waiting = slices.DeleteFunc(waiting, func(l *sweep.Group) bool { return w.isEmptyOnPurpose(l.ID) })
+	if w := c.r.watcher; w != nil && c.q.Target.Group == "" && !c.surveys() { // their health won't be in the evidence
+		waiting = slices.DeleteFunc(waiting, func(l *sweep.Group) bool { return w.IsEmptyOnPurpose(l.ID) })
 	}
 	if c.q.Target.Group == "" && c.q.Target.Topic == "" {
 		waiting = slices.DeleteFunc(waiting, func(l *sweep.Group) bool { return c.ignores(l.ID) })
@@ -65,8 +65,8 @@ func (c *collection) readUnread(ctx context.Context) unreadResult {
 		u := unreadGroup{UnreadGroup: diagnose.UnreadGroup{
 			Group: g.ID, Coordinator: g.Coordinator, Waiting: g.Lag.Total, Assigns: g.Assigns(), Oldest: probe.FindOldest(dated[g.ID], now),
 		}, asked: g.ID == c.q.Target.Group}
-		if w := c.r.cfg.Watcher; w != nil {
-			u.take(w.lastStay(g.ID))
+		if w := c.r.watcher; w != nil {
+			u.take(w.LastStay(g.ID))
 		}
 		all = append(all, u)
 	}

@@ -154,14 +154,14 @@ func (c *collection) run(outer context.Context) {
 }
 
 func (c *collection) memory() diagnose.Watcher {
-	if c.r.cfg.Watcher == nil {
+	if c.r.watcher == nil {
 		return diagnose.Watcher{Reading: outcome.Skipped("no watcher runs beside this command")}
 	}
-	if g := c.q.Target.Group; g != "" && c.r.cfg.Watcher.leftOut(g) {
+	if g := c.q.Target.Group; g != "" && c.r.watcher.IsLeftOut(g) {
 		// That it saw nobody leave would read as health.
-		return diagnose.Watcher{Reading: outcome.Skipped(fmt.Sprintf("the cluster has more groups than the %d that the watcher keeps, and this one is not among them", c.r.cfg.Watcher.cfg.MaxGroups))}
+		return diagnose.Watcher{Reading: outcome.Skipped(fmt.Sprintf("the cluster has more groups than the %d that the watcher keeps, and this one is not among them", c.r.watcher.MaxGroups()))}
 	}
-	return c.r.cfg.Watcher.memory(c.q.Window, c.q.At)
+	return c.r.watcher.Memory(c.q.Window, c.q.At)
 }
 
 // readTopology may take a third of the budget. If Kafka does not answer, the
@@ -263,7 +263,7 @@ func (c *collection) beginConnect(ctx context.Context) section[diagnose.Connect]
 		defer cancel()
 		out := c.r.cfg.Connect.read(ctx, c.q.Target.Topic, groups, listed)
 		if asked := c.q.Connectors; asked != nil {
-			out.Outputs = c.r.cfg.Connect.listOutputs(ctx, out, asked.Names, c.r.cfg.Watcher.listReaders)
+			out.Outputs = c.r.cfg.Connect.listOutputs(ctx, out, asked.Names, c.r.watcher.ListReaders)
 		}
 		out.Source, out.AsOf = connect.Source, start
 		out.Reading = outcome.Took(out.Reading, start, c.now())
@@ -305,7 +305,7 @@ func (c *collection) sweepAsked(ctx context.Context) *sweep.Sweep {
 	if id := c.q.Target.Group; id != "" { // nobody asks how late the others are
 		want.Offsets = func(g sweep.Listing) bool { return g.ID == id }
 		want.Subject = id
-		want.Expected = []sweep.Listing{c.r.cfg.Watcher.recallListing(id)}
+		want.Expected = []sweep.Listing{c.r.watcher.RecallListing(id)}
 	}
 	return c.r.cfg.Kafka.sweeper.SweepGroups(ctx, c.topo, want, c.now)
 }
@@ -342,8 +342,8 @@ func (c *collection) beginScan(ctx context.Context) section[history.Scan] {
 	}
 	var seen []history.Suspect
 	covered := false
-	if w := c.r.cfg.Watcher; w != nil {
-		seen, covered = w.suspects(c.q.Target.Broker, c.q.sp)
+	if w := c.r.watcher; w != nil {
+		seen, covered = w.RankByLosses(c.q.Target.Broker, c.q.sp)
 	}
 	if covered || len(seen) >= maxScanGroups && c.q.Trigger != nil || c.kafkaDown() {
 		return never(history.Scan{Reading: c.watcher.Reading, Suspects: seen})

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 )
 
@@ -21,9 +21,9 @@ const (
 )
 
 // openJournal is nil without a server, and on a replica that stands by.
-func (c *collection) openJournal() *journalReader {
-	if w := c.r.cfg.Watcher; w != nil && w.journal.j.IsOpen() {
-		return w.journal
+func (c *collection) openJournal() *watch.JournalReader {
+	if w := c.r.watcher; w != nil && w.Journal().IsOpen() {
+		return w.JournalReader()
 	}
 	return nil
 }
@@ -34,14 +34,14 @@ func (c *collection) beginRereading(ctx context.Context) section[struct{}] {
 	if r == nil || s == nil || c.q.past {
 		return never(struct{}{})
 	}
-	r.noteSweep(s, false) // here, as the collection goes on to change the sweep
-	if r.topo.Load() == nil {
+	r.NoteSweep(s, false) // here, as the collection goes on to change the sweep
+	if !r.HasTopology() {
 		return never(struct{}{})
 	}
 	subject := journal.SubjectOf(c.q.Target)
 	settings := map[diagnose.Aspect][]diagnose.Entity{}
 	add := func(a diagnose.Aspect, of diagnose.Entity) {
-		if len(settings[a]) < configsChunk && r.j.IsDue(a, of, c.now(), rereadPause) {
+		if len(settings[a]) < watch.ConfigsChunk && r.Journal.IsDue(a, of, c.now(), rereadPause) {
 			settings[a] = append(settings[a], of)
 		}
 	}
@@ -62,13 +62,7 @@ func (c *collection) beginRereading(ctx context.Context) section[struct{}] {
 	return begin(c.r, "journal", func(outcome.Failure) struct{} { return struct{}{} }, func() struct{} {
 		ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/5)
 		defer cancel()
-		var wg source.Group
-		for a, of := range settings {
-			wg.Go(func() { r.readSettings(ctx, a, of) })
-		}
-		r.confirmDeletions(ctx)
-		r.readAccess(ctx, rereadPause)
-		wg.Wait()
+		r.Reread(ctx, settings, rereadPause)
 		return struct{}{}
 	})
 }
@@ -80,7 +74,7 @@ func (c *collection) addChanges(e *diagnose.Evidence) {
 	dated, compared := journal.FindDated(e, subject, from)
 	j := journal.New()
 	if r := c.openJournal(); r != nil {
-		j, compared = r.j, append(compared, r.j.Coverage(around, c.now())...)
+		j, compared = r.Journal, append(compared, r.Journal.Coverage(around, c.now())...)
 	} else {
 		members, history := journal.FindMembers(e, subject)
 		uncompared := slices.DeleteFunc(journal.Uncompared(around, outcome.Skipped("only a working server keeps earlier readings")), func(x diagnose.Comparison) bool {

@@ -17,6 +17,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 )
 
 // choice is which groups go into the evidence.
@@ -99,7 +100,7 @@ func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[s
 	out := make([]diagnose.Group, 0, len(ch.ids))
 	for _, id := range ch.ids {
 		g := c.buildGroup(ctx, id)
-		policy := c.r.getPolicies().match(id)
+		policy := c.r.getPolicies().Find(id)
 		g.MaxLagSeconds, g.Kind = int(policy.MaxLag.Seconds()), policy.Kind
 		why := outcome.Skipped("the group's partitions were not asked about")
 		g.Progress = diagnose.Progress{Reading: why, TransactionsReading: why, QuotasReading: why}
@@ -144,13 +145,13 @@ func (c *collection) brokenGroups(ch choice, f outcome.Failure) []diagnose.Group
 func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
 	g := diagnose.Group{ID: id, Coordinator: -1, LagReading: outcome.Skipped("the group was not read")}
 	committed := 0
-	if w := c.r.cfg.Watcher; w != nil {
+	if w := c.r.watcher; w != nil {
 		// The whole memory: changes only, and what came before the window is
 		// the baseline.
-		if mem, known := w.group(id, time.Time{}, c.q.At); known {
-			g.Coordinator, g.Protocol, g.ProtocolType = mem.coordinator, mem.protocol, mem.protocolType
-			g.Snapshots, g.Lag, g.Habit, committed = mem.snapshots, mem.lag, mem.habit, mem.committed
-			g.Outages = mem.outages
+		if mem, known := w.RecallGroup(id, time.Time{}, c.q.At); known {
+			g.Coordinator, g.Protocol, g.ProtocolType = mem.Coordinator, mem.Protocol, mem.ProtocolType
+			g.Snapshots, g.Lag, g.Habit, committed = mem.Snapshots, mem.Lag, mem.Habit, mem.Committed
+			g.Outages = mem.Outages
 		}
 	}
 	if c.sweep.Sweep == nil {
@@ -236,7 +237,7 @@ func appendSnapshot(have []diagnose.GroupSnapshot, s diagnose.GroupSnapshot) []d
 	if n > 0 && !s.At.After(have[n-1].At) {
 		return have
 	}
-	if n > 0 && sameSnapshot(have[n-1], s) {
+	if n > 0 && watch.SameSnapshot(have[n-1], s) {
 		have[n-1].Until = s.At
 		return have
 	}
@@ -288,10 +289,10 @@ func (c *collection) addProgress(g *diagnose.Group, log history.Log) {
 	swept := c.sweep.Groups[g.ID]
 	g.Progress = c.ends.Progress(c.topo, swept, log)
 	markCommitGaps(g.Progress.Partitions, log)
-	if w := c.r.cfg.Watcher; w != nil {
+	if w := c.r.watcher; w != nil {
 		for i := range g.Progress.Partitions { // it may remember more than was read of the offsets topic
 			p := &g.Progress.Partitions[i]
-			if since, known := w.stillSince(g.ID, p.TopicPartition, p.Committed); known && (p.Still.IsZero() || p.StillLonger && since.Before(p.Still)) {
+			if since, known := w.StillSince(g.ID, p.TopicPartition, p.Committed); known && (p.Still.IsZero() || p.StillLonger && since.Before(p.Still)) {
 				p.Still, p.StillLonger = since, true
 			}
 		}
@@ -325,7 +326,7 @@ func (c *collection) beginProgress(ctx context.Context, ids []string) section[*p
 	}
 	none := func(outcome.Failure) *probe.LogEnds { return nil }
 	return begin(c.r, "partitions of the groups", none, func() *probe.LogEnds {
-		return c.r.cfg.Kafka.prober.ReadEnds(ctx, c.topo.Without(c.deaf()), groups, c.r.cfg.Watcher.endHistory(), c.now())
+		return c.r.cfg.Kafka.prober.ReadEnds(ctx, c.topo.Without(c.deaf()), groups, c.r.watcher.EndHistory(), c.now())
 	})
 }
 
@@ -345,10 +346,10 @@ func (c *collection) sweepTarget(ctx context.Context) *sweep.Sweep {
 	}
 	g := sweep.Listing{ID: c.q.Target.Group}
 	_, g.Coordinator, _ = cluster.FindOffsetsPartition(c.topo, g.ID)
-	if w := c.r.cfg.Watcher; w != nil {
-		mem, known := w.group(g.ID, c.q.At, c.q.At)
-		if g.Protocol = mem.protocol; known && c.topo.Topics[cluster.OffsetsTopic] == nil {
-			g.Coordinator = mem.coordinator
+	if w := c.r.watcher; w != nil {
+		mem, known := w.RecallGroup(g.ID, c.q.At, c.q.At)
+		if g.Protocol = mem.Protocol; known && c.topo.Topics[cluster.OffsetsTopic] == nil {
+			g.Coordinator = mem.Coordinator
 		}
 	}
 	if !c.topo.HasBroker(g.Coordinator) || g.IsShareOrStreams() {
@@ -375,7 +376,7 @@ func (c *collection) hasOffsetsTopic() bool {
 	if c.topo.Topics[cluster.OffsetsTopic] != nil {
 		return true
 	}
-	return c.watcher.OK() && c.r.cfg.Watcher.listsGroup(c.q.Target.Group, c.topo)
+	return c.watcher.OK() && c.r.watcher.ListsGroup(c.q.Target.Group, c.topo)
 }
 
 // markCaughtUp looks up whether groups that ran only once had read everything when they left. No rule reads

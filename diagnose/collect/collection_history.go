@@ -32,8 +32,8 @@ func (c *collection) newHistoryReader() *history.Reader {
 		Now:       c.now,
 	})
 
-	if w := cfg.Watcher; w != nil {
-		w.follower.Share(r, w.recallSighting)
+	if w := c.r.watcher; w != nil {
+		w.Follower().Share(r, w.RecallSighting)
 	}
 	return r
 }

@@ -30,12 +30,12 @@ type brokerSample struct {
 
 // sweepOnSharedTopology sets the topology and the sweep, only the first, or neither.
 func (c *collection) sweepOnSharedTopology(ctx context.Context) {
-	w, k, start := c.r.cfg.Watcher, c.r.cfg.Kafka, c.now()
-	if w == nil || !c.asksOneGroup() || !c.watcher.OK() || !w.knows(c.q.Target.Group) {
+	w, k, start := c.r.watcher, c.r.cfg.Kafka, c.now()
+	if w == nil || !c.asksOneGroup() || !c.watcher.OK() || !w.HasGroup(c.q.Target.Group) {
 		return
 	}
 	shared := collection{r: c.r, q: c.q, now: c.now, topo: c.r.known(), watcher: c.watcher, heard: c.watcher.Reading}
-	if shared.topo == nil || start.Sub(shared.topo.At) > 2*w.cfg.FullInterval {
+	if shared.topo == nil || start.Sub(shared.topo.At) > 2*w.FullInterval() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/4)
@@ -88,7 +88,7 @@ func (r *Runner) findBrokerSample(topo *cluster.Topology, now time.Time) *broker
 	r.mu.Lock()
 	s := r.sample
 	r.mu.Unlock()
-	if s == nil || now.Sub(s.at) > brokersShared || !cluster.AreSameBrokers(s.brokers, topo.Brokers) || !r.cfg.Watcher.wasCalmSince(s.at, now) {
+	if s == nil || now.Sub(s.at) > brokersShared || !cluster.AreSameBrokers(s.brokers, topo.Brokers) || !r.watcher.WasCalmSince(s.at, now) {
 		return nil
 	}
 	return s

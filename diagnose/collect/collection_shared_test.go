@@ -144,7 +144,7 @@ func TestHistoryThatIsAskedForOutlastsTheRest(t *testing.T) {
 		for group := range 10 {
 			fetch(group)
 		}
-		w.follower.MaxMemory = 200_000 // for two or three partitions
+		w.inner.Follower().MaxMemory = 200_000 // for two or three partitions
 		w.Look(t.Context())
 		if newest, oldest := fetch(9), fetch(0); newest > whole/10 || oldest < whole/2 {
 			t.Errorf("of %d bytes, %d are read again for the group that was asked about last, and %d for the first", whole, newest, oldest)

@@ -6,7 +6,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/connect"
-	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
 // ConnectConfig says where a cluster's Kafka Connect is. The zero value means: nowhere.
@@ -32,54 +31,13 @@ func NewConnect(cfg ConnectConfig) (*Connect, error) {
 // read takes the groups that were read whole, and a test for any other that the brokers list.
 func (c *Connect) read(ctx context.Context, topic string, groups []diagnose.Group, listed func(group string) bool) diagnose.Connect {
 	out := c.client.Read(ctx, topic)
-	matchSinks(&out, groups, listed)
+	connect.MatchSinks(&out, groups, listed)
 	return out
-}
-
-func matchSinks(out *diagnose.Connect, groups []diagnose.Group, listed func(group string) bool) {
-	sinks := map[string]string{}
-	for _, g := range slices.Backward(groups) {
-		sinks[findSink(g)] = g.ID
-	}
-	findGroup := func(sink string) string {
-		if id, found := sinks[sink]; found {
-			return id
-		}
-		if id := readers.NameSinkGroup(sink); listed(id) {
-			return id
-		}
-		return ""
-	}
-	for i, failed := range out.Failed {
-		if failed.Type == diagnose.SinkConnector {
-			out.Failed[i].Group = findGroup(failed.Name)
-		}
-	}
-	for i, paused := range out.Paused {
-		if paused.Type == diagnose.SinkConnector {
-			out.Paused[i].Group = findGroup(paused.Name)
-		}
-	}
-}
-
-// listStoppedSources names the sources that leave records uncopied.
-func listStoppedSources(c diagnose.Connect) (names []string) {
-	for _, x := range c.Failed {
-		if x.Type == diagnose.SourceConnector && x.Stops() {
-			names = append(names, x.Name)
-		}
-	}
-	for _, x := range c.Paused {
-		if x.Type == diagnose.SourceConnector && !slices.Contains(names, x.Name) {
-			names = append(names, x.Name)
-		}
-	}
-	return names
 }
 
 // listOutputs finds what the stopped sources among those asked about starve.
 func (c *Connect) listOutputs(ctx context.Context, read diagnose.Connect, asked []string, listReaders func(topics []string) []string) (all []diagnose.ConnectorOutput) {
-	for _, name := range listStoppedSources(read) {
+	for _, name := range connect.ListStoppedSources(read) {
 		if !slices.Contains(asked, name) {
 			continue
 		}
@@ -90,14 +48,6 @@ func (c *Connect) listOutputs(ctx context.Context, read diagnose.Connect, asked 
 	return all
 }
 
-// findSink names the connector that consumes as a group, or nothing.
-func findSink(g diagnose.Group) string {
-	if r := readers.Recognise(&g); r.Kind == diagnose.ReaderSink {
-		return r.Name
-	}
-	return ""
-}
-
 // concernsConnect is false for brokers and other applications' groups: a worker that hangs
 // must not delay their answers.
 func concernsConnect(t diagnose.Target, groups []diagnose.Group) bool {
@@ -105,6 +55,6 @@ func concernsConnect(t diagnose.Target, groups []diagnose.Group) bool {
 		return t.Broker == nil
 	}
 	return slices.ContainsFunc(groups, func(g diagnose.Group) bool {
-		return g.ID == t.Group && (g.ProtocolType == "connect" || findSink(g) != "")
+		return g.ID == t.Group && (g.ProtocolType == "connect" || connect.FindSink(g) != "")
 	})
 }

@@ -76,14 +76,14 @@ func (c *collection) listComparedTopics() []string {
 		}
 	}
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(topics)), func(name string) bool {
-		info, w := c.topo.Topics[name], c.r.cfg.Watcher
-		return info == nil || name != t.Topic && w != nil && w.isTopicIgnored(name) ||
+		info, w := c.topo.Topics[name], c.r.watcher
+		return info == nil || name != t.Topic && w != nil && w.IsTopicIgnored(name) ||
 			t.Broker != nil && !slices.ContainsFunc(info.Partitions, func(p cluster.Partition) bool { return p.Leader == *t.Broker })
 	})
 }
 
 func (c *collection) readFlows(ctx context.Context, topo *cluster.Topology, topics []string) flowsResult {
-	now, observed := c.now(), c.r.cfg.Watcher.listTopicEnds(topics)
+	now, observed := c.now(), c.r.watcher.ListTopicEnds(topics)
 	out, unread, room := flowsResult{reading: outcome.OK(srcFlows, now)}, 0, maxScreened
 	topics = slices.DeleteFunc(topics, func(name string) bool {
 		if ends := observed[name]; name != c.q.Target.Topic && len(ends) > 0 && now.Sub(ends[0].T) >= watchedEnough {

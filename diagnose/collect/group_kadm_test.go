@@ -68,7 +68,7 @@ func TestNoLookupCreatesAnInternalTopic(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(15 * time.Second)
-		if !w.knows("deleted") {
+		if !w.inner.HasGroup("deleted") {
 			t.Fatal("the watcher has forgotten the group, so its memory can't mislead")
 		}
 

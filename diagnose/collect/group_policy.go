@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
@@ -42,19 +42,18 @@ func (p GroupPolicy) Validate() error {
 	return nil
 }
 
-// overridesLessons is false for a kind alone.
-func (p GroupPolicy) overridesLessons() bool { return p.Ignore || p.MaxLag != 0 }
-
 // GroupPolicies are tried in order; the first that matches a group holds.
 type GroupPolicies []GroupPolicy
 
-func (all GroupPolicies) match(id string) GroupPolicy {
-	// A slash means nothing in a group id, and path.Match would stop at it.
-	flatten := func(s string) string { return strings.ReplaceAll(s, "/", "\x00") }
-	for _, p := range all {
-		if ok, _ := path.Match(flatten(p.Match), flatten(id)); ok {
-			return p
-		}
+func (all GroupPolicies) convert() watch.GroupPolicies {
+	return convertEach(all, func(p GroupPolicy) watch.GroupPolicy { return watch.GroupPolicy(p) })
+}
+
+// convertEach keeps nil as nil.
+func convertEach[From, To any](all []From, convert func(From) To) []To {
+	var out []To
+	for _, x := range all {
+		out = append(out, convert(x))
 	}
-	return GroupPolicy{}
+	return out
 }

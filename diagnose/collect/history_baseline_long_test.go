@@ -39,7 +39,7 @@ func TestPromisesOfUnreadCommits(t *testing.T) {
 				time.Sleep(time.Duration(1+draw.IntN(12)) * time.Minute)
 			}
 			r, w := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, func(context.Context) {})
-			w.follower.Tails = &history.Tails{}
+			w.inner.Follower().Tails = &history.Tails{}
 			watchFor(t, w, 3)
 			for step := range 2 {
 				changes[draw.IntN(len(changes))]()
@@ -61,7 +61,7 @@ func TestPromisesOfUnreadCommits(t *testing.T) {
 // askAfterReadingAll asks about a group with every record of its coordinator in memory, and puts back what was there.
 func askAfterReadingAll(t *testing.T, r *Runner, group string) diagnose.Evidence {
 	t.Helper()
-	f := r.cfg.Watcher.follower
+	f := r.watcher.Follower()
 	kept := f.Tails
 	f.Tails = &history.Tails{}
 	defer func() { f.Tails = kept }()

@@ -69,7 +69,7 @@ func TestAStableGroupCostsItsWindowHoweverLongTheLog(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			kafka, g := newBusyPartition(t, uncompacted)
 			r, w := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
-			w.follower.Tails = &history.Tails{}
+			w.inner.Follower().Tails = &history.Tails{}
 			watchFor(t, w, 1)
 			g.Leave(2)
 			watchFor(t, w, 2)

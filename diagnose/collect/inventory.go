@@ -42,8 +42,8 @@ func (r *Runner) Inventory(ctx context.Context, e diagnose.Evidence, earlier dia
 	for id, names := range out.Brokers {
 		out.Brokers[id] = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(names))), func(n string) bool { return n == "" })
 	}
-	if w := r.cfg.Watcher; w != nil {
-		out.HasGroup, out.HasTopic = w.hasGroup, w.hasTopic
+	if w := r.watcher; w != nil {
+		out.HasGroup, out.HasTopic = w.HasGroup, w.HasTopic
 	} else if e.Cluster.Usable() {
 		if s, err := r.cfg.Kafka.sweeper.SweepAll(ctx, nil, sweep.Want{Describe: sweep.NoGroup}, r.cfg.Now); err == nil {
 			out.HasGroup = func(name string) bool { return s.Groups[name] != nil }
@@ -51,16 +51,4 @@ func (r *Runner) Inventory(ctx context.Context, e diagnose.Evidence, earlier dia
 		}
 	}
 	return out
-}
-
-func (w *Watcher) hasGroup(name string) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.groups.rings[name] != nil
-}
-
-func (w *Watcher) hasTopic(name string) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.brokers.lastTopo != nil && w.brokers.lastTopo.Topics[name] != nil
 }

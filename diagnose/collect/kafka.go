@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
 )
 
@@ -66,3 +67,11 @@ func newKafka(c *cluster.Client) *Kafka {
 
 // Close ends all connections.
 func (k *Kafka) Close() { k.client.Close() }
+
+// readers returns none for nil, with which a watcher can be asked but not run.
+func (k *Kafka) readers() watch.Readers {
+	if k == nil {
+		return watch.Readers{}
+	}
+	return watch.Readers{Client: k.client, Sweeper: k.sweeper, Offsets: k.offsets, Prober: k.prober}
+}

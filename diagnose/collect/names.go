@@ -16,9 +16,9 @@ import (
 // Names lists the cluster's groups, topics and brokers: the watcher's once it has seen all
 // of them, else Kafka's. It returns none where Kafka doesn't answer before the context ends.
 func (r *Runner) Names(ctx context.Context) diagnose.Names {
-	if groups, topo := r.cfg.Watcher.listNames(); topo != nil {
+	if groups, topo := r.watcher.ListNames(); topo != nil {
 		names := newNames(groups, topo)
-		r.cfg.Watcher.withConnectors(func(c *connectorWatch) { names.Sources = maps.Clone(c.fed) })
+		names.Sources = r.watcher.ListFedTopics()
 		return names
 	}
 	return begin(r, "names", func(outcome.Failure) diagnose.Names { return diagnose.Names{} }, func() diagnose.Names {
@@ -28,19 +28,6 @@ func (r *Runner) Names(ctx context.Context) diagnose.Names {
 		}
 		return newNames(slices.Collect(maps.Keys(s.Groups)), s.Topology)
 	}).wait(ctx)
-}
-
-// listNames returns no topology unless the watcher holds every group.
-func (w *Watcher) listNames() ([]string, *cluster.Topology) {
-	if w == nil {
-		return nil, nil
-	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.groups.began.IsZero() || w.groups.overflow > 0 {
-		return nil, nil
-	}
-	return slices.Collect(maps.Keys(w.groups.rings)), w.brokers.lastTopo
 }
 
 func newNames(groups []string, t *cluster.Topology) diagnose.Names {

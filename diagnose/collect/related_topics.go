@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
@@ -31,8 +32,8 @@ func (c *collection) addRelatedTopics(ctx context.Context, groups []diagnose.Gro
 		for k, t := range g.Progress.Topics {
 			g.Progress.Topics[k].Mirrored = slices.ContainsFunc(readers.ListCheckpointTopics(t.Topic), exists)
 		}
-		if w := c.r.cfg.Watcher; w != nil && !c.q.past {
-			w.markMovedTopics(g)
+		if w := c.r.watcher; w != nil && !c.q.past {
+			w.MarkMovedTopics(g)
 		}
 	}
 	if !c.q.past && len(groups) > 0 {
@@ -76,7 +77,7 @@ func (c *collection) listDiversions(sources []string) (all []diagnose.Diversion)
 	for _, source := range sources {
 		for topic := range c.topo.Topics {
 			if _, found := readers.CutFailureSuffix(topic, source); found {
-				all = append(all, diagnose.Diversion{Topic: topic, Source: source, Seconds: int(diversionSpan.Seconds())})
+				all = append(all, diagnose.Diversion{Topic: topic, Source: source, Seconds: int(watch.DiversionSpan.Seconds())})
 			}
 		}
 	}
@@ -87,22 +88,12 @@ func (c *collection) listDiversions(sources []string) (all []diagnose.Diversion)
 func (c *collection) attributeDiversions(group string, all []diagnose.Diversion, ids []string) (kept []diagnose.Diversion) {
 	for _, d := range all {
 		suffix, _ := readers.CutFailureSuffix(d.Topic, d.Source)
-		d.Own = slices.Contains(ids, group+suffix) || slices.Equal(c.r.cfg.Watcher.listReaders([]string{d.Source}), []string{group})
-		if d.Own || !slices.ContainsFunc(ids, func(id string) bool { return strings.HasSuffix(id, suffix) && c.r.cfg.Watcher.hasRead(id, d.Topic) }) {
+		d.Own = slices.Contains(ids, group+suffix) || slices.Equal(c.r.watcher.ListReaders([]string{d.Source}), []string{group})
+		if d.Own || !slices.ContainsFunc(ids, func(id string) bool { return strings.HasSuffix(id, suffix) && c.r.watcher.HasRead(id, d.Topic) }) {
 			kept = append(kept, d)
 		}
 	}
 	return kept
-}
-
-// hasRead reports whether a group's members were last seen to hold a topic.
-func (w *Watcher) hasRead(group, topic string) bool {
-	if w == nil {
-		return false
-	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.groups.rings[group] != nil && slices.Contains(w.groups.rings[group].listLastTopics(), topic)
 }
 
 func (c *collection) countDiversions(ctx context.Context, all []diagnose.Diversion) ([]diagnose.Diversion, diagnose.Reading) {
@@ -117,7 +108,7 @@ func (c *collection) countDiversions(ctx context.Context, all []diagnose.Diversi
 		}
 	}
 	k, now, parts := c.r.cfg.Kafka, c.now(), cluster.ByLeader(c.topo, slices.Collect(maps.Keys(asked)))
-	firsts := k.client.MarksAt(ctx, parts, now.Add(-diversionSpan))
+	firsts := k.client.MarksAt(ctx, parts, now.Add(-watch.DiversionSpan))
 	ends, _ := cluster.AskLeaders(ctx, parts, k.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	reading, written := outcome.OK(srcDiversions, now), map[string]int64{}
 	for tp := range asked {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"log/slog"
 	"runtime/debug"
-	"slices"
 	"sync"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 )
 
 // RunnerConfig wires a [Runner].
@@ -62,11 +62,12 @@ const (
 type Runner struct {
 	cfg     RunnerConfig
 	log     *slog.Logger
-	metrics metricsReader // nil = none configured
+	metrics metricsReader  // nil = none configured
+	watcher *watch.Watcher // nil = none runs
 
-	// mu also guards cfg.Groups.
-	mu   sync.Mutex
-	topo *cluster.Topology // the last one read: groups share it, and it stands in when Kafka does not answer
+	mu       sync.Mutex
+	policies watch.GroupPolicies
+	topo     *cluster.Topology // the last one read: groups share it, and it stands in when Kafka does not answer
 	// sample is nil while the last read of all brokers had a failure.
 	sample *brokerSample
 	// reads joins the collections that want all topics at the same time.
@@ -94,11 +95,17 @@ func NewRunner(cfg RunnerConfig, log *slog.Logger) *Runner {
 	if cfg.HistoryBytes <= 0 {
 		cfg.HistoryBytes = defaultHistoryBytes
 	}
-	if cfg.Watcher != nil {
-		cfg.Watcher.follower.KeepWindow(cfg.Window)
-	}
 	cfg.Now = source.Clock(cfg.Now)
-	r := &Runner{cfg: cfg, log: log.With("component", "collect")}
+
+	r := &Runner{
+		cfg:      cfg,
+		log:      log.With("component", "collect"),
+		watcher:  cfg.Watcher.unwrap(),
+		policies: cfg.Groups.convert(),
+	}
+	if r.watcher != nil {
+		r.watcher.Follower().KeepWindow(cfg.Window)
+	}
 	if cfg.Prometheus != nil {
 		r.metrics = cfg.Prometheus
 	}
@@ -113,9 +120,9 @@ func (r *Runner) Collect(ctx context.Context, req diagnose.Request) diagnose.Evi
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.Budget)
 	defer cancel()
 	var silence *diagnose.Silence
-	if w := r.cfg.Watcher; w != nil && req.Silence != nil && len(req.Silence.Silent)+len(req.Silence.Fallen) > 0 {
+	if w := r.watcher; w != nil && req.Silence != nil && len(req.Silence.Silent)+len(req.Silence.Fallen) > 0 {
 		ctx, cancel := context.WithTimeout(ctx, r.cfg.Budget/4)
-		silence, req.Target.Topic = w.checkSilence(ctx, *req.Silence)
+		silence, req.Target.Topic = w.CheckSilence(ctx, *req.Silence)
 		cancel()
 	}
 	c := r.newCollection(req)
@@ -180,8 +187,8 @@ func (r *Runner) known() *cluster.Topology {
 	r.mu.Lock()
 	own := r.topo
 	r.mu.Unlock()
-	if r.cfg.Watcher != nil {
-		if t := r.cfg.Watcher.topology(); t != nil && (own == nil || !own.At.After(t.At)) {
+	if r.watcher != nil {
+		if t := r.watcher.Topology(); t != nil && (own == nil || !own.At.After(t.At)) {
 			return t
 		}
 	}
@@ -252,14 +259,14 @@ func (r *Runner) inner(ctx context.Context) (context.Context, context.CancelFunc
 func (r *Runner) SetPolicies(groups GroupPolicies) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.cfg.Groups = slices.Clone(groups)
+	r.policies = groups.convert()
 }
 
-func (r *Runner) getPolicies() GroupPolicies {
+func (r *Runner) getPolicies() watch.GroupPolicies {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.cfg.Groups
+	return r.policies
 }
 
 // Ignores reports whether [RunnerConfig.Groups] ignores a group.
-func (r *Runner) Ignores(group string) bool { return r.getPolicies().match(group).Ignore }
+func (r *Runner) Ignores(group string) bool { return r.getPolicies().Find(group).Ignore }

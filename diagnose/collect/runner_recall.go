@@ -7,22 +7,23 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 )
 
 // Recall answers a request about one group from the watcher's samples, without a request to any source. It does so only
 // where they show the group stopped. Each source that Collect would have read is marked as failed, so that no rule
 // takes it for one that showed nothing.
 func (r *Runner) Recall(req diagnose.Request) (e diagnose.Evidence, stopped bool) {
-	return r.recall(req, (*Watcher).recallStopped)
+	return r.recall(req, (*watch.Watcher).RecallStopped)
 }
 
 // RecallReading does the same where the samples show that the group reads and keeps up.
 func (r *Runner) RecallReading(req diagnose.Request) (e diagnose.Evidence, reads bool) {
-	return r.recall(req, (*Watcher).recallReading)
+	return r.recall(req, (*watch.Watcher).RecallReading)
 }
 
-func (r *Runner) recall(req diagnose.Request, ask func(*Watcher, string) (recalled, bool)) (e diagnose.Evidence, shown bool) {
-	c, w := r.newCollection(req), r.cfg.Watcher
+func (r *Runner) recall(req diagnose.Request, ask func(*watch.Watcher, string) (watch.LastSample, bool)) (e diagnose.Evidence, shown bool) {
+	c, w := r.newCollection(req), r.watcher
 	if w == nil || !c.asksOneGroup() || c.q.past {
 		return e, false
 	}
@@ -30,8 +31,8 @@ func (r *Runner) recall(req diagnose.Request, ask func(*Watcher, string) (recall
 	if !shown {
 		return e, false
 	}
-	g := last.group
-	at, topo := g.Lag[len(g.Lag)-1].At, w.topology()
+	g := last.Group
+	at, topo := g.Lag[len(g.Lag)-1].At, w.Topology()
 	late := outcome.Failure{Status: diagnose.StatusFailed, Text: "not read yet: the bot is slow"}
 	lateIf := func(configured bool, source string) diagnose.Reading {
 		if !configured {
@@ -47,14 +48,14 @@ func (r *Runner) recall(req diagnose.Request, ask func(*Watcher, string) (recall
 	}
 	g.Progress.Partitions, g.Progress.Rest = probe.KeepStandingOut(g.Progress.Partitions)
 
-	c.ended, c.groups, c.watcher = at, []diagnose.Group{g}, w.memory(c.q.Window, at)
+	c.ended, c.groups, c.watcher = at, []diagnose.Group{g}, w.Memory(c.q.Window, at)
 	c.topo, c.topoRead, c.exists = topo, outcome.OK(cluster.SrcMetadata, topo.At), outcome.OK(cluster.SrcMetadata, topo.At)
 	c.facts.Quorum, c.sweep.failed = probe.NoQuorum(late.Reading(probe.SrcQuorum, at)), late.Reading(sweep.SrcDescribe, at)
 	c.basics = basicsResult{partitions: noPartitions(late.Reading(cluster.SrcMetadata, at)), disks: probe.Disks{Reading: late.Reading(probe.SrcDisks, at)}}
 	c.unread.reading, c.departures.Reading = g.LagReading, g.History.Reading
 	if len(g.Snapshots[len(g.Snapshots)-1].Members) == 0 {
-		u := unreadGroup{UnreadGroup: last.unread}
-		u.take(w.lastStay(g.ID))
+		u := unreadGroup{UnreadGroup: last.Unread}
+		u.take(w.LastStay(g.ID))
 		c.unread.groups = []diagnose.UnreadGroup{u.UnreadGroup}
 	}
 	metrics := lateIf(r.metrics != nil, "prometheus")

@@ -46,7 +46,7 @@ func (c *collection) listSurveyed() []string {
 }
 
 func (c *collection) ignores(id string) bool {
-	return c.r.getPolicies().match(id).Ignore || c.r.cfg.Watcher.Lesson(id).Ignores(c.now())
+	return c.r.getPolicies().Find(id).Ignore || c.r.watcher.Lesson(id).Ignores(c.now())
 }
 
 func (c *collection) lostMembers(id string) bool {
@@ -59,7 +59,7 @@ func (c *collection) chooseSuspects(all []string) choice {
 	var ids []string
 	for _, id := range all {
 		switch g := c.sweep.Groups[id]; {
-		case c.lostMembers(id), c.r.cfg.Watcher.hasUnevenLag(id), c.ends != nil && c.ends.Late[id], g.Protocol == sweep.ProtocolShare && g.Lag.Total > 0, g.Lag.CommittedTotal > g.Lag.EndTotal,
+		case c.lostMembers(id), c.r.watcher.HasUnevenLag(id), c.ends != nil && c.ends.Late[id], g.Protocol == sweep.ProtocolShare && g.Lag.Total > 0, g.Lag.CommittedTotal > g.Lag.EndTotal,
 			len(g.Snapshot.Members) > 0 && !slices.ContainsFunc(g.Snapshot.Members, func(m diagnose.Member) bool { return len(m.Partitions) > 0 }) && g.ProtocolType != "connect":
 			ids = append(ids, id)
 		case c.ends == nil, !g.Reading.Usable() && g.Reading.Status != diagnose.StatusUnsupported, !g.LagReading.Usable() && g.Reading.Usable(), g.Lag.Hidden > 0:

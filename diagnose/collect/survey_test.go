@@ -6,6 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -23,7 +25,7 @@ func TestSurveyReadsOnlyGroupsThatStandOut(t *testing.T) {
 		}
 		time.Sleep(5 * time.Minute)
 		r := f.runner(nil, nil)
-		r.cfg.Groups = GroupPolicies{{Match: "tmp*", Ignore: true}, {Match: "*", MaxLag: time.Hour}}
+		r.SetPolicies(GroupPolicies{{Match: "tmp*", Ignore: true}, {Match: "*", MaxLag: time.Hour}})
 		e := f.collect(r, diagnose.Request{Scan: true})
 		if e.Survey != (diagnose.Survey{Groups: 3}) || len(e.Groups) != 1 {
 			t.Fatalf("survey %+v with %d groups", e.Survey, len(e.Groups))
@@ -43,7 +45,8 @@ func TestArrivalDoesNotRestOnTimestamps(t *testing.T) {
 			f.Commit("orders", "t", 1, 0)
 			f.Member("orders", "t", kgo.DisableAutoCommit())
 			f.WaitStable("orders", 1)
-			w, producer, done := f.watch(WatcherConfig{}), f.NewKgo(), make(chan struct{})
+			reg := prometheus.NewRegistry()
+			w, producer, done := f.watch(WatcherConfig{Registerer: reg}), f.NewKgo(), make(chan struct{})
 			go func() {
 				defer close(done)
 				for range 200 {
@@ -61,10 +64,9 @@ func TestArrivalDoesNotRestOnTimestamps(t *testing.T) {
 			}
 			<-done
 			time.Sleep(time.Minute)
-			w.mu.Lock()
-			defer w.mu.Unlock()
-			if h := w.groups.rings["orders"].health; h == nil || h.State != diagnose.Unwell || h.Signs[0].Kind != diagnose.SignStalled {
-				t.Errorf("timestamps shifted by %s: the watcher measures %+v", shift, h)
+			unwell, _ := testutil.GatherAndCount(reg, "kafka_oncall_group_unwell")
+			if got := w.Suspects().Groups; unwell != 1 || len(got) != 1 || got[0].Sign != diagnose.SignStalled {
+				t.Errorf("timestamps shifted by %s: %d groups are unwell, and the watcher suspects %+v", shift, unwell, got)
 			}
 		})
 	}

@@ -2,7 +2,8 @@ package collect
 
 import (
 	"errors"
-	"path"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 )
 
 // TopicPolicy is what the operator says about some topics.
@@ -27,11 +28,6 @@ func (p TopicPolicy) Validate() error {
 // TopicPolicies are tried in order; the first that matches a topic holds.
 type TopicPolicies []TopicPolicy
 
-func (all TopicPolicies) match(topic string) TopicPolicy {
-	for _, p := range all {
-		if ok, _ := path.Match(p.Match, topic); ok {
-			return p
-		}
-	}
-	return TopicPolicy{}
+func (all TopicPolicies) convert() watch.TopicPolicies {
+	return convertEach(all, func(p TopicPolicy) watch.TopicPolicy { return watch.TopicPolicy(p) })
 }

@@ -1,9 +1,12 @@
 package kafkatest
 
 import (
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -28,6 +31,9 @@ var ReaderRights = []Right{
 	{kmsg.ACLResourceTypeCluster, "kafka-cluster", kmsg.ACLOperationDescribe},
 	{kmsg.ACLResourceTypeCluster, "kafka-cluster", kmsg.ACLOperationDescribeConfigs},
 }
+
+// JournalRights also let the bot read the settings of topics.
+var JournalRights = append(slices.Clone(ReaderRights), Right{kmsg.ACLResourceTypeTopic, "*", kmsg.ACLOperationDescribeConfigs})
 
 func RightsWithout(drop Right) []Right {
 	var out []Right
@@ -60,4 +66,14 @@ func NewGuarded(t *testing.T, rights []Right) *Cluster {
 	log.Record("orders", now.Add(-time.Minute), 4, "a")
 	time.Sleep(15 * time.Second)
 	return f
+}
+
+// RefuseLogins answers as Kafka does to a wrong password, where kfake would only hang up.
+func (f *Cluster) RefuseLogins(at func(node int32) bool) {
+	f.Server.ControlKey(kmsg.SASLAuthenticate.Int16(), func(req kmsg.Request) (kmsg.Response, error, bool) {
+		f.Server.KeepControl()
+		resp := req.ResponseKind().(*kmsg.SASLAuthenticateResponse)
+		resp.ErrorCode = kerr.SaslAuthenticationFailed.Code
+		return resp, nil, at(f.Server.CurrentNode()) && strings.Contains(string(req.(*kmsg.SASLAuthenticateRequest).SASLAuthBytes), "n=bot")
+	})
 }

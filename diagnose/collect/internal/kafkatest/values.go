@@ -3,6 +3,8 @@ package kafkatest
 import (
 	"fmt"
 	"log/slog"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -58,5 +60,14 @@ func Generations(h diagnose.GroupHistory) []int32 {
 	for _, r := range h.Records {
 		out = append(out, r.Generation)
 	}
+	return out
+}
+
+// SpellChanges words each change of a journal in a line, and sorts the lines.
+func SpellChanges(changes []diagnose.Change) (out []string) {
+	for _, c := range changes {
+		out = append(out, strings.Join(strings.Fields(fmt.Sprint(c.Of.Kind, " ", c.Of.Name, " ", c.Kind, " ", c.Key, " ", c.Item, " ", c.Before, ">", c.After)), " "))
+	}
+	slices.Sort(out)
 	return out
 }

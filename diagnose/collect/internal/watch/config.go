@@ -1,0 +1,77 @@
+package watch
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/connect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+)
+
+// Config sets up a [Watcher].
+type Config struct {
+	// Cluster is the label value of its metrics.
+	Cluster string
+	// Interval is the time between two lists of all groups; default 10 s.
+	Interval time.Duration
+	// FullInterval is the longest time after which a group is described anew
+	// though nothing seems to have changed; default 1 min. A rebalance that is
+	// over between two lists leaves no trace in them, so this bounds how
+	// precisely a loss is dated where the offsets topic isn't followed.
+	FullInterval time.Duration
+	// LagInterval is the time between two lag points; default 1 min.
+	LagInterval time.Duration
+	// Keep is the memory's length; default 60 min.
+	Keep time.Duration
+	// MaxGroups bounds the groups that are kept; default 50,000.
+	MaxGroups int
+	// FollowRate caps the steady reading of __consumer_offsets, in bytes a second; default
+	// 200 kB. With a negative value the topic is read only for a diagnosis.
+	FollowRate int64
+	// Groups say which groups are ignored, and how far behind they may be.
+	Groups GroupPolicies
+	// WatchTopics makes it look for topics that fall silent or get far fewer writes. Topics say which of them are ignored.
+	WatchTopics bool
+	Topics      TopicPolicies
+	// Connect is asked for failed connectors; nil = it isn't.
+	Connect *connect.Client
+	// Registerer takes the metrics; nil = none are exported.
+	Registerer prometheus.Registerer
+	// Now is the clock; default time.Now.
+	Now func() time.Time
+	// Tick is the real time of an interval where Now runs fast; default Interval.
+	Tick time.Duration
+}
+
+func (c Config) withDefaults() Config {
+	set := func(d *time.Duration, v time.Duration) {
+		if *d <= 0 {
+			*d = v
+		}
+	}
+	set(&c.Interval, 10*time.Second)
+	set(&c.Tick, c.Interval)
+	set(&c.FullInterval, time.Minute)
+	set(&c.LagInterval, time.Minute)
+	set(&c.Keep, time.Hour)
+	if c.MaxGroups <= 0 {
+		c.MaxGroups = 50_000
+	}
+	c.FollowRate = cmp.Or(c.FollowRate, history.DefaultFollowRate)
+	c.Now = source.Clock(c.Now)
+	return c
+}
+
+// Readers are those of one cluster. A diagnosis uses the same ones, as some remember what they have seen.
+type Readers struct {
+	Client  *cluster.Client
+	Sweeper *sweep.Sweeper
+	Offsets *history.Topic
+	Prober  *probe.Prober
+}

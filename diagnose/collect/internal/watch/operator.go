@@ -1,0 +1,81 @@
+package watch
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+)
+
+// SetPolicies replaces the configuration's policies while the watcher runs, and returns the groups for which that changes
+// something. Samples and habits stay.
+func (w *Watcher) SetPolicies(groups GroupPolicies, topics TopicPolicies) (changed []string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	before := w.overrides.groups
+	w.overrides.setPolicies(groups, topics)
+	if slices.Equal(before, groups) {
+		return nil
+	}
+
+	w.groups.excuseByLessons(w.overrides.applyLessons())
+	return w.groups.comparePolicies(before)
+}
+
+// SetLessons replaces what people have said of the groups and topics of its cluster, and returns the groups for which that changes
+// something. A lesson about a group that the configuration matches has no effect.
+func (w *Watcher) SetLessons(all []ledger.Lesson) (changed []string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	changed = w.overrides.setLessons(all)
+	w.groups.excuseByLessons(changed)
+	return changed
+}
+
+// SetPlans replaces the planned work, with that which has just ended. A group's planned stop doesn't make it a job.
+func (w *Watcher) SetPlans(all []ledger.Plan) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.overrides.setPlans(all)
+}
+
+// Lesson returns what people have said of a group, zero if nothing.
+func (w *Watcher) Lesson(group string) ledger.Lesson {
+	if w == nil {
+		return ledger.Lesson{}
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.overrides.lessons[group]
+}
+
+// IsConfigured reports whether one of the configuration's group policies matches a group.
+func (w *Watcher) IsConfigured(group string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.overrides.groups.Find(group).overridesLessons()
+}
+
+// IsTopicConfigured reports whether one of the configuration's topic policies matches a topic.
+func (w *Watcher) IsTopicConfigured(topic string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.overrides.topics.find(topic).Match != ""
+}
+
+// IsIgnored reports whether the configuration or a lesson ignores a group.
+func (w *Watcher) IsIgnored(group string) bool {
+	if w == nil {
+		return false
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.overrides.isIgnored(group, w.cfg.Now())
+}
+
+func (w *Watcher) IsTopicIgnored(topic string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.overrides.isTopicIgnored(topic, w.cfg.Now())
+}

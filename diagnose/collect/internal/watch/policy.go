@@ -1,0 +1,55 @@
+package watch
+
+import (
+	"path"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// GroupPolicy is what the configuration says about some groups.
+type GroupPolicy struct {
+	// Match is a group id, in which * stands for any text and ? for one character.
+	Match  string
+	Ignore bool
+	MaxLag time.Duration
+	Kind   diagnose.ReaderKind
+}
+
+// overridesLessons is false for a kind alone.
+func (p GroupPolicy) overridesLessons() bool { return p.Ignore || p.MaxLag != 0 }
+
+// GroupPolicies are tried in order.
+type GroupPolicies []GroupPolicy
+
+// Find returns the first policy that matches a group, the zero one if none does.
+func (all GroupPolicies) Find(id string) GroupPolicy {
+	// A slash means nothing in a group id, and path.Match would stop at it.
+	flatten := func(s string) string { return strings.ReplaceAll(s, "/", "\x00") }
+	for _, p := range all {
+		if ok, _ := path.Match(flatten(p.Match), flatten(id)); ok {
+			return p
+		}
+	}
+	return GroupPolicy{}
+}
+
+// TopicPolicy is what the configuration says about some topics.
+type TopicPolicy struct {
+	// Match is a topic's name, in which * stands for any text and ? for one character.
+	Match  string
+	Ignore bool
+}
+
+// TopicPolicies are tried in order.
+type TopicPolicies []TopicPolicy
+
+func (all TopicPolicies) find(topic string) TopicPolicy {
+	for _, p := range all {
+		if ok, _ := path.Match(p.Match, topic); ok {
+			return p
+		}
+	}
+	return TopicPolicy{}
+}

@@ -1,0 +1,262 @@
+package watch
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+)
+
+// MaxGroups is the most groups that it keeps.
+func (w *Watcher) MaxGroups() int { return w.cfg.MaxGroups }
+
+// FullInterval is the longest time between two readings of the whole cluster.
+func (w *Watcher) FullInterval() time.Duration { return w.cfg.FullInterval }
+
+// Follower keeps the ends of the offsets topic, which a diagnosis shares.
+func (w *Watcher) Follower() *history.Follower { return w.follower }
+
+// Memory is the evidence of the watcher for a window that ends at a moment.
+func (w *Watcher) Memory(window time.Duration, at time.Time) diagnose.Watcher {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.groups.memory(window, at)
+}
+
+// Topology is the last one that was read, nil before the first sample.
+func (w *Watcher) Topology() *cluster.Topology {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.brokers.lastTopo
+}
+
+// ListNames returns no topology unless the watcher holds every group.
+func (w *Watcher) ListNames() ([]string, *cluster.Topology) {
+	if w == nil {
+		return nil, nil
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.groups.began.IsZero() || w.groups.overflow > 0 {
+		return nil, nil
+	}
+	return slices.Collect(maps.Keys(w.groups.rings)), w.brokers.lastTopo
+}
+
+func (w *Watcher) HasTopic(name string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.brokers.lastTopo != nil && w.brokers.lastTopo.Topics[name] != nil
+}
+
+// Remind adds to the basics what only the watcher knows: where a broker was that has
+// gone, when it was seen last, and how full the disks were.
+func (w *Watcher) Remind(out *diagnose.Basics, at time.Time) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.brokers.remind(out, at)
+}
+
+// RecallISRs returns what was seen of the ISRs.
+func (w *Watcher) RecallISRs() cluster.ISRHistory {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.brokers.isrs
+}
+
+// RecallFailure returns how a broker failed the last round, zero if it didn't.
+func (w *Watcher) RecallFailure(broker int32) diagnose.Reading {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.brokers.failed[broker]
+}
+
+// WasCalmSince reports whether no round since a moment has found anything amiss with brokers, partitions, controllers or disks.
+func (w *Watcher) WasCalmSince(since, now time.Time) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return !w.brokers.suspectsCluster(now) && w.brokers.stirred.Before(since)
+}
+
+func (w *Watcher) EndHistory() probe.EndHistory {
+	if w == nil {
+		return nil
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.groups.ends
+}
+
+func (w *Watcher) HasGroup(group string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.groups.rings[group] != nil
+}
+
+// IsLeftOut reports whether a group is none of those in the memory because the
+// cluster has too many.
+func (w *Watcher) IsLeftOut(group string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.groups.overflow > 0 && w.groups.rings[group] == nil
+}
+
+// RecallGroup returns the changes and lag points of a group in a span. ok is false
+// for a group it has never seen.
+func (w *Watcher) RecallGroup(id string, from, to time.Time) (RememberedGroup, bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.groups.recall(id, from, to)
+}
+
+// RecallListing is a group as it was last listed. One that never was is taken for a classic consumer group.
+func (w *Watcher) RecallListing(id string) sweep.Listing {
+	if w != nil {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		if r := w.groups.rings[id]; r != nil {
+			return r.listing()
+		}
+	}
+	return sweep.Listing{ID: id, Protocol: sweep.ProtocolClassic, ProtocolType: "consumer"}
+}
+
+// ListsGroup reports whether the last round found a group in a broker's list, on the cluster that topo shows.
+func (w *Watcher) ListsGroup(id string, topo *cluster.Topology) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.groups.isListed(id, topo)
+}
+
+// RecallSighting returns what was seen of a group since a moment.
+func (w *Watcher) RecallSighting(group string, since time.Time) history.Sighting {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.groups.recallSighting(group, since)
+}
+
+// LastStay is who was last seen in a group.
+func (w *Watcher) LastStay(group string) history.Stay {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.groups.lastStay(group)
+}
+
+// StillSince is the moment from which the watcher knows the group to stand at an offset.
+func (w *Watcher) StillSince(group string, tp diagnose.TopicPartition, offset int64) (time.Time, bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	r := w.groups.rings[group]
+	if r == nil {
+		return time.Time{}, false
+	}
+	return r.restsSince(tp, offset)
+}
+
+// IsEmptyOnPurpose reports whether a group has ended, is a job between its runs, or is excused by a lesson.
+func (w *Watcher) IsEmptyOnPurpose(id string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.groups.isEmptyOnPurpose(id)
+}
+
+// HasUnevenLag reports whether the watcher suspects a group of repeated stalls.
+func (w *Watcher) HasUnevenLag(id string) bool {
+	if w == nil {
+		return false
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.groups.rings[id] != nil && w.groups.rings[id].unevenLag
+}
+
+// HasRead reports whether a group's members were last seen to hold a topic.
+func (w *Watcher) HasRead(group, topic string) bool {
+	if w == nil {
+		return false
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.groups.rings[group] != nil && slices.Contains(w.groups.rings[group].listLastTopics(), topic)
+}
+
+// ListReaders returns the groups whose members hold one of the topics, and those that commit or lag there and never join.
+func (w *Watcher) ListReaders(topics []string) (ids []string) {
+	if w == nil || len(topics) == 0 {
+		return nil
+	}
+
+	now := w.cfg.Now()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.groups.listReaders(topics, now)
+}
+
+// RankByLosses ranks the groups that lost members in a span, on one coordinator or
+// on all (nil). covered says whether the memory covers the span.
+func (w *Watcher) RankByLosses(broker *int32, sp history.Span) (found []history.Suspect, covered bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.groups.rankByLosses(broker, sp)
+}
+
+// RecallStopped returns the last sample of a group, if the samples prove that nobody reads its records.
+func (w *Watcher) RecallStopped(id string) (_ LastSample, shown bool) {
+	return w.recallIf(id, w.groups.showsStopped)
+}
+
+// RecallReading returns the last sample of a group, if the samples show that it reads and keeps up.
+func (w *Watcher) RecallReading(id string) (_ LastSample, shown bool) {
+	return w.recallIf(id, w.groups.showsReading)
+}
+
+func (w *Watcher) recallIf(id string, shows func(*groupRing, time.Time) bool) (_ LastSample, shown bool) {
+	now := w.cfg.Now()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	r := w.groups.rings[id]
+	if r == nil || !shows(r, now) || w.overrides.isIgnored(id, now) {
+		return LastSample{}, false
+	}
+	return w.groups.recallLastSample(r), true
+}
+
+// A service that shared a group id, and gets one of its own, leaves its offsets in the old group.
+
+// MarkMovedTopics names the new group of each topic that a group has stopped reading, while it goes on with others.
+func (w *Watcher) MarkMovedTopics(g *diagnose.Group) {
+	lastMoves := map[string]time.Time{}
+	held := map[string]bool{}
+	var groupsLastMove time.Time
+
+	for _, p := range g.Progress.Partitions {
+		lastMoves[p.Topic] = facts.Latest(lastMoves[p.Topic], p.Still)
+		held[p.Topic] = held[p.Topic] || p.Owner != ""
+		groupsLastMove = facts.Latest(groupsLastMove, p.Still)
+	}
+	holdsAny := slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Owner != "" })
+
+	for i, topic := range g.Progress.Topics {
+		lastMove := lastMoves[topic.Topic]
+		goesOn := holdsAny || groupsLastMove.Sub(lastMove) > time.Minute
+		if goesOn && !held[topic.Topic] && topic.Subscribers <= 0 {
+			g.Progress.Topics[i].MovedTo = w.findTopicSuccessor(g.ID, topic.Topic, lastMove)
+		}
+	}
+}
+
+// findTopicSuccessor returns the new group that took a topic over from another, "" without one. lastMove is when the
+// old group's offsets there last changed.
+func (w *Watcher) findTopicSuccessor(group, topic string, lastMove time.Time) (successor string) {
+	now := w.cfg.Now()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.groups.findTopicSuccessor(group, topic, lastMove, now)
+}

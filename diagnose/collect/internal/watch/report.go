@@ -1,0 +1,67 @@
+package watch
+
+import (
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
+)
+
+// Suspects returns what stands out in the latest samples.
+func (w *Watcher) Suspects() Suspicion {
+	now := w.cfg.Now()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	return Suspicion{
+		Since:          w.groups.began,
+		Groups:         w.groups.listSuspects(w.connectors.sinks, w.diversions.groups, now),
+		Cluster:        w.brokers.suspectsCluster(now),
+		ClusterChanged: w.brokers.basicsChanged,
+	}
+}
+
+// Coverage accounts for every group and broker that the watcher knows of, by its samples.
+func (w *Watcher) Coverage() coverage.Cluster {
+	now := w.cfg.Now()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	out := coverage.Cluster{At: now, Connect: coverage.Gap{Reason: w.connectors.gap, Since: w.connectors.answered}}
+	w.groups.addCoverage(&out)
+	w.brokers.addCoverage(&out)
+	return out
+}
+
+// Spells hands over what has unsettled groups since the last call.
+func (w *Watcher) Spells() []ledger.Episode {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	out := w.groups.episodes.sorted()
+	clear(w.groups.episodes)
+	return out
+}
+
+// TakeHabits hands over the habits that changed since the last call, to be stored.
+func (w *Watcher) TakeHabits() (out []ledger.Habit) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.groups.takeHabits()
+}
+
+// RestoreHabits takes back the stored habits of its cluster.
+func (w *Watcher) RestoreHabits(habits []ledger.Habit) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.groups.restoreHabits(habits)
+}
+
+// LastRead returns when a group was last seen with a member, or to commit. It is zero for one that never was.
+func (w *Watcher) LastRead(group string) time.Time {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if r := w.groups.rings[group]; r != nil {
+		return r.read
+	}
+	return time.Time{}
+}
