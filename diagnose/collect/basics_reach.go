@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 )
 
@@ -111,4 +112,18 @@ func hasDeniedClients(b *diagnose.Broker) bool {
 			mayLast := health.HasExcuse(s.Labels["request"], s.Labels["error"]) && s.Labels["request"] != "Metadata" && n > 2 && s.Samples[n-1].V > s.Samples[n-3].V
 			return mayLast || strings.HasSuffix(s.Labels["error"], "_AUTHORIZATION_FAILED") || s.Labels["request"] == "Fetch" && !health.IsRoutineError(s.Labels["error"]) && rose(s)
 		})
+}
+
+// beginAdvances costs no request while every broker answers.
+func (c *collection) beginAdvances(ctx context.Context) section[sweep.Advances] {
+	silent := c.deaf()
+	if len(silent) == 0 || c.q.past {
+		return never[sweep.Advances](nil)
+	}
+	return begin(c.r, "commits on silent brokers", func(outcome.Failure) sweep.Advances { return nil }, func() sweep.Advances {
+		if found, read := c.history.FindAdvances(ctx, silent); read {
+			return found
+		}
+		return c.r.cfg.Kafka.sweeper.PollAdvances(ctx, c.sweep.Sweep, c.now)
+	})
 }

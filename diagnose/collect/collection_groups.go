@@ -168,7 +168,7 @@ func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
 		return g
 	}
 	if n := len(g.Lag); n > 0 && !c.q.past && len(swept.Commits) > committed && swept.Lag.Total > g.Lag[n-1].Total {
-		g.Lag = nil // sums of fewer partitions, as in groupRing.addLag
+		g.Lag = nil // sums of fewer partitions, which the watcher drops too
 	}
 	c.addSwept(&g, swept)
 	if (g.Protocol == sweep.ProtocolConsumer || g.Protocol == sweep.ProtocolShare) && g.Coordinator >= 0 && !c.q.past && c.q.Target.Group == id {
@@ -404,4 +404,15 @@ func (c *collection) markCaughtUp(ctx context.Context, groups []diagnose.Group) 
 		}
 	}
 	return groups
+}
+
+// newerHistory says what is not looked at: the records of these groups in the offsets topic
+// have a form of their own.
+func newerHistory(protocol string, r diagnose.Reading) diagnose.Reading {
+	looked := map[string]string{sweep.ProtocolShare: "members, lag and locks", sweep.ProtocolStreams: "members, topics and lag"}[protocol]
+	if looked == "" || !r.Usable() && r.Known() != diagnose.StatusEmpty {
+		return r
+	}
+	r.Status, r.Error = diagnose.StatusUnsupported, "of "+protocol+" groups I look at "+looked+" only"
+	return r
 }

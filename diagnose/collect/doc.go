@@ -11,7 +11,16 @@
 // its own section only, and the section's Reading says what happened: a safe
 // text without addresses, and a hint about the missing ACL or exporter rule.
 //
-// Prometheus and Loki have packages under internal. Kafka's files go by prefix: sweep (all
-// groups in a handful of requests per broker), watcher (the last hour), history (the offsets
-// topic, newest first), basics, progress and demand. runner and collection put it together.
+// This package decides what a question needs, and puts the evidence together: see runner.go and collection.go.
+// The reading is done by the packages under internal. Those for Kafka import only the ones before them:
+//
+//   - readkafka: a client that can only read
+//   - outcome: how a read went, in words
+//   - cluster: brokers, topics and leaders
+//   - sweep: all groups in a handful of requests per broker
+//   - history: the offsets topic, newest first
+//   - probe: settings, disks, controllers, and why a group is late
+//   - watch: the last hour
+//
+// Prometheus, Loki and Connect have a package each.
 package collect

@@ -1,14 +1,17 @@
 package collect
 
 import (
+	"cmp"
 	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 func TestTopicsThatAreNamedAfterAGroupsOwnAreRead(t *testing.T) {
@@ -35,24 +38,51 @@ func TestTopicsThatAreNamedAfterAGroupsOwnAreRead(t *testing.T) {
 	})
 }
 
-func TestAStatedKindMustBeKnown(t *testing.T) {
-	for kind, valid := range map[diagnose.ReaderKind]bool{diagnose.ReaderJob: true, diagnose.ReaderConsumer: true, diagnose.ReaderSource: false, "flink": false} {
-		if err := (GroupPolicy{Match: "*", Kind: kind}).Validate(); (err == nil) != valid {
-			t.Errorf("%s: %v", kind, err)
-		}
-	}
-}
+func TestATopicMovesOnlyToANewGroupThatTakesItOver(t *testing.T) {
+	for name, c := range map[string]struct {
+		group, topic string
+		clientID     string
+		isOlder      bool
+		want         string
+	}{
+		"a group of its own":          {group: "mail", topic: "letters", want: "mail"},
+		"a new group on other topics": {group: "mail", topic: "orders"},
+		"a group that read it before": {group: "audit", topic: "letters", isOlder: true},
+		"a console consumer":          {group: "console-consumer-4711", topic: "letters", clientID: "console-consumer"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				f := newFake(t, 1, kfake.SeedTopics(1, "orders", "letters"))
+				f.CreateOffsetsLog(1)
+				f.Produce("orders", 1, 10)
+				f.Produce("letters", 1, 10)
+				f.Commit("shared", "letters", 1, 5)
 
-func TestAccessNamesAMirrorUntilItsGroupsAreStated(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		f := newFake(t, 1, kfake.SeedTopics(1, "pay", "dc1.checkpoints.internal"))
-		r := f.runner(nil, nil)
-		if got := r.Access(t.Context()).CheckpointTopic; got != "dc1.checkpoints.internal" {
-			t.Errorf("found %q", got)
-		}
-		r.SetPolicies(GroupPolicies{{Match: "billing", Kind: diagnose.ReaderMirror}})
-		if got := r.Access(t.Context()).CheckpointTopic; got != "" {
-			t.Errorf("its standbys are stated, and it still names %q", got)
-		}
-	})
+				startOther := func() {
+					f.Commit(c.group, c.topic, 1, 5)
+					f.Member(c.group, c.topic, kgo.ClientID(cmp.Or(c.clientID, "service")))
+				}
+				if c.isOlder {
+					startOther()
+				}
+
+				f.Member("shared", "orders")
+				secondService := f.Member("shared", "letters")
+				f.WaitStable("shared", 2)
+				watcher := f.watch(WatcherConfig{})
+				time.Sleep(2 * time.Minute)
+
+				secondService.Close()
+				if !c.isOlder {
+					startOther()
+				}
+				time.Sleep(2 * time.Minute)
+
+				evidence := f.collect(f.runner(nil, watcher), diagnose.Request{Target: diagnose.Target{Group: "shared"}})
+				if got := timeline.FindTopic(&evidence.Groups[0], "letters").MovedTo; got != c.want {
+					t.Errorf("the topic has moved to %q, want %q", got, c.want)
+				}
+			})
+		})
+	}
 }

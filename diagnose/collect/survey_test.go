@@ -1,7 +1,6 @@
 package collect
 
 import (
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -72,12 +72,12 @@ func TestArrivalDoesNotRestOnTimestamps(t *testing.T) {
 	}
 }
 
-func TestGroupPolicySaysWhatIsWrong(t *testing.T) {
-	for want, p := range map[string]GroupPolicy{
-		"match is missing": {Ignore: true}, "no pattern": {Match: "a[", Ignore: true}, "either": {Match: "a"}, "too short": {Match: "a", MaxLag: time.Second},
-	} {
-		if err := p.Validate(); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%+v: %v, want %q", p, err, want)
+func TestLagAlertWithoutGroupSurveysAll(t *testing.T) {
+	r := &Runner{cfg: RunnerConfig{Now: time.Now}}
+	for expression, want := range map[string]bool{"sum(kafka_consumergroup_lag) > 9": true, "kafka_server_replicafetchermanager_maxlag > 9": false} {
+		c := r.newCollection(diagnose.Request{Trigger: &diagnose.Trigger{Expression: expression}})
+		if c.sweep.Sweep = new(sweep.Sweep); c.surveys() != want {
+			t.Errorf("%s: surveys is %v", expression, !want)
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// maxISRChanges bounds each list of an isrHistory.
+// maxISRChanges bounds each list of an ISRHistory.
 const maxISRChanges = 1000
 
 // ISRHistory is what successive Metadata answers showed of the ISRs. The brokers' counters

@@ -36,6 +36,7 @@ func ByLeader(topo *Topology, all []diagnose.TopicPartition) map[int32]map[strin
 	return out
 }
 
+// LeaderQuestion is one ListOffsets request, for some partitions of a broker by topic.
 type LeaderQuestion func(ctx context.Context, broker int32, parts map[string][]int32) (*kmsg.ListOffsetsResponse, error)
 
 // AskLeaders puts one question to all leaders at once. It returns what pick takes from each
@@ -66,8 +67,10 @@ func AskLeaders[V any](ctx context.Context, parts map[int32]map[string][]int32, 
 	return out, failed
 }
 
+// PickOffset makes [AskLeaders] return offsets.
 func PickOffset(offset, _ int64) int64 { return offset }
 
+// PickMark makes [AskLeaders] return offsets with their records' times.
 func PickMark(offset, timestamp int64) Mark { return Mark{offset, time.UnixMilli(timestamp).UTC()} }
 
 // AtTimestamp asks for the offsets at unix milliseconds, or at one of ListOffsets' special values.

@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
+// SrcMetadata is the source of a reading that rests on the topology.
 const SrcMetadata = "kafka: Metadata"
 
 // ReadTopology asks for all topics, past every cache.
@@ -27,6 +28,7 @@ func (c *Client) ReadTopology(ctx context.Context, now time.Time) (*Topology, er
 	return NewTopology(resp, now), nil
 }
 
+// NewTopology reads an answer that was given at a moment. It leaves out topics that came with an error.
 func NewTopology(resp *kmsg.MetadataResponse, now time.Time) *Topology {
 	t := &Topology{
 		At: now, Controller: resp.ControllerID,
@@ -85,6 +87,7 @@ func (t *Topology) addTopic(in kmsg.MetadataResponseTopic, isGone func(broker in
 	}
 }
 
+// LacksReplica reports whether a partition has no leader, or a replica that is offline or out of sync.
 func LacksReplica(p diagnose.FaultyPartition) bool {
 	return p.Leader < 0 || len(p.InSync) < len(p.Replicas) || len(p.Offline) > 0
 }
@@ -145,6 +148,7 @@ func (c *Client) ConfirmTopics(ctx context.Context, known *Topology, topics []st
 		reflect.DeepEqual(fresh.mapFaults(topics), known.mapFaults(topics))
 }
 
+// AreSameBrokers compares ids and addresses.
 func AreSameBrokers(a, b []Broker) bool {
 	return slices.EqualFunc(a, b, func(a, b Broker) bool { return a.ID == b.ID && a.Host == b.Host && a.Port == b.Port })
 }

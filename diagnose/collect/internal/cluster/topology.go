@@ -35,20 +35,22 @@ type Topology struct {
 	Brokers    []Broker
 	Topics     map[string]*Topic
 	TopicNames map[[16]byte]string
-	// PartitionCount counts all, faults are those without a leader or under-replicated.
+	// PartitionCount counts all, Faults are those without a leader or under-replicated.
 	PartitionCount int
 	Faults         []diagnose.FaultyPartition
 	// Absent counts the replicas on brokers that the cluster does not list.
 	Absent map[int32]int
-	// Silent are listed brokers that are not asked again, see [topology.without].
+	// Silent are listed brokers that are not asked again, see [Topology.Without].
 	Silent map[int32]outcome.Failure
 }
 
+// Topic is one that the bot may describe. Its ID is zero where the brokers give none.
 type Topic struct {
 	ID         [16]byte
 	Partitions []Partition // by partition number
 }
 
+// Partition says where one is. Its Leader is -1 without one, and its first replica is the preferred leader.
 type Partition struct {
 	Leader   int32
 	Replicas []int32
@@ -118,6 +120,7 @@ func (t *Topology) PartitionsOf(topic string) []diagnose.TopicPartition {
 	return out
 }
 
+// ListPartitions lists the partitions of some topics, and skips those that are unknown.
 func ListPartitions(topo *Topology, topics []string) (all []diagnose.TopicPartition) {
 	for _, topic := range topics {
 		if topo.Topics[topic] != nil {
@@ -169,6 +172,7 @@ const LargePartitions = 20_000
 // IsLarge reports whether the cluster's answers take long to decode. It may be called on nil.
 func (t *Topology) IsLarge() bool { return t != nil && t.PartitionCount >= LargePartitions }
 
+// IsRedpanda tells Redpanda by its cluster id.
 func IsRedpanda(clusterID string) bool { return strings.HasPrefix(clusterID, "redpanda.") }
 
 // SubtractBrokers returns the ids of a that are not in b.

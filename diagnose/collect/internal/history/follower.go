@@ -40,7 +40,7 @@ type Follower struct {
 	now   func() time.Time
 	rate  int64
 	burst time.Duration
-	// Tails are what it has read, and what questions have.
+	// Tails hold what it and the questions have read. Replace them only while neither reads.
 	Tails *Tails
 	// MaxMemory bounds them together.
 	MaxMemory int
@@ -60,6 +60,8 @@ type Follower struct {
 	loggedAhead time.Duration
 }
 
+// NewFollower prepares a follower that is called once in an interval. rate is in bytes a second; with a negative one
+// it reads nothing, and only keeps what questions have read.
 func NewFollower(topic *Topic, clusterName string, rate int64, interval time.Duration, now func() time.Time, log *slog.Logger) *Follower {
 	opts := func(name, help string) prometheus.Opts {
 		return prometheus.Opts{Name: "kafka_oncall_history_" + name, Help: help, ConstLabels: prometheus.Labels{"cluster": clusterName}}
@@ -74,10 +76,12 @@ func NewFollower(topic *Topic, clusterName string, rate int64, interval time.Dur
 	}
 }
 
+// Register adds its metrics to a registry.
 func (f *Follower) Register(r prometheus.Registerer) error {
 	return errors.Join(r.Register(f.bytes), r.Register(f.unfollowed), r.Register(f.memory))
 }
 
+// KeepWindow makes it keep enough for questions about a window of this length.
 func (f *Follower) KeepWindow(w time.Duration) { f.window.Store(max(f.window.Load(), int64(w))) }
 
 // Share counts a reader's bytes in the metrics. If the tails reach back far enough, the reader uses them too, and
@@ -128,7 +132,7 @@ func (f *Follower) Follow(ctx context.Context, topo *cluster.Topology) (moved bo
 		err := b.fetchAll(ctx)
 		if errors.Is(err, kerr.TopicAuthorizationFailed) {
 			f.deniedAt = now
-			f.log.Info("an ACL denies reading " + cluster.OffsetsTopic + ": it is not followed")
+			f.log.Info("an ACL denies reading __consumer_offsets: it is not followed")
 			break
 		}
 		if err == nil {

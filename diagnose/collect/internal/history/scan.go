@@ -18,7 +18,7 @@ import (
 // that cannot be told.
 type Suspect struct {
 	Group string
-	// Lost counts members that left; unknown says that the record before the
+	// Lost counts members that left; Unknown says that the record before the
 	// change was not found.
 	Lost    int
 	Unknown bool
@@ -107,6 +107,7 @@ func Rank(s []Suspect) {
 	})
 }
 
+// HasChangedIn reports whether a membership record was written within a span.
 func HasChangedIn(records []diagnose.GroupRecord, sp Span) bool {
 	for _, r := range records {
 		if r.At.After(sp.From) && !r.At.After(sp.To) {

@@ -15,6 +15,7 @@ import (
 )
 
 const (
+	// SrcOffsets is the source of a reading that rests on the topic.
 	SrcOffsets  = "kafka: " + cluster.OffsetsTopic
 	needOffsets = "Describe and Read on Topic " + cluster.OffsetsTopic
 )

@@ -2,6 +2,7 @@ package history
 
 import "time"
 
+// DefaultWindow is the span that is judged where nobody names one.
 const DefaultWindow = 10 * time.Minute
 
 // Span is the window that is judged.

@@ -35,6 +35,7 @@ var ReaderRights = []Right{
 // JournalRights also let the bot read the settings of topics.
 var JournalRights = append(slices.Clone(ReaderRights), Right{kmsg.ACLResourceTypeTopic, "*", kmsg.ACLOperationDescribeConfigs})
 
+// RightsWithout returns [ReaderRights] less one.
 func RightsWithout(drop Right) []Right {
 	var out []Right
 	for _, r := range ReaderRights {

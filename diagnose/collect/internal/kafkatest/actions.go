@@ -50,6 +50,7 @@ func (f *Cluster) Member(group, topic string, opts ...kgo.Opt) *kgo.Client {
 	return cl
 }
 
+// WaitStable waits until a group is stable with so many members.
 func (f *Cluster) WaitStable(group string, members int) {
 	f.T.Helper()
 	ctx, cancel := context.WithTimeout(f.Ctx(), 2*time.Minute)
@@ -59,10 +60,12 @@ func (f *Cluster) WaitStable(group string, members int) {
 	}
 }
 
+// SetRetention sets a topic's retention.ms.
 func (f *Cluster) SetRetention(topic, ms string) {
 	Must[kadm.AlterConfigsResponses](f.T)(kadm.NewClient(f.Admin).AlterTopicConfigs(f.Ctx(), []kadm.AlterConfig{{Name: "retention.ms", Value: &ms}}, topic))
 }
 
+// SetQuota sets a client id's consumer_byte_rate.
 func (f *Cluster) SetQuota(client string, bytes float64) {
 	Must[kadm.AlteredClientQuotas](f.T)(kadm.NewClient(f.Admin).AlterClientQuotas(f.Ctx(), []kadm.AlterClientQuotaEntry{{
 		Entity: kadm.ClientQuotaEntity{{Type: "client-id", Name: &client}}, Ops: []kadm.AlterClientQuotaOp{{Key: "consumer_byte_rate", Value: bytes}},

@@ -26,6 +26,7 @@ func (c *Calls) OnBrokerE2E(meta kgo.BrokerMetadata, key int16, _ kgo.BrokerE2E)
 	c.by[meta.NodeID][key]++
 }
 
+// Reset starts counting anew.
 func (c *Calls) Reset() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

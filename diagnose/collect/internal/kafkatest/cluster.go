@@ -33,12 +33,13 @@ type Cluster struct {
 	routes map[int32]Route
 }
 
+// New starts a cluster that ends with the test. Its brokers count from 0.
 func New(t *testing.T, brokers int, opts ...kfake.Opt) *Cluster {
 	t.Helper()
 	return newAs(t, brokers, nil, opts...)
 }
 
-// newAs is newCluster for a cluster that wants credentials of the admin.
+// newAs is [New] for a cluster that wants credentials of the admin.
 func newAs(t *testing.T, brokers int, login kgo.Opt, opts ...kfake.Opt) *Cluster {
 	t.Helper()
 	vn := &kfake.VirtualNetwork{}
@@ -69,6 +70,7 @@ func (f *Cluster) Connect(cfg readkafka.Config) *cluster.Client {
 	return k
 }
 
+// NewKgo returns a client with the admin's rights. Its requests are not counted, and no broken route affects it.
 func (f *Cluster) NewKgo(opts ...kgo.Opt) *kgo.Client {
 	f.T.Helper()
 	all := append([]kgo.Opt{kgo.SeedBrokers(f.addr), kgo.Dialer(f.Net.DialContext), kgo.DisableClientMetrics()}, f.login...)
@@ -80,8 +82,10 @@ func (f *Cluster) NewKgo(opts ...kgo.Opt) *kgo.Client {
 	return cl
 }
 
+// Ctx is the test's context.
 func (f *Cluster) Ctx() context.Context { return f.T.Context() }
 
+// Topology reads the present one through the client under test.
 func (f *Cluster) Topology() *cluster.Topology {
 	f.T.Helper()
 	topo, err := f.Client.ReadTopology(f.Ctx(), time.Now())

@@ -16,6 +16,7 @@ import (
 // Route is how connections to a broker fail.
 type Route string
 
+// The ways in which a route breaks.
 const (
 	RouteRefuses Route = "refuses"
 	RouteDrops   Route = "drops packets"
@@ -80,6 +81,7 @@ func (c *muteConn) Write(b []byte) (int, error) {
 	return c.Conn.Write(b)
 }
 
+// Dial connects a client under test, over the route that is set for the broker.
 func (f *Cluster) Dial(ctx context.Context, network, host string) (net.Conn, error) {
 	_, port, _ := net.SplitHostPort(host)
 	n, _ := strconv.Atoi(port)
@@ -98,6 +100,7 @@ func (f *Cluster) Dial(ctx context.Context, network, host string) (net.Conn, err
 	return &muteConn{Conn: conn, f: f, node: int32(n - 9092)}, nil
 }
 
+// Refuse fails as a dial does where nobody listens.
 func Refuse() (net.Conn, error) {
 	return nil, &net.OpError{Op: "dial", Err: os.NewSyscallError("connect", syscall.ECONNREFUSED)}
 }

@@ -14,8 +14,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 )
 
+// Quiet returns a logger that writes nothing.
 func Quiet() *slog.Logger { return slog.New(slog.DiscardHandler) }
 
+// Must returns a function that ends the test if a call fails.
 func Must[T any](t *testing.T) func(T, error) {
 	return func(_ T, err error) {
 		t.Helper()
@@ -25,10 +27,12 @@ func Must[T any](t *testing.T) func(T, error) {
 	}
 }
 
+// TP is short for a topic's partition.
 func TP(topic string, p int32) diagnose.TopicPartition {
 	return diagnose.TopicPartition{Topic: topic, Partition: p}
 }
 
+// GroupNames returns g0000, g0001 and so on.
 func GroupNames(n int) []string {
 	var out []string
 	for i := range n {

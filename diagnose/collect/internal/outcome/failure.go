@@ -67,6 +67,7 @@ func codeFailure(ke *kerr.Error, need string) Failure {
 	return Failure{Status: diagnose.StatusFailed, Text: "the broker answered " + ke.Message}
 }
 
+// NoCredentials begins the text of a failure that lies with the bot's own secrets.
 const NoCredentials = "the bot's Kafka credentials could not be loaded"
 
 // readTLSAlert returns the alert with which the broker ended a handshake, "" if none. crypto/tls doesn't export its type.
@@ -164,8 +165,6 @@ func DescribeFailures(failed map[int32]Failure) string {
 	}
 	return strings.Join(parts, "; ")
 }
-
-// Open connections outlive a changed password. So a refused login shows at one broker, perhaps days later, when that one restarts.
 
 // FindLoginGap returns why a request did not get past the login, "" if it did or failed before.
 func FindLoginGap(err error) coverage.Reason {

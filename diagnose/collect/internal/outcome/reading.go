@@ -24,6 +24,7 @@ func Took(r diagnose.Reading, since, now time.Time) diagnose.Reading {
 	return r
 }
 
+// IsSilence reports whether a broker gave no answer at all, not even an error.
 func IsSilence(r diagnose.Reading) bool {
 	return r.Status == diagnose.StatusTimeout || r.Status == diagnose.StatusUnreachable
 }

@@ -12,7 +12,7 @@ import (
 // controllers remember: a broker without replicas is missing nowhere else. A dead
 // broker stays listed for some ten seconds; until then it counts when it answers
 // neither the bot nor the controllers. Without a controller nobody strikes it off.
-func AbsentBrokers(topo *cluster.Topology, q quorum, deaf map[int32]outcome.Failure) []diagnose.AbsentBroker {
+func AbsentBrokers(topo *cluster.Topology, q Quorum, deaf map[int32]outcome.Failure) []diagnose.AbsentBroker {
 	var out []diagnose.AbsentBroker
 	seen := map[int32]time.Time{}
 	for _, f := range q.followers {

@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
+// SrcQuorum is the source of a reading of the controllers.
 const SrcQuorum = "kafka: DescribeQuorum"
 
 // quorumTime is how long the controllers may think. A broker holds the question
@@ -25,8 +26,8 @@ const quorumTime = 2500 * time.Millisecond
 // answers.
 const maxQuorumAsked = 5
 
-// quorum is the controllers, and the brokers that follow them.
-type quorum struct {
+// Quorum is the controllers, and the brokers that follow them.
+type Quorum struct {
 	diagnose.Controllers
 	followers []follower
 }
@@ -46,8 +47,8 @@ type follower struct {
 const silentAfter = 5 * time.Second
 
 // NoQuorum says why the controllers are not known.
-func NoQuorum(r diagnose.Reading) quorum {
-	return quorum{Controllers: diagnose.Controllers{Reading: r, Leader: -1}}
+func NoQuorum(r diagnose.Reading) Quorum {
+	return Quorum{Controllers: diagnose.Controllers{Reading: r, Leader: -1}}
 }
 
 // isKRaft says whether the brokers know a quorum. In the middle of a migration some
@@ -63,9 +64,9 @@ func isKRaft(versions map[int32]map[int16]int16) bool {
 
 // ReadControllers asks the quorum where there is one: in KRaft clusters the
 // controller in Metadata is any live broker.
-func (pr *Prober) ReadControllers(ctx context.Context, topo *cluster.Topology, kraft bool, now func() time.Time) quorum {
+func (pr *Prober) ReadControllers(ctx context.Context, topo *cluster.Topology, kraft bool, now func() time.Time) Quorum {
 	if !kraft {
-		return quorum{Controllers: diagnose.Controllers{Reading: outcome.OK(cluster.SrcMetadata, topo.At), Leader: topo.Controller}}
+		return Quorum{Controllers: diagnose.Controllers{Reading: outcome.OK(cluster.SrcMetadata, topo.At), Leader: topo.Controller}}
 	}
 	start := now()
 	ids := topo.BrokerIDs()
@@ -76,14 +77,14 @@ func (pr *Prober) ReadControllers(ctx context.Context, topo *cluster.Topology, k
 		q.Quorum = true
 		return q
 	}
-	q := quorum{Controllers: diagnose.Controllers{Reading: outcome.Took(outcome.OK(SrcQuorum, at), start, at), Quorum: true, Leader: p.LeaderID}}
+	q := Quorum{Controllers: diagnose.Controllers{Reading: outcome.Took(outcome.OK(SrcQuorum, at), start, at), Quorum: true, Leader: p.LeaderID}}
 	q.addReplicas(p, at)
 	return q
 }
 
 // Unless says that nobody knows who leads where a broker hangs: it may be the one that
 // the question was passed on to. Only while all others answer is silence an answer.
-func (q *quorum) Unless(deaf map[int32]outcome.Failure) diagnose.Controllers {
+func (q *Quorum) Unless(deaf map[int32]outcome.Failure) diagnose.Controllers {
 	c := q.Controllers
 	for _, id := range slices.Sorted(maps.Keys(deaf)) {
 		if c.Quorum && c.Status == diagnose.StatusTimeout && deaf[id].Status == diagnose.StatusTimeout {
@@ -94,7 +95,7 @@ func (q *quorum) Unless(deaf map[int32]outcome.Failure) diagnose.Controllers {
 }
 
 // addReplicas takes the leader's clock for zero: it may differ from the bot's.
-func (q *quorum) addReplicas(p *kmsg.DescribeQuorumResponseTopicPartition, at time.Time) {
+func (q *Quorum) addReplicas(p *kmsg.DescribeQuorumResponseTopicPartition, at time.Time) {
 	var clock, end int64
 	for _, v := range p.CurrentVoters {
 		if v.ReplicaID == p.LeaderID {

@@ -95,7 +95,7 @@ func TestAbsentBrokers(t *testing.T) {
 		replica(3, 40, 20*time.Second, 20*time.Second), // had no partition
 		replica(4, 49, 100*time.Millisecond, time.Second),
 	}
-	var q quorum
+	var q Quorum
 	q.addReplicas(&p, now)
 	if v := q.Voters; len(v) != 3 || v[0].Behind != 0 || v[2].Behind != 40 || !v[2].CaughtUp.Equal(now.Add(-2*time.Minute)) {
 		t.Errorf("voters %+v", v)

@@ -49,7 +49,7 @@ func (u *WaitingRecord) learn(m cluster.Mark, at time.Time) {
 		u.from, u.to = m, m
 	case m.Offset < 0 || m.Offset > u.offset:
 		if at.Before(u.to.At) {
-			u.to = cluster.Mark{max(m.Offset, u.offset+1), at}
+			u.to = cluster.Mark{Offset: max(m.Offset, u.offset+1), At: at}
 		}
 	case m.At.After(u.from.At) && !m.At.After(u.to.At):
 		u.from = m
@@ -145,7 +145,7 @@ func (pr *Prober) DateWaiting(ctx context.Context, topo *cluster.Topology, group
 	for _, g := range groups {
 		for _, c := range g.Commits {
 			if c.End > c.Offset && len(all) < maxDated {
-				out[g.ID] = append(out[g.ID], &WaitingRecord{GroupPartition: sweep.GroupPartition{Group: g.ID, TopicPartition: c.TopicPartition}, offset: c.Offset, to: cluster.Mark{c.End, now}})
+				out[g.ID] = append(out[g.ID], &WaitingRecord{GroupPartition: sweep.GroupPartition{Group: g.ID, TopicPartition: c.TopicPartition}, offset: c.Offset, to: cluster.Mark{Offset: c.End, At: now}})
 				all = append(all, c.TopicPartition)
 			}
 		}

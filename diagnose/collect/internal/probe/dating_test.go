@@ -14,7 +14,7 @@ func TestGroupsOfOnePartitionAreDatedInTurn(t *testing.T) {
 	now, orders := time.Unix(1_800_000_000, 0), diagnose.TopicPartition{Topic: "orders"}
 	var open []*WaitingRecord
 	for group, offset := range map[string]int64{"healthy": 690, "stuck": 106, "hung": 191} {
-		open = append(open, &WaitingRecord{GroupPartition: sweep.GroupPartition{Group: group, TopicPartition: orders}, offset: offset, from: cluster.Mark{0, now.Add(-10 * time.Minute)}, to: cluster.Mark{700, now}})
+		open = append(open, &WaitingRecord{GroupPartition: sweep.GroupPartition{Group: group, TopicPartition: orders}, offset: offset, from: cluster.Mark{Offset: 0, At: now.Add(-10 * time.Minute)}, to: cluster.Mark{Offset: 700, At: now}})
 	}
 	var asked []int64
 	for u := pickUnread(open, now)[orders]; u != nil; u = pickUnread(open, now)[orders] {
@@ -33,7 +33,7 @@ func TestARecordIsDatedInFewRoundsAndInABurstToo(t *testing.T) {
 		// A record comes every 4 s, and the burst with the one at offset 14.
 		firstAfter := func(at time.Time) cluster.Mark {
 			n := int64((at.Sub(start) + 4*time.Second - 1) / (4 * time.Second))
-			m := cluster.Mark{n, start.Add(time.Duration(n) * 4 * time.Second)}
+			m := cluster.Mark{Offset: n, At: start.Add(time.Duration(n) * 4 * time.Second)}
 			if m.At.After(written) {
 				m.Offset += burst
 			}

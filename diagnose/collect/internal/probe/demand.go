@@ -311,7 +311,7 @@ func applyCensus(d *diagnose.Demand, census []diagnose.Software) {
 }
 
 // FetcherCounts reads num.replica.fetchers by broker, where it is readable.
-func FetcherCounts(settings map[int32]brokerSettings) map[int32]int {
+func FetcherCounts(settings map[int32]BrokerSettings) map[int32]int {
 	out := map[int32]int{}
 	for id, s := range settings {
 		if f := s.Others[fetchersConfig]; f.OK() {

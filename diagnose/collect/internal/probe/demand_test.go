@@ -12,11 +12,13 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
-// demandCase is a cluster of brokers 1, 2, 3 where topic t has partitions
+// demandTopology is a cluster of brokers 1, 2, 3 where topic t has partitions
 // 0 (leader 1, follower 2), 1 (leader 1, followers 2 and 3) and 2 (leader 2,
 // follower 4, which is down).
 func demandTopology() *cluster.Topology {
-	part := func(leader int32, replicas ...int32) cluster.Partition { return cluster.Partition{leader, replicas} }
+	part := func(leader int32, replicas ...int32) cluster.Partition {
+		return cluster.Partition{Leader: leader, Replicas: replicas}
+	}
 	return &cluster.Topology{
 		Brokers: []cluster.Broker{{ID: 1}, {ID: 2}, {ID: 3}},
 		Topics: map[string]*cluster.Topic{

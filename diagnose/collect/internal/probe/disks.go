@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 )
 
+// SrcDisks is the source of a reading of the disks.
 const SrcDisks = "kafka: DescribeLogDirs"
 
 // maxDirs bounds the log directories of one broker.

@@ -55,8 +55,13 @@ func (h EndHistory) Samples(tp diagnose.TopicPartition, now time.Time) []diagnos
 	return out
 }
 
-// Undated and OnlyMarker stand in for an arrival: the samples don't tell it, or no record may be waiting.
-const Undated, OnlyMarker = 0, -1
+// These stand in for the moment of an arrival.
+const (
+	// Undated says that the samples don't tell it.
+	Undated = 0
+	// OnlyMarker says that no record may be waiting.
+	OnlyMarker = -1
+)
 
 // crossing is when a partition's end offset reached a value.
 type crossing struct {

@@ -16,8 +16,9 @@ import (
 )
 
 const (
-	slotsConfig           = "max.incremental.fetch.session.cache.slots"
-	fetchersConfig        = "num.replica.fetchers"
+	slotsConfig    = "max.incremental.fetch.session.cache.slots"
+	fetchersConfig = "num.replica.fetchers"
+	// OffsetsReplicasConfig says how many brokers it takes to create the offsets topic.
 	OffsetsReplicasConfig = "offsets.topic.replication.factor"
 )
 
@@ -46,11 +47,12 @@ var brokerConfigs = []string{
 type Facts struct {
 	Versions map[int32]map[int16]int16
 	failed   map[int32]outcome.Failure // ApiVersions
-	Quorum   quorum
-	Settings map[int32]brokerSettings
+	Quorum   Quorum
+	Settings map[int32]BrokerSettings
 }
 
-type brokerSettings struct {
+// BrokerSettings are those that rules and playbooks use. Slots is the size of the fetch session cache.
+type BrokerSettings struct {
 	Slots  diagnose.Setting
 	Others map[string]diagnose.Setting
 	// Reach says whether the broker answered at its advertised address.
@@ -62,7 +64,7 @@ type brokerSettings struct {
 func (pr *Prober) ReadFacts(ctx context.Context, topo *cluster.Topology, silent map[int32]diagnose.Reading, now func() time.Time) Facts {
 	f := Facts{
 		Versions: map[int32]map[int16]int16{}, failed: map[int32]outcome.Failure{},
-		Settings: map[int32]brokerSettings{},
+		Settings: map[int32]BrokerSettings{},
 	}
 	var mu sync.Mutex
 	var wg source.Group
@@ -98,7 +100,7 @@ func (pr *Prober) ReadFacts(ctx context.Context, topo *cluster.Topology, silent 
 	return f
 }
 
-func (pr *Prober) readSettings(ctx context.Context, id int32, now func() time.Time) brokerSettings {
+func (pr *Prober) readSettings(ctx context.Context, id int32, now func() time.Time) BrokerSettings {
 	start := now()
 	const source = "kafka: DescribeConfigs"
 	resp, err := pr.client.BrokerConfigs(ctx, id, append([]string{slotsConfig}, brokerConfigs...))
@@ -108,7 +110,7 @@ func (pr *Prober) readSettings(ctx context.Context, id int32, now func() time.Ti
 	}
 	if err != nil {
 		r := outcome.Took(outcome.KafkaFailure(err, "DescribeConfigs on the Cluster").Reading(source, at), start, at)
-		return brokerSettings{Slots: diagnose.Setting{Reading: r}, Others: UnreadSettings(r)}
+		return BrokerSettings{Slots: diagnose.Setting{Reading: r}, Others: UnreadSettings(r)}
 	}
 	found := settingsFound(resp, source, start, at)
 	return splitSettings(found, outcome.Took(diagnose.Reading{Status: diagnose.StatusUnsupported, AsOf: at, Source: source,
@@ -159,6 +161,7 @@ func settingsFound(resp *kmsg.DescribeConfigsResponse, source string, start, at 
 	return found
 }
 
+// UnreadSettings gives each of a broker's settings the reason why it wasn't read.
 func UnreadSettings(r diagnose.Reading) map[string]diagnose.Setting {
 	out := map[string]diagnose.Setting{}
 	for _, name := range brokerConfigs {
@@ -167,14 +170,14 @@ func UnreadSettings(r diagnose.Reading) map[string]diagnose.Setting {
 	return out
 }
 
-func splitSettings(found map[string]diagnose.Setting, absent diagnose.Reading) brokerSettings {
+func splitSettings(found map[string]diagnose.Setting, absent diagnose.Reading) BrokerSettings {
 	get := func(name string) diagnose.Setting {
 		if s, ok := found[name]; ok {
 			return s
 		}
 		return diagnose.Setting{Reading: absent}
 	}
-	out := brokerSettings{Slots: get(slotsConfig), Others: map[string]diagnose.Setting{}}
+	out := BrokerSettings{Slots: get(slotsConfig), Others: map[string]diagnose.Setting{}}
 	for _, name := range brokerConfigs {
 		out.Others[name] = get(name)
 	}

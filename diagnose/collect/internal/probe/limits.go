@@ -22,9 +22,13 @@ import (
 // What limits a group from outside: how long records are kept, transactions that
 // nobody ends, and quotas.
 
+// The sources of these readings.
 const (
 	SrcTransactions = "kafka: DescribeProducers, ListTransactions, DescribeTransactions"
 	SrcQuotas       = "kafka: DescribeClientQuotas"
+)
+
+const (
 	// maxQuotas bounds the quotas that may hold for one group.
 	maxQuotas = 20
 	// byteRate is the quota on what consumers read.

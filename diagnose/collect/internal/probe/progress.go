@@ -62,6 +62,8 @@ type LogEnds struct {
 	quotaReading       diagnose.Reading
 }
 
+// ReadEnds asks the leaders about every partition of at least one group, and of late groups also what may hold them.
+// watched are the watcher's earlier samples, nil without one.
 func (pr *Prober) ReadEnds(ctx context.Context, topo *cluster.Topology, groups []*sweep.Group, watched EndHistory, now time.Time) *LogEnds {
 	e := &LogEnds{
 		Late: map[string]bool{}, watched: watched, rechecks: map[diagnose.TopicPartition]diagnose.Recheck{}, readAt: time.Now().Add(-now.Sub(groups[0].Lag.At)),
@@ -237,7 +239,7 @@ func (pr *Prober) dateUnread(ctx context.Context, topo *cluster.Topology, e *Log
 			if undated := first[tp].Offset < 0; !known || end <= offset || undated {
 				continue
 			}
-			u := &WaitingRecord{GroupPartition: sweep.GroupPartition{Group: g.ID, TopicPartition: tp}, offset: offset, to: cluster.Mark{end, e.at}}
+			u := &WaitingRecord{GroupPartition: sweep.GroupPartition{Group: g.ID, TopicPartition: tp}, offset: offset, to: cluster.Mark{Offset: end, At: e.at}}
 			u.learn(first[tp], time.Time{})
 			for i, age := range moments {
 				u.learn(e.before[i][tp], e.at.Add(-age))
@@ -301,6 +303,7 @@ func (e *LogEnds) Progress(topo *cluster.Topology, g *sweep.Group, log history.L
 	return p
 }
 
+// FindOwners returns the id of the member that holds each partition.
 func FindOwners(s diagnose.GroupSnapshot) map[diagnose.TopicPartition]string {
 	owners := map[diagnose.TopicPartition]string{}
 	for _, m := range s.Members {

@@ -13,8 +13,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/topicwatch"
 )
 
-// topicLogs looks up the past of some topics.
-type topicLogs struct {
+// TopicLogs looks up the past of some topics.
+type TopicLogs struct {
 	prober *Prober
 	topo   *cluster.Topology
 	ends   map[diagnose.TopicPartition]int64
@@ -23,8 +23,9 @@ type topicLogs struct {
 	readAt   time.Time
 }
 
-func (pr *Prober) OpenLogs(ctx context.Context, topo *cluster.Topology, topics []string) topicLogs {
-	l, firsts := topicLogs{prober: pr, topo: topo, horizons: map[string]time.Time{}, readAt: time.Now()}, map[string]time.Time{}
+// OpenLogs reads where the logs of some topics begin and end.
+func (pr *Prober) OpenLogs(ctx context.Context, topo *cluster.Topology, topics []string) TopicLogs {
+	l, firsts := TopicLogs{prober: pr, topo: topo, horizons: map[string]time.Time{}, readAt: time.Now()}, map[string]time.Time{}
 	l.ends, _ = cluster.AskLeaders(ctx, cluster.ByLeader(topo, cluster.ListPartitions(topo, topics)), pr.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	for _, name := range topics {
 		firsts[name] = time.UnixMilli(0)
@@ -37,7 +38,8 @@ func (pr *Prober) OpenLogs(ctx context.Context, topo *cluster.Topology, topics [
 	return l
 }
 
-func (l topicLogs) SumPresentEnds(topic string, now time.Time) diagnose.Sample {
+// SumPresentEnds sums a topic's ends as they were when the logs were opened.
+func (l TopicLogs) SumPresentEnds(topic string, now time.Time) diagnose.Sample {
 	sum := diagnose.Sample{T: now}
 	for _, tp := range l.topo.PartitionsOf(topic) {
 		sum.V += float64(l.ends[tp])
@@ -47,7 +49,7 @@ func (l topicLogs) SumPresentEnds(topic string, now time.Time) diagnose.Sample {
 
 // SumEndsAt returns each topic's summed ends at those of its moments for which it has the records. It leaves out a topic
 // of which a partition didn't answer.
-func (l topicLogs) SumEndsAt(ctx context.Context, moments map[string][]time.Time) map[string][]diagnose.Sample {
+func (l TopicLogs) SumEndsAt(ctx context.Context, moments map[string][]time.Time) map[string][]diagnose.Sample {
 	out := map[string][]diagnose.Sample{}
 	var rounds []map[string]time.Time
 	for name, all := range moments {
@@ -93,7 +95,7 @@ func keepFrom(horizon time.Time, moments []time.Time) []time.Time {
 	return kept
 }
 
-func (l topicLogs) sumAnswers(topic string, offsets map[diagnose.TopicPartition]int64) (sum float64, whole bool) {
+func (l TopicLogs) sumAnswers(topic string, offsets map[diagnose.TopicPartition]int64) (sum float64, whole bool) {
 	for _, tp := range l.topo.PartitionsOf(topic) {
 		offset, answered := offsets[tp]
 		if !answered {
@@ -108,7 +110,7 @@ func (l topicLogs) sumAnswers(topic string, offsets map[diagnose.TopicPartition]
 }
 
 // ReadPrecedents looks up the days before some falls. A topic that didn't answer is left out.
-func (l topicLogs) ReadPrecedents(ctx context.Context, falls map[string]topicwatch.Fall) (dayBefore, weekBefore map[string][]diagnose.Sample) {
+func (l TopicLogs) ReadPrecedents(ctx context.Context, falls map[string]topicwatch.Fall) (dayBefore, weekBefore map[string][]diagnose.Sample) {
 	days, weeks := map[string][]time.Time{}, map[string][]time.Time{}
 	for name, f := range falls {
 		days[name], weeks[name] = f.ListPrecedentMoments()
@@ -118,7 +120,8 @@ func (l topicLogs) ReadPrecedents(ctx context.Context, falls map[string]topicwat
 	return dayBefore, weekBefore
 }
 
-func (l topicLogs) AddPrecedents(ctx context.Context, flows []diagnose.TopicFlow, falls map[string]topicwatch.Fall) {
+// AddPrecedents adds the day and the week before to the flows that have fallen.
+func (l TopicLogs) AddPrecedents(ctx context.Context, flows []diagnose.TopicFlow, falls map[string]topicwatch.Fall) {
 	days, weeks := l.ReadPrecedents(ctx, falls)
 	for i, f := range flows {
 		if _, fell := falls[f.Topic]; fell {
@@ -128,7 +131,7 @@ func (l topicLogs) AddPrecedents(ctx context.Context, flows []diagnose.TopicFlow
 }
 
 // MarkMisdated reads those topics again whose timestamps show a fall to nothing. Records with old timestamps look the same.
-func (l topicLogs) MarkMisdated(ctx context.Context, flows []diagnose.TopicFlow, now time.Time) {
+func (l TopicLogs) MarkMisdated(ctx context.Context, flows []diagnose.TopicFlow, now time.Time) {
 	var doubted []string
 	for _, f := range flows {
 		rate, _ := topicwatch.MeasureRate(f.Ends, now.Add(-time.Minute), now)

@@ -14,6 +14,7 @@ func Clock(now func() time.Time) func() time.Time {
 	return func() time.Time { return now().UTC().Truncate(time.Millisecond) }
 }
 
+// HalfOf returns a context that ends after half of the time that is left.
 func HalfOf(ctx context.Context) (context.Context, context.CancelFunc) {
 	deadline, ok := ctx.Deadline()
 	if !ok {

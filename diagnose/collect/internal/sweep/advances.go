@@ -13,8 +13,9 @@ import (
 )
 
 const (
-	// CommitWait outlasts Kafka's default interval between commits, commitPoll is the pause between two looks.
+	// CommitWait outlasts Kafka's default interval between commits.
 	CommitWait = 6 * time.Second
+	// CommitPoll is the pause between two requests for commits.
 	CommitPoll = 500 * time.Millisecond
 )
 

@@ -29,6 +29,8 @@ type Listing struct {
 	Protocol string
 }
 
+// IsShareOrStreams reports whether it is of one of the two kinds that came with Kafka 4. Share groups hand out records
+// instead of partitions, and streams groups the tasks of a Kafka Streams application.
 func (g Listing) IsShareOrStreams() bool {
 	return g.Protocol == ProtocolShare || g.Protocol == ProtocolStreams
 }
@@ -50,12 +52,13 @@ type Group struct {
 	// Streams are the topics that a streams group needs.
 	Streams []diagnose.StreamsTopic
 	// ByPattern says that a member subscribes by a pattern that the broker matches: then
-	// subscribers is not whole.
+	// Subscribers is not whole.
 	ByPattern bool
 	// Unlisted says that it was found only by its name.
 	Unlisted bool
 }
 
+// Commit is a group's committed offset in one partition.
 type Commit struct {
 	diagnose.TopicPartition
 	Offset int64
@@ -63,11 +66,13 @@ type Commit struct {
 	End int64
 }
 
+// GroupPartition is a partition as one group reads it.
 type GroupPartition struct {
 	Group string
 	diagnose.TopicPartition
 }
 
+// IsUnread reports whether records wait for a group without members.
 func (g *Group) IsUnread() bool {
 	isEmpty := groupstate.Of(g.Snapshot) == groupstate.Empty && len(g.Snapshot.Members) == 0
 	return g.Reading.OK() && isEmpty && g.LagReading.Usable() && g.Lag.Total > 0
@@ -128,6 +133,7 @@ func (g *Group) CommittedOffsets() func(diagnose.TopicPartition) int64 {
 	}
 }
 
+// DescribeSource names the request that describes a group of its protocol.
 func (g *Group) DescribeSource() string {
 	switch g.Protocol {
 	case ProtocolConsumer:
@@ -140,13 +146,11 @@ func (g *Group) DescribeSource() string {
 	return SrcDescribe
 }
 
+// The sources of the readings of a group.
 const (
 	SrcDescribe = "kafka: DescribeGroups"
 	srcConsumer = "kafka: ConsumerGroupDescribe"
 	SrcLag      = "kafka: OffsetFetch, ListOffsets"
-)
-
-const (
 	srcShare    = "kafka: ShareGroupDescribe"
 	srcShareLag = "kafka: DescribeShareGroupOffsets"
 	srcStreams  = "kafka: StreamsGroupDescribe"

@@ -6,6 +6,7 @@ import "time"
 // together would all run out of time together, in every round. So they go one part after the other, and the round may take longer.
 
 const (
+	// LargeAtOnce is how many brokers of a large cluster are asked at the same time.
 	LargeAtOnce = 8
 	// brokerTurn is how long a broker may keep others waiting. A silent one costs no CPU.
 	brokerTurn = time.Second

@@ -130,6 +130,7 @@ func (g *Group) findHidden(topo *cluster.Topology) {
 	g.HiddenTopics = slices.Compact(g.HiddenTopics)
 }
 
+// NeedGroup names the ACL that reading a group needs.
 func NeedGroup(id string) string { return "Describe on Group " + id }
 
 func sortMembers(ms []diagnose.Member) {

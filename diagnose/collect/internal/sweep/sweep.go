@@ -34,6 +34,7 @@ func Everything() Want {
 // isSubject is false for the group without a name, which Kafka allows.
 func (w Want) isSubject(g Listing) bool { return w.Subject != "" && g.ID == w.Subject }
 
+// NoGroup picks none, for a [Want].
 func NoGroup(Listing) bool { return false }
 
 // Sweep is the result: what was listed, what was described, and how each
@@ -49,7 +50,7 @@ type Sweep struct {
 	Undecided map[string]diagnose.Reading
 	// Ends are those of the partitions that groups commit to; nil where lag was not read.
 	Ends map[diagnose.TopicPartition]int64
-	// EndsAsked are those partitions, answered or not, and endsAt is when they were read.
+	// EndsAsked are those partitions, answered or not, and EndsAt is when they were read.
 	EndsAsked []diagnose.TopicPartition
 	EndsAt    time.Time
 	// Requests is the number of requests that it took, retries left out.

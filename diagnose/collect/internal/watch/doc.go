@@ -4,7 +4,8 @@
 // groups (groups.go) hold what the rounds found, and the overrides (overrides.go) what people have said. The groups
 // read the brokers and the overrides, and no part calls the watcher.
 //
-// One lock guards brokers, groups and overrides. The watcher's methods take it, and the parts expect it to be held.
-// Those methods are filed by their caller: a round (round.go), a diagnosis (recall.go), the server (report.go) and
-// people (operator.go). Connectors, topics, diversions, the list of brokers and the journal are read beside the rounds.
+// One lock guards brokers, groups and overrides. The watcher's methods and a scrape take it, and the parts expect it
+// to be held. Those methods are filed by their caller: a round (round.go), a diagnosis (recall.go), the server
+// (report.go) and people (operator.go). Connectors, topics, diversions, the list of brokers and the journal are read
+// beside the rounds.
 package watch

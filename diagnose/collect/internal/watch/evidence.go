@@ -95,6 +95,7 @@ func (gs *watchedGroups) reading(at time.Time) diagnose.Reading {
 
 // RememberedGroup is what the memory holds of one group.
 type RememberedGroup struct {
+	// Committed is the number of partitions that the last point of Lag sums.
 	Committed              int
 	Coordinator            int32
 	Protocol, ProtocolType string

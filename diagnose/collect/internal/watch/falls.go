@@ -49,7 +49,7 @@ type FallenTopic struct {
 	Found, At time.Time
 }
 
-// FallenTopics returns those that aren't ignored, by name. There are none without [WatcherConfig.WatchTopics].
+// FallenTopics returns those that aren't ignored, by name. There are none without [Config.WatchTopics].
 func (w *Watcher) FallenTopics() (all []FallenTopic) {
 	var falls []topicwatch.ReportedFall
 	w.topics.with(func(t *topicwatch.Watch) { falls = t.ListFallen(w.cfg.Now()) })

@@ -10,6 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
 )
 
+// Open connections outlive a changed password. So a refused login shows at one broker, perhaps days later, when that one restarts.
+
 // loginLog follows which brokers don't let the bot in.
 type loginLog struct {
 	client *cluster.Client

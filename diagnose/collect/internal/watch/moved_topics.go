@@ -9,6 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
+// A service that shared a group id, and gets one of its own, leaves its offsets in the old group.
+
 func (gs *watchedGroups) findTopicSuccessor(group, topic string, lastMove, now time.Time) (successor string) {
 
 	old := gs.rings[group]

@@ -74,6 +74,7 @@ func (w *Watcher) IsIgnored(group string) bool {
 	return w.overrides.isIgnored(group, w.cfg.Now())
 }
 
+// IsTopicIgnored reports whether the configuration or a lesson ignores a topic.
 func (w *Watcher) IsTopicIgnored(topic string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -49,6 +49,7 @@ func (w *Watcher) ListNames() ([]string, *cluster.Topology) {
 	return slices.Collect(maps.Keys(w.groups.rings)), w.brokers.lastTopo
 }
 
+// HasTopic reports whether the last topology has a topic.
 func (w *Watcher) HasTopic(name string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -84,6 +85,7 @@ func (w *Watcher) WasCalmSince(since, now time.Time) bool {
 	return !w.brokers.suspectsCluster(now) && w.brokers.stirred.Before(since)
 }
 
+// EndHistory returns the samples of the partitions' ends; none without a watcher.
 func (w *Watcher) EndHistory() probe.EndHistory {
 	if w == nil {
 		return nil
@@ -93,6 +95,7 @@ func (w *Watcher) EndHistory() probe.EndHistory {
 	return w.groups.ends
 }
 
+// HasGroup reports whether a group is in the memory, where one stays for a while after it was deleted.
 func (w *Watcher) HasGroup(group string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -227,8 +230,6 @@ func (w *Watcher) recallIf(id string, shows func(*groupRing, time.Time) bool) (_
 	}
 	return w.groups.recallLastSample(r), true
 }
-
-// A service that shared a group id, and gets one of its own, leaves its offsets in the old group.
 
 // MarkMovedTopics names the new group of each topic that a group has stopped reading, while it goes on with others.
 func (w *Watcher) MarkMovedTopics(g *diagnose.Group) {

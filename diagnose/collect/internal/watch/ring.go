@@ -122,6 +122,7 @@ func (r *groupRing) add(s diagnose.GroupSnapshot) []diagnose.Loss {
 	return losses
 }
 
+// SameSnapshot reports whether nothing but the time differs between two samples of a group.
 func SameSnapshot(a, b diagnose.GroupSnapshot) bool {
 	return a.State == b.State && a.Assignor == b.Assignor && a.Epoch == b.Epoch && slices.EqualFunc(a.Members, b.Members, sameMember)
 }

@@ -27,6 +27,7 @@ func (w *Watcher) Look(ctx context.Context) {
 			w.log.Error("a sweep of the groups panicked", "panic", p, "stack", string(debug.Stack()))
 		}
 	}()
+
 	start := w.cfg.Now()
 	s, err := w.readGroups(ctx, start)
 	if ctx.Err() != nil && err != nil {
@@ -34,6 +35,7 @@ func (w *Watcher) Look(ctx context.Context) {
 	}
 	w.metrics.swept(s, err, w.cfg.Now().Sub(start))
 	w.followGap(ctx, s) // before the sweep makes suspects
+
 	if err != nil {
 		w.brokers.logins.logFailedRound(err)
 		if !errors.Is(err, context.Canceled) {
@@ -43,13 +45,16 @@ func (w *Watcher) Look(ctx context.Context) {
 		}
 		return
 	}
+
 	w.apply(s)
 	w.followOutages(s, s.At)
 	w.noteEnds(s)
 	w.journal.NoteSweep(s, true)
+
 	w.poller.planLagAfterGap(s)
 	w.lookAtBasics(ctx, s)
 	w.dateUnread(ctx, s)
+
 	if w.follower.Follow(ctx, s.Topology) {
 		w.poller.staleTopo = true
 	}

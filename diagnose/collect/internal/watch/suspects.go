@@ -21,7 +21,7 @@ type Suspect struct {
 	// Sign and Urgency are the worst by the samples; empty where only its members changed.
 	Sign    diagnose.SignKind
 	Urgency diagnose.Urgency
-	// Stopped says that the samples leave no doubt of it, so that [Runner.Recall] answers.
+	// Stopped says that the samples leave no doubt of it, so that [Watcher.RecallStopped] answers.
 	Stopped bool
 	// Changed is when its members last changed, or its offsets went back.
 	Changed time.Time

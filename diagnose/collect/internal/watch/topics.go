@@ -94,7 +94,7 @@ type SilentTopic struct {
 	Found, At time.Time
 }
 
-// SilentTopics returns those that aren't ignored, by name. There are none without [WatcherConfig.WatchTopics].
+// SilentTopics returns those that aren't ignored, by name. There are none without [Config.WatchTopics].
 func (w *Watcher) SilentTopics() (all []SilentTopic) {
 	if w == nil {
 		return nil

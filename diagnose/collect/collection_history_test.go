@@ -1,19 +1,92 @@
 package collect
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
+
+// newBusyPartition returns a cluster, and a group that shares its partition of the offsets topic with a mirror.
+func newBusyPartition(t *testing.T, uncompacted time.Duration) (*scriptedkafka.Large, *scriptedkafka.LargeGroup) {
+	t.Helper()
+	size := scriptedkafka.Size{Brokers: 3, Topics: 150, Groups: 100, Mirrors: 1, Uncompacted: uncompacted}
+	kafka := scriptedkafka.NewLarge(size, kafkatest.Ports(size.Brokers), 0)
+	for n := 1; n < size.Groups; n++ {
+		if g := kafka.Group(n); offsets.Partition(g.ID, 50) == offsets.Partition(kafka.Group(0).ID, 50) {
+			return kafka, g
+		}
+	}
+	t.Fatal("no group shares the mirror's partition")
+	return nil, nil
+}
+
+// watchFor takes a sample each minute.
+func watchFor(t *testing.T, w *Watcher, minutes int) {
+	t.Helper()
+	for range minutes {
+		time.Sleep(time.Minute)
+		w.Look(t.Context())
+	}
+}
+
+func describeVerdict(e diagnose.Evidence) string {
+	h, d := e.Groups[0].History, rules.Classify(e, diagnose.DefaultLimits())
+	from := e.At.Add(-time.Duration(e.WindowSeconds) * time.Second)
+	out := fmt.Sprintln(h.Status, h.Baseline)
+	for i, r := range h.Records {
+		if i+1 == len(h.Records) || h.Records[i+1].At.After(from) {
+			out += fmt.Sprintln("generation", r.Generation, "of", len(r.Members), "at", r.At)
+		}
+	}
+	for _, f := range d.Findings {
+		out += fmt.Sprintln(f.Class, f.Confidence, f.Urgency, f.Subject)
+	}
+	for _, x := range d.Health {
+		out += fmt.Sprintln(x.Subject, x.State, x.Urgency)
+		for _, s := range x.Signs {
+			out += fmt.Sprintln(s.Kind, s.Since)
+		}
+	}
+	return out
+}
+
+func TestAStableGroupCostsItsWindowHoweverLongTheLog(t *testing.T) {
+	sample.SkipLong(t)
+	var fetched []int64
+	for _, uncompacted := range []time.Duration{12 * time.Minute, time.Hour} {
+		synctest.Test(t, func(t *testing.T) {
+			kafka, g := newBusyPartition(t, uncompacted)
+			r, w := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
+			w.inner.Follower().Tails = &history.Tails{}
+			watchFor(t, w, 1)
+			g.Leave(2)
+			watchFor(t, w, 2)
+			kafka.TakeUsage()
+			h := askAbout(t, r, g.ID).Groups[0].History
+			if !h.OK() || !slices.Equal(kafkatest.Generations(h), []int32{11, 12}) {
+				t.Errorf("%+v with the generations %v", h.Reading, kafkatest.Generations(h))
+			}
+			fetched = append(fetched, kafka.TakeUsage()[kmsg.Fetch].Bytes)
+		})
+	}
+	if fetched[1] > fetched[0]*11/10 {
+		t.Errorf("%d bytes, and %d on the short log", fetched[1], fetched[0])
+	}
+}
 
 // Wherever a cluster keeps a group's records, a healthy group is not Act now. A hung one is, if
 // the bot knows the place or has watched it.

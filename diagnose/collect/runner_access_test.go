@@ -6,6 +6,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -56,6 +57,20 @@ func TestAccessNamesTheLogin(t *testing.T) {
 			if a := f.runner(nil, nil).Access(t.Context()).Bootstrap[0]; a.Said != tc.said || a.Hint != tc.hint {
 				t.Errorf("%s: %+v", tc.sasl.Mechanism, a)
 			}
+		}
+	})
+}
+
+func TestAccessNamesAMirrorUntilItsGroupsAreStated(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake(t, 1, kfake.SeedTopics(1, "pay", "dc1.checkpoints.internal"))
+		r := f.runner(nil, nil)
+		if got := r.Access(t.Context()).CheckpointTopic; got != "dc1.checkpoints.internal" {
+			t.Errorf("found %q", got)
+		}
+		r.SetPolicies(GroupPolicies{{Match: "billing", Kind: diagnose.ReaderMirror}})
+		if got := r.Access(t.Context()).CheckpointTopic; got != "" {
+			t.Errorf("its standbys are stated, and it still names %q", got)
 		}
 	})
 }

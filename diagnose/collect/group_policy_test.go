@@ -1,0 +1,27 @@
+package collect
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func TestGroupPolicySaysWhatIsWrong(t *testing.T) {
+	for want, p := range map[string]GroupPolicy{
+		"match is missing": {Ignore: true}, "no pattern": {Match: "a[", Ignore: true}, "either": {Match: "a"}, "too short": {Match: "a", MaxLag: time.Second},
+	} {
+		if err := p.Validate(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%+v: %v, want %q", p, err, want)
+		}
+	}
+}
+
+func TestAStatedKindMustBeKnown(t *testing.T) {
+	for kind, valid := range map[diagnose.ReaderKind]bool{diagnose.ReaderJob: true, diagnose.ReaderConsumer: true, diagnose.ReaderSource: false, "flink": false} {
+		if err := (GroupPolicy{Match: "*", Kind: kind}).Validate(); (err == nil) != valid {
+			t.Errorf("%s: %v", kind, err)
+		}
+	}
+}
