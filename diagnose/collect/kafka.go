@@ -35,10 +35,11 @@ type KafkaOptions = readkafka.Options
 
 // Kafka reads one cluster. It has no way to write: see package readkafka.
 type Kafka struct {
-	client  *cluster.Client
-	sweeper *sweep.Sweeper
-	offsets *history.Topic
-	prober  *probe.Prober
+	// These are values, so that assigning to a Kafka also reaches the watcher that was made with it.
+	client  cluster.Client
+	sweeper sweep.Sweeper
+	offsets history.Topic
+	prober  probe.Prober
 }
 
 // NewKafka checks the configuration and prepares the client; it does not
@@ -58,10 +59,10 @@ func NewKafkaWith(cfg KafkaConfig, log *slog.Logger, o KafkaOptions) (*Kafka, er
 
 func newKafka(c *cluster.Client) *Kafka {
 	return &Kafka{
-		client:  c,
-		sweeper: sweep.NewSweeper(c),
-		offsets: history.NewTopic(c),
-		prober:  probe.NewProber(c),
+		client:  *c,
+		sweeper: *sweep.NewSweeper(c),
+		offsets: *history.NewTopic(c),
+		prober:  *probe.NewProber(c),
 	}
 }
 
@@ -73,5 +74,5 @@ func (k *Kafka) readers() watch.Readers {
 	if k == nil {
 		return watch.Readers{}
 	}
-	return watch.Readers{Client: k.client, Sweeper: k.sweeper, Offsets: k.offsets, Prober: k.prober}
+	return watch.Readers{Client: &k.client, Sweeper: &k.sweeper, Offsets: &k.offsets, Prober: &k.prober}
 }

@@ -20,15 +20,15 @@ const (
 	needOffsets = "Describe and Read on Topic " + cluster.OffsetsTopic
 )
 
-// Topic is the offsets topic of one cluster. It is safe for concurrent use.
+// Topic is the offsets topic of one cluster. It is safe for concurrent use, and a copy shares its memory.
 type Topic struct {
 	client *cluster.Client
 	// mayRead holds from when a broker has allowed fetches until one is denied.
-	mayRead atomic.Bool
+	mayRead *atomic.Bool
 }
 
 // NewTopic sends no request.
-func NewTopic(c *cluster.Client) *Topic { return &Topic{client: c} }
+func NewTopic(c *cluster.Client) *Topic { return &Topic{client: c, mayRead: &atomic.Bool{}} }
 
 // checkOffsetsAccess returns the error that a fetch of the offsets topic would get for a missing ACL. A broker counts each
 // denied fetch, and on that counter the bot looks like a consumer that has lost its ACL. So it asks first, unless

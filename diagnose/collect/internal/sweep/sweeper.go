@@ -16,17 +16,19 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
-// Sweeper reads the groups of one cluster. It is safe for concurrent use.
+// Sweeper reads the groups of one cluster. It is safe for concurrent use, and a copy shares its memory.
 type Sweeper struct {
 	client *cluster.Client
 	// polled outlasts a diagnosis, which is too short for groups that commit rarely.
-	polled polledCommits
+	polled *polledCommits
 	// silences also outlast a diagnosis: the first cannot know when a silence began.
-	silences silences
+	silences *silences
 }
 
 // NewSweeper sends no request.
-func NewSweeper(c *cluster.Client) *Sweeper { return &Sweeper{client: c} }
+func NewSweeper(c *cluster.Client) *Sweeper {
+	return &Sweeper{client: c, polled: &polledCommits{}, silences: &silences{}}
+}
 
 // SweepAll reads topology and groups. With a topology that is still known from
 // an earlier sweep, lists and metadata travel at the same time, unless the brokers take turns.
