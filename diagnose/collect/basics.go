@@ -2,100 +2,43 @@ package collect
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"net"
 	"slices"
-	"syscall"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/prom"
-	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 )
-
-// maxAddresses bounds the bootstrap servers that an answer names.
-const maxAddresses = 5
-
-// addresses says how each bootstrap server answered, nil when one of them did as
-// Kafka does.
-func (k *Kafka) addresses(ctx context.Context) []diagnose.Address {
-	all := k.probeBootstrap(ctx)
-	if slices.ContainsFunc(all, func(a diagnose.Address) bool { return a.Said == "" }) {
-		return nil
-	}
-	return all[:min(maxAddresses, len(all))]
-}
-
-// probeBootstrap says how each bootstrap server answered, with nothing said where it did as
-// Kafka does.
-func (k *Kafka) probeBootstrap(ctx context.Context) []diagnose.Address {
-	var out []diagnose.Address
-	start := time.Now()
-	for i, err := range k.c.Bootstrap(ctx) {
-		if err == nil {
-			out = append(out, diagnose.Address{Address: k.seeds[i]})
-			continue
-		}
-		f := kafkaFailure(err, "")
-		var op *net.OpError
-		open := f.status != diagnose.StatusTimeout && !(errors.As(err, &op) && op.Op == "dial")
-		var fault diagnose.ConnectionFault
-		if errors.Is(err, syscall.ECONNREFUSED) {
-			fault = diagnose.ConnectionRefused
-		}
-		if findLoginGap(err) == coverage.Login {
-			fault = diagnose.ConnectionLoginRefused
-		}
-		if f.status == diagnose.StatusTimeout {
-			f.text = fmt.Sprintf("no answer in %d s", int(time.Since(start).Round(time.Second).Seconds()))
-			f.hint = "a firewall may drop the connection, or the broker hangs"
-			if i == 0 { // the answer is about the first, and each try may take a second
-				fault = k.findTimeoutFault(ctx, k.seeds[i])
-			}
-		}
-		out = append(out, diagnose.Address{Address: k.seeds[i], Said: f.text, Hint: fitHint(k.cfg, f.hint), Open: open, Fault: fault})
-	}
-	return out
-}
-
-// findTimeoutFault tells a process that hangs, whose kernel still accepts a connection, from a host that is out of reach.
-func (k *Kafka) findTimeoutFault(ctx context.Context, address string) diagnose.ConnectionFault {
-	switch err := k.c.Dial(ctx, address); {
-	case err == nil:
-		return diagnose.ConnectionHung
-	case ctx.Err() == nil && kafkaFailure(err, "").status == diagnose.StatusTimeout:
-		return diagnose.ConnectionDropped
-	}
-	return ""
-}
 
 // basicsResult is what was read of the basics beside the other sections; the
 // controllers come with the brokers' settings.
 type basicsResult struct {
 	addresses  []diagnose.Address
 	partitions diagnose.Partitions
-	disks      disks
+	disks      probe.Disks
 }
 
 func (c *collection) beginBasics(ctx context.Context) section[basicsResult] {
-	fail := func(f failure) basicsResult {
-		return basicsResult{partitions: noPartitions(f.reading(srcMetadata, c.now())), disks: disks{reading: f.reading(srcDisks, c.now())}}
+	fail := func(f outcome.Failure) basicsResult {
+		return basicsResult{partitions: noPartitions(f.Reading(cluster.SrcMetadata, c.now())), disks: probe.Disks{Reading: f.Reading(probe.SrcDisks, c.now())}}
 	}
 	k := c.r.cfg.Kafka
 	if c.kafkaDown() {
 		return begin(c.r, "addresses", fail, func() basicsResult {
-			return basicsResult{addresses: k.addresses(ctx), partitions: noPartitions(c.topoRead), disks: disks{reading: c.topoRead}}
+			return basicsResult{addresses: k.prober.ExplainBootstrap(ctx), partitions: noPartitions(c.topoRead), disks: probe.Disks{Reading: c.topoRead}}
 		})
 	}
 	return begin(c.r, "basics", fail, func() basicsResult {
 		if c.sample != nil {
-			return basicsResult{partitions: k.readPartitions(ctx, c.topo, c.now), disks: disks{c.sample.disks.reading, slices.Clone(c.sample.disks.list)}}
+			return basicsResult{partitions: k.prober.ReadPartitions(ctx, c.topo, c.now), disks: probe.Disks{Reading: c.sample.disks.Reading, List: slices.Clone(c.sample.disks.List)}}
 		}
 		var out basicsResult
-		found := make(chan disks, 1)
-		go func() { found <- k.readDisks(ctx, c.topo.ids(), c.now) }()
-		out.partitions = k.readPartitions(ctx, c.topo, c.now)
+		found := make(chan probe.Disks, 1)
+		go func() { found <- k.prober.ReadDisks(ctx, c.topo.BrokerIDs(), c.now) }()
+		out.partitions = k.prober.ReadPartitions(ctx, c.topo, c.now)
 		out.disks = <-found
 		return out
 	})
@@ -105,7 +48,7 @@ func (c *collection) beginBasics(ctx context.Context) section[basicsResult] {
 // about a group costs no request.
 func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activity] {
 	k, p, target := c.r.cfg.Kafka, c.r.cfg.Prometheus, c.q.Target
-	unasked := skipped("not needed for this question")
+	unasked := outcome.Skipped("not needed for this question")
 	known := diagnose.Activity{
 		TrafficReading: unasked, Writes: diagnose.TopicWrites{Reading: unasked, MetersReading: unasked},
 		Unclean: diagnose.UncleanElections{Counter: c.prom.UncleanElections, TopicsReading: unasked},
@@ -113,35 +56,35 @@ func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activit
 	if known.Unclean.Counter.Status == "" {
 		known.Unclean.Counter.Reading = c.prom.Source.Reading
 	}
-	if c.kafkaDown() || len(c.topo.brokers) == 0 {
+	if c.kafkaDown() || len(c.topo.Brokers) == 0 {
 		return never(known)
 	}
-	var isrs isrHistory
-	if w := c.r.cfg.Watcher; w != nil {
-		isrs = w.recallISRs()
+	var isrs cluster.ISRHistory
+	if w := c.r.watcher; w != nil {
+		isrs = w.RecallISRs()
 	}
 	until := c.q.At
 	if !c.q.past {
-		isrs, until = isrs.add(c.topo), c.now()
+		isrs, until = isrs.Add(c.topo), c.now()
 	}
-	known.Drops, known.Unclean.Changes = isrs.within(c.q.sp.from, until)
-	disks := slices.Clone(c.basics.disks.list)
-	return begin(c.r, "activity", func(failure) diagnose.Activity { return known }, func() diagnose.Activity {
+	known.Drops, known.Unclean.Changes = isrs.Within(c.q.sp.From, until)
+	disks := slices.Clone(c.basics.disks.List)
+	return begin(c.r, "activity", func(outcome.Failure) diagnose.Activity { return known }, func() diagnose.Activity {
 		out := known
-		if n, _ := out.Unclean.Count(c.q.sp.from); n > 0 {
-			out.Unclean.Topics, out.Unclean.TopicsReading = k.readUncleanTopics(ctx, c.topo, c.now)
+		if n, _ := out.Unclean.Count(c.q.sp.From); n > 0 {
+			out.Unclean.Topics, out.Unclean.TopicsReading = k.prober.ReadUncleanTopics(ctx, c.topo, c.now)
 		}
 		if target.Group != "" {
 			return out
 		}
-		var wg together
-		wg.Go(func() { out.Stored = k.readLargestTopics(ctx, c.topo, disks, target.Broker) })
+		var wg source.Group
+		wg.Go(func() { out.Stored = k.prober.ReadLargestTopics(ctx, c.topo, disks, target.Broker) })
 		if p != nil {
 			wg.Go(func() { out.TrafficReading, out.Traffic = p.client.Traffic(ctx, c.q.At, prom.Result(c.prom)) })
 		}
-		if w := &out.Writes; c.topo.topics[target.Topic] != nil && !c.q.past {
-			*w, out.Partitions = k.readWrites(ctx, c.topo, target.Topic, c.now())
-			w.Overdue = slices.ContainsFunc(c.r.cfg.Watcher.SilentTopics(), func(s SilentTopic) bool { return s.Topic == target.Topic })
+		if w := &out.Writes; c.topo.Topics[target.Topic] != nil && !c.q.past {
+			*w, out.Partitions = k.prober.ReadWrites(ctx, c.topo, target.Topic, c.now())
+			w.Overdue = slices.ContainsFunc(c.r.watcher.SilentTopics(), func(s watch.SilentTopic) bool { return s.Topic == target.Topic })
 			if w.MetersReading = c.prom.Source.Reading; p != nil {
 				var m prom.WriteMeters
 				w.MetersReading, m = p.client.Writes(ctx, c.q.At, prom.Result(c.prom), target.Topic)
@@ -161,14 +104,14 @@ func noPartitions(r diagnose.Reading) diagnose.Partitions {
 func (c *collection) basicsSection() diagnose.Basics {
 	out := diagnose.Basics{
 		Addresses: c.basics.addresses, Partitions: c.basics.partitions, Activity: c.activity,
-		DisksReading: c.basics.disks.reading, Disks: c.basics.disks.list,
-		Controllers:   c.facts.quorum.unless(c.deaf()),
+		DisksReading: c.basics.disks.Reading, Disks: c.basics.disks.List,
+		Controllers:   c.facts.Quorum.Unless(c.deaf()),
 		UnreadReading: c.unread.reading, Unread: c.unread.groups, UnreadMore: c.unread.more,
 	}
-	out.Partitions.Faulty = worstFirst(out.Partitions.Faulty, c.isAsked())
+	out.Partitions.Faulty = probe.WorstFirst(out.Partitions.Faulty, c.isAsked())
 	out.Absent, out.Silent, out.NoCoordinator = c.absent(), c.listSilentBrokers(), c.findMissingCoordinator()
-	if w := c.r.cfg.Watcher; w != nil {
-		w.remind(&out, c.q.At)
+	if w := c.r.watcher; w != nil {
+		w.Remind(&out, c.q.At)
 	}
 	if c.q.past {
 		for _, r := range []*diagnose.Reading{&out.Partitions.Reading, &out.DisksReading, &out.Controllers.Reading, &out.UnreadReading} {
@@ -185,15 +128,15 @@ func (c *collection) absent() []diagnose.AbsentBroker {
 	if c.kafkaDown() {
 		return nil
 	}
-	return absentBrokers(c.topo, c.facts.quorum, c.deaf())
+	return probe.AbsentBrokers(c.topo, c.facts.Quorum, c.deaf())
 }
 
 // deaf are the brokers that are listed and do not answer.
-func (c *collection) deaf() map[int32]failure {
-	if c.sweep.sweep == nil {
+func (c *collection) deaf() map[int32]outcome.Failure {
+	if c.sweep.Sweep == nil {
 		return nil
 	}
-	return c.sweep.silentBrokers()
+	return c.sweep.SilentBrokers()
 }
 
 // isAsked tells the partitions that the question is about: those of the topic, of
@@ -203,12 +146,12 @@ func (c *collection) isAsked() func(diagnose.FaultyPartition) bool {
 	topics := map[string]bool{t.Topic: true}
 	offsets := int32(-1)
 	if t.Group != "" && c.topo != nil {
-		offsets, _, _ = offsetsPartition(c.topo, t.Group)
-		if c.sweep.sweep != nil && c.sweep.groups[t.Group] != nil {
-			for _, cm := range c.sweep.groups[t.Group].commits {
+		offsets, _, _ = cluster.FindOffsetsPartition(c.topo, t.Group)
+		if c.sweep.Sweep != nil && c.sweep.Groups[t.Group] != nil {
+			for _, cm := range c.sweep.Groups[t.Group].Commits {
 				topics[cm.Topic] = true
 			}
-			for _, m := range c.sweep.groups[t.Group].snapshot.Members {
+			for _, m := range c.sweep.Groups[t.Group].Snapshot.Members {
 				for _, tp := range m.Partitions {
 					topics[tp.Topic] = true
 				}
@@ -216,7 +159,7 @@ func (c *collection) isAsked() func(diagnose.FaultyPartition) bool {
 		}
 	}
 	return func(p diagnose.FaultyPartition) bool {
-		return topics[p.Topic] || offsets >= 0 && p.Topic == offsetsTopic && p.Partition == offsets ||
+		return topics[p.Topic] || offsets >= 0 && p.Topic == cluster.OffsetsTopic && p.Partition == offsets ||
 			t.Broker != nil && slices.Contains(p.Replicas, *t.Broker)
 	}
 }

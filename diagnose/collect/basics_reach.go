@@ -9,24 +9,29 @@ import (
 	"sync"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 )
 
 // skipSilentBrokers spares the collection the wait for brokers that let the watcher's last round time out, and
 // don't answer on a new connection either. That wait would make every diagnosis slow while one broker is silent.
 func (c *collection) skipSilentBrokers(ctx context.Context) context.Context {
-	w := c.r.cfg.Watcher
+	w := c.r.watcher
 	if w == nil || c.kafkaDown() {
 		return ctx
 	}
 	c.silent = map[int32]diagnose.Reading{}
 	var mu sync.Mutex
-	var wg together
-	for _, b := range c.topo.brokers {
-		if r := w.recallFailure(b.ID); r.Status == diagnose.StatusTimeout {
+	var wg source.Group
+	for _, b := range c.topo.Brokers {
+		if r := w.RecallFailure(b.ID); r.Status == diagnose.StatusTimeout {
 			wg.Go(func() {
-				if r = c.r.cfg.Kafka.confirmSilence(ctx, b, r); isSilence(r) {
+				if r = c.r.cfg.Kafka.prober.ConfirmSilence(ctx, b, r); outcome.IsSilence(r) {
 					mu.Lock()
 					defer mu.Unlock()
 					r.AsOf = c.now()
@@ -47,12 +52,12 @@ func (c *collection) listSilentBrokers() []diagnose.SilentBroker {
 	}
 	var out []diagnose.SilentBroker
 	deaf := c.deaf()
-	for _, b := range c.topo.brokers {
-		r := c.facts.settings[b.ID].reach
-		if _, failed := deaf[b.ID]; failed && isSilence(r) {
+	for _, b := range c.topo.Brokers {
+		r := c.facts.Settings[b.ID].Reach
+		if _, failed := deaf[b.ID]; failed && outcome.IsSilence(r) {
 			out = append(out, diagnose.SilentBroker{
 				Reading: r, ID: b.ID, Host: b.Host, Port: b.Port,
-				Since:   c.r.cfg.Kafka.silences.since(b.ID),
+				Since:   c.r.cfg.Kafka.sweeper.SilentSince(b.ID),
 				Advance: c.advances[b.ID],
 			})
 		}
@@ -62,21 +67,21 @@ func (c *collection) listSilentBrokers() []diagnose.SilentBroker {
 
 // findMissingCoordinator says why the group asked about, or any group, has no coordinator.
 func (c *collection) findMissingCoordinator() *diagnose.MissingCoordinator {
-	if c.kafkaDown() || c.q.past || c.sweep.sweep == nil {
+	if c.kafkaDown() || c.q.past || c.sweep.Sweep == nil {
 		return nil
 	}
-	if c.topo.topics[offsetsTopic] == nil {
+	if c.topo.Topics[cluster.OffsetsTopic] == nil {
 		return c.checkOffsetsReplicas()
 	}
 	id := c.q.Target.Group
-	if id == "" || c.sweep.groups[id] != nil {
+	if id == "" || c.sweep.Groups[id] != nil {
 		return nil
 	}
-	partition, leader, _ := offsetsPartition(c.topo, id)
+	partition, leader, _ := cluster.FindOffsetsPartition(c.topo, id)
 	switch {
 	case leader < 0:
 		return &diagnose.MissingCoordinator{Reason: diagnose.CoordinatorLeaderless, Partition: partition}
-	case c.sweep.coordinatorLoading.Load():
+	case c.sweep.CoordinatorLoading.Load():
 		return &diagnose.MissingCoordinator{Reason: diagnose.CoordinatorLoading, Partition: partition}
 	}
 	return nil
@@ -85,14 +90,14 @@ func (c *collection) findMissingCoordinator() *diagnose.MissingCoordinator {
 // checkOffsetsReplicas finds a cluster too small to create __consumer_offsets. Where a group
 // is listed or a broker is offline, an ACL may merely hide the topic.
 func (c *collection) checkOffsetsReplicas() *diagnose.MissingCoordinator {
-	if len(c.sweep.groups) > 0 || len(c.topo.absent) > 0 || len(c.topo.brokers) == 0 || !c.listsReading().OK() {
+	if len(c.sweep.Groups) > 0 || len(c.topo.Absent) > 0 || len(c.topo.Brokers) == 0 || !c.listsReading().OK() {
 		return nil
 	}
-	replicas, err := strconv.Atoi(c.facts.settings[c.topo.brokers[0].ID].others[offsetsReplicasConfig].Value)
-	if err != nil || replicas <= len(c.topo.brokers) {
+	replicas, err := strconv.Atoi(c.facts.Settings[c.topo.Brokers[0].ID].Others[probe.OffsetsReplicasConfig].Value)
+	if err != nil || replicas <= len(c.topo.Brokers) {
 		return nil
 	}
-	return &diagnose.MissingCoordinator{Reason: diagnose.CoordinatorUncreated, Replicas: replicas, Brokers: len(c.topo.brokers)}
+	return &diagnose.MissingCoordinator{Reason: diagnose.CoordinatorUncreated, Replicas: replicas, Brokers: len(c.topo.Brokers)}
 }
 
 // hasDeniedClients says that a broker has counted a failed authorization, login or fetch, or still counts a routine error. A group's
@@ -107,4 +112,18 @@ func hasDeniedClients(b *diagnose.Broker) bool {
 			mayLast := health.HasExcuse(s.Labels["request"], s.Labels["error"]) && s.Labels["request"] != "Metadata" && n > 2 && s.Samples[n-1].V > s.Samples[n-3].V
 			return mayLast || strings.HasSuffix(s.Labels["error"], "_AUTHORIZATION_FAILED") || s.Labels["request"] == "Fetch" && !health.IsRoutineError(s.Labels["error"]) && rose(s)
 		})
+}
+
+// beginAdvances costs no request while every broker answers.
+func (c *collection) beginAdvances(ctx context.Context) section[sweep.Advances] {
+	silent := c.deaf()
+	if len(silent) == 0 || c.q.past {
+		return never[sweep.Advances](nil)
+	}
+	return begin(c.r, "commits on silent brokers", func(outcome.Failure) sweep.Advances { return nil }, func() sweep.Advances {
+		if found, read := c.history.FindAdvances(ctx, silent); read {
+			return found
+		}
+		return c.r.cfg.Kafka.sweeper.PollAdvances(ctx, c.sweep.Sweep, c.now)
+	})
 }

@@ -7,6 +7,11 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 const (
@@ -14,9 +19,6 @@ const (
 	// maxUnread is the number of groups that are told in detail, besides the one
 	// that was asked about.
 	maxUnread = 5
-	// stayBytes bounds what is read of the offsets topic to find the last member
-	// of a group that was not asked about.
-	stayBytes = 4 << 20
 )
 
 // unreadResult is the groups whose records nobody reads.
@@ -27,10 +29,10 @@ type unreadResult struct {
 }
 
 func (c *collection) beginUnread(ctx context.Context) section[unreadResult] {
-	if c.sweep.sweep == nil {
+	if c.sweep.Sweep == nil {
 		return never(unreadResult{reading: c.sweep.failed})
 	}
-	fail := func(f failure) unreadResult { return unreadResult{reading: f.reading(srcUnread, c.now())} }
+	fail := func(f outcome.Failure) unreadResult { return unreadResult{reading: f.Reading(srcUnread, c.now())} }
 	return begin(c.r, "unread groups", fail, func() unreadResult { return c.readUnread(ctx) })
 }
 
@@ -39,53 +41,53 @@ func (c *collection) beginUnread(ctx context.Context) section[unreadResult] {
 func (c *collection) readUnread(ctx context.Context) unreadResult {
 	out := unreadResult{reading: c.listsReading()}
 	k, now := c.r.cfg.Kafka, c.now()
-	waiting := c.sweep.unread()
+	waiting := c.sweep.ListUnread()
 	if g := c.q.Target.Group; g != "" { // others have nothing to do with it
-		waiting = slices.DeleteFunc(waiting, func(l *sweptGroup) bool { return l.id != g })
+		waiting = slices.DeleteFunc(waiting, func(l *sweep.Group) bool { return l.ID != g })
 	}
-	if w := c.r.cfg.Watcher; w != nil && c.q.Target.Group == "" && !c.surveys() { // their health won't be in the evidence
-		waiting = slices.DeleteFunc(waiting, func(l *sweptGroup) bool { return w.isEmptyOnPurpose(l.id) })
+	if w := c.r.watcher; w != nil && c.q.Target.Group == "" && !c.surveys() { // their health won't be in the evidence
+		waiting = slices.DeleteFunc(waiting, func(l *sweep.Group) bool { return w.IsEmptyOnPurpose(l.ID) })
 	}
 	if c.q.Target.Group == "" && c.q.Target.Topic == "" {
-		waiting = slices.DeleteFunc(waiting, func(l *sweptGroup) bool { return c.ignores(l.id) })
+		waiting = slices.DeleteFunc(waiting, func(l *sweep.Group) bool { return c.ignores(l.ID) })
 	}
 	if topic := c.q.Target.Topic; topic != "" {
-		waiting = slices.DeleteFunc(waiting, func(l *sweptGroup) bool {
-			return !slices.ContainsFunc(l.commits, func(x committed) bool { return x.Topic == topic })
+		waiting = slices.DeleteFunc(waiting, func(l *sweep.Group) bool {
+			return !slices.ContainsFunc(l.Commits, func(x sweep.Commit) bool { return x.Topic == topic })
 		})
 	}
 	if len(waiting) == 0 {
 		return out
 	}
-	dated := k.dateWaiting(ctx, c.topo, waiting, now)
+	dated := k.prober.DateWaiting(ctx, c.topo, waiting, now)
 	all := make([]unreadGroup, 0, len(waiting))
 	for _, g := range waiting {
 		u := unreadGroup{UnreadGroup: diagnose.UnreadGroup{
-			Group: g.id, Coordinator: g.coordinator, Waiting: g.lag.Total, Assigns: g.assigns(), Oldest: oldest(dated[g.id], now),
-		}, asked: g.id == c.q.Target.Group}
-		if w := c.r.cfg.Watcher; w != nil {
-			u.take(w.lastStay(g.id))
+			Group: g.ID, Coordinator: g.Coordinator, Waiting: g.Lag.Total, Assigns: g.Assigns(), Oldest: probe.FindOldest(dated[g.ID], now),
+		}, asked: g.ID == c.q.Target.Group}
+		if w := c.r.watcher; w != nil {
+			u.take(w.LastStay(g.ID))
 		}
 		all = append(all, u)
 	}
 	// A retired group must not hide a job that stopped today.
 	told := func(u unreadGroup) bool { return u.asked || !u.retired(now) }
-	slices.SortFunc(all, func(a, b unreadGroup) int { return cmp.Or(first(told(a), told(b)), compareUnread(a, b)) })
+	slices.SortFunc(all, func(a, b unreadGroup) int { return cmp.Or(source.TrueFirst(told(a), told(b)), compareUnread(a, b)) })
 	n := 0
 	for n < len(all) && told(all[n]) && (all[n].asked || n < maxUnread) {
 		n++
 	}
-	var open []*unread
-	var wg together
+	var open []*probe.WaitingRecord
+	var wg source.Group
 	for i := range all[:n] {
 		u := &all[i]
-		wg.Go(func() { u.take(c.history.findLastStay(ctx, u)) })
+		wg.Go(func() { u.take(c.history.FindLastStay(ctx, u.UnreadGroup, u.asked)) })
 		open = append(open, dated[u.Group]...)
 	}
-	wg.Go(func() { k.closeIn(ctx, c.topo, open, now) })
+	wg.Go(func() { k.prober.CloseIn(ctx, c.topo, open, now) })
 	wg.Wait()
 	for _, u := range all[:n] {
-		u.Oldest = oldest(dated[u.Group], now)
+		u.Oldest = probe.FindOldest(dated[u.Group], now)
 		if told(u) {
 			out.groups = append(out.groups, u.UnreadGroup)
 		}
@@ -111,64 +113,20 @@ func (u unreadGroup) stopped() time.Time {
 	return out
 }
 
-func (u unreadGroup) retired(now time.Time) bool { return now.Sub(u.stopped()) >= retiredAfter }
+func (u unreadGroup) retired(now time.Time) bool { return now.Sub(u.stopped()) >= probe.RetiredAfter }
 
 func compareUnread(a, b unreadGroup) int {
-	return cmp.Or(first(a.asked, b.asked), first(!a.Assigns, !b.Assigns), b.stopped().Compare(a.stopped()), cmp.Compare(a.Group, b.Group))
+	return cmp.Or(source.TrueFirst(a.asked, b.asked), source.TrueFirst(!a.Assigns, !b.Assigns), b.stopped().Compare(a.stopped()), cmp.Compare(a.Group, b.Group))
 }
 
 // take fills in what is known better now: the offsets topic dates to the
 // millisecond, the watcher to its interval.
-func (u *unreadGroup) take(s stay) {
-	if !s.left.IsZero() {
-		u.Joined, u.Left, u.LastClient, u.LastHost = s.joined, s.left, cmp.Or(s.client, u.LastClient), cmp.Or(s.host, u.LastHost)
-		u.EmptyBeforeSeconds = max(u.EmptyBeforeSeconds, int(s.emptyBefore.Seconds()))
+func (u *unreadGroup) take(s history.Stay) {
+	if !s.Left.IsZero() {
+		u.Joined, u.Left, u.LastClient, u.LastHost = s.Joined, s.Left, cmp.Or(s.Client, u.LastClient), cmp.Or(s.Host, u.LastHost)
+		u.EmptyBeforeSeconds = max(u.EmptyBeforeSeconds, int(s.EmptyBefore.Seconds()))
 	}
-	if !s.commit.IsZero() {
-		u.LastCommit = s.commit
+	if !s.Commit.IsZero() {
+		u.LastCommit = s.Commit
 	}
-}
-
-// findLastStay reads the group's log backwards until it shows when the last members came.
-func (r *historyReader) findLastStay(ctx context.Context, u *unreadGroup) (s stay) {
-	partition, _, found := offsetsPartition(r.topo, u.Group)
-	if !found {
-		return s
-	}
-	readWindow := windowFrom(r.sp.to)
-	if u.asked && r.recallSighting != nil { // its history reads the same tail
-		readWindow = func(ctx context.Context, c *cursor) error { return c.readWindowOf(ctx, []string{u.Group}) }
-	}
-	if !u.asked { // the server asks this every few minutes: catching up on a shared tail would evade its rate cap
-		r = &historyReader{k: r.k, topo: r.topo, tails: &tails{}, sp: r.sp, past: r.past, now: r.now,
-			commitsOf: []string{u.Group}, maxBytes: min(stayBytes, r.bytesLeft()), counter: r.counter}
-	}
-	needed := func(c *cursor) bool {
-		s := stayIn(c.d.History(u.Group, time.Time{}))
-		// The joins before an adopted record were compacted away.
-		return s.joined.IsZero() && !c.d.HasAdopted(u.Group) && (!u.Assigns || s.commit.IsZero())
-	}
-	// What came before an error counts; the rest stays unknown.
-	r.read(ctx, map[int32][]string{partition: {u.Group}}, readWindow, needed, func(c *cursor, _ error) {
-		s = stayIn(c.d.History(u.Group, time.Time{}))
-	})
-	return s
-}
-
-func stayIn(h diagnose.GroupHistory) stay {
-	var ps []presence
-	for _, r := range h.Records {
-		p := presence{at: r.At, first: r.Generation <= 1}
-		for _, m := range r.Members {
-			p.members = append(p.members, person{m.ID, m.ClientID, m.Host})
-		}
-		ps = append(ps, p)
-	}
-	s := lastStayOf(ps)
-	for _, c := range h.Commits {
-		if c.At.After(s.commit) {
-			s.commit = c.At
-		}
-	}
-	return s
 }

@@ -9,8 +9,13 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/connect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/loki"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // collection is one Collect under way: what each source brought.
@@ -19,7 +24,7 @@ type collection struct {
 	q   question
 	now func() time.Time
 
-	topo *topology
+	topo *cluster.Topology
 	// topoRead is how reading the topology went; topo may be an older one.
 	topoRead diagnose.Reading
 	// heard is the watcher's word that all brokers answer, and sample stands for asking each. Both are zero
@@ -29,7 +34,7 @@ type collection struct {
 	// silent are the brokers that aren't asked, with the failure of a new connection.
 	silent map[int32]diagnose.Reading
 
-	facts      clusterFacts
+	facts      probe.Facts
 	sweep      sweepResult
 	prom       PrometheusResult
 	alert      diagnose.Alert
@@ -39,15 +44,15 @@ type collection struct {
 	watcher    diagnose.Watcher
 	logs       loki.Result
 	connect    diagnose.Connect
-	scan       scanResult
+	scan       history.Scan
 	survey     diagnose.Survey
 	groups     []diagnose.Group
-	ends       *logEnds // nil = the groups' partitions were not read
+	ends       *probe.LogEnds // nil = the groups' partitions were not read
 	basics     basicsResult
 	activity   diagnose.Activity
 	unread     unreadResult
-	history    *historyReader
-	advances   advances
+	history    *history.Reader
+	advances   sweep.Advances
 	departures diagnose.Departures
 	// exists says whether what was asked about does.
 	exists diagnose.Reading
@@ -58,7 +63,7 @@ type collection struct {
 
 // sweepResult is a sweep, or why there is none.
 type sweepResult struct {
-	*sweep
+	*sweep.Sweep
 	failed diagnose.Reading
 }
 
@@ -82,7 +87,7 @@ func (c *collection) run(outer context.Context) {
 	if c.sweepOnSharedTopology(ctx); c.topo == nil {
 		c.readTopology(ctx)
 	}
-	if c.sweep.sweep == nil {
+	if c.sweep.Sweep == nil {
 		ctx = c.skipSilentBrokers(ctx)
 	}
 	c.history = c.newHistoryReader()
@@ -102,7 +107,7 @@ func (c *collection) run(outer context.Context) {
 	advances := c.beginAdvances(ctx)
 	flows := c.beginFlows(ctx)
 	var chosen choice
-	var ends section[*logEnds]
+	var ends section[*probe.LogEnds]
 	if c.surveys() {
 		all := c.listSurveyed()
 		c.ends = c.beginProgress(ctx, c.withOffsets(slices.Clone(all))).wait(outer)
@@ -117,7 +122,7 @@ func (c *collection) run(outer context.Context) {
 	histories := target.wait(outer)
 	maps.Copy(histories, more.wait(outer))
 	c.ends = ends.wait(outer)
-	noGroups := func(f failure) []diagnose.Group { return c.brokenGroups(chosen, f) }
+	noGroups := func(f outcome.Failure) []diagnose.Group { return c.brokenGroups(chosen, f) }
 	c.groups = begin(c.r, "chosen groups", noGroups, func() []diagnose.Group {
 		return c.addRelatedTopics(ctx, c.dateCommitGaps(ctx, c.addArrivals(ctx, c.markCaughtUp(ctx, c.buildGroups(ctx, chosen, histories)))))
 	}).wait(outer)
@@ -149,14 +154,14 @@ func (c *collection) run(outer context.Context) {
 }
 
 func (c *collection) memory() diagnose.Watcher {
-	if c.r.cfg.Watcher == nil {
-		return diagnose.Watcher{Reading: skipped("no watcher runs beside this command")}
+	if c.r.watcher == nil {
+		return diagnose.Watcher{Reading: outcome.Skipped("no watcher runs beside this command")}
 	}
-	if g := c.q.Target.Group; g != "" && c.r.cfg.Watcher.leftOut(g) {
+	if g := c.q.Target.Group; g != "" && c.r.watcher.IsLeftOut(g) {
 		// That it saw nobody leave would read as health.
-		return diagnose.Watcher{Reading: skipped(fmt.Sprintf("the cluster has more groups than the %d that the watcher keeps, and this one is not among them", c.r.cfg.Watcher.cfg.MaxGroups))}
+		return diagnose.Watcher{Reading: outcome.Skipped(fmt.Sprintf("the cluster has more groups than the %d that the watcher keeps, and this one is not among them", c.r.watcher.MaxGroups()))}
 	}
-	return c.r.cfg.Watcher.memory(c.q.Window, c.q.At)
+	return c.r.watcher.Memory(c.q.Window, c.q.At)
 }
 
 // readTopology may take a third of the budget. If Kafka does not answer, the
@@ -166,24 +171,24 @@ func (c *collection) readTopology(ctx context.Context) {
 	defer cancel()
 	start := c.now()
 	type result struct {
-		topo *topology
-		f    *failure
+		topo *cluster.Topology
+		f    *outcome.Failure
 	}
-	read := begin(c.r, "topology", func(f failure) result { return result{f: &f} }, func() result {
+	read := begin(c.r, "topology", func(f outcome.Failure) result { return result{f: &f} }, func() result {
 		topo, err := c.r.readTopologyOnce(ctx, start)
 		if err != nil {
 			c.r.log.Warn("topology was not read", "error", err)
-			f := kafkaFailure(err, "Describe on the Cluster")
+			f := outcome.KafkaFailure(err, "Describe on the Cluster")
 			return result{f: &f}
 		}
 		return result{topo: topo}
 	}).wait(ctx)
 	if read.f == nil {
-		c.topo, c.topoRead = read.topo, took(ok(srcMetadata, start), start, c.now())
+		c.topo, c.topoRead = read.topo, outcome.Took(outcome.OK(cluster.SrcMetadata, start), start, c.now())
 		c.r.remember(read.topo)
 		return
 	}
-	c.topoRead = took(read.f.reading(srcMetadata, start), start, c.now())
+	c.topoRead = outcome.Took(read.f.Reading(cluster.SrcMetadata, start), start, c.now())
 	c.topo = c.r.known()
 }
 
@@ -193,14 +198,16 @@ func (c *collection) kafkaDown() bool { return !c.topoRead.OK() }
 func (c *collection) beginPrometheus(ctx context.Context) section[PrometheusResult] {
 	p := c.r.metrics
 	if p == nil {
-		return never(PrometheusResult{Source: diagnose.MetricsSource{Reading: skipped("no Prometheus is configured")}})
+		return never(PrometheusResult{Source: diagnose.MetricsSource{Reading: outcome.Skipped("no Prometheus is configured")}})
 	}
 	var known []BrokerInfo
 	if c.topo != nil {
-		known = c.topo.brokers
+		for _, b := range c.topo.Brokers {
+			known = append(known, BrokerInfo(b))
+		}
 	}
-	fail := func(f failure) PrometheusResult {
-		return PrometheusResult{Source: diagnose.MetricsSource{Reading: f.reading("prometheus", c.now())}}
+	fail := func(f outcome.Failure) PrometheusResult {
+		return PrometheusResult{Source: diagnose.MetricsSource{Reading: f.Reading("prometheus", c.now())}}
 	}
 	return begin(c.r, "prometheus", fail, func() PrometheusResult {
 		return p.Brokers(ctx, c.q.At, c.q.metricsRange, known)
@@ -213,16 +220,16 @@ func (c *collection) beginAlert(ctx context.Context) section[diagnose.Alert] {
 	p, t := c.r.metrics, c.q.Trigger
 	switch {
 	case t == nil:
-		return never(diagnose.Alert{Reading: skipped("no alert asks")})
+		return never(diagnose.Alert{Reading: outcome.Skipped("no alert asks")})
 	case !t.EndsAt.IsZero():
-		return never(diagnose.Alert{Reading: skipped("the alert has ended")})
+		return never(diagnose.Alert{Reading: outcome.Skipped("the alert has ended")})
 	case p == nil:
-		return never(diagnose.Alert{Reading: skipped("no Prometheus is configured")})
+		return never(diagnose.Alert{Reading: outcome.Skipped("no Prometheus is configured")})
 	case c.q.past:
-		return never(diagnose.Alert{Reading: skipped("Prometheus' rules show the present, not the moment asked for")})
+		return never(diagnose.Alert{Reading: outcome.Skipped("Prometheus' rules show the present, not the moment asked for")})
 	}
-	fail := func(f failure) diagnose.Alert {
-		return diagnose.Alert{Reading: f.reading("prometheus: rules", c.now())}
+	fail := func(f outcome.Failure) diagnose.Alert {
+		return diagnose.Alert{Reading: f.Reading("prometheus: rules", c.now())}
 	}
 	return begin(c.r, "alert", fail, func() diagnose.Alert { return p.Alert(ctx, c.q.At, c.q.metricsRange, *t) })
 }
@@ -230,73 +237,77 @@ func (c *collection) beginAlert(ctx context.Context) section[diagnose.Alert] {
 func (c *collection) beginLogs(ctx context.Context) section[loki.Result] {
 	l := c.r.cfg.Loki
 	if l == nil {
-		return never(loki.Result{Reading: skipped("no log source is configured")})
+		return never(loki.Result{Reading: outcome.Skipped("no log source is configured")})
 	}
-	fail := func(f failure) loki.Result { return loki.Result{Reading: f.reading(loki.Source, c.now())} }
+	fail := func(f outcome.Failure) loki.Result { return loki.Result{Reading: f.Reading(loki.Source, c.now())} }
 	return begin(c.r, "logs", fail, func() loki.Result { return l.client.Read(ctx, c.q.Request, c.now) })
 }
 
 // beginConnect needs the groups, to tell whose they are. Connect knows only the present.
 func (c *collection) beginConnect(ctx context.Context) section[diagnose.Connect] {
 	if c.r.cfg.Connect == nil || c.q.past || !concernsConnect(c.q.Target, c.groups) {
-		return never(diagnose.Connect{Reading: skipped("connect.url is not set, or the question is not about Connect now")})
+		return never(diagnose.Connect{Reading: outcome.Skipped("connect.url is not set, or the question is not about Connect now")})
 	}
-	groups, swept, start := slices.Clone(c.groups), c.sweep.sweep, c.now()
+	groups, swept, start := slices.Clone(c.groups), c.sweep.Sweep, c.now()
 	listed := func(id string) (found bool) {
 		if swept != nil {
-			_, found = swept.groups[id]
+			_, found = swept.Groups[id]
 		}
 		return found
 	}
-	fail := func(f failure) diagnose.Connect { return diagnose.Connect{Reading: f.reading(connect.Source, start)} }
+	fail := func(f outcome.Failure) diagnose.Connect {
+		return diagnose.Connect{Reading: f.Reading(connect.Source, start)}
+	}
 	return begin(c.r, "connect", fail, func() diagnose.Connect {
 		ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/3)
 		defer cancel()
 		out := c.r.cfg.Connect.read(ctx, c.q.Target.Topic, groups, listed)
 		if asked := c.q.Connectors; asked != nil {
-			out.Outputs = c.r.cfg.Connect.listOutputs(ctx, out, asked.Names, c.r.cfg.Watcher.listReaders)
+			out.Outputs = c.r.cfg.Connect.listOutputs(ctx, out, asked.Names, c.r.watcher.ListReaders)
 		}
 		out.Source, out.AsOf = connect.Source, start
-		out.Reading = took(out.Reading, start, c.now())
+		out.Reading = outcome.Took(out.Reading, start, c.now())
 		return out
 	})
 }
 
-func (c *collection) beginFacts(ctx context.Context) section[clusterFacts] {
-	none := func(f failure) clusterFacts {
-		return clusterFacts{quorum: noQuorum(f.reading(srcQuorum, c.now()))}
+func (c *collection) beginFacts(ctx context.Context) section[probe.Facts] {
+	none := func(f outcome.Failure) probe.Facts {
+		return probe.Facts{Quorum: probe.NoQuorum(f.Reading(probe.SrcQuorum, c.now()))}
 	}
 	if c.kafkaDown() {
-		return never(clusterFacts{quorum: noQuorum(c.topoRead)})
+		return never(probe.Facts{Quorum: probe.NoQuorum(c.topoRead)})
 	}
 	if c.sample != nil {
 		return never(c.sample.facts)
 	}
-	return begin(c.r, "facts", none, func() clusterFacts { return c.r.cfg.Kafka.readFacts(ctx, c.topo, c.silent, c.now) })
+	return begin(c.r, "facts", none, func() probe.Facts { return c.r.cfg.Kafka.prober.ReadFacts(ctx, c.topo, c.silent, c.now) })
 }
 
 func (c *collection) beginSweep(ctx context.Context) section[sweepResult] {
 	if c.kafkaDown() {
 		return never(sweepResult{failed: c.topoRead})
 	}
-	if c.sweep.sweep != nil {
+	if c.sweep.Sweep != nil {
 		return never(c.sweep)
 	}
-	fail := func(f failure) sweepResult { return sweepResult{failed: f.reading("kafka: ListGroups", c.now())} }
-	return begin(c.r, "groups", fail, func() sweepResult { return sweepResult{sweep: c.sweepAsked(ctx)} })
+	fail := func(f outcome.Failure) sweepResult {
+		return sweepResult{failed: f.Reading("kafka: ListGroups", c.now())}
+	}
+	return begin(c.r, "groups", fail, func() sweepResult { return sweepResult{Sweep: c.sweepAsked(ctx)} })
 }
 
-func (c *collection) sweepAsked(ctx context.Context) *sweep {
+func (c *collection) sweepAsked(ctx context.Context) *sweep.Sweep {
 	if s := c.sweepTarget(ctx); s != nil {
 		return s
 	}
-	want := everything()
+	want := sweep.Everything()
 	if id := c.q.Target.Group; id != "" { // nobody asks how late the others are
-		want.offsets = func(g listedGroup) bool { return g.id == id }
-		want.subject = id
-		want.expected = []listedGroup{c.r.cfg.Watcher.recallListing(id)}
+		want.Offsets = func(g sweep.Listing) bool { return g.ID == id }
+		want.Subject = id
+		want.Expected = []sweep.Listing{c.r.watcher.RecallListing(id)}
 	}
-	return c.r.cfg.Kafka.sweepGroups(ctx, c.topo, want, c.now)
+	return c.r.cfg.Kafka.sweeper.SweepGroups(ctx, c.topo, want, c.now)
 }
 
 func targetGroup(q question) []string {
@@ -307,63 +318,63 @@ func targetGroup(q question) []string {
 }
 
 // beginHistories reads the logs of groups.
-func (c *collection) beginHistories(ctx context.Context, ids []string) section[map[string]groupLog] {
+func (c *collection) beginHistories(ctx context.Context, ids []string) section[map[string]history.Log] {
 	if len(ids) == 0 || c.kafkaDown() {
-		return never(map[string]groupLog{})
+		return never(map[string]history.Log{})
 	}
-	fail := func(f failure) map[string]groupLog {
-		out := map[string]groupLog{}
+	fail := func(f outcome.Failure) map[string]history.Log {
+		out := map[string]history.Log{}
 		for _, id := range ids {
-			out[id] = groupLog{GroupHistory: diagnose.GroupHistory{Reading: f.reading(srcOffsets, c.now()), OffsetsPartition: -1}}
+			out[id] = history.Log{GroupHistory: diagnose.GroupHistory{Reading: f.Reading(history.SrcOffsets, c.now()), OffsetsPartition: -1}}
 		}
 		return out
 	}
-	return begin(c.r, "offsets topic", fail, func() map[string]groupLog {
-		return c.history.readHistories(ctx, ids)
+	return begin(c.r, "offsets topic", fail, func() map[string]history.Log {
+		return c.history.ReadGroups(ctx, ids)
 	})
 }
 
 // beginScan looks for the groups that lost members: in the watcher's memory,
 // and in the offsets topic where the memory does not cover the window.
-func (c *collection) beginScan(ctx context.Context) section[scanResult] {
+func (c *collection) beginScan(ctx context.Context) section[history.Scan] {
 	if !c.q.Scan {
-		return never(scanResult{reading: skipped("not asked for")})
+		return never(history.Scan{Reading: outcome.Skipped("not asked for")})
 	}
-	var seen []suspect
+	var seen []history.Suspect
 	covered := false
-	if w := c.r.cfg.Watcher; w != nil {
-		seen, covered = w.suspects(c.q.Target.Broker, c.q.sp)
+	if w := c.r.watcher; w != nil {
+		seen, covered = w.RankByLosses(c.q.Target.Broker, c.q.sp)
 	}
 	if covered || len(seen) >= maxScanGroups && c.q.Trigger != nil || c.kafkaDown() {
-		return never(scanResult{reading: c.watcher.Reading, suspects: seen})
+		return never(history.Scan{Reading: c.watcher.Reading, Suspects: seen})
 	}
-	fail := func(f failure) scanResult {
-		return scanResult{reading: f.reading(srcOffsets, c.now()), suspects: seen}
+	fail := func(f outcome.Failure) history.Scan {
+		return history.Scan{Reading: f.Reading(history.SrcOffsets, c.now()), Suspects: seen}
 	}
 	var brokers []int32
 	if b := c.q.Target.Broker; b != nil {
 		brokers = append(brokers, *b)
 	}
-	return begin(c.r, "scan", fail, func() scanResult {
-		out := c.history.scanOffsets(ctx, c.q.sp.from, brokers...)
-		out.suspects = mergeSuspects(seen, out.suspects)
+	return begin(c.r, "scan", fail, func() history.Scan {
+		out := c.history.Scan(ctx, c.q.sp.From, brokers...)
+		out.Suspects = mergeSuspects(seen, out.Suspects)
 		return out
 	})
 }
 
 // mergeSuspects joins two lists; a group in both keeps the larger count.
-func mergeSuspects(a, b []suspect) []suspect {
-	by := map[string]suspect{}
+func mergeSuspects(a, b []history.Suspect) []history.Suspect {
+	by := map[string]history.Suspect{}
 	for _, s := range slices.Concat(a, b) {
-		if was, ok := by[s.group]; !ok || s.lost > was.lost {
-			by[s.group] = s
+		if was, ok := by[s.Group]; !ok || s.Lost > was.Lost {
+			by[s.Group] = s
 		}
 	}
-	out := make([]suspect, 0, len(by))
+	out := make([]history.Suspect, 0, len(by))
 	for _, s := range by {
 		out = append(out, s)
 	}
-	rank(out)
+	history.Rank(out)
 	return out
 }
 
@@ -376,7 +387,7 @@ func (c *collection) beginExported(ctx context.Context) section[diagnose.Exporte
 		ids = append(ids, g.ID)
 	}
 	none := func(why string) section[diagnose.ExportedGroups] {
-		return never(diagnose.ExportedGroups{Reading: skipped(why)})
+		return never(diagnose.ExportedGroups{Reading: outcome.Skipped(why)})
 	}
 	switch {
 	case p == nil:
@@ -384,8 +395,8 @@ func (c *collection) beginExported(ctx context.Context) section[diagnose.Exporte
 	case len(ids) == 0 || c.q.Target.Group == "" && !c.q.Scan && c.q.Target.Topic == "":
 		return none("only read for a question about groups")
 	}
-	fail := func(f failure) diagnose.ExportedGroups {
-		return diagnose.ExportedGroups{Reading: f.reading("prometheus", c.now())}
+	fail := func(f outcome.Failure) diagnose.ExportedGroups {
+		return diagnose.ExportedGroups{Reading: f.Reading("prometheus", c.now())}
 	}
 	return begin(c.r, "group exporters", fail, func() diagnose.ExportedGroups {
 		return p.Groups(ctx, c.q.At, c.q.metricsRange, ids)
@@ -394,7 +405,7 @@ func (c *collection) beginExported(ctx context.Context) section[diagnose.Exporte
 
 // shareGroup is the group that was asked about, if it is a share group; else nil.
 func (c *collection) shareGroup() *diagnose.Group {
-	i := slices.IndexFunc(c.groups, func(g diagnose.Group) bool { return g.ID == c.q.Target.Group && g.Protocol == protocolShare })
+	i := slices.IndexFunc(c.groups, func(g diagnose.Group) bool { return g.ID == c.q.Target.Group && g.Protocol == sweep.ProtocolShare })
 	if i < 0 {
 		return nil
 	}
@@ -407,10 +418,10 @@ func (c *collection) beginLocks(ctx context.Context) section[diagnose.ShareLocks
 	case g == nil:
 		return never(diagnose.ShareLocks{})
 	case p == nil:
-		return never(diagnose.ShareLocks{Reading: skipped("no Prometheus is configured")})
+		return never(diagnose.ShareLocks{Reading: outcome.Skipped("no Prometheus is configured")})
 	}
-	fail := func(f failure) diagnose.ShareLocks {
-		return diagnose.ShareLocks{Reading: f.reading("prometheus", c.now())}
+	fail := func(f outcome.Failure) diagnose.ShareLocks {
+		return diagnose.ShareLocks{Reading: f.Reading("prometheus", c.now())}
 	}
 	return begin(c.r, "share groups' locks", fail, func() diagnose.ShareLocks {
 		return p.ShareLocks(ctx, c.q.At, c.q.metricsRange, g.ID)
@@ -431,14 +442,14 @@ func (c *collection) beginClients(ctx context.Context) section[clientsResult] {
 	ids := c.clientIDs()
 	switch {
 	case p == nil:
-		return never(clientsResult{reading: skipped("no Prometheus is configured")})
+		return never(clientsResult{reading: outcome.Skipped("no Prometheus is configured")})
 	case len(c.groups) == 0 || c.q.Target.Group == "" && !c.q.Scan:
-		return never(clientsResult{reading: skipped("only read for a question about groups")})
+		return never(clientsResult{reading: outcome.Skipped("only read for a question about groups")})
 	case len(ids) == 0:
 		return never(clientsResult{reading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.now(), Source: "prometheus",
 			Error: "no member of the group is known, so there is no client id to look for"}})
 	}
-	fail := func(f failure) clientsResult { return clientsResult{reading: f.reading("prometheus", c.now())} }
+	fail := func(f outcome.Failure) clientsResult { return clientsResult{reading: f.Reading("prometheus", c.now())} }
 	return begin(c.r, "client metrics", fail, func() clientsResult {
 		r, clients := p.Clients(ctx, c.q.At, c.q.metricsRange, ids)
 		return clientsResult{r, clients}
@@ -452,14 +463,14 @@ func (c *collection) beginPods(ctx context.Context) section[podsResult] {
 	names := diagnose.PodNames(append(c.ofMembers(func(m aMember) string { return m.instance }), c.clientIDs()...)...)
 	switch {
 	case p == nil:
-		return never(podsResult{reading: skipped("no Prometheus is configured")})
+		return never(podsResult{reading: outcome.Skipped("no Prometheus is configured")})
 	case len(c.groups) == 0 || c.q.Target.Group == "" && !c.q.Scan:
-		return never(podsResult{reading: skipped("only read for a question about groups")})
+		return never(podsResult{reading: outcome.Skipped("only read for a question about groups")})
 	case len(hosts) == 0:
 		return never(podsResult{reading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.now(), Source: "prometheus",
 			Error: "no member of the group is known, so there is no address to look for"}})
 	}
-	fail := func(f failure) podsResult { return podsResult{reading: f.reading("prometheus", c.now())} }
+	fail := func(f outcome.Failure) podsResult { return podsResult{reading: f.Reading("prometheus", c.now())} }
 	return begin(c.r, "pods", fail, func() podsResult {
 		r, pods := p.Pods(ctx, c.q.At, c.q.metricsRange, hosts, names)
 		return podsResult{r, pods}

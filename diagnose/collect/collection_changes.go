@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 )
 
@@ -19,27 +21,27 @@ const (
 )
 
 // openJournal is nil without a server, and on a replica that stands by.
-func (c *collection) openJournal() *journalReader {
-	if w := c.r.cfg.Watcher; w != nil && w.journal.j.IsOpen() {
-		return w.journal
+func (c *collection) openJournal() *watch.JournalReader {
+	if w := c.r.watcher; w != nil && w.Journal().IsOpen() {
+		return w.JournalReader()
 	}
 	return nil
 }
 
 // beginRereading brings the journal up to date on the target. The background may be minutes behind.
 func (c *collection) beginRereading(ctx context.Context) section[struct{}] {
-	r, s := c.openJournal(), c.sweep.sweep
+	r, s := c.openJournal(), c.sweep.Sweep
 	if r == nil || s == nil || c.q.past {
 		return never(struct{}{})
 	}
-	r.noteSweep(s, false) // here, as the collection goes on to change the sweep
-	if r.topo.Load() == nil {
+	r.NoteSweep(s, false) // here, as the collection goes on to change the sweep
+	if !r.HasTopology() {
 		return never(struct{}{})
 	}
 	subject := journal.SubjectOf(c.q.Target)
 	settings := map[diagnose.Aspect][]diagnose.Entity{}
 	add := func(a diagnose.Aspect, of diagnose.Entity) {
-		if len(settings[a]) < configsChunk && r.j.IsDue(a, of, c.now(), rereadPause) {
+		if len(settings[a]) < watch.ConfigsChunk && r.Journal.IsDue(a, of, c.now(), rereadPause) {
 			settings[a] = append(settings[a], of)
 		}
 	}
@@ -50,38 +52,32 @@ func (c *collection) beginRereading(ctx context.Context) section[struct{}] {
 		add(diagnose.AspectBrokerSettings, subject)
 	case diagnose.EntityGroup:
 		add(diagnose.AspectGroupSettings, subject)
-		if g := s.groups[subject.Name]; g != nil {
-			for _, topic := range g.listNeededTopics() {
+		if g := s.Groups[subject.Name]; g != nil {
+			for _, topic := range g.ListNeededTopics() {
 				add(diagnose.AspectTopicSettings, journal.Topic(topic))
 			}
 		}
 	default:
 	}
-	return begin(c.r, "journal", func(failure) struct{} { return struct{}{} }, func() struct{} {
+	return begin(c.r, "journal", func(outcome.Failure) struct{} { return struct{}{} }, func() struct{} {
 		ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/5)
 		defer cancel()
-		var wg together
-		for a, of := range settings {
-			wg.Go(func() { r.readSettings(ctx, a, of) })
-		}
-		r.confirmDeletions(ctx)
-		r.readAccess(ctx, rereadPause)
-		wg.Wait()
+		r.Reread(ctx, settings, rereadPause)
 		return struct{}{}
 	})
 }
 
 // addChanges puts into the evidence what the journal has on the target, and into the journal what only the evidence shows.
 func (c *collection) addChanges(e *diagnose.Evidence) {
-	subject, from := journal.SubjectOf(e.Target), c.q.sp.from.Add(-changesMargin)
+	subject, from := journal.SubjectOf(e.Target), c.q.sp.From.Add(-changesMargin)
 	around := journal.Surround(e, subject)
 	dated, compared := journal.FindDated(e, subject, from)
 	j := journal.New()
 	if r := c.openJournal(); r != nil {
-		j, compared = r.j, append(compared, r.j.Coverage(around, c.now())...)
+		j, compared = r.Journal, append(compared, r.Journal.Coverage(around, c.now())...)
 	} else {
 		members, history := journal.FindMembers(e, subject)
-		uncompared := slices.DeleteFunc(journal.Uncompared(around, skipped("only a working server keeps earlier readings")), func(x diagnose.Comparison) bool {
+		uncompared := slices.DeleteFunc(journal.Uncompared(around, outcome.Skipped("only a working server keeps earlier readings")), func(x diagnose.Comparison) bool {
 			return len(history) > 0 && x.Aspect == diagnose.AspectGroups
 		})
 		dated, compared = append(dated, members...), slices.Concat(compared, history, uncompared)

@@ -4,6 +4,9 @@ import (
 	"sort"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -33,7 +36,7 @@ func (c *collection) evidence() diagnose.Evidence {
 		LogText:        c.logs.Text,
 		Connect:        c.connect,
 	}
-	kafka := c.r.cfg.Kafka.cfg
+	kafka := c.r.cfg.Kafka.client.Config
 	e.Cluster.Secured = kafka.TLS.Enabled || kafka.SASL.Mechanism != ""
 	e.Cluster.CommandConfig = readkafka.FindToolConfig(kafka)
 	if !c.q.past {
@@ -45,14 +48,13 @@ func (c *collection) evidence() diagnose.Evidence {
 
 func (c *collection) clusterSection() diagnose.Cluster {
 	if c.topo == nil || c.kafkaDown() {
-		k := c.r.cfg.Kafka
-		out := diagnose.Cluster{Reading: c.topoRead, ControllerID: -1, Version: k.version, Flavour: k.flavour}
+		out := c.r.cfg.Kafka.prober.StatedCluster(c.topoRead)
 		if c.topo != nil {
-			out.ID = c.topo.clusterID
+			out.ID = c.topo.ClusterID
 		}
 		return out
 	}
-	out := c.r.cfg.Kafka.fillCluster(c.topo, c.facts, c.topoRead)
+	out := c.r.cfg.Kafka.prober.FillCluster(c.topo, c.facts, c.topoRead)
 	if c.q.past {
 		out.Hint = presentOnly
 	}
@@ -69,7 +71,7 @@ func (c *collection) brokers() []diagnose.Broker {
 		by[b.ID] = &b
 	}
 	if c.topo != nil {
-		for _, info := range c.topo.brokers {
+		for _, info := range c.topo.Brokers {
 			b := by[info.ID]
 			if b == nil {
 				r := c.prom.Source.Reading
@@ -107,24 +109,24 @@ func (c *collection) coordinatorOnly() *int32 {
 		return nil
 	}
 	id := c.groups[0].Coordinator
-	if c.topo == nil || !c.topo.has(id) {
+	if c.topo == nil || !c.topo.HasBroker(id) {
 		return nil
 	}
 	return &id
 }
 
 func (c *collection) settings(id int32) (diagnose.Setting, map[string]diagnose.Setting) {
-	if s, read := c.facts.settings[id]; read {
+	if s, read := c.facts.Settings[id]; read {
 		if c.q.past {
-			s.slots.Hint = presentOnly
+			s.Slots.Hint = presentOnly
 		}
-		return s.slots, s.others
+		return s.Slots, s.Others
 	}
 	r := c.topoRead
 	if r.OK() {
 		r = diagnose.Reading{Status: diagnose.StatusTimeout, AsOf: c.ended, Source: "kafka: DescribeConfigs", Error: errOverBudget.Error()}
 	}
-	return diagnose.Setting{Reading: r}, sameForAll(r)
+	return diagnose.Setting{Reading: r}, probe.UnreadSettings(r)
 }
 
 // demand returns the demand of a broker, or why it is not known.
@@ -138,22 +140,22 @@ func (c *collection) demand() func(int32) diagnose.Demand {
 			return d
 		}
 	}
-	if c.sweep.sweep == nil {
+	if c.sweep.Sweep == nil {
 		return unknown(c.sweep.failed)
 	}
 	if c.asksOneGroup() {
-		return unknown(skipped("not read for a question about a group"))
+		return unknown(outcome.Skipped("not read for a question about a group"))
 	}
-	in := demandInput{
-		topo: c.topo, groups: c.sweep.groups, fetchers: fetcherCounts(c.facts.settings),
-		software: map[int32][]diagnose.Software{}, connections: c.prom.Connections,
+	in := probe.DemandInput{
+		Topology: c.topo, Groups: c.sweep.Groups, Fetchers: probe.FetcherCounts(c.facts.Settings),
+		Software: map[int32][]diagnose.Software{}, Connections: c.prom.Connections,
 	}
 	for _, b := range c.prom.Brokers {
 		if b.SoftwareReading.Usable() {
-			in.software[b.ID] = b.Software
+			in.Software[b.ID] = b.Software
 		}
 	}
-	all := demand(in)
+	all := probe.CountDemand(in)
 	lists := c.listsReading()
 	for id, d := range all {
 		if !lists.OK() {
@@ -167,32 +169,32 @@ func (c *collection) demand() func(int32) diagnose.Demand {
 		if d, ok := all[id]; ok {
 			return d
 		}
-		return unknown(diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.ended, Source: srcMetadata, Error: "the broker is not in the cluster's metadata"})(id)
+		return unknown(diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.ended, Source: cluster.SrcMetadata, Error: "the broker is not in the cluster's metadata"})(id)
 	}
 }
 
 // listsReading says whether every broker listed its groups.
 func (c *collection) listsReading() diagnose.Reading {
-	if c.sweep.sweep == nil {
+	if c.sweep.Sweep == nil {
 		return c.sweep.failed
 	}
-	r := ok("kafka: ListGroups, DescribeGroups, ConsumerGroupDescribe, OffsetFetch", c.sweep.at)
-	failed := map[int32]failure{}
+	r := outcome.OK("kafka: ListGroups, DescribeGroups, ConsumerGroupDescribe, OffsetFetch", c.sweep.At)
+	failed := map[int32]outcome.Failure{}
 	hint := ""
-	for _, b := range c.sweep.brokers {
-		r.DurationMS = max(r.DurationMS, b.list.DurationMS)
-		if !b.list.OK() {
-			failed[b.id] = failure{status: b.list.Status, text: b.list.Error}
-			hint = b.list.Hint
+	for _, b := range c.sweep.Brokers {
+		r.DurationMS = max(r.DurationMS, b.List.DurationMS)
+		if !b.List.OK() {
+			failed[b.ID] = outcome.Failure{Status: b.List.Status, Text: b.List.Error}
+			hint = b.List.Hint
 		}
 	}
 	if len(failed) == 0 {
 		return r
 	}
-	r.Status, r.Error, r.Hint = diagnose.StatusPartial, "groups of some brokers are not known: "+describeFailures(failed), hint
-	if len(failed) == len(c.sweep.brokers) {
-		for _, b := range c.sweep.brokers {
-			r.Status = b.list.Status
+	r.Status, r.Error, r.Hint = diagnose.StatusPartial, "groups of some brokers are not known: "+outcome.DescribeFailures(failed), hint
+	if len(failed) == len(c.sweep.Brokers) {
+		for _, b := range c.sweep.Brokers {
+			r.Status = b.List.Status
 			break
 		}
 	}
@@ -203,19 +205,19 @@ func (c *collection) listsReading() diagnose.Reading {
 // described, and a scan that could not look.
 func (c *collection) groupsReading() diagnose.Reading {
 	r := c.listsReading()
-	if c.sweep.sweep == nil {
+	if c.sweep.Sweep == nil {
 		return r
 	}
 	if n, hint := c.undescribed(); n > 0 && r.OK() {
 		r.Status, r.Error, r.Hint = diagnose.StatusPartial, say.Plural(n, "group", "groups")+" could not be described", hint
 	}
-	if c.q.Scan && !c.scan.reading.OK() && len(c.sweep.groups) > 0 {
+	if c.q.Scan && !c.scan.Reading.OK() && len(c.sweep.Groups) > 0 {
 		r.Status = diagnose.StatusPartial
-		r.Error, r.Hint = "the scan for groups that lost members did not see all: "+c.scan.reading.Error, c.scan.reading.Hint
+		r.Error, r.Hint = "the scan for groups that lost members did not see all: "+c.scan.Reading.Error, c.scan.Reading.Hint
 	}
-	if len(c.sweep.groups) == 0 && r.OK() {
+	if len(c.sweep.Groups) == 0 && r.OK() {
 		r.Status, r.Error = diagnose.StatusEmpty, "the brokers list no group"
-		r.Hint = "if there should be some: the bot " + adviseACL("Describe on the groups")
+		r.Hint = "if there should be some: the bot " + outcome.AdviseACL("Describe on the groups")
 	}
 	if c.q.past && r.Usable() {
 		r.Status, r.Error = diagnose.StatusPartial, presentOnly
@@ -227,8 +229,8 @@ func (c *collection) groupsReading() diagnose.Reading {
 // missing for the first of them.
 func (c *collection) undescribed() (int, string) {
 	var ids []string
-	for id, g := range c.sweep.groups {
-		if g.reading.Usable() || g.reading.Status == diagnose.StatusUnsupported {
+	for id, g := range c.sweep.Groups {
+		if g.Reading.Usable() || g.Reading.Status == diagnose.StatusUnsupported {
 			continue
 		}
 		ids = append(ids, id)
@@ -237,5 +239,5 @@ func (c *collection) undescribed() (int, string) {
 		return 0, ""
 	}
 	sort.Strings(ids)
-	return len(ids), c.sweep.groups[ids[0]].reading.Hint
+	return len(ids), c.sweep.Groups[ids[0]].Reading.Hint
 }

@@ -12,6 +12,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 )
 
 // choice is which groups go into the evidence.
@@ -31,23 +37,22 @@ func (c *collection) choose() choice {
 		return choice{ids: []string{t.Group}}
 	case c.q.Scan:
 		var ids []string
-		for _, s := range c.scan.suspects[:min(maxScanGroups, len(c.scan.suspects))] {
-			ids = append(ids, s.group)
+		for _, s := range c.scan.Suspects[:min(maxScanGroups, len(c.scan.Suspects))] {
+			ids = append(ids, s.Group)
 		}
 		return choice{ids: ids, withHistory: ids}
-	case c.sweep.sweep == nil:
+	case c.sweep.Sweep == nil:
 		return choice{}
 	case t.Topic != "":
-		ids, most := consumersOf(c.sweep.groups, t.Topic), maxByGroup
+		ids, most := consumersOf(c.sweep.Groups, t.Topic), probe.MaxByGroup
 		if c.q.Trigger == nil && !c.q.past { // a person asks about all of them
 			most, c.survey = maxReported, diagnose.Survey{Groups: len(ids), Unjudged: max(0, len(ids)-maxReported)}
 		}
 		ids = ids[:min(most, len(ids))]
 		return choice{ids: ids, withHistory: ids}
 	case t.Broker != nil:
-		members := membersByBroker(demandInput{topo: c.topo, groups: c.sweep.groups})
 		var ids []string
-		for _, g := range topGroups(members[*t.Broker]) {
+		for _, g := range probe.ListTopGroups(c.topo, c.sweep.Groups, *t.Broker) {
 			ids = append(ids, g.Group)
 		}
 		return choice{ids: ids, why: "not read for a question about a broker"}
@@ -57,12 +62,12 @@ func (c *collection) choose() choice {
 
 // consumersOf lists the groups that consume a topic, most members first, then
 // by lag.
-func consumersOf(groups map[string]*sweptGroup, topic string) []string {
+func consumersOf(groups map[string]*sweep.Group, topic string) []string {
 	var ids []string
 	members := map[string]int{}
 	for id, g := range groups {
 		uses := false
-		for _, m := range g.snapshot.Members {
+		for _, m := range g.Snapshot.Members {
 			for _, tp := range m.Partitions {
 				if tp.Topic == topic {
 					members[id]++
@@ -71,7 +76,7 @@ func consumersOf(groups map[string]*sweptGroup, topic string) []string {
 				}
 			}
 		}
-		for _, cm := range g.commits {
+		for _, cm := range g.Commits {
 			uses = uses || cm.Topic == topic
 		}
 		if uses {
@@ -83,27 +88,27 @@ func consumersOf(groups map[string]*sweptGroup, topic string) []string {
 		if members[a] != members[b] {
 			return members[a] > members[b]
 		}
-		if groups[a].lag.Total != groups[b].lag.Total {
-			return groups[a].lag.Total > groups[b].lag.Total
+		if groups[a].Lag.Total != groups[b].Lag.Total {
+			return groups[a].Lag.Total > groups[b].Lag.Total
 		}
 		return a < b
 	})
 	return ids
 }
 
-func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[string]groupLog) []diagnose.Group {
+func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[string]history.Log) []diagnose.Group {
 	out := make([]diagnose.Group, 0, len(ch.ids))
 	for _, id := range ch.ids {
 		g := c.buildGroup(ctx, id)
-		policy := c.r.getPolicies().match(id)
+		policy := c.r.getPolicies().Find(id)
 		g.MaxLagSeconds, g.Kind = int(policy.MaxLag.Seconds()), policy.Kind
-		why := skipped("the group's partitions were not asked about")
+		why := outcome.Skipped("the group's partitions were not asked about")
 		g.Progress = diagnose.Progress{Reading: why, TransactionsReading: why, QuotasReading: why}
 		h, read := histories[id]
 		switch {
 		case read:
-			if h.unproven && c.hasOffsets(id) {
-				h = h.withoutProof()
+			if h.Unproven && c.hasOffsets(id) {
+				h = h.WithoutProof()
 			}
 			g.History = h.GroupHistory
 			g.History.Reading = newerHistory(g.Protocol, h.Reading)
@@ -111,7 +116,7 @@ func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[s
 		case c.kafkaDown():
 			g.History = diagnose.GroupHistory{Reading: c.topoRead, OffsetsPartition: -1}
 		default:
-			g.History = diagnose.GroupHistory{Reading: skipped(ch.why), OffsetsPartition: -1}
+			g.History = diagnose.GroupHistory{Reading: outcome.Skipped(ch.why), OffsetsPartition: -1}
 		}
 		out = append(out, g)
 	}
@@ -120,14 +125,14 @@ func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[s
 }
 
 func (c *collection) hasOffsets(id string) bool {
-	return c.sweep.sweep != nil && c.sweep.groups[id] != nil && len(c.sweep.groups[id].commits) > 0
+	return c.sweep.Sweep != nil && c.sweep.Groups[id] != nil && len(c.sweep.Groups[id].Commits) > 0
 }
 
 // brokenGroups stands in when the groups could not be put together.
-func (c *collection) brokenGroups(ch choice, f failure) []diagnose.Group {
+func (c *collection) brokenGroups(ch choice, f outcome.Failure) []diagnose.Group {
 	var out []diagnose.Group
 	for _, id := range ch.ids {
-		r := f.reading("kafka: ListGroups", c.now())
+		r := f.Reading("kafka: ListGroups", c.now())
 		out = append(out, diagnose.Group{
 			ID: id, Reading: r, Coordinator: -1, LagReading: r, History: diagnose.GroupHistory{Reading: r, OffsetsPartition: -1},
 			Progress: diagnose.Progress{Reading: r, TransactionsReading: r, QuotasReading: r},
@@ -138,68 +143,68 @@ func (c *collection) brokenGroups(ch choice, f failure) []diagnose.Group {
 
 // buildGroup joins what the watcher remembers with the present sweep.
 func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
-	g := diagnose.Group{ID: id, Coordinator: -1, LagReading: skipped("the group was not read")}
+	g := diagnose.Group{ID: id, Coordinator: -1, LagReading: outcome.Skipped("the group was not read")}
 	committed := 0
-	if w := c.r.cfg.Watcher; w != nil {
+	if w := c.r.watcher; w != nil {
 		// The whole memory: changes only, and what came before the window is
 		// the baseline.
-		if mem, known := w.group(id, time.Time{}, c.q.At); known {
-			g.Coordinator, g.Protocol, g.ProtocolType = mem.coordinator, mem.protocol, mem.protocolType
-			g.Snapshots, g.Lag, g.Habit, committed = mem.snapshots, mem.lag, mem.habit, mem.committed
-			g.Outages = mem.outages
+		if mem, known := w.RecallGroup(id, time.Time{}, c.q.At); known {
+			g.Coordinator, g.Protocol, g.ProtocolType = mem.Coordinator, mem.Protocol, mem.ProtocolType
+			g.Snapshots, g.Lag, g.Habit, committed = mem.Snapshots, mem.Lag, mem.Habit, mem.Committed
+			g.Outages = mem.Outages
 		}
 	}
-	if c.sweep.sweep == nil {
+	if c.sweep.Sweep == nil {
 		g.Reading, g.LagReading = c.sweep.failed, c.sweep.failed
 		return g
 	}
-	swept := c.sweep.groups[id]
+	swept := c.sweep.Groups[id]
 	if swept == nil {
-		if _, leader, ok := offsetsPartition(c.topo, id); ok && g.Coordinator < 0 {
+		if _, leader, ok := cluster.FindOffsetsPartition(c.topo, id); ok && g.Coordinator < 0 {
 			g.Coordinator = leader
 		}
 		g.Reading = c.notListed(ctx, id)
 		g.LagReading = g.Reading
 		return g
 	}
-	if n := len(g.Lag); n > 0 && !c.q.past && len(swept.commits) > committed && swept.lag.Total > g.Lag[n-1].Total {
-		g.Lag = nil // sums of fewer partitions, as in groupRing.addLag
+	if n := len(g.Lag); n > 0 && !c.q.past && len(swept.Commits) > committed && swept.Lag.Total > g.Lag[n-1].Total {
+		g.Lag = nil // sums of fewer partitions, which the watcher drops too
 	}
 	c.addSwept(&g, swept)
-	if (g.Protocol == "consumer" || g.Protocol == protocolShare) && g.Coordinator >= 0 && !c.q.past && c.q.Target.Group == id {
-		g.Settings = c.r.cfg.Kafka.readGroupSettings(ctx, g.Coordinator, id, g.Protocol, c.now)
+	if (g.Protocol == sweep.ProtocolConsumer || g.Protocol == sweep.ProtocolShare) && g.Coordinator >= 0 && !c.q.past && c.q.Target.Group == id {
+		g.Settings = c.r.cfg.Kafka.prober.ReadGroupSettings(ctx, g.Coordinator, id, g.Protocol, c.now)
 	}
 	return g
 }
 
 // addSwept adds the present to a group, or only says so when the past was asked
 // for.
-func (c *collection) addSwept(g *diagnose.Group, swept *sweptGroup) {
-	g.Reading, g.LagReading, g.Streams = swept.reading, swept.lagReading, swept.streams
-	if swept.protocol == "classic" && !c.q.past {
+func (c *collection) addSwept(g *diagnose.Group, swept *sweep.Group) {
+	g.Reading, g.LagReading, g.Streams = swept.Reading, swept.LagReading, swept.Streams
+	if swept.Protocol == sweep.ProtocolClassic && !c.q.past {
 		g.Streams = c.findOutgrownTopics(swept)
 	}
-	g.Coordinator = swept.coordinator
-	if swept.protocol != "" {
-		g.Protocol = swept.protocol
+	g.Coordinator = swept.Coordinator
+	if swept.Protocol != "" {
+		g.Protocol = swept.Protocol
 	}
-	if swept.protocolType != "" {
-		g.ProtocolType = swept.protocolType
+	if swept.ProtocolType != "" {
+		g.ProtocolType = swept.ProtocolType
 	}
-	if len(swept.hidden) > 0 && g.Reading.OK() {
+	if len(swept.HiddenTopics) > 0 && g.Reading.OK() {
 		g.Reading.Status = diagnose.StatusPartial
-		g.Reading.Error = "assigned topics are not visible: " + nameList(swept.hidden)
-		g.Reading.Hint = adviseACL("Describe on Topic " + nameList(swept.hidden))
+		g.Reading.Error = "assigned topics are not visible: " + outcome.ListNames(swept.HiddenTopics)
+		g.Reading.Hint = outcome.AdviseACL("Describe on Topic " + outcome.ListNames(swept.HiddenTopics))
 	}
 	if c.q.past {
 		c.onlyPast(g, swept)
 		return
 	}
-	if swept.reading.Usable() && !swept.snapshot.At.IsZero() {
-		g.Snapshots = appendSnapshot(g.Snapshots, swept.snapshot)
+	if swept.Reading.Usable() && !swept.Snapshot.At.IsZero() {
+		g.Snapshots = appendSnapshot(g.Snapshots, swept.Snapshot)
 	}
-	if swept.lagReading.Usable() && !swept.lag.At.IsZero() {
-		g.Lag = append(g.Lag, swept.lag)
+	if swept.LagReading.Usable() && !swept.Lag.At.IsZero() {
+		g.Lag = append(g.Lag, swept.Lag)
 	}
 }
 
@@ -209,19 +214,19 @@ const presentOnly = "the admin API shows the present, not the moment asked for"
 
 // onlyPast keeps the watcher's memory of that moment. Without it the present
 // state is better than none, and marked.
-func (c *collection) onlyPast(g *diagnose.Group, swept *sweptGroup) {
-	g.LagReading = diagnose.Reading{Status: diagnose.StatusUnsupported, AsOf: swept.lag.At, Source: srcLag, Error: presentOnly}
+func (c *collection) onlyPast(g *diagnose.Group, swept *sweep.Group) {
+	g.LagReading = diagnose.Reading{Status: diagnose.StatusUnsupported, AsOf: swept.Lag.At, Source: sweep.SrcLag, Error: presentOnly}
 	if len(g.Lag) > 0 {
-		g.LagReading = ok("watcher: "+srcLag, g.Lag[len(g.Lag)-1].At)
+		g.LagReading = outcome.OK("watcher: "+sweep.SrcLag, g.Lag[len(g.Lag)-1].At)
 	}
 	if len(g.Snapshots) > 0 {
-		g.Reading = ok("watcher: "+swept.describeSource(), g.Snapshots[len(g.Snapshots)-1].Until)
+		g.Reading = outcome.OK("watcher: "+swept.DescribeSource(), g.Snapshots[len(g.Snapshots)-1].Until)
 		return
 	}
-	if swept.reading.Usable() {
+	if swept.Reading.Usable() {
 		g.Reading.Status, g.Reading.Error = diagnose.StatusPartial, presentOnly
-		if !swept.snapshot.At.IsZero() {
-			g.Snapshots = []diagnose.GroupSnapshot{swept.snapshot}
+		if !swept.Snapshot.At.IsZero() {
+			g.Snapshots = []diagnose.GroupSnapshot{swept.Snapshot}
 		}
 	}
 }
@@ -232,7 +237,7 @@ func appendSnapshot(have []diagnose.GroupSnapshot, s diagnose.GroupSnapshot) []d
 	if n > 0 && !s.At.After(have[n-1].At) {
 		return have
 	}
-	if n > 0 && sameSnapshot(have[n-1], s) {
+	if n > 0 && watch.SameSnapshot(have[n-1], s) {
 		have[n-1].Until = s.At
 		return have
 	}
@@ -243,35 +248,32 @@ func appendSnapshot(have []diagnose.GroupSnapshot, s diagnose.GroupSnapshot) []d
 // whose coordinator did not answer. The broker checks the right before
 // anything else, so any broker may be asked.
 func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading {
-	for _, b := range c.sweep.brokers {
-		if _, leader, ok := offsetsPartition(c.topo, id); !b.list.OK() && (!ok || leader == b.id) {
-			r := b.list
-			r.Error = fmt.Sprintf("broker %d, its coordinator: %s", b.id, r.Error)
+	for _, b := range c.sweep.Brokers {
+		if _, leader, ok := cluster.FindOffsetsPartition(c.topo, id); !b.List.OK() && (!ok || leader == b.ID) {
+			r := b.List
+			r.Error = fmt.Sprintf("broker %d, its coordinator: %s", b.ID, r.Error)
 			if !ok {
-				r.Error = fmt.Sprintf("not listed by the brokers that answered; broker %d: %s", b.id, b.list.Error)
+				r.Error = fmt.Sprintf("not listed by the brokers that answered; broker %d: %s", b.ID, b.List.Error)
 			}
 			return r
 		}
 	}
-	partition, broker, ok := offsetsPartition(c.topo, id)
-	if c.topo.topics[offsetsTopic] != nil && broker < 0 {
-		return diagnose.Reading{Status: diagnose.StatusUnreachable, AsOf: c.topo.at, Source: srcMetadata,
-			Error: fmt.Sprintf("it has no coordinator: %s-%d has no leader", offsetsTopic, partition)}
+	partition, broker, ok := cluster.FindOffsetsPartition(c.topo, id)
+	if c.topo.Topics[cluster.OffsetsTopic] != nil && broker < 0 {
+		return diagnose.Reading{Status: diagnose.StatusUnreachable, AsOf: c.topo.At, Source: cluster.SrcMetadata,
+			Error: fmt.Sprintf("it has no coordinator: %s-%d has no leader", cluster.OffsetsTopic, partition)}
 	}
-	if !ok && len(c.topo.brokers) > 0 {
-		broker = c.topo.brokers[0].ID
+	if !ok && len(c.topo.Brokers) > 0 {
+		broker = c.topo.Brokers[0].ID
 	}
-	resp, err := c.r.cfg.Kafka.c.DescribeGroups(ctx, broker, []string{id})
-	if err == nil && len(resp.Groups) > 0 {
-		err = kerr.ErrorForCode(resp.Groups[0].ErrorCode)
-	}
+	err := c.r.cfg.Kafka.sweeper.CheckGroup(ctx, broker, id)
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-		c.sweep.coordinatorLoading.Store(errors.Is(err, kerr.CoordinatorLoadInProgress) || errors.Is(err, kerr.CoordinatorNotAvailable))
+		c.sweep.CoordinatorLoading.Store(errors.Is(err, kerr.CoordinatorLoadInProgress) || errors.Is(err, kerr.CoordinatorNotAvailable))
 		// Only the coordinator can say that there is no such group. Where an ACL or another hash
 		// hides which broker that is, it may be one that is offline or didn't list its groups.
 		askedCoordinator := ok && !errors.Is(err, kerr.NotCoordinator)
-		if f := kafkaFailure(err, needGroup(id)); askedCoordinator || len(c.topo.absent) > 0 || !c.listsReading().OK() || f.status == diagnose.StatusForbidden {
-			return f.reading(srcDescribe, c.now())
+		if f := outcome.KafkaFailure(err, sweep.NeedGroup(id)); askedCoordinator || len(c.topo.Absent) > 0 || !c.listsReading().OK() || f.Status == diagnose.StatusForbidden {
+			return f.Reading(sweep.SrcDescribe, c.now())
 		}
 	}
 	return diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.now(), Source: "kafka: ListGroups",
@@ -280,22 +282,22 @@ func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading 
 
 // addProgress adds where the group stands in its partitions, and from that its lag before
 // anybody looked.
-func (c *collection) addProgress(g *diagnose.Group, log groupLog) {
-	if c.ends == nil || !c.ends.of[g.ID] {
+func (c *collection) addProgress(g *diagnose.Group, log history.Log) {
+	if c.ends == nil || !c.ends.Asked[g.ID] {
 		return
 	}
-	swept := c.sweep.groups[g.ID]
-	g.Progress = c.ends.progress(c.topo, swept, log)
+	swept := c.sweep.Groups[g.ID]
+	g.Progress = c.ends.Progress(c.topo, swept, log)
 	markCommitGaps(g.Progress.Partitions, log)
-	if w := c.r.cfg.Watcher; w != nil {
+	if w := c.r.watcher; w != nil {
 		for i := range g.Progress.Partitions { // it may remember more than was read of the offsets topic
 			p := &g.Progress.Partitions[i]
-			if since, known := w.stillSince(g.ID, p.TopicPartition, p.Committed); known && (p.Still.IsZero() || p.StillLonger && since.Before(p.Still)) {
+			if since, known := w.StillSince(g.ID, p.TopicPartition, p.Committed); known && (p.Still.IsZero() || p.StillLonger && since.Before(p.Still)) {
 				p.Still, p.StillLonger = since, true
 			}
 		}
 	}
-	before := lagBefore(g.Progress)
+	before := probe.LagBefore(g.Progress)
 	if len(g.Lag) > 0 {
 		before = slices.DeleteFunc(before, func(p diagnose.LagPoint) bool { return !p.At.Before(g.Lag[0].At) })
 	}
@@ -305,26 +307,26 @@ func (c *collection) addProgress(g *diagnose.Group, log groupLog) {
 // withOffsets leaves out share groups: they have no offset in a partition that would move.
 func (c *collection) withOffsets(ids []string) []string {
 	return slices.DeleteFunc(ids, func(id string) bool {
-		return c.sweep.sweep != nil && c.sweep.groups[id] != nil && c.sweep.groups[id].protocol == protocolShare
+		return c.sweep.Sweep != nil && c.sweep.Groups[id] != nil && c.sweep.Groups[id].Protocol == sweep.ProtocolShare
 	})
 }
 
 // beginProgress asks the leaders about every partition of the groups.
-func (c *collection) beginProgress(ctx context.Context, ids []string) section[*logEnds] {
-	var groups []*sweptGroup
-	if c.sweep.sweep != nil && !c.q.past {
+func (c *collection) beginProgress(ctx context.Context, ids []string) section[*probe.LogEnds] {
+	var groups []*sweep.Group
+	if c.sweep.Sweep != nil && !c.q.past {
 		for _, id := range ids {
-			if g := c.sweep.groups[id]; g != nil && g.lagReading.Usable() {
+			if g := c.sweep.Groups[id]; g != nil && g.LagReading.Usable() {
 				groups = append(groups, g)
 			}
 		}
 	}
 	if len(groups) == 0 {
-		return never[*logEnds](nil)
+		return never[*probe.LogEnds](nil)
 	}
-	none := func(failure) *logEnds { return nil }
-	return begin(c.r, "partitions of the groups", none, func() *logEnds {
-		return c.r.cfg.Kafka.readEnds(ctx, c.topo.without(c.deaf()), groups, c.r.cfg.Watcher.endHistory(), c.now())
+	none := func(outcome.Failure) *probe.LogEnds { return nil }
+	return begin(c.r, "partitions of the groups", none, func() *probe.LogEnds {
+		return c.r.cfg.Kafka.prober.ReadEnds(ctx, c.topo.Without(c.deaf()), groups, c.r.watcher.EndHistory(), c.now())
 	})
 }
 
@@ -338,31 +340,31 @@ func (c *collection) asksOneGroup() bool {
 }
 
 // sweepTarget reads only the group that was asked about; nil where all have to be listed.
-func (c *collection) sweepTarget(ctx context.Context) *sweep {
+func (c *collection) sweepTarget(ctx context.Context) *sweep.Sweep {
 	if !c.asksOneGroup() {
 		return nil
 	}
-	g := listedGroup{id: c.q.Target.Group}
-	_, g.coordinator, _ = offsetsPartition(c.topo, g.id)
-	if w := c.r.cfg.Watcher; w != nil {
-		mem, known := w.group(g.id, c.q.At, c.q.At)
-		if g.protocol = mem.protocol; known && c.topo.topics[offsetsTopic] == nil {
-			g.coordinator = mem.coordinator
+	g := sweep.Listing{ID: c.q.Target.Group}
+	_, g.Coordinator, _ = cluster.FindOffsetsPartition(c.topo, g.ID)
+	if w := c.r.watcher; w != nil {
+		mem, known := w.RecallGroup(g.ID, c.q.At, c.q.At)
+		if g.Protocol = mem.Protocol; known && c.topo.Topics[cluster.OffsetsTopic] == nil {
+			g.Coordinator = mem.Coordinator
 		}
 	}
-	if !c.topo.has(g.coordinator) || g.isNewer() {
+	if !c.topo.HasBroker(g.Coordinator) || g.IsShareOrStreams() {
 		return nil
 	}
 
-	want := everything()
+	want := sweep.Everything()
 	if c.hasOffsetsTopic() {
-		want.subject = g.id
+		want.Subject = g.ID
 	}
-	s := c.r.cfg.Kafka.sweepOne(ctx, c.topo, g, want, c.heard, c.now)
+	s := c.r.cfg.Kafka.sweeper.SweepOne(ctx, c.topo, g, want, c.heard, c.now)
 
 	// Which application owns a Streams topic follows from the other groups' names.
-	alone := collection{topo: c.topo, sweep: sweepResult{sweep: s}}
-	if s != nil && s.groups[g.id] != nil && alone.findOutgrownTopics(s.groups[g.id]) != nil {
+	alone := collection{topo: c.topo, sweep: sweepResult{Sweep: s}}
+	if s != nil && s.Groups[g.ID] != nil && alone.findOutgrownTopics(s.Groups[g.ID]) != nil {
 		return nil
 	}
 	return s
@@ -371,10 +373,10 @@ func (c *collection) sweepTarget(ctx context.Context) *sweep {
 // hasOffsetsTopic reports whether __consumer_offsets is known to exist. Where an ACL hides it, a group that a broker
 // has just listed shows that.
 func (c *collection) hasOffsetsTopic() bool {
-	if c.topo.topics[offsetsTopic] != nil {
+	if c.topo.Topics[cluster.OffsetsTopic] != nil {
 		return true
 	}
-	return c.watcher.OK() && c.r.cfg.Watcher.listsGroup(c.q.Target.Group, c.topo)
+	return c.watcher.OK() && c.r.watcher.ListsGroup(c.q.Target.Group, c.topo)
 }
 
 // markCaughtUp looks up whether groups that ran only once had read everything when they left. No rule reads
@@ -394,12 +396,23 @@ func (c *collection) markCaughtUp(ctx context.Context, groups []diagnose.Group) 
 			}
 		}
 	}
-	atCommit := c.r.cfg.Kafka.atMoments(func(tp diagnose.TopicPartition) time.Time { return asked[tp].CommitAt.Add(-inFlight) })
-	marks, _ := askLeaders(ctx, byLeader(c.topo, slices.Collect(maps.Keys(asked))), atCommit, pickMark)
+	atCommit := c.r.cfg.Kafka.client.AtMoments(func(tp diagnose.TopicPartition) time.Time { return asked[tp].CommitAt.Add(-inFlight) })
+	marks, _ := cluster.AskLeaders(ctx, cluster.ByLeader(c.topo, slices.Collect(maps.Keys(asked))), atCommit, cluster.PickMark)
 	for tp, m := range marks {
 		if p := asked[tp]; p != nil {
-			p.CaughtUpAtCommit = m.offset >= 0 && m.offset <= p.Committed
+			p.CaughtUpAtCommit = m.Offset >= 0 && m.Offset <= p.Committed
 		}
 	}
 	return groups
+}
+
+// newerHistory says what is not looked at: the records of these groups in the offsets topic
+// have a form of their own.
+func newerHistory(protocol string, r diagnose.Reading) diagnose.Reading {
+	looked := map[string]string{sweep.ProtocolShare: "members, lag and locks", sweep.ProtocolStreams: "members, topics and lag"}[protocol]
+	if looked == "" || !r.Usable() && r.Known() != diagnose.StatusEmpty {
+		return r
+	}
+	r.Status, r.Error = diagnose.StatusUnsupported, "of "+protocol+" groups I look at "+looked+" only"
+	return r
 }

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/topicwatch"
@@ -46,10 +48,10 @@ func (c *collection) comparesWrites() bool {
 
 func (c *collection) beginFlows(ctx context.Context) section[flowsResult] {
 	if !c.comparesWrites() {
-		return never(flowsResult{reading: skipped("not needed for this question")})
+		return never(flowsResult{reading: outcome.Skipped("not needed for this question")})
 	}
-	topics, topo := c.listComparedTopics(), c.topo.without(c.deaf())
-	fail := func(f failure) flowsResult { return flowsResult{reading: f.reading(srcFlows, c.now())} }
+	topics, topo := c.listComparedTopics(), c.topo.Without(c.deaf())
+	fail := func(f outcome.Failure) flowsResult { return flowsResult{reading: f.Reading(srcFlows, c.now())} }
 	return begin(c.r, "topics' writes", fail, func() flowsResult {
 		ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget*2/3)
 		defer cancel()
@@ -63,40 +65,40 @@ func (c *collection) listComparedTopics() []string {
 	t, topics := c.q.Target, map[string]bool{}
 	if t.Topic != "" && t.Group == "" {
 		topics[t.Topic] = true
-	} else if c.sweep.sweep != nil {
-		for id, g := range c.sweep.groups {
-			isReading := len(g.snapshot.Members) > 0 || g.assigns()
+	} else if c.sweep.Sweep != nil {
+		for id, g := range c.sweep.Groups {
+			isReading := len(g.Snapshot.Members) > 0 || g.Assigns()
 			if id == t.Group || t.Group == "" && isReading && !c.ignores(id) {
-				for _, name := range g.listTopics() {
+				for _, name := range g.ListTopics() {
 					topics[name] = true
 				}
 			}
 		}
 	}
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(topics)), func(name string) bool {
-		info, w := c.topo.topics[name], c.r.cfg.Watcher
-		return info == nil || name != t.Topic && w != nil && w.isTopicIgnored(name) ||
-			t.Broker != nil && !slices.ContainsFunc(info.parts, func(p partInfo) bool { return p.leader == *t.Broker })
+		info, w := c.topo.Topics[name], c.r.watcher
+		return info == nil || name != t.Topic && w != nil && w.IsTopicIgnored(name) ||
+			t.Broker != nil && !slices.ContainsFunc(info.Partitions, func(p cluster.Partition) bool { return p.Leader == *t.Broker })
 	})
 }
 
-func (c *collection) readFlows(ctx context.Context, topo *topology, topics []string) flowsResult {
-	now, observed := c.now(), c.r.cfg.Watcher.listTopicEnds(topics)
-	out, unread, room := flowsResult{reading: ok(srcFlows, now)}, 0, maxScreened
+func (c *collection) readFlows(ctx context.Context, topo *cluster.Topology, topics []string) flowsResult {
+	now, observed := c.now(), c.r.watcher.ListTopicEnds(topics)
+	out, unread, room := flowsResult{reading: outcome.OK(srcFlows, now)}, 0, maxScreened
 	topics = slices.DeleteFunc(topics, func(name string) bool {
 		if ends := observed[name]; name != c.q.Target.Topic && len(ends) > 0 && now.Sub(ends[0].T) >= watchedEnough {
 			if _, fell := topicwatch.FindFall(ends); !fell {
 				return true
 			}
 		}
-		if room -= len(topo.topics[name].parts); room < 0 && name != c.q.Target.Topic {
+		if room -= len(topo.Topics[name].Partitions); room < 0 && name != c.q.Target.Topic {
 			unread++
 			return true
 		}
 		return false
 	})
-	logs := c.r.cfg.Kafka.openLogs(ctx, topo, topics)
-	coarse := logs.sumEndsAt(ctx, listMomentsAgo(topics, now, coarseAges))
+	logs := c.r.cfg.Kafka.prober.OpenLogs(ctx, topo, topics)
+	coarse := logs.SumEndsAt(ctx, listMomentsAgo(topics, now, coarseAges))
 	var suspects []string
 	for _, name := range topics {
 		ends, answered := coarse[name]
@@ -104,15 +106,15 @@ func (c *collection) readFlows(ctx context.Context, topo *topology, topics []str
 			unread++
 			continue
 		}
-		flow := joinEnds(name, append(ends, logs.sumPresentEnds(name, now)), observed[name])
-		if _, fell := topicwatch.FindFall(observed[name]); fell || topicwatch.MayHaveFallen(append(ends, logs.sumPresentEnds(name, now))) {
+		flow := joinEnds(name, append(ends, logs.SumPresentEnds(name, now)), observed[name])
+		if _, fell := topicwatch.FindFall(observed[name]); fell || topicwatch.MayHaveFallen(append(ends, logs.SumPresentEnds(name, now))) {
 			suspects = append(suspects, name)
 		} else if name == c.q.Target.Topic {
-			flow.DayBefore = logs.sumEndsAt(ctx, listMomentsAgo([]string{name}, now.Add(-24*time.Hour), []time.Duration{10, 0}))[name]
+			flow.DayBefore = logs.SumEndsAt(ctx, listMomentsAgo([]string{name}, now.Add(-24*time.Hour), []time.Duration{10, 0}))[name]
 			out.flows = append(out.flows, flow)
 		}
 	}
-	fine := logs.sumEndsAt(ctx, listMomentsAgo(suspects, now, fineAges))
+	fine := logs.SumEndsAt(ctx, listMomentsAgo(suspects, now, fineAges))
 	falls := map[string]topicwatch.Fall{}
 	for _, name := range suspects {
 		if _, answered := fine[name]; !answered || len(falls) == maxFlows {
@@ -120,7 +122,7 @@ func (c *collection) readFlows(ctx context.Context, topo *topology, topics []str
 			continue
 		}
 		ends := slices.SortedFunc(slices.Values(slices.Concat(coarse[name], fine[name])), func(a, b diagnose.Sample) int { return a.T.Compare(b.T) })
-		flow := joinEnds(name, append(ends, logs.sumPresentEnds(name, now)), observed[name])
+		flow := joinEnds(name, append(ends, logs.SumPresentEnds(name, now)), observed[name])
 		fall, fell := topicwatch.FindFall(flow.Ends)
 		if fell {
 			falls[name] = fall
@@ -129,9 +131,9 @@ func (c *collection) readFlows(ctx context.Context, topo *topology, topics []str
 			out.flows = append(out.flows, flow)
 		}
 	}
-	logs.addPrecedents(ctx, out.flows, falls)
-	logs.markMisdated(ctx, out.flows, now)
-	if out.reading = took(out.reading, now, c.now()); unread > 0 {
+	logs.AddPrecedents(ctx, out.flows, falls)
+	logs.MarkMisdated(ctx, out.flows, now)
+	if out.reading = outcome.Took(out.reading, now, c.now()); unread > 0 {
 		out.reading.Status, out.reading.Error = diagnose.StatusPartial, say.Plural(unread, "topic", "topics")+" could not be looked up"
 	}
 	return out

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // Inventory returns the names by which alerts may refer to the cluster, given evidence about
@@ -41,25 +42,13 @@ func (r *Runner) Inventory(ctx context.Context, e diagnose.Evidence, earlier dia
 	for id, names := range out.Brokers {
 		out.Brokers[id] = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(names))), func(n string) bool { return n == "" })
 	}
-	if w := r.cfg.Watcher; w != nil {
-		out.HasGroup, out.HasTopic = w.hasGroup, w.hasTopic
+	if w := r.watcher; w != nil {
+		out.HasGroup, out.HasTopic = w.HasGroup, w.HasTopic
 	} else if e.Cluster.Usable() {
-		if s, err := r.cfg.Kafka.sweepAll(ctx, nil, sweepWant{describe: noGroup}, r.cfg.Now); err == nil {
-			out.HasGroup = func(name string) bool { return s.groups[name] != nil }
-			out.HasTopic = func(name string) bool { return s.topo.topics[name] != nil }
+		if s, err := r.cfg.Kafka.sweeper.SweepAll(ctx, nil, sweep.Want{Describe: sweep.NoGroup}, r.cfg.Now); err == nil {
+			out.HasGroup = func(name string) bool { return s.Groups[name] != nil }
+			out.HasTopic = func(name string) bool { return s.Topology.Topics[name] != nil }
 		}
 	}
 	return out
-}
-
-func (w *Watcher) hasGroup(name string) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.groups[name] != nil
-}
-
-func (w *Watcher) hasTopic(name string) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.lastTopo != nil && w.lastTopo.topics[name] != nil
 }

@@ -1,12 +1,14 @@
 package collect
 
 import (
-	"fmt"
 	"log/slog"
-	"strings"
-	"sync/atomic"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
 )
 
@@ -33,18 +35,11 @@ type KafkaOptions = readkafka.Options
 
 // Kafka reads one cluster. It has no way to write: see package readkafka.
 type Kafka struct {
-	c       *readkafka.Client
-	version string
-	flavour string
-	// seeds are the bootstrap servers, host:port.
-	seeds []string
-	cfg   KafkaConfig
-	// polled outlasts a diagnosis, which is too short for groups that commit rarely.
-	polled *polledCommits
-	// silences also outlast a diagnosis: the first cannot know when a silence began.
-	silences *silences
-	// mayReadOffsets holds from when a broker has allowed fetches of the offsets topic until one is denied.
-	mayReadOffsets *atomic.Bool
+	// These are values, so that assigning to a Kafka also reaches the watcher that was made with it.
+	client  cluster.Client
+	sweeper sweep.Sweeper
+	offsets history.Topic
+	prober  probe.Prober
 }
 
 // NewKafka checks the configuration and prepares the client; it does not
@@ -55,19 +50,29 @@ func NewKafka(cfg KafkaConfig, log *slog.Logger) (*Kafka, error) {
 
 // NewKafkaWith is [NewKafka] with options.
 func NewKafkaWith(cfg KafkaConfig, log *slog.Logger, o KafkaOptions) (*Kafka, error) {
-	cfg, err := cfg.Resolve()
-	if err != nil {
-		return nil, fmt.Errorf("kafka configuration: %w", err)
-	}
-	c, err := readkafka.New(cfg, log, o)
+	c, err := cluster.Connect(cfg, log, o)
 	if err != nil {
 		return nil, err
 	}
+	return newKafka(c), nil
+}
+
+func newKafka(c *cluster.Client) *Kafka {
 	return &Kafka{
-		c: c, version: cfg.Version, flavour: strings.ToLower(cfg.Flavour), seeds: cfg.BootstrapServers, cfg: cfg,
-		polled: &polledCommits{}, silences: &silences{}, mayReadOffsets: &atomic.Bool{},
-	}, nil
+		client:  *c,
+		sweeper: *sweep.NewSweeper(c),
+		offsets: *history.NewTopic(c),
+		prober:  *probe.NewProber(c),
+	}
 }
 
 // Close ends all connections.
-func (k *Kafka) Close() { k.c.Close() }
+func (k *Kafka) Close() { k.client.Close() }
+
+// readers returns none for nil, with which a watcher can be asked but not run.
+func (k *Kafka) readers() watch.Readers {
+	if k == nil {
+		return watch.Readers{}
+	}
+	return watch.Readers{Client: &k.client, Sweeper: &k.sweeper, Offsets: &k.offsets, Prober: &k.prober}
+}

@@ -8,47 +8,37 @@ import (
 	"strconv"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
 // Names lists the cluster's groups, topics and brokers: the watcher's once it has seen all
 // of them, else Kafka's. It returns none where Kafka doesn't answer before the context ends.
 func (r *Runner) Names(ctx context.Context) diagnose.Names {
-	if groups, topo := r.cfg.Watcher.listNames(); topo != nil {
+	if groups, topo := r.watcher.ListNames(); topo != nil {
 		names := newNames(groups, topo)
-		r.cfg.Watcher.withConnectors(func(c *connectorWatch) { names.Sources = maps.Clone(c.fed) })
+		names.Sources = r.watcher.ListFedTopics()
 		return names
 	}
-	return begin(r, "names", func(failure) diagnose.Names { return diagnose.Names{} }, func() diagnose.Names {
-		s, err := r.cfg.Kafka.sweepAll(ctx, nil, sweepWant{describe: noGroup}, r.cfg.Now)
+	return begin(r, "names", func(outcome.Failure) diagnose.Names { return diagnose.Names{} }, func() diagnose.Names {
+		s, err := r.cfg.Kafka.sweeper.SweepAll(ctx, nil, sweep.Want{Describe: sweep.NoGroup}, r.cfg.Now)
 		if err != nil {
 			return diagnose.Names{}
 		}
-		return newNames(slices.Collect(maps.Keys(s.groups)), s.topo)
+		return newNames(slices.Collect(maps.Keys(s.Groups)), s.Topology)
 	}).wait(ctx)
 }
 
-// listNames returns no topology unless the watcher holds every group.
-func (w *Watcher) listNames() ([]string, *topology) {
-	if w == nil {
-		return nil, nil
-	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.began.IsZero() || w.overflow > 0 {
-		return nil, nil
-	}
-	return slices.Collect(maps.Keys(w.groups)), w.lastTopo
-}
-
-func newNames(groups []string, t *topology) diagnose.Names {
+func newNames(groups []string, t *cluster.Topology) diagnose.Names {
 	names := diagnose.Names{Groups: groups, Topics: map[string]int{}, Brokers: map[int32][]string{}}
-	for name, topic := range t.topics {
-		names.Topics[name] = len(topic.parts)
+	for name, topic := range t.Topics {
+		names.Topics[name] = len(topic.Partitions)
 	}
-	for id := range t.absent {
+	for id := range t.Absent {
 		names.Brokers[id] = nil
 	}
-	for _, b := range t.brokers {
+	for _, b := range t.Brokers {
 		names.Brokers[b.ID] = []string{net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))}
 	}
 	return names

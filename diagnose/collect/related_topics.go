@@ -7,7 +7,10 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
@@ -19,34 +22,24 @@ func (c *collection) addRelatedTopics(ctx context.Context, groups []diagnose.Gro
 	if c.topo == nil || c.kafkaDown() {
 		return groups
 	}
-	exists := func(topic string) bool { return c.topo.topics[topic] != nil }
-	besideMirror := len(groups) > 0 && c.topo.findCheckpointTopic() != ""
+	exists := func(topic string) bool { return c.topo.Topics[topic] != nil }
+	besideMirror := len(groups) > 0 && c.topo.FindCheckpointTopic() != ""
 	for i := range groups {
 		g := &groups[i]
 		if len(g.Progress.Topics) > 0 {
-			g.Progress.BesideMirror, g.Progress.BrokersAheadSeconds = besideMirror, int(c.r.cfg.Kafka.c.Ahead().Seconds())
+			g.Progress.BesideMirror, g.Progress.BrokersAheadSeconds = besideMirror, int(c.r.cfg.Kafka.client.Ahead().Seconds())
 		}
 		for k, t := range g.Progress.Topics {
 			g.Progress.Topics[k].Mirrored = slices.ContainsFunc(readers.ListCheckpointTopics(t.Topic), exists)
 		}
-		if w := c.r.cfg.Watcher; w != nil && !c.q.past {
-			w.markMovedTopics(g)
+		if w := c.r.watcher; w != nil && !c.q.past {
+			w.MarkMovedTopics(g)
 		}
 	}
 	if !c.q.past && len(groups) > 0 {
 		c.addDiversions(ctx, groups)
 	}
 	return groups
-}
-
-// findCheckpointTopic returns the first by name of MirrorMaker's checkpoint topics, "" without one.
-func (t *topology) findCheckpointTopic() (first string) {
-	for name := range t.topics {
-		if readers.IsCheckpointTopic(name) && (first == "" || name < first) {
-			first = name
-		}
-	}
-	return first
 }
 
 // addDiversions counts once for the group that is asked about, or for all readers of the topic that is.
@@ -68,7 +61,7 @@ func (c *collection) addDiversions(ctx context.Context, groups []diagnose.Group)
 	flooded := slices.ContainsFunc(all, func(d diagnose.Diversion) bool { return health.IsDiverted(d.Records, d.SourceRecords) })
 	var ids []string
 	if flooded {
-		ids = c.listGroupIDs(ctx)
+		ids = c.r.cfg.Kafka.sweeper.ListGroupIDs(ctx, c.topo) // the sweep for one group lists no other
 	}
 	for i := range groups {
 		g := &groups[i]
@@ -82,9 +75,9 @@ func (c *collection) addDiversions(ctx context.Context, groups []diagnose.Group)
 // listDiversions finds the retry and dead-letter topics of some topics.
 func (c *collection) listDiversions(sources []string) (all []diagnose.Diversion) {
 	for _, source := range sources {
-		for topic := range c.topo.topics {
+		for topic := range c.topo.Topics {
 			if _, found := readers.CutFailureSuffix(topic, source); found {
-				all = append(all, diagnose.Diversion{Topic: topic, Source: source, Seconds: int(diversionSpan.Seconds())})
+				all = append(all, diagnose.Diversion{Topic: topic, Source: source, Seconds: int(watch.DiversionSpan.Seconds())})
 			}
 		}
 	}
@@ -95,51 +88,29 @@ func (c *collection) listDiversions(sources []string) (all []diagnose.Diversion)
 func (c *collection) attributeDiversions(group string, all []diagnose.Diversion, ids []string) (kept []diagnose.Diversion) {
 	for _, d := range all {
 		suffix, _ := readers.CutFailureSuffix(d.Topic, d.Source)
-		d.Own = slices.Contains(ids, group+suffix) || slices.Equal(c.r.cfg.Watcher.listReaders([]string{d.Source}), []string{group})
-		if d.Own || !slices.ContainsFunc(ids, func(id string) bool { return strings.HasSuffix(id, suffix) && c.r.cfg.Watcher.hasRead(id, d.Topic) }) {
+		d.Own = slices.Contains(ids, group+suffix) || slices.Equal(c.r.watcher.ListReaders([]string{d.Source}), []string{group})
+		if d.Own || !slices.ContainsFunc(ids, func(id string) bool { return strings.HasSuffix(id, suffix) && c.r.watcher.HasRead(id, d.Topic) }) {
 			kept = append(kept, d)
 		}
 	}
 	return kept
 }
 
-// listGroupIDs asks every broker, since the sweep for one group lists no other. One that fails only leaves a doubt.
-func (c *collection) listGroupIDs(ctx context.Context) (ids []string) {
-	for _, broker := range c.topo.ids() {
-		if resp, err := c.r.cfg.Kafka.c.ListGroups(ctx, broker); err == nil {
-			for _, g := range resp.Groups {
-				ids = append(ids, g.Group)
-			}
-		}
-	}
-	return ids
-}
-
-// hasRead reports whether a group's members were last seen to hold a topic.
-func (w *Watcher) hasRead(group, topic string) bool {
-	if w == nil {
-		return false
-	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.groups[group] != nil && slices.Contains(w.groups[group].listLastTopics(), topic)
-}
-
 func (c *collection) countDiversions(ctx context.Context, all []diagnose.Diversion) ([]diagnose.Diversion, diagnose.Reading) {
 	asked := map[diagnose.TopicPartition]bool{}
 	for _, d := range all {
 		for _, topic := range []string{d.Topic, d.Source} {
-			if t := c.topo.topics[topic]; t != nil {
-				for number := range t.parts {
+			if t := c.topo.Topics[topic]; t != nil {
+				for number := range t.Partitions {
 					asked[diagnose.TopicPartition{Topic: topic, Partition: int32(number)}] = true //nolint:gosec // Kafka counts them in an int32
 				}
 			}
 		}
 	}
-	k, now, parts := c.r.cfg.Kafka, c.now(), byLeader(c.topo, slices.Collect(maps.Keys(asked)))
-	firsts := k.marksAt(ctx, parts, now.Add(-diversionSpan))
-	ends, _ := askLeaders(ctx, parts, k.atTimestamp(readkafka.AtEnd), pickOffset)
-	reading, written := ok(srcDiversions, now), map[string]int64{}
+	k, now, parts := c.r.cfg.Kafka, c.now(), cluster.ByLeader(c.topo, slices.Collect(maps.Keys(asked)))
+	firsts := k.client.MarksAt(ctx, parts, now.Add(-watch.DiversionSpan))
+	ends, _ := cluster.AskLeaders(ctx, parts, k.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
+	reading, written := outcome.OK(srcDiversions, now), map[string]int64{}
 	for tp := range asked {
 		first, dated := firsts[tp]
 		end, read := ends[tp]
@@ -147,8 +118,8 @@ func (c *collection) countDiversions(ctx context.Context, all []diagnose.Diversi
 			reading.Status, reading.Error = diagnose.StatusFailed, "the offsets of "+tp.Name()+" were not read"
 			return nil, reading
 		}
-		if first.offset >= 0 {
-			written[tp.Topic] += max(0, end-first.offset)
+		if first.Offset >= 0 {
+			written[tp.Topic] += max(0, end-first.Offset)
 		}
 	}
 	for i, d := range all {

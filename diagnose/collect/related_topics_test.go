@@ -1,31 +1,30 @@
 package collect
 
 import (
-	"log/slog"
-	"net/http"
-	"net/http/httptest"
+	"cmp"
 	"slices"
-	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 func TestTopicsThatAreNamedAfterAGroupsOwnAreRead(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(1, "dc1.pay", "dc1.pay-retry-5000", "dc1.pay-dlt", "dc1.pay-archive", "dc1.checkpoints.internal"))
-		f.offsetsLog(4)
-		f.produce("dc1.pay", 1, 10)
-		f.produce("dc1.pay-retry-5000", 1, 3)
-		f.commit("billing", "dc1.pay", 1, 10)
-		f.commit("billing-retry-5000", "dc1.pay-retry-5000", 1, 3)
+		f.CreateOffsetsLog(4)
+		f.Produce("dc1.pay", 1, 10)
+		f.Produce("dc1.pay-retry-5000", 1, 3)
+		f.Commit("billing", "dc1.pay", 1, 10)
+		f.Commit("billing-retry-5000", "dc1.pay-retry-5000", 1, 3)
 		time.Sleep(10 * time.Minute)
-		f.produce("dc1.pay", 1, 30)
-		f.produce("dc1.pay-retry-5000", 1, 29)
+		f.Produce("dc1.pay", 1, 30)
+		f.Produce("dc1.pay-retry-5000", 1, 29)
 		want := []diagnose.Diversion{
 			{Topic: "dc1.pay-dlt", Source: "dc1.pay", SourceRecords: 30, Seconds: 120},
 			{Topic: "dc1.pay-retry-5000", Source: "dc1.pay", Records: 29, SourceRecords: 30, Seconds: 120, Own: true},
@@ -39,62 +38,51 @@ func TestTopicsThatAreNamedAfterAGroupsOwnAreRead(t *testing.T) {
 	})
 }
 
-func TestFailedConnectorsAreSuspectsUntilConnectSaysOtherwise(t *testing.T) {
-	var answer atomic.Pointer[string]
-	worker := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(*answer.Load())) }))
-	defer worker.Close()
-	c, err := NewConnect(ConnectConfig{URL: worker.URL})
-	if err != nil {
-		t.Fatal(err)
-	}
-	tasks := diagnose.GroupSnapshot{Members: []diagnose.Member{{ClientID: "connector-consumer-jdbc-0"}, {ClientID: "console-consumer"}}}
-	w := &Watcher{groups: map[string]*groupRing{"connect-s3": {snaps: []ringSnapshot{{}}}, "own-id": {snaps: []ringSnapshot{{GroupSnapshot: tasks}, {}}}}, cfg: WatcherConfig{Connect: c}.withDefaults(), log: slog.New(slog.DiscardHandler)}
-	for _, tc := range []struct {
-		answer       string
-		source, sink bool
+func TestATopicMovesOnlyToANewGroupThatTakesItOver(t *testing.T) {
+	for name, c := range map[string]struct {
+		group, topic string
+		clientID     string
+		isOlder      bool
+		want         string
 	}{
-		{`{"db":{"status":{"type":"source","connector":{"state":"RUNNING"},"tasks":[{"state":"FAILED"}]}}}`, true, false},
-		{`away`, true, false},
-		{`{"s3":{"status":{"type":"sink","connector":{"state":"FAILED"}}}}`, false, true},
-		{`{"jdbc":{"status":{"type":"sink","connector":{"state":"FAILED"}}}}`, false, true},
-		{`{"s3":{"status":{"type":"sink","connector":{"state":"PAUSED"}}}}`, false, false},
+		"a group of its own":          {group: "mail", topic: "letters", want: "mail"},
+		"a new group on other topics": {group: "mail", topic: "orders"},
+		"a group that read it before": {group: "audit", topic: "letters", isOlder: true},
+		"a console consumer":          {group: "console-consumer-4711", topic: "letters", clientID: "console-consumer"},
 	} {
-		answer.Store(&tc.answer)
-		w.readConnectors(t.Context())
-		if got := w.Suspects(); got.Cluster || (len(w.connectors.stopped) == 1) != tc.source || (len(got.Groups) == 1) != tc.sink {
-			t.Errorf("%s: %+v", tc.answer, got)
-		}
-	}
-	if got := c.read(t.Context(), "", nil, func(string) bool { return true }).Paused; !slices.Equal(got, []diagnose.PausedConnector{{Name: "s3", Type: diagnose.SinkConnector, Group: "connect-s3"}}) {
-		t.Errorf("paused: %+v", got)
-	}
-}
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				f := newFake(t, 1, kfake.SeedTopics(1, "orders", "letters"))
+				f.CreateOffsetsLog(1)
+				f.Produce("orders", 1, 10)
+				f.Produce("letters", 1, 10)
+				f.Commit("shared", "letters", 1, 5)
 
-func TestAPanicWhileReadingConnectIsAGap(t *testing.T) {
-	w := &Watcher{cfg: WatcherConfig{Connect: &Connect{}}.withDefaults(), log: slog.New(slog.DiscardHandler)} // it has no client
-	if w.readConnectors(t.Context()); w.Coverage().Connect.Reason != coverage.Failed {
-		t.Errorf("coverage %+v", w.Coverage())
-	}
-}
+				startOther := func() {
+					f.Commit(c.group, c.topic, 1, 5)
+					f.Member(c.group, c.topic, kgo.ClientID(cmp.Or(c.clientID, "service")))
+				}
+				if c.isOlder {
+					startOther()
+				}
 
-func TestAStatedKindMustBeKnown(t *testing.T) {
-	for kind, valid := range map[diagnose.ReaderKind]bool{diagnose.ReaderJob: true, diagnose.ReaderConsumer: true, diagnose.ReaderSource: false, "flink": false} {
-		if err := (GroupPolicy{Match: "*", Kind: kind}).Validate(); (err == nil) != valid {
-			t.Errorf("%s: %v", kind, err)
-		}
-	}
-}
+				f.Member("shared", "orders")
+				secondService := f.Member("shared", "letters")
+				f.WaitStable("shared", 2)
+				watcher := f.watch(WatcherConfig{})
+				time.Sleep(2 * time.Minute)
 
-func TestAccessNamesAMirrorUntilItsGroupsAreStated(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
-		f := newFake(t, 1, kfake.SeedTopics(1, "pay", "dc1.checkpoints.internal"))
-		r := f.runner(nil, nil)
-		if got := r.Access(t.Context()).CheckpointTopic; got != "dc1.checkpoints.internal" {
-			t.Errorf("found %q", got)
-		}
-		r.cfg.Groups = GroupPolicies{{Match: "billing", Kind: diagnose.ReaderMirror}}
-		if got := r.Access(t.Context()).CheckpointTopic; got != "" {
-			t.Errorf("its standbys are stated, and it still names %q", got)
-		}
-	})
+				secondService.Close()
+				if !c.isOlder {
+					startOther()
+				}
+				time.Sleep(2 * time.Minute)
+
+				evidence := f.collect(f.runner(nil, watcher), diagnose.Request{Target: diagnose.Target{Group: "shared"}})
+				if got := timeline.FindTopic(&evidence.Groups[0], "letters").MovedTo; got != c.want {
+					t.Errorf("the topic has moved to %q, want %q", got, c.want)
+				}
+			})
+		})
+	}
 }

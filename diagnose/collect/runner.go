@@ -5,13 +5,17 @@ import (
 	"errors"
 	"log/slog"
 	"runtime/debug"
-	"slices"
 	"sync"
 	"time"
 
 	"golang.org/x/sync/singleflight"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 )
 
 // RunnerConfig wires a [Runner].
@@ -58,11 +62,12 @@ const (
 type Runner struct {
 	cfg     RunnerConfig
 	log     *slog.Logger
-	metrics metricsReader // nil = none configured
+	metrics metricsReader  // nil = none configured
+	watcher *watch.Watcher // nil = none runs
 
-	// mu also guards cfg.Groups.
-	mu   sync.Mutex
-	topo *topology // the last one read: groups share it, and it stands in when Kafka does not answer
+	mu       sync.Mutex
+	policies watch.GroupPolicies
+	topo     *cluster.Topology // the last one read: groups share it, and it stands in when Kafka does not answer
 	// sample is nil while the last read of all brokers had a failure.
 	sample *brokerSample
 	// reads joins the collections that want all topics at the same time.
@@ -82,7 +87,7 @@ type metricsReader interface {
 // NewRunner prepares a Runner.
 func NewRunner(cfg RunnerConfig, log *slog.Logger) *Runner {
 	if cfg.Window <= 0 {
-		cfg.Window = defaultWindow
+		cfg.Window = history.DefaultWindow
 	}
 	if cfg.Budget <= 0 {
 		cfg.Budget = defaultBudget
@@ -90,11 +95,17 @@ func NewRunner(cfg RunnerConfig, log *slog.Logger) *Runner {
 	if cfg.HistoryBytes <= 0 {
 		cfg.HistoryBytes = defaultHistoryBytes
 	}
-	if cfg.Watcher != nil {
-		cfg.Watcher.follower.keepWindow(cfg.Window)
+	cfg.Now = source.Clock(cfg.Now)
+
+	r := &Runner{
+		cfg:      cfg,
+		log:      log.With("component", "collect"),
+		watcher:  cfg.Watcher.unwrap(),
+		policies: cfg.Groups.convert(),
 	}
-	cfg.Now = clock(cfg.Now)
-	r := &Runner{cfg: cfg, log: log.With("component", "collect")}
+	if r.watcher != nil {
+		r.watcher.Follower().KeepWindow(cfg.Window)
+	}
 	if cfg.Prometheus != nil {
 		r.metrics = cfg.Prometheus
 	}
@@ -109,9 +120,9 @@ func (r *Runner) Collect(ctx context.Context, req diagnose.Request) diagnose.Evi
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.Budget)
 	defer cancel()
 	var silence *diagnose.Silence
-	if w := r.cfg.Watcher; w != nil && req.Silence != nil && len(req.Silence.Silent)+len(req.Silence.Fallen) > 0 {
+	if w := r.watcher; w != nil && req.Silence != nil && len(req.Silence.Silent)+len(req.Silence.Fallen) > 0 {
 		ctx, cancel := context.WithTimeout(ctx, r.cfg.Budget/4)
-		silence, req.Target.Topic = w.checkSilence(ctx, *req.Silence)
+		silence, req.Target.Topic = w.CheckSilence(ctx, *req.Silence)
 		cancel()
 	}
 	c := r.newCollection(req)
@@ -127,7 +138,7 @@ func (r *Runner) Collect(ctx context.Context, req diagnose.Request) diagnose.Evi
 // question is a request with its gaps filled.
 type question struct {
 	diagnose.Request
-	sp   span
+	sp   history.Span
 	past bool
 	// metricsRange is how far back samples are read.
 	metricsRange time.Duration
@@ -145,8 +156,8 @@ func (r *Runner) newCollection(req diagnose.Request) *collection {
 		q.At = now
 	}
 	q.At = q.At.UTC().Truncate(time.Millisecond)
-	q.past = now.Sub(q.At) > pastAfter
-	q.sp = span{from: q.At.Add(-q.Window), to: q.At}
+	q.past = now.Sub(q.At) > history.PastAfter
+	q.sp = history.Span{From: q.At.Add(-q.Window), To: q.At}
 	q.metricsRange = q.Window + metricsMargin
 	if q.Target.Cluster == "" {
 		q.Target.Cluster = r.cfg.Cluster
@@ -155,29 +166,29 @@ func (r *Runner) newCollection(req diagnose.Request) *collection {
 }
 
 // remember keeps the topology for the next collection.
-func (r *Runner) remember(t *topology) {
+func (r *Runner) remember(t *cluster.Topology) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.topo = t
 }
 
 // readTopologyOnce shares a read that is under way.
-func (r *Runner) readTopologyOnce(ctx context.Context, now time.Time) (*topology, error) {
-	read, err, _ := r.reads.Do("", func() (any, error) { return r.cfg.Kafka.readTopology(ctx, now) })
+func (r *Runner) readTopologyOnce(ctx context.Context, now time.Time) (*cluster.Topology, error) {
+	read, err, _ := r.reads.Do("", func() (any, error) { return r.cfg.Kafka.client.ReadTopology(ctx, now) })
 	if errors.Is(err, context.Canceled) && ctx.Err() == nil { // whoever began it has given up
-		return r.cfg.Kafka.readTopology(ctx, now)
+		return r.cfg.Kafka.client.ReadTopology(ctx, now)
 	}
-	topo, _ := read.(*topology)
+	topo, _ := read.(*cluster.Topology)
 	return topo, err
 }
 
 // known is the newest topology, the watcher's or the runner's, nil if none.
-func (r *Runner) known() *topology {
+func (r *Runner) known() *cluster.Topology {
 	r.mu.Lock()
 	own := r.topo
 	r.mu.Unlock()
-	if r.cfg.Watcher != nil {
-		if t := r.cfg.Watcher.topology(); t != nil && (own == nil || !own.at.After(t.at)) {
+	if r.watcher != nil {
+		if t := r.watcher.Topology(); t != nil && (own == nil || !own.At.After(t.At)) {
 			return t
 		}
 	}
@@ -187,18 +198,18 @@ func (r *Runner) known() *topology {
 // section is the result of one source that is still on its way.
 type section[T any] struct {
 	ch   chan T
-	fail func(failure) T
+	fail func(outcome.Failure) T
 }
 
 // begin reads one section beside the others. A panic in it becomes a failed
 // reading; the stack goes to the log.
-func begin[T any](r *Runner, name string, fail func(failure) T, read func() T) section[T] {
+func begin[T any](r *Runner, name string, fail func(outcome.Failure) T, read func() T) section[T] {
 	s := section[T]{ch: make(chan T, 1), fail: fail}
 	go func() {
 		defer func() {
 			if p := recover(); p != nil {
 				r.log.Error("section panicked", "section", name, "panic", p, "stack", string(debug.Stack()))
-				s.ch <- fail(failure{status: diagnose.StatusFailed, text: "an internal fault, see the bot's log"})
+				s.ch <- fail(outcome.Failure{Status: diagnose.StatusFailed, Text: "an internal fault, see the bot's log"})
 			}
 		}()
 		s.ch <- read()
@@ -227,7 +238,7 @@ func (s section[T]) wait(ctx context.Context) T {
 	case v := <-s.ch:
 		return v
 	default:
-		return s.fail(failure{status: diagnose.StatusTimeout, text: errOverBudget.Error()})
+		return s.fail(outcome.Failure{Status: diagnose.StatusTimeout, Text: errOverBudget.Error()})
 	}
 }
 
@@ -248,14 +259,14 @@ func (r *Runner) inner(ctx context.Context) (context.Context, context.CancelFunc
 func (r *Runner) SetPolicies(groups GroupPolicies) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.cfg.Groups = slices.Clone(groups)
+	r.policies = groups.convert()
 }
 
-func (r *Runner) getPolicies() GroupPolicies {
+func (r *Runner) getPolicies() watch.GroupPolicies {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.cfg.Groups
+	return r.policies
 }
 
 // Ignores reports whether [RunnerConfig.Groups] ignores a group.
-func (r *Runner) Ignores(group string) bool { return r.getPolicies().match(group).Ignore }
+func (r *Runner) Ignores(group string) bool { return r.getPolicies().Find(group).Ignore }

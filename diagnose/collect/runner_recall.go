@@ -1,56 +1,61 @@
 package collect
 
 import (
-	"time"
-
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch"
 )
 
 // Recall answers a request about one group from the watcher's samples, without a request to any source. It does so only
 // where they show the group stopped. Each source that Collect would have read is marked as failed, so that no rule
 // takes it for one that showed nothing.
 func (r *Runner) Recall(req diagnose.Request) (e diagnose.Evidence, stopped bool) {
-	return r.recall(req, (*Watcher).showsStopped)
+	return r.recall(req, (*watch.Watcher).RecallStopped)
 }
 
 // RecallReading does the same where the samples show that the group reads and keeps up.
 func (r *Runner) RecallReading(req diagnose.Request) (e diagnose.Evidence, reads bool) {
-	return r.recall(req, (*Watcher).showsReading)
+	return r.recall(req, (*watch.Watcher).RecallReading)
 }
 
-func (r *Runner) recall(req diagnose.Request, shows func(*Watcher, *groupRing, time.Time) bool) (e diagnose.Evidence, shown bool) {
-	c, w := r.newCollection(req), r.cfg.Watcher
+func (r *Runner) recall(req diagnose.Request, ask func(*watch.Watcher, string) (watch.LastSample, bool)) (e diagnose.Evidence, shown bool) {
+	c, w := r.newCollection(req), r.watcher
 	if w == nil || !c.asksOneGroup() || c.q.past {
 		return e, false
 	}
-	g, unread, shown := w.recallGroup(req.Target.Group, shows)
+	last, shown := ask(w, req.Target.Group)
 	if !shown {
 		return e, false
 	}
-	at, topo := g.Lag[len(g.Lag)-1].At, w.topology()
-	late := failure{status: diagnose.StatusFailed, text: "not read yet: the bot is slow"}
+	g := last.Group
+	at, topo := g.Lag[len(g.Lag)-1].At, w.Topology()
+	late := outcome.Failure{Status: diagnose.StatusFailed, Text: "not read yet: the bot is slow"}
 	lateIf := func(configured bool, source string) diagnose.Reading {
 		if !configured {
-			return skipped("not configured")
+			return outcome.Skipped("not configured")
 		}
-		return late.reading(source, at)
+		return late.Reading(source, at)
 	}
-	g.History = diagnose.GroupHistory{Reading: late.reading(srcOffsets, at), OffsetsPartition: -1}
-	g.Progress.TransactionsReading, g.Progress.QuotasReading = late.reading(srcTransactions, at), late.reading(srcQuotas, at)
+	g.History = diagnose.GroupHistory{Reading: late.Reading(history.SrcOffsets, at), OffsetsPartition: -1}
+	g.Progress.TransactionsReading, g.Progress.QuotasReading = late.Reading(probe.SrcTransactions, at), late.Reading(probe.SrcQuotas, at)
 	for i := range g.Progress.Partitions {
 		p := &g.Progress.Partitions[i]
-		p.Leader, p.Start, p.Stable, p.StillLonger = topo.leader(p.TopicPartition), -1, -1, p.Still.Before(at)
+		p.Leader, p.Start, p.Stable, p.StillLonger = topo.Leader(p.TopicPartition), -1, -1, p.Still.Before(at)
 	}
-	g.Progress.Partitions, g.Progress.Rest = standOut(g.Progress.Partitions)
+	g.Progress.Partitions, g.Progress.Rest = probe.KeepStandingOut(g.Progress.Partitions)
 
-	c.ended, c.groups, c.watcher = at, []diagnose.Group{g}, w.memory(c.q.Window, at)
-	c.topo, c.topoRead, c.exists = topo, ok(srcMetadata, topo.at), ok(srcMetadata, topo.at)
-	c.facts.quorum, c.sweep.failed = noQuorum(late.reading(srcQuorum, at)), late.reading(srcDescribe, at)
-	c.basics = basicsResult{partitions: noPartitions(late.reading(srcMetadata, at)), disks: disks{reading: late.reading(srcDisks, at)}}
+	c.ended, c.groups, c.watcher = at, []diagnose.Group{g}, w.Memory(c.q.Window, at)
+	c.topo, c.topoRead, c.exists = topo, outcome.OK(cluster.SrcMetadata, topo.At), outcome.OK(cluster.SrcMetadata, topo.At)
+	c.facts.Quorum, c.sweep.failed = probe.NoQuorum(late.Reading(probe.SrcQuorum, at)), late.Reading(sweep.SrcDescribe, at)
+	c.basics = basicsResult{partitions: noPartitions(late.Reading(cluster.SrcMetadata, at)), disks: probe.Disks{Reading: late.Reading(probe.SrcDisks, at)}}
 	c.unread.reading, c.departures.Reading = g.LagReading, g.History.Reading
 	if len(g.Snapshots[len(g.Snapshots)-1].Members) == 0 {
-		u := unreadGroup{UnreadGroup: unread}
-		u.take(w.lastStay(g.ID))
+		u := unreadGroup{UnreadGroup: last.Unread}
+		u.take(w.LastStay(g.ID))
 		c.unread.groups = []diagnose.UnreadGroup{u.UnreadGroup}
 	}
 	metrics := lateIf(r.metrics != nil, "prometheus")

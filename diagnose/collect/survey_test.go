@@ -1,29 +1,31 @@
 package collect
 
 import (
-	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func TestSurveyReadsOnlyGroupsThatStandOut(t *testing.T) {
-	inFakeTime(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(2, "t"))
-		f.offsetsLog(4)
-		f.produce("t", 2, 10)
+		f.CreateOffsetsLog(4)
+		f.Produce("t", 2, 10)
 		for group, at := range map[string]int64{"level": 10, "marker": 9, "late": 2, "tmp/late": 2} {
-			f.commit(group, "t", 2, at)
+			f.Commit(group, "t", 2, at)
 		}
 		time.Sleep(5 * time.Minute)
 		r := f.runner(nil, nil)
-		r.cfg.Groups = GroupPolicies{{Match: "tmp*", Ignore: true}, {Match: "*", MaxLag: time.Hour}}
+		r.SetPolicies(GroupPolicies{{Match: "tmp*", Ignore: true}, {Match: "*", MaxLag: time.Hour}})
 		e := f.collect(r, diagnose.Request{Scan: true})
 		if e.Survey != (diagnose.Survey{Groups: 3}) || len(e.Groups) != 1 {
 			t.Fatalf("survey %+v with %d groups", e.Survey, len(e.Groups))
@@ -37,17 +39,18 @@ func TestSurveyReadsOnlyGroupsThatStandOut(t *testing.T) {
 func TestArrivalDoesNotRestOnTimestamps(t *testing.T) {
 	shifts := []time.Duration{-time.Hour, -90 * time.Second, 0, time.Hour}
 	for _, shift := range shifts[:sample.Size(len(shifts), 1)] {
-		inFakeTime(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			f := newFake(t, 1, kfake.SeedTopics(1, "t"))
-			f.offsetsLog(1)
-			f.commit("orders", "t", 1, 0)
-			f.member("orders", "t", kgo.DisableAutoCommit())
-			f.waitStable("orders", 1)
-			w, producer, done := f.watch(WatcherConfig{}), f.kgo(), make(chan struct{})
+			f.CreateOffsetsLog(1)
+			f.Commit("orders", "t", 1, 0)
+			f.Member("orders", "t", kgo.DisableAutoCommit())
+			f.WaitStable("orders", 1)
+			reg := prometheus.NewRegistry()
+			w, producer, done := f.watch(WatcherConfig{Registerer: reg}), f.NewKgo(), make(chan struct{})
 			go func() {
 				defer close(done)
 				for range 200 {
-					producer.Produce(f.ctx(), &kgo.Record{Topic: "t", Timestamp: time.Now().Add(shift)}, nil)
+					producer.Produce(f.Ctx(), &kgo.Record{Topic: "t", Timestamp: time.Now().Add(shift)}, nil)
 					time.Sleep(time.Second)
 				}
 			}()
@@ -61,66 +64,20 @@ func TestArrivalDoesNotRestOnTimestamps(t *testing.T) {
 			}
 			<-done
 			time.Sleep(time.Minute)
-			w.mu.Lock()
-			defer w.mu.Unlock()
-			if h := w.groups["orders"].health; h == nil || h.State != diagnose.Unwell || h.Signs[0].Kind != diagnose.SignStalled {
-				t.Errorf("timestamps shifted by %s: the watcher measures %+v", shift, h)
+			unwell, _ := testutil.GatherAndCount(reg, "kafka_oncall_group_unwell")
+			if got := w.Suspects().Groups; unwell != 1 || len(got) != 1 || got[0].Sign != diagnose.SignStalled {
+				t.Errorf("timestamps shifted by %s: %d groups are unwell, and the watcher suspects %+v", shift, unwell, got)
 			}
 		})
 	}
 }
 
-func TestFindJump(t *testing.T) {
-	at := func(second int) time.Time { return time.Unix(int64(second), 0) }
-	member := []diagnose.RecordMember{{ID: "m"}}
-	for _, c := range []struct {
-		name               string
-		offsets            []int64
-		emptyFrom, emptyTo int
-		from, to           int64
-	}{
-		{"reading", []int64{10, 20, 900, 910}, 98, 99, 0, 0},
-		{"rewound", []int64{900, 910, 5, 4}, 98, 99, 910, 5},
-		{"reset while empty", []int64{10, 20, 900, 910}, 25, 35, 20, 900},
-		{"an evicted consumer finishes its batch", []int64{10, 20, 900, 910}, 25, 33, 0, 0},
-		{"readers that never join", []int64{10, 20, 900, 1800}, 25, 99, 0, 0},
-	} {
-		var steps []offsets.Step
-		for i, o := range c.offsets {
-			steps = append(steps, offsets.Step{At: at(10 * (i + 1)), Offset: o})
-		}
-		records := []diagnose.GroupRecord{{At: at(0), Members: member}, {At: at(c.emptyFrom)}, {At: at(c.emptyTo), Members: member}}
-		if j := findJump(steps, records, at(0)); j.From != c.from || j.To != c.to {
-			t.Errorf("%s: %+v", c.name, j)
-		}
-	}
-}
-
-func TestGroupPolicySaysWhatIsWrong(t *testing.T) {
-	for want, p := range map[string]GroupPolicy{
-		"match is missing": {Ignore: true}, "no pattern": {Match: "a[", Ignore: true}, "either": {Match: "a"}, "too short": {Match: "a", MaxLag: time.Second},
-	} {
-		if err := p.Validate(); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%+v: %v, want %q", p, err, want)
-		}
-	}
-}
-
-func TestCommitsInALoopAreNoProgress(t *testing.T) {
-	for name, c := range map[string]struct {
-		offsets []int64
-		loops   bool
-	}{
-		"loop":           {[]int64{5, 9, 6, 9, 6, 9, 6, 7}, true},
-		"got past it":    {[]int64{5, 9, 6, 9, 6, 9, 6, 10}, false},
-		"replayed twice": {[]int64{5, 9, 1, 2, 1, 2, 3}, false},
-	} {
-		var steps []offsets.Step
-		for i, o := range c.offsets {
-			steps = append(steps, offsets.Step{At: time.Unix(int64(5*i), 0), Offset: o})
-		}
-		if since, loops := findLoop(steps); loops != c.loops || loops && !since.Equal(steps[1].At) {
-			t.Errorf("%s: loops %t since %s", name, loops, since)
+func TestLagAlertWithoutGroupSurveysAll(t *testing.T) {
+	r := &Runner{cfg: RunnerConfig{Now: time.Now}}
+	for expression, want := range map[string]bool{"sum(kafka_consumergroup_lag) > 9": true, "kafka_server_replicafetchermanager_maxlag > 9": false} {
+		c := r.newCollection(diagnose.Request{Trigger: &diagnose.Trigger{Expression: expression}})
+		if c.sweep.Sweep = new(sweep.Sweep); c.surveys() != want {
+			t.Errorf("%s: surveys is %v", expression, !want)
 		}
 	}
 }

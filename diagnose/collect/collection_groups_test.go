@@ -1,0 +1,134 @@
+package collect
+
+import (
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
+)
+
+// Only kadm sets IncludeAuthorizedOperations, which tells its requests from ours.
+func TestDiagnosisReadsItsGroupThroughKadm(t *testing.T) {
+	for _, setup := range []struct{ watcher, offsetsVisible bool }{{false, false}, {false, true}, {true, false}, {true, true}} {
+		t.Run(fmt.Sprintf("%+v", setup), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				f := newFake(t, 3, kfake.SeedTopics(4, "t"))
+				if setup.offsetsVisible {
+					f.CreateOffsetsLog(4)
+				}
+				f.Commit("orders", "t", 4, 0)
+				f.Member("orders", "t")
+				f.WaitStable("orders", 1)
+
+				var w *Watcher
+				if setup.watcher {
+					w = f.watch(WatcherConfig{})
+					time.Sleep(time.Minute + time.Second)
+				}
+
+				describedByKadm := make(chan struct{}, 10)
+				f.Server.ControlKey(kmsg.DescribeGroups.Int16(), func(req kmsg.Request) (kmsg.Response, error, bool) {
+					if req.(*kmsg.DescribeGroupsRequest).IncludeAuthorizedOperations {
+						describedByKadm <- struct{}{}
+					}
+					return nil, nil, false
+				})
+
+				e := f.collect(f.runner(nil, w), diagnose.Request{Target: diagnose.Target{Group: "orders"}})
+
+				group := e.Groups[0]
+				if !group.Reading.OK() || !group.LagReading.OK() || len(group.Snapshots[len(group.Snapshots)-1].Members) != 1 {
+					t.Errorf("the group is %+v", group)
+				}
+				if len(describedByKadm) == 0 {
+					t.Error("kadm didn't describe it")
+				}
+			})
+		})
+	}
+}
+
+// FindCoordinator makes a broker create __consumer_offsets, or __transaction_state.
+func TestNoLookupCreatesAnInternalTopic(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake(t, 2, kfake.SeedTopics(4, "t"))
+		f.Commit("deleted", "t", 4, 0)
+
+		w := f.watch(WatcherConfig{})
+		time.Sleep(time.Minute)
+		if _, err := kadm.NewClient(f.Admin).DeleteGroup(f.Ctx(), "deleted"); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(15 * time.Second)
+		if !w.inner.HasGroup("deleted") {
+			t.Fatal("the watcher has forgotten the group, so its memory can't mislead")
+		}
+
+		broker := int32(1)
+		targets := []diagnose.Target{{Group: "never-used"}, {Group: "deleted"}, {Group: "never-used", Broker: &broker}, {Topic: "t"}, {}}
+		for _, r := range []*Runner{f.runner(nil, nil), f.runner(nil, w)} {
+			for _, target := range targets {
+				f.collect(r, diagnose.Request{Target: target})
+			}
+		}
+
+		if n := f.Calls.Of(kmsg.FindCoordinator); n > 0 {
+			t.Errorf("%d lookups on a cluster without groups", n)
+		}
+	})
+}
+
+func TestDeniedGroupHidesNoOther(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		kafka := scriptedkafka.New("127.0.0.1", 9092, 2)
+		kafka.CreateTopic("events", 6, 5)
+		groups := map[string]*scriptedkafka.Group{}
+		for _, protocol := range []scriptedkafka.Protocol{scriptedkafka.Classic, scriptedkafka.Consumer, scriptedkafka.Share, scriptedkafka.Streams} {
+			groups[string(protocol)] = kafka.AddGroupOf(protocol, string(protocol), "events", 2, 2)
+		}
+		r, w := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
+
+		for denied, g := range groups {
+			askAbout(t, r, denied) // kadm now knows its coordinator, and learns of the ACL only from the answer
+			g.Refuse(kerr.GroupAuthorizationFailed)
+			w.Look(t.Context())
+
+			for id := range groups {
+				want := diagnose.StatusOK
+				if id == denied {
+					want = diagnose.StatusForbidden
+				}
+				if got := askAbout(t, r, id).Groups[0].Reading; got.Status != want {
+					t.Errorf("%s is denied, and %s is read as %+v", denied, id, got)
+				}
+			}
+			g.Refuse(nil)
+		}
+	})
+}
+
+func TestAGroupQuestionListsNoGroups(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake(t, 1, kfake.SeedTopics(2, "t"))
+		log := f.CreateOffsetsLog(2)
+		for _, g := range []string{"orders", "neighbour"} {
+			log.Record(g, time.Now(), 1, "a", "b")
+			log.Record(g, time.Now(), 2, "a")
+		}
+		f.Member("orders", "t")
+		f.WaitStable("orders", 1)
+		f.Calls.Reset()
+		e := f.runner(nil, nil).Collect(f.Ctx(), diagnose.Request{Target: diagnose.Target{Group: "orders"}})
+		if n := f.Calls.To(0, kmsg.ListGroups); n > 0 || !e.Groups[0].OK() || len(e.Departures.Losses) != 2 {
+			t.Errorf("%d ListGroups requests, group %+v, departures %+v", n, e.Groups[0].Reading, e.Departures)
+		}
+	})
+}
