@@ -87,6 +87,46 @@ linters:
           deny:
             - {pkg: github.com/kafka-oncall/kafka-oncall/playbooks, desc: arrows point to diagnose}
             - {pkg: github.com/kafka-oncall/kafka-oncall/bot, desc: arrows point to diagnose}
+        # The readers of Kafka, lowest first: outcome, cluster, sweep, history, probe, watch.
+        collect-outcome:
+          files: ["**/diagnose/collect/internal/outcome/*.go"]
+          deny:
+            - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster, desc: it lies above outcome}
+            - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep, desc: it lies above outcome}
+            - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history, desc: it lies above outcome}
+            - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe, desc: it lies above outcome}
+            - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch, desc: it lies above outcome}
+        collect-cluster:
+          files: ["**/diagnose/collect/internal/cluster/*.go"]
+          deny:
+            - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep, desc: it lies above cluster}
+            - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history, desc: it lies above cluster}
+            - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe, desc: it lies above cluster}
+            - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch, desc: it lies above cluster}
+        collect-sweep:
+          files: ["**/diagnose/collect/internal/sweep/*.go"]
+          deny:
+            - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history, desc: it lies above sweep}
+            - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe, desc: it lies above sweep}
+            - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch, desc: it lies above sweep}
+        collect-history:
+          files: ["**/diagnose/collect/internal/history/*.go"]
+          deny:
+            - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe, desc: it lies above history}
+            - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch, desc: it lies above history}
+        collect-probe:
+          files: ["**/diagnose/collect/internal/probe/*.go"]
+          deny:
+            - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/watch, desc: it lies above probe}
+        collect-knows-no-protocol:
+          files: ["**/diagnose/collect/*.go", "**/diagnose/collect/internal/history/*.go"]
+          deny:
+            - {pkg: github.com/twmb/franz-go/pkg/kadm, desc: group state comes as a sweep.Group}
+            - {pkg: github.com/twmb/franz-go/pkg/kmsg, desc: group state comes as a sweep.Group}
+        collect-test-support:
+          files: ["**/diagnose/collect/**/*.go"]
+          deny:
+            - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest, desc: only tests import test support}
         words:
           files: ["**/playbooks/**/*.go"]
           deny:
