@@ -60,10 +60,15 @@ func crash(group *scriptedkafka.Group) {
 // stopBroker lets the runner's client learn at once that the broker is gone. Otherwise the client might pick that broker
 // at random for the watcher's next sample, which would then be late.
 func stopBroker(t *testing.T, broker *scriptedkafka.Broker, runner *collect.Runner) {
-	done := time.Now().Add(2 * time.Second)
+	done := time.Now().Add(15 * time.Second)
 
 	broker.Stop()
 	runner.Access(t.Context())
+
+	// How long that takes is random too, and must not shift the rest of the story.
+	if time.Now().After(done) {
+		t.Fatal("the client took too long to notice that the broker is gone")
+	}
 	time.Sleep(time.Until(done))
 }
 
