@@ -14,22 +14,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// correctionWords is the line about it in the thread.
-func correctionWords(c incident.Correction) string {
-	var b strings.Builder
-	b.WriteString(c.By + " disagrees with this diagnosis")
-	if e, ok := diagnose.Lookup(c.Really); c.Really == diagnose.Quiet {
-		b.WriteString(": nothing was wrong")
-	} else if ok {
-		b.WriteString(": it was “" + e.Headline + "”")
-	}
-	b.WriteString(".")
-	if c.Words != "" {
-		b.WriteString(" “" + c.Words + "”")
-	}
-	return b.String()
-}
-
 // Reply words what an incident says in its thread. It has no text where the card says enough.
 func (w *Writer) Reply(st incident.State, f incident.Say) playbooks.Message {
 	if st.Gathers() && !slices.Contains([]incident.Line{incident.LineDismissed, incident.LineUnmuted, incident.LineSilenced, incident.LineLoud, incident.LinePlanned}, f.Line) {
@@ -144,4 +128,20 @@ func silenceWords(line incident.Line, s incident.Silence) string {
 		return by + "'s silence is over. I couldn't ask Alertmanager whether the alert still fires."
 	}
 	return by + " silenced this until " + s.Until.UTC().Format(time.RFC3339) + "."
+}
+
+// correctionWords is the line about it in the thread.
+func correctionWords(c incident.Correction) string {
+	var b strings.Builder
+	b.WriteString(c.By + " disagrees with this diagnosis")
+	if e, ok := diagnose.Lookup(c.Really); c.Really == diagnose.Quiet {
+		b.WriteString(": nothing was wrong")
+	} else if ok {
+		b.WriteString(": it was “" + e.Headline + "”")
+	}
+	b.WriteString(".")
+	if c.Words != "" {
+		b.WriteString(" “" + c.Words + "”")
+	}
+	return b.String()
 }

@@ -11,13 +11,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Diagnoser collects evidence and judges it.
-//
-// Deprecated: use [Collector]; the server judges by itself.
-type Diagnoser interface {
-	Diagnose(ctx context.Context, r diagnose.Request) (diagnose.Evidence, diagnose.Diagnosis, error)
-}
-
 // Asker tells which alerts still fire, and which of them send nothing.
 type Asker interface {
 	StillFiring(ctx context.Context, fingerprints []string) (incident.Asked, error)
@@ -42,4 +35,9 @@ type SilenceExpirer interface {
 // SilenceLister is what an Asker may also be: it knows the silences in force.
 type SilenceLister interface {
 	Silences(ctx context.Context) (alertmanager.Silences, error)
+}
+
+// Diagnoser collects evidence and judges it, for programs that still set bot.Deps.Diagnoser.
+type Diagnoser interface {
+	Diagnose(ctx context.Context, r diagnose.Request) (diagnose.Evidence, diagnose.Diagnosis, error)
 }

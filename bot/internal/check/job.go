@@ -11,16 +11,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/givenlog"
 )
 
-// OfferedLog is a log on its way into an incident.
-type OfferedLog struct {
-	incident.GivenLog
-	// Alone is the verdict on its lines alone.
-	Alone diagnose.Finding `json:"alone"`
-	// Reply is where the answer goes, by the id of what brought the log.
-	ReplyID string          `json:"reply_id"`
-	Reply   outbox.Outgoing `json:"reply"`
-}
-
 // Job is a diagnosis to make, or a question to the sender's API. It is
 // stored until its result is in the inbox, so a crash repeats it.
 type Job struct {
@@ -128,4 +118,14 @@ type Expired struct {
 	Incident string      `json:"incident"`
 	Order    ExpiryOrder `json:"order"`
 	Trouble  string      `json:"trouble,omitempty"`
+}
+
+// OfferedLog is a log on its way into an incident.
+type OfferedLog struct {
+	incident.GivenLog
+	// Alone is the verdict on its lines alone.
+	Alone diagnose.Finding `json:"alone"`
+	// Reply is where the answer goes, by the id of what brought the log.
+	ReplyID string          `json:"reply_id"`
+	Reply   outbox.Outgoing `json:"reply"`
 }

@@ -15,39 +15,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// ReplyTo addresses an answer: to the person alone, or, since a mention has no
-// response URL, into its thread.
-func ReplyTo(url, channel, thread string, m playbooks.Message) Outgoing {
-	if url != "" {
-		return Outgoing{URL: url, Message: m}
-	}
-	m.Buttons = WithoutShare(m.Buttons)
-	return Outgoing{Channel: channel, ThreadTS: thread, Message: m}
-}
-
-// WithoutShare leaves the buttons that an answer has which everybody sees already.
-func WithoutShare(buttons []playbooks.Button) []playbooks.Button {
-	return slices.DeleteFunc(slices.Clone(buttons), func(b playbooks.Button) bool { return b.Action == playbooks.ActionShare })
-}
-
-// RankLast is for what can wait until nothing else does.
-const RankLast = 3
-
-// Rank puts what waits for Slack in order: endings and the worst first.
-func Rank(st incident.State) int {
-	if st.Phase != incident.Firing && st.Phase != incident.Partly {
-		return 0
-	}
-	by := 1
-	if len(st.Alerts) > 0 {
-		by = 3 - inspect.WorstFirst(st.Alerts)[0].Rank()
-	}
-	if st.Diagnosis != nil && st.Diagnosis.Primary().Urgency == diagnose.ActNow {
-		by = 0
-	}
-	return by
-}
-
 // Outgoing is the body of an outbox row.
 type Outgoing struct {
 	Message   playbooks.Message `json:"message"`
@@ -94,4 +61,37 @@ func KindLane(kind, ch string) string {
 		return editLane(ch)
 	}
 	return PostLane(ch)
+}
+
+// ReplyTo addresses an answer: to the person alone, or, since a mention has no
+// response URL, into its thread.
+func ReplyTo(url, channel, thread string, m playbooks.Message) Outgoing {
+	if url != "" {
+		return Outgoing{URL: url, Message: m}
+	}
+	m.Buttons = WithoutShare(m.Buttons)
+	return Outgoing{Channel: channel, ThreadTS: thread, Message: m}
+}
+
+// WithoutShare leaves the buttons that an answer has which everybody sees already.
+func WithoutShare(buttons []playbooks.Button) []playbooks.Button {
+	return slices.DeleteFunc(slices.Clone(buttons), func(b playbooks.Button) bool { return b.Action == playbooks.ActionShare })
+}
+
+// RankLast is for what can wait until nothing else does.
+const RankLast = 3
+
+// Rank puts what waits for Slack in order: endings and the worst first.
+func Rank(st incident.State) int {
+	if st.Phase != incident.Firing && st.Phase != incident.Partly {
+		return 0
+	}
+	by := 1
+	if len(st.Alerts) > 0 {
+		by = 3 - inspect.WorstFirst(st.Alerts)[0].Rank()
+	}
+	if st.Diagnosis != nil && st.Diagnosis.Primary().Urgency == diagnose.ActNow {
+		by = 0
+	}
+	return by
 }

@@ -18,24 +18,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
 
-// saveHappened writes down what the batch did to an incident. What only gathers alerts has
-// no timeline.
-func (b *Batch) saveHappened(ctx context.Context, tx *store.Tx, t *touched) error {
-	if t.st.Gathers() {
-		return nil
-	}
-	for _, e := range t.happened {
-		body, err := json.Marshal(e)
-		if err != nil {
-			return fmt.Errorf("encoding what happened: %w", err)
-		}
-		if err := tx.AddHappened(ctx, store.Happened{Incident: t.st.ID, At: e.At, Body: body}); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // Batch works some events: it steps incidents in memory and collects what is to
 // be written. Nothing is written before write, nothing is said before
 // committed.
@@ -273,4 +255,22 @@ func gathers(st incident.State) int {
 		return 1
 	}
 	return 0
+}
+
+// saveHappened writes down what the batch did to an incident. What only gathers alerts has
+// no timeline.
+func (b *Batch) saveHappened(ctx context.Context, tx *store.Tx, t *touched) error {
+	if t.st.Gathers() {
+		return nil
+	}
+	for _, e := range t.happened {
+		body, err := json.Marshal(e)
+		if err != nil {
+			return fmt.Errorf("encoding what happened: %w", err)
+		}
+		if err := tx.AddHappened(ctx, store.Happened{Incident: t.st.ID, At: e.At, Body: body}); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -19,34 +19,6 @@ type SilencedTrouble struct {
 	Subject incident.Subject
 }
 
-// followUnseen opens, renews or ends the card. What is lost counts as measured trouble, so that the usual rules decide on mentions.
-func (b *Batch) followUnseen(cluster string, n relay.UnseenNotice) {
-	a, muted := n.Alert, n.Muted.Until.After(b.Now)
-	st, known := b.w.index.Known(a.Fingerprint)
-	open := known && st.Fires(a.Fingerprint)
-	if t := (SilencedTrouble{cluster, a.Subject}); muted && a.Firing && !n.Explained {
-		b.w.silencedTroubles[t] = n.Muted
-	} else {
-		delete(b.w.silencedTroubles, t)
-	}
-	if !open && (!a.Firing || n.Explained || muted) {
-		return
-	}
-	why := incident.WhyKnown
-	if !known {
-		st, why = incident.NewGathering(b.w.NewID(), a.Channel, incident.KindSelf), incident.WhyNew
-	}
-	x := incident.Standing{Cluster: cluster, Subject: a.Subject, State: diagnose.Unwell, Urgency: diagnose.Today, Headline: n.Headline}
-	if a.Rank() == incident.WorstRank && !muted {
-		x.Urgency = diagnose.ActNow
-	}
-	if a.StartsAt = b.Now; !a.Firing {
-		x.State, x.Urgency, x.Settled = diagnose.Well, diagnose.NothingToDo, true
-	}
-	st = b.Step(st, incident.Delivered{Alerts: []incident.Placed{{Alert: a, Why: why}}})
-	b.Step(st, incident.Examined{Diagnosed: incident.Diagnosed{Seq: st.SeenSeq + 1}, Others: []incident.Standing{x}})
-}
-
 // notices takes in the troubles that no incident covers yet.
 func (b *Batch) notices(e relay.Event) {
 	var groups []*group
@@ -132,4 +104,32 @@ func (b *Batch) endEarlier(e relay.Event) {
 // ListSilencedTroubles yields what the watcher found and a silence keeps from getting a thread.
 func (b *Batch) ListSilencedTroubles() iter.Seq2[SilencedTrouble, incident.Muted] {
 	return maps.All(b.w.silencedTroubles)
+}
+
+// followUnseen opens, renews or ends the card. What is lost counts as measured trouble, so that the usual rules decide on mentions.
+func (b *Batch) followUnseen(cluster string, n relay.UnseenNotice) {
+	a, muted := n.Alert, n.Muted.Until.After(b.Now)
+	st, known := b.w.index.Known(a.Fingerprint)
+	open := known && st.Fires(a.Fingerprint)
+	if t := (SilencedTrouble{cluster, a.Subject}); muted && a.Firing && !n.Explained {
+		b.w.silencedTroubles[t] = n.Muted
+	} else {
+		delete(b.w.silencedTroubles, t)
+	}
+	if !open && (!a.Firing || n.Explained || muted) {
+		return
+	}
+	why := incident.WhyKnown
+	if !known {
+		st, why = incident.NewGathering(b.w.NewID(), a.Channel, incident.KindSelf), incident.WhyNew
+	}
+	x := incident.Standing{Cluster: cluster, Subject: a.Subject, State: diagnose.Unwell, Urgency: diagnose.Today, Headline: n.Headline}
+	if a.Rank() == incident.WorstRank && !muted {
+		x.Urgency = diagnose.ActNow
+	}
+	if a.StartsAt = b.Now; !a.Firing {
+		x.State, x.Urgency, x.Settled = diagnose.Well, diagnose.NothingToDo, true
+	}
+	st = b.Step(st, incident.Delivered{Alerts: []incident.Placed{{Alert: a, Why: why}}})
+	b.Step(st, incident.Examined{Diagnosed: incident.Diagnosed{Seq: st.SeenSeq + 1}, Others: []incident.Standing{x}})
 }

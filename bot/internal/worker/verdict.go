@@ -16,27 +16,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// AddJob stores a job with the batch, for package check to run.
-func (b *Batch) AddJob(j check.Job) {
-	now := b.Now
-	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
-		body, err := json.Marshal(j)
-		if err != nil {
-			return fmt.Errorf("encoding a diagnosis to make: %w", err)
-		}
-		return tx.AddLook(ctx, store.Look{ID: j.ID, Priority: check.Priority(j.Purpose), Due: now, Body: body})
-	})
-}
-
-// BackdateOnset gives a diagnosis the onset of its incident. Trouble that is found after the recovery has its own.
-func BackdateOnset(st incident.State, d diagnose.Diagnosis) diagnose.Diagnosis {
-	if !st.Gone.IsZero() {
-		return d
-	}
-	began, _ := st.Span()
-	return journal.Backdate(d, journal.Earliest(began, journal.RecallOnset(st.Diagnosis, d)))
-}
-
 // verdict takes a result in: for the incident, and for those who asked.
 func (b *Batch) verdict(ctx context.Context, v check.Verdict) {
 	weighsLog := v.Job.Log != nil // chat decides what that does to the incident
@@ -147,4 +126,25 @@ func findPageSilenceEnd(st incident.State) time.Time {
 		return s.Until
 	}
 	return time.Time{}
+}
+
+// AddJob stores a job with the batch, for package check to run.
+func (b *Batch) AddJob(j check.Job) {
+	now := b.Now
+	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
+		body, err := json.Marshal(j)
+		if err != nil {
+			return fmt.Errorf("encoding a diagnosis to make: %w", err)
+		}
+		return tx.AddLook(ctx, store.Look{ID: j.ID, Priority: check.Priority(j.Purpose), Due: now, Body: body})
+	})
+}
+
+// BackdateOnset gives a diagnosis the onset of its incident. Trouble that is found after the recovery has its own.
+func BackdateOnset(st incident.State, d diagnose.Diagnosis) diagnose.Diagnosis {
+	if !st.Gone.IsZero() {
+		return d
+	}
+	began, _ := st.Span()
+	return journal.Backdate(d, journal.Earliest(began, journal.RecallOnset(st.Diagnosis, d)))
 }

@@ -88,47 +88,6 @@ func (w *Worker) noteCluster(st incident.State) {
 	w.Clusters.Put(st.ID, w.Config().NameCluster(st.Cluster), st.Phase == incident.Closed)
 }
 
-// awaitWork waits for an event or the next timer. Deps.After may end the wait sooner.
-func (w *Worker) awaitWork(ctx context.Context) {
-	wait := w.untilTimer(ctx)
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	if w.After != nil {
-		w.After(wait, cancel)
-	}
-	select {
-	case <-time.After(wait):
-	case <-w.Store.Arrived():
-	case <-w.wake:
-	case <-w.Loops.Quit():
-	case <-ctx.Done():
-	}
-}
-
-// beat is how often an idle worker shows that it lives.
-const beat = 15 * time.Second
-
-// Load fills the index from the store: at the start, and after a batch failed
-// half-way.
-func (w *Worker) Load(ctx context.Context) error {
-	rows, err := w.Store.Incidents(ctx, string(incident.Closed))
-	if err != nil {
-		return err
-	}
-	index := incident.NewIndex(w.Config().Incident)
-	for _, r := range rows {
-		var st incident.State
-		if err := json.Unmarshal(r.Body, &st); err != nil {
-			return fmt.Errorf("reading incident %s: %w", r.ID, err)
-		}
-		index.Put(st)
-		w.noteCluster(st)
-	}
-	w.index = index
-	w.Metrics.SetIncidents(index)
-	return w.loadAsks(ctx)
-}
-
 // batchRows bounds what one transaction works: enough for a storm, short enough
 // that the webhook does not wait for the write connection.
 const batchRows = 32
@@ -219,4 +178,45 @@ func (w *Worker) untilTimer(ctx context.Context) time.Duration {
 		return beat
 	}
 	return min(max(w.Real(next[0].Due.Sub(w.Now())), time.Millisecond), beat)
+}
+
+// awaitWork waits for an event or the next timer. Deps.After may end the wait sooner.
+func (w *Worker) awaitWork(ctx context.Context) {
+	wait := w.untilTimer(ctx)
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	if w.After != nil {
+		w.After(wait, cancel)
+	}
+	select {
+	case <-time.After(wait):
+	case <-w.Store.Arrived():
+	case <-w.wake:
+	case <-w.Loops.Quit():
+	case <-ctx.Done():
+	}
+}
+
+// beat is how often an idle worker shows that it lives.
+const beat = 15 * time.Second
+
+// Load fills the index from the store: at the start, and after a batch failed
+// half-way.
+func (w *Worker) Load(ctx context.Context) error {
+	rows, err := w.Store.Incidents(ctx, string(incident.Closed))
+	if err != nil {
+		return err
+	}
+	index := incident.NewIndex(w.Config().Incident)
+	for _, r := range rows {
+		var st incident.State
+		if err := json.Unmarshal(r.Body, &st); err != nil {
+			return fmt.Errorf("reading incident %s: %w", r.ID, err)
+		}
+		index.Put(st)
+		w.noteCluster(st)
+	}
+	w.index = index
+	w.Metrics.SetIncidents(index)
+	return w.loadAsks(ctx)
 }
