@@ -295,13 +295,13 @@ func TestRefusedTokenWaits(t *testing.T) {
 		defer r.Stop()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(2 * time.Second)
-		if code, text := bottest.Get(r, "/-/ready"); code != 503 || !strings.Contains(text, "slack token") {
+		if code, text := r.Get("/-/ready"); code != 503 || !strings.Contains(text, "slack token") {
 			t.Errorf("%d %s", code, text)
 		}
 		r.Slack.Set(func(*bottest.TinySlack) { bad = false })
 		bottest.Pass(35 * time.Second)
 		r.WantThread("🟢 A broker's restart — Nothing to do\n  Why I think so\n")
-		if code, text := bottest.Get(r, "/-/ready"); code != 200 {
+		if code, text := r.Get("/-/ready"); code != 200 {
 			t.Errorf("%d %s", code, text)
 		}
 	})

@@ -43,7 +43,7 @@ func TestEndToEnd(t *testing.T) {
 			  Why I think so, dead process
 		`)
 		root := r.Double.Messages(slackdouble.DefaultChannel)[0]
-		if code, text := bottest.Get(r.Rig, "/-/ready"); code != 200 {
+		if code, text := r.Rig.Get("/-/ready"); code != 200 {
 			t.Errorf("not ready: %s", text)
 		}
 

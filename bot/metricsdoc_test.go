@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 )
 
 const metricsIntro = `# Metrics
@@ -40,7 +41,7 @@ func TestMetricsPage(t *testing.T) {
 	}
 	// What follows is the watcher's, which has a test of its own.
 	want, watcher, _ := strings.Cut(string(page), "\n## ")
-	if *update {
+	if evidencetest.ShouldUpdate() {
 		if err := os.WriteFile(path, []byte(got+"\n## "+watcher), 0o644); err != nil {
 			t.Fatal(err)
 		}

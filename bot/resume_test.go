@@ -2,7 +2,6 @@ package bot_test
 
 import (
 	"encoding/json"
-	"flag"
 	"fmt"
 	"net/http"
 	"os"
@@ -279,8 +278,6 @@ func TestStateKeepsLoading(t *testing.T) {
 		t.Errorf("%+v", st)
 	}
 }
-
-var update = flag.Bool("update", false, "rewrite goldens")
 
 func TestAlertAfterDowntimeDoesNotReopenAnExpiredThread(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {

@@ -142,13 +142,13 @@ func TestReadinessIsKeptForASecond(t *testing.T) {
 		r.Begin()
 		defer r.Stop()
 		for range 20 {
-			bottest.Get(r, "/-/ready")
+			r.Get("/-/ready")
 		}
 		if asked != 1 {
 			t.Errorf("checked %d times in one moment", asked)
 		}
 		bottest.Pass(2 * time.Second)
-		if code, _ := bottest.Get(r, "/-/ready"); code != http.StatusOK || asked != 2 {
+		if code, _ := r.Get("/-/ready"); code != http.StatusOK || asked != 2 {
 			t.Errorf("a second later: %d, checked %d times", code, asked)
 		}
 	})

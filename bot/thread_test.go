@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -402,7 +403,7 @@ func acknowledge(r *bottest.Rig) {
 
 func postSample(r *bottest.Rig, name string) {
 	r.T.Helper()
-	b, err := os.ReadFile(bottest.RepoPath("bot/alertmanager/testdata/" + name))
+	b, err := os.ReadFile(evidencetest.RepoPath("bot/alertmanager/testdata/" + name))
 	if err != nil {
 		r.T.Fatal(err)
 	}

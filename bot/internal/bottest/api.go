@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/openapitest"
 )
 
@@ -20,7 +21,7 @@ type Client struct {
 // NewClient gives the rig's API a token. Call it before the server opens.
 func NewClient(t *testing.T, r *Rig) *Client {
 	t.Helper()
-	doc, err := openapitest.Read(RepoPath("docs/openapi.yaml"))
+	doc, err := openapitest.Read(evidencetest.RepoPath("docs/openapi.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"slices"
 	"strings"
@@ -18,6 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -120,7 +119,7 @@ func NewReal(t *testing.T) *Real {
 // NewRealWith has the app's real manifest in a workspace of the test's choice.
 func NewRealWith(t *testing.T, o slackdouble.Options) *Real {
 	t.Helper()
-	manifest, err := os.ReadFile(RepoPath("deploy/slack/manifest.yaml"))
+	manifest, err := os.ReadFile(evidencetest.RepoPath("deploy/slack/manifest.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -253,11 +252,4 @@ type SilenceList struct {
 // Silences returns those in force.
 func (l *SilenceList) Silences(context.Context) (alertmanager.Silences, error) {
 	return l.InForce, nil
-}
-
-// Get returns the status and body of one of the server's pages.
-func (r *Real) Get(path string) (int, string) {
-	w := httptest.NewRecorder()
-	r.Server.Handler().ServeHTTP(w, httptest.NewRequestWithContext(r.T.Context(), http.MethodGet, path, nil))
-	return w.Code, w.Body.String()
 }

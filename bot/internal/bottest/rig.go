@@ -34,7 +34,7 @@ import (
 )
 
 // Get returns the status and body of one of the server's pages.
-func Get(r *Rig, path string) (int, string) {
+func (r *Rig) Get(path string) (int, string) {
 	w := httptest.NewRecorder()
 	r.Server.Handler().ServeHTTP(w, httptest.NewRequestWithContext(r.T.Context(), http.MethodGet, path, nil))
 	return w.Code, w.Body.String()
@@ -239,18 +239,6 @@ func (r *Rig) NewCardWriter() *card.Writer {
 	w := &card.Writer{Settings: &settings.Current{}, Now: time.Now}
 	w.Settings.Store(&settings.Settings{Playbooks: r.Server.Playbooks(), Mapping: r.Config.Labels})
 	return w
-}
-
-// RepoPath leads from any package's folder to a file of the repository.
-func RepoPath(fromRoot string) string {
-	root, _ := os.Getwd()
-	for root != filepath.Dir(root) {
-		if _, err := os.Stat(filepath.Join(root, "go.mod")); err == nil {
-			break
-		}
-		root = filepath.Dir(root)
-	}
-	return filepath.Join(root, fromRoot)
 }
 
 // ListOpen returns the stored incidents that aren't closed.

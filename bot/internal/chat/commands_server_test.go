@@ -294,7 +294,7 @@ func TestMetricsAreWellFormed(t *testing.T) {
 		for _, p := range problems {
 			t.Errorf("%s: %s", p.Metric, p.Text)
 		}
-		code, text := bottest.Get(r, "/metrics")
+		code, text := r.Get("/metrics")
 		for _, want := range []string{`kafka_oncall_alerts_total{decision="opened",reason="new_subject"} 1`, "kafka_oncall_inbox_rows 0", `kafka_oncall_incidents{phase="firing"} 1`} {
 			if code != 200 || !strings.Contains(text, want) {
 				t.Errorf("%q is not on /metrics", want)
@@ -307,15 +307,15 @@ func TestHealth(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t)
 		r.Open()
-		if code, text := bottest.Get(r, "/-/ready"); code != 503 || !strings.Contains(text, "worker: has not started") {
+		if code, text := r.Get("/-/ready"); code != 503 || !strings.Contains(text, "worker: has not started") {
 			t.Errorf("%d %s", code, text)
 		}
 		r.Begin()
 		bottest.Pass(time.Second)
-		if code, text := bottest.Get(r, "/-/ready"); code != 200 {
+		if code, text := r.Get("/-/ready"); code != 200 {
 			t.Errorf("%d %s", code, text)
 		}
-		if code, _ := bottest.Get(r, "/-/healthy"); code != 200 {
+		if code, _ := r.Get("/-/healthy"); code != 200 {
 			t.Error("not healthy")
 		}
 		r.Stop()

@@ -3,7 +3,6 @@ package chat
 import (
 	"context"
 	"encoding/json"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -70,7 +69,8 @@ func (b *batch) proposeClosing(_ context.Context, c pressed) string {
 	_, id, detail := splitOrderValue(c.Value)
 
 	kind := order.Kind(detail)
-	if !slices.Contains([]order.Kind{order.Ignore, order.Resolve, order.NothingWrong}, kind) {
+	_, isOffered := findAction(func(row action) bool { return kind != "" && row.proposes == kind })
+	if !isOffered {
 		return "unknown"
 	}
 	return b.offerOnCard(privately(c.ID, c.ResponseURL), id, kind)

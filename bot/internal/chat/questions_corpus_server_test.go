@@ -14,13 +14,14 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/casefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
 // diagnoseCase classifies a case of the corpus.
 func diagnoseCase(t *testing.T, name string) diagnose.Diagnosis {
 	t.Helper()
-	root := os.DirFS(bottest.RepoPath("diagnose/testdata/corpus"))
+	root := os.DirFS(evidencetest.Path("corpus"))
 	var meta struct{ Set string }
 	if data, err := casefile.ReadMeta(root, name); err != nil || json.Unmarshal(data, &meta) != nil || meta.Set == "held-out" {
 		t.Fatalf("%s is no case, or is held out: %v", name, err)

@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/httpapi"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 )
 
 // here asks about a whole cluster.
@@ -112,7 +113,7 @@ func TestAPIKeepsItsDocument(t *testing.T) {
 
 // The commands of the documentation work as they stand.
 func TestAPIExamples(t *testing.T) {
-	page, err := os.ReadFile(bottest.RepoPath("docs/api.md"))
+	page, err := os.ReadFile(evidencetest.RepoPath("docs/api.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,10 +17,10 @@ import (
 // wantUndelivered checks the metric, and that /-/ready has all the words.
 func wantUndelivered(r *bottest.Rig, n int, words ...string) {
 	r.T.Helper()
-	if _, text := bottest.Get(r, "/metrics"); !strings.Contains(text, fmt.Sprintf("\nkafka_oncall_threads_undelivered %d\n", n)) {
+	if _, text := r.Get("/metrics"); !strings.Contains(text, fmt.Sprintf("\nkafka_oncall_threads_undelivered %d\n", n)) {
 		r.T.Errorf("threads_undelivered is not %d", n)
 	}
-	code, text := bottest.Get(r, "/-/ready")
+	code, text := r.Get("/-/ready")
 	if code != http.StatusOK || strings.Contains(text, "have not reached") != (n > 0) {
 		r.T.Errorf("/-/ready is %d %q with %d undelivered", code, text, n)
 	}

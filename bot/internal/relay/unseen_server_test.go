@@ -18,14 +18,14 @@ func TestStatusAndReadinessTellWhatIsUnseen(t *testing.T) {
 		r.Start()
 		defer r.Stop()
 		bottest.Pass(time.Minute)
-		if code, text := bottest.Get(r, "/-/ready"); code != http.StatusOK || text != "ready\n" {
+		if code, text := r.Get("/-/ready"); code != http.StatusOK || text != "ready\n" {
 			t.Errorf("with all in view /-/ready is %d %q", code, text)
 		}
 		r.LoseGroups(bottest.LostOrders())
 		r.Command("c1", "status")
 		bottest.Pass(2 * time.Second)
 		const want = "cluster kafka-prod: groups: 9 monitored, 2 ignored, 1 not visible (1: no answer in time); brokers: 3 monitored, 0 not visible"
-		if code, text := bottest.Get(r, "/-/ready"); code != http.StatusOK || text != "ready\nunseen: "+want+"\n" {
+		if code, text := r.Get("/-/ready"); code != http.StatusOK || text != "ready\nunseen: "+want+"\n" {
 			t.Errorf("/-/ready is %d %q", code, text)
 		}
 		r.Slack.Set(func(s *bottest.TinySlack) {

@@ -17,6 +17,9 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
+// ShouldUpdate reports whether the tests were run with -update.
+func ShouldUpdate() bool { return *update }
+
 // CorpusCase is one case.json with its evidence.
 type CorpusCase struct {
 	Notes      string                `json:"notes"`
@@ -225,6 +228,11 @@ func EncodeDiagnosis(t testing.TB, d diagnose.Diagnosis) []byte {
 // Path leads to a file below diagnose/testdata, whichever package's test asks.
 func Path(elem ...string) string {
 	return filepath.Join(append([]string{findRoot(), "diagnose", "testdata"}, elem...)...)
+}
+
+// RepoPath leads to a file of the repository, whichever package's test asks.
+func RepoPath(fromRoot string) string {
+	return filepath.Join(findRoot(), fromRoot)
 }
 
 var findRoot = sync.OnceValue(func() string {
