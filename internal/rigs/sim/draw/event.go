@@ -57,6 +57,8 @@ const (
 
 // The faults that only written-out scenarios have, so that each seed keeps its groups.
 const (
+	// OneDead kills Member, and nothing restarts it.
+	OneDead Kind = "one dead"
 	// BlockingHandler makes a record take Work, so that a batch holds up the heartbeats for longer than the session.
 	BlockingHandler Kind = "blocking handler"
 	// LateRejoin makes a record take Work, which exceeds the rebalance timeout. It shows at the next rebalance.
@@ -103,7 +105,7 @@ func (e Event) String() string {
 		}
 	}
 	add(e.Broker > 0, fmt.Sprintf("broker %d", e.Broker))
-	add(e.Kind == OneHung || e.Kind == Freezes || e.Kind == LongRecord || e.Kind == MissingSync, fmt.Sprintf("member %d", e.Member))
+	add(e.Kind == OneDead || e.Kind == OneHung || e.Kind == Freezes || e.Kind == LongRecord || e.Kind == MissingSync, fmt.Sprintf("member %d", e.Member))
 	add(e.Kind == PartitionBlocked || e.Kind == CrashLoop, fmt.Sprintf("partition %d", e.Partition))
 	add(e.Count > 0, fmt.Sprintf("count %d", e.Count))
 	add(e.Pause > 0, fmt.Sprintf("pause %s", e.Pause))

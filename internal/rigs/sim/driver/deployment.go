@@ -51,6 +51,15 @@ func (d *Driver) restart(member int, pause time.Duration) {
 	})
 }
 
+// killFor kills a member's process, and starts the next one only after a pause.
+func (d *Driver) killFor(member int, pause time.Duration) {
+	d.replaceHost(d.pods[member])
+	d.reach(member, func(c Process) {
+		d.pods[member].pause = pause
+		c.Kill()
+	})
+}
+
 func (d *Driver) surge(member int, overlap time.Duration) {
 	d.replaceHost(d.pods[member])
 	d.reach(member, func(old Process) {

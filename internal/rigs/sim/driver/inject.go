@@ -32,6 +32,8 @@ func (d *Driver) Inject(e draw.Event) {
 		} else {
 			undo = d.suspend(Process.Kill)
 		}
+	case draw.OneDead:
+		d.killFor(e.Member, e.Lasts)
 	case draw.OneHung:
 		d.reach(e.Member, func(c Process) {
 			c.Stall(draw.End)

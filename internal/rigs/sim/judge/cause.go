@@ -19,6 +19,7 @@ var (
 // causes are the right classes of each fault. A poll timeout is right too wherever one happened.
 var causes = map[draw.Kind][]class{
 	draw.AllDead:          {"group-without-members", "process-gone"},
+	draw.OneDead:          {"process-gone"},
 	draw.OneHung:          {"slow-batch"},
 	draw.LongRecord:       {"slow-batch"},
 	draw.PartitionBlocked: {"stuck-partition"},

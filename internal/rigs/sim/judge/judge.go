@@ -82,11 +82,13 @@ func Judge(run truth.Run, transcript []Message) Verdict {
 	for _, t := range h.threads {
 		h.checkAlarms(t)
 		h.checkCalm(t)
+		h.checkSteps(t)
 	}
 	h.checkStatements(transcript)
 	for _, g := range run.Groups {
 		for _, e := range h.episodes[g.Name] {
 			h.checkEpisode(e)
+			h.checkSecondFaults(e)
 		}
 	}
 	for _, e := range run.BrokerEvents {

@@ -57,7 +57,7 @@ func newGroup(name string, kind draw.Kind, flows ...flow) truth.Group {
 
 // post, edit and mention are messages in one thread, at a time after the fault.
 func post(after time.Duration, headline, playbook string) Message {
-	return Message{At: faultAt + after, Thread: "1", IsCard: true, Lines: []string{headline, "· playbook: " + playbook + " · diagnosis likely"}}
+	return Message{At: faultAt + after, Thread: "1", IsCard: true, Lines: []string{headline, "Next: take a thread dump.", "· playbook: " + playbook + " · diagnosis likely"}}
 }
 
 func edit(after time.Duration, headline, playbook string) Message {
@@ -258,7 +258,7 @@ func TestOnlyAPublicPostMentions(t *testing.T) {
 func TestStoryHasTheTruthBesideEachMessage(t *testing.T) {
 	story := Tell(truth.Run{Groups: []truth.Group{newGroup("orders01", draw.OneHung, stopped)}}, []Message{post(8*minute, "🔴 Group orders01", "slow batch"), mention(8 * minute)}, "orders01")
 	story = strings.Join(strings.Fields(story), " ")
-	for _, want := range []string{"01:00:00 0s 600 600 FAULT one hung", "JUDGE no mention within 7 minutes", "01:08:00 7m59s 600 0 card 1 🔴 Group orders01 [slow-batch] 01:08:00 7m59s 600 0 MENTION"} {
+	for _, want := range []string{"01:00:00 0s 600 600 FAULT one hung", "JUDGE no mention within 7 minutes", "01:08:00 7m59s 600 0 card 1 🔴 Group orders01 [slow-batch] Next: take a thread dump. 01:08:00 7m59s 600 0 MENTION"} {
 		if !strings.Contains(story, want) {
 			t.Errorf("the story lacks %q: %s", want, story)
 		}

@@ -31,6 +31,9 @@ func JudgePlainAlert(run truth.Run) Verdict {
 	}
 	run.Actions, run.Mishaps = nil, nil // they concern the bot
 	v := Judge(run, transcript)
-	v.Checks = slices.DeleteFunc(v.Checks, func(c Check) bool { return c.Bar == BrokenPromises }) // it makes none
+
+	// It makes no promise, and has no words.
+	notFor := []Bar{BrokenPromises, MissingFaults, RedWithoutStep}
+	v.Checks = slices.DeleteFunc(v.Checks, func(c Check) bool { return slices.Contains(notFor, c.Bar) })
 	return v
 }

@@ -15,7 +15,7 @@ var (
 	// restartClasses are what a restart could be taken for.
 	restartClasses = []class{"rolling-deploy", "process-replaced", "process-gone", "session-timeout", "rebalance-storm", "group-without-members", "unowned-partition", "crash-loop"}
 	// faultsLikeRestarts end processes or sessions themselves, so those classes may be true of them.
-	faultsLikeRestarts = []draw.Kind{draw.AllDead, draw.CrashLoop, draw.Freezes, draw.MissingSync, draw.BlockingHandler, draw.LateRejoin, draw.SlowAssignor}
+	faultsLikeRestarts = []draw.Kind{draw.AllDead, draw.OneDead, draw.CrashLoop, draw.Freezes, draw.MissingSync, draw.BlockingHandler, draw.LateRejoin, draw.SlowAssignor}
 )
 
 // checkNewCauses looks at each fault that follows another before the group has recovered.

@@ -27,6 +27,9 @@ const (
 	WrongCauses
 	BrokenPromises
 	FalseStatements
+	MisleadingStatements
+	MissingFaults
+	RedWithoutStep
 	NeedlessChanges
 
 	// These are the bars of the stories about fetch session caches.
@@ -53,18 +56,23 @@ var bars = [...]struct {
 	unit          unit
 	limit         float64
 }{
-	FalseMentions:   {"mentions without a fault", "mention without a fault", failuresInThousandHours, 1},
-	FalseThreads:    {"threads without a fault", "thread without a fault", failuresInThousandHours, 5},
-	Outages:         {"outages with a mention", "outage without a mention", percentPassed, 99},
-	OutagesInTime:   {"  within 7 minutes", "no mention within 7 minutes", percentPassed, 95},
-	StopsInTime:     {"  whole group, within 150 s", "no mention within 150 s", percentPassed, 50},
-	SlowerFaults:    {"slower faults with a card", "slower fault without a card", percentPassed, 95},
-	CalmInOutage:    {"green or calmer in an outage", "green or calmer in an outage", failures, 0},
-	RedWithoutHarm:  {"red with no fault or wait", "red with no fault and no waiting record", failures, 0},
-	RightCauses:     {"cause right", "cause not right", percentPassed, 80},
-	WrongCauses:     {"cause wrong", "wrong cause", percentFailed, 3},
-	BrokenPromises:  {"promises broken", "broken promise", failures, 0},
-	FalseStatements: {"versions with a false statement", "false statement", percentFailed, 1},
+	FalseMentions:  {"mentions without a fault", "mention without a fault", failuresInThousandHours, 1},
+	FalseThreads:   {"threads without a fault", "thread without a fault", failuresInThousandHours, 5},
+	Outages:        {"outages with a mention", "outage without a mention", percentPassed, 99},
+	OutagesInTime:  {"  within 7 minutes", "no mention within 7 minutes", percentPassed, 95},
+	StopsInTime:    {"  whole group, within 150 s", "no mention within 150 s", percentPassed, 50},
+	SlowerFaults:   {"slower faults with a card", "slower fault without a card", percentPassed, 95},
+	CalmInOutage:   {"green or calmer in an outage", "green or calmer in an outage", failures, 0},
+	RedWithoutHarm: {"red with no fault or wait", "red with no fault and no waiting record", failures, 0},
+	RightCauses:    {"cause right", "cause not right", percentPassed, 80},
+	WrongCauses:    {"cause wrong", "wrong cause", percentFailed, 3},
+	BrokenPromises: {"promises broken", "broken promise", failures, 0},
+
+	FalseStatements:      {"threads with a false statement", "false statement", percentFailed, 3},
+	MisleadingStatements: {"  that would change the step", "false statement that would change the step", failures, 0},
+	MissingFaults:        {"second faults missing from the card", "second fault missing from the card", percentFailed, 0},
+	RedWithoutStep:       {"red cards without a step", "red card without a step", failures, 0},
+
 	NeedlessChanges: {"needless changes of a card", "needless change of headline or colour", percentFailed, 5},
 
 	RightAnswers:     {"right", "not right", percentPassed, 95},

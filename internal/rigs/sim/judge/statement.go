@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -95,35 +96,111 @@ var (
 	isOfThePast = regexp.MustCompile(`^(Earlier,|They had stopped|The step was|Before:|• \d\d:\d\d:\d\d UTC)| did: “`)
 )
 
-// checkStatements adds a case for each version of each message.
+// falsehood is a false sentence of a message.
+type falsehood struct {
+	at       time.Duration
+	groups   []string
+	sentence string
+	// misleads says that a responder who believed it would do something else.
+	misleads bool
+}
+
+// checkStatements adds a case for each thread. One false sentence in any version of any of its messages fails it.
 func (h *hearing) checkStatements(transcript []Message) {
-	names := listNames(h.Run)
+	var threads []string
+	falsehoods := map[string][]falsehood{}
+
 	for _, m := range transcript {
 		if h.answersForeignLog(m) {
 			continue
 		}
-		c := readCard(m, names)
-		if !m.IsCard && m.Thread != "" {
-			c = h.findCardAt(m.Thread, m.At+editDelay)
+
+		thread := h.findThreadOf(m)
+		if thread != "" && !slices.Contains(threads, thread) {
+			threads = append(threads, thread)
 		}
-		wrong := h.findFalse(m, c, truth.Span{From: m.At - stale, To: m.At})
-		if until := h.findCardAt(m.Thread, m.At+1).until; m.IsCard && wrong == "" && c.colour > green && until-m.At > outdated {
-			wrong = h.findFalse(m, c, truth.Span{From: until - outdated, To: until})
+
+		for _, found := range h.listFalsehoods(m) {
+			thread = cmp.Or(thread, m.ID) // a false answer about a group without a card counts as a thread
+			if !slices.Contains(threads, thread) {
+				threads = append(threads, thread)
+			}
+			falsehoods[thread] = append(falsehoods[thread], found)
 		}
-		h.add(Check{Bar: FalseStatements, Failed: wrong != "", Groups: c.groups, At: m.At, Detail: wrong})
+	}
+
+	for _, thread := range threads {
+		all := falsehoods[thread]
+		h.add(newStatementCheck(FalseStatements, all))
+
+		misleading := slices.DeleteFunc(slices.Clone(all), func(f falsehood) bool { return !f.misleads })
+		if len(misleading) > 0 {
+			h.add(newStatementCheck(MisleadingStatements, misleading))
+		}
 	}
 }
 
-// findFalse returns a message's first false sentence.
-func (h *hearing) findFalse(m Message, c card, now truth.Span) string {
-	names, claims := listNames(h.Run), slices.Concat(lagClaims, readingClaims, memberClaims, triggerClaims, courseClaims, changeClaims)
+// newStatementCheck quotes each false sentence of a thread once, however its figures changed.
+func newStatementCheck(bar Bar, all []falsehood) Check {
+	if len(all) == 0 {
+		return Check{Bar: bar}
+	}
+
+	var quotes []string
+	isQuoted := map[string]bool{}
+	for _, f := range all {
+		if words := dropFigures(f.sentence); !isQuoted[words] {
+			isQuoted[words] = true
+			quotes = append(quotes, formatClock(f.at)+" "+f.sentence)
+		}
+	}
+
+	return Check{Bar: bar, Failed: true, Groups: all[0].groups, At: all[0].at, Detail: strings.Join(quotes, " | ")}
+}
+
+// findThreadOf gives the answer to a slash command to the thread that its asker was looking at.
+func (h *hearing) findThreadOf(m Message) string {
+	if m.Thread != "" {
+		return m.Thread
+	}
+
+	for _, a := range h.Actions {
+		if a.Answer == m.ID {
+			return a.Thread
+		}
+	}
+	return ""
+}
+
+// listFalsehoods holds a message against the time of its post, and a card against the time for which it stayed.
+func (h *hearing) listFalsehoods(m Message) []falsehood {
+	c := readCard(m, listNames(h.Run))
+	if !m.IsCard && m.Thread != "" {
+		c = h.findCardAt(m.Thread, m.At+editDelay)
+	}
+
+	found := h.findFalse(m, c, truth.Span{From: m.At - stale, To: m.At})
+
+	until := h.findCardAt(m.Thread, m.At+1).until
+	if m.IsCard && c.colour > green && until-m.At > outdated {
+		found = append(found, h.findFalse(m, c, truth.Span{From: until - outdated, To: until})...)
+	}
+	return found
+}
+
+// findFalse returns a message's false sentences.
+func (h *hearing) findFalse(m Message, c card, now truth.Span) (found []falsehood) {
+	names := listNames(h.Run)
+	claims := slices.Concat(lagClaims, readingClaims, memberClaims, triggerClaims, courseClaims, changeClaims)
 	if m.IsPostmortem {
 		claims = slices.Concat(postmortemClaims, changeClaims)
 	}
+
 	groups := c.groups
 	if own := findGroups(m.Lines[:1], names); len(own) == 1 && len(groups) != 1 && !m.IsCard {
 		groups = own
 	}
+
 	for _, line := range m.Lines {
 		about := groups
 		for _, sentence := range sentenceEnd.Split(line, -1) {
@@ -133,17 +210,40 @@ func (h *hearing) findFalse(m Message, c card, now truth.Span) string {
 			if len(about) != 1 || isOfThePast.MatchString(sentence) {
 				continue
 			}
+
 			s := statement{hearing: h, Message: m, group: h.groups[about[0]], card: c, now: now, sentence: sentence}
 			s.opening = h.findOpening(m)
 			s.trouble = h.findTrouble(s.group, truth.Span{From: s.opening.At, To: m.At})
+
 			for _, claim := range claims {
-				if s.parts = claim.pattern.FindStringSubmatch(sentence); s.parts != nil && !claim.holds(s) {
-					return sentence
+				s.parts = claim.pattern.FindStringSubmatch(sentence)
+				if s.parts != nil && !claim.holds(s) {
+					found = append(found, falsehood{at: m.At, groups: about, sentence: sentence, misleads: s.misleads()})
 				}
 			}
 		}
 	}
-	return ""
+	return found
+}
+
+var (
+	// picksStep are the claims by which a step is chosen: who is a member, who commits, why a consumer was lost, which
+	// way the lag goes, and whether a step has helped. The size of a figure and a date choose none.
+	picksStep = regexp.MustCompile(`(?i)consumers?\b|members?\b|commit|stuck|timeout|poll|is catching up|falling behind|keeps? up|^That |Fixed: `)
+	// tellsChange is a change that came before the trouble. It picks the step only where that step takes the change back.
+	tellsChange  = regexp.MustCompile(`Just before|^(?:At|From) about |^Between |began as the new consumers came`)
+	undoesChange = regexp.MustCompile(`(?i)roll(ing)? (it |that |the deploy )?back|undo`)
+)
+
+// misleads reports whether the false part of a sentence would make a responder do something else.
+func (s statement) misleads() bool {
+	switch {
+	case s.IsPostmortem:
+		return false
+	case tellsChange.MatchString(s.sentence) && !strings.Contains(s.sentence, "reads fell"):
+		return undoesChange.MatchString(s.card.step)
+	}
+	return picksStep.MatchString(s.parts[0])
 }
 
 // findOpening returns the first card of a message's thread, or the message if it has none.
