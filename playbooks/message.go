@@ -209,10 +209,20 @@ type Step struct {
 	View StepView `json:"-"`
 	// Wait is how long it takes to show that it worked.
 	Wait time.Duration `json:"-"`
+	// Question is set where the next step depends on what this one finds.
+	Question *Question `json:"-"`
 	// does is what it has people do, warnsOf what its Don't is about.
 	does, warnsOf []remedy.Remedy
 	// branch is its condition in words; empty without one.
 	branch string
+}
+
+// Question is what a check asks in place of Done.
+type Question struct {
+	// Text can be answered with yes or no: "Is the database or service slow?"
+	Text string
+	// Yes and No are the answers as clauses that stand alone: "the database or service is slow".
+	Yes, No string
 }
 
 // Report is the public JSON contract of `diagnose -o json` and `replay`.
@@ -262,6 +272,8 @@ type View struct {
 	Gone, Still bool
 	// Course is what an incident has been through; zero for an answer.
 	Course Course
+	// Situation is what [Set.Fill] goes by besides the diagnosis.
+	Situation Situation
 	// Diagnosis is nil while looking, or when looking failed (see Trouble).
 	Diagnosis *diagnose.Diagnosis
 	// Trouble is a safe sentence on why there is no diagnosis.

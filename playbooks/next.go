@@ -17,7 +17,11 @@ import (
 // and whose id is not in done. ok is false when there is none: no playbook, or
 // everything is done.
 func (s *Set) Next(d diagnose.Diagnosis, done []string) (*Step, bool) {
-	for _, st := range s.Steps(d) {
+	return findFirstOpen(s.Steps(d), done)
+}
+
+func findFirstOpen(steps []Step, done []string) (*Step, bool) {
+	for _, st := range steps {
 		if !slices.Contains(done, st.ID) {
 			return &st, true
 		}
@@ -28,7 +32,9 @@ func (s *Set) Next(d diagnose.Diagnosis, done []string) (*Step, bool) {
 // Steps returns the steps that apply to the primary finding, in order, with
 // their values filled in. A log alone holds few values: where that leaves no step, the
 // next one is what would decide.
-func (s *Set) Steps(d diagnose.Diagnosis) []Step {
+func (s *Set) Steps(d diagnose.Diagnosis) []Step { return s.listSteps(d, Situation{}) }
+
+func (s *Set) listSteps(d diagnose.Diagnosis, situation Situation) []Step {
 	if st, ok := adviceStep(d.Primary()); ok {
 		return []Step{st}
 	}
@@ -39,13 +45,13 @@ func (s *Set) Steps(d diagnose.Diagnosis) []Step {
 	if !ok {
 		return nil
 	}
-	out := b.filled(d)
+	out := b.filled(d, situation)
 	look, hasLook := b.findReaderStep(d)
 	if hasLook {
 		out = slices.Insert(out, 0, look)
 	}
 	if undecided, ok := s.byClass[diagnose.Undecided]; ok && len(out) == 0 && d.Primary().Basis == diagnose.BasisLogs {
-		out = undecided.filled(d)
+		out = undecided.filled(d, situation)
 	}
 	out = addChangeStep(out, d, hasLook)
 	if check, ok := b.findPollCheck(d); ok {
@@ -59,8 +65,11 @@ func (s *Set) Steps(d diagnose.Diagnosis) []Step {
 
 // filled are the steps of a playbook that apply, with the values in them. One that needs a
 // value which is not known doesn't apply.
-func (b *playbook) filled(d diagnose.Diagnosis) []Step {
-	v := b.judged(factsOf(d))
+func (b *playbook) filled(d diagnose.Diagnosis, situation Situation) []Step {
+	facts := factsOf(d)
+	facts.takePresent(situation.Now)
+
+	v := b.judged(facts)
 	lib := libraryOf(v)
 	var out []Step
 	for _, st := range b.steps {
@@ -102,8 +111,8 @@ func (s *Set) Fill(v View, done []string) View {
 	if v.Diagnosis == nil {
 		return v
 	}
-	v.Steps = s.Steps(*v.Diagnosis)
-	v.Step, _ = s.Next(*v.Diagnosis, done)
+	v.Steps = s.listSteps(*v.Diagnosis, v.Situation)
+	v.Step, _ = findFirstOpen(v.Steps, done)
 	if b, ok := s.byClass[v.Diagnosis.Primary().Class]; ok {
 		v.Impact, v.prevent = b.Impact, b.Runbook.Prevent
 		if len(b.Runbook.Spring) > 0 && factsOf(*v.Diagnosis).isSpring() {

@@ -1,0 +1,42 @@
+package playbooks
+
+import (
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// Situation is what an incident knows beyond the diagnosis whose steps its card shows. It is zero for a diagnosis that
+// stands alone.
+type Situation struct {
+	// Answers are what people found in their checks, by the id of the step that asked. Unknown is "can't tell".
+	Answers map[string]diagnose.Answer
+	// Now is set where that diagnosis is an earlier one.
+	Now *Present
+}
+
+// Present is what the latest check measured.
+type Present struct {
+	Urgency diagnose.Urgency
+	// Members counts the group's consumers, if Measured.
+	Members  int
+	Measured bool
+}
+
+// passingFacts hold only at the time of their diagnosis. All others tell of an event, or of the group's setup.
+var passingFacts = []string{"members", "away_seconds", "urgency"}
+
+// takePresent replaces an earlier diagnosis's passing facts with those of the latest check. One that this check didn't
+// measure is missing, so that no step rests on it.
+func (v values) takePresent(now *Present) {
+	if now == nil {
+		return
+	}
+
+	for _, name := range passingFacts {
+		delete(v, name)
+	}
+
+	v["urgency"] = literal(string(now.Urgency))
+	if now.Measured {
+		v["members"] = number(diagnose.UnitCount, float64(now.Members))
+	}
+}
