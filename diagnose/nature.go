@@ -1,6 +1,9 @@
 package diagnose
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // Nature is a set of ways in which a class behaves over time. One diagnosis needs none of it; an
 // incident does, to tell a new cause from the next phase of the one that it has.
@@ -147,6 +150,20 @@ type Dropout struct {
 	// Period is the time between two evictions of a loop, while the next one is to be expected.
 	Period  time.Duration
 	Batches Batches
+}
+
+// IsSameCause reports whether two classes name one cause, at different times or in more or less detail.
+func (c Class) IsSameCause(other Class) bool {
+	areBothHangs := c.Is(Hangs) && other.Is(Hangs) && c.Decides() == other.Decides()
+	return areBothHangs || c.Timeout() == other.Timeout()
+}
+
+// Timeout returns the timeout that ends, or has ended, a consumer with this trouble. Without one it is the class itself.
+func (c Class) Timeout() Class {
+	if c == SlowBatch {
+		return PollInterval
+	}
+	return cmp.Or(c.Trigger(), c)
 }
 
 // Dropout reads the facts on a lost member.

@@ -178,6 +178,11 @@ const (
 	ActionJob Action = "job"
 	// ActionOrder proposes, confirms or undoes an order. It may stand there several times.
 	ActionOrder Action = "order"
+	// ActionYes and ActionNo answer the question of the card's step, to which ActionDone says "can't tell".
+	// ActionWithdraw takes the last answer back.
+	ActionYes      Action = "step_yes"
+	ActionNo       Action = "step_no"
+	ActionWithdraw Action = "answer_withdrawn"
 	// ActionSkip passes over the card's step.
 	ActionSkip Action = "step_skipped"
 	// ActionPasteLog opens a form for log lines, and ActionExpected one for planned work, a job, a retired group or a false alarm.
@@ -276,6 +281,13 @@ type View struct {
 	Situation Situation
 	// Diagnosis is nil while looking, or when looking failed (see Trouble).
 	Diagnosis *diagnose.Diagnosis
+	// Latest is the last check that measured something, where that is later than Diagnosis. All that a card says in the
+	// present tense comes from it, and from Course.
+	Latest *diagnose.Diagnosis
+	// Urgency is the incident's own. Where it is empty, that of Diagnosis holds.
+	Urgency diagnose.Urgency
+	// IsSettled says that an incident which is over has accounted for all that Diagnosis still finds.
+	IsSettled bool
 	// Trouble is a safe sentence on why there is no diagnosis.
 	Trouble string
 	Step    *Step
@@ -298,6 +310,8 @@ type View struct {
 	// Firing and Resolved count alerts; Truncated counts those the sender cut.
 	Firing, Resolved, Truncated int
 	Alerts                      []AlertLine
+	// FirstAlert names the alert that this occurrence began with.
+	FirstAlert string
 	// AckedBy is who is on it, and AckedID their id in Slack.
 	AckedBy, AckedID string
 	// SilencedUntil is when the alerts are heard again, zero while they are.
@@ -315,6 +329,8 @@ type View struct {
 	CheckBy  time.Time
 	// StepsDone names who did which step, oldest first, in words.
 	StepsDone []Rich
+	// LastAnswer is what somebody found in the last check that asked, in words. It has picked the step.
+	LastAnswer Rich
 	// AnswerID is the value of the buttons of a private answer; without it they are
 	// left out.
 	AnswerID string

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/question"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -116,8 +115,8 @@ func (a asking) answerSleep() reply {
 		return saying("It can wait only if processing records twice does no harm.").andNext()
 	case !a.v.Course.CatchUpBy.IsZero():
 		return saying("Too early to tell: it reads again, and I'll know by", say.Clock(a.v.Course.CatchUpBy), "whether it catches up.")
-	case describeDeadline(a.f) != "":
-		return saying("It can wait about", say.Ago(time.Duration(a.f.Impact.UrgentInSeconds)*time.Second), "at most: then it becomes urgent.").andNext()
+	case describeDeadline(a.v) != "":
+		return saying("It can wait about", say.Ago(a.v.findTimeLeft()), "at most: then it becomes urgent.").andNext()
 	}
 	return saying(a.confirm(true, "it can wait until working hours."), a.headline(), a.describeDoubt(), a.describeWatch())
 }
@@ -182,7 +181,7 @@ func (a asking) answerFixed() reply {
 		if c.Fix.wasMade() {
 			outlook = describeChange(c.Fix) + " I'm checking whether the problem stays away."
 		} else if len(a.v.StepsDone) > 0 {
-			outlook = "I can't see whether your last step removed its cause, so it may come back."
+			outlook = "I can't see whether its cause is gone, so it may come back."
 		}
 		return saying(a.confirm(true, "it is over: it has been healthy since "+say.Clock(c.Recovered)+"."), outlook).andNext()
 	case a.stage == stageEnded && a.v.Phase == PhaseResolved && a.needsNoFix():
@@ -227,9 +226,9 @@ func (a asking) describeLastCheck() string {
 }
 
 func (a asking) findHealth(subject string) (diagnose.Health, bool) {
-	if a.v.Diagnosis != nil {
-		if i := slices.IndexFunc(a.v.Diagnosis.Health, func(h diagnose.Health) bool { return h.Subject == subject }); i >= 0 {
-			return a.v.Diagnosis.Health[i], true
+	if d := a.v.latest(); d != nil {
+		if i := slices.IndexFunc(d.Health, func(h diagnose.Health) bool { return h.Subject == subject }); i >= 0 {
+			return d.Health[i], true
 		}
 	}
 	return diagnose.Health{}, false
@@ -272,12 +271,12 @@ func (a asking) describeLag() string {
 }
 
 func (a asking) answerLag() reply {
-	switch d, lag := a.v.Diagnosis, a.describeLag(); {
+	switch d, lag := a.v.latest(), a.describeLag(); {
 	case a.stage == stageUnseen:
 		return saying("I don't know:", unseenNow)
 	case lag != "" && a.stage != stageRetired:
 		return saying(lag)
-	case d.Blast.LagRecords >= 0 && len(d.Blast.Groups) > 0 && !a.v.Course.Kept && a.stage != stageRetired:
+	case d.Blast.LagRecords >= 0 && len(d.Blast.Groups) > 0 && a.stage != stageRetired:
 		r := saying("Lag of", listNames(d.Blast.Groups, groupsInHeadline), "was", say.Plural(d.Blast.LagRecords, "record", "records"), "at", say.Clock(d.At)+".")
 		if a.stage == stageOngoing {
 			return reply{lead: joinSentences(r.lead, T("I have no trend for it."))}
@@ -318,18 +317,12 @@ func (a asking) answerRecurs() reply {
 
 func (a asking) answerSince() reply {
 	began := a.v.Since
-	if a.v.Diagnosis != nil {
-		began = journal.Earliest(began, journal.FindOnset(*a.v.Diagnosis))
-	}
 	if began.IsZero() {
 		return saying("I don't know when it began.")
 	}
 	words := "Since " + say.Clock(began) + " at the latest: " + say.Ago(a.v.now().Sub(began)) + a.describeLastCheck() + "."
-	if end := cmp.Or(a.v.Course.Recovered, a.v.EndedAt); a.isOver() && end.After(began) {
+	if end := a.v.findEnd(); a.isOver() && end.After(began) {
 		words = "It began at " + say.Clock(began) + " at the latest, and ended at " + say.Clock(end) + ", after " + say.Ago(end.Sub(began)) + "."
-	}
-	if a.v.Since.Sub(began) >= time.Minute {
-		words += " This incident dates from " + say.Clock(a.v.Since) + "."
 	}
 	return saying(words)
 }
@@ -343,7 +336,7 @@ func (a asking) readTime(fact string) time.Time {
 
 func (a asking) answerStatus() reply {
 	card := root(a.v)
-	r := reply{lead: joinSentences(closed(card.Title), card.Summary), withNext: true}
+	r := reply{lead: joinSentences(joinSentences(closed(card.Title), card.Summary), card.Also), withNext: true}
 	if a.v.AckedBy != "" && !a.isOver() {
 		r.lead = joinSentences(r.lead, a.answerOwner().lead)
 	}
@@ -379,7 +372,7 @@ func (a asking) answerSilence() reply {
 		return saying("Only if somebody is on it: this needs somebody now, and a silence fixes nothing.", how)
 	case a.card.Urgency == diagnose.UrgencyUnknown || a.stage == stageUnseen || !a.f.Class.Decides():
 		return saying("I don't know whether that is safe: I can't tell how urgent it is.", how)
-	case a.stage == stageOngoing && describeDeadline(a.f) != "":
+	case a.stage == stageOngoing && describeDeadline(a.v) != "":
 		return saying("Only briefly: it may not wait until morning.", how)
 	}
 	return saying(a.confirm(true, "you can silence it: it isn't urgent now."), how)

@@ -107,15 +107,18 @@ func (a asking) answerRisk() reply {
 	return reply{lead: T(risks[s.Safety]), withNext: true, avoid: avoid(a.v, a.f)}
 }
 
+// answerDid follows a new check, so it begins with what that has found.
 func (a asking) answerDid() reply {
-	r := saying("I'm checking again.")
-	if steps := a.listRemaining(); a.step() != nil {
-		r = saying("I'm checking again. If that was the card's step, press Done → next.")
-		if len(steps) > 1 {
-			r.more.line("The step after it:", closed(steps[1].View.do()))
-		}
+	r := a.answerStatus()
+	if a.step() == nil {
+		return r
 	}
-	return r
+
+	hint := "If you did the card's step, press Done."
+	if a.v.Step.Question != nil {
+		hint = "If you made the card's check, answer it there."
+	}
+	return reply{lead: joinSentences(r.lead, T(hint))}
 }
 
 // findStep returns the first of the steps whose list has a remedy that fits.

@@ -40,7 +40,7 @@ func tellBefore(v View) Rich {
 	if len(v.Course.Groups) > 0 {
 		label = "Just before " + nameLead(v) + " stopped:"
 	}
-	line := tellJustBefore(label, *v.Diagnosis, v.Since)
+	line := tellJustBefore(label, journal.DropUndone(*v.Diagnosis, *v.latest()), v.Since)
 	alike := v.Course.selectGroups(func(g StoppedGroup) bool { return g.AfterLikeChange && Clean(g.Name, maxLine) != nameLead(v) })
 	if len(line) > 0 && len(alike) > 0 {
 		line = append(line, Span{Text: " The same kind of change came for " + listNames(alike, groupsInHeadline) + "."})

@@ -94,7 +94,7 @@ func tellOtherBrokers(m *Message, v View, shown diagnose.Finding) {
 		if slices.ContainsFunc(others, func(o diagnose.Finding) bool { return rest.ErrorName.CanComeFrom(o.Class) }) {
 			rest.ErrorNote = "" // they are the answer about the error
 		}
-		m.Also = also(rest)
+		m.Also = also(v, rest)
 	}
 	m.Also = joinSentences(m.Also, describeBrokers(others, shown.Subject))
 }

@@ -24,8 +24,8 @@ func repeatCard(v View, why string) Message {
 // and which observations made the difference.
 func ChangeReply(v View, was, now diagnose.Diagnosis) Message {
 	a, b := was.Primary(), now.Primary()
-	if primary(v).Class != b.Class {
-		v.Step = nil // it is another verdict's
+	if primary(v).Class != b.Class { // they are another verdict's
+		v.Step, v.Urgency = nil, ""
 	}
 	v.Diagnosis = &now
 	m := repeatCard(v, describeVerdictChange(a, b))

@@ -87,7 +87,7 @@ func describeGuard(v View) string {
 	measured := c.Ailed && c.Recovered.IsZero() && !c.Well
 	still := "I still measure trouble: " + sentence(inSentence(f))
 	if c.Kept && c.Lead != "" { // the finding's headline has the figures of its own time
-		still = "I still measure trouble: group " + Clean(c.Lead, maxName) + " " + cmp.Or(describeSign(c.Sign), "isn't healthy yet") + "."
+		still = "I still measure trouble: group " + Clean(c.Lead, maxName) + " " + cmp.Or(describeSign(c.Sign), "isn't confirmed healthy yet") + "."
 	}
 	if c.Blind {
 		still = "I can't see how it is doing now."

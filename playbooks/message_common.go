@@ -1,7 +1,6 @@
 package playbooks
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -35,7 +34,7 @@ func tellCommon(m *Message, v View, urgency mark) {
 		if readers.Of(f.Reader.Kind).Standby {
 			resumed = count + " get offsets again"
 		}
-		heads = []string{resumed + ", after " + c.describeStops(), resumed}
+		heads = []string{resumed}
 		m.Summary = describeAftermath(v, "They had stopped together; for example, "+sentence(namePast(f)))
 		if needsFollowUp(v) {
 			extendStep(m, v, v.isOtherToFollowUp)
@@ -44,7 +43,7 @@ func tellCommon(m *Message, v View, urgency mark) {
 		heads, m.Summary = sayStopped(" had stopped"), T("They look healthy now. I'm checking that they stay so, and will update this card.")
 	default:
 		heads, m.Summary = sayStopped(" stopped"), markTerms(Clean(describeShared(c, v.Diagnosis)+c.describeGroups(), maxSummary))
-		if slices.ContainsFunc(c.Groups, func(g StoppedGroup) bool { return g.Urgent }) {
+		if !v.isPlanned() && slices.ContainsFunc(c.Groups, func(g StoppedGroup) bool { return g.Urgent }) {
 			urgency = v.mute(marks[diagnose.ActNow])
 		}
 		if !slices.Contains(unwell, nameLead(v)) {
@@ -53,26 +52,15 @@ func tellCommon(m *Message, v View, urgency mark) {
 		if len(m.Next) > 0 && !c.Kept {
 			m.Summary = joinSentences(m.Summary, markTerms("For example, "+sentence(inSentence(f))))
 		}
-		extendStep(m, v, func(g StoppedGroup) bool { return !g.Well })
+		if !v.isPlanned() {
+			extendStep(m, v, func(g StoppedGroup) bool { return !g.Well })
+		}
 	}
 	headline, named := fitGroups(heads, c.listGroupNames(), urgency.measureRoom()-replyReason)
 	m.Title, m.Also = headed(urgency, headline), nil
 	if named < len(c.Groups) {
 		m.Details = describeGroupList(c)
 	}
-}
-
-// describeStops says for how long the groups had stopped. The card ends later than any of them does.
-func (c Course) describeStops() string {
-	var spans []time.Duration
-	for _, g := range c.Groups {
-		spans = append(spans, cmp.Or(g.Resumed, c.Recovered).Sub(g.Since))
-	}
-	shortest, longest := slices.Min(spans), slices.Max(spans)
-	if longest-shortest > 2*time.Minute {
-		return "up to " + say.Ago(longest)
-	}
-	return say.Ago(longest)
 }
 
 // Company is what went with the trouble of a card.
@@ -83,11 +71,15 @@ type Company struct {
 	Slowed, Stopped, Recovered []string
 }
 
-func (c Company) describe() Rich {
-	var sentences []string
-	if c.Rebalances > 0 {
-		sentences = append(sentences, "It has rebalanced "+say.Count(c.Rebalances)+" times lately.")
+func (c Company) describeRebalances() Rich {
+	if c.Rebalances == 0 {
+		return nil
 	}
+	return T("It has rebalanced " + say.Count(c.Rebalances) + " times lately.")
+}
+
+func (c Company) describeGroups() Rich {
+	var sentences []string
 	add := func(groups []string, one, many string) {
 		if len(groups) == 0 {
 			return

@@ -87,8 +87,21 @@ type Course struct {
 	Groups []StoppedGroup
 	Shared Shared
 	Fix    Fix
+	// Losses are those of the leading group.
+	Losses Losses
+	// LastMeasured is what the last check found that could measure the leading group.
+	LastMeasured Figures
+	// Unconfirmed says that it was last measured healthy, and that it is too early to tell whether it still is.
+	Unconfirmed bool
 	// Company is what went with its trouble.
 	Company Company
+}
+
+// Figures are what one check has measured of a group.
+type Figures struct {
+	At      time.Time
+	Members int
+	Lag     int64
 }
 
 // StoppedGroup is one group of a common outage.
@@ -158,7 +171,7 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 	case c.Brokers > 0 && Urgency(f) != diagnose.ActNow:
 		tellRollingRestart(m, v)
 	case over && !c.Stopped.IsZero() && !f.Class.Is(diagnose.Lags):
-		m.Title = headed(urgency, who+" "+cmp.Or(readers.Of(f.Reader.Kind).Resumed, "is reading again")+", after "+say.Ago(cmp.Or(c.Resumed, c.Recovered).Sub(c.Stopped)))
+		m.Title = headed(urgency, who+" "+cmp.Or(readers.Of(f.Reader.Kind).Resumed, "is reading again"))
 		m.Summary = describeAftermath(v, describePast(f))
 	case over && (f.Past == "" || subjects.Parse(f.Subject).Kind == subjects.Group):
 		m.Title, m.Summary = headed(urgency, who+" has recovered"), describeAftermath(v, describePast(f))
@@ -169,7 +182,7 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 	}
 	switch {
 	case c.Blind:
-		m.Summary = T("I can't see how it is doing now, so this is what I saw at " + say.Clock(v.Diagnosis.At) + ".")
+		m.Summary = describeBlind(v)
 	case c.BrokersReturned:
 		m.Summary = T("The brokers are back from an outage. I give it a few minutes to reconnect before I check it again.")
 	case c.BehindBrokers:
@@ -182,11 +195,20 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 		m.Summary = joinSentences(T(fmt.Sprintf("It is flapping: %d times so far. This stays open until it has been healthy for an hour.", v.Occurrence)), m.Summary)
 	}
 	if !over && !c.Well && !c.Retired {
-		m.Summary = joinSentences(m.Summary, c.Company.describe())
+		m.Summary = joinSentences(m.Summary, c.Company.describeRebalances())
 	}
 	if over || c.Kept {
 		m.Also = nil
 	}
+}
+
+// describeBlind gives the last figures with their time.
+func describeBlind(v View) Rich {
+	last := v.Course.LastMeasured
+	if last.At.IsZero() {
+		return T("I can't see how it is doing now, so this is what I saw at " + say.Clock(v.latest().At) + ".")
+	}
+	return T(unseenNow + " At " + say.Clock(last.At) + " it had " + Count(last.Members, "consumer") + ", and lag was " + say.Count(last.Lag) + ".")
 }
 
 // awaitsEviction reports whether somebody has done a step against a loop, and only time can show that it helped.
@@ -260,7 +282,7 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 				head, words = f.Headline, T("Lag is "+c.describeLag()+".") // rates swing with each burst
 			}
 		} else if f.Class.Is(diagnose.Continuous) && f.Subject == "group "+c.Lead { // its headline counts the minutes
-			head, words = who+" isn't healthy yet", joinSentences(words, markTerms(describePast(f)))
+			head, words = who+" "+describeUnconfirmed(c), joinSentences(words, markTerms(describePast(f)))
 		}
 		if c.Relapsed && describeSign(c.Sign) != "" {
 			words = joinSentences(words, T("It was reading in between, so I can't tell whether that is the cause again."))
@@ -287,6 +309,14 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 	m.Title, m.Summary = headed(urgency, head), words
 }
 
+// describeUnconfirmed continues the name of a group of which no sign tells, and which isn't measured to be healthy either.
+func describeUnconfirmed(c Course) string {
+	if c.Unconfirmed {
+		return "looked healthy at my last full check"
+	}
+	return "isn't confirmed healthy yet"
+}
+
 // describeTurnover says what has become of the consumers that the kept step is about.
 func (c Course) describeTurnover() string {
 	if c.Empty {
@@ -303,9 +333,6 @@ func (c Course) describeLag() string {
 	}
 	if c.Wait > 0 {
 		lag += " (oldest record: " + say.Span(c.Wait) + ")"
-	}
-	if c.Sign.Kind == diagnose.SignBehind && c.Sign.PerMinute > 0 && c.Lag >= c.PeakLag {
-		lag += ", its highest so far"
 	}
 	return lag
 }
@@ -406,18 +433,16 @@ func describeChange(f Fix) string {
 	return f.Setting + " is now " + Clean(f.Now, maxName) + " (was " + Clean(f.Was, maxName) + ")."
 }
 
+// describeFix reports the change and the result. That the one caused the other is for the reader to conclude.
 func describeFix(f Fix) Rich {
 	words := describeChange(f)
-	if f.Before != "" {
-		words += " Before: " + sentence(f.Before)
+	if f.Setting != "" && f.After != "" {
+		words += " " + say.Upper(sentence(f.After))
 	}
-	if f.After != "" {
-		words += " Now: " + sentence(f.After)
-	}
-	return markTerms(Clean(words, maxSummary) + " Nothing more to do.")
+	return markTerms(Clean(words, maxSummary))
 }
 
-// FixedReply says that the advised change has worked.
+// FixedReply says that the advised change was made, and that the trouble has stayed away since.
 func FixedReply(v View) Message {
 	return replied(Message{Title: bold("Fixed: " + describeFixed(v.Course, primary(v))), Summary: describeFix(v.Course.Fix)}, v)
 }

@@ -14,18 +14,35 @@ func More(v View) Message {
 	if v.Diagnosis == nil || len(v.Diagnosis.Findings) == 0 {
 		return card.at(v.now())
 	}
-	d, f := *v.Diagnosis, v.Diagnosis.Primary()
+	d, f := *v.Diagnosis, primary(v)
 	out := details(surveyDetail(d, len(d.Health)))
 	out.list(titleSteps, stepLines(v, false))
-	out.list(titleWhyNot, first(maxRuledOut, ruledOut(sortNearestFirst(d.RuledOut, f.Class))))
-	out.line(decidesLabel(f)+":", slices.Concat(texts(some(f.Decides))...))
-	if !v.Course.Kept { // as on the card: they tell the present of an earlier check
+
+	if !v.isCauseEarlier() { // they tell the present of their own check
+		out.list(titleWhyNot, first(maxRuledOut, ruledOut(sortNearestFirst(d.RuledOut, f.Class))))
+		out.line(decidesLabel(f)+":", slices.Concat(texts(some(f.Decides))...))
 		out.list("Also found", first(maxOthers, otherFindings(d)))
+	}
+
+	out.line("Other groups:", v.Course.Company.describeGroups())
+	if v.Firing > 1 {
+		out.line("Firing:", nameFiringAlerts(v))
 	}
 	if v.NextMention != "" {
 		out.line("Mentions:", T(v.NextMention))
 	}
 	return Message{Text: card.Text, Title: card.Title, Details: out, ButtonsFirst: true}.at(v.now())
+}
+
+// nameFiringAlerts names each kind of alert once.
+func nameFiringAlerts(v View) Rich {
+	var names []string
+	for _, a := range v.Alerts {
+		if name := Clean(a.Name, maxName); a.Firing && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return T(listNames(names, maxFiring) + " (" + Count(v.Firing+v.Truncated, "alert") + ")")
 }
 
 // sortNearestFirst puts first what looks like a class, then the rest of its family.
@@ -61,6 +78,9 @@ func everything(v View) []Detail {
 	d, f := *v.Diagnosis, v.Diagnosis.Primary()
 	out := details(surveyDetail(d, len(d.Health)))
 	out.list(titleSteps, stepLines(v, true))
+	if v.isCauseEarlier() {
+		out.line("The evidence below is of", Rich{{Text: d.At.UTC().Format(dated), Time: d.At}})
+	}
 	out.list(TitleWhy, sourced(f.Citations))
 	out.list(titleBearing, sourced(d.Bearing))
 	out.list(titleWhyNot, ruledOut(d.RuledOut))

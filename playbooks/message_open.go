@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
@@ -35,7 +36,15 @@ type openCard struct {
 func NewOpenIncident(v View) OpenIncident {
 	card := openCard{Root(v), primary(v).Subject, primary(v).Class}
 	headline, m := splitTitle(card.Title)
-	return OpenIncident{ID: v.IncidentID, Headline: headline.String(), Urgency: m.urgency(), mark: m, card: &card}
+	urgency := m.urgency()
+
+	if v.isPlanned() { // a plan changes how the card looks, and not what was measured
+		v.PlannedUntil = time.Time{}
+		_, unplanned := splitTitle(Root(v).Title)
+		urgency = unplanned.urgency()
+	}
+
+	return OpenIncident{ID: v.IncidentID, Headline: headline.String(), Urgency: urgency, mark: m, card: &card}
 }
 
 // addOpenIncidents names the target's open incidents. If one is more urgent than the
@@ -51,7 +60,7 @@ func addOpenIncidents(m *Message, v View) {
 		if i > 0 {
 			list = append(list, Span{Text: "; "})
 		}
-		list = append(list, Span{Text: marks[x.Urgency].symbol + " "}, Span{Text: x.Headline, URL: x.URL})
+		list = append(list, Span{Text: cmp.Or(x.mark, marks[x.Urgency]).symbol + " "}, Span{Text: x.Headline, URL: x.URL})
 	}
 	if more := len(open) - maxListedIncidents; more > 0 {
 		list = append(list, Span{Text: "; and " + say.Count(more) + " more (/kafka-diagnose list)"})

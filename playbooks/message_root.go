@@ -22,9 +22,13 @@ func root(v View) Message {
 	if v.Diagnosis == nil || len(v.Diagnosis.Findings) == 0 {
 		return looking(v)
 	}
-	f := v.Diagnosis.Primary()
+	if v.IsSettled {
+		return tellSettled(v)
+	}
+
+	f := primary(v)
 	m := Message{
-		Title: title(v, f), Subject: context(v, f), Summary: summary(f), Also: also(*v.Diagnosis), Before: tellBefore(v),
+		Title: title(v, f), Subject: context(v, f), Summary: summary(f), Also: also(v, *v.Diagnosis), Before: tellBefore(v),
 		Footer: footer(v, f), Buttons: buttons(v),
 	}
 	switch {
@@ -39,24 +43,31 @@ func root(v View) Message {
 	m.Avoid = avoid(v, f)
 	tellCourse(&m, v, f)
 	tellOtherBrokers(&m, v, f)
+	m.Also = joinSentences(describeSecondTrouble(v, f), m.Also)
 	m.Unexplained = describeUnexplainedAlerts(v.Course.UnexplainedAlerts)
+
+	if question := findQuestion(v); question != nil && len(m.Next) > 0 {
+		m.Next = joinSentences(m.Next, bold(question.Text))
+	}
 	if when := sayWhen(v); when != "" && len(m.Next) > 0 {
 		m.Next = openStep(when, m.Next)
 		if v.awaitsLastStep() && !awaitsEviction(v, f) {
 			m.Summary = joinSentences(m.Summary, T("I'll know by "+say.Clock(v.CheckBy)+" whether your last step helped."))
 		}
 	}
+	if needsLastResort(v, m) {
+		m.Next = describeLastResort(v, f)
+	}
+
 	m.Text = oneLine(v, m)
 	return m
 }
 
-// sayWhen opens a step that isn't for now: the trouble is over or planned, or the step before it may still work.
+// sayWhen opens a step that isn't for now: the trouble is over, or the step before it may still work.
 func sayWhen(v View) string {
 	switch {
 	case !v.Course.Recovered.IsZero():
 		return "in working hours, "
-	case !v.PlannedUntil.IsZero():
-		return "only if this isn't part of the planned work, "
 	case v.Checking && len(v.Course.Groups) == 0: // on a shared card that step may have been for another group
 		if v.awaitsLastStep() && v.Step != nil && v.Step.Safety == Look { // a second change would hide what the first did
 			return "meanwhile, "
@@ -157,11 +168,11 @@ func context(v View, f diagnose.Finding) Rich {
 	} else if s := severity(v); s != "" {
 		d.text("severity " + s)
 	}
-	switch {
+	switch ended := v.findEnd(); {
 	case v.Since.IsZero():
-	case v.Phase == PhaseResolved && !v.EndedAt.IsZero():
+	case !ended.IsZero():
 		d.moment("", v.Since)
-		d.r = append(d.r, Span{Text: " to "}, Span{Time: v.EndedAt})
+		d.r = append(d.r, Span{Text: " to "}, Span{Time: ended})
 	default:
 		d.moment("since ", cmp.Or(v.Course.OwnSince, v.Since))
 	}
@@ -169,6 +180,14 @@ func context(v View, f diagnose.Finding) Rich {
 		d.text(fmt.Sprintf("happened %d times", v.Occurrence))
 	}
 	return d.r
+}
+
+// findEnd returns when the incident was over, zero while it isn't. Its alert may fire for longer.
+func (v View) findEnd() time.Time {
+	if v.Phase == PhaseResolved {
+		return cmp.Or(v.EndedAt, v.Course.Recovered)
+	}
+	return v.Course.Recovered
 }
 
 func about(v View, f diagnose.Finding) string {
@@ -197,22 +216,20 @@ func named(v View, f diagnose.Finding) bool {
 	return len(v.Alerts) > 0 && Urgency(f) == diagnose.UrgencyUnknown && strings.Contains(f.Headline, v.Alerts[0].Name)
 }
 
-// alertWords names the first alert, and counts the others.
+// alertWords names one alert. More has the others, which come and go without changing what to do.
 func alertWords(v View) string {
 	if len(v.Alerts) == 0 {
 		return ""
 	}
+	if v.Course.Ailed { // a severity would seem to contradict the measured urgency
+		return Clean(cmp.Or(v.FirstAlert, v.Alerts[0].Name), maxName)
+	}
+
 	words := Clean(v.Alerts[0].Name, maxName)
-	if s := severity(v); s != "" && !v.Course.Ailed { // a measured urgency would seem to contradict it
+	if s := severity(v); s != "" {
 		words += " (" + s + ")"
 	}
-	if more := v.Firing + v.Truncated - 1; more > 0 {
-		words += " and " + Count(more, "more alert")
-	}
-	switch {
-	case v.Phase == PhasePartly && v.Resolved > 0:
-		words += " firing, " + Count(v.Resolved, "other alert") + " resolved"
-	case v.Phase == PhaseResolved && !v.Alerts[0].Firing:
+	if v.Phase == PhaseResolved && !v.Alerts[0].Firing {
 		words += " resolved"
 	}
 	return words
@@ -260,8 +277,16 @@ func listOthers(d diagnose.Diagnosis) []diagnose.Finding {
 }
 
 // also is the line under the summary: the answer about a named error, unless the card leads with it, and one more
-// finding.
-func also(d diagnose.Diagnosis) Rich {
+// finding. On an incident's card that is one about its own subject.
+func also(v View, d diagnose.Diagnosis) Rich {
+	if v.IncidentID != "" {
+		areLossesTold := len(describeSecondTrouble(v, primary(v))) > 0
+		own := slices.DeleteFunc(slices.Clone(d.Findings[1:]), func(f diagnose.Finding) bool {
+			return !v.isOwnSubject(f) || areLossesTold && f.Class.Is(diagnose.TellsLosses)
+		})
+		d.Findings = slices.Concat(d.Findings[:1], own)
+	}
+
 	if d.ErrorNote == "" {
 		return nameAnotherFinding(d)
 	}
@@ -332,7 +357,7 @@ func sentence(s string) string {
 // somebody fixes it.
 func shownStep(v View) *StepView {
 	f, c := primary(v), v.Course
-	if c.Closure.As != "" || c.Retired {
+	if c.Closure.As != "" || c.Retired || v.isPlanned() {
 		return nil
 	}
 	if v.Step != nil && !c.Recovered.IsZero() && f.Family == diagnose.FamilyEvictionTrigger && Urgency(f) != diagnose.ActNow && !c.Fix.wasMade() {
@@ -431,6 +456,9 @@ func withCode(r Rich, command string) Rich {
 
 // avoid is the popular wrong fix, with the first sentence of its reason.
 func avoid(v View, f diagnose.Finding) Rich {
+	if v.isPlanned() {
+		return nil
+	}
 	if v.Step == nil || v.Gone || v.Course.Well && v.Course.Kept || v.Phase == PhaseResolved || len(v.Step.View.Avoid) == 0 {
 		return nil
 	}
@@ -465,8 +493,7 @@ func firstSentence(r Rich) Rich {
 	return r
 }
 
-// footer says in small print what the verdict is called, how sure it is, and when
-// it is checked again.
+// footer says in small print what the verdict is called, how sure it is, and who is on it.
 func footer(v View, f diagnose.Finding) []Rich {
 	var d dots
 	if f.Class.Decides() && f.Class != "" {
@@ -481,13 +508,10 @@ func footer(v View, f diagnose.Finding) []Rich {
 		d.text("no news from the alert")
 	}
 	if v.Phase != PhaseResolved {
-		if v.Watched {
-			d.text("I keep checking") // without a time, which would be an edit a minute
-		}
 		d.moment("silenced until ", v.SilencedUntil)
 	}
-	if n := len(v.StepsDone); n > 0 {
-		d.rich(v.StepsDone[n-1])
+	if len(v.LastAnswer) > 0 && shownStep(v) != nil {
+		d.rich(v.LastAnswer)
 	}
 	if v.AckedBy != "" && v.Phase != PhaseResolved {
 		d.rich(Rich{Somebody(v.AckedBy, v.AckedID), {Text: " is on it"}})
@@ -539,47 +563,12 @@ func (d *dots) moment(label string, t time.Time) {
 	}
 }
 
-// buttons follow the state: a button that would do nothing is not shown.
-func buttons(v View) []Button {
-	if v.IncidentID == "" {
-		return nil
-	}
-	var out []Button
-	if s := shownStep(v); s != nil {
-		out = append(out, Button{
-			Action: ActionDone, Label: "Done → next", Value: v.IncidentID, Primary: true,
-			Describe: Clean(fmt.Sprintf("Mark step %d, %s, as done and show the next one", s.Number, s.Title), 75),
-		})
-	}
-	if v.Phase != PhaseLooking || v.Trouble != "" {
-		look := Button{Action: ActionLookAgain, Label: "Check again", Value: v.IncidentID, Describe: "Read the evidence again now"}
-		if v.Checking {
-			look.Label, look.Describe = "Check now", "See now whether the step that was done has worked"
-		}
-		out = append(out, look)
-	}
-	if v.Course.MayBeJob && len(v.Course.Groups) == 0 {
-		out = append(out, Button{Action: ActionJob, Label: "It's a job", Value: v.IncidentID, Describe: "Say how often this group runs"})
-	}
-	switch {
-	case v.Phase == PhaseResolved && v.Course.AckedUntil.IsZero(), v.Course.Closure.As != "":
-	case v.AckedBy == "":
-		out = append(out, Button{Action: ActionAcknowledge, Label: "Acknowledge", Value: v.IncidentID, Describe: "Say that you are on it"})
-	default:
-		out = append(out, Button{Action: ActionRelease, Label: "Unacknowledge", Value: v.IncidentID, Describe: "Say that nobody is on it any more"})
-	}
-	if v.Diagnosis != nil || v.Trouble != "" {
-		out = append(out, Button{Action: ActionMore, Label: "More", Value: v.IncidentID, Describe: describeMore})
-	}
-	return out
-}
-
 // oneLine is the message for notifications and screen readers: what is true and
 // how urgent it is, where, what it means, what to do.
 func oneLine(v View, m Message) string {
 	head, urgency := splitTitle(m.Title)
 	parts := []string{openNotification(v, m.Title[1:], strings.TrimSpace(sentence(head.String())+" "+sentence(urgency.words)))}
-	for _, r := range []Rich{context(View{Target: v.Target, Alerts: v.Alerts, Firing: v.Firing, Truncated: v.Truncated}, primary(v)), m.Summary} {
+	for _, r := range []Rich{context(View{Target: v.Target, Alerts: v.Alerts}, primary(v)), m.Summary} {
 		if s := commas(r); s != "" {
 			parts = append(parts, sentence(s))
 		}

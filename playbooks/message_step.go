@@ -2,7 +2,6 @@ package playbooks
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 	"time"
 
@@ -27,16 +26,39 @@ type StepResult struct {
 	StillStopped time.Duration
 }
 
-// restartShows is how long a restart takes to show: the default session timeout, a rebalance and a commit.
-const restartShows = time.Minute
-
-// StepReply says what a step has changed, and what is next if the trouble stands.
+// StepReply reports a step and what was measured after it, and what is next if the trouble stands. It never says that
+// the step did that: something else may have.
 func StepReply(v View, r StepResult) Message {
-	words, verdict := "The step was: "+sentence(say.Lower(r.Title)), "No change so far"
-	if r.Passed {
-		saw := cmp.Or(strings.TrimSuffix(r.Saw, "."), "it has had an effect")
-		verdict, words = "Not fixed yet", words+" Now "+saw+", but the trouble goes on."
+	isBetter := r.Worked || r.Uncredited
+	fallsBehind := v.Course.Sign.Kind == diagnose.SignBehind && v.Course.Sign.PerMinute > 0
+	m := Message{Subject: describeReplySubject(v), Summary: T(describeStepResult(r))}
+
+	verdict := "No change so far"
+	switch {
+	case isBetter && !fallsBehind:
+		m.Title = bold("It is better now")
+		return replied(m, v)
+	case isBetter:
+		verdict = "It commits again, but it isn't catching up yet"
+	case r.Passed:
+		verdict = "Not fixed yet"
 	}
+
+	card := root(v)
+	_, urgency := splitTitle(card.Title)
+	m.Title = urgency.follow(verdict)
+	m.Next = card.Next
+	m.Command = card.Command
+	return replied(m, v)
+}
+
+func describeStepResult(r StepResult) string {
+	words := "The step was: " + sentence(say.Lower(r.Title))
+	if r.Passed {
+		saw := cmp.Or(strings.TrimSuffix(r.Saw, "."), "something has changed")
+		words += " Now " + saw + ", but the trouble goes on."
+	}
+
 	switch {
 	case (r.Worked || r.Uncredited) && r.After == "":
 		words += " I don't see the problem any more."
@@ -45,44 +67,7 @@ func StepReply(v View, r StepResult) Message {
 	case r.Before != "" && r.After != "":
 		words += " Before: " + sentence(r.Before) + " Now: " + sentence(r.After)
 	}
-	m := Message{Title: bold("That worked"), Subject: describeReplySubject(v), Summary: T(words)}
-	if r.Uncredited {
-		m.Title = bold("It is better now")
-	}
-	if r.Worked || r.Uncredited {
-		m.Summary = joinSentences(m.Summary, describeOtherHelp(r))
-	}
-	card := root(v)
-	switch _, urgency := splitTitle(card.Title); {
-	case !r.Worked && !r.Uncredited:
-		m.Title, m.Next, m.Command = urgency.follow(verdict), card.Next, card.Command
-	case v.Course.Sign.Kind == diagnose.SignBehind && v.Course.Sign.PerMinute > 0:
-		if verdict = "That helped"; r.Uncredited {
-			verdict = "It commits again"
-		}
-		m.Title, m.Next, m.Command = urgency.follow(verdict+", but it isn't catching up yet"), card.Next, card.Command
-	case card.IsGreen():
-		m.Summary = joinSentences(m.Summary, T("The incident is over."))
-		if needsFollowUp(v) {
-			m.Next, m.Command = card.Next, card.Command
-		}
-	case v.Course.Ailed && urgency.words != "":
-		m.Summary = joinSentences(m.Summary, T("The card now says: "+sentence(urgency.words)))
-	}
-	return replied(m, v)
-}
-
-// describeOtherHelp says why a recovery may not be the step's doing. It is empty where nothing suggests that.
-func describeOtherHelp(r StepResult) Rich {
-	switch {
-	case r.Later != nil:
-		return slices.Concat(T("A later change may be what helped: "), closed(TellChange(*r.Later)))
-	case r.StillStopped >= restartShows:
-		return T("It was stopped " + say.Ago(r.StillStopped) + " after the step, so something else may have helped.")
-	case r.Uncredited:
-		return T("I didn't see the step itself take effect, so I can't tell whether it helped.")
-	}
-	return nil
+	return words
 }
 
 // VerifiedReply is [StepReply] for a step that has worked or changed nothing.

@@ -144,7 +144,7 @@ func addGroupCount(m *Message, v View) {
 		_, isGroup := subjects.GroupName(x.Subject)
 		return isGroup
 	})...)
-	m.Also = also(d)
+	m.Also = also(v, d)
 	m.Text = oneLine(v, *m)
 }
 

@@ -1,6 +1,7 @@
 package playbooks
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -31,7 +32,7 @@ const (
 // Where that would only repeat the card, it returns the zero Message, which is not to be sent.
 func Thread(v View) Message {
 	f := primary(v)
-	m := Message{Subject: nameExample(v, f), Details: why(v)}
+	m := Message{Subject: nameExample(v, f), Details: append(why(v), describeOthers(v)...)}
 	if len(m.Details) == 1 && m.Details[0].Title == TitleWhy && cardTellsReasons(f) {
 		m.Details = nil
 	}
@@ -79,11 +80,23 @@ func cardTellsAlerts(v View) bool {
 	return true
 }
 
+// primary is the finding that names the cause, at the incident's urgency.
 func primary(v View) diagnose.Finding {
 	if v.Diagnosis == nil {
 		return diagnose.Finding{}
 	}
-	return v.Diagnosis.Primary()
+
+	f := v.Diagnosis.Primary()
+	f.Urgency = cmp.Or(v.Urgency, f.Urgency)
+	return f
+}
+
+// latest is the diagnosis that tells the present.
+func (v View) latest() *diagnose.Diagnosis { return cmp.Or(v.Latest, v.Diagnosis) }
+
+// isCauseEarlier reports whether the evidence for the cause tells of another time than the present.
+func (v View) isCauseEarlier() bool {
+	return v.Latest != nil || v.Course.Kept || !v.Course.Recovered.IsZero()
 }
 
 // Answer is the private answer to /kafka-diagnose and a mention, and what the
@@ -104,8 +117,19 @@ func answer(v View) Message {
 		}
 	}
 	addSurvey(&m, v)
-	m.Before = ChangeLine(*v.Diagnosis)
-	m.Details = slices.Concat(topicDetail(*v.Diagnosis), surveyDetail(*v.Diagnosis, maxListedGroups), describeEnded(v.EndedIncidents), springDetail(v), why(v))
+	if !v.Course.Ailed { // an incident's answer has its card's line
+		m.Before = ChangeLine(*v.Diagnosis)
+	}
+
+	m.Details = slices.Concat(topicDetail(*v.Diagnosis), surveyDetail(*v.Diagnosis, maxListedGroups), describeEnded(v.EndedIncidents), springDetail(v))
+	switch {
+	case v.IsSettled, v.Course.Blind:
+	case v.isCauseEarlier(): // its evidence is in the thread
+		m.Details = slices.Concat(m.Details, chartDetail(*v.latest()), partitionDetail(*v.latest()))
+	default:
+		m.Details = append(m.Details, why(v)...)
+	}
+
 	m.Footer = asked(v, m.Footer)
 	return m
 }
@@ -115,7 +139,7 @@ const describeMore = "Show me the steps and what was ruled out"
 // asked adds to the small print of an answer as of when it holds, and when asking
 // again would tell more. Of an incident, the card will.
 func asked(v View, footer []Rich) []Rich {
-	d := v.Diagnosis
+	d := v.latest()
 	var line dots
 	for _, r := range footer {
 		line.r = append(line.r, r...)
@@ -135,11 +159,11 @@ func asked(v View, footer []Rich) []Rich {
 
 // Titles of what the first reply says.
 const (
-	TitleWhy     = "Why I think so"
-	titleEarlier = "What I saw during the incident"
-	titleBearing = "May matter"
-	titleWhyNot  = "Ruled out"
-	titleUnseen  = "Couldn't see"
+	TitleWhy       = "Why I think so"
+	titleAlsoFound = "Also found:"
+	titleBearing   = "May matter"
+	titleWhyNot    = "Ruled out"
+	titleUnseen    = "Couldn't see"
 )
 
 // why lists what carries the verdict, and in a line each what it could be taken for
@@ -149,10 +173,6 @@ func why(v View) []Detail {
 		return nil
 	}
 	d, f := *v.Diagnosis, v.Diagnosis.Primary()
-	answersBetter := v.IncidentID == "" && (v.Course.Well || !v.Course.Recovered.IsZero())
-	if answersBetter {
-		f.Members = nil // their states are those of the incident, and would pass for the present
-	}
 	var out details
 	out = append(append(out, chartDetail(d)...), memberDetail(f.Members, maxMembers)...)
 	partitions, excluded := partitionDetail(d), first(maxWhyNot, ruleOutSuspects(d, f))
@@ -161,11 +181,7 @@ func why(v View) []Detail {
 		reasons = first(1, reasons)
 	}
 	out = append(out, partitions...)
-	if answersBetter {
-		out.list(titleEarlier, reasons)
-	} else {
-		out.list(TitleWhy, reasons)
-	}
+	out.list(TitleWhy, reasons)
 	out.list(titleBearing, evidence(d.Bearing))
 	for _, x := range excluded {
 		out.line("Not", T(x.name+": "+x.because))
@@ -174,9 +190,29 @@ func why(v View) []Detail {
 		out.line(alternativesLabel(f)+":", nameAlternatives(f))
 	}
 	out.line(titleUnseen, unseen(d, f))
-	out.line("Also found:", nameRemaining(d))
+	if v.IncidentID == "" {
+		out.line(titleAlsoFound, nameRemaining(d, 1)) // the line under the summary has the first
+	}
 	return out
 }
+
+// describeOthers tells the trouble of other subjects, for which an incident's card has no room.
+func describeOthers(v View) []Detail {
+	if v.Diagnosis == nil || len(v.Diagnosis.Findings) == 0 {
+		return nil
+	}
+
+	others := *v.latest()
+	others.Findings = slices.Concat(others.Findings[:1], slices.DeleteFunc(slices.Clone(others.Findings[1:]), v.isOwnSubject))
+
+	var out details
+	out.line(titleAlsoFound, nameRemaining(others, 0))
+	out.line("Other groups:", v.Course.Company.describeGroups())
+	return out
+}
+
+// isOwnSubject reports whether a finding is about the subject of the card's cause.
+func (v View) isOwnSubject(f diagnose.Finding) bool { return f.Subject == primary(v).Subject }
 
 // listReasons leads with the timeline, which stands for the citations that it tells, and adds the
 // strongest of the others.
@@ -222,15 +258,15 @@ func nameAlternatives(f diagnose.Finding) Rich {
 	return T(strings.Join(first(maxReasons, names), ", "))
 }
 
-// nameRemaining names the findings that the card has no room for. An answer about all groups
+// nameRemaining names the findings beside the first, but for as many as were told already. An answer about all groups
 // has a list of its own.
-func nameRemaining(d diagnose.Diagnosis) Rich {
+func nameRemaining(d diagnose.Diagnosis, told int) Rich {
 	others := listOthers(d)
 	if len(others) == 0 || d.Survey.Groups > 0 {
 		return nil
 	}
 	var line dots
-	for _, f := range first(maxOthers, others[1:]) {
+	for _, f := range first(maxOthers, others[told:]) {
 		line.text(nameFinding(f))
 	}
 	return line.r

@@ -39,6 +39,10 @@ func urgencyOf(v View, f diagnose.Finding) mark {
 	switch m := marks[u]; {
 	case v.Course.Retired:
 		return mark{grey, "Closed"}
+	case v.isPlanned():
+		return mark{grey, "Planned work until " + say.Clock(v.PlannedUntil)}
+	case v.Course.Unconfirmed && !v.Course.Flapping:
+		return mark{marks[diagnose.CanWait].symbol, "Too early to tell"}
 	case v.Course.Well && v.Course.Kept && !v.Course.Flapping:
 		return mark{marks[diagnose.CanWait].symbol, "Looks better; nothing to do now"}
 	case v.Course.RetiredBy != "":
@@ -64,6 +68,11 @@ func urgencyOf(v View, f diagnose.Finding) mark {
 	}
 }
 
+// isPlanned reports whether planned work covers trouble that goes on.
+func (v View) isPlanned() bool {
+	return !v.PlannedUntil.IsZero() && v.Phase != PhaseResolved && !v.Gone
+}
+
 // mute says in a mark that nobody is notified. An outage keeps its urgency's words.
 func (v View) mute(m mark) mark {
 	if m == marks[diagnose.ActNow] && v.Course.Ailed && v.quiet() != "" {
@@ -81,25 +90,40 @@ func markEnded(v View, words string) mark {
 }
 
 // describeDeadline words an urgency that may not hold until working hours, else it is empty.
-func describeDeadline(f diagnose.Finding) string {
-	const night = 8 * 60 * 60
-	switch {
-	case f.Class == diagnose.OffsetRewound:
+func describeDeadline(v View) string {
+	const night = 8 * time.Hour
+
+	switch left := v.findTimeLeft(); {
+	case primary(v).Class == diagnose.OffsetRewound:
 		return "Urgent if duplicates do harm"
-	case f.Impact != nil && f.Impact.UrgentInSeconds > 0 && f.Impact.UrgentInSeconds < night:
-		return "Act within " + say.Ago(time.Duration(f.Impact.UrgentInSeconds)*time.Second)
+	case left > 0 && left < night:
+		return "Act within " + say.Ago(left)
 	}
 	return ""
 }
 
+// findTimeLeft returns how long the latest check gives the trouble until it is urgent, 0 where it gives no time.
+func (v View) findTimeLeft() time.Duration {
+	if v.Diagnosis == nil {
+		return 0
+	}
+
+	for _, f := range v.latest().Findings {
+		if v.isOwnSubject(f) && f.Impact != nil && f.Impact.UrgentInSeconds > 0 {
+			return time.Duration(f.Impact.UrgentInSeconds) * time.Second
+		}
+	}
+	return 0
+}
+
 // explainDeadline is [describeDeadline] with what happens when the time is up.
 func explainDeadline(v View, f diagnose.Finding) string {
-	words := describeDeadline(f)
+	words := describeDeadline(v)
 	if words == "" || f.Class == diagnose.OffsetRewound {
 		return words
 	}
 	expires := v.Course.Sign.Kind == diagnose.SignExpiring
-	for _, h := range v.Diagnosis.Health {
+	for _, h := range v.latest().Health {
 		_, has := h.Sign(diagnose.SignExpiring)
 		expires = expires || has && h.Subject == f.Subject
 	}
@@ -113,7 +137,7 @@ const urgencyUnknown = "Urgency unknown"
 
 // describeUnknownUrgency says whether time will tell.
 func describeUnknownUrgency(v View, f diagnose.Finding) string {
-	for _, h := range v.Diagnosis.Health {
+	for _, h := range v.latest().Health {
 		if h.Subject == f.Subject && h.State == diagnose.HealthUnknown && len(h.Signs) > 0 && !h.Signs[0].Due.IsZero() {
 			if due := h.Signs[0].Due; v.Watched && due.After(v.now()) {
 				return "Too early to tell; I'll know by " + say.Clock(due)
@@ -130,8 +154,6 @@ func (v View) quiet() string {
 	switch {
 	case v.Phase == PhaseResolved:
 		return ""
-	case !v.PlannedUntil.IsZero():
-		return "Planned work"
 	case !v.SilencedUntil.IsZero():
 		return "Silenced"
 	case v.Inhibited:

@@ -31,7 +31,7 @@ type Beginning struct {
 // findBeginning returns that of the card's group, while its trouble lasts.
 func (s *State) findBeginning() (Beginning, bool) {
 	x, f := s.LeadStanding(), s.cause()
-	switch slowed := journal.ReadTime(f, factRatesChangedAt); {
+	switch slowed := journal.ReadTime(f, "rates_changed_at"); {
 	case !s.Lead.isGroup(), !s.IsAiling(), s.Hidden, x.ByBroker, x.State != diagnose.Unwell:
 	case x.HasStopped() && x.lacksOwnCause():
 		return Beginning{s.Lead.Name, x.Course.Began, true}, true

@@ -1,7 +1,6 @@
 package incident
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -47,19 +46,6 @@ func isOutage(f diagnose.Finding) bool {
 
 // areBoth reports whether two classes have a nature in common.
 func areBoth(a, b diagnose.Class, n diagnose.Nature) bool { return a.Is(n) && b.Is(n) }
-
-// timeoutOf returns the timeout that ends, or has ended, a consumer with this trouble.
-func timeoutOf(c diagnose.Class) diagnose.Class {
-	if c == diagnose.SlowBatch {
-		return diagnose.PollInterval
-	}
-	return cmp.Or(c.Trigger(), c)
-}
-
-// isSameCause reports whether two classes name one cause, at different times or in more or less detail.
-func isSameCause(a, b diagnose.Class) bool {
-	return timeoutOf(a) == timeoutOf(b) || areBoth(a, b, diagnose.Hangs) && a.Decides() == b.Decides()
-}
 
 // isSameTrouble reports whether two findings can be one fault, seen at different times.
 func isSameTrouble(a, b diagnose.Finding) bool {

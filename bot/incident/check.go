@@ -22,6 +22,12 @@ type Done struct {
 	// ByID is the same person's id in Slack.
 	ByID string    `json:"by_id,omitempty"`
 	At   time.Time `json:"at"`
+	// Question is what the step asked, if it did. Answer is Unknown for "can't tell", and Found words any other.
+	Question string          `json:"question,omitempty"`
+	Answer   diagnose.Answer `json:"answer,omitzero"`
+	Found    string          `json:"found,omitempty"`
+	// WithdrawnBy took that answer back, so that the step is open again.
+	WithdrawnBy string `json:"withdrawn_by,omitempty"`
 	// Occurrence, Subject and Urgency are, with Class, the trouble that it was for.
 	Occurrence int              `json:"occurrence,omitempty"`
 	Subject    Subject          `json:"subject,omitzero"`
@@ -56,11 +62,16 @@ func (s *State) isOfOccurrence(d Done) bool { return d.Occurrence == s.Occurrenc
 func (s State) DoneSteps() []string {
 	var out []string
 	for _, d := range slices.Concat(s.Done, s.Skipped) {
-		if s.isOfOccurrence(d) && d.Class == s.advisedClass() && !s.fellShort(d) {
+		if s.counts(d) {
 			out = append(out, d.Step)
 		}
 	}
 	return out
+}
+
+// counts reports whether a step is done for the playbook that the card shows.
+func (s *State) counts(d Done) bool {
+	return s.isOfOccurrence(d) && d.Class == s.advisedClass() && !s.fellShort(d) && d.WithdrawnBy == ""
 }
 
 // fellShort reports whether a step against a full cache was judged to have failed although the slots were raised. They
@@ -83,6 +94,7 @@ func (e StepDone) apply(m *move) {
 	}
 	s.Done = append(s.Done, Done{
 		Class: e.Class, Step: e.Step, Title: e.Title, By: e.By, ByID: e.ByID, At: m.now, Wait: e.Wait, Restarts: e.Restarts,
+		Question: e.Question, Answer: e.Answer, Found: e.Found,
 		Occurrence: s.Occurrence, Subject: s.leadSubject(), Urgency: s.urgency(), Before: x.describeMeasure(*s.Advised(), e.Class),
 	})
 	m.edit = true
@@ -136,7 +148,12 @@ func (m *move) checkSteps(e Examined) {
 			if step.Passed = passes && isSeen && !isBetter; step.Passed {
 				step.Saw = cmp.Or(findRuledOut(d, step.Class), x.describeMembers())
 			}
-			m.say(Say{Line: LineStep, Step: new(*step)})
+
+			// The end has its own reply, so only a step that wasn't enough gets one.
+			m.reword()
+			if !isBetter || x.fallsBehind() {
+				m.say(Say{Line: LineStep, Step: new(*step)})
+			}
 		}
 	}
 }
@@ -145,6 +162,10 @@ func (m *move) checkSteps(e Examined) {
 // was ever measured to be wrong, nothing speaks against it.
 func (s Standing) isBetterSince(at time.Time) bool {
 	return !s.Course.Ailed || !s.Course.Halt.stands() && (s.State == diagnose.Well || s.Course.Resumed.After(at) && !s.IsUrgent())
+}
+
+func (s Standing) fallsBehind() bool {
+	return s.State == diagnose.Unwell && s.Sign.Kind == diagnose.SignBehind && s.Sign.PerMinute > 0
 }
 
 // isUnsettledSince reports whether it is too early to say that trouble stands: health can't be measured, or

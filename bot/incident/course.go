@@ -55,6 +55,8 @@ type Course struct {
 	PeakLag int64 `json:"peak_lag,omitempty"`
 	// PeakWait is the greatest age of an unread record that one found.
 	PeakWait time.Duration `json:"peak_wait,omitempty"`
+	// LastMeasured is for the time in which checks see nothing.
+	LastMeasured Figures `json:"last_measured,omitzero"`
 	// Relapsed is when it was last seen to stop right after it had been measured healthy.
 	Relapsed time.Time `json:"relapsed,omitzero"`
 	// ColouredAt is when it last gave its card another colour.
@@ -66,6 +68,13 @@ type Course struct {
 	// WellSince and Wells are the first and the number of the healthy measurements in a row.
 	WellSince time.Time `json:"well_since,omitzero"`
 	Wells     int       `json:"wells,omitempty"`
+}
+
+// Figures are what one check has measured of a group.
+type Figures struct {
+	At      time.Time `json:"at"`
+	Members int       `json:"members"`
+	Lag     int64     `json:"lag"`
 }
 
 // recordStanding stores a subject's measurement and returns it with its course.
@@ -96,7 +105,7 @@ func (m *move) recordStanding(x Standing) Standing {
 
 // stopsAnew reports whether a group that had read again has stopped for another cause. The phases of a loop are none.
 func (s Standing) stopsAnew(before Course) bool {
-	return s.HasStopped() && !before.Halt.stands() && !isSameCause(cmp.Or(before.StoppedBy, s.Class), s.Class) && s.Course.Period == 0
+	return s.HasStopped() && !before.Halt.stands() && !cmp.Or(before.StoppedBy, s.Class).IsSameCause(s.Class) && s.Course.Period == 0
 }
 
 // continueCourse adds a new measurement to the course of the one before.
@@ -142,6 +151,10 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 		c.Trigger = cmp.Or(s.Class.Trigger(), c.Trigger)
 	}
 	s.followHungMember(before)
+	s.followMissing(before)
+	if s.Traits.Measured {
+		c.LastMeasured = Figures{At: now, Members: s.Traits.Members, Lag: s.Traits.Lag}
+	}
 	c.Backlog, c.Period = cmp.Or(s.Backlog, c.Backlog), max(s.Period, c.Period)
 	s.Traits.Offsets, s.Traits.Resting = nil, nil // the halt has those that count
 	return s

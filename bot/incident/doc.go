@@ -20,13 +20,15 @@
 //	look.go       when the next diagnosis is made
 //	delivery.go   what alerts do; sender.go and silence.go what Alertmanager says of them
 //	judge.go      what a diagnosis does to the card
+//	verdict.go    the diagnosis that named the cause, and the latest one; earlier.go what the next one is told of them
 //	answers.go    what explains each of its alerts
 //	caches.go     the fetch session caches of several brokers, through their restarts
 //	standing.go   how a subject is doing by one diagnosis; course.go and halt.go over time
 //	cause.go      which findings are one trouble; effect.go what only follows from it
 //	others.go     several groups on one card, and splitting them off
 //	alongside.go  groups whose troubles began together; outage.go what brokers did to them
-//	check.go      whether a step has worked; fix.go whether the advised change has
+//	missing.go    a consumer that stays away, whichever cause leads
+//	check.go      whether a step has worked; fix.go whether the advised change has; check_answer.go what a check found
 //	dismissal.go  cards that somebody closed
 //	upgrade.go    incidents that an earlier release stored
 //

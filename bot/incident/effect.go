@@ -37,7 +37,7 @@ func (m *move) expectsRestart(x Standing) bool {
 // consumer as one more eviction. A loop is real once the group has read between two evictions and a process survived.
 func (c Course) accountsForLoop(x Standing) bool {
 	duringOutage := c.Halt.stands() || !x.Evicted.After(c.Resumed)
-	return x.isLooping() && duringOutage && !x.mayHaveStopped() && timeoutOf(cmp.Or(c.Trigger, c.StoppedBy)) == x.Class.Trigger() &&
+	return x.isLooping() && duringOutage && !x.mayHaveStopped() && cmp.Or(c.Trigger, c.StoppedBy).Timeout() == x.Class.Trigger() &&
 		(x.Evicted.Sub(c.Rested) >= x.Period || c.StoppedBy.Is(diagnose.ProcessDied))
 }
 
@@ -103,7 +103,14 @@ func (s *State) explainsAsEffect(f diagnose.Finding, before, x Standing) bool {
 	}
 	// While the brokers are away, a diagnosis weighs a loss against their outage itself.
 	mayBeItsLoss := was.Class.Is(diagnose.KillsMembers) || was.Class.Is(diagnose.CutsOffClients) && !x.BrokersDown
-	return f.Class.Is(diagnose.TellsLosses) && f.Confidence != diagnose.Confirmed && mayBeItsLoss
+	return f.Class.Is(diagnose.TellsLosses) && f.Confidence != diagnose.Confirmed && mayBeItsLoss && !correctsGuess(was, f)
+}
+
+// correctsGuess reports whether consumers that seemed to crash have turned out to overrun their poll limit. A crash
+// ends a session, but can't keep a member for that long.
+func correctsGuess(was, f diagnose.Finding) bool {
+	isGuess := was.Class == diagnose.CrashLoop && was.Confidence != diagnose.Confirmed
+	return isGuess && f.Class.Trigger() == diagnose.PollInterval && !mayBe(f, diagnose.CrashLoop)
 }
 
 // beganAfterImprovement reports whether a group was measured healthy after the card's cause last showed, and has
@@ -119,15 +126,15 @@ func (s *State) beganAfterImprovement(x Standing) bool {
 
 // isOldNews reports whether a finding is about losses that came before the card's cause took over from them.
 func (s *State) isOldNews(f diagnose.Finding, x Standing) bool {
-	isLeftBehind := s.hasShown(func(c diagnose.Class) bool { return isSameCause(c, f.Class) && c.Is(diagnose.TellsLosses) })
+	isLeftBehind := s.hasShown(func(c diagnose.Class) bool { return c.IsSameCause(f.Class) && c.Is(diagnose.TellsLosses) })
 	return f.Class.Is(diagnose.TellsLosses) && !s.cause().Class.Is(diagnose.TellsLosses) && isLeftBehind && x.Evicted.Before(s.findNamedAt())
 }
 
 // isOwnEviction reports whether the diagnosis of a group that is well names the eviction that its card is about, or
 // that its hang led to.
 func isOwnEviction(was, f diagnose.Finding, x Standing) bool {
-	same := x.Course.Stopped.IsZero() && !was.Class.Is(diagnose.Lags) || was.Class == f.Class || was.Class == diagnose.SlowBatch && isSameCause(was.Class, f.Class)
-	return f.Family == diagnose.FamilyEvictionTrigger && was.Subject == f.Subject && same && !x.isEffect()
+	same := x.Course.Stopped.IsZero() && !was.Class.Is(diagnose.Lags) || was.Class == f.Class || was.Class == diagnose.SlowBatch && was.Class.IsSameCause(f.Class)
+	return f.Family == diagnose.FamilyEvictionTrigger && was.Subject == f.Subject && (same || correctsGuess(was, f)) && !x.isEffect()
 }
 
 // catchUp is how long after a stop lag is still put down to that stop: rates are measured over this span.
@@ -147,7 +154,7 @@ func needsOwnSteps(was, f diagnose.Finding, x Standing) bool {
 	outdated := x.Course.Restarted || !was.Class.Empties() || f.Class.Is(diagnose.CutsOffClients) || x.hasOutlivedDeaths(was)
 	hadTimeToCatchUp := x.At.Sub(later(x.Course.LastStopped, x.Evicted)) >= catchUp
 	lasts := x.HasStopped() && outdated || hadTimeToCatchUp && (outdated || x.Sign.Kind == diagnose.SignBehind)
-	isOther := f.Class.Decides() && !isSameCause(was.Class, f.Class) && (!f.Class.Is(diagnose.TellsLosses) || x.Remedy)
+	isOther := f.Class.Decides() && !was.Class.IsSameCause(f.Class) && (!f.Class.Is(diagnose.TellsLosses) || x.Remedy)
 	return x.State == diagnose.Unwell && !x.isLooping() && lasts && isOther && (!x.Remedy || x.Sign.Kind == diagnose.SignUnread)
 }
 
@@ -188,5 +195,6 @@ func (s State) Knows(d diagnose.Diagnosis, now time.Time) bool {
 // HasEvidenceForChanges reports whether the latest diagnosis bears out the steps that change something. Those against
 // an eviction rest on that past event.
 func (s State) HasEvidenceForChanges() bool {
-	return !s.Kept || s.Present != nil || s.cause().Class.Is(diagnose.TellsLosses) || !s.Lead.isGroup()
+	wasCurrentUntilBlind := s.IsBlind() && s.Latest == nil
+	return !s.Kept || s.Present != nil || wasCurrentUntilBlind || s.cause().Class.Is(diagnose.TellsLosses) || !s.Lead.isGroup()
 }

@@ -51,6 +51,8 @@ type Examined struct {
 	EndedBefore time.Time
 	// Beginnings are those of the cluster's other incidents: see [Index.ListBeginnings].
 	Beginnings []Beginning
+	// EvidenceID is that of its stored evidence, empty if none was stored.
+	EvidenceID string
 	// Unseen are the done steps whose own effect it doesn't show.
 	Unseen []string
 }
@@ -111,6 +113,9 @@ type StepDone struct {
 	// Wait is how long it may take to show. Restarts is that of [Done].
 	Wait     time.Duration
 	Restarts bool
+	// Question, Answer and Found are those of [Done].
+	Question, Found string
+	Answer          diagnose.Answer
 	// Skipped says that they passed over it instead.
 	Skipped bool
 }

@@ -70,9 +70,15 @@ func (m *move) followFix(e Examined) {
 			s.Done[i].Judged, s.Done[i].Worked, s.Done[i].Uncredited = m.now, !isUnseen, isUnseen
 		}
 	}
-	s.Fix.At, s.Fix.After, s.ToldOver = m.now, findRuledOut(d, f.Class), true
+
+	s.Fix.At = m.now
+	s.Fix.After = findRuledOut(d, f.Class)
 	m.reword()
-	m.say(Say{Line: LineFixed})
+
+	if !s.ToldOver { // one reply ends an incident
+		s.ToldOver = true
+		m.say(Say{Line: LineFixed})
+	}
 }
 
 // findRuledOut returns the observation by which a diagnosis rules a class out, if it does.

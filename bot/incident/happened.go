@@ -40,6 +40,7 @@ const (
 	NoteMade     Happening = "note"
 	LogTaken     Happening = "log"
 	WorkPlanned  Happening = "planned"
+	TakenBack    Happening = "answer_withdrawn"
 	HandedOver   Happening = "reassigned"
 )
 
@@ -96,6 +97,8 @@ func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 		switch {
 		case i >= len(was.Done):
 			add(Entry{What: StepTaken, By: d.By, Step: &d})
+		case d.WithdrawnBy != was.Done[i].WithdrawnBy:
+			add(Entry{What: TakenBack, By: d.WithdrawnBy, Step: &d})
 		case !d.Judged.Equal(was.Done[i].Judged):
 			add(Entry{What: StepChecked, By: d.By, Step: &d})
 		}

@@ -1,12 +1,10 @@
 package incident
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
@@ -19,6 +17,8 @@ func (e Examined) apply(m *move) {
 	if len(d.Findings) == 0 && !s.Gathers() || !m.endLook(e.Seq) {
 		return
 	}
+	defer m.noteTurn(s.readFace(), e.EvidenceID)
+
 	advised := s.advisedClass()
 	m.lastCheck = lastCheck{s.Kept, s.Present, s.Rival}
 	m.rewordIf(s.Trouble != "")
@@ -39,6 +39,7 @@ func (e Examined) apply(m *move) {
 	}
 	m.keepOrSplitOthers(e.Others)
 	s.Kept = s.Ailed() && !m.shown
+	m.noteLatest(d)
 	m.followHealth(e)
 	m.splitFailedRestart(d)
 	m.adoptJoined()
@@ -105,8 +106,7 @@ func (m *move) showFirstVerdict(d diagnose.Diagnosis, x Standing) {
 	if m.s.isOver() && x.showsTrouble(Standing{}) { // it came after the alert's end
 		m.reopen(false)
 	}
-	d = journal.NoteRecovery(d, m.s.EndedBefore)
-	m.showVerdict(withUrgency(d, m.recordStanding(x).Urgency))
+	m.showVerdict(verdict{d, m.recordStanding(x).Urgency})
 	m.shown = true
 }
 
@@ -160,36 +160,16 @@ func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 		m.reword()
 	case !x.Course.Ailed && isOfGroup(was) && was.Class.Decides() && x.isHidden(): // it was too early to tell, and now nothing tells
 	case !x.Course.Ailed, leads && !m.needsSecondCheck(f, x):
-		m.reviseVerdict(withUrgency(recallShift(d, was), x.Urgency))
+		m.reviseVerdict(verdict{d, x.Urgency})
 		m.shown = true
 	case leads:
 		m.awaitSecondCheck(d, x)
 	case x.State != diagnose.Well:
 		m.keepCause(d, x)
-	case isOwnEviction(was, f, x): // it says that the member is back
-		m.reviseVerdict(withUrgency(d, x.Urgency))
+	case isOwnEviction(was, f, x) && !forgetsLoop(was, f): // it says that the member is back
+		m.reviseVerdict(verdict{d, x.Urgency})
 		m.shown = x.Course.Stopped.IsZero()
-	default:
-		s.Diagnosis = new(withMembersOf(x, *s.Diagnosis))
 	}
-}
-
-// withUrgency returns a diagnosis whose leading finding has this urgency.
-func withUrgency(d diagnose.Diagnosis, u diagnose.Urgency) diagnose.Diagnosis {
-	d.Findings = slices.Clone(d.Findings)
-	d.Findings[0].Urgency = u
-	return d
-}
-
-// withDeadlineOf returns a kept diagnosis that becomes urgent when the present finding does.
-func withDeadlineOf(present diagnose.Finding, kept diagnose.Diagnosis) diagnose.Diagnosis {
-	if was := kept.Primary().Impact; was != nil && present.Impact != nil { // one that was stored without an impact has it in its facts
-		impact := *was
-		impact.UrgentInSeconds = present.Impact.UrgentInSeconds
-		kept.Findings = slices.Clone(kept.Findings)
-		kept.Findings[0].Impact = &impact
-	}
-	return kept
 }
 
 // outlives is how long an alert may fire on after its cause has gone: rules look back some
@@ -205,11 +185,18 @@ func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
 	outlived := !s.hasOnlyOwnAlerts() && !flapping && m.now.Sub(s.Gone) >= outlives
 	switch s.Waking = false; {
 	case trouble && (s.Ailed() || waking), unanswered && !(s.Ailed() && x.State == diagnose.Well):
+		named := d
 		if x.Remedy && !x.HasStopped() { // the last remedy is no cause of new lag
-			d.Findings = s.Diagnosis.Findings
+			named = *s.Diagnosis
 		}
+
 		m.reopen(true)
-		if m.showFirstVerdict(d, x); f.Urgency != diagnose.NothingToDo && !flapping {
+		m.showFirstVerdict(named, x)
+		if !named.At.Equal(d.At) {
+			m.shown, m.isNamed = false, false
+		}
+
+		if f.Urgency != diagnose.NothingToDo && !flapping {
 			m.say(Say{Line: LineRefired, Occurrence: s.Occurrence, Now: s.Diagnosis, Broadcast: m.p.BroadcastRefired})
 		}
 	case s.Ailed(), x.ByBroker:
@@ -225,7 +212,7 @@ func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
 		fallthrough
 	case was.Class == f.Class:
 		m.recordStanding(x)
-		m.reviseVerdict(d)
+		m.reviseVerdict(verdict{diagnosis: d})
 		m.shown = true
 	default:
 		m.recordStanding(x)
@@ -253,68 +240,4 @@ func (s *State) hasOnlyLateAlerts(f diagnose.Finding) bool {
 // namesTrouble reports whether a finding has a cause that isn't measured to be harmless.
 func namesTrouble(f diagnose.Finding) bool {
 	return f.Class.Decides() && f.Urgency != diagnose.NothingToDo
-}
-
-// reviseVerdict puts a diagnosis on the card, and replies if its reader has to do something else.
-func (m *move) reviseVerdict(d diagnose.Diagnosis) {
-	s, before := &m.s, m.s.Diagnosis
-	d = s.withoutChangesOfFirstCause(d)
-	was, f := before.Primary(), d.Primary()
-	newCause := namesTrouble(f) && !causeOf(was).includes(causeOf(f)) && !s.hasNamed(causeOf(f))
-	onlySymptom := f.Class.Is(diagnose.Symptom) && !f.Urgency.Exceeds(was.Urgency) && !(s.Ailed() && was.Class.Decides())
-	switch {
-	case s.isOver(), s.Lead.isOtherGroupThan(was): // another group of the card leads
-	case s.LeadStanding().isLooping() && was.Class == f.Class && !s.Called.IsZero(): // the loop has had its mention
-	case isMoreUrgent(was, f) && !s.Flapping:
-		m.say(Say{Line: LineWorse, Was: before, Now: &d, Broadcast: true})
-	case isRestart(was) && isRestart(f): // the next broker's turn
-	case was.Class.Is(diagnose.FullCache) && f.Class == diagnose.CacheNearLimit && was.Subject == f.Subject: // it refills
-	case isOfGroup(f) && was.Class.Decides() && was.Class != f.Class && mayBe(was, f.Class): // the card had named it as an alternative
-	case newCause && !onlySymptom:
-		m.say(Say{Line: LineChanged, Was: before, Now: &d})
-	}
-	if was.Class != f.Class {
-		if s.Was = new(verdictOf(was, s.LastLook)); was.Subject != f.Subject && was.Class.Decides() && f.Class.Decides() {
-			s.Was = nil // the new one doesn't replace it
-		}
-	}
-	if s.Diagnosis = &d; gistOf(was) != gistOf(f) {
-		m.showVerdict(d)
-	}
-}
-
-// gist is what makes a verdict another one.
-type gist struct {
-	Cause
-	confidence diagnose.Confidence
-	urgency    diagnose.Urgency
-}
-
-func gistOf(f diagnose.Finding) gist { return gist{causeOf(f), f.Confidence, f.Urgency} }
-
-// hasShown reports whether a verdict of this occurrence had a class that fits.
-func (s *State) hasShown(fits func(diagnose.Class) bool) bool {
-	return slices.ContainsFunc(s.History, func(v Verdict) bool { return fits(v.Class) && !v.At.Before(s.Since) })
-}
-
-// showVerdict puts a diagnosis on the card and into the history, which always keeps the first verdict.
-func (m *move) showVerdict(d diagnose.Diagnosis) {
-	m.s.Diagnosis, m.s.History = &d, append(m.s.History, verdictOf(d.Primary(), m.now))
-	if m.reword(); len(m.s.History) > maxHistory {
-		m.s.History = slices.Delete(m.s.History, 1, 2)
-	}
-}
-
-// isMoreUrgent reports whether a verdict is more urgent than the one before. After an unknown urgency only Act now is; a
-// broker's restart never is.
-func isMoreUrgent(was, now diagnose.Finding) bool {
-	before, after := urgencyOf(was), urgencyOf(now)
-	bothKnown := !slices.Contains([]diagnose.Urgency{before, after}, diagnose.UrgencyUnknown)
-	return !isRestart(now) && after.Exceeds(before) && (bothKnown || after == diagnose.ActNow)
-}
-
-// urgencyOf is the urgency that a card shows: that of the class, for a finding that was stored without one.
-func urgencyOf(f diagnose.Finding) diagnose.Urgency {
-	e, _ := diagnose.Lookup(f.Class)
-	return cmp.Or(f.Urgency, e.Urgency, diagnose.UrgencyUnknown)
 }

@@ -227,7 +227,7 @@ func (m *move) reviewKnown() {
 	s, f := &m.s, m.s.cause()
 	switch {
 	case s.Known.Occurrence == 0, s.Known.Occurrence < s.Occurrence && !f.Class.Decides() && f.Urgency != diagnose.ActNow:
-	case s.Known.Occurrence == s.Occurrence, isSameCause(s.Known.Class, f.Class) && !f.Urgency.Exceeds(s.Known.Urgency):
+	case s.Known.Occurrence == s.Occurrence, s.Known.Class.IsSameCause(f.Class) && !f.Urgency.Exceeds(s.Known.Urgency):
 		s.Known.Occurrence, s.Known.Class = s.Occurrence, f.Class
 	default:
 		m.forgetKnown()

@@ -118,7 +118,9 @@ func (m *move) passLead() {
 		return lead.At.IsZero() || lead.State == diagnose.Well && x.State == diagnose.Unwell
 	})
 	if i >= 0 && s.Lead.isGroup() && ailed[i].Subject.isGroup() && s.Diagnosis != nil {
-		s.Lead, s.Again, s.Diagnosis = ailed[i].Subject, true, new(withUrgency(*s.Diagnosis, ailed[i].Urgency))
+		s.Lead = ailed[i].Subject
+		s.Urgency = ailed[i].Urgency
+		s.Again = true
 	}
 }
 

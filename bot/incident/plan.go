@@ -32,7 +32,11 @@ func (m *move) followPlan() {
 	lasts := func(p ledger.Plan) bool { return p.Until.After(m.now) }
 	switch plan := s.findPlan(lasts); {
 	case plan != nil:
-		if s.Plan, s.Overrun = plan, nil; (was == nil || was.ID != plan.ID) && !s.isOver() {
+		s.Plan, s.Overrun = plan, nil
+		if !s.hasRecovered() {
+			s.Planned = plan
+		}
+		if (was == nil || was.ID != plan.ID) && !s.isOver() {
 			m.say(Say{Line: LinePlanned, Plan: plan, Late: true})
 		}
 	case was == nil:
@@ -48,6 +52,9 @@ func (m *move) followPlan() {
 	}
 	if s.Overrun != nil && !s.isUnwell() {
 		s.Overrun = nil
+	}
+	if s.Plan == nil && s.isUnwell() {
+		s.Planned = nil
 	}
 }
 

@@ -44,7 +44,7 @@ func (s State) answersAlert(a Alert) bool {
 	if s.Diagnosis == nil {
 		return whole && a.Rank() < WorstRank
 	}
-	f := s.Diagnosis.Primary()
+	f := s.cause()
 	return canExplain(f, a) || whole && f.Urgency != diagnose.NothingToDo
 }
 

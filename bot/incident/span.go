@@ -33,6 +33,16 @@ func (s State) Span() (from, to time.Time) {
 	return from, to
 }
 
+// PeakLag is the highest lag that a check of this occurrence found in a group of the card, be that on another card.
+func (s State) PeakLag() int64 {
+	lead := s.LeadStanding()
+	peak := max(lead.Course.PeakLag, s.CarriedBy(lead.Subject).PeakLag)
+	for _, x := range s.Common() {
+		peak = max(peak, x.Course.PeakLag)
+	}
+	return peak
+}
+
 // FindLastRecovery returns when an incident's group last recovered on another card, before this one found trouble.
 // Evidence reaches back further, and would date the new trouble by the old one.
 func (b *Index) FindLastRecovery(of State) (last time.Time) {

@@ -53,6 +53,8 @@ type Standing struct {
 	Backlog diagnose.Answer `json:"backlog,omitzero"`
 	// MembersBeforeHang is the group's former size, while a consumer that was evicted at its poll limit stays away.
 	MembersBeforeHang int `json:"members_before_hang,omitempty"`
+	// Missing is zero unless the group is short of a consumer that it has lost.
+	Missing Missing `json:"missing,omitzero"`
 	// Rebalances counts those of a group that keeps having them.
 	Rebalances int `json:"rebalances,omitempty"`
 	// Mended is when the group was last redeployed.
@@ -106,6 +108,7 @@ func (s *Standing) assessGroup(d diagnose.Diagnosis) {
 	s.readLoop(d)
 	s.Rebalances = countRebalances(d, h.Subject)
 	s.MembersBeforeHang = countMembersBeforeHang(d, h.Subject)
+	s.Missing = findMissing(d, h.Subject)
 	if i := slices.IndexFunc(h.Signs, func(x diagnose.Sign) bool { return x.Kind != diagnose.SignMembersLost }); i >= 0 {
 		s.Sign = h.Signs[i]
 		s.Whole = 2*s.Sign.Count > len(d.Partitions)
@@ -176,6 +179,14 @@ func (s Standing) keepsUp() bool {
 // isHidden reports whether missing evidence, or an outage of brokers, hides how it is doing and why.
 func (s Standing) isHidden() bool {
 	return s.State == diagnose.HealthUnknown && (s.ByBroker || !s.Pending && !s.Class.Decides())
+}
+
+// IsUnconfirmed reports whether it was last measured healthy, and the latest check can't tell yet whether it still is.
+func (s Standing) IsUnconfirmed() bool {
+	wasWell := !s.Course.Improved.IsZero() && s.Course.UnwellSince.IsZero()
+	hasNoSign := s.Sign.Kind == "" && !s.Traits.Overdue && !s.Course.Halt.stands()
+
+	return wasWell && hasNoSign && s.State == diagnose.HealthUnknown && s.Traits.Measured && !s.IsUrgent()
 }
 
 // lag is the group's, or its sign's where the offsets weren't read.

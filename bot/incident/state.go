@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"maps"
 	"reflect"
 	"slices"
@@ -44,6 +45,8 @@ type State struct {
 	Lead    Subject   `json:"lead,omitzero" life:"thread"`
 	FirstAt time.Time `json:"first_at,omitzero" life:"thread"`
 	History []Verdict `json:"history,omitempty" life:"thread"`
+	// Turns are the ids of the evidence of the newest checks that changed the card's cause or colour.
+	Turns []string `json:"turns,omitempty" life:"thread"`
 
 	// Looking is true while a diagnosis is under way, Again when another one
 	// is wanted right after it.
@@ -100,9 +103,13 @@ type State struct {
 	Flapping bool `json:"flapping,omitempty" life:"occurrence"`
 	// Peak is the highest severity rank that fired in this occurrence.
 	Peak int `json:"peak,omitempty" life:"occurrence"`
-	// Diagnosis is the verdict that is shown; nil until there is one.
+	// Diagnosis is the verdict that is shown: the check that named the cause, as it came. It is nil until there is one.
 	Diagnosis *diagnose.Diagnosis `json:"diagnosis,omitempty" life:"occurrence"`
-	Was       *Verdict            `json:"was,omitempty" life:"occurrence"`
+	// Latest is the last check that measured something, where that is a later one. [State.LatestDiagnosis] has it in any case.
+	Latest *diagnose.Diagnosis `json:"latest,omitempty" life:"occurrence"`
+	// Urgency is the incident's own, which a diagnosis alone can't know. Where it is empty, that of Diagnosis holds.
+	Urgency diagnose.Urgency `json:"urgency,omitempty" life:"occurrence"`
+	Was     *Verdict         `json:"was,omitempty" life:"occurrence"`
 	// Conclusion is that of the evidence in the thread.
 	Conclusion Conclusion `json:"conclusion,omitzero" life:"occurrence"`
 	// Standings are the latest measurements of its subjects.
@@ -123,6 +130,8 @@ type State struct {
 	// Plan covers its trouble. Overrun is one that has ended before that trouble, until people have heard of it.
 	Plan    *ledger.Plan `json:"plan,omitempty" life:"occurrence"`
 	Overrun *ledger.Plan `json:"overrun,omitempty" life:"occurrence"`
+	// Planned is the plan that has covered all of its trouble so far. It stays when the plan is over.
+	Planned *ledger.Plan `json:"planned,omitempty" life:"occurrence"`
 	// Dismissal is why somebody closed the card.
 	Dismissal *Dismissal `json:"dismissal,omitempty" life:"occurrence"`
 
@@ -195,13 +204,18 @@ func (s State) clone() State {
 	return s
 }
 
-// cause is the finding that the card shows, zero before the first verdict.
+// Cause is the finding that the card shows, at the incident's urgency. It is zero before the first verdict.
+func (s State) Cause() diagnose.Finding { return s.cause() }
+
 func (s *State) cause() diagnose.Finding {
 	if s.Diagnosis == nil {
 		return diagnose.Finding{}
 	}
-	return s.Diagnosis.Primary()
+	return verdict{*s.Diagnosis, s.Urgency}.finding()
 }
+
+// LatestDiagnosis is the last check that measured something, nil before the first verdict.
+func (s State) LatestDiagnosis() *diagnose.Diagnosis { return cmp.Or(s.Latest, s.Present, s.Diagnosis) }
 
 // hasCause reports whether the card names one.
 func (s *State) hasCause() bool { return s.Diagnosis != nil && s.cause().Class.Decides() }

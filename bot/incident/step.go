@@ -31,6 +31,8 @@ type move struct {
 	out []Effect
 	// checked says that a diagnosis came in, shown that it is all on the card.
 	checked, shown bool
+	// isNamed says that it has become the incident's Diagnosis.
+	isNamed bool
 	// grew says that it found a group's outage greater than people know it.
 	grew bool
 	// awaitsCheck says that it doesn't count until the next one agrees.

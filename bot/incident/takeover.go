@@ -5,8 +5,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/journal"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // How one cause takes the card from another, and what the card shows while it keeps its own.
@@ -24,12 +22,7 @@ type Shift struct {
 	ReadsFell  bool `json:"reads_fell,omitempty"`
 }
 
-const (
-	factWritesRose, factReadsFell = "writes_rose", "reads_fell"
-	factWrites, factReads         = "produce_per_second", "consume_per_second"
-	factMembers                   = "members"
-	factRatesChangedAt            = "rates_changed_at"
-)
+const factWritesRose, factReadsFell = "writes_rose", "reads_fell"
 
 func causeOf(f diagnose.Finding) Cause {
 	rose, _ := f.Fact(factWritesRose)
@@ -48,7 +41,7 @@ func (c Cause) includes(other Cause) bool {
 // hasNamed reports whether the card has had a cause in this occurrence. Losses that follow an improvement are news again.
 func (s *State) hasNamed(c Cause) bool {
 	since := s.Since
-	if x := s.LeadStanding(); c.Class.Is(diagnose.TellsLosses) && x.Evicted.After(x.Course.Improved) && !isSameCause(s.cause().Class, c.Class) {
+	if x := s.LeadStanding(); c.Class.Is(diagnose.TellsLosses) && x.Evicted.After(x.Course.Improved) && !s.cause().Class.IsSameCause(c.Class) {
 		since = later(since, x.Course.Improved)
 	}
 	return slices.ContainsFunc(s.History, func(v Verdict) bool {
@@ -84,39 +77,40 @@ func (m *move) awaitSecondCheck(d diagnose.Diagnosis, x Standing) {
 	m.keepCause(d, x)
 }
 
-// keepCause keeps the card's cause, with what the latest diagnosis says of it.
+// keepCause keeps the card's cause. The latest diagnosis names it anew if it still finds it.
 func (m *move) keepCause(d diagnose.Diagnosis, x Standing) {
 	s, was, f := &m.s, m.s.cause(), d.Primary()
-	kept, isFound := putFirst(d, was)
-	if !isFound {
-		began, _ := s.Span() // it may be known only now, and a step must go by the changes that the card shows
-		kept = journal.DropUndone(journal.Backdate(withMembersOf(x, *s.Diagnosis), began), d)
-	}
+	again, isFound := putFirst(d, was)
+
+	urgency := x.Urgency
 	if isFound && !isOfGroup(was) { // the brokers' outage goes on, whatever the group does
-		x.Urgency = slices.MinFunc([]diagnose.Urgency{x.Urgency, kept.Primary().Urgency}, diagnose.ByUrgency)
+		urgency = slices.MinFunc([]diagnose.Urgency{urgency, again.Primary().Urgency}, diagnose.ByUrgency)
 	}
-	if kept = withUrgency(kept, x.Urgency); timeline.FindOutlook(x.Sign).Known || x.HasStopped() { // what wasn't measured drops no deadline
-		kept = withDeadlineOf(f, kept)
-	}
-	m.reviseVerdict(kept)
-	if needsOwnSteps(was, f, x) {
-		s.Present = &d
+
+	if isFound && !forgetsLoop(was, again.Primary()) {
+		m.reviseVerdict(verdict{again, urgency})
 	} else {
-		m.shown = isFound && (x.State == diagnose.Unwell || !isOfGroup(was)) && !was.Class.Is(diagnose.TellsLosses)
+		m.reviseUrgency(urgency)
 	}
+
+	if needsOwnSteps(was, f, x) || x.missesMemberOf(f) && !was.Class.Is(diagnose.TellsLosses) {
+		s.Present = &d
+		return
+	}
+
+	isCurrent := x.State == diagnose.Unwell || !isOfGroup(was)
+	m.shown = isFound && isCurrent && !was.Class.Is(diagnose.TellsLosses)
 }
 
-// withMembersOf returns an earlier diagnosis with the number of members that its group has now, which steps quote and go by.
-func withMembersOf(x Standing, d diagnose.Diagnosis) diagnose.Diagnosis {
-	f := d.Primary()
-	i := slices.IndexFunc(f.Facts, func(y diagnose.Fact) bool { return y.Name == factMembers })
-	if i < 0 || !x.Traits.Measured || f.Subject != x.Subject.String() {
-		return d
-	}
-	f.Facts = slices.Clone(f.Facts)
-	f.Facts[i] = diagnose.FactCount(factMembers, float64(x.Traits.Members))
-	d.Findings = slices.Concat([]diagnose.Finding{f}, d.Findings[1:])
-	return d
+// forgetsLoop reports whether a finding tells of a loop's last loss alone, because the others have left its window.
+func forgetsLoop(was, f diagnose.Finding) bool {
+	isSameLoss := f.Dropout().At.Sub(was.Dropout().At).Abs() < sameEviction
+	return was.Class == f.Class && isSameLoss && countLosses(f) < countLosses(was)
+}
+
+func countLosses(f diagnose.Finding) float64 {
+	lost, _ := f.Fact("lost_members")
+	return lost.Number
 }
 
 // putFirst returns a group's diagnosis led by its finding of the card's cause, if it has one. A loss must be no other
@@ -129,47 +123,7 @@ func putFirst(d diagnose.Diagnosis, was diagnose.Finding) (diagnose.Diagnosis, b
 	if i < 0 || !isOfGroup(was) && !was.Class.Is(diagnose.CutsOffClients) || !was.Class.Decides() {
 		return d, false
 	}
-	return recallShift(withFirst(d, i), was), true
-}
-
-// recallShift adds to a finding about lag which rate had changed, once that change has aged out of the evidence.
-// It holds for as long as the rate that had changed is about what it was.
-func recallShift(d diagnose.Diagnosis, was diagnose.Finding) diagnose.Diagnosis {
-	f := d.Primary()
-	isAsItWas := func(rate string) bool {
-		a, wasKnown := was.Fact(rate)
-		b, isKnown := f.Fact(rate)
-		return wasKnown && isKnown && 2*max(a.Number, b.Number) <= 3*min(a.Number, b.Number)
-	}
-	hasAgedOut := causeOf(was) != causeOf(f) && causeOf(was).includes(causeOf(f)) && was.Subject == f.Subject
-	if shift := causeOf(was).Shift; !hasAgedOut || shift.WritesRose && !isAsItWas(factWrites) || shift.ReadsFell && !isAsItWas(factReads) {
-		return d
-	}
-	f.Headline, f.Past, f.Facts = was.Headline, was.Past, slices.Clone(f.Facts)
-	for _, name := range []string{factWritesRose, factReadsFell, factRatesChangedAt, "topic"} {
-		if x, found := was.Fact(name); found {
-			f.Facts = append(f.Facts, x)
-		}
-	}
-	d.Findings = slices.Concat([]diagnose.Finding{f}, d.Findings[1:])
-	return d
-}
-
-// withoutChangesOfFirstCause returns a diagnosis that has nothing under Just before, if its cause has taken over. What came
-// before the incident belongs to the first cause, and what came since may be a responder's step.
-func (s *State) withoutChangesOfFirstCause(d diagnose.Diagnosis) diagnose.Diagnosis {
-	d = journal.NoteRecovery(d, s.EndedBefore)
-	f := d.Primary()
-	hasTakenOver := slices.ContainsFunc(s.History, func(v Verdict) bool {
-		isOther := blames(diagnose.Finding{Class: v.Class}) && v.Subject == f.Subject && !isSameCause(v.Class, f.Class) && !areBoth(v.Class, f.Class, diagnose.Lags)
-		return isOther && !v.At.Before(s.Since) && journal.FindOnset(d).After(v.At)
-	})
-	if hasTakenOver && d.Changes != nil {
-		r := *d.Changes
-		r.JustBefore, r.Onset = nil, time.Time{}
-		d.Changes = &r
-	}
-	return d
+	return withFirst(d, i), true
 }
 
 // findNamedAt returns since when the card has had its cause.

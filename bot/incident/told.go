@@ -14,7 +14,7 @@ const maxLogs, maxNotes = 3, 20
 
 // Note is what somebody said in the thread.
 type Note struct {
-	// Asked says that it is a question which the bot couldn't answer.
+	// Asked says that it is a question which the bot couldn't answer. Only earlier releases kept those.
 	Asked bool      `json:"asked,omitempty"`
 	By    string    `json:"by"`
 	ByID  string    `json:"by_id,omitempty"`
@@ -45,14 +45,18 @@ type LogGiven struct {
 	Log GivenLog
 	// Diagnosis is one whose cause the log has decided, else nil.
 	Diagnosis *diagnose.Diagnosis
+	// EvidenceID is that of its stored evidence.
+	EvidenceID string
 }
 
 // apply changes only the cause. Health, and with it the colour, is left to the checks.
 func (e LogGiven) apply(m *move) {
 	s := &m.s
+	defer m.noteTurn(s.readFace(), e.EvidenceID)
+
 	if was, d := s.Diagnosis, e.Diagnosis; was != nil && d != nil && s.Lead.isGroup() && d.Primary().Subject == s.Lead.String() {
 		e.Log.Decided, s.Rival = d.Primary().Class, Cause{}
-		m.reviseVerdict(withUrgency(*d, was.Primary().Urgency))
+		m.reviseVerdict(verdict{*d, s.cause().Urgency})
 		m.out = slices.DeleteFunc(m.out, func(f Effect) bool { say, _ := f.(Say); return say.Line == LineChanged })
 		m.say(Say{Line: LineLogDecided, By: e.Log.By, Was: was, Now: s.Diagnosis})
 	}

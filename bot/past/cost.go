@@ -49,21 +49,25 @@ func (r Record) late() string {
 			most, at = waiting, l.At
 		}
 	}
-	course := r.Incident.LeadStanding().Course
-	longest := max(time.Duration(oldest)*time.Second, course.PeakWait)
+
+	// The incident has seen every check, and is what its card goes by. Those of earlier releases have only their evidence.
+	peak := cmp.Or(r.Incident.PeakLag(), most)
+	longest := max(time.Duration(oldest)*time.Second, r.Incident.LeadStanding().Course.PeakWait)
+	records := say.Plural(peak, "record", "records")
+
 	switch was := r.Incident.CarriedBy(r.Incident.Lead); {
-	case was.PeakLag > max(most, course.PeakLag):
-		return fmt.Sprintf("Lag peaked at %s, while the group was on the card of incident %s.", say.Plural(was.PeakLag, "record", "records"), was.From)
-	case r.Incident.Occurrence > 1 && max(most, course.PeakLag) > 0: // the peaks of earlier ones aren't kept
-		return "Lag reached at least " + say.Plural(max(most, course.PeakLag), "record", "records") + "." + describeDelay("at least ", longest)
-	case course.PeakLag > most: // at a check whose evidence isn't kept
-		return "Lag peaked at " + say.Plural(course.PeakLag, "record", "records") + "." + describeDelay("", longest)
+	case peak > 0 && was.PeakLag == peak:
+		return fmt.Sprintf("Lag peaked at %s, while the group was on the card of incident %s.", records, was.From)
+	case r.Incident.Occurrence > 1 && max(peak, most) > 0: // the peaks of earlier ones aren't kept
+		return "Lag reached at least " + say.Plural(max(peak, most), "record", "records") + "." + describeDelay("at least ", longest)
+	case peak != most: // at a check whose evidence isn't kept
+		return "Lag peaked at " + records + "." + describeDelay("", longest)
 	case !known:
 		return NotKnown
-	case most == 0:
+	case peak == 0:
 		return "No lag at any check."
 	}
-	return fmt.Sprintf("Lag peaked at %s, at %s.", say.Plural(most, "record", "records"), say.Clock(at)) + describeDelay("", longest)
+	return fmt.Sprintf("Lag peaked at %s, at %s.", records, say.Clock(at)) + describeDelay("", longest)
 }
 
 func describeDelay(bound string, longest time.Duration) string {

@@ -40,6 +40,8 @@ type Summary struct {
 	Class      diagnose.Class      `json:"class,omitempty"`
 	Confidence diagnose.Confidence `json:"confidence,omitempty"`
 	State      Standing            `json:"state"`
+	// PlannedBy is who had planned the work that covered all of its trouble; missing without such a plan.
+	PlannedBy string `json:"planned_by,omitempty"`
 	// Closed is missing unless somebody closed its card. State then still tells whether the trouble goes on.
 	Closed Closure `json:"closed,omitzero"`
 }
@@ -63,6 +65,8 @@ type Look struct {
 	At        time.Time
 	Diagnosis diagnose.Diagnosis
 	Evidence  []byte
+	// IsTurn says that it changed the card's cause or colour. Earlier releases didn't note that.
+	IsTurn bool
 }
 
 // Query says which incidents to list: those of a Cluster, about a Subject, and none that
@@ -146,7 +150,7 @@ func Read(ctx context.Context, s *store.Store, id string, now time.Time) (r Reco
 		return r, false, err
 	}
 	for _, k := range kept {
-		l := Look{At: k.Taken, Evidence: k.Body}
+		l := Look{At: k.Taken, Evidence: k.Body, IsTurn: slices.Contains(r.Incident.Turns, k.ID)}
 		if err := json.Unmarshal(k.Diagnosis, &l.Diagnosis); err != nil {
 			return r, false, fmt.Errorf("reading a diagnosis of %s: %w", id, err)
 		}
@@ -221,6 +225,10 @@ func summary(ctx context.Context, s *store.Store, st incident.State, now time.Ti
 		out.Subject = st.Subjects[len(st.Subjects)-1].String()
 	}
 	out.setCause(st)
+	if plan := st.Planned; plan != nil {
+		out.PlannedBy = plan.By
+		out.Headline = say.Upper(NamePlan(*plan)) + " on " + out.Subject
+	}
 	if len(fired) > 1 && diagnose.Class(fired[0].Class) != out.Class {
 		out.FirstCause = diagnose.Class(fired[0].Class)
 	}

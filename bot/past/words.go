@@ -114,7 +114,12 @@ func words(e incident.Entry, before *incident.Verdict) string {
 	case incident.LookMissed:
 		return "No diagnosis: " + say.Sentence(e.Text)
 	case incident.StepTaken:
+		if e.Step.Question != "" {
+			return say.Sentence(DescribeAnswer(*e.Step))
+		}
 		return "Did: " + say.Sentence(e.Step.Title)
+	case incident.TakenBack:
+		return "Took back the answer to “" + e.Step.Question + "”"
 	case incident.StepSkipped:
 		return "Skipped: " + say.Sentence(e.Step.Title)
 	case incident.NoteMade:
@@ -173,14 +178,20 @@ func words(e incident.Entry, before *incident.Verdict) string {
 func describeCheckedStep(d incident.Done) string {
 	title := say.Sentence(say.Lower(d.Title))
 	switch {
-	case d.Worked:
-		return "That worked: " + title
-	case d.Uncredited:
-		return "Better, with no sign that this step did it: " + title
+	case d.Worked, d.Uncredited:
+		return "Better after: " + title
 	case d.Passed:
 		return "Not fixed, although something changed: " + title
 	}
 	return "No change seen after: " + title
+}
+
+// DescribeAnswer gives what a check found, to follow the name of who made it. The bot hasn't seen that itself.
+func DescribeAnswer(d incident.Done) string {
+	if d.Answer == diagnose.Unknown {
+		return "Couldn't tell: “" + d.Question + "”"
+	}
+	return "Said that " + d.Found
 }
 
 // NamePlan is "planned work", with what its author said of it.
@@ -251,10 +262,12 @@ func (r Record) Steps() []incident.Done { return r.Incident.Done }
 // Outcome says what a step changed, as far as was seen.
 func Outcome(d incident.Done) string {
 	switch {
-	case d.Worked:
-		return "The trouble ended after it."
-	case d.Uncredited:
-		return "The trouble ended later, and nothing shows that this step ended it."
+	case d.WithdrawnBy != "":
+		return say.Sentence(DescribeAnswer(d)) + " " + d.WithdrawnBy + " took that back."
+	case d.Question != "":
+		return say.Sentence(DescribeAnswer(d))
+	case d.Worked, d.Uncredited:
+		return "It was better afterwards."
 	case d.Passed:
 		return "Something changed, but the trouble went on."
 	case !d.Judged.IsZero():

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 	"sync"
 	"time"
 )
@@ -35,15 +36,32 @@ func Pack(e Evidence) (Packed, error) {
 // AddEvidence stores evidence and keeps the first and the newest keep-1 of the
 // incident.
 func (t *Tx) AddEvidence(ctx context.Context, p Packed, keep int) error {
+	return t.AddEvidenceKeeping(ctx, p, keep, nil)
+}
+
+// AddEvidenceKeeping is [Tx.AddEvidence] for an incident that prefers some of its evidence, by id, to newer pieces.
+// It keeps no more than keep in all.
+func (t *Tx) AddEvidenceKeeping(ctx context.Context, p Packed, keep int, preferred []string) error {
 	e := p.e
 	if _, err := t.exec(ctx, `INSERT INTO evidence (id, incident, taken, diagnosis, body) VALUES (?, ?, ?, ?, ?)
 ON CONFLICT (id) DO NOTHING`, e.ID, e.Incident, e.Taken.UnixMilli(), e.Diagnosis, p.body); err != nil {
 		return err
 	}
-	_, err := t.exec(ctx, `DELETE FROM evidence WHERE incident = ?
-AND id NOT IN (SELECT id FROM evidence WHERE incident = ? ORDER BY taken DESC, id DESC LIMIT CAST(? AS bigint))
-AND id NOT IN (SELECT id FROM evidence WHERE incident = ? ORDER BY taken, id LIMIT 1)`,
-		e.Incident, e.Incident, keep-1, e.Incident)
+
+	// The new piece ranks first: whether it is to be preferred isn't known yet.
+	ranking := "CASE WHEN id = ? THEN 0 ELSE 2 END"
+	args := []any{e.Incident, e.Incident, e.Incident, e.Incident, e.ID}
+	if len(preferred) > 0 {
+		ranking = "CASE WHEN id = ? THEN 0 WHEN id IN (?" + strings.Repeat(", ?", len(preferred)-1) + ") THEN 1 ELSE 2 END"
+		for _, id := range preferred {
+			args = append(args, id)
+		}
+	}
+
+	const first = "(SELECT id FROM evidence WHERE incident = ? ORDER BY taken, id LIMIT 1)"
+	_, err := t.exec(ctx, `DELETE FROM evidence WHERE incident = ? AND id NOT IN `+first+`
+AND id NOT IN (SELECT id FROM evidence WHERE incident = ? AND id NOT IN `+first+`
+ORDER BY `+ranking+`, taken DESC, id DESC LIMIT CAST(? AS bigint))`, append(args, keep-1)...)
 	return err
 }
 

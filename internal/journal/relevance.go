@@ -92,7 +92,37 @@ func Report(e *diagnose.Evidence, d diagnose.Diagnosis) *diagnose.ChangeReport {
 			r.Releases = findReleases(r.List, &e.Groups[i], f)
 		}
 	}
-	return finish(r, f)
+
+	report := finish(r, f)
+	if e.Earlier != nil {
+		applyEarlier(report, *e.Earlier, d)
+	}
+	return report
+}
+
+// applyEarlier narrows a report to the changes that came before its incident's trouble, and after the trouble before that.
+func applyEarlier(r *diagnose.ChangeReport, earlier diagnose.Earlier, d diagnose.Diagnosis) {
+	r.Recovered = earlier.Recovered
+	if r.Onset.IsZero() {
+		return
+	}
+
+	r.Onset = Earliest(r.Onset, earlier.Began)
+	if hasTakenOver(d, earlier.Causes) {
+		// What came before the incident belongs to the first cause, and what came since may be a responder's step.
+		r.Onset = time.Time{}
+	}
+	r.JustBefore = PickJustBefore(*r, d.Primary())
+}
+
+// hasTakenOver reports whether a diagnosis's trouble began after its incident had named another cause.
+func hasTakenOver(d diagnose.Diagnosis, causes []diagnose.EarlierCause) bool {
+	class, onset := d.Primary().Class, FindOnset(d)
+
+	return slices.ContainsFunc(causes, func(earlier diagnose.EarlierCause) bool {
+		areBothLag := earlier.Class.Is(diagnose.Lags) && class.Is(diagnose.Lags)
+		return !earlier.Class.IsSameCause(class) && !areBothLag && onset.After(earlier.At)
+	})
 }
 
 // Update returns a report as the journal has it now. began is when its incident did, which a window may no longer reach.
@@ -123,17 +153,6 @@ func Backdate(d diagnose.Diagnosis, began time.Time) diagnose.Diagnosis {
 		r := *d.Changes
 		r.Onset = began
 		r.JustBefore = PickJustBefore(r, d.Primary())
-		d.Changes = &r
-	}
-	return d
-}
-
-// NoteRecovery tells a diagnosis's report when its subject's trouble before this one was over.
-func NoteRecovery(d diagnose.Diagnosis, at time.Time) diagnose.Diagnosis {
-	if d.Changes != nil && at.After(d.Changes.Recovered) {
-		r := *d.Changes
-		r.Recovered = at
-		r.JustBefore = slices.DeleteFunc(slices.Clone(r.JustBefore), func(c diagnose.Change) bool { return isOfEarlierTrouble(c, r) })
 		d.Changes = &r
 	}
 	return d

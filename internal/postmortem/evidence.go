@@ -2,6 +2,7 @@ package postmortem
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 )
@@ -12,30 +13,36 @@ type Evidence struct {
 	Look past.Look
 }
 
-// ListEvidence picks the looks that changed the verdict. The one behind the verdict
+// ListEvidence picks the looks that changed the card's cause or colour. The one behind the verdict
 // that stands comes last, and has the name that replay looks for in a folder.
 func ListEvidence(r past.Record) []Evidence {
-	stands := -1
-	for i, l := range r.Looks {
-		if f := l.Diagnosis.Primary(); f.Class == r.Class && f.Confidence == r.Confidence {
-			stands = i
-		}
+	if len(r.Looks) == 0 {
+		return nil
 	}
-	if stands < 0 {
-		stands = len(r.Looks) - 1
-	}
+	stands := findStandingLook(r)
+
 	var out []Evidence
-	for i, l := range r.Looks[:stands+1] {
-		if i != stands && (i > 0 && sameVerdict(l, r.Looks[i-1]) || sameVerdict(l, r.Looks[stands])) {
-			continue
+	for i, look := range r.Looks {
+		// Earlier releases noted no turns, so there a change of the diagnosis stands for one.
+		isNewVerdict := i < stands && (i == 0 || !sameVerdict(look, r.Looks[i-1])) && !sameVerdict(look, r.Looks[stands])
+		isTurn := look.IsTurn || len(r.Incident.Turns) == 0 && isNewVerdict
+
+		if isTurn && i != stands {
+			name := fmt.Sprintf("evidence-%s.json.gz", look.At.UTC().Format("20060102T150405Z"))
+			out = append(out, Evidence{Name: name, Look: look})
 		}
-		name := "evidence.json.gz"
-		if i != stands {
-			name = fmt.Sprintf("evidence-%s.json.gz", l.At.UTC().Format("20060102T150405Z"))
-		}
-		out = append(out, Evidence{Name: name, Look: l})
 	}
-	return out
+	return append(out, Evidence{Name: "evidence.json.gz", Look: r.Looks[stands]})
+}
+
+// findStandingLook returns the index of the last look that has the incident's cause, or else of the last of all.
+func findStandingLook(r past.Record) int {
+	for i, look := range slices.Backward(r.Looks) {
+		if f := look.Diagnosis.Primary(); f.Class == r.Class && f.Confidence == r.Confidence {
+			return i
+		}
+	}
+	return len(r.Looks) - 1
 }
 
 func sameVerdict(a, b past.Look) bool {

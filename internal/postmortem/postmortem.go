@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/advice"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/markdown"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
@@ -93,6 +94,9 @@ func (d draft) happened() {
 	}
 
 	for _, n := range r.Incident.Notes {
+		if n.Asked { // earlier releases kept the questions that they didn't understand
+			continue
+		}
 		d.line("\n%s, at %s: “%s”", d.md(n.By), d.clock(n.At), d.md(n.Text))
 	}
 	if l, found := r.Incident.FindDecidingLog(); found {
@@ -201,8 +205,8 @@ func (d draft) listChanges() (lines []past.Line) {
 func (d draft) steps(set *playbooks.Set) {
 	d.line("\n## Steps\n")
 	for i, x := range d.r.Steps() {
-		d.line("%d. **%s** %s, %s. %s", i+1, d.md(say.Sentence(x.Title)), d.md(x.By), d.clock(x.At), past.Outcome(x))
-		if x.Before != "" {
+		d.line("%d. **%s** %s, %s. %s", i+1, d.md(say.Sentence(x.Title)), d.md(x.By), d.clock(x.At), d.md(past.Outcome(x)))
+		if x.Before != "" && x.Wait > 0 {
 			d.line("   - Before: %s", d.md(x.Before))
 		}
 		if after := past.After(x); after != "" {
@@ -212,12 +216,12 @@ func (d draft) steps(set *playbooks.Set) {
 	if len(d.r.Steps()) == 0 {
 		d.line("Nobody marked a step as done.")
 	}
+
 	st := d.r.Incident
-	if st.Diagnosis == nil {
-		return
-	}
-	if next, ok := set.Next(*st.Diagnosis, st.DoneSteps()); ok && next.Safety != playbooks.Look {
-		d.line("\nNot done yet: %s", d.md(say.Sentence(next.Title)))
+	if report := advice.Report(st, set); report != nil && st.Planned == nil {
+		if next := report.NextStep; next != nil && next.Safety != playbooks.Look {
+			d.line("\nNot done yet: %s", d.md(say.Sentence(next.Title)))
+		}
 	}
 }
 

@@ -64,6 +64,22 @@ func FindShift(g *diagnose.Group) Shift {
 	return later
 }
 
+// CompareWithEarlier returns an earlier change of rates as far as the present rates still show it. It finds no new one,
+// since a group that has lost members meanwhile reads less for that reason alone.
+func CompareWithEarlier(earlier diagnose.EarlierRates, now Rates) Shift {
+	if now.Read == 0 {
+		return Shift{}
+	}
+
+	return Shift{
+		WritesRose: earlier.WritesRose && now.Written >= ShiftFactor*earlier.Written,
+		ReadsFell:  earlier.ReadsFell && ShiftFactor*now.Read <= earlier.Read,
+		Before:     Rates{Written: earlier.Written, Read: earlier.Read},
+		Now:        now,
+		Began:      earlier.ChangedAt,
+	}
+}
+
 // compareWithFoot compares the present rates with those before the lag began to climb.
 func compareWithFoot(g *diagnose.Group, points []diagnose.LagPoint, foot int, keptUp int64) Shift {
 	last := points[len(points)-1]

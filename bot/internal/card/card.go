@@ -1,7 +1,6 @@
 package card
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
@@ -35,12 +34,10 @@ func (w *Writer) Details(st incident.State) playbooks.Message {
 	m := playbooks.Thread(w.View(st))
 	if common := st.Common(); len(common) > 0 {
 		var lines []playbooks.Rich
-		for _, x := range common[:min(len(common), historyShown)] {
+		for _, x := range common[:min(len(common), groupsShown)] {
 			lines = append(lines, playbooks.Parted(playbooks.Clean(describeStanding(x), MaxText)))
 		}
 		m.Details = append(m.Details, playbooks.Detail{Title: "Group by group", Lines: lines})
-	} else if lines := listVerdicts(st); len(lines) > 1 {
-		m.Details = append(m.Details, playbooks.Detail{Title: "Diagnoses so far", Lines: lines})
 	}
 	if m.Text == "" && len(m.Details) > 0 {
 		m.Text = m.Details[0].Title + ": " + m.Details[0].Lines[len(m.Details[0].Lines)-1].String()
@@ -48,23 +45,5 @@ func (w *Writer) Details(st incident.State) playbooks.Message {
 	return m
 }
 
-// historyShown bounds the list of earlier verdicts in the thread.
-const historyShown = 10
-
-// listVerdicts has a line for each change of cause, with the last words for it.
-func listVerdicts(st incident.State) []playbooks.Rich {
-	var out []playbooks.Rich
-	for i, v := range st.History {
-		if i+1 < len(st.History) && readAlike(v, st.History[i+1]) {
-			continue
-		}
-		line := playbooks.Parted(fmt.Sprintf(" %s (%s)", v.Headline, v.Confidence))
-		out = append(out, append(playbooks.Rich{{Text: v.At.UTC().Format("15:04:05 UTC"), Time: v.At}}, line...))
-	}
-	return out[max(0, len(out)-historyShown):]
-}
-
-// readAlike reports whether two verdicts would be one line twice. Causes that look the same from the broker share a headline.
-func readAlike(a, b incident.Verdict) bool {
-	return a.Subject == b.Subject && a.Class == b.Class || a.Headline == b.Headline
-}
+// groupsShown bounds the list of a shared card's groups in the thread.
+const groupsShown = 10

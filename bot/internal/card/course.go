@@ -3,6 +3,7 @@ package card
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
@@ -52,9 +53,9 @@ func describeShared(common []incident.Standing) playbooks.Shared {
 // describeCourse is what a card shows of an incident beyond its diagnosis.
 func describeCourse(st incident.State) playbooks.Course {
 	lead := st.LeadStanding()
-	c := playbooks.Course{Ailed: st.Ailed(), Flapping: st.Flapping && st.IsAiling(), RetiredBy: st.RetiredBy, Stopped: lead.Course.Stopped, PeakLag: lead.Course.PeakLag}
+	c := playbooks.Course{Ailed: st.Ailed(), Flapping: st.Flapping && st.IsAiling(), RetiredBy: st.RetiredBy, Stopped: lead.Course.Stopped, PeakLag: st.PeakLag()}
 	if was := st.CarriedBy(lead.Subject); !was.Stopped.IsZero() {
-		c.Stopped, c.PeakLag = inspect.Earlier(was.Stopped, cmp.Or(c.Stopped, was.Stopped)), max(c.PeakLag, was.PeakLag)
+		c.Stopped = inspect.Earlier(was.Stopped, cmp.Or(c.Stopped, was.Stopped))
 	}
 	c.Empty = lead.Sign.Kind == diagnose.SignUnread
 	c.MayBeJob = c.Empty && st.Mention.Reason == incident.QuietMayBeJob
@@ -74,8 +75,8 @@ func describeCourse(st incident.State) playbooks.Course {
 		c.Closure = past.DescribeClosure(*st.Dismissal)
 	}
 	if st.IsAiling() {
-		isUnmeasured := lead.State == diagnose.HealthUnknown && !lead.Pending && lead.Sign.Kind != diagnose.SignBehind && !lead.Traits.Measured
-		c.Blind = st.Trouble != "" || isUnmeasured && st.Kept // a diagnosis that is the latest says by itself what it lacks
+		c.Blind, c.LastMeasured = st.IsBlind(), playbooks.Figures(lead.Course.LastMeasured)
+		c.Losses = describeLosses(lead)
 		c.BehindBrokers = lead.ByBroker && lead.Pending
 		c.BrokersReturned = c.BehindBrokers && !lead.BrokersDown
 		c.Well = !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && x.State != diagnose.Well })
@@ -87,6 +88,7 @@ func describeCourse(st incident.State) playbooks.Course {
 		if st.Kept {
 			c.Kept, c.Sign, c.Lead, c.Lag = true, findPresentSign(lead), lead.Subject.Name, lead.Traits.Lag
 			c.Wait, c.Members, c.Measured, c.Partial = lead.Traits.Wait, lead.Traits.Members, lead.Traits.Measured, lead.Traits.Partial
+			c.Unconfirmed = lead.IsUnconfirmed() && len(st.Common()) == 0
 			c.Looped = lead.Course.Period > 0
 			c.CatchUpBy, c.Outlasted = lead.CatchUpBy(), st.Present != nil
 			c.Relapsed = st.Diagnosis != nil && lead.Course.Relapsed.After(st.Diagnosis.At)
@@ -118,7 +120,6 @@ func describeCourse(st incident.State) playbooks.Course {
 		c.OwnSince = journal.Earliest(c.Stopped, lead.Course.Onset)
 	}
 	for _, x := range common {
-		c.PeakLag = max(c.PeakLag, x.Course.PeakLag)
 		c.Groups = append(c.Groups, playbooks.StoppedGroup{
 			Name: x.Subject.Name, Since: x.Course.Stopped, Well: x.State == diagnose.Well, Urgent: x.IsUrgent(),
 			Unsettled: x.State != diagnose.Well && !x.HasStopped(), Class: x.Class, Trigger: x.Course.Trigger, FollowUp: needsFollowUp(x),
@@ -130,6 +131,27 @@ func describeCourse(st incident.State) playbooks.Course {
 		c.Shared = describeShared(common)
 	}
 	return c
+}
+
+// describeLosses returns what was measured of a group's members since its trouble began.
+func describeLosses(x incident.Standing) playbooks.Losses {
+	const recent = 10 * time.Minute
+
+	var losses playbooks.Losses
+	if x.Evicted.After(x.Course.Began) && x.At.Sub(x.Evicted) < recent && !x.ByBroker {
+		losses.Last, losses.Repeat = x.Evicted, x.Period > 0
+	}
+
+	if !x.Missing.At.IsZero() && x.Traits.Measured {
+		losses.Away = playbooks.AwayConsumer{
+			Name:          x.Missing.Consumer,
+			Host:          x.Missing.Host,
+			Since:         x.Missing.At,
+			Members:       x.Traits.Members,
+			MembersBefore: x.Missing.MembersBefore,
+		}
+	}
+	return losses
 }
 
 // findPresentSign returns what a card tells of a group whose diagnosis it doesn't show. An outage stands until progress

@@ -8,6 +8,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
+	"github.com/kafka-oncall/kafka-oncall/bot/past"
+	"github.com/kafka-oncall/kafka-oncall/internal/advice"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -26,6 +29,7 @@ func View(st incident.State, words *playbooks.Set, now time.Time) playbooks.View
 		Since: began, LastLook: st.LastLook, Watched: st.Looking || !st.NextLook.IsZero(), EndedAt: ended, Occurrence: st.Occurrence,
 		Firing: firing, Resolved: resolved, Truncated: st.Truncated, Alerts: alertLines(st), AckedBy: st.AckedBy, AckedID: st.AckedID,
 	}
+	v.Latest, v.Urgency, v.FirstAlert = st.Latest, st.Urgency, nameFirstAlert(st)
 	v.Checking, v.CheckBy = awaitsAdvisedStep(st), st.CheckBy()
 	v.Inhibited, v.NextMention = st.Inhibited(), describeMention(st)
 	for _, a := range st.Alerts {
@@ -41,16 +45,24 @@ func View(st incident.State, words *playbooks.Set, now time.Time) playbooks.View
 		v.PlannedUntil = st.Plan.Until
 	}
 	for _, d := range st.Done {
-		if d.Occurrence == st.Occurrence {
+		if d.Occurrence == st.Occurrence && d.WithdrawnBy == "" {
 			v.StepsDone = append(v.StepsDone, stepWords(d))
 		}
 	}
-	v.Diagnosis = st.Advised()
-	v = words.Fill(v, st.DoneSteps())
-	if v.Diagnosis = st.Diagnosis; st.IsCatchingUp() || v.Step != nil && v.Step.Safety != playbooks.Look && !st.HasEvidenceForChanges() {
-		v.Step = nil
+	if answer, found := st.LastAnswer(); found {
+		v.LastAnswer = answerWords(answer)
 	}
-	return v
+
+	return advice.Fill(v, st, words)
+}
+
+func nameFirstAlert(st incident.State) string {
+	for _, a := range st.Alerts {
+		if !a.Watcher && a.Occurrence == st.Occurrence {
+			return a.Name
+		}
+	}
+	return ""
 }
 
 // awaitsAdvisedStep reports whether a step that was done may still work. One against the cause doesn't hold up those
@@ -61,24 +73,27 @@ func awaitsAdvisedStep(st incident.State) bool {
 	})
 }
 
-// stepWords: a tick means that it was seen to work, not that somebody pressed a button.
+// stepWords says who did a step, and what is still open about it.
 func stepWords(d incident.Done) playbooks.Rich {
+	if d.Question != "" {
+		return answerWords(d)
+	}
+
 	r := playbooks.Rich{playbooks.Somebody(d.By, d.ByID), {Text: " did: “" + d.Title + "”"}}
 	switch {
-	case d.Worked:
-		return append(playbooks.T("✓ "), r...)
-	case d.Pending():
-		// A time that stays as it is: a count of minutes would be an edit a minute.
-		until := d.At.Add(d.Wait).UTC()
-		return append(r, playbooks.Span{Text: " (checking until "}, playbooks.Span{Text: until.Format("15:04 UTC"), Time: until}, playbooks.Span{Text: ")"})
-	case d.Uncredited:
-		return append(r, playbooks.Span{Text: " (I can't tell whether that helped)"})
+	case d.Worked, d.Uncredited:
+		return r
 	case d.Passed:
 		return append(r, playbooks.Span{Text: " (not fixed yet)"})
 	case !d.Judged.IsZero():
 		return append(r, playbooks.Span{Text: " (no change seen)"})
 	}
 	return r
+}
+
+// answerWords gives what a check found as that person's word.
+func answerWords(d incident.Done) playbooks.Rich {
+	return playbooks.Rich{playbooks.Somebody(d.By, d.ByID), {Text: " " + say.Lower(past.DescribeAnswer(d))}}
 }
 
 func phase(st incident.State) playbooks.Phase {

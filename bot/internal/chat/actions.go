@@ -62,14 +62,26 @@ func listActions() []action {
 		// On a card.
 		{button: playbooks.ActionDone, right: toMarkSteps, press: onCard((*batch).markStep)},
 		{button: playbooks.ActionSkip, right: toMarkSteps, press: onCard((*batch).markStep)},
-		{button: playbooks.ActionLookAgain, right: toCheck, press: onCard((*batch).checkAgain)},
-		{button: playbooks.ActionPasteLog, right: toCheck, openForm: formOnCard((*Chat).layLogForm), submit: (*batch).takeLogForm},
+		{button: playbooks.ActionYes, right: toMarkSteps, press: onCard((*batch).markStep)},
+		{button: playbooks.ActionNo, right: toMarkSteps, press: onCard((*batch).markStep)},
 		{button: playbooks.ActionAcknowledge, right: toAcknowledge, press: onCard((*batch).acknowledge)},
 		{button: playbooks.ActionRelease, right: toAcknowledge, press: onCard((*batch).release)},
-		{button: playbooks.ActionExpected, right: toMute, openForm: (*Chat).openExpectedForm, keepForm: (*Chat).keepExpectedForm},
 		{button: playbooks.ActionMore, press: (*batch).showMore},
 
-		// Under More.
+		// Under More, and some on the card too where it has room.
+		{
+			button: playbooks.ActionWithdraw, right: toMarkSteps, press: onCard((*batch).withdrawAnswer),
+			underMore: card.WithdrawLabel, hint: card.WithdrawHint, shownIf: (*Chat).canWithdraw,
+		},
+		{
+			button: playbooks.ActionLookAgain, right: toCheck, press: onCard((*batch).checkAgain),
+			underMore: "Check again", hint: "Read the evidence again now", shownIf: (*Chat).canCheck,
+		},
+		{
+			button: playbooks.ActionPasteLog, right: toCheck,
+			openForm: formOnCard((*Chat).layLogForm), submit: (*batch).takeLogForm,
+			underMore: card.PasteLogLabel, hint: card.PasteLogHint, shownIf: (*Chat).canTakeLog,
+		},
 		{
 			button: playbooks.ActionFiles, pressAtOnce: (*Chat).upload,
 			underMore: "Full lists", hint: "Put all lists and the evidence into the thread, as files", shownIf: (*Chat).canUpload,
@@ -87,6 +99,11 @@ func listActions() []action {
 			button: playbooks.ActionSilence, right: toMute,
 			openForm: formOnCard((*Chat).laySilenceForm), submit: (*batch).takeSilenceForm,
 			underMore: card.SilenceLabel, hint: card.SilenceHint, shownIf: (*Chat).canSilence,
+		},
+		{
+			button: playbooks.ActionExpected, right: toMute,
+			openForm: (*Chat).openExpectedForm, keepForm: (*Chat).keepExpectedForm,
+			underMore: card.ExpectedLabel, hint: card.ExpectedHint, shownIf: (*Chat).canExpect,
 		},
 		{
 			button: playbooks.ActionJob, right: toMute, press: onCard((*batch).proposeJob),
@@ -198,6 +215,9 @@ func (a action) incidentOf(c slack.Click) string {
 func (a action) newButton(st incident.State) playbooks.Button {
 	if a.proposes != "" {
 		return newOrderButton(a.underMore, a.orderVerb, st.ID, string(a.proposes))
+	}
+	if a.button == playbooks.ActionWithdraw {
+		return card.NewWithdrawButton(st)
 	}
 	return playbooks.Button{Action: a.button, Label: a.underMore, Value: st.ID, Describe: a.hint}
 }

@@ -1,7 +1,6 @@
 package chat
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -9,7 +8,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -29,63 +27,40 @@ func measuresOnly(st incident.State, t diagnose.Target) bool {
 	return t.Group != "" && own.Group == t.Group && st.IsAiling() && st.Dismissal == nil && !st.Gathers() && len(st.Common()) == 0
 }
 
-// findCardToAnswerWith returns the incident whose card knows at least as much as an ask's diagnosis. So it is where both
-// have the same diagnosis of one group, and whenever the card of the ask's thread is more urgent.
+// findCardToAnswerWith returns the open incident whose card knows at least as much as an ask's diagnosis. So it is where both
+// have the same check of one group, where the card has accounted for what the ask's check leads with, and whenever the
+// card of the ask's thread is more urgent.
 func (b *batch) findCardToAnswerWith(a worker.Ask) (incident.State, bool) {
 	st, ok := b.Incident(a.Incident)
-	if ok && a.Look == "" && st.Diagnosis != nil && st.IsAiling() &&
-		(measuresOnly(st, a.Target) || b.chat.Cards.ReadUrgency(st).Exceeds(playbooks.Urgency(a.Diagnosis.Primary()))) {
-		return st, true
+	if ok && a.Look == "" && st.Diagnosis != nil && st.IsAiling() {
+		isMoreUrgent := b.chat.Cards.ReadUrgency(st).Exceeds(playbooks.Urgency(a.Diagnosis.Primary()))
+		if isMoreUrgent || measuresOnly(st, a.Target) {
+			return st, true
+		}
 	}
+
 	return b.findCardThatKnows(a.Target, *a.Diagnosis)
 }
 
-// viewOfGroup is a card with the figures of a fresh diagnosis of one of its groups, and led by that group.
-func (ch *Chat) viewOfGroup(st incident.State, group incident.Subject, fresh diagnose.Diagnosis) playbooks.View {
-	shown := st.Diagnosis.Primary()
-	if _, isGroup := subjects.GroupName(shown.Subject); !isGroup || group.Kind != incident.SubjectGroup || shown.Subject == group.String() {
-		v := ch.Cards.View(st)
-		fresh.Findings = refreshMembers(st.Diagnosis.Findings, fresh.Findings)
-		v.Diagnosis = &fresh
-		return v
+// viewThroughCard answers an ask about an incident's subject. While the trouble lasts, that is the card. Afterwards it is
+// the new check alone, and the incident is listed.
+func (b *batch) viewThroughCard(st incident.State, a worker.Ask) playbooks.View {
+	card := b.chat.Cards.View(st)
+	if st.IsAiling() && !st.HasReleased(inspect.SubjectOf(a.Target)) {
+		card.IncidentID, card.AnswerID = "", a.ID
+		return card
 	}
-	st.Lead = group
-	own := findOwnCause(st.LeadStanding(), fresh)
-	if st.IsAiling() {
-		own.Urgency = shown.Urgency
-	}
-	fresh.Findings = []diagnose.Finding{own}
-	st.Diagnosis, st.Kept, st.Present, st.Done = &fresh, true, nil, nil // the steps were the other group's
-	return ch.Cards.View(st)
-}
 
-// refreshMembers returns a card's findings with what fresh ones say of the same consumers. The card's own
-// would still call them gone or stuck.
-func refreshMembers(kept, fresh []diagnose.Finding) []diagnose.Finding {
-	kept = slices.Clone(kept)
-	for i, f := range kept {
-		var now diagnose.Finding
-		if k := slices.IndexFunc(fresh, func(x diagnose.Finding) bool { return x.Class == f.Class && x.Subject == f.Subject }); k >= 0 {
-			now = fresh[k]
-		}
-		kept[i].Members, kept[i].Timeline = now.Members, now.Timeline
-	}
-	return kept
-}
+	listed := playbooks.NewOpenIncident(card)
+	listed.URL = b.LinkTo(b.chat.Loops.Context(), st.ID)
 
-// findOwnCause returns a diagnosis' finding for what began a group's trouble. Where that shows only the
-// remedy any more, the cause has no evidence.
-func findOwnCause(x incident.Standing, d diagnose.Diagnosis) diagnose.Finding {
-	cause := cmp.Or(x.Course.Trigger, x.Course.BeganWith, x.Course.StoppedBy, x.Class)
-	for _, f := range d.Findings {
-		if f.Subject == x.Subject.String() && (f.Class == cause || f.Class.Trigger() == cause) {
-			return f
-		}
-	}
-	entry, _ := diagnose.Lookup(cause)
-	return diagnose.Finding{
-		Class: cause, Family: entry.Family, Subject: x.Subject.String(), Confidence: diagnose.Provisional, Urgency: diagnose.ActNow,
-		Headline: say.Upper(x.Subject.String()) + ": " + say.Lower(entry.Headline),
+	return playbooks.View{
+		Target:         a.Diagnosis.Target,
+		Diagnosis:      a.Diagnosis,
+		IsSettled:      true,
+		EndedIncidents: []playbooks.OpenIncident{listed},
+		LastLook:       b.Now,
+		AnswerID:       a.ID,
 	}
 }
 

@@ -49,6 +49,11 @@ func (b *batch) answerAsks(ctx context.Context, v check.Verdict) {
 		a.Done, a.Diagnosis, a.Trouble, a.Near, a.Started = true, v.Diagnosis, v.Trouble, v.Near, v.Started
 		b.KeepAsk(&a)
 		b.cancelProgressNote(a)
+		if st, ok := b.Incident(a.Incident); ok && len(a.Questions) > 0 {
+			b.answer(id, outbox.ReplyTo(a.URL, a.Channel, a.Thread, b.answerQuestions(ctx, st, a.Questions)))
+			continue
+		}
+
 		out := outbox.ReplyTo(a.URL, a.Channel, a.Thread, b.answerMessage(a))
 		if a.Logs {
 			out = outbox.ReplyTo("", a.Channel, a.Thread, out.Message)
@@ -75,9 +80,7 @@ func (b *batch) answerView(a worker.Ask) playbooks.View {
 	if d := a.Diagnosis; d != nil && a.Since == 0 && !logLeads(a) {
 		cardsAnswerIt := d.ErrorName == "" // a card's findings aren't ordered by the error
 		if st, ok := b.findCardToAnswerWith(a); ok && cardsAnswerIt && b.chat.Config().IsSpokenOf(st, a.Channel) {
-			card := b.chat.viewOfGroup(st, inspect.SubjectOf(a.Target), *d)
-			card.IncidentID, card.AnswerID = "", a.ID
-			return card
+			return b.viewThroughCard(st, a)
 		}
 		if d.Survey.Groups > 0 && cardsAnswerIt {
 			b.yieldToCards(&v)
@@ -119,7 +122,7 @@ func (b *batch) answerMessage(a worker.Ask) playbooks.Message {
 		m.Footer = append(m.Footer, append(playbooks.T("This group:"), b.chat.describeTaught(l)...))
 	}
 	b.noteExpected(&m, v, lessons, a.Channel)
-	linked := a.Diagnosis != nil && len(v.OpenIncidents) > 0
+	linked := a.Diagnosis != nil && len(v.OpenIncidents) > 0 || v.IsSettled
 	if line := b.openIncident(a); line != nil && !linked {
 		m.Footer = append(m.Footer, line)
 	}

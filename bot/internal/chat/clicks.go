@@ -3,8 +3,6 @@ package chat
 import (
 	"cmp"
 	"context"
-	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -132,41 +130,10 @@ func (b *batch) checkAgain(st incident.State, c slack.Click) string {
 	b.Step(st, incident.LookAsked{By: who(c.UserName, c.UserID)})
 
 	if until := st.CheckBy(); !until.IsZero() && until.After(b.Now) {
-		m := playbooks.Remark(b.chat.Cards.View(st), "I'm checking. If it has worked, the thread says so. It may take until "+until.UTC().Format(time.RFC3339)+" to show.")
+		m := playbooks.Remark(b.chat.Cards.View(st), "I'm checking, and the card will show what I find. The step may take until "+until.UTC().Format(time.RFC3339)+" to show.")
 		b.answer(c.ID, outbox.Outgoing{URL: c.ResponseURL, Message: m})
 	}
 	return "ok"
 }
 
-// markStep marks the step that the button was made for.
-func (b *batch) markStep(st incident.State, c slack.Click) string {
-	by := who(c.UserName, c.UserID)
-	_, made, _ := strings.Cut(c.Value, ".")
-	made, shown, _ := strings.Cut(made, ".") // cards of earlier releases name no step
-	count, err := strconv.Atoi(made)
-	if err != nil || count != len(st.DoneSteps()) || st.Diagnosis == nil {
-		b.tell(c.ID, c.ResponseURL, "That step was marked already; the card shows the next one.")
-		return "repeated"
-	}
-	next, ok := b.chat.Config().Playbooks.Next(*st.Advised(), st.DoneSteps())
-	if !ok {
-		b.tell(c.ID, c.ResponseURL, "All steps are done.")
-		return "repeated"
-	}
-	if shown != "" && shown != next.ID {
-		steps := b.chat.Config().Playbooks.Steps(*st.Advised())
-		i := slices.IndexFunc(steps, func(x playbooks.Step) bool { return x.ID == shown })
-		if i < 0 {
-			b.tell(c.ID, c.ResponseURL, "That step no longer applies, so I marked nothing. I'm checking again, and the card will show the next one.")
-			b.Step(st, incident.LookAsked{By: by})
-			return "repeated"
-		}
-		next = &steps[i]
-	}
-	done := incident.StepDone{Step: next.ID, Title: next.Title, By: by, ByID: c.UserID, Class: st.Advised().Primary().Class, Count: count, Skipped: c.Action == playbooks.ActionSkip}
-	if next.MayFix() {
-		done.Wait, done.Restarts = next.Wait, next.Safety == playbooks.Restart
-	}
-	b.Step(st, done)
-	return "ok"
-}
+func (*Chat) canCheck(st incident.State) bool { return st.Phase != incident.Closed }

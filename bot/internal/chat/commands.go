@@ -51,7 +51,7 @@ func (b *batch) command(ctx context.Context, c typed) {
 	case c.onlyIntroducesFiles():
 		verb, result = string(slack.VerbDiagnose), "logs"
 		if inThread && c.isRemark() && !c.hasPastedLines() {
-			b.keepNote(here, person{c.UserName, c.UserID}, c.Plain(), false)
+			b.keepNote(here, person{c.UserName, c.UserID}, c.Plain())
 		}
 	case inThread && c.LogText.Recognised > 0 && takesLogs(here, c.LogText):
 		result = b.takeLog(here, c.LogText, person{c.UserName, c.UserID}, addressee{c.ID, outbox.ReplyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, playbooks.Message{})})

@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/question"
 )
 
 // obey does what a command asks for, and returns the result for the metric.
@@ -106,6 +107,9 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, q slack.Query) 
 	// An incident's diagnosis answers its alert, so it only stands in for "look again", and for a question
 	// about the one group whose trouble it measures: answer and card must agree.
 	asksTheSame := q.Since == 0 && findErrorName(*a) == ""
+	if asksTheSame && inOpenThread && here.Diagnosis != nil && isBareQuestion(*a) { // its readers have the card
+		a.Questions = []question.Question{{Kind: question.Status}}
+	}
 	if asksTheSame && (inOpenThread || open && a.Logged == nil && measuresOnly(st, a.Target)) {
 		return "joined_incident"
 	}
@@ -125,4 +129,10 @@ func (b *batch) rejoin(c slack.Command, old worker.Ask) {
 		return
 	}
 	b.reply(c, card.Sentence("I am already checking that; the answer comes in a moment."))
+}
+
+// isBareQuestion reports whether an ask wants to know how its subject is doing, and nothing besides.
+func isBareQuestion(a worker.Ask) bool {
+	in := a.Intent
+	return a.Logged == nil && (in == nil || !in.Pasted && !in.Restart && in.Term == "" && in.Unknown == "")
 }

@@ -179,3 +179,8 @@ func canPlanName(sub incident.Subject) bool {
 		return false
 	}
 }
+
+func (ch *Chat) canExpect(st incident.State) bool {
+	hasRecovered := st.Ailed() && !st.IsAiling()
+	return ch.Forms != nil && st.Diagnosis != nil && st.Dismissal == nil && inspect.IsOpen(st) && !hasRecovered
+}

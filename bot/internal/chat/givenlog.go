@@ -9,7 +9,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/check"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
@@ -73,7 +72,16 @@ func (b *batch) takeLog(st incident.State, text diagnose.LogText, by person, to 
 	if lost := st.LeadStanding().Evicted; !lost.IsZero() && b.Now.Sub(lost) > lossMargin {
 		request.Window = min(b.Now.Sub(lost)+lossMargin, logReach)
 	}
-	b.AddJob(check.Job{ID: st.ID + "/log/" + digest(to.id), Purpose: check.PurposeLog, Incident: st.ID, Request: request, Lines: st.ListGivenLines(), Log: &log})
+	b.AddJob(check.Job{
+		ID:       st.ID + "/log/" + digest(to.id),
+		Purpose:  check.PurposeLog,
+		Incident: st.ID,
+		Request:  request,
+		Earlier:  b.RecallEarlier(st),
+		Turns:    st.Turns,
+		Lines:    st.ListGivenLines(),
+		Log:      &log,
+	})
 	return "joined_incident"
 }
 
@@ -104,9 +112,9 @@ func (b *batch) takeWeighedLog(v check.Verdict) {
 		b.send(to, answerUnusedLog("These lines suggest less trouble than I measure.", log.Alone))
 		return
 	}
-	e, was := incident.LogGiven{Log: log.GivenLog}, cmp.Or(st.Diagnosis, &diagnose.Diagnosis{}).Primary()
+	e, was := incident.LogGiven{Log: log.GivenLog, EvidenceID: v.Job.ID}, cmp.Or(st.Diagnosis, &diagnose.Diagnosis{}).Primary()
 	if v.LogEffect == givenlog.Decides {
-		e.Diagnosis = new(worker.BackdateOnset(st, *v.Diagnosis))
+		e.Diagnosis = v.Diagnosis
 	}
 	switch now := b.Step(st, e); {
 	case now.Logs[len(now.Logs)-1].Decided != "":
@@ -128,4 +136,9 @@ func answerUnusedLog(why string, alone diagnose.Finding) playbooks.Message {
 		m.Details = []playbooks.Detail{{Title: "The lines alone:", Text: playbooks.Parted(playbooks.Clean(say.Sentence(alone.Headline)+" "+alone.Summary, card.MaxText))}}
 	}
 	return m
+}
+
+func (ch *Chat) canTakeLog(st incident.State) bool {
+	target, _ := st.Target()
+	return ch.Forms != nil && st.Diagnosis != nil && target.Group != "" && st.Phase != incident.Closed
 }

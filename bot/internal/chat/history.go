@@ -56,6 +56,7 @@ func (b *batch) listHistory(ctx context.Context, asked typed, q slack.Query) str
 		episodes = slices.DeleteFunc(episodes, func(x ledger.Episode) bool { return x.To.After(here.Since.Add(-alertDelay)) })
 	}
 	found = found[:min(len(found), historyMost)]
+	dropCausesOfPlannedWork(episodes, found)
 	name := aloud(t)
 	if len(found)+len(episodes) == 0 {
 		m := card.Sentence(fmt.Sprintf("I know of no %s about %s. I keep them for %s.", noun, name, say.Ago(b.chat.Config().Retention)))
@@ -74,6 +75,19 @@ func (b *batch) listHistory(ctx context.Context, asked typed, q slack.Query) str
 	m.Details = b.listDetails(ctx, t, found, episodes)
 	b.reply(c, b.chat.Cards.AddCluster(m, t.Cluster))
 	return "ok"
+}
+
+// dropCausesOfPlannedWork leaves only what was counted of the episodes that planned work brought about.
+func dropCausesOfPlannedWork(episodes []ledger.Episode, incidents []past.Summary) {
+	for i, episode := range episodes {
+		isPlanned := slices.ContainsFunc(incidents, func(x past.Summary) bool {
+			overlaps := !episode.To.Before(x.Began) && (x.Ended.IsZero() || !episode.From.After(x.Ended))
+			return x.PlannedBy != "" && x.Subject == "group "+episode.Group && overlaps
+		})
+		if isPlanned {
+			episodes[i].Class = ""
+		}
+	}
 }
 
 func (b *batch) failHistory(c slack.Command, err error) string {
@@ -127,6 +141,9 @@ func (b *batch) pastLine(ctx context.Context, x past.Summary) playbooks.Rich {
 		if ended = "over after " + say.Ago(x.Lasted()); x.Closed.Order != "" {
 			ended = "closed by " + playbooks.Clean(x.Closed.By, card.MaxName) + ", " + ended
 		}
+	}
+	if x.PlannedBy != "" {
+		ended = "by " + playbooks.Clean(x.PlannedBy, card.MaxName) + ", " + ended
 	}
 	if x.Times > 1 {
 		ended += fmt.Sprintf(", fired %d times", x.Times)

@@ -75,7 +75,7 @@ func (b *batch) takeOffer(ctx context.Context, c slack.Click, id, number string)
 		b.tell(c.ID, c.ResponseURL, notKept)
 		return "unknown"
 	}
-	b.answerInThread(ctx, again, st, b.readBackground(ctx, st), []question.Question{*o.Question})
+	b.answerInThread(ctx, again, st, []question.Question{*o.Question})
 	return "ok"
 }
 

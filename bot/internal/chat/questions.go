@@ -3,6 +3,7 @@ package chat
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
@@ -23,7 +24,7 @@ func (b *batch) inThread(ctx context.Context, c slack.Command, st incident.State
 	switch {
 	case len(read.Sure) > 0:
 		kind = read.Sure[0].Kind
-		b.answerInThread(ctx, c, st, known, read.Sure)
+		b.answerInThread(ctx, c, st, read.Sure)
 	case len(read.Nearest) > 0:
 		kind = question.Unknown
 	default:
@@ -39,22 +40,65 @@ func (b *batch) inThread(ctx context.Context, c slack.Command, st incident.State
 	return kind
 }
 
-func (b *batch) answerInThread(ctx context.Context, c slack.Command, st incident.State, known playbooks.Background, asked []question.Question) {
-	has := func(k question.Kind) bool {
-		return slices.ContainsFunc(asked, func(q question.Question) bool { return q.Kind == k })
+// currentFor is how long a check answers questions.
+const currentFor = time.Minute
+
+// answerInThread answers from the incident's card, after a new check unless the last one is current.
+func (b *batch) answerInThread(ctx context.Context, c slack.Command, st incident.State, asked []question.Question) {
+	has := func(kind question.Kind) bool {
+		return slices.ContainsFunc(asked, func(q question.Question) bool { return q.Kind == kind })
 	}
-	if has(question.Changed) {
-		known.Changes = b.chat.Journals.RecallChanges(st, b.Now)
-	}
-	if m := playbooks.Replies(b.chat.Cards.View(st), known, asked); m.Text != "" {
+
+	canCheck := st.Phase != incident.Closed && !st.Gathers() && st.Diagnosis != nil
+	wantsCheck := has(question.LookAgain) || has(question.Did)
+	isOutdated := b.Now.Sub(st.LastLook) >= currentFor && slices.ContainsFunc(asked, isAboutThePresent)
+
+	if canCheck && (wantsCheck || isOutdated) {
+		b.answerAfterCheck(c, st, asked)
+	} else if m := b.answerQuestions(ctx, st, asked); m.Text != "" {
 		b.reply(c, m)
 	}
+
 	if has(question.Before) {
 		b.listHistory(ctx, typed{Command: c}, slack.Query{})
 	}
-	if has(question.LookAgain) || has(question.Did) {
+	if wantsCheck && !canCheck {
 		b.startDiagnosis(ctx, typed{Command: c}, slack.Query{})
 	}
+}
+
+// isAboutThePresent is false for the questions whose answers no check can change.
+func isAboutThePresent(q question.Question) bool {
+	timeless := []question.Kind{
+		question.Help, question.Unknown, question.Before, question.Happened, question.Owner, question.Meaning, question.DoIt,
+	}
+	return !slices.Contains(timeless, q.Kind)
+}
+
+// answerAfterCheck lets questions wait for the incident's next check, which it asks for.
+func (b *batch) answerAfterCheck(c slack.Command, st incident.State, asked []question.Question) {
+	a := b.newAsk(typed{Command: c})
+	a.Target, _ = st.Target()
+	a.Incident = st.ID
+
+	for _, q := range asked {
+		if q.Kind == question.LookAgain {
+			q.Kind = question.Status
+		}
+		a.Questions = append(a.Questions, q)
+	}
+
+	b.KeepAsk(a)
+	b.Step(st, incident.LookAsked{By: who(c.UserName, c.UserID)})
+}
+
+func (b *batch) answerQuestions(ctx context.Context, st incident.State, asked []question.Question) playbooks.Message {
+	known := b.readBackground(ctx, st)
+	if slices.ContainsFunc(asked, func(q question.Question) bool { return q.Kind == question.Changed }) {
+		known.Changes = b.chat.Journals.RecallChanges(st, b.Now)
+	}
+
+	return playbooks.Replies(b.chat.Cards.View(st), known, asked)
 }
 
 // readBackground gathers what an incident holds beyond its card.

@@ -43,7 +43,7 @@ func (s *Scheduler) runDiagnosis(ctx context.Context, j Job) {
 	if err == nil {
 		packed, err = s.pack(j, evidence, d)
 	}
-	v.Job.Logs, v.Job.Others, v.Job.Lines = nil, nil, nil // they are long
+	v.Job.Logs, v.Job.Others, v.Job.Lines, v.Job.Earlier = nil, nil, nil, nil // they are long
 	if err != nil {
 		v.Trouble = ExplainFailure(err, s.Config().LookTimeout)
 	} else {
@@ -92,6 +92,7 @@ func (s *Scheduler) Diagnose(ctx context.Context, j Job) (e diagnose.Evidence, d
 	default:
 		e, err = s.collect(ctx, j)
 		e = givenlog.Attach(e, j.Lines)
+		e.Earlier = j.Earlier
 	}
 	if err != nil {
 		return e, d, err
@@ -135,7 +136,7 @@ func (s *Scheduler) storeVerdict(ctx context.Context, tx *store.Tx, v Verdict, e
 	if err := tx.Put(ctx, it); err != nil || v.Diagnosis == nil {
 		return err
 	}
-	return tx.AddEvidence(ctx, evidence, s.Config().KeepEvidence)
+	return tx.AddEvidenceKeeping(ctx, evidence, s.Config().KeepEvidence, v.Job.Turns)
 }
 
 // ExplainFailure is a sentence that may be shown.

@@ -31,6 +31,10 @@ type Job struct {
 	SilencedUntil time.Time `json:"silenced_until,omitzero"`
 	// Logs is the message to read instead of a cluster.
 	Logs *slack.Shortcut `json:"logs,omitempty"`
+	// Earlier joins the evidence of an incident's check.
+	Earlier *diagnose.Earlier `json:"earlier,omitempty"`
+	// Turns are the ids of the incident's evidence that should outlast this job's.
+	Turns []string `json:"turns,omitempty"`
 	// Lines are those of the incident's logs, and Log is a further one to weigh.
 	Lines []diagnose.LogFinding `json:"lines,omitempty"`
 	Log   *OfferedLog           `json:"log,omitempty"`

@@ -19,6 +19,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/settings"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/advice"
 	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -290,10 +291,5 @@ func (a *api) incident(_ http.ResponseWriter, r *http.Request) (any, error) {
 	case x.Incident.Into != "":
 		return nil, refused{http.StatusNotFound, fmt.Sprintf("Incident %s was part of another one from the start: ask for %s.", playbooks.Clean(id, 100), x.Incident.Into)}
 	}
-	out := apiIncident{Told: x.Told()}
-	if d := x.Incident.Diagnosis; d != nil {
-		report := playbooks.NewReport(*d, a.s.Config().Playbooks, x.Incident.DoneSteps())
-		out.Diagnosis = &report
-	}
-	return out, nil
+	return apiIncident{Told: x.Told(), Diagnosis: advice.Report(x.Incident, a.s.Config().Playbooks)}, nil
 }

@@ -90,7 +90,7 @@ func Rank(st incident.State) int {
 	if len(st.Alerts) > 0 {
 		by = 3 - inspect.WorstFirst(st.Alerts)[0].Rank()
 	}
-	if st.Diagnosis != nil && st.Diagnosis.Primary().Urgency == diagnose.ActNow {
+	if st.Cause().Urgency == diagnose.ActNow {
 		by = 0
 	}
 	return by

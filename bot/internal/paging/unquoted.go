@@ -14,6 +14,7 @@ import (
 // dropLogQuotes returns an incident whose card names the causes that a log has shown, without the log's words.
 func dropLogQuotes(st incident.State) incident.State {
 	st.Diagnosis = rewordLoggedFindings(st.Diagnosis)
+	st.Latest = rewordLoggedFindings(st.Latest)
 	st.Present = rewordLoggedFindings(st.Present)
 
 	st.Standings = slices.Clone(st.Standings)

@@ -13,6 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/intent"
+	"github.com/kafka-oncall/kafka-oncall/internal/question"
 )
 
 // Ask is a question from Slack. It is kept so that the answer survives a
@@ -46,6 +47,8 @@ type Ask struct {
 	Since time.Duration `json:"since,omitempty"`
 	// Started is that of [Verdict].
 	Started time.Time `json:"started,omitzero"`
+	// Questions were asked in the incident's own thread, and get short answers from its card.
+	Questions []question.Question `json:"questions,omitempty"`
 	// Intent and Logged are those of the command that asked.
 	Intent *intent.Intent      `json:"intent,omitempty"`
 	Logged *diagnose.Diagnosis `json:"logged,omitempty"`

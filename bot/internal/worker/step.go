@@ -94,6 +94,7 @@ func (b *Batch) effect(t *touched, f incident.Effect) {
 		b.AddJob(check.Job{
 			ID: fmt.Sprintf("%s/%d", t.st.ID, f.Seq), Incident: t.st.ID, Seq: f.Seq, Request: askAboutConnectors(askAboutSilence(f.Request, t.st), t.st), Purpose: check.Purpose(f.First),
 			Others: t.st.Others(), OnlyOthers: t.st.Gathers(), Lines: t.st.ListGivenLines(), SilencedUntil: findPageSilenceEnd(t.st),
+			Earlier: b.RecallEarlier(t.st), Turns: t.st.Turns,
 		})
 	case incident.Split:
 		b.split(t.st.Cluster, f)

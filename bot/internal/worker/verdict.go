@@ -12,7 +12,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -34,11 +33,11 @@ func (b *Batch) applyVerdict(ctx context.Context, st incident.State, v check.Ver
 	var e incident.Event = incident.LookFailed{Seq: v.Job.Seq, Trouble: v.Trouble}
 	switch {
 	case v.Diagnosis != nil:
-		d := BackdateOnset(st, *v.Diagnosis)
+		d := *v.Diagnosis
 		found := incident.Diagnosed{Seq: v.Job.Seq, Diagnosis: d, Worked: b.w.worked(st, d), Skipped: b.w.skipped(st, d)}
 		e = incident.Examined{Diagnosed: found, Unseen: b.w.listUnseenSteps(st, d), Traits: v.Traits, Others: v.Others,
 			OutageAt: b.w.index.FindOutage(st), OutageFrom: b.w.index.FindOutageStart(st), Beginnings: b.w.listBeginnings(st),
-			EndedBefore: b.w.index.FindLastRecovery(st)}
+			EndedBefore: b.w.index.FindLastRecovery(st), EvidenceID: v.Job.ID}
 	case v.Job.OnlyOthers:
 		e = incident.Examined{Diagnosed: incident.Diagnosed{Seq: v.Job.Seq}, Others: v.Others}
 	}
@@ -140,11 +139,7 @@ func (b *Batch) AddJob(j check.Job) {
 	})
 }
 
-// BackdateOnset gives a diagnosis the onset of its incident. Trouble that is found after the recovery has its own.
-func BackdateOnset(st incident.State, d diagnose.Diagnosis) diagnose.Diagnosis {
-	if !st.Gone.IsZero() {
-		return d
-	}
-	began, _ := st.Span()
-	return journal.Backdate(d, journal.Earliest(began, journal.RecallOnset(st.Diagnosis, d)))
+// RecallEarlier returns what a check of an incident has to know of the past.
+func (b *Batch) RecallEarlier(st incident.State) *diagnose.Earlier {
+	return st.Earlier(b.w.index.FindLastRecovery(st))
 }

@@ -42,6 +42,10 @@ func describeShift(s timeline.Shift, o *diagnose.Outcome, g *diagnose.Group, t l
 	o.Headline, o.Past = "Group "+g.ID+" is falling behind: "+cause, "Group "+g.ID+" fell behind: "+cause
 	o.Summary = "At about " + say.Clock(began) + " " + figures + ". Lag is " + t.figure + "."
 	o.Facts = append(o.Facts, diagnose.FactYes("writes_rose", s.WritesRose), diagnose.FactYes("reads_fell", s.ReadsFell), diagnose.FactTime("rates_changed_at", began))
+	o.Facts = append(o.Facts,
+		diagnose.FactCount("produce_before_per_second", s.Before.Written),
+		diagnose.FactCount("consume_before_per_second", s.Before.Read),
+	)
 }
 
 // findOnlyTopic names the topic of a group that reads one.

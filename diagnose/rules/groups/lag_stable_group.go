@@ -35,6 +35,8 @@ func lagStableGroupRule() diagnose.Rule {
 			{Name: "consume_per_second", Unit: diagnose.UnitCount, Meaning: "records committed per second", Optional: true},
 			{Name: "writes_rose", Unit: diagnose.UnitText, Meaning: "yes when half as much again is written as before the lag grew; known only where a rate has changed", Optional: true},
 			{Name: "reads_fell", Unit: diagnose.UnitText, Meaning: "yes when as many consumers read a third less than before the lag grew; known only where a rate has changed", Optional: true},
+			{Name: "produce_before_per_second", Unit: diagnose.UnitCount, Meaning: "records produced per second before the lag grew, where a rate has changed", Optional: true},
+			{Name: "consume_before_per_second", Unit: diagnose.UnitCount, Meaning: "records committed per second before the lag grew, where a rate has changed", Optional: true},
 			{Name: "rates_changed_at", Unit: diagnose.UnitTime, Meaning: "about when the lag began to grow, where a rate has changed", Optional: true},
 			{Name: "topic", Unit: diagnose.UnitText, Meaning: "the group's only topic, where a rate has changed", Optional: true},
 			{Name: "members", Unit: diagnose.UnitCount, Meaning: "members of the group"},
@@ -109,7 +111,7 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	case stalled.State == diagnose.Unwell && 2*stalled.Records > t.Last.Total && t.Last.CommittedTotal > t.First.CommittedTotal:
 		return diagnose.Excluded("most of its lag is on partitions that have stopped rather than slowed")
 	case fallsBehind && len(st.Members) > 0 && groupstate.Of(st).IsConsuming() && !lately.Changed:
-		shift := timeline.FindShift(g)
+		shift := f.findShift(g, t)
 		o := buildLagOutcome(f, g, t, lately, shift)
 		o.Headline, o.Past, o.Urgency = say.Upper(h.Subject)+" is falling behind: its consumers are too slow", say.Upper(h.Subject)+" fell behind", behind.Urgency
 		o.Summary = "Lag is " + t.figure + " and grows by " + say.Count(behind.PerMinute) + " a minute."
@@ -154,10 +156,34 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	if mayHaveStopped && t.Last.CommittedTotal > t.First.CommittedTotal {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: "its newest samples show no commit: whether it is slow or has stopped is not known"}
 	}
-	shift := timeline.FindShift(g)
+	shift := f.findShift(g, t)
 	o := buildLagOutcome(f, g, t, s, shift)
 	describeShift(shift, &o, g, t)
 	return o
+}
+
+// findShift returns which rate has changed. Once the change has left the window, it goes by the incident's earlier rates.
+func (f *Membership) findShift(g *diagnose.Group, t lagTrend) timeline.Shift {
+	shift := timeline.FindShift(g)
+	earlier := f.Evidence.Earlier
+	if shift.HasChanged() || earlier == nil || earlier.Rates == nil || g.ID != f.Evidence.Target.Group {
+		return shift
+	}
+
+	now, isMeasured := f.measureRates(g, t)
+	if recalled := timeline.CompareWithEarlier(*earlier.Rates, now); isMeasured && recalled.HasChanged() {
+		return recalled
+	}
+	return shift
+}
+
+// measureRates returns the group's rates since its last rebalance, or else over the window.
+func (f *Membership) measureRates(g *diagnose.Group, t lagTrend) (_ timeline.Rates, isMeasured bool) {
+	written, read, isMeasured := timeline.Of(f, g).RatesSinceRebalance()
+	if !isMeasured {
+		written, read, isMeasured = t.MeasureRates()
+	}
+	return timeline.Rates{Written: written, Read: read}, isMeasured
 }
 
 // isLagHarmless reports whether the partitions' offsets show that the group keeps up, however large its total
@@ -234,12 +260,11 @@ func LagSymptoms(f *Membership) []facts.Symptom {
 // buildLagOutcome builds the finding about a stable group that falls behind.
 func buildLagOutcome(f *Membership, g *diagnose.Group, t lagTrend, s stability, shift timeline.Shift) diagnose.Outcome {
 	st, _ := facts.State(g)
-	produced, consumed, rated := t.MeasureRates()
+	rates, rated := f.measureRates(g, t)
 	if shift.HasChanged() { // the window's mean has the time before in it
-		produced, consumed, rated = shift.Now.Written, shift.Now.Read, true
-	} else if written, read, ok := timeline.Of(f, g).RatesSinceRebalance(); ok {
-		produced, consumed, rated = written, read, true
+		rates, rated = shift.Now, true
 	}
+
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes,
 		Citations: []diagnose.Citation{
@@ -276,7 +301,7 @@ func buildLagOutcome(f *Membership, g *diagnose.Group, t lagTrend, s stability, 
 		o.Missing = append(o.Missing, say.Plural(t.Hidden, "partition", "partitions")+": they could not be read")
 	}
 	if rated {
-		o.Facts = append(o.Facts, factRate("produce_per_second", produced), factRate("consume_per_second", consumed))
+		o.Facts = append(o.Facts, factRate("produce_per_second", rates.Written), factRate("consume_per_second", rates.Read))
 	}
 	if n := countAssignedPartitions(st); n > 0 {
 		o.Facts = append(o.Facts, diagnose.FactCount("partitions", float64(n)))

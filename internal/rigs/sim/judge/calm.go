@@ -89,6 +89,12 @@ func (h *hearing) hasHappened(c card, s truth.Span) bool {
 	if slices.ContainsFunc(h.Actions, func(a truth.Action) bool { return a.Thread == c.Thread && s.Has(a.At) && changesCard(a.Kind) }) {
 		return true
 	}
+	beginsOrEndsPlan := func(m mute) bool {
+		return m.Kind.IsPlan() && slices.Contains(c.groups, m.Group) && (s.Has(m.From) || s.Has(m.To))
+	}
+	if slices.ContainsFunc(h.mutes, beginsOrEndsPlan) {
+		return true
+	}
 	return slices.ContainsFunc(c.groups, func(name string) bool {
 		g := h.groups[name]
 		first, _ := g.MemberCounts.At(s.From)

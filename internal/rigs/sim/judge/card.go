@@ -58,6 +58,8 @@ type card struct {
 	groups []string
 	// isClosed says that it is grey.
 	isClosed bool
+	// isPlanned says that it is grey for planned work. It is still open, so it counts as orange.
+	isPlanned bool
 	// step is what it says to do next.
 	step string
 }
@@ -70,6 +72,10 @@ func readCard(m Message, names map[string]string) card {
 			break
 		}
 	}
+	if c.isClosed && strings.Contains(m.Lines[0], " — Planned work") {
+		c.colour, c.isClosed, c.isPlanned = orange, false, true
+	}
+
 	c.isUnsure = leavesReasonOpen.MatchString(m.Lines[0])
 	for _, line := range m.Lines {
 		if step, ok := strings.CutPrefix(line, "Next: "); ok {

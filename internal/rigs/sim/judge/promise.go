@@ -50,6 +50,7 @@ func (h *hearing) checkPromises(transcript []Message) {
 		p.checkRedIsMentioned(t)
 		p.checkProgressIsMeasured(t)
 		p.checkRedEnds(t)
+		p.checkPlannedIsPlanned(t)
 		p.checkHeadlines(t)
 		p.checkMentionsAreBounded(t)
 		p.checkRepliesAreBounded(t)

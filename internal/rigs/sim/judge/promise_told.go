@@ -29,6 +29,20 @@ func (p promises) checkPlanIsQuiet(m mute) {
 	}
 }
 
+// checkPlannedIsPlanned finds a card that looks planned without a plan. After a plan's end it may wait for the checks
+// that confirm a recovery.
+func (p promises) checkPlannedIsPlanned(t *thread) {
+	for _, c := range t.cards {
+		lately := truth.Span{From: c.until - hindsight, To: c.until}
+		isCovered := slices.ContainsFunc(c.groups, func(group string) bool { return p.isPlanned(group, lately) })
+
+		if c.isPlanned && !isCovered && !p.isDelayed(lately) {
+			p.fail(outageStaysRed, c.groups, c.until, "no plan covers it: %s", c.Lines[0])
+			return
+		}
+	}
+}
+
 // checkOverrunIsMentioned wants a mention when a plan ends in an outage. One that pages by alerts has to wait for those.
 func (p promises) checkOverrunIsMentioned(m mute) {
 	after := truth.Span{From: m.To, To: m.To + hindsight}
@@ -80,13 +94,15 @@ func (p promises) checkLogChangesNothing(a truth.Action) {
 	}
 }
 
+// checkSkipIsNoDeed reads the postmortem, which has every step.
 func (p promises) checkSkipIsNoDeed(a truth.Action) {
-	hasDone := slices.ContainsFunc(p.Actions, func(other truth.Action) bool {
-		return other.Kind == draw.PressDone && other.By == a.By && other.At < a.At+logTakes
+	hasDone := slices.ContainsFunc(p.Actions, func(other truth.Action) bool { return other.Kind == draw.PressDone && other.By == a.By })
+	callsItDone := slices.ContainsFunc(p.transcript, func(m Message) bool {
+		return m.IsPostmortem && strings.Contains(strings.Join(m.Lines, "\n"), a.By+" | Did")
 	})
-	c := p.findCardAt(a.Thread, a.At+logTakes)
-	if !hasDone && slices.ContainsFunc(c.Lines, func(line string) bool { return strings.Contains(line, a.By+" did") }) {
-		p.fail(toldIsKept, []string{a.Group}, a.At, "%s has skipped a step, and the card says that it was done", a.By)
+
+	if callsItDone && !hasDone {
+		p.fail(toldIsKept, []string{a.Group}, a.At, "%s has skipped a step, and the postmortem says that it was done", a.By)
 	}
 }
 

@@ -19,6 +19,10 @@ var memberClaims = []claim{
 	newClaim(`lost (?:its last|{N}) consumers?`, func(s statement) bool {
 		return s.countDepartures(truth.Span{From: s.trouble.From - quarterHour, To: s.At}) >= max(1, int(s.number(1)))
 	}),
+	newClaim(`^Also: it (?:lost|keeps losing) .*at {T}`, func(s statement) bool { return s.countDepartures(s.around(1)) > 0 }),
+	newClaim(`^At {T} it had {N} consumers?, and lag was {N}`, func(s statement) bool {
+		return s.hasMembers(int(s.number(2)), s.around(1)) && s.hasLag(s.number(3), s.around(1))
+	}),
 	newClaim(`A consumer was evicted at {T}`, func(s statement) bool { return s.countLosses(s.around(1)) > 0 }),
 	newClaim(`(?:were evicted|crashed|froze) {N}(?: times)? in the last {D}`, func(s statement) bool {
 		return s.countLosses(truth.Span{From: s.now.From - s.duration(2) - rounding, To: s.At}) >= int(s.number(1))

@@ -132,12 +132,14 @@ func (r responder) answerOpenCard(ctx context.Context, act draw.Act, card judge.
 		return "", r.order(ctx, "resolve "+r.group, "Resolve ")
 	case draw.Expect:
 		length := map[int]string{10: "10 minutes", 30: "30 minutes", 60: "1 hour"}[minutes]
-		return "", r.fillForm(ctx, card, "expected", map[string]string{"What does it cover?": r.group, "If planned work: for how long?": length})
+		return "", r.clickAnywhere(ctx, card, "expected") && r.fillForm(ctx, map[string]string{"What does it cover?": r.group, "If planned work: for how long?": length})
 	case draw.HandOver:
 		if _, ok := r.mention(ctx, card, judge.HandoverNote); !ok {
 			return "", false
 		}
 		return r.command(ctx, "list")
+	case draw.PressDone:
+		return "", r.answerStep(card, act)
 	case draw.PressMore:
 		return r.ask(ctx, r.isForMe, func() error { return r.click(card.Thread, buttons[act.Kind]) })
 	default:
@@ -145,11 +147,29 @@ func (r responder) answerOpenCard(ctx context.Context, act draw.Act, card judge.
 	}
 }
 
+// answerStep presses Done. Where the step asks a question it gives any answer, as the model has no dependencies to check.
+func (r responder) answerStep(card judge.Glance, act draw.Act) bool {
+	answers := []string{"step_yes", "step_no", buttons[draw.PressDone]}
+	answer := answers[int(act.At.Seconds())%len(answers)]
+
+	return r.click(card.Thread, answer) == nil || r.click(card.Thread, buttons[draw.PressDone]) == nil
+}
+
+// clickAnywhere presses a button on the card, or else under More.
+func (r responder) clickAnywhere(ctx context.Context, card judge.Glance, button string) bool {
+	if r.click(card.Thread, button) == nil {
+		return true
+	}
+
+	more, _ := r.ask(ctx, r.isForMe, func() error { return r.click(card.Thread, buttons[draw.PressMore]) })
+	return more != "" && r.click(more, button) == nil
+}
+
 // paste uses the card's form where it has one, and else a mention. A log that decides gets no answer but the card's own reply.
 func (r responder) paste(ctx context.Context, card judge.Glance, line string) (answer string, ok bool) {
 	isAnswer := func(m judge.Message) bool { return r.isForMe(m) || m.OnlyFor == "" && m.Thread == card.Thread }
 	return r.ask(ctx, isAnswer, func() error {
-		if r.fillForm(ctx, card, "paste_log", map[string]string{"Log lines of group " + r.group: line}) {
+		if r.click(card.Thread, "paste_log") == nil && r.fillForm(ctx, map[string]string{"Log lines of group " + r.group: line}) {
 			return nil
 		}
 		_, err := r.slack.Mention(r.user.ID, slackdouble.DefaultChannel, card.Thread, line)
@@ -157,8 +177,9 @@ func (r responder) paste(ctx context.Context, card judge.Glance, line string) (a
 	})
 }
 
-func (r responder) fillForm(ctx context.Context, card judge.Glance, button string, values map[string]string) bool {
-	if r.click(card.Thread, button) != nil || !sleep(ctx, 2*time.Second) {
+// fillForm submits the form that a button has just opened.
+func (r responder) fillForm(ctx context.Context, values map[string]string) bool {
+	if !sleep(ctx, 2*time.Second) {
 		return false
 	}
 	defer r.slack.Dismiss(r.user.ID)

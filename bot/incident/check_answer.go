@@ -1,0 +1,46 @@
+package incident
+
+import "github.com/kafka-oncall/kafka-oncall/diagnose"
+
+// What somebody found in a check picks the playbook's branch. It is their word, so it never changes the urgency.
+
+// Answers returns those that hold for the playbook that the card shows, by the id of the step that asked.
+func (s State) Answers() map[string]diagnose.Answer {
+	answers := map[string]diagnose.Answer{}
+	for _, d := range s.Done {
+		if d.Question != "" && s.counts(d) {
+			answers[d.Step] = d.Answer
+		}
+	}
+	return answers
+}
+
+// LastAnswer returns the newest of them.
+func (s State) LastAnswer() (_ Done, found bool) {
+	if i := s.findLastAnswer(); i >= 0 {
+		return s.Done[i], true
+	}
+	return Done{}, false
+}
+
+func (s *State) findLastAnswer() int {
+	for i := len(s.Done) - 1; i >= 0; i-- {
+		if s.Done[i].Question != "" && s.counts(s.Done[i]) {
+			return i
+		}
+	}
+	return -1
+}
+
+// AnswerWithdrawn says that somebody took back the last answer. Step is the one that their button was made for.
+type AnswerWithdrawn struct{ Step, By string }
+
+func (e AnswerWithdrawn) apply(m *move) {
+	i := m.s.findLastAnswer()
+	if i < 0 || m.s.Done[i].Step != e.Step {
+		return
+	}
+
+	m.s.Done[i].WithdrawnBy = e.By
+	m.reword()
+}

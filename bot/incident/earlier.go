@@ -1,0 +1,40 @@
+package incident
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// Earlier returns what the incident's next check has to know of those before it. recovered is when its group's trouble
+// on another card was over: see [Index.FindLastRecovery].
+func (s State) Earlier(recovered time.Time) *diagnose.Earlier {
+	earlier := &diagnose.Earlier{Recovered: later(s.EndedBefore, recovered)}
+
+	if s.hasRecovered() || s.isBetweenFlaps() { // trouble that is found now is a relapse, with a beginning of its own
+		earlier.Recovered = later(earlier.Recovered, cmp.Or(s.Gone, s.Ended, s.LeadStanding().Course.WellSince))
+		return earlier
+	}
+
+	earlier.Began, _ = s.Span()
+
+	cause := s.cause()
+	if s.Diagnosis == nil || s.Lead.isOtherGroupThan(cause) {
+		return earlier
+	}
+
+	// A later finding may name the cause, and date nothing.
+	if changes := s.Diagnosis.Changes; changes != nil {
+		earlier.Began = earliest(earlier.Began, changes.Onset)
+	}
+
+	earlier.Rates = cause.EarlierRates()
+	for _, v := range s.History {
+		isOwn := v.Subject == cause.Subject && !v.At.Before(s.Since)
+		if isOwn && blames(diagnose.Finding{Class: v.Class}) {
+			earlier.Causes = append(earlier.Causes, diagnose.EarlierCause{Class: v.Class, At: v.At})
+		}
+	}
+	return earlier
+}

@@ -1,0 +1,57 @@
+// Package advice picks an incident's steps. The card, its buttons, the API and the postmortem all get them here.
+package advice
+
+import (
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/journal"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// Fill returns a view with the incident's steps, and with the next one if the latest check bears it out.
+func Fill(v playbooks.View, st incident.State, set *playbooks.Set) playbooks.View {
+	shown := v.Diagnosis
+	v.Diagnosis, v.Situation = findBasis(st)
+	v = set.Fill(v, st.DoneSteps())
+	v.Diagnosis = shown
+
+	lacksEvidence := v.Step != nil && v.Step.Safety != playbooks.Look && !st.HasEvidenceForChanges()
+	if lacksEvidence || st.IsCatchingUp() {
+		v.Step = nil
+	}
+	return v
+}
+
+// findBasis returns the diagnosis whose playbook applies, and what the incident knows beyond it.
+func findBasis(st incident.State) (*diagnose.Diagnosis, playbooks.Situation) {
+	advised, latest := st.Advised(), st.LatestDiagnosis()
+	situation := playbooks.Situation{Answers: st.Answers()}
+	if advised == nil || !latest.At.After(advised.At) {
+		return advised, situation
+	}
+
+	traits := st.LeadStanding().Traits
+	situation.Now = &playbooks.Present{Urgency: st.Cause().Urgency, Members: traits.Members, Measured: traits.Measured}
+
+	// A step goes by the changes that the card shows.
+	began, _ := st.Span()
+	return new(journal.DropUndone(journal.Backdate(*advised, began), *latest)), situation
+}
+
+// Report is the incident's verdict for programs: its cause, at its urgency and with its next step. It is nil before the
+// first verdict.
+func Report(st incident.State, set *playbooks.Set) *playbooks.Report {
+	if st.Diagnosis == nil {
+		return nil
+	}
+
+	d := *st.Diagnosis
+	d.Findings = append([]diagnose.Finding{st.Cause()}, d.Findings[1:]...)
+
+	report := playbooks.NewReport(d, set, st.DoneSteps())
+	if st.Present == nil { // else the card's step is another class's, which programs don't expect here
+		basis, situation := findBasis(st)
+		report.NextStep = set.Fill(playbooks.View{Diagnosis: basis, Situation: situation}, st.DoneSteps()).Step
+	}
+	return &report
+}

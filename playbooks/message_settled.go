@@ -1,0 +1,27 @@
+package playbooks
+
+import (
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// tellSettled answers about a group that is well, although its diagnosis still finds a loss of the past. That loss and
+// its steps belong to the incident, which the answer lists.
+func tellSettled(v View) Message {
+	d, f := v.Diagnosis, primary(v)
+
+	state := " is healthy now"
+	for _, h := range d.Health {
+		if h.Subject == f.Subject && h.State == diagnose.Recovering {
+			state = " is catching up"
+		}
+	}
+
+	m := Message{Title: headed(marks[diagnose.NothingToDo], nameWho(v, f)+state), Subject: context(v, f)}
+	if len(d.Blast.Groups) == 1 && d.Blast.LagRecords >= 0 {
+		m.Summary = T("Lag is " + say.Count(d.Blast.LagRecords) + ".")
+	}
+
+	m.Text = oneLine(v, m)
+	return m
+}
