@@ -45,7 +45,7 @@ func TestLoopSaysUntilWhenAStepIsOpen(t *testing.T) {
 
 func TestAlsoLineDoesNotRepeatTheHeadline(t *testing.T) {
 	lost := diagnose.Finding{Class: diagnose.ProcessGone, Family: diagnose.FamilyEvictionTrigger, Subject: "group a", Urgency: diagnose.ActNow}
-	if got := also(diagnose.Diagnosis{Findings: []diagnose.Finding{lost, lost}}); got != nil {
+	if got := also(View{}, diagnose.Diagnosis{Findings: []diagnose.Finding{lost, lost}}); got != nil {
 		t.Errorf("it says %q", got)
 	}
 }

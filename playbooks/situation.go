@@ -22,7 +22,7 @@ type Present struct {
 }
 
 // passingFacts hold only at the time of their diagnosis. All others tell of an event, or of the group's setup.
-var passingFacts = []string{"members", "away_seconds", "urgency"}
+var passingFacts = []string{"members", "may_lack_members", "away_seconds", "urgency"}
 
 // takePresent replaces an earlier diagnosis's passing facts with those of the latest check. One that this check didn't
 // measure is missing, so that no step rests on it.

@@ -26,7 +26,7 @@ func TestWhichFindingsAreOneTrouble(t *testing.T) {
 		{"an outage and a full cache", b(diagnose.DiskFull, diagnose.CacheThrash), false},
 		{"a full cache and an outage", b(diagnose.CacheThrash, diagnose.DiskFull), false},
 	})
-	checkVerdictRows(t, func(c *verdictScene) any { return isSameCause(c.was().Class, c.f().Class) }, []verdictRow{
+	checkVerdictRows(t, func(c *verdictScene) any { return c.was().Class.IsSameCause(c.f().Class) }, []verdictRow{
 		{"a hang and its eviction", g(diagnose.SlowBatch, diagnose.PollIntervalStatic), true},
 		{"two timeouts", g(diagnose.SessionTimeout, diagnose.PollInterval), false},
 		{"two hangs", g(diagnose.StuckPartition, diagnose.SlowBatch), true},

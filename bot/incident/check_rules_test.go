@@ -71,8 +71,10 @@ func TestStepIsJudgedByItsCheckAndByHealth(t *testing.T) {
 			return "untouched"
 		case len(mv.out) == 0 && got.Wait == 0:
 			return "dropped"
-		case words(mv.out) != "say:"+string(LineStep) || *mv.out[0].(Say).Step != got || got.Judged != start || got.After != "lag 0" || got.LastStopped != at(-s):
+		case got.Worked && len(mv.out) > 0, !got.Worked && (words(mv.out) != "say:"+string(LineStep) || *mv.out[0].(Say).Step != got):
 			return "a wrong reply"
+		case got.Judged != start || got.After != "lag 0" || got.LastStopped != at(-s):
+			return "a wrong record"
 		}
 		return map[[2]bool]string{{true, false}: "worked", {false, true}: "not fixed:", {}: "no change"}[[2]bool{got.Worked, got.Passed}] + got.Saw
 	})

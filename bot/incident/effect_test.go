@@ -132,7 +132,7 @@ func TestStepAgainstALoopWaitsForTheNextEviction(t *testing.T) {
 	}
 }
 
-func TestKeptCauseHasTheDeadlineOfThePresent(t *testing.T) {
+func TestKeptCauseLeavesTheDeadlineToTheLatestCheck(t *testing.T) {
 	w := newWorld(t, KindLag)
 	w.stop(diagnose.SlowBatch, diagnose.SignStalled)
 	w.set("a", diagnose.SlowBatch, diagnose.SignStalled, func(d *diagnose.Diagnosis) { d.Findings[0].Impact = &diagnose.Impact{Lag: 7} })
@@ -143,7 +143,10 @@ func TestKeptCauseHasTheDeadlineOfThePresent(t *testing.T) {
 	})
 	w.pass(7 * m)
 	x := w.s.LeadStanding()
-	if f := w.s.cause(); f.Class != diagnose.SlowBatch || *f.Impact != (diagnose.Impact{Lag: 7, UrgentInSeconds: 2400}) || !x.CatchUpBy().IsZero() {
+	if latest := w.s.LatestDiagnosis().Primary(); latest.Impact.UrgentInSeconds != 2400 {
+		t.Errorf("the latest check has %+v", latest.Impact)
+	}
+	if f := w.s.cause(); f.Class != diagnose.SlowBatch || *f.Impact != (diagnose.Impact{Lag: 7}) || !x.CatchUpBy().IsZero() {
 		t.Errorf("the cause is %s with %+v, and waits until %v", f.Class, f.Impact, x.CatchUpBy())
 	}
 	if x.At = x.Course.LastStopped.Add(3 * m); x.CatchUpBy().Sub(x.At) != 2*m {

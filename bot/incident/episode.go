@@ -90,7 +90,7 @@ func (m *move) endWatcherAlerts() {
 // replyOverIfInvolved replies once, and only to people who were mentioned or have acted.
 func (m *move) replyOverIfInvolved() {
 	if s := &m.s; !s.ToldOver && (s.isInvolved() || s.Gathers() && s.Kind != KindEarlier) {
-		s.ToldOver = true
+		s.ToldOver, s.HasEndReply = true, true
 		m.say(Say{Line: LineResolved, Lasted: m.now.Sub(s.Since), Occurrence: s.Occurrence, Now: s.Diagnosis})
 	}
 }
@@ -137,6 +137,7 @@ func (m *move) reopen(anew bool) {
 	}
 	if !anew {
 		s.Ended, s.Gone, s.Over, s.ToldOver, s.Known.Outages = time.Time{}, time.Time{}, false, was.ToldOver && !was.isOver(), nil
+		s.HasEndReply = s.HasEndReply && s.ToldOver
 		return
 	}
 	s.forget(oneOccurrence)

@@ -75,8 +75,8 @@ func (m *move) followFix(e Examined) {
 	s.Fix.After = findRuledOut(d, f.Class)
 	m.reword()
 
-	if !s.ToldOver { // one reply ends an incident
-		s.ToldOver = true
+	if !s.HasEndReply { // one reply ends an incident
+		s.ToldOver, s.HasEndReply = true, true
 		m.say(Say{Line: LineFixed})
 	}
 }

@@ -376,7 +376,7 @@ func TestWhichRevisionGetsAReply(t *testing.T) {
 	shown := func(class diagnose.Class, ago time.Duration) *verdictScene {
 		return better().with(func(c *verdictScene) { c.s.History = []Verdict{{Class: class, At: at(-ago)}} })
 	}
-	checkVerdictMoves(t, func(c *verdictScene) { c.reviseVerdict(c.d) }, []verdictRow{
+	checkVerdictMoves(t, func(c *verdictScene) { c.reviseVerdict(verdict{diagnosis: c.d}) }, []verdictRow{
 		{"nothing has changed", g(diagnose.SlowBatch, diagnose.SlowBatch), "new !reply !logged !edit !earlier"},
 		{"another confidence", g(diagnose.SlowBatch, diagnose.SlowBatch).likely(), "!reply logged edit"},
 		{"another subject", b(diagnose.DiskFull, diagnose.DiskFull).about("broker 2"), "logged edit"},
@@ -415,7 +415,7 @@ func TestFullHistoryKeepsTheFirstVerdict(t *testing.T) {
 		for i := range had {
 			c.s.History = append(c.s.History, Verdict{Headline: fmt.Sprint(i)})
 		}
-		c.showVerdict(c.d)
+		c.showVerdict(verdict{diagnosis: c.d})
 		if got := c.s.History; len(got) != maxHistory || got[0].Headline != "0" || got[1].Headline != second || c.s.lastVerdict().Headline != "new" {
 			t.Errorf("after %d verdicts: %d, beginning with %v", had, len(got), got[:2])
 		}

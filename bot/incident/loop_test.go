@@ -192,7 +192,10 @@ func TestNewTimeoutMendsALoopOnACommonCard(t *testing.T) {
 	w.set("a", diagnose.PollInterval, "")
 	w.set("b", diagnose.PollInterval, "")
 	w.pass(10 * m)
-	w.want(diagnose.PollInterval, false, LineCall, LineResolved, LineFixed)
+	w.want(diagnose.PollInterval, false, LineCall, LineResolved)
+	if w.s.Fix.At.IsZero() {
+		t.Error("the card isn't Fixed")
+	}
 }
 
 func redeployed(d *diagnose.Diagnosis) {
@@ -226,7 +229,7 @@ func TestFixThatShowsOnlyAfterTheRecoveryIsConfirmed(t *testing.T) {
 		redeployed(&d)
 		return d
 	}
-	if w.pass(4 * m); !slices.Contains(w.said, LineFixed) {
+	if w.pass(4 * m); w.s.Fix.At.IsZero() || slices.Contains(w.said, LineFixed) { // Over has had the reply
 		t.Errorf("said %v", w.said)
 	}
 }

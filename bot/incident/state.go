@@ -94,8 +94,10 @@ type State struct {
 	Gone time.Time `json:"gone,omitzero" life:"occurrence"`
 	// Over is true when a look after the end found nothing any more.
 	Over bool `json:"over,omitempty" life:"occurrence"`
-	// ToldOver says that the thread has a reply about the end of this occurrence.
+	// ToldOver says that no further reply is due about the end of this occurrence.
 	ToldOver bool `json:"told_over,omitempty" life:"occurrence"`
+	// HasEndReply says that one was posted: an end that nobody waits for gets none.
+	HasEndReply bool `json:"has_end_reply,omitempty" life:"occurrence"`
 	// Waking says that an alert came after the end, and has not been diagnosed yet.
 	Waking bool `json:"waking,omitempty" life:"occurrence"`
 	// Relapses counts the occurrences in a row that began soon after the one before ended.

@@ -299,7 +299,7 @@ func TestStories(t *testing.T) {
 			{2 * s, Diagnosed{1, madeAt(diagnose.BrokerDown, 2*s), nil, ""}, "say:verdict details edit look@1m0s", Firing},
 			{4 * s, StepDone{Step: "start", Title: "Start it", Class: diagnose.BrokerDown, By: "ana", Wait: 5 * m}, "edit", Firing},
 			{m, TimerDue{TimerLook, 2}, "look#2", Firing},
-			{m + s, Diagnosed{2, madeAt(diagnose.BrokerDown, m), []string{"start"}, ""}, "say:step edit look@3m0s", Firing},
+			{m + s, Diagnosed{2, madeAt(diagnose.BrokerDown, m), []string{"start"}, ""}, "edit look@3m0s", Firing},
 		},
 		"what comes now and then has to stay away for the whole time": {
 			opening, verdict,
@@ -307,7 +307,7 @@ func TestStories(t *testing.T) {
 			{m, TimerDue{TimerLook, 2}, "look#2", Firing},
 			{m + s, Diagnosed{2, madeAt(diagnose.RestartBurst, m), []string{"wait"}, ""}, "look@3m0s", Firing},
 			{3*m + 4*s, TimerDue{TimerLook, 3}, "look#3", Firing},
-			{3*m + 5*s, Diagnosed{3, madeAt(diagnose.RestartBurst, 3*m+4*s), []string{"wait"}, ""}, "say:step edit look@5m0s", Firing},
+			{3*m + 5*s, Diagnosed{3, madeAt(diagnose.RestartBurst, 3*m+4*s), []string{"wait"}, ""}, "edit look@5m0s", Firing},
 		},
 		"a step is checked after the alert's end, too": {
 			opening,
@@ -317,7 +317,7 @@ func TestStories(t *testing.T) {
 			{m, TimerDue{TimerLook, 2}, "look#2", Resolved},
 			{m + s, Diagnosed{2, madeAt(diagnose.StuckPartition, m), nil, ""}, "look@3m0s", Resolved},
 			{3 * m, TimerDue{TimerLook, 4}, "look#3", Resolved},
-			{3*m + s, Diagnosed{3, madeAt(diagnose.Quiet, 3*m), []string{"restart"}, ""}, "say:step edit", Resolved},
+			{3*m + s, Diagnosed{3, madeAt(diagnose.Quiet, 3*m), []string{"restart"}, ""}, "edit", Resolved},
 		},
 		"a step that doesn't apply any more leaves the card without a reply": {
 			opening, verdict,

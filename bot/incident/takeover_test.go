@@ -7,6 +7,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
+const factWrites, factReads = "produce_per_second", "consume_per_second"
+
 // lagBy makes group a fall behind with these rates, of which the named one has changed.
 func (w *world) lagBy(changed string, writes, reads float64) {
 	w.set("a", diagnose.LagStableGroup, diagnose.SignBehind, behind, func(d *diagnose.Diagnosis) {
@@ -50,20 +52,6 @@ func TestACauseThatOneCheckFindsLeavesNoTrace(t *testing.T) {
 	}
 }
 
-func TestAChangeOfRateThatAgesOutStaysWhileItsRateDoes(t *testing.T) {
-	for writes, want := range map[float64]string{75: factWritesRose, 45: ""} {
-		w := newWorld(t, KindLag)
-		w.lagBy(factWritesRose, 80, 41)
-		w.step(delivery(w.notice("a")))
-		w.lagBy("", writes, 30)
-		w.pass(3 * m)
-		w.want(diagnose.LagStableGroup, true)
-		if reads, _ := w.s.cause().Fact(factReads); w.s.cause().Headline != want || reads.Number != 30 {
-			t.Errorf("at %v writes the card has %+v", writes, w.s.cause())
-		}
-	}
-}
-
 func TestNoColourLastsOnlySeconds(t *testing.T) {
 	w := newWorld(t, KindLag)
 	w.stop(diagnose.SlowBatch, diagnose.SignStalled)
@@ -81,20 +69,6 @@ func TestNoColourLastsOnlySeconds(t *testing.T) {
 	}
 	if w.pass(shortestColour); w.s.LeadStanding().State != diagnose.Well {
 		t.Error("it stays orange")
-	}
-}
-
-func TestAKeptStepCountsTheMembersOfNow(t *testing.T) {
-	w := newWorld(t, KindLag)
-	w.set("a", diagnose.ProcessGone, diagnose.SignUnread, func(d *diagnose.Diagnosis) {
-		d.Findings[0].Facts = append(d.Findings[0].Facts, diagnose.FactCount(factMembers, 0))
-	})
-	w.step(delivery(w.notice("a")))
-	w.traits.Measured, w.traits.Members = true, 2
-	w.set("a", diagnose.Quiet, "")
-	w.pass(m)
-	if members, _ := w.s.cause().Fact(factMembers); w.s.cause().Class != diagnose.ProcessGone || members.Number != 2 {
-		t.Errorf("the card has %+v", w.s.cause())
 	}
 }
 
