@@ -34,8 +34,9 @@ func includesPollTimeout(alternatives []diagnose.Alternative) bool {
 
 // PollCheckSpecs are the facts of an undecided finding whose lost member may have had a poll timeout.
 func PollCheckSpecs() []diagnose.FactSpec {
+	names := []string{"poll_timeout_open", "poll_timeout_logged", "member", "who", "host", "library"}
 	specs := slices.DeleteFunc(lossSpecs(), func(spec diagnose.FactSpec) bool {
-		return !slices.Contains([]string{"poll_timeout_open", "member", "who", "host", "library"}, spec.Name)
+		return !slices.Contains(names, spec.Name)
 	})
 
 	for i := range specs {
@@ -59,6 +60,10 @@ func (l *loss) listPollCheckFacts() []diagnose.Fact {
 	v.Text("who", l.shortName())
 	v.Text("host", hostOf(l.member))
 	v.Text("library", string(library))
+
+	if l.hasPollTimeoutLine() {
+		v.Text("poll_timeout_logged", "yes")
+	}
 
 	return v
 }

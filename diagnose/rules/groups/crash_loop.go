@@ -50,6 +50,8 @@ func crashLoopRule() diagnose.Rule {
 			{Name: "first_at", Unit: diagnose.UnitTime, Meaning: "when that partition first lost a consumer after its last commit"},
 			{Name: "last", Unit: diagnose.UnitTime, Meaning: "when that was lost"},
 			{Name: "undecided_end", Unit: diagnose.UnitText, Meaning: "yes when their sessions ran out, and nothing shows whether the processes crashed or only blocked", Optional: true},
+			{Name: "record_logged", Unit: diagnose.UnitText, Meaning: "yes where a log shows that a consumer fails on a record", Optional: true},
+			{Name: "logged_offset", Unit: diagnose.UnitCount, Meaning: "the first unread offset of that partition that an error in a log names", Optional: true},
 			{Name: "skippable", Unit: diagnose.UnitText, Meaning: "yes when the processes died, other partitions moved on, they held no other stuck partition, and no offset of the group is out of range"},
 		},
 	}
@@ -258,7 +260,7 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 	if mayHaveFrozen {
 		v.Text("undecided_end", "yes")
 	}
-	o.Facts = v
+	o.Facts = slices.Concat(v, worst.listCrashLogFacts(s.facts.Evidence))
 	return o
 }
 

@@ -103,7 +103,7 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	if w.restarts { // the processes before the last are no further consumers to check
 		o.Scope.Members = lost.keepLatest().toScope().Members
 	}
-	o.Facts = append(o.Facts, l.listAdviceFacts(o.Alternatives)...)
+	o.Facts = slices.Concat(o.Facts, l.listAdviceFacts(o.Alternatives), lost.listLogFacts())
 	if w.ownFacts != nil {
 		o.Facts = append(o.Facts, w.ownFacts(l)...)
 	}
@@ -501,7 +501,7 @@ func (w *lossCause) buildLogOutcome(lost lossScope) diagnose.Outcome {
 	v.Text("framework", l.findFramework())
 	v.Time("dropped_at", l.droppedBy)
 	v.Count("lost_members", len(lost))
-	o.Facts = slices.Concat(v, l.listAdviceFacts(o.Alternatives))
+	o.Facts = slices.Concat(v, l.listAdviceFacts(o.Alternatives), lost.listLogFacts())
 	return o
 }
 

@@ -5,7 +5,7 @@ import "github.com/kafka-oncall/kafka-oncall/diagnose"
 // lossSpecs are the facts that every rule about lost members provides: first
 // about the member that the finding is about, then about the group.
 func lossSpecs() []diagnose.FactSpec {
-	return []diagnose.FactSpec{
+	specs := []diagnose.FactSpec{
 		{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
 		protocolSpec(),
 		{Name: "member", Unit: diagnose.UnitText, Meaning: "member id of the lost member (of several: the newest that is still gone, else the newest)"},
@@ -51,6 +51,8 @@ func lossSpecs() []diagnose.FactSpec {
 		{Name: "per_record_at_most_seconds", Unit: diagnose.UnitSeconds, Meaning: "the time a record by its commits where it may have waited for records: an upper bound", Optional: true},
 		{Name: "per_record_missing", Unit: diagnose.UnitText, Meaning: "why the processing time a record is not known; missing where it is", Optional: true},
 	}
+
+	return append(specs, lossLogSpecs()...)
 }
 
 // protocolSpec is the fact by which steps name the settings that exist there.

@@ -1,0 +1,166 @@
+package groups
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
+)
+
+// These facts tell a playbook which lines a log has shown, so that no step asks to search for them.
+
+func lossLogSpecs() []diagnose.FactSpec {
+	return []diagnose.FactSpec{
+		{
+			Name:     "poll_timeout_logged",
+			Unit:     diagnose.UnitText,
+			Meaning:  "yes where one of the lost members has logged what its library writes after a poll timeout",
+			Optional: true,
+		},
+		{
+			Name:     "session_timeout_logged",
+			Unit:     diagnose.UnitText,
+			Meaning:  "yes where one of them has logged what its library writes after a session timeout",
+			Optional: true,
+		},
+		{
+			Name:     "process_in_log",
+			Unit:     diagnose.UnitText,
+			Meaning:  "ran or froze, where the log of one of them shows what its process did while it was silent",
+			Optional: true,
+		},
+	}
+}
+
+// listLogFacts returns the values of [lossLogSpecs]. A log speaks for all that were lost alike, or else each further
+// eviction would ask for it again.
+func (lost lossScope) listLogFacts() []diagnose.Fact {
+	var v facts.Values
+
+	if slices.ContainsFunc(lost, (*loss).hasPollTimeoutLine) {
+		v.Text("poll_timeout_logged", "yes")
+	}
+
+	if slices.ContainsFunc(lost, (*loss).hasSessionTimeoutLine) {
+		v.Text("session_timeout_logged", "yes")
+	}
+
+	v.Text("process_in_log", lost.describeProcessInLog())
+
+	return v
+}
+
+func (lost lossScope) describeProcessInLog() string {
+	for _, l := range lost {
+		switch l.logShowsProcessRan() {
+		case diagnose.Yes:
+			return "ran"
+		case diagnose.No:
+			return "froze"
+		default:
+		}
+	}
+
+	return ""
+}
+
+// hasPollTimeoutLine reports whether the line is there, whatever it proves. aiokafka logs only that it has left.
+func (l *loss) hasPollTimeoutLine() bool {
+	if l.profile().Library == diagnose.LibraryAiokafka && l.hasLogLine(diagnose.LogLeaveSent) {
+		return true
+	}
+
+	return l.hasLogLine(diagnose.LogPollTimeout, diagnose.LogPollOvershoot)
+}
+
+// hasSessionTimeoutLine reports whether the member has logged its session timeout. A client that doesn't time its
+// session logs the coordinator's answer instead.
+func (l *loss) hasSessionTimeoutLine() bool {
+	if l.hasLogLine(diagnose.LogSessionTimedOut) {
+		return true
+	}
+
+	expected := l.profile().SessionLine(clientlib.Membership{KIP848: l.protocol() == "consumer"})
+	isRejection := func(line diagnose.LogFinding) bool {
+		return line.By != "broker" && (line.Kind == diagnose.LogHeartbeatUnknown || line.Kind == diagnose.LogMemberUnknown)
+	}
+
+	return !expected.OwnTimer && l.anyLogLine(isRejection)
+}
+
+// listCrashLogFacts returns what a log says of the record at which a partition's consumers crash.
+func (c crashSite) listCrashLogFacts(e *diagnose.Evidence) []diagnose.Fact {
+	if !e.Logs.Usable() {
+		return nil
+	}
+
+	var v facts.Values
+
+	if offset, isNamed := c.findLoggedOffset(e.LogText.Findings); isNamed {
+		v.Text("record_logged", "yes")
+
+		return append(v, diagnose.FactCount("logged_offset", float64(offset)))
+	}
+
+	// A line that names an offset is about another record, such as one that was skipped earlier.
+	isAboutUnnamedRecord := func(line diagnose.LogFinding) bool {
+		isOwn := slices.ContainsFunc(c.lost, func(l *loss) bool { return l.isOfSameClient(line) })
+
+		return isOwn && line.Kind == diagnose.LogBadRecord && len(listNamedRecords(line)) == 0
+	}
+	if slices.ContainsFunc(e.LogText.Findings, isAboutUnnamedRecord) {
+		v.Text("record_logged", "yes")
+	}
+
+	return v
+}
+
+// findLoggedOffset returns the partition's first unread offset that an error names.
+func (c crashSite) findLoggedOffset(lines []diagnose.LogFinding) (offset int64, isNamed bool) {
+	var offsets []int64
+
+	for _, line := range lines {
+		if line.Kind != diagnose.LogBadRecord && line.Kind != diagnose.LogRecordFailed {
+			continue
+		}
+
+		for _, record := range listNamedRecords(line) {
+			if record.partition == c.Name() && record.offset >= c.offset() && record.offset < c.End {
+				offsets = append(offsets, record.offset)
+			}
+		}
+	}
+
+	if len(offsets) == 0 {
+		return 0, false
+	}
+
+	return slices.Min(offsets), true
+}
+
+// namedRecord is a record that a log line names. Its partition reads orders-3.
+type namedRecord struct {
+	partition string
+	offset    int64
+}
+
+// recordName matches Java's "orders-3 at offset 17" and Spring's "orders-3@17". An offset before an ellipsis may have
+// been cut.
+var recordName = regexp.MustCompile(`([\w.-]+-\d+)(?: at offset |@)(\d+)(?:[^\d…]|$)`)
+
+func listNamedRecords(line diagnose.LogFinding) []namedRecord {
+	var records []namedRecord
+
+	for _, text := range []string{line.Detail, line.Sample} {
+		for _, match := range recordName.FindAllStringSubmatch(text, -1) {
+			if offset, err := strconv.ParseInt(match[2], 10, 64); err == nil {
+				records = append(records, namedRecord{partition: match[1], offset: offset})
+			}
+		}
+	}
+
+	return records
+}
