@@ -18,11 +18,10 @@ func (b *playbook) borrowWords(builtIn *playbook) {
 		b.Symptoms.Names = builtIn.Symptoms.Names
 	}
 	same := func(x, y string) bool { return slices.Equal(strings.Fields(x), strings.Fields(y)) }
-	unchanged := len(b.Steps) == len(builtIn.Steps)
 	for i := range b.Steps {
 		own := &b.Steps[i]
 		j := slices.IndexFunc(builtIn.Steps, func(def StepDef) bool { return def.ID == own.ID })
-		if unchanged = unchanged && i == j; j < 0 {
+		if j < 0 {
 			continue
 		}
 		theirs := builtIn.Steps[j]
@@ -33,7 +32,23 @@ func (b *playbook) borrowWords(builtIn *playbook) {
 			own.General = theirs.General
 		}
 	}
-	if unchanged && b.Runbook.Order == nil {
-		b.Runbook.Order = builtIn.Runbook.Order
+	if b.Runbook.Order == nil && b.hasStepsOf(builtIn) {
+		b.Runbook.Order = slices.DeleteFunc(slices.Clone(builtIn.Runbook.Order), b.lacksStep)
 	}
+}
+
+// hasStepsOf reports whether a user's playbook has the built-in one's steps, in their order. A copy from before checks
+// had answers lacks the steps that came with them.
+func (b *playbook) hasStepsOf(builtIn *playbook) bool {
+	expected := slices.DeleteFunc(slices.Clone(builtIn.Steps), func(def StepDef) bool {
+		cameWithAnswers := def.Asks != nil || len(builtIn.listAnswersIn(def.When)) > 0
+
+		return cameWithAnswers && b.lacksStep(def.ID)
+	})
+
+	return slices.EqualFunc(b.Steps, expected, func(own, theirs StepDef) bool { return own.ID == theirs.ID })
+}
+
+func (b *playbook) lacksStep(id string) bool {
+	return !slices.ContainsFunc(b.Steps, func(def StepDef) bool { return def.ID == id })
 }

@@ -185,6 +185,9 @@ func compileStep(d *StepDef, report func(field string, err error)) step {
 	}
 	s.when, err = program(d.When, expr.AsBool())
 	try(".when")
+	s.unless, err = program(d.Unless, expr.AsBool())
+	try(".unless")
+	s.asks = compileQuestion(d.Asks, report)
 	s.does, err = parseRemedies(d.Remedy)
 	try(".remedy")
 	s.title, s.tells = text(".title", d.Title), text(".tells", d.Tells)

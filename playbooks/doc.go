@@ -67,6 +67,19 @@
 //	conditions:
 //	  stands_still: committing == "no" and lag_records > 0
 //
+// `unless` is written like `when`, and leaves a step out where it is known to hold.
+//
+// A check asks where the next step depends on what it finds. Later steps go by the answer's name, which is "yes", "no",
+// or "unknown" before an answer and after "can't tell" (see [Situation]):
+//
+//	asks:
+//	  name: slow_database        # steps that share a name are asked once
+//	  question: Is the database slow?
+//	  yes: the database is slow  # clauses for the postmortem
+//	  no: the database is quick
+//	  when: …                    # optional: ask only there
+//	  yes_when: …                # optional: facts that answer in a person's place; no_when likewise
+//
 // A step has worked once its class is ruled out. Where that shows earlier, or elsewhere,
 // `verify` has a condition as well: a question like `when`, or holds("class"),
 // ruled_out("class"), can_tell("class").
@@ -111,6 +124,7 @@
 //
 // While the fact poll_timeout_open is yes, a built-in playbook begins with a search of the
 // consumer's log for a poll timeout, and any step that raises the session begins with "If".
+// After a Yes, steps for a poll timeout take the place of the playbook's.
 //
 // [CommonFacts] has what follows from the library: batch_default is the number of
 // records that a poll returns at most (missing where there is no such thing),

@@ -50,6 +50,11 @@ func (b *playbook) names() map[string]bool {
 	}
 	for _, st := range b.steps {
 		add(identifiers(st.def.When))
+		add(identifiers(st.def.Unless))
+		if asks := st.def.Asks; asks != nil {
+			add(identifiers(asks.YesWhen))
+			add(identifiers(asks.NoWhen))
+		}
 		for _, figure := range findHazard(b.Class, st.def.Command).figures {
 			t, _ := parseTemplate(figure)
 			add(t.names())

@@ -165,6 +165,9 @@ func (st step) said(w wording) step {
 	for _, t := range []*template{&st.title, &st.tells, &st.text, &st.command, &st.avoid, &st.why, &st.read, &st.shows} {
 		*t = w.in(*t)
 	}
+	for _, t := range []*template{&st.asks.text, &st.asks.yes, &st.asks.no} {
+		*t = w.in(*t)
+	}
 	st.compute = append([]computed(nil), st.compute...)
 	for i := range st.compute {
 		st.compute[i].show, st.compute[i].otherwise = w.in(st.compute[i].show), w.in(st.compute[i].otherwise)

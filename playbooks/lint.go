@@ -91,6 +91,7 @@ func (l *linter) lintPlaybook() {
 	if len(l.playbook.steps) == 0 || len(l.playbook.steps) > maxSteps {
 		l.add(".steps", "a playbook has 1 to %d steps", maxSteps)
 	}
+	l.lintQuestions()
 	l.lintConditions()
 	l.lintRunbook()
 	seen := map[string]bool{}

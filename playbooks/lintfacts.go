@@ -18,7 +18,13 @@ import (
 func (l *linter) lintConditions() {
 	var used []string
 	for _, st := range l.playbook.steps {
-		for _, src := range append([]string{st.def.When, cmp.Or(st.def.Verify, &Check{}).Condition}, whens(st.def.Compute)...) {
+		sources := []string{
+			st.def.When,
+			st.def.Unless,
+			cmp.Or(st.def.Asks, &QuestionDef{}).When,
+			cmp.Or(st.def.Verify, &Check{}).Condition,
+		}
+		for _, src := range append(sources, whens(st.def.Compute)...) {
 			used = append(used, identifiers(src)...)
 		}
 	}
@@ -71,6 +77,10 @@ func (l *linter) lintFacts(at string, st step) {
 		l.names(field+".show", c.show, env)
 	}
 	l.question(at+".when", st.def.When, env)
+	l.question(at+".unless", st.def.Unless, env)
+	if st.def.Asks != nil {
+		l.question(at+".asks.when", st.def.Asks.When, env)
+	}
 	l.arithmetic(at, st)
 	for _, x := range st.texts() {
 		l.names(at+x.field, x.template, env)
@@ -130,6 +140,7 @@ func (st step) texts() []field {
 	return []field{
 		{".title", st.title}, {".text", st.text}, {".command", st.command},
 		{".avoid.text", st.avoid}, {".avoid.why", st.why}, {".verify.read", st.read}, {".verify.shows", st.shows},
+		{".asks.question", st.asks.text}, {".asks.yes", st.asks.yes}, {".asks.no", st.asks.no},
 	}
 }
 
@@ -211,6 +222,7 @@ func (l *linter) expression(field, src string, env map[string]any, result expr.O
 		return // reported by Compile
 	}
 	l.warnOfLost(field, identifiers(src))
+	l.lintComparedAnswers(field, src)
 	var a arguments
 	ast.Walk(&tree.Node, &a)
 	for _, name := range a.facts {

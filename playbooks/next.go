@@ -53,10 +53,17 @@ func (s *Set) listSteps(d diagnose.Diagnosis, situation Situation) []Step {
 	if undecided, ok := s.byClass[diagnose.Undecided]; ok && len(out) == 0 && d.Primary().Basis == diagnose.BasisLogs {
 		out = undecided.filled(d, situation)
 	}
+
+	check, hasCheck := b.findPollCheck(d)
+	if hasCheck && situation.Answers[pollCheckID] == diagnose.Yes {
+		out = b.listPollTimeoutSteps(d, situation)
+	}
+
 	out = addChangeStep(out, d, hasLook)
-	if check, ok := b.findPollCheck(d); ok {
+	if hasCheck {
 		out = slices.Insert(out, 0, check)
 	}
+
 	for i := range out {
 		out[i].View.Number, out[i].View.Of = i+1, len(out)
 	}
@@ -68,11 +75,18 @@ func (s *Set) listSteps(d diagnose.Diagnosis, situation Situation) []Step {
 func (b *playbook) filled(d diagnose.Diagnosis, situation Situation) []Step {
 	facts := factsOf(d)
 	facts.takePresent(situation.Now)
+	facts.takePollCheckAnswer(situation.Answers[pollCheckID])
+
+	settled := b.settleQuestions(facts, situation.Answers)
+	b.addAnswers(facts, settled)
 
 	v := b.judged(facts)
 	lib := libraryOf(v)
 	var out []Step
 	for _, st := range b.steps {
+		if settled.makeNeedless(st.def) {
+			continue
+		}
 		st = b.markLost(st.in(lib, v.kip848()))
 		st, v := st.completeLongerTimeout(v)
 		st, fits := b.fitToReader(st, d.Primary().Reader)
@@ -134,6 +148,9 @@ func (st step) fill(facts values, b *playbook, conn diagnose.Connection) (x Step
 		}
 		arithmetic = append(arithmetic, between(arithmetic, show)...)
 		arithmetic = append(arithmetic, show...)
+	}
+	if isMet(st.unless, v) {
+		return Step{}, false
 	}
 	h := findHazard(b.Class, st.command.skeleton())
 	if !holds(st.when, v.env()) || h.justified != nil && !h.justified(v) {
@@ -220,6 +237,9 @@ func (st step) fillTexts(x *Step, v values) error {
 	if x.View.Avoid, x.View.Why, err = st.fillAvoid(v); err != nil {
 		return err
 	}
+	if x.Question, err = st.fillQuestion(v); err != nil {
+		return err
+	}
 	x.View.Verify, err = st.fillVerify(v)
 	return err
 }
@@ -277,7 +297,7 @@ func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (boo
 		return false, fmt.Errorf("no playbook for %s", c)
 	}
 	i := slices.IndexFunc(b.steps, func(st step) bool { return st.def.ID == id })
-	isInserted := i < 0 && (id == pollCheckID || readers.IsFirstStep(id)) // a user's playbook may hold that step itself
+	isInserted := i < 0 && (isPollCheckStep(id) || readers.IsFirstStep(id)) // a user's playbook may hold that step itself
 	if isAboutChange(id) || isInserted {
 		return excluded(fresh, c), nil
 	}
@@ -289,7 +309,9 @@ func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (boo
 	}
 	verify, same := b.steps[i].verify, fresh
 	same.Findings = slices.DeleteFunc(slices.Clone(fresh.Findings), func(f diagnose.Finding) bool { return f.Class != c })
-	env := b.judged(factsOf(same)).env()
+	facts := factsOf(same)
+	b.addAnswers(facts, b.settleQuestions(facts, nil))
+	env := b.judged(facts).env()
 	env["holds"] = func(class string) bool {
 		return slices.ContainsFunc(fresh.Findings, func(f diagnose.Finding) bool { return string(f.Class) == class })
 	}

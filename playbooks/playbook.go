@@ -74,8 +74,12 @@ type StepDef struct {
 	// When is one comparison or the name of a condition, over the facts and the values
 	// of Compute; empty means always.
 	When string `yaml:"when" json:"when,omitempty"`
+	// Unless is written like When, and leaves the step out where it is known to hold.
+	Unless string `yaml:"unless" json:"unless,omitempty"`
+	// Asks is set where later steps depend on what this one finds.
+	Asks *QuestionDef `yaml:"asks" json:"asks,omitempty"`
 	// If is the step's condition in words, for people: "the group had a backlog". It is "always"
-	// where When only chooses between wordings. Only When decides what a card offers.
+	// where When only chooses between wordings. Only When and Unless decide what a card offers.
 	If string `yaml:"if" json:"-"`
 	// General is needed where the step's words make no sense without their values.
 	General General `yaml:"general" json:"-"`
@@ -206,7 +210,8 @@ type playbook struct {
 type step struct {
 	def                                                  *StepDef
 	safety                                               Safety
-	when, verify                                         *vm.Program
+	asks                                                 stepQuestion
+	when, unless, verify                                 *vm.Program
 	compute                                              []computed
 	title, tells, text, command, avoid, why, read, shows template
 	happened                                             bool // see [Avoid]

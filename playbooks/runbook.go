@@ -37,6 +37,8 @@ type RunbookItem struct {
 	Touches, State string
 	Text           Rich
 	Command        string
+	// Question is what a check asks. In an incident's runbook, the answer follows it, or else where each answer leads.
+	Question Rich
 	// Avoid is its Don't, with the reason.
 	Avoid Rich
 }
@@ -53,7 +55,7 @@ func (it RunbookItem) Line() Rich {
 	if it.Touches != "" {
 		line = append(line, Span{Text: " (" + it.Touches + ")"})
 	}
-	return joinSentences(closed(line), it.Text)
+	return joinSentences(joinSentences(closed(line), it.Text), it.Question)
 }
 
 const (
@@ -150,6 +152,9 @@ var assignment = regexp.MustCompile(`^([a-z][\w.]*)=(\S+)$`)
 func (b *playbook) describeStep(def StepDef) RunbookItem {
 	item := RunbookItem{ID: def.ID, Touches: describeTouches(def.Safety), Avoid: def.AvoidInGeneral()}
 	item.Title, item.Text = def.InGeneral()
+	if def.Asks != nil {
+		item.Question = bold(generaliseTitle(def.Asks.Question))
+	}
 	h := findHazard(b.Class, def.Command)
 	item.Text = joinSentences(item.Text, readProse(cmp.Or(h.undoInGeneral, h.undo)))
 	changes := h.command != nil || changingCommand.MatchString(def.Command)

@@ -42,6 +42,9 @@ func writeItem(b *strings.Builder, item playbooks.RunbookItem, inList bool) {
 		}
 		text = title + " " + text
 	}
+	if len(item.Question) > 0 {
+		text += " " + Inline(item.Question)
+	}
 	paragraphs := []string{strings.TrimSpace(text)}
 	if item.Command != "" {
 		paragraphs = append(paragraphs, CodeBlock(item.Command))

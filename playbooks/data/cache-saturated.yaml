@@ -7,7 +7,16 @@ symptoms:
   logs: ["broker likely maxed on sessions"]
   alerts: [KafkaFetchSessionCacheFull, NumIncrementalFetchSessions]
 runbook:
-  order: [compare-with-the-slots, raise-slots, raise-slots-by-connections, biggest-group, clients-outside-groups, ask-the-platform]
+  order:
+    - compare-with-the-slots
+    - count-the-consumers
+    - compare-the-other-brokers
+    - raise-slots
+    - raise-slots-by-connections
+    - biggest-group
+    - clients-outside-groups
+    - ask-the-platform
+    - spread-the-sessions
 conditions:
   # The most that some managed platforms accept.
   more_than_platforms_take: >-
@@ -27,6 +36,11 @@ steps:
     safety: look
     if: the clients need more than 10,000 slots
     when: more_than_platforms_take
+    asks:
+      name: platform_allows
+      question: Does it allow more than 10,000?
+      yes: the platform allows more than 10,000 slots
+      no: the platform allows at most 10,000 slots
     text: >-
       {demand_consumers} consumers and {demand_followers} replica fetchers need a session on this broker. With headroom
       that is over 10,000 slots, the limit on some managed platforms (Aiven). There, spread the partitions over more
@@ -39,12 +53,25 @@ steps:
       read: Your platform's limit for the setting.
       shows: A number.
       wait: 15m
+  - id: spread-the-sessions
+    title: Spread the partitions over more brokers, or run fewer consumers
+    safety: change-broker
+    if: the platform allows at most 10,000 slots
+    when: platform_allows == "no"
+    text: >-
+      A consumer takes a slot only on the brokers that it fetches from. If the brokers have fewer slots than the platform
+      allows, also raise `max.incremental.fetch.session.cache.slots` to that limit with the next planned restart.
+    verify:
+      read: Demand for sessions on this broker.
+      shows: Clients need less than 80 % of the slots.
+      wait: 15m
   - id: raise-slots
     remedy: raise max.incremental.fetch.session.cache.slots
     title: Set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots}) with the next planned restart
     safety: change-broker
     if: more clients need a session than the cache has slots
     when: demand_outgrows_slots
+    unless: platform_allows == "no"
     uses: slots-for-demand
     text: >-
       {demand_consumers} consumers and {demand_followers} replica fetchers need a session. Raise the setting on all brokers
@@ -69,6 +96,7 @@ steps:
     safety: change-broker
     if: more clients need a session than the cache has slots
     when: connections_outgrow_slots
+    unless: platform_allows == "no"
     uses: slots-for-connections
     text: >-
       Not all clients could be counted, so this uses {connections} client connections: an upper bound, since a client holds
@@ -88,15 +116,47 @@ steps:
       wait: 15m
   - id: compare-with-the-slots
     title: Compare the broker's `NumIncrementalFetchSessions` with `max.incremental.fetch.session.cache.slots`
-    tells: If they are equal, the cache is full.
     safety: look
     if: always
     when: basis == "logs"
+    asks:
+      name: cache_is_full
+      question: Are over two thirds of the slots in use?
+      yes: the fetch session cache is full, or nearly
+      no: the fetch session cache isn't full
     text: >-
-      Either it is too small for its clients, or one client opens a session with every fetch. More slots take a rolling
-      restart.
+      If they are equal, the cache is full. Its 8 shards fill unevenly, so it can run out from two thirds on. Either it is
+      too small for its clients, or one client opens a session with every fetch. More slots take a rolling restart.
     verify:
       read: Sessions of this broker, and its slots.
+      shows: Fewer sessions than slots.
+      wait: 15m
+  - id: count-the-consumers
+    title: Count the broker's consumers, and raise the slots if they need over two thirds
+    tells: With far fewer, look for a client that opens a session with every fetch.
+    safety: change-broker
+    if: the fetch session cache is full, or nearly
+    when: cache_is_full == "yes"
+    text: >-
+      Each consumer takes a slot on every broker that it fetches from. Set `max.incremental.fetch.session.cache.slots` to
+      about twice their number, on all brokers, with the next planned restart. With access to the cluster,
+      `kafka-oncall diagnose` works out the value.
+    command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --all-groups --members
+    verify:
+      read: Sessions of this broker, and its slots.
+      shows: Fewer sessions than slots.
+      wait: 15m
+
+  - id: compare-the-other-brokers
+    title: Compare the same two numbers on the other brokers, and at the time of the log line
+    safety: look
+    if: the fetch session cache isn't full
+    when: cache_is_full == "no"
+    text: >-
+      The cache may have been full only for a while, such as during a deploy. A client that got no session then may send
+      full fetches until it is restarted.
+    verify:
+      read: Sessions of each broker, and its slots.
       shows: Fewer sessions than slots.
       wait: 15m
   - id: biggest-group

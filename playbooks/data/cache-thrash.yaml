@@ -17,13 +17,17 @@ runbook:
     each wave.
   order:
     - compare-with-the-slots
+    - count-the-consumers
+    - look-beyond-the-cache
     - nothing-to-do
     - wait-after-the-leaders-left
     - wait-for-the-second-wave
     - tell-them-apart
+    - fix-the-other-cause
     - raise-slots
     - raise-slots-by-connections
     - ask-the-platform
+    - spread-the-sessions
     - biggest-group
     - clients-outside-groups
     - who-needs-sessions
@@ -56,6 +60,8 @@ conditions:
   demand_outgrows_slots: >-
     demand_consumers + demand_followers >= 0.8 * capacity
     and slots_wanted(sessions_planned(demand_consumers, demand_followers), has(new_connections_per_second) ? new_connections_per_second : 0.0) > slots
+  cache_is_not_to_blame: cache_is_full == "no" or other_cause == "yes"
+  more_slots_are_no_cure: other_cause == "yes" or platform_allows == "no"
 steps:
   - id: nothing-to-do
     title: Nothing to do
@@ -120,23 +126,65 @@ steps:
       wait: 15m
   - id: compare-with-the-slots
     title: Compare the broker's `NumIncrementalFetchSessions` with `max.incremental.fetch.session.cache.slots`
-    tells: If they are equal, the cache is full.
     safety: look
     if: you have only a client's log to go by
     when: basis == "logs"
+    asks:
+      name: cache_is_full
+      question: Are over two thirds of the slots in use?
+      yes: the fetch session cache is full, or nearly
+      no: the fetch session cache isn't full
     text: >-
-      Either it is too small for its clients, or one client opens a session with every fetch. More slots take a rolling
-      restart.
+      If they are equal, the cache is full. Its 8 shards fill unevenly, so it can run out from two thirds on. Either it is
+      too small for its clients, or one client opens a session with every fetch. More slots take a rolling restart.
     avoid:
       remedy: change min.incremental.fetch.session.eviction.ms
       text: Don't set `min.incremental.fetch.session.eviction.ms`.
       why: That setting doesn't exist.
     verify: *calm
+  - id: count-the-consumers
+    title: Count the broker's consumers, and raise the slots if they need over two thirds
+    tells: With far fewer, look for a client that opens a session with every fetch.
+    safety: change-broker
+    if: the fetch session cache is full, or nearly
+    when: cache_is_full == "yes"
+    text: >-
+      Each consumer takes a slot on every broker that it fetches from. Set `max.incremental.fetch.session.cache.slots` to
+      about twice their number, on all brokers, with the next planned restart. With access to the cluster,
+      `kafka-oncall diagnose` works out the value.
+    command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --all-groups --members
+    verify:
+      read: Sessions of this broker, and its slots.
+      shows: Fewer sessions than slots.
+      wait: 15m
+
+  - id: look-beyond-the-cache
+    title: Check whether the broker restarted, or shares its address with another broker
+    safety: look
+    if: the fetch session cache isn't full
+    when: cache_is_full == "no"
+    text: >-
+      A restart empties the cache, and its errors end by themselves. If they go on, make sure that each broker's
+      `advertised.listeners` leads to that broker only, and not to a load balancer.
+    avoid: &notlarger
+      remedy: raise max.incremental.fetch.session.cache.slots
+      text: Don't enlarge the cache.
+      why: That cures only a cache that is too small.
+    verify: &ended
+      read: FETCH_SESSION_ID_NOT_FOUND errors of this broker.
+      shows: None for two periods of 120 s.
+      wait: 15m
   - id: tell-them-apart
     title: Check {decides}
     safety: look
     if: the errors go on, but it isn't certain that the cache is too small
     when: doubt_left
+    asks:
+      name: other_cause
+      question: Does that show another cause?
+      yes: the errors have another cause than a small cache
+      no: nothing shows another cause than a small cache
+      no_when: has(too_small) or confidence == "confirmed"
     text: "It could also be: {alternatives}. The steps after this one are right for a cache that is too small only."
     avoid:
       remedy: raise max.incremental.fetch.session.cache.slots
@@ -152,11 +200,28 @@ steps:
       shows: One cause is left.
       condition: confidence == "confirmed"
       wait: 3m
+  - id: fix-the-other-cause
+    title: If brokers share an address, have each advertise its own
+    tells: Another broker's restart, or evictions of unused sessions, need no fix.
+    safety: change-broker
+    if: the errors have another cause than a small cache
+    when: other_cause == "yes"
+    text: >-
+      Each broker's `advertised.listeners` must lead to that broker only, and not to a load balancer. If a follower keeps reconnecting
+      without a restart, read its replica fetcher's log.
+    avoid: *notlarger
+    verify: *ended
   - id: ask-the-platform
     title: Check whether your platform allows more than 10,000 cache slots
     safety: look
     if: the clients need more than 10,000 slots
     when: more_than_platforms_take
+    asks:
+      name: platform_allows
+      question: Does it allow more than 10,000?
+      yes: the platform allows more than 10,000 slots
+      no: the platform allows at most 10,000 slots
+    unless: other_cause == "yes"
     text: >-
       {demand_consumers} consumers and {demand_followers} replica fetchers need a session on this broker. With headroom
       that is over 10,000 slots, the limit on some managed platforms (Aiven). There, spread the partitions over more
@@ -169,12 +234,25 @@ steps:
       read: Your platform's limit for the setting.
       shows: A number.
       wait: 15m
+  - id: spread-the-sessions
+    title: Spread the partitions over more brokers, or run fewer consumers
+    safety: change-broker
+    if: the platform allows at most 10,000 slots
+    when: platform_allows == "no"
+    text: >-
+      A consumer takes a slot only on the brokers that it fetches from. If the brokers have fewer slots than the platform
+      allows, also raise `max.incremental.fetch.session.cache.slots` to that limit with the next planned restart.
+    verify:
+      read: Demand for sessions on this broker.
+      shows: Clients need less than 80 % of the slots.
+      wait: 15m
   - id: raise-slots
     remedy: raise max.incremental.fetch.session.cache.slots
     title: Set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots}) with the next planned restart
     safety: change-broker
     if: the evictions go on, and more clients need a session than the cache has slots
     when: demand_outgrows_slots
+    unless: more_slots_are_no_cure
     uses: slots-for-demand
     text: >-
       {demand_consumers} consumers and {demand_followers} replica fetchers need a session. Raise the setting on all brokers
@@ -205,6 +283,7 @@ steps:
     safety: change-broker
     if: the evictions go on, and more clients need a session than the cache has slots
     when: connections_outgrow_slots
+    unless: more_slots_are_no_cure
     uses: slots-for-connections
     text: >-
       Not all clients could be counted, so this uses {connections} client connections: an upper bound, since a client holds
@@ -229,6 +308,7 @@ steps:
     safety: change-client
     if: you want the broker to need fewer slots
     when: has(biggest_group)
+    unless: cache_is_not_to_blame
     text: >-
       `{biggest_group}` has {biggest_group_members} consumers with partitions on this broker, more than any other group.
       Each consumer takes a slot on every broker that it fetches from. So the same partitions need fewer slots if fewer
@@ -251,6 +331,7 @@ steps:
     safety: look
     if: the consumers in groups don't account for the sessions
     when: groups_need_few
+    unless: cache_is_not_to_blame
     text: >-
       Groups account for {demand_consumers} of this broker's {sessions} sessions. Flink, Spark, and consumers that call
       `assign()` need a slot too, but no group lists them. Their connections show in the broker's metric
@@ -268,6 +349,7 @@ steps:
     safety: look
     if: you want the broker to need fewer slots
     when: has(biggest_group)
+    unless: cache_is_not_to_blame
     text: >-
       The list shows who else needs a slot. This broker needs fewer slots if groups run fewer consumers, or if other brokers
       lead their partitions. Clients without a group aren't listed.
@@ -281,6 +363,7 @@ steps:
     safety: look
     if: you want the broker to need fewer slots
     when: goes_on
+    unless: cache_is_not_to_blame
     text: >-
       Cron jobs, console consumers and Java clients before 3.5 leave their session behind when they exit, and it holds its
       slot for at least 120 s. Look for groups that appear in the list and vanish again. Replace such clients with one

@@ -67,6 +67,7 @@ steps:
   - id: read-the-client-log
     title: Search the client's log for `{session_timeout_line}`{session_log_needs} before {dropped_at}
     safety: look
+    unless: has(session_timeout_logged)
     text: >-
       If the client logged heartbeat timeouts **during** the outage, the network had failed. A paused process logs them only
       when it resumes.

@@ -8,10 +8,21 @@ conditions:
   record_exists: offset >= 0
   cause_unproven: skippable == "no"
   may_block: has(undecided_end)
+  other_record_or_none: fails_on_record == "no" or (has(logged_offset) and logged_offset != offset)
+  log_names_later_record: logged_offset != offset
+  one_record_to_handle: >-
+    same_record == "yes" and fails_on_record != "no" and (skippable == "no" or (has(logged_offset) and logged_offset != offset))
+  skip_would_miss: fails_on_record == "no" or same_record == "no" or (has(logged_offset) and logged_offset != offset)
 steps:
   - id: read-its-last-lines
     title: Read the last error that `{client}`{on_host} logged before {last}
     safety: look
+    asks:
+      name: fails_on_record
+      question: Did it fail on a record?
+      yes: the consumer fails on a record
+      no: the consumer doesn't fail on a record
+      yes_when: has(record_logged)
     text: That error names the bad record, or whatever else stopped the program. On Kubernetes, use `kubectl logs --previous`.
     avoid: &alone
       remedy: add-consumers
@@ -28,6 +39,7 @@ steps:
     safety: look
     if: nothing shows whether the processes end
     when: may_block
+    unless: fails_on_record == "yes"
     text: >-
       A consumer that logs a rejected heartbeat or commit didn't crash. Take a thread dump or a profile while it holds
       {partition}. Or paste its log here, and I'll say which timeout to raise.
@@ -37,11 +49,38 @@ steps:
         A consumer that logs a rejected heartbeat or commit didn't crash. Take a thread dump or a profile while it holds
         the partition.
     verify: *moves
+  - id: fix-what-stops-it
+    title: Fix what its log names, such as a setting or a service that is down
+    tells: Without an error, look for an out-of-memory kill or a failed probe.
+    safety: change-client
+    if: the consumer doesn't fail on a record
+    when: fails_on_record == "no"
+    text: On Kubernetes, `kubectl describe pod` shows why the last container ended.
+    avoid: &noskip
+      remedy: skip-record
+      text: Don't skip records.
+      why: It would crash again.
+    verify: *moves
+  - id: read-the-logged-record
+    title: Read the record at offset {logged_offset}, and keep a copy
+    safety: look
+    if: the log names a later offset than the committed one
+    when: log_names_later_record
+    text: The log names that offset of {partition}.
+    command: >-
+      kafka-console-consumer.sh --bootstrap-server "$BOOTSTRAP" --topic {topic} --partition {number} --offset {logged_offset}
+      --max-messages 1
+    avoid: *alone
+    general:
+      title: Read the record that the log names, and keep a copy
+      text: The records before it in the batch may not have been processed.
+    verify: *moves
   - id: read-the-record
     title: Read the record at offset {offset}, and keep a copy
     safety: look
     if: the crashes come at the same offset
     when: record_exists
+    unless: other_record_or_none
     text: A later record may be the bad one. Prefer the log's offset.
     command: >-
       kafka-console-consumer.sh --bootstrap-server "$BOOTSTRAP" --topic {topic} --partition {number} --offset {offset}
@@ -66,6 +105,13 @@ steps:
     safety: look
     if: it isn't shown that one record causes the crashes
     when: cause_unproven
+    unless: fails_on_record == "no"
+    asks:
+      name: same_record
+      question: Is it the same record each time?
+      yes: every crash names the same record
+      no: the crashes don't name the same record
+      yes_when: has(logged_offset)
     text: >-
       The brokers don't show whether a record is bad or the program can't start. If the log names the same record each
       time, fix the consumer, or follow "Skip a record" in kafka-oncall's page on commands.
@@ -79,6 +125,25 @@ steps:
         time, fix the consumer, or [skip the
         record](https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/command-line.md#skip-a-record).
     verify: *moves
+  - id: handle-the-record
+    title: Have the consumer catch that error, and send the record to a dead-letter topic
+    safety: change-client
+    if: every crash names the same record
+    when: one_record_to_handle
+    text: >-
+      If that takes too long, [skip the
+      record](https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/command-line.md#skip-a-record). That also skips
+      the uncommitted records before it.
+    avoid: *alone
+    verify: *moves
+  - id: fix-the-common-error
+    title: Fix the error that the crashes share, in the consumer or in what it calls
+    safety: change-client
+    if: the crashes don't name the same record
+    when: same_record == "no"
+    text: If it can't read any new record, ask whether a producer has changed its format or schema.
+    avoid: *noskip
+    verify: *moves
   - id: skip-the-record
     remedy: skip-record
     title: Skip the record if the log shows that it fails
@@ -86,6 +151,7 @@ steps:
     safety: restart
     if: the log names the same record at each crash, other partitions move on, and no offset is out of range
     when: skippable == "yes"
+    unless: skip_would_miss
     compute:
       - name: after
         expr: offset + 1

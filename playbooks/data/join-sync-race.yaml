@@ -23,13 +23,18 @@ conditions:
 steps:
   - id: look-at-the-newcomer
     title: Read the log of `{who}`{on_host} from {joined_at}
-    tells: Look for startup work or an assignor that delayed its SyncGroup.
     safety: look
     if: always
     when: not has(host)
+    asks: &delayed
+      name: own_work
+      question: Did startup work or an assignor delay it?
+      yes: slow work held the consumer up while it joined
+      no: no work of its own held the consumer up
     text: &newcomer >-
-      `{member}` joined at {joined_at} and was evicted {pending_seconds} later, without having asked for its assignment. If
-      it led the group, its assignor may be slow. Otherwise look for slow startup work, or a long gap between two polls.
+      Look for startup work or an assignor that delayed its SyncGroup. `{member}` joined at {joined_at} and was evicted
+      {pending_seconds} later, without having asked for its assignment. If it led the group, its assignor may be slow.
+      Otherwise look for slow startup work, or a long gap between two polls.
     avoid: &notsession
       remedy: raise session.timeout.ms
       text: Don't just raise `session.timeout.ms`.
@@ -47,10 +52,10 @@ steps:
       wait: 10m
   - id: look-at-the-newcomer-on-host
     title: Read the log of `{who}`{on_host} from {joined_at}
-    tells: Look for startup work or an assignor that delayed its SyncGroup.
     safety: look
     if: always
     when: has(host)
+    asks: *delayed
     text: *newcomer
     avoid: *notsession
     general:
@@ -61,6 +66,7 @@ steps:
     title: Finish slow startup work before calling subscribe()
     safety: change-client
     if: slow work held the consumer up while it joined
+    unless: own_work == "no"
     text: >-
       Open connections and fill caches first. Then call subscribe(), and right after it poll() with a timeout above zero.
       If the member led the group, keep calls to other systems out of its assignor.
@@ -86,6 +92,18 @@ steps:
       why: >-
         Even poll(Duration.ZERO) joins the group if it is called in a tight loop. The harm comes from a long time without
         any poll().
+    verify: *joined
+  - id: look-for-a-pause
+    title: Check GC logs, CPU throttling and the network{on_host} for that time
+    tells: If it started anew, its last lines say why.
+    safety: look
+    if: no work of its own held the consumer up
+    when: own_work == "no"
+    text: >-
+      A pause, a crash or a lost connection between JoinGroup and SyncGroup looks the same to the coordinator. A tight CPU
+      limit slows a process down most while it starts.
+    general:
+      title: Check its GC log, its CPU throttling and its network for that time
     verify: *joined
   - id: outlast-the-stall
     remedy: raise session.timeout.ms

@@ -13,9 +13,15 @@ runbook:
     - compare-the-consumers
     - compare-the-records
     - find-the-producer
+    - stop-the-extra-writes
     - find-the-slow-call
     - find-the-overload
     - stuck-consumers
+    - fix-the-dependency
+    - slow-the-producers
+    - restart-the-stuck-consumers
+    - find-what-got-slower
+    - add-consumers-on-trial
     - count-the-consumers
     - add-consumers
     - more-partitions
@@ -37,6 +43,16 @@ conditions:
   only_reads_fell: writes_rose == "no" and reads_fell == "yes"
   both_changed: writes_rose == "yes" and reads_fell == "yes"
   partitions_not_seen: committing == "yes" and by_partition == "no"
+  more_consumers_may_not_help: >-
+    slow_dependency == "yes" or writes_intended == "no"
+    or (slow_dependency == "unknown" and committing == "yes" and has(reads_fell) and reads_fell == "yes")
+  dependency_unchecked: >-
+    slow_dependency == "unknown" and writes_intended != "no" and reads_fell == "yes"
+    and committing == "yes" and members < partitions and not has(shared)
+  writes_overload_it: slow_dependency == "yes" and committing != "no" and writes_rose == "yes"
+  stuck_by_itself: slow_dependency == "no" and committing == "no"
+  slower_by_itself: slow_dependency == "no" and committing != "no" and reads_fell == "yes"
+  cause_is_outside: slow_dependency == "yes" or writes_intended == "no"
 steps:
   - id: count-the-consumers
     title: Check that no consumer fails to join
@@ -134,6 +150,11 @@ steps:
     safety: look
     if: the group commits nothing
     when: committing == "no"
+    asks:
+      name: slow_dependency
+      question: Does it wait for a database or service?
+      yes: the consumer waits for a database or service
+      no: the consumer waits for no database or service
     text: >-
       All {members} members send heartbeats, but nothing was committed for {span_seconds}. The thread that calls poll()
       shows where it blocks. A poison pill looks like this too.
@@ -151,13 +172,17 @@ steps:
       wait: 5m
   - id: find-the-producer
     title: Find the producer, and ask whether the extra writes are intended
-    tells: If so, the group needs more capacity.
     safety: look
     if: writes rose, and reads didn't fall
     when: only_writes_rose
+    asks:
+      name: writes_intended
+      question: Are the extra writes intended?
+      yes: the extra writes are intended
+      no: the extra writes aren't intended
     text: >-
-      Look for what began at about {rates_changed_at}: a deploy, a backfill, a retry loop or a changed log level. The newest
-      records show who writes them.
+      If so, the group needs more capacity. Look for what began at about {rates_changed_at}: a deploy, a backfill, a retry
+      loop or a changed log level. The newest records show who writes them.
     avoid: &lagwrong
       remedy: restart-consumer, restart-group
       text: Don't restart the group.
@@ -171,15 +196,31 @@ steps:
       read: The topic's write rate.
       shows: It is back to normal, or you know that it will stay high.
       wait: 10m
+  - id: stop-the-extra-writes
+    title: Have the producer's owner stop the extra writes
+    tells: The group then works off its lag.
+    safety: change-client
+    if: the extra writes aren't intended
+    when: writes_intended == "no"
+    text: Agree with them whether the records that are already written must be processed.
+    avoid: *lagwrong
+    verify:
+      read: The topic's write rate, and the group's lag.
+      shows: The rate is back to normal, and lag falls.
+      wait: 10m
   - id: find-the-slow-call
     title: Check the database or service that the consumers call
-    tells: Look for what got slower at that time.
     safety: look
     if: reads fell, and writes didn't rise
     when: only_reads_fell
+    asks:
+      name: slow_dependency
+      question: Is the database or service slow?
+      yes: the database or service is slow
+      no: the database or service isn't slow
     text: >-
-      As many consumers read faster until about {rates_changed_at}. If they were deployed then, compare the versions. Otherwise
-      {stack_dump} shows the call that they wait in.
+      Look for what got slower at that time. As many consumers read faster until about {rates_changed_at}. If they were
+      deployed then, compare the versions. Otherwise {stack_dump} shows the call that they wait in.
     avoid: &moreload
       remedy: add-consumers
       text: Don't add consumers yet.
@@ -194,13 +235,17 @@ steps:
       wait: 10m
   - id: find-the-overload
     title: Check whether the extra records overload what the consumers call
-    tells: If so, slow the producers down.
     safety: look
     if: writes rose and reads fell
     when: both_changed
+    asks:
+      name: slow_dependency
+      question: Is the database or service overloaded?
+      yes: the database or service is overloaded
+      no: the database or service isn't overloaded
     text: >-
-      Both began at about {rates_changed_at}. The new records may also cost more than the old ones:
-      {stack_dump} shows where a consumer's time goes.
+      If so, slow the producers down. Both began at about {rates_changed_at}. The new records may also cost more than the
+      old ones: {stack_dump} shows where a consumer's time goes.
     avoid: *moreload
     general:
       text: >-
@@ -210,12 +255,70 @@ steps:
       read: Lag of the group.
       shows: Lag falls from one check to the next.
       wait: 10m
+  - id: slow-the-producers
+    title: Have the producers' owner slow down or pause the extra writes
+    safety: change-client
+    if: the database or service is overloaded, and writes rose
+    when: writes_overload_it
+    text: >-
+      The newest records show who writes them. The consumers keep the database or service busy until they have worked off
+      their lag.
+    avoid: &worse
+      remedy: add-consumers
+      text: Don't add consumers.
+      why: They'd add to its load.
+    verify: &falls
+      read: Lag of the group.
+      shows: Lag falls from one check to the next.
+      wait: 10m
+  - id: fix-the-dependency
+    title: Call the owner of that database or service, and get it fixed
+    safety: look
+    if: the database or service is slow, or the consumers wait for it
+    when: slow_dependency == "yes"
+    text: Tell them since when it is slow, and that group `{group}` waits for it. The group reads faster as soon as it recovers.
+    avoid: *worse
+    verify: *falls
+  - id: restart-the-stuck-consumers
+    remedy: restart-consumer, restart-group
+    title: Keep the dump, and restart the consumers
+    tells: If they stop at the same offset again, read that record.
+    safety: restart
+    if: the group commits nothing, and waits for no database or service
+    when: stuck_by_itself
+    text: A restart ends a deadlock. It doesn't help against a poison pill, which the consumer must handle or skip.
+    verify:
+      read: Commits and lag of the group.
+      shows: Commits move again.
+      condition: committing == "yes"
+      wait: 5m
+  - id: add-consumers-on-trial
+    remedy: add-consumers
+    title: If its owner confirms spare capacity in that database or service, scale up to {members_new} consumers
+    tells: Go back to {members} unless reads exceed {consume_per_second} records/s.
+    safety: change-client
+    if: reads fell, and you can't tell whether the database or service is slow
+    when: dependency_unchecked
+    compute:
+      - name: members_new
+        expr: min(partitions, max(members + 1, members * produce_per_second / consume_per_second * 1.25))
+        unit: count
+        round: up 1
+        show: >-
+          {members} members × {produce_per_second} records/s in ÷ {consume_per_second} records/s out × 1.25 to catch up, at
+          most one for each of {partitions} partitions → {members_new}
+    text: More consumers help only if what they call keeps up. Otherwise they slow it down further.
+    general:
+      title: Ask its owner whether it has spare capacity, and add consumers only then
+      text: More consumers help only if what they call keeps up. Scale back unless the group reads faster.
+    verify: *falls
   - id: add-consumers
     remedy: add-consumers
     title: Scale group `{group}` up to {members_new} consumers (now {members}, for {partitions} partitions)
     safety: change-client
-    if: the group needs more capacity, and has enough partitions for more consumers
+    if: what the consumers call keeps up, and the group needs more capacity and has enough partitions for more consumers
     when: more_consumers_keep_up
+    unless: more_consumers_may_not_help
     compute:
       - name: want
         expr: members * produce_per_second / consume_per_second * 1.25
@@ -246,8 +349,9 @@ steps:
     title: Scale up to {partitions} consumers (now {members}), one per partition
     tells: Catching up needs {needed} consumers, so also add partitions or speed up processing.
     safety: change-client
-    if: the group needs more consumers than it has partitions
+    if: what the consumers call keeps up, and the group needs more consumers than it has partitions
     when: more_consumers_fall_behind
+    unless: more_consumers_may_not_help
     compute:
       - name: needed
         expr: members * produce_per_second / consume_per_second * 1.25
@@ -282,6 +386,7 @@ steps:
     safety: look
     if: you don't know which partitions lag
     when: partitions_not_seen
+    unless: cause_is_outside
     text: >-
       Lag is {lag_records} records, {lag_growth} more than {span_seconds} ago. Compare the partitions: if a few hold
       it all, the keys are uneven or one consumer is slow, and more consumers don't help.
@@ -300,6 +405,7 @@ steps:
     safety: change-client
     if: each partition already has its own consumer, or one alone is too much for it
     when: every_partition_has_its_consumer
+    unless: cause_is_outside
     text: >-
       {produce_per_second} records/s are produced and {consume_per_second} consumed, and consumers can't share a
       partition ({partitions} in all). The usual cause is one remote call per record. First turn off auto-commit
@@ -317,3 +423,14 @@ steps:
       read: Lag of the group.
       shows: Lag falls from one check to the next.
       wait: 10m
+  - id: find-what-got-slower
+    remedy: dump-threads
+    title: Find what slows the consumers themselves down, with {stack_dump}
+    tells: Compare version, CPU and GC with before.
+    safety: look
+    if: reads fell, and the database or service isn't slow
+    when: slower_by_itself
+    unless: every_partition_has_its_consumer
+    text: If a release made them slower, roll it back. The records may also have become larger, or be retried.
+    avoid: *lagwrong
+    verify: *falls

@@ -14,13 +14,16 @@ runbook:
     need different fixes. Only Java, librdkafka, kafka-python and aiokafka have this limit.
   order:
     - confirm-in-the-log
+    - look-for-another-reason
     - cap-the-batch
     - scale-the-batch
     - one-slow-record
     - more-time
     - time-a-batch
+    - take-fewer-records
     - dump-the-next-owner
     - find-the-blocked-call
+    - limit-the-call
     - shorten-the-back-off
     - move-work-off
     - see-whether-it-helped
@@ -62,6 +65,9 @@ conditions:
   may_be_blocked: not (has(batches) and batches == "full")
   # The restart may have brought the remedy.
   restarted_since: has(deployed_at) and not has(loop_seconds) and batches == "full" and members > 0
+  call_needs_a_timeout: call_blocked == "yes" and logs_poll_timeout != "no"
+  batch_is_not_to_blame: logs_poll_timeout == "no" or call_blocked == "yes"
+  batch_was_too_large: call_blocked == "no" and logs_poll_timeout != "no" and not (has(batches) and batches == "small")
 steps:
   - id: let-it-catch-up
     remedy: wait
@@ -114,11 +120,18 @@ steps:
       wait: 5m
   - id: confirm-in-the-log
     title: Search the log of `{who}`{on_host} for `{poll_timeout_line}`{poll_log_needs}
-    tells: If it's there, {poll_timeout_fix}.
     safety: look
     if: it isn't certain that it was a poll timeout
     when: not has(stall_seconds)
-    text: Look for one of `{member}` shortly before {dropped_at}. If it isn't there, the process paused or died.
+    asks:
+      name: logs_poll_timeout
+      question: Did it log that?
+      yes: the consumer logged a poll timeout
+      no: the consumer logged no poll timeout
+      yes_when: has(poll_timeout_logged) or has(stall_seconds)
+    text: >-
+      If it's there, {poll_timeout_fix}. Look for one of `{member}` shortly before {dropped_at}. If it isn't there, the
+      process paused or died.
     avoid: &notsession
       remedy: raise session.timeout.ms
       text: Don't raise `session.timeout.ms`.
@@ -130,15 +143,42 @@ steps:
       read: The log of this client.
       shows: You know which of the two it was.
       wait: 10m
+  - id: look-for-another-reason
+    title: Read what `{who}`{on_host} logged just before it was lost
+    tells: A gap suggests a freeze; failed requests, the network; a start, a restart.
+    safety: look
+    if: the consumer logged no poll timeout
+    when: logs_poll_timeout == "no"
+    text: >-
+      After a freeze, check its GC log and CPU throttling. After failed requests, check the network to the coordinator.
+      After a restart, its last lines say why it ended. Give me those lines for exact steps.
+    avoid:
+      remedy: lower max.poll.records, raise max.poll.interval.ms
+      text: Don't change its poll settings.
+      why: They cure only a poll timeout.
+    general:
+      text: >-
+        After a gap, check its GC log and CPU throttling. After failed requests, check the network to the coordinator.
+        After a restart, its last lines say why it ended.
+    verify:
+      read: The log of this client.
+      shows: You know why it was lost.
+      wait: 10m
   - id: find-the-blocked-call
     title: Search the log of `{who}`{on_host} for a call that blocked at {polled_at}
-    tells: Restart it if it still hangs.
     safety: look
     if: no backlog explains the delay, so a call probably blocks
     when: batches == "small"
+    unless: logs_poll_timeout == "no"
+    asks: &blocked
+      name: call_blocked
+      question: Did a call block?
+      yes: a call blocked the consumer
+      no: no call blocked the consumer
     text: >-
-      A poll took over {rebalance_timeout_seconds}, and the group had kept up until it stopped. Usual reasons: a call
-      without a timeout, a lock, a stalled database, or retries with a back-off. A timeout on every outside call ends it.
+      Restart it if it still hangs. A poll took over {rebalance_timeout_seconds}, and the group had kept up until it
+      stopped. Usual reasons: a call without a timeout, a lock, a stalled database, or retries with a back-off. A timeout
+      on every outside call ends it.
     avoid:
       remedy: lower max.poll.records
       text: Don't shrink its batches.
@@ -159,6 +199,7 @@ steps:
     safety: change-client
     if: the group had a backlog, and a full batch takes too long
     when: smaller_batches_help
+    unless: batch_is_not_to_blame
     compute:
       - name: batch_seconds
         when: has(batch_default)
@@ -209,6 +250,7 @@ steps:
     safety: change-client
     if: a single record takes over half of the limit
     when: poll_ms <= 86400000
+    unless: batch_is_not_to_blame
     compute:
       - name: one_record
         when: one_record_is_too_slow
@@ -253,6 +295,7 @@ steps:
     safety: change-client
     if: the group had a backlog, and a full batch takes too long
     when: batch_was_full
+    unless: batch_is_not_to_blame
     compute:
       - name: slow_batch
         expr: 'max(rebalance_timeout_seconds, has(stall_seconds) ? stall_seconds : slowest_batch_seconds)'
@@ -306,6 +349,7 @@ steps:
     safety: change-client
     if: the group had a backlog, and the client is librdkafka, which has no setting for a batch
     when: only_the_limit_can_be_set
+    unless: batch_is_not_to_blame
     compute:
       - name: slow_batch
         expr: 'max(rebalance_timeout_seconds, has(stall_seconds) ? stall_seconds : slowest_batch_seconds)'
@@ -329,15 +373,17 @@ steps:
     verify: *better
   - id: time-a-batch
     title: Read what the consumer{on_host} logged before its poll timeout
-    tells: Look for a blocked call; without one, take fewer records per poll.
     safety: look
     if: the batch may have been large, and you don't know how long a record takes
     when: pace_unknown
+    unless: logs_poll_timeout == "no"
+    asks: *blocked
     text: >-
-      The consumer's exact pace is unknown: {per_record_missing}. To measure it, time one batch from poll to poll (in Java,
-      see `time-between-poll-max` and `poll-idle-ratio-avg`). Divide that by the records in the batch, which in Java are at
-      most `max.poll.records` (500 by default). The result tells how many records fit into the limit. If one record alone takes that long, smaller batches can't help: raise
-      `max.poll.interval.ms` to twice its time.
+      Look for a blocked call; without one, take fewer records per poll. The consumer's exact pace is unknown:
+      {per_record_missing}. To measure it, time one batch from poll to poll (in Java, see `time-between-poll-max` and
+      `poll-idle-ratio-avg`). Divide that by the records in the batch, which in Java are at most `max.poll.records` (500
+      by default). The result tells how many records fit into the limit. If one record alone takes that long, smaller
+      batches can't help: raise `max.poll.interval.ms` to twice its time.
     libraries:
       - for: [librdkafka, kafka-python, aiokafka]
         text: >-
@@ -349,18 +395,49 @@ steps:
       title: Time a batch from one poll to the next
       text: >-
         Java has that in `time-between-poll-max`. Divide it by the records in the batch. That tells how many fit into the
-        limit.
+        limit. Also look in the consumer's log for a call that blocked.
     verify:
       read: Commits of this client, or its own metrics.
       shows: You know how long one record takes.
       condition: has(per_record_seconds)
       wait: 10m
+  - id: limit-the-call
+    remedy: restart-consumer
+    title: Restart any consumer that still hangs, and give the blocked call a timeout
+    tells: Before a restart, take {stack_dump}.
+    safety: restart
+    if: a call blocked the consumer
+    when: call_needs_a_timeout
+    text: >-
+      The dump shows the call. With its retries, it must end well within `max.poll.interval.ms`. If the database or service
+      is still slow, get that fixed first, or the consumer blocks again.
+    avoid:
+      remedy: lower max.poll.records
+      text: Don't just shrink its batches.
+      why: One blocked call is enough.
+    verify:
+      read: The group's membership.
+      shows: No member is evicted for a poll timeout.
+      wait: 30m
+  - id: take-fewer-records
+    remedy: lower max.poll.records
+    title: Take fewer records per poll, until a batch needs under half of `max.poll.interval.ms`
+    tells: That can't cure one slow record.
+    safety: change-client
+    if: no call blocked the consumer, and you don't know how long a record takes
+    when: batch_was_too_large
+    text: >-
+      In Java that is `max.poll.records`; note today's value to go back. librdkafka has no such setting: take fewer
+      messages before you poll again.
+    avoid: *notsession
+    verify: *better
   - id: shorten-the-back-off
     title: If Spring retries a failing record, keep the back-off under half of `max.poll.interval.ms`
     tells: The thread that polls sleeps through it.
     safety: change-client
     if: Spring retries a failing record with a back-off
     when: may_be_spring
+    unless: logs_poll_timeout == "no"
     text: >-
       With `DefaultErrorHandler`, each single wait counts, so cap the back-off's `maxInterval`. With `@Retryable` or a
       `RetryTemplate` inside the listener, all waits of a batch add up, so leave the retries to the error handler. If you
@@ -376,6 +453,7 @@ steps:
     tells: Use `{auto_commit_off}`, and commit only what was processed, or a crash skips records.
     safety: change-client
     if: the evictions keep coming back
+    unless: logs_poll_timeout == "no"
     text: >-
       A framework that commits for you must wait too. Hand the batch to worker threads, and pause() its partitions. Keep
       calling poll() with a timeout above zero until the batch is done. Then commit the batch's offsets, and resume(). This

@@ -16,6 +16,7 @@ runbook:
     need different fixes. Only Java, librdkafka, kafka-python and aiokafka have this limit.
   order:
     - tell-them-apart
+    - look-for-another-reason
     - cap-the-batch
     - scale-the-batch
     - one-slow-record
@@ -25,7 +26,9 @@ runbook:
     - more-time
     - dump-the-next-owner
     - check-what-they-call
+    - fix-the-dependency
     - find-the-blocked-call
+    - limit-the-call
     - restart-the-last-consumer
     - one-slow-call
     - shorten-the-back-off
@@ -86,6 +89,9 @@ conditions:
     has(away_seconds) and members == 0 and urgency == "act-now" and not has(longest_silence_seconds)
     and not (has(batches) and batches == "full"
     and (not has(per_record_seconds) or fit_records(rebalance_timeout_seconds, per_record_seconds) < 500))
+  call_needs_a_timeout: (call_blocked == "yes" and logs_poll_timeout != "no") or unhealthy_dependency == "no"
+  batch_is_not_to_blame: logs_poll_timeout == "no" or call_blocked == "yes" or unhealthy_dependency != "unknown"
+  no_call_to_search_for: logs_poll_timeout == "no" or unhealthy_dependency != "unknown"
 steps:
   - id: let-it-catch-up
     remedy: wait
@@ -155,11 +161,17 @@ steps:
       wait: 5m
   - id: check-what-they-call
     title: Check the database or service that the consumers call
-    tells: If it is unhealthy, call its owner. Otherwise restart the consumers.
     safety: look
     if: no backlog explains the delay, so a call probably blocks
     when: blocked_now
-    text: The group had kept up until it stopped, so a call probably blocks. A restart helps only once that call is answered.
+    asks:
+      name: unhealthy_dependency
+      question: Is the database or service slow or down?
+      yes: the database or service is slow or down
+      no: the database or service is healthy
+    text: >-
+      If it is unhealthy, call its owner. Otherwise restart the consumers. The group had kept up until it stopped, so a
+      call probably blocks. A restart helps only once that call is answered.
     general:
       text: >-
         If it is unhealthy, call its owner. Otherwise restart the consumers. A restart helps only once that call is
@@ -168,13 +180,35 @@ steps:
       read: The group's committed offsets.
       shows: All of them move again.
       wait: 5m
+  - id: fix-the-dependency
+    title: Call the owner of that database or service, and get it fixed
+    safety: look
+    if: the database or service is slow or down
+    when: unhealthy_dependency == "yes"
+    text: Tell them that group `{group}` waits for it. If a consumer still hangs once it has recovered, restart that consumer.
+    avoid:
+      remedy: restart-consumer, restart-group
+      text: Don't restart the consumers yet.
+      why: They would block again.
+    verify:
+      read: The group's committed offsets.
+      shows: All of them move again.
+      wait: 5m
   - id: tell-them-apart
     title: Search the log of `{who}`{on_host} for `{poll_timeout_line}`{poll_log_needs}
-    tells: If it's there, {poll_timeout_fix}.
     safety: look
     if: it isn't certain that it was a poll timeout
     when: confidence != "confirmed"
-    text: "It could also be: {alternatives}. The steps after this one are right for processing that took too long only."
+    unless: unhealthy_dependency == "no"
+    asks:
+      name: logs_poll_timeout
+      question: Did it log that?
+      yes: the consumer logged a poll timeout
+      no: the consumer logged no poll timeout
+      yes_when: has(poll_timeout_logged) or confidence == "confirmed"
+    text: >-
+      If it's there, {poll_timeout_fix}. "It could also be: {alternatives}. The steps after this one are right for
+      processing that took too long only."
     general:
       title: Search the consumer's log for `poll timeout has expired` (Java) or `MAXPOLL` (librdkafka)
       text: Without that line, the consumer was lost in another way, such as a session timeout.
@@ -183,15 +217,42 @@ steps:
       shows: One cause is left.
       condition: confidence == "confirmed"
       wait: 3m
+  - id: look-for-another-reason
+    title: Read what `{who}`{on_host} logged just before it was lost
+    tells: A gap suggests a freeze; failed requests, the network; a start, a restart.
+    safety: look
+    if: the consumer logged no poll timeout
+    when: logs_poll_timeout == "no"
+    text: >-
+      After a freeze, check its GC log and CPU throttling. After failed requests, check the network to the coordinator.
+      After a restart, its last lines say why it ended. Give me those lines for exact steps.
+    avoid:
+      remedy: lower max.poll.records, raise max.poll.interval.ms
+      text: Don't change its poll settings.
+      why: They cure only a poll timeout.
+    general:
+      text: >-
+        After a gap, check its GC log and CPU throttling. After failed requests, check the network to the coordinator.
+        After a restart, its last lines say why it ended.
+    verify:
+      read: The log of this client.
+      shows: You know why it was lost.
+      wait: 10m
   - id: find-the-blocked-call
     title: Search the log of `{who}`{on_host} for a call that blocked at {polled_at}
-    tells: Restart it if it still hangs.
     safety: look
     if: no backlog explains the delay, so a call probably blocks
     when: batches == "small"
+    unless: no_call_to_search_for
+    asks: &blocked
+      name: call_blocked
+      question: Did a call block?
+      yes: a call blocked the consumer
+      no: no call blocked the consumer
     text: >-
-      A poll took over {rebalance_timeout_seconds}, and the group had kept up until it stopped. Usual reasons: a call
-      without a timeout, a lock, a stalled database, or retries with a back-off. A timeout on every outside call ends it.
+      Restart it if it still hangs. A poll took over {rebalance_timeout_seconds}, and the group had kept up until it
+      stopped. Usual reasons: a call without a timeout, a lock, a stalled database, or retries with a back-off. A timeout
+      on every outside call ends it.
     avoid:
       remedy: lower max.poll.records
       text: Don't shrink its batches.
@@ -212,6 +273,7 @@ steps:
     safety: change-client
     if: the group had a backlog, and a full batch takes too long
     when: smaller_batches_help
+    unless: batch_is_not_to_blame
     compute:
       - name: batch_seconds
         when: has(batch_default)
@@ -275,6 +337,7 @@ steps:
     safety: change-client
     if: a single record takes over half of the limit
     when: poll_ms <= 86400000
+    unless: batch_is_not_to_blame
     compute:
       - name: one_record
         when: one_record_is_too_slow
@@ -318,6 +381,8 @@ steps:
     safety: look
     if: a full batch usually finishes in time, and this one didn't
     when: usual_batch_fits
+    unless: logs_poll_timeout == "no"
+    asks: *blocked
     compute:
       - name: each
         expr: 'has(per_record_seconds) ? per_record_seconds : per_record_at_most_seconds'
@@ -364,6 +429,7 @@ steps:
     safety: change-client
     if: the group had a backlog, and a full batch takes too long
     when: batch_was_full
+    unless: batch_is_not_to_blame
     compute:
       - name: slow_batch
         expr: >-
@@ -417,15 +483,17 @@ steps:
     verify: *noleave
   - id: time-a-batch
     title: Read what the consumer{on_host} logged before its poll timeout
-    tells: Look for a blocked call; without one, take fewer records per poll.
     safety: look
     if: the batch may have been large, and you don't know how long a record takes
     when: pace_unknown
+    unless: logs_poll_timeout == "no"
+    asks: *blocked
     text: >-
-      Its exact pace is unknown: {per_record_missing}. Time a batch in the consumer from one poll to the next. Java has that in
-      `time-between-poll-max` and `poll-idle-ratio-avg`. Divide by the records in the batch, which in Java are at most
-      `max.poll.records` (500 by default). That tells how many fit into the limit. If one record alone takes that long, smaller batches can't help: raise
-      `max.poll.interval.ms` to twice its time.
+      Look for a blocked call; without one, take fewer records per poll. Its exact pace is unknown: {per_record_missing}.
+      Time a batch in the consumer from one poll to the next. Java has that in `time-between-poll-max` and
+      `poll-idle-ratio-avg`. Divide by the records in the batch, which in Java are at most `max.poll.records` (500 by
+      default). That tells how many fit into the limit. If one record alone takes that long, smaller batches can't help:
+      raise `max.poll.interval.ms` to twice its time.
     libraries:
       - for: [java]
         text: >-
@@ -443,12 +511,30 @@ steps:
       title: Time a batch from one poll to the next
       text: >-
         Java has that in `time-between-poll-max`. Divide it by the records in the batch. That tells how many fit into the
-        limit.
+        limit. Also look in the consumer's log for a call that blocked.
     verify:
       read: Commits of this client, or its own metrics.
       shows: You know how long one record takes.
       condition: has(per_record_seconds)
       wait: 10m
+  - id: limit-the-call
+    remedy: restart-consumer
+    title: Restart any consumer that still hangs, and give the blocked call a timeout
+    tells: Before a restart, take {stack_dump}.
+    safety: restart
+    if: a call blocked the consumer, or it hangs although the database or service is healthy
+    when: call_needs_a_timeout
+    text: >-
+      The dump shows the call. With its retries, it must end well within `max.poll.interval.ms`. If the database or service
+      is still slow, get that fixed first, or the consumer blocks again.
+    avoid:
+      remedy: lower max.poll.records
+      text: Don't just shrink its batches.
+      why: One blocked call is enough.
+    verify:
+      read: The group's membership.
+      shows: No member is evicted for a poll timeout.
+      wait: 30m
   - id: take-fewer-records
     remedy: lower max.poll.records
     title: If no call blocks, set `max.poll.records={batch}` (default 500)
@@ -456,6 +542,7 @@ steps:
     safety: change-client
     if: no call blocks, and you don't know how long a record takes
     when: batch_size_unknown
+    unless: batch_is_not_to_blame
     compute:
       - name: batch
         expr: 'has(batches) ? 1 : 10'
@@ -477,6 +564,7 @@ steps:
     safety: change-client
     if: batches can't be made smaller or faster
     when: poll_ms <= 86400000
+    unless: batch_is_not_to_blame
     compute:
       - name: poll_ms
         expr: stall_seconds * 1.5 * 1000
@@ -511,6 +599,7 @@ steps:
     safety: change-client
     if: batches can't be made smaller or faster
     when: poll_ms <= 86400000
+    unless: batch_is_not_to_blame
     compute:
       - name: slow_batch
         when: not seen_between_polls
@@ -554,6 +643,7 @@ steps:
     safety: change-client
     if: Spring retries a failing record with a back-off
     when: may_be_spring
+    unless: logs_poll_timeout == "no"
     text: >-
       With `DefaultErrorHandler`, each single wait counts, so cap the back-off's `maxInterval`. With `@Retryable` or a
       `RetryTemplate` inside the listener, all waits of a batch add up, so leave the retries to the error handler. If you
@@ -569,6 +659,7 @@ steps:
     tells: Use `{auto_commit_off}`, and commit only what was processed, or a crash skips records.
     safety: change-client
     if: the evictions keep coming back
+    unless: logs_poll_timeout == "no"
     text: >-
       A framework that commits for you must wait too. Hand the batch to worker threads, and pause() its partitions. Keep
       calling poll() with a timeout above zero until the batch is done, and also pause any partitions that a rebalance adds.

@@ -20,6 +20,8 @@ conditions:
   cooperative_would_help: >-
     not (has(protocol) and protocol == "consumer") and assignor in ["range", "roundrobin", "sticky"]
     and not (has(library) and library in ["sarama", "kafka-go", "aiokafka", "kafkajs"])
+  # The others rejoin in the background, or have one cure for both answers.
+  rejoins_in_poll: not has(library) or library in ["java", "librdkafka", "kafka-python"]
 steps:
   - id: hear-of-it-sooner
     remedy: lower heartbeat.interval.ms
@@ -50,13 +52,19 @@ steps:
   - id: dump-its-threads
     remedy: dump-threads
     title: Take a thread dump of `{who}`{on_host}
-    tells: Look for a blocked rebalance listener or a slow batch.
     safety: look
     if: always
     when: not has(host)
+    asks: &busy
+      name: busy_with_batch
+      question: Is it still processing a batch?
+      yes: the consumer is still processing a batch
+      no: the consumer isn't processing a batch
+      when: rejoins_in_poll
     text: &held >-
-      The coordinator waited for this member until {dropped_at}. Usually onPartitionsRevoked blocks on a flush, a commit, a
-      lock or another system. Or the thread that polls is still busy with a batch.
+      Look for a blocked rebalance listener or a slow batch. The coordinator waited for this member until {dropped_at}.
+      Usually onPartitionsRevoked blocks on a flush, a commit, a lock or another system. Or the thread that polls is still
+      busy with a batch.
     libraries:
       - for: [sarama]
         title: Take a goroutine dump of `{who}`{on_host}
@@ -77,6 +85,7 @@ steps:
           lock), or a batch is worked on while the rebalance waits (with `kgo.BlockRebalanceOnPoll`, until
           AllowRebalance()). `/debug/pprof/goroutine?debug=2` shows it; SIGQUIT does too and ends the process.
       - for: [aiokafka]
+        tells: Look for a blocked rebalance listener.
         text: &aiokafka-held >-
           The coordinator waited for it until {dropped_at}. aiokafka joins again in the background, unless
           onPartitionsRevoked waits for a flush, a commit or a lock that the handler holds.
@@ -103,10 +112,10 @@ steps:
   - id: dump-its-threads-on-host
     remedy: dump-threads
     title: Take {stack_dump} of `{who}`{on_host}
-    tells: Look for a blocked rebalance listener or a slow batch.
     safety: look
     if: always
     when: has(host)
+    asks: *busy
     text: *held
     libraries:
       - for: [sarama]
@@ -119,6 +128,7 @@ steps:
         title: Take a goroutine dump of the member on {host}
         text: *go-held
       - for: [aiokafka]
+        tells: Look for a blocked rebalance listener.
         text: *aiokafka-held
       - for: [kafkajs]
         title: Check what blocks the handler of the member on {host}
@@ -127,10 +137,23 @@ steps:
     general:
       title: Take a thread dump of the consumer that the group waited for
     verify: *rejoins
+  - id: shorten-the-batch
+    remedy: lower max.poll.records
+    title: Give a call that blocks a timeout; without one, {poll_timeout_fix}
+    tells: It rejoins only when its batch is done.
+    safety: change-client
+    if: the consumer is still processing a batch
+    when: busy_with_batch == "yes"
+    text: A batch should take at most half of the rebalance timeout. Smaller batches can't cure one slow record.
+    avoid: *notsession
+    general:
+      title: Give a call that blocks a timeout; without one, take fewer records per poll
+    verify: *rejoins
   - id: short-callback
     title: Keep the revoke callback short
     safety: change-client
     if: the consumer is slow to give up its partitions
+    unless: busy_with_batch == "yes"
     text: >-
       First turn off auto-commit (`{auto_commit_off}`) and commit only what was processed, or unfinished records are
       skipped. The whole group waits for onPartitionsRevoked. In that callback, stop the workers with a time limit, commit

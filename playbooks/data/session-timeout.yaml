@@ -18,8 +18,13 @@ runbook:
     network failed.
   order:
     - find-the-process
+    - start-the-process
+    - dump-the-process
     - read-the-client-log
     - compare-with-the-session-timeout
+    - read-before-the-line
+    - explain-the-gap
+    - check-the-way
     - unblock-the-heartbeats
     - unblock-an-unknown-client
     - find-the-pause
@@ -65,16 +70,28 @@ conditions:
     has(stall_seconds) and stall_seconds >= pause_needed(session_timeout_seconds, heartbeat_interval_seconds)
     or longest_silence_seconds >= 30
   java_without_poll_metrics: not has(stall_seconds) and (not has(library) or library == "java")
+  line_is_known_or_process_ended: has(session_timeout_logged) or is_running == "no"
+  gap_is_unexplained: >-
+    has(session_timeout_logged) and is_running != "no" and not has(reason) and (not has(stall_seconds)
+    or not has(metrics_cover_drop) and stall_seconds < pause_needed(session_timeout_seconds, heartbeat_interval_seconds))
+  only_the_log_shows_a_pause: log_has_gap == "yes" and not has(reason)
+  only_the_log_shows_it_ran: log_has_gap == "no" and not has(reason)
+  did_not_freeze: is_running == "no" or (log_has_gap == "no" and not has(reason))
+  runs_outside_the_group: is_running == "yes" and has(away_seconds)
 steps:
   - id: find-the-process
     title: Check whether `{who}`{on_host} is running
-    tells: If it is down, start it; otherwise take {stack_dump}.
     safety: look
     if: the consumer hasn't come back
     when: has(away_seconds)
+    asks:
+      name: is_running
+      question: Is it running?
+      yes: the consumer's process is running
+      no: the consumer's process has ended
     text: >-
-      Member `{member}` on {host} was evicted {away_seconds} ago. If its process is gone, its exit code and last lines say
-      what ended it. If it runs, the dump shows what it waits for.
+      If it is down, start it; otherwise take {stack_dump}. Member `{member}` on {host} was evicted {away_seconds} ago. If
+      its process is gone, its exit code and last lines say what ended it. If it runs, the dump shows what it waits for.
     libraries:
       - for: [java, librdkafka, kafka-python, franz-go, sarama, kafka-go]
         avoid: &notpoll
@@ -89,12 +106,39 @@ steps:
       shows: It is back, or its replacement is.
       condition: holds("process-gone")
       wait: 5m
+  - id: start-the-process
+    remedy: restart-consumer
+    title: Read the exit code and last log lines of `{who}`{on_host}, and start it
+    safety: restart
+    if: the consumer's process has ended
+    when: is_running == "no"
+    text: >-
+      Exit code 137 means that it was killed, often for lack of memory. If somebody stopped it on purpose, leave it
+      stopped.
+    avoid:
+      remedy: raise session.timeout.ms
+      text: Don't raise `session.timeout.ms`.
+      why: Failover would take longer.
+    verify: &back
+      read: The members of the group.
+      shows: It is back, or its replacement is.
+      wait: 5m
+  - id: dump-the-process
+    remedy: dump-threads
+    title: Take {stack_dump} of `{who}`{on_host}
+    tells: If it hangs, restart it afterwards.
+    safety: look
+    if: the consumer's process is running, and hasn't come back
+    when: runs_outside_the_group
+    text: The dump shows what it waits for. If it can't connect to the brokers, a restart won't help.
+    verify: *back
   - id: commit-less-often
     title: If `{who}`{on_host} commits after each message, commit once a second instead
     tells: A slow link or coordinator holds heartbeats back too.
     safety: change-client
     if: librdkafka logs that a heartbeat was "possibly held back" by a commit
     when: has(behind_commits)
+    unless: is_running == "no"
     text: &commit-queue >-
       Its log says that a heartbeat waited behind a commit. They share one connection, and the coordinator answers them in
       order. Commit only what was processed; a crash then repeats up to a second of messages. If it commits rarely
@@ -111,6 +155,7 @@ steps:
     safety: change-client
     if: a handler can block the heartbeats, as in kafkajs and aiokafka
     when: handler_is_suspect
+    unless: is_running == "no"
     text: &either-library >-
       If it is kafkajs, call `heartbeat()` every few seconds while the handler works. If it is aiokafka, set
       `enable_auto_commit=False`, commit only what was processed, and await blocking calls with `asyncio.to_thread()`.
@@ -144,18 +189,25 @@ steps:
       wait: 30m
   - id: read-the-client-log
     title: Read the consumer's log{on_host} before {dropped_at}
-    tells: A gap suggests a freeze or a blocked handler; failed requests, the network.
     safety: look
     if: you don't know why its heartbeats stopped
     when: reason_unknown
+    unless: line_is_known_or_process_ended
+    asks: &gap
+      name: log_has_gap
+      question: Does the log have a gap just before?
+      yes: the consumer's log has a gap before the eviction
+      no: the consumer went on logging before the eviction
+      yes_when: process_in_log == "froze"
+      no_when: process_in_log == "ran"
     text: >-
-      If the process froze, give it more heap or CPU. If one call of a kafkajs or aiokafka handler ran all that time, it
-      blocked the heartbeats: send them from the handler, or free the event loop. If the application went on logging, fix
-      the network to the coordinator. If it started anew, it crashed, and its last lines say why.
+      A gap suggests a freeze or a blocked handler; failed requests, the network. If the process froze, give it more heap
+      or CPU. If one call of a kafkajs or aiokafka handler ran all that time, it blocked the heartbeats: send them from
+      the handler, or free the event loop. If the application went on logging, fix the network to the coordinator. If it
+      started anew, it crashed, and its last lines say why.
     libraries:
       - for: [java, kafka-python]
         title: &search Search the consumer's log{on_host} around {dropped_at} for `{session_timeout_line}`{session_log_needs}
-        tells: &gap If a gap precedes it, suspect a freeze; otherwise the network.
         text: >-
           If it was logged only **at the end** of the outage, the process froze: give it more heap or CPU. If it was
           logged **during** the outage, fix the network to the coordinator. If the application started anew instead, it
@@ -163,7 +215,6 @@ steps:
         avoid: *notpoll
       - for: [librdkafka]
         title: *search
-        tells: *gap
         text: >-
           It says "after N ms". If N is well above the session timeout, the process froze: give it more memory or CPU. If
           N is close to the timeout, it ran and got no answer: check the broker that the line names, then the network. If
@@ -171,7 +222,6 @@ steps:
         avoid: *notpoll
       - for: [franz-go, sarama, kafka-go]
         title: *search
-        tells: *gap
         text: &after-the-answer >-
           That line comes when the coordinator answers again, so only the lines before it tell the reason. If there are
           none, the process froze: give it more memory or CPU. If the application went on logging, fix the network to the
@@ -187,7 +237,6 @@ steps:
           started anew, it crashed, and its last lines say why.
     kip848:
       title: *search
-      tells: *gap
       text: *after-the-answer
     general:
       title: Read its log for the minute before the eviction
@@ -199,6 +248,53 @@ steps:
       read: The log of this client.
       shows: You know why its heartbeats stopped.
       wait: 10m
+  - id: read-before-the-line
+    title: Read what the consumer{on_host} logged in the minute before `{session_timeout_line}`
+    safety: look
+    if: its log has the session timeout, which doesn't say why the heartbeats stopped
+    when: gap_is_unexplained
+    asks: *gap
+    text: >-
+      A gap suggests a freeze or a blocked handler. Failed requests suggest the network. The lines that I have don't tell
+      which it was.
+    general:
+      title: Read what it logged in the minute before that line
+      text: A gap suggests a freeze or a blocked handler. Failed requests suggest the network.
+    verify:
+      read: The log of this client.
+      shows: You know why its heartbeats stopped.
+      wait: 10m
+  - id: explain-the-gap
+    title: Check GC logs and CPU throttling{on_host} for that pause
+    tells: If it started anew instead, its last lines say why.
+    safety: look
+    if: the consumer's log has a gap before the eviction
+    when: only_the_log_shows_a_pause
+    text: >-
+      If a garbage collection took that long, give it more heap. If its container was throttled, raise the CPU limit. If
+      there is neither, look for swapping, a paused host, or a call that blocks an event loop.
+    avoid:
+      remedy: raise session.timeout.ms
+      text: Don't just raise `session.timeout.ms`.
+      why: The pauses would stay.
+    verify: &stays
+      read: The group's membership.
+      shows: No member is evicted.
+      wait: 30m
+  - id: check-the-way
+    title: Check the network between the consumer{on_host} and its coordinator
+    tells: Look for packet loss, firewall or NAT drops.
+    safety: look
+    if: the consumer went on logging before the eviction
+    when: only_the_log_shows_it_ran
+    text: >-
+      Its process ran, but its heartbeats didn't arrive. If other clients lost that broker in the same minute, check the
+      broker. If no request failed, check that `heartbeat.interval.ms` is at most a third of the session timeout.
+    avoid:
+      remedy: add-cpu, add-memory
+      text: Don't tune GC or CPU limits.
+      why: The process kept running.
+    verify: *stays
   - id: long-collections
     title: Read the consumer's GC log for the pause of {gc_seconds}
     safety: look
@@ -332,6 +428,7 @@ steps:
     safety: change-client
     if: you know how long the pauses last, and need time to find their cause
     when: session_ms > pause_ms
+    unless: is_running == "no"
     compute:
       - name: pause_ms
         when: pause_is_known
@@ -381,6 +478,7 @@ steps:
     safety: change-client
     if: the session timeout is under 30 s, and the pause was brief
     when: session_is_short
+    unless: is_running == "no"
     compute:
       - name: least
         expr: pause_needed(session_timeout_seconds, heartbeat_interval_seconds)
@@ -425,6 +523,7 @@ steps:
     safety: change-client
     if: a handler can block the heartbeats, as in kafkajs and aiokafka
     when: any_library_may_block
+    unless: is_running == "no"
     text: *either-library
     general:
       title: Keep the handler from blocking the heartbeats
@@ -439,6 +538,7 @@ steps:
     safety: change-client
     if: the process freezes again and again
     when: may_freeze_again
+    unless: did_not_freeze
     text: >-
       It is evicted about every {loop_seconds}. Long pauses in its GC log call for more heap, and throttling for a higher
       CPU limit. If it didn't freeze, check that `heartbeat.interval.ms` is at most a third of the session.
