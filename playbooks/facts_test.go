@@ -10,13 +10,14 @@ import (
 var readElsewhere = map[string]string{
 	"severity": "the card",
 	"held":     "the abort step", "unread": "the step that deletes offsets", "offsets": "its way back",
-	"lost_consumers":     "on_host",
-	"framework":          "the note on Spring's property",
-	"look_alike":         "the card of a kept cause",
-	"poll_limit_seconds": "the steps that raise a session (see [step.completeLongerTimeout])",
-	"poll_timeout_open":  "the check for a poll timeout (see [playbook.findPollCheck])",
-	"certain":            "the order of findings",
-	"protocol":           "the words of a step (see [step.in])",
+	"lost_consumers":            "on_host",
+	"framework":                 "the note on Spring's property",
+	"look_alike":                "the card of a kept cause",
+	"poll_limit_seconds":        "the steps that raise a session (see [step.completeLongerTimeout])",
+	"poll_timeout_open":         "the check for a poll timeout (see [playbook.findPollCheck])",
+	"certain":                   "the order of findings",
+	"produce_before_per_second": "the next check (see [diagnose.Finding.EarlierRates])", "consume_before_per_second": "the same",
+	"protocol": "the words of a step (see [step.in])",
 }
 
 // A fact is there for a step to say or to ask about. One that no playbook reads, of all

@@ -218,6 +218,8 @@ type Step struct {
 	Question *Question `json:"-"`
 	// does is what it has people do, warnsOf what its Don't is about.
 	does, warnsOf []remedy.Remedy
+	// branches is its question with the step that each answer leads to, for where there are no buttons.
+	branches Rich
 	// branch is its condition in words; empty without one.
 	branch string
 }

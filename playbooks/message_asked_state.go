@@ -260,9 +260,9 @@ func (a asking) describeLag() string {
 	}
 	switch {
 	case s.PerMinute >= 1:
-		words += " and grows by " + say.Count(s.PerMinute) + " a minute"
+		words += " and growing"
 	case s.PerMinute <= -1 && s.Kind == diagnose.SignBehind:
-		words += " and shrinks by " + say.Count(-s.PerMinute) + " a minute"
+		words += " and shrinking"
 	}
 	if s.Kind != diagnose.SignBehind && !s.Since.IsZero() {
 		words += "; " + say.Plural(max(1, s.Count), "partition has", "partitions have") + " committed nothing since " + say.Clock(s.Since)

@@ -114,7 +114,7 @@ func (a asking) answerDid() reply {
 		return r
 	}
 
-	hint := "If you did the card's step, press Done."
+	hint := "If you did the card's step, press Done → next."
 	if a.v.Step.Question != nil {
 		hint = "If you made the card's check, answer it there."
 	}

@@ -63,7 +63,15 @@ func listStepButtons(v View) []Button {
 	}
 
 	hint := fmt.Sprintf("Mark step %d, %s, as done and show the next one", step.Number, step.Title)
-	return []Button{{Action: ActionDone, Label: "Done", Primary: !v.awaitsOwner(), Describe: Clean(hint, longestHint)}}
+	return []Button{{Action: ActionDone, Label: "Done → next", Primary: !v.awaitsOwner(), Describe: Clean(hint, longestHint)}}
+}
+
+// askQuestion ends a step that asks one. Without buttons to answer it, it says where each answer leads.
+func askQuestion(v View) Rich {
+	if question := findQuestion(v); question != nil {
+		return bold(question.Text)
+	}
+	return v.Step.branches
 }
 
 // findQuestion returns what the step of an incident's card asks, nil if it asks nothing. An answer has no buttons for that.

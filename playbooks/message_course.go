@@ -281,7 +281,7 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 			if c.Sign.Kind == diagnose.SignBehind && (c.Sign.PerMinute > 0 || c.Sign.Urgency != diagnose.CanWait && c.Lag >= c.PeakLag*4/5) && f.Class.Is(diagnose.Lags) && !c.Outlasted {
 				head, words = f.Headline, T("Lag is "+c.describeLag()+".") // rates swing with each burst
 			}
-		} else if f.Class.Is(diagnose.Continuous) && f.Subject == "group "+c.Lead { // its headline counts the minutes
+		} else if f.Subject == "group "+c.Lead { // its headline tells the present of its own time
 			head, words = who+" "+describeUnconfirmed(c), joinSentences(words, markTerms(describePast(f)))
 		}
 		if c.Relapsed && describeSign(c.Sign) != "" {
@@ -386,11 +386,11 @@ func describePresent(v View) Rich {
 	case c.Well && wentOnWithoutMember(primary(v)) && c.Sign.Kind != diagnose.SignBehind:
 		return T("The group keeps up, but the lost consumer may still be down or hung. I'm checking that the group stays healthy.")
 	case c.Well && c.Sign.Kind == diagnose.SignBehind && c.Wait >= timeline.OutageWait:
-		until := "once none is 5 minutes old."
+		until := "once no unread record is 5 minutes old."
 		if c.Looped {
 			until = "if it goes on catching up."
 		}
-		return T(describeImprovement(c) + " Its oldest unread record came " + say.Ago(c.Wait) + " ago. This card turns green " + until)
+		return T(describeImprovement(c) + " This card turns green " + until)
 	case c.Well:
 		return T(describeImprovement(c) + " This card turns green if it stays healthy.")
 	case describeSign(c.Sign) != "":

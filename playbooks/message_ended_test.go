@@ -21,7 +21,7 @@ func TestAnswersFitAnIncidentThatHasEnded(t *testing.T) {
 		{viewIn(set, diagnosisOf(t, "cache-thrash/waves"), "ended"), "is it fixed?", "I didn't see a fix"},
 		{viewIn(set, diagnosisOf(t, "quiet/broker"), "ended"), "is it fixed?", "I didn't see a fix"},
 		{viewIn(set, offline, "over"), "is it fixed?", "I saw no fix"},
-		{helped, "is it fixed?", "whether your last step removed its cause"},
+		{helped, "is it fixed?", "whether its cause is gone"},
 		{viewIn(set, offline, "ailing"), "is data lost?", "this fails writes to 2 partitions"},
 		{viewIn(set, offline, "over"), "is data lost?", "writes to 2 partitions failed"},
 	} {

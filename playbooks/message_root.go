@@ -39,6 +39,7 @@ func root(v View) Message {
 	}
 	if s := shownStep(v); s != nil {
 		m.Next, m.Command = next(*s)
+		m.Next = joinSentences(m.Next, askQuestion(v))
 	}
 	m.Avoid = avoid(v, f)
 	tellCourse(&m, v, f)
@@ -46,14 +47,11 @@ func root(v View) Message {
 	m.Also = joinSentences(describeSecondTrouble(v, f), m.Also)
 	m.Unexplained = describeUnexplainedAlerts(v.Course.UnexplainedAlerts)
 
-	if question := findQuestion(v); question != nil && len(m.Next) > 0 {
-		m.Next = joinSentences(m.Next, bold(question.Text))
-	}
 	if when := sayWhen(v); when != "" && len(m.Next) > 0 {
 		m.Next = openStep(when, m.Next)
-		if v.awaitsLastStep() && !awaitsEviction(v, f) {
-			m.Summary = joinSentences(m.Summary, T("I'll know by "+say.Clock(v.CheckBy)+" whether your last step helped."))
-		}
+	}
+	if v.awaitsLastStep() && !v.Course.Well && len(v.Course.Groups) == 0 && !awaitsEviction(v, f) {
+		m.Summary = joinSentences(m.Summary, T("I'll know by "+say.Clock(v.CheckBy)+" whether it is better after your last step."))
 	}
 	if needsLastResort(v, m) {
 		m.Next = describeLastResort(v, f)
@@ -277,12 +275,12 @@ func listOthers(d diagnose.Diagnosis) []diagnose.Finding {
 }
 
 // also is the line under the summary: the answer about a named error, unless the card leads with it, and one more
-// finding. On an incident's card that is one about its own subject.
+// finding. An incident's card leaves most of those to its thread.
 func also(v View, d diagnose.Diagnosis) Rich {
 	if v.IncidentID != "" {
 		areLossesTold := len(describeSecondTrouble(v, primary(v))) > 0
 		own := slices.DeleteFunc(slices.Clone(d.Findings[1:]), func(f diagnose.Finding) bool {
-			return !v.isOwnSubject(f) || areLossesTold && f.Class.Is(diagnose.TellsLosses)
+			return !v.isOnCard(f) || areLossesTold && f.Class.Is(diagnose.TellsLosses)
 		})
 		d.Findings = slices.Concat(d.Findings[:1], own)
 	}

@@ -9,10 +9,8 @@ import (
 
 // Losses are what was measured of a group's members, whichever cause leads its card.
 type Losses struct {
-	// Last is when it last lost a consumer that didn't close normally, zero unless that came after its trouble began.
+	// Last is when it last lost a consumer, zero unless that came after the card's cause was named.
 	Last time.Time
-	// Repeat says that it keeps losing them.
-	Repeat bool
 	// Away is zero unless a lost consumer is neither back nor replaced.
 	Away AwayConsumer
 }
@@ -34,7 +32,7 @@ func describeSecondTrouble(v View, f diagnose.Finding) Rich {
 		return nil
 	}
 
-	tellsLosses := f.Class.Is(diagnose.TellsLosses) || f.Class.Empties()
+	tellsLosses := f.Class.Is(diagnose.TellsLosses) || f.Class.Empties() || len(f.Members) > 0 && !f.Class.Decides()
 	tellsWhoIsAway := tellsLosses && (!c.Kept || c.StillHangs)
 
 	switch away := c.Losses.Away; {
@@ -42,10 +40,8 @@ func describeSecondTrouble(v View, f diagnose.Finding) Rich {
 		return describeAway(away)
 	case tellsLosses, c.Losses.Last.IsZero():
 		return nil
-	case c.Losses.Repeat:
-		return T("Also: it keeps losing consumers, the last at " + say.Clock(c.Losses.Last) + ".")
 	}
-	return T("Also: it lost a consumer at " + say.Clock(c.Losses.Last) + ".")
+	return T("Also: a consumer left the group at " + say.Clock(c.Losses.Last) + ".")
 }
 
 func describeAway(away AwayConsumer) Rich {

@@ -17,9 +17,20 @@ func tellSettled(v View) Message {
 		}
 	}
 
-	m := Message{Title: headed(marks[diagnose.NothingToDo], nameWho(v, f)+state), Subject: context(v, f)}
+	urgency := marks[diagnose.NothingToDo]
+	if v.Step != nil {
+		urgency.words = "Follow up in working hours"
+	}
+
+	m := Message{Title: headed(urgency, nameWho(v, f)+state), Subject: context(v, f)}
 	if len(d.Blast.Groups) == 1 && d.Blast.LagRecords >= 0 {
 		m.Summary = T("Lag is " + say.Count(d.Blast.LagRecords) + ".")
+	}
+
+	if v.Step != nil { // no card has this group's step
+		m.Summary = joinSentences(m.Summary, markTerms(describePast(f)))
+		m.Next, m.Command = next(v.Step.View)
+		m.Next = openStep("in working hours, ", m.Next)
 	}
 
 	m.Text = oneLine(v, m)

@@ -153,10 +153,10 @@ func TestButtonsFollowTheState(t *testing.T) {
 		name, want string
 		v          View
 	}{
-		{"firing", "step_done look_again acknowledge more", base},
-		{"acknowledged", "step_done look_again release more", acked},
+		{"firing", "acknowledge step_done look_again more", base},
+		{"acknowledged", "release step_done look_again more", acked},
 		{"resolved with a fix open", "step_done look_again more", over},
-		{"no step left", "look_again acknowledge more", noStep},
+		{"no step left", "acknowledge look_again more", noStep},
 		{"looking", "acknowledge", looking},
 	} {
 		if got := labels(Root(c.v)); got != c.want {

@@ -32,7 +32,7 @@ const (
 // Where that would only repeat the card, it returns the zero Message, which is not to be sent.
 func Thread(v View) Message {
 	f := primary(v)
-	m := Message{Subject: nameExample(v, f), Details: append(why(v), describeOthers(v)...)}
+	m := Message{Subject: nameExample(v, f), Details: why(v)}
 	if len(m.Details) == 1 && m.Details[0].Title == TitleWhy && cardTellsReasons(f) {
 		m.Details = nil
 	}
@@ -190,25 +190,29 @@ func why(v View) []Detail {
 		out.line(alternativesLabel(f)+":", nameAlternatives(f))
 	}
 	out.line(titleUnseen, unseen(d, f))
-	if v.IncidentID == "" {
-		out.line(titleAlsoFound, nameRemaining(d, 1)) // the line under the summary has the first
+	if v.IncidentID != "" {
+		return append(out, describeOthers(v)...)
 	}
+
+	out.line(titleAlsoFound, nameRemaining(d, 1)) // the line under the summary has the first
 	return out
 }
 
 // describeOthers tells the trouble of other subjects, for which an incident's card has no room.
 func describeOthers(v View) []Detail {
-	if v.Diagnosis == nil || len(v.Diagnosis.Findings) == 0 {
-		return nil
-	}
-
 	others := *v.latest()
-	others.Findings = slices.Concat(others.Findings[:1], slices.DeleteFunc(slices.Clone(others.Findings[1:]), v.isOwnSubject))
+	others.Findings = slices.Concat(others.Findings[:1], slices.DeleteFunc(slices.Clone(others.Findings[1:]), v.isOnCard))
 
 	var out details
 	out.line(titleAlsoFound, nameRemaining(others, 0))
 	out.line("Other groups:", v.Course.Company.describeGroups())
 	return out
+}
+
+// isOnCard reports whether an incident's card names a further finding. One about another subject stands there only if it is
+// an outage, which a calmer card must not hide.
+func (v View) isOnCard(f diagnose.Finding) bool {
+	return v.isOwnSubject(f) || f.Urgency == diagnose.ActNow && Urgency(primary(v)) != diagnose.ActNow
 }
 
 // isOwnSubject reports whether a finding is about the subject of the card's cause.
@@ -457,7 +461,7 @@ func classList(cs []diagnose.Class) string {
 func blast(b diagnose.Blast) []Rich {
 	var out []Rich
 	if len(b.Groups) > 0 {
-		out = append(out, T(Count(len(b.Groups), "group")+": "+names(b.Groups)))
+		out = append(out, T(say.Fitting(len(b.Groups), "group: ", "groups: ")+names(b.Groups)))
 	}
 	if len(b.Topics) > 0 {
 		out = append(out, T(Count(len(b.Topics), "topic")+": "+names(b.Topics)))

@@ -127,6 +127,10 @@ func (s *Set) Fill(v View, done []string) View {
 	}
 	v.Steps = s.listSteps(*v.Diagnosis, v.Situation)
 	v.Step, _ = findFirstOpen(v.Steps, done)
+	if v.Step != nil {
+		v.Step.branches = s.describeQuestion(*v.Step, v, done)
+	}
+
 	if b, ok := s.byClass[v.Diagnosis.Primary().Class]; ok {
 		v.Impact, v.prevent = b.Impact, b.Runbook.Prevent
 		if len(b.Runbook.Spring) > 0 && factsOf(*v.Diagnosis).isSpring() {

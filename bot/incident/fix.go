@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 )
 
 // Fix follows the change that the playbook of the shown cause advises.
@@ -60,10 +61,16 @@ func (m *move) followFix(e Examined) {
 	if m.rewordIf(raised != s.Fix.ChangesSetting()); s.Fix.Now == s.Fix.Was && m.shown {
 		s.Fix.Before = verdictOf(f, m.now).Observed
 	}
-	// It may have stopped anew, for a cause that has another card.
-	if !s.Fix.isPending() || !s.hasRecovered() || Assess(d, s.leadSubject(), traits).HasStopped() || !s.hasFaultStayedAway(m.now) {
+
+	if !s.Fix.isPending() || !s.hasRecovered() || !s.hasFaultStayedAway(m.now) || !s.showsChange(d) {
 		return
 	}
+
+	// Its trouble may be back, for a cause that has another card.
+	if now := Assess(d, s.leadSubject(), traits); now.HasStopped() || now.hasEvictionSince(s.LeadStanding()) {
+		return
+	}
+
 	for i, step := range s.Done {
 		if step.Pending() { // one reply says it for the steps too
 			isUnseen := slices.Contains(e.Unseen, step.Step)
@@ -79,6 +86,15 @@ func (m *move) followFix(e Examined) {
 		s.ToldOver, s.HasEndReply = true, true
 		m.say(Say{Line: LineFixed})
 	}
+}
+
+// showsChange reports whether somebody has changed something: a setting is another, the consumers were deployed, or
+// a person says so. A consumer that merely left and came back may have been evicted, or scaled away.
+func (s *State) showsChange(d diagnose.Diagnosis) bool {
+	isChange := func(step Done) bool { return s.isOfOccurrence(step) && step.Wait > 0 }
+	isDeployed := slices.ContainsFunc(journal.ListChangesBetween(d, s.Since, d.At), journal.IsDeploy)
+
+	return s.Fix.ChangesSetting() || isDeployed || d.Changes == nil || slices.ContainsFunc(s.Done, isChange)
 }
 
 // findRuledOut returns the observation by which a diagnosis rules a class out, if it does.

@@ -13,8 +13,7 @@ func countMembersBeforeHang(d diagnose.Diagnosis, subject string) int {
 	for _, finding := range d.Findings {
 		_, isAway := finding.Fact("away_seconds")
 		if isAway && finding.Subject == subject && finding.Class.Trigger() == diagnose.PollInterval {
-			before, _ := finding.Fact("baseline_members")
-			return int(before.Number)
+			return countMembersBefore(finding)
 		}
 	}
 	return 0

@@ -169,6 +169,8 @@ func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 	case isOwnEviction(was, f, x) && !forgetsLoop(was, f): // it says that the member is back
 		m.reviseVerdict(verdict{d, x.Urgency})
 		m.shown = x.Course.Stopped.IsZero()
+	case x.LacksHungMember(): // the card stays open for that consumer, but the outage is over
+		m.reviseUrgency(diagnose.Today)
 	}
 }
 

@@ -29,12 +29,11 @@ func findMissing(d diagnose.Diagnosis, subject string) Missing {
 
 		consumer, _ := finding.Fact("who")
 		host, _ := finding.Fact("host")
-		before, _ := finding.Fact("baseline_members")
 		return Missing{
 			Consumer:      consumer.Text,
 			Host:          diagnose.MemberAddress(host.Text),
 			At:            finding.Dropout().At,
-			MembersBefore: int(before.Number),
+			MembersBefore: countMembersBefore(finding),
 		}
 	}
 	return Missing{}
@@ -62,4 +61,34 @@ func (s *Standing) followMissing(before Standing) {
 func (s Standing) missesMemberOf(f diagnose.Finding) bool {
 	isOverdue := s.At.Sub(s.Missing.At) >= restartAfter
 	return !s.Missing.At.IsZero() && f.Dropout().At.Equal(s.Missing.At) && isOverdue && s.Traits.Members > 0
+}
+
+// FindFurtherLoss returns when the leading group last lost a consumer, if that is recent and isn't how its cause began.
+// Otherwise it is zero.
+func (s State) FindFurtherLoss() time.Time {
+	const recent = 10 * time.Minute
+
+	x := s.LeadStanding()
+	isFurther := x.Evicted.After(s.findNamedAt()) || x.isLooping()
+	if !isFurther || x.ByBroker || x.At.Sub(x.Evicted) >= recent {
+		return time.Time{}
+	}
+	return x.Evicted
+}
+
+// countMembersBefore returns the size of a group before a finding's losses. The finding's own count may date from before a
+// scale-down.
+func countMembersBefore(f diagnose.Finding) int {
+	before, _ := f.Fact("baseline_members")
+	members, hasMembers := f.Fact("members")
+
+	lost, isCounted := f.Fact("lost_consumers")
+	if !isCounted {
+		lost, isCounted = f.Fact("lost_members")
+	}
+
+	if !hasMembers || !isCounted {
+		return int(before.Number)
+	}
+	return int(min(before.Number, members.Number+lost.Number))
 }

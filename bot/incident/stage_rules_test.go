@@ -40,7 +40,7 @@ func TestStageFollowsEachEvent(t *testing.T) {
 	row("no news, but trouble", "open Phase=firing -Timers.Close stale", func(c sketch) { c.Phase, c.Timers.Close = Unknown, 7 })
 	const over = "over Phase=resolved Ended=0s ToldOver=true close@12h0m0s Timers.Close=1 stale "
 	row("it ends", over+"-Timers.News -Alerts0.Firing Alerts0.EndsAt=0s", func(c sketch) { c.Gone, c.a().Watcher, c.Timers.News = start, true, 7 })
-	row("the end is told", over+"say:resolved +say.Now say.Lasted=10m0s say.Occurrence=1", func(c sketch) { c.told(); c.Gone, c.Alerts = start, nil })
+	row("the end is told", over+"HasEndReply=true say:resolved +say.Now say.Lasted=10m0s say.Occurrence=1", func(c sketch) { c.told(); c.Gone, c.Alerts = start, nil })
 
 	row = sketchActs(t, func(c sketch) { c.Hidden, c.a().Watcher, c.g().Course.Ailed = true, true, false }, (*move).settle)
 	row("checking", "", nil)

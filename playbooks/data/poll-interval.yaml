@@ -207,8 +207,8 @@ steps:
       no: the consumer logged no poll timeout
       yes_when: has(poll_timeout_logged) or confidence == "confirmed"
     text: >-
-      If it's there, {poll_timeout_fix}. "It could also be: {alternatives}. The steps after this one are right for
-      processing that took too long only."
+      If it's there, {poll_timeout_fix}. It could also be: {alternatives}. The steps after this one are right for
+      processing that took too long only.
     general:
       title: Search the consumer's log for `poll timeout has expired` (Java) or `MAXPOLL` (librdkafka)
       text: Without that line, the consumer was lost in another way, such as a session timeout.

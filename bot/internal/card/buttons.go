@@ -81,7 +81,7 @@ func wantsLog(st incident.State) bool {
 }
 
 // describeWhatPeopleTold returns the card's small print on a log and planned work.
-func describeWhatPeopleTold(st incident.State) (line playbooks.Rich) {
+func describeWhatPeopleTold(st incident.State, v playbooks.View) (line playbooks.Rich) {
 	add := func(r ...playbooks.Span) {
 		if len(line) > 0 {
 			line = append(line, playbooks.Span{Text: " · "})
@@ -91,7 +91,7 @@ func describeWhatPeopleTold(st incident.State) (line playbooks.Rich) {
 	if l, found := st.FindDecidingLog(); found {
 		add(playbooks.Span{Text: "the cause rests on the log that "}, playbooks.Somebody(l.By, l.ByID), playbooks.Span{Text: " gave"})
 	}
-	if p := st.Plan; p != nil && inspect.IsOpen(st) {
+	if p := st.Plan; !v.PlannedUntil.IsZero() && inspect.IsOpen(st) {
 		// A new card that named them as Slack does would notify them.
 		add(playbooks.Span{Text: playbooks.Clean(p.By, MaxName) + " has planned this until "}, Dated(p.Until))
 		if p.Words != "" {

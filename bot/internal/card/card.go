@@ -23,7 +23,7 @@ func (w *Writer) Root(st incident.State) playbooks.Message {
 	if m.Buttons = w.listCardButtons(st, v, m.Buttons); st.Phase == incident.Closed {
 		m.Buttons = nil
 	}
-	if line := describeWhatPeopleTold(st); len(line) > 0 {
+	if line := describeWhatPeopleTold(st, v); len(line) > 0 {
 		m.Footer = append(m.Footer, line)
 	}
 	return m

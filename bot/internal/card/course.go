@@ -3,7 +3,6 @@ package card
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
@@ -76,7 +75,7 @@ func describeCourse(st incident.State) playbooks.Course {
 	}
 	if st.IsAiling() {
 		c.Blind, c.LastMeasured = st.IsBlind(), playbooks.Figures(lead.Course.LastMeasured)
-		c.Losses = describeLosses(lead)
+		c.Losses = describeLosses(st)
 		c.BehindBrokers = lead.ByBroker && lead.Pending
 		c.BrokersReturned = c.BehindBrokers && !lead.BrokersDown
 		c.Well = !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && x.State != diagnose.Well })
@@ -134,14 +133,10 @@ func describeCourse(st incident.State) playbooks.Course {
 }
 
 // describeLosses returns what was measured of a group's members since its trouble began.
-func describeLosses(x incident.Standing) playbooks.Losses {
-	const recent = 10 * time.Minute
+func describeLosses(st incident.State) playbooks.Losses {
+	losses := playbooks.Losses{Last: st.FindFurtherLoss()}
 
-	var losses playbooks.Losses
-	if x.Evicted.After(x.Course.Began) && x.At.Sub(x.Evicted) < recent && !x.ByBroker {
-		losses.Last, losses.Repeat = x.Evicted, x.Period > 0
-	}
-
+	x := st.LeadStanding()
 	if !x.Missing.At.IsZero() && x.Traits.Measured {
 		losses.Away = playbooks.AwayConsumer{
 			Name:          x.Missing.Consumer,

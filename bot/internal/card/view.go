@@ -41,7 +41,7 @@ func View(st incident.State, words *playbooks.Set, now time.Time) playbooks.View
 	if st.Silence != nil {
 		v.SilencedUntil = st.Silence.Until
 	}
-	if st.Plan != nil {
+	if st.Plan != nil && st.Plan.Until.After(now) {
 		v.PlannedUntil = st.Plan.Until
 	}
 	for _, d := range st.Done {

@@ -54,7 +54,7 @@ func (b *batch) viewThroughCard(st incident.State, a worker.Ask) playbooks.View 
 	listed := playbooks.NewOpenIncident(card)
 	listed.URL = b.LinkTo(b.chat.Loops.Context(), st.ID)
 
-	return playbooks.View{
+	v := playbooks.View{
 		Target:         a.Diagnosis.Target,
 		Diagnosis:      a.Diagnosis,
 		IsSettled:      true,
@@ -62,6 +62,18 @@ func (b *batch) viewThroughCard(st incident.State, a worker.Ask) playbooks.View 
 		LastLook:       b.Now,
 		AnswerID:       a.ID,
 	}
+
+	if lacksOwnStep(st, a.Diagnosis.Primary()) {
+		return b.chat.Config().Playbooks.Fill(v, nil)
+	}
+	return v
+}
+
+// lacksOwnStep reports whether a finding is the eviction of a group whose shared card has another group's step.
+func lacksOwnStep(st incident.State, f diagnose.Finding) bool {
+	return f.Subject != st.Cause().Subject && slices.ContainsFunc(st.Common(), func(x incident.Standing) bool {
+		return x.Subject.String() == f.Subject && x.Course.Trigger != "" && x.Course.Trigger == f.Class.Trigger()
+	})
 }
 
 // yieldToCards takes those groups out of a survey's trouble whose cards are green, or look better.

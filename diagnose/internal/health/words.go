@@ -79,9 +79,9 @@ func describeLag(s diagnose.Sign) string {
 	lag := "Lag is " + say.Count(s.Lag())
 	switch {
 	case s.PerMinute >= 1:
-		lag += " and grows by " + say.Count(s.PerMinute) + " a minute"
+		lag += " and growing"
 	case s.PerMinute <= -1:
-		lag += " and shrinks by " + say.Count(-s.PerMinute) + " a minute"
+		lag += " and shrinking"
 	}
 	return lag + "."
 }

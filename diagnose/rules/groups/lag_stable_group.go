@@ -114,7 +114,7 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		shift := f.findShift(g, t)
 		o := buildLagOutcome(f, g, t, lately, shift)
 		o.Headline, o.Past, o.Urgency = say.Upper(h.Subject)+" is falling behind: its consumers are too slow", say.Upper(h.Subject)+" fell behind", behind.Urgency
-		o.Summary = "Lag is " + t.figure + " and grows by " + say.Count(behind.PerMinute) + " a minute."
+		o.Summary = "Lag is " + t.figure + " and growing."
 		describeShift(shift, &o, g, t)
 		o.Summary += health.DescribeGrowth(g, h)
 		if health.MayLackMembers(f.Facts, g) {

@@ -21,11 +21,7 @@ var lagClaims = []claim{
 			return countLag(s.group.Partitions, at) < countLag(s.group.Partitions, at-time.Minute) || s.group.MeasureWait(at) < recoveredWait
 		})
 	}),
-	newClaim(`is falling behind`, func(s statement) bool { // with bursts, over more than one of them
-		return holdsOnce(truth.Span{From: s.now.From - quarterHour, To: s.now.From}, func(at time.Duration) bool {
-			return countLag(s.group.Partitions, at) < findPeakLag(s.group, s.now)
-		})
-	}),
+	newClaim(`is falling behind`, statement.hasGrownLately),
 	newClaim(`is {D} behind`, func(s statement) bool { return s.hasWait() || s.hasBacklog() }),
 	newClaim(`with {D} of backlog`, statement.hasBacklog),
 	newClaim(`^\| {P} \| {N} \|`, func(s statement) bool {
@@ -43,6 +39,7 @@ var lagClaims = []claim{
 			return growth * map[string]int64{"grows": 1, "shrinks": -1}[s.parts[1]]
 		})
 	}),
+	newClaim(`[Ll]ag is [\d,]+(?: \([^)]*\))? and growing`, statement.hasGrownLately),
 	newClaim(`writes rose from [\d.,]+ to {N}`, func(s statement) bool { return s.hasRate(s.number(1), s.now, s.countWritten) }),
 	newClaim(`{N} are written`, func(s statement) bool { return s.hasRate(s.number(1), s.now, s.countWritten) }),
 	newClaim(`reads fell from [\d.,]+ to {N}`, func(s statement) bool { return s.hasReads(s.number(1), s.now) }),
@@ -148,6 +145,14 @@ func (s statement) hasLag(said float64, when truth.Span) bool {
 		}
 	}
 	return fits(s.group.Partitions)
+}
+
+// hasGrownLately reports whether lag has, which with bursts shows only over more than one of them.
+func (s statement) hasGrownLately() bool {
+	peak := findPeakLag(s.group, s.now)
+	return holdsOnce(truth.Span{From: s.now.From - quarterHour, To: s.now.From}, func(at time.Duration) bool {
+		return countLag(s.group.Partitions, at) < peak
+	})
 }
 
 // hasWait compares a duration with the age of the oldest uncommitted record, which the bot works out from samples.

@@ -19,7 +19,11 @@ var memberClaims = []claim{
 	newClaim(`lost (?:its last|{N}) consumers?`, func(s statement) bool {
 		return s.countDepartures(truth.Span{From: s.trouble.From - quarterHour, To: s.At}) >= max(1, int(s.number(1)))
 	}),
-	newClaim(`^Also: it (?:lost|keeps losing) .*at {T}`, func(s statement) bool { return s.countDepartures(s.around(1)) > 0 }),
+	newClaim(`^Also: it lost .*at {T}`, func(s statement) bool { return s.countDepartures(s.around(1)) > 0 }),
+	newClaim(`^Also: a consumer left the group at {T}`, func(s statement) bool { return s.hasAnyLeft(s.around(1)) }),
+	newClaim(`consumers? now, and had {N}`, func(s statement) bool {
+		return s.hasMembers(int(s.number(1)), truth.Span{From: s.trouble.From, To: s.At})
+	}),
 	newClaim(`^At {T} it had {N} consumers?, and lag was {N}`, func(s statement) bool {
 		return s.hasMembers(int(s.number(2)), s.around(1)) && s.hasLag(s.number(3), s.around(1))
 	}),
@@ -84,4 +88,13 @@ func (s statement) countDepartures(when truth.Span) (n int) {
 		}
 	}
 	return n
+}
+
+// hasAnyLeft reports whether a member left in any way: it was lost, or a deploy or a responder closed it.
+func (s statement) hasAnyLeft(when truth.Span) bool {
+	closesMembers := func(e draw.Event) bool {
+		isMended := e.Kind == draw.MissingSync && when.Has(e.End())
+		return isMended || (isDeploy(e) || e.Kind == draw.Scaling) && findEffects(e).Overlaps(when)
+	}
+	return s.countDepartures(when) > 0 || len(s.findChanges(when)) > 0 || slices.ContainsFunc(s.group.Events, closesMembers)
 }
