@@ -134,7 +134,8 @@ func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id stri
 	// Brokers come back with an alert of the same kind only: a full disk
 	// hours after a restart burst is not the burst again.
 	fits := func(s State) bool {
-		return (!s.isOver() || s.Kind == a.Kind || a.Subject.Kind == SubjectGroup) && s.sharesChannel(a) && s.answersAlert(a)
+		mayComeBack := !s.isOver() || s.Kind == a.Kind || a.Subject.Kind == SubjectGroup
+		return mayComeBack && !s.isDoneWith(a) && s.sharesChannel(a) && s.answersAlert(a)
 	}
 	if s, ok := b.findAbout(cluster, a.Subject, fits); ok {
 		return s.ID, WhySubject, true
@@ -146,10 +147,21 @@ func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id stri
 }
 
 // keepsAlert reports whether an incident takes an alert that it has had. One that comes back is placed anew if it
-// was only gathered, or if a relapse has given the card other trouble.
+// was only gathered, if a relapse has given the card other trouble, or if the card is done with it.
 func (s State) keepsAlert(a Alert) bool {
 	isBack := a.Firing && !s.Fires(a.Fingerprint)
-	return !isBack || !s.Gathers() && s.answersAlert(a)
+	return !isBack || (!s.Gathers() && !s.isDoneWith(a) && s.answersAlert(a))
+}
+
+// isDoneWith reports whether a group's card is green, and an alert on a broker began afterwards. All its groups share a
+// broker's counters, so only a diagnosis shows whose alert it is. [Index.FindHome] brings it back if it is this group's.
+func (s State) isDoneWith(a Alert) bool {
+	if !s.hasRecovered() || !s.Lead.isGroup() || a.Subject.Kind != SubjectBroker {
+		return false
+	}
+
+	blamesThatBroker := s.cause().Subject == a.Subject.String()
+	return !blamesThatBroker && a.StartsAt.After(cmp.Or(s.Gone, s.Ended).Add(countedFor))
 }
 
 // findNewHome finds the open incident for an alert whose own has ended: a group has one card at a
@@ -214,7 +226,7 @@ func (b *Index) Covers(cluster string, a Alert, seen time.Time) bool {
 // show to be touched is an incident of its own: nobody sees it otherwise. So is what the
 // bot has judged itself.
 func (s State) Explains(a Alert, p Policy, now time.Time) bool {
-	if s.Diagnosis == nil || a.IsOwn() || now.Sub(later(s.Since, s.lastVerdict().At)) > p.Join || dismissesCritical(s.cause(), a) {
+	if s.Diagnosis == nil || s.isDoneWith(a) || a.IsOwn() || now.Sub(later(s.Since, s.lastVerdict().At)) > p.Join || dismissesCritical(s.cause(), a) {
 		return false
 	}
 	for i, f := range s.Diagnosis.Findings {
