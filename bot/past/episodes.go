@@ -174,15 +174,14 @@ func groupsOf(episodes []ledger.Episode) []string {
 
 func manyAtOnce(episodes []ledger.Episode, groups []string) Moment {
 	m := Moment{From: episodes[len(episodes)-1].From, Groups: groups}
-	rebalances, losses, still := 0, 0, 0
+	rebalances, losses := 0, 0
+	wasStuck := false
 	for _, x := range episodes {
 		if x.To.After(m.To) {
 			m.To = x.To
 		}
 		rebalances, losses = rebalances+x.Rebalances, losses+x.Losses
-		if x.Still != nil {
-			still++
-		}
+		wasStuck = wasStuck || x.Still != nil
 	}
 	var parts []string
 	if rebalances > 0 {
@@ -191,8 +190,8 @@ func manyAtOnce(episodes []ledger.Episode, groups []string) Moment {
 	if losses > 0 {
 		parts = append(parts, say.Plural(losses, "consumer left its group", "consumers left their groups"))
 	}
-	if still > 0 {
-		parts = append(parts, say.Plural(still, "group was", "groups were")+" stuck")
+	if wasStuck { // a second count of groups would seem to contradict that of the moment
+		parts = append(parts, "stuck partitions")
 	}
 	m.Words = strings.Join(parts, ", ")
 	return m
