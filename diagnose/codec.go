@@ -364,6 +364,7 @@ func sortedGroup(g Group) Group {
 		})
 		return r
 	})
+	g.History.Elections = Ordered(g.History.Elections, func(a, b CoordinatorElection) int { return a.After.Compare(b.After) })
 	g.History.Commits = Ordered(g.History.Commits, func(a, b Commit) int {
 		if d := a.At.Compare(b.At); d != 0 {
 			return d

@@ -392,6 +392,8 @@ type GroupHistory struct {
 	Baseline bool          `json:"baseline"`
 	Records  []GroupRecord `json:"records,omitempty"`
 	Commits  []Commit      `json:"commits,omitempty"`
+	// Elections are the times that the partition got a leader anew, oldest first.
+	Elections []CoordinatorElection `json:"elections,omitempty"`
 }
 
 // GroupRecord is the group's membership at one moment: one GroupMetadata value

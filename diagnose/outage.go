@@ -12,6 +12,14 @@ type GroupOutage struct {
 	To   time.Time `json:"to,omitzero"`
 }
 
+// CoordinatorElection is a rise of the leader epoch in a group's partition of __consumer_offsets, as when its
+// coordinator restarts or moves.
+type CoordinatorElection struct {
+	// After is the last record of any group under the old epoch, and By the first under the new one.
+	After time.Time `json:"after"`
+	By    time.Time `json:"by"`
+}
+
 // OutageKind says what a group was without.
 type OutageKind string
 

@@ -26,6 +26,20 @@ func (t *Timeline) ListOutages() (all []diagnose.GroupOutage) {
 	return all
 }
 
+// ListElections returns the pauses in which the group's coordinator restarted or moved, the newest first. Each is as
+// long as an outage can have been; on an idle partition there may have been none.
+func (t *Timeline) ListElections() (all []diagnose.GroupOutage) {
+	for _, election := range slices.Backward(t.group.History.Elections) {
+		all = append(all, diagnose.GroupOutage{
+			Of:     diagnose.OutageOfCoordinator,
+			Broker: t.group.Coordinator,
+			From:   election.After,
+			To:     election.By,
+		})
+	}
+	return all
+}
+
 // committedThrough allows for a longer interval of the watcher by a share of the outage.
 func (t *Timeline) committedThrough(o diagnose.GroupOutage) bool {
 	edge := max(outageEdge, min(o.To.Sub(o.From)/4, sampleInterval))

@@ -130,7 +130,8 @@ func (s *groupHistory) buildFreezeOutcome(x scrapeGap, w freezeEvictions, silent
 		harm = say.Fitting(n, "It is back. It", "All are back. They") + " did nothing wrong."
 	}
 	if n := len(w.groups); n > 0 {
-		hurt, whom = joinFirstNames(w.groups), "consumers of "+say.Plural(n, "other group", "other groups")
+		hurt = joinFirstNames(w.groups)
+		whom = "consumers of " + say.Fitting(n, "another group", "other groups")
 	}
 	var v facts.Values
 	v.Text("kind", coordFrozen)

@@ -3,6 +3,7 @@ package groups
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -30,7 +31,68 @@ func (l *loss) findCoordinatorOutage() (coordinatorView, bool) {
 		return coordinatorView{healthy: diagnose.No, sure: true, kind: coordAway, why: why, cite: cite, outage: outage}, true
 	}
 
+	if b := l.history.coordinator(); b != nil {
+		if restart, _ := l.findCoordinatorRestart(b); restart.sure {
+			return coordinatorView{}, false // its metrics say more
+		}
+	}
+	return l.findCoordinatorElection()
+}
+
+// findCoordinatorElection finds an outage that no watcher saw, by the leader epochs of __consumer_offsets. A consumer
+// may also die while its coordinator moves, so only a member whose client is back on its host counts.
+func (l *loss) findCoordinatorElection() (coordinatorView, bool) {
+	group := l.history.group
+	session := cmp.Or(l.sessionTimeout(), defaultSession)
+
+	for _, pause := range timeline.Of(l.history.facts.Facts, group).ListElections() {
+		wentSoonAfter := !l.droppedBy.Before(pause.To.Add(-clockSkew)) && l.droppedBy.Before(pause.To.Add(session+groupLoadTime))
+		if !wentSoonAfter || !l.wentWith(pause) || !l.reconnectedAfter(pause.From) {
+			continue
+		}
+
+		why := fmt.Sprintf("the coordinator restarted or moved, and took no commit from %s to %s", say.Clock(pause.From), say.Clock(pause.To))
+		cite := facts.Cite(diagnose.PathOfGroup(group.ID, "history.elections"), why, group.History.Reading)
+
+		return coordinatorView{healthy: diagnose.No, sure: true, kind: coordAway, why: why, cite: cite, outage: pause, isInferred: true}, true
+	}
+
 	return coordinatorView{}, false
+}
+
+// reconnectedAfter reports whether the member's client took a new id after a moment, as one does that lost its coordinator.
+func (l *loss) reconnectedAfter(at time.Time) bool {
+	if l.dropListing < 0 {
+		return false
+	}
+
+	isItsNewID := func(m diagnose.RecordMember) bool {
+		return sameClient(l.member, m) && m.Host == l.member.Host && !l.history.listedBy(m.ID, at)
+	}
+	if slices.ContainsFunc(l.history.listings[l.dropListing].Members, isItsNewID) {
+		return true
+	}
+
+	// One that left first and came back later looks the same after a deploy, or after a slow batch.
+	wasCommitting := l.silence.known && !l.silence.idle
+	return l.isBackOnItsHost() && wasCommitting && !l.leftRightAfterCommit() && !l.matchesPollLimit()
+}
+
+// listedBy reports whether a listing up to a moment has the member.
+func (s *groupHistory) listedBy(id string, at time.Time) bool {
+	return slices.ContainsFunc(s.listings, func(l listing) bool { return !l.From.After(at) && l.Has(id) })
+}
+
+// dropReconnections forgets the static members that only took a new id because their coordinator was away.
+func (s *groupHistory) dropReconnections() {
+	s.replaced = slices.DeleteFunc(s.replaced, func(replaced *loss) bool {
+		l := *replaced // no other rule expects the silence of a replaced member
+		l.measureSilence()
+
+		_, wasCutOff := l.findCoordinatorOutage()
+		_, followedElection := l.findCoordinatorElection()
+		return wasCutOff || followedElection
+	})
 }
 
 // wentWith reports whether the member fell silent with an outage, and didn't get through it.

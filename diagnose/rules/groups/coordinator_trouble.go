@@ -23,7 +23,7 @@ var coordinatorTrouble = lossCause{
 		Provides: []diagnose.FactSpec{
 			{Name: "kind", Unit: diagnose.UnitText, Meaning: "frozen, started, away, overloaded or several groups"},
 			{Name: "lost_members", Unit: diagnose.UnitCount, Meaning: "members that it dropped, in the groups that were looked at"},
-			{Name: "hurt_groups", Unit: diagnose.UnitCount, Meaning: "groups that lost members with it, the watcher's included"},
+			{Name: "hurt_groups", Unit: diagnose.UnitCount, Meaning: "groups that this check saw lose members with it; there may be more"},
 			{Name: "groups", Unit: diagnose.UnitText, Meaning: "those groups, at most six by name"},
 			{Name: "dropped_at", Unit: diagnose.UnitTime, Meaning: "when, at the latest"},
 			{Name: "session_timeout_seconds", Unit: diagnose.UnitSeconds, Meaning: "the members' session timeout", Optional: true},
@@ -103,6 +103,9 @@ func buildCoordinatorOutcome(f *Membership, id int32, decided []*loss) diagnose.
 	if len(groups) < 2 && !l.wasCutOff() {
 		o.Missing = append(o.Missing, "whether other groups of broker "+fmt.Sprint(id)+" were hit too")
 	}
+	if l.coordinator.isInferred {
+		o.Missing = append(o.Missing, "which broker was offline, and for how long")
+	}
 	if !l.history.baselineKnown() {
 		o.Missing = append(o.Missing, "earlier members")
 	}
@@ -115,7 +118,7 @@ func buildCoordinatorOutcome(f *Membership, id int32, decided []*loss) diagnose.
 	if i := slices.IndexFunc(decided, func(x *loss) bool { return x.rejoin == nil && x.history.countMembers() == 0 }); i >= 0 {
 		l = decided[i]
 	}
-	o.Summary = l.history.describeState(&o, lost, "it") + say.Fitting(len(lost), " It wasn't its fault.", " It wasn't their fault.")
+	o.Summary = l.history.describeState(&o, lost, "it") + " The fault was the broker's."
 	if lost.countRejoined() == len(lost) { // of other groups only the number is known
 		o.Summary = "Recovered: the broker and the consumers are back."
 	}
@@ -147,22 +150,26 @@ func listCoordinatorFacts(l *loss, lost lossScope, groups []string) []diagnose.F
 	return v
 }
 
-// writeCoordinatorHeadline says what the broker did and whom it evicted.
+// writeCoordinatorHeadline says what the broker did and whom it evicted. It doesn't count the groups: each check knows
+// only those that it read, so each would give another number.
 func writeCoordinatorHeadline(l *loss, id int32, lost lossScope, groups []string) string {
-	did := map[string]string{coordFrozen: "froze and ", coordStarted: "restarted and ", coordOverloaded: "is overloaded and "}[l.coordinator.kind]
 	whom := lost.formatCount() + " of group " + l.history.group.ID
+	sessions := say.Fitting(len(lost), "its session", "their sessions")
 	if len(groups) > 1 {
-		whom = "consumers of " + say.Count(len(groups)) + " groups"
+		whom = "consumers of several groups"
+		sessions = "their sessions"
 	}
 
-	sessions := say.Fitting(max(len(lost), len(groups)), "its session", "their sessions")
-
 	switch {
+	case l.coordinator.isInferred:
+		return "The coordinator's restart or move cost " + whom + " " + sessions
 	case l.coordinator.outage.Of == diagnose.OutageOfCluster:
 		return "The cluster's outage cost " + whom + " " + sessions
 	case l.wasCutOff():
 		return fmt.Sprintf("The outage of broker %d cost %s %s", id, whom, sessions)
 	}
+
+	did := map[string]string{coordFrozen: "froze and ", coordStarted: "restarted and ", coordOverloaded: "is overloaded and "}[l.coordinator.kind]
 	return fmt.Sprintf("Broker %d %sevicted %s", id, did, whom)
 }
 

@@ -26,6 +26,7 @@ func NewMembership(f *facts.Facts) *Membership {
 			l.backdateSession()
 			l.findWaitingSuccessor()
 		}
+		s.dropReconnections()
 	}
 	m.losses = m.listLosses()
 	m.moments = m.listMoments()

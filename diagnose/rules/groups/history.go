@@ -445,6 +445,8 @@ type coordinatorView struct {
 	cite diagnose.Citation
 	// outage is set for the kind "away".
 	outage diagnose.GroupOutage
+	// isInferred says that nobody saw the outage: it follows from an election.
+	isInferred bool
 }
 
 // podView is what the member's pod did around the loss.

@@ -77,6 +77,7 @@ func (r *Reader) ReadGroups(ctx context.Context, groups []string) map[string]Log
 				h.Since = facts.Latest(h.Since, c.forgotten)
 				h.CompleteFrom = facts.Latest(h.Since, c.compacted)
 			}
+			h.Elections = c.epochs.listElections(facts.Latest(from, c.compacted))
 			h.Baseline = h.Baseline || err == nil && c.compacted.IsZero() && beginsGroup(h.Records)
 			h.Reading = outcome.Took(c.describeHistory(id, h.GroupHistory, err), start, r.now())
 			if at, ok := r.synced.Load(c.d); ok { // reading backwards took time, and brought nothing newer

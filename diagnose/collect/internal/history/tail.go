@@ -64,6 +64,7 @@ type tailState struct {
 	// missed are the spans between two reads in which compaction came first, oldest first.
 	missed       []Span
 	transactions transactions
+	epochs       epochSpans
 }
 
 // missedUntil is the end of the last missed span; zero without one.
@@ -117,7 +118,7 @@ func (c *cursor) reset(end int64) {
 	}
 	c.tailState = tailState{
 		d: d, topicID: c.r.topicID(), ahead: c.r.topic.client.Ahead(), lo: end, hi: end,
-		since: c.r.sp.To, syncedAt: c.r.sp.To, unwrittenAt: c.r.sp.To, perOffset: firstGuess,
+		since: c.r.sp.To, syncedAt: c.r.sp.To, unwrittenAt: c.r.sp.To, perOffset: firstGuess, epochs: epochSpans{},
 	}
 }
 
@@ -288,6 +289,7 @@ func (c *cursor) decode(piece []readkafka.Fetched, lo, hi int64, until time.Time
 				p.compacted = p.newest
 			}
 			next = r.Offset + 1
+			c.epochs.add(r.LeaderEpoch, Span{p.newest, p.newest})
 			if r.Transactional {
 				corrected := *r
 				corrected.At = p.newest

@@ -32,6 +32,8 @@ type Record struct {
 	// Transactional says that Producer wrote it in a transaction, Control that it is the marker that ends one.
 	Transactional, Control bool
 	Producer               int64
+	// LeaderEpoch is that of the leader which wrote it.
+	LeaderEpoch int32
 }
 
 // Aborts reports whether a control record is an abort marker.
@@ -84,7 +86,7 @@ func visitBatch(raw []byte, r *Record, visit func(*Record)) (err error) {
 			return err
 		}
 	}
-	*r = Record{At: time.UnixMilli(b.MaxTimestamp), Producer: b.ProducerID,
+	*r = Record{At: time.UnixMilli(b.MaxTimestamp), Producer: b.ProducerID, LeaderEpoch: b.PartitionLeaderEpoch,
 		Transactional: b.Attributes&transactionalFlag != 0, Control: b.Attributes&controlFlag != 0}
 	var rec kmsg.Record
 	for range b.NumRecords {
