@@ -10,6 +10,8 @@ import (
 // read. Brokers and groups answer for it; no exporter is needed. The zero value
 // says that nobody looked.
 type Basics struct {
+	// Past says that the evidence is of a past moment, of which Kafka shows none of this.
+	Past bool `json:"past,omitempty"`
 	// Addresses say how each bootstrap server answered. They are filled in only
 	// where Kafka as a whole could not be reached.
 	Addresses []Address `json:"addresses,omitempty"`

@@ -10,9 +10,9 @@ type Request struct {
 	ErrorName ErrorName `json:",omitempty"`
 	// Window is the span to judge; 0 = the configured default.
 	Window time.Duration
-	// At is the moment to look from; zero = now. A past moment reads metrics
-	// and the offsets topic as they were; the admin API only knows the present
-	// and says so in its readings.
+	// At is the moment to look from; zero = now. A past moment reads metrics,
+	// logs and the offsets topic as they were, and leaves out what only the admin API knows.
+	// A moment of the last 30 s counts as now.
 	At time.Time
 	// Scan asks for the groups that lost members on the target broker (or, with
 	// no broker, in the cluster): a membership alert that names no group.

@@ -61,6 +61,10 @@ Every answer begins with the basics: brokers, partitions, disks, controllers, an
 groups without consumers. Without a name the whole cluster is
 checked: the fetch sessions of all brokers, and every consumer group.
 
+--at diagnoses a past moment from __consumer_offsets, records' timestamps, metrics
+and logs. Kafka keeps no history of brokers, partitions or configs, so the answer
+names what it can't see, and never says that all was well.
+
 With --logs alone, only the log is diagnosed, with no configuration and no network.
 The cause is then never confirmed, because a log only says what a program believed.
 --group and --broker ask about one that the log names; --since and --at leave out
@@ -94,7 +98,7 @@ Exit code: 0 no problem found, 10 a cause was named, 20 cannot tell yet,
 	fl.StringVar(&f.topic, "topic", "", "topic to diagnose")
 	fl.StringVar(&f.errorName, "error", "", "`name` of the error whose cause to find, for example UNKNOWN_MEMBER_ID")
 	fl.StringVar(&f.since, "since", "", "time range to check, 1m to 24h, for example 30m (default 10m; fetch sessions are checked over at least 6m)")
-	fl.StringVar(&f.at, "at", "", "time to diagnose: RFC 3339, \"2006-01-02 15:04\" with a zone or in UTC, or unix time; metrics, group history and log text only")
+	fl.StringVar(&f.at, "at", "", "time to diagnose: RFC 3339, \"2006-01-02 15:04\" with a zone or in UTC, or unix time; nothing from after it is used")
 	fl.StringVarP(&f.output, "output", "o", "text", "text, json or markdown")
 	fl.StringVar(&f.record, "record", "", "write the evidence to a file that replays to the same diagnosis (.json or .json.gz)")
 	fl.StringArrayVar(&f.logs, "logs", nil, "files of client or broker log text, such as *.log; - for standard input (.gz is read too)")
@@ -151,7 +155,7 @@ func (a *app) answer(ctx context.Context, f diagnoseFlags, request diagnose.Requ
 	if len(f.logs) > 0 && f.offline() {
 		return a.diagnoseLogs(f, request)
 	}
-	text, _, err := a.readLogs(f.logs, logs.Options{Now: a.now(), Group: f.group})
+	text, _, err := a.readLogs(f.logs, logs.Options{Now: a.now(), To: request.At, Group: f.group})
 	if err != nil {
 		return err
 	}

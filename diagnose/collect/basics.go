@@ -26,6 +26,9 @@ func (c *collection) beginBasics(ctx context.Context) section[basicsResult] {
 		return basicsResult{partitions: noPartitions(f.Reading(cluster.SrcMetadata, c.now())), disks: probe.Disks{Reading: f.Reading(probe.SrcDisks, c.now())}}
 	}
 	k := c.r.cfg.Kafka
+	if c.q.past {
+		return never(basicsResult{partitions: noPartitions(c.unkept()), disks: probe.Disks{Reading: c.unkept()}})
+	}
 	if c.kafkaDown() {
 		return begin(c.r, "addresses", fail, func() basicsResult {
 			return basicsResult{addresses: k.prober.ExplainBootstrap(ctx), partitions: noPartitions(c.topoRead), disks: probe.Disks{Reading: c.topoRead}}
@@ -71,7 +74,7 @@ func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activit
 	disks := slices.Clone(c.basics.disks.List)
 	return begin(c.r, "activity", func(outcome.Failure) diagnose.Activity { return known }, func() diagnose.Activity {
 		out := known
-		if n, _ := out.Unclean.Count(c.q.sp.From); n > 0 {
+		if n, _ := out.Unclean.Count(c.q.sp.From); n > 0 && !c.q.past {
 			out.Unclean.Topics, out.Unclean.TopicsReading = k.prober.ReadUncleanTopics(ctx, c.topo, c.now)
 		}
 		if target.Group != "" {
@@ -112,13 +115,6 @@ func (c *collection) basicsSection() diagnose.Basics {
 	out.Absent, out.Silent, out.NoCoordinator = c.absent(), c.listSilentBrokers(), c.findMissingCoordinator()
 	if w := c.r.watcher; w != nil {
 		w.Remind(&out, c.q.At)
-	}
-	if c.q.past {
-		for _, r := range []*diagnose.Reading{&out.Partitions.Reading, &out.DisksReading, &out.Controllers.Reading, &out.UnreadReading} {
-			if r.OK() {
-				r.Status, r.Error = diagnose.StatusPartial, presentOnly
-			}
-		}
 	}
 	return out
 }

@@ -47,7 +47,7 @@ func (c *collection) skipSilentBrokers(ctx context.Context) context.Context {
 // listSilentBrokers returns the listed brokers that answered neither ListGroups nor
 // DescribeConfigs, also on a new connection. One slow request is not enough.
 func (c *collection) listSilentBrokers() []diagnose.SilentBroker {
-	if c.kafkaDown() || c.q.past {
+	if c.kafkaDown() {
 		return nil
 	}
 	var out []diagnose.SilentBroker

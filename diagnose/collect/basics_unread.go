@@ -29,6 +29,9 @@ type unreadResult struct {
 }
 
 func (c *collection) beginUnread(ctx context.Context) section[unreadResult] {
+	if c.q.past {
+		return never(unreadResult{reading: c.unkept()})
+	}
 	if c.sweep.Sweep == nil {
 		return never(unreadResult{reading: c.sweep.failed})
 	}

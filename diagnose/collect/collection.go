@@ -124,6 +124,9 @@ func (c *collection) run(outer context.Context) {
 	c.ends = ends.wait(outer)
 	noGroups := func(f outcome.Failure) []diagnose.Group { return c.brokenGroups(chosen, f) }
 	c.groups = begin(c.r, "chosen groups", noGroups, func() []diagnose.Group {
+		if c.q.past {
+			return c.buildPastGroups(ctx, chosen, histories)
+		}
 		return c.addRelatedTopics(ctx, c.dateCommitGaps(ctx, c.addArrivals(ctx, c.markCaughtUp(ctx, c.buildGroups(ctx, chosen, histories)))))
 	}).wait(outer)
 	c.keepWorst()
@@ -203,6 +206,10 @@ func (c *collection) beginPrometheus(ctx context.Context) section[PrometheusResu
 	var known []BrokerInfo
 	if c.topo != nil {
 		for _, b := range c.topo.Brokers {
+			if c.q.past { // today's counts would match another broker's series
+				b.Leading = nil
+				b.Replicas = nil
+			}
 			known = append(known, BrokerInfo(b))
 		}
 	}

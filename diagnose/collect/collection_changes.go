@@ -85,6 +85,9 @@ func (c *collection) addChanges(e *diagnose.Evidence) {
 	j.Add(e.At, dated...)
 	// The cause may turn out to be a broker, and a broker's trouble may be about any topic.
 	list := j.List(from, e.At, func(x diagnose.Change) bool {
+		if c.q.past && x.To.After(e.At) {
+			return false
+		}
 		return x.Of.Kind == diagnose.EntityBroker || journal.Touches(x, around) != diagnose.No ||
 			subject.Kind == diagnose.EntityBroker && x.Of.Kind == diagnose.EntityTopic && x.Aspect != diagnose.AspectACLs
 	})

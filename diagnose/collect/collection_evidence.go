@@ -13,8 +13,13 @@ import (
 
 // evidence assembles what was read.
 func (c *collection) evidence() diagnose.Evidence {
-	e := diagnose.Evidence{
-		Schema: diagnose.SchemaVersion, At: c.q.At, WindowSeconds: int(c.q.Window.Seconds()),
+	if c.q.past {
+		return c.pastEvidence()
+	}
+
+	// Nothing in the evidence is younger than its clock.
+	return diagnose.Evidence{
+		Schema: diagnose.SchemaVersion, At: c.ended, WindowSeconds: int(c.q.Window.Seconds()),
 		Trigger: c.q.Trigger, Alert: c.alert, Target: c.q.Target, TargetReading: c.exists, Near: c.near,
 		ErrorName:      c.q.ErrorName,
 		FetchedFrom:    c.countFetchedPartitions(),
@@ -36,28 +41,21 @@ func (c *collection) evidence() diagnose.Evidence {
 		LogText:        c.logs.Text,
 		Connect:        c.connect,
 	}
-	kafka := c.r.cfg.Kafka.client.Config
-	e.Cluster.Secured = kafka.TLS.Enabled || kafka.SASL.Mechanism != ""
-	e.Cluster.CommandConfig = readkafka.FindToolConfig(kafka)
-	if !c.q.past {
-		// Nothing in the evidence is younger than its clock.
-		e.At = c.ended
-	}
-	return e
 }
 
 func (c *collection) clusterSection() diagnose.Cluster {
-	if c.topo == nil || c.kafkaDown() {
-		out := c.r.cfg.Kafka.prober.StatedCluster(c.topoRead)
-		if c.topo != nil {
-			out.ID = c.topo.ClusterID
-		}
-		return out
+	kafka := c.r.cfg.Kafka
+
+	out := kafka.prober.StatedCluster(c.topoRead)
+	if c.topo != nil {
+		out.ID = c.topo.ClusterID
 	}
-	out := c.r.cfg.Kafka.prober.FillCluster(c.topo, c.facts, c.topoRead)
-	if c.q.past {
-		out.Hint = presentOnly
+	if c.topo != nil && !c.kafkaDown() {
+		out = kafka.prober.FillCluster(c.topo, c.facts, c.topoRead)
 	}
+
+	out.Secured = kafka.client.Config.TLS.Enabled || kafka.client.Config.SASL.Mechanism != ""
+	out.CommandConfig = readkafka.FindToolConfig(kafka.client.Config)
 	return out
 }
 
@@ -117,9 +115,6 @@ func (c *collection) coordinatorOnly() *int32 {
 
 func (c *collection) settings(id int32) (diagnose.Setting, map[string]diagnose.Setting) {
 	if s, read := c.facts.Settings[id]; read {
-		if c.q.past {
-			s.Slots.Hint = presentOnly
-		}
 		return s.Slots, s.Others
 	}
 	r := c.topoRead
@@ -160,8 +155,6 @@ func (c *collection) demand() func(int32) diagnose.Demand {
 	for id, d := range all {
 		if !lists.OK() {
 			d.Status, d.Error, d.Hint = lists.Status, lists.Error, lists.Hint
-		} else if c.q.past {
-			d.Status, d.Error = diagnose.StatusPartial, presentOnly
 		}
 		all[id] = d
 	}

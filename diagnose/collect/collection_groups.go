@@ -50,7 +50,7 @@ func (c *collection) choose() choice {
 		}
 		ids = ids[:min(most, len(ids))]
 		return choice{ids: ids, withHistory: ids}
-	case t.Broker != nil:
+	case t.Broker != nil && !c.q.past:
 		var ids []string
 		for _, g := range probe.ListTopGroups(c.topo, c.sweep.Groups, *t.Broker) {
 			ids = append(ids, g.Group)
@@ -167,21 +167,20 @@ func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
 		g.LagReading = g.Reading
 		return g
 	}
-	if n := len(g.Lag); n > 0 && !c.q.past && len(swept.Commits) > committed && swept.Lag.Total > g.Lag[n-1].Total {
+	if n := len(g.Lag); n > 0 && len(swept.Commits) > committed && swept.Lag.Total > g.Lag[n-1].Total {
 		g.Lag = nil // sums of fewer partitions, which the watcher drops too
 	}
 	c.addSwept(&g, swept)
-	if (g.Protocol == sweep.ProtocolConsumer || g.Protocol == sweep.ProtocolShare) && g.Coordinator >= 0 && !c.q.past && c.q.Target.Group == id {
+	if (g.Protocol == sweep.ProtocolConsumer || g.Protocol == sweep.ProtocolShare) && g.Coordinator >= 0 && c.q.Target.Group == id {
 		g.Settings = c.r.cfg.Kafka.prober.ReadGroupSettings(ctx, g.Coordinator, id, g.Protocol, c.now)
 	}
 	return g
 }
 
-// addSwept adds the present to a group, or only says so when the past was asked
-// for.
+// addSwept adds the present to a group.
 func (c *collection) addSwept(g *diagnose.Group, swept *sweep.Group) {
 	g.Reading, g.LagReading, g.Streams = swept.Reading, swept.LagReading, swept.Streams
-	if swept.Protocol == sweep.ProtocolClassic && !c.q.past {
+	if swept.Protocol == sweep.ProtocolClassic {
 		g.Streams = c.findOutgrownTopics(swept)
 	}
 	g.Coordinator = swept.Coordinator
@@ -196,38 +195,11 @@ func (c *collection) addSwept(g *diagnose.Group, swept *sweep.Group) {
 		g.Reading.Error = "assigned topics are not visible: " + outcome.ListNames(swept.HiddenTopics)
 		g.Reading.Hint = outcome.AdviseACL("Describe on Topic " + outcome.ListNames(swept.HiddenTopics))
 	}
-	if c.q.past {
-		c.onlyPast(g, swept)
-		return
-	}
 	if swept.Reading.Usable() && !swept.Snapshot.At.IsZero() {
 		g.Snapshots = appendSnapshot(g.Snapshots, swept.Snapshot)
 	}
 	if swept.LagReading.Usable() && !swept.Lag.At.IsZero() {
 		g.Lag = append(g.Lag, swept.Lag)
-	}
-}
-
-// presentOnly is added to what the admin API says when a past moment was asked
-// for.
-const presentOnly = "the admin API shows the present, not the moment asked for"
-
-// onlyPast keeps the watcher's memory of that moment. Without it the present
-// state is better than none, and marked.
-func (c *collection) onlyPast(g *diagnose.Group, swept *sweep.Group) {
-	g.LagReading = diagnose.Reading{Status: diagnose.StatusUnsupported, AsOf: swept.Lag.At, Source: sweep.SrcLag, Error: presentOnly}
-	if len(g.Lag) > 0 {
-		g.LagReading = outcome.OK("watcher: "+sweep.SrcLag, g.Lag[len(g.Lag)-1].At)
-	}
-	if len(g.Snapshots) > 0 {
-		g.Reading = outcome.OK("watcher: "+swept.DescribeSource(), g.Snapshots[len(g.Snapshots)-1].Until)
-		return
-	}
-	if swept.Reading.Usable() {
-		g.Reading.Status, g.Reading.Error = diagnose.StatusPartial, presentOnly
-		if !swept.Snapshot.At.IsZero() {
-			g.Snapshots = []diagnose.GroupSnapshot{swept.Snapshot}
-		}
 	}
 }
 

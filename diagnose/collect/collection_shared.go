@@ -62,7 +62,7 @@ func (c *collection) sweepOnSharedTopology(ctx context.Context) {
 
 // keepBrokerSample keeps what this collection has read of all brokers, unless one of them failed.
 func (c *collection) keepBrokerSample() {
-	if c.sample != nil || c.kafkaDown() {
+	if c.sample != nil || c.kafkaDown() || c.q.past {
 		return
 	}
 	sample := &brokerSample{at: c.topo.At, brokers: c.topo.Brokers, facts: c.facts, disks: probe.Disks{Reading: c.basics.disks.Reading, List: slices.Clone(c.basics.disks.List)}}

@@ -32,11 +32,11 @@ func (c *collection) addRelatedTopics(ctx context.Context, groups []diagnose.Gro
 		for k, t := range g.Progress.Topics {
 			g.Progress.Topics[k].Mirrored = slices.ContainsFunc(readers.ListCheckpointTopics(t.Topic), exists)
 		}
-		if w := c.r.watcher; w != nil && !c.q.past {
+		if w := c.r.watcher; w != nil {
 			w.MarkMovedTopics(g)
 		}
 	}
-	if !c.q.past && len(groups) > 0 {
+	if len(groups) > 0 {
 		c.addDiversions(ctx, groups)
 	}
 	return groups

@@ -113,9 +113,8 @@ func NewRunner(cfg RunnerConfig, log *slog.Logger) *Runner {
 }
 
 // Collect reads what the request asks for within the budget. It never fails:
-// what could not be read is a Reading. Metrics and the offsets topic are read
-// as of the requested moment; what the admin API says about a past moment is
-// marked as the present.
+// what could not be read is a Reading. The evidence of a past moment has only
+// what the sources keep a history of.
 func (r *Runner) Collect(ctx context.Context, req diagnose.Request) diagnose.Evidence {
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.Budget)
 	defer cancel()

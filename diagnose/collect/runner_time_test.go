@@ -1,11 +1,18 @@
 package collect
 
 import (
+	"reflect"
+	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kfake"
+
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 )
 
 func TestCollectThePast(t *testing.T) {
@@ -32,13 +39,98 @@ func TestCollectThePast(t *testing.T) {
 		if n := len(g.Lag); n == 0 || g.Lag[n-1].At.After(then) || !g.LagReading.OK() {
 			t.Errorf("lag %+v %+v", g.LagReading, g.Lag)
 		}
-		e = f.collect(f.runner(nil, nil), req)
-		g = e.Groups[0]
-		if g.Status != diagnose.StatusPartial || g.Error != presentOnly || g.LagReading.Status != diagnose.StatusUnsupported || len(g.Lag) != 0 {
-			t.Errorf("without a watcher: %+v, lag %+v", g.Reading, g.LagReading)
+	})
+}
+
+// stoppedSince is a cluster whose group had a consumer and a lag of 11 at the moment that is returned.
+func stoppedSince(t *testing.T) (f *fakeKafka, log *kafkatest.OffsetsLog, then time.Time) {
+	t.Helper()
+	f = newFake(t, 3, kfake.SeedTopics(2, "t"))
+	log = f.CreateOffsetsLog(6)
+	f.Produce("t", 2, 10)
+	f.Commit("orders", "t", 2, 3)
+
+	start := time.Now()
+	log.Record("orders", start.Add(-time.Hour), 4, "a")
+	log.Commits("orders", start, start.Add(time.Second), 6) // offsets 4 and 5
+
+	time.Sleep(time.Minute)
+	then = time.Now()
+	time.Sleep(time.Minute)
+	return f, log, then
+}
+
+func TestThePastHasTheMembersAndTheLagOfThen(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, log, then := stoppedSince(t)
+		log.Record("orders", time.Now(), 5)
+		f.Produce("t", 2, 500)
+		time.Sleep(5 * time.Minute)
+
+		ask := func(at time.Time) diagnose.Finding {
+			e := f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Group: "orders"}, At: at})
+			return rules.Classify(e, diagnose.DefaultLimits()).Primary()
 		}
-		if e.GroupsReading.Status != diagnose.StatusPartial || e.GroupsReading.Error != presentOnly {
-			t.Errorf("groups %+v", e.GroupsReading)
+
+		before := ask(then)
+		if before.Urgency != diagnose.UrgencyUnknown || !strings.Contains(before.Summary, "had 1 member. Lag was 11,") {
+			t.Errorf("while it had a consumer: %s (%s). %s", before.Headline, before.Urgency, before.Summary)
+		}
+
+		after := ask(time.Now().Add(-time.Minute))
+		if after.Urgency != diagnose.ActNow || after.Impact.Lag != 1011 {
+			t.Errorf("afterwards: %s, lag %d. %s", after.Headline, after.Impact.Lag, after.Summary)
+		}
+	})
+}
+
+func TestWhatHappensLaterChangesNoAnswerAboutThePast(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, log, then := stoppedSince(t)
+
+		askAll := func() (answers []diagnose.Diagnosis) {
+			for _, target := range []diagnose.Target{{Group: "orders"}, {Topic: "t"}, {Broker: new(int32(1))}, {}} {
+				req := diagnose.NewRequest(target, 0)
+				req.At = then
+				answers = append(answers, rules.Classify(f.collect(f.runner(nil, nil), req), diagnose.DefaultLimits()))
+			}
+			return answers
+		}
+		first := askAll()
+
+		log.Record("orders", time.Now(), 5)
+		f.Produce("t", 2, 500)
+		f.Commit("newcomer", "t", 2, 1)
+		f.Member("orders", "t")
+		f.WaitStable("orders", 1)
+		f.SetQuota("client-a", 1)
+		f.SetRetention("t", "3600000")
+		time.Sleep(5 * time.Minute)
+
+		for i, second := range askAll() {
+			if !reflect.DeepEqual(first[i].Findings, second.Findings) || !reflect.DeepEqual(first[i].Health, second.Health) {
+				t.Errorf("%+v: first\n%+v\nthen\n%+v", second.Target, first[i].Findings, second.Findings)
+			}
+			if slices.ContainsFunc(second.Health, diagnose.Health.Healthy) || second.Primary().Urgency != diagnose.UrgencyUnknown {
+				t.Errorf("%+v: health that nothing measured: %+v", second.Target, second.Health)
+			}
+			if second.BlindSpots[0].Reading != string(diagnose.NeedAdmin) {
+				t.Errorf("%+v: blind spots %+v", second.Target, second.BlindSpots)
+			}
+		}
+	})
+}
+
+func TestAnOutageNowIsNoneOfThePast(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, _, then := stoppedSince(t)
+		f.Server.Close()
+
+		e := f.collect(f.runner(&fakeMetrics{}, nil), diagnose.Request{At: then})
+		for _, finding := range rules.Classify(e, diagnose.DefaultLimits()).Findings {
+			if finding.Class != diagnose.Undecided {
+				t.Errorf("found %s: %s", finding.Class, finding.Headline)
+			}
 		}
 	})
 }

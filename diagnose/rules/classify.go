@@ -40,6 +40,9 @@ func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 	if followsDeploy || isSilentRestart(d.Primary()) {
 		d.RuledOut = slices.DeleteFunc(d.RuledOut, func(r diagnose.RuledOut) bool { return r.Class == diagnose.RollingDeploy })
 	}
+	if e.Basics.Past && !e.Mistyped() {
+		tellAsPast(f.Facts, &d)
+	}
 	return d
 }
 

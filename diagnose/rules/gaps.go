@@ -72,6 +72,14 @@ func listGapFacts(f *groups.Membership, gaps []gap) []diagnose.Fact {
 	if f.Evidence.Metrics.Known() == diagnose.StatusSkipped {
 		return []diagnose.Fact{diagnose.FactText("lacks", "prometheus")}
 	}
+	if f.Evidence.Basics.Past {
+		// Only a read that failed can be repaired.
+		gaps = slices.DeleteFunc(slices.Clone(gaps), func(g gap) bool { return !hasFailed(g.reading) })
+		if len(gaps) == 0 {
+			return []diagnose.Fact{diagnose.FactText("lacks", "history")}
+		}
+	}
+
 	i := slices.IndexFunc(gaps, func(g gap) bool { return g.reading.Known() != diagnose.StatusSkipped && !g.reading.Usable() })
 	switch {
 	case len(gaps) == 0:
@@ -85,6 +93,11 @@ func listGapFacts(f *groups.Membership, gaps []gap) []diagnose.Fact {
 		out = append(out, diagnose.FactText("hint", strings.TrimSuffix(g.reading.Hint, ".")))
 	}
 	return out
+}
+
+func hasFailed(r diagnose.Reading) bool {
+	failures := []diagnose.Status{diagnose.StatusFailed, diagnose.StatusForbidden, diagnose.StatusTimeout, diagnose.StatusUnreachable}
+	return slices.Contains(failures, r.Known())
 }
 
 func undecidedFacts(blind bool) []diagnose.Fact {

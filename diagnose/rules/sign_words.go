@@ -85,6 +85,9 @@ func citeGroup(f *facts.Facts, g *diagnose.Group) []diagnose.Citation {
 		return nil
 	}
 	words := fmt.Sprintf("Group %s: %s, %s", g.ID, st.State, say.Plural(len(st.Members), "member", "members"))
+	if f.Evidence.Basics.Past {
+		words = "Group " + g.ID + ": " + say.Plural(len(st.Members), "member", "members")
+	}
 	if kind := readers.KindOf(g); kind.NeverJoins && len(st.Members) == 0 {
 		words = "Group " + g.ID + ": no members, which is normal for a " + kind.Noun
 	}

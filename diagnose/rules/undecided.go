@@ -28,7 +28,7 @@ func undecidedRule() diagnose.Rule {
 			{Name: "sign", Unit: diagnose.UnitText, Meaning: "the symptom that no cause explains: stalled, behind, …", Optional: true},
 			{Name: "first_at", Unit: diagnose.UnitTime, Meaning: "when the first member was lost, where that is what has no cause", Optional: true},
 			{Name: "over", Unit: diagnose.UnitText, Meaning: "yes for fetch session errors that were measured to have ended", Optional: true},
-			{Name: "lacks", Unit: diagnose.UnitText, Meaning: "what would make it certain and was not set up: prometheus, watcher, or time", Optional: true},
+			{Name: "lacks", Unit: diagnose.UnitText, Meaning: "what would make it certain and was not set up: prometheus, watcher, time, or history for a past moment", Optional: true},
 			{Name: "unread", Unit: diagnose.UnitText, Meaning: "what could not be read, in words", Optional: true},
 			{Name: "hint", Unit: diagnose.UnitText, Meaning: "what makes it readable", Optional: true},
 		}, groups.PollCheckSpecs()...),
@@ -188,6 +188,11 @@ func describeBlindAnswer(f *groups.Membership, t tally, notQuiet diagnose.Outcom
 		return o
 	}
 	o.Citations, o.Decides = citeGroups(f), "what could not be read: "+strings.Join(nameGaps(blind), "; ")
+	if f.Evidence.Basics.Past {
+		o.Headline = "I can't tell whether " + o.Subject + " was healthy"
+		o.Summary = describePastGroup(f.Facts)
+		return o
+	}
 	o.Headline, o.Summary = "I can't see how "+o.Subject+" is doing", joinSentences([]string{describeBasics(f)})
 	switch g, target := f.Group(f.Evidence.Target.Group), f.Evidence.Target; {
 	case g != nil && f.HealthOf(o.Subject).Healthy():

@@ -3,6 +3,7 @@
 package history
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"slices"
@@ -24,6 +25,36 @@ func State(g *diagnose.Group) (_ diagnose.GroupSnapshot, described bool) {
 		return diagnose.GroupSnapshot{At: g.AsOf, Until: g.AsOf, State: string(groupstate.Dead)}, true
 	}
 	return LastSnapshot(g)
+}
+
+// FindRecordedState returns the group as its newest record has it, as a snapshot of a moment, and its protocol. No
+// record shows a rebalance that is under way, so a group with members counts as Stable.
+func FindRecordedState(g *diagnose.Group, at time.Time) (state diagnose.GroupSnapshot, protocol string, known bool) {
+	record, found := LastRecord(g)
+	if !found || record.Tombstone || !g.History.Usable() {
+		return state, "", false
+	}
+
+	state = diagnose.GroupSnapshot{At: at, State: string(groupstate.Empty), Assignor: record.Assignor, Epoch: -1}
+	for _, m := range record.Members {
+		state.State = string(groupstate.Stable)
+		state.Members = append(state.Members, diagnose.Member{
+			ID:         m.ID,
+			InstanceID: m.InstanceID,
+			ClientID:   m.ClientID,
+			Host:       m.Host,
+			Epoch:      cmp.Or(m.Epoch, -1),
+			Partitions: m.Partitions,
+		})
+	}
+
+	if record.Protocol == "" {
+		return state, "classic", true
+	}
+
+	// Each member of a KIP-848 group has its own records, and compaction removes those of one that has left since.
+	state.Epoch = record.Generation
+	return state, record.Protocol, g.History.Baseline
 }
 
 // LastSnapshot returns the group as it was last described.
