@@ -15,6 +15,7 @@ var readElsewhere = map[string]string{
 	"look_alike":         "the card of a kept cause",
 	"poll_limit_seconds": "the steps that raise a session (see [step.completeLongerTimeout])",
 	"poll_timeout_open":  "the check for a poll timeout (see [playbook.findPollCheck])",
+	"hurt_groups":        "users' playbooks of earlier releases",
 	"certain":            "the order of findings",
 	"protocol":           "the words of a step (see [step.in])",
 }

@@ -21,7 +21,7 @@ steps:
     if: the coordinator froze
     when: kind == "frozen"
     text: >-
-      {hurt_groups} groups lost members when the broker resumed after its pause. A frozen virtual machine, or CPU throttling
+      Members were evicted when the broker resumed after its pause. A frozen virtual machine, or CPU throttling
       of the broker's container, can cause such a pause too.
     avoid: &notclients
       remedy: restart-consumer, restart-group, change timeouts

@@ -48,6 +48,13 @@ steps:
     general:
       text: The bot sees members join and leave only while it watches.
     verify: *readable
+  - id: add-the-logs
+    title: Ask again with `--logs` and the logs of that time
+    safety: look
+    if: you ask about a past moment, and Kafka has kept too little of it
+    when: lacks == "history"
+    text: The consumers' logs and the brokers' `server.log` may show what Kafka doesn't keep.
+    verify: *readable
   - id: wait-for-more
     title: Ask again in {next_look_seconds}
     safety: look
