@@ -17,7 +17,8 @@ var readElsewhere = map[string]string{
 	"poll_timeout_open":         "the check for a poll timeout (see [playbook.findPollCheck])",
 	"certain":                   "the order of findings",
 	"produce_before_per_second": "the next check (see [diagnose.Finding.EarlierRates])", "consume_before_per_second": "the same",
-	"protocol": "the words of a step (see [step.in])",
+	"protocol":    "the words of a step (see [step.in])",
+	"hurt_groups": "users' playbooks of earlier releases",
 }
 
 // A fact is there for a step to say or to ask about. One that no playbook reads, of all

@@ -61,7 +61,7 @@ func TestNobodyIsSentToSleepWhileLagMayStillGrow(t *testing.T) {
 	} {
 		v.Course.CatchUpBy = by
 		card, answer := show(Root(v)), show(askAbout(v, "can I sleep?"))
-		if !strings.Contains(card, want.card) || !strings.Contains(card, "900, its highest so far") || !strings.Contains(answer, want.answer) {
+		if !strings.Contains(card, want.card) || !strings.Contains(card, "Lag is 900.") || !strings.Contains(answer, want.answer) {
 			t.Errorf("want %+v:\n%s\n%s", want, card, answer)
 		}
 	}

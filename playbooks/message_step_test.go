@@ -3,44 +3,33 @@ package playbooks
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-func TestALateRecoveryIsNotSurelyTheSteps(t *testing.T) {
-	const doubt = "something else may have helped"
+func TestAStepsReplyClaimsNoCredit(t *testing.T) {
+	falling := diagnose.Sign{Kind: diagnose.SignBehind, PerMinute: 90}
 	for _, c := range []struct {
 		result StepResult
-		want   bool
-	}{
-		{StepResult{Worked: true, StillStopped: time.Minute}, true},
-		{StepResult{Worked: true, StillStopped: 59 * time.Second}, false},
-		{StepResult{Worked: true, StillStopped: -time.Hour}, false},
-		{StepResult{StillStopped: time.Hour}, false},
-	} {
-		if got := StepReply(view(t, pollBreach()), c.result).Summary.String(); strings.Contains(got, doubt) != c.want {
-			t.Errorf("%+v: %s", c.result, got)
-		}
-	}
-}
-
-func TestAStepThatWorkedSaysWhatIsLeft(t *testing.T) {
-	for _, c := range []struct {
-		course Course
-		phase  Phase
+		sign   diagnose.Sign
 		want   string
 	}{
-		{Course{Ailed: true}, PhaseFiring, "The card now says: Fix in working hours."},
-		{Course{Ailed: true, Sign: diagnose.Sign{Kind: diagnose.SignBehind, PerMinute: 90}}, PhaseFiring, "That helped, but it isn't catching up yet"},
-		{Course{Ailed: true, Sign: diagnose.Sign{Kind: diagnose.SignBehind, PerMinute: -90}}, PhaseFiring, "That worked"},
-		{Course{Ailed: true, Well: true, Kept: true}, PhaseFiring, "nothing to do now."},
-		{Course{Ailed: true, Recovered: at}, PhaseResolved, "The incident is over. Next: in working hours"},
+		{StepResult{Worked: true}, diagnose.Sign{}, "It is better now"},
+		{StepResult{Uncredited: true}, diagnose.Sign{}, "It is better now"},
+		{StepResult{Worked: true}, falling, "It commits again, but it isn't catching up yet — Fix in working hours"},
+		{StepResult{Passed: true}, falling, "Not fixed yet — Fix in working hours"},
+		{StepResult{}, falling, "No change so far — Fix in working hours"},
 	} {
 		v := view(t, pollBreach())
-		v.Course, v.Phase = c.course, c.phase
-		if got := StepReply(v, StepResult{Title: "Restart it", Worked: true}).Text; !strings.Contains(got, c.want) {
-			t.Errorf("no %q in: %s", c.want, got)
+		v.Course = Course{Ailed: true, Sign: c.sign}
+		c.result.Title = "Restart it"
+
+		reply := StepReply(v, c.result)
+		if reply.Title.String() != c.want || strings.Contains(reply.Summary.String(), "help") {
+			t.Errorf("%+v: %s", c.result, reply.Text)
+		}
+		if hasStep := len(reply.Next) > 0; hasStep != (c.sign == falling) {
+			t.Errorf("%+v has a step: %t", c.result, hasStep)
 		}
 	}
 }

@@ -75,3 +75,13 @@ func (r *Rig) LastAnswer() playbooks.Message {
 	defer r.Slack.mu.Unlock()
 	return r.Slack.Answers[len(r.Slack.Answers)-1].Message
 }
+
+// FindButton returns a message's first button of a kind, or the zero Button.
+func FindButton(m playbooks.Message, a playbooks.Action) playbooks.Button {
+	for _, b := range m.Buttons {
+		if b.Action == a {
+			return b
+		}
+	}
+	return playbooks.Button{}
+}

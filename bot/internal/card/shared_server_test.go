@@ -136,13 +136,12 @@ func TestGreenSharedCardSaysWhichGroupToFollowUp(t *testing.T) {
 	}
 }
 
-func TestAnswerFromASharedCardHasTheGroupsOwnEvidence(t *testing.T) {
+func TestAnswerAfterASharedCardHasTheStepThatTheCardLacks(t *testing.T) {
 	onSharedCard(t, func(t *testing.T, r *bottest.Rig, w *bottest.Ward) {
 		evict(r, w, "orders", "pay")
-		for group, other := range map[string]string{"orders": "pay", "pay": "orders"} {
-			wantWords(t, r.AnswerTo("group "+group), other+"-1",
-				"🟢 2 groups are reading again", "group "+group+" lost a consumer", "for group "+group+", ", "member "+group+"-1 dropped out")
-		}
+		wantWords(t, r.AnswerTo("group pay"), "orders-1",
+			"🟢 Group pay is healthy now — Follow up in working hours", "group pay lost a consumer", "in working hours, ", "🟢 2 groups are reading again")
+		wantWords(t, r.AnswerTo("group orders"), "in working hours, ", "🟢 Group orders is healthy now", "🟢 2 groups are reading again")
 	})
 }
 

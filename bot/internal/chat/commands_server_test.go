@@ -2,7 +2,6 @@ package chat_test
 
 import (
 	"context"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -183,10 +182,10 @@ func TestButtons(t *testing.T) {
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(2 * time.Second)
 		root := r.Slack.Roots()[0]
-		if got := bottest.ButtonNames(root); got != "step_done step_skipped look_again acknowledge more" {
+		if got := bottest.ButtonNames(root); got != "acknowledge step_done step_skipped look_again more" {
 			t.Fatalf("buttons %q", got)
 		}
-		done := root.Post.Message.Buttons[0].Value
+		done := bottest.FindButton(root.Post.Message, playbooks.ActionDone).Value
 		first := root.Post.Message.Next.String()
 		r.Stop()
 		r.Start()
@@ -323,7 +322,7 @@ func TestHealth(t *testing.T) {
 	})
 }
 
-// A tick means that a step was seen to work, not that somebody pressed a button.
+// A step that helped gets no reply of its own, and no credit.
 func TestAStepIsCheckedAfterItWasDone(t *testing.T) {
 	bottest.InFakeTime(t, func(t *testing.T) {
 		r := bottest.NewRig(t)
@@ -332,26 +331,20 @@ func TestAStepIsCheckedAfterItWasDone(t *testing.T) {
 		defer r.Stop()
 		r.Post(bottest.Webhook(bottest.Burst("3")))
 		bottest.Pass(2 * time.Second)
+
 		root := r.Slack.Roots()[0]
-		r.Click("k1", playbooks.ActionDone, root.Post.Message.Buttons[0].Value)
+		r.Click("k1", playbooks.ActionDone, bottest.FindButton(root.Post.Message, playbooks.ActionDone).Value)
 		bottest.Pass(time.Second)
-		if got := smallPrint(root.Post.Message); !strings.Contains(got, "ana did: ") || strings.Contains(got, "✓") {
-			t.Errorf("nobody has seen yet that it worked: %s", got)
+		if got := root.Post.Message.Summary.String(); !strings.Contains(got, "I'll know by ") {
+			t.Errorf("the card doesn't wait for the step: %s", got)
 		}
-		check := func(id string) {
-			t.Helper()
-			buttons := root.Post.Message.Buttons
-			i := slices.IndexFunc(buttons, func(b playbooks.Button) bool { return b.Label == "Check now" })
-			if i < 0 {
-				t.Fatalf("nothing to check it with: %+v", buttons)
-			}
-			r.Click(id, buttons[i].Action, buttons[i].Value)
-			bottest.Pass(2 * time.Second)
-		}
-		check("k2")
-		if got := r.Answers(); !strings.HasPrefix(got, "url-k2: I'm checking.") || strings.Contains(r.Slack.Thread(), "  That worked\n") {
+
+		r.Click("k2", playbooks.ActionLookAgain, bottest.FindButton(root.Post.Message, playbooks.ActionLookAgain).Value)
+		bottest.Pass(2 * time.Second)
+		if got := r.Answers(); !strings.HasPrefix(got, "url-k2: I'm checking") {
 			t.Errorf("told %q", got)
 		}
+
 		r.Oracle.Mu.Lock()
 		r.Oracle.Say = func(context.Context, diagnose.Request) (diagnose.Diagnosis, error) {
 			d := bottest.NewDiagnosis(diagnose.Quiet, diagnose.Confirmed)
@@ -359,16 +352,15 @@ func TestAStepIsCheckedAfterItWasDone(t *testing.T) {
 			return d, nil
 		}
 		r.Oracle.Mu.Unlock()
-		check("k3")
-		if got := r.Slack.Thread(); strings.Contains(got, "  That worked\n") {
-			t.Errorf("it may come again within its 10 minutes:\n%s", got)
+
+		bottest.Pass(3 * time.Minute)
+		if step := r.ListOpen()[0].Done[0]; !step.Pending() {
+			t.Errorf("it may come again within its 10 minutes: %+v", step)
 		}
+
 		bottest.Pass(12 * time.Minute)
-		if got := r.Slack.Thread(); strings.Count(got, "  That worked\n") != 1 {
-			t.Errorf("the thread is\n%s", got)
-		}
-		if got := smallPrint(root.Post.Message); !strings.Contains(got, "✓ ana did: ") {
-			t.Errorf("no tick: %s", got)
+		if step := r.ListOpen()[0].Done[0]; !step.Worked || strings.Contains(r.Slack.Thread(), "The step was") {
+			t.Errorf("the step is %+v, and the thread\n%s", step, r.Slack.Thread())
 		}
 	})
 }

@@ -21,7 +21,7 @@ func TestDoneMarksTheStepThatItsCardShowed(t *testing.T) {
 		bottest.Pass(2 * time.Second)
 		root := r.Slack.Roots()[0]
 		steps := r.Server.Playbooks().Steps(*r.ListOpen()[0].Diagnosis)
-		card, named := strings.CutSuffix(root.Post.Message.Buttons[0].Value, "."+steps[0].ID)
+		card, named := strings.CutSuffix(bottest.FindButton(root.Post.Message, playbooks.ActionDone).Value, "."+steps[0].ID)
 		if !named {
 			t.Fatalf("the button %q names no step", card)
 		}

@@ -131,7 +131,7 @@ func TestWrongVerdict(t *testing.T) {
 		bottest.Pass(4 * time.Second)
 		root := r.Double.Messages(slackdouble.DefaultChannel)[0]
 		r.Press(slackdouble.DefaultUser, root, "More")
-		if labels := bottest.ButtonsOf(r.Private(slackdouble.DefaultUser)); !slices.Equal(labels, []string{"Show everything", "Full lists", "Postmortem", "Wrong diagnosis…", "Resolve…", "Nothing is wrong…"}) {
+		if labels := bottest.ButtonsOf(r.Private(slackdouble.DefaultUser)); !slices.Equal(labels, []string{"Show everything", "Check again", "Full lists", "Postmortem", "Wrong diagnosis…", "Expected…", "Resolve…", "Nothing is wrong…"}) {
 			t.Errorf("without an Alertmanager More offers %q", labels)
 		}
 		for _, c := range []struct{ really, words, want string }{
@@ -173,7 +173,7 @@ func TestRights(t *testing.T) {
 		Users:  []slackdouble.User{{ID: slackdouble.DefaultUser, Name: "anna"}, {ID: bob, Name: "bob"}},
 		Groups: []slackdouble.Group{{ID: admins, Handle: "kafka-admins", Users: []string{slackdouble.DefaultUser}}},
 	}
-	all := []string{"Show everything", "Full lists", "Postmortem", "Wrong diagnosis…", "Silence…", "It's a job…", "Ignore this group…", "Resolve…", "Nothing is wrong…"}
+	all := []string{"Show everything", "Check again", "Paste log…", "Full lists", "Postmortem", "Wrong diagnosis…", "Silence…", "Expected…", "It's a job…", "Ignore this group…", "Resolve…", "Nothing is wrong…"}
 	for _, c := range []struct {
 		name, user string
 		blind      bool
@@ -182,7 +182,7 @@ func TestRights(t *testing.T) {
 		silence    string
 	}{
 		{"in the group", slackdouble.DefaultUser, false, all, "", ""},
-		{"not in the group", bob, false, all[:4], "Only @kafka-admins can mark steps as done here.", ""},
+		{"not in the group", bob, false, all[:6], "Only @kafka-admins can mark steps as done here.", ""},
 		{"Slack can't say", bob, true, all, "",
 			"Only the user group S0ADMINS1 can silence alerts, and Slack doesn't tell me who that is. Please try again in a minute."},
 	} {
@@ -206,7 +206,7 @@ func TestRights(t *testing.T) {
 					t.Errorf("More offers %q, want %q", got, c.more)
 				}
 				r.Press(c.user, root, "Done → next")
-				if done := strings.Contains(bottest.BlocksText(r.Double.Messages(slackdouble.DefaultChannel)[0]), " did: "); done != (c.done == "") {
+				if done := len(r.ListOpen()[0].Done) > 0; done != (c.done == "") {
 					t.Errorf("done: %v", done)
 				}
 				if c.done != "" && r.Private(c.user).Text != c.done {

@@ -97,7 +97,7 @@ func TestAConversationInAThread(t *testing.T) {
 			{"are we losing data, and should I add pods?", []string{"Data loss: I see no sign of loss", "Adding consumers: No. Don't add consumers."}},
 			{"thanks :pray:", nil},
 			{"has this happened before?", []string{"I know of no other incident"}},
-			{"restarted it", []string{"I'm checking again.", "Act now"}},
+			{"restarted it", []string{"Act now", "If you did the card's step"}},
 		} {
 			got := thread.ask(c.text)
 			if (got == "") != (c.want == nil) || slices.ContainsFunc(c.want, func(want string) bool { return !strings.Contains(got, want) }) {

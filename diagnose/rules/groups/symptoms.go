@@ -293,8 +293,11 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 		}
 		text = fmt.Sprintf("%s, %s, dropped out at %s. %s", which, l.name(), say.Clock(l.droppedBy), text)
 	}
+
+	// Without a cause, a scale-down can't be told from a loss, so the headline counts none.
+	whom := say.Fitting(len(lost.keepLatest()), "a consumer", "consumers")
 	return []facts.Symptom{{
-		Subject: facts.OfGroup(s.group.ID), Odd: s.title() + " lost " + lost.formatCount() + "; I can't tell why", Urgency: o.Urgency,
+		Subject: facts.OfGroup(s.group.ID), Odd: s.title() + " lost " + whom + "; I can't tell why", Urgency: o.Urgency,
 		Text: text, Scope: lost.toScope(), Citations: lost.listCitations(nil), Candidates: l.listCandidates(), Decides: l.decision.describeCheck(l),
 		Facts: append(l.listPollCheckFacts(), diagnose.FactTime("first_at", lost[len(lost)-1].droppedBy)),
 	}}
