@@ -55,7 +55,7 @@ func TestEndToEnd(t *testing.T) {
 		}
 		root = r.Double.Messages(slackdouble.DefaultChannel)[0]
 		anna := `\u003c@` + slackdouble.DefaultUser + `\u003e` // her name, as Slack shows it
-		if got := bottest.BlocksText(root); !strings.Contains(got, anna+" is on it") || !strings.Contains(got, anna+" did: ") {
+		if got := bottest.BlocksText(root); !strings.Contains(got, anna+" is on it") || len(r.ListOpen()[0].Done) != 1 {
 			t.Errorf("the card does not show what was pressed: %s", got)
 		}
 
@@ -121,7 +121,7 @@ func TestEndToEndMention(t *testing.T) {
 			{"mistake", "group", "", "“group” needs a value"},
 			{"bare name", "orders", "", "A broker's restart"},
 			{"group", "group orders", "", "A broker's restart"},
-			{"this incident", "", root.TS, "A broker's restart"},
+			{"this incident", "", root.TS, "🟢 A broker's restart — Nothing to do. A sentence"},
 			{"this incident, longer", "since 30m", root.TS, "A broker's restart"},
 		} {
 			if _, err := r.Double.Mention(slackdouble.DefaultUser, slackdouble.DefaultChannel, c.thread, c.text); err != nil {
@@ -253,7 +253,7 @@ func TestEndToEndNoEditForATime(t *testing.T) {
 		bottest.Pass(10 * time.Second)
 		before = root().Edits
 		bottest.Pass(2 * time.Minute)
-		if got := root(); got.Edits != before || !strings.Contains(bottest.BlocksText(got), "checking until") {
+		if got := root(); got.Edits != before || !strings.Contains(bottest.BlocksText(got), "know by") {
 			t.Errorf("%d edits while a step was checked: %s", got.Edits-before, bottest.BlocksText(got))
 		}
 	})

@@ -237,7 +237,7 @@ func TestHugeDelivery(t *testing.T) {
 		if n := len(r.Slack.Roots()); n != 1 {
 			t.Fatalf("%d roots", n)
 		}
-		if got := bottest.TextOf(r.Slack.Roots()[0]); !strings.Contains(got, "Lag (warning) and 1,499 more") {
+		if got := r.More(r.ListOpen()[0].ID); !strings.Contains(got, "Lag (1,500 alerts)") {
 			t.Error(got)
 		}
 	})

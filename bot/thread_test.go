@@ -33,7 +33,7 @@ func TestOneThreadFromFiringToResolved(t *testing.T) {
 			  Why I think so
 		`)
 		root := r.Slack.Roots()[0]
-		if b := bottest.ButtonNames(root); b != "look_again acknowledge more" {
+		if b := bottest.ButtonNames(root); b != "acknowledge look_again more" {
 			t.Errorf("buttons %q", b)
 		}
 		r.Oracle.Set(diagnose.RestartBurst, diagnose.Confirmed)
@@ -183,12 +183,13 @@ func TestRealPayloads(t *testing.T) {
 					t.Fatalf("%d roots:\n%s", n, r.Slack.Thread())
 				}
 				root := r.Slack.Roots()[0]
-				if got := bottest.TextOf(root); !strings.Contains(got, "(page) and 7 more") || !strings.Contains(got, "demo") {
+				id := r.ListOpen()[0].ID
+				if got := bottest.TextOf(root) + r.More(id); !strings.Contains(got, "(page)") || !strings.Contains(got, "(8 alerts)") || !strings.Contains(got, "demo") {
 					t.Error(got)
 				}
 				postSample(r, version+"/webhook_lag_partially_resolved.json")
 				bottest.Pass(2 * time.Second)
-				if got := bottest.TextOf(root); !strings.Contains(got, "(page) and 4 more") {
+				if got := r.More(id); !strings.Contains(got, "(5 alerts)") {
 					t.Error(got)
 				}
 				postSample(r, version+"/webhook_max_alerts_resolved.json")
@@ -248,7 +249,7 @@ func TestExplainedAlertsJoin(t *testing.T) {
 		if n := len(r.Slack.Roots()); n != 3 {
 			t.Fatalf("%d roots, want 3 (the full disk, and the group that the restart did not touch):\n%s", n, r.Slack.Thread())
 		}
-		if got := bottest.TextOf(r.Slack.Roots()[0]); !strings.Contains(got, "KafkaGroupRebalanceStorm (warning) and 2 more alerts") {
+		if got := r.More(r.Slack.Roots()[0].Post.Message.Buttons[0].Value); !strings.Contains(got, "KafkaGroupRebalanceStorm") || !strings.Contains(got, "(3 alerts)") {
 			t.Error(got)
 		}
 		for _, q := range r.Oracle.Requests() {
@@ -289,7 +290,7 @@ func TestSymptomsOfTheSameSecondShareAThread(t *testing.T) {
 				}
 				bottest.Pass(40 * time.Second)
 				r.WantThread("🟢 A broker's restart — Nothing to do\n  Why I think so\n")
-				if got := bottest.TextOf(r.Slack.Roots()[0]); !strings.Contains(got, "and 1 more alert.") {
+				if got := r.More(r.Slack.Roots()[0].Post.Message.Buttons[0].Value); !strings.Contains(got, "(2 alerts)") {
 					t.Error(got)
 				}
 				r.Post(bottest.Webhook(bottest.Burst("3").Over()))

@@ -85,3 +85,19 @@ func FindButton(m playbooks.Message, a playbooks.Action) playbooks.Button {
 	}
 	return playbooks.Button{}
 }
+
+// More presses that button of an incident's card, and returns the details of the answer.
+func (r *Rig) More(value string) string {
+	r.T.Helper()
+	r.Click("more "+time.Now().String(), playbooks.ActionMore, value)
+	Pass(time.Second)
+
+	var text strings.Builder
+	for _, detail := range r.LastAnswer().Details {
+		text.WriteString(detail.Title + " " + detail.Text.String() + "\n")
+		for _, line := range detail.Lines {
+			text.WriteString(line.String() + "\n")
+		}
+	}
+	return text.String()
+}

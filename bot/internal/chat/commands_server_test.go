@@ -201,7 +201,7 @@ func TestButtons(t *testing.T) {
 		if next := root.Post.Message.Next.String(); next == "" || next == first {
 			t.Errorf("the next step is not shown: %q", next)
 		}
-		if got := smallPrint(root.Post.Message); !strings.Contains(got, "ana is on it") || !strings.Contains(got, "ana did: ") {
+		if got := smallPrint(root.Post.Message); !strings.Contains(got, "ana is on it") || len(r.ListOpen()[0].Done) != 1 {
 			t.Error(got)
 		}
 		r.WantAnswers(`

@@ -27,12 +27,12 @@ func TestDoneMarksTheStepThatItsCardShowed(t *testing.T) {
 		}
 		r.Click("k1", playbooks.ActionDone, card+".no-longer-applies")
 		bottest.Pass(2 * time.Second)
-		if got := smallPrint(root.Post.Message); strings.Contains(got, "did: ") {
+		if got := r.More(card); strings.Contains(got, "did: ") {
 			t.Errorf("another step was marked: %s", got)
 		}
 		r.Click("k2", playbooks.ActionDone, card+"."+steps[1].ID)
 		bottest.Pass(2 * time.Second)
-		if got := smallPrint(root.Post.Message); !strings.Contains(got, "ana did: “"+steps[1].Title) {
+		if got := r.More(card); !strings.Contains(got, "ana did: “"+steps[1].Title) {
 			t.Errorf("%s, want %q", got, steps[1].Title)
 		}
 	})

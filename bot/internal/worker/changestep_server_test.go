@@ -58,12 +58,8 @@ func TestAStepGetsNoCreditAfterALaterChange(t *testing.T) {
 			bottest.Pass(45 * time.Second)
 			d.Ward.Mend("orders")
 			bottest.Pass(20 * time.Minute)
-			var thread string
-			for _, m := range d.Double.Thread(slackdouble.DefaultChannel, d.Card().TS) {
-				thread += " " + strings.Join(strings.Fields(m.Terminal()), " ")
-			}
-			if strings.Contains(thread, "That worked") == named || strings.Contains(thread, "may be what helped") != named {
-				t.Errorf("a change %s after the step:\n%s", after, thread)
+			if step := d.State().Done[0]; step.Worked == named || (step.Later != nil) != named {
+				t.Errorf("a change %s after the step: %+v", after, step)
 			}
 		})
 	}
@@ -89,7 +85,7 @@ func TestDoneOnTheStepAboutAChange(t *testing.T) {
 			for _, m := range append(d.Double.Thread(slackdouble.DefaultChannel, d.Card().TS), d.Card()) {
 				thread += m.Terminal()
 			}
-			if strings.Contains(thread, "It is better now") != recovers || !recovers && strings.Contains(thread, "Fixed") {
+			if strings.Contains(thread, "No change so far") == recovers || strings.Contains(thread, "Fixed") {
 				t.Errorf("it recovers: %t, and the thread is\n%s", recovers, thread)
 			}
 			if recovers {
