@@ -154,14 +154,24 @@ func (t *stack) playAlerts(ctx context.Context) error {
 	return nil
 }
 
-// playRepair goes on with the recordings of the repaired cluster, once the card shows that somebody has done a step.
+// playRepair goes on with the recordings of the repaired cluster, once the card has taken up a press of Done.
 func (t *stack) playRepair(ctx context.Context) error {
-	if err := t.awaitWords(ctx, " did: “"); err != nil {
+	if err := t.slack.Wait(ctx, "a step that is done", t.hasTakenUpDone); err != nil {
 		return err
 	}
+
 	t.clock.Skip(t.scenario.repairTakes)
 	t.player.Fix()
 	return nil
+}
+
+func (t *stack) hasTakenUpDone() bool {
+	journal := t.slack.Journal(0)
+	pressed := slices.IndexFunc(journal, func(e slackdouble.Entry) bool {
+		return e.Kind == slackdouble.Clicked && strings.HasPrefix(e.Detail, "Done")
+	})
+
+	return pressed >= 0 && slices.ContainsFunc(journal[pressed:], func(e slackdouble.Entry) bool { return e.Kind == slackdouble.Edited })
 }
 
 // awaitWords waits until the bot has written them, in a new message or an edit.
@@ -191,11 +201,16 @@ func (t *stack) awaitReady(ctx context.Context) error {
 // label is the expected class as the card's last line has it.
 func (t *stack) label() string { return say.Cause(t.scenario.expect) }
 
-func (p Scenario) saysEnd(m *slackdouble.Message) bool {
-	if p.showsFix {
-		return strings.HasPrefix(m.Text, "Fixed")
-	}
+func saysEnd(m *slackdouble.Message) bool {
 	return strings.HasPrefix(m.Text, "Over") || strings.HasPrefix(m.Text, "Fixed") || strings.Contains(m.Text, ". Over. ")
+}
+
+// isLastCard reports whether a card has nothing more to say. One that is Over may yet become Fixed.
+func (p Scenario) isLastCard(card *slackdouble.Message) bool {
+	if p.showsFix {
+		return strings.HasPrefix(card.Text, "Fixed")
+	}
+	return saysEnd(card) && !strings.Contains(card.Terminal(), string(diagnose.Provisional))
 }
 
 // askInThread mentions the bot under a card, and waits for its answer.
@@ -237,8 +252,8 @@ func (t *stack) verifyThread(ctx context.Context) error {
 	}
 	err = t.slack.Wait(ctx, "the end", func() bool {
 		thread := t.slack.Thread(root.Channel, root.TS)
-		told := t.scenario.passes || slices.ContainsFunc(thread[1:], t.scenario.saysEnd) // only who has acted gets a reply
-		return told && t.scenario.saysEnd(thread[0]) && !strings.Contains(thread[0].Terminal(), string(diagnose.Provisional))
+		told := t.scenario.passes || slices.ContainsFunc(thread[1:], saysEnd) // only who has acted gets a reply
+		return told && t.scenario.isLastCard(thread[0])
 	})
 	if err != nil {
 		return fmt.Errorf("the thread should say that it's over: %w", err)
