@@ -174,8 +174,13 @@ func why(v View) []Detail {
 	}
 	d, f := *v.Diagnosis, v.Diagnosis.Primary()
 	var out details
-	out = append(append(out, chartDetail(d)...), memberDetail(f.Members, maxMembers)...)
-	partitions, excluded := partitionDetail(d), first(maxWhyNot, ruleOutSuspects(d, f))
+	var partitions []Detail
+	if v.Latest == nil { // else their figures would pass for the present
+		out = slices.Concat(chartDetail(d), memberDetail(f.Members, maxMembers))
+		partitions = partitionDetail(d)
+	}
+
+	excluded := first(maxWhyNot, ruleOutSuspects(d, f))
 	reasons := listReasons(f, excluded)
 	if len(f.Members) > 2 && len(partitions) > 0 { // two tables leave room for one
 		reasons = first(1, reasons)

@@ -1,7 +1,9 @@
 package card
 
 import (
+	"cmp"
 	"fmt"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
@@ -88,4 +90,10 @@ func (w *Writer) NameGroups(all []routing.Ref) string {
 		names = append(names, w.NameGroup(g))
 	}
 	return say.List(names)
+}
+
+// ReadBeginning returns the time that an incident's card gives after "since".
+func (w *Writer) ReadBeginning(st incident.State) time.Time {
+	began, _ := st.Span()
+	return cmp.Or(describeCourse(st).OwnSince, began)
 }

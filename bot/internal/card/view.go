@@ -146,6 +146,9 @@ func quiet(a incident.Alert) string {
 
 // values keeps what the alert fired with beside what it says now.
 func values(a incident.Alert) string {
+	if a.IsOwn() { // it repeats an earlier check of the bot's, and the card has the latest
+		return ""
+	}
 	if a.First == "" || a.First == a.Summary {
 		return a.Summary
 	}

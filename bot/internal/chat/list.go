@@ -120,7 +120,7 @@ func (b *batch) listLine(ctx context.Context, st incident.State) playbooks.Rich 
 	if st.AckedBy != "" {
 		owner = playbooks.Somebody(st.AckedBy, st.AckedID)
 	}
-	began, _ := st.Span()
+	began := b.chat.Cards.ReadBeginning(st)
 	since := card.Dated(began)
 	if b.Now.Sub(began).Hours() < 12 {
 		since.Text = began.UTC().Format("15:04 UTC")

@@ -283,7 +283,7 @@ func (c crashSite) sharesCrashesWith(other crashSite) bool {
 func (s *groupHistory) writeCrashCard(o *diagnose.Outcome, sites []crashSite, lost lossScope, othersMoved, mayHaveFrozen bool) {
 	lag, _ := health.FormatLag(timeline.Of(s.facts, s.group))
 	first := slices.MinFunc(lost, func(a, b *loss) int { return a.droppedBy.Compare(b.droppedBy) })
-	times := say.Count(len(lost)) + " times in the last " + say.Ago(s.facts.At().Sub(first.droppedBy))
+	times := formatTimes(len(lost)) + " in the last " + say.Ago(s.facts.At().Sub(first.droppedBy))
 
 	words := crashWords
 	if mayHaveFrozen {

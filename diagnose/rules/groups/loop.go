@@ -418,8 +418,15 @@ func (p loop) describeCount() string {
 	if n == 1 {
 		return "A consumer was evicted at " + say.Clock(first.droppedBy)
 	}
-	// Earlier ones leave the history as it moves on, so a count "since" a time would seem to fall.
-	return "Consumers were evicted " + say.Fitting(n-1, "twice", say.Count(n)+" times") + " in the last " + say.Ago(first.timeSinceDrop())
+	return "Consumers were evicted " + formatTimes(n) + " in the last " + say.Ago(first.timeSinceDrop())
+}
+
+// formatTimes counts no further than two. In a longer loop, a deploy's or a scale-down's departures pass for its losses.
+func formatTimes(losses int) string {
+	if losses == 2 {
+		return "twice"
+	}
+	return "several times"
 }
 
 // addProgress adds a sentence on whether anything is still committed, if offsets were read. A

@@ -32,6 +32,10 @@ func TestEachKindOfStatementCanBeFalse(t *testing.T) {
 		{hung, "· cluster prod · since 01:00 UTC", "· cluster prod · since 01:09 UTC"},
 		{hung, "Just before: at about 00:58 UTC group orders01 was probably redeployed.", "Just before: at about 00:40 UTC group orders01 was probably redeployed."},
 		{hung, "Just before: at about 00:58 UTC group orders01 had 2 of its 2 consumers restart or rejoin.", "Just before: at about 00:40 UTC group orders01 had 2 of its 2 consumers restart or rejoin."},
+		{hung, "Also: a consumer left the group at 01:05 UTC.", "Also: a consumer left the group at 01:09 UTC."},
+		{hung, "It has 2 consumers now, and had 2.", "It has 2 consumers now, and had 4."},
+		{hung, "At 01:05 UTC it had 2 consumers, and lag was 3,000.", "At 01:05 UTC it had 2 consumers, and lag was 9,000."},
+		{hung, "A consumer was evicted at 01:05 UTC.", "Consumers were evicted several times in the last 9 minutes."},
 		{hung, "No change so far", "That worked"},
 		{hung, "Not fixed yet", "Fixed: group orders01 no longer loses consumers"},
 	} {
@@ -79,5 +83,44 @@ func TestAnEarlierBacklogIsNoSignOfAFault(t *testing.T) {
 	second := draw.Event{Kind: draw.PartitionBlocked, At: faultAt + 10*minute, Lasts: 5 * minute}
 	if got := (statement{group: &g}).findShowing(second).To - second.At; got != longSilence {
 		t.Errorf("it shows after %s", got)
+	}
+}
+
+func TestAThreadCountsOnceHoweverManyOfItsVersionsAreFalse(t *testing.T) {
+	run := truth.Run{Groups: []truth.Group{newGroup("orders01", draw.OneHung, stopped)}}
+	reply := func(after time.Duration, sentence string) Message {
+		return Message{At: faultAt + after, Thread: "1", Lines: []string{sentence}}
+	}
+
+	for sentence, misleading := range map[string]int{"Lag is 12.": 0, "The group has committed nothing since 00:40 UTC.": 1} {
+		transcript := []Message{post(2*minute, "🔴 Group orders01", "slow batch"), reply(9*minute, sentence), reply(10*minute, sentence)}
+
+		score := Sum([]Verdict{Judge(run, transcript)})
+		if score.Cases[FalseStatements] != 1 || score.Failures[FalseStatements] != 1 || score.Failures[MisleadingStatements] != misleading {
+			t.Errorf("%q: %+v", sentence, score)
+		}
+	}
+}
+
+func TestACardNeedsItsSecondFaultAndAStep(t *testing.T) {
+	g := newGroup("orders01", draw.TooSlow, flow{10, 2})
+	g.Events = append(g.Events, draw.Event{Kind: draw.OneDead, At: faultAt + 5*minute, Lasts: 10 * minute})
+	g.Losses = []truth.Loss{{At: faultAt + 5*minute, Reason: truth.Died}}
+	first := post(2*minute, "🔴 Group orders01 is falling behind", "slow consumers")
+
+	for line, want := range map[string][]Bar{
+		"Also: it lost a consumer at 01:05 UTC.":  {RedWithoutStep},
+		"Earlier, it lost a consumer.":            {RedWithoutStep, MissingFaults},
+		"Next: check whether it lost a consumer.": {MissingFaults},
+	} {
+		second := edit(6*minute, first.Lines[0], "slow consumers")
+		second.Lines[1] = line
+
+		got := slices.DeleteFunc(listFailedBars(Judge(truth.Run{Groups: []truth.Group{g}}, []Message{first, second})), func(b Bar) bool {
+			return b != RedWithoutStep && b != MissingFaults
+		})
+		if !slices.Equal(got, want) {
+			t.Errorf("%q fails %q, want %q", line, got, want)
+		}
 	}
 }
