@@ -486,6 +486,7 @@ components:
         class: {$ref: "#/components/schemas/Class"}
         confidence: {$ref: "#/components/schemas/Confidence"}
         state: {enum: [firing, silenced, partly over, over, no news, end unknown]}
+        planned_by: {type: string, description: Who had planned the work that covered all of its trouble. Missing without such a plan.}
         closed:
           type: object
           description: Missing unless somebody closed its card. `state` then still tells whether the trouble goes on.

@@ -111,6 +111,14 @@ func (w *Writer) nameUrgent(m *playbooks.Message, st incident.State) {
 	title := playbooks.Count(len(unwell), "more problem") + " without a thread"
 	m.Title, m.Text = playbooks.Marked(unwell[0].Urgency, title), title+". Worst: "+playbooks.Clean(unwell[0].Headline, MaxText)+"."
 	m.Details = []playbooks.Detail{{Title: "Worst first", Lines: boundLines(lines)}}
+
+	if worst := unwell[0]; worst.Urgency == diagnose.ActNow {
+		question := "/kafka-diagnose " + playbooks.Clean(worst.Subject.String(), MaxName)
+		if len(w.config().Clusters) > 1 && worst.Cluster != "" {
+			question += " in " + playbooks.Clean(worst.Cluster, MaxName)
+		}
+		m.Next = playbooks.Rich{{Text: "ask "}, {Text: question, Style: playbooks.Code}, {Text: " for the step against the worst."}}
+	}
 }
 
 func boundLines(lines []playbooks.Rich) []playbooks.Rich {

@@ -94,15 +94,15 @@ func (p promises) checkLogChangesNothing(a truth.Action) {
 	}
 }
 
-// checkSkipIsNoDeed reads the postmortem, which has every step.
 func (p promises) checkSkipIsNoDeed(a truth.Action) {
 	hasDone := slices.ContainsFunc(p.Actions, func(other truth.Action) bool { return other.Kind == draw.PressDone && other.By == a.By })
 	callsItDone := slices.ContainsFunc(p.transcript, func(m Message) bool {
-		return m.IsPostmortem && strings.Contains(strings.Join(m.Lines, "\n"), a.By+" | Did")
+		text := strings.Join(m.Lines, "\n")
+		return strings.Contains(text, a.By+" did") || m.IsPostmortem && strings.Contains(text, a.By+" | Did")
 	})
 
 	if callsItDone && !hasDone {
-		p.fail(toldIsKept, []string{a.Group}, a.At, "%s has skipped a step, and the postmortem says that it was done", a.By)
+		p.fail(toldIsKept, []string{a.Group}, a.At, "%s has skipped a step, and a message says that it was done", a.By)
 	}
 }
 

@@ -110,7 +110,7 @@ func TestACardNeedsItsSecondFaultAndAStep(t *testing.T) {
 
 	for line, want := range map[string][]Bar{
 		"Also: it lost a consumer at 01:05 UTC.":  {RedWithoutStep},
-		"Earlier, it lost a consumer.":            {RedWithoutStep, MissingFaults},
+		"Earlier, it lost a consumer.":            {MissingFaults, RedWithoutStep},
 		"Next: check whether it lost a consumer.": {MissingFaults},
 	} {
 		second := edit(6*minute, first.Lines[0], "slow consumers")
@@ -119,7 +119,7 @@ func TestACardNeedsItsSecondFaultAndAStep(t *testing.T) {
 		got := slices.DeleteFunc(listFailedBars(Judge(truth.Run{Groups: []truth.Group{g}}, []Message{first, second})), func(b Bar) bool {
 			return b != RedWithoutStep && b != MissingFaults
 		})
-		if !slices.Equal(got, want) {
+		if slices.Sort(got); !slices.Equal(got, want) {
 			t.Errorf("%q fails %q, want %q", line, got, want)
 		}
 	}
