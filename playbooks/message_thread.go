@@ -214,10 +214,13 @@ func describeOthers(v View) []Detail {
 	return out
 }
 
-// isOnCard reports whether an incident's card names a further finding. One about another subject stands there only if it is
-// an outage, which a calmer card must not hide.
+// isOnCard reports whether an incident's card names a further finding. One about another subject stands there only if it
+// shares the card's cause, or is an outage that a calmer card would hide.
 func (v View) isOnCard(f diagnose.Finding) bool {
-	return v.isOwnSubject(f) || f.Urgency == diagnose.ActNow && Urgency(primary(v)) != diagnose.ActNow
+	cause := primary(v)
+	isWorse := f.Urgency == diagnose.ActNow && Urgency(cause) != diagnose.ActNow
+
+	return v.isOwnSubject(f) || f.Class == cause.Class || isWorse
 }
 
 // isOwnSubject reports whether a finding is about the subject of the card's cause.

@@ -22,7 +22,7 @@ type Done struct {
 	// ByID is the same person's id in Slack.
 	ByID string    `json:"by_id,omitempty"`
 	At   time.Time `json:"at"`
-	// Question is what the step asked, if it did. Answer is Unknown for "can't tell", and Found words any other.
+	// Question is what the step asked, if it did. Found is the Answer as a clause. For Unknown, it is what couldn't be told.
 	Question string          `json:"question,omitempty"`
 	Answer   diagnose.Answer `json:"answer,omitzero"`
 	Found    string          `json:"found,omitempty"`

@@ -189,7 +189,7 @@ func describeCheckedStep(d incident.Done) string {
 // DescribeAnswer gives what a check found, to follow the name of who made it. The bot hasn't seen that itself.
 func DescribeAnswer(d incident.Done) string {
 	if d.Answer == diagnose.Unknown {
-		return "Couldn't tell: “" + d.Question + "”"
+		return "Couldn't tell whether " + d.Found
 	}
 	return "Said that " + d.Found
 }

@@ -177,8 +177,8 @@ func TestIncidentTheMorningAfter(t *testing.T) {
 		}
 	}
 	r := run("export", "k3m2q5f35z", "-")
-	if z, err := zip.NewReader(strings.NewReader(r.stdout), int64(len(r.stdout))); err != nil || len(z.File) != 3 {
-		t.Errorf("standard output is no archive of three files: %v, %s", err, r.stderr)
+	if z, err := zip.NewReader(strings.NewReader(r.stdout), int64(len(r.stdout))); err != nil || len(z.File) < 3 {
+		t.Errorf("standard output is no archive of the postmortem, the timeline and the evidence: %v, %s", err, r.stderr)
 	}
 
 	for _, x := range []struct {

@@ -35,8 +35,18 @@ func ListEvidence(r past.Record) []Evidence {
 	return append(out, Evidence{Name: "evidence.json.gz", Look: r.Looks[stands]})
 }
 
-// findStandingLook returns the index of the last look that has the incident's cause, or else of the last of all.
+// findStandingLook returns the index of the look that named the incident's cause. Where that wasn't kept, it is the last
+// one with that cause, or else the last of all.
 func findStandingLook(r past.Record) int {
+	if named := r.Incident.Diagnosis; named != nil {
+		isNamed := func(look past.Look) bool {
+			return look.Diagnosis.At.Equal(named.At) && look.Diagnosis.Primary().Class == r.Class
+		}
+		if i := slices.IndexFunc(r.Looks, isNamed); i >= 0 {
+			return i
+		}
+	}
+
 	for i, look := range slices.Backward(r.Looks) {
 		if f := look.Diagnosis.Primary(); f.Class == r.Class && f.Confidence == r.Confidence {
 			return i

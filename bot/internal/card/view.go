@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/advice"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -49,7 +50,7 @@ func View(st incident.State, words *playbooks.Set, now time.Time) playbooks.View
 			v.StepsDone = append(v.StepsDone, stepWords(d))
 		}
 	}
-	if answer, found := st.LastAnswer(); found {
+	if answer, found := st.LastAnswer(); found && answer.Answer != diagnose.Unknown {
 		v.LastAnswer = answerWords(answer)
 	}
 

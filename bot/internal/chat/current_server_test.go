@@ -74,7 +74,10 @@ func TestWithoutAnAnswerNobodyIsToldToJustScaleUp(t *testing.T) {
 	bottest.AtDesk(t, nil, nil, func(t *testing.T, d *bottest.Desk) {
 		slowDown(d)
 		d.Press(bottest.DeskAnna, d.Card(), "step_done")
-		d.WantText(d.Card(), "if its owner confirms spare capacity", "couldn't tell")
+		d.WantText(d.Card(), "if its owner confirms spare capacity")
+
+		d.Press(bottest.DeskAnna, d.Card(), "More")
+		d.WantText(d.Private(bottest.DeskAnna), "Undo answer", "couldn't tell whether the database or service is slow")
 	})
 }
 

@@ -67,6 +67,7 @@ func newStepDone(st incident.State, step playbooks.Step, c slack.Click) incident
 	case playbooks.ActionNo:
 		done.Answer, done.Found = diagnose.No, step.Question.No
 	default: // Can't tell, which is also what Done means on a card from before the step had a question
+		done.Found = step.Question.Yes
 	}
 	return done
 }

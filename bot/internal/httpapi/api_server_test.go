@@ -44,6 +44,11 @@ func TestAPIKeepsItsDocument(t *testing.T) {
 		resolve := r.AnswerTo("resolve mail").Buttons[0]
 		r.Click("2", resolve.Action, resolve.Value)
 		bottest.Pass(time.Second)
+		plan := r.AnswerTo("maintenance group audit for 1h in kafka-prod").Buttons[0]
+		r.Click("3", plan.Action, plan.Value)
+		bottest.Pass(time.Second)
+		r.Post(bottest.Webhook(bottest.Lagging("audit")))
+		bottest.Pass(10 * time.Second)
 		const changes = "/api/v1/changes"
 		long := strings.Repeat("x", httpapi.MaxBody)
 		for _, x := range []struct {
@@ -67,6 +72,7 @@ func TestAPIKeepsItsDocument(t *testing.T) {
 			{"GET", list, "", "?broker=x", "", 400, "wants a whole number"},
 			{"GET", list, "", "?cluster=x", "", 404, "There are: kafka-prod, kafka-test."},
 			{"GET", one, "inc1", "", "", 200, `"who":"ana"`},
+			{"GET", list, "", "?group=audit", "", 200, `"planned_by":"ana"`},
 			{"GET", list, "", "?group=mail", "", 200, `"state":"firing","closed":{"by":"ana","order":"resolved"`},
 			{"GET", one, "inc7", "", "", 404, "GET /api/v1/incidents lists"},
 			{"GET", changes, "", "?cluster=kafka-prod&broker=3&since=7d", "", 200, `"aspect":"broker_settings","status":"skipped"`},

@@ -137,7 +137,8 @@ func TestCardThatCannotBeEditedGoesOnInItsThread(t *testing.T) {
 		listReplacements(r, root, 0, "new figures and a restart")
 
 		r.SayUrgency(diagnose.ActNow)
-		r.Press(slackdouble.DefaultUser, root, "Check again")
+		r.Press(slackdouble.DefaultUser, root, "More")
+		r.Press(slackdouble.DefaultUser, r.Private(slackdouble.DefaultUser), "Check again")
 		bottest.Pass(10 * time.Second)
 		card := listReplacements(r, root, 1, "a new urgency")[0]
 		if !card.Broadcast || !strings.Contains(card.Text, "Act now") {

@@ -12,29 +12,6 @@ import (
 
 // These facts tell a playbook which lines a log has shown, so that no step asks to search for them.
 
-func lossLogSpecs() []diagnose.FactSpec {
-	return []diagnose.FactSpec{
-		{
-			Name:     "poll_timeout_logged",
-			Unit:     diagnose.UnitText,
-			Meaning:  "yes where one of the lost members has logged what its library writes after a poll timeout",
-			Optional: true,
-		},
-		{
-			Name:     "session_timeout_logged",
-			Unit:     diagnose.UnitText,
-			Meaning:  "yes where one of them has logged what its library writes after a session timeout",
-			Optional: true,
-		},
-		{
-			Name:     "process_in_log",
-			Unit:     diagnose.UnitText,
-			Meaning:  "ran or froze, where the log of one of them shows what its process did while it was silent",
-			Optional: true,
-		},
-	}
-}
-
 // listLogFacts returns the values of [lossLogSpecs]. A log speaks for all that were lost alike, or else each further
 // eviction would ask for it again.
 func (lost lossScope) listLogFacts() []diagnose.Fact {

@@ -53,7 +53,7 @@ func TestSavingExpectedUnchangedMutesNoOtherCard(t *testing.T) {
 				c.pageForOrders()
 				card := c.fireAlert("KafkaSinkFailed", subject.label, subject.value)
 
-				c.press(c.say(card, "the bucket is being moved this afternoon"), "Expected…")
+				c.press(card, "Expected…")
 				c.wantText(c.submit(nil), "I did nothing yet", "Say what it covers")
 				c.wantPages("shop orders firing")
 			})
@@ -93,9 +93,7 @@ func TestAFormWarnsOfItsOwnTeamsPageFirst(t *testing.T) {
 		c.wantPages("shop orders firing")
 
 		// The card's own form holds the warning, and so needs no further button.
-		c.settle(c.slack.Mention(ben, ordersChannel, card.TS, "we are moving its database to another host"))
-		thread := c.slack.Thread(ordersChannel, card.TS)
-		c.click(ben, thread[len(thread)-1], "Expected…")
+		c.click(ben, card, "Expected…")
 		if form := c.slack.Modal(ben).Text(); !strings.Contains(form, "resolves that page") {
 			t.Errorf("the form is\n%s", form)
 		}

@@ -179,7 +179,7 @@ func TestPlannedGroupKeepsItsOwnCardAndItsPlaceInAnswers(t *testing.T) {
 		o.billing.Leave(2)
 		time.Sleep(7 * time.Minute)
 		o.wantMentions("for the group without a plan", 1)
-		o.wantText(o.card("orders"), "Planned work", "Next: only if this isn't part of the planned work")
+		o.wantText(o.card("orders"), "⚫", "Planned work until")
 		o.wantText(o.say(o.card("orders"), "can I go back to sleep?"), "This is planned work until")
 		if list := o.command("list").Terminal(); strings.Index(list, "Group billing") > strings.Index(list, "Group orders") {
 			t.Errorf("planned work comes first in\n%s", list)

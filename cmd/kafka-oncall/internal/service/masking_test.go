@@ -62,7 +62,7 @@ func TestPeoplesTextIsMaskedBeforeItIsStored(t *testing.T) {
 	inCompany(t, withSlack, func(_ *testing.T, c *company) {
 		card := c.pageForOrders()
 
-		noted := c.sayAsBen(card, "```panic: dial "+pastedAddress+": too many clients already```")
+		c.sayAsBen(card, "```panic: dial "+pastedAddress+": too many clients already```")
 		c.wantText(c.ask(anna, kafkaChannel, "list"), "panic: dial postgres://", "@db:5432/shop: too many clients")
 		c.wantSecretNeverStored("a note")
 
@@ -87,7 +87,7 @@ func TestPeoplesTextIsMaskedBeforeItIsStored(t *testing.T) {
 		answers := c.slack.PrivateTo(ben, ordersChannel)
 		c.click(ben, answers[len(answers)-1], "Wrong diagnosis…")
 		c.submitAs(ben, ordersChannel, map[string]string{"How do you know?": "I tried " + pastedAddress})
-		c.click(ben, noted, "Expected…")
+		c.click(ben, card, "Expected…")
 		c.submitAs(ben, ordersChannel, map[string]string{"What is going on?": "moving to " + pastedAddress})
 		c.wantText(c.ask(anna, kafkaChannel, "list"), "moving to postgres://")
 		c.wantSecretNeverStored("forms")
@@ -133,8 +133,8 @@ func TestWhatAnEarlierReleaseStoredIsMaskedWhenShown(t *testing.T) {
 	inCompany(t, withSlack, func(_ *testing.T, c *company) {
 		card := c.pageForOrders()
 		id := c.wantPages("shop orders firing").Labels["incident"]
-		noted := c.sayAsBen(card, "we are moving its database to "+placeholder)
-		c.click(ben, noted, "Expected…")
+		c.sayAsBen(card, "we are moving its database to "+placeholder)
+		c.click(ben, card, "Expected…")
 		c.submitAs(ben, ordersChannel, map[string]string{"What is going on?": "a move to " + placeholder})
 
 		c.stop()
