@@ -177,3 +177,25 @@ func (f Finding) Dropout() Dropout {
 	}
 	return Dropout{At: at, Period: time.Duration(period.Number) * time.Second, Batches: Batches(batches.Text)}
 }
+
+// EarlierRates reads the facts of a finding about lag. It is nil unless that says which rate has changed.
+func (f Finding) EarlierRates() *EarlierRates {
+	written, hasWritten := f.Fact("produce_before_per_second")
+	read, hasRead := f.Fact("consume_before_per_second")
+	if !hasWritten || !hasRead {
+		return nil
+	}
+
+	rose, _ := f.Fact("writes_rose")
+	fell, _ := f.Fact("reads_fell")
+	changed, _ := f.Fact("rates_changed_at")
+	changedAt, _ := time.Parse(time.RFC3339, changed.Text) // FactTime wrote it
+
+	return &EarlierRates{
+		Written:    written.Number,
+		Read:       read.Number,
+		ChangedAt:  changedAt,
+		WritesRose: rose.Text == "yes",
+		ReadsFell:  fell.Text == "yes",
+	}
+}

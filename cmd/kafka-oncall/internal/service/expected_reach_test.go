@@ -53,7 +53,7 @@ func TestSavingExpectedUnchangedMutesNoOtherCard(t *testing.T) {
 				c.pageForOrders()
 				card := c.fireAlert("KafkaSinkFailed", subject.label, subject.value)
 
-				c.press(card, "Expected…")
+				c.pressOnCardOrUnderMore(card, "Expected…")
 				c.wantText(c.submit(nil), "I did nothing yet", "Say what it covers")
 				c.wantPages("shop orders firing")
 			})

@@ -140,6 +140,20 @@ func (o *office) press(m *slackdouble.Message, button string) {
 	o.settle(o.slack.Click(anna, kafkaChannel, m.TS, button))
 }
 
+// pressOnCardOrUnderMore presses a button wherever the card has put it.
+func (o *office) pressOnCardOrUnderMore(card *slackdouble.Message, button string) {
+	o.t.Helper()
+
+	isOnCard := slices.ContainsFunc(card.Buttons(), func(b slackdouble.Button) bool { return b.Label == button })
+	if isOnCard {
+		o.press(card, button)
+		return
+	}
+
+	o.press(card, "More")
+	o.press(o.lastAnswer(), button)
+}
+
 // submit fills in the open form, and returns the private answer.
 func (o *office) submit(values map[string]string) *slackdouble.Message {
 	o.t.Helper()

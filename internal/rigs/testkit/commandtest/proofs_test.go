@@ -99,6 +99,10 @@ var proofs = []proof{
 		f.fillTopic()
 		f.expectOutput(`record-1-4\nProcessed a total of 1 `)
 	}},
+	{name: "read-logged-record", command: console + "--topic {topic} --partition {number} --offset {logged_offset} --max-messages 1", prove: func(f fixture) {
+		f.fillTopic()
+		f.expectOutput(`record-1-6\nProcessed a total of 1 `)
+	}},
 	{name: "count-keys", prove: proveKeyCount, command: console +
 		"--topic {topic} --partition {number} --max-messages 1000 --property print.key=true --property print.value=false | sort | uniq -c | sort -rn | head"},
 
