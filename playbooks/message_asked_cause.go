@@ -78,6 +78,9 @@ func (a asking) answerSuspect() reply {
 	if i := slices.IndexFunc(d.Findings, func(f diagnose.Finding) bool { return asked(f.Class) }); i >= 0 {
 		return saying("I found that too:", sentence(nameFinding(d.Findings[i])), "It may not be the cause.")
 	}
+	if asked(diagnose.SlowBatch) {
+		return saying("I don't know: I can't see what the consumers call.", a.describeCause())
+	}
 	// A class that is ruled out doesn't clear all that people mean by "the network", least of all for a broker.
 	excluded := slices.DeleteFunc(slices.Clone(d.RuledOut), func(r diagnose.RuledOut) bool { return !asked(r.Class) })
 	if len(excluded) == 0 || !a.f.Class.Decides() || a.f.Family == diagnose.FamilyBasics {

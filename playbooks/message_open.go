@@ -110,7 +110,11 @@ func isOthersCache(v View, x OpenIncident) bool {
 func describeEnded(ended []OpenIncident) []Detail {
 	var lines []Rich
 	for _, x := range first(maxListedIncidents, ended) {
-		lines = append(lines, Rich{{Text: x.mark.symbol + " "}, {Text: x.Headline, URL: x.URL}, {Text: " — " + x.mark.words}})
+		line := Rich{{Text: x.mark.symbol + " "}, {Text: x.Headline, URL: x.URL}}
+		if x.mark.words != "" {
+			line = append(line, dash, Span{Text: x.mark.words})
+		}
+		lines = append(lines, line)
 	}
 	if more := len(ended) - maxListedIncidents; more > 0 {
 		lines = append(lines, T("and "+say.Count(more)+" more (/kafka-diagnose history)"))

@@ -132,8 +132,8 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	if s.State == diagnose.Unwell && s.IsUrgent() {
 		c.Urgent = true
 	}
-	if s.IsUrgent() && c.Stopped.IsZero() { // a stop of its own would be more
-		c.Extent = ExtentPart
+	if s.IsUrgent() && c.Stopped.IsZero() { // a stop is more, unless the card shows it already
+		c.Extent = max(ExtentPart, s.AtRest)
 	}
 	if !before.HasRecovered() {
 		c.PeakLag, c.PeakWait = max(c.PeakLag, s.lag()), max(c.PeakWait, s.Traits.Wait)

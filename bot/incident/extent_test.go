@@ -78,6 +78,27 @@ func TestAnswerToUrgentLagDoesNotCoverAStop(t *testing.T) {
 	}
 }
 
+func TestAnswerCoversAStallThatWasOnlyTooYoungToCount(t *testing.T) {
+	for name, answer := range answersToAnOutage {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, KindLag)
+			w.set("a", diagnose.CrashLoop, diagnose.SignChurn, func(d *diagnose.Diagnosis) {
+				young := diagnose.Sign{Kind: diagnose.SignStalled, State: diagnose.HealthUnknown, Since: w.now}
+				d.Health[0].Signs = append(d.Health[0].Signs, young)
+			})
+			w.step(delivery(w.notice("a")))
+			w.step(answer)
+			w.said = nil
+
+			w.pass(2 * m)
+			w.set("a", diagnose.CrashLoop, diagnose.SignStalled)
+			w.pass(5 * m)
+
+			w.wantMentions(0)
+		})
+	}
+}
+
 func withoutLastExtent(c Course) Course {
 	c.LastExtent, c.LastExtentSince = 0, time.Time{}
 	return c

@@ -41,7 +41,7 @@ func findMissing(d diagnose.Diagnosis, subject string) Missing {
 
 // followMissing remembers the missing consumer. It is no longer missed once the group has its former size.
 func (s *Standing) followMissing(before Standing) {
-	if s.Traits.ScaledIn {
+	if s.Traits.LostAddedMember {
 		s.Missing = Missing{}
 	}
 

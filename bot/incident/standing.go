@@ -34,6 +34,8 @@ type Standing struct {
 	Sign diagnose.Sign `json:"sign,omitzero"`
 	// Whole says that the sign holds for most of the group's partitions.
 	Whole bool `json:"whole,omitempty"`
+	// AtRest is how much of the group commits nothing, even if it is too early to call that a stall.
+	AtRest Extent `json:"at_rest,omitempty"`
 	// Onset is when the trouble of its leading finding began, where something dates it.
 	Onset time.Time `json:"onset,omitzero"`
 	// Evicted is when the group last lost a member that did not close normally.
@@ -112,6 +114,9 @@ func (s *Standing) assessGroup(d diagnose.Diagnosis) {
 	if i := slices.IndexFunc(h.Signs, func(x diagnose.Sign) bool { return x.Kind != diagnose.SignMembersLost }); i >= 0 {
 		s.Sign = h.Signs[i]
 		s.Whole = 2*s.Sign.Count > len(d.Partitions)
+	}
+	if stall, rests := h.Sign(diagnose.SignStalled); rests {
+		s.AtRest = extentOf(stall)
 	}
 	if f.Subject == h.Subject {
 		s.Onset = journal.FindOnset(d)

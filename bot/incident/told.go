@@ -61,6 +61,9 @@ func (e LogGiven) apply(m *move) {
 		m.say(Say{Line: LineLogDecided, By: e.Log.By, Was: was, Now: s.Diagnosis})
 	}
 	s.Logs = keepLast(s.Logs, e.Log, maxLogs)
+
+	// Lines that decide no cause may still answer the card's question.
+	m.lookNow = e.Log.Decided == "" && !s.isOver()
 }
 
 // ListGivenLines returns the lines that join each diagnosis of this occurrence.

@@ -28,8 +28,10 @@ type Traits struct {
 	Reader diagnose.ReaderKind `json:"reader,omitempty"`
 	// Spare says that a member without partitions has gone: it had nothing to commit, so it seems to have fallen silent.
 	Spare bool `json:"spare,omitempty"`
-	// ScaledIn says that the member that went last was only one that had been added.
+	// ScaledIn says that the member that went last was the newest, so that no deploy has replaced it.
 	ScaledIn bool `json:"scaled_in,omitempty"`
+	// LostAddedMember says that it had been added to a settled group, which doesn't miss it.
+	LostAddedMember bool `json:"lost_added_member,omitempty"`
 	// Left are the ids of the members that went last.
 	Left []string `json:"left,omitempty"`
 	// Members and Lag are the group's, and Offsets are where it stands in its partitions.
@@ -197,6 +199,7 @@ func (t *Traits) readGroup(g diagnose.Group, of *timeline.Timeline) {
 	t.Streams, t.Members = g.Protocol == "streams", len(state.Members)
 	t.Reader = readers.Recognise(&g).Kind
 	t.ScaledIn = of.Membership.WasScaledIn()
+	t.LostAddedMember = of.Membership.HasLostAddedMember()
 	t.Excused = g.MaxLagSeconds > 0
 	t.Lag, _ = of.CountLag()
 

@@ -149,6 +149,25 @@ func TestEvidenceIsBoundedAndKeepsTheFirst(t *testing.T) {
 	}
 }
 
+func TestPreferredEvidenceOutlastsNewerPieces(t *testing.T) {
+	s := open(t, place(t))
+	for i := range 10 {
+		piece := Evidence{ID: string(rune('a' + i)), Incident: "i", Taken: t0.Add(time.Duration(i) * time.Minute), Diagnosis: []byte("{}")}
+		update(t, s, func(tx *Tx) error {
+			return tx.AddEvidenceKeeping(t.Context(), packed(t, piece), 4, []string{"b", "c", "e"})
+		})
+	}
+
+	kept, err := s.EvidenceOf(t.Context(), "i")
+	ids := ""
+	for _, piece := range kept {
+		ids += piece.ID
+	}
+	if err != nil || ids != "acej" {
+		t.Errorf("kept %q (%v), want the first, the newest preferred ones, and the last", ids, err)
+	}
+}
+
 func TestCleanKeepsOpenIncidents(t *testing.T) {
 	s := open(t, place(t))
 	ctx := t.Context()

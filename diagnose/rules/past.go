@@ -25,6 +25,9 @@ func tellAsPast(f *facts.Facts, d *diagnose.Diagnosis) {
 
 	lead := &d.Findings[0]
 	lead.Summary = strings.TrimSpace("As of " + say.Clock(f.At()) + ": " + say.Lower(cmp.Or(lead.Summary, "no cause is visible.")))
+	if group := describePastGroup(f); group != "" && !strings.Contains(lead.Summary, group) {
+		lead.Summary += " " + group
+	}
 	lead.Summary += " " + unkeptByKafka + "."
 
 	detail := unkeptByKafka
@@ -66,7 +69,7 @@ func describePastGroup(f *facts.Facts) string {
 	}
 
 	if lag, known := history.LastLag(g); known {
-		return members + " Lag was " + say.Count(lag.Total) + ", and I can't see its trend."
+		return members + " Lag was " + say.Count(lag.Total) + ", and I can't see whether it still committed."
 	}
 	return members + " I can't see its lag."
 }

@@ -181,6 +181,24 @@ func (m Membership) WasScaledIn() bool {
 	return len(remaining) > 0 && !slices.ContainsFunc(remaining, isNoOlder)
 }
 
+// settlesWithin is how long the pods of one deployment take to start, so that the last of them is no addition.
+const settlesWithin = 2 * time.Minute
+
+// HasLostAddedMember reports whether the member that went last had been added to a settled group, which is now as
+// large as it was before.
+func (m Membership) HasLostAddedMember() bool {
+	if !m.WasScaledIn() {
+		return false
+	}
+
+	departures := m.OnlyRecorded().ListDepartures()
+	joined := m.findFirstRecord(departures[len(departures)-1].Member.ID)
+	before, now := m.records[joined-1], m.records[len(m.records)-1]
+
+	wasSettled := m.records[joined].From.Sub(before.Until) >= settlesWithin
+	return wasSettled && len(now.IDs) >= len(before.IDs)
+}
+
 // FindSettledSnapshot returns the newest snapshot that ended by a moment, and shows the group Empty, or Stable with
 // members.
 func (m Membership) FindSettledSnapshot(by time.Time) (_ Listing, found bool) {

@@ -146,3 +146,19 @@ func TestACommitBelongsToWhoeverHeldItsPartition(t *testing.T) {
 		t.Error("the next owner committed the same offset, and is said to have read something")
 	}
 }
+
+func TestOnlyAMemberThatWasAddedToASettledGroupIsNotMissed(t *testing.T) {
+	for name, c := range map[string]struct {
+		records []diagnose.GroupRecord
+		want    bool
+	}{
+		"added later":           {[]diagnose.GroupRecord{newRecord(900, 1, "a"), newRecord(400, 2, "a b"), newRecord(30, 3, "a")}, true},
+		"the last pod to start": {[]diagnose.GroupRecord{newRecord(402, 1, "a"), newRecord(400, 2, "a b"), newRecord(30, 3, "a")}, false},
+		"a successor":           {[]diagnose.GroupRecord{newRecord(900, 1, "a x"), newRecord(400, 2, "a b"), newRecord(30, 3, "a")}, false},
+		"the older one":         {[]diagnose.GroupRecord{newRecord(900, 1, "a"), newRecord(400, 2, "a b"), newRecord(30, 3, "b")}, false},
+	} {
+		if got := Build(newRecordedGroup(c.records...), askedAt).Membership.HasLostAddedMember(); got != c.want {
+			t.Errorf("%s: got %t", name, got)
+		}
+	}
+}

@@ -315,6 +315,7 @@ steps:
   - id: add-consumers
     remedy: add-consumers
     title: Scale group `{group}` up to {members_new} consumers (now {members}, for {partitions} partitions)
+    tells: If a database or service is slow, fix that instead.
     safety: change-client
     if: what the consumers call keeps up, and the group needs more capacity and has enough partitions for more consumers
     when: more_consumers_keep_up

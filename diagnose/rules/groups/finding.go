@@ -302,7 +302,7 @@ func (s *groupHistory) describeState(o *diagnose.Outcome, lost lossScope, who st
 		return gone + ", but has been gone again since " + say.Clock(absent.droppedBy) + "."
 	case away == 0 && isKnown && timeline.Of(s.facts, s.group).MeasureWait() >= timeline.OutageWait:
 		return gone + ", but lag is " + total + "."
-	case away == 0 && lag != "":
+	case away == 0 && lag != "" && !s.hasOldRecords():
 		return "Recovered: " + state + "; lag is " + lag + "."
 	case away == 0:
 		return gone + "."

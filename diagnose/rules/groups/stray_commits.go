@@ -72,6 +72,9 @@ func judgeStrayCommits(f *Membership) []diagnose.Outcome {
 		if g := f.SubjectGroup(subject); o.Answer == diagnose.Yes && g != nil && g.Progress.Usable() && !f.hasSingleGroup(b.ID) && !f.AlertMeasure().Has(measure.RequestErrors) {
 			o = diagnose.Excluded("broker %d rejects commits of some group, and nothing in this one's offsets points to it", b.ID)
 		}
+		if o.Answer == diagnose.Yes && f.Evidence.Basics.Past && f.SubjectGroup(subject) != nil {
+			o = diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLogs}, Because: "the rejected commits may have been another group's"}
+		}
 		// Who asks about a broker's fetch sessions asks about no group.
 		if len(f.GroupsAsked()) == 0 && (o.Answer == diagnose.No || slices.Contains(o.Blind, diagnose.NeedBrokerMetrics)) {
 			continue
