@@ -32,7 +32,7 @@ func (v values) addConsumers(members []diagnose.ScopeMember) {
 	switch lost := int(v["lost_consumers"].number); {
 	case lost == 0 || lost >= len(members):
 	case lost == 1:
-		where, members = where+" (lost "+say.Count(len(members))+" times)", nil
+		members = nil
 	default:
 		where, members = where+" (one of "+say.Count(lost)+" lost)", nil
 	}

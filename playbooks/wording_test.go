@@ -48,7 +48,7 @@ func TestNoCaseMiscountsOne(t *testing.T) {
 }
 
 func TestAConsumerThatWasLostAgainIsCountedOnce(t *testing.T) {
-	for consumers, want := range map[float64]string{3: " Repeat for b and c.", 1: " (lost 3 times)", 2: " (one of 2 lost)"} {
+	for consumers, want := range map[float64]string{3: " Repeat for b and c.", 1: "", 2: " (one of 2 lost)"} {
 		v := values{"lost_consumers": number(diagnose.UnitCount, consumers)}
 		v.addConsumers([]diagnose.ScopeMember{{Name: "a"}, {Name: "b"}, {Name: "c"}})
 		if got := v["on_host"].text + v["same_for_others"].text; got != want {

@@ -15,7 +15,7 @@ conditions:
   skip_would_miss: fails_on_record == "no" or same_record == "no" or (has(logged_offset) and logged_offset != offset)
 steps:
   - id: read-its-last-lines
-    title: Read the last error that `{client}`{on_host} logged before {last}
+    title: Read what `{client}`{on_host} last logged before {last}
     safety: look
     asks:
       name: fails_on_record

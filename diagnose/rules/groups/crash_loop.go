@@ -312,7 +312,7 @@ func (s *groupHistory) writeCrashCard(o *diagnose.Outcome, sites []crashSite, lo
 
 	if len(sites) > 1 {
 		place = "always at the same offsets"
-		record = "a bad record at one or more of them"
+		record = "a bad record there"
 	}
 
 	o.Summary = fmt.Sprintf("%s %s, %s. Most likely %s %s them. Lag is %s.", words.lost, times, place, record, words.effect, lag)
