@@ -5,7 +5,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/relay"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -17,7 +16,7 @@ const (
 	// PageLabel holds the incident's id in those alerts.
 	PageLabel = routing.PageLabel
 	// WatcherAlert is the alertname of what the watcher reports.
-	WatcherAlert = relay.WatcherAlert
+	WatcherAlert = routing.WatcherAlert
 	// TestLabel marks an alert that somebody sent to see whether it arrives. Its value names the test.
 	TestLabel = worker.TestLabel
 )

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/relay"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 )
 
@@ -52,5 +51,5 @@ func (c Config) Audiences() []slack.Audience { return c.toRouting().Audiences() 
 
 // FindOwner returns who gets an outage that the watcher finds.
 func (c Config) FindOwner(cluster string, sub incident.Subject) incident.Owner {
-	return relay.FindOwner(c.toRouting(), cluster, sub)
+	return c.toRouting().FindOwner(cluster, sub)
 }

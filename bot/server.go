@@ -57,7 +57,10 @@ type Server struct {
 	stopErr  error
 }
 
-var _ slack.Handler = (*Server)(nil)
+var (
+	_ slack.Handler     = (*Server)(nil)
+	_ slack.FormChecker = (*Server)(nil)
+)
 
 // New checks the configuration, opens the store and registers metrics. Nothing
 // runs yet. When it fails nothing is left open.
@@ -186,6 +189,11 @@ func (s *Server) OnClick(ctx context.Context, c slack.Click) { s.chat.OnClick(ct
 
 // OnSubmit stores a filled-in form. When it cannot, the person is told at once.
 func (s *Server) OnSubmit(ctx context.Context, f slack.Submission) { s.chat.OnSubmit(ctx, f) }
+
+// CheckForm finds the mistakes in a form that its author can mend before it closes.
+func (s *Server) CheckForm(ctx context.Context, f slack.Submission) slack.FieldErrors {
+	return s.chat.CheckForm(ctx, f)
+}
 
 // OnShortcut stores the wish to have a message's log lines judged. When it cannot, the person is told at once.
 func (s *Server) OnShortcut(ctx context.Context, c slack.Shortcut) { s.chat.OnShortcut(ctx, c) }

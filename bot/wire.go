@@ -7,6 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/chat"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/check"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/gate"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/httpapi"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/leader"
@@ -50,8 +51,7 @@ func (s *Server) lead(ctx context.Context) {
 		run(s.outbox.WatchRoots)
 	}
 
-	// 5. An incident that pages is posted to Alertmanager, and renewed there until it ends.
-	run(s.pages.Run)
+	// 5. An outage that pages is posted to Alertmanager. That loop outlasts the lead, so startLoops runs it.
 
 	// Beside all that, what the collector has learned is stored, and what is old is removed.
 	run(s.episodes.Run)
@@ -66,7 +66,6 @@ func (s *Server) lead(ctx context.Context) {
 // forgetEarlierLead drops what the parts remember: another replica may have worked since.
 func (s *Server) forgetEarlierLead(ctx context.Context) {
 	s.worker.Forget()
-	s.pages.Forget()
 	s.outbox.ForgetShown()
 	s.overrides.Apply(ctx)
 }
@@ -77,6 +76,8 @@ func (s *Server) startLoops() {
 
 	loops.Go(s.env.StoreHealth.Run)
 	loops.Go(func(ctx context.Context) { s.elector.Run(ctx, s.lead) })
+	loops.Go(s.pages.Run)
+	loops.Go(s.relay.CountUnpaged)
 	loops.Go(s.workspace.Watch)
 	loops.Go(s.workspace.Hear)
 	loops.Go(s.overrides.Follow)
@@ -89,7 +90,8 @@ func (s *Server) wire(deps Deps) {
 	cards := &card.Writer{Settings: s.env.Settings, Now: s.env.Now, HasForms: deps.Forms != nil, HasSilencer: deps.Silencer != nil}
 	s.wireDelivery(deps, cards)
 	s.wireDiagnosis(deps)
-	s.wireChat(deps, cards)
+	access := &gate.Gate{Settings: s.env.Settings, Log: s.env.Log, People: deps.People}
+	s.wireChat(deps, cards, access)
 
 	s.worker = worker.New(worker.Deps{
 		Env: s.env, Clusters: s.clusters, Chat: s.chat,
@@ -99,13 +101,13 @@ func (s *Server) wire(deps Deps) {
 	})
 
 	s.api = httpapi.New(httpapi.Deps{
-		Env: s.env, Workspace: s.workspace, Outbox: s.outbox, Pages: s.pages,
+		Env: s.env, Gate: access, Workspace: s.workspace, Outbox: s.outbox, Pages: s.pages,
 		Checks: s.checks, Relay: s.relay, Journals: s.journals, Chat: s.chat,
 		Registry: deps.Registry, Requests: deps.Requests, MCP: deps.MCP, Reload: deps.Reload, Connected: deps.Connected,
 		Ready: convertEach(deps.Ready, func(c Check) httpapi.Check { return httpapi.Check(c) }),
 	})
 
-	s.elector = &leader.Elector{Env: s.env, Workspace: s.workspace}
+	s.elector = &leader.Elector{Env: s.env, Workspace: s.workspace, OnStandby: s.pages.Forget}
 	deps.Registry.MustRegister(s.gauges()...)
 }
 
@@ -144,17 +146,17 @@ func (s *Server) wireDiagnosis(deps Deps) {
 	})
 
 	silences, _ := deps.Asker.(SilenceLister)
-	s.relay = &relay.Service{Env: s.env, Pages: s.pages, Silences: silences}
+	s.relay = &relay.Service{Env: s.env, Pages: s.pages, Overrides: s.overrides, Silences: silences}
 	if reporter, ok := deps.Collector.(Reporter); ok {
 		s.relay.Reporter = reportConverter{reporter}
 	}
 }
 
-func (s *Server) wireChat(deps Deps, cards *card.Writer) {
+func (s *Server) wireChat(deps Deps, cards *card.Writer, access *gate.Gate) {
 	uploader, _ := deps.Poster.(Uploader)
 
 	s.chat = &chat.Chat{
-		Env: s.env, Cards: cards, Workspace: s.workspace, Outbox: s.outbox, Relay: s.relay,
+		Env: s.env, Gate: access, Cards: cards, Workspace: s.workspace, Outbox: s.outbox, Relay: s.relay,
 		Episodes: s.episodes, Journals: s.journals, Overrides: s.overrides,
 		Collector: deps.Collector, Classify: deps.Classify, Limits: deps.Limits, Silencer: deps.Silencer,
 		Forms: deps.Forms, People: deps.People, Connected: deps.Connected, Uploader: uploader,

@@ -72,6 +72,17 @@ func (s Silences) FindForPage(incidentID string, labels map[string]string) incid
 	return Silences{slices.DeleteFunc(slices.Clone(s.active), func(x activeSilence) bool { return x.isMadeFor(incidentID) })}.Find("", labels)
 }
 
+// WithoutThoseSparing leaves out the silences that exclude an alertname, as alertname!="KafkaIncident" does.
+func (s Silences) WithoutThoseSparing(alertname string) Silences {
+	excludesIt := func(m silenceMatcher) bool {
+		isNegative := m.Equal != nil && !*m.Equal
+		return m.Name == "alertname" && isNegative && !m.fits(alertname)
+	}
+	sparesIt := func(x activeSilence) bool { return slices.ContainsFunc(x.Matchers, excludesIt) }
+
+	return Silences{slices.DeleteFunc(slices.Clone(s.active), sparesIt)}
+}
+
 // HasMadeFor reports whether a silence that the bot made for an incident is in force.
 func (s Silences) HasMadeFor(incidentID string) bool {
 	return slices.ContainsFunc(s.active, func(x activeSilence) bool { return x.isMadeFor(incidentID) })

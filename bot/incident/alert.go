@@ -114,8 +114,9 @@ type Alert struct {
 	Team string `json:"team,omitempty"`
 	// ClusterAdvice says why its cluster wasn't found, and what to set.
 	ClusterAdvice string `json:"cluster_advice,omitempty"`
-	// Shipped says that its rule comes with the bot.
-	Shipped bool `json:"shipped,omitempty"`
+	// Shipped says that its rule comes with the bot, and ReadsBot that this rule reads the bot's own metrics.
+	Shipped  bool `json:"shipped,omitempty"`
+	ReadsBot bool `json:"reads_bot,omitempty"`
 	// Grafana sent it, so Alertmanager can neither silence it nor tell whether it fires.
 	Grafana bool `json:"grafana,omitempty"`
 	// Local says that the bot raises it and ends it, whatever a diagnosis finds. No sender knows it.
@@ -134,7 +135,10 @@ const TroubleSeries = "kafka_oncall_group_trouble"
 
 // IsOwn reports whether the alert only repeats what the bot has judged, so that it is no
 // evidence for a diagnosis.
-func (a Alert) IsOwn() bool { return a.Watcher || strings.Contains(a.Expression, TroubleSeries) }
+func (a Alert) IsOwn() bool {
+	isOnGroupTrouble := a.ReadsBot && a.Subject.isGroup() // not every sender tells the expression
+	return a.Watcher || isOnGroupTrouble || strings.Contains(a.Expression, TroubleSeries)
+}
 
 // IsAtAlertmanager reports whether Alertmanager can silence it, and tell whether it fires.
 func (a Alert) IsAtAlertmanager() bool { return !a.Grafana && !a.Watcher && !a.Local }

@@ -161,7 +161,16 @@ type Split struct {
 	Dismissal *Dismissal
 	// Carried is for that incident's [State.Carried].
 	Carried []Carried
+	// Pages are those of the subjects that move: see [PagesCarried].
+	Pages []Page
+	// NeedsThread says that somebody has asked for the subject, so that the bounds on threads don't hold. If people were
+	// mentioned for its outage, Mentioned is when.
+	NeedsThread bool
+	Mentioned   time.Time
 }
+
+// ExpireSilences ends the silences that the bot has made for the incident in Alertmanager.
+type ExpireSilences struct{}
 
 // Decided is what became of one alert of a delivery.
 type Decided struct {
@@ -206,15 +215,16 @@ type Say struct {
 	Owner Owner
 }
 
-func (OpenRoot) effect()    {}
-func (EditRoot) effect()    {}
-func (ShowDetails) effect() {}
-func (Look) effect()        {}
-func (SetTimer) effect()    {}
-func (AskSender) effect()   {}
-func (Decided) effect()     {}
-func (Say) effect()         {}
-func (Split) effect()       {}
+func (OpenRoot) effect()       {}
+func (EditRoot) effect()       {}
+func (ShowDetails) effect()    {}
+func (Look) effect()           {}
+func (SetTimer) effect()       {}
+func (AskSender) effect()      {}
+func (Decided) effect()        {}
+func (Say) effect()            {}
+func (Split) effect()          {}
+func (ExpireSilences) effect() {}
 
 // TimerKind names a timer.
 type TimerKind string
@@ -264,6 +274,10 @@ const (
 	LinePlanned    Line = "planned"
 	// LineReassigned: the configuration has given the incident another owner.
 	LineReassigned Line = "reassigned"
+	// LineOutgrown: the bot has ended its silence, as the outage got worse.
+	LineOutgrown Line = "silence_outgrown"
+	// LineClusterRemoved: the configuration no longer has the incident's cluster.
+	LineClusterRemoved Line = "cluster_removed"
 )
 
 // Decision is what became of an alert. The set is closed.

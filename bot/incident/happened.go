@@ -149,6 +149,7 @@ var entryOfLine = map[Line]func(Say) Entry{
 	LinePlanned:    func(s Say) Entry { return Entry{At: s.Plan.At, What: WorkPlanned, By: s.Plan.By, Plan: s.Plan} },
 	LineSilenced:   func(s Say) Entry { return Entry{What: MadeSilent, By: s.Silence.By, Silence: s.Silence} },
 	LineRetired:    func(s Say) Entry { return Entry{What: MadeSilent, By: s.By, Silence: &Silence{By: s.By}} },
+	LineOutgrown:   func(Say) Entry { return Entry{What: LoudAgain, Text: string(LineLoud)} },
 	LineLoud:       func(s Say) Entry { return Entry{What: LoudAgain, Text: string(s.Line)} },
 	LineBlind:      func(s Say) Entry { return Entry{What: LoudAgain, Text: string(s.Line)} },
 	LineCorrected:  func(s Say) Entry { return Entry{What: Disagreed, By: s.Correction.By, Correction: s.Correction} },

@@ -1,7 +1,6 @@
 package incident
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -64,32 +63,30 @@ const beforeAnybodyLooks = 8 * time.Second
 // maxCalls bounds the mentions of one outage while no alert fires.
 const maxCalls = 3
 
-// decideMention is the only place that says whether people are mentioned. The first reason that holds decides.
+// decideMention says whether people are mentioned for the card. Only outages that nothing mutes count.
 func (m *move) decideMention() Mention {
 	s := &m.s
-	switch {
-	case len(s.listOutages()) == 0 && s.Overrun == nil:
+
+	outages := m.listMentionable()
+	if len(outages) == 0 {
 		return Mention{Reason: QuietNotUrgent}
-	case s.Dismissal != nil:
-		return Mention{QuietDismissed, s.Dismissal.Until}
-	case s.Plan != nil:
-		return Mention{QuietPlanned, s.Plan.Until}
-	case s.Overrun == nil && (m.mayAllBeJobs() || s.Mention.Reason == QuietMayBeJob && s.hasJustResumed()): // that is its next run
-		return Mention{Reason: QuietMayBeJob}
+	}
+
+	isUnmuted := func(a ailing) bool { return !m.findHold(a).mutesMentions() }
+	if !slices.ContainsFunc(outages, isUnmuted) {
+		hold := m.findHold(outages[0])
+		return Mention{quietReasons[hold.Reason], hold.Until}
+	}
+
+	switch {
 	case !m.p.Call:
 		return Mention{Reason: QuietNobody}
-	case s.Inhibited() && (len(s.Known.Outages) == 0 || !s.hasNewOutage()):
-		return Mention{Reason: QuietInhibited}
-	case s.areAllAlerts(SenderSilences) && !s.isAlerting(): // the silence names the watcher's severity too
-		return Mention{Reason: QuietSilenced}
-	case s.hasNewOutage():
+	case m.findUnmutedNews() != "":
 		return Mention{MentionNew, m.now}
 	case s.AckedBy != "":
 		return Mention{Reason: QuietAcknowledged}
 	case s.RetiredBy != "":
 		return Mention{Reason: QuietSilenced}
-	case s.silence().Until.After(m.now):
-		return Mention{QuietSilenced, s.Silence.Until}
 	case s.Called.IsZero():
 		return Mention{MentionNew, m.now}
 	case m.p.CallAgain == 0, s.Calls >= maxCalls && !s.isAlerting():
@@ -101,6 +98,39 @@ func (m *move) decideMention() Mention {
 	return Mention{MentionRepeat, s.Called.Add(m.p.CallAgain)}
 }
 
+// listMentionable returns the subjects for which people may be mentioned: those in an outage, or else the trouble that
+// has outlasted a plan.
+func (m *move) listMentionable() []ailing {
+	s := &m.s
+
+	var outages, others []ailing
+	for _, a := range s.listAiling() {
+		if a.isOutage {
+			outages = append(outages, a)
+		} else if !a.standing.ByBroker {
+			others = append(others, a)
+		}
+	}
+
+	switch {
+	case len(outages) > 0, s.Overrun == nil:
+		return outages
+	case len(others) > 0:
+		return others
+	}
+	return []ailing{{subject: s.leadSubject()}}
+}
+
+// findUnmutedNews names an outage that people don't know of and that nothing mutes, "" if there is none.
+func (m *move) findUnmutedNews() string {
+	for _, a := range m.s.listAiling() {
+		if a.isNews(m.s.Known) && !m.findHold(a).mutesMentions() {
+			return a.name
+		}
+	}
+	return ""
+}
+
 // readsBetweenEvictions reports whether all that is urgent are groups in a loop, which were last measured to keep up.
 func (s *State) readsBetweenEvictions() bool {
 	return s.Ailed() && !slices.ContainsFunc(s.listAiled(), func(x Standing) bool { return x.IsUrgent() && (!x.isLooping() || !x.keepsUp()) })
@@ -109,8 +139,6 @@ func (s *State) readsBetweenEvictions() bool {
 // mentionIfDue carries the decision out, unless a diagnosis is under way that may change it.
 func (m *move) mentionIfDue() {
 	s := &m.s
-	m.reviewKnown()
-	m.followPlan()
 	switch s.Mention = m.decideMention(); s.Mention.Reason {
 	case MentionNew, MentionRepeat:
 		if !s.Looking && !s.Mention.At.After(m.now) {
@@ -133,7 +161,7 @@ func (m *move) mentionIfDue() {
 // An acknowledgement was for lesser trouble, and ends.
 func (m *move) mentionPeople() {
 	s := &m.s
-	say := Say{Line: LineCall, Now: s.Diagnosis, Reason: s.Mention.Reason, By: s.AckedBy, Outage: cmp.Or(s.listNewOutages()...), Plan: s.Overrun}
+	say := Say{Line: LineCall, Now: s.Diagnosis, Reason: s.Mention.Reason, By: s.AckedBy, Outage: m.findUnmutedNews(), Plan: s.Overrun}
 	m.out = slices.DeleteFunc(m.out, func(e Effect) bool {
 		other, _ := e.(Say)
 		repeats := slices.Contains([]Line{LineWorse, LineChanged, LineRefired}, other.Line)
@@ -149,16 +177,10 @@ func (m *move) mentionPeople() {
 
 // listOutages names what is Act now, as far as was last measured.
 func (s *State) listOutages() (names []string) {
-	switch {
-	case s.hasRecovered(), s.Hidden:
-	case s.Ailed():
-		for _, x := range s.listAiled() {
-			if x.IsUrgent() {
-				names = append(names, x.outageName())
-			}
+	for _, a := range s.listAiling() {
+		if a.isOutage {
+			names = appendNew(names, a.name)
 		}
-	case s.cause().Urgency == diagnose.ActNow:
-		names = append(names, s.cause().Subject)
 	}
 	return names
 }
@@ -172,11 +194,9 @@ func (s Standing) outageName() string {
 	return s.Cluster + s.Subject.String()
 }
 
-func (s *State) listNewOutages() []string {
-	return slices.DeleteFunc(s.listOutages(), func(name string) bool { return slices.Contains(s.Known.Outages, name) })
+func (s *State) hasNewOutage() bool {
+	return slices.ContainsFunc(s.listAiling(), func(a ailing) bool { return a.isNews(s.Known) })
 }
-
-func (s *State) hasNewOutage() bool { return len(s.listNewOutages()) > 0 }
 
 // urgency is the highest of the card's subjects.
 func (s *State) urgency() diagnose.Urgency {
@@ -188,15 +208,6 @@ func (s *State) urgency() diagnose.Urgency {
 		return s.cause().Urgency
 	}
 	return slices.MinFunc(all, diagnose.ByUrgency)
-}
-
-// mayAllBeJobs reports whether every outage is that of an empty group which closed normally before
-// the bot's first start, and on which no alert of the user's own fires.
-func (m *move) mayAllBeJobs() bool {
-	return m.s.Ailed() && m.s.hasOnlyOwnAlerts() && !slices.ContainsFunc(m.s.Standings, func(x Standing) bool {
-		mayBeJob := x.Traits.ClosedNormally && x.Sign.Kind == diagnose.SignUnread && x.Sign.Since.Before(m.p.FirstStart) && x.Evicted.IsZero()
-		return x.IsUrgent() && !mayBeJob
-	})
 }
 
 // learnTrouble notes that people know the card as it is now.
@@ -266,8 +277,11 @@ func (Released) apply(m *move) { m.s.AckedBy, m.s.AckedID, m.edit = "", "", m.s.
 
 // hasJustResumed reports whether all that is urgent are groups that commit again, and whose outage the next checks may end.
 func (s *State) hasJustResumed() bool {
-	return s.Ailed() && !slices.ContainsFunc(s.listAiled(), func(x Standing) bool {
-		commitsAgain := x.Course.Halt.Moves > 0 && x.At.Sub(x.Course.LastStopped) < catchUp
-		return x.IsUrgent() && !commitsAgain
-	})
+	isStillStopped := func(x Standing) bool { return x.IsUrgent() && !x.commitsAgain() }
+	return s.Ailed() && !slices.ContainsFunc(s.listAiled(), isStillStopped)
+}
+
+// commitsAgain reports whether a group that had stopped has just made progress.
+func (s Standing) commitsAgain() bool {
+	return s.Course.Halt.Moves > 0 && s.At.Sub(s.Course.LastStopped) < catchUp
 }

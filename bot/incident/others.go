@@ -138,8 +138,9 @@ func (m *move) splitSubjects(apart []Subject, d *Dismissal) {
 	}
 	if len(moved) > 0 {
 		carried := m.s.listCarried(apart)
+		pages := m.s.takePages(func(p Page) bool { return slices.Contains(apart, p.Subject) })
 		m.removeSubjects(apart...)
-		m.addEffect(Split{moved, d, carried})
+		m.addEffect(Split{Alerts: moved, Dismissal: d, Carried: carried, Pages: pages})
 	}
 }
 

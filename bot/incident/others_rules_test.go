@@ -176,7 +176,7 @@ func TestGroupThatIsSplitOffTakesItsAlertsAlong(t *testing.T) {
 	split := func(group Subject, want Alert) *move {
 		m := &move{s: s.clone()}
 		carried := map[Subject][]Carried{joinBilling: {{joinBilling, s.ID, start, 900}}, joinOrders: {{joinOrders, s.ID, start, 900}}}[group]
-		if m.splitSubjects([]Subject{group}, d); !reflect.DeepEqual(m.out, []Effect{Split{[]Alert{want}, d, carried}}) || !m.edit {
+		if m.splitSubjects([]Subject{group}, d); !reflect.DeepEqual(m.out, []Effect{Split{Alerts: []Alert{want}, Dismissal: d, Carried: carried}}) || !m.edit {
 			t.Errorf("%s: effects %+v, reworded %t", group, m.out, m.edit)
 		}
 		return m

@@ -101,3 +101,18 @@ func (m *move) handOverSubjects(leaving []Subject) {
 type OthersTold struct{ Channels []string }
 
 func (e OthersTold) apply(m *move) { m.s.ToldChannels = e.Channels }
+
+// ClusterRemoved says that the configuration no longer has a cluster, so that nothing can measure its trouble's end.
+type ClusterRemoved struct{ Cluster string }
+
+func (e ClusterRemoved) apply(m *move) {
+	if m.s.Gathers() {
+		m.dropGathered(func(cluster string, _ Subject) bool { return cluster == e.Cluster })
+		return
+	}
+
+	if !m.s.isOver() && !m.s.Hidden {
+		m.say(Say{Line: LineClusterRemoved})
+	}
+	m.closeIncident()
+}

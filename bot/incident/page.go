@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
 // Paging says which incidents become alerts in Alertmanager.
@@ -16,7 +15,7 @@ type Paging int
 // The choices.
 const (
 	PageNone Paging = iota
-	// PageOwn leaves out what a user's own alert has opened: that alert has paged already.
+	// PageOwn leaves out the subjects for which a user's own alert has paged already.
 	PageOwn
 	PageAll
 )
@@ -39,7 +38,7 @@ type PageLabels struct {
 	Severity PageSeverity `json:"severity"`
 }
 
-// Page is an alert by which the bot tells Alertmanager of an incident.
+// Page is an alert by which the bot tells Alertmanager of one subject of an incident.
 type Page struct {
 	PageLabels
 	Began time.Time `json:"began"`
@@ -57,59 +56,165 @@ func (s State) ListFiringPages() []Page {
 	return slices.DeleteFunc(slices.Clone(s.Pages), func(p Page) bool { return !p.Ended.IsZero() })
 }
 
-// followPages begins and ends pages. A warning goes on beside the critical page that follows it: its end would
-// read as a recovery.
+// FindCriticalPage returns the firing page of an outage.
+func (s State) FindCriticalPage(outage Outage) (_ Page, found bool) {
+	a := ailing{subject: outage.Subject, standing: Standing{Cluster: outage.Cluster}}
+
+	for _, page := range s.Pages {
+		if page.Ended.IsZero() && page.Severity == PageCritical && s.standsFor(page, a) {
+			return page, true
+		}
+	}
+	return Page{}, false
+}
+
+// IsHeldBack reports whether an outage reaches no pager. A hold that began after its page leaves that alone, unless it
+// is a silence.
+func (s State) IsHeldBack(outage Outage) bool {
+	_, isPaged := s.FindCriticalPage(outage)
+	return outage.Hold.Reason == HoldSilenced || (outage.Hold.Reason != "" && !isPaged)
+}
+
+// followPages begins and ends pages, one for each subject. A warning goes on beside the critical page that follows it:
+// its end would read as a recovery.
 func (m *move) followPages() {
 	s := &m.s
+	troubled := s.listAiling()
+
 	s.Pages = slices.DeleteFunc(slices.Clone(s.Pages), func(p Page) bool { return !p.IsDue(m.now) })
-	isOnlyAnAlert := s.cause().Class == diagnose.UnexplainedAlert && !s.Ailed()
-	hasEnded := s.hasRecovered() || isOnlyAnAlert
-	isOver := m.p.Paging == PageNone || s.Hidden || hasEnded || s.Phase == Unknown || s.Dismissal != nil || s.Plan != nil
-	for i, p := range s.Pages {
-		if p.Ended.IsZero() && (isOver || s.Gathers() && !s.standingOf(p.Cluster, p.Subject).isAiling()) {
+	for i, page := range s.Pages {
+		if page.Ended.IsZero() && m.endsPage(page, troubled) {
 			s.Pages[i].Ended = m.now
 		}
 	}
-	if isOver {
+
+	if m.endsAllPages() || s.Waking {
 		return
 	}
-	for _, wanted := range m.listWantedPages() {
-		covers := func(p Page) bool {
-			isSameTrouble := !s.Gathers() || p.Cluster == wanted.Cluster && p.Subject == wanted.Subject
-			return p.Ended.IsZero() && isSameTrouble && (p.Severity == PageCritical || p.Severity == wanted.Severity)
-		}
-		if !slices.ContainsFunc(s.Pages, covers) {
-			s.Pages = slices.DeleteFunc(s.Pages, func(p Page) bool { return p.PageLabels == wanted }) // its end would end this one
-			s.Pages = append(s.Pages, Page{PageLabels: wanted, Began: m.now})
+	for _, a := range troubled {
+		if severity, pages := m.chooseSeverity(a); pages {
+			m.beginPage(a, severity)
 		}
 	}
 }
 
-func (s Standing) isAiling() bool { return s.Course.Ailed && !s.HasRecovered() }
-
-// listWantedPages returns one page for a card in trouble. A card that only gathers alerts has one for each subject in trouble.
-func (m *move) listWantedPages() (all []PageLabels) {
+// endsAllPages reports whether the whole card has no more reason to page.
+func (m *move) endsAllPages() bool {
 	s := &m.s
-	want := func(opener Alert, sub Subject, isOutage bool) {
-		p := PageLabels{Incident: s.ID, Cluster: cmp.Or(opener.Cluster, s.Cluster), Subject: sub, Team: opener.Team, Severity: PageWarning}
-		if isOutage && s.Mention.Reason != QuietMayBeJob {
-			p.Severity = PageCritical
-		}
-		if m.p.Paging == PageAll || opener.leavesPagingToTheBot() || !s.Gathers() && len(s.ListFiringPages()) > 0 {
-			all = append(all, p)
-		}
-	}
-	if s.Gathers() {
-		for _, x := range s.Standings {
-			if i := slices.IndexFunc(s.Alerts, func(a Alert) bool { return a.Subject == x.Subject && a.Cluster == x.Cluster }); i >= 0 && x.isAiling() {
-				want(s.Alerts[i], x.Subject, x.IsUrgent())
-			}
-		}
-	} else if isOutage := len(s.listOutages()) > 0; s.Diagnosis != nil && !s.Waking && (isOutage || s.IsAiling() || s.urgency() == diagnose.Today) {
-		want(s.findOpener(), s.findPagedSubject(), isOutage)
-	}
-	return all
+
+	isOnlyAnAlert := s.cause().Class == diagnose.UnexplainedAlert && !s.Ailed()
+	hasEnded := s.hasRecovered() || isOnlyAnAlert || s.Phase == Unknown
+	isMuted := s.Dismissal != nil || s.Plan != nil
+	return m.p.Paging == PageNone || hasEnded || isMuted
 }
+
+// endsPage reports whether a page's subject has recovered, has left the card, or is planned. No other hold ends a page:
+// the pager would say that the outage is over.
+func (m *move) endsPage(page Page, troubled []ailing) bool {
+	s := &m.s
+	if m.endsAllPages() {
+		return true
+	}
+
+	cluster := s.qualifyCluster(page.Cluster)
+	if i := slices.IndexFunc(troubled, func(a ailing) bool { return a.is(cluster, page.Subject) }); i >= 0 {
+		return m.findPlanOf(troubled[i]) != nil
+	}
+
+	hasAlert := slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.Cluster == cluster && a.Subject == page.Subject })
+	isOnCard := hasAlert || (page.Subject.isGroup() && s.About(page.Subject))
+
+	switch x := s.standingOf(cluster, page.Subject); {
+	case !x.At.IsZero():
+		return s.hasRecoveredAlone(x)
+	case s.Gathers(), !page.Subject.Wide(): // not measured here yet
+		return !isOnCard
+	}
+	return false // the brokers recover together
+}
+
+// qualifyCluster returns a cluster's name as the card's alerts and standings have it: only one that gathers names any.
+func (s *State) qualifyCluster(cluster string) string {
+	if s.Gathers() {
+		return cluster
+	}
+	return ""
+}
+
+// chooseSeverity says whether a subject's trouble is posted, and how. What may be a job is only a warning.
+func (m *move) chooseSeverity(a ailing) (_ PageSeverity, pages bool) {
+	switch hold := m.findHold(a); {
+	case hold.Reason == HoldMayBeJob:
+		return PageWarning, true
+	case hold.Reason != "":
+		return "", false
+	case a.isOutage:
+		return PageCritical, true
+	}
+	return PageWarning, true
+}
+
+// beginPage adds a subject's page, unless it has one that is at least as severe.
+func (m *move) beginPage(a ailing, severity PageSeverity) {
+	s := &m.s
+	labels := PageLabels{
+		Incident: s.ID,
+		Cluster:  cmp.Or(a.standing.Cluster, s.Cluster),
+		Subject:  a.subject,
+		Team:     s.findTeamOf(a),
+		Severity: severity,
+	}
+
+	for _, page := range s.Pages {
+		isAsSevere := page.Severity == PageCritical || page.Severity == severity
+		if page.Ended.IsZero() && isAsSevere && s.standsFor(page, a) {
+			return
+		}
+	}
+
+	s.Pages = slices.DeleteFunc(s.Pages, func(p Page) bool { return p.PageLabels == labels }) // its end would end this one
+	s.Pages = append(s.Pages, Page{PageLabels: labels, Began: m.now})
+}
+
+// standsFor reports whether a page is that of a subject. Where the cause no longer names one broker, the page of any will do.
+func (s *State) standsFor(page Page, a ailing) bool {
+	if a.is(s.qualifyCluster(page.Cluster), page.Subject) {
+		return true
+	}
+
+	namesNothing := a.subject.Kind == SubjectCluster || a.subject.Kind == SubjectInstance
+	return namesNothing && !s.Gathers() && page.Subject.Wide()
+}
+
+// findTeamOf returns the team that a subject's alert was routed to, or else the card's.
+func (s *State) findTeamOf(a ailing) string {
+	for _, alert := range s.Alerts {
+		if a.is(alert.Cluster, alert.Subject) {
+			return alert.Team
+		}
+	}
+	return s.Owner().Team
+}
+
+// takePages removes the firing pages of subjects that move to another card, and returns them.
+func (s *State) takePages(moves func(Page) bool) (taken []Page) {
+	var kept []Page
+	for _, page := range s.Pages {
+		if page.Ended.IsZero() && moves(page) {
+			taken = append(taken, page)
+		} else {
+			kept = append(kept, page)
+		}
+	}
+
+	s.Pages = kept
+	return taken
+}
+
+// PagesCarried gives an incident the pages of the subjects that were split off into it. They keep their labels.
+type PagesCarried struct{ Pages []Page }
+
+func (e PagesCarried) apply(m *move) { m.s.Pages = slices.Concat(m.s.Pages, e.Pages) }
 
 // OwnSeries begins the names of the bot's metrics.
 const OwnSeries = "kafka_oncall_"
@@ -117,20 +222,9 @@ const OwnSeries = "kafka_oncall_"
 // leavesPagingToTheBot reports whether the bot has raised an alert, by itself or through a rule on its metrics, or
 // whether it is a shipped warning, which pages nobody.
 func (a Alert) leavesPagingToTheBot() bool {
-	return a.Watcher || a.Local || strings.Contains(a.Expression, OwnSeries) || a.Shipped && a.Rank() < WorstRank
+	isRaisedByBot := a.Watcher || a.Local || a.ReadsBot || strings.Contains(a.Expression, OwnSeries)
+	return isRaisedByBot || (a.Shipped && a.Rank() < WorstRank)
 }
 
-// findOpener returns the alert that began this occurrence. A relapse that a check found has none, and is the bot's own.
-func (s *State) findOpener() Alert {
-	if i := slices.IndexFunc(s.Alerts, func(a Alert) bool { return a.Occurrence == s.Occurrence }); i >= 0 {
-		return s.Alerts[i]
-	}
-	return Alert{Watcher: true, Team: s.Owner().Team}
-}
-
-func (s *State) findPagedSubject() Subject {
-	if of := subjects.Parse(s.cause().Subject); of.Kind == subjects.Broker && !s.Lead.isGroup() {
-		return Subject{SubjectBroker, of.Name}
-	}
-	return cmp.Or(s.Lead, s.findOpener().Subject, s.firstAlert().Subject)
-}
+// isMereWarning reports whether an alert has a severity below the worst. One without any may well have paged.
+func (a Alert) isMereWarning() bool { return a.Severity != "" && a.Rank() < WorstRank }

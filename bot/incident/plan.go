@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
-// Planned work keeps a card from mentioning anybody, for as long as it lasts and covers all of the card's trouble.
+// Planned work mutes the subjects that it covers, for as long as it lasts. A card is planned if all of its trouble is.
 
 // Replanned tells the plans of the incident's cluster, with those that have just ended.
 type Replanned struct {
@@ -56,6 +56,42 @@ func (m *move) followPlan() {
 	if s.Plan == nil && s.isUnwell() {
 		s.Planned = nil
 	}
+	m.forgetPlannedSubjects()
+}
+
+// forgetPlannedSubjects makes an outage news at the end of its plan, although its card has mentioned people for another.
+func (m *move) forgetPlannedSubjects() {
+	if m.s.Plan != nil || len(m.s.Plans) == 0 {
+		return
+	}
+
+	for _, a := range m.s.listAiling() {
+		hasOwnStanding := a.subject == a.standing.Subject
+		if hasOwnStanding && m.findPlanOf(a) != nil {
+			m.s.Known.forget(a.standing)
+		}
+	}
+}
+
+// findPlanOf returns the plan that covers a subject's trouble for longest, nil if none does.
+func (m *move) findPlanOf(a ailing) (longest *ledger.Plan) {
+	s := &m.s
+	if s.Plan != nil {
+		return s.Plan
+	}
+
+	for _, p := range s.Plans {
+		covers := s.isCoveredBy(p, a.standing)
+		if a.subject.Kind == SubjectTopic || a.subject.Kind == SubjectConnector { // its standing may be that of others too
+			covers = s.mayBeCoveredBy(p, a.standing) && namesTopicOrConnector(p, a.subject)
+		}
+
+		isLonger := longest == nil || p.Until.After(longest.Until)
+		if covers && isLonger && p.Until.After(m.now) {
+			longest = &p
+		}
+	}
+	return longest
 }
 
 func (s *State) isUnwell() bool {
@@ -90,8 +126,14 @@ func (s *State) findPlan(counts func(ledger.Plan) bool) (first *ledger.Plan) {
 	return first
 }
 
+// mayBeCoveredBy reports whether a plan is for a subject's cluster, and for trouble as bad as its.
+func (s *State) mayBeCoveredBy(p ledger.Plan, x Standing) bool {
+	isItsCluster := x.Cluster == "" || x.Cluster == p.Cluster
+	return isItsCluster && (p.CoversLoss || !s.showsLoss(x))
+}
+
 func (s *State) isCoveredBy(p ledger.Plan, x Standing) bool {
-	if x.Cluster != "" && x.Cluster != p.Cluster || !p.CoversLoss && s.showsLoss(x) {
+	if !s.mayBeCoveredBy(p, x) {
 		return false
 	}
 	switch of := subjects.Parse(x.Cause); {
@@ -99,13 +141,23 @@ func (s *State) isCoveredBy(p ledger.Plan, x Standing) bool {
 		return p.CoversGroup(x.Subject.Name)
 	case of.Kind == subjects.Group:
 		return p.CoversGroup(of.Name)
-	case of.Kind == subjects.Topic: // topics that fell silent together share a card
-		return p.CoversTopic(of.Name) && !slices.ContainsFunc(s.Subjects, func(t Subject) bool { return t.Kind == SubjectTopic && !p.CoversTopic(t.Name) })
+	case of.Kind == subjects.Topic, of.Kind == subjects.Connector: // those that failed together share a card
+		kind := SubjectKind(of.Kind)
+		isLeftOut := func(other Subject) bool { return other.Kind == kind && !namesTopicOrConnector(p, other) }
+		return namesTopicOrConnector(p, Subject{kind, of.Name}) && !slices.ContainsFunc(s.Subjects, isLeftOut)
 	case of.Kind == subjects.Broker:
 		id, err := strconv.ParseInt(of.Name, 10, 32)
 		return err == nil && p.CoversBrokers(append(slices.Clip(x.Traits.Offline), int32(id))...)
 	}
 	return p.CoversBrokers(x.Traits.Offline...)
+}
+
+// namesTopicOrConnector takes a connector for the group that it would have as a sink, as teams do.
+func namesTopicOrConnector(p ledger.Plan, sub Subject) bool {
+	if sub.Kind == SubjectConnector {
+		return p.CoversGroup("connect-" + sub.Name)
+	}
+	return p.CoversTopic(sub.Name)
 }
 
 // showsLoss reports whether a subject has leaderless partitions, rejected writes or lost data.

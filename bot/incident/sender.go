@@ -145,7 +145,7 @@ func (m *move) syncSilence(muted []Muted) {
 		m.beginSilence(Silence{By: last.By, Until: last.Until})
 	case s == nil:
 	case silenced && last.Until.Sub(s.Until).Abs() > time.Second && last.Until.After(m.now):
-		m.s.Silence, m.edit = &Silence{By: last.By, Until: last.Until, Posted: s.Posted}, true
+		m.s.Silence, m.edit = &Silence{By: last.By, Until: last.Until, Posted: s.Posted, Outgrown: s.Outgrown}, true
 		m.setTimer(TimerSilence, last.Until)
 	case !s.Local && last.Until.IsZero() && m.s.hasFiring(func(a Alert) bool { return a.AtSender == SenderTells }):
 		m.endSilence(LineLoud)

@@ -18,6 +18,8 @@ type Silence struct {
 	Local bool `json:"local,omitempty"`
 	// Posted says that the bot has made silences for it in Alertmanager. With Local, those are only for its pages.
 	Posted bool `json:"posted,omitempty"`
+	// Outgrown says that the outage has got worse than what was silenced, and that the bot is ending those.
+	Outgrown bool `json:"outgrown,omitempty"`
 }
 
 // silence is zero without one.
@@ -45,6 +47,10 @@ func (e SilenceExpired) apply(m *move) {
 	if m.s.Silence == nil {
 		return
 	}
+	if m.s.Silence.Outgrown && e.By == "" {
+		m.endSilence(LineOutgrown)
+		return
+	}
 	if e.By == "" {
 		m.endSilence(LineLoud)
 		return
@@ -62,6 +68,24 @@ func (m *move) beginSilence(s Silence) {
 		m.s.learnTrouble(m.now)
 		m.say(Say{Line: LineSilenced, Silence: &s})
 		m.setTimer(TimerSilence, s.Until)
+	}
+}
+
+// expireOutgrownSilence has the bot's own silences ended once they would keep a worse outage from the pager. It asks
+// again after each check until they are gone. A silence that was made in Alertmanager is left alone.
+func (m *move) expireOutgrownSilence() {
+	s, silence := &m.s, m.s.silence()
+	if m.p.Paging == PageNone || !silence.Posted || silence.Over {
+		return
+	}
+
+	switch {
+	case !silence.Outgrown && m.findUnmutedNews() != "":
+		silence.Outgrown = true
+		s.Silence = &silence
+		m.addEffect(ExpireSilences{})
+	case silence.Outgrown && m.checked:
+		m.addEffect(ExpireSilences{})
 	}
 }
 

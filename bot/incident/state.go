@@ -71,6 +71,8 @@ type State struct {
 	Calls int `json:"calls,omitempty" life:"thread"`
 	// Mention says why people are mentioned next, or aren't.
 	Mention Mention `json:"mention,omitzero" life:"thread"`
+	// Outages are its subjects that are Act now, each with the decision on it.
+	Outages []Outage `json:"outages,omitempty" life:"thread"`
 	// Done has the steps of all occurrences, for the postmortem. Each names its own.
 	Done []Done `json:"done,omitempty" life:"thread"`
 	// Skipped are the steps that somebody passed over.

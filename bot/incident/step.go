@@ -53,15 +53,19 @@ func (p Policy) begin(s State, now time.Time) *move {
 	return m
 }
 
-// finish derives the stage, the mention, the pages, the card and the next diagnosis, in this order.
+// finish derives the stage, the decision on each outage, the pages, the mention, the card and the next diagnosis, in this order.
 func (m *move) finish() (State, []Effect) {
 	if m.s.Phase == "" {
 		return m.s, m.out
 	}
 	m.settle()
 	m.startLook()
-	m.mentionIfDue()
+	m.reviewKnown()
+	m.followPlan()
+	m.expireOutgrownSilence()
+	m.decideOutages()
 	m.followPages()
+	m.mentionIfDue()
 	m.refreshCard()
 	m.planLook()
 	return m.s, m.out

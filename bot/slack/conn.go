@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/gorilla/websocket"
+
+	slackapi "github.com/slack-go/slack"
 )
 
 const (
@@ -158,10 +160,11 @@ func (c *conn) leave(reason string) {
 }
 
 // ack acknowledges an envelope on this connection, in one frame.
-func (c *conn) ack(id string) error {
+func (c *conn) ack(id string, answer *slackapi.ViewSubmissionResponse) error {
 	data, err := json.Marshal(struct {
-		ID string `json:"envelope_id"`
-	}{id})
+		ID      string                           `json:"envelope_id"`
+		Payload *slackapi.ViewSubmissionResponse `json:"payload,omitempty"`
+	}{id, answer})
 	if err != nil {
 		return fmt.Errorf("encoding an acknowledgement: %w", err)
 	}

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	slackapi "github.com/slack-go/slack"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/safely"
 )
 
 // Handlers that run at once, and deliveries that may wait for one. Beyond that
@@ -86,16 +88,22 @@ func (s *intake) home() slackapi.AuthTestResponse {
 	return slackapi.AuthTestResponse{}
 }
 
-// take acknowledges a delivery and hands it on. It reports whether it did.
-func (s *intake) take(ctx context.Context, e envelope, ack func() error) bool {
+// take acknowledges a delivery and hands it on, unless it is a form with errors. It reports whether it has acknowledged it.
+func (s *intake) take(ctx context.Context, e envelope, ack func(*slackapi.ViewSubmissionResponse) error) bool {
 	job, id := s.decode(e)
+
+	formErrors := s.findFormErrors(ctx, e)
+	if formErrors != nil {
+		job = nil
+	}
+
 	if job != nil && s.waiting.Add(1) > maxWaiting {
 		s.waiting.Add(-1)
 		s.countEnvelope(e, "busy")
 		s.log.ErrorContext(ctx, "too many slack commands are waiting; one was not taken", "type", e.Type, "waiting", maxWaiting)
 		return false
 	}
-	if err := ack(); err != nil {
+	if err := ack(formErrors); err != nil {
 		// The person sees a failure, but the wish is known: it is served all
 		// the same, and a second delivery will find it done.
 		s.log.WarnContext(ctx, "a delivery of Slack could not be acknowledged", "type", e.Type, "error", err)
@@ -132,7 +140,7 @@ func (s *intake) start(ctx context.Context, job func(context.Context)) {
 			return
 		}
 		defer func() { <-s.slots }()
-		job(ctx)
+		safely.Do(s.log, "handling what Slack sent", func() { job(ctx) })
 	})
 }
 

@@ -11,8 +11,9 @@ var (
 	// anyMention is a person, a user group, or everybody in the channel.
 	anyMention = regexp.MustCompile(`<(?:@|!subteam|!here|!channel|!everyone)`)
 	// opening and closing are what people put around a command when they write a sentence.
-	opening = regexp.MustCompile(`(?i)^[\s,:;.!?–—-]*((hey|hi|hello|please|pls|(can|could|would) you|check|((have|take) a )?look at)([\s,:.!?]+|$))*`)
-	closing = regexp.MustCompile(`(?i)([\s,?!]+(please|pls|thanks|thank you)\.?)*[\s,?!]*$`)
+	opening      = regexp.MustCompile(`(?i)^[\s,:;.!?–—-]*((hey|hi|hello|please|pls|(can|could|would) you|check|((have|take) a )?look at)([\s,:.!?]+|$))*`)
+	closing      = regexp.MustCompile(`(?i)([\s,?!]+(please|pls|thanks|thank you)\.?)*[\s,?!]*$`)
+	isCheckAgain = regexp.MustCompile(`(?i)\b(check|look at)[\s,:.!?]+((it|this|that) )?(again|now|once more)\b`)
 )
 
 // extractCommand returns what a message says to the bot, wherever in it the bot is
@@ -43,5 +44,11 @@ func splitAtMention(text, user string) (before, after string) {
 }
 
 func trimCourtesy(text string) string {
-	return closing.ReplaceAllString(opening.ReplaceAllString(text, ""), "")
+	rest := closing.ReplaceAllString(opening.ReplaceAllString(text, ""), "")
+
+	// "check" only leads up to a subject, but for "check again".
+	if isCheckAgain.MatchString(opening.FindString(text)+rest) && !isCheckAgain.MatchString(rest) {
+		return "check " + rest
+	}
+	return rest
 }

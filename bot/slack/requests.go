@@ -87,7 +87,12 @@ func (r *Requests) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	}
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	ack := func() error {
+	ack := func(answer *slackapi.ViewSubmissionResponse) error {
+		if answer != nil {
+			w.Header().Set("Content-Type", "application/json")
+			return json.NewEncoder(w).Encode(answer)
+		}
+
 		w.WriteHeader(http.StatusOK)
 		return http.NewResponseController(w).Flush()
 	}

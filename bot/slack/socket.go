@@ -12,6 +12,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/time/rate"
+
+	slackapi "github.com/slack-go/slack"
 )
 
 // ErrSocketOff says that Socket Mode is turned off for the app: opening a socket
@@ -182,7 +184,7 @@ func (s *Socket) serve(ctx, handling context.Context, c *conn) {
 			hello: func(connections int64) { s.count(1); s.greet(ctx, connections) },
 			gone:  func() { s.count(-1) },
 			deliver: func(e envelope) bool {
-				return s.take(handling, e, func() error { return c.ack(e.ID) })
+				return s.take(handling, e, func(answer *slackapi.ViewSubmissionResponse) error { return c.ack(e.ID, answer) })
 			},
 		})
 	})

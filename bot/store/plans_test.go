@@ -9,7 +9,7 @@ import (
 func TestPlansAfterAnUpgrade(t *testing.T) {
 	ctx, o := t.Context(), place(t)
 	s := open(t, o)
-	_, err := s.write.Exec("DROP TABLE planned_work; DELETE FROM schema_version WHERE version = 10")
+	_, err := s.write.Exec("DROP TABLE planned_work; DROP TABLE watched_cluster; DELETE FROM schema_version WHERE version >= 10")
 	if err := errors.Join(err, s.Close()); err != nil {
 		t.Fatal(err)
 	}

@@ -21,6 +21,11 @@ type Plan struct {
 	// SparedGroups and SparedTopics are patterns that it doesn't cover, whatever it names.
 	SparedGroups []string `json:"spared_groups,omitempty"`
 	SparedTopics []string `json:"spared_topics,omitempty"`
+	// Channel is where it was made, and Teams owned what it covered then. An empty name stands for nobody's.
+	Channel string   `json:"channel,omitempty"`
+	Teams   []string `json:"teams,omitempty"`
+	// SparesGroup names further groups that it doesn't cover. It isn't stored: whoever knows their owners sets it.
+	SparesGroup func(id string) bool `json:"-"`
 	// CoversLoss says that it covers leaderless partitions, rejected writes and lost data too.
 	CoversLoss bool `json:"covers_loss,omitempty"`
 	// Words are what its author said of it.
@@ -37,7 +42,12 @@ var onlyStar = strings.NewReplacer(`\`, `\\`, "[", `\[`, "?", `\?`)
 // CoversGroup reports whether it names a group, or has a pattern that fits.
 func (p Plan) CoversGroup(id string) bool {
 	isNamed := slices.ContainsFunc(p.Groups, func(pattern string) bool { return glob.Match(onlyStar.Replace(pattern), id) })
-	return (p.Whole || isNamed) && !glob.MatchAny(p.SparedGroups, id)
+	if !p.Whole && !isNamed {
+		return false
+	}
+
+	isSpared := glob.MatchAny(p.SparedGroups, id) || (p.SparesGroup != nil && p.SparesGroup(id))
+	return !isSpared
 }
 
 // CoversTopic reports whether it names a topic.

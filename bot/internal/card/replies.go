@@ -16,7 +16,7 @@ import (
 
 // Reply words what an incident says in its thread. It has no text where the card says enough.
 func (w *Writer) Reply(st incident.State, f incident.Say) playbooks.Message {
-	if st.Gathers() && !slices.Contains([]incident.Line{incident.LineDismissed, incident.LineUnmuted, incident.LineSilenced, incident.LineLoud, incident.LinePlanned}, f.Line) {
+	if st.Gathers() && !slices.Contains([]incident.Line{incident.LineDismissed, incident.LineUnmuted, incident.LineSilenced, incident.LineLoud, incident.LineOutgrown, incident.LinePlanned}, f.Line) {
 		return w.gatheredLine(st, f)
 	}
 	switch f.Line {
@@ -75,6 +75,10 @@ func (w *Writer) Reply(st incident.State, f incident.Say) playbooks.Message {
 			return playbooks.Remark(w.View(st), strings.TrimSpace(f.Silence.By)+"'s silence is over, and the trouble isn't.")
 		}
 		return playbooks.Remark(w.View(st), silenceWords(f.Line, *f.Silence))
+	case incident.LineOutgrown:
+		return playbooks.Remark(w.View(st), "I ended "+strings.TrimSpace(f.Silence.By)+"'s silence in Alertmanager, because the outage has got worse. It pages again.")
+	case incident.LineClusterRemoved:
+		return Sentence("The configuration no longer has cluster " + playbooks.Clean(st.Cluster, MaxName) + ", so I can't check this any more, and have closed it. I don't know whether it is over.")
 	case incident.LineCorrected:
 		return playbooks.Remark(w.View(st), correctionWords(*f.Correction))
 	case incident.LineTrouble:

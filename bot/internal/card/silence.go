@@ -20,7 +20,16 @@ func (w *Writer) CanSilence(st incident.State) bool {
 // listPageMatchers returns what silences an incident's pages. They name the severity, so that worse trouble still pages.
 func listPageMatchers(st incident.State) (sets []Matchers) {
 	for _, p := range st.ListFiringPages() {
-		sets = append(sets, Matchers{{Name: "alertname", Value: routing.PageAlert}, {Name: routing.PageLabel, Value: p.Incident}, {Name: "severity", Value: string(p.Severity)}})
+		set := Matchers{
+			{Name: "alertname", Value: routing.PageAlert},
+			{Name: routing.PageLabel, Value: p.Incident},
+			{Name: "severity", Value: string(p.Severity)},
+		}
+
+		isShared := slices.ContainsFunc(sets, func(other Matchers) bool { return slices.Equal(other, set) })
+		if !isShared {
+			sets = append(sets, set)
+		}
 	}
 	return sets
 }

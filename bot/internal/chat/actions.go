@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/gate"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/internal/intent"
 	"github.com/kafka-oncall/kafka-oncall/internal/order"
@@ -26,7 +27,7 @@ type action struct {
 	order order.Kind
 
 	// right says who may do it. The zero value lets everybody.
-	right right
+	right gate.Right
 
 	// underMore is the button's text under More, where it stands in the order of the rows. hint describes it for
 	// screen readers. With shownIf it is there only for some incidents.
@@ -35,7 +36,7 @@ type action struct {
 	shownIf   func(*Chat, incident.State) bool
 	// proposes is the order that a button with verbOffer carries.
 	proposes order.Kind
-	// namesNoIncident says that the button's value doesn't begin with an incident's id.
+	// namesNoIncident says that the button's value holds no incident's id.
 	namesNoIncident bool
 
 	// press handles the button in the worker, where it may change incidents and must not wait for the network.
@@ -48,6 +49,8 @@ type action struct {
 	submit   func(*batch, incident.State, slack.Submission, formState)
 	// keepForm stores a form as an event of its own, in place of submit.
 	keepForm func(*Chat, context.Context, slack.Submission, formState) error
+	// checkForm finds mistakes in its fields while the form is still open.
+	checkForm func(*Chat, context.Context, slack.Submission, formState) slack.FieldErrors
 
 	// answer handles the verb, and takeOrder the order, both in the worker.
 	answer    func(*batch, context.Context, typed, slack.Query) string
@@ -60,25 +63,25 @@ type action struct {
 func listActions() []action {
 	return []action{
 		// On a card.
-		{button: playbooks.ActionDone, right: toMarkSteps, press: onCard((*batch).markStep)},
-		{button: playbooks.ActionSkip, right: toMarkSteps, press: onCard((*batch).markStep)},
-		{button: playbooks.ActionYes, right: toMarkSteps, press: onCard((*batch).markStep)},
-		{button: playbooks.ActionNo, right: toMarkSteps, press: onCard((*batch).markStep)},
-		{button: playbooks.ActionAcknowledge, right: toAcknowledge, press: onCard((*batch).acknowledge)},
-		{button: playbooks.ActionRelease, right: toAcknowledge, press: onCard((*batch).release)},
+		{button: playbooks.ActionDone, right: gate.ToMarkSteps, press: onCard((*batch).markStep)},
+		{button: playbooks.ActionSkip, right: gate.ToMarkSteps, press: onCard((*batch).markStep)},
+		{button: playbooks.ActionYes, right: gate.ToMarkSteps, press: onCard((*batch).markStep)},
+		{button: playbooks.ActionNo, right: gate.ToMarkSteps, press: onCard((*batch).markStep)},
+		{button: playbooks.ActionAcknowledge, right: gate.ToAcknowledge, press: onCard((*batch).acknowledge)},
+		{button: playbooks.ActionRelease, right: gate.ToAcknowledge, press: onCard((*batch).release)},
 		{button: playbooks.ActionMore, press: (*batch).showMore},
 
 		// Under More, and some on the card too where it has room.
 		{
-			button: playbooks.ActionWithdraw, right: toMarkSteps, press: onCard((*batch).withdrawAnswer),
+			button: playbooks.ActionWithdraw, right: gate.ToMarkSteps, press: onCard((*batch).withdrawAnswer),
 			underMore: card.WithdrawLabel, hint: card.WithdrawHint, shownIf: (*Chat).canWithdraw,
 		},
 		{
-			button: playbooks.ActionLookAgain, right: toCheck, press: onCard((*batch).checkAgain),
+			button: playbooks.ActionLookAgain, right: gate.ToCheck, press: onCard((*batch).checkAgain),
 			underMore: "Check again", hint: "Read the evidence again now", shownIf: (*Chat).canCheck,
 		},
 		{
-			button: playbooks.ActionPasteLog, right: toCheck,
+			button: playbooks.ActionPasteLog, right: gate.ToCheck,
 			openForm: formOnCard((*Chat).layLogForm), submit: (*batch).takeLogForm,
 			underMore: card.PasteLogLabel, hint: card.PasteLogHint, shownIf: (*Chat).canTakeLog,
 		},
@@ -91,22 +94,22 @@ func listActions() []action {
 			underMore: "Postmortem", hint: "Put the draft of a postmortem into the thread, as a file", shownIf: (*Chat).canUpload,
 		},
 		{
-			button: playbooks.ActionWrongVerdict, right: toCorrect,
+			button: playbooks.ActionWrongVerdict, right: gate.ToCorrect,
 			openForm: formOnCard((*Chat).layCorrectionForm), submit: (*batch).takeCorrectionForm,
 			underMore: "Wrong diagnosis…", hint: "Say what it really was", shownIf: (*Chat).canCorrect,
 		},
 		{
-			button: playbooks.ActionSilence, right: toMute,
+			button: playbooks.ActionSilence, right: gate.ToMute,
 			openForm: formOnCard((*Chat).laySilenceForm), submit: (*batch).takeSilenceForm,
 			underMore: card.SilenceLabel, hint: card.SilenceHint, shownIf: (*Chat).canSilence,
 		},
 		{
-			button: playbooks.ActionExpected, right: toMute,
-			openForm: (*Chat).openExpectedForm, keepForm: (*Chat).keepExpectedForm,
+			button: playbooks.ActionExpected, right: gate.ToMute,
+			openForm: (*Chat).openExpectedForm, keepForm: (*Chat).keepExpectedForm, checkForm: (*Chat).checkExpectedForm,
 			underMore: card.ExpectedLabel, hint: card.ExpectedHint, shownIf: (*Chat).canExpect,
 		},
 		{
-			button: playbooks.ActionJob, right: toMute, press: onCard((*batch).proposeJob),
+			button: playbooks.ActionJob, right: gate.ToMute, press: onCard((*batch).proposeJob),
 			underMore: "It's a job…", shownIf: (*Chat).canOverrideGroup,
 		},
 		closingButton("Ignore this group…", order.Ignore, (*Chat).canOverrideGroup),
@@ -117,13 +120,13 @@ func listActions() []action {
 		// Under an answer, a proposal or the list.
 		{button: playbooks.ActionShare, namesNoIncident: true, press: (*batch).share},
 		{button: playbooks.ActionChoose, namesNoIncident: true, press: (*batch).choose},
-		{button: playbooks.ActionOrder, orderVerb: verbPick, right: toMute, namesNoIncident: true, press: (*batch).pressProposal},
-		{button: playbooks.ActionOrder, orderVerb: verbConfirm, right: toMute, namesNoIncident: true, press: (*batch).pressProposal},
-		{button: playbooks.ActionOrder, orderVerb: verbTake, right: toAcknowledge, namesNoIncident: true, press: (*batch).pressProposal},
-		{button: playbooks.ActionOrder, orderVerb: verbUndo, right: toMute, namesNoIncident: true, press: (*batch).undo},
+		{button: playbooks.ActionOrder, orderVerb: verbPick, right: gate.ToMute, namesNoIncident: true, press: (*batch).pressProposal},
+		{button: playbooks.ActionOrder, orderVerb: verbConfirm, right: gate.ToMute, namesNoIncident: true, press: (*batch).pressProposal},
+		{button: playbooks.ActionOrder, orderVerb: verbTake, right: gate.ToAcknowledge, namesNoIncident: true, press: (*batch).pressProposal},
+		{button: playbooks.ActionOrder, orderVerb: verbUndo, right: gate.ToMute, namesNoIncident: true, press: (*batch).undo},
 		{button: playbooks.ActionOrder, orderVerb: verbPage, namesNoIncident: true, press: (*batch).showPage},
 		{button: playbooks.ActionOrder, orderVerb: verbTurn, namesNoIncident: true, press: (*batch).showPage},
-		{button: playbooks.ActionOrder, right: toMute, namesNoIncident: true, press: (*batch).ignoreUnknownButton},
+		{button: playbooks.ActionOrder, right: gate.ToMute, namesNoIncident: true, press: (*batch).ignoreUnknownButton},
 
 		// Typed questions.
 		{verb: intent.Diagnose, answer: onSubject(orPeriod((*batch).startDiagnosis))},
@@ -137,23 +140,23 @@ func listActions() []action {
 		{verb: intent.Thanks, answer: (*batch).answerNothing},
 
 		// Typed orders.
-		{order: order.Acknowledge, right: toAcknowledge, takeOrder: (*batch).takeIncidentOrder},
-		{order: order.Release, right: toAcknowledge, takeOrder: (*batch).takeIncidentOrder},
-		{order: order.Silence, right: toMute, takeOrder: (*batch).takeIncidentOrder},
-		{order: order.Resolve, right: toMute, takeOrder: (*batch).takeIncidentOrder},
-		{order: order.NothingWrong, right: toMute, takeOrder: (*batch).takeIncidentOrder},
-		{order: order.Job, right: toMute, takeOrder: (*batch).takeGroupOrder},
-		{order: order.Ignore, right: toMute, takeOrder: (*batch).takeGroupOrder},
-		{order: order.Undo, right: toAcknowledge, takeOrder: (*batch).takeUndoOrder},
-		{order: order.Maintenance, right: toMute, announce: (*Chat).takeMaintenance},
+		{order: order.Acknowledge, right: gate.ToAcknowledge, takeOrder: (*batch).takeIncidentOrder},
+		{order: order.Release, right: gate.ToAcknowledge, takeOrder: (*batch).takeIncidentOrder},
+		{order: order.Silence, right: gate.ToMute, takeOrder: (*batch).takeIncidentOrder},
+		{order: order.Resolve, right: gate.ToMute, takeOrder: (*batch).takeIncidentOrder},
+		{order: order.NothingWrong, right: gate.ToMute, takeOrder: (*batch).takeIncidentOrder},
+		{order: order.Job, right: gate.ToMute, takeOrder: (*batch).takeGroupOrder},
+		{order: order.Ignore, right: gate.ToMute, takeOrder: (*batch).takeGroupOrder},
+		{order: order.Undo, right: gate.ToAcknowledge, takeOrder: (*batch).takeUndoOrder},
+		{order: order.Maintenance, right: gate.ToMute, announce: (*Chat).takeMaintenance},
 	}
 }
 
 // closingButton is the row of a button under More that proposes to close the card.
 func closingButton(text string, kind order.Kind, shownIf func(*Chat, incident.State) bool) action {
 	return action{
-		button: playbooks.ActionOrder, orderVerb: verbOffer, proposes: kind, namesNoIncident: true,
-		right: toMute, press: (*batch).proposeClosing,
+		button: playbooks.ActionOrder, orderVerb: verbOffer, proposes: kind,
+		right: gate.ToMute, press: (*batch).proposeClosing,
 		underMore: text, shownIf: shownIf,
 	}
 }
@@ -205,6 +208,10 @@ func (a action) incidentOf(c slack.Click) string {
 	const longestID = 64
 
 	id, _, _ := strings.Cut(c.Value, ".")
+	if a.orderVerb == verbOffer {
+		_, id, _ = splitOrderValue(c.Value)
+	}
+
 	if a.namesNoIncident || len(id) > longestID {
 		return ""
 	}

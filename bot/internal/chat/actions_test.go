@@ -3,6 +3,7 @@ package chat
 import (
 	"testing"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/gate"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -23,7 +24,7 @@ func TestEachRowCanBeReachedAndIsHandled(t *testing.T) {
 			t.Errorf("row %d, %s: a verb and its handler go together", i, row.verb)
 		case (row.order != "") != (row.takeOrder != nil || row.announce != nil):
 			t.Errorf("row %d, %s: an order and its handler go together", i, row.order)
-		case row.verb != "" && row.right != everybody:
+		case row.verb != "" && row.right != gate.Everybody:
 			t.Errorf("row %d, %s: no right is checked for a typed question; make it an order", i, row.verb)
 		}
 	}
@@ -33,15 +34,15 @@ func TestAButtonNeedsTheRightOfWhatItDoes(t *testing.T) {
 	for _, c := range []struct {
 		button playbooks.Action
 		value  string
-		want   right
+		want   gate.Right
 	}{
-		{playbooks.ActionOrder, "take.1f.0", toAcknowledge},
-		{playbooks.ActionOrder, "confirm.1f.0", toMute},
-		{playbooks.ActionOrder, "offer.inc1.resolve", toMute},
-		{playbooks.ActionOrder, "page.2", everybody},
-		{playbooks.ActionOrder, "never heard of", toMute},
-		{playbooks.ActionSilence, "take.1f.0", toMute},
-		{playbooks.ActionDone, "inc1.0", toMarkSteps},
+		{playbooks.ActionOrder, "take.1f.0", gate.ToAcknowledge},
+		{playbooks.ActionOrder, "confirm.1f.0", gate.ToMute},
+		{playbooks.ActionOrder, "offer.inc1.resolve", gate.ToMute},
+		{playbooks.ActionOrder, "page.2", gate.Everybody},
+		{playbooks.ActionOrder, "never heard of", gate.ToMute},
+		{playbooks.ActionSilence, "take.1f.0", gate.ToMute},
+		{playbooks.ActionDone, "inc1.0", gate.ToMarkSteps},
 	} {
 		if got := findButton(c.button, c.value).right; got != c.want {
 			t.Errorf("%s %q needs right %d, want %d", c.button, c.value, got, c.want)
@@ -59,7 +60,7 @@ func TestAnUnknownButtonPutsNoWordIntoTheMetrics(t *testing.T) {
 
 // More stores a person's rights as buttons, and reads them back by the button alone.
 func TestARightUnderMoreSurvivesTheInbox(t *testing.T) {
-	for _, r := range allRights {
+	for _, r := range gate.SlackRights {
 		row, found := findAction(func(row action) bool { return row.underMore != "" && row.right == r })
 		if got := findButton(row.button, "").right; found && got != r {
 			t.Errorf("%q needs right %d, and is read back with %d", row.underMore, r, got)
@@ -69,7 +70,7 @@ func TestARightUnderMoreSurvivesTheInbox(t *testing.T) {
 
 func TestEveryOrderThatMutesNeedsTheRightTo(t *testing.T) {
 	for _, row := range listActions() {
-		if row.order != "" && row.order.Mutes() != (row.right == toMute) {
+		if row.order != "" && row.order.Mutes() != (row.right == gate.ToMute) {
 			t.Errorf("%s: it mutes: %t, and needs right %d", row.order, row.order.Mutes(), row.right)
 		}
 	}

@@ -48,6 +48,11 @@ func (b *batch) answerAsks(ctx context.Context, v check.Verdict) {
 		id := a.ID
 		a.Done, a.Diagnosis, a.Trouble, a.Near, a.Started = true, v.Diagnosis, v.Trouble, v.Near, v.Started
 		b.KeepAsk(&a)
+		if a.Order != nil {
+			b.resumeOrder(ctx, a)
+			continue
+		}
+
 		b.cancelProgressNote(a)
 		if st, ok := b.Incident(a.Incident); ok && len(a.Questions) > 0 {
 			b.answer(id, outbox.ReplyTo(a.URL, a.Channel, a.Thread, b.answerQuestions(ctx, st, a.Questions)))
@@ -59,6 +64,7 @@ func (b *batch) answerAsks(ctx context.Context, v check.Verdict) {
 			out = outbox.ReplyTo("", a.Channel, a.Thread, out.Message)
 			out.Instead = a.URL
 			if st, ok := b.threadOf(ctx, slack.Command{ID: id, ChannelID: a.Channel, ThreadTS: a.Thread}, slack.Query{}); ok && v.Diagnosis != nil && takesLogs(st, v.LogText) {
+				b.checkRefusal = a.CheckRefusal
 				b.takeLog(st, v.LogText, person{a.UserName, a.User}, addressee{id, out})
 				continue
 			}
@@ -175,7 +181,7 @@ func (b *batch) openIncident(a worker.Ask) playbooks.Rich {
 
 // share shows an answer to everybody in the channel, once.
 func (b *batch) share(ctx context.Context, c pressed) string {
-	a, ok := b.FindAsk(ctx, c.Value)
+	a, ok := b.findAskIn(ctx, c.Value, c.ChannelID)
 	switch {
 	case !ok:
 		b.tell(c.ID, c.ResponseURL, "That answer is not kept any more. Please ask again.")

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/internal/question"
 )
@@ -27,7 +26,7 @@ func (ch *Chat) takeAttached(ctx context.Context, c slack.Command, hasPastedLine
 	if hasPastedLines {
 		message.Text = c.Plain()
 	}
-	return ch.Inbox.Append(ctx, inbox.Shortcut, message)
+	return ch.keepShared(ctx, message)
 }
 
 func (c typed) hasPastedLines() bool { return c.Intent != nil && c.Intent.Pasted }

@@ -1,7 +1,7 @@
 // Package chat answers people: typed commands, mentions, buttons and forms. actions.go has a row for each button,
 // form and command. Free words in a thread, and logs, are sorted out before that, in commands.go.
 //
-// Each passes two stages. [Chat] takes it as it arrives: it checks rights, asks Slack and Kafka what is needed, and
+// Each passes two stages. [Chat] takes it as it arrives: it asks the gate, asks Slack and Kafka what is needed, and
 // puts an event into the inbox. The worker later hands that event back, and a method of batch carries it out in the
 // worker's transaction.
 package chat
@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/check"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/env"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/gate"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/memory"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
@@ -29,6 +30,7 @@ import (
 // Chat takes what people send, as it arrives. It has no state: what must last is in the database, or the worker's.
 type Chat struct {
 	env.Env
+	Gate      *gate.Gate
 	Cards     *card.Writer
 	Workspace *workspace.Monitor
 	Outbox    *outbox.Sender
@@ -54,6 +56,9 @@ type Chat struct {
 type batch struct {
 	*worker.Batch
 	chat *Chat
+	// checkRefusal is why the event's author may not have an incident checked, "" if they may. Only the worker finds out
+	// whether free words or a log ask for that.
+	checkRefusal string
 }
 
 // AnswerVerdict answers whoever gave the diagnosis' log, or else those who waited for it.
@@ -84,7 +89,7 @@ func (ch *Chat) TakeEvent(ctx context.Context, in *worker.Batch, it store.Item) 
 		var err error
 		return errors.Join(inbox.Decode(it.Body, func(f slack.Submission) { err = b.form(ctx, f) }), err)
 	case inbox.Shortcut:
-		return inbox.Decode(it.Body, func(c slack.Shortcut) { b.shortcut(ctx, c) })
+		return inbox.Decode(it.Body, func(c shared) { b.shortcut(ctx, c) })
 	case inbox.Silenced:
 		return inbox.Decode(it.Body, b.silenced)
 	case inbox.Expired:

@@ -91,7 +91,7 @@ func (b *batch) choose(ctx context.Context, c pressed) string {
 	if number, ok := strings.CutPrefix(number, offerMark); ok {
 		return b.takeOffer(ctx, c.Click, id, number)
 	}
-	a, ok := b.FindAsk(ctx, id)
+	a, ok := b.findAskIn(ctx, id, c.ChannelID)
 	i, err := strconv.Atoi(number)
 	if !ok || err != nil || i < 0 || i >= len(listChoices(*a)) {
 		b.tell(c.ID, c.ResponseURL, notKept)

@@ -1,13 +1,13 @@
 package chat
 
 import (
-	"cmp"
 	"context"
 	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/gate"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
@@ -28,8 +28,7 @@ func (ch *Chat) OnClick(ctx context.Context, c slack.Click) {
 	row := findButton(c.Action, c.Value)
 	count := func(result string) { ch.Metrics.Clicks.WithLabelValues(row.metricLabel(), result).Inc() }
 
-	hidden := ch.refuseHiddenIncident(ctx, row.incidentOf(c), c.ChannelID)
-	refusal := cmp.Or(hidden, ch.refusal(ctx, c.UserID, row.right))
+	refusal := ch.refuse(ctx, gate.Request{User: c.UserID, Channel: c.ChannelID, Needs: row.right}, row.incidentOf(c))
 
 	switch {
 	case refusal != "":

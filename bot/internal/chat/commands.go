@@ -27,6 +27,7 @@ func (ch *Chat) OnCommand(ctx context.Context, c slack.Command) {
 		err = ch.Inbox.Append(ctx, inbox.Orders, orders)
 	} else {
 		understood = ch.understand(ctx, ch.addUserName(ctx, c))
+		understood.CheckRefusal = ch.refuseCheckInThread(ctx, c)
 		err = ch.Inbox.Append(ctx, inbox.Command, understood)
 	}
 	if err == nil && c.Attached != nil {
@@ -44,6 +45,8 @@ func (b *batch) command(ctx context.Context, c typed) {
 	if !b.Once(ctx, "command "+c.ID) {
 		return
 	}
+	b.checkRefusal = c.CheckRefusal
+
 	q, err := c.query()
 	here, inThread := b.threadOf(ctx, c.Command, slack.Query{})
 	verb, result := string(q.Verb), "usage"

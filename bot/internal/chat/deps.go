@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/gate"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 )
 
@@ -23,10 +24,7 @@ type userNamer interface {
 }
 
 // People is who knows the people of the workspace.
-type People interface {
-	InGroup(ctx context.Context, user, group string) (bool, error)
-	GroupName(ctx context.Context, group string) string
-}
+type People = gate.People
 
 // Zoned is what People may also be: it knows in which time zone somebody lives.
 type Zoned interface {

@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -8,7 +9,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/check"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -56,9 +56,8 @@ func targetOf(q slack.Query) diagnose.Target {
 func (b *batch) resolveTarget(c slack.Command, t diagnose.Target) (_ diagnose.Target, ok bool) {
 	var problem string
 	t.Cluster, problem = b.chat.clusterFor(t.Cluster, c.ChannelID)
-	if team := b.chat.Config().FindOwningTeam(t.Cluster, inspect.SubjectOf(t)); problem == "" && team.IsHiddenFrom(c.ChannelID) {
-		problem = routing.ExplainPrivate(team)
-	}
+	problem = cmp.Or(problem, b.refuseTarget(t, c.ChannelID))
+
 	if problem != "" {
 		b.reply(c, card.Sentence(problem))
 	}

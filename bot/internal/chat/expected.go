@@ -47,7 +47,7 @@ type expectation struct {
 // takeMaintenance opens the form for a slash command without a time, and stores any other.
 func (ch *Chat) takeMaintenance(ctx context.Context, c slack.Command, a order.Announcement) error {
 	e := expectation{ID: c.ID, UserID: c.UserID, UserName: c.UserName, Reply: outbox.ReplyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, playbooks.Message{}), Channel: c.ChannelID, Kind: asPlanned, For: a.For}
-	if refusal := ch.refusal(ctx, c.UserID, findOrder(order.Maintenance).right); refusal != "" {
+	if refusal := ch.refuseCommand(ctx, c, findOrder(order.Maintenance).right); refusal != "" {
 		e.Reply.Message = card.Sentence(refusal)
 		ch.Outbox.AnswerNow(ctx, c.ID, e.Reply)
 		return nil
@@ -70,7 +70,21 @@ func (ch *Chat) takeMaintenance(ctx context.Context, c slack.Command, a order.An
 }
 
 func (ch *Chat) keepExpectedForm(ctx context.Context, f slack.Submission, state formState) error {
-	return ch.Inbox.Append(ctx, inbox.Expected, ch.readExpectedForm(ctx, f, state))
+	e := ch.readExpectedForm(ctx, f, state)
+	if e.Problem != "" { // the form is gone
+		e.Problem += " You wrote: “" + playbooks.Clean(strings.TrimSpace(f.Values[fieldCovers]+" "+e.Plan.Words), maxWords) + "”."
+	}
+
+	return ch.Inbox.Append(ctx, inbox.Expected, e)
+}
+
+// checkExpectedForm puts a mistake in the names beside their field. Where Kafka was too slow to list them, there is none yet.
+func (ch *Chat) checkExpectedForm(ctx context.Context, f slack.Submission, state formState) slack.FieldErrors {
+	e := ch.readExpectedForm(ctx, f, state)
+	if e.Problem == "" || ctx.Err() != nil {
+		return nil
+	}
+	return slack.FieldErrors{fieldCovers: e.Problem}
 }
 
 func (ch *Chat) readExpectedForm(ctx context.Context, f slack.Submission, state formState) expectation {
@@ -89,9 +103,6 @@ func (ch *Chat) readExpectedForm(ctx context.Context, f slack.Submission, state 
 		e.Plan, e.Problem = ch.resolveCovers(ctx, f.Values[fieldCovers], cluster, state.Channel)
 	}
 	e.Plan.CoversLoss, e.Plan.Words = f.Values[fieldLoss] == coversLoss, playbooks.Clean(f.Values[fieldWords], maxWords)
-	if e.Problem != "" { // the form is gone
-		e.Problem += " You wrote: “" + playbooks.Clean(strings.TrimSpace(f.Values[fieldCovers]+" "+e.Plan.Words), maxWords) + "”."
-	}
 	return e
 }
 
@@ -135,7 +146,7 @@ func (ch *Chat) resolveCovers(ctx context.Context, text, cluster, channel string
 		return p, "Say what it covers, for example: orders, billing-*, topic clicks, broker 3."
 	}
 	p.Whole = names.Whole
-	return ch.Config().SparePrivateTeams(p, channel), ""
+	return ch.Config().ScopePlan(p, known.Groups, channel), ""
 }
 
 // takeExpectation works one, once. A command gets a button, and so does a form that would do more than it showed.

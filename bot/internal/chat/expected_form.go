@@ -150,6 +150,9 @@ func writeCovers(st incident.State) string {
 		}
 	}
 	for _, sub := range inspect.ListSubjects(st) {
+		if sub.Kind == incident.SubjectConnector {
+			sub = incident.Subject{Kind: incident.SubjectGroup, Name: "connect-" + sub.Name}
+		}
 		if canPlanName(sub) {
 			add(string(sub.Kind) + " " + order.Quote(sub.Name))
 		}

@@ -11,8 +11,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/gate"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/workspace"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -49,6 +49,8 @@ func (ch *Chat) sendFiles(ctx context.Context, r fileRequest) (problem, result s
 	if r.thread != "" {
 		th.Channel, th.RootTS, posted = r.channel, r.thread, true
 	}
+	refusal := ch.Gate.Check(ctx, gate.Request{Channel: r.channel, Incident: &st})
+
 	var files []slack.Upload
 	instead := ""
 	switch {
@@ -56,8 +58,8 @@ func (ch *Chat) sendFiles(ctx context.Context, r fileRequest) (problem, result s
 		return "I can't upload files here.", "unknown"
 	case !ok || !posted || err != nil || th.RootTS == "":
 		return "That incident isn't kept any more.", "unknown"
-	case ch.Config().FindTeamOf(st).IsHiddenFrom(r.channel):
-		return routing.ExplainPrivate(ch.Config().FindTeamOf(st)), "not_allowed"
+	case refusal.Text != "":
+		return refusal.Text, "not_allowed"
 	case r.action != playbooks.ActionPostmortem:
 		files, err = ch.files(ctx, st)
 	case !ch.Config().SpokenOf(st.Cluster, r.channel):

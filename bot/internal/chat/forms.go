@@ -1,7 +1,6 @@
 package chat
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/gate"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
@@ -78,7 +78,7 @@ func (ch *Chat) OnSubmit(ctx context.Context, f slack.Submission) {
 	_ = json.Unmarshal([]byte(f.State), &state) // the worker says so if it is unreadable
 	row := findButton(playbooks.Action(f.Form), "")
 
-	refusal := cmp.Or(ch.refuseHiddenIncident(ctx, state.Incident, state.Channel), ch.refusal(ctx, f.UserID, row.right))
+	refusal := ch.refuse(ctx, gate.Request{User: f.UserID, Channel: state.Channel, Needs: row.right}, state.Incident)
 	if refusal == "" {
 		err := ch.keepForm(ctx, row, ch.maskSubmission(ctx, f, state.Channel), state)
 		if err == nil {
@@ -88,6 +88,17 @@ func (ch *Chat) OnSubmit(ctx context.Context, f slack.Submission) {
 		refusal = notStored
 	}
 	ch.Outbox.AnswerNow(ctx, f.ID, outbox.Outgoing{URL: state.URL, Message: card.Sentence(refusal)})
+}
+
+// CheckForm finds the mistakes in a form that its author can mend before it closes.
+func (ch *Chat) CheckForm(ctx context.Context, f slack.Submission) slack.FieldErrors {
+	var state formState
+	row := findButton(playbooks.Action(f.Form), "")
+	if row.checkForm == nil || json.Unmarshal([]byte(f.State), &state) != nil {
+		return nil
+	}
+
+	return row.checkForm(ch, ctx, ch.maskSubmission(ctx, f, state.Channel), state)
 }
 
 func (ch *Chat) keepForm(ctx context.Context, row action, f slack.Submission, state formState) error {

@@ -54,6 +54,11 @@ func takesLogs(st incident.State, text diagnose.LogText) bool {
 
 // takeLog has a log weighed, or answers why it can't be about the incident. It returns the result for the metric.
 func (b *batch) takeLog(st incident.State, text diagnose.LogText, by person, to addressee) string {
+	if b.checkRefusal != "" {
+		b.send(to, card.Sentence(b.checkRefusal+" So the card stays as it is."))
+		return "not_allowed"
+	}
+
 	target, scan := st.Target()
 	began, _ := st.Span()
 	lines, fit := givenlog.Select(text, target.Group, began, b.Now)
@@ -107,6 +112,9 @@ func (b *batch) takeWeighedLog(v check.Verdict) {
 	switch {
 	case !ok || st.Phase == incident.Closed:
 		b.send(to, answerUnusedLog("This incident is closed.", log.Alone))
+		return
+	case v.SetAside: // kept, they would break each later check too
+		b.send(to, card.Sentence("I couldn't weigh these lines, and don't keep them. "+v.Trouble))
 		return
 	case v.LogEffect == givenlog.Calms:
 		b.send(to, answerUnusedLog("These lines suggest less trouble than I measure.", log.Alone))

@@ -44,6 +44,8 @@ func (b *batch) listMessage(channel string) playbooks.Message {
 func (b *batch) listPage(ctx context.Context, channel string, page int, turn orderVerb) playbooks.Message {
 	open := b.listByUrgency(channel)
 	mutes, err := b.listMutes(ctx, channel)
+	unpaged := b.listUnpaged(channel)
+
 	title := fmt.Sprintf("Open incidents: %d", len(open))
 	if len(open) == 0 {
 		title = "No open incident."
@@ -54,18 +56,22 @@ func (b *batch) listPage(ctx context.Context, channel string, page int, turn ord
 	m := playbooks.Message{Text: title, Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}}
 	if err != nil {
 		m.Summary = playbooks.T("I couldn't read the jobs and ignored groups from my database, so they are missing here.")
-	} else if len(open)+len(mutes) == 0 {
+	} else if len(open)+len(mutes)+len(unpaged) == 0 {
 		return card.Sentence(title)
 	}
-	last := max(0, len(open)-1, len(mutes)-1) / PageSize
+	last := max(0, len(open)-1, len(mutes)-1, len(unpaged)-1) / PageSize
 	page = min(max(page, 0), last)
 	incidents, muted := playbooks.Detail{Title: "Most urgent first"}, playbooks.Detail{Title: "Muted"}
+	heldBack := playbooks.Detail{Title: "Outages without a page"}
 	if b.chat.Config().IsTeamChannel(channel) {
 		incidents.Title = "This channel's first, then by urgency"
 	}
 	for i := page * PageSize; i < (page+1)*PageSize; i++ {
 		if i < len(open) {
 			incidents.Lines = append(incidents.Lines, b.listLine(ctx, open[i]))
+		}
+		if i < len(unpaged) {
+			heldBack.Lines = append(heldBack.Lines, unpaged[i])
 		}
 		if i >= len(mutes) {
 			continue
@@ -76,7 +82,7 @@ func (b *batch) listPage(ctx context.Context, channel string, page int, turn ord
 			m.Buttons = append(m.Buttons, newOrderButton("Undo "+number+": "+b.chat.Cards.TagCluster(x.cluster)+playbooks.Clean(strings.TrimSuffix(x.name, " in "+x.cluster), labelName), verbUndo, x.id()))
 		}
 	}
-	m.Details = slices.DeleteFunc([]playbooks.Detail{incidents, muted}, func(d playbooks.Detail) bool { return len(d.Lines) == 0 })
+	m.Details = slices.DeleteFunc([]playbooks.Detail{incidents, heldBack, muted}, func(d playbooks.Detail) bool { return len(d.Lines) == 0 })
 	if last > 0 {
 		m.Footer = []playbooks.Rich{playbooks.T(fmt.Sprintf("Page %d of %d. Jobs and ignored groups are sorted by name.", page+1, last+1))}
 		m.Buttons = append(m.Buttons, listPageButtons(page, last, turn)...)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/gate"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -21,7 +22,7 @@ func (b *batch) showMore(ctx context.Context, c pressed) string {
 
 	var v playbooks.View
 	var buttons []playbooks.Button
-	if a, ok := b.FindAsk(ctx, id); open {
+	if a, ok := b.findAskIn(ctx, id, c.ChannelID); open {
 		v = b.chat.Cards.View(st)
 		buttons = b.chat.listButtonsUnderMore(st, c.May)
 	} else if ok && a.Done {
@@ -51,13 +52,13 @@ func (b *batch) showMore(ctx context.Context, c pressed) string {
 // listAllowedUnderMore returns a button of More for each right that somebody has. Where Slack can't say, the
 // button is there: it says so when it is pressed.
 func (ch *Chat) listAllowedUnderMore(ctx context.Context, user string) (allowed []playbooks.Action) {
-	for _, r := range allRights {
+	for _, r := range gate.SlackRights {
 		row, isNeeded := findAction(func(row action) bool { return row.underMore != "" && row.right == r })
 		if !isNeeded {
 			continue
 		}
 
-		if ok, known := ch.may(ctx, user, r); ok || !known {
+		if ok, known := ch.Gate.May(ctx, user, r); ok || !known {
 			allowed = append(allowed, row.button)
 		}
 	}
@@ -67,7 +68,7 @@ func (ch *Chat) listAllowedUnderMore(ctx context.Context, user string) (allowed 
 // listButtonsUnderMore returns those that one person may press: nobody else sees them. Those that mute get a row of
 // their own.
 func (ch *Chat) listButtonsUnderMore(st incident.State, allowed []playbooks.Action) []playbooks.Button {
-	rights := []right{everybody}
+	rights := []gate.Right{gate.Everybody}
 	for _, button := range allowed {
 		rights = append(rights, findButton(button, "").right)
 	}
@@ -79,7 +80,7 @@ func (ch *Chat) listButtonsUnderMore(st incident.State, allowed []playbooks.Acti
 			continue
 		}
 
-		if row.right == toMute {
+		if row.right == gate.ToMute {
 			muting = append(muting, row.newButton(st))
 		} else {
 			reading = append(reading, row.newButton(st))

@@ -15,8 +15,9 @@ import (
 
 // mutedCard is an open card that a plan or an override would mute.
 type mutedCard struct {
-	card         incident.State
-	resolvesPage bool
+	card incident.State
+	// resolved are the subjects whose pages it would resolve.
+	resolved []incident.Subject
 }
 
 // listMutedCards tries a plan or an override on the open cards that its channel may hear of.
@@ -35,12 +36,22 @@ func (b *batch) listMutedCards(d directive) []mutedCard {
 		}
 
 		isNewlyPlanned := card.Plan == nil && after.Plan != nil
-		resolvesPage := len(after.ListFiringPages()) < len(card.ListFiringPages())
-		if isNewlyPlanned || after.Dismissal != nil || resolvesPage {
-			muted = append(muted, mutedCard{card, resolvesPage})
+		resolved := listResolved(card, after)
+		if isNewlyPlanned || after.Dismissal != nil || len(resolved) > 0 {
+			muted = append(muted, mutedCard{card, resolved})
 		}
 	}
 	return muted
+}
+
+// listResolved returns the subjects whose pages fire in one state of a card, and no longer in the next.
+func listResolved(before, after incident.State) (resolved []incident.Subject) {
+	for _, page := range before.ListFiringPages() {
+		if !slices.Contains(after.ListFiringPages(), page) && !slices.Contains(resolved, page.Subject) {
+			resolved = append(resolved, page.Subject)
+		}
+	}
+	return resolved
 }
 
 // tryPlan returns a card as it would be with one more plan. Several plans may cover a card only together.
@@ -58,6 +69,11 @@ func (b *batch) tryPlan(card incident.State, plan ledger.Plan) incident.State {
 // tryLesson returns a card as it would be with a directive's groups or topics ignored, or marked as jobs.
 func (b *batch) tryLesson(card incident.State, d directive) incident.State {
 	for _, ref := range d.listGroups() {
+		if off, isThere := b.chat.Config().FindOnOverflow(card, ref); isThere {
+			card, _ = b.chat.Config().Incident.Step(card, off, b.Now)
+			continue
+		}
+
 		closesTopic := slices.Contains(b.chat.Config().ListTopics(card), ref) && worker.IsOnlyAboutTopic(card, ref.Topic)
 		if !closesTopic && !slices.Contains(b.chat.Config().ListGroups(card), ref) {
 			continue
@@ -77,8 +93,8 @@ func (b *batch) tryLesson(card incident.State, d directive) incident.State {
 func (b *batch) warnOfResolvedPages(d directive) string {
 	var names []string
 	for _, muted := range b.listMutedCards(d) {
-		if muted.resolvesPage {
-			names = append(names, b.chat.Cards.NameSubjects(muted.card))
+		for _, subject := range muted.resolved {
+			names = append(names, b.chat.Cards.NameInCluster(subject.String(), muted.card.Cluster))
 		}
 	}
 	if len(names) == 0 {
@@ -106,7 +122,7 @@ func (b *batch) reachesBeyondForm(e expectation, d directive) bool {
 
 	for _, muted := range b.listMutedCards(d) {
 		isAnotherCard := e.Incident != "" && muted.card.ID != e.Incident
-		if isAnotherCard || (muted.resolvesPage && !e.WarnedOfPage) {
+		if isAnotherCard || (len(muted.resolved) > 0 && !e.WarnedOfPage) {
 			return true
 		}
 	}

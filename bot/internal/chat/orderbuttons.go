@@ -106,6 +106,10 @@ func (b *batch) pressProposal(ctx context.Context, c pressed) string {
 		b.tell(c.ID, c.ResponseURL, "That button has expired, so I did nothing. Please repeat the command.")
 		return "expired"
 	}
+	if refusal := b.refusePrivate(p.Choices[i], c.ChannelID); refusal != "" {
+		b.tell(c.ID, c.ResponseURL, refusal)
+		return "not_allowed"
+	}
 	if !b.Once(ctx, "proposal "+id) {
 		b.tell(c.ID, c.ResponseURL, "That was pressed already, so I did nothing more.")
 		return "repeated"

@@ -21,6 +21,8 @@ import (
 type ordered struct {
 	slack.Command
 	Orders []typedOrder `json:"orders"`
+	// CheckRefusal is that of [batch].
+	CheckRefusal string `json:"check_refusal,omitempty"`
 }
 
 // typedOrder is an order with what Slack and Kafka had to be asked for it: the worker asks neither.
@@ -57,11 +59,12 @@ func (ch *Chat) readOrders(ctx context.Context, c slack.Command) (out ordered, o
 		}
 	}
 	out.Command = ch.addUserName(ctx, c)
+	out.CheckRefusal = ch.refuseCheckInThread(ctx, c)
 	for _, o := range orders {
 		// "Can you ack?" may be a request, to the bot or to a colleague.
 		o.Asked = o.Asked || c.ToOthers || c.Question && !slices.Contains(order.Read(c.Plain()+"?"), o)
 		fits := findFits(o, groups, topics)
-		typed := typedOrder{Order: o, Refusal: ch.refusal(ctx, c.UserID, findOrder(o.Kind).right), Groups: fits[:min(len(fits), maxOffered+1)]}
+		typed := typedOrder{Order: o, Refusal: ch.refuseCommand(ctx, c, findOrder(o.Kind).right), Groups: fits[:min(len(fits), maxOffered+1)]}
 		typed.resolveMoreNames(groups, topics)
 		out.Orders = append(out.Orders, typed)
 	}
@@ -125,6 +128,8 @@ func (b *batch) takeOrders(ctx context.Context, c ordered) {
 	if !b.Once(ctx, "command "+c.ID) {
 		return
 	}
+	b.checkRefusal = c.CheckRefusal
+
 	for _, o := range c.Orders {
 		if c.MessageTS != "" && !o.Kind.Mutes() && !b.Once(ctx, "order "+c.ChannelID+" "+c.MessageTS+" "+string(o.Kind)) {
 			continue // its message was edited
@@ -170,6 +175,14 @@ func (b *batch) takeGroupOrder(ctx context.Context, c slack.Command, o typedOrde
 
 // takeIncidentOrder acknowledges or releases at once where no doubt is left, and proposes all else.
 func (b *batch) takeIncidentOrder(ctx context.Context, c slack.Command, o typedOrder, to addressee) string {
+	if b.giveThreadFirst(c, o, to) {
+		return "waits"
+	}
+	return b.takeOrderForCard(ctx, c, o, to)
+}
+
+// takeOrderForCard is takeIncidentOrder once its subject has a card.
+func (b *batch) takeOrderForCard(ctx context.Context, c slack.Command, o typedOrder, to addressee) string {
 	incidents := b.listAddressed(ctx, c, o.Order)
 	incidents = findNamed(incidents, o.Order, func(st incident.State) (string, []string) {
 		return b.chat.Config().RefIn(st, "").Cluster, listNames(st)
@@ -247,13 +260,17 @@ func (ch *Chat) aimAtGroups(o typedOrder, incidents []incident.State) (choices [
 // listNames lists the names by which an order may address an incident.
 func listNames(st incident.State) (names []string) {
 	for _, sub := range inspect.ListSubjects(st) {
-		if sub.Kind == incident.SubjectBroker {
-			names = append(names, sub.String())
-		} else {
-			names = append(names, sub.Name)
-		}
+		names = append(names, nameInOrders(sub))
 	}
 	return names
+}
+
+// nameInOrders is "orders" for a group, and "broker 3" for a broker.
+func nameInOrders(sub incident.Subject) string {
+	if sub.Kind == incident.SubjectBroker {
+		return sub.String()
+	}
+	return sub.Name
 }
 
 // explainNoFit says why an order has nothing to act on.

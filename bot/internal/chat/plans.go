@@ -26,7 +26,7 @@ func (b *batch) beginPlan(p ledger.Plan, by person, until time.Time) (playbooks.
 		return card.Sentence(fmt.Sprintf("I keep %d plans at most, so I did nothing. Undo one in /kafka-diagnose list, or use a pattern such as billing-*.", maxPlans)), "refused"
 	}
 	p.ID, p.By, p.ByID, p.At, p.Until = b.chat.NewID(), by.String(), by.id, b.Now, until
-	pages := b.warnOfResolvedPages(directive{Plan: &p})
+	pages := b.warnOfResolvedPages(directive{Plan: &p, From: p.Channel})
 
 	if err := b.AddPlan(p); err != nil {
 		b.chat.Log.Error("planned work was not kept", "error", err)

@@ -102,7 +102,7 @@ func (b *batch) givePostmortem(ctx context.Context, c slack.Command, id string) 
 	}
 	b.AfterCommit(func() {
 		s.Loops.Go(func(ctx context.Context) {
-			problem := s.refusal(ctx, c.UserID, findButton(asked.action, "").right)
+			problem := s.refuseCommand(ctx, c, findButton(asked.action, "").right)
 			if problem == "" {
 				problem, _ = s.sendFiles(ctx, asked)
 			}

@@ -200,7 +200,7 @@ func (b *batch) describeDirective(d *directive) (m playbooks.Message, problem st
 		return m, "That incident is over or closed, so I did nothing."
 	}
 	if st.Gathers() && d.Kind.Mutes() {
-		return m, "This thread only counts alerts. Silence them in Alertmanager, or name a group to ignore."
+		return m, "This thread only counts alerts. Name the one that you mean, as in: silence orders for 2h."
 	}
 	d.Seen = b.chat.readScene(st)
 	switch d.Kind {

@@ -49,6 +49,11 @@ func (b *batch) answerInThread(ctx context.Context, c slack.Command, st incident
 		return slices.ContainsFunc(asked, func(q question.Question) bool { return q.Kind == kind })
 	}
 
+	if has(question.LookAgain) && b.checkRefusal != "" {
+		b.reply(c, card.Sentence(b.checkRefusal))
+		return
+	}
+
 	canCheck := st.Phase != incident.Closed && !st.Gathers() && st.Diagnosis != nil
 	wantsCheck := has(question.LookAgain) || has(question.Did)
 	isOutdated := b.Now.Sub(st.LastLook) >= currentFor && slices.ContainsFunc(asked, isAboutThePresent)

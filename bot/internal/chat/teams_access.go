@@ -6,26 +6,64 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/gate"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // What somebody may see and do in one channel about another team's groups and incidents.
 
-// refuseHiddenIncident says why a button may not act on its incident from where it stands, "" if it may.
-// The incident may have changed hands since the button was posted.
-func (ch *Chat) refuseHiddenIncident(ctx context.Context, id, channel string) string {
-	cfg := ch.Config()
-	if !slices.ContainsFunc(cfg.Teams, func(t routing.Team) bool { return t.IsHiddenFrom(channel) }) {
+// refuse asks the gate as an action arrives. incidentID may be empty. The incident may have changed hands since its
+// button was posted.
+func (ch *Chat) refuse(ctx context.Context, r gate.Request, incidentID string) string {
+	if incidentID != "" && len(ch.Config().Teams) > 0 {
+		if st, ok := ch.ReadIncident(ctx, incidentID); ok {
+			r.Incident = &st
+		}
+	}
+	return ch.Gate.Check(ctx, r).Text
+}
+
+// refuseCommand asks the gate for a right. What the command is about is known only later.
+func (ch *Chat) refuseCommand(ctx context.Context, c slack.Command, needs gate.Right) string {
+	return ch.refuse(ctx, gate.Request{User: c.UserID, Channel: c.ChannelID, Needs: needs}, "")
+}
+
+// refuseCheckInThread says why words in a thread may not have its incident checked, or add a log to it.
+func (ch *Chat) refuseCheckInThread(ctx context.Context, c slack.Command) string {
+	if c.ThreadTS == "" {
 		return ""
 	}
-	if st, ok := ch.ReadIncident(ctx, id); ok && cfg.FindTeamOf(st).IsHiddenFrom(channel) {
-		return routing.ExplainPrivate(cfg.FindTeamOf(st))
+	return ch.refuseCommand(ctx, c, gate.ToCheck)
+}
+
+// refuse asks the gate about what an action has turned out to concern.
+func (b *batch) refuse(r gate.Request) string {
+	return b.chat.Gate.Check(b.chat.Loops.Context(), r).Text
+}
+
+// findAskIn returns the question whose answer has a button, unless its subject has since become private to another channel.
+func (b *batch) findAskIn(ctx context.Context, id, channel string) (*worker.Ask, bool) {
+	a, found := b.FindAsk(ctx, id)
+	if !found || b.refuseTarget(a.Target, channel) != "" {
+		return nil, false
 	}
-	return ""
+	return a, true
+}
+
+// refuseTarget asks the gate about a question. Privacy hides incidents, and not the state of the brokers.
+func (b *batch) refuseTarget(t diagnose.Target, channel string) string {
+	subject := inspect.SubjectOf(t)
+	if subject.Wide() {
+		return ""
+	}
+	return b.refuse(gate.Request{Channel: channel, Cluster: t.Cluster, Subjects: []incident.Subject{subject}})
 }
 
 // listShownIn returns the open and lately ended incidents that a channel may hear of.
@@ -33,43 +71,37 @@ func (b *batch) listShownIn(channel string) []incident.State {
 	return slices.DeleteFunc(b.ListOpen(), func(st incident.State) bool { return b.chat.Config().FindTeamOf(st).IsHiddenFrom(channel) })
 }
 
-// listNamedRefs returns the groups and topics that an order names. A plan's pattern counts as a name.
-func (d directive) listNamedRefs() (refs []routing.Ref) {
+// describeToGate says what an order concerns.
+func (b *batch) describeToGate(d directive, channel string) gate.Request {
+	r := gate.Request{Channel: channel}
+
+	if st, onCard := b.Incident(d.Incident); onCard {
+		r.Incident = &st
+	}
+
 	if d.Kind.IsLesson() {
-		return d.listGroups()
-	}
-	if p := d.Plan; p != nil {
-		for _, g := range p.Groups {
-			refs = append(refs, routing.Ref{Cluster: p.Cluster, Group: g})
-		}
-		for _, t := range p.Topics {
-			refs = append(refs, routing.Ref{Cluster: p.Cluster, Topic: t})
+		for _, ref := range d.listGroups() {
+			r.Teams = append(r.Teams, b.chat.Config().FindOwningTeam(ref.Cluster, ref.Subject()))
 		}
 	}
-	return refs
+
+	if d.Plan != nil {
+		r.Cluster = d.Plan.Cluster
+		r.Subjects = routing.ListNamedInPlan(*d.Plan)
+		r.Teams = b.chat.Config().ListTeamsOfPlan(*d.Plan, channel)
+	}
+	return r
 }
 
 // listOtherTeams returns the teams that an order acts for, other than those of the channel in which it is given.
-// A plan for a pattern or a whole cluster spares private teams.
 func (b *batch) listOtherTeams(d directive, channel string) []routing.Team {
-	cfg := b.chat.Config()
-	st, onCard := b.Incident(d.Incident)
-	return slices.DeleteFunc(slices.Clone(cfg.Teams), func(t routing.Team) bool {
-		isNamed := slices.ContainsFunc(d.listNamedRefs(), func(g routing.Ref) bool { return cfg.FindOwningTeam(g.Cluster, g.Subject()).Name == t.Name })
-		p := d.Plan
-		isCovered := p != nil && !t.Private && t.WorksIn(p.Cluster) && (p.Whole || slices.ContainsFunc(t.Groups, p.CoversGroup) || t.TakesTheRest() && len(p.Brokers) > 0)
-		return cfg.FindTeamChannel(t) == channel || !isNamed && !isCovered && (!onCard || st.Owner().Team != t.Name)
-	})
+	owners := b.chat.Gate.ListOwners(b.describeToGate(d, channel))
+	return slices.DeleteFunc(owners, func(t routing.Team) bool { return b.chat.Config().FindTeamChannel(t) == channel })
 }
 
 // refusePrivate says why an order can't be given in a channel, "" if it can.
 func (b *batch) refusePrivate(d directive, channel string) string {
-	for _, t := range b.listOtherTeams(d, channel) {
-		if t.Private {
-			return routing.ExplainPrivate(t)
-		}
-	}
-	return ""
+	return b.refuse(b.describeToGate(d, channel))
 }
 
 // warnOfOtherTeams opens a proposal with the teams that it acts for.

@@ -29,6 +29,8 @@ type typed struct {
 	Logged *diagnose.Diagnosis `json:"logged,omitempty"`
 	// LogText is what those lines hold.
 	LogText diagnose.LogText `json:"log_text,omitzero"`
+	// CheckRefusal is that of [batch].
+	CheckRefusal string `json:"check_refusal,omitempty"`
 }
 
 // understand reads what the grammar doesn't, and names that the cluster lacks. It may ask

@@ -17,12 +17,15 @@ func (b *batch) orderExpiry(incidentID string, c slack.Click) {
 }
 
 func (b *batch) takeExpiry(e check.Expired) {
-	if e.Trouble != "" {
-		b.tell(e.Order.Click, e.Order.URL, "The silence may still hold. "+e.Trouble+" Please press Undo again.")
-		return
-	}
-	if st, ok := b.Incident(e.Incident); ok {
+	if st, ok := b.Incident(e.Incident); ok && e.Trouble == "" {
 		b.Step(st, incident.SilenceExpired{By: e.Order.By})
 	}
-	b.tell(e.Order.Click, e.Order.URL, "I ended the silence in Alertmanager.")
+
+	switch {
+	case e.Order.Click == "": // the incident has asked for it, and asks again after a failure
+	case e.Trouble != "":
+		b.tell(e.Order.Click, e.Order.URL, "The silence may still hold. "+e.Trouble+" Please press Undo again.")
+	default:
+		b.tell(e.Order.Click, e.Order.URL, "I ended the silence in Alertmanager.")
+	}
 }

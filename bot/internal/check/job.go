@@ -76,6 +76,8 @@ type Verdict struct {
 	Trouble   string              `json:"trouble,omitempty"`
 	Traits    incident.Traits     `json:"traits,omitzero"`
 	Others    []incident.Standing `json:"others,omitempty"`
+	// SetAside says that the job kept panicking.
+	SetAside bool `json:"set_aside,omitempty"`
 	// Unsilenced says that Alertmanager no longer has the job's silence.
 	Unsilenced bool `json:"unsilenced,omitempty"`
 	// HeldUp are the groups that the brokers don't serve.
@@ -110,7 +112,7 @@ type Silenced struct {
 	Trouble  string       `json:"trouble,omitempty"`
 }
 
-// ExpiryOrder is somebody's press on Undo for a silence that Alertmanager holds.
+// ExpiryOrder is somebody's press on Undo for a silence that Alertmanager holds. It is zero where the outage has outgrown that.
 type ExpiryOrder struct {
 	Click string `json:"click"`
 	URL   string `json:"url,omitempty"`

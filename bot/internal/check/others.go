@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/safely"
 )
 
 const (
@@ -34,7 +35,7 @@ func (s *Scheduler) measureOthers(ctx context.Context, j Job) (out []incident.St
 			defer cancel()
 			x := incident.Standing{Subject: o.Subject, State: diagnose.HealthUnknown}
 			if e, d, err := s.Diagnose(call, Job{Incident: j.Incident, Request: requestOther(j.Request.Target.Cluster, o)}); err == nil {
-				x = incident.Assess(d, o.Subject, incident.ReadTraits(e, s.Limits))
+				safely.Do(s.Log, "assessing "+o.Subject.String(), func() { x = incident.Assess(d, o.Subject, incident.ReadTraits(e, s.Limits)) })
 			}
 			x.Cluster, found[i] = o.Cluster, &x
 			return nil

@@ -5,8 +5,10 @@ import (
 	"encoding/json"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/metrics"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/internal/safely"
 )
 
 // Run makes diagnoses, some at a time, until the server stops.
@@ -63,6 +65,39 @@ func (s *Scheduler) runJob(ctx context.Context, r store.Look) {
 		s.finish(ctx, func(tx *store.Tx) error { _, err := tx.DropLook(ctx, r.ID); return err })
 		return
 	}
+
+	for range maxTries {
+		if safely.Do(s.Log, "running job "+j.ID, func() { s.doJob(ctx, j) }) || s.Loops.Stopping(ctx) {
+			return
+		}
+		s.Loops.Sleep(ctx, time.Second, nil)
+	}
+	s.setAside(ctx, j)
+}
+
+// maxTries is how often a job that panics is begun.
+const maxTries = 3
+
+// setAside ends a job that keeps panicking as one that has failed, so that nobody waits for it.
+func (s *Scheduler) setAside(ctx context.Context, j Job) {
+	const trouble = "That broke in the bot itself; its log has the reason."
+	s.Log.Error("a job kept panicking, and was set aside", "incident_id", j.Incident, "purpose", j.Purpose, "tries", maxTries)
+
+	switch {
+	case j.Purpose == PurposeAsk:
+		finishJob(ctx, s, j, inbox.Asked, Asked{Incident: j.Incident})
+	case j.Silence != nil:
+		finishJob(ctx, s, j, inbox.Silenced, Silenced{Incident: j.Incident, Order: *j.Silence, Trouble: trouble})
+	case j.Expiry != nil:
+		finishJob(ctx, s, j, inbox.Expired, Expired{Incident: j.Incident, Order: *j.Expiry, Trouble: trouble})
+	default:
+		s.Metrics.Looks.WithLabelValues(j.Purpose, "failed").Inc()
+		failed := Verdict{Job: j, Trouble: trouble, SetAside: true}
+		s.finish(ctx, func(tx *store.Tx) error { return s.storeVerdict(ctx, tx, failed, store.Packed{}) })
+	}
+}
+
+func (s *Scheduler) doJob(ctx context.Context, j Job) {
 	switch {
 	case j.Purpose == PurposeAsk:
 		s.askSender(ctx, j)

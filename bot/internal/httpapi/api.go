@@ -13,7 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/check"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/settings"
@@ -27,8 +26,7 @@ import (
 // api answers scripts, in the form of `kafka-oncall diagnose -o json` and `incident list
 // -o json`. docs/openapi.yaml describes it; a test holds the two together.
 type api struct {
-	s      *Server
-	tokens alertmanager.Tokens
+	s *Server
 	// looking has room for the diagnoses that are made at once.
 	looking chan struct{}
 }
@@ -43,38 +41,14 @@ const (
 )
 
 func (s *Server) newAPI(cfg *settings.Settings) *api {
-	var tokens []string
-	for _, t := range cfg.APITokens {
-		tokens = append(tokens, t.Reveal())
-	}
-	a := &api{s: s, tokens: alertmanager.NewTokens(tokens), looking: make(chan struct{}, MaxDiagnoses)}
-	if !a.tokens.Required() {
+	if len(cfg.APITokens) == 0 {
 		s.Log.Info("the API is off: api.bearer_token_files names no token")
 	}
-	return a
+	return &api{s: s, looking: make(chan struct{}, MaxDiagnoses)}
 }
 
-// guard lets only those through who have a token.
-func (a *api) guard(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if why, isRefused := errors.AsType[refused](a.allow(w, r)); isRefused {
-			http.Error(w, why.text, why.code)
-			return
-		}
-		next.ServeHTTP(w, r)
-	})
-}
-
-func (a *api) routes() http.Handler {
-	mux := http.NewServeMux()
-	mux.Handle("POST /api/v1/diagnose", a.answer(a.diagnose))
-	mux.Handle("GET /api/v1/incidents", a.answer(a.incidents))
-	mux.Handle("GET /api/v1/incidents/{id}", a.answer(a.incident))
-	mux.Handle("GET /api/v1/changes", a.answer(a.changes))
-	mux.Handle("/", a.answer(func(http.ResponseWriter, *http.Request) (any, error) {
-		return nil, refused{http.StatusNotFound, "There is POST /api/v1/diagnose, GET /api/v1/changes, GET /api/v1/incidents and GET /api/v1/incidents/ID."}
-	}))
-	return mux
+func (a *api) explainRoutes(http.ResponseWriter, *http.Request) (any, error) {
+	return nil, refused{http.StatusNotFound, "There is POST /api/v1/diagnose, GET /api/v1/changes, GET /api/v1/incidents and GET /api/v1/incidents/ID."}
 }
 
 // refused is an error that whoever asked may read.
@@ -88,40 +62,36 @@ func (r refused) Error() string { return r.text }
 // answer writes what do returns, or why there is nothing, as JSON.
 func (a *api) answer(do func(http.ResponseWriter, *http.Request) (any, error)) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var out any
-		err := a.allow(w, r)
-		if err == nil {
-			out, err = do(w, r)
-		}
+		out, err := do(w, r)
+
 		var body []byte
 		if err == nil {
 			body, err = json.Marshal(out)
 		}
-		code := http.StatusOK
-		if err != nil {
-			var why refused
-			if !errors.As(err, &why) {
-				a.s.Log.Error("a question to the API was not answered", "path", r.URL.Path, "error", err)
-				why = refused{http.StatusInternalServerError, "That didn't work; the bot's log has the reason."}
-			}
-			code = why.code
-			body, _ = json.Marshal(map[string]string{"error": why.text})
+		if err == nil {
+			writeJSON(w, http.StatusOK, body)
+			return
 		}
-		w.Header().Set("Content-Type", "application/json")
-		w.WriteHeader(code)
-		_, _ = w.Write(append(body, '\n'))
+
+		why, mayBeRead := errors.AsType[refused](err)
+		if !mayBeRead {
+			a.s.Log.Error("a question to the API was not answered", "path", r.URL.Path, "error", err)
+			why = refused{http.StatusInternalServerError, "That didn't work; the bot's log has the reason."}
+		}
+		writeJSONError(w, why.text, why.code)
 	})
 }
 
-func (a *api) allow(w http.ResponseWriter, r *http.Request) error {
-	switch {
-	case !a.tokens.Required():
-		return refused{http.StatusNotFound, "The API is off. To turn it on, name a token file in api.bearer_token_files of the bot's configuration."}
-	case !a.tokens.Allow(r):
-		w.Header().Set("WWW-Authenticate", "Bearer")
-		return refused{http.StatusUnauthorized, "The bearer token is missing or wrong: send Authorization: Bearer TOKEN, with a token of api.bearer_token_files."}
-	}
-	return nil
+// writeJSONError is [http.Error] for the API.
+func writeJSONError(w http.ResponseWriter, text string, code int) {
+	body, _ := json.Marshal(map[string]string{"error": text}) // a string always encodes
+	writeJSON(w, code, body)
+}
+
+func writeJSON(w http.ResponseWriter, code int, body []byte) {
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(code)
+	_, _ = w.Write(append(body, '\n'))
 }
 
 func (a *api) diagnose(w http.ResponseWriter, r *http.Request) (any, error) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/chat"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/check"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/env"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/gate"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/memory"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
@@ -29,6 +31,7 @@ import (
 // Deps are a Server's neighbours.
 type Deps struct {
 	env.Env
+	Gate      *gate.Gate
 	Workspace *workspace.Monitor
 	Outbox    *outbox.Sender
 	Pages     *paging.Service
@@ -62,7 +65,7 @@ func New(deps Deps) *Server {
 
 // ApplySettings builds the routes anew, with the tokens and bounds in force.
 func (s *Server) ApplySettings() {
-	handler := s.routes(s.Config())
+	handler := s.newMux()
 	s.handler.Store(&handler)
 }
 
@@ -74,41 +77,90 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // webhooksRead is how many webhooks are read at once.
 const webhooksRead = 8
 
-func (s *Server) routes(cfg *settings.Settings) http.Handler {
+// Route is a row of the table of all that the bot serves.
+type Route struct {
+	Pattern string
+	// Needs is what the gate asks for. The webhook and Slack's requests bring a proof of their own.
+	Needs gate.Right
+
+	// handler is nil for what is turned off.
+	handler http.Handler
+}
+
+// ListRoutes returns the table for the settings in force.
+func (s *Server) ListRoutes() []Route {
+	api := s.newAPI(s.Config())
+
+	return []Route{
+		{"/webhook/alertmanager", gate.Everybody, s.newWebhook(s.Config())},
+		{slack.RequestPath, gate.Everybody, s.Requests},
+
+		{"POST /api/v1/diagnose", gate.ToUseAPI, api.answer(api.diagnose)},
+		{"GET /api/v1/incidents", gate.ToUseAPI, api.answer(api.incidents)},
+		{"GET /api/v1/incidents/{id}", gate.ToUseAPI, api.answer(api.incident)},
+		{"GET /api/v1/changes", gate.ToUseAPI, api.answer(api.changes)},
+		{"/api/", gate.ToUseAPI, api.answer(api.explainRoutes)},
+		{"/mcp", gate.ToUseAPI, s.MCP},
+
+		{"POST /-/reload", gate.ToReload, http.HandlerFunc(s.reload)},
+		{"PUT /-/reload", gate.ToReload, http.HandlerFunc(s.reload)},
+
+		{"GET /metrics", gate.Everybody, promhttp.HandlerFor(s.Registry, promhttp.HandlerOpts{})},
+		{"GET /-/healthy", gate.Everybody, http.HandlerFunc(s.healthy)},
+		{"GET /-/ready", gate.Everybody, http.HandlerFunc(s.ready)},
+	}
+}
+
+func (s *Server) newMux() http.Handler {
+	mux := http.NewServeMux()
+	for _, route := range s.ListRoutes() {
+		if route.handler != nil {
+			mux.Handle(route.Pattern, s.guard(route))
+		}
+	}
+
+	// A page in an engineer's browser may post here without asking first.
+	return http.NewCrossOriginProtection().Handler(mux)
+}
+
+// guard lets only those through whom the gate admits.
+func (s *Server) guard(route Route) http.Handler {
+	writeError := http.Error
+	if strings.Contains(route.Pattern, "/api/") {
+		writeError = writeJSONError
+	}
+
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		refusal := s.Gate.Check(r.Context(), gate.Request{HTTP: r, Needs: route.Needs})
+		if refusal.Text == "" {
+			route.handler.ServeHTTP(w, r)
+			return
+		}
+
+		if refusal.Status == http.StatusUnauthorized {
+			w.Header().Set("WWW-Authenticate", "Bearer")
+		}
+		writeError(w, refusal.Text, refusal.Status)
+	})
+}
+
+func (s *Server) newWebhook(cfg *settings.Settings) http.Handler {
 	bounds := cfg.Bounds
 	bounds.Keep = cfg.LabelsRead()
+
 	var tokens []string
 	for _, t := range cfg.WebhookTokens {
 		tokens = append(tokens, t.Reveal())
 	}
-	mux := http.NewServeMux()
-	mux.Handle("/webhook/alertmanager", &alertmanager.Handler{
+
+	return &alertmanager.Handler{
 		Sink: s, Tokens: alertmanager.NewTokens(tokens), Bounds: bounds, Log: s.Log,
 		Reading: make(chan struct{}, webhooksRead),
 		Answered: func(code int, took time.Duration) {
 			s.Metrics.Webhooks.WithLabelValues(strconv.Itoa(code)).Inc()
 			s.Metrics.WebhookSeconds.Observe(took.Seconds())
 		},
-	})
-	if s.Requests != nil {
-		mux.Handle(slack.RequestPath, s.Requests)
 	}
-	api := s.newAPI(cfg)
-	mux.Handle("/api/", api.routes())
-	if s.MCP != nil {
-		mux.Handle("/mcp", api.guard(s.MCP))
-	}
-	var reload http.Handler = http.HandlerFunc(s.reload)
-	if api.tokens.Required() {
-		reload = api.guard(reload)
-	}
-	mux.Handle("POST /-/reload", reload)
-	mux.Handle("PUT /-/reload", reload)
-	mux.Handle("GET /metrics", promhttp.HandlerFor(s.Registry, promhttp.HandlerOpts{}))
-	mux.HandleFunc("GET /-/healthy", s.healthy)
-	mux.HandleFunc("GET /-/ready", s.ready)
-	// A page in an engineer's browser may post here without asking first.
-	return http.NewCrossOriginProtection().Handler(mux)
 }
 
 // reload leaves the reasons of a failure to the log: they quote the configuration.

@@ -19,6 +19,8 @@ const standbyPause = time.Second
 type Elector struct {
 	env.Env
 	Workspace *workspace.Monitor
+	// OnStandby is called whenever another replica is seen to lead.
+	OnStandby func()
 }
 
 // Run calls work for as long as this replica leads, and stands by while another does. work ends with its context.
@@ -50,6 +52,10 @@ func (e *Elector) Run(ctx context.Context, work func(context.Context)) {
 			e.Log.Info("standing by: another replica works")
 		}
 		quiet = true
+
+		if err == nil {
+			e.OnStandby()
+		}
 		if err == nil && e.Workspace.IsHeard() {
 			if err := e.Store.Offer(ctx); err != nil {
 				e.Metrics.CountStoreError(err)

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/collectorapi"
 	"github.com/kafka-oncall/kafka-oncall/internal/secret"
@@ -28,7 +29,7 @@ func (m *Overrides) applyPlans(ctx context.Context) {
 	}
 	m.plans.Store(&all)
 	if taker, ok := m.Collector.(collectorapi.PlanTaker); ok {
-		taker.SetPlans(all)
+		taker.SetPlans(m.ListSparingPlans())
 	}
 }
 
@@ -38,4 +39,16 @@ func (m *Overrides) ListPlans() []ledger.Plan {
 		return slices.Clone(*all)
 	}
 	return nil
+}
+
+// ListSparingPlans is ListPlans for those who know groups only by name. Each plan spares those of private teams elsewhere.
+func (m *Overrides) ListSparingPlans() []ledger.Plan {
+	plans := m.ListPlans()
+	for i, p := range plans {
+		plans[i].SparesGroup = func(id string) bool {
+			owner := m.Config().FindOwningTeam(p.Cluster, routing.Ref{Group: id}.Subject())
+			return routing.Spares(p, owner)
+		}
+	}
+	return plans
 }

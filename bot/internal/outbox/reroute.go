@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
@@ -15,9 +16,17 @@ import (
 // ChannelPause is the wait after every channel that a thread may use has refused it.
 const ChannelPause = time.Minute
 
+// MovedThread begins the id of what an incident has left behind in its former channel.
+const MovedThread = "moved "
+
 // reroute moves a thread whose channel refuses it. Its own channel and the fallback are
 // tried in turn, so it arrives whichever of them is fixed.
 func (s *Sender) reroute(ctx context.Context, o store.Out, th store.Thread, cause error) error {
+	if strings.HasPrefix(th.ID, MovedThread) { // it would tell no other channel anything
+		s.Log.Info("the note that an incident has moved was dropped: its former channel takes no messages", "channel", th.Lane)
+		return s.Store.Update(ctx, "dropping a note", func(tx *store.Tx) error { return tx.Drop(ctx, o.Seq) })
+	}
+
 	s.Log.Error("a channel does not take messages", "incident_id", o.Thread, "channel", th.Lane, "error", cause)
 	home, err := s.findHomeChannel(ctx, th)
 	if err != nil {

@@ -7,14 +7,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/loop"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/internal/safely"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // Pager is one instance of Alertmanager, which takes incidents as alerts. String names it in the log.
@@ -29,6 +29,8 @@ const (
 	pageRetry = 10 * time.Second
 	// pageAwaitsThread is how long a new page waits for the link to its thread. Most pagers show only the first post.
 	pageAwaitsThread = 10 * time.Second
+	// linksWait is how long a post waits for the database.
+	linksWait = 2 * time.Second
 )
 
 // Alert is a page with the words that Alertmanager gets.
@@ -39,89 +41,75 @@ type Alert struct {
 	Labels, annotations map[string]string
 }
 
-// pageBoard holds the pages of the stored incidents, for the goroutines that post them.
-type pageBoard struct {
-	mu         sync.Mutex
-	byIncident map[string][]Alert
-	// changed has a channel for each Pager.
-	changed []loop.Signal
-	// failing counts the Pagers that didn't take the last post.
-	failing atomic.Int32
-}
-
-func newPageBoard(pagers int) *pageBoard {
-	b := &pageBoard{byIncident: map[string][]Alert{}}
-	for range pagers {
-		b.changed = append(b.changed, loop.NewSignal())
-	}
-	return b
-}
-
-// put replaces an incident's pages. New figures alone wait for the next post.
-func (b *pageBoard) put(id string, pages []Alert) (was []Alert) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if !slices.EqualFunc(b.byIncident[id], pages, func(x, y Alert) bool {
-		return x.Page == y.Page && x.annotations[annotationCause] == y.annotations[annotationCause]
-	}) {
-		for _, c := range b.changed {
-			c.Wake()
-		}
-	}
-	was, b.byIncident[id] = b.byIncident[id], pages
-	return was
-}
-
-// listDue returns the pages to post, and forgets the others.
-func (b *pageBoard) listDue(now time.Time) (due []Alert) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	for id, pages := range b.byIncident {
-		pages = slices.DeleteFunc(pages, func(p Alert) bool { return !p.IsDue(now) })
-		if b.byIncident[id], due = pages, append(due, pages...); len(pages) == 0 {
-			delete(b.byIncident, id)
-		}
-	}
-	return due
-}
-
-func (b *pageBoard) clear() {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	clear(b.byIncident)
-}
-
 // Publish takes an incident as it was committed.
 func (s *Service) Publish(st incident.State) {
 	if len(s.Pagers) == 0 {
 		return
 	}
-	was := s.board.put(st.ID, s.wordPages(st))
+
+	was := s.board.put(st.ID, s.wordPagesSafely(st), s.listSubjectsOf(st))
+
 	for _, p := range st.Pages {
-		if p.IsDue(s.Now()) && !slices.ContainsFunc(was, func(o Alert) bool { return o.PageLabels == p.PageLabels && o.Ended.Equal(p.Ended) }) {
-			s.Log.Info("alert for Alertmanager", "incident_id", st.ID, "firing", p.Ended.IsZero(), "severity", string(p.Severity), "subject", p.Subject.String(), "team", p.Team)
+		isKnown := slices.ContainsFunc(was, func(o Alert) bool { return o.PageLabels == p.PageLabels && o.Ended.Equal(p.Ended) })
+		if p.IsDue(s.Now()) && !isKnown {
+			s.Log.Info("alert for Alertmanager", "incident_id", st.ID, "firing", p.Ended.IsZero(),
+				"severity", string(p.Severity), "subject", p.Subject.String(), "team", p.Team)
 		}
 	}
 }
 
-// Load takes over the pages of an earlier process, with the ends that it may not have posted.
+// wordPagesSafely falls back on the subjects' names if the card can't be written: a page with few words is better than none.
+func (s *Service) wordPagesSafely(st incident.State) (all []Alert) {
+	if len(st.Pages) == 0 {
+		return nil
+	}
+
+	if safely.Do(s.Log, "wording the pages of incident "+st.ID, func() { all = s.wordPages(st) }) {
+		return all
+	}
+
+	for _, p := range st.Pages {
+		all = append(all, Alert{
+			Page:        p,
+			Thread:      st.ID,
+			Labels:      s.Config().ListPageLabels(p.PageLabels),
+			annotations: map[string]string{"summary": say.Upper(p.Subject.String()) + " needs attention"},
+		})
+	}
+	return all
+}
+
+// Load takes over the stored pages, with the ends that an earlier process may not have posted. From then on this
+// replica renews them, until [Service.Forget].
 func (s *Service) Load(ctx context.Context, open []incident.State) error {
 	if len(s.Pagers) == 0 {
 		return nil
 	}
-	for _, st := range open {
-		s.Publish(st)
-	}
-	return s.Store.EachIncident(ctx, s.Now().Add(-incident.PageLife), nil, func(row store.Incident) error {
+
+	stored := slices.Clone(open)
+	err := s.Store.EachIncident(ctx, s.Now().Add(-incident.PageLife), nil, func(row store.Incident) error {
 		var st incident.State
 		if row.Phase == string(incident.Closed) && json.Unmarshal(row.Body, &st) == nil {
-			s.Publish(st)
+			stored = append(stored, st)
 		}
 		return nil
 	})
+	if err != nil {
+		return err
+	}
+
+	ids := map[string]bool{}
+	for _, st := range stored {
+		ids[st.ID] = true
+		s.Publish(st)
+	}
+	s.board.keepOnly(ids)
+	s.hasLed.Store(true)
+	return nil
 }
 
-// renewPages posts all pages to one Alertmanager, when one changes and every minute. It ends no page when the server stops: the next one goes on with them.
+// renewPages posts all pages to one Alertmanager, when one changes and every minute. It ends no page when the server
+// stops: the next one goes on with them.
 func (s *Service) renewPages(ctx context.Context, to Pager, changed loop.Signal) {
 	failing := false
 	setFailing := func(now bool) {
@@ -134,49 +122,98 @@ func (s *Service) renewPages(ctx context.Context, to Pager, changed loop.Signal)
 	}
 	defer setFailing(false)
 
-	changed.Clear() // the first post has what was loaded before this loop began
+	links := threadLinks{}
 	for !s.Loops.Stopping(ctx) {
-		alerts, wait := s.listAlertsToPost(ctx)
-		if len(alerts) > 0 && s.Store.Leads() {
-			switch err := to.PostAlerts(ctx, alerts); {
-			case err == nil:
-				s.Metrics.PagePosts.WithLabelValues("ok").Inc()
-				if failing {
-					s.Log.Info("Alertmanager takes incidents again", "alertmanager", to.String())
-				}
-				setFailing(false)
-			case !s.Loops.Stopping(ctx):
-				s.Metrics.PagePosts.WithLabelValues("error").Inc()
-				if !failing {
-					s.Log.Error("incidents can't be posted to Alertmanager, trying again", "alertmanager", to.String(), "error", err)
-				}
-				setFailing(true)
-				wait = min(wait, pageRetry)
-			}
-		} else {
+		changed.Clear()
+		due := s.board.listDue(s.Now())
+		links = s.readLinks(ctx, due, links)
+
+		post := s.preparePost(due, links)
+		if len(post.alerts) == 0 {
 			setFailing(false)
+			s.Loops.Sleep(ctx, post.next, changed)
+			continue
 		}
-		s.Loops.Sleep(ctx, wait, changed)
+
+		switch err := to.PostAlerts(ctx, post.alerts); {
+		case err == nil:
+			s.Metrics.PagePosts.WithLabelValues("ok").Inc()
+			s.board.noteDelivered(post.pages, s.Now())
+			if failing {
+				s.Log.Info("Alertmanager takes incidents again", "alertmanager", to.String())
+			}
+			setFailing(false)
+		case !s.Loops.Stopping(ctx):
+			s.Metrics.PagePosts.WithLabelValues("error").Inc()
+			if !failing {
+				s.Log.Error("incidents can't be posted to Alertmanager, trying again", "alertmanager", to.String(), "error", err)
+			}
+			setFailing(true)
+			post.next = min(post.next, pageRetry)
+		}
+		s.Loops.Sleep(ctx, post.next, changed)
 	}
 }
 
-// listAlertsToPost returns the pages as alerts, and how soon to post again.
-func (s *Service) listAlertsToPost(ctx context.Context) (alerts []alertmanager.Postable, wait time.Duration) {
-	now, wait := s.Now(), pageEvery
-	for _, p := range s.board.listDue(now) {
-		a := alertmanager.Postable{Labels: p.Labels, Annotations: maps.Clone(p.annotations), StartsAt: p.Began, EndsAt: cmp.Or(p.Ended, now.Add(incident.PageLife))}
-		th, _, _ := s.Store.Thread(ctx, p.Thread) // a page without its link is better than none
-		link := s.Workspace.Permalink(th.Channel, th.RootTS)
-		if link != "" {
-			a.Annotations["thread_url"] = link
-		} else if !s.Config().WithoutSlack && min(now.Sub(p.Began), now.Sub(s.Started)) < pageAwaitsThread {
-			wait = time.Second
+// threadLinks lead to incidents' threads, by id. One is "" while there is no thread.
+type threadLinks map[string]string
+
+// readLinks returns the links of some pages. Where the database doesn't answer soon, the known ones hold.
+func (s *Service) readLinks(ctx context.Context, pages []Alert, known threadLinks) threadLinks {
+	ctx, cancel := context.WithTimeout(ctx, linksWait)
+	defer cancel()
+
+	links := threadLinks{}
+	for _, page := range pages {
+		if _, isRead := links[page.Thread]; isRead {
 			continue
 		}
-		a.GeneratorURL = cmp.Or(link, a.Annotations[AnnotationRunbook])
-		alerts = append(alerts, a)
+
+		links[page.Thread] = known[page.Thread]
+		if thread, _, err := s.Store.Thread(ctx, page.Thread); err == nil {
+			links[page.Thread] = s.Workspace.Permalink(thread.Channel, thread.RootTS)
+		}
 	}
-	return alerts, wait
+	return links
+}
+
+// post is one request to an Alertmanager.
+type post struct {
+	pages  []incident.Page
+	alerts []alertmanager.Postable
+	// next is how soon to post again.
+	next time.Duration
+}
+
+// preparePost turns pages into alerts. A new one waits a moment for the link to its thread.
+func (s *Service) preparePost(due []Alert, links threadLinks) post {
+	now := s.Now()
+	out := post{next: pageEvery}
+
+	for _, page := range due {
+		link := links[page.Thread]
+
+		isYoung := min(now.Sub(page.Began), now.Sub(s.Started)) < pageAwaitsThread
+		if link == "" && isYoung && !s.Config().WithoutSlack {
+			out.next = time.Second
+			continue
+		}
+
+		alert := alertmanager.Postable{
+			Labels:       page.Labels,
+			Annotations:  maps.Clone(page.annotations),
+			StartsAt:     page.Began,
+			EndsAt:       cmp.Or(page.Ended, now.Add(incident.PageLife)),
+			GeneratorURL: cmp.Or(link, page.annotations[AnnotationRunbook]),
+		}
+		if link != "" {
+			alert.Annotations["thread_url"] = link
+		}
+
+		out.pages = append(out.pages, page.Page)
+		out.alerts = append(out.alerts, alert)
+	}
+	return out
 }
 
 // DescribeUnpaged is the line for /-/ready while posts fail.

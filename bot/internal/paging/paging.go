@@ -5,6 +5,7 @@ package paging
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/env"
@@ -23,6 +24,8 @@ type Deps struct {
 type Service struct {
 	Deps
 	board *pageBoard
+	// hasLed says that this replica leads, or was the last that it knows to have led.
+	hasLed atomic.Bool
 }
 
 // New returns a Service without pages.
@@ -42,5 +45,11 @@ func (s *Service) Run(ctx context.Context) {
 // ListDue returns the pages that are being posted.
 func (s *Service) ListDue() []Alert { return s.board.listDue(s.Now()) }
 
-// Forget drops all pages without ending them.
-func (s *Service) Forget() { s.board.clear() }
+// IsResponsible reports whether this replica renews the pages: it leads, or it has led and knows of no successor.
+func (s *Service) IsResponsible() bool { return s.hasLed.Load() }
+
+// Forget drops all pages without ending them, as another replica leads.
+func (s *Service) Forget() {
+	s.hasLed.Store(false)
+	s.board.keepOnly(nil)
+}

@@ -5,7 +5,9 @@ package relay
 
 import (
 	"context"
+	"maps"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
@@ -13,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/check"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/env"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/memory"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/paging"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/settings"
@@ -24,10 +27,15 @@ import (
 // Service passes the watcher's reports on. What it remembers of them lasts for one Run.
 type Service struct {
 	env.Env
-	Pages *paging.Service
+	Pages     *paging.Service
+	Overrides *memory.Overrides
 	// Reporter is nil without a watcher, and Silences without an Alertmanager that lists them.
 	Reporter Reporter
 	Silences check.SilenceLister
+
+	// watchedSince has, for each cluster, since when this database has had its trouble reported.
+	watchedSince atomic.Pointer[map[string]time.Time]
+	unpaged      atomic.Int64
 }
 
 // Reporter watches clusters and tells what is in trouble.
@@ -57,9 +65,6 @@ type Trouble struct {
 	// Fall is set for a topic whose writes fell.
 	Fall diagnose.FallenTopic
 }
-
-// WatcherAlert is the alertname of what the watcher reports.
-const WatcherAlert = "KafkaWatcherTrouble"
 
 const (
 	// ReportEvery is how often the watcher's troubles are taken over.
@@ -100,7 +105,9 @@ type Notice struct {
 
 // reportRelay remembers what was passed on of one cluster.
 type reportRelay struct {
+	// sent has when each subject's last notice was diagnosed, and muted the silence that it named.
 	sent     map[incident.Subject]time.Time
+	muted    map[incident.Subject]incident.Muted
 	complete bool
 	unseen   unseenRelay
 	connect  connectRelay
@@ -110,63 +117,129 @@ type reportRelay struct {
 func (s *Service) Run(ctx context.Context) {
 	relays := map[string]reportRelay{}
 	for _, c := range s.Config().Clusters {
-		if c.OpenThreads {
+		if c.OpenThreads && s.Reporter != nil {
 			relays[c.Name] = reportRelay{}
 		}
 	}
-	silences := silenceCache{s: s, logged: map[string]bool{}}
-	for s.Reporter != nil && len(relays) > 0 && !s.Loops.Stopping(ctx) {
+	s.recordWatched(ctx, slices.Sorted(maps.Keys(relays)))
+
+	silences := newSilenceCache(s)
+	for len(relays) > 0 && !s.Loops.Stopping(ctx) {
 		for _, r := range s.Reporter.Reports() {
-			relay, wanted := relays[r.Cluster]
-			if !wanted {
-				continue
-			}
-			e, next := relay.diff(s.Config(), r)
-			for i, n := range e.Notices {
-				e.Notices[i].Muted = silences.find(ctx, n.Alert)
-			}
-			for _, n := range e.ListUnseen() {
-				if n.Alert.Firing {
-					n.Muted = silences.find(ctx, n.Alert)
-				}
-			}
-			if len(e.Notices)+len(e.Ended)+len(e.ListUnseen()) == 0 && !e.All || s.Inbox.Append(ctx, inbox.Notice, e) == nil {
-				relays[r.Cluster] = next
+			if relay, wanted := relays[r.Cluster]; wanted {
+				relays[r.Cluster] = s.passOn(ctx, r, relay, silences)
 			}
 		}
 		s.Loops.Sleep(ctx, ReportEvery, nil)
 	}
 }
 
-// diff returns what is new in a report. Earlier trouble waits until all of it is known.
-func (relay reportRelay) diff(cfg *settings.Settings, r Report) (Event, reportRelay) {
-	e := Event{Cluster: r.Cluster, All: r.Complete && !relay.complete}
-	next := reportRelay{sent: map[incident.Subject]time.Time{}, complete: r.Complete}
-	for _, t := range r.Troubles {
-		earlier := t.isEarlier(r) && !t.beganLatelyAfter(cfg.Incident.FirstStart)
-		if !t.Urgency.Exceeds(diagnose.CanWait) || earlier && !r.Complete {
-			continue
+func (s *Service) recordWatched(ctx context.Context, clusters []string) {
+	since, err := s.Store.RecordWatched(ctx, clusters, s.Now())
+	if err != nil {
+		s.Metrics.CountStoreError(err)
+		s.Log.Warn("it was not recorded since when the clusters are watched", "error", err)
+	}
+	s.watchedSince.Store(&since)
+}
+
+// passOn puts what is new in a report into the inbox, and returns what has then been passed on.
+func (s *Service) passOn(ctx context.Context, r Report, relay reportRelay, silences *silenceCache) reportRelay {
+	findSilence := func(a incident.Alert) incident.Muted {
+		if muted := silences.find(ctx, a); muted.Until.After(s.Now()) {
+			return muted
 		}
-		if next.sent[t.Subject] = t.At; e.All || !relay.sent[t.Subject].Equal(t.At) {
-			e.Notices = append(e.Notices, Notice{Alert: t.asAlert(cfg.Config, r.Cluster), At: t.At, Evicted: t.Evicted, Unwell: t.State == diagnose.Unwell, Earlier: earlier})
+		return incident.Muted{}
+	}
+
+	// The begin or end of a silence is news without a new diagnosis.
+	recheck := len(r.Troubles) > 0 && silences.isNewFor(ctx, r.Cluster)
+
+	e, next := relay.diff(s.Config(), r, reportContext{s.findWatchedSince(r.Cluster), findSilence, recheck})
+	for _, n := range e.ListUnseen() {
+		if n.Alert.Firing {
+			n.Muted = findSilence(n.Alert)
 		}
 	}
+
+	hasNews := len(e.Notices)+len(e.Ended)+len(e.ListUnseen()) > 0 || e.All
+	if hasNews && s.Inbox.Append(ctx, inbox.Notice, e) != nil {
+		return relay
+	}
+	return next
+}
+
+func (s *Service) findWatchedSince(cluster string) time.Time {
+	if all := s.watchedSince.Load(); all != nil {
+		return (*all)[cluster]
+	}
+	return time.Time{}
+}
+
+// reportContext is what decides, besides a report itself, which of its troubles are news.
+type reportContext struct {
+	watchedSince time.Time
+	findSilence  func(incident.Alert) incident.Muted
+	// hasNewSilences says that they were read again since the last report.
+	hasNewSilences bool
+}
+
+// diff returns what is new in a report. Earlier trouble waits until all of it is known.
+func (relay reportRelay) diff(cfg *settings.Settings, r Report, in reportContext) (Event, reportRelay) {
+	e := Event{Cluster: r.Cluster, All: r.Complete && !relay.complete}
+	next := reportRelay{sent: map[incident.Subject]time.Time{}, muted: map[incident.Subject]incident.Muted{}, complete: r.Complete}
+
+	for _, t := range r.Troubles {
+		earlier := t.isOldNews(r, cfg.Incident.FirstStart, in.watchedSince)
+		if !t.Urgency.Exceeds(diagnose.CanWait) || (earlier && !r.Complete) {
+			continue
+		}
+
+		next.sent[t.Subject] = t.At
+		next.muted[t.Subject] = relay.muted[t.Subject]
+
+		isNew := e.All || !relay.sent[t.Subject].Equal(t.At)
+		if !isNew && !in.hasNewSilences {
+			continue
+		}
+
+		alert := t.asAlert(cfg.Config, r.Cluster)
+		muted := in.findSilence(alert)
+		next.muted[t.Subject] = muted
+
+		if isNew || !muted.Until.Equal(relay.muted[t.Subject].Until) {
+			e.Notices = append(e.Notices, Notice{
+				Alert: alert, At: t.At, Evicted: t.Evicted, Unwell: t.State == diagnose.Unwell, Earlier: earlier, Muted: muted,
+			})
+		}
+	}
+
 	for _, n := range listNeverSeen(cfg.Config, r) {
 		if _, listed := relay.sent[n.Alert.Subject]; e.All || listed { // only the first start's list tells of it
 			next.sent[n.Alert.Subject] = n.At
 		}
 		if e.All {
+			n.Muted = in.findSilence(n.Alert)
 			e.Notices = append(e.Notices, n)
 		}
 	}
+
 	e.Unseen, next.unseen = relay.unseen.diff(cfg.Config, r)
 	e.UnseenConnect, next.connect = relay.connect.diff(cfg.Config, r)
+
 	for sub := range relay.sent {
 		if _, still := next.sent[sub]; !still {
 			e.Ended = append(e.Ended, sub)
 		}
 	}
 	return e, next
+}
+
+// isOldNews reports whether trouble is only listed as older than the watch. An outage that began while this database was
+// in use for its cluster never is: a silence or a stop of the bot has kept it from its thread.
+func (t Trouble) isOldNews(r Report, firstStart, watchedSince time.Time) bool {
+	wasMissed := t.Urgency == diagnose.ActNow && !watchedSince.IsZero() && t.Sign.Since.After(watchedSince)
+	return t.isEarlier(r) && !t.beganLatelyAfter(firstStart) && !wasMissed
 }
 
 // isEarlier reports whether trouble was there when the watch began. An outage still is news
@@ -200,7 +273,7 @@ func (t Trouble) estimateBeginning() time.Time {
 
 func (t Trouble) asAlert(cfg routing.Config, cluster string) incident.Alert {
 	a := incident.Alert{
-		Name: WatcherAlert, Kind: incident.KindBroker, Firing: true, Watcher: true, StartsAt: t.At, Severity: "warning",
+		Name: routing.WatcherAlert, Kind: incident.KindBroker, Firing: true, Watcher: true, StartsAt: t.At, Severity: "warning",
 		Subject: t.Subject, Topic: t.Sign.Partition.Topic, Summary: playbooks.Clean(t.Headline, card.MaxText),
 	}
 	if t.Urgency == diagnose.ActNow {
@@ -221,9 +294,4 @@ func (t Trouble) asAlert(cfg routing.Config, cluster string) incident.Alert {
 		a.Kind, a.Labels["connector"] = incident.KindOther, t.Subject.Name
 	}
 	return cfg.Route(cluster, a)
-}
-
-// FindOwner returns who gets an outage that the watcher finds.
-func FindOwner(c routing.Config, cluster string, sub incident.Subject) incident.Owner {
-	return Trouble{Standing: incident.Standing{Subject: sub, Urgency: diagnose.ActNow}}.asAlert(c, cluster).Owner()
 }

@@ -28,7 +28,8 @@ func TestARestartDoesNotMakeYoungTroubleOld(t *testing.T) {
 		}}
 		cfg := &settings.Settings{}
 		cfg.Incident.FirstStart = c.firstStart
-		e, _ := reportRelay{}.diff(cfg, Report{Began: now.Add(-time.Minute), Complete: true, Completed: now, Troubles: []Trouble{x}})
+		e, _ := reportRelay{}.diff(cfg, Report{Began: now.Add(-time.Minute), Complete: true, Completed: now, Troubles: []Trouble{x}},
+			reportContext{findSilence: func(incident.Alert) incident.Muted { return incident.Muted{} }})
 		if len(e.Notices) != 1 || e.Notices[0].Earlier != c.isEarlier {
 			t.Errorf("%s: want one notice with Earlier %t, got %+v", name, c.isEarlier, e.Notices)
 		}

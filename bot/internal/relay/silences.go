@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 )
 
 // silencesEvery is how long Alertmanager's silences are believed.
@@ -19,6 +20,21 @@ type silenceCache struct {
 	when time.Time
 	// logged are the ids of the silences that were passed over.
 	logged map[string]bool
+	// applied has, for each cluster, the reading with which its troubles were last compared.
+	applied map[string]time.Time
+}
+
+func newSilenceCache(s *Service) *silenceCache {
+	return &silenceCache{s: s, logged: map[string]bool{}, applied: map[string]time.Time{}}
+}
+
+// isNewFor reports whether the silences were read again since this was last asked for a cluster.
+func (c *silenceCache) isNewFor(ctx context.Context, cluster string) bool {
+	c.read(ctx)
+
+	isNew := !c.applied[cluster].Equal(c.when)
+	c.applied[cluster] = c.when
+	return isNew
 }
 
 // find returns the silence that holds for an alert or for its page, and logs once each that may have been meant to.
@@ -30,6 +46,12 @@ func (c *silenceCache) find(ctx context.Context, a incident.Alert) incident.Mute
 			c.s.Log.Info("a silence doesn't hold for what the watcher finds: it names a label that the watcher lacks", "silence_id", id, "label", label)
 		}
 	}
+
+	pagesIt := c.s.Config().Incident.Paging != incident.PageNone && a.Rank() == incident.WorstRank
+	if pagesIt {
+		all = all.WithoutThoseSparing(routing.PageAlert)
+	}
+
 	muted := all.Find(a.Fingerprint, a.Labels)
 	for _, p := range c.s.Pages.ListDue() {
 		isItsPage := p.Ended.IsZero() && p.Subject == a.Subject && p.Labels["cluster"] == a.Labels["cluster"] && (p.Severity == incident.PageCritical || a.Rank() < incident.WorstRank)

@@ -70,7 +70,7 @@ func (c Config) Channels() []string {
 
 // LabelsRead are the labels that decide something; they are cut last.
 func (c Config) LabelsRead() []string {
-	out := []string{"alertname"}
+	out := []string{"alertname", RuleLabel}
 	for _, r := range c.Routes {
 		out = slices.Concat(out, slices.Sorted(maps.Keys(r.Match)), slices.Sorted(maps.Keys(r.MatchRE)))
 	}

@@ -24,16 +24,6 @@ func (c Config) HidesSubject(cluster string, sub incident.Subject, channel strin
 	return c.FindOwningTeam(cluster, sub).IsHiddenFrom(channel)
 }
 
-// SparePrivateTeams keeps a plan that is made in one channel off the groups and topics of private teams elsewhere.
-func (c Config) SparePrivateTeams(p ledger.Plan, channel string) ledger.Plan {
-	for _, t := range c.Teams {
-		if t.IsHiddenFrom(channel) && t.WorksIn(p.Cluster) {
-			p.SparedGroups, p.SparedTopics = slices.Concat(p.SparedGroups, t.Groups), slices.Concat(p.SparedTopics, t.Topics)
-		}
-	}
-	return p
-}
-
 // DropHiddenEpisodes leaves out what private teams' groups went through.
 func (c Config) DropHiddenEpisodes(all []ledger.Episode, channel string) []ledger.Episode {
 	return slices.DeleteFunc(all, func(x ledger.Episode) bool {

@@ -61,3 +61,13 @@ func (c Config) ListTopics(st incident.State) (topics []Ref) {
 	}
 	return topics
 }
+
+// FindOnOverflow returns the event that takes a group or a topic off the card for alerts without a thread, if it is there.
+func (c Config) FindOnOverflow(st incident.State, ref Ref) (_ incident.TakenOff, found bool) {
+	for _, a := range st.Alerts {
+		if st.Kind == incident.KindRest && a.Subject == ref.Subject() && c.NameCluster(a.Cluster) == ref.Cluster {
+			return incident.TakenOff{Cluster: a.Cluster, Subject: a.Subject}, true
+		}
+	}
+	return incident.TakenOff{}, false
+}

@@ -46,7 +46,7 @@ type destination struct {
 
 // findRoute tries the teams' patterns, then the routes, then a team that takes the rest.
 func (c Config) findRoute(cluster string, a incident.Alert) destination {
-	t := c.FindOwningTeam(cluster, a.Subject)
+	t := c.findNamingTeam(cluster, a.Subject)
 	if t.Name == "" {
 		if r := c.matchRoutes(cluster, a); r.Channel != "" {
 			t = Team{Channel: r.Channel, Call: r.Call}
@@ -67,6 +67,26 @@ func (c Config) listCalledOf(t Team) []string {
 // Route returns an alert with its owner.
 func (c Config) Route(cluster string, a incident.Alert) incident.Alert {
 	return a.RoutedTo(cluster, c.findRoute(cluster, a).Owner)
+}
+
+// WatcherAlert is the alertname of what the watcher reports.
+const WatcherAlert = "KafkaWatcherTrouble"
+
+// FindOwner returns who gets an outage that the watcher finds.
+func (c Config) FindOwner(cluster string, sub incident.Subject) incident.Owner {
+	outage := incident.Alert{
+		Subject: sub,
+		Labels:  map[string]string{"alertname": WatcherAlert, "cluster": cluster, "severity": "critical"},
+	}
+
+	switch sub.Kind {
+	case incident.SubjectTopic:
+		outage.Topic = sub.Name
+	case incident.SubjectConnector:
+		outage.Labels["connector"] = sub.Name
+	default:
+	}
+	return c.findRoute(cluster, outage).Owner
 }
 
 // matchRoutes returns the first route that fits, or the zero Route.

@@ -68,9 +68,14 @@ func (c Config) FindTeamNamed(name string) Team {
 	return c.FindTeam(func(t Team) bool { return t.Name == name })
 }
 
-// FindOwningTeam returns the team whose patterns name a subject.
-func (c Config) FindOwningTeam(cluster string, sub incident.Subject) Team {
+// findNamingTeam returns the first team whose patterns name a subject.
+func (c Config) findNamingTeam(cluster string, sub incident.Subject) Team {
 	return c.FindTeam(func(t Team) bool { return t.WorksIn(c.NameCluster(cluster)) && t.owns(sub) })
+}
+
+// FindOwningTeam returns the team that gets a subject's outages, zero if none does. Routing, privacy and plans all go by it.
+func (c Config) FindOwningTeam(cluster string, sub incident.Subject) Team {
+	return c.FindTeamNamed(c.FindOwner(cluster, sub).Team)
 }
 
 // FindTeamOf returns an incident's team. A closed one from before that team existed follows its subject.

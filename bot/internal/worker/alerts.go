@@ -79,22 +79,55 @@ func (b *Batch) split(cluster string, f incident.Split) {
 	for _, a := range f.Alerts {
 		of := cmp.Or(a.Cluster, cluster)
 		a.Cluster = "" // only a card that gathers has it
-		groups = b.open(groups, of, a)
+		groups = b.openWithin(groups, of, a, !f.NeedsThread)
 	}
+
+	pages := f.Pages
 	for _, g := range groups {
-		g.st.Carried = slices.DeleteFunc(slices.Clone(f.Carried), func(c incident.Carried) bool {
-			return !slices.ContainsFunc(g.placed, func(p incident.Placed) bool { return p.Subject == c.Subject })
-		})
+		g.st.Carried = slices.DeleteFunc(slices.Clone(f.Carried), func(c incident.Carried) bool { return !g.has(c.Subject) })
 		b.deliver(g, alertmanager.Delivery{})
+
 		t := b.state[g.st.ID]
-		if t.split = true; f.Dismissal != nil {
+		t.split = true
+		pages = b.carryPages(g, pages)
+
+		if !f.Mentioned.IsZero() {
+			b.Step(t.st, incident.MentionCarried{Subject: g.placed[0].Subject, At: f.Mentioned})
+		}
+		if f.Dismissal != nil {
 			b.Step(t.st, incident.Dismissed{Dismissal: *f.Dismissal})
 		}
 	}
 }
 
+func (g *group) has(sub incident.Subject) bool {
+	return slices.ContainsFunc(g.placed, func(p incident.Placed) bool { return p.Subject == sub })
+}
+
+// carryPages gives an incident the pages of its subjects, and returns the others.
+func (b *Batch) carryPages(to *group, pages []incident.Page) (others []incident.Page) {
+	var own []incident.Page
+	for _, page := range pages {
+		if to.has(page.Subject) {
+			own = append(own, page)
+		} else {
+			others = append(others, page)
+		}
+	}
+
+	if len(own) > 0 {
+		b.Step(b.state[to.st.ID].st, incident.PagesCarried{Pages: own})
+	}
+	return others
+}
+
 // open puts an alert that no incident takes into a new one.
 func (b *Batch) open(groups []*group, cluster string, in incident.Alert) []*group {
+	return b.openWithin(groups, cluster, in, true)
+}
+
+// openWithin is open where the bounds on threads may not hold.
+func (b *Batch) openWithin(groups []*group, cluster string, in incident.Alert, isBounded bool) []*group {
 	if _, own := card.SelfAlerts[in.Name]; own {
 		return b.gather(groups, incident.KindSelf, cluster, in)
 	}
@@ -105,7 +138,7 @@ func (b *Batch) open(groups []*group, cluster string, in incident.Alert) []*grou
 		g.placed = append(g.placed, incident.Placed{Alert: in, Why: incident.WhyNew})
 		return groups
 	}
-	if !b.room(groups, in) {
+	if isBounded && !b.room(groups, in) {
 		return b.gather(groups, incident.KindRest, cluster, in)
 	}
 	st := incident.New(b.w.NewID(), cluster, in.Kind)
@@ -182,11 +215,17 @@ func (w *Worker) alert(a alertmanager.Alert, m alertmanager.Mapped) incident.Ale
 		Subject: m.Subject(), Topic: m.Topic, Labels: w.shownLabels(a.Labels),
 		Summary:    playbooks.Clean(text(a.Annotations, "summary", "message", "description"), card.MaxText),
 		RunbookURL: w.link(text(a.Annotations, "runbook_url", "runbook")),
-		Shipped:    strings.HasPrefix(a.Annotations[paging.AnnotationRunbook], paging.ClassPages),
+		Shipped:    isShipped(a),
+		ReadsBot:   a.Labels[routing.RuleLabel] == routing.RuleOnBot,
 		SourceURL:  w.link(a.GeneratorURL),
 		Expression: m.Expression, Measure: m.Measure, ClusterAdvice: playbooks.Clean(m.ClusterAdvice, card.MaxText),
 		ErrorName: m.ErrorName,
 	}
+}
+
+// isShipped also knows the rules of earlier releases, which have no label.
+func isShipped(a alertmanager.Alert) bool {
+	return a.Labels[routing.RuleLabel] != "" || strings.HasPrefix(a.Annotations[paging.AnnotationRunbook], paging.ClassPages)
 }
 
 // labelsShown is how many bytes an incident keeps of an alert's labels: more than a card shows, and too little to fill

@@ -49,6 +49,10 @@ type Ask struct {
 	Started time.Time `json:"started,omitzero"`
 	// Questions were asked in the incident's own thread, and get short answers from its card.
 	Questions []question.Question `json:"questions,omitempty"`
+	// CheckRefusal is why its author may not add those logs to an incident, "" if they may.
+	CheckRefusal string `json:"check_refusal,omitempty"`
+	// Order waits for the first check of an incident that it has got its own thread. Only package chat reads it.
+	Order json.RawMessage `json:"order,omitempty"`
 	// Intent and Logged are those of the command that asked.
 	Intent *intent.Intent      `json:"intent,omitempty"`
 	Logged *diagnose.Diagnosis `json:"logged,omitempty"`

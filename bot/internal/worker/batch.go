@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/internal/safely"
 )
 
 // Batch works some events: it steps incidents in memory and collects what is to
@@ -182,7 +183,10 @@ func (b *Batch) save(ctx context.Context, tx *store.Tx, t *touched) error {
 	if err := b.saveHappened(ctx, tx, t); err != nil || b.w.Config().WithoutSlack {
 		return err
 	}
-	return b.messages(ctx, tx, t)
+
+	// The state is kept without its messages if these can't be written: the event must not come back.
+	safely.Do(b.w.Log, "writing the messages of incident "+t.st.ID, func() { err = b.messages(ctx, tx, t) })
+	return err
 }
 
 // committed says and counts what has happened.

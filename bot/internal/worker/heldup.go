@@ -9,7 +9,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/relay"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -37,7 +36,7 @@ func (b *Batch) tellHeldUpOwners(ctx context.Context, st incident.State, groups 
 	byChannel := map[string][]string{}
 	for _, name := range groups {
 		sub := routing.Ref{Group: name}.Subject()
-		channel := relay.FindOwner(cfg.Config, st.Cluster, sub).Channel
+		channel := cfg.FindOwner(st.Cluster, sub).Channel
 		if channel != cfg.ChannelOf(st) && !slices.Contains(st.ToldChannels, channel) {
 			byChannel[channel] = append(byChannel[channel], playbooks.Clean(name, card.MaxName))
 		}

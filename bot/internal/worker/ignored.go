@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -17,6 +18,8 @@ func (b *Batch) followIgnoreRules(t *touched) {
 	isAlerted := slices.ContainsFunc(t.st.Alerts, func(a incident.Alert) bool { return a.Firing && !a.IsOwn() })
 	switch d := t.st.Dismissal; {
 	case inspect.HasEnded(t.st), t.st.Hidden:
+	case t.st.Kind == incident.KindRest:
+		b.takeIgnoredOffOverflow(t)
 	case d != nil && d.ByRule:
 		if isAlerted || !b.w.Overrides.IsIgnoredByRule(b.w.Config().RefOfDismissal(t.st)) {
 			b.Step(t.st, incident.Unmuted{By: say.Upper(theConfiguration)})
@@ -31,6 +34,20 @@ func (b *Batch) followIgnoreRules(t *touched) {
 			default:
 				b.Step(t.st, incident.Dismissed{Dismissal: closure})
 			}
+		}
+	}
+}
+
+// takeIgnoredOffOverflow does the same for the watcher's reports on the card for alerts without a thread.
+func (b *Batch) takeIgnoredOffOverflow(t *touched) {
+	for _, a := range t.st.Alerts {
+		ref := routing.Ref{Cluster: b.w.Config().NameCluster(a.Cluster), Group: a.Subject.Name}
+		if a.Subject.Kind == incident.SubjectTopic {
+			ref.Group, ref.Topic = "", a.Subject.Name
+		}
+
+		if a.Firing && a.IsOwn() && !a.Subject.Wide() && b.w.Overrides.IsIgnoredByRule(ref) {
+			b.Step(t.st, incident.TakenOff{Cluster: a.Cluster, Subject: a.Subject})
 		}
 	}
 }

@@ -40,7 +40,7 @@ func (b *Batch) notices(e relay.Event) {
 			delete(b.w.silencedTroubles, t)
 		}
 		switch {
-		case held && !holder.Gathers():
+		case held && (!holder.Gathers() || holder.Kind == incident.KindRest):
 			b.updateNotice(holder, n)
 		case held, muted, b.w.index.Covers(e.Cluster, a, cmp.Or(unwellAt(n), n.Evicted)):
 		case n.Earlier:

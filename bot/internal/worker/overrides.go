@@ -55,6 +55,10 @@ func (b *Batch) Teach(taught ledger.Lesson) error {
 	for _, st := range b.w.index.All() {
 		switch {
 		case inspect.HasEnded(st):
+		case st.Kind == incident.KindRest:
+			if off, holds := b.w.Config().FindOnOverflow(st, l.Ref()); holds {
+				b.Step(st, off)
+			}
 		case slices.Contains(b.w.Config().ListGroups(st), l.Ref()):
 			b.Step(st, incident.Dismissed{Dismissal: d})
 		case slices.Contains(b.w.Config().ListTopics(st), l.Ref()):

@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
@@ -28,7 +29,12 @@ func (b *Batch) ListPlans() []ledger.Plan {
 // tellPlans gives an incident the plans of its cluster, if it has others.
 func (b *Batch) tellPlans(st incident.State, undoneBy string) incident.State {
 	cluster := b.w.Config().RefIn(st, "").Cluster
-	plans := slices.DeleteFunc(b.ListPlans(), func(p ledger.Plan) bool { return cluster != "" && p.Cluster != cluster })
+	owner := b.w.Config().FindTeamOf(st)
+
+	plans := slices.DeleteFunc(b.ListPlans(), func(p ledger.Plan) bool {
+		isElsewhere := cluster != "" && p.Cluster != cluster
+		return isElsewhere || routing.Spares(p, owner)
+	})
 	if st.Phase == incident.Closed || slices.EqualFunc(st.Plans, plans, func(a, b ledger.Plan) bool { return a.ID == b.ID }) {
 		return st
 	}

@@ -46,6 +46,12 @@ func (w *Worker) applySettings(ctx context.Context) error {
 // reassign gives an incident to its owner of now.
 func (b *Batch) reassign(ctx context.Context, st incident.State) {
 	defer b.survive("reload")
+
+	st = b.dropRemovedClusters(st)
+	if st.Phase == incident.Closed || len(st.Alerts) == 0 {
+		return
+	}
+
 	cfg, was := b.w.Config(), st.Owner()
 	owners, differ := cfg.ListOwners(st)
 	if differ && (!st.Gathers() || st.Kind == incident.KindRest || st.Kind == incident.KindEarlier) {
@@ -68,6 +74,27 @@ func (b *Batch) reassign(ctx context.Context, st incident.State) {
 	}
 }
 
+// dropRemovedClusters ends what an incident has of clusters that are no longer configured, or were renamed.
+func (b *Batch) dropRemovedClusters(st incident.State) incident.State {
+	clusters := []string{st.Cluster}
+	if st.Gathers() {
+		clusters = nil
+		for _, a := range st.Alerts {
+			if st.Kind == incident.KindRest || a.Watcher || a.Local {
+				clusters = append(clusters, a.Cluster)
+			}
+		}
+	}
+
+	slices.Sort(clusters)
+	for _, cluster := range slices.Compact(clusters) {
+		if !b.w.Config().Knows(cluster) {
+			st = b.Step(st, incident.ClusterRemoved{Cluster: cluster})
+		}
+	}
+	return st
+}
+
 // handOverThread leaves a note in place of the card, and has the incident posted anew in its owner's channel.
 func (b *Batch) handOverThread(ctx context.Context, tx *store.Tx, t *touched, old store.Thread) (store.Thread, error) {
 	th := store.Thread{ID: old.ID, Lane: b.w.Config().ChannelOf(t.st), Roots: max(old.Roots, 1)}
@@ -82,7 +109,7 @@ func (b *Batch) handOverThread(ctx context.Context, tx *store.Tx, t *touched, ol
 	if err := errors.Join(tx.Forget(ctx, old.ID), tx.SaveThread(ctx, th)); err != nil || old.RootTS == "" {
 		return th, err
 	}
-	old.ID = "moved " + b.w.NewID()
+	old.ID = outbox.MovedThread + b.w.NewID()
 	body, err := outbox.Encode(outbox.Outgoing{Message: card.Sentence(say.Upper(b.w.Cards.NameIncident(t.st)) + " has moved to " + past.NameOwner(t.st.Owner()) + ", and goes on there.")})
 	if err != nil {
 		return th, err

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
@@ -34,6 +35,7 @@ func (b *Batch) takeStep(st, next incident.State, e incident.Event, effects []in
 	t, happened := b.touch(next), incident.Happened(st, next, e, effects, b.Now)
 	t.happened = append(t.happened, happened...)
 	b.logMentions(st, next, happened)
+	b.logOutages(st, next)
 	if next.Occurrence > st.Occurrence && st.Occurrence > 0 {
 		b.endOccurrence(st)
 	}
@@ -98,6 +100,8 @@ func (b *Batch) effect(t *touched, f incident.Effect) {
 		})
 	case incident.Split:
 		b.split(t.st.Cluster, f)
+	case incident.ExpireSilences:
+		b.AddJob(check.Job{ID: fmt.Sprintf("%s/expiry/%d", t.st.ID, b.Now.UnixMilli()), Incident: t.st.ID, Expiry: &check.ExpiryOrder{}, Purpose: check.PurposeSilence})
 	case incident.AskSender:
 		b.AddJob(check.Job{ID: fmt.Sprintf("%s/ask/%d", t.st.ID, b.Now.UnixMilli()), Incident: t.st.ID, Ask: f.Fingerprints, Purpose: check.PurposeAsk})
 	case incident.SetTimer:
@@ -145,6 +149,20 @@ func (b *Batch) logMentions(was, st incident.State, happened []incident.Entry) {
 				log.Info("incident unmuted", "by", e.By)
 			default:
 			}
+		})
+	}
+}
+
+// logOutages logs each new decision on an outage.
+func (b *Batch) logOutages(was, st incident.State) {
+	for _, outage := range st.Outages {
+		if slices.Contains(was.Outages, outage) {
+			continue
+		}
+
+		b.AfterCommit(func() {
+			b.w.Log.Info("outage decided", "incident_id", st.ID, "subject", outage.Subject.String(),
+				"pages", outage.Hold.Reason == "", "reason", string(outage.Hold.Reason), "by", outage.Hold.By)
 		})
 	}
 }

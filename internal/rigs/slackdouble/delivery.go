@@ -15,6 +15,8 @@ type Delivery struct {
 	payload func(l *link) object
 	body    object // the payload, once made
 	id      string
+	// form is the modal that was submitted, which an acknowledgement with errors opens again.
+	form *Modal
 
 	link     *link
 	sent     time.Time
@@ -69,7 +71,7 @@ func (d *Double) dispatch(v *Delivery) {
 	v.link, v.sent, v.onTheWay = l, time.Now(), false
 	v.attempts++
 	v.timer = time.AfterFunc(d.lim.AckWithin, func() { d.overdue(v) })
-	frame := object{"envelope_id": v.id, "type": v.kind, "payload": v.body, "accepts_response_payload": v.kind == "slash_commands"}
+	frame := object{"envelope_id": v.id, "type": v.kind, "payload": v.body, "accepts_response_payload": v.kind == "slash_commands" || v.form != nil}
 	if v.kind == "events_api" {
 		frame["retry_attempt"], frame["retry_reason"] = v.attempts-1, ""
 		if v.attempts > 1 {
@@ -156,6 +158,27 @@ func (d *Double) ack(l *link, data []byte) {
 	close(v.done)
 	d.note(Entry{Kind: Acked, Detail: v.what})
 	d.inlineAnswer(v, a.Payload)
+	d.showFormErrors(v, a.Payload)
+}
+
+// showFormErrors keeps a modal open if its acknowledgement names errors.
+func (d *Double) showFormErrors(v *Delivery, payload json.RawMessage) {
+	var answer struct {
+		Action string            `json:"response_action"`
+		Errors map[string]string `json:"errors"`
+	}
+	if v.form == nil || json.Unmarshal(payload, &answer) != nil || answer.Action != "errors" {
+		return
+	}
+
+	for i, input := range v.form.Inputs {
+		v.form.Inputs[i].Error = answer.Errors[input.BlockID]
+		delete(answer.Errors, input.BlockID)
+	}
+	if len(answer.Errors) > 0 {
+		d.violation("%s has errors for blocks that the modal lacks", v.what)
+	}
+	d.modals[v.form.User] = v.form
 }
 
 // inlineAnswer posts what a command was answered with in its acknowledgement.

@@ -36,6 +36,8 @@ type Modal struct {
 type Input struct {
 	BlockID, ActionID, Label, Hint string
 	Optional, Multiline            bool
+	// Error is what the app has found wrong with its last answer.
+	Error string
 	// Value is what stands in it at first. Options are there for a choice, as
 	// value and label.
 	Value     string
@@ -212,7 +214,9 @@ func (d *Double) Submit(user string, values map[string]string) (*Delivery, error
 			return nil, fmt.Errorf("slackdouble: the modal has no field %q", label)
 		}
 	}
-	for _, in := range m.Inputs {
+	filled := *m
+	filled.Inputs = slices.Clone(m.Inputs)
+	for i, in := range m.Inputs {
 		given, there := values[in.Label]
 		if !there {
 			given = in.Value
@@ -223,6 +227,7 @@ func (d *Double) Submit(user string, values map[string]string) (*Delivery, error
 			return nil, fmt.Errorf("slackdouble: %s: %w", in.Label, err)
 		}
 		state[in.BlockID] = object{in.ActionID: answer}
+		filled.Inputs[i].Value = given
 	}
 	delete(d.modals, user)
 	u := d.users[user]
@@ -235,6 +240,7 @@ func (d *Double) Submit(user string, values map[string]string) (*Delivery, error
 	}
 	d.mu.Unlock()
 	v := newDelivery("interactive", "answer to "+m.Title, func(*link) object { return payload })
+	v.form = &filled
 	d.dispatch(v)
 	return v, nil
 }

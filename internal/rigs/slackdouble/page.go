@@ -188,6 +188,7 @@ var form = template.Must(template.New("form").Parse(`<form data-id="{{.ID}}"><he
 {{- range .Inputs}}<label>{{.Label}}{{if .Optional}} <span>(optional)</span>{{end}}
 {{- if .Options}}<select name="{{.Label}}">{{$value := .Value}}{{range .Options}}<option value="{{index . 0}}"{{if eq $value (index . 0)}} selected{{end}}>{{index . 1}}</option>{{end}}</select>
 {{- else}}<textarea name="{{.Label}}" rows="2"{{if .MaxLength}} maxlength="{{.MaxLength}}"{{end}}{{if not .Optional}} required{{end}}>{{.Value}}</textarea>{{end}}
+{{- if .Error}}<p class="problem">{{.Error}}</p>{{end}}
 {{- if .Hint}}<span>{{.Hint}}</span>{{end}}</label>{{end}}<p class="problem" role="alert"></p></div>
 <div class="actions"><button type="button" data-dismiss>{{if .Submit}}Cancel{{else}}Close{{end}}</button>{{if .Submit}}<button class="primary">{{.Submit}}</button>{{end}}</div></form>`))
 

@@ -22,6 +22,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/collectorapi"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/safely"
 )
 
 // Clusters are the clusters that the server looks after. It is the bot's Collector.
@@ -137,10 +138,12 @@ func (o *cluster) refreshTargets(ctx context.Context) {
 	defer tick.Stop()
 	o.refreshInventory(ctx, diagnose.Evidence{}) // Kafka may be slow to fail
 	for {
-		e := o.runner.Collect(ctx, diagnose.Request{Target: diagnose.Target{Cluster: o.name}})
-		o.rememberTargets(e)
-		o.lookout.noteErrors(e)
-		o.refreshInventory(ctx, e)
+		safely.Do(o.lookout.log, "the routine reading of cluster "+o.name, func() {
+			e := o.runner.Collect(ctx, diagnose.Request{Target: diagnose.Target{Cluster: o.name}})
+			o.rememberTargets(e)
+			o.lookout.noteErrors(e)
+			o.refreshInventory(ctx, e)
+		})
 		o.inventoryRead()
 		select {
 		case <-ctx.Done():

@@ -1,0 +1,237 @@
+package incident
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// Whether people are notified is decided for each subject in an outage, and never for its card. Mentions, pages and the
+// list of what is muted all follow from that decision.
+
+// Outage is a group, broker, topic or connector that is Act now, with the decision on it.
+type Outage struct {
+	// Cluster is set where the incident gathers alerts of several.
+	Cluster string  `json:"cluster,omitempty"`
+	Subject Subject `json:"subject"`
+	// Hold is zero if people are both mentioned and paged.
+	Hold Hold `json:"hold,omitzero"`
+}
+
+// Hold is why an outage pages nobody.
+type Hold struct {
+	Reason HoldReason `json:"reason,omitempty"`
+	// By is the person or the alert behind it, and Until its end, as far as they are known.
+	By    string    `json:"by,omitempty"`
+	Until time.Time `json:"until,omitzero"`
+}
+
+// HoldReason is one of the reasons for not paging. The set is closed.
+type HoldReason string
+
+// The reasons that also keep people from being mentioned.
+const (
+	// HoldClosed, HoldPlanned, HoldSilenced and HoldInhibited are the mutes of a person or of a configuration.
+	HoldClosed    HoldReason = "closed"
+	HoldPlanned   HoldReason = "planned"
+	HoldSilenced  HoldReason = "silenced"
+	HoldInhibited HoldReason = "inhibited"
+	// HoldMayBeJob: the group is empty, and had closed normally before the bot's first start.
+	HoldMayBeJob HoldReason = "may_be_a_job"
+	// HoldBrokers: an outage of brokers explains it, and is decided for itself.
+	HoldBrokers HoldReason = "brokers"
+)
+
+// The reasons that only hold the page back.
+const (
+	HoldPagingOff HoldReason = "paging_off"
+	// HoldOwnAlert: an alert of the user's own has paged for it.
+	HoldOwnAlert HoldReason = "own_alert"
+)
+
+// quietReasons has the holds that keep a card from mentioning people.
+var quietReasons = map[HoldReason]MentionReason{
+	HoldClosed:    QuietDismissed,
+	HoldPlanned:   QuietPlanned,
+	HoldSilenced:  QuietSilenced,
+	HoldInhibited: QuietInhibited,
+	HoldMayBeJob:  QuietMayBeJob,
+}
+
+func (h Hold) mutesMentions() bool {
+	_, mutes := quietReasons[h.Reason]
+	return mutes
+}
+
+// ailing is one subject of a card that is in trouble.
+type ailing struct {
+	subject Subject
+	// standing is the measurement that covers it. Brokers, topics and connectors share the cluster's.
+	standing Standing
+	// name is the one by which people know its outage: see [Known].
+	name     string
+	isOutage bool
+}
+
+func (a ailing) is(cluster string, sub Subject) bool {
+	return a.standing.Cluster == cluster && a.subject == sub
+}
+
+// decideOutages notes the decision on each subject that is in an outage.
+func (m *move) decideOutages() {
+	var outages []Outage
+	for _, a := range m.s.listAiling() {
+		if a.isOutage || a.standing.ByBroker {
+			outages = append(outages, Outage{Cluster: a.standing.Cluster, Subject: a.subject, Hold: m.findHold(a)})
+		}
+	}
+	m.s.Outages = outages
+}
+
+// findHold is the only place that says why a subject's trouble notifies nobody. The first reason that holds decides.
+func (m *move) findHold(a ailing) Hold {
+	s := &m.s
+
+	if a.standing.ByBroker && !a.isOutage {
+		return Hold{Reason: HoldBrokers}
+	}
+	if d := s.Dismissal; d != nil {
+		return Hold{Reason: HoldClosed, By: d.By, Until: d.Until}
+	}
+	if plan := m.findPlanOf(a); plan != nil {
+		return Hold{Reason: HoldPlanned, By: plan.By, Until: plan.Until}
+	}
+	if m.mayBeJob(a) {
+		return Hold{Reason: HoldMayBeJob}
+	}
+	if m.isInhibited(a) {
+		return Hold{Reason: HoldInhibited}
+	}
+	if m.isSilenced(a) {
+		return Hold{Reason: HoldSilenced, By: s.silence().By, Until: s.silence().Until}
+	}
+	if m.p.Paging == PageNone {
+		return Hold{Reason: HoldPagingOff}
+	}
+	if alert, covers := m.findPagingAlert(a); covers {
+		return Hold{Reason: HoldOwnAlert, By: alert.Name}
+	}
+	return Hold{}
+}
+
+// isNews reports whether a subject is in an outage that people don't know of.
+func (a ailing) isNews(known Known) bool {
+	return a.isOutage && !slices.Contains(known.Outages, a.name)
+}
+
+// mayBeJob reports whether a group is empty and closed normally before the bot's first start, while no alert of the
+// user's own fires for it. Its next run doesn't change that.
+func (m *move) mayBeJob(a ailing) bool {
+	s, x := &m.s, a.standing
+	if s.Overrun != nil {
+		return false
+	}
+
+	wasSuspected := s.Mention.Reason == QuietMayBeJob || s.findOutage(x.Cluster, a.subject).Hold.Reason == HoldMayBeJob
+	if wasSuspected && x.commitsAgain() {
+		return true
+	}
+
+	closedBeforeStart := x.Traits.ClosedNormally && x.Sign.Kind == diagnose.SignUnread && x.Sign.Since.Before(m.p.FirstStart)
+	isAlerted := s.hasFiring(func(alert Alert) bool { return !alert.IsOwn() && s.isAlertOn(alert, a) })
+	return closedBeforeStart && x.Evicted.IsZero() && !isAlerted
+}
+
+// isInhibited reports whether Alertmanager keeps quiet about the card's alerts. That holds for the outages that it
+// first met, and not for a further one.
+func (m *move) isInhibited(a ailing) bool {
+	isFirst := len(m.s.Known.Outages) == 0
+	return m.s.Inhibited() && (isFirst || !a.isNews(m.s.Known))
+}
+
+// isSilenced reports whether a silence holds for a subject. One that was made for the card holds only for the outages
+// that people knew then. One that fits the watcher's report has matched its severity too.
+func (m *move) isSilenced(a ailing) bool {
+	s := &m.s
+
+	isSilencedReport := func(alert Alert) bool {
+		return alert.Watcher && alert.AtSender == SenderSilences && s.isAlertOn(alert, a)
+	}
+	isOtherReport := func(alert Alert) bool {
+		return alert.Watcher && alert.AtSender != SenderSilences && s.isAlertOn(alert, a)
+	}
+	if s.hasFiring(isSilencedReport) && !s.hasFiring(isOtherReport) && !s.isAlerting() {
+		return true
+	}
+
+	silence := s.silence()
+	return silence.Until.After(m.now) && !silence.Outgrown && !a.isNews(s.Known)
+}
+
+// alertEndGrace is how long after the end of the user's own alert its outage may take to end too.
+const alertEndGrace = 2 * time.Minute
+
+// findPagingAlert returns an alert of the user's own that has paged for a subject, and still stands for its trouble.
+func (m *move) findPagingAlert(a ailing) (_ Alert, found bool) {
+	if m.p.Paging == PageAll {
+		return Alert{}, false
+	}
+
+	for _, alert := range m.s.Alerts {
+		isOfThisTrouble := m.s.isAlertOn(alert, a) && (alert.Firing || alert.Occurrence == m.s.Occurrence)
+		if !isOfThisTrouble || alert.leavesPagingToTheBot() {
+			continue
+		}
+
+		if !a.isOutage { // a warning of the bot's would only repeat it
+			return alert, true
+		}
+
+		isOutlasted := !alert.Firing && m.s.showsNoProgressAfter(a, alert.EndsAt.Add(alertEndGrace))
+		if !alert.isMereWarning() && !isOutlasted {
+			return alert, true
+		}
+	}
+	return Alert{}, false
+}
+
+// showsNoProgressAfter reports whether a check since a moment has found a subject's outage no better, or has failed.
+func (s *State) showsNoProgressAfter(a ailing, moment time.Time) bool {
+	if s.Trouble != "" {
+		return !s.LastLook.Before(moment)
+	}
+
+	checked := cmp.Or(a.standing.At, s.LastLook)
+	makesProgress := a.standing.commitsAgain() || a.standing.Sign.State == diagnose.Recovering
+	return !checked.Before(moment) && !makesProgress
+}
+
+// isAlertOn reports whether an alert is about a subject of the card. One that names no group or topic is about what the
+// card has found for it.
+func (s *State) isAlertOn(alert Alert, a ailing) bool {
+	switch {
+	case alert.Cluster != a.standing.Cluster:
+		return false
+	case alert.Subject == a.subject:
+		return true
+	case s.Gathers():
+		return false
+	case a.subject.isGroup():
+		return a.subject == s.Lead && !alert.Subject.isGroup()
+	case alert.Subject.Kind == a.subject.Kind: // another broker, topic or connector
+		return false
+	}
+	return !alert.Subject.isGroup() || !alert.Joined
+}
+
+// findOutage returns the last decision on a subject, zero if it was in no outage.
+func (s *State) findOutage(cluster string, sub Subject) Outage {
+	for _, outage := range s.Outages {
+		if outage.Cluster == cluster && outage.Subject == sub {
+			return outage
+		}
+	}
+	return Outage{}
+}

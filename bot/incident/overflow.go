@@ -1,0 +1,65 @@
+package incident
+
+import (
+	"slices"
+	"time"
+)
+
+// A card that gathers alerts takes no order for itself. A subject leaves it first.
+
+// TakenOff takes a subject off a card that gathers alerts, and resolves its page.
+type TakenOff struct {
+	Cluster string
+	Subject Subject
+}
+
+func (e TakenOff) apply(m *move) {
+	m.dropGathered(func(cluster string, sub Subject) bool { return cluster == e.Cluster && sub == e.Subject })
+}
+
+// GivenThread moves a subject from such a card to an incident of its own, with its page.
+type GivenThread struct {
+	Cluster string
+	Subject Subject
+}
+
+func (e GivenThread) apply(m *move) {
+	s := &m.s
+	split := Split{NeedsThread: true}
+
+	for alert := range s.firing() {
+		if alert.Cluster == e.Cluster && alert.Subject == e.Subject {
+			split.Alerts = append(split.Alerts, *alert)
+		}
+	}
+	if len(split.Alerts) == 0 {
+		return
+	}
+
+	if slices.Contains(s.Known.Outages, s.standingOf(e.Cluster, e.Subject).outageName()) {
+		split.Mentioned = s.Called
+	}
+	split.Pages = s.takePages(func(p Page) bool { return p.Cluster == e.Cluster && p.Subject == e.Subject })
+
+	TakenOff(e).apply(m)
+	m.addEffect(split)
+}
+
+// MentionCarried tells such an incident that people were mentioned for its subject already.
+type MentionCarried struct {
+	Subject Subject
+	At      time.Time
+}
+
+func (e MentionCarried) apply(m *move) {
+	m.s.Called, m.s.Calls = e.At, 1
+	m.s.Known = Known{At: e.At, Occurrence: m.s.Occurrence, Outages: []string{e.Subject.String()}}
+}
+
+// dropGathered removes the alerts and measurements of the subjects that fit.
+func (m *move) dropGathered(fits func(cluster string, sub Subject) bool) {
+	s := &m.s
+	s.Alerts = slices.DeleteFunc(s.Alerts, func(a Alert) bool { return fits(a.Cluster, a.Subject) })
+	s.Standings = slices.DeleteFunc(s.Standings, func(x Standing) bool { return fits(x.Cluster, x.Subject) })
+	m.reword()
+}

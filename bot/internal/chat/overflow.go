@@ -1,0 +1,76 @@
+package chat
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// In a storm, subjects beyond the bounds on threads share one card. An order for one of them must not reach the others,
+// so that subject gets its own card, and the order waits for its first check.
+
+// waitingOrder is such an order, as its question stores it.
+type waitingOrder struct {
+	Command slack.Command `json:"command"`
+	Order   typedOrder    `json:"order"`
+	ReplyID string        `json:"reply_id"`
+}
+
+// giveThreadFirst does that if an order names a subject on such a card, and reports whether it has.
+func (b *batch) giveThreadFirst(c slack.Command, o typedOrder, to addressee) bool {
+	overflow, alert, found := b.findOnOverflow(c.ChannelID, o)
+	if !found {
+		return false
+	}
+
+	body, err := json.Marshal(waitingOrder{Command: c, Order: o, ReplyID: to.id})
+	if err != nil {
+		b.chat.Log.Error("an order could not be kept", "command_id", c.ID, "error", err)
+		return false
+	}
+
+	b.Step(overflow, incident.GivenThread{Cluster: alert.Cluster, Subject: alert.Subject})
+	own, opened := b.FindAbout(alert.Cluster, alert.Subject)
+	if opened {
+		b.KeepAsk(&worker.Ask{ID: b.chat.NewID(), Key: to.id, Channel: c.ChannelID, Created: b.Now, Incident: own.ID, Order: body})
+	}
+	return opened
+}
+
+// findOnOverflow returns the card that gathers what an order names, and its alert there.
+func (b *batch) findOnOverflow(channel string, o typedOrder) (_ incident.State, _ incident.Alert, found bool) {
+	cfg := b.chat.Config()
+
+	isNamed := func(a incident.Alert) bool {
+		cluster := cfg.NameCluster(a.Cluster)
+		isInCluster := o.Cluster == "" || strings.EqualFold(o.Cluster, cluster)
+		return a.Firing && o.Name != "" && o.Name == nameInOrders(a.Subject) && isInCluster && cfg.SpokenOf(cluster, channel)
+	}
+
+	for _, st := range b.listShownIn(channel) {
+		if i := slices.IndexFunc(st.Alerts, isNamed); i >= 0 && st.Kind == incident.KindRest {
+			return st, st.Alerts[i], true
+		}
+	}
+	return incident.State{}, incident.Alert{}, false
+}
+
+// resumeOrder works an order that has waited for its subject's card.
+func (b *batch) resumeOrder(ctx context.Context, a worker.Ask) {
+	var waiting waitingOrder
+	if err := json.Unmarshal(a.Order, &waiting); err != nil {
+		b.chat.Log.Error("a waiting order could not be read", "incident_id", a.Incident, "error", err)
+		return
+	}
+
+	c := waiting.Command
+	to := addressee{id: waiting.ReplyID, envelope: outbox.ReplyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, playbooks.Message{})}
+	b.takeOrderForCard(ctx, c, waiting.Order, to)
+}

@@ -1,0 +1,64 @@
+package chat
+
+import (
+	"cmp"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// listUnpaged returns a line for each outage that a channel may hear of and that pages nobody, with the reason.
+// Where the bot pages for nothing at all, there are none.
+func (b *batch) listUnpaged(channel string) (lines []playbooks.Rich) {
+	cfg := b.chat.Config()
+	if cfg.Incident.Paging == incident.PageNone {
+		return nil
+	}
+
+	for _, st := range b.ListOpen() {
+		if !cfg.IsSpokenOf(st, channel) {
+			continue
+		}
+
+		for _, outage := range st.Outages {
+			if st.IsHeldBack(outage) {
+				name := b.chat.Cards.NameInCluster(outage.Subject.String(), cmp.Or(outage.Cluster, st.Cluster))
+				title := playbooks.Span{Text: say.Upper(name) + ":", Style: playbooks.Bold}
+				lines = append(lines, append(playbooks.Rich{title}, describeHold(outage.Hold)...))
+			}
+		}
+	}
+	return lines
+}
+
+// describeHold continues an outage's line with its reason.
+func describeHold(hold incident.Hold) playbooks.Rich {
+	by := playbooks.Clean(hold.By, card.MaxName)
+
+	var words string
+	switch hold.Reason {
+	case incident.HoldClosed:
+		return playbooks.T(" closed by " + by + ".")
+	case incident.HoldPlanned:
+		words = " planned work by " + by
+	case incident.HoldSilenced:
+		words = " silenced by " + cmp.Or(by, "somebody in Alertmanager")
+	case incident.HoldInhibited:
+		words = " inhibited in Alertmanager, or muted by a time interval"
+	case incident.HoldMayBeJob:
+		words = " it may be a job"
+	case incident.HoldBrokers:
+		words = " an outage of the brokers explains it"
+	case incident.HoldPagingOff:
+		words = " paging is off"
+	case incident.HoldOwnAlert:
+		words = " your alert " + by + " covers it"
+	}
+
+	if hold.Until.IsZero() {
+		return playbooks.T(words + ".")
+	}
+	return playbooks.Rich{{Text: words + " until "}, card.Dated(hold.Until), {Text: "."}}
+}

@@ -1,0 +1,122 @@
+package paging
+
+import (
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/loop"
+)
+
+// pageBoard holds the pages of the stored incidents, for the goroutines that post them. It outlasts a failure of the
+// database.
+type pageBoard struct {
+	mu         sync.Mutex
+	byIncident map[string][]Alert
+	// subjects has, by incident, how each of its subjects stands.
+	subjects map[string][]Subject
+	// delivered is when any Pager last took each firing page.
+	delivered map[incident.PageLabels]time.Time
+
+	// changed has a channel for each Pager.
+	changed []loop.Signal
+	// failing counts the Pagers that didn't take the last post.
+	failing atomic.Int32
+}
+
+func newPageBoard(pagers int) *pageBoard {
+	b := &pageBoard{
+		byIncident: map[string][]Alert{},
+		subjects:   map[string][]Subject{},
+		delivered:  map[incident.PageLabels]time.Time{},
+	}
+	for range pagers {
+		b.changed = append(b.changed, loop.NewSignal())
+	}
+	return b
+}
+
+// put replaces what is known of an incident. New figures alone wait for the next post.
+func (b *pageBoard) put(id string, pages []Alert, subjects []Subject) (was []Alert) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	was = b.byIncident[id]
+	b.byIncident[id] = pages
+
+	b.subjects[id] = subjects
+	if len(subjects) == 0 {
+		delete(b.subjects, id)
+	}
+
+	isSame := func(x, y Alert) bool {
+		return x.Page == y.Page && x.annotations[annotationCause] == y.annotations[annotationCause]
+	}
+	if !slices.EqualFunc(was, pages, isSame) {
+		for _, c := range b.changed {
+			c.Wake()
+		}
+	}
+	return was
+}
+
+// listDue returns the pages to post, and forgets the others.
+func (b *pageBoard) listDue(now time.Time) (due []Alert) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	for id, pages := range b.byIncident {
+		pages = slices.DeleteFunc(slices.Clone(pages), func(p Alert) bool { return !p.IsDue(now) })
+		due = append(due, pages...)
+
+		b.byIncident[id] = pages
+		if len(pages) == 0 {
+			delete(b.byIncident, id)
+		}
+	}
+	return due
+}
+
+// keepOnly forgets all other incidents.
+func (b *pageBoard) keepOnly(ids map[string]bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	maps.DeleteFunc(b.byIncident, func(id string, _ []Alert) bool { return !ids[id] })
+	maps.DeleteFunc(b.subjects, func(id string, _ []Subject) bool { return !ids[id] })
+}
+
+// noteDelivered remembers the pages that an Alertmanager has taken.
+func (b *pageBoard) noteDelivered(pages []incident.Page, now time.Time) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	for _, page := range pages {
+		b.delivered[page.PageLabels] = now
+		if !page.Ended.IsZero() {
+			delete(b.delivered, page.PageLabels)
+		}
+	}
+	maps.DeleteFunc(b.delivered, func(_ incident.PageLabels, at time.Time) bool { return now.Sub(at) >= incident.PageLife })
+}
+
+// listSubjects returns the subjects of all incidents. Those of an incident whose critical page Alertmanager holds for
+// them are marked as paged.
+func (b *pageBoard) listSubjects(now time.Time) (all []Subject) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	for id, subjects := range b.subjects {
+		for _, subject := range subjects {
+			subject.IsPaged = slices.ContainsFunc(b.byIncident[id], func(page Alert) bool {
+				isHeld := page.Ended.IsZero() && now.Sub(b.delivered[page.PageLabels]) < incident.PageLife
+				return isHeld && page.PageLabels == subject.page
+			})
+			all = append(all, subject)
+		}
+	}
+	return all
+}
