@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/shippedrule"
 )
 
 // Bounds are the sizes up to which a delivery is kept. Lengths are in bytes.
@@ -78,7 +80,7 @@ func (b Bounds) pairs(m map[string]string, n, limit int, dropped *int, c *Cut) m
 }
 
 func (b Bounds) order(m map[string]string) []string {
-	rank := map[string]int{"alertname": -2, "summary": -1, "runbook_url": -1}
+	rank := map[string]int{"alertname": -2, "summary": -1, "runbook_url": -1, shippedrule.Label: -1}
 	for _, k := range b.Keep {
 		rank[k] = -1
 	}

@@ -114,6 +114,7 @@ func TestIdentify(t *testing.T) {
 		{"a topic", incident.Subject{Kind: incident.SubjectTopic, Name: "pay"}, "alertname=Old topic=pay partition=1", "alertname=Old topic=pay"},
 		{"the cluster", incident.Subject{Kind: incident.SubjectCluster}, "alertname=NoController cluster=prod severity=page", "alertname=NoController cluster=prod"},
 		{"nobody knows what", incident.Subject{Kind: incident.SubjectCluster}, "alertname=Custom severity=page team=x", "alertname=Custom severity=page team=x"},
+		{"a shipped rule", incident.Subject{Kind: incident.SubjectCluster}, "alertname=KafkaOncallNoLeader job=bot kafka_oncall_rule=bot", "alertname=KafkaOncallNoLeader job=bot"},
 		{"no name", group, "consumergroup=orders", ""},
 		{"a label that was cut", group, "alertname=Lag consumergroup=or…", ""},
 	} {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/internal/shippedrule"
 )
 
 // Matcher is a label that has to have this value.
@@ -137,7 +138,7 @@ func (m Mapping) Identify(a incident.Alert) []Matcher {
 	if len(out) == 0 {
 		// Nothing says what it is about, so only this very alert is meant.
 		for name, v := range a.Labels {
-			if name != "alertname" && v != "" {
+			if name != "alertname" && name != shippedrule.Label && v != "" {
 				out = append(out, Matcher{name, v})
 			}
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/shippedrule"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -129,7 +130,7 @@ func (c *ruleCheck) tryRule(rule diagnose.AlertRule) {
 	for _, labels := range examples {
 		m := c.mapping.Map(alertmanager.Alert{Labels: labels, GeneratorURL: link})
 		a := Alert{Name: playbooks.Clean(rule.Name, longestName), Measure: m.Measure, Explainable: m.Explainable(), labels: labels, foreign: m.Ignored}
-		a.repeatsIncident = strings.Contains(rule.Expression, incident.OwnSeries) && !bot.IsSelfAlert(rule.Name)
+		a.repeatsIncident = readsOwnSeries(rule) && !bot.IsSelfAlert(rule.Name)
 		subject := playbooks.Clean(m.Subject().String(), longestName)
 		switch {
 		case len(rule.Labels) == 0:
@@ -150,11 +151,21 @@ func (c *ruleCheck) tryRule(rule diagnose.AlertRule) {
 	}
 }
 
+// readsOwnSeries reports whether a rule fires on the bot's metrics. Users' own rules and older copies of
+// the shipped ones have no label that says so.
+func readsOwnSeries(rule diagnose.AlertRule) bool {
+	isLabelled := rule.FixedLabels[shippedrule.Label] == shippedrule.ReadsBot
+
+	return isLabelled || strings.Contains(rule.Expression, incident.OwnSeries)
+}
+
 // checkSubject reports an alert whose group or broker the bot would not find.
 func (f *findings) checkSubject(rule string, m alertmanager.Mapped, labels map[string]string) {
 	switch sub := m.Subject(); {
 	case m.Kind == incident.KindLag && sub.Kind == incident.SubjectCluster:
-		f.add(Warning, fmt.Sprintf("I can't tell from %s which group it is about: its labels are %s", rule, say.List(slices.Sorted(maps.Keys(labels)))),
+		names := slices.Sorted(maps.Keys(labels))
+		names = slices.DeleteFunc(names, func(name string) bool { return name == shippedrule.Label })
+		f.add(Warning, fmt.Sprintf("I can't tell from %s which group it is about: its labels are %s", rule, say.List(names)),
 			"If one of them names the group, put it in the configuration, under labels.group.")
 	case (m.Kind == incident.KindFetch || m.Kind == incident.KindBroker) && sub.Kind == incident.SubjectInstance:
 		fix := fmt.Sprintf("If that is a broker, set labels.brokers: {%q: ID}.", sub.Name)

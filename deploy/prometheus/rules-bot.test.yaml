@@ -15,7 +15,7 @@ tests:
       - eval_time: 5m
         alertname: KafkaGroupMemberLost
         exp_alerts:
-          - exp_labels: {cluster: c1, group: orders, severity: warning}
+          - exp_labels: {cluster: c1, group: orders, severity: warning, kafka_oncall_rule: bot}
             exp_annotations:
               summary: "Group orders lost a member"
               description: "A consumer was evicted or died. kafka-oncall names the trigger."
@@ -85,7 +85,7 @@ tests:
       - eval_time: 40m
         alertname: KafkaBrokerDown
         exp_alerts:
-          - exp_labels: {cluster: c1, broker: "3", severity: warning}
+          - exp_labels: {cluster: c1, broker: "3", severity: warning, kafka_oncall_rule: bot}
             exp_annotations:
               summary: "Broker 3 is down"
               description: "The cluster has not listed it for 5 min. Its partitions are under-replicated or offline."
@@ -116,7 +116,7 @@ tests:
       - eval_time: 2m
         alertname: KafkaGroupUnwell
         exp_alerts:
-          - exp_labels: {cluster: c1, group: mail, severity: warning}
+          - exp_labels: {cluster: c1, group: mail, severity: warning, kafka_oncall_rule: bot}
             exp_annotations:
               summary: "Group mail is unhealthy"
               description: "Trouble that the other group alerts don't cover: offsets jumped, members keep rejoining, or a Connect task failed."
@@ -124,7 +124,7 @@ tests:
       - eval_time: 2m
         alertname: KafkaGroupUnread
         exp_alerts:
-          - exp_labels: {cluster: c1, group: orders, severity: warning}
+          - exp_labels: {cluster: c1, group: orders, severity: warning, kafka_oncall_rule: bot}
             exp_annotations:
               summary: "Group orders has no consumers"
               description: "It has lag that nobody reads, for longer than a deploy or its usual pause between runs."
@@ -132,7 +132,7 @@ tests:
       - eval_time: 2m
         alertname: KafkaGroupStandsStill
         exp_alerts:
-          - exp_labels: {cluster: c1, group: billing, severity: warning}
+          - exp_labels: {cluster: c1, group: billing, severity: warning, kafka_oncall_rule: bot}
             exp_annotations:
               summary: "Group billing is stuck on a partition"
               description: "It has members and lag, and the committed offset hasn't moved for longer than its stall timeout."
@@ -140,7 +140,7 @@ tests:
       - eval_time: 2m
         alertname: KafkaGroupLagGrows
         exp_alerts:
-          - exp_labels: {cluster: c1, group: search, severity: warning}
+          - exp_labels: {cluster: c1, group: search, severity: warning, kafka_oncall_rule: bot}
             exp_annotations:
               summary: "Group search falls behind"
               description: "It is minutes behind and not catching up, past its max_lag, or losing unread records to retention."
@@ -159,7 +159,7 @@ tests:
       - expr: 'count_over_time(ALERTS{alertstate="firing"}[10m])'
         eval_time: 5m
         exp_samples:
-          - {labels: '{alertname="KafkaGroupLagGrows",alertstate="firing",cluster="c1",group="orders",severity="warning"}', value: 11}
+          - {labels: '{alertname="KafkaGroupLagGrows",alertstate="firing",cluster="c1",group="orders",kafka_oncall_rule="bot",severity="warning"}', value: 11}
   - name: the bot is down
     interval: 1m
     input_series:
@@ -169,7 +169,7 @@ tests:
       - eval_time: 12m
         alertname: KafkaOncallDown
         exp_alerts:
-          - exp_labels: {job: kafka-oncall, severity: critical}
+          - exp_labels: {job: kafka-oncall, severity: critical, kafka_oncall_rule: bot}
             exp_annotations:
               summary: "kafka-oncall cannot be scraped"
               description: "Alerts are not diagnosed. Alertmanager keeps retrying while it answers 5xx."
@@ -189,7 +189,7 @@ tests:
       - eval_time: 14m
         alertname: KafkaOncallThreadsUndelivered
         exp_alerts:
-          - exp_labels: {job: kafka-oncall, severity: critical}
+          - exp_labels: {job: kafka-oncall, severity: critical, kafka_oncall_rule: bot}
             exp_annotations:
               summary: "Incidents are not reaching Slack (2 waiting)"
               description: "kafka-oncall keeps their messages and retries. Its /-/ready names the channel and the reason."
@@ -197,7 +197,7 @@ tests:
       - eval_time: 16m
         alertname: KafkaOncallChannelClosed
         exp_alerts:
-          - exp_labels: {job: kafka-oncall, severity: warning}
+          - exp_labels: {job: kafka-oncall, severity: warning, kafka_oncall_rule: bot}
             exp_annotations:
               summary: "kafka-oncall cannot post to a configured Slack channel"
               description: "Its /-/ready names the channel and the fix."
@@ -216,7 +216,7 @@ tests:
       - eval_time: 6m
         alertname: KafkaOncallGroupsUnseen
         exp_alerts:
-          - exp_labels: {cluster: prod, severity: warning}
+          - exp_labels: {cluster: prod, severity: warning, kafka_oncall_rule: bot}
             exp_annotations:
               summary: "kafka-oncall has lost sight of groups (4)"
               description: "It won't notice if they stop. Its /-/ready says why, and kafka-oncall check what helps."
@@ -369,6 +369,31 @@ tests:
       - expr: 'count by (namespace, severity) (ALERTS{alertname="KafkaOncallCannotStore",alertstate="firing"})'
         eval_time: 10m
         exp_samples: []
+  - name: an outage without a page fires after its wait, lasts through a restart, and ends with the page
+    interval: 1m
+    input_series:
+      - {series: 'kafka_oncall_outages_unpaged{job="kafka-oncall",namespace="silent",pod="a"}', values: '0 2x4 stale _ 0x5'}
+      - {series: 'kafka_oncall_watcher_warm{job="kafka-oncall",namespace="silent",pod="a",cluster="c1"}', values: '1x5 stale _ 0 0 1x3'}
+      - {series: 'kafka_oncall_outages_unpaged{job="kafka-oncall",namespace="silent",pod="standby"}', values: '0x13'}
+      - {series: 'kafka_oncall_outages_unpaged{job="kafka-oncall",namespace="short",pod="a"}', values: '0 1 1 0x10'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: KafkaOncallOutageUnpaged
+      - eval_time: 3m
+        alertname: KafkaOncallOutageUnpaged
+        exp_alerts:
+          - exp_labels: {job: kafka-oncall, namespace: silent, severity: critical, kafka_oncall_rule: bot}
+            exp_annotations:
+              summary: "Kafka outages have paged nobody (2)"
+              description: "kafka-oncall measures them, but has neither a page nor a reason to hold one back. Run kafka-oncall diagnose, and read its /-/ready."
+              runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/the-bot-itself.md
+      - eval_time: 11m
+        alertname: KafkaOncallOutageUnpaged
+    promql_expr_test:
+      - expr: 'count by (namespace) (ALERTS{alertname="KafkaOncallOutageUnpaged",alertstate="firing"})'
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{namespace="silent"}', value: 1}
   - name: a bot under another job's name is down only when its series are gone
     interval: 1m
     input_series:

@@ -7,6 +7,8 @@
 # The part of a rule after "or" carries a firing alert through a restart of the bot, for 30
 # minutes at most. It starts no alert, and ends as soon as any replica knows the answer. If you
 # rename an alert, rename it in its ALERTS{…} too.
+#
+# Keep the label kafka_oncall_rule, by which the bot knows its own rules.
 groups:
   - name: kafka-oncall-members
     interval: 15s
@@ -17,7 +19,7 @@ groups:
           or max by (cluster, group) (last_over_time(kafka_oncall_group_trouble{sign="members-lost"}[3m]))
             and on (cluster, group) ALERTS{alertname="KafkaGroupMemberLost", alertstate="firing"}
             unless on (cluster) kafka_oncall_watcher_warm == 1
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: bot}
         annotations:
           summary: "Group {{ $labels.group }} lost a member"
           description: "A consumer was evicted or died. kafka-oncall names the trigger."
@@ -34,7 +36,7 @@ groups:
             and on (cluster) ALERTS{alertname="KafkaUnreachable", alertstate="firing"}
             unless on (cluster) kafka_oncall_kafka_reachable
         for: 2m
-        labels: {severity: critical}
+        labels: {severity: critical, kafka_oncall_rule: bot}
         annotations:
           summary: "Kafka cannot be reached"
           description: "No broker of {{ $labels.cluster }} answers kafka-oncall."
@@ -46,7 +48,7 @@ groups:
             and on (cluster, broker) ALERTS{alertname="KafkaBrokerDown", alertstate="firing"}
             unless on (cluster) kafka_oncall_broker_up
         for: 5m
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: bot}
         annotations:
           summary: "Broker {{ $labels.broker }} is down"
           description: "The cluster has not listed it for 5 min. Its partitions are under-replicated or offline."
@@ -58,7 +60,7 @@ groups:
           or max by (cluster, broker) (last_over_time(kafka_oncall_broker_trouble{sign="unresponsive"}[30m]))
             and on (cluster, broker) ALERTS{alertname="KafkaBrokerUnresponsive", alertstate="firing"}
             unless on (cluster) kafka_oncall_watcher_warm == 1
-        labels: {severity: critical}
+        labels: {severity: critical, kafka_oncall_rule: bot}
         annotations:
           summary: "Broker {{ $labels.broker }} doesn't answer"
           description: "The cluster lists it, so it keeps its partitions, and no commit advances on them."
@@ -69,7 +71,7 @@ groups:
           or max by (cluster, broker) (last_over_time(kafka_oncall_broker_trouble{sign="restarts"}[30m]))
             and on (cluster, broker) ALERTS{alertname="KafkaBrokerKeepsRestarting", alertstate="firing"}
             unless on (cluster) kafka_oncall_watcher_warm == 1
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: bot}
         annotations:
           summary: "Broker {{ $labels.broker }} keeps restarting or hanging"
           description: "It has left the cluster and come back three times or more in 15 min."
@@ -80,7 +82,7 @@ groups:
           or max by (cluster) (last_over_time(kafka_oncall_broker_trouble{sign="offline-partitions"}[30m]))
             and on (cluster) ALERTS{alertname="KafkaNoFailover", alertstate="firing"}
             unless on (cluster) kafka_oncall_watcher_warm == 1
-        labels: {severity: critical}
+        labels: {severity: critical, kafka_oncall_rule: bot}
         annotations:
           summary: "Replicated partitions have no leader"
           description: "No other replica has taken over for 30 s. They can't be read or written."
@@ -92,7 +94,7 @@ groups:
             and on (cluster) ALERTS{alertname="KafkaPartitionsOffline", alertstate="firing"}
             unless on (cluster) kafka_oncall_partitions_offline
         for: 3m
-        labels: {severity: critical}
+        labels: {severity: critical, kafka_oncall_rule: bot}
         annotations:
           summary: "{{ $value }} partitions have no leader"
           description: "They can't be read or written."
@@ -104,7 +106,7 @@ groups:
             and on (cluster) ALERTS{alertname="KafkaUnderMinInSync", alertstate="firing"}
             unless on (cluster) kafka_oncall_partitions_under_min_insync
         for: 3m
-        labels: {severity: critical}
+        labels: {severity: critical, kafka_oncall_rule: bot}
         annotations:
           summary: "{{ $value }} partitions are below min.insync.replicas"
           description: "Producers with acks=all get NOT_ENOUGH_REPLICAS."
@@ -118,7 +120,7 @@ groups:
             and on (cluster) ALERTS{alertname="KafkaUnderReplicated", alertstate="firing"}
             unless on (cluster) kafka_oncall_partitions_under_replicated
         for: 15m
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: bot}
         annotations:
           summary: "{{ $value }} partitions are under-replicated"
           description: "All brokers are up, and some replicas have been out of the ISR for 15 min."
@@ -131,7 +133,7 @@ groups:
             and on (cluster, broker, dir) ALERTS{alertname="KafkaDiskFull", alertstate="firing"}
             unless on (cluster) kafka_oncall_disk_usable_bytes
         for: 5m
-        labels: {severity: critical}
+        labels: {severity: critical, kafka_oncall_rule: bot}
         annotations:
           summary: "A disk of broker {{ $labels.broker }} is almost full"
           description: "{{ $value | humanizePercentage }} of {{ $labels.dir }} is free. The broker stops when nothing is left."
@@ -146,7 +148,7 @@ groups:
             and on (cluster, broker, dir) ALERTS{alertname="KafkaDiskFillingUp", alertstate="firing"}
             unless on (cluster) kafka_oncall_disk_usable_bytes
         for: 15m
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: bot}
         annotations:
           summary: "A disk of broker {{ $labels.broker }} will be full within 6 hours"
           description: "{{ $labels.dir }} fills at the pace of the last hour."
@@ -158,7 +160,7 @@ groups:
             and on (cluster, broker, dir) ALERTS{alertname="KafkaDiskFailed", alertstate="firing"}
             unless on (cluster) kafka_oncall_disk_failed
         for: 2m
-        labels: {severity: critical}
+        labels: {severity: critical, kafka_oncall_rule: bot}
         annotations:
           summary: "A disk of broker {{ $labels.broker }} failed"
           description: "The broker took {{ $labels.dir }} offline after an I/O error. Its replicas there are offline."
@@ -170,7 +172,7 @@ groups:
             and on (cluster) ALERTS{alertname="KafkaNoController", alertstate="firing"}
             unless on (cluster) kafka_oncall_controller_present
         for: 3m
-        labels: {severity: critical}
+        labels: {severity: critical, kafka_oncall_rule: bot}
         annotations:
           summary: "The cluster has no active controller"
           description: "Leaders cannot move and topics cannot change until the controllers agree on one."
@@ -182,7 +184,7 @@ groups:
             and on (cluster) ALERTS{alertname="KafkaControllerLate", alertstate="firing"}
             unless on (cluster) kafka_oncall_controllers_late
         for: 5m
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: bot}
         annotations:
           summary: "A controller lags behind the others"
           description: "The cluster works. If more controllers fail, no topic can change and no partition gets a new leader."
@@ -194,7 +196,7 @@ groups:
             and on (cluster, group) ALERTS{alertname="KafkaGroupUnread", alertstate="firing"}
             unless on (cluster) kafka_oncall_watcher_warm == 1
             unless on (cluster, group) kafka_oncall_group_lag_seconds < 30
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: bot}
         annotations:
           summary: "Group {{ $labels.group }} has no consumers"
           description: "It has lag that nobody reads, for longer than a deploy or its usual pause between runs."
@@ -207,7 +209,7 @@ groups:
             and on (cluster, group) ALERTS{alertname="KafkaGroupStandsStill", alertstate="firing"}
             unless on (cluster) kafka_oncall_watcher_warm == 1
             unless on (cluster, group) kafka_oncall_group_lag_seconds < 30
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: bot}
         annotations:
           summary: "Group {{ $labels.group }} is stuck on a partition"
           description: "It has members and lag, and the committed offset hasn't moved for longer than its stall timeout."
@@ -219,7 +221,7 @@ groups:
             and on (cluster, group) ALERTS{alertname="KafkaGroupLagGrows", alertstate="firing"}
             unless on (cluster) kafka_oncall_watcher_warm == 1
             unless on (cluster, group) kafka_oncall_group_lag_seconds < 30
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: bot}
         annotations:
           summary: "Group {{ $labels.group }} falls behind"
           description: "It is minutes behind and not catching up, past its max_lag, or losing unread records to retention."
@@ -230,7 +232,7 @@ groups:
           or max by (cluster, group) (last_over_time(kafka_oncall_group_trouble{sign!~"members-lost|unread|stalled|behind|expiring|deleted", urgency!="can-wait"}[30m]))
             and on (cluster, group) ALERTS{alertname="KafkaGroupUnwell", alertstate="firing"}
             unless on (cluster) kafka_oncall_watcher_warm == 1
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: bot}
         annotations:
           summary: "Group {{ $labels.group }} is unhealthy"
           description: "Trouble that the other group alerts don't cover: offsets jumped, members keep rejoining, or a Connect task failed."
@@ -245,7 +247,7 @@ groups:
             unless on (job, namespace) up{job="kafka-oncall"} == 1
           or absent_over_time(up{job="kafka-oncall"}[1d]) unless on () kafka_oncall_leads
         for: 5m
-        labels: {severity: critical}
+        labels: {severity: critical, kafka_oncall_rule: bot}
         annotations:
           summary: "kafka-oncall cannot be scraped"
           description: "Alerts are not diagnosed. Alertmanager keeps retrying while it answers 5xx."
@@ -253,7 +255,7 @@ groups:
       - alert: KafkaOncallReplicaDown
         expr: up{job="kafka-oncall"} == 0 and on (job, namespace) up{job="kafka-oncall"} == 1
         for: 5m
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: kafka}
         annotations:
           summary: "A replica of kafka-oncall cannot be scraped"
           description: "Another one is up, but {{ $labels.instance }} may not be able to take over."
@@ -265,7 +267,7 @@ groups:
             and on (job, namespace) ALERTS{alertname="KafkaOncallNoLeader", alertstate="firing"}
             unless on (job, namespace) kafka_oncall_leads
         for: 2m
-        labels: {severity: critical}
+        labels: {severity: critical, kafka_oncall_rule: bot}
         annotations:
           summary: "No replica of kafka-oncall works"
           description: "None holds the lease, so no incident is opened or updated. Check PostgreSQL."
@@ -278,10 +280,23 @@ groups:
             and on (job, namespace) ALERTS{alertname="KafkaOncallCannotStore", alertstate="firing"}
             unless on (job, namespace) kafka_oncall_store_failing
         for: 2m
-        labels: {severity: critical}
+        labels: {severity: critical, kafka_oncall_rule: bot}
         annotations:
           summary: "kafka-oncall cannot write to its database"
           description: "No new incident is posted or paged. Its /-/ready gives the reason, such as a full disk, and the fix."
+          runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/the-bot-itself.md
+      - alert: KafkaOncallOutageUnpaged
+        # The series has waited 2 minutes already, and needs no database.
+        expr: |
+          max by (job, namespace) (kafka_oncall_outages_unpaged) > 0
+          or max by (job, namespace) (max_over_time(kafka_oncall_outages_unpaged[30m]))
+            and on (job, namespace) ALERTS{alertname="KafkaOncallOutageUnpaged", alertstate="firing"}
+            unless on (job, namespace) kafka_oncall_watcher_warm == 1
+        for: 2m
+        labels: {severity: critical, kafka_oncall_rule: bot}
+        annotations:
+          summary: "Kafka outages have paged nobody ({{ $value }})"
+          description: "kafka-oncall measures them, but has neither a page nor a reason to hold one back. Run kafka-oncall diagnose, and read its /-/ready."
           runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/the-bot-itself.md
       - alert: KafkaOncallSeesNothing
         # A cluster that doesn't answer at all has KafkaUnreachable.
@@ -294,7 +309,7 @@ groups:
             unless on (cluster) kafka_oncall_watcher_warm == 1
             unless on (cluster) kafka_oncall_coverage_groups{state="judged"} > 0
         for: 2m
-        labels: {severity: critical}
+        labels: {severity: critical, kafka_oncall_rule: bot}
         annotations:
           summary: "kafka-oncall sees no group of {{ $labels.cluster }}"
           description: "Kafka answers, but no group can be read in full. Its /-/ready says why, such as a login that is refused."
@@ -307,7 +322,7 @@ groups:
             and on (cluster) ALERTS{alertname="KafkaOncallGroupsUnseen", alertstate="firing"}
             unless on (cluster) kafka_oncall_watcher_warm == 1
         for: 1m
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: bot}
         annotations:
           summary: "kafka-oncall has lost sight of groups ({{ $value }})"
           description: "It won't notice if they stop. Its /-/ready says why, and kafka-oncall check what helps."
@@ -320,7 +335,7 @@ groups:
             and on (job, namespace) ALERTS{alertname="KafkaOncallThreadsUndelivered", alertstate="firing"}
             unless on (job, namespace) kafka_oncall_threads_undelivered
         for: 5m
-        labels: {severity: critical}
+        labels: {severity: critical, kafka_oncall_rule: bot}
         annotations:
           summary: "Incidents are not reaching Slack ({{ $value }} waiting)"
           description: "kafka-oncall keeps their messages and retries. Its /-/ready names the channel and the reason."
@@ -332,7 +347,7 @@ groups:
             and on (job, namespace) ALERTS{alertname="KafkaOncallChannelClosed", alertstate="firing"}
             unless on (job, namespace) kafka_oncall_watcher_warm == 1
         for: 15m
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: bot}
         annotations:
           summary: "kafka-oncall cannot post to a configured Slack channel"
           description: "Its /-/ready names the channel and the fix."
@@ -340,7 +355,7 @@ groups:
       - alert: KafkaOncallReloadFailed
         expr: min by (job, namespace) (kafka_oncall_config_last_reload_successful) == 0
         for: 5m
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: bot}
         annotations:
           summary: "kafka-oncall could not reload its configuration"
           description: "It runs with the last good one, and may not start again. Its log names the mistake."
@@ -351,7 +366,7 @@ groups:
           sum by (job, namespace) (rate(kafka_oncall_alertmanager_posts_total{result="error"}[5m])) > 0
             unless sum by (job, namespace) (rate(kafka_oncall_alertmanager_posts_total{result="ok"}[5m])) > 0
         for: 6m
-        labels: {severity: critical}
+        labels: {severity: critical, kafka_oncall_rule: bot}
         annotations:
           summary: "Incidents are not reaching Alertmanager"
           description: "New ones page nobody, and open pages expire 15 min after their last post. The log of kafka-oncall has the error."
@@ -361,7 +376,7 @@ groups:
           sum by (job, namespace) (rate(kafka_oncall_alertmanager_posts_total{result="error"}[5m])) > 0
             and sum by (job, namespace) (rate(kafka_oncall_alertmanager_posts_total{result="ok"}[5m])) > 0
         for: 15m
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: bot}
         annotations:
           summary: "Some posts of kafka-oncall to Alertmanager fail"
           description: "Others get through, so one instance may be down. The log of kafka-oncall has the error."

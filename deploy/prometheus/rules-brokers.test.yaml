@@ -21,7 +21,7 @@ tests:
       - eval_time: 10m
         alertname: KafkaFetchSessionErrors
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Fetch session errors on b3:9404"
               description: "Clients got FETCH_SESSION_ID_NOT_FOUND. After a restart this dies out by itself; kafka-oncall tells which case it is."
@@ -45,7 +45,7 @@ tests:
       - eval_time: 32m
         alertname: KafkaFetchSessionErrors
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Fetch session errors on b3:9404"
               description: "Clients got FETCH_SESSION_ID_NOT_FOUND. After a restart this dies out by itself; kafka-oncall tells which case it is."
@@ -68,7 +68,7 @@ tests:
       - eval_time: 20m
         alertname: KafkaFetchSessionLiveEvictions
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Live fetch sessions are evicted on b3:9404"
               description: "More than half of the evicted sessions were still in use. Evictions come in waves of 120 s, so the window is 10 min."
@@ -85,7 +85,7 @@ tests:
       - eval_time: 31m
         alertname: KafkaFetchSessionCacheFull
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", severity: info}
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: info, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "The fetch session cache of b3:9404 is full"
               description: "960 sessions. Full alone proves nothing: old sessions stay until someone needs the slot."
@@ -106,7 +106,7 @@ tests:
       - eval_time: 31m
         alertname: KafkaFetchSessionErrorsSustained
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Fetch session errors persist on b3:9404"
               description: "Errors in every 5 min for 15 min, and no restart explains them."
@@ -122,7 +122,7 @@ tests:
       - eval_time: 60m
         alertname: KafkaFetchSessionEpochErrors
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Fetch session epoch errors on b3:9404"
               description: "INVALID_FETCH_SESSION_EPOCH in at least 80 % of the last 30 min."
@@ -138,7 +138,7 @@ tests:
       - eval_time: 20m
         alertname: KafkaFetchSessionFollowerChurn
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Replica fetchers displace sessions on b3:9404"
               description: "5k evictions in 5 min are more than consumers can cause."
@@ -159,7 +159,7 @@ tests:
       - eval_time: 11m
         alertname: KafkaGroupUnknownMember
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "UNKNOWN_MEMBER_ID on b3:9404"
               description: "A consumer used a member id that the coordinator no longer knows."
@@ -196,7 +196,7 @@ tests:
       - eval_time: 11m
         alertname: KafkaFetchSessionErrors
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Fetch session errors on b3:9404"
               description: "Clients got FETCH_SESSION_ID_NOT_FOUND. After a restart this dies out by itself; kafka-oncall tells which case it is."
@@ -205,7 +205,7 @@ tests:
       - eval_time: 11m
         alertname: KafkaGroupUnknownMember
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "UNKNOWN_MEMBER_ID on b3:9404"
               description: "A consumer used a member id that the coordinator no longer knows."
@@ -213,7 +213,7 @@ tests:
       - eval_time: 31m
         alertname: KafkaFetchSessionCacheFull
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: info}
+          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: info, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "The fetch session cache of b3:9404 is full"
               description: "960 sessions. Full alone proves nothing: old sessions stay until someone needs the slot."
@@ -237,7 +237,7 @@ tests:
       - eval_time: 11m
         alertname: KafkaFetchSessionErrors
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Fetch session errors on b3:9404"
               description: "Clients got FETCH_SESSION_ID_NOT_FOUND. After a restart this dies out by itself; kafka-oncall tells which case it is."
@@ -246,7 +246,7 @@ tests:
       - eval_time: 11m
         alertname: KafkaGroupUnknownMember
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "UNKNOWN_MEMBER_ID on b3:9404"
               description: "A consumer used a member id that the coordinator no longer knows."
@@ -254,7 +254,7 @@ tests:
       - eval_time: 31m
         alertname: KafkaFetchSessionCacheFull
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: info}
+          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: info, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "The fetch session cache of b3:9404 is full"
               description: "960 sessions. Full alone proves nothing: old sessions stay until someone needs the slot."
@@ -278,7 +278,7 @@ tests:
       - eval_time: 11m
         alertname: KafkaFetchSessionErrors
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Fetch session errors on b3:9404"
               description: "Clients got FETCH_SESSION_ID_NOT_FOUND. After a restart this dies out by itself; kafka-oncall tells which case it is."
@@ -287,7 +287,7 @@ tests:
       - eval_time: 11m
         alertname: KafkaGroupUnknownMember
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "UNKNOWN_MEMBER_ID on b3:9404"
               description: "A consumer used a member id that the coordinator no longer knows."
@@ -295,7 +295,7 @@ tests:
       - eval_time: 31m
         alertname: KafkaFetchSessionCacheFull
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: info}
+          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: info, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "The fetch session cache of b3:9404 is full"
               description: "960 sessions. Full alone proves nothing: old sessions stay until someone needs the slot."
@@ -319,7 +319,7 @@ tests:
       - eval_time: 11m
         alertname: KafkaFetchSessionErrors
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Fetch session errors on b3:9404"
               description: "Clients got FETCH_SESSION_ID_NOT_FOUND. After a restart this dies out by itself; kafka-oncall tells which case it is."
@@ -328,7 +328,7 @@ tests:
       - eval_time: 11m
         alertname: KafkaGroupUnknownMember
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "UNKNOWN_MEMBER_ID on b3:9404"
               description: "A consumer used a member id that the coordinator no longer knows."
@@ -336,7 +336,7 @@ tests:
       - eval_time: 31m
         alertname: KafkaFetchSessionCacheFull
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: info}
+          - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: info, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "The fetch session cache of b3:9404 is full"
               description: "960 sessions. Full alone proves nothing: old sessions stay until someone needs the slot."
@@ -356,12 +356,12 @@ tests:
       - eval_time: 20m
         alertname: KafkaFetchSessionLiveEvictions
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", job: pods, severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", job: pods, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Live fetch sessions are evicted on b3:9404"
               description: "More than half of the evicted sessions were still in use. Evictions come in waves of 120 s, so the window is 10 min."
               runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/cache-thrash.md
-          - exp_labels: {cluster: c1, instance: "b3:9404", job: services, severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", job: services, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Live fetch sessions are evicted on b3:9404"
               description: "More than half of the evicted sessions were still in use. Evictions come in waves of 120 s, so the window is 10 min."
@@ -399,7 +399,7 @@ tests:
       - eval_time: 15m
         alertname: KafkaFetchSessionErrors
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Fetch session errors on b3:9404"
               description: "Clients got FETCH_SESSION_ID_NOT_FOUND. After a restart this dies out by itself; kafka-oncall tells which case it is."
@@ -409,7 +409,7 @@ tests:
       - eval_time: 15m
         alertname: KafkaGroupUnknownMember
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "UNKNOWN_MEMBER_ID on b3:9404"
               description: "A consumer used a member id that the coordinator no longer knows."
@@ -431,7 +431,7 @@ tests:
       - eval_time: 15m
         alertname: KafkaGroupUnknownMember
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "UNKNOWN_MEMBER_ID on b3:9404"
               description: "A consumer used a member id that the coordinator no longer knows."
@@ -453,7 +453,7 @@ tests:
       - eval_time: 17m
         alertname: KafkaFetchSessionErrors
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Fetch session errors on b3:9404"
               description: "Clients got FETCH_SESSION_ID_NOT_FOUND. After a restart this dies out by itself; kafka-oncall tells which case it is."
@@ -463,7 +463,7 @@ tests:
       - eval_time: 17m
         alertname: KafkaGroupUnknownMember
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "UNKNOWN_MEMBER_ID on b3:9404"
               description: "A consumer used a member id that the coordinator no longer knows."
@@ -507,7 +507,7 @@ tests:
       - eval_time: 13m
         alertname: KafkaFetchSessionEvictionsSustained
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Fetch sessions keep being evicted on b3:9404"
               description: "Evictions in every 5 min for 10 min. The broker exports no error counters, so the sessions may have been in use or abandoned."
@@ -515,7 +515,7 @@ tests:
       - eval_time: 23m
         alertname: KafkaFetchSessionEvictionsSustained
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Fetch sessions keep being evicted on b3:9404"
               description: "Evictions in every 5 min for 10 min. The broker exports no error counters, so the sessions may have been in use or abandoned."
@@ -553,7 +553,7 @@ tests:
       - eval_time: 47m
         alertname: KafkaGroupUnknownMember
         exp_alerts:
-          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "UNKNOWN_MEMBER_ID on b3:9404"
               description: "A consumer used a member id that the coordinator no longer knows."

@@ -104,7 +104,7 @@ groups:
             unless (last_over_time(kafka_oncall:fetch_session_errors:total[15m] offset 5m)
               unless on (cluster, job, instance) time() - kafka_oncall:broker_start:seconds < 1200))
           or (kafka_oncall:fetch_session_errors:total and on (cluster, job, instance) time() - kafka_oncall:broker_start:seconds < 600)
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: kafka}
         annotations:
           summary: "Fetch session errors on {{ $labels.instance }}"
           description: "Clients got FETCH_SESSION_ID_NOT_FOUND. After a restart this dies out by itself; kafka-oncall tells which case it is."
@@ -114,7 +114,7 @@ groups:
           increase(kafka_oncall:fetch_session_errors:total[5m]) > 0
           and on (cluster, job, instance) time() - kafka_oncall:broker_start:seconds > 900
         for: 15m
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: kafka}
         annotations:
           summary: "Fetch session errors persist on {{ $labels.instance }}"
           description: "Errors in every 5 min for 15 min, and no restart explains them."
@@ -127,7 +127,7 @@ groups:
               (max by (cluster, instance) (increase(kafka_oncall:fetch_session_evictions:total[10m])) > 0)
             > 0.5
         for: 5m
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: kafka}
         annotations:
           summary: "Live fetch sessions are evicted on {{ $labels.instance }}"
           description: "More than half of the evicted sessions were still in use. Evictions come in waves of 120 s, so the window is 10 min."
@@ -138,7 +138,7 @@ groups:
           increase(kafka_oncall:fetch_session_evictions:total[5m]) > 0
           unless on (cluster, instance) kafka_oncall:error_counters:count
         for: 10m
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: kafka}
         annotations:
           summary: "Fetch sessions keep being evicted on {{ $labels.instance }}"
           description: "Evictions in every 5 min for 10 min. The broker exports no error counters, so the sessions may have been in use or abandoned."
@@ -148,14 +148,14 @@ groups:
         # max.incremental.fetch.session.cache.slots here.
         expr: kafka_oncall:fetch_sessions:count >= 950
         for: 30m
-        labels: {severity: info}
+        labels: {severity: info, kafka_oncall_rule: kafka}
         annotations:
           summary: "The fetch session cache of {{ $labels.instance }} is full"
           description: "{{ $value }} sessions. Full alone proves nothing: old sessions stay until someone needs the slot."
           runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/cache-near-limit.md
       - alert: KafkaFetchSessionEpochErrors
         expr: avg_over_time((increase(kafka_oncall:fetch_session_epoch_errors:total[5m]) > bool 0)[30m:5m]) >= 0.8
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: kafka}
         annotations:
           summary: "Fetch session epoch errors on {{ $labels.instance }}"
           description: "INVALID_FETCH_SESSION_EPOCH in at least 80 % of the last 30 min."
@@ -163,7 +163,7 @@ groups:
       - alert: KafkaFetchSessionFollowerChurn
         # 3 × slots in 5 min: consumers cannot evict more (120 s rule of the broker).
         expr: increase(kafka_oncall:fetch_session_evictions:total[5m]) > 3000
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: kafka}
         annotations:
           summary: "Replica fetchers displace sessions on {{ $labels.instance }}"
           description: "{{ $value | humanize }} evictions in 5 min are more than consumers can cause."
@@ -191,7 +191,7 @@ groups:
                 unless on (cluster, job, instance) time() - kafka_oncall:broker_start:seconds < 1500))
           )
           or (kafka_oncall:unknown_member_errors:total and on (cluster, job, instance) time() - kafka_oncall:broker_start:seconds < 600)
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: kafka}
         annotations:
           summary: "UNKNOWN_MEMBER_ID on {{ $labels.instance }}"
           description: "A consumer used a member id that the coordinator no longer knows."

@@ -13,12 +13,12 @@ tests:
       - eval_time: 6m
         alertname: KafkaConsumerPollBudget
         exp_alerts:
-          - exp_labels: {client_id: c1, severity: warning}
+          - exp_labels: {client_id: c1, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Consumer c1 uses more than half of max.poll.interval.ms"
               description: "When the whole of max.poll.interval.ms is used, the client leaves its group."
               runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/poll-interval.md
-          - exp_labels: {client_id: c2, severity: warning}
+          - exp_labels: {client_id: c2, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Consumer c2 uses more than half of max.poll.interval.ms"
               description: "When the whole of max.poll.interval.ms is used, the client leaves its group."
@@ -35,7 +35,7 @@ tests:
       - eval_time: 150s
         alertname: KafkaConsumerHeartbeatStale
         exp_alerts:
-          - exp_labels: {client_id: c1, severity: warning}
+          - exp_labels: {client_id: c1, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Consumer c1 has not sent a heartbeat for 20 s"
               description: "At the session timeout the coordinator removes it from the group."
@@ -51,7 +51,7 @@ tests:
       - eval_time: 12m
         alertname: KafkaGroupRebalanceStorm
         exp_alerts:
-          - exp_labels: {client_id: c2, severity: warning}
+          - exp_labels: {client_id: c2, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Consumer c2 rebalanced at least 3 times in 10 min"
               description: "Repeated rebalances. kafka-oncall tells whether somebody is evicted."
@@ -67,12 +67,12 @@ tests:
       - eval_time: 12m
         alertname: KafkaGroupRebalanceStorm
         exp_alerts:
-          - exp_labels: {clientId: c3, severity: warning}
+          - exp_labels: {clientId: c3, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Consumer c3 rebalanced at least 3 times in 10 min"
               description: "Repeated rebalances. kafka-oncall tells whether somebody is evicted."
               runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/rebalance-storm.md
-          - exp_labels: {client_id: c4, severity: warning}
+          - exp_labels: {client_id: c4, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Consumer c4 rebalanced at least 3 times in 10 min"
               description: "Repeated rebalances. kafka-oncall tells whether somebody is evicted."

@@ -16,7 +16,7 @@ tests:
       - eval_time: 30m
         alertname: KafkaConsumerGroupLagGrowing
         exp_alerts:
-          - exp_labels: {cluster: c1, consumergroup: orders, severity: warning}
+          - exp_labels: {cluster: c1, consumergroup: orders, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Lag of group orders grows"
               description: "6k records behind, and growing for 10 min."
@@ -30,7 +30,7 @@ tests:
       - eval_time: 30m
         alertname: KafkaConsumerGroupLagGrowing
         exp_alerts:
-          - exp_labels: {cluster: c1, group_id: orders, severity: warning}
+          - exp_labels: {cluster: c1, group_id: orders, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Lag of group orders grows"
               description: "6k records behind, and growing for 10 min."
@@ -44,7 +44,7 @@ tests:
       - eval_time: 30m
         alertname: KafkaConsumerGroupLagGrowing
         exp_alerts:
-          - exp_labels: {cluster_name: c1, group: orders, severity: warning}
+          - exp_labels: {cluster_name: c1, group: orders, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Lag of group orders grows"
               description: "6k records behind, and growing for 10 min."
@@ -58,7 +58,7 @@ tests:
       - eval_time: 30m
         alertname: KafkaConsumerGroupLagGrowing
         exp_alerts:
-          - exp_labels: {cluster: c1, consumer_group: orders, severity: warning}
+          - exp_labels: {cluster: c1, consumer_group: orders, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Lag of group orders grows"
               description: "6k records behind, and growing for 10 min."
@@ -72,7 +72,7 @@ tests:
       - eval_time: 30m
         alertname: KafkaConsumerGroupLagGrowing
         exp_alerts:
-          - exp_labels: {cluster: c1, groupId: orders, severity: warning}
+          - exp_labels: {cluster: c1, groupId: orders, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Lag of group orders grows"
               description: "6k records behind, and growing for 10 min."
@@ -86,7 +86,7 @@ tests:
       - eval_time: 30m
         alertname: KafkaConsumerGroupLagGrowing
         exp_alerts:
-          - exp_labels: {cluster: c1, redpanda_group: orders, severity: warning}
+          - exp_labels: {cluster: c1, redpanda_group: orders, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Lag of group orders grows"
               description: "6k records behind, and growing for 10 min."
@@ -111,12 +111,12 @@ tests:
       - eval_time: 17m
         alertname: KafkaGroupMembersMissing
         exp_alerts:
-          - exp_labels: {cluster: c1, consumergroup: orders, severity: warning}
+          - exp_labels: {cluster: c1, consumergroup: orders, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Group orders has fewer members than before"
               description: "It had 3 in the last 15 min. A scale-down looks the same; kafka-oncall tells which member left and why."
               runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/process-gone.md
-          - exp_labels: {cluster: c1, consumergroup: empty, severity: warning}
+          - exp_labels: {cluster: c1, consumergroup: empty, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Group empty has fewer members than before"
               description: "It had 1 in the last 15 min. A scale-down looks the same; kafka-oncall tells which member left and why."
@@ -127,7 +127,7 @@ tests:
       - eval_time: 17m
         alertname: KafkaGroupWithoutMembers
         exp_alerts:
-          - exp_labels: {cluster: c1, consumergroup: empty, severity: warning}
+          - exp_labels: {cluster: c1, consumergroup: empty, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Group empty has no consumers"
               description: "Lag is 50, and the group has been empty for 5 min."
@@ -152,12 +152,12 @@ tests:
       - eval_time: 17m
         alertname: KafkaGroupMembersMissing
         exp_alerts:
-          - exp_labels: {cluster: c1, group_id: orders, severity: warning}
+          - exp_labels: {cluster: c1, group_id: orders, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Group orders has fewer members than before"
               description: "It had 3 in the last 15 min. A scale-down looks the same; kafka-oncall tells which member left and why."
               runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/process-gone.md
-          - exp_labels: {cluster: c1, group_id: empty, severity: warning}
+          - exp_labels: {cluster: c1, group_id: empty, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Group empty has fewer members than before"
               description: "It had 1 in the last 15 min. A scale-down looks the same; kafka-oncall tells which member left and why."
@@ -168,7 +168,7 @@ tests:
       - eval_time: 17m
         alertname: KafkaGroupWithoutMembers
         exp_alerts:
-          - exp_labels: {cluster: c1, group_id: empty, severity: warning}
+          - exp_labels: {cluster: c1, group_id: empty, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Group empty has no consumers"
               description: "Lag is 50, and the group has been empty for 5 min."
@@ -193,12 +193,12 @@ tests:
       - eval_time: 17m
         alertname: KafkaGroupMembersMissing
         exp_alerts:
-          - exp_labels: {cluster: c1, redpanda_group: orders, severity: warning}
+          - exp_labels: {cluster: c1, redpanda_group: orders, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Group orders has fewer members than before"
               description: "It had 3 in the last 15 min. A scale-down looks the same; kafka-oncall tells which member left and why."
               runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/process-gone.md
-          - exp_labels: {cluster: c1, redpanda_group: empty, severity: warning}
+          - exp_labels: {cluster: c1, redpanda_group: empty, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Group empty has fewer members than before"
               description: "It had 1 in the last 15 min. A scale-down looks the same; kafka-oncall tells which member left and why."
@@ -209,7 +209,7 @@ tests:
       - eval_time: 17m
         alertname: KafkaGroupWithoutMembers
         exp_alerts:
-          - exp_labels: {cluster: c1, redpanda_group: empty, severity: warning}
+          - exp_labels: {cluster: c1, redpanda_group: empty, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Group empty has no consumers"
               description: "Lag is 50, and the group has been empty for 5 min."
@@ -230,7 +230,7 @@ tests:
       - eval_time: 13m
         alertname: KafkaGroupNotStable
         exp_alerts:
-          - exp_labels: {cluster: c1, group_id: orders, state: PreparingRebalance, severity: warning}
+          - exp_labels: {cluster: c1, group_id: orders, state: PreparingRebalance, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations:
               summary: "Group orders is PreparingRebalance for 5 min"
               description: "A rebalance that does not end: nobody consumes. kafka-oncall names the member it waits for, where Kafka shows it."
@@ -250,12 +250,12 @@ tests:
       - eval_time: 30m
         alertname: KafkaGroupWithoutMembers
         exp_alerts:
-          - exp_labels: {strimzi_io_cluster: a, consumergroup: orders, severity: warning}
+          - exp_labels: {strimzi_io_cluster: a, consumergroup: orders, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations: {summary: Group orders has no consumers, description: "Lag is 50, and the group has been empty for 5 min.", runbook_url: "https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/group-without-members.md"}
-          - exp_labels: {cluster: c, group: mail, severity: warning}
+          - exp_labels: {cluster: c, group: mail, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations: {summary: Group mail has no consumers, description: "Lag is 6k, and the group has been empty for 5 min.", runbook_url: "https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/group-without-members.md"}
       - eval_time: 30m
         alertname: KafkaConsumerGroupLagGrowing
         exp_alerts:
-          - exp_labels: {cluster: c, group: mail, severity: warning}
+          - exp_labels: {cluster: c, group: mail, severity: warning, kafka_oncall_rule: kafka}
             exp_annotations: {summary: Lag of group mail grows, description: "6k records behind, and growing for 10 min.", runbook_url: "https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/lag-stable-group.md"}

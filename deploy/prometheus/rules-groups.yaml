@@ -29,7 +29,7 @@ groups:
           or (sum by (cluster, kafka_cluster, group) (kafka_consumer_group_lag or kafka_consumer_group_lag_ratio) > 1000
             and sum by (cluster, kafka_cluster, group) (delta(kafka_consumer_group_lag[10m]) or delta(kafka_consumer_group_lag_ratio[10m])) > 0)
         for: 10m
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: kafka}
         annotations:
           summary: "Lag of group {{ $labels.consumergroup }}{{ $labels.group_id }}{{ $labels.group }}{{ $labels.consumer_group }}{{ $labels.groupId }}{{ $labels.redpanda_group }} grows"
           description: "{{ $value | humanize }} records behind, and growing for 10 min."
@@ -45,7 +45,7 @@ groups:
           or max by (cluster, kafka_cluster, redpanda_group) (max_over_time(redpanda_kafka_consumer_group_consumers[15m])) > max by (cluster, kafka_cluster, redpanda_group) (redpanda_kafka_consumer_group_consumers)
           or max by (cluster, kafka_cluster, group) (max_over_time(kafka_consumer_group_members[15m])) > max by (cluster, kafka_cluster, group) (kafka_consumer_group_members)
         for: 5m
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: kafka}
         annotations:
           summary: "Group {{ $labels.consumergroup }}{{ $labels.group_id }}{{ $labels.group }}{{ $labels.redpanda_group }} has fewer members than before"
           description: "It had {{ $value | humanize }} in the last 15 min. A scale-down looks the same; kafka-oncall tells which member left and why."
@@ -65,7 +65,7 @@ groups:
           or (sum by (cluster, kafka_cluster, redpanda_group) (redpanda_kafka_consumer_group_lag_sum) > 0
             and max by (cluster, kafka_cluster, redpanda_group) (redpanda_kafka_consumer_group_consumers) == 0)
         for: 5m
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: kafka}
         annotations:
           summary: "Group {{ $labels.consumergroup }}{{ $labels.group_id }}{{ $labels.group }}{{ $labels.redpanda_group }} has no consumers"
           description: "Lag is {{ $value | humanize }}, and the group has been empty for 5 min."
@@ -75,7 +75,7 @@ groups:
         # only the value of a stable one.
         expr: group by (cluster, kafka_cluster, group_id, state) (kminion_kafka_consumer_group_info{state=~"PreparingRebalance|CompletingRebalance|Assigning|Reconciling"})
         for: 5m
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: kafka}
         annotations:
           summary: "Group {{ $labels.group_id }} is {{ $labels.state }} for 5 min"
           description: "A rebalance that does not end: nobody consumes. kafka-oncall names the member it waits for, where Kafka shows it."

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/shippedrule"
 )
 
 // Names replaces the names of a house by made-up words, the same name by the same word
@@ -98,7 +99,7 @@ var fields = map[string]treatment{
 }
 
 // keptLabels are labels whose values are no names.
-var keptLabels = []string{"alertname", "severity", "error", "version", "request", "reason", "gc", "listener", "quantile", "le"}
+var keptLabels = []string{"alertname", "severity", "error", "version", "request", "reason", "gc", "listener", "quantile", "le", shippedrule.Label}
 
 func (n *Names) walk(v reflect.Value, of treatment) {
 	if t := v.Type(); t == reflect.TypeFor[[]diagnose.Sample]() || t == reflect.TypeFor[time.Time]() {

@@ -25,7 +25,7 @@ type Found struct {
 var ownAlerts = []string{
 	"KafkaOncallDown", "KafkaOncallGroupsUnseen", "KafkaOncallThreadsUndelivered", "KafkaOncallChannelClosed",
 	"KafkaOncallReplicaDown", "KafkaOncallNoLeader", "KafkaOncallCannotStore", "KafkaOncallSeesNothing",
-	"KafkaOncallReloadFailed", "KafkaOncallPagesUndelivered", "KafkaOncallAlertmanagerErrors",
+	"KafkaOncallReloadFailed", "KafkaOncallPagesUndelivered", "KafkaOncallAlertmanagerErrors", "KafkaOncallOutageUnpaged",
 }
 
 const ownAlertsPage = "https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/the-bot-itself.md"

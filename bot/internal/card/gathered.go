@@ -22,6 +22,7 @@ var SelfAlerts = map[string]string{
 	"KafkaOncallReplicaDown":        "Prometheus can't scrape one of my replicas, so it may not be able to take over. Read its log.",
 	"KafkaOncallNoLeader":           "None of my replicas held the lease, so no incident was opened or updated. Check PostgreSQL.",
 	"KafkaOncallCannotStore":        "I couldn't write to my database, so I posted and paged no new incident. My log says why.",
+	"KafkaOncallOutageUnpaged":      "I measure an outage that has neither a page nor a reason to hold one back. Run kafka-oncall diagnose, and call its owner yourself.",
 	"KafkaOncallSeesNothing":        "Kafka answers, but I can read none of its groups in full. My /-/ready says why.",
 	"KafkaOncallReloadFailed":       "I have refused a changed configuration, and run with the last good one. My log names the mistake.",
 	"KafkaOncallPagesUndelivered":   "No Alertmanager takes my incidents, so they page nobody. My log has the error.",

@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/advice"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/shippedrule"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -156,11 +157,14 @@ func values(a incident.Alert) string {
 	return a.Summary + " (at first: " + a.First + ")"
 }
 
+// hiddenLabels stand elsewhere on a card, or say nothing about the trouble.
+var hiddenLabels = []string{"alertname", "severity", shippedrule.Label}
+
 // labelText is sorted k=v text without what the card shows anyway.
 func labelText(labels map[string]string) string {
 	var out []string
 	for k, v := range labels {
-		if k != "alertname" && k != "severity" {
+		if !slices.Contains(hiddenLabels, k) {
 			out = append(out, k+"="+v)
 		}
 	}

@@ -14,7 +14,7 @@ groups:
           or kafka_consumer_last_poll_seconds_ago > 0.5 * 300
           or kafka_consumer_consumer_metrics_last_poll_seconds_ago > 0.5 * 300
           or org_apache_kafka_consumer_last_poll_seconds_ago > 0.5 * 300
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: kafka}
         annotations:
           summary: "Consumer {{ $labels.client_id }}{{ $labels.clientId }}{{ $labels.clientid }} uses more than half of max.poll.interval.ms"
           description: "When the whole of max.poll.interval.ms is used, the client leaves its group."
@@ -27,7 +27,7 @@ groups:
           or kafka_consumer_consumer_coordinator_metrics_last_heartbeat_seconds_ago > 15
           or kafka_consumer_last_heartbeat_seconds_ago > 15
           or org_apache_kafka_consumer_coordinator_last_heartbeat_seconds_ago > 15
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: kafka}
         annotations:
           summary: "Consumer {{ $labels.client_id }}{{ $labels.clientId }}{{ $labels.clientid }} has not sent a heartbeat for {{ $value | humanize }} s"
           description: "At the session timeout the coordinator removes it from the group."
@@ -42,7 +42,7 @@ groups:
           or increase(kafka_consumer_coordinator_rebalance[10m]) >= 3
           or increase(kafka_consumer_rebalance_total[10m]) >= 3
           or increase(org_apache_kafka_consumer_coordinator_rebalance_total[10m]) >= 3
-        labels: {severity: warning}
+        labels: {severity: warning, kafka_oncall_rule: kafka}
         annotations:
           summary: "Consumer {{ $labels.client_id }}{{ $labels.clientId }}{{ $labels.clientid }} rebalanced at least 3 times in 10 min"
           description: "Repeated rebalances. kafka-oncall tells whether somebody is evicted."
