@@ -17,7 +17,7 @@ archives:
     format_overrides:
       - {goos: windows, formats: [zip]}
     # What the setup steps use stands beside the program.
-    files: [LICENSE, README.md, CHANGELOG.md, docs/*.md, docs/*.yaml, deploy/**/*]
+    files: [LICENSE, README.md, CHANGELOG.md, docs/*.md, docs/*/*.md, docs/*.yaml, deploy/**/*]
 
 checksum:
   name_template: checksums.txt

@@ -19,7 +19,7 @@ jobs:
         with:
           go-version-file: go.mod
           cache-dependency-path: "**/go.sum"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: {environment-name: tools, create-args: actionlint shellcheck}
       - run: actionlint
         shell: bash -el {0}

@@ -28,7 +28,7 @@ jobs:
       - uses: actions/setup-go@v6
         # The newest patch of Go, and no cache that another workflow wrote.
         with: {go-version: "1.26", check-latest: true, cache: false}
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: {environment-name: tools, create-args: goreleaser syft crane kubernetes-helm}
       - name: Publish archives, image and chart
         shell: bash -el {0}
