@@ -131,7 +131,12 @@ func (a *app) setup(cfg config.Config) (preflight.Setup, func()) {
 		s.Slack = cfg.Slack // resolved before
 	}
 	urls := cfg.Alertmanager.ListURLs()
-	s.Alertmanager, s.MoreAlertmanagers = api("Alertmanager", "alertmanager", cmp.Or(urls...), cfg.Alertmanager.HTTP), urls[min(1, len(urls)):]
+	first := cmp.Or(urls...)
+	s.Alertmanager = preflight.API{Name: "Alertmanager", Key: "alertmanager"}
+	if client, err := cfg.Alertmanager.NewClient(first); err == nil {
+		s.Alertmanager.URL, s.Alertmanager.HTTP = first, client
+	}
+	s.MoreAlertmanagers = urls[min(1, len(urls)):]
 	var kafkas []*collect.Kafka
 	for i, c := range cfg.Clusters {
 		if site, kafka, err := a.newSite(c, fmt.Sprintf("clusters[%d]", i)); err == nil {

@@ -85,7 +85,7 @@ var quotedValue = regexp.MustCompile("`[^`]*`")
 func (h *HTTPClient) UnmarshalYAML(b []byte) error {
 	c, err := config.LoadHTTPConfig(string(b))
 	if err != nil && strings.Contains(err.Error(), "field sigv4 not found") {
-		return errors.New("http_client: sigv4 belongs beside url, as prometheus.sigv4")
+		return errors.New("http_client: sigv4 belongs beside url, as prometheus.sigv4 or alertmanager.sigv4")
 	}
 	if err != nil {
 		// The decoder quotes the beginning of a value in the wrong place: it may be a secret.

@@ -18,8 +18,8 @@ import (
 
 var workspaceURL = regexp.MustCompile(`^https://aps-workspaces(?:-fips)?\.([a-z0-9-]+)\.(?:amazonaws\.com|api\.aws)(?::443)?/`)
 
-// SignRequests adds SigV4 to a Prometheus transport if c is set, or if the URL is that of an
-// Amazon workspace, which takes nothing else. Otherwise it returns next.
+// SignRequests adds SigV4 to a Prometheus or Alertmanager transport if c is set, or if the URL is
+// that of an Amazon workspace, which takes nothing else. Otherwise it returns next.
 func SignRequests(next http.RoundTripper, url string, c Config) (http.RoundTripper, error) {
 	if m := workspaceURL.FindStringSubmatch(url); m != nil {
 		c.Region = cmp.Or(c.Region, m[1])

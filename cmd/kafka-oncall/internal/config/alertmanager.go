@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
 )
 
 // alertmanagerConfig is where to ask when an alert is not heard of any more, and where
@@ -25,6 +26,8 @@ type alertmanagerConfig struct {
 	// URLs are all instances of one Alertmanager cluster.
 	URLs []string           `yaml:"urls"`
 	HTTP collect.HTTPClient `yaml:"http_client"`
+	// SigV4 signs requests for Amazon's managed Alertmanager. A workspace's own URL needs none.
+	SigV4 collect.AWSConfig `yaml:"sigv4"`
 	// PostIncidents posts the bot's incidents as alerts. PostAlerted does so also for those that a user's own alert opened.
 	PostIncidents bool `yaml:"post_incidents"`
 	PostAlerted   bool `yaml:"post_alerted_incidents"`
@@ -74,6 +77,25 @@ func (k *checker) checkAlertmanager(c alertmanagerConfig) {
 	if c.PostAlerted && !c.PostIncidents {
 		k.add("alertmanager.post_alerted_incidents", "needs post_incidents: true")
 	}
+	k.checkAlertmanagerSigV4(c)
+}
+
+func (k *checker) checkAlertmanagerSigV4(c alertmanagerConfig) {
+	if c.SigV4 == (collect.AWSConfig{}) {
+		return
+	}
+
+	hasOtherLogin := c.HTTP.BasicAuth != nil || c.HTTP.Authorization != nil || c.HTTP.OAuth2 != nil
+	if hasOtherLogin {
+		k.add("alertmanager.sigv4", "can't be used beside basic_auth, authorization or oauth2")
+	}
+
+	for _, address := range c.ListURLs() {
+		if _, err := awsauth.SignRequests(http.DefaultTransport, address, c.SigV4); err != nil {
+			k.add("alertmanager.sigv4", "%v", err)
+			return
+		}
+	}
 }
 
 // checkSlack reports what is wrong with its tokens, and how to do without it.
@@ -100,14 +122,29 @@ func (k *checker) checkSlack(c Config, getenv func(string) string) {
 
 // NewAlertmanager makes a client for each instance.
 func NewAlertmanager(c alertmanagerConfig) (all alertmanager.Instances, err error) {
-	client, err := NewHTTPClient(c.HTTP)
-	if err != nil {
-		return nil, fmt.Errorf("set up Alertmanager: %w", err)
-	}
-	for _, u := range c.ListURLs() {
-		all = append(all, alertmanager.NewClient(u, client))
+	for _, address := range c.ListURLs() {
+		client, err := c.NewClient(address)
+		if err != nil {
+			return nil, fmt.Errorf("set up Alertmanager: %w", err)
+		}
+		all = append(all, alertmanager.NewClient(address, client))
 	}
 	return all, nil
+}
+
+// NewClient builds the HTTP client for one instance. It signs its requests where Amazon needs that.
+func (c alertmanagerConfig) NewClient(address string) (*http.Client, error) {
+	client, err := NewHTTPClient(c.HTTP)
+	if err != nil {
+		return nil, err
+	}
+
+	client.Transport, err = awsauth.SignRequests(client.Transport, address, c.SigV4)
+	if err != nil {
+		return nil, fmt.Errorf("sigv4: %w", err)
+	}
+
+	return client, nil
 }
 
 // NewHTTPClient builds a client that follows no redirect.

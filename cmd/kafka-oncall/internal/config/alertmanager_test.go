@@ -1,0 +1,54 @@
+package config
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/awstest"
+)
+
+func TestPagesAndSilencesAreSignedForAmazon(t *testing.T) {
+	awstest.Isolate(t)
+
+	accept := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("[]")) })
+	server := httptest.NewServer(awstest.RequireSignature("aps", awstest.RoleKey, accept))
+	t.Cleanup(server.Close)
+
+	role := collect.AWSConfig{Region: awstest.Region, RoleARN: awstest.RoleARN}
+	for sigV4, isAccepted := range map[collect.AWSConfig]bool{role: true, {}: false} {
+		instances, err := NewAlertmanager(alertmanagerConfig{URL: server.URL + "/workspaces/ws-1/alertmanager", SigV4: sigV4})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		_, listErr := instances.Silences(t.Context())
+		for request, err := range map[string]error{
+			"a page":    instances[0].PostAlerts(t.Context(), []alertmanager.Postable{{}}),
+			"a silence": instances.Silence(t.Context(), alertmanager.Silence{}, time.Now()),
+			"a list":    listErr,
+		} {
+			if (err == nil) != isAccepted {
+				t.Errorf("%s with %+v: %v", request, sigV4, err)
+			}
+		}
+	}
+}
+
+func TestAlertmanagerSigV4IsChecked(t *testing.T) {
+	awstest.Isolate(t)
+
+	for keys, want := range map[string]string{
+		"sigv4: {role_arn: a}": "alertmanager.sigv4: region is missing",
+		"sigv4: {region: eu-west-1}, http_client: {basic_auth: {username: a}}": "alertmanager.sigv4: can't be used beside basic_auth",
+	} {
+		_, got := loadWithTeams(t, "alertmanager: {url: 'http://localhost:9093', post_incidents: true, "+keys+"}", "teams: []")
+		if !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q", keys, got, want)
+		}
+	}
+}
