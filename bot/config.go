@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/paging"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 )
@@ -49,6 +50,9 @@ type Config struct {
 	// them; where Links leads is allowed anyway. A link in the bot's message looks
 	// like the bot's own, and anybody may have written it.
 	LinkHosts []string `yaml:"link_hosts"`
+	// RunbookURL is the address of the user's copy of docs/classes. Pages link to it, and so do the cards of
+	// shipped alerts.
+	RunbookURL string `yaml:"runbook_url"`
 	// WebhookTokens are the bearer tokens that may post alerts; none = open.
 	WebhookTokens []slack.Secret `yaml:"-"`
 	// APITokens are the bearer tokens that may ask over HTTP; none = nobody may.
@@ -153,6 +157,9 @@ func (c Config) Validate() error {
 		if h == "" || strings.ContainsAny(h, "/:* ") {
 			errs = append(errs, fmt.Errorf("link_hosts[%d]: %q is not a host's name, for example wiki.example.com", i, h))
 		}
+	}
+	if err := paging.CheckRunbookURL(c.RunbookURL); err != nil {
+		errs = append(errs, fmt.Errorf("runbook_url: %w", err))
 	}
 	for i, cl := range c.Clusters {
 		if cl.Name == "" {

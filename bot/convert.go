@@ -1,6 +1,7 @@
 package bot
 
 import (
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/paging"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/relay"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/settings"
@@ -29,8 +30,9 @@ func (c Config) toSettings() *settings.Settings {
 		Config:           c.toRouting(),
 		Rights:           settings.Rights(c.Rights),
 		WorkspaceURL:     c.WorkspaceURL,
-		Links:            c.Links,
+		Links:            paging.RedirectRunbooks(c.Links, c.RunbookURL),
 		LinkHosts:        c.LinkHosts,
+		RunbookURL:       c.RunbookURL,
 		WebhookTokens:    c.WebhookTokens,
 		APITokens:        c.APITokens,
 		Bounds:           c.Bounds,

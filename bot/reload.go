@@ -36,6 +36,7 @@ const noChannel = "none"
 func (c Config) Reloaded(from Config) Config {
 	c.Teams, c.Routes, c.Channel, c.Fallback, c.Call, c.Rights = from.Teams, from.Routes, from.Channel, from.Fallback, from.Call, from.Rights
 	c.Card, c.Links, c.LinkHosts = from.Card, from.Links, from.LinkHosts
+	c.RunbookURL = from.RunbookURL
 	c.WebhookTokens, c.APITokens, c.StorePassword = from.WebhookTokens, from.APITokens, from.StorePassword
 	c.Clusters = slices.Clone(c.Clusters)
 	for i, k := range c.Clusters {

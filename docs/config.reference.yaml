@@ -73,6 +73,9 @@ links: {}
 # Hosts that links in alerts may lead to, including their subdomains, for example the wiki
 # with your runbooks. Other links are left out: anybody may have written them.
 link_hosts: []
+# Where you have published docs/classes, for example https://git.example.com/ops/runbooks/blob/main/kafka.
+# Pages link to CAUSE.md below it, and links in alerts may lead to its host. See docs/alerts.md.
+runbook_url: ""
 
 # SIGHUP always reloads the configuration. These are two more ways. See docs/teams.md.
 reload:
@@ -122,6 +125,8 @@ alertmanager:
   # All instances of one Alertmanager cluster, in place of url. Each gets the incidents.
   urls: []
   http_client: {}
+  # For Amazon's managed Alertmanager, as prometheus.sigv4 below. A workspace's own URL needs none.
+  sigv4: {profile: "", role_arn: "", external_id: "", session_name: "", region: ""}
   # Post each incident as the alert KafkaIncident, with its cause, step and links. Slack is then
   # optional. See docs/paging.md.
   post_incidents: false

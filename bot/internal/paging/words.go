@@ -1,7 +1,6 @@
 package paging
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -31,9 +30,8 @@ func (s *Service) wordPages(st incident.State) (all []Alert) {
 			"summary":       s.Cards.TagCluster(p.Cluster) + card.Headline().String(),
 			"description":   describeInPlainText(card),
 			annotationCause: string(class), "next_step": say.Upper(spellLinks(card.Next)),
-			"playbook_url": ClassPages + cmp.Or(string(class), "the-bot-itself") + ".md",
 		}
-		annotations[AnnotationRunbook] = annotations["playbook_url"]
+		addRunbook(annotations, s.Config(), class)
 		if card.Command != "" { // never apart from its preconditions
 			annotations["next_step"] += "\n" + card.Command
 		}

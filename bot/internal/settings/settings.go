@@ -30,6 +30,7 @@ type Settings struct {
 	WorkspaceURL string
 	Links        map[string]string
 	LinkHosts    []string
+	RunbookURL   string
 
 	WebhookTokens []slack.Secret
 	APITokens     []slack.Secret

@@ -48,6 +48,10 @@ probes:
 # Your own playbooks: names and texts. --set-file playbooks.slow-batch=playbooks/slow-batch.yaml
 playbooks: {}
 
+# Where you have published docs/classes (docs/alerts.md). The alert rules link to it, and it
+# becomes runbook_url in a config without that key. Empty = the runbook_url of config.
+runbookUrl: ""
+
 # No image is published yet: build your own (docs/kubernetes.md).
 image:
   repository: ghcr.io/kafka-oncall/kafka-oncall

@@ -4,6 +4,7 @@
 {{- $defaults := dict }}
 {{- if .Values.playbooks }}{{ $_ := set $defaults "playbooks_dir" "/etc/kafka-oncall-playbooks" }}{{ end }}
 {{- if ne (toString .Values.watchConfig) "false" }}{{ $_ := set $defaults "reload" "{watch: true}" }}{{ end }}
+{{- with .Values.runbookUrl }}{{ $_ := set $defaults "runbook_url" (quote .) }}{{ end }}
 {{- range $key, $value := $defaults }}
   {{- $longer := printf "%s\n%s: %s" $text $key $value }}
   {{- /* Nothing can be appended to JSON. */}}
@@ -34,7 +35,7 @@
   {{- range $config.clusters }}
     {{- if kindIs "map" . }}{{ $clusters = append $clusters (omit . "groups" "topics" "channels") }}{{ end }}
   {{- end }}
-  {{- $rest := omit $config "clusters" "teams" "teams_file" "routes" "channel" "fallback_channel" "call" "rights" "card" "links" "link_hosts" "playbooks_dir" }}
+  {{- $rest := omit $config "clusters" "teams" "teams_file" "routes" "channel" "fallback_channel" "call" "rights" "card" "links" "link_hosts" "runbook_url" "playbooks_dir" }}
   {{- $files := omit (.Values.files | default dict) (toString $config.teams_file | base) }}
   {{- list $rest $clusters $files | toJson | sha256sum }}
 {{- else }}

@@ -23,7 +23,9 @@ metadata:
   labels: {{- merge (include "kafka-oncall.selector" . | fromYaml) (.Values.prometheusOperator.labels | default dict) (.Values.commonLabels | default dict) | toYaml | nindent 4 }}
 spec:
   groups:
+    {{- $shipped := "https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes" }}
+    {{- $runbooks := coalesce .Values.runbookUrl (fromYaml .Values.config).runbook_url $shipped | trimSuffix "/" }}
     {{- range $path, $text := .Files.Glob "rules/rules-*.yaml" }}
-    {{- (toString $text | fromYaml).groups | toYaml | nindent 4 }}
+    {{- (toString $text | replace $shipped $runbooks | fromYaml).groups | toYaml | nindent 4 }}
     {{- end }}
 {{- end }}
