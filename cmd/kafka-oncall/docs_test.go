@@ -78,7 +78,8 @@ func TestDocConfigurationsLoad(t *testing.T) {
 			continue
 		}
 		for _, example := range findYAMLExamples(text) {
-			if hasTopKey(example, "class") || hasTopKey(example, "route") {
+			isAlertmanagers := hasTopKey(example, "route") || hasTopKey(example, "receivers") || hasTopKey(example, "inhibit_rules")
+			if hasTopKey(example, "class") || isAlertmanagers {
 				continue // a playbook or Alertmanager's routes: see below
 			}
 			checked++
