@@ -21,13 +21,16 @@ const webhookPath = "/webhook/alertmanager"
 
 // routing is the part of Alertmanager's configuration that says who is told.
 type routing struct {
-	Route     *route     `yaml:"route"`
-	Receivers []receiver `yaml:"receivers"`
+	Route       *route       `yaml:"route"`
+	Receivers   []receiver   `yaml:"receivers"`
+	Inhibitions []inhibition `yaml:"inhibit_rules"`
 }
 
 type receiver struct {
 	Name     string    `yaml:"name"`
 	Webhooks []webhook `yaml:"webhook_configs"`
+	// isEmpty says that it shows no integration, so that it drops what it gets.
+	isEmpty bool
 }
 
 type webhook struct {

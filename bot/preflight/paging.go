@@ -35,6 +35,7 @@ func (s Setup) checkPaging(ctx context.Context, alerts []Alert) []Result {
 	}
 	hooks, _ := to.findBotWebhooks(&findings{})
 	var pagers []string
+	var owners []pageOwner
 	for _, site := range s.Sites {
 		teams := slices.DeleteFunc(slices.Clone(s.Bot.Teams), func(t bot.Team) bool { return !t.WorksIn(site.Name) })
 		if !slices.ContainsFunc(teams, bot.Team.TakesTheRest) {
@@ -42,9 +43,11 @@ func (s Setup) checkPaging(ctx context.Context, alerts []Alert) []Result {
 		}
 		for _, team := range teams {
 			pagers = append(pagers, f.followPage(to, hooks, site.Name, team.Name)...)
+			owners = append(owners, pageOwner{cluster: site.Name, team: team.Name})
 		}
 	}
 	f.reportDoublePages(to, alerts, pagers)
+	f.reportInhibitions(to.Inhibitions, owners)
 	return f.all
 }
 
@@ -65,12 +68,25 @@ func (f *findings) followPage(to routing, hooks []botWebhook, cluster, team stri
 			f.add(Warning, say.Upper(whose)+" can merge into one page: their route's group_by lacks "+bot.PageLabel, fix)
 		}
 	}
-	if len(receivers) == 0 {
+
+	receivers = unique(receivers)
+	notifying := to.dropEmpty(receivers)
+	const addPager = "Give it one, such as pagerduty_configs, or route " + bot.PageAlert + " to your pager. docs/paging.md has examples."
+
+	switch {
+	case len(receivers) == 0:
 		f.add(Fault, say.Upper(whose)+" page nobody: Alertmanager only sends them back to me", fix)
-	} else {
-		f.fine(whose + " go to receiver " + say.List(unique(receivers)))
+	case !to.showsIntegrations():
+		f.add(Warning, say.Upper(whose)+" may page nobody: I see no integration in receiver "+say.List(receivers)+", or in any other",
+			addPager+" If it has one already, ignore this: some versions of Mimir hide them.")
+		return receivers
+	case len(notifying) == 0:
+		f.add(Fault, say.Upper(whose)+" page nobody: there is no integration in receiver "+say.List(receivers), addPager)
+	default:
+		f.fine(whose + " go to receiver " + say.List(notifying))
 	}
-	return receivers
+
+	return notifying
 }
 
 // reportDoublePages names the rules on the bot's own judgement that reach a receiver of its incidents.

@@ -14,6 +14,7 @@ func TestPagesAreFollowedThroughTheRoutes(t *testing.T) {
 		{Matchers: []string{`team="shop"`}, GroupBy: []string{"incident"}, Routes: []*route{{Receiver: "shop-pager"}}},
 		{Matchers: []string{`team="search"`}, Receiver: "search-pager"},
 	}}}
+	to.Receivers = []receiver{{Name: "shop-pager"}, {Name: "search-pager"}}
 	for team, want := range map[string]string{"shop": "go to receiver shop-pager", "search": "can merge into one page", "": "page nobody"} {
 		f := &findings{}
 		if f.followPage(to, []botWebhook{{receiver: "kafka-oncall"}}, "prod", team); !strings.Contains(f.all[0].What, want) {
@@ -36,5 +37,17 @@ func TestOwnersAndIdlePatternsAreReported(t *testing.T) {
 		if got := fmt.Sprint(f.all); !strings.Contains(got, want) || len(f.all) != 4 {
 			t.Errorf("%s lacks %s", got, want)
 		}
+	}
+}
+
+// Some versions of Mimir show only the receivers' names.
+func TestHiddenIntegrationsAreOnlyAWarning(t *testing.T) {
+	to := readRouting(t, "route: {receiver: pager, group_by: [incident]}\nreceivers: [{name: pager}, {name: other}]")
+
+	f := &findings{}
+	f.followPage(to, nil, "prod", "shop")
+
+	if len(f.all) != 1 || f.all[0].State != Warning || !strings.Contains(f.all[0].What, "may page nobody") {
+		t.Errorf("got %v, want one warning", f.all)
 	}
 }

@@ -82,3 +82,39 @@ func (r *route) containsRoute(fits func(*route) bool) bool {
 func (r *route) hasUnreadableMatcher() bool {
 	return slices.ContainsFunc(r.Matchers, func(text string) bool { return !matcher.MatchString(text) })
 }
+
+// UnmarshalYAML also notes whether the receiver has any integration. Their kinds grow with each release of
+// Alertmanager, but all keys end alike.
+func (r *receiver) UnmarshalYAML(unmarshal func(any) error) error {
+	type fields receiver
+	if err := unmarshal((*fields)(r)); err != nil {
+		return err
+	}
+
+	var keys map[string]any
+	if err := unmarshal(&keys); err != nil {
+		return err
+	}
+
+	r.isEmpty = true
+	for key, value := range keys {
+		integrations, _ := value.([]any)
+		if strings.HasSuffix(key, "_configs") && len(integrations) > 0 {
+			r.isEmpty = false
+		}
+	}
+
+	return nil
+}
+
+// dropEmpty returns the receivers that notify somebody.
+func (r routing) dropEmpty(names []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		return slices.ContainsFunc(r.Receivers, func(rc receiver) bool { return rc.Name == name && rc.isEmpty })
+	})
+}
+
+// showsIntegrations reports whether any receiver has one. Some versions of Mimir show only the names.
+func (r routing) showsIntegrations() bool {
+	return slices.ContainsFunc(r.Receivers, func(rc receiver) bool { return !rc.isEmpty })
+}
