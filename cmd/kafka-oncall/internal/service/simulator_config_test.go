@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
@@ -18,7 +19,8 @@ const (
 	byAlerts  opener = "alerts"
 )
 
-func loadSimulatedConfig(t *testing.T, slack *slackdouble.Server, by opener) config.Config {
+// loadSimulatedConfig takes further top-level keys as more.
+func loadSimulatedConfig(t *testing.T, slack *slackdouble.Server, by opener, more ...string) config.Config {
 	t.Helper()
 	dir := t.TempDir()
 	text := fmt.Sprintf(`listen: ""
@@ -32,6 +34,8 @@ clusters:
     kafka: {bootstrap_servers: ["127.0.0.1:9092", "127.0.0.1:9093", "127.0.0.1:9094"]}
     watch: {open_threads: %t}
 `, filepath.Join(dir, "bot.db"), slackdouble.DefaultChannel, slackdouble.DefaultUser, slack.APIURL(), by == byWatcher)
+	text += strings.Join(more, "\n")
+
 	for name, content := range map[string]string{"config.yaml": text, "token": webhookToken} {
 		check(t, os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600))
 	}

@@ -16,10 +16,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/judge"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/truth"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/amdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -51,6 +54,10 @@ type simulatedBot struct {
 	start   time.Time
 	mishaps []draw.Mishap
 
+	pager *amdouble.Pager
+	// route takes alerts to the server, by way of the pager and then the mishaps.
+	route *amdouble.Route
+
 	// running holds the server while it is up and nobody uses it. Fake time stands still for a mutex, but not for a channel.
 	running chan *Service
 	stop    func()
@@ -59,8 +66,14 @@ type simulatedBot struct {
 
 func (b *simulatedBot) startServer() {
 	var s *Service
-	s, b.stop = startServer(b.t, b.cfg, b.kafka)
+	s, b.stop = startServer(b.t, b.cfg, b.kafka, b.connectPager)
 	b.running <- s
+}
+
+// connectPager replaces the configured Alertmanager's client, because fake time needs a network in memory.
+func (b *simulatedBot) connectPager(deps *bot.Deps) {
+	client := alertmanager.NewClient(pagerURL, &http.Client{Transport: b.pager})
+	deps.Asker, deps.Silencer, deps.Pagers = client, client, []bot.Pager{client}
 }
 
 // playRestarts returns when the last restart is over.
@@ -103,12 +116,12 @@ func (b *simulatedBot) postStrayAlerts(alert strayAlert, groups []draw.Group) {
 		if !g.HasStrayAlert() {
 			continue
 		}
-		alert.Labels = map[string]string{"alertname": "KafkaConsumerGroupLag", "cluster": "prod", "consumergroup": g.Name}
+		alert.Labels = map[string]string{"alertname": draw.StrayAlertName, "cluster": "prod", "consumergroup": g.Name}
 		text, err := json.Marshal(alert)
 		body := fmt.Sprintf(`{"version": "4", "groupKey": %q, "status": %q, "alerts": [%s]}`, g.Name, alert.Status, text)
 		w, r := httptest.NewRecorder(), httptest.NewRequestWithContext(b.t.Context(), http.MethodPost, "/webhook/alertmanager", strings.NewReader(body))
 		r.Header.Set("Authorization", "Bearer "+webhookToken)
-		if b.ServeHTTP(w, r); err != nil || w.Code != http.StatusOK {
+		if b.route.ServeHTTP(w, r); err != nil || w.Code != http.StatusOK {
 			b.t.Errorf("the alert on %s got %d: %s %v", g.Name, w.Code, w.Body, err)
 		}
 	}

@@ -4,8 +4,10 @@ package service
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -19,12 +21,16 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/truth"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/alerting"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/amdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
 
-const shippedRules = "../../../../deploy/prometheus/rules-bot.yaml"
+const (
+	shippedRules = "../../../../deploy/prometheus/rules-bot.yaml"
+	pagerURL     = "http://127.0.0.1:9093"
+)
 
-// simulate plays a scenario, and lets a server with default settings watch it in fake time.
+// simulate plays a scenario, and lets a server with teams and a pager watch it in fake time.
 func simulate(t *testing.T, scenario draw.Scenario, by opener) (run truth.Run, messages []judge.Message) {
 	t.Helper()
 	scenario.Mishaps = slices.DeleteFunc(slices.Clone(scenario.Mishaps), func(m draw.Mishap) bool { return m.Kind.IsOfDelivery() && by != byAlerts })
@@ -40,18 +46,32 @@ func simulate(t *testing.T, scenario draw.Scenario, by opener) (run truth.Run, m
 			rules, err := os.ReadFile(shippedRules)
 			check(t, err)
 			playing.Go(func() {
-				if err := alerting.Run(ctx, rules, bot, webhookToken); err != nil {
+				if err := alerting.Run(ctx, rules, bot.route, webhookToken); err != nil {
 					t.Error(err)
 				}
 			})
 		}
-		playing.Go(func() { run.AddActions(responder.Play(ctx, slack.Double, run, start)...) })
+		playing.Go(func() {
+			if err := bot.route.Run(ctx); err != nil {
+				t.Error(err)
+			}
+		})
+
+		var actions []truth.Action
+		var paging truth.Paging
+		site := responder.Site{Slack: slack.Double, Pager: bot.pager, Bot: bot}
+		playing.Go(func() { actions = responder.Play(ctx, slack.Double, run, start) })
+		playing.Go(func() { paging = responder.Observe(ctx, site, run, start) })
 		playing.Go(func() { bot.playStrayAlerts(scenario.Groups) })
 		bot.playRestarts()
+
 		<-ctx.Done()
 		playing.Wait()
 		bot.delayed.Wait()
-		messages = judge.ReadJournal(slack.Journal(0), start, slackdouble.DefaultUser)
+
+		run.AddActions(actions...)
+		run.Paging = paging
+		messages = responder.ReadTranscript(slack.Double, start)
 	})
 	return run, messages
 }
@@ -65,7 +85,25 @@ func serveTrace(t *testing.T, cluster *trace.Cluster, by opener) (*simulatedBot,
 	slack, err := slackdouble.StartInMemory(slackdouble.Options{Users: responder.ListUsers()})
 	check(t, err)
 	t.Cleanup(slack.Close)
-	bot := &simulatedBot{t: t, cfg: loadSimulatedConfig(t, slack, by), kafka: scriptedkafka.NewReplay(cluster, start), start: start, running: make(chan *Service, 1)}
+
+	bot := &simulatedBot{
+		t: t, cfg: loadSimulatedConfig(t, slack, by, formatTeamsAndPager()), kafka: scriptedkafka.NewReplay(cluster, start),
+		start: start, pager: amdouble.New(), running: make(chan *Service, 1),
+	}
+	bot.route = bot.pager.NewRoute(bot)
 	bot.startServer()
+
 	return bot, slack
+}
+
+// formatTeamsAndPager leaves all teams in the site's channel, where the responders and the judge read.
+func formatTeamsAndPager() string {
+	lines := []string{fmt.Sprintf("alertmanager: {urls: [%q], post_incidents: true}", pagerURL), "teams:"}
+	for _, team := range draw.ListTeams() {
+		patterns := strings.Join(team.Services, "*, ") + "*"
+		lines = append(lines, fmt.Sprintf("  - {name: %s, call: [%s], groups: [%s]}", team.Name, team.OnCall, patterns))
+	}
+	lines = append(lines, fmt.Sprintf("  - {name: %s}", draw.Platform))
+
+	return strings.Join(lines, "\n")
 }

@@ -30,6 +30,9 @@ func (k MishapKind) IsOfDelivery() bool {
 	return k == LateAlerts || k == RepeatedAlerts || k == LostResolves
 }
 
+// StrayAlertName is the name of the [StrayAlerts].
+const StrayAlertName = "KafkaConsumerGroupLag"
+
 // HasStrayAlert reports whether [StrayAlerts] name the group.
 func (g Group) HasStrayAlert() bool { return g.Number%5 == 0 }
 

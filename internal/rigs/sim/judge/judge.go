@@ -21,6 +21,7 @@ type Verdict struct {
 	// Events counts harmless events and faults while the bot ran, and LookAlikes those that are one of a pair.
 	Events     int
 	LookAlikes map[Pair]int
+	Paging     PagingCounts
 	// Checks are in order of time.
 	Checks []Check
 }
@@ -97,6 +98,7 @@ func Judge(run truth.Run, transcript []Message) Verdict {
 		}
 	}
 	h.checkPromises(transcript)
+	h.checkPaging()
 	slices.SortStableFunc(h.verdict.Checks, func(a, b Check) int { return cmp.Compare(a.At, b.At) })
 	return h.verdict
 }

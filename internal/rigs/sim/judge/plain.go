@@ -29,7 +29,7 @@ func JudgePlainAlert(run truth.Run) Verdict {
 			}
 		}
 	}
-	run.Actions, run.Mishaps = nil, nil // they concern the bot
+	run.Actions, run.Mishaps, run.Paging = nil, nil, truth.Paging{} // they concern the bot
 	v := Judge(run, transcript)
 
 	// It makes no promise, and has no words.

@@ -35,8 +35,10 @@ const (
 	longestHeadline = 150
 )
 
-// IsPromise tells the bars that are promises of docs/slack.md, and so hold whatever goes wrong for the bot.
-func (b Bar) IsPromise() bool { return b == Outages || b == CalmInOutage || b == BrokenPromises }
+// IsPromise tells the bars that are promises of docs/slack.md and docs/paging.md, and so hold whatever goes wrong for the bot.
+func (b Bar) IsPromise() bool {
+	return slices.Contains([]Bar{Outages, CalmInOutage, BrokenPromises, PagedOutages, EndedPages}, b)
+}
 
 // promises holds one run to the promises of docs/slack.md.
 type promises struct {
@@ -133,8 +135,8 @@ func (h *hearing) listCards(s truth.Span, fits func(card) bool) (cards []card) {
 	return cards
 }
 
-func (p promises) findEpisode(group string, at time.Duration) (*episode, bool) {
-	for _, e := range p.episodes[group] {
+func (h *hearing) findEpisode(group string, at time.Duration) (*episode, bool) {
+	for _, e := range h.episodes[group] {
 		if e.Has(at) {
 			return e, true
 		}
@@ -142,8 +144,8 @@ func (p promises) findEpisode(group string, at time.Duration) (*episode, bool) {
 	return nil, false
 }
 
-func (p promises) isStanding(group string, at time.Duration) bool {
-	e, found := p.findEpisode(group, at)
+func (h *hearing) isStanding(group string, at time.Duration) bool {
+	e, found := h.findEpisode(group, at)
 	return found && slices.ContainsFunc(e.outages, func(o *outage) bool { return slices.Contains(o.standing, at.Truncate(time.Second)) })
 }
 

@@ -31,6 +31,10 @@ const (
 	MissingFaults
 	RedWithoutStep
 	NeedlessChanges
+	PagedOutages
+	EndedPages
+	DoublePages
+	CountedUnpaged
 
 	// These are the bars of the stories about fetch session caches.
 	RightAnswers
@@ -75,6 +79,11 @@ var bars = [...]struct {
 
 	NeedlessChanges: {"needless changes of a card", "needless change of headline or colour", percentFailed, 5},
 
+	PagedOutages:   {"measured outages with a page or a reason", "no page or reason for 2 minutes", percentPassed, 100},
+	EndedPages:     {"pages ended early without a reason", "page ended in its outage without a reason", percentFailed, 0},
+	DoublePages:    {"outages with two pages at a time", "two pages for one outage", percentFailed, 0},
+	CountedUnpaged: {"runs with an outage in the bot's gauge", "the bot counts an unpaged outage", percentFailed, 0},
+
 	RightAnswers:     {"right", "not right", percentPassed, 95},
 	UnsureAnswers:    {"can't tell", "can't tell", percentFailed, 5},
 	WrongAnswers:     {"wrong", "wrong", percentFailed, 1},
@@ -106,6 +115,7 @@ type Score struct {
 	Stories    int
 	Events     int
 	LookAlikes map[Pair]int
+	Paging     PagingCounts
 	// Cases and Failures are by bar.
 	Cases, Failures [len(bars)]int
 }
@@ -128,6 +138,7 @@ func sum(verdicts []Verdict, counts func(Check) bool) Score {
 	for _, v := range verdicts {
 		s.GroupHours, s.Events = s.GroupHours+v.GroupHours, s.Events+v.Events
 		s.Stories += v.Stories
+		s.Paging = s.Paging.plus(v.Paging)
 		for pair, n := range v.LookAlikes {
 			s.LookAlikes[pair] += n
 		}
@@ -232,7 +243,13 @@ func FormatScorecard(columns ...Column) string {
 		fmt.Fprintf(&out, "\n%d stories.\n", all.Stories)
 		return out.String()
 	}
-	if fmt.Fprintf(&out, "\n%.0f group-hours, %d events.\n", all.GroupHours, all.Events); len(all.LookAlikes) > 0 {
+
+	fmt.Fprintf(&out, "\n%.0f group-hours, %d events.\n", all.GroupHours, all.Events)
+	if all.Cases[PagedOutages] > 0 {
+		fmt.Fprintln(&out, all.Paging)
+	}
+
+	if len(all.LookAlikes) > 0 {
 		fmt.Fprintf(&out, "Look-alikes, which may be %d %% of the events in all:\n", mostLookAlikes)
 	}
 	for _, pair := range slices.Sorted(maps.Keys(all.LookAlikes)) {

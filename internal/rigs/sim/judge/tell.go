@@ -22,7 +22,7 @@ type passage struct {
 func Tell(run truth.Run, transcript []Message, group string) string {
 	h := newHearing(run, transcript)
 	g := h.groups[group]
-	passages := slices.Concat(h.tellTruth(g), h.tellSlack(group))
+	passages := slices.Concat(h.tellTruth(g), h.tellSlack(group), h.tellPaging(group))
 	for _, c := range Judge(run, transcript).ListFailures() {
 		if len(c.Groups) == 0 || slices.Contains(c.Groups, group) {
 			passages = append(passages, passage{c.At, "JUDGE", c.Bar.describeFailure()})
@@ -74,6 +74,40 @@ func (h *hearing) tellTruth(g *truth.Group) (all []passage) {
 			all = append(all, passage{e.To, "truth", "recovered"})
 		}
 	}
+	return all
+}
+
+// tellPaging gives the group's alerts, and each change of its series and its listed reasons.
+func (h *hearing) tellPaging(group string) (all []passage) {
+	for _, a := range h.Paging.Alerts {
+		if a.Labels[string(GroupLabel)] == group || a.Labels[string(BrokerLabel)] != "" {
+			all = append(all, passage{a.From, "pager", fmt.Sprint("fires: ", a.Labels)}, passage{a.To, "pager", fmt.Sprint("ends: ", a.Labels)})
+		}
+	}
+
+	wasActNow := false
+	for _, scrape := range h.Paging.Scrapes {
+		if isActNow := slices.Contains(scrape.ActNow, group); isActNow != wasActNow {
+			all = append(all, passage{scrape.At, "metric", fmt.Sprint("Act now: ", isActNow)})
+			wasActNow = isActNow
+		}
+	}
+
+	var before []reason
+	for _, list := range h.Paging.Lists {
+		reasons := slices.DeleteFunc(readReasons(list), func(r reason) bool { return r.subject != Subject{GroupLabel, group} })
+		if slices.Equal(reasons, before) {
+			continue
+		}
+
+		words := "no reason"
+		if len(reasons) > 0 {
+			words = reasons[0].words
+		}
+		all = append(all, passage{list.At, "list", words})
+		before = reasons
+	}
+
 	return all
 }
 

@@ -52,8 +52,8 @@ func (m Message) String() string {
 }
 
 // ReadJournal returns the transcript of a Slack double's channel, for a run that began at start.
-func ReadJournal(entries []slackdouble.Entry, start time.Time, onCall string) []Message {
-	r := NewReader(truth.Run{}, start, onCall)
+func ReadJournal(entries []slackdouble.Entry, start time.Time, onCall ...string) []Message {
+	r := NewReader(truth.Run{}, start, onCall...)
 	r.Add(entries)
 	return r.Transcript
 }
@@ -63,7 +63,7 @@ type Reader struct {
 	Transcript []Message
 
 	start  time.Time
-	onCall string
+	onCall []string
 	names  map[string]string
 	// cards and incidents are by thread: the latest version, and the incident that its metadata names.
 	cards     map[string]card
@@ -71,7 +71,7 @@ type Reader struct {
 }
 
 // NewReader returns a reader that knows the run's groups by name.
-func NewReader(run truth.Run, start time.Time, onCall string) *Reader {
+func NewReader(run truth.Run, start time.Time, onCall ...string) *Reader {
 	return &Reader{start: start, onCall: onCall, names: listNames(run), cards: map[string]card{}, incidents: map[string]string{}}
 }
 
@@ -85,7 +85,7 @@ func (r *Reader) Add(entries []slackdouble.Entry) {
 		out := Message{
 			At: e.At.Sub(r.start), ID: m.TS, Thread: m.ThreadTS, IsEdit: e.Kind == slackdouble.Edited, OnlyFor: m.OnlyFor,
 			IsCard:   m.OnlyFor == "" && (m.ThreadTS == "" || m.ThreadTS == m.TS),
-			Mentions: e.Kind == slackdouble.Posted && strings.Contains(fmt.Sprint(m.Text, m.Blocks), "<@"+r.onCall+">"),
+			Mentions: e.Kind == slackdouble.Posted && r.mentionsOnCall(m),
 			Lines:    slices.DeleteFunc(strings.Split(m.Terminal(), "\n"), func(line string) bool { return strings.HasPrefix(line, "═") }),
 		}
 		if len(m.Files) > 0 && strings.HasPrefix(m.Files[0].Name, "postmortem") {
@@ -98,6 +98,20 @@ func (r *Reader) Add(entries []slackdouble.Entry) {
 		out.IsAnswer = m.OnlyFor != "" || readIncidentID(m) != r.incidents[out.Thread]
 		r.Transcript = append(r.Transcript, out)
 	}
+}
+
+func (r *Reader) mentionsOnCall(m *slackdouble.Message) bool {
+	text := fmt.Sprint(m.Text, m.Blocks)
+	return slices.ContainsFunc(r.onCall, func(id string) bool { return strings.Contains(text, "<@"+id+">") })
+}
+
+// ListRedSubjects returns the groups and brokers that a red card names now.
+func (r *Reader) ListRedSubjects() (subjects []Subject) {
+	for _, c := range r.cards {
+		subjects = append(subjects, c.listRedSubjects()...)
+	}
+
+	return subjects
 }
 
 // readIncidentID tells what the bot says of its own accord from an answer in the same thread, which has no such id.

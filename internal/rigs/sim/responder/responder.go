@@ -1,5 +1,5 @@
 // Package responder plays the drawn responders' acts in the Slack double. They know only what Slack shows,
-// and what their consumers have logged.
+// and what their consumers have logged. An observer beside them records the pages, and the reasons for their lack.
 package responder
 
 import (
@@ -30,9 +30,13 @@ var buttons = map[draw.ActKind]string{
 	draw.Acknowledge: "acknowledge", draw.Unacknowledge: "release", draw.PressDone: "step_done", draw.PressSkip: "step_skipped", draw.PressMore: "more",
 }
 
-// ListUsers returns on-call, who never answers, and a responder for each group, so that a private answer has one asker.
+// ListUsers returns the observer, those on call, who never answer, and a responder for each group, so that a private
+// answer has one asker.
 func ListUsers() []slackdouble.User {
-	users := []slackdouble.User{{ID: slackdouble.DefaultUser, Name: "anna"}}
+	users := []slackdouble.User{{ID: slackdouble.DefaultUser, Name: "anna"}, {ID: ObserverID, Name: "observer"}}
+	for _, team := range draw.ListTeams() {
+		users = append(users, slackdouble.User{ID: team.OnCall, Name: team.Name})
+	}
 	for number := range draw.GroupsPerSeed {
 		users = append(users, newUser(number))
 	}
@@ -45,7 +49,7 @@ func newUser(group int) slackdouble.User {
 
 // Play does the acts of a run that began at start, until they are done or ctx ends.
 func Play(ctx context.Context, slack *slackdouble.Double, run truth.Run, start time.Time) []truth.Action {
-	ch := &channel{slack: slack, start: start, reader: judge.NewReader(run, start, slackdouble.DefaultUser)}
+	ch := newChannel(slack, run, start)
 	actions := make([][]truth.Action, len(run.Groups))
 	var playing sync.WaitGroup
 	for i, g := range run.Groups {

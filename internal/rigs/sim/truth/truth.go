@@ -21,6 +21,8 @@ type Run struct {
 	Groups       []Group
 	// Actions are in order of time.
 	Actions []Action
+	// Paging is empty for a run without a pager.
+	Paging Paging
 }
 
 // Action is a drawn act that a responder has carried out. Its At is when that happened. An act that found no card,

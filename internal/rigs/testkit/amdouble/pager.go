@@ -1,6 +1,6 @@
-// Package pager stands in for Alertmanager where time is fake. It serves the API for alerts and silences, and keeps
+// Package amdouble stands in for Alertmanager where time is fake. It serves the API for alerts and silences, and keeps
 // every alert that has ever fired. It imports nothing of the bot, and has no inhibitions or time intervals.
-package pager
+package amdouble
 
 import (
 	"encoding/json"

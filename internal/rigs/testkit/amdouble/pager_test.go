@@ -1,4 +1,4 @@
-package pager
+package amdouble
 
 import (
 	"encoding/json"
