@@ -33,18 +33,21 @@ const pagingTeams = `teams:
 
 // TestPaging hangs two teams' consumers on a real broker. Two bots page through the shipped routes: one with Slack, and one
 // without it that has a standby. Each outage stays one page through five restarts, a change of owner and a bad reload.
+// A third bot sees six more groups hang, which is beyond its max_new_threads, and pages through the documented receivers.
 func TestPaging(t *testing.T) {
 	t.Parallel() // it waits for most of its time
 	ctx, cancel := context.WithTimeout(t.Context(), 19*time.Minute)
 	defer cancel()
 	c := up(ctx, t, lab.Options{Version: "4.4.0", Brokers: 1, Name: "paging", Dir: t.TempDir(), HeapMB: 400, ScrapeInterval: time.Minute, NoOwnScrapes: true})
 	var hung atomic.Bool
-	runPausableGroup(ctx, t, c, "orders", &hung)
-	runPausableGroup(ctx, t, c, "ledger", &hung)
+	for group := range stormOwners {
+		runPausableGroup(ctx, t, c, group, &hung)
+	}
 	slack, err := slackdouble.Start("127.0.0.1:0", slackdouble.NewCompany())
 	failOn(t, err)
 	t.Cleanup(slack.Close)
 	sites := []*pagingSite{startPagingSite(ctx, t, c, slack, true), startPagingSite(ctx, t, c, slack, false)}
+	storm := startStormSite(ctx, t, c)
 	time.Sleep(40 * time.Second)
 
 	hung.Store(true)
@@ -54,6 +57,11 @@ func TestPaging(t *testing.T) {
 		})
 	}
 	sites[0].await(ctx, "the shipped rule", func() bool { return len(sites[0].listNews(stallAlert, "orders")) > 0 })
+
+	storm.awaitPages(ctx)
+	storm.bot.stop(syscall.SIGKILL)
+	storm.bot.start(ctx)
+
 	for n := range 5 {
 		for _, s := range sites {
 			b := s.replicas[n%len(s.replicas)]
@@ -76,6 +84,7 @@ func TestPaging(t *testing.T) {
 	if news := sites[0].listNews(stallAlert, "orders"); len(news) != 1 {
 		t.Errorf("the shipped rule didn't outlast the restarts: %v", news)
 	}
+	stormPages := storm.checkPages(ctx)
 
 	hung.Store(false)
 	for _, s := range sites {
@@ -88,6 +97,8 @@ func TestPaging(t *testing.T) {
 		s.checkPage("orders", "shop")
 		s.checkPage("ledger", "payments")
 	}
+	storm.awaitEnds(ctx, stormPages)
+
 	isTeamsMention := func(finding string) bool { return strings.Contains(finding, "mentions <!subteam^") }
 	if wrong := slices.DeleteFunc(slack.Audit(), isTeamsMention); len(wrong) > 0 {
 		t.Errorf("Slack would not have liked: %s", wrong)
@@ -174,7 +185,7 @@ log: {format: text}
 webhook: {bearer_token_files: [webhook.token]}
 teams_file: %s
 alertmanager: {urls: [%q], post_incidents: true}
-clusters: [{name: prod, kafka: {bootstrap_servers: [%q]}, watch: {open_threads: true}}]
+clusters: [{name: prod, kafka: {bootstrap_servers: [%q]}, watch: {open_threads: true}, groups: [{match: "*-storm?", ignore: true}]}]
 %s
 `, b.addr, s.teamsFile, s.alertmanager, c.Info().Bootstrap, own))
 		b.start(ctx)
@@ -222,12 +233,18 @@ func (s *pagingSite) checkPage(group, team string) {
 
 func (s *pagingSite) await(ctx context.Context, what string, holds func() bool) {
 	s.t.Helper()
+	awaitBot(ctx, s.t, s.replicas[0], what, holds)
+}
+
+// awaitBot shows the end of the bot's log if it waits in vain.
+func awaitBot(ctx context.Context, t *testing.T, b *bot, what string, holds func() bool) {
+	t.Helper()
 	for ; !holds(); time.Sleep(200 * time.Millisecond) {
 		if ctx.Err() != nil {
-			s.t.Fatalf("waiting for %s: %v\n%s", what, ctx.Err(), s.replicas[0].tail())
+			t.Fatalf("waiting for %s: %v\n%s", what, ctx.Err(), b.tail())
 		}
 	}
-	s.t.Log(time.Now().Format(time.TimeOnly), what)
+	t.Log(time.Now().Format(time.TimeOnly), what)
 }
 
 // reload gives team search a pattern.
