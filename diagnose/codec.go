@@ -167,7 +167,8 @@ func (s *Sample) UnmarshalJSON(b []byte) error {
 	if err != nil {
 		return fmt.Errorf("a sample's value is a number, not %s", short(second))
 	}
-	s.T, s.V = time.UnixMilli(int64(ms)).UTC(), v
+	s.T = time.UnixMilli(int64(ms)).UTC()
+	s.V = v
 	return nil
 }
 
@@ -284,13 +285,15 @@ func sortedClient(c Client) Client {
 // sortedSignals sorts the series of each signal by labels and their samples by
 // time. The map is copied only if something moves.
 func sortedSignals(in map[Signal]Metric) map[Signal]Metric {
-	out, copied := in, false
+	out := in
+	copied := false
 	for name, m := range in {
 		if metricSorted(m) {
 			continue
 		}
 		if !copied {
-			out, copied = maps.Clone(in), true
+			out = maps.Clone(in)
+			copied = true
 		}
 		out[name] = sortedMetric(m)
 	}
@@ -327,10 +330,12 @@ func LabelKey(labels map[string]string, skip map[string]bool) string {
 	if len(labels) == 0 {
 		return ""
 	}
-	keys, size := make([]string, 0, 16), 0
+	keys := make([]string, 0, 16)
+	size := 0
 	for k, v := range labels {
 		if !skip[k] {
-			keys, size = append(keys, k), size+len(k)+len(v)+2
+			keys = append(keys, k)
+			size = size + len(k) + len(v) + 2
 		}
 	}
 	slices.Sort(keys)

@@ -99,7 +99,8 @@ func walk(v reflect.Value, path string) (any, bool) {
 		}
 		if v.Kind() == reflect.Map && rest != "" {
 			// Names of configs and labels hold dots: the rest is one key.
-			v, rest = field(v, rest), ""
+			v = field(v, rest)
+			rest = ""
 			if !v.IsValid() {
 				return nil, false
 			}

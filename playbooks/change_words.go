@@ -75,7 +75,8 @@ func nameEntity(e diagnose.Entity) Rich {
 }
 
 func tellDifference(c diagnose.Change) Rich {
-	before, after := Clean(c.Before, maxChangeValue), Clean(c.After, maxChangeValue)
+	before := Clean(c.Before, maxChangeValue)
+	after := Clean(c.After, maxChangeValue)
 	switch c.Kind {
 	case diagnose.ChangeAppeared:
 		return tellAppearance(c)
@@ -144,9 +145,11 @@ func nameSome(names []string) Rich {
 }
 
 func tellSetting(c diagnose.Change) Rich {
-	had, has := "it had the default", "is back at the default"
+	had := "it had the default"
+	has := "is back at the default"
 	if c.Aspect == diagnose.AspectQuotas {
-		had, has = "it had no such quota", "has no such quota now"
+		had = "it had no such quota"
+		has = "has no such quota now"
 	}
 	switch {
 	case c.Before == "":
@@ -190,7 +193,8 @@ func tellRate(c diagnose.Change) Rich {
 }
 
 func tellACL(c diagnose.Change) Rich {
-	verb, effect := " got an", "allows"
+	verb := " got an"
+	effect := "allows"
 	if c.After == "" {
 		verb = " lost the"
 	} else if c.First {

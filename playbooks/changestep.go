@@ -59,7 +59,9 @@ func newChangeStep(c diagnose.Change, d diagnose.Diagnosis) Step {
 		view.Safety = Restart
 	}
 	if command := writeUndo(c, d.Connection); command != "" && journal.IsCurrent(*d.Changes, c.Aspect) {
-		view.Command, view.Safety, st.Wait = command, ChangeBroker, undoWait
+		view.Command = command
+		view.Safety = ChangeBroker
+		st.Wait = undoWait
 		view.Tells, view.Note = describeUndo(c)
 	}
 	facts := closed(TellChange(c))
@@ -108,7 +110,8 @@ func askAboutChange(c diagnose.Change) (do, then Rich) {
 
 // describeUndo words the effect of the command that undoes a setting, and the way back from that.
 func describeUndo(c diagnose.Change) (effect, back Rich) {
-	effect, back = T("If not, remove it."), fill("To undo that, set %s again.", c.Key+"="+c.After)
+	effect = T("If not, remove it.")
+	back = fill("To undo that, set %s again.", c.Key+"="+c.After)
 	if c.Before != "" {
 		effect = fill("If not, set it back to %s.", c.Before)
 	}
@@ -136,7 +139,8 @@ var (
 func mayTightenLimit(c diagnose.Change) bool {
 	before, errBefore := strconv.ParseFloat(c.Before, 64)
 	after, errAfter := strconv.ParseFloat(c.After, 64)
-	words, isUnknown := strings.Split(c.Key, "."), errBefore != nil || errAfter != nil
+	words := strings.Split(c.Key, ".")
+	isUnknown := errBefore != nil || errAfter != nil
 	return slices.Contains(words, "max") && (isUnknown || before < after) || slices.Contains(words, "min") && (isUnknown || before > after)
 }
 

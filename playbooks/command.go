@@ -37,7 +37,8 @@ func (t template) fillCommand(v values, conn diagnose.Connection) (command, with
 		skeleton = toolCall.ReplaceAllStringFunc(skeleton, func(call string) string { return addClientConfig(call, file) })
 	}
 	literals := strings.Split(skeleton, hole)
-	command, filled := literals[0], 0
+	command = literals[0]
+	filled := 0
 	for _, s := range t {
 		if s.name == "" {
 			continue
@@ -128,7 +129,8 @@ var commandLike = regexp.MustCompile(`(?:^|\s)--?[a-zA-Z]|\.sh\s|^(?:\./\S+|kube
 
 // inCommand reports whether segment i is in a code span that holds a command.
 func (t template) inCommand(i int) bool {
-	from, to := i, i
+	from := i
+	to := i
 	for from > 0 && t[from-1].style == Code {
 		from--
 	}

@@ -14,7 +14,8 @@ const idShown = 8
 
 // addConsumers adds the words by which a step names the first of a finding's consumers, and the others.
 func (v values) addConsumers(members []diagnose.ScopeMember) {
-	consumer, where := v["client"].text, ""
+	consumer := v["client"].text
+	where := ""
 	if len(members) > 0 {
 		consumer = cmp.Or(Clean(members[0].Name, maxLine), consumer)
 	}
@@ -34,14 +35,16 @@ func (v values) addConsumers(members []diagnose.ScopeMember) {
 	case lost == 1:
 		members = nil
 	default:
-		where, members = where+" (one of "+say.Count(lost)+" lost)", nil
+		where = where + " (one of " + say.Count(lost) + " lost)"
+		members = nil
 	}
 	v["on_host"], v["same_for_others"] = literal(where), literal(v.extendToOthers(members))
 }
 
 // nameConsumer is the client id. Outside Java a default one is the same in every process, so the start of the member id is added.
 func (v values) nameConsumer(client, memberID string) string {
-	name, lib := Clean(client, maxLine), diagnose.ClientIDLibrary(client, v["group"].original)
+	name := Clean(client, maxLine)
+	lib := diagnose.ClientIDLibrary(client, v["group"].original)
 	if lib == "" || lib == diagnose.LibraryJava || memberID == "" || memberID == client {
 		return name
 	}

@@ -43,7 +43,8 @@ func generalise(text string) string {
 	text = naming.ReplaceAllString(particulars.ReplaceAllString(text, ""), "the $1")
 	text = wholeValue.ReplaceAllString(text, "{$1}")
 	// No noun makes sense inside of code.
-	prose, code := codeSpan.Split(text, -1), codeSpan.FindAllString(text, -1)
+	prose := codeSpan.Split(text, -1)
+	code := codeSpan.FindAllString(text, -1)
 	var b strings.Builder
 	for i, words := range prose {
 		b.WriteString(anyValue.ReplaceAllStringFunc(words, func(v string) string { return cmp.Or(nouns[nameValue(v)], v) }))

@@ -89,7 +89,8 @@ func (t template) lay(has map[string]Rich) Rich {
 	link := ""
 	end := func() {
 		if link != "" {
-			out, link = append(out, Span{Text: link, URL: link}), ""
+			out = append(out, Span{Text: link, URL: link})
+			link = ""
 		}
 	}
 	for _, s := range t {
@@ -109,19 +110,22 @@ func (t template) lay(has map[string]Rich) Rich {
 		text := s.text
 		if link != "" {
 			rest := strings.IndexAny(text+" ", " ")
-			link, text = link+text[:rest], text[rest:]
+			link = link + text[:rest]
+			text = text[rest:]
 		}
 		for text != "" {
 			end()
 			at := address.FindStringIndex(text)
 			if at == nil {
-				out, text = append(out, Span{Text: text, Style: s.style}), ""
+				out = append(out, Span{Text: text, Style: s.style})
+				text = ""
 				continue
 			}
 			if at[0] > 0 {
 				out = append(out, Span{Text: text[:at[0]], Style: s.style})
 			}
-			link, text = text[at[0]:at[1]], text[at[1]:]
+			link = text[at[0]:at[1]]
+			text = text[at[1]:]
 		}
 	}
 	end()

@@ -64,7 +64,8 @@ func (w wording) in(t template) template {
 			out = append(out, s)
 			continue
 		}
-		text, given := s.text, ""
+		text := s.text
+		given := ""
 		if i+1 < len(t) && t[i+1].name != "" {
 			text, given = w.assigned(text)
 		}
@@ -125,7 +126,12 @@ func (st step) in(lib diagnose.Library, kip848 bool) step {
 		if v.def.Tells != "" {
 			st.tells = v.tells
 		}
-		st.title, st.text, st.command, st.avoid, st.why, st.happened = v.title, v.text, v.command, v.avoid, v.why, v.happened
+		st.title = v.title
+		st.text = v.text
+		st.command = v.command
+		st.avoid = v.avoid
+		st.why = v.why
+		st.happened = v.happened
 		st.warnsOf = v.warnsOf
 	}
 	if kip848 {
@@ -145,7 +151,8 @@ func (st step) inGroup() step {
 		st.safety = v.def.Safety
 	}
 	if v.def.Title != "" {
-		st.title, st.tells = v.title, nil
+		st.title = v.title
+		st.tells = nil
 	}
 	if v.def.Tells != "" {
 		st.tells = v.tells
@@ -154,7 +161,9 @@ func (st step) inGroup() step {
 		st.text = v.text
 	}
 	if v.def.Avoid != nil {
-		st.avoid, st.why, st.happened = v.avoid, v.why, v.happened
+		st.avoid = v.avoid
+		st.why = v.why
+		st.happened = v.happened
 		st.warnsOf = v.warnsOf
 	}
 	return st

@@ -32,7 +32,8 @@ func cutLink(text string, allowed bool) (link segment, n int) {
 		if m == nil {
 			continue
 		}
-		address, n := m[form.SubexpIndex("address")], len(m[0])
+		address := m[form.SubexpIndex("address")]
+		n := len(m[0])
 		if i := form.SubexpIndex("text"); i >= 0 {
 			link.text = strings.ReplaceAll(m[i], "`", "")
 		} else {

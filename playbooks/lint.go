@@ -54,7 +54,8 @@ func Review(s *Set, rules []diagnose.Rule) (ps, warnings []Problem) {
 			l.facts[f.Name] = f
 		}
 		l.lintPlaybook()
-		ps, warnings = append(ps, l.problems...), append(warnings, l.warnings...)
+		ps = append(ps, l.problems...)
+		warnings = append(warnings, l.warnings...)
 	}
 	strictyaml.Sort(ps)
 	strictyaml.Sort(warnings)

@@ -227,7 +227,8 @@ func (t *longerTimeout) explainRequestTimeoutOfAll(neededMS float64) {
 
 // explainOldRequestTimeout is for a library whose version isn't known, and whose old versions need a longer request timeout.
 func (t *longerTimeout) explainOldRequestTimeout(neededMS float64) {
-	limits, words := t.profile.Constraints, t.profile.Words
+	limits := t.profile.Constraints
+	words := t.profile.Words
 	needs := "`" + words.Assign(words.Name(clientlib.RequestTimeout), formatWhole(neededMS)) + "` or more"
 
 	switch {

@@ -126,7 +126,8 @@ const (
 func Replies(v View, b Background, questions []question.Question) Message {
 	a := asking{Background: b, v: v, f: primary(v), card: NewOpenIncident(v)}
 	card := root(v)
-	a.stage, a.hasStep = a.findStage(), len(card.Next) > 0
+	a.stage = a.findStage()
+	a.hasStep = len(card.Next) > 0
 	var m Message
 	var leads details
 	for _, a.Question = range questions {
@@ -136,7 +137,8 @@ func Replies(v View, b Background, questions []question.Question) Message {
 			m.Details = append(m.Details, r.more...)
 		}
 		if r.withNext && a.hasStep {
-			m.Next, m.Command = card.Next, card.Command
+			m.Next = card.Next
+			m.Command = card.Command
 		}
 		if len(r.avoid) > 0 {
 			m.Avoid = r.avoid
@@ -253,7 +255,10 @@ func Now(v View) Message { return Replies(v, Background{}, []question.Question{{
 // Standing answers "status": the card without its step.
 func Standing(v View) Message {
 	m := Root(v)
-	m.Next, m.Command, m.Avoid, m.Buttons = nil, "", nil, nil
+	m.Next = nil
+	m.Command = ""
+	m.Avoid = nil
+	m.Buttons = nil
 	m.Text = oneLine(v, m)
 	return m
 }

@@ -137,7 +137,8 @@ func (s Step) listWarned() []remedy.Remedy { return s.warnsOf }
 // answerShould gives the step that does what is asked, or the Don't that warns of it. It says
 // yes only to the card's own step.
 func (a asking) answerShould() reply {
-	steps, asked := a.listRemaining(), a.Remedy
+	steps := a.listRemaining()
+	asked := a.Remedy
 	if asked.Action == "" {
 		r := a.answerNext()
 		r.lead = joinSentences(T("I don't know: I can't match that to a step or a Don't."), r.lead)

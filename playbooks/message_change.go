@@ -23,9 +23,11 @@ func repeatCard(v View, why string) Message {
 // ChangeReply is the reply in the thread when the verdict changed: what is true now, what to do,
 // and which observations made the difference.
 func ChangeReply(v View, was, now diagnose.Diagnosis) Message {
-	a, b := was.Primary(), now.Primary()
+	a := was.Primary()
+	b := now.Primary()
 	if primary(v).Class != b.Class { // they are another verdict's
-		v.Step, v.Urgency = nil, ""
+		v.Step = nil
+		v.Urgency = ""
 	}
 	v.Diagnosis = &now
 	m := repeatCard(v, describeVerdictChange(a, b))

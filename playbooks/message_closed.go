@@ -78,7 +78,10 @@ func tellClosure(m *Message, v View, who string) {
 	if c.As == ClosedIgnored && !c.Retired && !c.ByRule {
 		m.Summary = joinSentences(T("That lasts until "+say.Clock(c.Until)+"."), m.Summary)
 	}
-	m.Also, m.Next, m.Command, m.Avoid = nil, nil, "", nil
+	m.Also = nil
+	m.Next = nil
+	m.Command = ""
+	m.Avoid = nil
 }
 
 // describeGuard says what is still measured under a closed card, and what would open it again.

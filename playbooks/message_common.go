@@ -40,9 +40,11 @@ func tellCommon(m *Message, v View, urgency mark) {
 			extendStep(m, v, v.isOtherToFollowUp)
 		}
 	case len(unwell) == 0:
-		heads, m.Summary = sayStopped(" had stopped"), T("They look healthy now. I'm checking that they stay so, and will update this card.")
+		heads = sayStopped(" had stopped")
+		m.Summary = T("They look healthy now. I'm checking that they stay so, and will update this card.")
 	default:
-		heads, m.Summary = sayStopped(" stopped"), markTerms(Clean(describeShared(c, v.Diagnosis)+c.describeGroups(), maxSummary))
+		heads = sayStopped(" stopped")
+		m.Summary = markTerms(Clean(describeShared(c, v.Diagnosis)+c.describeGroups(), maxSummary))
 		if !v.isPlanned() && slices.ContainsFunc(c.Groups, func(g StoppedGroup) bool { return g.Urgent }) {
 			urgency = v.mute(marks[diagnose.ActNow])
 		}
@@ -57,7 +59,8 @@ func tellCommon(m *Message, v View, urgency mark) {
 		}
 	}
 	headline, named := fitGroups(heads, c.listGroupNames(), urgency.measureRoom()-replyReason)
-	m.Title, m.Also = headed(urgency, headline), nil
+	m.Title = headed(urgency, headline)
+	m.Also = nil
 	if named < len(c.Groups) {
 		m.Details = describeGroupList(c)
 	}
@@ -153,7 +156,9 @@ func needsFollowUp(v View) bool {
 func extendStep(m *Message, v View, needsStep func(StoppedGroup) bool) {
 	c, f, lead := v.Course, primary(v), nameLead(v)
 	if len(m.Next) == 0 {
-		m.Next, m.Command, m.Avoid = referToCommand(c.selectGroups(needsStep)), "", nil
+		m.Next = referToCommand(c.selectGroups(needsStep))
+		m.Command = ""
+		m.Avoid = nil
 		return
 	}
 	m.Next = append(T("for group "+lead+", "), m.Next...)

@@ -155,7 +155,8 @@ const grey = "⚫"
 // tellCourse rewrites the headline and summary of a card where its course says more than its diagnosis.
 func tellCourse(m *Message, v View, f diagnose.Finding) {
 	c, who := v.Course, nameWho(v, f)
-	urgency, over := urgencyOf(v, f), !c.Recovered.IsZero()
+	urgency := urgencyOf(v, f)
+	over := !c.Recovered.IsZero()
 	switch {
 	case c.Closure.As != "":
 		tellClosure(m, v, who)
@@ -306,7 +307,8 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 	if c.Restarted && len(m.Next) > 0 && len(f.Scope.Members) > 0 {
 		words = joinSentences(words, T(c.describeTurnover()))
 	}
-	m.Title, m.Summary = headed(urgency, head), words
+	m.Title = headed(urgency, head)
+	m.Summary = words
 }
 
 // describeUnconfirmed continues the name of a group of which no sign tells, and which isn't measured to be healthy either.

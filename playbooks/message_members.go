@@ -16,7 +16,9 @@ func memberDetail(ms []diagnose.MemberLine, most int) []Detail {
 	}
 	d := Detail{Title: "Consumers", Table: &Table{Columns: []string{"Consumer", "Host", "Now"}}}
 	for i, m := range ms {
-		name, host, state := Clean(m.Consumer, maxName), Clean(m.Host, maxName), Clean(m.State, maxName)
+		name := Clean(m.Consumer, maxName)
+		host := Clean(m.Host, maxName)
+		state := Clean(m.State, maxName)
 		if i < maxRows || most > maxMembers {
 			d.Table.Rows = append(d.Table.Rows, []Cell{{Text: name}, {Text: host}, {Text: state}})
 		}

@@ -81,7 +81,8 @@ func addOpenIncidents(m *Message, v View) {
 		card := worst.card
 		m.Next, m.Command, m.Avoid = card.Next, card.Command, card.Avoid // only the thread knows which steps are done
 		if worse {
-			m.Title, m.Summary = card.Title, card.Summary
+			m.Title = card.Title
+			m.Summary = card.Summary
 		}
 		m.Summary = joinSentences(m.Summary, Rich{{Text: "This is an "}, {Text: "open incident", URL: worst.URL}, {Text: "."}})
 		if !isSame {
@@ -89,9 +90,12 @@ func addOpenIncidents(m *Message, v View) {
 		}
 	case worse:
 		target := Clean(say.Upper(cmp.Or(about(v, diagnose.Finding{}), "cluster "+v.Target.Cluster)), maxLine)
-		m.Title, m.Subject = headed(cmp.Or(worst.mark, marks[worst.Urgency]), target+" has "+count), nil
+		m.Title = headed(cmp.Or(worst.mark, marks[worst.Urgency]), target+" has "+count)
+		m.Subject = nil
 		m.Summary = slices.Concat(list[1:], T(" This diagnosis alone: "+sentence(strings.TrimPrefix(headline.String(), target+": "))))
-		m.Next, m.Command, m.Avoid = T("read "+say.Fitting(len(open), "its thread.", "their threads, worst first.")), "", nil
+		m.Next = T("read " + say.Fitting(len(open), "its thread.", "their threads, worst first."))
+		m.Command = ""
+		m.Avoid = nil
 	default:
 		m.Summary = append(append(m.Summary, Span{Text: " "}), list...)
 	}

@@ -42,7 +42,8 @@ func partitionTable(ls []diagnose.PartitionLine) *Table {
 		t.Columns = t.Columns[:len(t.Columns)-1]
 	}
 	for _, l := range ls {
-		behind, pace := "–", "–"
+		behind := "–"
+		pace := "–"
 		if l.Waiting > 0 && l.BehindSeconds > 0 {
 			behind = say.Span(time.Duration(l.BehindSeconds) * time.Second)
 		}

@@ -33,7 +33,8 @@ func root(v View) Message {
 	}
 	switch {
 	case v.Gone && v.Phase != PhaseResolved && !v.Course.Ailed:
-		m.Summary, m.Also = T("I don't see the problem any more. "+alertOutlives), nil
+		m.Summary = T("I don't see the problem any more. " + alertOutlives)
+		m.Also = nil
 	case past(v, f):
 		m.Summary = v.Course.harmOf(f).worst()
 	}
@@ -79,7 +80,8 @@ func sayWhen(v View) string {
 func openStep(when string, step Rich) Rich {
 	if own, ok := strings.CutPrefix(step[0].Text, "if "); ok && strings.HasPrefix(when, "if ") {
 		step = slices.Clone(step)
-		when, step[0].Text = strings.TrimSuffix(when, ", ")+" and ", own
+		when = strings.TrimSuffix(when, ", ") + " and "
+		step[0].Text = own
 	}
 	return append(T(when), step...)
 }
@@ -129,7 +131,8 @@ func looking(v View) Message {
 	m.Summary = T("I'm reading brokers, groups and metrics. The answer will appear here.")
 	switch {
 	case v.Phase == PhaseResolved:
-		head, m.Summary = what, T("I hadn't found out yet why it fired.")
+		head = what
+		m.Summary = T("I hadn't found out yet why it fired.")
 	case v.Trouble != "":
 		head, m.Summary = "I couldn't look into "+what, T(Clean(v.Trouble, maxSummary))
 	}
@@ -306,7 +309,8 @@ func nameAnotherFinding(d diagnose.Diagnosis) Rich {
 	if len(others) == 0 {
 		return nil
 	}
-	f, label := others[0], "Also: "
+	f := others[0]
+	label := "Also: "
 	urgent := f.Urgency == diagnose.ActNow && d.Primary().Urgency != diagnose.NothingToDo
 	switch ownSubject := f.Subject == d.Primary().Subject && subjects.Parse(f.Subject).Kind != subjects.Cluster; {
 	case f.Unrelated && ownSubject: // no known way to move the measure doesn't prove that there is none
@@ -354,7 +358,8 @@ func sentence(s string) string {
 // After the end that is so unless the cause is still there, as that of an eviction is until
 // somebody fixes it.
 func shownStep(v View) *StepView {
-	f, c := primary(v), v.Course
+	f := primary(v)
+	c := v.Course
 	if c.Closure.As != "" || c.Retired || v.isPlanned() {
 		return nil
 	}
@@ -383,21 +388,25 @@ func brief(r Rich) bool { return len(r) > 0 && len(strings.Fields(r.String())) <
 // next words a step as one sentence with the one thing to copy. A command that is
 // too long for a sentence comes back by itself.
 func next(s StepView) (Rich, string) {
-	line, command := s.do(), s.Command
+	line := s.do()
+	command := s.Command
 	line[0].Text = say.Lower(line[0].Text)
 	line = closed(line)
 	switch said := line.String(); {
 	case command == "":
 	case len(command) > maxCopied:
-		line, command = append(line, Span{Text: " The command is under More."}), ""
+		line = append(line, Span{Text: " The command is under More."})
+		command = ""
 	case strings.Contains(command, "\n") && containsEveryLine(said, command):
 		command = ""
 	case strings.ContainsAny(command, "'\n"): // a sentence is wrapped and cut, which would change what is quoted
 	case strings.Contains(said, command):
-		line, command = withCode(line, command), ""
+		line = withCode(line, command)
+		command = ""
 	case len(command) <= maxInline:
 		line[len(line)-1].Text = strings.TrimSuffix(line[len(line)-1].Text, ".") + ": "
-		line, command = append(line, Span{Text: command, Style: Code}, Span{Text: "."}), ""
+		line = append(line, Span{Text: command, Style: Code}, Span{Text: "."})
+		command = ""
 	}
 	switch {
 	case s.hasPreconditions():

@@ -50,9 +50,11 @@ func newSurvey(d diagnose.Diagnosis) survey {
 
 // count says how many groups need attention, or else how many are healthy.
 func (s survey) count(of diagnose.Survey, noun string) string {
-	n, state := of.Groups-of.Unjudged-len(s.unknown), [...]string{" is healthy", " are healthy"}
+	n := of.Groups - of.Unjudged - len(s.unknown)
+	state := [...]string{" is healthy", " are healthy"}
 	if len(s.troubled) > 0 {
-		n, state = len(s.troubled), [...]string{" needs attention", " need attention"}
+		n = len(s.troubled)
+		state = [...]string{" needs attention", " need attention"}
 	}
 	switch {
 	case n == 1 && of.Groups == 1:
@@ -83,7 +85,8 @@ var leadingBroker = regexp.MustCompile(`^Broker \d+`)
 
 // headByBroker begins with the broker that was asked about, where it is well and the finding is another's.
 func headByBroker(m *Message, v View) {
-	f, asked := v.Diagnosis.Primary(), about(View{Target: v.Diagnosis.Target}, diagnose.Finding{})
+	f := v.Diagnosis.Primary()
+	asked := about(View{Target: v.Diagnosis.Target}, diagnose.Finding{})
 	leads := cmp.Or(strings.ToLower(leadingBroker.FindString(f.Headline)), f.Subject)
 	well := slices.ContainsFunc(v.Diagnosis.Health, func(h diagnose.Health) bool { return h.Subject == asked && h.Healthy() })
 	if well && leads != asked {
@@ -126,9 +129,11 @@ func addGroupCount(m *Message, v View) {
 	if d.Survey.Groups == 0 {
 		return
 	}
-	whose, noun := "Cluster "+d.Target.Cluster, "group"
+	whose := "Cluster " + d.Target.Cluster
+	noun := "group"
 	if d.Target.Topic != "" {
-		whose, noun = "Topic "+d.Target.Topic, "reader"
+		whose = "Topic " + d.Target.Topic
+		noun = "reader"
 	}
 	count := newSurvey(d).count(d.Survey, noun)
 	_, aboutGroup := subjects.GroupName(f.Subject)
@@ -136,7 +141,8 @@ func addGroupCount(m *Message, v View) {
 		m.Summary = append(m.Summary, Span{Text: " " + say.Upper(count) + "."})
 		return
 	}
-	m.Title, m.Subject = headed(urgencyOf(v, f), Clean(whose, maxLine)+": "+count), nil
+	m.Title = headed(urgencyOf(v, f), Clean(whose, maxLine)+": "+count)
+	m.Subject = nil
 	if aboutGroup {
 		m.Summary = append(T(sentence(Clean(f.Headline, maxHeadline))+" "), m.Summary...)
 	}

@@ -121,7 +121,8 @@ func parted(s Span) Rich {
 		if at[0] > from {
 			out = append(out, Span{Text: s.Text[from:at[0]], Style: s.Style})
 		}
-		out, from = append(out, Span{Time: t}), at[1]
+		out = append(out, Span{Time: t})
+		from = at[1]
 	}
 	if from < len(s.Text) || len(out) == 0 {
 		out = append(out, Span{Text: s.Text[from:], Style: s.Style})

@@ -121,7 +121,11 @@ func (b *playbook) judged(facts values) values {
 // its diagnosis. done are the ids of the steps already done. Without a
 // diagnosis v comes back with none.
 func (s *Set) Fill(v View, done []string) View {
-	v.Step, v.Steps, v.Impact, v.prevent, v.spring = nil, nil, "", nil, nil
+	v.Step = nil
+	v.Steps = nil
+	v.Impact = ""
+	v.prevent = nil
+	v.spring = nil
 	if v.Diagnosis == nil {
 		return v
 	}
@@ -132,7 +136,8 @@ func (s *Set) Fill(v View, done []string) View {
 	}
 
 	if b, ok := s.byClass[v.Diagnosis.Primary().Class]; ok {
-		v.Impact, v.prevent = b.Impact, b.Runbook.Prevent
+		v.Impact = b.Impact
+		v.prevent = b.Runbook.Prevent
 		if len(b.Runbook.Spring) > 0 && factsOf(*v.Diagnosis).isSpring() {
 			v.spring = b.Runbook.Spring
 		}
@@ -164,7 +169,8 @@ func (st step) fill(facts values, b *playbook, conn diagnose.Connection) (x Step
 	if st.def.Verify != nil {
 		x.Wait = st.def.Verify.Wait
 	}
-	x.View.Safety, x.View.Arithmetic = st.safety, arithmetic
+	x.View.Safety = st.safety
+	x.View.Arithmetic = arithmetic
 	return x, st.fillCommand(&x.View, v, conn, h, b.overlay) == nil && st.fillTexts(&x, v) == nil
 }
 
@@ -177,7 +183,8 @@ func (st step) fillCommand(view *StepView, v values, conn diagnose.Connection, h
 	if h.undo == restoreSetting && withheld == "" {
 		var reason string
 		if h.undo, reason = st.checkSetting(command, v, overlay); reason != "" {
-			command, h.undo = "", reason
+			command = ""
+			h.undo = reason
 		}
 	}
 	view.Command = command
@@ -311,7 +318,8 @@ func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (boo
 	if excluded(fresh, c) {
 		return true, nil
 	}
-	verify, same := b.steps[i].verify, fresh
+	verify := b.steps[i].verify
+	same := fresh
 	same.Findings = slices.DeleteFunc(slices.Clone(fresh.Findings), func(f diagnose.Finding) bool { return f.Class != c })
 	facts := factsOf(same)
 	b.addAnswers(facts, b.settleQuestions(facts, nil))

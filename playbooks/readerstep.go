@@ -19,8 +19,10 @@ var stoppedClasses = []diagnose.Class{diagnose.GroupWithoutMembers, diagnose.Pro
 
 // findReaderStep returns where the operator of a stopped reader looks first.
 func (b *playbook) findReaderStep(d diagnose.Diagnosis) (Step, bool) {
-	f, v := d.Primary(), factsOf(d)
-	kind, sign := readers.Of(f.Reader.Kind), diagnose.SignKind(v["sign"].text)
+	f := d.Primary()
+	v := factsOf(d)
+	kind := readers.Of(f.Reader.Kind)
+	sign := diagnose.SignKind(v["sign"].text)
 	_, isKilled := v["ended"] // Kubernetes knows more
 	stopped := slices.Contains(stoppedClasses, f.Class) && !isKilled || sign == diagnose.SignStalled || sign == diagnose.SignUnread
 	// Without members there is no consumer to look at, whatever its lag is called.
@@ -60,13 +62,15 @@ func (b *playbook) fitToReader(st step, r diagnose.Reader) (_ step, fits bool) {
 	if r.Kind == "" || b.overlay {
 		return st, true
 	}
-	kind, command := readers.Of(r.Kind), st.command.skeleton()
+	kind := readers.Of(r.Kind)
+	command := st.command.skeleton()
 	if slices.ContainsFunc(st.does, func(x remedy.Remedy) bool { return slices.Contains(kind.Never, x.Action) }) {
 		return st, false
 	}
 	switch {
 	case kind.Offsets != "" && offsetReset.MatchString(command):
-		st.command, st.tells = nil, template{{text: kind.Offsets}}
+		st.command = nil
+		st.tells = template{{text: kind.Offsets}}
 	case r.OwnProtocol && strings.HasPrefix(command, "kafka-consumer-groups"):
 		st.command = slices.Clone(st.command)
 		for i := range st.command {

@@ -88,7 +88,8 @@ func (s *Set) Runbook(c diagnose.Class) (Runbook, bool) {
 		r.Sections = []RunbookSection{{Heading: T(headingFirst), Items: []RunbookItem{{Text: first, Command: generaliseCommand(b.Runbook.Command)}}}}
 	}
 	for i, def := range b.orderSteps() {
-		branch, item := def.Branch(), b.describeStep(def)
+		branch := def.Branch()
+		item := b.describeStep(def)
 		switch {
 		case i == 0 && len(r.Sections) == 0 && branch == "" && def.Safety == Look:
 			r.Sections = []RunbookSection{{Heading: T(headingFirst), Items: []RunbookItem{item}}}
@@ -249,7 +250,8 @@ func readParagraphs(texts []string) (paragraphs []Rich) {
 // describeOutcome says how one sees that the trouble has ended: by the check that most steps
 // share. One that only looks has a check of its own more often, and counts less.
 func (b *playbook) describeOutcome() Rich {
-	votes, best := map[Check]int{}, Check{}
+	votes := map[Check]int{}
+	best := Check{}
 	for _, def := range b.Steps {
 		if def.Verify == nil {
 			continue

@@ -33,7 +33,8 @@ func (s *Set) IncidentRunbook(v View, done []string) (r Runbook, ok bool) {
 		if slices.Contains(done, st.ID) {
 			item.State = stateDone
 		} else if v.Step != nil && v.Step.ID == st.ID && len(root(v).Next) > 0 {
-			item.State, verify = stateNext, st.View.Verify
+			item.State = stateNext
+			verify = st.View.Verify
 		}
 		r.addStep(st.branch, item)
 	}

@@ -133,7 +133,8 @@ func (t template) fill(v values) (Rich, error) {
 			if err != nil {
 				return nil, err
 			}
-			r, one = append(r, link), false
+			r = append(r, link)
+			one = false
 			continue
 		}
 		if s.name == "" {

@@ -165,7 +165,8 @@ func (x value) span(style Style, exact bool) Span {
 		}
 	}
 	if x.unit == unit(diagnose.UnitLink) {
-		s.Text, s.URL = linkText(x.text), x.text
+		s.Text = linkText(x.text)
+		s.URL = x.text
 	}
 	return s
 }
@@ -238,7 +239,8 @@ func grouped(s string) string {
 	whole, frac, dot := strings.Cut(s, ".")
 	sign := ""
 	if strings.HasPrefix(whole, "-") {
-		sign, whole = "-", whole[1:]
+		sign = "-"
+		whole = whole[1:]
 	}
 	for i := len(whole) - 3; i > 0; i -= 3 {
 		whole = whole[:i] + "," + whole[i:]

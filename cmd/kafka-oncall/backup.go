@@ -72,7 +72,8 @@ func (a *app) backUpDatabase(ctx context.Context, database, target string) error
 	case isTerminalStream(a.stdout):
 		return usage("standard output is a terminal, which would damage the backup: redirect it to a file, and leave out the -t of kubectl or docker")
 	default:
-		target, err = "standard output", store.BackUpFile(ctx, database, a.stdout)
+		target = "standard output"
+		err = store.BackUpFile(ctx, database, a.stdout)
 	}
 	if err != nil {
 		return failed("back up %s: %w", database, err)

@@ -63,7 +63,8 @@ func (a *app) answerChanges(ctx context.Context, f diagnoseFlags, r diagnose.Req
 func (a *app) newChangeQuery(r diagnose.Request, in intent.Intent) past.ChangeQuery {
 	q := past.ChangeQuery{Target: in.Fits[0], To: r.At}
 	if in.Past != nil {
-		q.From, q.To = in.Past.From, in.Past.To
+		q.From = in.Past.From
+		q.To = in.Past.To
 	} else if r.Window > 0 {
 		q.From = cmp.Or(r.At, a.now()).Add(-r.Window)
 	}

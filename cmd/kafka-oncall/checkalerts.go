@@ -24,7 +24,8 @@ func printAlerts(p *render.Printer, results []preflight.Result) {
 		w := tabwriter.NewWriter(&table, 0, 0, 2, ' ', 0)
 		_, _ = fmt.Fprintln(w, "ALERT\tROUTED\tMAPS TO, FOR EXAMPLE\tMEASURES\tEXPLAINABLE")
 		for _, a := range alerts {
-			routed, target := "?", a.Subject
+			routed := "?"
+			target := a.Subject
 			if a.Routed != nil {
 				routed = formatBool(*a.Routed)
 			}

@@ -134,13 +134,15 @@ func (a *app) setup(cfg config.Config) (preflight.Setup, func()) {
 	first := cmp.Or(urls...)
 	s.Alertmanager = preflight.API{Name: "Alertmanager", Key: "alertmanager"}
 	if client, err := cfg.Alertmanager.NewClient(first); err == nil {
-		s.Alertmanager.URL, s.Alertmanager.HTTP = first, client
+		s.Alertmanager.URL = first
+		s.Alertmanager.HTTP = client
 	}
 	s.MoreAlertmanagers = urls[min(1, len(urls)):]
 	var kafkas []*collect.Kafka
 	for i, c := range cfg.Clusters {
 		if site, kafka, err := a.newSite(c, fmt.Sprintf("clusters[%d]", i)); err == nil {
-			s.Sites, kafkas = append(s.Sites, site), append(kafkas, kafka)
+			s.Sites = append(s.Sites, site)
+			kafkas = append(kafkas, kafka)
 		}
 	}
 	return s, func() {

@@ -136,7 +136,8 @@ func (a *app) printHistory(h history) error {
 		return err
 	}
 	zone := a.now().Location()
-	p, w := &render.Printer{Out: a.stdout, Width: render.WidthOf(a.stdout)}, render.Terminal{Zone: zone}
+	p := &render.Printer{Out: a.stdout, Width: render.WidthOf(a.stdout)}
+	w := render.Terminal{Zone: zone}
 	p.Line("%s: %s", playbooks.Clean(say.Upper(h.Subject), 300), sums(h))
 	if h.Habit != "" {
 		p.Wrapped("", w.Text(playbooks.Parted(playbooks.Clean(h.Habit, 500))))
@@ -186,9 +187,11 @@ func (a *app) printHistory(h history) error {
 
 // sums says how much there was.
 func sums(h history) string {
-	rebalances, losses := 0, 0
+	rebalances := 0
+	losses := 0
 	for _, x := range h.Unsettled {
-		rebalances, losses = rebalances+x.Rebalances, losses+x.Losses
+		rebalances = rebalances + x.Rebalances
+		losses = losses + x.Losses
 	}
 	var parts []string
 	for _, x := range []struct {
@@ -207,7 +210,8 @@ func sums(h history) string {
 
 // momentSpan writes a time in as much room as any other, so that words stand in a column.
 func momentSpan(x past.Moment, zone *time.Location) string {
-	s, to := x.From.In(zone).Format("Mon _2 Jan 15:04"), x.To.In(zone)
+	s := x.From.In(zone).Format("Mon _2 Jan 15:04")
+	to := x.To.In(zone)
 	switch {
 	case x.To.Sub(x.From) < time.Minute:
 	case x.To.Sub(x.From) > 12*time.Hour:

@@ -100,7 +100,8 @@ func (a *app) exportIncident(r past.Record, set *playbooks.Set, to string, hide 
 		for _, l := range r.Lines() {
 			names.Name(l.Who)
 		}
-		text, timeline = []byte(names.Text(string(text))), []byte(names.Text(string(timeline)))
+		text = []byte(names.Text(string(text)))
+		timeline = []byte(names.Text(string(timeline)))
 	}
 	files := []exportFile{{Name: "postmortem.md", Data: text}, {Name: "timeline.json", Data: append(timeline, '\n')}}
 	files = append(files, evidence...)

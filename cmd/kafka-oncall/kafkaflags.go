@@ -36,7 +36,9 @@ func (f kafkaFlags) apply(k collect.KafkaConfig) (collect.KafkaConfig, error) {
 		k.BootstrapServers = f.bootstrap
 	}
 	if f.commandConfig != "" {
-		k.CommandConfig, k.TLS, k.SASL = f.commandConfig, collect.TLSConfig{}, collect.SASLConfig{}
+		k.CommandConfig = f.commandConfig
+		k.TLS = collect.TLSConfig{}
+		k.SASL = collect.SASLConfig{}
 	}
 	k, err := k.Resolve()
 	if err == nil {

@@ -192,7 +192,8 @@ func sessionBounds(files []lintedFile) lint.Bounds {
 			case out.From == "":
 				out = b
 			default:
-				out.MinMS, out.MaxMS = max(out.MinMS, b.MinMS), min(out.MaxMS, b.MaxMS)
+				out.MinMS = max(out.MinMS, b.MinMS)
+				out.MaxMS = min(out.MaxMS, b.MaxMS)
 				if !slices.Contains(strings.Split(out.From, ", "), b.From) {
 					out.From += ", " + b.From
 				}

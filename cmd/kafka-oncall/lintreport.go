@@ -66,7 +66,9 @@ func (r *lintReport) take(x lintedFile, o lint.Options) {
 		f := lintReportFile{File: x.name, Error: x.err.Error()}
 		var at *properties.Error
 		if errors.As(x.err, &at) {
-			f.Error, f.Line, f.Column = at.Message, at.Line, at.Column
+			f.Error = at.Message
+			f.Line = at.Line
+			f.Column = at.Column
 		}
 		r.Files = append(r.Files, f)
 		r.unreadable++

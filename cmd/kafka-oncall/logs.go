@@ -80,7 +80,8 @@ func answerable(q diagnose.Target, text diagnose.LogText, left logs.Left, o logs
 	if text.Recognised == 0 && left.Lines+left.Unstamped > 0 {
 		return usage("%s", allOutside(left, o))
 	}
-	groups, nodes := map[string]bool{}, map[string]bool{}
+	groups := map[string]bool{}
+	nodes := map[string]bool{}
 	for _, f := range text.Findings {
 		if f.Group != "" {
 			groups[f.Group] = true
@@ -136,7 +137,8 @@ func some(names map[string]bool) string {
 // time left out.
 func (a *app) readLogs(files []string, o logs.Options) (diagnose.LogText, logs.Left, error) {
 	r := logs.NewReader(o)
-	stdin, binary := 0, ""
+	stdin := 0
+	binary := ""
 	for _, name := range files {
 		if name == "-" {
 			if stdin++; stdin > 1 {
@@ -156,7 +158,8 @@ func (a *app) readLogs(files []string, o logs.Options) (diagnose.LogText, logs.L
 			binary = name
 		}
 	}
-	text, left := r.Text(), r.Left()
+	text := r.Text()
+	left := r.Left()
 	if binary != "" && text.Recognised+left.Lines+left.Unstamped == 0 {
 		return text, left, usage("--logs %s: this is no text; name a file of log lines, plain or as .gz", playbooks.Clean(binary, 200))
 	}
@@ -166,7 +169,8 @@ func (a *app) readLogs(files []string, o logs.Options) (diagnose.LogText, logs.L
 // readLog also says whether the file begins like text. That alone refuses nothing: a
 // log that was cut while it was written begins with zero bytes.
 func (a *app) readLog(r *logs.Reader, name, origin string) (isText bool, err error) {
-	in, size := a.stdin, int64(0)
+	in := a.stdin
+	size := int64(0)
 	if name != "-" {
 		f, err := os.Open(name)
 		if err != nil {

@@ -277,7 +277,8 @@ func (s *assistant) last(ctx context.Context, q diagnose.Question) (diagnose.Dia
 }
 
 func same(a, b diagnose.Question) bool {
-	x, y := a.Broker, b.Broker
+	x := a.Broker
+	y := b.Broker
 	a.Broker, b.Broker = nil, nil
 	return a == b && (x == nil) == (y == nil) && (x == nil || *x == *y)
 }

@@ -60,7 +60,8 @@ func (a *answer) lines(name string, lines []string) {
 // fit leaves out the ends of the longest lists until the rest is short enough.
 func (a *answer) fit() string {
 	for {
-		sizes, all := make([]int, len(a.parts)), 0
+		sizes := make([]int, len(a.parts))
+		all := 0
 		var b bytes.Buffer
 		for i, p := range a.parts {
 			text := p.encode()
@@ -77,7 +78,8 @@ func (a *answer) fit() string {
 		}
 		p := &a.parts[slices.Index(sizes, slices.Max(sizes))]
 		cut := max(1, len(p.list)*(all-mostSaid)/all/2)
-		p.list, p.left = p.list[:len(p.list)-cut], p.left+cut
+		p.list = p.list[:len(p.list)-cut]
+		p.left = p.left + cut
 	}
 }
 
@@ -133,14 +135,17 @@ func begin(d diagnose.Diagnosis, findings int) *answer {
 }
 
 func verdictAnswer(d diagnose.Diagnosis, set *playbooks.Set) *answer {
-	a, f := begin(d, len(d.Findings)), d.Primary()
+	a := begin(d, len(d.Findings))
+	f := d.Primary()
 	for _, h := range d.Health {
-		h.Subject, h.Signs = playbooks.Clean(h.Subject, 200), h.Signs[:min(1, len(h.Signs))]
+		h.Subject = playbooks.Clean(h.Subject, 200)
+		h.Signs = h.Signs[:min(1, len(h.Signs))]
 		a.add("health", h)
 	}
 	if step, ok := set.Next(d, nil); ok {
 		if len(plainJSON(step.View.Command)) > maxAnswerCommand {
-			step.View.Command, step.Text = "", "The command is too long for this answer. "+step.Text
+			step.View.Command = ""
+			step.Text = "The command is too long for this answer. " + step.Text
 		}
 		a.set("next_step", struct {
 			Title   string           `json:"title"`
@@ -188,7 +193,8 @@ func citations(f diagnose.Finding, most int) []string {
 
 // whyAnswer says what a verdict rests on.
 func whyAnswer(d diagnose.Diagnosis) *answer {
-	a, f := begin(d, 1), d.Primary()
+	a := begin(d, 1)
+	f := d.Primary()
 	a.lines("why", citations(f, 20))
 	for _, x := range f.Alternatives {
 		a.lines("could_also_be", []string{string(x.Class) + ": " + x.Because})

@@ -137,13 +137,15 @@ func worse(a, b int) int {
 // judging returns the limits and playbooks of a configuration file, or the
 // built-in ones.
 func (a *app) judging(file string) (diagnose.Limits, *playbooks.Set, error) {
-	limits, dir := diagnose.DefaultLimits(), ""
+	limits := diagnose.DefaultLimits()
+	dir := ""
 	if file != "" {
 		c, err := config.Load(file, a.getenv)
 		if err != nil {
 			return limits, nil, configError(err)
 		}
-		limits, dir = c.Limits, c.PlaybooksDir
+		limits = c.Limits
+		dir = c.PlaybooksDir
 	}
 	set, err := config.LoadPlaybooks(dir)
 	if err != nil {

@@ -55,7 +55,8 @@ func (a *app) replayStored(ctx context.Context, f incidentFlags, output string, 
 		if err != nil {
 			return err
 		}
-		changed, failures := 0, 0
+		changed := 0
+		failures := 0
 		for _, id := range ids {
 			x, fresh, err := rejudge(ctx, s, id, limits)
 			if err != nil {
@@ -117,7 +118,8 @@ func turns(ctx context.Context, s *store.Store) (ids []string, incidents int, er
 		if e.Incident != incident {
 			incidents++
 		}
-		incident, before = e.Incident, v
+		incident = e.Incident
+		before = v
 		return nil
 	})
 	return ids, incidents, err

@@ -49,7 +49,8 @@ func (a *app) score(dir, output, configFile string) error {
 
 // scoreAll names every case that cannot be read and scores the others.
 func (a *app) scoreAll(dir string, l diagnose.Limits) (score.Report, int) {
-	s, unread := score.NewScorer(l), 0
+	s := score.NewScorer(l)
+	unread := 0
 	for c, err := range score.Load(os.DirFS(dir)) {
 		if err != nil {
 			_, _ = fmt.Fprintf(a.stderr, "kafka-oncall: %s: %s\n", playbooks.Clean(c.Name, 500), playbooks.Clean(err.Error(), 500))

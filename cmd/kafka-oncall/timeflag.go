@@ -63,7 +63,9 @@ func parseMoment(s string, now time.Time) (time.Time, error) {
 	if err != nil {
 		return time.Time{}, err
 	}
-	date, clock, clockLayout := cmp.Or(m[1], now.In(zone).Format(time.DateOnly)), m[2]+cmp.Or(m[3], ":00")+m[4], time.TimeOnly
+	date := cmp.Or(m[1], now.In(zone).Format(time.DateOnly))
+	clock := m[2] + cmp.Or(m[3], ":00") + m[4]
+	clockLayout := time.TimeOnly
 	if m[4] != "" {
 		clockLayout = "3:04:05PM"
 	}

@@ -50,7 +50,8 @@ func addHiddenVersionFlags(parent *cobra.Command) {
 // versionLine names the build: module version, revision, whether the tree had
 // changes, the Go release and the evidence schema it writes.
 func versionLine() string {
-	revision, dirty := "unknown", ""
+	revision := "unknown"
+	dirty := ""
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, s := range info.Settings {
 			switch {

@@ -57,6 +57,7 @@ func keepLooking(ctx context.Context, length time.Duration, look func() (diagnos
 }
 
 func changed(a, b diagnose.Diagnosis) bool {
-	x, y := a.Primary(), b.Primary()
+	x := a.Primary()
+	y := b.Primary()
 	return x.Class != y.Class || x.Confidence != y.Confidence || x.Subject != y.Subject
 }

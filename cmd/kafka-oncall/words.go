@@ -37,7 +37,8 @@ func (f *diagnoseFlags) takeArguments(args []string, hasBroker bool) error {
 			words = append(words, arg)
 		}
 	}
-	f.logs, f.words = expandPatterns(f.logs), strings.Join(words, " ")
+	f.logs = expandPatterns(f.logs)
+	f.words = strings.Join(words, " ")
 
 	flagNamesSubject := hasBroker || f.group+f.topic != ""
 	if _, err := diagnose.ParseErrorName(f.words); err == nil && flagNamesSubject && f.errorName == "" {
@@ -66,7 +67,8 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 
 	switch {
 	case in.Pasted:
-		a.stdin, f.logs = strings.NewReader(f.words), append(f.logs, "-")
+		a.stdin = strings.NewReader(f.words)
+		f.logs = append(f.logs, "-")
 		if nowhere || len(in.Fits) == 0 {
 			return a.diagnoseLogs(f, r)
 		}
@@ -86,7 +88,9 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 	t, at, query := in.Fits[0], r.At, a.newChangeQuery(r, in)
 	r = diagnose.NewRequest(t, cmp.Or(r.Window, in.Window()))
 	r.ErrorName = in.ErrorName
-	r.At, f.group, f.topic = at, t.Group, t.Topic
+	r.At = at
+	f.group = t.Group
+	f.topic = t.Topic
 	if f.cluster = t.Cluster; !nowhere && f.offline() {
 		f.config = a.getenv(config.EnvConfig)
 	}
@@ -111,7 +115,8 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 
 // sayUnderstood tells what is diagnosed.
 func (a *app) sayUnderstood(in intent.Intent, set *playbooks.Set) {
-	in.Verb, in.Past = intent.Diagnose, nil
+	in.Verb = intent.Diagnose
+	in.Past = nil
 	_, _ = fmt.Fprintln(a.stderr, in.Understood())
 	if in.Term != "" && in.ErrorName == "" {
 		_, _ = fmt.Fprintln(a.stderr, intent.Explain(in.Term, set).Text)

@@ -50,7 +50,9 @@ func (c *collection) beginBasics(ctx context.Context) section[basicsResult] {
 // beginActivity follows up on the metrics and the disks. On a healthy cluster a question
 // about a group costs no request.
 func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activity] {
-	k, p, target := c.r.cfg.Kafka, c.r.cfg.Prometheus, c.q.Target
+	k := c.r.cfg.Kafka
+	p := c.r.cfg.Prometheus
+	target := c.q.Target
 	unasked := outcome.Skipped("not needed for this question")
 	known := diagnose.Activity{
 		TrafficReading: unasked, Writes: diagnose.TopicWrites{Reading: unasked, MetersReading: unasked},
@@ -68,7 +70,8 @@ func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activit
 	}
 	until := c.q.At
 	if !c.q.past {
-		isrs, until = isrs.Add(c.topo), c.now()
+		isrs = isrs.Add(c.topo)
+		until = c.now()
 	}
 	known.Drops, known.Unclean.Changes = isrs.Within(c.q.sp.From, until)
 	disks := slices.Clone(c.basics.disks.List)
@@ -91,7 +94,10 @@ func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activit
 			if w.MetersReading = c.prom.Source.Reading; p != nil {
 				var m prom.WriteMeters
 				w.MetersReading, m = p.client.Writes(ctx, c.q.At, prom.Result(c.prom), target.Topic)
-				w.Accepted, w.Rejected, w.Oversized, w.Failed = m.Accepted, m.Oversized || m.Failed, m.Oversized, m.Failed
+				w.Accepted = m.Accepted
+				w.Rejected = m.Oversized || m.Failed
+				w.Oversized = m.Oversized
+				w.Failed = m.Failed
 			}
 		}
 		wg.Wait()

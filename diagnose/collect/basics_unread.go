@@ -126,7 +126,10 @@ func compareUnread(a, b unreadGroup) int {
 // millisecond, the watcher to its interval.
 func (u *unreadGroup) take(s history.Stay) {
 	if !s.Left.IsZero() {
-		u.Joined, u.Left, u.LastClient, u.LastHost = s.Joined, s.Left, cmp.Or(s.Client, u.LastClient), cmp.Or(s.Host, u.LastHost)
+		u.Joined = s.Joined
+		u.Left = s.Left
+		u.LastClient = cmp.Or(s.Client, u.LastClient)
+		u.LastHost = cmp.Or(s.Host, u.LastHost)
 		u.EmptyBeforeSeconds = max(u.EmptyBeforeSeconds, int(s.EmptyBefore.Seconds()))
 	}
 	if !s.Commit.IsZero() {

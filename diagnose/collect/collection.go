@@ -148,7 +148,8 @@ func (c *collection) run(outer context.Context) {
 	c.prom = prom.wait(outer)
 	c.activity = c.beginActivity(ctx).wait(outer)
 	compared := flows.wait(outer)
-	c.activity.FlowsReading, c.activity.Flows = compared.reading, compared.flows
+	c.activity.FlowsReading = compared.reading
+	c.activity.Flows = compared.flows
 	c.alert = alert.wait(outer)
 	c.logs = logs.wait(outer)
 	c.departures = departures.wait(outer)
@@ -224,7 +225,8 @@ func (c *collection) beginPrometheus(ctx context.Context) section[PrometheusResu
 // beginAlert asks what the alert measures. One that has ended measures nothing any
 // more, and of a past moment the rules know nothing.
 func (c *collection) beginAlert(ctx context.Context) section[diagnose.Alert] {
-	p, t := c.r.metrics, c.q.Trigger
+	p := c.r.metrics
+	t := c.q.Trigger
 	switch {
 	case t == nil:
 		return never(diagnose.Alert{Reading: outcome.Skipped("no alert asks")})
@@ -272,7 +274,8 @@ func (c *collection) beginConnect(ctx context.Context) section[diagnose.Connect]
 		if asked := c.q.Connectors; asked != nil {
 			out.Outputs = c.r.cfg.Connect.listOutputs(ctx, out, asked.Names, c.r.watcher.ListReaders)
 		}
-		out.Source, out.AsOf = connect.Source, start
+		out.Source = connect.Source
+		out.AsOf = start
 		out.Reading = outcome.Took(out.Reading, start, c.now())
 		return out
 	})

@@ -30,7 +30,8 @@ func (c *collection) openJournal() *watch.JournalReader {
 
 // beginRereading brings the journal up to date on the target. The background may be minutes behind.
 func (c *collection) beginRereading(ctx context.Context) section[struct{}] {
-	r, s := c.openJournal(), c.sweep.Sweep
+	r := c.openJournal()
+	s := c.sweep.Sweep
 	if r == nil || s == nil || c.q.past {
 		return never(struct{}{})
 	}
@@ -69,7 +70,8 @@ func (c *collection) beginRereading(ctx context.Context) section[struct{}] {
 
 // addChanges puts into the evidence what the journal has on the target, and into the journal what only the evidence shows.
 func (c *collection) addChanges(e *diagnose.Evidence) {
-	subject, from := journal.SubjectOf(e.Target), c.q.sp.From.Add(-changesMargin)
+	subject := journal.SubjectOf(e.Target)
+	from := c.q.sp.From.Add(-changesMargin)
 	around := journal.Surround(e, subject)
 	dated, compared := journal.FindDated(e, subject, from)
 	j := journal.New()

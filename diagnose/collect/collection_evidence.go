@@ -76,9 +76,11 @@ func (c *collection) brokers() []diagnose.Broker {
 				b = &diagnose.Broker{ID: info.ID, Identity: r, SoftwareReading: r, SoftwareGoneReading: r}
 				by[info.ID] = b
 			}
-			b.Host, b.Rack = info.Host, info.Rack
+			b.Host = info.Host
+			b.Rack = info.Rack
 			if !c.kafkaDown() {
-				b.Leading, b.Awaited = info.Leading, info.Awaited
+				b.Leading = info.Leading
+				b.Awaited = info.Awaited
 			}
 		}
 	}
@@ -154,7 +156,9 @@ func (c *collection) demand() func(int32) diagnose.Demand {
 	lists := c.listsReading()
 	for id, d := range all {
 		if !lists.OK() {
-			d.Status, d.Error, d.Hint = lists.Status, lists.Error, lists.Hint
+			d.Status = lists.Status
+			d.Error = lists.Error
+			d.Hint = lists.Hint
 		}
 		all[id] = d
 	}
@@ -206,14 +210,17 @@ func (c *collection) groupsReading() diagnose.Reading {
 	}
 	if c.q.Scan && !c.scan.Reading.OK() && len(c.sweep.Groups) > 0 {
 		r.Status = diagnose.StatusPartial
-		r.Error, r.Hint = "the scan for groups that lost members did not see all: "+c.scan.Reading.Error, c.scan.Reading.Hint
+		r.Error = "the scan for groups that lost members did not see all: " + c.scan.Reading.Error
+		r.Hint = c.scan.Reading.Hint
 	}
 	if len(c.sweep.Groups) == 0 && r.OK() {
-		r.Status, r.Error = diagnose.StatusEmpty, "the brokers list no group"
+		r.Status = diagnose.StatusEmpty
+		r.Error = "the brokers list no group"
 		r.Hint = "if there should be some: the bot " + outcome.AdviseACL("Describe on the groups")
 	}
 	if c.q.past && r.Usable() {
-		r.Status, r.Error = diagnose.StatusPartial, presentOnly
+		r.Status = diagnose.StatusPartial
+		r.Error = presentOnly
 	}
 	return r
 }

@@ -44,9 +44,11 @@ func (c *collection) choose() choice {
 	case c.sweep.Sweep == nil:
 		return choice{}
 	case t.Topic != "":
-		ids, most := consumersOf(c.sweep.Groups, t.Topic), probe.MaxByGroup
+		ids := consumersOf(c.sweep.Groups, t.Topic)
+		most := probe.MaxByGroup
 		if c.q.Trigger == nil && !c.q.past { // a person asks about all of them
-			most, c.survey = maxReported, diagnose.Survey{Groups: len(ids), Unjudged: max(0, len(ids)-maxReported)}
+			most = maxReported
+			c.survey = diagnose.Survey{Groups: len(ids), Unjudged: max(0, len(ids)-maxReported)}
 		}
 		ids = ids[:min(most, len(ids))]
 		return choice{ids: ids, withHistory: ids}
@@ -84,7 +86,8 @@ func consumersOf(groups map[string]*sweep.Group, topic string) []string {
 		}
 	}
 	sort.Slice(ids, func(i, j int) bool {
-		a, b := ids[i], ids[j]
+		a := ids[i]
+		b := ids[j]
 		if members[a] != members[b] {
 			return members[a] > members[b]
 		}
@@ -101,7 +104,8 @@ func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[s
 	for _, id := range ch.ids {
 		g := c.buildGroup(ctx, id)
 		policy := c.r.getPolicies().Find(id)
-		g.MaxLagSeconds, g.Kind = int(policy.MaxLag.Seconds()), policy.Kind
+		g.MaxLagSeconds = int(policy.MaxLag.Seconds())
+		g.Kind = policy.Kind
 		why := outcome.Skipped("the group's partitions were not asked about")
 		g.Progress = diagnose.Progress{Reading: why, TransactionsReading: why, QuotasReading: why}
 		h, read := histories[id]
@@ -149,13 +153,19 @@ func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
 		// The whole memory: changes only, and what came before the window is
 		// the baseline.
 		if mem, known := w.RecallGroup(id, time.Time{}, c.q.At); known {
-			g.Coordinator, g.Protocol, g.ProtocolType = mem.Coordinator, mem.Protocol, mem.ProtocolType
-			g.Snapshots, g.Lag, g.Habit, committed = mem.Snapshots, mem.Lag, mem.Habit, mem.Committed
+			g.Coordinator = mem.Coordinator
+			g.Protocol = mem.Protocol
+			g.ProtocolType = mem.ProtocolType
+			g.Snapshots = mem.Snapshots
+			g.Lag = mem.Lag
+			g.Habit = mem.Habit
+			committed = mem.Committed
 			g.Outages = mem.Outages
 		}
 	}
 	if c.sweep.Sweep == nil {
-		g.Reading, g.LagReading = c.sweep.failed, c.sweep.failed
+		g.Reading = c.sweep.failed
+		g.LagReading = c.sweep.failed
 		return g
 	}
 	swept := c.sweep.Groups[id]
@@ -179,7 +189,9 @@ func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
 
 // addSwept adds the present to a group.
 func (c *collection) addSwept(g *diagnose.Group, swept *sweep.Group) {
-	g.Reading, g.LagReading, g.Streams = swept.Reading, swept.LagReading, swept.Streams
+	g.Reading = swept.Reading
+	g.LagReading = swept.LagReading
+	g.Streams = swept.Streams
 	if swept.Protocol == sweep.ProtocolClassic {
 		g.Streams = c.findOutgrownTopics(swept)
 	}
@@ -265,7 +277,8 @@ func (c *collection) addProgress(g *diagnose.Group, log history.Log) {
 		for i := range g.Progress.Partitions { // it may remember more than was read of the offsets topic
 			p := &g.Progress.Partitions[i]
 			if since, known := w.StillSince(g.ID, p.TopicPartition, p.Committed); known && (p.Still.IsZero() || p.StillLonger && since.Before(p.Still)) {
-				p.Still, p.StillLonger = since, true
+				p.Still = since
+				p.StillLonger = true
 			}
 		}
 	}
@@ -385,6 +398,7 @@ func newerHistory(protocol string, r diagnose.Reading) diagnose.Reading {
 	if looked == "" || !r.Usable() && r.Known() != diagnose.StatusEmpty {
 		return r
 	}
-	r.Status, r.Error = diagnose.StatusUnsupported, "of "+protocol+" groups I look at "+looked+" only"
+	r.Status = diagnose.StatusUnsupported
+	r.Error = "of " + protocol + " groups I look at " + looked + " only"
 	return r
 }

@@ -57,7 +57,8 @@ func (c *collection) beginDepartures(ctx context.Context) section[diagnose.Depar
 		slices.SortFunc(s.Losses, func(a, b diagnose.Loss) int { return cmp.Or(a.By.Compare(b.By), cmp.Compare(a.MemberID, b.MemberID)) })
 		out := diagnose.Departures{Reading: s.Reading, Losses: s.Losses[max(0, len(s.Losses)-maxDepartures):]}
 		if out.OK() && (len(s.Losses) > maxDepartures || slices.ContainsFunc(s.Suspects, func(s history.Suspect) bool { return s.Unknown })) {
-			out.Status, out.Error = diagnose.StatusPartial, "the earliest departures of some groups are missing"
+			out.Status = diagnose.StatusPartial
+			out.Error = "the earliest departures of some groups are missing"
 		}
 		return out
 	})

@@ -52,7 +52,8 @@ func (c *collection) sweepOnSharedTopology(ctx context.Context) {
 	g := s.Groups[c.q.Target.Group]
 	if g == nil || !g.Reading.OK() || g.Lag.Hidden > 0 || len(s.SilentBrokers()) > 0 || !k.client.ConfirmTopics(ctx, shared.topo, g.ListNeededTopics()) {
 		if ctx.Err() != nil && shared.topo.IsLarge() {
-			c.topo, c.topoRead = shared.topo, confirmed
+			c.topo = shared.topo
+			c.topoRead = confirmed
 		}
 		return
 	}

@@ -50,7 +50,8 @@ func (c *collection) beginFlows(ctx context.Context) section[flowsResult] {
 	if !c.comparesWrites() {
 		return never(flowsResult{reading: outcome.Skipped("not needed for this question")})
 	}
-	topics, topo := c.listComparedTopics(), c.topo.Without(c.deaf())
+	topics := c.listComparedTopics()
+	topo := c.topo.Without(c.deaf())
 	fail := func(f outcome.Failure) flowsResult { return flowsResult{reading: f.Reading(srcFlows, c.now())} }
 	return begin(c.r, "topics' writes", fail, func() flowsResult {
 		ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget*2/3)
@@ -62,7 +63,8 @@ func (c *collection) beginFlows(ctx context.Context) section[flowsResult] {
 // listComparedTopics returns the topic of the question, those that its group reads, or those that have a reader and a
 // partition on its broker.
 func (c *collection) listComparedTopics() []string {
-	t, topics := c.q.Target, map[string]bool{}
+	t := c.q.Target
+	topics := map[string]bool{}
 	if t.Topic != "" && t.Group == "" {
 		topics[t.Topic] = true
 	} else if c.sweep.Sweep != nil {
@@ -76,15 +78,19 @@ func (c *collection) listComparedTopics() []string {
 		}
 	}
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(topics)), func(name string) bool {
-		info, w := c.topo.Topics[name], c.r.watcher
+		info := c.topo.Topics[name]
+		w := c.r.watcher
 		return info == nil || name != t.Topic && w != nil && w.IsTopicIgnored(name) ||
 			t.Broker != nil && !slices.ContainsFunc(info.Partitions, func(p cluster.Partition) bool { return p.Leader == *t.Broker })
 	})
 }
 
 func (c *collection) readFlows(ctx context.Context, topo *cluster.Topology, topics []string) flowsResult {
-	now, observed := c.now(), c.r.watcher.ListTopicEnds(topics)
-	out, unread, room := flowsResult{reading: outcome.OK(srcFlows, now)}, 0, maxScreened
+	now := c.now()
+	observed := c.r.watcher.ListTopicEnds(topics)
+	out := flowsResult{reading: outcome.OK(srcFlows, now)}
+	unread := 0
+	room := maxScreened
 	topics = slices.DeleteFunc(topics, func(name string) bool {
 		if ends := observed[name]; name != c.q.Target.Topic && len(ends) > 0 && now.Sub(ends[0].T) >= watchedEnough {
 			if _, fell := topicwatch.FindFall(ends); !fell {
@@ -157,14 +163,18 @@ func joinEnds(topic string, dated, observed []diagnose.Sample) diagnose.TopicFlo
 	if len(observed) == 0 || observed[len(observed)-1].T.Sub(observed[0].T) < topicwatch.MinFall {
 		return flow
 	}
-	first, last, present := observed[0], observed[len(observed)-1], dated[len(dated)-1]
-	flow.ObservedFrom, flow.Ends = first.T, observed
+	first := observed[0]
+	last := observed[len(observed)-1]
+	present := dated[len(dated)-1]
+	flow.ObservedFrom = first.T
+	flow.Ends = observed
 	before := slices.IndexFunc(dated, func(s diagnose.Sample) bool { return s.T.After(first.T) })
 	if before < 1 {
 		return flow
 	}
 	// Between two dated samples the log is taken to have grown evenly.
-	a, b := dated[before-1], dated[before]
+	a := dated[before-1]
+	b := dated[before]
 	atFirst := a.V + (b.V-a.V)*first.T.Sub(a.T).Seconds()/b.T.Sub(a.T).Seconds()
 	if present.V-a.V < (last.V-first.V)/2 {
 		return flow

@@ -16,7 +16,8 @@ func (r *Runner) Inventory(ctx context.Context, e diagnose.Evidence, earlier dia
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.Budget)
 	defer cancel()
 	out := earlier
-	out.ID, out.Brokers = cmp.Or(e.Cluster.ID, earlier.ID), map[int32][]string{}
+	out.ID = cmp.Or(e.Cluster.ID, earlier.ID)
+	out.Brokers = map[int32][]string{}
 	maps.Copy(out.Brokers, earlier.Brokers)
 	for _, b := range e.Basics.Absent {
 		out.Brokers[b.ID] = append(slices.Clone(out.Brokers[b.ID]), b.Host)
@@ -43,7 +44,8 @@ func (r *Runner) Inventory(ctx context.Context, e diagnose.Evidence, earlier dia
 		out.Brokers[id] = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(names))), func(n string) bool { return n == "" })
 	}
 	if w := r.watcher; w != nil {
-		out.HasGroup, out.HasTopic = w.HasGroup, w.HasTopic
+		out.HasGroup = w.HasGroup
+		out.HasTopic = w.HasTopic
 	} else if e.Cluster.Usable() {
 		if s, err := r.cfg.Kafka.sweeper.SweepAll(ctx, nil, sweep.Want{Describe: sweep.NoGroup}, r.cfg.Now); err == nil {
 			out.HasGroup = func(name string) bool { return s.Groups[name] != nil }

@@ -25,7 +25,8 @@ func (c *collection) addArrivals(ctx context.Context, groups []diagnose.Group) [
 				open[p.TopicPartition] = append(open[p.TopicPartition], nextRecord{after, func(m cluster.Mark) {
 					a := diagnose.Arrival{After: after, Offset: p.End}
 					if m.Offset >= 0 {
-						a.Offset, a.At = m.Offset, m.At
+						a.Offset = m.Offset
+						a.At = m.At
 					}
 					p.Arrivals = slices.Insert(p.Arrivals, 0, a)
 				}})
@@ -64,13 +65,15 @@ func listCommitsBeforeDepartures(g diagnose.Group, p diagnose.PartitionProgress)
 	if p.Misdated || p.End < 0 || g.Progress.Since.IsZero() {
 		return nil
 	}
-	records, commits := g.History.Records, g.History.Commits
+	records := g.History.Records
+	commits := g.History.Commits
 	for i, r := range slices.Backward(records) {
 		owner := slices.IndexFunc(r.Members, func(m diagnose.RecordMember) bool { return slices.Contains(m.Partitions, p.TopicPartition) })
 		if owner < 0 {
 			continue
 		}
-		id, gone := r.Members[owner].ID, g.Progress.AsOf
+		id := r.Members[owner].ID
+		gone := g.Progress.AsOf
 		stays := p.Owner == id
 		if i+1 < len(records) {
 			gone, stays = records[i+1].At, slices.ContainsFunc(records[i+1].Members, func(m diagnose.RecordMember) bool { return m.ID == id })

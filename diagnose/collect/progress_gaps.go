@@ -30,7 +30,9 @@ func markCommitGaps(parts []diagnose.PartitionProgress, log history.Log) {
 			if busiest != nil {
 				busiest.Gaps = nil
 			}
-			busiest, most, parts[i].Gaps = &parts[i], read, gaps[max(0, len(gaps)-arrivalRounds):]
+			busiest = &parts[i]
+			most = read
+			parts[i].Gaps = gaps[max(0, len(gaps)-arrivalRounds):]
 		}
 	}
 }

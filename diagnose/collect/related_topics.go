@@ -65,7 +65,8 @@ func (c *collection) addDiversions(ctx context.Context, groups []diagnose.Group)
 	}
 	for i := range groups {
 		g := &groups[i]
-		g.Diversions, g.DiversionsReading = slices.Clone(all), new(reading)
+		g.Diversions = slices.Clone(all)
+		g.DiversionsReading = new(reading)
 		if flooded {
 			g.Diversions = c.attributeDiversions(g.ID, all, ids)
 		}
@@ -110,7 +111,8 @@ func (c *collection) countDiversions(ctx context.Context, all []diagnose.Diversi
 	k, now, parts := c.r.cfg.Kafka, c.now(), cluster.ByLeader(c.topo, slices.Collect(maps.Keys(asked)))
 	firsts := k.client.MarksAt(ctx, parts, now.Add(-watch.DiversionSpan))
 	ends, _ := cluster.AskLeaders(ctx, parts, k.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
-	reading, written := outcome.OK(srcDiversions, now), map[string]int64{}
+	reading := outcome.OK(srcDiversions, now)
+	written := map[string]int64{}
 	for tp := range asked {
 		first, dated := firsts[tp]
 		end, read := ends[tp]

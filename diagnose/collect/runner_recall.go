@@ -23,7 +23,8 @@ func (r *Runner) RecallReading(req diagnose.Request) (e diagnose.Evidence, reads
 }
 
 func (r *Runner) recall(req diagnose.Request, ask func(*watch.Watcher, string) (watch.LastSample, bool)) (e diagnose.Evidence, shown bool) {
-	c, w := r.newCollection(req), r.watcher
+	c := r.newCollection(req)
+	w := r.watcher
 	if w == nil || !c.asksOneGroup() || c.q.past {
 		return e, false
 	}
@@ -44,7 +45,10 @@ func (r *Runner) recall(req diagnose.Request, ask func(*watch.Watcher, string) (
 	g.Progress.TransactionsReading, g.Progress.QuotasReading = late.Reading(probe.SrcTransactions, at), late.Reading(probe.SrcQuotas, at)
 	for i := range g.Progress.Partitions {
 		p := &g.Progress.Partitions[i]
-		p.Leader, p.Start, p.Stable, p.StillLonger = topo.Leader(p.TopicPartition), -1, -1, p.Still.Before(at)
+		p.Leader = topo.Leader(p.TopicPartition)
+		p.Start = -1
+		p.Stable = -1
+		p.StillLonger = p.Still.Before(at)
 	}
 	g.Progress.Partitions, g.Progress.Rest = probe.KeepStandingOut(g.Progress.Partitions)
 
@@ -52,14 +56,18 @@ func (r *Runner) recall(req diagnose.Request, ask func(*watch.Watcher, string) (
 	c.topo, c.topoRead, c.exists = topo, outcome.OK(cluster.SrcMetadata, topo.At), outcome.OK(cluster.SrcMetadata, topo.At)
 	c.facts.Quorum, c.sweep.failed = probe.NoQuorum(late.Reading(probe.SrcQuorum, at)), late.Reading(sweep.SrcDescribe, at)
 	c.basics = basicsResult{partitions: noPartitions(late.Reading(cluster.SrcMetadata, at)), disks: probe.Disks{Reading: late.Reading(probe.SrcDisks, at)}}
-	c.unread.reading, c.departures.Reading = g.LagReading, g.History.Reading
+	c.unread.reading = g.LagReading
+	c.departures.Reading = g.History.Reading
 	if len(g.Snapshots[len(g.Snapshots)-1].Members) == 0 {
 		u := unreadGroup{UnreadGroup: last.Unread}
 		u.take(w.LastStay(g.ID))
 		c.unread.groups = []diagnose.UnreadGroup{u.UnreadGroup}
 	}
 	metrics := lateIf(r.metrics != nil, "prometheus")
-	c.prom.Source.Reading, c.exported.Reading, c.clients.reading, c.pods.reading = metrics, metrics, metrics, metrics
+	c.prom.Source.Reading = metrics
+	c.exported.Reading = metrics
+	c.clients.reading = metrics
+	c.pods.reading = metrics
 	c.alert.Reading, c.logs.Reading = lateIf(r.metrics != nil && req.Trigger != nil, "prometheus: rules"), lateIf(r.cfg.Loki != nil, "loki")
 	c.connect.Reading = lateIf(r.cfg.Connect != nil && concernsConnect(req.Target, c.groups), "connect")
 	e = c.evidence()

@@ -67,7 +67,8 @@ func (c *collection) chooseSuspects(all []string) choice {
 		}
 	}
 	slices.SortStableFunc(ids, func(a, b string) int {
-		x, y := c.sweep.Groups[a], c.sweep.Groups[b]
+		x := c.sweep.Groups[a]
+		y := c.sweep.Groups[b]
 		return cmp.Or(source.TrueFirst(c.lostMembers(a), c.lostMembers(b)), source.TrueFirst(!x.IsUnread(), !y.IsUnread()), cmp.Compare(y.Lag.Total, x.Lag.Total))
 	})
 	c.survey.Unjudged += max(0, len(ids)-maxSurveyed)

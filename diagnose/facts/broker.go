@@ -36,7 +36,8 @@ func NewBroker(f *Facts, b *diagnose.Broker) *Broker {
 	if n := len(x.Scrapes.Starts); n > 0 {
 		x.Start = x.Scrapes.Starts[n-1]
 	} else if at, ok := x.fallback(); ok {
-		x.Start, x.Estimated = at, true
+		x.Start = at
+		x.Estimated = true
 		x.Scrapes.Starts = []time.Time{at}
 	}
 	x.Leaders = newLeadership(x)
@@ -144,7 +145,8 @@ func (b *Broker) wentOn(before, after time.Time) bool {
 	}
 	told := false
 	for _, s := range []diagnose.Signal{diagnose.SignalSessions, diagnose.SignalLeaders} {
-		was, now := 0.0, 0.0
+		was := 0.0
+		now := 0.0
 		for _, v := range b.Gauge(s) {
 			if !v.T.After(before) {
 				was = v.V
@@ -272,10 +274,12 @@ func (b *Broker) Now(s diagnose.Signal) (float64, bool) {
 
 // Peak returns the highest value of a gauge from a moment on.
 func (b *Broker) Peak(s diagnose.Signal, from time.Time) (float64, bool) {
-	best, ok := 0.0, false
+	best := 0.0
+	ok := false
 	for _, v := range b.Gauge(s) {
 		if !v.T.Before(from) && (!ok || v.V > best) {
-			best, ok = v.V, true
+			best = v.V
+			ok = true
 		}
 	}
 	return best, ok

@@ -256,10 +256,12 @@ func follow(ch Chain, sc scrapes) (steps []Step, base float64) {
 	prev := diagnose.Sample{T: sc.Before(ch[0].T)}
 	born := !prev.T.IsZero()
 	if s, ok := sc.StartIn(sc.first().Add(-sc.Every), ch[0].T); ok && s.After(prev.T) {
-		prev.T, born = s, true
+		prev.T = s
+		born = true
 	}
 	if !born {
-		prev, base = ch[0], ch[0].V
+		prev = ch[0]
+		base = ch[0].V
 	}
 	if !slices.ContainsFunc(sc.Starts, prev.T.Before) {
 		sc.Starts = nil // spares each sample the search
@@ -268,11 +270,15 @@ func follow(ch Chain, sc scrapes) (steps []Step, base float64) {
 		if !cur.T.After(prev.T) {
 			continue
 		}
-		from, was := prev.T, prev.V
+		from := prev.T
+		was := prev.V
 		if s, ok := sc.StartIn(prev.T, cur.T); ok {
-			from, was, base = s, 0, 0
+			from = s
+			was = 0
+			base = 0
 		} else if cur.V < prev.V {
-			was, base = 0, 0
+			was = 0
+			base = 0
 		}
 		if n := cur.V - was; n > 0 {
 			steps = append(steps, Step{From: from, At: cur.T, N: n})

@@ -128,7 +128,8 @@ func (r *Reader) match(text string) (best, ended hit) {
 		if w >= len(r.table.patterns) || !r.table.patterns[w].fits(text, end) || isInName(text, r.table.patterns[w].word, end) {
 			continue
 		}
-		h, slot := hit{&r.table.patterns[w], end}, &event
+		h := hit{&r.table.patterns[w], end}
+		slot := &event
 		switch {
 		case h.isError() && h.cause.Ends:
 			slot = &ended

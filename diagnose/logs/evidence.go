@@ -39,7 +39,8 @@ func Attach(e *diagnose.Evidence, t diagnose.LogText, source string) {
 	case t.Recognised == 0:
 		e.Logs.Status = diagnose.StatusEmpty
 	case t.Dropped > 0:
-		e.Logs.Status, e.Logs.Error = diagnose.StatusPartial, "more kinds of lines than are kept"
+		e.Logs.Status = diagnose.StatusPartial
+		e.Logs.Error = "more kinds of lines than are kept"
 	case t.Gaps != diagnose.LogGaps{}:
 		e.Logs.Status, e.Logs.Error = diagnose.StatusPartial, "couldn't see "+t.Gaps.String()
 	}

@@ -15,11 +15,14 @@ func isTooDeep(line []byte) bool {
 	if len(line) <= maxNesting || bytes.Count(line, []byte{'{'})+bytes.Count(line, []byte{'['}) <= maxNesting {
 		return false
 	}
-	depth, inString, escaped := 0, false, false
+	depth := 0
+	inString := false
+	escaped := false
 	for _, c := range line[max(0, bytes.Index(line, []byte(`{"`))):] {
 		switch {
 		case inString:
-			inString, escaped = escaped || c != '"', !escaped && c == '\\'
+			inString = escaped || c != '"'
+			escaped = !escaped && c == '\\'
 		case c == '"':
 			inString = true
 		case c == '{' || c == '[':
@@ -68,7 +71,8 @@ func (r *Reader) splitExport(piece []byte) []byte {
 	for i, c := range piece {
 		switch {
 		case x.inString && c != '\n':
-			x.inString, x.escaped = x.escaped || c != '"', !x.escaped && c == '\\'
+			x.inString = x.escaped || c != '"'
+			x.escaped = !x.escaped && c == '\\'
 			x.write(c, r.o.MaxLine)
 			if !x.inString && len(x.open) == 1 && x.text[0] == '[' {
 				r.emitElement(1)
@@ -154,5 +158,7 @@ func (r *Reader) emitElement(from int) {
 	r.whole(element, r.lines)
 	r.origins.row = ""
 
-	x.text, x.cut, x.deep = x.text[:from], false, false
+	x.text = x.text[:from]
+	x.cut = false
+	x.deep = false
 }

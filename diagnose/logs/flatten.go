@@ -95,18 +95,21 @@ func (c *clockOf) flatten(o map[string]any, depth int) record {
 	for _, k := range envelopeKeys {
 		if inner, ok := o[k].(map[string]any); ok && !r.hasMessage && depth < maxDepth {
 			if x := c.flatten(inner, depth+1); x.hasMessage {
-				r, used[k] = x, true
+				r = x
+				used[k] = true
 			}
 		}
 	}
 	for _, k := range messageKeys {
 		if s, ok := o[k].(string); ok && r.text == "" && s != "" {
-			r, used[k] = c.split(s, depth), true
+			r = c.split(s, depth)
+			used[k] = true
 		}
 	}
 	for _, k := range stackKeys {
 		if stack := listStack(o[k], depth); len(stack) > 0 {
-			r.stack, used[k] = append(r.stack, stack...), true
+			r.stack = append(r.stack, stack...)
+			used[k] = true
 		}
 	}
 	for _, k := range timeKeys {
@@ -139,7 +142,8 @@ func (c *clockOf) split(s string, depth int) record {
 		return record{}
 	}
 	r := c.unwrap(all[0], depth+1)
-	r.stack, r.hasMessage = append(r.stack, all[1:]...), true
+	r.stack = append(r.stack, all[1:]...)
+	r.hasMessage = true
 	return r
 }
 

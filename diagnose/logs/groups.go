@@ -48,7 +48,8 @@ func (g *groups) hear(text string, line int64) {
 		return
 	}
 	g.several = g.several || g.last != "" && g.last != name
-	g.last, g.line = name, line
+	g.last = name
+	g.line = line
 	if g.of == nil {
 		g.of = map[string]string{}
 	}

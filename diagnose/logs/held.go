@@ -196,7 +196,8 @@ func (r *Reader) release() {
 	case n > 1:
 		r.several()
 	}
-	h.text, h.ends = h.text[:0], h.ends[:0]
+	h.text = h.text[:0]
+	h.ends = h.ends[:0]
 }
 
 // several reads held lines, those that were wrapped as one.
@@ -324,7 +325,8 @@ func (r *Reader) oneRecord(all []string) bool {
 		if h.pattern == previous && h.token == "" {
 			return false
 		}
-		known, previous = known+1, h.pattern
+		known = known + 1
+		previous = h.pattern
 		if i > 0 && (known > 1 || !hasClock([]byte(all[0]))) && strings.ContainsAny(s[:1], "ABCDEFGHIJKLMNOPQRSTUVWXYZ[") && strings.ContainsAny(all[i-1][len(all[i-1])-1:], ".)") {
 			return false
 		}
@@ -367,14 +369,16 @@ func broken(before, after string) int {
 	if strings.HasSuffix(before, " ") || strings.HasPrefix(after, " ") {
 		return 1 // a wrap between words takes the space away
 	}
-	last, first := before[strings.LastIndexByte(before, ' ')+1:], after
+	last := before[strings.LastIndexByte(before, ' ')+1:]
+	first := after
 	if i := strings.IndexByte(after, ' '); i >= 0 {
 		first = after[:i]
 	}
 	if last == "" || first == "" {
 		return 0
 	}
-	l, f := last[len(last)-1], first[0]
+	l := last[len(last)-1]
+	f := first[0]
 	switch {
 	case strings.IndexByte("='\"([{/_@", l) >= 0, strings.IndexByte("=,)]}':;._/", f) >= 0, strings.HasPrefix(first, "()"):
 		return 2
@@ -384,7 +388,8 @@ func broken(before, after string) int {
 		return -2
 	}
 	key, _, _ := strings.Cut(first, "=")
-	a, b := plain(last), plain(key)
+	a := plain(last)
+	b := plain(key)
 	switch whole, both := vocabulary()[a+b], vocabulary()[a] && vocabulary()[b]; {
 	case whole && (!both || unicode.IsUpper(rune(f))):
 		return 2

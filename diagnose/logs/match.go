@@ -83,7 +83,8 @@ func (m *matcher) link() {
 			if c == space {
 				continue
 			}
-			at, back := int(s)*m.classes+c, m.next[int(fail[s])*m.classes+c]
+			at := int(s)*m.classes + c
+			back := m.next[int(fail[s])*m.classes+c]
 			if n := m.next[at]; n != 0 {
 				fail[n] = back
 				queue = append(queue, n)

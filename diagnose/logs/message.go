@@ -40,7 +40,8 @@ func messageOf(text string, end int) string {
 	lead := text[from:max(from, cmp.Or(end, len(text)))]
 	for _, mark := range []string{"Caused by: ", "nested exception is "} {
 		if i := strings.LastIndex(lead, mark); i >= 0 {
-			from, lead = from+i+len(mark), lead[i+len(mark):]
+			from = from + i + len(mark)
+			lead = lead[i+len(mark):]
 		}
 	}
 	if end-from > maxMessage || isThrown(lead) {

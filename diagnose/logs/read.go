@@ -132,7 +132,9 @@ func (r *Reader) AddFrom(name string, in io.Reader) error {
 	r.csv = csvTable{}
 
 	b := bufio.NewReaderSize(textfile.NewReader(counted{in, &r.bytes}), 16<<10)
-	isBinary, first, found := false, r.lines, r.found
+	isBinary := false
+	first := r.lines
+	found := r.found
 	var line []byte
 	var err error
 	for err == nil {
@@ -148,7 +150,8 @@ func (r *Reader) AddFrom(name string, in io.Reader) error {
 	r.release()
 	if len(r.export.open) > 0 {
 		r.emitElement(0)
-		r.export, r.gaps.Truncated = export{}, true
+		r.export = export{}
+		r.gaps.Truncated = true
 	}
 	if isBinary {
 		if r.closeTrace(); r.found == found {
@@ -195,7 +198,8 @@ func (r *Reader) Text() diagnose.LogText {
 	r.closeTrace()
 	t := diagnose.LogText{Lines: r.lines, Bytes: r.bytes, Recognised: r.found, Groups: int64(len(r.groups.named)), Gaps: r.gaps}
 	t.Gaps.Unstamped = r.left.Unstamped
-	t.Gaps.AmbiguousDate, t.Gaps.DayFirst = r.clock.guessed, r.clock.guessedDayFirst
+	t.Gaps.AmbiguousDate = r.clock.guessed
+	t.Gaps.DayFirst = r.clock.guessedDayFirst
 
 	recognised := r.kept.list()
 	roomLeft := max(0, r.o.MaxFindings-len(recognised))
@@ -271,7 +275,8 @@ func (r *Reader) whole(raw []byte, number int64) {
 // remember keeps the head of a line that may have a stamp.
 func (r *Reader) remember(raw []byte) {
 	if len(raw) > 0 && (isDigit(raw[0]) || raw[0] == '[') || hasClock(raw) {
-		r.headLen, r.headLine = copy(r.head[:], raw), r.number
+		r.headLen = copy(r.head[:], raw)
+		r.headLine = r.number
 	}
 }
 
@@ -304,14 +309,17 @@ func (r *Reader) record(rec record, shown string) {
 		r.trace.level = level
 	}
 	if exception {
-		r.trace.root, r.trace.thrower, r.pythonThrower = rec.text, r.pythonThrower, ""
+		r.trace.root = rec.text
+		r.trace.thrower = r.pythonThrower
+		r.pythonThrower = ""
 		level = cmp.Or(r.trace.level, level, r.findLevelAbove())
 	}
 	if best.pattern == nil && !unknown {
 		return
 	}
 	c := r.describe(best, rec, goesOn || exception)
-	c.shown, c.finding.Level = shown, level
+	c.shown = shown
+	c.finding.Level = level
 	r.trace.add(&c)
 	if ended.pattern != nil {
 		end := c
@@ -339,9 +347,12 @@ func (r *Reader) describe(h hit, rec record, goesOn bool) candidate {
 	if f.First.IsZero() && (goesOn || r.headLine == r.number-1 && !hasLevel(r.head[:r.headLen])) {
 		f.First = r.before()
 	}
-	f.Last, r.lastAt = f.First, f.First
+	f.Last = f.First
+	r.lastAt = f.First
 	if h.pattern != nil {
-		f.Kind, f.Cause, f.By = h.kind, h.id, h.by
+		f.Kind = h.kind
+		f.Cause = h.id
+		f.By = h.by
 		fill(&f, h.pattern, rec.text)
 		r.settings.explain(&f)
 	}
@@ -360,12 +371,14 @@ func (r *Reader) groupOf(f diagnose.LogFinding, rec record, goesOn bool) string 
 	if f.Client != "" {
 		return r.groups.of["client "+f.Client]
 	}
-	thread, line := threadOf(rec.text), r.number
+	thread := threadOf(rec.text)
+	line := r.number
 	switch {
 	case rec.head != "":
 		thread = threadOf(rec.head)
 	case goesOn && thread == "":
-		thread, line = threadOf(cleaned(r.head[:r.headLen])), r.headLine
+		thread = threadOf(cleaned(r.head[:r.headLen]))
+		line = r.headLine
 	}
 	if line > 0 && r.groups.line == line {
 		return r.groups.last

@@ -107,9 +107,11 @@ func (s *settings) explain(f *diagnose.LogFinding) {
 	}
 	switch {
 	case f.Kind == diagnose.LogTimeoutRefused && f.Cause == "":
-		f.Low, f.High = t.session.low, t.session.high
+		f.Low = t.session.low
+		f.High = t.session.high
 		f.Min, f.Max = s.minSession.high, s.maxSession.low // any broker may be the coordinator
 	case f.Kind == diagnose.LogFetchTransport:
-		f.Low, f.High = t.request.low, t.request.high
+		f.Low = t.request.low
+		f.High = t.request.high
 	}
 }

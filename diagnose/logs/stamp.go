@@ -181,7 +181,9 @@ func (c *clockOf) parse(text string, from, to int) stamp {
 		return stamp{} // a port, or part of an address
 	}
 
-	hour, minute, second := atoi(text[from:to-3]), atoi(text[to-2:to]), atoi(m[1])
+	hour := atoi(text[from : to-3])
+	minute := atoi(text[to-2 : to])
+	second := atoi(m[1])
 	if m[3] != "" && hour <= 12 {
 		if hour %= 12; strings.EqualFold(m[3], "p") {
 			hour += 12
@@ -193,7 +195,8 @@ func (c *clockOf) parse(text string, from, to int) stamp {
 	if hasDay {
 		year = cmp.Or(year, atoi(m[7]))
 	} else {
-		month, day = int(known.Month()), known.Day()
+		month = int(known.Month())
+		day = known.Day()
 	}
 
 	t := time.Date(cmp.Or(year, known.Year()), time.Month(month), day, hour, minute, second, parseNanos(m[2]), time.UTC)
@@ -235,7 +238,9 @@ func (c *clockOf) parseDate(s string) (year, month, day int) {
 	if m == nil {
 		return 0, 0, 0
 	}
-	a, b, last := atoi(m[1]), atoi(m[3]), atoi(m[4])
+	a := atoi(m[1])
+	b := atoi(m[3])
+	last := atoi(m[4])
 	switch written := m[1] + m[2] + m[3] + m[2] + m[4]; {
 	case len(m[1]) == 4:
 		return a, b, last
@@ -252,7 +257,8 @@ func (c *clockOf) parseDate(s string) (year, month, day int) {
 func (c *clockOf) isDayFirst(written string, a, b int) bool {
 	switch {
 	case a > 12 || b > 12:
-		c.dayFirst, c.monthFirst = a > 12, b > 12
+		c.dayFirst = a > 12
+		c.monthFirst = b > 12
 		return c.dayFirst
 	case c.dayFirst || c.monthFirst:
 		return c.dayFirst
@@ -261,7 +267,8 @@ func (c *clockOf) isDayFirst(written string, a, b int) bool {
 	}
 	dayFirst := strings.Contains(written, "-")
 	if c.guessed == "" {
-		c.guessed, c.guessedDayFirst = written, dayFirst
+		c.guessed = written
+		c.guessedDayFirst = dayFirst
 	}
 	return dayFirst
 }

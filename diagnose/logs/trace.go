@@ -126,7 +126,8 @@ func (t *trace) followRoot() {
 	if c := t.reason; c != nil && c.text != t.root && !c.cause.FitsRoot(t.root) {
 		general := *c.pattern
 		general.id, general.cause = "", logcause.Find(diagnose.LogFinding{Kind: c.kind})
-		c.pattern, c.finding.Cause = &general, ""
+		c.pattern = &general
+		c.finding.Cause = ""
 	}
 	// A commit that fails with an exception of another kind says nothing about membership.
 	isCommit := len(t.events) == 1 && (t.events[0].kind == diagnose.LogCommitFailed || t.events[0].kind == diagnose.LogAutoCommitFailed)
@@ -152,7 +153,8 @@ func (r *Reader) closeTrace() {
 		r.keep(t.ended, t.root)
 		// The lines of a stack trace have only a collector's stamp, which may be in another zone.
 		if cause := cmp.Or(t.reason, t.unknown); cause != nil && !t.ended.finding.First.IsZero() {
-			cause.finding.First, cause.finding.Last = t.ended.finding.First, t.ended.finding.Last
+			cause.finding.First = t.ended.finding.First
+			cause.finding.Last = t.ended.finding.Last
 		}
 	}
 	switch {
@@ -171,7 +173,8 @@ func (r *Reader) closeTrace() {
 
 // keep counts a finding. root, if there is one, is quoted instead of its own line.
 func (r *Reader) keep(c *candidate, root string) {
-	f, into := c.finding, &r.others
+	f := c.finding
+	into := &r.others
 	if r.outside(f.First) {
 		return
 	}

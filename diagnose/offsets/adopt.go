@@ -7,12 +7,14 @@ import "slices"
 // members where this decoder's part begins. The record counts only while the next one, if there is
 // any, is of the next generation.
 func (d *Decoder) AdoptBaseline(group string, earlier *Decoder) {
-	g, from := d.groups[group], earlier.groups[group]
+	g := d.groups[group]
+	from := earlier.groups[group]
 	if g == nil || from == nil || g.kip848 || from.kip848 || len(from.classic) == 0 {
 		return
 	}
 	from.sort(earlier.names)
-	g.adopted, g.stale = new(from.classic[len(from.classic)-1]), true
+	g.adopted = new(from.classic[len(from.classic)-1])
+	g.stale = true
 }
 
 // HasAdopted reports whether the group's oldest membership record is the one that [Decoder.AdoptBaseline] took.

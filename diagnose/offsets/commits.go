@@ -77,7 +77,8 @@ func (l *commitLog) findPartition(key []byte) (int, bool) {
 	}
 	w := wire{b: key}
 	topic := w.take(int(w.int16()))
-	number, n := w.int32(), len(l.partitions)
+	number := w.int32()
+	n := len(l.partitions)
 	if w.err != nil {
 		return 0, false
 	}
@@ -106,12 +107,15 @@ func (l *commitLog) add(c commit) {
 		}
 		l.openChunk(i, c.record)
 	}
-	ch, p := &l.chunks[l.open-1], &l.partitions[c.partition]
+	ch := &l.chunks[l.open-1]
+	p := &l.partitions[c.partition]
 	b := binary.AppendVarint(ch.packed, c.record-ch.last)
 	b = binary.AppendVarint(b, c.ms-ch.lastMS)
 	b = binary.AppendVarint(b, int64(c.partition))
 	ch.packed = binary.AppendVarint(b, c.offset-p.last)
-	ch.last, ch.lastMS, p.last = c.record, c.ms, c.offset
+	ch.last = c.record
+	ch.lastMS = c.ms
+	p.last = c.offset
 }
 
 func (l *commitLog) fitsOpenChunk(record int64) bool {
@@ -123,7 +127,8 @@ func (l *commitLog) openChunk(i int, first int64) {
 	if l.open > 0 { // give back what append reserved
 		l.chunks[l.open-1].packed = slices.Clone(l.chunks[l.open-1].packed)
 	}
-	l.chunks, l.open = slices.Insert(l.chunks, i, chunk{first: first}), i+1
+	l.chunks = slices.Insert(l.chunks, i, chunk{first: first})
+	l.open = i + 1
 	for p := range l.partitions {
 		l.partitions[p].last = 0
 	}
@@ -140,14 +145,16 @@ func (l *commitLog) insert(i int, c commit) {
 
 // replace puts commits in the place of the chunks [from, to).
 func (l *commitLog) replace(from, to int, with []commit) {
-	l.chunks, l.open = slices.Delete(l.chunks, from, to), 0
+	l.chunks = slices.Delete(l.chunks, from, to)
+	l.open = 0
 	for _, c := range with {
 		l.add(c)
 	}
 }
 
 func (l *commitLog) unpack(ch chunk, into []commit) []commit {
-	b, last := ch.packed, make([]int64, len(l.partitions))
+	b := ch.packed
+	last := make([]int64, len(l.partitions))
 	next := func() int64 {
 		v, n := binary.Varint(b)
 		b = b[n:]

@@ -135,7 +135,8 @@ func (d *Decoder) add(r Record) Kind {
 		return kind
 	}
 	if kind != KindCommit {
-		g.added, g.addedBytes = g.added+1, g.addedBytes+entryBytes+2*len(r.Value)
+		g.added = g.added + 1
+		g.addedBytes = g.addedBytes + entryBytes + 2*len(r.Value)
 	}
 	if (kind != KindCommit || d.last.commits) && r.At.After(g.lastAt) {
 		g.lastAt = r.At
@@ -247,7 +248,10 @@ func (d *Decoder) Forget(before time.Time) {
 			delete(d.groups, name)
 			d.last = selection{}
 		case len(kept) < len(g.records) && !g.kip848:
-			g.classic, g.adopted, g.records, g.stale = slices.Clone(kept), nil, nil, true
+			g.classic = slices.Clone(kept)
+			g.adopted = nil
+			g.records = nil
+			g.stale = true
 		}
 	}
 	d.aborted = slices.DeleteFunc(d.aborted, func(b abortedBatch) bool { return b.at.Before(before) })

@@ -112,12 +112,14 @@ func (l *consumerLog) sort() {
 // thin keeps the newest changes within the limits.
 func (l *consumerLog) thin() {
 	l.sort()
-	from, held := len(l.changes), 0
+	from := len(l.changes)
+	held := 0
 	for from > 0 && len(l.changes)-from < maxChanges && held <= maxHeld {
 		from--
 		held += l.changes[from].size()
 	}
-	l.changes, l.held = slices.Clone(l.changes[from:]), held
+	l.changes = slices.Clone(l.changes[from:])
+	l.held = held
 }
 
 // reachesBack says that an epoch from before a moment was read, or the group's
@@ -256,7 +258,8 @@ func (l *consumerLog) points() []point {
 			moved = moved || what
 		}
 		if p.who || moved || len(out) == 0 {
-			p.upTo, p.members = i, len(r.members)
+			p.upTo = i
+			p.members = len(r.members)
 			out = append(out, p)
 		}
 	}
@@ -275,7 +278,8 @@ func fewer(points []point) []bool {
 	if len(points) <= maxRecords && cost <= maxMembers {
 		return keep
 	}
-	n, cost := 0, 0
+	n := 0
+	cost = 0
 	for i := len(points) - 1; i >= 0; i-- {
 		onItsWay := !points[i].who && i+1 < len(points) && !points[i+1].who
 		if keep[i] = !onItsWay; !keep[i] {
@@ -296,7 +300,8 @@ func (r *roll) play(c change) (who, what bool) {
 	switch {
 	case c.key == keyGroupEpoch:
 		was := r.deleted
-		r.epoch, r.deleted = c.epoch, c.gone
+		r.epoch = c.epoch
+		r.deleted = c.gone
 		return r.deleted != was, false
 	case c.gone && c.key == keyMember:
 		_, who = r.members[c.member]
@@ -320,7 +325,8 @@ func (r *roll) play(c change) (who, what bool) {
 	if m.now != nil && m.now.same(c.now) {
 		return who, false
 	}
-	m.at, m.now = c.at, c.now
+	m.at = c.at
+	m.now = c.now
 	return who, true
 }
 
@@ -344,7 +350,10 @@ func (r *roll) record(at time.Time, known map[string]knownMember, names map[[16]
 func (p *presence) member(id string, who *memberData, names map[[16]byte]string) diagnose.RecordMember {
 	out := diagnose.RecordMember{ID: id}
 	if who != nil {
-		out.InstanceID, out.ClientID, out.Host, out.RebalanceTimeoutMS = who.instance, who.client, who.host, who.rebalanceMS
+		out.InstanceID = who.instance
+		out.ClientID = who.client
+		out.Host = who.host
+		out.RebalanceTimeoutMS = who.rebalanceMS
 		if who.classic != nil {
 			out.SessionTimeoutMS = who.classic.sessionMS
 		}

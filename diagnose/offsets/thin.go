@@ -34,7 +34,8 @@ const (
 
 // newest keeps the newest membership records within the limits.
 func newest(rs []loggedRecord) []loggedRecord {
-	from, members := len(rs), 0
+	from := len(rs)
+	members := 0
 	for from > 0 && len(rs)-from < maxRecords {
 		members += len(rs[from-1].Members)
 		if members > maxMembers && len(rs)-from >= 2 {
@@ -67,8 +68,10 @@ func (g *groupLog) selectCommits() []diagnose.Commit {
 // commits on the partitions of every member that a membership record dropped.
 func (g *groupLog) selectBeforeChanges() []commit {
 	var latest, dating []commit
-	left, seen := make([]int, len(g.commits.partitions)), make([]bool, len(g.commits.partitions))
-	rec, room := len(g.records), maxCommits
+	left := make([]int, len(g.commits.partitions))
+	seen := make([]bool, len(g.commits.partitions))
+	rec := len(g.records)
+	room := maxCommits
 	for c := range g.commits.backward(g.commits.chunks) {
 		for rec > 0 && g.records[rec-1].offset > c.record {
 			if rec == len(g.records) && len(seen) <= maxCommits {

@@ -140,7 +140,8 @@ func (w *wire) ints() []int32 {
 func (w *wire) tags(read func(tag uint64, field *wire)) {
 	n := w.uvarint()
 	for i := uint64(0); i < n && w.err == nil; i++ {
-		tag, size := w.uvarint(), w.uvarint()
+		tag := w.uvarint()
+		size := w.uvarint()
 		if size > uint64(len(w.b)) {
 			w.err = errors.Join(w.err, errShort)
 			return

@@ -67,7 +67,8 @@ func comparePeers(f *facts.Facts) (outlier string, seen []diagnose.Citation) {
 	who := namePeer(f, worst)
 	words := fmt.Sprintf("%s is like the other %ss (%s)", who, subjects.Parse(who).Kind, describeRange(rest))
 	if differClearly(worst.Value, rest[len(rest)/2].Value) {
-		outlier, words = who, fmt.Sprintf("%s stands out: %s, against %s elsewhere", who, formatValue(worst.Value), describeRange(rest))
+		outlier = who
+		words = fmt.Sprintf("%s stands out: %s, against %s elsewhere", who, formatValue(worst.Value), describeRange(rest))
 	} else if !worst.Alerted {
 		words = fmt.Sprintf("no %s stands out (%s each)", subjects.Parse(who).Kind, describeRange(peers))
 	}
@@ -75,7 +76,8 @@ func comparePeers(f *facts.Facts) (outlier string, seen []diagnose.Citation) {
 }
 
 func describeRange(sorted []diagnose.AlertPeer) string {
-	a, b := sorted[0].Value, sorted[len(sorted)-1].Value
+	a := sorted[0].Value
+	b := sorted[len(sorted)-1].Value
 	if formatValue(a) == formatValue(b) {
 		return formatValue(a)
 	}
@@ -98,7 +100,8 @@ func namePeer(f *facts.Facts, p diagnose.AlertPeer) string {
 // citeOwnReading gives Kafka's own figure for what the alert measures, which needs no rule from Prometheus.
 func citeOwnReading(f *facts.Facts, m measure.Measure) []diagnose.Citation {
 	var out []diagnose.Citation
-	least, most := math.Inf(1), int64(0)
+	least := math.Inf(1)
+	most := int64(0)
 	for i, d := range f.Evidence.Basics.Disks {
 		asked := f.Evidence.Target.Broker == nil || *f.Evidence.Target.Broker == d.Broker
 		if free := float64(d.Usable) / float64(d.Total); m.Has(measure.DiskSpace) && asked && d.Total > 0 && d.Usable >= 0 && free < least {
@@ -107,7 +110,8 @@ func citeOwnReading(f *facts.Facts, m measure.Measure) []diagnose.Citation {
 			if j := slices.IndexFunc(stored, func(t diagnose.StoredTopic) bool { return t.Broker == d.Broker && t.Dir == d.Dir }); j >= 0 {
 				words += "; " + basics.DescribeStoredTopic(stored[j])
 			}
-			least, out = free, []diagnose.Citation{facts.Cite(fmt.Sprintf("basics.disks[%d]", i), words, d.Reading)}
+			least = free
+			out = []diagnose.Citation{facts.Cite(fmt.Sprintf("basics.disks[%d]", i), words, d.Reading)}
 		}
 	}
 	if m == measure.FetchSessions {
@@ -124,7 +128,8 @@ func citeOwnReading(f *facts.Facts, m measure.Measure) []diagnose.Citation {
 
 // listChanges cites what happened shortly before an alert's onset. It claims no cause.
 func listChanges(f *facts.Facts, onset time.Time, others []diagnose.Finding) []diagnose.Citation {
-	from, to := onset.Add(-justBefore), onset.Add(facts.AlertDelay)
+	from := onset.Add(-justBefore)
+	to := onset.Add(facts.AlertDelay)
 	var out []diagnose.Citation
 	for _, c := range others {
 		if c.Class == diagnose.RollingDeploy && c.Subject == f.TargetSubject() && len(c.Citations) > 0 {
@@ -176,7 +181,8 @@ func findLeaderMove(f *facts.Facts, from, to time.Time) []diagnose.Citation {
 			}
 			if gain := led[i].V - led[i-1].V; gain > most && anyLostLeaders(f, led[i].T) {
 				words := say.Plural(gain, "leader", "leaders") + " moved to " + b.Subject() + " at " + say.Clock(led[i].T)
-				most, out = gain, []diagnose.Citation{b.Cite(diagnose.SignalLeaders, words)}
+				most = gain
+				out = []diagnose.Citation{b.Cite(diagnose.SignalLeaders, words)}
 			}
 		}
 	}
@@ -186,7 +192,8 @@ func findLeaderMove(f *facts.Facts, from, to time.Time) []diagnose.Citation {
 // anyLostLeaders says that some broker's count fell, or its series ended, within a scrape of a moment.
 func anyLostLeaders(f *facts.Facts, at time.Time) bool {
 	for _, b := range f.Brokers {
-		led, slack := b.Gauge(diagnose.SignalLeaders), max(2*b.Scrapes.Every, 15*time.Second)
+		led := b.Gauge(diagnose.SignalLeaders)
+		slack := max(2*b.Scrapes.Every, 15*time.Second)
 		for i, s := range led {
 			if s.T.Sub(at).Abs() <= slack && (i+1 < len(led) && led[i+1].V < s.V || i+1 == len(led) && !b.Fresh()) {
 				return true

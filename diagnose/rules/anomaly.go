@@ -43,7 +43,8 @@ func (a anomaly) asFinding() diagnose.Finding {
 	values := facts.Values(slices.Clone(a.Facts))
 	values.Text("observed", string(a.kind))
 	values.Time("since", a.At)
-	a.Answer, a.Facts = diagnose.Yes, values
+	a.Answer = diagnose.Yes
+	a.Facts = values
 	return diagnose.NewFinding(diagnose.Anomaly, a.Outcome, nil)
 }
 

@@ -27,7 +27,8 @@ var excuseWords = map[health.Excuse]string{
 
 // listLastingErrors returns the worst of each broker's errors that have outlasted their excuse, if they bear on the question.
 func listLastingErrors(f *facts.Facts, falls []anomaly) (out []anomaly) {
-	brokers, group := f.BrokersAsked(), f.Evidence.Target.Group
+	brokers := f.BrokersAsked()
+	group := f.Evidence.Target.Group
 	if group != "" {
 		brokers = f.Brokers
 	}
@@ -64,17 +65,21 @@ func mayConcern(f *facts.Facts, x health.LastingError) bool {
 }
 
 func describeLastingError(b *facts.Broker, x health.LastingError) anomaly {
-	what, client := x.Request+" requests", "client"
+	what := x.Request + " requests"
+	client := "client"
 	switch x.Request {
 	case "Produce":
-		what, client = "writes", "producer"
+		what = "writes"
+		client = "producer"
 	case "Fetch", "OffsetFetch", "OffsetCommit", "Heartbeat", "JoinGroup":
 		client = "consumer"
 	}
-	since, began := "since "+say.Clock(x.Since), x.Since
+	since := "since " + say.Clock(x.Since)
+	began := x.Since
 	switch {
 	case x.IsOlder:
-		since, began = "for at least "+say.Ago(b.Facts.At().Sub(x.Since).Truncate(time.Minute)), time.Time{}
+		since = "for at least " + say.Ago(b.Facts.At().Sub(x.Since).Truncate(time.Minute))
+		began = time.Time{}
 	case x.AfterMove && x.Excuse == health.LeaderMoved:
 		since = "since leaders moved at " + say.Clock(x.Since)
 	}

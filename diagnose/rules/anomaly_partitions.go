@@ -34,7 +34,9 @@ func listSilentPartitions(f *facts.Facts, errors []anomaly) []anomaly {
 }
 
 func describeSilentPartitions(f *facts.Facts, silent []diagnose.WrittenPartition, since time.Time) anomaly {
-	a, topic, n := f.Evidence.Basics.Activity, f.Evidence.Target.Topic, len(silent)
+	a := f.Evidence.Basics.Activity
+	topic := f.Evidence.Target.Topic
+	n := len(silent)
 	var names []string
 	for _, p := range silent {
 		names = append(names, diagnose.TopicPartition{Topic: topic, Partition: p.Partition}.Name())

@@ -19,8 +19,11 @@ func listRepeatedStalls(f *facts.Facts) (out []anomaly) {
 		}
 		g := f.SubjectGroup(h.Subject)
 		run, _ := timeline.Of(f, g).FindRepeatedStalls()
-		n, first, last := len(run.Stalls), run.Stalls[0], run.Stalls[len(run.Stalls)-1]
-		each, every := (run.Total / time.Duration(n)).Round(5*time.Second), (last.From.Sub(first.From) / time.Duration(n-1)).Round(10*time.Second)
+		n := len(run.Stalls)
+		first := run.Stalls[0]
+		last := run.Stalls[len(run.Stalls)-1]
+		each := (run.Total / time.Duration(n)).Round(5 * time.Second)
+		every := (last.From.Sub(first.From) / time.Duration(n-1)).Round(10 * time.Second)
 		i := slices.IndexFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.TopicPartition == run.Partition.TopicPartition })
 		seen := fmt.Sprintf("the last time, %s had no commit from %s to %s", run.Partition.Name(), say.Clock(last.From), say.Clock(last.To))
 		out = append(out, anomaly{diagnose.ObservedStalls, diagnose.Outcome{

@@ -26,7 +26,8 @@ type citedFlow struct {
 
 // listFlows returns the flows that were read. Where timestamps didn't tell that of the question's topic, a reader may.
 func listFlows(f *facts.Facts) (all []citedFlow) {
-	a, topic := f.Evidence.Basics.Activity, f.Evidence.Target.Topic
+	a := f.Evidence.Basics.Activity
+	topic := f.Evidence.Target.Topic
 	isUntold := a.FlowsReading.Status == "" && f.Evidence.Trigger == nil
 	for i, flow := range a.Flows {
 		if flow.Misdated {
@@ -105,7 +106,8 @@ func describeFall(f *facts.Facts, t diagnose.FallenTopic, p topicwatch.Precedent
 
 // describeReportedFall words a fall that the watcher has reported, with those that came with it.
 func describeReportedFall(f *facts.Facts, t diagnose.FallenTopic) anomaly {
-	a, s := describeFall(f, t, topicwatch.Unusual), f.Evidence.Silence
+	a := describeFall(f, t, topicwatch.Unusual)
+	s := f.Evidence.Silence
 	names := []string{t.Topic}
 	a.Citations = []diagnose.Citation{{Path: "silence.fallen", Value: describeRates(t.Before, t.Now, t.Since), Source: "kafka: ListOffsets", Restated: true}}
 	for _, other := range s.Fallen {

@@ -52,7 +52,8 @@ func checkAllClear(e *diagnose.Evidence, m measure.Measure, c diagnose.Finding, 
 	})
 	switch p := e.Basics.Partitions; {
 	case subjects.Parse(c.Subject).Kind == subjects.Group && e.Target.Group == "" && !readsAlertSeries(e.Alert):
-		c.Urgency, c.Summary = diagnose.UrgencyUnknown, c.Summary+" The alert names no group, so it may be about another."
+		c.Urgency = diagnose.UrgencyUnknown
+		c.Summary = c.Summary + " The alert names no group, so it may be about another."
 	case !outage && (m == measure.FetchSessions || m == measure.Membership):
 	case !outage && m.Has(measure.Replication) && p.OK() && p.Total > 0 && p.UnderReplicated+p.Leaderless == 0:
 		c.Summary = "All replicas are in sync again. " + c.Summary
@@ -131,6 +132,7 @@ var signMeasures = map[diagnose.SignKind]measure.Measure{
 // that the alert names; of any sink where it names none.
 func belongsToConnector(f *facts.Facts, subject string) bool {
 	g := cmp.Or(f.SubjectGroup(subject), &diagnose.Group{ID: subjects.Parse(subject).Name})
-	r, asked := readers.Recognise(g), f.Evidence.Trigger.Labels["connector"]
+	r := readers.Recognise(g)
+	asked := f.Evidence.Trigger.Labels["connector"]
 	return g.ProtocolType == "connect" || r.Kind == diagnose.ReaderSink && (asked == "" || asked == r.Name)
 }

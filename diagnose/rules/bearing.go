@@ -35,7 +35,8 @@ func listBearing(f *facts.Facts, d diagnose.Diagnosis) (out []diagnose.Citation)
 
 // citeErrorsSince cites each error code that began with a trouble once, unless a finding is about it. Producers' errors stop no group.
 func citeErrorsSince(f *facts.Facts, onset time.Time, found []diagnose.Finding) (out []diagnose.Citation) {
-	told, isOfReaders := map[string]bool{}, f.SubjectGroup(found[0].Subject) != nil
+	told := map[string]bool{}
+	isOfReaders := f.SubjectGroup(found[0].Subject) != nil
 	for _, x := range found {
 		code, _ := x.Fact("error")
 		told[code.Text] = true

@@ -28,7 +28,8 @@ func markChange(c *diagnose.Chart, d diagnose.Diagnosis) *diagnose.Chart {
 	if c == nil || d.Changes == nil || len(d.Changes.JustBefore) == 0 {
 		return c
 	}
-	change, step := d.Changes.JustBefore[0], time.Duration(c.Step)*time.Minute
+	change := d.Changes.JustBefore[0]
+	step := time.Duration(c.Step) * time.Minute
 	isDated := change.To.Sub(change.From) <= max(2*step, 5*time.Minute)
 	if back := max(0, d.At.Sub(change.To)); isDated && back < c.Span() && (c.Restart == nil || change.Kind != diagnose.ChangeStarted) {
 		c.Change = new(len(c.Values) - 1 - int(back/step))
@@ -39,11 +40,13 @@ func markChange(c *diagnose.Chart, d diagnose.Diagnosis) *diagnose.Chart {
 
 // chartAlert shows the alert's value since the last gap in its history.
 func chartAlert(e diagnose.Evidence) *diagnose.Chart {
-	a, n := e.Alert, len(e.Alert.History)
+	a := e.Alert
+	n := len(e.Alert.History)
 	if n < 2 || a.Value == nil || e.Trigger == nil {
 		return nil
 	}
-	step, from := a.History[n-1].T.Sub(a.History[n-2].T), n-2
+	step := a.History[n-1].T.Sub(a.History[n-2].T)
+	from := n - 2
 	for from > 0 && n-from < diagnose.MaxChart-1 && a.History[from].T.Sub(a.History[from-1].T) == step {
 		from--
 	}
@@ -62,7 +65,8 @@ func chartCause(f *facts.Facts, about diagnose.Finding) *diagnose.Chart {
 	}
 	switch about.Family { //nolint:exhaustive // the others are about lost members and lag
 	case diagnose.FamilyRestartBurst, diagnose.FamilySustainedThrash:
-		b, step := f.SubjectBroker(about.Subject), 1
+		b := f.SubjectBroker(about.Subject)
+		step := 1
 		if b == nil {
 			return nil
 		}
@@ -79,7 +83,8 @@ func chartCause(f *facts.Facts, about diagnose.Finding) *diagnose.Chart {
 
 // chartSessionErrors counts session errors a minute; evictions where there are no errors.
 func chartSessionErrors(f *facts.Facts, b *facts.Broker, minutes int) *diagnose.Chart {
-	steps, length := diagnose.MaxChart/minutes, time.Duration(minutes)*time.Minute
+	steps := diagnose.MaxChart / minutes
+	length := time.Duration(minutes) * time.Minute
 	for _, x := range []struct {
 		title, unit, noun string
 		of                []diagnose.Signal
@@ -196,7 +201,8 @@ func chartLag(f *facts.Facts, g *diagnose.Group) *diagnose.Chart {
 // describeLag tells the rise from the last step at which lag was near its lowest.
 func describeLag(c diagnose.Chart, end time.Time) string {
 	const flat = 0.02 // of the whole rise
-	low, now := slices.Min(c.Values), c.Values[len(c.Values)-1]
+	low := slices.Min(c.Values)
+	now := c.Values[len(c.Values)-1]
 	from := len(c.Values) - 2
 	for from > 0 && c.Values[from] > low+flat*(now-low) {
 		from--
@@ -207,7 +213,8 @@ func describeLag(c diagnose.Chart, end time.Time) string {
 // findChartThreshold returns the alert's threshold if the alert seems to measure what the chart shows, that is, if its value is
 // near the chart's last.
 func findChartThreshold(f *facts.Facts, c diagnose.Chart) *float64 {
-	a, last := f.Evidence.Alert, c.Values[len(c.Values)-1]
+	a := f.Evidence.Alert
+	last := c.Values[len(c.Values)-1]
 	if a.Threshold == nil || a.Value == nil || *a.Threshold <= 0 || last <= 0 || math.Abs(*a.Value-last) > last/4 {
 		return nil
 	}

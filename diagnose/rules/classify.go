@@ -66,10 +66,12 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	// The numbers are the steps of docs/maintainers/specification.md.
 	findings := rankFindings(calmStandbys(f.Facts, dropExplained(f, rules, t.listFindings()))) // 1; sorted, so that a sign goes to the first cause that can produce it
 	findings = append(findings, describeUnexplained(f, keepUnexplained(listSymptoms(f), findings), t)...)
-	stalls, falls := listRepeatedStalls(f.Facts), listFalls(f.Facts)
+	stalls := listRepeatedStalls(f.Facts)
+	falls := listFalls(f.Facts)
 	findings = addRepeatedStalls(f.Facts, findings, stalls)
 	findings = raiseCauses(explainSigns(f.Facts, rules, dropPaused(f.Facts, findings))) // 2
-	wait, nothing := 0, len(findings) == 0
+	wait := 0
+	nothing := len(findings) == 0
 	if nothing && !e.Trigger.Fires() {
 		findings, wait = judgeWithoutFindings(f, t)
 	}
@@ -126,7 +128,8 @@ type tally []verdict
 
 // judgeAll runs every rule.
 func judgeAll(f *groups.Membership, rules []facts.Rule) tally {
-	outcomes, n := make([][]diagnose.Outcome, len(rules)), 0
+	outcomes := make([][]diagnose.Outcome, len(rules))
+	n := 0
 	for i, r := range rules {
 		if r.Judge != nil {
 			outcomes[i] = r.Judge(f.Facts)
@@ -306,7 +309,8 @@ func (t tally) explainExclusion(c diagnose.Class, leading string) (diagnose.Rule
 		if v.Subject == leading {
 			at = 0
 		}
-		subjects, reasons = slices.Insert(subjects, at, v.Subject), slices.Insert(reasons, at, v.Because)
+		subjects = slices.Insert(subjects, at, v.Subject)
+		reasons = slices.Insert(reasons, at, v.Because)
 	}
 	if len(reasons) == 1 {
 		return diagnose.RuledOut{Class: c, Because: reasons[0]}, true

@@ -33,7 +33,8 @@ func classifyConnectors(f *facts.Facts) diagnose.Diagnosis {
 		d.RuledOut = append(d.RuledOut, diagnose.RuledOut{Class: diagnose.ConnectTaskFailed, Because: "Connect reports no failed task there"})
 	}
 	for _, o := range e.Connect.Outputs {
-		d.Blast.Topics, d.Blast.Groups = append(d.Blast.Topics, o.Topics...), append(d.Blast.Groups, o.Groups...)
+		d.Blast.Topics = append(d.Blast.Topics, o.Topics...)
+		d.Blast.Groups = append(d.Blast.Groups, o.Groups...)
 	}
 	d.Blast.Topics, d.Blast.Groups = slices.Compact(slices.Sorted(slices.Values(d.Blast.Topics))), slices.Compact(slices.Sorted(slices.Values(d.Blast.Groups)))
 	d.Findings = nameReaders(f, d.Findings)
@@ -41,14 +42,17 @@ func classifyConnectors(f *facts.Facts) diagnose.Diagnosis {
 }
 
 func judgeAskedConnector(f *facts.Facts, name string) (diagnose.Finding, diagnose.HealthState) {
-	c, title := f.Evidence.Connect, "Connector "+name
+	c := f.Evidence.Connect
+	title := "Connector " + name
 	failed := slices.IndexFunc(c.Failed, func(x diagnose.FailedConnector) bool { return x.Name == name })
 	paused := slices.IndexFunc(c.Paused, func(x diagnose.PausedConnector) bool { return x.Name == name })
-	class, state := diagnose.Undecided, diagnose.Unwell
+	class := diagnose.Undecided
+	state := diagnose.Unwell
 	var o diagnose.Outcome
 	switch {
 	case failed >= 0:
-		class, o = diagnose.ConnectTaskFailed, basics.DescribeFailedConnector(f, failed)
+		class = diagnose.ConnectTaskFailed
+		o = basics.DescribeFailedConnector(f, failed)
 	case paused >= 0:
 		o = diagnose.Outcome{
 			Answer: diagnose.Unknown, Urgency: diagnose.Today, Headline: title + " is paused", Past: title + " was paused",
@@ -57,12 +61,14 @@ func judgeAskedConnector(f *facts.Facts, name string) (diagnose.Finding, diagnos
 			Citations: []diagnose.Citation{facts.Cite(fmt.Sprintf("connect.paused[%d]", paused), "Connect reports it as PAUSED or STOPPED", c.Reading)},
 		}
 	case !c.Usable() || slices.Contains(c.Unsettled, name):
-		state, o = diagnose.HealthUnknown, diagnose.Outcome{
+		state = diagnose.HealthUnknown
+		o = diagnose.Outcome{
 			Answer: diagnose.Unknown, Urgency: diagnose.UrgencyUnknown, Headline: "I can't tell whether connector " + name + " runs",
 			Summary: say.Upper(cmp.Or(c.Error, "it is unassigned or restarting")) + ".", Facts: undecidedFacts(true),
 		}
 	default:
-		class, state = diagnose.Quiet, diagnose.Well
+		class = diagnose.Quiet
+		state = diagnose.Well
 		o = diagnose.Outcome{Answer: diagnose.Yes, Headline: title + " is neither failed nor paused", Facts: []diagnose.Fact{diagnose.FactSeconds("window_seconds", f.Window())}}
 	}
 	o.Subject = subjects.OfConnector(name)

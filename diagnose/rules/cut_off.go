@@ -37,7 +37,8 @@ func describeHiddenGroup(f *facts.Facts) (diagnose.Outcome, bool) {
 
 // citeCutOff adds what shows that only the bot can't reach a broker, and what to check.
 func citeCutOff(f *facts.Facts, b diagnose.SilentBroker, o *diagnose.Outcome) {
-	path, a := fmt.Sprintf("basics.silent[%d]", slices.Index(f.Evidence.Basics.Silent, b)), b.Advance
+	path := fmt.Sprintf("basics.silent[%d]", slices.Index(f.Evidence.Basics.Silent, b))
+	a := b.Advance
 	o.Decides = "the route from my host to " + basics.FormatAddress(b)
 	o.Citations = []diagnose.Citation{
 		facts.Cite(path, basics.FormatAddress(b)+": "+b.Error, b.Reading),

@@ -29,7 +29,8 @@ func listGapsOf(f *groups.Membership, o diagnose.Outcome) []gap {
 		g := gap{need: n, reading: f.NeedReading(n, o.Subject)}
 		switch {
 		case g.reading.OK() && o.Because != "":
-			g.words, g.sentence = o.Because, true
+			g.words = o.Because
+			g.sentence = true
 		case g.reading.Known() == diagnose.StatusSkipped:
 			g.words = n.Words()
 		default:

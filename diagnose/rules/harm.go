@@ -17,7 +17,8 @@ var passingSigns = []diagnose.SignKind{diagnose.SignMembersLost, diagnose.SignSt
 func requireHarm(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 	was := found[0].Urgency
 	for i, c := range found {
-		g, h := f.SubjectGroup(c.Subject), f.HealthOf(c.Subject)
+		g := f.SubjectGroup(c.Subject)
+		h := f.HealthOf(c.Subject)
 		if g == nil || !g.Progress.Usable() || h.Urgency == diagnose.ActNow || !isAboutMembers(c.Class) {
 			continue
 		}

@@ -22,7 +22,8 @@ func explainSigns(f *facts.Facts, rules []facts.Rule, found []diagnose.Finding) 
 			case i >= 0 && s.Urgency.Exceeds(found[i].Urgency):
 				found[i].Urgency = s.Urgency
 			case i < 0 && s.Urgency.Exceeds(carried):
-				o, target := describeSign(f, h.Subject, s), f.Evidence.Target
+				o := describeSign(f, h.Subject, s)
+				target := f.Evidence.Target
 				// The errors of a topic's producers and readers have findings, so this one is somebody else's.
 				o.Aside = s.Kind == diagnose.SignRequestErrors && target.Topic != "" && target.Group == "" && !f.Evidence.Trigger.Fires()
 				found = append(found, diagnose.NewFinding(diagnose.Undecided, o, nil))
@@ -98,7 +99,8 @@ func shareSign(f *facts.Facts, rules []facts.Rule, c, other diagnose.Finding) bo
 // one up that is, or else raises the first.
 func leadByHealth(f *facts.Facts, all []diagnose.Finding) []diagnose.Finding {
 	var worst diagnose.Health
-	least, target := diagnose.NothingToDo, f.Evidence.Target
+	least := diagnose.NothingToDo
+	target := f.Evidence.Target
 	if f.Evidence.Survey.Unjudged > 0 {
 		least = diagnose.UrgencyUnknown
 	}
@@ -108,7 +110,8 @@ func leadByHealth(f *facts.Facts, all []diagnose.Finding) []diagnose.Finding {
 		pending := len(h.Signs) > 0 && !h.Signs[0].Due.IsZero()
 		asked := h.Subject == f.TargetSubject() || included && (h.State == diagnose.Unwell || pending)
 		if asked && h.Urgency.Exceeds(least) {
-			least, worst = h.Urgency, h
+			least = h.Urgency
+			worst = h
 		}
 	}
 	// A group that keeps up may still need attention, if only for an open question. Its own deploy excuses that only while

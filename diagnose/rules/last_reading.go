@@ -112,7 +112,8 @@ func listLastMetrics(b *facts.Broker) (all []lastReading) {
 	if b == nil || b.Fresh() || len(b.Scrapes.Times) == 0 {
 		return nil
 	}
-	first, last := facts.Latest(b.Scrapes.Times[0], b.Start), b.Scrapes.Times[len(b.Scrapes.Times)-1]
+	first := facts.Latest(b.Scrapes.Times[0], b.Start)
+	last := b.Scrapes.Times[len(b.Scrapes.Times)-1]
 	split := last.Add(-max(time.Minute, b.Scrapes.Every))
 	if split.Sub(first) < leastPast {
 		return nil

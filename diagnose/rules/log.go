@@ -72,7 +72,8 @@ func findLoggedTrouble(e *diagnose.Evidence, harmlessToo bool) []diagnose.Findin
 // addLoggedTrouble puts the log's trouble first, except for lost members that the log doesn't tie
 // to a group which was measured healthy. Errors still lead: the brokers may never see that client.
 func addLoggedTrouble(f *groups.Membership, measured []diagnose.Finding, harmlessToo bool) []diagnose.Finding {
-	logged, subject := findLoggedTrouble(f.Evidence, harmlessToo), f.TargetSubject()
+	logged := findLoggedTrouble(f.Evidence, harmlessToo)
+	subject := f.TargetSubject()
 	if len(logged) == 0 || f.Evidence.Target.Group == "" || !f.HealthOf(subject).Healthy() {
 		return append(logged, measured...)
 	}

@@ -25,7 +25,9 @@ func leadWithGivenLog(f *facts.Facts, found []diagnose.Finding) []diagnose.Findi
 	}
 	for _, c := range findLoggedTrouble(f.Evidence, false) {
 		if !c.LeavesCauseOpen() && !c.Class.Is(diagnose.TellsLosses|diagnose.CutsOffClients) && c.Class != diagnose.RebalanceStorm {
-			c.Subject, c.Urgency, c.Impact = symptom.Subject, symptom.Urgency, symptom.Impact
+			c.Subject = symptom.Subject
+			c.Urgency = symptom.Urgency
+			c.Impact = symptom.Impact
 			return slices.Insert(found, 0, c)
 		}
 	}

@@ -48,7 +48,8 @@ func judgeQuiet(f *groups.Membership, t tally) diagnose.Outcome {
 	if gap, blind := findBlindSource(f); blind {
 		return gap
 	}
-	notes, watched := []string{describeGroup(f), describeBasics(f)}, time.Duration(-1)
+	notes := []string{describeGroup(f), describeBasics(f)}
+	watched := time.Duration(-1)
 	for _, b := range f.BrokersAsked() {
 		o.Missing = append(o.Missing, sessions.QuietMissing(b)...)
 		if _, stop := b.Unreadable(); !stop {
@@ -73,7 +74,8 @@ func judgeQuiet(f *groups.Membership, t tally) diagnose.Outcome {
 		return diagnose.Outcome{Answer: diagnose.Unknown}
 	}
 	if examinedOnlyBrokers(f) {
-		o.Urgency, notes = diagnose.UrgencyUnknown, append(notes, "ask about a group by name")
+		o.Urgency = diagnose.UrgencyUnknown
+		notes = append(notes, "ask about a group by name")
 	}
 	if isUnreadTopic(f) {
 		o.Headline = "I see no group that reads topic " + f.Evidence.Target.Topic
@@ -82,16 +84,20 @@ func judgeQuiet(f *groups.Membership, t tally) diagnose.Outcome {
 	o.Summary, o.Citations = joinSentences(notes), append(o.Citations, citeGroups(f)...)
 	if h := f.HealthOf(o.Subject); h.Healthy() && len(h.Signs) > 0 {
 		w := health.Describe(h.Subject, h.Signs[0], f.At())
-		o.Headline, o.Summary = w.Headline, w.Detail
+		o.Headline = w.Headline
+		o.Summary = w.Detail
 	}
 	if g := f.SubjectGroup(o.Subject); g != nil && timeline.Of(f, g).HasLongQueue() {
 		o.Missing = append(o.Missing, "whether the partitions that wait get their turn")
 	}
 	if len(caveats) > 0 {
 		c := caveats[0]
-		o.Summary, o.Decides, o.Alternatives = o.Summary+" "+c.Summary, c.Decides, []diagnose.Alternative{{Class: c.rule.Class, Because: c.Because}}
+		o.Summary = o.Summary + " " + c.Summary
+		o.Decides = c.Decides
+		o.Alternatives = []diagnose.Alternative{{Class: c.rule.Class, Because: c.Because}}
 		if !f.MeasuredHealthy(c.Subject) {
-			o.Headline, o.Urgency = c.Headline, diagnose.UrgencyUnknown
+			o.Headline = c.Headline
+			o.Urgency = diagnose.UrgencyUnknown
 		}
 	}
 	o.Missing = facts.Unique(append(o.Missing, listUnread(f)...))
@@ -106,7 +112,8 @@ func collectDoubts(f *groups.Membership, t tally, o *diagnose.Outcome) (caveats 
 		if v.Answer != diagnose.Unknown || ofGroup && f.Evidence.Survey.Groups > 0 { // the list of groups says how it is
 			continue
 		}
-		caveat, applies := diagnose.Outcome{}, false
+		caveat := diagnose.Outcome{}
+		applies := false
 		if v.rule.Caveat != nil {
 			caveat, applies = v.rule.Caveat(v.Subject)
 		}

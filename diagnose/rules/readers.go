@@ -36,7 +36,8 @@ func nameReaders(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 		switch {
 		case kind.Noun == "", c.Class == diagnose.StreamsNotReady: // that class says it already
 		case c.Reader.Sure:
-			from, to := say.Upper(c.Subject), say.Upper(kind.Noun)+" "+cmp.Or(c.Reader.Name, g.ID)
+			from := say.Upper(c.Subject)
+			to := say.Upper(kind.Noun) + " " + cmp.Or(c.Reader.Name, g.ID)
 			c.Headline, c.Past = replacePrefix(c.Headline, from, to), replacePrefix(c.Past, from, to)
 		case c.Class != diagnose.Quiet && c.Class != diagnose.ConnectTaskFailed:
 			c.Summary += " It looks like " + kind.LooksLike + "."

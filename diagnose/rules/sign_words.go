@@ -42,12 +42,14 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 	}
 	for _, b := range health.CutOffBrokers(f) {
 		if s.Kind == diagnose.SignCutOff && subject == facts.OfBroker(b.ID) {
-			o.Summary, o.Past = w.Detail, "I couldn't reach "+subject
+			o.Summary = w.Detail
+			o.Past = "I couldn't reach " + subject
 			citeCutOff(f, b, &o)
 		}
 	}
 	if health.MayBeMarkers(s) {
-		o.Summary, o.Decides = w.Detail, w.Check
+		o.Summary = w.Detail
+		o.Decides = w.Check
 	}
 	if s.State == diagnose.HealthUnknown && !s.Due.IsZero() {
 		o.Summary = w.Detail + " I'll know by " + say.Clock(s.Due.Add(time.Minute-1).Truncate(time.Minute)) + " whether that is a problem."
@@ -59,7 +61,8 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 }
 
 func citePartition(g *diagnose.Group, index int) diagnose.Citation {
-	p, committed := g.Progress.Partitions[index], "no committed offset"
+	p := g.Progress.Partitions[index]
+	committed := "no committed offset"
 	if p.Committed >= 0 {
 		committed = "committed offset " + say.Count(p.Committed)
 	}

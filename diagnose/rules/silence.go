@@ -12,19 +12,25 @@ import (
 // classifySilence answers only whether the topics that the watcher reported are written as before. Trouble of their readers
 // and brokers has cards of its own, and must neither keep this one open nor end it.
 func classifySilence(f *facts.Facts) diagnose.Diagnosis {
-	e, s := f.Evidence, f.Evidence.Silence
-	class, state := diagnose.Quiet, diagnose.Well
+	e := f.Evidence
+	s := f.Evidence.Silence
+	class := diagnose.Quiet
+	state := diagnose.Well
 	o := diagnose.Outcome{Answer: diagnose.Yes, Facts: []diagnose.Fact{diagnose.FactSeconds("window_seconds", f.Window())}}
 	fallen := slices.IndexFunc(s.Fallen, func(t diagnose.FallenTopic) bool { return t.Topic == e.Target.Topic })
 	var signs []diagnose.Sign
 	var anomalies []anomaly
 	switch i := slices.IndexFunc(s.Silent, func(t diagnose.SilentTopic) bool { return t.Topic == e.Target.Topic }); {
 	case i >= 0:
-		class, state, o = diagnose.TopicSilent, diagnose.Unwell, basics.DescribeReportedSilence(f, s.Silent[i])
+		class = diagnose.TopicSilent
+		state = diagnose.Unwell
+		o = basics.DescribeReportedSilence(f, s.Silent[i])
 	case fallen >= 0:
-		state, anomalies = diagnose.Unwell, []anomaly{describeReportedFall(f, s.Fallen[fallen])}
+		state = diagnose.Unwell
+		anomalies = []anomaly{describeReportedFall(f, s.Fallen[fallen])}
 	case len(s.Unread) > 0 || len(s.Written)+len(s.Settled) == 0:
-		class, state = diagnose.Undecided, diagnose.HealthUnknown
+		class = diagnose.Undecided
+		state = diagnose.HealthUnknown
 		o = diagnose.Outcome{
 			Answer: diagnose.Unknown, Headline: "I can't tell whether topic " + e.Target.Topic + " gets writes",
 			Summary: "I have too few readings of its end offsets.", Facts: undecidedFacts(true),

@@ -40,7 +40,8 @@ func summariseTopic(f *facts.Facts) *diagnose.TopicSummary {
 	t.Writes, t.Earlier = measure(flow.Ends, now.Add(-lately), now), measure(flow.Ends, now.Add(-earlier), now.Add(-time.Minute))
 	t.Yesterday = measure(flow.DayBefore, now.Add(-day-15*time.Minute), now.Add(-day+15*time.Minute))
 	if fall, fell := topicwatch.FindFall(flow.Ends); fell {
-		t.Writes, t.Earlier = &fall.After, &fall.Before
+		t.Writes = &fall.After
+		t.Earlier = &fall.Before
 	}
 	return t
 }

@@ -171,7 +171,8 @@ func describeBlindAnswer(f *groups.Membership, t tally, notQuiet diagnose.Outcom
 	}
 	o := diagnose.Outcome{Answer: diagnose.Unknown, Subject: f.TargetSubject(), NamesOpen: true}
 	if fl := f.Evidence.Cluster.Flavour; f.NotApacheKafka() && len(f.GroupsAsked()) == 0 {
-		o.Headline, o.Summary = "I don't know the fetch sessions of "+fl, "I know those of Apache Kafka. Ask me about a group instead."
+		o.Headline = "I don't know the fetch sessions of " + fl
+		o.Summary = "I know those of Apache Kafka. Ask me about a group instead."
 		o.Facts = undecidedFacts(false)
 		return o
 	}
@@ -183,7 +184,8 @@ func describeBlindAnswer(f *groups.Membership, t tally, notQuiet diagnose.Outcom
 	}
 	o.Facts = append(undecidedFacts(true), listGapFacts(f, blind)...)
 	if len(blind) == 0 {
-		o.Headline, o.Summary = "I found nothing to look at", "I could read no broker and no group of this question."
+		o.Headline = "I found nothing to look at"
+		o.Summary = "I could read no broker and no group of this question."
 		o.Decides = "a question that names a group or a broker, and sources that answer"
 		return o
 	}
@@ -198,7 +200,8 @@ func describeBlindAnswer(f *groups.Membership, t tally, notQuiet diagnose.Outcom
 	case g != nil && f.HealthOf(o.Subject).Healthy():
 		o.Headline, o.Summary = say.Upper(o.Subject)+" looks fine as far as I can see", joinSentences([]string{describeGroup(f)})
 	case target == diagnose.Target{Cluster: target.Cluster} && o.Summary != "":
-		o.Headline, o.Summary = say.Upper(describeBasics(f)), ""
+		o.Headline = say.Upper(describeBasics(f))
+		o.Summary = ""
 	}
 	o.Summary = strings.TrimSpace(o.Summary + " " + describeGaps(blind))
 	return o

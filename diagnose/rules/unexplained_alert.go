@@ -52,7 +52,8 @@ func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []di
 	onset := cmp.Or(a.ActiveAt, trigger.StartsAt, f.At())
 	outlier, peers := comparePeers(f.Facts)
 	own := citeOwnReading(f.Facts, m)
-	seen, changes := slices.Concat(peers, own), listChanges(f.Facts, onset, others)
+	seen := slices.Concat(peers, own)
+	changes := listChanges(f.Facts, onset, others)
 	o := diagnose.Outcome{
 		Answer: diagnose.Unknown, Subject: f.TargetSubject(), Headline: "I can't explain this alert: " + trigger.AlertName,
 		Facts: alertFacts(a, *trigger),
@@ -96,7 +97,8 @@ func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []di
 // quoteCitations returns their words for a summary, and marks them as restated.
 func quoteCitations(cites []diagnose.Citation) (out []string) {
 	for i, c := range cites {
-		out, cites[i].Restated = append(out, c.Value), true
+		out = append(out, c.Value)
+		cites[i].Restated = true
 	}
 	return out
 }
@@ -122,7 +124,8 @@ func citeAlertValue(a diagnose.Alert, t *diagnose.Trigger) []diagnose.Citation {
 	case a.Expression == "" && t.Expression == "":
 		return nil
 	case a.Expression == "":
-		c.Path, c.Source = "trigger.expression", t.Expression
+		c.Path = "trigger.expression"
+		c.Source = t.Expression
 	case a.Value != nil:
 		c.Path, c.Value = "alert.value", "the alert's value is "+formatValue(*a.Value)
 	}

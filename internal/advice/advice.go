@@ -24,7 +24,8 @@ func Fill(v playbooks.View, st incident.State, set *playbooks.Set) playbooks.Vie
 
 // findBasis returns the diagnosis whose playbook applies, and what the incident knows beyond it.
 func findBasis(st incident.State) (*diagnose.Diagnosis, playbooks.Situation) {
-	advised, latest := st.Advised(), st.LatestDiagnosis()
+	advised := st.Advised()
+	latest := st.LatestDiagnosis()
 	situation := playbooks.Situation{Answers: st.Answers()}
 	if advised == nil || !latest.At.After(advised.At) {
 		return advised, situation

@@ -37,7 +37,9 @@ func NewNames() *Names {
 		words: map[string]string{}, addresses: map[string]string{}, used: map[string]bool{},
 		random: rand.New(rand.NewPCG(1, 2)), //nolint:gosec // the words only have to differ
 	}
-	n.as, n.within, n.drops = n.Name, n.Text, true
+	n.as = n.Name
+	n.within = n.Text
+	n.drops = true
 	return n
 }
 

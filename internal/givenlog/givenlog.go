@@ -97,13 +97,15 @@ func Attach(e diagnose.Evidence, lines []diagnose.LogFinding) diagnose.Evidence 
 	if len(lines) == 0 || !e.Cluster.Usable() {
 		return e
 	}
-	text, from := e.LogText, source
+	text := e.LogText
+	from := source
 	if text.Recognised > 0 {
 		from = e.Logs.Source + ", and " + source
 	}
 	text.Findings = slices.Concat(text.Findings, lines)
 	for _, f := range lines {
-		text.Lines, text.Recognised = text.Lines+int64(f.Count), text.Recognised+int64(f.Count)
+		text.Lines = text.Lines + int64(f.Count)
+		text.Recognised = text.Recognised + int64(f.Count)
 	}
 	logs.Attach(&e, text, from)
 	return e

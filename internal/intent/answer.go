@@ -100,7 +100,8 @@ func (in Intent) Caption() string {
 
 // DescribeRestart answers whether the broker restarted. started is zero where its start is unknown.
 func (in Intent) DescribeRestart(started, now time.Time) string {
-	broker, age := Label(in.Fits[0]), max(0, now.Sub(started))
+	broker := Label(in.Fits[0])
+	age := max(0, now.Sub(started))
 	last := "last started " + say.Ago(age) + " ago."
 	switch {
 	case started.IsZero():
@@ -135,12 +136,14 @@ func (in Intent) Choice(set *playbooks.Set) playbooks.Message {
 		}
 		labels = append(labels, playbooks.Clean(label, maxShown))
 	}
-	title, summary := "Which cluster?", ""
+	title := "Which cluster?"
+	summary := ""
 	switch {
 	case in.Unknown != "":
 		title = "⚪ " + in.NotFound()
 	case in.Named():
-		title, summary = "Which one do you mean?", "Several fit: "+say.Some(labels, len(in.Fits))+"."
+		title = "Which one do you mean?"
+		summary = "Several fit: " + say.Some(labels, len(in.Fits)) + "."
 	case in.OnlyExplains():
 		return Explain(in.Term, set)
 	}
@@ -187,12 +190,17 @@ func demote(m playbooks.Message, headline string, lead playbooks.Rich) playbooks
 	old := m.Title.String()
 	if m.IsGreen() || len(m.Title) == 0 {
 		old = cmp.Or(m.Headline().String(), m.Summary.String())
-		m.Summary, m.Next, m.Command, m.Avoid, m.Details = nil, nil, "", nil, nil
+		m.Summary = nil
+		m.Next = nil
+		m.Command = ""
+		m.Avoid = nil
+		m.Details = nil
 	}
 	m.Title = playbooks.Rich{{Text: "⚪ "}, {Text: headline, Style: playbooks.Bold}}
 	m.Also = slices.Concat(playbooks.T("Meanwhile: "+say.Sentence(old)+" "), m.Summary, playbooks.T(" "), m.Also)
 	if m.Summary = lead; len(lead) == 0 {
-		m.Summary, m.Also = m.Also, nil
+		m.Summary = m.Also
+		m.Also = nil
 	}
 	m.Text = playbooks.Clean(say.Sentence(headline)+" "+m.Summary.String()+" "+m.Also.String(), maxText)
 	return m

@@ -34,7 +34,8 @@ func (r *reader) findDoubt() (doubted bool, unread string) {
 			if onTopic && !spoilt {
 				return false, ""
 			}
-			onTopic, spoilt = false, false
+			onTopic = false
+			spoilt = false
 		}
 	}
 	return unread != "" || offTopic && !r.Named() && r.Verb == Diagnose, unread

@@ -31,7 +31,8 @@ func ListTerms(set *playbooks.Set) []string {
 // Explain says what a term means, and with which causes it comes.
 func Explain(term string, set *playbooks.Set) playbooks.Message {
 	found := FindPlaybooks(term, set)
-	causes, avoid := playbooks.Detail{Title: "Causes that show it"}, playbooks.Detail{Title: "What not to do"}
+	causes := playbooks.Detail{Title: "Causes that show it"}
+	avoid := playbooks.Detail{Title: "What not to do"}
 	var codes []string
 	for _, class := range found.Classes {
 		r, _ := set.Runbook(class)

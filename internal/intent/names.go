@@ -138,7 +138,9 @@ func (r *reader) match(i, n int, typed string, worst grade) mention {
 			continue
 		}
 		if g < m.grade || wanted != ofKind {
-			best, m.grade, ofKind = nil, g, wanted
+			best = nil
+			m.grade = g
+			ofKind = wanted
 		}
 		best = append(best, c)
 	}
@@ -237,7 +239,8 @@ func (r *reader) takeNames() {
 
 func (r *reader) takeName(i int) {
 	w := r.words[i]
-	common, worst := isCommon(w.low) && !w.quoted, misspeltPart
+	common := isCommon(w.low) && !w.quoted
+	worst := misspeltPart
 	switch {
 	case common && r.couldBeName(i):
 		worst = partial
@@ -300,7 +303,8 @@ func hasCue(low string, cues []string) bool {
 // "X keeps rebalancing", but not "kafka is X".
 func (r *reader) expectsName(i, n int) bool {
 	k := r.skipArticles(i)
-	before, after := r.at(k), r.at(i+n)
+	before := r.at(k)
+	after := r.at(i + n)
 	switch {
 	case r.kindBeside(i, n) != "", r.at(i).quoted, slices.Contains(leadIns, before.low), before.low == "broker" && after.low == "":
 		return true

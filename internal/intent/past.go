@@ -39,7 +39,8 @@ func (r *reader) parseDay(lead, said string) (since, length time.Duration) {
 	if m == nil {
 		return 0, 0
 	}
-	part, back := dayParts[m[2]], 0
+	part := dayParts[m[2]]
+	back := 0
 	date, err := time.ParseInLocation("2006 01 02", m[1], r.Now.Location())
 	switch weekday := slices.Index(weekdays, m[1]); {
 	case err == nil:

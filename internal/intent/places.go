@@ -39,7 +39,8 @@ func (r *reader) takeClusters() {
 func (r *reader) matchCluster(i, n int, typed string) (found []Cluster) {
 	s, w, kind := spell(typed), r.words[i], r.kindBeside(i, n)
 	keyword, located := kind == subjects.Cluster, slices.Contains([]string{"in", "on"}, r.at(r.skipArticles(i)).low)
-	stage, best := environments[s.flat], whole
+	stage := environments[s.flat]
+	best := whole
 	if n == 1 && (stage != "" || !isCommon(w.low)) {
 		best = misspelt
 	}
@@ -50,7 +51,8 @@ func (r *reader) matchCluster(i, n int, typed string) (found []Cluster) {
 			g = min(g, partial)
 		}
 		if g < best {
-			found, best = nil, g
+			found = nil
+			best = g
 		}
 		if g == best {
 			found = append(found, c)
@@ -65,7 +67,8 @@ func (r *reader) matchCluster(i, n int, typed string) (found []Cluster) {
 	case !keyword && (r.keywordBefore(i) != "" || inName || rival <= best && !located && stage == "" || rival == whole && best != whole):
 		return nil
 	case closed >= 0:
-		r.Refused, found = r.Closed[closed], nil
+		r.Refused = r.Closed[closed]
+		found = nil
 	case len(found) > 0, stage == "prod" && len(r.Clusters) == 1:
 	case r.keywordBefore(i) == subjects.Cluster && rival == unlike && !isCommon(w.low), stage != "" && (located || keyword) && rival == unlike && stage != "prod":
 		r.Refused = typed
@@ -97,7 +100,8 @@ func parseNumber(low string) (int32, bool) {
 
 // takeBrokers takes brokers by host or by id. A host's number needn't be its id, so hosts come first.
 func (r *reader) takeBrokers() {
-	bare, listing := bareBroker.FindStringSubmatch(r.said()), false
+	bare := bareBroker.FindStringSubmatch(r.said())
+	listing := false
 	for i, w := range r.words {
 		if kind := r.keywordBefore(i); w.role != free || kind == subjects.Group || kind == subjects.Topic {
 			continue
@@ -188,7 +192,8 @@ func (r *reader) takePartition(i int) bool {
 
 // notePartition says that a partition is answered with its topic.
 func (r *reader) notePartition() {
-	t, number := r.Fits[0], ""
+	t := r.Fits[0]
+	number := ""
 	if found := partitionName.FindStringSubmatch(r.Typed); found != nil && digits(r.Typed) != digits(t.Topic) {
 		number = found[2]
 	} else if found := partitionNumber.FindStringSubmatch(r.said()); found != nil {

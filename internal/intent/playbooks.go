@@ -100,7 +100,8 @@ func findNear(typed string, set *playbooks.Set) Found {
 			return FindPlaybooks(term, set)
 		}
 	}
-	phrase, found := " "+strings.Join(spell(typed).parts, " ")+" ", Found{Term: strings.ToLower(typed)}
+	phrase := " " + strings.Join(spell(typed).parts, " ") + " "
+	found := Found{Term: strings.ToLower(typed)}
 	for _, p := range listMainFirst(set) {
 		entry, _ := diagnose.Lookup(p.Class)
 		if strings.Contains(" "+strings.Join(spell(entry.Headline+" "+entry.Meaning+" "+p.Meaning).parts, " ")+" ", phrase) {
@@ -135,7 +136,8 @@ func findMentions(setting string, found Found, set *playbooks.Set) Found {
 	}
 	for _, p := range listMainFirst(set) {
 		if strings.Contains(string(set.Source(p.Class)), "`"+setting+"`") {
-			found.Term, found.Classes = setting, append(found.Classes, p.Class)
+			found.Term = setting
+			found.Classes = append(found.Classes, p.Class)
 		}
 	}
 	return found

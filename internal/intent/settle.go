@@ -15,7 +15,8 @@ const maxSuggested = 5
 // settle decides what the question is about.
 func (r *reader) settle() {
 	slices.SortFunc(r.mentions, func(a, b mention) int { return a.at - b.at })
-	meant, unknown := r.weighMentions(), r.findUnknown()
+	meant := r.weighMentions()
+	unknown := r.findUnknown()
 	if unknown >= 0 && len(meant) > 0 {
 		switch first := meant[0]; {
 		case first.common || !first.grade.isWhole() && (!r.expectsName(first.at, first.words) || unknown < first.at-1):
@@ -57,7 +58,8 @@ func (r *reader) weighMentions() []mention {
 // standsAsName reports whether an everyday word is meant as the name that it also is: in "is
 // status lagging", not in "is there any lag".
 func (r *reader) standsAsName(m mention) bool {
-	before, after := r.at(r.skipArticles(m.at)), r.at(m.at+m.words)
+	before := r.at(r.skipArticles(m.at))
+	after := r.at(m.at + m.words)
 	switch {
 	case before.low == "" && (after.low == "" || after.role == spanWord):
 		return true
@@ -78,7 +80,8 @@ func (r *reader) choose(meant []mention) {
 	for _, m := range meant {
 		fits := r.preferHome(m.fits)
 		cued := r.preferCued(m, fits)
-		named, twins = append(named, cued...), append(twins, fits...)
+		named = append(named, cued...)
+		twins = append(twins, fits...)
 		if r.Typed == "" || isGroup(cued[0]) && !slices.ContainsFunc(named[:len(named)-len(cued)], isGroup) {
 			r.Typed, r.Loose = m.typed, !m.grade.isWhole() || m.common
 		}
@@ -158,7 +161,8 @@ func (r *reader) settleUnknown(i int) {
 			r.Fits[0].Group = typed
 		}
 		if r.Named() {
-			r.Typed, r.Guessed = typed, kind == ""
+			r.Typed = typed
+			r.Guessed = kind == ""
 			return
 		}
 	}

@@ -68,7 +68,9 @@ func (r *reader) takeSpan() {
 					if r.at(i-1).low == "before" {
 						r.length = 0
 					}
-					r.Since, r.length, r.Notes = r.Since+time.Hour, r.length+time.Hour, append(r.Notes, "I begin an hour before that.")
+					r.Since = r.Since + time.Hour
+					r.length = r.length + time.Hour
+					r.Notes = append(r.Notes, "I begin an hour before that.")
 				}
 				r.take(i, n, spanWord)
 				r.moveToWeekday()
@@ -86,7 +88,9 @@ func (r *reader) parseSpan(said string, counts bool) {
 	lead := spanLead.FindString(said)
 	rest := said[len(lead):]
 	if start, length := findRange(said, counts); start != "" {
-		r.Since, r.length, r.calendar = r.parseMoment("since ", start), length, true
+		r.Since = r.parseMoment("since ", start)
+		r.length = length
+		r.calendar = true
 		return
 	}
 	if r.Since, r.length = r.parseEnds(said); r.Since > 0 {
@@ -97,7 +101,8 @@ func (r *reader) parseSpan(said string, counts bool) {
 	r.calendar = r.length > 0
 	if near, far := parseAmounts(lead, rest); far > 0 && isAgo.MatchString(rest) {
 		// Without "between" or "from" it may be one moment, roughly: "it stopped 10-15 minutes ago".
-		r.length, r.calendar = far-near, strings.HasPrefix(said, "between ") || strings.HasPrefix(said, "from ")
+		r.length = far - near
+		r.calendar = strings.HasPrefix(said, "between ") || strings.HasPrefix(said, "from ")
 	}
 	if strings.HasPrefix(lead, "since") || strings.HasPrefix(lead, "after") {
 		r.length = 0
@@ -156,7 +161,14 @@ func findRange(said string, counts bool) (start string, length time.Duration) {
 	if m == nil {
 		return "", 0
 	}
-	lead, hour, minute, half, endHour, endMinute, endHalf, zone := m[2], m[3], m[4], m[5], m[6], m[7], m[8], m[9]
+	lead := m[2]
+	hour := m[3]
+	minute := m[4]
+	half := m[5]
+	endHour := m[6]
+	endMinute := m[7]
+	endHalf := m[8]
+	zone := m[9]
 	_, zoned := zones[strings.TrimSpace(zone)]
 	if bare := minute+half+endMinute+endHalf+zone == ""; bare && (lead == "" || counts) || zone != "" && !zoned {
 		return "", 0
@@ -197,7 +209,8 @@ func parseAmounts(lead, said string) (near, far time.Duration) {
 	if unit == "" || rangeWord.MatchString(unit) {
 		unit = m[4]
 	}
-	a, b := parseAmount("", m[1]+unit), parseAmount("", m[3]+m[4])
+	a := parseAmount("", m[1]+unit)
+	b := parseAmount("", m[3]+m[4])
 	if a <= 0 || b <= 0 {
 		return 0, 0
 	}
@@ -241,7 +254,10 @@ func parseAmount(lead, said string) time.Duration {
 // parseMoment reads a time of day as the span since it last was.
 func (r *reader) parseMoment(lead, said string) time.Duration {
 	part, named := daytimes[said]
-	hour, minute, zone, period := part.from, 0, r.Now.Location(), day
+	hour := part.from
+	minute := 0
+	zone := r.Now.Location()
+	period := day
 	m := clock.FindStringSubmatch(said)
 	if !named {
 		if m == nil || m[4] == "" && !strings.Contains(said, ":") && !strings.HasPrefix(lead, "since") && (lead == "" || m[5] == "") {

@@ -69,7 +69,8 @@ func (r *reader) takeTerms() {
 }
 
 func (r *reader) findTerm(i, n int, typed string) string {
-	s, w := spell(typed), r.words[i]
+	s := spell(typed)
+	w := r.words[i]
 	if code, ok := parseNumber(typed); ok && errorKeyword.MatchString(r.at(i-1).flat) {
 		if k := slices.IndexFunc(listErrors(), func(e *kerr.Error) bool { return int32(e.Code) == code }); k >= 0 {
 			return listErrors()[k].Message
@@ -109,7 +110,8 @@ var (
 // takeClass reports whether a playbook is asked for, and finds its class.
 func (r *reader) takeClass() bool {
 	said := r.said()
-	typed, worst := said, whole
+	typed := said
+	worst := whole
 	if m := asksMeaning.FindStringSubmatch(said); m != nil {
 		typed = m[len(m)-2]
 	} else if strings.Contains(said, " ") || !strings.Contains(said, "-") {
@@ -120,7 +122,8 @@ func (r *reader) takeClass() bool {
 		words := slices.DeleteFunc(strings.Fields(asksPlaybook.ReplaceAllString(said, "")), func(w string) bool {
 			return slices.Contains(leadIns, w) || slices.Contains(articles, w) || slices.Contains(verbsOfState, w) || slices.Contains([]string{"me", "there", "what", "give"}, w)
 		})
-		typed, worst = strings.Join(words, " "), misspeltPart
+		typed = strings.Join(words, " ")
+		worst = misspeltPart
 	}
 	if r.takeCauseName(cmp.Or(typed, said)) {
 		return true
@@ -130,7 +133,8 @@ func (r *reader) takeClass() bool {
 		if s := spell(typed); s.flat != "" {
 			g := min(gradeOf(s, spell(string(e.Class))), gradeOf(s, spell(e.Headline)))
 			if g < worst {
-				found, worst = nil, g
+				found = nil
+				worst = g
 			}
 			if g == worst {
 				found = append(found, e.Class)
@@ -138,7 +142,8 @@ func (r *reader) takeClass() bool {
 		}
 	}
 	if len(found) > 0 && (explicit || len(r.mentions) == 0 && r.Term == "" && typed != "under-replicated") {
-		r.Verb, r.Class = Playbook, found[0]
+		r.Verb = Playbook
+		r.Class = found[0]
 	} else if explicit && len(r.mentions) == 0 && (typed == "" || r.Term == "" && r.match(0, 1, typed, whole).grade != whole) {
 		r.Verb = Playbook
 	}

@@ -88,7 +88,8 @@ func (s *Search) Report(kept time.Time) diagnose.ChangeReport {
 func (j *Journal) surround(subject diagnose.Entity) diagnose.Surroundings {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	s, brokers := diagnose.Surroundings{Subject: subject}, map[string]bool{}
+	s := diagnose.Surroundings{Subject: subject}
+	brokers := map[string]bool{}
 	if e := j.baseline(diagnose.AspectGroups).entries[subject]; e != nil {
 		s.Clients = e.Clients
 		for _, v := range e.Values {
@@ -116,7 +117,8 @@ func (j *Journal) surround(subject diagnose.Entity) diagnose.Surroundings {
 func ReportWindow(e *diagnose.Evidence) diagnose.ChangeReport {
 	r := diagnose.ChangeReport{Changes: diagnose.Changes{From: e.At.Add(-window(e))}, To: e.At, Around: Surround(e, SubjectOf(e.Target))}
 	if e.Changes != nil {
-		r.Compared, r.Omitted = e.Changes.Compared, e.Changes.Omitted
+		r.Compared = e.Changes.Compared
+		r.Omitted = e.Changes.Omitted
 		r.List = slices.DeleteFunc(slices.Clone(e.Changes.List), func(c diagnose.Change) bool {
 			return c.End().Before(r.From) || Touches(c, r.Around) == diagnose.No
 		})

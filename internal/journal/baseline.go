@@ -83,7 +83,10 @@ func (b *baseline) observe(r Reading, stayers map[string][]uint32) (changes []di
 	}
 	record := func(of diagnose.Entity, from time.Time, found ...diagnose.Change) {
 		for _, c := range found {
-			c.Aspect, c.Of, c.From, c.To = r.Aspect, of, from, r.Ended
+			c.Aspect = r.Aspect
+			c.Of = of
+			c.From = from
+			c.To = r.Ended
 			changes = append(changes, c)
 		}
 	}
@@ -106,7 +109,8 @@ func (b *baseline) observe(r Reading, stayers map[string][]uint32) (changes []di
 			record(of, e.Sighted, compare(e.Sheet, Sheet{})...)
 		}
 		b.drop(of)
-		b.Settled, dropped = later(b.Settled, r.Ended), append(dropped, of)
+		b.Settled = later(b.Settled, r.Ended)
+		dropped = append(dropped, of)
 	}
 	if b.Full = !fits || b.Full && r.Extent == Some; r.Extent == Some {
 		return changes, dropped

@@ -52,7 +52,8 @@ func (j *Journal) Checkpoint() (Checkpoint, error) {
 func (j *Journal) copyState() (Checkpoint, storedReadings) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	c, stored := Checkpoint{Changes: j.listUnsaved(), revision: j.revision}, storedReadings{j.clusterID, j.cut, map[diagnose.Aspect]storedBaseline{}, j.ratesCut, nil}
+	c := Checkpoint{Changes: j.listUnsaved(), revision: j.revision}
+	stored := storedReadings{j.clusterID, j.cut, map[diagnose.Aspect]storedBaseline{}, j.ratesCut, nil}
 	for _, m := range j.meters {
 		stored.Meters = append(stored.Meters, m.clone())
 	}
@@ -93,7 +94,9 @@ func (j *Journal) Open(readings []byte, changes []diagnose.Change, now time.Time
 			stored, err = storedReadings{}, fmt.Errorf("decoding the change log's readings: %w", err)
 		}
 	}
-	s.clusterID, s.cut, s.ratesCut = stored.ClusterID, stored.Cut, stored.RatesCut
+	s.clusterID = stored.ClusterID
+	s.cut = stored.Cut
+	s.ratesCut = stored.RatesCut
 	for _, m := range stored.Meters {
 		if len(m.Rates) == len(m.Ends) && len(m.Rates) > 0 {
 			s.meters[m.meterID] = &m
@@ -101,7 +104,10 @@ func (j *Journal) Open(readings []byte, changes []diagnose.Change, now time.Time
 	}
 	for a, x := range stored.Baselines {
 		b := s.baseline(a)
-		b.First, b.Listed, b.Settled, b.Full = x.Baseline.First, x.Baseline.Listed, x.Baseline.Settled, x.Baseline.Full
+		b.First = x.Baseline.First
+		b.Listed = x.Baseline.Listed
+		b.Settled = x.Baseline.Settled
+		b.Full = x.Baseline.Full
 		for _, e := range x.Entries {
 			b.entries[e.Of], b.weight = &e, b.weight+e.weight()
 		}

@@ -32,11 +32,13 @@ func FindDated(e *diagnose.Evidence, subject diagnose.Entity, from time.Time) (c
 		m := b.Signals[diagnose.SignalProcessStart]
 		for _, at := range listStarts(m) {
 			changes = append(changes, diagnose.Change{Aspect: diagnose.AspectStarts, Of: Broker(b.ID), Kind: diagnose.ChangeStarted, From: at, To: at})
-			starts.Reading, starts.Since = diagnose.Reading{Status: diagnose.StatusOK, AsOf: m.AsOf, Source: m.Source}, from
+			starts.Reading = diagnose.Reading{Status: diagnose.StatusOK, AsOf: m.AsOf, Source: m.Source}
+			starts.Since = from
 		}
 	}
 	if starts.OK() && subject.Kind == diagnose.EntityGroup {
-		starts.Status, starts.Error = diagnose.StatusPartial, "brokers other than its coordinator"
+		starts.Status = diagnose.StatusPartial
+		starts.Error = "brokers other than its coordinator"
 	}
 	return slices.DeleteFunc(changes, func(c diagnose.Change) bool { return c.To.Before(from) }), append(compared, starts)
 }
@@ -55,7 +57,8 @@ func FindMembers(e *diagnose.Evidence, subject diagnose.Entity) (changes []diagn
 func window(e *diagnose.Evidence) time.Duration { return time.Duration(e.WindowSeconds) * time.Second }
 
 func coverHistory(e *diagnose.Evidence, g diagnose.Group, a diagnose.Aspect) diagnose.Comparison {
-	c, h := diagnose.Comparison{Aspect: a, Reading: g.History.Reading}, g.History
+	c := diagnose.Comparison{Aspect: a, Reading: g.History.Reading}
+	h := g.History
 	switch first, recorded := history.FirstRecord(&g); {
 	case !h.Usable():
 	case h.Baseline:
@@ -63,7 +66,8 @@ func coverHistory(e *diagnose.Evidence, g diagnose.Group, a diagnose.Aspect) dia
 	case recorded:
 		c.Since = later(h.CompleteFrom, first.At)
 	default:
-		c.Status, c.Error = diagnose.StatusSkipped, "no record of its members was found"
+		c.Status = diagnose.StatusSkipped
+		c.Error = "no record of its members was found"
 	}
 	return c
 }

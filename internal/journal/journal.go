@@ -149,7 +149,9 @@ func (j *Journal) Add(now time.Time, changes ...diagnose.Change) {
 			j.add(c)
 		} else if r := j.records[i]; c.Until.After(r.End()) {
 			j.revision++
-			r.After, r.Until, r.revision = c.After, c.Until, j.revision
+			r.After = c.After
+			r.Until = c.Until
+			r.revision = j.revision
 		}
 	}
 	j.trim(now)
@@ -178,9 +180,14 @@ func (s *state) add(c diagnose.Change, stayers ...uint32) {
 	isAfterRestarts := follows && len(r.Names) == 0 && len(c.Names) > 0 && r.Left > 1 && r.Joined > 1
 	if follows && !isSequel && !isAfterRestarts {
 		names := slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Names, c.Names))))
-		r.After, r.Joined, r.Left, r.Names = c.After, r.Joined+c.Joined, r.Left+c.Left, names[:min(len(names), maxNames)]
+		r.After = c.After
+		r.Joined = r.Joined + c.Joined
+		r.Left = r.Left + c.Left
+		r.Names = names[:min(len(names), maxNames)]
 		r.stayers = intersect(r.stayers, stayers)
-		r.Stayed, r.Until, r.revision = len(r.stayers), c.To, s.revision
+		r.Stayed = len(r.stayers)
+		r.Until = c.To
+		r.revision = s.revision
 		return
 	}
 	if r != nil && comesInSteps(c) {

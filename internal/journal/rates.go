@@ -150,7 +150,9 @@ func (m *meter) measure(at time.Time, c Count) bool {
 	if took < rateMinute {
 		return false
 	}
-	records, bytes, isComparable := c.Records-m.records, c.Bytes-m.bytes, took <= rateGap && m.over == c.Over
+	records := c.Records - m.records
+	bytes := c.Bytes - m.bytes
+	isComparable := took <= rateGap && m.over == c.Over
 	if m.at, m.records, m.bytes, m.over = at, c.Records, c.Bytes, c.Over; !isComparable || records < 0 {
 		return false
 	}
@@ -184,19 +186,22 @@ func (m *meter) findStep(a diagnose.Aspect, of diagnose.Entity) []diagnose.Chang
 	if mixed < minutesBefore {
 		return nil
 	}
-	before, after := slices.Sorted(slices.Values(m.Rates[:mixed])), m.Rates[mixed+1:]
+	before := slices.Sorted(slices.Values(m.Rates[:mixed]))
+	after := m.Rates[mixed+1:]
 	if len(before) >= 2*minutesBefore { // one odd minute must not hide a step
 		before = before[1 : len(before)-1]
 	}
 	isFarBelow := func(low, high []float32) bool {
-		top, bottom := slices.Max(low), slices.Min(high)
+		top := slices.Max(low)
+		bottom := slices.Min(high)
 		return top*stepFactor <= bottom && bottom-top >= leastStep
 	}
 	if !isFarBelow(before, after) && !isFarBelow(after, before) {
 		return nil
 	}
 	// The median, as the first minute may still be mixed, and a burst in another is not the new rate.
-	rate, now := float64(slices.Sorted(slices.Values(after))[minutesAfter/2]), m.lastEnd()
+	rate := float64(slices.Sorted(slices.Values(after))[minutesAfter/2])
+	now := m.lastEnd()
 	c := diagnose.Change{
 		Aspect: a, Of: of, Kind: diagnose.ChangeRate, From: m.end(mixed - 1), To: m.end(mixed + 1).Add(time.Second),
 		Before: formatRate(average(before)), After: formatRate(rate),
@@ -239,7 +244,8 @@ func (m *meter) clearHoursUntil(at time.Time) {
 
 // noteHour widens an hour's levels to what all of some minutes have kept to.
 func (m *meter) noteHour(at time.Time, rates []float32) {
-	h, low := m.hour(at), toLevel(float64(slices.Max(rates)))
+	h := m.hour(at)
+	low := toLevel(float64(slices.Max(rates)))
 	if h[0] == 0 || low < h[0] {
 		h[0] = low
 	}
@@ -289,24 +295,28 @@ func (s *state) coverRates(a diagnose.Aspect, about diagnose.Surroundings) diagn
 	for _, id := range s.listMeters(a, about) {
 		m := s.meters[id]
 		if m == nil || m.Since == 0 || m.isResting(m.lastEnd()) {
-			c.Status, c.Error = diagnose.StatusPartial, unsteady
+			c.Status = diagnose.StatusPartial
+			c.Error = unsteady
 			continue
 		}
-		since, asOf := later(m.Since.time(), s.ratesCut), m.end(max(0, len(m.Ends)-minutesAfter))
+		since := later(m.Since.time(), s.ratesCut)
+		asOf := m.end(max(0, len(m.Ends)-minutesAfter))
 		if about.Subject.Kind != diagnose.EntityCluster {
 			c.Since, c.AsOf = later(c.Since, since), Earliest(c.AsOf, asOf)
 			continue
 		}
 		// A cluster's groups come and go, so it has the span of the longest, and says that some have less.
 		if !c.Since.IsZero() && max(c.Since.Sub(since).Abs(), c.AsOf.Sub(asOf).Abs()) > rateGap {
-			c.Status, c.Error = diagnose.StatusPartial, unsteady
+			c.Status = diagnose.StatusPartial
+			c.Error = unsteady
 		}
 		c.Since, c.AsOf = Earliest(c.Since, since), later(c.AsOf, asOf)
 	}
 	if why, failed := s.baseline(a).failed[diagnose.Entity{}]; failed {
 		c.Reading = why
 	} else if c.Since.IsZero() {
-		c.Status, c.Error = diagnose.StatusSkipped, unsteady
+		c.Status = diagnose.StatusSkipped
+		c.Error = unsteady
 	}
 	return c
 }

@@ -74,7 +74,8 @@ func (j *Journal) cover(s diagnose.Surroundings, since time.Time) (out []diagnos
 			c = j.coverListing(k.aspect)
 		}
 		if why := explainUnmatched(k.aspect, s); why != "" && c.OK() {
-			c.Status, c.Error = diagnose.StatusPartial, why
+			c.Status = diagnose.StatusPartial
+			c.Error = why
 		}
 		if c.Source = Source; !c.Since.IsZero() {
 			c.Since = later(c.Since, since)
@@ -123,7 +124,9 @@ func (s *state) coverListing(a diagnose.Aspect) diagnose.Comparison {
 
 // coverEntities reports the span in which all were compared. It doesn't matter where there is nothing to compare.
 func (s *state) coverEntities(a diagnose.Aspect, kind diagnose.EntityKind, about diagnose.Surroundings) (c diagnose.Comparison, matters bool) {
-	b, listing, listed := s.baseline(a), s.baseline(listingOf(a)), s.coverListing(listingOf(a))
+	b := s.baseline(a)
+	listing := s.baseline(listingOf(a))
+	listed := s.coverListing(listingOf(a))
 	listed.Aspect = a
 	all, isWhole := s.listSurrounding(a, kind, about)
 	switch {
@@ -138,9 +141,11 @@ func (s *state) coverEntities(a diagnose.Aspect, kind diagnose.EntityKind, about
 	var why diagnose.Reading
 	unread := 0
 	for _, of := range all {
-		e, parent := b.entries[of], listing.entries[of]
+		e := b.entries[of]
+		parent := listing.entries[of]
 		if failure, failed := b.failed[of]; failed || e == nil || e.First.IsZero() {
-			unread, why = unread+1, cmp.Or(why, failure)
+			unread = unread + 1
+			why = cmp.Or(why, failure)
 			continue
 		}
 		since := e.First
@@ -205,7 +210,8 @@ func boundBy(c diagnose.Changes, most int, weigh func(diagnose.Change) weight) d
 			if over == 0 || weigh(x) != w {
 				return false
 			}
-			over, c.Omitted = over-1, c.Omitted+1
+			over = over - 1
+			c.Omitted = c.Omitted + 1
 			return true
 		})
 	}

@@ -77,7 +77,8 @@ func Report(e *diagnose.Evidence, d diagnose.Diagnosis) *diagnose.ChangeReport {
 	if e.Changes == nil {
 		return nil
 	}
-	f, target := d.Primary(), SubjectOf(e.Target)
+	f := d.Primary()
+	target := SubjectOf(e.Target)
 	subject := target
 	if s := subjects.Parse(f.Subject); s.Kind == subjects.Group || s.Kind == subjects.Topic || s.Kind == subjects.Broker {
 		subject = diagnose.Entity{Kind: diagnose.EntityKind(s.Kind), Name: s.Name}
@@ -134,7 +135,8 @@ func (j *Journal) Update(r diagnose.ChangeReport, f diagnose.Finding, began, now
 	dated := slices.DeleteFunc(slices.Clone(r.Compared), func(c diagnose.Comparison) bool {
 		return slices.ContainsFunc(live, func(l diagnose.Comparison) bool { return l.Aspect == c.Aspect })
 	})
-	r.Onset, r.To = Earliest(r.Onset, began), now
+	r.Onset = Earliest(r.Onset, began)
+	r.To = now
 	from := cmp.Or(r.Onset, now).Add(-lookBack)
 	r.Changes = diagnose.Changes{From: from, Compared: append(live, dated...), List: j.List(from, now, func(diagnose.Change) bool { return true })}
 	return finish(r, f)

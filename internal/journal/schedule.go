@@ -53,10 +53,13 @@ func (b *baseline) nextAttempt(of diagnose.Entity, pause time.Duration) time.Tim
 func (j *Journal) ListDue(a diagnose.Aspect, now time.Time, pause time.Duration) (due []diagnose.Entity, all int) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	b, entities, next := j.baseline(a), j.listEntities(a), map[diagnose.Entity]time.Time{}
+	b := j.baseline(a)
+	entities := j.listEntities(a)
+	next := map[diagnose.Entity]time.Time{}
 	for _, of := range entities {
 		if at := b.nextAttempt(of, pause); !at.After(now) && (!b.Full || b.entries[of] != nil) {
-			due, next[of] = append(due, of), at
+			due = append(due, of)
+			next[of] = at
 		}
 	}
 	slices.SortFunc(due, func(x, y diagnose.Entity) int { return cmp.Or(next[x].Compare(next[y]), x.Compare(y)) })

@@ -41,7 +41,9 @@ func SubjectOf(t diagnose.Target) diagnose.Entity {
 
 // Surround finds what a subject depends on: a group's topics, clients and coordinator, and the leaders of its partitions.
 func Surround(e *diagnose.Evidence, subject diagnose.Entity) diagnose.Surroundings {
-	topics, brokers, clients := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	topics := map[string]bool{}
+	brokers := map[string]bool{}
+	clients := map[string]bool{}
 	addBroker := func(id int32) {
 		if id >= 0 {
 			brokers[Broker(id).Name] = true
@@ -139,7 +141,8 @@ func Touches(c diagnose.Change, s diagnose.Surroundings) diagnose.Answer {
 }
 
 func quotaTouches(c diagnose.Change, s diagnose.Surroundings) diagnose.Answer {
-	limitsReads, limitsWrites := c.Key == "consumer_byte_rate" || c.Key == "request_percentage", c.Key == "producer_byte_rate" || c.Key == "request_percentage"
+	limitsReads := c.Key == "consumer_byte_rate" || c.Key == "request_percentage"
+	limitsWrites := c.Key == "producer_byte_rate" || c.Key == "request_percentage"
 	isAny := func(name string) bool { return name == "" || name == "*" }
 	switch {
 	case s.Subject.Kind == diagnose.EntityTopic && limitsWrites:

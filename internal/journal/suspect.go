@@ -82,7 +82,8 @@ func FindSuspect(d diagnose.Diagnosis) (suspect diagnose.Change, found bool) {
 		case !isRelease && (c.Kind == diagnose.ChangeMembers || IsDeploy(c)):
 		case !mayExplain(c, f) || !mayAnswer(c, f) || isBackToFormerRate(c, r.List):
 		case !found:
-			suspect, found = c, true
+			suspect = c
+			found = true
 		case weigh(c, f) < weigh(suspect, f), isNear(suspect, r.Onset) && !isNear(c, r.Onset), IsSame(c, suspect):
 		case !isMarkOfDeploy(c) || !isMarkOfDeploy(suspect):
 			return suspect, false

@@ -94,7 +94,8 @@ var load = sync.OnceValues(func() ([]*Cause, map[string]*Cause) {
 	table := slices.Concat(setupRows, loginRows, clientRows, requestRows, refusalRows, endRows, symptomRows, themeRows, harmlessRows)
 	byName := map[string]*Cause{}
 	for i, c := range table {
-		c.Rank, c.Kind = i, cmp.Or(c.Kind, diagnose.LogKnownError)
+		c.Rank = i
+		c.Kind = cmp.Or(c.Kind, diagnose.LogKnownError)
 		if c.Class != "" {
 			byName[c.Name()] = c
 		}

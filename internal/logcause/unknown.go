@@ -125,9 +125,11 @@ func findAuthor(line string) string {
 // FindTheme returns the ID of the row for an unknown error: by the words of its deepest cause, else by
 // the code that threw it, else by the words or the logger of its first line.
 func FindTheme(f diagnose.LogFinding) string {
-	detail, sample := withoutNames(f.Detail), withoutNames(f.Sample)
+	detail := withoutNames(f.Detail)
+	sample := withoutNames(f.Sample)
 	if !isOfKafka(f) {
-		detail, sample = everyday.ReplaceAllString(detail, "thing"), everyday.ReplaceAllString(sample, "thing")
+		detail = everyday.ReplaceAllString(detail, "thing")
+		sample = everyday.ReplaceAllString(sample, "thing")
 	}
 	for _, clue := range []struct{ words, names string }{{words: detail}, {names: f.Source}, {words: sample}, {names: f.Sample}} {
 		withoutAsked := askedFor.ReplaceAllString(clue.words, " $1")
@@ -152,7 +154,8 @@ func WeighUnknown(f diagnose.LogFinding) int {
 
 // DescribeOrigin says who logged a line and what it was doing, as far as the line shows that.
 func DescribeOrigin(line string, fatal bool) string {
-	who, doing := findAuthor(line), ""
+	who := findAuthor(line)
+	doing := ""
 	for _, t := range themes() {
 		if doing == "" && t.Doing != "" && t.isDoing(line) {
 			doing = " while " + t.Doing

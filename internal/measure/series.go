@@ -33,7 +33,8 @@ var (
 // scanSeries lists the selectors up to the first "unless", after which come exceptions.
 func scanSeries(expression string) []series {
 	var out []series
-	call, compared := "", 0
+	call := ""
+	compared := 0
 	for _, at := range token.FindAllStringSubmatchIndex(expression, -1) {
 		part := func(template string) string { return string(token.ExpandString(nil, template, expression, at)) }
 		switch {
@@ -49,7 +50,8 @@ func scanSeries(expression string) []series {
 			unfiltered := strings.HasPrefix(strings.TrimSpace(expression[at[1]:]), ")")
 			s := series{name: part("$name$bare"), absent: strings.HasPrefix(call, "absent") && (unfiltered || call != "absent"), counted: call == "count" && unfiltered}
 			s.readMatchers(part("$matchers"))
-			out, call = append(out, s), ""
+			out = append(out, s)
+			call = ""
 		}
 	}
 	return out

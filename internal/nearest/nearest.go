@@ -19,12 +19,14 @@ func DidYouMean(word string, candidates []string) string {
 // Word returns the candidate that a mistyped word was probably meant to be,
 // or nothing when none is near.
 func Word(word string, candidates []string) string {
-	best, score := "", 6
+	best := ""
+	score := 6
 	for _, c := range candidates {
 		far := Distance(c, word)
 		// Twice the distance, plus one for another length: "lisen" is "listen", not "list".
 		if s := 2*far + min(1, max(len(c)-len(word), len(word)-len(c))); far <= 2 && s < score {
-			best, score = c, s
+			best = c
+			score = s
 		}
 	}
 	return best
@@ -33,7 +35,9 @@ func Word(word string, candidates []string) string {
 // Distance is the number of characters that have to be changed, added, left out or
 // swapped with their neighbour to make one word of the other.
 func Distance(a, b string) int {
-	before, last, row := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
+	before := make([]int, len(b)+1)
+	last := make([]int, len(b)+1)
+	row := make([]int, len(b)+1)
 	for j := range last {
 		last[j] = j
 	}

@@ -39,7 +39,8 @@ func ReadMaintenance(text string) (a Announcement, ok bool) {
 		text, a.Words = found[1], found[remark.SubexpIndex("words")]
 	}
 	if found := inCluster.FindStringSubmatch(text); found != nil {
-		a.Cluster, text = found[1], strings.Replace(text, found[0], "", 1)
+		a.Cluster = found[1]
+		text = strings.Replace(text, found[0], "", 1)
 	}
 	if found := lastTime.FindStringSubmatch(text); found != nil {
 		if text = strings.TrimSuffix(text, found[0]); onlySpan.MatchString(found[1]) {
@@ -66,7 +67,8 @@ type Names struct {
 func ReadNames(text string) (n Names, unread string) {
 	kind := ""
 	for _, w := range word.FindAllString(quotes.Replace(text), -1) {
-		low, name := strings.ToLower(w), strings.Trim(w, `"`)
+		low := strings.ToLower(w)
+		name := strings.Trim(w, `"`)
 		id, notNumber := strconv.ParseUint(w, 10, 31)
 		if kind == "brokers" && notNumber != nil && low != "and" {
 			kind = ""

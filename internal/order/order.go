@@ -133,7 +133,8 @@ func Read(text string) (orders []Order) {
 		}
 	}
 	if len(orders) == 2 { // "ack orders and silence it"
-		a, b := &orders[0], &orders[1]
+		a := &orders[0]
+		b := &orders[1]
 		a.Name, b.Name = cmp.Or(a.Name, b.Name), cmp.Or(b.Name, a.Name)
 		a.Cluster, b.Cluster = cmp.Or(a.Cluster, b.Cluster), cmp.Or(b.Cluster, a.Cluster)
 	}
@@ -145,10 +146,12 @@ func readSentence(s string) (orders []Order) {
 	if o, ok := readIgnoredList(courtesy.ReplaceAllString(body, "")); ok && !strings.Contains(s, "?") {
 		return []Order{o}
 	}
-	clauses, unread := comma.Split(body, -1), false
+	clauses := comma.Split(body, -1)
+	unread := false
 	for i, clause := range clauses {
 		clause = courtesy.ReplaceAllString(clause, "")
-		asked, question := howTo.MatchString(clause), i == len(clauses)-1 && strings.Contains(s[len(body):], "?")
+		asked := howTo.MatchString(clause)
+		question := i == len(clauses)-1 && strings.Contains(s[len(body):], "?")
 		switch {
 		case asked:
 			clause = howTo.ReplaceAllString(clause, "$verb")

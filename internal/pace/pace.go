@@ -52,7 +52,8 @@ func (p *Pace) Observe(start, end time.Time) {
 	took := end.Sub(start)
 	switch p.wasSlow = took >= p.slow; {
 	case !p.wasSlow:
-		p.limit, p.restUntil = min(p.limit+1, p.most), time.Time{}
+		p.limit = min(p.limit+1, p.most)
+		p.restUntil = time.Time{}
 	case p.limit > 1:
 		p.limit /= 2
 	default:

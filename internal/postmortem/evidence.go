@@ -56,6 +56,7 @@ func findStandingLook(r past.Record) int {
 }
 
 func sameVerdict(a, b past.Look) bool {
-	x, y := a.Diagnosis.Primary(), b.Diagnosis.Primary()
+	x := a.Diagnosis.Primary()
+	y := b.Diagnosis.Primary()
 	return x.Class == y.Class && x.Confidence == y.Confidence && x.Subject == y.Subject
 }

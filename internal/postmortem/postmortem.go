@@ -146,7 +146,8 @@ func (d draft) listGroups() {
 	}
 	d.line("\n| group | stopped | seen reading again | first diagnosis | evicted by |\n|---|---|---|---|---|")
 	for _, x := range groups {
-		c, resumed := x.Course, "not seen"
+		c := x.Course
+		resumed := "not seen"
 		if c.Resumed.After(c.LastStopped) {
 			resumed = d.clock(c.Resumed)
 		}

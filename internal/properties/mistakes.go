@@ -24,9 +24,11 @@ func CutInvisible(key string) string {
 // DescribeInvisible names an invisible character in the key, or at an end of the value.
 // It returns "" if there is none.
 func (e Entry) DescribeInvisible() string {
-	text, where := []rune(e.Key), "key"
+	text := []rune(e.Key)
+	where := "key"
 	if value := []rune(strings.Trim(e.Value, " \t")); !slices.ContainsFunc(text, isInvisible) && len(value) > 0 {
-		text, where = []rune{value[0], value[len(value)-1]}, "value"
+		text = []rune{value[0], value[len(value)-1]}
+		where = "value"
 	}
 	i := slices.IndexFunc(text, isInvisible)
 	if i < 0 {

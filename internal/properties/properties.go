@@ -213,9 +213,11 @@ func entry(chars []char, last int) (Entry, error) {
 	e := Entry{Key: text(key), Value: text(chars[i:]), Line: start.line, Column: start.col, ValueLine: start.line, ValueColumn: start.col}
 	switch {
 	case i < len(chars):
-		e.ValueLine, e.ValueColumn = chars[i].line, chars[i].col
+		e.ValueLine = chars[i].line
+		e.ValueColumn = chars[i].col
 	case len(chars) > 0:
-		e.ValueLine, e.ValueColumn = chars[len(chars)-1].line, chars[len(chars)-1].col+1
+		e.ValueLine = chars[len(chars)-1].line
+		e.ValueColumn = chars[len(chars)-1].col + 1
 	}
 	return e, nil
 }
@@ -240,7 +242,8 @@ func unescape(in []char) ([]char, error) {
 			break
 		}
 		next := in[i]
-		c.r, c.escaped = next.r, true
+		c.r = next.r
+		c.escaped = true
 		switch next.r {
 		case 't':
 			c.r = '\t'

@@ -42,7 +42,8 @@ func Read(text string, in Thread) Reading {
 	var unread bool
 	for _, c := range splitClauses(text) {
 		c = c.replaceNames(in.Names)
-		said, mended := c.spell(), c.mendTypos().spell()
+		said := c.spell()
+		mended := c.mendTypos().spell()
 		if (!c.asked || len(asked.Sure) > 0) && acknowledges().MatchString(mended) && !slices.Equal(c.words, []string{"help"}) {
 			continue
 		}
@@ -147,7 +148,8 @@ func (c clause) replaceNames(names []subjects.Subject) clause {
 		if s.Kind == kind {
 			words = words[:max(0, len(words)-1)]
 		}
-		words, c.about = append(words, "named_"+string(s.Kind)), s
+		words = append(words, "named_"+string(s.Kind))
+		c.about = s
 	}
 	c.words = words
 	return c
@@ -243,10 +245,12 @@ func guessName(text string) string {
 
 // readClear also returns the text with the words that it took blanked.
 func (c clause) readClear(text string) (qs []Question, rest string) {
-	at, rest := map[Kind]int{}, text
+	at := map[Kind]int{}
+	rest = text
 	for _, p := range clearPhrases {
 		if m := p.pattern().FindStringIndex(rest); m != nil {
-			qs, at[p.kind] = append(qs, c.ask(p, text)), m[0]
+			qs = append(qs, c.ask(p, text))
+			at[p.kind] = m[0]
 			rest = rest[:m[0]] + strings.Repeat("#", m[1]-m[0]) + rest[m[1]:]
 		}
 	}

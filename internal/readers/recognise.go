@@ -63,7 +63,9 @@ func (s sign) match(g *diagnose.Group) (name string, found bool) {
 			continue
 		}
 		if own, matches := capture(s.client, id); matches {
-			name, found, last = own, true, id
+			name = own
+			found = true
+			last = id
 		} else if !s.anyClient {
 			return "", false
 		}

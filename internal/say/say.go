@@ -90,7 +90,8 @@ func Count[T ~int | ~int32 | ~int64 | ~float64](n T) string {
 	s := strconv.FormatInt(int64(n), 10)
 	sign := ""
 	if strings.HasPrefix(s, "-") {
-		sign, s = "-", s[1:]
+		sign = "-"
+		s = s[1:]
 	}
 	var parts []string
 	for len(s) > 3 {

@@ -112,7 +112,8 @@ func CacheBytes(sessions, partitionsEach float64) float64 {
 // limit in seconds; 0 when not one does. From 20 on it is a multiple of 10, the
 // way people write max.poll.records.
 func FitRecords(limit, perRecord float64) float64 {
-	limit, perRecord = finite(limit), finite(perRecord)
+	limit = finite(limit)
+	perRecord = finite(perRecord)
 	if perRecord <= 0 {
 		return math.MaxInt32
 	}

@@ -79,7 +79,8 @@ func (c *checker) checkAliased() {
 		}
 	}
 	for _, use := range c.aliases {
-		name, trial := use.node.Value.GetToken().Value, checker{doc: c.doc}
+		name := use.node.Value.GetToken().Value
+		trial := checker{doc: c.doc}
 		if anchors[name] == nil {
 			continue
 		}

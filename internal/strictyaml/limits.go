@@ -77,19 +77,24 @@ func (n nesting) addKey(key *token.Token) nesting {
 // strings and comments.
 func checkTokens(tokens token.Tokens) *Problem {
 	tokens = slices.DeleteFunc(slices.Clone(tokens), func(t *token.Token) bool { return t.Type == token.CommentType })
-	open, values, empty, documents := nesting{{}}, 0, 0, 0
+	open := nesting{{}}
+	values := 0
+	empty := 0
+	documents := 0
 	for i, t := range tokens {
 		depth := len(open)
 		switch t.Type {
 		case token.DocumentHeaderType, token.DocumentEndType:
-			open, documents = open[:1], documents+1
+			open = open[:1]
+			documents = documents + 1
 		case token.SequenceStartType, token.MappingStartType:
 			open = append(open, level{flow: true, pathBytes: open.top().pathBytes})
 		case token.SequenceEndType, token.MappingEndType:
 			open = open.closeBracket()
 		case token.SequenceEntryType, token.MappingKeyType:
 			// Half a column deeper: a list may have the indent of its key.
-			open, values = open.enter(2*t.Position.Column+1), values+1
+			open = open.enter(2*t.Position.Column + 1)
+			values = values + 1
 		case token.MappingValueType:
 			open = open.addKey(tokens[max(0, i-1)])
 		case token.CollectEntryType:

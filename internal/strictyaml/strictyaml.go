@@ -57,7 +57,8 @@ func (p Problem) String() string {
 // Sort orders problems by file, line and column.
 func Sort(ps []Problem) {
 	sort.SliceStable(ps, func(i, j int) bool {
-		a, b := ps[i], ps[j]
+		a := ps[i]
+		b := ps[j]
 		if a.File != b.File {
 			return a.File < b.File
 		}
@@ -81,7 +82,8 @@ type Document struct {
 func Parse(data []byte) (file *ast.File, problem *Problem) {
 	defer func() {
 		if r := recover(); r != nil {
-			file, problem = nil, &Problem{Message: "cannot be read"}
+			file = nil
+			problem = &Problem{Message: "cannot be read"}
 		}
 	}()
 	text := string(textfile.Decode(data))
@@ -179,7 +181,8 @@ func (d *Document) at(n ast.Node, field, message string) Problem {
 		n = m.Key
 	}
 	if t := n.GetToken(); t != nil && t.Position != nil {
-		p.Line, p.Column = t.Position.Line, t.Position.Column
+		p.Line = t.Position.Line
+		p.Column = t.Position.Column
 	}
 	return p
 }

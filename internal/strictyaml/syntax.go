@@ -18,11 +18,13 @@ func explainSyntax(tokens token.Tokens, err error) *Problem {
 	if !errors.As(err, &y) || y.GetToken() == nil {
 		return &Problem{Message: plain(err)}
 	}
-	at, said := y.GetToken(), y.GetMessage()
+	at := y.GetToken()
+	said := y.GetMessage()
 	if star := findUnknownAlias(tokens); star != nil && star.Position.Line <= at.Position.Line && !isClosing(star.Prev) {
 		return problemAt(star, unquotedStar)
 	}
-	bracket, beginsLine := findOpenBracket(tokens), at.Prev == nil || at.Prev.Position.Line < at.Position.Line
+	bracket := findOpenBracket(tokens)
+	beginsLine := at.Prev == nil || at.Prev.Position.Line < at.Position.Line
 	switch prev, next := at.Prev, at.Next; {
 	case strings.Contains(said, "unknown escape"):
 		return problemAt(at, "a backslash between double quotes begins an escape: use single quotes, or write it twice")

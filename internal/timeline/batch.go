@@ -30,7 +30,8 @@ func measureLastBatch(g *diagnose.Group, p diagnose.PartitionProgress) time.Dura
 	var limit time.Duration
 	for _, r := range g.History.Records {
 		if r.At.Before(p.Still) && len(r.Members) > 0 {
-			began, limit = latest(began, r.At), time.Duration(r.Members[0].RebalanceTimeoutMS)*time.Millisecond
+			began = latest(began, r.At)
+			limit = time.Duration(r.Members[0].RebalanceTimeoutMS) * time.Millisecond
 		}
 	}
 	if took := p.Still.Sub(began); waited(began) && took > SmoothPause && took < limit {
@@ -41,7 +42,8 @@ func measureLastBatch(g *diagnose.Group, p diagnose.PartitionProgress) time.Dura
 
 // findBatchStart is the commit before a partition's last move, by the member that held it then.
 func findBatchStart(g *diagnose.Group, p diagnose.PartitionProgress) time.Time {
-	before, records := p.Still.Add(-time.Second), g.History.Records
+	before := p.Still.Add(-time.Second)
+	records := g.History.Records
 	if next := slices.IndexFunc(records, func(r diagnose.GroupRecord) bool { return !r.At.Before(p.Still) }); next > 0 {
 		for _, m := range records[next-1].Members {
 			held := func(x diagnose.TopicPartition) bool { return slices.Contains(m.Partitions, x) }
@@ -65,7 +67,10 @@ func (p *Partition) awaitFirstBatch(records []diagnose.GroupRecord, batch time.D
 	most := 0
 	for _, r := range records {
 		if most > 0 && len(r.Members) > most && r.At.After(p.Rests) {
-			p.Waits, p.Rests, p.Pause, p.lastBatch = r.At, r.At, max(p.Pause, batch), max(p.lastBatch, batch)
+			p.Waits = r.At
+			p.Rests = r.At
+			p.Pause = max(p.Pause, batch)
+			p.lastBatch = max(p.lastBatch, batch)
 		}
 		most = max(most, len(r.Members))
 	}
@@ -79,8 +84,10 @@ func (p *Partition) measureRatesSinceRebalance(g *diagnose.Group, now time.Time)
 	if len(records) < 2 || p.Owner == "" || len(g.Progress.Partitions) > maxPartitions {
 		return
 	}
-	before, last := records[len(records)-2], records[len(records)-1]
-	span, offset := now.Sub(last.At), int64(-1)
+	before := records[len(records)-2]
+	last := records[len(records)-1]
+	span := now.Sub(last.At)
+	offset := int64(-1)
 	if span >= p.Out.Span {
 		return
 	}
@@ -97,9 +104,12 @@ func (p *Partition) measureRatesSinceRebalance(g *diagnose.Group, now time.Time)
 		if began := findOwnersCommit(g, p.Owner, last.At); began.After(joined) {
 			took += min(p.Pause, last.At.Sub(began))
 		}
-		p.In, p.Out, p.Rebalanced = p.ArrivalOver(span, now), Rate{float64(p.Committed-offset) / took.Minutes(), span}, true
+		p.In = p.ArrivalOver(span, now)
+		p.Out = Rate{float64(p.Committed-offset) / took.Minutes(), span}
+		p.Rebalanced = true
 	case finished <= 0 && len(before.Members) > 0 && len(last.Members) > len(before.Members):
-		p.Out, p.Rebalanced = Rate{}, true
+		p.Out = Rate{}
+		p.Rebalanced = true
 	}
 }
 
@@ -112,7 +122,8 @@ func (t *Timeline) RatesSinceRebalance() (written, read float64, ok bool) {
 		if !p.Rebalanced || !p.In.Known() || p.AwaitsPace() {
 			return 0, 0, false
 		}
-		written, read = written+p.In.PerMinute/60, read+p.Out.PerMinute/60
+		written = written + p.In.PerMinute/60
+		read = read + p.Out.PerMinute/60
 	}
 	return written, read, read > 0
 }

@@ -53,7 +53,8 @@ func withComparableLag(g *diagnose.Group) *diagnose.Group {
 // SumLag makes one partition of a group's total lag over time. It stands in where commits
 // have no history by partition.
 func (t *Timeline) SumLag() (Partition, bool) {
-	g, now := withComparableLag(t.group), t.now
+	g := withComparableLag(t.group)
+	now := t.now
 	n := len(g.Lag)
 	if !g.LagReading.Usable() || n == 0 || now.Sub(g.Lag[n-1].At) > FreshLag {
 		return Partition{}, false
@@ -74,7 +75,9 @@ func (t *Timeline) SumLag() (Partition, bool) {
 			}
 			p.Still = x.At
 		}
-		p.Committed, p.End, p.Lag = x.CommittedTotal, x.CommittedTotal+x.Total, x.Total
+		p.Committed = x.CommittedTotal
+		p.End = x.CommittedTotal + x.Total
+		p.Lag = x.Total
 		p.Ends = append(p.Ends, diagnose.Sample{T: x.At, V: float64(p.End)})
 		p.Commits = append(p.Commits, diagnose.Sample{T: x.At, V: float64(p.Committed)})
 	}

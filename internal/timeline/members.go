@@ -63,28 +63,34 @@ func sumUpMembers(g *diagnose.Group, membership Membership, now time.Time) Membe
 	pauseIsCut := false
 	var full int // the largest size that lasted: a deploy's extra member isn't missed
 	var before time.Time
-	joined, spare := map[string]time.Time{}, map[string]time.Time{}
+	joined := map[string]time.Time{}
+	spare := map[string]time.Time{}
 	t.Runs = make([]Run, 0, len(g.History.Records)/2) // a crash loop has a run for every two records
 	for i, s := range membership.outline() {
 		t.whole = t.whole || i == 0 && now.Sub(s.At()) >= MinPatience
 		switch {
 		case len(s.Members) > 0 && len(joined) == 0:
-			t.Started, current = s.At(), Run{runBefore: lastRun}
+			t.Started = s.At()
+			current = Run{runBefore: lastRun}
 			if i > 0 || t.FromBirth {
 				current.From = s.At()
 			}
 			if i > 0 {
-				current.PauseBefore, current.pauseIsCut, t.Resumed = s.At().Sub(emptySince), pauseIsCut, true
+				current.PauseBefore = s.At().Sub(emptySince)
+				current.pauseIsCut = pauseIsCut
+				t.Resumed = true
 			}
 		case len(s.Members) == 0 && len(joined) > 0:
 			current.To, emptySince, lastRun = s.At(), s.At(), s.At().Sub(t.Started)
 			if current.PauseBefore < min(MinPatience, current.runBefore) { // a restart only interrupts a service
 				lastRun += current.runBefore + current.PauseBefore
 			}
-			t.Runs, pauseIsCut = append(t.Runs, current), false
+			t.Runs = append(t.Runs, current)
+			pauseIsCut = false
 		case i == 0:
 			first, recorded := history.FirstRecord(g)
-			emptySince, pauseIsCut = s.At(), !recorded || !first.At.Equal(s.At())
+			emptySince = s.At()
+			pauseIsCut = !recorded || !first.At.Equal(s.At())
 		}
 		if i == 1 || s.At().Sub(before) >= MinPatience {
 			full = max(full, len(joined))
@@ -121,7 +127,8 @@ func (t *Members) noteOrphans(s Listing, before map[string]time.Time) {
 	for _, m := range s.Members {
 		_, stays[m.ID] = before[m.ID]
 	}
-	kept, left := map[string]bool{}, map[string]bool{}
+	kept := map[string]bool{}
+	left := map[string]bool{}
 	for p, owner := range t.owners {
 		if _, was := before[owner]; stays[owner] {
 			kept[p.Topic] = true
@@ -192,14 +199,16 @@ func (t *Timeline) findHandover(p Partition) (at time.Time) {
 		return at
 	}
 	var owner string
-	since, handovers := t.AfterFreshStart(p.Rests), 0
+	since := t.AfterFreshStart(p.Rests)
+	handovers := 0
 	for _, r := range t.group.History.Records {
 		for _, m := range r.Members {
 			if m.ID == owner || !slices.Contains(m.Partitions, p.TopicPartition) {
 				continue
 			}
 			if r.At.After(since) && owner != "" {
-				at, handovers = r.At, handovers+1
+				at = r.At
+				handovers = handovers + 1
 			}
 			owner = m.ID
 		}

@@ -193,7 +193,8 @@ func (m Membership) HasLostAddedMember() bool {
 
 	departures := m.OnlyRecorded().ListDepartures()
 	joined := m.findFirstRecord(departures[len(departures)-1].Member.ID)
-	before, now := m.records[joined-1], m.records[len(m.records)-1]
+	before := m.records[joined-1]
+	now := m.records[len(m.records)-1]
 
 	wasSettled := m.records[joined].From.Sub(before.Until) >= settlesWithin
 	return wasSettled && len(now.IDs) >= len(before.IDs)

@@ -80,7 +80,8 @@ type Partition struct {
 }
 
 func (t *Timeline) measurePartitions() []Partition {
-	g, now := t.group, t.now
+	g := t.group
+	now := t.now
 	if !g.Progress.Usable() {
 		return nil
 	}

@@ -49,7 +49,8 @@ func (p Partition) measureSilence(now time.Time) time.Duration {
 	if i <= 0 || p.Pause == 0 || p.misdated() {
 		return 0
 	}
-	first, last := p.Ends[0], p.Ends[i]
+	first := p.Ends[0]
+	last := p.Ends[i]
 	quiet := now.Sub(last.T)
 	if missed := (last.V - first.V) * quiet.Seconds() / last.T.Sub(first.T).Seconds(); quiet >= 2*max(SmoothPause, p.Pause) && missed >= FewRecords {
 		return quiet

@@ -65,7 +65,8 @@ func (p Partition) findHighestEnd(at, now time.Time) int64 {
 	if i == 0 || !now.After(next.T) {
 		return int64(next.V)
 	}
-	before, after := (next.V-p.Ends[i-1].V)/next.T.Sub(p.Ends[i-1].T).Seconds(), (float64(p.End)-next.V)/now.Sub(next.T).Seconds()
+	before := (next.V - p.Ends[i-1].V) / next.T.Sub(p.Ends[i-1].T).Seconds()
+	after := (float64(p.End) - next.V) / now.Sub(next.T).Seconds()
 	return int64(next.V - min(before, after)*next.T.Sub(at).Seconds())
 }
 
@@ -99,7 +100,8 @@ func (p Partition) ownerWorksElsewhere(all []Partition, now time.Time) bool {
 // ownerKeepsUp reports whether its owner has lately read its other partitions as they were written. Such a consumer
 // fetches from all of them.
 func (p Partition) ownerKeepsUp(all []Partition, now time.Time) bool {
-	level, lags := float64(1+MarkerLag), map[time.Time]float64{}
+	level := float64(1 + MarkerLag)
+	lags := map[time.Time]float64{}
 	for _, x := range all {
 		if !p.isOwnersOtherMove(x, MinPatience/2) {
 			continue

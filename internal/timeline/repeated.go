@@ -39,10 +39,12 @@ func (t *Timeline) FindRepeatedStalls() (RepeatedStalls, bool) {
 	if i < 0 || t.MaxLag > 0 || t.Partitions[i].Delay > 0 || t.Partitions[i].HiddenDelay {
 		return RepeatedStalls{}, false
 	}
-	r, calmest := RepeatedStalls{Partition: t.Partitions[i]}, time.Duration(0)
+	r := RepeatedStalls{Partition: t.Partitions[i]}
+	calmest := time.Duration(0)
 	shortest := ShortestStall(time.Duration(max(r.Partition.PauseSeconds, t.group.Habit.CommitPauseSeconds)) * time.Second)
 	for _, gap := range slices.Backward(r.Partition.Gaps) {
-		length, calm := gap.To.Sub(gap.From), time.Duration(0)
+		length := gap.To.Sub(gap.From)
+		calm := time.Duration(0)
 		if len(r.Stalls) > 0 {
 			calm = r.Stalls[0].From.Sub(gap.To)
 		}
@@ -50,7 +52,9 @@ func (t *Timeline) FindRepeatedStalls() (RepeatedStalls, bool) {
 			break
 		}
 		if length >= shortest && (len(r.Stalls) == 0 || calm >= shortestCalm) {
-			r.Stalls, r.Total, calmest = slices.Insert(r.Stalls, 0, gap), r.Total+length, max(calmest, calm)
+			r.Stalls = slices.Insert(r.Stalls, 0, gap)
+			r.Total = r.Total + length
+			calmest = max(calmest, calm)
 		}
 	}
 	if len(r.Stalls) < StallsAddUp {

@@ -34,7 +34,8 @@ func (p Partition) ExpiresAt(t diagnose.TopicProgress, now time.Time) time.Time 
 	if kept := time.Duration(t.RetentionMS) * time.Millisecond; kept > 0 && !p.Oldest.IsZero() && now.Sub(p.Oldest) > kept/2 {
 		at = earliest(at, p.Oldest.Add(kept))
 	}
-	unread, growth := float64(p.Lag)*t.RecordBytes, (p.In.PerMinute-p.Out.PerMinute)*t.RecordBytes
+	unread := float64(p.Lag) * t.RecordBytes
+	growth := (p.In.PerMinute - p.Out.PerMinute) * t.RecordBytes
 	if kept := float64(t.RetentionBytes); kept > 0 && growth > 0 && unread >= kept/2 {
 		at = earliest(at, now.Add(Minutes((kept-unread)/growth)))
 	}

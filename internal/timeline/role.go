@@ -25,7 +25,8 @@ type Run struct {
 func FindJobPause(runs []Run) time.Duration {
 	var pauses []time.Duration
 	for i, r := range runs {
-		lasted, before := r.To.Sub(r.From), r.runBefore
+		lasted := r.To.Sub(r.From)
+		before := r.runBefore
 		if i > 0 && runs[i-1].From.IsZero() {
 			before += before / 2 // it began earlier, so a pause that is barely longer proves nothing
 		}
@@ -91,7 +92,8 @@ func (t Members) CompleteRuns(u diagnose.UnreadGroup) []Run {
 	}
 	runs := slices.Clone(t.Runs)
 	if last := &runs[len(runs)-1]; len(runs) == 1 && stay.PauseBefore > last.PauseBefore {
-		last.From, last.PauseBefore = stay.From, stay.PauseBefore
+		last.From = stay.From
+		last.PauseBefore = stay.PauseBefore
 	}
 	return runs
 }

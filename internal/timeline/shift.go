@@ -54,7 +54,8 @@ func FindShift(g *diagnose.Group) Shift {
 	}
 	keptUp := measureKeptUpLag(points)
 	foot := findFoot(points, keptUp)
-	s, later := compareWithFoot(g, points, foot, keptUp), findSlowdown(points[foot:])
+	s := compareWithFoot(g, points, foot, keptUp)
+	later := findSlowdown(points[foot:])
 	switch {
 	case !later.ReadsFell, s.ReadsFell && !s.WritesRose, hasFewerMembers(g, later.Began.Add(-sampleInterval)):
 		return s
@@ -93,13 +94,15 @@ func compareWithFoot(g *diagnose.Group, points []diagnose.LagPoint, foot int, ke
 	if !known {
 		return findLevel(points)
 	}
-	s.Before, s.Began = before, turn.At
+	s.Before = before
+	s.Began = turn.At
 	// Records that are being worked on show only with the next commit.
 	span, silence := last.At.Sub(from.At), measureLongestPause(g, points)
 	// Where the oldest point has a backlog already, the group didn't keep up until the turn, and only the points' own rates are known.
 	if foot == 0 && from != points[0] && float64(points[0].Total) > s.Now.Written*max(shortestShift, 2*silence).Seconds() {
 		before = measureRatesBetween(points[0], from)
-		s.Before, s.Began = before, from.At
+		s.Before = before
+		s.Began = from.At
 	}
 	s.WritesRose = s.Now.Written >= ShiftFactor*before.Written
 	s.ReadsFell = span > 2*silence && ShiftFactor*s.Now.Read*float64(span) <= before.Read*float64(span-silence) && !hasFewerMembers(g, points[foot].At)
@@ -110,7 +113,8 @@ func compareWithFoot(g *diagnose.Group, points []diagnose.LagPoint, foot int, ke
 func listComparable(all []diagnose.LagPoint) []diagnose.LagPoint {
 	first := len(all) - 1
 	for ; first > 0; first-- {
-		was, is := all[first-1], all[first]
+		was := all[first-1]
+		is := all[first]
 		if was.Hidden != is.Hidden || was.EndTotal == 0 || was.EndTotal > is.EndTotal || was.CommittedTotal > is.CommittedTotal || !was.At.Before(is.At) {
 			break
 		}
@@ -180,7 +184,8 @@ func estimateTurn(foot, climb diagnose.LagPoint, now Rates) diagnose.LagPoint {
 // measureBefore returns the rates while the group kept up: until the last of the points, or else until the turn.
 // Without a watcher the points are minutes apart.
 func measureBefore(points []diagnose.LagPoint, turn diagnose.LagPoint, keptUp int64) (Rates, bool) {
-	foot, first := points[len(points)-1], len(points)-1
+	foot := points[len(points)-1]
+	first := len(points) - 1
 	for first > 0 && foot.At.Sub(points[first-1].At) <= rateSpan && points[first-1].Total <= keptUp {
 		first--
 	}
@@ -234,13 +239,15 @@ func hasFewerMembers(g *diagnose.Group, since time.Time) bool {
 
 // findLevel compares the older half of the points with the newer one.
 func findLevel(points []diagnose.LagPoint) Shift {
-	first, last := points[0], points[len(points)-1]
+	first := points[0]
+	last := points[len(points)-1]
 	span := last.At.Sub(first.At)
 	middle := slices.IndexFunc(points, func(p diagnose.LagPoint) bool { return p.At.Sub(first.At) >= span/2 })
 	if len(points) < levelPoints || span < LastingTrend || last.At.Sub(points[middle].At) < ShortestTrend {
 		return Shift{}
 	}
-	before, now := measureRatesBetween(first, points[middle]), measureRatesBetween(points[middle], last)
+	before := measureRatesBetween(first, points[middle])
+	now := measureRatesBetween(points[middle], last)
 	isLevel := func(a, b float64) bool { return a > 0 && max(a, b) <= levelFactor*min(a, b) }
 	if !isLevel(before.Written, now.Written) || !isLevel(before.Read, now.Read) || before.Written <= before.Read {
 		return Shift{}

@@ -69,7 +69,8 @@ func (p Partition) shareOfReads() float64 {
 // measureBestPace is the most records a minute that the whole group has read over a span. Its samples reach further back
 // than a partition's.
 func (t *Timeline) measureBestPace(span time.Duration) (best float64) {
-	points, from := listComparable(t.group.Lag), 0
+	points := listComparable(t.group.Lag)
+	from := 0
 	for _, to := range points {
 		for from+1 < len(points) && to.At.Sub(points[from+1].At) >= span {
 			from++

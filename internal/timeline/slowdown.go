@@ -26,7 +26,8 @@ func findSlowdown(climb []diagnose.LagPoint) (s Shift) {
 	}
 	// The step in which it happened has some of both rates.
 	for turn := steadySteps; turn+steadySteps < len(reads) && slices.Min(reads[:turn]) > 0; turn++ {
-		before, now := measureRatesBetween(points[turn+1+steadySteps], points[turn+1]), measureRatesBetween(points[turn], points[0])
+		before := measureRatesBetween(points[turn+1+steadySteps], points[turn+1])
+		now := measureRatesBetween(points[turn], points[0])
 		isSlower := ShiftFactor*slices.Max(reads[:turn]) <= slices.Min(reads[turn+1:turn+1+steadySteps])
 		if isSlower && before.Written > before.Read && levelFactor*now.Written >= before.Written && before.Read > s.Before.Read {
 			fastShare := min(1, max(0, (reads[turn]-now.Read)/(before.Read-now.Read)))

@@ -122,7 +122,8 @@ func (t *Timeline) hasMovedSince(at time.Time) bool {
 func (p Partition) findFreshStart() (at time.Time, isDeploy bool) {
 	t := p.of
 	at = t.AfterFreshStart(p.Waits)
-	isBack, n := at.After(p.Waits), len(t.Runs)
+	isBack := at.After(p.Waits)
+	n := len(t.Runs)
 	isDeploy = isBack && n > 0 && t.Count > 0 && t.Started.Sub(t.Runs[n-1].To) <= MinPatience
 	if p.handedOver.After(at) && p.handedOver.Sub(at) < p.LongestPause() {
 		return p.handedOver, isDeploy || !isBack

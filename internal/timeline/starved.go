@@ -93,13 +93,15 @@ type flow struct {
 func (t *Timeline) measureFlows() (each []flow, all flow) {
 	for _, p := range t.Partitions {
 		f := p.measureFlow(t.now)
-		each, all = append(each, f), flow{all.in + f.in, all.out + f.out, true}
+		each = append(each, f)
+		all = flow{all.in + f.in, all.out + f.out, true}
 	}
 	return each, all
 }
 
 func (p Partition) measureFlow(now time.Time) flow {
-	in, out := p.ArrivalOver(OutageWait, now), measureRate(p.Commits, p.Committed, now, OutageWait)
+	in := p.ArrivalOver(OutageWait, now)
+	out := measureRate(p.Commits, p.Committed, now, OutageWait)
 	if p.Dropped || !in.Known() || !out.Known() {
 		return flow{}
 	}
@@ -115,13 +117,15 @@ func (f flow) isStarved(earlier float64) bool { return f.out < starvedShare*min(
 // measureEarlierPace returns the records a minute that the group read before its oldest unread record came, 0 if that
 // time is out of sight.
 func (t *Timeline) measureEarlierPace() float64 {
-	g, before := withComparableLag(t.group), t.now
+	g := withComparableLag(t.group)
+	before := t.now
 	for _, p := range t.Partitions {
 		if p.Lag > 0 && !p.Arrived.IsZero() {
 			before = earliest(before, p.Arrived)
 		}
 	}
-	from, to := history.FindLag(g, before.Add(-earlierSpan)), history.FindLag(g, before)
+	from := history.FindLag(g, before.Add(-earlierSpan))
+	to := history.FindLag(g, before)
 	if to.At.Sub(from.At) < shortestRate {
 		return 0
 	}
@@ -173,7 +177,8 @@ func (t *Timeline) measurePace() (in, out float64) {
 	}
 	for _, owner := range slices.Sorted(maps.Keys(owners)) {
 		written, read := t.measurePaceOf(owner)
-		in, out = in+written, out+read
+		in = in + written
+		out = out + read
 	}
 	return in, out
 }
@@ -187,7 +192,8 @@ func (t *Timeline) measurePaceOf(owner string) (in, out float64) {
 	}
 	for _, p := range AlignRates(held, t.now) {
 		if !p.Dropped && p.Out.Known() {
-			in, out = in+p.RecentArrival(t.now).PerMinute, out+p.Out.PerMinute
+			in = in + p.RecentArrival(t.now).PerMinute
+			out = out + p.Out.PerMinute
 		}
 	}
 	return in, out

@@ -35,28 +35,36 @@ type Trend struct {
 
 // MeasureTrend sums up the samples of a window, and reports whether the last one is recent.
 func MeasureTrend(g *diagnose.Group, from, now time.Time) (t Trend, isRecent bool) {
-	seen, rising, foot := false, 0, int64(0)
+	seen := false
+	rising := 0
+	foot := int64(0)
 	for _, p := range g.Lag {
 		if p.At.Before(from.Add(-readTime)) || p.At.After(now) {
 			continue
 		}
 		if !seen {
-			t.First, foot, seen = p, p.Total, true
+			t.First = p
+			foot = p.Total
+			seen = true
 		}
 		if p.Total > t.Last.Total {
 			rising++
 		} else {
-			rising, foot = 1, p.Total
+			rising = 1
+			foot = p.Total
 		}
 		if !t.Last.At.IsZero() && p.CommittedTotal != t.Last.CommittedTotal {
 			t.Moves = p.At.Sub(t.Last.At) <= ShortestTrend
 		}
-		t.Last, t.Peak, t.Hidden = p, max(t.Peak, p.Total), max(t.Hidden, p.Hidden)
+		t.Last = p
+		t.Peak = max(t.Peak, p.Total)
+		t.Hidden = max(t.Hidden, p.Hidden)
 	}
 	if rising >= 3 {
 		t.Climb = t.Last.Total - foot
 	}
-	t.Span, t.Growth = t.Last.At.Sub(t.First.At), t.Last.Total-t.First.Total
+	t.Span = t.Last.At.Sub(t.First.At)
+	t.Growth = t.Last.Total - t.First.Total
 	return t, seen && now.Sub(t.Last.At) <= FreshLag
 }
 
@@ -75,7 +83,8 @@ func RisesSteadily(g *diagnose.Group) bool {
 		return false
 	}
 	last := g.Lag[len(g.Lag)-3:]
-	before, after := last[1].Total-last[0].Total, last[2].Total-last[1].Total
+	before := last[1].Total - last[0].Total
+	after := last[2].Total - last[1].Total
 	return before > 0 && after > 0 && 3*before > after
 }
 
@@ -108,7 +117,8 @@ func (t *Timeline) hasFallenBehindSince(at time.Time) bool {
 		if !last.At.After(at) {
 			return false
 		}
-		first, middle := history.FindLag(g, last.At.Add(-OutageWait)), history.FindLag(g, last.At.Add(-OutageWait/2))
+		first := history.FindLag(g, last.At.Add(-OutageWait))
+		middle := history.FindLag(g, last.At.Add(-OutageWait/2))
 		isAtWork := func(from, to diagnose.LagPoint) bool {
 			return to.CommittedTotal > from.CommittedTotal && 4*(to.EndTotal-from.EndTotal) >= last.EndTotal-first.EndTotal
 		}
@@ -124,7 +134,8 @@ func (t *Timeline) MeasureShortfall() float64 {
 	samples := listComparable(t.group.Lag)
 	var moved []diagnose.LagPoint // newest first
 	for i := len(samples) - 1; i > 0 && len(moved) <= steps; i-- {
-		p, n := samples[i], len(moved)
+		p := samples[i]
+		n := len(moved)
 		if p.CommittedTotal > samples[i-1].CommittedTotal && (n == 0 || moved[n-1].At.Sub(p.At) >= shortestShift) {
 			moved = append(moved, p)
 		}

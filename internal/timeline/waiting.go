@@ -18,13 +18,15 @@ func (t *Timeline) FindWaiting(partitions []diagnose.TopicPartition, at time.Tim
 	}
 	waited = diagnose.No
 	for _, tp := range partitions {
-		answer, from := diagnose.Unknown, time.Time{}
+		answer := diagnose.Unknown
+		from := time.Time{}
 		if i := slices.IndexFunc(t.Partitions, func(p Partition) bool { return p.TopicPartition == tp }); i >= 0 {
 			answer, from = t.Partitions[i].findWaiting(t.group, at)
 		}
 		switch {
 		case answer == diagnose.Yes && (waited != diagnose.Yes || from.Before(since)):
-			waited, since = diagnose.Yes, from
+			waited = diagnose.Yes
+			since = from
 		case answer == diagnose.Unknown && waited == diagnose.No:
 			waited = diagnose.Unknown
 		}
@@ -35,7 +37,8 @@ func (t *Timeline) FindWaiting(partitions []diagnose.TopicPartition, at time.Tim
 func (p Partition) findWaiting(g *diagnose.Group, at time.Time) (_ diagnose.Answer, since time.Time) {
 	last, committed := history.FindCommit(g, p.TopicPartition, at)
 	if !p.Still.IsZero() && !p.Still.After(at) {
-		last.Offset, committed = p.Committed, true
+		last.Offset = p.Committed
+		committed = true
 	}
 	for _, a := range slices.Backward(p.Arrivals) {
 		switch {
@@ -64,7 +67,8 @@ func measureUsualWait(samples []diagnose.LagPoint, until time.Time) (_ time.Dura
 	var waits []time.Duration
 	inCycle := false // a wait that began before the samples may be the end of a long one
 	for i := 1; i < len(samples) && samples[i].At.Before(until); i++ {
-		before, s := samples[i-1], samples[i]
+		before := samples[i-1]
+		s := samples[i]
 		inCycle = inCycle || before.Total == 0 || i > 1 && before.CommittedTotal > samples[i-2].CommittedTotal
 		isFirst := s.EndTotal > before.EndTotal && s.CommittedTotal >= before.EndTotal // the first of a backlog wait longest
 		if !inCycle || !isFirst || s.At.Sub(before.At) > 2*sampleInterval {

@@ -54,9 +54,11 @@ func listSpans(ends []diagnose.Sample) (spans []stretch) {
 		s := stretch{ends[from].T, ends[i].T, ends[i].V - ends[from].V}
 		switch n := len(spans); {
 		case ends[i].V < ends[i-1].V:
-			spans, from = nil, i
+			spans = nil
+			from = i
 		case s.length() >= minSpan:
-			spans, from = append(spans, s), i
+			spans = append(spans, s)
+			from = i
 		case i == len(ends)-1 && n > 0:
 			spans[n-1].to, spans[n-1].records = s.to, spans[n-1].records+s.records
 		}
@@ -138,7 +140,8 @@ func measureFall(past, ramp, after []stretch) (Fall, bool) {
 	if len(ramp) > 1 {
 		apart = 6
 	}
-	last, top := past[len(past)-1].rate(), 0.0
+	last := past[len(past)-1].rate()
+	top := 0.0
 	if last < steady*LeastRate {
 		return Fall{}, false
 	}
@@ -149,10 +152,12 @@ func measureFall(past, ramp, after []stretch) (Fall, bool) {
 	}
 	lasted := join(after).length()
 	if len(after) > 2 { // the first may hold the end of the ramp
-		ramp, after = append(slices.Clip(ramp), after[0]), after[1:]
+		ramp = append(slices.Clip(ramp), after[0])
+		after = after[1:]
 	}
 	rates := sortRates(takeLast(past, levelSpan, levelSpans))
-	f, bottom := Fall{Before: rates[len(rates)/2], After: join(takeLast(after, levelSpan, 1)).rate()}, rates[0]
+	f := Fall{Before: rates[len(rates)/2], After: join(takeLast(after, levelSpan, 1)).rate()}
+	bottom := rates[0]
 	if len(rates) >= 2*levelSpans { // one odd minute must not hide a fall
 		bottom = min(last, rates[1])
 	}

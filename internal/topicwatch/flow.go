@@ -111,7 +111,8 @@ func (t *topic) followFall(now time.Time) {
 			f.falls = append(slices.DeleteFunc(f.falls, func(at time.Time) bool { return now.Sub(at) > week+day }), f.fall.At)
 			f.falls = f.falls[max(0, len(f.falls)-maxPauses):]
 		}
-		f.fall, f.judged = nil, now
+		f.fall = nil
+		f.judged = now
 	case state == Fallen:
 		if f.fall.After = after; !t.found.IsZero() {
 			f.fall.from = now
@@ -150,7 +151,8 @@ func judgeFall(f Fall, spans []stretch) (_ State, rate float64) {
 
 // ListEnds returns a topic's samples as sums that begin at 0, if they are current.
 func (w *Watch) ListEnds(name string, now time.Time) (ends []diagnose.Sample) {
-	t, sum := w.topics[name], 0.0
+	t := w.topics[name]
+	sum := 0.0
 	if t == nil || !t.isReadable(now) {
 		return nil
 	}

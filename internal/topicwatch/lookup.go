@@ -76,7 +76,9 @@ func (w *Watch) Learn(found map[string]*Past) {
 
 // LookUp spot-checks the day before each silence, and the same hours of last week. A topic that wasn't answered is left out.
 func LookUp(questions []Question, ask Ask) map[string]*Past {
-	found, probes, at := map[string]*Past{}, map[string][]time.Time{}, map[string]time.Time{}
+	found := map[string]*Past{}
+	probes := map[string][]time.Time{}
+	at := map[string]time.Time{}
 	if len(questions) == 0 {
 		return found
 	}

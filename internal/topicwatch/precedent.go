@@ -25,14 +25,16 @@ var precedentMinutes = []time.Duration{-69, -59, -49, -39, -29, -19, -9, -1, 1, 
 // ListPrecedentMoments returns the moments whose end offsets [Fall.Compare] needs.
 func (f Fall) ListPrecedentMoments() (dayBefore, weekBefore []time.Time) {
 	for _, m := range precedentMinutes {
-		dayBefore, weekBefore = append(dayBefore, f.At.Add(m*time.Minute-day)), append(weekBefore, f.At.Add(m*time.Minute-week))
+		dayBefore = append(dayBefore, f.At.Add(m*time.Minute-day))
+		weekBefore = append(weekBefore, f.At.Add(m*time.Minute-week))
 	}
 	return dayBefore, weekBefore
 }
 
 // Compare judges a fall by the days before. Last week has the last word on the level, as yesterday may have been a Sunday.
 func (f Fall) Compare(dayBefore, weekBefore []diagnose.Sample) Precedent {
-	yesterday, lastWeek := f.compareWithDay(dayBefore, day), f.compareWithDay(weekBefore, week)
+	yesterday := f.compareWithDay(dayBefore, day)
+	lastWeek := f.compareWithDay(weekBefore, week)
 	switch {
 	case yesterday.fell, lastWeek.fell, lastWeek.wasLow, yesterday.wasLow && (!lastWeek.known || f.WasRaised):
 		return Usual
@@ -48,7 +50,8 @@ func (f Fall) IsNews(p Precedent) bool { return p == Unusual || p == NoHistory &
 type earlierDay struct{ known, wasLow, fell bool }
 
 func (f Fall) compareWithDay(ends []diagnose.Sample, ago time.Duration) (d earlierDay) {
-	spans, then := listSpans(ends), f.At.Add(-ago)
+	spans := listSpans(ends)
+	then := f.At.Add(-ago)
 	for i, s := range spans {
 		if !s.from.Before(then) && s.from.Sub(then) < levelSpan {
 			d.known, d.wasLow = true, d.wasLow || s.rate() <= max(2*f.After, f.Before/10)

@@ -29,7 +29,8 @@ func (t *topic) isSteady() bool { return t.hasWatched(day) || t.past != nil && t
 
 // findDue returns when its silence counts: after 5 minutes, or when last week's is over.
 func (t *topic) findDue() time.Time {
-	due, then := t.still.Add(minSilence), t.written.Add(-week)
+	due := t.still.Add(minSilence)
+	then := t.written.Add(-week)
 	pauses := t.pauses
 	if t.past != nil {
 		pauses = slices.Concat(pauses, t.past.lastWeek)
@@ -84,7 +85,8 @@ func (w *Watch) ListSilent(now time.Time) (all []Silence) {
 // hours yesterday or last week, or several times in the last day.
 func (w *Watch) IsInUsualPause(name string, after time.Time) bool {
 	const several = 3
-	t, lately := w.topics[name], 0
+	t := w.topics[name]
+	lately := 0
 	if t == nil || t.written.IsZero() || t.written.After(after) || !t.read.After(t.written) {
 		return false
 	}

@@ -101,7 +101,9 @@ func (t *topic) observe(at time.Time, s Sample) {
 		if from := cmp.Or(t.written, t.watched); t.read.Sub(from) >= minPause {
 			t.rememberPause(pause{from, at})
 		}
-		t.written, t.still, t.silence = at, at, silence{}
+		t.written = at
+		t.still = at
+		t.silence = silence{}
 	}
 	if s.Partial {
 		t.still = time.Time{}
@@ -126,7 +128,8 @@ func (t *topic) storeEnds(ends []int64) (risen bool) {
 		}
 		if end >= 0 {
 			if t.ends[p] >= 0 && end > t.ends[p] {
-				risen, t.flow.pending = true, t.flow.pending+end-t.ends[p]
+				risen = true
+				t.flow.pending = t.flow.pending + end - t.ends[p]
 			}
 			t.ends[p] = end
 		}

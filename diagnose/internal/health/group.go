@@ -58,7 +58,8 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 	groupLag, _ := g.CountLag()
 	if of.Progress.Since.IsZero() && summed {
 		for _, p := range g.filter(func(p timeline.Partition) bool { return p.Dropped && p.Committed >= 0 }) {
-			total.Lag, total.In.PerMinute = max(0, total.Lag-p.Waiting()), max(0, total.In.PerMinute-p.In.PerMinute)
+			total.Lag = max(0, total.Lag-p.Waiting())
+			total.In.PerMinute = max(0, total.In.PerMinute-p.In.PerMinute)
 		}
 		if len(g.parts) == 0 {
 			total.HiddenDelay = g.holdsOnlyRetryTopics()
@@ -146,7 +147,9 @@ func (g *group) findUnmeasuredLag() []diagnose.Sign {
 		return nil
 	}
 	s := g.newSign(diagnose.SignBehind, diagnose.UrgencyUnknown, parts)
-	s.PerMinute, s.BehindSeconds, s.Due = 0, 0, g.now.Add(timeline.MinPatience)
+	s.PerMinute = 0
+	s.BehindSeconds = 0
+	s.Due = g.now.Add(timeline.MinPatience)
 	for _, p := range parts {
 		if !p.Arrived.IsZero() {
 			s.BehindSeconds = max(s.BehindSeconds, int(g.now.Sub(p.Arrived).Seconds()))
@@ -306,7 +309,8 @@ func (g *group) findUnread() []diagnose.Sign {
 	if len(runs) > 0 {
 		last = runs[len(runs)-1]
 	}
-	failed, firstWait := g.failedIn(last), s.Since
+	failed := g.failedIn(last)
+	firstWait := s.Since
 	active := g.lastActive(last, entry)
 	if !failed && !active.IsZero() {
 		s.Since = active
@@ -319,7 +323,8 @@ func (g *group) findUnread() []diagnose.Sign {
 		stopped := facts.Latest(firstWait, moved.Still) // it may have stopped long before it emptied
 		due = facts.Earliest(due, stopped.Add(max(timeline.OutageWait, moved.LongestPause())))
 	}
-	idle, pause := g.now.Sub(s.Since), g.role.Pause
+	idle := g.now.Sub(s.Since)
+	pause := g.role.Pause
 	if !g.role.IsHabit && slices.ContainsFunc(g.findLosses(), func(x diagnose.Sign) bool { return x.Since.After(last.From) }) {
 		pause = 0 // it died, and a few runs don't show that it always ends so
 	}
@@ -332,7 +337,8 @@ func (g *group) findUnread() []diagnose.Sign {
 	case g.alerted(): // it may have fired before a restart began
 		s = g.deferSign(s, facts.Earliest(due, cmp.Or(firstWait, s.Since).Add(timeline.MinPatience)))
 	case g.MaxLag > 0, pause > 0 && !failed && idle < pause*3/2+time.Minute:
-		s.Kind, s.HabitSeconds = diagnose.SignBetweenRuns, int(pause.Seconds())
+		s.Kind = diagnose.SignBetweenRuns
+		s.HabitSeconds = int(pause.Seconds())
 		s = withUrgency(s, diagnose.NothingToDo)
 	case idle >= max(abandonedAfter, 3*g.role.Pause) && !failed, g.Habit.Replaced: // a weekly job is overdue first
 		s.Kind = diagnose.SignAbandoned

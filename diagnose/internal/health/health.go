@@ -26,10 +26,12 @@ func FromSigns(subject string, signs []diagnose.Sign, readWhole bool) diagnose.H
 	slices.SortStableFunc(signs, func(a, b diagnose.Sign) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
 	h := diagnose.Health{Subject: subject, State: diagnose.Well, Urgency: diagnose.NothingToDo, Signs: signs}
 	if len(signs) > 0 {
-		h.State, h.Urgency = signs[0].State, signs[0].Urgency
+		h.State = signs[0].State
+		h.Urgency = signs[0].Urgency
 	}
 	if h.Healthy() && !readWhole {
-		h.State, h.Urgency = diagnose.HealthUnknown, diagnose.UrgencyUnknown
+		h.State = diagnose.HealthUnknown
+		h.Urgency = diagnose.UrgencyUnknown
 	}
 	return h
 }

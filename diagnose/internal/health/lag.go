@@ -64,13 +64,16 @@ func (g *group) measureBacklog(parts []timeline.Partition) (diagnose.Sign, bool)
 	var in, out float64
 	rated := true
 	for _, p := range timeline.AlignRates(parts, g.now) {
-		s.Records, in, out = s.Records+p.Lag, in+p.In.PerMinute, out+p.Out.PerMinute
+		s.Records = s.Records + p.Lag
+		in = in + p.In.PerMinute
+		out = out + p.Out.PerMinute
 		if p.Lag > 0 {
 			s.Count++
 			rated = rated && p.In.Known() && (p.Out.Known() || p.Committed < 0)
 		}
 	}
-	patience, age := cmp.Or(g.MaxLag, g.allowLag(worst)), g.now.Sub(worst.Arrived)
+	patience := cmp.Or(g.MaxLag, g.allowLag(worst))
+	age := g.now.Sub(worst.Arrived)
 	if s.Records < timeline.FewRecords || age < patience/2 && !worst.AwaitsPace() {
 		return s, false
 	}
@@ -79,7 +82,8 @@ func (g *group) measureBacklog(parts []timeline.Partition) (diagnose.Sign, bool)
 		return withUrgency(s, diagnose.UrgencyUnknown), (age >= patience || worst.AwaitsPace()) && !g.role.IsJob()
 	}
 	delay := timeline.Minutes(float64(s.Records) / out)
-	s.BehindSeconds, s.PerMinute = int(delay.Seconds()), math.Round(in-out)
+	s.BehindSeconds = int(delay.Seconds())
+	s.PerMinute = math.Round(in - out)
 	before := float64(s.Records) - (in-out)*timeline.MinPatience.Minutes()
 	// Timestamps that show no record may just be old.
 	arrivalSeen := in > 0 || worst.EndsObserved || out*worst.Recheck.Span().Minutes() >= 5 || worst.Topic == ""
@@ -89,7 +93,8 @@ func (g *group) measureBacklog(parts []timeline.Partition) (diagnose.Sign, bool)
 	case g.MaxLag > 0, shrinks && g.alerted():
 		s = withUrgency(s, diagnose.Today)
 	case shrinks && worst.In.Known():
-		s.State, s.Urgency = diagnose.Recovering, diagnose.NothingToDo
+		s.State = diagnose.Recovering
+		s.Urgency = diagnose.NothingToDo
 	case !rated || !arrivalSeen:
 		if s.PerMinute, s.Due = 0, g.now.Add(timeline.MinPatience); !worst.Out.Known() {
 			s.BehindSeconds = 0 // the pace leaves out the partition that it works on
@@ -144,7 +149,8 @@ func (g *group) findDeleted() []diagnose.Sign {
 		s := g.newSign(diagnose.SignExpiring, diagnose.Today, soon)
 		for _, p := range soon {
 			if at := p.ExpiresAt(timeline.FindTopic(g.Group, p.Topic), g.now); s.Due.IsZero() || at.Before(s.Due) {
-				s.Due, s.Partition = at, p.TopicPartition
+				s.Due = at
+				s.Partition = p.TopicPartition
 			}
 		}
 		if s.Due.Sub(g.now) <= time.Hour {
@@ -158,12 +164,15 @@ func (g *group) findDeleted() []diagnose.Sign {
 // findJumps finds offsets that were set back or ahead in the window, or whose records are
 // still being read again.
 func (g *group) findJumps() []diagnose.Sign {
-	back, ahead := diagnose.Sign{Kind: diagnose.SignRewound}, diagnose.Sign{Kind: diagnose.SignSkipped}
+	back := diagnose.Sign{Kind: diagnose.SignRewound}
+	ahead := diagnose.Sign{Kind: diagnose.SignSkipped}
 	for _, p := range g.parts {
 		j := p.LastJump()
-		s, size := &back, j.From-j.To
+		s := &back
+		size := j.From - j.To
 		if size < 0 {
-			s, size = &ahead, -size
+			s = &ahead
+			size = -size
 		}
 		if s == &ahead && j.To > p.End { // no record lies past the end
 			size = max(0, p.End-j.From)
@@ -176,7 +185,8 @@ func (g *group) findJumps() []diagnose.Sign {
 			continue
 		}
 		if s.Count++; j.At.After(s.Since) {
-			s.Since, s.Partition = j.At, p.TopicPartition
+			s.Since = j.At
+			s.Partition = p.TopicPartition
 		}
 		s.Records += size
 	}
@@ -205,7 +215,8 @@ func (g *group) judgeByWait(behind []diagnose.Sign) []diagnose.Sign {
 	case len(starved) > 0 && isUnwell:
 		return []diagnose.Sign{withUrgency(behind[0], diagnose.ActNow)}
 	case len(starved) > 0:
-		urgency, waiting = diagnose.ActNow, starved
+		urgency = diagnose.ActNow
+		waiting = starved
 	case isUnwell && wait > 0 && !g.alerted() && g.KeepsGrowing() == diagnose.No:
 		return []diagnose.Sign{g.deferSign(behind[0], g.now.Add(timeline.OutageWait-wait))}
 	case len(waiting) == 0, g.Progress.Since.IsZero(), len(behind) == 0 && !g.HasDoubtfulQueue(), len(behind) > 0 && (behind[0].State != diagnose.Recovering || !g.FallsShort()):

@@ -194,7 +194,8 @@ func listRivals(e facts.GroupError, fitting map[string][]facts.GroupError) []str
 	for _, u := range f.Evidence.Basics.Unread {
 		losses = append(losses, diagnose.Loss{Group: u.Group, Coordinator: u.Coordinator, By: u.Left})
 	}
-	then, restless := timeline.Span{From: e.Steps[0].From.Add(-onsetSlack), To: e.Steps[0].At.Add(onsetSlack)}, map[string]bool{}
+	then := timeline.Span{From: e.Steps[0].From.Add(-onsetSlack), To: e.Steps[0].At.Add(onsetSlack)}
+	restless := map[string]bool{}
 	for _, l := range losses {
 		restless[l.Group] = restless[l.Group] || !l.By.IsZero() && !overlaps(then, facts.Step{From: l.By, At: l.By})
 	}

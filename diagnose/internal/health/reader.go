@@ -55,7 +55,8 @@ func (g *group) findDiverted() []diagnose.Sign {
 	if len(floods) == 0 {
 		return nil
 	}
-	d, urgency := slices.MaxFunc(floods, func(a, b diagnose.Diversion) int { return cmp.Compare(a.Records, b.Records) }), diagnose.UrgencyUnknown
+	d := slices.MaxFunc(floods, func(a, b diagnose.Diversion) int { return cmp.Compare(a.Records, b.Records) })
+	urgency := diagnose.UrgencyUnknown
 	if slices.ContainsFunc(floods, func(d diagnose.Diversion) bool { return d.Own }) {
 		urgency = diagnose.Today
 	}

@@ -25,7 +25,8 @@ func (g *group) findRepeatedStalls(others []diagnose.Sign) []diagnose.Sign {
 	if slices.ContainsFunc(others, saysMore) {
 		return nil
 	}
-	since, basics := run.Stalls[0].From, g.f.Evidence.Basics
+	since := run.Stalls[0].From
+	basics := g.f.Evidence.Basics
 	restarted := slices.ContainsFunc(basics.Returns, func(r diagnose.BrokerReturns) bool {
 		return slices.ContainsFunc(r.At, func(at time.Time) bool { return at.After(since) })
 	})

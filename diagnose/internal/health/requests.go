@@ -72,7 +72,8 @@ func listErrorCounters(b *facts.Broker) []RequestErrors {
 	for _, signal := range []diagnose.Signal{diagnose.SignalWritesRefused, diagnose.SignalRequestErrors} {
 		for _, s := range b.Signals[signal].Series {
 			// The selector of refused writes fixes the request, so their series lack that label.
-			request, code := cmp.Or(s.Labels["request"], "Produce"), s.Labels["error"]
+			request := cmp.Or(s.Labels["request"], "Produce")
+			code := s.Labels["error"]
 			listed := slices.ContainsFunc(out, func(e RequestErrors) bool { return e.Request == request && e.Error == code })
 			if listed || code == "NONE" {
 				continue
@@ -128,7 +129,8 @@ func goesOn(b *facts.Broker, c facts.Counter) bool {
 }
 
 func measureRequestErrors(b *facts.Broker, e RequestErrors) (diagnose.Sign, bool) {
-	f, c := b.Facts, e.Counter
+	f := b.Facts
+	c := e.Counter
 	steps := c.Within(f.From(), f.At())
 	if len(steps) == 0 {
 		return diagnose.Sign{}, false

@@ -42,10 +42,13 @@ func MeasureSlowness(b *facts.Broker) Slowness {
 	if !b.Fresh() || IsOffline(b.Facts, b.ID) {
 		return s
 	}
-	observations, since := 0, b.Scrapes.Last().Add(-TailMemory)
+	observations := 0
+	since := b.Scrapes.Last().Add(-TailMemory)
 	for _, signal := range produceTails {
 		if ms, n := compareTail(b, signal, since); n > observations {
-			s.Tail, s.TailMS, observations = signal, ms, n
+			s.Tail = signal
+			s.TailMS = ms
+			observations = n
 		}
 	}
 	s.Fencings = listFencings(b)
@@ -95,7 +98,8 @@ func isWrittenTo(b *facts.Broker) bool {
 func readLowest(b *facts.Broker, signal diagnose.Signal, from, to time.Time) (lowest float64, known bool) {
 	for _, s := range b.Gauge(signal) {
 		if !s.T.Before(from) && !s.T.After(to) && (!known || s.V < lowest) {
-			lowest, known = s.V, true
+			lowest = s.V
+			known = true
 		}
 	}
 	return lowest, known

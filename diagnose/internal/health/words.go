@@ -15,8 +15,11 @@ type Words struct{ Headline, Detail, Check string }
 
 // Describe words a sign.
 func Describe(subject string, s diagnose.Sign, now time.Time) Words {
-	who, span, since := say.Upper(subject), say.Ago(now.Sub(s.Since)), say.Clock(s.Since)
-	lag, records := describeLag(s), say.Plural(s.Records, "record", "records")
+	who := say.Upper(subject)
+	span := say.Ago(now.Sub(s.Since))
+	since := say.Clock(s.Since)
+	lag := describeLag(s)
+	records := say.Plural(s.Records, "record", "records")
 	where := "its partitions"
 	if s.Partition.Topic != "" {
 		where = say.Some([]string{s.Partition.Name()}, s.Count)

@@ -120,9 +120,13 @@ func (l load) countWrites() float64 {
 func (l load) findSlowStage(tail bool) (strain, bool) {
 	var worst strain
 	var longest, sustained float64
-	limit, slowAppend, which := float64(slowMedianMS), float64(slowAppendMS), "median"
+	limit := float64(slowMedianMS)
+	slowAppend := float64(slowAppendMS)
+	which := "median"
 	if tail {
-		limit, slowAppend, which = health.SlowTailMS, slowMedianMS, "p99"
+		limit = health.SlowTailMS
+		slowAppend = slowMedianMS
+		which = "p99"
 	}
 	for _, stage := range produceStages {
 		signal := stage.median
@@ -166,7 +170,8 @@ func (l load) measureHandlers() (float64, bool) {
 	if i < 0 || i == len(all)-1 || all[i].V < float64(time.Second) {
 		return 0, false
 	}
-	first, last := all[i], all[len(all)-1]
+	first := all[i]
+	last := all[len(all)-1]
 	idle := (last.V - first.V) / float64(last.T.Sub(first.T))
 	if idle < 0 {
 		return 0, false

@@ -87,7 +87,8 @@ func judgeBrokerOverloaded(f *facts.Facts) []diagnose.Outcome {
 var threadSettings = map[bottleneck]string{atHandlers: "num.io.threads", atNetwork: "num.network.threads"}
 
 func describeOverload(f *facts.Facts, b *facts.Broker, strains []strain) diagnose.Outcome {
-	worst, state := strains[0], "slow"
+	worst := strains[0]
+	state := "slow"
 	if threadSettings[worst.at] != "" {
 		state = "overloaded"
 	}
@@ -103,7 +104,8 @@ func describeOverload(f *facts.Facts, b *facts.Broker, strains []strain) diagnos
 		o.Summary += " Writes to them may have timed out."
 	}
 	if !worst.mild && worst.at != atFollowers && isSwamped(f, b) {
-		o.Urgency, o.Summary = diagnose.ActNow, o.Summary+" My own requests time out."
+		o.Urgency = diagnose.ActNow
+		o.Summary = o.Summary + " My own requests time out."
 	}
 	for _, s := range strains {
 		o.Citations = append(o.Citations, b.Cite(s.signal, s.words))
@@ -169,15 +171,18 @@ func findStrainedBroker(f *facts.Facts) *facts.Broker {
 // compareLeaders words how many partitions the broker leads against its peers' average; skewed says that it leads far
 // more.
 func compareLeaders(f *facts.Facts, b *facts.Broker) (words string, skewed bool) {
-	peers, led := 0, 0
+	peers := 0
+	led := 0
 	for _, p := range f.Brokers {
 		if p != b && p.Leading != nil {
-			peers, led = peers+1, led+*p.Leading
+			peers = peers + 1
+			led = led + *p.Leading
 		}
 	}
 	if peers == 0 || b.Leading == nil {
 		return "", false
 	}
-	own, usual := *b.Leading, led/peers
+	own := *b.Leading
+	usual := led / peers
 	return fmt.Sprintf("it leads %s, its peers average %s", say.Plural(own, "partition", "partitions"), say.Count(usual)), own >= max(usual*3/2, usual+10)
 }

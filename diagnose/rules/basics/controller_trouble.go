@@ -45,7 +45,8 @@ func judgeControllerTrouble(f *facts.Facts) []diagnose.Outcome {
 }
 
 func describeMissingController(f *facts.Facts, seen string) diagnose.Outcome {
-	c, missing := f.Evidence.Basics.Controllers, "ZooKeeper"
+	c := f.Evidence.Basics.Controllers
+	missing := "ZooKeeper"
 	if c.Quorum {
 		missing = "quorum"
 	}
@@ -63,7 +64,8 @@ func describeLateVoter(f *facts.Facts, v diagnose.Voter, more int) diagnose.Outc
 	since := "has been behind for " + say.Ago(f.At().Sub(v.CaughtUp))
 	last := "last caught up at " + say.Clock(v.CaughtUp)
 	if v.CaughtUp.IsZero() {
-		since, last = "is down, or far behind", "has not caught up since it started"
+		since = "is down, or far behind"
+		last = "has not caught up since it started"
 	}
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: SubjectCluster(f), Urgency: diagnose.Today, Aside: f.Evidence.Target != diagnose.Target{Cluster: f.Evidence.Target.Cluster},

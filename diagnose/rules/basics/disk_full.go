@@ -74,7 +74,9 @@ func judgeDiskFull(f *facts.Facts) []diagnose.Outcome {
 // describeDisk words a disk that has failed, is full or fills. left is the time until it is full, 0 if unknown; down
 // says that its broker is offline.
 func describeDisk(f *facts.Facts, d diagnose.Disk, left time.Duration, down bool, path string) diagnose.Outcome {
-	who, state, seen := fmt.Sprintf("Broker %d", d.Broker), "filling", d.Dir+" is offline"
+	who := fmt.Sprintf("Broker %d", d.Broker)
+	state := "filling"
+	seen := d.Dir + " is offline"
 	if !d.Failed {
 		seen = fmt.Sprintf("%s has %s of %s free", d.Dir, say.Bytes(float64(d.Usable)), say.Bytes(float64(d.Total)))
 	}
@@ -87,10 +89,12 @@ func describeDisk(f *facts.Facts, d diagnose.Disk, left time.Duration, down bool
 	o.Citations[0].Restated = !down && !d.Failed
 	switch {
 	case down:
-		o.Headline, state = who+" is offline; its disk was full", "stopped its broker"
+		o.Headline = who + " is offline; its disk was full"
+		state = "stopped its broker"
 		o.Summary, o.Impact = describeOfflineImpact(f)
 	case d.Failed:
-		o.Headline, o.Summary = who+" has an offline log directory", d.Dir+" failed with an I/O error. Its partitions are under-replicated or have no leader."
+		o.Headline = who + " has an offline log directory"
+		o.Summary = d.Dir + " failed with an I/O error. Its partitions are under-replicated or have no leader."
 	case health.IsDiskFull(d):
 		o.Headline = who + "'s disk is full"
 	case left > 0:

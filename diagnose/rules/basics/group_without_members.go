@@ -102,7 +102,8 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 	}
 	o := describeUnreadGroup(f, u, how, path, g.Reading)
 	if period := time.Duration(g.Habit.RunPauseSeconds) * time.Second; period > 0 && sign.Kind != "" && !u.Left.IsZero() && f.At().Sub(u.Left) > period {
-		o.Headline, o.Past = "Group "+g.ID+" has missed a run", "Group "+g.ID+" missed a run"
+		o.Headline = "Group " + g.ID + " has missed a run"
+		o.Past = "Group " + g.ID + " missed a run"
 		o.Summary = "It is a job that runs about every " + say.Ago(period) + ", and has no consumers. " + o.Summary
 	}
 	earlierRunsUnknown := !g.History.OK() && g.Habit.RunPauseSeconds == 0 && u.EmptyBeforeSeconds == 0
@@ -127,7 +128,8 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 // gatherUnreadGroup gathers what is known of a group without members, from the cluster's survey and its own history. It also
 // returns the path to cite, and how the last member went.
 func gatherUnreadGroup(f *facts.Facts, g *diagnose.Group, waiting int64) (u diagnose.UnreadGroup, path, how string) {
-	path, how = history.StatePath(g), "left"
+	path = history.StatePath(g)
+	how = "left"
 	u = diagnose.UnreadGroup{Group: g.ID, Coordinator: g.Coordinator, Waiting: waiting}
 	if i := slices.IndexFunc(f.Evidence.Basics.Unread, func(u diagnose.UnreadGroup) bool { return u.Group == g.ID }); i >= 0 {
 		u = f.Evidence.Basics.Unread[i]
@@ -150,7 +152,8 @@ func gatherUnreadGroup(f *facts.Facts, g *diagnose.Group, waiting int64) (u diag
 			u.Left = p.Last.At
 		}
 		if u.LastHost == "" {
-			u.LastHost, u.LastClient = p.Last.Host, p.Last.Client
+			u.LastHost = p.Last.Host
+			u.LastClient = p.Last.Client
 		}
 	}
 	return u, path, how

@@ -44,7 +44,8 @@ func judgeISRFlapping(f *facts.Facts) []diagnose.Outcome {
 	if f.Evidence.Target.Group != "" || len(f.Evidence.Basics.Absent) > 0 {
 		return nil
 	}
-	flaps, most := map[int32][]facts.Step{}, 0
+	flaps := map[int32][]facts.Step{}
+	most := 0
 	for _, b := range f.Brokers {
 		if b.Counter(diagnose.SignalISRShrinks).Known && b.Counter(diagnose.SignalISRExpands).Known {
 			flaps[b.ID] = listFlaps(f, b)
@@ -68,7 +69,8 @@ func judgeISRFlapping(f *facts.Facts) []diagnose.Outcome {
 // listFlaps returns a leader's first shrink, and each that followed an expansion.
 func listFlaps(f *facts.Facts, b *facts.Broker) []facts.Step {
 	shrinks := slices.Clone(b.Counter(diagnose.SignalISRShrinks).Steps)
-	under, expands := b.Gauge(diagnose.SignalUnderReplicated), b.Counter(diagnose.SignalISRExpands)
+	under := b.Gauge(diagnose.SignalUnderReplicated)
+	expands := b.Counter(diagnose.SignalISRExpands)
 	for i := 1; i < len(under); i++ {
 		if under[i-1].V == 0 && under[i].V > 0 {
 			shrinks = append(shrinks, facts.Step{From: under[i-1].T, At: under[i].T})
@@ -110,7 +112,8 @@ func describeFlapping(f *facts.Facts, flaps map[int32][]facts.Step) diagnose.Out
 			latest = own
 		}
 	}
-	since, last := latest[len(latest)-minFlaps].From, latest[len(latest)-1].At
+	since := latest[len(latest)-minFlaps].From
+	last := latest[len(latest)-1].At
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: SubjectCluster(f), At: last, Headline: "ISRs keep shrinking and expanding", Past: "ISRs kept shrinking and expanding",
 		Summary: fmt.Sprintf("ISRs shrank %d times in %s, last at %s. Writes with acks=all stall each time.", len(latest), say.Span(f.Window()), say.Clock(last)),
@@ -152,7 +155,8 @@ func describeFlapping(f *facts.Facts, flaps map[int32][]facts.Step) diagnose.Out
 		blame(calm[0], "follower", dropping)
 	}
 	if seen := dominant && len(leaders) > 1 || several && len(leaders) == 1; !seen || len(flaps) < len(f.Brokers) {
-		o.Missing, o.Decides = []string{"which replicas left: the counters don't say"}, "the leaders' log lines with Shrinking ISR"
+		o.Missing = []string{"which replicas left: the counters don't say"}
+		o.Decides = "the leaders' log lines with Shrinking ISR"
 	}
 	if asked := f.Evidence.Target.Broker; asked != nil {
 		// Metadata also shows drops that the counters missed.
@@ -165,7 +169,8 @@ func describeFlapping(f *facts.Facts, flaps map[int32][]facts.Step) diagnose.Out
 // findDroppedFollower returns the follower that the leaders were seen to lose most often,
 // whether it has two thirds of at least two drops, and whether there were others.
 func findDroppedFollower(f *facts.Facts, since time.Time, leaders []int32) (id int32, dominant, several bool) {
-	drops, all := map[int32]int{}, 0
+	drops := map[int32]int{}
+	all := 0
 	for _, d := range f.Evidence.Basics.Activity.Drops {
 		if !d.At.Before(since) && slices.Contains(leaders, d.Leader) && !isDuringRestart(f, d.At) {
 			all++

@@ -42,9 +42,11 @@ func judgeKafkaUnreachable(f *facts.Facts) []diagnose.Outcome {
 	}
 	// One broker that refuses the login shows that Kafka runs, whatever the others do.
 	first := all[max(0, slices.IndexFunc(all, func(a diagnose.Address) bool { return a.Fault == diagnose.ConnectionLoginRefused }))]
-	host, port := first.Address, ""
+	host := first.Address
+	port := ""
 	if i := strings.LastIndex(first.Address, ":"); i >= 0 {
-		host, port = first.Address[:i], first.Address[i+1:]
+		host = first.Address[:i]
+		port = first.Address[i+1:]
 	}
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: SubjectCluster(f), Headline: "I can't reach Kafka at " + first.Address,
@@ -69,7 +71,8 @@ func judgeKafkaUnreachable(f *facts.Facts) []diagnose.Outcome {
 		o.Headline = fmt.Sprintf("I can't reach Kafka: none of %d addresses answers", len(all))
 	}
 	if first.Fault == diagnose.ConnectionLoginRefused {
-		o.Headline, o.Past = "Kafka at "+first.Address+" refuses my login", "Kafka refused my login"
+		o.Headline = "Kafka at " + first.Address + " refuses my login"
+		o.Past = "Kafka refused my login"
 		o.Summary += " It runs, so other clients may be fine."
 	}
 	for i, a := range all {

@@ -46,7 +46,9 @@ func requestFailedRule() facts.Rule {
 }
 
 func withGroupErrors(r diagnose.Rule) facts.Rule {
-	r.Needs, r.Conditions, r.Explains = append(r.Needs, diagnose.NeedBrokerMetrics), append(r.Conditions, "or "+groupErrorCondition), stopLookAlikes
+	r.Needs = append(r.Needs, diagnose.NeedBrokerMetrics)
+	r.Conditions = append(r.Conditions, "or "+groupErrorCondition)
+	r.Explains = stopLookAlikes
 	judge := func(f *facts.Facts) []diagnose.Outcome { return judgeGroupErrors(f, r.Class) }
 	return facts.Rule{Rule: r, Judge: judge, Covers: groupErrorCovers, Signs: stopSigns}
 }

@@ -32,13 +32,16 @@ func isCoordinatorError(_, code string) bool {
 }
 
 func judgeNoCoordinator(f *facts.Facts) []diagnose.Outcome {
-	c, read := f.Evidence.Basics.NoCoordinator, f.Evidence.Basics.Partitions.Reading
+	c := f.Evidence.Basics.NoCoordinator
+	read := f.Evidence.Basics.Partitions.Reading
 	if c == nil || !read.Usable() {
 		return nil
 	}
 	o := diagnose.Outcome{Answer: diagnose.Yes, Subject: SubjectCluster(f), Urgency: health.CoordinatorUrgency(*c), Past: "Groups had no coordinator"}
 	if id := f.Evidence.Target.Group; id != "" {
-		o.Subject, o.Headline, o.Past = facts.OfGroup(id), "Group "+id+" has no coordinator", "Group "+id+" had no coordinator"
+		o.Subject = facts.OfGroup(id)
+		o.Headline = "Group " + id + " has no coordinator"
+		o.Past = "Group " + id + " had no coordinator"
 	}
 	var seen string
 	switch c.Reason {
@@ -47,7 +50,8 @@ func judgeNoCoordinator(f *facts.Facts) []diagnose.Outcome {
 		o.Facts = []diagnose.Fact{diagnose.FactCount("brokers", float64(c.Brokers)), diagnose.FactCount("replicas", float64(c.Replicas))}
 	case diagnose.CoordinatorLoading:
 		seen = fmt.Sprintf("__consumer_offsets-%d isn't loaded yet", c.Partition)
-		o.Provisional, o.Decides = true, "whether the coordinator answers in a minute"
+		o.Provisional = true
+		o.Decides = "whether the coordinator answers in a minute"
 	default:
 		seen = fmt.Sprintf("__consumer_offsets-%d has no leader", c.Partition)
 	}

@@ -190,7 +190,8 @@ func findErrorRow(code string) logcause.Cause {
 	}
 	out := *row
 	if out.Class = cmp.Or(row.Class, row.Suggests); groupErrorHeadlines[out.Class] == "" {
-		out.Class, out.Playbook = diagnose.RequestFailed, false
+		out.Class = diagnose.RequestFailed
+		out.Playbook = false
 	}
 	return out
 }
@@ -198,14 +199,17 @@ func findErrorRow(code string) logcause.Cause {
 func describeGroupError(f *facts.Facts, g *diagnose.Group, e facts.GroupError, row logcause.Cause) diagnose.Outcome {
 	h := f.HealthOf(facts.OfGroup(g.ID))
 	seen := fmt.Sprintf("broker %d began to reject %s", e.Broker.ID, describeRejected(e.Request, e.Error))
-	state, then := "stopped reading", "It stopped"
+	state := "stopped reading"
+	then := "It stopped"
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: h.Subject, Urgency: diagnose.ActNow,
 		Citations: []diagnose.Citation{e.Broker.Cite(e.Signal, fmt.Sprintf("%s at %s: %s", seen, say.Clock(e.Steps[0].At), say.Plural(facts.Total(e.Steps), "error", "errors")))},
 		Missing:   []string{unnamedClient}, Decides: "whether the group's consumers log this error",
 	}
 	if e.Trouble == facts.Shrunk {
-		state, then, o.Urgency = "lacks consumers", "They left", h.Urgency
+		state = "lacks consumers"
+		then = "They left"
+		o.Urgency = h.Urgency
 	}
 	o.Headline = fmt.Sprintf("Group %s %s: %s", g.ID, state, groupErrorHeadlines[row.Class])
 	o.Summary = fmt.Sprintf("%s at %s, as %s.", then, say.Clock(e.Began), seen)

@@ -53,7 +53,8 @@ func judgeAdvertisedAddress(f *facts.Facts) []diagnose.Outcome {
 		o.Summary = fmt.Sprintf("The bootstrap server answers, and sends clients to %s: %s.", FormatAddress(s), s.Error)
 		o.Citations[0].Restated = true
 		if f.Evidence.GroupsReading.Usable() {
-			o.Provisional, o.NextLookSeconds = true, 15
+			o.Provisional = true
+			o.NextLookSeconds = 15
 			o.Alternatives = []diagnose.Alternative{{Class: diagnose.BrokerDown, Because: "a killed broker stays listed for a few seconds"}}
 			o.Decides = "whether the cluster still lists it in 15 seconds"
 		}

@@ -16,7 +16,8 @@ const maxSilentNamed = 20
 // DescribeReportedSilence words a topic that the watcher has reported, with those that stopped with it. Nobody has asked
 // for an alert on them, so it is never Act now.
 func DescribeReportedSilence(f *facts.Facts, t diagnose.SilentTopic) diagnose.Outcome {
-	w, s := f.Evidence.Basics.Activity.Writes, f.Evidence.Silence
+	w := f.Evidence.Basics.Activity.Writes
+	s := f.Evidence.Silence
 	if !w.OK() || w.Last.Sub(t.Since).Abs() > minSilence { // producers choose their timestamps
 		w.Last = t.Since
 	}

@@ -46,7 +46,8 @@ func silenceCovers(f *facts.Facts, _, _ diagnose.Finding) bool {
 
 func judgeTopicSilent(f *facts.Facts) []diagnose.Outcome {
 	w, topic, alerted := f.Evidence.Basics.Activity.Writes, f.Evidence.Target.Topic, isAlerted(f, measure.Silence)
-	silence, pause := f.At().Sub(w.Last), time.Duration(w.PauseSeconds)*time.Second
+	silence := f.At().Sub(w.Last)
+	pause := time.Duration(w.PauseSeconds) * time.Second
 	unusual := w.Overdue || w.Last.Sub(w.First) >= silence && silence >= unusualPause*pause
 	var o diagnose.Outcome
 	switch {

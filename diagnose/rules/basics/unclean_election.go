@@ -87,9 +87,11 @@ func describeElections(f *facts.Facts, n int, last time.Time) diagnose.Outcome {
 		Summary:   "A replica outside the ISR became leader at " + say.Clock(last) + ".",
 		Citations: []diagnose.Citation{facts.Cite("basics.activity.unclean_elections.counter", "the controller counted "+counted, u.Counter.Reading)},
 	}
-	parts, topics := listElected(b), u.Topics
+	parts := listElected(b)
+	topics := u.Topics
 	if len(parts) > 0 {
-		o.Headline, topics = "Unclean election: "+namePartitions(parts, 0)+" may have lost records", nil
+		o.Headline = "Unclean election: " + namePartitions(parts, 0) + " may have lost records"
+		topics = nil
 		for _, p := range parts {
 			topics = append(topics, p.Topic)
 		}
@@ -97,7 +99,8 @@ func describeElections(f *facts.Facts, n int, last time.Time) diagnose.Outcome {
 		o.Summary += " It is allowed for " + say.Some(topics, len(topics)) + "."
 	}
 	if isDisallowed(u) {
-		o.Headline, o.Urgency = "The controller counted "+counted+", but no topic allows one", diagnose.CanWait
+		o.Headline = "The controller counted " + counted + ", but no topic allows one"
+		o.Urgency = diagnose.CanWait
 		o.Summary = "Kafka also counts a reassignment that moves the leader, or a last replica that returns from a crash. I saw no sign of lost records."
 		o.Facts = append(o.Facts, diagnose.FactYes("disallowed", true))
 	}
@@ -107,7 +110,8 @@ func describeElections(f *facts.Facts, n int, last time.Time) diagnose.Outcome {
 			fmt.Sprintf("%s-%d went from broker %d to broker %d, which was out of sync", c.Topic, c.Partition, c.From, c.To), b.Partitions.Reading))
 	}
 	if len(u.Changes) != n {
-		o.Missing, o.Decides = []string{"exactly which partitions: the counter doesn't say"}, "the controller's log"
+		o.Missing = []string{"exactly which partitions: the counter doesn't say"}
+		o.Decides = "the controller's log"
 	}
 	if i := slices.IndexFunc(topics, func(t string) bool { return slices.Contains(u.Topics, t) }); i >= 0 {
 		o.Facts = append(o.Facts, diagnose.FactText("topic", topics[i]))

@@ -50,7 +50,8 @@ func describeLagging(f *facts.Facts, lagging []diagnose.FaultyPartition) diagnos
 	if unmoved := pick(func(p diagnose.FaultyPartition) bool { return !p.Moving }); len(below) == 0 && len(unmoved) > 0 {
 		lagging = unmoved // a reassignment lags by design
 	}
-	worst, last := slices.Concat(below, lagging), pick(health.HasOneReplicaLeft)
+	worst := slices.Concat(below, lagging)
+	last := pick(health.HasOneReplicaLeft)
 	p, are, names := worst[0], say.Plural(len(lagging), "partition is", "partitions are"), namePartitions(lagging, 0)
 	isr := fmt.Sprintf("%s-%d has %d of %d replicas in sync, and needs %d", p.Topic, p.Partition, len(p.InSync), len(p.Replicas), max(1, min(p.MinInSync, len(p.Replicas))))
 	o := diagnose.Outcome{
@@ -69,13 +70,15 @@ func describeLagging(f *facts.Facts, lagging []diagnose.FaultyPartition) diagnos
 		o.Summary = isr + " (min.insync.replicas). Writes with acks=all fail with NOT_ENOUGH_REPLICAS; reads still work."
 		return o
 	case p.Moving:
-		o.Headline, o.Summary = are+" being reassigned", "New replicas of "+names+" are catching up. Reads and writes still work."
+		o.Headline = are + " being reassigned"
+		o.Summary = "New replicas of " + names + " are catching up. Reads and writes still work."
 	case len(last) > 0:
 		o.Headline = say.Plural(len(last), "partition has", "partitions have") + " only one in-sync replica left"
 		o.Summary = "Reads and writes still work, but " + namePartitions(last, 0) + " would go offline with that replica's broker."
 	}
 	if since := f.Evidence.Basics.Partitions.Since; since.IsZero() || f.At().Sub(since) < health.RestartTime {
-		o.Provisional, o.Decides = true, "whether they catch up in the next minutes"
+		o.Provisional = true
+		o.Decides = "whether they catch up in the next minutes"
 	}
 	return o
 }

@@ -31,7 +31,9 @@ func (p loop) findBacklog() diagnose.Answer {
 // measureBacklog says how much was unread when the member's partitions stopped, and whether that is more than arrives
 // between two commits at its usual pace. Its longest pause may be a slow batch already.
 func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
-	usual, measured, dated := float64(smallBatch), 0, 0
+	usual := float64(smallBatch)
+	measured := 0
+	dated := 0
 	pause := min(l.silence.commitInterval, facts.MedianGap(l.listCommitTimes(l.member.ID)))
 	for _, p := range l.history.group.Progress.Partitions {
 		committed, known := l.history.findOffsetAt(p, l.droppedBy)
@@ -43,7 +45,9 @@ func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
 		if !known {
 			continue
 		}
-		unread, usual, measured = unread+max(0, end.offset-float64(committed)), usual+end.margin+end.perSecond*pause.Seconds(), measured+1
+		unread = unread + max(0, end.offset-float64(committed))
+		usual = usual + end.margin + end.perSecond*pause.Seconds()
+		measured = measured + 1
 		if !stopped.unseen {
 			dated++
 		}

@@ -29,17 +29,23 @@ func (s *groupHistory) findChanges() stormChanges {
 		return s.inferScalingFromSnapshots()
 	}
 	var c stormChanges
-	topics, sizes, last := []string{}, map[string]int{}, rounds[len(rounds)-1]
+	topics := []string{}
+	sizes := map[string]int{}
+	last := rounds[len(rounds)-1]
 	updatePartitionCounts(sizes, rounds[0])
-	joins, resizes, assignors := 0, 0, 0
+	joins := 0
+	resizes := 0
+	assignors := 0
 	for step := range timeline.WalkRecords(rounds) {
 		if n := step.CountJoined(); n > 0 {
-			joins, c.joined = joins+1, c.joined+n
+			joins = joins + 1
+			c.joined = c.joined + n
 		}
 	}
 	for i, r := range rounds[1:] {
 		if changed := updatePartitionCounts(sizes, r); len(changed) > 0 {
-			resizes, topics = resizes+1, append(topics, changed...)
+			resizes = resizes + 1
+			topics = append(topics, changed...)
 		}
 		if r.Assignor != rounds[i].Assignor {
 			assignors++
@@ -51,7 +57,8 @@ func (s *groupHistory) findChanges() stormChanges {
 	case resizes > 0 && resizes >= half:
 		c.kind, c.words = "metadata", "the number of assigned partitions of "+joinFirstNames(facts.Unique(topics))+" changed"
 	case assignors > 0 && assignors >= half:
-		c.kind, c.words = "assignor", "the assignor changed, to "+last.Assignor+" at last"
+		c.kind = "assignor"
+		c.words = "the assignor changed, to " + last.Assignor + " at last"
 	default:
 		return stormChanges{kind: "unknown", words: s.describeNoChange(), joined: c.joined}
 	}

@@ -126,7 +126,8 @@ func longestScrapeGap(c *diagnose.Client, from, to time.Time) time.Duration {
 // wasScrapedWhileSilent reports whether the client's scrapes leave no room for a freeze that would end its
 // session.
 func (l *loss) wasScrapedWhileSilent(c *diagnose.Client) bool {
-	need, from := l.minSilenceToExpire(), l.silentSince()
+	need := l.minSilenceToExpire()
+	from := l.silentSince()
 	return need > 0 && slices.ContainsFunc([]diagnose.Signal{diagnose.SignalLastPoll, diagnose.SignalPollMax}, func(s diagnose.Signal) bool {
 		scrapes := sampleTimes(clientSamples(c, s, from, l.droppedBy))
 		return len(scrapes) > 0 && longestPause(scrapes, from, l.droppedBy) < need

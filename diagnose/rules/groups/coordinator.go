@@ -35,8 +35,10 @@ func (s *groupHistory) judgeFreezeWithoutLoss() diagnose.Outcome {
 		if _, restarted := b.Scrapes.StartIn(x.from, x.to); restarted || x.to.Before(s.facts.From()) || s.mayHaveLostMemberBy(x.to.Add(groupLoadTime)) {
 			continue
 		}
-		w, silent := s.findFreezeEvictions(x), s.longestCommitGap(x.from, x.to)
-		evicted, stoppedCommitting := len(w.cites) > 0, silent >= need
+		w := s.findFreezeEvictions(x)
+		silent := s.longestCommitGap(x.from, x.to)
+		evicted := len(w.cites) > 0
+		stoppedCommitting := silent >= need
 		commitsUnknown, evictionsUnknown := len(s.commitTimes) < minCommitRequests, !s.facts.Evidence.Watcher.Usable()
 		switch {
 		case evicted && stoppedCommitting:
@@ -71,7 +73,8 @@ type freezeEvictions struct {
 // findFreezeEvictions collects the evictions at the end of a gap in the coordinator's scrapes: other groups'
 // losses, UNKNOWN_MEMBER_ID errors, and members of this group that were listed again.
 func (s *groupHistory) findFreezeEvictions(x scrapeGap) freezeEvictions {
-	b, lost := s.coordinator(), s.facts.Evidence.Watcher
+	b := s.coordinator()
+	lost := s.facts.Evidence.Watcher
 	var w freezeEvictions
 	for i, v := range lost.Losses {
 		isCalmNeighbour := v.Group != s.group.ID && v.Coordinator == b.ID && !s.facts.losesMembersOften(v.Group)
@@ -123,7 +126,8 @@ func (s *groupHistory) longestCommitGap(from, to time.Time) time.Duration {
 // good.
 func (s *groupHistory) buildFreezeOutcome(x scrapeGap, w freezeEvictions, silent time.Duration) diagnose.Outcome {
 	b := s.coordinator()
-	hurt, whom := "not known by name", "consumers of other groups"
+	hurt := "not known by name"
+	whom := "consumers of other groups"
 	harm := s.title() + " kept its own, and was late for " + say.Ago(silent) + "."
 	if n := w.undone; n > 0 {
 		hurt, whom = s.group.ID, say.Fitting(n, "a consumer", say.Count(n)+" consumers")+" of group "+s.group.ID

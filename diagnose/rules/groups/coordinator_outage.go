@@ -186,5 +186,6 @@ func describeReturn(o *diagnose.Outcome, lost []*loss) {
 		o.Summary = say.Plural(n, "consumer hasn't", "consumers haven't") + " rejoined since."
 		return
 	}
-	o.Summary, o.Urgency = "Recovered: the consumers are back. They did nothing wrong.", diagnose.CanWait
+	o.Summary = "Recovered: the consumers are back. They did nothing wrong."
+	o.Urgency = diagnose.CanWait
 }

@@ -130,7 +130,8 @@ func (s *groupHistory) findCrashesOn(p timeline.Partition) []*loss {
 		switch {
 		case !l.heldPartition(p.TopicPartition) || !l.droppedBy.After(since) || l.silence.waited == diagnose.No || l.wasReplacedElsewhere():
 		case l.outlivedRecord(since, patience): // the record makes its reader hang, and people restart the next ones sooner
-			patience, out = firstCommitDelay, nil
+			patience = firstCommitDelay
+			out = nil
 		case l.droppedBy.Before(s.facts.From()):
 		case l.logShowsProcessLived():
 			loggedOn = true
@@ -167,7 +168,8 @@ func countDeaths(lost []*loss) (deaths int) {
 // hasOutlivedCrashes reports whether the partition's owner has run for far longer than the restarted ones before it did,
 // and than a dead one stays listed. Its first commit may be a minute away.
 func (s *groupHistory) hasOutlivedCrashes(p timeline.Partition, lost []*loss) bool {
-	joined, last := s.membership.FindJoin(p.Owner), lost[len(lost)-1]
+	joined := s.membership.FindJoin(p.Owner)
+	last := lost[len(lost)-1]
 	if !joined.After(last.droppedBy) { // it inherited the partition, and may have other work first
 		return p.Owner != "" && !p.Queued && last.timeSinceDrop() >= timeline.MinPatience+last.sessionTimeout()
 	}
@@ -239,7 +241,8 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 			o.NamesOpen = true
 		case s.countMembers() == 0:
 			o.Alternatives = []diagnose.Alternative{{Class: diagnose.GroupWithoutMembers, Because: "somebody may have stopped them"}}
-			o.Summary, o.NamesOpen = o.Summary+" Less likely: somebody stopped them.", true
+			o.Summary = o.Summary + " Less likely: somebody stopped them."
+			o.NamesOpen = true
 		}
 	}
 	var v facts.Values

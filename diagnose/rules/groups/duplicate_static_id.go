@@ -116,7 +116,8 @@ func (s *groupHistory) judgeUnreleased() diagnose.Outcome {
 	}) {
 		return diagnose.Excluded("a static member was evicted around the rejections: a killed process came back and waited for its former self's session to run out")
 	}
-	n, holder := facts.Total(steps), s.findOnlyStaticMember()
+	n := facts.Total(steps)
+	holder := s.findOnlyStaticMember()
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes,
 		Citations: []diagnose.Citation{
@@ -156,7 +157,8 @@ func (l *loss) citeTakeover() diagnose.Citation {
 
 // writeSharedIDHeadline returns the headline in the present and in the past tense.
 func (s *groupHistory) writeSharedIDHeadline(holder *loss) (now, past string) {
-	who, id := s.title()+": two processes", " the same group.instance.id"
+	who := s.title() + ": two processes"
+	id := " the same group.instance.id"
 	if holder != nil {
 		id = " group.instance.id=" + holder.member.InstanceID
 	}

@@ -32,7 +32,8 @@ func (s *groupHistory) mergeSimultaneousLosses() {
 				gone[y.member.ID] = true
 			}
 		}
-		x.together, x.survivors = len(gone), 0
+		x.together = len(gone)
+		x.survivors = 0
 		for _, id := range s.listings[x.lastListing].IDs {
 			if !gone[id] {
 				x.survivors++

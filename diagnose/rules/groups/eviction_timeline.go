@@ -17,9 +17,11 @@ func (l *loss) buildTimeline(w *lossCause, o diagnose.Outcome) []diagnose.Event 
 	var limit time.Duration
 	switch {
 	case w.byBatch:
-		setting, limit = "max.poll.interval.ms", l.pollLimit()
+		setting = "max.poll.interval.ms"
+		limit = l.pollLimit()
 	case slices.Contains(noHeartbeats, w.Class):
-		setting, limit = "session.timeout.ms", l.sessionTimeout()
+		setting = "session.timeout.ms"
+		limit = l.sessionTimeout()
 	}
 	if !l.silence.known || limit <= 0 || l.silence.longest < limit/2 {
 		return nil

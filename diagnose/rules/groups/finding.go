@@ -67,7 +67,8 @@ func (s *groupHistory) findGravestLoss() (worst *loss, mixed bool) {
 	for _, l := range s.losses {
 		mixed = mixed || !l.decision.is(s.losses[0].decision.class())
 		if e, _ := diagnose.Lookup(l.decision.class()); e.Severity >= most {
-			worst, most = l, e.Severity
+			worst = l
+			most = e.Severity
 		}
 	}
 	return worst, mixed
@@ -154,9 +155,13 @@ func (s *groupHistory) excuseSilentRestart(o *diagnose.Outcome) bool {
 	if !s.restartedSilently || s.facts.HealthOf(facts.OfGroup(s.group.ID)).State == diagnose.Unwell {
 		return false
 	}
-	o.Past, o.Urgency = s.title()+" was restarted", diagnose.NothingToDo
-	o.Headline, o.Summary = o.Past+"; "+describeAllBack(s.countMembers()), "Its partitions may have waited for a session timeout."
-	o.Alternatives, o.Decides, o.Blind = nil, "", nil
+	o.Past = s.title() + " was restarted"
+	o.Urgency = diagnose.NothingToDo
+	o.Headline = o.Past + "; " + describeAllBack(s.countMembers())
+	o.Summary = "Its partitions may have waited for a session timeout."
+	o.Alternatives = nil
+	o.Decides = ""
+	o.Blind = nil
 	return true
 }
 
@@ -194,8 +199,10 @@ func (lost lossScope) listAlternatives() []diagnose.Alternative {
 func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
 	times := len(lost)
 	lost = lost.keepLatest()
-	o.Members, o.Impact.Reprocessed = lost.listMemberLines(), true
-	l, n := lost[0], len(lost)
+	o.Members = lost.listMemberLines()
+	o.Impact.Reprocessed = true
+	l := lost[0]
+	n := len(lost)
 	what := l.history.title() + " lost " + lost.formatCount()
 	switch {
 	case times == 1 && !l.isFromLogOnly() && l.rejoin == nil && l.history.countMembers() == 0 && lost.wentLast():
@@ -211,23 +218,31 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
 	case l.hasOpenReason():
 	case len(causes) == 1 && len(o.Alternatives) > 0, len(causes) == 1 && w.rare && l.decision.assessmentOf(w.Class).fit == possible: // it is only what is left
 		o.Past = what + ": " + causes[0].hedge().String()
-		o.Headline, o.Summary, o.Hedged = o.Past, strings.TrimSpace(state+" "+cost), true
+		o.Headline = o.Past
+		o.Summary = strings.TrimSpace(state + " " + cost)
+		o.Hedged = true
 		return
 	case len(causes) == 1:
 		o.Past = what + ": " + causes[0].String()
-		o.Headline, o.Summary = o.Past, strings.TrimSpace(state+" "+cost)
+		o.Headline = o.Past
+		o.Summary = strings.TrimSpace(state + " " + cost)
 		return
 	case l.hasClearFavourite():
 		o.Past = what + ": " + causes[0].hedge().String()
-		o.Headline, o.Summary, o.Hedged = o.Past, state, true
+		o.Headline = o.Past
+		o.Summary = state
+		o.Hedged = true
 		return
 	}
-	o.Past, o.Headline, o.NamesOpen = what, what, true
+	o.Past = what
+	o.Headline = what
+	o.NamesOpen = true
 	if l.missedHeartbeats() {
 		o.Past += ": " + l.describeExpiry()
 		o.Headline = o.Past
 	} else if n == 1 && l.rejoin != nil && l.rejoin.at.Sub(l.droppedBy) >= time.Second && l.findLaterAbsence() == nil {
-		o.Headline, state = what+"; it "+l.nameReturn()+" "+say.Ago(l.rejoin.at.Sub(l.droppedBy))+" later", cost
+		o.Headline = what + "; it " + l.nameReturn() + " " + say.Ago(l.rejoin.at.Sub(l.droppedBy)) + " later"
+		state = cost
 		if lag := l.history.formatHarmlessLag(); lag != "" {
 			state = "The group has recovered: lag is " + lag + "."
 		}
@@ -251,7 +266,8 @@ func (lost lossScope) mayBeScaleDown() bool {
 
 // describeEffects returns a sentence on the group's state now, and one on records that may be processed twice.
 func (w *lossCause) describeEffects(o *diagnose.Outcome, lost lossScope) (state, cost string) {
-	l, who := lost[0], "it"
+	l := lost[0]
+	who := "it"
 	if l.isFromLogOnly() { // no line tells what came of it
 		return say.Upper(say.Fitting(len(lost), "", "for the first, ")+l.explainAssessment(l.decision.assessmentOf(w.Class))) + ".", ""
 	}
@@ -295,7 +311,8 @@ func (s *groupHistory) describeState(o *diagnose.Outcome, lost lossScope, who st
 	n, away := len(lost), len(lost)-lost.countRejoined()
 	state := lost.describeReturn(who)
 	gone := say.Upper(state)
-	lag, absent := s.formatHarmlessLag(), lost[0].findLaterAbsence()
+	lag := s.formatHarmlessLag()
+	absent := lost[0].findLaterAbsence()
 	total, isKnown := health.FormatLag(timeline.Of(s.facts, s.group))
 	switch now := s.countMembers(); {
 	case n == 1 && absent != nil:

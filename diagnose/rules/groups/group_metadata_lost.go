@@ -51,7 +51,8 @@ func (s *groupHistory) findStateLoss() *stateLoss {
 // members.
 func (s *groupHistory) findGenerationReset() *stateLoss {
 	for _, fall := range slices.Backward(s.membership.ListGenerationFalls()) {
-		before, after := fall.Before, fall.After
+		before := fall.Before
+		after := fall.After
 		if !s.isGenerationReset(before.Generation, after.Generation) {
 			continue
 		}
@@ -165,7 +166,8 @@ func (s *groupHistory) findEpochReset() *stateLoss {
 	var out *stateLoss
 	refused := s.countLostStateErrors(s.facts.From()).n > 0
 	for _, fall := range s.membership.ListEpochFalls() {
-		a, b := fall.Before, fall.After
+		a := fall.Before
+		b := fall.After
 		vanished := b.Epoch < 0 && len(b.Members) == 0 && refused
 		fell := b.Epoch >= 0 && (2*b.Epoch <= a.Epoch || refused)
 		if !vanished && !fell {

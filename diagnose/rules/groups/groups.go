@@ -107,7 +107,8 @@ func (f *Membership) summarizePasts() []facts.GroupPast {
 
 			isExcused := s.restartedSilently || l.didNoHarm() || l.wasCutOff()
 			if !isExcused {
-				p.Silent, p.SilentAt = p.Silent+1, l.droppedBy
+				p.Silent = p.Silent + 1
+				p.SilentAt = l.droppedBy
 			}
 		}
 		out = append(out, p)
@@ -135,7 +136,8 @@ func Rules(m *Membership) []facts.Rule {
 	by := func(judge func(*Membership) []diagnose.Outcome) func(*facts.Facts) []diagnose.Outcome {
 		return func(*facts.Facts) []diagnose.Outcome { return judge(m) }
 	}
-	lost, lagging := []diagnose.SignKind{diagnose.SignMembersLost, diagnose.SignChurn}, []diagnose.SignKind{diagnose.SignBehind, diagnose.SignStalled}
+	lost := []diagnose.SignKind{diagnose.SignMembersLost, diagnose.SignChurn}
+	lagging := []diagnose.SignKind{diagnose.SignBehind, diagnose.SignStalled}
 	stopped := append([]diagnose.SignKind{diagnose.SignUnread}, lagging...)
 	out := []facts.Rule{
 		{Rule: strayCommitsRule(), Judge: by(judgeStrayCommits), Covers: strayCommitsCover, Signs: []diagnose.SignKind{diagnose.SignUnread}},
@@ -180,7 +182,8 @@ func Losses(s *text.Log, id string) []*loss {
 			return !slices.ContainsFunc(l.logLines, func(j int) bool { return nameDifferentMembers(s.All[i], s.All[j]) })
 		})
 		if k < 0 {
-			k, out = len(out), append(out, &loss{
+			k = len(out)
+			out = append(out, &loss{
 				history: g, lastListing: -1, dropListing: -1, record: -1, watcherLoss: -1, together: 1, survivors: -1,
 				silence: silence{commit: -1, survivorCommit: -1, rejoinTime: -1}, wait: rebalanceWait{at: -1, most: -1}, text: c,
 			})

@@ -32,14 +32,17 @@ func describeShift(s timeline.Shift, o *diagnose.Outcome, g *diagnose.Group, t l
 	case !s.Slowed.IsZero():
 		cause, figures = writes+" rose and reads fell", rose+", and at about "+say.Clock(s.Slowed.Round(time.Minute))+" reads fell "+from
 	case s.WritesRose && s.ReadsFell:
-		cause, figures = writes+" rose and reads fell", rose+", and reads fell "+from
+		cause = writes + " rose and reads fell"
+		figures = rose + ", and reads fell " + from
 	case s.WritesRose:
 		cause, figures = writes+" rose"+formatFold(s.Now.Written, s.Before.Written), rose+"; "+formatRate(s.Now.Read)+" are read"
 	default:
-		cause, figures = "its consumers slowed down", "reads fell "+from+" records/s; "+formatRate(s.Now.Written)+" are written"
+		cause = "its consumers slowed down"
+		figures = "reads fell " + from + " records/s; " + formatRate(s.Now.Written) + " are written"
 	}
 	began := s.Began.Round(time.Minute)
-	o.Headline, o.Past = "Group "+g.ID+" is falling behind: "+cause, "Group "+g.ID+" fell behind: "+cause
+	o.Headline = "Group " + g.ID + " is falling behind: " + cause
+	o.Past = "Group " + g.ID + " fell behind: " + cause
 	o.Summary = "At about " + say.Clock(began) + " " + figures + ". Lag is " + t.figure + "."
 	o.Facts = append(o.Facts, diagnose.FactYes("writes_rose", s.WritesRose), diagnose.FactYes("reads_fell", s.ReadsFell), diagnose.FactTime("rates_changed_at", began))
 	o.Facts = append(o.Facts,

@@ -119,7 +119,8 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		o.Summary += health.DescribeGrowth(g, h)
 		if health.MayLackMembers(f.Facts, g) {
 			o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.ClientMisconfigured, Because: "more consumers may run, and fail to join"})
-			o.Facts, o.Decides = append(o.Facts, diagnose.FactYes("may_lack_members", true)), "whether all of its consumers have joined"
+			o.Facts = append(o.Facts, diagnose.FactYes("may_lack_members", true))
+			o.Decides = "whether all of its consumers have joined"
 		}
 		return o
 	case stalled.State == diagnose.Unwell && t.Last.Total < limit:
@@ -189,7 +190,8 @@ func (f *Membership) measureRates(g *diagnose.Group, t lagTrend) (_ timeline.Rat
 // isLagHarmless reports whether the partitions' offsets show that the group keeps up, however large its total
 // lag is.
 func (f *Membership) isLagHarmless(g *diagnose.Group) bool {
-	h, parts := f.HealthOf(facts.OfGroup(g.ID)), timeline.Of(f, g).Partitions
+	h := f.HealthOf(facts.OfGroup(g.ID))
+	parts := timeline.Of(f, g).Partitions
 	// A few samples of bursts can look like a steady rise, but the lag is then too young for its size.
 	if h.Healthy() && slices.ContainsFunc(parts, func(p timeline.Partition) bool {
 		return !p.Oldest.IsZero() && p.In.Known() && float64(p.Lag) > p.In.PerMinute*max(1, 2*f.At().Sub(p.Arrived).Minutes())
@@ -246,10 +248,14 @@ func LagSymptoms(f *Membership) []facts.Symptom {
 		st, ok := facts.State(g)
 		switch o := judgeLag(f, g); {
 		case o.Answer == diagnose.Unknown && o.Because != "":
-			s.Text, s.Candidates = wait, []diagnose.Alternative{{Class: diagnose.LagStableGroup, Because: o.Because}}
+			s.Text = wait
+			s.Candidates = []diagnose.Alternative{{Class: diagnose.LagStableGroup, Because: o.Because}}
 			s.Decides = "whether lag still grows in " + say.Span(timeline.ShortestTrend)
 		case ok && len(st.Members) == 0:
-			s.Odd, s.Urgency, s.Text, s.Candidates = "Group "+g.ID+" has no consumers", diagnose.ActNow, wait, nil
+			s.Odd = "Group " + g.ID + " has no consumers"
+			s.Urgency = diagnose.ActNow
+			s.Text = wait
+			s.Candidates = nil
 			s.Decides = "whether the application runs, and why its members left"
 		}
 		out = append(out, s)
@@ -262,7 +268,8 @@ func buildLagOutcome(f *Membership, g *diagnose.Group, t lagTrend, s stability, 
 	st, _ := facts.State(g)
 	rates, rated := f.measureRates(g, t)
 	if shift.HasChanged() { // the window's mean has the time before in it
-		rates, rated = shift.Now, true
+		rates = shift.Now
+		rated = true
 	}
 
 	o := diagnose.Outcome{
@@ -331,9 +338,11 @@ func (t lagTrend) describeGrowth() string {
 
 // describe sets headline and summary for a stable group whose lag grows.
 func (t lagTrend) describe(o *diagnose.Outcome, group string) {
-	group, lag := "Group "+group, "Lag is "+t.figure+"."
+	group = "Group " + group
+	lag := "Lag is " + t.figure + "."
 	pace := " by " + say.Plural(float64(t.Growth)/t.Span.Minutes(), "record", "records") + " a minute"
-	o.Headline, o.Past = group+" falls behind"+pace, group+" fell behind"+pace
+	o.Headline = group + " falls behind" + pace
+	o.Past = group + " fell behind" + pace
 	o.Summary = "The group is stable, but its consumers are too slow. " + lag
 	if _, consumed, known := t.MeasureRates(); known && consumed == 0 {
 		o.Headline, o.Past = group+" commits nothing, and its lag grows", group+" committed nothing for "+say.Ago(t.Span)

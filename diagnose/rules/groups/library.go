@@ -129,7 +129,8 @@ func (s *groupHistory) findLibrary() (diagnose.Library, string) {
 		if lib == "" || only != "" && lib != only {
 			return "", ""
 		}
-		only, how = lib, by
+		only = lib
+		how = by
 	}
 	return only, how
 }

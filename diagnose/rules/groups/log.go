@@ -27,7 +27,8 @@ func nameDifferentMembers(a, b diagnose.LogFinding) bool {
 	if a.Client != "" && b.Client != "" {
 		return a.Client != b.Client
 	}
-	member, client := a.Member+b.Member, a.Client+b.Client
+	member := a.Member + b.Member
+	client := a.Client + b.Client
 	if instance := cmp.Or(a.Instance, b.Instance); instance != "" && strings.HasPrefix(member, instance) {
 		return false // a static member's id begins with its instance id instead
 	}
@@ -69,9 +70,12 @@ func (l *loss) addRepeatedClientLines() {
 func (l *loss) readLogLines() {
 	for _, i := range l.logLines {
 		f := l.text.S.All[i]
-		l.member.ID, l.member.ClientID, l.member.InstanceID = cmp.Or(l.member.ID, f.Member), cmp.Or(l.member.ClientID, f.Client), cmp.Or(l.member.InstanceID, f.Instance)
+		l.member.ID = cmp.Or(l.member.ID, f.Member)
+		l.member.ClientID = cmp.Or(l.member.ClientID, f.Client)
+		l.member.InstanceID = cmp.Or(l.member.InstanceID, f.Instance)
 		if !f.First.IsZero() && (l.droppedBy.IsZero() || f.First.Before(l.droppedBy)) {
-			l.droppedAfter, l.droppedBy = f.First, f.First
+			l.droppedAfter = f.First
+			l.droppedBy = f.First
 		}
 	}
 	own := trimMemberID(l.member.ID)

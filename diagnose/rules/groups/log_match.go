@@ -20,7 +20,8 @@ func (l *loss) matchesGivenLine(f diagnose.LogFinding) bool {
 	case !l.mayHaveWritten(f):
 		return false
 	}
-	from, to := l.droppedAfter.Add(-l.sessionTimeout()-l.rebalanceTimeout()-time.Minute), l.droppedBy.Add(l.rebalanceTimeout()+time.Minute)
+	from := l.droppedAfter.Add(-l.sessionTimeout() - l.rebalanceTimeout() - time.Minute)
+	to := l.droppedBy.Add(l.rebalanceTimeout() + time.Minute)
 	if !f.First.IsZero() && !f.Last.Before(from) && !f.First.After(to) {
 		return !slices.ContainsFunc(l.history.losses, func(other *loss) bool {
 			return other.mayHaveWritten(f) && other.fitsTimeBetter(l, f)

@@ -61,7 +61,8 @@ func (s *groupHistory) alignRepeatedLosses() {
 // doesn't repeat on a timer.
 func (l *loss) adoptCauseOf(other *loss) {
 	left := slices.DeleteFunc(slices.Clone(other.decision.alternatives), func(v assessment) bool { return !l.mayBeCausedBy(v.Class) || v.Class == diagnose.RollingDeploy })
-	l.decision.lossCause, l.decision.alternatives = other.decision.lossCause, left
+	l.decision.lossCause = other.decision.lossCause
+	l.decision.alternatives = left
 	l.decision.contested = l.decision.contested && len(left) > 0
 }
 
@@ -189,7 +190,8 @@ func (s *groupHistory) findRestartLoop(w *lossCause) loop {
 	died := slices.DeleteFunc(slices.Concat(s.earlier, s.losses), func(l *loss) bool {
 		return l.decision.lossCause == nil || !l.decision.lossCause.restarts || l.didNoHarm()
 	})
-	p, inLoop := loop{cause: w}, make([]bool, len(died))
+	p := loop{cause: w}
+	inLoop := make([]bool, len(died))
 	for last := len(died) - 1; last >= 0 && !died[last].droppedBy.Before(s.facts.From()); last-- {
 		if inLoop[last] || !died[last].decision.is(w.Class) || died[last].outlivedSession() {
 			continue
@@ -252,7 +254,8 @@ func (s *groupHistory) countCommitsSince(t time.Time) int {
 func (p loop) expectsNextEviction() bool {
 	l := p.lastLoss()
 	stall, stalled := l.history.facts.HealthOf(facts.OfGroup(l.history.group.ID)).Sign(diagnose.SignStalled)
-	began, takes := facts.Latest(l.droppedBy, stall.Since), l.droppedBy.Sub(l.lastActive())
+	began := facts.Latest(l.droppedBy, stall.Since)
+	takes := l.droppedBy.Sub(l.lastActive())
 	if last, found := history.LastRecord(l.history.group); found {
 		began = facts.Latest(began, last.At)
 	}
@@ -315,7 +318,8 @@ func (p loop) findNextOwner() (owner nextOwner, found bool) {
 	for _, x := range slices.Concat(p.stuck, again) {
 		if m, listed := s.listings[len(s.listings)-1].Find(x.Owner); listed && (!found || owner.isNew) {
 			joined := s.listings[slices.IndexFunc(s.listings, func(l listing) bool { return l.Has(x.Owner) })].From
-			owner, found = nextOwner{m, joined, s.facts.At().Sub(joined) < firstCommitDelay}, true
+			owner = nextOwner{m, joined, s.facts.At().Sub(joined) < firstCommitDelay}
+			found = true
 		}
 	}
 	return owner, found
@@ -353,7 +357,8 @@ func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 			verb = " probably can't"
 		}
 		o.Headline = l.history.title() + verb + l.fillPlaceholders(" finish a batch within max.poll.interval.ms ({poll})")
-		o.Summary, o.Members = p.describeCount()+", and the next one starts the same batch again.", nil
+		o.Summary = p.describeCount() + ", and the next one starts the same batch again."
+		o.Members = nil
 		p.addProgress(o)
 	case p.ongoing && p.period > 0 && l.hasOpenReason():
 		o.Headline = l.history.title() + " keeps losing consumers to the session timeout"
@@ -371,7 +376,8 @@ func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 
 		o.Summary = p.describeCount() + ". " + reasons
 		p.addProgress(o)
-		o.NamesOpen, o.Hedged = true, false
+		o.NamesOpen = true
+		o.Hedged = false
 		return
 	case p.ongoing && p.period > 0:
 		cause := p.cause.cause(l, len(p.losses))
@@ -396,7 +402,8 @@ func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 	default:
 		return
 	}
-	o.NamesOpen, o.Hedged = false, hedged
+	o.NamesOpen = false
+	o.Hedged = hedged
 }
 
 // batchesFinish reports whether restarted consumers now finish their batches, and lag shrinks.
@@ -414,7 +421,8 @@ func (p loop) batchesFinish() bool {
 }
 
 func (p loop) describeCount() string {
-	n, first := len(p.losses), p.losses[0]
+	n := len(p.losses)
+	first := p.losses[0]
 	if n == 1 {
 		return "A consumer was evicted at " + say.Clock(first.droppedBy)
 	}

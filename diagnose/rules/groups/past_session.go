@@ -17,7 +17,8 @@ func (l *loss) backdateSession() {
 	if s.isClassic() || l.protocol() == "classic" {
 		return
 	}
-	today, own := l.member.SessionTimeoutMS, s.group.Settings[groupSessionKey]
+	today := l.member.SessionTimeoutMS
+	own := s.group.Settings[groupSessionKey]
 	switch change, found := s.findSessionChange(l.droppedBy); {
 	case found && (change.From.After(l.droppedBy) || !l.matchesSession()): // a change is dated only to a span
 		own.Value = change.Before

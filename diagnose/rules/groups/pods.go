@@ -88,7 +88,8 @@ func (l *loss) findSinglePod(fits func(p *diagnose.Pod) bool) (index, n int) {
 		if p.FirstSeen.After(l.silentSince().Add(time.Minute)) || p.LastSeen.Before(l.silentSince().Add(-2*time.Minute)) || !fits(p) {
 			continue
 		}
-		index, n = i, n+1
+		index = i
+		n = n + 1
 	}
 	if n > 1 {
 		return -1, n
@@ -168,7 +169,8 @@ func (v *podView) noteOOMKill(l *loss, p *diagnose.Pod, path string) {
 	m := p.Signals[diagnose.SignalPodOOM]
 	for _, s := range m.Series {
 		if at, grew, _ := findFirstIncrease(facts.Finite(s.Samples), l.silentSince(), l.droppedBy); grew {
-			v.ended, v.cause = diagnose.Yes, "OOMKilled"
+			v.ended = diagnose.Yes
+			v.cause = "OOMKilled"
 			v.words = fmt.Sprintf("a process in container %s of pod %s was killed for memory by %s", s.Labels["container"], v.label, say.Clock(at))
 			v.cites = []diagnose.Citation{facts.Cite(path+"."+string(diagnose.SignalPodOOM), v.words, m.Reading)}
 			return
@@ -191,7 +193,8 @@ func (v *podView) noteDeletion(l *loss, p *diagnose.Pod, path string) {
 // and the first not before `to`; known is false without both, or where it was
 // reset in between.
 func spanGrowth(c facts.Chain, from, to time.Time) (grew float64, known bool) {
-	base, end := -1, -1
+	base := -1
+	end := -1
 	for i, s := range c {
 		if !s.T.After(from) {
 			base = i

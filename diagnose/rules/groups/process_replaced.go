@@ -77,13 +77,15 @@ func (l *loss) findWaitingSuccessor() {
 	for i, x := range l.history.listings[:l.lastListing+1] {
 		for _, id := range l.history.newMembers[i] {
 			if x.From.After(l.silence.lastCommit) && sameClient(l.member, x.Member(id)) && id != l.member.ID {
-				l.successor, l.awaited = id, true
+				l.successor = id
+				l.awaited = true
 				return
 			}
 		}
 	}
 	if l.history.isClassic() && l.wasSwappedInOneRecord() && l.othersWaitedForDrop() {
-		l.successor, l.awaited = l.rejoin.id, true
+		l.successor = l.rejoin.id
+		l.awaited = true
 	}
 }
 

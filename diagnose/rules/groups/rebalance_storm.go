@@ -67,7 +67,8 @@ func (s *groupHistory) judgeStorm() diagnose.Outcome {
 	if churn, ok := s.findSign(diagnose.SignChurn); ok && x.n > 0 {
 		w := health.Describe(facts.OfGroup(s.group.ID), churn, s.facts.At())
 		o := s.buildStormOutcome(x)
-		o.Headline, o.Summary = w.Headline, w.Detail
+		o.Headline = w.Headline
+		o.Summary = w.Detail
 		if lag := s.formatHarmlessLag(); lag != "" && churn.Records == 0 {
 			o.Summary += " It still keeps up: lag is " + lag + "."
 		}
@@ -215,7 +216,8 @@ func clientRebalances(c diagnose.Client, from, to time.Time) storm {
 				if x.n == 0 {
 					x.from = ch[i-1].T
 				}
-				x.n, x.to = x.n+int(d), ch[i].T
+				x.n = x.n + int(d)
+				x.to = ch[i].T
 			}
 		}
 	}

@@ -128,12 +128,16 @@ func finishDeploy(o diagnose.Outcome, decided []*loss) diagnose.Outcome {
 		o.Summary = "No record is lost."
 	}
 	if last.isWorker() { // without commits, nothing shows that it left by itself
-		o.Past, o.Hedged = s.title()+" of Connect's workers was probably restarted", true
-		o.Headline, o.Summary = o.Past, "Ask about a sink by its own group."
+		o.Past = s.title() + " of Connect's workers was probably restarted"
+		o.Hedged = true
+		o.Headline = o.Past
+		o.Summary = "Ask about a sink by its own group."
 	}
 	if s.noisyErrors && !scaled && !last.isWorker() && last.decision.assessmentOf(diagnose.RemovedByAdmin).fit != excluded {
-		o.Past, o.NamesOpen = s.title()+" had a clean rebalance", true
-		o.Headline, o.Summary = o.Past+"; "+describeAllBack(there), "Most likely a deploy or restart; a removal by an admin looks the same. No record is lost."
+		o.Past = s.title() + " had a clean rebalance"
+		o.NamesOpen = true
+		o.Headline = o.Past + "; " + describeAllBack(there)
+		o.Summary = "Most likely a deploy or restart; a removal by an admin looks the same. No record is lost."
 	}
 	if scaled {
 		o.Past = s.title() + " was scaled out and back in"
@@ -141,20 +145,24 @@ func finishDeploy(o diagnose.Outcome, decided []*loss) diagnose.Outcome {
 	}
 	if s.findRole().IsJob() && len(decided) == len(s.losses) && len(last.decision.alternatives) == 0 {
 		o.Past = s.title() + " is a job whose consumers leave after each run"
-		o.Headline, o.Summary = o.Past, "No record is lost."
+		o.Headline = o.Past
+		o.Summary = "No record is lost."
 	}
 	if len(decided) == 1 && last.stalledBeforeLeaving() && !s.findRole().IsJob() {
 		o.Past = s.title() + ": a consumer stalled, then left"
-		o.Headline, o.Urgency = o.Past, diagnose.Today
+		o.Headline = o.Past
+		o.Urgency = diagnose.Today
 		o.Summary = "It committed nothing for " + say.Ago(last.silence.shortest) + " before it was closed, as after a failed liveness probe. " + s.describeState(&o, decided, "it")
 		o.Facts = append(o.Facts, diagnose.FactTime("stalled_at", last.silence.lastCommit))
 		o.Missing = append(o.Missing, "why it stalled, and who stopped it")
 	}
 	if missing > 0 {
 		o.Headline = fmt.Sprintf("%s is being redeployed; %s of %s there", s.title(), say.Count(there), say.Plural(s.countMembersBefore(), "consumer is", "consumers are"))
-		o.Summary, o.NamesOpen = "The others take over the partitions of their topics until then.", false
+		o.Summary = "The others take over the partitions of their topics until then."
+		o.NamesOpen = false
 		if there == 0 {
-			o.Headline, o.Summary = s.title()+" is being redeployed; it has no members yet", "Lag grows until a consumer is back."
+			o.Headline = s.title() + " is being redeployed; it has no members yet"
+			o.Summary = "Lag grows until a consumer is back."
 		}
 		o.Provisional = true
 		o.NextLookSeconds = 60
@@ -216,16 +224,21 @@ func (s *groupHistory) judgeStaticRestart() diagnose.Outcome {
 	o.Missing = append(o.Missing, s.noteLagUnknown()...)
 	o.Facts = append(o.Facts, diagnose.Fact{Name: "static_restarts", Unit: diagnose.UnitCount, Number: float64(len(s.replaced))})
 	o.Headline = say.Upper(restarted.formatCount()) + " of group " + s.group.ID + " restarted without a rebalance"
-	o.Past, o.Summary = o.Headline, "No record is lost or late."
+	o.Past = o.Headline
+	o.Summary = "No record is lost or late."
 	if fenced.foreign > 0 {
-		o.Citations, o.Decides = o.Citations[:1], "whether a consumer of this group logs FENCED_INSTANCE_ID"
+		o.Citations = o.Citations[:1]
+		o.Decides = "whether a consumer of this group logs FENCED_INSTANCE_ID"
 		o.Alternatives = []diagnose.Alternative{{Class: diagnose.DuplicateStaticID, Because: "its coordinator fences somebody, but that didn't begin with these restarts"}}
 	}
 	if l.record < 0 {
 		// Between two looks a member may as well have been dropped and be back.
 		o.Impact.Reprocessed = true
-		o.Headline, o.NamesOpen, o.Urgency = "A consumer of group "+s.group.ID+" left and came back", true, diagnose.CanWait
-		o.Past, o.Summary = o.Headline, "It restarted, or it was evicted and its last records were processed twice."
+		o.Headline = "A consumer of group " + s.group.ID + " left and came back"
+		o.NamesOpen = true
+		o.Urgency = diagnose.CanWait
+		o.Past = o.Headline
+		o.Summary = "It restarted, or it was evicted and its last records were processed twice."
 		o.Alternatives = []diagnose.Alternative{
 			{Class: diagnose.PollIntervalStatic, Because: "a slow batch drops a static member, and it comes back with a new id as well"},
 			{Class: diagnose.SessionTimeout, Because: "a member that froze comes back with a new id as well"},

@@ -79,7 +79,8 @@ func (s *groupHistory) findEpochJump() []facts.Symptom {
 	}
 
 	for _, step := range slices.Backward(s.membership.ListDescribedRebalances()) {
-		a, b := step.Before, step.After
+		a := step.Before
+		b := step.After
 		if a.Epoch <= 0 || b.Epoch < a.Epoch+2 || len(b.Members) != len(a.Members) || b.From.Before(s.facts.From()) {
 			continue
 		}

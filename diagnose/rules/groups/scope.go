@@ -46,7 +46,8 @@ func (lost lossScope) listPartitions() []diagnose.TopicPartition {
 	for _, l := range lost {
 		for _, p := range l.member.Partitions {
 			if !listed[p] {
-				out, listed[p] = append(out, p), true
+				out = append(out, p)
+				listed[p] = true
 			}
 		}
 	}

@@ -47,7 +47,8 @@ func newGCView(l *loss) gcView {
 		return gcView{}
 	}
 	m := c.Signals[diagnose.SignalGC]
-	sum, counted := 0.0, false
+	sum := 0.0
+	counted := false
 	for _, s := range m.Series {
 		if n := strings.ToLower(s.Labels["gc"]); strings.Contains(n, "cycle") || strings.Contains(n, "concurrent") {
 			continue
@@ -56,7 +57,8 @@ func newGCView(l *loss) gcView {
 		if !ok {
 			return gcView{}
 		}
-		sum, counted = sum+n, true
+		sum = sum + n
+		counted = true
 	}
 	spent := time.Duration(sum * float64(time.Second))
 	return gcView{

@@ -85,11 +85,14 @@ func judgeShareLock(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		return diagnose.Blind(diagnose.NeedBrokerMetrics, "how often locks ran out was not read")
 	}
 	lock := time.Duration(shareSetting(g, "share.record.lock.duration.ms", int(shareLock/time.Millisecond))) * time.Millisecond
-	worst, most, latest := 0, []lateBatch(nil), time.Time{}
+	worst := 0
+	most := []lateBatch(nil)
+	latest := time.Time{}
 	for i, p := range g.Locks.Partitions {
 		late := findLateBatches(p.RanOut, f.From(), lock)
 		if len(late) > len(most) {
-			worst, most = i, late
+			worst = i
+			most = late
 		}
 		if len(late) > 0 {
 			latest = facts.Latest(latest, late[len(late)-1].at)
@@ -124,11 +127,13 @@ func judgeShareLock(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	// How long a batch takes is seen of a consumer that has the partition to itself. Otherwise
 	// the longest lock is the best guess, and half of the records the next.
 	takes := fmt.Sprintf("Its consumers need longer for a batch than the acquisition lock of %s.", say.Span(lock))
-	batch, need := lock, mostShareLock
+	batch := lock
+	need := mostShareLock
 	seen := g.Locks.Partitions[worst].RanOut
 	scrape := seen[len(seen)-1].T.Sub(seen[0].T) / time.Duration(len(seen)-1)
 	if every := usualGap(most); every >= 2*scrape && hasSingleConsumer(g, g.Locks.Partitions[worst].TopicPartition) {
-		batch, need = every, time.Duration(float64(every)/sizing.PollShare).Round(time.Second)
+		batch = every
+		need = time.Duration(float64(every) / sizing.PollShare).Round(time.Second)
 		takes = fmt.Sprintf("Its consumer needs about %s for a batch, but the acquisition lock expires after %s.", say.Span(batch), say.Span(lock))
 	}
 	o.Summary = fmt.Sprintf("%s Records are redelivered, and dropped after %d deliveries.", takes, tries)

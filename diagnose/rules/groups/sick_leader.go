@@ -106,7 +106,8 @@ func (l *loss) findAssignmentWait() assignmentWait {
 
 // spanAroundSnapshot is the time from the snapshot before listing i to the snapshot after it.
 func (s *groupHistory) spanAroundSnapshot(i int) time.Duration {
-	from, to := s.listings[i].From, s.listings[i].Until
+	from := s.listings[i].From
+	to := s.listings[i].Until
 	for k := i - 1; k >= 0; k-- {
 		if s.listings[k].Record < 0 {
 			from = s.listings[k].Until

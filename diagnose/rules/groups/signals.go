@@ -34,7 +34,8 @@ func (l *loss) checkLeaveRequests() signalView {
 	if c.Last.Before(l.droppedBy) {
 		return signalView{why: "the coordinator has not been scraped since the eviction"}
 	}
-	from, to := l.droppedAfter.Add(-clockSkew), l.droppedBy.Add(clockSkew)
+	from := l.droppedAfter.Add(-clockSkew)
+	to := l.droppedBy.Add(clockSkew)
 	v := signalView{n: sumOverlappingSteps(c.Steps, from, to)}
 	at := say.Clock(l.droppedBy)
 	// A step holds all requests between two scrapes, so any neighbour lost between them is a rival.
@@ -85,10 +86,12 @@ func sumOverlappingSteps(steps []facts.Step, from, to time.Time) float64 {
 
 // widenToSteps extends (from, to] over the steps that can lie in it.
 func widenToSteps(steps []facts.Step, from, to time.Time) (start, end time.Time) {
-	start, end = from, to
+	start = from
+	end = to
 	for _, s := range steps {
 		if s.At.After(from) && s.From.Before(to) {
-			start, end = facts.Earliest(start, s.From), facts.Latest(end, s.At)
+			start = facts.Earliest(start, s.From)
+			end = facts.Latest(end, s.At)
 		}
 	}
 	return start, end

@@ -42,7 +42,8 @@ func (l *loss) measureSilence() {
 	l.narrowDropTime()
 	l.silence.idle = l.hadNoRecordsToCommit()
 	if l.silence.known {
-		l.silence.shortest, l.silence.longest = max(0, l.droppedAfter.Sub(l.silence.lastCommit)), max(0, l.droppedBy.Sub(l.silence.lastCommit))
+		l.silence.shortest = max(0, l.droppedAfter.Sub(l.silence.lastCommit))
+		l.silence.longest = max(0, l.droppedBy.Sub(l.silence.lastCommit))
 	}
 	l.discountIdleTime()
 	l.findSurvivorCommits()
@@ -60,7 +61,8 @@ func (l *loss) discountIdleTime() {
 	switch {
 	case !x.known || x.waited == diagnose.Unknown || l.commitsRegardless():
 	case x.waited == diagnose.No:
-		x.idle, x.shortest = true, 0
+		x.idle = true
+		x.shortest = 0
 	default:
 		x.shortest = min(x.shortest, max(0, l.droppedAfter.Sub(x.waitedSince)))
 		x.idle = x.idle || x.longest > l.sessionTimeout() && l.droppedBy.Sub(x.waitedSince) < l.sessionTimeout()/2
@@ -213,7 +215,8 @@ func (l *loss) findSurvivorCommits() {
 		}
 		gap = max(gap, l.droppedAfter.Sub(l.commitAt(reqs[len(reqs)-1])))
 		if l.sessionTimeout() > 0 && gap < l.minSilenceToExpire() {
-			l.silence.survivorCommit, l.silence.survivorsCommitted = reqs[len(reqs)-1], true
+			l.silence.survivorCommit = reqs[len(reqs)-1]
+			l.silence.survivorsCommitted = true
 			return
 		}
 	}

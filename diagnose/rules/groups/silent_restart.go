@@ -21,7 +21,9 @@ func (s *groupHistory) decideSilentRestart() {
 	}
 	s.restartedSilently = true
 	for _, l := range s.losses {
-		l.decision.lossCause, l.decision.alternatives, l.decision.contested = l.decision.assessmentOf(diagnose.ProcessReplaced).lossCause, nil, false
+		l.decision.lossCause = l.decision.assessmentOf(diagnose.ProcessReplaced).lossCause
+		l.decision.alternatives = nil
+		l.decision.contested = false
 	}
 }
 

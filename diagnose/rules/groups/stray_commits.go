@@ -57,7 +57,8 @@ func judgeStrayCommits(f *Membership) []diagnose.Outcome {
 	named := map[int32]bool{}
 	for _, g := range f.GroupsAsked() {
 		if e, fits := f.GroupErrors[g.ID]; fits && e.Trouble == facts.LockedOut {
-			out, named[g.Coordinator] = append(out, f.describeLockout(g, e)), true
+			out = append(out, f.describeLockout(g, e))
+			named[g.Coordinator] = true
 		}
 	}
 	for _, b := range f.Brokers {
@@ -156,7 +157,8 @@ func (f *Membership) judgeRejectedCommits(b *facts.Broker) diagnose.Outcome {
 		return StrayUnseen(b.Subject())
 	}
 	steps := c.Within(f.From(), f.At())
-	n, last := facts.Total(steps), lastStepTime(steps)
+	n := facts.Total(steps)
+	last := lastStepTime(steps)
 	held := f.countHeldPartitions(b.ID)
 	hidden := f.findGroupWithUnknownPast(b.ID)
 	if hidden != nil {
@@ -229,7 +231,9 @@ func (f *Membership) countHeldPartitions(broker int32) int {
 // buildStrayOutcome builds the finding about commits that a broker keeps rejecting; steps are the rises of its
 // counter.
 func (f *Membership) buildStrayOutcome(b *facts.Broker, steps []facts.Step) diagnose.Outcome {
-	n, first, last := facts.Total(steps), steps[0].At, steps[len(steps)-1].At
+	n := facts.Total(steps)
+	first := steps[0].At
+	last := steps[len(steps)-1].At
 	words := fmt.Sprintf("%s rejected with UNKNOWN_MEMBER_ID from %s to %s", say.Plural(n, "commit was", "commits were"), say.Clock(first), say.Clock(last))
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Citations: []diagnose.Citation{b.Cite(diagnose.SignalOffsetCommit25, words)},
@@ -245,7 +249,8 @@ func (f *Membership) buildStrayOutcome(b *facts.Broker, steps []facts.Step) diag
 		o.Citations = append(o.Citations, facts.Cite("watcher.stable_groups", fmt.Sprintf("no group of broker %d lost a member", b.ID), f.Evidence.Watcher.Reading))
 	}
 	if id := f.Evidence.Target.Group; kept+hurt == 1 && id != "" {
-		o.Headline, o.Past = "A client outside group "+id+" commits offsets for it", "A client outside group "+id+" committed offsets for it"
+		o.Headline = "A client outside group " + id + " commits offsets for it"
+		o.Past = "A client outside group " + id + " committed offsets for it"
 	}
 	if kept+hurt != 1 {
 		o.Missing = append(o.Missing, "which group the commits were for: the counter is the broker's, and the offsets topic keeps no rejected commit")

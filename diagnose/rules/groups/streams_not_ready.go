@@ -82,7 +82,8 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		o.Summary = fmt.Sprintf("%s has %s and needs %s. Most often somebody added partitions to a topic that it reads.", t.Topic, say.Plural(t.Partitions, "partition", "partitions"), say.Count(t.Needs))
 		fact := "internal"
 		if g.Protocol != "streams" {
-			fact, o.Missing = "outgrown", []string{"the application's topology: under the classic protocol only topic names tell"}
+			fact = "outgrown"
+			o.Missing = []string{"the application's topology: under the classic protocol only topic names tell"}
 		}
 		o.Facts = append(o.Facts, diagnose.FactText(fact, t.Topic), diagnose.FactCount("partitions", float64(t.Needs)))
 		o.Citations = append(o.Citations, wrong.cite(g, fmt.Sprintf("%s, needs %d", say.Plural(t.Partitions, "partition", "partitions"), t.Needs)))
@@ -97,7 +98,8 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	default:
 		o.Headline = "Group " + g.ID + " isn't ready yet"
 		o.Summary = "Its topics are there. It may be starting."
-		o.Provisional, o.Decides = true, "whether it has started in a minute"
+		o.Provisional = true
+		o.Decides = "whether it has started in a minute"
 	}
 	return o
 }
@@ -109,7 +111,8 @@ func countInputs(g *diagnose.Group, ts streamsTopics) []diagnose.Fact {
 		seen := 0
 		for _, p := range g.Progress.Partitions {
 			if p.Topic == t.Topic && p.Start >= 0 && p.End >= p.Start {
-				seen, records = seen+1, records+p.End-p.Start
+				seen = seen + 1
+				records = records + p.End - p.Start
 			}
 		}
 		if seen < t.Partitions {
@@ -131,7 +134,8 @@ func describeUncreatedTopics(f *Membership, g *diagnose.Group, ts streamsTopics,
 		return
 	}
 	o.Summary = fmt.Sprintf("%s missing. The application may lack the Create ACL.", say.Fitting(len(ts), ts.joinNames()+" is", ts.joinNames()+" are"))
-	o.Provisional, o.Decides = true, "whether they are there in a minute"
+	o.Provisional = true
+	o.Decides = "whether they are there in a minute"
 }
 
 type streamsTopics []diagnose.StreamsTopic

@@ -76,7 +76,8 @@ func (x *exportedFacts) countMembers() memberCount {
 		was := in[i]
 		c.changed = c.changed || s.V != was.V
 		if s.V < was.V && c.at.IsZero() {
-			c.before, c.at = was.T, s.T
+			c.before = was.T
+			c.at = s.T
 		}
 		c.lo = min(c.lo, s.V)
 	}
@@ -137,7 +138,8 @@ func judgeExportedLag(f *Membership, id string, otherwise diagnose.Outcome) diag
 		o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: c, Because: "a total lag shows neither partitions nor commits"})
 	}
 	t.describe(&o, id)
-	o.Summary, o.NamesOpen = "Either its consumers are too slow, or they are stuck. Lag is "+t.figure+".", true
+	o.Summary = "Either its consumers are too slow, or they are stuck. Lag is " + t.figure + "."
+	o.NamesOpen = true
 	o.Decides = "the lag and the commits of each partition"
 	return o
 }
@@ -218,7 +220,8 @@ func (f *Membership) Stability(g *diagnose.Group) stability {
 
 // checkStabilitySince tells whether members came or went since a moment.
 func (f *Membership) checkStabilitySince(g *diagnose.Group, from time.Time) stability {
-	s, w := f.History(g), f.Evidence.Watcher
+	s := f.History(g)
+	w := f.Evidence.Watcher
 	changed := func(by diagnose.Citation) stability {
 		return stability{Changed: true, Known: true, How: by.Value, By: by}
 	}
@@ -463,12 +466,15 @@ func (f *Membership) coordinatorLostMemberBy(broker int32, by time.Time) bool {
 // countUnknownMemberErrors counts UNKNOWN_MEMBER_ID on heartbeats and commits in the window, and
 // says which signal has most of them.
 func countUnknownMemberErrors(b *facts.Broker, f *Membership) (float64, diagnose.Signal) {
-	sum, most, where := 0.0, 0.0, diagnose.SignalOffsetCommit25
+	sum := 0.0
+	most := 0.0
+	where := diagnose.SignalOffsetCommit25
 	for _, s := range unknownMemberSignals {
 		n := b.Counter(s).Increase(f.From(), f.At())
 		sum += n
 		if n > most {
-			most, where = n, s
+			most = n
+			where = s
 		}
 	}
 	return sum, where

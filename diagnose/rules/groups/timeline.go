@@ -137,8 +137,10 @@ func (s *groupHistory) handleRelisted(x *loss, l listing) {
 // addLoss records that a member is in listing last and not in listing drop.
 func (s *groupHistory) addLoss(id string, last, drop int) *loss {
 	x := &loss{history: s, member: s.mergeMember(id, last), lastListing: last, dropListing: drop, record: -1, watcherLoss: -1}
-	from, to := s.listings[last], s.listings[drop]
-	x.droppedAfter, x.droppedBy = from.Until, to.From
+	from := s.listings[last]
+	to := s.listings[drop]
+	x.droppedAfter = from.Until
+	x.droppedBy = to.From
 	if x.droppedBy.Before(x.droppedAfter) {
 		x.droppedAfter, x.droppedBy = x.droppedBy, x.droppedAfter
 	}
@@ -157,7 +159,8 @@ func (s *groupHistory) addLoss(id string, last, drop int) *loss {
 		}
 		s.survivorCounts[[2]int{last, drop}] = stayed
 	}
-	x.survivors, x.together = stayed, len(from.IDs)-stayed
+	x.survivors = stayed
+	x.together = len(from.IDs) - stayed
 	x.joined = s.membership.FindJoin(id)
 	x.measureRebalanceWait()
 	s.losses = append(s.losses, x)
@@ -177,10 +180,13 @@ func (s *groupHistory) mergeMember(id string, last int) diagnose.RecordMember {
 			m.Partitions = out.Partitions
 		}
 		if m.SessionTimeoutMS == 0 && m.RebalanceTimeoutMS == 0 {
-			m.SessionTimeoutMS, m.RebalanceTimeoutMS = out.SessionTimeoutMS, out.RebalanceTimeoutMS
+			m.SessionTimeoutMS = out.SessionTimeoutMS
+			m.RebalanceTimeoutMS = out.RebalanceTimeoutMS
 		}
 		if m.ClientID == "" {
-			m.ClientID, m.Host, m.InstanceID = out.ClientID, out.Host, out.InstanceID
+			m.ClientID = out.ClientID
+			m.Host = out.Host
+			m.InstanceID = out.InstanceID
 		}
 		out = m
 	}
@@ -269,15 +275,18 @@ func (l *loss) measureRebalanceWait() {
 			continue // written, or seen, when the rebalance was over
 		}
 		if x.State != groupstate.PreparingRebalance {
-			w.begun, w.most = w.seen, l.droppedBy.Sub(x.Until)
+			w.begun = w.seen
+			w.most = l.droppedBy.Sub(x.Until)
 			break
 		}
-		w.seen, w.least = true, l.droppedBy.Sub(x.From)
+		w.seen = true
+		w.least = l.droppedBy.Sub(x.From)
 		if x.Has(l.member.ID) {
 			if last.IsZero() {
 				last = x.Until
 			}
-			w.listedFor, w.at = last.Sub(x.From), i
+			w.listedFor = last.Sub(x.From)
+			w.at = i
 		}
 	}
 	l.wait = w
@@ -329,7 +338,8 @@ func (s *groupHistory) wasReplacedInPlace(x *loss) bool {
 	if x.member.InstanceID == "" {
 		return false
 	}
-	from, to := s.listings[x.lastListing], s.listings[x.dropListing]
+	from := s.listings[x.lastListing]
+	to := s.listings[x.dropListing]
 	if to.Record >= 0 && from.Record >= 0 && to.Generation != from.Generation {
 		return false
 	}
@@ -359,7 +369,8 @@ func (s *groupHistory) addWatcherLosses() {
 		}
 		m := s.mergeMember(v.MemberID, len(s.listings))
 		if m.ClientID == "" {
-			m.ClientID, m.Host = v.ClientID, v.Host
+			m.ClientID = v.ClientID
+			m.Host = v.Host
 		}
 		s.losses = append(s.losses, &loss{
 			history: s, member: m, droppedAfter: v.After, droppedBy: v.By, lastListing: -1, dropListing: -1, record: -1, watcherLoss: i, together: 1, survivors: -1,
@@ -369,7 +380,8 @@ func (s *groupHistory) addWatcherLosses() {
 
 // narrowByWatcher narrows the time of the drop to the watcher's loss i, if the two overlap.
 func (l *loss) narrowByWatcher(i int, v diagnose.Loss) {
-	after, by := v.After.Add(-clockSkew), v.By.Add(clockSkew)
+	after := v.After.Add(-clockSkew)
+	by := v.By.Add(clockSkew)
 	if by.Before(l.droppedAfter) || after.After(l.droppedBy) {
 		return
 	}
@@ -427,7 +439,8 @@ func (s *groupHistory) hasFirstRecord() bool {
 // watchedBeforeFirstRecord reports whether the watcher ran before the oldest record and hadn't seen the group,
 // so that this record is its first even at generation 2.
 func (s *groupHistory) watchedBeforeFirstRecord() bool {
-	first, w := s.firstRecord(), s.facts.Evidence.Watcher
+	first := s.firstRecord()
+	w := s.facts.Evidence.Watcher
 	looked := w.Usable() && !w.Since.IsZero() && s.facts.Evidence.GroupsReading.Usable() && s.group.Usable()
 	return looked && first.Generation <= firstGenerations && w.Since.Before(first.At().Add(-2*clockSkew)) &&
 		!s.listings[0].From.Before(first.From)
@@ -466,7 +479,8 @@ func (s *groupHistory) measureFencing() fencing {
 	for _, signal := range []diagnose.Signal{diagnose.SignalBeatFenced, diagnose.SignalCommitFenced} {
 		c := b.Counter(signal)
 		if onset, began := health.FindOnset(s.facts.Facts, c, takeovers...); began {
-			x.own, x.signal = x.own+c.Increase(onset.From, s.facts.At()), signal
+			x.own = x.own + c.Increase(onset.From, s.facts.At())
+			x.signal = signal
 			x.foreign += c.Increase(s.facts.From(), onset.From)
 		} else {
 			x.foreign += c.Increase(s.facts.From(), s.facts.At())

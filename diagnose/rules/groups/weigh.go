@@ -188,7 +188,8 @@ func (l *loss) promoteHiddenRival() {
 		return // its own timer decides
 	}
 	defer func(leaves bool) { l.history.noisyLeaves, l.history.noisyErrors = leaves, true }(l.history.noisyLeaves)
-	l.history.noisyLeaves, l.history.noisyErrors = false, false
+	l.history.noisyLeaves = false
+	l.history.noisyErrors = false
 	for _, counter := range [...]*signalView{&l.leave, &l.oldIDUse} {
 		if counter.answer != diagnose.Unknown || counter.unreadable {
 			continue
@@ -196,7 +197,8 @@ func (l *loss) promoteHiddenRival() {
 		for _, counter.answer = range [...]diagnose.Answer{diagnose.Yes, diagnose.No} {
 			then := weighClues(l.matchClues())
 			if i := slices.IndexFunc(d.alternatives, func(v assessment) bool { return then.is(v.Class) && then.assessmentOf(v.Class).fit >= fits }); i >= 0 {
-				d.alternatives, d.contested = slices.Concat(d.alternatives[i:i+1], d.alternatives[:i], d.alternatives[i+1:]), true
+				d.alternatives = slices.Concat(d.alternatives[i:i+1], d.alternatives[:i], d.alternatives[i+1:])
+				d.contested = true
 			}
 		}
 		counter.answer = diagnose.Unknown

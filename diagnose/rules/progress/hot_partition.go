@@ -50,7 +50,8 @@ func judgeHot(t *table) diagnose.Outcome {
 			continue
 		}
 		peers := t.filterRows(func(x row) bool { return x.Topic == r.Topic && x.Partition != r.Partition && x.rated })
-		late, reads := 0, t.sumReads(r.Owner)
+		late := 0
+		reads := t.sumReads(r.Owner)
 		for _, x := range peers {
 			if x.isFallingBehind(t.lagThreshold()) {
 				late++
@@ -70,7 +71,8 @@ func judgeHot(t *table) diagnose.Outcome {
 		return diagnose.Excluded("the group kept up with this skew until its rates changed")
 	}
 	slices.SortStableFunc(hot, func(a, b row) int { return cmp.Compare(b.in, a.in) })
-	r, all := hot[0], 0.0
+	r := hot[0]
+	all := 0.0
 
 	bestRead, known := r.measured.MeasureBestRead()
 	if known && bestRead >= timeline.ShiftFactor*t.sumReads(r.Owner) {

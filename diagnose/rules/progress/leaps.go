@@ -38,7 +38,9 @@ func (t *table) findLeaps() (out []leap) {
 		}
 		c := history.ListMoves(t.g, r.TopicPartition) // a consumer may repeat its offset while it works
 		for i := 2; i+1 < len(c); i++ {
-			before, size, after := c[i-1].Offset-c[i-2].Offset, c[i].Offset-c[i-1].Offset, c[i+1].Offset-c[i].Offset
+			before := c[i-1].Offset - c[i-2].Offset
+			size := c[i].Offset - c[i-1].Offset
+			after := c[i+1].Offset - c[i].Offset
 			long := size >= max(smallestLeap, leapSize*before, leapSize*after) && before > 0
 			fast := float64(size)*c[i-1].At.Sub(c[i-2].At).Seconds() >= leapPace*float64(before)*c[i].At.Sub(c[i-1].At).Seconds()
 			if long && fast && c[i-1].Offset < r.Start && c[i].At.After(t.f.From()) && !c[i].At.Equal(r.Jump.At) {
@@ -81,7 +83,8 @@ func (t *table) describeLeap(l leap, leader *facts.Broker) diagnose.Outcome {
 	size := l.to.Offset - l.from.Offset
 	o := t.newOutcome([]row{l.row}, func(row) string { return l.describe() })
 	o.Headline = fmt.Sprintf("Group %s seems to have lost unread records of %s", t.g.ID, l.Topic)
-	o.At, o.Past = l.to.At, o.Headline
+	o.At = l.to.At
+	o.Past = o.Headline
 	o.Summary = fmt.Sprintf("At %s its offset on %s leapt over up to %s deleted records, as `auto.offset.reset` makes it do. Lag doesn't show such a loss.",
 		say.Clock(l.to.At), l.Name(), say.Count(size))
 	o.Citations = append(o.Citations, leader.Cite(diagnose.SignalRequestErrors, fmt.Sprintf("broker %d answered a Fetch with OFFSET_OUT_OF_RANGE then", leader.ID)))

@@ -45,7 +45,8 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 			l.StillSince = cmp.Or(r.measured.Rests, r.stands)
 		}
 		if !r.stands.IsZero() || r.measured.Resting() { // in a crash loop, it stands under no consumer for long
-			r.in, r.out = r.measured.RecentArrival(f.At()).PerMinute, 0
+			r.in = r.measured.RecentArrival(f.At()).PerMinute
+			r.out = 0
 		}
 		if gains := math.Round(r.in - r.out); r.rated {
 			l.Gains = &gains
@@ -88,7 +89,9 @@ func Resting(f *facts.Facts) (partition string, rests, left time.Duration) {
 		span := f.At().Sub(r.measured.Rests)
 		usual := max(30*time.Second, pauses*time.Duration(r.PauseSeconds)*time.Second)
 		if !r.measured.Rests.IsZero() && span > usual && span > rests {
-			partition, rests, left = r.Name(), span, max(standsAfter-span, 0)
+			partition = r.Name()
+			rests = span
+			left = max(standsAfter-span, 0)
 		}
 	}
 	return partition, rests, left

@@ -115,7 +115,8 @@ func describeReset(rows []row, from time.Time) []diagnose.Fact {
 				offset = max(offset, int64(end.V))
 			}
 		}
-		numbers, records = append(numbers, fmt.Sprint(r.Partition)), records+max(0, r.End-offset)
+		numbers = append(numbers, fmt.Sprint(r.Partition))
+		records = records + max(0, r.End-offset)
 	}
 	return []diagnose.Fact{diagnose.FactText("numbers", strings.Join(numbers, ",")), diagnose.FactCount("to_read", float64(records))}
 }

@@ -90,7 +90,8 @@ func (t *table) findStop(c reader) time.Time {
 
 // hasInheritedStall reports whether earlier members had already stalled where a consumer stands.
 func (t *table) hasInheritedStall(c reader) bool {
-	of, since := timeline.Of(t.f, t.g), c.stands[0].measured.Waits
+	of := timeline.Of(t.f, t.g)
+	since := c.stands[0].measured.Waits
 	held := max(0, c.joined.Sub(facts.Latest(since, of.Started)))
 	for _, r := range of.Runs {
 		held += max(0, r.To.Sub(facts.Latest(since, r.From)))
@@ -113,7 +114,8 @@ func (t *table) hasCommittingPeer(c reader) bool {
 func listStuck(all []reader) []row {
 	var worst, others []row
 	for _, c := range all {
-		worst, others = append(worst, c.stands[0]), append(others, c.stands[1:]...)
+		worst = append(worst, c.stands[0])
+		others = append(others, c.stands[1:]...)
 	}
 	return append(worst, sortByStall(others)...)
 }

@@ -31,7 +31,8 @@ func (t *table) listStops() []stop {
 			continue
 		}
 		if i < 0 {
-			i, out = len(out), append(out, stop{id: r.Owner})
+			i = len(out)
+			out = append(out, stop{id: r.Owner})
 		}
 		out[i].at = facts.Latest(out[i].at, r.Still)
 		if r.waiting > 0 && (out[i].unread.Still.IsZero() || r.Still.Before(out[i].unread.Still)) {
@@ -45,11 +46,13 @@ func (t *table) listStops() []stop {
 // judgeRebalanceWait finds the consumer that a rebalance waits for. All members of a classic group stop to rejoin, so the one
 // that hangs in its batch is the one that stopped committing well before the others.
 func (t *table) judgeRebalanceWait() diagnose.Outcome {
-	all, now := t.listStops(), t.f.At()
+	all := t.listStops()
+	now := t.f.At()
 	if len(all) == 0 {
 		return diagnose.Excluded("the group is rebalancing")
 	}
-	first, began := all[0], all[len(all)-1].at
+	first := all[0]
+	began := all[len(all)-1].at
 	if now.Sub(began) < waitsFor {
 		return diagnose.Excluded("the group is rebalancing, and read until %s", say.Clock(began))
 	}

@@ -66,7 +66,8 @@ func (t *table) describeExpiring(soon []row, limits diagnose.TopicProgress, lost
 	o := t.newOutcome(soon, func(r row) string { return "the oldest unread record is from " + say.Clock(r.Oldest) })
 	o.Headline = fmt.Sprintf("Group %s is about to lose unread records to retention", t.g.ID)
 	o.Past = fmt.Sprintf("Group %s was about to lose unread records to retention", t.g.ID)
-	from, retention := r.measured.ExpiresAt(limits, now), time.Duration(limits.RetentionMS)*time.Millisecond
+	from := r.measured.ExpiresAt(limits, now)
+	retention := time.Duration(limits.RetentionMS) * time.Millisecond
 	who, which, when := "Topic "+r.Topic, "unread records", "at "+say.Clock(from)
 	if !from.After(now) {
 		when = "any moment"
@@ -77,7 +78,8 @@ func (t *table) describeExpiring(soon []row, limits diagnose.TopicProgress, lost
 			who = "The topic"
 		}
 	}
-	kept, doubled := say.Ago(retention), diagnose.FactCount("longer", float64(2*limits.RetentionMS))
+	kept := say.Ago(retention)
+	doubled := diagnose.FactCount("longer", float64(2*limits.RetentionMS))
 	if !from.Equal(r.Oldest.Add(retention)) {
 		kept, doubled = say.Bytes(float64(limits.RetentionBytes))+" per partition", diagnose.FactCount("more", float64(2*limits.RetentionBytes))
 	}
@@ -92,14 +94,18 @@ func (t *table) describeExpiring(soon []row, limits diagnose.TopicProgress, lost
 // addLoss puts what is lost already before what is about to be. The facts stay those of the
 // latter, since only its topic's retention is worth raising.
 func (t *table) addLoss(expiring diagnose.Outcome, lost, soon []row) diagnose.Outcome {
-	o, gone := t.newOutcome(lost, describeLogStart), countDeleted(lost)
+	o := t.newOutcome(lost, describeLogStart)
+	gone := countDeleted(lost)
 	o.Headline = fmt.Sprintf("Group %s lost records on %s", t.g.ID, nameBriefly(lost))
 	o.Past = o.Headline
 	o.Summary = say.Plural(gone, "unread record is", "unread records are") + " gone."
 	o.Missing = []string{"whether somebody deleted them on purpose"}
 	if len(soon) > 0 {
-		o.Scope, o.Facts, o.Urgency = t.newScope(slices.Concat(lost, soon)), expiring.Facts, expiring.Urgency
-		o.Summary, o.Citations = o.Summary+" "+expiring.Summary, append(o.Citations, expiring.Citations[0])
+		o.Scope = t.newScope(slices.Concat(lost, soon))
+		o.Facts = expiring.Facts
+		o.Urgency = expiring.Urgency
+		o.Summary = o.Summary + " " + expiring.Summary
+		o.Citations = append(o.Citations, expiring.Citations[0])
 	}
 	var topics []string
 	for _, r := range lost {

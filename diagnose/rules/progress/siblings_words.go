@@ -68,7 +68,8 @@ func (s siblings) countSuffering() string {
 // describeShared says what sets the suffering partitions apart.
 func (s siblings) describeShared(shared trait) string {
 	n, suspect := len(s.suffering), s.nameSuspect(shared)
-	them, leader := say.Fitting(n, "it", "them"), s.nameSuspect(sharesLeader)
+	them := say.Fitting(n, "it", "them")
+	leader := s.nameSuspect(sharesLeader)
 	switch {
 	case shared == sharesLeader:
 		return say.Upper(suspect) + " leads them, and no partition that keeps up."

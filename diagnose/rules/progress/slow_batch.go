@@ -79,7 +79,8 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
 	}
 	t.capUrgency(&o)
-	o.Summary, o.NamesOpen = o.Summary+rival, true
+	o.Summary = o.Summary + rival
+	o.NamesOpen = true
 	if at := c.leavesAt(); !at.IsZero() {
 		o.Provisional = true
 		if !findJoinWithoutCommit(busy).IsZero() {

@@ -44,7 +44,8 @@ func judgeStuck(t *table) diagnose.Outcome {
 		return diagnose.Excluded("every partition with new records has moved, or its consumer is late, throttled or has stopped as a whole")
 	}
 	rows := listStuck(stuck)
-	r, c := rows[0], stuck[0]
+	r := rows[0]
+	c := stuck[0]
 	o := t.newOutcome(rows, t.describeStall)
 	o.Headline = fmt.Sprintf("Group %s has been stuck on %s for %s", t.g.ID, namePartitions(rows), say.Ago(t.f.At().Sub(r.stands)))
 	o.Past = fmt.Sprintf("Group %s was stuck on %s", t.g.ID, namePartitions(rows))

@@ -86,7 +86,8 @@ func (t *table) standsUnderQuota(r row) bool {
 func (t *table) findQuotasInUse(client string, reads, writes traffic) (fits []quotaUse) {
 	own := findBusiest(reads[client])
 	for _, i := range listQuotasOf(client, t.g.Progress.Quotas) {
-		q, used := t.g.Progress.Quotas[i], own
+		q := t.g.Progress.Quotas[i]
+		used := own
 		if q.ClientID == "" { // all client ids of a user share it
 			used = findBusiest(slices.Collect(maps.Values(reads))...)
 		}
@@ -134,7 +135,8 @@ type traffic map[string]map[int32]float64
 // rate is from before their stall.
 func (t *table) measureTraffic() (reads, writes traffic) {
 	sizes := map[string]float64{}
-	reads, writes = traffic{}, traffic{}
+	reads = traffic{}
+	writes = traffic{}
 	for _, x := range t.g.Progress.Topics {
 		sizes[x.Topic] = x.RecordBytes
 	}
@@ -206,7 +208,9 @@ func nameHolder(q diagnose.ClientQuota) string {
 }
 
 func (t *table) describeThrottling(client string, fits []quotaUse) diagnose.Outcome {
-	q, last, reading := fits[0], fits[len(fits)-1], t.g.Progress.QuotasReading
+	q := fits[0]
+	last := fits[len(fits)-1]
+	reading := t.g.Progress.QuotasReading
 	holder := nameHolder(q.ClientQuota)
 	rows := t.filterRows(func(r row) bool { return r.Owner != "" && r.rated && t.findMember(r.Owner).ClientID == client })
 	slices.SortStableFunc(rows, func(a, b row) int { return cmp.Compare(b.Waiting(), a.Waiting()) })
@@ -231,7 +235,8 @@ func (t *table) describeThrottling(client string, fits []quotaUse) diagnose.Outc
 		o.Missing = append(o.Missing, "whether its consumers log in as "+last.User)
 	}
 	if q.OfNamedUser() {
-		o.Headline, o.Hedged = fmt.Sprintf("Group %s may be throttled by the quota of user %s", t.g.ID, q.User), true
+		o.Headline = fmt.Sprintf("Group %s may be throttled by the quota of user %s", t.g.ID, q.User)
+		o.Hedged = true
 		o.Past = fmt.Sprintf("Group %s may have been throttled by a quota", t.g.ID)
 	}
 	return o

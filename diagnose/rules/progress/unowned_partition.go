@@ -64,7 +64,8 @@ func judgeUnowned(t *table) diagnose.Outcome {
 		say.Plural(len(t.st.Members), "member", "members"), say.Fitting(len(rows), "this partition", "these partitions"), t.describeLag())
 	o.Facts = append(append(o.Facts, diagnose.FactCount("members", float64(len(t.st.Members)))), t.describeTopicOffsets(r.Topic)...)
 	if !slices.ContainsFunc(rows, func(r row) bool { return !r.measured.SyncBlocked }) {
-		o.Headline, o.Past = "Group "+t.g.ID+" gets no new offsets for "+r.Topic, "Group "+t.g.ID+" got no new offsets for "+r.Topic
+		o.Headline = "Group " + t.g.ID + " gets no new offsets for " + r.Topic
+		o.Past = "Group " + t.g.ID + " got no new offsets for " + r.Topic
 		o.Summary = "It has " + say.Plural(len(t.st.Members), "member", "members") + " here, and only empty groups are synced. " + t.describeLag()
 		o.Missing = append(o.Missing, "whether this is a failover")
 		o.Urgency, o.Facts = diagnose.Today, append(o.Facts, diagnose.FactYes("sync_blocked", true))
@@ -145,7 +146,8 @@ func (t *table) mayBeNew(r row) bool {
 
 // markAwaitingConsumer makes the outcome provisional while a deploy or a metadata refresh may still assign the partitions.
 func (t *table) markAwaitingConsumer(o *diagnose.Outcome, rows []row) {
-	by, what := t.expectedBy(rows[0]), namePartitions(rows)
+	by := t.expectedBy(rows[0])
+	what := namePartitions(rows)
 	for _, r := range rows {
 		by = facts.Latest(by, t.expectedBy(r))
 	}
@@ -160,7 +162,8 @@ func (t *table) markAwaitingConsumer(o *diagnose.Outcome, rows []row) {
 		o.Headline = fmt.Sprintf("Group %s has no consumer for %s yet", t.g.ID, what)
 		o.Summary = t.describeLag() + " Consumers find new partitions within 5 minutes, unless `metadata.max.age.ms` is longer."
 	}
-	o.Urgency, o.Provisional = diagnose.Today, true
+	o.Urgency = diagnose.Today
+	o.Provisional = true
 	o.NextLookSeconds = max(15, int(by.Sub(t.f.At()).Seconds())+1)
 	o.Decides = "whether a consumer has " + say.Fitting(len(rows), "it", "them") + " by " + say.Clock(by)
 	o.Facts = append(o.Facts, diagnose.FactTime("expected_by", by))

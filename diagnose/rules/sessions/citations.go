@@ -29,7 +29,8 @@ func CiteFullCaches(f *facts.Facts) []diagnose.Citation {
 		return nil
 	}
 	b := slices.MaxFunc(full, func(a, b *facts.Broker) int { return boundDemand(a).low - boundDemand(b).low })
-	where, load := b.Subject(), describeSlotsInUse(b, measureCache(b).sessions)
+	where := b.Subject()
+	load := describeSlotsInUse(b, measureCache(b).sessions)
 	if len(full) > 1 {
 		where = say.Count(len(full)) + " brokers"
 	}
@@ -160,7 +161,8 @@ func countFactValues(b *facts.Broker, c cache) []diagnose.Fact {
 // a card shows it. That is an upper bound on the arrival of short-lived clients. There is no fact after a restart,
 // when all clients reconnect.
 func measureConnectionRate(b *facts.Broker) []diagnose.Fact {
-	made, from := b.Counter(diagnose.SignalConnectionsMade), b.Facts.CacheFrom()
+	made := b.Counter(diagnose.SignalConnectionsMade)
+	from := b.Facts.CacheFrom()
 	if hasRecentRestart(b.Facts) || !made.Covers(from) {
 		return nil
 	}

@@ -47,8 +47,11 @@ const (
 )
 
 func judgeEpochs(b *facts.Broker) diagnose.Outcome {
-	e, from, at := b.Counter(diagnose.SignalErrors71), b.Facts.CacheFrom(), b.Facts.At()
-	n, fetches := e.Increase(from, at), b.Counter(diagnose.SignalFetchRequests).Increase(from, at)
+	e := b.Counter(diagnose.SignalErrors71)
+	from := b.Facts.CacheFrom()
+	at := b.Facts.At()
+	n := e.Increase(from, at)
+	fetches := b.Counter(diagnose.SignalFetchRequests).Increase(from, at)
 	steps := e.Within(at.Add(-epochPeriod), at)
 	switch few := say.Plural(n, wrongEpoch, wrongEpoch); {
 	case !e.Known:

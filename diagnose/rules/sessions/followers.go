@@ -47,7 +47,8 @@ func findOverrun(b *facts.Broker, c cache) (worst overrun, ok bool) {
 		return worst, false
 	}
 	sessions := b.Gauge(diagnose.SignalSessions)
-	sum, first := 0.0, 0
+	sum := 0.0
+	first := 0
 	for i, s := range steps {
 		sum += s.N
 		for first < i && s.At.Sub(steps[first].From) > b.Facts.Wave()-scrapeJitter {
@@ -62,7 +63,8 @@ func findOverrun(b *facts.Broker, c cache) (worst overrun, ok bool) {
 		}
 		x := overrun{n: sum, most: countEvictableSessions(b, sessions, steps[first].From, s.At), from: steps[first].From, at: s.At}
 		if x.n > x.most+max(1, overrunShare*x.most) && x.n-x.most > worst.n-worst.most {
-			worst, ok = x, true
+			worst = x
+			ok = true
 		}
 	}
 	return worst, ok
@@ -129,7 +131,9 @@ func findExplainingRestarts(b *facts.Broker, c cache) []peerRestart {
 		for i := len(all) - 1; i >= 0; i-- {
 			if v := &all[i]; v.covers(s, b.Scrapes.Every) {
 				n := min(left, v.slots)
-				left, v.slots, v.taken = left-n, v.slots-n, v.taken+n
+				left = left - n
+				v.slots = v.slots - n
+				v.taken = v.taken + n
 			}
 		}
 		if left > 0 {

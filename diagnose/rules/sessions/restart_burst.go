@@ -45,10 +45,12 @@ func measureBurst(b *facts.Broker) burst {
 // of sessions since shortly before the start, whichever is larger. ok is false if neither is known.
 func boundRestartedClients(b *facts.Broker) (n float64, ok bool) {
 	if boundDemand(b).low >= 0 {
-		n, ok = float64(countConsumers(b)), true
+		n = float64(countConsumers(b))
+		ok = true
 	}
 	if s, known := b.Peak(diagnose.SignalSessions, b.Start.Add(-b.Facts.Wave())); known {
-		n, ok = max(n, s), true
+		n = max(n, s)
+		ok = true
 	}
 	return n, ok
 }

@@ -65,8 +65,10 @@ func countSessionsBeyondConnections(b *facts.Broker, c cache, made facts.Counter
 	ev := b.Counter(diagnose.SignalEvictions)
 	from := facts.Latest(facts.Latest(c.from, b.Start), made.Since)
 	last := from
-	low, first := math.Inf(1), math.NaN()
-	gone, connections := 0.0, 0.0
+	low := math.Inf(1)
+	first := math.NaN()
+	gone := 0.0
+	connections := 0.0
 	for _, s := range b.Gauge(diagnose.SignalSessions) {
 		if s.T.Before(from) {
 			continue
@@ -108,7 +110,8 @@ func measureSessionGrowth(b *facts.Broker) float64 {
 // evictsAtMaxRate reports whether, in two 120 s periods or more, about as many sessions were evicted as there are slots
 // without a live session. The cache then can't free slots any faster.
 func evictsAtMaxRate(b *facts.Broker, c cache) bool {
-	free, hit := c.capacity-float64(max(0, c.demand.low)), 0
+	free := c.capacity - float64(max(0, c.demand.low))
+	hit := 0
 	for _, n := range sumByWave(b, c.evictions) {
 		if n >= ceilingShare*free {
 			hit++
@@ -124,7 +127,8 @@ const deadRatio = 0.1
 // A client with more partitions may evict a session that is 120 s old (KIP-227; measured: 7 of 64 beside four Java
 // consumers).
 func addThrashAlternative(b *facts.Broker, c cache, o *diagnose.Outcome) {
-	e, ev := facts.Total(c.errors), facts.Total(c.evictions)
+	e := facts.Total(c.errors)
+	ev := facts.Total(c.evictions)
 	if ev == 0 || e < deadRatio*ev {
 		return
 	}

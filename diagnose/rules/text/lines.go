@@ -82,7 +82,8 @@ type Log struct {
 // Read finds the group of each line: the one that it names, else that of its member or client id, else the log's only
 // group.
 func Read(e *diagnose.Evidence) *Log {
-	s, groups := &Log{E: e, All: slices.Clone(e.LogText.Findings)}, map[string]string{}
+	s := &Log{E: e, All: slices.Clone(e.LogText.Findings)}
+	groups := map[string]string{}
 	for i, f := range s.All {
 		f.Client, _, _ = strings.Cut(f.Client, "#")
 		s.All[i] = f
@@ -117,7 +118,8 @@ func (s *Log) Asked() []string {
 	if s.E.Target.Broker != nil {
 		return nil
 	}
-	ids, want := slices.Clone(s.Groups), s.E.Target.Group
+	ids := slices.Clone(s.Groups)
+	want := s.E.Target.Group
 	if slices.Contains(s.Of, "") {
 		ids = append(ids, "")
 	}
@@ -147,7 +149,8 @@ func (s *Log) selectLines(subject string, keep func(i int, f diagnose.LogFinding
 // selectAskedLines returns the lines that concern the question: those that name its broker, if it has one, and that belong to
 // its group or to none.
 func (s *Log) selectAskedLines() Scope {
-	node, group := s.E.Target.Broker, s.E.Target.Group
+	node := s.E.Target.Broker
+	group := s.E.Target.Group
 	return s.selectLines("", func(i int, f diagnose.LogFinding) bool {
 		return (node == nil || f.Node != nil && *f.Node == *node) && (group == "" || s.Of[i] == "" || s.Of[i] == group)
 	})

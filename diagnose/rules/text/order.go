@@ -82,7 +82,8 @@ func (s *Log) doubtDeploy(f diagnose.Finding) diagnose.Finding {
 	switch c := s.selectAskedLines(); {
 	case f.Class != diagnose.RollingDeploy || f.Urgency != diagnose.NothingToDo || !LogsOnly(s.E) || c.Has(diagnose.LogStaticReplaced):
 	case !c.Has(closing...) && !c.Has(diagnose.LogProcessStop):
-		f.Urgency, f.Confidence = diagnose.CanWait, diagnose.Open
+		f.Urgency = diagnose.CanWait
+		f.Confidence = diagnose.Open
 		if c.Has(diagnose.LogRebalanceBegan) {
 			f.Headline = "The group rebalanced; harmless unless it keeps doing so"
 			f.Summary += " These lines show no deploy."
@@ -146,7 +147,8 @@ var closing = []diagnose.LogKind{diagnose.LogMemberClosed, diagnose.LogMemberLef
 // WithoutUnrelatedCloses is the log without the group's normal closes that can't be behind
 // its other losses: those far from them in time, and all where a poll timeout is logged.
 func (s *Log) WithoutUnrelatedCloses(group string) *Log {
-	c, out := s.Group(group), *s
+	c := s.Group(group)
+	out := *s
 	out.All = slices.Clone(s.All)
 	others := c.Where(func(f diagnose.LogFinding) bool { return !slices.Contains(closing, f.Kind) })
 	from, to := others.findTimeSpan(LossKinds...)

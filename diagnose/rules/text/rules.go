@@ -104,7 +104,8 @@ var fetchRules = []rule{
 		decides:  "the client's version, and " + pathOrClient,
 		rest:     []diagnose.Alternative{{Class: diagnose.MisroutedSessions, Because: "a proxy that repeats or spreads requests gives the same error"}},
 		facts: func(c Scope) []diagnose.Fact {
-			n, minutes := c.countLines(diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch), c.measureDuration(diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch).Minutes()
+			n := c.countLines(diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch)
+			minutes := c.measureDuration(diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch).Minutes()
 			return append(c.findClientFacts(diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch), diagnose.FactCount("per_minute", max(1, float64(int(float64(n)/max(1, minutes))))))
 		},
 	},
@@ -443,7 +444,8 @@ func (r rule) describeOutcome(c Scope) diagnose.Outcome {
 	if first, _ := c.findTimeSpan(r.of...); first.IsZero() {
 		names = append(names, " in {time}", "", " within {time}", "")
 	}
-	n, brokers := c.countLines(r.of...), cmp.Or(c.nameBrokers(r.of...), c.nameBrokers(r.beside...))
+	n := c.countLines(r.of...)
+	brokers := cmp.Or(c.nameBrokers(r.of...), c.nameBrokers(r.beside...))
 	fill := strings.NewReplacer(append(names, " {client_id}", "", " {instance_id}", "",
 		"{timeout}", say.Span(c.findFetchTimeout()), "{rebalance}", say.Span(c.measureRebalance()),
 		"{n}", say.Count(n), "{clients}", say.Plural(n, "client", "clients"), "{time}", say.Span(max(c.measureDuration(r.of...), time.Second)), "{where}", cmp.Or(brokers, "a broker"),

@@ -55,7 +55,9 @@ func (s *Log) raiseStandstill(l *errorLines) {
 		c = s.selectAskedLines().Where(func(f diagnose.LogFinding) bool { return f.Kind == l.Kind && f.Cause == l.ID })
 	}
 	if lasted := c.measureStandstill(every); lasted > 0 {
-		l.Urgency, l.Transient, l.stalled = diagnose.ActNow, false, true
+		l.Urgency = diagnose.ActNow
+		l.Transient = false
+		l.stalled = true
 		l.Means += describeStandstill(lasted)
 	}
 }
@@ -88,6 +90,7 @@ func (c Scope) fetchesFail() bool {
 
 // fetchesKeepBreaking says that fetches failed for longer than a restart takes.
 func (c Scope) fetchesKeepBreaking() bool {
-	n, lasted := c.countLines(diagnose.LogFetchTransport), c.measureDuration(diagnose.LogFetchTransport)
+	n := c.countLines(diagnose.LogFetchTransport)
+	lasted := c.measureDuration(diagnose.LogFetchTransport)
 	return n >= persistentCount/2 && lasted >= standstillAfter/2 && lasted <= time.Duration(n)*retryWithin
 }

@@ -28,7 +28,8 @@ func (c Scope) heartbeatedUntilLost() bool {
 		var from, to time.Time
 		for _, j := range beats.at {
 			if f := c.S.All[j]; f.Count >= 3 {
-				from, to = facts.Latest(f.First, f.Resumed), f.Last
+				from = facts.Latest(f.First, f.Resumed)
+				to = f.Last
 			}
 		}
 		between := func(t time.Time) bool { return t.After(from) && t.Before(lost.First) }
@@ -77,7 +78,8 @@ var normalStart = rule{
 
 // NormalStart is the answer for a log with nothing but the lines of a start, each join of which succeeded soon.
 func (s *Log) NormalStart() []diagnose.Finding {
-	c, r := s.selectAskedLines(), normalStart
+	c := s.selectAskedLines()
+	r := normalStart
 	c.Subject = "log"
 	unusual := c.Where(func(f diagnose.LogFinding) bool {
 		if cause := logcause.Find(f); cause != nil && cause.AtStart && f.By != "broker" {
@@ -90,7 +92,8 @@ func (s *Log) NormalStart() []diagnose.Finding {
 		return nil
 	}
 	if c.Has(diagnose.LogNoOffset) {
-		r.urgency, r.beside = diagnose.CanWait, []diagnose.LogKind{diagnose.LogNoOffset}
+		r.urgency = diagnose.CanWait
+		r.beside = []diagnose.LogKind{diagnose.LogNoOffset}
 		r.says += " The group had no committed offset: it is new, or its offsets have expired."
 		r.decides = "whether the group is new; if not, where auto.offset.reset has put it"
 	}

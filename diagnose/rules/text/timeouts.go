@@ -77,7 +77,8 @@ func (s *Log) fitTimeout(l *errorLines) {
 
 // describeRefusedSession says which way a session timeout has to go, if the values in the log leave only one.
 func describeRefusedSession(f diagnose.LogFinding, general string) string {
-	low, high := time.Duration(f.Low)*time.Millisecond, time.Duration(f.High)*time.Millisecond
+	low := time.Duration(f.Low) * time.Millisecond
+	high := time.Duration(f.High) * time.Millisecond
 	least, minimum := describeLimit(f.Min, minSession, "min")
 	most, maximum := describeLimit(f.Max, maxSession, "max")
 	switch short, long := low > 0 && low < least, high > most; {
@@ -97,7 +98,8 @@ func describeRefusedSession(f diagnose.LogFinding, general string) string {
 func describeLimit(loggedMS int64, limit time.Duration, side string) (time.Duration, string) {
 	whose := "the default "
 	if loggedMS > 0 {
-		whose, limit = "the brokers' ", time.Duration(loggedMS)*time.Millisecond
+		whose = "the brokers' "
+		limit = time.Duration(loggedMS) * time.Millisecond
 	}
 	return limit, whose + side + "imum of " + formatSetting(limit) + " (group." + side + ".session.timeout.ms)"
 }

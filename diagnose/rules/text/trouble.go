@@ -87,8 +87,10 @@ func (s *Log) listTroubles() []*errorLines {
 			}
 			said[id], all = l, append(all, l)
 		}
-		l.count, l.at = l.count+f.Count, append(l.at, i)
-		l.severe, l.fatal = l.severe || f.Level == "ERROR" || f.Level == "FATAL", l.fatal || f.Fatal
+		l.count = l.count + f.Count
+		l.at = append(l.at, i)
+		l.severe = l.severe || f.Level == "ERROR" || f.Level == "FATAL"
+		l.fatal = l.fatal || f.Fatal
 		l.warns = l.warns || f.Level == "WARN" || f.Level == ""
 	}
 	for _, l := range all {
@@ -132,21 +134,27 @@ func (s *Log) weighTrouble(l *errorLines) {
 	case l.isCrash():
 		l.Urgency = diagnose.Today
 		if !l.IsTheme() {
-			l.Means, l.Check = "I don't know this exact error.", "whether it runs again, the lines just before this one, and what was changed last"
+			l.Means = "I don't know this exact error."
+			l.Check = "whether it runs again, the lines just before this one, and what was changed last"
 		}
 	case l.fatal && l.Class.Decides() && !l.Weak:
-		l.Urgency, l.Transient = diagnose.ActNow, false
+		l.Urgency = diagnose.ActNow
+		l.Transient = false
 	case l.Class == diagnose.LoginFailed && line.Level == "INFO" && l.latest.Count < persistentCount:
 		// Brokers write this for every port scan and health check.
-		l.Weak, l.Urgency = true, diagnose.Today
+		l.Weak = true
+		l.Urgency = diagnose.Today
 	case l.Weak && l.Urgency == diagnose.CanWait && l.persists():
 		l.Urgency = diagnose.Today // retries don't help
 	case connects && l.Class != diagnose.BrokerDown && s.reconnectedAfter(l.last, line.Node):
-		l.over, l.Urgency = true, diagnose.CanWait
+		l.over = true
+		l.Urgency = diagnose.CanWait
 		l.Means = "It was reached again afterwards, so that broker was restarted, or the network to it failed for a while."
 		if l.Kind != diagnose.LogNoCoordinator {
 			l.Headline = "A broker couldn't be reached for a while"
-			l.Class, l.Alternatives, l.Check = diagnose.BrokerDown, nil, "whether that broker was restarted on purpose"
+			l.Class = diagnose.BrokerDown
+			l.Alternatives = nil
+			l.Check = "whether that broker was restarted on purpose"
 		}
 	case l.Transient && l.Urgency == diagnose.ActNow && l.isBrief():
 		l.Urgency = diagnose.Today
@@ -228,14 +236,18 @@ func (s *Log) explainEnd(end *errorLines, all []*errorLines, cited []int) []int 
 	if !why.fatal {
 		end.Means += ` Before it: "` + s.All[why.at[0]].Detail + `".`
 		if end.Headline == "" {
-			end.Check, end.Playbook = "that earlier error first, then whether the process runs again", false
+			end.Check = "that earlier error first, then whether the process runs again"
+			end.Playbook = false
 		}
 		return append(cited[:1], why.at[0])
 	}
-	end.count, end.at = why.count, why.at
+	end.count = why.count
+	end.at = why.at
 	// A row with a headline knows what ended, and its step is better than one guessed from words.
 	if why.Kind != diagnose.LogOtherError || why.IsTheme() && end.Headline == "" {
-		end.Means, end.Check, end.Playbook = joinSentences(end.Means, why.DescribeGuess(), why.Means), why.Check, false
+		end.Means = joinSentences(end.Means, why.DescribeGuess(), why.Means)
+		end.Check = why.Check
+		end.Playbook = false
 	}
 	return append(cited[:1], why.at[0])
 }
@@ -310,7 +322,8 @@ func joinSentences(all ...string) string {
 // fitQuote shortens a line to the words that its card has left. The citation has it anyway.
 func (l *errorLines) fitQuote(line string) string {
 	const cardWords, least = 52, 6
-	words, room := strings.Fields(line), cardWords-len(strings.Fields(l.Means+" "+l.Check))
+	words := strings.Fields(line)
+	room := cardWords - len(strings.Fields(l.Means+" "+l.Check))
 	switch {
 	case len(say.Moments(line)) > 0: // a card would rewrite them
 		return ""

@@ -15,7 +15,8 @@ func SumCommitsWhileLevel(g *diagnose.Group, topic string, now time.Time) (sums 
 	if !g.Progress.OK() || !g.History.OK() || !g.LagReading.OK() || len(parts) == 0 || g.Progress.Rest.Partitions > 0 || len(g.Lag) < 2 {
 		return nil
 	}
-	first, last := g.Lag[0], g.Lag[len(g.Lag)-1]
+	first := g.Lag[0]
+	last := g.Lag[len(g.Lag)-1]
 	level := float64(last.EndTotal-first.EndTotal) * levelWithin.Seconds() / max(1, last.At.Sub(first.At).Seconds())
 	if slices.ContainsFunc(g.Lag, func(p diagnose.LagPoint) bool { return float64(p.Total) > level }) {
 		return nil

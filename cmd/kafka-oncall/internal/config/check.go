@@ -68,7 +68,8 @@ func (c Config) check() []playbooks.Problem {
 	if len(c.Clusters) == 0 {
 		k.add("clusters", "is empty: name at least one cluster")
 	}
-	names, urls := map[string]bool{}, map[string]int{}
+	names := map[string]bool{}
+	urls := map[string]int{}
 	for i, cl := range c.Clusters {
 		k.cluster(fmt.Sprintf("clusters[%d]", i), cl)
 		if names[cl.Name] {

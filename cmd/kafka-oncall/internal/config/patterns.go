@@ -85,7 +85,9 @@ var (
 
 func (k *checker) checkSelector(field, selector string) {
 	for _, m := range matcher.FindAllStringSubmatch(firstBraces.FindString(selector), -1) {
-		label, operator, quoted := m[1], m[2], m[3]
+		label := m[1]
+		operator := m[2]
+		quoted := m[3]
 		if quoted[0] == '\'' {
 			quoted = `"` + quoted[1:len(quoted)-1] + `"`
 		}

@@ -34,11 +34,17 @@ func (c Config) ListReloadedFiles() []string {
 
 // ListRestartKeys names the keys whose values in another configuration only a restart applies.
 func (c Config) ListRestartKeys(next Config) []string {
-	c.Server, c.TeamsFile, c.PlaybooksDir, c.StorePasswordFile = c.Server.Reloaded(next.Server), next.TeamsFile, next.PlaybooksDir, next.StorePasswordFile
-	c.Webhook, c.API = next.Webhook, next.API
-	c.Slack.BotTokenFile, c.Slack.DefaultChannel = next.Slack.BotTokenFile, next.Slack.DefaultChannel
+	c.Server = c.Server.Reloaded(next.Server)
+	c.TeamsFile = next.TeamsFile
+	c.PlaybooksDir = next.PlaybooksDir
+	c.StorePasswordFile = next.StorePasswordFile
+	c.Webhook = next.Webhook
+	c.API = next.API
+	c.Slack.BotTokenFile = next.Slack.BotTokenFile
+	c.Slack.DefaultChannel = next.Slack.DefaultChannel
 	if (c.Slack.AppToken == "") == (next.Slack.AppToken == "") && (c.Slack.SigningSecret == "") == (next.Slack.SigningSecret == "") {
-		c.Slack.AppTokenFile, c.Slack.SigningSecretFile = next.Slack.AppTokenFile, next.Slack.SigningSecretFile
+		c.Slack.AppTokenFile = next.Slack.AppTokenFile
+		c.Slack.SigningSecretFile = next.Slack.SigningSecretFile
 	}
 	c.Clusters = slices.Clone(c.Clusters)
 	for i, k := range c.Clusters {

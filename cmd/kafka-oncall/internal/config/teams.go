@@ -35,7 +35,8 @@ func (c *Config) loadTeams() []playbooks.Problem {
 	if len(problems) == 0 && content.Teams == nil { // a file that is being written must not take all owners away
 		return fail(c.TeamsFile + " lists no teams: begin it with teams:, or write teams: [] for none")
 	}
-	c.Server.Teams, c.teamsDoc = content.Teams, doc
+	c.Server.Teams = content.Teams
+	c.teamsDoc = doc
 	return problems
 }
 

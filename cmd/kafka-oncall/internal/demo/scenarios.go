@@ -120,7 +120,8 @@ func (t *stack) nameAlert() string {
 
 // Webhook is Alertmanager's payload, version 4. ended is zero while it fires.
 func (p Scenario) Webhook(about diagnose.Target, started, ended time.Time) map[string]any {
-	labels, status := p.labels(about), "firing"
+	labels := p.labels(about)
+	status := "firing"
 	if !ended.IsZero() {
 		status = "resolved"
 	}

@@ -62,7 +62,8 @@ func newStack(p Scenario, listen, dir string, log *slog.Logger) (*stack, error) 
 	if err != nil {
 		return nil, err
 	}
-	tokens.APIURL, tokens.Connections = t.slack.APIURL(), 1
+	tokens.APIURL = t.slack.APIURL()
+	tokens.Connections = 1
 	if err := t.buildService(tokens, listen, filepath.Join(dir, p.Name+".db"), log); err != nil {
 		t.slack.Close()
 		return nil, err
@@ -73,7 +74,9 @@ func newStack(p Scenario, listen, dir string, log *slog.Logger) (*stack, error) 
 // buildService builds the server.
 func (t *stack) buildService(tokens slack.Config, listen, store string, log *slog.Logger) error {
 	cfg := config.Default()
-	cfg.Server.Listen, cfg.Server.Store, cfg.Server.Channel = listen, store, slackdouble.DefaultChannel
+	cfg.Server.Listen = listen
+	cfg.Server.Store = store
+	cfg.Server.Channel = slackdouble.DefaultChannel
 	cfg.Server.Clusters = []bot.Cluster{{Name: Cluster}}
 	cfg.Server.Call.Who = []string{slackdouble.DefaultUser}
 	cfg.Server.FirstVerdict = time.Minute // no card before the verdict, which comes at once
@@ -85,7 +88,10 @@ func (t *stack) buildService(tokens slack.Config, listen, store string, log *slo
 		return err
 	}
 	t.service, err = service.New(cfg, &service.Clusters{}, words, prometheus.NewRegistry(), log, func(d *bot.Deps) {
-		d.Collector, d.Now, d.Real, d.Silencer = t.player, t.clock.Now, t.clock.Real, noSilencer{}
+		d.Collector = t.player
+		d.Now = t.clock.Now
+		d.Real = t.clock.Real
+		d.Silencer = noSilencer{}
 	})
 	return err
 }

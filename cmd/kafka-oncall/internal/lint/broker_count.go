@@ -133,7 +133,8 @@ func (f *yamlFile) countOperatorBrokers() {
 		d.cluster = cluster{cmp.Or(f.pooled[k.name], k.own.brokers), k.own.plainDefaults}
 		if d.Skipped != "" && d.cluster.plainDefaults && d.cluster.brokers > 0 && d.cluster.brokers < defaultFactor {
 			// It has no settings, and the defaults are what is wrong.
-			d.Kind, d.Skipped = Broker, ""
+			d.Kind = Broker
+			d.Skipped = ""
 			d.settings = []*setting{{Entry: properties.Entry{Line: d.Line, Column: 1}, foreign: true}}
 		}
 	}

@@ -87,7 +87,8 @@ func (c *checker) groupBounds(s scope) {
 	if at == nil || s.unsure(low, high) {
 		return
 	}
-	l, h := s.number(low, c.o.Version), s.number(high, c.o.Version)
+	l := s.number(low, c.o.Version)
+	h := s.number(high, c.o.Version)
 	const source = "class GroupCoordinator: error 26 INVALID_SESSION_TIMEOUT"
 	switch {
 	case l > h:
@@ -128,19 +129,23 @@ func (c *checker) checkMinISR(s scope) {
 		{"default.replication.factor", "min.insync.replicas", "a new topic", "writes with acks=all fail with NOT_ENOUGH_REPLICAS", Warning},
 	} {
 		at := s.set[p.factor]
-		replicas, needed := s.number(p.factor, c.o.Version), s.number(p.minimum, c.o.Version)
+		replicas := s.number(p.factor, c.o.Version)
+		needed := s.number(p.minimum, c.o.Version)
 		if at == nil || s.unsure(p.factor, p.minimum) || replicas < 1 || replicas >= needed {
 			continue
 		}
 		const capped = "Kafka lowers the minimum to the replication factor, so writes are less safe than the file says"
 		switch {
 		case !c.o.Version.Known():
-			p.severity, p.effect = Warning, "before 3.7 "+p.effect+"; since then "+capped
+			p.severity = Warning
+			p.effect = "before 3.7 " + p.effect + "; since then " + capped
 		case !c.o.Version.Before(3, 7):
-			p.severity, p.effect = Advice, capped
+			p.severity = Advice
+			p.effect = capped
 		}
 		if s.set[p.minimum] == nil && c.doc.partial {
-			p.severity, p.effect = Advice, "unless the image or chart lowers that default, "+p.effect
+			p.severity = Advice
+			p.effect = "unless the image or chart lowers that default, " + p.effect
 		}
 		c.add(p.severity, at, note{
 			check: "min-isr", source: "class Partition, effectiveMinIsr",
@@ -153,12 +158,16 @@ func (c *checker) checkMinISR(s scope) {
 // newGroups looks at the limits of KIP-848 groups.
 func (c *checker) newGroups(s scope) {
 	for _, what := range []string{"session.timeout.ms", "heartbeat.interval.ms"} {
-		low, value, high := "group.consumer.min."+what, "group.consumer."+what, "group.consumer.max."+what
+		low := "group.consumer.min." + what
+		value := "group.consumer." + what
+		high := "group.consumer.max." + what
 		at := s.first(value, low, high)
 		if at == nil || s.unsure(low, value, high) {
 			continue
 		}
-		l, v, h := s.number(low, c.o.Version), s.number(value, c.o.Version), s.number(high, c.o.Version)
+		l := s.number(low, c.o.Version)
+		v := s.number(value, c.o.Version)
+		h := s.number(high, c.o.Version)
 		if l > v || v > h {
 			c.add(Error, at, note{check: "broker-bounds", message: fmt.Sprintf("the broker refuses to start: %s (%s) must lie between %s (%s) and %s (%s)", value, millis(v), low, millis(l), high, millis(h)), source: "class GroupCoordinatorConfig (measured on 3.9.2 and 4.4.0)"})
 		}
@@ -169,7 +178,8 @@ func (c *checker) newGroups(s scope) {
 	if at == nil || s.unsure(beatKey, sessKey) {
 		return
 	}
-	beat, sess := s.number(beatKey, c.o.Version), s.number(sessKey, c.o.Version)
+	beat := s.number(beatKey, c.o.Version)
+	sess := s.number(sessKey, c.o.Version)
 	if limit := int64(sizing.MaxHeartbeat(float64(sess))); beat > limit {
 		fix := fmt.Sprintf("%s=%d or less", beatKey, limit)
 		// The broker refuses to start with an interval below its own minimum.

@@ -68,7 +68,8 @@ func (c *checker) heartbeats(s scope) {
 	if at == nil || s.unsure(heartbeat, session) {
 		return
 	}
-	beat, sess := s.number(heartbeat, c.o.Version), s.number(session, c.o.Version)
+	beat := s.number(heartbeat, c.o.Version)
+	sess := s.number(session, c.o.Version)
 	held, of := c.heldSession(s, sess)
 	limit := int64(sizing.MaxHeartbeat(float64(held)))
 	sum := fmt.Sprintf("%s of %s ÷ 3 = %s, and %s is %s", session, of, millis(limit), heartbeat, millis(beat))
@@ -120,10 +121,13 @@ func (c *checker) sessionBounds(s scope) {
 	if x == nil || s.unsure(session) {
 		return
 	}
-	n, b := s.number(session, c.o.Version), c.o.Bounds
-	from, unless := "Kafka's defaults", ", unless the brokers change that limit; name their file too to check it"
+	n := s.number(session, c.o.Version)
+	b := c.o.Bounds
+	from := "Kafka's defaults"
+	unless := ", unless the brokers change that limit; name their file too to check it"
 	if b.From != "" {
-		from, unless = b.From, ""
+		from = b.From
+		unless = ""
 	}
 	const source = "class GroupCoordinator: error 26 INVALID_SESSION_TIMEOUT"
 	switch {
@@ -144,7 +148,9 @@ func (c *checker) sessionLength(s scope, worker bool) {
 	if at == nil || s.unsure(session, interval) {
 		return
 	}
-	sess, beat, poll := s.number(session, c.o.Version), s.number(heartbeat, c.o.Version), s.number(interval, c.o.Version)
+	sess := s.number(session, c.o.Version)
+	beat := s.number(heartbeat, c.o.Version)
+	poll := s.number(interval, c.o.Version)
 	if s.set[session] != nil && sess >= min(c.o.Bounds.MinMS, leastSession) && (sess >= shortSessionMS || !s.unsure(heartbeat)) {
 		pause := int64(sizing.PauseNeeded(float64(sess), float64(beat)))
 		switch {
@@ -173,7 +179,8 @@ func (c *checker) requests(s scope) {
 		wait = "fetch.wait.max.ms"
 	}
 	if at := s.first(wait, timeout); at != nil && !s.unsure(wait, timeout) {
-		w, t := s.number(wait, c.o.Version), s.number(timeout, c.o.Version)
+		w := s.number(wait, c.o.Version)
+		t := s.number(timeout, c.o.Version)
 		switch {
 		case s.kind == Librdkafka:
 			// librdkafka adds the wait to the timeout of its fetches.
@@ -208,7 +215,8 @@ func (c *checker) fixedMember(s scope) {
 	if s.unsure(session, interval) || c.newProtocol(s) {
 		return
 	}
-	sess, poll := s.number(session, c.o.Version), s.number(interval, c.o.Version)
+	sess := s.number(session, c.o.Version)
+	poll := s.number(interval, c.o.Version)
 	c.add(Advice, x, note{check: "static-member", message: fmt.Sprintf(
 		"a static member sends no LeaveGroup: a restart must be over within %s (%s), a process that is gone is noticed after the same, and one that polls too late after %s + %s = %s",
 		millis(sess), session, millis(poll), millis(sess), millis(poll+sess)), source: "KIP-345; measured: evicted after max.poll.interval.ms plus session.timeout.ms"})
@@ -225,12 +233,14 @@ func (c *checker) pollBudget(s scope) {
 	if limit <= 0 {
 		return // said by the bounds
 	}
-	n, fit := float64(s.number(records, c.o.Version)), sizing.FitRecords(limit, each)
+	n := float64(s.number(records, c.o.Version))
+	fit := sizing.FitRecords(limit, each)
 	name := playbooks.Count(int(n), "record")
 	hasBatchSetting := s.library().Defaults.BatchRecords > 0
 	if !hasBatchSetting {
 		// Its classic consumer hands out one message a call.
-		n, name = 1, "1 message a call"
+		n = 1
+		name = "1 message a call"
 	}
 	if n < 1 {
 		return // said by the bounds
@@ -247,10 +257,12 @@ func (c *checker) pollBudget(s scope) {
 	n1 := note{check: "poll-budget", source: "KIP-62; half of the limit is kept for slow batches"}
 	switch {
 	case took > limit:
-		n1.message, n1.fix = "a full batch exceeds max.poll.interval.ms, and the member leaves in the middle of it: "+sum, fix
+		n1.message = "a full batch exceeds max.poll.interval.ms, and the member leaves in the middle of it: " + sum
+		n1.fix = fix
 		c.add(Error, at, n1)
 	case took > limit*sizing.PollShare:
-		n1.message, n1.fix = "a full batch takes more than half of max.poll.interval.ms; one slow call makes it leave: "+sum, fix
+		n1.message = "a full batch takes more than half of max.poll.interval.ms; one slow call makes it leave: " + sum
+		n1.fix = fix
 		c.add(Warning, at, n1)
 	case !hasBatchSetting:
 		n1.message = "fits: " + sum + ". If you consume in batches, all of a batch counts"
@@ -303,7 +315,9 @@ func (c *checker) producer(s scope) {
 	if x == nil || s.kind == Librdkafka || s.unsure(delivery, linger, request) {
 		return
 	}
-	d, l, r := s.number(delivery, c.o.Version), s.number(linger, c.o.Version), s.number(request, c.o.Version)
+	d := s.number(delivery, c.o.Version)
+	l := s.number(linger, c.o.Version)
+	r := s.number(request, c.o.Version)
 	if s.set[linger] == nil && (!c.o.Version.Known() || c.o.Version.Before(4, 0)) {
 		l = 0 // 5 ms by default only since 4.0 (ConfigDef of 3.9 and 4.0)
 	}

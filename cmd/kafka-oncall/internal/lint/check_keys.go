@@ -59,7 +59,8 @@ func (c *checker) passesOn() bool { return c.doc.Kind != Librdkafka }
 
 // keys looks at every line by itself.
 func (c *checker) keys() {
-	seen, ownBlocks := map[string]*setting{}, c.doc.findOwnBlocks()
+	seen := map[string]*setting{}
+	ownBlocks := c.doc.findOwnBlocks()
 	for _, s := range c.doc.settings {
 		if s.inherited || c.allowed(s.Key) {
 			continue
@@ -154,9 +155,11 @@ func (c *checker) unknown(s *setting) {
 			source:  "KIP-227 lists it under constants; class FetchSessionCache"})
 		return
 	}
-	sev, effect := Warning, "Kafka does not know this key and ignores it"
+	sev := Warning
+	effect := "Kafka does not know this key and ignores it"
 	if c.doc.Kind == Librdkafka {
-		sev, effect = Error, "librdkafka does not know this key and refuses to start"
+		sev = Error
+		effect = "librdkafka does not know this key and refuses to start"
 	}
 	if c.passesOn() && isPluginKey(s.name) {
 		return
@@ -168,7 +171,8 @@ func (c *checker) unknown(s *setting) {
 		return
 	}
 	n := note{check: "unknown-key", message: effect}
-	near, elsewhere := c.near(c.doc.listRoles(s), s.name), c.elsewhere(s.name)
+	near := c.near(c.doc.listRoles(s), s.name)
+	elsewhere := c.elsewhere(s.name)
 	meantForKafka := c.doc.stated || near != "" && !slices.Contains(commonKeys, s.name) || elsewhere != "" && (c.doc.Kind == Broker || !isCommonWord(s.name)) || c.doc.looksLikeKafkas(s)
 	switch taken := c.doc.findSetting(&setting{Entry: s.Entry, name: near, scope: s.scope, client: s.client, profiles: s.profiles}); {
 	case s.mixed && !strings.Contains(near, "."):
@@ -178,7 +182,8 @@ func (c *checker) unknown(s *setting) {
 	case !meantForKafka && c.passesOn():
 		return
 	case !meantForKafka:
-		sev, n.message = Advice, "librdkafka does not know this key: the application has to take it out, or the client refuses to start"
+		sev = Advice
+		n.message = "librdkafka does not know this key: the application has to take it out, or the client refuses to start"
 	case taken != nil && (s.envPrefix != "" || elsewhere == ""):
 		n.fix = describeTaken(taken)
 	case s.envPrefix != "" && near != "":
@@ -273,7 +278,8 @@ func (c *checker) near(roles []string, name string) string {
 // oneWordOff says that two keys differ in one word that begins alike:
 // group.initial.rebalancing.delay.ms is meant to be …rebalance….
 func oneWordOff(a, b string) bool {
-	x, y := strings.Split(a, "."), strings.Split(b, ".")
+	x := strings.Split(a, ".")
+	y := strings.Split(b, ".")
 	if len(x) != len(y) || len(x) < 3 {
 		return false
 	}
@@ -408,12 +414,15 @@ func behind(name, v string) string {
 
 // limits are the bounds of a number, by its own range and its type.
 func limits(k key) (low, high int64) {
-	low, high = math.MinInt64, math.MaxInt64
+	low = math.MinInt64
+	high = math.MaxInt64
 	switch k.kind {
 	case "int", "integer":
-		low, high = math.MinInt32, math.MaxInt32
+		low = math.MinInt32
+		high = math.MaxInt32
 	case "short":
-		low, high = math.MinInt16, math.MaxInt16
+		low = math.MinInt16
+		high = math.MaxInt16
 	}
 	from, to, ok := strings.Cut(k.bounds, "..")
 	if !ok {

@@ -22,7 +22,8 @@ func (c *checker) newProtocol(s scope) bool {
 // protocol looks at a member of a KIP-848 group, whose timeouts are the
 // broker's.
 func (c *checker) protocol(s scope) {
-	at, before := s.first(protocol), len(c.out)
+	at := s.first(protocol)
+	before := len(c.out)
 	if at == nil {
 		at = s.first("group.id", session, heartbeat, assignors)
 	}
@@ -102,7 +103,8 @@ func (c *checker) stays(s scope) {
 // moving looks at whether brokers let running groups change to the consumer protocol.
 func (c *checker) moving(s scope) {
 	const enabled = "group.coordinator.rebalance.protocols"
-	severity, before := Advice, len(c.out)
+	severity := Advice
+	before := len(c.out)
 	switch {
 	case c.o.Move && c.tooOld(nil), c.o.Version.Before(4, 0):
 		return

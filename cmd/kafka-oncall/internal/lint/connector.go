@@ -36,7 +36,8 @@ func newConnector(class string, entries []properties.Entry) *Doc {
 		case (s.name == records || s.name == interval) && strings.Contains(class, "Sink") && !managed:
 			s.ignore(needsOverride, "consumer.override."+s.name)
 		default:
-			s.foreign, s.unchecked = true, true
+			s.foreign = true
+			s.unchecked = true
 		}
 		if !s.foreign {
 			d.Skipped = ""

@@ -179,7 +179,8 @@ func (o *object) readList(n ast.Node) []properties.Entry {
 	var out []properties.Entry
 	for _, x := range o.t.items(n) {
 		key, value, _ := strings.Cut(o.t.text(x), "=")
-		key, value = cmp.Or(key, o.t.text(x, "name")), cmp.Or(value, o.t.text(x, "value"))
+		key = cmp.Or(key, o.t.text(x, "name"))
+		value = cmp.Or(value, o.t.text(x, "value"))
 		if line, col := position(first(o.t, x)); key != "" {
 			out = append(out, properties.Entry{Key: strings.TrimSpace(key), Value: strings.TrimSpace(value), Line: line, Column: col, ValueLine: line, ValueColumn: col})
 		}

@@ -50,9 +50,12 @@ func newGuessedDoc(kind Kind, entries []properties.Entry, place string) *Doc {
 		d.setAsideOtherSections()
 	}
 	if why := d.doubtKind(entries, place); why != "" {
-		d.Kind, d.Skipped, d.doubted = "", why, true
+		d.Kind = ""
+		d.Skipped = why
+		d.doubted = true
 		for _, s := range d.settings {
-			s.foreign, s.unchecked = true, true
+			s.foreign = true
+			s.unchecked = true
 		}
 	}
 	return d
@@ -70,7 +73,9 @@ func (d *Doc) doubtKind(entries []properties.Entry, place string) string {
 	case identifiesClient(entries), d.Kind == Broker && identifiesBroker(entries) && hasKey(entries, "listeners", "zookeeper.connect"):
 		return ""
 	}
-	fit, unfit, search := 0, 0, &checker{doc: d}
+	fit := 0
+	unfit := 0
+	search := &checker{doc: d}
 	for _, s := range d.settings {
 		switch roles := d.listRoles(s); {
 		case s.foreign, isPluginKey(s.name) && !known(roles, s.name):
@@ -87,7 +92,9 @@ func (d *Doc) doubtKind(entries []properties.Entry, place string) string {
 }
 
 func isTopic(entries []properties.Entry, place string) bool {
-	own, shared, others := 0, 0, 0
+	own := 0
+	shared := 0
+	others := 0
 	for _, e := range entries {
 		switch {
 		case slices.Contains(topicKeys, e.Key), e.Key == "compression.type" && (e.Value == "producer" || e.Value == "uncompressed"):
@@ -112,7 +119,8 @@ func isScalaClient(entries []properties.Entry) bool {
 
 // isQuotedFormat tells a file that takes the quotes off its values from one where they are a mistake.
 func isQuotedFormat(entries []properties.Entry, name string) bool {
-	quoted, bare := 0, 0
+	quoted := 0
+	bare := 0
 	for _, e := range entries {
 		switch v := strings.TrimSpace(e.Value); {
 		case strings.HasPrefix(v, `"`):
@@ -133,11 +141,13 @@ func (d *Doc) setAsideTemplate() {
 	part := 0
 	for _, s := range d.settings {
 		if templateLine.MatchString(s.Key) {
-			s.foreign, s.unchecked = true, false
+			s.foreign = true
+			s.unchecked = false
 			part++
 		}
 		if hasAnyPrefix(s.Key, "//", ";") { // no comment to Java, but it does what one would
-			s.foreign, s.unchecked = true, false
+			s.foreign = true
+			s.unchecked = false
 		}
 		if part > 0 {
 			s.Section += fmt.Sprint("/", part)
@@ -153,7 +163,8 @@ func (d *Doc) setAsideOtherSections() {
 	}
 	for _, s := range d.settings {
 		if !isKafka[s.Section] {
-			s.foreign, s.unchecked = true, true
+			s.foreign = true
+			s.unchecked = true
 		}
 	}
 }

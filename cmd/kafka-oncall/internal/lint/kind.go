@@ -132,7 +132,8 @@ func (d *Doc) Unchecked(findings []Finding) []string {
 	for _, s := range d.settings {
 		unknown := !s.foreign && !known(d.listRoles(s), s.name)
 		if key := playbooks.Clean(s.Key, 200); (s.unchecked || unknown) && !s.inherited && !seen[key] {
-			keys, seen[key] = append(keys, key), true
+			keys = append(keys, key)
+			seen[key] = true
 		}
 	}
 	return keys
@@ -190,7 +191,8 @@ func tell(data []byte) (Kind, error) {
 	// Plain first: its rules are looser where a value holds backslashes.
 	entries, err := properties.ParsePlain(data)
 	if java, jerr := properties.ParseJava(data); jerr == nil {
-		entries, err = java, nil
+		entries = java
+		err = nil
 	}
 	if err != nil {
 		return "", err
@@ -205,7 +207,8 @@ func tellEntries(entries []properties.Entry) (Kind, error) {
 	if properties.HasBlocks(entries) {
 		return "", errors.New("it has blocks in braces, as JAAS and HOCON files do, which are not read")
 	}
-	score, ofKafka := map[Kind]int{}, false
+	score := map[Kind]int{}
+	ofKafka := false
 	for _, e := range entries {
 		switch {
 		case e.Key == "connector.class":
@@ -227,10 +230,12 @@ func tellEntries(entries []properties.Entry) (Kind, error) {
 			score[Librdkafka] -= 2 * soleVote
 		}
 	}
-	best, most := Java, 0
+	best := Java
+	most := 0
 	for _, k := range []Kind{Java, Streams, Connect, Librdkafka, Broker} {
 		if score[k] > most {
-			best, most = k, score[k]
+			best = k
+			most = score[k]
 		}
 	}
 	if best == Java && hasKey(entries, "application.id") && !hasKey(entries, "group.id") {

@@ -66,7 +66,8 @@ func isOtherWord(name, near string) bool {
 	if strings.TrimRight(name, ".0123456789") == near {
 		return true
 	}
-	x, y := strings.Split(name, "."), strings.Split(near, ".")
+	x := strings.Split(name, ".")
+	y := strings.Split(near, ".")
 	for i := range min(len(x), len(y)) {
 		if x[i] != y[i] && len(x) == len(y) {
 			return len(y[i]) <= 4 && nearest.Distance(x[i], y[i]) > 1

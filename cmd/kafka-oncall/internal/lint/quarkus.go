@@ -32,7 +32,8 @@ func (s *setting) readQuarkusKey() {
 	if !strings.HasPrefix(s.client, "channel/") {
 		name = strings.ReplaceAll(name, "-", ".")
 	}
-	s.name, s.mixed = strings.Trim(name, `"`), true
+	s.name = strings.Trim(name, `"`)
+	s.mixed = true
 }
 
 // skipOtherConnectors leaves out the channels of AMQP, MQTT and the like.
@@ -47,7 +48,8 @@ func (d *Doc) skipOtherConnectors() {
 	}
 	for _, s := range d.settings {
 		if kafka, named := isKafka[s.client]; named && !kafka {
-			s.foreign, s.unchecked = true, true
+			s.foreign = true
+			s.unchecked = true
 		}
 	}
 }

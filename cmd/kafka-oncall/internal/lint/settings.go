@@ -87,7 +87,8 @@ func (s *setting) reader(kind Kind) Kind {
 func (s *setting) cutScope(kind Kind) {
 	for _, p := range prefixes[kind] {
 		if rest, ok := strings.CutPrefix(s.name, p[0]); ok && !known(kind.roles()[:1], s.name) {
-			s.name, s.scope = rest, p[1]
+			s.name = rest
+			s.scope = p[1]
 			return
 		}
 	}
@@ -130,11 +131,13 @@ func (s *setting) listener(rest string) {
 		return
 	}
 	if known([]string{"broker"}, name) {
-		s.name, s.scope = name, "listener"
+		s.name = name
+		s.scope = "listener"
 		return
 	}
 	if _, inner, ok := strings.Cut(name, "."); ok && known([]string{"broker"}, inner) {
-		s.name, s.scope = inner, "listener"
+		s.name = inner
+		s.scope = "listener"
 	}
 }
 

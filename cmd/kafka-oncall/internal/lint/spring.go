@@ -55,18 +55,25 @@ func findStreamPlace(key string) string {
 
 // readSpringKey finds out what Spring makes of a key.
 func (s *setting) readSpringKey() {
-	key, binder, binderPrefix := bracketsToDots.Replace(listIndex.ReplaceAllString(s.name, "")), "", ""
+	key := bracketsToDots.Replace(listIndex.ReplaceAllString(s.name, ""))
+	binder := ""
+	binderPrefix := ""
 	if m := namedBinder.FindStringSubmatch(key); m != nil {
-		key, binder, binderPrefix = key[len(m[0]):], "named "+m[1]+"/", m[0]
+		key = key[len(m[0]):]
+		binder = "named " + m[1] + "/"
+		binderPrefix = m[0]
 	}
 	name, inMap := s.cutPrefix(springMaps, key)
 	switch group := bindingGroup.FindStringSubmatch(key); {
 	case inMap:
 		s.name = name
 	case group != nil:
-		s.name, s.client, s.scope = "group.id", "binder/"+group[1]+"/", "consumer"
+		s.name = "group.id"
+		s.client = "binder/" + group[1] + "/"
+		s.scope = "consumer"
 	case key == "spring.cloud.stream.kafka.binder.brokers":
-		s.name, s.client = "bootstrap.servers", "binder/"
+		s.name = "bootstrap.servers"
+		s.client = "binder/"
 	case s.envPrefix == "" && findStreamPlace(key) != "": // in a variable, a dot may stand for a dash
 		s.ignore("Spring Cloud Stream ignores Kafka's keys here", binderPrefix+findStreamPlace(key))
 	case strings.HasPrefix(key, "spring.kafka."):
@@ -85,7 +92,8 @@ func (s *setting) readSpringKey() {
 func (s *setting) readSpringProperty(path string) {
 	label, rest, _ := strings.Cut(path, ".")
 	if !slices.Contains(springClients, label) {
-		label, rest = "", path
+		label = ""
+		rest = path
 	}
 	p, found := springProperties()[squash(path)]
 	// Only in the name of a variable may a dot stand for a dash.
@@ -97,9 +105,12 @@ func (s *setting) readSpringProperty(path string) {
 		}
 		return
 	}
-	s.name, s.scope, s.foreign = p.kafkaKey, label, p.kafkaKey == "" || s.Value == ""
+	s.name = p.kafkaKey
+	s.scope = label
+	s.foreign = p.kafkaKey == "" || s.Value == ""
 	if label == "streams" {
-		s.client, s.scope = streamsClient, ""
+		s.client = streamsClient
+		s.scope = ""
 	}
 	if !s.filledLater() {
 		s.Value = convertSpringValue(s.name, s.Value)
@@ -221,7 +232,9 @@ func (d *Doc) acceptReferenced() {
 	}
 	for _, s := range d.settings {
 		if s.ignored != nil && read[s.Key] {
-			s.ignored, s.foreign, s.unchecked = nil, true, true
+			s.ignored = nil
+			s.foreign = true
+			s.unchecked = true
 		}
 	}
 }
@@ -240,7 +253,8 @@ func springBlock(s *setting) string {
 // would hardly start from one, so the application is taken to bind it itself (@ConfigurationProperties).
 func (d *Doc) findOwnBlocks() map[string]bool {
 	const many = 5
-	ignored, bound := map[string]int{}, map[string]bool{"": true}
+	ignored := map[string]int{}
+	bound := map[string]bool{"": true}
 	for _, s := range d.settings {
 		if block := springBlock(s); s.ignored != nil {
 			ignored[block]++

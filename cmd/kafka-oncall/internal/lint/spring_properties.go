@@ -99,7 +99,8 @@ func convertSpringValue(name, value string) string {
 		if d, err := time.ParseDuration(strings.TrimPrefix(v, "pt")); err == nil {
 			return strconv.FormatInt(d.Milliseconds(), 10)
 		}
-		v, units = strings.TrimPrefix(v, "p"), map[string]int64{"d": 24 * time.Hour.Milliseconds()}
+		v = strings.TrimPrefix(v, "p")
+		units = map[string]int64{"d": 24 * time.Hour.Milliseconds()}
 	}
 	if m := withUnit.FindStringSubmatch(v); m != nil && units[m[2]] > 0 {
 		n, _ := strconv.ParseInt(m[1], 10, 64)

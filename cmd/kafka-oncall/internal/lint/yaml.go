@@ -122,7 +122,8 @@ var blockHeader = regexp.MustCompile(`: +[|>][+-]? *$`)
 // dropEmptyBlocks takes the | off a key whose text is empty. The library (goccy/go-yaml 1.19)
 // refuses a comment after one, and Helm values have many.
 func dropEmptyBlocks(lines []string) {
-	above, aboveIndent := -1, 0
+	above := -1
+	aboveIndent := 0
 	for i, line := range lines {
 		text := strings.TrimLeft(line, " ")
 		if text == "" {
@@ -132,7 +133,8 @@ func dropEmptyBlocks(lines []string) {
 		if above >= 0 && indent <= aboveIndent && text[0] == '#' {
 			lines[above] = blockHeader.ReplaceAllString(lines[above], `: ""`)
 		}
-		above, aboveIndent = i, indent
+		above = i
+		aboveIndent = indent
 	}
 }
 
@@ -286,11 +288,13 @@ func (t *tree) merged(n ast.Node, depth int) []pair {
 		}
 		p := pair{key: t.keyText(v.Key), value: v.Value}
 		p.line, p.col = position(v.Key)
-		own, have[p.key] = append(own, p), true
+		own = append(own, p)
+		have[p.key] = true
 	}
 	for _, p := range from {
 		if !have[p.key] {
-			own, have[p.key] = append(own, p), true
+			own = append(own, p)
+			have[p.key] = true
 		}
 	}
 	return own

@@ -26,7 +26,8 @@ func (f *yamlFile) document(root ast.Node) error {
 }
 
 func (f *yamlFile) object(t *tree, n ast.Node, depth int) {
-	kind, api := t.text(n, "kind"), t.text(n, "apiVersion")
+	kind := t.text(n, "kind")
+	api := t.text(n, "apiVersion")
 	if items := t.get(n, "items"); strings.HasSuffix(kind, "List") && items != nil && depth < maxYAMLDepth {
 		for _, x := range t.items(items) {
 			f.object(t, x, depth+1)
@@ -180,7 +181,8 @@ func (o *object) flat(n ast.Node, prefix string, depth int) []properties.Entry {
 			out = append(out, o.flat(p.value, key, depth+1)...)
 			continue
 		}
-		line, col := p.line, p.col
+		line := p.line
+		col := p.col
 		if p.value != nil {
 			line, col = position(p.value)
 		}
@@ -194,8 +196,11 @@ func (o *object) add(label string, d *Doc) {
 	if len(d.settings) == 0 {
 		return
 	}
-	d.Name, d.Part, d.Line = o.f.name, strings.TrimSpace(o.name+" "+label), d.settings[0].Line
-	d.yaml, d.version = true, cmp.Or(d.version, o.version)
+	d.Name = o.f.name
+	d.Part = strings.TrimSpace(o.name + " " + label)
+	d.Line = d.settings[0].Line
+	d.yaml = true
+	d.version = cmp.Or(d.version, o.version)
 	o.t.err = cmp.Or(o.t.err, d.checkSize())
 	o.f.docs = append(o.f.docs, d)
 }
@@ -215,7 +220,8 @@ func (o *object) readApplication() {
 		}
 		return
 	}
-	d, profile := newDoc(kind, entries), ""
+	d := newDoc(kind, entries)
+	profile := ""
 	for _, s := range d.settings {
 		if !s.foreign || springKafkaKey.MatchString(s.Key) {
 			o.read[s.position()] = true
@@ -359,7 +365,8 @@ func (o *object) addMap(label string, entries []properties.Entry) {
 	default:
 		d = newGuessedDoc(kind, entries, o.name+" "+label+"/")
 	}
-	d.stated, d.partial = o.f.kind != "", true
+	d.stated = o.f.kind != ""
+	d.partial = true
 	o.add(label, d)
 }
 
@@ -430,7 +437,12 @@ func (o *object) block(p pair, label, s string) {
 			o.skip(o.name+" "+label, err.Error())
 			return
 		}
-		d.Name, d.Part, d.Line, d.yaml, d.version, d.partial = o.f.name, o.name+" "+label, p.line, false, o.version, !named
+		d.Name = o.f.name
+		d.Part = o.name + " " + label
+		d.Line = p.line
+		d.yaml = false
+		d.version = o.version
+		d.partial = !named
 		inner.move(d)
 		o.f.docs = append(o.f.docs, d)
 	}

@@ -58,14 +58,16 @@ func (p *Printer) Wrapped(prefix, text string) {
 		width = textWidth
 	}
 	indent := strings.Repeat(" ", len([]rune(prefix)))
-	line, start := prefix, true
+	line := prefix
+	start := true
 	for _, word := range unbreakable.FindAllString(text, -1) {
 		if !p.keepBackticks {
 			word = strings.ReplaceAll(word, "`", "")
 		}
 		if !start && lipgloss.Width(line)+1+lipgloss.Width(word) > width {
 			p.Line("%s", line)
-			line, start = indent, true
+			line = indent
+			start = true
 		}
 		if !start {
 			line += " "

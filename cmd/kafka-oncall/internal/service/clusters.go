@@ -251,7 +251,8 @@ func (s *Clusters) Spells() (all []ledger.Episode) {
 // Reports tells what is in trouble in each cluster.
 func (s *Clusters) Reports() (all []bot.Report) {
 	for _, name := range s.names {
-		r, w := s.byName[name].lookout.report(), s.byName[name].watcher
+		r := s.byName[name].lookout.report()
+		w := s.byName[name].watcher
 		// What a stopped source starves is on that connector's card. A standby's offsets come with its records.
 		r.Troubles = slices.DeleteFunc(r.Troubles, func(t bot.Trouble) bool {
 			topic := t.Sign.Partition.Topic
@@ -299,7 +300,8 @@ func describeStoppedConnector(c collect.StoppedConnector) bot.Trouble {
 	}
 	switch {
 	case c.Paused:
-		x.Class, x.Headline = diagnose.Undecided, "Connector "+c.Name+" is paused"
+		x.Class = diagnose.Undecided
+		x.Headline = "Connector " + c.Name + " is paused"
 	case c.Urgent:
 		x.Urgency = diagnose.ActNow
 	}

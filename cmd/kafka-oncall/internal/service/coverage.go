@@ -23,10 +23,12 @@ func findBlindness(e diagnose.Evidence, x assessment) coverage.Reason {
 	if x.State == diagnose.Well || x.State == diagnose.Unwell {
 		return ""
 	}
-	needed, useful := []diagnose.Reading{e.Cluster.Reading}, []diagnose.Reading{e.Basics.Partitions.Reading}
+	needed := []diagnose.Reading{e.Cluster.Reading}
+	useful := []diagnose.Reading{e.Basics.Partitions.Reading}
 	for _, g := range e.Groups {
 		if g.ID == e.Target.Group {
-			needed, useful = append(needed, g.Reading, g.LagReading), []diagnose.Reading{g.Progress.Reading, g.History.Reading}
+			needed = append(needed, g.Reading, g.LagReading)
+			useful = []diagnose.Reading{g.Progress.Reading, g.History.Reading}
 		}
 	}
 	if i := slices.IndexFunc(needed, func(r diagnose.Reading) bool { return !r.Usable() }); i >= 0 {
@@ -41,7 +43,8 @@ func findBlindness(e diagnose.Evidence, x assessment) coverage.Reason {
 // noteBlindness keeps since when diagnoses have failed to read the suspect, or have been overdue.
 func (c *suspectCase) noteBlindness(reason coverage.Reason, now time.Time) {
 	if c.blind = reason; reason == "" {
-		c.blindSince, c.wasJudged = time.Time{}, true
+		c.blindSince = time.Time{}
+		c.wasJudged = true
 	} else {
 		c.blindSince = cmp.Or(c.blindSince, slices.MinFunc([]time.Time{c.due, now}, time.Time.Compare))
 	}
@@ -101,7 +104,8 @@ func (l *lookout) measureCoverage(now time.Time) coverage.Cluster {
 			out.Brokers.Judged, out.Brokers.Unseen = 0, append(out.Brokers.Unseen, slices.Repeat([]coverage.Gap{gap}, out.Brokers.Judged)...)
 		case !unsampled[sub.Name] && out.Groups.Judged > 0:
 			gap.Name = sub.Name
-			out.Groups.Judged, out.Groups.Unseen = out.Groups.Judged-1, append(out.Groups.Unseen, gap)
+			out.Groups.Judged = out.Groups.Judged - 1
+			out.Groups.Unseen = append(out.Groups.Unseen, gap)
 		}
 	}
 	for i, g := range out.Groups.Unseen {
@@ -118,7 +122,8 @@ func (l *lookout) measureCoverage(now time.Time) coverage.Cluster {
 type coverageMetrics struct{ groups, brokers, lost *prometheus.Desc }
 
 func newCoverageMetrics(cluster string) coverageMetrics {
-	of, labels := prometheus.Labels{"cluster": cluster}, []string{"state", "reason"}
+	of := prometheus.Labels{"cluster": cluster}
+	labels := []string{"state", "reason"}
 	return coverageMetrics{
 		groups:  prometheus.NewDesc(coverage.GroupsSeries, "Groups by state: judged, ignored, or unseen with a reason.", labels, of),
 		brokers: prometheus.NewDesc(coverage.BrokersSeries, "Brokers by state: judged, or unseen with a reason.", labels, of),

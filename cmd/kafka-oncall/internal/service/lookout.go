@@ -158,7 +158,8 @@ func (l *lookout) run(ctx context.Context) {
 
 // diagnoseDue does one round. What it has no time for is judged by the samples, and waits for the next.
 func (l *lookout) diagnoseDue(ctx context.Context) {
-	start, sampled := l.now(), l.coverage()
+	start := l.now()
+	sampled := l.coverage()
 	l.mu.Lock()
 	l.sampled = sampled
 	l.mu.Unlock()
@@ -205,7 +206,9 @@ func (l *lookout) listDue(seen collect.Suspicion, now time.Time) (due []incident
 		}
 		if s != c.suspect {
 			if suspected {
-				c.owed, c.tried, c.membersChanged = cmp.Or(c.owed, now), false, s.Changed
+				c.owed = cmp.Or(c.owed, now)
+				c.tried = false
+				c.membersChanged = s.Changed
 			}
 			if c.suspect, c.changed = s, now; c.due.After(now) {
 				c.due = now
@@ -317,10 +320,14 @@ func (l *lookout) keep(x assessment) {
 	}
 	switch {
 	case x.State == diagnose.Unwell:
-		c.standing, c.signs, c.unwell = x.Standing, x.signs, cmp.Or(c.unwell, now)
+		c.standing = x.Standing
+		c.signs = x.signs
+		c.unwell = cmp.Or(c.unwell, now)
 		c.ratesChanged = c.ratesChanged || x.ratesChanged
 	case x.State == diagnose.Well || c.unwell.IsZero():
-		c.standing, c.unwell, c.ratesChanged = x.Standing, time.Time{}, false
+		c.standing = x.Standing
+		c.unwell = time.Time{}
+		c.ratesChanged = false
 	}
 }
 
@@ -403,7 +410,8 @@ func (l *lookout) Describe(ch chan<- *prometheus.Desc) {
 // Collect implements prometheus.Collector.
 func (l *lookout) Collect(ch chan<- prometheus.Metric) {
 	l.collectWarmth(ch) // first, so that it vouches for no older report
-	served, r := map[string]bool{}, l.report()
+	served := map[string]bool{}
+	r := l.report()
 	l.metrics.collect(ch, r.Coverage)
 	l.collectBrokerTrouble(ch)
 	if l.isOutagePlanned(r.Troubles) {

@@ -19,7 +19,8 @@ func newPlannedOutageDesc(cluster string) *prometheus.Desc {
 
 // isPlanned reports whether a plan of the cluster lasts, and fits.
 func (l *lookout) isPlanned(fits func(ledger.Plan) bool) bool {
-	all, now := l.plans.Load(), l.now()
+	all := l.plans.Load()
+	now := l.now()
 	return all != nil && slices.ContainsFunc(*all, func(p ledger.Plan) bool { return p.Cluster == l.cluster && p.Until.After(now) && fits(p) })
 }
 

@@ -136,7 +136,8 @@ func connectAlertmanager(deps *bot.Deps, cfg config.Config) error {
 		return nil
 	}
 	instances, err := config.NewAlertmanager(cfg.Alertmanager)
-	deps.Asker, deps.Silencer = instances, instances
+	deps.Asker = instances
+	deps.Silencer = instances
 	if cfg.Alertmanager.PostIncidents {
 		for _, client := range instances {
 			deps.Pagers = append(deps.Pagers, client)

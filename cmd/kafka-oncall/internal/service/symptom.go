@@ -53,12 +53,16 @@ func (l *lookout) judgeOneBySamples(sub incident.Subject) {
 	if !stopped {
 		return
 	}
-	x, now := l.assess(e, sub), l.now()
+	x := l.assess(e, sub)
+	now := l.now()
 	x.At, x.Traits = now, incident.Traits{Topics: x.Traits.Topics}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if c := l.cases[sub]; c != nil && x.HasStopped() {
-		c.standing, c.signs, c.unwell, c.symptom.only = x.Standing, x.signs, cmp.Or(c.unwell, now), true
+		c.standing = x.Standing
+		c.signs = x.signs
+		c.unwell = cmp.Or(c.unwell, now)
+		c.symptom.only = true
 	}
 }
 
@@ -77,7 +81,10 @@ func (c *suspectCase) noteFullDiagnosis(x assessment, now time.Time) {
 }
 
 func (c *suspectCase) dropSymptom() {
-	c.standing, c.signs, c.unwell, c.symptom.only = incident.Standing{Subject: c.standing.Subject}, nil, time.Time{}, false
+	c.standing = incident.Standing{Subject: c.standing.Subject}
+	c.signs = nil
+	c.unwell = time.Time{}
+	c.symptom.only = false
 }
 
 // findTrouble reports whether a group is in trouble, and whether only its samples say so.

@@ -59,7 +59,8 @@ func (t faultTally) observe(x assessment) {
 				trouble.Standing = was.Standing // or the young fault would be reported without its wait
 			} else if !named {
 				trouble.Standing = f.standing
-				trouble.Subject, trouble.At = h.reportedAs, x.At
+				trouble.Subject = h.reportedAs
+				trouble.At = x.At
 			}
 			if h.found.After(trouble.Found) {
 				trouble.Found = h.found
@@ -105,7 +106,9 @@ func (t faultTally) countFaults(f brokerFinding, x assessment) (news bool) {
 		if !h.found.IsZero() || h.measure() < fault.patience() {
 			continue
 		}
-		h.found, h.reportedAs, news = h.spells[len(h.spells)-1].from, wholeCluster, true
+		h.found = h.spells[len(h.spells)-1].from
+		h.reportedAs = wholeCluster
+		news = true
 		// A card on the cluster would show what leads: a group's trouble, or an older fault.
 		isOlder := func(o brokerFault) bool {
 			found := t.byFault[o].found
@@ -138,7 +141,8 @@ func (h *faultHistory) measure() (total time.Duration) {
 func (t faultTally) findNextToCount() (wait time.Duration, found bool) {
 	for fault, h := range t.byFault {
 		if left := fault.patience() - h.measure(); h.open && h.found.IsZero() && (!found || left < wait) {
-			wait, found = left, true
+			wait = left
+			found = true
 		}
 	}
 	return wait, found

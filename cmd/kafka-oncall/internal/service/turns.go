@@ -23,7 +23,9 @@ const (
 // diagnoseInTurn starts diagnoses while the pace allows, and waits for them. It reports whether all had their turn.
 // due is sorted, the longest due first.
 func (l *lookout) diagnoseInTurn(ctx context.Context, due []incident.Subject, until time.Time) bool {
-	urgent, ended, running := l.sortByUrgency(due), make(chan struct{}), 0
+	urgent := l.sortByUrgency(due)
+	ended := make(chan struct{})
+	running := 0
 	for {
 		if now := l.now(); len(due) > 0 && ctx.Err() == nil && now.Before(until) && l.pace.Allows(running, now) {
 			sub := urgent[0]
@@ -31,7 +33,8 @@ func (l *lookout) diagnoseInTurn(ctx context.Context, due []incident.Subject, un
 				sub = due[0]
 			}
 			isTaken := func(s incident.Subject) bool { return s == sub }
-			due, urgent = slices.DeleteFunc(due, isTaken), slices.DeleteFunc(urgent, isTaken)
+			due = slices.DeleteFunc(due, isTaken)
+			urgent = slices.DeleteFunc(urgent, isTaken)
 			running++
 			go func() {
 				l.diagnose(ctx, sub)

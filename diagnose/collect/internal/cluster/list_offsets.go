@@ -42,7 +42,8 @@ type LeaderQuestion func(ctx context.Context, broker int32, parts map[string][]i
 // AskLeaders puts one question to all leaders at once. It returns what pick takes from each
 // partition's answer, and the leaders that gave none.
 func AskLeaders[V any](ctx context.Context, parts map[int32]map[string][]int32, q LeaderQuestion, pick func(offset, timestamp int64) V) (map[diagnose.TopicPartition]V, map[int32]outcome.Failure) {
-	out, failed := map[diagnose.TopicPartition]V{}, map[int32]outcome.Failure{}
+	out := map[diagnose.TopicPartition]V{}
+	failed := map[int32]outcome.Failure{}
 	var mu sync.Mutex
 	var wg source.Group
 	for leader, of := range parts {

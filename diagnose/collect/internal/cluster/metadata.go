@@ -93,7 +93,9 @@ func LacksReplica(p diagnose.FaultyPartition) bool {
 }
 
 func (t *Topology) addBrokers(in []kmsg.MetadataResponseBroker) {
-	leading, replicas, awaited := map[int32]int{}, map[int32]int{}, map[int32]int{}
+	leading := map[int32]int{}
+	replicas := map[int32]int{}
+	awaited := map[int32]int{}
 	for _, topic := range t.Topics {
 		for _, p := range topic.Partitions {
 			leading[p.Leader]++
@@ -108,7 +110,9 @@ func (t *Topology) addBrokers(in []kmsg.MetadataResponseBroker) {
 	t.Absent = maps.Clone(replicas)
 	for _, b := range in {
 		delete(t.Absent, b.NodeID)
-		l, r, a := leading[b.NodeID], replicas[b.NodeID], awaited[b.NodeID]
+		l := leading[b.NodeID]
+		r := replicas[b.NodeID]
+		a := awaited[b.NodeID]
 		info := Broker{ID: b.NodeID, Host: b.Host, Port: b.Port, Leading: &l, Replicas: &r, Awaited: &a}
 		if b.Rack != nil {
 			info.Rack = *b.Rack

@@ -31,7 +31,8 @@ func jumpHash(key uint64, buckets int32) int32 {
 	const multiplier = 2862933555777941757
 	var bucket int64
 	for next := int64(0); next < int64(buckets); {
-		bucket, key = next, key*multiplier+1
+		bucket = next
+		key = key*multiplier + 1
 		next = int64(float64(bucket+1) * (float64(1<<31) / float64(key>>33+1)))
 	}
 	return int32(bucket)

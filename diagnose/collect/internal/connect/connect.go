@@ -120,7 +120,8 @@ func (c *Client) markUsers(ctx context.Context, out *diagnose.Connect, topic str
 }
 
 func (s status) findFailure(name string) (diagnose.FailedConnector, bool) {
-	out, first := diagnose.FailedConnector{Name: name, Type: s.Type, Tasks: len(s.Tasks)}, s.Connector
+	out := diagnose.FailedConnector{Name: name, Type: s.Type, Tasks: len(s.Tasks)}
+	first := s.Connector
 	slices.SortFunc(s.Tasks, func(a, b instance) int { return cmp.Compare(a.ID, b.ID) })
 	for _, task := range slices.Backward(s.Tasks) {
 		switch task.State {
@@ -180,16 +181,20 @@ func explainError(err error) diagnose.Reading {
 	case errors.As(err, &code):
 		r.Error = code.Error()
 		if code == http.StatusUnauthorized || code == http.StatusForbidden {
-			r.Status, r.Hint = diagnose.StatusForbidden, "check connect.http_client"
+			r.Status = diagnose.StatusForbidden
+			r.Hint = "check connect.http_client"
 		}
 	case errors.As(err, &large):
-		r.Error, r.Hint = "Connect's "+large.Error(), ""
+		r.Error = "Connect's " + large.Error()
+		r.Hint = ""
 	case errors.Is(err, context.DeadlineExceeded):
-		r.Status, r.Error = diagnose.StatusTimeout, "Connect didn't answer in time"
+		r.Status = diagnose.StatusTimeout
+		r.Error = "Connect didn't answer in time"
 	case errors.Is(err, errNotConnect):
 		r.Error = errNotConnect.Error()
 	default:
-		r.Status, r.Error = diagnose.StatusUnreachable, "Connect can't be reached"
+		r.Status = diagnose.StatusUnreachable
+		r.Error = "Connect can't be reached"
 	}
 	return r
 }

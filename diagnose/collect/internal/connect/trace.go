@@ -28,7 +28,8 @@ func findRootCause(trace string) (exception, message string) {
 	}
 	message = strings.Join(strings.Fields(frame.Split(trace, 2)[0]), " ")
 	if m := throwable.FindStringSubmatch(message); m != nil {
-		exception, message = m[1], message[len(m[0]):]
+		exception = m[1]
+		message = message[len(m[0]):]
 	}
 	return exception, maskLiterals(logs.Excerpt(message, maxMessage))
 }

@@ -49,7 +49,8 @@ func (s Sighting) confirms(r diagnose.GroupRecord) bool {
 // readWindowOf reads the window and the margin before it. On a busy partition it spares the margin if
 // that can't matter: the groups were stable then, and their commits are dated.
 func (c *cursor) readWindowOf(ctx context.Context, groups []string) error {
-	from, margin := c.r.sp.From, c.r.sp.From.Add(-Margin)
+	from := c.r.sp.From
+	margin := c.r.sp.From.Add(-Margin)
 	if c.r.recallSighting == nil {
 		return c.readBackTo(ctx, margin)
 	}
@@ -75,7 +76,8 @@ func (c *cursor) readWindowOf(ctx context.Context, groups []string) error {
 // window, or stands still without lag.
 func (c *cursor) isDated(group string) bool {
 	const paceSteps = 3
-	seen, trail := c.r.recallSighting(group, c.since), c.d.Trail(group)
+	seen := c.r.recallSighting(group, c.since)
+	trail := c.d.Trail(group)
 	if len(seen.Snapshots) == 0 || len(trail) == 0 {
 		return false
 	}
@@ -137,7 +139,8 @@ func (c *cursor) decodeStart(ctx context.Context, next int64, groups []string) (
 		}); err != nil {
 			return nil, err
 		}
-		compacted, next = records < f.Next-next, f.Next
+		compacted = records < f.Next-next
+		next = f.Next
 	}
 	return d, nil
 }

@@ -123,7 +123,8 @@ func (f *Follower) Follow(ctx context.Context, topo *cluster.Topology) (moved bo
 		return false
 	}
 	earned := func(d time.Duration) int64 { return int64(float64(f.rate) * min(d, f.burst).Seconds()) }
-	r.maxBytes, f.filledAt = min(earned(f.burst), f.allowance+earned(now.Sub(f.filledAt))), now
+	r.maxBytes = min(earned(f.burst), f.allowance+earned(now.Sub(f.filledAt)))
+	f.filledAt = now
 	backlogs, moved := f.listBacklogs(ctx, r)
 	for _, b := range backlogs {
 		if b.bytes > max(0, r.bytesLeft()) {
@@ -230,7 +231,8 @@ func (f *Follower) trim(partitions int, now time.Time) {
 	for _, t := range all {
 		if total > f.MaxMemory && t.bytes > 0 && t.tryAcquire() {
 			f.log.Warn("the groups' history exceeds its memory: one partition is dropped, and read again when needed", "partition", t.partition, "bytes", t.bytes)
-			t.tailState, total = tailState{}, total-t.bytes
+			t.tailState = tailState{}
+			total = total - t.bytes
 			t.release()
 		}
 	}
@@ -249,7 +251,8 @@ func (t *tail) trim(before time.Time) int {
 	}
 	if before.Sub(t.forgotten) >= forgetEvery || t.grewBack {
 		t.d.Forget(before)
-		t.forgotten, t.grewBack = before, false
+		t.forgotten = before
+		t.grewBack = false
 		t.missed = slices.DeleteFunc(t.missed, func(s Span) bool { return s.To.Before(before) })
 		maps.DeleteFunc(t.transactions, func(_ int64, p *producerEnds) bool { return len(p.open) == 0 && p.first.at.Before(before) })
 	}

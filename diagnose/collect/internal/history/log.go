@@ -39,7 +39,8 @@ func (l Log) HasMissed(at time.Time) bool {
 // WithoutProof is the log of a group that has offsets, where it shows neither a commit nor that
 // there was none. Like a hidden topic it covers no span, so that nothing is dated by it.
 func (l Log) WithoutProof() Log {
-	l.Since, l.CompleteFrom = time.Time{}, time.Time{}
+	l.Since = time.Time{}
+	l.CompleteFrom = time.Time{}
 	if l.Status == diagnose.StatusEmpty {
 		l.Error = "the group has offsets, and I found no record of them: this cluster may keep them elsewhere"
 	}
@@ -49,7 +50,8 @@ func (l Log) WithoutProof() Log {
 // ReadGroups reads the logs of groups back to their last membership record before the
 // window; of a KIP-848 group to its last epoch before that, and to the join of those it lost.
 func (r *Reader) ReadGroups(ctx context.Context, groups []string) map[string]Log {
-	start, from := r.now(), r.sp.From.Add(-Margin)
+	start := r.now()
+	from := r.sp.From.Add(-Margin)
 	out := map[string]Log{}
 	byPartition := map[int32][]string{}
 	hidden := sync.OnceValue(func() diagnose.Reading { return r.topic.offsetsHidden(ctx, r.now) })
@@ -118,7 +120,8 @@ func (c *cursor) describeHistory(group string, h diagnose.GroupHistory, err erro
 	case len(h.Records) == 0 && undecoded > 0:
 		r.Status, r.Error = diagnose.StatusUnsupported, "records of the new consumer protocol (KIP-848) could not be decoded: "+why.Error()
 	case len(h.Records) == 0:
-		r.Status, r.Error = diagnose.StatusEmpty, "the group has no membership record here"
+		r.Status = diagnose.StatusEmpty
+		r.Error = "the group has no membership record here"
 	case changedUntil(c.missedUntil()), !h.Baseline && changedUntil(c.compacted):
 		r.Error = "compaction removed records up to " + say.Clock(c.compacted) + ": before that, " + unseen
 	case !h.Baseline:

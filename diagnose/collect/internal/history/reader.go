@@ -133,7 +133,9 @@ func (r *Reader) read(ctx context.Context, groups map[int32][]string, readWindow
 			}
 		}
 		if extend(); err == nil && c.d.Stats().Dropped > 0 && groups[p] != nil { // too many groups for one decoder
-			c.tail, c.only, searches = newTail(), groups[p], true
+			c.tail = newTail()
+			c.only = groups[p]
+			searches = true
 			err = c.open(ctx)
 			extend()
 		}

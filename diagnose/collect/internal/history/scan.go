@@ -46,7 +46,8 @@ func (r *Reader) Scan(ctx context.Context, from time.Time, brokers ...int32) Sca
 	}
 	var out Scan
 	failed := map[int32]outcome.Failure{}
-	looked, complete := false, from
+	looked := false
+	complete := from
 	lacksBaseline := func(c *cursor) bool {
 		return slices.ContainsFunc(c.d.Changed(from), func(id string) bool { return !c.d.Baseline(id, from) })
 	}
@@ -63,7 +64,8 @@ func (r *Reader) Scan(ctx context.Context, from time.Time, brokers ...int32) Sca
 			losses := findLosses(id, c.leader, records, from)
 			unknown := !c.d.Baseline(id, from) || HasChangedIn(records, Span{from, c.missedUntil()})
 			if len(losses) > 0 || unknown {
-				out.Suspects, out.Losses = append(out.Suspects, Suspect{id, len(losses), unknown}), append(out.Losses, losses...)
+				out.Suspects = append(out.Suspects, Suspect{id, len(losses), unknown})
+				out.Losses = append(out.Losses, losses...)
 			}
 		}
 		switch {
@@ -96,7 +98,8 @@ func (r *Reader) Scan(ctx context.Context, from time.Time, brokers ...int32) Sca
 // Rank sorts worst first.
 func Rank(s []Suspect) {
 	sort.Slice(s, func(i, j int) bool {
-		a, b := s[i], s[j]
+		a := s[i]
+		b := s[j]
 		if a.Lost != b.Lost {
 			return a.Lost > b.Lost
 		}

@@ -101,7 +101,8 @@ func lastStayOf(ps []presence) Stay {
 		return s
 	}
 	who := ps[i].members[0]
-	s.Client, s.Host = who.client, who.host
+	s.Client = who.client
+	s.Host = who.host
 	for ; i >= 0 && len(ps[i].members) > 0; i-- {
 		if i > 0 || ps[i].first {
 			s.Joined = ps[i].at

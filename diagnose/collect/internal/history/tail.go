@@ -186,7 +186,8 @@ func (c *cursor) catchUp(ctx context.Context, end int64) error {
 			c.missed = append(c.missed, Span{c.syncedAt, facts.Latest(c.missedUntil(), p.compacted)})
 		}
 	}
-	c.syncedAt, c.unwrittenAt = facts.Latest(c.syncedAt, c.r.sp.To), c.r.sp.To
+	c.syncedAt = facts.Latest(c.syncedAt, c.r.sp.To)
+	c.unwrittenAt = c.r.sp.To
 	return nil
 }
 
@@ -230,7 +231,8 @@ func (c *cursor) readPiece(ctx context.Context, floor int64) error {
 	lo := max(floor, c.lo-max(1, int64(min(float64(c.lo), size/c.perOffset))))
 	var piece []readkafka.Fetched
 	var logStart int64
-	pos, bytes := lo, 0
+	pos := lo
+	bytes := 0
 	for pos < c.lo {
 		if bytes >= most { // denser than expected: the next call takes a smaller step
 			return nil
@@ -241,7 +243,10 @@ func (c *cursor) readPiece(ctx context.Context, floor int64) error {
 		f, err := c.fetch(ctx, pos, int32(min(fetchBytes, least+1.02*c.perOffset*float64(c.lo-pos))))
 		if logStart = f.Start; errors.Is(err, kerr.OffsetOutOfRange) { // that answer doesn't name the log's start
 			if first, failed := c.offsetAt(ctx, readkafka.AtStart); failed == nil && pos < first {
-				logStart, lo, pos, piece = first, min(first, c.lo), first, nil
+				logStart = first
+				lo = min(first, c.lo)
+				pos = first
+				piece = nil
 				continue
 			}
 		}
@@ -251,7 +256,9 @@ func (c *cursor) readPiece(ctx context.Context, floor int64) error {
 		if f.Next <= pos {
 			break
 		}
-		piece, pos, bytes = append(piece, f), f.Next, bytes+f.Bytes
+		piece = append(piece, f)
+		pos = f.Next
+		bytes = bytes + f.Bytes
 		// Where compaction left little, the steps grow.
 		c.perOffset = max(c.perOffset/4, float64(bytes)/float64(pos-lo))
 	}

@@ -27,7 +27,8 @@ var (
 func decryptPKCS8(der []byte, password secret.Text) (key crypto.PrivateKey, err error) {
 	defer func() {
 		if recover() != nil { // the library passes a wrong length of IV or data on to package cipher
-			key, err = nil, errKeyCipher
+			key = nil
+			err = errKeyCipher
 		}
 	}()
 	var info struct {

@@ -187,7 +187,9 @@ const Source = "loki: query_range"
 func (l *Client) Read(ctx context.Context, q diagnose.Request, now func() time.Time) Result {
 	start := now()
 	rd := logs.NewReader(logs.Options{Now: q.At})
-	values, asked, full := placeholderValues(q), 0, false
+	values := placeholderValues(q)
+	asked := 0
+	full := false
 	var failed []diagnose.Reading
 	for _, template := range l.cfg.Queries {
 		query, ok := bind(template, values)
@@ -219,12 +221,15 @@ func (l *Client) Read(ctx context.Context, q diagnose.Request, now func() time.T
 	switch {
 	case len(failed) > 0:
 		// The others' lines still count.
-		out.Reading.Status, out.Reading.Hint = diagnose.StatusPartial, failed[0].Hint
+		out.Reading.Status = diagnose.StatusPartial
+		out.Reading.Hint = failed[0].Hint
 		out.Reading.Error = fmt.Sprintf("%d of %d queries failed: %s", len(failed), asked, failed[0].Error)
 	case out.Text.Lines == 0:
-		out.Reading.Status, out.Reading.Hint = diagnose.StatusEmpty, "the queries match no line; check loki.queries"
+		out.Reading.Status = diagnose.StatusEmpty
+		out.Reading.Hint = "the queries match no line; check loki.queries"
 	case full || out.Text.Dropped > 0:
-		out.Reading.Status, out.Reading.Error = diagnose.StatusPartial, "there are more lines than were read; the latest were"
+		out.Reading.Status = diagnose.StatusPartial
+		out.Reading.Error = "there are more lines than were read; the latest were"
 	}
 	return out
 }

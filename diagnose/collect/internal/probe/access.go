@@ -76,27 +76,35 @@ func (pr *Prober) explainDoor(ctx context.Context, a *diagnose.Address) {
 		_, err = pr.client.Hello(ctx, a.Address, true)
 		switch {
 		case err == nil && pr.client.Config.TLS.Enabled:
-			a.Said, a.Hint = "it doesn't speak TLS", outcome.HintTLSOff
+			a.Said = "it doesn't speak TLS"
+			a.Hint = outcome.HintTLSOff
 		case err == nil, !pr.client.Config.TLS.Enabled && strings.Contains(err.Error(), "remote error: tls: "): // it wants a certificate
-			a.Said, a.Hint = "it wants TLS", outcome.HintTLSOn
+			a.Said = "it wants TLS"
+			a.Hint = outcome.HintTLSOn
 		case webServer(ctx, a.Address):
-			a.Said, a.Hint = "a web server answers there, not Kafka", "check the port"
+			a.Said = "a web server answers there, not Kafka"
+			a.Hint = "check the port"
 		}
 		return
 	}
 	ours := strings.ToUpper(strings.TrimSpace(pr.client.Config.SASL.Mechanism))
 	switch {
 	case len(offered) == 0 && ours != "":
-		a.Said, a.Hint = "it takes no login", outcome.HintSASLOff
+		a.Said = "it takes no login"
+		a.Hint = outcome.HintSASLOff
 	case len(offered) == 0:
 	case ours == "":
-		a.Said, a.Hint = "it wants a login by SASL", outcome.HintSASLOn+strings.Join(offered, " or ")
+		a.Said = "it wants a login by SASL"
+		a.Hint = outcome.HintSASLOn + strings.Join(offered, " or ")
 	case slices.Contains(offered, ours) && ours == readkafka.MechanismIAM:
-		a.Said, a.Hint = "it refuses the IAM login", "allow kafka-cluster:Connect on the cluster in the IAM policy"
+		a.Said = "it refuses the IAM login"
+		a.Hint = "allow kafka-cluster:Connect on the cluster in the IAM policy"
 	case slices.Contains(offered, ours):
-		a.Said, a.Hint = "it refuses the login of "+principal(pr.client.Config), outcome.HintLogin
+		a.Said = "it refuses the login of " + principal(pr.client.Config)
+		a.Hint = outcome.HintLogin
 	default:
-		a.Said, a.Hint = "it doesn't take "+ours, "set sasl.mechanism to "+strings.Join(offered, " or ")
+		a.Said = "it doesn't take " + ours
+		a.Hint = "set sasl.mechanism to " + strings.Join(offered, " or ")
 	}
 }
 

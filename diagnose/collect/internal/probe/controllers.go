@@ -99,7 +99,8 @@ func (q *Quorum) addReplicas(p *kmsg.DescribeQuorumResponseTopicPartition, at ti
 	var clock, end int64
 	for _, v := range p.CurrentVoters {
 		if v.ReplicaID == p.LeaderID {
-			clock, end = v.LastFetchTimestamp, v.LogEndOffset
+			clock = v.LastFetchTimestamp
+			end = v.LogEndOffset
 		}
 	}
 	when := func(ms int64) time.Time {

@@ -46,7 +46,8 @@ func (u *WaitingRecord) learn(m cluster.Mark, at time.Time) {
 	switch {
 	case m.At.IsZero(): // not answered
 	case m.Offset == u.offset:
-		u.from, u.to = m, m
+		u.from = m
+		u.to = m
 	case m.Offset < 0 || m.Offset > u.offset:
 		if at.Before(u.to.At) {
 			u.to = cluster.Mark{Offset: max(m.Offset, u.offset+1), At: at}

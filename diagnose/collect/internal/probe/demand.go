@@ -47,7 +47,8 @@ func CountDemand(in DemandInput) map[int32]diagnose.Demand {
 	members := membersByBroker(in)
 	preferred := membersByLeader(in, in.Topology.PreferredLeader)
 	followers := followersByBroker(in)
-	clients, hosts := namedByBroker(in, clientFamily), namedByBroker(in, func(m diagnose.Member) string { return m.Host })
+	clients := namedByBroker(in, clientFamily)
+	hosts := namedByBroker(in, func(m diagnose.Member) string { return m.Host })
 	base := groupsReading(in.Groups)
 	out := map[int32]diagnose.Demand{}
 	for _, b := range in.Topology.Brokers {
@@ -240,7 +241,9 @@ const maxClientID = 200
 // groupsReading says whether every group could be counted.
 func groupsReading(groups map[string]*sweep.Group) diagnose.Reading {
 	r := diagnose.Reading{Status: diagnose.StatusOK, Source: "kafka: Metadata, group members' assignments"}
-	unread, moving, hidden := 0, 0, 0
+	unread := 0
+	moving := 0
+	hidden := 0
 	for _, g := range groups {
 		if g.Reading.AsOf.After(r.AsOf) {
 			r.AsOf = g.Reading.AsOf
@@ -267,7 +270,8 @@ func groupsReading(groups map[string]*sweep.Group) diagnose.Reading {
 		r.Hint = outcome.AdviseACL("Describe on all topics")
 	}
 	if len(why) > 0 {
-		r.Status, r.Error = diagnose.StatusPartial, strings.Join(why, "; ")
+		r.Status = diagnose.StatusPartial
+		r.Error = strings.Join(why, "; ")
 	}
 	return r
 }
@@ -276,7 +280,8 @@ func groupsReading(groups map[string]*sweep.Group) diagnose.Reading {
 // sessions off the count of members. Which member uses which library is not
 // known, so with both kinds present the result is an estimate and says so.
 func applyCensus(d *diagnose.Demand, census []diagnose.Software) {
-	with, without := 0, 0
+	with := 0
+	without := 0
 	for _, s := range census {
 		switch {
 		case s.Name == diagnose.BotSoftware:

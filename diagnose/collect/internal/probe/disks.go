@@ -56,7 +56,8 @@ func (pr *Prober) ReadDisks(ctx context.Context, brokers []int32, now func() tim
 	case len(failed) > 0:
 		out.Reading.Status, out.Reading.Error = diagnose.StatusPartial, outcome.DescribeFailures(failed)
 	case len(out.List) == 0:
-		out.Reading.Status, out.Reading.Error = diagnose.StatusEmpty, "the brokers name no log directory"
+		out.Reading.Status = diagnose.StatusEmpty
+		out.Reading.Error = "the brokers name no log directory"
 		out.Reading.Hint = outcome.AdviseACL("Describe on the Cluster") // brokers before 3.2 refuse with an empty answer
 	}
 	return out
@@ -74,7 +75,8 @@ func (pr *Prober) disksOf(ctx context.Context, broker int32, now func() time.Tim
 		if err := d.Err; err != nil {
 			disk.Reading = outcome.KafkaFailure(err, "").Reading(SrcDisks, at)
 			disk.Failed = errors.Is(err, kerr.KafkaStorageError)
-			disk.Total, disk.Usable = -1, -1
+			disk.Total = -1
+			disk.Usable = -1
 		}
 		out = append(out, disk)
 	}

@@ -72,7 +72,8 @@ type crossing struct {
 
 // findCrossing interpolates between two samples. Before the oldest, it extrapolates by their mean rate.
 func (h EndHistory) findCrossing(c sweep.Commit, target int64, now time.Time) crossing {
-	end, atMS := c.End, now.UnixMilli()
+	end := c.End
+	atMS := now.UnixMilli()
 	goBack := func(records, spanMS int64) int64 {
 		return int64(max(Undated, float64(atMS)-(float64(end-target)+0.5)*float64(spanMS)/float64(records)))
 	}
@@ -87,7 +88,8 @@ func (h EndHistory) findCrossing(c sweep.Commit, target int64, now time.Time) cr
 		if earlier < target {
 			return crossing{goBack(end-earlier, atMS-s.at.UnixMilli()), earlier}
 		}
-		end, atMS = earlier, s.at.UnixMilli()
+		end = earlier
+		atMS = s.at.UnixMilli()
 	}
 	if end == c.End {
 		return crossing{Undated, -1}

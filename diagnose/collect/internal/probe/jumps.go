@@ -52,7 +52,8 @@ func findLoop(steps []offsets.Step) (since time.Time, loops bool) {
 	for i, s := range steps {
 		switch {
 		case i == 0 || s.Offset > highest.Offset:
-			highest, back = s, back[:0]
+			highest = s
+			back = back[:0]
 		case s.Offset < steps[i-1].Offset:
 			back = append(back, s.At)
 		}

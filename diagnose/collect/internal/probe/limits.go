@@ -105,12 +105,16 @@ func (pr *Prober) readTransactions(ctx context.Context, topo *cluster.Topology, 
 	known, err := pr.transactionsOf(ctx, topo, slices.Compact(ids))
 	if err != nil {
 		f := outcome.KafkaFailure(err, "Describe on the transactional ids")
-		e.transactionReading.Status, e.transactionReading.Error, e.transactionReading.Hint = diagnose.StatusPartial, "whose transactions they are: "+f.Text, f.Hint
+		e.transactionReading.Status = diagnose.StatusPartial
+		e.transactionReading.Error = "whose transactions they are: " + f.Text
+		e.transactionReading.Hint = f.Hint
 	}
 	for i := range producers {
 		t := &producers[i]
 		if s, found := known[t.ProducerID]; found {
-			t.ID, t.State, t.TimeoutMS = s.TransactionalID, s.State, s.TimeoutMillis
+			t.ID = s.TransactionalID
+			t.State = s.State
+			t.TimeoutMS = s.TimeoutMillis
 			t.Listed = new(listsPartition(s, t.TopicPartition))
 			if s.StartTimestamp > 0 {
 				t.Started = time.UnixMilli(s.StartTimestamp).UTC()
@@ -237,14 +241,16 @@ func boundQuotas(all []diagnose.ClientQuota, r diagnose.Reading) ([]diagnose.Cli
 	slices.SortStableFunc(all, func(a, b diagnose.ClientQuota) int {
 		return cmp.Or(source.TrueFirst(!a.OfNamedUser(), !b.OfNamedUser()), a.Precedence()-b.Precedence())
 	})
-	r.Status, r.Error = diagnose.StatusPartial, strconv.Itoa(len(all)-maxQuotas)+" more quotas may hold"
+	r.Status = diagnose.StatusPartial
+	r.Error = strconv.Itoa(len(all)-maxQuotas) + " more quotas may hold"
 	return all[:maxQuotas], r
 }
 
 // readRecordSizes works out how large the records of each topic are. Brokers send them as
 // they store them, so that offsets tell bytes.
 func (pr *Prober) readRecordSizes(ctx context.Context, parts map[int32]map[string][]int32, e *LogEnds) {
-	bytes, records := map[string]int64{}, map[string]int64{}
+	bytes := map[string]int64{}
+	records := map[string]int64{}
 	// Sizes count local segments only. Brokers without tiered storage give the start, or an error.
 	local := pr.client.MarksAt(ctx, parts, time.UnixMilli(readkafka.AtLocalStart))
 	var mu sync.Mutex

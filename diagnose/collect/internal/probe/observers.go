@@ -51,7 +51,8 @@ func (pl placement) dropObservers(p diagnose.FaultyPartition, topo *cluster.Topo
 	if p.Leader < 0 || pl.synchronous <= 0 || pl.observers <= 0 {
 		return p.Replicas
 	}
-	kept, spare := slices.Clone(p.Replicas), min(pl.observers, len(p.Replicas)-pl.synchronous)
+	kept := slices.Clone(p.Replicas)
+	spare := min(pl.observers, len(p.Replicas)-pl.synchronous)
 	for i, id := range slices.Backward(p.Replicas) {
 		if spare <= 0 || slices.Contains(p.InSync, id) {
 			continue

@@ -39,7 +39,8 @@ func (pr *Prober) ReadPartitions(ctx context.Context, topo *cluster.Topology, no
 	out.MinReading = reading
 	moving := pr.readMoving(ctx, topo.Faults)
 	for _, p := range topo.Faults {
-		p.MinInSync, p.Moving = cmp.Or(wanted.minInSync[p.Topic], wanted.usualMin), moving[p.TopicPartition]
+		p.MinInSync = cmp.Or(wanted.minInSync[p.Topic], wanted.usualMin)
+		p.Moving = moving[p.TopicPartition]
 		if p.Replicas = wanted.placements[p.Topic].dropObservers(p, topo); !cluster.LacksReplica(p) {
 			continue
 		}

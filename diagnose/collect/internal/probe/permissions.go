@@ -39,7 +39,8 @@ var errUnanswered = errors.New("the answer lacks the resource")
 
 // probeAll tries every permission that the bot uses.
 func (p rightsProbe) probeAll(ctx context.Context, topo *cluster.Topology, acls []diagnose.ACL) []diagnose.Right {
-	groups, topics := listPatterns(acls, "group"), listPatterns(acls, "topic")
+	groups := listPatterns(acls, "group")
+	topics := listPatterns(acls, "topic")
 	one := func(operation, resource, name string, err error) []diagnose.Right {
 		return []diagnose.Right{{Operation: operation, Resource: resource, Name: name, Reading: p.judgeAnswer(err)}}
 	}

@@ -109,7 +109,8 @@ func (pr *Prober) ReadEnds(ctx context.Context, topo *cluster.Topology, groups [
 		maps.Copy(e.failed, f)
 	}
 	e.firsts = pr.client.MarksAt(ctx, cluster.ByLeader(topo, e.listOvershot(groups)), time.UnixMilli(0))
-	groups, all = slices.DeleteFunc(slices.Clone(groups), func(g *sweep.Group) bool { return !e.isLate(topo, g) && !e.mayHaveLoneRecord(g) }), nil
+	groups = slices.DeleteFunc(slices.Clone(groups), func(g *sweep.Group) bool { return !e.isLate(topo, g) && !e.mayHaveLoneRecord(g) })
+	all = nil
 	for _, g := range groups {
 		e.Late[g.ID] = true
 		all = append(all, g.Partitions(topo)...)
@@ -139,7 +140,8 @@ func (pr *Prober) lookUpMoments(ctx context.Context, e *LogEnds, parts map[int32
 
 // countArrivals is how many records a partition has lately got in a minute, 0 when unknown.
 func (e *LogEnds) countArrivals(tp diagnose.TopicPartition) int64 {
-	end, age := known(e.end, tp), moments[len(moments)-1]
+	end := known(e.end, tp)
+	age := moments[len(moments)-1]
 	for _, s := range slices.Backward(e.watched.Samples(tp, e.at)) {
 		if span := e.at.Sub(s.T); span >= age {
 			return int64(max(0, float64(end)-s.V) / span.Minutes())
@@ -278,7 +280,8 @@ func (e *LogEnds) Progress(topo *cluster.Topology, g *sweep.Group, log history.L
 		p.Partitions = append(p.Partitions, x)
 		if n := len(p.Topics); n == 0 || p.Topics[n-1].Topic != tp.Topic {
 			t := e.topics[tp.Topic]
-			t.Topic, t.Subscribers = tp.Topic, -1
+			t.Topic = tp.Topic
+			t.Subscribers = -1
 			if g.Subscribers != nil && !g.ByPattern {
 				t.Subscribers = g.Subscribers[tp.Topic]
 			}
@@ -292,9 +295,11 @@ func (e *LogEnds) Progress(topo *cluster.Topology, g *sweep.Group, log history.L
 	}
 	switch {
 	case len(all) == 0:
-		p.Status, p.Error = diagnose.StatusEmpty, "the group has no partition that the cluster knows"
+		p.Status = diagnose.StatusEmpty
+		p.Error = "the group has no partition that the cluster knows"
 	case unknown > 0:
-		p.Status, p.Error = diagnose.StatusPartial, strconv.Itoa(unknown)+" partitions could not be read"
+		p.Status = diagnose.StatusPartial
+		p.Error = strconv.Itoa(unknown) + " partitions could not be read"
 		if len(e.failed) > 0 {
 			p.Error += "; " + outcome.DescribeFailures(e.failed)
 		}
@@ -324,7 +329,9 @@ func known(of map[diagnose.TopicPartition]int64, tp diagnose.TopicPartition) int
 // walk fills in how a partition and its group moved.
 func (e *LogEnds) walk(x *diagnose.PartitionProgress, log history.Log) {
 	steps := log.Trail[x.TopicPartition]
-	x.Ends, x.Misdated, x.Recheck = e.watched.Samples(x.TopicPartition, e.at), e.misdated[x.Topic], e.rechecks[x.TopicPartition]
+	x.Ends = e.watched.Samples(x.TopicPartition, e.at)
+	x.Misdated = e.misdated[x.Topic]
+	x.Recheck = e.rechecks[x.TopicPartition]
 	x.EndsObserved, x.Jump = x.Ends != nil, findJump(steps, log.Records, log.WindowFrom)
 	for i, age := range moments {
 		if end := e.endAt(i, x.TopicPartition); end >= 0 && !x.EndsObserved {
@@ -348,14 +355,17 @@ func (e *LogEnds) walk(x *diagnose.PartitionProgress, log history.Log) {
 		return
 	}
 	if len(steps) == 0 {
-		x.Still, x.StillLonger = log.Since, true
+		x.Still = log.Since
+		x.StillLonger = true
 		return
 	}
 	still, pause := offsets.Still(steps)
 	if since, loops := findLoop(steps); loops {
 		still = since
 	}
-	x.CommitAt, x.Still, x.PauseSeconds = steps[len(steps)-1].At, still, int(pause.Seconds())
+	x.CommitAt = steps[len(steps)-1].At
+	x.Still = still
+	x.PauseSeconds = int(pause.Seconds())
 	x.StillLonger = still.Equal(steps[0].At)
 }
 
@@ -395,7 +405,8 @@ func LagBefore(p diagnose.Progress) []diagnose.LagPoint {
 	var out []diagnose.LagPoint
 	for _, age := range moments {
 		at := p.AsOf.Add(-age)
-		point, whole := diagnose.LagPoint{At: at}, true
+		point := diagnose.LagPoint{At: at}
+		whole := true
 		for _, x := range p.Partitions {
 			if x.Committed < 0 {
 				continue

@@ -27,7 +27,8 @@ func (pr *Prober) FillCluster(topo *cluster.Topology, f Facts, r diagnose.Readin
 	}
 	if pr.version != "" {
 		sharded := !olderThan38(pr.version)
-		c.Version, c.ShardedCache = pr.version, &sharded
+		c.Version = pr.version
+		c.ShardedCache = &sharded
 	}
 	return c
 }
@@ -86,7 +87,8 @@ func releases(versions map[int32]map[int16]int16) (string, *bool) {
 		return "", nil
 	}
 	names := map[string]int{}
-	sharded, plain := 0, 0
+	sharded := 0
+	plain := 0
 	for _, v := range versions {
 		name, order := release(v)
 		names[name] = order

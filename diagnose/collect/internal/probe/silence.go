@@ -22,16 +22,21 @@ func (pr *Prober) ConfirmSilence(ctx context.Context, b cluster.Broker, r diagno
 	address := net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
 	if pr.client.Dial(ctx, address) != nil {
 		if r.Status == diagnose.StatusTimeout && ctx.Err() == nil {
-			r.Status, r.Error = diagnose.StatusUnreachable, "the connection times out"
+			r.Status = diagnose.StatusUnreachable
+			r.Error = "the connection times out"
 		}
 		return r
 	}
 	switch err := pr.client.AskAnew(ctx, b.ID, address); {
 	case err == nil:
-		r.Status, r.Error, r.Hint = diagnose.StatusOK, "", ""
+		r.Status = diagnose.StatusOK
+		r.Error = ""
+		r.Hint = ""
 	case errors.Is(err, readkafka.ErrTimeout):
 		f := outcome.KafkaFailure(err, "")
-		r.Status, r.Error, r.Hint = f.Status, f.Text, f.Hint
+		r.Status = f.Status
+		r.Error = f.Text
+		r.Hint = f.Hint
 	}
 	return r
 }

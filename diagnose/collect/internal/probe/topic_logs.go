@@ -25,7 +25,8 @@ type TopicLogs struct {
 
 // OpenLogs reads where the logs of some topics begin and end.
 func (pr *Prober) OpenLogs(ctx context.Context, topo *cluster.Topology, topics []string) TopicLogs {
-	l, firsts := TopicLogs{prober: pr, topo: topo, horizons: map[string]time.Time{}, readAt: time.Now()}, map[string]time.Time{}
+	l := TopicLogs{prober: pr, topo: topo, horizons: map[string]time.Time{}, readAt: time.Now()}
+	firsts := map[string]time.Time{}
 	l.ends, _ = cluster.AskLeaders(ctx, cluster.ByLeader(topo, cluster.ListPartitions(topo, topics)), pr.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	for _, name := range topics {
 		firsts[name] = time.UnixMilli(0)
@@ -111,11 +112,13 @@ func (l TopicLogs) sumAnswers(topic string, offsets map[diagnose.TopicPartition]
 
 // ReadPrecedents looks up the days before some falls. A topic that didn't answer is left out.
 func (l TopicLogs) ReadPrecedents(ctx context.Context, falls map[string]topicwatch.Fall) (dayBefore, weekBefore map[string][]diagnose.Sample) {
-	days, weeks := map[string][]time.Time{}, map[string][]time.Time{}
+	days := map[string][]time.Time{}
+	weeks := map[string][]time.Time{}
 	for name, f := range falls {
 		days[name], weeks[name] = f.ListPrecedentMoments()
 	}
-	dayBefore, weekBefore = l.SumEndsAt(ctx, days), l.SumEndsAt(ctx, weeks)
+	dayBefore = l.SumEndsAt(ctx, days)
+	weekBefore = l.SumEndsAt(ctx, weeks)
 	maps.DeleteFunc(dayBefore, func(name string, _ []diagnose.Sample) bool { _, answered := weekBefore[name]; return !answered })
 	return dayBefore, weekBefore
 }
@@ -159,7 +162,8 @@ func (l TopicLogs) MarkMisdated(ctx context.Context, flows []diagnose.TopicFlow,
 
 // FindRecords is a [topicwatch.Ask].
 func (pr *Prober) FindRecords(ctx context.Context, topo *cluster.Topology, at map[string]time.Time) map[string][]topicwatch.Record {
-	all, out := cluster.ListPartitions(topo, slices.Collect(maps.Keys(at))), map[string][]topicwatch.Record{}
+	all := cluster.ListPartitions(topo, slices.Collect(maps.Keys(at)))
+	out := map[string][]topicwatch.Record{}
 	marks, _ := cluster.AskLeaders(ctx, cluster.ByLeader(topo, all), pr.client.AtMoments(func(tp diagnose.TopicPartition) time.Time { return at[tp.Topic] }), cluster.PickMark)
 	for tp, m := range marks {
 		records := out[tp.Topic]

@@ -29,7 +29,8 @@ func (pr *Prober) ReadWrites(ctx context.Context, topo *cluster.Topology, topic 
 			parts = listWrittenPartitions(topo, topic, marks)
 		}
 		if len(marks) < len(all) {
-			out.Status, out.Error = diagnose.StatusFailed, "not every partition's leader answered"
+			out.Status = diagnose.StatusFailed
+			out.Error = "not every partition's leader answered"
 		}
 		var times []time.Time
 		for _, m := range marks {
@@ -48,7 +49,8 @@ func (pr *Prober) ReadWrites(ctx context.Context, topo *cluster.Topology, topic 
 	}
 	// Before 3.0 a broker takes AtNewest for a time, and answers with its first record.
 	if later, _ := find(max(0, out.Last.UnixMilli()+1)); !later.IsZero() {
-		out.Status, out.Error = diagnose.StatusUnsupported, "finding the newest record needs Kafka 3.0"
+		out.Status = diagnose.StatusUnsupported
+		out.Error = "finding the newest record needs Kafka 3.0"
 		parts = listWrittenPartitions(topo, topic, nil)
 	}
 	out.First, _ = find(0)

@@ -47,7 +47,8 @@ func (p *Client) Alert(ctx context.Context, at time.Time, rng time.Duration, t d
 	}
 	if rule == nil {
 		if err == nil {
-			out.Status, out.Error = diagnose.StatusEmpty, "Prometheus has no rule for this alert"
+			out.Status = diagnose.StatusEmpty
+			out.Error = "Prometheus has no rule for this alert"
 			out.Hint = "Another Prometheus or a ruler may hold it."
 		}
 		// Nobody vouches for what the alert's link says: it names the series, no more.
@@ -58,7 +59,9 @@ func (p *Client) Alert(ctx context.Context, at time.Time, rng time.Duration, t d
 	t.Labels = maps.Clone(t.Labels)
 	maps.DeleteFunc(t.Labels, func(name, value string) bool { return string(rule.Labels[model.LabelName(name)]) == value })
 	m := measure(p.findFiringBranch(ctx, rule.Query, at, t))
-	out.Expression, out.Comparison, out.Threshold = cutTo(rule.Query, maxExpression), m.sign, m.threshold
+	out.Expression = cutTo(rule.Query, maxExpression)
+	out.Comparison = m.sign
+	out.Threshold = m.threshold
 	if m.sign != "" {
 		out.Value = finite(firing.Value)
 		p.addContext(ctx, &out, m.of, t)

@@ -55,7 +55,9 @@ func (p *Client) assemble(r raw, l queryScope) Result {
 	}
 	resolver{known: l.known, idLabel: p.set.idLabel, idPattern: p.set.idPattern}.resolve(r.targets)
 	if text, hint := twoClusters(r.targets, len(p.set.cluster.match) > 0); text != "" {
-		source.Status, source.Error, source.Hint = diagnose.StatusFailed, text, hint
+		source.Status = diagnose.StatusFailed
+		source.Error = text
+		source.Hint = hint
 		res := nothing(source.Reading, l.known)
 		res.Source = source
 		return res
@@ -87,7 +89,8 @@ func (r raw) source(l queryScope) diagnose.MetricsSource {
 	s := diagnose.MetricsSource{Dialect: r.dialect.name}
 	s.Reading = diagnose.Reading{Status: diagnose.StatusOK, AsOf: l.at.UTC(), Source: "prometheus: " + r.dialect.title}
 	if r.dialect.note != "" {
-		s.Status, s.Error = diagnose.StatusPartial, r.dialect.note
+		s.Status = diagnose.StatusPartial
+		s.Error = r.dialect.note
 	}
 	bad := 0
 	for _, a := range r.answers {
@@ -95,7 +98,8 @@ func (r raw) source(l queryScope) diagnose.MetricsSource {
 			continue
 		}
 		if bad == 0 {
-			s.Error, s.Hint = a.reading.Error, a.reading.Hint
+			s.Error = a.reading.Error
+			s.Hint = a.reading.Hint
 		}
 		if !a.reading.Usable() {
 			bad++
@@ -154,8 +158,11 @@ func (p *Client) broker(r raw, l queryScope, info BrokerInfo) (diagnose.Broker, 
 	}
 	markStale(b.Signals, r.silence(ts, l))
 	who := r.census.of(ts, r.dialect)
-	b.SoftwareReading, b.Software = who.reading, who.software
-	b.SoftwareGoneReading, b.SoftwareGone, b.ConnectionsPeak = who.past, who.gone, who.peak
+	b.SoftwareReading = who.reading
+	b.Software = who.software
+	b.SoftwareGoneReading = who.past
+	b.SoftwareGone = who.gone
+	b.ConnectionsPeak = who.peak
 	return b, who.total, who.known
 }
 
@@ -170,7 +177,8 @@ func (r raw) identity(ts []*target, l queryScope, info BrokerInfo) diagnose.Read
 		slices.Sort(how)
 		out.Source = "prometheus: " + strings.Join(slices.Compact(how), ", ")
 		if len(l.known) == 0 {
-			out.Status, out.Error = diagnose.StatusPartial, "The broker ids could not be checked with the admin API"
+			out.Status = diagnose.StatusPartial
+			out.Error = "The broker ids could not be checked with the admin API"
 		}
 		return out
 	}
@@ -179,7 +187,8 @@ func (r raw) identity(ts []*target, l queryScope, info BrokerInfo) diagnose.Read
 }
 
 func (r raw) whyUnplaced(out *diagnose.Reading, info BrokerInfo) {
-	open, placed := 0, 0
+	open := 0
+	placed := 0
 	for _, t := range r.targets {
 		switch {
 		case t.open():
@@ -234,7 +243,8 @@ func markStale(signals map[diagnose.Signal]diagnose.Metric, gap time.Duration) {
 	}
 	for s, m := range signals {
 		if m.Status == diagnose.StatusOK || m.Status == diagnose.StatusEmpty {
-			m.Status, m.Stale = diagnose.StatusPartial, true
+			m.Status = diagnose.StatusPartial
+			m.Stale = true
 			m.Error = fmt.Sprintf("The broker's metrics end %d s before this diagnosis", int(gap.Seconds()))
 			signals[s] = m
 		}

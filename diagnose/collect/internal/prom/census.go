@@ -133,7 +133,8 @@ func (c census) of(ts []*target, d dialect) clients {
 	if !out.reading.Usable() {
 		return out
 	}
-	sum, seen := newConnected(), newConnected()
+	sum := newConnected()
+	seen := newConnected()
 	for _, t := range ts {
 		sum.add(c.byTarget[t.key])
 		seen.add(c.most[t.key])
@@ -147,7 +148,8 @@ func (c census) of(ts []*target, d dialect) clients {
 	out.gone, _ = seen.software()
 	switch {
 	case !c.exported:
-		out.reading.Status, out.reading.Hint = diagnose.StatusNotExported, d.censusHint
+		out.reading.Status = diagnose.StatusNotExported
+		out.reading.Hint = d.censusHint
 		return out
 	case len(sum.counted)+len(sum.skipped) == 0:
 		out.reading.Status = diagnose.StatusEmpty

@@ -195,7 +195,9 @@ func (p *Client) choose(ctx context.Context, a answer, at time.Time) (dialect, *
 	r := a.reading
 	if len(p.set.cluster.match) == 0 {
 		if text, hint := mixed(ts, families(p.dialects, counts)); text != "" {
-			r.Status, r.Error, r.Hint = diagnose.StatusFailed, text, hint
+			r.Status = diagnose.StatusFailed
+			r.Error = text
+			r.Hint = hint
 			return dialect{}, &r
 		}
 	}

@@ -83,7 +83,8 @@ func (p *Client) Clients(ctx context.Context, at time.Time, rng time.Duration, c
 	p.addGC(ctx, at, rng, byKey, out)
 	switch {
 	case len(out) == 0 && a.reading.Status == diagnose.StatusOK:
-		a.reading.Status, a.reading.Hint = diagnose.StatusNotExported, clientHint
+		a.reading.Status = diagnose.StatusNotExported
+		a.reading.Hint = clientHint
 	case len(asked) < len(ids):
 		a.reading.Status = diagnose.StatusPartial
 		a.reading.Error = fmt.Sprintf("Asked for %d of %d client ids", len(asked), len(ids))

@@ -93,7 +93,8 @@ func advise(ts []*target, configured bool) string {
 }
 
 func adviseOn(ts []*target, label string, configured bool) string {
-	name, values := spelling(ts, label), valuesOf(ts, label)
+	name := spelling(ts, label)
+	values := valuesOf(ts, label)
 	verb := "Set"
 	if configured {
 		verb = "Narrow"

@@ -123,7 +123,8 @@ func ruled(perSec string, sockets ...string) dialect {
 // census, the second fuses both into the series name.
 func jmxExamples() dialect {
 	d := ruled("_total", `{__name__=~"kafka_server_socket_server_metrics_listener_.+_networkprocessor_[0-9]+_%s_total"}`)
-	d.name, d.title = "jmx-examples", "JMX exporter with its example rules"
+	d.name = "jmx-examples"
+	d.title = "JMX exporter with its example rules"
 	d.signals[auxAppInfo] = []string{
 		`{__name__=~"kafka_server_app_info_client_id_[0-9]+_start_time_ms"}`,
 		"kafka_server_quota_start_time_ms",
@@ -137,7 +138,8 @@ func jmxExamples() dialect {
 // RequestMetrics, and all of socket-server-metrics but connection-count.
 func strimzi() dialect {
 	d := ruled("_total", "kafka_server_socket_server_metrics_%s_total")
-	d.name, d.title = "strimzi", "Strimzi's JMX exporter rules"
+	d.name = "strimzi"
+	d.title = "Strimzi's JMX exporter rules"
 	d.marks = []string{"kafka_server_raftmetrics_current_state", "kafka_server_socket_server_metrics_connections_software"}
 	d.census = "kafka_server_socket_server_metrics_connections_software"
 

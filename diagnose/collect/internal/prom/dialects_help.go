@@ -183,7 +183,8 @@ func (l *labelled) read(m model.Metric) {
 		head, _, fused := strings.Cut(v, fusedError)
 		switch {
 		case fused && apiName(head):
-			l.request, l.fused = n, true
+			l.request = n
+			l.fused = true
 		case apiName(v):
 			l.request = n
 		case v == "NONE":

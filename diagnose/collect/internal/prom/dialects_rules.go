@@ -19,7 +19,8 @@ func perSec() dialect {
 // first 120 s after a start there is no scrape (its startDelaySeconds).
 func confluent() dialect {
 	d := perSec()
-	d.name, d.title = "confluent", "Confluent's JMX exporter rules (jmx-monitoring-stacks)"
+	d.name = "confluent"
+	d.title = "Confluent's JMX exporter rules (jmx-monitoring-stacks)"
 	d.marks = []string{"kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_oneminuterate"}
 	d.otherwise = leftOut + " For the first 120 s after a start, Confluent's rules serve nothing (startDelaySeconds)."
 	d.censusHint = "Confluent's kafka_broker.yml keeps connections by client library; look for a changed rule or a metric_relabel_configs entry that drops kafka_server_socketservermetrics_connections."
@@ -29,7 +30,8 @@ func confluent() dialect {
 // grafana is kafka-mixin/jmx/kafka_broker.yml of Grafana's jsonnet-libs.
 func grafana() dialect {
 	d := perSec()
-	d.name, d.title = "grafana", "Grafana's JMX exporter rules (kafka-mixin)"
+	d.name = "grafana"
+	d.title = "Grafana's JMX exporter rules (kafka-mixin)"
 	d.censusHint = "Grafana's kafka_broker.yml keeps connections by client library; look for a changed rule or a metric_relabel_configs entry that drops kafka_server_socketservermetrics_connections."
 	return d
 }
@@ -78,7 +80,8 @@ func unfuse(lset map[string]string) {
 func metricsReporter() dialect {
 	const setting = "prometheus.metrics.reporter.allowlist (with the Strimzi operator: spec.kafka.metricsConfig.values.allowList)"
 	d := ruled("persec_total", "kafka_server_socket_server_metrics_%s")
-	d.name, d.title = "strimzi-metrics-reporter", "Strimzi Metrics Reporter"
+	d.name = "strimzi-metrics-reporter"
+	d.title = "Strimzi Metrics Reporter"
 	d.census = `kafka_server_socket_server_metrics_connections{clientSoftwareName=~".+"}`
 	d.signals[auxAppInfo] = []string{"kafka_server_app_info_start_time_ms"}
 	d.hints["Mean"] = "The metrics reporter serves percentiles but no mean."

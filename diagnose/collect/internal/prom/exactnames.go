@@ -84,7 +84,8 @@ func (p *Client) queryEachName(ctx context.Context, expr parser.Expr, s *parser.
 		return nil, nil, err
 	}
 	s.LabelMatchers = slices.DeleteFunc(s.LabelMatchers, func(m *labels.Matcher) bool { return m == pattern })
-	values, warnings := make([]model.Value, len(names)), make([]v1.Warnings, len(names))
+	values := make([]model.Value, len(names))
+	warnings := make([]v1.Warnings, len(names))
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallelNames)
 	for i, name := range names {
@@ -146,7 +147,8 @@ func (p *Client) listNames(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.exact.names, p.exact.listedAt = nil, time.Now()
+	p.exact.names = nil
+	p.exact.listedAt = time.Now()
 	for _, name := range values {
 		p.exact.names = append(p.exact.names, string(name))
 	}

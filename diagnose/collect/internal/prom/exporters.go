@@ -83,7 +83,9 @@ func (p *Client) Groups(ctx context.Context, at time.Time, rng time.Duration, id
 	}
 	all := sortExported(a.matrix, asked)
 	if text, hint := mixedExporters(all, len(p.groupMatchers().match) > 0); text != "" {
-		out.Status, out.Error, out.Hint = diagnose.StatusFailed, text, hint
+		out.Status = diagnose.StatusFailed
+		out.Error = text
+		out.Hint = hint
 		return out
 	}
 	for _, id := range asked {
@@ -93,7 +95,8 @@ func (p *Client) Groups(ctx context.Context, at time.Time, rng time.Duration, id
 	}
 	switch {
 	case len(out.Groups) == 0 && out.Status == diagnose.StatusOK:
-		out.Status, out.Hint = diagnose.StatusNotExported, exporterHint
+		out.Status = diagnose.StatusNotExported
+		out.Hint = exporterHint
 	case len(asked) < len(ids):
 		out.Status, out.Error = diagnose.StatusPartial, fmt.Sprintf("Asked for %d of %d groups", len(asked), len(ids))
 	}
@@ -199,7 +202,9 @@ func mixedExporters(all []exportedSeries, selected bool) (text, hint string) {
 // see the same).
 func pickExported(all []exportedSeries, id string) (diagnose.ExportedGroup, bool) {
 	by := map[string][]exportedSeries{}
-	best, most, rank := "", 0, 0
+	best := ""
+	most := 0
+	rank := 0
 	for _, s := range all {
 		if s.group != id {
 			continue
@@ -214,7 +219,9 @@ func pickExported(all []exportedSeries, id string) (diagnose.ExportedGroup, bool
 			n = max(n, len(s.samples))
 		}
 		if r := by[k][0].rank; best == "" || r < rank || r == rank && n > most {
-			best, most, rank = k, n, r
+			best = k
+			most = n
+			rank = r
 		}
 	}
 	if best == "" {
@@ -266,7 +273,8 @@ func doubtMembers(g *diagnose.ExportedGroup) {
 // summed adds series up at the moments at which all of them have a value:
 // otherwise a partition that appears would look like lag.
 func summed(parts [][]diagnose.Sample) []diagnose.Sample {
-	sum, n := map[int64]float64{}, map[int64]int{}
+	sum := map[int64]float64{}
+	n := map[int64]int{}
 	for _, p := range parts {
 		for _, s := range p {
 			if s.V < 0 {

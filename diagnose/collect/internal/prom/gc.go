@@ -51,7 +51,8 @@ func (p *Client) addGC(ctx context.Context, at time.Time, rng time.Duration, cs 
 			}
 		}
 		if len(m.Series) == 0 && m.Status == diagnose.StatusOK {
-			m.Status, m.Hint = diagnose.StatusNotExported, gcHint
+			m.Status = diagnose.StatusNotExported
+			m.Hint = gcHint
 		}
 		out[i].Signals[diagnose.SignalGC] = m
 	}
@@ -63,7 +64,8 @@ func gcOf(t model.Metric, stream *model.SampleStream) (diagnose.Series, bool) {
 	if m["instance"] != t["instance"] || t["job"] != "" && m["job"] != t["job"] {
 		return diagnose.Series{}, false
 	}
-	scale, gc := 1.0, labelValue(m, "gc", "jvmgcname")
+	scale := 1.0
+	gc := labelValue(m, "gc", "jvmgcname")
 	if f := gcInName.FindStringSubmatch(string(m[model.MetricNameLabel])); f != nil {
 		scale = 0.001
 		if gc = string(m["name"]); gc == "" {

@@ -34,7 +34,8 @@ type naming func(diagnose.MBean) []string
 
 // mapSignals derives the selectors of all signals, and the witness.
 func (d *dialect) mapSignals(selectors naming) {
-	d.signals, d.naming = map[diagnose.Signal][]string{}, selectors
+	d.signals = map[diagnose.Signal][]string{}
+	d.naming = selectors
 	for s, b := range signalBeans() {
 		if found := selectors(b); len(found) > 0 {
 			d.signals[s] = found
@@ -49,7 +50,8 @@ func (d *dialect) mapSignals(selectors naming) {
 	// The requests that every client starts with. A fresh broker that no client has called
 	// shows the controller's registrations instead (measured).
 	witness := diagnose.SignalErrorsAny.MBean()
-	witness.Request, witness.Error = "(ApiVersions|Fetch|BrokerRegistration|ControllerRegistration|Metadata)", "NONE"
+	witness.Request = "(ApiVersions|Fetch|BrokerRegistration|ControllerRegistration|Metadata)"
+	witness.Error = "NONE"
 	if found := selectors(witness); len(found) > 0 {
 		d.witness = found[0]
 	}

@@ -125,7 +125,8 @@ func pick(ds []dialect, counts map[string]float64) (dialect, bool) {
 	for _, d := range ds {
 		n := counts[d.probe]
 		if n > most && d.marked(counts) {
-			best, most = d, n
+			best = d
+			most = n
 		}
 	}
 	return best, most > 0

@@ -52,7 +52,8 @@ func (p *Client) Pods(ctx context.Context, at time.Time, rng time.Duration, host
 	pods, note := podsOf(a.matrix, names)
 	if len(pods) == 0 {
 		if a.reading.Status == diagnose.StatusOK {
-			a.reading.Status, a.reading.Hint = diagnose.StatusNotExported, podHint
+			a.reading.Status = diagnose.StatusNotExported
+			a.reading.Hint = podHint
 		}
 		a.reading.Error = note
 		return a.reading, nil
@@ -60,7 +61,8 @@ func (p *Client) Pods(ctx context.Context, at time.Time, rng time.Duration, host
 	exported := slices.ContainsFunc(a.matrix, func(s *model.SampleStream) bool { return s.Metric["exported_pod"] != "" })
 	r := p.podDetails(ctx, at, rng, pods, exported)
 	if note != "" && r.Status == diagnose.StatusOK {
-		r.Status, r.Error = diagnose.StatusPartial, note
+		r.Status = diagnose.StatusPartial
+		r.Error = note
 	}
 	r.Source = a.reading.Source + "; " + strings.TrimPrefix(r.Source, "prometheus: ")
 	r.DurationMS += a.reading.DurationMS
@@ -156,7 +158,8 @@ func podsOf(m model.Matrix, names []string) ([]diagnose.Pod, string) {
 		out = append(out, pod)
 	}
 	sort.Slice(out, func(i, j int) bool {
-		a, b := out[i], out[j]
+		a := out[i]
+		b := out[j]
 		if a.Name != b.Name {
 			return a.Name < b.Name
 		}

@@ -54,7 +54,8 @@ func (p *Client) ask(ctx context.Context, query string, at time.Time) answer {
 	case model.Vector:
 		a.vector = v
 	default:
-		a.reading.Status, a.reading.Error = diagnose.StatusFailed, "Prometheus answered with an unexpected type of result"
+		a.reading.Status = diagnose.StatusFailed
+		a.reading.Error = "Prometheus answered with an unexpected type of result"
 		return a
 	}
 	if len(warnings) > 0 {

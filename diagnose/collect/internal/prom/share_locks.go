@@ -41,7 +41,8 @@ func (p *Client) ShareLocks(ctx context.Context, at time.Time, rng time.Duration
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 	})
 	if len(a.matrix) == 0 && a.reading.Usable() {
-		out.Status, out.Error = diagnose.StatusNotExported, "Prometheus has nothing about the locks of share groups"
+		out.Status = diagnose.StatusNotExported
+		out.Error = "Prometheus has nothing about the locks of share groups"
 		out.Hint = "The brokers count it as " + lockMeter + " of the bean SharePartitionMetrics; let the JMX exporter serve that."
 	}
 	return out

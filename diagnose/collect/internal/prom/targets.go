@@ -203,7 +203,8 @@ func (t *target) span() (from, to time.Time) {
 
 func spanOf(fs []found) (from, to time.Time) {
 	for _, f := range fs {
-		a, b := f.series.Samples[0].T, f.series.Samples[len(f.series.Samples)-1].T
+		a := f.series.Samples[0].T
+		b := f.series.Samples[len(f.series.Samples)-1].T
 		if from.IsZero() || a.Before(from) {
 			from = a
 		}

@@ -78,7 +78,8 @@ func New(cfg Config, log *slog.Logger, o Options) (*Client, error) {
 	}
 	stranger := func(server string, other bool) (*kgo.Client, error) {
 		cfg := cfg
-		cfg.SASL, cfg.BootstrapServers = SASLConfig{}, []string{server}
+		cfg.SASL = SASLConfig{}
+		cfg.BootstrapServers = []string{server}
 		if other {
 			cfg.TLS = TLSConfig{Enabled: !cfg.TLS.Enabled, InsecureSkipVerify: true} // it is told no secret
 		}

@@ -58,7 +58,8 @@ func (f *clientFile) takeIdentity(s *tlsSettings) {
 		}
 		return
 	}
-	keys, certs := f.openStore(key), f.openStore(chain)
+	keys := f.openStore(key)
+	certs := f.openStore(chain)
 	passwords := keystore.Passwords{Store: Secret(f.take("ssl.keystore.password").Value), Key: Secret(f.take("ssl.key.password").Value)}
 	s.loadIdentity = func() (*tls.Certificate, error) { return loadIdentity(keys, certs, passwords) }
 	_, err := s.loadIdentity()
@@ -123,7 +124,8 @@ func (f *clientFile) takeVersions(s *tlsSettings) {
 	var covered []uint16
 	for _, suite := range tls.CipherSuites() {
 		if slices.Contains(splitList(suites.Value), suite.Name) {
-			s.cipherSuites, covered = append(s.cipherSuites, suite.ID), append(covered, suite.SupportedVersions...)
+			s.cipherSuites = append(s.cipherSuites, suite.ID)
+			covered = append(covered, suite.SupportedVersions...)
 		}
 	}
 	keep(suites, "names no supported suite for the enabled protocols; use IANA names such as TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",

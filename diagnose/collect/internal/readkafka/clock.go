@@ -63,7 +63,8 @@ func shift(ms int64, by time.Duration) int64 {
 
 // narrow lets the lower bound win: a record can come late, but not before it was dated.
 func (b clockBounds) narrow(least, most time.Duration) clockBounds {
-	b.least, b.most = least, max(least, most)
+	b.least = least
+	b.most = max(least, most)
 	return b
 }
 

@@ -55,15 +55,24 @@ func (c *Client) Fetch(ctx context.Context, s FetchSpec) ([]Fetched, error) {
 
 func (s FetchSpec) request() *kmsg.FetchRequest {
 	req := kmsg.NewPtrFetchRequest()
-	req.ReplicaID, req.MaxWaitMillis, req.MinBytes, req.MaxBytes = -1, 0, 0, s.MaxBytes
+	req.ReplicaID = -1
+	req.MaxWaitMillis = 0
+	req.MinBytes = 0
+	req.MaxBytes = s.MaxBytes
 	// Id 0 with epoch -1 is a fetch without a session (KIP-227).
-	req.SessionID, req.SessionEpoch = 0, -1
+	req.SessionID = 0
+	req.SessionEpoch = -1
 	t := kmsg.NewFetchRequestTopic()
-	t.Topic, t.TopicID = s.Topic, s.TopicID
+	t.Topic = s.Topic
+	t.TopicID = s.TopicID
 	for _, p := range slices.Sorted(maps.Keys(s.Offsets)) {
 		fp := kmsg.NewFetchRequestTopicPartition()
-		fp.Partition, fp.FetchOffset, fp.PartitionMaxBytes = p, s.Offsets[p], s.MaxBytes
-		fp.CurrentLeaderEpoch, fp.LastFetchedEpoch, fp.LogStartOffset = -1, -1, -1
+		fp.Partition = p
+		fp.FetchOffset = s.Offsets[p]
+		fp.PartitionMaxBytes = s.MaxBytes
+		fp.CurrentLeaderEpoch = -1
+		fp.LastFetchedEpoch = -1
+		fp.LogStartOffset = -1
 		t.Partitions = append(t.Partitions, fp)
 	}
 	req.Topics = append(req.Topics, t)

@@ -39,7 +39,8 @@ func parseJAAS(text string) (module string, options jaasOptions, err error) {
 	if m == nil {
 		return "", nil, errJAAS
 	}
-	module, options = m[1], jaasOptions{}
+	module = m[1]
+	options = jaasOptions{}
 	for text = text[len(m[0]):]; !jaasEnd.MatchString(text); text = text[len(m[0]):] {
 		if m = jaasOption.FindStringSubmatch(text); m == nil {
 			return "", nil, errJAAS

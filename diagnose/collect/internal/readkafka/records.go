@@ -50,7 +50,9 @@ func (f *Fetched) split(b []byte) {
 		if b[magicAt] == 2 && size >= recordsAt {
 			last += int64(binary.BigEndian.Uint32(b[lastDeltaAt:]))
 		}
-		f.batches, f.Next, b = append(f.batches, b[:size]), max(f.Next, last+1), b[size:]
+		f.batches = append(f.batches, b[:size])
+		f.Next = max(f.Next, last+1)
+		b = b[size:]
 	}
 }
 
@@ -95,7 +97,9 @@ func visitBatch(raw []byte, r *Record, visit func(*Record)) (err error) {
 			return errCorrupt
 		}
 		rest = rest[n+int(size):]
-		r.Offset, r.Key, r.Value = b.FirstOffset+int64(rec.OffsetDelta), rec.Key, rec.Value
+		r.Offset = b.FirstOffset + int64(rec.OffsetDelta)
+		r.Key = rec.Key
+		r.Value = rec.Value
 		if b.Attributes&appendTimeFlag == 0 {
 			r.At = time.UnixMilli(b.FirstTimestamp + rec.TimestampDelta64)
 		}

@@ -96,7 +96,8 @@ func race[R any](ctx context.Context, key kmsg.Key, most int, within time.Durati
 			if r.err == nil {
 				return r.resp, nil
 			}
-			done, last = done+1, r.err
+			done = done + 1
+			last = r.err
 			if asked < most {
 				timer.Reset(0) // no need to wait for the next
 			}
@@ -162,7 +163,8 @@ func (c *Client) MaxVersions(ctx context.Context, broker int32, now time.Time) (
 		return known.max, nil
 	}
 	req := kmsg.NewPtrApiVersionsRequest()
-	req.ClientSoftwareName, req.ClientSoftwareVersion = softwareName, "1"
+	req.ClientSoftwareName = softwareName
+	req.ClientSoftwareVersion = "1"
 	resp, err := ask[*kmsg.ApiVersionsResponse](ctx, c, broker, req)
 	if err != nil {
 		return nil, err
@@ -183,7 +185,8 @@ func (c *Client) MaxVersions(ctx context.Context, broker int32, now time.Time) (
 // Ping checks that a broker answers.
 func (c *Client) Ping(ctx context.Context, broker int32) error {
 	req := kmsg.NewPtrApiVersionsRequest()
-	req.ClientSoftwareName, req.ClientSoftwareVersion = softwareName, "1"
+	req.ClientSoftwareName = softwareName
+	req.ClientSoftwareVersion = "1"
 	_, err := ask[*kmsg.ApiVersionsResponse](ctx, c, broker, req)
 	return err
 }
@@ -293,7 +296,8 @@ const (
 
 func (c *Client) offsets(ctx context.Context, broker int32, parts map[string][]int32, at func(string, int32) int64, isolation int8) (*kmsg.ListOffsetsResponse, error) {
 	req := kmsg.NewPtrListOffsetsRequest()
-	req.ReplicaID, req.IsolationLevel = -1, isolation
+	req.ReplicaID = -1
+	req.IsolationLevel = isolation
 	ahead := c.Ahead()
 	for _, topic := range slices.Sorted(maps.Keys(parts)) {
 		t := kmsg.NewListOffsetsRequestTopic()

@@ -38,7 +38,8 @@ func (sw *Sweeper) PollAdvances(ctx context.Context, s *Sweep, now func() time.T
 	defer cancel()
 	// The sweep of a question about one group holds no other.
 	all := sw.collectBrokers(ctx, s.Answered(), Want{Describe: NoGroup}, now, nil)
-	silent, lists := s.SilentBrokers(), choosePolled(all.Brokers, s)
+	silent := s.SilentBrokers()
+	lists := choosePolled(all.Brokers, s)
 	for len(lists) > 0 {
 		again := sw.fetchCommits(ctx, s.Topology, lists, now)
 		sw.polled.add(again, silent)
@@ -57,7 +58,8 @@ func (sw *Sweeper) PollAdvances(ctx context.Context, s *Sweep, now func() time.T
 
 // choosePolled lists groups with members by coordinator, first those that a sweep shows to read from a silent broker.
 func choosePolled(brokers []Coordinator, s *Sweep) map[int32][]Listing {
-	silent, lists := s.SilentBrokers(), map[int32][]Listing{}
+	silent := s.SilentBrokers()
+	lists := map[int32][]Listing{}
 	var known, others []Listing
 	onSilent := func(c Commit) bool { _, ok := silent[s.Topology.Leader(c.TopicPartition)]; return ok }
 	for _, b := range brokers {

@@ -23,7 +23,8 @@ func (sw *Sweeper) readLag(ctx context.Context, s *Sweep, now func() time.Time) 
 		}
 	}
 	s.EndsAsked = slices.Collect(maps.Keys(wanted))
-	parts, silent := cluster.ByLeader(s.Topology, s.EndsAsked), s.SilentBrokers()
+	parts := cluster.ByLeader(s.Topology, s.EndsAsked)
+	silent := s.SilentBrokers()
 	sw.polled.add(s, silent)
 	sw.silences.update(s, now())
 	for leader := range silent {
@@ -67,7 +68,8 @@ func (g *Group) explainLag(failed map[int32]outcome.Failure) {
 		return
 	}
 	if len(g.Commits) == 0 && g.Lag.Hidden == 0 && g.Protocol != ProtocolShare {
-		g.LagReading.Status, g.LagReading.Error = diagnose.StatusEmpty, "the group has committed nothing"
+		g.LagReading.Status = diagnose.StatusEmpty
+		g.LagReading.Error = "the group has committed nothing"
 		return
 	}
 	if g.Lag.Hidden == 0 {

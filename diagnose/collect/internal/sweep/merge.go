@@ -112,7 +112,8 @@ func (b *Coordinator) applyFailures(mine map[string]*Group) {
 func (g *Group) findHidden(topo *cluster.Topology) {
 	for _, m := range g.Snapshot.Members {
 		for ps := m.Partitions; len(ps) > 0; { // they are sorted
-			name, n := ps[0].Topic, 1
+			name := ps[0].Topic
+			n := 1
 			for n < len(ps) && ps[n].Topic == name {
 				n++
 			}

@@ -44,7 +44,8 @@ func (p *polledCommits) add(s *Sweep, silent map[int32]outcome.Failure) {
 			next := polledCommit{offset: c.Offset, since: s.At, seen: s.At}
 			switch {
 			case known && c.Offset == was.offset:
-				next.since, next.advance = was.since, was.advance
+				next.since = was.since
+				next.advance = was.advance
 			case known && c.Offset > was.offset:
 				next.advance = diagnose.Advance{Group: id, TopicPartition: c.TopicPartition, At: was.seen, PauseSeconds: int(s.At.Sub(was.since).Seconds())}
 			}
@@ -57,7 +58,8 @@ func (p *polledCommits) add(s *Sweep, silent map[int32]outcome.Failure) {
 func (p *polledCommits) find(topo *cluster.Topology, silent map[int32]outcome.Failure, now time.Time) (found Advances, waited bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	found, waited = Advances{}, true
+	found = Advances{}
+	waited = true
 	for key, c := range p.of {
 		leader := topo.Leader(key.TopicPartition)
 		if _, isSilent := silent[leader]; !isSilent {

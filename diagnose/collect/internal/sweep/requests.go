@@ -73,7 +73,8 @@ func (sw *Sweeper) askCoordinator(ctx context.Context, b *Coordinator, want Want
 	}
 	b.requests += chunks(classic) + chunks(consumer) + chunks(offsets) + chunks(share) + chunks(shareOffsets) + chunks(streams)
 
-	raw.describeFailed, raw.offsetsFailed = map[string]error{}, map[string]error{}
+	raw.describeFailed = map[string]error{}
+	raw.offsetsFailed = map[string]error{}
 	var wg source.Group
 	var mu sync.Mutex // describeFailed is shared by two of them
 	wg.Go(func() {
@@ -197,13 +198,16 @@ func (sw *Sweeper) fetchOffsets(ctx context.Context, broker int32, groups []stri
 // asBatch gives an answer for one group the shape of an answer for many.
 func asBatch(group string, resp *kmsg.OffsetFetchResponse) *kmsg.OffsetFetchResponse {
 	g := kmsg.NewOffsetFetchResponseGroup()
-	g.Group, g.ErrorCode = group, resp.ErrorCode
+	g.Group = group
+	g.ErrorCode = resp.ErrorCode
 	for _, t := range resp.Topics {
 		gt := kmsg.NewOffsetFetchResponseGroupTopic()
 		gt.Topic = t.Topic
 		for _, p := range t.Partitions {
 			gp := kmsg.NewOffsetFetchResponseGroupTopicPartition()
-			gp.Partition, gp.Offset, gp.ErrorCode = p.Partition, p.Offset, p.ErrorCode
+			gp.Partition = p.Partition
+			gp.Offset = p.Offset
+			gp.ErrorCode = p.ErrorCode
 			gt.Partitions = append(gt.Partitions, gp)
 		}
 		g.Topics = append(g.Topics, gt)

@@ -112,7 +112,8 @@ func (sw *Sweeper) sweepBroker(ctx context.Context, id int32, want Want, now fun
 	if err == nil {
 		err = kerr.ErrorForCode(resp.ErrorCode)
 	}
-	b.listed, b.ListErr = now(), err
+	b.listed = now()
+	b.ListErr = err
 	if err != nil {
 		b.List = outcome.Took(outcome.KafkaFailure(err, "Describe on the groups").Reading("kafka: ListGroups", b.listed), start, b.listed)
 		return b

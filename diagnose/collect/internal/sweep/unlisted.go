@@ -54,7 +54,8 @@ func (sw *Sweeper) findUnlisted(ctx context.Context, s *Sweep, expected []Listin
 				g.Snapshot = diagnose.GroupSnapshot{At: at, Until: at, State: string(groupstate.Empty), Epoch: -1}
 				fallthrough
 			case !unknown && g.Reading.OK():
-				g.Unlisted, s.Groups[id] = true, g
+				g.Unlisted = true
+				s.Groups[id] = g
 			case g.LagReading.Usable() && len(g.Commits) == 0 && g.Lag.EndTotal == 0:
 				deleted[id] = true
 			case unknown:

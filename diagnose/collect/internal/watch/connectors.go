@@ -92,13 +92,16 @@ func (w *Watcher) withConnectors(do func(*connectorWatch)) {
 }
 
 func (c *connectorWatch) noteGap(why coverage.Reason, now time.Time) {
-	c.gap, c.answered = why, cmp.Or(c.answered, now)
+	c.gap = why
+	c.answered = cmp.Or(c.answered, now)
 }
 
 func (c *connectorWatch) note(read diagnose.Connect, now time.Time) {
-	sinks, stopped := map[string]time.Time{}, map[string]StoppedConnector{}
+	sinks := map[string]time.Time{}
+	stopped := map[string]StoppedConnector{}
 	stop := func(x StoppedConnector) {
-		x.Since, x.At = cmp.Or(c.stopped[x.Name].Since, now), now
+		x.Since = cmp.Or(c.stopped[x.Name].Since, now)
+		x.At = now
 		stopped[x.Name] = x
 	}
 	for _, x := range read.Paused {
@@ -118,7 +121,10 @@ func (c *connectorWatch) note(read diagnose.Connect, now time.Time) {
 			stopped[name] = x
 		}
 	}
-	c.sinks, c.stopped, c.answered, c.gap = sinks, stopped, now, ""
+	c.sinks = sinks
+	c.stopped = stopped
+	c.answered = now
+	c.gap = ""
 }
 
 func (c *connectorWatch) noteTopics(source string, topics []string, now time.Time) {

@@ -38,7 +38,8 @@ func (w *Watcher) readDiversions(ctx context.Context) {
 	if topo == nil {
 		return
 	}
-	sources, read := map[string]string{}, sync.OnceValue(w.listReadTopics)
+	sources := map[string]string{}
+	read := sync.OnceValue(w.listReadTopics)
 	for topic := range topo.Topics {
 		if source, found := readers.FindFailureSource(topic); found && read()[source] != topicwatch.Unwanted {
 			sources[topic] = source

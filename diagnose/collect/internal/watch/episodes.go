@@ -41,7 +41,8 @@ func (s episodes) still(x ledger.Episode, tp diagnose.TopicPartition, span time.
 	}
 	since := now.Add(-span)
 	// What was remembered a moment ago goes on.
-	x.From, x.To = now.Add(-min(span, stillAfter)), now
+	x.From = now.Add(-min(span, stillAfter))
+	x.To = now
 	x.Still = &ledger.Still{Topic: tp.Topic, Partition: tp.Partition, Since: since, Until: now}
 	s.add(x)
 }

@@ -74,11 +74,14 @@ func (gs *watchedGroups) reading(at time.Time) diagnose.Reading {
 	r := diagnose.Reading{Status: diagnose.StatusOK, AsOf: gs.brokers.looked, Source: source}
 	switch {
 	case gs.brokers.since.IsZero():
-		r.Status, r.Error = diagnose.StatusFailed, "the watcher has not seen the cluster yet"
+		r.Status = diagnose.StatusFailed
+		r.Error = "the watcher has not seen the cluster yet"
 	case at.Before(gs.brokers.since):
-		r.Status, r.Error = diagnose.StatusEmpty, "the watcher did not run at that time"
+		r.Status = diagnose.StatusEmpty
+		r.Error = "the watcher did not run at that time"
 	case at.Sub(gs.brokers.looked) > gapFactor*gs.cfg.Interval:
-		r.Status, r.Error = diagnose.StatusPartial, "no broker has answered the watcher for a while"
+		r.Status = diagnose.StatusPartial
+		r.Error = "no broker has answered the watcher for a while"
 	case len(gs.brokers.failed) > 0:
 		failed := map[int32]outcome.Failure{}
 		for id, f := range gs.brokers.failed {
@@ -88,7 +91,8 @@ func (gs *watchedGroups) reading(at time.Time) diagnose.Reading {
 	case gs.overflow > 0:
 		r.Status, r.Error = diagnose.StatusPartial, fmt.Sprintf("%s beyond the limit of %d not watched", say.Plural(gs.overflow, "group", "groups"), gs.cfg.MaxGroups)
 	case !gs.shortened.IsZero():
-		r.Status, r.Error = diagnose.StatusPartial, "many changes: the memory reaches back only to "+gs.shortened.UTC().Format(time.RFC3339)
+		r.Status = diagnose.StatusPartial
+		r.Error = "many changes: the memory reaches back only to " + gs.shortened.UTC().Format(time.RFC3339)
 	}
 	return r
 }

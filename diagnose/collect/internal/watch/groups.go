@@ -131,7 +131,10 @@ func (gs *watchedGroups) applyGroup(g *sweep.Group) bool {
 			gs.metrics.seen(g.ID)
 		}
 	}
-	r.coordinator, r.missed, r.unlisted, r.undecided = g.Coordinator, 0, g.Unlisted, diagnose.Reading{}
+	r.coordinator = g.Coordinator
+	r.missed = 0
+	r.unlisted = g.Unlisted
+	r.undecided = diagnose.Reading{}
 	if g.Protocol != "" {
 		r.protocol = g.Protocol
 	}

@@ -48,9 +48,11 @@ type habitSample struct {
 func (l *habitLearner) add(s habitSample, interval time.Duration) {
 	was := l.Habit
 	if s.at.Sub(l.last.at) > gapFactor*interval { // only a pause in which nothing moved outlasts a gap
-		l.runSince, l.waitingSince = time.Time{}, time.Time{}
+		l.runSince = time.Time{}
+		l.waitingSince = time.Time{}
 		if s.hadMembers || s.committed != l.Committed {
-			l.IdleSince, l.Failed = time.Time{}, false
+			l.IdleSince = time.Time{}
+			l.Failed = false
 		}
 	} else {
 		l.learnRuns(s)
@@ -58,28 +60,37 @@ func (l *habitLearner) add(s habitSample, interval time.Duration) {
 	}
 	// The store forgets habits that were not written for long.
 	newDay := !l.last.at.IsZero() && s.at.YearDay() != l.last.at.YearDay() && (l.Runs.Usual+l.Commits.Usual > 0 || l.hasEnded())
-	l.last, l.changed = s, l.changed || was != l.Habit || newDay
+	l.last = s
+	l.changed = l.changed || was != l.Habit || newDay
 }
 
 func (l *habitLearner) learnRuns(s habitSample) {
 	switch active := s.hadMembers || s.committed != l.last.committed; {
 	case active && l.runSince.IsZero():
-		l.runSince, l.goal, l.pauseBefore, l.joinedLate = s.at, l.last.due, 0, l.last.hadMembers
+		l.runSince = s.at
+		l.goal = l.last.due
+		l.pauseBefore = 0
+		l.joinedLate = l.last.hadMembers
 		l.Weekdays |= 1 << s.at.Weekday()
 		if l.Planned = s.planned; !l.IdleSince.IsZero() {
-			l.pauseBefore, l.IdleSince = s.at.Sub(l.IdleSince), time.Time{}
+			l.pauseBefore = s.at.Sub(l.IdleSince)
+			l.IdleSince = time.Time{}
 		}
 		if l.Served && l.pauseBefore >= nightly { // an outage, which would count at once
 			l.pauseBefore = 0
 		}
 	case active:
 		if s.at.Sub(l.runSince) > max(l.pauseBefore, l.Runs.Usual) { // a job pauses for longer than it runs
-			l.Runs, l.pauseBefore = ledger.Rhythm{}, 0
+			l.Runs = ledger.Rhythm{}
+			l.pauseBefore = 0
 		}
 	case !l.runSince.IsZero():
 		l.noteRun(s.at.Sub(l.runSince))
 		l.Served = l.joinedLate || s.at.Sub(l.runSince) >= nightly
-		l.runSince, l.IdleSince, l.Committed, l.Failed = time.Time{}, l.last.at, s.committed, s.committed < l.goal
+		l.runSince = time.Time{}
+		l.IdleSince = l.last.at
+		l.Committed = s.committed
+		l.Failed = s.committed < l.goal
 		if l.Failed {
 			l.Runs.Repeats = 0
 		} else if l.pauseBefore > 0 && !l.Planned && !l.spansWeekend(l.pauseBefore) {
@@ -91,16 +102,19 @@ func (l *habitLearner) learnRuns(s habitSample) {
 func (l *habitLearner) noteRun(lasted time.Duration) {
 	switch {
 	case l.joinedLate: // it began earlier, so a pause that is barely longer proves nothing
-		l.earlierRun, l.lastRun = 0, lasted*3/2
+		l.earlierRun = 0
+		l.lastRun = lasted * 3 / 2
 	case l.pauseBefore > 0 && l.pauseBefore < min(timeline.MinPatience, l.lastRun): // a restart only interrupts a service
 		l.lastRun += l.pauseBefore + lasted
 	default:
-		l.earlierRun, l.lastRun = l.lastRun, lasted
+		l.earlierRun = l.lastRun
+		l.lastRun = lasted
 	}
 }
 
 func (l *habitLearner) learnCommits(s habitSample) {
-	moved, pause := s.committed != l.last.committed, s.at.Sub(l.waitingSince)
+	moved := s.committed != l.last.committed
+	pause := s.at.Sub(l.waitingSince)
 	switch {
 	case !moved:
 	case l.waitingSince.IsZero() || pause < timeline.MinPatience:
@@ -167,5 +181,6 @@ func (l *habitLearner) hasEnded() bool { return l != nil && (l.Brief || l.Replac
 
 func (l *habitLearner) setEnd(brief, replaced bool) {
 	l.changed = l.changed || brief != l.Brief || replaced != l.Replaced
-	l.Brief, l.Replaced = brief, replaced
+	l.Brief = brief
+	l.Replaced = replaced
 }

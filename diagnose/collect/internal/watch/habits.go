@@ -33,7 +33,8 @@ func (gs *watchedGroups) learnHabit(r *groupRing, g *sweep.Group) {
 func (gs *watchedGroups) takeHabits() (out []ledger.Habit) {
 	for _, l := range gs.habits {
 		if l.changed {
-			out, l.changed = append(out, l.Habit), false
+			out = append(out, l.Habit)
+			l.changed = false
 		}
 	}
 	return out
@@ -122,13 +123,15 @@ func (r *groupRing) isReplacedBy(next *groupRing) bool {
 	if stem := generated.ReplaceAllString(r.id, ""); stem == r.id || stem != generated.ReplaceAllString(next.id, "") {
 		return false
 	}
-	topics, taken := r.listLastTopics(), next.listLastTopics()
+	topics := r.listLastTopics()
+	taken := next.listLastTopics()
 	return len(topics) > 0 && !slices.ContainsFunc(topics, func(t string) bool { return !slices.Contains(taken, t) })
 }
 
 // habitOf is a group's learned habit, with the period that somebody gave it.
 func (gs *watchedGroups) habitOf(id string) diagnose.Habit {
-	learned, lesson := gs.habits[id], gs.overrides.lessons[id]
+	learned := gs.habits[id]
+	lesson := gs.overrides.lessons[id]
 	h := learned.evidence()
 	if !lesson.IsJob() {
 		return h

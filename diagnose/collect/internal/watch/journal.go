@@ -62,7 +62,8 @@ func newJournalReader(k Readers, now func() time.Time) *JournalReader {
 
 // pickBroker returns a broker to ask, and what to call with the outcome.
 func (r *JournalReader) pickBroker() (int32, func(error)) {
-	turn, brokers := r.turn.Load(), r.topo.Load().Brokers
+	turn := r.turn.Load()
+	brokers := r.topo.Load().Brokers
 	return brokers[turn%int64(len(brokers))].ID, func(err error) {
 		if err != nil && !readkafka.IsRefusal(err) {
 			r.turn.CompareAndSwap(turn, turn+1)

@@ -23,7 +23,9 @@ const srcSizes = "kafka: DescribeLogDirs"
 
 // noteCounts sums the end offsets of each topic that groups read, and the committed offsets of each group.
 func (r *JournalReader) noteCounts(s *sweep.Sweep) {
-	counts, topics, firsts := make([]journal.Count, 0, len(s.Groups)), map[string]journal.Count{}, map[string]diagnose.TopicPartition{}
+	counts := make([]journal.Count, 0, len(s.Groups))
+	topics := map[string]journal.Count{}
+	firsts := map[string]diagnose.TopicPartition{}
 	for p, end := range s.Ends {
 		c, known := topics[p.Topic]
 		topics[p.Topic] = journal.Count{Of: journal.Topic(p.Topic), Records: c.Records + end, Over: c.Over + 1<<20 + int(p.Partition)}
@@ -42,7 +44,8 @@ func (r *JournalReader) noteCounts(s *sweep.Sweep) {
 
 // readRecordSizes reads the size and the end of one partition of each topic. Their growth tells how large new records are.
 func (r *JournalReader) readRecordSizes(ctx context.Context, pause time.Duration) {
-	sampled, began := r.sampled.Load(), r.now()
+	sampled := r.sampled.Load()
+	began := r.now()
 	if sampled == nil || !r.Journal.IsListingDue(diagnose.AspectRecordSizes, began, pause) {
 		return
 	}

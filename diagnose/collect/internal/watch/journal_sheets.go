@@ -49,9 +49,11 @@ func describeTopics(t *cluster.Topology) map[diagnose.Entity]journal.Sheet {
 	var assignment []byte
 	var brokers []int32
 	for name, info := range t.Topics {
-		assignment, brokers = assignment[:0], brokers[:0]
+		assignment = assignment[:0]
+		brokers = brokers[:0]
 		for _, p := range info.Partitions {
-			assignment, brokers = append(assignment, byte(len(p.Replicas))), append(brokers, p.Replicas...)
+			assignment = append(assignment, byte(len(p.Replicas)))
+			brokers = append(brokers, p.Replicas...)
 			for _, id := range p.Replicas {
 				assignment = binary.AppendVarint(assignment, int64(id))
 			}
@@ -141,7 +143,8 @@ func describeQuotas(quotas kadm.DescribedClientQuotas) map[diagnose.Entity]journ
 			case "user":
 				of.User = name
 			case "ip":
-				of.Kind, of.Name = diagnose.EntityAddress, name
+				of.Kind = diagnose.EntityAddress
+				of.Name = name
 			default:
 				of.Name = name
 			}

@@ -39,7 +39,8 @@ func (o *overrides) setLessons(all []ledger.Lesson) (changed []string) {
 
 // applyLessons picks those that the policies leave room for.
 func (o *overrides) applyLessons() (changed []string) {
-	fresh, topics := map[string]ledger.Lesson{}, map[string]ledger.Lesson{}
+	fresh := map[string]ledger.Lesson{}
+	topics := map[string]ledger.Lesson{}
 	for _, l := range o.taught {
 		switch {
 		case l.Cluster != o.cluster:

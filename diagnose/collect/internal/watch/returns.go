@@ -32,10 +32,12 @@ func (l *returnLog) noteListing(listed bool, at time.Time) (returned bool) {
 	if at.Before(l.noted) {
 		return false
 	}
-	l.noted, returned = at, listed && !l.left.IsZero()
+	l.noted = at
+	returned = listed && !l.left.IsZero()
 	switch {
 	case returned:
-		l.left, l.returns = time.Time{}, append(l.returns, at)
+		l.left = time.Time{}
+		l.returns = append(l.returns, at)
 	case !listed:
 		l.left = cmp.Or(l.left, at)
 	}

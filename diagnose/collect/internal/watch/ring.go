@@ -177,7 +177,8 @@ func (r *groupRing) addLag(p diagnose.LagPoint, committed int, reading diagnose.
 	}
 	// A partition counts from its first commit. The backlog that it brings along is no growth.
 	if committed > r.committed && p.Total > r.lag.last.total() {
-		r.lag, r.dense = lagLog{}, lagLog{}
+		r.lag = lagLog{}
+		r.dense = lagLog{}
 	}
 	if reading.OK() || committed > r.committed {
 		r.committed = committed

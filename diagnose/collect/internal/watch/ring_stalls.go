@@ -21,7 +21,8 @@ func (r *groupRing) lagsAgainAndAgain() bool {
 		return false
 	}
 	measureWrites := func(from, to ringLag) float64 { return float64(to.end-from.end) / to.at().Sub(from.at()).Seconds() }
-	mean, lags := measureWrites(points[0], r.lag.last), make([]int64, len(points))
+	mean := measureWrites(points[0], r.lag.last)
+	lags := make([]int64, len(points))
 	for i, p := range points {
 		if lags[i] = p.total(); i > 0 && 4*measureWrites(points[i-1], p) < mean {
 			return false

@@ -63,7 +63,8 @@ func (r *groupRing) stillest(now time.Time) (tp diagnose.TopicPartition, longest
 	}
 	for _, x := range r.rests { // sorted, so that the same one is found each time
 		if span := now.Sub(x.since()); span > longest {
-			tp, longest = x.TopicPartition, span
+			tp = x.TopicPartition
+			longest = span
 		}
 	}
 	return tp, longest

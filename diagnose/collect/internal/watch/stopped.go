@@ -23,7 +23,8 @@ const (
 
 // noteSteadiness follows measureHealth.
 func (r *groupRing) noteSteadiness(g *sweep.Group, before ringLag, interval time.Duration) {
-	s, now := &r.steady, g.Lag.At
+	s := &r.steady
+	now := g.Lag.At
 	waits := func(c sweep.Commit) bool {
 		since, rests := r.restsSince(c.TopicPartition, c.Offset)
 		return rests && since.Before(now) && c.End-c.Offset > idleLag
@@ -38,11 +39,13 @@ func (r *groupRing) noteSteadiness(g *sweep.Group, before ringLag, interval time
 		s.untilMS = now.UnixMilli()
 	}
 	if len(g.Commits) == 0 || r.health == nil || r.health.Urgency != diagnose.ActNow {
-		s.commits, s.broke = nil, false
+		s.commits = nil
+		s.broke = false
 		return
 	}
 	// Its last commit falls between the last steady sample and the next. A partition that had no lag rests from the one after.
-	s.commits, s.broke = new(g.Commits), s.broke || r.health.Signs[0].Since.Sub(time.UnixMilli(s.untilMS)) <= interval*5/2
+	s.commits = new(g.Commits)
+	s.broke = s.broke || r.health.Signs[0].Since.Sub(time.UnixMilli(s.untilMS)) <= interval*5/2
 }
 
 // showsStopped reports whether fresh samples prove that nobody reads a group's records.
@@ -79,7 +82,8 @@ func (gs *watchedGroups) areSamplesCurrent(r *groupRing, now time.Time) bool {
 // hasStoppedMember reports whether a member has moved none of its offsets between two samples. One that moves some
 // may be working off a backlog.
 func (r *groupRing) hasStoppedMember() bool {
-	owners, read := probe.FindOwners(*r.last()), r.lag.last.at()
+	owners := probe.FindOwners(*r.last())
+	read := r.lag.last.at()
 	stopped := map[string]bool{}
 	for _, x := range r.rests {
 		owner := owners[x.TopicPartition]

@@ -20,7 +20,8 @@ const (
 
 // noteTimeLag takes the commits of a sample that has all their ends.
 func (r *groupRing) noteTimeLag(commits []sweep.Commit, ends probe.EndHistory, now time.Time) {
-	earlier, oldestMS := r.arrivals, now.UnixMilli()
+	earlier := r.arrivals
+	oldestMS := now.UnixMilli()
 	r.arrivals = nil
 	for _, c := range commits {
 		if c.End <= c.Offset {

@@ -142,7 +142,8 @@ func (w *Watcher) CheckSilence(ctx context.Context, reported diagnose.Silence) (
 			switch state := t.Check(s.Topic, s.Since, w.cfg.Now()); {
 			case topo.Topics[s.Topic] == nil:
 			case state == topicwatch.Silent:
-				out.Silent, silent = append(out.Silent, s), append(silent, s.Topic)
+				out.Silent = append(out.Silent, s)
+				silent = append(silent, s.Topic)
 			case state == topicwatch.Written:
 				out.Written = append(out.Written, s.Topic)
 			default:

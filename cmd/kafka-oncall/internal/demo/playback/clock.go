@@ -29,7 +29,9 @@ func (c *Clock) Spend(took time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := time.Now()
-	c.start, c.began, c.reserve = c.read(now), now, 0
+	c.start = c.read(now)
+	c.began = now
+	c.reserve = 0
 	c.speed = 1 + now.Sub(c.start).Seconds()/took.Seconds()
 }
 
@@ -38,7 +40,8 @@ func (c *Clock) Skip(d time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	d = min(d, c.reserve)
-	c.start, c.reserve = c.start.Add(d), c.reserve-d
+	c.start = c.start.Add(d)
+	c.reserve = c.reserve - d
 }
 
 // Now returns its time.

@@ -99,7 +99,8 @@ func (p *Player) enqueue(looks []diagnose.Evidence) {
 // showDue goes on by one look at most, so that a bot that is late misses none.
 func (p *Player) showDue() {
 	if len(p.left) > 0 && !p.left[0].At.After(p.now()) {
-		p.shown, p.left = p.left[0], p.left[1:]
+		p.shown = p.left[0]
+		p.left = p.left[1:]
 	}
 }
 
