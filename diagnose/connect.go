@@ -70,5 +70,5 @@ type FailedConnector struct {
 // Stops reports whether records are left where they are. A sink's running tasks take over a failed one's partitions; a
 // source's don't.
 func (c FailedConnector) Stops() bool {
-	return c.RunningTasks == 0 || c.FailedTasks > 0 && c.Type != SinkConnector
+	return c.RunningTasks == 0 || (c.FailedTasks > 0 && c.Type != SinkConnector)
 }

@@ -24,7 +24,7 @@ type Release struct {
 
 // Before reports whether r is known, and older than other.
 func (r Release) Before(other Release) bool {
-	return r != Release{} && (r.Major < other.Major || r.Major == other.Major && r.Minor < other.Minor)
+	return r != Release{} && (r.Major < other.Major || (r.Major == other.Major && r.Minor < other.Minor))
 }
 
 var releaseNumber = regexp.MustCompile(`(\d+)\.(\d+)[.\d]*`)

@@ -832,7 +832,7 @@ type AlertPeer struct {
 
 // FiresLow reports whether lower values are the worse ones.
 func (a Alert) FiresLow() bool {
-	return strings.HasPrefix(a.Comparison, "<") || a.Comparison == "==" && a.Threshold != nil && *a.Threshold <= 0
+	return strings.HasPrefix(a.Comparison, "<") || (a.Comparison == "==" && a.Threshold != nil && *a.Threshold <= 0)
 }
 
 // AlertMeasure is what the firing alert measures; zero if that is unknown or none fires.

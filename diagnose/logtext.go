@@ -140,7 +140,7 @@ type LogFinding struct {
 // MayBeWithin reports whether the lines can have been written in a span. A missing time or zone is no proof against it.
 func (f LogFinding) MayBeWithin(from, to time.Time) bool {
 	off := time.Duration(f.UncertainHours) * time.Hour
-	return f.First.IsZero() || !f.Last.Add(off).Before(from) && !f.First.Add(-off).After(to)
+	return f.First.IsZero() || (!f.Last.Add(off).Before(from) && !f.First.Add(-off).After(to))
 }
 
 // LogRequest is a request of Kafka's protocol, by its name there.

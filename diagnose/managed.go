@@ -11,7 +11,7 @@ var hostWithoutExporter = regexp.MustCompile(`\.(confluent\.cloud|servicebus\.wi
 // RunsWithoutBrokerMetrics reports that they are absent by design, not by a failure: no
 // Prometheus is set, or the service exports none.
 func (e Evidence) RunsWithoutBrokerMetrics() bool {
-	managed := e.Cluster.Flavour != "" && e.Cluster.Flavour != "apache" ||
+	managed := (e.Cluster.Flavour != "" && e.Cluster.Flavour != "apache") ||
 		slices.ContainsFunc(e.Brokers, func(b Broker) bool { return hostWithoutExporter.MatchString(b.Host) })
-	return e.Metrics.Status == StatusSkipped || e.Metrics.Status == StatusEmpty && managed
+	return e.Metrics.Status == StatusSkipped || (e.Metrics.Status == StatusEmpty && managed)
 }

@@ -141,7 +141,7 @@ func mayTightenLimit(c diagnose.Change) bool {
 	after, errAfter := strconv.ParseFloat(c.After, 64)
 	words := strings.Split(c.Key, ".")
 	isUnknown := errBefore != nil || errAfter != nil
-	return slices.Contains(words, "max") && (isUnknown || before < after) || slices.Contains(words, "min") && (isUnknown || before > after)
+	return (slices.Contains(words, "max") && (isUnknown || before < after)) || (slices.Contains(words, "min") && (isUnknown || before > after))
 }
 
 // writeUndo returns the command that sets a quota, or a setting of a topic or group, back. It is empty for anything else.

@@ -31,7 +31,7 @@ func (t template) fillCommand(v values, conn diagnose.Connection) (command, with
 	withheld = explainUnusable(skeleton, conn.MaxRelease)
 	if conn.Secured {
 		file, ok := QuoteArgument(conn.CommandConfig)
-		if !ok || conn.CommandConfig == "" || file != conn.CommandConfig && reparsed.MatchString(skeleton) {
+		if !ok || conn.CommandConfig == "" || (file != conn.CommandConfig && reparsed.MatchString(skeleton)) {
 			file = "admin.properties"
 		}
 		skeleton = toolCall.ReplaceAllStringFunc(skeleton, func(call string) string { return addClientConfig(call, file) })

@@ -30,7 +30,7 @@ func (s *Set) ShowsEffect(c diagnose.Class, id string, fresh diagnose.Diagnosis,
 			st = b.steps[i]
 		}
 	}
-	changesSetting := id == changeStepID || st.safety == ChangeBroker && slices.ContainsFunc(st.does, func(r remedy.Remedy) bool { return r.Setting != "" })
+	changesSetting := id == changeStepID || (st.safety == ChangeBroker && slices.ContainsFunc(st.does, func(r remedy.Remedy) bool { return r.Setting != "" }))
 	if !mayPassByItself(c) && !changesSetting {
 		return true // a broker that was down runs, a topic that was missing exists: the recovery is the effect
 	}

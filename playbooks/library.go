@@ -55,7 +55,7 @@ var term = regexp.MustCompile(`[A-Za-z]+(?:\.[A-Za-z]+)*`)
 // in says a template in the words of a library. Values are put in later, so that
 // nothing from outside is ever taken for a name.
 func (w wording) in(t template) template {
-	if len(w.terms) == 0 || t.saysJava() && !w.always {
+	if len(w.terms) == 0 || (t.saysJava() && !w.always) {
 		return t
 	}
 	var out template

@@ -145,7 +145,7 @@ func DescribeComparisons(r diagnose.ChangeReport) (compared, unread Rich) {
 		}
 		remark := " since " + say.Clock(since)
 		lags := c.Aspect == diagnose.AspectRates || c.Aspect == diagnose.AspectRecordSizes // a step takes minutes to show
-		if age := r.To.Sub(c.AsOf); (age > staleAfter || lags && age > 0) && !c.AsOf.IsZero() {
+		if age := r.To.Sub(c.AsOf); (age > staleAfter || (lags && age > 0)) && !c.AsOf.IsZero() {
 			if c.AsOf.Before(since) {
 				missed.add(name.words, " (too few readings)")
 				continue

@@ -156,8 +156,8 @@ func (a asking) listReached() []string {
 // isOwn says that the incident's answers hold for a subject: it is about it, or about its topic or consumer.
 func (a asking) isOwn(s subjects.Subject) bool {
 	name := string(s.Kind) + " " + s.Name
-	return name == a.subject() || s.Kind == subjects.Instance || slices.Contains(a.listReached(), name) && (s.Kind != subjects.Group || subjects.Parse(a.subject()).Kind != subjects.Group) ||
-		s.Kind == subjects.Topic && a.v.Diagnosis != nil && slices.Contains(a.v.Diagnosis.Blast.Topics, s.Name)
+	return name == a.subject() || s.Kind == subjects.Instance || (slices.Contains(a.listReached(), name) && (s.Kind != subjects.Group || subjects.Parse(a.subject()).Kind != subjects.Group)) ||
+		(s.Kind == subjects.Topic && a.v.Diagnosis != nil && slices.Contains(a.v.Diagnosis.Blast.Topics, s.Name))
 }
 
 func (a asking) answerElse() reply {

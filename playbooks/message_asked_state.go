@@ -105,7 +105,7 @@ func (a asking) answerSleep() reply {
 		return saying("I don't know:", sayUnexplained(a.v.Course.UnexplainedAlerts), a.headline())
 	case a.stage == stageBetter && a.v.Course.Kept:
 		return saying("Too early to tell:", looksBetter, a.describeWatch())
-	case a.card.Urgency == diagnose.UrgencyUnknown || !Urgency(a.f).Exceeds(diagnose.UrgencyUnknown) && !a.isHarmless():
+	case a.card.Urgency == diagnose.UrgencyUnknown || (!Urgency(a.f).Exceeds(diagnose.UrgencyUnknown) && !a.isHarmless()):
 		return saying("I don't know: I can't tell yet how much harm it does.", a.describeSeverity()).andNext()
 	case a.f.Class == diagnose.Quiet:
 		return saying("I found nothing wrong in Kafka, but the alert still fires.", a.describeSeverity())

@@ -46,7 +46,7 @@ func (a asking) answerSteps() reply {
 	for _, s := range a.listRemaining() {
 		lines = append(lines, slices.Concat(T(fmt.Sprintf("%d. ", s.View.Number)), s.View.do(), T(" ("+s.Safety.Words()+")")))
 	}
-	if len(lines) == 0 || a.step() == nil && !a.isOver() {
+	if len(lines) == 0 || (a.step() == nil && !a.isOver()) {
 		return a.answerNext()
 	}
 	r := saying("These are the steps, in order. More on the card has their commands.")
@@ -189,7 +189,7 @@ func (a asking) answerShould() reply {
 			r.more.list("Its command", []Rich{{{Text: step.View.Command, Style: Code}}})
 		}
 	}
-	if near, ok := findStep(steps, Step.listWarned, asked.Resembles); ok && !warned && (r.withNext && near.ID == steps[0].ID || !advised) {
+	if near, ok := findStep(steps, Step.listWarned, asked.Resembles); ok && !warned && ((r.withNext && near.ID == steps[0].ID) || !advised) {
 		r.avoid = describeDont(near)
 	}
 	return r

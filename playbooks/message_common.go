@@ -149,7 +149,7 @@ func (v View) isOtherToFollowUp(g StoppedGroup) bool {
 func needsFollowUp(v View) bool {
 	c := v.Course
 	others := slices.ContainsFunc(c.Groups, v.isOtherToFollowUp)
-	return shownStep(v) != nil || (others || c.Missing > 0) && !c.Recovered.IsZero() && c.Closure.As == "" && !c.Retired && !c.Fix.wasMade()
+	return shownStep(v) != nil || ((others || c.Missing > 0) && !c.Recovered.IsZero() && c.Closure.As == "" && !c.Retired && !c.Fix.wasMade())
 }
 
 // extendStep says which group the step is for, and what to do about the others that need one.
@@ -166,7 +166,7 @@ func extendStep(m *Message, v View, needsStep func(StoppedGroup) bool) {
 	leadsTogether := slices.ContainsFunc(c.Groups, func(g StoppedGroup) bool { return Clean(g.Name, maxLine) == lead && g.Together })
 	isLeadsOwn := v.Step != nil && isAboutChange(v.Step.ID)
 	hasSameSteps := func(kind diagnose.ReaderKind) bool {
-		return kind == f.Reader.Kind || readers.Of(kind).TakesPlainSteps() && readers.Of(f.Reader.Kind).TakesPlainSteps()
+		return kind == f.Reader.Kind || (readers.Of(kind).TakesPlainSteps() && readers.Of(f.Reader.Kind).TakesPlainSteps())
 	}
 	isAlike := func(g StoppedGroup) bool {
 		return g.Class == f.Class && g.Together == leadsTogether && hasSameSteps(g.Reader) && !isLeadsOwn
@@ -206,7 +206,7 @@ func (c Course) selectGroups(keep func(StoppedGroup) bool) (names []string) {
 // listGroups adds the groups of a common outage where the headline has no room for them.
 func listGroups(m *Message, c Course) {
 	names := c.listGroupNames()
-	if len(names) > groupsInHeadline+1 || len(names) > 0 && measureWidth(say.List(names)) > maxHeader/2 {
+	if len(names) > groupsInHeadline+1 || (len(names) > 0 && measureWidth(say.List(names)) > maxHeader/2) {
 		m.Details = describeGroupList(c)
 	}
 }

@@ -269,7 +269,7 @@ func describeAftermath(v View, happened string) Rich {
 func tellKeptCause(m *Message, v View, urgency mark, who string) {
 	c, f := v.Course, primary(v)
 	head, words := cmp.Or(f.Past, f.Headline), describePresent(v)
-	if !c.Well && f.Family != diagnose.FamilyEvictionTrigger || c.Outlasted {
+	if (!c.Well && f.Family != diagnose.FamilyEvictionTrigger) || c.Outlasted {
 		head = f.Headline
 		if state := describeSign(c.Sign); state != "" && (!c.Fix.wasMade() || c.isStopped() || c.Outlasted) {
 			if c.Lead != "" && f.Subject != "group "+c.Lead {
@@ -279,7 +279,7 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 				state = "is still behind"
 			}
 			head, words = who+" "+state, markTerms("Lag is "+c.describeLag()+". "+describePast(f))
-			if c.Sign.Kind == diagnose.SignBehind && (c.Sign.PerMinute > 0 || c.Sign.Urgency != diagnose.CanWait && c.Lag >= c.PeakLag*4/5) && f.Class.Is(diagnose.Lags) && !c.Outlasted {
+			if c.Sign.Kind == diagnose.SignBehind && (c.Sign.PerMinute > 0 || (c.Sign.Urgency != diagnose.CanWait && c.Lag >= c.PeakLag*4/5)) && f.Class.Is(diagnose.Lags) && !c.Outlasted {
 				head, words = f.Headline, T("Lag is "+c.describeLag()+".") // rates swing with each burst
 			}
 		} else if f.Subject == "group "+c.Lead { // its headline tells the present of its own time

@@ -101,7 +101,7 @@ func PartitionLines(ls []diagnose.PartitionLine) []Rich {
 // lagGrowth is in records a minute. A stuck partition's lag can't shrink: such a rate was
 // measured before it got stuck.
 func lagGrowth(l diagnose.PartitionLine) (float64, bool) {
-	if l.Gains == nil || *l.Gains < 0 && !l.StillSince.IsZero() {
+	if l.Gains == nil || (*l.Gains < 0 && !l.StillSince.IsZero()) {
 		return 0, false
 	}
 	return *l.Gains, true

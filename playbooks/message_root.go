@@ -209,7 +209,7 @@ func about(v View, f diagnose.Finding) string {
 // whom it is about.
 func inHeadline(f diagnose.Finding, about string) bool {
 	name := subjects.Parse(about).Name
-	return f.Headline != "" && (f.Headline != headline(f.Class) || strings.Contains(f.Headline, name) && name != "")
+	return f.Headline != "" && (f.Headline != headline(f.Class) || (strings.Contains(f.Headline, name) && name != ""))
 }
 
 // named says that the heading holds the alert's name already.
@@ -261,7 +261,7 @@ func listOthers(d diagnose.Diagnosis) []diagnose.Finding {
 		said := f.Class == diagnose.GroupWithoutMembers && f.Subject == d.Primary().Subject // how it lost them says so
 		harmless := f.Urgency == diagnose.NothingToDo && f.Subject == d.Primary().Subject && subjects.Parse(f.Subject).Kind == subjects.Group
 		if f.Unrelated {
-			return !f.Urgency.Exceeds(diagnose.UrgencyUnknown) || !f.Class.Decides() && f.Urgency != diagnose.ActNow
+			return !f.Urgency.Exceeds(diagnose.UrgencyUnknown) || (!f.Class.Decides() && f.Urgency != diagnose.ActNow)
 		}
 		repeats := f.Class == d.Primary().Class && f.Subject == d.Primary().Subject && f.Family == diagnose.FamilyEvictionTrigger
 		return !f.Class.Decides() || said || harmless || repeats
@@ -283,7 +283,7 @@ func also(v View, d diagnose.Diagnosis) Rich {
 	if v.IncidentID != "" {
 		areLossesTold := len(describeSecondTrouble(v, primary(v))) > 0
 		own := slices.DeleteFunc(slices.Clone(d.Findings[1:]), func(f diagnose.Finding) bool {
-			return !v.isOnCard(f) || areLossesTold && f.Class.Is(diagnose.TellsLosses)
+			return !v.isOnCard(f) || (areLossesTold && f.Class.Is(diagnose.TellsLosses))
 		})
 		d.Findings = slices.Concat(d.Findings[:1], own)
 	}
@@ -366,7 +366,7 @@ func shownStep(v View) *StepView {
 	if v.Step != nil && !c.Recovered.IsZero() && f.Family == diagnose.FamilyEvictionTrigger && Urgency(f) != diagnose.ActNow && !c.Fix.wasMade() {
 		return &v.Step.View
 	}
-	if c.Kept && (c.Fix.wasMade() && !c.isStopped() && !c.Outlasted || c.Well) || c.RetiredBy != "" {
+	if (c.Kept && ((c.Fix.wasMade() && !c.isStopped() && !c.Outlasted) || c.Well)) || c.RetiredBy != "" {
 		return nil
 	}
 	if v.Step == nil || v.Gone || f.Class == "" || Urgency(f) == diagnose.NothingToDo {
@@ -466,7 +466,7 @@ func avoid(v View, f diagnose.Finding) Rich {
 	if v.isPlanned() {
 		return nil
 	}
-	if v.Step == nil || v.Gone || v.Course.Well && v.Course.Kept || v.Phase == PhaseResolved || len(v.Step.View.Avoid) == 0 {
+	if v.Step == nil || v.Gone || (v.Course.Well && v.Course.Kept) || v.Phase == PhaseResolved || len(v.Step.View.Avoid) == 0 {
 		return nil
 	}
 	if f.Reader.Kind != "" && Urgency(f) == diagnose.NothingToDo { // normal for its kind, though its class is a fault

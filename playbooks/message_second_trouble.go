@@ -32,7 +32,7 @@ func describeSecondTrouble(v View, f diagnose.Finding) Rich {
 		return nil
 	}
 
-	tellsLosses := f.Class.Is(diagnose.TellsLosses) || f.Class.Empties() || len(f.Members) > 0 && !f.Class.Decides()
+	tellsLosses := f.Class.Is(diagnose.TellsLosses) || f.Class.Empties() || (len(f.Members) > 0 && !f.Class.Decides())
 	tellsWhoIsAway := tellsLosses && (!c.Kept || c.StillHangs)
 
 	switch away := c.Losses.Away; {

@@ -33,7 +33,7 @@ func Urgency(f diagnose.Finding) diagnose.Urgency {
 
 func urgencyOf(v View, f diagnose.Finding) mark {
 	u := Urgency(f)
-	if c := v.Course; c.Ailed && c.Recovered.IsZero() && !u.Exceeds(diagnose.UrgencyUnknown) || c.Flapping && c.Well {
+	if c := v.Course; (c.Ailed && c.Recovered.IsZero() && !u.Exceeds(diagnose.UrgencyUnknown)) || (c.Flapping && c.Well) {
 		u = diagnose.Today // trouble that isn't known to be over is never green
 	}
 	switch m := marks[u]; {
@@ -125,7 +125,7 @@ func explainDeadline(v View, f diagnose.Finding) string {
 	expires := v.Course.Sign.Kind == diagnose.SignExpiring
 	for _, h := range v.latest().Health {
 		_, has := h.Sign(diagnose.SignExpiring)
-		expires = expires || has && h.Subject == f.Subject
+		expires = expires || (has && h.Subject == f.Subject)
 	}
 	if expires {
 		return words + ", before unread records expire"

@@ -162,7 +162,7 @@ func (st step) fill(facts values, b *playbook, conn diagnose.Connection) (x Step
 		return Step{}, false
 	}
 	h := findHazard(b.Class, st.command.skeleton())
-	if !holds(st.when, v.env()) || h.justified != nil && !h.justified(v) {
+	if !holds(st.when, v.env()) || (h.justified != nil && !h.justified(v)) {
 		return Step{}, false
 	}
 	x = Step{Playbook: b.Class, ID: st.def.ID, Safety: st.safety, does: st.does, warnsOf: st.warnsOf, branch: st.def.Branch()}

@@ -24,11 +24,11 @@ func (b *playbook) findReaderStep(d diagnose.Diagnosis) (Step, bool) {
 	kind := readers.Of(f.Reader.Kind)
 	sign := diagnose.SignKind(v["sign"].text)
 	_, isKilled := v["ended"] // Kubernetes knows more
-	stopped := slices.Contains(stoppedClasses, f.Class) && !isKilled || sign == diagnose.SignStalled || sign == diagnose.SignUnread
+	stopped := (slices.Contains(stoppedClasses, f.Class) && !isKilled) || sign == diagnose.SignStalled || sign == diagnose.SignUnread
 	// Without members there is no consumer to look at, whatever its lag is called.
 	lags := kind.NeverJoins && (f.Class == diagnose.LagStableGroup || sign == diagnose.SignBehind)
 	_, keepsUpElsewhere := v["shared"]
-	if kind.First.Title == "" || b.overlay || !stopped && !lags || kind.NeverJoins && keepsUpElsewhere {
+	if kind.First.Title == "" || b.overlay || (!stopped && !lags) || (kind.NeverJoins && keepsUpElsewhere) {
 		return Step{}, false
 	}
 	look := kind.First

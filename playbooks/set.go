@@ -96,7 +96,7 @@ func (s *Set) add(fsys fs.FS, overlay bool) Problems {
 	var ps Problems
 	from := map[diagnose.Class]string{}
 	for _, e := range entries {
-		if ext := path.Ext(e.Name()); e.IsDir() || ext != ".yaml" && ext != ".yml" {
+		if ext := path.Ext(e.Name()); e.IsDir() || (ext != ".yaml" && ext != ".yml") {
 			continue
 		}
 		b, problems := readPlaybook(fsys, e.Name())

@@ -55,7 +55,7 @@ func markTerms(sentence string) Rich {
 	var r Rich
 	for word := range strings.SplitAfterSeq(sentence, " ") {
 		m := kafkaTerm.FindStringSubmatch(word)
-		if m == nil || m[3] == "" && !knownSetting(m[4]) {
+		if m == nil || (m[3] == "" && !knownSetting(m[4])) {
 			r = r.with(Span{Text: word})
 			continue
 		}

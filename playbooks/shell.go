@@ -59,7 +59,7 @@ func isFragile(r rune) bool {
 // placeholder where quotes don't protect it; only a plain word is safe there.
 func quoteAfter(before, name string) (string, bool) {
 	quoted, ok := QuoteArgument(name)
-	return quoted, ok && (quoted == name || closedQuotes.MatchString(before) && !reparsed.MatchString(before))
+	return quoted, ok && (quoted == name || (closedQuotes.MatchString(before) && !reparsed.MatchString(before)))
 }
 
 // survivesProse reports whether a name may stand in a command inside a sentence. Sentences

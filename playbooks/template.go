@@ -100,7 +100,7 @@ func placeholder(s string) (segment, int, error) {
 
 func isName(s string) bool {
 	for i, r := range s {
-		letter := r >= 'a' && r <= 'z' || r == '_'
+		letter := (r >= 'a' && r <= 'z') || r == '_'
 		if !letter && (i == 0 || r < '0' || r > '9') {
 			return false
 		}

@@ -49,7 +49,7 @@ func Clean(s string, n int) string {
 		s = s[:8*n] // bounds the work; the cut below is rune-safe
 	}
 	s = strings.Map(func(r rune) rune {
-		if unicode.IsControl(r) || r > unicode.MaxASCII && unicode.In(r, unicode.Cf, unicode.Zl, unicode.Zp) || r == unicode.ReplacementChar {
+		if unicode.IsControl(r) || (r > unicode.MaxASCII && unicode.In(r, unicode.Cf, unicode.Zl, unicode.Zp)) || r == unicode.ReplacementChar {
 			return ' '
 		}
 		return r

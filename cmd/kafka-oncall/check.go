@@ -37,7 +37,7 @@ something has, 2 when the configuration can't be used.`,
 			if f.given() && !c.Flags().Changed("config") {
 				f.config = "" // as in diagnose, flags win over the variable
 			}
-			if len(args) > 0 || f.config == "" && !f.direct() {
+			if len(args) > 0 || (f.config == "" && !f.direct()) {
 				return group(c, args)
 			}
 			if f.output != "text" && f.output != outputJSON {

@@ -338,7 +338,7 @@ func (a *app) asked(f diagnoseFlags) (config.Config, error) {
 
 // direct says that the sources are named by flags alone.
 func (f diagnoseFlags) direct() bool {
-	return f.given() && f.config == "" || f.prometheus != "" || f.selector != "" || f.connect != ""
+	return (f.given() && f.config == "") || f.prometheus != "" || f.selector != "" || f.connect != ""
 }
 
 // direct is the one-line first try, without a file.
@@ -379,7 +379,7 @@ func direct(f diagnoseFlags) (config.Cluster, error) {
 func checkAddress(prometheus string) error {
 	u, err := url.Parse(prometheus)
 	switch {
-	case prometheus == "" || err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "":
+	case prometheus == "" || (err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != ""):
 		return nil
 	case !strings.Contains(prometheus, "://"):
 		return usage("--prometheus %s: wants a URL; did you mean http://%s?", prometheus, prometheus)

@@ -218,7 +218,7 @@ func exitCode(d diagnose.Diagnosis) int {
 	case diagnose.Quiet:
 		unproven := d.Survey.Unjudged > 0 || slices.ContainsFunc(d.Health, func(h diagnose.Health) bool { return !h.Healthy() })
 		// A log that leaves the urgency open has shown failures, and no health.
-		unproven = unproven || d.Primary().Basis == diagnose.BasisLogs && d.Primary().Urgency == diagnose.UrgencyUnknown
+		unproven = unproven || (d.Primary().Basis == diagnose.BasisLogs && d.Primary().Urgency == diagnose.UrgencyUnknown)
 		if unproven && d.Primary().Urgency != diagnose.NothingToDo {
 			return exitUndecided
 		}

@@ -31,7 +31,7 @@ func (f *diagnoseFlags) takeArguments(args []string, hasBroker bool) error {
 	for _, arg := range args {
 		matches := expandPatterns([]string{arg})
 		info, err := os.Stat(matches[0])
-		if arg == "-" || err == nil && !info.IsDir() && !strings.HasSuffix(arg, "?") || fileName.MatchString(arg) && (f.offline() || strings.Contains(arg, "/")) {
+		if arg == "-" || (err == nil && !info.IsDir() && !strings.HasSuffix(arg, "?")) || (fileName.MatchString(arg) && (f.offline() || strings.Contains(arg, "/"))) {
 			f.logs = append(f.logs, arg)
 		} else {
 			words = append(words, arg)
@@ -74,7 +74,7 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 		}
 	case in.Verb == intent.Playbook && (in.Class != "" || in.Term != ""):
 		return a.explain(cmp.Or(string(in.Class), in.Term), set)
-	case in.Term != "" && len(f.logs) == 0 && (nowhere || !in.Named() && len(in.Fits) > 1):
+	case in.Term != "" && len(f.logs) == 0 && (nowhere || (!in.Named() && len(in.Fits) > 1)):
 		if !nowhere && !in.OnlyExplains() {
 			_, _ = fmt.Fprintln(a.stderr, "To look for this error in a cluster, add --cluster NAME.")
 		}

@@ -161,7 +161,7 @@ func (c *collection) isAsked() func(diagnose.FaultyPartition) bool {
 		}
 	}
 	return func(p diagnose.FaultyPartition) bool {
-		return topics[p.Topic] || offsets >= 0 && p.Topic == cluster.OffsetsTopic && p.Partition == offsets ||
-			t.Broker != nil && slices.Contains(p.Replicas, *t.Broker)
+		return topics[p.Topic] || (offsets >= 0 && p.Topic == cluster.OffsetsTopic && p.Partition == offsets) ||
+			(t.Broker != nil && slices.Contains(p.Replicas, *t.Broker))
 	}
 }

@@ -110,7 +110,7 @@ func hasDeniedClients(b *diagnose.Broker) bool {
 		slices.ContainsFunc(b.Signals[diagnose.SignalRequestErrors].Series, func(s diagnose.Series) bool {
 			n := len(s.Samples)
 			mayLast := health.HasExcuse(s.Labels["request"], s.Labels["error"]) && s.Labels["request"] != "Metadata" && n > 2 && s.Samples[n-1].V > s.Samples[n-3].V
-			return mayLast || strings.HasSuffix(s.Labels["error"], "_AUTHORIZATION_FAILED") || s.Labels["request"] == "Fetch" && !health.IsRoutineError(s.Labels["error"]) && rose(s)
+			return mayLast || strings.HasSuffix(s.Labels["error"], "_AUTHORIZATION_FAILED") || (s.Labels["request"] == "Fetch" && !health.IsRoutineError(s.Labels["error"]) && rose(s))
 		})
 }
 

@@ -41,7 +41,7 @@ func (c *collection) findOutgrownTopics(g *sweep.Group) []diagnose.StreamsTopic 
 // isInternalTopic knows a Streams application's topics by their names. Those of the
 // application orders-eu begin like those of orders.
 func (c *collection) isInternalTopic(group, topic string) bool {
-	if !strings.HasPrefix(topic, group+"-") || !strings.HasSuffix(topic, "-"+diagnose.StreamsChangelog) && !strings.HasSuffix(topic, "-"+diagnose.StreamsRepartition) {
+	if !strings.HasPrefix(topic, group+"-") || (!strings.HasSuffix(topic, "-"+diagnose.StreamsChangelog) && !strings.HasSuffix(topic, "-"+diagnose.StreamsRepartition)) {
 		return false
 	}
 	for i := len(group) + 1; i < len(topic); i++ {

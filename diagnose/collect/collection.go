@@ -355,7 +355,7 @@ func (c *collection) beginScan(ctx context.Context) section[history.Scan] {
 	if w := c.r.watcher; w != nil {
 		seen, covered = w.RankByLosses(c.q.Target.Broker, c.q.sp)
 	}
-	if covered || len(seen) >= maxScanGroups && c.q.Trigger != nil || c.kafkaDown() {
+	if covered || (len(seen) >= maxScanGroups && c.q.Trigger != nil) || c.kafkaDown() {
 		return never(history.Scan{Reading: c.watcher.Reading, Suspects: seen})
 	}
 	fail := func(f outcome.Failure) history.Scan {
@@ -402,7 +402,7 @@ func (c *collection) beginExported(ctx context.Context) section[diagnose.Exporte
 	switch {
 	case p == nil:
 		return none("no Prometheus is configured")
-	case len(ids) == 0 || c.q.Target.Group == "" && !c.q.Scan && c.q.Target.Topic == "":
+	case len(ids) == 0 || (c.q.Target.Group == "" && !c.q.Scan && c.q.Target.Topic == ""):
 		return none("only read for a question about groups")
 	}
 	fail := func(f outcome.Failure) diagnose.ExportedGroups {
@@ -453,7 +453,7 @@ func (c *collection) beginClients(ctx context.Context) section[clientsResult] {
 	switch {
 	case p == nil:
 		return never(clientsResult{reading: outcome.Skipped("no Prometheus is configured")})
-	case len(c.groups) == 0 || c.q.Target.Group == "" && !c.q.Scan:
+	case len(c.groups) == 0 || (c.q.Target.Group == "" && !c.q.Scan):
 		return never(clientsResult{reading: outcome.Skipped("only read for a question about groups")})
 	case len(ids) == 0:
 		return never(clientsResult{reading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.now(), Source: "prometheus",
@@ -474,7 +474,7 @@ func (c *collection) beginPods(ctx context.Context) section[podsResult] {
 	switch {
 	case p == nil:
 		return never(podsResult{reading: outcome.Skipped("no Prometheus is configured")})
-	case len(c.groups) == 0 || c.q.Target.Group == "" && !c.q.Scan:
+	case len(c.groups) == 0 || (c.q.Target.Group == "" && !c.q.Scan):
 		return never(podsResult{reading: outcome.Skipped("only read for a question about groups")})
 	case len(hosts) == 0:
 		return never(podsResult{reading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.now(), Source: "prometheus",

@@ -91,7 +91,7 @@ func (c *collection) addChanges(e *diagnose.Evidence) {
 			return false
 		}
 		return x.Of.Kind == diagnose.EntityBroker || journal.Touches(x, around) != diagnose.No ||
-			subject.Kind == diagnose.EntityBroker && x.Of.Kind == diagnose.EntityTopic && x.Aspect != diagnose.AspectACLs
+			(subject.Kind == diagnose.EntityBroker && x.Of.Kind == diagnose.EntityTopic && x.Aspect != diagnose.AspectACLs)
 	})
 	e.Changes = new(journal.Bound(diagnose.Changes{From: from, List: list, Compared: compared}, maxEvidenceChanges))
 }

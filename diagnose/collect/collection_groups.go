@@ -276,7 +276,7 @@ func (c *collection) addProgress(g *diagnose.Group, log history.Log) {
 	if w := c.r.watcher; w != nil {
 		for i := range g.Progress.Partitions { // it may remember more than was read of the offsets topic
 			p := &g.Progress.Partitions[i]
-			if since, known := w.StillSince(g.ID, p.TopicPartition, p.Committed); known && (p.Still.IsZero() || p.StillLonger && since.Before(p.Still)) {
+			if since, known := w.StillSince(g.ID, p.TopicPartition, p.Committed); known && (p.Still.IsZero() || (p.StillLonger && since.Before(p.Still))) {
 				p.Still = since
 				p.StillLonger = true
 			}
@@ -395,7 +395,7 @@ func (c *collection) markCaughtUp(ctx context.Context, groups []diagnose.Group) 
 // have a form of their own.
 func newerHistory(protocol string, r diagnose.Reading) diagnose.Reading {
 	looked := map[string]string{sweep.ProtocolShare: "members, lag and locks", sweep.ProtocolStreams: "members, topics and lag"}[protocol]
-	if looked == "" || !r.Usable() && r.Known() != diagnose.StatusEmpty {
+	if looked == "" || (!r.Usable() && r.Known() != diagnose.StatusEmpty) {
 		return r
 	}
 	r.Status = diagnose.StatusUnsupported

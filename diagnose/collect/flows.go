@@ -70,7 +70,7 @@ func (c *collection) listComparedTopics() []string {
 	} else if c.sweep.Sweep != nil {
 		for id, g := range c.sweep.Groups {
 			isReading := len(g.Snapshot.Members) > 0 || g.Assigns()
-			if id == t.Group || t.Group == "" && isReading && !c.ignores(id) {
+			if id == t.Group || (t.Group == "" && isReading && !c.ignores(id)) {
 				for _, name := range g.ListTopics() {
 					topics[name] = true
 				}
@@ -80,8 +80,8 @@ func (c *collection) listComparedTopics() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(topics)), func(name string) bool {
 		info := c.topo.Topics[name]
 		w := c.r.watcher
-		return info == nil || name != t.Topic && w != nil && w.IsTopicIgnored(name) ||
-			t.Broker != nil && !slices.ContainsFunc(info.Partitions, func(p cluster.Partition) bool { return p.Leader == *t.Broker })
+		return info == nil || (name != t.Topic && w != nil && w.IsTopicIgnored(name)) ||
+			(t.Broker != nil && !slices.ContainsFunc(info.Partitions, func(p cluster.Partition) bool { return p.Leader == *t.Broker }))
 	})
 }
 

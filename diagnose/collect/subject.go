@@ -119,7 +119,7 @@ func near(name string, all []string) []string {
 	var out []string
 	for _, n := range all {
 		l := strings.ToLower(n)
-		if strings.Contains(l, low) || strings.Contains(low, l) && len(l) > 2 || nearest.Distance(low, l) <= edits {
+		if strings.Contains(l, low) || (strings.Contains(low, l) && len(l) > 2) || nearest.Distance(low, l) <= edits {
 			out = append(out, n)
 		}
 	}

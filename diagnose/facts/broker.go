@@ -86,7 +86,7 @@ func union(times []time.Time, samples []diagnose.Sample) []time.Time {
 			}
 			i++
 		}
-		if i < len(times) && times[i].Equal(s.T) || k > 0 && samples[k-1].T.Equal(s.T) {
+		if (i < len(times) && times[i].Equal(s.T)) || (k > 0 && samples[k-1].T.Equal(s.T)) {
 			continue
 		}
 		if out == nil {
@@ -233,7 +233,7 @@ func (b *Broker) CounterWhere(s diagnose.Signal, keep func(diagnose.Series) bool
 func (b *Broker) errorsVisible() bool {
 	for _, ch := range Chains(b.Signals[diagnose.SignalErrorsAny]) {
 		end := ch[len(ch)-1].T
-		if b.Scrapes.Last().Sub(end) <= b.tolerance() || end.Before(b.Start) && b.uncalled() {
+		if b.Scrapes.Last().Sub(end) <= b.tolerance() || (end.Before(b.Start) && b.uncalled()) {
 			return b.Signals[diagnose.SignalErrorsAny].Usable()
 		}
 	}
@@ -331,7 +331,7 @@ func (b *Broker) metricsReading() diagnose.Reading {
 	}
 	for _, s := range []diagnose.Signal{diagnose.SignalErrorsAny, diagnose.SignalErrors70, diagnose.SignalEvictions, diagnose.SignalSessions, diagnose.SignalProcessStart} {
 		m := b.Signals[s]
-		if !m.Usable() || len(m.Series) == 0 && (!s.MBean().Lazy() || !b.errorsVisible()) {
+		if !m.Usable() || (len(m.Series) == 0 && (!s.MBean().Lazy() || !b.errorsVisible())) {
 			r := m.Reading
 			if r.Known() == diagnose.StatusOK || r.Known() == diagnose.StatusEmpty {
 				r.Status = diagnose.StatusNotExported

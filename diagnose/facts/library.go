@@ -36,7 +36,7 @@ func onlyLibrary(b *Broker) diagnose.Library {
 			continue
 		}
 		lib := s.Library()
-		if lib == "" || only != "" && lib != only {
+		if lib == "" || (only != "" && lib != only) {
 			return ""
 		}
 		only = lib

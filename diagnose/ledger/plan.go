@@ -57,7 +57,7 @@ func (p Plan) CoversTopic(name string) bool {
 
 // CoversBrokers reports whether it names each of some brokers.
 func (p Plan) CoversBrokers(ids ...int32) bool {
-	return p.Whole || len(ids) > 0 && !slices.ContainsFunc(ids, func(id int32) bool { return !slices.Contains(p.Brokers, id) })
+	return p.Whole || (len(ids) > 0 && !slices.ContainsFunc(ids, func(id int32) bool { return !slices.Contains(p.Brokers, id) }))
 }
 
 // IsLoss reports whether a class or a sign stands for leaderless partitions, rejected writes or lost data.

@@ -72,7 +72,7 @@ var otherCodes = regexp.MustCompile(`(?i)sql|jdbc|mongo|grpc|http|zookeeper`)
 
 // nameCodes writes Kafka's name behind each error code that a line about Kafka gives as a number.
 func nameCodes(text string) string {
-	if !strings.Contains(text, "ode") && !strings.Contains(text, "CODE") || !numericCode.MatchString(text) || !aboutKafka.MatchString(text) || otherCodes.MatchString(text) {
+	if (!strings.Contains(text, "ode") && !strings.Contains(text, "CODE")) || !numericCode.MatchString(text) || !aboutKafka.MatchString(text) || otherCodes.MatchString(text) {
 		return text
 	}
 	return numericCode.ReplaceAllStringFunc(text, func(field string) string {
@@ -87,10 +87,10 @@ func nameCodes(text string) string {
 // hasToken says that a name ends at a position, and isn't part of a longer one.
 func hasToken(text, token string, end int) bool {
 	from := end - len(token)
-	if from < 0 || !strings.EqualFold(text[from:end], token) || end < len(text) && (isLetter(text[end]) || text[end] == '_') {
+	if from < 0 || !strings.EqualFold(text[from:end], token) || (end < len(text) && (isLetter(text[end]) || text[end] == '_')) {
 		return false
 	}
-	return from == 0 || !isLetter(text[from-1]) && text[from-1] != '_' || strings.HasSuffix(text[:from], "ERR_")
+	return from == 0 || (!isLetter(text[from-1]) && text[from-1] != '_') || strings.HasSuffix(text[:from], "ERR_")
 }
 
 func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
@@ -103,14 +103,14 @@ var namesResource = regexp.MustCompile(`(?:[Tt]opics?|[Pp]artitions?|[Gg]roup|[C
 func isInName(text, word string, end int) bool {
 	const maxLead = 16
 	from := end
-	for from > 0 && (text[from-1] >= 'a' && text[from-1] <= 'z' || isDigit(text[from-1]) || strings.IndexByte("._-", text[from-1]) >= 0) {
+	for from > 0 && ((text[from-1] >= 'a' && text[from-1] <= 'z') || isDigit(text[from-1]) || strings.IndexByte("._-", text[from-1]) >= 0) {
 		from--
 	}
 	if end-from < len(word)-strings.Count(word, " ") || !namesResource.MatchString(text[max(0, from-maxLead):from]) {
 		return false
 	}
 	// After a blank, a word that stands alone may be the next one of the sentence.
-	return text[from-1] != ' ' || end-from > len(word) || end < len(text) && strings.IndexByte("_-", text[end]) >= 0
+	return text[from-1] != ' ' || end-from > len(word) || (end < len(text) && strings.IndexByte("_-", text[end]) >= 0)
 }
 
 // hit is a pattern that fits a text, and where its word ends. The zero value is none.
@@ -164,7 +164,7 @@ func (p *pattern) precedes(other *pattern) bool {
 func (p *pattern) yieldsTo(reason *pattern) bool {
 	switch {
 	case p.kind == diagnose.LogCommitFailed, p.kind == diagnose.LogAutoCommitFailed:
-		return reason.kind == diagnose.LogNotCoordinator || reason.kind == diagnose.LogCommitEarly || reason.isError() && !reason.cause.Ends
+		return reason.kind == diagnose.LogNotCoordinator || reason.kind == diagnose.LogCommitEarly || (reason.isError() && !reason.cause.Ends)
 	case !reason.isError():
 		return false
 	case p.kind == diagnose.LogCoordinatorLost:

@@ -58,7 +58,7 @@ var exportStart = regexp.MustCompile(`^\s*(?:[\[{]\s*$|\[[\s\[]*\{\s*(?:"|$)|\[[
 // startsExport says that a line opens a document with several records, or over several lines.
 func startsExport(line []byte) bool {
 	line = bytes.TrimSpace(line)
-	if len(line) == 0 || line[0] != '[' && line[0] != '{' || shaped(line, "[0") {
+	if len(line) == 0 || (line[0] != '[' && line[0] != '{') || shaped(line, "[0") {
 		return false
 	}
 	hasArray := bytes.Contains(line, []byte(`":[`)) || bytes.Contains(line, []byte(`": [`))

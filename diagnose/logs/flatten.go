@@ -61,7 +61,7 @@ func (c *clockOf) unwrap(line string, depth int) record {
 	}
 	r := c.flatten(o, depth)
 	// Without a message of its own, the record's words may be in an object that flatten skips.
-	if len(r.stack) == 0 && (r.text == "" || !r.hasMessage && hasSkippedObject(o)) {
+	if len(r.stack) == 0 && (r.text == "" || (!r.hasMessage && hasSkippedObject(o))) {
 		return record{text: line}
 	}
 	if prefix := line[:i]; !r.hasMessage || levelOf(prefix) != "" || isThrown(prefix) {

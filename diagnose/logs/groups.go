@@ -47,7 +47,7 @@ func (g *groups) hear(text string, line int64) {
 	if name == "" {
 		return
 	}
-	g.several = g.several || g.last != "" && g.last != name
+	g.several = g.several || (g.last != "" && g.last != name)
 	g.last = name
 	g.line = line
 	if g.of == nil {

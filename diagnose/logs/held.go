@@ -82,7 +82,7 @@ func (h *held) startsAnother(line []byte) bool {
 	}
 	first := h.line(0)
 	first = first[margin(first):] // never empty: nothing continues a blank line
-	return hasLevel(line) && hasLevel(h.text) && !begins(first) || hasClock(line) && hasClock(first) && (hasLevel(first) || !begins(first)) ||
+	return (hasLevel(line) && hasLevel(h.text) && !begins(first)) || (hasClock(line) && hasClock(first) && (hasLevel(first) || !begins(first))) ||
 		both(" clientId=") || both("[thrd:") || both(`{"`) || sharePrefix(first, line) || bytes.Contains(line, []byte("Caused by: "))
 }
 
@@ -165,7 +165,7 @@ func begins(s []byte) bool {
 	return shaped(s, "aaa 00 00:00:00") || shaped(s, "aaa  0 00:00:00") || shaped(s, "aaa 00, 0000 ") || level(s) ||
 		frame(s) || bytes.HasPrefix(s, []byte("Exception in thread")) || bytes.HasPrefix(s, []byte("Traceback")) ||
 		bytes.HasPrefix(s, []byte("Caused by")) || bytes.HasPrefix(s, []byte(`File "`)) ||
-		bytes.Count(first, []byte(".")) >= 2 && bytes.Contains(first, []byte("Exception")) || bytes.HasSuffix(first[1:], []byte("Error:")) ||
+		(bytes.Count(first, []byte(".")) >= 2 && bytes.Contains(first, []byte("Exception"))) || bytes.HasSuffix(first[1:], []byte("Error:")) ||
 		bytes.HasPrefix(s, []byte("time=")) || bytes.HasPrefix(s, []byte("level=")) || bytes.HasPrefix(s, []byte("ts=")) ||
 		bytes.HasPrefix(bytes.TrimLeft(s[len(first):], " "), []byte("| "))
 }
@@ -299,7 +299,7 @@ func (r *Reader) goesOn(all []string, from, next int) bool {
 	if c := all[next][:1]; len(all[next-1]) >= minWidth && c >= "a" && c <= "z" && !strings.ContainsAny(all[next-1][len(all[next-1])-1:], ".:)]}") {
 		return true
 	}
-	if before := strings.TrimSpace(all[next-1]); strings.HasSuffix(before, ",") || strings.HasSuffix(before, ":") && !openMember.MatchString(before) {
+	if before := strings.TrimSpace(all[next-1]); strings.HasSuffix(before, ",") || (strings.HasSuffix(before, ":") && !openMember.MatchString(before)) {
 		return true // the reason follows
 	}
 	widest := 0

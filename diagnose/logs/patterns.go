@@ -55,7 +55,7 @@ func p(kind diagnose.LogKind, by, word, re string) pattern {
 // fits says that a line has the pattern's form. A member that owns something has to be
 // the member that the line is about.
 func (p *pattern) fits(text string, end int) bool {
-	if p.token != "" && !hasToken(text, p.token, end) || p.common && !aboutKafka.MatchString(text) {
+	if (p.token != "" && !hasToken(text, p.token, end)) || (p.common && !aboutKafka.MatchString(text)) {
 		return false
 	}
 	if p.re == nil {

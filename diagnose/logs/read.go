@@ -177,7 +177,7 @@ func (r *Reader) readLine(b *bufio.Reader, line []byte) ([]byte, error) {
 		if len(line) == 0 {
 			piece = bytes.TrimLeft(piece, "\x00") // logrotate's copytruncate leaves a hole
 		}
-		if len(r.export.open) > 0 || first && len(r.csv.row) == 0 && startsExport(piece) {
+		if len(r.export.open) > 0 || (first && len(r.csv.row) == 0 && startsExport(piece)) {
 			r.release()
 			piece = r.splitExport(piece)
 		}
@@ -274,7 +274,7 @@ func (r *Reader) whole(raw []byte, number int64) {
 
 // remember keeps the head of a line that may have a stamp.
 func (r *Reader) remember(raw []byte) {
-	if len(raw) > 0 && (isDigit(raw[0]) || raw[0] == '[') || hasClock(raw) {
+	if (len(raw) > 0 && (isDigit(raw[0]) || raw[0] == '[')) || hasClock(raw) {
 		r.headLen = copy(r.head[:], raw)
 		r.headLine = r.number
 	}
@@ -295,16 +295,16 @@ func (r *Reader) record(rec record, shown string) {
 	}
 	rec.text = nameCodes(rec.text)
 	best, ended := r.match(rec.text)
-	exception := isThrown(rec.text) || r.pythonThrower != "" && strings.Contains(rec.text, "Error: ")
+	exception := isThrown(rec.text) || (r.pythonThrower != "" && strings.Contains(rec.text, "Error: "))
 	level := normalizeLevel(cmp.Or(rec.level, levelOf(rec.text)))
 	// A trace has one exception of its own; a second one is what grep left of another record.
-	goesOn := rec.head != "" || exception && rec.level == "" && (r.trace.root == "" || strings.Contains(rec.text, "Caused by: "))
+	goesOn := rec.head != "" || (exception && rec.level == "" && (r.trace.root == "" || strings.Contains(rec.text, "Caused by: ")))
 	if level == "" && !exception && unlogged.MatchString(rec.text) {
 		level = levelError
 	}
-	unknown := best.pattern == nil && (exception || weighLevel(level) > 0 && !isRoutine(rec.text) || reportsFailure(rec.text, level))
+	unknown := best.pattern == nil && (exception || (weighLevel(level) > 0 && !isRoutine(rec.text)) || reportsFailure(rec.text, level))
 	// Below an error, a line without a level is the rest of its message.
-	if !goesOn && (best.pattern != nil || exception || level != "" || unknown && weighLevel(r.trace.level) == 0) {
+	if !goesOn && (best.pattern != nil || exception || level != "" || (unknown && weighLevel(r.trace.level) == 0)) {
 		r.closeTrace()
 		r.trace.level = level
 	}
@@ -344,7 +344,7 @@ func (r *Reader) describe(h hit, rec record, goesOn bool) candidate {
 	f.First = r.clock.timeRecord(rec, cmp.Or(h.end, maxHead))
 
 	// java.util.logging and Kibana's table put the stamp on a line of its own.
-	if f.First.IsZero() && (goesOn || r.headLine == r.number-1 && !hasLevel(r.head[:r.headLen])) {
+	if f.First.IsZero() && (goesOn || (r.headLine == r.number-1 && !hasLevel(r.head[:r.headLen]))) {
 		f.First = r.before()
 	}
 	f.Last = f.First

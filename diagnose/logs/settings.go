@@ -68,10 +68,10 @@ var timeoutSetting = regexp.MustCompile(`(?:^|[^\w.])(session|request)(?:[._]tim
 // note remembers the timeouts in a line.
 func (s *settings) note(raw []byte) {
 	has := func(part string) bool { return bytes.Contains(raw, []byte(part)) }
-	if has("group.id = ") || s.listed != nil && has("Config values") {
+	if has("group.id = ") || (s.listed != nil && has("Config values")) {
 		s.openListing(cleaned(raw))
 	}
-	if !has("imeout") || !has(".timeout.ms") && !has("_timeout_ms") && !has("sessionTimeout") {
+	if !has("imeout") || (!has(".timeout.ms") && !has("_timeout_ms") && !has("sessionTimeout")) {
 		return
 	}
 	line := cleaned(raw)

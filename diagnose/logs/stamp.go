@@ -31,7 +31,7 @@ var (
 // would cost more than the rest of the reader.
 func findClock[T string | []byte](text T, from int) (start, end int) {
 	for i := max(from, 1); i+2 < len(text); i++ {
-		if text[i] != ':' || !isDigit(text[i-1]) || !isDigit(text[i+1]) || !isDigit(text[i+2]) || i+3 < len(text) && isDigit(text[i+3]) {
+		if text[i] != ':' || !isDigit(text[i-1]) || !isDigit(text[i+1]) || !isDigit(text[i+2]) || (i+3 < len(text) && isDigit(text[i+3])) {
 			continue
 		}
 		if start = i - 1; start > 0 && isDigit(text[start-1]) {
@@ -177,7 +177,7 @@ var laterColumn = regexp.MustCompile(`(?:[,;]"?|\| |(?:time|timestamp|ts)"?[=:] 
 func (c *clockOf) parse(text string, from, to int) stamp {
 	m := afterMinute.FindStringSubmatch(text[to:min(len(text), to+40)])
 	year, month, day := c.parseDate(text[max(0, from-maxDate):from])
-	if month == 0 && (m[1] == "" || from > 1 && text[from-1] == ':' && isDigit(text[from-2])) {
+	if month == 0 && (m[1] == "" || (from > 1 && text[from-1] == ':' && isDigit(text[from-2]))) {
 		return stamp{} // a port, or part of an address
 	}
 
@@ -200,7 +200,7 @@ func (c *clockOf) parse(text string, from, to int) stamp {
 	}
 
 	t := time.Date(cmp.Or(year, known.Year()), time.Month(month), day, hour, minute, second, parseNanos(m[2]), time.UTC)
-	if t.Day() != day || month > 12 || minute > 59 || year != 0 && (year <= 1970 || year > 2200) {
+	if t.Day() != day || month > 12 || minute > 59 || (year != 0 && (year <= 1970 || year > 2200)) {
 		return stamp{}
 	}
 

@@ -60,7 +60,7 @@ func isFrame(text string) bool {
 
 // hasHead says that a line has the level of a record, or begins with a stamp that no stack frame follows.
 func hasHead(raw []byte) bool {
-	return hasLevel(raw) || len(raw) > 0 && !isLetter(raw[0]) && raw[0] != '.' && begins(raw) && !bytes.Contains(raw, []byte("at ")) && !bytes.Contains(raw, []byte("... "))
+	return hasLevel(raw) || (len(raw) > 0 && !isLetter(raw[0]) && raw[0] != '.' && begins(raw) && !bytes.Contains(raw, []byte("at ")) && !bytes.Contains(raw, []byte("... ")))
 }
 
 func hasLevel(raw []byte) bool {
@@ -115,7 +115,7 @@ func (t *trace) add(c *candidate) {
 // overrules says that a deeper exception decides: it does unless it is the vaguer of the two.
 func (c *candidate) overrules(above *candidate) bool {
 	wrapped := above.cause.Weak && above.cause.Class == diagnose.ApplicationError // frameworks wrap whatever fails below them
-	return c.cause.Rank <= above.cause.Rank || wrapped || !c.cause.Weak && !c.cause.Transient && c.cause.Class != above.cause.Class
+	return c.cause.Rank <= above.cause.Rank || wrapped || (!c.cause.Weak && !c.cause.Transient && c.cause.Class != above.cause.Class)
 }
 
 // followRoot lets the deepest exception correct a line that was taken for its usual cause.
@@ -160,7 +160,7 @@ func (r *Reader) closeTrace() {
 	switch {
 	case t.reason != nil:
 		t.reason.finding.Fatal, t.reason.finding.Source = t.ended != nil, bounded(t.thrower)
-		if !strings.Contains(t.root, ": ") || t.reason.cause.Headline != "" && !t.reason.cause.Weak && !t.reason.cause.Symptom && t.reason.cause.Class != diagnose.ApplicationError {
+		if !strings.Contains(t.root, ": ") || (t.reason.cause.Headline != "" && !t.reason.cause.Weak && !t.reason.cause.Symptom && t.reason.cause.Class != diagnose.ApplicationError) {
 			t.root = "" // the line that was recognised says more
 		}
 		r.keep(t.reason, t.root)

@@ -28,7 +28,7 @@ func (d *Decoder) HasAdopted(group string) bool {
 }
 
 func (g *groupLog) prependAdopted(read []loggedRecord) []loggedRecord {
-	if g.adopted == nil || len(read) > 0 && (g.kip848 || read[0].offset <= g.adopted.offset || read[0].Generation != g.adopted.Generation+1) {
+	if g.adopted == nil || (len(read) > 0 && (g.kip848 || read[0].offset <= g.adopted.offset || read[0].Generation != g.adopted.Generation+1)) {
 		return read
 	}
 	return slices.Insert(read, 0, *g.adopted)

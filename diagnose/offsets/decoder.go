@@ -351,7 +351,7 @@ func converted(rs []loggedRecord) []loggedRecord {
 	}
 	var out []loggedRecord
 	for i, r := range rs {
-		if !r.Tombstone || !goesOn(i, i-1) && !goesOn(i, i+1) {
+		if !r.Tombstone || (!goesOn(i, i-1) && !goesOn(i, i+1)) {
 			out = append(out, r)
 		}
 	}

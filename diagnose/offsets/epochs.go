@@ -94,7 +94,7 @@ func (l *consumerLog) learn(offset int64, c consumerRecord) {
 		return
 	}
 	old, known := l.members[c.of]
-	if known && old.offset > offset || !known && len(l.members) >= maxMembers {
+	if (known && old.offset > offset) || (!known && len(l.members) >= maxMembers) {
 		return
 	}
 	if l.members == nil {
@@ -129,7 +129,7 @@ func (l *consumerLog) reachesBack(windowStart time.Time) bool {
 	l.sort()
 	for _, c := range l.changes {
 		if c.key == keyGroupEpoch && !c.gone {
-			return !c.at.After(windowStart) || c.epoch <= 1 || c.epoch == firstEpoch && len(l.before()) == 0
+			return !c.at.After(windowStart) || c.epoch <= 1 || (c.epoch == firstEpoch && len(l.before()) == 0)
 		}
 	}
 	return false
@@ -287,7 +287,7 @@ func fewer(points []point) []bool {
 		}
 		n++
 		cost += points[i].members
-		if n > maxRecords || cost > maxMembers && n > 2 {
+		if n > maxRecords || (cost > maxMembers && n > 2) {
 			keep[i] = false
 		}
 	}

@@ -195,7 +195,7 @@ func anyLostLeaders(f *facts.Facts, at time.Time) bool {
 		led := b.Gauge(diagnose.SignalLeaders)
 		slack := max(2*b.Scrapes.Every, 15*time.Second)
 		for i, s := range led {
-			if s.T.Sub(at).Abs() <= slack && (i+1 < len(led) && led[i+1].V < s.V || i+1 == len(led) && !b.Fresh()) {
+			if s.T.Sub(at).Abs() <= slack && ((i+1 < len(led) && led[i+1].V < s.V) || (i+1 == len(led) && !b.Fresh())) {
 				return true
 			}
 		}

@@ -41,7 +41,7 @@ func listLastingErrors(f *facts.Facts, falls []anomaly) (out []anomaly) {
 			}
 			a := describeLastingError(b, x)
 			isTied := x.Request == "Produce" && (group == "" || comparesWrites(f)) && tieToTopic(f, &a, falls)
-			a.Aside = !isTied && (group != "" || isTopicQuestion(f) && !f.AlertMeasure().Has(measure.RequestErrors))
+			a.Aside = !isTied && (group != "" || (isTopicQuestion(f) && !f.AlertMeasure().Has(measure.RequestErrors)))
 			if a.Aside && isTopicQuestion(f) {
 				a.Headline += ", maybe for another topic"
 			}

@@ -76,7 +76,7 @@ func explainsAlert(f *facts.Facts, m measure.Measure, c diagnose.Finding) bool {
 		return listMeasures(c).Has(m)
 	case m == measure.Unknown: // harm to its very subject, or an outage, can move anything
 		ofClient := kind == subjects.Group || c.Class == diagnose.ConnectTaskFailed
-		return own && kind != subjects.Cluster && c.Urgency != diagnose.NothingToDo || !ofClient && !c.Aside && c.Urgency == diagnose.ActNow
+		return (own && kind != subjects.Cluster && c.Urgency != diagnose.NothingToDo) || (!ofClient && !c.Aside && c.Urgency == diagnose.ActNow)
 	case kind == subjects.Group && m.Has(measure.Connect):
 		return (own || c.Class == diagnose.ConnectTaskFailed || belongsToConnector(f, c.Subject)) && listMeasures(c).Has(measure.Lag|measure.Connect)
 	case !listMeasures(c).Has(m), c.Class == diagnose.RollingDeploy && countsUnreadErrors(f.Evidence):
@@ -134,5 +134,5 @@ func belongsToConnector(f *facts.Facts, subject string) bool {
 	g := cmp.Or(f.SubjectGroup(subject), &diagnose.Group{ID: subjects.Parse(subject).Name})
 	r := readers.Recognise(g)
 	asked := f.Evidence.Trigger.Labels["connector"]
-	return g.ProtocolType == "connect" || r.Kind == diagnose.ReaderSink && (asked == "" || asked == r.Name)
+	return g.ProtocolType == "connect" || (r.Kind == diagnose.ReaderSink && (asked == "" || asked == r.Name))
 }

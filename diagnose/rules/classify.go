@@ -166,7 +166,7 @@ func dropExplained(f *groups.Membership, rules []facts.Rule, all []diagnose.Find
 // explainsFinding reports whether one finding is the cause of another: its class explains that class, on the
 // same subject or as its rule's Covers says.
 func explainsFinding(f *groups.Membership, rules []facts.Rule, cause, symptom diagnose.Finding) bool {
-	if cause.Class == symptom.Class || isHarmless(cause) && symptom.Urgency.Exceeds(cause.Urgency) || !slices.Contains(cause.Explains, symptom.Class) {
+	if cause.Class == symptom.Class || (isHarmless(cause) && symptom.Urgency.Exceeds(cause.Urgency)) || !slices.Contains(cause.Explains, symptom.Class) {
 		return false
 	}
 	if end, over := findEvictionEnd(cause); over && symptom.Class == diagnose.LagStableGroup && f.At().Sub(end) > evictionInRates {

@@ -17,7 +17,7 @@ func describeHiddenGroup(f *facts.Facts) (diagnose.Outcome, bool) {
 	g := f.Group(f.Evidence.Target.Group)
 	for _, b := range health.CutOffBrokers(f) {
 		leads := func(p diagnose.PartitionProgress) bool { return p.Leader == b.ID }
-		if g == nil || g.Coordinator != b.ID && !slices.ContainsFunc(g.Progress.Partitions, leads) {
+		if g == nil || (g.Coordinator != b.ID && !slices.ContainsFunc(g.Progress.Partitions, leads)) {
 			continue
 		}
 		w := health.Describe(facts.OfBroker(b.ID), health.CutOffSign(b), f.At())

@@ -28,7 +28,7 @@ func requireHarm(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 		switch {
 		case c.Class == diagnose.UnownedPartition && c.Urgency == diagnose.CanWait: // only old offsets are left
 		case c.Class == diagnose.SlowBatch && t.Rebalancing && t.IsOverdue(): // nobody works off that backlog until the rebalance ends
-		case (c.Class.Is(diagnose.Hangs) && c.Class.Decides() || c.Class == diagnose.UnownedPartition) && h.State != diagnose.Unwell:
+		case ((c.Class.Is(diagnose.Hangs) && c.Class.Decides()) || c.Class == diagnose.UnownedPartition) && h.State != diagnose.Unwell:
 			found[i].Urgency = diagnose.UrgencyUnknown
 		case c.Urgency != diagnose.ActNow, isLoop:
 		case mayPass && !c.Class.Empties():
@@ -54,6 +54,6 @@ func isAboutMembers(c diagnose.Class) bool {
 // isHarmless reports whether a finding about a group was measured to cost nothing, or may be no more than a deploy.
 // It is no cause of what holds the group back.
 func isHarmless(c diagnose.Finding) bool {
-	return c.Urgency == diagnose.CanWait && (c.Class.Is(diagnose.StopsGroup) || c.Class == diagnose.RebalanceStorm) ||
-		c.Class == diagnose.Undecided && mayBe(c, diagnose.RollingDeploy) && mayBe(c, diagnose.DuplicateStaticID)
+	return (c.Urgency == diagnose.CanWait && (c.Class.Is(diagnose.StopsGroup) || c.Class == diagnose.RebalanceStorm)) ||
+		(c.Class == diagnose.Undecided && mayBe(c, diagnose.RollingDeploy) && mayBe(c, diagnose.DuplicateStaticID))
 }

@@ -38,15 +38,15 @@ func explainSigns(f *facts.Facts, rules []facts.Rule, found []diagnose.Finding) 
 // open does so if any of them would.
 func canProduce(f *facts.Facts, rules []facts.Rule, c diagnose.Finding, subject string, s diagnose.Sign) bool {
 	// An aside can't lead, so the sign would be left to a finding that doesn't explain it.
-	if f.SubjectGroup(subject) != nil && (c.Subject != subject && !c.Reaches(subject) || c.Aside && c.Subject == subject || isHarmless(c) && s.Kind != diagnose.SignChurn) {
+	if f.SubjectGroup(subject) != nil && ((c.Subject != subject && !c.Reaches(subject)) || (c.Aside && c.Subject == subject) || (isHarmless(c) && s.Kind != diagnose.SignChurn)) {
 		return false
 	}
 	return slices.ContainsFunc(rules, func(r facts.Rule) bool {
 		if r.Class == c.Class && r.LoopSigns != nil && c.Subject == subject && slices.Contains(r.LoopSigns(c), s.Kind) {
 			return true
 		}
-		isCandidate := r.Class == c.Class || !c.Class.Decides() && mayBe(c, r.Class)
-		fitsError := s.Kind != diagnose.SignRequestErrors || r.Errors != nil && r.Errors(s.Request, s.Error)
+		isCandidate := r.Class == c.Class || (!c.Class.Decides() && mayBe(c, r.Class))
+		fitsError := s.Kind != diagnose.SignRequestErrors || (r.Errors != nil && r.Errors(s.Request, s.Error))
 		return isCandidate && slices.Contains(r.Signs, s.Kind) && fitsError
 	})
 }
@@ -108,7 +108,7 @@ func leadByHealth(f *facts.Facts, all []diagnose.Finding) []diagnose.Finding {
 		// A question about a broker or a topic includes its groups, not the rest of the cluster.
 		included := target == diagnose.Target{Cluster: target.Cluster} || f.SubjectGroup(h.Subject) != nil
 		pending := len(h.Signs) > 0 && !h.Signs[0].Due.IsZero()
-		asked := h.Subject == f.TargetSubject() || included && (h.State == diagnose.Unwell || pending)
+		asked := h.Subject == f.TargetSubject() || (included && (h.State == diagnose.Unwell || pending))
 		if asked && h.Urgency.Exceeds(least) {
 			least = h.Urgency
 			worst = h
@@ -117,7 +117,7 @@ func leadByHealth(f *facts.Facts, all []diagnose.Finding) []diagnose.Finding {
 	// A group that keeps up may still need attention, if only for an open question. Its own deploy excuses that only while
 	// it is under way.
 	if least == diagnose.NothingToDo && slices.ContainsFunc(all, func(c diagnose.Finding) bool {
-		return !c.Aside && c.Urgency == diagnose.Today && f.SubjectGroup(c.Subject) != nil && (f.Evidence.Survey.Groups > 0 || c.Subject == all[0].Subject && all[0].Confidence != diagnose.Provisional)
+		return !c.Aside && c.Urgency == diagnose.Today && f.SubjectGroup(c.Subject) != nil && (f.Evidence.Survey.Groups > 0 || (c.Subject == all[0].Subject && all[0].Confidence != diagnose.Provisional))
 	}) {
 		least = diagnose.Today
 	}

@@ -88,7 +88,7 @@ func describeLastDisk(d diagnose.Disk) (words string, standsOut bool) {
 	if left, filling := health.FullIn(d); filling && left <= soon {
 		return words + ", and was filling fast enough to be full by " + say.Clock(d.AsOf.Add(left)), true
 	}
-	return words, free < scarce || d.Before == nil && free < scarceAtAnyPace
+	return words, free < scarce || (d.Before == nil && free < scarceAtAnyPace)
 }
 
 // lastMetrics are compared with their own past. Under its floor, none stops a broker.

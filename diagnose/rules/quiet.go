@@ -109,7 +109,7 @@ func judgeQuiet(f *groups.Membership, t tally) diagnose.Outcome {
 func collectDoubts(f *groups.Membership, t tally, o *diagnose.Outcome) (caveats []verdict, settled bool) {
 	for _, v := range t {
 		ofGroup := f.SubjectGroup(v.Subject) != nil
-		if v.Answer != diagnose.Unknown || ofGroup && f.Evidence.Survey.Groups > 0 { // the list of groups says how it is
+		if v.Answer != diagnose.Unknown || (ofGroup && f.Evidence.Survey.Groups > 0) { // the list of groups says how it is
 			continue
 		}
 		caveat := diagnose.Outcome{}

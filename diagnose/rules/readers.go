@@ -78,7 +78,7 @@ func nameWriter(f *facts.Facts, c *diagnose.Finding) {
 		} else if x.UsesTopic && c.Subject == f.TargetSubject() {
 			c.Summary = strings.TrimSpace("Connector " + x.Name + ", which writes it, is paused. " + c.Summary)
 		}
-		if silences || x.Type == diagnose.SourceConnector && c.Subject == subjects.OfConnector(x.Name) {
+		if silences || (x.Type == diagnose.SourceConnector && c.Subject == subjects.OfConnector(x.Name)) {
 			c.Reader = diagnose.Reader{Kind: diagnose.ReaderSource, Name: x.Name, Sure: true}
 			return
 		}
@@ -98,7 +98,7 @@ func nameWriter(f *facts.Facts, c *diagnose.Finding) {
 // recogniseReader takes Connect's word for a group that is only named like a connector's.
 func recogniseReader(f *facts.Facts, g *diagnose.Group) diagnose.Reader {
 	r := readers.Recognise(g)
-	r.Sure = r.Sure || r.Kind != "" && slices.ContainsFunc(f.Evidence.Connect.Paused, func(c diagnose.PausedConnector) bool { return c.Group == g.ID })
+	r.Sure = r.Sure || (r.Kind != "" && slices.ContainsFunc(f.Evidence.Connect.Paused, func(c diagnose.PausedConnector) bool { return c.Group == g.ID }))
 	return r
 }
 

@@ -27,7 +27,7 @@ func keepUnexplained(all []facts.Symptom, findings []diagnose.Finding) []facts.S
 	return slices.DeleteFunc(all, func(s facts.Symptom) bool {
 		return slices.ContainsFunc(findings, func(f diagnose.Finding) bool {
 			absorbs := findRule(f.Class).Absorbs
-			return f.Subject == s.Subject && (s.ByAny || slices.Contains(s.By, f.Class)) || absorbs != nil && absorbs(f, s)
+			return (f.Subject == s.Subject && (s.ByAny || slices.Contains(s.By, f.Class))) || (absorbs != nil && absorbs(f, s))
 		})
 	})
 }

@@ -21,7 +21,7 @@ func summariseTopic(f *facts.Facts) *diagnose.TopicSummary {
 		t.Readers = append(t.Readers, g.ID)
 	}
 	codes, visible := basics.ListProduceErrors(f)
-	if t.Errors = codes; a.Writes.Rejected || visible && len(codes) == 0 {
+	if t.Errors = codes; a.Writes.Rejected || (visible && len(codes) == 0) {
 		t.Rejected = new(a.Writes.Rejected)
 	}
 	flows := listFlows(f)

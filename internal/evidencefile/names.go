@@ -140,7 +140,7 @@ func (n *Names) field(v reflect.Value, field string, of treatment) {
 		switch {
 		case is == dropped && n.drops:
 			v.SetString("")
-		case (is == name || is == value && !kafkaValue.MatchString(x)) && of == name:
+		case (is == name || (is == value && !kafkaValue.MatchString(x))) && of == name:
 			v.SetString(n.as(x))
 		case (is == text || is == dropped) && of == text:
 			v.SetString(n.within(x))

@@ -38,7 +38,7 @@ func (r *reader) findDoubt() (doubted bool, unread string) {
 			spoilt = false
 		}
 	}
-	return unread != "" || offTopic && !r.Named() && r.Verb == Diagnose, unread
+	return unread != "" || (offTopic && !r.Named() && r.Verb == Diagnose), unread
 }
 
 // isTypedName reports whether a word that is still free is part of the name: an everyday word, or a guess.

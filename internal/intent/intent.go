@@ -158,7 +158,7 @@ func (r *reader) asksForHandover() bool {
 			return slices.ContainsFunc(c.Groups, func(g string) bool { return strings.EqualFold(g, name) })
 		})
 	}
-	return asksMuted.MatchString(text) && !hasGroup(text) || asksOwner.MatchString(text) && hasGroup(r.words[len(r.words)-1].text)
+	return (asksMuted.MatchString(text) && !hasGroup(text)) || (asksOwner.MatchString(text) && hasGroup(r.words[len(r.words)-1].text))
 }
 
 // takePostmortem takes the word that asks for one, unless it is said to be a name.

@@ -91,7 +91,7 @@ func samePart(typed, part string) bool {
 }
 
 func beginsPart(typed, part string) bool {
-	return typed == part || len(typed) > 2 && digits(typed) == "" && strings.HasPrefix(part, strings.TrimSuffix(typed, "s"))
+	return typed == part || (len(typed) > 2 && digits(typed) == "" && strings.HasPrefix(part, strings.TrimSuffix(typed, "s")))
 }
 
 // covers reports whether each typed part fits another of a name's parts, in any order.
@@ -134,7 +134,7 @@ func (r *reader) match(i, n int, typed string, worst grade) mention {
 		}
 		g := gradeOf(s, c.spelling)
 		wanted := kindOf(c.target) == kind && g < similar
-		if g > worst || ofKind && !wanted || g > m.grade && wanted == ofKind {
+		if g > worst || (ofKind && !wanted) || (g > m.grade && wanted == ofKind) {
 			continue
 		}
 		if g < m.grade || wanted != ofKind {
@@ -207,7 +207,7 @@ func (r *reader) add(m mention) {
 func (r *reader) takeWholeNames(n int) {
 	for i := range r.words {
 		typed, ok := r.phrase(i, n)
-		if !ok || n == 1 && !r.words[i].isDistinctive() {
+		if !ok || (n == 1 && !r.words[i].isDistinctive()) {
 			continue
 		}
 		if m := r.match(i, n, typed, whole); len(m.fits) > 0 {
@@ -272,8 +272,8 @@ func (r *reader) couldBeName(i int) bool {
 	case kind == subjects.Group || kind == subjects.Topic:
 		return true
 	}
-	return hasCue(w.low, likelyNames) && r.expectsName(i, 1) && (after.low != "" || len(r.words) > 1 && r.at(i-1).low != "the" || !vocabulary[w.low]) ||
-		slices.Contains(verbsOfState, r.at(r.skipArticles(i)).low) && hasCue(after.low, groupCues)
+	return (hasCue(w.low, likelyNames) && r.expectsName(i, 1) && (after.low != "" || (len(r.words) > 1 && r.at(i-1).low != "the") || !vocabulary[w.low])) ||
+		(slices.Contains(verbsOfState, r.at(r.skipArticles(i)).low) && hasCue(after.low, groupCues))
 }
 
 func isGroup(t diagnose.Target) bool { return t.Group != "" }
@@ -312,7 +312,7 @@ func (r *reader) expectsName(i, n int) bool {
 		return true
 	case slices.Contains(verbsOfState, before.low) && r.opensClause(k):
 		return true
-	case after.role == nameWord || r.at(i+n-1).ends && after.role == free && after.low != "" && k < 0:
+	case after.role == nameWord || (r.at(i+n-1).ends && after.role == free && after.low != "" && k < 0):
 		return false // "yikes, it's down"
 	case hasCue(before.low, groupCues) && r.opensClause(k), before.low == "status", before.low == "health":
 		return true

@@ -56,7 +56,7 @@ func (r *reader) parseDay(lead, said string) (since, length time.Duration) {
 	}
 	since = r.Now.Sub(r.findMidnight(back)) - time.Duration(part.from)*time.Hour
 	if isWeekly := err != nil && m[1] != "today" && m[1] != "yesterday"; isWeekly &&
-		(since <= 0 || strings.Contains(lead, "last") && since < time.Duration(part.to-part.from)*time.Hour) {
+		(since <= 0 || (strings.Contains(lead, "last") && since < time.Duration(part.to-part.from)*time.Hour)) {
 		since += 7 * day
 	}
 	return max(0, since), time.Duration(part.to-part.from) * time.Hour

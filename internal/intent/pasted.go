@@ -30,7 +30,7 @@ func ReadLog(text string, o logs.Options) diagnose.LogText {
 func (r *reader) readPasted(text string) bool {
 	const sentence = 6 // words: fewer are a term with a name
 	log := ReadLog(text, logs.Options{Now: r.Now})
-	if !logShape.MatchString(sinceStamp.ReplaceAllString(text, "")) && (log.Recognised == 0 || len(r.words) < sentence || question.MatchString(text) || r.namesTerm() && !strings.Contains(text, ":")) {
+	if !logShape.MatchString(sinceStamp.ReplaceAllString(text, "")) && (log.Recognised == 0 || len(r.words) < sentence || question.MatchString(text) || (r.namesTerm() && !strings.Contains(text, ":"))) {
 		return false
 	}
 	r.Pasted = true

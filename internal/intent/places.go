@@ -59,12 +59,12 @@ func (r *reader) matchCluster(i, n int, typed string) (found []Cluster) {
 		}
 	}
 	closed := slices.IndexFunc(r.Closed, func(c string) bool { return spell(c).flat == s.flat })
-	if len(found) == 0 && closed < 0 && (n > 1 || stage == "" && !keyword) {
+	if len(found) == 0 && closed < 0 && (n > 1 || (stage == "" && !keyword)) {
 		return nil
 	}
 	rival := r.match(i, n, typed, misspelt).grade
-	switch inName := r.match(i-1, 2, r.at(i-1).text+" "+typed, whole).grade == whole && i > 0 || r.match(i, 2, typed+" "+r.at(i+n).text, whole).grade == whole; {
-	case !keyword && (r.keywordBefore(i) != "" || inName || rival <= best && !located && stage == "" || rival == whole && best != whole):
+	switch inName := (r.match(i-1, 2, r.at(i-1).text+" "+typed, whole).grade == whole && i > 0) || r.match(i, 2, typed+" "+r.at(i+n).text, whole).grade == whole; {
+	case !keyword && (r.keywordBefore(i) != "" || inName || (rival <= best && !located && stage == "") || (rival == whole && best != whole)):
 		return nil
 	case closed >= 0:
 		r.Refused = r.Closed[closed]
@@ -112,18 +112,18 @@ func (r *reader) takeBrokers() {
 		numbered := numberedBroker.FindStringSubmatch(host)
 		var fits []diagnose.Target
 		switch {
-		case isNumber && (brokerKeyword.MatchString(before.flat) && !before.ends || listing || bare != nil && bare[1] == w.low && len(r.mentions) == 0 && r.Term == ""):
+		case isNumber && ((brokerKeyword.MatchString(before.flat) && !before.ends) || listing || (bare != nil && bare[1] == w.low && len(r.mentions) == 0 && r.Term == "")):
 			if fits = r.findHosts("kafka-" + w.low); before.flat != "kafka" || fits == nil {
 				fits = r.findBroker(id)
 			}
-		case isNumber || isCommon(w.low) && strings.Count(w.low, ".") < 3:
+		case isNumber || (isCommon(w.low) && strings.Count(w.low, ".") < 3):
 		default:
 			if fits = r.findHosts(w.low); fits == nil && numbered != nil {
 				id, _ = parseNumber(numbered[1])
 				fits = r.findBroker(id)
 			}
 		}
-		if listing = fits != nil && isNumber || listing && (w.low == "and" || w.low == "or"); fits != nil {
+		if listing = (fits != nil && isNumber) || (listing && (w.low == "and" || w.low == "or")); fits != nil {
 			r.add(mention{at: i, words: 1, typed: w.text, fits: fits})
 		}
 	}

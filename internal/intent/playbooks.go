@@ -54,7 +54,7 @@ func FindPlaybooks(typed string, set *playbooks.Set) Found {
 	found := Found{Term: kafkaTerms()[flat]}
 	isTyped := func(term string) bool {
 		own := spell(term).flat
-		return samePart(own, flat) || found.Term != "" && kafkaTerms()[own] == found.Term
+		return samePart(own, flat) || (found.Term != "" && kafkaTerms()[own] == found.Term)
 	}
 	var titled, listing []diagnose.Class
 	for _, p := range listMainFirst(set) {
@@ -95,7 +95,7 @@ func findNear(typed string, set *playbooks.Set) Found {
 	flat := spell(typed).flat
 	for _, term := range ListTerms(set) {
 		own := spell(term).flat
-		isNear := strings.Contains(typed, "_") && isErrorCode(term) && (isMisspelt(flat, own) || strings.HasPrefix(own, flat) && 2*len(flat) > len(own))
+		isNear := strings.Contains(typed, "_") && isErrorCode(term) && (isMisspelt(flat, own) || (strings.HasPrefix(own, flat) && 2*len(flat) > len(own)))
 		if isNear || "kafka"+own == flat {
 			return FindPlaybooks(term, set)
 		}

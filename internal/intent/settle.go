@@ -19,7 +19,7 @@ func (r *reader) settle() {
 	unknown := r.findUnknown()
 	if unknown >= 0 && len(meant) > 0 {
 		switch first := meant[0]; {
-		case first.common || !first.grade.isWhole() && (!r.expectsName(first.at, first.words) || unknown < first.at-1):
+		case first.common || (!first.grade.isWhole() && (!r.expectsName(first.at, first.words) || unknown < first.at-1)):
 			meant = nil
 		case r.keywordBefore(unknown) == "" && (unknown > first.at || r.at(unknown).ends || r.at(unknown+1).role == nameWord):
 			unknown = -1 // a remark beside the name
@@ -66,11 +66,11 @@ func (r *reader) standsAsName(m mention) bool {
 	case r.kindBeside(m.at, m.words) == subjects.Cluster, before.role == clusterWord && after.low == "":
 		return false
 	case hasCue(r.at(m.at).low, groupCues):
-		return slices.Contains([]string{"with", "about", "of"}, before.low) || slices.Contains(verbsOfState, before.low) && hasCue(after.low, groupCues)
+		return slices.Contains([]string{"with", "about", "of"}, before.low) || (slices.Contains(verbsOfState, before.low) && hasCue(after.low, groupCues))
 	case r.kindBeside(m.at, m.words) != "":
 		return true
 	}
-	return r.expectsName(m.at, m.words) && (before.low != "" && before.low != "whats" || slices.Contains(verbsOfState, after.low) || hasCue(after.low, groupCues))
+	return r.expectsName(m.at, m.words) && ((before.low != "" && before.low != "whats") || slices.Contains(verbsOfState, after.low) || hasCue(after.low, groupCues))
 }
 
 // choose answers about the group where several kinds were named, since its answer covers its
@@ -82,7 +82,7 @@ func (r *reader) choose(meant []mention) {
 		cued := r.preferCued(m, fits)
 		named = append(named, cued...)
 		twins = append(twins, fits...)
-		if r.Typed == "" || isGroup(cued[0]) && !slices.ContainsFunc(named[:len(named)-len(cued)], isGroup) {
+		if r.Typed == "" || (isGroup(cued[0]) && !slices.ContainsFunc(named[:len(named)-len(cued)], isGroup)) {
 			r.Typed, r.Loose = m.typed, !m.grade.isWhole() || m.common
 		}
 	}
@@ -130,7 +130,7 @@ func (r *reader) findUnknown() int {
 	for i, w := range r.words {
 		english := !slices.ContainsFunc(w.parts, func(p string) bool { return !isCommon(p) }) || isCommon(w.flat)
 		last := w.parts[len(w.parts)-1]
-		padded := len(w.parts) > 1 && (slices.Contains(applicationWords, last) || r.keywordBefore(i) != "" && !hasCue(last, slices.Concat(groupCues, storageCues)))
+		padded := len(w.parts) > 1 && (slices.Contains(applicationWords, last) || (r.keywordBefore(i) != "" && !hasCue(last, slices.Concat(groupCues, storageCues))))
 		switch mentioned := slices.ContainsFunc(r.mentions, func(m mention) bool { return m.at == i }); {
 		case w.role != free || mentioned, len(r.mentions) > 0 && partitionNumber.FindString(w.low) == w.low:
 		case w.quoted, hasCue(w.low, likelyNames) && r.couldBeName(i) && hasCue(r.at(i+1).low, slices.Concat(groupCues, applicationWords)):
@@ -155,7 +155,7 @@ func (r *reader) settleUnknown(i int) {
 	if !r.Named() && len(r.Fits) == 1 {
 		unread := slices.ContainsFunc(r.Clusters, func(c Cluster) bool { return c.Name == r.Fits[0].Cluster && c.Topics == nil })
 		switch {
-		case kind == subjects.Topic || unread && r.kindBeside(i, 1) == subjects.Topic:
+		case kind == subjects.Topic || (unread && r.kindBeside(i, 1) == subjects.Topic):
 			r.Fits[0].Topic = typed
 		case kind == subjects.Group || unread:
 			r.Fits[0].Group = typed

@@ -170,7 +170,7 @@ func findRange(said string, counts bool) (start string, length time.Duration) {
 	endHalf := m[8]
 	zone := m[9]
 	_, zoned := zones[strings.TrimSpace(zone)]
-	if bare := minute+half+endMinute+endHalf+zone == ""; bare && (lead == "" || counts) || zone != "" && !zoned {
+	if bare := minute+half+endMinute+endHalf+zone == ""; (bare && (lead == "" || counts)) || (zone != "" && !zoned) {
 		return "", 0
 	}
 	from, _ := strconv.Atoi(hour)
@@ -181,7 +181,7 @@ func findRange(said string, counts bool) (start string, length time.Duration) {
 		}
 	}
 	period := day / 2
-	if from > 12 || to > 12 || half != "" && strings.HasSuffix(endHalf, "m") {
+	if from > 12 || to > 12 || (half != "" && strings.HasSuffix(endHalf, "m")) {
 		period = day
 	}
 	length = (parseClock(to, endMinute, endHalf) - parseClock(from, minute, half) + day) % period
@@ -202,7 +202,7 @@ func parseClock(hour int, minute, half string) time.Duration {
 // parseAmounts reads "2 to 3 hours", in either order. far is 0 for anything else.
 func parseAmounts(lead, said string) (near, far time.Duration) {
 	m := amountRange.FindStringSubmatch(said)
-	if m == nil || !rangeWord.MatchString(said) && (m[2] != "" || lead == "") {
+	if m == nil || (!rangeWord.MatchString(said) && (m[2] != "" || lead == "")) {
 		return 0, 0
 	}
 	unit := m[2]
@@ -260,13 +260,13 @@ func (r *reader) parseMoment(lead, said string) time.Duration {
 	period := day
 	m := clock.FindStringSubmatch(said)
 	if !named {
-		if m == nil || m[4] == "" && !strings.Contains(said, ":") && !strings.HasPrefix(lead, "since") && (lead == "" || m[5] == "") {
+		if m == nil || (m[4] == "" && !strings.Contains(said, ":") && !strings.HasPrefix(lead, "since") && (lead == "" || m[5] == "")) {
 			return 0
 		}
 		hour, _ = strconv.Atoi(m[2])
 		minute, _ = strconv.Atoi(m[3])
 		east, known := zones[m[5]]
-		if hour > 23 || minute > 59 || m[5] != "" && !known {
+		if hour > 23 || minute > 59 || (m[5] != "" && !known) {
 			return 0
 		}
 		if known {

@@ -54,7 +54,7 @@ func (r *reader) takeTerms() {
 	for n := maxNameWords; n > 0; n-- {
 		for i := range r.words {
 			typed, ok := r.phrase(i, n)
-			if !ok || r.keywordBefore(i) != "" && n == 1 {
+			if !ok || (r.keywordBefore(i) != "" && n == 1) {
 				continue
 			}
 			if term := r.findTerm(i, n, typed); term != "" {
@@ -85,7 +85,7 @@ func (r *reader) findTerm(i, n int, typed string) string {
 	switch k := slices.IndexFunc(r.Terms, func(t string) bool { return n == 1 && spell(t).flat == s.flat }); {
 	case keywordKinds[s.flat] != "" || brokerKeyword.MatchString(s.flat):
 		return ""
-	case isCode && (n > 1 || len(s.flat) > 12), term != "" && (n > 2 || n == 1 && len(s.parts) > 1 && !strings.Contains(typed, "-")), term == "acks":
+	case isCode && (n > 1 || len(s.flat) > 12), term != "" && (n > 2 || (n == 1 && len(s.parts) > 1 && !strings.Contains(typed, "-"))), term == "acks":
 		return term
 	case k >= 0:
 		return r.Terms[k]
@@ -141,10 +141,10 @@ func (r *reader) takeClass() bool {
 			}
 		}
 	}
-	if len(found) > 0 && (explicit || len(r.mentions) == 0 && r.Term == "" && typed != "under-replicated") {
+	if len(found) > 0 && (explicit || (len(r.mentions) == 0 && r.Term == "" && typed != "under-replicated")) {
 		r.Verb = Playbook
 		r.Class = found[0]
-	} else if explicit && len(r.mentions) == 0 && (typed == "" || r.Term == "" && r.match(0, 1, typed, whole).grade != whole) {
+	} else if explicit && len(r.mentions) == 0 && (typed == "" || (r.Term == "" && r.match(0, 1, typed, whole).grade != whole)) {
 		r.Verb = Playbook
 	}
 	return r.Verb == Playbook

@@ -116,7 +116,7 @@ func (r *reader) phrase(i, n int) (string, bool) {
 	}
 	texts := make([]string, n)
 	for k, w := range r.words[i : i+n] {
-		if w.role != free || w.ends && k < n-1 {
+		if w.role != free || (w.ends && k < n-1) {
 			return "", false
 		}
 		texts[k] = w.text
@@ -139,7 +139,7 @@ func isCommon(low string) bool {
 func isInflected(low string, stems map[string]bool) bool {
 	for _, suffix := range []string{"s", "es", "ed", "d", "ing", "ly", "y"} {
 		stem, ok := strings.CutSuffix(low, suffix)
-		if n := len(stem); ok && n > 2 && (stems[stem] || suffix == "ing" && stems[stem+"e"] || stem[n-1] == stem[n-2] && stems[stem[:n-1]]) {
+		if n := len(stem); ok && n > 2 && (stems[stem] || (suffix == "ing" && stems[stem+"e"]) || (stem[n-1] == stem[n-2] && stems[stem[:n-1]])) {
 			return true
 		}
 	}
@@ -148,7 +148,7 @@ func isInflected(low string, stems map[string]bool) bool {
 
 // isDistinctive reports whether a word looks like an identifier, not like English.
 func (w word) isDistinctive() bool {
-	return w.quoted || len(w.parts) > 1 || strings.ContainsAny(w.flat, "0123456789") && unicode.IsLetter(rune(w.flat[0]))
+	return w.quoted || len(w.parts) > 1 || (strings.ContainsAny(w.flat, "0123456789") && unicode.IsLetter(rune(w.flat[0])))
 }
 
 // isMisspelt reports whether a typed word is within the typing errors that its length allows.
@@ -186,7 +186,7 @@ func (r *reader) correctKeywords() {
 		}
 		far := nearest.Distance(w.low, right)
 		isAsNear := func(part string) bool {
-			return strings.HasPrefix(part, w.low) || !isCommon(part) && isMisspelt(w.low, part) && nearest.Distance(w.low, part) <= far
+			return strings.HasPrefix(part, w.low) || (!isCommon(part) && isMisspelt(w.low, part) && nearest.Distance(w.low, part) <= far)
 		}
 		if far == 1 && !slices.ContainsFunc(r.names, func(n name) bool { return n.flat == w.flat || slices.ContainsFunc(n.parts, isAsNear) }) {
 			r.words[i].low, r.words[i].spelling, r.mended = right, spell(right), w.text

@@ -72,7 +72,7 @@ func (s *Search) Report(kept time.Time) diagnose.ChangeReport {
 	r := s.report
 	r.Compared = s.readings.cover(r.Around, kept)
 	for i, c := range r.Compared {
-		if c.Since.After(r.To) || !c.Since.IsZero() && c.AsOf.Before(r.From) {
+		if c.Since.After(r.To) || (!c.Since.IsZero() && c.AsOf.Before(r.From)) {
 			r.Compared[i] = diagnose.Comparison{Aspect: c.Aspect, Reading: diagnose.Reading{Status: diagnose.StatusSkipped, Source: Source, Error: "I have no reading from then"}}
 		}
 	}

@@ -112,7 +112,7 @@ func (b *baseline) observe(r Reading, stayers map[string][]uint32) (changes []di
 		b.Settled = later(b.Settled, r.Ended)
 		dropped = append(dropped, of)
 	}
-	if b.Full = !fits || b.Full && r.Extent == Some; r.Extent == Some {
+	if b.Full = !fits || (b.Full && r.Extent == Some); r.Extent == Some {
 		return changes, dropped
 	}
 	for of, e := range b.entries {

@@ -162,7 +162,7 @@ func isSame(known, c diagnose.Change) bool {
 		return false
 	}
 	isReturn := known.Kind == diagnose.ChangeAppeared && c.Kind == diagnose.ChangeStarted
-	return isReturn || known.Kind == c.Kind && known.Key == c.Key && (known.Before == c.Before || known.After == c.After)
+	return isReturn || (known.Kind == c.Kind && known.Key == c.Key && (known.Before == c.Before || known.After == c.After))
 }
 
 func comesInSteps(c diagnose.Change) bool {

@@ -178,14 +178,14 @@ func (s *state) coverEntities(a diagnose.Aspect, kind diagnose.EntityKind, about
 
 // listSurrounding lists the entities of an aspect that concern a subject, and whether those are all there are.
 func (s *state) listSurrounding(a diagnose.Aspect, kind diagnose.EntityKind, about diagnose.Surroundings) (all []diagnose.Entity, isWhole bool) {
-	if about.Subject.Kind == diagnose.EntityCluster || a == diagnose.AspectBrokers || kind == diagnose.EntityGroup && about.Subject.Kind == diagnose.EntityTopic {
+	if about.Subject.Kind == diagnose.EntityCluster || a == diagnose.AspectBrokers || (kind == diagnose.EntityGroup && about.Subject.Kind == diagnose.EntityTopic) {
 		all = s.listEntities(a)
 		slices.SortFunc(all, diagnose.Entity.Compare)
 		return all, true
 	}
 	for _, name := range about.Names(kind) {
 		of := diagnose.Entity{Kind: kind, Name: name}
-		if e := s.baseline(listingOf(a)).entries[of]; a != diagnose.AspectGroupSettings || e != nil && hasSettings(e) {
+		if e := s.baseline(listingOf(a)).entries[of]; a != diagnose.AspectGroupSettings || (e != nil && hasSettings(e)) {
 			all = append(all, of)
 		}
 	}

@@ -66,7 +66,7 @@ func ReadTime(f diagnose.Finding, name string) time.Time {
 
 // Earliest returns the earlier of two moments. A zero one is unknown.
 func Earliest(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
+	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
 		return b
 	}
 	return a
@@ -247,7 +247,7 @@ func touchesTrouble(c diagnose.Change, s diagnose.Surroundings, f diagnose.Findi
 // isTheTrouble reports whether a change is what the finding itself tells: the subject's loss, its rates, or its offsets' jump.
 func isTheTrouble(c diagnose.Change, s diagnose.Surroundings, onset time.Time, f diagnose.Finding) bool {
 	if _, tellsRates := f.Fact("rates_changed_at"); c.Aspect == diagnose.AspectRates {
-		return tellsRates || c.Of == s.Subject && !hasRisen(c) || c.Of.Kind == diagnose.EntityGroup
+		return tellsRates || (c.Of == s.Subject && !hasRisen(c)) || c.Of.Kind == diagnose.EntityGroup
 	}
 	if c.Of != s.Subject {
 		return c.Kind == diagnose.ChangeGone && c.Of.Kind == diagnose.EntityBroker && f.Class == diagnose.BrokerDown
@@ -255,10 +255,10 @@ func isTheTrouble(c diagnose.Change, s diagnose.Surroundings, onset time.Time, f
 	_, tellsRewind := f.Fact("rewound_at")
 	switch c.Kind {
 	case diagnose.ChangeMembers:
-		return c.Joined == 0 && (c.After == "0" || f.Family == diagnose.FamilyEvictionTrigger) || isReturnOfLost(c, onset, f)
+		return (c.Joined == 0 && (c.After == "0" || f.Family == diagnose.FamilyEvictionTrigger)) || isReturnOfLost(c, onset, f)
 	case diagnose.ChangeOffsets:
 		// Skipped records evict nobody, and an evicted consumer may commit its batch to the empty group.
-		return tellsRewind || f.Family == diagnose.FamilyEvictionTrigger && hasRisen(c)
+		return tellsRewind || (f.Family == diagnose.FamilyEvictionTrigger && hasRisen(c))
 	default:
 		return c.Kind == diagnose.ChangeGone
 	}
@@ -268,7 +268,7 @@ func isTheTrouble(c diagnose.Change, s diagnose.Surroundings, onset time.Time, f
 // new host, and spans the last loss or began no sooner than the first. A successor joins up to a session timeout before that.
 func isReturnOfLost(c diagnose.Change, onset time.Time, f diagnose.Finding) bool {
 	first := ReadTime(f, "first_at")
-	tellsLosses := f.Family == diagnose.FamilyEvictionTrigger || (f.Class == diagnose.Undecided || f.Class == diagnose.CrashLoop) && !first.IsZero()
+	tellsLosses := f.Family == diagnose.FamilyEvictionTrigger || ((f.Class == diagnose.Undecided || f.Class == diagnose.CrashLoop) && !first.IsZero())
 	if !tellsLosses || len(c.Names) > 0 {
 		return false
 	}
@@ -280,7 +280,7 @@ func isReturnOfLost(c diagnose.Change, onset time.Time, f diagnose.Finding) bool
 		ahead = time.Duration(session.Number) * time.Second
 	}
 	mayBeLoop := !first.IsZero() && (!c.Until.IsZero() || !IsDeploy(c)) // all members in one step may be a deploy
-	return mayBeLoop && !c.To.Before(first.Add(-ahead)) || !f.At.Before(c.From) && !f.At.After(c.End().Add(ahead))
+	return (mayBeLoop && !c.To.Before(first.Add(-ahead))) || (!f.At.Before(c.From) && !f.At.After(c.End().Add(ahead)))
 }
 
 // mayFollowTrouble reports whether members came and went on known hosts as a trouble makes them do. A stop and start of them
@@ -303,10 +303,10 @@ func mayFollowTrouble(c diagnose.Change, r diagnose.ChangeReport, f diagnose.Fin
 		recurs := slices.ContainsFunc(r.List, func(x diagnose.Change) bool {
 			return isOnKnownHosts(x) && x.Left > 0 && x.Joined > 0 && x.To.After(c.To) && x.To.Sub(c.End()) <= nearOnset
 		})
-		return c.Left > 0 && c.Joined > 0 && (!hasReplacedAll(c) || c.Left > before || recurs) || !c.To.Before(r.Onset)
+		return (c.Left > 0 && c.Joined > 0 && (!hasReplacedAll(c) || c.Left > before || recurs)) || !c.To.Before(r.Onset)
 	}
 	goesOn := slices.ContainsFunc(r.List, func(x diagnose.Change) bool {
 		return isOnKnownHosts(x) && x.Joined > 0 && x.To.After(c.End()) && x.To.Sub(c.End()) <= stepPause
 	})
-	return !c.To.Before(r.Onset) && (c.Left > before || c.End().Sub(c.To) > actsAtOnce || goesOn && !c.Until.IsZero())
+	return !c.To.Before(r.Onset) && (c.Left > before || c.End().Sub(c.To) > actsAtOnce || (goesOn && !c.Until.IsZero()))
 }

@@ -101,7 +101,7 @@ func (s Sheet) inherit(before Sheet) Sheet {
 func compare(before, after Sheet) []diagnose.Change {
 	var out []diagnose.Change
 	differs := func(v Value, was, is string) {
-		if !isOptional(v.Kind) || before.has(v.Kind) && after.has(v.Kind) {
+		if !isOptional(v.Kind) || (before.has(v.Kind) && after.has(v.Kind)) {
 			isFirst := v.Kind == diagnose.ChangeAllow && len(before.Values) == 0
 			out = append(out, diagnose.Change{Kind: v.Kind, Key: v.Key, Item: v.Item, Host: v.Host, Before: was, After: is, First: isFirst})
 		}

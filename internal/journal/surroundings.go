@@ -127,10 +127,10 @@ func Touches(c diagnose.Change, s diagnose.Surroundings) diagnose.Answer {
 		return quotaTouches(c, s)
 	case c.Aspect == diagnose.AspectACLs:
 		touches = slices.ContainsFunc(s.Names(c.Of.Kind), func(name string) bool {
-			return c.Of.Name == name || c.Of.Prefixed && strings.HasPrefix(name, c.Of.Name) || !c.Of.Prefixed && c.Of.Name == "*"
+			return c.Of.Name == name || (c.Of.Prefixed && strings.HasPrefix(name, c.Of.Name)) || (!c.Of.Prefixed && c.Of.Name == "*")
 		})
 	case c.Of.Kind == diagnose.EntityGroup && s.Subject.Kind == diagnose.EntityTopic:
-		touches = c.Kind == diagnose.ChangeSubscription && c.Item == s.Subject.Name || c.Kind == diagnose.ChangeAppeared && slices.Contains(c.Names, s.Subject.Name)
+		touches = (c.Kind == diagnose.ChangeSubscription && c.Item == s.Subject.Name) || (c.Kind == diagnose.ChangeAppeared && slices.Contains(c.Names, s.Subject.Name))
 	default:
 		touches = slices.Contains(s.Names(c.Of.Kind), c.Of.Name)
 	}

@@ -37,7 +37,7 @@ func mayExplain(c diagnose.Change, f diagnose.Finding) bool {
 	case f.Class == diagnose.TopicSilent, f.Class == diagnose.Anomaly && subjects.Parse(f.Subject).Kind == subjects.Topic:
 		return c.Of.Kind != diagnose.EntityGroup
 	case c.Kind == diagnose.ChangeMembers: // an only member that is new may have been evicted, but the rules would say so
-		return IsDeploy(c) || hasReplacedAll(c) && f.Class.Is(diagnose.Symptom)
+		return IsDeploy(c) || (hasReplacedAll(c) && f.Class.Is(diagnose.Symptom))
 	}
 	return true
 }

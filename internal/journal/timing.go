@@ -68,7 +68,7 @@ func stillHolds(c diagnose.Change, all []diagnose.Change) bool {
 	return !slices.ContainsFunc(all, func(x diagnose.Change) bool {
 		isBack := c.Kind == diagnose.ChangeGone && x.Kind == diagnose.ChangeAppeared && x.Of == c.Of
 		risesFurther := c.Kind == diagnose.ChangeRate && hasRisen(x)
-		return x.To.After(c.To) && (isBack || isOfSameThing(c, x) && !risesFurther)
+		return x.To.After(c.To) && (isBack || (isOfSameThing(c, x) && !risesFurther))
 	})
 }
 

@@ -135,7 +135,7 @@ func FindTheme(f diagnose.LogFinding) string {
 		withoutAsked := askedFor.ReplaceAllString(clue.words, " $1")
 		for _, t := range themes() {
 			// The record names the activity, not its exception.
-			if t.Doing != "" && t.isDoing(f.Sample) || t.Doing == "" && t.About != "" && t.isAbout(clue.words, withoutAsked) || t.Names != "" && t.words.MatchString(clue.names) {
+			if (t.Doing != "" && t.isDoing(f.Sample)) || (t.Doing == "" && t.About != "" && t.isAbout(clue.words, withoutAsked)) || (t.Names != "" && t.words.MatchString(clue.names)) {
 				return t.ID
 			}
 		}

@@ -38,7 +38,7 @@ func Of(expression string, labels map[string]string, name string) Measure {
 		return Connect
 	case m.Has(BrokerUp|BrokerCount|Restarts) && strings.Contains(program, "zookeeper"):
 		return Controller
-	case m == Unknown && (cmp.Or(labels["consumergroup"], labels["consumer_group"], labels["group_id"]) != "" || len(all) > 0 && groupSeries.MatchString(all[0].name)):
+	case m == Unknown && (cmp.Or(labels["consumergroup"], labels["consumer_group"], labels["group_id"]) != "" || (len(all) > 0 && groupSeries.MatchString(all[0].name))):
 		return OfGroup
 	}
 	return m
@@ -78,7 +78,7 @@ func measureSeries(all []series, errorCode string) Measure {
 		case m.Has(OfGroup):
 		case s.absent:
 			m = BrokerUp
-		case s.counted && (strings.HasPrefix(s.comparison, "<") || s.comparison == "!=" && s.number != "1"): // != 1 asks whether all agree
+		case s.counted && (strings.HasPrefix(s.comparison, "<") || (s.comparison == "!=" && s.number != "1")): // != 1 asks whether all agree
 			m = BrokerCount
 		}
 		if m != Unknown && !m.Has(auxiliary) {

@@ -162,7 +162,7 @@ func readSentence(s string) (orders []Order) {
 		}
 		for _, part := range and.Split(clause, -1) {
 			if o, ok := readClause(courtesy.ReplaceAllString(part, "")); ok {
-				o.Asked = asked || unread && !o.Kind.Mutes() && !speaker.MatchString(part) // "tell bob to look and ack"
+				o.Asked = asked || (unread && !o.Kind.Mutes() && !speaker.MatchString(part)) // "tell bob to look and ack"
 				orders = append(orders, o)
 			} else if n := len(orders) - 1; n >= 0 && orders[n].lacksTime() && someTime.MatchString(part) { // it may be that order's
 				orders[n].UnreadTime = part

@@ -25,7 +25,7 @@ func ListEvidence(r past.Record) []Evidence {
 	for i, look := range r.Looks {
 		// Earlier releases noted no turns, so there a change of the diagnosis stands for one.
 		isNewVerdict := i < stands && (i == 0 || !sameVerdict(look, r.Looks[i-1])) && !sameVerdict(look, r.Looks[stands])
-		isTurn := look.IsTurn || len(r.Incident.Turns) == 0 && isNewVerdict
+		isTurn := look.IsTurn || (len(r.Incident.Turns) == 0 && isNewVerdict)
 
 		if isTurn && i != stands {
 			name := fmt.Sprintf("evidence-%s.json.gz", look.At.UTC().Format("20060102T150405Z"))

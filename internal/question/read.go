@@ -86,7 +86,7 @@ var usual = []Question{{Kind: Sleep}, {Kind: Next}, {Kind: Why}, {Kind: Help}}
 
 // admitsIgnorance reports whether the answer says that the question's object isn't known, which holds whatever else was said.
 func (q Question) admitsIgnorance() bool {
-	return q.Kind == Unknown || q.Kind == Subject && q.About.Kind == "" || q.Kind == Should && q.Remedy.Action == ""
+	return q.Kind == Unknown || (q.Kind == Subject && q.About.Kind == "") || (q.Kind == Should && q.Remedy.Action == "")
 }
 
 // settle leaves each question once, and its yes or no only where all of the message was read.
@@ -137,7 +137,7 @@ func (c clause) replaceNames(names []subjects.Subject) clause {
 		}
 		s := subjects.Subject{Kind: kind, Name: w}
 		at := slices.IndexFunc(names, func(n subjects.Subject) bool {
-			return strings.EqualFold(n.Name, w) && (n.Kind == kind || n.Kind != subjects.Broker && !vocabulary[w])
+			return strings.EqualFold(n.Name, w) && (n.Kind == kind || (n.Kind != subjects.Broker && !vocabulary[w]))
 		})
 		if at >= 0 {
 			s = names[at]

@@ -34,7 +34,7 @@ func Recognise(g *diagnose.Group) diagnose.Reader {
 	for _, sure := range [...]bool{true, false} {
 		for _, k := range table {
 			for _, s := range k.signs {
-				if s.sure != sure || g.Kind != "" && g.Kind != k.ID {
+				if s.sure != sure || (g.Kind != "" && g.Kind != k.ID) {
 					continue
 				}
 				if name, found := s.match(g); found {

@@ -94,5 +94,5 @@ func ListCheckpointTopics(topic string) (names []string) {
 // MayShareMirror reports whether two topics are the same, or have the same source cluster's alias.
 func MayShareMirror(a, b string) bool {
 	aliasA, _, dotted := strings.Cut(a, ".")
-	return a == b || dotted && strings.HasPrefix(b, aliasA+".")
+	return a == b || (dotted && strings.HasPrefix(b, aliasA+"."))
 }

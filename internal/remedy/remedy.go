@@ -152,19 +152,19 @@ func (r Remedy) Includes(other Remedy) bool {
 	if r.Setting != "" {
 		return r.sharesSetting(other) && (r.Action == other.Action || r.Action == Change || other.Action == Change)
 	}
-	return r == other || r.Action == ResetOffsets && (other.Action == ResetToEarliest || other.Action == ResetToLatest)
+	return r == other || (r.Action == ResetOffsets && (other.Action == ResetToEarliest || other.Action == ResetToLatest))
 }
 
 // Resembles reports whether other is worth a mention to somebody who asks about r.
 func (r Remedy) Resembles(other Remedy) bool {
 	f := actions[r.Action].family
-	return r.sharesSetting(other) || f != alone && f == actions[other.Action].family
+	return r.sharesSetting(other) || (f != alone && f == actions[other.Action].family)
 }
 
 func (r Remedy) sharesSetting(other Remedy) bool {
 	timeouts := []string{"session.timeout.ms", "max.poll.interval.ms"}
-	return r.Setting != "" && r.Setting == other.Setting ||
-		r.Setting == Timeouts && slices.Contains(timeouts, other.Setting) || other.Setting == Timeouts && slices.Contains(timeouts, r.Setting)
+	return (r.Setting != "" && r.Setting == other.Setting) ||
+		(r.Setting == Timeouts && slices.Contains(timeouts, other.Setting)) || (other.Setting == Timeouts && slices.Contains(timeouts, r.Setting))
 }
 
 // Opposes reports whether other moves the same setting the other way.

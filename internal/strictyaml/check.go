@@ -146,7 +146,7 @@ func (c *checker) leaf(n ast.Node, t reflect.Type, path string) {
 	err := yaml.NodeToValue(n, reflect.New(t).Interface(), yaml.Strict())
 	switch {
 	case err == nil:
-	case t.Kind() == reflect.String && n.Type() == ast.MappingType || t.Kind() == reflect.String && n.Type() == ast.MappingValueType:
+	case (t.Kind() == reflect.String && n.Type() == ast.MappingType) || (t.Kind() == reflect.String && n.Type() == ast.MappingValueType):
 		c.add(c.doc.at(n, path, "wants a text: put it in quotes")) // host:port is a key with a value
 	case t.Kind() == reflect.String && n.Type() == ast.SequenceType:
 		c.add(c.doc.at(n, path, "wants a text, not a list: write one value, in quotes if it begins with ["))

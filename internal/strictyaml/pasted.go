@@ -14,7 +14,7 @@ var gluedKey = regexp.MustCompile(`^(?:[a-z][\w.-]*:\x{a0}|\x{a0}[\x{a0} ]*[a-z]
 // tab as it is.
 func checkPasted(tokens token.Tokens) *Problem {
 	for _, t := range tokens {
-		startsLine := t.Prev == nil || t.Prev.Position.Line < t.Position.Line && t.Prev.Type != token.LiteralType && t.Prev.Type != token.FoldedType
+		startsLine := t.Prev == nil || (t.Prev.Position.Line < t.Position.Line && t.Prev.Type != token.LiteralType && t.Prev.Type != token.FoldedType)
 		switch {
 		case t.Type == token.InvalidType && strings.Contains(t.Error, "'\t'"):
 			return problemAt(t, "the line is indented with a tab; YAML wants spaces")

@@ -36,7 +36,7 @@ func explainSyntax(tokens token.Tokens, err error) *Problem {
 		return problemAt(bracket, fmt.Sprintf("this %s is never closed: close it, or put the value in quotes", bracket.Value))
 	case next != nil && next.Type == token.MappingValueType && next.Position.Line > at.Position.Line:
 		return problemAt(next, "this key is indented more than the one above, which has a value already: line them up, or give the line above its colon")
-	case strings.HasPrefix(said, "',' or") && (beginsLine || at.Type == token.DoubleQuoteType || next != nil && next.Type == token.MappingValueType):
+	case strings.HasPrefix(said, "',' or") && (beginsLine || at.Type == token.DoubleQuoteType || (next != nil && next.Type == token.MappingValueType)):
 		return problemAt(at, "a comma is missing before this entry")
 	case strings.HasPrefix(at.Value, ",") && isQuoted(prev):
 		return problemAt(at, "a comma is outside of brackets: remove it, or put [ ] around a list and { } around JSON")

@@ -17,7 +17,7 @@ func measureLastBatch(g *diagnose.Group, p diagnose.PartitionProgress) time.Dura
 		return 0
 	}
 	waited := func(since time.Time) bool {
-		return !p.Misdated && !p.Oldest.IsZero() && p.Oldest.Before(since) ||
+		return (!p.Misdated && !p.Oldest.IsZero() && p.Oldest.Before(since)) ||
 			slices.ContainsFunc(p.Ends, func(e diagnose.Sample) bool { return !e.T.After(since) && e.V >= float64(p.Committed) })
 	}
 	if !waited(p.Still.Add(-SmoothPause)) {

@@ -67,7 +67,7 @@ func sumUpMembers(g *diagnose.Group, membership Membership, now time.Time) Membe
 	spare := map[string]time.Time{}
 	t.Runs = make([]Run, 0, len(g.History.Records)/2) // a crash loop has a run for every two records
 	for i, s := range membership.outline() {
-		t.whole = t.whole || i == 0 && now.Sub(s.At()) >= MinPatience
+		t.whole = t.whole || (i == 0 && now.Sub(s.At()) >= MinPatience)
 		switch {
 		case len(s.Members) > 0 && len(joined) == 0:
 			t.Started = s.At()
@@ -176,7 +176,7 @@ func (t Members) droppedTopic(topic string) bool {
 // locksOut says that a partition was last committed to while the group had no members, and just
 // before they came. Kafka rejects the commits of a reader that doesn't join from then on.
 func (t Members) locksOut(p diagnose.PartitionProgress) bool {
-	if t.Count == 0 || !t.born && !t.Resumed || p.Committed < 0 || p.StillLonger {
+	if t.Count == 0 || (!t.born && !t.Resumed) || p.Committed < 0 || p.StillLonger {
 		return false
 	}
 	emptySince := time.Time{}

@@ -117,15 +117,15 @@ func (t *Timeline) measurePartitions() []Partition {
 		_, p.Held = t.readers[x.Topic]
 		p.Moved = unwanted && FindTopic(g, x.Topic).MovedTo != ""
 		p.LockedOut = unwanted && !p.Moved && !p.Held && t.locksOut(x)
-		p.SyncBlocked = p.LockedOut && (readers.Of(g.Kind).Standby || g.Kind == "" && FindTopic(g, x.Topic).Mirrored)
-		p.Dropped = p.Moved || unwanted && !p.LockedOut && t.droppedTopic(x.Topic)
+		p.SyncBlocked = p.LockedOut && (readers.Of(g.Kind).Standby || (g.Kind == "" && FindTopic(g, x.Topic).Mirrored))
+		p.Dropped = p.Moved || (unwanted && !p.LockedOut && t.droppedTopic(x.Topic))
 		p.measureRates(now)
 		if topicBatches[x.Topic] > 0 {
 			p.measureRatesSinceRebalance(g, now)
 		}
 		// Whoever starts at the newest record has nothing to commit until another comes.
-		expected := x.Committed >= 0 || p.Owner != "" && p.In.PerMinute > 0 && !holdsState(g, x) || p.Owner == "" && subscribers > 0
-		if expected && !p.Dropped && (x.Waiting() > MarkerLag && !p.lagIsMarkers() || p.isLoneRecord()) {
+		expected := x.Committed >= 0 || (p.Owner != "" && p.In.PerMinute > 0 && !holdsState(g, x)) || (p.Owner == "" && subscribers > 0)
+		if expected && !p.Dropped && ((x.Waiting() > MarkerLag && !p.lagIsMarkers()) || p.isLoneRecord()) {
 			p.Lag = x.Waiting()
 			p.dateLag(t.Started, now)
 			p.handedOver = t.findHandover(p)
@@ -160,7 +160,7 @@ func (p Partition) endedAtLastCommit() bool {
 	soonAfter := p.Still.Add(time.Minute)
 	grewLater := func(e diagnose.Sample) bool { return e.T.After(soonAfter) && int64(e.V) < p.End }
 	return p.Committed >= 0 && p.Stable == p.End && p.Recheck.Written == 0 &&
-		(p.Still.IsZero() || !p.Oldest.After(soonAfter) && !slices.ContainsFunc(p.Ends, grewLater))
+		(p.Still.IsZero() || (!p.Oldest.After(soonAfter) && !slices.ContainsFunc(p.Ends, grewLater)))
 }
 
 // lagIsMarkers allows one marker for each transactional producer.
@@ -223,7 +223,7 @@ func (p *Partition) dateLag(started, now time.Time) {
 			p.Arrived = earliest(p.Arrived, latest(absent, p.Oldest))
 		}
 	}
-	if !p.misdated() && len(p.Ends) == 0 || p.isLoneRecord() {
+	if (!p.misdated() && len(p.Ends) == 0) || p.isLoneRecord() {
 		p.Arrived = p.Oldest
 	}
 	still := p.Still

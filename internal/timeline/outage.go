@@ -75,7 +75,7 @@ func (t *Timeline) FindReconnection() (diagnose.GroupOutage, bool) {
 
 // FindServedSince returns since when the watcher has seen no outage of the group, zero during one and without a watcher.
 func (t *Timeline) FindServedSince(w diagnose.Watcher) time.Time {
-	if !w.Usable() || w.Since.IsZero() || t.Count == 0 && t.Shrank.To.Before(w.Since) { // it follows only groups with members
+	if !w.Usable() || w.Since.IsZero() || (t.Count == 0 && t.Shrank.To.Before(w.Since)) { // it follows only groups with members
 		return time.Time{}
 	}
 	since := w.Since

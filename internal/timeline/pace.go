@@ -89,11 +89,11 @@ func (p Partition) hasBacklog(now time.Time) bool {
 		return true // its last batch left records behind that were there before that began
 	}
 	if !p.Out.Known() {
-		return p.Committed < p.Jump.From && p.Lag > 0 || !p.Arrived.IsZero() && now.Sub(p.Arrived) >= time.Minute ||
-			p.step > 0 && p.Lag > max(FewRecords, UsualPauses*p.step)
+		return (p.Committed < p.Jump.From && p.Lag > 0) || (!p.Arrived.IsZero() && now.Sub(p.Arrived) >= time.Minute) ||
+			(p.step > 0 && p.Lag > max(FewRecords, UsualPauses*p.step))
 	}
 	between := max(SmoothPause, 2*p.Pause).Minutes()
-	return float64(p.Lag) > p.Out.PerMinute*between || p.In.PerMinute > 0 && p.Out.PerMinute > 5*p.In.PerMinute
+	return float64(p.Lag) > p.Out.PerMinute*between || (p.In.PerMinute > 0 && p.Out.PerMinute > 5*p.In.PerMinute)
 }
 
 // AlignRates takes the rates of one client's partitions over one span, the shortest that any with a backlog needs. It

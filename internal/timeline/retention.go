@@ -26,7 +26,7 @@ func (p Partition) Deleted(t diagnose.TopicProgress, now time.Time) int64 {
 func (p Partition) ExpiresAt(t diagnose.TopicProgress, now time.Time) time.Time {
 	// Skipping deleted records moves the offset too, and is no catching up.
 	catchesUp := p.In.Known() && p.Out.PerMinute > p.In.PerMinute && !p.OffsetDeleted()
-	if t.Compacted || p.Lag == 0 || p.Untracked || catchesUp || p.Out.Known() && !p.hasBacklog(now) {
+	if t.Compacted || p.Lag == 0 || p.Untracked || catchesUp || (p.Out.Known() && !p.hasBacklog(now)) {
 		return time.Time{}
 	}
 	horizon := now.Add(24 * time.Hour)

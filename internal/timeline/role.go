@@ -70,7 +70,7 @@ func (t *Timeline) FindRole(u diagnose.UnreadGroup) Role {
 // AfterFreshStart returns a moment, or the start of the present run if it is the first since then. Consumers that are back
 // get one fresh start.
 func (t Members) AfterFreshStart(since time.Time) time.Time {
-	if t.HasRestartedSince(since) || len(t.Runs) == 0 && !t.Resumed && !t.born {
+	if t.HasRestartedSince(since) || (len(t.Runs) == 0 && !t.Resumed && !t.born) {
 		return since
 	}
 	return latest(since, t.Started)

@@ -22,7 +22,7 @@ const (
 
 // Stalled reports whether records have waited at an unchanged offset for longer than its habit allows. That has a cause.
 func (p Partition) Stalled() bool {
-	return p.isWaiting() && p.of.now.Sub(p.Rests) >= p.Patience() || p.IsOutage()
+	return (p.isWaiting() && p.of.now.Sub(p.Rests) >= p.Patience()) || p.IsOutage()
 }
 
 // IsOutage reports whether they have waited for longer than a full batch or a restart would explain.
@@ -32,7 +32,7 @@ func (p Partition) IsOutage() bool { return p.isWaiting() && !p.OutageAt().After
 // Unlike Stalled it counts a lag that may be a marker: the last record may be one that crashes its readers.
 func (p Partition) StandsAtRecord() bool {
 	stood := p.of.now.Sub(latest(p.Still, p.Waits))
-	return p.Waiting() > 0 && (p.Committed < 0 || !p.OffsetDeleted() && !p.Still.IsZero() && stood >= min(p.Patience(), p.LongestPause()))
+	return p.Waiting() > 0 && (p.Committed < 0 || (!p.OffsetDeleted() && !p.Still.IsZero() && stood >= min(p.Patience(), p.LongestPause())))
 }
 
 // Since returns the partition as one sees it who got it at a moment.
@@ -48,7 +48,7 @@ func (p Partition) Resting() bool {
 	if p.pausesForRecords() && p.of.group.Habit.CommitPauseSeconds == 0 {
 		patience = MinPatience
 	}
-	return p.isWaiting() && p.of.now.Sub(p.Rests) >= max(patience/2, p.of.MaxLag) || p.IsOutage()
+	return (p.isWaiting() && p.of.now.Sub(p.Rests) >= max(patience/2, p.of.MaxLag)) || p.IsOutage()
 }
 
 // AwaitsTurn reports whether it would be resting, if its owner didn't work off another backlog.
@@ -84,13 +84,13 @@ func (p Partition) findUsualOutage() time.Time {
 		last = earliest(last, latest(p.Waits.Add(max(p.Delay+warningWait, p.LongestPause())), start.Add(MinPatience/2+p.Pause)))
 	}
 	// A rebalance waits for each member that was stopped without a LeaveGroup, one after the other.
-	if p.MayBeInBatch || p.Lag == 1 || t.Rebalancing && t.lastLeft.After(p.Rests) {
+	if p.MayBeInBatch || p.Lag == 1 || (t.Rebalancing && t.lastLeft.After(p.Rests)) {
 		return last
 	}
 	due := latest(p.Rests, start).Add(p.AllowWait())
 	// A scale-down may hand it from one stopped member to the next, and after a deploy its new owner may begin elsewhere.
 	isScaleDown := !t.lastJoined.After(p.Rests) && t.hasMovedSince(p.Rests.Add(SmoothPause))
-	if t.lastLeft.After(p.Rests) && (isScaleDown || !t.lastJoined.After(t.lastLeft) && t.hasMovedSince(t.lastLeft)) {
+	if t.lastLeft.After(p.Rests) && (isScaleDown || (!t.lastJoined.After(t.lastLeft) && t.hasMovedSince(t.lastLeft))) {
 		due = latest(due, t.lastLeft.Add(MinPatience/2))
 	}
 	// The owner's first commit after a slow call covers only what it had in hand.

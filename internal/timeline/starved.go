@@ -27,11 +27,11 @@ func (t *Timeline) ListStarved() (starved []Partition) {
 	earlier := t.measureEarlierPace()
 	for i, p := range t.Partitions {
 		allowed := t.allowRecordWait(p, warningWait)
-		if p.Lag == 0 || p.Owner == "" && !p.Held || p.Arrived.IsZero() || !flows[i].known || p.AwaitsPace() || t.now.Sub(t.AfterFreshStart(p.Arrived)) < allowed {
+		if p.Lag == 0 || (p.Owner == "" && !p.Held) || p.Arrived.IsZero() || !flows[i].known || p.AwaitsPace() || t.now.Sub(t.AfterFreshStart(p.Arrived)) < allowed {
 			continue
 		}
 		missesItsTurn := p.Queued && !t.Rebalancing && t.hasQueuedTooLong(p, allowed)
-		if missesItsTurn || all.isStarved(earlier) || flows[i].out > 0 && !t.CatchesUp() && flows[i].isStarved(earlier*flows[i].in/all.in) {
+		if missesItsTurn || all.isStarved(earlier) || (flows[i].out > 0 && !t.CatchesUp() && flows[i].isStarved(earlier*flows[i].in/all.in)) {
 			starved = append(starved, p)
 		}
 	}
@@ -51,7 +51,7 @@ func (t *Timeline) allowRecordWait(p Partition, wait time.Duration) time.Duratio
 // or while it was stopped, takes as long as it needs. One that has fallen behind at work gets OutageWait.
 func (t *Timeline) hasQueuedTooLong(p Partition, allowed time.Duration) bool {
 	waited := t.now.Sub(p.Waits)
-	return waited >= allowed && (!t.CatchesUp() || waited >= max(allowed, OutageWait) && t.hasFallenBehindSince(p.Arrived))
+	return waited >= allowed && (!t.CatchesUp() || (waited >= max(allowed, OutageWait) && t.hasFallenBehindSince(p.Arrived)))
 }
 
 // hasHighestLag reports whether the lag is above all of its last samples. Rates over rare commits may still be those of an earlier time.
@@ -166,7 +166,7 @@ func (t *Timeline) CatchesUp() bool {
 // FallsShort reports whether the group reads less than records come or used to, or has its highest lag of the last minutes.
 func (t *Timeline) FallsShort() bool {
 	_, out := t.measurePace()
-	return out > 0 && out < t.measureEarlierPace() || t.hasHighestLag() || t.MeasureShortfall() > 0
+	return (out > 0 && out < t.measureEarlierPace()) || t.hasHighestLag() || t.MeasureShortfall() > 0
 }
 
 // measurePace returns the records a minute that are written and read.

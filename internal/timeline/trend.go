@@ -94,7 +94,7 @@ func (t *Timeline) KeepsGrowing() diagnose.Answer {
 	const steps = 3
 	var points []diagnose.LagPoint
 	for _, p := range slices.Backward(withComparableLag(t.group).Lag) {
-		if n := len(points); n == 0 || n <= steps && points[n-1].At.Sub(p.At) >= shortestShift {
+		if n := len(points); n == 0 || (n <= steps && points[n-1].At.Sub(p.At) >= shortestShift) {
 			points = append(points, p)
 		}
 	}

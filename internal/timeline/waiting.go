@@ -52,7 +52,7 @@ func (p Partition) findWaiting(g *diagnose.Group, at time.Time) (_ diagnose.Answ
 		}
 	}
 	isLevel := func(e diagnose.Sample) bool { return !e.T.Before(at) && int64(e.V) <= last.Offset }
-	if committed && p.End >= 0 && (p.End <= last.Offset || !p.misdated() && slices.ContainsFunc(p.Ends, isLevel)) {
+	if committed && p.End >= 0 && (p.End <= last.Offset || (!p.misdated() && slices.ContainsFunc(p.Ends, isLevel))) {
 		return diagnose.No, since
 	}
 	return diagnose.Unknown, since
@@ -69,7 +69,7 @@ func measureUsualWait(samples []diagnose.LagPoint, until time.Time) (_ time.Dura
 	for i := 1; i < len(samples) && samples[i].At.Before(until); i++ {
 		before := samples[i-1]
 		s := samples[i]
-		inCycle = inCycle || before.Total == 0 || i > 1 && before.CommittedTotal > samples[i-2].CommittedTotal
+		inCycle = inCycle || before.Total == 0 || (i > 1 && before.CommittedTotal > samples[i-2].CommittedTotal)
 		isFirst := s.EndTotal > before.EndTotal && s.CommittedTotal >= before.EndTotal // the first of a backlog wait longest
 		if !inCycle || !isFirst || s.At.Sub(before.At) > 2*sampleInterval {
 			continue
@@ -92,7 +92,7 @@ func (p Partition) isLoneRecord() bool {
 func (p Partition) beginsWithRecord() bool {
 	const transactionTimeout = time.Minute
 	wasLevel := slices.ContainsFunc(p.Ends, func(e diagnose.Sample) bool { return p.EndsObserved && e.T.After(p.Still) && int64(e.V) == p.Committed })
-	return p.Oldest.After(p.Still) && (p.lacksMarkers() || p.TransactionalProducers == nil && !p.Still.IsZero() && (wasLevel || p.Oldest.Sub(p.Still) > transactionTimeout))
+	return p.Oldest.After(p.Still) && (p.lacksMarkers() || (p.TransactionalProducers == nil && !p.Still.IsZero() && (wasLevel || p.Oldest.Sub(p.Still) > transactionTimeout)))
 }
 
 func (p Partition) lacksMarkers() bool {

@@ -60,7 +60,7 @@ func (t *Timeline) MeasureWork(partitions []diagnose.TopicPartition, span Span) 
 		wasAhead := func(end diagnose.Sample) bool { return end.T.Before(overdue) && int64(end.V) > last.Offset+MarkerLag }
 		stillWaits := p.Lag > 0 && !p.Arrived.IsZero() && p.Arrived.Before(overdue)
 
-		if stillWaits || !p.misdated() && slices.ContainsFunc(p.Ends, wasAhead) {
+		if stillWaits || (!p.misdated() && slices.ContainsFunc(p.Ends, wasAhead)) {
 			work.HadBacklog = true
 		}
 	}

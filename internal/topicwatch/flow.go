@@ -169,7 +169,7 @@ func (w *Watch) ListEnds(name string, now time.Time) (ends []diagnose.Sample) {
 func (t *topic) awaitsReport(now time.Time) bool {
 	f := t.flow.fall
 	return f != nil && f.found.IsZero() && t.found.IsZero() && t.isReadable(now) && f.IsDeep() && now.Sub(f.from) <= reportUntil &&
-		(f.precedent == nil && f.lookups < maxLookups || f.precedent != nil && *f.precedent == Unusual)
+		((f.precedent == nil && f.lookups < maxLookups) || (f.precedent != nil && *f.precedent == Unusual))
 }
 
 // TakeFalls returns, by topic, the falls whose days before are to be looked up now, and counts the try.

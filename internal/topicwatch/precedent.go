@@ -45,7 +45,7 @@ func (f Fall) Compare(dayBefore, weekBefore []diagnose.Sample) Precedent {
 }
 
 // IsNews reports whether a fall is worth telling. Only the days before tell the end of a burst from a fault soon after a rise.
-func (f Fall) IsNews(p Precedent) bool { return p == Unusual || p == NoHistory && !f.WasRaised }
+func (f Fall) IsNews(p Precedent) bool { return p == Unusual || (p == NoHistory && !f.WasRaised) }
 
 type earlierDay struct{ known, wasLow, fell bool }
 
@@ -56,9 +56,9 @@ func (f Fall) compareWithDay(ends []diagnose.Sample, ago time.Duration) (d earli
 		if !s.from.Before(then) && s.from.Sub(then) < levelSpan {
 			d.known, d.wasLow = true, d.wasLow || s.rate() <= max(2*f.After, f.Before/10)
 		}
-		d.fell = d.fell || 3*s.rate() <= f.Before && slices.ContainsFunc(spans[max(0, i-2):i], func(b stretch) bool {
+		d.fell = d.fell || (3*s.rate() <= f.Before && slices.ContainsFunc(spans[max(0, i-2):i], func(b stretch) bool {
 			return b.rate() >= LeastRate && 3*s.rate() <= b.rate()
-		})
+		}))
 	}
 	return d
 }

@@ -25,7 +25,7 @@ func (t *topic) hasLasted() bool { return t.read.Sub(t.still) >= minSilence }
 
 func (t *topic) hasWatched(d time.Duration) bool { return t.written.Sub(t.watched) >= d }
 
-func (t *topic) isSteady() bool { return t.hasWatched(day) || t.past != nil && t.past.steady }
+func (t *topic) isSteady() bool { return t.hasWatched(day) || (t.past != nil && t.past.steady) }
 
 // findDue returns when its silence counts: after 5 minutes, or when last week's is over.
 func (t *topic) findDue() time.Time {

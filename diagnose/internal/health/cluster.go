@@ -58,7 +58,7 @@ func listAskedBrokers(f *facts.Facts) []int32 {
 	}
 	t := f.Evidence.Target
 	for _, a := range OfflineBrokers(f) {
-		if t.Broker == nil && t.Group == "" || t.Broker != nil && *t.Broker == a.ID {
+		if (t.Broker == nil && t.Group == "") || (t.Broker != nil && *t.Broker == a.ID) {
 			ids = append(ids, a.ID)
 		}
 	}
@@ -76,7 +76,7 @@ func countSign(kind diagnose.SignKind, urgency diagnose.Urgency, n int) []diagno
 
 func measureController(f *facts.Facts) []diagnose.Sign {
 	// An offline broker can swallow DescribeQuorum too: then nobody knows.
-	if QuorumLeaderless(f) || QuorumSilent(f) && len(f.Evidence.Basics.Absent) == 0 {
+	if QuorumLeaderless(f) || (QuorumSilent(f) && len(f.Evidence.Basics.Absent) == 0) {
 		return countSign(diagnose.SignNoController, diagnose.ActNow, 1)
 	}
 	return nil

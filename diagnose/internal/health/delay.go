@@ -30,7 +30,7 @@ func haveHiddenDelays(parts []timeline.Partition) bool {
 // allowForDelay doubts a backlog that is no older than its topic's name announces. Its age wakes nobody where the delay is hidden.
 func (g *group) allowForDelay(signs []diagnose.Sign) []diagnose.Sign {
 	isOverdue := func(p timeline.Partition) bool {
-		return p.Lag > 0 && (p.Delay == 0 && !p.HiddenDelay || g.now.Sub(p.Arrived) > p.AllowWait())
+		return p.Lag > 0 && ((p.Delay == 0 && !p.HiddenDelay) || g.now.Sub(p.Arrived) > p.AllowWait())
 	}
 	for i, s := range signs {
 		behind := g.filter(func(p timeline.Partition) bool {

@@ -47,7 +47,7 @@ const (
 
 // IsDiskFull says that a disk is full, or so nearly that the next segment may not fit.
 func IsDiskFull(d diagnose.Disk) bool {
-	return d.Failed || d.Total > 0 && d.Usable >= 0 && float64(d.Usable) < diskTight*float64(d.Total)
+	return d.Failed || (d.Total > 0 && d.Usable >= 0 && float64(d.Usable) < diskTight*float64(d.Total))
 }
 
 // low says that little is free, or less than usual and it may be gone within a day.
@@ -57,7 +57,7 @@ func low(d diagnose.Disk) bool {
 	}
 	free := float64(d.Usable) / float64(d.Total)
 	_, filling := FullIn(d)
-	return free < diskScarce || free < diskLow && (filling || !paced(d))
+	return free < diskScarce || (free < diskLow && (filling || !paced(d)))
 }
 
 // paced says that the disk was watched for long enough to know its pace.
@@ -82,5 +82,5 @@ func FullIn(d diagnose.Disk) (time.Duration, bool) {
 func RanOutOfDisk(a diagnose.AbsentBroker, d diagnose.Disk) bool {
 	left, filling := FullIn(d)
 	outlived := a.LastSeen.Sub(d.AsOf) > max(left, RestartTime)
-	return IsDiskFull(d) || filling && !outlived && !a.LastSeen.IsZero() && d.AsOf.Add(left).Before(a.LastSeen.Add(RestartTime))
+	return IsDiskFull(d) || (filling && !outlived && !a.LastSeen.IsZero() && d.AsOf.Add(left).Before(a.LastSeen.Add(RestartTime)))
 }

@@ -120,7 +120,7 @@ func findLastReturn(f *facts.Facts) (at time.Time) {
 func isStillExcused(b *facts.Broker, x LastingError) bool {
 	basics := b.Facts.Evidence.Basics
 	lacksLeaders := !basics.Partitions.Usable() || basics.Partitions.Leaderless+len(basics.Silent) > 0 || basics.NoCoordinator != nil
-	return lacksLeaders || x.Request == "Fetch" && basics.Partitions.UnderReplicated > 0 // followers fetch too
+	return lacksLeaders || (x.Request == "Fetch" && basics.Partitions.UnderReplicated > 0) // followers fetch too
 }
 
 // hasOutlasted reports whether the error went on for long enough without a new excuse. One that comes later doesn't make it harmless again.

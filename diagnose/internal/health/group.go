@@ -131,7 +131,7 @@ func (g *group) wasCutShort(p timeline.Partition) bool {
 		return false
 	}
 	last, read := history.FindCommit(g.Group, p.TopicPartition, p.CommitAt)
-	return read && last.Offset < p.Committed && p.Resting() || len(p.Ends) == 0 && p.Oldest.IsZero()
+	return (read && last.Offset < p.Committed && p.Resting()) || (len(p.Ends) == 0 && p.Oldest.IsZero())
 }
 
 // findUnmeasuredLag finds lag that is old or large, and of which nothing shows whether it moves.
@@ -179,7 +179,7 @@ func (g *group) findUnseenDrop() []diagnose.Sign {
 
 // assignsItself says that the group's readers commit without joining, as Flink's do.
 func (g *group) assignsItself() bool {
-	return g.Count == 0 && (g.kind.NeverJoins || g.unreadEntry().Assigns || g.Protocol != "consumer" && g.ProtocolType == "" && len(g.Runs) == 0 && g.Progress.Usable())
+	return g.Count == 0 && (g.kind.NeverJoins || g.unreadEntry().Assigns || (g.Protocol != "consumer" && g.ProtocolType == "" && len(g.Runs) == 0 && g.Progress.Usable()))
 }
 
 func (g *group) unreadEntry() diagnose.UnreadGroup { return timeline.FindUnread(g.f.Evidence, g.ID) }
@@ -286,8 +286,8 @@ func (g *group) stillConsumes() bool {
 		stalls[p.Owner] = true
 	}
 	return slices.ContainsFunc(g.parts, func(p timeline.Partition) bool {
-		moves := g.now.Sub(p.Still) < p.Patience()/2 || p.Still.IsZero() && p.Out.PerMinute > 0
-		return !stalls[p.Owner] || moves && !p.Resting()
+		moves := g.now.Sub(p.Still) < p.Patience()/2 || (p.Still.IsZero() && p.Out.PerMinute > 0)
+		return !stalls[p.Owner] || (moves && !p.Resting())
 	})
 }
 
@@ -331,7 +331,7 @@ func (g *group) findUnread() []diagnose.Sign {
 	switch {
 	case g.MaxLag > 0 && (s.Since.IsZero() || idle > g.MaxLag):
 	case g.assignsItself() && !g.kind.Standby && g.MaxLag == 0 && idle < abandonedAfter && slices.ContainsFunc(parts, g.BrokeItsPace):
-	case g.alerted() && (pause > 0 && !failed || g.assignsItself()):
+	case g.alerted() && ((pause > 0 && !failed) || g.assignsItself()):
 		s = withUrgency(s, diagnose.Today)
 	case s.Since.IsZero():
 	case g.alerted(): // it may have fired before a restart began
@@ -386,7 +386,7 @@ func (g *group) failedIn(r timeline.Run) bool {
 	}
 	moved := slices.ContainsFunc(g.parts, func(p timeline.Partition) bool { return p.Still.After(r.From) })
 	return slices.ContainsFunc(g.parts, func(p timeline.Partition) bool {
-		return p.Rests.Before(r.From) && (p.Stalled() || !moved && !p.Rests.IsZero() && !p.LagMayBeMarkers())
+		return p.Rests.Before(r.From) && (p.Stalled() || (!moved && !p.Rests.IsZero() && !p.LagMayBeMarkers()))
 	})
 }
 

@@ -74,7 +74,7 @@ func (g *group) measureBacklog(parts []timeline.Partition) (diagnose.Sign, bool)
 	}
 	patience := cmp.Or(g.MaxLag, g.allowLag(worst))
 	age := g.now.Sub(worst.Arrived)
-	if s.Records < timeline.FewRecords || age < patience/2 && !worst.AwaitsPace() {
+	if s.Records < timeline.FewRecords || (age < patience/2 && !worst.AwaitsPace()) {
 		return s, false
 	}
 	if out == 0 { // too young for a pace
@@ -178,7 +178,7 @@ func (g *group) findJumps() []diagnose.Sign {
 			size = max(0, p.End-j.From)
 		}
 		// Past the end: the topic was created anew, and nothing is read twice.
-		if p.Topic == "" || float64(size) <= p.In.PerMinute/2 || j.From > p.End || j.At.Before(g.f.From()) && p.Committed >= j.From {
+		if p.Topic == "" || float64(size) <= p.In.PerMinute/2 || j.From > p.End || (j.At.Before(g.f.From()) && p.Committed >= j.From) {
 			continue
 		}
 		if s == &ahead && g.wasJoining(j.At) {

@@ -145,7 +145,7 @@ func (ep episode) matchErrors(g *diagnose.Group, b *facts.Broker, e RequestError
 	steps := e.Counter.Within(onset.From, e.Counter.Last)
 	// Clients that are still there retry, and a routine error is over within seconds.
 	lasts := goesOn(b, e.Counter)
-	if !lasts && ep.Trouble != facts.Emptied || isRoutine(b.Facts, e.Request, e.Error) && (!lasts || e.Counter.Last.Sub(onset.From) < timeline.MinPatience) {
+	if (!lasts && ep.Trouble != facts.Emptied) || (isRoutine(b.Facts, e.Request, e.Error) && (!lasts || e.Counter.Last.Sub(onset.From) < timeline.MinPatience)) {
 		return nil
 	}
 	return steps
@@ -197,7 +197,7 @@ func listRivals(e facts.GroupError, fitting map[string][]facts.GroupError) []str
 	then := timeline.Span{From: e.Steps[0].From.Add(-onsetSlack), To: e.Steps[0].At.Add(onsetSlack)}
 	restless := map[string]bool{}
 	for _, l := range losses {
-		restless[l.Group] = restless[l.Group] || !l.By.IsZero() && !overlaps(then, facts.Step{From: l.By, At: l.By})
+		restless[l.Group] = restless[l.Group] || (!l.By.IsZero() && !overlaps(then, facts.Step{From: l.By, At: l.By}))
 	}
 	toCoordinator := slices.Contains(joinRequests, e.Request) || slices.Contains(commitRequests, e.Request)
 	for _, l := range losses {
@@ -216,5 +216,5 @@ var keptOutErrors = []string{"INCONSISTENT_GROUP_PROTOCOL", "GROUP_MAX_SIZE_REAC
 func MayLackMembers(f *facts.Facts, g *diagnose.Group) bool {
 	b := f.Broker(g.Coordinator)
 	return !timeline.Of(f, g).Shrank.To.IsZero() ||
-		b != nil && slices.ContainsFunc(FailingRequests(b), func(x RequestFailure) bool { return slices.Contains(keptOutErrors, x.Error) })
+		(b != nil && slices.ContainsFunc(FailingRequests(b), func(x RequestFailure) bool { return slices.Contains(keptOutErrors, x.Error) }))
 }

@@ -18,7 +18,7 @@ func (g *group) allowForOutage(s diagnose.Sign) diagnose.Sign {
 	}
 	// A backlog has no date, and a group empties only when the sessions expire.
 	o, found := g.FindReconnection()
-	if found && o.Of != diagnose.OutageOfLeader && (s.Kind == diagnose.SignBehind || s.Kind == diagnose.SignUnread && s.Since.After(o.To)) {
+	if found && o.Of != diagnose.OutageOfLeader && (s.Kind == diagnose.SignBehind || (s.Kind == diagnose.SignUnread && s.Since.After(o.To))) {
 		return g.deferSign(s, o.To.Add(timeline.MinPatience))
 	}
 	return s

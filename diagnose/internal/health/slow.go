@@ -129,7 +129,7 @@ func listFencings(b *facts.Broker) []facts.Step {
 		if s.N == 0 || leaders[i].V > 0 || !settled || !s.At.After(b.Facts.From()) {
 			continue
 		}
-		if b.Leaders.Now == 0 && b.Awaited != nil && *b.Awaited > 0 || b.Leaders.Now > 0 && didPeersLoseReplicas(b, s) {
+		if (b.Leaders.Now == 0 && b.Awaited != nil && *b.Awaited > 0) || (b.Leaders.Now > 0 && didPeersLoseReplicas(b, s)) {
 			out = append(out, s)
 		}
 	}
@@ -159,7 +159,7 @@ func FindSlowAnswers(f *facts.Facts) (subject string, found bool) {
 	if subject = nameCluster(f); len(e.Brokers) == 1 && e.Target == (diagnose.Target{Cluster: e.Target.Cluster}) {
 		subject = facts.OfBroker(e.Brokers[0].ID)
 	}
-	return subject, slices.Contains(all, diagnose.StatusTimeout) || e.Cluster.Status == diagnose.StatusPartial && e.Survey.Unjudged > 0
+	return subject, slices.Contains(all, diagnose.StatusTimeout) || (e.Cluster.Status == diagnose.StatusPartial && e.Survey.Unjudged > 0)
 }
 
 func didPeersLoseReplicas(b *facts.Broker, during facts.Step) bool {

@@ -46,7 +46,7 @@ func concernsQuestion(f *facts.Facts, parts []diagnose.FaultyPartition) bool {
 	}
 	topics := listAskedTopics(f)
 	return slices.ContainsFunc(parts, func(p diagnose.FaultyPartition) bool {
-		return topics[p.Topic] && (t.Group == "" || health.IsLeaderless(p)) || t.Broker != nil && slices.Contains(p.Replicas, *t.Broker)
+		return (topics[p.Topic] && (t.Group == "" || health.IsLeaderless(p))) || (t.Broker != nil && slices.Contains(p.Replicas, *t.Broker))
 	})
 }
 
@@ -57,7 +57,7 @@ func asksForBroker(f *facts.Facts, id int32) bool {
 	if g := f.Group(t.Group); g != nil {
 		return g.Coordinator == id
 	}
-	return t.Broker != nil && *t.Broker == id || t == diagnose.Target{Cluster: t.Cluster}
+	return (t.Broker != nil && *t.Broker == id) || t == diagnose.Target{Cluster: t.Cluster}
 }
 
 // listAskedTopics are the topic of the question, or those that its group reads.

@@ -138,7 +138,7 @@ func (l load) findSlowStage(tail bool) (strain, bool) {
 			continue // the percentile remembers a queue that has gone
 		}
 		sustained += ms
-		if ms > longest || stage.at == atDisk && ms >= slowAppend {
+		if ms > longest || (stage.at == atDisk && ms >= slowAppend) {
 			longest = max(longest, ms)
 			worst = strain{stage.at, signal, fmt.Sprintf("Produce requests wait %s ms for %s (%s %s)", say.Count(ms), stage.at, which, signal.MBean().Name), tail}
 		}

@@ -65,7 +65,7 @@ func judgeBrokerOverloaded(f *facts.Facts) []diagnose.Outcome {
 		busy, visible := l.measureHandlers()
 		var o diagnose.Outcome
 		switch strains, slow := l.listStrains(), health.MeasureSlowness(b); {
-		case measured && len(strains) > 0 && (!strains[0].mild || alerted && len(slow.Fencings) == 0):
+		case measured && len(strains) > 0 && (!strains[0].mild || (alerted && len(slow.Fencings) == 0)):
 			o = describeOverload(f, b, strains)
 		case slow.Kind != "":
 			o = describeOverload(f, b, listSlowness(slow))

@@ -74,7 +74,7 @@ func asksForConnector(f *facts.Facts, c diagnose.FailedConnector) bool {
 	}
 	if t.Group != "" {
 		g := f.Group(t.Group)
-		return c.Group == t.Group || g != nil && g.ProtocolType == "connect"
+		return c.Group == t.Group || (g != nil && g.ProtocolType == "connect")
 	}
 	return t.Broker == nil && (t.Topic == "" || c.UsesTopic)
 }

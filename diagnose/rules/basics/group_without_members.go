@@ -54,7 +54,7 @@ func judgeGroupWithoutMembers(f *facts.Facts) []diagnose.Outcome {
 			continue
 		}
 		o := describeUnreadGroup(f, u, "left", fmt.Sprintf("basics.unread[%d]", i), f.Evidence.Basics.UnreadReading)
-		o.Aside = f.Evidence.Target.Broker != nil && *f.Evidence.Target.Broker != u.Coordinator || f.Evidence.Target.Topic != ""
+		o.Aside = (f.Evidence.Target.Broker != nil && *f.Evidence.Target.Broker != u.Coordinator) || f.Evidence.Target.Topic != ""
 		if o.Provisional { // as health has it for a group that was read whole
 			o.Urgency = diagnose.UrgencyUnknown
 		}

@@ -154,7 +154,7 @@ func describeFlapping(f *facts.Facts, flaps map[int32][]facts.Step) diagnose.Out
 	case len(calm) == 1 && len(leaders) == len(flaps)-1: // a broker doesn't follow itself
 		blame(calm[0], "follower", dropping)
 	}
-	if seen := dominant && len(leaders) > 1 || several && len(leaders) == 1; !seen || len(flaps) < len(f.Brokers) {
+	if seen := (dominant && len(leaders) > 1) || (several && len(leaders) == 1); !seen || len(flaps) < len(f.Brokers) {
 		o.Missing = []string{"which replicas left: the counters don't say"}
 		o.Decides = "the leaders' log lines with Shrinking ISR"
 	}

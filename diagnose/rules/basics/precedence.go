@@ -16,8 +16,8 @@ func yieldToEmptyingCause(all []diagnose.Finding) []diagnose.Finding {
 		j := slices.IndexFunc(all, func(c diagnose.Finding) bool {
 			_, rejoined := c.Fact("return_seconds")
 			_, deployed := c.Fact("deployed_at")
-			emptiedLater := rejoined || deployed && all[i].Urgency != diagnose.ActNow
-			emptiedIt := c.Class.Empties() && !emptiedLater || groupErrorHeadlines[c.Class] != ""
+			emptiedLater := rejoined || (deployed && all[i].Urgency != diagnose.ActNow)
+			emptiedIt := (c.Class.Empties() && !emptiedLater) || groupErrorHeadlines[c.Class] != ""
 			return c.Subject == all[i].Subject && emptiedIt && !c.Aside
 		})
 		if j >= 0 {
@@ -40,7 +40,7 @@ func doubtMetricsAlone(all []diagnose.Finding) []diagnose.Finding {
 		if f.Class == diagnose.ConnectTaskFailed {
 			f.Aside = true // Connect itself says so
 		} else if f.Class != diagnose.KafkaUnreachable {
-			if _, measured := f.Fact("sign"); f.Confidence == diagnose.Provisional || !f.Class.Decides() && !measured {
+			if _, measured := f.Fact("sign"); f.Confidence == diagnose.Provisional || (!f.Class.Decides() && !measured) {
 				continue
 			}
 			f.Aside, f.Headline = true, "Metrics alone say: "+say.Lower(f.Headline)

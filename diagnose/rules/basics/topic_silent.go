@@ -48,7 +48,7 @@ func judgeTopicSilent(f *facts.Facts) []diagnose.Outcome {
 	w, topic, alerted := f.Evidence.Basics.Activity.Writes, f.Evidence.Target.Topic, isAlerted(f, measure.Silence)
 	silence := f.At().Sub(w.Last)
 	pause := time.Duration(w.PauseSeconds) * time.Second
-	unusual := w.Overdue || w.Last.Sub(w.First) >= silence && silence >= unusualPause*pause
+	unusual := w.Overdue || (w.Last.Sub(w.First) >= silence && silence >= unusualPause*pause)
 	var o diagnose.Outcome
 	switch {
 	case topic == "" || w.Known() == diagnose.StatusSkipped, !w.OK() && !alerted:

@@ -37,7 +37,7 @@ func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
 	pause := min(l.silence.commitInterval, facts.MedianGap(l.listCommitTimes(l.member.ID)))
 	for _, p := range l.history.group.Progress.Partitions {
 		committed, known := l.history.findOffsetAt(p, l.droppedBy)
-		if !l.heldPartition(p.TopicPartition) || !known || p.Misdated && !p.EndsObserved {
+		if !l.heldPartition(p.TopicPartition) || !known || (p.Misdated && !p.EndsObserved) {
 			continue
 		}
 		stopped := l.findStop(p, committed)

@@ -104,7 +104,7 @@ func updatePartitionCounts(sizes map[string]int, r diagnose.GroupRecord) []strin
 		}
 	}
 	maps.DeleteFunc(now, func(topic string, n int) bool {
-		return n == sizes[topic] || n < sizes[topic] && (r.Protocol == "consumer" || strings.Contains(r.Assignor, "cooperative"))
+		return n == sizes[topic] || (n < sizes[topic] && (r.Protocol == "consumer" || strings.Contains(r.Assignor, "cooperative")))
 	})
 	maps.Copy(sizes, now)
 	return slices.Sorted(maps.Keys(now))

@@ -53,7 +53,7 @@ func joinClauses(start string, causes []clause) string {
 	}
 	last := len(parts) - 1
 	switch isPronoun := subjects[0] == "it" || subjects[0] == "they"; {
-	case last == 0 && (start == maybe || len(causes) > 1 && isPronoun):
+	case last == 0 && (start == maybe || (len(causes) > 1 && isPronoun)):
 		return start + parts[0] + "."
 	case last == 0:
 		return say.Upper(parts[0]) + "."

@@ -179,7 +179,7 @@ func (l *loss) processFroze() diagnose.Answer {
 // metricsCoverSilence reports whether the client's metrics show what its process did while the member was
 // silent: they were scraped all through, or so soon after its return that they still hold the longest poll.
 func (l *loss) metricsCoverSilence() bool {
-	return l.client.known && (l.client.scrapedWhileSilent && l.client.scrapeGap < l.minSilenceToExpire() || l.client.scrapedAfterRejoin)
+	return l.client.known && ((l.client.scrapedWhileSilent && l.client.scrapeGap < l.minSilenceToExpire()) || l.client.scrapedAfterRejoin)
 }
 
 // ranWithoutPolling reports whether the process answered scrapes while the member was silent, but didn't poll:

@@ -167,7 +167,7 @@ var rebalanceClues = []clue{
 	{
 		says: "a rebalance before it was evicted never ended",
 		seen: func(l *loss) bool {
-			return l.skippedGeneration() && (!l.history.compareRecords(l.record).hasNewMember || l.wasGroupLeader() && !l.blockedRebalance()) && !l.sentLeave()
+			return l.skippedGeneration() && (!l.history.compareRecords(l.record).hasNewMember || (l.wasGroupLeader() && !l.blockedRebalance())) && !l.sentLeave()
 		},
 		opens: []diagnose.Class{diagnose.SickLeader},
 	},

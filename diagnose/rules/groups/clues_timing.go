@@ -66,7 +66,7 @@ var timingClues = []clue{
 	{
 		says: "it was silent for its session timeout ({silence}), and its max.poll.interval.ms hadn't run out",
 		seen: func(l *loss) bool {
-			return (l.tooSoonForPollLimit() || l.polledUntilSilent() || l.lacksPollLimit() && l.matchesSession()) && !l.leftRightAfterCommit() && !l.leftBetweenCommits() &&
+			return (l.tooSoonForPollLimit() || l.polledUntilSilent() || (l.lacksPollLimit() && l.matchesSession())) && !l.leftRightAfterCommit() && !l.leftBetweenCommits() &&
 				!l.mayHaveBeenClosed() && (l.rejoin == nil || !l.rejoin.sameRecord)
 		},
 		fits: []diagnose.Class{diagnose.SessionTimeout},

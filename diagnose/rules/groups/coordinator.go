@@ -194,7 +194,7 @@ func newCoordinatorView(l *loss) coordinatorView {
 // wholeGroupWasSilent returns for how long nobody committed before the loss, and whether that can expire a
 // session. It is only asked where the coordinator has no scrapes that would tell more.
 func (l *loss) wholeGroupWasSilent() (time.Duration, bool) {
-	if b := l.history.coordinator(); b != nil && len(b.Scrapes.Times) > 0 || l.survivors == 0 && l.together < 2 {
+	if b := l.history.coordinator(); (b != nil && len(b.Scrapes.Times) > 0) || (l.survivors == 0 && l.together < 2) {
 		return 0, false
 	}
 	silent := l.history.longestCommitGap(l.silentSince(), l.droppedBy)
@@ -262,7 +262,7 @@ func (l *loss) findCoordinatorFreeze(b *facts.Broker) (coordinatorView, bool) {
 		if !x.to.After(from) || !x.from.Before(l.droppedBy) {
 			continue
 		}
-		lostAtItsEnd := !l.droppedBy.Before(x.from.Add(need-b.Scrapes.Every)) && !l.droppedBy.After(x.to.Add(b.Scrapes.Every)) || l.expiredAfterReload(x.to)
+		lostAtItsEnd := (!l.droppedBy.Before(x.from.Add(need-b.Scrapes.Every)) && !l.droppedBy.After(x.to.Add(b.Scrapes.Every))) || l.expiredAfterReload(x.to)
 		hitOthers := l.survivors == 0 || len(l.peers.hitAtOnce) > 0 || l.history.longestCommitGap(x.from, x.to) >= need
 		return coordinatorView{healthy: diagnose.No, sure: lostAtItsEnd && hitOthers, kind: coordFrozen, why: x.describe(b), cite: x.cite(b)}, true
 	}

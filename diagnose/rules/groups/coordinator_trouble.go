@@ -177,7 +177,7 @@ func writeCoordinatorHeadline(l *loss, id int32, lost lossScope, groups []string
 // within a minute, or rebalances and lag in a group that it hit.
 func coordinatorCovers(f *facts.Facts, cause, symptom diagnose.Finding) bool {
 	g := f.SubjectGroup(symptom.Subject)
-	if g == nil || facts.OfBroker(g.Coordinator) != cause.Subject && !cause.Reaches(symptom.Subject) {
+	if g == nil || (facts.OfBroker(g.Coordinator) != cause.Subject && !cause.Reaches(symptom.Subject)) {
 		return false
 	}
 	if symptom.Class == diagnose.RebalanceStorm || symptom.Class == diagnose.LagStableGroup {

@@ -202,7 +202,7 @@ func (l *loss) stoppedTogetherWith(other *loss) bool {
 func (l *loss) processSurvived() bool {
 	spares := []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.RebalanceTimeout, diagnose.CoordinatorTrouble, diagnose.RemovedByAdmin, diagnose.GroupMetadataLost}
 	heartbeated := l.decision.is(diagnose.JoinSyncRace) && l.expiredAtRebalanceTimeout() && l.rebalanceTimeout() > l.sessionTimeout()+l.heartbeatInterval()
-	return heartbeated || l.usedOldID() || l.mayHaveLeftAtPollLimit() || l.rejoin != nil && l.rejoin.sameID || slices.Contains(spares, l.decision.class())
+	return heartbeated || l.usedOldID() || l.mayHaveLeftAtPollLimit() || (l.rejoin != nil && l.rejoin.sameID) || slices.Contains(spares, l.decision.class())
 }
 
 // maxCitedSites bounds the partitions that a crash loop cites.
@@ -225,7 +225,7 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 	// If nothing was committed since the first crash, the program may fail at its start.
 	othersMoved := slices.ContainsFunc(s.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Still.After(worst.began) })
 	for i, c := range sites {
-		if o.Scope.Partitions = append(o.Scope.Partitions, c.TopicPartition); i == 0 || othersMoved && i < maxCitedSites {
+		if o.Scope.Partitions = append(o.Scope.Partitions, c.TopicPartition); i == 0 || (othersMoved && i < maxCitedSites) {
 			o.Citations = append(o.Citations, s.citePartition(c.TopicPartition)...)
 		}
 	}

@@ -112,7 +112,7 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	if w.byBatch {
 		o.Facts = append(o.Facts, p.batchFacts()...)
 	}
-	if p.ongoing && p.period > 0 || p.restartsBatch() {
+	if (p.ongoing && p.period > 0) || p.restartsBatch() {
 		o.Facts = append(o.Facts, diagnose.Fact{Name: "loop_seconds", Unit: diagnose.UnitSeconds, Number: cmp.Or(p.period, l.pollLimit()).Round(time.Second).Seconds()})
 	}
 	if p.period > 0 {
@@ -366,7 +366,7 @@ func (s *groupHistory) describeState(o *diagnose.Outcome, lost lossScope, who st
 func (l *loss) nameReturn() string {
 	mayBeAnother := l.rejoin.elsewhere || l.pod.ended == diagnose.Yes || l.decision.is(diagnose.ProcessGone) || l.decision.is(diagnose.ProcessReplaced)
 	keepsID := l.protocol() == "consumer"
-	if l.rejoin.sameID || !mayBeAnother && !keepsID && (l.usedOldID() || l.rejoinedOnExpiry()) {
+	if l.rejoin.sameID || (!mayBeAnother && !keepsID && (l.usedOldID() || l.rejoinedOnExpiry())) {
 		return "rejoined"
 	}
 	return "returned"
@@ -483,7 +483,7 @@ func (l *loss) listMissingEvidence(w *lossCause) []string {
 // listUnreadSources returns the sources that weren't read and could have told the causes of a loss apart.
 func (s *groupHistory) listUnreadSources(l *loss) []diagnose.Need {
 	var out []diagnose.Need
-	if l.leave.unreadable && s.isClassic() || l.oldIDUse.unreadable {
+	if (l.leave.unreadable && s.isClassic()) || l.oldIDUse.unreadable {
 		out = append(out, diagnose.NeedBrokerMetrics)
 	}
 	if !s.hasRecords() {

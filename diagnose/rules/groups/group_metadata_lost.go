@@ -89,7 +89,7 @@ func (s *groupHistory) countLostStateErrors(since time.Time) lostStateErrors {
 	}
 	for _, sig := range diagnose.LostStateSignals {
 		c := b.Counter(sig)
-		r.known = r.known || c.Known && !c.Since.After(since)
+		r.known = r.known || (c.Known && !c.Since.After(since))
 		if n := c.Increase(since, c.Last); n > 0 {
 			r.n += n
 			r.cite = b.Cite(sig, fmt.Sprintf("%s at broker %d since %s", say.Plural(n, "request rejected", "requests rejected"), b.ID, say.Clock(since)))
@@ -197,7 +197,7 @@ func (l *loss) mayBeStateLoss() bool {
 	case l.survivors != 0:
 		return false
 	case !l.history.hasRecords(): // then only the errors, or the lack of another explanation, speak for it
-		return l.history.countLostStateErrors(l.droppedAfter).n > 0 || l.history.isClassic() && !otherwiseExplained
+		return l.history.countLostStateErrors(l.droppedAfter).n > 0 || (l.history.isClassic() && !otherwiseExplained)
 	}
 	first, _ := history.FirstRecord(l.history.group)
 	beganAtLoss := !first.Tombstone && first.Generation <= firstGenerations && first.At.After(l.droppedAfter) && !first.At.After(l.droppedBy.Add(clockSkew))
@@ -243,7 +243,7 @@ func (s *groupHistory) UnseenBirth() (time.Time, bool) {
 		return time.Time{}, false
 	}
 	w := s.facts.Evidence.Watcher
-	watched := w.Usable() && !w.Since.IsZero() && w.Since.Before(first.At()) || len(s.listings) > 0 && s.listings[0].Until.Before(first.At().Add(-2*clockSkew))
+	watched := (w.Usable() && !w.Since.IsZero() && w.Since.Before(first.At())) || (len(s.listings) > 0 && s.listings[0].Until.Before(first.At().Add(-2*clockSkew)))
 	return first.At(), !watched
 }
 

@@ -224,6 +224,6 @@ func LostInLog(losses []*loss, subject string) []diagnose.Finding {
 // fellSilent reports whether the member stopped committing for about a session timeout before it went, and
 // wasn't seen to close normally.
 func (l *loss) fellSilent() bool {
-	closed := l.logsClose() || l.sentLeave() && !l.wasSilentBeforeLeaving()
+	closed := l.logsClose() || (l.sentLeave() && !l.wasSilentBeforeLeaving())
 	return !closed && l.missedCommits() && l.sessionTimeout() > 0 && l.silence.longest >= l.silenceSureToExpire() && l.silence.shortest >= l.sessionTimeout()/3
 }

@@ -42,7 +42,7 @@ const deployStartUp = time.Minute
 // freezes comes back where it was.
 func (l *loss) wasRetired() bool {
 	mayHaveStopped := l.decision.lossCause == nil || l.decision.class().Is(diagnose.FollowsRestart) ||
-		l.decision.is(diagnose.SickLeader) && l.mayBeCausedBy(diagnose.ProcessGone) && l.successor != "" // a leader that is stopped assigns nothing either
+		(l.decision.is(diagnose.SickLeader) && l.mayBeCausedBy(diagnose.ProcessGone) && l.successor != "") // a leader that is stopped assigns nothing either
 	hung := l.outlivedSession() && l.silence.shortest >= timeline.MinPatience // a rebalance that waits for another takes less
 	return mayHaveStopped && !hung && l.lastListing >= 0 && (l.rejoin == nil || l.rejoin.elsewhere) && (l.wasReplacedElsewhere() || l.wasSurplus())
 }
@@ -96,7 +96,7 @@ func (l *loss) wasSurplus() bool {
 // A deploy does neither.
 func (l *loss) keepsFailing() bool {
 	isBack := l.rejoin != nil && !l.rejoin.elsewhere
-	if l.decision.is(diagnose.JoinSyncRace) && (l.keepsRejoining() && len(l.member.Partitions) == 0 || isBack && l.expiredAtRebalanceTimeout()) {
+	if l.decision.is(diagnose.JoinSyncRace) && ((l.keepsRejoining() && len(l.member.Partitions) == 0) || (isBack && l.expiredAtRebalanceTimeout())) {
 		return true
 	}
 	return slices.ContainsFunc(l.history.losses, func(other *loss) bool { return l.failedAgainAs(other) || other.failedAgainAs(l) })
@@ -159,9 +159,9 @@ func (s *groupHistory) listEvictions(c diagnose.Class) []*loss {
 // letRecordsWait reports whether the member was evicted while records waited for it, and not just between two commits.
 // That shows harm where it commits too rarely to be seen falling silent.
 func (l *loss) letRecordsWait() bool {
-	outlastedSession := !l.silence.known || l.silence.longest >= l.silenceSureToExpire() && l.silence.longest > l.silence.commitInterval
-	mayBeEviction := l.decision.lossCause == nil && l.mayBeCausedBy(diagnose.SessionTimeout) ||
-		l.decision.lossCause != nil && l.decision.assessmentOf(l.decision.class()).family() == diagnose.FamilyEvictionTrigger
+	outlastedSession := !l.silence.known || (l.silence.longest >= l.silenceSureToExpire() && l.silence.longest > l.silence.commitInterval)
+	mayBeEviction := (l.decision.lossCause == nil && l.mayBeCausedBy(diagnose.SessionTimeout)) ||
+		(l.decision.lossCause != nil && l.decision.assessmentOf(l.decision.class()).family() == diagnose.FamilyEvictionTrigger)
 	return mayBeEviction && (outlastedSession || l.returnedUnderItsID()) && !l.sentLeave() && l.keptRecordsWaiting() == diagnose.Yes
 }
 

@@ -85,7 +85,7 @@ func (l *loss) syncedTooLate() bool {
 	b := l.history.coordinator()
 	uncounted := b == nil || b.Counter(diagnose.SignalSyncGroup25).Last.Before(l.droppedBy.Add(l.sessionTimeout()))
 	n, _ := l.countRejectedSyncs()
-	return n > 0 || l.survivors > 0 && (uncounted || len(l.member.Partitions) == 0)
+	return n > 0 || (l.survivors > 0 && (uncounted || len(l.member.Partitions) == 0))
 }
 
 // sentNoHeartbeat reports whether the member never committed, and was evicted one session timeout after it
@@ -98,7 +98,7 @@ func (l *loss) sentNoHeartbeat() bool {
 // deploy closed, so it must have failed twice in a row.
 func (l *loss) keepsRejoining() bool {
 	failedTwice := func(other *loss) bool { return (other.rejoinedAs(l) || l.rejoinedAs(other)) && other.sentNoHeartbeat() }
-	return l.rejoin != nil && !l.rejoin.sameRecord && len(l.member.Partitions) > 0 || slices.ContainsFunc(l.history.losses, failedTwice)
+	return (l.rejoin != nil && !l.rejoin.sameRecord && len(l.member.Partitions) > 0) || slices.ContainsFunc(l.history.losses, failedTwice)
 }
 
 // syncedAsLeader reports whether the member never committed but led a generation that has a record. The record

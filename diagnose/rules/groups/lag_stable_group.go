@@ -153,7 +153,7 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		return diagnose.Excluded("the group is %s: membership, not throughput", st.State)
 	}
 	// An average over the window makes a stop look like slowness, and without its commits nothing else would tell.
-	mayHaveStopped := g.Progress.Since.IsZero() && 2*stalled.Records > t.Last.Total || g.Protocol == "share" && (stalled.Kind != "" || !t.Moves)
+	mayHaveStopped := (g.Progress.Since.IsZero() && 2*stalled.Records > t.Last.Total) || (g.Protocol == "share" && (stalled.Kind != "" || !t.Moves))
 	if mayHaveStopped && t.Last.CommittedTotal > t.First.CommittedTotal {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: "its newest samples show no commit: whether it is slow or has stopped is not known"}
 	}

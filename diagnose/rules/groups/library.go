@@ -126,7 +126,7 @@ func (s *groupHistory) findLibrary() (diagnose.Library, string) {
 	var how string
 	for _, id := range last.IDs {
 		lib, by := diagnose.Agreed(s.facts.LibraryShown(s.group, id, last.Member(id).ClientID))
-		if lib == "" || only != "" && lib != only {
+		if lib == "" || (only != "" && lib != only) {
 			return "", ""
 		}
 		only = lib

@@ -146,7 +146,7 @@ func (l *loss) logsKill() bool {
 	kills := l.text.Where(func(f diagnose.LogFinding) bool {
 		names := nameParts(f.Member + " " + f.Client + " " + f.Instance)
 		its := slices.ContainsFunc(names, func(n string) bool { return slices.Contains(own, n) })
-		return (before(f.First) || before(f.Last)) && (its || len(names) == 0 && len(l.text.S.Groups) <= 1)
+		return (before(f.First) || before(f.Last)) && (its || (len(names) == 0 && len(l.text.S.Groups) <= 1))
 	})
 	return l.hasLogLine(diagnose.LogMemberFailed, diagnose.LogMemberExpired) && kills.Has(diagnose.LogProcessKilled)
 }

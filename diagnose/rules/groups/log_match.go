@@ -62,7 +62,7 @@ func (l *loss) matchesLogLine(f diagnose.LogFinding) bool {
 	if f.Member != "" && f.Member != "INVALID" {
 		return f.Member == l.member.ID
 	}
-	if f.First.IsZero() || f.Group != "" && f.Group != l.history.group.ID {
+	if f.First.IsZero() || (f.Group != "" && f.Group != l.history.group.ID) {
 		return false
 	}
 	if f.Client == "" { // Python's clients don't log their id

@@ -25,7 +25,7 @@ func (l *loss) logsPollLimit() bool {
 // missedRebalanceFirst reports whether a rebalance had waited its whole timeout for the member, which polled until
 // then. Its poll timer began a moment later, as it does in a callback that blocks.
 func (l *loss) missedRebalanceFirst() bool {
-	return l.missedRevokeDeadline() || l.blockedRebalance() && l.commitsShowBlockedRebalance() && l.tooSoonAfterCommitForPollLimit()
+	return l.missedRevokeDeadline() || (l.blockedRebalance() && l.commitsShowBlockedRebalance() && l.tooSoonAfterCommitForPollLimit())
 }
 
 // sessionExpiredBefore reports whether the member had lost its session when it logged a poll timeout.
@@ -99,7 +99,7 @@ func (l *loss) usedIDThatLeavingForgets() bool {
 		return false
 	}
 
-	return l.oldIDUse.byHeartbeat || !l.matchesPollLimit() && !l.ranOutWhileCommitting()
+	return l.oldIDUse.byHeartbeat || (!l.matchesPollLimit() && !l.ranOutWhileCommitting())
 }
 
 // logsFormerCoordinator reports whether librdkafka says that its session timed out at a broker which no longer

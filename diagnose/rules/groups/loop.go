@@ -69,7 +69,7 @@ func (l *loss) adoptCauseOf(other *loss) {
 // repeatsLoss reports whether this is a later loss to which the earlier one's cause can have passed. Members whose
 // sessions expire at the same moment have a common cause, which one that went alone didn't have.
 func (l *loss) repeatsLoss(before *loss) bool {
-	if l.droppedBy.Sub(before.droppedBy) <= exactWithin || l.together > 1 && before.together == 1 && l.wasSilentForSession() {
+	if l.droppedBy.Sub(before.droppedBy) <= exactWithin || (l.together > 1 && before.together == 1 && l.wasSilentForSession()) {
 		return false
 	}
 	return before.passesOnTo(l.member, l.lastProgress(), l.droppedBy) && !l.mayBeSpareInDeploy() && !before.mayBeSpareInDeploy()
@@ -116,7 +116,7 @@ func (l *loss) passesOnToStall(stall diagnose.Sign) bool {
 // mayBeSpareInDeploy reports whether the member may be an extra one that a deploy closed: it had no partitions,
 // so its silence means nothing.
 func (l *loss) mayBeSpareInDeploy() bool {
-	if !l.mayBeCausedBy(diagnose.RollingDeploy) || l.sentNoHeartbeat() && l.keepsRejoining() {
+	if !l.mayBeCausedBy(diagnose.RollingDeploy) || (l.sentNoHeartbeat() && l.keepsRejoining()) {
 		return false
 	}
 	// l.member keeps the partitions that it had earlier.
@@ -130,7 +130,7 @@ func (l *loss) mayBeSpareInDeploy() bool {
 // Without a clue for that cause, both must have been silent about as long.
 func (l *loss) canShareCauseOf(other *loss) bool {
 	w := other.decision.lossCause
-	if w == nil || !w.recurs || other.decision.assessmentOf(w.Class).fit < fits && len(other.decision.alternatives) > 0 {
+	if w == nil || !w.recurs || (other.decision.assessmentOf(w.Class).fit < fits && len(other.decision.alternatives) > 0) {
 		return false
 	}
 	own := l.decision.assessmentOf(w.Class).fit
@@ -138,7 +138,7 @@ func (l *loss) canShareCauseOf(other *loss) bool {
 		return false
 	}
 	silent := other.droppedBy.Sub(other.lastActive())
-	return own >= fits || !l.assignedAt().IsZero() && (l.droppedBy.Sub(l.lastActive())-silent).Abs() <= silent/5
+	return own >= fits || (!l.assignedAt().IsZero() && (l.droppedBy.Sub(l.lastActive())-silent).Abs() <= silent/5)
 }
 
 // dropTransientMembers forgets members that came and went within the rebalance which lost another: a
@@ -157,7 +157,7 @@ func (s *groupHistory) dropTransientMembers() {
 // in the window.
 func (s *groupHistory) findLoop(w *lossCause) loop {
 	decided := s.listEvictions(w.Class)
-	if !w.recurs && !w.restarts || lossScope(decided).areHarmless() || decided[0].isFromLogOnly() {
+	if (!w.recurs && !w.restarts) || lossScope(decided).areHarmless() || decided[0].isFromLogOnly() {
 		return loop{}
 	}
 	if w.restarts {
@@ -179,7 +179,7 @@ func (s *groupHistory) findLoop(w *lossCause) loop {
 			p.stuck = append(p.stuck, x.PartitionProgress)
 		}
 	}
-	p.ongoing = p.isWithinPeriod() && !p.hasRecovered() || p.expectsNextEviction()
+	p.ongoing = (p.isWithinPeriod() && !p.hasRecovered()) || p.expectsNextEviction()
 	return p
 }
 
@@ -228,7 +228,7 @@ func (p loop) isWithinPeriod() bool {
 // since the last eviction: a larger one, or in batches that finish.
 func (p loop) isQueued(x timeline.Partition) bool {
 	return x.Owner != "" && slices.ContainsFunc(p.lastLoss().history.group.Progress.Partitions, func(o diagnose.PartitionProgress) bool {
-		return o.Owner == x.Owner && o.Still.After(p.lastLoss().droppedBy) && (o.End-o.Committed > x.End-x.Committed || x.Queued && x.Pause > firstCommitDelay)
+		return o.Owner == x.Owner && o.Still.After(p.lastLoss().droppedBy) && (o.End-o.Committed > x.End-x.Committed || (x.Queued && x.Pause > firstCommitDelay))
 	})
 }
 
@@ -240,7 +240,7 @@ func (p loop) hasRecovered() bool {
 	l := p.lastLoss()
 	restarted := l.findLaterDeploy() != nil
 	inherited := p.cause.byBatch && p.period > 0 && l.expiredAtRebalanceTimeout()
-	return len(p.stuck) == 0 && (restarted || inherited && l.history.countCommitsSince(l.droppedBy.Add(firstCommitDelay)) >= 2)
+	return len(p.stuck) == 0 && (restarted || (inherited && l.history.countCommitsSince(l.droppedBy.Add(firstCommitDelay)) >= 2))
 }
 
 // countCommitsSince counts the group's commit requests after a moment.
@@ -271,7 +271,7 @@ func (p loop) explainsClass(c diagnose.Class) bool {
 	if c == diagnose.OffsetRewound {
 		return p.rewoundAtReturn()
 	}
-	return p.ongoing && (c != diagnose.StuckPartition || len(p.stuck) > 0 && p.cause.byBatch)
+	return p.ongoing && (c != diagnose.StuckPartition || (len(p.stuck) > 0 && p.cause.byBatch))
 }
 
 // rewoundAtReturn reports whether offsets went back just when an evicted member rejoined, because it committed
@@ -292,7 +292,7 @@ func (l *loss) rewoundPastLoss() bool {
 // has had it for a while without a commit.
 func (p loop) restartsBatch() bool {
 	return p.ongoing && len(p.stuck) > 0 && p.cause.byBatch &&
-		(p.period > 0 || p.lastLoss().timeSinceDrop() >= firstCommitDelay && p.lastLoss().history.countMembers() > 0 && p.findBacklog() == diagnose.Yes)
+		(p.period > 0 || (p.lastLoss().timeSinceDrop() >= firstCommitDelay && p.lastLoss().history.countMembers() > 0 && p.findBacklog() == diagnose.Yes))
 }
 
 // nextOwner is the member that holds an evicted one's stuck records now.
@@ -310,7 +310,7 @@ func (p loop) findNextOwner() (owner nextOwner, found bool) {
 		return owner, false
 	}
 	s := p.lastLoss().history
-	if len(s.listings) == 0 || p.lastLoss().timeSinceDrop() < firstCommitDelay && !s.hasStoppedAsWhole() {
+	if len(s.listings) == 0 || (p.lastLoss().timeSinceDrop() < firstCommitDelay && !s.hasStoppedAsWhole()) {
 		return owner, false
 	}
 	stall, stalled := s.findSign(diagnose.SignStalled)

@@ -101,7 +101,7 @@ func (l *loss) findSinglePod(fits func(p *diagnose.Pod) bool) (index, n int) {
 // process's first consumer, so it counts only as a group.instance.id, or if the broker saw the pod's node.
 func (l *loss) isNamedAfterPod(p *diagnose.Pod) bool {
 	return diagnose.PodHash.MatchString(p.Name) || slices.Contains(diagnose.PodNames(l.member.InstanceID), p.Name) ||
-		p.HostIP != "" && diagnose.MemberAddress(p.HostIP) == diagnose.MemberAddress(l.member.Host)
+		(p.HostIP != "" && diagnose.MemberAddress(p.HostIP) == diagnose.MemberAddress(l.member.Host))
 }
 
 // findFirstIncrease returns when a counter first rose in a span; known says that it was sampled there.

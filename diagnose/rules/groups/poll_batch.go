@@ -181,7 +181,7 @@ func (l *loss) findLastPollSpan() timeline.Span {
 		shortest += l.minSilenceToExpire()
 	}
 
-	if l.isStatic() || !l.history.isClassic() && l.mayCommitByTimer() {
+	if l.isStatic() || (!l.history.isClassic() && l.mayCommitByTimer()) {
 		longest += l.sessionTimeout()
 	}
 

@@ -204,7 +204,7 @@ const defaultPollLimit = 5 * time.Minute
 // session timeout as its rebalance timeout.
 func (l *loss) mayBeAiokafka() bool {
 	lib, _ := l.findLibrary()
-	return lib == diagnose.LibraryAiokafka || lib == "" && l.sessionTimeout() > 0 && l.rebalanceTimeout() == l.sessionTimeout() && l.timeWithoutProgress() > l.sessionTimeout()
+	return lib == diagnose.LibraryAiokafka || (lib == "" && l.sessionTimeout() > 0 && l.rebalanceTimeout() == l.sessionTimeout() && l.timeWithoutProgress() > l.sessionTimeout())
 }
 
 // polledUntilSilent reports whether an aiokafka member still made progress right before its session timeout of

@@ -46,7 +46,7 @@ func (l *loss) staticExceededPollLimit() bool {
 			return true
 		}
 	}
-	if !l.silence.known || l.gotRecordsTooLateForPollLimit() || !l.outlivedSession() && !l.ranWithoutPolling() {
+	if !l.silence.known || l.gotRecordsTooLateForPollLimit() || (!l.outlivedSession() && !l.ranWithoutPolling()) {
 		return false
 	}
 	most := l.rebalanceTimeout() + l.sessionTimeout() + l.heartbeatInterval() + l.silence.commitInterval

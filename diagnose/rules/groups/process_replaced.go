@@ -48,12 +48,12 @@ var processReplaced = lossCause{
 // doesn't count then.
 func (l *loss) wasTakenOver() bool {
 	hasOwnSuccessor := l.silence.known && l.successor != "" && !l.sharesClientID()
-	oldIDUnused := l.oldIDUse.answer == diagnose.No || l.history.noisyErrors && hasOwnSuccessor || l.awaited && !l.usedOldID() // noisy or unread errors can't show it
+	oldIDUnused := l.oldIDUse.answer == diagnose.No || (l.history.noisyErrors && hasOwnSuccessor) || (l.awaited && !l.usedOldID()) // noisy or unread errors can't show it
 	if !oldIDUnused || l.sentLeave() || l.staticExceededPollLimit() || l.coordinator.kind == coordFrozen || l.rejoinedOnExpiry() {
 		return false
 	}
 	sessionExpired := l.sentNoLeave() && l.silence.known && !l.silence.idle && l.sessionTimeout() > 0 && l.silence.longest >= l.minSilenceToExpire()
-	return l.successor != "" || l.wasSwappedInOneRecord() && sessionExpired
+	return l.successor != "" || (l.wasSwappedInOneRecord() && sessionExpired)
 }
 
 // wasSwappedInOneRecord reports whether the record that dropped the member has a new one of the same client.
@@ -64,7 +64,7 @@ func (l *loss) wasSwappedInOneRecord() bool {
 // wentAtSessionEnd is wasSilentForSession, also for a member that didn't live long enough to show its commit interval.
 func (l *loss) wentAtSessionEnd() bool {
 	brief := l.silence.known && !l.silence.idle && l.silence.commitInterval == 0 && !l.joined.IsZero()
-	return l.wasSilentForSession() || brief && l.silence.longest >= l.silenceSureToExpire() && l.silence.longest <= l.sessionTimeout()+l.detectionDelay()
+	return l.wasSilentForSession() || (brief && l.silence.longest >= l.silenceSureToExpire() && l.silence.longest <= l.sessionTimeout()+l.detectionDelay())
 }
 
 // findWaitingSuccessor looks for a member of the same client that joined while this one's session was running out. That
@@ -121,7 +121,7 @@ func (s *groupHistory) dropReturnsOfReplaced() {
 func (l *loss) wasReplacedWhileHung() bool {
 	succeeded := l.successor != "" || l.wasSwappedInOneRecord()
 	missedPollLimit := l.lacksPollLimit() || l.tooSoonForPollLimit() || l.gotRecordsTooLateForPollLimit() ||
-		l.missedCommits() && l.silence.shortest > l.longestSilenceAtPollLimit()
+		(l.missedCommits() && l.silence.shortest > l.longestSilenceAtPollLimit())
 	endedByItself := l.sentLeave() || l.usedOldID() || l.staticExceededPollLimit() || l.blockedRebalance()
 	return succeeded && l.outlivedSession() && missedPollLimit && !endedByItself
 }
@@ -166,7 +166,7 @@ func (l *loss) returnedBesideSuccessor() bool {
 // when its coordinator doesn't answer in time, and the old id then expires beside it.
 func (l *loss) mayHaveSucceededItself() bool {
 	isLibrdkafka := l.profile().Library == diagnose.LibraryLibrdkafka
-	mayBeLibrdkafka := isLibrdkafka || !l.profile().IsKnown() && l.mayCommitByTimer()
+	mayBeLibrdkafka := isLibrdkafka || (!l.profile().IsKnown() && l.mayCommitByTimer())
 
 	return mayBeLibrdkafka && l.pod.ended != diagnose.Yes && l.findSuccessorsHost() == l.member.Host
 }

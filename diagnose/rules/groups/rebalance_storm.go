@@ -237,7 +237,7 @@ func (s *groupHistory) startedInWindow() bool {
 		if x.Until.Before(s.facts.From()) {
 			continue
 		}
-		if len(x.IDs) == 0 || x.Record >= 0 && x.From.After(s.facts.From()) && x.Generation <= 1 {
+		if len(x.IDs) == 0 || (x.Record >= 0 && x.From.After(s.facts.From()) && x.Generation <= 1) {
 			return true
 		}
 	}

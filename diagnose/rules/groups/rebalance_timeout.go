@@ -149,7 +149,7 @@ func (l *loss) workedThroughRebalance() bool {
 		return l.silence.lastCommit.Sub(l.standstill.since) >= l.rebalanceTimeout()-l.lastCommitDelay()
 	}
 	lib, _ := l.findLibrary()
-	return l.survivors == 0 && l.history.compareRecords(l.record).hasNewMember && (lib == diagnose.LibrarySarama || lib == "" && l.rebalanceTimeout() == defaultRebalance)
+	return l.survivors == 0 && l.history.compareRecords(l.record).hasNewMember && (lib == diagnose.LibrarySarama || (lib == "" && l.rebalanceTimeout() == defaultRebalance))
 }
 
 // blockedOthersRebalance reports whether the commits show the group waiting for this member, in a rebalance that
@@ -168,7 +168,7 @@ func (l *loss) leftAfterRebalanceTimeout() bool {
 	}
 	first := l.rebalanceBeganBeforeLoss()
 	if l.tooSoonForPollLimit() {
-		return l.blockedRebalance() || l.commitsShowBlockedRebalance() && first
+		return l.blockedRebalance() || (l.commitsShowBlockedRebalance() && first)
 	}
 	return l.blockedRebalance() && first && l.silence.known && l.silence.longest < l.rebalanceTimeout() && l.wait.least >= l.rebalanceTimeout()*8/10
 }

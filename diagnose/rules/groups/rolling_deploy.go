@@ -85,7 +85,7 @@ func (l *loss) keepDeployAsAlternative() {
 // stalledBeforeLeaving reports whether the member stopped committing for a session timeout before it left, which
 // no deploy explains.
 func (l *loss) stalledBeforeLeaving() bool {
-	return l.missedCommits() && l.sessionTimeout() > 0 && l.silence.shortest >= l.minSilenceToExpire() || l.matchesSession()
+	return (l.missedCommits() && l.sessionTimeout() > 0 && l.silence.shortest >= l.minSilenceToExpire()) || l.matchesSession()
 }
 
 // judgeDeploys answers whether members were restarted normally. That includes a static member that took over its

@@ -44,7 +44,7 @@ func (l *loss) checkLeaveRequests() signalView {
 	rivals := all - neighbours + scraped
 	v.rivals = rivals
 	strayFitsBetter := l.onlySessionFits() && l.history.hasStrayLeaves(c)
-	unseenNeighbours := !l.history.facts.watchedSince(from) && (int(v.n) > rivals || l.matchesSession() && !l.history.facts.Evidence.Departures.OK())
+	unseenNeighbours := !l.history.facts.watchedSince(from) && (int(v.n) > rivals || (l.matchesSession() && !l.history.facts.Evidence.Departures.OK()))
 	switch {
 	case v.n == 0:
 		v.answer = diagnose.No
@@ -130,7 +130,7 @@ func (l *loss) checkOldIDUse() signalView {
 		}
 		n := l.countOwnErrors(c.Steps...)
 		v.n += n
-		v.byHeartbeat = v.byHeartbeat || n > 0 && s != diagnose.SignalOffsetCommit25
+		v.byHeartbeat = v.byHeartbeat || (n > 0 && s != diagnose.SignalOffsetCommit25)
 		if v.cite.Path == "" || n > 0 {
 			v.cite = b.Cite(s, "")
 		}
@@ -152,7 +152,7 @@ func (l *loss) checkOldIDUse() signalView {
 		return v
 	}
 	v.answer = diagnose.Yes
-	if l.history.noisyErrors || !l.history.facts.watchedSince(l.droppedAfter) && l.sentLeave() && l.matchesPollLimit() {
+	if l.history.noisyErrors || (!l.history.facts.watchedSince(l.droppedAfter) && l.sentLeave() && l.matchesPollLimit()) {
 		v.answer, v.why = diagnose.Unknown, fmt.Sprintf("UNKNOWN_MEMBER_ID at broker %d can come from other groups", b.ID)
 	}
 	return v
@@ -168,7 +168,7 @@ func (l *loss) countOwnErrors(steps ...facts.Step) float64 {
 	}
 	n := 0.0
 	for _, s := range steps {
-		fits := !s.At.After(l.droppedBy.Add(slack)) || !removed && s.At.After(l.history.facts.At().Add(-slack))
+		fits := !s.At.After(l.droppedBy.Add(slack)) || (!removed && s.At.After(l.history.facts.At().Add(-slack)))
 		if l.rejoin != nil {
 			fits = !s.At.After(l.rejoin.at.Add(slack))
 		}

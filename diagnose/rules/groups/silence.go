@@ -65,7 +65,7 @@ func (l *loss) discountIdleTime() {
 		x.shortest = 0
 	default:
 		x.shortest = min(x.shortest, max(0, l.droppedAfter.Sub(x.waitedSince)))
-		x.idle = x.idle || x.longest > l.sessionTimeout() && l.droppedBy.Sub(x.waitedSince) < l.sessionTimeout()/2
+		x.idle = x.idle || (x.longest > l.sessionTimeout() && l.droppedBy.Sub(x.waitedSince) < l.sessionTimeout()/2)
 	}
 }
 

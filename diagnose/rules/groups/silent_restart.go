@@ -30,12 +30,12 @@ func (s *groupHistory) decideSilentRestart() {
 // mayHaveBeenRestarted wants a sign that the process has ended, since one that froze comes back with a new id too. A new
 // member that waited for its drop is one.
 func (l *loss) mayHaveBeenRestarted() bool {
-	if l.pod.cause != "" && l.pod.cause != "Completed" || l.usedOldID() || l.wasReplacedWhileHung() {
+	if (l.pod.cause != "" && l.pod.cause != "Completed") || l.usedOldID() || l.wasReplacedWhileHung() {
 		return false
 	}
 	if l.decision.is(diagnose.ProcessReplaced) || l.decision.is(diagnose.ProcessGone) {
 		return true
 	}
-	awaited := l.successor != "" || l.record >= 0 && len(l.dropRecord().IDs) >= l.history.countMembersBefore()
+	awaited := l.successor != "" || (l.record >= 0 && len(l.dropRecord().IDs) >= l.history.countMembersBefore())
 	return awaited && l.decision.assessmentOf(diagnose.ProcessGone).fit != excluded && (l.decision.lossCause == nil || l.decision.class().Trigger() == diagnose.SessionTimeout)
 }

@@ -150,7 +150,7 @@ func ExportedSymptoms(f *Membership) []facts.Symptom {
 	var out []facts.Symptom
 	for _, g := range f.Evidence.Exported.Groups {
 		id, target, x := g.ID, f.Evidence.Target.Group, f.findExported(g.ID)
-		asked := target == id || target == "" && f.Group(id) != nil
+		asked := target == id || (target == "" && f.Group(id) != nil)
 		if !asked || x == nil || f.membershipKnown(id) {
 			continue
 		}
@@ -184,7 +184,7 @@ func (f *Membership) membershipKnown(id string) bool {
 		return false
 	}
 	s := f.History(g)
-	return s != nil && (len(s.losses) > 0 || s.hasSeenMembers() && s.baselineKnown() || g.Usable() && f.Stability(g).Changed)
+	return s != nil && (len(s.losses) > 0 || (s.hasSeenMembers() && s.baselineKnown()) || (g.Usable() && f.Stability(g).Changed))
 }
 
 // describeUnreadMembership names the sources of membership, and why they couldn't be read.
@@ -385,7 +385,7 @@ func (f *Membership) findErrorsWithoutLoss() (out []facts.Symptom) {
 		n, where := countUnknownMemberErrors(b, f)
 		// A group that lost nobody while members left there has neighbours to whom the errors may belong.
 		shared := f.SubjectGroup(subject) != nil && b.Counter(diagnose.SignalLeaveRequests).Increase(f.From(), f.At()) > 0
-		areNeighbours := f.MeasuredWhole(subject) || f.topicReadersAreKnown(b.ID) || shared && f.findGroupWithUnknownPast(b.ID) == nil
+		areNeighbours := f.MeasuredWhole(subject) || f.topicReadersAreKnown(b.ID) || (shared && f.findGroupWithUnknownPast(b.ID) == nil)
 		if !ok || n == 0 || f.coordinatorLostMemberBy(b.ID, f.At()) || areNeighbours {
 			continue
 		}

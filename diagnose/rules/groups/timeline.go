@@ -122,7 +122,7 @@ func (s *groupHistory) findLosses() {
 // id, and has rejoined.
 func (s *groupHistory) handleRelisted(x *loss, l listing) {
 	written := l.Record > x.record && x.dropRecord().KIP848 && s.listings[x.dropListing].Record == x.record
-	if s.isClassic() || l.From.Sub(x.droppedBy) <= 2*clockSkew && !written {
+	if s.isClassic() || (l.From.Sub(x.droppedBy) <= 2*clockSkew && !written) {
 		if s.isClassic() && l.From.Sub(x.droppedBy) > 2*clockSkew {
 			s.relisted[x.member.ID] = l.From
 		}
@@ -271,7 +271,7 @@ func (l *loss) measureRebalanceWait() {
 	var last time.Time
 	for i := l.dropListing; i >= 0; i-- {
 		x := l.history.listings[i]
-		if x.Record >= 0 || i == l.dropListing && x.IsSettled() {
+		if x.Record >= 0 || (i == l.dropListing && x.IsSettled()) {
 			continue // written, or seen, when the rebalance was over
 		}
 		if x.State != groupstate.PreparingRebalance {
@@ -357,7 +357,7 @@ func (s *groupHistory) addWatcherLosses() {
 		if v.Group != s.group.ID || v.By.Before(s.facts.From()) || v.After.After(s.facts.At()) {
 			continue
 		}
-		if s.isReplacedStatic(v.MemberID) || s.isClassic() && s.listedAfter(v.MemberID, v.By) {
+		if s.isReplacedStatic(v.MemberID) || (s.isClassic() && s.listedAfter(v.MemberID, v.By)) {
 			continue
 		}
 		if x := s.findLossOf(v.MemberID, v.By); x != nil {
@@ -425,7 +425,7 @@ func (s *groupHistory) firstRecord() listing { return s.membership.ListingOf(0) 
 // known, so that whoever left is visible.
 func (s *groupHistory) baselineKnown() bool {
 	h := s.group.History
-	if h.Usable() && (h.Baseline || s.hasFirstRecord() && !s.firstRecord().KIP848) {
+	if h.Usable() && (h.Baseline || (s.hasFirstRecord() && !s.firstRecord().KIP848)) {
 		return true
 	}
 	return s.watchedWholeWindow() && len(s.listings) > 0
@@ -488,7 +488,7 @@ func (s *groupHistory) measureFencing() fencing {
 	}
 	commits := b.Counter(diagnose.SignalCommitFenced)
 	scraped := !slices.ContainsFunc(s.replaced, func(l *loss) bool { return commits.Last.Before(l.droppedBy.Add(l.heartbeatInterval())) })
-	x.known = x.own > 0 || commits.Known && (b.Counter(diagnose.SignalBeatFenced).Known || !s.isClassic()) && scraped
+	x.known = x.own > 0 || (commits.Known && (b.Counter(diagnose.SignalBeatFenced).Known || !s.isClassic()) && scraped)
 	return x
 }
 

@@ -86,7 +86,7 @@ func (best assessment) rivals(other assessment) bool {
 
 	isTie := best.fit < fits || best.because == other.because
 
-	return other.family() != best.family() || isTie && other.timer != best.timer
+	return other.family() != best.family() || (isTie && other.timer != best.timer)
 }
 
 // clueSummary holds, for one class, the first matching clue of each kind.
@@ -184,7 +184,7 @@ func compareAssessments(a, b assessment) int {
 // they could give; a class that would then win becomes the first alternative.
 func (l *loss) promoteHiddenRival() {
 	d := &l.decision
-	if !l.history.noisyErrors || d.lossCause == nil || d.is(diagnose.RollingDeploy) || l.matchesPollLimit() && !l.blockedRebalance() {
+	if !l.history.noisyErrors || d.lossCause == nil || d.is(diagnose.RollingDeploy) || (l.matchesPollLimit() && !l.blockedRebalance()) {
 		return // its own timer decides
 	}
 	defer func(leaves bool) { l.history.noisyLeaves, l.history.noisyErrors = leaves, true }(l.history.noisyLeaves)

@@ -67,7 +67,7 @@ func judgeHot(t *table) diagnose.Outcome {
 	if t.health.Healthy() && !timeline.RisesSteadily(t.g) {
 		return diagnose.Excluded("its backlog came at once, and is worked off")
 	}
-	if shift := timeline.FindShift(t.g); shift.ReadsFell || shift.WritesRose && t.wasAsHotBefore(hot[0], shift.Began) {
+	if shift := timeline.FindShift(t.g); shift.ReadsFell || (shift.WritesRose && t.wasAsHotBefore(hot[0], shift.Began)) {
 		return diagnose.Excluded("the group kept up with this skew until its rates changed")
 	}
 	slices.SortStableFunc(hot, func(a, b row) int { return cmp.Compare(b.in, a.in) })

@@ -29,9 +29,9 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 	for _, r := range t.rows {
 		l := diagnose.PartitionLine{
 			Partition: r.Name(), Leader: new(r.Leader), Waiting: r.Waiting(), StillSince: r.stands, Memberless: memberless,
-			StandsOut: !r.stands.IsZero() || r.measured.Lag > 0 && t.settled && r.Owner == "" || r.isFallingBehind(t.lagThreshold()),
+			StandsOut: !r.stands.IsZero() || (r.measured.Lag > 0 && t.settled && r.Owner == "") || r.isFallingBehind(t.lagThreshold()),
 		}
-		l.StandsOut = l.StandsOut || ofPartitions && r.Waiting() > 0 && slices.Contains(about.Scope.Partitions, r.TopicPartition)
+		l.StandsOut = l.StandsOut || (ofPartitions && r.Waiting() > 0 && slices.Contains(about.Scope.Partitions, r.TopicPartition))
 		if r.Owner != "" {
 			m := t.findMember(r.Owner)
 			if l.Consumer = m.ClientID; t.nameMember(m) != m.ClientID {

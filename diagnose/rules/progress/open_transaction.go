@@ -106,7 +106,7 @@ func judgeOpenTransaction(t *table) diagnose.Outcome {
 		o.Facts = append(o.Facts, diagnose.FactYes("hangs", true))
 		o.Summary += fmt.Sprintf(" Transaction %s hangs: no timeout or restart ends it.", x.ID)
 	// Its end is being written, its coordinator is late, or nothing is known.
-	case x.Started.IsZero() || x.TimeoutMS <= 0 || x.State != "Ongoing" || overdue && x.Listed != nil:
+	case x.Started.IsZero() || x.TimeoutMS <= 0 || x.State != "Ongoing" || (overdue && x.Listed != nil):
 		o.Facts = append(o.Facts, diagnose.FactText("hangs", "unknown"))
 		o.Missing = append(o.Missing, "whether the transaction "+x.ID+" is about to end")
 	case overdue:

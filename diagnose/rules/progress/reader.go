@@ -62,7 +62,7 @@ func (t *table) listStuckReaders() []reader {
 			if r.stands.IsZero() && r.Still.Sub(since) > together {
 				c.moves = append(c.moves, r)
 			}
-			c.repeats = c.repeats || !r.stands.IsZero() && r.CommitAt.Sub(r.stands) > together && t.f.At().Sub(r.CommitAt) < r.measured.Patience()
+			c.repeats = c.repeats || (!r.stands.IsZero() && r.CommitAt.Sub(r.stands) > together && t.f.At().Sub(r.CommitAt) < r.measured.Patience())
 		}
 		c.limit, c.library = t.findPollLimit(c.Member)
 		c.lingers = t.findLingering(c)
@@ -142,7 +142,7 @@ func (t *table) findPollLimit(m diagnose.Member) (time.Duration, diagnose.Librar
 	r, recorded := history.FindMember(t.g, m.ID)
 	limit := time.Duration(r.RebalanceTimeoutMS) * time.Millisecond
 	ambiguous := limit == time.Minute || limit == time.Minute/2 || r.RebalanceTimeoutMS == r.SessionTimeoutMS
-	if !recorded || lib != "" && !lib.HasPollLimit() || lib == diagnose.LibraryAiokafka || lib == "" && ambiguous {
+	if !recorded || (lib != "" && !lib.HasPollLimit()) || lib == diagnose.LibraryAiokafka || (lib == "" && ambiguous) {
 		return 0, lib
 	}
 	return limit, lib
@@ -151,7 +151,7 @@ func (t *table) findPollLimit(m diagnose.Member) (time.Duration, diagnose.Librar
 // findLingering returns the session timeout of a consumer that may only stop its heartbeats at its poll limit, and
 // not leave: a static member, or librdkafka under KIP-848. It is 0 for others.
 func (t *table) findLingering(c *reader) time.Duration {
-	if c.limit == 0 || c.InstanceID == "" && (t.g.Protocol != "consumer" || c.library == diagnose.LibraryJava) {
+	if c.limit == 0 || (c.InstanceID == "" && (t.g.Protocol != "consumer" || c.library == diagnose.LibraryJava)) {
 		return 0
 	}
 	if m, _ := history.FindMember(t.g, c.ID); m.SessionTimeoutMS > 0 {
@@ -170,7 +170,7 @@ func (t *table) findLingering(c *reader) time.Duration {
 // still a member when max.poll.interval.ms would have removed it. aiokafka repeats commits without polling.
 func (c reader) isPolling(now time.Time) bool {
 	outlivedLimit := c.limit > 0 && now.Sub(c.mayHavePolled) > c.limit+c.lingers+together
-	return len(c.moves) > 0 || c.repeats && c.library != diagnose.LibraryAiokafka || outlivedLimit
+	return len(c.moves) > 0 || (c.repeats && c.library != diagnose.LibraryAiokafka) || outlivedLimit
 }
 
 // leavesAt returns when the consumer is evicted for exceeding max.poll.interval.ms; zero if that is unknown.

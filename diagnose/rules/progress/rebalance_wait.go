@@ -62,7 +62,7 @@ func (t *table) judgeRebalanceWait() diagnose.Outcome {
 	pause := first.unread.measured.Pause
 	// The only consumer with partitions may be in a batch of its usual length, or itself be waiting for one that has none.
 	alone := len(all) == 1 && now.Sub(began) < max(standsAfter, pause*3/2)
-	if alone || first.unread.Still.IsZero() || len(all) > 1 && all[1].at.Sub(first.at) < pause+together {
+	if alone || first.unread.Still.IsZero() || (len(all) > 1 && all[1].at.Sub(first.at) < pause+together) {
 		return diagnose.Outcome{
 			Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedClientMetrics},
 			Because: "the group has been rebalancing since " + say.Clock(began) + ", and nothing shows which consumer it waits for",

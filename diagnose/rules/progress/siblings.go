@@ -40,9 +40,9 @@ func CompareSiblings(f *facts.Facts, c *diagnose.Finding) {
 	g := f.SubjectGroup(c.Subject)
 	sign, _ := c.Fact("sign")
 	kind := diagnose.SignKind(sign.Text)
-	isSlow := c.Class == diagnose.LagStableGroup || c.Class == diagnose.Undecided && kind == diagnose.SignBehind
+	isSlow := c.Class == diagnose.LagStableGroup || (c.Class == diagnose.Undecided && kind == diagnose.SignBehind)
 	isStopped := c.Class.Is(diagnose.Hangs) && (c.Class.Decides() || kind == diagnose.SignStalled || kind == diagnose.SignUnread)
-	if g == nil || !g.Progress.Usable() || !isSlow && !isStopped {
+	if g == nil || !g.Progress.Usable() || (!isSlow && !isStopped) {
 		return
 	}
 	t := newTable(f, g)

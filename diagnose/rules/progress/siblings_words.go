@@ -49,7 +49,7 @@ func (s siblings) tellStopped(c *diagnose.Finding) {
 		}
 		c.Scope, c.Citations = s.newScope(s.suffering), append(c.Citations, s.citeSibling())
 	}
-	isTold := len(s.suffering) == 1 || shared == sharesMember && !s.areSetApartBy(sharesLeader) || shared == sharesNothing && c.Class == diagnose.SlowBatch
+	isTold := len(s.suffering) == 1 || (shared == sharesMember && !s.areSetApartBy(sharesLeader)) || (shared == sharesNothing && c.Class == diagnose.SlowBatch)
 	switch words := s.describeShared(shared); {
 	case isTold:
 	case c.Class.Decides() && (shared == sharesNothing || shared == sharesTopic): // its step stays, so the card's room goes to the cause

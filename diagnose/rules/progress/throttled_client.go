@@ -176,7 +176,7 @@ func findBusiest(clients ...map[int32]float64) (most brokerRead) {
 func listQuotasOf(client string, quotas []diagnose.ClientQuota) []int {
 	byUser := map[string]int{}
 	for i, q := range quotas {
-		if q.Key != "consumer_byte_rate" || q.ClientID != "" && q.ClientID != "*" && q.ClientID != client {
+		if q.Key != "consumer_byte_rate" || (q.ClientID != "" && q.ClientID != "*" && q.ClientID != client) {
 			continue
 		}
 		user := ""

@@ -45,7 +45,7 @@ func judgeUnowned(t *table) diagnose.Outcome {
 	if o, found := t.findOldOffsets(); found {
 		return o
 	}
-	if !t.settled || !slices.ContainsFunc(t.rows, func(r row) bool { return r.Owner != "" || len(t.st.Members) > 0 && t.countSubscribers(r.Topic) != 0 }) {
+	if !t.settled || !slices.ContainsFunc(t.rows, func(r row) bool { return r.Owner != "" || (len(t.st.Members) > 0 && t.countSubscribers(r.Topic) != 0) }) {
 		return diagnose.Excluded("the group has no consumer with partitions, or it is rebalancing")
 	}
 	rows := t.filterRows(func(r row) bool { return t.isUnowned(r) && !t.expectedBy(r).After(t.f.At()) })
@@ -152,7 +152,7 @@ func (t *table) markAwaitingConsumer(o *diagnose.Outcome, rows []row) {
 		by = facts.Latest(by, t.expectedBy(r))
 	}
 	if !slices.ContainsFunc(t.rows, func(r row) bool {
-		return r.Topic != rows[0].Topic && r.Owner == "" || r.Topic == rows[0].Topic && r.Owner != ""
+		return (r.Topic != rows[0].Topic && r.Owner == "") || (r.Topic == rows[0].Topic && r.Owner != "")
 	}) {
 		what = rows[0].Topic
 	}

@@ -89,7 +89,7 @@ func listEvictionClues(b *facts.Broker, c cache) []cacheClue {
 
 	// Every full cache evicts some consumers when a follower comes back.
 	onlyFollowers := findExplainingRestarts(b, c) != nil
-	isSilent := c.isCalm() || onlyFollowers && !c.isTooSmall()
+	isSilent := c.isCalm() || (onlyFollowers && !c.isTooSmall())
 
 	return []cacheClue{
 		excludes(b.Capacity == 0, "the cache holds no session at all ("+say.Count(b.SlotCount)+" slots)", thrash, saturated, nearLimit, dead, churn, leak),
@@ -124,8 +124,8 @@ func listDemandClues(b *facts.Broker, c cache) []cacheClue {
 		excludes(notFull, describeRoom(c), dead),
 		excludes(farFromFull, describeRoom(c), nearLimit),
 		excludes(sized && c.isDemandWithin(limits.DemandShare) && c.takeover == nil, need, thrash),
-		excludes(sized && c.isDemandWithin(1) || tooFewClients, need, saturated),
-		excludes(!justFilled && (sized && c.isDemandWithin(limits.NearShare) || tooFewClients), need, nearLimit),
+		excludes((sized && c.isDemandWithin(1)) || tooFewClients, need, saturated),
+		excludes(!justFilled && ((sized && c.isDemandWithin(limits.NearShare)) || tooFewClients), need, nearLimit),
 		excludes(sized && wasFilledByTakeover(b, c), "it filled while the broker led other brokers' partitions, whose consumers have left again", saturated, nearLimit, leak),
 		excludes(c.isDemandNearCapacity(limits), need, dead),
 	}

@@ -64,7 +64,7 @@ func describeTurnover(b *facts.Broker, c cache) diagnose.Outcome {
 	if t.crowded {
 		o.Missing = append(o.Missing, "who opens the new connections: there are many more than sessions")
 	}
-	if t.mostly || t.crowded || t.ceiling && t.connected < 0 {
+	if t.mostly || t.crowded || (t.ceiling && t.connected < 0) {
 		o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.LeakingClient, Because: mechanisms[leak]})
 		o.Decides = "new connections on this broker: about one for each evicted session means short-lived clients, hardly any means a client that leaks"
 	}

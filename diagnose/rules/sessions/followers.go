@@ -74,7 +74,7 @@ func findOverrun(b *facts.Broker, c cache) (worst overrun, ok bool) {
 func isFromOneRestart(b *facts.Broker, c cache, excess overrun) bool {
 	span := facts.Step{From: excess.from, At: excess.at}
 	cameWithStart := slices.ContainsFunc(listPeerRestarts(b), func(restart peerRestart) bool { return restart.covers(span, 0) })
-	wasCrowded := c.takeover != nil || c.isTooSmall() && cameWithStart
+	wasCrowded := c.takeover != nil || (c.isTooSmall() && cameWithStart)
 	return wasCrowded && excess.n-excess.most <= maxEvictionsPerRestart(b)
 }
 

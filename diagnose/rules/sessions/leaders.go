@@ -33,7 +33,7 @@ func findLeadersReturn(b *facts.Broker) time.Time { return facts.Latest(b.Start,
 
 // isRefilling reports whether a restart has emptied the cache too recently for its sessions to show the demand.
 func isRefilling(b *facts.Broker) bool {
-	return awaitsLeaders(b) || b.Young() && b.Scrapes.Last().Sub(findLeadersReturn(b)) < b.Facts.Wave()
+	return awaitsLeaders(b) || (b.Young() && b.Scrapes.Last().Sub(findLeadersReturn(b)) < b.Facts.Wave())
 }
 
 // takeover is a span in which a broker led other brokers' partitions beside its own.

@@ -76,7 +76,7 @@ func citeMisrouting(b *facts.Broker) []diagnose.Citation {
 		sign(diagnose.SignalRebootstrap, say.Plural(n, "response told a client", "responses told clients")+" to bootstrap again (REBOOTSTRAP_REQUIRED)")
 	}
 	for _, s := range []diagnose.Signal{diagnose.SignalNotLeaderFetch, diagnose.SignalNotLeaderList} {
-		if steps, on := listNotLeaderErrors(b, s); on || s == diagnose.SignalNotLeaderList && hasNotLeaderOnSeveralBrokers(b) {
+		if steps, on := listNotLeaderErrors(b, s); on || (s == diagnose.SignalNotLeaderList && hasNotLeaderOnSeveralBrokers(b)) {
 			sign(s, say.Plural(facts.Total(steps), "NOT_LEADER_OR_FOLLOWER", "NOT_LEADER_OR_FOLLOWER")+" while its number of leaders was constant")
 			break
 		}
@@ -134,7 +134,7 @@ func listNotLeaderErrors(b *facts.Broker, s diagnose.Signal) (steps []facts.Step
 	lasted := steps[len(steps)-1].From.Sub(steps[0].At)
 	storm := lasted >= stormLasts && facts.Total(steps) >= stormRate*lasted.Seconds()
 	// Leaders that trade places leave their number as it is, and each such election gives an error or two.
-	return steps, storm || len(sumByWave(b, steps)) >= sustainedPeriods && facts.Total(steps) >= sustainedPeriods*unexplainedErrors
+	return steps, storm || (len(sumByWave(b, steps)) >= sustainedPeriods && facts.Total(steps) >= sustainedPeriods*unexplainedErrors)
 }
 
 // hasNotLeaderOnSeveralBrokers reports whether this broker and at least one other answer many ListOffsets requests with
@@ -196,7 +196,7 @@ func describeMisrouting(b *facts.Broker, signs []diagnose.Citation) diagnose.Out
 	}
 	_, fetches := listNotLeaderErrors(b, diagnose.SignalNotLeaderFetch)
 	_, lists := listNotLeaderErrors(b, diagnose.SignalNotLeaderList)
-	if once := len(signs) == 1 && (told == 1 || hasNotLeaderOnSeveralBrokers(b) && !fetches && !lists); once || b.Young() {
+	if once := len(signs) == 1 && (told == 1 || (hasNotLeaderOnSeveralBrokers(b) && !fetches && !lists)); once || b.Young() {
 		o.Provisional = true
 		o.Decides = "whether it goes on: a restart moves leaders, and an address that changes its owner gives this once"
 		o.NextLookSeconds = int(2 * b.Facts.Wave() / time.Second)

@@ -117,7 +117,7 @@ func judgeBurst(b *facts.Broker) diagnose.Outcome {
 		return diagnose.Blind(diagnose.NeedBrokerMetrics, "the broker's start time")
 	}
 	x := measureBurst(b)
-	if age > b.Facts.Grace()+b.Facts.CacheWindow() || age > b.Facts.Grace() && x.in+x.undated == 0 {
+	if age > b.Facts.Grace()+b.Facts.CacheWindow() || (age > b.Facts.Grace() && x.in+x.undated == 0) {
 		return diagnose.Excluded("up for %s: no fetch session error of the last %s is from a restart", say.Span(age), say.Span(b.Facts.CacheWindow()))
 	}
 	if !b.LeadersBack() || x.total == 0 {
@@ -165,7 +165,7 @@ func judgeExpectedBurst(b *facts.Broker, x burst, age time.Duration) diagnose.Ou
 // describeBurst judges errors that fit a restart: going on, or over.
 func describeBurst(b *facts.Broker, x burst, age time.Duration) diagnose.Outcome {
 	e := b.Counter(diagnose.SignalErrors70)
-	settled := b.Leaders.Known && hasLeadersBack(b) || age >= b.Facts.Grace()
+	settled := (b.Leaders.Known && hasLeadersBack(b)) || age >= b.Facts.Grace()
 	need := quietToEnd(b)
 	over := settled && e.Silent() >= need
 	o := diagnose.Outcome{

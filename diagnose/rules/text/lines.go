@@ -152,7 +152,7 @@ func (s *Log) selectAskedLines() Scope {
 	node := s.E.Target.Broker
 	group := s.E.Target.Group
 	return s.selectLines("", func(i int, f diagnose.LogFinding) bool {
-		return (node == nil || f.Node != nil && *f.Node == *node) && (group == "" || s.Of[i] == "" || s.Of[i] == group)
+		return (node == nil || (f.Node != nil && *f.Node == *node)) && (group == "" || s.Of[i] == "" || s.Of[i] == group)
 	})
 }
 
@@ -165,7 +165,7 @@ func (s *Log) Group(id string) Scope {
 		subject = UnnamedGroup
 	}
 	return s.selectLines(subject, func(i int, f diagnose.LogFinding) bool {
-		return s.Of[i] == id || s.Of[i] == "" && slices.Contains(surroundings, f.Kind)
+		return s.Of[i] == id || (s.Of[i] == "" && slices.Contains(surroundings, f.Kind))
 	})
 }
 

@@ -107,7 +107,7 @@ func (s *Log) doubtDeploy(f diagnose.Finding) diagnose.Finding {
 func (f logged) rankByUrgency(newest time.Time) int {
 	order := []diagnose.Urgency{diagnose.ActNow, diagnose.Today, diagnose.CanWait, diagnose.UrgencyUnknown, diagnose.NothingToDo}
 	n := slices.Index(order, f.Urgency)
-	if !f.Urgency.Exceeds(diagnose.CanWait) || !f.last.IsZero() && newest.Sub(f.last) > staleAfter {
+	if !f.Urgency.Exceeds(diagnose.CanWait) || (!f.last.IsZero() && newest.Sub(f.last) > staleAfter) {
 		n += len(order)
 	}
 	return n
@@ -173,7 +173,7 @@ func (l *errorLines) belongsTo(f logged) bool {
 		return false
 	case endsInError && f.Urgency == diagnose.NothingToDo:
 		return false // a log that ends in an error isn't harmless
-	case l.Kind == diagnose.LogOtherError && !harmful && (l.fatal || l.severe && outlasts):
+	case l.Kind == diagnose.LogOtherError && !harmful && (l.fatal || (l.severe && outlasts)):
 		return false // what is harmless explains no crash, and no later error
 	case l.isCrash():
 		return !outlasts
@@ -185,8 +185,8 @@ func (l *errorLines) belongsTo(f logged) bool {
 		return !outlasts && harmful
 	case l.Transient:
 		// A retry or two come with any deploy or restart; more only with real trouble.
-		explained := harmful || f.Class == diagnose.Undecided && f.Urgency == diagnose.UrgencyUnknown
-		return l.over || !outlasts && (explained || l.isBrief())
+		explained := harmful || (f.Class == diagnose.Undecided && f.Urgency == diagnose.UrgencyUnknown)
+		return l.over || (!outlasts && (explained || l.isBrief()))
 	}
 	return false
 }

@@ -517,7 +517,7 @@ func (c Scope) findOldBrokerFact() []diagnose.Fact {
 	for _, i := range c.Only(diagnose.LogSoftwareVersion) {
 		f := c.S.All[i]
 		var major, minor int
-		if n, _ := fmt.Sscanf(f.Detail, "%d.%d", &major, &minor); f.By == "broker" && n == 2 && (major < 2 || major == 2 && minor < 5) {
+		if n, _ := fmt.Sscanf(f.Detail, "%d.%d", &major, &minor); f.By == "broker" && n == 2 && (major < 2 || (major == 2 && minor < 5)) {
 			v.Text("broker_version", f.Detail)
 			break
 		}
@@ -552,5 +552,5 @@ func (c Scope) keepsLosingCoordinator() bool {
 // with a member rejected.
 func (c Scope) keepsRebalancing() bool {
 	rounds := c.countLines(diagnose.LogRebalanceBegan)
-	return rounds >= 4 || rounds >= 2 && c.Has(diagnose.LogMemberUnknown) || c.Where(func(f diagnose.LogFinding) bool { return f.Count >= 5 }).Has(diagnose.LogJoined, diagnose.LogSynced)
+	return rounds >= 4 || (rounds >= 2 && c.Has(diagnose.LogMemberUnknown)) || c.Where(func(f diagnose.LogFinding) bool { return f.Count >= 5 }).Has(diagnose.LogJoined, diagnose.LogSynced)
 }

@@ -43,7 +43,7 @@ func describeStandstill(lasted time.Duration) string {
 
 // raiseStandstill makes an error urgent that has long kept a client from working, in any of its wordings.
 func (s *Log) raiseStandstill(l *errorLines) {
-	if l.over || l.Urgency == diagnose.ActNow || !l.Stalls && !l.fatal {
+	if l.over || l.Urgency == diagnose.ActNow || (!l.Stalls && !l.fatal) {
 		return
 	}
 	every := logcause.Pause

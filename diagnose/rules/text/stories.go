@@ -35,7 +35,7 @@ func (c Scope) heartbeatedUntilLost() bool {
 		between := func(t time.Time) bool { return t.After(from) && t.Before(lost.First) }
 		joined := own.Where(func(f diagnose.LogFinding) bool { return between(f.First) || between(f.Last) }).Has(diagnose.LogJoined, diagnose.LogSynced)
 		steady := to.Sub(from) <= time.Duration(beats.countLines(diagnose.LogHeartbeatRebal, diagnose.LogAlreadyRebalance))*beat
-		return lost.Detail == logcause.WhileRevoking || !from.IsZero() && lost.First.Sub(from) >= least && lost.First.Sub(to) <= beat && steady && !joined
+		return lost.Detail == logcause.WhileRevoking || (!from.IsZero() && lost.First.Sub(from) >= least && lost.First.Sub(to) <= beat && steady && !joined)
 	})
 }
 
@@ -51,7 +51,7 @@ func (c Scope) measureRebalance() (longest time.Duration) {
 		_, began := earlier.findTimeSpan(diagnose.LogRebalanceBegan)
 		_, reset := earlier.findTimeSpan(diagnose.LogGroupEmpty, diagnose.LogGroupLoaded)
 		// An excerpt may lack the line with which the last one began.
-		paired := end.Equal(first) || began.After(first) && earlier.countLines(diagnose.LogRebalanceBegan) >= c.countLines(diagnose.LogStabilized)
+		paired := end.Equal(first) || (began.After(first) && earlier.countLines(diagnose.LogRebalanceBegan) >= c.countLines(diagnose.LogStabilized))
 		if began.After(reset) && paired {
 			longest = max(longest, end.Sub(began))
 		}
@@ -85,7 +85,7 @@ func (s *Log) NormalStart() []diagnose.Finding {
 		if cause := logcause.Find(f); cause != nil && cause.AtStart && f.By != "broker" {
 			return f.Last.Sub(f.First) > sameEvent
 		}
-		return !slices.Contains(starting, f.Kind) || f.Kind == diagnose.LogRejoin && !c.joinedAfter(f)
+		return !slices.Contains(starting, f.Kind) || (f.Kind == diagnose.LogRejoin && !c.joinedAfter(f))
 	})
 	// Starts that are minutes apart may be those of a crash loop.
 	if len(unusual.at) > 0 || c.measureDuration(ready...) > 2*sameEvent {
@@ -103,7 +103,7 @@ func (s *Log) NormalStart() []diagnose.Finding {
 // joinedAfter says that the client of a line that began to join succeeded soon after its last attempt.
 func (c Scope) joinedAfter(join diagnose.LogFinding) bool {
 	return join.Last.Sub(join.First) <= sameEvent && c.Where(func(f diagnose.LogFinding) bool {
-		later := f.Last.After(join.Last) || f.Last.Equal(join.Last) && (f.Line > join.Line || f.Count > 1)
+		later := f.Last.After(join.Last) || (f.Last.Equal(join.Last) && (f.Line > join.Line || f.Count > 1))
 		mayBeOwn := (f.Client == join.Client || f.Client == "") && !f.IsFromOtherProcess(join)
 		return later && mayBeOwn && f.Last.Sub(join.Last) <= sameEvent
 	}).Has(diagnose.LogJoined, diagnose.LogSynced)

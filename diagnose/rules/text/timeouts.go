@@ -32,14 +32,14 @@ func (s *Log) relateTimeouts() {
 			continue
 		}
 		meanwhile := func(f diagnose.LogFinding) bool {
-			return f.First.IsZero() || waited.First.IsZero() || f.First.Sub(waited.Last) < sameEvent && waited.First.Sub(f.Last) < sameEvent
+			return f.First.IsZero() || waited.First.IsZero() || (f.First.Sub(waited.Last) < sameEvent && waited.First.Sub(f.Last) < sameEvent)
 		}
 		if slices.ContainsFunc(lines, func(f diagnose.LogFinding) bool { return meanwhile(f) && isOtherTimeout(f, waited.Cause) }) {
 			s.All[i].Cause = ""
 			continue
 		}
 		for j, f := range lines {
-			follows := f.Kind == diagnose.LogCoordinatorLost || f.Kind == diagnose.LogLeaderDisconnect && waited.Cause == logcause.JoinTimeout
+			follows := f.Kind == diagnose.LogCoordinatorLost || (f.Kind == diagnose.LogLeaderDisconnect && waited.Cause == logcause.JoinTimeout)
 			if follows && logcause.WaitsForGroup(waited.Cause) && s.Of[i] == s.Of[j] && meanwhile(f) {
 				s.All[j].Kind = "" // citations need the positions
 			}

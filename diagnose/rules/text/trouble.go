@@ -54,7 +54,7 @@ func (c Scope) Ended() bool {
 // FindCoordinator.
 func (s *Log) reconnectedAfter(since time.Time, node *int32) bool {
 	const firstCoordinatorID = 1 << 30 // Java clients count them down from the largest int
-	futile := s.selectAskedLines().keepsLosingCoordinator() || node != nil && *node >= firstCoordinatorID && !s.selectAskedLines().Has(diagnose.LogNoCoordinator)
+	futile := s.selectAskedLines().keepsLosingCoordinator() || (node != nil && *node >= firstCoordinatorID && !s.selectAskedLines().Has(diagnose.LogNoCoordinator))
 	c := s.selectAskedLines().Where(func(f diagnose.LogFinding) bool {
 		if f.Kind == diagnose.LogCoordinatorFound {
 			return !futile
@@ -75,7 +75,7 @@ func (s *Log) listTroubles() []*errorLines {
 	var all []*errorLines
 	for i, f := range s.All {
 		cause := logcause.Find(f)
-		if cause == nil || s.E.Target.Group != "" && s.Of[i] != "" && s.Of[i] != s.E.Target.Group {
+		if cause == nil || (s.E.Target.Group != "" && s.Of[i] != "" && s.Of[i] != s.E.Target.Group) {
 			continue
 		}
 		id := cause.Name() + strings.Join(strings.FieldsFunc(f.Detail, unicode.IsDigit), "")
@@ -186,7 +186,7 @@ func (s *Log) describeTroubles(all []*errorLines) []logged {
 	var out []logged
 	for i, l := range all {
 		same := func(x *errorLines) bool {
-			return x.Rank == l.Rank && (x.Urgency == l.Urgency || (x.fatal || l.fatal) && l.Kind != diagnose.LogOtherError)
+			return x.Rank == l.Rank && (x.Urgency == l.Urgency || ((x.fatal || l.fatal) && l.Kind != diagnose.LogOtherError))
 		}
 		if slices.ContainsFunc(all[:i], func(x *errorLines) bool { return same(x) || x.makesRedundant(l) }) {
 			continue
@@ -244,7 +244,7 @@ func (s *Log) explainEnd(end *errorLines, all []*errorLines, cited []int) []int 
 	end.count = why.count
 	end.at = why.at
 	// A row with a headline knows what ended, and its step is better than one guessed from words.
-	if why.Kind != diagnose.LogOtherError || why.IsTheme() && end.Headline == "" {
+	if why.Kind != diagnose.LogOtherError || (why.IsTheme() && end.Headline == "") {
 		end.Means = joinSentences(end.Means, why.DescribeGuess(), why.Means)
 		end.Check = why.Check
 		end.Playbook = false
@@ -258,14 +258,14 @@ func (l *errorLines) makesRedundant(other *errorLines) bool {
 	if other.isCrash() {
 		return l.Urgency.Exceeds(diagnose.CanWait) && l.endsWith(other)
 	}
-	return other.Weak && (!other.stalled || l.Urgency == diagnose.ActNow) || l.isMoreExactThan(other)
+	return (other.Weak && (!other.stalled || l.Urgency == diagnose.ActNow)) || l.isMoreExactThan(other)
 }
 
 // isMoreExactThan reports whether another error at the same time is only a vaguer form of this one, or its aftermath.
 func (l *errorLines) isMoreExactThan(other *errorLines) bool {
 	aftermath := l.over && other.Transient && other.isBrief() && other.Kind != diagnose.LogNoConnection // of a restart
 	sameKind := l.Kind == other.Kind && l.Kind != diagnose.LogKnownError && !l.over
-	return l.endsWith(other) && (aftermath || l.fatal && other.Ends || sameKind)
+	return l.endsWith(other) && (aftermath || (l.fatal && other.Ends) || sameKind)
 }
 
 // endsWith says that two errors ended together, as far as their lines have times.
@@ -277,7 +277,7 @@ func (l *errorLines) endsWith(other *errorLines) bool {
 // Of the transient errors only a missing topic ends a consumer: Kafka Streams.
 func (l *errorLines) causedUrgentEffect(effect *errorLines) bool {
 	lasting := !l.Transient && l.Urgency.Exceeds(diagnose.CanWait)
-	follows := l.isMoreExactThan(effect) || effect.Ends && (lasting || l.Kind == diagnose.LogNoTopic) || effect.Transient && lasting && l.Class == diagnose.ClientMisconfigured
+	follows := l.isMoreExactThan(effect) || (effect.Ends && (lasting || l.Kind == diagnose.LogNoTopic)) || (effect.Transient && lasting && l.Class == diagnose.ClientMisconfigured)
 	return follows && effect.Urgency == diagnose.ActNow && l.endsWith(effect)
 }
 

@@ -109,7 +109,7 @@ func (k *checker) cluster(field string, c Cluster) {
 	if c.History.MaxMB < 0 {
 		k.add(field+".history.max_mb", "must be positive")
 	}
-	if n := c.History.FollowKBPerSecond; n < 0 || n == 0 && k.doc.Has("$."+field+".history.follow_kb_per_second") {
+	if n := c.History.FollowKBPerSecond; n < 0 || (n == 0 && k.doc.Has("$."+field+".history.follow_kb_per_second")) {
 		k.add(field+".history.follow_kb_per_second", "must be positive; on_demand: true stops the following")
 	}
 	for i, p := range c.Groups {
@@ -216,7 +216,7 @@ func (c Config) CheckServe(getenv func(string) string) []playbooks.Problem {
 	}
 	k.channels(c)
 	k.checkAlertmanager(c.Alertmanager)
-	if u, err := url.Parse(c.ExternalURL); c.ExternalURL != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "") {
+	if u, err := url.Parse(c.ExternalURL); c.ExternalURL != "" && (err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "") {
 		k.add("external_url", "must start with http:// or https:// and name a host")
 	}
 	k.tokens("webhook", c.Webhook.BearerTokenFiles)
@@ -286,7 +286,7 @@ func (k *checker) tokens(of string, files []string) {
 func IsLoopback(listen string) bool {
 	host, _, err := net.SplitHostPort(listen)
 	ip := net.ParseIP(host)
-	return err == nil && (host == "localhost" || ip != nil && ip.IsLoopback())
+	return err == nil && (host == "localhost" || (ip != nil && ip.IsLoopback()))
 }
 
 // channels checks that every channel is named by its id.

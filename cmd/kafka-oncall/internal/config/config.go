@@ -278,7 +278,7 @@ func (c *Cluster) WithDefaults() {
 func (c Config) Cluster(name string) (Cluster, error) {
 	var names []string
 	for _, x := range c.Clusters {
-		if x.Name == name || name == "" && len(c.Clusters) == 1 {
+		if x.Name == name || (name == "" && len(c.Clusters) == 1) {
 			return x, nil
 		}
 		names = append(names, x.Name)

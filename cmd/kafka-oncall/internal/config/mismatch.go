@@ -28,7 +28,7 @@ var (
 func describeStray(pattern string) string {
 	const quotes = "“”„‘’‚«»"
 	invisible := strings.IndexFunc(pattern, func(r rune) bool {
-		return r != ' ' && unicode.IsSpace(r) || unicode.IsControl(r) || unicode.Is(unicode.Cf, r)
+		return (r != ' ' && unicode.IsSpace(r)) || unicode.IsControl(r) || unicode.Is(unicode.Cf, r)
 	})
 	switch {
 	case strings.Trim(pattern, quotes) != pattern:

@@ -72,7 +72,7 @@ func (k *checker) checkClusterPatterns(field string, c Cluster) {
 // coversGlob reports whether a matches all that b does. It decides only for plain wildcards:
 // there b's own * and ? can be matched by nothing but a * of a.
 func coversGlob(a, b string) bool {
-	return a == b || glob.Match(a, b) && !strings.ContainsAny(a, `?[\`) && !strings.ContainsAny(b, `[\`)
+	return a == b || (glob.Match(a, b) && !strings.ContainsAny(a, `?[\`) && !strings.ContainsAny(b, `[\`))
 }
 
 const quotedText = `"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|` + "`[^`]*`"

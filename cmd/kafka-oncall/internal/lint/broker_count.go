@@ -153,7 +153,7 @@ func (o *object) countComposeBrokers() {
 		d, image := o.containers[service], o.t.text(service, "image")
 		if d == nil || d.Kind != Broker {
 			// A broker's image with a command of its own is a tool, such as one that creates topics.
-			if brokerImage.MatchString(image) && !o.hasAny(service, "command", "entrypoint") || o.hasAny(service, "extends") {
+			if (brokerImage.MatchString(image) && !o.hasAny(service, "command", "entrypoint")) || o.hasAny(service, "extends") {
 				brokers += o.countContainers(service)
 			}
 			continue

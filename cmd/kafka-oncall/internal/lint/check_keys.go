@@ -173,7 +173,7 @@ func (c *checker) unknown(s *setting) {
 	n := note{check: "unknown-key", message: effect}
 	near := c.near(c.doc.listRoles(s), s.name)
 	elsewhere := c.elsewhere(s.name)
-	meantForKafka := c.doc.stated || near != "" && !slices.Contains(commonKeys, s.name) || elsewhere != "" && (c.doc.Kind == Broker || !isCommonWord(s.name)) || c.doc.looksLikeKafkas(s)
+	meantForKafka := c.doc.stated || (near != "" && !slices.Contains(commonKeys, s.name)) || (elsewhere != "" && (c.doc.Kind == Broker || !isCommonWord(s.name))) || c.doc.looksLikeKafkas(s)
 	switch taken := c.doc.findSetting(&setting{Entry: s.Entry, name: near, scope: s.scope, client: s.client, profiles: s.profiles}); {
 	case s.mixed && !strings.Contains(near, "."):
 		return
@@ -473,7 +473,7 @@ func (c *checker) word(s *setting, k key, v string) {
 		}
 		for _, item := range items {
 			item = strings.TrimSpace(item)
-			same := func(o string) bool { return item == o || c.doc.Kind == Librdkafka && strings.EqualFold(item, o) }
+			same := func(o string) bool { return item == o || (c.doc.Kind == Librdkafka && strings.EqualFold(item, o)) }
 			if item != "" && !slices.ContainsFunc(options, same) {
 				c.bad(s, fmt.Sprintf("%q is not one of %s", item, strings.Join(options, ", ")))
 			}

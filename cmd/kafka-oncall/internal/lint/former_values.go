@@ -34,12 +34,12 @@ var formerValues = map[string]formerValue{
 // adviseOnFormerValue reports whether the value is one that the file's Kafka may still take, and advises if so.
 func (c *checker) adviseOnFormerValue(s *setting, k key, v string) bool {
 	f, ok := formerValues[k.name]
-	if !ok || c.o.Version.Known() && c.o.Version.compare(f.refuses) >= 0 {
+	if !ok || (c.o.Version.Known() && c.o.Version.compare(f.refuses) >= 0) {
 		return false
 	}
 	n, err := strconv.ParseInt(v, 10, 64)
 	low, _ := limits(k)
-	if f.words != nil && !f.words.MatchString(v) || f.words == nil && (err != nil || n < f.least || n >= low) {
+	if (f.words != nil && !f.words.MatchString(v)) || (f.words == nil && (err != nil || n < f.least || n >= low)) {
 		return false
 	}
 	c.add(Advice, s, note{

@@ -159,7 +159,7 @@ func (d *Doc) setAsideTemplate() {
 func (d *Doc) setAsideOtherSections() {
 	isKafka := map[string]bool{"": true}
 	for _, s := range d.settings {
-		isKafka[s.Section] = isKafka[s.Section] || !isCommonWord(s.name) && knownAnywhere(s.name)
+		isKafka[s.Section] = isKafka[s.Section] || (!isCommonWord(s.name) && knownAnywhere(s.name))
 	}
 	for _, s := range d.settings {
 		if !isKafka[s.Section] {

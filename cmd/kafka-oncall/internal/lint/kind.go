@@ -219,7 +219,7 @@ func tellEntries(entries []properties.Entry) (Kind, error) {
 		for k, n := range votes(e.Key) {
 			score[k] += n
 		}
-		ofKafka = ofKafka || knownAnywhere(e.Key) && (strings.Contains(e.Key, ".") || settingWord(e.Key) || e.Key == "listeners")
+		ofKafka = ofKafka || (knownAnywhere(e.Key) && (strings.Contains(e.Key, ".") || settingWord(e.Key) || e.Key == "listeners"))
 	}
 	if hasKey(entries, "bootstrap.servers", "group.id") && !identifiesBroker(entries) {
 		score[Broker] = 0

@@ -13,7 +13,7 @@ var commonKeys = []string{"num.partitions", "replication.factor", "host.name", "
 
 // isCommonWord is a key that Kafka has, or nearly, and other programs too.
 func isCommonWord(name string) bool {
-	return !strings.Contains(name, ".") && !settingWord(name) ||
+	return (!strings.Contains(name, ".") && !settingWord(name)) ||
 		slices.Contains(commonKeys, name) ||
 		hasAnyPrefix(name, "access.control.", "response.http.")
 }
@@ -52,7 +52,7 @@ func (d *Doc) looksLikeKafkas(s *setting) bool {
 	}
 	switch {
 	case d.Kind == Broker: // no application shares its file, and plugins have prefixes of their own
-		return begins(1) || len(words) > 1 && !slices.ContainsFunc(words, func(w string) bool { return !brokerWords()[w] })
+		return begins(1) || (len(words) > 1 && !slices.ContainsFunc(words, func(w string) bool { return !brokerWords()[w] }))
 	case d.Kind != Connect && len(words) > 2 && known(roles, strings.Join(words[:2], ".")): // group.id.prefix
 		return false
 	default:

@@ -146,7 +146,7 @@ var placeholder = regexp.MustCompile(`\$\{|\{\{|\$\(|^\$[A-Za-z_]|^@[\w.]+@$|^%\
 
 // filledLater includes a variable without a value, which comes from the shell or a Secret.
 func (s *setting) filledLater() bool {
-	return placeholder.MatchString(s.Value) || s.envPrefix != "" && s.Value == ""
+	return placeholder.MatchString(s.Value) || (s.envPrefix != "" && s.Value == "")
 }
 
 // whole reads the value as the kind's software does.
@@ -196,7 +196,7 @@ func (d *Doc) scopeOf(label string, roles []string) scope {
 	inherit := d.Kind != Connect || label == ""
 	for _, own := range []bool{false, true} {
 		for _, x := range d.settings {
-			if !x.foreign && x.ignored == nil && (own && label != "" && x.scope == label || !own && x.scope == "" && inherit) {
+			if !x.foreign && x.ignored == nil && ((own && label != "" && x.scope == label) || (!own && x.scope == "" && inherit)) {
 				s.set[x.name] = x
 			}
 		}
@@ -266,7 +266,7 @@ func (s scope) text(name string) string {
 func (s scope) first(names ...string) *setting {
 	var out *setting
 	for _, n := range names {
-		if x := s.set[n]; x != nil && (out == nil || out.inherited && !x.inherited) {
+		if x := s.set[n]; x != nil && (out == nil || (out.inherited && !x.inherited)) {
 			out = x
 		}
 	}

@@ -28,7 +28,7 @@ func (d *Doc) markWrongSide(side string) {
 		reader := "a " + own
 		if d.Kind == Quarkus && strings.HasPrefix(s.client, "channel/") {
 			// A channel's health check makes an admin client of its settings.
-			if both[s.client] || both["channel/"] && own == "consumer" || known([]string{"admin"}, s.name) {
+			if both[s.client] || (both["channel/"] && own == "consumer") || known([]string{"admin"}, s.name) {
 				continue
 			}
 			reader = map[string]string{"consumer": "an incoming channel", "producer": "an outgoing channel"}[own]

@@ -97,7 +97,7 @@ func (s *setting) readSpringProperty(path string) {
 	}
 	p, found := springProperties()[squash(path)]
 	// Only in the name of a variable may a dot stand for a dash.
-	if !found || s.envPrefix == "" && strings.Count(path, ".") != strings.Count(p.path, ".") {
+	if !found || (s.envPrefix == "" && strings.Count(path, ".") != strings.Count(p.path, ".")) {
 		if meant := guessSpringKey(label, fitSerializerKey(label, rest, s.Value)); meant != "" {
 			s.ignore("Spring has no such key and ignores it", meant)
 		} else {

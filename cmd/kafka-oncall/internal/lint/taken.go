@@ -26,7 +26,7 @@ func (c *checker) describeIgnored(s *setting) note {
 
 // overrides reports whether s would replace a setting that it inherits, from another document or from all clients.
 func (s *setting) overrides(base *setting) bool {
-	if base.ignored != nil || base.foreign != s.foreign || len(base.profiles) > 0 && !slices.Equal(base.profiles, s.profiles) {
+	if base.ignored != nil || base.foreign != s.foreign || (len(base.profiles) > 0 && !slices.Equal(base.profiles, s.profiles)) {
 		return false
 	}
 	if s.foreign {
@@ -45,7 +45,7 @@ func (d *Doc) findSetting(like *setting) *setting {
 		if s.inherited || s.ignored != nil || s.Section != like.Section || !slices.Equal(s.profiles, like.profiles) {
 			continue
 		}
-		if s.foreign && like.foreign && squash(s.path) == path || !s.foreign && s.name == like.name && s.scope == like.scope && s.client == like.client {
+		if (s.foreign && like.foreign && squash(s.path) == path) || (!s.foreign && s.name == like.name && s.scope == like.scope && s.client == like.client) {
 			return s
 		}
 	}

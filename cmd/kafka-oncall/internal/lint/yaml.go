@@ -59,7 +59,7 @@ func isYAML(name string, data []byte) bool {
 		return false
 	}
 	start := data[:min(len(data), 64<<10)]
-	return yamlStart.Match(start) || nestedKey.Match(start) && !assignment.Match(start)
+	return yamlStart.Match(start) || (nestedKey.Match(start) && !assignment.Match(start))
 }
 
 var (

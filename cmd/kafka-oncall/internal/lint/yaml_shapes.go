@@ -334,10 +334,10 @@ func (o *object) search(n ast.Node, label string, depth int) {
 		case strings.Contains(s, "\n"):
 			o.block(p, at, s)
 		case s == "": // in Helm values, null takes a key away
-		case strings.Contains(p.key, ".") && !strings.HasPrefix(p.key, "spring.") || settingWord(p.key):
+		case (strings.Contains(p.key, ".") && !strings.HasPrefix(p.key, "spring.")) || settingWord(p.key):
 			line, col := position(p.value)
 			found = append(found, properties.Entry{Key: p.key, Value: s, Line: p.line, Column: p.col, ValueLine: line, ValueColumn: col})
-			sure = sure || strings.Contains(p.key, ".") && knownAnywhere(p.key)
+			sure = sure || (strings.Contains(p.key, ".") && knownAnywhere(p.key))
 		}
 	}
 	block, anchored := n.(*ast.AnchorNode)

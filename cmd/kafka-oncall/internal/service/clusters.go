@@ -256,7 +256,7 @@ func (s *Clusters) Reports() (all []bot.Report) {
 		// What a stopped source starves is on that connector's card. A standby's offsets come with its records.
 		r.Troubles = slices.DeleteFunc(r.Troubles, func(t bot.Trouble) bool {
 			topic := t.Sign.Partition.Topic
-			return readers.Of(t.Traits.Reader).Standby && (w.IsStarved(topic, t.Sign.Since) || t.Sign.Kind == diagnose.SignUnread && w.IsInUsualPause(topic, t.Sign.Since.Add(syncSlack)))
+			return readers.Of(t.Traits.Reader).Standby && (w.IsStarved(topic, t.Sign.Since) || (t.Sign.Kind == diagnose.SignUnread && w.IsInUsualPause(topic, t.Sign.Since.Add(syncSlack))))
 		})
 		silent := slices.DeleteFunc(w.SilentTopics(), func(t collect.SilentTopic) bool { return w.IsStarved(t.Topic, t.Since) })
 		r.Troubles, silent = dropMirrorEchoes(r.Troubles, silent)

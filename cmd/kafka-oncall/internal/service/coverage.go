@@ -74,7 +74,7 @@ func (f brokerFault) hides(reason coverage.Reason) bool {
 		return f.class == diagnose.KafkaUnreachable
 	}
 	isSilence := f.class == diagnose.KafkaUnreachable || f.isSilentBroker()
-	return reason == coverage.Failed || reason == coverage.Partitions || isSilence && (reason == coverage.Unreachable || reason == coverage.Timeout)
+	return reason == coverage.Failed || reason == coverage.Partitions || (isSilence && (reason == coverage.Unreachable || reason == coverage.Timeout))
 }
 
 // explains reports whether a gap began with an outage that goes on, or after which the samples have yet to follow. An old

@@ -286,7 +286,7 @@ func (l *lookout) keep(x assessment) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	c := l.cases[x.Subject]
-	if c == nil || x.Subject != wholeCluster && l.isIgnored(x.Subject.Name) { // a lesson or a rule came during the diagnosis
+	if c == nil || (x.Subject != wholeCluster && l.isIgnored(x.Subject.Name)) { // a lesson or a rule came during the diagnosis
 		delete(l.cases, x.Subject)
 		return
 	}
@@ -363,7 +363,7 @@ func (l *lookout) reconsider(groups []string) {
 func (c *suspectCase) listSigns(now time.Time) (signs []diagnose.SignKind) {
 	x := c.standing
 	// Without its commits, a group that has just hung shows only as growing lag.
-	passing := x.Sign.Kind == diagnose.SignBehind && x.Sign.Urgency != diagnose.ActNow && !c.ratesChanged || x.Sign.Kind == "" && x.Class == diagnose.LagStableGroup
+	passing := (x.Sign.Kind == diagnose.SignBehind && x.Sign.Urgency != diagnose.ActNow && !c.ratesChanged) || (x.Sign.Kind == "" && x.Class == diagnose.LagStableGroup)
 	if !c.unwell.IsZero() && (!passing || x.At.Sub(c.unwell) >= lasting) && (x.Sign.State == diagnose.Unwell || x.Evicted.IsZero()) {
 		signs = slices.Compact(slices.Sorted(slices.Values(append([]diagnose.SignKind{cmp.Or(x.Sign.Kind, "other")}, c.signs...))))
 	}

@@ -29,7 +29,7 @@ func (l *lookout) judgeBySamples(round time.Time) {
 	var late []incident.Subject
 	l.mu.Lock()
 	for sub, c := range l.cases {
-		if c.needsSymptom(round) && (c.blind != "" || l.behind && !c.due.After(round)) {
+		if c.needsSymptom(round) && (c.blind != "" || (l.behind && !c.due.After(round))) {
 			late = append(late, sub)
 		}
 	}
@@ -75,7 +75,7 @@ func (c *suspectCase) noteFullDiagnosis(x assessment, now time.Time) {
 		c.dropSymptom()
 	}
 	c.symptom = symptomState{excusedUntil: x.Sign.Due}
-	if x.Sign.Kind == diagnose.SignBetweenRuns || c.suspect.Stopped && !x.HasStopped() && x.Sign.Due.IsZero() {
+	if x.Sign.Kind == diagnose.SignBetweenRuns || (c.suspect.Stopped && !x.HasStopped() && x.Sign.Due.IsZero()) {
 		c.symptom.excusedUntil = now.Add(seriesAge) // in effect, until the next one
 	}
 }

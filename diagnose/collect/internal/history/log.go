@@ -80,7 +80,7 @@ func (r *Reader) ReadGroups(ctx context.Context, groups []string) map[string]Log
 				h.CompleteFrom = facts.Latest(h.Since, c.compacted)
 			}
 			h.Elections = c.epochs.listElections(facts.Latest(from, c.compacted))
-			h.Baseline = h.Baseline || err == nil && c.compacted.IsZero() && beginsGroup(h.Records)
+			h.Baseline = h.Baseline || (err == nil && c.compacted.IsZero() && beginsGroup(h.Records))
 			h.Reading = outcome.Took(c.describeHistory(id, h.GroupHistory, err), start, r.now())
 			if at, ok := r.synced.Load(c.d); ok { // reading backwards took time, and brought nothing newer
 				h.AsOf, _ = at.(time.Time)
@@ -110,7 +110,7 @@ func (c *cursor) describeHistory(group string, h diagnose.GroupHistory, err erro
 	unknown := c.d.UnknownLost(group, from)
 	changedUntil := func(t time.Time) bool { return HasChangedIn(h.Records, Span{from, t}) }
 	// Reading may have gone on for another group's sake.
-	whole := h.Baseline && unknown == 0 && (c.covers(from.Add(-Margin)) || c.covers(from) && c.d.HasAdopted(group))
+	whole := h.Baseline && unknown == 0 && (c.covers(from.Add(-Margin)) || (c.covers(from) && c.d.HasAdopted(group)))
 	switch {
 	case err != nil && !whole:
 		f := c.describeStop(err)

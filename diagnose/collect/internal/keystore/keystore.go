@@ -100,7 +100,7 @@ func BuildChain(key crypto.PrivateKey, certs []*x509.Certificate) (*tls.Certific
 
 // isBinary recognises JCEKS, and an ASN.1 sequence with a long length.
 func isBinary(data []byte) bool {
-	return len(data) > 1 && data[0] == 0x30 && data[1] >= 0x80 || bytes.HasPrefix(data, []byte(magicJCEKS))
+	return (len(data) > 1 && data[0] == 0x30 && data[1] >= 0x80) || bytes.HasPrefix(data, []byte(magicJCEKS))
 }
 
 func decodePKCS12Certificates(data []byte, password secret.Text) ([]*x509.Certificate, error) {

@@ -17,7 +17,7 @@ func (pr *Prober) HadCommits(ctx context.Context, topo *cluster.Topology, until 
 	for range steps {
 		found := false
 		for _, m := range pr.client.MarksAt(ctx, parts, until.Add(-step)) {
-			found = found || m.Offset >= 0 && !m.At.After(until)
+			found = found || (m.Offset >= 0 && !m.At.After(until))
 		}
 		if !found {
 			return false

@@ -113,7 +113,7 @@ func (q *Quorum) addReplicas(p *kmsg.DescribeQuorumResponseTopicPartition, at ti
 		caughtUp := when(r.LastCaughtUpTimestamp)
 		asked := when(r.LastFetchTimestamp)
 		q.followers = append(q.followers, follower{id: r.ReplicaID, voter: voter, caughtUp: caughtUp,
-			silent: asked.IsZero() && r.LogEndOffset < end || !asked.IsZero() && at.Sub(asked) > silentAfter})
+			silent: (asked.IsZero() && r.LogEndOffset < end) || (!asked.IsZero() && at.Sub(asked) > silentAfter)})
 		return caughtUp
 	}
 	for _, v := range p.CurrentVoters {

@@ -69,7 +69,7 @@ func (u *WaitingRecord) vague(now time.Time) bool {
 // wantsRound reports whether another request is worth it.
 func (u *WaitingRecord) wantsRound(now time.Time) bool {
 	farOff := !u.from.At.IsZero() && u.to.At.Sub(u.from.At) > 3*u.doubt(now)
-	return u.rounds < datingRounds && u.vague(now) || u.rounds < datingRounds+burstRounds && farOff
+	return (u.rounds < datingRounds && u.vague(now)) || (u.rounds < datingRounds+burstRounds && farOff)
 }
 
 // guess is the next moment to look at: where the record lies if they came at a steady pace,

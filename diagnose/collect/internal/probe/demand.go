@@ -227,7 +227,7 @@ func clientFamily(m diagnose.Member) string {
 		id = string(r[:maxClientID])
 	}
 	id = idPart.ReplaceAllStringFunc(uuid.ReplaceAllLiteralString(id, "*"), func(part string) string {
-		if numeral.MatchString(part) || len(part) >= 5 && random.MatchString(part) {
+		if numeral.MatchString(part) || (len(part) >= 5 && random.MatchString(part)) {
 			return "*"
 		}
 		return part

@@ -27,7 +27,7 @@ type EndHistory []endSample
 
 // Add keeps about one sample a minute, back to the oldest of the moments.
 func (h EndHistory) Add(ends map[diagnose.TopicPartition]int64, at time.Time) EndHistory {
-	if len(ends) == 0 || len(h) > 0 && at.Sub(h[len(h)-1].at) < 50*time.Second {
+	if len(ends) == 0 || (len(h) > 0 && at.Sub(h[len(h)-1].at) < 50*time.Second) {
 		return h
 	}
 	s := endSample{at, map[string][]int64{}}

@@ -21,12 +21,12 @@ func findJump(steps []offsets.Step, records []diagnose.GroupRecord, since time.T
 	size := func(j diagnose.OffsetJump) int64 { return max(j.From-j.To, j.To-j.From) }
 	for i := 1; i < len(steps); i++ {
 		j := diagnose.OffsetJump{At: steps[i].At, From: steps[i-1].Offset, To: steps[i].Offset}
-		if size(j) <= size(largest) || j.To < 0 || j.At.Before(since) && steps[len(steps)-1].Offset >= j.From {
+		if size(j) <= size(largest) || j.To < 0 || (j.At.Before(since) && steps[len(steps)-1].Offset >= j.From) {
 			continue
 		}
 		// Readers that assign their partitions commit to an empty group all the time; a reset does once.
 		isAlone := whileEmpty(i) && !whileEmpty(i-1) && (i+1 == len(steps) || !whileEmpty(i+1))
-		if j.To < j.From || isAlone && !joinsRightAfter(records, j.At) {
+		if j.To < j.From || (isAlone && !joinsRightAfter(records, j.At)) {
 			largest = j
 		}
 	}

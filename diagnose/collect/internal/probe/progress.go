@@ -171,7 +171,7 @@ func (e *LogEnds) listOvershot(groups []*sweep.Group) []diagnose.TopicPartition 
 func (e *LogEnds) isLate(topo *cluster.Topology, g *sweep.Group) bool {
 	at := g.CommittedOffsets()
 	return slices.ContainsFunc(g.Partitions(topo), func(tp diagnose.TopicPartition) bool {
-		return known(e.end, tp)-max(at(tp), e.start(tp)) > max(1, e.countArrivals(tp)) || at(tp) >= 0 && at(tp) < e.start(tp)
+		return known(e.end, tp)-max(at(tp), e.start(tp)) > max(1, e.countArrivals(tp)) || (at(tp) >= 0 && at(tp) < e.start(tp))
 	})
 }
 

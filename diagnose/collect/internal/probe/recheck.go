@@ -33,7 +33,7 @@ func (pr *Prober) recheckEnds(ctx context.Context, topo *cluster.Topology, e *Lo
 	recent := e.at.Add(-clockSlack)
 	current := topicsWithRecord(pr.client.MarksAt(ctx, cluster.ByLeader(topo, doubted), recent))
 	doubted = slices.DeleteFunc(doubted, func(tp diagnose.TopicPartition) bool { return current[tp.Topic] && !e.misdated[tp.Topic] })
-	if deadline, ok := ctx.Deadline(); len(doubted) == 0 || ok && time.Until(deadline) < 2*recheckAfter {
+	if deadline, ok := ctx.Deadline(); len(doubted) == 0 || (ok && time.Until(deadline) < 2*recheckAfter) {
 		return
 	}
 	select {

@@ -75,7 +75,7 @@ func olderThan38(version string) bool {
 	if n, _ := fmt.Sscanf(version, "%d.%d", &major, &minor); n < 2 {
 		return false
 	}
-	return major < 3 || major == 3 && minor < 8
+	return major < 3 || (major == 3 && minor < 8)
 }
 
 // releases names the releases that the API versions point to, and whether the

@@ -300,7 +300,7 @@ func (r raw) absent(ts []*target, s diagnose.Signal) (diagnose.Status, string) {
 	has := func(want diagnose.Signal) func(*target) bool {
 		return func(t *target) bool {
 			for sig := range t.found {
-				if sig == want || want == auxRequests && sig.MBean().Name == requestsPerSec {
+				if sig == want || (want == auxRequests && sig.MBean().Name == requestsPerSec) {
 					return true
 				}
 			}

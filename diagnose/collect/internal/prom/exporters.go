@@ -145,7 +145,7 @@ func sortExported(m model.Matrix, ids []string) []exportedSeries {
 	for _, stream := range m {
 		id := groupLabel(stream.Metric)
 		x, rank, ok := exporterOf(string(stream.Metric[model.MetricNameLabel]))
-		if !ok || !slices.Contains(ids, id) || strings.HasPrefix(x.name, "Amazon") && stream.Metric["name"] != "SumOffsetLag" {
+		if !ok || !slices.Contains(ids, id) || (strings.HasPrefix(x.name, "Amazon") && stream.Metric["name"] != "SumOffsetLag") {
 			continue
 		}
 		s := exportedSeries{
@@ -218,7 +218,7 @@ func pickExported(all []exportedSeries, id string) (diagnose.ExportedGroup, bool
 		for _, s := range by[k] {
 			n = max(n, len(s.samples))
 		}
-		if r := by[k][0].rank; best == "" || r < rank || r == rank && n > most {
+		if r := by[k][0].rank; best == "" || r < rank || (r == rank && n > most) {
 			best = k
 			most = n
 			rank = r

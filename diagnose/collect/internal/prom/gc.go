@@ -61,7 +61,7 @@ func (p *Client) addGC(ctx context.Context, at time.Time, rng time.Duration, cs 
 // gcOf is a collector's series, if it is of this scrape target.
 func gcOf(t model.Metric, stream *model.SampleStream) (diagnose.Series, bool) {
 	m := stream.Metric
-	if m["instance"] != t["instance"] || t["job"] != "" && m["job"] != t["job"] {
+	if m["instance"] != t["instance"] || (t["job"] != "" && m["job"] != t["job"]) {
 		return diagnose.Series{}, false
 	}
 	scale := 1.0

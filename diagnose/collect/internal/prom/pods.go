@@ -77,7 +77,7 @@ func (p *Client) findPods(ctx context.Context, at time.Time, rng time.Duration, 
 		label  string
 		values []string
 	}{{"pod_ip", ips}, {"pod", names}, {"exported_pod", names}} {
-		if len(q.values) == 0 || q.label == "exported_pod" && len(out.matrix) > 0 {
+		if len(q.values) == 0 || (q.label == "exported_pod" && len(out.matrix) > 0) {
 			continue
 		}
 		a := p.ask(ctx, oneOfValues(podInfo, q.label, q.values).and(p.set.pods).overRange(rng), at)

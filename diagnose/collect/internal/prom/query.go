@@ -88,7 +88,7 @@ func explain(err error, status int) (diagnose.Status, string, string) {
 
 func isTimeout(err error) bool {
 	var ne net.Error
-	return errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) || errors.As(err, &ne) && ne.Timeout()
+	return errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) || (errors.As(err, &ne) && ne.Timeout())
 }
 
 func explainAPI(e *v1.Error, status int) (diagnose.Status, string, string) {

@@ -91,7 +91,7 @@ func less(a, b found) bool {
 
 func add(byKey map[string]*target, l lookup, stream *model.SampleStream) {
 	samples := clean(stream.Values, l.scale)
-	if len(samples) == 0 || isMisnamedRate(stream.Metric) || l.signal == diagnose.SignalConnectionsMade && !clientListener(stream.Metric) {
+	if len(samples) == 0 || isMisnamedRate(stream.Metric) || (l.signal == diagnose.SignalConnectionsMade && !clientListener(stream.Metric)) {
 		return
 	}
 	lset := targetLabels(stream.Metric, l.beanLabels...)

@@ -75,9 +75,9 @@ func (p *Client) Writes(ctx context.Context, at time.Time, of Result, topic stri
 	}
 	a := p.ask(ctx, strings.Join(parts, " or "), at)
 	for _, s := range a.vector {
-		m.Accepted = m.Accepted || s.Value > 0 && s.Metric["meter"] == bytesIn
-		m.Oversized = m.Oversized || s.Value > 0 && s.Metric["meter"] == bytesRejected
-		m.Failed = m.Failed || s.Value > 0 && s.Metric["meter"] == failedProduce
+		m.Accepted = m.Accepted || (s.Value > 0 && s.Metric["meter"] == bytesIn)
+		m.Oversized = m.Oversized || (s.Value > 0 && s.Metric["meter"] == bytesRejected)
+		m.Failed = m.Failed || (s.Value > 0 && s.Metric["meter"] == failedProduce)
 	}
 	if len(a.vector) == 0 && a.reading.Usable() {
 		a.reading.Status = diagnose.StatusNotExported

@@ -41,7 +41,7 @@ func (f *clientFile) takeChoice(key string, choices ...string) properties.Entry 
 
 func (f *clientFile) takeRoots(s *tlsSettings) {
 	e := f.take("ssl.truststore.certificates", "ssl.truststore.location", "ssl.ca.pem", "ssl.ca.location")
-	if e.Value == "" || e.Key == "ssl.ca.location" && e.Value == "probe" {
+	if e.Value == "" || (e.Key == "ssl.ca.location" && e.Value == "probe") {
 		return
 	}
 	var err error

@@ -205,7 +205,7 @@ func (o OAuthConfig) check() []error {
 		return nil
 	}
 	var errs []error
-	if u, err := url.Parse(o.TokenURL); err != nil || u.Host == "" || u.Scheme != "https" && (u.Scheme != "http" || !thisMachine(u.Hostname())) {
+	if u, err := url.Parse(o.TokenURL); err != nil || u.Host == "" || (u.Scheme != "https" && (u.Scheme != "http" || !thisMachine(u.Hostname()))) {
 		errs = append(errs, errors.New("sasl.oauth: token_url must be https"))
 	}
 	if o.ClientID == "" {
@@ -219,7 +219,7 @@ func (o OAuthConfig) check() []error {
 
 func thisMachine(host string) bool {
 	ip, err := netip.ParseAddr(host)
-	return host == "localhost" || err == nil && ip.IsLoopback()
+	return host == "localhost" || (err == nil && ip.IsLoopback())
 }
 
 func (o OAuthConfig) secret() source {

@@ -49,7 +49,7 @@ func (sw *Sweeper) SweepOne(ctx context.Context, topo *cluster.Topology, g Listi
 				clear(s.Groups)
 				s.merge(b)
 				swept := s.Groups[g.ID]
-				found = swept.Reading.OK() && swept.State != groupstate.Dead || swept.Reading.Status == diagnose.StatusTimeout
+				found = (swept.Reading.OK() && swept.State != groupstate.Dead) || swept.Reading.Status == diagnose.StatusTimeout
 			}
 			if !found {
 				cancel()

@@ -176,7 +176,7 @@ func (w *Watcher) StoppedConnectors() (all []StoppedConnector) {
 func (w *Watcher) IsStarved(topic string, since time.Time) (starved bool) {
 	w.withConnectors(func(c *connectorWatch) {
 		for _, s := range c.starved {
-			starved = starved || since.Sub(s.from) <= starvedMargin && slices.Contains(s.topics, topic)
+			starved = starved || (since.Sub(s.from) <= starvedMargin && slices.Contains(s.topics, topic))
 		}
 	})
 	return starved

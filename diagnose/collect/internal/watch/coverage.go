@@ -73,7 +73,7 @@ func (gs *watchedGroups) dateGap(r *groupRing, reason coverage.Reason) time.Time
 func (gs *watchedGroups) noteSeen(s *sweep.Sweep, now time.Time) {
 	for id, r := range gs.rings {
 		switch gap := gs.findGap(r); {
-		case gap == "" && (s.Groups[id] != nil || r.unlisted && len(gs.brokers.failed) == 0): // one that is unlisted isn't asked for in each round
+		case gap == "" && (s.Groups[id] != nil || (r.unlisted && len(gs.brokers.failed) == 0)): // one that is unlisted isn't asked for in each round
 			r.seen = now
 		case gap.IsPermanent():
 			r.met = time.Time{}

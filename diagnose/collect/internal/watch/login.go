@@ -49,7 +49,7 @@ func (l *loginLog) logFailedRound(err error) {
 
 // blameLogin replaces a reason that only says that some broker failed, if all that failed did so at the login.
 func (l *loginLog) blameLogin(reason coverage.Reason, failedBrokers int) coverage.Reason {
-	if reason != coverage.Failed && reason != coverage.Partitions || len(l.failed) < failedBrokers {
+	if (reason != coverage.Failed && reason != coverage.Partitions) || len(l.failed) < failedBrokers {
 		return reason
 	}
 	var login coverage.Reason

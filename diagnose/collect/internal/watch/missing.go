@@ -24,7 +24,7 @@ func (gs *watchedGroups) listExpected(readsLag bool) []sweep.Listing {
 }
 
 func (r *groupRing) isExpected(readsLag bool) bool {
-	return r.missed < goneAfter && (readsLag || !r.unlisted && r.undecided.Status == "")
+	return r.missed < goneAfter && (readsLag || (!r.unlisted && r.undecided.Status == ""))
 }
 
 func (r *groupRing) listing() sweep.Listing {

@@ -46,7 +46,7 @@ func (bs *watchedBrokers) followOutages(s *sweep.Sweep, rings map[string]*groupR
 	for id, all := range log.byGroup {
 		all = slices.DeleteFunc(all, func(o diagnose.GroupOutage) bool {
 			wasOnlyBlind := bs.gap.Commits && !o.From.Before(bs.gap.From) && o.From.Before(bs.gap.To)
-			return wasOnlyBlind || !o.To.IsZero() && at.Sub(o.To) > outageMemory
+			return wasOnlyBlind || (!o.To.IsZero() && at.Sub(o.To) > outageMemory)
 		})
 		if log.byGroup[id] = all; len(all) == 0 || rings[id] == nil {
 			delete(log.byGroup, id)
@@ -65,7 +65,7 @@ func (bs *watchedBrokers) findOutage(s *sweep.Sweep, r *groupRing, leaderless ma
 	}
 	status := bs.failed[r.coordinator].Status
 	partition, _, isLed := cluster.FindOffsetsPartition(s.Topology, r.id)
-	if status == diagnose.StatusUnreachable || status == diagnose.StatusTimeout || partition >= 0 && !isLed {
+	if status == diagnose.StatusUnreachable || status == diagnose.StatusTimeout || (partition >= 0 && !isLed) {
 		return diagnose.GroupOutage{Of: diagnose.OutageOfCoordinator, Broker: r.coordinator}, true
 	}
 	for _, m := range r.last().Members {

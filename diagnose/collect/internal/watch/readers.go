@@ -27,7 +27,7 @@ func (gs *watchedGroups) listReaders(topics []string, now time.Time) (ids []stri
 	}
 	isWanted := func(topic string) bool { return wanted[topic] }
 	for id, r := range gs.rings {
-		holds := r.hasMembers() && slices.ContainsFunc(r.listLastTopics(), isWanted) || slices.ContainsFunc(gs.committedTopics[id], isWanted)
+		holds := (r.hasMembers() && slices.ContainsFunc(r.listLastTopics(), isWanted)) || slices.ContainsFunc(gs.committedTopics[id], isWanted)
 		lags := r.protocolType == "" && r.health != nil && slices.ContainsFunc(r.health.Signs, func(s diagnose.Sign) bool { return wanted[s.Partition.Topic] })
 		if (holds || lags) && !gs.overrides.isIgnored(id, now) {
 			ids = append(ids, id)
@@ -68,7 +68,7 @@ func (gs *watchedGroups) listReadTopics(now time.Time) map[string]topicwatch.Int
 		}
 		for _, topic := range gs.committedTopics[id] {
 			read[topic] = max(read[topic], topicwatch.Read)
-			if stated := gs.overrides.groups.Find(id).Kind; readers.Of(stated).Standby || stated == "" && slices.ContainsFunc(readers.ListCheckpointTopics(topic), exists) {
+			if stated := gs.overrides.groups.Find(id).Kind; readers.Of(stated).Standby || (stated == "" && slices.ContainsFunc(readers.ListCheckpointTopics(topic), exists)) {
 				read[topic] = topicwatch.Mirrored
 			}
 		}

@@ -220,7 +220,7 @@ func (r *groupRing) snapshots(from, to time.Time) []diagnose.GroupSnapshot {
 	for i, x := range r.snaps {
 		s := x.GroupSnapshot
 		// A snapshot is in force until the next one begins.
-		if i+1 < len(r.snaps) && !r.snaps[i+1].At.After(from) || s.At.After(to) {
+		if (i+1 < len(r.snaps) && !r.snaps[i+1].At.After(from)) || s.At.After(to) {
 			continue
 		}
 		if s.Until.After(to) {

@@ -78,7 +78,7 @@ func (m *basicsMetrics) Collect(ch chan<- prometheus.Metric) {
 	gauge(m.leaderless, float64(b.partitions.Leaderless))
 	gauge(m.under, float64(b.partitions.UnderReplicated))
 	gauge(m.belowMin, float64(b.partitions.BelowMin))
-	if c := b.controllers; c.OK() || c.Quorum && c.Status == diagnose.StatusTimeout {
+	if c := b.controllers; c.OK() || (c.Quorum && c.Status == diagnose.StatusTimeout) {
 		gauge(m.controller, asNumber(c.Leader >= 0))
 		late := slices.DeleteFunc(slices.Clone(c.Voters), func(v diagnose.Voter) bool { return !v.Late(c.AsOf) })
 		gauge(m.late, float64(len(late)))

@@ -58,7 +58,7 @@ func (r *groupRing) stillFor(now time.Time) time.Duration {
 // stillest is the partition that has stood still longest, and for how long.
 func (r *groupRing) stillest(now time.Time) (tp diagnose.TopicPartition, longest time.Duration) {
 	last := r.last()
-	if last == nil || len(last.Members) == 0 || r.missed > 0 || r.excused() || r.health != nil && len(r.health.Signs) == 0 {
+	if last == nil || len(last.Members) == 0 || r.missed > 0 || r.excused() || (r.health != nil && len(r.health.Signs) == 0) {
 		return tp, 0
 	}
 	for _, x := range r.rests { // sorted, so that the same one is found each time

@@ -31,7 +31,7 @@ func (r *groupRing) noteSteadiness(g *sweep.Group, before ringLag, interval time
 	}
 	moved := r.hasMembers() && before.atMS != 0 && g.Lag.CommittedTotal > before.committed
 	switch {
-	case !moved || r.health != nil && slices.ContainsFunc(g.Commits, waits):
+	case !moved || (r.health != nil && slices.ContainsFunc(g.Commits, waits)):
 		s.run = 0
 	case s.run+1 < steadySamples:
 		s.run++

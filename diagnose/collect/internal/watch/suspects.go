@@ -178,11 +178,11 @@ func (bs *watchedBrokers) suspectsCluster(now time.Time) bool {
 	b := bs.basics
 	for _, known := range bs.known {
 		if known.isLooping(now) || slices.ContainsFunc(known.disks, func(d diagnose.Disk) bool {
-			return d.Failed || d.Usable >= 0 && float64(d.Usable) < fullDisk*float64(d.Total)
+			return d.Failed || (d.Usable >= 0 && float64(d.Usable) < fullDisk*float64(d.Total))
 		}) {
 			return true
 		}
 	}
 	return b.asked && (!b.reachable || len(b.absent)+len(bs.failed)+b.partitions.Leaderless+b.partitions.UnderReplicated > 0 ||
-		b.controllers.OK() && b.controllers.Leader < 0)
+		(b.controllers.OK() && b.controllers.Leader < 0))
 }

@@ -156,7 +156,7 @@ func (p *Player) Names(context.Context, string) diagnose.Names {
 // or the cluster alone.
 func about(have, asked diagnose.Target) bool {
 	return (asked.Group == "" || asked.Group == have.Group) && asked.Topic == "" &&
-		(asked.Broker == nil || have.Broker != nil && *asked.Broker == *have.Broker)
+		(asked.Broker == nil || (have.Broker != nil && *asked.Broker == *have.Broker))
 }
 
 type notRecorded struct{ have diagnose.Target }

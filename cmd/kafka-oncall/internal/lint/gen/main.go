@@ -99,7 +99,7 @@ func bounds(s string) string {
 // default | importance | description that ends with the type.
 func librdkafka(keys map[string]*key, line string) {
 	f := strings.SplitN(line, "|", 6)
-	if len(f) != 6 || strings.TrimSpace(f[1]) != "*" && strings.TrimSpace(f[1]) != "C" && strings.TrimSpace(f[1]) != "P" {
+	if len(f) != 6 || (strings.TrimSpace(f[1]) != "*" && strings.TrimSpace(f[1]) != "C" && strings.TrimSpace(f[1]) != "P") {
 		return
 	}
 	k := &key{role: "librdkafka", name: strings.TrimSpace(f[0]), value: short(strings.TrimSpace(f[3])), first: "2.16", last: "2.16"}
