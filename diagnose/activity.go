@@ -76,8 +76,10 @@ func (u UncleanElections) Count(from time.Time) (n int, last time.Time) {
 				}
 			}
 		}
+
 		n = max(n, own)
 	}
+
 	return n, last
 }
 
@@ -128,5 +130,6 @@ func sortedActivity(a Activity) Activity {
 	a.Flows = sortedFlows(a.Flows)
 	a.Partitions = Ordered(a.Partitions, func(x, y WrittenPartition) int { return cmp.Compare(x.Partition, y.Partition) })
 	a.Unclean.Counter = sortedMetric(a.Unclean.Counter)
+
 	return a
 }

@@ -297,6 +297,7 @@ func (f Fact) MarshalJSON() ([]byte, error) {
 			Text string `json:"text"`
 		}{f.Name, f.Unit, f.Text})
 	}
+
 	return json.Marshal(struct {
 		Name   string  `json:"name"`
 		Unit   Unit    `json:"unit"`
@@ -516,9 +517,11 @@ func NewFinding(c Class, o Outcome, explains []Class) Finding {
 		Missing:      o.Missing, Explains: slices.Clone(explains), Touched: o.Touched, Facts: o.Facts,
 		Scope: o.Scope.truncate(), Members: listed(o.Members), Impact: new(o.Impact), Timeline: o.Timeline,
 	}
+
 	if o.Hedged {
 		f.Summary, f.Rivals = o.Summary, strings.TrimSpace(beside(c, o))
 	}
+
 	return f
 }
 
@@ -540,20 +543,24 @@ func beside(c Class, o Outcome) string {
 	if c == Undecided {
 		words = " It could be: "
 	}
+
 	var names []string
 	for _, a := range o.Alternatives {
 		if e, _ := Lookup(a.Class); a.Class.Decides() {
 			names = append(names, say.Lower(e.Headline))
 		}
 	}
+
 	if len(names) == 0 || o.NamesOpen || c == Quiet {
 		return ""
 	}
+
 	if len(names) > maxBeside+1 {
 		if names = names[:maxBeside]; c == Undecided {
 			names = append(names, "or a rarer cause")
 		}
 	}
+
 	return words + strings.Join(names, ", ") + "."
 }
 

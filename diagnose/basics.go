@@ -278,6 +278,7 @@ func sortedBasics(b Basics) Basics {
 	b.Unread = Ordered(b.Unread, func(x, y UnreadGroup) int {
 		return cmp.Or(y.Left.Compare(x.Left), y.Oldest.Compare(x.Oldest), cmp.Compare(x.Group, y.Group))
 	})
+
 	return b
 }
 

@@ -43,8 +43,10 @@ func compactPairs(in []byte) []byte {
 				out = append(out, bytes.TrimSpace(lines[i])...)
 			}
 		}
+
 		out = append(out, '\n')
 	}
+
 	return out[:len(out)-1]
 }
 
@@ -67,14 +69,17 @@ func Decode(b []byte) (Evidence, error) {
 	if len(b) > MaxEvidenceBytes {
 		return Evidence{}, fmt.Errorf("evidence is %d bytes, more than the limit of %d", len(b), MaxEvidenceBytes)
 	}
+
 	e, err := parseEvidence(b)
 	if err != nil {
 		return Evidence{}, err
 	}
+
 	e = e.Sorted()
 	if err := e.Validate(); err != nil {
 		return Evidence{}, err
 	}
+
 	return e, nil
 }
 
@@ -85,12 +90,15 @@ func parseEvidence(b []byte) (Evidence, error) {
 	if json.Unmarshal(b, &current) == nil && current.Schema == SchemaVersion {
 		return current, nil
 	}
+
 	b, err := upgrade(b)
 	if err != nil {
 		return Evidence{}, err
 	}
+
 	var e Evidence
 	err = strictJSON(b, &e)
+
 	return e, err
 }
 
@@ -100,9 +108,11 @@ func strictJSON(b []byte, into any) error {
 	if err := dec.Decode(into); err != nil {
 		return located(b, err)
 	}
+
 	if _, err := dec.Token(); !errors.Is(err, io.EOF) {
 		return located(b, &trailing{at: dec.InputOffset()})
 	}
+
 	return nil
 }
 
@@ -117,6 +127,7 @@ func located(b []byte, err error) error {
 	var syntax *json.SyntaxError
 	var wrong *json.UnmarshalTypeError
 	var rest *trailing
+
 	switch {
 	case errors.As(err, &syntax):
 		return fmt.Errorf("evidence, line %d: not valid JSON: %w", lineAt(b, syntax.Offset), err)
@@ -143,11 +154,13 @@ func (s Sample) MarshalJSON() ([]byte, error) {
 	b = append(b, '[')
 	b = strconv.AppendInt(b, s.T.UnixMilli(), 10)
 	b = append(b, ',')
+
 	if math.IsNaN(s.V) || math.IsInf(s.V, 0) {
 		b = strconv.AppendQuote(b, strconv.FormatFloat(s.V, 'g', -1, 64))
 	} else {
 		b = strconv.AppendFloat(b, s.V, 'g', -1, 64)
 	}
+
 	return append(b, ']'), nil
 }
 
@@ -159,16 +172,20 @@ func (s *Sample) UnmarshalJSON(b []byte) error {
 	if !ok || !two || bytes.ContainsAny(second, ",[") {
 		return fmt.Errorf("a sample is [unix milliseconds, value], not %s", short(b))
 	}
+
 	ms, err := strconv.ParseFloat(string(bytes.TrimSpace(first)), 64)
 	if err != nil || !(math.Abs(ms) <= MaxUnixMilli) {
 		return fmt.Errorf("a sample's time is unix milliseconds, not %s", short(first))
 	}
+
 	v, err := strconv.ParseFloat(string(bytes.Trim(bytes.TrimSpace(second), `"`)), 64)
 	if err != nil {
 		return fmt.Errorf("a sample's value is a number, not %s", short(second))
 	}
+
 	s.T = time.UnixMilli(int64(ms)).UTC()
 	s.V = v
+
 	return nil
 }
 
@@ -204,13 +221,16 @@ func (t *Target) UnmarshalJSON(b []byte) error {
 	if err := json.Unmarshal(b, &v); err != nil {
 		return fmt.Errorf("target: %w", err)
 	}
+
 	*t = Target{Cluster: v.Cluster, Broker: v.Broker}
 	if v.Group != nil {
 		t.Group = *v.Group
 	}
+
 	if v.Topic != nil {
 		t.Topic = *v.Topic
 	}
+
 	return nil
 }
 
@@ -247,6 +267,7 @@ func (e Evidence) Sorted() Evidence {
 		return ConnectorOutput{o.Name, Ordered(o.Topics, cmp.Compare[string]), Ordered(o.Groups, cmp.Compare[string])}
 	})
 	e.Connect.Failed = Ordered(e.Connect.Failed, func(a, b FailedConnector) int { return cmp.Compare(a.Name, b.Name) })
+
 	return e
 }
 
@@ -291,12 +312,15 @@ func sortedSignals(in map[Signal]Metric) map[Signal]Metric {
 		if metricSorted(m) {
 			continue
 		}
+
 		if !copied {
 			out = maps.Clone(in)
 			copied = true
 		}
+
 		out[name] = sortedMetric(m)
 	}
+
 	return out
 }
 
@@ -315,6 +339,7 @@ func metricSorted(m Metric) bool {
 				return true
 			}
 		}
+
 		return false
 	})
 }
@@ -330,6 +355,7 @@ func LabelKey(labels map[string]string, skip map[string]bool) string {
 	if len(labels) == 0 {
 		return ""
 	}
+
 	keys := make([]string, 0, 16)
 	size := 0
 	for k, v := range labels {
@@ -338,15 +364,18 @@ func LabelKey(labels map[string]string, skip map[string]bool) string {
 			size = size + len(k) + len(v) + 2
 		}
 	}
+
 	slices.Sort(keys)
 	var b strings.Builder
 	b.Grow(size)
+
 	for _, k := range keys {
 		b.WriteString(k)
 		b.WriteByte('=')
 		b.WriteString(labels[k])
 		b.WriteByte(0)
 	}
+
 	return b.String()
 }
 
@@ -359,6 +388,7 @@ func sortedGroup(g Group) Group {
 		})
 		return s
 	})
+
 	g.History.Records = mapped(Ordered(g.History.Records, func(a, b GroupRecord) int {
 		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Generation, b.Generation), a.StateAt.Compare(b.StateAt), cmp.Compare(a.Leader, b.Leader))
 	}), func(r GroupRecord) GroupRecord {
@@ -367,8 +397,10 @@ func sortedGroup(g Group) Group {
 			m.Revoking = Ordered(m.Revoking, comparePartitions)
 			return m
 		})
+
 		return r
 	})
+
 	g.History.Elections = Ordered(g.History.Elections, func(a, b CoordinatorElection) int { return a.After.Compare(b.After) })
 	g.History.Commits = Ordered(g.History.Commits, func(a, b Commit) int {
 		if d := a.At.Compare(b.At); d != 0 {
@@ -376,10 +408,12 @@ func sortedGroup(g Group) Group {
 		}
 		return cmp.Or(comparePartitions(a.TopicPartition, b.TopicPartition), cmp.Compare(a.Offset, b.Offset))
 	})
+
 	g.Lag = Ordered(g.Lag, func(a, b LagPoint) int { return a.At.Compare(b.At) })
 	g.Progress = sortedProgress(g.Progress)
 	g.Streams = sortedStreams(g.Streams)
 	g.Locks = sortedLocks(g.Locks)
+
 	return g
 }
 
@@ -405,10 +439,12 @@ func mapped[T any](s []T, f func(T) T) []T {
 	if s == nil {
 		return nil
 	}
+
 	out := make([]T, len(s))
 	for i, v := range s {
 		out[i] = f(v)
 	}
+
 	return out
 }
 
@@ -427,16 +463,20 @@ func from0(o map[string]json.RawMessage) error {
 	if !ok {
 		return nil
 	}
+
 	var text string
 	if err := json.Unmarshal(raw, &text); err != nil {
 		return fmt.Errorf("field window: %w", err)
 	}
+
 	d, err := parseDuration(text)
 	if err != nil {
 		return fmt.Errorf("field window: %w", err)
 	}
+
 	delete(o, "window")
 	o["window_seconds"] = json.RawMessage(fmt.Sprint(int(d.Seconds())))
+
 	return nil
 }
 
@@ -446,12 +486,14 @@ func upgrade(b []byte) ([]byte, error) {
 	var head struct {
 		Schema *int `json:"schema"`
 	}
+
 	if err := strictJSON(b, &head); err != nil {
 		return nil, err
 	}
 	if head.Schema == nil {
 		return nil, fmt.Errorf("evidence: field schema is missing; is this an evidence file?")
 	}
+
 	n := *head.Schema
 	switch {
 	case n > SchemaVersion:
@@ -461,20 +503,24 @@ func upgrade(b []byte) ([]byte, error) {
 	case n == SchemaVersion:
 		return b, nil
 	}
+
 	var o map[string]json.RawMessage
 	if err := strictJSON(b, &o); err != nil {
 		return nil, err
 	}
+
 	for ; n < SchemaVersion; n++ {
 		if err := upgraders()[n](o); err != nil {
 			return nil, fmt.Errorf("evidence, from schema %d to %d: %w", n, n+1, err)
 		}
 	}
+
 	o["schema"] = json.RawMessage(fmt.Sprint(SchemaVersion))
 	out, err := json.Marshal(o)
 	if err != nil {
 		return nil, fmt.Errorf("evidence, upgraded: %w", err)
 	}
+
 	return out, nil
 }
 
@@ -494,9 +540,11 @@ func (e Evidence) Validate() error {
 	if e.At.IsZero() {
 		bad("field at: the moment is missing")
 	}
+
 	if w := time.Duration(e.WindowSeconds) * time.Second; w <= 0 || w > MaxWindow {
 		bad("field window_seconds: %d is not between 1 and %d", e.WindowSeconds, int(MaxWindow/time.Second))
 	}
+
 	seen := map[int32]bool{}
 	for _, b := range e.Brokers {
 		if b.ID < 0 {
@@ -505,8 +553,10 @@ func (e Evidence) Validate() error {
 		if seen[b.ID] {
 			bad("field brokers: broker %d is there twice", b.ID)
 		}
+
 		seen[b.ID] = true
 	}
+
 	ids := map[string]bool{}
 	for _, g := range e.Groups {
 		if g.ID == "" {
@@ -515,20 +565,24 @@ func (e Evidence) Validate() error {
 		if ids[g.ID] {
 			bad("field groups: group %q is there twice", g.ID)
 		}
+
 		ids[g.ID] = true
 	}
+
 	e.Exported.validate(bad)
 	for _, p := range e.PodList {
 		if p.Name == "" {
 			bad("field pods: a pod has no name")
 		}
 	}
+
 	e.LogText.validate(bad)
 	for _, s := range statuses(e) {
 		if !s.status.valid() {
 			bad("field %s: status %q is not known", s.path, s.status)
 		}
 	}
+
 	return errors.Join(errs...)
 }
 
@@ -555,6 +609,7 @@ func statuses(e Evidence) []placed {
 		{"exported_groups", e.Exported.Status}, {"watcher", e.Watcher.Status}, {"departures", e.Departures.Status}, {"clients_reading", e.ClientsReading.Status},
 		{"pods_reading", e.Pods.Status}, {"logs_reading", e.Logs.Status}, {"connect", e.Connect.Status},
 	}
+
 	for _, b := range e.Brokers {
 		p := fmt.Sprintf("brokers[%d].", b.ID)
 		out = append(out, placed{p + "identity", b.Identity.Status}, placed{p + "slots", b.Slots.Status}, placed{p + "demand", b.Demand.Status})
@@ -562,10 +617,12 @@ func statuses(e Evidence) []placed {
 			out = append(out, placed{p + string(s), b.Signals[s].Status})
 		}
 	}
+
 	for _, g := range e.Groups {
 		p := "groups[" + g.ID + "]."
 		out = append(out, placed{p + "reading", g.Status}, placed{p + "history", g.History.Status}, placed{p + "lag_reading", g.LagReading.Status},
 			placed{p + "progress", g.Progress.Status}, placed{p + "progress.transactions_reading", g.Progress.TransactionsReading.Status}, placed{p + "progress.quotas_reading", g.Progress.QuotasReading.Status})
 	}
+
 	return out
 }

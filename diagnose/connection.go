@@ -38,9 +38,11 @@ func (c Cluster) Connection() Connection {
 		if len(numbers) == 0 || strings.HasSuffix(version, "or newer") {
 			continue
 		}
+
 		var r Release
 		r.Major, _ = strconv.Atoi(numbers[len(numbers)-1][1])
 		r.Minor, _ = strconv.Atoi(numbers[len(numbers)-1][2])
+
 		if version == "older than 3.0" {
 			r = Release{Major: 2, Minor: 8}
 		}
@@ -48,5 +50,6 @@ func (c Cluster) Connection() Connection {
 			conn.MaxRelease = r
 		}
 	}
+
 	return conn
 }

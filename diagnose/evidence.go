@@ -592,6 +592,7 @@ func sortedExported(e ExportedGroups) ExportedGroups {
 		})
 		return g
 	})
+
 	return e
 }
 
@@ -672,14 +673,17 @@ func PodNames(texts ...string) []string {
 				if podEnd.MatchString(chunk) && len(chunk) <= 253 && !slices.Contains(out, chunk) {
 					out = append(out, chunk)
 				}
+
 				cut := strings.LastIndexByte(chunk, '-')
 				if cut < 1 {
 					break
 				}
+
 				chunk = chunk[:cut]
 			}
 		}
 	}
+
 	slices.SortStableFunc(out, func(a, b string) int { return len(b) - len(a) })
 	return out
 }

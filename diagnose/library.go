@@ -41,11 +41,13 @@ func (s Software) Library() Library {
 	case n == "kafka-python":
 		return LibraryKafkaPython
 	}
+
 	for _, prefix := range rdkafkaSoftware {
 		if strings.HasPrefix(n, prefix) {
 			return LibraryLibrdkafka
 		}
 	}
+
 	return ""
 }
 
@@ -64,11 +66,13 @@ func Agreed(heard []Witness) (Library, string) {
 	if len(heard) == 0 {
 		return "", ""
 	}
+
 	for _, w := range heard[1:] {
 		if w.Library != heard[0].Library {
 			return "", ""
 		}
 	}
+
 	return heard[0].Library, heard[0].By
 }
 
@@ -82,8 +86,10 @@ func (f LogFinding) Library(clientID string) Library {
 		if lib == LibraryKafkaPython && strings.HasPrefix(clientID, "aiokafka-") {
 			return LibraryAiokafka
 		}
+
 		return lib
 	}
+
 	return ""
 }
 
@@ -111,12 +117,14 @@ func ClientIDLibrary(id, group string) Library {
 	if strings.HasSuffix(id, "(github.com/segmentio/kafka-go)") {
 		return LibraryKafkaGo
 	}
+
 	if n, ok := strings.CutPrefix(id, "consumer-"+group+"-"); ok && n != "" && strings.Trim(n, "0123456789") == "" {
 		return LibraryJava
 	}
 	if javaID.MatchString(id) {
 		return LibraryJava
 	}
+
 	return ""
 }
 

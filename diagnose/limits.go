@@ -71,11 +71,13 @@ func (l Limits) Validate() error {
 			errs = append(errs, fmt.Errorf("%s: %d must be above 0", name, v))
 		}
 	}
+
 	share := func(name string, v float64) {
 		if !(v > 0 && v <= 1) {
 			errs = append(errs, fmt.Errorf("%s: %v must be above 0 and at most 1", name, v))
 		}
 	}
+
 	positive("wave_seconds", int64(l.WaveSeconds))
 	positive("min_window_seconds", int64(l.MinWindowSeconds))
 	positive("restart_grace_seconds", int64(l.RestartGraceSeconds))
@@ -88,5 +90,6 @@ func (l Limits) Validate() error {
 	positive("lag_growth_records", l.LagGrowthRecords)
 	positive("storm_rebalances", int64(l.StormRebalances))
 	positive("deploy_baseline_seconds", int64(l.DeployBaselineSeconds))
+
 	return errors.Join(errs...)
 }

@@ -54,6 +54,7 @@ func (g LogGaps) String() string {
 	if g.Truncated {
 		out = append(out, "the rest of a file that ends early")
 	}
+
 	if g.LongLines > 0 {
 		out = append(out, "the end of "+say.Plural(g.LongLines, "line", "lines")+" over the length limit")
 	}
@@ -63,9 +64,11 @@ func (g LogGaps) String() string {
 	if g.Unstamped > 0 {
 		out = append(out, "whether "+say.Plural(g.Unstamped, "line", "lines")+" without a time "+say.Fitting(int(g.Unstamped), "is", "are")+" in the time range (left out)")
 	}
+
 	if g.NotText > 0 {
 		out = append(out, "what is in "+say.Plural(g.NotText, "file that isn't", "files that aren't")+" text")
 	}
+
 	if g.AmbiguousDate != "" {
 		order := "month"
 		if g.DayFirst {
@@ -73,6 +76,7 @@ func (g LogGaps) String() string {
 		}
 		out = append(out, "which day "+g.AmbiguousDate+" is (ambiguous; read "+order+" first)")
 	}
+
 	return strings.Join(out, ", ")
 }
 
@@ -310,6 +314,7 @@ func (t LogText) validate(bad func(string, ...any)) {
 	if len(t.Findings) > maxLogFindings {
 		bad("field logs.findings: %d are more than %d", len(t.Findings), maxLogFindings)
 	}
+
 	if i := slices.IndexFunc(t.Findings, func(f LogFinding) bool {
 		return f.Kind == "" || f.Count < 1 || strings.ContainsAny(f.Sample, "\x1b\r\n")
 	}); i >= 0 {

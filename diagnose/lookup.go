@@ -42,6 +42,7 @@ func (e Evidence) Lookup(path string) (any, bool) {
 	default:
 		return walk(reflect.ValueOf(e), path)
 	}
+
 	return nil, false
 }
 
@@ -53,6 +54,7 @@ func (e Evidence) lookupGroup(path string) (any, bool) {
 			}
 		}
 	}
+
 	return nil, false
 }
 
@@ -64,6 +66,7 @@ func (e Evidence) lookupClient(path string) (any, bool) {
 			}
 		}
 	}
+
 	return nil, false
 }
 
@@ -72,13 +75,16 @@ func member(item any, signals map[Signal]Metric, rest string) (any, bool) {
 	if rest == "" {
 		return item, true
 	}
+
 	rest, ok := strings.CutPrefix(rest, ".")
 	if !ok {
 		return nil, false
 	}
+
 	if m, found := signals[Signal(rest)]; found {
 		return m, true
 	}
+
 	return walk(reflect.ValueOf(item), rest)
 }
 
@@ -91,12 +97,14 @@ func walk(v reflect.Value, path string) (any, bool) {
 		if !v.IsValid() {
 			return nil, false
 		}
+
 		if index >= 0 {
 			if v.Kind() != reflect.Slice || index >= v.Len() {
 				return nil, false
 			}
 			v = v.Index(index)
 		}
+
 		if v.Kind() == reflect.Map && rest != "" {
 			// Names of configs and labels hold dots: the rest is one key.
 			v = field(v, rest)
@@ -105,14 +113,17 @@ func walk(v reflect.Value, path string) (any, bool) {
 				return nil, false
 			}
 		}
+
 		path = rest
 	}
+
 	if v.Kind() == reflect.Pointer {
 		if v.IsNil() {
 			return nil, false
 		}
 		v = v.Elem()
 	}
+
 	return v.Interface(), true
 }
 
@@ -124,10 +135,12 @@ func cut(path string) (name string, index int, rest string) {
 	if !ok {
 		return name, -1, rest
 	}
+
 	n, err := strconv.Atoi(strings.TrimSuffix(inside, "]"))
 	if err != nil || n < 0 {
 		return "", -1, ""
 	}
+
 	return before, n, rest
 }
 
@@ -137,6 +150,7 @@ func field(v reflect.Value, name string) reflect.Value {
 	if v.Kind() == reflect.Pointer {
 		v = v.Elem()
 	}
+
 	switch v.Kind() {
 	case reflect.Map:
 		if v.Type().Key().Kind() != reflect.String {
@@ -156,16 +170,19 @@ func structField(v reflect.Value, name string) reflect.Value {
 		if !f.IsExported() {
 			continue
 		}
+
 		tag, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 		if tag == name && name != "" {
 			return v.Field(i)
 		}
+
 		if f.Anonymous && tag == "" {
 			if got := structField(v.Field(i), name); got.IsValid() {
 				return got
 			}
 		}
 	}
+
 	return reflect.Value{}
 }
 

@@ -172,9 +172,11 @@ func (f Finding) Dropout() Dropout {
 	period, _ := f.Fact("loop_seconds")
 	batches, _ := f.Fact("batches")
 	var at time.Time
+
 	if dropped.Text != "" {
 		at, _ = time.Parse(time.RFC3339, dropped.Text) // FactTime wrote it
 	}
+
 	return Dropout{At: at, Period: time.Duration(period.Number) * time.Second, Batches: Batches(batches.Text)}
 }
 

@@ -209,8 +209,10 @@ func (q ClientQuota) Precedence() int {
 		case "*":
 			return 1
 		}
+
 		return 0
 	}
+
 	return 3*rank(q.User) + rank(q.ClientID)
 }
 
@@ -224,6 +226,7 @@ func sortedProgress(p Progress) Progress {
 		x.Arrivals = Ordered(x.Arrivals, func(a, b Arrival) int { return cmp.Or(a.After.Compare(b.After), cmp.Compare(a.Offset, b.Offset)) })
 		return x
 	})
+
 	p.Topics = Ordered(p.Topics, func(a, b TopicProgress) int { return cmp.Compare(a.Topic, b.Topic) })
 	p.Transactions = Ordered(p.Transactions, func(a, b Transaction) int {
 		return cmp.Or(comparePartitions(a.TopicPartition, b.TopicPartition), cmp.Compare(a.First, b.First), cmp.Compare(a.ProducerID, b.ProducerID))
@@ -231,5 +234,6 @@ func sortedProgress(p Progress) Progress {
 	p.Quotas = Ordered(p.Quotas, func(a, b ClientQuota) int {
 		return cmp.Or(cmp.Compare(a.User, b.User), cmp.Compare(a.ClientID, b.ClientID), cmp.Compare(a.Key, b.Key), cmp.Compare(a.Value, b.Value))
 	})
+
 	return p
 }

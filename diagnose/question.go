@@ -26,12 +26,14 @@ func (q Question) Request() (Request, error) {
 			about++
 		}
 	}
+
 	switch {
 	case about > 1:
 		return r, errors.New("group, broker and topic exclude each other: ask about one of them")
 	case q.Broker != nil && *q.Broker < 0:
 		return r, fmt.Errorf("broker %d: a broker id is not negative", *q.Broker)
 	}
+
 	if q.Since != "" {
 		var err error
 		if r.Window, err = ParseWindow(q.Since); err != nil {

@@ -20,6 +20,7 @@ func sortedLocks(l *ShareLocks) *ShareLocks {
 	if l == nil {
 		return nil
 	}
+
 	in := *l
 	in.Partitions = mapped(Ordered(in.Partitions, func(a, b ShareLock) int {
 		return cmp.Or(comparePartitions(a.TopicPartition, b.TopicPartition), cmp.Compare(len(a.RanOut), len(b.RanOut)))
@@ -27,5 +28,6 @@ func sortedLocks(l *ShareLocks) *ShareLocks {
 		l.RanOut = Ordered(l.RanOut, compareSamples)
 		return l
 	})
+
 	return &in
 }

@@ -35,6 +35,7 @@ func sortedSilence(s *Silence) *Silence {
 	if s == nil {
 		return nil
 	}
+
 	byTopic := func(a, b FallenTopic) int { return cmp.Compare(a.Topic, b.Topic) }
 	return &Silence{
 		Fallen: Ordered(s.Fallen, byTopic), Settled: Ordered(s.Settled, byTopic),

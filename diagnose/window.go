@@ -43,9 +43,11 @@ func ParseSpan(s string) (time.Duration, error) {
 		n, _ := strconv.Atoi(m[1])
 		s = strconv.Itoa(24*n) + "h"
 	}
+
 	d, err := time.ParseDuration(s)
 	if err != nil {
 		return 0, errors.New("is no duration; write 30m, 2h or 1d")
 	}
+
 	return d, nil
 }

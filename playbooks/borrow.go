@@ -12,11 +12,13 @@ func (b *playbook) borrowWords(builtIn *playbook) {
 	if builtIn == nil {
 		return
 	}
+
 	if own := b.Symptoms; len(own.Errors)+len(own.Logs)+len(own.Alerts)+len(own.Names) == 0 {
 		b.Symptoms = builtIn.Symptoms
 	} else if len(own.Names) == 0 {
 		b.Symptoms.Names = builtIn.Symptoms.Names
 	}
+
 	same := func(x, y string) bool { return slices.Equal(strings.Fields(x), strings.Fields(y)) }
 	for i := range b.Steps {
 		own := &b.Steps[i]
@@ -24,14 +26,17 @@ func (b *playbook) borrowWords(builtIn *playbook) {
 		if j < 0 {
 			continue
 		}
+
 		theirs := builtIn.Steps[j]
 		if own.If == "" && same(own.When, theirs.When) && same(b.Conditions[own.When], builtIn.Conditions[own.When]) {
 			own.If = theirs.If
 		}
+
 		if own.General == (General{}) && same(own.Title, theirs.Title) && same(own.Words(), theirs.Words()) {
 			own.General = theirs.General
 		}
 	}
+
 	if b.Runbook.Order == nil && b.hasStepsOf(builtIn) {
 		b.Runbook.Order = slices.DeleteFunc(slices.Clone(builtIn.Runbook.Order), b.lacksStep)
 	}

@@ -27,6 +27,7 @@ func fill(format string, values ...string) (r Rich) {
 			r = append(r, Span{Text: text})
 		}
 	}
+
 	return r
 }
 
@@ -40,6 +41,7 @@ func dateChange(c diagnose.Change) Rich {
 	case c.From.Equal(c.To):
 		return T("at " + say.Clock(c.To) + " ")
 	}
+
 	return T("at about " + say.Clock(c.To) + " ")
 }
 
@@ -55,6 +57,7 @@ func nameEntity(e diagnose.Entity) Rich {
 		}
 		return fill(kind+" %s", name)
 	}
+
 	switch {
 	case e.Kind == diagnose.EntityCluster:
 		return T("the cluster")
@@ -71,6 +74,7 @@ func nameEntity(e diagnose.Entity) Rich {
 	case e.Name == "":
 		return named("user", e.User)
 	}
+
 	return slices.Concat(named("client id", e.Name), T(" of "), named("user", e.User))
 }
 
@@ -118,6 +122,7 @@ func tellDifference(c diagnose.Change) Rich {
 	case diagnose.ChangeRate:
 		return tellRate(c)
 	}
+
 	return T(" changed")
 }
 
@@ -130,6 +135,7 @@ func tellAppearance(c diagnose.Change) Rich {
 	case len(c.Names) > 0:
 		return append(T(" appeared on "+say.Fitting(len(c.Names), "topic ", "topics ")), nameSome(c.Names)...)
 	}
+
 	return T(" appeared")
 }
 
@@ -151,12 +157,14 @@ func tellSetting(c diagnose.Change) Rich {
 		had = "it had no such quota"
 		has = "has no such quota now"
 	}
+
 	switch {
 	case c.Before == "":
 		return fill(" got %s; "+had, c.Key+"="+c.After)
 	case c.After == "":
 		return fill(" lost %s, and "+has, c.Key+"="+c.Before)
 	}
+
 	return fill(" got %s; it had %s", c.Key+"="+c.After, c.Before)
 }
 
@@ -164,6 +172,7 @@ func tellMembers(c diagnose.Change) Rich {
 	before, _ := strconv.Atoi(c.Before)
 	after, _ := strconv.Atoi(c.After)
 	words := " went from " + say.Count(before) + " to " + Count(after, "member")
+
 	switch {
 	case before == after && c.Left == after && c.Stayed == 0 && len(c.Names) > 0: // on its old host, a new member may be an evicted one
 		words = " was probably redeployed"
@@ -176,9 +185,11 @@ func tellMembers(c diagnose.Change) Rich {
 	case c.Joined > 0 && c.Left > 0:
 		words += ": " + say.Count(c.Left) + " left and " + say.Count(c.Joined) + " joined"
 	}
+
 	if len(c.Names) == 0 || before == 0 {
 		return T(words)
 	}
+
 	return slices.Concat(T(words+" (new "+say.Fitting(len(c.Names), "host ", "hosts ")), nameSome(c.Names), T(")"))
 }
 
@@ -200,12 +211,15 @@ func tellACL(c diagnose.Change) Rich {
 	} else if c.First {
 		verb = " got its first"
 	}
+
 	if c.Kind == diagnose.ChangeDeny {
 		effect = "denies"
 	}
+
 	r := fill(verb+" ACL that "+effect+" %s to %s", c.Key, c.Item)
 	if c.Host != "*" && c.Host != "" {
 		r = append(r, fill(" from %s", c.Host)...)
 	}
+
 	return r
 }

@@ -41,9 +41,11 @@ func addChangeStep(steps []Step, d diagnose.Diagnosis, hasReaderStep bool) []Ste
 	steps = slices.DeleteFunc(steps, func(own Step) bool {
 		return own.Safety != Look && slices.Equal(own.does, step.does)
 	})
+
 	if hasReaderStep || d.Primary().Family == diagnose.FamilyEvictionTrigger {
 		return slices.Insert(steps, min(1, len(steps)), step)
 	}
+
 	return slices.Insert(steps, 0, step)
 }
 
@@ -52,21 +54,25 @@ func newChangeStep(c diagnose.Change, d diagnose.Diagnosis) Step {
 	view := StepView{Safety: Look, tellsAll: true}
 	view.Do, view.Tells = askAboutChange(c)
 	st := Step{Playbook: d.Primary().Class, ID: changeStepID}
+
 	if journal.IsDeploy(c) {
 		st.ID = releaseStepID
 		st.does = []remedy.Remedy{{Action: remedy.RollBack}}
 		st.Wait = undoWait
 		view.Safety = Restart
 	}
+
 	if command := writeUndo(c, d.Connection); command != "" && journal.IsCurrent(*d.Changes, c.Aspect) {
 		view.Command = command
 		view.Safety = ChangeBroker
 		st.Wait = undoWait
 		view.Tells, view.Note = describeUndo(c)
 	}
+
 	facts := closed(TellChange(c))
 	facts[0].Text = say.Upper(facts[0].Text)
 	doubt := " The trouble began after that; I can't tell whether because of it."
+
 	if st.ID == releaseStepID {
 		doubt = " I can't tell a release from a restart that brings the same version."
 	}
@@ -74,6 +80,7 @@ func newChangeStep(c diagnose.Change, d diagnose.Diagnosis) Step {
 	view.Title = view.Do.String()
 	view.Text = joinSentences(joinSentences(view.Tells, view.Note), append(facts, Span{Text: doubt}))
 	st.Safety, st.Title, st.Text, st.View = view.Safety, view.Title, view.Text.String(), view
+
 	return st
 }
 
@@ -105,6 +112,7 @@ func askAboutChange(c diagnose.Change) (do, then Rich) {
 	case c.Kind == diagnose.ChangeOffsets:
 		return isMeant(T("the offset reset of ")), fill("If not, stop it and reset %s to %s.", c.Item, c.Before)
 	}
+
 	return isMeant(T("the deletion of ")), T("Its records can't be brought back.")
 }
 
@@ -115,12 +123,14 @@ func describeUndo(c diagnose.Change) (effect, back Rich) {
 	if c.Before != "" {
 		effect = fill("If not, set it back to %s.", c.Before)
 	}
+
 	if c.After == "" {
 		back = fill("To undo that, use %s.", "--delete-config "+c.Key)
 	}
 	if c.Of.Kind == diagnose.EntityTopic || c.Of.User != "" { // Strimzi's operators set back what differs from a KafkaTopic or KafkaUser
 		back = joinSentences(back, T("If an operator manages it, change it there."))
 	}
+
 	return effect, back
 }
 
@@ -152,6 +162,7 @@ func writeUndo(c diagnose.Change, conn diagnose.Connection) string {
 		!isPlain(c.Key) || !isPlain(c.Before) || !isPlain(c.After) || deletesData.MatchString(c.Key) || mayTightenLimit(c) {
 		return ""
 	}
+
 	words := []string{`kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter`}
 	for _, e := range []struct{ kind, fact, name string }{{"users", "user", c.Of.User}, {kind, "name", c.Of.Name}} {
 		if e.name == "*" && c.Aspect == diagnose.AspectQuotas {
@@ -160,15 +171,18 @@ func writeUndo(c diagnose.Change, conn diagnose.Connection) string {
 			words = append(words, "--entity-type "+e.kind+" --entity-name {"+e.fact+"}")
 		}
 	}
+
 	if c.Before == "" {
 		words = append(words, "--delete-config "+c.Key)
 	} else {
 		words = append(words, "--add-config "+c.Key+"="+c.Before)
 	}
+
 	t, err := parseTemplate(strings.Join(words, " "))
 	if err != nil {
 		return ""
 	}
+
 	command, _, _ := t.fillCommand(values{"user": literal(c.Of.User), "name": literal(c.Of.Name)}, conn) // both facts are there
 	return command
 }

@@ -22,6 +22,7 @@ func (t template) skeleton() string {
 			b.WriteString(hole)
 		}
 	}
+
 	return b.String()
 }
 
@@ -36,17 +37,21 @@ func (t template) fillCommand(v values, conn diagnose.Connection) (command, with
 		}
 		skeleton = toolCall.ReplaceAllStringFunc(skeleton, func(call string) string { return addClientConfig(call, file) })
 	}
+
 	literals := strings.Split(skeleton, hole)
 	command = literals[0]
 	filled := 0
+
 	for _, s := range t {
 		if s.name == "" {
 			continue
 		}
+
 		x, ok := v[s.name]
 		if !ok {
 			return "", "", fmt.Errorf("the fact %s is missing", s.name)
 		}
+
 		filled++
 		word := x.raw()
 		if at, err := time.Parse(time.RFC3339Nano, x.original); err == nil && strings.HasSuffix(command, "--to-datetime ") {
@@ -56,11 +61,14 @@ func (t template) fillCommand(v values, conn diagnose.Connection) (command, with
 				withheld = "No command is shown: a name in it isn't safe to paste into a shell."
 			}
 		}
+
 		command += word + literals[filled]
 	}
+
 	if withheld != "" {
 		return "", withheld, nil
 	}
+
 	return command, "", nil
 }
 
@@ -84,12 +92,14 @@ func addClientConfig(call, file string) string {
 	if configOption.MatchString(call) || strings.Contains(call, "kafka-oncall ") {
 		return call
 	}
+
 	option := "--command-config"
 	for tool, own := range configOptions {
 		if strings.Contains(call, tool) {
 			option = own
 		}
 	}
+
 	return bootstrapOption.ReplaceAllStringFunc(call, func(address string) string { return address + " " + option + " " + file })
 }
 
@@ -118,9 +128,11 @@ func explainUnusable(skeleton string, release diagnose.Release) string {
 			return fmt.Sprintf("No command is shown: it needs Kafka %d.%d or newer.", since.major, since.minor)
 		}
 	}
+
 	if strings.HasSuffix(skeleton, retracted) {
 		return "No command is shown: Kafka refuses it. Edit server.properties and restart the broker."
 	}
+
 	return ""
 }
 
@@ -134,9 +146,11 @@ func (t template) inCommand(i int) bool {
 	for from > 0 && t[from-1].style == Code {
 		from--
 	}
+
 	for to < len(t) && t[to].style == Code {
 		to++
 	}
+
 	return t[i].style == Code && commandLike.MatchString(t[from:to].skeleton())
 }
 

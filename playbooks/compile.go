@@ -50,9 +50,11 @@ func hasCall(n ast.Node) (*ast.CallNode, bool) {
 	if !ok || len(c.Arguments) != 1 {
 		return nil, false
 	}
+
 	if callee, ok := c.Callee.(*ast.IdentifierNode); !ok || callee.Value != "has" {
 		return nil, false
 	}
+
 	_, ok = c.Arguments[0].(*ast.IdentifierNode)
 	return c, ok
 }
@@ -67,19 +69,23 @@ func program(src string, opts ...expr.Option) (*vm.Program, error) {
 	if strings.TrimSpace(src) == "" {
 		return nil, nil
 	}
+
 	opts = append([]expr.Option{expr.AllowUndefinedVariables(), expr.Patch(hasPatch{}), expr.Patch(factPatch{}), expr.MaxNodes(400)}, opts...)
 	p, err := expr.Compile(src, opts...)
 	if err != nil {
 		return nil, fmt.Errorf("the expression does not compile: %s", firstLine(err))
 	}
+
 	var calls builtins
 	tree := p.Node()
 	ast.Walk(&tree, &calls)
+
 	for _, name := range calls {
 		if !slices.Contains(arithmetic, name) {
 			return nil, fmt.Errorf("the expression may not call %s; of the language's own functions there are %s", name, strings.Join(arithmetic, ", "))
 		}
 	}
+
 	return p, nil
 }
 
@@ -112,6 +118,7 @@ func numeric(p *vm.Program, env map[string]any) (float64, error) {
 	if err != nil {
 		return 0, fmt.Errorf("the value cannot be worked out: %s", firstLine(err))
 	}
+
 	var n float64
 	switch x := out.(type) {
 	case float64:
@@ -121,9 +128,11 @@ func numeric(p *vm.Program, env map[string]any) (float64, error) {
 	default:
 		return 0, fmt.Errorf("the value is %T, not a number", out)
 	}
+
 	if math.IsNaN(n) || math.IsInf(n, 0) {
 		return 0, fmt.Errorf("the value is not a finite number")
 	}
+
 	return n, nil
 }
 
@@ -137,6 +146,7 @@ func parseRounding(s string) (rounding, error) {
 	if s == "" {
 		return rounding{}, nil
 	}
+
 	dir, mult, ok := strings.Cut(s, " ")
 	m := 1.0
 	if ok {
@@ -145,10 +155,12 @@ func parseRounding(s string) (rounding, error) {
 			return rounding{}, fmt.Errorf("round wants a multiple above 0, for example %q", "up 8")
 		}
 	}
+
 	switch dir {
 	case "up", "down", "nearest":
 		return rounding{direction: dir, multiple: m}, nil
 	}
+
 	return rounding{}, fmt.Errorf("round wants up, down or nearest, and a multiple, for example %q", "up 8")
 }
 
@@ -177,12 +189,14 @@ func compileStep(d *StepDef, report func(field string, err error)) step {
 		}
 		err = nil
 	}
+
 	text := func(field, src string) template {
 		t, perr := parse(src, field != ".command")
 		err = perr
 		try(field)
 		return t
 	}
+
 	s.when, err = program(d.When, expr.AsBool())
 	try(".when")
 	s.unless, err = program(d.Unless, expr.AsBool())
@@ -192,21 +206,25 @@ func compileStep(d *StepDef, report func(field string, err error)) step {
 	try(".remedy")
 	s.title, s.tells = text(".title", d.Title), text(".tells", d.Tells)
 	s.text, s.command = text(".text", d.Text), text(".command", d.Command)
+
 	if d.Avoid != nil {
 		s.avoid, s.why = text(".avoid.text", d.Avoid.Text), text(".avoid.why", d.Avoid.Why)
 		s.happened = d.Avoid.Happened
 		s.warnsOf, err = parseRemedies(d.Avoid.Remedy)
 		try(".avoid.remedy")
 	}
+
 	if d.Verify != nil {
 		s.read, s.shows = text(".verify.read", d.Verify.Read), text(".verify.shows", d.Verify.Shows)
 		s.verify, err = program(d.Verify.Condition, expr.AsBool())
 		try(".verify.condition")
 	}
+
 	for i := range d.Libraries {
 		s.variants = append(s.variants, s.compileVariant(&d.Libraries[i], func(f string, e error) {
 			report(fmt.Sprintf(".libraries[%d]%s", i, f), e)
 		}))
+
 		if len(d.Libraries[i].For) == 0 {
 			report(fmt.Sprintf(".libraries[%d].for", i), fmt.Errorf("name the libraries that these texts are for"))
 		}
@@ -214,6 +232,7 @@ func compileStep(d *StepDef, report func(field string, err error)) step {
 			report(fmt.Sprintf(".libraries[%d].safety", i), fmt.Errorf("is that of the step, whatever the library"))
 		}
 	}
+
 	if d.KIP848 != nil {
 		v := s.compileVariant(d.KIP848, func(f string, e error) { report(".kip848"+f, e) })
 		if len(d.KIP848.For) > 0 {
@@ -221,11 +240,13 @@ func compileStep(d *StepDef, report func(field string, err error)) step {
 		}
 		s.kip848 = &v
 	}
+
 	for i := range d.Compute {
 		s.compute = append(s.compute, compileCompute(&d.Compute[i], func(f string, e error) {
 			report(fmt.Sprintf(".compute[%d]%s", i, f), e)
 		}))
 	}
+
 	return s
 }
 
@@ -238,23 +259,28 @@ func (st step) compileVariant(d *Variant, report func(string, error)) variant {
 		if err != nil {
 			report(field, err)
 		}
+
 		if src != "" {
 			*into = t
 		}
 	}
+
 	text(".title", d.Title, &v.title)
 	text(".tells", d.Tells, &v.tells)
 	text(".text", d.Text, &v.text)
 	text(".command", d.Command, &v.command)
+
 	if d.Avoid != nil {
 		text(".avoid.text", d.Avoid.Text, &v.avoid)
 		text(".avoid.why", d.Avoid.Why, &v.why)
 		v.happened = d.Avoid.Happened
 		var err error
+
 		if v.warnsOf, err = parseRemedies(d.Avoid.Remedy); err != nil {
 			report(".avoid.remedy", err)
 		}
 	}
+
 	for _, lib := range d.For {
 		if st.variant(lib) != nil {
 			report(".for", fmt.Errorf("%s has its texts already", lib))
@@ -263,6 +289,7 @@ func (st step) compileVariant(d *Variant, report func(string, error)) variant {
 			report(".for", fmt.Errorf("%q is not a library that is known here", lib))
 		}
 	}
+
 	return v
 }
 
@@ -283,6 +310,7 @@ func compileCompute(d *Compute, report func(string, error)) computed {
 	} else if c.program == nil {
 		report(".expr", fmt.Errorf("a computed value needs an expression"))
 	}
+
 	if c.round, err = parseRounding(d.Round); err != nil {
 		report(".round", err)
 	}
@@ -292,8 +320,10 @@ func compileCompute(d *Compute, report func(string, error)) computed {
 	if c.show, err = parseTemplate(d.Show); err != nil {
 		report(".show", err)
 	}
+
 	if c.otherwise, err = parseTemplate(d.Otherwise); err != nil {
 		report(".otherwise", err)
 	}
+
 	return c
 }

@@ -19,16 +19,19 @@ func (v values) addConsumers(members []diagnose.ScopeMember) {
 	if len(members) > 0 {
 		consumer = cmp.Or(Clean(members[0].Name, maxLine), consumer)
 	}
+
 	if consumer != "" {
 		v["consumer"] = literal(consumer)
 	}
 	if host := v["host"].text; host != "" {
 		where = " on " + host
 	}
+
 	if who, ok := v["who"]; ok {
 		who.text = v.nameConsumer(who.original, v["member"].original)
 		v["who"] = who
 	}
+
 	// A consumer that was lost again stands in the scope under each of its member ids.
 	switch lost := int(v["lost_consumers"].number); {
 	case lost == 0 || lost >= len(members):
@@ -38,6 +41,7 @@ func (v values) addConsumers(members []diagnose.ScopeMember) {
 		where = where + " (one of " + say.Count(lost) + " lost)"
 		members = nil
 	}
+
 	v["on_host"], v["same_for_others"] = literal(where), literal(v.extendToOthers(members))
 }
 
@@ -48,10 +52,12 @@ func (v values) nameConsumer(client, memberID string) string {
 	if lib == "" || lib == diagnose.LibraryJava || memberID == "" || memberID == client {
 		return name
 	}
+
 	own, prefixed := strings.CutPrefix(memberID, client+"-")
 	if own = Clean(string(first(idShown, []rune(own))), maxName); prefixed {
 		return name + "-" + own
 	}
+
 	return name + " (member id " + own + "…)" // under KIP-848 the client makes up the whole id
 }
 
@@ -60,6 +66,7 @@ func (v values) extendToOthers(members []diagnose.ScopeMember) string {
 	if len(members) < 2 {
 		return ""
 	}
+
 	var names []string
 	for _, m := range members[1:] {
 		name := Clean(m.Name, maxName)
@@ -69,10 +76,13 @@ func (v values) extendToOthers(members []diagnose.ScopeMember) string {
 		case m.Name == members[0].Name:
 			name = Clean(v.nameConsumer(m.Name, m.ID), maxName)
 		}
+
 		names = append(names, name)
 	}
+
 	if slices.Contains(names, v["consumer"].text) {
 		return " Repeat for the other" + say.Fitting(len(names), "", " "+say.Count(len(names))) + "."
 	}
+
 	return " Repeat for " + listNames(names, 1) + "."
 }

@@ -24,6 +24,7 @@ func Unfilled(text string) Rich {
 	if err != nil {
 		return T(text)
 	}
+
 	var r Rich
 	for _, s := range t {
 		if s.name != "" {
@@ -31,6 +32,7 @@ func Unfilled(text string) Rich {
 		}
 		r = r.with(Span{Text: s.text, Style: s.style})
 	}
+
 	return r
 }
 
@@ -42,6 +44,7 @@ func (d *dots) addDeprecated(v View, f diagnose.Finding) {
 		}
 		d.moment("next look ", v.NextLook)
 	}
+
 	if v.Took > 0 {
 		d.text("verdict in " + seconds(v.Took.Seconds()))
 	}
@@ -53,10 +56,12 @@ func adviceStep(f diagnose.Finding) (Step, bool) {
 	if a == nil {
 		return Step{}, false
 	}
+
 	s := Step{Playbook: f.Class, ID: "from-the-log", Safety: cmp.Or(Safety(a.Safety), Look), Title: Clean(a.Title, maxLine), Text: Clean(a.Text, maxText)}
 	s.View = StepView{Number: 1, Of: 1, Title: s.Title, Safety: s.Safety, Do: T(s.Title), Text: T(s.Text)}
 	if a.Avoid != "" {
 		s.View.Avoid, s.View.Why = T(Clean(a.Avoid, maxAvoid)), T(Clean(a.Why, maxAvoid))
 	}
+
 	return s, true
 }

@@ -30,13 +30,16 @@ func (s *Set) ShowsEffect(c diagnose.Class, id string, fresh diagnose.Diagnosis,
 			st = b.steps[i]
 		}
 	}
+
 	changesSetting := id == changeStepID || (st.safety == ChangeBroker && slices.ContainsFunc(st.does, func(r remedy.Remedy) bool { return r.Setting != "" }))
 	if !mayPassByItself(c) && !changesSetting {
 		return true // a broker that was down runs, a topic that was missing exists: the recovery is the effect
 	}
+
 	if slices.ContainsFunc(fresh.Findings, func(f diagnose.Finding) bool { return f.Class == diagnose.PollInterval }) {
 		c = diagnose.PollInterval // a consumer that hung has been evicted since
 	}
+
 	return slices.ContainsFunc(journal.ListChangesBetween(fresh, from, done.Add(effectShows)), func(x diagnose.Change) bool {
 		switch {
 		case id == changeStepID:
@@ -44,6 +47,7 @@ func (s *Set) ShowsEffect(c diagnose.Class, id string, fresh diagnose.Diagnosis,
 		case len(st.does) == 0:
 			return isRestart(x, c)
 		}
+
 		return slices.ContainsFunc(st.does, func(r remedy.Remedy) bool { return isEffectOf(r, x, c, st.safety) })
 	})
 }
@@ -63,6 +67,7 @@ func isEffectOf(r remedy.Remedy, x diagnose.Change, c diagnose.Class, safety Saf
 	case r.Action == remedy.RestartBroker, r.Action == remedy.Upgrade && safety == ChangeBroker:
 		return x.Of.Kind == diagnose.EntityBroker && x.Kind != diagnose.ChangeSetting
 	}
+
 	// Kafka shows no more of a client's code or its other settings than the restart that they take.
 	return x.Kind == diagnose.ChangeOffsets || isRestart(x, c)
 }

@@ -42,10 +42,12 @@ func generalise(text string) string {
 	text = strings.ReplaceAll(shortenLinks(text), "({rebalance_setting})", "(`max.poll.interval.ms` in Java and librdkafka)")
 	text = naming.ReplaceAllString(particulars.ReplaceAllString(text, ""), "the $1")
 	text = wholeValue.ReplaceAllString(text, "{$1}")
+
 	// No noun makes sense inside of code.
 	prose := codeSpan.Split(text, -1)
 	code := codeSpan.FindAllString(text, -1)
 	var b strings.Builder
+
 	for i, words := range prose {
 		b.WriteString(anyValue.ReplaceAllStringFunc(words, func(v string) string { return cmp.Or(nouns[nameValue(v)], v) }))
 		if i < len(code) && commandLike.MatchString(strings.Trim(code[i], "`")) {
@@ -54,6 +56,7 @@ func generalise(text string) string {
 			b.WriteString(code[i])
 		}
 	}
+
 	return b.String()
 }
 
@@ -74,10 +77,12 @@ func generaliseText(text string) string {
 		if !strings.HasPrefix(sentence, general[:min(1, len(general))]) { // a noun now begins it
 			general = say.Upper(general)
 		}
+
 		if general != "" && !anyValue.MatchString(general) {
 			kept = append(kept, general)
 		}
 	}
+
 	return strings.Join(kept, " ")
 }
 
@@ -102,10 +107,12 @@ func readProse(text string) Rich {
 	if err != nil {
 		return T(text)
 	}
+
 	marked, err := t.fill(nil)
 	if err != nil {
 		return T(text)
 	}
+
 	var r Rich
 	for _, s := range marked {
 		if s.Style == Plain && s.URL == "" {
@@ -114,6 +121,7 @@ func readProse(text string) Rich {
 			r = append(r, s)
 		}
 	}
+
 	return r
 }
 
@@ -131,12 +139,14 @@ func generaliseCommand(command string) string {
 	if err != nil {
 		return ""
 	}
+
 	var b strings.Builder
 	for i, s := range t {
 		if s.name == "" {
 			b.WriteString(s.text)
 			continue
 		}
+
 		switch before := t[:i].skeleton(); {
 		case closedQuotes.MatchString(before):
 			b.WriteString(`"$` + nameVariable(s.name) + `"`)
@@ -146,5 +156,6 @@ func generaliseCommand(command string) string {
 			return ""
 		}
 	}
+
 	return b.String()
 }

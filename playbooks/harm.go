@@ -22,9 +22,11 @@ func HarmOf(f diagnose.Finding) Harm {
 	} else {
 		h = parseStoredHarm(f)
 	}
+
 	if gone, ok := f.Fact("gone"); ok && gone.Unit == diagnose.UnitCount && gone.Number > 0 {
 		h.Lost = say.Plural(gone.Number, "record was", "records were") + " deleted unread."
 	}
+
 	return h
 }
 
@@ -42,6 +44,7 @@ func describeImpact(i diagnose.Impact) Harm {
 	if i.Reprocessed {
 		h.Twice = "Some records may have been processed twice."
 	}
+
 	switch {
 	case i.Offline > 0:
 		h.Late = Count(i.Offline, "partition") + " couldn't be read or written."
@@ -52,6 +55,7 @@ func describeImpact(i diagnose.Impact) Harm {
 	case i.DelaySeconds > 0:
 		h.Late = "Records were delayed by up to " + say.Ago(time.Duration(i.DelaySeconds)*time.Second) + "."
 	}
+
 	return h
 }
 

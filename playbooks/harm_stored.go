@@ -19,6 +19,7 @@ func parseStoredHarm(f diagnose.Finding) Harm {
 			}
 		}
 	}
+
 	return h
 }
 

@@ -136,11 +136,13 @@ func (st step) checkSetting(command string, v values, overlay bool) (undo, withh
 	if m == nil {
 		return restoreSetting, ""
 	}
+
 	source := presentValues[m[1]]
 	x, known := v[source.fact]
 	present := number(diagnose.UnitCount, math.Round(x.number*source.factor))
 	wanted, err := strconv.ParseFloat(m[2], 64)
 	setting := "`" + m[1] + "=" + present.raw() + "`"
+
 	switch {
 	case !known && overlay:
 		return restoreSetting, ""
@@ -149,6 +151,7 @@ func (st step) checkSetting(command string, v values, overlay bool) (undo, withh
 	case err == nil && wanted >= 0 && wanted <= present.number && (!overlay || raisingVerb.MatchString(st.title.skeleton())):
 		return "", "No command is shown: " + setting + " is high enough."
 	}
+
 	return "To go back, set " + setting + ".", ""
 }
 
@@ -162,6 +165,7 @@ func findHazard(class diagnose.Class, command string) hazard {
 			return h
 		}
 	}
+
 	return hazard{}
 }
 
@@ -177,6 +181,7 @@ func (h hazard) fillNote(v values) (Rich, error) {
 			note = joinSentences(note, figure)
 		}
 	}
+
 	undo, err := fillText(h.undo, v)
 	return joinSentences(note, undo), err
 }

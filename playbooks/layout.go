@@ -26,22 +26,27 @@ func ParseLayout(text string) (*Layout, error) {
 	if strings.TrimSpace(text) == "" {
 		return nil, nil //nolint:nilnil // nil is the usual layout
 	}
+
 	l := &Layout{}
 	for i, line := range strings.Split(strings.TrimSpace(text), "\n") {
 		t, err := parseTemplate(strings.TrimSpace(line))
 		if err != nil {
 			return nil, fmt.Errorf("line %d: %w", i+1, err)
 		}
+
 		for _, name := range t.names() {
 			if !slices.Contains(parts, name) {
 				return nil, fmt.Errorf("line %d: there is no {%s}; there are %s", i+1, name, strings.Join(parts, ", "))
 			}
 		}
+
 		l.lines = append(l.lines, t)
 	}
+
 	if len(l.lines) > maxOwn {
 		return nil, fmt.Errorf("it has %d lines; a card has room for %d", len(l.lines), maxOwn)
 	}
+
 	return l, nil
 }
 
@@ -50,10 +55,12 @@ func (l *Layout) Lay(m Message, v View) Message {
 	if l == nil {
 		return m
 	}
+
 	has := map[string]Rich{
 		"context": m.Subject, "meaning": m.Summary, "before": m.Before, "also": m.Also, "next": m.Next, "avoid": m.Avoid,
 		"cluster": T(Clean(v.Target.Cluster, maxName)), "severity": T(severity(v)),
 	}
+
 	if len(m.Title) > 1 {
 		headline, urgency := splitTitle(m.Title)
 		has["urgency"] = T(strings.TrimSpace(urgency.symbol + " " + urgency.words))
@@ -62,21 +69,25 @@ func (l *Layout) Lay(m Message, v View) Message {
 			has["headline"] = append(has["headline"], s)
 		}
 	}
+
 	if len(v.Alerts) > 0 {
 		has["alert"] = T(Clean(v.Alerts[0].Name, maxName))
 	}
 	if c := primary(v).Class; c != diagnose.Class("") {
 		has["class"] = T(string(c))
 	}
+
 	for _, t := range l.lines {
 		names := t.names()
 		if len(names) == 0 || slices.ContainsFunc(names, func(name string) bool { return has[name].String() != "" }) {
 			m.Own = append(m.Own, t.lay(has))
 		}
 	}
+
 	if !slices.ContainsFunc(m.Own, func(r Rich) bool { return strings.TrimSpace(r.String()) != "" }) {
 		m.Own = nil
 	}
+
 	return m
 }
 
@@ -93,11 +104,13 @@ func (t template) lay(has map[string]Rich) Rich {
 			link = ""
 		}
 	}
+
 	for _, s := range t {
 		if s.name != "" && link != "" {
 			link += url.PathEscape(has[s.name].String())
 			continue
 		}
+
 		if s.name != "" {
 			for _, span := range has[s.name] {
 				if span.Style == Plain {
@@ -105,14 +118,17 @@ func (t template) lay(has map[string]Rich) Rich {
 				}
 				out = append(out, span)
 			}
+
 			continue
 		}
+
 		text := s.text
 		if link != "" {
 			rest := strings.IndexAny(text+" ", " ")
 			link = link + text[:rest]
 			text = text[rest:]
 		}
+
 		for text != "" {
 			end()
 			at := address.FindStringIndex(text)
@@ -121,13 +137,16 @@ func (t template) lay(has map[string]Rich) Rich {
 				text = ""
 				continue
 			}
+
 			if at[0] > 0 {
 				out = append(out, Span{Text: text[:at[0]], Style: s.style})
 			}
+
 			link = text[at[0]:at[1]]
 			text = text[at[1]:]
 		}
 	}
+
 	end()
 	return out
 }

@@ -58,29 +58,34 @@ func (w wording) in(t template) template {
 	if len(w.terms) == 0 || (t.saysJava() && !w.always) {
 		return t
 	}
+
 	var out template
 	for i, s := range t {
 		if s.name != "" {
 			out = append(out, s)
 			continue
 		}
+
 		text := s.text
 		given := ""
 		if i+1 < len(t) && t[i+1].name != "" {
 			text, given = w.assigned(text)
 		}
+
 		s.text = term.ReplaceAllStringFunc(text, func(word string) string {
 			if own, ok := w.terms[word]; ok {
 				return own
 			}
 			return word
 		}) + given
+
 		out = append(out, s)
 		if given != "" && w.after != "" {
 			out = append(out, t[i+1], segment{text: w.after, style: s.style})
 			return append(out, w.in(t[i+2:])...)
 		}
 	}
+
 	return out
 }
 
@@ -101,10 +106,12 @@ func (w wording) assigned(text string) (rest, given string) {
 	if !ok || w.before == "" {
 		return text, ""
 	}
+
 	words := term.FindAllString(name, -1)
 	if len(words) == 0 || !strings.HasSuffix(name, words[len(words)-1]) || w.terms[words[len(words)-1]] == "" {
 		return text, ""
 	}
+
 	return name, w.before
 }
 
@@ -126,6 +133,7 @@ func (st step) in(lib diagnose.Library, kip848 bool) step {
 		if v.def.Tells != "" {
 			st.tells = v.tells
 		}
+
 		st.title = v.title
 		st.text = v.text
 		st.command = v.command
@@ -134,9 +142,11 @@ func (st step) in(lib diagnose.Library, kip848 bool) step {
 		st.happened = v.happened
 		st.warnsOf = v.warnsOf
 	}
+
 	if kip848 {
 		st = st.said(ofGroup).inGroup()
 	}
+
 	return st.said(wordingOf(lib))
 }
 
@@ -146,26 +156,31 @@ func (st step) inGroup() step {
 	if v == nil {
 		return st
 	}
+
 	st.command = v.command
 	if v.def.Safety != "" {
 		st.safety = v.def.Safety
 	}
+
 	if v.def.Title != "" {
 		st.title = v.title
 		st.tells = nil
 	}
+
 	if v.def.Tells != "" {
 		st.tells = v.tells
 	}
 	if v.def.Text != "" {
 		st.text = v.text
 	}
+
 	if v.def.Avoid != nil {
 		st.avoid = v.avoid
 		st.why = v.why
 		st.happened = v.happened
 		st.warnsOf = v.warnsOf
 	}
+
 	return st
 }
 
@@ -174,13 +189,16 @@ func (st step) said(w wording) step {
 	for _, t := range []*template{&st.title, &st.tells, &st.text, &st.command, &st.avoid, &st.why, &st.read, &st.shows} {
 		*t = w.in(*t)
 	}
+
 	for _, t := range []*template{&st.asks.text, &st.asks.yes, &st.asks.no} {
 		*t = w.in(*t)
 	}
+
 	st.compute = append([]computed(nil), st.compute...)
 	for i := range st.compute {
 		st.compute[i].show, st.compute[i].otherwise = w.in(st.compute[i].show), w.in(st.compute[i].otherwise)
 	}
+
 	return st
 }
 

@@ -30,6 +30,7 @@ func (v values) addLibrary() {
 	if !profile.MayHavePollTimer() { // a user's playbook may name the line whatever the library
 		pollLine = anyLibrary.Log.PollTimeout
 	}
+
 	v["poll_timeout_line"] = literal(pollLine.Words)
 	v["poll_log_needs"] = literal(describeLineNeeds(pollLine))
 	v["poll_timeout_fix"] = literal(describePollFix(profile, diagnose.Batches(v["batches"].text)))

@@ -27,11 +27,13 @@ func cutLink(text string, allowed bool) (link segment, n int) {
 	if !allowed || !strings.ContainsRune("[<h", rune(text[0])) {
 		return segment{}, 0
 	}
+
 	for _, form := range linkForms {
 		m := form.FindStringSubmatch(text)
 		if m == nil {
 			continue
 		}
+
 		address := m[form.SubexpIndex("address")]
 		n := len(m[0])
 		if i := form.SubexpIndex("text"); i >= 0 {
@@ -40,11 +42,13 @@ func cutLink(text string, allowed bool) (link segment, n int) {
 			address = trimPunctuation(address)
 			n = len(address)
 		}
+
 		var err error
 		if link.address, err = parseTemplate(address); err == nil && ownHost.MatchString(address) {
 			return link, n
 		}
 	}
+
 	return segment{}, 0
 }
 
@@ -67,12 +71,15 @@ func (s segment) fillLink(v values) (Span, error) {
 			b.WriteString(part.text)
 			continue
 		}
+
 		x, ok := v[part.name]
 		if !ok {
 			return Span{}, fmt.Errorf("the fact %s is missing", part.name)
 		}
+
 		b.WriteString(strings.ReplaceAll(url.QueryEscape(cmp.Or(x.original, x.raw())), "+", "%20"))
 	}
+
 	return Span{Text: cmp.Or(s.text, b.String()), URL: b.String(), Style: s.style}, nil
 }
 
@@ -87,9 +94,11 @@ func shortenLinks(text string) string {
 		if !needsValue || !ownHost.MatchString(address) {
 			return found
 		}
+
 		if page, _, inQuery := strings.Cut(known, "?"); inQuery {
 			return page + found[len(address):]
 		}
+
 		return known[:strings.LastIndexAny(known, "/#")+1] + found[len(address):]
 	})
 }
@@ -109,5 +118,6 @@ func (r Rich) withAddresses() string {
 		}
 		b.WriteString(s.Text)
 	}
+
 	return b.String()
 }

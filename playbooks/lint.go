@@ -48,17 +48,21 @@ func Review(s *Set, rules []diagnose.Rule) (ps, warnings []Problem) {
 			ps = append(ps, Problem{File: string(r.Class) + ".yaml", Message: fmt.Sprintf("the class %s has no playbook", r.Class)})
 		}
 	}
+
 	for _, pb := range s.List() {
 		l := linter{playbook: s.byClass[pb.Class], facts: map[string]diagnose.FactSpec{}}
 		for _, f := range append(CommonFacts(), provided[pb.Class]...) {
 			l.facts[f.Name] = f
 		}
+
 		l.lintPlaybook()
 		ps = append(ps, l.problems...)
 		warnings = append(warnings, l.warnings...)
 	}
+
 	strictyaml.Sort(ps)
 	strictyaml.Sort(warnings)
+
 	return ps, slices.Compact(warnings)
 }
 
@@ -92,18 +96,22 @@ func (l *linter) lintPlaybook() {
 	if len(l.playbook.steps) == 0 || len(l.playbook.steps) > maxSteps {
 		l.add(".steps", "a playbook has 1 to %d steps", maxSteps)
 	}
+
 	l.lintQuestions()
 	l.lintConditions()
 	l.lintRunbook()
 	seen := map[string]bool{}
+
 	for i, st := range l.playbook.steps {
 		at := fmt.Sprintf(".steps[%d]", i)
 		if !stepID.MatchString(st.def.ID) {
 			l.add(at+".id", "an id is 2 to 40 small letters, digits and dashes")
 		}
+
 		if seen[st.def.ID] {
 			l.add(at+".id", "the id %q appears twice", st.def.ID)
 		}
+
 		seen[st.def.ID] = true
 		l.step = st
 		l.lintStep(at, st)
@@ -116,9 +124,11 @@ func (l *linter) lintStep(at string, st step) {
 	l.length(at+".title", d.Title, maxTitle)
 	l.length(at+".text", d.Words(), maxText)
 	l.lintTells(at, d.Tells)
+
 	if len(d.Command) > maxCommand {
 		l.add(at+".command", "is longer than %d characters", maxCommand)
 	}
+
 	l.lintVerify(at, st)
 	if d.Avoid != nil {
 		l.length(at+".avoid", d.Avoid.Text+d.Avoid.Why, maxAvoid)
@@ -126,12 +136,15 @@ func (l *linter) lintStep(at string, st step) {
 			l.add(at+".avoid", "says what not to do (text) and the reason (why)")
 		}
 	}
+
 	l.lintFacts(at, st)
 	l.lintBranch(at, d)
 	l.lintAdvice(at, textsOf(d))
+
 	for i, v := range d.Libraries {
 		l.lintVariant(fmt.Sprintf("%s.libraries[%d]", at, i), v)
 	}
+
 	if d.KIP848 != nil {
 		l.safety(at+".kip848", cmp.Or(d.KIP848.Safety, d.Safety))
 		l.lintVariant(at+".kip848", *d.KIP848)
@@ -157,13 +170,16 @@ func (l *linter) lintVariant(at string, v Variant) {
 	if len(v.Command) > maxCommand {
 		l.add(at+".command", "is longer than %d characters", maxCommand)
 	}
+
 	l.lintTells(at, v.Tells)
 	if v.Title+v.Tells+v.Text == "" && v.Avoid == nil {
 		l.warn(at, "says nothing of its own")
 	}
+
 	if v.Avoid != nil {
 		l.length(at+".avoid", v.Avoid.Text+v.Avoid.Why, maxAvoid)
 	}
+
 	l.lintAdvice(at, adviceTexts{v.Title, v.Text, v.Command, v.Avoid, cmp.Or(v.Safety, l.step.def.Safety)})
 }
 
@@ -173,14 +189,17 @@ func (l *linter) lintVerify(at string, st step) {
 		l.add(at, "the step %q has no verify: how does one see that it worked?", st.def.ID)
 		return
 	}
+
 	for _, x := range [][2]string{{".read", v.Read}, {".shows", v.Shows}} {
 		if strings.TrimSpace(x[1]) == "" {
 			l.add(at+".verify"+x[0], "is missing")
 		}
 	}
+
 	if v.Wait <= 0 {
 		l.add(at+".verify.wait", "is missing: how long after the step can it be seen, for example 5m")
 	}
+
 	l.length(at+".verify", v.Read+v.Shows, maxVerify)
 }
 
@@ -209,12 +228,14 @@ func (l *linter) lintChange(at string, t adviceTexts) {
 			l.warn(at, `changes something: say in the text how to "go back", or that it "can't be undone"`)
 		}
 	}
+
 	if aclGrant.MatchString(command) {
 		l.warn(at, "no fact tells the principal or its present ACLs: print --list, and describe the grant in the text")
 	}
 	if strings.Contains(command, "--reset-offsets") && strings.Contains(command, "--execute") {
 		l.warn(at, "a reset is a dry run first: write --dry-run, and the step says how to apply it")
 	}
+
 	if m := addedConfig.FindStringSubmatch(command); m != nil && findHazard(l.playbook.Class, command).undo == restoreSetting {
 		if _, known := l.facts[presentValues[m[1]].fact]; !known {
 			l.warn(at, "no fact tells the present value of %s, so the step can't show the way back", m[1])
@@ -241,6 +262,7 @@ func (l *linter) lintAdvice(at string, t adviceTexts) {
 				l.warn(at+x.field, "%s is not a Kafka setting that is known here", name)
 			}
 		}
+
 		if m := settingNumber.FindStringSubmatch(stripPlaceholders(stripLinks(x.text))); m != nil && !x.warns {
 			l.warn(at+x.field, "a number for %s must be computed (compute, with show) or come from a fact", m[1])
 		}

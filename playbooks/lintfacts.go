@@ -24,21 +24,25 @@ func (l *linter) lintConditions() {
 			cmp.Or(st.def.Asks, &QuestionDef{}).When,
 			cmp.Or(st.def.Verify, &Check{}).Condition,
 		}
+
 		for _, src := range append(sources, whens(st.def.Compute)...) {
 			used = append(used, identifiers(src)...)
 		}
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(l.playbook.Conditions)) {
 		at := ".conditions." + name
 		if !isName(name) {
 			l.add(at, "needs a name of small letters, digits and _")
 		}
+
 		if _, taken := l.facts[name]; taken {
 			l.warn(at, "needs a name that no fact has: it hides the fact")
 		}
 		if !slices.Contains(used, name) {
 			l.warn(at, "no step asks for it")
 		}
+
 		l.expression(at, l.playbook.Conditions[name], questions(l.factTypes()), expr.AsBool())
 	}
 }
@@ -57,39 +61,48 @@ func (l *linter) lintFacts(at string, st step) {
 	for name := range l.playbook.conditions {
 		env[name] = true
 	}
+
 	if v := st.def.Verify; v != nil {
 		l.question(at+".verify.condition", v.Condition, questions(maps.Clone(env)))
 	}
+
 	for i, c := range st.compute {
 		field := fmt.Sprintf("%s.compute[%d]", at, i)
 		if !isName(c.def.Name) {
 			l.add(field+".name", "a name is small letters, digits and _")
 		}
+
 		l.lintValueName(field+".name", c.def.Name, st.compute[:i])
 		l.question(field+".when", c.def.When, env)
 		l.expression(field+".expr", c.def.Expr, env, expr.AsFloat64())
 		l.unit(field, c.def)
+
 		if c.def.When == "" && c.def.Otherwise != "" {
 			l.warn(field+".otherwise", "is never shown: say in when what it depends on")
 		}
+
 		l.names(field+".otherwise", c.otherwise, env)
 		env[c.def.Name] = float64(0)
 		l.names(field+".show", c.show, env)
 	}
+
 	l.question(at+".when", st.def.When, env)
 	l.question(at+".unless", st.def.Unless, env)
 	if st.def.Asks != nil {
 		l.question(at+".asks.when", st.def.Asks.When, env)
 	}
+
 	l.arithmetic(at, st)
 	for _, x := range st.texts() {
 		l.names(at+x.field, x.template, env)
 	}
+
 	for i, v := range st.variants {
 		for _, x := range v.texts() {
 			l.names(fmt.Sprintf("%s.libraries[%d]%s", at, i, x.field), x.template, env)
 		}
 	}
+
 	if st.kip848 != nil {
 		for _, x := range st.kip848.texts() {
 			l.names(at+".kip848"+x.field, x.template, env)
@@ -164,6 +177,7 @@ func (l *linter) factTypes() map[string]any {
 	env := sizing.Functions()
 	env["has"] = func(string) bool { return true }
 	maps.Copy(env, l.playbook.retiredTypes())
+
 	for name, f := range l.facts {
 		if unit(f.Unit).isText() {
 			env[name] = ""
@@ -171,6 +185,7 @@ func (l *linter) factTypes() map[string]any {
 			env[name] = float64(0)
 		}
 	}
+
 	return env
 }
 
@@ -189,6 +204,7 @@ func (l *linter) question(field, src string, env map[string]any) {
 	if err != nil {
 		return // reported, or none
 	}
+
 	var j joins
 	if ast.Walk(&tree.Node, &j); j {
 		l.warn(field, "joins several questions: name what they mean together under conditions")
@@ -213,23 +229,28 @@ func (l *linter) expression(field, src string, env map[string]any, result expr.O
 	if src == "" {
 		return
 	}
+
 	if _, err := expr.Compile(src, expr.Env(env), expr.Patch(hasPatch{}), expr.MaxNodes(200), result); err != nil {
 		l.add(field, "%s", firstLine(err))
 		return
 	}
+
 	tree, err := parser.Parse(src)
 	if err != nil {
 		return // reported by Compile
 	}
+
 	l.warnOfLost(field, identifiers(src))
 	l.lintComparedAnswers(field, src)
 	var a arguments
 	ast.Walk(&tree.Node, &a)
+
 	for _, name := range a.facts {
 		if _, ok := env[name]; !ok {
 			l.add(field, "the class %s has no fact %s", l.playbook.Class, name)
 		}
 	}
+
 	for _, class := range a.classes {
 		if _, ok := diagnose.Lookup(diagnose.Class(class)); !ok {
 			l.add(field, "%q is not a class", class)
@@ -253,14 +274,17 @@ func (l *linter) arithmetic(at string, st step) {
 		shown = append(append(shown, c.show.names()...), c.otherwise.names()...)
 		conditional[c.def.Name] = c.def.When != ""
 	}
+
 	for _, t := range []template{st.title, st.text, st.command} {
 		used = append(used, t.names()...)
 	}
+
 	for _, v := range st.allVariants() {
 		for _, t := range []template{v.title, v.text, v.command} {
 			used = append(used, t.names()...)
 		}
 	}
+
 	askedFor := identifiers(st.def.When)
 	for i, c := range st.compute {
 		if !slices.Contains(used, c.def.Name) && !slices.Contains(shown, c.def.Name) {
@@ -270,9 +294,11 @@ func (l *linter) arithmetic(at string, st step) {
 			l.warn(fmt.Sprintf("%s.compute[%d].name", at, i), "the value %s is not used", c.def.Name)
 			continue
 		}
+
 		if !slices.Contains(shown, c.def.Name) {
 			l.warn(fmt.Sprintf("%s.compute[%d].name", at, i), "the value %s is advised without its arithmetic: add show", c.def.Name)
 		}
+
 		for _, name := range identifiers(c.def.Expr) {
 			// A value with a fallback shows as the value that was made from it.
 			if _, named := l.playbook.Conditions[name]; !named && !l.facts[name].Optional && !conditional[name] && !slices.Contains(shown, name) {
@@ -312,6 +338,7 @@ func (a *arguments) Visit(n *ast.Node) {
 		a.facts = append(a.facts, c.Arguments[0].(*ast.IdentifierNode).Value)
 		return
 	}
+
 	if call, ok := (*n).(*ast.CallNode); ok && len(call.Arguments) == 1 {
 		if s, ok := call.Arguments[0].(*ast.StringNode); ok {
 			a.classes = append(a.classes, s.Value)

@@ -13,13 +13,16 @@ func (l *linter) lintRunbook() {
 			l.warn(fmt.Sprintf(".runbook.order[%d]", i), "there is no step %q", id)
 		}
 	}
+
 	l.lintGeneral(".runbook.first", def.First)
 	if changingCommand.MatchString(def.Command) {
 		l.warn(".runbook.command", "changes something, and is shown without an incident: make it a step")
 	}
+
 	for i, text := range def.Prevent {
 		l.lintGeneral(fmt.Sprintf(".runbook.prevent[%d]", i), text)
 	}
+
 	for i, text := range def.Spring {
 		l.lintGeneral(fmt.Sprintf(".runbook.spring[%d]", i), text)
 	}

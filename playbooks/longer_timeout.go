@@ -42,6 +42,7 @@ func (st step) completeLongerTimeout(facts values) (step, values) {
 			t.addRebalanceTimeout()
 			t.addRequestTimeout()
 		}
+
 		t.addMaxLag()
 		t.putUnderPollCheck()
 
@@ -57,6 +58,7 @@ func (st step) completeLongerTimeout(facts values) (step, values) {
 		if setting == words.RebalanceTimeout {
 			t.addRequestTimeout()
 		}
+
 		t.addMaxLag()
 
 		return t.step, t.facts

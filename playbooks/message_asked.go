@@ -130,26 +130,32 @@ func Replies(v View, b Background, questions []question.Question) Message {
 	a.hasStep = len(card.Next) > 0
 	var m Message
 	var leads details
+
 	for _, a.Question = range questions {
 		label, r := a.answer()
 		if !slices.ContainsFunc(leads, func(d Detail) bool { return d.Text.String() == r.lead.String() }) {
 			leads.line(label+":", r.lead)
 			m.Details = append(m.Details, r.more...)
 		}
+
 		if r.withNext && a.hasStep {
 			m.Next = card.Next
 			m.Command = card.Command
 		}
+
 		if len(r.avoid) > 0 {
 			m.Avoid = r.avoid
 		}
 	}
+
 	for _, d := range leads {
 		m.Text += d.Text.String() + " "
 	}
+
 	if len(m.Next) > 0 {
 		m.Text += "Next: " + m.Next.String()
 	}
+
 	m.Text = Clean(m.Text, maxOneLine)
 	switch len(leads) {
 	case 0:
@@ -160,9 +166,11 @@ func Replies(v View, b Background, questions []question.Question) Message {
 		if m.Command != "" {
 			leads.line("Command:", Rich{{Text: m.Command, Style: Code}})
 		}
+
 		leads.line("Careful:", m.Avoid)
 		m = Message{Text: m.Text, Details: append(leads, m.Details...)}
 	}
+
 	return m.at(v.now())
 }
 
@@ -178,21 +186,26 @@ func (a asking) answer() (label string, r reply) {
 			}
 		default:
 		}
+
 		if !slices.Contains(a.v.Course.listGroupNames(), Clean(a.About.Name, maxLine)) {
 			r.lead = slices.Concat(T("This thread is about "+Clean(a.subject(), maxName)+", not "+Clean(a.About.Name, maxName)+". "), r.lead)
 		}
+
 		return Clean(a.About.Name, maxName), r
 	}
+
 	how, known := answerers[a.Kind]
 	if label = how.label; a.Kind == question.Should {
 		label = cmp.Or(say.Upper(a.Remedy.Words()), label)
 	}
+
 	switch {
 	case !known:
 		return label, reply{}
 	case a.f.Class == "" && !how.blind:
 		return label, a.answerWithoutDiagnosis()
 	}
+
 	return label, how.answer(a)
 }
 

@@ -47,9 +47,11 @@ func (a asking) answerSure() reply {
 	if !a.f.Class.Decides() {
 		r = saying("I'm not sure of any cause.")
 	}
+
 	r = r.and(TitleWhy, first(maxReasons, evidence(a.f.Citations))).and(alternativesLabel(a.f), first(maxReasons, alternativeLines(a.f)))
 	r = r.and(titleWhyNot, plainLines(first(maxReasons, against(d, a.f))))
 	r.more.line(titleUnseen, unseen(d, a.f))
+
 	return r
 }
 
@@ -66,6 +68,7 @@ func (a asking) answerSuspect() reply {
 	if deployed := a.readTime("deployed_at"); asked(diagnose.RollingDeploy) && !deployed.IsZero() {
 		return saying("It may be:", a.subject(), "was deployed at", say.Clock(deployed)+".", a.describeCause())
 	}
+
 	if len(a.Classes) == 1 && asked(a.f.Class) {
 		return saying("That is what I found.", a.describeCause(), sureWords[a.f.Confidence]).andNext()
 	}
@@ -75,17 +78,20 @@ func (a asking) answerSuspect() reply {
 	if i := slices.IndexFunc(a.f.Alternatives, func(x diagnose.Alternative) bool { return asked(x.Class) }); i >= 0 {
 		return saying("It could be; I can't exclude it.", a.describeCause()).and(alternativesLabel(a.f), alternativeLines(a.f)[i:i+1])
 	}
+
 	if i := slices.IndexFunc(d.Findings, func(f diagnose.Finding) bool { return asked(f.Class) }); i >= 0 {
 		return saying("I found that too:", sentence(nameFinding(d.Findings[i])), "It may not be the cause.")
 	}
 	if asked(diagnose.SlowBatch) {
 		return saying("I don't know: I can't see what the consumers call.", a.describeCause())
 	}
+
 	// A class that is ruled out doesn't clear all that people mean by "the network", least of all for a broker.
 	excluded := slices.DeleteFunc(slices.Clone(d.RuledOut), func(r diagnose.RuledOut) bool { return !asked(r.Class) })
 	if len(excluded) == 0 || !a.f.Class.Decides() || a.f.Family == diagnose.FamilyBasics {
 		return saying("I don't know: nothing that I read shows that, or rules it out.", a.describeCause())
 	}
+
 	return saying("I see no sign of that. What I found:", a.describeCause()).and(titleWhyNot, ruledOut(first(maxWhyNot, excluded)))
 }
 
@@ -155,6 +161,7 @@ func (a asking) answerBrokers() reply {
 			unknown = true
 		}
 	}
+
 	switch at := say.Clock(a.v.Diagnosis.At); {
 	case a.findSide() == sideBrokers || a.f.Class == diagnose.KafkaUnreachable:
 		return a.answerStatus()
@@ -163,6 +170,7 @@ func (a asking) answerBrokers() reply {
 	case well && !unknown:
 		return saying("The brokers were healthy when I measured them at", at+".", a.describeCause())
 	}
+
 	return saying("I don't know: I couldn't measure the brokers' health.")
 }
 
@@ -178,13 +186,16 @@ func (a asking) answerWhere() reply {
 			line.rich(Rich{{Text: x[1] + " "}, {Text: Clean(v.raw(), maxName), Style: Code}})
 		}
 	}
+
 	r := reply{lead: closed(line.r), more: slices.Concat(memberDetail(a.f.Members, maxMembers), partitionDetail(*a.v.Diagnosis))}
 	if topics := a.v.Diagnosis.Blast.Topics; len(topics) > 0 {
 		r.more.line("Topics:", T(names(topics)))
 	}
+
 	if len(said) == 1 && len(r.more) == 0 {
 		return saying(a.describeCause()).and(TitleWhy, first(maxReasons, evidence(a.f.Citations)))
 	}
+
 	return r
 }
 

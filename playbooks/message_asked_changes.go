@@ -33,10 +33,12 @@ func (a asking) answerChanged() reply {
 	if a.f.Class == "" {
 		return a.answerWithoutDiagnosis()
 	}
+
 	report := cmp.Or(a.Changes, a.v.Diagnosis.Changes)
 	if report == nil {
 		return saying("I don't know what changed: the diagnosis of this incident compared nothing.")
 	}
+
 	r := reply{lead: tellChanges("Just before it began:", report.JustBefore, len(report.JustBefore))}
 	_, hasRates := a.f.Fact("rates_changed_at")
 	switch {
@@ -47,12 +49,15 @@ func (a asking) answerChanged() reply {
 	case hasRates:
 		r.more.line("Traffic:", firstSentence(summary(a.f)))
 	}
+
 	if len(report.List) > len(report.JustBefore) || len(report.List) > maxBefore || report.Omitted > 0 {
 		r = r.and("Changes around it", listChanges(*report, maxHappened))
 	}
+
 	compared, unread := DescribeComparisons(*report)
 	r.more.line("Compared:", compared)
 	r.more.line("Not compared:", unread)
+
 	return r
 }
 
@@ -66,6 +71,7 @@ func denyChanges(r diagnose.ChangeReport) string {
 			since = journal.Earliest(since, c.Since)
 		}
 	}
+
 	switch {
 	case since.IsZero():
 		return "I don't know what changed: I have no earlier readings to compare."
@@ -76,10 +82,12 @@ func denyChanges(r diagnose.ChangeReport) string {
 	case since.After(r.Onset):
 		return "I don't know what changed before it began at " + say.Clock(r.Onset) + ": my readings go back only to " + say.Clock(since) + "."
 	}
+
 	span := "in the " + say.Ago(min(journal.Lead, r.Onset.Sub(since))) + " before it began at " + say.Clock(r.Onset)
 	if len(r.List) > 0 {
 		return "I can't tie it to a change " + span + ". These are the changes that I saw."
 	}
+
 	return "I saw no change in what I compared, " + span + " or since."
 }
 
@@ -93,9 +101,11 @@ func listChanges(r diagnose.ChangeReport, most int) (lines []Rich) {
 		}
 		lines = append(lines, line)
 	}
+
 	if bounded.Omitted > 0 {
 		lines = append(lines, T("And "+Count(bounded.Omitted, "more change")+"."))
 	}
+
 	return lines
 }
 
@@ -130,6 +140,7 @@ func DescribeComparisons(r diagnose.ChangeReport) (compared, unread Rich) {
 		if i < 0 {
 			continue
 		}
+
 		c := r.Compared[i]
 		why := " (" + Clean(cmp.Or(c.Error, c.Known().Words()), maxName) + ")"
 		switch {
@@ -139,10 +150,12 @@ func DescribeComparisons(r diagnose.ChangeReport) (compared, unread Rich) {
 		case c.Status == diagnose.StatusPartial:
 			missed.add("some "+name.words, why)
 		}
+
 		since := c.Since.Add(time.Minute - 1).Truncate(time.Minute) // up, so that it claims no more than was compared
 		if since.Before(r.From) {
 			since = r.From
 		}
+
 		remark := " since " + say.Clock(since)
 		lags := c.Aspect == diagnose.AspectRates || c.Aspect == diagnose.AspectRecordSizes // a step takes minutes to show
 		if age := r.To.Sub(c.AsOf); (age > staleAfter || (lags && age > 0)) && !c.AsOf.IsZero() {
@@ -152,10 +165,13 @@ func DescribeComparisons(r diagnose.ChangeReport) (compared, unread Rich) {
 			}
 			remark += " until " + say.Clock(c.AsOf)
 		}
+
 		read.add(name.words, remark)
 	}
+
 	if spans := read.list(); len(spans) > 0 {
 		compared = T(strings.Join(spans, "; ") + ".")
 	}
+
 	return compared, T(strings.Join(append(missed.list(), "your applications' code and other settings"), "; ") + ".")
 }

@@ -78,6 +78,7 @@ func (a asking) answerLost() reply {
 			return saying(a.confirm(true, "records are lost to "+f.Subject+":"), lost)
 		}
 	}
+
 	if s, ok := a.findSign(diagnose.SignDeleted); ok {
 		return saying(a.confirm(true, say.Plural(s.Records, "record was", "records were")+" deleted before the group read them."))
 	}
@@ -87,11 +88,13 @@ func (a asking) answerLost() reply {
 	if s, ok := a.findSign(diagnose.SignExpiring); ok && !s.Due.IsZero() && !a.isOver() {
 		return saying("Records are at risk: retention begins to delete unread ones at about", say.Clock(s.Due)+".").andNext()
 	}
+
 	for _, c := range a.listClasses() {
 		if how, ok := mayLose[c]; ok {
 			return saying("Records may be lost:", how, "I can't count them.")
 		}
 	}
+
 	switch i := a.f.Impact; {
 	case i != nil && i.Offline+i.UnderMinISR > 0 && a.isOver():
 		return saying("Records may have been lost: writes to", Count(i.Offline+i.UnderMinISR, "partition"), "failed, and a producer that gave up retrying dropped its records. I can't see whether one did.")
@@ -104,6 +107,7 @@ func (a asking) answerLost() reply {
 	case a.f.Family == diagnose.FamilyBasics && a.f.Class != diagnose.KafkaUnreachable && subjects.Parse(a.f.Subject).Kind != subjects.Group:
 		return saying("I don't know: I can't see whether producers' sends failed. Records acknowledged with acks=all are kept while one in-sync replica is intact.")
 	}
+
 	return saying("I don't know: nothing that I could measure shows whether records were lost.")
 }
 
@@ -111,6 +115,7 @@ func (a asking) answerTwice() reply {
 	if s, ok := a.findSign(diagnose.SignRewound); ok {
 		return saying(a.confirm(true, "the group's offsets were rewound, so it processes "+say.Plural(s.Records, "record", "records")+" twice."))
 	}
+
 	_, evicted := a.findSign(diagnose.SignMembersLost)
 	repeats := slices.ContainsFunc(a.listClasses(), func(c diagnose.Class) bool { return c.Empties() || slices.Contains(mayRepeat, c) })
 	switch {
@@ -121,6 +126,7 @@ func (a asking) answerTwice() reply {
 	case a.hasMeasuredGroup():
 		return saying("I see no sign of duplicates: I saw no eviction and no rewound offset. A consumer that restarts repeats what it hasn't committed.", a.describeLeadOnly())
 	}
+
 	return saying("I don't know: nothing that I could measure shows whether records were processed or written twice.")
 }
 
@@ -129,9 +135,11 @@ func (a asking) answerImpact() reply {
 	if h := a.v.Course.harmOf(a.f); a.isOver() {
 		return saying("It is over.", h.Lost, h.Twice, h.Late, unseenUsers)
 	}
+
 	if !a.f.Class.Decides() {
 		return saying("I don't know what it costs: I haven't found the cause.", a.describeLag(), a.describeSeverity())
 	}
+
 	return saying(a.v.Impact, cmp.Or(a.describeLag(), a.headline()), HarmOf(a.f).Lost, unseenUsers)
 }
 
@@ -141,14 +149,17 @@ func (a asking) listReached() []string {
 	for _, g := range a.v.Course.Groups {
 		all = append(all, "group "+g.Name)
 	}
+
 	for _, t := range a.f.Touched {
 		all = append(all, t.Subject)
 	}
+
 	if a.v.Diagnosis != nil {
 		for _, g := range a.v.Diagnosis.Blast.Groups {
 			all = append(all, "group "+g)
 		}
 	}
+
 	slices.Sort(all)
 	return slices.DeleteFunc(slices.Compact(all), func(s string) bool { return s == a.subject() || subjects.Parse(s).Kind == subjects.Cluster })
 }
@@ -173,15 +184,18 @@ func (a asking) answerElse() reply {
 	case len(a.Others) > 0 || a.v.Diagnosis.Blast.OtherGroups != "":
 		r = saying("I don't know whether it hits others: I have only diagnosed", a.subject()+"; /kafka-diagnose checks all groups.")
 	}
+
 	if a.v.Diagnosis != nil {
 		r.more.line("Its coordinator's groups, this one included:", markTerms(Clean(a.v.Diagnosis.Blast.OtherGroups, maxLine)))
 	}
+
 	var open []Rich
 	for _, subject := range slices.Sorted(maps.Keys(a.Others)) {
 		if line := linkIncident(a.Others[subject]); !slices.ContainsFunc(open, func(x Rich) bool { return x.String() == line.String() }) {
 			open = append(open, line)
 		}
 	}
+
 	return r.and("Other open incidents", more(open, maxAnswered, len(open)))
 }
 
@@ -194,6 +208,7 @@ func (a asking) answerSubject() reply {
 	h, measured := a.findHealth(name)
 	other, open := a.Others[name]
 	stopped := slices.IndexFunc(a.v.Course.Groups, func(g StoppedGroup) bool { return "group "+g.Name == name })
+
 	switch {
 	case stopped >= 0 && (a.v.Course.Groups[stopped].Well || a.isOver()):
 		return saying(say.Upper(name), "had stopped with the others, and looks healthy now.")
@@ -210,8 +225,10 @@ func (a asking) answerSubject() reply {
 	case measured && h.Healthy():
 		return saying(say.Upper(name), "was healthy when I measured it at", say.Clock(a.v.Diagnosis.At)+".")
 	}
+
 	r := askByName(a.About)
 	r.lead = joinSentences(T("I don't know: I haven't measured "+Clean(a.About.Name, maxName)+", and this incident is about "+Clean(a.subject(), maxName)+"."), r.lead)
+
 	return r
 }
 

@@ -46,6 +46,7 @@ func (a asking) findStage() stage {
 	case a.v.Phase == PhaseResolved, a.v.Gone:
 		return stageEnded
 	}
+
 	return stageOngoing
 }
 
@@ -118,6 +119,7 @@ func (a asking) answerSleep() reply {
 	case describeDeadline(a.v) != "":
 		return saying("It can wait about", say.Ago(a.v.findTimeLeft()), "at most: then it becomes urgent.").andNext()
 	}
+
 	return saying(a.confirm(true, "it can wait until working hours."), a.headline(), a.describeDoubt(), a.describeWatch())
 }
 
@@ -157,6 +159,7 @@ func (a asking) describeWatch() string {
 	case a.Mentions && !a.v.Inhibited && a.v.Course.Closure.As != ClosedIgnored:
 		return "If it becomes urgent, I'll mention who is on call."
 	}
+
 	return "I keep checking and update the card, but I won't page anybody."
 }
 
@@ -183,6 +186,7 @@ func (a asking) answerFixed() reply {
 		} else if len(a.v.StepsDone) > 0 {
 			outlook = "I can't see whether its cause is gone, so it may come back."
 		}
+
 		return saying(a.confirm(true, "it is over: it has been healthy since "+say.Clock(c.Recovered)+"."), outlook).andNext()
 	case a.stage == stageEnded && a.v.Phase == PhaseResolved && a.needsNoFix():
 		return saying("The alert has ended, and nothing needed fixing.", a.headline(), a.describeDoubt())
@@ -211,10 +215,12 @@ func (a asking) answerFixed() reply {
 	case !a.f.Class.Decides() && !c.Ailed:
 		return saying("I don't know: the alert still fires, and I haven't found its cause.")
 	}
+
 	state := "it isn't over"
 	if a.Form == question.Inverse {
 		state = "it is still going on"
 	}
+
 	return saying(a.confirm(false, state+a.describeLastCheck()+"."), cmp.Or(a.describeLag(), a.headline()))
 }
 
@@ -240,9 +246,11 @@ func (a asking) findLagSign() (diagnose.Sign, bool) {
 	if h, _ := a.findHealth(a.f.Subject); !a.v.Course.Kept && !a.isOver() {
 		signs = append(signs, h.Signs...)
 	}
+
 	i := slices.IndexFunc(signs, func(s diagnose.Sign) bool {
 		return s.Kind == diagnose.SignStalled || s.Kind == diagnose.SignUnread || s.Kind == diagnose.SignBehind
 	})
+
 	return signs[max(i, 0)], i >= 0
 }
 
@@ -251,22 +259,27 @@ func (a asking) describeLag() string {
 	if !ok {
 		return ""
 	}
+
 	if d := a.v.Diagnosis; d != nil && !a.v.Course.Kept && len(d.Blast.Groups) == 1 && d.Blast.LagRecords > 0 {
 		s.Records = d.Blast.LagRecords // the whole group's, as on the card
 	}
+
 	words := "Lag is " + say.Count(s.Records)
 	if len(a.v.Course.Groups) > 0 {
 		words = "Lag of " + a.subject() + " is " + say.Count(s.Records)
 	}
+
 	switch {
 	case s.PerMinute >= 1:
 		words += " and growing"
 	case s.PerMinute <= -1 && s.Kind == diagnose.SignBehind:
 		words += " and shrinking"
 	}
+
 	if s.Kind != diagnose.SignBehind && !s.Since.IsZero() {
 		words += "; " + say.Plural(max(1, s.Count), "partition has", "partitions have") + " committed nothing since " + say.Clock(s.Since)
 	}
+
 	return words + "."
 }
 
@@ -285,6 +298,7 @@ func (a asking) answerLag() reply {
 	case a.stage != stageOngoing || a.v.Course.Kept:
 		return a.opened().answerFixed()
 	}
+
 	return saying("I don't know: I have measured no lag and no trend for this incident.", a.headline())
 }
 
@@ -298,6 +312,7 @@ func (a asking) answerUntil() reply {
 	case a.isHarmless():
 		return saying("It needs nobody, and should end by itself; I can't say when.", a.headline())
 	}
+
 	return saying("I don't know when it ends: I see no sign that it recovers by itself.", a.describeLag()).andNext()
 }
 
@@ -312,6 +327,7 @@ func (a asking) answerRecurs() reply {
 	case Urgency(a.f) == diagnose.NothingToDo:
 		return saying("It may, with the same cause, and that does no harm.", sentence(a.f.Headline))
 	}
+
 	return saying("It may: I haven't seen its cause fixed.").andNext()
 }
 
@@ -320,10 +336,12 @@ func (a asking) answerSince() reply {
 	if began.IsZero() {
 		return saying("I don't know when it began.")
 	}
+
 	words := "Since " + say.Clock(began) + " at the latest: " + say.Ago(a.v.now().Sub(began)) + a.describeLastCheck() + "."
 	if end := a.v.findEnd(); a.isOver() && end.After(began) {
 		words = "It began at " + say.Clock(began) + " at the latest, and ended at " + say.Clock(end) + ", after " + say.Ago(end.Sub(began)) + "."
 	}
+
 	return saying(words)
 }
 
@@ -363,6 +381,7 @@ func (a asking) answerSilence() reply {
 	if !a.CanSilence {
 		how = "I can't do that here: silence it where the alert comes from."
 	}
+
 	switch {
 	case a.v.Phase == PhaseResolved:
 		return saying("It has ended, and needs no silence.")
@@ -375,5 +394,6 @@ func (a asking) answerSilence() reply {
 	case a.stage == stageOngoing && describeDeadline(a.v) != "":
 		return saying("Only briefly: it may not wait until morning.", how)
 	}
+
 	return saying(a.confirm(true, "you can silence it: it isn't urgent now."), how)
 }

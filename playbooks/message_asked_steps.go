@@ -38,6 +38,7 @@ func (a asking) answerNext() reply {
 	case a.isHarmless():
 		return saying("Nothing to do.", a.headline())
 	}
+
 	return saying("I don't know what else to try: I have no step left, and it isn't over.", a.describeOwner())
 }
 
@@ -46,16 +47,20 @@ func (a asking) answerSteps() reply {
 	for _, s := range a.listRemaining() {
 		lines = append(lines, slices.Concat(T(fmt.Sprintf("%d. ", s.View.Number)), s.View.do(), T(" ("+s.Safety.Words()+")")))
 	}
+
 	if len(lines) == 0 || (a.step() == nil && !a.isOver()) {
 		return a.answerNext()
 	}
+
 	r := saying("These are the steps, in order. More on the card has their commands.")
 	if a.isOver() {
 		r = saying("It is over. These are the steps for its cause.")
 	}
+
 	for _, alert := range first(1, a.v.Alerts) {
 		r.lead = append(r.lead, link(alert.RunbookURL, " The alert's runbook ▸")...)
 	}
+
 	return r.and("Steps", lines).and(headingPrevent, readParagraphs(a.v.prevent))
 }
 
@@ -70,9 +75,11 @@ func (a asking) answerAvoid() reply {
 			lines = append(lines, describeDont(s))
 		}
 	}
+
 	if len(lines) == 0 {
 		return saying("I know of no particular mistake for this cause. Don't reset offsets or delete anything on a guess.")
 	}
+
 	return reply{lead: lines[0]}.and("Also", first(maxReasons, lines[1:]))
 }
 
@@ -88,10 +95,12 @@ func (a asking) answerRights() reply {
 	if s == nil {
 		return a.answerNext()
 	}
+
 	needs := map[Safety]string{
 		Look: "The next step only reads.", ChangeClient: "The next step changes the application, and needs no admin permissions in Kafka.",
 		ChangeBroker: "The next step needs admin permissions in Kafka.", Restart: "The next step needs access to the process that it restarts.",
 	}
+
 	return saying(needs[s.Safety], "If you can't do it, pass this thread on.", a.describeOwner()).andNext()
 }
 
@@ -100,10 +109,12 @@ func (a asking) answerRisk() reply {
 	if s == nil {
 		return a.answerNext()
 	}
+
 	risks := map[Safety]string{
 		Look: "The next step only reads.", ChangeClient: "The next step changes the application: deploying it restarts consumers, and rebalances the group.",
 		ChangeBroker: "The next step changes the cluster, so it isn't without risk.", Restart: "The next step starts or restarts a process, so it isn't without risk.",
 	}
+
 	return reply{lead: T(risks[s.Safety]), withNext: true, avoid: avoid(a.v, a.f)}
 }
 
@@ -118,6 +129,7 @@ func (a asking) answerDid() reply {
 	if a.v.Step.Question != nil {
 		hint = "If you made the card's check, answer it there."
 	}
+
 	return reply{lead: joinSentences(r.lead, T(hint))}
 }
 
@@ -144,14 +156,17 @@ func (a asking) answerShould() reply {
 		r.lead = joinSentences(T("I don't know: I can't match that to a step or a Don't."), r.lead)
 		return r
 	}
+
 	step, advised := findStep(steps, Step.listDone, asked.Includes)
 	warning, warned := findStep(steps, Step.listWarned, asked.Includes)
 	if !advised && !warned && asked.Setting != "" { // a setting stays wrong when its step is done
 		warning, warned = findStep(a.v.Steps, Step.listWarned, asked.Includes)
 	}
+
 	if !advised {
 		step, _ = findStep(steps, Step.listDone, asked.Resembles)
 	}
+
 	var r reply
 	switch isNext := step.ID != "" && step.ID == steps[0].ID; {
 	case a.mayMissMember() && (asked.Action == remedy.RestartConsumer || asked.Action == remedy.RestartGroup):
@@ -162,6 +177,7 @@ func (a asking) answerShould() reply {
 		if advised {
 			r.more.line("If it comes back:", closed(step.View.do()))
 		}
+
 		return r
 	case advised && isNext && a.step() != nil && !(warned && warning.ID == step.ID): // its own Don't says what comes first
 		r = saying(a.choose("Yes, in this way:", "That is the next step:")).andNext()
@@ -179,19 +195,23 @@ func (a asking) answerShould() reply {
 	default:
 		r = a.answerUnadvised()
 	}
+
 	if step.ID != "" && step.ID != steps[0].ID && a.step() != nil {
 		text := step.View.Text
 		if warned || !advised { // its text explains a command that isn't shown
 			text = closed(step.View.do())
 		}
+
 		r.more.line(fmt.Sprintf("Later, at step %d:", step.View.Number), text)
 		if step.View.Command != "" && advised && !warned {
 			r.more.list("Its command", []Rich{{{Text: step.View.Command, Style: Code}}})
 		}
 	}
+
 	if near, ok := findStep(steps, Step.listWarned, asked.Resembles); ok && !warned && ((r.withNext && near.ID == steps[0].ID) || !advised) {
 		r.avoid = describeDont(near)
 	}
+
 	return r
 }
 
@@ -223,6 +243,7 @@ func (a asking) answerUnadvised() reply {
 	case asked.Action == remedy.RollBack:
 		return saying("I can't judge that. I saw no deploy just before this began, but Kafka doesn't show every release.").andNext()
 	}
+
 	return saying("I can't judge", asked.Words()+": nothing that I found speaks for it, and no step warns of it.", asked.Cost()).andNext()
 }
 
@@ -235,5 +256,6 @@ func (a asking) findDeploy() time.Time {
 			}
 		}
 	}
+
 	return a.readTime("deployed_at")
 }

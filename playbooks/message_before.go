@@ -36,15 +36,18 @@ func tellBefore(v View) Rich {
 	if v.Course.Closure.As != "" {
 		return nil
 	}
+
 	label := "Just before:"
 	if len(v.Course.Groups) > 0 {
 		label = "Just before " + nameLead(v) + " stopped:"
 	}
+
 	line := tellJustBefore(label, journal.DropUndone(*v.Diagnosis, *v.latest()), v.Since)
 	alike := v.Course.selectGroups(func(g StoppedGroup) bool { return g.AfterLikeChange && Clean(g.Name, maxLine) != nameLead(v) })
 	if len(line) > 0 && len(alike) > 0 {
 		line = append(line, Span{Text: " The same kind of change came for " + listNames(alike, groupsInHeadline) + "."})
 	}
+
 	return line
 }
 
@@ -58,6 +61,7 @@ func tellChanges(label string, changes []diagnose.Change, first int) Rich {
 	if len(changes) == 0 {
 		return nil
 	}
+
 	var shown []diagnose.Change
 	for _, c := range changes[:first] {
 		// One command changes a setting on every broker, and must not crowd out the next change.
@@ -65,6 +69,7 @@ func tellChanges(label string, changes []diagnose.Change, first int) Rich {
 			shown = append(shown, c)
 		}
 	}
+
 	line := Rich{{Text: label, Style: Bold}, {Text: " "}}
 	for i, c := range shown {
 		words := TellChange(c)
@@ -73,8 +78,10 @@ func tellChanges(label string, changes []diagnose.Change, first int) Rich {
 		}
 		line = append(line, closed(words)...)
 	}
+
 	if more := len(changes) - len(shown); more > 0 {
 		line = append(line, Span{Text: " And " + Count(more, "more change") + "."})
 	}
+
 	return line
 }

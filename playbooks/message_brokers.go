@@ -53,6 +53,7 @@ func (c Course) describeRoll() string {
 	if len(c.BrokersOffline) == 0 {
 		return restarted + ", and all are up"
 	}
+
 	return restarted + ", and " + c.describeOffline()
 }
 
@@ -74,6 +75,7 @@ func tellOtherBrokers(m *Message, v View, shown diagnose.Finding) {
 	isOpen := v.Phase != PhaseResolved && !v.Gone && c.Closure.As == ""
 	isOfCaches := shown.Class == diagnose.RestartBurst || shown.Class.Is(diagnose.FullCache) || c.Brokers > 0 ||
 		slices.ContainsFunc(c.BrokerFindings, func(f diagnose.Finding) bool { return isSameFinding(f, shown) })
+
 	if !isOpen || !isOfCaches {
 		return
 	}
@@ -82,6 +84,7 @@ func tellOtherBrokers(m *Message, v View, shown diagnose.Finding) {
 		isCounted := c.Brokers > 0 && f.Class == diagnose.RestartBurst
 		return isCounted || isSameFinding(f, shown)
 	})
+
 	if len(others) == 0 {
 		return
 	}
@@ -91,11 +94,14 @@ func tellOtherBrokers(m *Message, v View, shown diagnose.Finding) {
 		rest.Findings = slices.DeleteFunc(slices.Clone(rest.Findings), func(f diagnose.Finding) bool {
 			return slices.ContainsFunc(others, func(o diagnose.Finding) bool { return isSameFinding(o, f) })
 		})
+
 		if slices.ContainsFunc(others, func(o diagnose.Finding) bool { return rest.ErrorName.CanComeFrom(o.Class) }) {
 			rest.ErrorNote = "" // they are the answer about the error
 		}
+
 		m.Also = also(v, rest)
 	}
+
 	m.Also = joinSentences(m.Also, describeBrokers(others, shown.Subject))
 }
 
@@ -135,8 +141,10 @@ func describeBrokers(all []diagnose.Finding, own string) Rich {
 	if len(restartedEarlier) > 0 {
 		add("the restart burst on " + nameBrokers(restartedEarlier) + " is over")
 	}
+
 	if len(over) > 0 {
 		add("the trouble on " + nameBrokers(over) + " is over")
 	}
+
 	return line
 }

@@ -27,6 +27,7 @@ func buttons(v View) []Button {
 	for i := range out {
 		out[i].Value = v.IncidentID
 	}
+
 	return out
 }
 
@@ -44,6 +45,7 @@ func listOwnerButtons(v View) []Button {
 	case v.AckedBy == "":
 		return []Button{{Action: ActionAcknowledge, Label: "Acknowledge", Primary: v.awaitsOwner(), Describe: "Say that you are on it"}}
 	}
+
 	return []Button{{Action: ActionRelease, Label: "Unacknowledge", Describe: "Say that nobody is on it any more"}}
 }
 

@@ -29,6 +29,7 @@ func ChangeReply(v View, was, now diagnose.Diagnosis) Message {
 		v.Step = nil
 		v.Urgency = ""
 	}
+
 	v.Diagnosis = &now
 	m := repeatCard(v, describeVerdictChange(a, b))
 	if !apart(a, b) {
@@ -36,6 +37,7 @@ func ChangeReply(v View, was, now diagnose.Diagnosis) Message {
 		out.list("What is new", listNewCitations(a, b))
 		m.Details = out
 	}
+
 	return replied(m, v)
 }
 
@@ -116,11 +118,13 @@ func EndReply(v View) Message {
 	if v.Phase == PhaseUnknown {
 		return Note(v, "No news", "Alertmanager hasn't said anything about this alert for longer than usual. I can't tell whether it is over.")
 	}
+
 	if v.Course.Ailed {
 		m := repeatCard(v, "Over")
 		m.Title = m.Title[:1]
 		return replied(m, v)
 	}
+
 	return Note(v, "Over", endSentence(v, primary(v)))
 }
 
@@ -141,15 +145,18 @@ func endSentence(v View, f diagnose.Finding) string {
 	if !v.Since.IsZero() && v.EndedAt.After(v.Since) {
 		b.WriteString(" after " + seconds(v.EndedAt.Sub(v.Since).Seconds()))
 	}
+
 	b.WriteString(".")
 	if f.Class == "" {
 		return b.String() + " I never found out why it fired."
 	}
+
 	if !f.Class.Decides() {
 		return b.String() + " What caused it isn't clear."
 	}
 	if Urgency(f) == diagnose.NothingToDo {
 		b.WriteString(" Nothing to do.")
 	}
+
 	return b.String()
 }

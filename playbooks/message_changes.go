@@ -21,11 +21,13 @@ func ChangesAnswer(subject string, r diagnose.ChangeReport, now time.Time) Messa
 	default:
 		head = "I have no readings to compare"
 	}
+
 	title := say.Upper(Clean(subject, maxName)) + ": " + head
 	var more details
 	more.list("Oldest first", listChanges(r, maxSpanChanges))
 	compared, unread := DescribeComparisons(r)
 	more.line("Compared:", compared)
 	more.line("Not compared:", unread)
+
 	return Message{Text: title, Title: bold(title), Details: more}.at(now)
 }

@@ -42,6 +42,7 @@ func (c Closure) Words() string {
 	if c.Topic != "" {
 		group = "topic " + Clean(c.Topic, maxName)
 	}
+
 	switch c.As {
 	case ClosedJob:
 		return "marked " + group + " as " + say.Job(c.Period)
@@ -52,6 +53,7 @@ func (c Closure) Words() string {
 		if c.ByRule {
 			return "ignores " + group
 		}
+
 		return "set " + group + " to be ignored until " + say.Clock(c.Until)
 	case ClosedNothingWrong:
 		return "closed this: nothing is wrong"
@@ -70,14 +72,17 @@ func tellClosure(m *Message, v View, who string) {
 	} else if n := len(v.Course.Groups); n > 0 {
 		who = Count(n, "group") + " (" + listNames(v.Course.listGroupNames(), groupsInHeadline) + ")"
 	}
+
 	state := map[ClosedAs]string{ClosedJob: " is a job", ClosedIgnored: " is ignored", ClosedNothingWrong: ": nothing is wrong", ClosedResolved: ": resolved"}[c.As]
 	if c.Retired {
 		state = " is retired"
 	}
+
 	m.Title, m.Summary = headed(mark{grey, "Closed by " + Clean(c.By, maxLabel)}, who+state), markTerms(describeGuard(v))
 	if c.As == ClosedIgnored && !c.Retired && !c.ByRule {
 		m.Summary = joinSentences(T("That lasts until "+say.Clock(c.Until)+"."), m.Summary)
 	}
+
 	m.Also = nil
 	m.Next = nil
 	m.Command = ""
@@ -89,12 +94,14 @@ func describeGuard(v View) string {
 	c, f := v.Course, primary(v)
 	measured := c.Ailed && c.Recovered.IsZero() && !c.Well
 	still := "I still measure trouble: " + sentence(inSentence(f))
+
 	if c.Kept && c.Lead != "" { // the finding's headline has the figures of its own time
 		still = "I still measure trouble: group " + Clean(c.Lead, maxName) + " " + cmp.Or(describeSign(c.Sign), "isn't confirmed healthy yet") + "."
 	}
 	if c.Blind {
 		still = "I can't see how it is doing now."
 	}
+
 	switch {
 	case c.Closure.Retired:
 		return "I report nothing about it until it reads again, and still answer if you ask by name."
@@ -111,6 +118,7 @@ func describeGuard(v View) string {
 	case c.Ailed:
 		return describePast(f) + " I'll open this again if it comes back."
 	}
+
 	return "I'll open this again if I measure trouble."
 }
 
@@ -120,9 +128,11 @@ func ClosedReply(v View, c Closure) Message {
 	if c.ByRule {
 		words = say.Upper(words)
 	}
+
 	if v.Course.Closure.As == "" {
 		return Remark(v, words+" It is off this card, which stays open for the rest.")
 	}
+
 	return Remark(v, words+" "+describeGuard(v))
 }
 

@@ -19,13 +19,16 @@ func tellCommon(m *Message, v View, urgency mark) {
 	c, f := v.Course, primary(v)
 	since := slices.MinFunc(c.Groups, func(a, b StoppedGroup) int { return a.Since.Compare(b.Since) }).Since
 	count, trigger, when := say.Count(len(c.Groups))+" groups", c.describeTrigger(), " at "
+
 	if slices.ContainsFunc(c.Groups, func(g StoppedGroup) bool { return g.Since.Sub(since) >= time.Minute }) {
 		when = " from "
 	}
+
 	sayStopped := func(verb string) []string {
 		stopped := count + verb + " committing"
 		return []string{stopped + when + say.Clock(since) + trigger, stopped + trigger, stopped}
 	}
+
 	unwell := c.selectGroups(func(g StoppedGroup) bool { return !g.Well })
 	var heads []string
 	switch {
@@ -34,6 +37,7 @@ func tellCommon(m *Message, v View, urgency mark) {
 		if readers.Of(f.Reader.Kind).Standby {
 			resumed = count + " get offsets again"
 		}
+
 		heads = []string{resumed}
 		m.Summary = describeAftermath(v, "They had stopped together; for example, "+sentence(namePast(f)))
 		if needsFollowUp(v) {
@@ -48,6 +52,7 @@ func tellCommon(m *Message, v View, urgency mark) {
 		if !v.isPlanned() && slices.ContainsFunc(c.Groups, func(g StoppedGroup) bool { return g.Urgent }) {
 			urgency = v.mute(marks[diagnose.ActNow])
 		}
+
 		if !slices.Contains(unwell, nameLead(v)) {
 			m.Next = nil
 		}
@@ -58,9 +63,11 @@ func tellCommon(m *Message, v View, urgency mark) {
 			extendStep(m, v, func(g StoppedGroup) bool { return !g.Well })
 		}
 	}
+
 	headline, named := fitGroups(heads, c.listGroupNames(), urgency.measureRoom()-replyReason)
 	m.Title = headed(urgency, headline)
 	m.Also = nil
+
 	if named < len(c.Groups) {
 		m.Details = describeGroupList(c)
 	}
@@ -87,20 +94,25 @@ func (c Company) describeGroups() Rich {
 		if len(groups) == 0 {
 			return
 		}
+
 		names := make([]string, len(groups))
 		for i, g := range groups {
 			names[i] = Clean(g, maxName)
 		}
+
 		slices.Sort(names)
 		sentences = append(sentences, say.Fitting(len(names), "Group ", "Groups ")+listNames(names, groupsInHeadline)+say.Fitting(len(names), one, many))
 	}
+
 	const slowed, stopped = " slowed down in the same minute: look for a shared dependency.", " stopped in the same minute."
 	add(c.Slowed, slowed, slowed)
 	add(c.Stopped, stopped, stopped)
 	add(c.Recovered, " had stopped too, and has recovered.", " had stopped too, and have recovered.")
+
 	if len(sentences) == 0 {
 		return nil
 	}
+
 	return T(strings.Join(sentences, " "))
 }
 
@@ -114,6 +126,7 @@ func fitGroups(heads, names []string, room int) (headline string, named int) {
 	if len(names) <= most+1 {
 		most = len(names)
 	}
+
 	for _, head := range heads {
 		for named = most; named > 0; named-- {
 			if headline = head + ": " + countRest(names, named); measureWidth(headline) <= room {
@@ -121,6 +134,7 @@ func fitGroups(heads, names []string, room int) (headline string, named int) {
 			}
 		}
 	}
+
 	return headline, 0
 }
 
@@ -129,12 +143,14 @@ func (c Course) describeGroups() string {
 	stopped := c.selectGroups(func(g StoppedGroup) bool { return !g.Well && !g.Unsettled })
 	unsettled := c.selectGroups(func(g StoppedGroup) bool { return g.Unsettled })
 	words := ""
+
 	if len(stopped) > 0 && len(stopped) < len(c.Groups) {
 		words = " Still stopped: " + listNames(stopped, groupsInHeadline) + "."
 	}
 	if len(unsettled) > 0 {
 		words += " Not confirmed healthy yet: " + listNames(unsettled, groupsInHeadline) + "."
 	}
+
 	return words
 }
 
@@ -161,6 +177,7 @@ func extendStep(m *Message, v View, needsStep func(StoppedGroup) bool) {
 		m.Avoid = nil
 		return
 	}
+
 	m.Next = append(T("for group "+lead+", "), m.Next...)
 	isOther := func(g StoppedGroup) bool { return needsStep(g) && Clean(g.Name, maxLine) != lead }
 	leadsTogether := slices.ContainsFunc(c.Groups, func(g StoppedGroup) bool { return Clean(g.Name, maxLine) == lead && g.Together })
@@ -171,6 +188,7 @@ func extendStep(m *Message, v View, needsStep func(StoppedGroup) bool) {
 	isAlike := func(g StoppedGroup) bool {
 		return g.Class == f.Class && g.Together == leadsTogether && hasSameSteps(g.Reader) && !isLeadsOwn
 	}
+
 	if alike := c.selectGroups(func(g StoppedGroup) bool { return isOther(g) && isAlike(g) }); len(alike) > 0 {
 		m.Next = append(m.Next, Span{Text: " Do the same for " + listNames(alike, groupsInHeadline) + "."})
 	}
@@ -232,12 +250,14 @@ func (c Course) describeTrigger() string {
 			}
 		}
 	}
+
 	switch counts[most] {
 	case 0:
 		return ""
 	case len(c.Groups):
 		return " and " + triggerWords[most]
 	}
+
 	return " (" + say.Count(counts[most]) + " " + triggerWords[most] + ")"
 }
 
@@ -265,13 +285,16 @@ func describeShared(c Course, d *diagnose.Diagnosis) string {
 			shared = append(shared, x[0]+" "+Clean(x[1], maxName))
 		}
 	}
+
 	words := "They share no topic." // behind a sidecar, or without members, their hosts aren't known
 	if len(shared) > 0 {
 		words = "They share " + say.List(shared) + "."
 	}
+
 	unwell := slices.ContainsFunc(d.Health, func(h diagnose.Health) bool { return subjects.Parse(h.Subject).Kind != subjects.Group && !h.Healthy() })
 	if !unwell && !haveOwnChanges && s.Topic == "" && s.Host == "" {
 		words += " Kafka is healthy; they may share a dependency."
 	}
+
 	return words
 }

@@ -157,6 +157,7 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 	c, who := v.Course, nameWho(v, f)
 	urgency := urgencyOf(v, f)
 	over := !c.Recovered.IsZero()
+
 	switch {
 	case c.Closure.As != "":
 		tellClosure(m, v, who)
@@ -181,6 +182,7 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 	case c.Kept:
 		tellKeptCause(m, v, urgency, who)
 	}
+
 	switch {
 	case c.Blind:
 		m.Summary = describeBlind(v)
@@ -195,6 +197,7 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 	case c.Flapping:
 		m.Summary = joinSentences(T(fmt.Sprintf("It is flapping: %d times so far. This stays open until it has been healthy for an hour.", v.Occurrence)), m.Summary)
 	}
+
 	if !over && !c.Well && !c.Retired {
 		m.Summary = joinSentences(m.Summary, c.Company.describeRebalances())
 	}
@@ -249,6 +252,7 @@ func describeAftermath(v View, happened string) Rich {
 	if fix := v.Course.Fix; fix.Setting != "" {
 		words = joinSentences(words, markTerms(describeChange(fix)))
 	}
+
 	if n := v.Course.Backlog; n > 0 {
 		words = joinSentences(words, T("At my last check it was still catching up on "+say.Plural(n, "record", "records")+"."))
 	}
@@ -258,9 +262,11 @@ func describeAftermath(v View, happened string) Rich {
 	if v.hasFiringAlert() {
 		words = joinSentences(words, T(alertOutlives))
 	}
+
 	if !needsFollowUp(v) && harm.Lost == "" {
 		words = joinSentences(words, T("Nothing to do now."))
 	}
+
 	return words
 }
 
@@ -278,6 +284,7 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 			if c.Sign.Kind == diagnose.SignBehind && f.Class == diagnose.LagStableGroup {
 				state = "is still behind"
 			}
+
 			head, words = who+" "+state, markTerms("Lag is "+c.describeLag()+". "+describePast(f))
 			if c.Sign.Kind == diagnose.SignBehind && (c.Sign.PerMinute > 0 || (c.Sign.Urgency != diagnose.CanWait && c.Lag >= c.PeakLag*4/5)) && f.Class.Is(diagnose.Lags) && !c.Outlasted {
 				head, words = f.Headline, T("Lag is "+c.describeLag()+".") // rates swing with each burst
@@ -285,28 +292,34 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 		} else if f.Subject == "group "+c.Lead { // its headline tells the present of its own time
 			head, words = who+" "+describeUnconfirmed(c), joinSentences(words, markTerms(describePast(f)))
 		}
+
 		if c.Relapsed && describeSign(c.Sign) != "" {
 			words = joinSentences(words, T("It was reading in between, so I can't tell whether that is the cause again."))
 		} else if f.Class == diagnose.SlowBatch {
 			words = joinSentences(words, T("I can't tell a slow batch from a hang."))
 		}
 	}
+
 	if other, found := f.Fact("look_alike"); found && !c.Well && !c.Relapsed {
 		words = joinSentences(words, T("I can't tell that cause from "+Clean(other.Text, maxLine)+"."))
 	}
+
 	// An eviction that nobody has acted on may be the first of a loop, so its trigger keeps the headline.
 	if c.Well && !c.Flapping && f.Subject == "group "+c.Lead && (f.Family != diagnose.FamilyEvictionTrigger || len(v.StepsDone) > 0) {
 		head, words = who+" looks healthy again", joinSentences(words, markTerms(describePast(f)))
 		if c.Sign.Kind == diagnose.SignBehind {
 			head = who + " is catching up"
 		}
+
 		if v.hasFiringAlert() {
 			words = joinSentences(words, T(alertOutlives))
 		}
 	}
+
 	if c.Restarted && len(m.Next) > 0 && len(f.Scope.Members) > 0 {
 		words = joinSentences(words, T(c.describeTurnover()))
 	}
+
 	m.Title = headed(urgency, head)
 	m.Summary = words
 }
@@ -333,9 +346,11 @@ func (c Course) describeLag() string {
 	if c.Partial {
 		lag = "at least " + lag
 	}
+
 	if c.Wait > 0 {
 		lag += " (oldest record: " + say.Span(c.Wait) + ")"
 	}
+
 	return lag
 }
 
@@ -358,6 +373,7 @@ func describeSign(s diagnose.Sign) string {
 	if s.Partial && s.Kind == diagnose.SignStalled {
 		return "has committed nothing on " + say.Plural(s.Count, "partition", "partitions") + " since " + say.Clock(s.Since)
 	}
+
 	return map[diagnose.SignKind]string{
 		diagnose.SignUnread:  "has no consumers",
 		diagnose.SignStalled: "has committed nothing since " + say.Clock(s.Since),
@@ -400,6 +416,7 @@ func describePresent(v View) Rich {
 	case primary(v).Class.Is(diagnose.FullCache) && len(c.BrokersOffline) > 0:
 		return T(say.Upper(c.describeOffline()) + ". I can't judge the cache until all brokers lead their partitions again.")
 	}
+
 	return joinSentences(v.Course.describeMeasured(), T("I can't confirm yet that it has recovered."))
 }
 
@@ -409,9 +426,11 @@ func describeImprovement(c Course) string {
 	if c.Lag > 0 && lag < c.PeakLag && !c.Partial {
 		return "Lag is down from " + say.Count(c.PeakLag) + " to " + say.Count(lag) + "."
 	}
+
 	if c.Sign.Kind == diagnose.SignBehind {
 		return "Lag is " + c.describeLag() + "."
 	}
+
 	return "I measure no trouble now."
 }
 
@@ -425,6 +444,7 @@ func describeFixed(c Course, f diagnose.Finding) string {
 	if f.Class == diagnose.CacheThrash {
 		return "the fetch session cache no longer thrashes"
 	}
+
 	return "the fetch session cache has room for its clients"
 }
 

@@ -87,6 +87,7 @@ func fitHeadline(headline string, room int) string {
 	if measureWidth(headline) <= room {
 		return headline
 	}
+
 	whole := strings.Fields(headline)
 	shortenAll := func(most int) []string {
 		words := make([]string, len(whole))
@@ -95,11 +96,13 @@ func fitHeadline(headline string, room int) string {
 		}
 		return words
 	}
+
 	if tooWide := sort.Search(maxHeader, func(most int) bool {
 		return measureWidth(strings.Join(shortenAll(most), " ")) > room
 	}); tooWide > keptName {
 		return strings.Join(shortenAll(tooWide-1), " ")
 	}
+
 	kept := ""
 	for i, w := range shortenAll(keptName) {
 		left := room - measureWidth(kept+" …")
@@ -109,8 +112,10 @@ func fitHeadline(headline string, room int) string {
 			}
 			break
 		}
+
 		kept += w + " "
 	}
+
 	return kept + "…"
 }
 
@@ -120,10 +125,12 @@ func shortenName(name string, most int) string {
 	if measureWidth(name) <= most {
 		return name
 	}
+
 	r := []rune(name)
 	keep := func(n int) string {
 		return string(r[:n-n/2]) + "…" + strings.TrimLeftFunc(string(r[len(r)-n/2:]), unicode.IsMark)
 	}
+
 	return keep(sort.Search(len(r)-1, func(n int) bool { return measureWidth(keep(n+1)) > most }))
 }
 
@@ -141,10 +148,12 @@ func measureWidth(text string) int {
 			width += max(1, utf16.RuneLen(r))
 		}
 	}
+
 	if strings.Contains(text, "Z") { // spares the search
 		for _, at := range say.Moments(text) {
 			width += len(dated+clockSeconds+zoned) - (at[1] - at[0])
 		}
 	}
+
 	return width
 }

@@ -25,6 +25,7 @@ func describeLastResort(v View, f diagnose.Finding) Rich {
 	if f.Class.Decides() {
 		facts[0] = "the diagnosis is " + say.Cause(f.Class) + " (" + sure(f) + ")"
 	}
+
 	if n := len(v.StepsDone); n > 0 {
 		facts = append(facts, say.Plural(n, "step hasn't", "steps haven't")+" ended it")
 	}

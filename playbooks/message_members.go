@@ -14,14 +14,17 @@ func memberDetail(ms []diagnose.MemberLine, most int) []Detail {
 	if len(ms) == 0 {
 		return nil
 	}
+
 	d := Detail{Title: "Consumers", Table: &Table{Columns: []string{"Consumer", "Host", "Now"}}}
 	for i, m := range ms {
 		name := Clean(m.Consumer, maxName)
 		host := Clean(m.Host, maxName)
 		state := Clean(m.State, maxName)
+
 		if i < maxRows || most > maxMembers {
 			d.Table.Rows = append(d.Table.Rows, []Cell{{Text: name}, {Text: host}, {Text: state}})
 		}
+
 		if i < most {
 			where := ""
 			if host != "" {
@@ -30,8 +33,10 @@ func memberDetail(ms []diagnose.MemberLine, most int) []Detail {
 			d.Lines = append(d.Lines, T(name+where+": "+state))
 		}
 	}
+
 	if left := len(ms) - most; left > 0 {
 		d.Lines = append(d.Lines, T(say.Plural(left, "other consumer", "other consumers")+" dropped out too"))
 	}
+
 	return []Detail{d}
 }

@@ -14,6 +14,7 @@ func More(v View) Message {
 	if v.Diagnosis == nil || len(v.Diagnosis.Findings) == 0 {
 		return card.at(v.now())
 	}
+
 	d, f := *v.Diagnosis, primary(v)
 	out := details(surveyDetail(d, len(d.Health)))
 	out.list(titleSteps, stepLines(v, false))
@@ -28,9 +29,11 @@ func More(v View) Message {
 	if v.Firing > 1 {
 		out.line("Firing:", nameFiringAlerts(v))
 	}
+
 	if v.NextMention != "" {
 		out.line("Mentions:", T(v.NextMention))
 	}
+
 	return Message{Text: card.Text, Title: card.Title, Details: out, ButtonsFirst: true}.at(v.now())
 }
 
@@ -56,8 +59,10 @@ func sortNearestFirst(all []diagnose.RuledOut, c diagnose.Class) []diagnose.Rule
 		if e, _ := diagnose.Lookup(r.Class); e.Family == own.Family {
 			return len(alike)
 		}
+
 		return len(alike) + 1
 	}
+
 	return slices.SortedStableFunc(slices.Values(all), func(a, b diagnose.RuledOut) int { return distance(a) - distance(b) })
 }
 
@@ -75,12 +80,15 @@ func everything(v View) []Detail {
 	if v.Diagnosis == nil || len(v.Diagnosis.Findings) == 0 {
 		return nil
 	}
+
 	d, f := *v.Diagnosis, v.Diagnosis.Primary()
 	out := details(surveyDetail(d, len(d.Health)))
 	out.list(titleSteps, stepLines(v, true))
+
 	if v.isCauseEarlier() {
 		out.line("The evidence below is of", Rich{{Text: d.At.UTC().Format(dated), Time: d.At}})
 	}
+
 	out.list(TitleWhy, sourced(f.Citations))
 	out.list(titleBearing, sourced(d.Bearing))
 	out.list(titleWhyNot, ruledOut(d.RuledOut))
@@ -91,9 +99,11 @@ func everything(v View) []Detail {
 	out.list(decidesLabel(f), texts(some(f.Decides)))
 	out.list("Also affected", blast(d.Blast))
 	out = append(out, memberDetail(f.Members, len(f.Members))...)
+
 	if len(d.Partitions) > 0 {
 		out = append(out, Detail{Title: TitlePartitions, Lines: PartitionLines(d.Partitions), Table: partitionTable(d.Partitions)})
 	}
+
 	return out
 }
 
@@ -108,19 +118,23 @@ func stepLines(v View, allInFull bool) []Rich {
 		if next && shownStep(v) != nil { // where the card asks for nothing, no step is next
 			r = append(r, Span{Text: " "}, Span{Text: "(next)", Style: Bold})
 		}
+
 		if !next && !allInFull {
 			out = append(out, append(r, Span{Text: " — " + s.Safety.Words() + "."}))
 			continue
 		}
+
 		r = append(r, Span{Text: " — " + s.Safety.Words() + ". "})
 		out = append(out, append(r, s.View.Text...))
 		if s.View.Command != "" {
 			out = append(out, Rich{{Text: s.View.Command, Style: Code}})
 		}
+
 		if next {
 			out = append(out, behind(s.View)...)
 		}
 	}
+
 	return append(out, v.StepsDone...)
 }
 
@@ -133,10 +147,12 @@ func behind(s StepView) []Rich {
 			out = append(out, append(T(label), r...))
 		}
 	}
+
 	add("Calculation: ", s.Arithmetic)
 	if len(s.Why) > 0 {
 		add("", append(append(slices.Clone(s.Avoid), Span{Text: " "}), s.Why...))
 	}
+
 	add("Check: ", s.Verify)
 	return out
 }

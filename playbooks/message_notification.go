@@ -21,23 +21,28 @@ func openNotification(v View, title Rich, usual string) string {
 	headline, urgency := splitUrgency(title)
 	who := findFirstSubject(v)
 	name := Clean(who.Name, maxLine)
+
 	// A title that names nobody, whole or shortened, leaves that to the words behind it.
 	named := name != "" && (strings.Contains(usual, name) || strings.Contains(usual, "…"))
 	showsName := func(text string) bool { return !named || showsOnPhone(text, name) }
 	if showsName(usual) && (urgency == "" || measureWidth(usual) <= onPhone) {
 		return usual
 	}
+
 	end := ""
 	if strings.HasSuffix(usual, ".") {
 		end = "."
 	}
+
 	if urgencyFirst := urgency + ". " + headline.String() + end; urgency != "" && showsName(urgencyFirst) {
 		return urgencyFirst
 	}
+
 	front := say.Upper(string(who.Kind)) + " "
 	if urgency != "" {
 		front = urgency + ". " + front
 	}
+
 	return front + shortenName(name, min(nameOnPhone, onPhone-measureWidth(front))) + ": " + headline.String() + end
 }
 

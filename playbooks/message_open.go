@@ -54,6 +54,7 @@ func addOpenIncidents(m *Message, v View) {
 	if len(open) == 0 {
 		return
 	}
+
 	count := say.Plural(len(open), "open incident", "open incidents")
 	list := T(say.Upper(count) + ": ")
 	for i, x := range first(maxListedIncidents, open) {
@@ -62,9 +63,11 @@ func addOpenIncidents(m *Message, v View) {
 		}
 		list = append(list, Span{Text: cmp.Or(x.mark, marks[x.Urgency]).symbol + " "}, Span{Text: x.Headline, URL: x.URL})
 	}
+
 	if more := len(open) - maxListedIncidents; more > 0 {
 		list = append(list, Span{Text: "; and " + say.Count(more) + " more (/kafka-diagnose list)"})
 	}
+
 	list = append(list, Span{Text: "."})
 	headline, own := splitTitle(m.Title)
 	worst, f := open[0], primary(v)
@@ -84,6 +87,7 @@ func addOpenIncidents(m *Message, v View) {
 			m.Title = card.Title
 			m.Summary = card.Summary
 		}
+
 		m.Summary = joinSentences(m.Summary, Rich{{Text: "This is an "}, {Text: "open incident", URL: worst.URL}, {Text: "."}})
 		if !isSame {
 			m.Summary = joinSentences(m.Summary, T("This diagnosis alone: "+sentence(headline.String())))
@@ -99,6 +103,7 @@ func addOpenIncidents(m *Message, v View) {
 	default:
 		m.Summary = append(append(m.Summary, Span{Text: " "}), list...)
 	}
+
 	m.Text = oneLine(v, *m)
 }
 
@@ -120,10 +125,13 @@ func describeEnded(ended []OpenIncident) []Detail {
 		}
 		lines = append(lines, line)
 	}
+
 	if more := len(ended) - maxListedIncidents; more > 0 {
 		lines = append(lines, T("and "+say.Count(more)+" more (/kafka-diagnose history)"))
 	}
+
 	var out details
 	out.list("Recent incidents", lines)
+
 	return out
 }

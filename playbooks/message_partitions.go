@@ -21,10 +21,12 @@ func partitionDetail(d diagnose.Diagnosis) []Detail {
 	if len(all) == 0 {
 		return nil
 	}
+
 	out := Detail{Title: TitlePartitions, Lines: PartitionLines(first(maxPartitions, all)), Table: partitionTable(first(maxRows, all))}
 	if more := len(all) - maxPartitions; more > 0 {
 		out.Lines = append(out.Lines, T(say.Plural(more, "other partition lags", "other partitions lag")+" too"))
 	}
+
 	return []Detail{out}
 }
 
@@ -36,29 +38,35 @@ func partitionTable(ls []diagnose.PartitionLine) *Table {
 	if len(ls) == 0 {
 		return nil
 	}
+
 	number := func(text string, n float64) Cell { return Cell{Text: text, Number: &n} }
 	t := &Table{Columns: []string{"Partition", "Lag", "Behind", "Growth", "Consumer"}}
 	if ls[0].Memberless { // they are of one group
 		t.Columns = t.Columns[:len(t.Columns)-1]
 	}
+
 	for _, l := range ls {
 		behind := "–"
 		pace := "–"
 		if l.Waiting > 0 && l.BehindSeconds > 0 {
 			behind = say.Span(time.Duration(l.BehindSeconds) * time.Second)
 		}
+
 		gains, known := lagGrowth(l)
 		if known {
 			pace = formatGrowth(gains)
 		}
+
 		reader := Clean(cmp.Or(l.Member, l.Consumer), maxName)
 		if reader == "" {
 			reader = "unassigned"
 		}
+
 		t.Rows = append(t.Rows, []Cell{
 			{Text: Clean(l.Partition, maxName)}, number(say.Count(l.Waiting), float64(l.Waiting)), number(behind, float64(l.BehindSeconds)), number(pace, gains), {Text: reader},
 		}[:len(t.Columns)])
 	}
+
 	return t
 }
 
@@ -83,18 +91,22 @@ func PartitionLines(ls []diagnose.PartitionLine) []Rich {
 				lag += ", " + formatGrowth(gains)
 			}
 		}
+
 		line.text(lag)
 		if l.StillSince.IsZero() {
 			line.moment("should catch up by ", l.LevelAt)
 		}
+
 		line.moment("stuck since ", l.StillSince)
 		if l.Consumer != "" {
 			line.text("consumer " + Clean(cmp.Or(l.Member, l.Consumer), maxName))
 		} else if !l.Memberless {
 			line.text("unassigned")
 		}
+
 		out = append(out, append(Rich{{Text: l.Partition + ": "}}, line.r...))
 	}
+
 	return out
 }
 

@@ -8,9 +8,11 @@ func OfferDeletion(group string, conn diagnose.Connection) (next Rich, command s
 	if err != nil {
 		return nil, ""
 	}
+
 	command, withheld, err := t.fillCommand(values{"group": literal(group)}, conn)
 	if err != nil || withheld != "" {
 		return nil, ""
 	}
+
 	return markTerms("if nothing will read as this group again, delete it. That drops its offsets, and Kafka refuses it while the group has members. " + restoreOffsets), command
 }

@@ -31,6 +31,7 @@ func root(v View) Message {
 		Title: title(v, f), Subject: context(v, f), Summary: summary(f), Also: also(v, *v.Diagnosis), Before: tellBefore(v),
 		Footer: footer(v, f), Buttons: buttons(v),
 	}
+
 	switch {
 	case v.Gone && v.Phase != PhaseResolved && !v.Course.Ailed:
 		m.Summary = T("I don't see the problem any more. " + alertOutlives)
@@ -38,10 +39,12 @@ func root(v View) Message {
 	case past(v, f):
 		m.Summary = v.Course.harmOf(f).worst()
 	}
+
 	if s := shownStep(v); s != nil {
 		m.Next, m.Command = next(*s)
 		m.Next = joinSentences(m.Next, askQuestion(v))
 	}
+
 	m.Avoid = avoid(v, f)
 	tellCourse(&m, v, f)
 	tellOtherBrokers(&m, v, f)
@@ -73,6 +76,7 @@ func sayWhen(v View) string {
 		}
 		return "if your last step doesn't help, "
 	}
+
 	return ""
 }
 
@@ -126,9 +130,11 @@ func looking(v View) Message {
 	if len(v.Alerts) > 0 {
 		what = Clean(v.Alerts[0].Name, maxHeadline/2)
 	}
+
 	m := Message{Subject: context(v, diagnose.Finding{}), Footer: footer(v, diagnose.Finding{}), Buttons: buttons(v)}
 	head := "I'm looking into " + what
 	m.Summary = T("I'm reading brokers, groups and metrics. The answer will appear here.")
+
 	switch {
 	case v.Phase == PhaseResolved:
 		head = what
@@ -136,9 +142,11 @@ func looking(v View) Message {
 	case v.Trouble != "":
 		head, m.Summary = "I couldn't look into "+what, T(Clean(v.Trouble, maxSummary))
 	}
+
 	if m.Title = headed(urgencyOf(v, diagnose.Finding{}), head); v.Course.Closure.As != "" {
 		tellClosure(&m, v, what)
 	}
+
 	m.Text = oneLine(v, m)
 	return m
 }
@@ -161,14 +169,17 @@ func context(v View, f diagnose.Finding) Rich {
 	if name := Clean(v.Target.Cluster, maxName); name != "" {
 		d.rich(Rich{{Text: "cluster "}, {Text: name, Style: Code}})
 	}
+
 	if about := about(v, f); !inHeadline(f, about) && about != "cluster "+v.Target.Cluster {
 		d.text(Clean(about, maxName))
 	}
+
 	if !named(v, f) {
 		d.text(alertWords(v))
 	} else if s := severity(v); s != "" {
 		d.text("severity " + s)
 	}
+
 	switch ended := v.findEnd(); {
 	case v.Since.IsZero():
 	case !ended.IsZero():
@@ -177,9 +188,11 @@ func context(v View, f diagnose.Finding) Rich {
 	default:
 		d.moment("since ", cmp.Or(v.Course.OwnSince, v.Since))
 	}
+
 	if v.Occurrence > 1 {
 		d.text(fmt.Sprintf("happened %d times", v.Occurrence))
 	}
+
 	return d.r
 }
 
@@ -202,6 +215,7 @@ func about(v View, f diagnose.Finding) string {
 	case v.Target.Topic != "":
 		return "topic " + v.Target.Topic
 	}
+
 	return ""
 }
 
@@ -230,9 +244,11 @@ func alertWords(v View) string {
 	if s := severity(v); s != "" {
 		words += " (" + s + ")"
 	}
+
 	if v.Phase == PhaseResolved && !v.Alerts[0].Firing {
 		words += " resolved"
 	}
+
 	return words
 }
 
@@ -263,9 +279,11 @@ func listOthers(d diagnose.Diagnosis) []diagnose.Finding {
 		if f.Unrelated {
 			return !f.Urgency.Exceeds(diagnose.UrgencyUnknown) || (!f.Class.Decides() && f.Urgency != diagnose.ActNow)
 		}
+
 		repeats := f.Class == d.Primary().Class && f.Subject == d.Primary().Subject && f.Family == diagnose.FamilyEvictionTrigger
 		return !f.Class.Decides() || said || harmless || repeats
 	})
+
 	var urgent, rest []diagnose.Finding
 	for _, f := range others {
 		if f.Urgency == diagnose.ActNow {
@@ -274,6 +292,7 @@ func listOthers(d diagnose.Diagnosis) []diagnose.Finding {
 			rest = append(rest, f)
 		}
 	}
+
 	return append(urgent, rest...)
 }
 
@@ -306,12 +325,15 @@ func nameAnotherFinding(d diagnose.Diagnosis) Rich {
 		// Beside what stops the group now, its lesser loss would read as a second cause.
 		return f.Subject == d.Primary().Subject && f.Family == diagnose.FamilyEvictionTrigger && d.Primary().Urgency.Exceeds(f.Urgency)
 	})
+
 	if len(others) == 0 {
 		return nil
 	}
+
 	f := others[0]
 	label := "Also: "
 	urgent := f.Urgency == diagnose.ActNow && d.Primary().Urgency != diagnose.NothingToDo
+
 	switch ownSubject := f.Subject == d.Primary().Subject && subjects.Parse(f.Subject).Kind != subjects.Cluster; {
 	case f.Unrelated && ownSubject: // no known way to move the measure doesn't prove that there is none
 		label = "May be related: "
@@ -323,6 +345,7 @@ func nameAnotherFinding(d diagnose.Diagnosis) Rich {
 	case f.Unrelated:
 		label = "Unrelated: "
 	}
+
 	return T(label + nameFinding(f) + ".")
 }
 
@@ -363,6 +386,7 @@ func shownStep(v View) *StepView {
 	if c.Closure.As != "" || c.Retired || v.isPlanned() {
 		return nil
 	}
+
 	if v.Step != nil && !c.Recovered.IsZero() && f.Family == diagnose.FamilyEvictionTrigger && Urgency(f) != diagnose.ActNow && !c.Fix.wasMade() {
 		return &v.Step.View
 	}
@@ -372,9 +396,11 @@ func shownStep(v View) *StepView {
 	if v.Step == nil || v.Gone || f.Class == "" || Urgency(f) == diagnose.NothingToDo {
 		return nil
 	}
+
 	if v.Phase == PhaseResolved && (!v.Still || v.Step.Safety == Look || f.Family == diagnose.FamilyBasics) {
 		return nil
 	}
+
 	view := v.Step.View
 	return &view
 }
@@ -392,6 +418,7 @@ func next(s StepView) (Rich, string) {
 	command := s.Command
 	line[0].Text = say.Lower(line[0].Text)
 	line = closed(line)
+
 	switch said := line.String(); {
 	case command == "":
 	case len(command) > maxCopied:
@@ -408,6 +435,7 @@ func next(s StepView) (Rich, string) {
 		line = append(line, Span{Text: command, Style: Code}, Span{Text: "."})
 		command = ""
 	}
+
 	switch {
 	case s.hasPreconditions():
 		return joinSentences(line, s.Text), command
@@ -416,6 +444,7 @@ func next(s StepView) (Rich, string) {
 	case brief(s.Text):
 		return joinSentences(line, s.Text), command
 	}
+
 	return joinSentences(line, s.Note), command
 }
 
@@ -444,9 +473,11 @@ func closed(r Rich) Rich {
 	if last.Style == Code || last.URL != "" || !last.Time.IsZero() {
 		return append(r, Span{Text: "."})
 	}
+
 	if text := strings.TrimRight(last.Text, " "); !strings.HasSuffix(text, ".") && !strings.HasSuffix(text, "?") {
 		last.Text = text + "."
 	}
+
 	return r
 }
 
@@ -472,20 +503,25 @@ func avoid(v View, f diagnose.Finding) Rich {
 	if f.Reader.Kind != "" && Urgency(f) == diagnose.NothingToDo { // normal for its kind, though its class is a fault
 		return nil
 	}
+
 	if !f.Class.Decides() && !readers.IsFirstStep(v.Step.ID) { // what harms a kind of reader does so whatever the cause
 		return nil
 	}
+
 	r := closed(slices.Clone(v.Step.View.Avoid))
 	why := firstSentence(v.Step.View.Why)
 	if len(why) == 0 {
 		return r
 	}
+
 	if why[0].Text == ifSo {
 		return nil // under another cause it may be the right thing to do
 	}
+
 	last := &r[len(r)-1]
 	last.Text = strings.TrimSuffix(last.Text, ".") + ": "
 	why[0].Text = say.Lower(why[0].Text)
+
 	return append(r, why...)
 }
 
@@ -497,6 +533,7 @@ func firstSentence(r Rich) Rich {
 			return r[:i+1]
 		}
 	}
+
 	return r
 }
 
@@ -509,8 +546,10 @@ func footer(v View, f diagnose.Finding) []Rich {
 		if f.Confidence != "" && f.Confidence != diagnose.Open {
 			words = "diagnosis " + words
 		}
+
 		d.text(words)
 	}
+
 	if v.Phase == PhaseUnknown {
 		d.text("no news from the alert")
 	}
@@ -520,15 +559,18 @@ func footer(v View, f diagnose.Finding) []Rich {
 	if len(v.LastAnswer) > 0 && shownStep(v) != nil {
 		d.rich(v.LastAnswer)
 	}
+
 	if v.AckedBy != "" && v.Phase != PhaseResolved {
 		d.rich(Rich{Somebody(v.AckedBy, v.AckedID), {Text: " is on it"}})
 	} else if until := v.Course.AckedUntil; !until.IsZero() {
 		d.rich(Rich{Somebody(v.AckedBy, v.AckedID), {Text: " acknowledged it, so I mention nobody if it recurs before "}, {Time: until.UTC()}})
 	}
+
 	d.addDeprecated(v, f)
 	if len(d.r) == 0 {
 		return nil
 	}
+
 	return []Rich{d.r}
 }
 
@@ -580,9 +622,11 @@ func oneLine(v View, m Message) string {
 			parts = append(parts, sentence(s))
 		}
 	}
+
 	if len(m.Next) > 0 {
 		parts = append(parts, "Next: "+sentence(m.Next.String()))
 	}
+
 	return Clean(strings.Join(parts, " "), maxOneLine)
 }
 

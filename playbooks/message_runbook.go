@@ -16,16 +16,20 @@ func (r Runbook) Message(now time.Time) Message {
 		Summary: joinSentences(r.Meaning, r.Impact),
 		Footer:  []Rich{r.Note},
 	}
+
 	for _, s := range r.Sections {
 		d := Detail{Title: s.Heading.String()}
 		if len(d.Title) > maxName { // a title would be cut, and a condition must be read whole
 			d = Detail{Title: "If", Text: T(strings.TrimPrefix(d.Title, "If "))}
 		}
+
 		for _, item := range s.Items {
 			d.Lines = append(d.Lines, item.listLines()...)
 		}
+
 		m.Details = append(m.Details, d)
 	}
+
 	return m.at(now)
 }
 
@@ -34,6 +38,7 @@ func (it RunbookItem) listLines() []Rich {
 	if it.Number > 0 {
 		lines[0] = slices.Concat(T(strconv.Itoa(it.Number)+". "), lines[0])
 	}
+
 	if line := joinSentences(lines[0], it.Avoid); it.Command == "" && len(line.withAddresses()) <= maxText {
 		return []Rich{line}
 	}
@@ -43,5 +48,6 @@ func (it RunbookItem) listLines() []Rich {
 	if len(it.Avoid) > 0 {
 		lines = append(lines, it.Avoid)
 	}
+
 	return lines
 }

@@ -41,6 +41,7 @@ func describeSecondTrouble(v View, f diagnose.Finding) Rich {
 	case tellsLosses, c.Losses.Last.IsZero():
 		return nil
 	}
+
 	return T("Also: a consumer left the group at " + say.Clock(c.Losses.Last) + ".")
 }
 
@@ -54,6 +55,7 @@ func describeAway(away AwayConsumer) Rich {
 	if away.Host != "" {
 		words = " on " + Clean(away.Host, maxName)
 	}
+
 	words += " at " + say.Clock(away.Since) + ", which isn't back. It has " + Count(away.Members, "consumer") +
 		" now, and had " + say.Count(away.MembersBefore) + "."
 

@@ -49,6 +49,7 @@ func StepReply(v View, r StepResult) Message {
 	m.Title = urgency.follow(verdict)
 	m.Next = card.Next
 	m.Command = card.Command
+
 	return replied(m, v)
 }
 
@@ -67,6 +68,7 @@ func describeStepResult(r StepResult) string {
 	case r.Before != "" && r.After != "":
 		words += " Before: " + sentence(r.Before) + " Now: " + sentence(r.After)
 	}
+
 	return words
 }
 

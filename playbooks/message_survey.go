@@ -27,11 +27,13 @@ func newSurvey(d diagnose.Diagnosis) survey {
 	all := slices.Clone(d.Findings)
 	slices.SortStableFunc(all, func(a, b diagnose.Finding) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
 	listed := map[string]bool{}
+
 	for _, f := range all {
 		if _, isGroup := subjects.GroupName(f.Subject); isGroup && !listed[f.Subject] && f.Urgency.Exceeds(diagnose.UrgencyUnknown) {
 			listed[f.Subject], s.troubled = true, append(s.troubled, f)
 		}
 	}
+
 	for _, h := range d.Health {
 		switch name, isGroup := subjects.GroupName(h.Subject); {
 		case !isGroup || listed[h.Subject]:
@@ -45,6 +47,7 @@ func newSurvey(d diagnose.Diagnosis) survey {
 			s.well = append(s.well, Clean(name, maxName))
 		}
 	}
+
 	return s
 }
 
@@ -56,6 +59,7 @@ func (s survey) count(of diagnose.Survey, noun string) string {
 		n = len(s.troubled)
 		state = [...]string{" needs attention", " need attention"}
 	}
+
 	switch {
 	case n == 1 && of.Groups == 1:
 		return "the only " + noun + state[0]
@@ -64,6 +68,7 @@ func (s survey) count(of diagnose.Survey, noun string) string {
 	case n == 0:
 		return "I can't tell whether its " + say.Plural(of.Groups, noun, noun+"s") + state[1]
 	}
+
 	return say.Count(n) + " of " + say.Plural(of.Groups, noun, noun+"s") + say.Fitting(n, state[0], state[1])
 }
 
@@ -78,6 +83,7 @@ func addSurvey(m *Message, v View) {
 	default:
 		addGroupCount(m, v)
 	}
+
 	addOpenIncidents(m, v)
 }
 
@@ -99,6 +105,7 @@ func headByReaders(m *Message, v View) {
 	d, f := *v.Diagnosis, v.Diagnosis.Primary()
 	topic, kind := "Topic "+Clean(d.Target.Topic, maxLine), subjects.Parse(f.Subject).Kind
 	hasReader := slices.ContainsFunc(d.Health, func(h diagnose.Health) bool { return subjects.Parse(h.Subject).Kind == subjects.Group })
+
 	switch {
 	case d.Survey.Groups > 0 && (kind == subjects.Broker || kind == subjects.Cluster) && f.Class != diagnose.Quiet && f.Class != diagnose.Anomaly:
 		headBy(m, v, topic+": "+newSurvey(d).count(d.Survey, "reader"))
@@ -119,6 +126,7 @@ func headBy(m *Message, v View, state string) {
 	case f.Class != diagnose.Quiet:
 		m.Summary = append(T(sentence(Clean(f.Headline, maxHeadline))+" "), m.Summary...)
 	}
+
 	m.Title, m.Subject = headed(urgencyOf(v, f), state), context(View{Target: diagnose.Target{Cluster: v.Target.Cluster}}, diagnose.Finding{})
 	m.Text = oneLine(v, *m)
 }
@@ -129,27 +137,32 @@ func addGroupCount(m *Message, v View) {
 	if d.Survey.Groups == 0 {
 		return
 	}
+
 	whose := "Cluster " + d.Target.Cluster
 	noun := "group"
 	if d.Target.Topic != "" {
 		whose = "Topic " + d.Target.Topic
 		noun = "reader"
 	}
+
 	count := newSurvey(d).count(d.Survey, noun)
 	_, aboutGroup := subjects.GroupName(f.Subject)
 	if !aboutGroup && f.Class != diagnose.Quiet {
 		m.Summary = append(m.Summary, Span{Text: " " + say.Upper(count) + "."})
 		return
 	}
+
 	m.Title = headed(urgencyOf(v, f), Clean(whose, maxLine)+": "+count)
 	m.Subject = nil
 	if aboutGroup {
 		m.Summary = append(T(sentence(Clean(f.Headline, maxHeadline))+" "), m.Summary...)
 	}
+
 	d.Findings = append([]diagnose.Finding{f}, slices.DeleteFunc(slices.Clone(d.Findings[1:]), func(x diagnose.Finding) bool {
 		_, isGroup := subjects.GroupName(x.Subject)
 		return isGroup
 	})...)
+
 	m.Also = also(v, d)
 	m.Text = oneLine(v, *m)
 }
@@ -159,6 +172,7 @@ func surveyDetail(d diagnose.Diagnosis, most int) []Detail {
 	if d.Survey.Groups == 0 {
 		return nil
 	}
+
 	s := newSurvey(d)
 	var lines []Rich
 	for _, f := range first(most, s.troubled) {
@@ -167,8 +181,10 @@ func surveyDetail(d diagnose.Diagnosis, most int) []Detail {
 		if keepsUpAfterLoss(d, f) {
 			line += "; it keeps up now"
 		}
+
 		lines = append(lines, T(line))
 	}
+
 	if n := len(s.troubled) - most; n > 0 {
 		lines = append(lines, T(say.Plural(n, "other group needs", "other groups need")+" attention too"))
 	}
@@ -178,9 +194,11 @@ func surveyDetail(d diagnose.Diagnosis, most int) []Detail {
 	if n := len(s.unknown); n > 0 {
 		lines = append(lines, T("Can't tell yet: "+say.Some(s.unknown, n)))
 	}
+
 	if n := d.Survey.Unjudged; n > 0 {
 		lines = append(lines, T("Not checked: "+say.Plural(n, "group", "groups")+". Ask about one by name."))
 	}
+
 	title := "Groups"
 	if d.Target.Topic != "" {
 		title = "Readers"
@@ -188,8 +206,10 @@ func surveyDetail(d diagnose.Diagnosis, most int) []Detail {
 			lines = append(lines, T("Healthy: "+joinNames(s.well, 3*most)))
 		}
 	}
+
 	var out details
 	out.list(title, lines)
+
 	return out
 }
 

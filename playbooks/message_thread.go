@@ -36,20 +36,25 @@ func Thread(v View) Message {
 	if len(m.Details) == 1 && m.Details[0].Title == TitleWhy && cardTellsReasons(f) {
 		m.Details = nil
 	}
+
 	if len(m.Details) == 0 && cardTellsAlerts(v) {
 		return Message{}
 	}
+
 	m.Details = append(m.Details, firing(v)...)
 	if v.Diagnosis != nil && !v.Diagnosis.At.IsZero() { // it is edited only for another conclusion
 		m.Footer = []Rich{{{Text: "as of "}, {Time: v.Diagnosis.At.UTC()}}}
 	}
+
 	m.Text = TitleWhy
 	if f.Headline != "" {
 		m.Text += ", " + inSentence(f)
 	}
+
 	if len(f.Citations) > 0 {
 		m.Text += ": " + f.Citations[0].Value
 	}
+
 	m.Text = Clean(sentence(m.Text), maxOneLine)
 	return m.at(v.now())
 }
@@ -107,15 +112,18 @@ func answer(v View) Message {
 	v.Watched = false // nobody looks again for a question
 	m := root(v)
 	m.Buttons = nil
+
 	if v.Diagnosis == nil || len(v.Diagnosis.Findings) == 0 {
 		return m
 	}
+
 	if v.AnswerID != "" {
 		m.Buttons = []Button{
 			{Action: ActionShare, Label: "Share", Value: v.AnswerID, Describe: "Post this answer into the channel"},
 			{Action: ActionMore, Label: "More", Value: v.AnswerID, Describe: describeMore},
 		}
 	}
+
 	addSurvey(&m, v)
 	if !v.Course.Ailed { // an incident's answer has its card's line
 		m.Before = ChangeLine(*v.Diagnosis)
@@ -144,16 +152,19 @@ func asked(v View, footer []Rich) []Rich {
 	for _, r := range footer {
 		line.r = append(line.r, r...)
 	}
+
 	if !d.At.IsZero() {
 		line.between()
 		line.r = append(line.r, Span{Text: "as of "}, Span{Text: d.At.UTC().Format(dated), Time: d.At})
 	}
+
 	if !d.HistoryFrom.IsZero() {
 		line.text("covers the last " + say.WholeSpan(d.At.Sub(d.HistoryFrom).Round(time.Second)))
 	}
 	if f := d.Primary(); d.NextLookSeconds > 0 && !v.Course.Ailed && (f.Confidence == diagnose.Provisional || !f.Class.Decides()) {
 		line.moment("ask again at ", d.At.Add(time.Duration(d.NextLookSeconds)*time.Second))
 	}
+
 	return []Rich{line.r}
 }
 
@@ -172,9 +183,11 @@ func why(v View) []Detail {
 	if v.Diagnosis == nil || len(v.Diagnosis.Findings) == 0 {
 		return nil
 	}
+
 	d, f := *v.Diagnosis, v.Diagnosis.Primary()
 	var out details
 	var partitions []Detail
+
 	if v.Latest == nil { // else their figures would pass for the present
 		out = slices.Concat(chartDetail(d), memberDetail(f.Members, maxMembers))
 		partitions = partitionDetail(d)
@@ -185,15 +198,19 @@ func why(v View) []Detail {
 	if len(f.Members) > 2 && len(partitions) > 0 { // two tables leave room for one
 		reasons = first(1, reasons)
 	}
+
 	out = append(out, partitions...)
 	out.list(TitleWhy, reasons)
 	out.list(titleBearing, evidence(d.Bearing))
+
 	for _, x := range excluded {
 		out.line("Not", T(x.name+": "+x.because))
 	}
+
 	if f.Rivals != "" {
 		out.line(alternativesLabel(f)+":", nameAlternatives(f))
 	}
+
 	out.line(titleUnseen, unseen(d, f))
 	if v.IncidentID != "" {
 		return append(out, describeOthers(v)...)
@@ -232,6 +249,7 @@ func listReasons(f diagnose.Finding, excluded []exclusion) []Rich {
 	if len(f.Timeline) == 0 {
 		return evidence(pickReasons(f, excluded))
 	}
+
 	var events []string
 	f.Citations = slices.Clone(f.Citations)
 	for _, e := range f.Timeline {
@@ -240,10 +258,12 @@ func listReasons(f diagnose.Finding, excluded []exclusion) []Rich {
 			f.Citations = slices.Delete(f.Citations, i, i+1)
 		}
 	}
+
 	line := strings.Join(events, " → ")
 	if len(strings.Fields(line)) > longTimeline {
 		return []Rich{T(line)}
 	}
+
 	return append([]Rich{T(line)}, evidence(first(1, pickReasons(f, excluded)))...)
 }
 
@@ -254,9 +274,11 @@ func pickReasons(f diagnose.Finding, excluded []exclusion) []diagnose.Citation {
 		return slices.ContainsFunc(excluded, func(x exclusion) bool { return c.Excludes == x.class })
 	})
 	out = slices.DeleteFunc(first(maxReasons, out), func(c diagnose.Citation) bool { return c.Restated })
+
 	if len(out) == 0 {
 		return first(1, f.Citations)
 	}
+
 	return out
 }
 
@@ -277,10 +299,12 @@ func nameRemaining(d diagnose.Diagnosis, told int) Rich {
 	if len(others) == 0 || d.Survey.Groups > 0 {
 		return nil
 	}
+
 	var line dots
 	for _, f := range first(maxOthers, others[told:]) {
 		line.text(nameFinding(f))
 	}
+
 	return line.r
 }
 
@@ -318,16 +342,20 @@ func unseen(d diagnose.Diagnosis, f diagnose.Finding) Rich {
 	for i, s := range f.Missing {
 		missing[i], _, _ = strings.Cut(s, ": ")
 	}
+
 	for _, what := range slices.Compact(first(maxUnseen, missing)) {
 		line.text(Clean(strings.TrimSuffix(what, "."), maxLine))
 	}
+
 	if len(line.r) > 0 || f.Confidence == diagnose.Confirmed {
 		return line.r
 	}
+
 	blind := slices.DeleteFunc(slices.Clone(d.BlindSpots), func(b diagnose.BlindSpot) bool { return !bearsOn(b, f) })
 	for _, b := range first(maxUnseen, blind) {
 		line.text(ReadingWords(b) + " (" + BlindWords(b) + ")")
 	}
+
 	return line.r
 }
 
@@ -383,9 +411,11 @@ func meaning(v View, f diagnose.Finding) []Rich {
 	if e, ok := diagnose.Lookup(f.Class); ok {
 		out = append(out, Rich{{Text: string(f.Class), Style: Code}, {Text: ": " + sentence(e.Meaning)}})
 	}
+
 	if v.Impact != "" {
 		out = append(out, T(v.Impact))
 	}
+
 	return out
 }
 
@@ -408,6 +438,7 @@ func otherFindings(d diagnose.Diagnosis) []Rich {
 			{Text: fmt.Sprintf(" (%s, %s): %s", Clean(f.Subject, maxName), f.Confidence, Clean(sentence(f.Summary), maxLine))},
 		})
 	}
+
 	return out
 }
 
@@ -449,12 +480,15 @@ func blindSpots(d diagnose.Diagnosis) []Rich {
 		if len(b.LeavesOpen) > 0 {
 			r = append(r, Span{Text: "; " + OpenWords(b)})
 		}
+
 		r = append(r, Span{Text: "."})
 		if b.Detail != "" {
 			r = append(r, Span{Text: " " + say.Upper(Clean(sentence(b.Detail), maxLine))})
 		}
+
 		out = append(out, r)
 	}
+
 	return out
 }
 
@@ -471,6 +505,7 @@ func blast(b diagnose.Blast) []Rich {
 	if len(b.Groups) > 0 {
 		out = append(out, T(say.Fitting(len(b.Groups), "group: ", "groups: ")+names(b.Groups)))
 	}
+
 	if len(b.Topics) > 0 {
 		out = append(out, T(Count(len(b.Topics), "topic")+": "+names(b.Topics)))
 	}
@@ -480,6 +515,7 @@ func blast(b diagnose.Blast) []Rich {
 	if b.OtherGroups != "" {
 		out = append(out, T(Clean(b.OtherGroups, maxLine)))
 	}
+
 	return out
 }
 
@@ -493,6 +529,7 @@ func names(in []string) string {
 		}
 		out = append(out, Clean(s, maxName))
 	}
+
 	return strings.Join(out, ", ")
 }
 
@@ -505,10 +542,12 @@ func firing(v View) []Detail {
 			lines = append(lines, alertLine(a))
 		}
 	}
+
 	n := max(v.Firing, len(lines))
 	if len(lines) == 0 {
 		return nil
 	}
+
 	return []Detail{{Title: fmt.Sprintf("Alerts (%d)", n), Lines: more(lines, maxFiring, v.Firing+v.Truncated)}}
 }
 
@@ -522,13 +561,16 @@ func alertDetails(v View) []Detail {
 			ended = append(ended, alertLine(a))
 		}
 	}
+
 	var out []Detail
 	if len(firing) > 0 {
 		out = append(out, Detail{Title: fmt.Sprintf("Firing alerts (%d)", max(v.Firing, len(firing))), Lines: more(firing, maxAlerts, v.Firing+v.Truncated)})
 	}
+
 	if len(ended) > 0 {
 		out = append(out, Detail{Title: fmt.Sprintf("Resolved alerts (%d)", max(v.Resolved, len(ended))), Lines: more(ended, maxAlerts, v.Resolved)})
 	}
+
 	return out
 }
 
@@ -537,6 +579,7 @@ func alertLine(a AlertLine) Rich {
 	if a.Severity != "" {
 		r = append(r, Span{Text: " (" + Clean(a.Severity, maxLabel) + ")"})
 	}
+
 	if a.Quiet != "" {
 		r = append(r, Span{Text: ", " + a.Quiet})
 	}
@@ -546,6 +589,7 @@ func alertLine(a AlertLine) Rich {
 	if a.Labels != "" {
 		r = append(r, Span{Text: " "}, Span{Text: Clean(a.Labels, maxLine), Style: Code})
 	}
+
 	r = append(r, link(a.SourceURL, " ▸")...)
 	return append(r, link(a.RunbookURL, " runbook ▸")...)
 }

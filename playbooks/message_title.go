@@ -36,6 +36,7 @@ func urgencyOf(v View, f diagnose.Finding) mark {
 	if c := v.Course; (c.Ailed && c.Recovered.IsZero() && !u.Exceeds(diagnose.UrgencyUnknown)) || (c.Flapping && c.Well) {
 		u = diagnose.Today // trouble that isn't known to be over is never green
 	}
+
 	switch m := marks[u]; {
 	case v.Course.Retired:
 		return mark{grey, "Closed"}
@@ -99,6 +100,7 @@ func describeDeadline(v View) string {
 	case left > 0 && left < night:
 		return "Act within " + say.Ago(left)
 	}
+
 	return ""
 }
 
@@ -113,6 +115,7 @@ func (v View) findTimeLeft() time.Duration {
 			return time.Duration(f.Impact.UrgentInSeconds) * time.Second
 		}
 	}
+
 	return 0
 }
 
@@ -122,14 +125,17 @@ func explainDeadline(v View, f diagnose.Finding) string {
 	if words == "" || f.Class == diagnose.OffsetRewound {
 		return words
 	}
+
 	expires := v.Course.Sign.Kind == diagnose.SignExpiring
 	for _, h := range v.latest().Health {
 		_, has := h.Sign(diagnose.SignExpiring)
 		expires = expires || (has && h.Subject == f.Subject)
 	}
+
 	if expires {
 		return words + ", before unread records expire"
 	}
+
 	return words + ", before lag reaches an hour"
 }
 
@@ -145,6 +151,7 @@ func describeUnknownUrgency(v View, f diagnose.Finding) string {
 			return "Too early to tell"
 		}
 	}
+
 	return urgencyUnknown
 }
 
@@ -162,6 +169,7 @@ func (v View) quiet() string {
 		}
 		return "Inhibited by another alert"
 	}
+
 	return ""
 }
 

@@ -17,13 +17,16 @@ func topicDetail(d diagnose.Diagnosis) []Detail {
 	if d.Topic == nil {
 		return nil
 	}
+
 	var out details
 	if writes := describeWrites(*d.Topic); writes != "" {
 		out.line("Writes:", markTerms(writes))
 	}
+
 	if len(d.Topic.Partitions) > 0 {
 		out.line("Partitions:", T(describeTopicPartitions(*d.Topic, d.At)))
 	}
+
 	return out
 }
 
@@ -34,11 +37,14 @@ func describeWrites(t diagnose.TopicSummary) string {
 		if t.Earlier != nil {
 			words += ", " + say.Rate(*t.Earlier) + " before"
 		}
+
 		if t.Yesterday != nil {
 			words += ", " + say.Rate(*t.Yesterday) + " at this time yesterday"
 		}
+
 		parts = append(parts, words)
 	}
+
 	switch codes := Clean(say.List(t.Errors), maxLine); {
 	case t.Rejected != nil && *t.Rejected:
 		parts = append(parts, "brokers reject writes to this topic")
@@ -49,6 +55,7 @@ func describeWrites(t diagnose.TopicSummary) string {
 	case len(parts) > 0:
 		parts = append(parts, "I can't see whether any is rejected")
 	}
+
 	return strings.Join(parts, " · ")
 }
 
@@ -61,18 +68,22 @@ func describeTopicPartitions(t diagnose.TopicSummary, now time.Time) string {
 			offline = append(offline, fmt.Sprint(p.Partition))
 			continue
 		}
+
 		if leaders[p.Leader] = true; topicwatch.IsResting(p, now) {
 			resting = append(resting, fmt.Sprint(p.Partition))
 		}
 	}
+
 	words := say.Count(len(t.Partitions))
 	if len(t.Partitions) == diagnose.MaxProgress {
 		words = "at least " + words
 	}
+
 	var ids []string
 	for _, id := range slices.Sorted(maps.Keys(leaders)) {
 		ids = append(ids, fmt.Sprint(id))
 	}
+
 	if n := len(ids); n > 0 {
 		words += ", led by " + say.Fitting(n, "broker ", "brokers ") + say.Some(ids, n)
 	}
@@ -82,5 +93,6 @@ func describeTopicPartitions(t diagnose.TopicSummary, now time.Time) string {
 	if n, rested := len(resting), topicwatch.FindLastRest(t.Partitions, now); !rested.IsZero() {
 		words += " · no write to " + say.Fitting(n, "partition ", "partitions ") + say.Some(resting, n) + " since " + say.Clock(rested)
 	}
+
 	return words
 }

@@ -30,15 +30,18 @@ func (m Message) timed(now time.Time, minutes bool) Message {
 	for _, r := range []*Rich{&m.Title, &m.Subject, &m.Summary, &m.Before, &m.Also, &m.Next, &m.Avoid} {
 		*r = moments(*r, now, true)
 	}
+
 	m.Footer = eachAt(m.Footer, now, true)
 	details := make([]Detail, 0, len(m.Details))
 	for _, d := range m.Details {
 		d.Text, d.Lines = moments(d.Text, now, true), eachAt(d.Lines, now, minutes)
 		details = append(details, d)
 	}
+
 	if len(details) > 0 {
 		m.Details = details
 	}
+
 	return m
 }
 
@@ -61,20 +64,25 @@ func moments(r Rich, now time.Time, minutes bool) Rich {
 		}
 		out = append(out, parted(s)...)
 	}
+
 	minutes = minutes && !collide(out)
 	for i, s := range out {
 		if s.Time.IsZero() {
 			continue
 		}
+
 		form := clockSeconds
 		if minutes {
 			form = clockMinutes
 		}
+
 		if strings.Contains(s.Text, "-") || now.Sub(s.Time).Abs() > near {
 			form = dated + form
 		}
+
 		out[i].Text = s.Time.UTC().Format(form + zoned)
 	}
+
 	return out
 }
 
@@ -92,9 +100,11 @@ func (s Span) In(loc *time.Location) string {
 	if strings.Count(s.Text, ":") > 1 {
 		form = clockSeconds
 	}
+
 	if strings.Contains(s.Text, "-") {
 		form = dated + form
 	}
+
 	return s.Time.In(loc).Format(form + zoned)
 }
 
@@ -118,15 +128,19 @@ func parted(s Span) Rich {
 		if err != nil {
 			continue
 		}
+
 		if at[0] > from {
 			out = append(out, Span{Text: s.Text[from:at[0]], Style: s.Style})
 		}
+
 		out = append(out, Span{Time: t})
 		from = at[1]
 	}
+
 	if from < len(s.Text) || len(out) == 0 {
 		out = append(out, Span{Text: s.Text[from:], Style: s.Style})
 	}
+
 	return out
 }
 
@@ -137,11 +151,14 @@ func collide(r Rich) bool {
 		if s.Time.IsZero() {
 			continue
 		}
+
 		minute := s.Time.Truncate(time.Minute)
 		if other, ok := seen[minute]; ok && !other.Equal(s.Time) {
 			return true
 		}
+
 		seen[minute] = s.Time
 	}
+
 	return false
 }

@@ -41,15 +41,18 @@ func (s *Set) listSteps(d diagnose.Diagnosis, situation Situation) []Step {
 	if st, ok := findLogStep(d.Primary()); ok {
 		return []Step{st}
 	}
+
 	b, ok := s.byClass[d.Primary().Class]
 	if !ok {
 		return nil
 	}
+
 	out := b.filled(d, situation)
 	look, hasLook := b.findReaderStep(d)
 	if hasLook {
 		out = slices.Insert(out, 0, look)
 	}
+
 	if undecided, ok := s.byClass[diagnose.Undecided]; ok && len(out) == 0 && d.Primary().Basis == diagnose.BasisLogs {
 		out = undecided.filled(d, situation)
 	}
@@ -67,6 +70,7 @@ func (s *Set) listSteps(d diagnose.Diagnosis, situation Situation) []Step {
 	for i := range out {
 		out[i].View.Number, out[i].View.Of = i+1, len(out)
 	}
+
 	return out
 }
 
@@ -83,22 +87,27 @@ func (b *playbook) filled(d diagnose.Diagnosis, situation Situation) []Step {
 	v := b.judged(facts)
 	lib := libraryOf(v)
 	var out []Step
+
 	for _, st := range b.steps {
 		if settled.makeNeedless(st.def) {
 			continue
 		}
+
 		st = b.markLost(st.in(lib, v.kip848()))
 		st, v := st.completeLongerTimeout(v)
 		st, fits := b.fitToReader(st, d.Primary().Reader)
+
 		if !fits {
 			continue
 		}
+
 		if x, ok := st.fill(v, b, d.Connection); ok {
 			st.noteOthersInScope(&x, d.Primary().Scope, v)
 			x.noteSpringProperty(v)
 			out = append(out, x)
 		}
 	}
+
 	return out
 }
 
@@ -108,12 +117,14 @@ func (b *playbook) judged(facts values) values {
 	v := maps.Clone(facts)
 	b.deriveRetired(v)
 	env := v.env()
+
 	for name, c := range b.conditions {
 		delete(v, name) // it hides a fact of its name
 		if out, err := expr.Run(c, env); err == nil {
 			v[name] = truth(out == true)
 		}
 	}
+
 	return v
 }
 
@@ -126,9 +137,11 @@ func (s *Set) Fill(v View, done []string) View {
 	v.Impact = ""
 	v.prevent = nil
 	v.spring = nil
+
 	if v.Diagnosis == nil {
 		return v
 	}
+
 	v.Steps = s.listSteps(*v.Diagnosis, v.Situation)
 	v.Step, _ = findFirstOpen(v.Steps, done)
 	if v.Step != nil {
@@ -142,6 +155,7 @@ func (s *Set) Fill(v View, done []string) View {
 			v.spring = b.Runbook.Spring
 		}
 	}
+
 	return v
 }
 
@@ -155,22 +169,28 @@ func (st step) fill(facts values, b *playbook, conn diagnose.Connection) (x Step
 		if err != nil {
 			return Step{}, false
 		}
+
 		arithmetic = append(arithmetic, between(arithmetic, show)...)
 		arithmetic = append(arithmetic, show...)
 	}
+
 	if isMet(st.unless, v) {
 		return Step{}, false
 	}
+
 	h := findHazard(b.Class, st.command.skeleton())
 	if !holds(st.when, v.env()) || (h.justified != nil && !h.justified(v)) {
 		return Step{}, false
 	}
+
 	x = Step{Playbook: b.Class, ID: st.def.ID, Safety: st.safety, does: st.does, warnsOf: st.warnsOf, branch: st.def.Branch()}
 	if st.def.Verify != nil {
 		x.Wait = st.def.Verify.Wait
 	}
+
 	x.View.Safety = st.safety
 	x.View.Arithmetic = arithmetic
+
 	return x, st.fillCommand(&x.View, v, conn, h, b.overlay) == nil && st.fillTexts(&x, v) == nil
 }
 
@@ -180,6 +200,7 @@ func (st step) fillCommand(view *StepView, v values, conn diagnose.Connection, h
 	if err != nil {
 		return err
 	}
+
 	if h.undo == restoreSetting && withheld == "" {
 		var reason string
 		if h.undo, reason = st.checkSetting(command, v, overlay); reason != "" {
@@ -187,11 +208,13 @@ func (st step) fillCommand(view *StepView, v values, conn diagnose.Connection, h
 			h.undo = reason
 		}
 	}
+
 	view.Command = command
 	view.Note, err = h.fillNote(v)
 	if withheld != "" {
 		view.Note = joinSentences(T(withheld), view.Note)
 	}
+
 	return err
 }
 
@@ -210,10 +233,12 @@ func (c computed) work(v values) (Rich, error) {
 		delete(v, c.def.Name) // it hides a fact of its name
 		return c.otherwise.fill(v)
 	}
+
 	n, err := numeric(c.program, env)
 	if err != nil {
 		return nil, err
 	}
+
 	v[c.def.Name] = value{unit: unit(c.def.Unit), number: c.round.apply(n), exact: n}
 	return c.show.fill(v)
 }
@@ -236,21 +261,26 @@ func (st step) fillTexts(x *Step, v values) error {
 	if err != nil {
 		return err
 	}
+
 	x.Title, x.View.Title, x.View.Do = title.withAddresses(), title.String(), title
 	if x.View.Tells, err = st.tells.fill(v); err != nil {
 		return err
 	}
+
 	if x.View.Text, err = st.text.fill(v); err != nil {
 		return err
 	}
+
 	x.View.Text = joinSentences(joinSentences(x.View.Tells, x.View.Text), x.View.Note)
 	x.Text = x.View.Text.withAddresses()
 	if x.View.Avoid, x.View.Why, err = st.fillAvoid(v); err != nil {
 		return err
 	}
+
 	if x.Question, err = st.fillQuestion(v); err != nil {
 		return err
 	}
+
 	x.View.Verify, err = st.fillVerify(v)
 	return err
 }
@@ -260,24 +290,29 @@ func (st step) fillVerify(v values) (Rich, error) {
 	if st.def.Verify == nil {
 		return nil, nil
 	}
+
 	read, err := st.read.fill(v)
 	if err != nil {
 		return nil, err
 	}
+
 	shows, err := st.shows.fill(v)
 	if err != nil {
 		return nil, err
 	}
+
 	if n := len(read); n > 0 {
 		read[n-1].Text = strings.TrimSuffix(strings.TrimSpace(read[n-1].Text), ".")
 	}
 	if len(shows) > 0 {
 		shows[0].Text = say.Lower(shows[0].Text)
 	}
+
 	r := append(append(read, Span{Text: ": "}), shows...)
 	if wait := st.def.Verify.Wait; wait > 0 {
 		r = append(r, Span{Text: " Give it " + seconds(wait.Seconds()) + "."})
 	}
+
 	return r, nil
 }
 
@@ -290,11 +325,13 @@ func (st step) fillAvoid(v values) (what, why Rich, err error) {
 	if why, err = st.why.fill(v); err != nil || len(why) == 0 {
 		return what, nil, err
 	}
+
 	_, open := v["alternatives"]
 	if open && v["confidence"].text != string(diagnose.Open) && st.happened {
 		why[0].Text = say.Lower(why[0].Text)
 		why = append(Rich{{Text: ifSo}}, why...)
 	}
+
 	return what, why, nil
 }
 
@@ -307,17 +344,20 @@ func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (boo
 	if !ok {
 		return false, fmt.Errorf("no playbook for %s", c)
 	}
+
 	i := slices.IndexFunc(b.steps, func(st step) bool { return st.def.ID == id })
 	isInserted := i < 0 && (isPollCheckStep(id) || readers.IsFirstStep(id)) // a user's playbook may hold that step itself
 	if isAboutChange(id) || isInserted {
 		return excluded(fresh, c), nil
 	}
+
 	if i < 0 {
 		return false, fmt.Errorf("the playbook of %s has no step %q", c, id)
 	}
 	if excluded(fresh, c) {
 		return true, nil
 	}
+
 	verify := b.steps[i].verify
 	same := fresh
 	same.Findings = slices.DeleteFunc(slices.Clone(fresh.Findings), func(f diagnose.Finding) bool { return f.Class != c })
@@ -329,6 +369,7 @@ func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (boo
 	}
 	env["ruled_out"] = func(class string) bool { return excluded(fresh, diagnose.Class(class)) }
 	env["can_tell"] = func(class string) bool { return canTell(fresh, diagnose.Class(class)) }
+
 	return verify != nil && holds(verify, env), nil
 }
 

@@ -133,10 +133,12 @@ func (v Variant) Place() string {
 	if len(v.For) == 0 {
 		return "in a KIP-848 group"
 	}
+
 	names := make([]string, len(v.For))
 	for i, lib := range v.For {
 		names[i] = string(lib)
 	}
+
 	return "with " + strings.Join(names, ", ")
 }
 
@@ -148,9 +150,11 @@ func (v Variant) Words() string {
 			parts = append(parts, strings.TrimSuffix(s, ".")+".")
 		}
 	}
+
 	if v.Avoid != nil {
 		parts = append(parts, "Not: "+v.Avoid.Text+" "+v.Avoid.Why)
 	}
+
 	return strings.Join(parts, " ")
 }
 

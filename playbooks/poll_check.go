@@ -31,6 +31,7 @@ func (b *playbook) findPollCheck(d diagnose.Diagnosis) (Step, bool) {
 	facts := factsOf(d)
 	hasOwnCheck := b.Class == diagnose.PollInterval || b.Class == diagnose.PollIntervalStatic
 	isHarmless := Urgency(d.Primary()) == diagnose.NothingToDo
+
 	if !facts.isPollTimeoutOpen() || hasOwnCheck || isHarmless || b.overlay {
 		return Step{}, false
 	}

@@ -25,25 +25,30 @@ func (b *playbook) findReaderStep(d diagnose.Diagnosis) (Step, bool) {
 	sign := diagnose.SignKind(v["sign"].text)
 	_, isKilled := v["ended"] // Kubernetes knows more
 	stopped := (slices.Contains(stoppedClasses, f.Class) && !isKilled) || sign == diagnose.SignStalled || sign == diagnose.SignUnread
+
 	// Without members there is no consumer to look at, whatever its lag is called.
 	lags := kind.NeverJoins && (f.Class == diagnose.LagStableGroup || sign == diagnose.SignBehind)
 	_, keepsUpElsewhere := v["shared"]
 	if kind.First.Title == "" || b.overlay || (!stopped && !lags) || (kind.NeverJoins && keepsUpElsewhere) {
 		return Step{}, false
 	}
+
 	look := kind.First
 	def := StepDef{
 		ID: look.ID, Safety: Look, Title: look.Title, Tells: look.Tells, Text: look.Text, Avoid: &Avoid{Text: look.Avoid, Why: look.Why},
 		Verify: &Check{Read: "The group's committed offsets.", Shows: "They move again.", Wait: 2 * time.Minute},
 	}
+
 	if f.Reader.Name != "" {
 		def.Command, v["connector_path"] = look.Command, literal(url.PathEscape(f.Reader.Name))
 	}
+
 	compiles := true
 	st := compileStep(&def, func(string, error) { compiles = false })
 	for _, action := range look.WarnsOf {
 		st.warnsOf = append(st.warnsOf, remedy.Remedy{Action: action})
 	}
+
 	x, ok := st.fill(v, b, d.Connection)
 	return x, ok && compiles
 }
@@ -62,11 +67,13 @@ func (b *playbook) fitToReader(st step, r diagnose.Reader) (_ step, fits bool) {
 	if r.Kind == "" || b.overlay {
 		return st, true
 	}
+
 	kind := readers.Of(r.Kind)
 	command := st.command.skeleton()
 	if slices.ContainsFunc(st.does, func(x remedy.Remedy) bool { return slices.Contains(kind.Never, x.Action) }) {
 		return st, false
 	}
+
 	switch {
 	case kind.Offsets != "" && offsetReset.MatchString(command):
 		st.command = nil
@@ -77,6 +84,7 @@ func (b *playbook) fitToReader(st step, r diagnose.Reader) (_ step, fits bool) {
 			st.command[i].text = streamsTool.Replace(st.command[i].text)
 		}
 	}
+
 	if kind.SettingPrefix != "" && r.Sure && st.safety == ChangeClient {
 		prefixed := wording{terms: map[string]string{}, always: true}
 		for _, name := range consumerSettings {
@@ -84,5 +92,6 @@ func (b *playbook) fitToReader(st step, r diagnose.Reader) (_ step, fits bool) {
 		}
 		st = st.said(prefixed)
 	}
+
 	return st, true
 }

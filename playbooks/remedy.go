@@ -18,6 +18,7 @@ func parseRemedies(list string) ([]remedy.Remedy, error) {
 	if strings.TrimSpace(list) == "" {
 		return nil, nil
 	}
+
 	var out []remedy.Remedy
 	for name := range strings.SplitSeq(list, ",") {
 		r, ok := remedy.Parse(name)
@@ -26,5 +27,6 @@ func parseRemedies(list string) ([]remedy.Remedy, error) {
 		}
 		out = append(out, r)
 	}
+
 	return out, nil
 }

@@ -27,8 +27,10 @@ func WhyUnread(e diagnose.Evidence) []string {
 				text += "; " + Clean(more, 300)
 			}
 		}
+
 		lines = append(lines, text)
 	}
+
 	return lines
 }
 
@@ -46,12 +48,15 @@ func (r Report) MarshalJSON() ([]byte, error) {
 		Health: r.Health, Survey: r.Survey, HistoryFrom: r.HistoryFrom, OpenIncidents: r.OpenIncidents, Changes: r.Changes, Bearing: r.Bearing,
 		Observations: r.Observations, Topic: r.Topic, ErrorName: r.ErrorName, ErrorNote: r.ErrorNote,
 	}
+
 	for _, f := range r.Findings {
 		out.Findings = append(out.Findings, finding(f))
 	}
+
 	for _, b := range r.BlindSpots {
 		out.BlindSpots = append(out.BlindSpots, blindJSON{b.Reading, b.Status, orEmpty(b.LeavesOpen), b.Detail})
 	}
+
 	out.RuledOut, out.NotJudged = orEmpty(out.RuledOut), orEmpty(out.NotJudged)
 	return json.Marshal(out)
 }

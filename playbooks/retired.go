@@ -55,16 +55,20 @@ func (b *playbook) retiredTypes() map[string]any {
 		if !b.overlay || !slices.Contains(r.classes, b.Class) {
 			continue
 		}
+
 		for _, name := range r.numbers {
 			types[name] = float64(0)
 		}
+
 		for _, name := range r.texts {
 			types[name] = ""
 		}
 	}
+
 	for name := range b.Conditions {
 		delete(types, name)
 	}
+
 	return types
 }
 
@@ -125,11 +129,13 @@ func (b *playbook) markLost(st step) step {
 	if !b.overlay {
 		return st
 	}
+
 	prose := []*template{&st.title, &st.tells, &st.text, &st.avoid, &st.why, &st.read, &st.shows}
 	st.compute = slices.Clone(st.compute)
 	for i := range st.compute {
 		prose = append(prose, &st.compute[i].show, &st.compute[i].otherwise)
 	}
+
 	for _, t := range prose {
 		*t = slices.Clone(*t)
 		for i, s := range *t {
@@ -138,5 +144,6 @@ func (b *playbook) markLost(st step) step {
 			}
 		}
 	}
+
 	return st
 }

@@ -48,13 +48,16 @@ func (it RunbookItem) Line() Rich {
 	if len(it.Title) == 0 {
 		return it.Text
 	}
+
 	line := slices.Clone(it.Title)
 	if it.State != "" {
 		line = slices.Concat(Rich{{Text: it.State + ":", Style: Bold}, {Text: " "}}, line)
 	}
+
 	if it.Touches != "" {
 		line = append(line, Span{Text: " (" + it.Touches + ")"})
 	}
+
 	return joinSentences(joinSentences(closed(line), it.Text), it.Question)
 }
 
@@ -83,10 +86,12 @@ func (s *Set) Runbook(c diagnose.Class) (Runbook, bool) {
 	if !ok {
 		return Runbook{}, false
 	}
+
 	r := b.beginRunbook()
 	if first := readProse(generaliseText(b.Runbook.First)); len(first) > 0 {
 		r.Sections = []RunbookSection{{Heading: T(headingFirst), Items: []RunbookItem{{Text: first, Command: generaliseCommand(b.Runbook.Command)}}}}
 	}
+
 	for i, def := range b.orderSteps() {
 		branch := def.Branch()
 		item := b.describeStep(def)
@@ -97,13 +102,16 @@ func (s *Set) Runbook(c diagnose.Class) (Runbook, bool) {
 			r.addStep(branch, item)
 		}
 	}
+
 	r.numberSteps()
 	if c.Decides() {
 		r.addParagraphs(headingVerify, b.describeOutcome())
 	}
+
 	r.addParagraphs(headingPrevent, readParagraphs(b.Runbook.Prevent)...)
 	r.addParagraphs(headingSpring, readParagraphs(b.Runbook.Spring)...)
 	r.Note = r.describeVariables()
+
 	return r, true
 }
 
@@ -156,12 +164,15 @@ func (b *playbook) describeStep(def StepDef) RunbookItem {
 	if def.Asks != nil {
 		item.Question = bold(generaliseTitle(def.Asks.Question))
 	}
+
 	h := findHazard(b.Class, def.Command)
 	item.Text = joinSentences(item.Text, readProse(cmp.Or(h.undoInGeneral, h.undo)))
 	changes := h.command != nil || changingCommand.MatchString(def.Command)
+
 	if command := generaliseCommand(def.Command); !changes && !assignment.MatchString(command) && command != generaliseCommand(b.Runbook.Command) {
 		item.Command = command
 	}
+
 	return item
 }
 
@@ -200,6 +211,7 @@ func (s RunbookSection) warns(avoid Rich) bool {
 // addStep adds a step to the last section if that has its condition, and else begins a section. A section has each Don't once.
 func (r *Runbook) addStep(branch string, item RunbookItem) {
 	n := len(r.Sections)
+
 	// Steps whose conditions have no words may exclude each other.
 	if n > 0 && branch != unworded && r.Sections[n-1].isBranch(branch) && r.Sections[n-1].Heading.String() != headingFirst {
 		if r.Sections[n-1].warns(item.Avoid) {
@@ -208,12 +220,14 @@ func (r *Runbook) addStep(branch string, item RunbookItem) {
 		r.Sections[n-1].Items = append(r.Sections[n-1].Items, item)
 		return
 	}
+
 	heading := T(headingAnyCase)
 	if branch != "" {
 		heading = headBranch(branch)
 	} else if n == 1 && r.Sections[0].Heading.String() == headingFirst {
 		heading = T(headingThen)
 	}
+
 	r.Sections = append(r.Sections, RunbookSection{Heading: heading, Items: []RunbookItem{item}})
 }
 
@@ -235,6 +249,7 @@ func (r *Runbook) addParagraphs(heading string, paragraphs ...Rich) {
 			section.Items = append(section.Items, RunbookItem{Text: text})
 		}
 	}
+
 	if len(section.Items) > 0 {
 		r.Sections = append(r.Sections, section)
 	}
@@ -256,10 +271,12 @@ func (b *playbook) describeOutcome() Rich {
 		if def.Verify == nil {
 			continue
 		}
+
 		c := Check{Read: generaliseText(def.Verify.Read), Shows: generaliseText(def.Verify.Shows), Wait: def.Verify.Wait}
 		if c.Read == "" || c.Shows == "" {
 			continue
 		}
+
 		if votes[c]++; def.Safety != Look {
 			votes[c]++
 		}
@@ -267,13 +284,16 @@ func (b *playbook) describeOutcome() Rich {
 			best = c
 		}
 	}
+
 	if best.Read == "" {
 		return nil
 	}
+
 	text := strings.TrimSuffix(best.Read, ".") + ": " + say.Lower(best.Shows)
 	if best.Wait > 0 {
 		text += " Give it " + seconds(best.Wait.Seconds()) + "."
 	}
+
 	return readProse(text)
 }
 
@@ -291,9 +311,11 @@ func (r *Runbook) describeVariables() Rich {
 			}
 		}
 	}
+
 	text := "An incident's card has the step that fits, with its values and commands."
 	if len(names) > 0 {
 		text += " For the commands here, set " + say.List(names) + " in your shell."
 	}
+
 	return readProse(text)
 }

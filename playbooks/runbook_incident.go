@@ -21,10 +21,12 @@ func (s *Set) IncidentRunbook(v View, done []string) (r Runbook, ok bool) {
 	if v.Diagnosis == nil || len(v.Steps) == 0 {
 		return Runbook{}, false
 	}
+
 	b, ok := s.byClass[v.Steps[0].Playbook]
 	if !ok {
 		return Runbook{}, false
 	}
+
 	r, facts := b.beginRunbook(), factsOf(*v.Diagnosis)
 	var verify Rich
 	for _, st := range v.Steps {
@@ -36,13 +38,16 @@ func (s *Set) IncidentRunbook(v View, done []string) (r Runbook, ok bool) {
 			item.State = stateNext
 			verify = st.View.Verify
 		}
+
 		r.addStep(st.branch, item)
 	}
+
 	r.addParagraphs(headingVerify, verify)
 	r.addParagraphs(headingPrevent, readParagraphs(b.Runbook.Prevent)...)
 	if facts.mayBeSpring() {
 		r.addParagraphs(headingSpring, readParagraphs(b.Runbook.Spring)...)
 	}
+
 	r.Note = Rich{{Text: "These are the steps that fit this incident. "}, {Text: "/kafka-diagnose playbook " + string(b.Class), Style: Code}, {Text: " has all."}}
 	return r, true
 }
@@ -97,11 +102,13 @@ func describeFilledStep(st Step, facts values) RunbookItem {
 	if len(st.View.Avoid) > 0 {
 		item.Avoid = describeDont(st)
 	}
+
 	if facts.mayBeSpring() && !facts.isSpring() { // a known one has it in the text
 		item.Text = joinSentences(item.Text, describeSpringProperty(st.View.Command))
 	}
 	if slices.ContainsFunc(item.Title, func(s Span) bool { return s.Style == Code && s.Text == item.Command }) {
 		item.Command = ""
 	}
+
 	return item
 }

@@ -27,6 +27,7 @@ func (st step) noteOthersInScope(x *Step, scope diagnose.Scope, v values) {
 			x.View.Note = joinSentences(x.View.Note, T(others))
 		}
 	}
+
 	x.View.Text = joinSentences(x.View.Text, note)
 	x.Text = x.View.Text.withAddresses()
 }

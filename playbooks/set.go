@@ -65,10 +65,12 @@ func compileBuiltIn() (*Set, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the built-in playbooks: %w", err)
 	}
+
 	s := &Set{byClass: map[diagnose.Class]*playbook{}}
 	if ps := s.add(sub, false); len(ps) > 0 {
 		return nil, ps
 	}
+
 	return s, nil
 }
 
@@ -80,9 +82,11 @@ func Load(overlay fs.FS) (*Set, error) {
 	if err != nil || overlay == nil {
 		return s, err
 	}
+
 	if ps := s.add(overlay, true); len(ps) > 0 {
 		return nil, ps
 	}
+
 	return s, nil
 }
 
@@ -93,27 +97,33 @@ func (s *Set) add(fsys fs.FS, overlay bool) Problems {
 	if err != nil {
 		return Problems{{Message: "the folder of playbooks cannot be read: " + say.FileError(err)}}
 	}
+
 	var ps Problems
 	from := map[diagnose.Class]string{}
 	for _, e := range entries {
 		if ext := path.Ext(e.Name()); e.IsDir() || (ext != ".yaml" && ext != ".yml") {
 			continue
 		}
+
 		b, problems := readPlaybook(fsys, e.Name())
 		ps = append(ps, problems...)
 		if len(problems) > 0 {
 			continue
 		}
+
 		if other, twice := from[b.Class]; twice {
 			ps = append(ps, b.doc.At("$.class", fmt.Sprintf("the class %s has a playbook in %s already", b.Class, other)))
 			continue
 		}
+
 		from[b.Class] = e.Name()
 		if b.overlay = overlay; overlay {
 			b.borrowWords(s.byClass[b.Class])
 		}
+
 		s.byClass[b.Class] = b
 	}
+
 	return ps
 }
 
@@ -122,35 +132,43 @@ func readPlaybook(fsys fs.FS, name string) (*playbook, Problems) {
 	if err != nil {
 		return nil, Problems{{File: name, Message: "the file cannot be read: " + say.FileError(err)}}
 	}
+
 	b := &playbook{source: textfile.Decode(data)}
 	doc, ps := strictyaml.Decode(name, data, &b.Playbook)
 	if len(ps) > 0 {
 		return nil, ps
 	}
+
 	b.doc = doc
 	var problems Problems
 	if _, known := diagnose.Lookup(b.Class); !known {
 		problems = append(problems, doc.At("$.class", fmt.Sprintf("%q is not a class%s; `playbooks list` shows them", b.Class, nearClass(b.Class))))
 	}
+
 	b.conditions = map[string]*vm.Program{}
 	for name, src := range b.Conditions {
 		c, err := program(src, expr.AsBool())
 		if err == nil && c == nil {
 			err = errors.New("says nothing")
 		}
+
 		if err != nil {
 			problems = append(problems, doc.At("$.conditions."+name, err.Error()))
 		}
+
 		b.conditions[name] = c
 	}
+
 	for i := range b.Steps {
 		if err := b.Steps[i].share(); err != nil {
 			problems = append(problems, doc.At(fmt.Sprintf("$.steps[%d].uses", i), err.Error()))
 		}
+
 		b.steps = append(b.steps, compileStep(&b.Steps[i], func(field string, err error) {
 			problems = append(problems, doc.At(fmt.Sprintf("$.steps[%d]%s", i, field), err.Error()))
 		}))
 	}
+
 	return b, problems
 }
 
@@ -178,10 +196,12 @@ func (s *Set) List() []Playbook {
 	for i, e := range diagnose.Catalogue() {
 		rank[e.Class] = i
 	}
+
 	out := make([]Playbook, 0, len(s.byClass))
 	for _, b := range s.byClass {
 		out = append(out, b.Playbook)
 	}
+
 	sort.Slice(out, func(i, j int) bool { return rank[out[i].Class] < rank[out[j].Class] })
 	return out
 }

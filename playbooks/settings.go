@@ -41,8 +41,10 @@ func settingNames(s string) []string {
 		if strings.HasPrefix(w, "e.g") || strings.HasPrefix(w, "i.e") {
 			continue
 		}
+
 		out = append(out, w)
 	}
+
 	return out
 }
 
@@ -59,8 +61,10 @@ func markTerms(sentence string) Rich {
 			r = r.with(Span{Text: word})
 			continue
 		}
+
 		r = r.with(Span{Text: m[1]}).with(Span{Text: m[2], Style: Code}).with(Span{Text: m[5]})
 	}
+
 	return slices.DeleteFunc(r, func(s Span) bool { return s.Text == "" })
 }
 
@@ -78,11 +82,13 @@ func (p Playbook) Settings() []string {
 			texts = append(texts, v.Command)
 		}
 	}
+
 	var names []string
 	for _, name := range settingWord.FindAllString(strings.Join(texts, " "), -1) {
 		if knownSetting(name) && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
+
 	return names
 }

@@ -35,10 +35,12 @@ func (s *StepDef) share() error {
 	if s.Uses == "" {
 		return nil
 	}
+
 	all, err := shared()
 	if err != nil {
 		return fmt.Errorf("read the shared calculations: %w", err)
 	}
+
 	values, known := all[s.Uses]
 	switch {
 	case !known:
@@ -46,6 +48,7 @@ func (s *StepDef) share() error {
 	case len(s.Compute) > 0:
 		return fmt.Errorf("a step has uses or compute, not both")
 	}
+
 	s.Compute = values
 	return nil
 }

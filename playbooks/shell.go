@@ -30,9 +30,11 @@ func ShellQuote(s string) string {
 		}
 		return r
 	}, s)
+
 	if plainWord.MatchString(s) {
 		return s
 	}
+
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }
 

@@ -35,6 +35,7 @@ func ruleOutSuspects(d diagnose.Diagnosis, f diagnose.Finding) []exclusion {
 	if d.Survey.Groups > 0 && subjects.Parse(f.Subject).Kind == subjects.Group {
 		return nil // the first reason may be another group's
 	}
+
 	var out []exclusion
 	for _, s := range suspects {
 		if because, ok := findExclusion(d, s.class); ok && slices.Contains(s.at, f.Class) {
@@ -44,6 +45,7 @@ func ruleOutSuspects(d diagnose.Diagnosis, f diagnose.Finding) []exclusion {
 			out = append(out, exclusion{s.class, s.name, because})
 		}
 	}
+
 	return out
 }
 

@@ -39,6 +39,7 @@ func parse(s string, withLinks bool) (template, error) {
 			lit.Reset()
 		}
 	}
+
 	for i := 0; i < len(s); {
 		rest := s[i:]
 		switch link, n := cutLink(rest, withLinks && style != Code); {
@@ -55,6 +56,7 @@ func parse(s string, withLinks bool) (template, error) {
 			if err != nil {
 				return nil, err
 			}
+
 			flush()
 			seg.style = style
 			t = append(t, seg)
@@ -72,10 +74,12 @@ func parse(s string, withLinks bool) (template, error) {
 			i++
 		}
 	}
+
 	flush()
 	if style != Plain {
 		return nil, fmt.Errorf("a %s mark is opened and not closed", style)
 	}
+
 	return t, nil
 }
 
@@ -91,10 +95,12 @@ func placeholder(s string) (segment, int, error) {
 	if end < 0 {
 		return segment{}, 0, fmt.Errorf("a { is not closed; write {{ for a brace")
 	}
+
 	name, exact := strings.CutSuffix(s[1:end], ".exact")
 	if !isName(name) {
 		return segment{}, 0, fmt.Errorf("{%s} is not a name of a fact; write {{ for a brace", s[1:end])
 	}
+
 	return segment{name: name, exact: exact}, end + 1, nil
 }
 
@@ -120,6 +126,7 @@ func (t template) names() []string {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -133,30 +140,37 @@ func (t template) fill(v values) (Rich, error) {
 			if err != nil {
 				return nil, err
 			}
+
 			r = append(r, link)
 			one = false
 			continue
 		}
+
 		if s.name == "" {
 			r = r.with(Span{Text: afterCount(s.text, one), Style: s.style})
 			one = false
 			continue
 		}
+
 		x, ok := v[s.name]
 		if !ok {
 			return nil, fmt.Errorf("the fact %s is missing", s.name)
 		}
+
 		span := x.span(s.style, s.exact)
 		if x.unit == unit(diagnose.UnitText) && t.inCommand(i) && !survivesProse(x.original) {
 			span.Text = strings.ToUpper(s.name)
 		}
+
 		one = x.unit == unit(diagnose.UnitCount) && span.Text == "1"
 		if n := len(r) - 1; one && n >= 0 && allOf.MatchString(r[n].Text) {
 			r[n].Text = allOf.ReplaceAllStringFunc(r[n].Text, func(all string) string { return singular[all] })
 			continue
 		}
+
 		r = r.with(span)
 	}
+
 	return r, nil
 }
 

@@ -75,6 +75,7 @@ func factsOf(d diagnose.Diagnosis) values {
 			v[name] = value{unit: unit(diagnose.UnitText), text: Clean(s, maxLine), original: s}
 		}
 	}
+
 	text("cluster", d.Target.Cluster)
 	text("subject", f.Subject)
 	text("confidence", string(f.Confidence))
@@ -83,6 +84,7 @@ func factsOf(d diagnose.Diagnosis) values {
 	text("decides", say.Lower(strings.TrimRight(strings.TrimSpace(f.Decides), ".")))
 	text("alternatives", alternatives(f))
 	v["next_look_seconds"] = number(diagnose.UnitSeconds, float64(d.NextLookSeconds))
+
 	switch s := subjects.Parse(f.Subject); s.Kind {
 	case subjects.Group, subjects.Topic:
 		text(string(s.Kind), s.Name)
@@ -92,6 +94,7 @@ func factsOf(d diagnose.Diagnosis) values {
 		}
 	default:
 	}
+
 	for _, x := range f.Facts {
 		most := maxLine
 		if x.Unit == diagnose.UnitLink {
@@ -99,8 +102,10 @@ func factsOf(d diagnose.Diagnosis) values {
 		}
 		v[x.Name] = value{unit: unit(x.Unit), number: x.Number, exact: x.Number, text: Clean(x.Text, most), original: x.Text}
 	}
+
 	v.addLibrary()
 	v.addConsumers(f.Scope.Members)
+
 	return v
 }
 
@@ -140,6 +145,7 @@ func (v values) env() map[string]any {
 		}
 		return nil, fmt.Errorf("the fact %s is missing", name)
 	}
+
 	for name, x := range v {
 		switch {
 		case x.unit == condition:
@@ -150,6 +156,7 @@ func (v values) env() map[string]any {
 			env[name] = x.number
 		}
 	}
+
 	return env
 }
 
@@ -159,15 +166,18 @@ func (x value) span(style Style, exact bool) Span {
 	if style == Code {
 		s.Text = x.raw()
 	}
+
 	if x.unit == unit(diagnose.UnitTime) {
 		if t, err := time.Parse(time.RFC3339Nano, x.text); err == nil {
 			s.Time, s.Text = t, clock(t)
 		}
 	}
+
 	if x.unit == unit(diagnose.UnitLink) {
 		s.Text = linkText(x.text)
 		s.URL = x.text
 	}
+
 	return s
 }
 
@@ -194,6 +204,7 @@ func (x value) human(exact bool) string {
 	if exact {
 		n = x.exact
 	}
+
 	switch diagnose.Unit(x.unit) {
 	case diagnose.UnitText, diagnose.UnitTime, diagnose.UnitLink:
 		return x.text
@@ -215,6 +226,7 @@ func digits(n float64) string {
 	if math.IsNaN(n) || math.IsInf(n, 0) {
 		return "unknown"
 	}
+
 	places := 2
 	switch a := math.Abs(n); {
 	case a >= 100:
@@ -222,10 +234,12 @@ func digits(n float64) string {
 	case a >= 10:
 		places = 1
 	}
+
 	s := strconv.FormatFloat(n, 'f', places, 64)
 	if strings.Contains(s, ".") {
 		s = strings.TrimRight(strings.TrimRight(s, "0"), ".")
 	}
+
 	return grouped(s)
 }
 
@@ -242,12 +256,15 @@ func grouped(s string) string {
 		sign = "-"
 		whole = whole[1:]
 	}
+
 	for i := len(whole) - 3; i > 0; i -= 3 {
 		whole = whole[:i] + "," + whole[i:]
 	}
+
 	if dot {
 		return sign + whole + "." + frac
 	}
+
 	return sign + whole
 }
 
@@ -267,6 +284,7 @@ func seconds(n float64) string {
 	case n < 59.95:
 		return strconv.FormatFloat(math.Round(n*10)/10, 'f', -1, 64) + " s"
 	}
+
 	t := int64(math.Round(n))
 	switch {
 	case t < 3600:

@@ -48,16 +48,19 @@ func Clean(s string, n int) string {
 	if len(s) > 8*n {
 		s = s[:8*n] // bounds the work; the cut below is rune-safe
 	}
+
 	s = strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) || (r > unicode.MaxASCII && unicode.In(r, unicode.Cf, unicode.Zl, unicode.Zp)) || r == unicode.ReplacementChar {
 			return ' '
 		}
 		return r
 	}, strings.ToValidUTF8(s, " "))
+
 	r := []rune(strings.Join(strings.Fields(s), " "))
 	if len(r) > n {
 		return halfTime.ReplaceAllString(string(r[:n-1]), "") + "…"
 	}
+
 	return string(r)
 }
 

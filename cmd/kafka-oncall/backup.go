@@ -32,11 +32,14 @@ For PostgreSQL, use pg_dump.`,
 			if err != nil {
 				return err
 			}
+
 			ctx, stop := stoppable(c.Context())
 			defer stop()
+
 			return a.backUpDatabase(ctx, database, args[0])
 		},
 	}
+
 	a.addDatabaseFileFlags(c, &f)
 	return c
 }
@@ -52,12 +55,14 @@ func (a *app) findDatabaseFile(f incidentFlags, postgresTool string) (string, er
 	if err != nil {
 		return "", err
 	}
+
 	if store.IsPostgres(o.Path) {
 		return "", usage("the database is PostgreSQL, and this command is for SQLite files: use %s", postgresTool)
 	}
 	if err := store.CheckAddress(o.Path); err != nil {
 		return "", usage("the database's address %w", err)
 	}
+
 	file, err := filepath.Abs(o.Path)
 	return file, asFailure(err)
 }
@@ -75,9 +80,11 @@ func (a *app) backUpDatabase(ctx context.Context, database, target string) error
 		target = "standard output"
 		err = store.BackUpFile(ctx, database, a.stdout)
 	}
+
 	if err != nil {
 		return failed("back up %s: %w", database, err)
 	}
+
 	_, _ = fmt.Fprintf(a.stderr, "Backed up %s to %s.\n", database, target)
 	return nil
 }
@@ -87,14 +94,17 @@ func writeBackupFile(ctx context.Context, database, target string) error {
 	if _, err := os.Lstat(target); err == nil {
 		return fmt.Errorf("%s exists already: choose another name, or delete it first", target)
 	}
+
 	partial, err := os.CreateTemp(filepath.Dir(target), filepath.Base(target)+".partial-*")
 	if err != nil {
 		return fmt.Errorf("%s can't be written: %s; choose another folder, or - for standard output", target, say.FileError(err))
 	}
 	defer func() { _ = os.Remove(partial.Name()) }()
+
 	if err := errors.Join(store.BackUpFile(ctx, database, partial), partial.Sync(), partial.Close()); err != nil {
 		return err
 	}
+
 	return os.Rename(partial.Name(), target)
 }
 

@@ -47,15 +47,18 @@ func (a *app) answerChanges(ctx context.Context, f diagnoseFlags, r diagnose.Req
 		if err != nil {
 			return err
 		}
+
 		c.report, err = a.searchChanges(ctx, cfg, q)
 		if c.isStored = err == nil; !c.isStored {
 			_, _ = fmt.Fprintf(a.stderr, "I can't read the bot's change log: %v\n\n", err)
 		}
 	}
+
 	err := a.answer(ctx, f, r, c)
 	if c.isStored && !c.isWritten && (f.output == outputText || f.output == outputMarkdown) {
 		return cmp.Or(err, c.writeText(nil)) // the journal answers even where Kafka doesn't
 	}
+
 	return err
 }
 
@@ -68,6 +71,7 @@ func (a *app) newChangeQuery(r diagnose.Request, in intent.Intent) past.ChangeQu
 	} else if r.Window > 0 {
 		q.From = cmp.Or(r.At, a.now()).Add(-r.Window)
 	}
+
 	return q
 }
 
@@ -87,6 +91,7 @@ func (c *changesAnswer) wrap(write func(diagnose.Diagnosis) error, set *playbook
 		case c.isWritten:
 			return write(d)
 		}
+
 		return c.writeText(cardOf(d, set, false).Title)
 	}
 }
@@ -97,10 +102,12 @@ func (c *changesAnswer) writeJSON(r playbooks.Report) error {
 	if err != nil {
 		return fmt.Errorf("encode the diagnosis: %w", err)
 	}
+
 	changes, err := json.Marshal(c.report)
 	if err != nil {
 		return fmt.Errorf("encode the changes: %w", err)
 	}
+
 	_, err = fmt.Fprintf(c.a.stdout, "%s,\"what_changed\":%s}\n", report[:len(report)-1], changes)
 	return err
 }
@@ -112,12 +119,14 @@ func (c *changesAnswer) writeText(verdict playbooks.Rich) error {
 	now := c.a.now()
 	m := playbooks.ChangesAnswer(c.subject, c.report, now)
 	m.Subject = playbooks.T("From " + c.report.From.In(now.Location()).Format(layout) + " to " + c.report.To.In(now.Location()).Format(layout+" MST") + ".")
+
 	if len(verdict) > 0 {
 		m.Details = append(m.Details, playbooks.Detail{Title: "Diagnosis:", Text: verdict})
 	}
 	if c.flags.output == outputMarkdown {
 		return render.Markdown(c.a.stdout, m)
 	}
+
 	return c.a.writeCard(diagnose.Diagnosis{}, m, true)
 }
 
@@ -137,30 +146,36 @@ func (s *assistant) changes(ctx context.Context, q changesQuestion) (*answer, er
 	if err != nil {
 		return nil, err
 	}
+
 	ask := past.ChangeQuery{Retention: s.cfg.Server.Retention}
 	if ask.From, err = s.parseAgo("since", q.Since); err != nil {
 		return nil, err
 	}
+
 	if ask.To, err = s.parseAgo("until", q.Until); err != nil {
 		return nil, err
 	}
 	if !ask.To.IsZero() && !ask.From.Before(ask.To) {
 		return nil, errors.New("since must lie further back than until, as with 4d and 2d")
 	}
+
 	q.Cluster, q.Since = cluster.Name, "" // a diagnosis' bound on the span doesn't hold here
 	r, err := q.Request()
 	if err != nil {
 		return nil, err
 	}
+
 	ask.Target = r.Target
 	var report diagnose.ChangeReport
 	err = s.sources.readStore(ctx, func(db *store.Store) (err error) {
 		report, err = past.Changes(ctx, db, ask, s.a.now())
 		return err
 	})
+
 	if err != nil {
 		return nil, err
 	}
+
 	out := &answer{}
 	out.set("count", len(report.List)+report.Omitted)
 	for _, c := range slices.Backward(report.List) {
@@ -168,13 +183,17 @@ func (s *assistant) changes(ctx context.Context, q changesQuestion) (*answer, er
 		for _, text := range []*string{&c.Of.Name, &c.Of.User, &c.Key, &c.Item, &c.Host, &c.Before, &c.After} {
 			*text = quoted(*text)
 		}
+
 		for i, name := range c.Names {
 			c.Names[i] = quoted(name)
 		}
+
 		out.lines("changes", []string{playbooks.TellChange(c).String()})
 	}
+
 	compared, unread := playbooks.DescribeComparisons(report)
 	out.set("compared", playbooks.Clean(compared.String(), 600))
 	out.set("not_compared", playbooks.Clean(unread.String(), 600))
+
 	return out, nil
 }

@@ -43,18 +43,22 @@ something has, 2 when the configuration can't be used.`,
 			if f.output != "text" && f.output != outputJSON {
 				return usage("-o %s: wants text or json", f.output)
 			}
+
 			if f.direct() {
 				return a.checkCluster(c.Context(), f)
 			}
+
 			return a.checkAll(c.Context(), f)
 		},
 	}
+
 	check.Flags().StringVarP(&f.config, "config", "c", a.getenv(config.EnvConfig), "configuration file")
 	check.Flags().StringVarP(&f.output, "output", "o", "text", "text or json")
 	f.register(check.Flags())
 	check.Flags().StringVar(&f.prometheus, "prometheus", "", "address of Prometheus, with --bootstrap-server; optional")
 	check.Flags().StringVar(&f.selector, "selector", "", `matchers of this cluster's series, for example '{cluster="x"}'`)
 	check.AddCommand(a.checkConfigCommand())
+
 	return check
 }
 
@@ -77,9 +81,11 @@ Exit code 0 when the file is fine, 2 when it is not, 1 when it cannot be read.`,
 			if err := oneArg("FILE")(c, args); err != nil {
 				return err
 			}
+
 			return a.checkConfigFile(args[0])
 		},
 	}
+
 	c.Flags().StringVarP(&file, "config", "c", "", "configuration file, in place of FILE")
 	return c
 }
@@ -89,21 +95,26 @@ func (a *app) checkConfigFile(file string) error {
 	if err != nil && !config.IsProblems(err) {
 		return failed("%w", err)
 	}
+
 	var ps playbooks.Problems
 	errors.As(err, &ps)
 	if c.Doc != nil {
 		ps = slices.Concat(ps, c.ListSlips(), c.CheckServe(a.getenv))
 	}
+
 	if len(ps) > 0 {
 		printProblems(a.stdout, ps)
 		return &exitError{code: exitUsage, err: fmt.Errorf("%s in %s", playbooks.Count(len(ps), "problem"), file)}
 	}
+
 	ws := c.Warnings()
 	printProblems(a.stdout, ws)
 	more := ""
+
 	if len(ws) > 0 {
 		more = ", " + playbooks.Count(len(ws), "warning")
 	}
+
 	_, err = fmt.Fprintf(a.stdout, "%s: fine, %s%s\n", file, playbooks.Count(len(c.Clusters), "cluster"), more)
 	return err
 }

@@ -20,20 +20,25 @@ func printAlerts(p *render.Printer, results []preflight.Result) {
 		if len(alerts) == 0 {
 			continue
 		}
+
 		var table strings.Builder
 		w := tabwriter.NewWriter(&table, 0, 0, 2, ' ', 0)
 		_, _ = fmt.Fprintln(w, "ALERT\tROUTED\tMAPS TO, FOR EXAMPLE\tMEASURES\tEXPLAINABLE")
+
 		for _, a := range alerts {
 			routed := "?"
 			target := a.Subject
 			if a.Routed != nil {
 				routed = formatBool(*a.Routed)
 			}
+
 			if !bot.IsSelfAlert(a.Name) {
 				target = cmp.Or(a.Cluster, "?") + ": " + a.Subject
 			}
+
 			_, _ = fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", a.Name, routed, target, cmp.Or(a.Measure, "?"), formatBool(a.Explainable))
 		}
+
 		_ = w.Flush() // into memory
 		p.Line("")
 		for line := range strings.Lines(table.String()) {

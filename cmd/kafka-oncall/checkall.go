@@ -34,28 +34,36 @@ func (a *app) checkAll(ctx context.Context, f diagnoseFlags) error {
 	if err != nil && !config.IsProblems(err) {
 		return configError(err)
 	}
+
 	if cfg.Doc == nil {
 		return &exitError{exitUsage, err}
 	}
+
 	var ps playbooks.Problems
 	errors.As(err, &ps)
 	r := checkReport{Schema: 1}
+
 	for _, p := range append(ps, cfg.CheckServe(a.getenv)...) {
 		r.Results = append(r.Results, preflight.Result{About: "Configuration", State: preflight.Fault, What: playbooks.Clean(p.String(), 1000)})
 	}
+
 	for _, p := range cfg.Warnings() {
 		r.Results = append(r.Results, preflight.Result{About: "Configuration", State: preflight.Warning, What: playbooks.Clean(p.String(), 1000)})
 	}
+
 	if len(r.Results) == 0 {
 		r.Results = append(r.Results, preflight.Result{About: "Configuration", State: preflight.Fine, What: f.config + " is right"})
 	}
 	if render.IsTerminal(a.stderr) {
 		_, _ = fmt.Fprintln(a.stderr, "connecting to everything …")
 	}
+
 	setup, done := a.setup(cfg)
 	defer done()
+
 	r.Results = append(r.Results, setup.Run(ctx)...)
 	r.Results = append(r.Results, listUnchecked(cfg, setup)...)
+
 	return a.reportChecks(r, f, setup.Alertmanager.URL != "" && !cfg.Server.WithoutSlack)
 }
 
@@ -65,16 +73,19 @@ func (a *app) checkCluster(ctx context.Context, f diagnoseFlags) error {
 	if err != nil {
 		return err
 	}
+
 	c := cfg.Clusters[0]
 	site, kafka, err := a.newSite(c, "")
 	if err != nil {
 		return asUsage(err)
 	}
 	defer kafka.Close()
+
 	r := checkReport{Schema: 1, Results: preflight.Setup{Sites: []preflight.Site{site}, Now: a.now}.CheckClusters(ctx)}
 	for _, warning := range c.Kafka.Warnings() {
 		r.Results = append(r.Results, preflight.Result{About: "Configuration", State: preflight.Warning, What: playbooks.Clean(warning, 1000)})
 	}
+
 	return a.reportChecks(r, f, false)
 }
 
@@ -88,6 +99,7 @@ func (a *app) reportChecks(r checkReport, f diagnoseFlags, hasAlertmanager bool)
 		case preflight.Fine:
 		}
 	}
+
 	if f.output == outputJSON {
 		enc := json.NewEncoder(a.stdout)
 		enc.SetIndent("", "  ")
@@ -96,9 +108,11 @@ func (a *app) reportChecks(r checkReport, f diagnoseFlags, hasAlertmanager bool)
 	} else {
 		err = a.printChecks(r, hasAlertmanager)
 	}
+
 	if err == nil && r.Faults > 0 {
 		return &exitError{code: exitFailed}
 	}
+
 	return err
 }
 
@@ -108,14 +122,17 @@ func listUnchecked(cfg config.Config, s preflight.Setup) []preflight.Result {
 	warn := func(about string) {
 		out = append(out, preflight.Result{About: about, State: preflight.Warning, What: "Not checked: its configuration can't be used", Fix: "Correct it, and run this again."})
 	}
+
 	for _, c := range cfg.Clusters {
 		if !slices.ContainsFunc(s.Sites, func(site preflight.Site) bool { return site.Name == c.Name }) {
 			warn("Kafka " + c.Name)
 		}
 	}
+
 	if s.Slack.BotToken == "" && !cfg.Server.WithoutSlack {
 		warn("Slack")
 	}
+
 	return out
 }
 
@@ -125,18 +142,22 @@ func (a *app) setup(cfg config.Config) (preflight.Setup, func()) {
 	s := preflight.Setup{Bot: cfg.Server, ExternalURL: cfg.ExternalURL, Now: a.now}
 	s.Bot.WebhookTokens, _ = config.ReadTokens(cfg.Webhook.BearerTokenFiles) // checkServe names what is wrong
 	s.Bot.StorePassword, _ = cfg.StorePassword()
+
 	if resolved, err := cfg.Slack.Resolve(a.getenv); err == nil && resolved.Validate() == nil {
 		s.Slack = resolved
 	} else if cfg.Slack.BotToken != "" {
 		s.Slack = cfg.Slack // resolved before
 	}
+
 	urls := cfg.Alertmanager.ListURLs()
 	first := cmp.Or(urls...)
 	s.Alertmanager = preflight.API{Name: "Alertmanager", Key: "alertmanager"}
+
 	if client, err := cfg.Alertmanager.NewClient(first); err == nil {
 		s.Alertmanager.URL = first
 		s.Alertmanager.HTTP = client
 	}
+
 	s.MoreAlertmanagers = urls[min(1, len(urls)):]
 	var kafkas []*collect.Kafka
 	for i, c := range cfg.Clusters {
@@ -145,6 +166,7 @@ func (a *app) setup(cfg config.Config) (preflight.Setup, func()) {
 			kafkas = append(kafkas, kafka)
 		}
 	}
+
 	return s, func() {
 		for _, k := range kafkas {
 			k.Close()
@@ -159,6 +181,7 @@ func (a *app) newSite(c config.Cluster, key string) (preflight.Site, *collect.Ka
 	if err != nil {
 		return preflight.Site{}, nil, err
 	}
+
 	site := preflight.Site{
 		Name: c.Name, Key: key, Cluster: collect.NewRunner(r, log),
 		Admin:      "--bootstrap-server " + playbooks.ShellQuote(strings.Join(c.Kafka.BootstrapServers, ",")),
@@ -166,14 +189,17 @@ func (a *app) newSite(c config.Cluster, key string) (preflight.Site, *collect.Ka
 		Loki:       api("Loki", key+".loki", c.Loki.URL, c.Loki.HTTP),
 		Connect:    api("Kafka Connect", key+".connect", c.Connect.URL, c.Connect.HTTP),
 	}
+
 	if c.Kafka.TLS.Enabled || c.Kafka.SASL.Mechanism != "" {
 		site.Admin += " --command-config admin.properties" // not the user's file: that login lacks the ACLs
 	}
+
 	if p := site.Prometheus; p.URL != "" {
 		if p.HTTP.Transport, err = awsauth.SignRequests(p.HTTP.Transport, p.URL, c.Prometheus.SigV4); err != nil {
 			r.Kafka.Close()
 		}
 	}
+
 	return site, r.Kafka, err
 }
 
@@ -191,6 +217,7 @@ func (a *app) printChecks(r checkReport, hasAlertmanager bool) error {
 	p := &render.Printer{Out: a.stdout, Width: render.WidthOf(a.stdout)}
 	var about []string
 	fine := map[string][]string{}
+
 	for _, x := range r.Results {
 		if x.State == preflight.Fine {
 			if fine[x.About] == nil {
@@ -199,9 +226,11 @@ func (a *app) printChecks(r checkReport, hasAlertmanager bool) error {
 			fine[x.About] = append(fine[x.About], x.What)
 		}
 	}
+
 	for _, name := range about {
 		p.Wrapped("✓ ", name+": "+strings.Join(fine[name], "; "))
 	}
+
 	printAlerts(p, r.Results)
 	printOwners(p, r.Results)
 	for _, state := range []preflight.State{preflight.Warning, preflight.Fault} {
@@ -212,6 +241,7 @@ func (a *app) printChecks(r checkReport, hasAlertmanager bool) error {
 			}
 		}
 	}
+
 	p.Line("")
 	switch {
 	case r.Faults > 0:
@@ -223,5 +253,6 @@ func (a *app) printChecks(r checkReport, hasAlertmanager bool) error {
 	default:
 		p.Line("Everything is fine. Send a test through all of it: kafka-oncall test-alert")
 	}
+
 	return p.Err
 }

@@ -19,10 +19,12 @@ func printOwners(p *render.Printer, results []preflight.Result) {
 			if i == 0 {
 				p.Line("\n  Groups in %s:", o.Cluster)
 			}
+
 			groups := strings.Join(o.Groups[:min(len(o.Groups), groupsShown)], ", ")
 			if more := len(o.Groups) - groupsShown; more > 0 {
 				groups += fmt.Sprintf(" and %d more (-o json lists all)", more)
 			}
+
 			p.Wrapped("    ", describeOwnership(o)+": "+playbooks.Clean(groups, 4000))
 		}
 	}
@@ -33,11 +35,13 @@ func describeOwnership(o preflight.Ownership) string {
 	if o.Unowned {
 		parts = append(parts, "no owner")
 	}
+
 	if o.Team != "" {
 		parts = append(parts, "to team "+o.Team)
 	}
 	if o.Channel != "" {
 		parts = append(parts, "in channel "+o.Channel)
 	}
+
 	return strings.Join(parts, ", ")
 }

@@ -25,6 +25,7 @@ func newCollector(c config.Cluster, a *app) (collector, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	r.Progress = render.Progress{W: a.stderr, On: render.IsTerminal(a.stderr)}.Fetched
 	return collect.NewRunner(r, log), nil
 }

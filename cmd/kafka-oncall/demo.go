@@ -33,20 +33,25 @@ Scenarios:
 			if !config.IsLoopback(f.Listen) {
 				return usage("the demo is for this machine only: give --listen an address such as 127.0.0.1:8081")
 			}
+
 			p, err := demo.FindScenario(f.Scenario)
 			if err != nil {
 				return asUsage(err)
 			}
+
 			ctx, stop := stoppable(c.Context())
 			defer stop()
+
 			return asFailure(demo.Run(ctx, p, f, a.stdout, a.stderr))
 		},
 	}
+
 	c.Flags().StringVar(&f.Scenario, "scenario", demo.Scenarios()[0].Name, "incident to begin with, from the list above")
 	c.Flags().BoolVar(&f.Once, "once", false, "play it once in the terminal, and end")
 	c.Flags().StringVar(&f.Listen, "listen", demo.AnyPort, "address of the webhook, metrics and health pages of the bot that plays --scenario")
 	c.Flags().StringVar(&f.Page, "page", demo.AnyPort, "address of the page")
 	c.Flags().BoolVarP(&f.Verbose, "verbose", "v", false, "print the bot's log")
+
 	return c
 }
 

@@ -90,6 +90,7 @@ Exit code: 0 no problem found, 10 a cause was named, 20 cannot tell yet,
 			return a.diagnose(c.Context(), f, c.Flags().Changed("broker"))
 		},
 	}
+
 	fl := c.Flags()
 	fl.BoolVarP(&f.verbose, "verbose", "v", false, "print everything: all evidence, what was ruled out, all steps")
 	f.sources(fl)
@@ -106,6 +107,7 @@ Exit code: 0 no problem found, 10 a cause was named, 20 cannot tell yet,
 	c.PreRunE = func(c *cobra.Command, _ []string) error {
 		return cmp.Or(oneOf(c, "group", "broker", "topic"), oneOf(c, "watch", "at"), oneOf(c, "watch", "logs"))
 	}
+
 	return c
 }
 
@@ -124,6 +126,7 @@ func expandPatterns(names []string) []string {
 		}
 		files = append(files, matches...)
 	}
+
 	return files
 }
 
@@ -144,9 +147,11 @@ func (a *app) diagnose(ctx context.Context, f diagnoseFlags, hasBroker bool) err
 	if err != nil {
 		return err
 	}
+
 	if f.words == "" {
 		return a.answer(ctx, f, request, nil)
 	}
+
 	return a.answerWords(ctx, f, request)
 }
 
@@ -155,10 +160,12 @@ func (a *app) answer(ctx context.Context, f diagnoseFlags, request diagnose.Requ
 	if len(f.logs) > 0 && f.offline() {
 		return a.diagnoseLogs(f, request)
 	}
+
 	text, _, err := a.readLogs(f.logs, logs.Options{Now: a.now(), To: request.At, Group: f.group})
 	if err != nil {
 		return err
 	}
+
 	if request.ErrorName == "" {
 		request.ErrorName = intent.FindLoggedError(text, f.group)
 	}
@@ -167,43 +174,54 @@ func (a *app) answer(ctx context.Context, f diagnoseFlags, request diagnose.Requ
 	if err != nil {
 		return err
 	}
+
 	set, err := config.LoadPlaybooks(dir)
 	if err != nil {
 		return asUsage(err)
 	}
+
 	write, err := a.writer(f.output, f.verbose, set)
 	if err != nil {
 		return err
 	}
+
 	if changes != nil {
 		write = changes.wrap(write, set)
 	}
+
 	request.Target.Cluster = cluster.Name
 	col, err := a.newCollector(cluster, a)
 	if err != nil {
 		return &exitError{exitUsage, err}
 	}
+
 	var notKept error
 	look := func() (diagnose.Diagnosis, error) {
 		e, err := a.read(ctx, col, cluster, request)
 		if len(f.logs) > 0 {
 			logs.Attach(&e, text, logSource(f.logs))
 		}
+
 		if changes != nil {
 			changes.observe(&e)
 		}
+
 		d := rules.Classify(e, limits)
 		if e.Mistyped() && ctx.Err() == nil && d.Primary().Basis == diagnose.BasisLogs {
 			err = nil // the log may say why the name is missing
 		}
+
 		if err == nil && f.record != "" {
 			// The verdict is shown in any case.
 			notKept = saveEvidence(f.record, e)
 		}
+
 		return d, err
 	}
+
 	ctx, stop := stoppable(ctx)
 	defer stop()
+
 	d, err := keepLooking(ctx, f.watch, look, write)
 	if err != nil {
 		var e *exitError
@@ -212,12 +230,14 @@ func (a *app) answer(ctx context.Context, f diagnoseFlags, request diagnose.Requ
 		}
 		return failed("%w", err)
 	}
+
 	if notKept != nil {
 		return failed("%s: %w", f.record, notKept)
 	}
 	if code := exitCode(d); code != exitQuiet {
 		return &exitError{code: code}
 	}
+
 	return nil
 }
 
@@ -229,10 +249,12 @@ func metricsMissing(c collect.PrometheusConfig, m diagnose.MetricsSource) string
 	case m.Status == diagnose.StatusEmpty && c.Selector != "":
 		return fmt.Sprintf("No broker series in Prometheus match the selector %s: check it first.", playbooks.Clean(c.Selector, 300))
 	}
+
 	why := "I can't read broker metrics from Prometheus"
 	if m.Error != "" {
 		why += ": " + strings.TrimSuffix(m.Error, ".")
 	}
+
 	return strings.TrimSpace(why + ". " + strings.ReplaceAll(m.Hint, "prometheus.selector", "--selector"))
 }
 
@@ -242,10 +264,12 @@ func (a *app) read(ctx context.Context, col collector, c config.Cluster, r diagn
 	p.Start(c.Budget, r.Target.Group)
 	e := col.Collect(ctx, r)
 	p.Done(e)
+
 	if why := metricsMissing(c.Prometheus, e.Metrics); why != "" {
 		// The card says it among all that is missing.
 		_, _ = fmt.Fprintf(a.stderr, "%s What follows rests on Kafka alone.\n\n", why)
 	}
+
 	if err := ctx.Err(); err != nil {
 		return e, failed("stopped before the evidence was read: %w", err)
 	}
@@ -255,6 +279,7 @@ func (a *app) read(ctx context.Context, col collector, c config.Cluster, r diagn
 	if e.Mistyped() {
 		return e, usage("%s", rules.Classify(e, diagnose.DefaultLimits()).Primary().Summary)
 	}
+
 	return e, nil
 }
 
@@ -264,10 +289,12 @@ func (a *app) request(f diagnoseFlags, hasBroker bool) (diagnose.Request, error)
 	if hasBroker {
 		q.Broker = &f.broker
 	}
+
 	r, err := q.Request()
 	if err != nil {
 		return r, usage("--%w", err) // it begins with the field's name, which is the flag's
 	}
+
 	r.At, err = a.moment(f.at)
 	return r, err
 }
@@ -280,9 +307,11 @@ func oneOf(c *cobra.Command, names ...string) error {
 			set = append(set, "--"+n)
 		}
 	}
+
 	if len(set) > 1 {
 		return usage("%s exclude each other: ask about one of them", strings.Join(set, " and "))
 	}
+
 	return nil
 }
 
@@ -291,6 +320,7 @@ func (a *app) moment(s string) (time.Time, error) {
 	if s == "" {
 		return time.Time{}, nil
 	}
+
 	t, err := parseMoment(s, a.now())
 	switch {
 	case err != nil:
@@ -298,6 +328,7 @@ func (a *app) moment(s string) (time.Time, error) {
 	case t.After(a.now()):
 		return t, usage("--at %s: lies in the future", s)
 	}
+
 	return t.UTC(), nil
 }
 
@@ -308,10 +339,12 @@ func (a *app) source(f diagnoseFlags) (config.Cluster, diagnose.Limits, string, 
 	if err != nil {
 		return config.Cluster{}, cfg.Limits, "", err
 	}
+
 	c, err := cfg.Cluster(f.cluster)
 	if err != nil {
 		return c, cfg.Limits, "", usage("%w", err)
 	}
+
 	return c, cfg.Limits, cfg.PlaybooksDir, nil
 }
 
@@ -321,18 +354,22 @@ func (a *app) asked(f diagnoseFlags) (config.Config, error) {
 		c, err := direct(f)
 		return config.Config{Clusters: []config.Cluster{c}, Limits: diagnose.DefaultLimits(), File: "--bootstrap"}, err
 	}
+
 	file := cmp.Or(f.config, a.getenv(config.EnvConfig))
 	if file == "" {
 		return config.Config{}, usage("say where Kafka is: --config FILE, or --bootstrap-server HOST:PORT")
 	}
+
 	cfg, err := a.loadConfig(file, f.cluster, f.kafkaFlags)
 	if err != nil {
 		return cfg, configError(err)
 	}
+
 	for i := range cfg.Clusters {
 		cfg.Clusters[i].History.MaxMB = cmp.Or(int(f.historyMB), cfg.Clusters[i].History.MaxMB)
 		cfg.Clusters[i].Budget = cmp.Or(f.budget, cfg.Clusters[i].Budget)
 	}
+
 	return cfg, nil
 }
 
@@ -351,26 +388,32 @@ func direct(f diagnoseFlags) (config.Cluster, error) {
 	case !f.given():
 		return config.Cluster{}, usage("--prometheus and --selector want --bootstrap-server HOST:PORT beside them")
 	}
+
 	if err := checkAddress(f.prometheus); err != nil {
 		return config.Cluster{}, err
 	}
+
 	kafka, err := f.apply(collect.KafkaConfig{})
 	if err != nil {
 		return config.Cluster{}, err
 	}
+
 	c := config.Cluster{
 		Name: f.cluster, Kafka: kafka,
 		Prometheus: collect.PrometheusConfig{URL: f.prometheus, Selector: f.selector, ExternalURL: f.prometheus}, Budget: f.budget,
 		History: config.History{MaxMB: int(f.historyMB)},
 	}
+
 	if c.Connect.URL = f.connect; f.connect != "" {
 		if _, err := collect.NewConnect(c.Connect); err != nil {
 			return c, usage("--connect %w", err)
 		}
 	}
+
 	if c.Name == "" {
 		c.Name = "kafka"
 	}
+
 	c.WithDefaults()
 	return c, nil
 }
@@ -384,6 +427,7 @@ func checkAddress(prometheus string) error {
 	case !strings.Contains(prometheus, "://"):
 		return usage("--prometheus %s: wants a URL; did you mean http://%s?", prometheus, prometheus)
 	}
+
 	return usage("--prometheus: wants a URL such as http://localhost:9090") // what was typed may hold a password
 }
 
@@ -397,6 +441,7 @@ func (a *app) writer(output string, verbose bool, set *playbooks.Set) (func(diag
 	case outputText:
 		return func(d diagnose.Diagnosis) error { return a.writeCard(d, cardOf(d, set, verbose), verbose) }, nil
 	}
+
 	return nil, usage("-o %s: wants text, json or markdown", output)
 }
 

@@ -24,6 +24,7 @@ func loadEvidence(name string) (diagnose.Evidence, error) {
 				found = filepath.Join(name, f)
 			}
 		}
+
 		if found == "" {
 			data, err := casefile.ReadEvidence(os.DirFS(name), ".") // a synthetic case
 			if err != nil {
@@ -31,15 +32,19 @@ func loadEvidence(name string) (diagnose.Evidence, error) {
 			}
 			return diagnose.Decode(data)
 		}
+
 		name = found
 	}
+
 	data, err := textfile.ReadRaw(name, diagnose.MaxEvidenceBytes)
 	if err != nil {
 		return diagnose.Evidence{}, fmt.Errorf("read evidence: %s", say.FileError(err))
 	}
+
 	if data, err = evidencefile.Unpack(data); err != nil {
 		return diagnose.Evidence{}, err
 	}
+
 	return diagnose.Decode(textfile.Decode(data))
 }
 
@@ -51,13 +56,16 @@ func saveEvidence(name string, e diagnose.Evidence) error {
 	if err != nil {
 		return err
 	}
+
 	if strings.HasSuffix(name, ".gz") {
 		if data, err = evidencefile.Pack(data, gzip.DefaultCompression); err != nil {
 			return err
 		}
 	}
+
 	if err := os.WriteFile(name, data, 0o600); err != nil {
 		return fmt.Errorf("record evidence: %s", say.FileError(err))
 	}
+
 	return nil
 }

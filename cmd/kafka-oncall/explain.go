@@ -42,6 +42,7 @@ A cause's runbook is followed by how the bot recognises it. 'kafka-oncall replay
 			return a.explain(strings.Join(args, " "), set)
 		},
 	}
+
 	a.addPlaybookFlags(c, &dir)
 	return c
 }
@@ -59,15 +60,18 @@ func (a *app) explain(words string, set *playbooks.Set) error {
 	case len(found.Classes) != 1:
 		return a.printChoice(found, set)
 	}
+
 	if meaning := found.Introduce(set); len(meaning) > 0 {
 		p := render.Printer{Out: a.stdout}
 		p.Wrapped("", playbooks.Clean(found.Term, 200)+": "+meaning.String())
 		p.Line("")
 	}
+
 	r, _ := set.Runbook(found.Classes[0])
 	if err := render.Runbook(a.stdout, a.env, r); err != nil {
 		return err
 	}
+
 	all := rules.Rules()
 	return a.printRule(all[slices.IndexFunc(all, func(rule diagnose.Rule) bool { return rule.Class == r.Class })])
 }
@@ -85,27 +89,33 @@ func (a *app) printRule(r diagnose.Rule) error {
 		if len(items) > 0 {
 			p.Line("\n%s", title)
 		}
+
 		for _, x := range items {
 			p.Wrapped("  • ", x)
 		}
 	}
+
 	var needs []string
 	for _, n := range r.Needs {
 		needs = append(needs, n.Words())
 	}
+
 	list("It needs", needs)
 	list("All of this must hold", r.Conditions)
 	said := map[string][]string{}
 	var order []string
+
 	for _, c := range groups.Clues(r.Class) {
 		if said[c.Means] == nil {
 			order = append(order, c.Means)
 		}
 		said[c.Means] = append(said[c.Means], c.Says)
 	}
+
 	for _, means := range order {
 		list(cmp.Or(clueHeadings[means], say.Upper(means)+" it"), said[means])
 	}
+
 	list("What confirms it", r.Corroboration)
 	return p.Err
 }
@@ -119,6 +129,7 @@ func (a *app) printWeighed(all []groups.Weighed) error {
 		if verdict == "" {
 			verdict = "undecided"
 		}
+
 		p.Line("\nWhat was seen of %s of group %s, dropped by %s: %s", playbooks.Clean(w.Member, 200), playbooks.Clean(w.Group, 200), w.At.In(a.now().Location()).Format(clockForm), verdict)
 		for _, c := range w.Clues {
 			p.Wrapped("  • ", playbooks.Clean(a.localTimes(c.Says), 500))
@@ -131,6 +142,7 @@ func (a *app) printWeighed(all []groups.Weighed) error {
 			}
 		}
 	}
+
 	return p.Err
 }
 

@@ -45,10 +45,12 @@ are in this machine's time zone.`,
 			if f.output != outputText && f.output != outputJSON {
 				return usage("-o %s: wants text or json", f.output)
 			}
+
 			t := diagnose.Target{Cluster: f.cluster, Group: f.group, Topic: f.topic}
 			if c.Flags().Changed("broker") {
 				t.Broker = &f.broker
 			}
+
 			since := time.Time{}
 			if f.since != "" {
 				span, err := diagnose.ParseSpan(f.since)
@@ -57,18 +59,22 @@ are in this machine's time zone.`,
 				}
 				since = a.now().Add(-span)
 			}
+
 			return a.withStore(c.Context(), f.incidentFlags, func(s *store.Store) error {
 				h, err := readHistory(c.Context(), s, t, since, a.now())
 				if err != nil {
 					return err
 				}
+
 				if f.output == outputJSON {
 					return json.NewEncoder(a.stdout).Encode(h)
 				}
+
 				return a.printHistory(h)
 			})
 		},
 	}
+
 	a.databaseFlags(c.Flags(), &f.incidentFlags)
 	c.Flags().StringVar(&f.cluster, "cluster", "", "cluster, if the bot monitors several")
 	c.Flags().StringVar(&f.group, "group", "", "consumer group")
@@ -77,6 +83,7 @@ are in this machine's time zone.`,
 	c.Flags().StringVar(&f.since, "since", "", "leave out what had ended before, for example 12h or 7d")
 	c.Flags().StringVarP(&f.output, "output", "o", outputText, "text or json")
 	c.MarkFlagsMutuallyExclusive("group", "topic", "broker")
+
 	return c
 }
 
@@ -105,25 +112,31 @@ func readHistory(ctx context.Context, s *store.Store, t diagnose.Target, since, 
 	case t.Broker != nil:
 		q.Subject = incident.Broker(*t.Broker)
 	}
+
 	h := history{Subject: "cluster"}
 	if q.Subject.Name != "" {
 		h.Subject = q.Subject.String()
 	}
+
 	var err error
 	if h.Incidents, err = past.List(ctx, s, q, now); err != nil {
 		return h, err
 	}
+
 	which := store.EpisodeQuery{Cluster: t.Cluster, Group: t.Group, Topic: t.Topic, Broker: t.Broker, Since: since}
 	if t.Group == "" {
 		which.Most = episodesOfMany
 	}
+
 	h.Unsettled, err = past.Episodes(ctx, s, which)
 	if err != nil {
 		return h, err
 	}
+
 	if habit, ok := past.Habit(h.Unsettled, now); ok && t.Group != "" {
 		h.Habit = habit.String()
 	}
+
 	return h, nil
 }
 
@@ -135,16 +148,19 @@ func (a *app) printHistory(h history) error {
 		_, err := fmt.Fprintf(a.stdout, "Nothing is known about %s.\n", playbooks.Clean(h.Subject, 300))
 		return err
 	}
+
 	zone := a.now().Location()
 	p := &render.Printer{Out: a.stdout, Width: render.WidthOf(a.stdout)}
 	w := render.Terminal{Zone: zone}
 	p.Line("%s: %s", playbooks.Clean(say.Upper(h.Subject), 300), sums(h))
+
 	if h.Habit != "" {
 		p.Wrapped("", w.Text(playbooks.Parted(playbooks.Clean(h.Habit, 500))))
 	}
 	if len(h.Incidents) > 0 {
 		p.Line("\nIncidents")
 	}
+
 	for _, x := range h.Incidents[:min(historyLines, len(h.Incidents))] {
 		ended := x.StateWords()
 		if x.State == past.Over {
@@ -152,13 +168,16 @@ func (a *app) printHistory(h history) error {
 		}
 		p.Wrapped("  "+x.Began.In(zone).Format("Mon _2 Jan 15:04")+"  ", fmt.Sprintf("%s, %s (%s)", playbooks.Clean(x.Headline, 200), ended, x.ID))
 	}
+
 	if more := len(h.Incidents) - historyLines; more > 0 {
 		p.Line("  and %s: --since shows fewer, -o json all", say.Plural(more, "older one", "older ones"))
 	}
+
 	moments := past.Moments(h.Unsettled)
 	if len(moments) > 0 {
 		p.Line("\nRebalances, consumers that left, stuck partitions")
 	}
+
 	single := !slices.ContainsFunc(h.Unsettled, func(x ledger.Episode) bool { return "group "+x.Group != h.Subject })
 	for _, x := range moments[:min(historyLines, len(moments))] {
 		text := x.Words
@@ -167,21 +186,25 @@ func (a *app) printHistory(h history) error {
 		}
 		p.Wrapped("  "+momentSpan(x, zone)+"  ", playbooks.Clean(text, 500))
 	}
+
 	if more := len(moments) - historyLines; more > 0 {
 		p.Line("  and %s: --since shows fewer, -o json all", say.Plural(more, "older one", "older ones"))
 	}
+
 	// Nobody looks unless an alert fires or somebody asks.
 	i := slices.IndexFunc(h.Unsettled, func(x ledger.Episode) bool { return x.Losses > 0 && x.Class == "" })
 	if single && i >= 0 {
 		x := h.Unsettled[i]
 		from := x.From.In(zone).Format("Mon _2 Jan 15:04")
 		at := x.To.Add(time.Second).UTC().Format(time.RFC3339) // the loss itself is in it
+
 		if group, ok := playbooks.QuoteArgument(x.Group); ok {
 			p.Line("\nNo cause is known for %s. To look for it:\n  kafka-oncall diagnose --group %s --at %s", from, group, at)
 		} else {
 			p.Line("\nNo cause is known for %s. To look for it, diagnose the group with --at %s", from, at)
 		}
 	}
+
 	return p.Err
 }
 
@@ -193,6 +216,7 @@ func sums(h history) string {
 		rebalances = rebalances + x.Rebalances
 		losses = losses + x.Losses
 	}
+
 	var parts []string
 	for _, x := range []struct {
 		n         int
@@ -202,9 +226,11 @@ func sums(h history) string {
 			parts = append(parts, say.Plural(x.n, x.one, x.many))
 		}
 	}
+
 	if len(parts) == 0 {
 		return "it was stuck"
 	}
+
 	return say.List(parts)
 }
 
@@ -219,5 +245,6 @@ func momentSpan(x past.Moment, zone *time.Location) string {
 	default:
 		s += to.Format(" – 15:04")
 	}
+
 	return fmt.Sprintf("%-24s", s)
 }

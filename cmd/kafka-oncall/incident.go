@@ -39,8 +39,10 @@ changes nothing. Closed incidents are kept for 30 days (retention).`,
 		Args:    cobra.ArbitraryArgs,
 		RunE:    group,
 	}
+
 	a.databaseFlags(c.PersistentFlags(), &f)
 	c.AddCommand(a.incidentListCommand(&f), a.incidentShowCommand(&f), a.incidentExportCommand(&f))
+
 	return c
 }
 
@@ -60,6 +62,7 @@ func (a *app) incidentListCommand(f *incidentFlags) *cobra.Command {
 			if output != outputText && output != outputJSON {
 				return usage("-o %s: wants text or json", output)
 			}
+
 			q := past.Query{}
 			if since != "" {
 				span, err := diagnose.ParseSpan(since)
@@ -68,6 +71,7 @@ func (a *app) incidentListCommand(f *incidentFlags) *cobra.Command {
 				}
 				q.Since = a.now().Add(-span)
 			}
+
 			return a.withStore(c.Context(), *f, func(s *store.Store) error {
 				all, err := past.List(c.Context(), s, q, a.now())
 				if err != nil {
@@ -77,8 +81,10 @@ func (a *app) incidentListCommand(f *incidentFlags) *cobra.Command {
 			})
 		},
 	}
+
 	c.Flags().StringVar(&since, "since", "", "leave out what had ended before, for example 12h or 7d")
 	c.Flags().StringVarP(&output, "output", "o", outputText, "text or json")
+
 	return c
 }
 
@@ -104,32 +110,39 @@ func (a *app) withStoreBy(ctx context.Context, f incidentFlags, open func(contex
 	if err != nil {
 		return err
 	}
+
 	relative := !filepath.IsAbs(o.Path)
 	if full, err := filepath.Abs(o.Path); err == nil && !store.IsPostgres(o.Path) {
 		o.Path = full // a relative one counts from where the bot was started
 	}
+
 	if err := store.CheckAddress(o.Path); err != nil {
 		return usage("the database's address %w", err) // which may hold a password
 	}
+
 	path := o.Path
 	s, err := open(ctx, o)
 	if errors.Is(err, fs.ErrNotExist) && relative && f.db == "" {
 		return failed("there is no database %s. The bot keeps it in the folder that it starts in: run this there, or give --db FILE", path)
 	}
+
 	if errors.Is(err, fs.ErrNotExist) {
 		return failed("there is no database %s: name it with --db FILE, or the bot's configuration with --config FILE", path)
 	}
 	if err != nil {
 		return failed("%s: %w", path, err)
 	}
+
 	err = do(s)
 	if closed := s.Close(); err == nil {
 		err = closed
 	}
+
 	var e *exitError
 	if err != nil && !errors.As(err, &e) {
 		return failed("%s: %w", path, err)
 	}
+
 	return err
 }
 
@@ -143,12 +156,15 @@ func (a *app) database(f incidentFlags) (store.Options, error) {
 		if err != nil {
 			return store.Options{}, configError(err)
 		}
+
 		password, err := cfg.StorePassword()
 		if err != nil {
 			return store.Options{}, failed("%w", err)
 		}
+
 		return store.Options{Path: beside(cfg.Server.Store, f.config), Password: password.Reveal()}, nil
 	}
+
 	return store.Options{Path: cmp.Or(a.getenv(config.EnvStore), bot.DefaultConfig().Store)}, nil
 }
 
@@ -158,10 +174,12 @@ func beside(db, config string) string {
 	if _, err := os.Stat(db); err == nil || filepath.IsAbs(db) {
 		return db
 	}
+
 	other := filepath.Join(filepath.Dir(config), db)
 	if _, err := os.Stat(other); err != nil {
 		return db
 	}
+
 	return other
 }
 
@@ -171,6 +189,7 @@ func (a *app) withIncident(ctx context.Context, f incidentFlags, id string, do f
 	if err != nil {
 		return err
 	}
+
 	return a.withStore(ctx, f, func(s *store.Store) error {
 		r, ok, err := past.Read(ctx, s, id, a.now())
 		switch {
@@ -181,14 +200,17 @@ func (a *app) withIncident(ctx context.Context, f incidentFlags, id string, do f
 		case ok:
 			return do(r, words)
 		}
+
 		all, err := past.List(ctx, s, past.Query{}, a.now())
 		if err != nil {
 			return err
 		}
+
 		var ids []string
 		for _, x := range all {
 			ids = append(ids, x.ID)
 		}
+
 		return failed("there is no incident %q%s; 'kafka-oncall incident list' shows those that are kept", id, nearest.DidYouMean(id, ids))
 	})
 }
@@ -200,21 +222,26 @@ func (a *app) listIncidents(all []past.Summary, output string) error {
 		}
 		return json.NewEncoder(a.stdout).Encode(all)
 	}
+
 	if len(all) == 0 {
 		_, err := fmt.Fprintln(a.stdout, "No incidents.")
 		return err
 	}
+
 	p := &render.Printer{Out: a.stdout}
 	for _, x := range all {
 		what := playbooks.Clean(x.Headline, 200)
 		if x.Cluster != "" {
 			what = "[" + playbooks.Clean(x.Cluster, 100) + "] " + what
 		}
+
 		if x.Times > 1 {
 			what += fmt.Sprintf(" (%d times)", x.Times)
 		}
+
 		p.Line("%s  %s  %-8s %-11s  %s", x.ID, x.Began.In(a.now().Location()).Format("2006-01-02 15:04"), say.Span(x.Lasted()), x.StateWords(), what)
 	}
+
 	return p.Err
 }
 
@@ -224,20 +251,25 @@ func (a *app) showIncident(r past.Record, set *playbooks.Set) error {
 	if r.Incident.Diagnosis != nil {
 		d = *r.Incident.Diagnosis
 	}
+
 	if err := a.writeCard(d, playbooks.Root(bot.View(r.Incident, set, a.now())), true); err != nil {
 		return err
 	}
+
 	p, w := &render.Printer{Out: a.stdout, Width: render.WidthOf(a.stdout)}, render.Terminal{Zone: a.now().Location()}
 	p.Line("\nWhat happened")
 	day := ""
+
 	for _, l := range r.Lines() {
 		at := l.At.In(w.Zone)
 		if d := at.Format("Mon 2 Jan 2006"); d != day {
 			day = d
 			p.Line("  %s", day)
 		}
+
 		p.Wrapped("  "+at.Format("15:04:05")+"  ", who(l)+w.Text(playbooks.Parted(playbooks.Clean(l.Words, 1000))))
 	}
+
 	if steps := r.Steps(); len(steps) > 0 {
 		p.Line("\nSteps")
 		for i, d := range steps {
@@ -249,6 +281,7 @@ func (a *app) showIncident(r past.Record, set *playbooks.Set) error {
 			}
 		}
 	}
+
 	p.Line("\nFor a postmortem: kafka-oncall incident export %s DIR", r.ID)
 	return p.Err
 }

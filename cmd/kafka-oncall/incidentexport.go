@@ -55,6 +55,7 @@ with --hide-names they are replaced everywhere, and notes are left out.`,
 			})
 		},
 	}
+
 	c.Flags().BoolVar(&hide, "hide-names", false, "replace the names of groups, topics, hosts and people in postmortem.md and timeline.json, too")
 	return c
 }
@@ -65,44 +66,54 @@ func (a *app) exportIncident(r past.Record, set *playbooks.Set, to string, hide 
 	if err != nil {
 		return err
 	}
+
 	if hide {
 		r = dropFreeText(r)
 	}
+
 	text := postmortem.Draft(r, set, a.now().Location())
 	timeline, err := json.MarshalIndent(r.Told(), "", "  ")
 	if err != nil {
 		return fmt.Errorf("encode the timeline: %w", err)
 	}
+
 	if hide {
 		names.Name(r.Cluster)
 		names.Name(r.Closed.By)
 		names.Name(r.Team)
+
 		for _, e := range r.Story {
 			if e.What == incident.HandedOver {
 				names.Name(e.Text)
 			}
 		}
+
 		for _, sub := range r.Incident.Subjects {
 			if sub.Kind == incident.SubjectGroup { // the evidence may be of one of them only
 				names.Name(sub.Name)
 			}
 		}
+
 		for _, o := range r.Occurrences {
 			for _, group := range o.Groups { // it may have left the card since
 				names.Name(group)
 			}
 		}
+
 		for _, c := range postmortem.ListChanges(r) { // the evidence that had them may be left out
 			for _, name := range append([]string{c.Of.Name, c.Of.User, c.Item, c.Host}, c.Names...) {
 				names.Name(name)
 			}
 		}
+
 		for _, l := range r.Lines() {
 			names.Name(l.Who)
 		}
+
 		text = []byte(names.Text(string(text)))
 		timeline = []byte(names.Text(string(timeline)))
 	}
+
 	files := []exportFile{{Name: "postmortem.md", Data: text}, {Name: "timeline.json", Data: append(timeline, '\n')}}
 	files = append(files, evidence...)
 	switch {
@@ -116,17 +127,20 @@ func (a *app) exportIncident(r past.Record, set *playbooks.Set, to string, hide 
 	default:
 		err = writeFolder(to, files)
 	}
+
 	if err != nil {
 		return failed("write %s: %s", to, say.FileError(err))
 	}
 	if to == "-" {
 		return nil
 	}
+
 	for _, f := range files {
 		if _, err := fmt.Fprintln(a.stdout, filepath.Join(to, f.Name)); err != nil {
 			return failed("print: %w", err)
 		}
 	}
+
 	return nil
 }
 
@@ -137,11 +151,13 @@ func dropFreeText(r past.Record) past.Record {
 		if e.What == incident.NoteMade {
 			r.Story[i].Text = "left out"
 		}
+
 		if e.Plan != nil {
 			r.Story[i].Plan = new(*e.Plan)
 			r.Story[i].Plan.Words = ""
 		}
 	}
+
 	return r
 }
 
@@ -160,6 +176,7 @@ func exportEvidence(r past.Record, names *evidencefile.Names) ([]exportFile, err
 		}
 		out = append(out, exportFile{Name: e.Name, Data: data})
 	}
+
 	return out, nil
 }
 
@@ -168,13 +185,16 @@ func hidden(evidence []byte, names *evidencefile.Names) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if e, err = names.Hide(e); err != nil {
 		return nil, err
 	}
+
 	data, err := diagnose.Encode(e)
 	if err != nil {
 		return nil, err
 	}
+
 	return evidencefile.Pack(data, gzip.DefaultCompression)
 }
 
@@ -183,11 +203,13 @@ func writeFolder(dir string, files []exportFile) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
+
 	for _, f := range files {
 		if err := create(filepath.Join(dir, f.Name), f.Data); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -198,10 +220,12 @@ func writeZip(to io.Writer, files []exportFile) error {
 		if err == nil {
 			_, err = w.Write(f.Data)
 		}
+
 		if err != nil {
 			return err
 		}
 	}
+
 	return z.Close()
 }
 
@@ -211,9 +235,11 @@ func create(name string, data []byte) error {
 	if errors.Is(err, fs.ErrExist) {
 		return fmt.Errorf("%s is there already: name another folder or file", name)
 	}
+
 	if err != nil {
 		return err
 	}
+
 	_, err = f.Write(data)
 	return errors.Join(err, f.Close())
 }

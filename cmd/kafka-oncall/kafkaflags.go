@@ -35,22 +35,27 @@ func (f kafkaFlags) apply(k collect.KafkaConfig) (collect.KafkaConfig, error) {
 	if len(f.bootstrap) > 0 {
 		k.BootstrapServers = f.bootstrap
 	}
+
 	if f.commandConfig != "" {
 		k.CommandConfig = f.commandConfig
 		k.TLS = collect.TLSConfig{}
 		k.SASL = collect.SASLConfig{}
 	}
+
 	k, err := k.Resolve()
 	if err == nil {
 		err = k.Validate()
 	}
+
 	if err != nil {
 		return k, usage("%s", serversKey.ReplaceAllString(strings.ReplaceAll(err.Error(), "command_config: ", "--command-config: "), "--bootstrap-server"))
 	}
+
 	client, err := collect.NewKafka(k, slog.New(slog.DiscardHandler)) // reads the AWS profile, and doesn't connect
 	if err != nil {
 		return k, asUsage(err)
 	}
+
 	client.Close()
 	return k, nil
 }
@@ -61,10 +66,12 @@ func (a *app) loadConfig(file, cluster string, f kafkaFlags) (config.Config, err
 		if !f.given() {
 			return nil
 		}
+
 		i := slices.IndexFunc(cfg.Clusters, func(c config.Cluster) bool { return c.Name == cluster || len(cfg.Clusters) == 1 })
 		if i < 0 {
 			return usage("--bootstrap-server and --command-config are for one cluster, and %s has %d: set kafka.bootstrap_servers and kafka.command_config there", file, len(cfg.Clusters))
 		}
+
 		cfg.Clusters[i].Kafka, err = f.apply(cfg.Clusters[i].Kafka)
 		return err
 	})

@@ -64,12 +64,14 @@ that cannot be read.`,
 			return a.lint(expandPatterns(args), f)
 		},
 	}
+
 	c.Flags().StringVarP(&f.output, "output", "o", "text", "text, json or github (annotations in a pull request)")
 	c.Flags().StringVar(&f.kind, "kind", "", "what reads the files: "+kindList()+" (default: detected from the keys)")
 	c.Flags().StringVar(&f.version, "kafka-version", "", "Kafka version that reads the files, for example 3.9 (default: any from 2.4)")
 	c.Flags().Var((*spanFlag)(&f.perRecord), "per-record", "time one record takes to process, for example 50ms: checks the poll budget")
 	c.Flags().BoolVar(&f.move, "to-consumer-protocol", false, "say what keeps the groups from group.protocol=consumer (KIP-848)")
 	c.Flags().StringArrayVar(&f.allow, "allow", nil, "a key of your own, or its start and *: my.app.* (repeatable)")
+
 	return c
 }
 
@@ -87,22 +89,27 @@ func (f lintFlags) options() (lint.Options, error) {
 	if !slices.Contains([]string{outputText, outputJSON, outputGitHub}, f.output) {
 		return o, usage("-o %s: wants text, json or github", f.output)
 	}
+
 	if f.kind != "" && !slices.Contains(lint.Kinds(), lint.Kind(f.kind)) {
 		return o, usage("--kind %s: wants one of %s", f.kind, kindList())
 	}
+
 	if f.version != "" {
 		v, err := lint.ParseVersion(f.version)
 		if err != nil {
 			return o, usage("--kafka-version: %w", err)
 		}
+
 		switch newest := lint.Newest(); {
 		case v.Before(2, 0):
 			return o, usage("--kafka-version %s: wants 2.0 or newer", f.version)
 		case v.Major > newest.Major:
 			return o, usage("--kafka-version %s: not a version that is known here; the newest is %s", f.version, newest)
 		}
+
 		o.Version = v
 	}
+
 	return o, nil
 }
 
@@ -120,6 +127,7 @@ func (a *app) lint(args []string, f lintFlags) error {
 	if err != nil {
 		return err
 	}
+
 	var files []lintedFile
 	stdin := 0
 	for _, name := range args {
@@ -128,16 +136,20 @@ func (a *app) lint(args []string, f lintFlags) error {
 				return usage("- is given twice; standard input can be read once")
 			}
 		}
+
 		files = append(files, a.readLinted(name, lint.Kind(f.kind)))
 	}
+
 	o.Bounds = sessionBounds(files)
 	r := lintReport{Schema: 1, Files: []lintReportFile{}, Findings: []lint.Finding{}, said: map[lint.Finding]bool{}}
 	for _, x := range files {
 		r.take(x, o)
 	}
+
 	if err := a.writeLint(f.output, r); err != nil {
 		return failed("print: %w", err)
 	}
+
 	return r.exit()
 }
 
@@ -150,9 +162,11 @@ func (a *app) readLinted(name string, kind lint.Kind) lintedFile {
 		x.err = err
 		return x
 	}
+
 	if name == "-" {
 		x.name = "stdin"
 	}
+
 	x.docs, x.err = lint.ParseAll(x.name, data, kind)
 	return x
 }
@@ -164,20 +178,25 @@ func (a *app) readInput(name string) ([]byte, error) {
 		if err != nil {
 			return nil, errors.New(say.FileError(err))
 		}
+
 		if info.IsDir() {
 			return nil, errors.New("is a folder; name its files, for example " + playbooks.Clean(strings.TrimSuffix(name, "/"), 200) + "/*.yaml")
 		}
+
 		f, err := os.Open(name)
 		if err != nil {
 			return nil, errors.New(say.FileError(err))
 		}
 		defer f.Close()
+
 		in = f
 	}
+
 	data, err := io.ReadAll(io.LimitReader(in, properties.MaxBytes+1))
 	if err != nil {
 		return nil, errors.New(say.FileError(err))
 	}
+
 	return data, nil
 }
 
@@ -200,6 +219,7 @@ func sessionBounds(files []lintedFile) lint.Bounds {
 			}
 		}
 	}
+
 	return out
 }
 

@@ -70,10 +70,13 @@ func (r *lintReport) take(x lintedFile, o lint.Options) {
 			f.Line = at.Line
 			f.Column = at.Column
 		}
+
 		r.Files = append(r.Files, f)
 		r.unreadable++
+
 		return
 	}
+
 	for _, d := range x.docs {
 		r.check(d, o)
 	}
@@ -85,6 +88,7 @@ func (r *lintReport) check(d *lint.Doc, o lint.Options) {
 	if d.Part != "" {
 		f.Line = d.Line
 	}
+
 	r.Files = append(r.Files, f)
 	for _, f := range findings {
 		same := f
@@ -93,6 +97,7 @@ func (r *lintReport) check(d *lint.Doc, o lint.Options) {
 			r.Files[len(r.Files)-1].repeats = true
 			continue // through another alias
 		}
+
 		r.said[same] = true
 		r.Findings = append(r.Findings, f)
 		switch f.Severity {
@@ -129,21 +134,25 @@ func (a *app) writeLintText(r lintReport) error {
 			_, _ = fmt.Fprintf(a.stderr, "kafka-oncall: %s: %s\n", place(f.File, f.Line, f.Column), playbooks.Clean(f.Error, 500))
 		}
 	}
+
 	var last lintReportFile
 	for _, f := range r.Findings {
 		if f.File != last.File || f.Part != last.Part {
 			last = r.file(f)
 			p.Line("%s (%s)", render.Bold(last.title()), last.reader)
 		}
+
 		key := f.Key
 		if key != "" {
 			key += ": "
 		}
+
 		p.Line("%s: %s: %s%s [%s]", place(f.File, f.Line, f.Column), severityWord(f.Severity), key, f.Message, f.Check)
 		if f.Fix != "" {
 			p.Wrapped("    → ", f.Fix)
 		}
 	}
+
 	read := map[string]bool{}
 	for _, f := range r.Files {
 		switch {
@@ -156,14 +165,18 @@ func (a *app) writeLintText(r lintReport) error {
 		case !r.mentions(f):
 			p.Line("%s: fine (%s)", f.title(), f.reader)
 		}
+
 		if f.Skipped == "" && len(f.Unchecked) > 0 {
 			p.Line("%s: not checked: %s", f.title(), abridgeKeys(f.Unchecked))
 		}
+
 		read[f.File] = true
 	}
+
 	if len(r.Findings) > 0 {
 		p.Line("%s, %s, %d advice in %s", playbooks.Count(r.Errors, "error"), playbooks.Count(r.Warnings, "warning"), r.Advice, playbooks.Count(len(read), "file"))
 	}
+
 	return p.Err
 }
 
@@ -209,9 +222,11 @@ func (a *app) writeLintGitHub(r lintReport) error {
 			p.Line("%s", annotation("error", lint.Finding{File: f.File, Line: f.Line, Column: f.Column, Check: "unreadable", Message: f.Error}))
 		}
 	}
+
 	for _, f := range r.Findings {
 		p.Line("%s", annotation(level[f.Severity], f))
 	}
+
 	return p.Err
 }
 
@@ -225,12 +240,15 @@ func annotation(level string, f lint.Finding) string {
 	if f.Line > 0 {
 		place += fmt.Sprintf(",line=%d,col=%d", f.Line, f.Column)
 	}
+
 	text := f.Message
 	if f.Key != "" {
 		text = f.Key + ": " + text
 	}
+
 	if f.Fix != "" {
 		text += "\n→ " + f.Fix
 	}
+
 	return fmt.Sprintf("::%s %s,title=%s::%s", level, place, escapeProperty.Replace("kafka-oncall "+f.Check), escapeData.Replace(text))
 }

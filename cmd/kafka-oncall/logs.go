@@ -39,24 +39,29 @@ func (a *app) diagnoseLogs(f diagnoseFlags, r diagnose.Request) error {
 	if r.Window > 0 {
 		o.From = cmp.Or(r.At, a.now()).Add(-r.Window)
 	}
+
 	text, left, err := a.readLogs(f.logs, o)
 	if err != nil {
 		return err
 	}
+
 	set, err := config.LoadPlaybooks("")
 	if err != nil {
 		return asUsage(err)
 	}
+
 	write, err := a.writer(f.output, f.verbose, set)
 	if err != nil {
 		return err
 	}
+
 	if text.Lines == 0 {
 		return failed("the log is empty: nothing to diagnose")
 	}
 	if err := answerable(r.Target, text, left, o); err != nil {
 		return err
 	}
+
 	e := logs.Evidence(text, a.now())
 	e.Target, e.Logs.Source = r.Target, logSource(f.logs)
 	if f.record != "" {
@@ -64,13 +69,16 @@ func (a *app) diagnoseLogs(f diagnoseFlags, r diagnose.Request) error {
 			return failed("%w", err)
 		}
 	}
+
 	d := rules.Classify(e, diagnose.DefaultLimits())
 	if err := write(d); err != nil {
 		return failed("%w", err)
 	}
+
 	if code := exitCode(d); code != exitQuiet {
 		return &exitError{code: code}
 	}
+
 	return nil
 }
 
@@ -80,6 +88,7 @@ func answerable(q diagnose.Target, text diagnose.LogText, left logs.Left, o logs
 	if text.Recognised == 0 && left.Lines+left.Unstamped > 0 {
 		return usage("%s", allOutside(left, o))
 	}
+
 	groups := map[string]bool{}
 	nodes := map[string]bool{}
 	for _, f := range text.Findings {
@@ -90,6 +99,7 @@ func answerable(q diagnose.Target, text diagnose.LogText, left logs.Left, o logs
 			nodes[strconv.Itoa(int(*f.Node))] = true
 		}
 	}
+
 	switch {
 	case q.Group != "" && text.Groups > int64(len(groups)) && !groups[q.Group]:
 		return usage("--group %s: the log says nothing about it; it names %d groups", playbooks.Clean(q.Group, 249), text.Groups)
@@ -110,6 +120,7 @@ func allOutside(left logs.Left, o logs.Options) string {
 	if left.Lines == 0 {
 		return "--since and --at: the lines of this log carry no times; leave the flags out"
 	}
+
 	span := "after " + o.From.UTC().Format(form)
 	if !o.To.IsZero() {
 		span = "before " + o.To.UTC().Format(form)
@@ -117,6 +128,7 @@ func allOutside(left logs.Left, o logs.Options) string {
 			span = "from " + o.From.UTC().Format(form) + " to " + o.To.UTC().Format(form)
 		}
 	}
+
 	return fmt.Sprintf("no line that says something lies %s; those of this log go from %s to %s (UTC)", span, left.First.Format(form), left.Last.Format(form))
 }
 
@@ -127,9 +139,11 @@ func some(names map[string]bool) string {
 	for i := range all {
 		all[i] = playbooks.Clean(all[i], 80)
 	}
+
 	if len(all) > most {
 		return fmt.Sprintf("%s and %d more", strings.Join(all[:most], ", "), len(all)-most)
 	}
+
 	return strings.Join(all, ", ")
 }
 
@@ -139,6 +153,7 @@ func (a *app) readLogs(files []string, o logs.Options) (diagnose.LogText, logs.L
 	r := logs.NewReader(o)
 	stdin := 0
 	binary := ""
+
 	for _, name := range files {
 		if name == "-" {
 			if stdin++; stdin > 1 {
@@ -150,19 +165,23 @@ func (a *app) readLogs(files []string, o logs.Options) (diagnose.LogText, logs.L
 		if len(files) > 1 {
 			origin = name
 		}
+
 		isText, err := a.readLog(r, name, origin)
 		if err != nil {
 			return diagnose.LogText{}, logs.Left{}, failed("--logs %s: %s", playbooks.Clean(name, 200), say.FileError(err))
 		}
+
 		if !isText {
 			binary = name
 		}
 	}
+
 	text := r.Text()
 	left := r.Left()
 	if binary != "" && text.Recognised+left.Lines+left.Unstamped == 0 {
 		return text, left, usage("--logs %s: this is no text; name a file of log lines, plain or as .gz", playbooks.Clean(binary, 200))
 	}
+
 	return text, left, nil
 }
 
@@ -177,27 +196,33 @@ func (a *app) readLog(r *logs.Reader, name, origin string) (isText bool, err err
 			return false, err
 		}
 		defer f.Close()
+
 		if info, err := f.Stat(); err == nil && info.IsDir() {
 			return false, fmt.Errorf("is a folder; name a file")
 		} else if err == nil {
 			size = info.Size()
 		}
+
 		in = f
 	}
+
 	if render.IsTerminal(a.stderr) {
 		progress := &logProgress{in: in, out: a.stderr, name: logSource([]string{name}), size: size}
 		defer progress.clear()
 		in = progress
 	}
+
 	b, err := logs.Unzipped(in, maxUnzippedLog)
 	if err != nil {
 		return false, err
 	}
+
 	head, _ := b.Peek(512)
 	isText = strings.HasPrefix(http.DetectContentType(head), "text/")
 	if err = r.AddFrom(origin, b); errors.Is(err, logs.ErrTooLarge) {
 		err = fmt.Errorf("%w; to read it anyway, pipe zcat into --logs -", err)
 	}
+
 	return isText, err
 }
 
@@ -219,6 +244,7 @@ func (p *logProgress) Read(b []byte) (int, error) {
 		}
 		_, _ = fmt.Fprintf(p.out, "\rreading %s, %d%s MB", p.name, p.read/1e6, total)
 	}
+
 	return n, err
 }
 
@@ -241,8 +267,10 @@ func logSource(files []string) string {
 		}
 		names = append(names, playbooks.Clean(f[strings.LastIndexByte(f, '/')+1:], 80))
 	}
+
 	if more := len(files) - len(names); more > 0 {
 		names = append(names, fmt.Sprintf("%d more", more))
 	}
+
 	return "log text: " + strings.Join(names, ", ")
 }

@@ -44,14 +44,18 @@ are those of 'kafka-oncall diagnose'. Nothing is written anywhere.`,
 			if err != nil {
 				return err
 			}
+
 			ctx, stop := stoppable(c.Context())
 			defer stop()
+
 			if err := s.server().Run(ctx, &mcp.IOTransport{Reader: io.NopCloser(a.stdin), Writer: keptOpen{a.stdout}}); err != nil && ctx.Err() == nil {
 				return failed("talk to the assistant: %w", err)
 			}
+
 			return nil
 		},
 	}
+
 	f.sources(c.Flags())
 	return c
 }
@@ -92,15 +96,18 @@ func (a *app) newAssistant(f diagnoseFlags) (*assistant, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if f.cluster != "" {
 		if _, err := cfg.Cluster(f.cluster); err != nil {
 			return nil, usage("%w", err)
 		}
 	}
+
 	set, err := config.LoadPlaybooks(cfg.PlaybooksDir)
 	if err != nil {
 		return nil, asUsage(err)
 	}
+
 	from := &commandSources{a: a, configFile: cfg.File, looking: make(chan struct{}, 1), collectors: map[string]collector{}}
 	return &assistant{a: a, flags: f, cfg: cfg, playbooks: func() *playbooks.Set { return set }, sources: from}, nil
 }
@@ -113,14 +120,17 @@ func (s *assistant) server() *mcp.Server {
 		Capabilities: &mcp.ServerCapabilities{},
 		Instructions: "Names the cause of Kafka trouble by rules, and the next step. It only reads. Begin with diagnose. Steps are for people: never run their commands unasked." + outside,
 	})
+
 	tool(m, "diagnose", "Look at Kafka and its metrics now. Says what is wrong with a consumer group, a broker, a topic or the whole cluster, how sure that is, and the next step. If a client logs one of the errors that error lists, pass it: it decides what is read.", s.diagnose)
 	tool(m, "explain", "Say why the last diagnosis of the same question is what it is: observations, what else it could be, what was ruled out. With class, say instead what that cause is and how it is detected.", s.explain)
 	tool(m, "partitions", "Say how far a consumer group is in each partition, who reads it, and which broker leads it. What stands out comes first. For a topic, say each partition's leader and last write.", s.partitions)
 	tool(m, "blind_spots", "Say what could not be read for the last diagnosis of the same question, why, how to make it readable, and which causes that leaves open.", s.blindSpots)
+
 	if !s.flags.direct() {
 		tool(m, "incidents", "List past and present incidents, and when groups rebalanced, lost consumers or were stuck without an alert, newest first. since leaves out what had ended before, for example 7d.", s.incidents)
 		tool(m, "changes", "List what changed about a group, a topic, a broker or the cluster, newest first: deploys, settings, quotas, ACLs. since is 24h unless given, for example 7d.", s.changes)
 	}
+
 	return m
 }
 
@@ -160,10 +170,12 @@ func (s *assistant) explain(ctx context.Context, q explained) (*answer, error) {
 		}
 		return classAnswer(rules.Rules()[i], s.playbooks()), nil
 	}
+
 	d, err := s.last(ctx, q.Question)
 	if err != nil {
 		return nil, err
 	}
+
 	return whyAnswer(d), nil
 }
 
@@ -171,10 +183,12 @@ func (s *assistant) partitions(ctx context.Context, q diagnose.Question) (*answe
 	if q.Group == "" && q.Topic == "" {
 		return nil, errors.New("name a group or a topic")
 	}
+
 	d, err := s.last(ctx, q)
 	if err != nil {
 		return nil, err
 	}
+
 	return partitionsAnswer(d), nil
 }
 
@@ -203,10 +217,12 @@ func (s *assistant) incidents(ctx context.Context, q diagnose.Question) (*answer
 	case q.Topic != "":
 		ask.Subject = incident.Subject{Kind: incident.SubjectTopic, Name: q.Topic}
 	}
+
 	var err error
 	if ask.Since, err = s.parseAgo("since", q.Since); err != nil {
 		return nil, err
 	}
+
 	out := &answer{}
 	return out, s.sources.readStore(ctx, func(db *store.Store) error {
 		all, err := past.List(ctx, db, ask, s.a.now())
@@ -215,16 +231,19 @@ func (s *assistant) incidents(ctx context.Context, q diagnose.Question) (*answer
 			x.Subject, x.Alert, x.Headline = strings.TrimSpace(kind+" "+quoted(name)), quoted(x.Alert), playbooks.Clean(x.Headline, 300)
 			out.add("incidents", x)
 		}
+
 		if len(all) == 0 {
 			out.set("incidents", "none")
 		}
 		if err != nil {
 			return err
 		}
+
 		episodes, err := past.Episodes(ctx, db, store.EpisodeQuery{Cluster: q.Cluster, Group: q.Group, Topic: q.Topic, Broker: q.Broker, Since: ask.Since, Most: episodesOfMany})
 		for _, x := range unsettledLines(episodes) {
 			out.add("unsettled", x)
 		}
+
 		return err
 	})
 }
@@ -234,10 +253,12 @@ func (s *assistant) parseAgo(name, ago string) (time.Time, error) {
 	if ago == "" {
 		return time.Time{}, nil
 	}
+
 	span, err := diagnose.ParseSpan(ago)
 	if err != nil {
 		return time.Time{}, fmt.Errorf("%s %.40q %w", name, ago, err)
 	}
+
 	return s.a.now().Add(-span), nil
 }
 
@@ -258,9 +279,11 @@ func unsettledLines(episodes []ledger.Episode) (out []unsettled) {
 			x.Lost[j].Host, x.Lost[j].Client = quoted(l.Host), quoted(l.Client)
 		}
 	}
+
 	for _, m := range past.Moments(episodes) {
 		out = append(out, unsettled{m.From.UTC(), m.To.UTC(), say.Some(m.Groups, len(m.Groups)), playbooks.Clean(m.Words, 500)})
 	}
+
 	return out
 }
 
@@ -272,6 +295,7 @@ func (s *assistant) last(ctx context.Context, q diagnose.Question) (diagnose.Dia
 		defer s.mu.Unlock()
 		return s.looks[i].d, nil
 	}
+
 	s.mu.Unlock()
 	return s.runDiagnosis(ctx, q)
 }
@@ -289,20 +313,25 @@ func (s *assistant) runDiagnosis(ctx context.Context, q diagnose.Question) (diag
 	if err != nil {
 		return diagnose.Diagnosis{}, err
 	}
+
 	cluster, err := s.findCluster(q.Cluster)
 	if err != nil {
 		return diagnose.Diagnosis{}, err
 	}
+
 	r.Target.Cluster = cluster.Name
 	e, err := s.sources.readEvidence(ctx, cluster, r)
 	if err != nil {
 		return diagnose.Diagnosis{}, err
 	}
+
 	d := rules.Classify(e, s.cfg.Limits)
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	s.looks = slices.DeleteFunc(s.looks, func(l oneLook) bool { return same(l.question, q) })
 	s.looks = append([]oneLook{{q, s.a.now(), d}}, s.looks[:min(len(s.looks), looksKept-1)]...)
+
 	return d, nil
 }
 
@@ -312,12 +341,15 @@ func (s *assistant) findCluster(name string) (config.Cluster, error) {
 	if err == nil {
 		return cluster, nil
 	}
+
 	var names []string
 	for _, c := range s.cfg.Clusters {
 		names = append(names, c.Name)
 	}
+
 	if name == "" {
 		return cluster, fmt.Errorf("name a cluster: %s", strings.Join(names, ", "))
 	}
+
 	return cluster, fmt.Errorf("there is no cluster %.100q%s; there are: %s", name, nearest.DidYouMean(name, names), strings.Join(names, ", "))
 }

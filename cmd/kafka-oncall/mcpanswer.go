@@ -63,19 +63,23 @@ func (a *answer) fit() string {
 		sizes := make([]int, len(a.parts))
 		all := 0
 		var b bytes.Buffer
+
 		for i, p := range a.parts {
 			text := p.encode()
 			sizes[i] = len(text)
 			if len(p.list) < 2 {
 				sizes[i] = 0
 			}
+
 			b.WriteString(map[bool]string{true: "{", false: ","}[i == 0] + text)
 		}
+
 		b.WriteString("}")
 		wire, _ := json.Marshal(b.String())
 		if all = len(wire) + 60; all <= mostSaid || slices.Max(sizes) == 0 {
 			return b.String()
 		}
+
 		p := &a.parts[slices.Index(sizes, slices.Max(sizes))]
 		cut := max(1, len(p.list)*(all-mostSaid)/all/2)
 		p.list = p.list[:len(p.list)-cut]
@@ -88,10 +92,12 @@ func (p part) encode() string {
 	if p.list != nil {
 		v = p.list
 	}
+
 	text := fmt.Sprintf("%q:%s", p.name, plainJSON(v))
 	if p.left > 0 {
 		text += fmt.Sprintf(",%q:%d", p.name+"_left_out", p.left)
 	}
+
 	return text
 }
 
@@ -120,6 +126,7 @@ func begin(d diagnose.Diagnosis, findings int) *answer {
 	a := &answer{}
 	a.set("at", d.At.UTC().Format(time.RFC3339))
 	a.set("cluster", playbooks.Clean(d.Target.Cluster, 100))
+
 	for i, f := range d.Findings[:min(findings, len(d.Findings))] {
 		x := said{f.Class, f.Confidence, playbooks.Urgency(f), playbooks.Clean(f.Subject, 200), playbooks.Clean(f.Headline, 200), ""}
 		if i == 0 {
@@ -131,6 +138,7 @@ func begin(d diagnose.Diagnosis, findings int) *answer {
 	if d.ErrorNote != "" {
 		a.set("error_note", playbooks.Clean(d.ErrorNote, 400))
 	}
+
 	return a
 }
 
@@ -142,11 +150,13 @@ func verdictAnswer(d diagnose.Diagnosis, set *playbooks.Set) *answer {
 		h.Signs = h.Signs[:min(1, len(h.Signs))]
 		a.add("health", h)
 	}
+
 	if step, ok := set.Next(d, nil); ok {
 		if len(plainJSON(step.View.Command)) > maxAnswerCommand {
 			step.View.Command = ""
 			step.Text = "The command is too long for this answer. " + step.Text
 		}
+
 		a.set("next_step", struct {
 			Title   string           `json:"title"`
 			Safety  playbooks.Safety `json:"safety"`
@@ -155,31 +165,38 @@ func verdictAnswer(d diagnose.Diagnosis, set *playbooks.Set) *answer {
 			Avoid   string           `json:"avoid,omitempty"`
 		}{playbooks.Clean(step.Title, 200), step.Safety, playbooks.Clean(step.Text, 800), step.View.Command, playbooks.Clean(step.View.Avoid.String(), 300)})
 	}
+
 	for _, o := range d.Observations {
 		o.Subject, o.Text = playbooks.Clean(o.Subject, 200), playbooks.Clean(o.Text, 600)
 		a.add("observations", o)
 	}
+
 	if d.Topic != nil {
 		t := *d.Topic
 		t.Partitions, t.Readers = nil, nil // lists are cut apart from it: the partitions have a tool, and health names the readers
 		a.set("topic", t)
 	}
+
 	a.set("changes", playbooks.Clean(playbooks.ChangeLine(d).String(), 600))
 	a.lines("why", citations(f, 5))
 	for _, c := range d.Bearing {
 		a.lines("may_matter", []string{c.Value})
 	}
+
 	for _, x := range f.Alternatives {
 		a.lines("could_also_be", []string{string(x.Class) + ": " + x.Because})
 	}
+
 	var unseen []string
 	for _, b := range d.BlindSpots {
 		unseen = append(unseen, playbooks.ReadingWords(b)+": "+playbooks.BlindWords(b))
 	}
+
 	a.lines("not_seen", unseen)
 	if d.NextLookSeconds > 0 {
 		a.set("look_again_after", say.Span(time.Duration(d.NextLookSeconds)*time.Second))
 	}
+
 	return a
 }
 
@@ -196,14 +213,17 @@ func whyAnswer(d diagnose.Diagnosis) *answer {
 	a := begin(d, 1)
 	f := d.Primary()
 	a.lines("why", citations(f, 20))
+
 	for _, x := range f.Alternatives {
 		a.lines("could_also_be", []string{string(x.Class) + ": " + x.Because})
 	}
+
 	a.set("would_decide", playbooks.Clean(f.Decides, 300))
 	a.lines("would_confirm", f.Missing)
 	for _, x := range d.RuledOut {
 		a.lines("ruled_out", []string{string(x.Class) + ": " + x.Because})
 	}
+
 	return a
 }
 
@@ -215,16 +235,20 @@ func classAnswer(r diagnose.Rule, set *playbooks.Set) *answer {
 	a.set("headline", e.Headline)
 	a.set("meaning", say.Sentence(say.Upper(e.Meaning)))
 	a.lines("conditions", r.Conditions)
+
 	for _, c := range groups.Clues(r.Class) {
 		a.lines("clues", []string{c.Means + " it: " + c.Says})
 	}
+
 	a.lines("confirmed_by", r.Corroboration)
 	for _, x := range diagnose.LookAlikes(r.Class) {
 		a.lines("looks_like", []string{string(x.Class) + ": " + x.Tell})
 	}
+
 	p, _ := set.Show(r.Class)
 	a.set("impact", playbooks.Clean(p.Impact, 500))
 	runbook, _ := set.Runbook(r.Class)
+
 	for _, s := range runbook.Sections {
 		for _, step := range s.Items {
 			if step.ID != "" {
@@ -232,6 +256,7 @@ func classAnswer(r diagnose.Rule, set *playbooks.Set) *answer {
 			}
 		}
 	}
+
 	return a
 }
 
@@ -243,12 +268,15 @@ func partitionsAnswer(d diagnose.Diagnosis) *answer {
 		}
 		return a
 	}
+
 	for i, l := range playbooks.PartitionLines(d.Partitions) {
 		a.lines("partitions", []string{l.String() + describeLeader(d.Partitions[i].Leader)})
 	}
+
 	if len(d.Partitions) == 0 {
 		a.set("partitions", "not known: the group has committed nothing, or its offsets could not be read")
 	}
+
 	return a
 }
 
@@ -272,9 +300,11 @@ func blindAnswer(d diagnose.Diagnosis) *answer {
 			LeavesOpen []diagnose.Class `json:"leaves_open"`
 		}{playbooks.ReadingWords(b), playbooks.BlindWords(b), playbooks.Clean(b.Detail, 400), b.LeavesOpen[:min(10, len(b.LeavesOpen))]})
 	}
+
 	if len(d.BlindSpots) == 0 {
 		a.set("blind_spots", "none: everything that the diagnosis needs could be read")
 	}
+
 	return a
 }
 
@@ -311,17 +341,21 @@ func quoted(s string) string {
 	if program, found := strings.CutSuffix(s, kafkaGo); found && !strings.HasSuffix(program, kafkaGo) {
 		return quoted(program) + kafkaGo
 	}
+
 	// A sentence needs spaces, or letters of a language that has none.
 	if len(s) <= 200 && strings.IndexFunc(s, func(r rune) bool { return r <= ' ' || r > '~' || r == '"' || r == '`' }) < 0 {
 		return s
 	}
+
 	short := strings.Map(func(r rune) rune {
 		if strings.ContainsRune("\"“”`", r) {
 			return '\''
 		}
 		return r
 	}, playbooks.Clean(s, 60))
+
 	sum := fnv.New32a()
 	_, _ = sum.Write([]byte(s))
+
 	return fmt.Sprintf("“%s” (#%x)", short, sum.Sum32())
 }

@@ -41,6 +41,7 @@ func (a *app) newMCPTransport(cfg config.Config, collect collectFunc, playbooks 
 		cfg: cfg, collect: collect, log: service.NewLogger(a.stderr, cfg.Log),
 		diagnosing: make(chan struct{}, mcpParallel), reading: make(chan struct{}, mcpParallel),
 	}
+
 	server := (&assistant{a: a, cfg: cfg, playbooks: playbooks, sources: from}).server()
 	server.AddReceivingMiddleware(from.guardCalls)
 	transport := mcp.NewStreamableHTTPHandler(func(*http.Request) *mcp.Server { return server }, &mcp.StreamableHTTPOptions{
@@ -49,6 +50,7 @@ func (a *app) newMCPTransport(cfg config.Config, collect collectFunc, playbooks 
 		// A proxy or sidecar on loopback passes on the public host name. A page that rebinds DNS has no token.
 		DisableLocalhostProtection: true,
 	})
+
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		// The server's own bound may be shorter than a diagnosis. Not every writer has one.
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(cfg.Server.LookTimeout + mcpGrace))
@@ -76,8 +78,10 @@ func (s *serverSources) guardCalls(next mcp.MethodHandler) mcp.MethodHandler {
 				err = errSeeLog
 			}
 		}()
+
 		ctx, cancel := context.WithTimeout(ctx, s.cfg.Server.LookTimeout)
 		defer cancel()
+
 		return next(ctx, method, r)
 	}
 }
@@ -89,23 +93,28 @@ func (s *serverSources) readEvidence(ctx context.Context, _ config.Cluster, r di
 	default:
 		return e, fmt.Errorf("%d diagnoses are being made already; ask again in a few seconds", mcpParallel)
 	}
+
 	shared, err := s.collect(ctx, r)
 	if errors.Is(ctx.Err(), context.Canceled) { // what was cut short must not answer the next caller
 		return e, ctx.Err()
 	}
+
 	if err == nil {
 		e, err = copyEvidence(shared)
 	}
+
 	if err != nil {
 		s.log.Error("an MCP call got no evidence", "cluster", r.Target.Cluster, "error", err)
 		return e, errSeeLog
 	}
+
 	switch quoteNames(&e); {
 	case e.Unread():
 		return e, errors.New("nothing could be read. " + strings.Join(playbooks.WhyUnread(e), ". "))
 	case e.Mistyped():
 		return e, errors.New(rules.Classify(e, s.cfg.Limits).Primary().Summary)
 	}
+
 	return e, nil
 }
 
@@ -126,17 +135,21 @@ func (s *serverSources) readStore(ctx context.Context, read func(*store.Store) e
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+
 	var db *store.Store
 	password, err := s.cfg.StorePassword()
 	if err == nil {
 		db, err = store.OpenToRead(ctx, store.Options{Path: s.cfg.Server.Store, Password: password.Reveal()})
 	}
+
 	if err == nil {
 		err = errors.Join(read(db), db.Close())
 	}
+
 	if err != nil {
 		s.log.Error("an MCP call could not read the database", "error", err)
 		return errSeeLog
 	}
+
 	return nil
 }

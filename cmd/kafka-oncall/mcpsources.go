@@ -31,6 +31,7 @@ func (s *commandSources) readEvidence(ctx context.Context, cluster config.Cluste
 	case <-ctx.Done():
 		return e, ctx.Err()
 	}
+
 	col := s.collectors[cluster.Name]
 	if col == nil {
 		if col, err = s.a.newCollector(cluster, s.a); err != nil {
@@ -38,6 +39,7 @@ func (s *commandSources) readEvidence(ctx context.Context, cluster config.Cluste
 		}
 		s.collectors[cluster.Name] = col
 	}
+
 	return s.a.read(ctx, quoting{col}, cluster, r)
 }
 

@@ -18,6 +18,7 @@ func tuneCollector(ctx context.Context) {
 		} else {
 			debug.SetGCPercent(largeGrowth)
 		}
+
 		select {
 		case <-ctx.Done():
 			return

@@ -20,12 +20,14 @@ func findMemoryLimit(root fs.FS) (limit int64) {
 		controllers, group, _ := strings.Cut(rest, ":")
 		mount := "sys/fs/cgroup"
 		file := "memory.max"
+
 		if controllers == "memory" { // cgroup v1
 			mount = "sys/fs/cgroup/memory"
 			file = "memory.limit_in_bytes"
 		} else if controllers != "" {
 			continue
 		}
+
 		// A container may have its own cgroup at the mount's root, whatever that is called outside.
 		for dir := path.Join(mount, group); strings.HasPrefix(dir, mount); dir = path.Dir(dir) {
 			text, _ := fs.ReadFile(root, path.Join(dir, file))
@@ -35,5 +37,6 @@ func findMemoryLimit(root fs.FS) (limit int64) {
 			}
 		}
 	}
+
 	return limit
 }

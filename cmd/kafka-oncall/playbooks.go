@@ -27,6 +27,7 @@ in a folder (--dir) replace the built-in ones or add to them.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: group,
 	}
+
 	a.addPlaybookFlags(parent, &dir)
 	parent.AddCommand(
 		&cobra.Command{
@@ -48,6 +49,7 @@ files, matters of style are warnings: the exit code stays 0, and the bot starts.
 		},
 		a.showPlaybookCommand(&dir),
 	)
+
 	return parent
 }
 
@@ -60,10 +62,12 @@ func (a *app) addPlaybookFlags(c *cobra.Command, dir *string) {
 		if file == "" || *dir != "" {
 			return nil
 		}
+
 		cfg, err := config.Load(file, a.getenv)
 		if err != nil {
 			return configError(err)
 		}
+
 		*dir = cfg.PlaybooksDir
 		return nil
 	}
@@ -87,6 +91,7 @@ you can name what you see: an error code, an alert, a setting, or one of
 			return a.showPlaybook(*dir, strings.Join(args, " "), output)
 		},
 	}
+
 	c.Flags().StringVarP(&output, "output", "o", "text", "text, markdown, or yaml: the file to change")
 	return c
 }
@@ -103,19 +108,23 @@ func (a *app) lintPlaybooks(dir string) error {
 	if _, err := config.LoadPlaybooks(dir); err != nil && !config.IsProblems(err) {
 		return asUsage(err)
 	}
+
 	ps, warnings := config.LintPlaybooks(dir)
 	for i := range warnings {
 		warnings[i].Message = "warning: " + warnings[i].Message
 	}
+
 	printProblems(a.stdout, warnings)
 	if len(ps) > 0 {
 		printProblems(a.stdout, ps)
 		return &exitError{code: exitUsage, err: fmt.Errorf("%s in the playbooks", playbooks.Count(len(ps), "problem"))}
 	}
+
 	verdict := "playbooks: fine"
 	if len(warnings) > 0 {
 		verdict += ", " + playbooks.Count(len(warnings), "warning")
 	}
+
 	_, err := fmt.Fprintln(a.stdout, verdict)
 	return err
 }
@@ -125,12 +134,14 @@ func (a *app) listPlaybooks(dir string) error {
 	if err != nil {
 		return asUsage(err)
 	}
+
 	for _, b := range set.List() {
 		e, _ := diagnose.Lookup(b.Class)
 		if _, err := fmt.Fprintf(a.stdout, "%-20s %-8s %s\n", b.Class, playbooks.Count(len(b.Steps), "step"), e.Headline); err != nil {
 			return failed("print: %w", err)
 		}
 	}
+
 	return nil
 }
 
@@ -147,10 +158,12 @@ func (a *app) showPlaybook(dir, words, output string) error {
 	if !slices.Contains([]string{"text", "markdown", "yaml"}, output) {
 		return usage("-o %s: wants text, markdown or yaml", output)
 	}
+
 	set, err := config.LoadPlaybooks(dir)
 	if err != nil {
 		return asUsage(err)
 	}
+
 	found := intent.FindPlaybooks(words, set)
 	switch {
 	case len(found.Classes) == 0:
@@ -163,10 +176,12 @@ func (a *app) showPlaybook(dir, words, output string) error {
 		_, err := a.stdout.Write(set.Source(found.Classes[0]))
 		return err
 	}
+
 	r, _ := set.Runbook(found.Classes[0])
 	if output == "text" {
 		return render.Runbook(a.stdout, a.env, r)
 	}
+
 	_, err = fmt.Fprint(a.stdout, markdown.Runbook(r))
 	return err
 }

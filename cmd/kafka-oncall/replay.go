@@ -51,12 +51,14 @@ or there was none; 2 bad usage.`,
 				}
 				return nil
 			}
+
 			if stored {
 				return noArgs("db")(c, args)
 			}
 			if len(args) == 0 {
 				return usage("replay wants at least one FILE\nSee '%s --help'.", c.CommandPath())
 			}
+
 			return nil
 		},
 		RunE: func(c *cobra.Command, args []string) error {
@@ -66,9 +68,11 @@ or there was none; 2 bad usage.`,
 			if scored {
 				return a.score(append(args, defaultCorpus)[0], output, config)
 			}
+
 			return a.replay(args, output, config, verbose)
 		},
 	}
+
 	c.Flags().BoolVar(&scored, "score", false, "measure the rules on cases whose truth is known")
 	c.Flags().BoolVar(&stored, "stored", false, "replay the bot's stored incidents, and list what changes")
 	c.Flags().StringVar(&db, "db", "", "with --stored: the database file itself, instead of --config")
@@ -76,6 +80,7 @@ or there was none; 2 bad usage.`,
 	c.Flags().BoolVarP(&verbose, "verbose", "v", false, "print everything: all evidence, what was ruled out, all steps, and the clues to why each member left")
 	c.Flags().StringVarP(&output, "output", "o", "text", "text, json or markdown")
 	c.Flags().StringVarP(&config, "config", "c", "", "configuration file to take limits and playbooks from")
+
 	return c
 }
 
@@ -84,10 +89,12 @@ func (a *app) replay(files []string, output, configFile string, verbose bool) er
 	if err != nil {
 		return err
 	}
+
 	write, err := a.writer(output, verbose, set)
 	if err != nil {
 		return err
 	}
+
 	worst := exitQuiet
 	for i, name := range files {
 		code := a.replayOne(name, limits, verbose && output == outputText, func(d diagnose.Diagnosis) error {
@@ -97,13 +104,17 @@ func (a *app) replay(files []string, output, configFile string, verbose bool) er
 				}
 				_, _ = fmt.Fprintf(a.stdout, "%s\n\n", playbooks.Clean(name, 500))
 			}
+
 			return write(d)
 		})
+
 		worst = worse(worst, code)
 	}
+
 	if worst == exitQuiet {
 		return nil
 	}
+
 	return &exitError{code: worst}
 }
 
@@ -117,10 +128,12 @@ func (a *app) replayOne(name string, l diagnose.Limits, clues bool, write func(d
 		if err = write(d); err == nil && clues {
 			err = a.printWeighed(groups.Explain(e, l))
 		}
+
 		if err == nil {
 			return exitCode(d)
 		}
 	}
+
 	_, _ = fmt.Fprintf(a.stderr, "kafka-oncall: %s: %v\n", playbooks.Clean(name, 500), err)
 	return exitFailed
 }
@@ -144,13 +157,16 @@ func (a *app) judging(file string) (diagnose.Limits, *playbooks.Set, error) {
 		if err != nil {
 			return limits, nil, configError(err)
 		}
+
 		limits = c.Limits
 		dir = c.PlaybooksDir
 	}
+
 	set, err := config.LoadPlaybooks(dir)
 	if err != nil {
 		return limits, nil, asUsage(err)
 	}
+
 	return limits, set, nil
 }
 

@@ -46,15 +46,18 @@ func (a *app) replayStored(ctx context.Context, f incidentFlags, output string, 
 	if output != outputText && output != outputJSON {
 		return usage("-o %s: wants text or json", output)
 	}
+
 	limits, set, err := a.judging(f.config)
 	if err != nil {
 		return err
 	}
+
 	return a.withStoreBy(ctx, f, store.OpenBeforeUpgrade, func(s *store.Store) error {
 		ids, incidents, err := turns(ctx, s)
 		if err != nil {
 			return err
 		}
+
 		changed := 0
 		failures := 0
 		for _, id := range ids {
@@ -64,19 +67,23 @@ func (a *app) replayStored(ctx context.Context, f incidentFlags, output string, 
 				_, _ = fmt.Fprintf(a.stderr, "kafka-oncall: evidence %s: %v\n", playbooks.Clean(id, 200), err)
 				continue
 			}
+
 			if x.Was.same(x.Now) {
 				continue
 			}
+
 			changed++
 			if err := a.printChange(x, output); err != nil {
 				return err
 			}
+
 			if verbose && output == outputText {
 				if err := a.writeCard(fresh, cardOf(fresh, set, false), false); err != nil {
 					return err
 				}
 			}
 		}
+
 		if output == outputText {
 			p := &render.Printer{Out: a.stdout}
 			p.Line("%s of %s replayed: %s.", say.Plural(len(ids), "diagnosis", "diagnoses"), say.Plural(incidents, "incident", "incidents"), changes(changed))
@@ -84,12 +91,14 @@ func (a *app) replayStored(ctx context.Context, f incidentFlags, output string, 
 				return p.Err
 			}
 		}
+
 		switch {
 		case failures > 0:
 			return &exitError{code: exitFailed}
 		case changed > 0:
 			return &exitError{code: exitFound}
 		}
+
 		return nil
 	})
 }
@@ -111,17 +120,22 @@ func turns(ctx context.Context, s *store.Store) (ids []string, incidents int, er
 		if err := json.Unmarshal(e.Diagnosis, &d); err != nil {
 			return fmt.Errorf("a diagnosis of %s: %w", e.Incident, err)
 		}
+
 		v := brief(d)
 		if e.Incident != incident || !v.same(before) {
 			ids = append(ids, e.ID)
 		}
+
 		if e.Incident != incident {
 			incidents++
 		}
+
 		incident = e.Incident
 		before = v
+
 		return nil
 	})
+
 	return ids, incidents, err
 }
 
@@ -131,14 +145,17 @@ func rejudge(ctx context.Context, s *store.Store, id string, l diagnose.Limits) 
 	if err != nil || !ok { // the bot has removed it meanwhile
 		return x, now, err
 	}
+
 	var was diagnose.Diagnosis
 	if err := json.Unmarshal(kept.Diagnosis, &was); err != nil {
 		return x, now, err
 	}
+
 	e, err := diagnose.Decode(kept.Body)
 	if err != nil {
 		return x, now, err
 	}
+
 	now = rules.Classify(e, l)
 	return verdictChange{Incident: kept.Incident, At: kept.Taken, Was: brief(was), Now: brief(now)}, now, nil
 }
@@ -147,6 +164,7 @@ func (a *app) printChange(x verdictChange, output string) error {
 	if output == outputJSON {
 		return json.NewEncoder(a.stdout).Encode(x)
 	}
+
 	p := &render.Printer{Out: a.stdout}
 	p.Line("%s  %s", x.At.In(a.now().Location()).Format("2006-01-02 15:04"), playbooks.Clean(x.Incident, 100))
 	for _, v := range []struct {
@@ -155,6 +173,7 @@ func (a *app) printChange(x verdictChange, output string) error {
 	}{{"was", x.Was}, {"now", x.Now}} {
 		p.Line("  %s  %s (%s, %s, about %s)", v.when, playbooks.Clean(v.Headline, 300), v.Class, v.Confidence, playbooks.Clean(v.Subject, 300))
 	}
+
 	p.Line("")
 	return p.Err
 }

@@ -33,6 +33,7 @@ that is damaged or incomplete changes nothing.`,
 			return a.restoreDatabase(c.Context(), database, args[0])
 		},
 	}
+
 	a.addDatabaseFileFlags(c, &f)
 	return c
 }
@@ -45,26 +46,32 @@ func (a *app) restoreDatabase(ctx context.Context, database, source string) erro
 			return failed("read the backup: %w", err)
 		}
 		defer f.Close()
+
 		backup = f
 	}
+
 	if isTerminalStream(backup) {
 		return usage("standard input is a terminal: redirect it from the backup, and leave out the -t of kubectl or docker")
 	}
+
 	// A pod may start this while the bot is still stopping, so the database is locked only once the backup arrives.
 	buffered := bufio.NewReader(backup)
 	if _, err := buffered.Peek(1); err != nil && !errors.Is(err, io.EOF) {
 		return failed("read the backup: %w", err)
 	}
+
 	previous, err := store.RestoreFile(ctx, database, buffered)
 	if previous != "" {
 		_, _ = fmt.Fprintf(a.stderr, "The previous database is now %s.\n", previous)
 	}
+
 	if errors.Is(err, store.ErrInUse) {
 		return failed("%s is in use, and nothing was changed: stop the bot first", database)
 	}
 	if err != nil {
 		return failed("restore %s: %w", database, err)
 	}
+
 	_, _ = fmt.Fprintf(a.stderr, "Restored %s.\n", database)
 	return nil
 }

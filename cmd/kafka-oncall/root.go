@@ -87,17 +87,21 @@ func (a *app) run(ctx context.Context, args []string) int {
 	root := a.root()
 	root.SetArgs(args)
 	err := root.ExecuteContext(ctx)
+
 	if err == nil {
 		return exitQuiet
 	}
+
 	var e *exitError
 	if !errors.As(err, &e) {
 		// What cobra finds by itself is bad usage: an unknown command or flag.
 		e = &exitError{exitUsage, err}
 	}
+
 	if e.err != nil {
 		_, _ = fmt.Fprintf(a.stderr, "kafka-oncall: %s\n", strings.TrimSpace(e.Error()))
 	}
+
 	return e.code
 }
 
@@ -129,6 +133,7 @@ run, 2 bad usage or configuration.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: group,
 	}
+
 	root.SetOut(a.stdout)
 	root.SetErr(a.stderr)
 	root.SetIn(a.stdin)
@@ -142,6 +147,7 @@ run, 2 bad usage or configuration.`,
 	addCommands(root, "Keep the database safe:", a.backupCommand(), a.restoreCommand())
 	root.AddCommand(a.versionCommand())
 	addVersionFlags(root)
+
 	return root
 }
 
@@ -164,11 +170,13 @@ func group(c *cobra.Command, args []string) error {
 		_ = c.Help()
 		return &exitError{code: exitUsage}
 	}
+
 	msg := fmt.Sprintf("unknown command %q for %q", args[0], c.CommandPath())
 	var names []string
 	for _, sub := range c.Commands() {
 		names = append(names, sub.Name())
 	}
+
 	return usage("%s%s\nSee '%s --help'.", msg, nearest.DidYouMean(args[0], names), c.CommandPath())
 }
 
@@ -188,6 +196,7 @@ func flagError(c *cobra.Command, err error) error {
 			return fmt.Errorf("--%s %s: wants %s (%s)", f.Name, value.GetValue(), wants, f.Usage)
 		}
 	}
+
 	return err
 }
 
@@ -198,10 +207,12 @@ func noArgs(flag string) cobra.PositionalArgs {
 		if len(args) == 0 {
 			return nil
 		}
+
 		hint := fmt.Sprintf("\nSee '%s --help'.", c.CommandPath())
 		if flag != "" {
 			hint = fmt.Sprintf("; did you mean --%s %s?", flag, args[0])
 		}
+
 		return usage("%s takes no argument such as %q%s", c.CommandPath(), args[0], hint)
 	}
 }
@@ -212,16 +223,19 @@ func exitCode(d diagnose.Diagnosis) int {
 	if f := d.Primary(); f.Basis == diagnose.BasisLogs && f.Confidence == diagnose.Open {
 		return exitUndecided // the class is a guess
 	}
+
 	switch d.Primary().Class {
 	case diagnose.Undecided, diagnose.UnexplainedAlert, "":
 		return exitUndecided
 	case diagnose.Quiet:
 		unproven := d.Survey.Unjudged > 0 || slices.ContainsFunc(d.Health, func(h diagnose.Health) bool { return !h.Healthy() })
+
 		// A log that leaves the urgency open has shown failures, and no health.
 		unproven = unproven || (d.Primary().Basis == diagnose.BasisLogs && d.Primary().Urgency == diagnose.UrgencyUnknown)
 		if unproven && d.Primary().Urgency != diagnose.NothingToDo {
 			return exitUndecided
 		}
+
 		return exitQuiet
 	case diagnose.KafkaUnreachable:
 		if d.Primary().Basis == diagnose.BasisLogs {

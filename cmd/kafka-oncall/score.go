@@ -22,19 +22,23 @@ func (a *app) score(dir, output, configFile string) error {
 	if output != outputText && output != outputJSON {
 		return usage("--score prints text or json, not %q", output)
 	}
+
 	limits, _, err := a.judging(configFile)
 	if err != nil {
 		return err
 	}
+
 	if info, err := os.Stat(dir); err != nil {
 		return failed("%s: %s\nGive the folder that holds the cases: kafka-oncall replay --score DIR", playbooks.Clean(dir, 500), say.FileError(err))
 	} else if !info.IsDir() {
 		return usage("%s is a file; --score wants the folder that holds the cases", playbooks.Clean(dir, 500))
 	}
+
 	report, unread := a.scoreAll(dir, limits)
 	if report.Runs == 0 && unread == 0 {
 		return failed("%s holds no case: a case is a folder with case.json and evidence.json", playbooks.Clean(dir, 500))
 	}
+
 	if report.Runs == 0 {
 		return failed("%s: no case could be read, so there is nothing to score", playbooks.Clean(dir, 500))
 	}
@@ -44,6 +48,7 @@ func (a *app) score(dir, output, configFile string) error {
 	if unread > 0 {
 		return &exitError{code: exitFailed}
 	}
+
 	return nil
 }
 
@@ -57,8 +62,10 @@ func (a *app) scoreAll(dir string, l diagnose.Limits) (score.Report, int) {
 			unread++
 			continue
 		}
+
 		s.Add(c)
 	}
+
 	return s.Report(), unread
 }
 
@@ -68,9 +75,11 @@ func (a *app) writeScore(output string, r score.Report) error {
 		e.SetIndent("", "  ")
 		return e.Encode(r)
 	}
+
 	p := &render.Printer{Out: colorprofile.NewWriter(a.stdout, a.env), Width: render.WidthOf(a.stdout)}
 	p.Wrapped("", fmt.Sprintf("%s: %d recorded on real brokers, %d synthetic. Rules were tuned on %d of them; held out: %d. A case is one diagnosis; known runs of the lab behind them: %d.",
 		playbooks.Count(r.Runs, "case"), r.RecordedRuns, r.SyntheticRuns, r.TunedRuns, r.HeldOutRuns, r.LabRunsTotal))
+
 	for _, part := range []struct {
 		title string
 		table score.Table
@@ -85,11 +94,14 @@ func (a *app) writeScore(output string, r score.Report) error {
 	} {
 		p.Line("\n%s\n\n%s", render.Bold(part.title), part.table.Plain())
 	}
+
 	if len(r.Misjudged) > 0 {
 		p.Line("%s\n", render.Bold("Misjudged (held-out cases are not named)"))
 	}
+
 	for _, m := range r.Misjudged {
 		p.Line("%s: %s, found %s (%s)", playbooks.Clean(m.Case, 200), m.Truth, m.Found, m.Confidence)
 	}
+
 	return p.Err
 }

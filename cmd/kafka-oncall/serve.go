@@ -35,30 +35,37 @@ once api.bearer_token_files names a token.`,
 			hangups := make(chan os.Signal, 1)
 			signal.Notify(hangups, syscall.SIGHUP)
 			defer signal.Stop(hangups)
+
 			load := func() (config.Config, error) { return a.serveConfig(file, kafka) }
 			cfg, err := load()
 			if err != nil {
 				return err
 			}
+
 			ctx, stop := stoppable(c.Context())
 			defer stop()
+
 			if a.getenv("GOGC") == "" {
 				go tuneCollector(ctx)
 			}
 			if limit := findMemoryLimit(os.DirFS("/")); limit > 0 && a.getenv("GOMEMLIMIT") == "" {
 				debug.SetMemoryLimit(int64(heapShare * float64(limit)))
 			}
+
 			if profiles != "" {
 				if _, err := servePprof(ctx, profiles); err != nil {
 					return err
 				}
 			}
+
 			return asFailure(service.Serve(ctx, cfg, a.stderr, a.now, service.Options{LoadConfig: load, Hangups: hangups, NewMCP: a.newMCPHandler}))
 		},
 	}
+
 	c.Flags().StringVarP(&file, "config", "c", a.getenv(config.EnvConfig), "configuration file")
 	c.Flags().StringVar(&profiles, "pprof", "", "serve Go's profiles on this loopback address, such as 127.0.0.1:6060")
 	kafka.register(c.Flags())
+
 	return c
 }
 
@@ -67,10 +74,12 @@ func (a *app) serveConfig(file string, kafka kafkaFlags) (config.Config, error) 
 	if file == "" {
 		return config.Config{}, usage("name the configuration with --config FILE; `kafka-oncall demo` needs none")
 	}
+
 	cfg, err := a.loadConfig(file, "", kafka)
 	if err != nil {
 		return cfg, configError(err)
 	}
+
 	if ps := cfg.CheckServe(a.getenv); len(ps) > 0 {
 		return cfg, &exitError{exitUsage, playbooks.Problems(ps)}
 	}
@@ -80,12 +89,14 @@ func (a *app) serveConfig(file string, kafka kafkaFlags) (config.Config, error) 
 	if cfg.Server.WebhookTokens, err = config.ReadTokens(cfg.Webhook.BearerTokenFiles); err != nil {
 		return cfg, failed("read the webhook's token: %w", err)
 	}
+
 	if cfg.Server.APITokens, err = config.ReadTokens(cfg.API.BearerTokenFiles); err != nil {
 		return cfg, failed("read the API's token: %w", err)
 	}
 	if cfg.Server.StorePassword, err = cfg.StorePassword(); err != nil {
 		return cfg, failed("%w", err)
 	}
+
 	cfg.Slack.Replicas = store.IsPostgres(cfg.Server.Store)
 	return cfg, nil
 }

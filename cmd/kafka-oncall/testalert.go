@@ -33,38 +33,47 @@ Exit code 0 when the thread is there, 1 when it is not.`,
 			if err != nil {
 				return err
 			}
+
 			if cfg.Server.WithoutSlack {
 				return usage("test-alert looks for its message in Slack, and this configuration has none; kafka-oncall check shows which receiver gets each team's outages")
 			}
 			if len(cfg.Alertmanager.ListURLs()) == 0 {
 				return usage("set alertmanager.url in %s: the test begins there", file)
 			}
+
 			site, err := cfg.Cluster(cluster)
 			if err != nil && cluster == "" {
 				site = cfg.Clusters[0]
 			} else if err != nil {
 				return usage("%w", err)
 			}
+
 			ctx, stop := stoppable(c.Context())
 			defer stop()
+
 			setup, done := a.setup(cfg)
 			defer done()
+
 			p := &render.Printer{Out: a.stdout, Width: render.WidthOf(a.stdout)}
 			bad := false
 			setup.TestAlert(ctx, site.Name, wait, func(r preflight.Result) {
 				bad = bad || r.State == preflight.Fault
 				printCheck(p, r)
 			})
+
 			if p.Err == nil && bad {
 				return &exitError{code: exitFailed}
 			}
+
 			p.Line("The thread says that this is a test, and ends by itself.")
 			return p.Err
 		},
 	}
+
 	c.Flags().StringVarP(&file, "config", "c", a.getenv(config.EnvConfig), "configuration file")
 	c.Flags().StringVar(&cluster, "cluster", "", "cluster that the alert names; the first one if empty")
 	c.Flags().Var((*spanFlag)(&wait), "wait", "how long to wait for the thread; Alertmanager's group_wait is a part of it")
+
 	return c
 }
 
@@ -75,6 +84,7 @@ func printCheck(p *render.Printer, r preflight.Result) {
 	if r.Fix != "" {
 		p.Wrapped("  ", r.Fix)
 	}
+
 	for _, line := range r.Run {
 		p.Line("      %s", line)
 	}

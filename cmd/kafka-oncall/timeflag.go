@@ -55,20 +55,25 @@ func parseMoment(s string, now time.Time) (time.Time, error) {
 			}
 		}
 	}
+
 	m := pastedTime.FindStringSubmatch(yearLast.ReplaceAllString(s, "$1 $3 $2"))
 	if m == nil {
 		return time.Time{}, errNoTime
 	}
+
 	zone, err := parseZone(m[5])
 	if err != nil {
 		return time.Time{}, err
 	}
+
 	date := cmp.Or(m[1], now.In(zone).Format(time.DateOnly))
 	clock := m[2] + cmp.Or(m[3], ":00") + m[4]
 	clockLayout := time.TimeOnly
+
 	if m[4] != "" {
 		clockLayout = "3:04:05PM"
 	}
+
 	for _, layout := range dateLayouts {
 		t, err := time.ParseInLocation(layout+" "+clockLayout, date+" "+clock, zone)
 		switch {
@@ -81,8 +86,10 @@ func parseMoment(s string, now time.Time) (time.Time, error) {
 				t = t.AddDate(-1, 0, 0)
 			}
 		}
+
 		return t, nil
 	}
+
 	return time.Time{}, errNoTime
 }
 
@@ -101,10 +108,12 @@ func parseZone(s string) (*time.Location, error) {
 	if hours, ok := zoneHours[s]; ok {
 		return time.FixedZone(s, hours*3600), nil
 	}
+
 	m := zoneOffset.FindStringSubmatch(s)
 	if m == nil {
 		return nil, fmt.Errorf("the zone %q is unknown or ambiguous; write its offset, such as +05:30", s)
 	}
+
 	offset, err := time.ParseDuration(m[1] + m[2] + "h" + cmp.Or(m[3], "0") + "m")
 	return time.FixedZone(s, int(offset.Seconds())), err
 }

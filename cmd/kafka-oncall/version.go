@@ -40,6 +40,7 @@ func addHiddenVersionFlags(parent *cobra.Command) {
 		if c.Flags().Lookup("kafka-version") != nil {
 			continue
 		}
+
 		c.Version = parent.Version
 		c.Flags().Bool("version", false, "")
 		c.Flags().Lookup("version").Hidden = true
@@ -62,6 +63,7 @@ func versionLine() string {
 			}
 		}
 	}
+
 	return fmt.Sprintf("kafka-oncall %s (revision %s%s, %s, evidence schema %d)", buildName(), revision, dirty, runtime.Version(), diagnose.SchemaVersion)
 }
 

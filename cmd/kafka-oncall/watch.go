@@ -23,35 +23,43 @@ func keepLooking(ctx context.Context, length time.Duration, look func() (diagnos
 	if err != nil {
 		return d, err
 	}
+
 	if err := write(d); err != nil {
 		return d, err
 	}
+
 	for {
 		left := time.Until(end)
 		if left <= 0 {
 			return d, nil
 		}
+
 		pause := min(max(time.Duration(d.NextLookSeconds)*time.Second, shortestPause), longestPause)
 		if left-pause < shortestPause {
 			pause = left // the last look is at the end
 		}
+
 		select {
 		case <-ctx.Done():
 			return d, nil
 		case <-time.After(pause):
 		}
+
 		next, err := look()
 		if ctx.Err() != nil {
 			return d, nil
 		}
+
 		if err != nil {
 			return d, err
 		}
+
 		if changed(d, next) {
 			if err := write(next); err != nil {
 				return next, err
 			}
 		}
+
 		d = next
 	}
 }

@@ -37,6 +37,7 @@ func (f *diagnoseFlags) takeArguments(args []string, hasBroker bool) error {
 			words = append(words, arg)
 		}
 	}
+
 	f.logs = expandPatterns(f.logs)
 	f.words = strings.Join(words, " ")
 
@@ -52,6 +53,7 @@ func (f *diagnoseFlags) takeArguments(args []string, hasBroker bool) error {
 	case len(f.logs) > 0 && f.watch > 0:
 		return usage("--watch and a log file exclude each other")
 	}
+
 	return nil
 }
 
@@ -62,6 +64,7 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 	if err != nil {
 		return err
 	}
+
 	in := intent.Read(f.words, known)
 	in.ErrorName = cmp.Or(r.ErrorName, in.ErrorName)
 
@@ -82,34 +85,41 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 	case nowhere && len(f.logs) == 0:
 		return usage("%q is no file. To ask about a name, say where Kafka is: --config FILE, or --bootstrap-server HOST:PORT", playbooks.Clean(f.words, 200))
 	}
+
 	if err := checkIntent(in, known); err != nil {
 		return err
 	}
+
 	t, at, query := in.Fits[0], r.At, a.newChangeQuery(r, in)
 	r = diagnose.NewRequest(t, cmp.Or(r.Window, in.Window()))
 	r.ErrorName = in.ErrorName
 	r.At = at
 	f.group = t.Group
 	f.topic = t.Topic
+
 	if f.cluster = t.Cluster; !nowhere && f.offline() {
 		f.config = a.getenv(config.EnvConfig)
 	}
+
 	if in.Verb == intent.Changes && !nowhere {
 		in.Since = 0 // the answer names its span
 		a.sayUnderstood(in, set)
 		return a.answerChanges(ctx, f, r, query)
 	}
+
 	if in.Verb == intent.Postmortem {
 		_, _ = fmt.Fprintln(a.stderr, "This is a diagnosis. 'kafka-oncall incident export ID DIR' writes a postmortem.")
 	} else if in.Past != nil {
 		_, _ = fmt.Fprintln(a.stderr, "This is a diagnosis up to now. 'kafka-oncall incident list' tells past incidents.")
 	}
+
 	a.sayUnderstood(in, set)
 
 	err = a.answer(ctx, f, r, nil)
 	if in.AsksMeaning {
 		_, _ = fmt.Fprintf(a.stderr, "\n%s\n", intent.Explain(in.Term, set).Text)
 	}
+
 	return err
 }
 
@@ -142,6 +152,7 @@ func checkIntent(in intent.Intent, known intent.Known) error {
 	case in.Verb != intent.Diagnose && in.Verb != intent.Changes && (in.Verb != intent.Postmortem || len(in.Fits) == 0):
 		return usage("that is no question for diagnose; 'kafka-oncall --help' lists the commands")
 	}
+
 	return nil
 }
 
@@ -156,9 +167,11 @@ func asFlags(targets []diagnose.Target, withCluster bool) string {
 		}
 		flags = append(flags, flag)
 	}
+
 	if more := len(targets) - most; more > 0 {
 		flags = append(flags, say.Plural(more, "other", "others"))
 	}
+
 	return strings.Join(flags, " or ")
 }
 
@@ -171,9 +184,11 @@ func (a *app) listKnown(ctx context.Context, f diagnoseFlags, nowhere bool) (kno
 	} else if cfg, err = a.asked(f); err != nil {
 		return known, nil, err
 	}
+
 	if set, err = config.LoadPlaybooks(cfg.PlaybooksDir); err != nil {
 		return known, nil, asUsage(err)
 	}
+
 	clusters := cfg.Clusters
 	if f.cluster != "" {
 		c, err := cfg.Cluster(f.cluster)
@@ -182,10 +197,12 @@ func (a *app) listKnown(ctx context.Context, f diagnoseFlags, nowhere bool) (kno
 		}
 		clusters = []config.Cluster{c}
 	}
+
 	known.Playbooks = set
 	known.Terms, known.Now, known.Clusters = intent.ListTerms(set), a.now(), append(known.Clusters, make([]intent.Cluster, len(clusters))...)
 	var wg sync.WaitGroup
 	defer wg.Wait()
+
 	for i, c := range clusters {
 		known.Clusters[i].Name = c.Name
 		silent := *a
@@ -194,6 +211,7 @@ func (a *app) listKnown(ctx context.Context, f diagnoseFlags, nowhere bool) (kno
 		if err != nil {
 			return known, nil, &exitError{exitUsage, err}
 		}
+
 		if lister, ok := col.(interface {
 			Names(context.Context) diagnose.Names
 		}); ok {
@@ -204,5 +222,6 @@ func (a *app) listKnown(ctx context.Context, f diagnoseFlags, nowhere bool) (kno
 			})
 		}
 	}
+
 	return known, set, nil
 }

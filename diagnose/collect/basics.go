@@ -26,23 +26,28 @@ func (c *collection) beginBasics(ctx context.Context) section[basicsResult] {
 		return basicsResult{partitions: noPartitions(f.Reading(cluster.SrcMetadata, c.now())), disks: probe.Disks{Reading: f.Reading(probe.SrcDisks, c.now())}}
 	}
 	k := c.r.cfg.Kafka
+
 	if c.q.past {
 		return never(basicsResult{partitions: noPartitions(c.unkept()), disks: probe.Disks{Reading: c.unkept()}})
 	}
+
 	if c.kafkaDown() {
 		return begin(c.r, "addresses", fail, func() basicsResult {
 			return basicsResult{addresses: k.prober.ExplainBootstrap(ctx), partitions: noPartitions(c.topoRead), disks: probe.Disks{Reading: c.topoRead}}
 		})
 	}
+
 	return begin(c.r, "basics", fail, func() basicsResult {
 		if c.sample != nil {
 			return basicsResult{partitions: k.prober.ReadPartitions(ctx, c.topo, c.now), disks: probe.Disks{Reading: c.sample.disks.Reading, List: slices.Clone(c.sample.disks.List)}}
 		}
+
 		var out basicsResult
 		found := make(chan probe.Disks, 1)
 		go func() { found <- k.prober.ReadDisks(ctx, c.topo.BrokerIDs(), c.now) }()
 		out.partitions = k.prober.ReadPartitions(ctx, c.topo, c.now)
 		out.disks = <-found
+
 		return out
 	})
 }
@@ -58,36 +63,44 @@ func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activit
 		TrafficReading: unasked, Writes: diagnose.TopicWrites{Reading: unasked, MetersReading: unasked},
 		Unclean: diagnose.UncleanElections{Counter: c.prom.UncleanElections, TopicsReading: unasked},
 	}
+
 	if known.Unclean.Counter.Status == "" {
 		known.Unclean.Counter.Reading = c.prom.Source.Reading
 	}
 	if c.kafkaDown() || len(c.topo.Brokers) == 0 {
 		return never(known)
 	}
+
 	var isrs cluster.ISRHistory
 	if w := c.r.watcher; w != nil {
 		isrs = w.RecallISRs()
 	}
+
 	until := c.q.At
 	if !c.q.past {
 		isrs = isrs.Add(c.topo)
 		until = c.now()
 	}
+
 	known.Drops, known.Unclean.Changes = isrs.Within(c.q.sp.From, until)
 	disks := slices.Clone(c.basics.disks.List)
+
 	return begin(c.r, "activity", func(outcome.Failure) diagnose.Activity { return known }, func() diagnose.Activity {
 		out := known
 		if n, _ := out.Unclean.Count(c.q.sp.From); n > 0 && !c.q.past {
 			out.Unclean.Topics, out.Unclean.TopicsReading = k.prober.ReadUncleanTopics(ctx, c.topo, c.now)
 		}
+
 		if target.Group != "" {
 			return out
 		}
+
 		var wg source.Group
 		wg.Go(func() { out.Stored = k.prober.ReadLargestTopics(ctx, c.topo, disks, target.Broker) })
 		if p != nil {
 			wg.Go(func() { out.TrafficReading, out.Traffic = p.client.Traffic(ctx, c.q.At, prom.Result(c.prom)) })
 		}
+
 		if w := &out.Writes; c.topo.Topics[target.Topic] != nil && !c.q.past {
 			*w, out.Partitions = k.prober.ReadWrites(ctx, c.topo, target.Topic, c.now())
 			w.Overdue = slices.ContainsFunc(c.r.watcher.SilentTopics(), func(s watch.SilentTopic) bool { return s.Topic == target.Topic })
@@ -100,6 +113,7 @@ func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activit
 				w.Failed = m.Failed
 			}
 		}
+
 		wg.Wait()
 		return out
 	})
@@ -117,11 +131,13 @@ func (c *collection) basicsSection() diagnose.Basics {
 		Controllers:   c.facts.Quorum.Unless(c.deaf()),
 		UnreadReading: c.unread.reading, Unread: c.unread.groups, UnreadMore: c.unread.more,
 	}
+
 	out.Partitions.Faulty = probe.WorstFirst(out.Partitions.Faulty, c.isAsked())
 	out.Absent, out.Silent, out.NoCoordinator = c.absent(), c.listSilentBrokers(), c.findMissingCoordinator()
 	if w := c.r.watcher; w != nil {
 		w.Remind(&out, c.q.At)
 	}
+
 	return out
 }
 
@@ -147,12 +163,14 @@ func (c *collection) isAsked() func(diagnose.FaultyPartition) bool {
 	t := c.q.Target
 	topics := map[string]bool{t.Topic: true}
 	offsets := int32(-1)
+
 	if t.Group != "" && c.topo != nil {
 		offsets, _, _ = cluster.FindOffsetsPartition(c.topo, t.Group)
 		if c.sweep.Sweep != nil && c.sweep.Groups[t.Group] != nil {
 			for _, cm := range c.sweep.Groups[t.Group].Commits {
 				topics[cm.Topic] = true
 			}
+
 			for _, m := range c.sweep.Groups[t.Group].Snapshot.Members {
 				for _, tp := range m.Partitions {
 					topics[tp.Topic] = true
@@ -160,6 +178,7 @@ func (c *collection) isAsked() func(diagnose.FaultyPartition) bool {
 			}
 		}
 	}
+
 	return func(p diagnose.FaultyPartition) bool {
 		return topics[p.Topic] || (offsets >= 0 && p.Topic == cluster.OffsetsTopic && p.Partition == offsets) ||
 			(t.Broker != nil && slices.Contains(p.Replicas, *t.Broker))

@@ -25,9 +25,11 @@ func (c *collection) skipSilentBrokers(ctx context.Context) context.Context {
 	if w == nil || c.kafkaDown() {
 		return ctx
 	}
+
 	c.silent = map[int32]diagnose.Reading{}
 	var mu sync.Mutex
 	var wg source.Group
+
 	for _, b := range c.topo.Brokers {
 		if r := w.RecallFailure(b.ID); r.Status == diagnose.StatusTimeout {
 			wg.Go(func() {
@@ -40,6 +42,7 @@ func (c *collection) skipSilentBrokers(ctx context.Context) context.Context {
 			})
 		}
 	}
+
 	wg.Wait()
 	return readkafka.WithSilent(ctx, slices.Collect(maps.Keys(c.silent)))
 }
@@ -50,6 +53,7 @@ func (c *collection) listSilentBrokers() []diagnose.SilentBroker {
 	if c.kafkaDown() {
 		return nil
 	}
+
 	var out []diagnose.SilentBroker
 	deaf := c.deaf()
 	for _, b := range c.topo.Brokers {
@@ -62,6 +66,7 @@ func (c *collection) listSilentBrokers() []diagnose.SilentBroker {
 			})
 		}
 	}
+
 	return out
 }
 
@@ -73,10 +78,12 @@ func (c *collection) findMissingCoordinator() *diagnose.MissingCoordinator {
 	if c.topo.Topics[cluster.OffsetsTopic] == nil {
 		return c.checkOffsetsReplicas()
 	}
+
 	id := c.q.Target.Group
 	if id == "" || c.sweep.Groups[id] != nil {
 		return nil
 	}
+
 	partition, leader, _ := cluster.FindOffsetsPartition(c.topo, id)
 	switch {
 	case leader < 0:
@@ -84,6 +91,7 @@ func (c *collection) findMissingCoordinator() *diagnose.MissingCoordinator {
 	case c.sweep.CoordinatorLoading.Load():
 		return &diagnose.MissingCoordinator{Reason: diagnose.CoordinatorLoading, Partition: partition}
 	}
+
 	return nil
 }
 
@@ -93,10 +101,12 @@ func (c *collection) checkOffsetsReplicas() *diagnose.MissingCoordinator {
 	if len(c.sweep.Groups) > 0 || len(c.topo.Absent) > 0 || len(c.topo.Brokers) == 0 || !c.listsReading().OK() {
 		return nil
 	}
+
 	replicas, err := strconv.Atoi(c.facts.Settings[c.topo.Brokers[0].ID].Others[probe.OffsetsReplicasConfig].Value)
 	if err != nil || replicas <= len(c.topo.Brokers) {
 		return nil
 	}
+
 	return &diagnose.MissingCoordinator{Reason: diagnose.CoordinatorUncreated, Replicas: replicas, Brokers: len(c.topo.Brokers)}
 }
 
@@ -106,6 +116,7 @@ func hasDeniedClients(b *diagnose.Broker) bool {
 	rose := func(s diagnose.Series) bool {
 		return len(s.Samples) > 0 && s.Samples[len(s.Samples)-1].V != s.Samples[0].V
 	}
+
 	return slices.ContainsFunc(b.Signals[diagnose.SignalFailedLogins].Series, rose) ||
 		slices.ContainsFunc(b.Signals[diagnose.SignalRequestErrors].Series, func(s diagnose.Series) bool {
 			n := len(s.Samples)
@@ -120,6 +131,7 @@ func (c *collection) beginAdvances(ctx context.Context) section[sweep.Advances] 
 	if len(silent) == 0 || c.q.past {
 		return never[sweep.Advances](nil)
 	}
+
 	return begin(c.r, "commits on silent brokers", func(outcome.Failure) sweep.Advances { return nil }, func() sweep.Advances {
 		if found, read := c.history.FindAdvances(ctx, silent); read {
 			return found

@@ -35,6 +35,7 @@ func (c *collection) beginUnread(ctx context.Context) section[unreadResult] {
 	if c.sweep.Sweep == nil {
 		return never(unreadResult{reading: c.sweep.failed})
 	}
+
 	fail := func(f outcome.Failure) unreadResult { return unreadResult{reading: f.Reading(srcUnread, c.now())} }
 	return begin(c.r, "unread groups", fail, func() unreadResult { return c.readUnread(ctx) })
 }
@@ -45,6 +46,7 @@ func (c *collection) readUnread(ctx context.Context) unreadResult {
 	out := unreadResult{reading: c.listsReading()}
 	k, now := c.r.cfg.Kafka, c.now()
 	waiting := c.sweep.ListUnread()
+
 	if g := c.q.Target.Group; g != "" { // others have nothing to do with it
 		waiting = slices.DeleteFunc(waiting, func(l *sweep.Group) bool { return l.ID != g })
 	}
@@ -54,32 +56,40 @@ func (c *collection) readUnread(ctx context.Context) unreadResult {
 	if c.q.Target.Group == "" && c.q.Target.Topic == "" {
 		waiting = slices.DeleteFunc(waiting, func(l *sweep.Group) bool { return c.ignores(l.ID) })
 	}
+
 	if topic := c.q.Target.Topic; topic != "" {
 		waiting = slices.DeleteFunc(waiting, func(l *sweep.Group) bool {
 			return !slices.ContainsFunc(l.Commits, func(x sweep.Commit) bool { return x.Topic == topic })
 		})
 	}
+
 	if len(waiting) == 0 {
 		return out
 	}
+
 	dated := k.prober.DateWaiting(ctx, c.topo, waiting, now)
 	all := make([]unreadGroup, 0, len(waiting))
 	for _, g := range waiting {
 		u := unreadGroup{UnreadGroup: diagnose.UnreadGroup{
 			Group: g.ID, Coordinator: g.Coordinator, Waiting: g.Lag.Total, Assigns: g.Assigns(), Oldest: probe.FindOldest(dated[g.ID], now),
 		}, asked: g.ID == c.q.Target.Group}
+
 		if w := c.r.watcher; w != nil {
 			u.take(w.LastStay(g.ID))
 		}
+
 		all = append(all, u)
 	}
+
 	// A retired group must not hide a job that stopped today.
 	told := func(u unreadGroup) bool { return u.asked || !u.retired(now) }
 	slices.SortFunc(all, func(a, b unreadGroup) int { return cmp.Or(source.TrueFirst(told(a), told(b)), compareUnread(a, b)) })
 	n := 0
+
 	for n < len(all) && told(all[n]) && (all[n].asked || n < maxUnread) {
 		n++
 	}
+
 	var open []*probe.WaitingRecord
 	var wg source.Group
 	for i := range all[:n] {
@@ -87,6 +97,7 @@ func (c *collection) readUnread(ctx context.Context) unreadResult {
 		wg.Go(func() { u.take(c.history.FindLastStay(ctx, u.UnreadGroup, u.asked)) })
 		open = append(open, dated[u.Group]...)
 	}
+
 	wg.Go(func() { k.prober.CloseIn(ctx, c.topo, open, now) })
 	wg.Wait()
 	for _, u := range all[:n] {
@@ -95,6 +106,7 @@ func (c *collection) readUnread(ctx context.Context) unreadResult {
 			out.groups = append(out.groups, u.UnreadGroup)
 		}
 	}
+
 	out.more = len(all) - len(out.groups)
 	return out
 }
@@ -132,6 +144,7 @@ func (u *unreadGroup) take(s history.Stay) {
 		u.LastHost = cmp.Or(s.Host, u.LastHost)
 		u.EmptyBeforeSeconds = max(u.EmptyBeforeSeconds, int(s.EmptyBefore.Seconds()))
 	}
+
 	if !s.Commit.IsZero() {
 		u.LastCommit = s.Commit
 	}

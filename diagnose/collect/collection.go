@@ -83,13 +83,16 @@ type clientsResult struct {
 func (c *collection) run(outer context.Context) {
 	ctx, cancel := c.r.inner(outer)
 	defer cancel()
+
 	c.watcher = c.memory()
 	if c.sweepOnSharedTopology(ctx); c.topo == nil {
 		c.readTopology(ctx)
 	}
+
 	if c.sweep.Sweep == nil {
 		ctx = c.skipSilentBrokers(ctx)
 	}
+
 	c.history = c.newHistoryReader()
 
 	prom := c.beginPrometheus(ctx)
@@ -108,6 +111,7 @@ func (c *collection) run(outer context.Context) {
 	flows := c.beginFlows(ctx)
 	var chosen choice
 	var ends section[*probe.LogEnds]
+
 	if c.surveys() {
 		all := c.listSurveyed()
 		c.ends = c.beginProgress(ctx, c.withOffsets(slices.Clone(all))).wait(outer)
@@ -118,6 +122,7 @@ func (c *collection) run(outer context.Context) {
 		chosen = c.choose()
 		ends = c.beginProgress(ctx, c.withOffsets(append(targetGroup(c.q), chosen.withHistory...)))
 	}
+
 	more := c.beginHistories(ctx, chosen.withHistory)
 	histories := target.wait(outer)
 	maps.Copy(histories, more.wait(outer))
@@ -129,6 +134,7 @@ func (c *collection) run(outer context.Context) {
 		}
 		return c.addRelatedTopics(ctx, c.dateCommitGaps(ctx, c.addArrivals(ctx, c.markCaughtUp(ctx, c.buildGroups(ctx, chosen, histories)))))
 	}).wait(outer)
+
 	c.keepWorst()
 	departures := c.beginDepartures(ctx)
 	clients := c.beginClients(ctx)
@@ -161,10 +167,12 @@ func (c *collection) memory() diagnose.Watcher {
 	if c.r.watcher == nil {
 		return diagnose.Watcher{Reading: outcome.Skipped("no watcher runs beside this command")}
 	}
+
 	if g := c.q.Target.Group; g != "" && c.r.watcher.IsLeftOut(g) {
 		// That it saw nobody leave would read as health.
 		return diagnose.Watcher{Reading: outcome.Skipped(fmt.Sprintf("the cluster has more groups than the %d that the watcher keeps, and this one is not among them", c.r.watcher.MaxGroups()))}
 	}
+
 	return c.r.watcher.Memory(c.q.Window, c.q.At)
 }
 
@@ -173,11 +181,13 @@ func (c *collection) memory() diagnose.Watcher {
 func (c *collection) readTopology(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/3)
 	defer cancel()
+
 	start := c.now()
 	type result struct {
 		topo *cluster.Topology
 		f    *outcome.Failure
 	}
+
 	read := begin(c.r, "topology", func(f outcome.Failure) result { return result{f: &f} }, func() result {
 		topo, err := c.r.readTopologyOnce(ctx, start)
 		if err != nil {
@@ -185,13 +195,16 @@ func (c *collection) readTopology(ctx context.Context) {
 			f := outcome.KafkaFailure(err, "Describe on the Cluster")
 			return result{f: &f}
 		}
+
 		return result{topo: topo}
 	}).wait(ctx)
+
 	if read.f == nil {
 		c.topo, c.topoRead = read.topo, outcome.Took(outcome.OK(cluster.SrcMetadata, start), start, c.now())
 		c.r.remember(read.topo)
 		return
 	}
+
 	c.topoRead = outcome.Took(read.f.Reading(cluster.SrcMetadata, start), start, c.now())
 	c.topo = c.r.known()
 }
@@ -204,6 +217,7 @@ func (c *collection) beginPrometheus(ctx context.Context) section[PrometheusResu
 	if p == nil {
 		return never(PrometheusResult{Source: diagnose.MetricsSource{Reading: outcome.Skipped("no Prometheus is configured")}})
 	}
+
 	var known []BrokerInfo
 	if c.topo != nil {
 		for _, b := range c.topo.Brokers {
@@ -214,9 +228,11 @@ func (c *collection) beginPrometheus(ctx context.Context) section[PrometheusResu
 			known = append(known, BrokerInfo(b))
 		}
 	}
+
 	fail := func(f outcome.Failure) PrometheusResult {
 		return PrometheusResult{Source: diagnose.MetricsSource{Reading: f.Reading("prometheus", c.now())}}
 	}
+
 	return begin(c.r, "prometheus", fail, func() PrometheusResult {
 		return p.Brokers(ctx, c.q.At, c.q.metricsRange, known)
 	})
@@ -237,9 +253,11 @@ func (c *collection) beginAlert(ctx context.Context) section[diagnose.Alert] {
 	case c.q.past:
 		return never(diagnose.Alert{Reading: outcome.Skipped("Prometheus' rules show the present, not the moment asked for")})
 	}
+
 	fail := func(f outcome.Failure) diagnose.Alert {
 		return diagnose.Alert{Reading: f.Reading("prometheus: rules", c.now())}
 	}
+
 	return begin(c.r, "alert", fail, func() diagnose.Alert { return p.Alert(ctx, c.q.At, c.q.metricsRange, *t) })
 }
 
@@ -257,6 +275,7 @@ func (c *collection) beginConnect(ctx context.Context) section[diagnose.Connect]
 	if c.r.cfg.Connect == nil || c.q.past || !concernsConnect(c.q.Target, c.groups) {
 		return never(diagnose.Connect{Reading: outcome.Skipped("connect.url is not set, or the question is not about Connect now")})
 	}
+
 	groups, swept, start := slices.Clone(c.groups), c.sweep.Sweep, c.now()
 	listed := func(id string) (found bool) {
 		if swept != nil {
@@ -264,19 +283,24 @@ func (c *collection) beginConnect(ctx context.Context) section[diagnose.Connect]
 		}
 		return found
 	}
+
 	fail := func(f outcome.Failure) diagnose.Connect {
 		return diagnose.Connect{Reading: f.Reading(connect.Source, start)}
 	}
+
 	return begin(c.r, "connect", fail, func() diagnose.Connect {
 		ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/3)
 		defer cancel()
+
 		out := c.r.cfg.Connect.read(ctx, c.q.Target.Topic, groups, listed)
 		if asked := c.q.Connectors; asked != nil {
 			out.Outputs = c.r.cfg.Connect.listOutputs(ctx, out, asked.Names, c.r.watcher.ListReaders)
 		}
+
 		out.Source = connect.Source
 		out.AsOf = start
 		out.Reading = outcome.Took(out.Reading, start, c.now())
+
 		return out
 	})
 }
@@ -285,12 +309,14 @@ func (c *collection) beginFacts(ctx context.Context) section[probe.Facts] {
 	none := func(f outcome.Failure) probe.Facts {
 		return probe.Facts{Quorum: probe.NoQuorum(f.Reading(probe.SrcQuorum, c.now()))}
 	}
+
 	if c.kafkaDown() {
 		return never(probe.Facts{Quorum: probe.NoQuorum(c.topoRead)})
 	}
 	if c.sample != nil {
 		return never(c.sample.facts)
 	}
+
 	return begin(c.r, "facts", none, func() probe.Facts { return c.r.cfg.Kafka.prober.ReadFacts(ctx, c.topo, c.silent, c.now) })
 }
 
@@ -301,9 +327,11 @@ func (c *collection) beginSweep(ctx context.Context) section[sweepResult] {
 	if c.sweep.Sweep != nil {
 		return never(c.sweep)
 	}
+
 	fail := func(f outcome.Failure) sweepResult {
 		return sweepResult{failed: f.Reading("kafka: ListGroups", c.now())}
 	}
+
 	return begin(c.r, "groups", fail, func() sweepResult { return sweepResult{Sweep: c.sweepAsked(ctx)} })
 }
 
@@ -311,12 +339,14 @@ func (c *collection) sweepAsked(ctx context.Context) *sweep.Sweep {
 	if s := c.sweepTarget(ctx); s != nil {
 		return s
 	}
+
 	want := sweep.Everything()
 	if id := c.q.Target.Group; id != "" { // nobody asks how late the others are
 		want.Offsets = func(g sweep.Listing) bool { return g.ID == id }
 		want.Subject = id
 		want.Expected = []sweep.Listing{c.r.watcher.RecallListing(id)}
 	}
+
 	return c.r.cfg.Kafka.sweeper.SweepGroups(ctx, c.topo, want, c.now)
 }
 
@@ -332,6 +362,7 @@ func (c *collection) beginHistories(ctx context.Context, ids []string) section[m
 	if len(ids) == 0 || c.kafkaDown() {
 		return never(map[string]history.Log{})
 	}
+
 	fail := func(f outcome.Failure) map[string]history.Log {
 		out := map[string]history.Log{}
 		for _, id := range ids {
@@ -339,6 +370,7 @@ func (c *collection) beginHistories(ctx context.Context, ids []string) section[m
 		}
 		return out
 	}
+
 	return begin(c.r, "offsets topic", fail, func() map[string]history.Log {
 		return c.history.ReadGroups(ctx, ids)
 	})
@@ -350,21 +382,26 @@ func (c *collection) beginScan(ctx context.Context) section[history.Scan] {
 	if !c.q.Scan {
 		return never(history.Scan{Reading: outcome.Skipped("not asked for")})
 	}
+
 	var seen []history.Suspect
 	covered := false
 	if w := c.r.watcher; w != nil {
 		seen, covered = w.RankByLosses(c.q.Target.Broker, c.q.sp)
 	}
+
 	if covered || (len(seen) >= maxScanGroups && c.q.Trigger != nil) || c.kafkaDown() {
 		return never(history.Scan{Reading: c.watcher.Reading, Suspects: seen})
 	}
+
 	fail := func(f outcome.Failure) history.Scan {
 		return history.Scan{Reading: f.Reading(history.SrcOffsets, c.now()), Suspects: seen}
 	}
 	var brokers []int32
+
 	if b := c.q.Target.Broker; b != nil {
 		brokers = append(brokers, *b)
 	}
+
 	return begin(c.r, "scan", fail, func() history.Scan {
 		out := c.history.Scan(ctx, c.q.sp.From, brokers...)
 		out.Suspects = mergeSuspects(seen, out.Suspects)
@@ -380,10 +417,12 @@ func mergeSuspects(a, b []history.Suspect) []history.Suspect {
 			by[s.Group] = s
 		}
 	}
+
 	out := make([]history.Suspect, 0, len(by))
 	for _, s := range by {
 		out = append(out, s)
 	}
+
 	history.Rank(out)
 	return out
 }
@@ -396,18 +435,22 @@ func (c *collection) beginExported(ctx context.Context) section[diagnose.Exporte
 	for _, g := range c.groups {
 		ids = append(ids, g.ID)
 	}
+
 	none := func(why string) section[diagnose.ExportedGroups] {
 		return never(diagnose.ExportedGroups{Reading: outcome.Skipped(why)})
 	}
+
 	switch {
 	case p == nil:
 		return none("no Prometheus is configured")
 	case len(ids) == 0 || (c.q.Target.Group == "" && !c.q.Scan && c.q.Target.Topic == ""):
 		return none("only read for a question about groups")
 	}
+
 	fail := func(f outcome.Failure) diagnose.ExportedGroups {
 		return diagnose.ExportedGroups{Reading: f.Reading("prometheus", c.now())}
 	}
+
 	return begin(c.r, "group exporters", fail, func() diagnose.ExportedGroups {
 		return p.Groups(ctx, c.q.At, c.q.metricsRange, ids)
 	})
@@ -430,9 +473,11 @@ func (c *collection) beginLocks(ctx context.Context) section[diagnose.ShareLocks
 	case p == nil:
 		return never(diagnose.ShareLocks{Reading: outcome.Skipped("no Prometheus is configured")})
 	}
+
 	fail := func(f outcome.Failure) diagnose.ShareLocks {
 		return diagnose.ShareLocks{Reading: f.Reading("prometheus", c.now())}
 	}
+
 	return begin(c.r, "share groups' locks", fail, func() diagnose.ShareLocks {
 		return p.ShareLocks(ctx, c.q.At, c.q.metricsRange, g.ID)
 	})
@@ -459,6 +504,7 @@ func (c *collection) beginClients(ctx context.Context) section[clientsResult] {
 		return never(clientsResult{reading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.now(), Source: "prometheus",
 			Error: "no member of the group is known, so there is no client id to look for"}})
 	}
+
 	fail := func(f outcome.Failure) clientsResult { return clientsResult{reading: f.Reading("prometheus", c.now())} }
 	return begin(c.r, "client metrics", fail, func() clientsResult {
 		r, clients := p.Clients(ctx, c.q.At, c.q.metricsRange, ids)
@@ -471,6 +517,7 @@ func (c *collection) beginPods(ctx context.Context) section[podsResult] {
 	p := c.r.metrics
 	hosts := c.ofMembers(func(m aMember) string { return m.host })
 	names := diagnose.PodNames(append(c.ofMembers(func(m aMember) string { return m.instance }), c.clientIDs()...)...)
+
 	switch {
 	case p == nil:
 		return never(podsResult{reading: outcome.Skipped("no Prometheus is configured")})
@@ -480,6 +527,7 @@ func (c *collection) beginPods(ctx context.Context) section[podsResult] {
 		return never(podsResult{reading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.now(), Source: "prometheus",
 			Error: "no member of the group is known, so there is no address to look for"}})
 	}
+
 	fail := func(f outcome.Failure) podsResult { return podsResult{reading: f.Reading("prometheus", c.now())} }
 	return begin(c.r, "pods", fail, func() podsResult {
 		r, pods := p.Pods(ctx, c.q.At, c.q.metricsRange, hosts, names)
@@ -505,22 +553,26 @@ func (c *collection) ofMembers(what func(m aMember) string) []string {
 				seen[what(aMember{m.ClientID, m.Host, m.InstanceID})] = true
 			}
 		}
+
 		for _, rec := range g.History.Records {
 			for _, m := range rec.Members {
 				seen[what(aMember{m.ClientID, m.Host, m.InstanceID})] = true
 			}
 		}
+
 		for _, l := range c.watcher.Losses {
 			if l.Group == g.ID {
 				seen[what(aMember{l.ClientID, l.Host, ""})] = true
 			}
 		}
 	}
+
 	delete(seen, "")
 	out := make([]string, 0, len(seen))
 	for id := range seen {
 		out = append(out, id)
 	}
+
 	sort.Strings(out)
 	return out[:min(maxClientIDs, len(out))]
 }

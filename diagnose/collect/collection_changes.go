@@ -35,10 +35,12 @@ func (c *collection) beginRereading(ctx context.Context) section[struct{}] {
 	if r == nil || s == nil || c.q.past {
 		return never(struct{}{})
 	}
+
 	r.NoteSweep(s, false) // here, as the collection goes on to change the sweep
 	if !r.HasTopology() {
 		return never(struct{}{})
 	}
+
 	subject := journal.SubjectOf(c.q.Target)
 	settings := map[diagnose.Aspect][]diagnose.Entity{}
 	add := func(a diagnose.Aspect, of diagnose.Entity) {
@@ -46,6 +48,7 @@ func (c *collection) beginRereading(ctx context.Context) section[struct{}] {
 			settings[a] = append(settings[a], of)
 		}
 	}
+
 	switch subject.Kind {
 	case diagnose.EntityTopic:
 		add(diagnose.AspectTopicSettings, subject)
@@ -60,6 +63,7 @@ func (c *collection) beginRereading(ctx context.Context) section[struct{}] {
 		}
 	default:
 	}
+
 	return begin(c.r, "journal", func(outcome.Failure) struct{} { return struct{}{} }, func() struct{} {
 		ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/5)
 		defer cancel()
@@ -75,6 +79,7 @@ func (c *collection) addChanges(e *diagnose.Evidence) {
 	around := journal.Surround(e, subject)
 	dated, compared := journal.FindDated(e, subject, from)
 	j := journal.New()
+
 	if r := c.openJournal(); r != nil {
 		j, compared = r.Journal, append(compared, r.Journal.Coverage(around, c.now())...)
 	} else {
@@ -84,7 +89,9 @@ func (c *collection) addChanges(e *diagnose.Evidence) {
 		})
 		dated, compared = append(dated, members...), slices.Concat(compared, history, uncompared)
 	}
+
 	j.Add(e.At, dated...)
+
 	// The cause may turn out to be a broker, and a broker's trouble may be about any topic.
 	list := j.List(from, e.At, func(x diagnose.Change) bool {
 		if c.q.past && x.To.After(e.At) {
@@ -93,5 +100,6 @@ func (c *collection) addChanges(e *diagnose.Evidence) {
 		return x.Of.Kind == diagnose.EntityBroker || journal.Touches(x, around) != diagnose.No ||
 			(subject.Kind == diagnose.EntityBroker && x.Of.Kind == diagnose.EntityTopic && x.Aspect != diagnose.AspectACLs)
 	})
+
 	e.Changes = new(journal.Bound(diagnose.Changes{From: from, List: list, Compared: compared}, maxEvidenceChanges))
 }

@@ -50,12 +50,14 @@ func (c *collection) clusterSection() diagnose.Cluster {
 	if c.topo != nil {
 		out.ID = c.topo.ClusterID
 	}
+
 	if c.topo != nil && !c.kafkaDown() {
 		out = kafka.prober.FillCluster(c.topo, c.facts, c.topoRead)
 	}
 
 	out.Secured = kafka.client.Config.TLS.Enabled || kafka.client.Config.SASL.Mechanism != ""
 	out.CommandConfig = readkafka.FindToolConfig(kafka.client.Config)
+
 	return out
 }
 
@@ -68,6 +70,7 @@ func (c *collection) brokers() []diagnose.Broker {
 		b := c.prom.Brokers[i]
 		by[b.ID] = &b
 	}
+
 	if c.topo != nil {
 		for _, info := range c.topo.Brokers {
 			b := by[info.ID]
@@ -76,6 +79,7 @@ func (c *collection) brokers() []diagnose.Broker {
 				b = &diagnose.Broker{ID: info.ID, Identity: r, SoftwareReading: r, SoftwareGoneReading: r}
 				by[info.ID] = b
 			}
+
 			b.Host = info.Host
 			b.Rack = info.Rack
 			if !c.kafkaDown() {
@@ -84,17 +88,21 @@ func (c *collection) brokers() []diagnose.Broker {
 			}
 		}
 	}
+
 	demands := c.demand()
 	only := c.coordinatorOnly()
 	out := make([]diagnose.Broker, 0, len(by))
+
 	for id, b := range by {
 		if only != nil && id != *only && !hasDeniedClients(b) {
 			continue
 		}
+
 		b.Slots, b.Settings = c.settings(id)
 		b.Demand = demands(id)
 		out = append(out, *b)
 	}
+
 	sort.Slice(out, func(i, j int) bool { return out[i].ID < out[j].ID })
 	return out
 }
@@ -108,10 +116,12 @@ func (c *collection) coordinatorOnly() *int32 {
 	if c.q.Target.Group == "" || c.q.Target.Broker != nil || len(c.groups) == 0 || c.groups[0].Coordinator < 0 {
 		return nil
 	}
+
 	id := c.groups[0].Coordinator
 	if c.topo == nil || !c.topo.HasBroker(id) {
 		return nil
 	}
+
 	return &id
 }
 
@@ -119,10 +129,12 @@ func (c *collection) settings(id int32) (diagnose.Setting, map[string]diagnose.S
 	if s, read := c.facts.Settings[id]; read {
 		return s.Slots, s.Others
 	}
+
 	r := c.topoRead
 	if r.OK() {
 		r = diagnose.Reading{Status: diagnose.StatusTimeout, AsOf: c.ended, Source: "kafka: DescribeConfigs", Error: errOverBudget.Error()}
 	}
+
 	return diagnose.Setting{Reading: r}, probe.UnreadSettings(r)
 }
 
@@ -137,21 +149,25 @@ func (c *collection) demand() func(int32) diagnose.Demand {
 			return d
 		}
 	}
+
 	if c.sweep.Sweep == nil {
 		return unknown(c.sweep.failed)
 	}
 	if c.asksOneGroup() {
 		return unknown(outcome.Skipped("not read for a question about a group"))
 	}
+
 	in := probe.DemandInput{
 		Topology: c.topo, Groups: c.sweep.Groups, Fetchers: probe.FetcherCounts(c.facts.Settings),
 		Software: map[int32][]diagnose.Software{}, Connections: c.prom.Connections,
 	}
+
 	for _, b := range c.prom.Brokers {
 		if b.SoftwareReading.Usable() {
 			in.Software[b.ID] = b.Software
 		}
 	}
+
 	all := probe.CountDemand(in)
 	lists := c.listsReading()
 	for id, d := range all {
@@ -160,8 +176,10 @@ func (c *collection) demand() func(int32) diagnose.Demand {
 			d.Error = lists.Error
 			d.Hint = lists.Hint
 		}
+
 		all[id] = d
 	}
+
 	return func(id int32) diagnose.Demand {
 		if d, ok := all[id]; ok {
 			return d
@@ -175,9 +193,11 @@ func (c *collection) listsReading() diagnose.Reading {
 	if c.sweep.Sweep == nil {
 		return c.sweep.failed
 	}
+
 	r := outcome.OK("kafka: ListGroups, DescribeGroups, ConsumerGroupDescribe, OffsetFetch", c.sweep.At)
 	failed := map[int32]outcome.Failure{}
 	hint := ""
+
 	for _, b := range c.sweep.Brokers {
 		r.DurationMS = max(r.DurationMS, b.List.DurationMS)
 		if !b.List.OK() {
@@ -185,9 +205,11 @@ func (c *collection) listsReading() diagnose.Reading {
 			hint = b.List.Hint
 		}
 	}
+
 	if len(failed) == 0 {
 		return r
 	}
+
 	r.Status, r.Error, r.Hint = diagnose.StatusPartial, "groups of some brokers are not known: "+outcome.DescribeFailures(failed), hint
 	if len(failed) == len(c.sweep.Brokers) {
 		for _, b := range c.sweep.Brokers {
@@ -195,6 +217,7 @@ func (c *collection) listsReading() diagnose.Reading {
 			break
 		}
 	}
+
 	return r
 }
 
@@ -205,23 +228,28 @@ func (c *collection) groupsReading() diagnose.Reading {
 	if c.sweep.Sweep == nil {
 		return r
 	}
+
 	if n, hint := c.undescribed(); n > 0 && r.OK() {
 		r.Status, r.Error, r.Hint = diagnose.StatusPartial, say.Plural(n, "group", "groups")+" could not be described", hint
 	}
+
 	if c.q.Scan && !c.scan.Reading.OK() && len(c.sweep.Groups) > 0 {
 		r.Status = diagnose.StatusPartial
 		r.Error = "the scan for groups that lost members did not see all: " + c.scan.Reading.Error
 		r.Hint = c.scan.Reading.Hint
 	}
+
 	if len(c.sweep.Groups) == 0 && r.OK() {
 		r.Status = diagnose.StatusEmpty
 		r.Error = "the brokers list no group"
 		r.Hint = "if there should be some: the bot " + outcome.AdviseACL("Describe on the groups")
 	}
+
 	if c.q.past && r.Usable() {
 		r.Status = diagnose.StatusPartial
 		r.Error = presentOnly
 	}
+
 	return r
 }
 
@@ -235,9 +263,11 @@ func (c *collection) undescribed() (int, string) {
 		}
 		ids = append(ids, id)
 	}
+
 	if len(ids) == 0 {
 		return 0, ""
 	}
+
 	sort.Strings(ids)
 	return len(ids), c.sweep.Groups[ids[0]].Reading.Hint
 }

@@ -50,6 +50,7 @@ func (c *collection) choose() choice {
 			most = maxReported
 			c.survey = diagnose.Survey{Groups: len(ids), Unjudged: max(0, len(ids)-maxReported)}
 		}
+
 		ids = ids[:min(most, len(ids))]
 		return choice{ids: ids, withHistory: ids}
 	case t.Broker != nil && !c.q.past:
@@ -59,6 +60,7 @@ func (c *collection) choose() choice {
 		}
 		return choice{ids: ids, why: "not read for a question about a broker"}
 	}
+
 	return choice{}
 }
 
@@ -78,24 +80,30 @@ func consumersOf(groups map[string]*sweep.Group, topic string) []string {
 				}
 			}
 		}
+
 		for _, cm := range g.Commits {
 			uses = uses || cm.Topic == topic
 		}
+
 		if uses {
 			ids = append(ids, id)
 		}
 	}
+
 	sort.Slice(ids, func(i, j int) bool {
 		a := ids[i]
 		b := ids[j]
 		if members[a] != members[b] {
 			return members[a] > members[b]
 		}
+
 		if groups[a].Lag.Total != groups[b].Lag.Total {
 			return groups[a].Lag.Total > groups[b].Lag.Total
 		}
+
 		return a < b
 	})
+
 	return ids
 }
 
@@ -109,11 +117,13 @@ func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[s
 		why := outcome.Skipped("the group's partitions were not asked about")
 		g.Progress = diagnose.Progress{Reading: why, TransactionsReading: why, QuotasReading: why}
 		h, read := histories[id]
+
 		switch {
 		case read:
 			if h.Unproven && c.hasOffsets(id) {
 				h = h.WithoutProof()
 			}
+
 			g.History = h.GroupHistory
 			g.History.Reading = newerHistory(g.Protocol, h.Reading)
 			c.addProgress(&g, h)
@@ -122,8 +132,10 @@ func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[s
 		default:
 			g.History = diagnose.GroupHistory{Reading: outcome.Skipped(ch.why), OffsetsPartition: -1}
 		}
+
 		out = append(out, g)
 	}
+
 	sort.Slice(out, func(i, j int) bool { return out[i].ID < out[j].ID })
 	return out
 }
@@ -142,6 +154,7 @@ func (c *collection) brokenGroups(ch choice, f outcome.Failure) []diagnose.Group
 			Progress: diagnose.Progress{Reading: r, TransactionsReading: r, QuotasReading: r},
 		})
 	}
+
 	return out
 }
 
@@ -163,27 +176,34 @@ func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
 			g.Outages = mem.Outages
 		}
 	}
+
 	if c.sweep.Sweep == nil {
 		g.Reading = c.sweep.failed
 		g.LagReading = c.sweep.failed
 		return g
 	}
+
 	swept := c.sweep.Groups[id]
 	if swept == nil {
 		if _, leader, ok := cluster.FindOffsetsPartition(c.topo, id); ok && g.Coordinator < 0 {
 			g.Coordinator = leader
 		}
+
 		g.Reading = c.notListed(ctx, id)
 		g.LagReading = g.Reading
+
 		return g
 	}
+
 	if n := len(g.Lag); n > 0 && len(swept.Commits) > committed && swept.Lag.Total > g.Lag[n-1].Total {
 		g.Lag = nil // sums of fewer partitions, which the watcher drops too
 	}
+
 	c.addSwept(&g, swept)
 	if (g.Protocol == sweep.ProtocolConsumer || g.Protocol == sweep.ProtocolShare) && g.Coordinator >= 0 && c.q.Target.Group == id {
 		g.Settings = c.r.cfg.Kafka.prober.ReadGroupSettings(ctx, g.Coordinator, id, g.Protocol, c.now)
 	}
+
 	return g
 }
 
@@ -192,21 +212,26 @@ func (c *collection) addSwept(g *diagnose.Group, swept *sweep.Group) {
 	g.Reading = swept.Reading
 	g.LagReading = swept.LagReading
 	g.Streams = swept.Streams
+
 	if swept.Protocol == sweep.ProtocolClassic {
 		g.Streams = c.findOutgrownTopics(swept)
 	}
+
 	g.Coordinator = swept.Coordinator
 	if swept.Protocol != "" {
 		g.Protocol = swept.Protocol
 	}
+
 	if swept.ProtocolType != "" {
 		g.ProtocolType = swept.ProtocolType
 	}
+
 	if len(swept.HiddenTopics) > 0 && g.Reading.OK() {
 		g.Reading.Status = diagnose.StatusPartial
 		g.Reading.Error = "assigned topics are not visible: " + outcome.ListNames(swept.HiddenTopics)
 		g.Reading.Hint = outcome.AdviseACL("Describe on Topic " + outcome.ListNames(swept.HiddenTopics))
 	}
+
 	if swept.Reading.Usable() && !swept.Snapshot.At.IsZero() {
 		g.Snapshots = appendSnapshot(g.Snapshots, swept.Snapshot)
 	}
@@ -221,10 +246,12 @@ func appendSnapshot(have []diagnose.GroupSnapshot, s diagnose.GroupSnapshot) []d
 	if n > 0 && !s.At.After(have[n-1].At) {
 		return have
 	}
+
 	if n > 0 && watch.SameSnapshot(have[n-1], s) {
 		have[n-1].Until = s.At
 		return have
 	}
+
 	return append(have, s)
 }
 
@@ -239,20 +266,25 @@ func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading 
 			if !ok {
 				r.Error = fmt.Sprintf("not listed by the brokers that answered; broker %d: %s", b.ID, b.List.Error)
 			}
+
 			return r
 		}
 	}
+
 	partition, broker, ok := cluster.FindOffsetsPartition(c.topo, id)
 	if c.topo.Topics[cluster.OffsetsTopic] != nil && broker < 0 {
 		return diagnose.Reading{Status: diagnose.StatusUnreachable, AsOf: c.topo.At, Source: cluster.SrcMetadata,
 			Error: fmt.Sprintf("it has no coordinator: %s-%d has no leader", cluster.OffsetsTopic, partition)}
 	}
+
 	if !ok && len(c.topo.Brokers) > 0 {
 		broker = c.topo.Brokers[0].ID
 	}
+
 	err := c.r.cfg.Kafka.sweeper.CheckGroup(ctx, broker, id)
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 		c.sweep.CoordinatorLoading.Store(errors.Is(err, kerr.CoordinatorLoadInProgress) || errors.Is(err, kerr.CoordinatorNotAvailable))
+
 		// Only the coordinator can say that there is no such group. Where an ACL or another hash
 		// hides which broker that is, it may be one that is offline or didn't list its groups.
 		askedCoordinator := ok && !errors.Is(err, kerr.NotCoordinator)
@@ -260,6 +292,7 @@ func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading 
 			return f.Reading(sweep.SrcDescribe, c.now())
 		}
 	}
+
 	return diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.now(), Source: "kafka: ListGroups",
 		Error: "no broker lists this group: never used, deleted, expired, or misspelled"}
 }
@@ -270,9 +303,11 @@ func (c *collection) addProgress(g *diagnose.Group, log history.Log) {
 	if c.ends == nil || !c.ends.Asked[g.ID] {
 		return
 	}
+
 	swept := c.sweep.Groups[g.ID]
 	g.Progress = c.ends.Progress(c.topo, swept, log)
 	markCommitGaps(g.Progress.Partitions, log)
+
 	if w := c.r.watcher; w != nil {
 		for i := range g.Progress.Partitions { // it may remember more than was read of the offsets topic
 			p := &g.Progress.Partitions[i]
@@ -282,10 +317,12 @@ func (c *collection) addProgress(g *diagnose.Group, log history.Log) {
 			}
 		}
 	}
+
 	before := probe.LagBefore(g.Progress)
 	if len(g.Lag) > 0 {
 		before = slices.DeleteFunc(before, func(p diagnose.LagPoint) bool { return !p.At.Before(g.Lag[0].At) })
 	}
+
 	g.Lag = append(before, g.Lag...)
 }
 
@@ -306,9 +343,11 @@ func (c *collection) beginProgress(ctx context.Context, ids []string) section[*p
 			}
 		}
 	}
+
 	if len(groups) == 0 {
 		return never[*probe.LogEnds](nil)
 	}
+
 	none := func(outcome.Failure) *probe.LogEnds { return nil }
 	return begin(c.r, "partitions of the groups", none, func() *probe.LogEnds {
 		return c.r.cfg.Kafka.prober.ReadEnds(ctx, c.topo.Without(c.deaf()), groups, c.r.watcher.EndHistory(), c.now())
@@ -329,6 +368,7 @@ func (c *collection) sweepTarget(ctx context.Context) *sweep.Sweep {
 	if !c.asksOneGroup() {
 		return nil
 	}
+
 	g := sweep.Listing{ID: c.q.Target.Group}
 	_, g.Coordinator, _ = cluster.FindOffsetsPartition(c.topo, g.ID)
 	if w := c.r.watcher; w != nil {
@@ -337,6 +377,7 @@ func (c *collection) sweepTarget(ctx context.Context) *sweep.Sweep {
 			g.Coordinator = mem.Coordinator
 		}
 	}
+
 	if !c.topo.HasBroker(g.Coordinator) || g.IsShareOrStreams() {
 		return nil
 	}
@@ -345,6 +386,7 @@ func (c *collection) sweepTarget(ctx context.Context) *sweep.Sweep {
 	if c.hasOffsetsTopic() {
 		want.Subject = g.ID
 	}
+
 	s := c.r.cfg.Kafka.sweeper.SweepOne(ctx, c.topo, g, want, c.heard, c.now)
 
 	// Which application owns a Streams topic follows from the other groups' names.
@@ -352,6 +394,7 @@ func (c *collection) sweepTarget(ctx context.Context) *sweep.Sweep {
 	if s != nil && s.Groups[g.ID] != nil && alone.findOutgrownTopics(s.Groups[g.ID]) != nil {
 		return nil
 	}
+
 	return s
 }
 
@@ -375,12 +418,14 @@ func (c *collection) markCaughtUp(ctx context.Context, groups []diagnose.Group) 
 		if n := len(records); n == 0 || len(records[n-1].Members) > 0 || records[n-1].Generation > 2 {
 			continue
 		}
+
 		for i, p := range g.Progress.Partitions {
 			if p.Waiting() > 0 && !p.CommitAt.IsZero() {
 				asked[p.TopicPartition] = &g.Progress.Partitions[i]
 			}
 		}
 	}
+
 	atCommit := c.r.cfg.Kafka.client.AtMoments(func(tp diagnose.TopicPartition) time.Time { return asked[tp].CommitAt.Add(-inFlight) })
 	marks, _ := cluster.AskLeaders(ctx, cluster.ByLeader(c.topo, slices.Collect(maps.Keys(asked))), atCommit, cluster.PickMark)
 	for tp, m := range marks {
@@ -388,6 +433,7 @@ func (c *collection) markCaughtUp(ctx context.Context, groups []diagnose.Group) 
 			p.CaughtUpAtCommit = m.Offset >= 0 && m.Offset <= p.Committed
 		}
 	}
+
 	return groups
 }
 

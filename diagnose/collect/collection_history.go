@@ -35,6 +35,7 @@ func (c *collection) newHistoryReader() *history.Reader {
 	if w := c.r.watcher; w != nil {
 		w.Follower().Share(r, w.RecallSighting)
 	}
+
 	return r
 }
 
@@ -46,20 +47,25 @@ func (c *collection) beginDepartures(ctx context.Context) section[diagnose.Depar
 			brokers = append(brokers, g.Coordinator)
 		}
 	}
+
 	if len(brokers) == 0 {
 		return never(diagnose.Departures{Reading: outcome.Skipped("the offsets topic shows no change of membership")})
 	}
+
 	fail := func(f outcome.Failure) diagnose.Departures {
 		return diagnose.Departures{Reading: f.Reading(history.SrcOffsets, c.now())}
 	}
+
 	return begin(c.r, "departures", fail, func() diagnose.Departures {
 		s := c.history.Scan(ctx, c.q.sp.From.Add(-departuresMargin), brokers...)
 		slices.SortFunc(s.Losses, func(a, b diagnose.Loss) int { return cmp.Or(a.By.Compare(b.By), cmp.Compare(a.MemberID, b.MemberID)) })
 		out := diagnose.Departures{Reading: s.Reading, Losses: s.Losses[max(0, len(s.Losses)-maxDepartures):]}
+
 		if out.OK() && (len(s.Losses) > maxDepartures || slices.ContainsFunc(s.Suspects, func(s history.Suspect) bool { return s.Unknown })) {
 			out.Status = diagnose.StatusPartial
 			out.Error = "the earliest departures of some groups are missing"
 		}
+
 		return out
 	})
 }

@@ -106,6 +106,7 @@ func (c *collection) pastBrokers() []diagnose.Broker {
 		b.Settings = probe.UnreadSettings(unkept)
 		b.Demand = diagnose.Demand{Reading: unkept, Connections: b.Demand.Connections}
 	}
+
 	return brokers
 }
 
@@ -120,6 +121,7 @@ func (c *collection) buildPastGroups(ctx context.Context, ch choice, histories m
 			groups = append(groups, g)
 		}
 	}
+
 	return groups
 }
 
@@ -138,6 +140,7 @@ func (c *collection) buildPastGroup(ctx context.Context, id string, log history.
 		MaxLagSeconds: int(policy.MaxLag.Seconds()),
 		Kind:          policy.Kind,
 	}
+
 	g.History.AsOf = c.q.At
 	if c.kafkaDown() {
 		g.History = diagnose.GroupHistory{Reading: c.topoRead, OffsetsPartition: -1}
@@ -147,6 +150,7 @@ func (c *collection) buildPastGroup(ctx context.Context, id string, log history.
 	if c.sweep.Sweep != nil {
 		today = c.sweep.Groups[id]
 	}
+
 	switch {
 	case today != nil:
 		g.Protocol = today.Protocol
@@ -171,6 +175,7 @@ func (c *collection) buildPastGroup(ctx context.Context, id string, log history.
 	if today != nil && !today.IsShareOrStreams() {
 		c.addPastLag(ctx, &g, today, log.Trail)
 	}
+
 	return g
 }
 
@@ -185,6 +190,7 @@ func (c *collection) findPreferredCoordinator(id string) int32 {
 	if partition < 0 || len(partitions[partition].Replicas) == 0 {
 		return -1
 	}
+
 	return partitions[partition].Replicas[0]
 }
 
@@ -203,9 +209,11 @@ func (c *collection) recallPastGroup(g *diagnose.Group) bool {
 	g.Lag = memory.Lag
 	g.Outages = memory.Outages
 	g.Reading = diagnose.Reading{Status: diagnose.StatusOK, AsOf: c.q.At, Source: "watcher: " + sweep.SrcDescribe}
+
 	if len(g.Lag) > 0 {
 		g.LagReading = diagnose.Reading{Status: diagnose.StatusOK, AsOf: c.q.At, Source: "watcher: " + sweep.SrcLag}
 	}
+
 	return true
 }
 

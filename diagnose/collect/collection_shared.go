@@ -34,22 +34,28 @@ func (c *collection) sweepOnSharedTopology(ctx context.Context) {
 	if w == nil || !c.asksOneGroup() || !c.watcher.OK() || !w.HasGroup(c.q.Target.Group) {
 		return
 	}
+
 	shared := collection{r: c.r, q: c.q, now: c.now, topo: c.r.known(), watcher: c.watcher, heard: c.watcher.Reading}
 	if shared.topo == nil || start.Sub(shared.topo.At) > 2*w.FullInterval() {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/4)
 	defer cancel()
+
 	var coordinators []string
 	if shared.topo.Topics[cluster.OffsetsTopic] != nil {
 		coordinators = append(coordinators, cluster.OffsetsTopic)
 	}
+
 	if !k.client.ConfirmTopics(ctx, shared.topo, coordinators) {
 		return
 	}
+
 	confirmed := outcome.Took(outcome.OK(cluster.SrcMetadata, shared.topo.At), start, c.now())
 	s := shared.sweepAsked(ctx)
 	g := s.Groups[c.q.Target.Group]
+
 	if g == nil || !g.Reading.OK() || g.Lag.Hidden > 0 || len(s.SilentBrokers()) > 0 || !k.client.ConfirmTopics(ctx, shared.topo, g.ListNeededTopics()) {
 		if ctx.Err() != nil && shared.topo.IsLarge() {
 			c.topo = shared.topo
@@ -57,6 +63,7 @@ func (c *collection) sweepOnSharedTopology(ctx context.Context) {
 		}
 		return
 	}
+
 	c.topo, c.topoRead, c.sweep = shared.topo, outcome.Took(outcome.OK(cluster.SrcMetadata, start), start, c.now()), sweepResult{Sweep: s}
 	c.sample = c.r.findBrokerSample(c.topo, start)
 }
@@ -66,16 +73,20 @@ func (c *collection) keepBrokerSample() {
 	if c.sample != nil || c.kafkaDown() || c.q.past {
 		return
 	}
+
 	sample := &brokerSample{at: c.topo.At, brokers: c.topo.Brokers, facts: c.facts, disks: probe.Disks{Reading: c.basics.disks.Reading, List: slices.Clone(c.basics.disks.List)}}
 	readings := []diagnose.Reading{c.facts.Quorum.Reading, sample.disks.Reading}
 	for _, s := range c.facts.Settings {
 		readings = append(readings, s.Slots.Reading)
 	}
+
 	if len(c.facts.Versions) < len(c.topo.Brokers) || slices.ContainsFunc(readings, mayPass) {
 		sample = nil
 	}
+
 	c.r.mu.Lock()
 	defer c.r.mu.Unlock()
+
 	c.r.sample = sample
 }
 

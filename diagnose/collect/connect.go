@@ -45,6 +45,7 @@ func (c *Connect) listOutputs(ctx context.Context, read diagnose.Connect, asked 
 			all = append(all, diagnose.ConnectorOutput{Name: name, Topics: topics, Groups: listReaders(topics)})
 		}
 	}
+
 	return all
 }
 

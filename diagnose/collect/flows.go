@@ -50,9 +50,11 @@ func (c *collection) beginFlows(ctx context.Context) section[flowsResult] {
 	if !c.comparesWrites() {
 		return never(flowsResult{reading: outcome.Skipped("not needed for this question")})
 	}
+
 	topics := c.listComparedTopics()
 	topo := c.topo.Without(c.deaf())
 	fail := func(f outcome.Failure) flowsResult { return flowsResult{reading: f.Reading(srcFlows, c.now())} }
+
 	return begin(c.r, "topics' writes", fail, func() flowsResult {
 		ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget*2/3)
 		defer cancel()
@@ -77,6 +79,7 @@ func (c *collection) listComparedTopics() []string {
 			}
 		}
 	}
+
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(topics)), func(name string) bool {
 		info := c.topo.Topics[name]
 		w := c.r.watcher
@@ -97,21 +100,26 @@ func (c *collection) readFlows(ctx context.Context, topo *cluster.Topology, topi
 				return true
 			}
 		}
+
 		if room -= len(topo.Topics[name].Partitions); room < 0 && name != c.q.Target.Topic {
 			unread++
 			return true
 		}
+
 		return false
 	})
+
 	logs := c.r.cfg.Kafka.prober.OpenLogs(ctx, topo, topics)
 	coarse := logs.SumEndsAt(ctx, listMomentsAgo(topics, now, coarseAges))
 	var suspects []string
+
 	for _, name := range topics {
 		ends, answered := coarse[name]
 		if !answered {
 			unread++
 			continue
 		}
+
 		flow := joinEnds(name, append(ends, logs.SumPresentEnds(name, now)), observed[name])
 		if _, fell := topicwatch.FindFall(observed[name]); fell || topicwatch.MayHaveFallen(append(ends, logs.SumPresentEnds(name, now))) {
 			suspects = append(suspects, name)
@@ -120,6 +128,7 @@ func (c *collection) readFlows(ctx context.Context, topo *cluster.Topology, topi
 			out.flows = append(out.flows, flow)
 		}
 	}
+
 	fine := logs.SumEndsAt(ctx, listMomentsAgo(suspects, now, fineAges))
 	falls := map[string]topicwatch.Fall{}
 	for _, name := range suspects {
@@ -127,9 +136,11 @@ func (c *collection) readFlows(ctx context.Context, topo *cluster.Topology, topi
 			unread++
 			continue
 		}
+
 		ends := slices.SortedFunc(slices.Values(slices.Concat(coarse[name], fine[name])), func(a, b diagnose.Sample) int { return a.T.Compare(b.T) })
 		flow := joinEnds(name, append(ends, logs.SumPresentEnds(name, now)), observed[name])
 		fall, fell := topicwatch.FindFall(flow.Ends)
+
 		if fell {
 			falls[name] = fall
 		}
@@ -137,11 +148,13 @@ func (c *collection) readFlows(ctx context.Context, topo *cluster.Topology, topi
 			out.flows = append(out.flows, flow)
 		}
 	}
+
 	logs.AddPrecedents(ctx, out.flows, falls)
 	logs.MarkMisdated(ctx, out.flows, now)
 	if out.reading = outcome.Took(out.reading, now, c.now()); unread > 0 {
 		out.reading.Status, out.reading.Error = diagnose.StatusPartial, say.Plural(unread, "topic", "topics")+" could not be looked up"
 	}
+
 	return out
 }
 
@@ -150,10 +163,12 @@ func listMomentsAgo(topics []string, now time.Time, minutes []time.Duration) map
 	for _, age := range minutes {
 		moments = append(moments, now.Add(-age*time.Minute))
 	}
+
 	all := map[string][]time.Time{}
 	for _, name := range topics {
 		all[name] = moments
 	}
+
 	return all
 }
 
@@ -163,25 +178,31 @@ func joinEnds(topic string, dated, observed []diagnose.Sample) diagnose.TopicFlo
 	if len(observed) == 0 || observed[len(observed)-1].T.Sub(observed[0].T) < topicwatch.MinFall {
 		return flow
 	}
+
 	first := observed[0]
 	last := observed[len(observed)-1]
 	present := dated[len(dated)-1]
 	flow.ObservedFrom = first.T
 	flow.Ends = observed
 	before := slices.IndexFunc(dated, func(s diagnose.Sample) bool { return s.T.After(first.T) })
+
 	if before < 1 {
 		return flow
 	}
+
 	// Between two dated samples the log is taken to have grown evenly.
 	a := dated[before-1]
 	b := dated[before]
 	atFirst := a.V + (b.V-a.V)*first.T.Sub(a.T).Seconds()/b.T.Sub(a.T).Seconds()
+
 	if present.V-a.V < (last.V-first.V)/2 {
 		return flow
 	}
+
 	flow.Ends = slices.Clone(dated[:before])
 	for _, s := range observed {
 		flow.Ends = append(flow.Ends, diagnose.Sample{T: s.T, V: s.V - first.V + atFirst})
 	}
+
 	return flow
 }

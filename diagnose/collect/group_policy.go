@@ -39,6 +39,7 @@ func (p GroupPolicy) Validate() error {
 	case p.MaxLag != 0 && p.MaxLag < time.Minute:
 		return errors.New("max_lag is too short: lag is measured by the minute, write 1m or more")
 	}
+
 	return nil
 }
 

@@ -15,13 +15,16 @@ import (
 func (r *Runner) Inventory(ctx context.Context, e diagnose.Evidence, earlier diagnose.Inventory) diagnose.Inventory {
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.Budget)
 	defer cancel()
+
 	out := earlier
 	out.ID = cmp.Or(e.Cluster.ID, earlier.ID)
 	out.Brokers = map[int32][]string{}
 	maps.Copy(out.Brokers, earlier.Brokers)
+
 	for _, b := range e.Basics.Absent {
 		out.Brokers[b.ID] = append(slices.Clone(out.Brokers[b.ID]), b.Host)
 	}
+
 	instances := map[string]int32{}
 	for _, b := range e.Brokers {
 		var names []string
@@ -32,17 +35,22 @@ func (r *Runner) Inventory(ctx context.Context, e diagnose.Evidence, earlier dia
 				}
 			}
 		}
+
 		if names == nil {
 			names = slices.Clone(out.Brokers[b.ID])
 		}
+
 		out.Brokers[b.ID] = append(names, b.Host)
 	}
+
 	if p := r.cfg.Prometheus; p != nil {
 		p.client.FillInventory(ctx, r.cfg.Now(), r.cfg.Cluster, instances, &out)
 	}
+
 	for id, names := range out.Brokers {
 		out.Brokers[id] = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(names))), func(n string) bool { return n == "" })
 	}
+
 	if w := r.watcher; w != nil {
 		out.HasGroup = w.HasGroup
 		out.HasTopic = w.HasTopic
@@ -52,5 +60,6 @@ func (r *Runner) Inventory(ctx context.Context, e diagnose.Evidence, earlier dia
 			out.HasTopic = func(name string) bool { return s.Topology.Topics[name] != nil }
 		}
 	}
+
 	return out
 }

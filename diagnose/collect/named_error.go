@@ -48,6 +48,7 @@ func (c *collection) countFetchedPartitions() map[int32]int {
 			led[leader]++
 		}
 	}
+
 	return led
 }
 
@@ -57,6 +58,7 @@ func (c *collection) listFetchedPartitions(id string) []diagnose.TopicPartition 
 	if c.sweep.Sweep == nil || c.sweep.Groups[id] == nil {
 		return nil
 	}
+
 	group := c.sweep.Groups[id]
 
 	fetched := map[diagnose.TopicPartition]bool{}

@@ -21,6 +21,7 @@ func (r *Runner) Names(ctx context.Context) diagnose.Names {
 		names.Sources = r.watcher.ListFedTopics()
 		return names
 	}
+
 	return begin(r, "names", func(outcome.Failure) diagnose.Names { return diagnose.Names{} }, func() diagnose.Names {
 		s, err := r.cfg.Kafka.sweeper.SweepAll(ctx, nil, sweep.Want{Describe: sweep.NoGroup}, r.cfg.Now)
 		if err != nil {
@@ -35,11 +36,14 @@ func newNames(groups []string, t *cluster.Topology) diagnose.Names {
 	for name, topic := range t.Topics {
 		names.Topics[name] = len(topic.Partitions)
 	}
+
 	for id := range t.Absent {
 		names.Brokers[id] = nil
 	}
+
 	for _, b := range t.Brokers {
 		names.Brokers[b.ID] = []string{net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))}
 	}
+
 	return names
 }

@@ -28,11 +28,13 @@ func (c *collection) addArrivals(ctx context.Context, groups []diagnose.Group) [
 						a.Offset = m.Offset
 						a.At = m.At
 					}
+
 					p.Arrivals = slices.Insert(p.Arrivals, 0, a)
 				}})
 			}
 		}
 	}
+
 	c.findNextRecords(ctx, open)
 	return groups
 }
@@ -47,6 +49,7 @@ type nextRecord struct {
 func (c *collection) findNextRecords(ctx context.Context, open map[diagnose.TopicPartition][]nextRecord) {
 	ctx, cancel := source.HalfOf(ctx)
 	defer cancel()
+
 	for round := 0; round < arrivalRounds && len(open) > 0 && ctx.Err() == nil; round++ {
 		next := c.r.cfg.Kafka.client.AtMoments(func(tp diagnose.TopicPartition) time.Time { return open[tp][round].after })
 		marks, _ := cluster.AskLeaders(ctx, cluster.ByLeader(c.topo.Without(c.deaf()), slices.Collect(maps.Keys(open))), next, cluster.PickMark)
@@ -55,6 +58,7 @@ func (c *collection) findNextRecords(ctx context.Context, open map[diagnose.Topi
 				open[tp][round].answer(m)
 			}
 		}
+
 		maps.DeleteFunc(open, func(_ diagnose.TopicPartition, all []nextRecord) bool { return len(all) <= round+1 })
 	}
 }
@@ -65,6 +69,7 @@ func listCommitsBeforeDepartures(g diagnose.Group, p diagnose.PartitionProgress)
 	if p.Misdated || p.End < 0 || g.Progress.Since.IsZero() {
 		return nil
 	}
+
 	records := g.History.Records
 	commits := g.History.Commits
 	for i, r := range slices.Backward(records) {
@@ -72,23 +77,29 @@ func listCommitsBeforeDepartures(g diagnose.Group, p diagnose.PartitionProgress)
 		if owner < 0 {
 			continue
 		}
+
 		id := r.Members[owner].ID
 		gone := g.Progress.AsOf
 		stays := p.Owner == id
+
 		if i+1 < len(records) {
 			gone, stays = records[i+1].At, slices.ContainsFunc(records[i+1].Members, func(m diagnose.RecordMember) bool { return m.ID == id })
 		}
 		if stays || gone.Before(g.Progress.Since) {
 			continue
 		}
+
 		for n := len(commits); n > 0 && (commits[n-1].At.After(gone) || commits[n-1].TopicPartition != p.TopicPartition); n-- {
 			commits = commits[:n-1]
 		}
+
 		after := g.Progress.Since
 		if len(commits) > 0 {
 			after = commits[len(commits)-1].At
 		}
+
 		moments = append(moments, after)
 	}
+
 	return slices.CompactFunc(moments, time.Time.Equal)
 }

@@ -17,19 +17,23 @@ func markCommitGaps(parts []diagnose.PartitionProgress, log history.Log) {
 	if !log.OK() || len(log.Missed) > 0 {
 		return
 	}
+
 	var busiest *diagnose.PartitionProgress
 	var most int64
 	for i, p := range parts {
 		steps := log.Trail[p.TopicPartition]
 		gaps := listGaps(steps, timeline.ShortestStall(time.Duration(p.PauseSeconds)*time.Second))
 		gaps = slices.DeleteFunc(gaps, func(gap diagnose.CommitGap) bool { return movesElsewhere(parts, p.Owner, gap, log) })
+
 		if len(gaps) < timeline.StallsAddUp || p.Misdated {
 			continue
 		}
+
 		if read := steps[len(steps)-1].Offset - steps[0].Offset; read > most {
 			if busiest != nil {
 				busiest.Gaps = nil
 			}
+
 			busiest = &parts[i]
 			most = read
 			parts[i].Gaps = gaps[max(0, len(gaps)-arrivalRounds):]
@@ -48,6 +52,7 @@ func movesElsewhere(parts []diagnose.PartitionProgress, member string, gap diagn
 			}
 		}
 	}
+
 	return false
 }
 
@@ -59,8 +64,10 @@ func listGaps(steps []offsets.Step, shortest time.Duration) (gaps []diagnose.Com
 		if from, to := steps[moved].At, steps[i].At; to.Sub(from) >= shortest {
 			gaps = append(gaps, diagnose.CommitGap{From: from, To: to})
 		}
+
 		moved = i
 	}
+
 	return gaps
 }
 
@@ -78,6 +85,7 @@ func (c *collection) dateCommitGaps(ctx context.Context, groups []diagnose.Group
 			}
 		}
 	}
+
 	c.findNextRecords(ctx, open)
 	return groups
 }

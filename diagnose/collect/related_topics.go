@@ -22,6 +22,7 @@ func (c *collection) addRelatedTopics(ctx context.Context, groups []diagnose.Gro
 	if c.topo == nil || c.kafkaDown() {
 		return groups
 	}
+
 	exists := func(topic string) bool { return c.topo.Topics[topic] != nil }
 	besideMirror := len(groups) > 0 && c.topo.FindCheckpointTopic() != ""
 	for i := range groups {
@@ -29,16 +30,20 @@ func (c *collection) addRelatedTopics(ctx context.Context, groups []diagnose.Gro
 		if len(g.Progress.Topics) > 0 {
 			g.Progress.BesideMirror, g.Progress.BrokersAheadSeconds = besideMirror, int(c.r.cfg.Kafka.client.Ahead().Seconds())
 		}
+
 		for k, t := range g.Progress.Topics {
 			g.Progress.Topics[k].Mirrored = slices.ContainsFunc(readers.ListCheckpointTopics(t.Topic), exists)
 		}
+
 		if w := c.r.watcher; w != nil {
 			w.MarkMovedTopics(g)
 		}
 	}
+
 	if len(groups) > 0 {
 		c.addDiversions(ctx, groups)
 	}
+
 	return groups
 }
 
@@ -53,20 +58,25 @@ func (c *collection) addDiversions(ctx context.Context, groups []diagnose.Group)
 	case c.survey.Groups > 0 && t.Topic != "":
 		sources = []string{t.Topic}
 	}
+
 	all := c.listDiversions(sources)
 	if len(all) == 0 {
 		return
 	}
+
 	all, reading := c.countDiversions(ctx, all)
 	flooded := slices.ContainsFunc(all, func(d diagnose.Diversion) bool { return health.IsDiverted(d.Records, d.SourceRecords) })
 	var ids []string
+
 	if flooded {
 		ids = c.r.cfg.Kafka.sweeper.ListGroupIDs(ctx, c.topo) // the sweep for one group lists no other
 	}
+
 	for i := range groups {
 		g := &groups[i]
 		g.Diversions = slices.Clone(all)
 		g.DiversionsReading = new(reading)
+
 		if flooded {
 			g.Diversions = c.attributeDiversions(g.ID, all, ids)
 		}
@@ -82,6 +92,7 @@ func (c *collection) listDiversions(sources []string) (all []diagnose.Diversion)
 			}
 		}
 	}
+
 	return all
 }
 
@@ -94,6 +105,7 @@ func (c *collection) attributeDiversions(group string, all []diagnose.Diversion,
 			kept = append(kept, d)
 		}
 	}
+
 	return kept
 }
 
@@ -108,11 +120,13 @@ func (c *collection) countDiversions(ctx context.Context, all []diagnose.Diversi
 			}
 		}
 	}
+
 	k, now, parts := c.r.cfg.Kafka, c.now(), cluster.ByLeader(c.topo, slices.Collect(maps.Keys(asked)))
 	firsts := k.client.MarksAt(ctx, parts, now.Add(-watch.DiversionSpan))
 	ends, _ := cluster.AskLeaders(ctx, parts, k.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	reading := outcome.OK(srcDiversions, now)
 	written := map[string]int64{}
+
 	for tp := range asked {
 		first, dated := firsts[tp]
 		end, read := ends[tp]
@@ -120,12 +134,15 @@ func (c *collection) countDiversions(ctx context.Context, all []diagnose.Diversi
 			reading.Status, reading.Error = diagnose.StatusFailed, "the offsets of "+tp.Name()+" were not read"
 			return nil, reading
 		}
+
 		if first.Offset >= 0 {
 			written[tp.Topic] += max(0, end-first.Offset)
 		}
 	}
+
 	for i, d := range all {
 		all[i].Records, all[i].SourceRecords = written[d.Topic], written[d.Source]
 	}
+
 	return all, reading
 }

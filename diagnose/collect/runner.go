@@ -95,6 +95,7 @@ func NewRunner(cfg RunnerConfig, log *slog.Logger) *Runner {
 	if cfg.HistoryBytes <= 0 {
 		cfg.HistoryBytes = defaultHistoryBytes
 	}
+
 	cfg.Now = source.Clock(cfg.Now)
 
 	r := &Runner{
@@ -103,12 +104,14 @@ func NewRunner(cfg RunnerConfig, log *slog.Logger) *Runner {
 		watcher:  cfg.Watcher.unwrap(),
 		policies: cfg.Groups.convert(),
 	}
+
 	if r.watcher != nil {
 		r.watcher.Follower().KeepWindow(cfg.Window)
 	}
 	if cfg.Prometheus != nil {
 		r.metrics = cfg.Prometheus
 	}
+
 	return r
 }
 
@@ -118,18 +121,22 @@ func NewRunner(cfg RunnerConfig, log *slog.Logger) *Runner {
 func (r *Runner) Collect(ctx context.Context, req diagnose.Request) diagnose.Evidence {
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.Budget)
 	defer cancel()
+
 	var silence *diagnose.Silence
 	if w := r.watcher; w != nil && req.Silence != nil && len(req.Silence.Silent)+len(req.Silence.Fallen) > 0 {
 		ctx, cancel := context.WithTimeout(ctx, r.cfg.Budget/4)
 		silence, req.Target.Topic = w.CheckSilence(ctx, *req.Silence)
 		cancel()
 	}
+
 	c := r.newCollection(req)
 	c.run(ctx)
 	e := c.evidence()
+
 	if e.Silence = silence; req.Connectors != nil {
 		e.Connect.Asked = req.Connectors.Names
 	}
+
 	c.addChanges(&e)
 	return e
 }
@@ -147,20 +154,25 @@ func (r *Runner) newCollection(req diagnose.Request) *collection {
 	now := r.cfg.Now()
 	q := question{Request: scopeToError(req)}
 	q.Scan = q.Scan || asksAnyGroup(req)
+
 	if q.Window <= 0 {
 		q.Window = r.cfg.Window
 	}
+
 	q.Window = max(q.Window, minWindow)
 	if q.At.IsZero() || q.At.After(now) {
 		q.At = now
 	}
+
 	q.At = q.At.UTC().Truncate(time.Millisecond)
 	q.past = now.Sub(q.At) > history.PastAfter
 	q.sp = history.Span{From: q.At.Add(-q.Window), To: q.At}
 	q.metricsRange = q.Window + metricsMargin
+
 	if q.Target.Cluster == "" {
 		q.Target.Cluster = r.cfg.Cluster
 	}
+
 	return &collection{r: r, q: q, now: r.cfg.Now}
 }
 
@@ -186,11 +198,13 @@ func (r *Runner) known() *cluster.Topology {
 	r.mu.Lock()
 	own := r.topo
 	r.mu.Unlock()
+
 	if r.watcher != nil {
 		if t := r.watcher.Topology(); t != nil && (own == nil || !own.At.After(t.At)) {
 			return t
 		}
 	}
+
 	return own
 }
 
@@ -211,8 +225,10 @@ func begin[T any](r *Runner, name string, fail func(outcome.Failure) T, read fun
 				s.ch <- fail(outcome.Failure{Status: diagnose.StatusFailed, Text: "an internal fault, see the bot's log"})
 			}
 		}()
+
 		s.ch <- read()
 	}()
+
 	return s
 }
 
@@ -233,6 +249,7 @@ func (s section[T]) wait(ctx context.Context) T {
 		return v
 	case <-ctx.Done():
 	}
+
 	select {
 	case v := <-s.ch:
 		return v

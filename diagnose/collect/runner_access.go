@@ -19,5 +19,6 @@ func (r *Runner) Access(ctx context.Context) diagnose.Access {
 	if slices.ContainsFunc(r.getPolicies(), isMirror) { // the operator knows of it
 		out.CheckpointTopic = ""
 	}
+
 	return out
 }

@@ -28,10 +28,12 @@ func (r *Runner) recall(req diagnose.Request, ask func(*watch.Watcher, string) (
 	if w == nil || !c.asksOneGroup() || c.q.past {
 		return e, false
 	}
+
 	last, shown := ask(w, req.Target.Group)
 	if !shown {
 		return e, false
 	}
+
 	g := last.Group
 	at, topo := g.Lag[len(g.Lag)-1].At, w.Topology()
 	late := outcome.Failure{Status: diagnose.StatusFailed, Text: "not read yet: the bot is slow"}
@@ -41,6 +43,7 @@ func (r *Runner) recall(req diagnose.Request, ask func(*watch.Watcher, string) (
 		}
 		return late.Reading(source, at)
 	}
+
 	g.History = diagnose.GroupHistory{Reading: late.Reading(history.SrcOffsets, at), OffsetsPartition: -1}
 	g.Progress.TransactionsReading, g.Progress.QuotasReading = late.Reading(probe.SrcTransactions, at), late.Reading(probe.SrcQuotas, at)
 	for i := range g.Progress.Partitions {
@@ -50,6 +53,7 @@ func (r *Runner) recall(req diagnose.Request, ask func(*watch.Watcher, string) (
 		p.Stable = -1
 		p.StillLonger = p.Still.Before(at)
 	}
+
 	g.Progress.Partitions, g.Progress.Rest = probe.KeepStandingOut(g.Progress.Partitions)
 
 	c.ended, c.groups, c.watcher = at, []diagnose.Group{g}, w.Memory(c.q.Window, at)
@@ -58,11 +62,13 @@ func (r *Runner) recall(req diagnose.Request, ask func(*watch.Watcher, string) (
 	c.basics = basicsResult{partitions: noPartitions(late.Reading(cluster.SrcMetadata, at)), disks: probe.Disks{Reading: late.Reading(probe.SrcDisks, at)}}
 	c.unread.reading = g.LagReading
 	c.departures.Reading = g.History.Reading
+
 	if len(g.Snapshots[len(g.Snapshots)-1].Members) == 0 {
 		u := unreadGroup{UnreadGroup: last.Unread}
 		u.take(w.LastStay(g.ID))
 		c.unread.groups = []diagnose.UnreadGroup{u.UnreadGroup}
 	}
+
 	metrics := lateIf(r.metrics != nil, "prometheus")
 	c.prom.Source.Reading = metrics
 	c.exported.Reading = metrics
@@ -73,5 +79,6 @@ func (r *Runner) recall(req diagnose.Request, ask func(*watch.Watcher, string) (
 	e = c.evidence()
 	e.GroupsReading = g.Reading // the watcher's sweep stands for the collection's
 	c.addChanges(&e)
+
 	return e, true
 }

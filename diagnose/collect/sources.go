@@ -47,9 +47,11 @@ func NewPrometheus(cfg PrometheusConfig, log *slog.Logger) (*Prometheus, error) 
 		BrokerID: prom.BrokerIDConfig(cfg.BrokerID), Dialect: cfg.Dialect, Overrides: cfg.Overrides,
 		Selector: cfg.Selector, ClientSelector: cfg.ClientSelector, GroupSelector: cfg.GroupSelector, PodSelector: cfg.PodSelector,
 	}, log)
+
 	if err != nil {
 		return nil, err
 	}
+
 	return &Prometheus{client}, nil
 }
 

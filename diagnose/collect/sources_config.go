@@ -87,10 +87,12 @@ func (h *HTTPClient) UnmarshalYAML(b []byte) error {
 	if err != nil && strings.Contains(err.Error(), "field sigv4 not found") {
 		return errors.New("http_client: sigv4 belongs beside url, as prometheus.sigv4 or alertmanager.sigv4")
 	}
+
 	if err != nil {
 		// The decoder quotes the beginning of a value in the wrong place: it may be a secret.
 		return fmt.Errorf("http_client: %s", quotedValue.ReplaceAllString(err.Error(), "a value"))
 	}
+
 	h.HTTPClientConfig = *c
 	return nil
 }

@@ -25,6 +25,7 @@ func (c *collection) subject(ctx context.Context) diagnose.Reading {
 	if c.topo == nil || c.kafkaDown() {
 		return outcome.Skipped("the cluster's metadata was not read")
 	}
+
 	switch t := c.q.Target; {
 	case t.Broker == nil && c.q.Unresolved != "":
 		r := outcome.OK(cluster.SrcMetadata, c.topo.At)
@@ -49,15 +50,18 @@ func (c *collection) noBroker(id int32) diagnose.Reading {
 	for _, b := range c.topo.Brokers {
 		ids = append(ids, fmt.Sprint(b.ID))
 	}
+
 	have := "; the cluster has " + strings.Join(ids[:min(20, len(ids))], ", ")
 	if n := c.topo.CountReplicas(id); n > 0 {
 		return diagnose.Reading{Status: diagnose.StatusUnreachable, AsOf: c.topo.At, Source: cluster.SrcMetadata,
 			Error: fmt.Sprintf("broker %d is down: the cluster does not list it, and %s assigned to it", id, say.Plural(n, "partition is", "partitions are"))}
 	}
+
 	if slices.ContainsFunc(c.absent(), func(a diagnose.AbsentBroker) bool { return a.ID == id }) {
 		return diagnose.Reading{Status: diagnose.StatusUnreachable, AsOf: c.topo.At, Source: cluster.SrcMetadata,
 			Error: fmt.Sprintf("broker %d is down: the controllers know it, and the cluster does not list it", id)}
 	}
+
 	return diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.topo.At, Source: cluster.SrcMetadata,
 		Error: fmt.Sprintf("there is no broker %d%s", id, have)}
 }
@@ -67,24 +71,29 @@ func (c *collection) noGroup(id string) diagnose.Reading {
 	if i < 0 {
 		return outcome.Skipped("the group was not read")
 	}
+
 	g := c.groups[i]
 	if g.Status != diagnose.StatusEmpty || c.findMissingCoordinator() != nil {
 		return outcome.OK(cluster.SrcMetadata, c.topo.At)
 	}
+
 	r := g.Reading
 	if at, gone := deletedAt(g); gone {
 		r.Error = "group " + source.Clip(id) + " is gone: it was deleted, or it expired, by " + at.UTC().Format("15:04 UTC on 2 January") + ". It had no members then"
 		return r
 	}
+
 	lost := slices.ContainsFunc(c.watcher.Losses, func(l diagnose.Loss) bool { return l.Group == id })
 	if g.Seen() || lost {
 		return outcome.OK(cluster.SrcMetadata, c.topo.At)
 	}
+
 	r.Error = "there is no group " + source.Clip(id)
 	if c.sweep.Sweep != nil {
 		c.near = near(id, slices.Collect(maps.Keys(c.sweep.Groups)))
 		r.Error += didYouMean(c.near)
 	}
+
 	return r
 }
 
@@ -95,9 +104,11 @@ func deletedAt(g diagnose.Group) (time.Time, bool) {
 		last := g.History.Records[n-1]
 		return last.At, last.Tombstone
 	}
+
 	if n := len(g.Snapshots); n > 0 {
 		return g.AsOf, len(g.Snapshots[n-1].Members) == 0
 	}
+
 	return time.Time{}, false
 }
 
@@ -117,12 +128,14 @@ func near(name string, all []string) []string {
 	low := strings.ToLower(name)
 	edits := min(2, len(low)/3)
 	var out []string
+
 	for _, n := range all {
 		l := strings.ToLower(n)
 		if strings.Contains(l, low) || (strings.Contains(low, l) && len(l) > 2) || nearest.Distance(low, l) <= edits {
 			out = append(out, n)
 		}
 	}
+
 	return out[:min(diagnose.MaxNear, len(out))]
 }
 
@@ -131,9 +144,11 @@ func didYouMean(names []string) string {
 	if len(names) == 0 {
 		return ""
 	}
+
 	var out []string
 	for _, n := range names[:min(3, len(names))] {
 		out = append(out, source.Clip(n))
 	}
+
 	return ". Did you mean " + strings.Join(out, " or ") + "?"
 }

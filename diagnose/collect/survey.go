@@ -41,6 +41,7 @@ func (c *collection) listSurveyed() []string {
 			ids = append(ids, id)
 		}
 	}
+
 	slices.Sort(ids)
 	return ids
 }
@@ -66,13 +67,16 @@ func (c *collection) chooseSuspects(all []string) choice {
 			c.survey.Unjudged++
 		}
 	}
+
 	slices.SortStableFunc(ids, func(a, b string) int {
 		x := c.sweep.Groups[a]
 		y := c.sweep.Groups[b]
 		return cmp.Or(source.TrueFirst(c.lostMembers(a), c.lostMembers(b)), source.TrueFirst(!x.IsUnread(), !y.IsUnread()), cmp.Compare(y.Lag.Total, x.Lag.Total))
 	})
+
 	c.survey.Unjudged += max(0, len(ids)-maxSurveyed)
 	ids = ids[:min(len(ids), maxSurveyed)]
+
 	return choice{ids: ids, withHistory: ids}
 }
 
@@ -81,6 +85,7 @@ func (c *collection) keepWorst() {
 	if len(c.groups) <= maxReported {
 		return
 	}
+
 	f := &facts.Facts{Evidence: &diagnose.Evidence{At: c.now(), WindowSeconds: int(c.q.Window.Seconds())}}
 	urgency := map[string]diagnose.Urgency{}
 	for i, g := range c.groups {
@@ -88,12 +93,14 @@ func (c *collection) keepWorst() {
 			urgency[g.ID] = diagnose.UrgencyUnknown
 		}
 	}
+
 	slices.SortStableFunc(c.groups, func(a, b diagnose.Group) int { return diagnose.ByUrgency(urgency[a.ID], urgency[b.ID]) })
 	for _, g := range c.groups[maxReported:] {
 		if urgency[g.ID] != diagnose.NothingToDo {
 			c.survey.Unjudged++
 		}
 	}
+
 	c.groups = c.groups[:maxReported]
 	slices.SortFunc(c.groups, func(a, b diagnose.Group) int { return cmp.Compare(a.ID, b.ID) })
 }

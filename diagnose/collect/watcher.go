@@ -66,9 +66,11 @@ func (c WatcherConfig) convert() watch.Config {
 		Now:          c.Now,
 		Tick:         c.Tick,
 	}
+
 	if c.Connect != nil {
 		out.Connect = c.Connect.client
 	}
+
 	return out
 }
 

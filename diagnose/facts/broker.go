@@ -40,8 +40,10 @@ func NewBroker(f *Facts, b *diagnose.Broker) *Broker {
 		x.Estimated = true
 		x.Scrapes.Starts = []time.Time{at}
 	}
+
 	x.Leaders = newLeadership(x)
 	x.setCapacity()
+
 	return x
 }
 
@@ -54,10 +56,12 @@ func brokerScrapes(f *Facts, b *diagnose.Broker) scrapes {
 			sc.Times = union(sc.Times, s.Samples)
 		}
 	}
+
 	sc.Every = time.Duration(f.Evidence.Metrics.ScrapeSeconds * float64(time.Second))
 	if sc.Every <= 0 {
 		sc.Every = MedianGap(sc.Times)
 	}
+
 	for _, ch := range Chains(b.Signals[diagnose.SignalProcessStart]) {
 		for i, s := range ch {
 			if repeated := i > 0 && s.V == ch[i-1].V; !repeated && s.V > 0 && s.V < diagnose.MaxUnixMilli/1000 {
@@ -65,8 +69,10 @@ func brokerScrapes(f *Facts, b *diagnose.Broker) scrapes {
 			}
 		}
 	}
+
 	slices.SortFunc(sc.Starts, time.Time.Compare)
 	sc.Starts = slices.CompactFunc(sc.Starts, func(a, b time.Time) bool { return a.Sub(b).Abs() < startJitter })
+
 	return sc
 }
 
@@ -77,6 +83,7 @@ func union(times []time.Time, samples []diagnose.Sample) []time.Time {
 	if slices.EqualFunc(times[max(0, len(times)-len(samples)):], samples, func(t time.Time, s diagnose.Sample) bool { return t.Equal(s.T) }) {
 		return times
 	}
+
 	var out []time.Time
 	i := 0
 	for k, s := range samples {
@@ -86,17 +93,21 @@ func union(times []time.Time, samples []diagnose.Sample) []time.Time {
 			}
 			i++
 		}
+
 		if (i < len(times) && times[i].Equal(s.T)) || (k > 0 && samples[k-1].T.Equal(s.T)) {
 			continue
 		}
 		if out == nil {
 			out = append(make([]time.Time, 0, len(times)+len(samples)), times[:i]...)
 		}
+
 		out = append(out, s.T)
 	}
+
 	if out == nil {
 		return times
 	}
+
 	return append(out, times[i:]...)
 }
 
@@ -109,10 +120,12 @@ func MedianGap(times []time.Time) time.Duration {
 	if len(times) < 2 {
 		return 0
 	}
+
 	gaps := make([]time.Duration, 0, len(times)-1)
 	for i := 1; i < len(times); i++ {
 		gaps = append(gaps, times[i].Sub(times[i-1]))
 	}
+
 	slices.Sort(gaps)
 	return gaps[len(gaps)/2]
 }
@@ -132,6 +145,7 @@ func (b *Broker) fallback() (time.Time, bool) {
 			}
 		}
 	}
+
 	return at, !at.IsZero()
 }
 
@@ -143,6 +157,7 @@ func (b *Broker) wentOn(before, after time.Time) bool {
 	if slices.ContainsFunc(b.Gauge(diagnose.SignalHandlerIdle), func(s diagnose.Sample) bool { return s.T.Equal(after) && s.V > 2*float64(after.Sub(before)) }) {
 		return true
 	}
+
 	told := false
 	for _, s := range []diagnose.Signal{diagnose.SignalSessions, diagnose.SignalLeaders} {
 		was := 0.0
@@ -155,14 +170,17 @@ func (b *Broker) wentOn(before, after time.Time) bool {
 				break
 			}
 		}
+
 		if was <= 0 {
 			continue
 		}
 		if now < inMemory*was {
 			return false
 		}
+
 		told = true
 	}
+
 	return told
 }
 
@@ -178,6 +196,7 @@ func (b *Broker) setCapacity() {
 	if !b.Slots.Usable() || err != nil || n < 0 {
 		return
 	}
+
 	b.SlotCount = n
 	sharded := b.Facts.Evidence.Cluster.ShardedCache
 	switch {
@@ -209,6 +228,7 @@ func (b *Broker) Counter(s diagnose.Signal) Counter {
 	if c, ok := b.counters[s]; ok {
 		return c
 	}
+
 	m, asked := b.Signals[s]
 	c := newCounter(m, b.Scrapes, asked && s.MBean().Lazy() && b.errorsVisible())
 	if s.MBean().Lazy() {
@@ -254,12 +274,14 @@ func (b *Broker) Gauge(s diagnose.Signal) Chain {
 	if !m.Usable() {
 		return nil
 	}
+
 	var out Chain
 	for _, ch := range Chains(m) {
 		if len(out) == 0 || ch[len(ch)-1].T.After(out[len(out)-1].T) {
 			out = ch
 		}
 	}
+
 	return out
 }
 
@@ -282,6 +304,7 @@ func (b *Broker) Peak(s diagnose.Signal, from time.Time) (float64, bool) {
 			ok = true
 		}
 	}
+
 	return best, ok
 }
 
@@ -329,6 +352,7 @@ func (b *Broker) metricsReading() diagnose.Reading {
 	if r := FirstUnusable(b.Facts.Evidence.Metrics.Reading, b.Identity); !r.Usable() {
 		return r
 	}
+
 	for _, s := range []diagnose.Signal{diagnose.SignalErrorsAny, diagnose.SignalErrors70, diagnose.SignalEvictions, diagnose.SignalSessions, diagnose.SignalProcessStart} {
 		m := b.Signals[s]
 		if !m.Usable() || (len(m.Series) == 0 && (!s.MBean().Lazy() || !b.errorsVisible())) {
@@ -339,9 +363,11 @@ func (b *Broker) metricsReading() diagnose.Reading {
 			return r
 		}
 	}
+
 	if !b.Fresh() {
 		return diagnose.Reading{Status: diagnose.StatusPartial, Source: b.Facts.Evidence.Metrics.Source, Error: "the last scrape of " + b.Subject() + " is " + say.Span(b.Facts.At().Sub(b.Scrapes.Last())) + " old"}
 	}
+
 	return b.Facts.Evidence.Metrics.Reading
 }
 
@@ -366,6 +392,7 @@ func (b *Broker) unreadable(hasSeries bool) (diagnose.Outcome, bool) {
 	if b.Facts.NotApacheKafka() {
 		return diagnose.Outcome{Answer: diagnose.No, Because: "not applicable: this cluster is " + b.Facts.Evidence.Cluster.Flavour + ", which has no such session cache"}, true
 	}
+
 	blind := diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedBrokerMetrics}}
 	switch {
 	case !b.Facts.Evidence.Metrics.Usable(), !b.Identity.Usable():
@@ -377,6 +404,7 @@ func (b *Broker) unreadable(hasSeries bool) (diagnose.Outcome, bool) {
 	default:
 		return diagnose.Outcome{}, false
 	}
+
 	return blind, true
 }
 

@@ -114,6 +114,7 @@ func Chains(m diagnose.Metric) []Chain {
 		}
 		return nil
 	}
+
 	bySelf := map[string][]diagnose.Series{}
 	var keys []string
 	for _, s := range m.Series {
@@ -123,6 +124,7 @@ func Chains(m diagnose.Metric) []Chain {
 		}
 		bySelf[k] = append(bySelf[k], s)
 	}
+
 	slices.Sort(keys)
 	var out []Chain
 	for _, k := range keys {
@@ -130,6 +132,7 @@ func Chains(m diagnose.Metric) []Chain {
 			out = append(out, c)
 		}
 	}
+
 	return out
 }
 
@@ -137,18 +140,21 @@ func join(series []diagnose.Series) Chain {
 	if len(series) == 1 {
 		return Finite(series[0].Samples)
 	}
+
 	parts := make([]Chain, 0, len(series))
 	for _, s := range series {
 		if c := Finite(s.Samples); len(c) > 0 {
 			parts = append(parts, c)
 		}
 	}
+
 	slices.SortStableFunc(parts, func(a, b Chain) int {
 		if d := a[0].T.Compare(b[0].T); d != 0 {
 			return d
 		}
 		return len(b) - len(a)
 	})
+
 	var out Chain
 	for _, p := range parts {
 		for _, s := range p {
@@ -157,6 +163,7 @@ func join(series []diagnose.Series) Chain {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -227,9 +234,11 @@ func newCounter(m diagnose.Metric, sc scrapes, visible bool) Counter {
 	c := Counter{Last: sc.Last(), Since: sc.first()}
 	all := Chains(m)
 	c.Known = m.Usable() && (len(all) > 0 || visible) && len(sc.Times) > 0
+
 	if !c.Known {
 		return c
 	}
+
 	start := sc.StartBy(c.Last)
 	for _, ch := range all {
 		steps, base := follow(ch, sc)
@@ -238,15 +247,18 @@ func newCounter(m diagnose.Metric, sc scrapes, visible bool) Counter {
 		} else {
 			c.Steps = append(c.Steps, steps...)
 		}
+
 		if end := ch[len(ch)-1]; !end.T.Before(start) {
 			c.Raw += end.V
 			c.Older += base
 		}
 	}
+
 	c.Steps = merge(c.Steps)
 	if c.whole = !start.IsZero() && c.Older == 0; c.whole && start.Before(c.Since) {
 		c.Since = start
 	}
+
 	return c
 }
 
@@ -259,17 +271,21 @@ func follow(ch Chain, sc scrapes) (steps []Step, base float64) {
 		prev.T = s
 		born = true
 	}
+
 	if !born {
 		prev = ch[0]
 		base = ch[0].V
 	}
+
 	if !slices.ContainsFunc(sc.Starts, prev.T.Before) {
 		sc.Starts = nil // spares each sample the search
 	}
+
 	for _, cur := range ch {
 		if !cur.T.After(prev.T) {
 			continue
 		}
+
 		from := prev.T
 		was := prev.V
 		if s, ok := sc.StartIn(prev.T, cur.T); ok {
@@ -280,11 +296,14 @@ func follow(ch Chain, sc scrapes) (steps []Step, base float64) {
 			was = 0
 			base = 0
 		}
+
 		if n := cur.V - was; n > 0 {
 			steps = append(steps, Step{From: from, At: cur.T, N: n})
 		}
+
 		prev = cur
 	}
+
 	return steps, base
 }
 
@@ -296,6 +315,7 @@ func merge(steps []Step) []Step {
 		}
 		return a.From.Compare(b.From)
 	})
+
 	out := steps[:0]
 	for _, s := range steps {
 		if k := len(out) - 1; k >= 0 && out[k].At.Equal(s.At) {
@@ -304,5 +324,6 @@ func merge(steps []Step) []Step {
 		}
 		out = append(out, s)
 	}
+
 	return out
 }

@@ -42,6 +42,7 @@ func (c Counter) addHiddenEvents(m, witness diagnose.Metric, sc scrapes) Counter
 			}
 		}
 	}
+
 	return c
 }
 
@@ -59,6 +60,7 @@ func listBirthsAtZero(chain Chain, sc scrapes) []time.Time {
 			births = append(births, sample.T)
 		}
 	}
+
 	return births
 }
 

@@ -140,6 +140,7 @@ func (f *Facts) listFetchedBrokers() []*Broker {
 	if len(leaders) == 0 {
 		return f.Brokers
 	}
+
 	return leaders
 }
 
@@ -158,6 +159,7 @@ func (f *Facts) GroupsAsked() []*diagnose.Group {
 			out = append(out, g)
 		}
 	}
+
 	return out
 }
 
@@ -179,15 +181,18 @@ func (f *Facts) judgeBrokers(unreadable func(*Broker) (diagnose.Outcome, bool), 
 		if !stop {
 			o = judge(b)
 		}
+
 		o.Subject = b.Subject()
 		out = append(out, o)
 	}
+
 	if len(out) == 0 && f.Evidence.Target.Group == "" && f.Evidence.Target.Topic == "" {
 		out = append(out, diagnose.Outcome{
 			Answer: diagnose.Unknown, Subject: f.TargetSubject(), Blind: []diagnose.Need{diagnose.NeedBrokerMetrics},
 			Because: "no metrics of this broker could be read",
 		})
 	}
+
 	return out
 }
 
@@ -335,11 +340,13 @@ func (f *Facts) NeedReading(n diagnose.Need, subject string) diagnose.Reading {
 			return r
 		}
 	}
+
 	if g := f.SubjectGroup(subject); g != nil {
 		if r, ok := groupNeedReading(f, g, n); ok {
 			return r
 		}
 	}
+
 	switch n {
 	case diagnose.NeedBrokerMetrics:
 		return FirstUnusable(f.Evidence.Metrics.Reading, f.Evidence.Cluster.Reading)

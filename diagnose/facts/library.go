@@ -13,14 +13,17 @@ func (f *Facts) LibraryShown(g *diagnose.Group, memberID, clientID string) []dia
 	if lib := diagnose.ClientIDLibrary(clientID, g.ID); lib != "" {
 		out = append(out, diagnose.Witness{Library: lib, By: "its client id"})
 	}
+
 	if lib := diagnose.MemberIDLibrary(memberID); lib != "" && g.Protocol == "consumer" {
 		out = append(out, diagnose.Witness{Library: lib, By: "the form of its member id"})
 	}
+
 	if b := f.Broker(g.Coordinator); b != nil {
 		if lib := onlyLibrary(b); lib != "" {
 			out = append(out, diagnose.Witness{Library: lib, By: fmt.Sprintf("every connection at broker %d", b.ID)})
 		}
 	}
+
 	return out
 }
 
@@ -30,16 +33,20 @@ func onlyLibrary(b *Broker) diagnose.Library {
 	if !b.SoftwareReading.Usable() {
 		return ""
 	}
+
 	var only diagnose.Library
 	for _, s := range b.Software {
 		if s.Name == diagnose.BotSoftware {
 			continue
 		}
+
 		lib := s.Library()
 		if lib == "" || (only != "" && lib != only) {
 			return ""
 		}
+
 		only = lib
 	}
+
 	return only
 }

@@ -31,14 +31,17 @@ func newLeadership(b *Broker) leadership {
 	if len(ch) == 0 {
 		return l
 	}
+
 	l.Known = true
 	l.Now = ch[len(ch)-1].V
 	prev := diagnose.Sample{}
 	follow := false
+
 	if s, ok := b.Scrapes.StartIn(b.Scrapes.first().Add(-b.Scrapes.Every), ch[0].T); ok {
 		prev = diagnose.Sample{T: s}
 		follow = true
 	}
+
 	for _, s := range ch {
 		if at, ok := b.Scrapes.StartIn(prev.T, s.T); ok && follow {
 			prev = diagnose.Sample{T: at}
@@ -49,13 +52,16 @@ func newLeadership(b *Broker) leadership {
 		if follow && s.V > prev.V {
 			l.all = append(l.all, Step{From: prev.T, At: s.T, N: s.V - prev.V})
 		}
+
 		prev = s
 		follow = true
 	}
+
 	i := slices.IndexFunc(l.all, func(s Step) bool { return s.At.After(b.Start) })
 	if i >= 0 {
 		l.Rises = l.all[i:]
 	}
+
 	return l
 }
 

@@ -84,9 +84,11 @@ func Of(losses []diagnose.Loss, members []diagnose.Member) Events {
 	e.Stayed = len(losses) > 0 && slices.ContainsFunc(members, func(m diagnose.Member) bool {
 		return !slices.ContainsFunc(losses, func(l diagnose.Loss) bool { return l.Host == m.Host })
 	})
+
 	for _, l := range losses {
 		e.lose(Lost{Host: name(strings.TrimPrefix(l.Host, "/")), Client: name(l.ClientID), Times: 1, At: l.By})
 	}
+
 	return e
 }
 
@@ -145,22 +147,28 @@ func Join(a, b Episode) Episode {
 		out.Class = pickCause(a.Class, b.Class)
 		return out
 	}
+
 	out.Broker = b.Broker
 	if b.From.Before(a.From) {
 		out.From = b.From
 	}
+
 	if b.To.After(a.To) {
 		out.To = b.To
 	}
+
 	out.Rebalances += b.Rebalances
 	out.Losses += b.Losses
 	out.Stayed = (a.Losses == 0 || a.Stayed) && (b.Losses == 0 || b.Stayed) && out.Losses > 0
 	out.Lost = slices.Clone(a.Lost)
+
 	for _, l := range b.Lost {
 		out.lose(l)
 	}
+
 	out.Still = longer(a.Still, b.Still)
 	out.Class = pickCause(a.Class, b.Class)
+
 	return out
 }
 
@@ -176,11 +184,14 @@ func pickCause(earlier, later diagnose.Class) diagnose.Class {
 		case c != "":
 			return 1
 		}
+
 		return 0
 	}
+
 	if weight(later) < weight(earlier) {
 		return earlier
 	}
+
 	return later
 }
 
@@ -200,6 +211,7 @@ func longer(a, b *Still) *Still {
 	case b.Lasted() > a.Lasted():
 		return b
 	}
+
 	return a
 }
 
@@ -214,9 +226,11 @@ func Condense(episodes []Episode, most int) []Episode {
 				closest = i
 			}
 		}
+
 		out[closest-1] = Join(out[closest-1], out[closest])
 		out = slices.Delete(out, closest, closest+1)
 	}
+
 	return out
 }
 

@@ -20,6 +20,7 @@ func causePatterns() []pattern {
 			messages[e.Message] = e.Description
 		}
 	}
+
 	var out []pattern
 	for _, c := range logcause.All() {
 		from := len(out)
@@ -30,13 +31,16 @@ func causePatterns() []pattern {
 			x.negated = negated
 			out = append(out, x)
 		}
+
 		for _, code := range c.Codes {
 			out = append(out, spellCode(code, messages[code])...)
 		}
+
 		for i := from; i < len(out); i++ {
 			out[i].kind, out[i].id = c.Kind, c.ID
 		}
 	}
+
 	return out
 }
 
@@ -49,6 +53,7 @@ func spellCode(code, message string) []pattern {
 	class := strings.ReplaceAll(words, " ", "")
 	message, _, _ = strings.Cut(strings.ToLower(strings.TrimSuffix(message, ".")), ". ")
 	message = strings.TrimPrefix(strings.TrimPrefix(message, "the "), "a ") // librdkafka drops the article
+
 	return []pattern{
 		{word: name, token: code, common: strings.Count(code, "_") < 3},
 		{word: class + "exception", token: class + "exception", common: true}, // Java
@@ -75,6 +80,7 @@ func nameCodes(text string) string {
 	if (!strings.Contains(text, "ode") && !strings.Contains(text, "CODE")) || !numericCode.MatchString(text) || !aboutKafka.MatchString(text) || otherCodes.MatchString(text) {
 		return text
 	}
+
 	return numericCode.ReplaceAllStringFunc(text, func(field string) string {
 		code, _ := strconv.ParseInt(numericCode.FindStringSubmatch(field)[1], 10, 16)
 		if e := kerr.TypedErrorForCode(int16(code)); e != nil && int64(e.Code) == code && !strings.Contains(text, e.Message) {
@@ -106,9 +112,11 @@ func isInName(text, word string, end int) bool {
 	for from > 0 && ((text[from-1] >= 'a' && text[from-1] <= 'z') || isDigit(text[from-1]) || strings.IndexByte("._-", text[from-1]) >= 0) {
 		from--
 	}
+
 	if end-from < len(word)-strings.Count(word, " ") || !namesResource.MatchString(text[max(0, from-maxLead):from]) {
 		return false
 	}
+
 	// After a blank, a word that stands alone may be the next one of the sentence.
 	return text[from-1] != ' ' || end-from > len(word) || (end < len(text) && strings.IndexByte("_-", text[end]) >= 0)
 }
@@ -124,10 +132,12 @@ func (r *Reader) match(text string) (best, ended hit) {
 	clear(r.ends)
 	r.table.matcher.find(text, r.ends)
 	var event, reason hit
+
 	for w, end := range r.ends {
 		if w >= len(r.table.patterns) || !r.table.patterns[w].fits(text, end) || isInName(text, r.table.patterns[w].word, end) {
 			continue
 		}
+
 		h := hit{&r.table.patterns[w], end}
 		slot := &event
 		switch {
@@ -136,16 +146,19 @@ func (r *Reader) match(text string) (best, ended hit) {
 		case h.isError():
 			slot = &reason
 		}
+
 		if slot.pattern == nil || h.precedes(slot.pattern) {
 			*slot = h
 		}
 	}
+
 	switch {
 	case reason.pattern != nil && (event.pattern == nil || event.yieldsTo(reason.pattern)):
 		return reason, ended
 	case ended.pattern != nil && (event.pattern == nil || ended.index < event.index):
 		return ended, hit{}
 	}
+
 	return event, hit{}
 }
 
@@ -172,6 +185,7 @@ func (p *pattern) yieldsTo(reason *pattern) bool {
 	case p.kind == diagnose.LogSessionTimedOut:
 		return reason.cause.Class == diagnose.CoordinatorTrouble
 	}
+
 	vague := []diagnose.LogKind{diagnose.LogProcessStop, diagnose.LogProcessKilled, diagnose.LogNotLeader, diagnose.LogFetchTopicID, diagnose.LogRejoin}
 	return slices.Contains(vague, p.kind) && !reason.cause.Weak
 }

@@ -49,9 +49,11 @@ func cut(s string, n int) string {
 	if len(s) <= n {
 		return s
 	}
+
 	s = s[:n]
 	for len(s) > 0 && !utf8.ValidString(s[max(0, len(s)-utf8.UTFMax):]) {
 		s = s[:len(s)-1]
 	}
+
 	return s + "…"
 }

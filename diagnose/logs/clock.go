@@ -71,6 +71,7 @@ func (c *clockOf) complete(own, collector stamp) stamp {
 	if delay := difference - offset; delay.Abs() <= maxCollectorDelay {
 		c.zoneOffset = offset
 	}
+
 	return exactStamp(own.Add(c.zoneOffset))
 }
 
@@ -93,6 +94,7 @@ func crossNewYear(t, known time.Time) time.Time {
 			return moved
 		}
 	}
+
 	return t
 }
 
@@ -126,6 +128,7 @@ func (c *clockOf) endToday(findings []diagnose.LogFinding) {
 			}
 		}
 	}
+
 	for i := range findings {
 		f := &findings[i]
 		moveBack(&f.First, &f.Last, &f.Resumed)

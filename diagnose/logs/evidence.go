@@ -19,6 +19,7 @@ func Evidence(t diagnose.LogText, now time.Time) diagnose.Evidence {
 	if at.IsZero() {
 		at = now
 	}
+
 	window := min(max(t.To.Sub(t.From), minWindow), maxWindow)
 	skipped := diagnose.Reading{Status: diagnose.StatusSkipped, Error: "only log text was given"}
 	e := diagnose.Evidence{
@@ -27,6 +28,7 @@ func Evidence(t diagnose.LogText, now time.Time) diagnose.Evidence {
 		Metrics:       diagnose.MetricsSource{Reading: skipped},
 		GroupsReading: skipped, Watcher: diagnose.Watcher{Reading: skipped}, ClientsReading: skipped, Pods: skipped,
 	}
+
 	Attach(&e, t, "log text")
 	return e
 }

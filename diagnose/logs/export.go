@@ -15,9 +15,11 @@ func isTooDeep(line []byte) bool {
 	if len(line) <= maxNesting || bytes.Count(line, []byte{'{'})+bytes.Count(line, []byte{'['}) <= maxNesting {
 		return false
 	}
+
 	depth := 0
 	inString := false
 	escaped := false
+
 	for _, c := range line[max(0, bytes.Index(line, []byte(`{"`))):] {
 		switch {
 		case inString:
@@ -33,6 +35,7 @@ func isTooDeep(line []byte) bool {
 			depth = max(0, depth-1)
 		}
 	}
+
 	return false
 }
 
@@ -74,6 +77,7 @@ func (r *Reader) splitExport(piece []byte) []byte {
 			x.inString = x.escaped || c != '"'
 			x.escaped = !x.escaped && c == '\\'
 			x.write(c, r.o.MaxLine)
+
 			if !x.inString && len(x.open) == 1 && x.text[0] == '[' {
 				r.emitElement(1)
 			}
@@ -98,6 +102,7 @@ func (r *Reader) splitExport(piece []byte) []byte {
 			x.write(c, r.o.MaxLine)
 		}
 	}
+
 	return nil
 }
 
@@ -120,13 +125,16 @@ func (r *Reader) closeBracket(c byte) {
 	x := &r.export
 	x.text = bytes.TrimRight(x.text, ", ")
 	x.write(c, r.o.MaxLine)
+
 	if x.skipped > 0 {
 		x.skipped--
 		return
 	}
+
 	n := len(x.open) - 1
 	from := x.open[n]
 	x.open = x.open[:n]
+
 	if n == 0 || x.text[x.open[n-1]] == '[' {
 		r.emitElement(from)
 	}
@@ -138,9 +146,11 @@ func (r *Reader) emitElement(from int) {
 	if x.cut {
 		r.gaps.LongLines++
 	}
+
 	if x.deep {
 		r.gaps.DeepJSON = true
 	}
+
 	element := x.text[from:]
 	if len(element) > 0 && element[0] == '"' {
 		element = []byte(`{"message":` + string(element) + "}")

@@ -98,6 +98,7 @@ func first(all []form, text string) string {
 			return bounded(m[1])
 		}
 	}
+
 	return ""
 }
 
@@ -106,6 +107,7 @@ func empty(s string) bool {
 	if strings.ContainsRune(s, utf8.RuneError) {
 		return true // a name with broken bytes would be another name
 	}
+
 	switch strings.Trim(s, "'\".") {
 	case "", "None", "null", "Optional", "Optional.empty", "none", "nil",
 		// Words of prose that stand where a name could.
@@ -137,26 +139,31 @@ func fill(f *diagnose.LogFinding, p *pattern, text string) {
 			}
 		}
 	}
+
 	pick := func(name string, from []form) string {
 		if v := named[name]; v != "" && !empty(v) {
 			return bounded(v)
 		}
 		return first(from, text)
 	}
+
 	f.Group, f.Client = pick("group", groupForms), pick("client", clientForms)
 	f.Member, f.Instance = pick("member", memberForms), pick("instance", instanceForms)
 	f.Detail = discreet(strings.TrimSpace(named["detail"]), 160)
 	f.Request, f.HeldBackBy = findRequests(f.Kind, text)
+
 	if f.By == java && pythonMark.MatchString(text) {
 		f.By = python
 	}
 	if len(f.Member) < 16 && !strings.ContainsAny(f.Member, "-0123456789") {
 		f.Member = "" // a word, no id
 	}
+
 	if n, err := strconv.ParseInt(pick("node", nodeForms), 10, 32); err == nil && n >= 0 {
 		id := int32(n)
 		f.Node = &id
 	}
+
 	if n, err := strconv.ParseFloat(named["n"], 64); err == nil && n >= 0 && n < 1e15 {
 		f.Low = int64(n)
 		f.High = f.Low
@@ -169,9 +176,11 @@ func levelOf(text string) string {
 	if m := levels.FindString(text); m != "" {
 		return m
 	}
+
 	if m := otherLevels.FindStringSubmatch(text); m != nil {
 		return strings.Join(m[1:], "")
 	}
+
 	return ""
 }
 
@@ -191,6 +200,7 @@ func normalizeLevel(level string) string {
 	case "7", "20":
 		return "DEBUG"
 	}
+
 	return level
 }
 
@@ -207,5 +217,6 @@ func sourceOf(text string) string {
 			}
 		}
 	}
+
 	return ""
 }

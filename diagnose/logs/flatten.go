@@ -47,31 +47,39 @@ func (c *clockOf) unwrap(line string, depth int) record {
 	if strings.HasSuffix(line, "},") { // copied out of an array
 		line = line[:len(line)-1]
 	}
+
 	i := strings.IndexByte(line, '{')
 	if i < 0 || depth >= maxDepth || !strings.HasSuffix(line, "}") {
 		return record{text: line}
 	}
+
 	// An object may stand behind a prefix: a collector's, or the message that it adds fields to.
 	if strings.Contains(line[:i], "[Consumer") || i > 200 || isTooDeep([]byte(line[i:])) {
 		return record{text: line}
 	}
+
 	var o map[string]any
 	if json.Unmarshal([]byte(line[i:]), &o) != nil || len(o) == 0 {
 		return record{text: line}
 	}
+
 	r := c.flatten(o, depth)
+
 	// Without a message of its own, the record's words may be in an object that flatten skips.
 	if len(r.stack) == 0 && (r.text == "" || (!r.hasMessage && hasSkippedObject(o))) {
 		return record{text: line}
 	}
+
 	if prefix := line[:i]; !r.hasMessage || levelOf(prefix) != "" || isThrown(prefix) {
 		r.text = prefix + r.text
 	} else {
 		r.at = c.complete(r.at, c.read(prefix, i))
 	}
+
 	if thread := word(o, "thread"); thread != "" {
 		r.text = "[" + thread + "] " + r.text
 	}
+
 	return r
 }
 
@@ -92,6 +100,7 @@ func (c *clockOf) flatten(o map[string]any, depth int) record {
 			o[k] = list[0]
 		}
 	}
+
 	for _, k := range envelopeKeys {
 		if inner, ok := o[k].(map[string]any); ok && !r.hasMessage && depth < maxDepth {
 			if x := c.flatten(inner, depth+1); x.hasMessage {
@@ -100,36 +109,42 @@ func (c *clockOf) flatten(o map[string]any, depth int) record {
 			}
 		}
 	}
+
 	for _, k := range messageKeys {
 		if s, ok := o[k].(string); ok && r.text == "" && s != "" {
 			r = c.split(s, depth)
 			used[k] = true
 		}
 	}
+
 	for _, k := range stackKeys {
 		if stack := listStack(o[k], depth); len(stack) > 0 {
 			r.stack = append(r.stack, stack...)
 			used[k] = true
 		}
 	}
+
 	for _, k := range timeKeys {
 		if s := word(o, k); s != "" && !r.at.isExact() {
 			r.at = c.complete(r.at, c.read(s, len(s)))
 		}
 		used[k] = true
 	}
+
 	for _, k := range levelKeys {
 		if s := word(o, k); s != "" && r.level == "" {
 			r.level = s
 		}
 		used[k] = true
 	}
+
 	parts := []string{r.text}
 	for _, k := range slices.Sorted(maps.Keys(o)) {
 		if v := word(o, k); !used[k] && !dullKeys[k] && v != "" {
 			parts = append(parts, k+"="+v)
 		}
 	}
+
 	r.text = strings.TrimSpace(strings.Join(parts, " "))
 	return r
 }
@@ -141,9 +156,11 @@ func (c *clockOf) split(s string, depth int) record {
 	if len(all) == 0 {
 		return record{}
 	}
+
 	r := c.unwrap(all[0], depth+1)
 	r.stack = append(r.stack, all[1:]...)
 	r.hasMessage = true
+
 	return r
 }
 
@@ -163,13 +180,16 @@ func listStack(v any, depth int) []string {
 	if s, ok := v.(string); ok {
 		return lines(s)
 	}
+
 	o, ok := v.(map[string]any)
 	if !ok || depth > maxNesting {
 		return nil
 	}
+
 	if s, ok := o["stacktrace"].(string); ok {
 		return lines(s)
 	}
+
 	return append([]string{"Caused by: " + word(o, "name") + ": " + word(o, "message")}, listStack(o["cause"], depth+1)...)
 }
 
@@ -187,7 +207,9 @@ func word(o map[string]any, key string) string {
 		if code := cmp.Or(word(v, "errorCode"), word(v, "error_code")); code != "" {
 			return "errorCode=" + code
 		}
+
 		return word(v, "epochSecond") // log4j2's instant
 	}
+
 	return ""
 }

@@ -47,9 +47,11 @@ func (g *groups) hear(text string, line int64) {
 	if name == "" {
 		return
 	}
+
 	g.several = g.several || (g.last != "" && g.last != name)
 	g.last = name
 	g.line = line
+
 	if g.of == nil {
 		g.of = map[string]string{}
 	}
@@ -73,11 +75,13 @@ func (g *groups) only(all []diagnose.LogFinding) {
 	if g.last == "" || g.several {
 		return
 	}
+
 	for _, f := range all {
 		if f.Group != "" && f.Group != g.last {
 			return
 		}
 	}
+
 	for i, f := range all {
 		if f.Group == "" && f.Client == "" && needsGroup(f) {
 			all[i].Group = g.last
@@ -91,6 +95,7 @@ func needsGroup(f diagnose.LogFinding) bool {
 	if f.By == broker || f.By == app {
 		return false
 	}
+
 	switch f.Kind {
 	case diagnose.LogCommitFailed, diagnose.LogCommitNotSent, diagnose.LogAutoCommitFailed, diagnose.LogFenced,
 		diagnose.LogMemberUnknown, diagnose.LogGroupGone, diagnose.LogHeartbeatRebal, diagnose.LogRejoin, diagnose.LogEnded:
@@ -115,13 +120,16 @@ func threadOf(text string) string {
 	for _, end := range []string{"[Consumer ", "[Worker ", " - ", " : "} {
 		head, _, _ = strings.Cut(head, end)
 	}
+
 	if m := springThread.FindStringSubmatch(head); m != nil {
 		return strings.TrimSpace(m[1])
 	}
+
 	for _, m := range bracketed.FindAllStringSubmatch(head, 5) {
 		if !noThread.MatchString(m[1]) {
 			return strings.TrimSpace(m[1])
 		}
 	}
+
 	return ""
 }

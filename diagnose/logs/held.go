@@ -51,13 +51,16 @@ func (h *held) continuedBy(raw []byte) bool {
 	if n == 0 || n >= maxHeldLines || len(h.text)+len(raw) > maxHeld {
 		return false
 	}
+
 	body, before := raw[margin(raw):], h.line(n-1)
 	if len(body) == 0 || len(before) == margin(before) {
 		return false
 	}
+
 	if bytes.Contains(h.line(0), []byte(`{"`)) && !bytes.HasSuffix(h.text, []byte("}")) {
 		return !bytes.HasPrefix(body, []byte(`{"`)) && !sharePrefix(h.line(0), raw) && !frame(body) // inside an object
 	}
+
 	switch {
 	case bytes.HasPrefix(body, []byte(`{"`)), bytes.Equal(body, []byte("{")):
 		return false
@@ -92,11 +95,13 @@ func sharePrefix(a, b []byte) bool {
 	if len(a) < enough || len(b) < enough {
 		return false
 	}
+
 	for i := range enough {
 		if a[i] != b[i] && (!isDigit(a[i]) || !isDigit(b[i])) {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -112,6 +117,7 @@ func shaped(s []byte, form string) bool {
 	if len(s) < len(form) {
 		return false
 	}
+
 	for i := range len(form) {
 		c := s[i]
 		switch form[i] {
@@ -129,6 +135,7 @@ func shaped(s []byte, form string) bool {
 			}
 		}
 	}
+
 	return true
 }
 
@@ -161,6 +168,7 @@ func begins(s []byte) bool {
 	case c|0x20 < 'a' || c|0x20 > 'z':
 		return false
 	}
+
 	first, _, _ := bytes.Cut(s[:min(len(s), 120)], []byte(" "))
 	return shaped(s, "aaa 00 00:00:00") || shaped(s, "aaa  0 00:00:00") || shaped(s, "aaa 00, 0000 ") || level(s) ||
 		frame(s) || bytes.HasPrefix(s, []byte("Exception in thread")) || bytes.HasPrefix(s, []byte("Traceback")) ||
@@ -196,6 +204,7 @@ func (r *Reader) release() {
 	case n > 1:
 		r.several()
 	}
+
 	h.text = h.text[:0]
 	h.ends = h.ends[:0]
 }
@@ -208,32 +217,39 @@ func (r *Reader) several() {
 			r.whole(h.line(i), h.first+int64(i))
 		}
 	}
+
 	if !r.table.matcher.any(h.text) {
 		each(0, len(h.ends))
 		return
 	}
+
 	all := make([]string, len(h.ends))
 	for i := range all {
 		all[i] = string(bytes.TrimRight(h.line(i), "\r"))
 	}
+
 	all = withoutMargin(all)
 	if o := object(all); o != "" {
 		r.whole([]byte(o), h.first)
 		return
 	}
+
 	for from := 0; from < len(all); {
 		to := from + 1
 		for to < len(all) && r.goesOn(all, from, to) {
 			to++
 		}
+
 		if to-from > 1 && !r.oneRecord(all[from:to]) {
 			to = from + 1
 		}
+
 		if to = max(to, r.findKnownEnd(all, from)); to-from == 1 {
 			each(from, to)
 		} else {
 			r.whole([]byte(joined(all[from:to])), h.first+int64(from))
 		}
+
 		from = to
 	}
 }
@@ -244,18 +260,22 @@ func (r *Reader) findKnownEnd(all []string, from int) int {
 	const mostParts = 6
 	end := from
 	known, _ := r.match(all[from])
+
 	for to := from + 2; to <= min(len(all), from+mostParts); to++ {
 		before := strings.TrimSpace(all[to-2])
 		part, _ := r.match(all[to-1])
 		if part.pattern != nil && known.pattern != nil && (part.pattern == known.pattern || strings.HasSuffix(before, ".")) {
 			break // another record
 		}
+
 		whole, _ := r.match(strings.Join(all[from:to], " "))
 		if whole.pattern != known.pattern && (whole.pattern != part.pattern || first(clientForms, all[from]) != "") {
 			end = to
 		}
+
 		known = whole
 	}
+
 	return end
 }
 
@@ -268,6 +288,7 @@ func withoutMargin(all []string) []string {
 			shared = shared[:len(shared)-1]
 		}
 	}
+
 	out := make([]string, len(all))
 	for i, s := range all {
 		s = s[len(shared):]
@@ -276,6 +297,7 @@ func withoutMargin(all []string) []string {
 		}
 		out[i] = s
 	}
+
 	return out
 }
 
@@ -284,12 +306,14 @@ func object(all []string) string {
 	if !strings.Contains(all[0], "{") || !strings.HasSuffix(strings.TrimSpace(all[len(all)-1]), "}") {
 		return ""
 	}
+
 	for _, between := range []string{"", " "} {
 		s := strings.Join(all, between)
 		if json.Valid([]byte(s[strings.IndexByte(s, '{'):])) {
 			return s
 		}
 	}
+
 	return ""
 }
 
@@ -302,14 +326,17 @@ func (r *Reader) goesOn(all []string, from, next int) bool {
 	if before := strings.TrimSpace(all[next-1]); strings.HasSuffix(before, ",") || (strings.HasSuffix(before, ":") && !openMember.MatchString(before)) {
 		return true // the reason follows
 	}
+
 	widest := 0
 	for _, s := range all[from:] {
 		if strings.Contains(strings.TrimSpace(s), " ") {
 			widest = max(widest, utf8.RuneCountInString(s))
 		}
 	}
+
 	word, _, _ := strings.Cut(strings.TrimSpace(all[next]), " ")
 	n := utf8.RuneCountInString(all[next-1])
+
 	return widest >= minWidth && n+1+utf8.RuneCountInString(word) > widest
 }
 
@@ -322,18 +349,22 @@ func (r *Reader) oneRecord(all []string) bool {
 		if h.pattern == nil {
 			continue
 		}
+
 		if h.pattern == previous && h.token == "" {
 			return false
 		}
+
 		known = known + 1
 		previous = h.pattern
 		if i > 0 && (known > 1 || !hasClock([]byte(all[0]))) && strings.ContainsAny(s[:1], "ABCDEFGHIJKLMNOPQRSTUVWXYZ[") && strings.ContainsAny(all[i-1][len(all[i-1])-1:], ".)") {
 			return false
 		}
 	}
+
 	if h, _ := r.match(joined(all)); h.pattern == nil {
 		return known == 0
 	}
+
 	return known < 2 || strings.Contains(all[0], "[Consumer ") || hasClock([]byte(all[0]))
 }
 
@@ -344,6 +375,7 @@ func joined(all []string) string {
 	for _, s := range all {
 		widest = max(widest, utf8.RuneCountInString(s))
 	}
+
 	anywhere := 0
 	for i := 1; i < len(all); i++ {
 		anywhere += broken(all[i-1], all[i])
@@ -353,6 +385,7 @@ func joined(all []string) string {
 			anywhere++
 		}
 	}
+
 	var b strings.Builder
 	b.WriteString(all[0])
 	for i := 1; i < len(all); i++ {
@@ -361,6 +394,7 @@ func joined(all []string) string {
 		}
 		b.WriteString(all[i])
 	}
+
 	return b.String()
 }
 
@@ -369,14 +403,17 @@ func broken(before, after string) int {
 	if strings.HasSuffix(before, " ") || strings.HasPrefix(after, " ") {
 		return 1 // a wrap between words takes the space away
 	}
+
 	last := before[strings.LastIndexByte(before, ' ')+1:]
 	first := after
 	if i := strings.IndexByte(after, ' '); i >= 0 {
 		first = after[:i]
 	}
+
 	if last == "" || first == "" {
 		return 0
 	}
+
 	l := last[len(last)-1]
 	f := first[0]
 	switch {
@@ -387,9 +424,11 @@ func broken(before, after string) int {
 	case strings.IndexByte(",;)]}", l) >= 0, strings.IndexByte("([{", f) >= 0:
 		return -2
 	}
+
 	key, _, _ := strings.Cut(first, "=")
 	a := plain(last)
 	b := plain(key)
+
 	switch whole, both := vocabulary()[a+b], vocabulary()[a] && vocabulary()[b]; {
 	case whole && (!both || unicode.IsUpper(rune(f))):
 		return 2

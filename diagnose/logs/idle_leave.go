@@ -45,6 +45,7 @@ func (l *idleLeave) findPollTimeout(event *candidate) *candidate {
 		l.leave = nil // the next revocation is that of another member
 		l.revoke = nil
 	}
+
 	if l.leave == nil || l.revoke == nil || !l.revokeFollowsLeave() {
 		return nil
 	}
@@ -55,6 +56,7 @@ func (l *idleLeave) findPollTimeout(event *candidate) *candidate {
 
 	l.leave = nil
 	l.revoke = nil
+
 	return &timeout
 }
 

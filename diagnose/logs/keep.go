@@ -65,6 +65,7 @@ func key(f diagnose.LogFinding) string {
 	if f.Node != nil {
 		node = *f.Node
 	}
+
 	if f.Kind == diagnose.LogFetchTransport {
 		f.Member = "" // a session id, another one each time
 	}
@@ -102,16 +103,19 @@ func (k *keeper) add(f diagnose.LogFinding, lines int64) *diagnose.LogFinding {
 	if k.group != "" && f.Group == k.group {
 		into = &k.asked
 	}
+
 	own := into.put(added)
 
 	if into.size > k.most {
 		lost := into.removeLeastTelling(own)
 		delete(k.index, lost.id)
 		k.dropped += lost.lines
+
 		if lost == added {
 			return nil
 		}
 	}
+
 	return &added.LogFinding
 }
 
@@ -128,14 +132,17 @@ func (t *tally) count(line diagnose.LogFinding) *diagnose.LogFinding {
 	t.Low = min(before.Low, line.Low)
 	t.High = max(before.High, line.High)
 	t.Last = before.Last
+
 	if line.Last.After(before.Last) {
 		t.Last = line.Last
 	}
+
 	t.noteTime(line)
 
 	if !isEarliest {
 		return nil
 	}
+
 	return &t.LogFinding
 }
 
@@ -162,6 +169,7 @@ func (r *room) put(t *tally) *shelf {
 
 	r.shelves[i].tallies = append(r.shelves[i].tallies, t)
 	r.size++
+
 	return r.shelves[i]
 }
 
@@ -185,6 +193,7 @@ func (r *room) removeLeastTelling(grown *shelf) *tally {
 	lost := fullest.tallies[oldest]
 	fullest.tallies = slices.Delete(fullest.tallies, oldest, oldest+1)
 	r.size--
+
 	return lost
 }
 
@@ -223,6 +232,7 @@ func (k *keeper) pickWorst(most int) []diagnose.LogFinding {
 			a.First.Compare(b.First),
 		)
 	})
+
 	return all[:min(len(all), most)]
 }
 

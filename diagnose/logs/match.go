@@ -21,9 +21,11 @@ func newMatcher(words []string) *matcher {
 	for _, c := range " \t\r\n>" {
 		m.class[c] = space
 	}
+
 	for i, w := range words {
 		words[i] = strings.ReplaceAll(w, " ", "")
 	}
+
 	for _, w := range words {
 		for i := range len(w) {
 			if m.class[w[i]] == 0 {
@@ -32,14 +34,17 @@ func newMatcher(words []string) *matcher {
 			}
 		}
 	}
+
 	for c := byte('A'); c <= 'Z'; c++ {
 		m.class[c] = m.class[c+'a'-'A']
 	}
+
 	m.next = make([]int32, 0, (1+len(strings.Join(words, "")))*m.classes)
 	m.grow()
 	for i, w := range words {
 		m.add(w, i)
 	}
+
 	m.link()
 	return m
 }
@@ -59,6 +64,7 @@ func (m *matcher) add(w string, index int) {
 		}
 		state = m.next[at]
 	}
+
 	m.words[state] = append(m.words[state], index)
 }
 
@@ -72,17 +78,21 @@ func (m *matcher) link() {
 			queue = append(queue, s)
 		}
 	}
+
 	for s := range m.words { // a space changes nothing
 		m.next[s*m.classes+space] = int32(s)
 	}
+
 	for len(queue) > 0 {
 		s := queue[0]
 		queue = queue[1:]
 		m.words[s] = append(m.words[s], m.words[fail[s]]...)
+
 		for c := range m.classes {
 			if c == space {
 				continue
 			}
+
 			at := int(s)*m.classes + c
 			back := m.next[int(fail[s])*m.classes+c]
 			if n := m.next[at]; n != 0 {
@@ -104,6 +114,7 @@ func (m *matcher) any(text []byte) bool {
 			return true
 		}
 	}
+
 	return false
 }
 

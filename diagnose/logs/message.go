@@ -36,6 +36,7 @@ func messageOf(text string, end int) string {
 			from = n
 		}
 	}
+
 	// Only where an exception begins, so that a secret's value never loses its key.
 	lead := text[from:max(from, cmp.Or(end, len(text)))]
 	for _, mark := range []string{"Caused by: ", "nested exception is "} {
@@ -44,23 +45,28 @@ func messageOf(text string, end int) string {
 			lead = lead[i+len(mark):]
 		}
 	}
+
 	if end-from > maxMessage || isThrown(lead) {
 		if all := javaPackage.FindAllStringIndex(lead, -1); len(all) > 0 {
 			from += all[len(all)-1][0]
 		}
 	}
+
 	// A rejected value may hold a full stop, and only the setting after it shows it to be a secret.
 	end = max(end, from, strings.Index(text, " for configuration "))
 	if i := strings.Index(text[end:], ". "); i >= 0 {
 		text = text[:end+i]
 	}
+
 	text = cut(text[from:], 600)
 	if strings.ContainsAny(text, "([") {
 		text = inlineFrames.ReplaceAllString(loggerLast.ReplaceAllString(text, ""), "")
 	}
+
 	if strings.Contains(text, "Exception") {
 		text = javaPackage.ReplaceAllString(text, "$1")
 	}
+
 	return strings.Trim(text, ".:, ")
 }
 
@@ -72,6 +78,7 @@ func shorten(message string) string {
 	if strings.HasSuffix(message, "…") {
 		return cut(message, maxMessage)
 	}
+
 	_, tail, _ := strings.Cut(message[len(message)-maxMessage/2:], " ")
 	return strings.TrimSpace(cut(message, maxMessage-len(tail)) + " " + tail)
 }
@@ -85,5 +92,6 @@ func shape(message string) string {
 		}
 		b.WriteString(word + " ")
 	}
+
 	return b.String()
 }

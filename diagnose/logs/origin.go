@@ -107,6 +107,7 @@ func (o *origins) nameInput(name string) string {
 	folder, base := path.Split(filepath.ToSlash(name))
 	base = rotationDate.ReplaceAllString(strings.TrimSuffix(base, ".gz"), "")
 	base = rotationNumber.ReplaceAllString(base, "$1$2")
+
 	if origin, known := o.byPath[folder+base]; known || len(o.byPath) >= maxInputNames {
 		return origin
 	}
@@ -115,6 +116,7 @@ func (o *origins) nameInput(name string) string {
 		o.byPath = map[string]string{}
 		o.taken = map[string]int{}
 	}
+
 	origin := bounded(cleaned([]byte(base)))
 	o.taken[origin]++
 	if n := o.taken[origin]; n > 1 {
@@ -134,5 +136,6 @@ func findStreamOrigin(before []byte) string {
 	if i < 0 {
 		return ""
 	}
+
 	return first(originForms, string(before[i:]))
 }

@@ -64,10 +64,12 @@ func (p *pattern) fits(text string, end int) bool {
 	if p.re.SubexpIndex("limit") >= 0 {
 		return reachesLimit(p.re, text)
 	}
+
 	owner := p.re.SubexpIndex("owner")
 	if owner < 0 {
 		return p.re.MatchString(text) != p.negated
 	}
+
 	m := p.re.FindStringSubmatch(text)
 	return m != nil && m[owner] == m[p.re.SubexpIndex("member")]
 }
@@ -246,10 +248,12 @@ func rejectionPatterns() []pattern {
 		p(diagnose.LogHeartbeatUnknown, rdkafka, "heartbeat error response", unknownMember),
 		p(diagnose.LogHeartbeatUnknown, "", "heartbeatresponse", `HeartbeatResponse.*`+unknownMember),
 	}
+
 	for _, state := range logcause.NotJoined {
 		is := `(?P<detail>` + regexp.QuoteMeta(state) + `)\b`
 		out = append(out, p(diagnose.LogMemberUnknown, "", strings.ToLower(state), `(?i:commit).*`+is+`.*`+rejected))
 	}
+
 	return out
 }
 

@@ -69,8 +69,10 @@ func compile() compiled {
 		words[i] = p.word
 		c.patterns[i].index, c.patterns[i].cause = i, logcause.Find(diagnose.LogFinding{Kind: p.kind, Cause: p.id})
 	}
+
 	words = append(words, troubleWords...)
 	c.matcher = newMatcher(words)
+
 	return c
 }
 
@@ -137,15 +139,18 @@ func (r *Reader) AddFrom(name string, in io.Reader) error {
 	found := r.found
 	var line []byte
 	var err error
+
 	for err == nil {
 		line, err = r.readLine(b, line[:0])
 		if r.lines-first <= sniffedLines && bytes.IndexByte(line, 0) >= 0 {
 			isBinary = true
 		}
+
 		if len(line) > 0 && !r.takeTableLine(line, r.lines-first) {
 			r.line(line, r.lines)
 		}
 	}
+
 	r.finishRow()
 	r.release()
 	if len(r.export.open) > 0 {
@@ -153,16 +158,19 @@ func (r *Reader) AddFrom(name string, in io.Reader) error {
 		r.export = export{}
 		r.gaps.Truncated = true
 	}
+
 	if isBinary {
 		if r.closeTrace(); r.found == found {
 			r.gaps.NotText++
 		}
 	}
+
 	if errors.Is(err, io.ErrUnexpectedEOF) {
 		r.gaps.Truncated = true
 	} else if !errors.Is(err, io.EOF) {
 		return fmt.Errorf("read log text, line %d: %w", r.lines+1, err)
 	}
+
 	return nil
 }
 
@@ -174,18 +182,22 @@ func (r *Reader) readLine(b *bufio.Reader, line []byte) ([]byte, error) {
 		if first && len(piece) > 0 {
 			r.lines++
 		}
+
 		if len(line) == 0 {
 			piece = bytes.TrimLeft(piece, "\x00") // logrotate's copytruncate leaves a hole
 		}
+
 		if len(r.export.open) > 0 || (first && len(r.csv.row) == 0 && startsExport(piece)) {
 			r.release()
 			piece = r.splitExport(piece)
 		}
+
 		room := r.o.MaxLine - len(line)
 		if !cut && len(bytes.TrimSuffix(piece, []byte{'\n'})) > room {
 			cut = true
 			r.gaps.LongLines++
 		}
+
 		line = append(line, piece[:min(len(piece), room)]...)
 		if !errors.Is(err, bufio.ErrBufferFull) {
 			return line, err
@@ -209,9 +221,11 @@ func (r *Reader) Text() diagnose.LogText {
 	if r.o.From.IsZero() && r.o.To.IsZero() {
 		r.clock.endToday(t.Findings)
 	}
+
 	setSpan(&t)
 	r.groups.only(t.Findings)
 	e := diagnose.Evidence{LogText: t}.Sorted()
+
 	return e.LogText
 }
 
@@ -224,14 +238,17 @@ func (r *Reader) line(raw []byte, number int64) {
 	if noBreak := []byte("\u00a0"); bytes.Contains(raw, noBreak) { // from a web page or a mail
 		raw = bytes.ReplaceAll(raw, noBreak, []byte{' '})
 	}
+
 	if len(raw) > maxWrapped {
 		r.release()
 		r.whole(raw, number)
 		return
 	}
+
 	if !r.held.continuedBy(raw) {
 		r.release()
 	}
+
 	r.held.add(raw, number)
 }
 
@@ -239,30 +256,37 @@ func (r *Reader) line(raw []byte, number int64) {
 func (r *Reader) whole(raw []byte, number int64) {
 	r.number = number
 	defer r.remember(raw)
+
 	r.gaps.DeepJSON = r.gaps.DeepJSON || isTooDeep(raw)
 	r.noteFrame(raw)
 	r.origins.noteHeading(raw)
 	r.settings.note(raw)
 	r.idleLeave.noteUnsubscribe(raw, number)
+
 	if bytes.Contains(raw, []byte("groupId=")) {
 		r.groups.hear(r.clock.unwrap(cleaned(raw), 0).text, r.number)
 	}
+
 	if !r.table.matcher.any(raw) {
 		r.clock.followHours(raw)
 		if r.trace.isOpen() && hasHead(raw) {
 			r.closeTrace()
 		}
+
 		if bytes.Contains(raw, []byte("Group member (")) {
 			if m := openMember.FindStringSubmatch(cleaned(raw)); m != nil {
 				r.openFor = bounded(m[1])
 			}
 		}
+
 		return
 	}
+
 	text := cleaned(raw)
 	rec := r.clock.unwrap(text, 0)
 	rec.origin = r.origins.find(text)
 	r.record(rec, text)
+
 	for _, s := range rec.stack {
 		line := []byte(s)
 		r.noteFrame(line)
@@ -293,34 +317,42 @@ func (r *Reader) record(rec record, shown string) {
 	if isFrame(rec.text) {
 		return
 	}
+
 	rec.text = nameCodes(rec.text)
 	best, ended := r.match(rec.text)
 	exception := isThrown(rec.text) || (r.pythonThrower != "" && strings.Contains(rec.text, "Error: "))
 	level := normalizeLevel(cmp.Or(rec.level, levelOf(rec.text)))
+
 	// A trace has one exception of its own; a second one is what grep left of another record.
 	goesOn := rec.head != "" || (exception && rec.level == "" && (r.trace.root == "" || strings.Contains(rec.text, "Caused by: ")))
 	if level == "" && !exception && unlogged.MatchString(rec.text) {
 		level = levelError
 	}
+
 	unknown := best.pattern == nil && (exception || (weighLevel(level) > 0 && !isRoutine(rec.text)) || reportsFailure(rec.text, level))
+
 	// Below an error, a line without a level is the rest of its message.
 	if !goesOn && (best.pattern != nil || exception || level != "" || (unknown && weighLevel(r.trace.level) == 0)) {
 		r.closeTrace()
 		r.trace.level = level
 	}
+
 	if exception {
 		r.trace.root = rec.text
 		r.trace.thrower = r.pythonThrower
 		r.pythonThrower = ""
 		level = cmp.Or(r.trace.level, level, r.findLevelAbove())
 	}
+
 	if best.pattern == nil && !unknown {
 		return
 	}
+
 	c := r.describe(best, rec, goesOn || exception)
 	c.shown = shown
 	c.finding.Level = level
 	r.trace.add(&c)
+
 	if ended.pattern != nil {
 		end := c
 		end.hit, end.finding.Kind, end.finding.Cause = ended, ended.kind, ended.id
@@ -347,6 +379,7 @@ func (r *Reader) describe(h hit, rec record, goesOn bool) candidate {
 	if f.First.IsZero() && (goesOn || (r.headLine == r.number-1 && !hasLevel(r.head[:r.headLen]))) {
 		f.First = r.before()
 	}
+
 	f.Last = f.First
 	r.lastAt = f.First
 	if h.pattern != nil {
@@ -356,12 +389,14 @@ func (r *Reader) describe(h hit, rec record, goesOn bool) candidate {
 		fill(&f, h.pattern, rec.text)
 		r.settings.explain(&f)
 	}
+
 	if f.By == brod && f.Group == "" {
 		f.Group = r.openFor
 	}
 	if f.Group == "" && needsGroup(f) {
 		f.Group = r.groupOf(f, rec, goesOn)
 	}
+
 	return candidate{hit: h, finding: f, text: rec.text}
 }
 
@@ -371,6 +406,7 @@ func (r *Reader) groupOf(f diagnose.LogFinding, rec record, goesOn bool) string 
 	if f.Client != "" {
 		return r.groups.of["client "+f.Client]
 	}
+
 	thread := threadOf(rec.text)
 	line := r.number
 	switch {
@@ -380,9 +416,11 @@ func (r *Reader) groupOf(f diagnose.LogFinding, rec record, goesOn bool) string 
 		thread = threadOf(cleaned(r.head[:r.headLen]))
 		line = r.headLine
 	}
+
 	if line > 0 && r.groups.line == line {
 		return r.groups.last
 	}
+
 	return r.groups.of["thread "+thread]
 }
 
@@ -411,13 +449,16 @@ func (r *Reader) outside(at time.Time) bool {
 	case !at.Before(r.o.From) && (r.o.To.IsZero() || !at.After(r.o.To)):
 		return false
 	}
+
 	r.left.Lines++
 	if r.left.First.IsZero() || at.Before(r.left.First) {
 		r.left.First = at
 	}
+
 	if at.After(r.left.Last) {
 		r.left.Last = at
 	}
+
 	return true
 }
 

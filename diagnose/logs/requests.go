@@ -34,6 +34,7 @@ func findRequests(kind diagnose.LogKind, text string) (failed, ahead diagnose.Lo
 		}
 	default:
 	}
+
 	return "", ""
 }
 

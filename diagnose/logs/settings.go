@@ -35,13 +35,16 @@ func (s *settings) openListing(line string) {
 	if len(m) != 1 {
 		return
 	}
+
 	if s.byGroup == nil {
 		s.byGroup = map[string]*timeouts{}
 	}
+
 	group := strings.Clone(m[0][1])
 	if s.byGroup[group] == nil && len(s.byGroup) < maxListedGroups {
 		s.byGroup[group] = &timeouts{}
 	}
+
 	s.listed = s.byGroup[group]
 }
 
@@ -71,9 +74,11 @@ func (s *settings) note(raw []byte) {
 	if has("group.id = ") || (s.listed != nil && has("Config values")) {
 		s.openListing(cleaned(raw))
 	}
+
 	if !has("imeout") || (!has(".timeout.ms") && !has("_timeout_ms") && !has("sessionTimeout")) {
 		return
 	}
+
 	line := cleaned(raw)
 	for _, m := range sessionLimit.FindAllStringSubmatch(line, -1) {
 		if n, _ := strconv.ParseInt(m[2], 10, 64); m[1] == "min" {
@@ -82,15 +87,18 @@ func (s *settings) note(raw []byte) {
 			s.maxSession.add(n)
 		}
 	}
+
 	for _, m := range timeoutSetting.FindAllStringSubmatch(line, -1) {
 		n, _ := strconv.ParseInt(m[2], 10, 64)
 		if n == 0 {
 			continue
 		}
+
 		s.all.add(m[1], n)
 		if s.listed != nil {
 			s.listed.add(m[1], n)
 		}
+
 		if m[1] == "session" {
 			s.listed = nil // listings are sorted, so this is the last of them
 		}
@@ -105,6 +113,7 @@ func (s *settings) explain(f *diagnose.LogFinding) {
 	} else if f.Group != "" && len(s.byGroup) > 0 {
 		t = timeouts{} // the values are other groups'
 	}
+
 	switch {
 	case f.Kind == diagnose.LogTimeoutRefused && f.Cause == "":
 		f.Low = t.session.low

@@ -41,6 +41,7 @@ func findClock[T string | []byte](text T, from int) (start, end int) {
 			return start, i + 3
 		}
 	}
+
 	return -1, -1
 }
 
@@ -96,6 +97,7 @@ func (s stamp) rank() int {
 	case !s.hasZone:
 		return 2
 	}
+
 	return 3
 }
 
@@ -124,6 +126,7 @@ func (c *clockOf) findStamp(text string, end int) stamp {
 		if from < 0 || (isLater && found.isExact()) {
 			break
 		}
+
 		next = to + len(":00")
 
 		before := text[max(0, from-maxDate):from]
@@ -140,6 +143,7 @@ func (c *clockOf) findStamp(text string, end int) stamp {
 	if found.IsZero() {
 		return parseDigits(text)
 	}
+
 	return c.complete(found, findEpochColumn(text))
 }
 
@@ -184,6 +188,7 @@ func (c *clockOf) parse(text string, from, to int) stamp {
 	hour := atoi(text[from : to-3])
 	minute := atoi(text[to-2 : to])
 	second := atoi(m[1])
+
 	if m[3] != "" && hour <= 12 {
 		if hour %= 12; strings.EqualFold(m[3], "p") {
 			hour += 12
@@ -209,6 +214,7 @@ func (c *clockOf) parse(text string, from, to int) stamp {
 	if m[4] != "" {
 		offset, _ = time.ParseDuration(m[4] + "h0" + m[5] + "m")
 	}
+
 	t = t.Add(-offset)
 
 	switch {
@@ -217,6 +223,7 @@ func (c *clockOf) parse(text string, from, to int) stamp {
 	case year == 0:
 		t = crossNewYear(t, known)
 	}
+
 	c.sawDay = c.sawDay || hasDay
 
 	hasZone := isNamedZone || m[4] != "" || strings.HasPrefix(text[to+len(m[0]):], "Z")
@@ -234,13 +241,16 @@ func (c *clockOf) parseDate(s string) (year, month, day int) {
 	if m := compactDate.FindStringSubmatch(s); m != nil {
 		return atoi(m[1]), atoi(m[2]), atoi(m[3])
 	}
+
 	m := numericDate.FindStringSubmatch(s)
 	if m == nil {
 		return 0, 0, 0
 	}
+
 	a := atoi(m[1])
 	b := atoi(m[3])
 	last := atoi(m[4])
+
 	switch written := m[1] + m[2] + m[3] + m[2] + m[4]; {
 	case len(m[1]) == 4:
 		return a, b, last
@@ -265,10 +275,12 @@ func (c *clockOf) isDayFirst(written string, a, b int) bool {
 	case a == b || strings.Contains(written, "."):
 		return true
 	}
+
 	dayFirst := strings.Contains(written, "-")
 	if c.guessed == "" {
 		c.guessed = written
 		c.guessedDayFirst = dayFirst
 	}
+
 	return dayFirst
 }

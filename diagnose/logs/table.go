@@ -76,6 +76,7 @@ func splitCells(row string, separator byte) (cells []string, isOpen bool) {
 			cell.WriteByte(c)
 		}
 	}
+
 	return append(cells, cell.String()), isOpen
 }
 
@@ -111,6 +112,7 @@ func parseHeader(line []byte) csvTable {
 			return csvTable{separator: separator, columns: columns}
 		}
 	}
+
 	return csvTable{}
 }
 
@@ -131,11 +133,13 @@ func (r *Reader) takeTableLine(line []byte, position int64) bool {
 	} else {
 		isOpen = bytes.Count(line, []byte{'"'})%2 == 0
 	}
+
 	t.row = append(t.row, line...)
 
 	if !isOpen || len(t.row) >= r.o.MaxLine || r.lines-t.rowStart >= maxRowLines {
 		r.finishRow()
 	}
+
 	return true
 }
 
@@ -144,6 +148,7 @@ func (r *Reader) finishRow() {
 	t := &r.csv
 	text := t.row
 	t.row = t.row[:0]
+
 	if len(text) == 0 {
 		return
 	}
@@ -180,6 +185,7 @@ func (r *Reader) readRow(cells []string, mayBeRecognised bool) {
 			r.whole([]byte(below), t.rowStart)
 		}
 	}
+
 	r.origins.row = ""
 }
 
@@ -190,10 +196,12 @@ func (t *csvTable) findCell(cells, names []string) string {
 		if i < 0 {
 			continue
 		}
+
 		if cell := strings.TrimSpace(cells[i]); cell != "" && cell != "-" { // Kibana's empty cell
 			return cell
 		}
 	}
+
 	return ""
 }
 
@@ -207,11 +215,13 @@ func (t *csvTable) restoreLine(cells []string, line string) string {
 	if levelOf(line) == "" && levels.MatchString(level) {
 		line = level + " " + line
 	}
+
 	for _, field := range fieldColumns {
 		if value := t.findCell(cells, field.names); value != "" {
 			line += " " + field.key + "=" + strings.Join(strings.Fields(value), " ")
 		}
 	}
+
 	return line
 }
 
@@ -223,6 +233,7 @@ func (r *Reader) formatRowTime(cells []string) string {
 			texts = append(texts, strings.TrimSpace(cells[i]))
 		}
 	}
+
 	texts = append(texts, strings.Join(texts, " ")) // the date may have a column of its own
 
 	var best stamp
@@ -241,6 +252,7 @@ func (r *Reader) formatRowTime(cells []string) string {
 	case best.hasDate:
 		return best.Format("2006-01-02 15:04:05.000 ")
 	}
+
 	return strings.TrimSpace(texts[len(texts)-1]) + " "
 }
 
@@ -262,6 +274,7 @@ func (c *clockOf) unwrapCells(row string, depth int) record {
 	if before, _, _ := strings.Cut(row, `"{""`); strings.HasSuffix(before, ";") || strings.Contains(row, `}";`) {
 		separator = ';'
 	}
+
 	cells, _ := splitCells(row, separator)
 
 	var inner record
@@ -288,6 +301,7 @@ func (c *clockOf) unwrapCells(row string, depth int) record {
 	case slices.ContainsFunc(plain, isSentence):
 		return record{text: rest}
 	}
+
 	inner.text = strings.TrimSpace(rest + " " + inner.text)
 	return inner
 }

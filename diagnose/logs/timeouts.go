@@ -14,16 +14,19 @@ func timeoutPatterns() []pattern {
 		cancelled   = `node (?P<node>\d+) being.*since send: (?P<n>\d+)ms.*request timeout: (?P<limit>\d+)ms`
 		readTimeout = `read tcp .*i/o timeout`
 	)
+
 	of := func(id string, all ...pattern) []pattern {
 		for i := range all {
 			all[i].id = id
 		}
 		return all
 	}
+
 	franzRead := func(request string) pattern {
 		field := `\breq\W+` + request + `\b` // the order of fields is the logger's
 		return noAnswer(franz, "read from broker errored", field+`.*`+readTimeout+`|`+readTimeout+`.*`+field)
 	}
+
 	waits := append(of(logcause.JoinTimeout,
 		noAnswer(java, "cancelled in-flight join_group request", cancelled),
 		noAnswer(rdkafka, "timed out joingrouprequest", `(?:/(?P<node>\d+))?: Timed out JoinGroupRequest in flight`),
@@ -45,6 +48,7 @@ func timeoutPatterns() []pattern {
 		noAnswer(python, "error sending syncgrouprequest", `RequestTimedOut`),
 		noAnswer(kafkajs, "request syncgroup(key: 14", `timed out`),
 	)...)
+
 	return append(waits, of(logcause.FetchTimeout,
 		noAnswer(java, "cancelled in-flight fetch request", `\[Consumer .*`+cancelled),
 		noAnswer(rdkafka, "timed out fetchrequest", `(?:/(?P<node>\d+))?: Timed out FetchRequest in flight`),

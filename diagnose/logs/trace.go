@@ -82,6 +82,7 @@ func (r *Reader) noteFrame(line []byte) {
 	if r.pythonThrower != "" && hasLevel(line) {
 		r.pythonThrower = "" // the traceback was cut off
 	}
+
 	if bytes.Contains(line, []byte(`.py", line `)) {
 		if m := pythonFrame.FindSubmatch(line); m != nil {
 			r.pythonThrower = string(bytes.Join(m[1:], []byte(":")))
@@ -104,6 +105,7 @@ func (t *trace) add(c *candidate) {
 				return
 			}
 		}
+
 		t.events = append(t.events, c)
 	case c.cause.Ends:
 		t.ended = cmp.Or(t.ended, c)
@@ -123,12 +125,14 @@ func (t *trace) followRoot() {
 	if t.root == "" {
 		return
 	}
+
 	if c := t.reason; c != nil && c.text != t.root && !c.cause.FitsRoot(t.root) {
 		general := *c.pattern
 		general.id, general.cause = "", logcause.Find(diagnose.LogFinding{Kind: c.kind})
 		c.pattern = &general
 		c.finding.Cause = ""
 	}
+
 	// A commit that fails with an exception of another kind says nothing about membership.
 	isCommit := len(t.events) == 1 && (t.events[0].kind == diagnose.LogCommitFailed || t.events[0].kind == diagnose.LogAutoCommitFailed)
 	if isCommit && t.unknown != nil && t.unknown.text == t.root && t.unknown.finding.Line > t.events[0].finding.Line && !isThrown(t.events[0].text) {
@@ -141,6 +145,7 @@ func (r *Reader) closeTrace() {
 	t := r.trace
 	r.trace = trace{}
 	t.followRoot()
+
 	for _, e := range t.events {
 		if (t.reason == nil || !e.yieldsTo(t.reason.pattern)) && !e.yieldsTo(t.events[len(t.events)-1].pattern) {
 			r.keep(e, "")
@@ -149,14 +154,17 @@ func (r *Reader) closeTrace() {
 			}
 		}
 	}
+
 	if t.ended != nil {
 		r.keep(t.ended, t.root)
+
 		// The lines of a stack trace have only a collector's stamp, which may be in another zone.
 		if cause := cmp.Or(t.reason, t.unknown); cause != nil && !t.ended.finding.First.IsZero() {
 			cause.finding.First = t.ended.finding.First
 			cause.finding.Last = t.ended.finding.Last
 		}
 	}
+
 	switch {
 	case t.reason != nil:
 		t.reason.finding.Fatal, t.reason.finding.Source = t.ended != nil, bounded(t.thrower)
@@ -178,12 +186,14 @@ func (r *Reader) keep(c *candidate, root string) {
 	if r.outside(f.First) {
 		return
 	}
+
 	quoted := c.pattern == nil || c.isError()
 	if root != "" && root != c.text {
 		f.Detail = messageOf(root, 0)
 	} else if quoted {
 		f.Detail = messageOf(c.text, c.end)
 	}
+
 	if c.pattern != nil {
 		r.found++
 		r.groups.count(f.Group)
@@ -191,6 +201,7 @@ func (r *Reader) keep(c *candidate, root string) {
 	} else if f.Detail == "" {
 		return
 	}
+
 	if x := into.add(f, 1); x != nil {
 		x.Sample = discreet(c.shown, maxSample)
 		if c.pattern == nil {
@@ -198,12 +209,14 @@ func (r *Reader) keep(c *candidate, root string) {
 		} else if !quoted {
 			x.Source = sourceOf(c.shown)
 		}
+
 		if quoted {
 			x.Detail, x.Topic = shorten(secret.MaskLogLine(x.Detail)), first(topicForms, c.text)
 		} else if root != "" {
 			x.Detail = secret.MaskLogLine(x.Detail)
 		}
 	}
+
 	r.keepOtherMembers(c)
 }
 
@@ -212,10 +225,12 @@ func (r *Reader) keepOtherMembers(c *candidate) {
 	if c.pattern == nil || c.re == nil || c.re.SubexpIndex("others") < 0 {
 		return
 	}
+
 	m := c.re.FindStringSubmatch(c.text)
 	if m == nil {
 		return
 	}
+
 	f := c.finding
 	f.Sample, f.Source = discreet(c.shown, maxSample), sourceOf(c.shown)
 	for _, id := range strings.Split(m[c.re.SubexpIndex("others")], ",") {

@@ -25,10 +25,12 @@ func Unzipped(in io.Reader, most int64) (*bufio.Reader, error) {
 	if head, _ := b.Peek(2); string(head) != "\x1f\x8b" {
 		return b, nil
 	}
+
 	var err error
 	if u.in, err = gzip.NewReader(b); err != nil {
 		return nil, fmt.Errorf("unzip: %w", err)
 	}
+
 	return bufio.NewReader(u), nil
 }
 
@@ -45,6 +47,7 @@ func (u *unpacker) Read(p []byte) (int, error) {
 	case u.unpacked > max(ratioFrom, u.packed*maxRatio):
 		return n, fmt.Errorf("%w: over %d times its size", ErrTooLarge, maxRatio)
 	}
+
 	return n, err
 }
 

@@ -14,9 +14,11 @@ var vocabulary = sync.OnceValue(func() map[string]bool {
 			out[plain(w)] = true
 		}
 	}
+
 	for _, w := range strings.Fields(commonWords) {
 		out[w] = true
 	}
+
 	return out
 })
 

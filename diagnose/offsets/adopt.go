@@ -12,6 +12,7 @@ func (d *Decoder) AdoptBaseline(group string, earlier *Decoder) {
 	if g == nil || from == nil || g.kip848 || from.kip848 || len(from.classic) == 0 {
 		return
 	}
+
 	from.sort(earlier.names)
 	g.adopted = new(from.classic[len(from.classic)-1])
 	g.stale = true

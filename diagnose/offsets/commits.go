@@ -51,20 +51,24 @@ func (l *commitLog) decode(r Record, partitionKey []byte) Kind {
 	if len(r.Value) == 0 { // the commit expired or was deleted
 		return KindSkipped
 	}
+
 	var v kmsg.OffsetCommitValue
 	if v.UnsafeReadFrom(r.Value) != nil {
 		return KindMalformed
 	}
+
 	p, ok := l.findPartition(partitionKey)
 	if !ok {
 		return KindMalformed
 	}
+
 	// The commit's own timestamp is the moment the coordinator accepted it; the
 	// record's may be later by the time an append took.
 	ms := v.CommitTimestamp - r.Ahead.Milliseconds()
 	if v.CommitTimestamp <= 0 {
 		ms = r.At.UnixMilli()
 	}
+
 	l.add(commit{record: r.Offset, ms: ms, offset: v.Offset, partition: p})
 	return KindCommit
 }
@@ -75,26 +79,32 @@ func (l *commitLog) findPartition(key []byte) (int, bool) {
 	if p, known := l.index[string(key)]; known {
 		return p, true
 	}
+
 	w := wire{b: key}
 	topic := w.take(int(w.int16()))
 	number := w.int32()
 	n := len(l.partitions)
+
 	if w.err != nil {
 		return 0, false
 	}
+
 	for i, p := range l.partitions[:min(n, unindexed)] {
 		if p.Partition == number && p.Topic == string(topic) {
 			return i, true
 		}
 	}
+
 	if n == unindexed {
 		l.index = map[string]int{}
 	}
 	if n >= unindexed {
 		l.index[string(key)] = n
 	}
+
 	tp := diagnose.TopicPartition{Topic: unique.Make(string(topic)).Value(), Partition: number}
 	l.partitions = append(l.partitions, committedPartition{TopicPartition: tp})
+
 	return n, true
 }
 
@@ -105,8 +115,10 @@ func (l *commitLog) add(c commit) {
 			l.insert(i, c)
 			return
 		}
+
 		l.openChunk(i, c.record)
 	}
+
 	ch := &l.chunks[l.open-1]
 	p := &l.partitions[c.partition]
 	b := binary.AppendVarint(ch.packed, c.record-ch.last)
@@ -127,6 +139,7 @@ func (l *commitLog) openChunk(i int, first int64) {
 	if l.open > 0 { // give back what append reserved
 		l.chunks[l.open-1].packed = slices.Clone(l.chunks[l.open-1].packed)
 	}
+
 	l.chunks = slices.Insert(l.chunks, i, chunk{first: first})
 	l.open = i + 1
 	for p := range l.partitions {
@@ -160,6 +173,7 @@ func (l *commitLog) unpack(ch chunk, into []commit) []commit {
 		b = b[n:]
 		return v
 	}
+
 	for c := (commit{}); len(b) > 0; {
 		c.record += next()
 		c.ms += next()
@@ -168,6 +182,7 @@ func (l *commitLog) unpack(ch chunk, into []commit) []commit {
 		c.offset = last[c.partition]
 		into = append(into, c)
 	}
+
 	return into
 }
 
@@ -194,9 +209,11 @@ func (l *commitLog) forget(before time.Time, aborted func(record int64) bool) {
 	for n < len(l.chunks) && l.chunks[n].lastMS < ms {
 		n++
 	}
+
 	n = min(n+1, len(l.chunks))
 	var kept []commit
 	old := make([][]commit, len(l.partitions))
+
 	for c := range l.backward(l.chunks[:n]) {
 		switch o := old[c.partition]; {
 		case c.ms >= ms:
@@ -208,6 +225,7 @@ func (l *commitLog) forget(before time.Time, aborted func(record int64) bool) {
 			old[c.partition] = append(o, c)
 		}
 	}
+
 	kept = append(kept, slices.Concat(old...)...)
 	sort.Slice(kept, func(i, j int) bool { return kept[i].record < kept[j].record })
 	l.replace(0, n, kept)

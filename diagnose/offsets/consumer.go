@@ -102,13 +102,16 @@ func decodeConsumer(r Record) (consumerRecord, error) {
 		out.tombstone = err == nil
 		return out, err
 	}
+
 	if out.key == keyTopics {
 		return out, nil
 	}
+
 	w := &wire{b: r.Value}
 	if v := w.int16(); w.err == nil && v != knownConsumerV0 {
 		return out, versionError{out.key, v}
 	}
+
 	switch out.key {
 	case keyGroupEpoch:
 		out.epoch = w.groupEpoch()
@@ -125,6 +128,7 @@ func decodeConsumer(r Record) (consumerRecord, error) {
 		out.regex = &regexData{topics: w.texts(), version: w.int64(), at: w.int64()}
 		w.tags(nil)
 	}
+
 	return out, w.end(fmt.Sprintf("a value of key type %d", out.key))
 }
 
@@ -153,12 +157,14 @@ func (w *wire) memberData() *memberData {
 		instance: w.text(), rack: w.text(), client: w.text(), host: w.text(), topics: w.texts(), regex: w.text(),
 		rebalanceMS: w.int32(), assignor: w.text(),
 	}
+
 	w.tags(func(tag uint64, field *wire) {
 		// The tag is always written; its first byte says whether there is one.
 		if tag == 0 && field.uvarint() != 0 {
 			v.classic = field.classicData()
 		}
 	})
+
 	return v
 }
 
@@ -171,6 +177,7 @@ func (w *wire) classicData() *classicData {
 		w.take(size) // the client's own metadata
 		w.tags(nil)
 	}
+
 	w.tags(nil)
 	return v
 }
@@ -203,8 +210,10 @@ func (w *wire) heldTopics() []heldTopic {
 				t.epochs = field.ints()
 			}
 		})
+
 		out = append(out, t)
 	}
+
 	return out
 }
 

@@ -50,6 +50,7 @@ func keyKind(key []byte) (int16, Kind) {
 	if len(key) < 2 {
 		return -1, KindMalformed
 	}
+
 	t := int16(binary.BigEndian.Uint16(key))
 	switch {
 	case t == 0 || t == 1:
@@ -70,10 +71,12 @@ func keyGroup(key []byte) ([]byte, bool) {
 	if len(key) < keyHeader {
 		return nil, false
 	}
+
 	n := int(int16(binary.BigEndian.Uint16(key[2:])))
 	if n < 0 || len(key) < keyHeader+n {
 		return nil, false
 	}
+
 	return key[keyHeader : keyHeader+n], true
 }
 
@@ -83,19 +86,24 @@ func decodeGroup(r Record) (diagnose.GroupRecord, error) {
 		out.Tombstone = true
 		return out, nil
 	}
+
 	var v kmsg.GroupMetadataValue
 	if err := v.ReadFrom(r.Value); err != nil {
 		return out, fmt.Errorf("decoding a group metadata value: %w", err)
 	}
+
 	out.Generation = v.Generation
 	out.Assignor = deref(v.Protocol)
 	out.Leader = deref(v.Leader)
+
 	if v.CurrentStateTimestamp > 0 {
 		out.StateAt = time.UnixMilli(v.CurrentStateTimestamp).Add(-r.Ahead).UTC()
 	}
+
 	for _, m := range v.Members {
 		out.Members = append(out.Members, decodeMember(m, v.ProtocolType))
 	}
+
 	sort.Slice(out.Members, func(i, j int) bool { return out.Members[i].ID < out.Members[j].ID })
 	return out, nil
 }
@@ -109,10 +117,12 @@ func decodeMember(m kmsg.GroupMetadataValueMember, protocolType string) diagnose
 		RebalanceTimeoutMS: m.RebalanceTimeoutMillis,
 		SessionTimeoutMS:   m.SessionTimeoutMillis,
 	}
+
 	// Connect and other group users put their own bytes here.
 	if protocolType == "consumer" {
 		out.Partitions = decodeAssignment(m.Assignment)
 	}
+
 	return out
 }
 
@@ -122,16 +132,19 @@ func decodeAssignment(b []byte) []diagnose.TopicPartition {
 	if len(b) == 0 {
 		return nil
 	}
+
 	var a kmsg.ConsumerMemberAssignment
 	if err := a.ReadFrom(b); err != nil {
 		return nil
 	}
+
 	var out []diagnose.TopicPartition
 	for _, t := range a.Topics {
 		for _, p := range t.Partitions {
 			out = append(out, diagnose.TopicPartition{Topic: t.Topic, Partition: p})
 		}
 	}
+
 	sortPartitions(out)
 	return out
 }

@@ -71,6 +71,7 @@ func NewDecoder(groups ...string) *Decoder {
 			d.only[g] = true
 		}
 	}
+
 	return d
 }
 
@@ -97,6 +98,7 @@ func (d *Decoder) Add(r Record) Kind {
 	if d.oldest.IsZero() || r.At.Before(d.oldest) {
 		d.oldest = r.At.UTC()
 	}
+
 	kind := d.add(r)
 	switch kind {
 	case KindCommit:
@@ -110,6 +112,7 @@ func (d *Decoder) Add(r Record) Kind {
 	case KindSkipped:
 		d.stats.Skipped++
 	}
+
 	return kind
 }
 
@@ -118,10 +121,12 @@ func (d *Decoder) add(r Record) Kind {
 	if kind == KindSkipped || kind == KindMalformed {
 		return kind
 	}
+
 	group, ok := keyGroup(r.Key)
 	if !ok || len(r.Value) > maxValueBytes {
 		return KindMalformed
 	}
+
 	if d.last.log == nil || d.last.name != string(group) {
 		if d.only != nil && !d.only[string(group)] {
 			return kind
@@ -129,18 +134,22 @@ func (d *Decoder) add(r Record) Kind {
 		name := string(group)
 		d.last = selection{name: name, log: d.group(name), commits: d.commitsOf == nil || d.commitsOf[name]}
 	}
+
 	g := d.last.log
 	if g == nil {
 		d.stats.Dropped++
 		return kind
 	}
+
 	if kind != KindCommit {
 		g.added = g.added + 1
 		g.addedBytes = g.addedBytes + entryBytes + 2*len(r.Value)
 	}
+
 	if (kind != KindCommit || d.last.commits) && r.At.After(g.lastAt) {
 		g.lastAt = r.At
 	}
+
 	switch {
 	case kind == KindKIP848:
 		return g.addConsumer(r)
@@ -149,6 +158,7 @@ func (d *Decoder) add(r Record) Kind {
 	case d.last.commits:
 		return g.commits.decode(r, r.Key[keyHeader+len(group):])
 	}
+
 	return kind
 }
 
@@ -159,8 +169,10 @@ func (d *Decoder) group(name string) *groupLog {
 	if len(d.groups) >= maxGroups {
 		return nil
 	}
+
 	g := &groupLog{}
 	d.groups[name] = g
+
 	return g
 }
 
@@ -169,11 +181,13 @@ func (g *groupLog) addRecord(r Record) Kind {
 	if err != nil {
 		return KindMalformed
 	}
+
 	g.classic = append(g.classic, loggedRecord{r.Offset, rec})
 	g.stale = true
 	if len(g.classic) > 2*maxRecords {
 		g.classic = newest(inOrder(g.classic))
 	}
+
 	return KindGroup
 }
 
@@ -233,6 +247,7 @@ func (d *Decoder) Size() int {
 			n += cap(ch.packed)
 		}
 	}
+
 	return n
 }
 
@@ -254,6 +269,7 @@ func (d *Decoder) Forget(before time.Time) {
 			g.stale = true
 		}
 	}
+
 	d.aborted = slices.DeleteFunc(d.aborted, func(b abortedBatch) bool { return b.at.Before(before) })
 }
 
@@ -268,15 +284,18 @@ func (d *Decoder) Baseline(group string, windowStart time.Time) bool {
 	if g == nil {
 		return false
 	}
+
 	g.sort(d.names)
 	if len(g.records) == 0 {
 		return false
 	}
+
 	first := g.records[0]
 	if first.Protocol != "" {
 		begun := g.consumer.changes[0].at
 		return g.consumer.reachesBack(windowStart) && (!first.At.After(windowStart) || !first.At.After(begun))
 	}
+
 	return !first.At.After(windowStart) || (first.Generation <= 1 && !first.Tombstone)
 }
 
@@ -289,8 +308,10 @@ func (d *Decoder) History(group string, windowStart time.Time) diagnose.GroupHis
 	if g == nil {
 		return h
 	}
+
 	h.Baseline = d.Baseline(group, windowStart)
 	h.Records, h.Commits = d.Membership(group, windowStart), g.selectCommits()
+
 	return h
 }
 
@@ -300,11 +321,13 @@ func (d *Decoder) Membership(group string, windowStart time.Time) []diagnose.Gro
 	if g == nil {
 		return nil
 	}
+
 	g.sort(d.names)
 	var out []diagnose.GroupRecord
 	for _, r := range g.fromBaseline(windowStart) {
 		out = append(out, r.GroupRecord)
 	}
+
 	return out
 }
 
@@ -316,6 +339,7 @@ func (d *Decoder) Changed(since time.Time) []string {
 			out = append(out, name)
 		}
 	}
+
 	sort.Strings(out)
 	return out
 }
@@ -350,11 +374,13 @@ func converted(rs []loggedRecord) []loggedRecord {
 		return j >= 0 && j < len(rs) && rs[j].At.Equal(rs[i].At) && rs[j].Protocol != rs[i].Protocol && !rs[j].Tombstone
 	}
 	var out []loggedRecord
+
 	for i, r := range rs {
 		if !r.Tombstone || (!goesOn(i, i-1) && !goesOn(i, i+1)) {
 			out = append(out, r)
 		}
 	}
+
 	return out
 }
 

@@ -52,8 +52,10 @@ func (g *groupLog) addConsumer(r Record) Kind {
 				g.consumer.first = err
 			}
 		}
+
 		return KindMalformed
 	}
+
 	e := change{offset: r.Offset, at: r.At.UTC(), key: c.key, member: c.of, gone: c.tombstone, now: c.current}
 	switch c.key {
 	case keyGroupEpoch:
@@ -67,11 +69,13 @@ func (g *groupLog) addConsumer(r Record) Kind {
 	default:
 		return KindKIP848
 	}
+
 	g.consumer.changes = append(g.consumer.changes, e)
 	g.stale = true
 	if len(g.consumer.changes) > 2*maxChanges || g.consumer.held > 2*maxHeld {
 		g.consumer.thin()
 	}
+
 	return KindKIP848
 }
 
@@ -79,12 +83,14 @@ func (e change) size() int {
 	if e.now == nil {
 		return 0
 	}
+
 	n := 0
 	for _, ts := range [][]heldTopic{e.now.assigned, e.now.pending} {
 		for _, t := range ts {
 			n += len(t.partitions)
 		}
 	}
+
 	return n
 }
 
@@ -93,13 +99,16 @@ func (l *consumerLog) learn(offset int64, c consumerRecord) {
 	if c.member == nil {
 		return
 	}
+
 	old, known := l.members[c.of]
 	if (known && old.offset > offset) || (!known && len(l.members) >= maxMembers) {
 		return
 	}
+
 	if l.members == nil {
 		l.members = map[string]knownMember{}
 	}
+
 	l.members[c.of] = knownMember{offset, c.member}
 }
 
@@ -114,10 +123,12 @@ func (l *consumerLog) thin() {
 	l.sort()
 	from := len(l.changes)
 	held := 0
+
 	for from > 0 && len(l.changes)-from < maxChanges && held <= maxHeld {
 		from--
 		held += l.changes[from].size()
 	}
+
 	l.changes = slices.Clone(l.changes[from:])
 	l.held = held
 }
@@ -146,10 +157,12 @@ func (l *consumerLog) before() []string {
 	seen := map[string]bool{}   // a first record was judged
 	joined := map[string]bool{} // its first record is a key 5, and no key 8 came yet
 	var out []string
+
 	for _, c := range l.changes {
 		if c.member == "" || seen[c.member] {
 			continue
 		}
+
 		switch {
 		case c.key == keyMember && !c.gone:
 			joined[c.member] = true
@@ -159,8 +172,10 @@ func (l *consumerLog) before() []string {
 		default:
 			out = append(out, c.member)
 		}
+
 		seen[c.member] = true
 	}
+
 	slices.Sort(out)
 	return out
 }
@@ -205,22 +220,27 @@ func (l *consumerLog) records(names map[[16]byte]string) []loggedRecord {
 	if len(l.changes) == 0 {
 		return nil
 	}
+
 	points := l.points()
 	keep := fewer(points)
 	var out []loggedRecord
 	r := l.start()
+
 	if points[0].who && len(r.members) > 0 {
 		out = append(out, l.beforeFirst(r, names))
 	}
+
 	played := 0
 	for i, p := range points {
 		for ; played < p.upTo; played++ {
 			r.play(l.changes[played])
 		}
+
 		if last := l.changes[p.upTo-1]; keep[i] {
 			out = append(out, loggedRecord{last.offset, r.record(last.at, l.members, names)})
 		}
 	}
+
 	return out
 }
 
@@ -234,6 +254,7 @@ func (l *consumerLog) beforeFirst(r *roll, names map[[16]byte]string) loggedReco
 			break
 		}
 	}
+
 	return loggedRecord{first.offset - 1, r.record(first.at.Add(-time.Millisecond), l.members, names)}
 }
 
@@ -257,12 +278,14 @@ func (l *consumerLog) points() []point {
 			p.who = p.who || who
 			moved = moved || what
 		}
+
 		if p.who || moved || len(out) == 0 {
 			p.upTo = i
 			p.members = len(r.members)
 			out = append(out, p)
 		}
 	}
+
 	return out
 }
 
@@ -275,9 +298,11 @@ func fewer(points []point) []bool {
 		keep[i] = true
 		cost += p.members
 	}
+
 	if len(points) <= maxRecords && cost <= maxMembers {
 		return keep
 	}
+
 	n := 0
 	cost = 0
 	for i := len(points) - 1; i >= 0; i-- {
@@ -285,12 +310,14 @@ func fewer(points []point) []bool {
 		if keep[i] = !onItsWay; !keep[i] {
 			continue
 		}
+
 		n++
 		cost += points[i].members
 		if n > maxRecords || (cost > maxMembers && n > 2) {
 			keep[i] = false
 		}
 	}
+
 	return keep
 }
 
@@ -316,17 +343,21 @@ func (r *roll) play(c change) (who, what bool) {
 		}
 		return who, false
 	}
+
 	m := r.members[c.member]
 	if m == nil { // its key 5 was not read
 		m = &presence{}
 		r.members[c.member] = m
 		who = true
 	}
+
 	if m.now != nil && m.now.same(c.now) {
 		return who, false
 	}
+
 	m.at = c.at
 	m.now = c.now
+
 	return who, true
 }
 
@@ -354,17 +385,21 @@ func (p *presence) member(id string, who *memberData, names map[[16]byte]string)
 		out.ClientID = who.client
 		out.Host = who.host
 		out.RebalanceTimeoutMS = who.rebalanceMS
+
 		if who.classic != nil {
 			out.SessionTimeoutMS = who.classic.sessionMS
 		}
 	}
+
 	if p.now == nil {
 		return out
 	}
+
 	out.Epoch, out.State, out.StateAt = p.now.epoch, stateName(p.now.state), p.at
 	out.Revoking = named(p.now.pending, names)
 	out.Partitions = append(named(p.now.assigned, names), out.Revoking...)
 	sortPartitions(out.Partitions)
+
 	return out
 }
 
@@ -389,10 +424,12 @@ func named(held []heldTopic, names map[[16]byte]string) []diagnose.TopicPartitio
 		if !ok {
 			name = idText(t.topic)
 		}
+
 		for _, p := range t.partitions {
 			out = append(out, diagnose.TopicPartition{Topic: name, Partition: p})
 		}
 	}
+
 	sortPartitions(out)
 	return out
 }

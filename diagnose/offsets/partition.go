@@ -14,15 +14,18 @@ func Partition(group string, partitions int32) int32 {
 	if partitions <= 0 {
 		return -1
 	}
+
 	var h int32
 	for _, u := range utf16.Encode([]rune(group)) {
 		h = 31*h + int32(u)
 	}
+
 	switch {
 	case h == -1<<31:
 		h = 0
 	case h < 0:
 		h = -h
 	}
+
 	return h % partitions
 }

@@ -43,6 +43,7 @@ func newest(rs []loggedRecord) []loggedRecord {
 		}
 		from--
 	}
+
 	return append([]loggedRecord(nil), rs[from:]...)
 }
 
@@ -56,11 +57,13 @@ func (g *groupLog) selectCommits() []diagnose.Commit {
 			break
 		}
 	}
+
 	sort.Slice(kept, func(i, j int) bool { return kept[i].record < kept[j].record })
 	var out []diagnose.Commit
 	for _, c := range uniq(kept, func(c commit) int64 { return c.record }) {
 		out = append(out, diagnose.Commit{At: c.at(), TopicPartition: g.commits.partitions[c.partition].TopicPartition, Offset: c.offset})
 	}
+
 	return out
 }
 
@@ -72,12 +75,14 @@ func (g *groupLog) selectBeforeChanges() []commit {
 	seen := make([]bool, len(g.commits.partitions))
 	rec := len(g.records)
 	room := maxCommits
+
 	for c := range g.commits.backward(g.commits.chunks) {
 		for rec > 0 && g.records[rec-1].offset > c.record {
 			if rec == len(g.records) && len(seen) <= maxCommits {
 				clear(seen)
 				room += len(seen)
 			}
+
 			rec--
 			dropped := g.dropped(rec)
 			for i, p := range g.commits.partitions {
@@ -86,6 +91,7 @@ func (g *groupLog) selectBeforeChanges() []commit {
 				}
 			}
 		}
+
 		switch {
 		case left[c.partition] > 0 && len(dating) < 2*maxCommits:
 			dating = append(dating, c)
@@ -93,8 +99,10 @@ func (g *groupLog) selectBeforeChanges() []commit {
 		case !seen[c.partition] && len(latest) < room:
 			latest = append(latest, c)
 		}
+
 		seen[c.partition] = true
 	}
+
 	return append(latest, dating...)
 }
 
@@ -104,10 +112,12 @@ func (g *groupLog) dropped(i int) map[diagnose.TopicPartition]bool {
 	if i <= 0 || i >= len(g.records) {
 		return out
 	}
+
 	still := map[string]bool{}
 	for _, m := range g.records[i].Members {
 		still[m.ID] = true
 	}
+
 	for _, m := range g.records[i-1].Members {
 		for _, tp := range m.Partitions {
 			if !still[m.ID] {
@@ -115,6 +125,7 @@ func (g *groupLog) dropped(i int) map[diagnose.TopicPartition]bool {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -124,22 +135,27 @@ func (g *groupLog) addRhythm(kept []commit) []commit {
 		owner string
 		at    int64
 	}
+
 	seen := map[request]bool{}
 	rec := len(g.records) - 1
 	owners := g.owners(rec)
+
 	for c := range g.commits.backward(g.commits.chunks) {
 		for rec >= 0 && g.records[rec].offset > c.record {
 			rec--
 			owners = g.owners(rec)
 		}
+
 		r := request{owners[g.commits.partitions[c.partition].TopicPartition], c.ms / batchWindow.Milliseconds()}
 		if !seen[r] {
 			seen[r], kept = true, append(kept, c)
 		}
+
 		if len(seen) == maxCommits {
 			break
 		}
 	}
+
 	return kept
 }
 
@@ -149,10 +165,12 @@ func (g *groupLog) owners(i int) map[diagnose.TopicPartition]string {
 	if i < 0 {
 		return out
 	}
+
 	for _, m := range g.records[i].Members {
 		for _, tp := range m.Partitions {
 			out[tp] = m.ID
 		}
 	}
+
 	return out
 }

@@ -48,12 +48,14 @@ func (d *Decoder) Trail(group string) Trail {
 	if g == nil || !d.follow {
 		return nil
 	}
+
 	aborted := d.abortedFilter()
 	kept := make([][]commit, len(g.commits.partitions))
 	for c := range g.commits.backward(g.commits.chunks) {
 		if aborted(c.record) {
 			continue
 		}
+
 		k := kept[c.partition]
 		if n := len(k); n > 1 && k[n-2].ms-c.ms < time.Second.Milliseconds() && c.offset <= k[n-1].offset && k[n-1].offset <= k[n-2].offset {
 			k[n-1] = c
@@ -61,6 +63,7 @@ func (d *Decoder) Trail(group string) Trail {
 			kept[c.partition] = append(k, c)
 		}
 	}
+
 	out := Trail{}
 	for p, commits := range kept {
 		steps := make([]Step, 0, len(commits))
@@ -69,6 +72,7 @@ func (d *Decoder) Trail(group string) Trail {
 		}
 		out[g.commits.partitions[p].TopicPartition] = steps
 	}
+
 	return out
 }
 
@@ -84,11 +88,14 @@ func Still(steps []Step) (since time.Time, usual time.Duration) {
 		if i > 0 {
 			pauses = append(pauses, s.At.Sub(since))
 		}
+
 		since = s.At
 	}
+
 	if len(pauses) == 0 {
 		return since, 0
 	}
+
 	slices.Sort(pauses)
 	return since, pauses[len(pauses)/2]
 }
@@ -102,8 +109,10 @@ func CommittedAt(steps []Step, at time.Time) int64 {
 		}
 		return -1
 	})
+
 	if n == 0 {
 		return -1
 	}
+
 	return steps[n-1].Offset
 }

@@ -31,8 +31,10 @@ func (w *wire) take(n int) []byte {
 	if w.err != nil {
 		return nil
 	}
+
 	out := w.b[:n]
 	w.b = w.b[n:]
+
 	return out
 }
 
@@ -68,11 +70,13 @@ func (w *wire) uvarint() uint64 {
 	if w.err != nil {
 		return 0
 	}
+
 	v, n := binary.Uvarint(w.b)
 	if n <= 0 {
 		w.err = errShort
 		return 0
 	}
+
 	w.b = w.b[n:]
 	return v
 }
@@ -92,6 +96,7 @@ func (w *wire) length() (n int, null bool) {
 		w.err = errShort
 		return 0, true
 	}
+
 	return int(v - 1), false
 }
 
@@ -125,13 +130,16 @@ func (w *wire) ints() []int32 {
 	if 4*n > len(w.b) {
 		w.err = errors.Join(w.err, errShort)
 	}
+
 	if w.err != nil || n == 0 {
 		return nil
 	}
+
 	out := make([]int32, n)
 	for i := range out {
 		out[i] = w.int32()
 	}
+
 	return out
 }
 
@@ -146,10 +154,12 @@ func (w *wire) tags(read func(tag uint64, field *wire)) {
 			w.err = errors.Join(w.err, errShort)
 			return
 		}
+
 		field := &wire{b: w.take(int(size)), err: w.err}
 		if read != nil {
 			read(tag, field)
 		}
+
 		w.err = field.err
 	}
 }

@@ -52,18 +52,22 @@ func comparePeers(f *facts.Facts) (outlier string, seen []diagnose.Citation) {
 	if len(a.Peers) < 2 {
 		return "", nil
 	}
+
 	peers := slices.SortedStableFunc(slices.Values(a.Peers), func(x, y diagnose.AlertPeer) int { return cmp.Compare(y.Value, x.Value) })
 	if a.FiresLow() {
 		slices.Reverse(peers)
 	}
+
 	worst := peers[0]
 	if i := slices.IndexFunc(peers, func(p diagnose.AlertPeer) bool { return p.Alerted }); i >= 0 {
 		worst = peers[i]
 	}
+
 	rest := slices.DeleteFunc(slices.Clone(peers), func(p diagnose.AlertPeer) bool { return p == worst })
 	if len(rest) == 0 {
 		return "", nil
 	}
+
 	who := namePeer(f, worst)
 	words := fmt.Sprintf("%s is like the other %ss (%s)", who, subjects.Parse(who).Kind, describeRange(rest))
 	if differClearly(worst.Value, rest[len(rest)/2].Value) {
@@ -72,6 +76,7 @@ func comparePeers(f *facts.Facts) (outlier string, seen []diagnose.Citation) {
 	} else if !worst.Alerted {
 		words = fmt.Sprintf("no %s stands out (%s each)", subjects.Parse(who).Kind, describeRange(peers))
 	}
+
 	return outlier, []diagnose.Citation{facts.Cite("alert.peers", words, a.Reading)}
 }
 
@@ -94,6 +99,7 @@ func namePeer(f *facts.Facts, p diagnose.AlertPeer) string {
 			}
 		}
 	}
+
 	return kind + " " + p.Name
 }
 
@@ -102,6 +108,7 @@ func citeOwnReading(f *facts.Facts, m measure.Measure) []diagnose.Citation {
 	var out []diagnose.Citation
 	least := math.Inf(1)
 	most := int64(0)
+
 	for i, d := range f.Evidence.Basics.Disks {
 		asked := f.Evidence.Target.Broker == nil || *f.Evidence.Target.Broker == d.Broker
 		if free := float64(d.Usable) / float64(d.Total); m.Has(measure.DiskSpace) && asked && d.Total > 0 && d.Usable >= 0 && free < least {
@@ -110,19 +117,23 @@ func citeOwnReading(f *facts.Facts, m measure.Measure) []diagnose.Citation {
 			if j := slices.IndexFunc(stored, func(t diagnose.StoredTopic) bool { return t.Broker == d.Broker && t.Dir == d.Dir }); j >= 0 {
 				words += "; " + basics.DescribeStoredTopic(stored[j])
 			}
+
 			least = free
 			out = []diagnose.Citation{facts.Cite(fmt.Sprintf("basics.disks[%d]", i), words, d.Reading)}
 		}
 	}
+
 	if m == measure.FetchSessions {
 		out = sessions.CiteFullCaches(f)
 	}
+
 	for _, g := range f.GroupsAsked() {
 		if last, read := history.LastLag(g); (m == measure.Lag || g.ID == f.Evidence.Target.Group) && read && last.Total >= most {
 			most = last.Total
 			out = []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), "group "+g.ID+" has a lag of "+say.Count(most), g.LagReading)}
 		}
 	}
+
 	return out
 }
 
@@ -131,6 +142,7 @@ func listChanges(f *facts.Facts, onset time.Time, others []diagnose.Finding) []d
 	from := onset.Add(-justBefore)
 	to := onset.Add(facts.AlertDelay)
 	var out []diagnose.Citation
+
 	for _, c := range others {
 		if c.Class == diagnose.RollingDeploy && c.Subject == f.TargetSubject() && len(c.Citations) > 0 {
 			deploy := c.Citations[0]
@@ -138,11 +150,13 @@ func listChanges(f *facts.Facts, onset time.Time, others []diagnose.Finding) []d
 			out = append(out, deploy)
 		}
 	}
+
 	moving := func(p diagnose.FaultyPartition) bool { return p.Moving }
 	if p := f.Evidence.Basics.Partitions; slices.ContainsFunc(p.Faulty, moving) && !p.Since.After(to) {
 		i := slices.IndexFunc(p.Faulty, moving)
 		out = append(out, facts.Cite(fmt.Sprintf("basics.partitions.faulty[%d]", i), "a reassignment of topic "+p.Faulty[i].Topic+" began", p.Reading))
 	}
+
 	return slices.Concat(out, citeTraffic(f.Evidence.Alert), findRestart(f, from, to), findLeaderMove(f, from, to))
 }
 
@@ -161,11 +175,13 @@ func findRestart(f *facts.Facts, from, to time.Time) []diagnose.Citation {
 	if len(started) == 0 {
 		return nil
 	}
+
 	last := slices.MaxFunc(started, func(a, b *facts.Broker) int { return a.Start.Compare(b.Start) })
 	words := last.Subject() + " started at " + say.Clock(last.Start)
 	if len(started) > 1 {
 		words += ", after " + say.Plural(len(started)-1, "other", "others")
 	}
+
 	return []diagnose.Citation{last.Cite(diagnose.SignalProcessStart, words)}
 }
 
@@ -179,6 +195,7 @@ func findLeaderMove(f *facts.Facts, from, to time.Time) []diagnose.Citation {
 			if led[i].T.Before(from) || led[i].T.After(to) {
 				continue
 			}
+
 			if gain := led[i].V - led[i-1].V; gain > most && anyLostLeaders(f, led[i].T) {
 				words := say.Plural(gain, "leader", "leaders") + " moved to " + b.Subject() + " at " + say.Clock(led[i].T)
 				most = gain
@@ -186,6 +203,7 @@ func findLeaderMove(f *facts.Facts, from, to time.Time) []diagnose.Citation {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -200,5 +218,6 @@ func anyLostLeaders(f *facts.Facts, at time.Time) bool {
 			}
 		}
 	}
+
 	return false
 }

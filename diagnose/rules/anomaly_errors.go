@@ -32,6 +32,7 @@ func listLastingErrors(f *facts.Facts, falls []anomaly) (out []anomaly) {
 	if group != "" {
 		brokers = f.Brokers
 	}
+
 	for _, b := range brokers {
 		var found []anomaly
 		for _, x := range health.ListLastingErrors(b) {
@@ -39,9 +40,11 @@ func listLastingErrors(f *facts.Facts, falls []anomaly) (out []anomaly) {
 			if x.Request == "Metadata" && !comparesWrites(f) && !f.AlertMeasure().Has(measure.RequestErrors) {
 				continue
 			}
+
 			a := describeLastingError(b, x)
 			isTied := x.Request == "Produce" && (group == "" || comparesWrites(f)) && tieToTopic(f, &a, falls)
 			a.Aside = !isTied && (group != "" || (isTopicQuestion(f) && !f.AlertMeasure().Has(measure.RequestErrors)))
+
 			if a.Aside && isTopicQuestion(f) {
 				a.Headline += ", maybe for another topic"
 			}
@@ -49,10 +52,12 @@ func listLastingErrors(f *facts.Facts, falls []anomaly) (out []anomaly) {
 				found = append(found, a)
 			}
 		}
+
 		if len(found) > 0 {
 			out = append(out, found[max(0, slices.IndexFunc(found, func(a anomaly) bool { return !a.Aside }))])
 		}
 	}
+
 	return out
 }
 
@@ -74,6 +79,7 @@ func describeLastingError(b *facts.Broker, x health.LastingError) anomaly {
 	case "Fetch", "OffsetFetch", "OffsetCommit", "Heartbeat", "JoinGroup":
 		client = "consumer"
 	}
+
 	since := "since " + say.Clock(x.Since)
 	began := x.Since
 	switch {
@@ -83,8 +89,10 @@ func describeLastingError(b *facts.Broker, x health.LastingError) anomaly {
 	case x.AfterMove && x.Excuse == health.LeaderMoved:
 		since = "since leaders moved at " + say.Clock(x.Since)
 	}
+
 	values := facts.Values{diagnose.FactText("broker", fmt.Sprint(b.ID)), diagnose.FactText("error", x.Error), diagnose.FactText("excuse", string(x.Excuse))}
 	values.Text("clients", client+"s")
+
 	return anomaly{diagnose.ObservedError, diagnose.Outcome{
 		Subject: b.Subject(), At: began, Facts: values,
 		Headline:  fmt.Sprintf("Broker %d keeps rejecting %s with %s", b.ID, what, x.Error),
@@ -100,11 +108,13 @@ func tieToTopic(f *facts.Facts, a *anomaly, falls []anomaly) bool {
 	isNear := func(at time.Time) bool { return !a.At.IsZero() && at.Sub(a.At).Abs() <= together }
 	var topic string
 	var stopped []string
+
 	for _, p := range listLastWrites(f) {
 		if isNear(p.at) && p.Topic == cmp.Or(topic, p.Topic) && !slices.Contains(stopped, p.Name()) {
 			topic, stopped = p.Topic, append(stopped, p.Name())
 		}
 	}
+
 	if n := len(stopped); n > 0 {
 		slices.Sort(stopped)
 		a.Summary += " " + say.Some(stopped, n) + say.Fitting(n, " has", " have") + " had no write since then."
@@ -115,6 +125,7 @@ func tieToTopic(f *facts.Facts, a *anomaly, falls []anomaly) bool {
 	} else {
 		return false
 	}
+
 	a.Facts = append(a.Facts, diagnose.FactText("topic", topic))
 	return true
 }
@@ -131,6 +142,7 @@ func hasBegunAfter(f *facts.Facts, code string, at time.Time) (after bool) {
 			}
 		}
 	}
+
 	return after
 }
 
@@ -148,9 +160,11 @@ func listLastWrites(f *facts.Facts) (all []lastWrite) {
 			all = append(all, lastWrite{diagnose.TopicPartition{Topic: topic, Partition: p.Partition}, p.Last})
 		}
 	}
+
 	if len(all) > 0 {
 		return all
 	}
+
 	for _, g := range f.GroupsAsked() {
 		for _, p := range g.Progress.Partitions {
 			if g.Progress.Usable() && p.Committed == p.End && p.PauseSeconds > 0 && p.PauseSeconds <= 60 && (p.Topic == topic || !isTopicQuestion(f)) {
@@ -158,5 +172,6 @@ func listLastWrites(f *facts.Facts) (all []lastWrite) {
 			}
 		}
 	}
+
 	return all
 }

@@ -17,6 +17,7 @@ func listSilentPartitions(f *facts.Facts, errors []anomaly) []anomaly {
 	all, now := f.Evidence.Basics.Activity.Partitions, f.At()
 	since := topicwatch.FindLastRest(all, now)
 	var silent, written []diagnose.WrittenPartition
+
 	for _, p := range all {
 		switch pause := time.Duration(p.PauseSeconds) * time.Second; {
 		case pause == 0 || 4*pause > now.Sub(since):
@@ -26,10 +27,12 @@ func listSilentPartitions(f *facts.Facts, errors []anomaly) []anomaly {
 			written = append(written, p)
 		}
 	}
+
 	isExplained := slices.ContainsFunc(errors, func(a anomaly) bool { _, isTied := a.asFinding().Fact("topic"); return isTied })
 	if !isTopicQuestion(f) || len(silent) == 0 || len(written) == 0 || isExplained {
 		return nil
 	}
+
 	return []anomaly{describeSilentPartitions(f, silent, since)}
 }
 
@@ -38,13 +41,16 @@ func describeSilentPartitions(f *facts.Facts, silent []diagnose.WrittenPartition
 	topic := f.Evidence.Target.Topic
 	n := len(silent)
 	var names []string
+
 	for _, p := range silent {
 		names = append(names, diagnose.TopicPartition{Topic: topic, Partition: p.Partition}.Name())
 	}
+
 	share := fmt.Sprintf("%d of %d partitions", n, len(a.Partitions))
 	if len(a.Partitions) == diagnose.MaxProgress {
 		share = "some partitions"
 	}
+
 	seen := say.Some(names, n) + say.Fitting(n, " has", " have") + " had no write since " + say.Clock(since)
 	o := diagnose.Outcome{
 		Subject: "topic " + topic, At: since, Facts: []diagnose.Fact{diagnose.FactText("topic", topic)},
@@ -52,14 +58,17 @@ func describeSilentPartitions(f *facts.Facts, silent []diagnose.WrittenPartition
 		Summary:   seen + ", after steady ones. The others still get some.",
 		Citations: []diagnose.Citation{facts.Restated(facts.Cite("basics.activity.partitions", seen, a.Writes.Reading))},
 	}
+
 	leader := silent[0].Leader
 	isSetApart := !slices.ContainsFunc(silent, func(p diagnose.WrittenPartition) bool { return p.Leader != leader }) &&
 		!slices.ContainsFunc(a.Partitions, func(p diagnose.WrittenPartition) bool { return p.Leader == leader && topicwatch.IsWritten(p, f.At()) })
+
 	if isSetApart {
 		o.Summary += fmt.Sprintf(" Broker %d leads %s, and none of those.", leader, say.Fitting(n, "it", "them"))
 		o.Facts = append(o.Facts, diagnose.FactText("broker", fmt.Sprint(leader)))
 	} else {
 		o.Summary += " No leader sets " + say.Fitting(n, "it", "them") + " apart."
 	}
+
 	return anomaly{diagnose.ObservedSilentPartitions, o}
 }

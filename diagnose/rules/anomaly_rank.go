@@ -16,20 +16,25 @@ func addAnomalies(f *facts.Facts, found []diagnose.Finding, anomalies []anomaly)
 		if a.kind == diagnose.ObservedFall && isFound(found, diagnose.TopicSilent, c.Subject) {
 			continue
 		}
+
 		if c.Aside {
 			found = append(found, c)
 			continue
 		}
+
 		found = slices.DeleteFunc(found, saysNothing)
 		i := slices.IndexFunc(found, func(other diagnose.Finding) bool { return !outranksAnomaly(f, other, c) })
 		if i < 0 {
 			i = len(found)
 		}
+
 		found = slices.Insert(found, i, c)
 	}
+
 	if len(anomalies) > 0 && len(found) > 0 && found[0].Urgency == diagnose.NothingToDo {
 		found[0].Urgency = diagnose.UrgencyUnknown
 	}
+
 	return found
 }
 
@@ -51,6 +56,7 @@ func outranksAnomaly(f *facts.Facts, other, c diagnose.Finding) bool {
 	case isOfTopic && isTopicQuestion(f):
 		return other.Class.Decides() && listMeasures(other).Has(measure.Silence)
 	}
+
 	return true
 }
 
@@ -62,9 +68,11 @@ func addRepeatedStalls(f *facts.Facts, found []diagnose.Finding, stalls []anomal
 		hasCause := slices.ContainsFunc(found, func(c diagnose.Finding) bool {
 			return (c.Subject == a.Subject || c.Reaches(a.Subject)) && isHarmfulCause(c) && !isSymptom(c)
 		})
+
 		if !hasCause && f.HealthOf(a.Subject).Signs[0].Kind == diagnose.SignRepeatedStalls {
 			found = append(slices.DeleteFunc(found, isSymptom), a.asFinding())
 		}
 	}
+
 	return found
 }

@@ -17,6 +17,7 @@ func listRepeatedStalls(f *facts.Facts) (out []anomaly) {
 		if _, found := h.Sign(diagnose.SignRepeatedStalls); !found {
 			continue
 		}
+
 		g := f.SubjectGroup(h.Subject)
 		run, _ := timeline.Of(f, g).FindRepeatedStalls()
 		n := len(run.Stalls)
@@ -35,5 +36,6 @@ func listRepeatedStalls(f *facts.Facts) (out []anomaly) {
 			Missing:   []string{"what its consumers wait for"},
 		}})
 	}
+
 	return out
 }

@@ -29,6 +29,7 @@ func listFlows(f *facts.Facts) (all []citedFlow) {
 	a := f.Evidence.Basics.Activity
 	topic := f.Evidence.Target.Topic
 	isUntold := a.FlowsReading.Status == "" && f.Evidence.Trigger == nil
+
 	for i, flow := range a.Flows {
 		if flow.Misdated {
 			isUntold = isUntold || flow.Topic == topic
@@ -36,14 +37,17 @@ func listFlows(f *facts.Facts) (all []citedFlow) {
 			all = append(all, citedFlow{flow, fmt.Sprintf("basics.activity.flows[%d]", i), a.FlowsReading})
 		}
 	}
+
 	if !isUntold || !isTopicQuestion(f) {
 		return all
 	}
+
 	for _, g := range f.GroupsAsked() {
 		if ends := history.SumCommitsWhileLevel(g, topic, f.At()); len(ends) > 0 {
 			return append(all, citedFlow{diagnose.TopicFlow{Topic: topic, Ends: ends}, diagnose.PathOfGroup(g.ID, "history.commits"), g.History.Reading})
 		}
 	}
+
 	return all
 }
 
@@ -54,6 +58,7 @@ func listFalls(f *facts.Facts) (out []anomaly) {
 		topicwatch.Fall
 		precedent topicwatch.Precedent
 	}
+
 	var all []fallen
 	for _, flow := range listFlows(f) {
 		if fall, fell := topicwatch.FindFall(flow.Ends); fell {
@@ -62,6 +67,7 @@ func listFalls(f *facts.Facts) (out []anomaly) {
 			}
 		}
 	}
+
 	slices.SortStableFunc(all, func(a, b fallen) int { return cmp.Compare(b.Before-b.After, a.Before-a.After) })
 	for _, x := range all[:min(len(all), maxFalls)] {
 		a := describeFall(f, diagnose.FallenTopic{Topic: x.Topic, Since: x.At, Before: x.Before, Now: x.After}, x.precedent)
@@ -69,8 +75,10 @@ func listFalls(f *facts.Facts) (out []anomaly) {
 		if n := len(all) - 1; n > 0 && len(out) == 0 {
 			a.Summary += " Writes to " + say.Plural(n, "other topic", "other topics") + " fell too."
 		}
+
 		out = append(out, a)
 	}
+
 	return out
 }
 
@@ -85,11 +93,13 @@ func describeFall(f *facts.Facts, t diagnose.FallenTopic, p topicwatch.Precedent
 		Past:     "Writes to topic " + t.Topic + " fell for a while",
 		Summary:  "They fell at " + say.Clock(t.Since) + ", and have stayed low.",
 	}
+
 	if p == topicwatch.Unusual {
 		o.Summary += " That didn't happen at this time yesterday."
 	} else {
 		o.Missing = []string{"whether that is usual at this time of day"}
 	}
+
 	codes, visible := basics.ListProduceErrors(f)
 	switch codes = slices.DeleteFunc(codes, func(code string) bool { return hasBegunAfter(f, code, t.Since) }); {
 	case f.Evidence.Basics.Activity.Writes.Rejected && t.Topic == f.Evidence.Target.Topic:
@@ -101,6 +111,7 @@ func describeFall(f *facts.Facts, t diagnose.FallenTopic, p topicwatch.Precedent
 	default:
 		o.Missing = append(o.Missing, "whether brokers reject writes")
 	}
+
 	return anomaly{diagnose.ObservedFall, o}
 }
 
@@ -110,17 +121,21 @@ func describeReportedFall(f *facts.Facts, t diagnose.FallenTopic) anomaly {
 	s := f.Evidence.Silence
 	names := []string{t.Topic}
 	a.Citations = []diagnose.Citation{{Path: "silence.fallen", Value: describeRates(t.Before, t.Now, t.Since), Source: "kafka: ListOffsets", Restated: true}}
+
 	for _, other := range s.Fallen {
 		if other.Topic != t.Topic {
 			names = append(names, other.Topic)
 		}
 	}
+
 	if n := len(names); n > 1 {
 		a.Headline, a.Past = "Writes to topics "+say.Some(names, n)+" fell together", "Writes to topics "+say.Some(names, n)+" fell for a while"
 		a.Summary = "Those to " + t.Topic + " went from " + say.Rate(t.Before) + " to " + say.Rate(t.Now) + " a second. " + a.Summary
 	}
+
 	if n := len(s.Unread); n > 0 {
 		a.Headline += ", and I can't tell for " + say.Some(s.Unread, n)
 	}
+
 	return a
 }

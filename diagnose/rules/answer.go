@@ -18,6 +18,7 @@ func answerAlert(f *groups.Membership, t tally, all []diagnose.Finding) []diagno
 	if !f.Evidence.Trigger.Fires() {
 		return all
 	}
+
 	m := f.AlertMeasure()
 	var causes, others []diagnose.Finding
 	for _, c := range all {
@@ -27,20 +28,24 @@ func answerAlert(f *groups.Membership, t tally, all []diagnose.Finding) []diagno
 			causes = append(causes, c)
 		}
 	}
+
 	slices.SortStableFunc(others, func(a, b diagnose.Finding) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
 	if len(causes) == 0 {
 		causes = append(causes, diagnose.NewFinding(diagnose.UnexplainedAlert, describeAlert(f, t, m, others), nil))
 	}
+
 	// A harmless cause doesn't clear an alert that a harmful one explains as well.
 	harmful := func(c diagnose.Finding) bool {
 		return !c.Aside && c.Class.Decides() && c.Urgency.Exceeds(diagnose.UrgencyUnknown)
 	}
+
 	if i := slices.IndexFunc(causes, harmful); i > 0 && causes[0].Urgency == diagnose.NothingToDo {
 		causes = slices.Concat(causes[i:i+1], causes[:i], causes[i+1:])
 	}
 	if causes[0].Urgency == diagnose.NothingToDo {
 		causes[0] = checkAllClear(f.Evidence, m, causes[0], others)
 	}
+
 	return append(causes, others...)
 }
 
@@ -50,6 +55,7 @@ func checkAllClear(e *diagnose.Evidence, m measure.Measure, c diagnose.Finding, 
 	outage := slices.ContainsFunc(others, func(o diagnose.Finding) bool {
 		return o.Urgency == diagnose.ActNow && subjects.Parse(o.Subject).Kind != subjects.Group
 	})
+
 	switch p := e.Basics.Partitions; {
 	case subjects.Parse(c.Subject).Kind == subjects.Group && e.Target.Group == "" && !readsAlertSeries(e.Alert):
 		c.Urgency = diagnose.UrgencyUnknown
@@ -60,6 +66,7 @@ func checkAllClear(e *diagnose.Evidence, m measure.Measure, c diagnose.Finding, 
 	default:
 		c.Urgency = diagnose.UrgencyUnknown
 	}
+
 	return c
 }
 
@@ -90,6 +97,7 @@ func explainsAlert(f *facts.Facts, m measure.Measure, c diagnose.Finding) bool {
 	case target.Broker != nil && m.Has(measure.OfBroker) && kind == subjects.Broker:
 		return false
 	}
+
 	return !c.Aside
 }
 
@@ -101,16 +109,20 @@ func listMeasures(c diagnose.Finding) measure.Measure {
 	if spares := findRule(c.Class).Spares; spares != nil {
 		m &^= spares(c)
 	}
+
 	if c.Class.Decides() {
 		return m
 	}
+
 	for _, a := range c.Alternatives {
 		entry, _ = diagnose.Lookup(a.Class)
 		m |= entry.Measures & (measure.OfGroup | measure.FetchSessions | measure.RequestErrors)
 	}
+
 	if subjects.Parse(c.Subject).Kind == subjects.Group {
 		m |= measure.Consumers
 	}
+
 	sign, _ := c.Fact("sign")
 	return m | signMeasures[diagnose.SignKind(sign.Text)]
 }

@@ -23,13 +23,16 @@ func listBearing(f *facts.Facts, d diagnose.Diagnosis) (out []diagnose.Citation)
 	if !lead.Urgency.Exceeds(diagnose.CanWait) || !lead.LeavesCauseOpen() {
 		return nil
 	}
+
 	g := f.SubjectGroup(lead.Subject)
 	if onset := journal.FindOnset(d); !onset.IsZero() {
 		out = append(out, citeErrorsSince(f, onset, d.Findings)...)
 	}
+
 	if g != nil && !slices.ContainsFunc(d.Findings, func(x diagnose.Finding) bool { return x.Class == diagnose.ThrottledClient }) {
 		out = append(out, citeQuotas(g, journal.Surround(f.Evidence, journal.Group(g.ID)).Clients)...)
 	}
+
 	return out[:min(len(out), maxBearing)]
 }
 
@@ -41,6 +44,7 @@ func citeErrorsSince(f *facts.Facts, onset time.Time, found []diagnose.Finding) 
 		code, _ := x.Fact("error")
 		told[code.Text] = true
 	}
+
 	for _, b := range f.Evidence.Brokers {
 		broker := f.Broker(b.ID)
 		for _, e := range health.ListErrorsBeginning(broker, onset) {
@@ -50,6 +54,7 @@ func citeErrorsSince(f *facts.Facts, onset time.Time, found []diagnose.Finding) 
 			}
 		}
 	}
+
 	return out
 }
 
@@ -67,8 +72,10 @@ func citeQuotas(g *diagnose.Group, clients []string) (out []diagnose.Citation) {
 		case q.ClientID != "*":
 			continue
 		}
+
 		out = append(out, facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("progress.quotas[%d]", i)),
 			fmt.Sprintf("%s has the quota `%s=%s`", holder, q.Key, strconv.FormatFloat(q.Value, 'f', -1, 64)), g.Progress.QuotasReading))
 	}
+
 	return out
 }

@@ -27,6 +27,7 @@ func allRules(m *groups.Membership) []facts.Rule {
 			}
 		}
 	}
+
 	return rules
 }
 

@@ -28,13 +28,16 @@ func markChange(c *diagnose.Chart, d diagnose.Diagnosis) *diagnose.Chart {
 	if c == nil || d.Changes == nil || len(d.Changes.JustBefore) == 0 {
 		return c
 	}
+
 	change := d.Changes.JustBefore[0]
 	step := time.Duration(c.Step) * time.Minute
 	isDated := change.To.Sub(change.From) <= max(2*step, 5*time.Minute)
+
 	if back := max(0, d.At.Sub(change.To)); isDated && back < c.Span() && (c.Restart == nil || change.Kind != diagnose.ChangeStarted) {
 		c.Change = new(len(c.Values) - 1 - int(back/step))
 		c.Words += " The change just before it came at about " + say.Clock(change.To) + "."
 	}
+
 	return c
 }
 
@@ -45,17 +48,21 @@ func chartAlert(e diagnose.Evidence) *diagnose.Chart {
 	if n < 2 || a.Value == nil || e.Trigger == nil {
 		return nil
 	}
+
 	step := a.History[n-1].T.Sub(a.History[n-2].T)
 	from := n - 2
 	for from > 0 && n-from < diagnose.MaxChart-1 && a.History[from].T.Sub(a.History[from-1].T) == step {
 		from--
 	}
+
 	c := diagnose.Chart{Title: "The alert's value", Unit: "value", Step: max(1, int(step.Minutes())), Limit: a.Threshold}
 	for _, s := range a.History[from:] {
 		c.Values = append(c.Values, s.V)
 	}
+
 	c.Values = append(c.Values, *a.Value)
 	c.Words = fmt.Sprintf("It was %s at %s, and is %s now.", formatValue(c.Values[0]), say.Clock(a.History[from].T), formatValue(*a.Value))
+
 	return &c
 }
 
@@ -63,6 +70,7 @@ func chartCause(f *facts.Facts, about diagnose.Finding) *diagnose.Chart {
 	if !about.Class.Decides() {
 		return nil
 	}
+
 	switch about.Family { //nolint:exhaustive // the others are about lost members and lag
 	case diagnose.FamilyRestartBurst, diagnose.FamilySustainedThrash:
 		b := f.SubjectBroker(about.Subject)
@@ -70,14 +78,18 @@ func chartCause(f *facts.Facts, about diagnose.Finding) *diagnose.Chart {
 		if b == nil {
 			return nil
 		}
+
 		if about.Family == diagnose.FamilySustainedThrash {
 			step = f.Limits.WaveSeconds / 60 // evictions come in waves, which would look like many bursts
 		}
+
 		return chartSessionErrors(f, b, max(1, step))
 	}
+
 	if g := f.SubjectGroup(about.Subject); g != nil {
 		return chartLag(f, g)
 	}
+
 	return nil
 }
 
@@ -99,6 +111,7 @@ func chartSessionErrors(f *facts.Facts, b *facts.Broker, minutes int) *diagnose.
 			if !n.Known {
 				continue
 			}
+
 			since := facts.Earliest(n.Since, b.Scrapes.Times[0]) // what the process before counted shows, too
 			known = max(known, int(f.At().Sub(since)/length)+1)
 			for _, step := range n.Steps {
@@ -107,18 +120,22 @@ func chartSessionErrors(f *facts.Facts, b *facts.Broker, minutes int) *diagnose.
 				}
 			}
 		}
+
 		c.Values = c.Values[steps-min(known, steps):]
 		if len(c.Values) < minErrorChart || slices.Max(c.Values) == 0 {
 			continue
 		}
+
 		c.Limit = findChartThreshold(f, c)
 		c.Words = describeErrors(c, x.noun, f.At())
 		if back := f.At().Sub(b.Start); !b.Start.IsZero() && back >= 0 && back < c.Span() {
 			c.Restart = new(len(c.Values) - 1 - int(back/length))
 			c.Words = "The broker restarted at " + say.Clock(b.Start) + ". " + c.Words
 		}
+
 		return &c
 	}
+
 	return nil
 }
 
@@ -127,12 +144,14 @@ func describeErrors(c diagnose.Chart, noun string, end time.Time) string {
 	count := func(n float64) string { return say.Plural(n, noun, noun+"s") }
 	at := func(i int) string { return say.Clock(end.Add(-time.Duration(c.MinutesAgo(i)) * time.Minute)) }
 	last, most := len(c.Values)-1, slices.Max(c.Values)
+
 	if c.Step > 1 {
 		return describeWaves(c, count, at)
 	}
 	if peak := slices.Index(c.Values, most); peak < last {
 		return fmt.Sprintf("The peak was %s a minute at %s; %s in the last minute.", count(most), at(peak), countOrNone(c.Values[last]))
 	}
+
 	return "I counted " + count(most) + " in the last minute."
 }
 
@@ -147,10 +166,12 @@ func describeWaves(c diagnose.Chart, count func(float64) string, endOf func(step
 		if v == 0 {
 			continue
 		}
+
 		if sum == 0 || i-last > stepsBetweenRuns {
 			first = i
 			sum = 0
 		}
+
 		last = i
 		sum += v
 	}
@@ -159,6 +180,7 @@ func describeWaves(c diagnose.Chart, count func(float64) string, endOf func(step
 	isOneWave := last-first < 2
 	goesOn := last >= len(c.Values)-2
 	mean := count(math.Ceil(sum / float64(last-first+1)))
+
 	switch {
 	case isOneWave:
 		return fmt.Sprintf("I counted %s between %s and %s.", count(math.Round(sum*float64(c.Step))), endOf(first-1), endOf(last))
@@ -182,19 +204,24 @@ func chartLag(f *facts.Facts, g *diagnose.Group) *diagnose.Chart {
 	if samples < minChart || last.Total-first.Total < f.Limits.LagGrowthRecords {
 		return nil
 	}
+
 	end := last.At
 	span := end.Sub(first.At)
 	step := max(1, int(math.Ceil(span.Minutes()/diagnose.MaxChart)))
 	c := diagnose.Chart{Title: "Consumer lag", Unit: "records", Step: step}
+
 	for i := min(diagnose.MaxChart, int(span.Minutes())/step+1) - 1; i >= 0; i-- {
 		until := end.Add(-time.Duration(i*step) * time.Minute)
 		c.Values = append(c.Values, float64(history.FindLag(g, until).Total))
 	}
+
 	if len(c.Values) < minChart {
 		return nil
 	}
+
 	c.Limit = findChartThreshold(f, c)
 	c.Words = describeLag(c, end)
+
 	return &c
 }
 
@@ -204,9 +231,11 @@ func describeLag(c diagnose.Chart, end time.Time) string {
 	low := slices.Min(c.Values)
 	now := c.Values[len(c.Values)-1]
 	from := len(c.Values) - 2
+
 	for from > 0 && c.Values[from] > low+flat*(now-low) {
 		from--
 	}
+
 	return fmt.Sprintf("Lag rose from %s to %s since %s.", say.Count(c.Values[from]), say.Count(now), say.Clock(end.Add(-time.Duration(c.MinutesAgo(from))*time.Minute)))
 }
 

@@ -30,6 +30,7 @@ func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 	if text.LogsOnly(&e) {
 		return classifyLogs(e)
 	}
+
 	f := groups.NewMembership(facts.New(&e, l))
 	d := classifyWith(f, allRules(f))
 	noteLogGaps(&d.Findings[0], e.LogText.Gaps)
@@ -40,9 +41,11 @@ func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 	if followsDeploy || isSilentRestart(d.Primary()) {
 		d.RuledOut = slices.DeleteFunc(d.RuledOut, func(r diagnose.RuledOut) bool { return r.Class == diagnose.RollingDeploy })
 	}
+
 	if e.Basics.Past && !e.Mistyped() {
 		tellAsPast(f.Facts, &d)
 	}
+
 	return d
 }
 
@@ -52,9 +55,11 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	if e.Silence != nil {
 		return classifySilence(f.Facts)
 	}
+
 	if len(e.Connect.Asked) > 0 {
 		return classifyConnectors(f.Facts)
 	}
+
 	if o, absent := describeUnknownSubject(f); absent {
 		return diagnose.Diagnosis{
 			Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, Findings: addBasicsToUnknownSubject(f, diagnose.NewFinding(diagnose.Undecided, o, nil)),
@@ -62,7 +67,9 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 			Connection: e.Cluster.Connection(),
 		}
 	}
+
 	t := judgeAll(f, rules)
+
 	// The numbers are the steps of docs/maintainers/specification.md.
 	findings := rankFindings(calmStandbys(f.Facts, dropExplained(f, rules, t.listFindings()))) // 1; sorted, so that a sign goes to the first cause that can produce it
 	findings = append(findings, describeUnexplained(f, keepUnexplained(listSymptoms(f), findings), t)...)
@@ -72,9 +79,11 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	findings = raiseCauses(explainSigns(f.Facts, rules, dropPaused(f.Facts, findings))) // 2
 	wait := 0
 	nothing := len(findings) == 0
+
 	if nothing && !e.Trigger.Fires() {
 		findings, wait = judgeWithoutFindings(f, t)
 	}
+
 	if len(findings) > 0 {
 		findings = requireHarm(f.Facts, rankFindings(applySettleRules(findings))) // 3 to 5
 		noteHealthyTarget(f, t, findings)
@@ -82,6 +91,7 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 		findings = doubtRivals(f.Facts, rules, findings) // 7
 		findings = leadByTopic(f, t, findings)
 	}
+
 	switch { // 8
 	case !findLastGiven(e).IsZero():
 		if !nothing {
@@ -90,6 +100,7 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	case nothing || findings[0].Urgency == diagnose.NothingToDo:
 		findings = addLoggedTrouble(f, findings, nothing)
 	}
+
 	doubtTopicWrites(f, findings)
 	lasting := listLastingErrors(f.Facts, falls)
 	anomalies := slices.Concat(lasting, listSilentPartitions(f.Facts, lasting), falls)
@@ -99,6 +110,7 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 
 	observations := append(listObservations(anomalies, stalls), addLastReadings(f.Facts, findings)...)
 	addCoordinators(f.Facts, findings)
+
 	return diagnose.Diagnosis{
 		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, ErrorName: e.ErrorName, ErrorNote: errorNote,
 		HistoryFrom: f.HistoryFrom(), Health: f.Health, Survey: e.Survey, Findings: nameReaders(f.Facts, addCompany(f, addImpact(f.Facts, findings))), RuledOut: t.listRuledOut(findings), BlindSpots: t.listBlindSpots(f, findings),
@@ -136,12 +148,14 @@ func judgeAll(f *groups.Membership, rules []facts.Rule) tally {
 			n += len(outcomes[i])
 		}
 	}
+
 	t := make(tally, 0, n)
 	for i := range rules {
 		for _, o := range outcomes[i] {
 			t = append(t, verdict{&rules[i], o})
 		}
 	}
+
 	return t
 }
 
@@ -172,10 +186,12 @@ func explainsFinding(f *groups.Membership, rules []facts.Rule, cause, symptom di
 	if end, over := findEvictionEnd(cause); over && symptom.Class == diagnose.LagStableGroup && f.At().Sub(end) > evictionInRates {
 		return false
 	}
+
 	i := slices.IndexFunc(rules, func(r facts.Rule) bool { return r.Class == cause.Class })
 	if covers := rules[i].Covers; covers != nil {
 		return covers(f.Facts, cause, symptom)
 	}
+
 	return cause.Subject == symptom.Subject
 }
 
@@ -187,15 +203,18 @@ func judgeWithoutFindings(f *groups.Membership, t tally) ([]diagnose.Finding, in
 		if len(h.Signs) == 0 || h.Signs[0].State != diagnose.HealthUnknown {
 			continue
 		}
+
 		readsTopic := f.Evidence.Target.Topic != "" && h.Signs[0].Partition.Topic == f.Evidence.Target.Topic && !h.Signs[0].Due.IsZero()
 		if h.Subject == f.TargetSubject() || readsTopic {
 			o = describeSign(f.Facts, h.Subject, h.Signs[0])
 			return []diagnose.Finding{diagnose.NewFinding(diagnose.Undecided, o, nil)}, o.NextLookSeconds
 		}
 	}
+
 	if o.Answer == diagnose.Yes {
 		return []diagnose.Finding{diagnose.NewFinding(diagnose.Quiet, o, nil)}, o.NextLookSeconds
 	}
+
 	return []diagnose.Finding{diagnose.NewFinding(diagnose.Undecided, describeBlindAnswer(f, t, o), nil)}, 0
 }
 
@@ -204,12 +223,14 @@ func secondsToNextLook(findings []diagnose.Finding, t tally) int {
 	if findings[0].Class == diagnose.Quiet {
 		return 0
 	}
+
 	next := diagnose.DefaultNextLook
 	for _, v := range t {
 		if v.Answer == diagnose.Yes && v.NextLookSeconds > 0 && v.rule.Class == findings[0].Class && v.Subject == findings[0].Subject {
 			next = v.NextLookSeconds
 		}
 	}
+
 	return next
 }
 
@@ -239,6 +260,7 @@ func leadByTopic(f *groups.Membership, t tally, all []diagnose.Finding) []diagno
 	if i := slices.IndexFunc(all, func(c diagnose.Finding) bool { return !isStrangersError(f, c) }); i > 0 {
 		return slices.Concat(all[i:i+1], all[:i], all[i+1:])
 	}
+
 	own, _ := judgeWithoutFindings(f, t)
 	return append(own, all...)
 }
@@ -275,6 +297,7 @@ func (t tally) listRuledOut(found []diagnose.Finding) []diagnose.RuledOut {
 			out = append(out, r)
 		}
 	}
+
 	return out
 }
 
@@ -302,27 +325,34 @@ func (t tally) explainExclusion(c diagnose.Class, leading string) (diagnose.Rule
 		if v.rule.Class != c {
 			continue
 		}
+
 		if v.Answer != diagnose.No {
 			return diagnose.RuledOut{}, false
 		}
+
 		at := len(subjects)
 		if v.Subject == leading {
 			at = 0
 		}
+
 		subjects = slices.Insert(subjects, at, v.Subject)
 		reasons = slices.Insert(reasons, at, v.Because)
 	}
+
 	if len(reasons) == 1 {
 		return diagnose.RuledOut{Class: c, Because: reasons[0]}, true
 	}
+
 	more := len(reasons) - maxReasons
 	var parts []string
 	for i := range min(len(reasons), maxReasons) {
 		parts = append(parts, subjects[i]+": "+reasons[i])
 	}
+
 	if more > 0 {
 		parts = append(parts, say.Plural(more, "more alike", "more alike"))
 	}
+
 	return diagnose.RuledOut{Class: c, Because: strings.Join(parts, "; "), Foremost: parts[0]}, true
 }
 
@@ -362,14 +392,17 @@ func measureBlast(f *groups.Membership, primary diagnose.Finding) diagnose.Blast
 		if g == nil {
 			continue
 		}
+
 		b.Topics = append(b.Topics, listAssignedTopics(g)...)
 		if last, read := history.LastLag(g); read {
 			b.LagRecords = max(0, b.LagRecords) + last.Total
 		}
 	}
+
 	slices.Sort(b.Topics)
 	b.Topics = slices.Compact(b.Topics)
 	b.OtherGroups = describeOtherGroups(f, primary)
+
 	return b
 }
 
@@ -382,10 +415,12 @@ func listAffectedGroups(f *groups.Membership, primary diagnose.Finding) []string
 	if g := f.SubjectGroup(primary.Subject); g != nil {
 		return []string{g.ID}
 	}
+
 	if primary.Class.Is(diagnose.CutsOffClients) && primary.Urgency == diagnose.ActNow {
 		names, _ := listHeldUpGroups(f.Facts)
 		return names
 	}
+
 	var out []string
 	if slices.Contains(findRule(primary.Class).Signs, diagnose.SignMembersLost) {
 		for _, t := range primary.Touched {
@@ -393,13 +428,16 @@ func listAffectedGroups(f *groups.Membership, primary diagnose.Finding) []string
 				out = append(out, id)
 			}
 		}
+
 		return out
 	}
+
 	if b := f.SubjectBroker(primary.Subject); b != nil {
 		for _, d := range b.Demand.ByGroup {
 			out = append(out, d.Group)
 		}
 	}
+
 	return out
 }
 
@@ -412,6 +450,7 @@ func listAssignedTopics(g *diagnose.Group) []string {
 			out = append(out, p.Topic)
 		}
 	}
+
 	slices.Sort(out)
 	return slices.Compact(out)
 }
@@ -422,12 +461,14 @@ func describeOtherGroups(f *groups.Membership, primary diagnose.Finding) string 
 	if g == nil || !f.Evidence.Watcher.Usable() {
 		return ""
 	}
+
 	for _, c := range f.Evidence.Watcher.StableGroups {
 		if c.Broker == g.Coordinator {
 			on := fmt.Sprintf(" on broker %d kept ", c.Broker)
 			return say.Plural(c.Stable, "group"+on+"its", "groups"+on+"their") + " members, " + say.Count(c.Hurt) + " lost some"
 		}
 	}
+
 	return ""
 }
 
@@ -439,19 +480,23 @@ func (t tally) listBlindSpots(f *groups.Membership, found []diagnose.Finding) []
 		if v.Answer == diagnose.Yes && !isFound(found, v.rule.Class, v.Subject) {
 			continue
 		}
+
 		open := slices.DeleteFunc(v.listOpenClasses(), func(c diagnose.Class) bool { return isFound(found, c, v.Subject) })
 		if len(open) == 0 {
 			continue
 		}
+
 		for _, n := range v.Blind {
 			if !asksForAbsentMembers(f.Facts, v.Subject, n) {
 				out = addBlindSpot(out, n, findBlindReading(f, n, v.Outcome), open)
 			}
 		}
 	}
+
 	for i := range out {
 		slices.SortFunc(out[i].LeavesOpen, diagnose.ByCatalogue)
 	}
+
 	slices.SortStableFunc(out, func(a, b diagnose.BlindSpot) int { return strings.Compare(a.Reading, b.Reading) })
 	return out
 }
@@ -486,11 +531,13 @@ func addBlindSpot(out []diagnose.BlindSpot, n diagnose.Need, r diagnose.Reading,
 			Reading: string(n), Status: r.Known(), LeavesOpen: []diagnose.Class{}, Detail: joinErrorAndHint(r),
 		})
 	}
+
 	for _, c := range open {
 		if !slices.Contains(out[i].LeavesOpen, c) {
 			out[i].LeavesOpen = append(out[i].LeavesOpen, c)
 		}
 	}
+
 	return out
 }
 
@@ -510,5 +557,6 @@ func findBlindReading(f *groups.Membership, n diagnose.Need, o diagnose.Outcome)
 			r.Error = o.Missing[0]
 		}
 	}
+
 	return r
 }

@@ -20,11 +20,13 @@ func classifyConnectors(f *facts.Facts) diagnose.Diagnosis {
 		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, RuledOut: []diagnose.RuledOut{}, BlindSpots: []diagnose.BlindSpot{}, NotJudged: []diagnose.Class{},
 		NextLookSeconds: diagnose.DefaultNextLook, Blast: diagnose.Blast{LagRecords: -1}, Connection: e.Cluster.Connection(),
 	}
+
 	for _, name := range e.Connect.Asked {
 		found, state := judgeAskedConnector(f, name)
 		d.Health = append(d.Health, diagnose.Health{Subject: found.Subject, State: state, Urgency: found.Urgency})
 		d.Findings = append(d.Findings, found)
 	}
+
 	slices.SortStableFunc(d.Findings, func(a, b diagnose.Finding) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
 	d.Findings = append(d.Findings[:1], slices.DeleteFunc(d.Findings[1:], func(c diagnose.Finding) bool { return c.Class == diagnose.Quiet })...)
 	if !slices.ContainsFunc(d.Findings, func(c diagnose.Finding) bool {
@@ -32,12 +34,15 @@ func classifyConnectors(f *facts.Facts) diagnose.Diagnosis {
 	}) {
 		d.RuledOut = append(d.RuledOut, diagnose.RuledOut{Class: diagnose.ConnectTaskFailed, Because: "Connect reports no failed task there"})
 	}
+
 	for _, o := range e.Connect.Outputs {
 		d.Blast.Topics = append(d.Blast.Topics, o.Topics...)
 		d.Blast.Groups = append(d.Blast.Groups, o.Groups...)
 	}
+
 	d.Blast.Topics, d.Blast.Groups = slices.Compact(slices.Sorted(slices.Values(d.Blast.Topics))), slices.Compact(slices.Sorted(slices.Values(d.Blast.Groups)))
 	d.Findings = nameReaders(f, d.Findings)
+
 	return d
 }
 
@@ -49,6 +54,7 @@ func judgeAskedConnector(f *facts.Facts, name string) (diagnose.Finding, diagnos
 	class := diagnose.Undecided
 	state := diagnose.Unwell
 	var o diagnose.Outcome
+
 	switch {
 	case failed >= 0:
 		class = diagnose.ConnectTaskFailed
@@ -71,10 +77,12 @@ func judgeAskedConnector(f *facts.Facts, name string) (diagnose.Finding, diagnos
 		state = diagnose.Well
 		o = diagnose.Outcome{Answer: diagnose.Yes, Headline: title + " is neither failed nor paused", Facts: []diagnose.Fact{diagnose.FactSeconds("window_seconds", f.Window())}}
 	}
+
 	o.Subject = subjects.OfConnector(name)
 	if i := slices.IndexFunc(c.Outputs, func(x diagnose.ConnectorOutput) bool { return x.Name == name }); i >= 0 {
 		o.Summary += " " + describeOutput(c.Outputs[i])
 	}
+
 	return diagnose.NewFinding(class, o, nil), state
 }
 

@@ -20,18 +20,22 @@ func describeHiddenGroup(f *facts.Facts) (diagnose.Outcome, bool) {
 		if g == nil || (g.Coordinator != b.ID && !slices.ContainsFunc(g.Progress.Partitions, leads)) {
 			continue
 		}
+
 		w := health.Describe(facts.OfBroker(b.ID), health.CutOffSign(b), f.At())
 		o := diagnose.Outcome{
 			Answer: diagnose.Unknown, Subject: f.TargetSubject(), Headline: "I can't see how " + f.TargetSubject() + " is doing",
 			Summary: w.Headline + ". It leads some of the group's partitions.",
 			Facts:   append(undecidedFacts(true), diagnose.FactText("sign", string(diagnose.SignCutOff))),
 		}
+
 		if g.Coordinator == b.ID {
 			o.Summary = w.Headline + ". It is the group's coordinator."
 		}
+
 		citeCutOff(f, b, &o)
 		return o, true
 	}
+
 	return diagnose.Outcome{}, false
 }
 

@@ -26,6 +26,7 @@ func listGapsOf(f *groups.Membership, o diagnose.Outcome) []gap {
 		if n == diagnose.NeedOffsets && f.NeedReading(n, o.Subject).Known() == diagnose.StatusEmpty {
 			n = diagnose.NeedWatcher // without records, only the watcher knows a group's past
 		}
+
 		g := gap{need: n, reading: f.NeedReading(n, o.Subject)}
 		switch {
 		case g.reading.OK() && o.Because != "":
@@ -36,8 +37,10 @@ func listGapsOf(f *groups.Membership, o diagnose.Outcome) []gap {
 		default:
 			g.words = n.Words() + " (" + g.reading.Known().Words() + ")"
 		}
+
 		out = append(out, g)
 	}
+
 	return out
 }
 
@@ -62,9 +65,11 @@ func describeGaps(gaps []gap) string {
 			names = append(names, g.words)
 		}
 	}
+
 	if names = facts.Unique(names); len(names) == 0 {
 		return said[0]
 	}
+
 	return "I can't see " + strings.Join(names[:min(len(names), maxGaps)], " or ") + "."
 }
 
@@ -73,6 +78,7 @@ func listGapFacts(f *groups.Membership, gaps []gap) []diagnose.Fact {
 	if f.Evidence.Metrics.Known() == diagnose.StatusSkipped {
 		return []diagnose.Fact{diagnose.FactText("lacks", "prometheus")}
 	}
+
 	if f.Evidence.Basics.Past {
 		// Only a read that failed can be repaired.
 		gaps = slices.DeleteFunc(slices.Clone(gaps), func(g gap) bool { return !hasFailed(g.reading) })
@@ -88,11 +94,13 @@ func listGapFacts(f *groups.Membership, gaps []gap) []diagnose.Fact {
 	case i < 0 && gaps[0].need == diagnose.NeedWatcher:
 		return []diagnose.Fact{diagnose.FactText("lacks", "watcher")}
 	}
+
 	g := gaps[max(i, 0)]
 	out := []diagnose.Fact{diagnose.FactText("unread", g.need.Words())}
 	if g.reading.Hint != "" {
 		out = append(out, diagnose.FactText("hint", strings.TrimSuffix(g.reading.Hint, ".")))
 	}
+
 	return out
 }
 

@@ -22,9 +22,11 @@ func requireHarm(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 		if g == nil || !g.Progress.Usable() || h.Urgency == diagnose.ActNow || !isAboutMembers(c.Class) {
 			continue
 		}
+
 		isLoop := c.Class.Trigger() == diagnose.PollInterval && c.Dropout().Period > 0
 		mayPass := len(h.Signs) > 0 && !h.Signs[0].Due.IsZero() && slices.Contains(passingSigns, h.Signs[0].Kind)
 		t := timeline.Of(f, g)
+
 		switch {
 		case c.Class == diagnose.UnownedPartition && c.Urgency == diagnose.CanWait: // only old offsets are left
 		case c.Class == diagnose.SlowBatch && t.Rebalancing && t.IsOverdue(): // nobody works off that backlog until the rebalance ends
@@ -37,13 +39,16 @@ func requireHarm(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 			found[i].Urgency = diagnose.Today
 		}
 	}
+
 	if was != diagnose.ActNow || found[0].Urgency == diagnose.ActNow {
 		return found
 	}
+
 	// What is still urgent goes first. The order of the others stands.
 	slices.SortStableFunc(found, func(a, b diagnose.Finding) int {
 		return cmp.Or(cmp.Compare(relevanceOf(a), relevanceOf(b)), cmp.Compare(min(tierOf(a), basicsForToday), min(tierOf(b), basicsForToday)))
 	})
+
 	return found
 }
 

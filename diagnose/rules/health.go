@@ -17,6 +17,7 @@ func explainSigns(f *facts.Facts, rules []facts.Rule, found []diagnose.Finding) 
 			if s.State != diagnose.Unwell || s.Kind == diagnose.SignRepeatedStalls { // see addRepeatedStalls
 				continue
 			}
+
 			i := slices.IndexFunc(found, func(c diagnose.Finding) bool { return canProduce(f, rules, c, h.Subject, s) })
 			switch {
 			case i >= 0 && s.Urgency.Exceeds(found[i].Urgency):
@@ -28,9 +29,11 @@ func explainSigns(f *facts.Facts, rules []facts.Rule, found []diagnose.Finding) 
 				o.Aside = s.Kind == diagnose.SignRequestErrors && target.Topic != "" && target.Group == "" && !f.Evidence.Trigger.Fires()
 				found = append(found, diagnose.NewFinding(diagnose.Undecided, o, nil))
 			}
+
 			carried = h.Urgency
 		}
 	}
+
 	return found
 }
 
@@ -41,12 +44,15 @@ func canProduce(f *facts.Facts, rules []facts.Rule, c diagnose.Finding, subject 
 	if f.SubjectGroup(subject) != nil && ((c.Subject != subject && !c.Reaches(subject)) || (c.Aside && c.Subject == subject) || (isHarmless(c) && s.Kind != diagnose.SignChurn)) {
 		return false
 	}
+
 	return slices.ContainsFunc(rules, func(r facts.Rule) bool {
 		if r.Class == c.Class && r.LoopSigns != nil && c.Subject == subject && slices.Contains(r.LoopSigns(c), s.Kind) {
 			return true
 		}
+
 		isCandidate := r.Class == c.Class || (!c.Class.Decides() && mayBe(c, r.Class))
 		fitsError := s.Kind != diagnose.SignRequestErrors || (r.Errors != nil && r.Errors(s.Request, s.Error))
+
 		return isCandidate && slices.Contains(r.Signs, s.Kind) && fitsError
 	})
 }
@@ -74,12 +80,14 @@ func doubtRivals(f *facts.Facts, rules []facts.Rule, found []diagnose.Finding) [
 		if c.Confidence != diagnose.Confirmed {
 			continue
 		}
+
 		if k := slices.IndexFunc(found, func(other diagnose.Finding) bool { return shareSign(f, rules, c, other) }); k >= 0 {
 			entry, _ := diagnose.Lookup(found[k].Class)
 			found[i].Confidence = diagnose.Likely
 			found[i].Missing = []string{"how much of it is due to another cause: " + say.Lower(entry.Headline)}
 		}
 	}
+
 	return found
 }
 
@@ -101,19 +109,23 @@ func leadByHealth(f *facts.Facts, all []diagnose.Finding) []diagnose.Finding {
 	var worst diagnose.Health
 	least := diagnose.NothingToDo
 	target := f.Evidence.Target
+
 	if f.Evidence.Survey.Unjudged > 0 {
 		least = diagnose.UrgencyUnknown
 	}
+
 	for _, h := range f.Health {
 		// A question about a broker or a topic includes its groups, not the rest of the cluster.
 		included := target == diagnose.Target{Cluster: target.Cluster} || f.SubjectGroup(h.Subject) != nil
 		pending := len(h.Signs) > 0 && !h.Signs[0].Due.IsZero()
 		asked := h.Subject == f.TargetSubject() || (included && (h.State == diagnose.Unwell || pending))
+
 		if asked && h.Urgency.Exceeds(least) {
 			least = h.Urgency
 			worst = h
 		}
 	}
+
 	// A group that keeps up may still need attention, if only for an open question. Its own deploy excuses that only while
 	// it is under way.
 	if least == diagnose.NothingToDo && slices.ContainsFunc(all, func(c diagnose.Finding) bool {
@@ -121,6 +133,7 @@ func leadByHealth(f *facts.Facts, all []diagnose.Finding) []diagnose.Finding {
 	}) {
 		least = diagnose.Today
 	}
+
 	i := slices.IndexFunc(all, func(c diagnose.Finding) bool { return !c.Aside && !least.Exceeds(c.Urgency) })
 	switch {
 	case !least.Exceeds(all[0].Urgency):
@@ -134,5 +147,6 @@ func leadByHealth(f *facts.Facts, all []diagnose.Finding) []diagnose.Finding {
 	default:
 		return slices.Concat(all[i:i+1], all[:i], all[i+1:])
 	}
+
 	return all
 }

@@ -27,5 +27,6 @@ func addImpact(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 			}
 		}
 	}
+
 	return found
 }

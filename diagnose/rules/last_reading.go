@@ -36,12 +36,14 @@ func addLastReadings(f *facts.Facts, found []diagnose.Finding) (out []diagnose.O
 			if r.Restated = n < maxLastReadings; r.Restated {
 				c.Summary += " " + text
 			}
+
 			c.Citations = append(c.Citations, r.Citation)
 			if _, named := c.Fact("dir"); r.dir != "" && !named && c.Class == diagnose.KafkaUnreachable {
 				c.Facts = append(c.Facts, diagnose.FactText("dir", r.dir), diagnose.FactText("broker", fmt.Sprint(r.broker)))
 			}
 		}
 	}
+
 	return out
 }
 
@@ -54,6 +56,7 @@ func listLastReadings(f *facts.Facts, c diagnose.Finding) (all []lastReading) {
 			}
 		}
 	}
+
 	switch c.Class {
 	case diagnose.KafkaUnreachable:
 		addDisks("basics.disks", b.Disks)
@@ -71,6 +74,7 @@ func listLastReadings(f *facts.Facts, c diagnose.Finding) (all []lastReading) {
 		all = listLastMetrics(f.SubjectBroker(c.Subject))
 	default:
 	}
+
 	return all
 }
 
@@ -80,14 +84,17 @@ func describeLastDisk(d diagnose.Disk) (words string, standsOut bool) {
 	if d.Failed {
 		return fmt.Sprintf("at my last reading, at %s, %s of broker %d was offline", say.Clock(d.AsOf), d.Dir, d.Broker), true
 	}
+
 	if d.Total <= 0 || d.Usable < 0 {
 		return "", false
 	}
+
 	free := float64(d.Usable) / float64(d.Total)
 	words = fmt.Sprintf("at my last reading, at %s, the disk of broker %d had %s free (%s)", say.Clock(d.AsOf), d.Broker, say.Percent(free), say.Bytes(float64(d.Usable)))
 	if left, filling := health.FullIn(d); filling && left <= soon {
 		return words + ", and was filling fast enough to be full by " + say.Clock(d.AsOf.Add(left)), true
 	}
+
 	return words, free < scarce || (d.Before == nil && free < scarceAtAnyPace)
 }
 
@@ -112,27 +119,33 @@ func listLastMetrics(b *facts.Broker) (all []lastReading) {
 	if b == nil || b.Fresh() || len(b.Scrapes.Times) == 0 {
 		return nil
 	}
+
 	first := facts.Latest(b.Scrapes.Times[0], b.Start)
 	last := b.Scrapes.Times[len(b.Scrapes.Times)-1]
 	split := last.Add(-max(time.Minute, b.Scrapes.Every))
+
 	if split.Sub(first) < leastPast {
 		return nil
 	}
+
 	for _, m := range lastMetrics {
 		measure := func(from, to time.Time) (value float64, known bool) {
 			if m.isCounter {
 				c := b.Counter(m.signal)
 				return m.scale * c.Increase(from, to) / to.Sub(from).Seconds(), c.Known
 			}
+
 			median, known := findMedian(b.Gauge(m.signal), from, to)
 			return m.scale * median, known
 		}
+
 		was, knewBefore := measure(first, split)
 		if is, known := measure(split, last); known && knewBefore && is >= max(m.floor, rise*was) {
 			words := fmt.Sprintf("at its last scrape, at %s, broker %d "+m.words+", up from %s", say.Clock(last), b.ID, say.Count(is), say.Count(was))
 			all = append(all, lastReading{broker: b.ID, at: last, Citation: b.Cite(m.signal, words)})
 		}
 	}
+
 	return all
 }
 
@@ -143,9 +156,11 @@ func findMedian(samples []diagnose.Sample, after, until time.Time) (_ float64, f
 			values = append(values, s.V)
 		}
 	}
+
 	if len(values) == 0 {
 		return 0, false
 	}
+
 	slices.Sort(values)
 	return values[len(values)/2], true
 }

@@ -29,19 +29,23 @@ func classifyLogs(e diagnose.Evidence) diagnose.Diagnosis {
 	} else {
 		all = s.Order(all)
 	}
+
 	if len(all) == 0 {
 		all = []diagnose.Finding{diagnose.NewFinding(diagnose.Undecided, diagnose.Outcome{
 			Answer: diagnose.Unknown, Subject: "log", Missing: []string{text.OnlyText}, Decides: "what the client and the group's coordinator wrote when the trouble began",
 			Summary: say.Plural(e.LogText.Lines, "line", "lines") + " read; none says anything that I know as a cause.",
 		}, nil)}
 	}
+
 	d := diagnose.Diagnosis{
 		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, Findings: limitLogFindings(all, e.LogText), RuledOut: []diagnose.RuledOut{}, BlindSpots: []diagnose.BlindSpot{}, NotJudged: []diagnose.Class{},
 		Blast: diagnose.Blast{LagRecords: -1, Groups: slices.Clone(s.Groups[:min(len(s.Groups), maxLogGroups)])},
 	}
+
 	if want := e.Target.Group; slices.Contains(s.Groups, want) {
 		d.Blast.Groups = []string{want}
 	}
+
 	for i, f := range d.Findings {
 		d.Findings[i].Basis = diagnose.BasisLogs
 		for _, a := range f.Alternatives {
@@ -49,6 +53,7 @@ func classifyLogs(e diagnose.Evidence) diagnose.Diagnosis {
 			d.BlindSpots = addBlindSpot(d.BlindSpots, diagnose.NeedBrokerMetrics, e.Metrics.Reading, []diagnose.Class{a.Class})
 		}
 	}
+
 	return d
 }
 
@@ -58,14 +63,17 @@ func findLoggedTrouble(e *diagnose.Evidence, harmlessToo bool) []diagnose.Findin
 	if e.LogText.Lines == 0 {
 		return nil
 	}
+
 	s := text.Read(e)
 	out := slices.DeleteFunc(s.Order(rankFindings(listLogFindings(s))), func(f diagnose.Finding) bool {
 		// On fetch sessions the brokers know better than one client.
 		return !harmlessToo && (!f.Urgency.Exceeds(diagnose.CanWait) || !f.Class.Decides() || f.Family == diagnose.FamilySustainedThrash)
 	})
+
 	for i := range out {
 		out[i].Basis, out[i].Aside = diagnose.BasisLogs, false
 	}
+
 	return out
 }
 
@@ -77,6 +85,7 @@ func addLoggedTrouble(f *groups.Membership, measured []diagnose.Finding, harmles
 	if len(logged) == 0 || f.Evidence.Target.Group == "" || !f.HealthOf(subject).Healthy() {
 		return append(logged, measured...)
 	}
+
 	s := text.Read(f.Evidence)
 	var before, after []diagnose.Finding
 	for _, x := range logged {
@@ -87,8 +96,10 @@ func addLoggedTrouble(f *groups.Membership, measured []diagnose.Finding, harmles
 				continue
 			}
 		}
+
 		before = append(before, x)
 	}
+
 	return slices.Concat(before, measured, after)
 }
 
@@ -109,6 +120,7 @@ func limitLogFindings(all []diagnose.Finding, t diagnose.LogText) []diagnose.Fin
 		all = all[:maxLogFound]
 		all[0].Missing = append(all[0].Missing, fmt.Sprintf("%s more than are shown; the log names %s in all: ask for one with --group", say.Plural(n, "diagnosis", "diagnoses"), named))
 	}
+
 	if t.Dropped > 0 {
 		reason := say.Plural(t.Dropped, "line", "lines") + " did not fit"
 		if t.Groups > 1 {
@@ -119,6 +131,7 @@ func limitLogFindings(all []diagnose.Finding, t diagnose.LogText) []diagnose.Fin
 		dropped := "the oldest of the most frequent lines (" + reason + "; narrow the log with --group or --since)"
 		all[0].Missing = append([]string{dropped}, all[0].Missing...)
 	}
+
 	noteLogGaps(&all[0], t.Gaps)
 	return all
 }
@@ -136,14 +149,17 @@ func listLogFindings(s *text.Log) []diagnose.Finding {
 	if s.Outage() {
 		return out
 	}
+
 	for _, id := range s.Asked() {
 		c := s.Group(id)
 		found := c.AboutGroup()
 		if found == nil && !c.Ended() {
 			found = c.RaiseLossLoop(judgeLoggedLosses(s, id, c.Subject))
 		}
+
 		out = append(out, found...)
 	}
+
 	return out
 }
 
@@ -154,9 +170,11 @@ func judgeLoggedLosses(s *text.Log, group, subject string) []diagnose.Finding {
 	if len(losses) == 0 {
 		return nil
 	}
+
 	found := groups.LostInLog(losses, subject)
 	if slices.ContainsFunc(found, func(f diagnose.Finding) bool { return f.Urgency.Exceeds(diagnose.UrgencyUnknown) }) {
 		return found
 	}
+
 	return groups.LostInLog(groups.Losses(s.WithoutUnrelatedCloses(group), group), subject)
 }

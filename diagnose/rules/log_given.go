@@ -23,6 +23,7 @@ func leadWithGivenLog(f *facts.Facts, found []diagnose.Finding) []diagnose.Findi
 	if f.SubjectGroup(symptom.Subject) == nil || !symptom.LeavesCauseOpen() || h.State != diagnose.Unwell || findLastGiven(f.Evidence).Before(h.Signs[0].Since) {
 		return found
 	}
+
 	for _, c := range findLoggedTrouble(f.Evidence, false) {
 		if !c.LeavesCauseOpen() && !c.Class.Is(diagnose.TellsLosses|diagnose.CutsOffClients) && c.Class != diagnose.RebalanceStorm {
 			c.Subject = symptom.Subject
@@ -31,5 +32,6 @@ func leadWithGivenLog(f *facts.Facts, found []diagnose.Finding) []diagnose.Findi
 			return slices.Insert(found, 0, c)
 		}
 	}
+
 	return found
 }

@@ -36,6 +36,7 @@ func answerError(f *groups.Membership, all []diagnose.Finding) (_ []diagnose.Fin
 	if len(causes) == 0 {
 		return answerWithoutCause(f, others)
 	}
+
 	return leadWithCauses(f.Facts, causes, others)
 }
 
@@ -51,6 +52,7 @@ func isCauseOfError(f *facts.Facts, finding diagnose.Finding) bool {
 		if broker == nil {
 			return false
 		}
+
 		if count := countError(broker); count.visible && count.errors == 0 {
 			return false
 		}
@@ -60,11 +62,13 @@ func isCauseOfError(f *facts.Facts, finding diagnose.Finding) bool {
 		_, hasEvicted := finding.Fact("errors")
 		return hasEvicted && name == diagnose.FetchSessionIDNotFound
 	}
+
 	if finding.Class == diagnose.Undecided {
 		return slices.ContainsFunc(finding.Alternatives, func(a diagnose.Alternative) bool {
 			return name.CanComeFrom(a.Class)
 		})
 	}
+
 	return name.CanComeFrom(finding.Class)
 }
 
@@ -104,6 +108,7 @@ func outweighsCause(f *facts.Facts, other, cause diagnose.Finding) bool {
 	case cause.Urgency == diagnose.ActNow:
 		return other.Urgency == diagnose.ActNow && tierOf(other) < tierOf(cause)
 	}
+
 	return other.Urgency == diagnose.ActNow
 }
 
@@ -117,6 +122,7 @@ func troublesSubject(f *facts.Facts, finding diagnose.Finding) bool {
 	case subjects.Parse(finding.Subject).Kind == subjects.Group:
 		return false
 	}
+
 	return f.Evidence.Target.Group == "" || finding.Family == diagnose.FamilyBasics
 }
 
@@ -140,6 +146,7 @@ func describeTie(f *facts.Facts, finding diagnose.Finding) string {
 	case target.Group != "":
 		return fmt.Sprintf("Group %s fetches %s from broker %d.", target.Group, partitions, broker.ID)
 	}
+
 	return fmt.Sprintf("Broker %d leads %s of topic %s.", broker.ID, partitions, target.Topic)
 }
 
@@ -177,6 +184,7 @@ func answerWithoutCause(f *groups.Membership, all []diagnose.Finding) (_ []diagn
 	others := slices.DeleteFunc(all, func(finding diagnose.Finding) bool {
 		return finding.Class == diagnose.Quiet || isBlindAnswer(finding)
 	})
+
 	return slices.Insert(others, 0, diagnose.NewFinding(class, answer, nil)), ""
 }
 
@@ -191,6 +199,7 @@ func yieldsToSearch(f *facts.Facts, lead diagnose.Finding, search errorSearch) b
 		brokersKnowBetter := f.Evidence.ErrorName.IsAboutFetchSessions() && !search.isBlind()
 		return brokersKnowBetter && !lead.Urgency.Exceeds(diagnose.UrgencyUnknown)
 	}
+
 	return isBlindAnswer(lead) && search.isBlind()
 }
 
@@ -205,9 +214,11 @@ func keepDoubts(answer *diagnose.Outcome, all []diagnose.Finding) {
 			answer.Missing = finding.Missing
 			answer.Alternatives = finding.Alternatives
 		}
+
 		if finding.Urgency == diagnose.UrgencyUnknown {
 			answer.Urgency = diagnose.UrgencyUnknown
 		}
+
 		if finding.Confidence == diagnose.Provisional {
 			answer.Provisional = true
 			answer.Decides = finding.Decides

@@ -60,6 +60,7 @@ func countError(broker *facts.Broker) errorCount {
 		if !count.visible || errors > count.errors {
 			count.signal = signal
 		}
+
 		count.visible = true
 		count.errors += errors
 
@@ -69,6 +70,7 @@ func countError(broker *facts.Broker) errorCount {
 			count.span = min(count.span, f.At().Sub(knownSince))
 		}
 	}
+
 	return count
 }
 
@@ -98,6 +100,7 @@ func searchError(f *facts.Facts) errorSearch {
 			search.clean = append(search.clean, count)
 		}
 	}
+
 	return search
 }
 
@@ -118,6 +121,7 @@ func listErrorSenders(f *facts.Facts) []*facts.Broker {
 	if len(coordinators) == 0 {
 		return f.Brokers
 	}
+
 	return coordinators
 }
 
@@ -144,6 +148,7 @@ func (s errorSearch) describe(f *groups.Membership) diagnose.Outcome {
 			count.broker.Subject(), say.Count(count.errors), f.Evidence.ErrorName, sayShortestSpan(count))
 		answer.Citations = append(answer.Citations, count.broker.Cite(count.signal, words))
 	}
+
 	return answer
 }
 
@@ -200,6 +205,7 @@ func (s errorSearch) describeNotFound(f *groups.Membership) diagnose.Outcome {
 			f.Evidence.ErrorName, nameBrokers(s.clean), sayShortestSpan(s.clean...)),
 		Facts: []diagnose.Fact{diagnose.FactSeconds("window_seconds", windowOfError(f.Facts))},
 	}
+
 	said := []string{describeSenders(f.Facts), describeMembership(f)}
 
 	// Leaders move, and a consumer with a client.rack fetches from followers.
@@ -234,6 +240,7 @@ func describeSenders(f *facts.Facts) string {
 	case group != nil && f.Broker(group.Coordinator) != nil:
 		return fmt.Sprintf("broker %d is the coordinator of group %s", group.Coordinator, group.ID)
 	}
+
 	return ""
 }
 
@@ -247,6 +254,7 @@ func describeMembership(f *groups.Membership) string {
 	if stability := f.Stability(group); stability.Known && !stability.Changed {
 		return "the group lost no member"
 	}
+
 	return ""
 }
 
@@ -261,6 +269,7 @@ func suggestLongerWindow(f *facts.Facts) string {
 			return fmt.Sprintf("if the error was logged earlier, ask again with “since %dh”", hours)
 		}
 	}
+
 	return ""
 }
 
@@ -275,6 +284,7 @@ func nameBrokers(counts []errorCount) string {
 	for _, count := range counts {
 		ids = append(ids, strconv.Itoa(int(count.broker.ID)))
 	}
+
 	return say.Fitting(len(ids), "broker ", "brokers ") + say.List(ids)
 }
 
@@ -296,5 +306,6 @@ func sayShortestSpan(counts ...errorCount) string {
 	if shortest > time.Minute {
 		shortest = shortest.Round(time.Minute)
 	}
+
 	return say.WholeSpan(shortest)
 }

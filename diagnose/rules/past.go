@@ -28,6 +28,7 @@ func tellAsPast(f *facts.Facts, d *diagnose.Diagnosis) {
 	if group := describePastGroup(f); group != "" && !strings.Contains(lead.Summary, group) {
 		lead.Summary += " " + group
 	}
+
 	lead.Summary += " " + unkeptByKafka + "."
 
 	detail := unkeptByKafka
@@ -42,6 +43,7 @@ func tellAsPast(f *facts.Facts, d *diagnose.Diagnosis) {
 		LeavesOpen: []diagnose.Class{},
 		Detail:     detail,
 	}
+
 	var others []diagnose.BlindSpot
 	for _, spot := range d.BlindSpots {
 		if spot.Reading == admin.Reading {
@@ -50,6 +52,7 @@ func tellAsPast(f *facts.Facts, d *diagnose.Diagnosis) {
 			others = append(others, spot)
 		}
 	}
+
 	slices.SortFunc(admin.LeavesOpen, diagnose.ByCatalogue)
 	admin.LeavesOpen = slices.Compact(admin.LeavesOpen)
 
@@ -71,5 +74,6 @@ func describePastGroup(f *facts.Facts) string {
 	if lag, known := history.LastLag(g); known {
 		return members + " Lag was " + say.Count(lag.Total) + ", and I can't see whether it still committed."
 	}
+
 	return members + " I can't see its lag."
 }

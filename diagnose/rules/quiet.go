@@ -45,9 +45,11 @@ func judgeQuiet(f *groups.Membership, t tally) diagnose.Outcome {
 	if !settled {
 		return diagnose.Outcome{Answer: diagnose.Unknown}
 	}
+
 	if gap, blind := findBlindSource(f); blind {
 		return gap
 	}
+
 	notes := []string{describeGroup(f), describeBasics(f)}
 	watched := time.Duration(-1)
 	for _, b := range f.BrokersAsked() {
@@ -61,6 +63,7 @@ func judgeQuiet(f *groups.Membership, t tally) diagnose.Outcome {
 			}
 		}
 	}
+
 	switch {
 	case watched >= 0 && (isTopicQuestion(f.Facts) || f.Evidence.ErrorName != ""):
 		markUnderObservation(&o, f, watched)
@@ -73,33 +76,40 @@ func judgeQuiet(f *groups.Membership, t tally) diagnose.Outcome {
 	case len(listJudgedGroups(f)) == 0 || f.Evidence.Survey.Groups > 0:
 		return diagnose.Outcome{Answer: diagnose.Unknown}
 	}
+
 	if examinedOnlyBrokers(f) {
 		o.Urgency = diagnose.UrgencyUnknown
 		notes = append(notes, "ask about a group by name")
 	}
+
 	if isUnreadTopic(f) {
 		o.Headline = "I see no group that reads topic " + f.Evidence.Target.Topic
 		o.Urgency, notes = diagnose.UrgencyUnknown, slices.Insert(notes, 0, "a reader without a group, such as Spark, can't be seen")
 	}
+
 	o.Summary, o.Citations = joinSentences(notes), append(o.Citations, citeGroups(f)...)
 	if h := f.HealthOf(o.Subject); h.Healthy() && len(h.Signs) > 0 {
 		w := health.Describe(h.Subject, h.Signs[0], f.At())
 		o.Headline = w.Headline
 		o.Summary = w.Detail
 	}
+
 	if g := f.SubjectGroup(o.Subject); g != nil && timeline.Of(f, g).HasLongQueue() {
 		o.Missing = append(o.Missing, "whether the partitions that wait get their turn")
 	}
+
 	if len(caveats) > 0 {
 		c := caveats[0]
 		o.Summary = o.Summary + " " + c.Summary
 		o.Decides = c.Decides
 		o.Alternatives = []diagnose.Alternative{{Class: c.rule.Class, Because: c.Because}}
+
 		if !f.MeasuredHealthy(c.Subject) {
 			o.Headline = c.Headline
 			o.Urgency = diagnose.UrgencyUnknown
 		}
 	}
+
 	o.Missing = facts.Unique(append(o.Missing, listUnread(f)...))
 	return o
 }
@@ -112,11 +122,13 @@ func collectDoubts(f *groups.Membership, t tally, o *diagnose.Outcome) (caveats 
 		if v.Answer != diagnose.Unknown || (ofGroup && f.Evidence.Survey.Groups > 0) { // the list of groups says how it is
 			continue
 		}
+
 		caveat := diagnose.Outcome{}
 		applies := false
 		if v.rule.Caveat != nil {
 			caveat, applies = v.rule.Caveat(v.Subject)
 		}
+
 		switch e, _ := diagnose.Lookup(v.rule.Class); {
 		case applies:
 			caveat.Subject = v.Subject
@@ -132,8 +144,10 @@ func collectDoubts(f *groups.Membership, t tally, o *diagnose.Outcome) (caveats 
 		case ofGroup && slices.Contains(v.rule.Signs, diagnose.SignMembersLost):
 			v.Because = "whether a member was evicted or removed: " + v.Because
 		}
+
 		o.Missing = append(o.Missing, v.Because)
 	}
+
 	return caveats, len(t) > 0
 }
 
@@ -157,8 +171,10 @@ func findBlindSource(f *groups.Membership) (diagnose.Outcome, bool) {
 			return o, true
 		}
 	}
+
 	o := diagnose.Blind(diagnose.NeedAdmin, "brokers and partitions could not be read")
 	o.Subject = basics.SubjectCluster(f.Facts)
+
 	return o, f.Evidence.Basics.Partitions.Known() != diagnose.StatusSkipped && len(listCheckedBasics(f)) == 0
 }
 
@@ -168,6 +184,7 @@ func listUnread(f *groups.Membership) (missing []string) {
 	if r := f.Evidence.TargetReading; r.Status == diagnose.StatusPartial {
 		missing = append(missing, r.Error)
 	}
+
 	if r := f.Evidence.Basics.Activity.FlowsReading; comparesWrites(f.Facts) && !r.OK() {
 		missing = append(missing, "whether writes fell: "+r.Error)
 	}
@@ -177,9 +194,11 @@ func listUnread(f *groups.Membership) (missing []string) {
 	if slices.ContainsFunc(f.GroupsAsked(), func(g *diagnose.Group) bool { return g.DiversionsReading != nil && !g.DiversionsReading.OK() }) {
 		missing = append(missing, "how much goes to its retry and dead-letter topics")
 	}
+
 	if len(listCheckedBasics(f)) == 0 {
 		missing = append(missing, "brokers, partitions and disks: they were not checked")
 	}
+
 	return missing
 }
 
@@ -193,6 +212,7 @@ func describeGroup(f *groups.Membership) string {
 	if g == nil {
 		return ""
 	}
+
 	st, _ := facts.State(g)
 	words := "it has " + say.Plural(len(st.Members), "consumer", "consumers")
 	if len(st.Members) == 0 {
@@ -201,6 +221,7 @@ func describeGroup(f *groups.Membership) string {
 			words = "it has consumers that commit without joining,"
 		}
 	}
+
 	lag, known := health.FormatLag(timeline.Of(f, g))
 	if r := readers.Recognise(g); len(st.Members) == 0 && readers.Of(r.Kind).NeverJoins {
 		if words = describeKind(r); known {
@@ -209,9 +230,11 @@ func describeGroup(f *groups.Membership) string {
 	} else if known {
 		words += " and a lag of " + lag
 	}
+
 	if f.MeasuredHealthy(facts.OfGroup(g.ID)) && len(st.Members) > 0 && timeline.Of(f, g).CommitsAsUsual() {
 		words += ", and keeps up"
 	}
+
 	// A group runs on two protocols for years without anybody noticing.
 	var classic []string
 	for _, m := range st.Members {
@@ -219,9 +242,11 @@ func describeGroup(f *groups.Membership) string {
 			classic = append(classic, m.ClientID)
 		}
 	}
+
 	if n := len(classic); n > 0 && n < len(st.Members) {
 		words += ". Its migration to KIP-848 isn't finished: " + say.Some(facts.Unique(classic), n) + " still " + say.Fitting(n, "uses", "use") + " the classic protocol"
 	}
+
 	return words
 }
 
@@ -241,6 +266,7 @@ func citeGroups(f *groups.Membership) (out []diagnose.Citation) {
 		}
 		out = append(out, cites...)
 	}
+
 	return out
 }
 
@@ -261,14 +287,17 @@ func markUnderObservation(o *diagnose.Outcome, f *groups.Membership, watched tim
 // listCheckedBasics names the basics that were read for this answer.
 func listCheckedBasics(f *groups.Membership) []string {
 	var out []string
+
 	// Topics that the bot may not see are left out without a word.
 	if p := f.Evidence.Basics.Partitions; p.Known() != diagnose.StatusSkipped && p.Usable() && p.Total > 0 {
 		out = append(out, "brokers", "partitions")
 	}
+
 	// Brokers before 3.3 don't tell their free space.
 	if b := f.Evidence.Basics; b.DisksReading.Usable() && slices.ContainsFunc(b.Disks, func(d diagnose.Disk) bool { return d.Total > 0 }) {
 		out = append(out, "disks")
 	}
+
 	return out
 }
 

@@ -21,6 +21,7 @@ func rankFindings(all []diagnose.Finding) []diagnose.Finding {
 			cmp.Compare(a.Subject, b.Subject),
 		)
 	})
+
 	for i := range all {
 		for k := i + 1; k < len(all); k++ {
 			if all[k].Subject == all[i].Subject && leadsOnSubject(all[k], all[i]) {
@@ -28,6 +29,7 @@ func rankFindings(all []diagnose.Finding) []diagnose.Finding {
 			}
 		}
 	}
+
 	rankCaches(all)
 	return all
 }
@@ -52,6 +54,7 @@ func relevanceOf(f diagnose.Finding) relevance {
 	case f.Aside:
 		return besideQuestion
 	}
+
 	return answersQuestion
 }
 
@@ -78,6 +81,7 @@ func tierOf(f diagnose.Finding) tier {
 	case slices.Contains(findRule(f.Class).Signs, diagnose.SignUnreachable):
 		return urgentOthers
 	}
+
 	return basicsForToday
 }
 
@@ -103,6 +107,7 @@ func severityOf(f diagnose.Finding) int {
 	case f.Confidence == diagnose.Provisional:
 		return entry.Severity - provisionalPenalty
 	}
+
 	return entry.Severity
 }
 
@@ -128,9 +133,11 @@ func leadsOnSubject(a, b diagnose.Finding) bool {
 	if outlastsEviction(a, b) || outlastsEviction(b, a) {
 		return outlastsEviction(a, b)
 	}
+
 	if a, b := a.Confidence == diagnose.Confirmed, b.Confidence == diagnose.Confirmed; a != b {
 		return a
 	}
+
 	effects := findRule(a.Class).Precedes
 	return effects != "" && b.Family == effects && b.Class != a.Class
 }

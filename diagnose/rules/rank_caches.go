@@ -27,9 +27,11 @@ func rankCaches(all []diagnose.Finding) {
 			cmp.Compare(tierOf(a), tierOf(b)),
 			cmp.Compare(cacheStateOf(a), cacheStateOf(b)),
 		)
+
 		if order != 0 || cacheStateOf(a) > cacheIsHurt {
 			return order
 		}
+
 		return cmp.Or(cmp.Compare(doubtOf(a), doubtOf(b)), cmp.Compare(sizeOf(b), sizeOf(a)))
 	})
 
@@ -87,5 +89,6 @@ func sizeOf(f diagnose.Finding) float64 {
 	if sessions.IsTooSmall(f) {
 		return number("demand_consumers") + number("demand_followers") - number("capacity")
 	}
+
 	return number("errors")
 }

@@ -25,13 +25,16 @@ func nameReaders(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 			nameWriter(f, c)
 			continue
 		}
+
 		c.Reader = recogniseReader(f, g)
 		if _, blocked := c.Fact("sync_blocked"); blocked { // only this finding is a standby's: its members' own topics are not
 			c.Reader = diagnose.Reader{Kind: diagnose.ReaderMirror}
 		}
+
 		if c.Class == diagnose.LagStableGroup && slices.ContainsFunc(f.HealthOf(c.Subject).Signs, func(s diagnose.Sign) bool { return health.MayWaitForHiddenDelay(f, g, s) }) {
 			c.Summary += mayBeBackOff
 		}
+
 		kind := readers.Of(c.Reader.Kind)
 		switch {
 		case kind.Noun == "", c.Class == diagnose.StreamsNotReady: // that class says it already
@@ -45,10 +48,12 @@ func nameReaders(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 				c.Summary += " It may also be a standby: MirrorMaker keeps checkpoints in this cluster."
 			}
 		}
+
 		if kind.LeavesSilently && (c.Class == diagnose.ProcessGone || c.Class == diagnose.ProcessReplaced) {
 			c.Summary += " It closes without a LeaveGroup, so any shutdown looks the same."
 		}
 	}
+
 	return found
 }
 
@@ -67,6 +72,7 @@ func nameWriter(f *facts.Facts, c *diagnose.Finding) {
 			c.Reader = diagnose.Reader{Kind: diagnose.ReaderSource, Name: x.Name, Sure: true}
 		}
 	}
+
 	writes := f.Evidence.Basics.Activity.Writes
 	for _, x := range f.Evidence.Connect.Paused {
 		silences := x.UsesTopic && c.Class == diagnose.TopicSilent && !writes.Rejected
@@ -78,14 +84,17 @@ func nameWriter(f *facts.Facts, c *diagnose.Finding) {
 		} else if x.UsesTopic && c.Subject == f.TargetSubject() {
 			c.Summary = strings.TrimSpace("Connector " + x.Name + ", which writes it, is paused. " + c.Summary)
 		}
+
 		if silences || (x.Type == diagnose.SourceConnector && c.Subject == subjects.OfConnector(x.Name)) {
 			c.Reader = diagnose.Reader{Kind: diagnose.ReaderSource, Name: x.Name, Sure: true}
 			return
 		}
 	}
+
 	if c.Class != diagnose.TopicSilent || writes.Rejected || writes.Last.IsZero() {
 		return
 	}
+
 	for _, g := range f.GroupsAsked() {
 		if r := readers.Recognise(g); readers.Of(r.Kind).Standby {
 			c.Reader = r
@@ -138,8 +147,10 @@ func dropPaused(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 		if _, paused := h.Sign(diagnose.SignPaused); !paused || c.Class == diagnose.ConnectTaskFailed {
 			return false
 		}
+
 		signs := findRule(c.Class).Signs
 		remains := slices.ContainsFunc(h.Signs, func(s diagnose.Sign) bool { return slices.Contains(signs, s.Kind) })
+
 		return !remains && (!c.Class.Decides() || slices.ContainsFunc(signs, health.FollowsFromPause))
 	})
 }
@@ -150,6 +161,7 @@ func describeForReader(f *facts.Facts, s diagnose.Sign, w health.Words, o *diagn
 	if g == nil {
 		return
 	}
+
 	switch kind := readers.KindOf(g); {
 	case s.Kind == diagnose.SignPaused, s.Kind == diagnose.SignDiverted:
 		o.Summary, o.Scope, o.Citations = w.Detail, diagnose.Scope{}, citeGroup(f, g)

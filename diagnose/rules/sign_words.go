@@ -24,15 +24,18 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 		Headline: w.Headline, Summary: w.Detail + " I can't see the cause.", Decides: w.Check,
 		Facts: append(undecidedFacts(false), diagnose.FactYes("certain", true), diagnose.FactText("sign", string(s.Kind))),
 	}
+
 	if g := f.SubjectGroup(subject); g != nil {
 		o.Citations = citeGroup(f, g)
 		if lag, _ := timeline.Of(f, g).CountLag(); s.Lag() > lag { // it counts a topic that the group may have dropped
 			o.Citations = o.Citations[:min(1, len(o.Citations))]
 		}
+
 		if i := slices.IndexFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.TopicPartition == s.Partition }); i >= 0 {
 			o.Scope.Partitions = []diagnose.TopicPartition{s.Partition}
 			o.Citations = append(o.Citations, citePartition(g, i))
 		}
+
 		if owner, ok := findOwner(g, s.Partition); ok && s.Kind == diagnose.SignStalled {
 			state, _ := facts.State(g)
 			if o.Decides = "the log and a thread dump of " + members.Name(owner, state.Members); owner.Host != "" {
@@ -40,6 +43,7 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 			}
 		}
 	}
+
 	for _, b := range health.CutOffBrokers(f) {
 		if s.Kind == diagnose.SignCutOff && subject == facts.OfBroker(b.ID) {
 			o.Summary = w.Detail
@@ -47,15 +51,18 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 			citeCutOff(f, b, &o)
 		}
 	}
+
 	if health.MayBeMarkers(s) {
 		o.Summary = w.Detail
 		o.Decides = w.Check
 	}
+
 	if s.State == diagnose.HealthUnknown && !s.Due.IsZero() {
 		o.Summary = w.Detail + " I'll know by " + say.Clock(s.Due.Add(time.Minute-1).Truncate(time.Minute)) + " whether that is a problem."
 		o.NextLookSeconds = max(15, int(s.Due.Sub(f.At())/time.Second)+1)
 		o.Facts = append(undecidedFacts(true), diagnose.FactText("lacks", "time"))
 	}
+
 	describeForReader(f, s, w, &o)
 	return o
 }
@@ -78,6 +85,7 @@ func findOwner(g *diagnose.Group, tp diagnose.TopicPartition) (diagnose.Member, 
 			}
 		}
 	}
+
 	return diagnose.Member{}, false
 }
 
@@ -87,23 +95,29 @@ func citeGroup(f *facts.Facts, g *diagnose.Group) []diagnose.Citation {
 	if !ok {
 		return nil
 	}
+
 	words := fmt.Sprintf("Group %s: %s, %s", g.ID, st.State, say.Plural(len(st.Members), "member", "members"))
 	if f.Evidence.Basics.Past {
 		words = "Group " + g.ID + ": " + say.Plural(len(st.Members), "member", "members")
 	}
+
 	if kind := readers.KindOf(g); kind.NeverJoins && len(st.Members) == 0 {
 		words = "Group " + g.ID + ": no members, which is normal for a " + kind.Noun
 	}
+
 	cites := []diagnose.Citation{facts.Cite(history.StatePath(g), words, g.Reading)}
 	if last, read := history.LastLag(g); read {
 		lag := "lag " + say.Plural(last.Total, "record", "records")
 		if measured, _ := health.FormatLag(timeline.Of(f, g)); g.Progress.Usable() { // the summary's number
 			lag = "lag " + measured
 		}
+
 		if slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Committed < 0 }) {
 			lag += " in the partitions that have a committed offset"
 		}
+
 		cites = append(cites, facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), lag, g.LagReading))
 	}
+
 	return cites
 }

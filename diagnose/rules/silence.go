@@ -20,6 +20,7 @@ func classifySilence(f *facts.Facts) diagnose.Diagnosis {
 	fallen := slices.IndexFunc(s.Fallen, func(t diagnose.FallenTopic) bool { return t.Topic == e.Target.Topic })
 	var signs []diagnose.Sign
 	var anomalies []anomaly
+
 	switch i := slices.IndexFunc(s.Silent, func(t diagnose.SilentTopic) bool { return t.Topic == e.Target.Topic }); {
 	case i >= 0:
 		class = diagnose.TopicSilent
@@ -41,11 +42,13 @@ func classifySilence(f *facts.Facts) diagnose.Diagnosis {
 	default:
 		o.Headline = say.Fitting(len(s.Written), "Topic ", "Topics ") + say.Some(s.Written, len(s.Written)) + say.Fitting(len(s.Written), " gets", " get") + " writes again"
 	}
+
 	o.Subject = "topic " + e.Target.Topic
 	found := diagnose.NewFinding(class, o, nil)
 	if len(anomalies) > 0 {
 		found = anomalies[0].asFinding()
 	}
+
 	return diagnose.Diagnosis{
 		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, Findings: nameReaders(f, []diagnose.Finding{found}),
 		Health: []diagnose.Health{{Subject: o.Subject, State: state, Urgency: found.Urgency, Signs: signs}}, Observations: listObservations(anomalies),

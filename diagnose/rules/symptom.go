@@ -19,6 +19,7 @@ func listSymptoms(f *groups.Membership) []facts.Symptom {
 			out = append(out, s)
 		}
 	}
+
 	return out
 }
 

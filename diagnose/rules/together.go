@@ -20,12 +20,14 @@ func addCompany(f *groups.Membership, found []diagnose.Finding) []diagnose.Findi
 			dateOutage(f.Facts, c)
 			nameHeldUpGroups(f.Facts, c)
 		}
+
 		if g := f.SubjectGroup(c.Subject); g != nil && c.Urgency != diagnose.NothingToDo {
 			progress.CompareSiblings(f.Facts, c)
 			noteReconnection(f.Facts, g, c)
 			f.NoteRebalances(g, c)
 		}
 	}
+
 	return found
 }
 
@@ -59,6 +61,7 @@ func dateOutage(f *facts.Facts, c *diagnose.Finding) {
 	case e.Basics.HeldUp != nil:
 		since = e.Basics.HeldUp.Since
 	}
+
 	if _, isDated := c.Fact("since"); !isDated && !since.IsZero() {
 		c.Facts = append(c.Facts, diagnose.FactTime("since", since))
 	}
@@ -70,11 +73,13 @@ func listHeldUpGroups(f *facts.Facts) (names []string, all int) {
 	if held := f.Evidence.Basics.HeldUp; held != nil {
 		return held.Names, held.Count
 	}
+
 	for i := range f.Evidence.Groups {
 		if t := timeline.Of(f, &f.Evidence.Groups[i]); t.Count > 0 && t.HasOfflinePartition() {
 			names = append(names, f.Evidence.Groups[i].ID)
 		}
 	}
+
 	return names, len(names)
 }
 
@@ -83,10 +88,12 @@ func nameHeldUpGroups(f *facts.Facts, c *diagnose.Finding) {
 	if all == 0 || c.Urgency != diagnose.ActNow || f.SubjectGroup(c.Subject) != nil {
 		return
 	}
+
 	holds := " The outage holds up "
 	if c.Class != diagnose.BrokerDown && c.Class != diagnose.PartitionsOffline && c.Class != diagnose.NoCoordinator { // it may be only the bot's way there
 		holds = " The outage may hold up "
 	}
+
 	c.Summary += holds + say.Fitting(all, "group ", "groups ") + say.Some(slices.Clone(names), all) + "."
 }
 
@@ -97,9 +104,11 @@ func noteReconnection(f *facts.Facts, g *diagnose.Group, c *diagnose.Finding) {
 	if !found || lacks.Text != "time" {
 		return
 	}
+
 	who := say.Upper(facts.OfBroker(o.Broker))
 	if o.Of == diagnose.OutageOfCluster {
 		who = "The cluster"
 	}
+
 	c.Summary = who + " was away until " + say.Clock(o.To) + ", so it may still be reconnecting. " + c.Summary
 }

@@ -47,38 +47,47 @@ func describeUnexplained(f *groups.Membership, odd []facts.Symptom, t tally) []d
 		case a.Headline != "":
 			return -1
 		}
+
 		return 1
 	})
+
 	for i, s := range odd {
 		if slices.ContainsFunc(odd[:i], func(p facts.Symptom) bool { return p.Subject == s.Subject }) {
 			continue
 		}
+
 		o := diagnose.Outcome{Answer: diagnose.Unknown, Subject: s.Subject, Headline: cmp.Or(s.Headline, s.Odd), Urgency: s.Urgency, Scope: s.Scope}
 		var texts, decides []string
 		for _, x := range odd[i:] {
 			if x.Subject != s.Subject {
 				continue
 			}
+
 			told := s.Headline == "" || len(texts) == 0
 			for _, c := range x.Citations {
 				c.Restated = c.Restated && told
 				o.Citations = append(o.Citations, c)
 			}
+
 			if !told {
 				continue
 			}
+
 			texts = append(texts, x.Text)
 			if x.Decides != "" && !slices.Contains(decides, x.Decides) {
 				decides = append(decides, x.Decides)
 			}
+
 			o.Alternatives = addCandidates(o.Alternatives, x, t)
 		}
+
 		o.Decides = strings.Join(decides, "; ")
 		o.Summary = say.Sentence(say.Upper(strings.Join(texts, "; ")))
 		o.Facts = append(undecidedFacts(false), diagnose.FactYes("certain", s.Headline != ""))
 		o.Facts = append(o.Facts, s.Facts...)
 		out = append(out, diagnose.NewFinding(diagnose.Undecided, o, nil))
 	}
+
 	return out
 }
 
@@ -91,6 +100,7 @@ func addCandidates(to []diagnose.Alternative, s facts.Symptom, t tally) []diagno
 		}
 		to = append(to, c)
 	}
+
 	return to
 }
 
@@ -108,22 +118,27 @@ func describeUnknownSubject(f *groups.Membership) (diagnose.Outcome, bool) {
 	if r.Status != diagnose.StatusEmpty && r.Status != diagnose.StatusForbidden {
 		return diagnose.Outcome{}, false
 	}
+
 	if g := f.Group(f.Evidence.Target.Group); g != nil && f.History(g).Rebirth != nil {
 		return diagnose.Outcome{}, false // it was there, with members, and its state is gone
 	}
+
 	o := diagnose.Outcome{
 		Answer: diagnose.Unknown, Subject: f.TargetSubject(), Headline: "I don't know " + f.TargetSubject(), Summary: say.Sentence(say.Upper(r.Error)),
 		Facts: append(undecidedFacts(false), diagnose.FactYes("absent", true)),
 	}
+
 	o.Decides = "the name as the cluster has it"
 	if f.Evidence.Target.Group != "" && r.Status == diagnose.StatusEmpty && !f.NotApacheKafka() && (len(f.Evidence.Near) == 0 || f.Evidence.Trigger != nil) {
 		o.Alternatives = groups.CausesOfAbsence()
 		o.NamesOpen = true
 		o.Summary += " If its consumers run, they haven't joined or committed yet. If the group was there before, Kafka has lost its offsets."
 	}
+
 	if r.Hint != "" {
 		o.Decides += "; the bot " + r.Hint
 	}
+
 	return o, true
 }
 
@@ -134,21 +149,26 @@ func addBasicsToUnknownSubject(f *groups.Membership, absent diagnose.Finding) []
 	for i := range broken {
 		broken[i].Aside = true
 	}
+
 	broken = dropExplained(f, basics.Rules(), broken)
+
 	// A group without members and offsets is removed, so its topic's deletion explains its absence.
 	m := f.AlertMeasure()
 	isItsDeletedTopic := func(c diagnose.Finding) bool {
 		fitsAlert := m == measure.Unknown || listMeasures(c).Has(m)
 		return c.Class == diagnose.TopicMissing && c.Subject == absent.Subject && fitsAlert
 	}
+
 	if i := slices.IndexFunc(broken, isItsDeletedTopic); i >= 0 {
 		cause := broken[i]
 		cause.Aside, absent.Aside = false, true
 		return slices.Concat([]diagnose.Finding{cause, absent}, rankFindings(slices.Delete(broken, i, i+1)))
 	}
+
 	if f.Evidence.Trigger == nil {
 		return slices.Concat(explainAbsence(f.Evidence), []diagnose.Finding{absent}, rankFindings(broken))
 	}
+
 	causes := 0
 	for i, c := range rankFindings(broken) {
 		if broken[i].Unrelated = m != measure.Unknown && (!listMeasures(c).Has(m) || subjects.Parse(c.Subject).Kind == subjects.Group); !broken[i].Unrelated {
@@ -156,6 +176,7 @@ func addBasicsToUnknownSubject(f *groups.Membership, absent diagnose.Finding) []
 			causes++
 		}
 	}
+
 	absent.Aside = true
 	return slices.Insert(broken, causes, absent)
 }
@@ -169,6 +190,7 @@ func describeBlindAnswer(f *groups.Membership, t tally, notQuiet diagnose.Outcom
 	if o, hidden := describeHiddenGroup(f.Facts); hidden {
 		return o
 	}
+
 	o := diagnose.Outcome{Answer: diagnose.Unknown, Subject: f.TargetSubject(), NamesOpen: true}
 	if fl := f.Evidence.Cluster.Flavour; f.NotApacheKafka() && len(f.GroupsAsked()) == 0 {
 		o.Headline = "I don't know the fetch sessions of " + fl
@@ -176,12 +198,14 @@ func describeBlindAnswer(f *groups.Membership, t tally, notQuiet diagnose.Outcom
 		o.Facts = undecidedFacts(false)
 		return o
 	}
+
 	blind := t.listGaps(f, notQuiet)
 	for _, v := range t {
 		if v.Answer == diagnose.Unknown && len(o.Alternatives) < maxOpen && !slices.ContainsFunc(o.Alternatives, func(a diagnose.Alternative) bool { return a.Class == v.rule.Class }) {
 			o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: v.rule.Class, Because: v.Because})
 		}
 	}
+
 	o.Facts = append(undecidedFacts(true), listGapFacts(f, blind)...)
 	if len(blind) == 0 {
 		o.Headline = "I found nothing to look at"
@@ -189,12 +213,14 @@ func describeBlindAnswer(f *groups.Membership, t tally, notQuiet diagnose.Outcom
 		o.Decides = "a question that names a group or a broker, and sources that answer"
 		return o
 	}
+
 	o.Citations, o.Decides = citeGroups(f), "what could not be read: "+strings.Join(nameGaps(blind), "; ")
 	if f.Evidence.Basics.Past {
 		o.Headline = "I can't tell whether " + o.Subject + " was healthy"
 		o.Summary = describePastGroup(f.Facts)
 		return o
 	}
+
 	o.Headline, o.Summary = "I can't see how "+o.Subject+" is doing", joinSentences([]string{describeBasics(f)})
 	switch g, target := f.Group(f.Evidence.Target.Group), f.Evidence.Target; {
 	case g != nil && f.HealthOf(o.Subject).Healthy():
@@ -203,6 +229,7 @@ func describeBlindAnswer(f *groups.Membership, t tally, notQuiet diagnose.Outcom
 		o.Headline = say.Upper(describeBasics(f))
 		o.Summary = ""
 	}
+
 	o.Summary = strings.TrimSpace(o.Summary + " " + describeGaps(blind))
 	return o
 }

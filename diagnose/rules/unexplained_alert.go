@@ -49,6 +49,7 @@ func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []di
 			Summary: reason + " The rule can't warn you until that is fixed.", Facts: append(alertFacts(a, *trigger), diagnose.FactText("grafana_rule", rule)),
 		}
 	}
+
 	onset := cmp.Or(a.ActiveAt, trigger.StartsAt, f.At())
 	outlier, peers := comparePeers(f.Facts)
 	own := citeOwnReading(f.Facts, m)
@@ -58,12 +59,14 @@ func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []di
 		Answer: diagnose.Unknown, Subject: f.TargetSubject(), Headline: "I can't explain this alert: " + trigger.AlertName,
 		Facts: alertFacts(a, *trigger),
 	}
+
 	if outlier != "" {
 		o.Facts = append(o.Facts, diagnose.FactText("outlier", outlier))
 	}
 	if m == measure.Connect && !f.Evidence.Connect.Usable() {
 		o.Facts = append(o.Facts, diagnose.FactYes("connect_unread", true))
 	}
+
 	var said []string
 	value := citeAlertValue(a, trigger)
 	if len(own) > 0 && a.Threshold != nil && *a.Threshold == 0 {
@@ -74,22 +77,27 @@ func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []di
 			value[0].Restated = true
 		}
 	}
+
 	if len(changes) > 0 {
 		said = append(said, "just before: "+strings.Join(quoteCitations(changes[:min(len(changes), changesOnCard)]), "; "))
 	}
+
 	blind := looked.Answer != diagnose.Yes && (m.Has(measure.OfGroup) || !f.Evidence.Metrics.Usable() || !f.Evidence.Cluster.Usable())
 	if blind {
 		o.Missing = nameGaps(t.listGaps(f, looked))
 	}
+
 	switch {
 	case blind && len(others)+len(seen)+len(changes) == 0:
 		said = append(said, describeUnread(o.Missing))
 	case len(seen) == 0 || len(changes) == 0:
 		said = append(said, describeMeasure(a, m))
 	}
+
 	if a.Expression == "" {
 		o.Missing = slices.Insert(o.Missing, 0, "the alert's rule, for its value and history")
 	}
+
 	o.Summary, o.Citations = joinSentences(said), slices.Concat(value, changes, seen)
 	return o
 }
@@ -108,12 +116,14 @@ func alertFacts(a diagnose.Alert, t diagnose.Trigger) []diagnose.Fact {
 	if t.Severity != "" {
 		out = append(out, diagnose.FactText("severity", t.Severity))
 	}
+
 	if t.RunbookURL != "" {
 		out = append(out, diagnose.Fact{Name: "runbook", Unit: diagnose.UnitLink, Text: t.RunbookURL})
 	}
 	if a.Link != "" {
 		out = append(out, diagnose.Fact{Name: "graph", Unit: diagnose.UnitLink, Text: a.Link})
 	}
+
 	return out
 }
 
@@ -129,6 +139,7 @@ func citeAlertValue(a diagnose.Alert, t *diagnose.Trigger) []diagnose.Citation {
 	case a.Value != nil:
 		c.Path, c.Value = "alert.value", "the alert's value is "+formatValue(*a.Value)
 	}
+
 	return []diagnose.Citation{c}
 }
 
@@ -137,17 +148,21 @@ func describeValue(a diagnose.Alert, onset time.Time) string {
 	var parts []string
 	if a.Value != nil {
 		words := "the alert's value is " + formatValue(*a.Value)
+
 		// The median: the last sample before the onset is nearly at the threshold.
 		before := slices.DeleteFunc(slices.Clone(a.History), func(s diagnose.Sample) bool { return !s.T.Before(onset) })
 		slices.SortFunc(before, func(x, y diagnose.Sample) int { return cmp.Compare(x.V, y.V) })
 		if n := len(before); n > 0 && before[(n-1)/2].V != *a.Value {
 			words += ", and was " + formatValue(before[(n-1)/2].V) + " before " + say.Clock(onset)
 		}
+
 		parts = append(parts, words)
 	}
+
 	if a.Threshold != nil {
 		parts = append(parts, "it fires "+comparisonWords(a.Comparison)+" "+formatValue(*a.Threshold))
 	}
+
 	return strings.Join(parts, "; ")
 }
 
@@ -179,6 +194,7 @@ func describeMeasure(a diagnose.Alert, m measure.Measure) string {
 	case foreign:
 		return "I don't look at " + cmp.Or(series.About, series.Name)
 	}
+
 	return "I couldn't find out what it measures"
 }
 
@@ -189,10 +205,12 @@ func describeUnread(missing []string) string {
 	if len(missing) == 0 {
 		return "I found no broker and no group to look at"
 	}
+
 	named := missing[:min(len(missing), unreadNamed)]
 	if more := len(missing) - len(named); more > 0 {
 		named = append(named[:len(named):len(named)], say.Count(more)+" more")
 	}
+
 	return "I found no cause, but I couldn't read everything: " + say.List(named)
 }
 

@@ -19,6 +19,7 @@ func Fill(v playbooks.View, st incident.State, set *playbooks.Set) playbooks.Vie
 	if lacksEvidence || st.IsCatchingUp() {
 		v.Step = nil
 	}
+
 	return v
 }
 
@@ -27,6 +28,7 @@ func findBasis(st incident.State) (*diagnose.Diagnosis, playbooks.Situation) {
 	advised := st.Advised()
 	latest := st.LatestDiagnosis()
 	situation := playbooks.Situation{Answers: st.Answers()}
+
 	if advised == nil || !latest.At.After(advised.At) {
 		return advised, situation
 	}
@@ -54,5 +56,6 @@ func Report(st incident.State, set *playbooks.Set) *playbooks.Report {
 		basis, situation := findBasis(st)
 		report.NextStep = set.Fill(playbooks.View{Diagnosis: basis, Situation: situation}, st.DoneSteps()).Step
 	}
+
 	return &report
 }

@@ -32,6 +32,7 @@ func Parse(text string) Expr {
 			out.Conditions = unite(out.Conditions, new(Expr).collect(and.RHS))
 		}
 	}
+
 	return out
 }
 
@@ -46,9 +47,11 @@ func ListBranches(text string) (branches []string) {
 			branches = append(branches, e.String())
 		}
 	}
+
 	if e := parse(text); asOperation(e, parser.LOR) != nil {
 		add(e)
 	}
+
 	return branches
 }
 
@@ -67,10 +70,12 @@ func parse(text string) parser.Expr {
 	if text == "" || len(text) > maxBytes {
 		return nil
 	}
+
 	e, err := parser.NewParser(parser.Options{EnableExperimentalFunctions: true}).ParseExpr(text)
 	if err != nil {
 		return nil
 	}
+
 	return e
 }
 
@@ -90,6 +95,7 @@ func (x *Expr) collect(n parser.Node) (pinned map[string]string) {
 				pinned[m.Name] = m.SetMatches()[0]
 			}
 		}
+
 		return pinned
 	case *parser.BinaryExpr:
 		if n.Op == parser.LAND || n.Op == parser.LUNLESS {
@@ -99,6 +105,7 @@ func (x *Expr) collect(n parser.Node) (pinned map[string]string) {
 			return unite(x.collect(n.LHS), x.collect(n.RHS))
 		}
 	}
+
 	for _, child := range parser.Children(n) {
 		if found := x.collect(child); pinned == nil {
 			pinned = found
@@ -106,6 +113,7 @@ func (x *Expr) collect(n parser.Node) (pinned map[string]string) {
 			maps.DeleteFunc(pinned, func(name, value string) bool { return found[name] != value })
 		}
 	}
+
 	return pinned
 }
 
@@ -115,6 +123,7 @@ func unite(left, right map[string]string) map[string]string {
 	if left == nil {
 		return right
 	}
+
 	for name, value := range right {
 		if other, both := left[name]; both && other != value {
 			delete(left, name)
@@ -122,6 +131,7 @@ func unite(left, right map[string]string) map[string]string {
 			left[name] = value
 		}
 	}
+
 	return left
 }
 
@@ -132,6 +142,7 @@ func DropConditions(text string) string {
 	if e == nil {
 		return ""
 	}
+
 	parser.Inspect(e, func(n parser.Node, path []parser.Node) error {
 		switch n := n.(type) {
 		case *parser.BinaryExpr:
@@ -145,8 +156,10 @@ func DropConditions(text string) string {
 				n.LabelMatchers = append(n.LabelMatchers, labels.MustNewMatcher(labels.MatchNotEqual, "no_such_label", ""))
 			}
 		}
+
 		return nil
 	})
+
 	return e.String()
 }
 

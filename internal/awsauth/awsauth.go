@@ -50,11 +50,13 @@ func NewProvider(c Config) (aws.CredentialsProviderFunc, error) {
 	if c.RoleARN == "" && (c.ExternalID != "" || c.SessionName != "") {
 		return nil, errors.New("an external id or a session name needs a role ARN")
 	}
+
 	sdk, err := config.LoadDefaultConfig(context.Background(), config.WithCredentialsCacheOptions(renewEarly),
 		config.WithRegion(c.Region), config.WithDefaultRegion("aws-global"), config.WithSharedConfigProfile(c.Profile))
 	if err != nil {
 		return nil, fmt.Errorf("read the AWS configuration: %w", err)
 	}
+
 	provider := sdk.Credentials
 	if c.RoleARN != "" {
 		provider = aws.NewCredentialsCache(stscreds.NewAssumeRoleProvider(sts.NewFromConfig(sdk), c.RoleARN, func(o *stscreds.AssumeRoleOptions) {
@@ -64,6 +66,7 @@ func NewProvider(c Config) (aws.CredentialsProviderFunc, error) {
 			}
 		}), renewEarly)
 	}
+
 	return func(ctx context.Context) (aws.Credentials, error) {
 		credentials, err := provider.Retrieve(ctx)
 		if refusal, ok := errors.AsType[smithy.APIError](err); ok {
@@ -71,6 +74,7 @@ func NewProvider(c Config) (aws.CredentialsProviderFunc, error) {
 		} else if err != nil {
 			return credentials, &CredentialsError{}
 		}
+
 		return credentials, nil
 	}, nil
 }

@@ -30,10 +30,12 @@ func SignRequests(next http.RoundTripper, url string, c Config) (http.RoundTripp
 	if c.Region == "" {
 		return nil, errors.New("region is missing, for example eu-west-1")
 	}
+
 	provider, err := NewProvider(c)
 	if err != nil {
 		return nil, err
 	}
+
 	return &signingTransport{next, provider, c.Region, v4.NewSigner()}, nil
 }
 
@@ -54,15 +56,18 @@ func (t *signingTransport) RoundTrip(req *http.Request) (*http.Response, error) 
 		}
 		signed.Body = io.NopCloser(&body)
 	}
+
 	credentials, err := t.provider.Retrieve(req.Context())
 	if err != nil {
 		return nil, err
 	}
+
 	// Prometheus' client sets it without a value, so it would be signed and never sent.
 	signed.Header.Del("Idempotency-Key")
 	hash := sha256.Sum256(body.Bytes())
 	if err := t.signer.SignHTTP(req.Context(), credentials, signed, hex.EncodeToString(hash[:]), "aps", t.region, time.Now()); err != nil {
 		return nil, fmt.Errorf("sign the request: %w", err)
 	}
+
 	return t.next.RoundTrip(signed)
 }

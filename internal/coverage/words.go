@@ -61,8 +61,10 @@ func (c Census) describeUnseen() string {
 			reasons = append(reasons, say.Count(n)+": "+r.Why())
 		}
 	}
+
 	if len(reasons) == 0 {
 		return "0 not visible"
 	}
+
 	return say.Count(len(c.Unseen)) + " not visible (" + strings.Join(reasons, ", ") + ")"
 }

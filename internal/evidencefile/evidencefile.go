@@ -20,10 +20,12 @@ func Pack(data []byte, level int) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("zip evidence: %w", err)
 	}
+
 	_, err = z.Write(data)
 	if err = errors.Join(err, z.Close()); err != nil {
 		return nil, fmt.Errorf("zip evidence: %w", err)
 	}
+
 	return b.Bytes(), nil
 }
 
@@ -42,12 +44,15 @@ func Unzip(data []byte) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("unzip evidence: %w", err)
 	}
+
 	out, err := io.ReadAll(io.LimitReader(z, diagnose.MaxEvidenceBytes+1))
 	if err != nil {
 		return nil, fmt.Errorf("unzip evidence: %w", err)
 	}
+
 	if len(out) > diagnose.MaxEvidenceBytes {
 		return nil, fmt.Errorf("evidence unpacks to more than the limit of %d MB", diagnose.MaxEvidenceBytes>>20)
 	}
+
 	return out, nil
 }

@@ -37,9 +37,11 @@ func NewNames() *Names {
 		words: map[string]string{}, addresses: map[string]string{}, used: map[string]bool{},
 		random: rand.New(rand.NewPCG(1, 2)), //nolint:gosec // the words only have to differ
 	}
+
 	n.as = n.Name
 	n.within = n.Text
 	n.drops = true
+
 	return n
 }
 
@@ -58,13 +60,16 @@ func (n *Names) Hide(e diagnose.Evidence) (diagnose.Evidence, error) {
 	if err != nil {
 		return e, err
 	}
+
 	if e, err = diagnose.Decode(data); err != nil { // a copy that shares nothing
 		return e, err
 	}
+
 	// Names first: a sentence may hold one that comes later.
 	for _, of := range []treatment{name, text} {
 		n.walk(reflect.ValueOf(&e).Elem(), of)
 	}
+
 	return e, nil
 }
 
@@ -107,6 +112,7 @@ func (n *Names) walk(v reflect.Value, of treatment) {
 	if t := v.Type(); t == reflect.TypeFor[[]diagnose.Sample]() || t == reflect.TypeFor[time.Time]() {
 		return // most of the evidence, and no name in it
 	}
+
 	switch v.Kind() {
 	case reflect.Pointer:
 		if !v.IsNil() {
@@ -189,6 +195,7 @@ func (n *Names) Name(s string) string {
 	if a, err := netip.ParseAddr(s[strings.LastIndexByte(s, '/')+1:]); err == nil && a.Is6() {
 		return s[:strings.LastIndexByte(s, '/')+1] + n.address(a.String(), "fd00::%x")
 	}
+
 	if strings.HasPrefix(s, "User:") { // a principal's UUID stands for somebody
 		s = uuid.ReplaceAllStringFunc(s, func(id string) string {
 			if n.addresses[id] == "" {
@@ -197,6 +204,7 @@ func (n *Names) Name(s string) string {
 			return n.addresses[id]
 		})
 	}
+
 	var b strings.Builder
 	from := 0
 	for _, at := range append(ids.FindAllStringIndex(s, -1), []int{len(s), len(s)}) {
@@ -204,6 +212,7 @@ func (n *Names) Name(s string) string {
 		b.WriteString(s[at[0]:at[1]])
 		from = at[1]
 	}
+
 	return b.String()
 }
 
@@ -216,8 +225,10 @@ func (n *Names) Text(s string) string {
 				return n.addresses[a.String()] + found[len(text):]
 			}
 		}
+
 		return found
 	})
+
 	return word.ReplaceAllStringFunc(n.numbers(s), func(w string) string {
 		if made, ok := n.words[strings.ToLower(w)]; ok {
 			return cased(made, w)
@@ -244,6 +255,7 @@ func (n *Names) address(a, form string) string {
 			n.addresses[a] = fmt.Sprintf(form, i/250, i%250+1)
 		}
 	}
+
 	return n.addresses[a]
 }
 
@@ -252,9 +264,11 @@ func (n *Names) word(w string) string {
 	if len(w) < 3 || slices.Contains(own, key) {
 		return w
 	}
+
 	if n.words[key] == "" {
 		n.words[key] = n.invent(len(w))
 	}
+
 	return cased(n.words[key], w)
 }
 
@@ -269,6 +283,7 @@ func (n *Names) invent(length int) string {
 			}
 			b[i] = letters[n.random.IntN(len(letters))]
 		}
+
 		if w := string(b); !n.used[w] && !slices.Contains(own, w) {
 			n.used[w] = true
 			return w

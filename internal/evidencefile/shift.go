@@ -33,6 +33,7 @@ func shift(v reflect.Value, by time.Duration) {
 			}
 			return
 		}
+
 		for i := range v.NumField() {
 			shift(v.Field(i), by)
 		}

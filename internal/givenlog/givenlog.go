@@ -45,20 +45,26 @@ func Select(text diagnose.LogText, group string, began, now time.Time) ([]diagno
 	if len(lines) == 0 {
 		return nil, Unrecognised
 	}
+
 	isOthers := func(f diagnose.LogFinding) bool { return f.Group != "" && group != "" && f.Group != group }
+
 	// In another group's log, the lines that name none are that group's too.
 	if slices.ContainsFunc(lines, isOthers) && !slices.ContainsFunc(lines, func(f diagnose.LogFinding) bool { return f.Group == group }) {
 		return nil, OtherGroup
 	}
+
 	for i, f := range lines {
 		lines[i].GivenAt, lines[i].UncertainHours = now, measureUncertainty(f)
 	}
+
 	lines = slices.DeleteFunc(lines, func(f diagnose.LogFinding) bool {
 		return isOthers(f) || !f.MayBeWithin(began.Add(-lead), now.Add(lead))
 	})
+
 	if len(lines) == 0 {
 		return nil, OtherTime
 	}
+
 	return keepTelling(lines), Fits
 }
 
@@ -88,6 +94,7 @@ func keepTelling(lines []diagnose.LogFinding) []diagnose.LogFinding {
 		}
 		return drops
 	})
+
 	return lines[max(0, over):]
 }
 
@@ -97,16 +104,19 @@ func Attach(e diagnose.Evidence, lines []diagnose.LogFinding) diagnose.Evidence 
 	if len(lines) == 0 || !e.Cluster.Usable() {
 		return e
 	}
+
 	text := e.LogText
 	from := source
 	if text.Recognised > 0 {
 		from = e.Logs.Source + ", and " + source
 	}
+
 	text.Findings = slices.Concat(text.Findings, lines)
 	for _, f := range lines {
 		text.Lines = text.Lines + int64(f.Count)
 		text.Recognised = text.Recognised + int64(f.Count)
 	}
+
 	logs.Attach(&e, text, from)
 	return e
 }
@@ -135,6 +145,7 @@ func Compare(without, with diagnose.Finding) Effect {
 		with.Confidence == diagnose.Confirmed && without.Confidence != diagnose.Confirmed:
 		return Decides
 	}
+
 	return None
 }
 

@@ -41,6 +41,7 @@ func (in Intent) Understood() string {
 	if len(in.Fits) == 1 {
 		what = playbooks.Clean(Label(in.Fits[0]), maxShown)
 	}
+
 	switch {
 	case in.ErrorName != "" && len(in.Fits) == 1 && in.Unknown == "":
 		what = in.describeErrorQuestion(what)
@@ -54,9 +55,11 @@ func (in Intent) Understood() string {
 	case in.Typed != "" && !strings.HasSuffix(Label(in.Fits[0]), " "+in.Typed):
 		what += " (you typed " + quote(in.Typed) + ")"
 	}
+
 	if in.Past != nil {
 		return "Understood as " + what + ", " + in.Past.Words + "."
 	}
+
 	if in.Verb == Changes {
 		what += ", last 24 hours"
 	} else if in.Since > 0 {
@@ -65,6 +68,7 @@ func (in Intent) Understood() string {
 			what += " (I can't look further back)"
 		}
 	}
+
 	return strings.Join(append([]string{"Understood as " + what + "."}, in.Notes...), " ")
 }
 
@@ -77,6 +81,7 @@ func (in Intent) describeErrorQuestion(subject string) string {
 	case in.Named() && in.Typed != "" && !strings.HasSuffix(Label(in.Fits[0]), " "+in.Typed):
 		return what + " (you typed " + quote(in.Typed) + ")"
 	}
+
 	return what
 }
 
@@ -86,12 +91,14 @@ func (in Intent) Caption() string {
 	if in.Named() && len(in.Fits) == 1 {
 		what = Label(in.Fits[0])
 	}
+
 	if in.Past != nil && in.Verb != Postmortem && in.Verb != Changes {
 		return "Incidents of " + what
 	}
 	if in.Since > 0 && in.Verb == Diagnose {
 		what += ", last " + say.WholeSpan(in.Window())
 	}
+
 	return map[Verb]string{
 		Diagnose: "Diagnose " + what, History: "History of " + what, Postmortem: "Postmortem of " + what, Playbook: "Playbook " + cmp.Or(string(in.Class), in.Term),
 		Changes: "Changes of " + what, List: "Open incidents", Status: "Are you up?", Help: "What can I ask?", Thanks: "Just thanks",
@@ -103,6 +110,7 @@ func (in Intent) DescribeRestart(started, now time.Time) string {
 	broker := Label(in.Fits[0])
 	age := max(0, now.Sub(started))
 	last := "last started " + say.Ago(age) + " ago."
+
 	switch {
 	case started.IsZero():
 		return "I can't tell whether " + broker + " restarted: I have no current metric of its start time."
@@ -111,6 +119,7 @@ func (in Intent) DescribeRestart(started, now time.Time) string {
 	case age <= in.Since:
 		return say.Upper(broker) + " restarted in that span: it " + last
 	}
+
 	return say.Upper(broker) + " didn't restart in that span: it " + last
 }
 
@@ -136,6 +145,7 @@ func (in Intent) Choice(set *playbooks.Set) playbooks.Message {
 		}
 		labels = append(labels, playbooks.Clean(label, maxShown))
 	}
+
 	title := "Which cluster?"
 	summary := ""
 	switch {
@@ -147,6 +157,7 @@ func (in Intent) Choice(set *playbooks.Set) playbooks.Message {
 	case in.OnlyExplains():
 		return Explain(in.Term, set)
 	}
+
 	return playbooks.Message{Text: playbooks.Clean(title+" "+summary, maxText), Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}, Summary: playbooks.T(summary)}
 }
 
@@ -158,14 +169,17 @@ func (in Intent) Frame(m playbooks.Message, set *playbooks.Set) playbooks.Messag
 	if len(m.Subject) == 0 && in.Named() && in.Fits[0].Cluster != "" {
 		m.Subject = playbooks.T("cluster " + in.Fits[0].Cluster)
 	}
+
 	if len(m.Subject) > 0 {
 		line = slices.Concat(playbooks.T(strings.TrimSuffix(line.String(), ".")+" · "), m.Subject)
 	}
+
 	m.Subject = line
 	var term playbooks.Message
 	if in.Term != "" {
 		term = Explain(in.Term, set)
 	}
+
 	switch {
 	case in.Unknown != "":
 		m = demote(m, in.NotFound(), nil)
@@ -182,6 +196,7 @@ func (in Intent) Frame(m playbooks.Message, set *playbooks.Set) playbooks.Messag
 	case in.Term != "":
 		m.Details = slices.Insert(m.Details, 0, playbooks.Detail{Title: term.Title.String() + ":", Text: term.Summary})
 	}
+
 	return m
 }
 
@@ -196,12 +211,14 @@ func demote(m playbooks.Message, headline string, lead playbooks.Rich) playbooks
 		m.Avoid = nil
 		m.Details = nil
 	}
+
 	m.Title = playbooks.Rich{{Text: "⚪ "}, {Text: headline, Style: playbooks.Bold}}
 	m.Also = slices.Concat(playbooks.T("Meanwhile: "+say.Sentence(old)+" "), m.Summary, playbooks.T(" "), m.Also)
 	if m.Summary = lead; len(lead) == 0 {
 		m.Summary = m.Also
 		m.Also = nil
 	}
+
 	m.Text = playbooks.Clean(say.Sentence(headline)+" "+m.Summary.String()+" "+m.Also.String(), maxText)
 	return m
 }

@@ -17,6 +17,7 @@ func (r *reader) findDoubt() (doubted bool, unread string) {
 	case r.Past != nil: // without a tense, "leave it over the weekend" names the next one
 		return r.Verb == Diagnose && !pastTense.MatchString(r.said()) && !tellsPast.MatchString(r.said()) && slices.ContainsFunc(r.words, r.isBesideTrouble), ""
 	}
+
 	var onTopic, offTopic, spoilt bool
 	for i, w := range r.words {
 		switch {
@@ -30,6 +31,7 @@ func (r *reader) findDoubt() (doubted bool, unread string) {
 		case !isInflected(w.low, grammarVocabulary) && !w.isDistinctive() && digits(w.low) == "", w.low == "who", w.low == "whos":
 			offTopic = true
 		}
+
 		if w.ends || i == len(r.words)-1 {
 			if onTopic && !spoilt {
 				return false, ""
@@ -38,6 +40,7 @@ func (r *reader) findDoubt() (doubted bool, unread string) {
 			spoilt = false
 		}
 	}
+
 	return unread != "" || (offTopic && !r.Named() && r.Verb == Diagnose), unread
 }
 

@@ -36,6 +36,7 @@ func (r *reader) noteErrorName(term string) {
 		leftOut = r.ErrorName
 		r.ErrorName = name
 	}
+
 	if leftOut != "" {
 		r.Notes = append(r.Notes, "Ask about "+string(leftOut)+" on its own.")
 	}
@@ -94,6 +95,7 @@ func FindLoggedError(log diagnose.LogText, group string) diagnose.ErrorName {
 			logged = append(logged, name)
 		}
 	}
+
 	if len(logged) == 0 {
 		return ""
 	}
@@ -107,11 +109,13 @@ func FindLoggedError(log diagnose.LogText, group string) diagnose.ErrorName {
 	byCost := []diagnose.ErrorName{
 		diagnose.UnknownMemberID, diagnose.FetchSessionIDNotFound, diagnose.InvalidFetchSessionEpoch,
 	}
+
 	for _, name := range byCost {
 		if slices.Contains(logged, name) && (!isHarmful || name.CanComeFrom(cause.Class)) {
 			return name
 		}
 	}
+
 	return ""
 }
 
@@ -138,5 +142,6 @@ func readLineError(line diagnose.LogFinding) diagnose.ErrorName {
 
 	default:
 	}
+
 	return ""
 }

@@ -34,10 +34,12 @@ func Explain(term string, set *playbooks.Set) playbooks.Message {
 	causes := playbooks.Detail{Title: "Causes that show it"}
 	avoid := playbooks.Detail{Title: "What not to do"}
 	var codes []string
+
 	for _, class := range found.Classes {
 		r, _ := set.Runbook(class)
 		codes, causes.Lines = append(codes, string(class)), append(causes.Lines, slices.Concat(nameClass(class), playbooks.T(": "), r.Meaning))
 	}
+
 	summary := DescribeTerm(term)
 	switch {
 	case kafkakeys.Has(term):
@@ -52,11 +54,13 @@ func Explain(term string, set *playbooks.Set) playbooks.Message {
 	default:
 		summary = playbooks.T("I don't know this error. Paste its whole log line, with the cause.")
 	}
+
 	m := playbooks.Message{
 		Title:   playbooks.Rich{{Text: playbooks.Clean(term, maxShown), Style: playbooks.Bold}},
 		Summary: summary,
 		Details: slices.DeleteFunc([]playbooks.Detail{causes, avoid}, func(d playbooks.Detail) bool { return len(d.Lines) == 0 }),
 	}
+
 	m.Text = playbooks.Clean(m.Title.String()+": "+m.Summary.String(), maxText)
 	return m
 }
@@ -67,15 +71,19 @@ func listWarnings(setting string, set *playbooks.Set) (lines []playbooks.Rich) {
 		i := slices.IndexFunc(p.Steps, func(s playbooks.StepDef) bool {
 			return s.Avoid != nil && strings.Contains(s.Avoid.Text, "`"+setting+"`")
 		})
+
 		if i < 0 || len(lines) == maxWarnings {
 			continue
 		}
+
 		condition := ": "
 		if branch := p.Steps[i].Branch(); branch != "" {
 			condition = ", if " + strings.ReplaceAll(branch, "`", "") + ": "
 		}
+
 		lines = append(lines, slices.Concat(nameClass(p.Class), playbooks.T(condition), p.Steps[i].AvoidInGeneral()))
 	}
+
 	return lines
 }
 
@@ -91,15 +99,18 @@ func DescribeTerm(term string) playbooks.Rich {
 			{Text: ownAlertsPage, URL: ownAlertsPage},
 		}
 	}
+
 	var meaning string
 	if kafkakeys.Has(term) {
 		meaning = describeSetting(term)
 	} else if isErrorCode(term) || exception.MatchString(term) {
 		meaning = describeError(term)
 	}
+
 	if meaning == "" {
 		return nil
 	}
+
 	return playbooks.T(meaning)
 }
 
@@ -110,16 +121,19 @@ func describeError(term string) string {
 	if i := slices.IndexFunc(all, func(e *kerr.Error) bool { return e.Message == term }); i >= 0 {
 		said = append(said, fmt.Sprintf("Kafka's error %d: %s", all[i].Code, say.Sentence(say.Lower(all[i].Description))))
 	}
+
 	row := logcause.FindCode(term)
 	if found := ReadLog("ERROR kafka consumer: "+term, logs.Options{}).Findings; row == nil && len(said) == 0 && len(found) > 0 {
 		row = logcause.Find(found[0])
 	}
+
 	if row != nil && row.Means != "" && row.Headline != "" {
 		said = append(said, row.Means)
 		if row.Check != "" {
 			said = append(said, say.Sentence("Check "+row.Check))
 		}
 	}
+
 	return strings.Join(said, " ")
 }
 
@@ -135,5 +149,6 @@ func describeSetting(key string) string {
 			roles = append(roles, role)
 		}
 	}
+
 	return cmp.Or(kafkakeys.Meaning(key), "I don't know what it does; see Kafka's documentation.") + " A setting of " + say.List(roles) + "."
 }

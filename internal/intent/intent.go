@@ -112,24 +112,30 @@ func Read(text string, k Known) Intent {
 	if r.readPlaybook(text) || r.readPasted(text) {
 		return r.Intent
 	}
+
 	if r.asksForHandover() {
 		return Intent{Verb: List}
 	}
+
 	r.takePostmortem()
 	r.indexNames()
 	r.takeClusters()
 	r.takeWholeNames(1)
 	r.takeSpan()
+
 	for n := maxNameWords; n > 1; n-- {
 		r.takeWholeNames(n)
 	}
+
 	r.takeTerms()
 	r.correctKeywords()
 	r.takeBrokers()
+
 	if r.takeClass() {
 		r.Doubted, r.Unread = r.findDoubt()
 		return r.Intent
 	}
+
 	r.takeNames()
 	r.settle()
 	r.Verb = r.findVerb()
@@ -138,6 +144,7 @@ func Read(text string, k Known) Intent {
 	r.Restart = len(r.Fits) == 1 && r.Fits[0].Broker != nil && asksRestart.MatchString(r.said()) && !weighsRestart.MatchString(r.said())
 	r.Past = r.findPast()
 	r.Doubted, r.Unread = r.findDoubt()
+
 	return r.Intent
 }
 
@@ -152,12 +159,14 @@ func (r *reader) asksForHandover() bool {
 	for _, w := range r.words {
 		words = append(words, w.low)
 	}
+
 	text := strings.Join(words, " ")
 	hasGroup := func(name string) bool {
 		return slices.ContainsFunc(r.Clusters, func(c Cluster) bool {
 			return slices.ContainsFunc(c.Groups, func(g string) bool { return strings.EqualFold(g, name) })
 		})
 	}
+
 	return (asksMuted.MatchString(text) && !hasGroup(text)) || (asksOwner.MatchString(text) && hasGroup(r.words[len(r.words)-1].text))
 }
 
@@ -223,6 +232,7 @@ func (r *reader) findVerb() Verb {
 	case thanks.MatchString(said):
 		return Thanks
 	}
+
 	return Diagnose
 }
 

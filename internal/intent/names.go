@@ -30,6 +30,7 @@ func kindOf(t diagnose.Target) subjects.Kind {
 	case t.Topic != "":
 		return subjects.Topic
 	}
+
 	return subjects.Cluster
 }
 
@@ -38,9 +39,11 @@ func (r *reader) indexNames() {
 		for _, g := range c.Groups {
 			r.names = append(r.names, name{spell(g), diagnose.Target{Cluster: c.Name, Group: g}})
 		}
+
 		for t := range c.Topics {
 			r.names = append(r.names, name{spell(t), diagnose.Target{Cluster: c.Name, Topic: t}})
 		}
+
 		for source, t := range c.Sources {
 			if _, isTopic := c.Topics[source]; !isTopic && !slices.Contains(c.Groups, source) {
 				r.names = append(r.names, name{spell(source), diagnose.Target{Cluster: c.Name, Topic: t}})
@@ -83,6 +86,7 @@ func gradeOf(typed, n spelling) grade {
 	case slices.ContainsFunc(typed.parts, func(p string) bool { return len(p) > 2 && slices.Contains(n.parts, p) && !isCommon(p) }):
 		return similar
 	}
+
 	return unlike
 }
 
@@ -99,6 +103,7 @@ func covers(parts, typed []string, fits func(typed, part string) bool) bool {
 	if len(typed) > len(parts) {
 		return false
 	}
+
 	left := slices.Clone(parts)
 	for _, t := range typed {
 		i := slices.IndexFunc(left, func(p string) bool { return fits(t, p) })
@@ -107,6 +112,7 @@ func covers(parts, typed []string, fits func(typed, part string) bool) bool {
 		}
 		left = slices.Delete(left, i, i+1)
 	}
+
 	return true
 }
 
@@ -128,36 +134,44 @@ func (r *reader) match(i, n int, typed string, worst grade) mention {
 	m, s, kind := mention{at: i, words: n, typed: typed, grade: unlike}, spell(typed), r.kindBeside(i, n)
 	var best []name
 	ofKind := false
+
 	for _, c := range r.names {
 		if worst == whole && c.flat != s.flat {
 			continue
 		}
+
 		g := gradeOf(s, c.spelling)
 		wanted := kindOf(c.target) == kind && g < similar
 		if g > worst || (ofKind && !wanted) || (g > m.grade && wanted == ofKind) {
 			continue
 		}
+
 		if g < m.grade || wanted != ofKind {
 			best = nil
 			m.grade = g
 			ofKind = wanted
 		}
+
 		best = append(best, c)
 	}
+
 	for k, w := range r.words { // other words may tell payments-worker-eu from payments-api-us
 		if m.grade != whole && (k == i+n || !isCommon(w.low)) {
 			best = prefer(best, func(c name) bool { return slices.Contains(c.parts, w.flat) })
 		}
 	}
+
 	for _, c := range best {
 		hasExactTwin := func(o name) bool { return o.text() == typed && kindOf(o.target) == kindOf(c.target) }
 		if m.grade != whole || c.text() == typed || !slices.ContainsFunc(best, hasExactTwin) {
 			m.fits = append(m.fits, c.target)
 		}
 	}
+
 	slices.SortFunc(m.fits, func(a, b diagnose.Target) int {
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Group, b.Group), cmp.Compare(a.Cluster, b.Cluster))
 	})
+
 	return m
 }
 
@@ -174,6 +188,7 @@ func (r *reader) kindBeside(i, n int) subjects.Kind {
 	if kind := r.keywordBefore(i); kind != "" {
 		return kind
 	}
+
 	switch after := r.at(i + n); {
 	case r.at(i + n - 1).ends:
 	case keywordKinds[after.flat] != "":
@@ -181,9 +196,11 @@ func (r *reader) kindBeside(i, n int) subjects.Kind {
 	case slices.Contains(applicationWords, after.low):
 		return subjects.Group
 	}
+
 	if r.at(i-1).low == "consumer" {
 		return subjects.Group
 	}
+
 	return ""
 }
 
@@ -210,6 +227,7 @@ func (r *reader) takeWholeNames(n int) {
 		if !ok || (n == 1 && !r.words[i].isDistinctive()) {
 			continue
 		}
+
 		if m := r.match(i, n, typed, whole); len(m.fits) > 0 {
 			m.common = n > 1 && !slices.ContainsFunc(r.words[i:i+n], func(w word) bool { return !isCommon(w.low) })
 			r.add(m)
@@ -225,11 +243,13 @@ func (r *reader) takeNames() {
 			if !ok || slices.ContainsFunc(r.words[i:i+n], func(w word) bool { return isCommon(w.low) }) {
 				continue
 			}
+
 			if m := r.match(i, n, typed, misspeltPart); len(m.fits) > 0 {
 				r.add(m)
 			}
 		}
 	}
+
 	for i, w := range r.words {
 		if w.role == free && !r.takePartition(i) {
 			r.takeName(i)
@@ -241,6 +261,7 @@ func (r *reader) takeName(i int) {
 	w := r.words[i]
 	common := isCommon(w.low) && !w.quoted
 	worst := misspeltPart
+
 	switch {
 	case common && r.couldBeName(i):
 		worst = partial
@@ -249,11 +270,13 @@ func (r *reader) takeName(i int) {
 	case !w.isDistinctive() && !r.expectsName(i, 1) && len(w.flat) < 6: // short words are near too many others
 		worst = partial
 	}
+
 	m := r.match(i, 1, w.text, worst)
 	if core := trimPadding(w.parts); len(m.fits) == 0 && core != "" {
 		m = r.match(i, 1, core, misspelt)
 		m.typed, m.grade, m.fits = w.text, max(m.grade, partial), prefer(m.fits, isGroup)
 	}
+
 	if len(m.fits) > 0 {
 		m.common = common && (r.keywordBefore(i) == "" || r.keywordBefore(i) == subjects.Cluster)
 		r.add(m)
@@ -272,6 +295,7 @@ func (r *reader) couldBeName(i int) bool {
 	case kind == subjects.Group || kind == subjects.Topic:
 		return true
 	}
+
 	return (hasCue(w.low, likelyNames) && r.expectsName(i, 1) && (after.low != "" || (len(r.words) > 1 && r.at(i-1).low != "the") || !vocabulary[w.low])) ||
 		(slices.Contains(verbsOfState, r.at(r.skipArticles(i)).low) && hasCue(after.low, groupCues))
 }
@@ -288,10 +312,12 @@ func trimPadding(parts []string) string {
 	if i := slices.IndexFunc(core, generated.MatchString); i > 0 {
 		core = core[:i]
 	}
+
 	core = slices.DeleteFunc(core, func(p string) bool { return slices.Contains(applicationWords, p) })
 	if len(core) == len(parts) || !slices.ContainsFunc(core, func(p string) bool { return !isCommon(p) }) {
 		return ""
 	}
+
 	return strings.Join(core, "-")
 }
 
@@ -305,6 +331,7 @@ func (r *reader) expectsName(i, n int) bool {
 	k := r.skipArticles(i)
 	before := r.at(k)
 	after := r.at(i + n)
+
 	switch {
 	case r.kindBeside(i, n) != "", r.at(i).quoted, slices.Contains(leadIns, before.low), before.low == "broker" && after.low == "":
 		return true
@@ -317,6 +344,7 @@ func (r *reader) expectsName(i, n int) bool {
 	case hasCue(before.low, groupCues) && r.opensClause(k), before.low == "status", before.low == "health":
 		return true
 	}
+
 	return r.opensClause(k+1) || slices.Contains(verbsOfState, after.low) || hasCue(after.low, groupCues)
 }
 

@@ -36,12 +36,15 @@ func (r *reader) parseDay(lead, said string) (since, length time.Duration) {
 	if said == "this week" {
 		return r.Now.Sub(r.findMidnight(r.countDaysSince(time.Monday))), 7 * day
 	}
+
 	if m == nil {
 		return 0, 0
 	}
+
 	part := dayParts[m[2]]
 	back := 0
 	date, err := time.ParseInLocation("2006 01 02", m[1], r.Now.Location())
+
 	switch weekday := slices.Index(weekdays, m[1]); {
 	case err == nil:
 		back = int(r.findMidnight(0).Sub(date).Round(day) / day)
@@ -54,11 +57,13 @@ func (r *reader) parseDay(lead, said string) (since, length time.Duration) {
 	case m[1] != "today":
 		return 0, 0
 	}
+
 	since = r.Now.Sub(r.findMidnight(back)) - time.Duration(part.from)*time.Hour
 	if isWeekly := err != nil && m[1] != "today" && m[1] != "yesterday"; isWeekly &&
 		(since <= 0 || (strings.Contains(lead, "last") && since < time.Duration(part.to-part.from)*time.Hour)) {
 		since += 7 * day
 	}
+
 	return max(0, since), time.Duration(part.to-part.from) * time.Hour
 }
 
@@ -94,12 +99,15 @@ func (r *reader) findPast() *Period {
 	case !r.calendar || slices.ContainsFunc(strings.Fields(said), func(w string) bool { return hasCue(w, groupCues) }):
 		return nil
 	}
+
 	const layout = "Mon 2 Jan 15:04"
 	p := Period{From: r.Now.Add(time.Minute - 1 - r.Since).Truncate(time.Minute), To: r.Now} // Since is rounded up
 	p.Words = "from " + p.From.Format(layout+" MST") + " until now"
+
 	if isOver {
 		p.To = p.From.Add(r.length)
 		p.Words = "from " + p.From.Format(layout) + " to " + p.To.Format(layout+" MST")
 	}
+
 	return &p
 }

@@ -33,34 +33,41 @@ func (r *reader) readPasted(text string) bool {
 	if !logShape.MatchString(sinceStamp.ReplaceAllString(text, "")) && (log.Recognised == 0 || len(r.words) < sentence || question.MatchString(text) || (r.namesTerm() && !strings.Contains(text, ":"))) {
 		return false
 	}
+
 	r.Pasted = true
 	var groups, topics []string
 	var brokers []diagnose.Target
+
 	for _, f := range log.Findings {
 		groups, topics = append(groups, f.Group), append(topics, f.Topic, partitionName.ReplaceAllString(f.Topic, "$1"))
 		if f.Node != nil {
 			brokers = append(brokers, r.findBroker(*f.Node)...)
 		}
 	}
+
 	logged := slices.DeleteFunc(slices.Clone(groups), func(g string) bool { return g == "" })
 	for _, m := range groupInLine.FindAllStringSubmatch(text, maxWords) {
 		groups = append(groups, strings.TrimSuffix(m[1], "."))
 	}
+
 	var around []string
 	for _, w := range r.words {
 		if !isCommon(w.low) {
 			around = append(around, w.text, partitionName.ReplaceAllString(w.text, "$1"))
 		}
 	}
+
 	fits := r.findExactly(groups, nil)
 	if clusters := r.listClusters(); fits == nil && len(logged) > 0 && len(clusters) == 1 {
 		fits = []diagnose.Target{{Cluster: clusters[0].Cluster, Group: logged[0]}} // the diagnosis says that it isn't there
 	}
+
 	for _, next := range [][]diagnose.Target{r.findExactly(nil, topics), r.findExactly(around, nil), r.findExactly(nil, around), brokers} {
 		if fits == nil && len(logged) == 0 {
 			fits = next
 		}
 	}
+
 	if r.Fits = distinct(r.preferHome(fits)); len(r.Fits) > 1 {
 		r.Fits, r.Others = nil, r.Fits
 	}
@@ -76,6 +83,7 @@ func (r *reader) takePastedError(log diagnose.LogText) {
 	if r.Named() {
 		group = r.Fits[0].Group
 	}
+
 	r.ErrorName = FindLoggedError(log, group)
 
 	if log.Recognised == 0 { // an application's own wording
@@ -109,11 +117,13 @@ func (r *reader) findExactly(groups, topics []string) (fits []diagnose.Target) {
 				fits = append(fits, diagnose.Target{Cluster: c.Name, Group: g})
 			}
 		}
+
 		for _, t := range topics {
 			if _, has := c.Topics[t]; has {
 				fits = append(fits, diagnose.Target{Cluster: c.Name, Topic: t})
 			}
 		}
 	}
+
 	return fits
 }

@@ -24,9 +24,11 @@ func (r *reader) takeClusters() {
 			}
 		}
 	}
+
 	if len(named) == 0 {
 		return
 	}
+
 	isNamed := func(name string) bool {
 		return slices.ContainsFunc(named, func(c Cluster) bool { return c.Name == name })
 	}
@@ -41,27 +43,33 @@ func (r *reader) matchCluster(i, n int, typed string) (found []Cluster) {
 	keyword, located := kind == subjects.Cluster, slices.Contains([]string{"in", "on"}, r.at(r.skipArticles(i)).low)
 	stage := environments[s.flat]
 	best := whole
+
 	if n == 1 && (stage != "" || !isCommon(w.low)) {
 		best = misspelt
 	}
+
 	for _, c := range r.Clusters {
 		of := spell(c.Name)
 		g := gradeOf(s, of)
 		if stage != "" && slices.ContainsFunc(of.parts, func(p string) bool { return environments[p] == stage }) {
 			g = min(g, partial)
 		}
+
 		if g < best {
 			found = nil
 			best = g
 		}
+
 		if g == best {
 			found = append(found, c)
 		}
 	}
+
 	closed := slices.IndexFunc(r.Closed, func(c string) bool { return spell(c).flat == s.flat })
 	if len(found) == 0 && closed < 0 && (n > 1 || (stage == "" && !keyword)) {
 		return nil
 	}
+
 	rival := r.match(i, n, typed, misspelt).grade
 	switch inName := (r.match(i-1, 2, r.at(i-1).text+" "+typed, whole).grade == whole && i > 0) || r.match(i, 2, typed+" "+r.at(i+n).text, whole).grade == whole; {
 	case !keyword && (r.keywordBefore(i) != "" || inName || (rival <= best && !located && stage == "") || (rival == whole && best != whole)):
@@ -75,6 +83,7 @@ func (r *reader) matchCluster(i, n int, typed string) (found []Cluster) {
 	case stage == "" || rival != unlike:
 		return nil
 	}
+
 	r.take(i, n, clusterWord)
 	return found
 }
@@ -106,11 +115,13 @@ func (r *reader) takeBrokers() {
 		if kind := r.keywordBefore(i); w.role != free || kind == subjects.Group || kind == subjects.Topic {
 			continue
 		}
+
 		before := r.at(r.skipArticles(i))
 		id, isNumber := parseNumber(w.low)
 		host, _, _ := strings.Cut(port.ReplaceAllString(w.low, ""), ".")
 		numbered := numberedBroker.FindStringSubmatch(host)
 		var fits []diagnose.Target
+
 		switch {
 		case isNumber && ((brokerKeyword.MatchString(before.flat) && !before.ends) || listing || (bare != nil && bare[1] == w.low && len(r.mentions) == 0 && r.Term == "")):
 			if fits = r.findHosts("kafka-" + w.low); before.flat != "kafka" || fits == nil {
@@ -123,6 +134,7 @@ func (r *reader) takeBrokers() {
 				fits = r.findBroker(id)
 			}
 		}
+
 		if listing = (fits != nil && isNumber) || (listing && (w.low == "and" || w.low == "or")); fits != nil {
 			r.add(mention{at: i, words: 1, typed: w.text, fits: fits})
 		}
@@ -147,6 +159,7 @@ func (r *reader) findHosts(typed string) (fits []diagnose.Target) {
 		first, _, _ := strings.Cut(withoutPort(address), ".")
 		return first
 	}
+
 	for _, same := range []func(host string) bool{
 		func(host string) bool { return host == typed },
 		func(host string) bool { return withoutPort(host) == withoutPort(typed) },
@@ -162,10 +175,12 @@ func (r *reader) findHosts(typed string) (fits []diagnose.Target) {
 				}
 			}
 		}
+
 		if fits != nil {
 			break
 		}
 	}
+
 	return fits
 }
 
@@ -181,11 +196,13 @@ func (r *reader) takePartition(i int) bool {
 	if found == nil || r.keywordBefore(i) == subjects.Group {
 		return false
 	}
+
 	m := r.match(i, 1, found[1], misspelt)
 	m.typed, m.fits = found[0], slices.DeleteFunc(m.fits, isGroup)
 	if len(m.fits) == 0 || !m.grade.isWhole() {
 		return false
 	}
+
 	r.add(m)
 	return true
 }
@@ -199,14 +216,17 @@ func (r *reader) notePartition() {
 	} else if found := partitionNumber.FindStringSubmatch(r.said()); found != nil {
 		number = found[1]
 	}
+
 	n, ok := parseNumber(number)
 	if !ok || len(r.Fits) > 1 || t.Topic == "" {
 		return
 	}
+
 	c := r.Clusters[slices.IndexFunc(r.Clusters, func(c Cluster) bool { return c.Name == t.Cluster })]
 	note := fmt.Sprintf("Partition %d is checked with the whole topic.", n)
 	if count := c.Topics[t.Topic]; int(n) >= count {
 		r.Unknown, note = t.Topic+"-"+number, "The topic has "+say.Plural(count, "partition", "partitions")+"."
 	}
+
 	r.Notes = append(r.Notes, note)
 }

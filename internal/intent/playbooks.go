@@ -41,48 +41,59 @@ func FindPlaybooks(typed string, set *playbooks.Set) Found {
 	if _, ok := set.Show(code); ok {
 		return Found{Classes: []diagnose.Class{code}}
 	}
+
 	if thrown := exception.FindString(typed); thrown != "" && !strings.Contains(typed, " ") {
 		typed = thrown // without its package
 	}
+
 	flat := spell(springPrefix.ReplaceAllString(typed, "")).flat
 	if flat == "" {
 		return Found{}
 	}
+
 	if i := slices.IndexFunc(ownAlerts, func(alert string) bool { return spell(alert).flat == flat }); i >= 0 {
 		return Found{Term: ownAlerts[i]}
 	}
+
 	found := Found{Term: kafkaTerms()[flat]}
 	isTyped := func(term string) bool {
 		own := spell(term).flat
 		return samePart(own, flat) || (found.Term != "" && kafkaTerms()[own] == found.Term)
 	}
+
 	var titled, listing []diagnose.Class
 	for _, p := range listMainFirst(set) {
 		terms := slices.Concat(p.Symptoms.Names, p.Symptoms.Errors, p.Symptoms.Alerts, p.Symptoms.Logs, p.Settings())
 		entry, _ := diagnose.Lookup(p.Class)
 		i := slices.IndexFunc(terms, isTyped)
+
 		if i >= 0 {
 			found.Term = cmp.Or(found.Term, terms[i])
 		}
+
 		if spell(string(p.Class)).flat == flat || spell(entry.Headline).flat == flat {
 			titled = append(titled, p.Class)
 		} else if i >= 0 {
 			listing = append(listing, p.Class)
 		}
 	}
+
 	if len(titled) > 0 && !isErrorCode(found.Term) && strings.Contains(typed, " ") { // "session timeout" is the cause, not its setting
 		return Found{Classes: titled}
 	}
+
 	found.Classes = slices.Concat(titled, listing)
 	if row := logcause.FindCode(found.Term); row != nil && len(found.Classes) == 0 && row.Class.Decides() && row.Class != "" {
 		found.Classes = []diagnose.Class{row.Class}
 	}
+
 	if len(found.Classes) == 0 {
 		found = findMentions(cmp.Or(found.Term, typed), found, set)
 	}
 	if len(found.Classes) == 0 && found.Term == "" {
 		return findNear(typed, set)
 	}
+
 	return found
 }
 
@@ -100,6 +111,7 @@ func findNear(typed string, set *playbooks.Set) Found {
 			return FindPlaybooks(term, set)
 		}
 	}
+
 	phrase := " " + strings.Join(spell(typed).parts, " ") + " "
 	found := Found{Term: strings.ToLower(typed)}
 	for _, p := range listMainFirst(set) {
@@ -108,9 +120,11 @@ func findNear(typed string, set *playbooks.Set) Found {
 			found.Classes = append(found.Classes, p.Class)
 		}
 	}
+
 	if len(found.Classes) == 0 || len(found.Classes) > maxNear {
 		return Found{}
 	}
+
 	return found
 }
 
@@ -120,10 +134,12 @@ func (f Found) Introduce(set *playbooks.Set) playbooks.Rich {
 	if f.Term == "" || slices.Contains(p.Symptoms.Names, f.Term) {
 		return nil
 	}
+
 	caveat := playbooks.T("One runbook has it. That doesn't make it your cause: a diagnosis tells.")
 	if meaning := DescribeTerm(f.Term); len(meaning) > 0 && (!kafkakeys.Has(f.Term) || kafkakeys.Meaning(f.Term) != "") {
 		return slices.Concat(meaning, playbooks.T(" "), caveat)
 	}
+
 	return caveat
 }
 
@@ -134,12 +150,14 @@ func findMentions(setting string, found Found, set *playbooks.Set) Found {
 	if isErrorCode(setting) || !strings.Contains(setting, ".") || strings.Contains(setting, " ") {
 		return found
 	}
+
 	for _, p := range listMainFirst(set) {
 		if strings.Contains(string(set.Source(p.Class)), "`"+setting+"`") {
 			found.Term = setting
 			found.Classes = append(found.Classes, p.Class)
 		}
 	}
+
 	return found
 }
 
@@ -158,6 +176,7 @@ func ListMainCauses(set *playbooks.Set) (main []Found) {
 		if len(p.Symptoms.Names) == 0 {
 			continue
 		}
+
 		name := p.Symptoms.Names[0]
 		if i := slices.IndexFunc(main, func(f Found) bool { return f.Term == name }); i >= 0 {
 			main[i].Classes = append(main[i].Classes, p.Class)
@@ -165,6 +184,7 @@ func ListMainCauses(set *playbooks.Set) (main []Found) {
 			main = append(main, Found{Term: name, Classes: []diagnose.Class{p.Class}})
 		}
 	}
+
 	return main
 }
 
@@ -186,11 +206,13 @@ func (r *reader) takeCauseName(typed string) bool {
 	if r.Playbooks == nil || len(r.mentions) > 0 || r.Term != "" {
 		return false
 	}
+
 	for _, p := range r.Playbooks.List() {
 		if slices.ContainsFunc(p.Symptoms.Names, func(name string) bool { return samePart(spell(name).flat, spell(typed).flat) }) {
 			return r.takeFound(FindPlaybooks(typed, r.Playbooks))
 		}
 	}
+
 	return false
 }
 

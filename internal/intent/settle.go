@@ -17,6 +17,7 @@ func (r *reader) settle() {
 	slices.SortFunc(r.mentions, func(a, b mention) int { return a.at - b.at })
 	meant := r.weighMentions()
 	unknown := r.findUnknown()
+
 	if unknown >= 0 && len(meant) > 0 {
 		switch first := meant[0]; {
 		case first.common || (!first.grade.isWhole() && (!r.expectsName(first.at, first.words) || unknown < first.at-1)):
@@ -27,10 +28,12 @@ func (r *reader) settle() {
 			unknown = -1 // a verb: "delete the group orders"
 		}
 	}
+
 	r.Fits = r.listClusters()
 	if len(meant) > 0 {
 		r.choose(meant)
 	}
+
 	if unknown >= 0 {
 		r.settleUnknown(unknown)
 	}
@@ -46,9 +49,11 @@ func (r *reader) weighMentions() []mention {
 	all := slices.DeleteFunc(slices.Clone(r.mentions), func(m mention) bool { return m.common && !r.standsAsName(m) })
 	all = prefer(all, func(m mention) bool { return !m.common })
 	all = prefer(all, func(m mention) bool { return m.grade == whole || r.expectsName(m.at, m.words) })
+
 	if !slices.ContainsFunc(all, func(m mention) bool { return m.grade == whole && m.fits[0].Broker == nil }) {
 		return all
 	}
+
 	return slices.DeleteFunc(all, func(m mention) bool {
 		listed := slices.Contains([]string{"and", "or", "vs"}, r.at(m.at-1).low) || r.at(m.at+m.words).low == "and"
 		return m.grade != whole && !listed && r.kindBeside(m.at, m.words) == ""
@@ -70,6 +75,7 @@ func (r *reader) standsAsName(m mention) bool {
 	case r.kindBeside(m.at, m.words) != "":
 		return true
 	}
+
 	return r.expectsName(m.at, m.words) && ((before.low != "" && before.low != "whats") || slices.Contains(verbsOfState, after.low) || hasCue(after.low, groupCues))
 }
 
@@ -82,15 +88,18 @@ func (r *reader) choose(meant []mention) {
 		cued := r.preferCued(m, fits)
 		named = append(named, cued...)
 		twins = append(twins, fits...)
+
 		if r.Typed == "" || (isGroup(cued[0]) && !slices.ContainsFunc(named[:len(named)-len(cued)], isGroup)) {
 			r.Typed, r.Loose = m.typed, !m.grade.isWhole() || m.common
 		}
 	}
+
 	r.Fits = distinct(named)
 	if len(meant) > 1 {
 		lead := kindOf(prefer(r.Fits, isGroup)[0])
 		r.Fits = prefer(r.Fits, func(t diagnose.Target) bool { return kindOf(t) == lead })
 	}
+
 	r.Others = distinct(slices.Concat(r.Fits, twins))[len(r.Fits):]
 	r.notePartition()
 }
@@ -101,6 +110,7 @@ func (r *reader) preferCued(m mention, fits []diagnose.Target) []diagnose.Target
 		return slices.ContainsFunc(r.words, func(w word) bool { return w.role == free && hasCue(w.parts[len(w.parts)-1], cues) })
 	}
 	isTopic := func(t diagnose.Target) bool { return t.Topic != "" }
+
 	switch {
 	case says(topicCues) || partitionNumber.MatchString(r.said()) || readersOf.MatchString(r.at(m.at-2).low+" "+r.at(m.at-1).low):
 		return prefer(fits, isTopic)
@@ -109,6 +119,7 @@ func (r *reader) preferCued(m mention, fits []diagnose.Target) []diagnose.Target
 	case says(storageCues):
 		return prefer(fits, isTopic)
 	}
+
 	return fits
 }
 
@@ -131,6 +142,7 @@ func (r *reader) findUnknown() int {
 		english := !slices.ContainsFunc(w.parts, func(p string) bool { return !isCommon(p) }) || isCommon(w.flat)
 		last := w.parts[len(w.parts)-1]
 		padded := len(w.parts) > 1 && (slices.Contains(applicationWords, last) || (r.keywordBefore(i) != "" && !hasCue(last, slices.Concat(groupCues, storageCues))))
+
 		switch mentioned := slices.ContainsFunc(r.mentions, func(m mention) bool { return m.at == i }); {
 		case w.role != free || mentioned, len(r.mentions) > 0 && partitionNumber.FindString(w.low) == w.low:
 		case w.quoted, hasCue(w.low, likelyNames) && r.couldBeName(i) && hasCue(r.at(i+1).low, slices.Concat(groupCues, applicationWords)):
@@ -140,11 +152,13 @@ func (r *reader) findUnknown() int {
 			found = append(found, i)
 		}
 	}
+
 	found = prefer(found, func(i int) bool { return r.keywordBefore(i) != "" })
 	found = prefer(found, func(i int) bool { return r.expectsName(i, 1) })
 	if found = prefer(found, func(i int) bool { return r.words[i].isDistinctive() }); len(found) == 0 {
 		return -1
 	}
+
 	return found[0]
 }
 
@@ -160,16 +174,19 @@ func (r *reader) settleUnknown(i int) {
 		case kind == subjects.Group || unread:
 			r.Fits[0].Group = typed
 		}
+
 		if r.Named() {
 			r.Typed = typed
 			r.Guessed = kind == ""
 			return
 		}
 	}
+
 	r.Unknown = typed
 	for k := i + 1; r.at(k).low != "" && r.at(k).role == free && !r.at(k-1).ends && !isCommon(r.at(k).low); k++ {
 		r.Unknown += " " + r.at(k).text
 	}
+
 	near := r.preferHome(r.match(i, 1, typed, similar).fits)
 	r.Others = append(r.Others, near[:min(maxSuggested, len(near))]...)
 }

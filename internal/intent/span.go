@@ -61,6 +61,7 @@ func (r *reader) takeSpan() {
 			if !ok || isBrokerID {
 				continue
 			}
+
 			said := hyphenedAmounts.ReplaceAllString(strings.ToLower(typed), "$1 to $2")
 			said = strings.NewReplacer("-", " ", "'", "", "’", "").Replace(said)
 			if r.parseSpan(said, hasCue(r.at(i-1).low, countCues)); r.Since > 0 {
@@ -68,16 +69,20 @@ func (r *reader) takeSpan() {
 					if r.at(i-1).low == "before" {
 						r.length = 0
 					}
+
 					r.Since = r.Since + time.Hour
 					r.length = r.length + time.Hour
 					r.Notes = append(r.Notes, "I begin an hour before that.")
 				}
+
 				r.take(i, n, spanWord)
 				r.moveToWeekday()
+
 				return
 			}
 		}
 	}
+
 	if i := slices.IndexFunc(r.words, func(w word) bool { return w.low == "since" }); i >= 0 && r.at(i+1).low != "" && r.at(i+1).low != "when" {
 		r.Notes = append(r.Notes, "I can't tell since when; say “since 2h” or “since 02:15”.")
 	}
@@ -93,10 +98,12 @@ func (r *reader) parseSpan(said string, counts bool) {
 		r.calendar = true
 		return
 	}
+
 	if r.Since, r.length = r.parseEnds(said); r.Since > 0 {
 		r.calendar = r.length > 0
 		return
 	}
+
 	r.Since, r.length = r.parseTime(lead, rest)
 	r.calendar = r.length > 0
 	if near, far := parseAmounts(lead, rest); far > 0 && isAgo.MatchString(rest) {
@@ -104,6 +111,7 @@ func (r *reader) parseSpan(said string, counts bool) {
 		r.length = far - near
 		r.calendar = strings.HasPrefix(said, "between ") || strings.HasPrefix(said, "from ")
 	}
+
 	if strings.HasPrefix(lead, "since") || strings.HasPrefix(lead, "after") {
 		r.length = 0
 	}
@@ -124,6 +132,7 @@ func (r *reader) parseEnds(said string) (since, length time.Duration) {
 	if m == nil {
 		return 0, 0
 	}
+
 	parse := func(x *reader, end string) (since, length time.Duration) {
 		lead := spanLead.FindString(end)
 		if parseAmount(lead, end[len(lead):]) > 0 && !isAgo.MatchString(end) {
@@ -131,18 +140,22 @@ func (r *reader) parseEnds(said string) (since, length time.Duration) {
 		}
 		return x.parseTime(lead, end[len(lead):])
 	}
+
 	if unit := unitAgo.FindString(m[3]); slices.Contains(numberWords, m[2]) {
 		m[2] += unit // "between two and four days ago"
 	}
+
 	first, last := reader{Known: r.Known}, reader{Known: r.Known} // they keep their notes to themselves
 	since, _ = parse(&first, m[2])
 	end, lasts := parse(&last, m[3])
+
 	if since <= 0 || end <= 0 {
 		return 0, 0
 	}
 	if end > since && isAgo.MatchString(m[2]) {
 		since, end = end, since
 	}
+
 	if m[1]+m[4] != "" { // both are times of yesterday
 		if r.Now.Add(-since).After(r.findMidnight(0).Add(-time.Minute)) {
 			since += day
@@ -151,6 +164,7 @@ func (r *reader) parseEnds(said string) (since, length time.Duration) {
 			end += day
 		}
 	}
+
 	r.Notes = append(r.Notes, first.Notes...)
 	return since, max(0, since-end+lasts)
 }
@@ -161,6 +175,7 @@ func findRange(said string, counts bool) (start string, length time.Duration) {
 	if m == nil {
 		return "", 0
 	}
+
 	lead := m[2]
 	hour := m[3]
 	minute := m[4]
@@ -170,9 +185,11 @@ func findRange(said string, counts bool) (start string, length time.Duration) {
 	endHalf := m[8]
 	zone := m[9]
 	_, zoned := zones[strings.TrimSpace(zone)]
+
 	if bare := minute+half+endMinute+endHalf+zone == ""; (bare && (lead == "" || counts)) || (zone != "" && !zoned) {
 		return "", 0
 	}
+
 	from, _ := strconv.Atoi(hour)
 	to, _ := strconv.Atoi(endHour)
 	if half == "" && from <= 12 && strings.HasSuffix(endHalf, "m") {
@@ -180,10 +197,12 @@ func findRange(said string, counts bool) (start string, length time.Duration) {
 			half = "am"
 		}
 	}
+
 	period := day / 2
 	if from > 12 || to > 12 || (half != "" && strings.HasSuffix(endHalf, "m")) {
 		period = day
 	}
+
 	length = (parseClock(to, endMinute, endHalf) - parseClock(from, minute, half) + day) % period
 	return strings.TrimSpace(hour + minute + half + zone + cmp.Or(m[10], " "+m[1])), length
 }
@@ -205,15 +224,18 @@ func parseAmounts(lead, said string) (near, far time.Duration) {
 	if m == nil || (!rangeWord.MatchString(said) && (m[2] != "" || lead == "")) {
 		return 0, 0
 	}
+
 	unit := m[2]
 	if unit == "" || rangeWord.MatchString(unit) {
 		unit = m[4]
 	}
+
 	a := parseAmount("", m[1]+unit)
 	b := parseAmount("", m[3]+m[4])
 	if a <= 0 || b <= 0 {
 		return 0, 0
 	}
+
 	return min(a, b), max(a, b)
 }
 
@@ -228,10 +250,12 @@ func parseAmount(lead, said string) time.Duration {
 	if said == digits(said) && (strings.HasSuffix(lead, "last ") || strings.HasSuffix(lead, "past ")) && len(said) == 2 {
 		said += "m" // "last 15"
 	}
+
 	m := amount.FindStringSubmatch(said)
 	if m == nil {
 		return 0
 	}
+
 	n, err := strconv.ParseFloat(m[1], 64)
 	spelled := len(m[2]) > 1 && (m[1] == "" || strings.HasPrefix(said, m[1]+" "))
 	switch k := slices.Index(numberWords, m[1]); {
@@ -245,9 +269,11 @@ func parseAmount(lead, said string) time.Duration {
 	default:
 		n = amounts[m[1]]
 	}
+
 	if m[3] != "" && n > 0 {
 		n += .5
 	}
+
 	return time.Duration(n * float64(cmp.Or(units[strings.TrimSuffix(m[2], "s")], units[m[2][:1]])))
 }
 
@@ -259,19 +285,23 @@ func (r *reader) parseMoment(lead, said string) time.Duration {
 	zone := r.Now.Location()
 	period := day
 	m := clock.FindStringSubmatch(said)
+
 	if !named {
 		if m == nil || (m[4] == "" && !strings.Contains(said, ":") && !strings.HasPrefix(lead, "since") && (lead == "" || m[5] == "")) {
 			return 0
 		}
+
 		hour, _ = strconv.Atoi(m[2])
 		minute, _ = strconv.Atoi(m[3])
 		east, known := zones[m[5]]
+
 		if hour > 23 || minute > 59 || (m[5] != "" && !known) {
 			return 0
 		}
 		if known {
 			zone = time.FixedZone(strings.ToUpper(m[5]), int(east*3600))
 		}
+
 		switch {
 		case strings.HasPrefix(m[4], "a"):
 			hour %= 12
@@ -281,11 +311,13 @@ func (r *reader) parseMoment(lead, said string) time.Duration {
 			period = day / 2 // "since 2" is the last two o'clock
 		}
 	}
+
 	now := r.Now.In(zone)
 	from := time.Date(now.Year(), now.Month(), now.Day(), hour, minute, 0, 0, zone)
 	span := (now.Sub(from) + 2*day) % period
 	r.Notes = append(r.Notes, "I read the time as "+now.Add(-span).Format("15:04 MST")+".")
 	lastEvening := hour >= 12 && (said == "overnight" || strings.HasSuffix(lead+said, "last night"))
+
 	if (lastEvening || strings.Contains(said, "yesterday")) && now.Add(-span).Day() == now.Day() {
 		span += day
 	}
@@ -295,5 +327,6 @@ func (r *reader) parseMoment(lead, said string) time.Duration {
 	if strings.HasPrefix(lead, "at ") || strings.HasPrefix(lead, "around ") {
 		span += leadUp
 	}
+
 	return max(time.Minute, (span + time.Minute - 1).Truncate(time.Minute))
 }

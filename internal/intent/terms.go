@@ -33,12 +33,14 @@ var kafkaTerms = sync.OnceValue(func() map[string]string {
 			terms[flat], terms[strings.TrimSuffix(flat, "ms")] = columns[1], columns[1]
 		}
 	}
+
 	for _, e := range listErrors() {
 		flat := strings.TrimSuffix(strings.TrimSuffix(spell(e.Message).flat, "exception"), "error")
 		for _, s := range []string{flat, flat + "exception", flat + "error", "err" + flat} {
 			terms[s] = e.Message
 		}
 	}
+
 	return terms
 })
 
@@ -57,6 +59,7 @@ func (r *reader) takeTerms() {
 			if !ok || (r.keywordBefore(i) != "" && n == 1) {
 				continue
 			}
+
 			if term := r.findTerm(i, n, typed); term != "" {
 				r.take(i, n, termWord)
 				r.noteErrorName(term)
@@ -76,10 +79,12 @@ func (r *reader) findTerm(i, n int, typed string) string {
 			return listErrors()[k].Message
 		}
 	}
+
 	if thrown := exception.FindString(typed); n == 1 && thrown != "" {
 		s = spell(thrown)
 		typed = thrown
 	}
+
 	term := kafkaTerms()[s.flat]
 	isCode := term != "" && term == strings.ToUpper(term)
 	switch k := slices.IndexFunc(r.Terms, func(t string) bool { return n == 1 && spell(t).flat == s.flat }); {
@@ -94,11 +99,13 @@ func (r *reader) findTerm(i, n int, typed string) string {
 	case n > 1 || !termShape.MatchString(typed) || r.match(i, 1, w.text, misspeltPart).grade != unlike:
 		return ""
 	}
+
 	for _, flat := range slices.Sorted(maps.Keys(kafkaTerms())) {
 		if isMisspelt(s.flat, flat) || strings.HasPrefix(flat, s.flat) {
 			return kafkaTerms()[flat]
 		}
 	}
+
 	return ""
 }
 
@@ -112,11 +119,13 @@ func (r *reader) takeClass() bool {
 	said := r.said()
 	typed := said
 	worst := whole
+
 	if m := asksMeaning.FindStringSubmatch(said); m != nil {
 		typed = m[len(m)-2]
 	} else if strings.Contains(said, " ") || !strings.Contains(said, "-") {
 		typed = ""
 	}
+
 	explicit := asksPlaybook.MatchString(said)
 	if explicit {
 		words := slices.DeleteFunc(strings.Fields(asksPlaybook.ReplaceAllString(said, "")), func(w string) bool {
@@ -125,9 +134,11 @@ func (r *reader) takeClass() bool {
 		typed = strings.Join(words, " ")
 		worst = misspeltPart
 	}
+
 	if r.takeCauseName(cmp.Or(typed, said)) {
 		return true
 	}
+
 	var found []diagnose.Class
 	for _, e := range diagnose.Catalogue() {
 		if s := spell(typed); s.flat != "" {
@@ -136,16 +147,19 @@ func (r *reader) takeClass() bool {
 				found = nil
 				worst = g
 			}
+
 			if g == worst {
 				found = append(found, e.Class)
 			}
 		}
 	}
+
 	if len(found) > 0 && (explicit || (len(r.mentions) == 0 && r.Term == "" && typed != "under-replicated")) {
 		r.Verb = Playbook
 		r.Class = found[0]
 	} else if explicit && len(r.mentions) == 0 && (typed == "" || (r.Term == "" && r.match(0, 1, typed, whole).grade != whole)) {
 		r.Verb = Playbook
 	}
+
 	return r.Verb == Playbook
 }

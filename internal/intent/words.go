@@ -38,12 +38,15 @@ func spell(text string) spelling {
 		if last = c; !unicode.IsLetter(c) && !unicode.IsDigit(c) {
 			c = ' '
 		}
+
 		b.WriteRune(unicode.ToLower(c))
 	}
+
 	parts := strings.Fields(b.String())
 	if i := slices.Index(parts, "svc"); i >= 0 {
 		parts[i] = "service"
 	}
+
 	return spelling{parts, strings.Join(parts, "")}
 }
 
@@ -77,16 +80,19 @@ func splitWords(text string) (words []word) {
 		raw := text[at[0]:at[1]]
 		inner := strings.Trim(raw, "`\"“”„«»'‘’")
 		quoted := strings.IndexAny(raw, "`\"“„«'‘") == 0
+
 		if keyword := len(words) > 0 && keywordKinds[words[len(words)-1].flat] != ""; quoted && !keyword && strings.ContainsAny(inner, " =\n") {
 			words = append(words, splitWords(inner)...)
 			continue
 		}
+
 		w := word{text: inner, quoted: quoted, ends: strings.HasSuffix(raw, ".") || strings.IndexAny(text[at[1]:], ",;?!\n") == 0}
 		if long, ok := shortFlags[raw]; ok {
 			w.text = long
 		} else if !quoted {
 			w.text = strings.Trim(inner, ".-_")
 		}
+
 		w.low = strings.NewReplacer("'", "", "’", "").Replace(strings.ToLower(w.text))
 		if vocabulary[w.low] {
 			w.spelling = spell(w.low)
@@ -94,10 +100,12 @@ func splitWords(text string) (words []word) {
 			w.text = strings.TrimSuffix(strings.TrimSuffix(w.text, "'s"), "’s")
 			w.low, w.spelling = strings.ToLower(w.text), spell(w.text)
 		}
+
 		if w.flat != "" {
 			words = append(words, w)
 		}
 	}
+
 	return words
 }
 
@@ -114,6 +122,7 @@ func (r *reader) phrase(i, n int) (string, bool) {
 	if i+n > len(r.words) {
 		return "", false
 	}
+
 	texts := make([]string, n)
 	for k, w := range r.words[i : i+n] {
 		if w.role != free || (w.ends && k < n-1) {
@@ -121,6 +130,7 @@ func (r *reader) phrase(i, n int) (string, bool) {
 		}
 		texts[k] = w.text
 	}
+
 	return strings.Join(texts, " "), true
 }
 
@@ -161,6 +171,7 @@ func isMisspelt(typed, right string) bool {
 	case n >= 4:
 		allowed = 1
 	}
+
 	return len(typed)-len(right) <= allowed && len(right)-len(typed) <= allowed && digits(typed) == digits(right) && nearest.Distance(typed, right) <= allowed
 }
 
@@ -180,14 +191,17 @@ func (r *reader) correctKeywords() {
 		if w.role != free || w.isDistinctive() || isCommon(w.low) {
 			continue
 		}
+
 		right := nearest.Word(w.low, keywords)
 		if right == "" || right[0] != w.low[0] || !isMisspelt(w.low, right) {
 			continue
 		}
+
 		far := nearest.Distance(w.low, right)
 		isAsNear := func(part string) bool {
 			return strings.HasPrefix(part, w.low) || (!isCommon(part) && isMisspelt(w.low, part) && nearest.Distance(w.low, part) <= far)
 		}
+
 		if far == 1 && !slices.ContainsFunc(r.names, func(n name) bool { return n.flat == w.flat || slices.ContainsFunc(n.parts, isAsNear) }) {
 			r.words[i].low, r.words[i].spelling, r.mended = right, spell(right), w.text
 		}

@@ -48,6 +48,7 @@ func Restore(dialect string, missing []diagnose.MBean) Addition {
 	if dialect == "strimzi" && slices.Contains(missing, diagnose.SignalErrorsAny.MBean()) {
 		instruction = "Strimzi's newest example rules leave out all request metrics. " + instruction
 	}
+
 	return Addition{Instruction: instruction, Lines: s.writeRules(missing)}
 }
 

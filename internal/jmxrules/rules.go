@@ -40,6 +40,7 @@ func (s style) writeRules(missing []diagnose.MBean) []string {
 	for _, r := range slices.Compact(rules) {
 		lines = append(lines, r.write(s.prefix)...)
 	}
+
 	return lines
 }
 
@@ -92,11 +93,13 @@ func (s style) buildSocketRules() []rule {
 		name:    s.socketCounter,
 		labels:  `listener: "$1", network_processor: "$2"`,
 	}
+
 	connections := rule{
 		pattern: bean + software + listener + "connections:",
 		name:    s.connections,
 		labels:  `client_software_name: "$1", client_software_version: "$2", listener: "$3", network_processor: "$4"`,
 	}
+
 	return []rule{counters, connections}
 }
 
@@ -111,5 +114,6 @@ func (r rule) write(prefix string) []string {
 	if r.labels != "" {
 		lines = append(lines, "  labels: {"+r.labels+"}")
 	}
+
 	return lines
 }

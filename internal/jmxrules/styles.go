@@ -89,6 +89,7 @@ func nameWithTotal(b diagnose.MBean) string {
 	if stem, isRate := strings.CutSuffix(name, "persec"); isRate {
 		return stem + "_total"
 	}
+
 	return name + "_count_total"
 }
 

@@ -51,11 +51,14 @@ func (s *Search) add(page []diagnose.Change, isUnsaved bool) {
 		if c.End().Before(r.From) || c.From.After(r.To) || Touches(c, r.Around) == diagnose.No || s.seen[key] {
 			continue
 		}
+
 		if isUnsaved || comesInSteps(c) {
 			s.seen[key] = true
 		}
+
 		r.List = append(r.List, c)
 	}
+
 	if len(r.List) > 2*maxRecalled {
 		s.bound()
 	}
@@ -71,16 +74,19 @@ func (s *Search) Report(kept time.Time) diagnose.ChangeReport {
 	s.bound()
 	r := s.report
 	r.Compared = s.readings.cover(r.Around, kept)
+
 	for i, c := range r.Compared {
 		if c.Since.After(r.To) || (!c.Since.IsZero() && c.AsOf.Before(r.From)) {
 			r.Compared[i] = diagnose.Comparison{Aspect: c.Aspect, Reading: diagnose.Reading{Status: diagnose.StatusSkipped, Source: Source, Error: "I have no reading from then"}}
 		}
 	}
+
 	for _, a := range []diagnose.Aspect{diagnose.AspectTimeouts, diagnose.AspectOffsets, diagnose.AspectStarts} {
 		if concerns(a, r.Around.Subject.Kind) || r.Around.Subject.Kind == diagnose.EntityCluster {
 			r.Compared = append(r.Compared, diagnose.Comparison{Aspect: a, Reading: diagnose.Reading{Status: diagnose.StatusSkipped, Source: Source, Error: "read only in a diagnosis"}})
 		}
 	}
+
 	return r
 }
 
@@ -88,6 +94,7 @@ func (s *Search) Report(kept time.Time) diagnose.ChangeReport {
 func (j *Journal) surround(subject diagnose.Entity) diagnose.Surroundings {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+
 	s := diagnose.Surroundings{Subject: subject}
 	brokers := map[string]bool{}
 	if e := j.baseline(diagnose.AspectGroups).entries[subject]; e != nil {
@@ -98,17 +105,20 @@ func (j *Journal) surround(subject diagnose.Entity) diagnose.Surroundings {
 			}
 		}
 	}
+
 	for _, topic := range s.Names(diagnose.EntityTopic) {
 		e := j.baseline(diagnose.AspectTopics).entries[Topic(topic)]
 		if e == nil {
 			continue
 		}
+
 		if i := slices.IndexFunc(e.Values, func(v Value) bool { return v.Kind == diagnose.ChangeReplicas }); i >= 0 {
 			for id := range strings.SplitSeq(e.Values[i].Text, ",") {
 				brokers[id] = true
 			}
 		}
 	}
+
 	s.Brokers = slices.Sorted(maps.Keys(brokers))
 	return s
 }
@@ -123,5 +133,6 @@ func ReportWindow(e *diagnose.Evidence) diagnose.ChangeReport {
 			return c.End().Before(r.From) || Touches(c, r.Around) == diagnose.No
 		})
 	}
+
 	return r
 }

@@ -81,6 +81,7 @@ func (b *baseline) observe(r Reading, stayers map[string][]uint32) (changes []di
 	if r.Extent != Some && !r.Began.After(b.Settled) {
 		return nil, nil
 	}
+
 	record := func(of diagnose.Entity, from time.Time, found ...diagnose.Change) {
 		for _, c := range found {
 			c.Aspect = r.Aspect
@@ -90,6 +91,7 @@ func (b *baseline) observe(r Reading, stayers map[string][]uint32) (changes []di
 			changes = append(changes, c)
 		}
 	}
+
 	fits := b.admitAll(r)
 	for of, sheet := range r.Sheets {
 		if e := b.entries[of]; e != nil && r.Began.After(e.Ended) {
@@ -98,9 +100,11 @@ func (b *baseline) observe(r Reading, stayers map[string][]uint32) (changes []di
 			if !slices.Equal(before, e.Members) {
 				stayers[of.Name] = intersect(before, e.Members)
 			}
+
 			record(of, from, found...)
 		}
 	}
+
 	for _, of := range b.listGone(r) {
 		e := b.entries[of]
 		if tracksExistence(r.Aspect) {
@@ -108,13 +112,16 @@ func (b *baseline) observe(r Reading, stayers map[string][]uint32) (changes []di
 		} else {
 			record(of, e.Sighted, compare(e.Sheet, Sheet{})...)
 		}
+
 		b.drop(of)
 		b.Settled = later(b.Settled, r.Ended)
 		dropped = append(dropped, of)
 	}
+
 	if b.Full = !fits || (b.Full && r.Extent == Some); r.Extent == Some {
 		return changes, dropped
 	}
+
 	for of, e := range b.entries {
 		// A topic is first asked for by name, or one that was deleted during a long downtime would go untold.
 		if _, wasAsked := b.failed[of]; r.Began.Sub(e.Sighted) > forgetAfter && (wasAsked || r.Aspect != diagnose.AspectTopics) {
@@ -122,9 +129,11 @@ func (b *baseline) observe(r Reading, stayers map[string][]uint32) (changes []di
 			dropped = append(dropped, of)
 		}
 	}
+
 	if b.Listed, b.Settled = r.Began, r.Ended; b.First.IsZero() {
 		b.First = r.Ended
 	}
+
 	delete(b.failed, diagnose.Entity{})
 	return changes, dropped
 }
@@ -148,12 +157,15 @@ func (b *baseline) admitAll(r Reading) (fits bool) {
 			fits = false
 		}
 	}
+
 	for of, s := range r.Sheets {
 		admit(of, s)
 	}
+
 	for _, of := range r.Unread {
 		admit(of, Sheet{})
 	}
+
 	return fits
 }
 
@@ -168,10 +180,12 @@ func (b *baseline) replace(e *entry, s Sheet, r Reading) (from time.Time, found 
 	default:
 		from, found = e.Absent, compare(Sheet{}, s)
 	}
+
 	b.weight += s.weight() - e.weight()
 	if e.Sheet, e.Began, e.Ended = s, r.Began, r.Ended; e.First.IsZero() {
 		e.First = r.Ended
 	}
+
 	delete(b.failed, e.Of)
 	return from, found
 }
@@ -184,13 +198,16 @@ func (b *baseline) listGone(r Reading) (gone []diagnose.Entity) {
 				gone = append(gone, of)
 			}
 		}
+
 		return gone
 	}
+
 	for _, of := range r.Gone {
 		if isOlder(b.entries[of]) {
 			gone = append(gone, of)
 		}
 	}
+
 	return gone
 }
 

@@ -52,11 +52,13 @@ func (j *Journal) Checkpoint() (Checkpoint, error) {
 func (j *Journal) copyState() (Checkpoint, storedReadings) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+
 	c := Checkpoint{Changes: j.listUnsaved(), revision: j.revision}
 	stored := storedReadings{j.clusterID, j.cut, map[diagnose.Aspect]storedBaseline{}, j.ratesCut, nil}
 	for _, m := range j.meters {
 		stored.Meters = append(stored.Meters, m.clone())
 	}
+
 	for a, b := range j.baselines {
 		entries := make([]entry, 0, len(b.entries))
 		for _, e := range b.entries {
@@ -64,6 +66,7 @@ func (j *Journal) copyState() (Checkpoint, storedReadings) {
 		}
 		stored.Baselines[a] = storedBaseline{*b, entries}
 	}
+
 	return c, stored
 }
 
@@ -89,44 +92,53 @@ func (j *Journal) Open(readings []byte, changes []diagnose.Change, now time.Time
 	s := newState()
 	var stored storedReadings
 	var err error
+
 	if len(readings) > 0 {
 		if err = json.Unmarshal(readings, &stored); err != nil {
 			stored, err = storedReadings{}, fmt.Errorf("decoding the change log's readings: %w", err)
 		}
 	}
+
 	s.clusterID = stored.ClusterID
 	s.cut = stored.Cut
 	s.ratesCut = stored.RatesCut
+
 	for _, m := range stored.Meters {
 		if len(m.Rates) == len(m.Ends) && len(m.Rates) > 0 {
 			s.meters[m.meterID] = &m
 		}
 	}
+
 	for a, x := range stored.Baselines {
 		b := s.baseline(a)
 		b.First = x.Baseline.First
 		b.Listed = x.Baseline.Listed
 		b.Settled = x.Baseline.Settled
 		b.Full = x.Baseline.Full
+
 		for _, e := range x.Entries {
 			b.entries[e.Of], b.weight = &e, b.weight+e.weight()
 		}
 	}
+
 	changes = slices.Clone(changes)
 	slices.SortStableFunc(changes, diagnose.Change.Compare)
 	for i, c := range changes {
 		if i+1 < len(changes) && c.Compare(changes[i+1]) == 0 {
 			continue // a later checkpoint has more of its steps
 		}
+
 		r := &record{Change: c}
 		if s.records = append(s.records, r); comesInSteps(c) {
 			s.stepping[c.Of] = r
 		}
 	}
+
 	s.trimRates()
 	s.trim(now)
 	j.mu.Lock()
 	defer j.mu.Unlock()
+
 	j.state = s
 	return err
 }

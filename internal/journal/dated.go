@@ -24,10 +24,12 @@ func FindDated(e *diagnose.Evidence, subject diagnose.Entity, from time.Time) (c
 			compared = append(compared, offsets, coverHistory(e, g, diagnose.AspectTimeouts))
 		}
 	}
+
 	starts := diagnose.Comparison{Aspect: diagnose.AspectStarts, Reading: e.Metrics.Reading}
 	if starts.Usable() {
 		starts.Reading = diagnose.Reading{Status: diagnose.StatusNotExported, Error: "no metric has the brokers' start time"}
 	}
+
 	for _, b := range e.Brokers {
 		m := b.Signals[diagnose.SignalProcessStart]
 		for _, at := range listStarts(m) {
@@ -36,10 +38,12 @@ func FindDated(e *diagnose.Evidence, subject diagnose.Entity, from time.Time) (c
 			starts.Since = from
 		}
 	}
+
 	if starts.OK() && subject.Kind == diagnose.EntityGroup {
 		starts.Status = diagnose.StatusPartial
 		starts.Error = "brokers other than its coordinator"
 	}
+
 	return slices.DeleteFunc(changes, func(c diagnose.Change) bool { return c.To.Before(from) }), append(compared, starts)
 }
 
@@ -69,6 +73,7 @@ func coverHistory(e *diagnose.Evidence, g diagnose.Group, a diagnose.Aspect) dia
 		c.Status = diagnose.StatusSkipped
 		c.Error = "no record of its members was found"
 	}
+
 	return c
 }
 
@@ -81,6 +86,7 @@ func replayHistory(g diagnose.Group, a diagnose.Aspect, describe func(diagnose.G
 		if !known {
 			continue
 		}
+
 		if sheet = sheet.sorted(); before != nil {
 			for _, c := range compare(*before, sheet) {
 				c.Aspect, c.Of, c.From, c.To = a, Group(g.ID), r.At, r.At
@@ -88,11 +94,14 @@ func replayHistory(g diagnose.Group, a diagnose.Aspect, describe func(diagnose.G
 			}
 			sheet = sheet.inherit(*before)
 		}
+
 		before = &sheet
 	}
+
 	for _, r := range s.records {
 		out = append(out, r.Change)
 	}
+
 	return joinSteps(out)
 }
 
@@ -105,10 +114,12 @@ func joinSteps(changes []diagnose.Change) (out []diagnose.Change) {
 		} else {
 			mixed[c.Key], out = len(out), append(out, c)
 		}
+
 		if !strings.Contains(c.After, ",") {
 			delete(mixed, c.Key)
 		}
 	}
+
 	return slices.DeleteFunc(out, func(c diagnose.Change) bool { return c.Kind == diagnose.ChangeSetting && c.Before == c.After })
 }
 
@@ -128,18 +139,22 @@ func describeTimeouts(r diagnose.GroupRecord) (s Sheet, known bool) {
 		for _, m := range r.Members {
 			distinct[of(m)] = true
 		}
+
 		var texts []string
 		for _, ms := range slices.Sorted(maps.Keys(distinct)) {
 			if ms > 0 && len(texts) < maxNames {
 				texts = append(texts, strconv.Itoa(int(ms)))
 			}
 		}
+
 		if len(texts) > 0 {
 			s.Values = append(s.Values, Value{Kind: diagnose.ChangeSetting, Key: key, Text: strings.Join(texts, ",")})
 		}
 	}
+
 	add("session.timeout.ms", func(m diagnose.RecordMember) int32 { return m.SessionTimeoutMS })
 	add("max.poll.interval.ms", func(m diagnose.RecordMember) int32 { return m.RebalanceTimeoutMS })
+
 	return s, len(s.Values) > 0
 }
 
@@ -148,6 +163,7 @@ func findReset(g diagnose.Group) []diagnose.Change {
 	const repeats = 500 // the default of max.poll.records
 	var out []diagnose.Change
 	largest := int64(repeats)
+
 	for _, p := range g.Progress.Partitions {
 		if j := p.Jump; max(j.From-j.To, j.To-j.From) > largest {
 			largest, out = max(j.From-j.To, j.To-j.From), []diagnose.Change{{
@@ -156,6 +172,7 @@ func findReset(g diagnose.Group) []diagnose.Change {
 			}}
 		}
 	}
+
 	return out
 }
 
@@ -169,5 +186,6 @@ func listStarts(m diagnose.Metric) (starts []time.Time) {
 			}
 		}
 	}
+
 	return starts
 }

@@ -79,13 +79,16 @@ func (j *Journal) Close() {
 func (j *Journal) Identify(clusterID string) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+
 	if clusterID == "" {
 		return
 	}
+
 	if j.clusterID != "" && j.clusterID != clusterID {
 		clear(j.baselines)
 		clear(j.meters)
 	}
+
 	j.clusterID = clusterID
 }
 
@@ -104,9 +107,11 @@ func (s *state) baseline(a diagnose.Aspect) *baseline {
 func (j *Journal) Observe(r Reading) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+
 	if j.baselines == nil {
 		return
 	}
+
 	stayers := map[string][]uint32{}
 	changes, dropped := j.baseline(r.Aspect).observe(r, stayers)
 	if settings, has := settingsOf[r.Aspect]; has {
@@ -114,10 +119,12 @@ func (j *Journal) Observe(r Reading) {
 			j.baseline(settings).drop(of)
 		}
 	}
+
 	slices.SortFunc(changes, diagnose.Change.Compare)
 	for _, c := range changes {
 		j.add(c, stayers[c.Of.Name]...)
 	}
+
 	j.trim(r.Ended)
 }
 
@@ -125,10 +132,12 @@ func (j *Journal) Observe(r Reading) {
 func (j *Journal) Fail(a diagnose.Aspect, why diagnose.Reading, of ...diagnose.Entity) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+
 	b := j.baseline(a)
 	if len(of) == 0 {
 		b.failed[diagnose.Entity{}] = why
 	}
+
 	for _, e := range of {
 		if j.baseline(listingOf(a)).entries[e] != nil { // which bounds them
 			b.failed[e] = why
@@ -140,9 +149,11 @@ func (j *Journal) Fail(a diagnose.Aspect, why diagnose.Reading, of ...diagnose.E
 func (j *Journal) Add(now time.Time, changes ...diagnose.Change) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+
 	if j.baselines == nil {
 		return
 	}
+
 	for _, c := range changes {
 		i := slices.IndexFunc(j.records, func(r *record) bool { return isSame(r.Change, c) })
 		if i < 0 {
@@ -154,6 +165,7 @@ func (j *Journal) Add(now time.Time, changes ...diagnose.Change) {
 			r.revision = j.revision
 		}
 	}
+
 	j.trim(now)
 }
 
@@ -174,8 +186,10 @@ func (s *state) add(c diagnose.Change, stayers ...uint32) {
 	s.revision++
 	r := s.stepping[c.Of]
 	follows := r != nil && r.Kind == c.Kind && c.To.Sub(r.End()) <= stepPause && c.To.Sub(r.To) <= maxSteps
+
 	// A deploy is over once the old members, if any, are gone. Those who leave then are its outcome, and must not blur it.
 	isSequel := follows && !r.isSequel && (hasReplacedAll(r.Change) || r.Before == "0") && c.Left > 0
+
 	// New hosts after restarts on the old ones are a deploy of their own, and must not be dated by those.
 	isAfterRestarts := follows && len(r.Names) == 0 && len(c.Names) > 0 && r.Left > 1 && r.Joined > 1
 	if follows && !isSequel && !isAfterRestarts {
@@ -188,11 +202,14 @@ func (s *state) add(c diagnose.Change, stayers ...uint32) {
 		r.Stayed = len(r.stayers)
 		r.Until = c.To
 		r.revision = s.revision
+
 		return
 	}
+
 	if r != nil && comesInSteps(c) {
 		r.stayers = nil
 	}
+
 	r = &record{c, s.revision, isSequel, stayers}
 	if s.records = append(s.records, r); comesInSteps(c) {
 		s.stepping[c.Of] = r
@@ -208,5 +225,6 @@ func (s *state) trim(now time.Time) {
 			delete(s.stepping, r.Of)
 		}
 	}
+
 	s.records = slices.Delete(s.records, 0, n)
 }

@@ -98,13 +98,16 @@ func (s second) time() time.Time {
 func (j *Journal) ObserveCounts(a diagnose.Aspect, at time.Time, counts []Count) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+
 	if j.baselines == nil {
 		return
 	}
+
 	b := j.baseline(a)
 	b.Listed = at
 	clear(b.failed)
 	var changes []diagnose.Change
+
 	for _, c := range counts {
 		id := identifyMeter(a, c.Of)
 		m := j.meters[id]
@@ -112,19 +115,23 @@ func (j *Journal) ObserveCounts(a diagnose.Aspect, at time.Time, counts []Count)
 			m = &meter{meterID: id}
 			j.meters[id] = m
 		}
+
 		if m != nil && m.measure(at, c) {
 			changes = append(changes, m.findStep(a, c.Of)...)
 		}
 	}
+
 	for of, m := range j.meters {
 		if at.Sub(later(m.at, m.lastEnd())) > forgetAfter {
 			delete(j.meters, of)
 		}
 	}
+
 	slices.SortFunc(changes, diagnose.Change.Compare)
 	for _, c := range changes {
 		j.add(c)
 	}
+
 	j.trimRates()
 	j.trim(at)
 }
@@ -150,12 +157,15 @@ func (m *meter) measure(at time.Time, c Count) bool {
 	if took < rateMinute {
 		return false
 	}
+
 	records := c.Records - m.records
 	bytes := c.Bytes - m.bytes
 	isComparable := took <= rateGap && m.over == c.Over
+
 	if m.at, m.records, m.bytes, m.over = at, c.Records, c.Bytes, c.Over; !isComparable || records < 0 {
 		return false
 	}
+
 	rate := float64(records) / took.Seconds()
 	if m.Quantity == recordSizes {
 		if records < leastSized || bytes <= 0 { // or retention deleted a segment
@@ -163,15 +173,18 @@ func (m *meter) measure(at time.Time, c Count) bool {
 		}
 		rate = float64(bytes) / float64(records)
 	}
+
 	m.clearHoursUntil(at)
 	m.keepLast(minutesKept - 1)
 	m.Rates, m.Ends = append(m.Rates, float32(round(rate, 3))), append(m.Ends, toSecond(at))
+
 	if n := len(m.Rates); n >= minutesAfter {
 		m.noteHour(at, m.Rates[n-minutesAfter:])
 	}
 	if m.Since == 0 && len(m.Rates) == minutesBefore {
 		m.Since = toSecond(at)
 	}
+
 	return true
 }
 
@@ -186,19 +199,23 @@ func (m *meter) findStep(a diagnose.Aspect, of diagnose.Entity) []diagnose.Chang
 	if mixed < minutesBefore {
 		return nil
 	}
+
 	before := slices.Sorted(slices.Values(m.Rates[:mixed]))
 	after := m.Rates[mixed+1:]
 	if len(before) >= 2*minutesBefore { // one odd minute must not hide a step
 		before = before[1 : len(before)-1]
 	}
+
 	isFarBelow := func(low, high []float32) bool {
 		top := slices.Max(low)
 		bottom := slices.Min(high)
 		return top*stepFactor <= bottom && bottom-top >= leastStep
 	}
+
 	if !isFarBelow(before, after) && !isFarBelow(after, before) {
 		return nil
 	}
+
 	// The median, as the first minute may still be mixed, and a burst in another is not the new rate.
 	rate := float64(slices.Sorted(slices.Values(after))[minutesAfter/2])
 	now := m.lastEnd()
@@ -206,14 +223,17 @@ func (m *meter) findStep(a diagnose.Aspect, of diagnose.Entity) []diagnose.Chang
 		Aspect: a, Of: of, Kind: diagnose.ChangeRate, From: m.end(mixed - 1), To: m.end(mixed + 1).Add(time.Second),
 		Before: formatRate(average(before)), After: formatRate(rate),
 	}
+
 	m.keepLast(minutesAfter)
 	if m.wasUsualYesterday(now, rate) {
 		return nil
 	}
+
 	if m.isResting(now) {
 		m.Since = toSecond(now)
 		return nil
 	}
+
 	m.Rested = toSecond(later(m.Rested.time(), now).Add(stepRest))
 	return []diagnose.Change{c}
 }
@@ -279,6 +299,7 @@ func (s *state) trimRates() {
 			over++
 		}
 	}
+
 	s.records = slices.DeleteFunc(s.records, func(r *record) bool {
 		if over <= 0 || r.Kind != diagnose.ChangeRate {
 			return false
@@ -299,25 +320,30 @@ func (s *state) coverRates(a diagnose.Aspect, about diagnose.Surroundings) diagn
 			c.Error = unsteady
 			continue
 		}
+
 		since := later(m.Since.time(), s.ratesCut)
 		asOf := m.end(max(0, len(m.Ends)-minutesAfter))
 		if about.Subject.Kind != diagnose.EntityCluster {
 			c.Since, c.AsOf = later(c.Since, since), Earliest(c.AsOf, asOf)
 			continue
 		}
+
 		// A cluster's groups come and go, so it has the span of the longest, and says that some have less.
 		if !c.Since.IsZero() && max(c.Since.Sub(since).Abs(), c.AsOf.Sub(asOf).Abs()) > rateGap {
 			c.Status = diagnose.StatusPartial
 			c.Error = unsteady
 		}
+
 		c.Since, c.AsOf = Earliest(c.Since, since), later(c.AsOf, asOf)
 	}
+
 	if why, failed := s.baseline(a).failed[diagnose.Entity{}]; failed {
 		c.Reading = why
 	} else if c.Since.IsZero() {
 		c.Status = diagnose.StatusSkipped
 		c.Error = unsteady
 	}
+
 	return c
 }
 
@@ -328,8 +354,10 @@ func (s *state) listMeters(a diagnose.Aspect, about diagnose.Surroundings) (all 
 	if about.Subject.Kind == diagnose.EntityGroup && a == diagnose.AspectRates {
 		all = append(all, identifyMeter(a, about.Subject))
 	}
+
 	for _, topic := range about.Names(diagnose.EntityTopic) {
 		all = append(all, identifyMeter(a, Topic(topic)))
 	}
+
 	return all
 }

@@ -38,11 +38,13 @@ func Uncompared(s diagnose.Surroundings, why diagnose.Reading) (out []diagnose.C
 func (j *Journal) List(from, to time.Time, keep func(diagnose.Change) bool) (out []diagnose.Change) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+
 	for _, r := range j.records {
 		if !r.End().Before(from) && !r.From.After(to) && keep(r.Change) {
 			out = append(out, r.Change)
 		}
 	}
+
 	slices.SortFunc(out, diagnose.Change.Compare)
 	return out
 }
@@ -59,10 +61,12 @@ func (j *Journal) Coverage(s diagnose.Surroundings, now time.Time) []diagnose.Co
 func (j *Journal) cover(s diagnose.Surroundings, since time.Time) (out []diagnose.Comparison) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+
 	for _, k := range kept {
 		if !concerns(k.aspect, s.Subject.Kind) {
 			continue
 		}
+
 		var c diagnose.Comparison
 		matters := true
 		switch {
@@ -73,10 +77,12 @@ func (j *Journal) cover(s diagnose.Surroundings, since time.Time) (out []diagnos
 		default:
 			c = j.coverListing(k.aspect)
 		}
+
 		if why := explainUnmatched(k.aspect, s); why != "" && c.OK() {
 			c.Status = diagnose.StatusPartial
 			c.Error = why
 		}
+
 		if c.Source = Source; !c.Since.IsZero() {
 			c.Since = later(c.Since, since)
 		}
@@ -84,6 +90,7 @@ func (j *Journal) cover(s diagnose.Surroundings, since time.Time) (out []diagnos
 			out = append(out, c)
 		}
 	}
+
 	return out
 }
 
@@ -96,6 +103,7 @@ func explainUnmatched(a diagnose.Aspect, s diagnose.Surroundings) string {
 	case a == diagnose.AspectQuotas && slices.Contains([]int{0, maxNames, maxSurrounding}, len(s.Clients)): // none, or as many as are kept
 		return "not all its client ids are known"
 	}
+
 	return ""
 }
 
@@ -118,6 +126,7 @@ func (s *state) coverListing(a diagnose.Aspect) diagnose.Comparison {
 	case b.Full:
 		c.Reading = noRoom
 	}
+
 	c.AsOf = b.Listed
 	return c
 }
@@ -129,6 +138,7 @@ func (s *state) coverEntities(a diagnose.Aspect, kind diagnose.EntityKind, about
 	listed := s.coverListing(listingOf(a))
 	listed.Aspect = a
 	all, isWhole := s.listSurrounding(a, kind, about)
+
 	switch {
 	case isWhole && a == listingOf(a):
 		return listed, true
@@ -137,9 +147,11 @@ func (s *state) coverEntities(a diagnose.Aspect, kind diagnose.EntityKind, about
 	case len(all) == 0:
 		return diagnose.Comparison{Aspect: a, Reading: diagnose.Reading{Status: diagnose.StatusSkipped, Error: "none is known"}}, true
 	}
+
 	c = diagnose.Comparison{Aspect: a, Reading: diagnose.Reading{Status: diagnose.StatusOK}}
 	var why diagnose.Reading
 	unread := 0
+
 	for _, of := range all {
 		e := b.entries[of]
 		parent := listing.entries[of]
@@ -148,31 +160,38 @@ func (s *state) coverEntities(a diagnose.Aspect, kind diagnose.EntityKind, about
 			why = cmp.Or(why, failure)
 			continue
 		}
+
 		since := e.First
 		if parent != nil && !parent.Absent.IsZero() && kind != diagnose.EntityBroker && e.First.Sub(parent.First) <= firstReadWithin {
 			since = listing.First // it is new, and its appearance is the change
 		}
+
 		if c.Since = later(c.Since, since); c.AsOf.IsZero() || e.Began.Before(c.AsOf) {
 			c.AsOf = e.Began
 		}
 	}
+
 	if b.Full {
 		why = cmp.Or(why, noRoom)
 	}
+
 	why = cmp.Or(why, listing.failed[diagnose.Entity{}], notReadYet)
 	more := 0
 	if kind == diagnose.EntityTopic {
 		more = about.MoreTopics
 	}
+
 	if unread == 0 {
 		why = diagnose.Reading{Error: "more than a diagnosis follows"}
 	}
+
 	switch {
 	case unread == len(all):
 		c.Reading, c.AsOf = why, time.Time{}
 	case unread+more > 0:
 		c.Status, c.Error, c.Hint = diagnose.StatusPartial, fmt.Sprintf("%d of %d %ss: %s", unread+more, len(all)+more, kind, why.Error), why.Hint
 	}
+
 	return c, true
 }
 
@@ -183,12 +202,14 @@ func (s *state) listSurrounding(a diagnose.Aspect, kind diagnose.EntityKind, abo
 		slices.SortFunc(all, diagnose.Entity.Compare)
 		return all, true
 	}
+
 	for _, name := range about.Names(kind) {
 		of := diagnose.Entity{Kind: kind, Name: name}
 		if e := s.baseline(listingOf(a)).entries[of]; a != diagnose.AspectGroupSettings || (e != nil && hasSettings(e)) {
 			all = append(all, of)
 		}
 	}
+
 	return all, false
 }
 
@@ -210,10 +231,13 @@ func boundBy(c diagnose.Changes, most int, weigh func(diagnose.Change) weight) d
 			if over == 0 || weigh(x) != w {
 				return false
 			}
+
 			over = over - 1
 			c.Omitted = c.Omitted + 1
+
 			return true
 		})
 	}
+
 	return c
 }

@@ -31,6 +31,7 @@ func findReleases(changes []diagnose.Change, group *diagnose.Group, finding diag
 			}
 		}
 	}
+
 	return releases[max(0, len(releases)-maxReported):]
 }
 
@@ -71,6 +72,7 @@ func newArrival(change diagnose.Change, stays []history.Stay) *arrival {
 		a.earlier = append(a.earlier, stay)
 		a.knownHosts[stay.Host] = true
 		a.knownClients[stay.ClientID] = true
+
 		if timeoutsOf(stay) != (timeouts{}) {
 			a.knownTimeouts[timeoutsOf(stay)] = true
 		}
@@ -133,6 +135,7 @@ func (a *arrival) describeNewcomers() (_ diagnose.Change, found bool) {
 	if a.change.Before == "0" && len(a.earlier) == 0 { // a group's first consumers replace no version
 		return newcomers, false
 	}
+
 	if len(a.change.Names) > 0 {
 		newcomers.Names = a.change.Names
 		return newcomers, true
@@ -149,11 +152,13 @@ func (a *arrival) describeNewcomers() (_ diagnose.Change, found bool) {
 		if len(newcomers.Names) == 0 {
 			newcomers.Until = a.change.To
 		}
+
 		newcomers.Until = later(newcomers.Until, stay.First)
 		if len(newcomers.Names) < maxNames {
 			newcomers.Names = append(newcomers.Names, stay.ClientID)
 		}
 	}
+
 	return newcomers, len(newcomers.Names) > 0
 }
 
@@ -181,6 +186,7 @@ func (a *arrival) failsAlone(finding diagnose.Finding) bool {
 			return false
 		}
 	}
+
 	return newcomerFails
 }
 
@@ -201,6 +207,7 @@ func FindRelease(change diagnose.Change, report diagnose.ChangeReport) (_ diagno
 			return release, true
 		}
 	}
+
 	return change, false
 }
 
@@ -216,6 +223,7 @@ func addReleases(picked []diagnose.Change, report diagnose.ChangeReport, finding
 		i := slices.IndexFunc(picked, func(change diagnose.Change) bool {
 			return change.Kind == diagnose.ChangeMembers && change.Of == release.Of && change.To.Equal(release.To)
 		})
+
 		switch {
 		case i < 0:
 			picked = append(picked, release)
@@ -223,5 +231,6 @@ func addReleases(picked []diagnose.Change, report diagnose.ChangeReport, finding
 			picked[i] = release
 		}
 	}
+
 	return picked
 }

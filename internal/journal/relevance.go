@@ -34,12 +34,15 @@ func FindOnset(d diagnose.Diagnosis) (onset time.Time) {
 			onset = h.Signs[0].Since
 		}
 	}
+
 	if !onset.IsZero() && f.Class.Is(diagnose.Hangs) && f.Class.Decides() { // a consumer's silence began the trouble only once records waited
 		return onset
 	}
+
 	for _, name := range onsetFacts {
 		onset = Earliest(onset, ReadTime(f, name))
 	}
+
 	return cmp.Or(Earliest(onset, findSilenceOnset(f)), findOldestArrival(d))
 }
 
@@ -49,11 +52,13 @@ func findOldestArrival(d diagnose.Diagnosis) (at time.Time) {
 		_, found := h.Sign(diagnose.SignBehind)
 		return found && h.Subject == d.Primary().Subject
 	})
+
 	for _, p := range d.Partitions {
 		if isBehind && p.Waiting > 0 && p.BehindSeconds > 0 {
 			at = Earliest(at, d.At.Add(-time.Duration(p.BehindSeconds)*time.Second))
 		}
 	}
+
 	return at
 }
 
@@ -77,16 +82,20 @@ func Report(e *diagnose.Evidence, d diagnose.Diagnosis) *diagnose.ChangeReport {
 	if e.Changes == nil {
 		return nil
 	}
+
 	f := d.Primary()
 	target := SubjectOf(e.Target)
 	subject := target
+
 	if s := subjects.Parse(f.Subject); s.Kind == subjects.Group || s.Kind == subjects.Topic || s.Kind == subjects.Broker {
 		subject = diagnose.Entity{Kind: diagnose.EntityKind(s.Kind), Name: s.Name}
 	}
+
 	r := diagnose.ChangeReport{Changes: *e.Changes, To: e.At, Around: Surround(e, subject)}
 	if subject != target {
 		r.Compared = Uncompared(r.Around, diagnose.Reading{Status: diagnose.StatusSkipped, Error: "the diagnosis had another subject"})
 	}
+
 	if f.Class != diagnose.Quiet && f.Urgency != diagnose.NothingToDo {
 		r.Onset = cmp.Or(FindOnset(d), f.At, e.At)
 		if i := slices.IndexFunc(e.Groups, func(g diagnose.Group) bool { return Group(g.ID) == subject }); i >= 0 {
@@ -98,6 +107,7 @@ func Report(e *diagnose.Evidence, d diagnose.Diagnosis) *diagnose.ChangeReport {
 	if e.Earlier != nil {
 		applyEarlier(report, *e.Earlier, d)
 	}
+
 	return report
 }
 
@@ -113,6 +123,7 @@ func applyEarlier(r *diagnose.ChangeReport, earlier diagnose.Earlier, d diagnose
 		// What came before the incident belongs to the first cause, and what came since may be a responder's step.
 		r.Onset = time.Time{}
 	}
+
 	r.JustBefore = PickJustBefore(*r, d.Primary())
 }
 
@@ -131,6 +142,7 @@ func (j *Journal) Update(r diagnose.ChangeReport, f diagnose.Finding, began, now
 	if !j.IsOpen() {
 		return &r
 	}
+
 	live := j.Coverage(r.Around, now)
 	dated := slices.DeleteFunc(slices.Clone(r.Compared), func(c diagnose.Comparison) bool {
 		return slices.ContainsFunc(live, func(l diagnose.Comparison) bool { return l.Aspect == c.Aspect })
@@ -139,6 +151,7 @@ func (j *Journal) Update(r diagnose.ChangeReport, f diagnose.Finding, began, now
 	r.To = now
 	from := cmp.Or(r.Onset, now).Add(-lookBack)
 	r.Changes = diagnose.Changes{From: from, Compared: append(live, dated...), List: j.List(from, now, func(diagnose.Change) bool { return true })}
+
 	return finish(r, f)
 }
 
@@ -171,6 +184,7 @@ func DropUndone(kept, latest diagnose.Diagnosis) diagnose.Diagnosis {
 	if kept.Changes == nil || latest.Changes == nil {
 		return kept
 	}
+
 	r := *kept.Changes
 	isUndone := func(c diagnose.Change) bool {
 		return stillHolds(c, kept.Changes.List) && !stillHolds(c, latest.Changes.List)
@@ -178,6 +192,7 @@ func DropUndone(kept, latest diagnose.Diagnosis) diagnose.Diagnosis {
 	r.JustBefore, r.List = slices.DeleteFunc(slices.Clone(r.JustBefore), isUndone), slices.DeleteFunc(slices.Clone(r.List), isUndone)
 	r.Omitted += len(kept.Changes.List) - len(r.List)
 	kept.Changes = &r
+
 	return kept
 }
 
@@ -199,6 +214,7 @@ func finish(r diagnose.ChangeReport, f diagnose.Finding) *diagnose.ChangeReport 
 	countJoinedAtSubscriptions(r.List)
 	r.JustBefore = PickJustBefore(r, f)
 	r.Changes = boundBy(r.Changes, maxReported, func(c diagnose.Change) weight { return weigh(c, f) }) // an earlier onset picks from these again
+
 	return &r
 }
 
@@ -212,6 +228,7 @@ func PickJustBefore(r diagnose.ChangeReport, f diagnose.Finding) (picked []diagn
 			picked = append(picked, c)
 		}
 	}
+
 	picked = addReleases(picked, r, f)
 
 	// The farther end of its span counts, so one that is dated only to the bot's downtime comes last.
@@ -222,6 +239,7 @@ func PickJustBefore(r diagnose.ChangeReport, f diagnose.Finding) (picked []diagn
 		return cmp.Or(cmp.Compare(weigh(b, f), weigh(a, f)), cmp.Compare(distance(a), distance(b)),
 			measureReach(a.Of, r.Around)-measureReach(b.Of, r.Around), b.To.Compare(a.To))
 	})
+
 	return picked[:min(len(picked), maxReported)]
 }
 
@@ -252,6 +270,7 @@ func isTheTrouble(c diagnose.Change, s diagnose.Surroundings, onset time.Time, f
 	if c.Of != s.Subject {
 		return c.Kind == diagnose.ChangeGone && c.Of.Kind == diagnose.EntityBroker && f.Class == diagnose.BrokerDown
 	}
+
 	_, tellsRewind := f.Fact("rewound_at")
 	switch c.Kind {
 	case diagnose.ChangeMembers:
@@ -272,13 +291,16 @@ func isReturnOfLost(c diagnose.Change, onset time.Time, f diagnose.Finding) bool
 	if !tellsLosses || len(c.Names) > 0 {
 		return false
 	}
+
 	if !first.IsZero() && (f.Class == diagnose.ProcessReplaced || c.Stayed > 0) { // the records may no longer reach the loop's beginning
 		first = Earliest(first, onset)
 	}
+
 	var ahead time.Duration
 	if session, _ := f.Fact("session_timeout_seconds"); f.Class == diagnose.ProcessReplaced {
 		ahead = time.Duration(session.Number) * time.Second
 	}
+
 	mayBeLoop := !first.IsZero() && (!c.Until.IsZero() || !IsDeploy(c)) // all members in one step may be a deploy
 	return (mayBeLoop && !c.To.Before(first.Add(-ahead))) || (!f.At.Before(c.From) && !f.At.After(c.End().Add(ahead)))
 }
@@ -290,6 +312,7 @@ func mayFollowTrouble(c diagnose.Change, r diagnose.ChangeReport, f diagnose.Fin
 		return x.Kind == diagnose.ChangeMembers && x.Of == c.Of && len(x.Names) == 0
 	}
 	before, _ := strconv.Atoi(c.Before)
+
 	switch {
 	case c.Kind == diagnose.ChangeMembers && c.Left > before && c.End().Sub(r.Onset) > nearOnset: // its count is mostly the trouble's
 		return true
@@ -305,8 +328,10 @@ func mayFollowTrouble(c diagnose.Change, r diagnose.ChangeReport, f diagnose.Fin
 		})
 		return (c.Left > 0 && c.Joined > 0 && (!hasReplacedAll(c) || c.Left > before || recurs)) || !c.To.Before(r.Onset)
 	}
+
 	goesOn := slices.ContainsFunc(r.List, func(x diagnose.Change) bool {
 		return isOnKnownHosts(x) && x.Joined > 0 && x.To.After(c.End()) && x.To.Sub(c.End()) <= stepPause
 	})
+
 	return !c.To.Before(r.Onset) && (c.Left > before || c.End().Sub(c.To) > actsAtOnce || (goesOn && !c.Until.IsZero()))
 }

@@ -42,10 +42,12 @@ func (b *baseline) nextAttempt(of diagnose.Entity, pause time.Duration) time.Tim
 	} else if of == (diagnose.Entity{}) {
 		last = b.Listed
 	}
+
 	why := b.failed[of]
 	if why.Status == diagnose.StatusForbidden || why.Status == diagnose.StatusUnsupported {
 		pause = deniedPause
 	}
+
 	return later(last, why.AsOf).Add(pause)
 }
 
@@ -53,15 +55,18 @@ func (b *baseline) nextAttempt(of diagnose.Entity, pause time.Duration) time.Tim
 func (j *Journal) ListDue(a diagnose.Aspect, now time.Time, pause time.Duration) (due []diagnose.Entity, all int) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+
 	b := j.baseline(a)
 	entities := j.listEntities(a)
 	next := map[diagnose.Entity]time.Time{}
+
 	for _, of := range entities {
 		if at := b.nextAttempt(of, pause); !at.After(now) && (!b.Full || b.entries[of] != nil) {
 			due = append(due, of)
 			next[of] = at
 		}
 	}
+
 	slices.SortFunc(due, func(x, y diagnose.Entity) int { return cmp.Or(next[x].Compare(next[y]), x.Compare(y)) })
 	return due, len(entities)
 }
@@ -86,12 +91,14 @@ func (j *Journal) IsListingDue(a diagnose.Aspect, now time.Time, pause time.Dura
 func (j *Journal) ListMissing(a diagnose.Aspect, now time.Time, pause time.Duration) (missing []diagnose.Entity) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+
 	b := j.baseline(a)
 	for of, e := range b.entries {
 		if _, failed := b.failed[of]; !b.isListed(e) && (!failed || !b.nextAttempt(of, pause).After(now)) {
 			missing = append(missing, of)
 		}
 	}
+
 	slices.SortFunc(missing, diagnose.Entity.Compare)
 	return missing
 }

@@ -61,6 +61,7 @@ func (s Sheet) sorted() Sheet {
 	s.Clients = slices.Compact(s.Clients)
 	s.Clients = slices.Clone(s.Clients[:min(len(s.Clients), maxNames)]) // ids that differ for each member seldom get a quota
 	s.Values, s.Hosts = slices.CompactFunc(s.Values, func(a, b Value) bool { return compareValues(a, b) == 0 }), slices.Clone(slices.Compact(s.Hosts))
+
 	return s
 }
 
@@ -85,14 +86,17 @@ func (s Sheet) inherit(before Sheet) Sheet {
 	if len(s.Clients) == 0 {
 		s.Clients = before.Clients
 	}
+
 	if len(subtract(s.Hosts, before.Hosts)) == 0 { // or the host on which a member comes back would be new
 		s.Hosts = before.Hosts
 	}
+
 	for _, v := range before.Values {
 		if isOptional(v.Kind) && !read.has(v.Kind) {
 			s.Values = append(s.Values, v)
 		}
 	}
+
 	slices.SortFunc(s.Values, compareValues)
 	return s
 }
@@ -106,6 +110,7 @@ func compare(before, after Sheet) []diagnose.Change {
 			out = append(out, diagnose.Change{Kind: v.Kind, Key: v.Key, Item: v.Item, Host: v.Host, Before: was, After: is, First: isFirst})
 		}
 	}
+
 	for _, v := range after.Values {
 		if i, found := slices.BinarySearchFunc(before.Values, v, compareValues); !found {
 			differs(v, "", v.Text)
@@ -113,16 +118,19 @@ func compare(before, after Sheet) []diagnose.Change {
 			differs(v, before.Values[i].Text, v.Text)
 		}
 	}
+
 	for _, v := range before.Values {
 		if _, found := slices.BinarySearchFunc(after.Values, v, compareValues); !found {
 			differs(v, v.Text, "")
 		}
 	}
+
 	if slices.ContainsFunc(out, func(c diagnose.Change) bool {
 		return c.Kind == diagnose.ChangePartitions || c.Kind == diagnose.ChangeRecreated
 	}) { // new partitions always bring new replicas
 		out = slices.DeleteFunc(out, func(c diagnose.Change) bool { return c.Kind == diagnose.ChangeReplicas })
 	}
+
 	if !slices.Equal(before.Members, after.Members) {
 		hosts := subtract(after.Hosts, before.Hosts)
 		out = append(out, diagnose.Change{
@@ -130,6 +138,7 @@ func compare(before, after Sheet) []diagnose.Change {
 			Joined: len(subtract(after.Members, before.Members)), Left: len(subtract(before.Members, after.Members)), Names: hosts[:min(len(hosts), maxNames)],
 		})
 	}
+
 	return out
 }
 
@@ -143,6 +152,7 @@ func describeAppearance(s Sheet) diagnose.Change {
 			c.Names = append(c.Names, v.Item)
 		}
 	}
+
 	return c
 }
 

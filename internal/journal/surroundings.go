@@ -36,6 +36,7 @@ func SubjectOf(t diagnose.Target) diagnose.Entity {
 	case t.Broker != nil:
 		return Broker(*t.Broker)
 	}
+
 	return diagnose.Entity{Kind: diagnose.EntityCluster}
 }
 
@@ -49,12 +50,14 @@ func Surround(e *diagnose.Evidence, subject diagnose.Entity) diagnose.Surroundin
 			brokers[Broker(id).Name] = true
 		}
 	}
+
 	addMember := func(client string, partitions []diagnose.TopicPartition) {
 		clients[client] = true
 		for _, p := range partitions {
 			topics[p.Topic] = true
 		}
 	}
+
 	for _, g := range e.Groups {
 		isSubject := subject == Group(g.ID)
 		for _, p := range g.Progress.Partitions {
@@ -63,26 +66,32 @@ func Surround(e *diagnose.Evidence, subject diagnose.Entity) diagnose.Surroundin
 				addBroker(p.Leader)
 			}
 		}
+
 		if !isSubject {
 			continue
 		}
+
 		addBroker(g.Coordinator)
 		for _, t := range g.Progress.Topics {
 			topics[t.Topic] = true
 		}
+
 		for m := range history.AllMembers(&g) {
 			addMember(m.ClientID, m.Partitions)
 		}
 	}
+
 	list := func(set map[string]bool) []string {
 		delete(set, "")
 		return slices.Sorted(maps.Keys(set))[:min(len(set), maxSurrounding)]
 	}
+
 	s := diagnose.Surroundings{Subject: subject, Topics: list(topics), Brokers: list(brokers), Clients: list(clients)}
 	s.MoreTopics = len(topics) - len(s.Topics)
 	if i := slices.IndexFunc(e.Groups, func(g diagnose.Group) bool { return subject == Group(g.ID) }); i >= 0 {
 		s.OwnQuotas = listOwnQuotas(e.Groups[i].Progress.Quotas, s.Clients)
 	}
+
 	return s
 }
 
@@ -96,6 +105,7 @@ func listOwnQuotas(quotas []diagnose.ClientQuota, clients []string) (keys []stri
 			}
 		}
 	}
+
 	return keys
 }
 
@@ -134,9 +144,11 @@ func Touches(c diagnose.Change, s diagnose.Surroundings) diagnose.Answer {
 	default:
 		touches = slices.Contains(s.Names(c.Of.Kind), c.Of.Name)
 	}
+
 	if touches {
 		return diagnose.Yes
 	}
+
 	return diagnose.No
 }
 
@@ -144,6 +156,7 @@ func quotaTouches(c diagnose.Change, s diagnose.Surroundings) diagnose.Answer {
 	limitsReads := c.Key == "consumer_byte_rate" || c.Key == "request_percentage"
 	limitsWrites := c.Key == "producer_byte_rate" || c.Key == "request_percentage"
 	isAny := func(name string) bool { return name == "" || name == "*" }
+
 	switch {
 	case s.Subject.Kind == diagnose.EntityTopic && limitsWrites:
 		return diagnose.Unknown
@@ -154,5 +167,6 @@ func quotaTouches(c diagnose.Change, s diagnose.Surroundings) diagnose.Answer {
 	case !isAny(c.Of.User):
 		return diagnose.Unknown
 	}
+
 	return diagnose.Yes
 }

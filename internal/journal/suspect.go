@@ -39,6 +39,7 @@ func mayExplain(c diagnose.Change, f diagnose.Finding) bool {
 	case c.Kind == diagnose.ChangeMembers: // an only member that is new may have been evicted, but the rules would say so
 		return IsDeploy(c) || (hasReplacedAll(c) && f.Class.Is(diagnose.Symptom))
 	}
+
 	return true
 }
 
@@ -53,6 +54,7 @@ func mayAnswer(c diagnose.Change, f diagnose.Finding) bool {
 	case f.Class == diagnose.CrashLoop, f.Family == diagnose.FamilyEvictionTrigger:
 		return IsDeploy(c)
 	}
+
 	return false
 }
 
@@ -72,9 +74,11 @@ func FindSuspect(d diagnose.Diagnosis) (suspect diagnose.Change, found bool) {
 	if r == nil || !IsAbout(*r, f) || f.Class == diagnose.RollingDeploy || r.Around.Subject.Kind == diagnose.EntityCluster {
 		return suspect, false
 	}
+
 	if rose, _ := f.Fact("writes_rose"); rose.Text == "yes" { // that is the change
 		return suspect, false
 	}
+
 	for _, change := range r.JustBefore {
 		c, isRelease := FindRelease(change, *r)
 
@@ -91,6 +95,7 @@ func FindSuspect(d diagnose.Diagnosis) (suspect diagnose.Change, found bool) {
 			suspect = c
 		}
 	}
+
 	return suspect, found
 }
 
@@ -101,12 +106,14 @@ func FindLastChange(d diagnose.Diagnosis, after time.Time) (last *diagnose.Chang
 	if d.Changes == nil {
 		return nil
 	}
+
 	for _, c := range d.Changes.List {
 		isTheStep := (c.Kind == diagnose.ChangeMembers || IsDeploy(c)) && c.From.Sub(after) < nearOnset
 		if c.From.After(after) && !isTheStep && c.Kind != diagnose.ChangeRate && c.Of.Kind != diagnose.EntityBroker && (last == nil || c.Compare(*last) > 0) {
 			last = &c
 		}
 	}
+
 	return last
 }
 
@@ -121,6 +128,7 @@ func DigestLastChange(d diagnose.Diagnosis) uint32 {
 	if r == nil || !IsAbout(*r, f) {
 		return 0
 	}
+
 	for _, c := range r.JustBefore {
 		switch {
 		case !mayExplain(c, f) || weigh(c, f) < likely || !isNear(c, r.Onset):
@@ -131,6 +139,7 @@ func DigestLastChange(d diagnose.Diagnosis) uint32 {
 			return Digest(fmt.Append(nil, effectOf(c)))
 		}
 	}
+
 	return 0
 }
 

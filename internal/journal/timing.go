@@ -26,6 +26,7 @@ func measureTimeToAct(c diagnose.Change, f diagnose.Finding) time.Duration {
 	case c.Kind == diagnose.ChangePartitions, c.Kind == diagnose.ChangeSetting && storageKey.MatchString(c.Key):
 		return actsWithRefresh
 	}
+
 	return nearOnset
 }
 
@@ -41,9 +42,11 @@ func findSilenceOnset(f diagnose.Finding) time.Time {
 	if t := f.Class.Trigger(); t == diagnose.PollInterval || t == diagnose.JoinSyncRace || f.Class == diagnose.RebalanceTimeout {
 		timeout, _ = f.Fact("rebalance_timeout_seconds")
 	}
+
 	if dropped.IsZero() {
 		return dropped
 	}
+
 	return dropped.Add(-time.Duration(timeout.Number) * time.Second)
 }
 
@@ -52,9 +55,11 @@ func cameJustBefore(c diagnose.Change, onset time.Time, f diagnose.Finding) bool
 	if c.Kind == diagnose.ChangeMembers || isNewcomers(c) { // they also come and go because of a trouble, so the doubt counts against them
 		began = c.To
 	}
+
 	if isReturnOfBroker(c) && isOfGroup(f) { // what began while it was away is no effect of its return
 		began = c.To.Add(onsetSlack)
 	}
+
 	onset = Earliest(onset, findSilenceOnset(f)) // a report may have been stored with the loss as its onset
 	return !began.After(onset.Add(onsetSlack)) && !c.End().Before(onset.Add(-measureTimeToAct(c, f)))
 }
@@ -65,6 +70,7 @@ func stillHolds(c diagnose.Change, all []diagnose.Change) bool {
 	if c.Kind == diagnose.ChangeMembers {
 		return c.Before != c.After || c.Before != strconv.Itoa(c.Stayed)
 	}
+
 	return !slices.ContainsFunc(all, func(x diagnose.Change) bool {
 		isBack := c.Kind == diagnose.ChangeGone && x.Kind == diagnose.ChangeAppeared && x.Of == c.Of
 		risesFurther := c.Kind == diagnose.ChangeRate && hasRisen(x)

@@ -69,6 +69,7 @@ func weigh(c diagnose.Change, f diagnose.Finding) weight {
 		}
 	default:
 	}
+
 	return likely
 }
 
@@ -86,6 +87,7 @@ func weighQuota(c diagnose.Change, f diagnose.Finding) weight {
 	case f.Class != diagnose.Undecided && f.Class.Is(diagnose.StopsGroup):
 		return remote
 	}
+
 	return possible
 }
 
@@ -117,6 +119,7 @@ func countJoinedAtSubscriptions(all []diagnose.Change) {
 		if c.Kind != diagnose.ChangeSubscription {
 			continue
 		}
+
 		for _, m := range all {
 			isThen := !m.From.After(c.To.Add(sameWithin)) && c.From.Sub(m.End()) <= stepPause
 			if m.Kind == diagnose.ChangeMembers && m.Of == c.Of && isThen {

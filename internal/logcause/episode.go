@@ -22,10 +22,12 @@ func JoinEpisodes(all []diagnose.LogEpisode, pause time.Duration) []diagnose.Log
 		open.Count += next.Count
 		open.Low = min(open.Low, next.Low)
 		open.High = max(open.High, next.High)
+
 		if next.Last.After(open.Last) {
 			open.Last = next.Last
 		}
 	}
+
 	return joined
 }
 

@@ -100,6 +100,7 @@ var load = sync.OnceValues(func() ([]*Cause, map[string]*Cause) {
 			byName[c.Name()] = c
 		}
 	}
+
 	return table, byName
 })
 

@@ -131,6 +131,7 @@ func FindTheme(f diagnose.LogFinding) string {
 		detail = everyday.ReplaceAllString(detail, "thing")
 		sample = everyday.ReplaceAllString(sample, "thing")
 	}
+
 	for _, clue := range []struct{ words, names string }{{words: detail}, {names: f.Source}, {words: sample}, {names: f.Sample}} {
 		withoutAsked := askedFor.ReplaceAllString(clue.words, " $1")
 		for _, t := range themes() {
@@ -140,6 +141,7 @@ func FindTheme(f diagnose.LogFinding) string {
 			}
 		}
 	}
+
 	return ""
 }
 
@@ -161,11 +163,13 @@ func DescribeOrigin(line string, fatal bool) string {
 			doing = " while " + t.Doing
 		}
 	}
+
 	switch {
 	case fatal:
 		return cmp.Or(who, "A process") + " had a fatal error" + doing + "."
 	case who == "" && doing == "":
 		return ""
 	}
+
 	return cmp.Or(who, "A process") + " logged this" + doing + "."
 }

@@ -19,11 +19,14 @@ func Inline(r playbooks.Rich) string {
 			text = "**" + text + "**"
 		case playbooks.Plain:
 		}
+
 		if strings.HasPrefix(s.URL, "https://") || strings.HasPrefix(s.URL, "http://") {
 			text = "[" + text + "](" + escapeURL(s.URL) + ")"
 		}
+
 		b.WriteString(text)
 	}
+
 	return b.String()
 }
 
@@ -46,9 +49,11 @@ func codeSpan(s string) string {
 	for strings.Contains(s, fence) {
 		fence += "`"
 	}
+
 	if len(fence) > 1 {
 		return fence + " " + s + " " + fence
 	}
+
 	return fence + s + fence
 }
 

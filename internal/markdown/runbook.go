@@ -33,6 +33,7 @@ func writeItem(b *strings.Builder, item playbooks.RunbookItem, inList bool) {
 	} else if inList {
 		prefix = "- "
 	}
+
 	text := Inline(item.Text)
 	if len(item.Title) > 0 {
 		// One pair of marks around the whole title: a pair that ends with a space isn't read as bold.
@@ -42,16 +43,20 @@ func writeItem(b *strings.Builder, item playbooks.RunbookItem, inList bool) {
 		}
 		text = title + " " + text
 	}
+
 	if len(item.Question) > 0 {
 		text += " " + Inline(item.Question)
 	}
+
 	paragraphs := []string{strings.TrimSpace(text)}
 	if item.Command != "" {
 		paragraphs = append(paragraphs, CodeBlock(item.Command))
 	}
+
 	if len(item.Avoid) > 0 {
 		paragraphs = append(paragraphs, "> "+Inline(item.Avoid))
 	}
+
 	b.WriteString("\n")
 	for line := range strings.Lines(strings.Join(paragraphs, "\n\n") + "\n") {
 		if line != "\n" {

@@ -16,9 +16,11 @@ func Of(expression string, labels map[string]string, name string) Measure {
 	name = name[:min(len(name), maxText)]
 	all := scanSeries(expression[:min(len(expression), maxText)])
 	m := cmp.Or(measureSeries(all, labels["error"]), measureLabels(labels), matchTerms(name))
+
 	if m != Unknown && len(all) > 0 && brokerSeries.MatchString(all[0].name) {
 		return m
 	}
+
 	// up, jvm_… and kube_… are the same for every program.
 	program := ""
 	if m == Unknown || m.Has(OfBroker|BrokerCount|Load) || len(all) == 0 {
@@ -27,9 +29,11 @@ func Of(expression string, labels map[string]string, name string) Measure {
 			program += " " + s.program
 		}
 	}
+
 	if len(all) > 0 {
 		program += " " + all[0].name
 	}
+
 	switch program = normalize(program); {
 	case m != Certificate && (labels["connector"] != "" || connect.MatchString(unconnected.ReplaceAllString(program, ""))):
 		if m == Lag || delay.MatchString(program) {
@@ -41,6 +45,7 @@ func Of(expression string, labels map[string]string, name string) Measure {
 	case m == Unknown && (cmp.Or(labels["consumergroup"], labels["consumer_group"], labels["group_id"]) != "" || (len(all) > 0 && groupSeries.MatchString(all[0].name))):
 		return OfGroup
 	}
+
 	return m
 }
 
@@ -81,10 +86,13 @@ func measureSeries(all []series, errorCode string) Measure {
 		case s.counted && (strings.HasPrefix(s.comparison, "<") || (s.comparison == "!=" && s.number != "1")): // != 1 asks whether all agree
 			m = BrokerCount
 		}
+
 		if m != Unknown && !m.Has(auxiliary) {
 			return m
 		}
+
 		first = cmp.Or(first, m)
 	}
+
 	return first
 }

@@ -74,11 +74,13 @@ func (m Measure) String() string {
 	if m == Unknown {
 		return "something unknown"
 	}
+
 	var out []string
 	for one := BrokerUp; one <= Clock; one <<= 1 {
 		if m.Has(one) {
 			out = append(out, names[one])
 		}
 	}
+
 	return strings.Join(out, " and ")
 }

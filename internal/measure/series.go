@@ -35,6 +35,7 @@ func scanSeries(expression string) []series {
 	var out []series
 	call := ""
 	compared := 0
+
 	for _, at := range token.FindAllStringSubmatchIndex(expression, -1) {
 		part := func(template string) string { return string(token.ExpandString(nil, template, expression, at)) }
 		switch {
@@ -54,6 +55,7 @@ func scanSeries(expression string) []series {
 			call = ""
 		}
 	}
+
 	return out
 }
 

@@ -17,6 +17,7 @@ var terms = sync.OnceValue(func() []term {
 	row := func(m Measure, patterns string) term {
 		return term{m, regexp.MustCompile(strings.Join(strings.Fields(patterns), "|"))}
 	}
+
 	return []term{
 		row(FetchSessions, `fetchsession sessioncache incrementalfetch`),
 		row(UncleanElection, `unclean\S*(leader|election)`),

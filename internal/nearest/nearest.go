@@ -23,12 +23,14 @@ func Word(word string, candidates []string) string {
 	score := 6
 	for _, c := range candidates {
 		far := Distance(c, word)
+
 		// Twice the distance, plus one for another length: "lisen" is "listen", not "list".
 		if s := 2*far + min(1, max(len(c)-len(word), len(word)-len(c))); far <= 2 && s < score {
 			best = c
 			score = s
 		}
 	}
+
 	return best
 }
 
@@ -38,9 +40,11 @@ func Distance(a, b string) int {
 	before := make([]int, len(b)+1)
 	last := make([]int, len(b)+1)
 	row := make([]int, len(b)+1)
+
 	for j := range last {
 		last[j] = j
 	}
+
 	for i := 1; i <= len(a); i++ {
 		row[0] = i
 		for j := 1; j <= len(b); j++ {
@@ -48,12 +52,15 @@ func Distance(a, b string) int {
 			if a[i-1] != b[j-1] {
 				cost++
 			}
+
 			row[j] = min(last[j]+1, row[j-1]+1, cost)
 			if i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1] {
 				row[j] = min(row[j], before[j-2]+1)
 			}
 		}
+
 		before, last, row = last, row, before
 	}
+
 	return last[len(b)]
 }

@@ -34,14 +34,17 @@ func ReadMaintenance(text string) (a Announcement, ok bool) {
 	if !maintenance.MatchString(text) {
 		return a, false
 	}
+
 	text = maintenance.ReplaceAllString(text, "")
 	if found := remark.FindStringSubmatch(text); found != nil {
 		text, a.Words = found[1], found[remark.SubexpIndex("words")]
 	}
+
 	if found := inCluster.FindStringSubmatch(text); found != nil {
 		a.Cluster = found[1]
 		text = strings.Replace(text, found[0], "", 1)
 	}
+
 	if found := lastTime.FindStringSubmatch(text); found != nil {
 		if text = strings.TrimSuffix(text, found[0]); onlySpan.MatchString(found[1]) {
 			a.For = readSpan(found[1])
@@ -50,6 +53,7 @@ func ReadMaintenance(text string) (a Announcement, ok bool) {
 			a.UnreadTime = found[1]
 		}
 	}
+
 	a.Covers = leadingFor.ReplaceAllString(strings.TrimSpace(text), "")
 	return a, true
 }
@@ -70,9 +74,11 @@ func ReadNames(text string) (n Names, unread string) {
 		low := strings.ToLower(w)
 		name := strings.Trim(w, `"`)
 		id, notNumber := strconv.ParseUint(w, 10, 31)
+
 		if kind == "brokers" && notNumber != nil && low != "and" {
 			kind = ""
 		}
+
 		switch one := strings.TrimSuffix(low, "s"); {
 		case low == "and", low == "the", low == "whole":
 			continue
@@ -92,13 +98,16 @@ func ReadNames(text string) (n Names, unread string) {
 		default:
 			n.Bare = append(n.Bare, name)
 		}
+
 		if !strings.HasSuffix(kind, "s") {
 			kind = ""
 		}
 	}
+
 	if !strings.HasSuffix(kind, "s") {
 		return n, kind
 	}
+
 	return n, ""
 }
 

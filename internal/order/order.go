@@ -118,9 +118,11 @@ func Read(text string) (orders []Order) {
 	if len(text) > maxText {
 		return nil
 	}
+
 	for emoji.MatchString(text) { // two may share the blank between them
 		text = emoji.ReplaceAllString(text, " ")
 	}
+
 	text = quotes.Replace(emphasis.ReplaceAllString(text, "$1$2"))
 	for _, s := range sentence.FindAllString(text, -1) {
 		for _, o := range readSentence(strings.Join(strings.Fields(s), " ")) {
@@ -132,12 +134,14 @@ func Read(text string) (orders []Order) {
 			}
 		}
 	}
+
 	if len(orders) == 2 { // "ack orders and silence it"
 		a := &orders[0]
 		b := &orders[1]
 		a.Name, b.Name = cmp.Or(a.Name, b.Name), cmp.Or(b.Name, a.Name)
 		a.Cluster, b.Cluster = cmp.Or(a.Cluster, b.Cluster), cmp.Or(b.Cluster, a.Cluster)
 	}
+
 	return orders
 }
 
@@ -146,12 +150,14 @@ func readSentence(s string) (orders []Order) {
 	if o, ok := readIgnoredList(courtesy.ReplaceAllString(body, "")); ok && !strings.Contains(s, "?") {
 		return []Order{o}
 	}
+
 	clauses := comma.Split(body, -1)
 	unread := false
 	for i, clause := range clauses {
 		clause = courtesy.ReplaceAllString(clause, "")
 		asked := howTo.MatchString(clause)
 		question := i == len(clauses)-1 && strings.Contains(s[len(body):], "?")
+
 		switch {
 		case asked:
 			clause = howTo.ReplaceAllString(clause, "$verb")
@@ -160,6 +166,7 @@ func readSentence(s string) (orders []Order) {
 		case question || doubt.MatchString(clause):
 			return orders
 		}
+
 		for _, part := range and.Split(clause, -1) {
 			if o, ok := readClause(courtesy.ReplaceAllString(part, "")); ok {
 				o.Asked = asked || (unread && !o.Kind.Mutes() && !speaker.MatchString(part)) // "tell bob to look and ack"
@@ -171,6 +178,7 @@ func readSentence(s string) (orders []Order) {
 			}
 		}
 	}
+
 	return orders
 }
 
@@ -190,10 +198,12 @@ func readIgnoredList(sentence string) (Order, bool) {
 	if found == nil {
 		return Order{}, false
 	}
+
 	names := separator.Split(found[2], -1)
 	isOrder := func(name string) bool { _, ok := readClause(name); return ok } // "ignore orders and ack"
 	o, ok := readClause(strings.TrimSuffix(found[1], "s") + " " + names[0] + found[3])
 	o.MoreNames = strings.Join(names[1:], "\n")
+
 	return o, ok && o.Name == names[0] && !slices.ContainsFunc(names, isOrder)
 }
 
@@ -203,10 +213,12 @@ func readClause(clause string) (Order, bool) {
 		if found == nil {
 			continue
 		}
+
 		parts := map[string]string{}
 		for i, key := range p.SubexpNames() {
 			parts[key] += found[i]
 		}
+
 		o := Order{Kind: p.kind, Name: strings.Trim(parts["name"], `"`), Cluster: strings.Trim(parts["cluster"], `"`)}
 		o.OfTopic = p.kind == Ignore && parts["topic"] != ""
 		if given := parts["time"]; given != "" {
@@ -214,8 +226,10 @@ func readClause(clause string) (Order, bool) {
 				o.UnreadTime = given
 			}
 		}
+
 		return o, true
 	}
+
 	return Order{}, false
 }
 
@@ -230,5 +244,6 @@ func readPeriod(text string) time.Duration {
 	case isDaily:
 		return Daily
 	}
+
 	return Weekly
 }

@@ -30,7 +30,9 @@ func readSpan(text string) (total time.Duration) {
 		if err != nil {
 			n = amounts[word]
 		}
+
 		total += time.Duration(n * float64(units[found[i+1][0]]))
 	}
+
 	return max(0, total.Round(time.Minute))
 }

@@ -49,6 +49,7 @@ func (p *Pace) IsSlow() bool {
 func (p *Pace) Observe(start, end time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	took := end.Sub(start)
 	switch p.wasSlow = took >= p.slow; {
 	case !p.wasSlow:

@@ -19,6 +19,7 @@ func ListEvidence(r past.Record) []Evidence {
 	if len(r.Looks) == 0 {
 		return nil
 	}
+
 	stands := findStandingLook(r)
 
 	var out []Evidence
@@ -32,6 +33,7 @@ func ListEvidence(r past.Record) []Evidence {
 			out = append(out, Evidence{Name: name, Look: look})
 		}
 	}
+
 	return append(out, Evidence{Name: "evidence.json.gz", Look: r.Looks[stands]})
 }
 
@@ -42,6 +44,7 @@ func findStandingLook(r past.Record) int {
 		isNamed := func(look past.Look) bool {
 			return look.Diagnosis.At.Equal(named.At) && look.Diagnosis.Primary().Class == r.Class
 		}
+
 		if i := slices.IndexFunc(r.Looks, isNamed); i >= 0 {
 			return i
 		}
@@ -52,6 +55,7 @@ func findStandingLook(r past.Record) int {
 			return i
 		}
 	}
+
 	return len(r.Looks) - 1
 }
 

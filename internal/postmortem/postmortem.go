@@ -25,9 +25,11 @@ func Draft(r past.Record, set *playbooks.Set, zone *time.Location) []byte {
 	d.timeline()
 	d.steps(set)
 	d.evidence(ListEvidence(r))
+
 	for _, heading := range []string{"What went well", "What went badly", "Follow-ups"} {
 		d.line("\n## %s\n", heading)
 	}
+
 	return append(bytes.TrimRight(b.Bytes(), "\n"), '\n')
 }
 
@@ -58,14 +60,17 @@ func (d draft) happened() {
 	if !r.Ended.IsZero() {
 		ended = d.clock(r.Ended)
 	}
+
 	lasted := say.Ago(r.Lasted())
 	if r.Times > 1 {
 		lasted += fmt.Sprintf(" in all; it fired %d times", r.Times)
 	}
+
 	about := r.Subject
 	if r.OtherGroups != "" {
 		about += "; on the same card: " + r.OtherGroups
 	}
+
 	d.line("# %s\n\n| | |\n|---|---|", d.md(r.Headline))
 	for _, row := range [][2]string{
 		{"Cluster", d.md(r.Cluster)}, {"About", d.md(about)}, {"Alert", d.md(r.Alert)},
@@ -82,11 +87,13 @@ func (d draft) happened() {
 		}
 		d.line("As of %s%s: %s. %s\n", d.clock(x.At), d.md(whose), d.md(x.Primary().Headline), d.md(x.Primary().Summary))
 	}
+
 	if len(r.Occurrences) > 1 {
 		d.occurrences()
 	} else {
 		d.line("Cause: %s.", nameCause(r.Class, r.Confidence))
 	}
+
 	d.listCauses()
 	d.listGroups()
 	for _, c := range r.Incident.Corrections {
@@ -99,6 +106,7 @@ func (d draft) happened() {
 		}
 		d.line("\n%s, at %s: “%s”", d.md(n.By), d.clock(n.At), d.md(n.Text))
 	}
+
 	if l, found := r.Incident.FindDecidingLog(); found {
 		d.line("\nThe cause rests on a log that %s gave at %s.", d.md(l.By), d.clock(l.At))
 	}
@@ -114,6 +122,7 @@ func (d draft) listCauses() {
 	if len(causes) < 2 || len(d.r.Incident.Common()) > 0 {
 		return
 	}
+
 	d.line("\nIt had more than one cause:\n")
 	for _, v := range causes {
 		d.line("- %s, %s: %s", d.clock(v.At), nameCause(v.Class, v.Confidence), d.md(say.Sentence(v.Headline)))
@@ -131,6 +140,7 @@ func (d draft) occurrences() {
 				ended = d.describeMissingEnd()
 			}
 		}
+
 		d.line("| %d | %s | %s | %s | %s | %s |", i+1, d.clock(o.Began), ended, d.md(say.List(o.Groups)), d.md(o.Cause.Headline), nameCause(o.Cause.Class, o.Cause.Confidence))
 	}
 }
@@ -141,9 +151,11 @@ func (d draft) listGroups() {
 	if len(groups) == 0 {
 		return
 	}
+
 	if len(d.r.Occurrences) > 1 {
 		d.line("\nThe groups of the last occurrence:")
 	}
+
 	d.line("\n| group | stopped | seen reading again | first diagnosis | evicted by |\n|---|---|---|---|---|")
 	for _, x := range groups {
 		c := x.Course
@@ -151,6 +163,7 @@ func (d draft) listGroups() {
 		if c.Resumed.After(c.LastStopped) {
 			resumed = d.clock(c.Resumed)
 		}
+
 		d.line("| %s | %s | %s | %s | %s |", d.md(x.Subject.Name), d.clock(c.Stopped), resumed, nameCause(c.BeganWith, ""), timers[c.Trigger])
 	}
 }
@@ -172,10 +185,12 @@ func nameCause(class diagnose.Class, confidence diagnose.Confidence) string {
 	if class == "" || !class.Decides() {
 		return past.NotKnown
 	}
+
 	name := say.Cause(class)
 	if confidence == "" {
 		return name
 	}
+
 	return name + " (" + string(confidence) + ")"
 }
 
@@ -210,10 +225,12 @@ func (d draft) steps(set *playbooks.Set) {
 		if x.Before != "" && x.Wait > 0 {
 			d.line("   - Before: %s", d.md(x.Before))
 		}
+
 		if after := past.After(x); after != "" {
 			d.line("   - After: %s", d.md(after))
 		}
 	}
+
 	if len(d.r.Steps()) == 0 {
 		d.line("Nobody marked a step as done.")
 	}
@@ -232,16 +249,20 @@ func (d draft) evidence(files []Evidence) {
 	for _, s := range unseen {
 		d.line("- %s", d.md(s))
 	}
+
 	if len(unseen) == 0 {
 		d.line("Nothing that the diagnosis needed.")
 	}
+
 	d.line("\n## Evidence\n")
 	if len(files) == 0 {
 		d.line("None was kept.")
 		return
 	}
+
 	for _, f := range files {
 		d.line("- `%s`: %s, %s", f.Name, d.clock(f.Look.At), d.md(f.Look.Diagnosis.Primary().Headline))
 	}
+
 	d.line("\n`kafka-oncall replay %s` reproduces the diagnosis. Names in these files are made up, so that they can be shared.", files[len(files)-1].Name)
 }

@@ -30,10 +30,12 @@ func (e Entry) DescribeInvisible() string {
 		text = []rune{value[0], value[len(value)-1]}
 		where = "value"
 	}
+
 	i := slices.IndexFunc(text, isInvisible)
 	if i < 0 {
 		return ""
 	}
+
 	return fmt.Sprintf("an invisible character (%U) is part of the %s", text[i], where)
 }
 

@@ -64,29 +64,35 @@ func ParseJava(data []byte) ([]Entry, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var out []Entry
 	for i := 0; i < len(lines); i++ {
 		body, col := trimLeft(lines[i])
 		if body == "" || body[0] == '#' || body[0] == '!' {
 			continue
 		}
+
 		chars := place(body, i+1, col)
 		for continues(body) && i+1 < len(lines) {
 			i++
 			body, col = trimLeft(lines[i])
 			chars = append(chars[:len(chars)-1], place(body, i+1, col)...)
 		}
+
 		if continues(body) {
 			chars = chars[:len(chars)-1] // a backslash at the end of the file
 		}
+
 		e, err := entry(chars, i+1)
 		if err != nil {
 			return nil, err
 		}
+
 		if out = append(out, e); len(out) > MaxEntries {
 			return nil, &Error{e.Line, e.Column, fmt.Sprintf("more than %d keys: this is no configuration file", MaxEntries)}
 		}
 	}
+
 	return out, nil
 }
 
@@ -98,6 +104,7 @@ func ParsePlain(data []byte) ([]Entry, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var out []Entry
 	section := ""
 	for i, line := range lines {
@@ -110,19 +117,23 @@ func ParsePlain(data []byte) ([]Entry, error) {
 			section = body[1 : len(body)-1]
 			continue
 		}
+
 		key, value, ok := strings.Cut(body, "=")
 		if !ok {
 			return nil, &Error{i + 1, col, "wants key=value"}
 		}
+
 		trimmed, lead := trimLeft(value)
 		out = append(out, Entry{
 			Key: strings.TrimRight(key, " \t\f"), Value: trimmed, Line: i + 1, Column: col, ValueLine: i + 1,
 			ValueColumn: col + utf8.RuneCountInString(key) + lead, Section: section,
 		})
+
 		if len(out) > MaxEntries {
 			return nil, &Error{i + 1, col, fmt.Sprintf("more than %d keys: this is no configuration file", MaxEntries)}
 		}
 	}
+
 	return out, nil
 }
 
@@ -135,10 +146,12 @@ func fromLatin1(data []byte) []byte {
 	if data = textfile.Decode(data); utf8.Valid(data) {
 		return data
 	}
+
 	out := make([]byte, 0, len(data)+len(data)/8)
 	for _, b := range data {
 		out = utf8.AppendRune(out, rune(b))
 	}
+
 	return out
 }
 
@@ -148,11 +161,13 @@ func Lines(data []byte) ([]string, error) {
 	if len(data) > MaxBytes {
 		return nil, &Error{Message: fmt.Sprintf("is larger than %d kB: this is no configuration file", MaxBytes>>10)}
 	}
+
 	lines := strings.Split(string(textfile.Decode(data)), "\n")
 	for i, l := range lines {
 		if len(l) > MaxLine {
 			return nil, &Error{i + 1, 1, fmt.Sprintf("the line is longer than %d kB", MaxLine>>10)}
 		}
+
 		for j, r := range l {
 			bad := r == utf8.RuneError && !strings.HasPrefix(l[j:], "\uFFFD")
 			if bad || r == 0 {
@@ -164,6 +179,7 @@ func Lines(data []byte) ([]string, error) {
 			}
 		}
 	}
+
 	return lines, nil
 }
 
@@ -194,22 +210,27 @@ func entry(chars []char, last int) (Entry, error) {
 	if err != nil {
 		return Entry{}, err
 	}
+
 	blank := func(c char) bool { return !c.escaped && (c.r == ' ' || c.r == '\t' || c.r == '\f') }
 	sep := func(c char) bool { return !c.escaped && (c.r == '=' || c.r == ':') }
 	i := 0
+
 	for i < len(chars) && !blank(chars[i]) && !sep(chars[i]) {
 		i++
 	}
+
 	key := chars[:i]
 	for i < len(chars) && blank(chars[i]) {
 		i++
 	}
+
 	if i < len(chars) && sep(chars[i]) {
 		i++
 		for i < len(chars) && blank(chars[i]) {
 			i++
 		}
 	}
+
 	e := Entry{Key: text(key), Value: text(chars[i:]), Line: start.line, Column: start.col, ValueLine: start.line, ValueColumn: start.col}
 	switch {
 	case i < len(chars):
@@ -219,6 +240,7 @@ func entry(chars []char, last int) (Entry, error) {
 		e.ValueLine = chars[len(chars)-1].line
 		e.ValueColumn = chars[len(chars)-1].col + 1
 	}
+
 	return e, nil
 }
 
@@ -238,12 +260,15 @@ func unescape(in []char) ([]char, error) {
 			out = append(out, c)
 			continue
 		}
+
 		if i++; i == len(in) {
 			break
 		}
+
 		next := in[i]
 		c.r = next.r
 		c.escaped = true
+
 		switch next.r {
 		case 't':
 			c.r = '\t'
@@ -258,11 +283,14 @@ func unescape(in []char) ([]char, error) {
 			if !ok {
 				return nil, &Error{c.line, c.col, `\u wants four hexadecimal digits; Java refuses the whole file. Write a backslash as \\`}
 			}
+
 			c.r = n
 			i += 4
 		}
+
 		out = append(out, c)
 	}
+
 	return out, nil
 }
 
@@ -283,5 +311,6 @@ func text(in []char) string {
 			units[len(units)-1] = uint16(c.r)
 		}
 	}
+
 	return string(utf16.Decode(units))
 }

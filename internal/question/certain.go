@@ -45,24 +45,30 @@ func (q Question) listPatterns(text string) []pattern {
 			own = append(own, p.pattern)
 		}
 	}
+
 	if q.Kind == Subject {
 		own = append(own, namesOther)
 	}
+
 	if slices.Contains([]Kind{Suspect, Meaning}, q.Kind) {
 		for _, s := range suspects {
 			possible = append(possible, s.pattern)
 		}
 		possible = append(possible, asksOfPast)
 	}
+
 	if slices.Contains([]Kind{Should, Value, Did, DoIt}, q.Kind) {
 		for _, r := range remedies {
 			possible = append(possible, r.pattern)
 		}
+
 		for _, s := range settings {
 			possible = append(possible, s.pattern)
 		}
+
 		possible = append(possible, raises, lowers, changes, proposes, asksWhat)
 	}
+
 	return append(own, slices.DeleteFunc(possible, func(p pattern) bool { return !p().MatchString(text) })...)
 }
 
@@ -89,16 +95,19 @@ func (c clause) listAkin() (akin []Question) {
 		if isAmong(w, frameWords, auxiliaries, plainWords) {
 			continue
 		}
+
 		var found []Question
 		for _, p := range clearPhrases {
 			if p.pattern.has(w) || p.pattern.has(strings.TrimSuffix(w, "ed")) {
 				found = append(found, Question{Kind: p.kind, About: c.about})
 			}
 		}
+
 		if len(found) <= telling {
 			akin = append(akin, found...)
 		}
 	}
+
 	return akin
 }
 

@@ -40,26 +40,33 @@ func Read(text string, in Thread) Reading {
 	text = leadingAnd.ReplaceAllString(text, "what about $1?")
 	var asked, remarked Reading
 	var unread bool
+
 	for _, c := range splitClauses(text) {
 		c = c.replaceNames(in.Names)
 		said := c.spell()
 		mended := c.mendTypos().spell()
+
 		if (!c.asked || len(asked.Sure) > 0) && acknowledges().MatchString(mended) && !slices.Equal(c.words, []string{"help"}) {
 			continue
 		}
+
 		qs, vague := c.read(said, in, asked.Sure)
 		sure := len(qs) > 0 && (qs[0].admitsIgnorance() || accountFor(qs, said))
 		to := &asked
+
 		if (vague || !sure) && !c.asked && !asks().MatchString(said) {
 			to = &remarked // a remark before a question needs no answer of its own
 		}
+
 		if unread = unread || !sure; sure {
 			to.Sure = append(to.Sure, qs...)
 			continue
 		}
+
 		meant, _ := c.read(mended, in, asked.Sure)
 		to.Nearest = slices.Concat(to.Nearest, meant, qs, c.readVague(said), c.listAkin())
 	}
+
 	switch {
 	case len(asked.Sure) > 0:
 		asked.TellsMore = unread
@@ -69,6 +76,7 @@ func Read(text string, in Thread) Reading {
 	case len(remarked.Sure) == 0 && strings.Contains(text, "?"):
 		return Reading{Sure: []Question{{Kind: Status}}}
 	}
+
 	remarked.TellsMore = len(remarked.Sure) > 0 && len(strings.Fields(text)) >= shortestRemark
 	return remarked.settle(false)
 }
@@ -96,14 +104,17 @@ func (r Reading) settle(allRead bool) Reading {
 	r.Nearest = merge(slices.DeleteFunc(r.Nearest, func(q Question) bool {
 		return q.admitsIgnorance() || slices.ContainsFunc(r.Sure, q.isSame)
 	}))
+
 	for i := range r.Sure {
 		if !allRead {
 			r.Sure[i].Form = Open
 		}
 	}
+
 	for i := range r.Nearest {
 		r.Nearest[i].Form = Open
 	}
+
 	return r
 }
 
@@ -112,17 +123,21 @@ func splitClauses(text string) []clause {
 	text = brokerName.ReplaceAllString(strings.NewReplacer("'", "", "’", "", "off and on", "off", "restart burst", "burst", "restart-burst", "burst").Replace(text), "broker $1")
 	var out []clause
 	var words []string
+
 	for _, w := range append(token.FindAllString(text, -1), ".") {
 		w = cmp.Or(slang[w], w)
 		if strings.Trim(w, "?!.,;\n") != "" && !slices.Contains(conjunction, w) {
 			words = append(words, w)
 			continue
 		}
+
 		if len(words) > 0 {
 			out = append(out, clause{words: words, asked: w == "?" || w == "or"})
 		}
+
 		words = nil
 	}
+
 	return out
 }
 
@@ -135,22 +150,27 @@ func (c clause) replaceNames(names []subjects.Subject) clause {
 		if i > 0 {
 			kind = subjects.Kind(c.words[i-1])
 		}
+
 		s := subjects.Subject{Kind: kind, Name: w}
 		at := slices.IndexFunc(names, func(n subjects.Subject) bool {
 			return strings.EqualFold(n.Name, w) && (n.Kind == kind || (n.Kind != subjects.Broker && !vocabulary[w]))
 		})
+
 		if at >= 0 {
 			s = names[at]
 		} else if kind != subjects.Broker || strings.Trim(w, "0123456789") != "" {
 			words = append(words, w)
 			continue
 		}
+
 		if s.Kind == kind {
 			words = words[:max(0, len(words)-1)]
 		}
+
 		words = append(words, "named_"+string(s.Kind))
 		c.about = s
 	}
+
 	c.words = words
 	return c
 }
@@ -167,11 +187,13 @@ func (c clause) mendTypos() clause {
 		if vocabulary[w] || len(w) < 3 || strings.ContainsAny(w, "._-0123456789") {
 			continue
 		}
+
 		near := slices.DeleteFunc(slices.Clone(known), func(k string) bool { return k[0] != w[0] || nearest.Distance(k, w) != 1 })
 		if len(near) > 0 {
 			c.words[i] = slices.MaxFunc(near, func(a, b string) int { return rateTypo(w, a) - rateTypo(w, b) })
 		}
 	}
+
 	return c
 }
 
@@ -193,6 +215,7 @@ func (c clause) read(text string, in Thread, before []Question) (qs []Question, 
 		}
 		text, c.about = strings.Replace(text, name, "named_"+string(in.About.Kind), 1), in.About // its short name
 	}
+
 	qs, rest := c.readClear(text)
 	if q, ok := readRemedy(text, rest, c.about, in, before); ok {
 		if supposes().MatchString(text) { // "do I lose data if I skip it?" is about the remedy
@@ -201,14 +224,18 @@ func (c clause) read(text string, in Thread, before []Question) (qs []Question, 
 		if c.isWhole(text, listProposing(text)) {
 			q.Form = Direct
 		}
+
 		qs = append(qs, q)
 	}
+
 	if len(qs) == 0 {
 		return c.readVague(text), true
 	}
+
 	for i := range qs {
 		qs[i].About = c.about
 	}
+
 	return qs, false
 }
 
@@ -218,9 +245,11 @@ func listProposing(text string) []string {
 	for _, r := range remedies {
 		words = append(words, r.pattern.listMatched(text)...)
 	}
+
 	for _, s := range settings {
 		words = append(words, s.pattern.listMatched(text)...)
 	}
+
 	return words
 }
 
@@ -254,6 +283,7 @@ func (c clause) readClear(text string) (qs []Question, rest string) {
 			rest = rest[:m[0]] + strings.Repeat("#", m[1]-m[0]) + rest[m[1]:]
 		}
 	}
+
 	slices.SortStableFunc(qs, func(a, b Question) int { return at[a.Kind] - at[b.Kind] })
 	return qs, rest
 }
@@ -265,21 +295,25 @@ func (c clause) readVague(text string) []Question {
 		}
 		return nil
 	}
+
 	if qs := find(firstVague); qs != nil {
 		return qs
 	}
 	if proposesAny().MatchString(text) {
 		return []Question{{Kind: Should, About: c.about}}
 	}
+
 	for _, s := range suspects {
 		if s.pattern().MatchString(text) {
 			return []Question{{Kind: Suspect, About: c.about, Cause: s.pattern().FindString(text), Classes: s.classes}}
 		}
 	}
+
 	qs := find(lastVague)
 	if c.about.Name != "" && (qs == nil || qs[0].Kind == Else || qs[0].Kind == Side || qs[0].Kind == Status || c.about.Kind == subjects.Broker) {
 		return []Question{{Kind: Subject, About: c.about}}
 	}
+
 	return qs
 }
 
@@ -291,10 +325,12 @@ func readRemedy(text, rest string, about subjects.Subject, in Thread, before []Q
 	if q, ok := readSetting(text, rest, before); ok {
 		return q, true
 	}
+
 	for _, r := range remedies {
 		if !r.pattern().MatchString(rest) {
 			continue
 		}
+
 		action := r.action
 		switch {
 		case action == "" && in.About.Kind == subjects.Group:
@@ -304,8 +340,10 @@ func readRemedy(text, rest string, about subjects.Subject, in Thread, before []Q
 		case action == remedy.RestartBroker && about.Kind == subjects.Broker && in.About.Kind == subjects.Broker && about != in.About:
 			action = remedy.RestartOtherBrokers
 		}
+
 		return Question{Kind: Should, Remedy: remedy.Remedy{Action: action}}, true
 	}
+
 	return Question{}, false
 }
 
@@ -315,6 +353,7 @@ func readSetting(text, rest string, before []Question) (Question, bool) {
 		if said == "" {
 			continue
 		}
+
 		q := Question{Kind: Should, Remedy: remedy.Remedy{Action: remedy.Change, Setting: cmp.Or(s.name, said)}}
 		switch others := strings.Replace(rest, said, "", 1); {
 		case lowers().MatchString(others):
@@ -329,8 +368,10 @@ func readSetting(text, rest string, before []Question) (Question, bool) {
 		case len(strings.Fields(others)) > 2:
 			return Question{}, false
 		}
+
 		return q, true
 	}
+
 	return Question{}, false
 }
 
@@ -344,6 +385,7 @@ func merge(all []Question) []Question {
 			out[i].Form = Open
 		}
 	}
+
 	return out[:min(len(out), maxQuestions)]
 }
 

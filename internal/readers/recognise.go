@@ -31,6 +31,7 @@ func Recognise(g *diagnose.Group) diagnose.Reader {
 	if outlivesItsMembers(g) {
 		g = &diagnose.Group{ID: g.ID, Kind: g.Kind, Progress: g.Progress, Habit: g.Habit} // they say nothing of who commits now
 	}
+
 	for _, sure := range [...]bool{true, false} {
 		for _, k := range table {
 			for _, s := range k.signs {
@@ -43,6 +44,7 @@ func Recognise(g *diagnose.Group) diagnose.Reader {
 			}
 		}
 	}
+
 	return diagnose.Reader{Kind: g.Kind, Sure: g.Kind != ""}
 }
 
@@ -56,12 +58,14 @@ func (s sign) match(g *diagnose.Group) (name string, found bool) {
 	case s.group != nil:
 		return capture(s.group, g.ID)
 	}
+
 	last := ""
 	for m := range history.AllMembers(g) {
 		id := m.ClientID
 		if found && id == last {
 			continue
 		}
+
 		if own, matches := capture(s.client, id); matches {
 			name = own
 			found = true
@@ -70,6 +74,7 @@ func (s sign) match(g *diagnose.Group) (name string, found bool) {
 			return "", false
 		}
 	}
+
 	return name, found
 }
 

@@ -40,12 +40,15 @@ func Delay(topic string) time.Duration {
 	if !IsRetryTopic(topic) {
 		return 0
 	}
+
 	m := retrySuffix.FindStringSubmatch(topic)
 	ms, err := strconv.ParseInt(m[1], 10, 32)
 	hasIndex := m[2] != ""
+
 	if d := time.Duration(ms) * time.Millisecond; err == nil && (d >= shortestDelay || hasIndex) && d <= longestDelay {
 		return d
 	}
+
 	return 0
 }
 

@@ -14,6 +14,7 @@ func Exactly(d time.Duration) string {
 	case d%time.Hour == 0:
 		return Plural(int(d/time.Hour), "hour", "hours")
 	}
+
 	return Plural(int(d/time.Minute), "minute", "minutes")
 }
 

@@ -15,10 +15,12 @@ func Lower(s string) string {
 	if first, _, _ := strings.Cut(s, " "); first == "I" || first == "Kafka" || (strings.ContainsAny(first, "'’") && first[0] == 'I') {
 		return s
 	}
+
 	r := []rune(s)
 	if len(r) > 1 && unicode.IsUpper(r[0]) && (unicode.IsLower(r[1]) || r[1] == ' ') {
 		r[0] = unicode.ToLower(r[0])
 	}
+
 	return string(r)
 }
 
@@ -93,11 +95,13 @@ func Count[T ~int | ~int32 | ~int64 | ~float64](n T) string {
 		sign = "-"
 		s = s[1:]
 	}
+
 	var parts []string
 	for len(s) > 3 {
 		parts = append([]string{s[len(s)-3:]}, parts...)
 		s = s[:len(s)-3]
 	}
+
 	return sign + strings.Join(append([]string{s}, parts...), ",")
 }
 
@@ -137,9 +141,11 @@ func WholeSpan(d time.Duration) string {
 	if hours := int(d.Hours()) % 24; d >= 48*time.Hour && hours > 0 {
 		words += fmt.Sprintf(" %d h", hours)
 	}
+
 	if minutes := int(d.Minutes()) % 60; d >= 2*time.Hour && minutes > 0 {
 		words += fmt.Sprintf(" %d min", minutes)
 	}
+
 	return words
 }
 

@@ -38,6 +38,7 @@ func maskTypedLine(line string) string {
 		}
 		return words[0] + " " + mask
 	})
+
 	line = maskLogins(line)
 	line = MaskTokens(line)
 
@@ -66,6 +67,7 @@ func maskForms(line string, tables ...[]form) string {
 			}
 		}
 	}
+
 	return line
 }
 
@@ -90,6 +92,7 @@ func maskLogins(line string) string {
 			written = source[0]
 		}
 	}
+
 	return out.String() + line[written:]
 }
 
@@ -109,6 +112,7 @@ func maskValues(line string, isHarmless func(keyValue) bool) string {
 		out.WriteString(mask)
 		written = at[5]
 	}
+
 	return out.String() + line[written:]
 }
 
@@ -131,6 +135,7 @@ func isSentence(pair keyValue) bool {
 	if passwordKey.MatchString(key) {
 		return slices.Contains(sentenceOpeners, strings.ToLower(pair.value))
 	}
+
 	return true
 }
 

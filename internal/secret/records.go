@@ -40,6 +40,7 @@ func maskJacksonSources(text string) string {
 		if start == nil {
 			return out.String() + text
 		}
+
 		out.WriteString(text[:start[2]] + mask)
 		text = text[start[2]:]
 
@@ -59,6 +60,7 @@ func maskPrintedRecords(text string) string {
 		if start == nil {
 			return out.String() + text
 		}
+
 		opener := text[start[1]-1]
 		out.WriteString(text[:start[1]])
 		text = text[start[1]:]
@@ -68,6 +70,7 @@ func maskPrintedRecords(text string) string {
 		if data := recordData.FindStringIndex(fields); data != nil {
 			fields = fields[:data[1]] + mask
 		}
+
 		out.WriteString(fields)
 		text = text[end:]
 	}
@@ -103,6 +106,7 @@ func findRecordEnd(fields string, opener byte) int {
 	if end < 0 {
 		return findLineEnd(fields)
 	}
+
 	return end
 }
 

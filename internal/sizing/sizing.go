@@ -117,10 +117,12 @@ func FitRecords(limit, perRecord float64) float64 {
 	if perRecord <= 0 {
 		return math.MaxInt32
 	}
+
 	n := math.Floor(limit*PollShare/perRecord + 1e-9)
 	if n >= 20 {
 		n = math.Floor(n/10) * 10
 	}
+
 	return min(n, math.MaxInt32)
 }
 

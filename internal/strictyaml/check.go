@@ -43,6 +43,7 @@ func (c *checker) check(n ast.Node, t reflect.Type, path string) {
 	if a, ok := n.(*ast.AnchorNode); ok {
 		n = a.Value
 	}
+
 	switch x := n.(type) {
 	case *ast.AliasNode:
 		c.aliases = append(c.aliases, aliasUse{x, t, path})
@@ -51,9 +52,11 @@ func (c *checker) check(n ast.Node, t reflect.Type, path string) {
 		c.checkChannelName(x, path)
 		return // null keeps the default
 	}
+
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
+
 	switch {
 	case isLeaf(t):
 		c.leaf(n, t, path)
@@ -78,12 +81,14 @@ func (c *checker) checkAliased() {
 			anchors[a.Name.GetToken().Value] = a
 		}
 	}
+
 	for _, use := range c.aliases {
 		name := use.node.Value.GetToken().Value
 		trial := checker{doc: c.doc}
 		if anchors[name] == nil {
 			continue
 		}
+
 		if trial.check(anchors[name], use.t, use.path); len(trial.problems) > 0 {
 			p := trial.problems[0]
 			c.add(c.doc.at(use.node, p.Field, fmt.Sprintf("*%s brings line %d here: %s", name, p.Line, p.Message)))
@@ -100,6 +105,7 @@ func (c *checker) checkStruct(n ast.Node, t reflect.Type, path string) {
 			c.add(c.doc.at(e.Key, join(path, key), unknownKey(key, fields)))
 			continue
 		}
+
 		c.check(e.Value, ft, join(path, key))
 	}
 }
@@ -110,6 +116,7 @@ func (c *checker) checkList(n ast.Node, t reflect.Type, path string) {
 		c.add(c.doc.at(n, path, "wants a list"))
 		return
 	}
+
 	for i, v := range s.Values {
 		c.check(v, t.Elem(), fmt.Sprintf("%s[%d]", path, i))
 	}
@@ -127,6 +134,7 @@ func (c *checker) entries(n ast.Node, t reflect.Type, path string) []*ast.Mappin
 		c.add(c.doc.at(n, path, "wants "+kindWords(t)))
 		return nil
 	}
+
 	seen := map[string]bool{}
 	for _, e := range all {
 		if k := keyText(e); seen[k] {
@@ -135,6 +143,7 @@ func (c *checker) entries(n ast.Node, t reflect.Type, path string) []*ast.Mappin
 			seen[k] = true
 		}
 	}
+
 	return all
 }
 
@@ -143,6 +152,7 @@ func (c *checker) leaf(n ast.Node, t reflect.Type, path string) {
 	if t == reflect.TypeFor[time.Duration]() {
 		expandDays(n)
 	}
+
 	err := yaml.NodeToValue(n, reflect.New(t).Interface(), yaml.Strict())
 	switch {
 	case err == nil:
@@ -184,6 +194,7 @@ func fieldsOf(t reflect.Type) map[string]reflect.Type {
 			for ft.Kind() == reflect.Pointer {
 				ft = ft.Elem()
 			}
+
 			for k, v := range fieldsOf(ft) {
 				out[k] = v
 			}
@@ -193,6 +204,7 @@ func fieldsOf(t reflect.Type) map[string]reflect.Type {
 			out[name] = f.Type
 		}
 	}
+
 	return out
 }
 
@@ -201,10 +213,12 @@ func unknownKey(key string, fields map[string]reflect.Type) string {
 	for k := range fields {
 		names = append(names, k)
 	}
+
 	sort.Strings(names)
 	if near := nearest.DidYouMean(key, names); near != "" {
 		return "unknown key" + near
 	}
+
 	return "unknown key; known here: " + strings.Join(names, ", ")
 }
 
@@ -235,6 +249,7 @@ func collectFields(t reflect.Type, path string, out *[]string) {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
+
 	switch {
 	case !isLeaf(t) && t.Kind() == reflect.Struct:
 		for name, ft := range fieldsOf(t) {

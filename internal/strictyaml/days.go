@@ -18,10 +18,12 @@ func expandDays(n ast.Node) {
 	if !ok {
 		return
 	}
+
 	m := leadingDays.FindStringSubmatch(s.Value)
 	if m == nil {
 		return
 	}
+
 	days, daysErr := time.ParseDuration(m[1] + "h")
 	rest, restErr := time.ParseDuration("0h" + m[2])
 	if daysErr == nil && restErr == nil && days <= (math.MaxInt64-rest)/24 {

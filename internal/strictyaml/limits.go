@@ -81,6 +81,7 @@ func checkTokens(tokens token.Tokens) *Problem {
 	values := 0
 	empty := 0
 	documents := 0
+
 	for i, t := range tokens {
 		depth := len(open)
 		switch t.Type {
@@ -101,9 +102,11 @@ func checkTokens(tokens token.Tokens) *Problem {
 			values++
 		default:
 		}
+
 		if len(open) <= depth && followsIndicator(tokens, i) {
 			empty++
 		}
+
 		switch {
 		case empty > maxEmpty:
 			return problemAt(t, fmt.Sprintf("holds more than %d empty values", maxEmpty))
@@ -119,6 +122,7 @@ func checkTokens(tokens token.Tokens) *Problem {
 			return problemAt(t, tooManyValues)
 		}
 	}
+
 	return nil
 }
 
@@ -163,6 +167,7 @@ func (e *expansion) add(sum *extent, n ast.Node) {
 	if n == nil || e.problem != nil {
 		return
 	}
+
 	x := e.measure(n)
 	*sum = extent{sum.values + x.values, sum.bytes + x.bytes, max(sum.depth, x.depth)}
 	switch {
@@ -207,6 +212,7 @@ func (e *expansion) measure(n ast.Node) (sum extent) {
 	default:
 		return extent{values: 1, bytes: len(n.GetToken().Value)}
 	}
+
 	return sum
 }
 
@@ -217,8 +223,10 @@ func (e *expansion) measureAlias(n *ast.AliasNode) extent {
 		e.problem = problemAt(n.GetToken(), unquotedStar)
 		return extent{}
 	}
+
 	if !a.complete {
 		e.problem = problemAt(n.GetToken(), fmt.Sprintf("*%s is inside &%s of line %d, so it would contain itself", name, name, a.line))
 	}
+
 	return a.extent
 }

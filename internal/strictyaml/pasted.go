@@ -24,5 +24,6 @@ func checkPasted(tokens token.Tokens) *Problem {
 			return problemAt(t, "a no-break space (U+00A0) is next to the key; replace it with a space")
 		}
 	}
+
 	return nil
 }

@@ -43,13 +43,16 @@ func (p Problem) String() string {
 	if p.Line > 0 {
 		fmt.Fprintf(&b, ":%d:%d", p.Line, p.Column)
 	}
+
 	if b.Len() > 0 {
 		b.WriteString(": ")
 	}
+
 	if p.Field != "" {
 		b.WriteString(p.Field)
 		b.WriteString(": ")
 	}
+
 	b.WriteString(p.Message)
 	return b.String()
 }
@@ -62,9 +65,11 @@ func Sort(ps []Problem) {
 		if a.File != b.File {
 			return a.File < b.File
 		}
+
 		if a.Line != b.Line {
 			return a.Line < b.Line
 		}
+
 		return a.Column < b.Column
 	})
 }
@@ -86,18 +91,22 @@ func Parse(data []byte) (file *ast.File, problem *Problem) {
 			problem = &Problem{Message: "cannot be read"}
 		}
 	}()
+
 	text := string(textfile.Decode(data))
 	if before, _, found := strings.Cut(text, "\x00"); found {
 		return nil, &Problem{Line: 1 + strings.Count(before, "\n"), Column: 1, Message: "holds a NUL byte: if it is text, save it as UTF-8"}
 	}
+
 	tokens := lexer.Tokenize(text)
 	if p := cmp.Or(checkTokens(tokens), checkPasted(tokens)); p != nil {
 		return nil, p
 	}
+
 	file, err := parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
 	if err != nil {
 		return nil, explainSyntax(tokens, err)
 	}
+
 	return file, checkAliases(file)
 }
 
@@ -111,6 +120,7 @@ func Decode(file string, data []byte, v any) (*Document, []Problem) {
 		p.File = file
 		return doc, []Problem{*p}
 	}
+
 	for i, d := range parsed.Docs {
 		if i > 0 && d.Body != nil {
 			return doc, []Problem{doc.at(d.Body, "", "a second document starts here; one file holds one document")}
@@ -119,21 +129,25 @@ func Decode(file string, data []byte, v any) (*Document, []Problem) {
 			doc.root = d.Body
 		}
 	}
+
 	if doc.root == nil {
 		return doc, nil
 	}
+
 	c := checker{doc: doc, lines: strings.Split(string(textfile.Decode(data)), "\n")}
 	c.check(doc.root, reflect.TypeOf(v).Elem(), "")
 	if len(c.problems) > 0 {
 		Sort(c.problems)
 		return doc, c.problems
 	}
+
 	if err := yaml.NodeToValue(doc.root, v, yaml.Strict()); err != nil {
 		if c.checkAliased(); len(c.problems) > 0 {
 			return doc, c.problems
 		}
 		return doc, []Problem{doc.at(doc.root, "", plain(err))}
 	}
+
 	return doc, nil
 }
 
@@ -145,12 +159,15 @@ func (d *Document) At(field, message string) Problem {
 		if n := d.find(path); n != nil {
 			return d.at(n, strings.TrimPrefix(field, "$."), message)
 		}
+
 		cut := strings.LastIndexAny(path, ".[")
 		if cut <= 0 {
 			break
 		}
+
 		path = path[:cut]
 	}
+
 	return Problem{File: d.file, Field: strings.TrimPrefix(field, "$."), Message: message}
 }
 
@@ -161,14 +178,17 @@ func (d *Document) find(path string) ast.Node {
 	if path == "$" {
 		return d.root
 	}
+
 	p, err := yaml.PathString(path)
 	if err != nil {
 		return nil
 	}
+
 	n, err := p.FilterNode(d.root)
 	if err != nil {
 		return nil
 	}
+
 	return n
 }
 
@@ -177,13 +197,16 @@ func (d *Document) at(n ast.Node, field, message string) Problem {
 	if m, ok := n.(*ast.MappingNode); ok && len(m.Values) > 0 {
 		n = m.Values[0].Key
 	}
+
 	if m, ok := n.(*ast.MappingValueNode); ok {
 		n = m.Key
 	}
+
 	if t := n.GetToken(); t != nil && t.Position != nil {
 		p.Line = t.Position.Line
 		p.Column = t.Position.Column
 	}
+
 	return p
 }
 
@@ -193,14 +216,17 @@ func plain(err error) string {
 	if errors.As(err, &t) {
 		return "wants " + kindWords(t.DstType)
 	}
+
 	var o *yaml.OverflowError
 	if errors.As(err, &o) {
 		return "the number is out of range"
 	}
+
 	var y yaml.Error
 	if errors.As(err, &y) {
 		return y.GetMessage()
 	}
+
 	return err.Error()
 }
 

@@ -18,11 +18,13 @@ func explainSyntax(tokens token.Tokens, err error) *Problem {
 	if !errors.As(err, &y) || y.GetToken() == nil {
 		return &Problem{Message: plain(err)}
 	}
+
 	at := y.GetToken()
 	said := y.GetMessage()
 	if star := findUnknownAlias(tokens); star != nil && star.Position.Line <= at.Position.Line && !isClosing(star.Prev) {
 		return problemAt(star, unquotedStar)
 	}
+
 	bracket := findOpenBracket(tokens)
 	beginsLine := at.Prev == nil || at.Prev.Position.Line < at.Position.Line
 	switch prev, next := at.Prev, at.Next; {
@@ -71,6 +73,7 @@ func findUnknownAlias(tokens token.Tokens) *token.Token {
 			return t
 		}
 	}
+
 	return nil
 }
 
@@ -91,8 +94,10 @@ func findOpenBracket(tokens token.Tokens) *token.Token {
 			open = open[:len(open)-1]
 		}
 	}
+
 	if len(open) == 0 {
 		return nil
 	}
+
 	return open[0]
 }

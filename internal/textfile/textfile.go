@@ -62,13 +62,16 @@ func ReadRawFS(fsys fs.FS, name string, limit int64) ([]byte, error) {
 // readAndClose counts what it reads, because a pipe has no size to ask for.
 func readAndClose(f fs.File, name string, limit int64) ([]byte, error) {
 	defer func() { _ = f.Close() }()
+
 	data, err := io.ReadAll(io.LimitReader(f, limit+1))
 	if err != nil {
 		return nil, err
 	}
+
 	if int64(len(data)) > limit {
 		return nil, &fs.PathError{Op: "read", Path: name, Err: fmt.Errorf("the file is larger than %d kB", limit>>10)}
 	}
+
 	return data, nil
 }
 
@@ -86,14 +89,17 @@ func (l *lineEnds) Transform(dst, src []byte, _ bool) (written, read int, err er
 		if written == len(dst) {
 			return written, i, transform.ErrShortDst
 		}
+
 		secondHalf := b == '\n' && l.afterCR
 		if l.afterCR = b == '\r'; l.afterCR {
 			b = '\n'
 		}
+
 		if !secondHalf {
 			dst[written] = b
 			written++
 		}
 	}
+
 	return written, len(src), nil
 }

@@ -16,17 +16,21 @@ func measureLastBatch(g *diagnose.Group, p diagnose.PartitionProgress) time.Dura
 	if p.Waiting() <= MarkerLag || p.Still.IsZero() {
 		return 0
 	}
+
 	waited := func(since time.Time) bool {
 		return (!p.Misdated && !p.Oldest.IsZero() && p.Oldest.Before(since)) ||
 			slices.ContainsFunc(p.Ends, func(e diagnose.Sample) bool { return !e.T.After(since) && e.V >= float64(p.Committed) })
 	}
+
 	if !waited(p.Still.Add(-SmoothPause)) {
 		return 0
 	}
+
 	began := findBatchStart(g, p)
 	if began.IsZero() {
 		return 0
 	}
+
 	var limit time.Duration
 	for _, r := range g.History.Records {
 		if r.At.Before(p.Still) && len(r.Members) > 0 {
@@ -34,9 +38,11 @@ func measureLastBatch(g *diagnose.Group, p diagnose.PartitionProgress) time.Dura
 			limit = time.Duration(r.Members[0].RebalanceTimeoutMS) * time.Millisecond
 		}
 	}
+
 	if took := p.Still.Sub(began); waited(began) && took > SmoothPause && took < limit {
 		return took.Truncate(time.Second)
 	}
+
 	return 0
 }
 
@@ -50,11 +56,13 @@ func findBatchStart(g *diagnose.Group, p diagnose.PartitionProgress) time.Time {
 			if !held(p.TopicPartition) {
 				continue
 			}
+
 			if at := findLastCommit(g, before, held); !at.IsZero() {
 				return at
 			}
 		}
 	}
+
 	return findOwnersCommit(g, p.Owner, before)
 }
 
@@ -64,6 +72,7 @@ func (p *Partition) awaitFirstBatch(records []diagnose.GroupRecord, batch time.D
 	if batch == 0 || p.Rests.IsZero() || p.Owner == "" {
 		return
 	}
+
 	most := 0
 	for _, r := range records {
 		if most > 0 && len(r.Members) > most && r.At.After(p.Rests) {
@@ -72,6 +81,7 @@ func (p *Partition) awaitFirstBatch(records []diagnose.GroupRecord, batch time.D
 			p.Pause = max(p.Pause, batch)
 			p.lastBatch = max(p.lastBatch, batch)
 		}
+
 		most = max(most, len(r.Members))
 	}
 }
@@ -84,26 +94,32 @@ func (p *Partition) measureRatesSinceRebalance(g *diagnose.Group, now time.Time)
 	if len(records) < 2 || p.Owner == "" || len(g.Progress.Partitions) > maxPartitions {
 		return
 	}
+
 	before := records[len(records)-2]
 	last := records[len(records)-1]
 	span := now.Sub(last.At)
 	offset := int64(-1)
+
 	if span >= p.Out.Span {
 		return
 	}
+
 	for _, c := range g.History.Commits {
 		if c.TopicPartition == p.TopicPartition && !c.At.After(last.At) {
 			offset = c.Offset
 		}
 	}
+
 	switch finished := findOwnersCommit(g, p.Owner, now).Sub(last.At); {
 	case finished > SmoothPause && offset >= 0 && offset <= p.Committed:
 		took := max(finished, span-p.Pause) // an overdue batch counts
+
 		// Under KIP-848 a batch goes on through a rebalance.
 		joined, _ := history.FindJoin(g, p.Owner)
 		if began := findOwnersCommit(g, p.Owner, last.At); began.After(joined) {
 			took += min(p.Pause, last.At.Sub(began))
 		}
+
 		p.In = p.ArrivalOver(span, now)
 		p.Out = Rate{float64(p.Committed-offset) / took.Minutes(), span}
 		p.Rebalanced = true
@@ -125,6 +141,7 @@ func (t *Timeline) RatesSinceRebalance() (written, read float64, ok bool) {
 		written = written + p.In.PerMinute/60
 		read = read + p.Out.PerMinute/60
 	}
+
 	return written, read, read > 0
 }
 

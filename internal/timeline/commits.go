@@ -33,6 +33,7 @@ func attributeCommits(g *diagnose.Group, records []Listing) Commits {
 		owners:  make([]string, len(g.History.Commits)),
 		byOwner: map[string][]int{},
 	}
+
 	assignment := map[diagnose.TopicPartition]string{}
 
 	for i, commit := range c.all {
@@ -85,6 +86,7 @@ func (c *Commits) ListRequests(member string, from, to time.Time) (requests []in
 			requests = append(requests, i)
 		}
 	}
+
 	return requests
 }
 
@@ -110,6 +112,7 @@ func (c *Commits) CountRecords(member string, from, to time.Time) (records int64
 		if previous, seen := offsets[commit.TopicPartition]; seen {
 			records += max(0, commit.Offset-previous)
 		}
+
 		offsets[commit.TopicPartition] = commit.Offset
 	}
 
@@ -131,6 +134,7 @@ func (c *Commits) FindLastMove(member string, until time.Time) (moved time.Time)
 		if moved.IsZero() || (seen && previous != commit.Offset) {
 			moved = commit.At
 		}
+
 		offsets[commit.TopicPartition] = commit.Offset
 	}
 
@@ -146,6 +150,7 @@ func (c *Commits) FindLastProgress(p diagnose.PartitionProgress, before time.Tim
 		if commit.TopicPartition != p.TopicPartition || !commit.At.Before(before) {
 			continue
 		}
+
 		if later >= 0 && c.isProgress(i, later) {
 			exact = true
 			break
@@ -159,6 +164,7 @@ func (c *Commits) FindLastProgress(p diagnose.PartitionProgress, before time.Tim
 	if !p.Still.IsZero() && (later < 0 || p.Still.Before(at)) {
 		return p.Still, !p.StillLonger
 	}
+
 	return at, exact
 }
 
@@ -184,9 +190,11 @@ func (c *Commits) NextOwnersReadNothing(member string, after time.Time) bool {
 		if !wasHeld || takenOver[commit.TopicPartition] || !commit.At.After(after) {
 			continue
 		}
+
 		if commit.Offset > offset {
 			return false
 		}
+
 		takenOver[commit.TopicPartition] = true
 	}
 
@@ -202,6 +210,7 @@ func (c *Commits) BeginAtZero() bool {
 		}
 		begun[commit.TopicPartition] = true
 	}
+
 	return len(begun) > 0
 }
 

@@ -112,6 +112,7 @@ func (m Membership) findEndOfStart() (end int) {
 			end = i
 		}
 	}
+
 	return end
 }
 
@@ -132,6 +133,7 @@ func (m Membership) ListTenures(partition diagnose.TopicPartition, until time.Ti
 		if i := slices.IndexFunc(record.Members, holdsIt); i >= 0 {
 			owner = record.IDs[i]
 		}
+
 		if owner == previous || !record.At().Before(until) {
 			continue
 		}
@@ -142,6 +144,7 @@ func (m Membership) ListTenures(partition diagnose.TopicPartition, until time.Ti
 		if owner != "" {
 			tenures = append(tenures, Tenure{Owner: owner, From: record.At(), Until: until})
 		}
+
 		previous = owner
 	}
 

@@ -33,13 +33,16 @@ func (t *Timeline) MeasureWait() (age time.Duration) {
 			age = max(age, t.now.Sub(p.Arrived))
 		}
 	}
+
 	if age < time.Second && in > 0 {
 		age = max(time.Second, Minutes(float64(lag-t.group.Progress.Rest.Waiting)/in))
 	}
+
 	backdated := in > 0 && age > FarBehind+10*Minutes(float64(lag)/in) // producers set the timestamps
 	if lag == 0 || age < time.Second || backdated {
 		return 0
 	}
+
 	return age
 }
 
@@ -56,13 +59,16 @@ func (t *Timeline) SumLag() (Partition, bool) {
 	g := withComparableLag(t.group)
 	now := t.now
 	n := len(g.Lag)
+
 	if !g.LagReading.Usable() || n == 0 || now.Sub(g.Lag[n-1].At) > FreshLag {
 		return Partition{}, false
 	}
+
 	p := Partition{of: t}
 	if g.Lag[n-1].EndTotal == 0 { // a share group has lag, and no offsets that it comes from
 		return Partition{Lag: g.Lag[n-1].Total, Arrived: now, of: t}, true
 	}
+
 	var pauses []time.Duration
 	for i, x := range g.Lag {
 		if i == 0 || x.CommittedTotal != p.Committed {
@@ -73,19 +79,23 @@ func (t *Timeline) SumLag() (Partition, bool) {
 			default:
 				pauses = append(pauses, x.At.Sub(p.Still))
 			}
+
 			p.Still = x.At
 		}
+
 		p.Committed = x.CommittedTotal
 		p.End = x.CommittedTotal + x.Total
 		p.Lag = x.Total
 		p.Ends = append(p.Ends, diagnose.Sample{T: x.At, V: float64(p.End)})
 		p.Commits = append(p.Commits, diagnose.Sample{T: x.At, V: float64(p.Committed)})
 	}
+
 	p.Pause = median(pauses)
 	p.measureRates(g.Lag[n-1].At)
 	if p.Lag > MarkerLag {
 		p.dateLag(time.Time{}, now)
 	}
+
 	return p, true
 }
 

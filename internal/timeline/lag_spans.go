@@ -28,8 +28,10 @@ func (t *Timeline) FindLowestLag(from, to time.Time) (lowest int64, samples int)
 		if samples == 0 || sample.Total < lowest {
 			lowest = sample.Total
 		}
+
 		samples++
 	}
+
 	return lowest, samples
 }
 

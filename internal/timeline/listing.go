@@ -47,6 +47,7 @@ func listRecords(records []diagnose.GroupRecord) []Listing {
 			Tombstone:  record.Tombstone,
 			KIP848:     record.Protocol == "consumer",
 		}
+
 		listing.setMembers(record.Members)
 
 		// A static member that is replaced keeps the generation, and with it the old state time.
@@ -81,6 +82,7 @@ func ListSnapshot(snapshot diagnose.GroupSnapshot) Listing {
 		State:  groupstate.Of(snapshot),
 		Epoch:  snapshot.Epoch,
 	}
+
 	listing.setMembers(members)
 
 	return listing

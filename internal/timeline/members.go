@@ -55,6 +55,7 @@ func sumUpMembers(g *diagnose.Group, membership Membership, now time.Time) Membe
 		Count: len(state.Members), Rebalancing: len(state.Members) > 0 && groupstate.Of(state).IsRebalancing(),
 		owners: map[diagnose.TopicPartition]string{}, readers: map[string]int{}, orphaned: map[string]bool{},
 	}
+
 	t.whole = g.History.Usable() && g.History.Baseline
 	t.FromBirth = g.History.Usable() && len(g.History.Records) > 0 && g.History.Records[0].Generation <= 1
 	var current Run
@@ -66,6 +67,7 @@ func sumUpMembers(g *diagnose.Group, membership Membership, now time.Time) Membe
 	joined := map[string]time.Time{}
 	spare := map[string]time.Time{}
 	t.Runs = make([]Run, 0, len(g.History.Records)/2) // a crash loop has a run for every two records
+
 	for i, s := range membership.outline() {
 		t.whole = t.whole || (i == 0 && now.Sub(s.At()) >= MinPatience)
 		switch {
@@ -75,6 +77,7 @@ func sumUpMembers(g *diagnose.Group, membership Membership, now time.Time) Membe
 			if i > 0 || t.FromBirth {
 				current.From = s.At()
 			}
+
 			if i > 0 {
 				current.PauseBefore = s.At().Sub(emptySince)
 				current.pauseIsCut = pauseIsCut
@@ -85,6 +88,7 @@ func sumUpMembers(g *diagnose.Group, membership Membership, now time.Time) Membe
 			if current.PauseBefore < min(MinPatience, current.runBefore) { // a restart only interrupts a service
 				lastRun += current.runBefore + current.PauseBefore
 			}
+
 			t.Runs = append(t.Runs, current)
 			pauseIsCut = false
 		case i == 0:
@@ -92,17 +96,21 @@ func sumUpMembers(g *diagnose.Group, membership Membership, now time.Time) Membe
 			emptySince = s.At()
 			pauseIsCut = !recorded || !first.At.Equal(s.At())
 		}
+
 		if i == 1 || s.At().Sub(before) >= MinPatience {
 			full = max(full, len(joined))
 		}
+
 		t.noteSize(s, len(joined), full)
 		if s.At().Sub(before) >= MinPatience {
 			t.noteOrphans(s, joined)
 		}
+
 		before = s.At()
 		t.addMembers(s, joined, spare)
 		joined, spare = spare, joined
 	}
+
 	t.born = t.FromBirth && len(t.Runs) == 0
 	return t
 }
@@ -127,6 +135,7 @@ func (t *Members) noteOrphans(s Listing, before map[string]time.Time) {
 	for _, m := range s.Members {
 		_, stays[m.ID] = before[m.ID]
 	}
+
 	kept := map[string]bool{}
 	left := map[string]bool{}
 	for p, owner := range t.owners {
@@ -136,6 +145,7 @@ func (t *Members) noteOrphans(s Listing, before map[string]time.Time) {
 			left[p.Topic] = true
 		}
 	}
+
 	if len(kept) > 0 && !slices.ContainsFunc(slices.Collect(maps.Keys(left)), func(topic string) bool { return kept[topic] }) {
 		maps.Copy(t.orphaned, left)
 	}
@@ -149,11 +159,13 @@ func (t *Members) addMembers(s Listing, before, joined map[string]time.Time) {
 		if _, was := before[m.ID]; !was {
 			t.lastJoined = s.At()
 		}
+
 		for _, p := range m.Partitions {
 			t.owners[p], t.readers[p.Topic] = m.ID, len(s.Members)
 			delete(t.orphaned, p.Topic)
 		}
 	}
+
 	brief := false
 	for id, at := range before {
 		if _, stays := joined[id]; stays {
@@ -162,6 +174,7 @@ func (t *Members) addMembers(s Listing, before, joined map[string]time.Time) {
 			t.lastLeft, brief = s.At(), brief || s.At().Sub(at) < shortLife
 		}
 	}
+
 	if brief {
 		t.ShortLived = append(t.ShortLived, s.At())
 	}
@@ -179,10 +192,12 @@ func (t Members) locksOut(p diagnose.PartitionProgress) bool {
 	if t.Count == 0 || (!t.born && !t.Resumed) || p.Committed < 0 || p.StillLonger {
 		return false
 	}
+
 	emptySince := time.Time{}
 	if n := len(t.Runs); n > 0 {
 		emptySince = t.Runs[n-1].To
 	}
+
 	// Offsets that a tool has set have no pause, and a reader that had ended before isn't locked out.
 	pause := time.Duration(p.PauseSeconds) * time.Second
 	return pause > 0 && p.Still.After(emptySince) && p.Still.Before(t.Started) && t.Started.Sub(p.Still) <= max(lastCommitSlack, UsualPauses*pause)
@@ -198,23 +213,29 @@ func (t *Timeline) findHandover(p Partition) (at time.Time) {
 	if p.Owner == "" || p.Rests.IsZero() || t.now.Sub(p.Rests) < MinPatience/2 {
 		return at
 	}
+
 	var owner string
 	since := t.AfterFreshStart(p.Rests)
 	handovers := 0
+
 	for _, r := range t.group.History.Records {
 		for _, m := range r.Members {
 			if m.ID == owner || !slices.Contains(m.Partitions, p.TopicPartition) {
 				continue
 			}
+
 			if r.At.After(since) && owner != "" {
 				at = r.At
 				handovers = handovers + 1
 			}
+
 			owner = m.ID
 		}
 	}
+
 	if handovers != 1 {
 		return time.Time{}
 	}
+
 	return at
 }

@@ -57,12 +57,14 @@ func mergeListings(sources ...[]Listing) []Listing {
 			order = append(order, &source[i])
 		}
 	}
+
 	slices.SortStableFunc(order, func(a, b *Listing) int { return a.From.Compare(b.From) })
 
 	merged := make([]Listing, len(order))
 	for i, listing := range order {
 		merged[i] = *listing
 	}
+
 	return merged
 }
 
@@ -86,6 +88,7 @@ func (m Membership) outline() []Listing {
 			outline = append(outline, snapshot)
 		}
 	}
+
 	outline = append(outline, m.records...)
 
 	present := m.Listings[len(m.Listings)-1]

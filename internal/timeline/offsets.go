@@ -85,34 +85,41 @@ func (t *Timeline) measurePartitions() []Partition {
 	if !g.Progress.Usable() {
 		return nil
 	}
+
 	out := make([]Partition, len(g.Progress.Partitions))
 	untracked := !hasOffsets(g)
 	batches := map[string]time.Duration{} // a consumer commits none of its partitions before its batch is done
 	topicBatches := map[string]time.Duration{}
+
 	for _, x := range g.Progress.Partitions {
 		if x.Owner != "" && findOwnersCommit(g, x.Owner, now).Sub(x.Still) < time.Second && measureLastStep(g.History.Commits, x.TopicPartition) > 1 {
 			took := measureLastBatch(g, x)
 			batches[x.Owner], topicBatches[x.Topic] = max(batches[x.Owner], took), max(topicBatches[x.Topic], took)
 		}
 	}
+
 	for i, x := range g.Progress.Partitions {
 		p := Partition{PartitionProgress: x, of: t, Pause: time.Duration(max(x.PauseSeconds, g.Habit.CommitPauseSeconds)) * time.Second}
 		p.Untracked = untracked
 		if p.Owner == "" && t.Rebalancing { // DescribeGroups shows no assignment meanwhile
 			p.Owner = t.owners[x.TopicPartition]
 		}
+
 		if p.Pause == 0 && t.born && x.StillLonger && x.Still.After(t.Started) && !g.History.CompleteFrom.After(t.Started) {
 			p.Pause = x.Still.Sub(t.Started) // its only commit so far, and not the only one that compaction has left
 		}
+
 		p.lastBatch = max(measureLastBatch(g, x), batches[x.Owner])
 		p.Pause = max(p.Pause, p.lastBatch)
 		subscribers := FindTopic(g, x.Topic).Subscribers
+
 		if subscribers < 0 && p.Owner == "" && slices.ContainsFunc(g.Progress.Partitions, func(y diagnose.PartitionProgress) bool { return y.Topic == x.Topic && y.Owner != "" }) {
 			subscribers = 1
 		}
 		if p.Owner != "" && g.Kind != diagnose.ReaderConsumer {
 			p.Delay, p.HiddenDelay = readers.Delay(x.Topic), readers.HidesDelay(g, x.Topic)
 		}
+
 		unwanted := p.Owner == "" && subscribers <= 0
 		_, p.Held = t.readers[x.Topic]
 		p.Moved = unwanted && FindTopic(g, x.Topic).MovedTo != ""
@@ -120,9 +127,11 @@ func (t *Timeline) measurePartitions() []Partition {
 		p.SyncBlocked = p.LockedOut && (readers.Of(g.Kind).Standby || (g.Kind == "" && FindTopic(g, x.Topic).Mirrored))
 		p.Dropped = p.Moved || (unwanted && !p.LockedOut && t.droppedTopic(x.Topic))
 		p.measureRates(now)
+
 		if topicBatches[x.Topic] > 0 {
 			p.measureRatesSinceRebalance(g, now)
 		}
+
 		// Whoever starts at the newest record has nothing to commit until another comes.
 		expected := x.Committed >= 0 || (p.Owner != "" && p.In.PerMinute > 0 && !holdsState(g, x)) || (p.Owner == "" && subscribers > 0)
 		if expected && !p.Dropped && ((x.Waiting() > MarkerLag && !p.lagIsMarkers()) || p.isLoneRecord()) {
@@ -130,18 +139,22 @@ func (t *Timeline) measurePartitions() []Partition {
 			p.dateLag(t.Started, now)
 			p.handedOver = t.findHandover(p)
 			p.awaitFirstBatch(g.History.Records, topicBatches[x.Topic])
+
 			if p.Committed >= 0 {
 				p.step = measureLastStep(g.History.Commits, x.TopicPartition)
 			}
 		}
+
 		out[i] = p
 	}
+
 	limitPausesByWait(out, g, now)
 	dropTopicPauses(out, g.Habit)
 	markQueued(out, g, now)
 	markLongBatches(out, now)
 	markDeclaredBatches(out, g)
 	t.ruleOutHiddenDelays(out)
+
 	return out
 }
 
@@ -201,6 +214,7 @@ func measureLastStep(commits []diagnose.Commit, of diagnose.TopicPartition) int6
 			return max(0, last-c.Offset)
 		}
 	}
+
 	return 0
 }
 
@@ -216,6 +230,7 @@ func (p *Partition) dateLag(started, now time.Time) {
 			}
 			absent = e.T
 		}
+
 		// A single record that had only just come at that sample may be a marker, but is more likely the first of many.
 		if p.beginsWithRecord() {
 			p.Arrived = earliest(p.Arrived, p.Oldest)
@@ -223,13 +238,16 @@ func (p *Partition) dateLag(started, now time.Time) {
 			p.Arrived = earliest(p.Arrived, latest(absent, p.Oldest))
 		}
 	}
+
 	if (!p.misdated() && len(p.Ends) == 0) || p.isLoneRecord() {
 		p.Arrived = p.Oldest
 	}
+
 	still := p.Still
 	if p.Committed < 0 {
 		still = started
 	}
+
 	if !still.IsZero() {
 		p.Rests = latest(still, p.Arrived)
 		p.Waits = p.Rests

@@ -37,6 +37,7 @@ func (t *Timeline) ListElections() (all []diagnose.GroupOutage) {
 			To:     election.By,
 		})
 	}
+
 	return all
 }
 
@@ -56,10 +57,12 @@ func (t *Timeline) FindOutageBehind(since time.Time, patience time.Duration) (di
 		if o.Of == diagnose.OutageOfLeader { // its other partitions were served
 			until = o.From.Add(patience / 2)
 		}
+
 		if o.To.Sub(o.From) >= shortestOutage && !since.Before(o.From.Add(-patience/2)) && !since.After(until) {
 			return o, true
 		}
 	}
+
 	return diagnose.GroupOutage{}, false
 }
 
@@ -78,6 +81,7 @@ func (t *Timeline) FindServedSince(w diagnose.Watcher) time.Time {
 	if !w.Usable() || w.Since.IsZero() || (t.Count == 0 && t.Shrank.To.Before(w.Since)) { // it follows only groups with members
 		return time.Time{}
 	}
+
 	since := w.Since
 	for _, o := range t.group.Outages {
 		if o.To.IsZero() {
@@ -87,5 +91,6 @@ func (t *Timeline) FindServedSince(w diagnose.Watcher) time.Time {
 			since = latest(since, o.To)
 		}
 	}
+
 	return since
 }

@@ -21,10 +21,12 @@ func (p *Partition) measureRates(now time.Time) {
 	if pause := max(p.Pause, now.Sub(p.Still)); !p.Still.IsZero() && pause > SmoothPause {
 		span = 5 * min(pause, time.Hour)
 	}
+
 	p.Out = measureRate(p.Commits, p.Committed, now, span)
 	if p.Out.Known() {
 		span = p.Out.Span
 	}
+
 	switch again := p.Recheck.Span(); {
 	case !p.misdated():
 		p.In = measureRate(p.Ends, p.End, now, span)
@@ -49,12 +51,15 @@ func (p Partition) measureSilence(now time.Time) time.Duration {
 	if i <= 0 || p.Pause == 0 || p.misdated() {
 		return 0
 	}
+
 	first := p.Ends[0]
 	last := p.Ends[i]
 	quiet := now.Sub(last.T)
+
 	if missed := (last.V - first.V) * quiet.Seconds() / last.T.Sub(first.T).Seconds(); quiet >= 2*max(SmoothPause, p.Pause) && missed >= FewRecords {
 		return quiet
 	}
+
 	return 0
 }
 
@@ -88,10 +93,12 @@ func (p Partition) hasBacklog(now time.Time) bool {
 	if p.Pause > SmoothPause && !p.Arrived.IsZero() && p.Still.Sub(p.Arrived) > p.Pause*3/2+SmoothPause {
 		return true // its last batch left records behind that were there before that began
 	}
+
 	if !p.Out.Known() {
 		return (p.Committed < p.Jump.From && p.Lag > 0) || (!p.Arrived.IsZero() && now.Sub(p.Arrived) >= time.Minute) ||
 			(p.step > 0 && p.Lag > max(FewRecords, UsualPauses*p.step))
 	}
+
 	between := max(SmoothPause, 2*p.Pause).Minutes()
 	return float64(p.Lag) > p.Out.PerMinute*between || (p.In.PerMinute > 0 && p.Out.PerMinute > 5*p.In.PerMinute)
 }
@@ -105,12 +112,14 @@ func AlignRates(parts []Partition, now time.Time) []Partition {
 			span = p.Out.Span
 		}
 	}
+
 	aligned := slices.Clone(parts)
 	for i, p := range parts {
 		if span > 0 && p.Out.Span > span {
 			aligned[i].In, aligned[i].Out = p.ArrivalOver(span, now), measureRate(p.Commits, p.Committed, now, span)
 		}
 	}
+
 	return aligned
 }
 
@@ -140,13 +149,16 @@ func (t *Timeline) BrokeItsPace(p Partition) bool {
 			at = append(at, c.At)
 		}
 	}
+
 	if p.Pause == 0 || len(at) == 0 || p.RecentArrival(t.now).PerMinute == 0 {
 		return false
 	}
+
 	// Commits that reach back to where the read began are only the last of more.
 	if at[0].Sub(g.Progress.Since) <= p.Pause {
 		return len(at) > 1 || g.Habit.CommitPauseSeconds > 0
 	}
+
 	return len(at) > regularCommits/2 && p.Still.Sub(at[0]) >= (regularCommits-1)*p.Pause
 }
 

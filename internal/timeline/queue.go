@@ -19,12 +19,14 @@ func markQueued(all []Partition, g *diagnose.Group, now time.Time) {
 		if !p.Arrived.IsZero() && p.Still.Sub(p.Arrived) >= recent {
 			recent = p.Patience() // it was far behind at its last commit, so it polls full batches
 		}
+
 		// Without a pace, little lag may just be the end of a backlog.
 		if p.Owner != "" && now.Sub(p.Still) < recent && (p.Out.Known() || p.hasBacklog(now)) {
 			was, seen := busy[p.Owner]
 			busy[p.Owner] = (was || !seen) && p.hasBacklog(now)
 		}
 	}
+
 	for i, p := range all {
 		if !p.Rests.IsZero() { // its turn can't have come before its owner first fetched
 			joined, _ := history.FindJoin(g, p.Owner)
@@ -40,14 +42,17 @@ func (p Partition) missedItsTurn(all []Partition, commits []diagnose.Commit, now
 	if p.Rests.IsZero() || now.Sub(p.Rests) < MinPatience/2 {
 		return false
 	}
+
 	return slices.ContainsFunc(all, func(x Partition) bool {
 		if x.Owner != p.Owner || x.Leader != p.Leader || !x.Still.After(p.Rests) {
 			return false
 		}
+
 		endThen := x.findHighestEnd(p.Rests.Add(SmoothPause), now)
 		i := slices.IndexFunc(commits, func(c diagnose.Commit) bool {
 			return c.TopicPartition == x.TopicPartition && c.Offset > endThen && c.At.After(p.Rests)
 		})
+
 		return i >= 0 && slices.ContainsFunc(all, func(third Partition) bool {
 			return third.Owner == p.Owner && third.TopicPartition != x.TopicPartition && movedBetween(commits, third.TopicPartition, commits[i].At, x.Still)
 		})
@@ -61,12 +66,15 @@ func (p Partition) findHighestEnd(at, now time.Time) int64 {
 	if i < 0 || p.misdated() {
 		return p.End
 	}
+
 	next := p.Ends[i]
 	if i == 0 || !now.After(next.T) {
 		return int64(next.V)
 	}
+
 	before := (next.V - p.Ends[i-1].V) / next.T.Sub(p.Ends[i-1].T).Seconds()
 	after := (float64(p.End) - next.V) / now.Sub(next.T).Seconds()
+
 	return int64(next.V - min(before, after)*next.T.Sub(at).Seconds())
 }
 
@@ -80,8 +88,10 @@ func movedBetween(commits []diagnose.Commit, of diagnose.TopicPartition, from, t
 		if offset >= 0 && c.Offset != offset {
 			return true
 		}
+
 		offset = c.Offset
 	}
+
 	return false
 }
 
@@ -106,6 +116,7 @@ func (p Partition) ownerKeepsUp(all []Partition, now time.Time) bool {
 		if !p.isOwnersOtherMove(x, MinPatience/2) {
 			continue
 		}
+
 		level += x.findUsualArrival() * (SmoothPause + min(x.Pause, sampleInterval)).Minutes()
 		lags[now] += float64(x.Waiting())
 		for _, c := range x.Commits {
@@ -115,6 +126,7 @@ func (p Partition) ownerKeepsUp(all []Partition, now time.Time) bool {
 			}
 		}
 	}
+
 	return len(lags) > 0 && slices.Max(slices.Collect(maps.Values(lags))) <= level
 }
 
@@ -154,6 +166,7 @@ func (t *Timeline) HasDoubtfulQueue() bool {
 			queued += p.Lag
 		}
 	}
+
 	lag, _ := t.CountLag()
 	return queued > 0 && (2*queued > lag || !t.CatchesUp())
 }
@@ -172,5 +185,6 @@ func (t *Timeline) FindStop(p Partition) time.Time {
 			stopped = latest(stopped, x.Still)
 		}
 	}
+
 	return stopped
 }

@@ -39,29 +39,36 @@ func (t *Timeline) FindRepeatedStalls() (RepeatedStalls, bool) {
 	if i < 0 || t.MaxLag > 0 || t.Partitions[i].Delay > 0 || t.Partitions[i].HiddenDelay {
 		return RepeatedStalls{}, false
 	}
+
 	r := RepeatedStalls{Partition: t.Partitions[i]}
 	calmest := time.Duration(0)
 	shortest := ShortestStall(time.Duration(max(r.Partition.PauseSeconds, t.group.Habit.CommitPauseSeconds)) * time.Second)
+
 	for _, gap := range slices.Backward(r.Partition.Gaps) {
 		length := gap.To.Sub(gap.From)
 		calm := time.Duration(0)
 		if len(r.Stalls) > 0 {
 			calm = r.Stalls[0].From.Sub(gap.To)
 		}
+
 		if gap.Written.IsZero() || gap.Written.Sub(gap.From) > soonWritten || length >= LongestBatch || calm >= longestCalm {
 			break
 		}
+
 		if length >= shortest && (len(r.Stalls) == 0 || calm >= shortestCalm) {
 			r.Stalls = slices.Insert(r.Stalls, 0, gap)
 			r.Total = r.Total + length
 			calmest = max(calmest, calm)
 		}
 	}
+
 	if len(r.Stalls) < StallsAddUp {
 		return RepeatedStalls{}, false
 	}
+
 	// The next one is overdue once the group has worked for half as long again as it ever did between two.
 	last := r.Stalls[len(r.Stalls)-1].To
 	isOver := r.Partition.Still.Sub(last) > min(longestCalm, calmest*3/2+shortestCalm) || t.now.Sub(last) > longestCalm+LongestBatch
+
 	return r, !isOver && r.Total >= leastStalled && last.Sub(r.Stalls[0].From) >= leastRun
 }

@@ -13,10 +13,12 @@ func (p Partition) Deleted(t diagnose.TopicProgress, now time.Time) int64 {
 	if p.Start == p.End && t.RetentionMS == 0 { // how older recordings show a log without timestamps
 		return 0
 	}
+
 	keepsUp := now.Sub(p.Still) <= max(SmoothPause, 2*p.Pause) && !p.hasBacklog(now)
 	if gone := p.Start - p.Committed; gone > MarkerLag && p.Committed >= 0 && !p.Dropped && !t.Compacted && !keepsUp {
 		return gone
 	}
+
 	return 0
 }
 
@@ -29,19 +31,23 @@ func (p Partition) ExpiresAt(t diagnose.TopicProgress, now time.Time) time.Time 
 	if t.Compacted || p.Lag == 0 || p.Untracked || catchesUp || (p.Out.Known() && !p.hasBacklog(now)) {
 		return time.Time{}
 	}
+
 	horizon := now.Add(24 * time.Hour)
 	at := horizon
 	if kept := time.Duration(t.RetentionMS) * time.Millisecond; kept > 0 && !p.Oldest.IsZero() && now.Sub(p.Oldest) > kept/2 {
 		at = earliest(at, p.Oldest.Add(kept))
 	}
+
 	unread := float64(p.Lag) * t.RecordBytes
 	growth := (p.In.PerMinute - p.Out.PerMinute) * t.RecordBytes
 	if kept := float64(t.RetentionBytes); kept > 0 && growth > 0 && unread >= kept/2 {
 		at = earliest(at, now.Add(Minutes((kept-unread)/growth)))
 	}
+
 	if at.Equal(horizon) {
 		return time.Time{}
 	}
+
 	return at
 }
 

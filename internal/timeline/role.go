@@ -30,6 +30,7 @@ func FindJobPause(runs []Run) time.Duration {
 		if i > 0 && runs[i-1].From.IsZero() {
 			before += before / 2 // it began earlier, so a pause that is barely longer proves nothing
 		}
+
 		switch {
 		case r.PauseBefore < max(shortestJobPause, lasted, before):
 			pauses = nil
@@ -37,6 +38,7 @@ func FindJobPause(runs []Run) time.Duration {
 			pauses = append(pauses, r.PauseBefore)
 		}
 	}
+
 	return median(pauses)
 }
 
@@ -59,11 +61,14 @@ func (t *Timeline) FindRole(u diagnose.UnreadGroup) Role {
 	if t.group.Habit.PlannedPause {
 		return Role{}
 	}
+
 	runs := t.CompleteRuns(u)
+
 	// The records may no longer reach the hours for which a service ran before its outage.
 	if n := len(runs); n > 0 && runs[n-1].PauseBefore < time.Duration(t.group.Habit.EarlierRunSeconds)*time.Second {
 		return Role{}
 	}
+
 	return Role{Pause: FindJobPause(runs)}
 }
 
@@ -86,15 +91,18 @@ func (t Members) CompleteRuns(u diagnose.UnreadGroup) []Run {
 	if u.Left.IsZero() {
 		return t.Runs
 	}
+
 	stay := Run{From: u.Joined, To: u.Left, PauseBefore: time.Duration(u.EmptyBeforeSeconds) * time.Second}
 	if len(t.Runs) == 0 {
 		return []Run{stay}
 	}
+
 	runs := slices.Clone(t.Runs)
 	if last := &runs[len(runs)-1]; len(runs) == 1 && stay.PauseBefore > last.PauseBefore {
 		last.From = stay.From
 		last.PauseBefore = stay.PauseBefore
 	}
+
 	return runs
 }
 

@@ -52,16 +52,19 @@ func FindShift(g *diagnose.Group) Shift {
 	if len(points) < 2 {
 		return Shift{}
 	}
+
 	keptUp := measureKeptUpLag(points)
 	foot := findFoot(points, keptUp)
 	s := compareWithFoot(g, points, foot, keptUp)
 	later := findSlowdown(points[foot:])
+
 	switch {
 	case !later.ReadsFell, s.ReadsFell && !s.WritesRose, hasFewerMembers(g, later.Began.Add(-sampleInterval)):
 		return s
 	case s.WritesRose:
 		later.WritesRose, later.Before.Written, later.Began, later.Slowed = true, s.Before.Written, s.Began, later.Began
 	}
+
 	return later
 }
 
@@ -86,26 +89,33 @@ func compareWithFoot(g *diagnose.Group, points []diagnose.LagPoint, foot int, ke
 	last := points[len(points)-1]
 	from := pickStart(points, foot)
 	s := Shift{Now: measureRatesBetween(from, last)}
+
 	if s.Now.Read == 0 || s.Now.Written <= s.Now.Read {
 		return Shift{}
 	}
+
 	turn := estimateTurn(points[foot], points[foot+1], s.Now)
 	before, known := measureBefore(points[:foot+1], turn, keptUp)
 	if !known {
 		return findLevel(points)
 	}
+
 	s.Before = before
 	s.Began = turn.At
+
 	// Records that are being worked on show only with the next commit.
 	span, silence := last.At.Sub(from.At), measureLongestPause(g, points)
+
 	// Where the oldest point has a backlog already, the group didn't keep up until the turn, and only the points' own rates are known.
 	if foot == 0 && from != points[0] && float64(points[0].Total) > s.Now.Written*max(shortestShift, 2*silence).Seconds() {
 		before = measureRatesBetween(points[0], from)
 		s.Before = before
 		s.Began = from.At
 	}
+
 	s.WritesRose = s.Now.Written >= ShiftFactor*before.Written
 	s.ReadsFell = span > 2*silence && ShiftFactor*s.Now.Read*float64(span) <= before.Read*float64(span-silence) && !hasFewerMembers(g, points[foot].At)
+
 	return s
 }
 
@@ -119,6 +129,7 @@ func listComparable(all []diagnose.LagPoint) []diagnose.LagPoint {
 			break
 		}
 	}
+
 	return all[max(0, first):]
 }
 
@@ -129,12 +140,15 @@ func measureKeptUpLag(points []diagnose.LagPoint) int64 {
 	for i, p := range points {
 		lags[i] = p.Total
 	}
+
 	last := lags[len(lags)-1]
 	slices.Sort(lags)
 	usual := lags[0]
+
 	if median := lags[len(lags)/2]; len(lags) >= usualPoints && 4*median < last {
 		usual = median
 	}
+
 	return usual + int64(keptUpShare*float64(last-usual))
 }
 
@@ -145,13 +159,16 @@ func findFoot(points []diagnose.LagPoint, keptUp int64) int {
 	for foot > 0 && points[foot].Total > keptUp {
 		foot--
 	}
+
 	pace := func(from, to diagnose.LagPoint) float64 {
 		return float64(to.Total-from.Total) / to.At.Sub(from.At).Seconds()
 	}
 	climb := pace(points[foot], last)
+
 	for foot > 0 && pace(points[foot-1], points[foot]) > climb/50 {
 		foot--
 	}
+
 	return foot
 }
 
@@ -165,6 +182,7 @@ func pickStart(points []diagnose.LagPoint, foot int) diagnose.LagPoint {
 			start = p
 		}
 	}
+
 	return start
 }
 
@@ -175,9 +193,11 @@ func estimateTurn(foot, climb diagnose.LagPoint, now Rates) diagnose.LagPoint {
 		At: climb.At.Add(-time.Duration(seconds * float64(time.Second))), Total: foot.Total,
 		EndTotal: climb.EndTotal - int64(seconds*now.Written), CommittedTotal: climb.CommittedTotal - int64(seconds*now.Read),
 	}
+
 	if turn.At.Before(foot.At) || turn.EndTotal < foot.EndTotal {
 		return foot
 	}
+
 	return turn
 }
 
@@ -189,12 +209,14 @@ func measureBefore(points []diagnose.LagPoint, turn diagnose.LagPoint, keptUp in
 	for first > 0 && foot.At.Sub(points[first-1].At) <= rateSpan && points[first-1].Total <= keptUp {
 		first--
 	}
+
 	for _, until := range []diagnose.LagPoint{foot, turn} {
 		if until.At.Sub(points[first].At) >= ShortestTrend {
 			r := measureRatesBetween(points[first], until)
 			return Rates{max(r.Written, r.Read), min(r.Written, r.Read)}, true // what the timing of commits adds counts against a change
 		}
 	}
+
 	return Rates{}, false
 }
 
@@ -207,17 +229,21 @@ func measureLongestPause(g *diagnose.Group, points []diagnose.LagPoint) (longest
 			moved[p.Owner] = p.Still
 		}
 	}
+
 	for _, at := range moved {
 		longest = max(longest, last.At.Sub(at))
 	}
+
 	if len(moved) > 0 {
 		return longest
 	}
+
 	for _, p := range slices.Backward(points) { // the commit may have come right after the last point without it
 		if longest = last.At.Sub(p.At); p.CommittedTotal < last.CommittedTotal {
 			break
 		}
 	}
+
 	return longest
 }
 
@@ -229,11 +255,13 @@ func hasFewerMembers(g *diagnose.Group, since time.Time) bool {
 			then = len(r.Members)
 		}
 	}
+
 	for _, s := range g.Snapshots {
 		if now = len(s.Members); !s.At.After(since) {
 			then = now
 		}
 	}
+
 	return now < then
 }
 
@@ -243,14 +271,18 @@ func findLevel(points []diagnose.LagPoint) Shift {
 	last := points[len(points)-1]
 	span := last.At.Sub(first.At)
 	middle := slices.IndexFunc(points, func(p diagnose.LagPoint) bool { return p.At.Sub(first.At) >= span/2 })
+
 	if len(points) < levelPoints || span < LastingTrend || last.At.Sub(points[middle].At) < ShortestTrend {
 		return Shift{}
 	}
+
 	before := measureRatesBetween(first, points[middle])
 	now := measureRatesBetween(points[middle], last)
 	isLevel := func(a, b float64) bool { return a > 0 && max(a, b) <= levelFactor*min(a, b) }
+
 	if !isLevel(before.Written, now.Written) || !isLevel(before.Read, now.Read) || before.Written <= before.Read {
 		return Shift{}
 	}
+
 	return Shift{Level: span, Before: before, Now: now}
 }

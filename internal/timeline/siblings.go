@@ -17,6 +17,7 @@ func (p Partition) KeepsUp() bool {
 	if p.Dropped || p.Out.PerMinute == 0 || p.Still.IsZero() || p.Stalled() || now.Sub(p.Still) >= p.Patience() {
 		return false
 	}
+
 	level := FewMarkers + p.findUsualArrival()*(SmoothPause+2*min(p.Pause, sampleInterval)).Minutes()
 	for _, c := range p.Commits {
 		for _, e := range p.Ends {
@@ -25,6 +26,7 @@ func (p Partition) KeepsUp() bool {
 			}
 		}
 	}
+
 	return float64(p.Waiting()) <= level
 }
 
@@ -49,6 +51,7 @@ func (p Partition) MeasureBestRead() (best float64, known bool) {
 			}
 		}
 	}
+
 	return max(best, p.shareOfReads()*p.of.measureBestPace(span)), true
 }
 
@@ -58,11 +61,13 @@ func (p Partition) shareOfReads() float64 {
 	if p.of.group.Progress.Rest.Partitions > 0 || slices.ContainsFunc(all, func(x Partition) bool { return x.Topic != p.Topic }) {
 		return 0
 	}
+
 	countRead := func(x Partition) int64 { return max(0, x.Committed-max(0, x.Start)) }
 	var sum int64
 	for _, x := range all {
 		sum += countRead(x)
 	}
+
 	return float64(countRead(p)) / float64(max(1, sum))
 }
 
@@ -75,9 +80,11 @@ func (t *Timeline) measureBestPace(span time.Duration) (best float64) {
 		for from+1 < len(points) && to.At.Sub(points[from+1].At) >= span {
 			from++
 		}
+
 		if took := to.At.Sub(points[from].At); took >= span && took > 0 {
 			best = max(best, float64(to.CommittedTotal-points[from].CommittedTotal)/took.Minutes())
 		}
 	}
+
 	return best
 }

@@ -24,11 +24,13 @@ func findSlowdown(climb []diagnose.LagPoint) (s Shift) {
 			points, reads = append(points, p), append(reads, measureRatesBetween(p, points[n-1]).Read)
 		}
 	}
+
 	// The step in which it happened has some of both rates.
 	for turn := steadySteps; turn+steadySteps < len(reads) && slices.Min(reads[:turn]) > 0; turn++ {
 		before := measureRatesBetween(points[turn+1+steadySteps], points[turn+1])
 		now := measureRatesBetween(points[turn], points[0])
 		isSlower := ShiftFactor*slices.Max(reads[:turn]) <= slices.Min(reads[turn+1:turn+1+steadySteps])
+
 		if isSlower && before.Written > before.Read && levelFactor*now.Written >= before.Written && before.Read > s.Before.Read {
 			fastShare := min(1, max(0, (reads[turn]-now.Read)/(before.Read-now.Read)))
 			at := points[turn+1].At.Add(time.Duration(fastShare * float64(points[turn].At.Sub(points[turn+1].At))))
@@ -37,5 +39,6 @@ func findSlowdown(climb []diagnose.LagPoint) (s Shift) {
 			break
 		}
 	}
+
 	return s
 }

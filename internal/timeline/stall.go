@@ -78,25 +78,31 @@ func (p Partition) findUsualOutage() time.Time {
 	case p.Untracked && !t.HasRestartedSince(p.Rests):
 		return p.Rests.Add(firstCommit)
 	}
+
 	start, isDeploy := p.findFreshStart()
 	last := start.Add(p.LongestPause())
 	if isDeploy { // it doesn't make a record any younger
 		last = earliest(last, latest(p.Waits.Add(max(p.Delay+warningWait, p.LongestPause())), start.Add(MinPatience/2+p.Pause)))
 	}
+
 	// A rebalance waits for each member that was stopped without a LeaveGroup, one after the other.
 	if p.MayBeInBatch || p.Lag == 1 || (t.Rebalancing && t.lastLeft.After(p.Rests)) {
 		return last
 	}
+
 	due := latest(p.Rests, start).Add(p.AllowWait())
+
 	// A scale-down may hand it from one stopped member to the next, and after a deploy its new owner may begin elsewhere.
 	isScaleDown := !t.lastJoined.After(p.Rests) && t.hasMovedSince(p.Rests.Add(SmoothPause))
 	if t.lastLeft.After(p.Rests) && (isScaleDown || (!t.lastJoined.After(t.lastLeft) && t.hasMovedSince(t.lastLeft))) {
 		due = latest(due, t.lastLeft.Add(MinPatience/2))
 	}
+
 	// The owner's first commit after a slow call covers only what it had in hand.
 	if resumed := p.findOwnersNextCommit(); !resumed.IsZero() {
 		due = latest(due, resumed.Add(p.Pause+sampleInterval))
 	}
+
 	return earliest(due, last)
 }
 
@@ -109,6 +115,7 @@ func (p Partition) findOwnersNextCommit() time.Time {
 			return c.At
 		}
 	}
+
 	return time.Time{}
 }
 
@@ -125,9 +132,11 @@ func (p Partition) findFreshStart() (at time.Time, isDeploy bool) {
 	isBack := at.After(p.Waits)
 	n := len(t.Runs)
 	isDeploy = isBack && n > 0 && t.Count > 0 && t.Started.Sub(t.Runs[n-1].To) <= MinPatience
+
 	if p.handedOver.After(at) && p.handedOver.Sub(at) < p.LongestPause() {
 		return p.handedOver, isDeploy || !isBack
 	}
+
 	return at, isDeploy
 }
 

@@ -30,11 +30,13 @@ func (t *Timeline) ListStarved() (starved []Partition) {
 		if p.Lag == 0 || (p.Owner == "" && !p.Held) || p.Arrived.IsZero() || !flows[i].known || p.AwaitsPace() || t.now.Sub(t.AfterFreshStart(p.Arrived)) < allowed {
 			continue
 		}
+
 		missesItsTurn := p.Queued && !t.Rebalancing && t.hasQueuedTooLong(p, allowed)
 		if missesItsTurn || all.isStarved(earlier) || (flows[i].out > 0 && !t.CatchesUp() && flows[i].isStarved(earlier*flows[i].in/all.in)) {
 			starved = append(starved, p)
 		}
 	}
+
 	return starved
 }
 
@@ -59,9 +61,11 @@ func (t *Timeline) hasHighestLag() bool {
 	const span = 3 * time.Minute
 	samples := withComparableLag(t.group).Lag
 	first := slices.IndexFunc(samples, func(p diagnose.LagPoint) bool { return t.now.Sub(p.At) <= span })
+
 	if first < 0 || len(samples)-first < 3 || slices.ContainsFunc(t.Partitions, func(p Partition) bool { return p.lastBatch > sampleInterval && t.now.Sub(p.Still) <= p.lastBatch }) {
 		return false
 	}
+
 	last := samples[len(samples)-1]
 	return last.Total > samples[first].Total && !slices.ContainsFunc(samples[first:], func(p diagnose.LagPoint) bool { return p.Total > last.Total })
 }
@@ -73,12 +77,14 @@ func (t *Timeline) IsOverdue() bool {
 		isOlder := func(since time.Time, wait time.Duration) bool {
 			return p.Lag > 0 && !since.IsZero() && t.now.Sub(since) >= t.allowRecordWait(p, wait)
 		}
+
 		if isOlder(earliest(p.Waits, latest(p.Still, p.Arrived)), warningWait) && !p.LagMayBeMarkers() {
 			return true
 		}
 		if !isOlder(p.Arrived, OutageWait) {
 			return false
 		}
+
 		in, out := t.measurePaceOf(p.Owner)
 		return in > out || !t.CatchesUp()
 	})
@@ -105,10 +111,12 @@ func (p Partition) measureFlow(now time.Time) flow {
 	if p.Dropped || !in.Known() || !out.Known() {
 		return flow{}
 	}
+
 	f := flow{in.PerMinute, out.PerMinute, true}
 	if age := now.Sub(p.Arrived); p.Lag > 0 && age >= OutageWait { // they may have come at once, just before the span
 		f.in = max(f.in, float64(p.Lag)/age.Minutes())
 	}
+
 	return f
 }
 
@@ -124,11 +132,13 @@ func (t *Timeline) measureEarlierPace() float64 {
 			before = earliest(before, p.Arrived)
 		}
 	}
+
 	from := history.FindLag(g, before.Add(-earlierSpan))
 	to := history.FindLag(g, before)
 	if to.At.Sub(from.At) < shortestRate {
 		return 0
 	}
+
 	return measureRatesBetween(from, to).Read * time.Minute.Seconds()
 }
 
@@ -138,16 +148,20 @@ func markLongBatches(all []Partition, now time.Time) {
 	const far = 2
 	type load struct{ waiting, usual float64 }
 	loads := map[string]load{}
+
 	for _, p := range all {
 		if p.Rests.IsZero() || p.Owner == "" {
 			continue
 		}
+
 		usual := float64(p.Lag) // without a pace, nothing shows that it is more
 		if i := slices.IndexFunc(p.Commits, func(c diagnose.Sample) bool { return p.Waits.Sub(c.T) >= shortestRate }); i >= 0 {
 			usual = (float64(p.Committed) - p.Commits[i].V) * now.Sub(p.Waits).Seconds() / p.Waits.Sub(p.Commits[i].T).Seconds()
 		}
+
 		loads[p.Owner] = load{loads[p.Owner].waiting + float64(p.Lag), loads[p.Owner].usual + usual}
 	}
+
 	for i, p := range all {
 		l := loads[p.Owner]
 		all[i].MayBeInBatch = l.waiting >= FewRecords && l.waiting > far*l.usual && !slices.ContainsFunc(all, func(x Partition) bool {
@@ -175,11 +189,13 @@ func (t *Timeline) measurePace() (in, out float64) {
 	for _, p := range t.Partitions {
 		owners[p.Owner] = true
 	}
+
 	for _, owner := range slices.Sorted(maps.Keys(owners)) {
 		written, read := t.measurePaceOf(owner)
 		in = in + written
 		out = out + read
 	}
+
 	return in, out
 }
 
@@ -190,11 +206,13 @@ func (t *Timeline) measurePaceOf(owner string) (in, out float64) {
 			held = append(held, p)
 		}
 	}
+
 	for _, p := range AlignRates(held, t.now) {
 		if !p.Dropped && p.Out.Known() {
 			in = in + p.RecentArrival(t.now).PerMinute
 			out = out + p.Out.PerMinute
 		}
 	}
+
 	return in, out
 }

@@ -86,6 +86,7 @@ func subtract(all, other Listing) (rest []diagnose.RecordMember) {
 			rest = append(rest, all.Members[i])
 		}
 	}
+
 	return rest
 }
 
@@ -103,5 +104,6 @@ func listSteps(listings []Listing, meets func(before, after *Listing) bool) []St
 	for _, i := range ends {
 		steps = append(steps, Step{Before: listings[i-1], After: listings[i]})
 	}
+
 	return steps
 }

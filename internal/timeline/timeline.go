@@ -63,11 +63,14 @@ func Of(d Diagnosis, g *diagnose.Group) *Timeline {
 	if c.built == nil {
 		return Build(g, d.At())
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.built[g] == nil {
 		c.built[g] = Build(g, d.At())
 	}
+
 	return c.built[g]
 }
 

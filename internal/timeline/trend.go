@@ -38,33 +38,41 @@ func MeasureTrend(g *diagnose.Group, from, now time.Time) (t Trend, isRecent boo
 	seen := false
 	rising := 0
 	foot := int64(0)
+
 	for _, p := range g.Lag {
 		if p.At.Before(from.Add(-readTime)) || p.At.After(now) {
 			continue
 		}
+
 		if !seen {
 			t.First = p
 			foot = p.Total
 			seen = true
 		}
+
 		if p.Total > t.Last.Total {
 			rising++
 		} else {
 			rising = 1
 			foot = p.Total
 		}
+
 		if !t.Last.At.IsZero() && p.CommittedTotal != t.Last.CommittedTotal {
 			t.Moves = p.At.Sub(t.Last.At) <= ShortestTrend
 		}
+
 		t.Last = p
 		t.Peak = max(t.Peak, p.Total)
 		t.Hidden = max(t.Hidden, p.Hidden)
 	}
+
 	if rising >= 3 {
 		t.Climb = t.Last.Total - foot
 	}
+
 	t.Span = t.Last.At.Sub(t.First.At)
 	t.Growth = t.Last.Total - t.First.Total
+
 	return t, seen && now.Sub(t.Last.At) <= FreshLag
 }
 
@@ -98,14 +106,17 @@ func (t *Timeline) KeepsGrowing() diagnose.Answer {
 			points = append(points, p)
 		}
 	}
+
 	if len(points) <= steps || points[0].At.Sub(points[steps].At) > steps*2*sampleInterval {
 		return diagnose.Unknown
 	}
+
 	for i, p := range points[:steps] {
 		if step := p.Total - points[i+1].Total; step <= 0 || p.CommittedTotal == points[i+1].CommittedTotal || 3*step > 2*(points[0].Total-points[steps].Total) {
 			return diagnose.No
 		}
 	}
+
 	return diagnose.Yes
 }
 
@@ -117,12 +128,14 @@ func (t *Timeline) hasFallenBehindSince(at time.Time) bool {
 		if !last.At.After(at) {
 			return false
 		}
+
 		first := history.FindLag(g, last.At.Add(-OutageWait))
 		middle := history.FindLag(g, last.At.Add(-OutageWait/2))
 		isAtWork := func(from, to diagnose.LagPoint) bool {
 			return to.CommittedTotal > from.CommittedTotal && 4*(to.EndTotal-from.EndTotal) >= last.EndTotal-first.EndTotal
 		}
 		read := last.CommittedTotal - first.CommittedTotal
+
 		return isAtWork(first, middle) && isAtWork(middle, last) && float64(last.EndTotal-first.EndTotal) > levelFactor*float64(read)
 	})
 }
@@ -133,6 +146,7 @@ func (t *Timeline) MeasureShortfall() float64 {
 	const steps = 2
 	samples := listComparable(t.group.Lag)
 	var moved []diagnose.LagPoint // newest first
+
 	for i := len(samples) - 1; i > 0 && len(moved) <= steps; i-- {
 		p := samples[i]
 		n := len(moved)
@@ -140,14 +154,17 @@ func (t *Timeline) MeasureShortfall() float64 {
 			moved = append(moved, p)
 		}
 	}
+
 	if len(moved) <= steps || t.MeasureWait() < OutageWait {
 		return 0
 	}
+
 	for i := range steps {
 		if r := measureRatesBetween(moved[i+1], moved[i]); r.Written < 2*r.Read {
 			return 0
 		}
 	}
+
 	r := measureRatesBetween(moved[steps], moved[0])
 	return (r.Written - r.Read) * time.Minute.Seconds()
 }

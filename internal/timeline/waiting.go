@@ -16,6 +16,7 @@ func (t *Timeline) FindWaiting(partitions []diagnose.TopicPartition, at time.Tim
 	if len(t.Partitions) == 0 {
 		return diagnose.Unknown, since
 	}
+
 	waited = diagnose.No
 	for _, tp := range partitions {
 		answer := diagnose.Unknown
@@ -23,6 +24,7 @@ func (t *Timeline) FindWaiting(partitions []diagnose.TopicPartition, at time.Tim
 		if i := slices.IndexFunc(t.Partitions, func(p Partition) bool { return p.TopicPartition == tp }); i >= 0 {
 			answer, from = t.Partitions[i].findWaiting(t.group, at)
 		}
+
 		switch {
 		case answer == diagnose.Yes && (waited != diagnose.Yes || from.Before(since)):
 			waited = diagnose.Yes
@@ -31,6 +33,7 @@ func (t *Timeline) FindWaiting(partitions []diagnose.TopicPartition, at time.Tim
 			waited = diagnose.Unknown
 		}
 	}
+
 	return waited, since
 }
 
@@ -40,6 +43,7 @@ func (p Partition) findWaiting(g *diagnose.Group, at time.Time) (_ diagnose.Answ
 		last.Offset = p.Committed
 		committed = true
 	}
+
 	for _, a := range slices.Backward(p.Arrivals) {
 		switch {
 		case a.After.After(at), a.After.Before(last.At):
@@ -51,10 +55,12 @@ func (p Partition) findWaiting(g *diagnose.Group, at time.Time) (_ diagnose.Answ
 			return diagnose.No, since
 		}
 	}
+
 	isLevel := func(e diagnose.Sample) bool { return !e.T.Before(at) && int64(e.V) <= last.Offset }
 	if committed && p.End >= 0 && (p.End <= last.Offset || (!p.misdated() && slices.ContainsFunc(p.Ends, isLevel))) {
 		return diagnose.No, since
 	}
+
 	return diagnose.Unknown, since
 }
 
@@ -71,6 +77,7 @@ func measureUsualWait(samples []diagnose.LagPoint, until time.Time) (_ time.Dura
 		s := samples[i]
 		inCycle = inCycle || before.Total == 0 || (i > 1 && before.CommittedTotal > samples[i-2].CommittedTotal)
 		isFirst := s.EndTotal > before.EndTotal && s.CommittedTotal >= before.EndTotal // the first of a backlog wait longest
+
 		if !inCycle || !isFirst || s.At.Sub(before.At) > 2*sampleInterval {
 			continue
 		}
@@ -78,6 +85,7 @@ func measureUsualWait(samples []diagnose.LagPoint, until time.Time) (_ time.Dura
 			waits = append(waits, samples[i+k].At.Sub(s.At))
 		}
 	}
+
 	return median(waits), len(waits) > 0
 }
 
@@ -107,10 +115,12 @@ func limitPausesByWait(all []Partition, g *diagnose.Group, now time.Time) {
 			until = earliest(until, p.Waits)
 		}
 	}
+
 	wait, known := measureUsualWait(withComparableLag(g).Lag, until)
 	if !known || g.Habit.CommitPauseSeconds > 0 || wait+sampleInterval >= OutageWait {
 		return
 	}
+
 	for i, p := range all {
 		all[i].commitsWithin = wait + sampleInterval
 		all[i].Pause = max(min(p.Pause, wait+sampleInterval), p.lastBatch)

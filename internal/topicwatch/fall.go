@@ -63,6 +63,7 @@ func listSpans(ends []diagnose.Sample) (spans []stretch) {
 			spans[n-1].to, spans[n-1].records = s.to, spans[n-1].records+s.records
 		}
 	}
+
 	return spans
 }
 
@@ -124,6 +125,7 @@ func findFallAfter(spans []stretch, earliest time.Time) (Fall, bool) {
 		if spans[low].to.Before(earliest) {
 			continue
 		}
+
 		for ramp := low - 1; ramp >= levelSpans && (ramp == low-1 || spans[low].from.Sub(spans[ramp].from) <= longestRamp); ramp-- {
 			f, fell := measureFall(spans[:ramp], spans[ramp:low], spans[low:])
 			if age := now.Sub(f.At); fell && age >= MinFall && age < NewLevelAfter && f.At.After(earliest) {
@@ -131,6 +133,7 @@ func findFallAfter(spans []stretch, earliest time.Time) (Fall, bool) {
 			}
 		}
 	}
+
 	return Fall{}, false
 }
 
@@ -140,36 +143,43 @@ func measureFall(past, ramp, after []stretch) (Fall, bool) {
 	if len(ramp) > 1 {
 		apart = 6
 	}
+
 	last := past[len(past)-1].rate()
 	top := 0.0
 	if last < steady*LeastRate {
 		return Fall{}, false
 	}
+
 	for _, s := range after {
 		if top = max(top, s.rate()); apart*top > last {
 			return Fall{}, false
 		}
 	}
+
 	lasted := join(after).length()
 	if len(after) > 2 { // the first may hold the end of the ramp
 		ramp = append(slices.Clip(ramp), after[0])
 		after = after[1:]
 	}
+
 	rates := sortRates(takeLast(past, levelSpan, levelSpans))
 	f := Fall{Before: rates[len(rates)/2], After: join(takeLast(after, levelSpan, 1)).rate()}
 	bottom := rates[0]
+
 	if len(rates) >= 2*levelSpans { // one odd minute must not hide a fall
 		bottom = min(last, rates[1])
 	}
 	if f.Before < LeastRate || bottom < steady*f.Before || bottom < apart*top || 3*f.After > f.Before || lasted < 2*minSpan {
 		return Fall{}, false
 	}
+
 	// The ramp's records tell how much of it was at the old level.
 	r := join(ramp)
 	share := min(1, max(0, (r.rate()-f.After)/(f.Before-f.After)))
 	f.At = r.from.Add(time.Duration(share * float64(r.length()))).Truncate(time.Second)
 	var recurs bool
 	f.WasRaised, recurs = f.compareWithPast(past)
+
 	return f, !recurs
 }
 
@@ -178,6 +188,7 @@ func (f Fall) compareWithPast(past []stretch) (wasRaised, recurs bool) {
 	past = takeLast(past, pastSpan, 1)
 	var low, lowAgain time.Duration
 	wasHigh := false
+
 	for _, s := range past {
 		switch {
 		case s.rate() > max(2*f.After, f.Before/4):
@@ -188,6 +199,7 @@ func (f Fall) compareWithPast(past []stretch) (wasRaised, recurs bool) {
 			low += s.length()
 		}
 	}
+
 	much := max(leastLow, time.Duration(lowShare*float64(join(past).length())))
 	return low+lowAgain >= much, lowAgain >= much
 }

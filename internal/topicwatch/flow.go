@@ -58,6 +58,7 @@ func (f *flow) add(at time.Time) (added bool) {
 			f.counts = f.counts[:0]
 		}
 	}
+
 	f.counts, f.pending = append(f.counts, count{uint32(at.Unix()), float32(f.pending)}), 0 //nolint:gosec // it lasts until 2106
 	for i := len(f.counts) - 2; i > 0; i-- {
 		if next := f.counts[i+1]; f.counts[len(f.counts)-1].since(next) > denseSpan && next.since(f.counts[i-1]) <= levelSpan {
@@ -65,9 +66,11 @@ func (f *flow) add(at time.Time) (added bool) {
 			f.counts = slices.Delete(f.counts, i, i+1)
 		}
 	}
+
 	if at.Sub(f.counts[0].at()) > flowSpan {
 		f.counts = slices.Delete(f.counts, 0, 1)
 	}
+
 	return true
 }
 
@@ -89,6 +92,7 @@ func (f *flow) mayHaveFallen() bool {
 			top = max(top, rate)
 		}
 	}
+
 	return top >= LeastRate && 2*recent <= top
 }
 
@@ -98,6 +102,7 @@ func (t *topic) followFall(now time.Time) {
 	if f.fall == nil && !f.mayHaveFallen() {
 		return
 	}
+
 	spans := f.listSpans()
 	if f.fall == nil {
 		if fall, fell := findFallAfter(takeLast(spans, pastSpan+denseSpan, 1), latest(f.judged, now.Add(-reportUntil))); fell {
@@ -105,12 +110,14 @@ func (t *topic) followFall(now time.Time) {
 		}
 		return
 	}
+
 	switch state, after := judgeFall(f.fall.Fall, spans); {
 	case state == Written, state == Settled:
 		if f.fall.precedent != nil {
 			f.falls = append(slices.DeleteFunc(f.falls, func(at time.Time) bool { return now.Sub(at) > week+day }), f.fall.At)
 			f.falls = f.falls[max(0, len(f.falls)-maxPauses):]
 		}
+
 		f.fall = nil
 		f.judged = now
 	case state == Fallen:
@@ -134,18 +141,22 @@ func judgeFall(f Fall, spans []stretch) (_ State, rate float64) {
 	if i < 0 || len(spans)-i < shown {
 		return Unknown, 0
 	}
+
 	if last := spans[len(spans)-shown:]; 2*sortRates(last)[0] >= f.Before {
 		return Written, join(last).rate()
 	}
+
 	// A span in which writes have just come back says nothing of the low level.
 	low := slices.DeleteFunc(slices.Clone(takeLast(spans[i:], levelSpan, 1)), func(s stretch) bool { return 2*s.rate() >= f.Before })
 	var seconds float64
 	for _, s := range low {
 		rate, seconds = rate+s.records, seconds+s.length().Seconds()
 	}
+
 	if rate /= max(1, seconds); spans[len(spans)-1].to.Sub(f.At) >= NewLevelAfter {
 		return Settled, rate
 	}
+
 	return Fallen, rate
 }
 
@@ -156,12 +167,14 @@ func (w *Watch) ListEnds(name string, now time.Time) (ends []diagnose.Sample) {
 	if t == nil || !t.isReadable(now) {
 		return nil
 	}
+
 	for i, c := range t.flow.counts {
 		if i > 0 {
 			sum += float64(c.records)
 		}
 		ends = append(ends, diagnose.Sample{T: c.at(), V: sum})
 	}
+
 	return ends
 }
 
@@ -181,6 +194,7 @@ func (w *Watch) TakeFalls(now time.Time, interest func(topic string) Interest) m
 			all[name] = f.Fall
 		}
 	}
+
 	return all
 }
 
@@ -190,10 +204,12 @@ func (w *Watch) LearnPrecedent(name string, of Fall, p Precedent) {
 	if t == nil || t.flow.fall == nil || !t.flow.fall.At.Equal(of.At) {
 		return
 	}
+
 	isWeekAgo := func(at time.Time) bool { return (of.At.Sub(at) - week).Abs() <= slack }
 	if slices.ContainsFunc(t.flow.falls, isWeekAgo) || slices.ContainsFunc(t.pauses, func(x pause) bool { return isWeekAgo(x.from) }) {
 		p = Usual
 	}
+
 	t.flow.fall.precedent = &p
 }
 
@@ -205,14 +221,17 @@ func (w *Watch) DecideFalls(now time.Time, interest func(topic string) Interest)
 			open = append(open, t.flow.fall)
 		}
 	}
+
 	if len(open) == 0 {
 		return
 	}
+
 	first := slices.MinFunc(open, func(a, b *watchedFall) int { return a.from.Compare(b.from) })
 	open = slices.DeleteFunc(open, func(f *watchedFall) bool { return f.from.Sub(first.from) > together })
 	if slices.ContainsFunc(open, func(f *watchedFall) bool { return f.precedent == nil }) {
 		return
 	}
+
 	for _, f := range open {
 		f.found = now
 	}

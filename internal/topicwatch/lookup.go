@@ -55,11 +55,13 @@ func (w *Watch) TakeQuestions(now time.Time, interest func(topic string) Interes
 			all = append(all, Question{name, t.written, t.watched, interest(name).leastPast()})
 		}
 	}
+
 	slices.SortFunc(all, func(a, b Question) int { return cmp.Or(a.since.Compare(b.since), cmp.Compare(a.Topic, b.Topic)) })
 	all = all[:min(len(all), maxQuestions)]
 	for _, q := range all {
 		w.topics[q.Topic].lookups++
 	}
+
 	return all
 }
 
@@ -79,12 +81,15 @@ func LookUp(questions []Question, ask Ask) map[string]*Past {
 	found := map[string]*Past{}
 	probes := map[string][]time.Time{}
 	at := map[string]time.Time{}
+
 	if len(questions) == 0 {
 		return found
 	}
+
 	for _, q := range questions {
 		at[q.Topic] = time.UnixMilli(0)
 	}
+
 	oldest := ask(at)
 	for _, q := range questions {
 		if records, answered := oldest[q.Topic]; answered {
@@ -95,6 +100,7 @@ func LookUp(questions []Question, ask Ask) map[string]*Past {
 			}
 		}
 	}
+
 	for {
 		clear(at)
 		for name, left := range probes {
@@ -102,9 +108,11 @@ func LookUp(questions []Question, ask Ask) map[string]*Past {
 				at[name], probes[name] = left[0], left[1:]
 			}
 		}
+
 		if len(at) == 0 {
 			return found
 		}
+
 		answers := ask(at)
 		for name, probe := range at {
 			if records, answered := answers[name]; !answered {
@@ -141,9 +149,11 @@ func (q Question) listProbes(horizon time.Time) (probes []time.Time) {
 		for _, shift := range shifts {
 			probes = append(probes, from.Add(shift))
 		}
+
 		if horizon.After(from) {
 			from = horizon
 		}
+
 		unwatched := min(q.watched.Sub(from), q.since.Sub(from)-2*minPause)
 		for n := range MaxRequests - 1 - 2*len(shifts) {
 			// Steps of the golden ratio spread evenly, and fall in with no job's period.
@@ -151,9 +161,11 @@ func (q Question) listProbes(horizon time.Time) (probes []time.Time) {
 			probes = append(probes, from.Add(time.Duration(part*float64(unwatched))))
 		}
 	}
+
 	for _, shift := range shifts {
 		probes = append(probes, q.since.Add(shift-week))
 	}
+
 	return probes
 }
 

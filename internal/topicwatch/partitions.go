@@ -25,8 +25,10 @@ func FindLastRest(all []diagnose.WrittenPartition, now time.Time) (since time.Ti
 			since = p.Last
 		}
 	}
+
 	if !isWritten {
 		return time.Time{}
 	}
+
 	return since
 }

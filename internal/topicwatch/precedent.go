@@ -41,6 +41,7 @@ func (f Fall) Compare(dayBefore, weekBefore []diagnose.Sample) Precedent {
 	case !yesterday.known:
 		return NoHistory
 	}
+
 	return Unusual
 }
 
@@ -56,9 +57,11 @@ func (f Fall) compareWithDay(ends []diagnose.Sample, ago time.Duration) (d earli
 		if !s.from.Before(then) && s.from.Sub(then) < levelSpan {
 			d.known, d.wasLow = true, d.wasLow || s.rate() <= max(2*f.After, f.Before/10)
 		}
+
 		d.fell = d.fell || (3*s.rate() <= f.Before && slices.ContainsFunc(spans[max(0, i-2):i], func(b stretch) bool {
 			return b.rate() >= LeastRate && 3*s.rate() <= b.rate()
 		}))
 	}
+
 	return d
 }

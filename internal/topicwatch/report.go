@@ -32,14 +32,17 @@ func (t *topic) findDue() time.Time {
 	due := t.still.Add(minSilence)
 	then := t.written.Add(-week)
 	pauses := t.pauses
+
 	if t.past != nil {
 		pauses = slices.Concat(pauses, t.past.lastWeek)
 	}
+
 	for _, p := range pauses {
 		if end := p.to.Add(week + slack); p.from.Before(then.Add(slack)) && p.to.After(then.Add(-slack)) && end.After(due) {
 			due = end
 		}
 	}
+
 	return due
 }
 
@@ -55,6 +58,7 @@ func (w *Watch) Decide(now time.Time, interest func(topic string) Interest) {
 			}
 		}
 	}
+
 	var batch []*topic
 	for t, at := range due {
 		if at.Sub(first) > together {
@@ -63,8 +67,10 @@ func (w *Watch) Decide(now time.Time, interest func(topic string) Interest) {
 		if t.read.Before(at) || t.needsLookup() {
 			return
 		}
+
 		batch = append(batch, t)
 	}
+
 	for _, t := range batch {
 		t.found = now
 	}
@@ -87,17 +93,21 @@ func (w *Watch) IsInUsualPause(name string, after time.Time) bool {
 	const several = 3
 	t := w.topics[name]
 	lately := 0
+
 	if t == nil || t.written.IsZero() || t.written.After(after) || !t.read.After(t.written) {
 		return false
 	}
+
 	for _, p := range t.pauses {
 		ago := t.written.Sub(p.from)
 		if min((ago-day).Abs(), (ago-week).Abs()) <= slack && t.read.Sub(t.written) <= p.length()+slack {
 			return true
 		}
+
 		if ago < day && t.read.Sub(t.written) <= p.length()+slack {
 			lately++
 		}
 	}
+
 	return lately >= several
 }

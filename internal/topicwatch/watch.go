@@ -81,6 +81,7 @@ func (w *Watch) Observe(at time.Time, samples map[string]Sample) {
 	if w.topics == nil {
 		w.topics = map[string]*topic{}
 	}
+
 	for name, s := range samples {
 		if w.topics[name] == nil {
 			w.topics[name] = &topic{}
@@ -89,6 +90,7 @@ func (w *Watch) Observe(at time.Time, samples map[string]Sample) {
 			t.observe(at, s)
 		}
 	}
+
 	for name, t := range w.topics {
 		if at.Sub(t.sampled) > day {
 			delete(w.topics, name)
@@ -101,14 +103,17 @@ func (t *topic) observe(at time.Time, s Sample) {
 		if from := cmp.Or(t.written, t.watched); t.read.Sub(from) >= minPause {
 			t.rememberPause(pause{from, at})
 		}
+
 		t.written = at
 		t.still = at
 		t.silence = silence{}
 	}
+
 	if s.Partial {
 		t.still = time.Time{}
 		return
 	}
+
 	if at.Sub(t.read) > longGap {
 		t.watched = at
 	}
@@ -126,6 +131,7 @@ func (t *topic) storeEnds(ends []int64) (risen bool) {
 		if p == len(t.ends) {
 			t.ends = append(t.ends, -1)
 		}
+
 		if end >= 0 {
 			if t.ends[p] >= 0 && end > t.ends[p] {
 				risen = true
@@ -134,6 +140,7 @@ func (t *topic) storeEnds(ends []int64) (risen bool) {
 			t.ends[p] = end
 		}
 	}
+
 	return risen
 }
 
@@ -169,5 +176,6 @@ func (w *Watch) Check(name string, since, now time.Time) State {
 	case t.isReadable(now) && t.read.Sub(cmp.Or(t.written, t.watched)) >= minPause:
 		return Silent
 	}
+
 	return Unknown
 }

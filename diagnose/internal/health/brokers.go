@@ -15,8 +15,10 @@ func measureReach(f *facts.Facts, asked func(id int32) bool) []diagnose.Sign {
 		out = countSign(diagnose.SignUnreachable, OfflineUrgency(f, all), len(offline))
 		out[0].Since = OfflineSince(offline)
 	}
+
 	out = append(out, countSign(diagnose.SignUnreachable, diagnose.Today, countLoops(f, asked))...)
 	silent := slices.DeleteFunc(SilentBrokers(f), func(s diagnose.SilentBroker) bool { return !asked(s.ID) })
+
 	return append(out, countSign(diagnose.SignUnreachable, diagnose.ActNow, len(silent))...)
 }
 
@@ -27,9 +29,11 @@ func OfflineBrokers(f *facts.Facts) []diagnose.AbsentBroker {
 	if id := e.Target.Broker; id != nil && e.TargetReading.Status == diagnose.StatusUnreachable && !IsOffline(f, *id) {
 		return []diagnose.AbsentBroker{{ID: *id}}
 	}
+
 	if !e.Basics.Partitions.Usable() {
 		return nil
 	}
+
 	return e.Basics.Absent
 }
 
@@ -81,6 +85,7 @@ func listUnanswering(f *facts.Facts) []diagnose.SilentBroker {
 	if !e.Cluster.Usable() || !e.Basics.Partitions.Usable() {
 		return nil
 	}
+
 	out := slices.Clone(e.Basics.Silent)
 	if len(out) == 0 && e.GroupsReading.Status == diagnose.StatusUnreachable {
 		// Older evidence has no such list, but shows that no broker took a connection.
@@ -90,6 +95,7 @@ func listUnanswering(f *facts.Facts) []diagnose.SilentBroker {
 			}
 		}
 	}
+
 	return slices.DeleteFunc(out, func(s diagnose.SilentBroker) bool { return IsOffline(f, s.ID) })
 }
 

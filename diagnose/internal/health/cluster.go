@@ -16,14 +16,17 @@ func Cluster(f *facts.Facts) []diagnose.Health {
 	if len(b.Addresses) > 0 {
 		return []diagnose.Health{FromSigns(subject, countSign(diagnose.SignUnreachable, diagnose.ActNow, len(b.Addresses)), false)}
 	}
+
 	all := func(int32) bool { return true }
 	signs := slices.Concat(measureReach(f, all), measureController(f), measureReplicas(f), measureCoordinators(f), measureDisks(f, all))
+
 	// Disks, the quorum and metrics need permissions or exporters that many sites lack.
 	// They add signs; a diagnosis names them as blind spots where they are missing.
 	read := f.Evidence.Cluster.Usable() && (b.Partitions.Usable() || b.Partitions.Known() == diagnose.StatusSkipped)
 	if _, timedOut := FindSlowAnswers(f); timedOut {
 		read = false
 	}
+
 	out := []diagnose.Health{FromSigns(subject, signs, read)}
 	for _, id := range listAskedBrokers(f) {
 		this := func(other int32) bool { return other == id }
@@ -33,16 +36,20 @@ func Cluster(f *facts.Facts) []diagnose.Health {
 				signs = append(signs, CutOffSign(cutOff))
 			}
 		}
+
 		if broker := f.Broker(id); broker != nil {
 			for _, failure := range FailingRequests(broker) {
 				signs = append(signs, failure.Sign)
 			}
+
 			if slow := MeasureSlowness(broker); slow.Kind != "" {
 				signs = append(signs, slow.Sign)
 			}
 		}
+
 		out = append(out, FromSigns(facts.OfBroker(id), signs, read))
 	}
+
 	return out
 }
 
@@ -56,12 +63,14 @@ func listAskedBrokers(f *facts.Facts) []int32 {
 	for _, b := range f.BrokersAsked() {
 		ids = append(ids, b.ID)
 	}
+
 	t := f.Evidence.Target
 	for _, a := range OfflineBrokers(f) {
 		if (t.Broker == nil && t.Group == "") || (t.Broker != nil && *t.Broker == a.ID) {
 			ids = append(ids, a.ID)
 		}
 	}
+
 	slices.Sort(ids)
 	return slices.Compact(ids)
 }

@@ -18,6 +18,7 @@ func (g *group) holdsOnlyRetryTopics() bool {
 	for _, m := range state.Members {
 		held = append(held, m.Partitions...)
 	}
+
 	return len(held) > 0 && !slices.ContainsFunc(held, func(p diagnose.TopicPartition) bool {
 		return !readers.HidesDelay(g.Group, p.Topic) && (g.Kind == diagnose.ReaderConsumer || readers.Delay(p.Topic) == 0)
 	})
@@ -32,10 +33,12 @@ func (g *group) allowForDelay(signs []diagnose.Sign) []diagnose.Sign {
 	isOverdue := func(p timeline.Partition) bool {
 		return p.Lag > 0 && ((p.Delay == 0 && !p.HiddenDelay) || g.now.Sub(p.Arrived) > p.AllowWait())
 	}
+
 	for i, s := range signs {
 		behind := g.filter(func(p timeline.Partition) bool {
 			return p.Lag > 0 && (s.Partition.Topic == "" || p.TopicPartition == s.Partition)
 		})
+
 		switch {
 		case s.State != diagnose.Unwell || g.MaxLag > 0:
 		case !g.alerted() && !slices.ContainsFunc(g.parts, isOverdue):
@@ -44,6 +47,7 @@ func (g *group) allowForDelay(signs []diagnose.Sign) []diagnose.Sign {
 			signs[i] = withUrgency(s, diagnose.Today)
 		}
 	}
+
 	return signs
 }
 

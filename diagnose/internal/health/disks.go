@@ -24,9 +24,11 @@ func MeasureDisk(d diagnose.Disk) (diagnose.Sign, bool) {
 	if left, filling := FullIn(d); filling && paced(d) && d.Before.Foretells(d) {
 		s.Due = d.AsOf.Add(left)
 	}
+
 	if IsDiskFull(d) || !s.Due.IsZero() {
 		return s, true
 	}
+
 	s.Urgency = diagnose.Today
 	return s, low(d)
 }
@@ -68,11 +70,13 @@ func FullIn(d diagnose.Disk) (time.Duration, bool) {
 	if d.Before == nil || d.Usable < 0 || d.Before.Usable <= d.Usable || !d.AsOf.After(d.Before.At) {
 		return 0, false
 	}
+
 	perSecond := float64(d.Before.Usable-d.Usable) / d.AsOf.Sub(d.Before.At).Seconds()
 	left := float64(d.Usable) / perSecond
 	if left > diskAhead.Seconds() {
 		return 0, false
 	}
+
 	return time.Duration(left * float64(time.Second)), true
 }
 

@@ -55,6 +55,7 @@ func ListLastingErrors(b *facts.Broker) (out []LastingError) {
 		if !HasExcuse(e.Request, e.Error) || !b.Fresh() || !goesOn(b, e.Counter) {
 			continue
 		}
+
 		run := findLastRun(b, e.Counter)
 		recent := failingSpans * max(failingSpan, b.Scrapes.Every)
 		x := LastingError{Excuse: excuses[e.Error], IsOlder: run[0].From.Sub(b.Scrapes.Times[0]) < time.Minute && !e.Counter.Since.Before(b.Scrapes.Times[0])}
@@ -62,12 +63,14 @@ func ListLastingErrors(b *facts.Broker) (out []LastingError) {
 			Kind: diagnose.SignRequestErrors, Request: e.Request, Error: e.Error, Since: run[0].At, Count: int(facts.Total(run)),
 			PerMinute: e.Counter.Increase(e.Counter.Last.Add(-recent), e.Counter.Last) / recent.Minutes(),
 		}, e.Signal}
+
 		moves := listLeaderMoves(b)
 		x.AfterMove = slices.ContainsFunc(moves, func(at time.Time) bool { return at.Sub(x.Since).Abs() <= time.Minute+b.Scrapes.Every })
 		if x.isFrequent() && !isStillExcused(b, x) && hasOutlasted(x, moves, findLastReturn(b.Facts), e.Counter.Last) {
 			out = append(out, x)
 		}
 	}
+
 	slices.SortStableFunc(out, func(x, y LastingError) int { return cmp.Compare(y.PerMinute, x.PerMinute) })
 	return out
 }
@@ -108,11 +111,13 @@ func findLastReturn(f *facts.Facts) (at time.Time) {
 	for _, b := range f.Brokers {
 		at = facts.Latest(at, b.Start)
 	}
+
 	for _, r := range f.Evidence.Basics.Returns {
 		for _, back := range r.At {
 			at = facts.Latest(at, back)
 		}
 	}
+
 	return at
 }
 
@@ -129,11 +134,13 @@ func hasOutlasted(x LastingError, moves []time.Time, returned, until time.Time) 
 	if x.Excuse == OffsetReset || x.Excuse == TransactionEnds {
 		moves = nil
 	}
+
 	for _, at := range append(slices.Clone(moves), until) {
 		if at.Sub(from) >= excuseLasts {
 			return true
 		}
 		from = facts.Latest(from, at)
 	}
+
 	return false
 }

@@ -50,35 +50,43 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 	if _, described := facts.State(of); !described || !of.Usable() {
 		return FromSigns(facts.OfGroup(of.ID), nil, false)
 	}
+
 	g := &group{Group: of, Timeline: timeline.Of(f, of), f: f, now: f.At()}
 	g.kind, g.role = readers.KindOf(of), g.FindRole(g.unreadEntry())
 	g.parts = slices.Clone(g.Partitions)
 	total, summed := g.SumLag()
 	byOwner := g.parts
 	groupLag, _ := g.CountLag()
+
 	if of.Progress.Since.IsZero() && summed {
 		for _, p := range g.filter(func(p timeline.Partition) bool { return p.Dropped && p.Committed >= 0 }) {
 			total.Lag = max(0, total.Lag-p.Waiting())
 			total.In.PerMinute = max(0, total.In.PerMinute-p.In.PerMinute)
 		}
+
 		if len(g.parts) == 0 {
 			total.HiddenDelay = g.holdsOnlyRetryTopics()
 		}
+
 		byOwner = []timeline.Partition{total}
 		for i := range g.parts {
 			g.parts[i].Pause = cmp.Or(total.Pause, time.Duration(of.Habit.CommitPauseSeconds)*time.Second)
 		}
+
 		if len(g.parts) == 0 {
 			g.parts = byOwner
 		}
 	}
+
 	signs := slices.Concat(g.findDeleted(), g.findStalls(), g.findJumps(), g.findChurn(), g.findLosses())
 	if g.Count > 0 || g.assignsItself() {
 		signs = append(signs, g.allowForDelay(g.judgeByWait(g.findBehind(byOwner)))...)
 	}
+
 	if i := slices.IndexFunc(signs, func(s diagnose.Sign) bool { return s.Kind == diagnose.SignAbandoned }); i >= 0 {
 		signs = signs[i : i+1]
 	}
+
 	// A habit that exists and could not be read just now might excuse any of them.
 	hasHabit := of.Habit != diagnose.Habit{EarlierRunSeconds: of.Habit.EarlierRunSeconds, PlannedPause: of.Habit.PlannedPause}
 	if of.History.Status == diagnose.StatusTimeout && g.MaxLag == 0 && !g.alerted() && !hasHabit {
@@ -86,20 +94,25 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 			signs[i] = g.deferSign(signs[i], g.now.Add(time.Minute))
 		}
 	}
+
 	signs = slices.Concat(g.findRepeatedStalls(signs), g.replacePausedSigns(g.replaceUnreadSigns(signs)), g.findDiverted())
 	if len(signs) == 0 {
 		signs = slices.Concat(g.findUnmeasuredLag(), g.findUnseenDrop(), g.findEndedSync())
 	}
+
 	for i := range signs {
 		s := g.allowForOutage(signs[i])
 		if signs[i] = s; groupLag > s.Lag() && slices.Contains(lagSigns, s.Kind) {
 			signs[i].GroupLag = groupLag
 		}
+
 		if g.kind.Standby && s.Urgency == diagnose.ActNow {
 			signs[i].Urgency = diagnose.Today
 		}
+
 		signs[i].BrokersServed = isApartFromGap(s, f.Evidence.Watcher.Gap)
 	}
+
 	whole := summed && of.LagReading.Status != diagnose.StatusPartial && of.Progress.Status != diagnose.StatusPartial && !g.HasOfflinePartition()
 	return FromSigns(facts.OfGroup(of.ID), signs, whole)
 }
@@ -118,9 +131,11 @@ func (g *group) replaceUnreadSigns(signs []diagnose.Sign) []diagnose.Sign {
 		ofPace := s.Kind == diagnose.SignStalled || s.Kind == diagnose.SignBehind
 		return ofPace && slices.ContainsFunc(g.parts, func(p timeline.Partition) bool { return p.TopicPartition == s.Partition && g.wasCutShort(p) })
 	})
+
 	if len(signs) < before || g.LagReading.Status == diagnose.StatusTimeout || g.Progress.Status == diagnose.StatusTimeout {
 		signs = append(signs, g.deferSign(diagnose.Sign{Kind: diagnose.SignTimedOut}, g.now.Add(time.Minute)))
 	}
+
 	return signs
 }
 
@@ -140,21 +155,25 @@ func (g *group) findUnmeasuredLag() []diagnose.Sign {
 		return p.Lag > timeline.MarkerLag && p.Rests.IsZero() && g.now.Sub(p.Arrived) >= timeline.MinPatience
 	})
 	only, samples := history.FirstLag(g.Group)
+
 	if limit := g.f.Limits.LagGrowthRecords; limit > 0 && samples == 1 && only.Total >= limit && g.Progress.Since.IsZero() {
 		parts = g.filter(func(p timeline.Partition) bool { return p.Lag > 0 })
 	}
 	if len(parts) == 0 {
 		return nil
 	}
+
 	s := g.newSign(diagnose.SignBehind, diagnose.UrgencyUnknown, parts)
 	s.PerMinute = 0
 	s.BehindSeconds = 0
 	s.Due = g.now.Add(timeline.MinPatience)
+
 	for _, p := range parts {
 		if !p.Arrived.IsZero() {
 			s.BehindSeconds = max(s.BehindSeconds, int(g.now.Sub(p.Arrived).Seconds()))
 		}
 	}
+
 	return []diagnose.Sign{s}
 }
 
@@ -164,16 +183,20 @@ func (g *group) findUnseenDrop() []diagnose.Sign {
 	parts := g.filter(func(p timeline.Partition) bool {
 		return p.Dropped && !p.Moved && !p.Held && p.Committed >= 0 && p.In.PerMinute > 0 && !p.Oldest.IsZero() && g.now.Sub(p.Oldest) < unmissedAfter && g.now.Sub(p.Still) >= p.Patience()
 	})
+
 	if len(parts) == 0 {
 		return nil
 	}
+
 	for i := range parts {
 		parts[i].Lag = parts[i].Waiting()
 	}
+
 	s := g.newSign(diagnose.SignUnread, diagnose.UrgencyUnknown, parts)
 	if others, _ := g.CountLag(); others > 0 {
 		s.GroupLag = others + s.Records
 	}
+
 	return []diagnose.Sign{s}
 }
 
@@ -203,9 +226,11 @@ func (g *group) newSign(kind diagnose.SignKind, urgency diagnose.Urgency, parts 
 		s.Records += p.Lag
 		s.PerMinute += float64(int64(p.RecentArrival(g.now).PerMinute))
 	}
+
 	if !s.Since.IsZero() {
 		s.BehindSeconds = int(g.now.Sub(s.Since).Seconds())
 	}
+
 	return withUrgency(s, urgency)
 }
 
@@ -218,6 +243,7 @@ func withUrgency(s diagnose.Sign, u diagnose.Urgency) diagnose.Sign {
 	default:
 		s.State = diagnose.Unwell
 	}
+
 	return s
 }
 
@@ -238,16 +264,19 @@ func (g *group) findStalls() []diagnose.Sign {
 	if g.role.IsJob() && g.now.Sub(g.Started) < timeline.MinPatience/2 && g.MaxLag == 0 && len(g.Runs) > 0 && !g.failedIn(g.Runs[len(g.Runs)-1]) {
 		return nil // a job's next run has only just begun
 	}
+
 	var out []diagnose.Sign
 	for _, kind := range []diagnose.SignKind{diagnose.SignStalled, diagnose.SignUnread} {
 		parts := g.filter(func(p timeline.Partition) bool {
 			unowned := p.Owner == "" && p.Topic != "" && !g.Rebalancing
 			return p.Resting() && unowned == (kind == diagnose.SignUnread)
 		})
+
 		if len(parts) > 0 {
 			out = append(out, g.newStallSign(kind, parts))
 		}
 	}
+
 	return out
 }
 
@@ -256,25 +285,31 @@ func (g *group) newStallSign(kind diagnose.SignKind, parts []timeline.Partition)
 	if stalled := slices.DeleteFunc(slices.Clone(parts), func(p timeline.Partition) bool { return !p.IsOutage() }); len(stalled) > 0 {
 		parts = stalled
 	}
+
 	first := slices.MinFunc(parts, func(a, b timeline.Partition) int { return a.OutageAt().Compare(b.OutageAt()) })
 	if first.Untracked && kind == diagnose.SignStalled && g.MaxLag == 0 && !g.alerted() {
 		return g.newSign(kind, diagnose.UrgencyUnknown, parts) // some readers never commit, and no wait would tell
 	}
+
 	if kind == diagnose.SignStalled && !slices.ContainsFunc(parts, func(p timeline.Partition) bool { return !p.LagMayBeMarkers() }) {
 		return g.newSign(kind, diagnose.UrgencyUnknown, parts) // only the next record would tell
 	}
+
 	s := g.newSign(kind, diagnose.ActNow, parts)
 	s.Since = g.FindStop(slices.MinFunc(parts, func(a, b timeline.Partition) int { return g.FindStop(a).Compare(g.FindStop(b)) }))
 	if !slices.ContainsFunc(parts, func(p timeline.Partition) bool { return !p.SyncBlocked }) {
 		s = withUrgency(s, diagnose.Today) // these records are read on the source cluster
 	}
+
 	if haveHiddenDelays(parts) && g.MaxLag == 0 {
 		s = withUrgency(s, diagnose.Today)
 	}
+
 	s.Partial = g.stillConsumes()
 	if !first.IsOutage() && first.OutlastsUsualBatch() {
 		return withUrgency(s, diagnose.Today)
 	}
+
 	return g.deferSign(s, first.OutageAt())
 }
 
@@ -285,6 +320,7 @@ func (g *group) stillConsumes() bool {
 	for _, p := range g.filter(timeline.Partition.Resting) {
 		stalls[p.Owner] = true
 	}
+
 	return slices.ContainsFunc(g.parts, func(p timeline.Partition) bool {
 		moves := g.now.Sub(p.Still) < p.Patience()/2 || (p.Still.IsZero() && p.Out.PerMinute > 0)
 		return !stalls[p.Owner] || (moves && !p.Resting())
@@ -296,38 +332,47 @@ func (g *group) findUnread() []diagnose.Sign {
 	parts := g.filter(func(p timeline.Partition) bool {
 		return p.Lag > 0 && (!g.assignsItself() || p.Stalled())
 	})
+
 	if len(parts) == 0 {
 		if resting := g.filter(timeline.Partition.Resting); len(resting) > 0 {
 			return []diagnose.Sign{g.newStallSign(diagnose.SignStalled, resting)}
 		}
 		return nil
 	}
+
 	s := g.newSign(diagnose.SignUnread, diagnose.ActNow, parts)
 	entry := g.unreadEntry()
 	runs := g.CompleteRuns(entry)
 	var last timeline.Run
+
 	if len(runs) > 0 {
 		last = runs[len(runs)-1]
 	}
+
 	failed := g.failedIn(last)
 	firstWait := s.Since
 	active := g.lastActive(last, entry)
+
 	if !failed && !active.IsZero() {
 		s.Since = active
 	}
+
 	due := s.Since.Add(timeline.MinPatience)
 	if s.Partition.Topic != "" && !firstWait.IsZero() { // while nothing waited, nobody was missed
 		due = facts.Latest(firstWait, s.Since.Add(-g.measureLastSilence())).Add(timeline.MinPatience)
 	}
+
 	if moved := slices.MaxFunc(parts, func(a, b timeline.Partition) int { return a.Still.Compare(b.Still) }); moved.Topic != "" && !firstWait.IsZero() {
 		stopped := facts.Latest(firstWait, moved.Still) // it may have stopped long before it emptied
 		due = facts.Earliest(due, stopped.Add(max(timeline.OutageWait, moved.LongestPause())))
 	}
+
 	idle := g.now.Sub(s.Since)
 	pause := g.role.Pause
 	if !g.role.IsHabit && slices.ContainsFunc(g.findLosses(), func(x diagnose.Sign) bool { return x.Since.After(last.From) }) {
 		pause = 0 // it died, and a few runs don't show that it always ends so
 	}
+
 	switch {
 	case g.MaxLag > 0 && (s.Since.IsZero() || idle > g.MaxLag):
 	case g.assignsItself() && !g.kind.Standby && g.MaxLag == 0 && idle < abandonedAfter && slices.ContainsFunc(parts, g.BrokeItsPace):
@@ -354,9 +399,11 @@ func (g *group) findUnread() []diagnose.Sign {
 	default:
 		s = g.deferSign(s, due)
 	}
+
 	if g.assignsItself() && s.Kind == diagnose.SignUnread && slices.ContainsFunc(g.parts, timeline.Partition.KeepsUp) {
 		s.Partial, s.Since = true, cmp.Or(firstWait, s.Since) // its last commit was elsewhere
 	}
+
 	return []diagnose.Sign{s}
 }
 
@@ -384,6 +431,7 @@ func (g *group) failedIn(r timeline.Run) bool {
 	if g.Progress.Since.IsZero() { // only the watcher's sums have a past
 		return g.HasRestedThrough(r)
 	}
+
 	moved := slices.ContainsFunc(g.parts, func(p timeline.Partition) bool { return p.Still.After(r.From) })
 	return slices.ContainsFunc(g.parts, func(p timeline.Partition) bool {
 		return p.Rests.Before(r.From) && (p.Stalled() || (!moved && !p.Rests.IsZero() && !p.LagMayBeMarkers()))
@@ -397,12 +445,15 @@ func (g *group) lastActive(last timeline.Run, entry diagnose.UnreadGroup) time.T
 	if record, found := history.LastRecord(g.Group); found && g.History.Usable() && last.To.IsZero() {
 		at = facts.Latest(at, record.At)
 	}
+
 	for _, p := range g.parts {
 		at = facts.Latest(at, p.CommitAt)
 	}
+
 	if at.IsZero() {
 		return entry.Oldest
 	}
+
 	return at
 }
 
@@ -412,10 +463,12 @@ func (g *group) findChurn() []diagnose.Sign {
 	if len(at) < churnRebalances || g.now.Sub(at[len(at)-1]) > timeline.MinPatience || g.role.IsJob() {
 		return nil
 	}
+
 	s := diagnose.Sign{Kind: diagnose.SignChurn, Since: at[0], Count: len(at)}
 	for _, p := range g.parts {
 		s.Records += p.Lag
 	}
+
 	return []diagnose.Sign{withUrgency(s, diagnose.Today)}
 }
 

@@ -17,6 +17,7 @@ func Measure(f *facts.Facts) []diagnose.Health {
 			out = append(out, Group(f, g))
 		}
 	}
+
 	slices.SortStableFunc(out, func(a, b diagnose.Health) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
 	return out
 }
@@ -29,9 +30,11 @@ func FromSigns(subject string, signs []diagnose.Sign, readWhole bool) diagnose.H
 		h.State = signs[0].State
 		h.Urgency = signs[0].Urgency
 	}
+
 	if h.Healthy() && !readWhole {
 		h.State = diagnose.HealthUnknown
 		h.Urgency = diagnose.UrgencyUnknown
 	}
+
 	return h
 }

@@ -35,24 +35,29 @@ func (g *group) findBehind(parts []timeline.Partition) []diagnose.Sign {
 			byOwner[p.Owner] = append(byOwner[p.Owner], p)
 		}
 	}
+
 	var all []diagnose.Sign
 	for _, owner := range slices.Sorted(maps.Keys(byOwner)) {
 		if s, behind := g.measureBacklog(byOwner[owner]); behind {
 			all = append(all, s)
 		}
 	}
+
 	if len(all) == 0 {
 		return nil
 	}
+
 	slices.SortStableFunc(all, func(a, b diagnose.Sign) int {
 		return cmp.Or(diagnose.ByUrgency(a.Urgency, b.Urgency), cmp.Compare(b.BehindSeconds, a.BehindSeconds))
 	})
 	sum := all[0]
+
 	for _, s := range all[1:] {
 		if s.State == sum.State {
 			sum.Count, sum.Records, sum.PerMinute, sum.Due = sum.Count+s.Count, sum.Records+s.Records, sum.PerMinute+s.PerMinute, facts.Latest(sum.Due, s.Due)
 		}
 	}
+
 	return []diagnose.Sign{sum}
 }
 
@@ -63,28 +68,34 @@ func (g *group) measureBacklog(parts []timeline.Partition) (diagnose.Sign, bool)
 	s := diagnose.Sign{Kind: diagnose.SignBehind, Partition: worst.TopicPartition, HabitSeconds: int(worst.Pause.Seconds())}
 	var in, out float64
 	rated := true
+
 	for _, p := range timeline.AlignRates(parts, g.now) {
 		s.Records = s.Records + p.Lag
 		in = in + p.In.PerMinute
 		out = out + p.Out.PerMinute
+
 		if p.Lag > 0 {
 			s.Count++
 			rated = rated && p.In.Known() && (p.Out.Known() || p.Committed < 0)
 		}
 	}
+
 	patience := cmp.Or(g.MaxLag, g.allowLag(worst))
 	age := g.now.Sub(worst.Arrived)
 	if s.Records < timeline.FewRecords || (age < patience/2 && !worst.AwaitsPace()) {
 		return s, false
 	}
+
 	if out == 0 { // too young for a pace
 		s.Due = g.now.Add(timeline.MinPatience)
 		return withUrgency(s, diagnose.UrgencyUnknown), (age >= patience || worst.AwaitsPace()) && !g.role.IsJob()
 	}
+
 	delay := timeline.Minutes(float64(s.Records) / out)
 	s.BehindSeconds = int(delay.Seconds())
 	s.PerMinute = math.Round(in - out)
 	before := float64(s.Records) - (in-out)*timeline.MinPatience.Minutes()
+
 	// Timestamps that show no record may just be old.
 	arrivalSeen := in > 0 || worst.EndsObserved || out*worst.Recheck.Span().Minutes() >= 5 || worst.Topic == ""
 	switch shrinks := out > sameRate*in && arrivalSeen; {
@@ -118,9 +129,11 @@ func (g *group) measureBacklog(parts []timeline.Partition) (diagnose.Sign, bool)
 	default:
 		s = withUrgency(s, diagnose.Today)
 	}
+
 	if out > sameRate*in {
 		s.Due = g.now.Add(timeline.Minutes(float64(s.Records) / (out - in))).Truncate(time.Second)
 	}
+
 	return s, true
 }
 
@@ -141,8 +154,10 @@ func (g *group) findDeleted() []diagnose.Sign {
 		for _, p := range gone {
 			s.Records += p.Start - p.Committed
 		}
+
 		out = append(out, s)
 	}
+
 	if soon := g.filter(func(p timeline.Partition) bool {
 		return !p.ExpiresAt(timeline.FindTopic(g.Group, p.Topic), g.now).IsZero()
 	}); len(soon) > 0 {
@@ -153,11 +168,14 @@ func (g *group) findDeleted() []diagnose.Sign {
 				s.Partition = p.TopicPartition
 			}
 		}
+
 		if s.Due.Sub(g.now) <= time.Hour {
 			s = withUrgency(s, diagnose.ActNow)
 		}
+
 		out = append(out, s)
 	}
+
 	return out
 }
 
@@ -170,13 +188,16 @@ func (g *group) findJumps() []diagnose.Sign {
 		j := p.LastJump()
 		s := &back
 		size := j.From - j.To
+
 		if size < 0 {
 			s = &ahead
 			size = -size
 		}
+
 		if s == &ahead && j.To > p.End { // no record lies past the end
 			size = max(0, p.End-j.From)
 		}
+
 		// Past the end: the topic was created anew, and nothing is read twice.
 		if p.Topic == "" || float64(size) <= p.In.PerMinute/2 || j.From > p.End || (j.At.Before(g.f.From()) && p.Committed >= j.From) {
 			continue
@@ -184,12 +205,15 @@ func (g *group) findJumps() []diagnose.Sign {
 		if s == &ahead && g.wasJoining(j.At) {
 			continue
 		}
+
 		if s.Count++; j.At.After(s.Since) {
 			s.Since = j.At
 			s.Partition = p.TopicPartition
 		}
+
 		s.Records += size
 	}
+
 	all := []diagnose.Sign{withUrgency(back, diagnose.Today), withUrgency(ahead, diagnose.Today)}
 	return slices.DeleteFunc(all, func(s diagnose.Sign) bool { return s.Records < smallestJump })
 }
@@ -208,9 +232,11 @@ func (g *group) judgeByWait(behind []diagnose.Sign) []diagnose.Sign {
 	if g.MaxLag > 0 || g.role.IsJob() {
 		return behind
 	}
+
 	waiting := g.filter(func(p timeline.Partition) bool { return p.Lag > 0 && !p.Resting() })
 	isUnwell, wait := len(behind) > 0 && behind[0].State == diagnose.Unwell, g.MeasureWait()
 	urgency := diagnose.Today
+
 	switch starved := slices.DeleteFunc(g.ListStarved(), timeline.Partition.IsOutage); {
 	case len(starved) > 0 && isUnwell:
 		return []diagnose.Sign{withUrgency(behind[0], diagnose.ActNow)}
@@ -222,11 +248,13 @@ func (g *group) judgeByWait(behind []diagnose.Sign) []diagnose.Sign {
 	case len(waiting) == 0, g.Progress.Since.IsZero(), len(behind) == 0 && !g.HasDoubtfulQueue(), len(behind) > 0 && (behind[0].State != diagnose.Recovering || !g.FallsShort()):
 		return behind
 	}
+
 	s := g.newSign(diagnose.SignBehind, urgency, waiting)
 	s.Since, s.BehindSeconds, s.PerMinute = time.Time{}, int(wait.Seconds()), math.Round(g.MeasureShortfall())
 	if urgency != diagnose.ActNow && !g.IsOverdue() { // neither trouble yet, nor known to be well
 		s = g.deferSign(s, g.now.Add(max(time.Minute, timeline.OutageWait-wait)))
 	}
+
 	return []diagnose.Sign{s}
 }
 
@@ -235,11 +263,14 @@ func FindOutlook(g *diagnose.Group, h diagnose.Health) timeline.Outlook {
 	if g == nil || h.Urgency != diagnose.Today || g.MaxLagSeconds > 0 {
 		return timeline.Outlook{}
 	}
+
 	s, _ := h.Sign(diagnose.SignBehind)
 	outlook := timeline.FindOutlook(s)
+
 	// The sign's rates reach back to before a change. Cards print those since, so the deadline follows from them too.
 	if shift := timeline.FindShift(g); outlook.UrgentIn > 0 && shift.HasChanged() {
 		outlook.UrgentIn = min(outlook.UrgentIn, cmp.Or(shift.Now.Project(s.Lag()).UrgentIn, outlook.UrgentIn))
 	}
+
 	return outlook
 }

@@ -34,16 +34,19 @@ func FindOnset(f *facts.Facts, c facts.Counter, events ...timeline.Span) (facts.
 	withEvent := func(step facts.Step) bool {
 		return slices.ContainsFunc(events, func(e timeline.Span) bool { return overlaps(e, step) })
 	}
+
 	for _, step := range c.Steps {
 		if !withEvent(step) {
 			continue
 		}
+
 		// Before the window, errors may have come with events that aren't known.
 		from := facts.Latest(events[0].From.Add(-backgroundSpan), facts.Earliest(f.From(), step.From.Add(-backgroundSpan)))
 		if !slices.ContainsFunc(c.Within(from, step.From), func(x facts.Step) bool { return !withEvent(x) && perSecond(step) <= standsOut*perSecond(x) }) {
 			return step, true
 		}
 	}
+
 	return facts.Step{}, false
 }
 
@@ -72,6 +75,7 @@ func FindGroupErrors(f *facts.Facts) map[string]facts.GroupError {
 				if counters[b.ID] == nil {
 					counters[b.ID] = listErrorCounters(b)
 				}
+
 				for _, e := range counters[b.ID] {
 					if steps := ep.matchErrors(g, b, e); len(steps) > 0 {
 						fitting[g.ID] = append(fitting[g.ID], facts.GroupError{GroupTrouble: ep.GroupTrouble, Broker: b, Signal: e.Signal, Request: e.Request, Error: e.Error, Steps: steps})
@@ -80,6 +84,7 @@ func FindGroupErrors(f *facts.Facts) map[string]facts.GroupError {
 			}
 		}
 	}
+
 	out := map[string]facts.GroupError{}
 	for id, all := range fitting {
 		best := slices.MinFunc(all, func(x, y facts.GroupError) int {
@@ -88,6 +93,7 @@ func FindGroupErrors(f *facts.Facts) map[string]facts.GroupError {
 		best.Rivals = slices.DeleteFunc(listRivals(best, fitting), func(other string) bool { return other == id })
 		out[id] = best
 	}
+
 	return out
 }
 
@@ -107,6 +113,7 @@ func listEpisodes(f *facts.Facts, g *diagnose.Group) []episode {
 	if h.Healthy() || len(f.Brokers) == 0 || !slices.ContainsFunc(h.Signs, func(s diagnose.Sign) bool { return slices.Contains(troubleSigns, s.Kind) }) {
 		return nil
 	}
+
 	t := timeline.Of(f, g)
 	if t.Count == 0 {
 		left := t.Shrank.To
@@ -115,6 +122,7 @@ func listEpisodes(f *facts.Facts, g *diagnose.Group) []episode {
 		}
 		return []episode{{facts.GroupTrouble{Trouble: facts.Emptied, Began: cmp.Or(t.Shrank.From, left)}, left}}
 	}
+
 	var out []episode
 	parts := t.Partitions
 	if s, _ := h.Sign(diagnose.SignStalled); s.State == diagnose.Unwell {
@@ -123,12 +131,14 @@ func listEpisodes(f *facts.Facts, g *diagnose.Group) []episode {
 		})
 		out = append(out, episode{facts.GroupTrouble{Trouble: facts.Stuck, Began: s.Since, Topic: s.Partition.Topic, Partly: partly}, s.Since})
 	}
+
 	if i := slices.IndexFunc(parts, func(p timeline.Partition) bool { return p.LockedOut && p.Lag > 0 }); i >= 0 {
 		out = append(out, episode{facts.GroupTrouble{Trouble: facts.LockedOut, Began: t.Started, Topic: parts[i].Topic}, t.Started})
 	}
 	if h.State == diagnose.Unwell && !t.Shrank.To.IsZero() {
 		out = append(out, episode{facts.GroupTrouble{Trouble: facts.Shrunk, Began: t.Shrank.From}, t.Shrank.To})
 	}
+
 	return out
 }
 
@@ -138,16 +148,20 @@ func (ep episode) matchErrors(g *diagnose.Group, b *facts.Broker, e RequestError
 	if !ep.canCause(g, b, e) || !e.Counter.Covers(then.From.Add(-backgroundSpan)) || b.Scrapes.Before(then.From).IsZero() {
 		return nil
 	}
+
 	onset, began := FindOnset(b.Facts, e.Counter, then)
 	if !began {
 		return nil
 	}
+
 	steps := e.Counter.Within(onset.From, e.Counter.Last)
+
 	// Clients that are still there retry, and a routine error is over within seconds.
 	lasts := goesOn(b, e.Counter)
 	if (!lasts && ep.Trouble != facts.Emptied) || (isRoutine(b.Facts, e.Request, e.Error) && (!lasts || e.Counter.Last.Sub(onset.From) < timeline.MinPatience)) {
 		return nil
 	}
+
 	return steps
 }
 
@@ -174,6 +188,7 @@ func (ep episode) canCause(g *diagnose.Group, b *facts.Broker, e RequestErrors) 
 			return p.Leader == b.ID && (ep.Topic == "" || p.Topic == ep.Topic)
 		})
 	}
+
 	// Any broker answers these, and denies them before the client gets to join.
 	return ep.Trouble == facts.Emptied && (e.Request == "FindCoordinator" || e.Request == "Metadata") && !IsRoutineError(e.Error)
 }
@@ -189,22 +204,26 @@ func listRivals(e facts.GroupError, fitting map[string][]facts.GroupError) []str
 			out = append(out, id)
 		}
 	}
+
 	f := e.Broker.Facts
 	losses := slices.Concat(f.Evidence.Watcher.Losses, f.Evidence.Departures.Losses)
 	for _, u := range f.Evidence.Basics.Unread {
 		losses = append(losses, diagnose.Loss{Group: u.Group, Coordinator: u.Coordinator, By: u.Left})
 	}
+
 	then := timeline.Span{From: e.Steps[0].From.Add(-onsetSlack), To: e.Steps[0].At.Add(onsetSlack)}
 	restless := map[string]bool{}
 	for _, l := range losses {
 		restless[l.Group] = restless[l.Group] || (!l.By.IsZero() && !overlaps(then, facts.Step{From: l.By, At: l.By}))
 	}
+
 	toCoordinator := slices.Contains(joinRequests, e.Request) || slices.Contains(commitRequests, e.Request)
 	for _, l := range losses {
 		if !l.By.IsZero() && !restless[l.Group] && f.Group(l.Group) == nil && (!toCoordinator || l.Coordinator == e.Broker.ID) {
 			out = append(out, l.Group)
 		}
 	}
+
 	return facts.Unique(out)
 }
 

@@ -23,12 +23,15 @@ func (g *group) findEndedSync() []diagnose.Sign {
 	if !g.kind.Standby || len(dated) == 0 {
 		return nil
 	}
+
 	last := slices.MaxFunc(dated, func(a, b timeline.Partition) int { return a.Still.Compare(b.Still) })
 	if g.now.Sub(last.Still) < max(last.Patience(), g.MaxLag) {
 		return nil
 	}
+
 	s := g.newSign(diagnose.SignUnread, diagnose.UrgencyUnknown, dated)
 	s.Since = last.Still
+
 	return []diagnose.Sign{s}
 }
 
@@ -55,11 +58,13 @@ func (g *group) findDiverted() []diagnose.Sign {
 	if len(floods) == 0 {
 		return nil
 	}
+
 	d := slices.MaxFunc(floods, func(a, b diagnose.Diversion) int { return cmp.Compare(a.Records, b.Records) })
 	urgency := diagnose.UrgencyUnknown
 	if slices.ContainsFunc(floods, func(d diagnose.Diversion) bool { return d.Own }) {
 		urgency = diagnose.Today
 	}
+
 	return []diagnose.Sign{withUrgency(diagnose.Sign{
 		Kind: diagnose.SignDiverted, Partition: diagnose.TopicPartition{Topic: d.Topic}, Records: d.Records, Since: g.now.Add(-time.Duration(d.Seconds) * time.Second),
 	}, urgency)}

@@ -12,14 +12,17 @@ func measureReplicas(f *facts.Facts) []diagnose.Sign {
 	if !p.Usable() {
 		return nil
 	}
+
 	out := partitionSign(f, diagnose.SignLeaderless, diagnose.ActNow, p.Leaderless, FaultyPartitions(f, IsLeaderless))
 	if lagging := LaggingPartitions(f); len(lagging) > 0 {
 		out = append(out, partitionSign(f, diagnose.SignUnderReplicated, LaggingUrgency(lagging), len(lagging), lagging)...)
 	}
+
 	if offline := OfflineBrokers(f); len(offline) > 0 {
 		hit := FaultyPartitions(f, func(p diagnose.FaultyPartition) bool { return !IsLeaderless(p) && HasOfflineReplica(f, p) })
 		out = append(out, partitionSign(f, diagnose.SignUnderReplicated, OfflineUrgency(f, offline), CountOfflineCost(f).UnderReplicated, hit)...)
 	}
+
 	return out
 }
 
@@ -50,6 +53,7 @@ func LaggingUrgency(lagging []diagnose.FaultyPartition) diagnose.Urgency {
 			urgency = diagnose.Today
 		}
 	}
+
 	return urgency
 }
 

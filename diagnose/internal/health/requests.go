@@ -75,14 +75,17 @@ func listErrorCounters(b *facts.Broker) []RequestErrors {
 			request := cmp.Or(s.Labels["request"], "Produce")
 			code := s.Labels["error"]
 			listed := slices.ContainsFunc(out, func(e RequestErrors) bool { return e.Request == request && e.Error == code })
+
 			if listed || code == "NONE" {
 				continue
 			}
+
 			out = append(out, RequestErrors{signal, request, code, b.CounterWhere(signal, func(x diagnose.Series) bool {
 				return x.Labels["request"] == s.Labels["request"] && x.Labels["error"] == code
 			})})
 		}
 	}
+
 	return out
 }
 
@@ -110,9 +113,11 @@ func FailingRequests(b *facts.Broker) []RequestFailure {
 			out = append(out, RequestFailure{s, e.Signal})
 		}
 	}
+
 	slices.SortStableFunc(out, func(x, y RequestFailure) int {
 		return cmp.Or(diagnose.ByUrgency(x.Urgency, y.Urgency), cmp.Compare(y.Count, x.Count))
 	})
+
 	return out
 }
 
@@ -125,6 +130,7 @@ func goesOn(b *facts.Broker, c facts.Counter) bool {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -132,25 +138,30 @@ func measureRequestErrors(b *facts.Broker, e RequestErrors) (diagnose.Sign, bool
 	f := b.Facts
 	c := e.Counter
 	steps := c.Within(f.From(), f.At())
+
 	if len(steps) == 0 {
 		return diagnose.Sign{}, false
 	}
+
 	recent := failingSpans * max(failingSpan, b.Scrapes.Every)
 	s := diagnose.Sign{
 		Kind: diagnose.SignRequestErrors, State: diagnose.Unwell, Urgency: diagnose.Today, Request: e.Request, Error: e.Error,
 		Since: steps[0].At, Count: int(facts.Total(steps)), PerMinute: c.Increase(c.Last.Add(-recent), c.Last) / recent.Minutes(),
 	}
+
 	if e.Signal == diagnose.SignalWritesRefused {
 		return s, true // even one may be a lost record
 	}
 	if !goesOn(b, c) {
 		return s, false
 	}
+
 	before := f.From().Sub(b.Scrapes.Times[0])
 	if before >= recent && 2*c.Increase(time.Time{}, f.From())/before.Minutes() >= s.PerMinute {
 		s.Since = c.Steps[0].At
 		return s, b.Fresh() && s.PerMinute >= steadyErrorsPerMinute
 	}
+
 	return s, b.Fresh() && s.PerMinute >= newErrorsPerMinute
 }
 
@@ -163,5 +174,6 @@ func ListErrorsBeginning(b *facts.Broker, at time.Time) (out []RequestFailure) {
 			out = append(out, RequestFailure{diagnose.Sign{Request: e.Request, Error: e.Error, Since: steps[0].At, Count: int(facts.Total(steps))}, e.Signal})
 		}
 	}
+
 	return out
 }

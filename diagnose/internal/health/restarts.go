@@ -51,6 +51,7 @@ func RestartLoops(f *facts.Facts) map[int32]RestartLoop {
 			loops[id] = RestartLoop{id, restarts, cite(times), hasStartedSince(f.Broker(id), restarts[0].Add(-RestartTime))}
 		}
 	}
+
 	for _, x := range f.Evidence.Brokers {
 		if b := f.Broker(x.ID); b != nil && len(b.Scrapes.Starts) > 1 {
 			consider(x.ID, b.Scrapes.Starts[1:], func(times string) diagnose.Citation { // the first may be its very first
@@ -58,11 +59,13 @@ func RestartLoops(f *facts.Facts) map[int32]RestartLoop {
 			})
 		}
 	}
+
 	for i, x := range f.Evidence.Basics.Returns {
 		consider(x.Broker, x.At, func(times string) diagnose.Citation {
 			return facts.Cite(fmt.Sprintf("basics.returns[%d]", i), facts.OfBroker(x.Broker)+" came back into the cluster metadata "+times, f.Evidence.Watcher.Reading)
 		})
 	}
+
 	return loops
 }
 
@@ -72,6 +75,7 @@ func listOthersRestarts(f *facts.Facts, id int32) map[int32][]time.Time {
 	for _, b := range f.Brokers {
 		others[b.ID] = slices.Clone(b.Scrapes.Starts)
 	}
+
 	for _, returns := range f.Evidence.Basics.Returns {
 		others[returns.Broker] = append(others[returns.Broker], returns.At...)
 	}
@@ -112,6 +116,7 @@ func hasStartedSince(b *facts.Broker, since time.Time) diagnose.Answer {
 	case b.Fresh():
 		return diagnose.No
 	}
+
 	return diagnose.Unknown
 }
 

@@ -42,6 +42,7 @@ func MeasureSlowness(b *facts.Broker) Slowness {
 	if !b.Fresh() || IsOffline(b.Facts, b.ID) {
 		return s
 	}
+
 	observations := 0
 	since := b.Scrapes.Last().Add(-TailMemory)
 	for _, signal := range produceTails {
@@ -51,18 +52,21 @@ func MeasureSlowness(b *facts.Broker) Slowness {
 			observations = n
 		}
 	}
+
 	s.Fencings = listFencings(b)
 	if observations += len(s.Fencings); len(s.Fencings) > 0 {
 		if since = s.Fencings[0].At; wereWritesSlow(b, s.Fencings[0].From) {
 			observations++
 		}
 	}
+
 	if observations > 0 {
 		s.Sign = withUrgency(diagnose.Sign{Kind: diagnose.SignSlow, Since: since, Count: len(s.Fencings)}, diagnose.CanWait)
 	}
 	if observations > 1 {
 		s.Urgency = diagnose.Today
 	}
+
 	return s
 }
 
@@ -72,21 +76,25 @@ func compareTail(b *facts.Broker, signal diagnose.Signal, since time.Time) (ms f
 	f, writes := b.Facts, b.Counter(diagnose.SignalProduceRequests)
 	restarted := slices.ContainsFunc(f.Brokers, func(x *facts.Broker) bool { return x.Start.Add(RestartTime).After(since) })
 	ms, known := readLowest(b, signal, since, f.At())
+
 	if !known || ms < SlowTailMS || restarted || len(f.Evidence.Basics.Absent) > 0 || !writes.Covers(since) || !isWrittenTo(b) {
 		return 0, 0
 	}
 	if past, known := readLowest(b, signal, writes.Steps[0].At, since); known && ms >= slowerBy*past {
 		failed++
 	}
+
 	var peers []float64
 	for _, p := range f.Brokers {
 		if now, known := p.Now(signal); known && p != b && isWrittenTo(p) {
 			peers = append(peers, now)
 		}
 	}
+
 	if slices.Sort(peers); len(peers) > 0 && ms >= slowerBy*peers[len(peers)/2] {
 		failed++
 	}
+
 	return ms, failed
 }
 
@@ -121,6 +129,7 @@ func listFencings(b *facts.Broker) []facts.Step {
 	if state, known := b.Now(diagnose.SignalBrokerState); known && state != stateRunning {
 		return nil
 	}
+
 	var out []facts.Step
 	leaders := b.Gauge(diagnose.SignalLeaders)
 	for i := 1; i < len(leaders); i++ {
@@ -129,10 +138,12 @@ func listFencings(b *facts.Broker) []facts.Step {
 		if s.N == 0 || leaders[i].V > 0 || !settled || !s.At.After(b.Facts.From()) {
 			continue
 		}
+
 		if (b.Leaders.Now == 0 && b.Awaited != nil && *b.Awaited > 0) || (b.Leaders.Now > 0 && didPeersLoseReplicas(b, s)) {
 			out = append(out, s)
 		}
 	}
+
 	return out
 }
 
@@ -149,6 +160,7 @@ func FindSlowAnswers(f *facts.Facts) (subject string, found bool) {
 	if !answersSlowly(f) {
 		return "", false
 	}
+
 	all := []diagnose.Status{e.GroupsReading.Status, e.Basics.Controllers.Status, e.Basics.DisksReading.Status}
 	for _, g := range e.Groups {
 		if g.Status == diagnose.StatusTimeout && g.Coordinator >= 0 {
@@ -156,9 +168,11 @@ func FindSlowAnswers(f *facts.Facts) (subject string, found bool) {
 		}
 		all = append(all, g.LagReading.Status, g.Progress.Status, g.Progress.QuotasReading.Status)
 	}
+
 	if subject = nameCluster(f); len(e.Brokers) == 1 && e.Target == (diagnose.Target{Cluster: e.Target.Cluster}) {
 		subject = facts.OfBroker(e.Brokers[0].ID)
 	}
+
 	return subject, slices.Contains(all, diagnose.StatusTimeout) || (e.Cluster.Status == diagnose.StatusPartial && e.Survey.Unjudged > 0)
 }
 

@@ -21,15 +21,18 @@ func Describe(subject string, s diagnose.Sign, now time.Time) Words {
 	lag := describeLag(s)
 	records := say.Plural(s.Records, "record", "records")
 	where := "its partitions"
+
 	if s.Partition.Topic != "" {
 		where = say.Some([]string{s.Partition.Name()}, s.Count)
 	}
+
 	habit := func(words string) string {
 		if s.HabitSeconds == 0 {
 			return ""
 		}
 		return words + " " + say.Span(time.Duration(s.HabitSeconds)*time.Second) + ". "
 	}
+
 	const logs = "its consumers' logs"
 	switch s.Kind {
 	case diagnose.SignStalled:
@@ -86,6 +89,7 @@ func describeLag(s diagnose.Sign) string {
 	case s.PerMinute <= -1:
 		lag += " and shrinking"
 	}
+
 	return lag + "."
 }
 
@@ -95,12 +99,14 @@ func FormatLag(t *timeline.Timeline) (words string, known bool) {
 	if !known {
 		return "", false
 	}
+
 	if words = say.Count(lag); lag > 0 && slices.ContainsFunc(t.Partitions, func(p timeline.Partition) bool { return p.End < 0 }) {
 		words = "at least " + words
 	}
 	if age := t.MeasureWait(); age > 0 {
 		words += " (oldest record: " + say.Span(age) + ")"
 	}
+
 	return words, true
 }
 
@@ -124,9 +130,11 @@ func describeBehind(who string, s diagnose.Sign) Words {
 	case s.PerMinute >= 1:
 		w.Headline = who + " is falling behind, with " + say.Ago(time.Duration(s.BehindSeconds)*time.Second) + " of backlog"
 	}
+
 	if s.PerMinute < 0 && !s.Due.IsZero() {
 		w.Detail += " It should have caught up at about " + say.Clock(s.Due) + "."
 	}
+
 	return w
 }
 
@@ -170,5 +178,6 @@ func describeCutOff(who string, s diagnose.Sign) Words {
 
 	words.Detail = "Consumers still commit its records, but may have fetched them earlier. " +
 		"If it is down, the cluster reports that within a minute."
+
 	return words
 }

@@ -44,6 +44,7 @@ func concernsQuestion(f *facts.Facts, parts []diagnose.FaultyPartition) bool {
 	if t.Broker == nil && t.Group == "" && t.Topic == "" {
 		return true
 	}
+
 	topics := listAskedTopics(f)
 	return slices.ContainsFunc(parts, func(p diagnose.FaultyPartition) bool {
 		return (topics[p.Topic] && (t.Group == "" || health.IsLeaderless(p))) || (t.Broker != nil && slices.Contains(p.Replicas, *t.Broker))
@@ -66,11 +67,13 @@ func listAskedTopics(f *facts.Facts) map[string]bool {
 	if f.Evidence.Target.Group == "" {
 		return out
 	}
+
 	for _, g := range f.GroupsAsked() {
 		for _, topic := range history.ListTopics(g) {
 			out[topic] = true
 		}
 	}
+
 	return out
 }
 
@@ -85,6 +88,7 @@ func namePartitions(parts []diagnose.FaultyPartition, all int) string {
 			own = append(own, name)
 		}
 	}
+
 	return say.Some(append(own, internal...), max(all, len(parts)))
 }
 
@@ -110,6 +114,7 @@ func judgeCluster(f *facts.Facts, what string, r diagnose.Reading, judge func() 
 	default:
 		o = judge()
 	}
+
 	o.Subject = SubjectCluster(f)
 	return []diagnose.Outcome{o}
 }

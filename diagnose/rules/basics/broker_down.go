@@ -42,13 +42,16 @@ func judgeBrokerDown(f *facts.Facts) []diagnose.Outcome {
 		if len(offline) > 0 {
 			out = append(out, describeOfflineBrokers(f, offline, loops))
 		}
+
 		for _, id := range slices.Sorted(maps.Keys(loops)) {
 			if !slices.ContainsFunc(offline, func(a diagnose.AbsentBroker) bool { return a.ID == id }) {
 				out = append(out, describeRunningLoop(f, loops[id], !asksForBroker(f, id)))
 			}
 		}
+
 		return out
 	}
+
 	return judgeCluster(f, "the brokers", f.Evidence.Basics.Partitions.Reading, func() diagnose.Outcome { return diagnose.Excluded("all brokers are online") })
 }
 
@@ -58,9 +61,11 @@ func describeOfflineBrokers(f *facts.Facts, offline []diagnose.AbsentBroker, loo
 	slices.SortStableFunc(offline, func(a, b diagnose.AbsentBroker) int { return len(loops[b.ID].Restarts) - len(loops[a.ID].Restarts) })
 	loop, looping := loops[offline[0].ID]
 	var ids []string
+
 	for _, a := range offline {
 		ids = append(ids, fmt.Sprint(a.ID))
 	}
+
 	n, since, restarting := len(ids), health.OfflineSince(offline), health.MayBeRestarting(f, offline) && !looping
 	var v facts.Values
 	v.Text("brokers", say.List(ids))
@@ -73,16 +78,19 @@ func describeOfflineBrokers(f *facts.Facts, offline []diagnose.AbsentBroker, loo
 		Headline: who + say.Fitting(n, " is", " are") + " offline", Past: who + say.Fitting(n, " was", " were") + " offline",
 		Urgency: health.OfflineUrgency(f, offline), Facts: append(v, diagnose.FactYes("restarting", restarting)), Citations: citeOffline(f, offline, affected),
 	}
+
 	o.Summary, o.Impact = describeOfflineImpact(f)
 	if looping {
 		addLoop(&o, loop)
 		if o.Summary = describeLoop(loop) + " " + o.Summary; n == 1 {
 			o.Headline, o.Past = who+" keeps "+nameLoop(loop)+", and is offline now", who+" kept "+nameLoop(loop)
 		}
+
 		if o.Urgency != diagnose.ActNow {
 			o.Urgency = diagnose.Today
 		}
 	}
+
 	switch backBy := since.Add(health.RestartTime); {
 	case restarting:
 		o.Facts = append(o.Facts, diagnose.FactTime("back_by", backBy))
@@ -94,9 +102,11 @@ func describeOfflineBrokers(f *facts.Facts, offline []diagnose.AbsentBroker, loo
 	case o.Impact.UnderMinISR > 0:
 		o.Headline += "; " + say.Plural(o.Impact.UnderMinISR, "partition rejects", "partitions reject") + " writes"
 	}
+
 	if since.IsZero() {
 		o.Missing = []string{"when it went offline"}
 	}
+
 	return o
 }
 
@@ -112,6 +122,7 @@ func describeOfflineImpact(f *facts.Facts) (string, diagnose.Impact) {
 	if p.Leaderless > 0 {
 		out = append(out, namePartitions(listAffected(f, health.IsLeaderless), p.Leaderless)+" can't be read or written.")
 	}
+
 	if below := listAffected(f, health.IsUnderMinISR); p.BelowMin > 0 {
 		why := "the ISR is below min.insync.replicas."
 		if len(below) > 0 && !slices.ContainsFunc(below, func(p diagnose.FaultyPartition) bool { return p.MinInSync < len(p.Replicas) }) {
@@ -119,6 +130,7 @@ func describeOfflineImpact(f *facts.Facts) (string, diagnose.Impact) {
 		}
 		out = append(out, "Producers with acks=all can't write to "+namePartitions(below, p.BelowMin)+": "+why)
 	}
+
 	switch under := say.Plural(p.UnderReplicated, "partition is", "partitions are") + " under-replicated."; {
 	case len(out) == 1 && p.UnderReplicated > p.BelowMin:
 		out = append(out, under)
@@ -130,6 +142,7 @@ func describeOfflineImpact(f *facts.Facts) (string, diagnose.Impact) {
 	default:
 		out = []string{"No partition is affected. It may have been decommissioned."}
 	}
+
 	return strings.Join(out, " "), diagnose.Impact{Offline: p.Leaderless, UnderMinISR: p.BelowMin}
 }
 
@@ -141,14 +154,18 @@ func citeOffline(f *facts.Facts, offline []diagnose.AbsentBroker, affected []dia
 			out = append(out, facts.Cite("target_reading", f.Evidence.TargetReading.Error, f.Evidence.TargetReading))
 			continue
 		}
+
 		words := fmt.Sprintf("broker %d is missing from the cluster metadata, and hosts %s", a.ID, say.Plural(a.Partitions, "replica", "replicas"))
 		if !a.LastSeen.IsZero() {
 			words += "; last seen " + say.Clock(a.LastSeen)
 		}
+
 		out = append(out, facts.Cite(fmt.Sprintf("basics.absent[%d]", i), words, f.Evidence.Basics.Partitions.Reading))
 	}
+
 	if len(affected) > 0 {
 		out = append(out, citeFaulty(f, affected, "affected: "+namePartitions(affected, 0)))
 	}
+
 	return out
 }

@@ -80,16 +80,19 @@ func (l load) listStrains() []strain {
 			found = append(found, s)
 		}
 	}
+
 	gc := l.measurePauses()
 	add(strain{atGC, diagnose.SignalBrokerGC, "garbage collection takes " + say.Percent(gc) + " of the time", gc < stallingGC}, gc >= busyGC)
 	median, slow := l.findSlowStage(false)
 	add(median, slow)
 	busy, _ := l.measureHandlers()
+
 	if tail, ok := l.findSlowStage(true); !slow {
 		// Where few requests get through, the median takes minutes to move (measured).
 		tail.mild = busy < saturatedHandlers || tail.at == atFollowers
 		add(tail, ok)
 	}
+
 	add(strain{atHandlers, diagnose.SignalHandlerIdle, "request handlers are " + say.Percent(busy) + " busy", busy < saturatedHandlers}, busy >= busyHandlers)
 	return append(found, mild...)
 }
@@ -102,12 +105,14 @@ func listSlowness(slow health.Slowness) []strain {
 		words := fmt.Sprintf("it lost the leadership of %s by %s, without a restart", say.Plural(last.N, "partition", "partitions"), say.Clock(last.At))
 		out = append(out, strain{at: atMachine, signal: diagnose.SignalLeaders, words: words})
 	}
+
 	for _, stage := range produceStages {
 		if stage.tail == slow.Tail {
 			words := fmt.Sprintf("for %s, the slowest 1 %% of Produce requests have waited %s ms or more for %s", say.Span(health.TailMemory), say.Count(slow.TailMS), stage.at)
 			out = append(out, strain{at: stage.at, signal: stage.tail, words: words})
 		}
 	}
+
 	return out
 }
 
@@ -123,26 +128,31 @@ func (l load) findSlowStage(tail bool) (strain, bool) {
 	limit := float64(slowMedianMS)
 	slowAppend := float64(slowAppendMS)
 	which := "median"
+
 	if tail {
 		limit = health.SlowTailMS
 		slowAppend = slowMedianMS
 		which = "p99"
 	}
+
 	for _, stage := range produceStages {
 		signal := stage.median
 		if tail {
 			signal = stage.tail
 		}
+
 		ms := l.readSustained(signal)
 		if busy, known := l.measureHandlers(); known && busy < idleHandlers && stage.at == atHandlers && !tail {
 			continue // the percentile remembers a queue that has gone
 		}
+
 		sustained += ms
 		if ms > longest || (stage.at == atDisk && ms >= slowAppend) {
 			longest = max(longest, ms)
 			worst = strain{stage.at, signal, fmt.Sprintf("Produce requests wait %s ms for %s (%s %s)", say.Count(ms), stage.at, which, signal.MBean().Name), tail}
 		}
 	}
+
 	return worst, sustained >= limit && l.countWrites() >= health.MinWrites
 }
 
@@ -154,11 +164,14 @@ func (l load) readSustained(signal diagnose.Signal) float64 {
 			values = append(values, s.V)
 		}
 	}
+
 	if len(values) == 0 {
 		return 0
 	}
+
 	last := values[len(values)-1]
 	slices.Sort(values)
+
 	return min(last, values[len(values)/2])
 }
 
@@ -166,20 +179,25 @@ func (l load) readSustained(signal diagnose.Signal) float64 {
 func (l load) measureHandlers() (float64, bool) {
 	all := l.Gauge(diagnose.SignalHandlerIdle)
 	i := slices.IndexFunc(all, func(s diagnose.Sample) bool { return !s.T.Before(l.from) })
+
 	// A selector of the site's own may give the ratio instead of the count.
 	if i < 0 || i == len(all)-1 || all[i].V < float64(time.Second) {
 		return 0, false
 	}
+
 	first := all[i]
 	last := all[len(all)-1]
 	idle := (last.V - first.V) / float64(last.T.Sub(first.T))
+
 	if idle < 0 {
 		return 0, false
 	}
+
 	// On 3.9 the idle handlers of a controller in the same process add 1 (measured).
 	if !l.Estimated && !l.Start.IsZero() && last.V/float64(last.T.Sub(l.Start)) > 1.05 {
 		idle--
 	}
+
 	return min(1, max(0, 1-idle)), true
 }
 
@@ -199,16 +217,19 @@ func ListUnmeasured(f *facts.Facts) []string {
 	for _, stage := range produceStages {
 		load = append(load, stage.median)
 	}
+
 	var out []string
 	if w := f.Evidence.Basics.Activity.Writes; !w.OK() && w.Known() != diagnose.StatusSkipped {
 		out = append(out, "the topic's last write: "+w.Error)
 	}
+
 	for _, b := range f.BrokersAsked() {
 		lacks := func(signals ...diagnose.Signal) bool {
 			// Older recordings have asked for none of them.
 			return slices.ContainsFunc(signals, func(s diagnose.Signal) bool { return b.Signals[s].Known() != diagnose.StatusSkipped }) &&
 				slices.ContainsFunc(signals, func(s diagnose.Signal) bool { return !b.Signals[s].Usable() })
 		}
+
 		if lacks(load...) {
 			out = append(out, "how long Produce requests wait")
 		}
@@ -216,5 +237,6 @@ func ListUnmeasured(f *facts.Facts) []string {
 			out = append(out, "whether ISRs shrink and expand")
 		}
 	}
+
 	return out
 }

@@ -54,16 +54,20 @@ func judgeBrokerOverloaded(f *facts.Facts) []diagnose.Outcome {
 	alerted := isAlerted(f, measure.Load|measure.Memory)
 	var out []diagnose.Outcome
 	brokers := f.BrokersAsked()
+
 	if _, timedOut := f.HealthOf(f.TargetSubject()).Sign(diagnose.SignTimedOut); timedOut {
 		brokers = f.Brokers
 	}
+
 	for _, b := range brokers {
 		if _, asked := b.Signals[diagnose.SignalHandlerIdle]; !asked {
 			continue
 		}
+
 		l, measured := measureLoad(b)
 		busy, visible := l.measureHandlers()
 		var o diagnose.Outcome
+
 		switch strains, slow := l.listStrains(), health.MeasureSlowness(b); {
 		case measured && len(strains) > 0 && (!strains[0].mild || (alerted && len(slow.Fencings) == 0)):
 			o = describeOverload(f, b, strains)
@@ -78,9 +82,11 @@ func judgeBrokerOverloaded(f *facts.Facts) []diagnose.Outcome {
 		default:
 			o = diagnose.Excluded("its request handlers are %s busy", say.Percent(busy))
 		}
+
 		o.Subject = b.Subject()
 		out = append(out, o)
 	}
+
 	return out
 }
 
@@ -92,45 +98,56 @@ func describeOverload(f *facts.Facts, b *facts.Broker, strains []strain) diagnos
 	if threadSettings[worst.at] != "" {
 		state = "overloaded"
 	}
+
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Summary: say.Upper(worst.words) + ".",
 		Headline: fmt.Sprintf("Broker %d is %s: requests wait for %s", b.ID, state, worst.at), Past: fmt.Sprintf("Broker %d was %s", b.ID, state),
 	}
+
 	if worst.mild && worst.signal == diagnose.SignalHandlerIdle {
 		o.Headline, o.Past, o.Urgency = fmt.Sprintf("Broker %d is near its capacity", b.ID), fmt.Sprintf("Broker %d was near its capacity", b.ID), diagnose.CanWait
 	}
+
 	if worst.at == atMachine {
 		o.Headline, o.Past = fmt.Sprintf("Broker %d stalled and was fenced", b.ID), fmt.Sprintf("Broker %d stalled and was fenced", b.ID)
 		o.Summary += " Writes to them may have timed out."
 	}
+
 	if !worst.mild && worst.at != atFollowers && isSwamped(f, b) {
 		o.Urgency = diagnose.ActNow
 		o.Summary = o.Summary + " My own requests time out."
 	}
+
 	for _, s := range strains {
 		o.Citations = append(o.Citations, b.Cite(s.signal, s.words))
 	}
+
 	o.Citations[0].Restated = true
 	if _, known := b.Now(diagnose.SignalProduceLocalP50); !known {
 		o.Missing = append(o.Missing, "percentiles of Produce requests: a slow disk keeps handlers busy too")
 	}
+
 	if len(b.Gauge(diagnose.SignalHandlerIdle)) == 0 {
 		o.Missing = append(o.Missing, "how busy its request handlers are: percentiles remember a queue that has gone")
 	}
 	if !f.Evidence.Cluster.Usable() {
 		o.Missing = append(o.Missing, "which partitions it leads, and their ISRs")
 	}
+
 	var values facts.Values
 	values.Text("broker", fmt.Sprint(b.ID))
 	values.Text("waits_for", string(worst.at))
+
 	if n, err := strconv.Atoi(b.Settings[threadSettings[worst.at]].Value); err == nil {
 		values.Count("threads", n)
 		values.Count("more_threads", 2*n)
 	}
+
 	if peer := findStrainedBroker(f); worst.at == atFollowers && peer != nil {
 		o.Summary += fmt.Sprintf(" Broker %d is slow itself.", peer.ID)
 		o.Aside = f.Evidence.Target.Broker == nil
 	}
+
 	a := f.Evidence.Basics.Activity
 	if i := slices.IndexFunc(a.Traffic, func(t diagnose.TopicTraffic) bool { return t.Broker == b.ID }); i >= 0 {
 		t := a.Traffic[i]
@@ -140,14 +157,17 @@ func describeOverload(f *facts.Facts, b *facts.Broker, strains []strain) diagnos
 			values.Text("topic", t.Topic)
 		}
 	}
+
 	leaders, skewed := compareLeaders(f, b)
 	if leaders != "" {
 		o.Citations = append(o.Citations, facts.Cite(b.Path("leading"), leaders, f.Evidence.Cluster.Reading))
 	}
+
 	if skewed {
 		o.Summary += " " + say.Upper(leaders) + "."
 		o.Citations[len(o.Citations)-1].Restated = true
 	}
+
 	o.Facts = slices.Concat(values, facts.Values{diagnose.FactYes("skewed", skewed)})
 	return o
 }
@@ -159,12 +179,14 @@ func findStrainedBroker(f *facts.Facts) *facts.Broker {
 		if len(health.MeasureSlowness(b).Fencings) > 0 {
 			return b
 		}
+
 		if l, ok := measureLoad(b); ok {
 			if s := l.listStrains(); len(s) > 0 && !s[0].mild && s[0].at != atFollowers {
 				return b
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -179,10 +201,13 @@ func compareLeaders(f *facts.Facts, b *facts.Broker) (words string, skewed bool)
 			led = led + *p.Leading
 		}
 	}
+
 	if peers == 0 || b.Leading == nil {
 		return "", false
 	}
+
 	own := *b.Leading
 	usual := led / peers
+
 	return fmt.Sprintf("it leads %s, its peers average %s", say.Plural(own, "partition", "partitions"), say.Count(usual)), own >= max(usual*3/2, usual+10)
 }

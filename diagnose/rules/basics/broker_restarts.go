@@ -33,6 +33,7 @@ func describeLoop(l health.RestartLoop) string {
 	default:
 		did = "has left the cluster and come back"
 	}
+
 	return fmt.Sprintf("Broker %d %s %d times since %s.", l.Broker, did, len(l.Restarts), say.Clock(l.Restarts[0]))
 }
 
@@ -50,9 +51,11 @@ func describeRunningLoop(f *facts.Facts, l health.RestartLoop, aside bool) diagn
 		Summary: describeLoop(l) + " It runs now. Each time its partitions lose a replica, and those without another go offline.",
 		Facts:   []diagnose.Fact{diagnose.FactText("brokers", id), diagnose.FactText("broker", id), diagnose.FactYes("restarting", false)},
 	}
+
 	if l.Restarted != diagnose.No {
 		o.Missing = []string{"whether somebody restarts it on purpose"}
 	}
+
 	if slices.ContainsFunc(f.Evidence.Brokers, func(x diagnose.Broker) bool {
 		b := f.Broker(x.ID)
 		return b != nil && x.ID != l.Broker && len(b.Counter(diagnose.SignalEvictions).Within(l.Restarts[0], f.At())) > 0
@@ -60,6 +63,7 @@ func describeRunningLoop(f *facts.Facts, l health.RestartLoop, aside bool) diagn
 		o.Alternatives = []diagnose.Alternative{{Class: diagnose.FollowerChurn, Because: "other brokers have evicted fetch sessions meanwhile, and its fetchers take new ones at each start"}}
 		o.Decides = "whether the evictions end once broker " + id + " stays up"
 	}
+
 	addLoop(&o, l)
 	return o
 }

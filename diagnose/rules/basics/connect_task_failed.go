@@ -50,19 +50,23 @@ func judgeConnectors(f *facts.Facts) []diagnose.Outcome {
 	if connect.Known() == diagnose.StatusSkipped {
 		return nil
 	}
+
 	var out []diagnose.Outcome
 	for i, c := range connect.Failed {
 		if asksForConnector(f, c) {
 			out = append(out, DescribeFailedConnector(f, i))
 		}
 	}
+
 	if len(out) > 0 {
 		return out
 	}
+
 	o := diagnose.Excluded("Connect has %s, and no failed task that concerns %s", say.Plural(connect.Connectors, "connector", "connectors"), f.TargetSubject())
 	if !connect.OK() {
 		o = diagnose.Blind(diagnose.NeedConnect, connect.Error)
 	}
+
 	o.Subject = f.TargetSubject()
 	return []diagnose.Outcome{o}
 }
@@ -72,10 +76,12 @@ func asksForConnector(f *facts.Facts, c diagnose.FailedConnector) bool {
 	if trigger := f.Evidence.Trigger; trigger != nil && trigger.Labels["connector"] != "" {
 		return strings.Trim(trigger.Labels["connector"], `"`) == c.Name // JMX quotes names like a->b.MirrorSourceConnector
 	}
+
 	if t.Group != "" {
 		g := f.Group(t.Group)
 		return c.Group == t.Group || (g != nil && g.ProtocolType == "connect")
 	}
+
 	return t.Broker == nil && (t.Topic == "" || c.UsesTopic)
 }
 
@@ -84,6 +90,7 @@ func DescribeFailedConnector(f *facts.Facts, i int) diagnose.Outcome {
 	c, path := f.Evidence.Connect.Failed[i], fmt.Sprintf("connect.failed[%d]", i)
 	o := diagnose.Outcome{Answer: diagnose.Yes, Subject: subjects.OfConnector(c.Name), Headline: "Connector " + c.Name + " has failed", Past: "Connector " + c.Name + " had failed"}
 	who := "the connector"
+
 	if c.FailedTasks > 0 {
 		who = fmt.Sprintf("task %d", c.Task)
 	}
@@ -93,9 +100,11 @@ func DescribeFailedConnector(f *facts.Facts, i int) diagnose.Outcome {
 	if c.Group != "" {
 		o.Subject = facts.OfGroup(c.Group)
 	}
+
 	if o.Urgency = diagnose.Today; c.Stops() {
 		o.Urgency = diagnose.ActNow
 	}
+
 	o.Summary = fmt.Sprintf("%s on worker %s failed with %s. %s", say.Upper(who), c.Worker, cmp.Or(c.Exception, "an unknown error"), describeConnectorHarm(c))
 	if g := f.Group(c.Group); g != nil {
 		if last, read := history.LastLag(g); read {
@@ -103,14 +112,17 @@ func DescribeFailedConnector(f *facts.Facts, i int) diagnose.Outcome {
 		}
 		o.Summary += " Lag is " + say.Count(o.Impact.Lag) + "."
 	}
+
 	read := f.Evidence.Connect.Reading
 	if c.Message != "" {
 		o.Citations = append(o.Citations, facts.Cite(path+".message", "root cause: "+c.Message, read))
 	}
+
 	o.Citations = append(o.Citations, facts.Cite(path, fmt.Sprintf("Connect reports %s as FAILED, and %d of %s as RUNNING", who, c.RunningTasks, say.Plural(c.Tasks, "task", "tasks")), read))
 	values := facts.Values{diagnose.FactText("connector_path", escapePath(c.Name)), diagnose.FactYes("in_converter", c.InConverter)}
 	values.Text("exception", c.Exception)
 	o.Facts = values
+
 	return o
 }
 

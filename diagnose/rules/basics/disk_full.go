@@ -43,6 +43,7 @@ func judgeDiskFull(f *facts.Facts) []diagnose.Outcome {
 	if f.Evidence.Basics.DisksReading.Known() == diagnose.StatusSkipped || Unreachable(f.Evidence) {
 		return nil
 	}
+
 	var out []diagnose.Outcome
 	for i, d := range f.Evidence.Basics.Disks {
 		if s, ok := health.MeasureDisk(d); ok || isAlertedDisk(f, d) {
@@ -52,14 +53,17 @@ func judgeDiskFull(f *facts.Facts) []diagnose.Outcome {
 			out = append(out, o)
 		}
 	}
+
 	for i, a := range f.Evidence.Basics.Absent {
 		if j := slices.IndexFunc(a.Disks, func(a0 diagnose.Disk) bool { return health.RanOutOfDisk(a, a0) }); j >= 0 {
 			out = append(out, describeDisk(f, a.Disks[j], 0, true, fmt.Sprintf("basics.absent[%d].disks[%d]", i, j)))
 		}
 	}
+
 	if len(out) > 0 {
 		return out
 	}
+
 	return judgeCluster(f, "the brokers' disks", f.Evidence.Basics.DisksReading, func() diagnose.Outcome {
 		if slices.ContainsFunc(f.Evidence.Basics.Disks, func(d diagnose.Disk) bool { return d.Total < 0 }) {
 			return diagnose.Outcome{Answer: diagnose.No, Because: "no log directory is offline; how full the disks are is not visible before Kafka 3.3"}
@@ -67,6 +71,7 @@ func judgeDiskFull(f *facts.Facts) []diagnose.Outcome {
 		if len(f.Evidence.Basics.Absent) > 0 || f.Evidence.Basics.DisksReading.Status == diagnose.StatusPartial {
 			return diagnose.Excluded("the disks that could be read have room")
 		}
+
 		return diagnose.Excluded("every disk has room")
 	})
 }
@@ -77,15 +82,18 @@ func describeDisk(f *facts.Facts, d diagnose.Disk, left time.Duration, down bool
 	who := fmt.Sprintf("Broker %d", d.Broker)
 	state := "filling"
 	seen := d.Dir + " is offline"
+
 	if !d.Failed {
 		seen = fmt.Sprintf("%s has %s of %s free", d.Dir, say.Bytes(float64(d.Usable)), say.Bytes(float64(d.Total)))
 	}
+
 	unnoticed := !down && !health.IsDiskFull(d) && f.Evidence.Target.Group != ""
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: facts.OfBroker(d.Broker), Aside: !asksForBroker(f, d.Broker) || unnoticed, NextLookSeconds: 300,
 		Headline: who + "'s disk is nearly full", Past: who + "'s disk was full, or nearly",
 		Summary: seen + ". The broker stops at the first write that fails.", Citations: []diagnose.Citation{facts.Cite(path, seen, d.Reading)},
 	}
+
 	o.Citations[0].Restated = !down && !d.Failed
 	switch {
 	case down:
@@ -100,9 +108,11 @@ func describeDisk(f *facts.Facts, d diagnose.Disk, left time.Duration, down bool
 	case left > 0:
 		o.Headline = who + "'s disk will be full in " + say.Ago(left)
 	}
+
 	if d.Failed {
 		state = "given up"
 	}
+
 	o.Facts = []diagnose.Fact{diagnose.FactText("broker", fmt.Sprint(d.Broker)), diagnose.FactText("dir", d.Dir), diagnose.FactText("state", state)}
 	return o
 }
@@ -118,8 +128,10 @@ func diskCovers(f *facts.Facts, cause, symptom diagnose.Finding) bool {
 	if cause.Subject == symptom.Subject {
 		return true
 	}
+
 	b := f.Evidence.Basics
 	failed := slices.ContainsFunc(b.Disks, func(d diagnose.Disk) bool { return d.Failed && facts.OfBroker(d.Broker) == cause.Subject })
+
 	return failed && symptom.Class != diagnose.BrokerDown && !slices.ContainsFunc(b.Partitions.Faulty, func(p diagnose.FaultyPartition) bool {
 		return !slices.ContainsFunc(health.OutOfSync(p), func(id int32) bool { return facts.OfBroker(id) == cause.Subject })
 	})
@@ -132,6 +144,7 @@ func nameLargestTopics(f *facts.Facts, d diagnose.Disk, o *diagnose.Outcome) {
 		if t.Broker != d.Broker || t.Dir != d.Dir {
 			continue
 		}
+
 		words := DescribeStoredTopic(t)
 		o.Citations = append(o.Citations, facts.Cite(fmt.Sprintf("basics.activity.stored[%d]", i), words, d.Reading))
 		if first && t.Bytes >= (d.Total-d.Usable)/10 {
@@ -141,6 +154,7 @@ func nameLargestTopics(f *facts.Facts, d diagnose.Disk, o *diagnose.Outcome) {
 				o.Facts = append(o.Facts, describeRetentionFacts(t)...)
 			}
 		}
+
 		first = false
 	}
 }
@@ -171,14 +185,17 @@ func describeRetention(t diagnose.StoredTopic) string {
 	if age := describeRetentionTime(t); age != "" {
 		limits = append(limits, age)
 	}
+
 	if t.RetentionBytes > 0 {
 		limits = append(limits, say.Bytes(float64(t.RetentionBytes))+" a partition")
 	}
+
 	switch {
 	case t.Compacted:
 		return "compacted"
 	case t.RetentionMS == 0:
 		return "retention unknown"
 	}
+
 	return "retention " + cmp.Or(strings.Join(limits, " or "), "unlimited")
 }

@@ -46,20 +46,25 @@ func judgeGroupWithoutMembers(f *facts.Facts) []diagnose.Outcome {
 		o.Subject = facts.OfGroup(g.ID)
 		out = append(out, o)
 	}
+
 	if f.Evidence.Target.Group != "" || f.Evidence.Survey.Groups > 0 {
 		return out
 	}
+
 	for i, u := range f.Evidence.Basics.Unread {
 		if f.Group(u.Group) != nil || !isStoppedService(u, f.At()) {
 			continue
 		}
+
 		o := describeUnreadGroup(f, u, "left", fmt.Sprintf("basics.unread[%d]", i), f.Evidence.Basics.UnreadReading)
 		o.Aside = (f.Evidence.Target.Broker != nil && *f.Evidence.Target.Broker != u.Coordinator) || f.Evidence.Target.Topic != ""
 		if o.Provisional { // as health has it for a group that was read whole
 			o.Urgency = diagnose.UrgencyUnknown
 		}
+
 		out = append(out, o)
 	}
+
 	return out
 }
 
@@ -85,31 +90,37 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 	case !lagRead:
 		return diagnose.Blind(diagnose.NeedLag, "its lag is not known")
 	}
+
 	waiting := lag.Total
 	if waiting == 0 {
 		return diagnose.Excluded("the group is empty and has no lag")
 	}
+
 	u, path, how := gatherUnreadGroup(f, g, waiting)
 	h := f.HealthOf(facts.OfGroup(g.ID))
 	sign, _ := h.Sign(diagnose.SignUnread)
 	excused := len(h.Signs) > 0 && h.Signs[0].State == diagnose.Well // even where a partition could not be read
 	skipped := f.Evidence.Target.Group == "" && !isStoppedService(u, f.At())
+
 	switch {
 	case u.Assigns, readers.KindOf(g).NeverJoins:
 		return diagnose.Excluded("its consumers use assign(): they commit without joining")
 	case sign.Kind == "" && (excused || h.State != diagnose.HealthUnknown || skipped):
 		return diagnose.Excluded("it is read at times only, or has nothing to read")
 	}
+
 	o := describeUnreadGroup(f, u, how, path, g.Reading)
 	if period := time.Duration(g.Habit.RunPauseSeconds) * time.Second; period > 0 && sign.Kind != "" && !u.Left.IsZero() && f.At().Sub(u.Left) > period {
 		o.Headline = "Group " + g.ID + " has missed a run"
 		o.Past = "Group " + g.ID + " missed a run"
 		o.Summary = "It is a job that runs about every " + say.Ago(period) + ", and has no consumers. " + o.Summary
 	}
+
 	earlierRunsUnknown := !g.History.OK() && g.Habit.RunPauseSeconds == 0 && u.EmptyBeforeSeconds == 0
 	if earlierRunsUnknown && len(o.Missing) == 0 && !o.Provisional {
 		o.Missing = append(o.Missing, "whether it is a job between two runs: its earlier runs couldn't be read")
 	}
+
 	if o.Urgency = sign.Urgency; sign.State == diagnose.HealthUnknown && sign.Due.IsZero() {
 		switch {
 		case !readers.KindOf(g).ByHand:
@@ -117,11 +128,14 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 		case !o.Provisional:
 			o.Summary += " It was a console consumer."
 		}
+
 		o.Missing = append(o.Missing, "whether anybody depends on it")
 	}
+
 	if _, job := h.Sign(diagnose.SignBetweenRuns); job && sign.Kind == "" { // the read of its habit timed out
 		o.Urgency = diagnose.UrgencyUnknown
 	}
+
 	return o
 }
 
@@ -131,31 +145,38 @@ func gatherUnreadGroup(f *facts.Facts, g *diagnose.Group, waiting int64) (u diag
 	path = history.StatePath(g)
 	how = "left"
 	u = diagnose.UnreadGroup{Group: g.ID, Coordinator: g.Coordinator, Waiting: waiting}
+
 	if i := slices.IndexFunc(f.Evidence.Basics.Unread, func(u diagnose.UnreadGroup) bool { return u.Group == g.ID }); i >= 0 {
 		u = f.Evidence.Basics.Unread[i]
 		u.Waiting = waiting
 	}
+
 	if u.Oldest.Before(u.LastCommit) && slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool {
 		return p.Committed >= 0 && p.Waiting() > 1 && (p.Committed < p.Start || p.Oldest.IsZero())
 	}) {
 		u.Oldest = time.Time{} // deleted, or without a timestamp: the search for it ran into the past
 	}
+
 	if last, found := history.LastCommit(g); found && last.At.After(u.LastCommit) {
 		u.LastCommit = last.At
 	}
+
 	for _, p := range f.Past {
 		if p.Group != g.ID || p.Last == nil {
 			continue
 		}
+
 		how = p.Last.How
 		if u.Left.IsZero() {
 			u.Left = p.Last.At
 		}
+
 		if u.LastHost == "" {
 			u.LastHost = p.Last.Host
 			u.LastClient = p.Last.Client
 		}
 	}
+
 	return u, path, how
 }
 
@@ -169,6 +190,7 @@ func describeUnreadGroup(f *facts.Facts, u diagnose.UnreadGroup, how, path strin
 		Citations: []diagnose.Citation{facts.Restated(facts.Cite(path, "the group is Empty, with lag "+say.Count(u.Waiting), r))},
 		Facts:     []diagnose.Fact{diagnose.FactText("group", u.Group)},
 	}
+
 	switch {
 	case !u.Left.IsZero():
 		o.Summary = "Its last consumer" + describeHost(u.LastHost) + " " + how + " at " + say.Clock(u.Left) + "."
@@ -179,20 +201,24 @@ func describeUnreadGroup(f *facts.Facts, u diagnose.UnreadGroup, how, path strin
 		o.Summary = "I can't see since when."
 		o.Missing = append(o.Missing, "who read it last, and until when")
 	}
+
 	o.Summary += " Lag is "
 	if g := f.Group(u.Group); g != nil && g.Progress.Status == diagnose.StatusPartial {
 		o.Summary += "at least "
 	}
+
 	o.Summary += say.Count(u.Waiting)
 	if !u.Oldest.IsZero() && u.Oldest.Before(f.At()) {
 		o.Summary += " (oldest record: " + say.Span(f.At().Sub(u.Oldest)) + ")"
 	}
+
 	o.Summary += "."
 	if gone := f.At().Sub(u.Left); !u.Left.IsZero() && gone < timeline.MinPatience {
 		o.Provisional, o.Summary = true, o.Summary+" If it is a restart, expect a consumer by "+say.Clock(u.Left.Add(timeline.MinPatience))+"."
 		o.Decides = "whether a consumer is back by " + say.Clock(u.Left.Add(timeline.MinPatience))
 		o.NextLookSeconds = max(15, int((timeline.MinPatience-gone)/time.Second)+1)
 	}
+
 	return o
 }
 

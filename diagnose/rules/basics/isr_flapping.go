@@ -44,6 +44,7 @@ func judgeISRFlapping(f *facts.Facts) []diagnose.Outcome {
 	if f.Evidence.Target.Group != "" || len(f.Evidence.Basics.Absent) > 0 {
 		return nil
 	}
+
 	flaps := map[int32][]facts.Step{}
 	most := 0
 	for _, b := range f.Brokers {
@@ -52,16 +53,19 @@ func judgeISRFlapping(f *facts.Facts) []diagnose.Outcome {
 			most = max(most, len(flaps[b.ID]))
 		}
 	}
+
 	if most >= minFlaps {
 		return []diagnose.Outcome{describeFlapping(f, flaps)}
 	}
 	if !isAlerted(f, measure.ISRChurn) {
 		return nil
 	}
+
 	o := diagnose.Excluded("apart from restarts, ISRs shrank %s", say.Plural(most, "time", "times"))
 	if len(flaps) == 0 || len(flaps) < len(f.Brokers) {
 		o = diagnose.Blind(diagnose.NeedBrokerMetrics, "ISR shrinks and expansions are not visible on every broker")
 	}
+
 	o.Subject = SubjectCluster(f)
 	return []diagnose.Outcome{o}
 }
@@ -71,25 +75,30 @@ func listFlaps(f *facts.Facts, b *facts.Broker) []facts.Step {
 	shrinks := slices.Clone(b.Counter(diagnose.SignalISRShrinks).Steps)
 	under := b.Gauge(diagnose.SignalUnderReplicated)
 	expands := b.Counter(diagnose.SignalISRExpands)
+
 	for i := 1; i < len(under); i++ {
 		if under[i-1].V == 0 && under[i].V > 0 {
 			shrinks = append(shrinks, facts.Step{From: under[i-1].T, At: under[i].T})
 		}
 	}
+
 	slices.SortStableFunc(shrinks, func(x, y facts.Step) int { return x.At.Compare(y.At) })
 	var out []facts.Step
 	for _, s := range shrinks {
 		if !s.At.After(f.From()) || isDuringRestart(f, s.At) {
 			continue
 		}
+
 		wasWhole := slices.ContainsFunc(under, func(u diagnose.Sample) bool { return u.T.Equal(s.From) && u.V == 0 })
 		expandedSince := func(last facts.Step) bool {
 			return s.At.After(last.At) && expands.Increase(last.From, s.At) > 0 && (wasWhole || expands.Increase(last.At, s.At) > 0)
 		}
+
 		if len(out) == 0 || expandedSince(out[len(out)-1]) {
 			out = append(out, s)
 		}
 	}
+
 	return out
 }
 
@@ -112,21 +121,25 @@ func describeFlapping(f *facts.Facts, flaps map[int32][]facts.Step) diagnose.Out
 			latest = own
 		}
 	}
+
 	since := latest[len(latest)-minFlaps].From
 	last := latest[len(latest)-1].At
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: SubjectCluster(f), At: last, Headline: "ISRs keep shrinking and expanding", Past: "ISRs kept shrinking and expanding",
 		Summary: fmt.Sprintf("ISRs shrank %d times in %s, last at %s. Writes with acks=all stall each time.", len(latest), say.Span(f.Window()), say.Clock(last)),
 	}
+
 	if slices.ContainsFunc(f.Brokers, func(b *facts.Broker) bool { return b.Estimated }) {
 		o.Alternatives = []diagnose.Alternative{{Class: diagnose.BrokerDown, Because: "a broker has restarted, and without its start times I can't tell how often"}}
 	}
+
 	var leaders, calm []int32
 	for _, id := range slices.Sorted(maps.Keys(flaps)) {
 		own := flaps[id]
 		if len(own) == 0 || own[len(own)-1].At.Before(since) {
 			calm = append(calm, id)
 		}
+
 		if len(own) < 2 || own[len(own)-2].At.Before(since) {
 			continue
 		}
@@ -134,15 +147,18 @@ func describeFlapping(f *facts.Facts, flaps map[int32][]facts.Step) diagnose.Out
 			o.Citations = append(o.Citations, f.Broker(id).Cite(diagnose.SignalISRShrinks, fmt.Sprintf("leader %d lost followers %d times", id, len(own))))
 		}
 	}
+
 	if len(leaders) == 1 {
 		since = f.From() // Metadata misses short drops, so a few can single out a follower by chance
 	}
+
 	follower, dominant, several := findDroppedFollower(f, since, leaders)
 	blame := func(id int32, role, does string) {
 		o.Subject = facts.OfBroker(id)
 		o.Headline, o.Past = fmt.Sprintf("Broker %d keeps %s", id, does), fmt.Sprintf("Broker %d kept %s", id, does)
 		o.Facts = []diagnose.Fact{diagnose.FactText("broker", fmt.Sprint(id)), diagnose.FactText("role", role)}
 	}
+
 	const dropping = "dropping out of the ISR"
 	switch {
 	case dominant:
@@ -154,15 +170,18 @@ func describeFlapping(f *facts.Facts, flaps map[int32][]facts.Step) diagnose.Out
 	case len(calm) == 1 && len(leaders) == len(flaps)-1: // a broker doesn't follow itself
 		blame(calm[0], "follower", dropping)
 	}
+
 	if seen := (dominant && len(leaders) > 1) || (several && len(leaders) == 1); !seen || len(flaps) < len(f.Brokers) {
 		o.Missing = []string{"which replicas left: the counters don't say"}
 		o.Decides = "the leaders' log lines with Shrinking ISR"
 	}
+
 	if asked := f.Evidence.Target.Broker; asked != nil {
 		// Metadata also shows drops that the counters missed.
 		_, repeated, _ := findDroppedFollower(f, since, []int32{*asked})
 		o.Aside = o.Subject != facts.OfBroker(*asked) && !slices.Contains(leaders, *asked) && !repeated
 	}
+
 	return o
 }
 
@@ -179,6 +198,7 @@ func findDroppedFollower(f *facts.Facts, since time.Time, leaders []int32) (id i
 			}
 		}
 	}
+
 	several = len(drops) > 1
 	return id, all > 1 && 3*drops[id] >= 2*all && (!several || len(leaders) > 1), several
 }

@@ -40,14 +40,17 @@ func judgeKafkaUnreachable(f *facts.Facts) []diagnose.Outcome {
 	if len(all) == 0 {
 		return nil
 	}
+
 	// One broker that refuses the login shows that Kafka runs, whatever the others do.
 	first := all[max(0, slices.IndexFunc(all, func(a diagnose.Address) bool { return a.Fault == diagnose.ConnectionLoginRefused }))]
 	host := first.Address
 	port := ""
+
 	if i := strings.LastIndex(first.Address, ":"); i >= 0 {
 		host = first.Address[:i]
 		port = first.Address[i+1:]
 	}
+
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: SubjectCluster(f), Headline: "I can't reach Kafka at " + first.Address,
 		Past:            "I couldn't reach Kafka",
@@ -58,6 +61,7 @@ func judgeKafkaUnreachable(f *facts.Facts) []diagnose.Outcome {
 			diagnose.FactText("look_at", locateAddressFault(first, host)),
 		},
 	}
+
 	if first.Open && first.Hint != "" { // something answered, so the settings are the suspect
 		o.Summary = say.Upper(first.Said) + "."
 	}
@@ -67,17 +71,21 @@ func judgeKafkaUnreachable(f *facts.Facts) []diagnose.Outcome {
 	if first.Fault == diagnose.ConnectionHung {
 		o.Headline = "Kafka at " + first.Address + " accepts connections, and doesn't answer"
 	}
+
 	if len(all) > 1 {
 		o.Headline = fmt.Sprintf("I can't reach Kafka: none of %d addresses answers", len(all))
 	}
+
 	if first.Fault == diagnose.ConnectionLoginRefused {
 		o.Headline = "Kafka at " + first.Address + " refuses my login"
 		o.Past = "Kafka refused my login"
 		o.Summary += " It runs, so other clients may be fine."
 	}
+
 	for i, a := range all {
 		o.Citations = append(o.Citations, diagnose.Citation{Path: fmt.Sprintf("basics.addresses[%d]", i), Value: a.Address + ": " + a.Said, Source: "kafka: connection", Restated: len(all) == 1})
 	}
+
 	return []diagnose.Outcome{o}
 }
 

@@ -32,15 +32,18 @@ func judgeFullGroups(f *facts.Facts) []diagnose.Outcome {
 		if !ok || !g.Reading.OK() || b == nil || f.OutOfScope(facts.OfGroup(g.ID)) {
 			continue
 		}
+
 		name := "group.max.size"
 		if g.Protocol == "consumer" {
 			name = "group.consumer.max.size"
 		}
+
 		limit := b.Settings[name]
 		most, err := strconv.Atoi(limit.Value)
 		if err != nil || !limit.Usable() || most <= 0 || len(st.Members) < most {
 			continue
 		}
+
 		out = append(out, diagnose.Outcome{
 			Answer:  diagnose.Yes,
 			Subject: facts.OfGroup(g.ID), Headline: "Group " + g.ID + " is full: no more consumers can join", Urgency: diagnose.Today,
@@ -50,5 +53,6 @@ func judgeFullGroups(f *facts.Facts) []diagnose.Outcome {
 			Decides:   "whether more consumers were started: their logs say GROUP_MAX_SIZE_REACHED",
 		})
 	}
+
 	return out
 }

@@ -37,12 +37,14 @@ func judgeNoCoordinator(f *facts.Facts) []diagnose.Outcome {
 	if c == nil || !read.Usable() {
 		return nil
 	}
+
 	o := diagnose.Outcome{Answer: diagnose.Yes, Subject: SubjectCluster(f), Urgency: health.CoordinatorUrgency(*c), Past: "Groups had no coordinator"}
 	if id := f.Evidence.Target.Group; id != "" {
 		o.Subject = facts.OfGroup(id)
 		o.Headline = "Group " + id + " has no coordinator"
 		o.Past = "Group " + id + " had no coordinator"
 	}
+
 	var seen string
 	switch c.Reason {
 	case diagnose.CoordinatorUncreated:
@@ -55,7 +57,9 @@ func judgeNoCoordinator(f *facts.Facts) []diagnose.Outcome {
 	default:
 		seen = fmt.Sprintf("__consumer_offsets-%d has no leader", c.Partition)
 	}
+
 	o.Summary = seen + ". Consumers can neither join nor commit."
 	o.Citations = []diagnose.Citation{facts.Restated(facts.Cite("basics.no_coordinator", seen, read))}
+
 	return []diagnose.Outcome{o}
 }

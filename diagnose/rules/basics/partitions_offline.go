@@ -33,6 +33,7 @@ func judgePartitionsOffline(f *facts.Facts) []diagnose.Outcome {
 		case len(all) > 0 && len(own) == 0:
 			return diagnose.Excluded("not a fault of its own, since each has a replica on a broker that is down")
 		}
+
 		n := max(len(own), p.Leaderless-(len(all)-len(own)))
 		o := diagnose.Outcome{
 			Answer: diagnose.Yes, Aside: !concernsQuestion(f, own),
@@ -42,9 +43,11 @@ func judgePartitionsOffline(f *facts.Facts) []diagnose.Outcome {
 			Impact:    diagnose.Impact{Offline: n},
 			Citations: []diagnose.Citation{facts.Restated(citeFaulty(f, own, "no leader: "+namePartitions(own, n)))},
 		}
+
 		if len(own) > 0 && len(own[0].InSync) > 0 {
 			o.Facts = append(o.Facts, diagnose.FactText("broker", fmt.Sprint(own[0].InSync[0])))
 		}
+
 		return o
 	})
 }

@@ -13,6 +13,7 @@ func yieldToEmptyingCause(all []diagnose.Finding) []diagnose.Finding {
 		if all[i].Class != diagnose.GroupWithoutMembers || all[i].Aside {
 			continue
 		}
+
 		j := slices.IndexFunc(all, func(c diagnose.Finding) bool {
 			_, rejoined := c.Fact("return_seconds")
 			_, deployed := c.Fact("deployed_at")
@@ -20,6 +21,7 @@ func yieldToEmptyingCause(all []diagnose.Finding) []diagnose.Finding {
 			emptiedIt := (c.Class.Empties() && !emptiedLater) || groupErrorHeadlines[c.Class] != ""
 			return c.Subject == all[i].Subject && emptiedIt && !c.Aside
 		})
+
 		if j >= 0 {
 			// What was measured to be harmless stays so until records have waited too long.
 			if all[i].Aside = true; all[i].Urgency == diagnose.ActNow || all[j].Urgency != diagnose.CanWait {
@@ -29,6 +31,7 @@ func yieldToEmptyingCause(all []diagnose.Finding) []diagnose.Finding {
 			all[i].Urgency = diagnose.ActNow // its coordinator emptied it, so it is no deploy to wait for
 		}
 	}
+
 	return all
 }
 
@@ -43,13 +46,16 @@ func doubtMetricsAlone(all []diagnose.Finding) []diagnose.Finding {
 			if _, measured := f.Fact("sign"); f.Confidence == diagnose.Provisional || (!f.Class.Decides() && !measured) {
 				continue
 			}
+
 			f.Aside, f.Headline = true, "Metrics alone say: "+say.Lower(f.Headline)
 			f.Missing = append(f.Missing, "Kafka itself: this is what metrics alone say")
 			if f.Confidence == diagnose.Confirmed {
 				f.Confidence = diagnose.Likely
 			}
 		}
+
 		out = append(out, f)
 	}
+
 	return out
 }

@@ -41,17 +41,21 @@ func judgeFailingRequests(f *facts.Facts, effect string, fits errorFilter) []dia
 		if len(failing) == 0 {
 			continue
 		}
+
 		i := slices.IndexFunc(failing, func(x health.RequestFailure) bool { return !isOtherTopicsError(f, x) && !isOtherClientsError(f, b, x) })
 		x := failing[max(i, 0)]
 		seen := fmt.Sprintf("%s since %s", say.Plural(x.Count, "error", "errors"), say.Clock(facts.Latest(x.Since, f.From())))
 		headline := fmt.Sprintf("Broker %d rejected %s", b.ID, describeRejected(x.Request, x.Error))
+
 		if i < 0 && x.Request == "Produce" {
 			headline += describeOwner(f, x)
 		}
+
 		var values facts.Values
 		if x.Signal != diagnose.SignalFailedLogins {
 			values.Text("error", x.Error)
 		}
+
 		out = append(out, diagnose.Outcome{
 			Answer: diagnose.Yes, Subject: b.Subject(), Urgency: x.Urgency, Facts: values,
 			Headline: headline, Past: headline, Aside: i < 0,
@@ -59,6 +63,7 @@ func judgeFailingRequests(f *facts.Facts, effect string, fits errorFilter) []dia
 			Citations: []diagnose.Citation{facts.Restated(b.Cite(x.Signal, seen))},
 		})
 	}
+
 	return out
 }
 
@@ -76,6 +81,7 @@ func isOtherClientsError(f *facts.Facts, b *facts.Broker, x health.RequestFailur
 	case !e.Cluster.Usable(): // nothing is known of the topic that could lead instead
 		return false
 	}
+
 	return !isCountedForTopic(e.Basics.Activity.Writes, x) && !beganAsWritesFell(f, b, x)
 }
 
@@ -98,6 +104,7 @@ func isCountedForTopic(w diagnose.TopicWrites, x health.RequestFailure) bool {
 	case x.Error == "MESSAGE_TOO_LARGE" || x.Error == "RECORD_LIST_TOO_LARGE":
 		return w.Oversized
 	}
+
 	return w.Failed
 }
 
@@ -108,12 +115,14 @@ func beganAsWritesFell(f *facts.Facts, b *facts.Broker, x health.RequestFailure)
 			return y.Request == x.Request && y.Error == x.Error
 		})
 	}
+
 	if x.PerMinute == 0 {
 		return false
 	}
 	if w := f.Evidence.Basics.Activity.Writes; w.OK() && !w.Last.IsZero() && !w.Accepted && beganAt(w.Last) {
 		return true
 	}
+
 	return beganAt(x.Since) && slices.ContainsFunc(f.GroupsAsked(), func(g *diagnose.Group) bool {
 		return showsWritesFalling(g, f.Evidence.Target.Topic, x.Since.Add(-b.Scrapes.Every), x.Since, f.At())
 	})
@@ -125,21 +134,26 @@ func showsWritesFalling(g *diagnose.Group, topic string, from, to, now time.Time
 	const fall, compared = 4, 2 * time.Minute
 	const minPerSecond = 0.5 // a few records have no pace
 	var before, after float64
+
 	for _, p := range g.Progress.Partitions {
 		if p.Topic != topic {
 			continue
 		}
+
 		findOffset := func(at time.Time) int64 {
 			c, _ := history.FindCommit(g, p.TopicPartition, at)
 			return c.Offset
 		}
+
 		first := findOffset(from.Add(-compared))
 		if first < 0 || p.End < 0 {
 			return false
 		}
+
 		before += float64(findOffset(from)-first) / compared.Seconds()
 		after += float64(p.End-findOffset(to)) / now.Sub(to).Seconds()
 	}
+
 	return before >= minPerSecond && after >= 0 && before > fall*after
 }
 
@@ -171,11 +185,13 @@ func judgeGroupErrors(f *facts.Facts, class diagnose.Class) []diagnose.Outcome {
 		if !fits || e.Trouble == facts.LockedOut { // stray commits
 			continue
 		}
+
 		row := findErrorRow(e.Error)
 		if row.Class == class {
 			out = append(out, describeGroupError(f, g, e, row))
 		}
 	}
+
 	return out
 }
 
@@ -184,15 +200,18 @@ func findErrorRow(code string) logcause.Cause {
 	if code == health.LoginError {
 		return logcause.Cause{Class: diagnose.LoginFailed, Playbook: true}
 	}
+
 	row := logcause.FindCode(code)
 	if row == nil {
 		return logcause.Cause{Class: diagnose.RequestFailed, Playbook: true}
 	}
+
 	out := *row
 	if out.Class = cmp.Or(row.Class, row.Suggests); groupErrorHeadlines[out.Class] == "" {
 		out.Class = diagnose.RequestFailed
 		out.Playbook = false
 	}
+
 	return out
 }
 
@@ -206,29 +225,35 @@ func describeGroupError(f *facts.Facts, g *diagnose.Group, e facts.GroupError, r
 		Citations: []diagnose.Citation{e.Broker.Cite(e.Signal, fmt.Sprintf("%s at %s: %s", seen, say.Clock(e.Steps[0].At), say.Plural(facts.Total(e.Steps), "error", "errors")))},
 		Missing:   []string{unnamedClient}, Decides: "whether the group's consumers log this error",
 	}
+
 	if e.Trouble == facts.Shrunk {
 		state = "lacks consumers"
 		then = "They left"
 		o.Urgency = h.Urgency
 	}
+
 	o.Headline = fmt.Sprintf("Group %s %s: %s", g.ID, state, groupErrorHeadlines[row.Class])
 	o.Summary = fmt.Sprintf("%s at %s, as %s.", then, say.Clock(e.Began), seen)
 	if row.Means != "" && row.Class != diagnose.AccessDenied { // its headline says as much
 		o.Summary += " " + row.Means
 	}
+
 	if lag, known := health.FormatLag(timeline.Of(f, g)); known {
 		o.Summary += " Lag is " + lag + "."
 	}
+
 	// Where the group reads on elsewhere, one record or one consumer explains as much.
 	if o.Aside = e.Partly || len(e.Rivals) > 0; o.Aside {
 		o.Headline = fmt.Sprintf("The %s errors on broker %d may be group %s's", e.Error, e.Broker.ID, g.ID)
 	}
+
 	if n := len(e.Rivals); n == 1 {
 		o.Headline += ", or those of " + e.Rivals[0]
 	} else if n > 1 {
 		o.Headline += ", or other groups'"
 		o.Summary += " They fit " + say.Some(e.Rivals, n) + " too."
 	}
+
 	var values facts.Values
 	switch {
 	case !row.Playbook:
@@ -240,9 +265,11 @@ func describeGroupError(f *facts.Facts, g *diagnose.Group, e facts.GroupError, r
 	case row.Class != diagnose.RequestFailed:
 		values.Text("group", g.ID)
 	}
+
 	if last, found := history.LastCommit(g); found && e.Error == "TOPIC_AUTHORIZATION_FAILED" {
 		values.Text("topic", cmp.Or(e.Topic, last.Topic))
 	}
+
 	o.Facts = values
 	return o
 }

@@ -52,6 +52,7 @@ func judgeAdvertisedAddress(f *facts.Facts) []diagnose.Outcome {
 		o.Past = fmt.Sprintf("Broker %d was unreachable at its advertised address", s.ID)
 		o.Summary = fmt.Sprintf("The bootstrap server answers, and sends clients to %s: %s.", FormatAddress(s), s.Error)
 		o.Citations[0].Restated = true
+
 		if f.Evidence.GroupsReading.Usable() {
 			o.Provisional = true
 			o.NextLookSeconds = 15
@@ -65,10 +66,12 @@ func judgeBrokerUnresponsive(f *facts.Facts) []diagnose.Outcome {
 	if subject, slow := health.FindSlowAnswers(f); slow {
 		return []diagnose.Outcome{describeSlowAnswers(f, subject)}
 	}
+
 	return judgeSilentBrokers(f, diagnose.StatusTimeout, func(s diagnose.SilentBroker, o *diagnose.Outcome) {
 		o.Headline, o.Past = fmt.Sprintf("Broker %d doesn't answer requests", s.ID), fmt.Sprintf("Broker %d didn't answer requests", s.ID)
 		o.Summary = fmt.Sprintf("Requests to %s time out. The cluster still lists it, so no other broker takes over its partitions.", FormatAddress(s))
 		b := f.Broker(s.ID)
+
 		if b != nil && b.Leading != nil {
 			o.Facts = append(o.Facts, diagnose.FactCount("leads", float64(*b.Leading)))
 		}
@@ -82,6 +85,7 @@ func judgeBrokerUnresponsive(f *facts.Facts) []diagnose.Outcome {
 func describeSlowAnswers(f *facts.Facts, subject string) diagnose.Outcome {
 	e := f.Evidence
 	took := fmt.Sprintf("%.1f s", float64(e.Cluster.DurationMS)/1000)
+
 	return diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: subject, Urgency: diagnose.Today, NextLookSeconds: diagnose.DefaultNextLook,
 		Headline: say.Upper(subject) + " answers slowly", Past: say.Upper(subject) + " answered slowly",
@@ -97,10 +101,12 @@ func judgeSilentBrokers(f *facts.Facts, status diagnose.Status, describe func(di
 		if s.Status != status {
 			continue
 		}
+
 		path := fmt.Sprintf("brokers[%d].slots", s.ID)
 		if i := slices.Index(f.Evidence.Basics.Silent, s); i >= 0 {
 			path = fmt.Sprintf("basics.silent[%d]", i)
 		}
+
 		// A group's lag can't be read whole where the broker leads one of its partitions.
 		g := f.Group(f.Evidence.Target.Group)
 		o := diagnose.Outcome{
@@ -109,9 +115,11 @@ func judgeSilentBrokers(f *facts.Facts, status diagnose.Status, describe func(di
 			Citations: []diagnose.Citation{facts.Cite(path, FormatAddress(s)+": "+s.Error, s.Reading)},
 			Missing:   []string{"whether clients on other hosts get through"}, Decides: "whether a client on another host gets an answer there",
 		}
+
 		describe(s, &o)
 		out = append(out, o)
 	}
+
 	return out
 }
 

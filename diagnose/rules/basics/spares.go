@@ -45,12 +45,14 @@ func spareOtherBottlenecks(c diagnose.Finding) (spared diagnose.Measure) {
 	if bottleneck(at.Text) != atGC {
 		spared = measure.Memory
 	}
+
 	if threadSettings[bottleneck(at.Text)] == "" {
 		spared |= measure.Traffic
 	}
 	if skewed, _ := c.Fact("skewed"); skewed.Text != "yes" {
 		spared |= measure.Balance
 	}
+
 	return spared
 }
 

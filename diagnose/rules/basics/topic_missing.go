@@ -43,23 +43,29 @@ func judgeTopicMissing(f *facts.Facts) []diagnose.Outcome {
 			out = append(out, o)
 			continue
 		}
+
 		st, ok := facts.State(g)
 		if !ok || !g.Reading.OK() || groupstate.Of(st) != groupstate.Stable || len(st.Members) == 0 || f.OutOfScope(facts.OfGroup(g.ID)) {
 			continue
 		}
+
 		if g.LagReading.Known() == diagnose.StatusSkipped {
 			continue // only its membership was read
 		}
+
 		since := st.At
 		if last, found := history.LastRecord(g); found && last.At.Before(since) {
 			since = last.At
 		}
+
 		busy := slices.ContainsFunc(st.Members, func(m diagnose.Member) bool { return len(m.Partitions) > 0 })
 		exists := slices.ContainsFunc(g.Progress.Topics, func(t diagnose.TopicProgress) bool { return t.Subscribers != 0 })
+
 		// Connect workers and schema registries form groups too, and share no partitions.
 		if busy || exists || !slices.Contains([]string{"", "consumer", "share", "streams"}, g.ProtocolType) || f.At().Sub(since) < idleTime {
 			continue
 		}
+
 		words := say.Fitting(len(st.Members), "Its only consumer has no partition", "None of its "+say.Count(len(st.Members))+" consumers has a partition")
 		out = append(out, diagnose.Outcome{
 			Answer:  diagnose.Yes,
@@ -70,6 +76,7 @@ func judgeTopicMissing(f *facts.Facts) []diagnose.Outcome {
 			Decides:   "whether the topic that it subscribes to exists, and whether it may read it",
 		})
 	}
+
 	return out
 }
 
@@ -81,13 +88,16 @@ func findDeletedTopic(f *facts.Facts, g *diagnose.Group) (diagnose.Outcome, bool
 	if g.LagReading.Status != diagnose.StatusEmpty || !g.History.Usable() || !committed || len(g.Progress.Partitions) > 0 {
 		return diagnose.Outcome{}, false
 	}
+
 	at, path, lost := history.FindLossOfPartitions(g)
 	if !lost || f.At().Sub(at) < idleTime {
 		return diagnose.Outcome{}, false
 	}
+
 	topic := last.Topic
 	seen := fmt.Sprintf("a rebalance at %s left its consumers without partitions", say.Clock(at))
 	headline := fmt.Sprintf("Group %s stopped reading: topic %s seems to have been deleted", g.ID, topic)
+
 	return diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: facts.OfGroup(g.ID), At: at, Headline: headline, Past: headline, Urgency: diagnose.ActNow,
 		Summary:   say.Upper(seen) + ", and its offsets are gone.",

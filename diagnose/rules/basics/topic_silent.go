@@ -50,6 +50,7 @@ func judgeTopicSilent(f *facts.Facts) []diagnose.Outcome {
 	pause := time.Duration(w.PauseSeconds) * time.Second
 	unusual := w.Overdue || (w.Last.Sub(w.First) >= silence && silence >= unusualPause*pause)
 	var o diagnose.Outcome
+
 	switch {
 	case topic == "" || w.Known() == diagnose.StatusSkipped, !w.OK() && !alerted:
 		return nil
@@ -66,6 +67,7 @@ func judgeTopicSilent(f *facts.Facts) []diagnose.Outcome {
 	default:
 		o = diagnose.Excluded("its last write was at %s, and it wasn't written to steadily before", say.Clock(w.Last))
 	}
+
 	o.Subject = "topic " + topic
 	return []diagnose.Outcome{o}
 }
@@ -75,6 +77,7 @@ func describeSilence(f *facts.Facts, topic string, w diagnose.TopicWrites) diagn
 	seen := "it holds no records"
 	codes, visible := ListProduceErrors(f)
 	code := strings.Join(codes, " or ")
+
 	switch {
 	case w.Last.IsZero():
 	case w.Rejected && slices.Contains(codes, "INVALID_TIMESTAMP"): // then timestamps don't date writes
@@ -82,13 +85,16 @@ func describeSilence(f *facts.Facts, topic string, w diagnose.TopicWrites) diagn
 	default:
 		o.Headline, seen = "Topic "+topic+" has had no write for "+say.Ago(f.At().Sub(w.Last)), "the last write was at "+say.Clock(w.Last)
 	}
+
 	o.Summary, o.Citations = say.Upper(seen)+".", []diagnose.Citation{facts.Restated(facts.Cite("basics.activity.writes", seen, w.Reading))}
 	if w.PauseSeconds > 0 {
 		o.Citations = append(o.Citations, facts.Cite("basics.activity.writes.pause_seconds", "the longest earlier pause I found is "+say.Span(time.Duration(w.PauseSeconds)*time.Second), w.Reading))
 	}
+
 	values := facts.Values{diagnose.FactText("topic", topic), diagnose.FactYes("rejected", w.Rejected)}
 	values.Text("error", code)
 	o.Facts = values
+
 	switch {
 	case w.Rejected:
 		o.Urgency, o.Summary = diagnose.ActNow, o.Summary+" Brokers reject its "+describeRejected("Produce", code)+"."
@@ -100,9 +106,11 @@ func describeSilence(f *facts.Facts, topic string, w diagnose.TopicWrites) diagn
 	default:
 		o.Missing = append(o.Missing, "whether brokers reject writes")
 	}
+
 	if !w.MetersReading.OK() {
 		o.Missing = append(o.Missing, unmeteredTopic)
 	}
+
 	return o
 }
 
@@ -121,18 +129,22 @@ func ListProduceErrors(f *facts.Facts) (codes []string, visible bool) {
 		for _, x := range health.ListLastingErrors(b) {
 			failing = append(failing, x.RequestFailure)
 		}
+
 		for _, x := range failing {
 			if x.Request == "Produce" && !isOtherTopicsError(f, x) && !slices.Contains(codes, x.Error) {
 				codes = append(codes, x.Error)
 			}
 		}
 	}
+
 	own := slices.DeleteFunc(slices.Clone(codes), func(code string) bool {
 		_, counted := findInTopicMeters(f.Evidence.Basics.Activity.Writes, code)
 		return !counted
 	})
+
 	if len(own) > 0 {
 		return own, visible
 	}
+
 	return codes, visible
 }

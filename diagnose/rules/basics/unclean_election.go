@@ -37,10 +37,12 @@ func settleElection(all []diagnose.Finding) []diagnose.Finding {
 	hurt := slices.ContainsFunc(all, func(c diagnose.Finding) bool {
 		return subjects.Parse(c.Subject).Kind == subjects.Group && !c.Aside && !diagnose.Today.Exceeds(c.Urgency)
 	})
+
 	for i, c := range all {
 		if c.Class == diagnose.UncleanElection && c.Urgency != diagnose.ActNow && hurt {
 			all[i].Aside = true
 		}
+
 		former, _ := c.Fact("former")
 		if j := slices.IndexFunc(all, func(d diagnose.Finding) bool {
 			return d.Class == diagnose.BrokerDown && d.Subject == "broker "+former.Text
@@ -48,6 +50,7 @@ func settleElection(all []diagnose.Finding) []diagnose.Finding {
 			all[j].Facts = append(slices.Clip(all[j].Facts), diagnose.FactYes("diverged", true))
 		}
 	}
+
 	return all
 }
 
@@ -56,6 +59,7 @@ func judgeUncleanElection(f *facts.Facts) []diagnose.Outcome {
 	n, last := u.Count(f.From())
 	recovery := isDisallowed(u) && (isDuringRestart(f, last) || len(f.Evidence.Basics.Absent) > 0)
 	var o diagnose.Outcome
+
 	switch {
 	case (n == 0 || recovery) && !isAlerted(f, measure.UncleanElection), u.Counter.Known() == diagnose.StatusSkipped:
 		return nil
@@ -66,9 +70,11 @@ func judgeUncleanElection(f *facts.Facts) []diagnose.Outcome {
 	default:
 		o = diagnose.Excluded("the controllers counted none in the last %s", say.Span(f.Window()))
 	}
+
 	if o.Aside && f.Evidence.Target.Group != "" {
 		return nil
 	}
+
 	o.Subject = SubjectCluster(f)
 	return []diagnose.Outcome{o}
 }
@@ -87,6 +93,7 @@ func describeElections(f *facts.Facts, n int, last time.Time) diagnose.Outcome {
 		Summary:   "A replica outside the ISR became leader at " + say.Clock(last) + ".",
 		Citations: []diagnose.Citation{facts.Cite("basics.activity.unclean_elections.counter", "the controller counted "+counted, u.Counter.Reading)},
 	}
+
 	parts := listElected(b)
 	topics := u.Topics
 	if len(parts) > 0 {
@@ -98,24 +105,29 @@ func describeElections(f *facts.Facts, n int, last time.Time) diagnose.Outcome {
 	} else if len(topics) > 0 {
 		o.Summary += " It is allowed for " + say.Some(topics, len(topics)) + "."
 	}
+
 	if isDisallowed(u) {
 		o.Headline = "The controller counted " + counted + ", but no topic allows one"
 		o.Urgency = diagnose.CanWait
 		o.Summary = "Kafka also counts a reassignment that moves the leader, or a last replica that returns from a crash. I saw no sign of lost records."
 		o.Facts = append(o.Facts, diagnose.FactYes("disallowed", true))
 	}
+
 	if len(u.Changes) > 0 {
 		c := u.Changes[0]
 		o.Citations = append(o.Citations, facts.Cite("basics.activity.unclean_elections.changes[0]",
 			fmt.Sprintf("%s-%d went from broker %d to broker %d, which was out of sync", c.Topic, c.Partition, c.From, c.To), b.Partitions.Reading))
 	}
+
 	if len(u.Changes) != n {
 		o.Missing = []string{"exactly which partitions: the counter doesn't say"}
 		o.Decides = "the controller's log"
 	}
+
 	if i := slices.IndexFunc(topics, func(t string) bool { return slices.Contains(u.Topics, t) }); i >= 0 {
 		o.Facts = append(o.Facts, diagnose.FactText("topic", topics[i]))
 	}
+
 	for _, a := range b.Absent {
 		if slices.ContainsFunc(parts, func(p diagnose.FaultyPartition) bool { return slices.Contains(p.Replicas, a.ID) }) {
 			o.Urgency, o.Facts = diagnose.ActNow, append(o.Facts, diagnose.FactText("former", fmt.Sprint(a.ID)))
@@ -123,9 +135,11 @@ func describeElections(f *facts.Facts, n int, last time.Time) diagnose.Outcome {
 			break
 		}
 	}
+
 	if t, asked := f.Evidence.Target, listAskedTopics(f); t.Group != "" || t.Topic != "" {
 		o.Aside = !slices.ContainsFunc(topics, func(topic string) bool { return asked[topic] })
 	}
+
 	o.Past = o.Headline
 	return o
 }
@@ -137,9 +151,11 @@ func listElected(b diagnose.Basics) []diagnose.FaultyPartition {
 	for _, c := range b.Activity.Unclean.Changes {
 		out = append(out, diagnose.FaultyPartition{TopicPartition: c.TopicPartition, Replicas: []int32{c.From}})
 	}
+
 	if len(out) > 0 {
 		return slices.CompactFunc(out, func(x, y diagnose.FaultyPartition) bool { return x.TopicPartition == y.TopicPartition })
 	}
+
 	return slices.DeleteFunc(slices.Clone(b.Partitions.Faulty), func(p diagnose.FaultyPartition) bool {
 		return p.Leader < 0 || len(p.InSync) != 1 || !slices.Contains(b.Activity.Unclean.Topics, p.Topic)
 	})

@@ -38,6 +38,7 @@ func judgeUnderReplicated(f *facts.Facts) []diagnose.Outcome {
 			}
 			return diagnose.Excluded("every replica is in sync")
 		}
+
 		return describeLagging(f, own)
 	})
 }
@@ -47,9 +48,11 @@ func describeLagging(f *facts.Facts, lagging []diagnose.FaultyPartition) diagnos
 		return slices.DeleteFunc(slices.Clone(lagging), func(p diagnose.FaultyPartition) bool { return !fits(p) })
 	}
 	below := pick(health.IsUnderMinISR)
+
 	if unmoved := pick(func(p diagnose.FaultyPartition) bool { return !p.Moving }); len(below) == 0 && len(unmoved) > 0 {
 		lagging = unmoved // a reassignment lags by design
 	}
+
 	worst := slices.Concat(below, lagging)
 	last := pick(health.HasOneReplicaLeft)
 	p, are, names := worst[0], say.Plural(len(lagging), "partition is", "partitions are"), namePartitions(lagging, 0)
@@ -60,10 +63,12 @@ func describeLagging(f *facts.Facts, lagging []diagnose.FaultyPartition) diagnos
 		Summary:   "Replicas of " + names + " have left the ISR. Reads and writes still work.",
 		Citations: []diagnose.Citation{citeFaulty(f, worst, isr)}, Facts: []diagnose.Fact{diagnose.FactYes("moving", p.Moving)},
 	}
+
 	if id, ok := findLaggingBroker(lagging); ok {
 		o.Headline += fmt.Sprintf(": broker %d is lagging", id)
 		o.Facts = append(o.Facts, diagnose.FactText("broker", fmt.Sprint(id)))
 	}
+
 	switch {
 	case len(below) > 0:
 		o.Headline, o.Past = "Producers can't write to "+namePartitions(below, 0), "Producers couldn't write to "+namePartitions(below, 0)
@@ -76,10 +81,12 @@ func describeLagging(f *facts.Facts, lagging []diagnose.FaultyPartition) diagnos
 		o.Headline = say.Plural(len(last), "partition has", "partitions have") + " only one in-sync replica left"
 		o.Summary = "Reads and writes still work, but " + namePartitions(last, 0) + " would go offline with that replica's broker."
 	}
+
 	if since := f.Evidence.Basics.Partitions.Since; since.IsZero() || f.At().Sub(since) < health.RestartTime {
 		o.Provisional = true
 		o.Decides = "whether they catch up in the next minutes"
 	}
+
 	return o
 }
 
@@ -91,9 +98,11 @@ func findLaggingBroker(parts []diagnose.FaultyPartition) (int32, bool) {
 			n[id]++
 		}
 	}
+
 	if len(n) == 0 {
 		return 0, false
 	}
+
 	id := slices.MaxFunc(slices.Sorted(maps.Keys(n)), func(a, b int32) int { return cmp.Or(cmp.Compare(n[a], n[b]), cmp.Compare(b, a)) })
 	return id, 2*n[id] > len(parts)
 }

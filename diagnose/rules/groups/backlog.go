@@ -35,23 +35,28 @@ func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
 	measured := 0
 	dated := 0
 	pause := min(l.silence.commitInterval, facts.MedianGap(l.listCommitTimes(l.member.ID)))
+
 	for _, p := range l.history.group.Progress.Partitions {
 		committed, known := l.history.findOffsetAt(p, l.droppedBy)
 		if !l.heldPartition(p.TopicPartition) || !known || (p.Misdated && !p.EndsObserved) {
 			continue
 		}
+
 		stopped := l.findStop(p, committed)
 		end, known := estimateEnd(p, stopped.at, l.history.facts.At())
 		if !known {
 			continue
 		}
+
 		unread = unread + max(0, end.offset-float64(committed))
 		usual = usual + end.margin + end.perSecond*pause.Seconds()
 		measured = measured + 1
+
 		if !stopped.unseen {
 			dated++
 		}
 	}
+
 	switch {
 	case l.pollLimit() == 0 || measured == 0:
 		return 0, diagnose.Unknown
@@ -60,6 +65,7 @@ func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
 	case unread <= usual && dated == len(l.member.Partitions):
 		return unread, diagnose.No
 	}
+
 	return unread, diagnose.Unknown
 }
 
@@ -80,28 +86,34 @@ func (l *loss) findStop(p diagnose.PartitionProgress, committed int64) stop {
 	if !p.Oldest.IsZero() && p.Oldest.Before(l.droppedBy) && !p.Misdated && (!exact || p.Oldest.Sub(moved) > firstCommitDelay) {
 		waiting = p.Oldest
 	}
+
 	for _, e := range append(slices.Clone(p.Ends), diagnose.Sample{T: l.history.facts.At(), V: float64(p.End)}) {
 		if e.V <= float64(committed) {
 			waiting = facts.Latest(waiting, e.T)
 		}
 	}
+
 	h := l.history.group.History
 	if !l.history.hasRecords() {
 		return stop{at: l.polledAt()}
 	}
+
 	deadFor := l.sessionTimeout() + firstCommitDelay // a dead process stays a member for its session timeout
 	if waiting.Before(facts.Earliest(h.CompleteFrom, l.history.firstRecordAt().Add(-deadFor))) {
 		return stop{at: waiting, unseen: true}
 	}
+
 	tenures := l.history.membership.ListTenures(p.TopicPartition, l.droppedBy)
 	if moved.After(h.CompleteFrom) { // whoever committed before the first record stayed until then
 		tenures = slices.Insert(tenures, 0, timeline.Tenure{From: h.CompleteFrom, Until: l.history.firstRecordAt()})
 	}
+
 	for _, t := range tenures {
 		if since := facts.Latest(waiting, t.From); t.Owner != l.member.ID && t.Until.Sub(since) > deadFor {
 			return stop{at: facts.Earliest(since, l.polledAt()), midway: moved.Sub(t.From) > firstCommitDelay}
 		}
 	}
+
 	return stop{at: l.polledAt()}
 }
 
@@ -126,12 +138,15 @@ func estimateEnd(p diagnose.PartitionProgress, at, now time.Time) (estimatedEnd,
 			rates = append(rates, (ends[i].V-ends[i-1].V)/span.Seconds())
 		}
 	}
+
 	if len(rates) == 0 {
 		return estimatedEnd{}, false
 	}
+
 	slices.Sort(rates)
 	perSecond := rates[(len(rates)-1)/2] // neither a later burst nor a slow minute is usual
 	since := perSecond * ends[0].T.Sub(at).Seconds()
+
 	return estimatedEnd{ends[0].V - since, since / 10, perSecond}, true
 }
 

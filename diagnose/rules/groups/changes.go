@@ -28,6 +28,7 @@ func (s *groupHistory) findChanges() stormChanges {
 	if len(rounds) == 0 {
 		return s.inferScalingFromSnapshots()
 	}
+
 	var c stormChanges
 	topics := []string{}
 	sizes := map[string]int{}
@@ -36,21 +37,25 @@ func (s *groupHistory) findChanges() stormChanges {
 	joins := 0
 	resizes := 0
 	assignors := 0
+
 	for step := range timeline.WalkRecords(rounds) {
 		if n := step.CountJoined(); n > 0 {
 			joins = joins + 1
 			c.joined = c.joined + n
 		}
 	}
+
 	for i, r := range rounds[1:] {
 		if changed := updatePartitionCounts(sizes, r); len(changed) > 0 {
 			resizes = resizes + 1
 			topics = append(topics, changed...)
 		}
+
 		if r.Assignor != rounds[i].Assignor {
 			assignors++
 		}
 	}
+
 	switch half := len(rounds) / 2; {
 	case joins > 0 && joins >= max(half, resizes):
 		c.kind, c.words = "scaling", say.Plural(c.joined, "member joined", "members joined")
@@ -62,6 +67,7 @@ func (s *groupHistory) findChanges() stormChanges {
 	default:
 		return stormChanges{kind: "unknown", words: s.describeNoChange(), joined: c.joined}
 	}
+
 	c.cites = []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(s.group.ID, "history.records"), c.words+" by "+say.Clock(last.At), s.group.History.Reading)}
 	return c
 }
@@ -84,9 +90,11 @@ func (s *groupHistory) inferScalingFromSnapshots() stormChanges {
 			c.cites = []diagnose.Citation{facts.Cite(x.Path, say.Plural(c.joined, "member", "members")+" more by "+say.Clock(x.From), x.Reading)}
 		}
 	}
+
 	if 2*c.joined >= s.countRebalances().n {
 		c.kind, c.words = "scaling", say.Plural(c.joined, "member joined", "members joined")
 	}
+
 	return c
 }
 
@@ -98,14 +106,17 @@ func updatePartitionCounts(sizes map[string]int, r diagnose.GroupRecord) []strin
 	for topic := range sizes {
 		now[topic] = 0
 	}
+
 	for _, m := range r.Members {
 		for _, p := range m.Partitions {
 			now[p.Topic]++
 		}
 	}
+
 	maps.DeleteFunc(now, func(topic string, n int) bool {
 		return n == sizes[topic] || (n < sizes[topic] && (r.Protocol == "consumer" || strings.Contains(r.Assignor, "cooperative")))
 	})
 	maps.Copy(sizes, now)
+
 	return slices.Sorted(maps.Keys(now))
 }

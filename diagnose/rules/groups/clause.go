@@ -51,6 +51,7 @@ func joinClauses(start string, causes []clause) string {
 			subjects, parts = append(subjects, c.subject), append(parts, c.String())
 		}
 	}
+
 	last := len(parts) - 1
 	switch isPronoun := subjects[0] == "it" || subjects[0] == "they"; {
 	case last == 0 && (start == maybe || (len(causes) > 1 && isPronoun)):
@@ -58,6 +59,7 @@ func joinClauses(start string, causes []clause) string {
 	case last == 0:
 		return say.Upper(parts[0]) + "."
 	}
+
 	return start + strings.Join(parts[:last], ", ") + ", or " + parts[last] + "."
 }
 

@@ -21,23 +21,29 @@ func newClientView(l *loss) clientView {
 	if !l.history.facts.Evidence.ClientsReading.Usable() {
 		return clientView{why: "client metrics are not in Prometheus"}
 	}
+
 	c, why := l.pickClient()
 	if c == nil {
 		return clientView{why: why}
 	}
+
 	from, to := l.clientMetricsSpan()
 	v := clientView{known: true, scrapeGap: longestScrapeGap(c, from, to), scrapedWhileSilent: l.wasScrapedWhileSilent(c)}
 	v.longestPoll, v.cite = findPeak(c, diagnose.SignalPollMax, from, to, time.Millisecond, "longest time between two polls %s")
 	waiting, cite := findPeak(c, diagnose.SignalLastPoll, from, to, time.Second, "last poll %s ago")
+
 	if v.sinceLastPoll = waiting; waiting > v.longestPoll {
 		v.cite = cite
 	}
+
 	v.hasLastPollAge = len(clientSamples(c, diagnose.SignalLastPoll, from, l.droppedBy)) > 0
 	v.scrapedAfterRejoin = l.rejoin != nil && len(clientSamples(c, diagnose.SignalPollMax, l.rejoin.at, to)) > 0
 	v.ranOn = v.scrapedWhileSilent && v.scrapeGap == 0 && anyMetricChanged(c, l.droppedBy, to)
+
 	if v.cite.Path == "" && v.scrapeGap == 0 {
 		return clientView{why: "the client's poll metrics have no samples around the eviction"}
 	}
+
 	return v
 }
 
@@ -47,10 +53,12 @@ func (l *loss) clientMetricsSpan() (from, to time.Time) {
 	if !l.silence.known {
 		from = facts.Earliest(from, l.droppedAfter.Add(-max(l.rebalanceTimeout(), l.sessionTimeout(), time.Minute)))
 	}
+
 	to = l.history.facts.At()
 	if l.rejoin != nil {
 		to = facts.Earliest(to, l.rejoin.at.Add(pollMemory))
 	}
+
 	return from, to
 }
 
@@ -63,11 +71,13 @@ func (l *loss) pickClient() (*diagnose.Client, string) {
 		if c.ClientID != l.member.ClientID {
 			continue
 		}
+
 		named = append(named, c)
 		if host := strings.TrimPrefix(l.member.Host, "/"); host != "" && strings.HasPrefix(c.Instance, host) {
 			here = append(here, c)
 		}
 	}
+
 	switch {
 	case len(named) == 0:
 		return nil, "no client metrics of " + l.member.ClientID
@@ -90,6 +100,7 @@ func clientSamples(c *diagnose.Client, s diagnose.Signal, from, to time.Time) []
 			}
 		}
 	}
+
 	slices.SortStableFunc(out, func(a, b diagnose.Sample) int { return a.T.Compare(b.T) })
 	return out
 }
@@ -112,14 +123,17 @@ func longestScrapeGap(c *diagnose.Client, from, to time.Time) time.Duration {
 	if len(m.Series) == 0 {
 		m = c.Signals[diagnose.SignalLastHeartbeat]
 	}
+
 	var times []time.Time
 	for _, ch := range facts.Chains(m) {
 		times = append(times, sampleTimes(ch)...)
 	}
+
 	longest := longestOverlappingGap(times, from, to)
 	if 2*longest <= 5*facts.MedianGap(times) {
 		return 0
 	}
+
 	return longest
 }
 
@@ -145,6 +159,7 @@ func anyMetricChanged(c *diagnose.Client, from, to time.Time) bool {
 			}
 		}
 	}
+
 	return false
 }
 

@@ -26,20 +26,24 @@ func (s *groupHistory) judgeFreezeWithoutLoss() diagnose.Outcome {
 	if s.facts.NotApacheKafka() || len(s.listings) == 0 {
 		return diagnose.Outcome{Answer: diagnose.No}
 	}
+
 	if b == nil || !s.facts.Evidence.Metrics.Usable() || len(b.Scrapes.Times) == 0 {
 		return s.judgeFreezeWithoutMetrics()
 	}
+
 	out := diagnose.Outcome{Answer: diagnose.No}
 	need := s.shortestSilence()
 	for _, x := range findScrapeGaps(b, need) {
 		if _, restarted := b.Scrapes.StartIn(x.from, x.to); restarted || x.to.Before(s.facts.From()) || s.mayHaveLostMemberBy(x.to.Add(groupLoadTime)) {
 			continue
 		}
+
 		w := s.findFreezeEvictions(x)
 		silent := s.longestCommitGap(x.from, x.to)
 		evicted := len(w.cites) > 0
 		stoppedCommitting := silent >= need
 		commitsUnknown, evictionsUnknown := len(s.commitTimes) < minCommitRequests, !s.facts.Evidence.Watcher.Usable()
+
 		switch {
 		case evicted && stoppedCommitting:
 			out = s.buildFreezeOutcome(x, w, silent)
@@ -48,6 +52,7 @@ func (s *groupHistory) judgeFreezeWithoutLoss() diagnose.Outcome {
 			out = diagnose.Outcome{Answer: diagnose.Unknown, Because: x.describe(b) + ", and whether it froze is not visible", Blind: []diagnose.Need{diagnose.NeedOffsets, diagnose.NeedWatcher}}
 		}
 	}
+
 	return out
 }
 
@@ -76,6 +81,7 @@ func (s *groupHistory) findFreezeEvictions(x scrapeGap) freezeEvictions {
 	b := s.coordinator()
 	lost := s.facts.Evidence.Watcher
 	var w freezeEvictions
+
 	for i, v := range lost.Losses {
 		isCalmNeighbour := v.Group != s.group.ID && v.Coordinator == b.ID && !s.facts.losesMembersOften(v.Group)
 		if lost.Usable() && isCalmNeighbour && v.By.After(x.from.Add(s.shortestSilence()-b.Scrapes.Every)) && v.After.Before(x.to.Add(b.Scrapes.Every)) {
@@ -83,19 +89,23 @@ func (s *groupHistory) findFreezeEvictions(x scrapeGap) freezeEvictions {
 			w.cites = []diagnose.Citation{facts.Cite(fmt.Sprintf("watcher.losses[%d]", i), fmt.Sprintf("group %s lost a member between %s and %s", v.Group, say.Clock(v.After), say.Clock(v.By)), lost.Reading)}
 		}
 	}
+
 	for _, at := range s.relisted {
 		if at.After(x.to.Add(-clockSkew)) && at.Sub(x.to) <= groupLoadTime {
 			w.undone++
 		}
 	}
+
 	for _, sig := range unknownMemberSignals {
 		if n := b.Counter(sig).Increase(x.from, x.to.Add(3*b.Scrapes.Every/2)); n > 0 && !s.noisyLeaves {
 			w.cites = append(w.cites, b.Cite(sig, fmt.Sprintf("%s from %s to %s", say.Plural(n, "UNKNOWN_MEMBER_ID", "UNKNOWN_MEMBER_ID"), say.Clock(x.from), say.Clock(x.to))))
 		}
 	}
+
 	if w.undone > 0 {
 		w.cites = append(w.cites, facts.Cite(diagnose.PathOfGroup(s.group.ID, "history.records"), say.Plural(w.undone, "member was", "members were")+" gone as it woke, and listed again", s.group.History.Reading))
 	}
+
 	w.groups = facts.Unique(w.groups)
 	return w
 }
@@ -129,14 +139,17 @@ func (s *groupHistory) buildFreezeOutcome(x scrapeGap, w freezeEvictions, silent
 	hurt := "not known by name"
 	whom := "consumers of other groups"
 	harm := s.title() + " kept its own, and was late for " + say.Ago(silent) + "."
+
 	if n := w.undone; n > 0 {
 		hurt, whom = s.group.ID, say.Fitting(n, "a consumer", say.Count(n)+" consumers")+" of group "+s.group.ID
 		harm = say.Fitting(n, "It is back. It", "All are back. They") + " did nothing wrong."
 	}
+
 	if n := len(w.groups); n > 0 {
 		hurt = joinFirstNames(w.groups)
 		whom = "consumers of " + say.Fitting(n, "another group", "other groups")
 	}
+
 	var v facts.Values
 	v.Text("kind", coordFrozen)
 	v.Count("lost_members", w.undone)
@@ -144,6 +157,7 @@ func (s *groupHistory) buildFreezeOutcome(x scrapeGap, w freezeEvictions, silent
 	v.Text("groups", hurt)
 	v.Time("dropped_at", x.to)
 	v.Count("returned_members", w.undone)
+
 	return diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: b.Subject(), At: x.to, Facts: v, Impact: diagnose.Impact{DelaySeconds: int(silent.Seconds())},
 		Citations: append([]diagnose.Citation{x.cite(b), facts.Cite(diagnose.PathOfGroup(s.group.ID, "history.commits"), fmt.Sprintf("group %s committed nothing for %s", s.group.ID, say.Span(silent)), s.group.History.Reading)}, w.cites...),
@@ -169,25 +183,30 @@ func newCoordinatorView(l *loss) coordinatorView {
 	if v, found := l.findCoordinatorOutage(); found {
 		return v
 	}
+
 	if l.silence.survivorsCommitted {
 		at := l.commitAt(l.silence.survivorCommit)
 		return coordinatorView{healthy: diagnose.Yes, why: "commits of other members were accepted meanwhile", cite: facts.Cite(
 			diagnose.PathOfGroup(l.history.group.ID, fmt.Sprintf("history.commits[%d]", l.silence.survivorCommit)),
 			fmt.Sprintf("another member's commit was accepted at %s", say.Clock(at)), l.history.group.History.Reading)}
 	}
+
 	if v, ok := l.findCoordinatorTrouble(); ok {
 		return v
 	}
+
 	if silent, ok := l.wholeGroupWasSilent(); ok {
 		// It may have dropped this one alone as it woke (measured: 1 of 8 members).
 		return coordinatorView{why: fmt.Sprintf("nobody of the group committed for %s around the eviction, and whether broker %d, the coordinator, froze is not visible without its metrics", say.Span(silent), l.history.group.Coordinator)}
 	}
+
 	untouched, _, _ := countGroupsAt(l.history.facts.Facts, l.history.group.Coordinator)
 	if kept := l.peers.spared; untouched > 0 && kept > len(l.peers.hit) {
 		on := fmt.Sprintf(" on broker %d kept ", l.history.group.Coordinator)
 		words := say.Plural(kept, "other group"+on+"its", "other groups"+on+"their") + " members then"
 		return coordinatorView{healthy: diagnose.Yes, why: words, cite: facts.Cite("watcher.stable_groups", words, l.history.facts.Evidence.Watcher.Reading)}
 	}
+
 	return coordinatorView{why: "no other group or member shows whether the coordinator was well"}
 }
 
@@ -211,6 +230,7 @@ func (l *loss) findCoordinatorTrouble() (coordinatorView, bool) {
 				return v, true
 			}
 		}
+
 		if l.sawBrokerRunning(b) {
 			return coordinatorView{}, false
 		}
@@ -226,6 +246,7 @@ func (l *loss) findCoordinatorTrouble() (coordinatorView, bool) {
 	nearlyAll := len(p.hit) > 1 && len(p.hit)+1 > 2*p.spared && l.survivors == 0 && l.droppedBy.Sub(l.droppedAfter) <= time.Minute
 	by := l.citeDrop()
 	by.Value = fmt.Sprintf("%s on broker %d lost members at the same moment, %s", say.Plural(len(p.hit), "other group", "other groups"), l.history.group.Coordinator, say.Clock(l.droppedBy))
+
 	return coordinatorView{healthy: diagnose.No, sure: l.survivors == 0, kind: coordMany, why: by.Value, cite: by}, most || nearlyAll
 }
 
@@ -243,8 +264,10 @@ func (l *loss) findCoordinatorRestart(b *facts.Broker) (coordinatorView, bool) {
 	if b.Start.IsZero() || !b.Start.After(l.lastActive()) || b.Start.After(l.droppedBy) {
 		return coordinatorView{}, false
 	}
+
 	later := l.droppedBy.Sub(b.Start)
 	timely := l.sessionTimeout() > 0 && later >= l.minSilenceToExpire() && later <= l.sessionTimeout()+groupLoadTime
+
 	return coordinatorView{healthy: diagnose.No, sure: timely && (l.survivors == 0 || len(l.peers.hitAtOnce) > 0), kind: coordStarted,
 		why:  fmt.Sprintf("broker %d, the coordinator, started at %s, %s before the eviction", b.ID, say.Clock(b.Start), say.Span(later)),
 		cite: b.Cite(diagnose.SignalProcessStart, "process start "+say.Clock(b.Start))}, true
@@ -262,10 +285,13 @@ func (l *loss) findCoordinatorFreeze(b *facts.Broker) (coordinatorView, bool) {
 		if !x.to.After(from) || !x.from.Before(l.droppedBy) {
 			continue
 		}
+
 		lostAtItsEnd := (!l.droppedBy.Before(x.from.Add(need-b.Scrapes.Every)) && !l.droppedBy.After(x.to.Add(b.Scrapes.Every))) || l.expiredAfterReload(x.to)
 		hitOthers := l.survivors == 0 || len(l.peers.hitAtOnce) > 0 || l.history.longestCommitGap(x.from, x.to) >= need
+
 		return coordinatorView{healthy: diagnose.No, sure: lostAtItsEnd && hitOthers, kind: coordFrozen, why: x.describe(b), cite: x.cite(b)}, true
 	}
+
 	return coordinatorView{}, false
 }
 
@@ -286,6 +312,7 @@ func findScrapeGaps(b *facts.Broker, silence time.Duration) []scrapeGap {
 			out = append(out, x)
 		}
 	}
+
 	return out
 }
 
@@ -313,6 +340,7 @@ func monitoringWasDown(f *facts.Facts, from, to time.Time, but *facts.Broker) bo
 		if b == but || len(b.Scrapes.Times) == 0 {
 			continue
 		}
+
 		others = true
 		for _, t := range b.Scrapes.Times {
 			if t.After(from.Add(b.Scrapes.Every)) && t.Before(to.Add(-b.Scrapes.Every)) {
@@ -320,6 +348,7 @@ func monitoringWasDown(f *facts.Facts, from, to time.Time, but *facts.Broker) bo
 			}
 		}
 	}
+
 	return others
 }
 
@@ -337,9 +366,11 @@ func (l *loss) findCoordinatorOverload(b *facts.Broker) (coordinatorView, bool) 
 			worst = max(worst, v.V)
 		}
 	}
+
 	if _, neighbours := l.history.countCoordinatorLosses(l.history.facts.From(), l.history.facts.At()); neighbours == 0 || worst <= slowHeartbeatMS {
 		return coordinatorView{}, false
 	}
+
 	words := fmt.Sprintf("heartbeats took up to %s at broker %d (99th percentile)", say.Seconds(time.Duration(worst*float64(time.Millisecond))), b.ID)
 	return coordinatorView{healthy: diagnose.No, sure: true, kind: coordOverloaded, why: words, cite: b.Cite(diagnose.SignalHeartbeatP99, words)}, true
 }

@@ -36,6 +36,7 @@ func (l *loss) findCoordinatorOutage() (coordinatorView, bool) {
 			return coordinatorView{}, false // its metrics say more
 		}
 	}
+
 	return l.findCoordinatorElection()
 }
 
@@ -69,6 +70,7 @@ func (l *loss) reconnectedAfter(at time.Time) bool {
 	isItsNewID := func(m diagnose.RecordMember) bool {
 		return sameClient(l.member, m) && m.Host == l.member.Host && !l.history.listedBy(m.ID, at)
 	}
+
 	if slices.ContainsFunc(l.history.listings[l.dropListing].Members, isItsNewID) {
 		return true
 	}
@@ -91,6 +93,7 @@ func (s *groupHistory) dropReconnections() {
 
 		_, wasCutOff := l.findCoordinatorOutage()
 		_, followedElection := l.findCoordinatorElection()
+
 		return wasCutOff || followedElection
 	})
 }
@@ -99,6 +102,7 @@ func (s *groupHistory) dropReconnections() {
 func (l *loss) wentWith(outage diagnose.GroupOutage) bool {
 	// The commit that had waited for the coordinator may still get through.
 	const waitingCommit = 10 * time.Second
+
 	// shortSession stands for one that isn't known. It is the default of kafka-go and kafkajs.
 	const shortSession = 30 * time.Second
 
@@ -169,14 +173,17 @@ func countMissing(lost []*loss) (missing int) {
 		if counted[l.history] {
 			continue
 		}
+
 		before := 1
 		for _, x := range l.history.listings {
 			if !x.From.After(l.coordinator.outage.From) {
 				before = len(x.IDs)
 			}
 		}
+
 		counted[l.history], missing = true, missing+max(0, before-l.history.countMembers())
 	}
+
 	return missing
 }
 

@@ -58,14 +58,17 @@ func judgeCoordinators(f *Membership) []diagnose.Outcome {
 			decided[l.findEvictor()] = append(decided[l.findEvictor()], l)
 		}
 	}
+
 	for _, id := range slices.Sorted(maps.Keys(decided)) {
 		brokers = append(brokers, buildCoordinatorOutcome(f, id, decided[id]))
 	}
+
 	for _, g := range f.GroupsAsked() {
 		s := f.History(g)
 		if len(s.lossesDecidedFor(diagnose.CoordinatorTrouble)) > 0 || g.Protocol == "share" {
 			continue
 		}
+
 		o := s.judgeCause(diagnose.CoordinatorTrouble)
 		o.Subject = facts.OfGroup(g.ID)
 		switch x := s.judgeFreezeWithoutLoss(); {
@@ -74,10 +77,12 @@ func judgeCoordinators(f *Membership) []diagnose.Outcome {
 		case x.Answer == diagnose.Unknown && o.Answer == diagnose.No && len(s.losses) == 0:
 			x.Subject, o = o.Subject, x
 		}
+
 		if !slices.ContainsFunc(slices.Concat(rest, brokers), func(p diagnose.Outcome) bool { return p.Subject == o.Subject }) {
 			rest = append(rest, o) // one answer a broker, first of all from those it hurt
 		}
 	}
+
 	return append(rest, brokers...)
 }
 
@@ -86,17 +91,20 @@ func buildCoordinatorOutcome(f *Membership, id int32, decided []*loss) diagnose.
 	slices.SortStableFunc(decided, func(a, b *loss) int { return a.droppedBy.Compare(b.droppedBy) })
 	l := decided[len(decided)-1]
 	var groups []string
+
 	for _, x := range decided {
 		groups = facts.Unique(slices.Concat(groups, x.peers.hitAtOnce, []string{x.history.group.ID}))
 		if x.coordinator.sure && !l.coordinator.sure {
 			l = x
 		}
 	}
+
 	lost := newLossScope(decided)
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: facts.OfBroker(id), At: l.droppedBy, Scope: lost.toScope(), Citations: []diagnose.Citation{l.coordinator.cite, lost.citeMembers()},
 		Alternatives: l.listAlternatives(), Facts: listCoordinatorFacts(l, lost, groups), Touched: touchedGroups(groups, l.droppedBy),
 	}
+
 	if l.oldIDUse.cite.Path != "" && l.oldIDUse.n > 0 {
 		o.Citations = append(o.Citations, l.oldIDUse.cite)
 	}
@@ -106,25 +114,31 @@ func buildCoordinatorOutcome(f *Membership, id int32, decided []*loss) diagnose.
 	if l.coordinator.isInferred {
 		o.Missing = append(o.Missing, "which broker was offline, and for how long")
 	}
+
 	if !l.history.baselineKnown() {
 		o.Missing = append(o.Missing, "earlier members")
 	}
+
 	o.Missing = append(o.Missing, f.listUnreadMetadata()...)
 	if len(o.Alternatives) > 0 {
 		o.Decides = fmt.Sprintf("Whether other groups of broker %d lost members in the same second.", id)
 	}
+
 	o.Headline = writeCoordinatorHeadline(l, id, lost, groups)
 	o.Past = o.Headline
 	if i := slices.IndexFunc(decided, func(x *loss) bool { return x.rejoin == nil && x.history.countMembers() == 0 }); i >= 0 {
 		l = decided[i]
 	}
+
 	o.Summary = l.history.describeState(&o, lost, "it") + " The fault was the broker's."
 	if lost.countRejoined() == len(lost) { // of other groups only the number is known
 		o.Summary = "Recovered: the broker and the consumers are back."
 	}
+
 	if l.wasCutOff() {
 		describeReturn(&o, decided)
 	}
+
 	return o
 }
 
@@ -136,10 +150,12 @@ func listCoordinatorFacts(l *loss, lost lossScope, groups []string) []diagnose.F
 	v.Count("hurt_groups", len(groups))
 	v.Text("groups", joinFirstNames(groups))
 	v.Time("dropped_at", l.droppedBy)
+
 	if l.sessionTimeout() > 0 && !l.sessionChanged {
 		v.Seconds("session_timeout_seconds", l.sessionTimeout())
 		v.Seconds("session_max_seconds", l.longestSession())
 	}
+
 	lost.addPollLimit(&v)
 	v.Text("protocol", commonProtocol(lost))
 	if l.wasCutOff() {
@@ -147,6 +163,7 @@ func listCoordinatorFacts(l *loss, lost lossScope, groups []string) []diagnose.F
 	} else {
 		v.Count("returned_members", lost.countRejoined())
 	}
+
 	return v
 }
 
@@ -180,9 +197,11 @@ func coordinatorCovers(f *facts.Facts, cause, symptom diagnose.Finding) bool {
 	if g == nil || (facts.OfBroker(g.Coordinator) != cause.Subject && !cause.Reaches(symptom.Subject)) {
 		return false
 	}
+
 	if symptom.Class == diagnose.RebalanceStorm || symptom.Class == diagnose.LagStableGroup {
 		kind, _ := cause.Fact("kind") // what goes on after an outage is the group's own
 		return cause.Reaches(symptom.Subject) && kind.Text != coordAway
 	}
+
 	return !cause.At.IsZero() && !symptom.At.IsZero() && cause.At.Sub(symptom.At).Abs() <= time.Minute
 }

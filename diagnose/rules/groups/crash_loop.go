@@ -91,17 +91,20 @@ func (s *groupHistory) findCrashSites() []crashSite {
 	if len(departed) < minCrashes {
 		return nil
 	}
+
 	var all []crashSite
 	for _, p := range timeline.Of(s.facts, s.group).Partitions {
 		if lost := s.findCrashesOn(p); len(lost) >= minCrashes && !s.hasOutlivedCrashes(p, lost) {
 			first := slices.IndexFunc(departed, func(l *loss) bool { return l.droppedBy.After(p.Still) && l.heldPartition(p.TopicPartition) })
 			began := departed[first].droppedBy
+
 			// A deploy stops each consumer once, whatever it has in hand.
 			if slices.ContainsFunc(lost[1:], func(l *loss) bool { return !l.joined.Before(began) }) {
 				all = append(all, crashSite{p.PartitionProgress, lost, began})
 			}
 		}
 	}
+
 	slices.SortStableFunc(all, func(a, b crashSite) int { return cmp.Or(len(b.lost)-len(a.lost), a.began.Compare(b.began)) })
 	var sites []crashSite
 	for _, c := range all {
@@ -109,6 +112,7 @@ func (s *groupHistory) findCrashSites() []crashSite {
 			sites = append(sites, c)
 		}
 	}
+
 	return sites
 }
 
@@ -118,14 +122,17 @@ func (s *groupHistory) findCrashesOn(p timeline.Partition) []*loss {
 	if !p.StandsAtRecord() {
 		return nil
 	}
+
 	since := facts.Latest(p.Still, p.Arrived)
 	if !p.Misdated {
 		since = facts.Latest(since, p.Oldest)
 	}
+
 	var out []*loss
 	patience := min(p.Patience(), timeline.LongestBatch)
 	rejoined := 0
 	loggedOn := false
+
 	for _, l := range slices.Concat(s.earlier, s.listDeparted()) {
 		switch {
 		case !l.heldPartition(p.TopicPartition) || !l.droppedBy.After(since) || l.silence.waited == diagnose.No || l.wasReplacedElsewhere():
@@ -141,6 +148,7 @@ func (s *groupHistory) findCrashesOn(p timeline.Partition) []*loss {
 			out = append(out, l)
 		}
 	}
+
 	if rejoined > len(out) { // most lived with the record before them, and not every return is seen so well
 		return nil
 	}
@@ -173,6 +181,7 @@ func (s *groupHistory) hasOutlivedCrashes(p timeline.Partition, lost []*loss) bo
 	if !joined.After(last.droppedBy) { // it inherited the partition, and may have other work first
 		return p.Owner != "" && !p.Queued && last.timeSinceDrop() >= timeline.MinPatience+last.sessionTimeout()
 	}
+
 	const margin = 3
 	return !slices.ContainsFunc(lost[1:], func(l *loss) bool {
 		return s.facts.At().Sub(joined) < max(firstCommitDelay, margin*l.droppedBy.Sub(l.assignedAt()))
@@ -213,15 +222,18 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 	worst := sites[0]
 	last := worst.lost[len(worst.lost)-1]
 	lost := lossScope{last}
+
 	for _, l := range slices.Backward(s.listDeparted()) {
 		if l != last && slices.ContainsFunc(sites, func(c crashSite) bool { return slices.Contains(c.lost, l) }) {
 			lost = append(lost, l)
 		}
 	}
+
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, At: last.droppedBy, Scope: diagnose.Scope{Members: lost.toScope().Members},
 		Decides: "the last lines of " + last.name() + " before " + say.Clock(last.droppedBy),
 	}
+
 	// If nothing was committed since the first crash, the program may fail at its start.
 	othersMoved := slices.ContainsFunc(s.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Still.After(worst.began) })
 	for i, c := range sites {
@@ -229,10 +241,12 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 			o.Citations = append(o.Citations, s.citePartition(c.TopicPartition)...)
 		}
 	}
+
 	o.Citations = slices.Insert(o.Citations, 1, lost.citeMembers())
 	died := countDeaths(worst.lost) >= minCrashes
 	mayHaveFrozen := !died && !slices.ContainsFunc(worst.lost, func(l *loss) bool { return !l.mayHaveOnlyFrozen() })
 	s.writeCrashCard(&o, sites, lost, othersMoved, mayHaveFrozen)
+
 	if !died {
 		o.Missing = append(o.Missing, "the consumers' logs, which would confirm the crashes")
 		switch {
@@ -245,6 +259,7 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 			o.NamesOpen = true
 		}
 	}
+
 	var v facts.Values
 	v.Text("group", s.group.ID)
 	v.Text("partition", worst.Name())
@@ -252,17 +267,21 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 	v.Count("number", int(worst.Partition))
 	v.Count("partitions", len(sites))
 	v.Count("lost_members", len(lost))
+
 	if consumers := len(lost.keepLatest()); consumers < len(lost) {
 		v.Count("lost_consumers", consumers)
 	}
+
 	v.Text("host", hostOf(last.member))
 	v.Time("first_at", worst.began)
 	v.Time("last", last.droppedBy)
 	v = append(v, diagnose.FactCount("offset", float64(worst.offset())), diagnose.FactText("client", last.member.ClientID),
 		diagnose.FactYes("skippable", died && othersMoved && s.isOnlySuspectRecord(sites)))
+
 	if mayHaveFrozen {
 		v.Text("undecided_end", "yes")
 	}
+
 	o.Facts = slices.Concat(v, worst.listCrashLogFacts(s.facts.Evidence))
 	return o
 }

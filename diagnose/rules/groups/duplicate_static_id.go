@@ -70,6 +70,7 @@ func (s *groupHistory) judgeFenced() diagnose.Outcome {
 	case n == 0:
 		return diagnose.Excluded("an instance id changed hands and nobody was fenced: a restart within its session timeout")
 	}
+
 	l := s.replaced[len(s.replaced)-1]
 	b := s.coordinator()
 	o := diagnose.Outcome{
@@ -82,13 +83,16 @@ func (s *groupHistory) judgeFenced() diagnose.Outcome {
 		Facts:   s.listDuplicateFacts(l, n),
 		Summary: "The newer one is reading; the older one was fenced.",
 	}
+
 	o.Headline, o.Past = s.writeSharedIDHeadline(l)
 	if !s.baselineKnown() {
 		o.Missing = append(o.Missing, "earlier members")
 	}
+
 	if fenced.foreign > 0 {
 		o.Missing = append(o.Missing, "which group it was: the counter is the broker's")
 	}
+
 	return o
 }
 
@@ -99,23 +103,28 @@ func (s *groupHistory) judgeUnreleased() diagnose.Outcome {
 	if !s.hasStaticMembers() {
 		return diagnose.Excluded("the group has no static member")
 	}
+
 	if b == nil || !b.Counter(diagnose.SignalUnreleased).Known {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "whether anybody was refused its instance id is not visible", Blind: []diagnose.Need{diagnose.NeedBrokerMetrics}}
 	}
+
 	steps := b.Counter(diagnose.SignalUnreleased).Within(s.facts.From(), s.facts.At())
 	if len(steps) == 0 {
 		return diagnose.Excluded("nobody was refused its instance id at broker %d", b.ID)
 	}
+
 	session := cmp.Or(millis(s.serverSession()), defaultSession)
 	first := steps[0].From
 	if len(s.replaced) > 0 {
 		return diagnose.Excluded("the instance id changed hands, so its holder was let go: a killed process came back and waited for that")
 	}
+
 	if slices.ContainsFunc(s.losses, func(l *loss) bool {
 		return l.isStatic() && l.droppedBy.After(first.Add(-session)) && l.droppedAfter.Before(first.Add(session+watcherInterval))
 	}) {
 		return diagnose.Excluded("a static member was evicted around the rejections: a killed process came back and waited for its former self's session to run out")
 	}
+
 	n := facts.Total(steps)
 	holder := s.findOnlyStaticMember()
 	o := diagnose.Outcome{
@@ -127,19 +136,23 @@ func (s *groupHistory) judgeUnreleased() diagnose.Outcome {
 		Facts:   s.listDuplicateFacts(holder, n),
 		Summary: "The newer one gets UNRELEASED_INSTANCE_ID and stops. The other one reads on.",
 	}
+
 	o.Headline, o.Past = s.writeSharedIDHeadline(holder)
 	if holder != nil {
 		o.Scope, o.Citations[1].Value = holder.toInstanceScope(), holder.name()+" still holds group.instance.id="+holder.member.InstanceID
 	}
+
 	if s.facts.At().Sub(steps[0].At) < session+watcherInterval {
 		o.Provisional = true
 		o.NextLookSeconds = int(session.Seconds()) + 15
 		o.Summary = "Or one was killed, and came back before its old session ran out. Then it gets the id back soon."
 		o.Decides = fmt.Sprintf("Whether the holder is still a member %s after the first rejection: a killed process that came back waits for that.", say.Seconds(session))
 	}
+
 	if kept, hurt, known := countGroupsAt(s.facts.Facts, b.ID); !known || kept+hurt > 1 {
 		o.Missing = append(o.Missing, "which group it was: the counter is the broker's")
 	}
+
 	return o
 }
 
@@ -173,6 +186,7 @@ func (s *groupHistory) hasStaticMembers() bool {
 				return true
 			}
 		}
+
 		return false
 	})
 }
@@ -189,6 +203,7 @@ func (s *groupHistory) findOnlyStaticMember() *loss {
 			out = &loss{history: s, member: m}
 		}
 	}
+
 	return out
 }
 
@@ -201,13 +216,16 @@ func (s *groupHistory) listDuplicateFacts(l *loss, n float64) []diagnose.Fact {
 		v.Text("instance_id", l.member.InstanceID)
 		v.Text("host", hostOf(l.member))
 		v.Time("taken_over_at", l.droppedBy)
+
 		if m, ok := s.findNewHolder(l); ok {
 			v.Text("new_host", hostOf(m))
 		}
 	}
+
 	v.Count("takeovers", len(s.replaced))
 	v.Count("refused", int(n))
 	v.Text("coordinator", facts.OfBroker(s.group.Coordinator))
+
 	return v
 }
 
@@ -216,10 +234,12 @@ func (s *groupHistory) findNewHolder(l *loss) (diagnose.RecordMember, bool) {
 	if l.droppedBy.IsZero() || l.dropListing < 0 {
 		return diagnose.RecordMember{}, false
 	}
+
 	for _, m := range s.listings[l.dropListing].Members {
 		if m.InstanceID == l.member.InstanceID && m.ID != l.member.ID {
 			return m, true
 		}
 	}
+
 	return diagnose.RecordMember{}, false
 }

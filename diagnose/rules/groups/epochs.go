@@ -26,12 +26,14 @@ func (s *groupHistory) mergeSimultaneousLosses() {
 		if !x.dropRecord().KIP848 {
 			continue
 		}
+
 		gone := map[string]bool{}
 		for _, y := range s.losses {
 			if y.record >= 0 && y.droppedBy.Sub(x.droppedBy).Abs() <= sameFence {
 				gone[y.member.ID] = true
 			}
 		}
+
 		x.together = len(gone)
 		x.survivors = 0
 		for _, id := range s.listings[x.lastListing].IDs {

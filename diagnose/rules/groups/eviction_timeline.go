@@ -23,15 +23,18 @@ func (l *loss) buildTimeline(w *lossCause, o diagnose.Outcome) []diagnose.Event 
 		setting = "session.timeout.ms"
 		limit = l.sessionTimeout()
 	}
+
 	if !l.silence.known || limit <= 0 || l.silence.longest < limit/2 {
 		return nil
 	}
+
 	drop := o.Citations[0]
 	if len(o.Members) > 1 { // their table names them
 		drop.Value = "one of them dropped out at " + say.Clock(l.droppedBy)
 	} else if len(o.Scope.Members) > 1 { // the line follows one member
 		drop.Value = l.citeDrop().Value
 	}
+
 	end := diagnose.Event{Text: "it hasn't rejoined"}
 	if l.rejoin != nil {
 		back := l.citeRejoin()
@@ -39,10 +42,12 @@ func (l *loss) buildTimeline(w *lossCause, o diagnose.Outcome) []diagnose.Event 
 	} else if l.wasReplaced() {
 		end.Text = "a new process took its place"
 	}
+
 	timer := setting + " is " + say.Seconds(limit)
 	if w.byBatch && l.silence.longest < limit {
 		timer += ", from the poll before"
 	}
+
 	return []diagnose.Event{
 		{Text: "last commit at " + say.Clock(l.silence.lastCommit)},
 		{Text: "no commit for " + l.silence.format() + " (" + timer + ")", Replaces: l.citeLastCommit().Path},
@@ -57,11 +62,13 @@ func (l *loss) citeLastCommit() diagnose.Citation {
 	if l.sessionTimeout() > 0 {
 		v += "; session.timeout.ms " + say.Seconds(l.sessionTimeout())
 	}
+
 	switch {
 	case l.mayHaveOtherPollLimit():
 		v += ", rebalance timeout " + say.Seconds(l.rebalanceTimeout())
 	case l.pollLimit() > 0 && !l.lacksPollLimit():
 		v += ", max.poll.interval.ms " + say.Seconds(l.pollLimit())
 	}
+
 	return facts.Cite(diagnose.PathOfGroup(l.history.group.ID, fmt.Sprintf("history.commits[%d]", l.silence.commit)), v, l.history.group.History.Reading)
 }

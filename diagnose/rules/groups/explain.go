@@ -25,10 +25,12 @@ func Explain(e diagnose.Evidence, l diagnose.Limits) []Weighed {
 			losses = append(losses, f.History(g).losses...)
 		}
 	}
+
 	var out []Weighed
 	for _, x := range losses {
 		out = append(out, x.explainDecision())
 	}
+
 	return out
 }
 
@@ -42,8 +44,10 @@ func (l *loss) explainDecision() Weighed {
 				s.Of = append(s.Of, ClassesOf{Means: kind.means, Classes: of})
 			}
 		}
+
 		w.Clues = append(w.Clues, s)
 	}
+
 	return w
 }
 
@@ -82,6 +86,7 @@ func Clues(c diagnose.Class) []Clue {
 			}
 		}
 	}
+
 	return out
 }
 

@@ -37,16 +37,19 @@ func (s *groupHistory) judgeCause(c diagnose.Class) diagnose.Outcome {
 	if len(s.losses) == 0 {
 		return s.judgeWithoutLosses()
 	}
+
 	for _, l := range s.losses {
 		if v := l.decision.assessmentOf(c); v.fit > unlikely || l.mayBeCausedBy(c) {
 			return diagnose.Outcome{Answer: diagnose.Unknown, Because: l.explainAssessment(v), Blind: s.listUnreadSources(l)}
 		}
 	}
+
 	for _, l := range s.losses { // not excluded, and too unlikely to ask for more sources
 		if v := l.decision.assessmentOf(c); v.fit == unlikely {
 			return diagnose.Outcome{Answer: diagnose.Unknown, Because: l.explainAssessment(v)}
 		}
 	}
+
 	l, mixed := s.findGravestLoss()
 	reason := l.decision.assessmentOf(c)
 	if c == diagnose.PollInterval && l.isStatic() { // it never leaves, so only its own class says anything about its polls
@@ -54,10 +57,12 @@ func (s *groupHistory) judgeCause(c diagnose.Class) diagnose.Outcome {
 			reason = static
 		}
 	}
+
 	because := l.explainAssessment(reason)
 	if mixed {
 		because = "at " + say.Clock(l.droppedBy) + ", " + because
 	}
+
 	return diagnose.Outcome{Answer: diagnose.No, Because: because}
 }
 
@@ -71,6 +76,7 @@ func (s *groupHistory) findGravestLoss() (worst *loss, mixed bool) {
 			most = e.Severity
 		}
 	}
+
 	return worst, mixed
 }
 
@@ -92,6 +98,7 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 		Answer: diagnose.Yes, At: l.droppedBy, Scope: lost.toScope(), Citations: lost.listCitations(w), Facts: lost.listFacts(),
 		Missing: l.listMissingEvidence(w), Alternatives: lost.listAlternatives(),
 	}
+
 	switch {
 	case len(o.Alternatives) > 0:
 		o.Blind, o.Decides = l.history.listUnreadSources(l), w.describeCheck(l)
@@ -101,25 +108,31 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	case l.awaitsRejoin():
 		o.Decides = "Whether it comes back."
 	}
+
 	if w.restarts { // the processes before the last are no further consumers to check
 		o.Scope.Members = lost.keepLatest().toScope().Members
 	}
+
 	o.Facts = slices.Concat(o.Facts, l.listAdviceFacts(o.Alternatives), lost.listLogFacts())
 	if w.ownFacts != nil {
 		o.Facts = append(o.Facts, w.ownFacts(l)...)
 	}
+
 	p := l.history.findLoop(w)
 	if w.byBatch {
 		o.Facts = append(o.Facts, p.batchFacts()...)
 	}
+
 	if (p.ongoing && p.period > 0) || p.restartsBatch() {
 		o.Facts = append(o.Facts, diagnose.Fact{Name: "loop_seconds", Unit: diagnose.UnitSeconds, Number: cmp.Or(p.period, l.pollLimit()).Round(time.Second).Seconds()})
 	}
+
 	if p.period > 0 {
 		o.Facts = append(o.Facts, diagnose.FactTime("first_at", p.losses[0].droppedBy))
 	} else if before := l.findPreviousLoss(); w.restarts && before != nil && before.decision.is(w.Class) {
 		o.Facts = append(o.Facts, diagnose.FactTime("first_at", before.droppedBy))
 	}
+
 	if l.endedInDeploy() {
 		o.Facts = append(o.Facts, diagnose.FactTime("deployed_at", l.findLaterDeploy().droppedBy))
 	}
@@ -129,13 +142,16 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	if w.finish != nil {
 		return w.finish(o, l.history.lossesDecidedFor(w.Class))
 	}
+
 	if l.history.excuseSilentRestart(&o) {
 		return o
 	}
+
 	w.writeCard(&o, lost)
 	if lost.areHarmless() {
 		o.Urgency = diagnose.CanWait
 	}
+
 	p.rewriteCard(&o, l)
 	o.Timeline = l.buildTimeline(w, o)
 	if w.lookAlike != nil && len(o.Alternatives) > 0 && !o.NamesOpen {
@@ -144,9 +160,11 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 			o.Facts = append(o.Facts, diagnose.FactText("look_alike", other))
 		}
 	}
+
 	if w.byBatch && len(o.Alternatives) == 0 && p.findBacklog() == diagnose.No {
 		o.Summary += " It had no backlog before."
 	}
+
 	return o
 }
 
@@ -155,6 +173,7 @@ func (s *groupHistory) excuseSilentRestart(o *diagnose.Outcome) bool {
 	if !s.restartedSilently || s.facts.HealthOf(facts.OfGroup(s.group.ID)).State == diagnose.Unwell {
 		return false
 	}
+
 	o.Past = s.title() + " was restarted"
 	o.Urgency = diagnose.NothingToDo
 	o.Headline = o.Past + "; " + describeAllBack(s.countMembers())
@@ -162,6 +181,7 @@ func (s *groupHistory) excuseSilentRestart(o *diagnose.Outcome) bool {
 	o.Alternatives = nil
 	o.Decides = ""
 	o.Blind = nil
+
 	return true
 }
 
@@ -191,6 +211,7 @@ func (lost lossScope) listAlternatives() []diagnose.Alternative {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -204,6 +225,7 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
 	l := lost[0]
 	n := len(lost)
 	what := l.history.title() + " lost " + lost.formatCount()
+
 	switch {
 	case times == 1 && !l.isFromLogOnly() && l.rejoin == nil && l.history.countMembers() == 0 && lost.wentLast():
 		what = l.history.title() + " lost its last consumer"
@@ -212,6 +234,7 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
 	case times > 1 && n == 1:
 		what += " " + say.Count(times) + " times"
 	}
+
 	causes := l.listOpenCauses(o.Alternatives, n)
 	state, cost := w.describeEffects(o, lost)
 	switch {
@@ -234,9 +257,11 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
 		o.Hedged = true
 		return
 	}
+
 	o.Past = what
 	o.Headline = what
 	o.NamesOpen = true
+
 	if l.missedHeartbeats() {
 		o.Past += ": " + l.describeExpiry()
 		o.Headline = o.Past
@@ -247,10 +272,12 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
 			state = "The group has recovered: lag is " + lag + "."
 		}
 	}
+
 	if l.isFromLogOnly() && len(causes) > maxCauses { // the class is named as likely, so its cause isn't unknown
 		o.Summary = state + " Most likely " + say.Lower(strings.TrimPrefix(listEither(causes[:maxCauses]), "Either "))
 		return
 	}
+
 	o.Summary = strings.TrimSpace(state + " " + listEither(causes))
 	if lost.mayBeScaleDown() {
 		o.Summary += " A scale-down without LeaveGroup looks the same."
@@ -271,27 +298,34 @@ func (w *lossCause) describeEffects(o *diagnose.Outcome, lost lossScope) (state,
 	if l.isFromLogOnly() { // no line tells what came of it
 		return say.Upper(say.Fitting(len(lost), "", "for the first, ")+l.explainAssessment(l.decision.assessmentOf(w.Class))) + ".", ""
 	}
+
 	if len(o.Alternatives) == 0 && w.describeWait == nil {
 		who = l.name() // the step is then a fix, which names nobody
 	}
+
 	state = l.history.describeState(o, lost, who)
 	if w.describeWait != nil && o.Urgency != diagnose.ActNow {
 		wait, takeover := w.describeWait(l)
 		if l.rejoin != nil {
 			return state + " " + wait + ".", ""
 		}
+
 		if l.history.countMembers() > 0 {
 			wait += takeover
 		}
+
 		return wait + ".", ""
 	}
+
 	held := lost.namePartitions()
 	if held == "" {
 		return state, "Uncommitted records may be processed twice."
 	}
+
 	if len(o.Scope.Partitions) <= maxNamedPartitions {
 		o.Citations[0].Value += say.Fitting(len(lost), "; it held ", "; they held ") + held
 	}
+
 	return state, "Uncommitted records of " + held + " may be processed twice."
 }
 
@@ -314,6 +348,7 @@ func (s *groupHistory) describeState(o *diagnose.Outcome, lost lossScope, who st
 	lag := s.formatHarmlessLag()
 	absent := lost[0].findLaterAbsence()
 	total, isKnown := health.FormatLag(timeline.Of(s.facts, s.group))
+
 	switch now := s.countMembers(); {
 	case n == 1 && absent != nil:
 		return gone + ", but has been gone again since " + say.Clock(absent.droppedBy) + "."
@@ -385,6 +420,7 @@ func (lost lossScope) describeReturn(who string) string {
 	case away == n:
 		return say.Fitting(n-1, "neither", "none") + " is back"
 	}
+
 	return say.Count(away) + " of " + say.Count(n) + say.Fitting(away, " isn't", " aren't") + " back"
 }
 
@@ -397,6 +433,7 @@ func (s *groupHistory) formatHarmlessLag() string {
 	}) {
 		return ""
 	}
+
 	lag, _ := health.FormatLag(timeline.Of(s.facts, s.group))
 	return lag
 }
@@ -429,20 +466,25 @@ func (lost lossScope) listCitations(w *lossCause) []diagnose.Citation {
 	if w != nil && w.cites != nil {
 		out = append(out, w.cites(l)...)
 	}
+
 	out = append(out, l.pod.cites...)
 	if l.silence.known {
 		out = append(out, l.citeLastCommit())
 	}
+
 	for _, v := range [...]signalView{l.leave, l.oldIDUse} {
 		if v.answer != diagnose.Unknown || !l.history.noisyErrors {
 			out = append(out, v.cite)
 		}
 	}
+
 	if l.rejoin != nil {
 		out = append(out, l.citeRejoin())
 	}
+
 	out = append(out, l.client.cite, l.coordinator.cite, l.gc.cite)
 	out = append(out, l.citeOwnLogLines()...)
+
 	return slices.DeleteFunc(out, func(c diagnose.Citation) bool { return c.Path == "" })
 }
 
@@ -464,10 +506,12 @@ func (l *loss) listMissingEvidence(w *lossCause) []string {
 	case w.Class == diagnose.JoinSyncRace && l.hasLogLine(diagnose.LogPendingSync):
 		return nil
 	}
+
 	var out []string
 	if !l.history.baselineKnown() {
 		out = append(out, "earlier members: no record from before the window, and I had not watched all of it")
 	}
+
 	if l.oldIDUse.answer == diagnose.Unknown && l.oldIDUse.why != "" && !w.silent && l.logShowsProcessRan() == diagnose.Unknown {
 		out = append(out, logUnseen+"whether its process outlived the eviction is open, as "+l.oldIDUse.why)
 	}
@@ -477,6 +521,7 @@ func (l *loss) listMissingEvidence(w *lossCause) []string {
 	if w.missing != nil {
 		out = append(out, w.missing(l)...)
 	}
+
 	return out
 }
 
@@ -486,12 +531,14 @@ func (s *groupHistory) listUnreadSources(l *loss) []diagnose.Need {
 	if (l.leave.unreadable && s.isClassic()) || l.oldIDUse.unreadable {
 		out = append(out, diagnose.NeedBrokerMetrics)
 	}
+
 	if !s.hasRecords() {
 		out = append(out, diagnose.NeedOffsets)
 	}
 	if l.processFroze() == diagnose.Unknown && l.exceededPollLimit() == diagnose.Unknown {
 		out = append(out, diagnose.NeedClientMetrics)
 	}
+
 	out = append(out, diagnose.NeedWatcher)
 	return slices.DeleteFunc(out, func(n diagnose.Need) bool {
 		return s.facts.NeedReading(n, facts.OfGroup(s.group.ID)).Usable()
@@ -505,9 +552,11 @@ func (w *lossCause) buildLogOutcome(lost lossScope) diagnose.Outcome {
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Scope: lost.toScope(), Citations: l.citeOwnLogLines(), Alternatives: l.listAlternatives(), Missing: []string{text.OnlyText}, Decides: "whether it comes back",
 	}
+
 	if len(o.Alternatives) > 0 {
 		o.Decides = l.nameMissingLog()
 	}
+
 	w.writeCard(&o, lost)
 	var v facts.Values
 	v.Text("member", cmp.Or(l.member.ID, l.member.ClientID))
@@ -519,6 +568,7 @@ func (w *lossCause) buildLogOutcome(lost lossScope) diagnose.Outcome {
 	v.Time("dropped_at", l.droppedBy)
 	v.Count("lost_members", len(lost))
 	o.Facts = slices.Concat(v, l.listAdviceFacts(o.Alternatives), lost.listLogFacts())
+
 	return o
 }
 
@@ -528,10 +578,12 @@ func (d decision) describeCheck(l *loss) string {
 	if len(d.alternatives) == 0 {
 		return "the broker's log around " + say.Clock(l.droppedBy)
 	}
+
 	for _, v := range d.alternatives {
 		if v.family() != d.alternatives[0].family() {
 			return v.lossCause.describeCheck(l)
 		}
 	}
+
 	return d.alternatives[0].lossCause.describeCheck(l)
 }

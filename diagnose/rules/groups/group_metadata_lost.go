@@ -60,8 +60,10 @@ func (s *groupHistory) findGenerationReset() *stateLoss {
 		words := fmt.Sprintf("generation %d at %s after generation %d with %s",
 			after.Generation, say.Clock(after.At()), before.Generation, say.Plural(len(before.IDs), "member", "members"))
 		cite := facts.Cite(after.Path, words, after.Reading)
+
 		return &stateLoss{after: before.At(), by: after.At(), members: len(before.IDs), cite: cite}
 	}
+
 	return nil
 }
 
@@ -87,6 +89,7 @@ func (s *groupHistory) countLostStateErrors(since time.Time) lostStateErrors {
 	if b == nil {
 		return r
 	}
+
 	for _, sig := range diagnose.LostStateSignals {
 		c := b.Counter(sig)
 		r.known = r.known || (c.Known && !c.Since.After(since))
@@ -95,6 +98,7 @@ func (s *groupHistory) countLostStateErrors(since time.Time) lostStateErrors {
 			r.cite = b.Cite(sig, fmt.Sprintf("%s at broker %d since %s", say.Plural(n, "request rejected", "requests rejected"), b.ID, say.Clock(since)))
 		}
 	}
+
 	return r
 }
 
@@ -105,10 +109,12 @@ func (s *groupHistory) findVanishedGroup() *stateLoss {
 	if !facts.Unlisted(g) || g.History.Status != diagnose.StatusEmpty {
 		return nil
 	}
+
 	x, _ := history.LastSnapshot(g)
 	if groupstate.Of(x) == groupstate.Empty || len(x.Members) == 0 {
 		return nil
 	}
+
 	return &stateLoss{after: facts.Until(x), by: g.AsOf, members: len(x.Members), hadEpoch: x.Epoch > 0, unlisted: true, cite: facts.Cite(
 		diagnose.PathOfGroup(g.ID, "status"),
 		fmt.Sprintf("no broker lists the group at %s, and it was %s with %s at %s", say.Clock(g.AsOf), x.State, say.Plural(len(x.Members), "member", "members"), say.Clock(facts.Until(x))), g.Reading)}
@@ -126,6 +132,7 @@ func (s *groupHistory) findRecreatedGroup() *stateLoss {
 	if !found || before.State == groupstate.Empty {
 		return nil // only an empty group can be deleted
 	}
+
 	if first.From.Before(before.Until) {
 		return nil // a static member has taken over its instance id, in the same generation
 	}
@@ -138,6 +145,7 @@ func (s *groupHistory) findRecreatedGroup() *stateLoss {
 	words := fmt.Sprintf("its history starts over with generation %d at %s; before, it was Stable with %s",
 		first.Generation, say.Clock(first.At()), say.Plural(len(before.IDs), "member", "members"))
 	cite := facts.Cite(first.Path, words, first.Reading)
+
 	return &stateLoss{after: before.Until, by: first.At(), members: len(before.IDs), cite: cite}
 }
 
@@ -149,6 +157,7 @@ func (s *groupHistory) findGroupNotFoundErrors() *stateLoss {
 	if !unseen || b == nil {
 		return nil
 	}
+
 	from := at.Add(-groupLoadTime)
 	for _, sig := range [...]diagnose.Signal{diagnose.SignalCommit69, diagnose.SignalGroupBeat69} {
 		if n := b.Counter(sig).Increase(from, at.Add(2*b.Scrapes.Every)); n > 0 {
@@ -157,6 +166,7 @@ func (s *groupHistory) findGroupNotFoundErrors() *stateLoss {
 				fmt.Sprintf("%s with GROUP_ID_NOT_FOUND right before the group's first record, of %s", say.Plural(n, "request was rejected", "requests were rejected"), say.Clock(at)))}
 		}
 	}
+
 	return nil
 }
 
@@ -170,16 +180,20 @@ func (s *groupHistory) findEpochReset() *stateLoss {
 		b := fall.After
 		vanished := b.Epoch < 0 && len(b.Members) == 0 && refused
 		fell := b.Epoch >= 0 && (2*b.Epoch <= a.Epoch || refused)
+
 		if !vanished && !fell {
 			continue
 		}
+
 		words := fmt.Sprintf("epoch %d at %s after epoch %d with %s", b.Epoch, say.Clock(b.From), a.Epoch, say.Plural(len(a.Members), "member", "members"))
 		if b.Epoch < 0 {
 			words = fmt.Sprintf("%s without members at %s after epoch %d with %s", b.State, say.Clock(b.From), a.Epoch, say.Plural(len(a.Members), "member", "members"))
 		}
+
 		out = &stateLoss{after: a.Until, by: b.From, members: len(a.Members), hadEpoch: true,
 			cite: facts.Cite(b.Path, words, b.Reading)}
 	}
+
 	return out
 }
 
@@ -199,8 +213,10 @@ func (l *loss) mayBeStateLoss() bool {
 	case !l.history.hasRecords(): // then only the errors, or the lack of another explanation, speak for it
 		return l.history.countLostStateErrors(l.droppedAfter).n > 0 || (l.history.isClassic() && !otherwiseExplained)
 	}
+
 	first, _ := history.FirstRecord(l.history.group)
 	beganAtLoss := !first.Tombstone && first.Generation <= firstGenerations && first.At.After(l.droppedAfter) && !first.At.After(l.droppedBy.Add(clockSkew))
+
 	return beganAtLoss && !otherwiseExplained && !l.history.countLostStateErrors(l.droppedAfter).known
 }
 
@@ -219,6 +235,7 @@ func (s *groupHistory) judgeStateLoss() diagnose.Outcome {
 	if blind := s.Invisible(); len(blind) > 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "whether the group's state was reset is not visible", Blind: blind}
 	}
+
 	if at, ok := s.UnseenBirth(); ok {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: fmt.Sprintf("whether it had members before %s, when its history begins", say.Clock(at)), Blind: []diagnose.Need{diagnose.NeedWatcher}}
 	}
@@ -228,6 +245,7 @@ func (s *groupHistory) judgeStateLoss() diagnose.Outcome {
 	if len(s.losses) == 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "the group's generations, which are only in the offsets topic", Blind: []diagnose.Need{diagnose.NeedOffsets}}
 	}
+
 	return diagnose.Excluded("nothing points to a loss of the group's state")
 }
 
@@ -237,13 +255,16 @@ func (s *groupHistory) UnseenBirth() (time.Time, bool) {
 	if !s.hasRecords() || s.startedAtZero() {
 		return time.Time{}, false
 	}
+
 	first, _ := s.membership.FindOpeningRecord()
 	isBirth := !first.Tombstone && first.Generation <= firstGenerations && (len(first.Members) > 0 || first.Generation <= 0)
 	if !isBirth || !first.At().After(s.facts.From()) || first.At().After(s.facts.At()) {
 		return time.Time{}, false
 	}
+
 	w := s.facts.Evidence.Watcher
 	watched := (w.Usable() && !w.Since.IsZero() && w.Since.Before(first.At())) || (len(s.listings) > 0 && s.listings[0].Until.Before(first.At().Add(-2*clockSkew)))
+
 	return first.At(), !watched
 }
 
@@ -263,22 +284,27 @@ func (s *groupHistory) buildStateLossOutcome(r *stateLoss) diagnose.Outcome {
 	default:
 		o.Missing = append(o.Missing, "commits rejected with ILLEGAL_GENERATION or GROUP_ID_NOT_FOUND: none were counted")
 	}
+
 	o.Missing = append(o.Missing, s.facts.listUnreadMetadata()...)
 	if r.unlisted {
 		o.Missing = append(o.Missing, "its members joining again")
 	}
+
 	if kept, hurt, known := countGroupsAt(s.facts.Facts, s.group.Coordinator); r.byErrorsOnly && (!known || kept+hurt > 1) {
 		o.Missing = append(o.Missing, "whose requests were rejected: the counter is the broker's")
 	}
+
 	o.Headline = "The committed offsets of group " + s.group.ID + " may be gone"
 	o.Past = "The coordinator lost the state of group " + s.group.ID
 	o.Summary = "Without them, its consumers skip records or reprocess everything, depending on auto.offset.reset."
+
 	switch {
 	case r.unlisted:
 		o.Summary += " Nobody has joined again yet."
 	case !s.wasClassic(r) && s.countMembers() == 0:
 		o.Summary += " Its Java consumers have stopped for good."
 	}
+
 	return o
 }
 

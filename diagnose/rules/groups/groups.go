@@ -18,6 +18,7 @@ func NewMembership(f *facts.Facts) *Membership {
 	for i := range f.Evidence.Groups {
 		m.histories = append(m.histories, newHistory(m, &f.Evidence.Groups[i]))
 	}
+
 	// Signals of a broker are shared by its groups: attributing them needs the
 	// losses of all.
 	for _, s := range m.histories {
@@ -26,8 +27,10 @@ func NewMembership(f *facts.Facts) *Membership {
 			l.backdateSession()
 			l.findWaitingSuccessor()
 		}
+
 		s.dropReconnections()
 	}
+
 	m.losses = m.listLosses()
 	m.moments = m.listMoments()
 	for _, s := range m.histories {
@@ -37,17 +40,20 @@ func NewMembership(f *facts.Facts) *Membership {
 			l.readSources()
 		}
 	}
+
 	for _, s := range m.histories {
 		for _, l := range s.losses {
 			if l.wasTakenOver() && !l.sharesClientID() && !l.leftRightAfterCommit() {
 				s.takenOver = append(s.takenOver, l)
 			}
 		}
+
 		for _, l := range s.losses {
 			l.decision = weighClues(l.matchClues())
 			l.promoteHiddenRival()
 			l.keepDeployAsAlternative()
 		}
+
 		s.releaseMisfitLines()
 		s.dropTransientMembers()
 		s.weighEarlierLosses()
@@ -55,9 +61,11 @@ func NewMembership(f *facts.Facts) *Membership {
 		s.decideSilentRestart()
 		s.dropReturnsOfReplaced()
 	}
+
 	f.Past = m.summarizePasts()
 	f.Health = health.Measure(f)
 	f.GroupErrors = health.FindGroupErrors(f)
+
 	return m
 }
 
@@ -68,6 +76,7 @@ func newHistory(f *Membership, g *diagnose.Group) *groupHistory {
 	if !f.Evidence.GroupsReading.Usable() || !g.Usable() {
 		s.membership = s.membership.OnlyRecorded() // old snapshots would pass for the present
 	}
+
 	s.listings = s.membership.Listings
 	s.newMembers = s.membership.ListNewMembers()
 	s.commits = timeline.Of(f, g).Commits()
@@ -78,6 +87,7 @@ func newHistory(f *Membership, g *diagnose.Group) *groupHistory {
 	s.earlier = s.earlier[max(0, len(s.earlier)-maxEarlier):]
 	s.findRejoins()
 	slices.SortStableFunc(s.losses, func(a, b *loss) int { return a.droppedBy.Compare(b.droppedBy) })
+
 	return s
 }
 
@@ -90,6 +100,7 @@ func (f *Membership) summarizePasts() []facts.GroupPast {
 		if b := s.coordinator(); b != nil && s.keptMembersSince(b.Start) {
 			p.Kept, p.Stormed = true, s.afterCoordinatorStart(s.countRebalances())
 		}
+
 		if n := len(s.losses); n > 0 {
 			l := s.losses[n-1]
 			p.Last = &facts.LastMember{Host: l.member.Host, Client: l.member.ClientID, How: "left", At: l.droppedBy}
@@ -99,6 +110,7 @@ func (f *Membership) summarizePasts() []facts.GroupPast {
 				p.Last.How = "was evicted"
 			}
 		}
+
 		for _, l := range s.losses {
 			looksEvicted := l.fellSilent() || l.letRecordsWait() || l.isRepeatedEviction()
 			if !looksEvicted {
@@ -111,8 +123,10 @@ func (f *Membership) summarizePasts() []facts.GroupPast {
 				p.SilentAt = l.droppedBy
 			}
 		}
+
 		out = append(out, p)
 	}
+
 	return out
 }
 
@@ -121,12 +135,14 @@ func (s *groupHistory) keptMembersSince(t time.Time) bool {
 	if t.IsZero() || len(s.losses)+len(s.replaced) > 0 || s.Rebirth != nil {
 		return false
 	}
+
 	var before []string
 	for _, l := range s.listings {
 		if l.From.Before(t) {
 			before = l.IDs
 		}
 	}
+
 	return len(before) > 0 && s.stillHasAll(before)
 }
 
@@ -148,17 +164,21 @@ func Rules(m *Membership) []facts.Rule {
 		{Rule: rebalanceStormRule(), Judge: by(judgeStorms), Signs: append([]diagnose.SignKind{diagnose.SignChurn}, lagging...)},
 		{Rule: lagStableGroupRule(), Judge: by(judgeLagStableGroup), Signs: lagging},
 	}
+
 	out = slices.Grow(out, len(lossCauses))
 	for i := range lossCauses {
 		r := facts.Rule{Rule: lossCauses[i].completeRule(), Judge: by(lossCauses[i].judgeGroups), Covers: lossCauses[i].covers}
 		if entry, _ := diagnose.Lookup(r.Class); entry.Urgency != diagnose.NothingToDo {
 			r.Signs = lost
 		}
+
 		if lossCauses[i].recurs {
 			m.declareLoopEffects(&r, &lossCauses[i])
 		}
+
 		out = append(out, r)
 	}
+
 	return declarePrecedence(m, out)
 }
 
@@ -177,10 +197,12 @@ func Losses(s *text.Log, id string) []*loss {
 	c := s.Group(id)
 	g := &groupHistory{facts: &Membership{Facts: &facts.Facts{Evidence: s.E}}, group: &diagnose.Group{ID: id, Coordinator: -1}}
 	var out []*loss
+
 	for _, i := range c.Only(text.LossKinds...) {
 		k := slices.IndexFunc(out, func(l *loss) bool {
 			return !slices.ContainsFunc(l.logLines, func(j int) bool { return nameDifferentMembers(s.All[i], s.All[j]) })
 		})
+
 		if k < 0 {
 			k = len(out)
 			out = append(out, &loss{
@@ -188,13 +210,16 @@ func Losses(s *text.Log, id string) []*loss {
 				silence: silence{commit: -1, survivorCommit: -1, rejoinTime: -1}, wait: rebalanceWait{at: -1, most: -1}, text: c,
 			})
 		}
+
 		out[k].logLines = append(out[k].logLines, i)
 	}
+
 	for _, l := range out {
 		l.addRepeatedClientLines()
 		l.readLogLines()
 		l.decision = weighClues(l.matchClues())
 	}
+
 	return out
 }
 
@@ -210,6 +235,7 @@ func LostInLog(losses []*loss, subject string) []diagnose.Finding {
 			out = append(out, diagnose.NewFinding(w.Class, o, nil))
 		}
 	}
+
 	if len(out) == 0 {
 		l := losses[0]
 		out = append(out, diagnose.NewFinding(diagnose.Undecided, diagnose.Outcome{
@@ -218,6 +244,7 @@ func LostInLog(losses []*loss, subject string) []diagnose.Finding {
 			Summary: l.describeLoggedLoss(), NamesOpen: l.hasLogLine(diagnose.LogHeartbeatUnknown, diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed, diagnose.LogMemberUnknown),
 		}, nil))
 	}
+
 	return out
 }
 

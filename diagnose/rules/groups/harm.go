@@ -54,12 +54,14 @@ func (l *loss) wasReplacedElsewhere() bool {
 	if l.droppedBy.Sub(l.joined) < settled {
 		return false
 	}
+
 	known := map[string]bool{l.member.Host: true}
 	from := l.droppedAfter.Add(-cmp.Or(l.sessionTimeout(), defaultSession) - deployStartUp)
 	for i, x := range l.history.listings {
 		if x.From.After(l.droppedBy.Add(deployStartUp)) {
 			break
 		}
+
 		for _, m := range x.Members {
 			if i > 0 && x.From.After(from) && !known[m.Host] {
 				return true
@@ -67,6 +69,7 @@ func (l *loss) wasReplacedElsewhere() bool {
 			known[m.Host] = true
 		}
 	}
+
 	return false
 }
 
@@ -82,6 +85,7 @@ func (l *loss) wasSurplus() bool {
 	if first <= 0 || l.dropListing < 0 || slices.ContainsFunc(all[:first], func(x listing) bool { return x.HasHost(l.member.Host) }) {
 		return false
 	}
+
 	before := 0
 	for _, x := range slices.Backward(all[:first]) {
 		if len(x.IDs) == 0 || slices.ContainsFunc(x.IDs, func(id string) bool { return !all[first].Has(id) }) {
@@ -89,6 +93,7 @@ func (l *loss) wasSurplus() bool {
 		}
 		before = len(x.IDs)
 	}
+
 	return before > 0 && len(all[l.dropListing].IDs) >= before
 }
 
@@ -116,11 +121,13 @@ func (l *loss) heldUpOthers() bool {
 	if !l.decision.is(diagnose.SickLeader) && !l.decision.is(diagnose.RebalanceTimeout) {
 		return false
 	}
+
 	t := timeline.Of(l.history.facts, l.history.group)
 	var all []diagnose.TopicPartition
 	for _, p := range t.Partitions {
 		all = append(all, p.TopicPartition)
 	}
+
 	waited, _ := t.FindWaiting(all, l.droppedBy)
 	return waited == diagnose.Yes
 }
@@ -136,6 +143,7 @@ func (l *loss) endedRun() bool {
 	if role := s.findRole(); !role.IsHabit && role.Pause < timeline.MinPatience { // a consumer that keeps failing is back sooner
 		return false
 	}
+
 	runs := timeline.Of(s.facts, s.group).CompleteRuns(timeline.FindUnread(s.facts.Evidence, s.group.ID))
 	return slices.ContainsFunc(runs, func(r timeline.Run) bool {
 		return r.To.Sub(l.droppedBy).Abs() <= cmp.Or(l.sessionTimeout(), defaultSession)

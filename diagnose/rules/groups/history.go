@@ -54,6 +54,7 @@ func (f *Membership) judgeGroupsWhere(applies func(*diagnose.Group) bool, judge 
 			out = append(out, o)
 		}
 	}
+
 	return out
 }
 
@@ -146,6 +147,7 @@ func (s *groupHistory) countMembers() int {
 	if len(s.listings) == 0 {
 		return -1
 	}
+
 	last := s.listings[len(s.listings)-1]
 	n := len(last.IDs)
 	for _, l := range s.losses {
@@ -153,6 +155,7 @@ func (s *groupHistory) countMembers() int {
 			n--
 		}
 	}
+
 	return n
 }
 
@@ -166,15 +169,18 @@ func (s *groupHistory) countMembersBefore() int {
 	if len(s.losses) == 0 {
 		return s.countMembers()
 	}
+
 	first := s.losses[0]
 	for i := first.lastListing; i >= 0; i-- {
 		if l := s.listings[i]; l.IsSettled() && l.Has(first.member.ID) {
 			return len(l.IDs)
 		}
 	}
+
 	if first.lastListing >= 0 {
 		return len(s.listings[first.lastListing].IDs)
 	}
+
 	return -1
 }
 
@@ -271,6 +277,7 @@ func nameMember(m diagnose.RecordMember, among ...listing) string {
 			}
 		}
 	}
+
 	return cmp.Or(m.ClientID, m.ID)
 }
 
@@ -297,9 +304,11 @@ func (l *loss) name() string {
 	if who == "" {
 		return "a member"
 	}
+
 	if h := hostOf(l.member); h != "" {
 		return "member " + who + " on " + h
 	}
+
 	return "member " + who
 }
 

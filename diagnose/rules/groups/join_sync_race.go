@@ -54,12 +54,14 @@ var joinSyncRace = lossCause{
 			c.Value = "it had joined " + say.Seconds(l.timeAsMember()) + " before, and never committed"
 			out = append(out, c)
 		}
+
 		if n, c := l.countRejectedSyncs(); n > 0 {
 			if l.history.noisyErrors {
 				c.Value += " (a broker-wide count)"
 			}
 			out = append(out, c)
 		}
+
 		return out
 	},
 }

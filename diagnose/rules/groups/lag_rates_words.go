@@ -17,17 +17,21 @@ func describeShift(s timeline.Shift, o *diagnose.Outcome, g *diagnose.Group, t l
 		level := fmt.Sprintf("it read too little for all of the %s that I can see: %s records/s are written, and %s read", say.Ago(s.Level), formatRate(s.Now.Written), formatRate(s.Now.Read))
 		o.Citations = append(o.Citations, facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), level, g.LagReading))
 	}
+
 	if !s.HasChanged() {
 		return
 	}
+
 	writes := "writes"
 	if topic, known := findOnlyTopic(g); known {
 		writes += " to " + topic
 		o.Facts = append(o.Facts, diagnose.FactText("topic", topic))
 	}
+
 	rose := fmt.Sprintf("writes rose from %s to %s records/s", formatRate(s.Before.Written), formatRate(s.Now.Written))
 	from := fmt.Sprintf("from %s to %s", formatRate(s.Before.Read), formatRate(s.Now.Read))
 	var cause, figures string
+
 	switch {
 	case !s.Slowed.IsZero():
 		cause, figures = writes+" rose and reads fell", rose+", and at about "+say.Clock(s.Slowed.Round(time.Minute))+" reads fell "+from
@@ -40,6 +44,7 @@ func describeShift(s timeline.Shift, o *diagnose.Outcome, g *diagnose.Group, t l
 		cause = "its consumers slowed down"
 		figures = "reads fell " + from + " records/s; " + formatRate(s.Now.Written) + " are written"
 	}
+
 	began := s.Began.Round(time.Minute)
 	o.Headline = "Group " + g.ID + " is falling behind: " + cause
 	o.Past = "Group " + g.ID + " fell behind: " + cause

@@ -59,14 +59,17 @@ func judgeLagStableGroup(f *Membership) []diagnose.Outcome {
 		if o.Answer == diagnose.Unknown {
 			o = judgeExportedLag(f, g.ID, o)
 		}
+
 		o.Subject = facts.OfGroup(g.ID)
 		out = append(out, o)
 	}
+
 	if len(out) == 0 && f.Evidence.Target.Group != "" {
 		o := judgeExportedLag(f, f.Evidence.Target.Group, diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedAdmin}, Because: "the group could not be described"})
 		o.Subject = facts.OfGroup(f.Evidence.Target.Group)
 		out = append(out, o)
 	}
+
 	return out
 }
 
@@ -103,6 +106,7 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	stalled, _ := h.Sign(diagnose.SignStalled)
 	lately := f.checkStabilitySince(g, f.At().Add(-timeline.ShortestTrend))
 	fallsBehind := behind.State == diagnose.Unwell && behind.PerMinute > 0 && g.Progress.Usable()
+
 	switch {
 	case !g.Usable() || !described:
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedAdmin}, Because: "the group could not be described"}
@@ -117,11 +121,13 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		o.Summary = "Lag is " + t.figure + " and growing."
 		describeShift(shift, &o, g, t)
 		o.Summary += health.DescribeGrowth(g, h)
+
 		if health.MayLackMembers(f.Facts, g) {
 			o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.ClientMisconfigured, Because: "more consumers may run, and fail to join"})
 			o.Facts = append(o.Facts, diagnose.FactYes("may_lack_members", true))
 			o.Decides = "whether all of its consumers have joined"
 		}
+
 		return o
 	case stalled.State == diagnose.Unwell && t.Last.Total < limit:
 		return diagnose.Excluded("its offsets have stopped rather than slowed")
@@ -138,11 +144,13 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	case len(st.Members) == 0:
 		return diagnose.Excluded("the group has no members: nobody consumes")
 	}
+
 	s := f.Stability(g)
 	if s.Changed && f.onlyGainedMembers(g) {
 		// Members that came before the lag was seen to grow do not explain it.
 		s = f.checkStabilitySince(g, t.First.At)
 	}
+
 	if s.Changed {
 		return diagnose.Excluded("membership is not stable: %s", s.How)
 	}
@@ -152,14 +160,17 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	if !groupstate.Of(st).IsConsuming() {
 		return diagnose.Excluded("the group is %s: membership, not throughput", st.State)
 	}
+
 	// An average over the window makes a stop look like slowness, and without its commits nothing else would tell.
 	mayHaveStopped := (g.Progress.Since.IsZero() && 2*stalled.Records > t.Last.Total) || (g.Protocol == "share" && (stalled.Kind != "" || !t.Moves))
 	if mayHaveStopped && t.Last.CommittedTotal > t.First.CommittedTotal {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: "its newest samples show no commit: whether it is slow or has stopped is not known"}
 	}
+
 	shift := f.findShift(g, t)
 	o := buildLagOutcome(f, g, t, s, shift)
 	describeShift(shift, &o, g, t)
+
 	return o
 }
 
@@ -175,6 +186,7 @@ func (f *Membership) findShift(g *diagnose.Group, t lagTrend) timeline.Shift {
 	if recalled := timeline.CompareWithEarlier(*earlier.Rates, now); isMeasured && recalled.HasChanged() {
 		return recalled
 	}
+
 	return shift
 }
 
@@ -192,17 +204,20 @@ func (f *Membership) measureRates(g *diagnose.Group, t lagTrend) (_ timeline.Rat
 func (f *Membership) isLagHarmless(g *diagnose.Group) bool {
 	h := f.HealthOf(facts.OfGroup(g.ID))
 	parts := timeline.Of(f, g).Partitions
+
 	// A few samples of bursts can look like a steady rise, but the lag is then too young for its size.
 	if h.Healthy() && slices.ContainsFunc(parts, func(p timeline.Partition) bool {
 		return !p.Oldest.IsZero() && p.In.Known() && float64(p.Lag) > p.In.PerMinute*max(1, 2*f.At().Sub(p.Arrived).Minutes())
 	}) {
 		return true
 	}
+
 	// The total then holds the lag of a topic that the group no longer reads.
 	inflated := slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Owner == "" })
 	if len(h.Signs) == 1 && h.Signs[0].Kind == diagnose.SignUnread && h.State == diagnose.HealthUnknown && slices.ContainsFunc(parts, func(p timeline.Partition) bool { return p.Dropped }) {
 		return true // whether anybody misses that topic is open, but the consumers keep up
 	}
+
 	return h.Healthy() && g.Progress.Usable() && (inflated || len(h.Signs) > 0 || g.MaxLagSeconds > 0 || !timeline.RisesSteadily(g))
 }
 
@@ -233,6 +248,7 @@ func LagSymptoms(f *Membership) []facts.Symptom {
 		if !seen || !g.LagReading.Usable() || t.Growth < max(f.Limits.LagGrowthRecords, t.recordsBetweenCommits(g)) || falling || f.isLagHarmless(g) {
 			continue
 		}
+
 		wait := fmt.Sprintf("lag is %s, %s more than %s ago", t.figure, say.Count(t.Growth), say.Ago(t.Span))
 		s := facts.Symptom{
 			Subject:    facts.OfGroup(g.ID),
@@ -245,6 +261,7 @@ func LagSymptoms(f *Membership) []facts.Symptom {
 			Candidates: []diagnose.Alternative{{Class: diagnose.RebalanceStorm, Because: "rebalances stop the consumption again and again"}},
 			Decides:    "whether lag still grows when nobody has come or gone for " + say.Span(f.Window()),
 		}
+
 		st, ok := facts.State(g)
 		switch o := judgeLag(f, g); {
 		case o.Answer == diagnose.Unknown && o.Because != "":
@@ -258,8 +275,10 @@ func LagSymptoms(f *Membership) []facts.Symptom {
 			s.Candidates = nil
 			s.Decides = "whether the application runs, and why its members left"
 		}
+
 		out = append(out, s)
 	}
+
 	return out
 }
 
@@ -284,6 +303,7 @@ func buildLagOutcome(f *Membership, g *diagnose.Group, t lagTrend, s stability, 
 			diagnose.FactYes("committing", t.Span == 0 || t.Last.CommittedTotal != t.First.CommittedTotal), diagnose.FactYes("by_partition", g.Progress.OK()),
 		},
 	}
+
 	t.describe(&o, g.ID)
 	if s.Known {
 		o.Citations = append(o.Citations, s.By)
@@ -291,10 +311,12 @@ func buildLagOutcome(f *Membership, g *diagnose.Group, t lagTrend, s stability, 
 		o.Missing = append(o.Missing, s.How)
 		o.Blind = append(o.Blind, diagnose.NeedWatcher)
 	}
+
 	if t.Span < timeline.ShortestTrend {
 		o.Provisional = true
 		o.Decides = "Whether lag still grows in " + say.Span(timeline.ShortestTrend) + "."
 	}
+
 	if t.Span < timeline.LastingTrend {
 		o.Missing = append(o.Missing, "whether the lag keeps growing: lag was seen for less than "+say.Span(timeline.LastingTrend))
 	}
@@ -304,6 +326,7 @@ func buildLagOutcome(f *Membership, g *diagnose.Group, t lagTrend, s stability, 
 	if len(g.Progress.Quotas) > 0 {
 		o.Missing = append(o.Missing, "whether its quota throttles it")
 	}
+
 	if t.Hidden > 0 {
 		o.Missing = append(o.Missing, say.Plural(t.Hidden, "partition", "partitions")+": they could not be read")
 	}
@@ -313,6 +336,7 @@ func buildLagOutcome(f *Membership, g *diagnose.Group, t lagTrend, s stability, 
 	if n := countAssignedPartitions(st); n > 0 {
 		o.Facts = append(o.Facts, diagnose.FactCount("partitions", float64(n)))
 	}
+
 	return o
 }
 
@@ -344,6 +368,7 @@ func (t lagTrend) describe(o *diagnose.Outcome, group string) {
 	o.Headline = group + " falls behind" + pace
 	o.Past = group + " fell behind" + pace
 	o.Summary = "The group is stable, but its consumers are too slow. " + lag
+
 	if _, consumed, known := t.MeasureRates(); known && consumed == 0 {
 		o.Headline, o.Past = group+" commits nothing, and its lag grows", group+" committed nothing for "+say.Ago(t.Span)
 		o.Summary = "The group is stable, but no consumer commits. " + lag

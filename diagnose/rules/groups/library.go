@@ -68,18 +68,22 @@ func (l *loss) listLibraryWitnesses() []diagnose.Witness {
 	if l.client.known {
 		out = append(out, diagnose.Witness{Library: diagnose.LibraryJava, By: "its metrics"})
 	}
+
 	e := l.history.facts.Evidence
 	if !e.Logs.Usable() {
 		return out
 	}
+
 	for _, f := range e.LogText.Findings {
 		if lib := l.findWriter(f); lib != "" && (l.matchesLogLine(f) || l.isOfSameClient(f)) {
 			return append(out, diagnose.Witness{Library: lib, By: "its log"})
 		}
 	}
+
 	if l.isFromLogOnly() {
 		out = append(out, l.listLoggedLibraries()...)
 	}
+
 	return out
 }
 
@@ -112,6 +116,7 @@ func (l *loss) listLoggedLibraries() []diagnose.Witness {
 			out = append(out, diagnose.Witness{Library: lib, By: "its log"})
 		}
 	}
+
 	return out
 }
 
@@ -121,17 +126,21 @@ func (s *groupHistory) findLibrary() (diagnose.Library, string) {
 	if len(s.listings) == 0 {
 		return "", ""
 	}
+
 	last := s.listings[len(s.listings)-1]
 	var only diagnose.Library
 	var how string
+
 	for _, id := range last.IDs {
 		lib, by := diagnose.Agreed(s.facts.LibraryShown(s.group, id, last.Member(id).ClientID))
 		if lib == "" || (only != "" && lib != only) {
 			return "", ""
 		}
+
 		only = lib
 		how = by
 	}
+
 	return only, how
 }
 
@@ -156,11 +165,13 @@ func (l *loss) protocol() string {
 	if l.history.isClassic() {
 		return l.history.group.Protocol
 	}
+
 	for _, x := range l.history.listings {
 		if x.Member(l.member.ID).SessionTimeoutMS > 0 {
 			return "classic"
 		}
 	}
+
 	return l.history.group.Protocol
 }
 

@@ -27,11 +27,13 @@ func nameDifferentMembers(a, b diagnose.LogFinding) bool {
 	if a.Client != "" && b.Client != "" {
 		return a.Client != b.Client
 	}
+
 	member := a.Member + b.Member
 	client := a.Client + b.Client
 	if instance := cmp.Or(a.Instance, b.Instance); instance != "" && strings.HasPrefix(member, instance) {
 		return false // a static member's id begins with its instance id instead
 	}
+
 	return client != "" && len(member) > 22 && !strings.HasPrefix(member, client)
 }
 
@@ -73,15 +75,18 @@ func (l *loss) readLogLines() {
 		l.member.ID = cmp.Or(l.member.ID, f.Member)
 		l.member.ClientID = cmp.Or(l.member.ClientID, f.Client)
 		l.member.InstanceID = cmp.Or(l.member.InstanceID, f.Instance)
+
 		if !f.First.IsZero() && (l.droppedBy.IsZero() || f.First.Before(l.droppedBy)) {
 			l.droppedAfter = f.First
 			l.droppedBy = f.First
 		}
 	}
+
 	own := trimMemberID(l.member.ID)
 	if len(l.member.ID)-len(own) == uuidLength {
 		l.member.ClientID = cmp.Or(l.member.ClientID, own)
 	}
+
 	if l.hasLogLine(diagnose.LogLeaderDisconnect) {
 		l.member = diagnose.RecordMember{} // who complains is healthy; the leader isn't named
 	}
@@ -91,12 +96,15 @@ func (l *loss) readLogLines() {
 	if l.hasLogLine(diagnose.LogHeartbeatUnknown) && !l.text.Stopped(text.LossKinds...) {
 		l.oldIDUse.answer = diagnose.Yes // one that is being stopped calls until it is gone
 	}
+
 	if !l.hasLogLine(diagnose.LogMemberFailed, diagnose.LogMemberExpired) || l.droppedBy.IsZero() {
 		return
 	}
+
 	joined := l.text.Where(func(f diagnose.LogFinding) bool {
 		return f.Member != l.member.ID && trimMemberID(f.Member) == own && (l.isInLastSession(f.First) || l.isInLastSession(f.Last))
 	})
+
 	if own != "" && !slices.Contains(commonNames, own) && joined.Has(diagnose.LogRebalanceBegan, diagnose.LogNewMember) {
 		l.successor = own
 	}
@@ -148,6 +156,7 @@ func (l *loss) logsKill() bool {
 		its := slices.ContainsFunc(names, func(n string) bool { return slices.Contains(own, n) })
 		return (before(f.First) || before(f.Last)) && (its || (len(names) == 0 && len(l.text.S.Groups) <= 1))
 	})
+
 	return l.hasLogLine(diagnose.LogMemberFailed, diagnose.LogMemberExpired) && kills.Has(diagnose.LogProcessKilled)
 }
 
@@ -200,18 +209,21 @@ func (l *loss) findMissedRebalance() []int {
 	if !l.isFromLogOnly() || !l.rejectedWithoutPollLimit() {
 		return nil
 	}
+
 	late := l.text.Where(func(f diagnose.LogFinding) bool {
 		d := l.droppedBy.Sub(f.Last)
 		between := func(t time.Time) bool { return !t.Before(f.Last) && t.Before(l.droppedBy) }
 		return d >= defaultRebalance-defaultHeartbeat && d <= 10*time.Minute &&
 			!l.text.Where(func(j diagnose.LogFinding) bool { return between(j.First) || between(j.Last) }).Has(diagnose.LogJoined, diagnose.LogSynced, diagnose.LogStabilized)
 	})
+
 	at := late.Only(diagnose.LogRejoin, diagnose.LogHeartbeatRebal, diagnose.LogRebalanceBegan)
 	for k, i := range at {
 		if l.text.S.All[i].Last.After(l.text.S.All[at[0]].Last) {
 			at[0], at[k] = i, at[0]
 		}
 	}
+
 	return at
 }
 
@@ -222,11 +234,13 @@ func (l *loss) formatTimeSinceRebalance() string {
 	if len(at) == 0 {
 		return ""
 	}
+
 	began := l.text.S.All[at[0]]
 	words := say.Seconds(l.droppedBy.Sub(began.Last))
 	if len(at) > 1 || began.Count > 1 || len(l.logLines) > 1 {
 		return "at least " + words
 	}
+
 	return words
 }
 
@@ -236,15 +250,18 @@ func (l *loss) describeLoggedLoss() string {
 	if l.logsSilence() && l.followedCoordinatorMove() {
 		return who + " timed out just after the group had moved to another coordinator. It may have been gone already, or not have reached the new one."
 	}
+
 	if !l.sentLeave() {
 		return who + " is out of its group, and these lines don't say why." + l.explainRejection()
 	}
+
 	for _, i := range l.logLines {
 		f := l.text.S.All[i]
 		if (f.Kind == diagnose.LogLeaveSent || f.Kind == diagnose.LogMemberLeft) && !vagueLeave.MatchString(f.Detail) {
 			return who + ` left its group with a LeaveGroup request. The log's reason: "` + f.Detail + `".`
 		}
 	}
+
 	return who + " is out of its group by a LeaveGroup request, and these lines don't say why." + l.explainRejection()
 }
 
@@ -313,6 +330,7 @@ func (l *loss) logShowsProcessRan() diagnose.Answer {
 			return diagnose.Yes
 		}
 	}
+
 	return diagnose.Unknown
 }
 
@@ -322,8 +340,10 @@ func (l *loss) citeOwnLogLines() []diagnose.Citation {
 	for _, i := range l.logLines[:min(2, len(l.logLines))] {
 		out = append(out, text.Cite(l.history.facts.Evidence, i))
 	}
+
 	if at := l.findMissedRebalance(); len(at) > 0 {
 		out = append(out, text.Cite(l.history.facts.Evidence, at[0]))
 	}
+
 	return out
 }

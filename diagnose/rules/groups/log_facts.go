@@ -88,6 +88,7 @@ func (c crashSite) listCrashLogFacts(e *diagnose.Evidence) []diagnose.Fact {
 
 		return isOwn && line.Kind == diagnose.LogBadRecord && len(listNamedRecords(line)) == 0
 	}
+
 	if slices.ContainsFunc(e.LogText.Findings, isAboutUnnamedRecord) {
 		v.Text("record_logged", "yes")
 	}

@@ -41,9 +41,11 @@ func describeEvictionCheck(l *loss) string {
 	} else if lib, _ := l.findLibrary(); lib == diagnose.LibraryJava {
 		lines = "“to FENCED”"
 	}
+
 	if !l.lacksPollLimit() {
 		lines = l.namePollLine() + " or " + lines
 	}
+
 	return "the client's log: " + lines + " = it was evicted"
 }
 

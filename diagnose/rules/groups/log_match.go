@@ -20,6 +20,7 @@ func (l *loss) matchesGivenLine(f diagnose.LogFinding) bool {
 	case !l.mayHaveWritten(f):
 		return false
 	}
+
 	from := l.droppedAfter.Add(-l.sessionTimeout() - l.rebalanceTimeout() - time.Minute)
 	to := l.droppedBy.Add(l.rebalanceTimeout() + time.Minute)
 	if !f.First.IsZero() && !f.Last.Before(from) && !f.First.After(to) {
@@ -27,9 +28,11 @@ func (l *loss) matchesGivenLine(f diagnose.LogFinding) bool {
 			return other.mayHaveWritten(f) && other.fitsTimeBetter(l, f)
 		})
 	}
+
 	isLast := !slices.ContainsFunc(l.history.losses, func(later *loss) bool {
 		return later.droppedBy.Sub(l.droppedBy) > exactWithin && later.mayHaveWritten(f)
 	})
+
 	return isLast && f.MayBeWithin(from, to)
 }
 
@@ -65,16 +68,19 @@ func (l *loss) matchesLogLine(f diagnose.LogFinding) bool {
 	if f.First.IsZero() || (f.Group != "" && f.Group != l.history.group.ID) {
 		return false
 	}
+
 	if f.Client == "" { // Python's clients don't log their id
 		atDrop := func(t time.Time) bool {
 			return t.After(l.droppedAfter.Add(-exactWithin)) && t.Before(l.droppedBy.Add(exactWithin))
 		}
 		return f.By != "broker" && (atDrop(f.First) || atDrop(f.Last)) && l.history.ownsLog()
 	}
+
 	client, _, _ := strings.Cut(f.Client, "#")
 	if client != l.member.ClientID {
 		return false
 	}
+
 	from := l.droppedAfter.Add(-l.sessionTimeout() - l.rebalanceTimeout() - time.Minute)
 	return !f.Last.Before(from) && !f.First.After(l.droppedBy.Add(l.rebalanceTimeout()+time.Minute))
 }

@@ -37,6 +37,7 @@ func (l *loss) sessionExpiredBefore(pollTimeout diagnose.LogFinding) bool {
 	isLoggedWithIt := func(line diagnose.LogFinding) bool {
 		return line.Kind == diagnose.LogSessionTimedOut && line.First.Sub(pollTimeout.First).Abs() <= wakeUpSpan
 	}
+
 	if l.anyLogLine(isLoggedWithIt) {
 		return true
 	}

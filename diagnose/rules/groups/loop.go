@@ -53,6 +53,7 @@ func (s *groupHistory) alignRepeatedLosses() {
 				}
 			}
 		}
+
 		slices.Reverse(all)
 	}
 }
@@ -81,10 +82,12 @@ func (l *loss) passesOnTo(next diagnose.RecordMember, stopped, by time.Time) boo
 	if l.rejoin != nil && l.rejoin.id == next.ID {
 		return true
 	}
+
 	handedOver := l.droppedBy
 	if l.record >= 0 {
 		handedOver = l.dropRecord().At()
 	}
+
 	isBack := l.rejoin != nil && l.rejoin.at.Before(by)
 	return slices.ContainsFunc(next.Partitions, l.heldPartition) && (isBack || stopped.Sub(handedOver) <= firstCommitDelay)
 }
@@ -102,6 +105,7 @@ func (l *loss) passesOnToStall(stall diagnose.Sign) bool {
 	if stall.Partition.Topic == "" {
 		return true
 	}
+
 	var owner diagnose.RecordMember
 	if all := l.history.listings; len(all) > 0 {
 		for _, m := range all[len(all)-1].Members {
@@ -110,6 +114,7 @@ func (l *loss) passesOnToStall(stall diagnose.Sign) bool {
 			}
 		}
 	}
+
 	return owner.ID == "" || l.passesOnTo(owner, stall.Since, l.history.facts.At())
 }
 
@@ -119,10 +124,12 @@ func (l *loss) mayBeSpareInDeploy() bool {
 	if !l.mayBeCausedBy(diagnose.RollingDeploy) || (l.sentNoHeartbeat() && l.keepsRejoining()) {
 		return false
 	}
+
 	// l.member keeps the partitions that it had earlier.
 	if last, found := l.history.membership.FindLastRecorded(l.member.ID); found {
 		return len(last.Partitions) == 0
 	}
+
 	return len(l.member.Partitions) == 0
 }
 
@@ -133,10 +140,12 @@ func (l *loss) canShareCauseOf(other *loss) bool {
 	if w == nil || !w.recurs || (other.decision.assessmentOf(w.Class).fit < fits && len(other.decision.alternatives) > 0) {
 		return false
 	}
+
 	own := l.decision.assessmentOf(w.Class).fit
 	if own == excluded || slices.ContainsFunc(l.decision.assessments, func(v assessment) bool { return v.fit > own }) {
 		return false
 	}
+
 	silent := other.droppedBy.Sub(other.lastActive())
 	return own >= fits || (!l.assignedAt().IsZero() && (l.droppedBy.Sub(l.lastActive())-silent).Abs() <= silent/5)
 }
@@ -160,25 +169,30 @@ func (s *groupHistory) findLoop(w *lossCause) loop {
 	if (!w.recurs && !w.restarts) || lossScope(decided).areHarmless() || decided[0].isFromLogOnly() {
 		return loop{}
 	}
+
 	if w.restarts {
 		return s.findRestartLoop(w)
 	}
+
 	p := loop{cause: w, losses: decided}
 	for _, l := range slices.Backward(s.earlier) {
 		if l.decision.is(w.Class) && !l.didNoHarm() && slices.ContainsFunc(p.losses, func(later *loss) bool { return later.repeatsLoss(l) }) {
 			p.losses = slices.Insert(p.losses, 0, l)
 		}
 	}
+
 	for i, l := range p.losses {
 		if k := slices.IndexFunc(p.losses[i:], func(later *loss) bool { return later.repeatsLoss(l) }); k > 0 {
 			p.period = max(p.period, p.losses[i+k].droppedBy.Sub(l.droppedBy))
 		}
 	}
+
 	for _, x := range timeline.Of(s.facts, s.group).Partitions {
 		if !x.Rests.IsZero() && !p.isQueued(x) && slices.ContainsFunc(p.losses, func(l *loss) bool { return l.heldPartition(x.TopicPartition) && x.Rests.Before(l.droppedBy) }) {
 			p.stuck = append(p.stuck, x.PartitionProgress)
 		}
 	}
+
 	p.ongoing = (p.isWithinPeriod() && !p.hasRecovered()) || p.expectsNextEviction()
 	return p
 }
@@ -192,16 +206,19 @@ func (s *groupHistory) findRestartLoop(w *lossCause) loop {
 	})
 	p := loop{cause: w}
 	inLoop := make([]bool, len(died))
+
 	for last := len(died) - 1; last >= 0 && !died[last].droppedBy.Before(s.facts.From()); last-- {
 		if inLoop[last] || !died[last].decision.is(w.Class) || died[last].outlivedSession() {
 			continue
 		}
+
 		line := []int{last} // newest first
 		for i := last - 1; i >= 0; i-- {
 			if died[i].rejoinedAs(died[line[len(line)-1]]) {
 				line = append(line, i)
 			}
 		}
+
 		sudden := slices.DeleteFunc(slices.Clone(line), func(i int) bool { return died[i].outlivedSession() })
 		for i := 1; i < len(line) && len(sudden) >= minDeaths && line[i] >= slices.Min(sudden); i++ {
 			if i < minDeaths { // an older pause says nothing of the next death
@@ -210,11 +227,13 @@ func (s *groupHistory) findRestartLoop(w *lossCause) loop {
 			inLoop[last], inLoop[line[i]] = true, true
 		}
 	}
+
 	for i, l := range died {
 		if inLoop[i] {
 			p.losses = append(p.losses, l)
 		}
 	}
+
 	p.ongoing = p.isWithinPeriod() && !p.hasRecovered()
 	return p
 }
@@ -256,12 +275,14 @@ func (p loop) expectsNextEviction() bool {
 	stall, stalled := l.history.facts.HealthOf(facts.OfGroup(l.history.group.ID)).Sign(diagnose.SignStalled)
 	began := facts.Latest(l.droppedBy, stall.Since)
 	takes := l.droppedBy.Sub(l.lastActive())
+
 	if last, found := history.LastRecord(l.history.group); found {
 		began = facts.Latest(began, last.At)
 	}
 	if p.cause.byBatch {
 		takes = cmp.Or(l.pollLimit(), defaultPollLimit) + l.sessionTimeout()
 	}
+
 	stallsAgain := stalled && p.cause.byBatch && (p.period > 0 || l.passesOnToStall(stall))
 	return (len(p.stuck) > 0 || stallsAgain) && l.history.facts.At().Sub(began) <= takes+exactWithin
 }
@@ -309,10 +330,12 @@ func (p loop) findNextOwner() (owner nextOwner, found bool) {
 	if !p.ongoing {
 		return owner, false
 	}
+
 	s := p.lastLoss().history
 	if len(s.listings) == 0 || (p.lastLoss().timeSinceDrop() < firstCommitDelay && !s.hasStoppedAsWhole()) {
 		return owner, false
 	}
+
 	stall, stalled := s.findSign(diagnose.SignStalled)
 	again := slices.DeleteFunc(slices.Clone(s.group.Progress.Partitions), func(x diagnose.PartitionProgress) bool { return !stalled || x.TopicPartition != stall.Partition })
 	for _, x := range slices.Concat(p.stuck, again) {
@@ -322,6 +345,7 @@ func (p loop) findNextOwner() (owner nextOwner, found bool) {
 			found = true
 		}
 	}
+
 	return owner, found
 }
 
@@ -350,12 +374,14 @@ func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 	if p.restartsBatch() {
 		o.Urgency = diagnose.ActNow
 	}
+
 	switch {
 	case p.restartsBatch() && p.findBacklog() == diagnose.Yes:
 		verb := " can't"
 		if hedged {
 			verb = " probably can't"
 		}
+
 		o.Headline = l.history.title() + verb + l.fillPlaceholders(" finish a batch within max.poll.interval.ms ({poll})")
 		o.Summary = p.describeCount() + ", and the next one starts the same batch again."
 		o.Members = nil
@@ -378,15 +404,18 @@ func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 		p.addProgress(o)
 		o.NamesOpen = true
 		o.Hedged = false
+
 		return
 	case p.ongoing && p.period > 0:
 		cause := p.cause.cause(l, len(p.losses))
 		if p.cause.restarts {
 			cause = clause{"they", "crash or are killed"}
 		}
+
 		if hedged {
 			cause = cause.hedge()
 		}
+
 		o.Headline, o.Summary = l.history.title()+" keeps losing consumers: "+cause.String(), p.describeCount()+"."
 		p.addProgress(o)
 	case p.batchesFinish():
@@ -402,6 +431,7 @@ func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 	default:
 		return
 	}
+
 	o.NamesOpen = false
 	o.Hedged = hedged
 }
@@ -411,9 +441,11 @@ func (p loop) batchesFinish() bool {
 	if len(p.losses) == 0 || p.ongoing || !p.cause.byBatch || !p.hasRecovered() {
 		return false
 	}
+
 	s := p.lastLoss().history
 	behind, _ := s.facts.HealthOf(facts.OfGroup(s.group.ID)).Sign(diagnose.SignBehind)
 	joined := s.losses[len(s.losses)-1].droppedBy
+
 	return behind.PerMinute < 0 && behind.HabitSeconds > 0 &&
 		slices.ContainsFunc(s.group.Progress.Partitions, func(x diagnose.PartitionProgress) bool {
 			return x.TopicPartition == behind.Partition && x.Still.After(joined)
@@ -445,6 +477,7 @@ func (p loop) addProgress(o *diagnose.Outcome) {
 	if !known || !s.group.Progress.Usable() {
 		return
 	}
+
 	words, named := p.describeCommits()
 	o.Summary += " " + words + "; lag is " + lag + "."
 	if named.Topic != "" {
@@ -459,6 +492,7 @@ func (p loop) describeCommits() (words string, named diagnose.TopicPartition) {
 	latest := slices.MaxFunc(append([]diagnose.PartitionProgress{{}}, s.group.Progress.Partitions...), compareLastMove)
 	stall, stalled := s.facts.HealthOf(facts.OfGroup(s.group.ID)).Sign(diagnose.SignStalled)
 	lag, _ := timeline.Of(s.facts, s.group).CountLag()
+
 	switch {
 	case s.countMembers() == 0 && !p.restartsBatch():
 		return "It has no consumer now", named
@@ -478,6 +512,7 @@ func (p loop) describeCommits() (words string, named diagnose.TopicPartition) {
 	case lag > 0 && s.facts.At().Sub(latest.Still) >= timeline.MinPatience:
 		return "Nothing was committed for " + say.Ago(s.facts.At().Sub(latest.Still)), named
 	}
+
 	return "The group still commits", named
 }
 
@@ -494,6 +529,7 @@ func (f *Membership) declareLoopEffects(r *facts.Rule, w *lossCause) {
 		}
 		return loops[c.Subject]
 	}
+
 	r.Explains = slices.Concat(r.Explains, phases)
 	r.Covers = func(_ *facts.Facts, cause, symptom diagnose.Finding) bool {
 		return cause.Subject == symptom.Subject && (!slices.Contains(phases, symptom.Class) || find(cause).explainsClass(symptom.Class))
@@ -503,9 +539,11 @@ func (f *Membership) declareLoopEffects(r *facts.Rule, w *lossCause) {
 		if p.ongoing {
 			signs = []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}
 		}
+
 		if p.rewoundAtReturn() {
 			signs = append(signs, diagnose.SignRewound)
 		}
+
 		return signs
 	}
 }

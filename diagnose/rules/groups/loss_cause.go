@@ -67,12 +67,14 @@ func (w *lossCause) completeRule() diagnose.Rule {
 	if r.Needs == nil {
 		r.Needs = []diagnose.Need{diagnose.NeedOffsets}
 	}
+
 	if r.Explains == nil {
 		r.Explains = []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup}
 	}
 	if r.Provides == nil {
 		r.Provides = lossSpecs()
 	}
+
 	r.Corroboration = append(slices.Clone(r.Corroboration), "membership before the window is known")
 	return r
 }

@@ -25,11 +25,13 @@ func (f *Membership) listLosses() map[int32][]diagnose.Loss {
 			all[s.group.Coordinator] = append(all[s.group.Coordinator], diagnose.Loss{Group: s.group.ID, After: l.droppedAfter, By: l.droppedBy})
 		}
 	}
+
 	for _, v := range f.Evidence.Watcher.Losses {
 		if f.Evidence.Watcher.Usable() && v.By.After(f.From()) && f.Group(v.Group) == nil {
 			all[v.Coordinator] = append(all[v.Coordinator], v)
 		}
 	}
+
 	return all
 }
 
@@ -43,6 +45,7 @@ func (f *Membership) listMoments() map[string][]time.Time {
 			}
 		}
 	}
+
 	return moments
 }
 
@@ -63,6 +66,7 @@ func (s *groupHistory) countCoordinatorLosses(from, to time.Time) (all, neighbou
 			}
 		}
 	}
+
 	departed := 0 // the offsets topic lists the same members as the watcher, so they aren't added up
 	if d := s.facts.Evidence.Departures; d.Usable() {
 		for _, v := range d.Losses {
@@ -71,6 +75,7 @@ func (s *groupHistory) countCoordinatorLosses(from, to time.Time) (all, neighbou
 			}
 		}
 	}
+
 	return all + max(0, departed-neighbours), max(neighbours, departed)
 }
 
@@ -81,16 +86,19 @@ func (s *groupHistory) hasBackground(signal diagnose.Signal, explains func(*loss
 	if b == nil {
 		return false
 	}
+
 	foreign := 0
 	for _, step := range b.Counter(signal).Within(s.facts.From(), s.facts.At()) {
 		own := 0.0
 		for _, l := range s.losses {
 			own += explains(l, step)
 		}
+
 		if step.N > own {
 			foreign++
 		}
 	}
+
 	return foreign >= backgroundMoments
 }
 
@@ -123,17 +131,21 @@ func (l *loss) findPeers() (p peers) {
 		if v.Group == l.history.group.ID || l.history.facts.losesMembersOften(v.Group) {
 			continue
 		}
+
 		others[v.Group] = true
 		if v.After.After(l.droppedBy.Add(moment)) || v.By.Before(l.droppedAfter.Add(-moment)) {
 			continue
 		}
+
 		if p.hit = append(p.hit, v.Group); max(v.By.Sub(v.After), l.droppedBy.Sub(l.droppedAfter)) <= exactWithin {
 			p.hitAtOnce = append(p.hitAtOnce, v.Group)
 		}
 	}
+
 	kept, _, _ := countGroupsAt(l.history.facts.Facts, l.history.group.Coordinator)
 	p.hit, p.hitAtOnce = facts.Unique(p.hit), facts.Unique(p.hitAtOnce)
 	p.spared = kept + len(others) - len(p.hit)
+
 	return p
 }
 

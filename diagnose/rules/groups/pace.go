@@ -21,14 +21,17 @@ func (l *loss) measureTimePerRecord() pace {
 	if !l.silence.known {
 		return pace{missing: "its commits are not known"}
 	}
+
 	own := l.history.listCommitRequests(l.member.ID, time.Time{}, l.silence.lastCommit)
 	own = own[max(0, len(own)-minCommitRequests-1):]
 	from := l.commitAt(own[0])
 	to := l.silence.lastCommit
 	records := l.history.commits.CountRecords(l.member.ID, from, to)
+
 	if len(own) < minCommitRequests || records == 0 {
 		return pace{missing: fmt.Sprintf("it did not commit new records %d times before it fell silent", minCommitRequests)}
 	}
+
 	each := to.Sub(from) / time.Duration(records)
 	switch {
 	case l.mayHaveCommittedInBatch():

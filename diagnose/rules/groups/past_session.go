@@ -17,6 +17,7 @@ func (l *loss) backdateSession() {
 	if s.isClassic() || l.protocol() == "classic" {
 		return
 	}
+
 	today := l.member.SessionTimeoutMS
 	own := s.group.Settings[groupSessionKey]
 	switch change, found := s.findSessionChange(l.droppedBy); {
@@ -28,6 +29,7 @@ func (l *loss) backdateSession() {
 			l.member.SessionTimeoutMS = 0
 		}
 	}
+
 	l.sessionChanged = l.member.SessionTimeoutMS != today
 }
 
@@ -45,6 +47,7 @@ func (s *groupHistory) findSessionChange(after time.Time) (diagnose.Change, bool
 			}
 		}
 	}
+
 	return diagnose.Change{}, false
 }
 

@@ -23,9 +23,11 @@ func (l *loss) fillPlaceholders(says string) string {
 			known = known && v != ""
 			return v
 		})
+
 		if !known {
 			return ""
 		}
+
 		return s
 	})
 }
@@ -72,6 +74,7 @@ func (l *loss) formatPlaceholder(name string) string {
 	case "rebirth":
 		return l.history.Rebirth.cite.Value
 	}
+
 	return ""
 }
 

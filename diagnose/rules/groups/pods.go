@@ -29,28 +29,34 @@ func newPodView(l *loss) podView {
 		v.why = "no pod or node evidence"
 		return v
 	}
+
 	i, byName := l.pickPod()
 	if i < 0 {
 		v.why = "no pod is known for the address of the member, nor by a name that it carries"
 		return v
 	}
+
 	p := &e.PodList[i]
 	v.pod, v.label = p, podName(p)
 	if byName {
 		v.label += " (known by the name that the member carries)"
 	}
+
 	path := fmt.Sprintf("pods[%d]", i)
 	v.noteRestart(l, p, path)
 	if v.ended != diagnose.Yes {
 		v.noteOOMKill(l, p, path)
 	}
+
 	if v.ended != diagnose.Yes {
 		v.noteDeletion(l, p, path)
 	}
+
 	v.noteThrottling(l, p, path)
 	if v.ended == diagnose.Unknown && v.why == "" {
 		v.why = "what the containers of pod " + v.label + " did is not known"
 	}
+
 	return v
 }
 
@@ -70,12 +76,14 @@ func (l *loss) pickPod() (index int, byName bool) {
 	}); n > 0 {
 		return i, false
 	}
+
 	for _, name := range diagnose.PodNames(l.member.InstanceID, l.member.ClientID, l.member.Host) {
 		i, n := l.findSinglePod(func(p *diagnose.Pod) bool { return p.Name == name && l.isNamedAfterPod(p) })
 		if n > 0 {
 			return i, true
 		}
 	}
+
 	return -1, false
 }
 
@@ -88,12 +96,15 @@ func (l *loss) findSinglePod(fits func(p *diagnose.Pod) bool) (index, n int) {
 		if p.FirstSeen.After(l.silentSince().Add(time.Minute)) || p.LastSeen.Before(l.silentSince().Add(-2*time.Minute)) || !fits(p) {
 			continue
 		}
+
 		index = i
 		n = n + 1
 	}
+
 	if n > 1 {
 		return -1, n
 	}
+
 	return index, n
 }
 
@@ -110,11 +121,13 @@ func findFirstIncrease(c facts.Chain, from, to time.Time) (at time.Time, grew, k
 		if !c[i].T.After(from) || c[i].T.After(to) {
 			continue
 		}
+
 		known = true
 		if c[i].V > c[i-1].V {
 			return c[i].T, true, true
 		}
 	}
+
 	return time.Time{}, false, known
 }
 
@@ -123,24 +136,29 @@ func (v *podView) noteRestart(l *loss, p *diagnose.Pod, path string) {
 	m := p.Signals[diagnose.SignalPodRestarts]
 	to := facts.Earliest(l.droppedBy.Add(restartDelay), l.history.facts.At())
 	quiet := len(m.Series) > 0
+
 	for _, s := range m.Series {
 		at, grew, known := findFirstIncrease(facts.Finite(s.Samples), l.silentSince(), to)
 		quiet = quiet && known
 		if !grew {
 			continue
 		}
+
 		if at.After(l.droppedBy.Add(facts.MedianGap(sampleTimes(s.Samples)))) {
 			v.why = fmt.Sprintf("container %s of pod %s was restarted at %s, after the eviction; it may have hung before that", s.Labels["container"], v.label, say.Clock(at))
 			return
 		}
+
 		v.ended = diagnose.Yes
 		v.words = fmt.Sprintf("container %s of pod %s was restarted by %s", s.Labels["container"], v.label, say.Clock(at))
 		if v.cause = findTerminationReason(p, s.Labels["container"], at); v.cause != "" {
 			v.words += " (" + v.cause + ")"
 		}
+
 		v.cites = append(v.cites, facts.Cite(path+"."+string(diagnose.SignalPodRestarts), v.words, m.Reading))
 		return
 	}
+
 	if quiet && m.Usable() && l.history.facts.At().Sub(p.LastSeen) < podFresh {
 		v.ended = diagnose.No
 		v.words = "pod " + v.label + " runs on, without a restart"
@@ -161,6 +179,7 @@ func findTerminationReason(p *diagnose.Pod, container string, at time.Time) stri
 			return s.Labels["reason"]
 		}
 	}
+
 	return ""
 }
 
@@ -203,14 +222,17 @@ func spanGrowth(c facts.Chain, from, to time.Time) (grew float64, known bool) {
 			end = i
 		}
 	}
+
 	if base < 0 || end <= base {
 		return 0, false
 	}
+
 	for i := base + 1; i <= end; i++ {
 		if c[i].V < c[i-1].V {
 			return 0, false
 		}
 	}
+
 	return c[end].V - c[base].V, true
 }
 
@@ -223,11 +245,13 @@ func (v *podView) noteThrottling(l *loss, p *diagnose.Pod, path string) {
 		if !ok {
 			continue
 		}
+
 		for _, q := range p.Signals[diagnose.SignalPodPeriods].Series {
 			all, known := spanGrowth(facts.Finite(q.Samples), l.silentSince(), l.droppedBy)
 			if q.Labels["container"] != s.Labels["container"] || !known || all <= 0 || slow/all <= v.throttled {
 				continue
 			}
+
 			v.throttled = min(1, slow/all)
 			words := fmt.Sprintf("container %s of pod %s was throttled in %s of its CPU periods while the member was silent", s.Labels["container"], v.label, say.Percent(v.throttled))
 			v.cites = slices.DeleteFunc(v.cites, func(c diagnose.Citation) bool { return strings.HasSuffix(c.Path, string(diagnose.SignalPodThrottled)) })
@@ -244,10 +268,12 @@ func (l *loss) addPodFacts(v *facts.Values) {
 	if l.pod.throttled >= 0 {
 		*v = append(*v, diagnose.FactPercent("throttled_percent", l.pod.throttled))
 	}
+
 	if p := l.pod.pod; p != nil {
 		v.Text("namespace", p.Namespace)
 		v.Text("pod", p.Name)
 	}
+
 	if l.pod.ended == diagnose.Yes {
 		v.Text("ended", l.pod.words)
 		v.Text("end_reason", l.pod.cause)

@@ -33,6 +33,7 @@ var pollInterval = lossCause{
 		case l.outlastedBatchUnderKIP848() && l.rejoin == nil && l.mayBeCausedBy(diagnose.ProcessGone):
 			return "a slow consumer that died"
 		}
+
 		return ""
 	},
 	missing: func(l *loss) []string {
@@ -40,9 +41,11 @@ var pollInterval = lossCause{
 		if lib, _ := l.findLibrary(); lib == "" && l.rebalanceTimeout() == defaultRebalance && l.exceededPollLimit() != diagnose.Yes {
 			out = append(out, "whether its client has a max.poll.interval.ms at all: 60 s is also the fixed rebalance timeout of franz-go, Sarama and Connect")
 		}
+
 		if lib, _ := l.findLibrary(); lib == "" && l.silence.known && l.silence.longest < l.rebalanceTimeout()-pollSlack {
 			out = append(out, "its client library: only librdkafka commits after its last poll")
 		}
+
 		return append(out, noteRejoinUnknown(l)...)
 	},
 }
@@ -72,6 +75,7 @@ func (p loop) batchFacts() []diagnose.Fact {
 	case backlog == diagnose.No:
 		v.Text("batches", string(diagnose.BatchesSmall))
 	}
+
 	var slowest time.Duration
 	var backlogs []float64
 	for _, l := range p.losses {
@@ -85,6 +89,7 @@ func (p loop) batchFacts() []diagnose.Fact {
 			slowest = max(slowest, l.rejoin.at.Sub(l.polledAt()))
 		}
 	}
+
 	if slowest == 0 && (backlog == diagnose.Yes || p.restartsBatch()) {
 		slowest = p.lastLoss().pollLimit() * 5 / 4
 	}
@@ -94,13 +99,16 @@ func (p loop) batchFacts() []diagnose.Fact {
 	if backlog == diagnose.Yes && len(backlogs) > 0 { // the backlog grows with each eviction, and already the least was too much
 		v.Count("backlog_records", int(slices.Min(backlogs)))
 	}
+
 	if len(p.losses) > 0 && p.lastLoss().pollLimit() > 0 {
 		v.Time("polled_at", p.lastLoss().polledAt())
 	}
+
 	if owner, found := p.findNextOwner(); found && !owner.isNew {
 		v.Text("next_owner", p.lastLoss().nameNextOwner(owner.RecordMember))
 		v.Text("next_owner_host", hostOf(owner.RecordMember))
 	}
+
 	return v
 }
 
@@ -160,6 +168,7 @@ func (l *loss) outlastedBatchUnderKIP848() bool {
 		polled := l.droppedBy.Add(exactWithin - l.rebalanceTimeout())
 		return l.silence.waited == diagnose.Yes && l.silence.waitedSince.Before(polled) && l.wasListedBy(polled)
 	}
+
 	return l.mayHaveCommittedInBatch() && !l.leftRightAfterCommit() && (l.rejoin == nil || l.rejoin.sameID)
 }
 
@@ -225,10 +234,12 @@ func (l *loss) stalledEquallyTwice() bool {
 	if !l.mayBeAiokafka() || l.sentNoLeave() {
 		return false
 	}
+
 	stall := l.timeWithoutProgress()
 	follows := func(first, next *loss) bool {
 		return first.rejoin != nil && first.rejoinedAs(next) && first.rejoin.at.Sub(first.droppedBy) < stall
 	}
+
 	return stall > 2*l.sessionTimeout() && slices.ContainsFunc(l.history.losses, func(other *loss) bool {
 		return (follows(l, other) || follows(other, l)) && (other.timeWithoutProgress()-stall).Abs() <= l.silence.commitInterval+clockSkew
 	})

@@ -40,15 +40,18 @@ func (l *loss) staticExceededPollLimit() bool {
 	if !l.isStatic() || l.rebalanceTimeout() == 0 {
 		return false
 	}
+
 	if l.silence.waited == diagnose.Yes { // whatever its commit interval, so close a match is no chance
 		held := l.droppedBy.Sub(facts.Latest(l.silence.waitedSince, facts.Latest(l.silence.lastCommit, l.joined)))
 		if (held-l.rebalanceTimeout()-l.sessionTimeout()).Abs() <= exactWithin && l.sessionTimeout() > 2*exactWithin {
 			return true
 		}
 	}
+
 	if !l.silence.known || l.gotRecordsTooLateForPollLimit() || (!l.outlivedSession() && !l.ranWithoutPolling()) {
 		return false
 	}
+
 	most := l.rebalanceTimeout() + l.sessionTimeout() + l.heartbeatInterval() + l.silence.commitInterval
 	return l.silence.longest >= l.pollLimitPlusSession() && l.silence.shortest <= most
 }

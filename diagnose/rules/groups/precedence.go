@@ -20,6 +20,7 @@ func declarePrecedence(m *Membership, rules []facts.Rule) []facts.Rule {
 			r.Caveat = m.describeUnseenBirth
 		}
 	}
+
 	return rules
 }
 
@@ -29,6 +30,7 @@ func (f *Membership) describeUnseenBirth(subject string) (diagnose.Outcome, bool
 	if g == nil || f.History(g) == nil || len(f.History(g).Invisible()) > 0 {
 		return diagnose.Outcome{}, false
 	}
+
 	at, unseen := f.History(g).UnseenBirth()
 	return diagnose.Outcome{
 		Headline: say.Upper(subject) + " looks fine, if it is new",

@@ -28,10 +28,12 @@ var processReplaced = lossCause{
 				return []diagnose.Citation{facts.Cite(x.Path, "a new consumer joined by "+say.Clock(x.From)+", before the old one timed out", x.Reading)}
 			}
 		}
+
 		if l.awaited {
 			x := l.history.listings[l.dropListing]
 			return []diagnose.Citation{facts.Cite(x.Path, "a new consumer waited to join until the old one timed out", x.Reading)}
 		}
+
 		return nil
 	},
 	missing: noteProcessEndUnknown,
@@ -74,6 +76,7 @@ func (l *loss) findWaitingSuccessor() {
 	if l.lastListing < 0 || !l.wentAtSessionEnd() {
 		return
 	}
+
 	for i, x := range l.history.listings[:l.lastListing+1] {
 		for _, id := range l.history.newMembers[i] {
 			if x.From.After(l.silence.lastCommit) && sameClient(l.member, x.Member(id)) && id != l.member.ID {
@@ -83,6 +86,7 @@ func (l *loss) findWaitingSuccessor() {
 			}
 		}
 	}
+
 	if l.history.isClassic() && l.wasSwappedInOneRecord() && l.othersWaitedForDrop() {
 		l.successor = l.rejoin.id
 		l.awaited = true
@@ -99,10 +103,12 @@ func (l *loss) othersWaitedForDrop() bool {
 		if len(commits) < minCommitRequests {
 			continue
 		}
+
 		if waited = l.droppedBy.Sub(commits[len(commits)-1]) > 2*facts.MedianGap(commits)+defaultHeartbeat; !waited {
 			break
 		}
 	}
+
 	return waited
 }
 
@@ -144,11 +150,13 @@ func (l *loss) sharesClientID() bool {
 	if l.lastListing < 0 {
 		return false
 	}
+
 	for _, m := range l.history.listings[l.lastListing].Members {
 		if m.ID != l.member.ID && m.ID != l.successor && m.ClientID == l.member.ClientID && m.InstanceID == "" {
 			return true
 		}
 	}
+
 	return false
 }
 

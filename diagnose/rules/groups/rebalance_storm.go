@@ -63,21 +63,25 @@ func (s *groupHistory) judgeStorm() diagnose.Outcome {
 	if blind := s.Invisible(); len(blind) > 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "rebalances of the group are not visible", Blind: blind}
 	}
+
 	x := s.countRebalances()
 	if churn, ok := s.findSign(diagnose.SignChurn); ok && x.n > 0 {
 		w := health.Describe(facts.OfGroup(s.group.ID), churn, s.facts.At())
 		o := s.buildStormOutcome(x)
 		o.Headline = w.Headline
 		o.Summary = w.Detail
+
 		if lag := s.formatHarmlessLag(); lag != "" && churn.Records == 0 {
 			o.Summary += " It still keeps up: lag is " + lag + "."
 		}
 		if !s.hasRecords() && slices.ContainsFunc(s.losses, func(l *loss) bool { return l.mayBeCausedBy(diagnose.JoinSyncRace) }) {
 			o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.JoinSyncRace, Because: "a consumer whose SyncGroup keeps coming late is out as soon"})
 		}
+
 		o.Facts = append(o.Facts, diagnose.FactCount("short_lived", float64(churn.Count)))
 		return o
 	}
+
 	switch {
 	case !s.hasRecords() && s.countJoins() >= s.facts.Limits.StormRebalances && (x.n < s.facts.Limits.StormRebalances || s.startedInWindow()):
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "members came one after the other, and each of them may have made a rebalance between two of my checks", Blind: []diagnose.Need{diagnose.NeedOffsets}}
@@ -149,6 +153,7 @@ func (s *groupHistory) countRebalancesInRecords(from time.Time) storm {
 	span := say.Span(x.to.Sub(x.from))
 	words := fmt.Sprintf("%s %d to %d in %s", s.generationWord(), first.Before.Generation, last.Generation, span)
 	x.cite = facts.Cite(last.Path, words, last.Reading)
+
 	return x
 }
 
@@ -179,6 +184,7 @@ func (s *groupHistory) countRebalancesInSnapshots(from time.Time) storm {
 
 	words := fmt.Sprintf("seen rebalancing %s since %s", say.Plural(x.n, "time", "times"), say.Clock(x.from))
 	x.cite = facts.Cite(last.Path, words, last.Reading)
+
 	return x
 }
 
@@ -188,10 +194,12 @@ func (s *groupHistory) countRebalancesInClientMetrics(from time.Time) storm {
 	if !s.facts.Evidence.ClientsReading.Usable() || len(s.listings) == 0 {
 		return out
 	}
+
 	here := map[string]bool{}
 	for _, m := range s.listings[len(s.listings)-1].Members {
 		here[m.ClientID] = true
 	}
+
 	for _, c := range s.facts.Evidence.Clients {
 		if !here[c.ClientID] {
 			continue
@@ -200,6 +208,7 @@ func (s *groupHistory) countRebalancesInClientMetrics(from time.Time) storm {
 			out = x
 		}
 	}
+
 	return out
 }
 
@@ -210,6 +219,7 @@ func clientRebalances(c diagnose.Client, from, to time.Time) storm {
 	if !m.Usable() {
 		return x
 	}
+
 	for _, ch := range facts.Chains(m) {
 		for i := 1; i < len(ch); i++ {
 			if d := ch[i].V - ch[i-1].V; d > 0 && ch[i].T.After(from) && !ch[i].T.After(to) {
@@ -221,6 +231,7 @@ func clientRebalances(c diagnose.Client, from, to time.Time) storm {
 			}
 		}
 	}
+
 	x.cite = facts.Cite("clients["+c.ClientID+"]."+string(diagnose.SignalRebalances), fmt.Sprintf("%s since %s", say.Plural(x.n, "rebalance", "rebalances"), say.Clock(x.from)), m.Reading)
 	return x
 }
@@ -233,6 +244,7 @@ func (s *groupHistory) startedInWindow() bool {
 	if s.hasRecords() && s.group.History.Baseline && s.firstRecordAt().After(s.facts.From()) {
 		return true
 	}
+
 	for _, x := range s.listings {
 		if x.Until.Before(s.facts.From()) {
 			continue
@@ -241,6 +253,7 @@ func (s *groupHistory) startedInWindow() bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -262,11 +275,13 @@ func (s *groupHistory) buildStormOutcome(x storm) diagnose.Outcome {
 			o.Decides = "The lines before “[GroupId " + s.group.ID + "] Bumped group epoch” in the broker's log."
 		}
 	}
+
 	if b := s.coordinator(); b == nil || b.Start.IsZero() || b.Estimated {
 		o.Missing = append(o.Missing, "whether its coordinator started right before")
 		o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.Quiet, Because: "its coordinator may have started right before: members come back one by one then"})
 		o.Decides = "When the broker that coordinates the group started."
 	}
+
 	if !s.baselineKnown() {
 		o.Missing = append(o.Missing, "earlier members")
 		o.Blind = append(o.Blind, diagnose.NeedOffsets, diagnose.NeedWatcher)
@@ -275,6 +290,7 @@ func (s *groupHistory) buildStormOutcome(x storm) diagnose.Outcome {
 			diagnose.Alternative{Class: diagnose.SessionTimeout, Because: "members may have been evicted; who was a member before is not visible"})
 		o.Decides = "Who was a member before: a longer read of the offsets topic, or the bot running for longer."
 	}
+
 	var v facts.Values
 	v.Text("group", s.group.ID)
 	v.Text("protocol", s.group.Protocol)
@@ -291,16 +307,20 @@ func (s *groupHistory) buildStormOutcome(x storm) diagnose.Outcome {
 	o.Headline = s.title() + " keeps rebalancing" + map[string]string{
 		"scaling": ": consumers join one by one", "metadata": ": its topics change", "assignor": ": its assignor changes", "unknown": "; I can't see why",
 	}[ch.kind]
+
 	if _, churns := s.findSign(diagnose.SignChurn); ch.kind == "scaling" && !churns {
 		o.Urgency = diagnose.CanWait
 	}
+
 	o.Summary = "All its consumers stop reading for a moment each time."
 	if !s.isClassic() || strings.Contains(s.lastAssignor(), "cooperative") {
 		o.Summary = "Only the partitions that move pause for a moment each time."
 	}
+
 	if ch.kind == "unknown" && len(o.Alternatives) > 1 {
 		o.NamesOpen = true
 		o.Summary += " It may be a deploy, or consumers that time out."
 	}
+
 	return o
 }

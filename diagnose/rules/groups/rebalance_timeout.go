@@ -59,9 +59,11 @@ func (l *loss) blockedRebalance() bool {
 	if reb <= 0 || w.listedFor <= l.sessionTimeout()+clockSkew {
 		return false
 	}
+
 	if !w.begun { // nearly all of it must have been seen
 		return w.least >= reb*8/10
 	}
+
 	return w.most >= reb-pollSlack
 }
 
@@ -141,13 +143,16 @@ func (l *loss) workedThroughRebalance() bool {
 	if !l.skippedGeneration() || l.sentLeave() || !l.silence.known || l.silence.commitInterval == 0 || l.rebalanceTimeout() <= l.sessionTimeout() {
 		return false
 	}
+
 	silent := l.dropRecord().From.Sub(l.silence.lastCommit)
 	if silent < l.minSilenceToExpire() || silent > l.sessionTimeout()+l.detectionDelay() {
 		return false
 	}
+
 	if l.standstill.known {
 		return l.silence.lastCommit.Sub(l.standstill.since) >= l.rebalanceTimeout()-l.lastCommitDelay()
 	}
+
 	lib, _ := l.findLibrary()
 	return l.survivors == 0 && l.history.compareRecords(l.record).hasNewMember && (lib == diagnose.LibrarySarama || (lib == "" && l.rebalanceTimeout() == defaultRebalance))
 }
@@ -166,10 +171,12 @@ func (l *loss) leftAfterRebalanceTimeout() bool {
 	if !l.sentLeave() {
 		return false
 	}
+
 	first := l.rebalanceBeganBeforeLoss()
 	if l.tooSoonForPollLimit() {
 		return l.blockedRebalance() || (l.commitsShowBlockedRebalance() && first)
 	}
+
 	return l.blockedRebalance() && first && l.silence.known && l.silence.longest < l.rebalanceTimeout() && l.wait.least >= l.rebalanceTimeout()*8/10
 }
 

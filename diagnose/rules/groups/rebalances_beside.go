@@ -17,14 +17,17 @@ func (f *Membership) NoteRebalances(g *diagnose.Group, c *diagnose.Finding) {
 	i := slices.IndexFunc(signs, func(s diagnose.Sign) bool {
 		return s.State == diagnose.Unwell && (s.Kind == diagnose.SignStalled || s.Kind == diagnose.SignBehind)
 	})
+
 	if i < 0 || !isAboutProgress(c.Class) || f.History(g) == nil {
 		return
 	}
+
 	began := cmp.Or(signs[i].Since, f.At().Add(-timeline.Of(f.Facts, g).MeasureWait()))
 	x := f.History(g).countRebalancesSince(facts.Latest(began, f.From()))
 	if x.n < f.Limits.StormRebalances {
 		return
 	}
+
 	c.Summary += " It has rebalanced " + say.Count(x.n) + " times since " + say.Clock(x.from) + "."
 	c.Citations, c.Facts = append(c.Citations, x.cite), append(c.Facts, diagnose.FactCount("rebalances", float64(x.n)))
 }

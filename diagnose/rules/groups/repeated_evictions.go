@@ -32,6 +32,7 @@ func (l *loss) isRepeatedEviction() bool {
 	if len(returned) < minRepeatedEvictions || !isOneOfThem || s.findRole().IsJob() {
 		return false
 	}
+
 	return !mayBeRestartsOnPurpose(returned)
 }
 
@@ -57,11 +58,13 @@ func mayBeRestartsOnPurpose(losses []*loss) bool {
 		if times >= minRepeatedEvictions {
 			return false
 		}
+
 		timesLost[l.rejoin.id] = times
 
 		if l.decision.lossCause != nil && !l.decision.class().Is(diagnose.FollowsRestart) {
 			outlivedTimer++
 		}
 	}
+
 	return outlivedTimer < minRepeatedEvictions
 }

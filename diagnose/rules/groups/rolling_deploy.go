@@ -73,9 +73,11 @@ func (l *loss) keepDeployAsAlternative() {
 	if i < 0 || d.lossCause == nil || d.assessmentOf(d.class()).fit == proven || !l.history.noisyLeaves || l.leave.answer != diagnose.Unknown {
 		return
 	}
+
 	l.leave.answer = diagnose.Yes
 	then := weighClues(l.matchClues()).assessmentOf(diagnose.RollingDeploy)
 	l.leave.answer = diagnose.Unknown
+
 	if then.fit != excluded {
 		d.assessments[i] = assessment{then.lossCause, possible, then.defaultReason}
 		d.alternatives = append(d.alternatives, d.assessments[i])
@@ -101,6 +103,7 @@ func judgeDeploys(f *Membership) []diagnose.Outcome {
 		if n := len(s.replaced); n > 0 && !s.mayHaveLostMemberBy(s.replaced[n-1].droppedBy) && len(s.lossesDecidedFor(diagnose.RollingDeploy)) == 0 {
 			return s.judgeStaticRestart()
 		}
+
 		return s.judgeCause(diagnose.RollingDeploy)
 	})
 }
@@ -112,42 +115,51 @@ func finishDeploy(o diagnose.Outcome, decided []*loss) diagnose.Outcome {
 	s := last.history
 	missing := max(0, s.countMembersBefore()-s.countMembers())
 	scaled := s.hasItsFormerMembers() // a deploy replaces members; scaling only adds some for a while
+
 	if scaled {
 		missing = 0
 	}
+
 	grace := time.Duration(s.facts.Limits.DeployBaselineSeconds) * time.Second
 	if missing > 0 && last.timeSinceDrop() > grace {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: fmt.Sprintf("%s left and %s still missing %s later", say.Plural(len(decided), "member", "members"), say.Plural(missing, "is", "are"), say.Span(last.timeSinceDrop()))}
 	}
+
 	o.Facts = append(o.Facts, listDeployFacts(decided, missing)...)
 	there := s.countMembers()
 	o.Past = s.title() + " was redeployed"
 	o.Headline = o.Past + "; " + describeAllBack(there)
 	o.Summary = "No member was evicted, and no record is lost."
+
 	if slices.ContainsFunc(decided, func(l *loss) bool { return l.mayBeCausedBy(diagnose.PollInterval) }) {
 		o.Summary = "No record is lost."
 	}
+
 	if last.isWorker() { // without commits, nothing shows that it left by itself
 		o.Past = s.title() + " of Connect's workers was probably restarted"
 		o.Hedged = true
 		o.Headline = o.Past
 		o.Summary = "Ask about a sink by its own group."
 	}
+
 	if s.noisyErrors && !scaled && !last.isWorker() && last.decision.assessmentOf(diagnose.RemovedByAdmin).fit != excluded {
 		o.Past = s.title() + " had a clean rebalance"
 		o.NamesOpen = true
 		o.Headline = o.Past + "; " + describeAllBack(there)
 		o.Summary = "Most likely a deploy or restart; a removal by an admin looks the same. No record is lost."
 	}
+
 	if scaled {
 		o.Past = s.title() + " was scaled out and back in"
 		o.Headline = o.Past
 	}
+
 	if s.findRole().IsJob() && len(decided) == len(s.losses) && len(last.decision.alternatives) == 0 {
 		o.Past = s.title() + " is a job whose consumers leave after each run"
 		o.Headline = o.Past
 		o.Summary = "No record is lost."
 	}
+
 	if len(decided) == 1 && last.stalledBeforeLeaving() && !s.findRole().IsJob() {
 		o.Past = s.title() + ": a consumer stalled, then left"
 		o.Headline = o.Past
@@ -156,22 +168,27 @@ func finishDeploy(o diagnose.Outcome, decided []*loss) diagnose.Outcome {
 		o.Facts = append(o.Facts, diagnose.FactTime("stalled_at", last.silence.lastCommit))
 		o.Missing = append(o.Missing, "why it stalled, and who stopped it")
 	}
+
 	if missing > 0 {
 		o.Headline = fmt.Sprintf("%s is being redeployed; %s of %s there", s.title(), say.Count(there), say.Plural(s.countMembersBefore(), "consumer is", "consumers are"))
 		o.Summary = "The others take over the partitions of their topics until then."
 		o.NamesOpen = false
+
 		if there == 0 {
 			o.Headline = s.title() + " is being redeployed; it has no members yet"
 			o.Summary = "Lag grows until a consumer is back."
 		}
+
 		o.Provisional = true
 		o.NextLookSeconds = 60
 		o.Decides = "Whether the member count is back at " + say.Count(s.countMembersBefore()) + " within " + say.Span(grace) + "."
 	}
+
 	o.Missing = append(o.Missing, s.noteLagUnknown()...)
 	if grown := s.measureLagGrowthSince(last.droppedBy); grown > s.facts.Limits.LagGrowthRecords {
 		o.Missing = append(o.Missing, fmt.Sprintf("falling lag: it has grown by %s since %s, which a deploy alone does not explain once it is over", say.Plural(grown, "record", "records"), say.Clock(last.droppedBy)))
 	}
+
 	return o
 }
 
@@ -207,30 +224,36 @@ func (s *groupHistory) judgeStaticRestart() diagnose.Outcome {
 	restarted := newLossScope(s.replaced)
 	l := restarted[0]
 	fenced := s.measureFencing()
+
 	switch {
 	case !fenced.known:
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "a static member's id was replaced, and whether the old one was fenced is not visible", Blind: []diagnose.Need{diagnose.NeedBrokerMetrics}}
 	case fenced.own > 0:
 		return diagnose.Excluded("the process that had the instance id still runs: it was fenced")
 	}
+
 	b := s.coordinator()
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Scope: restarted.toScope(), Facts: append(restarted.listFacts(), listDeployFacts(s.replaced, max(0, s.countMembersBefore()-s.countMembers()))...),
 		Citations: []diagnose.Citation{restarted.citeMembers(), b.Cite(diagnose.SignalCommitFenced, fmt.Sprintf("no FENCED_INSTANCE_ID at broker %d since %s", b.ID, say.Clock(s.facts.From())))},
 	}
+
 	if !s.baselineKnown() {
 		o.Missing = append(o.Missing, "earlier members")
 	}
+
 	o.Missing = append(o.Missing, s.noteLagUnknown()...)
 	o.Facts = append(o.Facts, diagnose.Fact{Name: "static_restarts", Unit: diagnose.UnitCount, Number: float64(len(s.replaced))})
 	o.Headline = say.Upper(restarted.formatCount()) + " of group " + s.group.ID + " restarted without a rebalance"
 	o.Past = o.Headline
 	o.Summary = "No record is lost or late."
+
 	if fenced.foreign > 0 {
 		o.Citations = o.Citations[:1]
 		o.Decides = "whether a consumer of this group logs FENCED_INSTANCE_ID"
 		o.Alternatives = []diagnose.Alternative{{Class: diagnose.DuplicateStaticID, Because: "its coordinator fences somebody, but that didn't begin with these restarts"}}
 	}
+
 	if l.record < 0 {
 		// Between two looks a member may as well have been dropped and be back.
 		o.Impact.Reprocessed = true
@@ -243,7 +266,9 @@ func (s *groupHistory) judgeStaticRestart() diagnose.Outcome {
 			{Class: diagnose.PollIntervalStatic, Because: "a slow batch drops a static member, and it comes back with a new id as well"},
 			{Class: diagnose.SessionTimeout, Because: "a member that froze comes back with a new id as well"},
 		}
+
 		o.Decides = describeEvictionCheck(l)
 	}
+
 	return o
 }

@@ -84,8 +84,10 @@ func (s *groupHistory) findEpochJump() []facts.Symptom {
 		if a.Epoch <= 0 || b.Epoch < a.Epoch+2 || len(b.Members) != len(a.Members) || b.From.Before(s.facts.From()) {
 			continue
 		}
+
 		words := fmt.Sprintf("group epoch rose from %d to %d by %s, with the same members", a.Epoch, b.Epoch, say.Clock(b.From))
 		const because = "a member that is evicted and rejoins keeps its id"
+
 		return []facts.Symptom{{
 			Subject: facts.OfGroup(s.group.ID), Odd: s.title() + " may have lost a consumer for a moment", Urgency: diagnose.Today, Text: "Its " + words,
 			Citations: []diagnose.Citation{facts.Cite(b.Path, words, b.Reading)}, ByAny: true,
@@ -93,6 +95,7 @@ func (s *groupHistory) findEpochJump() []facts.Symptom {
 			Decides:    "whether the coordinator's log says that a member was fenced or left",
 		}}
 	}
+
 	return nil
 }
 

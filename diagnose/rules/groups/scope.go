@@ -25,6 +25,7 @@ func newLossScope(losses []*loss) lossScope {
 			rejoined = append(rejoined, l)
 		}
 	}
+
 	return append(gone, rejoined...)
 }
 
@@ -36,6 +37,7 @@ func (lost lossScope) toScope() diagnose.Scope {
 			out.Members = append(out.Members, diagnose.ScopeMember{ID: l.member.ID, Name: name, Host: hostOf(l.member)})
 		}
 	}
+
 	out.Partitions = lost.listPartitions()
 	return out
 }
@@ -51,6 +53,7 @@ func (lost lossScope) listPartitions() []diagnose.TopicPartition {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -63,9 +66,11 @@ func (lost lossScope) namePartitions() string {
 	for _, p := range lost.listPartitions() {
 		names = append(names, p.Name())
 	}
+
 	if len(names) > maxNamedPartitions {
 		return say.Count(len(names)) + " partitions"
 	}
+
 	return say.List(names)
 }
 
@@ -81,13 +86,16 @@ func (lost lossScope) nameMembers() []string {
 		if host := hostOf(l.member); host != "" && hostsDiffer {
 			name += " on " + host
 		}
+
 		if name != "" && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
+
 	if more := len(names) - maxCitedMembers; more > 0 {
 		return append(names[:maxCitedMembers], say.Count(more)+" more")
 	}
+
 	return names
 }
 
@@ -101,6 +109,7 @@ func (lost lossScope) citeMembers() diagnose.Citation {
 	} else if len(lost) > 1 {
 		c.Value += fmt.Sprintf("; that client id %s %d times", lost[0].describeExit(), len(lost))
 	}
+
 	return c
 }
 
@@ -121,8 +130,10 @@ func (lost lossScope) listMemberLines() []diagnose.MemberLine {
 		default:
 			m.State = "back"
 		}
+
 		out = append(out, m)
 	}
+
 	return out
 }
 
@@ -170,10 +181,12 @@ func (l *loss) citeDrop() diagnose.Citation {
 		return facts.Cite(fmt.Sprintf("watcher.losses[%d]", l.watcherLoss),
 			fmt.Sprintf("%s was lost between %s and %s", l.name(), say.Clock(l.droppedAfter), say.Clock(l.droppedBy)), w.Reading)
 	}
+
 	if l.record >= 0 {
 		r := l.dropRecord()
 		return facts.Cite(r.Path, fmt.Sprintf("%s %s at %s", l.name(), l.describeExit(), say.Clock(r.At())), r.Reading)
 	}
+
 	x := l.history.listings[l.dropListing]
 	return facts.Cite(x.Path, fmt.Sprintf("%s %s at %s", l.name(), l.describeExit(), say.Clock(x.From)), x.Reading)
 }
@@ -192,6 +205,7 @@ func (s *groupHistory) citePartition(of diagnose.TopicPartition) []diagnose.Cita
 	if i < 0 {
 		return nil
 	}
+
 	p := s.group.Progress.Partitions[i]
 	words := "committed offset " + say.Count(p.Committed)
 	if p.Committed < 0 {
@@ -199,6 +213,7 @@ func (s *groupHistory) citePartition(of diagnose.TopicPartition) []diagnose.Cita
 	} else if !p.Still.IsZero() {
 		words += " since " + say.Clock(p.Still)
 	}
+
 	return []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(s.group.ID, fmt.Sprintf("progress.partitions[%d]", i)), of.Name()+": "+words, s.group.Progress.Reading)}
 }
 
@@ -207,10 +222,12 @@ func (l *loss) findLaterAbsence() *loss {
 	if l.rejoin == nil {
 		return nil
 	}
+
 	for _, x := range l.history.losses {
 		if x.member.ID == l.rejoin.id && x.rejoin == nil && x.successor == "" && !x.decision.is(diagnose.RollingDeploy) {
 			return x
 		}
 	}
+
 	return nil
 }

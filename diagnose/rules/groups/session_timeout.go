@@ -46,20 +46,25 @@ func newGCView(l *loss) gcView {
 	if c == nil || !c.Signals[diagnose.SignalGC].Usable() {
 		return gcView{}
 	}
+
 	m := c.Signals[diagnose.SignalGC]
 	sum := 0.0
 	counted := false
+
 	for _, s := range m.Series {
 		if n := strings.ToLower(s.Labels["gc"]); strings.Contains(n, "cycle") || strings.Contains(n, "concurrent") {
 			continue
 		}
+
 		n, ok := spanGrowth(facts.Finite(s.Samples), l.silentSince(), l.droppedBy)
 		if !ok {
 			return gcView{}
 		}
+
 		sum = sum + n
 		counted = true
 	}
+
 	spent := time.Duration(sum * float64(time.Second))
 	return gcView{
 		known: counted, spent: spent,
@@ -78,12 +83,14 @@ func (l *loss) rejoinedOnExpiry() bool {
 	if !l.history.isClassic() || !isRecorded || !hasNext || l.sentLeave() || l.oldIDUse.answer == diagnose.No {
 		return false
 	}
+
 	silent := drop.After.At().Sub(facts.Latest(drop.Before.At(), l.silence.lastCommit))
 	isBack := slices.ContainsFunc(next.ListJoined(), func(m diagnose.RecordMember) bool {
 		return sameClient(m, l.member) && m.Host == l.member.Host
 	})
 	lateSyncs, _ := l.countRejectedSyncs()
 	away := next.After.At().Sub(drop.After.At())
+
 	return isBack && away <= rejoinWithin && (silent-l.sessionTimeout()).Abs() <= rejoinWithin && lateSyncs == 0
 }
 

@@ -67,6 +67,7 @@ func findLateBatches(samples []diagnose.Sample, from time.Time, lock time.Durati
 		if n < 0 {
 			n = samples[i].V // counted anew
 		}
+
 		switch last := len(out) - 1; {
 		case n <= 0 || samples[i].T.Before(from):
 		case last < 0 || samples[i].T.Sub(out[last].at) >= lock:
@@ -75,6 +76,7 @@ func findLateBatches(samples []diagnose.Sample, from time.Time, lock time.Durati
 			out[last].records += n
 		}
 	}
+
 	return out
 }
 
@@ -84,20 +86,24 @@ func judgeShareLock(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	if g.Locks == nil || !g.Locks.Usable() {
 		return diagnose.Blind(diagnose.NeedBrokerMetrics, "how often locks ran out was not read")
 	}
+
 	lock := time.Duration(shareSetting(g, "share.record.lock.duration.ms", int(shareLock/time.Millisecond))) * time.Millisecond
 	worst := 0
 	most := []lateBatch(nil)
 	latest := time.Time{}
+
 	for i, p := range g.Locks.Partitions {
 		late := findLateBatches(p.RanOut, f.From(), lock)
 		if len(late) > len(most) {
 			worst = i
 			most = late
 		}
+
 		if len(late) > 0 {
 			latest = facts.Latest(latest, late[len(late)-1].at)
 		}
 	}
+
 	switch n := len(most); {
 	case len(g.Locks.Partitions) == 0:
 		return diagnose.Excluded("nobody took records of it")
@@ -108,6 +114,7 @@ func judgeShareLock(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	case f.At().Sub(latest) > lateBatches*usualGap(most): // or a lock that was just raised would be raised again
 		return diagnose.Excluded("its consumers have finished their records in time since %s", say.Clock(latest))
 	}
+
 	last := most[len(most)-1]
 	records := slices.MaxFunc(most, func(a, b lateBatch) int { return int(a.records - b.records) }).records
 	tries := shareSetting(g, "share.delivery.count.limit", shareTries)
@@ -118,12 +125,14 @@ func judgeShareLock(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		Citations: []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("locks.partitions[%d]", worst)),
 			fmt.Sprintf("%s-%d: locks ran out in %d batches, the last time at %s", g.Locks.Partitions[worst].Topic, g.Locks.Partitions[worst].Partition, len(most), say.Clock(last.at)), g.Locks.Reading)},
 	}
+
 	known := shareSetting(g, "share.record.lock.duration.ms", 0) > 0
 	if known {
 		o.Facts = append(o.Facts, diagnose.FactSeconds("lock_seconds", lock))
 	} else {
 		o.Missing = []string{"the group's lock duration: I assume Kafka's default"}
 	}
+
 	// How long a batch takes is seen of a consumer that has the partition to itself. Otherwise
 	// the longest lock is the best guess, and half of the records the next.
 	takes := fmt.Sprintf("Its consumers need longer for a batch than the acquisition lock of %s.", say.Span(lock))
@@ -131,19 +140,23 @@ func judgeShareLock(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	need := mostShareLock
 	seen := g.Locks.Partitions[worst].RanOut
 	scrape := seen[len(seen)-1].T.Sub(seen[0].T) / time.Duration(len(seen)-1)
+
 	if every := usualGap(most); every >= 2*scrape && hasSingleConsumer(g, g.Locks.Partitions[worst].TopicPartition) {
 		batch = every
 		need = time.Duration(float64(every) / sizing.PollShare).Round(time.Second)
 		takes = fmt.Sprintf("Its consumer needs about %s for a batch, but the acquisition lock expires after %s.", say.Span(batch), say.Span(lock))
 	}
+
 	o.Summary = fmt.Sprintf("%s Records are redelivered, and dropped after %d deliveries.", takes, tries)
 	if known && need > lock && need <= mostShareLock {
 		o.Facts = append(o.Facts, diagnose.FactCount("lock_ms", float64(need/time.Millisecond)))
 	}
+
 	o.Facts = append(o.Facts, diagnose.FactCount("records", max(1, float64(int(records*sizing.PollShare*lock.Seconds()/batch.Seconds())))))
 	if t, ok := g.Settings["errors.deadletterqueue.topic.name"]; ok && t.Usable() && t.Value == "" {
 		o.Facts = append(o.Facts, diagnose.FactText("dead_letters", "dlq."+g.ID)) // brokers want that prefix
 	}
+
 	return o
 }
 
@@ -175,5 +188,6 @@ func hasSingleConsumer(g *diagnose.Group, p diagnose.TopicPartition) bool {
 			n++
 		}
 	}
+
 	return n == 1
 }

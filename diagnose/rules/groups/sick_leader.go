@@ -44,9 +44,11 @@ var sickLeader = lossCause{
 		} else if l.skippedGeneration() {
 			out = append(out, facts.Cite(diagnose.PathOfGroup(l.history.group.ID, "history.records"), "it led a rebalance that ended without an assignment", l.history.group.History.Reading))
 		}
+
 		if n, c := l.countRebalanceInProgress(); n > 0 {
 			out = append(out, c)
 		}
+
 		return out
 	},
 	lookAlike: func(l *loss) string {
@@ -101,6 +103,7 @@ func (l *loss) findAssignmentWait() assignmentWait {
 			longest = assignmentWait{length: d, most: l.history.spanAroundSnapshot(i), at: i}
 		}
 	}
+
 	return longest
 }
 
@@ -114,12 +117,14 @@ func (s *groupHistory) spanAroundSnapshot(i int) time.Duration {
 			break
 		}
 	}
+
 	for k := i + 1; k < len(s.listings); k++ {
 		if s.listings[k].Record < 0 {
 			to = s.listings[k].From
 			break
 		}
 	}
+
 	return to.Sub(from)
 }
 

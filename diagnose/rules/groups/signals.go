@@ -18,26 +18,31 @@ func (l *loss) checkLeaveRequests() signalView {
 	if v, ok := l.findStaticLeave(); ok {
 		return v
 	}
+
 	if !l.history.isClassic() {
 		return signalView{why: "KIP-848 members leave by heartbeat, which no counter shows", unreadable: true}
 	}
 	if b == nil {
 		return signalView{why: "the coordinator's metrics were not read", unreadable: true}
 	}
+
 	c := b.Counter(diagnose.SignalLeaveRequests)
 	if !c.Known {
 		return signalView{why: "LeaveGroup requests are not exported", unreadable: true}
 	}
+
 	if c.Since.After(l.droppedBy) {
 		return signalView{why: "the coordinator was not scraped around the eviction", unreadable: true}
 	}
 	if c.Last.Before(l.droppedBy) {
 		return signalView{why: "the coordinator has not been scraped since the eviction"}
 	}
+
 	from := l.droppedAfter.Add(-clockSkew)
 	to := l.droppedBy.Add(clockSkew)
 	v := signalView{n: sumOverlappingSteps(c.Steps, from, to)}
 	at := say.Clock(l.droppedBy)
+
 	// A step holds all requests between two scrapes, so any neighbour lost between them is a rival.
 	all, neighbours := l.history.countCoordinatorLosses(from, to)
 	_, scraped := l.history.countCoordinatorLosses(widenToSteps(c.Steps, from, to))
@@ -45,6 +50,7 @@ func (l *loss) checkLeaveRequests() signalView {
 	v.rivals = rivals
 	strayFitsBetter := l.onlySessionFits() && l.history.hasStrayLeaves(c)
 	unseenNeighbours := !l.history.facts.watchedSince(from) && (int(v.n) > rivals || (l.matchesSession() && !l.history.facts.Evidence.Departures.OK()))
+
 	switch {
 	case v.n == 0:
 		v.answer = diagnose.No
@@ -65,6 +71,7 @@ func (l *loss) checkLeaveRequests() signalView {
 		v.why = fmt.Sprintf("%s for %d members lost at the same time on broker %d", say.Plural(v.n, "LeaveGroup request", "LeaveGroup requests"), rivals, b.ID)
 		v.cite = b.Cite(diagnose.SignalLeaveRequests, v.why)
 	}
+
 	return v
 }
 
@@ -94,6 +101,7 @@ func widenToSteps(steps []facts.Step, from, to time.Time) (start, end time.Time)
 			end = facts.Latest(end, s.At)
 		}
 	}
+
 	return start, end
 }
 
@@ -111,36 +119,44 @@ func (l *loss) checkOldIDUse() signalView {
 	if b == nil {
 		return signalView{why: "the coordinator's metrics were not read", unreadable: true}
 	}
+
 	if !l.history.isClassic() && !b.Counter(diagnose.SignalGroupBeat25).Known {
 		// A member of such a group calls by ConsumerGroupHeartbeat first; that nobody
 		// was refused elsewhere says nothing.
 		return signalView{why: "UNKNOWN_MEMBER_ID errors of ConsumerGroupHeartbeat are not exported", unreadable: true}
 	}
+
 	v := signalView{answer: diagnose.No}
 	var last time.Time
 	seen := 0
+
 	for _, s := range oldIDSignals {
 		c := b.Counter(s)
 		if !c.Known || c.Since.After(l.droppedAfter) {
 			continue
 		}
+
 		if slices.Contains(unknownMemberSignals[:], s) {
 			seen++
 			last = c.Last
 		}
+
 		n := l.countOwnErrors(c.Steps...)
 		v.n += n
 		v.byHeartbeat = v.byHeartbeat || (n > 0 && s != diagnose.SignalOffsetCommit25)
+
 		if v.cite.Path == "" || n > 0 {
 			v.cite = b.Cite(s, "")
 		}
 	}
+
 	switch {
 	case seen == 0:
 		return signalView{why: "UNKNOWN_MEMBER_ID errors are not exported, or not since before the eviction", unreadable: true}
 	case last.Before(l.droppedBy):
 		return signalView{why: "the coordinator has not been scraped since the eviction"}
 	}
+
 	v.cite.Value = fmt.Sprintf("%s at broker %d since %s", say.Plural(v.n, "UNKNOWN_MEMBER_ID", "UNKNOWN_MEMBER_ID"), b.ID, say.Clock(l.droppedAfter))
 	if v.n == 0 {
 		if l.rejoin != nil && (l.rejoin.sameID || l.leave.answer != diagnose.Yes) && last.Before(l.rejoin.at) {
@@ -148,13 +164,16 @@ func (l *loss) checkOldIDUse() signalView {
 			// looked since. One that was removed calls at its next heartbeat.
 			return signalView{why: "the coordinator has not been scraped since its return"}
 		}
+
 		v.cite.Value = fmt.Sprintf("no UNKNOWN_MEMBER_ID at broker %d since %s", b.ID, say.Clock(l.droppedAfter))
 		return v
 	}
+
 	v.answer = diagnose.Yes
 	if l.history.noisyErrors || (!l.history.facts.watchedSince(l.droppedAfter) && l.sentLeave() && l.matchesPollLimit()) {
 		v.answer, v.why = diagnose.Unknown, fmt.Sprintf("UNKNOWN_MEMBER_ID at broker %d can come from other groups", b.ID)
 	}
+
 	return v
 }
 
@@ -166,16 +185,19 @@ func (l *loss) countOwnErrors(steps ...facts.Step) float64 {
 	if !removed {
 		slack += max(l.sessionTimeout(), defaultSession)
 	}
+
 	n := 0.0
 	for _, s := range steps {
 		fits := !s.At.After(l.droppedBy.Add(slack)) || (!removed && s.At.After(l.history.facts.At().Add(-slack)))
 		if l.rejoin != nil {
 			fits = !s.At.After(l.rejoin.at.Add(slack))
 		}
+
 		if s.At.After(l.droppedAfter) && fits {
 			n += s.N
 		}
 	}
+
 	return n
 }
 
@@ -196,16 +218,20 @@ func (lost lossScope) listFacts() []diagnose.Fact {
 	l.addTimingFacts(&v)
 	lost.addPollLimit(&v)
 	l.addRejoinFacts(&v)
+
 	if d := longestSilence(lost); d > 0 {
 		v.Seconds("longest_silence_seconds", d)
 	}
+
 	l.addPodFacts(&v)
 	v.Count("lost_members", len(lost))
 	if n := len(lost.keepLatest()); n < len(lost) {
 		v.Count("lost_consumers", n)
 	}
+
 	v.Count("members", max(0, l.history.countMembers()))
 	v.Count("baseline_members", max(0, l.history.countMembersBefore()))
+
 	return v
 }
 
@@ -217,33 +243,40 @@ func (l *loss) addTimingFacts(v *facts.Values) {
 	if l.sessionTimeout() > 0 && !l.sessionChanged { // steps print it as today's value, and as the way back
 		v.Seconds("session_timeout_seconds", l.sessionTimeout())
 	}
+
 	v.Seconds("session_max_seconds", l.longestSession())
 	if l.sessionTimeout() > 0 {
 		beat, by := l.longestHeartbeat()
 		v.Seconds("heartbeat_interval_seconds", beat)
 		v.Text("heartbeat_interval_by", by)
 	}
+
 	limit := l.rebalanceTimeout()
 	if w := l.decision.lossCause; w != nil && w.byBatch {
 		limit = l.pollLimit() // its steps compute with that
 	}
+
 	if limit > 0 {
 		v.Seconds("rebalance_timeout_seconds", limit)
 	}
+
 	if l.client.known && l.client.longestStall() > 0 {
 		v.Seconds("stall_seconds", l.client.longestStall())
 		if l.metricsCoverSilence() {
 			v.Text("metrics_cover_drop", "yes")
 		}
 	}
+
 	p := l.measureTimePerRecord()
 	if p.perRecord > 0 {
 		v.Seconds("per_record_seconds", p.perRecord)
 		v.Text("per_record_by", "its commits while the group had a backlog")
 	}
+
 	if p.atMost > 0 {
 		v.Seconds("per_record_at_most_seconds", p.atMost)
 	}
+
 	v.Text("per_record_missing", p.missing)
 }
 

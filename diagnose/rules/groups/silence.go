@@ -28,6 +28,7 @@ func (l *loss) measureSilence() {
 	if !l.history.hasRecords() {
 		return
 	}
+
 	own := l.history.listCommitRequests(l.member.ID, time.Time{}, l.droppedBy)
 	if len(own) > 0 && (l.survivors <= 0 || l.commitAt(own[len(own)-1]).Sub(l.joined) >= lateCommitSpan) {
 		l.silence.known = true
@@ -35,16 +36,19 @@ func (l *loss) measureSilence() {
 		l.silence.lastCommit = l.commitAt(l.silence.commit)
 		l.silence.commitInterval = l.longestCommitInterval(own, time.Time{})
 	}
+
 	if l.droppedAfterLogWasRead() {
 		l.silence.known = false
 		return
 	}
+
 	l.narrowDropTime()
 	l.silence.idle = l.hadNoRecordsToCommit()
 	if l.silence.known {
 		l.silence.shortest = max(0, l.droppedAfter.Sub(l.silence.lastCommit))
 		l.silence.longest = max(0, l.droppedBy.Sub(l.silence.lastCommit))
 	}
+
 	l.discountIdleTime()
 	l.findSurvivorCommits()
 	l.standstill = l.measureStandstill()
@@ -58,6 +62,7 @@ func (l *loss) discountIdleTime() {
 	if len(l.member.Partitions) == 0 && l.lastListing >= 0 && !l.history.listings[l.lastListing].HasAssignment() {
 		x.waited = diagnose.Unknown // nobody's partitions are known
 	}
+
 	switch {
 	case !x.known || x.waited == diagnose.Unknown || l.commitsRegardless():
 	case x.waited == diagnose.No:
@@ -94,12 +99,14 @@ func (l *loss) longestCommitInterval(reqs []int, end time.Time) time.Duration {
 	for i := 1; i < len(reqs); i++ {
 		gap = max(gap, l.commitAt(reqs[i]).Sub(l.commitAt(reqs[i-1])))
 	}
+
 	if len(reqs) < minCommitRequests && end.IsZero() {
 		return 0
 	}
 	if !end.IsZero() && len(reqs) > 0 {
 		gap = max(gap, end.Sub(l.commitAt(reqs[len(reqs)-1])))
 	}
+
 	return gap
 }
 
@@ -126,12 +133,15 @@ func (l *loss) narrowDropTime() {
 	if l.record < 0 {
 		return
 	}
+
 	end := l.dropRecord().From
 	l.droppedBy = facts.Earliest(l.droppedBy, end)
 	l.silence.rejoinTime = l.estimateRejoinTime(end)
+
 	if l.silence.rejoinTime >= 0 {
 		l.droppedAfter = facts.Latest(l.droppedAfter, end.Add(-l.silence.rejoinTime))
 	}
+
 	l.droppedAfter = facts.Earliest(l.droppedAfter, l.droppedBy)
 }
 
@@ -141,33 +151,41 @@ func (l *loss) estimateRejoinTime(end time.Time) time.Duration {
 	if l.dropRecord().KIP848 {
 		return 0
 	}
+
 	limit := time.Duration(-1)
 	if l.rebalanceTimeout() > 0 {
 		limit = l.rebalanceTimeout()
 	}
+
 	stayed := l.history.compareRecords(l.record).stayed
 	if len(stayed) == 0 {
 		return 0 // an empty group is written down at once
 	}
+
 	var gap time.Duration
 	for _, m := range stayed {
 		if len(m.Partitions) == 0 {
 			continue // nothing to process: it polls all the time
 		}
+
 		from := l.silence.lastCommit
 		if from.IsZero() {
 			from = end.Add(-2 * max(l.rebalanceTimeout(), l.sessionTimeout()))
 		}
+
 		reqs := l.history.listCommitRequests(m.ID, from.Add(-max(l.sessionTimeout(), 10*time.Second)), end)
 		if len(reqs) == 0 {
 			return limit
 		}
+
 		gap = max(gap, l.longestCommitInterval(reqs, end))
 	}
+
 	gap += l.heartbeatInterval()
 	if limit >= 0 {
 		return min(gap, limit)
 	}
+
 	return gap
 }
 
@@ -209,10 +227,12 @@ func (l *loss) findSurvivorCommits() {
 		if len(reqs) == 0 {
 			continue
 		}
+
 		gap := l.commitAt(reqs[0]).Sub(from)
 		for i := 1; i < len(reqs); i++ {
 			gap = max(gap, l.commitAt(reqs[i]).Sub(l.commitAt(reqs[i-1])))
 		}
+
 		gap = max(gap, l.droppedAfter.Sub(l.commitAt(reqs[len(reqs)-1])))
 		if l.sessionTimeout() > 0 && gap < l.minSilenceToExpire() {
 			l.silence.survivorCommit = reqs[len(reqs)-1]
@@ -284,10 +304,12 @@ func (l *loss) isLongGone() bool {
 	if l.rejoin != nil || l.isFromLogOnly() {
 		return false
 	}
+
 	pause := 2 * cmp.Or(l.sessionTimeout(), defaultSession)
 	if before := l.findPreviousLoss(); before != nil && before.rejoin != nil && !before.leftRightAfterCommit() {
 		pause = max(pause, before.rejoin.at.Sub(before.droppedBy)*3/2)
 	}
+
 	return l.timeSinceDrop() > pause
 }
 

@@ -16,9 +16,11 @@ func (s *groupHistory) decideSilentRestart() {
 	if len(s.losses) == 0 || len(s.losses) > before || s.countMembers() < before || !readers.KindOf(s.group).LeavesSilently {
 		return
 	}
+
 	if len(newLossScope(s.losses).keepLatest()) < len(s.losses) || slices.ContainsFunc(s.losses, func(l *loss) bool { return !l.mayHaveBeenRestarted() }) {
 		return
 	}
+
 	s.restartedSilently = true
 	for _, l := range s.losses {
 		l.decision.lossCause = l.decision.assessmentOf(diagnose.ProcessReplaced).lossCause
@@ -36,6 +38,7 @@ func (l *loss) mayHaveBeenRestarted() bool {
 	if l.decision.is(diagnose.ProcessReplaced) || l.decision.is(diagnose.ProcessGone) {
 		return true
 	}
+
 	awaited := l.successor != "" || (l.record >= 0 && len(l.dropRecord().IDs) >= l.history.countMembersBefore())
 	return awaited && l.decision.assessmentOf(diagnose.ProcessGone).fit != excluded && (l.decision.lossCause == nil || l.decision.class().Trigger() == diagnose.SessionTimeout)
 }

@@ -61,36 +61,44 @@ func judgeStrayCommits(f *Membership) []diagnose.Outcome {
 			named[g.Coordinator] = true
 		}
 	}
+
 	for _, b := range f.Brokers {
 		subject, ok := f.findErrorSubject(b)
 		if !ok || named[b.ID] || f.Evidence.Target.Topic != "" {
 			continue
 		}
+
 		o := f.judgeRejectedCommits(b)
 		if s, _ := f.HealthOf(subject).Sign(diagnose.SignUnread); o.Answer == diagnose.Yes && s.State == diagnose.Unwell {
 			o = diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLogs}, Because: "the rejected commits didn't begin with the group's trouble"}
 		}
+
 		if g := f.SubjectGroup(subject); o.Answer == diagnose.Yes && g != nil && g.Progress.Usable() && !f.hasSingleGroup(b.ID) && !f.AlertMeasure().Has(measure.RequestErrors) {
 			o = diagnose.Excluded("broker %d rejects commits of some group, and nothing in this one's offsets points to it", b.ID)
 		}
 		if o.Answer == diagnose.Yes && f.Evidence.Basics.Past && f.SubjectGroup(subject) != nil {
 			o = diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLogs}, Because: "the rejected commits may have been another group's"}
 		}
+
 		// Who asks about a broker's fetch sessions asks about no group.
 		if len(f.GroupsAsked()) == 0 && (o.Answer == diagnose.No || slices.Contains(o.Blind, diagnose.NeedBrokerMetrics)) {
 			continue
 		}
+
 		o.Subject = subject
 		out = append(out, o)
 	}
+
 	if g := f.Group(f.Evidence.Target.Group); g != nil && g.Protocol != "share" && len(out) == 0 && f.Evidence.Target.Topic == "" && !f.NotApacheKafka() {
 		o := StrayUnseen(facts.OfBroker(g.Coordinator))
 		if g.Coordinator < 0 {
 			o = StrayUnseen("the group's coordinator")
 		}
+
 		o.Subject = facts.OfGroup(g.ID)
 		out = append(out, o)
 	}
+
 	return out
 }
 
@@ -119,17 +127,20 @@ func (f *Membership) describeLockout(g *diagnose.Group, e facts.GroupError) diag
 			diagnose.FactText("coordinator", e.Broker.Subject()), diagnose.FactText("topic", e.Topic),
 		},
 	}
+
 	for _, p := range g.Progress.Partitions {
 		if p.Topic == e.Topic {
 			o.Scope.Partitions = append(o.Scope.Partitions, p.TopicPartition)
 		}
 	}
+
 	if len(o.Scope.Partitions) > 0 {
 		o.Citations = append(o.Citations, f.History(g).citePartition(o.Scope.Partitions[0])...)
 	}
 	if len(e.Rivals) > 0 {
 		o.Summary += " The errors may also be those of " + say.Some(e.Rivals, len(e.Rivals)) + "."
 	}
+
 	return o
 }
 
@@ -156,16 +167,19 @@ func (f *Membership) judgeRejectedCommits(b *facts.Broker) diagnose.Outcome {
 		}
 		return StrayUnseen(b.Subject())
 	}
+
 	steps := c.Within(f.From(), f.At())
 	n := facts.Total(steps)
 	last := lastStepTime(steps)
 	held := f.countHeldPartitions(b.ID)
 	hidden := f.findGroupWithUnknownPast(b.ID)
+
 	if hidden != nil {
 		// A member that was lost before the first record calls, and rejoins, within a
 		// session of it. What is refused later is nobody's who was in the group.
 		steps = c.Within(facts.Latest(f.From(), hidden.endOfUnseenMembers()), f.At())
 	}
+
 	switch {
 	case n == 0:
 		return diagnose.Excluded("no commit was rejected with UNKNOWN_MEMBER_ID at broker %d", b.ID)
@@ -190,10 +204,12 @@ func (s *groupHistory) endOfUnseenMembers() time.Time {
 	if !s.hasRecords() {
 		return s.facts.At()
 	}
+
 	var longest time.Duration
 	for _, m := range s.firstRecord().Members {
 		longest = max(longest, millis(m.SessionTimeoutMS))
 	}
+
 	return s.firstRecordAt().Add(cmp.Or(longest, defaultSession))
 }
 
@@ -206,10 +222,12 @@ func rejectionsPersist(steps []facts.Step, held int) bool {
 	if len(steps) < strayScrapes || steps[len(steps)-1].At.Sub(steps[0].At) < strayLeast {
 		return false
 	}
+
 	most := 0.0
 	for _, s := range steps {
 		most = max(most, s.N)
 	}
+
 	return most <= 0.8*facts.Total(steps)
 }
 
@@ -221,10 +239,12 @@ func (f *Membership) countHeldPartitions(broker int32) int {
 		if len(s.listings) == 0 || s.group.Coordinator != broker {
 			continue
 		}
+
 		for _, x := range s.listings[len(s.listings)-1].Members {
 			n += len(x.Partitions)
 		}
 	}
+
 	return n
 }
 
@@ -244,25 +264,31 @@ func (f *Membership) buildStrayOutcome(b *facts.Broker, steps []facts.Step) diag
 			diagnose.FactCount("refused", n), diagnose.FactTime("first_at", first), diagnose.FactTime("last_at", last), diagnose.FactText("coordinator", b.Subject()),
 		},
 	}
+
 	kept, hurt, known := countGroupsAt(f.Facts, b.ID)
 	if known {
 		o.Citations = append(o.Citations, facts.Cite("watcher.stable_groups", fmt.Sprintf("no group of broker %d lost a member", b.ID), f.Evidence.Watcher.Reading))
 	}
+
 	if id := f.Evidence.Target.Group; kept+hurt == 1 && id != "" {
 		o.Headline = "A client outside group " + id + " commits offsets for it"
 		o.Past = "A client outside group " + id + " committed offsets for it"
 	}
+
 	if kept+hurt != 1 {
 		o.Missing = append(o.Missing, "which group the commits were for: the counter is the broker's, and the offsets topic keeps no rejected commit")
 	}
+
 	if !f.watchedSince(f.From()) {
 		o.Blind = append(o.Blind, diagnose.NeedWatcher)
 		o.Alternatives = []diagnose.Alternative{{Class: diagnose.SessionTimeout, Because: "a member of a group that was not looked at may be losing its membership again and again"}}
 		o.Decides = "Whether any group of broker " + fmt.Sprint(b.ID) + " loses members: the bot has to run for the whole window."
 	}
+
 	if last.Sub(first) < strayLeast {
 		o.Provisional = true
 		o.Decides = cmp.Or(o.Decides, "Whether commits are still rejected in "+say.Span(strayLeast)+".")
 	}
+
 	return o
 }

@@ -54,20 +54,24 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	case groupstate.Of(st) != groupstate.NotReady && (groupstate.Of(st) != groupstate.Empty || f.Evidence.Target.Group == ""):
 		return diagnose.Excluded("the group is %s", st.State)
 	}
+
 	topics := streamsTopics(g.Streams)
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Past: "Group " + g.ID + " could not start",
 		Citations: []diagnose.Citation{facts.Cite(history.StatePath(g), "state "+st.State+", "+say.Plural(len(st.Members), "member", "members"), g.Reading)},
 		Facts:     []diagnose.Fact{diagnose.FactText("group", g.ID), diagnose.FactCount("brokers", float64(len(f.Brokers)))},
 	}
+
 	absent := topics.filter(func(t diagnose.StreamsTopic) bool { return t.Role == diagnose.StreamsSource && t.Partitions == 0 })
 	wrong := topics.filter(func(t diagnose.StreamsTopic) bool { return t.Partitions > 0 && t.Needs > 0 && t.Partitions != t.Needs })
 	uneven := topics.findUnevenSources()
+
 	// An instance that meets such a topic ends itself by default, and leaves the group empty.
 	// Of one that ran before, topics that merely differ say nothing.
 	if ran := g.LagReading.Known() != diagnose.StatusEmpty; groupstate.Of(st) == groupstate.Empty && len(absent)+len(wrong) == 0 && (ran || len(uneven) == 0) {
 		return diagnose.Excluded("no instance runs, and nothing is seen to keep one from starting")
 	}
+
 	uncreated := topics.filter(func(t diagnose.StreamsTopic) bool { return t.Role != diagnose.StreamsSource && t.Partitions == 0 })
 	switch { // in the order in which the coordinator checks them
 	case len(absent) > 0:
@@ -81,10 +85,12 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		o.Headline = fmt.Sprintf("Group %s can't start: its topics' partition counts disagree", g.ID)
 		o.Summary = fmt.Sprintf("%s has %s and needs %s. Most often somebody added partitions to a topic that it reads.", t.Topic, say.Plural(t.Partitions, "partition", "partitions"), say.Count(t.Needs))
 		fact := "internal"
+
 		if g.Protocol != "streams" {
 			fact = "outgrown"
 			o.Missing = []string{"the application's topology: under the classic protocol only topic names tell"}
 		}
+
 		o.Facts = append(o.Facts, diagnose.FactText(fact, t.Topic), diagnose.FactCount("partitions", float64(t.Needs)))
 		o.Citations = append(o.Citations, wrong.cite(g, fmt.Sprintf("%s, needs %d", say.Plural(t.Partitions, "partition", "partitions"), t.Needs)))
 	case len(uneven) > 0:
@@ -101,6 +107,7 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		o.Provisional = true
 		o.Decides = "whether it has started in a minute"
 	}
+
 	return o
 }
 
@@ -115,10 +122,12 @@ func countInputs(g *diagnose.Group, ts streamsTopics) []diagnose.Fact {
 				records = records + p.End - p.Start
 			}
 		}
+
 		if seen < t.Partitions {
 			return nil
 		}
 	}
+
 	return []diagnose.Fact{diagnose.FactCount("to_read", float64(records))}
 }
 
@@ -128,11 +137,13 @@ func describeUncreatedTopics(f *Membership, g *diagnose.Group, ts streamsTopics,
 	o.Headline = fmt.Sprintf("Group %s can't start: Kafka has not created its internal topics", g.ID)
 	o.Facts = append(o.Facts, diagnose.FactText("uncreated", t.Topic))
 	o.Citations = append(o.Citations, ts.cite(g, "doesn't exist"))
+
 	if brokers := len(f.Brokers); t.Copies > brokers && brokers > 0 {
 		o.Summary = fmt.Sprintf("It asks for %d replicas of each, and the cluster has %s.", t.Copies, say.Plural(brokers, "broker", "brokers"))
 		o.Facts = append(o.Facts, diagnose.FactCount("copies", float64(t.Copies)))
 		return
 	}
+
 	o.Summary = fmt.Sprintf("%s missing. The application may lack the Create ACL.", say.Fitting(len(ts), ts.joinNames()+" is", ts.joinNames()+" are"))
 	o.Provisional = true
 	o.Decides = "whether they are there in a minute"

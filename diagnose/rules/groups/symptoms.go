@@ -25,10 +25,12 @@ func (f *Membership) findExported(id string) *exportedFacts {
 	if !f.Evidence.Exported.Usable() {
 		return nil
 	}
+
 	i := slices.IndexFunc(f.Evidence.Exported.Groups, func(g diagnose.ExportedGroup) bool { return g.ID == id })
 	if i < 0 {
 		return nil
 	}
+
 	return &exportedFacts{facts: f, group: &f.Evidence.Exported.Groups[i], path: fmt.Sprintf("exported_groups.groups[%d]", i)}
 }
 
@@ -71,6 +73,7 @@ func (x *exportedFacts) countMembers() memberCount {
 	if len(in) < 2 {
 		return memberCount{}
 	}
+
 	c := memberCount{known: true, first: in[0].V, last: in[len(in)-1].V, lo: in[0].V}
 	for i, s := range in[1:] {
 		was := in[i]
@@ -79,10 +82,13 @@ func (x *exportedFacts) countMembers() memberCount {
 			c.before = was.T
 			c.at = s.T
 		}
+
 		c.lo = min(c.lo, s.V)
 	}
+
 	slack := 3 * facts.MedianGap(sampleTimes(in))
 	c.whole = in[0].T.Sub(x.facts.From()) <= slack && x.facts.At().Sub(in[len(in)-1].T) <= max(slack, timeline.FreshLag)
+
 	return c
 }
 
@@ -104,10 +110,12 @@ func judgeExportedLag(f *Membership, id string, otherwise diagnose.Outcome) diag
 	if x == nil {
 		return otherwise
 	}
+
 	t, seen := x.measureLagTrend()
 	m := x.countMembers()
 	limit := f.Limits.LagGrowthRecords
 	by := x.group.Exporter
+
 	switch {
 	case !seen || t.Span < timeline.ShortestTrend || !m.known || !m.whole:
 		return otherwise
@@ -120,6 +128,7 @@ func judgeExportedLag(f *Membership, id string, otherwise diagnose.Outcome) diag
 	case x.findUnstableState() != "":
 		return diagnose.Excluded("the group was %s: membership, not throughput (%s)", x.findUnstableState(), by)
 	}
+
 	members := int(m.last)
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes,
@@ -134,13 +143,16 @@ func judgeExportedLag(f *Membership, id string, otherwise diagnose.Outcome) diag
 		Missing: []string{"Kafka's own word: " + by + " counts members and does not tell whether one was replaced, nor whether the group commits"},
 		Blind:   otherwise.Blind,
 	}
+
 	for _, c := range []diagnose.Class{diagnose.StuckPartition, diagnose.SlowBatch, diagnose.HotPartition, diagnose.ThrottledClient, diagnose.RecordsExpiring} {
 		o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: c, Because: "a total lag shows neither partitions nor commits"})
 	}
+
 	t.describe(&o, id)
 	o.Summary = "Either its consumers are too slow, or they are stuck. Lag is " + t.figure + "."
 	o.NamesOpen = true
 	o.Decides = "the lag and the commits of each partition"
+
 	return o
 }
 
@@ -154,14 +166,17 @@ func ExportedSymptoms(f *Membership) []facts.Symptom {
 		if !asked || x == nil || f.membershipKnown(id) {
 			continue
 		}
+
 		m := x.countMembers()
 		if m.at.IsZero() {
 			continue
 		}
+
 		words := fmt.Sprintf("%s counts %s → %s members between %s and %s", x.group.Exporter, say.Count(m.first), say.Count(m.lo), say.Clock(m.before), say.Clock(m.at))
 		if m.last > m.lo {
 			words += ", " + say.Count(m.last) + " now"
 		}
+
 		out = append(out, facts.Symptom{
 			Subject: facts.OfGroup(id), Odd: "Group " + id + " lost consumers; I can't ask Kafka why", Urgency: diagnose.Today, Text: fmt.Sprintf("An exporter counted %s, then %s at %s", say.Count(m.first), say.Count(m.lo), say.Clock(m.at)),
 			Citations: []diagnose.Citation{x.cite("members", words)}, ByAny: true,
@@ -174,6 +189,7 @@ func ExportedSymptoms(f *Membership) []facts.Symptom {
 			Decides: "why I can't read " + f.describeUnreadMembership(id),
 		})
 	}
+
 	return out
 }
 
@@ -193,11 +209,13 @@ func (f *Membership) describeUnreadMembership(id string) string {
 	if g := f.Group(id); g != nil {
 		readings = append(readings, g.Reading, g.History.Reading)
 	}
+
 	r := facts.FirstUnusable(readings...)
 	words := "the admin API and __consumer_offsets (" + r.Known().Words() + ")"
 	if r.Hint != "" {
 		words += "; " + r.Hint
 	}
+
 	return words
 }
 
@@ -225,19 +243,23 @@ func (f *Membership) checkStabilitySince(g *diagnose.Group, from time.Time) stab
 	changed := func(by diagnose.Citation) stability {
 		return stability{Changed: true, Known: true, How: by.Value, By: by}
 	}
+
 	if facts.Unlisted(g) {
 		return changed(facts.Cite(diagnose.PathOfGroup(g.ID, "status"), "no broker lists the group at "+say.Clock(g.AsOf), g.Reading))
 	}
+
 	for _, l := range slices.Concat(s.losses, s.replaced) {
 		if l.droppedBy.After(from) {
 			return changed(l.citeDrop())
 		}
 	}
+
 	for i, x := range s.listings {
 		if x.From.After(from) && len(s.newMembers[i]) > 0 && (i > 0 || x.Record >= 0) {
 			return changed(facts.Cite(x.Path, say.Plural(len(s.newMembers[i]), "member", "members")+" more at "+say.Clock(x.From), x.Reading))
 		}
 	}
+
 	switch {
 	case f.watchedSince(from):
 		return stability{Known: true, By: facts.Cite("watcher.since", "no consumer has left since "+say.Clock(from), w.Reading)}
@@ -261,6 +283,7 @@ func GroupSymptoms(f *Membership) []facts.Symptom {
 		}
 		out = slices.Concat(out, s.findUndecidedLosses(), s.findMissingMembers(), s.findUnexplainedTakeovers(), s.findEpochJump())
 	}
+
 	return append(out, f.findErrorsWithoutLoss()...)
 }
 
@@ -270,6 +293,7 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	if len(undecided) == 0 {
 		return nil
 	}
+
 	slices.Reverse(undecided)
 	lost := lossScope(undecided)
 
@@ -279,6 +303,7 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	if described < 0 {
 		described = max(0, slices.IndexFunc(lost, (*loss).isBackOnItsHost))
 	}
+
 	l := lost[described]
 
 	o := diagnose.Outcome{Urgency: diagnose.Today}
@@ -286,9 +311,11 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	if lost.areHarmless() {
 		o.Urgency = diagnose.CanWait
 	}
+
 	if c := l.decision.contradiction; c.isSet() {
 		text = say.Upper(l.fillPlaceholders(c.stated)) + ", but " + l.fillPlaceholders(c.measured) + ". " + text
 	}
+
 	if len(lost) > 1 {
 		which := "The last one"
 		if described > 0 {
@@ -326,10 +353,12 @@ func (s *groupHistory) findMissingMembers() []facts.Symptom {
 	if len(decided) == 0 {
 		return nil
 	}
+
 	l, lost := decided[len(decided)-1], newLossScope(decided)
 	if o := rollingDeploy.buildOutcome(lost); o.Answer == diagnose.Yes {
 		return nil
 	}
+
 	return []facts.Symptom{{
 		Subject:   facts.OfGroup(s.group.ID),
 		Odd:       fmt.Sprintf("%s has only %s of its %s consumers", s.title(), say.Count(s.countMembers()), say.Count(s.countMembersBefore())),
@@ -351,19 +380,24 @@ func (s *groupHistory) findUnexplainedTakeovers() []facts.Symptom {
 	if len(s.replaced) == 0 {
 		return nil
 	}
+
 	l := s.replaced[len(s.replaced)-1]
 	x := s.measureFencing()
 	fenced := x.own
+
 	if x.known && fenced == 0 {
 		return nil
 	}
+
 	c := []diagnose.Alternative{
 		{Class: diagnose.RollingDeploy, Because: "a static member that restarts within its session timeout takes over its own instance id"},
 		{Class: diagnose.DuplicateStaticID, Because: "a second process with the same group.instance.id looks the same; whether anybody was fenced is not visible"},
 	}
+
 	if fenced > 0 {
 		c = []diagnose.Alternative{{Class: diagnose.DuplicateStaticID, Because: fmt.Sprintf("%s with FENCED_INSTANCE_ID: the old holder is still running", say.Plural(fenced, "commit was rejected", "commits were rejected"))}, c[0]}
 	}
+
 	return []facts.Symptom{{
 		Subject:    facts.OfGroup(s.group.ID),
 		Odd:        s.title() + ": a new process took over a group.instance.id",
@@ -383,15 +417,18 @@ func (f *Membership) findErrorsWithoutLoss() (out []facts.Symptom) {
 	for _, b := range f.Brokers {
 		subject, ok := f.findErrorSubject(b)
 		n, where := countUnknownMemberErrors(b, f)
+
 		// A group that lost nobody while members left there has neighbours to whom the errors may belong.
 		shared := f.SubjectGroup(subject) != nil && b.Counter(diagnose.SignalLeaveRequests).Increase(f.From(), f.At()) > 0
 		areNeighbours := f.MeasuredWhole(subject) || f.topicReadersAreKnown(b.ID) || (shared && f.findGroupWithUnknownPast(b.ID) == nil)
 		if !ok || n == 0 || f.coordinatorLostMemberBy(b.ID, f.At()) || areNeighbours {
 			continue
 		}
+
 		if g := f.SubjectGroup(subject); g != nil && g.LagReading.Status == diagnose.StatusEmpty && f.findGroupWithUnknownPast(b.ID) == nil {
 			continue // it lost nobody, and has never committed
 		}
+
 		count := say.Plural(n, "request", "requests") + " with UNKNOWN_MEMBER_ID"
 		looked := "No group there seems to have lost a consumer since " + say.Clock(f.From())
 		if asked := f.Evidence.Target.Group; asked != "" {
@@ -409,14 +446,17 @@ func (f *Membership) findErrorsWithoutLoss() (out []facts.Symptom) {
 			Decides: "which client logs UNKNOWN_MEMBER_ID",
 			By:      []diagnose.Class{diagnose.StrayCommits, diagnose.GroupMetadataLost, diagnose.CoordinatorTrouble, diagnose.RemovedByAdmin},
 		}
+
 		if s := f.findGroupWithUnknownPast(b.ID); s != nil {
 			x.Odd, x.Text, x.Under = s.title()+" may have lost a consumer", x.Odd+", and I can't see the group's earlier members", b.Subject()
 		}
 		if shared {
 			x.Urgency = diagnose.UrgencyUnknown
 		}
+
 		out = append(out, x)
 	}
+
 	return out
 }
 
@@ -469,6 +509,7 @@ func countUnknownMemberErrors(b *facts.Broker, f *Membership) (float64, diagnose
 	sum := 0.0
 	most := 0.0
 	where := diagnose.SignalOffsetCommit25
+
 	for _, s := range unknownMemberSignals {
 		n := b.Counter(s).Increase(f.From(), f.At())
 		sum += n
@@ -477,5 +518,6 @@ func countUnknownMemberErrors(b *facts.Broker, f *Membership) (float64, diagnose
 			where = s
 		}
 	}
+
 	return sum, where
 }

@@ -24,6 +24,7 @@ func (s *groupHistory) findRejoins() {
 		if x.rejoin != nil {
 			continue
 		}
+
 		x.rejoin = s.findRejoin(x, taken)
 		if x.rejoin != nil {
 			taken[x.rejoin.id] = true
@@ -39,26 +40,31 @@ func (s *groupHistory) findRejoin(x *loss, taken map[string]bool) *rejoin {
 	if from < 0 { // the watcher's loss: by time
 		from = slices.IndexFunc(s.listings, func(l listing) bool { return !l.From.Before(x.droppedAfter) })
 	}
+
 	if from < 0 {
 		return nil
 	}
+
 	for i := from; i < len(s.listings); i++ {
 		l := s.listings[i]
 		for _, id := range s.newMembers[i] {
 			if taken[id] || id == x.member.ID || !sameClient(x.member, l.Member(id)) {
 				continue
 			}
+
 			// Pods may share a client id. A newcomer on a host that the group had before is that pod's return.
 			host := l.Member(id).Host
 			if !x.isStatic() && host != x.member.Host && s.hadHostBy(host, i) {
 				continue
 			}
+
 			return &rejoin{
 				at: facts.Latest(l.From, x.droppedBy), id: id, path: l.Path, reading: l.Reading, elsewhere: l.Member(id).Host != x.member.Host,
 				sameRecord: l.Record >= 0 && l.Record == x.record,
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -81,17 +87,20 @@ func (s *groupHistory) findSuccessor(x *loss) string {
 	if x.lastListing < 0 {
 		return ""
 	}
+
 	for i := 1; i <= x.lastListing; i++ {
 		l := s.listings[i]
 		if !l.Has(x.member.ID) || l.From.Before(x.droppedBy.Add(-successorSpan(x))) {
 			continue
 		}
+
 		for _, id := range s.newMembers[i] {
 			if id != x.member.ID && sameClient(x.member, l.Member(id)) {
 				return id
 			}
 		}
 	}
+
 	return ""
 }
 
@@ -129,6 +138,7 @@ func (s *groupHistory) handleRelisted(x *loss, l listing) {
 		x.droppedBy = time.Time{}
 		return
 	}
+
 	if x.rejoin == nil {
 		x.rejoin = &rejoin{at: l.From, id: x.member.ID, path: l.Path, reading: l.Reading, sameID: true}
 	}
@@ -141,15 +151,18 @@ func (s *groupHistory) addLoss(id string, last, drop int) *loss {
 	to := s.listings[drop]
 	x.droppedAfter = from.Until
 	x.droppedBy = to.From
+
 	if x.droppedBy.Before(x.droppedAfter) {
 		x.droppedAfter, x.droppedBy = x.droppedBy, x.droppedAfter
 	}
+
 	for i := drop; i < len(s.listings); i++ {
 		if l := s.listings[i]; l.Record >= 0 && !l.Has(id) {
 			x.record = l.Record
 			break
 		}
 	}
+
 	stayed, known := s.survivorCounts[[2]int{last, drop}]
 	if !known {
 		for _, other := range from.IDs {
@@ -157,13 +170,16 @@ func (s *groupHistory) addLoss(id string, last, drop int) *loss {
 				stayed++
 			}
 		}
+
 		s.survivorCounts[[2]int{last, drop}] = stayed
 	}
+
 	x.survivors = stayed
 	x.together = len(from.IDs) - stayed
 	x.joined = s.membership.FindJoin(id)
 	x.measureRebalanceWait()
 	s.losses = append(s.losses, x)
+
 	return x
 }
 
@@ -176,23 +192,29 @@ func (s *groupHistory) mergeMember(id string, last int) diagnose.RecordMember {
 		if !ok {
 			continue
 		}
+
 		if len(m.Partitions) == 0 || i > last {
 			m.Partitions = out.Partitions
 		}
+
 		if m.SessionTimeoutMS == 0 && m.RebalanceTimeoutMS == 0 {
 			m.SessionTimeoutMS = out.SessionTimeoutMS
 			m.RebalanceTimeoutMS = out.RebalanceTimeoutMS
 		}
+
 		if m.ClientID == "" {
 			m.ClientID = out.ClientID
 			m.Host = out.Host
 			m.InstanceID = out.InstanceID
 		}
+
 		out = m
 	}
+
 	if !s.isClassic() && out.SessionTimeoutMS == 0 {
 		out.SessionTimeoutMS = s.serverSession()
 	}
+
 	return out
 }
 
@@ -274,11 +296,13 @@ func (l *loss) measureRebalanceWait() {
 		if x.Record >= 0 || (i == l.dropListing && x.IsSettled()) {
 			continue // written, or seen, when the rebalance was over
 		}
+
 		if x.State != groupstate.PreparingRebalance {
 			w.begun = w.seen
 			w.most = l.droppedBy.Sub(x.Until)
 			break
 		}
+
 		w.seen = true
 		w.least = l.droppedBy.Sub(x.From)
 		if x.Has(l.member.ID) {
@@ -289,6 +313,7 @@ func (l *loss) measureRebalanceWait() {
 			w.at = i
 		}
 	}
+
 	l.wait = w
 }
 
@@ -306,6 +331,7 @@ func (s *groupHistory) compareRecords(rec int) memberChange {
 
 	joined := step.ListJoined()
 	s.changes[rec] = memberChange{stayed: step.ListStayed(), joined: joined, hasNewMember: len(joined) > 0}
+
 	return s.changes[rec]
 }
 
@@ -329,6 +355,7 @@ func (s *groupHistory) partitionLosses() {
 			kept = append(kept, x)
 		}
 	}
+
 	s.losses = kept
 }
 
@@ -338,11 +365,13 @@ func (s *groupHistory) wasReplacedInPlace(x *loss) bool {
 	if x.member.InstanceID == "" {
 		return false
 	}
+
 	from := s.listings[x.lastListing]
 	to := s.listings[x.dropListing]
 	if to.Record >= 0 && from.Record >= 0 && to.Generation != from.Generation {
 		return false
 	}
+
 	return timeline.Step{Before: from, After: to}.Replaces(x.member)
 }
 
@@ -353,6 +382,7 @@ func (s *groupHistory) addWatcherLosses() {
 	if !w.Usable() {
 		return
 	}
+
 	for i, v := range w.Losses {
 		if v.Group != s.group.ID || v.By.Before(s.facts.From()) || v.After.After(s.facts.At()) {
 			continue
@@ -360,18 +390,22 @@ func (s *groupHistory) addWatcherLosses() {
 		if s.isReplacedStatic(v.MemberID) || (s.isClassic() && s.listedAfter(v.MemberID, v.By)) {
 			continue
 		}
+
 		if x := s.findLossOf(v.MemberID, v.By); x != nil {
 			x.narrowByWatcher(i, v)
 			continue
 		}
+
 		if h := s.group.History; h.OK() && h.Baseline && v.After.Before(s.facts.From()) && !s.listedAfter(v.MemberID, s.facts.From()) {
 			continue // the records show no such loss in the window, so it was just before
 		}
+
 		m := s.mergeMember(v.MemberID, len(s.listings))
 		if m.ClientID == "" {
 			m.ClientID = v.ClientID
 			m.Host = v.Host
 		}
+
 		s.losses = append(s.losses, &loss{
 			history: s, member: m, droppedAfter: v.After, droppedBy: v.By, lastListing: -1, dropListing: -1, record: -1, watcherLoss: i, together: 1, survivors: -1,
 		})
@@ -467,6 +501,7 @@ func (s *groupHistory) measureFencing() fencing {
 	if b == nil {
 		return fencing{}
 	}
+
 	var takeovers []timeline.Span
 	for _, l := range s.replaced {
 		from := l.droppedAfter
@@ -475,6 +510,7 @@ func (s *groupHistory) measureFencing() fencing {
 		}
 		takeovers = append(takeovers, timeline.Span{From: from.Add(-clockSkew), To: l.droppedBy.Add(cmp.Or(l.heartbeatInterval(), defaultSession/3) + clockSkew)})
 	}
+
 	var x fencing
 	for _, signal := range []diagnose.Signal{diagnose.SignalBeatFenced, diagnose.SignalCommitFenced} {
 		c := b.Counter(signal)
@@ -486,9 +522,11 @@ func (s *groupHistory) measureFencing() fencing {
 			x.foreign += c.Increase(s.facts.From(), s.facts.At())
 		}
 	}
+
 	commits := b.Counter(diagnose.SignalCommitFenced)
 	scraped := !slices.ContainsFunc(s.replaced, func(l *loss) bool { return commits.Last.Before(l.droppedBy.Add(l.heartbeatInterval())) })
 	x.known = x.own > 0 || (commits.Known && (b.Counter(diagnose.SignalBeatFenced).Known || !s.isClassic()) && scraped)
+
 	return x
 }
 

@@ -13,22 +13,27 @@ func (l *loss) measureStandstill() standstill {
 	if l.record < 1 || !l.history.isClassic() {
 		return standstill{}
 	}
+
 	end := l.dropRecord().From
 	x := standstill{}
 	for _, m := range l.history.compareRecords(l.record).stayed {
 		if len(m.Partitions) == 0 {
 			continue // it commits nothing
 		}
+
 		// A slow survivor commits right before it rejoins, so every instant counts.
 		reqs := l.history.listCommitRequests(m.ID, time.Time{}, end.Add(-time.Nanosecond))
 		if len(reqs) < minCommitRequests {
 			return standstill{}
 		}
+
 		x.commitInterval = max(x.commitInterval, l.longestCommitInterval(reqs, time.Time{}))
 		x.since = facts.Latest(x.since, l.commitAt(reqs[len(reqs)-1]))
 	}
+
 	x.length = end.Sub(x.since)
 	x.known = !x.since.IsZero() && x.length > 3*x.commitInterval
+
 	return x
 }
 
@@ -57,15 +62,18 @@ func (l *loss) rebalanceBeganBeforeLoss() bool {
 	if l.record < 1 {
 		return false
 	}
+
 	for _, m := range l.history.compareRecords(l.record).joined {
 		if !sameClient(l.member, m) {
 			return true
 		}
 	}
+
 	b := l.history.coordinator()
 	if b == nil || l.history.noisyErrors {
 		return false
 	}
+
 	return slices.ContainsFunc(b.Counter(diagnose.SignalHeartbeat27).Steps, func(s facts.Step) bool {
 		return !s.From.Before(l.silence.lastCommit) && !s.At.After(l.silence.lastCommit.Add(l.minSilenceToExpire()))
 	})

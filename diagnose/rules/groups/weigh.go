@@ -23,6 +23,7 @@ func (l *loss) matchClues() []int {
 			out = append(out, i)
 		}
 	}
+
 	return out
 }
 
@@ -188,12 +189,14 @@ func (l *loss) promoteHiddenRival() {
 		return // its own timer decides
 	}
 	defer func(leaves bool) { l.history.noisyLeaves, l.history.noisyErrors = leaves, true }(l.history.noisyLeaves)
+
 	l.history.noisyLeaves = false
 	l.history.noisyErrors = false
 	for _, counter := range [...]*signalView{&l.leave, &l.oldIDUse} {
 		if counter.answer != diagnose.Unknown || counter.unreadable {
 			continue
 		}
+
 		for _, counter.answer = range [...]diagnose.Answer{diagnose.Yes, diagnose.No} {
 			then := weighClues(l.matchClues())
 			if i := slices.IndexFunc(d.alternatives, func(v assessment) bool { return then.is(v.Class) && then.assessmentOf(v.Class).fit >= fits }); i >= 0 {
@@ -201,6 +204,7 @@ func (l *loss) promoteHiddenRival() {
 				d.contested = true
 			}
 		}
+
 		counter.answer = diagnose.Unknown
 	}
 }
@@ -211,6 +215,7 @@ func (s *groupHistory) weighEarlierLosses() {
 	if !slices.ContainsFunc(s.losses, func(l *loss) bool { return !l.decision.is(diagnose.RollingDeploy) }) {
 		s.earlier = nil
 	}
+
 	for _, l := range s.earlier {
 		l.measureSilence()
 		l.backdateSession()
@@ -234,6 +239,7 @@ func (s *groupHistory) releaseMisfitLines() {
 				return other.decision.lossCause != nil && other != l && slices.Contains(other.logLines, line)
 			})
 		})
+
 		l.decision = weighClues(l.matchClues())
 	}
 }

@@ -43,24 +43,29 @@ func judgeHot(t *table) diagnose.Outcome {
 	if o, blind := t.checkCommitHistory(); blind {
 		return o
 	}
+
 	var hot []row
 	for _, r := range t.rows {
 		rests := !r.Still.IsZero() && t.f.At().Sub(r.Still) >= r.measured.Patience()
 		if r.Owner == "" || r.out == 0 || rests || !r.isFallingBehind(t.lagThreshold()) {
 			continue
 		}
+
 		peers := t.filterRows(func(x row) bool { return x.Topic == r.Topic && x.Partition != r.Partition && x.rated })
 		late := 0
 		reads := t.sumReads(r.Owner)
+
 		for _, x := range peers {
 			if x.isFallingBehind(t.lagThreshold()) {
 				late++
 			}
 		}
+
 		if len(peers) > 0 && r.in >= hotter*median(t.measureWritesBeside(r, peers)) && (2*late < len(peers) || r.in > reads) {
 			hot = append(hot, r)
 		}
 	}
+
 	if len(hot) == 0 {
 		return diagnose.Excluded("no partition falls behind alone")
 	}
@@ -70,6 +75,7 @@ func judgeHot(t *table) diagnose.Outcome {
 	if shift := timeline.FindShift(t.g); shift.ReadsFell || (shift.WritesRose && t.wasAsHotBefore(hot[0], shift.Began)) {
 		return diagnose.Excluded("the group kept up with this skew until its rates changed")
 	}
+
 	slices.SortStableFunc(hot, func(a, b row) int { return cmp.Compare(b.in, a.in) })
 	r := hot[0]
 	all := 0.0
@@ -78,6 +84,7 @@ func judgeHot(t *table) diagnose.Outcome {
 	if known && bestRead >= timeline.ShiftFactor*t.sumReads(r.Owner) {
 		return diagnose.Excluded("%s was read faster before, so its consumer has slowed down", r.Name())
 	}
+
 	if known && bestRead >= r.in {
 		return diagnose.Excluded("%s was read as fast as it is written now, so its load is not too much for one consumer", r.Name())
 	}
@@ -85,14 +92,17 @@ func judgeHot(t *table) diagnose.Outcome {
 	for _, in := range t.measureWritesBeside(r, t.filterRows(func(x row) bool { return x.Topic == r.Topic })) {
 		all += in
 	}
+
 	o := t.newOutcome(hot, describeRates)
 	o.Headline = fmt.Sprintf("Group %s lags on hot partition %s, which gets %s of the records", t.g.ID, r.Name(), say.Percent(r.in/all))
 	o.Past = fmt.Sprintf("Group %s lagged on hot partition %s", t.g.ID, r.Name())
 	o.Summary = t.describeLag() + health.DescribeGrowth(t.g, t.health)
 	o.Facts = append(o.Facts, diagnose.FactCount("written", float64(int64(r.in))), diagnose.FactCount("read", float64(int64(r.out))))
+
 	if t.f.At().Sub(r.Commits[0].T).Minutes() < 5 {
 		o.Missing = append(o.Missing, "whether the skew lasts: it was seen for less than 5 minutes")
 	}
+
 	return o
 }
 

@@ -36,6 +36,7 @@ func (t *table) findLeaps() (out []leap) {
 		if isPurged(r.Topic) {
 			continue
 		}
+
 		c := history.ListMoves(t.g, r.TopicPartition) // a consumer may repeat its offset while it works
 		for i := 2; i+1 < len(c); i++ {
 			before := c[i-1].Offset - c[i-2].Offset
@@ -43,11 +44,13 @@ func (t *table) findLeaps() (out []leap) {
 			after := c[i+1].Offset - c[i].Offset
 			long := size >= max(smallestLeap, leapSize*before, leapSize*after) && before > 0
 			fast := float64(size)*c[i-1].At.Sub(c[i-2].At).Seconds() >= leapPace*float64(before)*c[i].At.Sub(c[i-1].At).Seconds()
+
 			if long && fast && c[i-1].Offset < r.Start && c[i].At.After(t.f.From()) && !c[i].At.Equal(r.Jump.At) {
 				out = append(out, leap{r, c[i-1], c[i]})
 			}
 		}
 	}
+
 	slices.SortStableFunc(out, func(a, b leap) int { return a.to.At.Compare(b.to.At) })
 	return out
 }
@@ -58,9 +61,11 @@ func judgeLeaps(t *table) diagnose.Outcome {
 	passedDeleted := func(r row) bool {
 		return len(r.Commits) > 0 && int64(r.Commits[0].V)+smallestLeap <= r.Start && !isPurged(r.Topic)
 	}
+
 	if _, seen := history.LastCommit(t.g); !seen && slices.ContainsFunc(t.rows, passedDeleted) {
 		return diagnose.Blind(diagnose.NeedOffsets, "records that it has just passed are deleted, and its single commits can't be seen")
 	}
+
 	for _, l := range slices.Backward(t.findLeaps()) {
 		b := t.f.Broker(l.Leader)
 		if b == nil || !b.Signals[diagnose.SignalRequestErrors].Usable() {
@@ -68,14 +73,17 @@ func judgeLeaps(t *table) diagnose.Outcome {
 			o.Citations = []diagnose.Citation{t.citeRow(l.row, l.describe())}
 			continue
 		}
+
 		outOfRange := b.CounterWhere(diagnose.SignalRequestErrors, func(s diagnose.Series) bool {
 			return s.Labels["request"] == "Fetch" && s.Labels["error"] == "OFFSET_OUT_OF_RANGE"
 		})
 		from := l.from.At.Add(-together) // a consumer fetches ahead of its commits
+
 		if slices.ContainsFunc(outOfRange.Steps, func(s facts.Step) bool { return s.At.After(from) && s.From.Before(l.to.At) }) {
 			return t.describeLeap(l, b)
 		}
 	}
+
 	return o
 }
 
@@ -90,6 +98,7 @@ func (t *table) describeLeap(l leap, leader *facts.Broker) diagnose.Outcome {
 	o.Citations = append(o.Citations, leader.Cite(diagnose.SignalRequestErrors, fmt.Sprintf("broker %d answered a Fetch with OFFSET_OUT_OF_RANGE then", leader.ID)))
 	o.Missing = []string{"OFFSET_OUT_OF_RANGE in a consumer's log"}
 	o.Facts = append(o.Facts, diagnose.FactCount("gone", float64(size)), diagnose.FactYes("leapt", true), diagnose.FactText("lost_topics", l.Topic))
+
 	return o
 }
 

@@ -18,19 +18,23 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 	if g == nil || !g.Progress.Usable() {
 		return nil
 	}
+
 	t := newTable(f, g)
 	if t == nil {
 		return nil
 	}
+
 	// A lost member's partitions are in its scope, and may be fine.
 	ofPartitions := about.Family == diagnose.FamilyStandstill || about.Class == diagnose.OffsetRewound
 	memberless := len(t.st.Members) == 0 && readers.KindOf(g).NeverJoins
 	var out []diagnose.PartitionLine
+
 	for _, r := range t.rows {
 		l := diagnose.PartitionLine{
 			Partition: r.Name(), Leader: new(r.Leader), Waiting: r.Waiting(), StillSince: r.stands, Memberless: memberless,
 			StandsOut: !r.stands.IsZero() || (r.measured.Lag > 0 && t.settled && r.Owner == "") || r.isFallingBehind(t.lagThreshold()),
 		}
+
 		l.StandsOut = l.StandsOut || (ofPartitions && r.Waiting() > 0 && slices.Contains(about.Scope.Partitions, r.TopicPartition))
 		if r.Owner != "" {
 			m := t.findMember(r.Owner)
@@ -38,24 +42,29 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 				l.Member = t.nameMember(m)
 			}
 		}
+
 		if at := r.measured.Arrived; !at.IsZero() {
 			l.BehindSeconds = int(f.At().Sub(at).Seconds())
 		}
 		if !r.stands.IsZero() {
 			l.StillSince = cmp.Or(r.measured.Rests, r.stands)
 		}
+
 		if !r.stands.IsZero() || r.measured.Resting() { // in a crash loop, it stands under no consumer for long
 			r.in = r.measured.RecentArrival(f.At()).PerMinute
 			r.out = 0
 		}
+
 		if gains := math.Round(r.in - r.out); r.rated {
 			l.Gains = &gains
 			if minutes := float64(l.Waiting) / -gains; gains < 0 && !r.OffsetDeleted() && l.BehindSeconds > 60 && minutes < 24*60 {
 				l.LevelAt = f.At().Add(time.Duration(minutes * float64(time.Minute))).Truncate(time.Minute)
 			}
 		}
+
 		out = append(out, l)
 	}
+
 	place := func(l diagnose.PartitionLine) int {
 		scope := about.Scope.Partitions
 		switch i := slices.IndexFunc(scope, func(p diagnose.TopicPartition) bool { return p.Name() == l.Partition }); {
@@ -64,11 +73,14 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 		case l.StandsOut:
 			return len(scope)
 		}
+
 		return len(scope) + 1
 	}
+
 	slices.SortStableFunc(out, func(a, b diagnose.PartitionLine) int {
 		return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(b.BehindSeconds, a.BehindSeconds))
 	})
+
 	return out
 }
 
@@ -81,10 +93,12 @@ func Resting(f *facts.Facts) (partition string, rests, left time.Duration) {
 	if g == nil || !g.Progress.Usable() {
 		return "", 0, 0
 	}
+
 	t := newTable(f, g)
 	if t == nil {
 		return "", 0, 0
 	}
+
 	for _, r := range t.rows {
 		span := f.At().Sub(r.measured.Rests)
 		usual := max(30*time.Second, pauses*time.Duration(r.PauseSeconds)*time.Second)
@@ -94,5 +108,6 @@ func Resting(f *facts.Facts) (partition string, rests, left time.Duration) {
 			left = max(standsAfter-span, 0)
 		}
 	}
+
 	return partition, rests, left
 }

@@ -41,12 +41,15 @@ func judgeOutOfRange(t *table) diagnose.Outcome {
 	if o, below := judgeBelowStart(t); below {
 		return o
 	}
+
 	rows := t.filterRows(func(r row) bool {
 		return r.End >= 0 && r.Committed > r.End && !r.Still.IsZero() && t.f.At().Sub(r.Still) >= max(resets, pauses*time.Duration(r.PauseSeconds)*time.Second)
 	})
+
 	if len(rows) == 0 || !t.settled {
 		return diagnose.Excluded("no offset of the group lies past the end of its partition")
 	}
+
 	r := rows[0]
 	rows = slices.DeleteFunc(rows, func(x row) bool { return x.Topic != r.Topic })
 	o := t.newOutcome(rows, func(r row) string {
@@ -57,9 +60,11 @@ func judgeOutOfRange(t *table) diagnose.Outcome {
 	o.Summary = "They are past the log end offset, and older than every record. Most likely the topic was deleted and recreated."
 	o.Facts = append(o.Facts, diagnose.FactYes("recreated", isRecreated(rows)))
 	var resumeAt time.Time
+
 	if !isRecreated(rows) {
 		// A commit follows the read, so the log may have been cut a little earlier.
 		resumeAt = slices.MinFunc(rows, func(a, b row) int { return a.Still.Compare(b.Still) }).Still.Add(-resets)
+
 		// The reset goes by the records' timestamps, which may follow either clock. The earlier one skips nothing.
 		resumeAt = resumeAt.Add(min(0, time.Duration(t.g.Progress.BrokersAheadSeconds)*time.Second))
 		o.Headline = fmt.Sprintf("Group %s has committed past the end of %s", t.g.ID, nameBriefly(rows))
@@ -68,6 +73,7 @@ func judgeOutOfRange(t *table) diagnose.Outcome {
 		o.Missing = []string{"OFFSET_OUT_OF_RANGE in a consumer's log"}
 		o.Facts = append(o.Facts, diagnose.FactTime("resume_at", resumeAt))
 	}
+
 	o.Facts = append(o.Facts, describeReset(rows, resumeAt)...)
 	return o
 }
@@ -80,10 +86,13 @@ func judgeBelowStart(t *table) (diagnose.Outcome, bool) {
 		tried := len(t.st.Members) > 0 || history.HadMembersAfter(t.g, r.Still.Add(together))
 		return r.TopicPartition == deleted.Partition && tried && r.measured.Stalled()
 	})
+
 	if len(rows) == 0 {
 		return diagnose.Outcome{}, false
 	}
+
 	r := rows[0]
+
 	// The card names the partitions that its command resets.
 	rows = putFirst(r.TopicPartition, t.filterRows(func(x row) bool { return x.Topic == r.Topic && x.OffsetDeleted() }))
 	o := t.newOutcome(rows, describeLogStart)
@@ -93,6 +102,7 @@ func judgeBelowStart(t *table) (diagnose.Outcome, bool) {
 	o.Missing = []string{"OFFSET_OUT_OF_RANGE in a consumer's log"}
 	o.Facts = append(o.Facts, diagnose.FactCount("gone", float64(countDeleted(rows))), diagnose.FactCount("log_start", float64(r.Start)))
 	o.Facts = append(o.Facts, describeReset(rows, time.Time{})...)
+
 	return o, true
 }
 
@@ -115,8 +125,10 @@ func describeReset(rows []row, from time.Time) []diagnose.Fact {
 				offset = max(offset, int64(end.V))
 			}
 		}
+
 		numbers = append(numbers, fmt.Sprint(r.Partition))
 		records = records + max(0, r.End-offset)
 	}
+
 	return []diagnose.Fact{diagnose.FactText("numbers", strings.Join(numbers, ",")), diagnose.FactCount("to_read", float64(records))}
 }

@@ -37,26 +37,32 @@ func judgeRewound(t *table) diagnose.Outcome {
 		}
 		return diagnose.Excluded("no committed offset went back")
 	}
+
 	rows := putFirst(s.Partition, t.filterRows(func(r row) bool {
 		j := r.measured.LastJump()
 		return j.To < j.From || r.TopicPartition == s.Partition
 	}))
+
 	r, w := rows[0], health.Describe(t.health.Subject, s, t.f.At())
 	o := t.newOutcome(rows[:min(len(rows), s.Count)], describeJump)
 	o.At, o.Headline, o.Past, o.Summary = s.Since, w.Headline, w.Headline, w.Detail+" "+t.describeLag()
 	o.Facts = append(o.Facts, diagnose.FactTime("rewound_at", s.Since), diagnose.FactCount("records", float64(s.Records)))
+
 	if !slices.ContainsFunc(rows, func(r row) bool { return r.Committed < r.measured.LastJump().From }) {
 		o.Summary = "After " + say.Clock(s.Since) + ", " + say.Plural(s.Records, "record was", "records were") + " processed a second time. That is over, and none is lost. " + t.describeLag()
 		o.Facts = append(o.Facts, diagnose.FactYes("replayed", true))
 	}
+
 	if _, seen := history.LastCommit(t.g); !t.g.History.Usable() || !seen {
 		if slices.ContainsFunc(t.f.Past, func(p facts.GroupPast) bool { return p.Group == t.g.ID && p.Last != nil }) {
 			o.Alternatives = []diagnose.Alternative{{Class: diagnose.SessionTimeout, Because: "it lost a member, and an evicted one may commit old offsets as it rejoins"}}
 		}
 	}
+
 	if r.Jump.At.IsZero() {
 		o.Missing = []string{"the rewinding commit itself: it may have gone further"}
 	}
+
 	return o
 }
 

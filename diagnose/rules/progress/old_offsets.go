@@ -31,8 +31,10 @@ func (t *table) findOldOffsets() (_ diagnose.Outcome, found bool) {
 	o.Facts = append(o.Facts,
 		diagnose.FactText("moved_to", successor),
 		diagnose.FactCount("members", float64(len(t.st.Members))))
+
 	if len(t.st.Members) == 0 || t.countSubscribers(topic) == 0 {
 		o.Facts = append(o.Facts, diagnose.FactCount("subscribers", 0))
 	}
+
 	return o, true
 }

@@ -69,9 +69,11 @@ func judgeOpenTransaction(t *table) diagnose.Outcome {
 	if o, blind := t.checkCommitHistory(); blind && len(held) == 0 {
 		return o
 	}
+
 	if len(held) == 0 {
 		return diagnose.Excluded("no open transaction holds the group back")
 	}
+
 	r, now := sortByStall(held)[0], t.f.At()
 	o := t.newOutcome(held, func(r row) string {
 		return fmt.Sprintf("the last stable offset is %s, the log ends at %s", say.Count(r.Stable), say.Count(r.End))
@@ -80,26 +82,31 @@ func judgeOpenTransaction(t *table) diagnose.Outcome {
 	o.Past = fmt.Sprintf("Group %s was blocked by an open transaction on %s", t.g.ID, namePartitions(held))
 	o.Summary = fmt.Sprintf("It has been at the last stable offset since %s. %s", say.Clock(r.stands), t.describeLag())
 	o.Facts = append(o.Facts, diagnose.FactCount("first", float64(r.Stable)), diagnose.FactCount("held", float64(r.End-r.Stable)), diagnose.FactTime("since", r.stands))
+
 	if r.waiting > markers {
 		o.Summary = fmt.Sprintf("It stopped at %s, together with the last stable offset. %s", say.Clock(r.stands), t.describeLag())
 		o.Missing = append(o.Missing, fmt.Sprintf("whether the %s records before the transaction were aborted, which would leave them uncommitted", say.Count(r.waiting)))
 	}
+
 	i, known := t.findTransaction(r)
 	if !known {
 		o.Missing = append(o.Missing, "whose transaction it is")
 		o.Facts = append(o.Facts, diagnose.FactText("hangs", "unknown"))
 		return o
 	}
+
 	x := t.g.Progress.Transactions[i]
 	if x.ID == "" {
 		o.Missing = append(o.Missing, "the transactional id of producer "+fmt.Sprint(x.ProducerID))
 		o.Facts = append(o.Facts, diagnose.FactText("hangs", "unknown"))
 		return o
 	}
+
 	o.Facts = append(o.Facts, diagnose.FactText("transaction", x.ID))
 	seen := fmt.Sprintf("transaction %s, open since %s, timeout %s", x.ID, say.Clock(x.Started), say.Ago(time.Duration(x.TimeoutMS)*time.Millisecond))
 	ends := x.Started.Add(time.Duration(x.TimeoutMS) * time.Millisecond)
 	overdue := now.After(ends.Add(cleanup))
+
 	switch {
 	case isOrphaned(x, r):
 		seen = fmt.Sprintf("the coordinator of %s no longer tracks its transaction on %s", x.ID, r.Name())
@@ -117,6 +124,7 @@ func judgeOpenTransaction(t *table) diagnose.Outcome {
 		o.Summary += fmt.Sprintf(" Left alone, it is blocked until the transaction times out at %s.", say.Clock(ends))
 		o.NextLookSeconds = max(15, int(ends.Sub(now).Seconds())+15)
 	}
+
 	o.Citations = append(o.Citations, facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("progress.transactions[%d]", i)), seen, t.g.Progress.TransactionsReading))
 	return o
 }

@@ -49,8 +49,10 @@ func (t *table) listStuckReaders() []reader {
 		if by[r.Owner] == nil {
 			by[r.Owner] = &reader{Member: t.findMember(r.Owner)}
 		}
+
 		by[r.Owner].stands = append(by[r.Owner].stands, r)
 	}
+
 	var out []reader
 	for _, c := range by {
 		since := sortByStall(c.stands)[0].stands
@@ -58,28 +60,35 @@ func (t *table) listStuckReaders() []reader {
 			if r.Owner != c.ID {
 				continue
 			}
+
 			c.committed = facts.Latest(c.committed, r.CommitAt)
 			if r.stands.IsZero() && r.Still.Sub(since) > together {
 				c.moves = append(c.moves, r)
 			}
+
 			c.repeats = c.repeats || (!r.stands.IsZero() && r.CommitAt.Sub(r.stands) > together && t.f.At().Sub(r.CommitAt) < r.measured.Patience())
 		}
+
 		c.limit, c.library = t.findPollLimit(c.Member)
 		c.lingers = t.findLingering(c)
 		if at, isExact := history.FindJoin(t.g, c.ID); isExact {
 			c.joined = at
 		}
+
 		c.isUntried = !c.joined.IsZero() && !c.committed.After(c.joined) && len(c.moves) == 0 && !t.hasInheritedStall(*c) && !t.hasCommittingPeer(*c)
 		c.polled = facts.Latest(c.committed, c.joined)
 		c.mayHavePolled = facts.Latest(c.polled, since).Add(min(c.stands[0].measured.Pause, timeline.MinPatience))
 		keepsUpElsewhere := slices.ContainsFunc(c.moves, func(r row) bool { return !r.isFallingBehind(t.lagThreshold()) })
+
 		if keepsUpElsewhere || !t.isStarvedByQuota(c.ClientID) {
 			out = append(out, *c)
 		}
 	}
+
 	slices.SortFunc(out, func(a, b reader) int {
 		return cmp.Or(a.stands[0].stands.Compare(b.stands[0].stands), a.stands[0].index-b.stands[0].index)
 	})
+
 	return out
 }
 
@@ -132,6 +141,7 @@ func findJoinWithoutCommit(all []reader) time.Time {
 			first = c.joined
 		}
 	}
+
 	return first
 }
 
@@ -142,9 +152,11 @@ func (t *table) findPollLimit(m diagnose.Member) (time.Duration, diagnose.Librar
 	r, recorded := history.FindMember(t.g, m.ID)
 	limit := time.Duration(r.RebalanceTimeoutMS) * time.Millisecond
 	ambiguous := limit == time.Minute || limit == time.Minute/2 || r.RebalanceTimeoutMS == r.SessionTimeoutMS
+
 	if !recorded || (lib != "" && !lib.HasPollLimit()) || lib == diagnose.LibraryAiokafka || (lib == "" && ambiguous) {
 		return 0, lib
 	}
+
 	return limit, lib
 }
 
@@ -157,12 +169,15 @@ func (t *table) findLingering(c *reader) time.Duration {
 	if m, _ := history.FindMember(t.g, c.ID); m.SessionTimeoutMS > 0 {
 		return time.Duration(m.SessionTimeoutMS) * time.Millisecond
 	}
+
 	setting := t.g.Settings["consumer.session.timeout.ms"].Value
 	if b := t.f.Broker(t.g.Coordinator); b != nil {
 		setting = cmp.Or(setting, b.Settings["group.consumer.session.timeout.ms"].Value)
 	}
+
 	const defaultSession = 45 * time.Second
 	session, _ := time.ParseDuration(setting + "ms") // 0 if it wasn't read
+
 	return cmp.Or(session, defaultSession)
 }
 
@@ -191,6 +206,7 @@ func (t *table) splitStuckReaders() (busy, stuck []reader) {
 			busy = append(busy, c)
 		}
 	}
+
 	return busy, stuck
 }
 

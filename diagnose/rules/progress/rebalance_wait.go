@@ -30,15 +30,18 @@ func (t *table) listStops() []stop {
 		if r.Owner == "" || r.Still.IsZero() {
 			continue
 		}
+
 		if i < 0 {
 			i = len(out)
 			out = append(out, stop{id: r.Owner})
 		}
+
 		out[i].at = facts.Latest(out[i].at, r.Still)
 		if r.waiting > 0 && (out[i].unread.Still.IsZero() || r.Still.Before(out[i].unread.Still)) {
 			out[i].unread = r
 		}
 	}
+
 	slices.SortStableFunc(out, func(a, b stop) int { return a.at.Compare(b.at) })
 	return out
 }
@@ -51,15 +54,19 @@ func (t *table) judgeRebalanceWait() diagnose.Outcome {
 	if len(all) == 0 {
 		return diagnose.Excluded("the group is rebalancing")
 	}
+
 	first := all[0]
 	began := all[len(all)-1].at
 	if now.Sub(began) < waitsFor {
 		return diagnose.Excluded("the group is rebalancing, and read until %s", say.Clock(began))
 	}
+
 	if _, reconnects := timeline.Of(t.f, t.g).FindReconnection(); reconnects {
 		return diagnose.Excluded("the group is rebalancing after an outage of the brokers")
 	}
+
 	pause := first.unread.measured.Pause
+
 	// The only consumer with partitions may be in a batch of its usual length, or itself be waiting for one that has none.
 	alone := len(all) == 1 && now.Sub(began) < max(standsAfter, pause*3/2)
 	if alone || first.unread.Still.IsZero() || (len(all) > 1 && all[1].at.Sub(first.at) < pause+together) {
@@ -68,6 +75,7 @@ func (t *table) judgeRebalanceWait() diagnose.Outcome {
 			Because: "the group has been rebalancing since " + say.Clock(began) + ", and nothing shows which consumer it waits for",
 		}
 	}
+
 	m := t.findMember(first.id)
 	o := t.newOutcome([]row{first.unread}, t.describeStall)
 	o.Urgency = diagnose.ActNow
@@ -77,19 +85,23 @@ func (t *table) judgeRebalanceWait() diagnose.Outcome {
 	o.Citations = slices.Insert(o.Citations, 0, facts.Cite(history.StatePath(t.g), "the group is "+t.st.State, t.g.Reading))
 	o.Facts = append(o.Facts, diagnose.FactTime("since", first.at), diagnose.FactCount("consumers", 1), diagnose.FactYes("all", false))
 	o.Decides = "what its thread is doing: a thread dump, or the end of its log"
+
 	if now.Sub(first.at) < t.findSessionTimeout(first.id)+together { // longer than that, a dead one isn't waited for
 		o.Provisional = true
 		o.Alternatives = []diagnose.Alternative{{Class: diagnose.ProcessGone, Because: "the group also waits for a dead consumer, until its session timeout"}}
 	}
+
 	lostSince := func(p facts.GroupPast) bool {
 		return p.Group == t.g.ID && p.Last != nil && p.Last.At.After(first.unread.Still)
 	}
+
 	if slices.ContainsFunc(t.f.Past, lostSince) {
 		o.Missing = append(o.Missing, "whether it hangs, or has inherited a batch that was too slow for the member that was lost")
 	}
 	if limit, _ := t.findPollLimit(m); limit > 0 && began.Add(limit).After(now) {
 		o.Summary += " At " + say.Clock(began.Add(limit)) + " the coordinator evicts it."
 	}
+
 	return o
 }
 

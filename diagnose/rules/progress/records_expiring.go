@@ -36,26 +36,32 @@ func judgeExpiring(t *table) diagnose.Outcome {
 	if _, abandoned := t.health.Sign(diagnose.SignAbandoned); abandoned {
 		return diagnose.Excluded("the group is not in use")
 	}
+
 	now := t.f.At()
 	limits := map[string]diagnose.TopicProgress{}
 	for _, x := range t.g.Progress.Topics {
 		limits[x.Topic] = x
 	}
+
 	goes := func(r row) time.Time { return r.measured.ExpiresAt(limits[r.Topic], now) }
 	lost := t.filterRows(func(r row) bool { return r.measured.Deleted(limits[r.Topic], now) > 0 })
 	soon := t.filterRows(func(r row) bool { return !goes(r).IsZero() })
+
 	if len(lost)+len(soon) == 0 {
 		return judgeLeaps(t)
 	}
+
 	slices.SortStableFunc(lost, func(a, b row) int { return cmp.Compare(b.Start-b.Committed, a.Start-a.Committed) })
 	slices.SortStableFunc(soon, func(a, b row) int { return goes(a).Compare(goes(b)) })
 	var o diagnose.Outcome
+
 	if len(soon) > 0 {
 		o = t.describeExpiring(soon, limits[soon[0].Topic], lost)
 	}
 	if len(lost) > 0 {
 		o = t.addLoss(o, lost, soon)
 	}
+
 	o.Facts = append(o.Facts, diagnose.FactCount("gone", float64(countDeleted(lost))))
 	return o
 }
@@ -69,25 +75,30 @@ func (t *table) describeExpiring(soon []row, limits diagnose.TopicProgress, lost
 	from := r.measured.ExpiresAt(limits, now)
 	retention := time.Duration(limits.RetentionMS) * time.Millisecond
 	who, which, when := "Topic "+r.Topic, "unread records", "at "+say.Clock(from)
+
 	if !from.After(now) {
 		when = "any moment"
 	}
+
 	if len(lost) > 0 {
 		which = "more"
 		if !slices.ContainsFunc(lost, func(x row) bool { return x.Topic != r.Topic }) { // the headline names it
 			who = "The topic"
 		}
 	}
+
 	kept := say.Ago(retention)
 	doubled := diagnose.FactCount("longer", float64(2*limits.RetentionMS))
 	if !from.Equal(r.Oldest.Add(retention)) {
 		kept, doubled = say.Bytes(float64(limits.RetentionBytes))+" per partition", diagnose.FactCount("more", float64(2*limits.RetentionBytes))
 	}
+
 	o.Summary = fmt.Sprintf("%s %s keeps only %s, so %s can go %s.", t.describeLag(), who, kept, which, when)
 	o.Facts = append(o.Facts, doubled)
 	if from.Sub(now) > time.Hour {
 		o.Urgency = diagnose.Today
 	}
+
 	return o
 }
 
@@ -100,6 +111,7 @@ func (t *table) addLoss(expiring diagnose.Outcome, lost, soon []row) diagnose.Ou
 	o.Past = o.Headline
 	o.Summary = say.Plural(gone, "unread record is", "unread records are") + " gone."
 	o.Missing = []string{"whether somebody deleted them on purpose"}
+
 	if len(soon) > 0 {
 		o.Scope = t.newScope(slices.Concat(lost, soon))
 		o.Facts = expiring.Facts
@@ -107,11 +119,14 @@ func (t *table) addLoss(expiring diagnose.Outcome, lost, soon []row) diagnose.Ou
 		o.Summary = o.Summary + " " + expiring.Summary
 		o.Citations = append(o.Citations, expiring.Citations[0])
 	}
+
 	var topics []string
 	for _, r := range lost {
 		topics = append(topics, r.Topic)
 	}
+
 	slices.Sort(topics)
 	o.Facts = append(o.Facts, diagnose.FactText("lost_topics", strings.Join(slices.Compact(topics), ", ")))
+
 	return o
 }

@@ -25,6 +25,7 @@ func withScopeFacts(own ...diagnose.FactSpec) []diagnose.FactSpec {
 		{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id of its consumer", Optional: true},
 		{Name: "host", Unit: diagnose.UnitText, Meaning: "where that runs", Optional: true},
 	}
+
 	return slices.Concat(slices.DeleteFunc(general, func(g diagnose.FactSpec) bool {
 		return slices.ContainsFunc(own, func(o diagnose.FactSpec) bool { return o.Name == g.Name })
 	}), own)
@@ -42,6 +43,7 @@ func (t *table) newOutcome(rows []row, describe func(row) string) diagnose.Outco
 		diagnose.FactCount("number", float64(worst.Partition)), diagnose.FactCount("offset", float64(worst.Committed)),
 		diagnose.FactCount("partitions", float64(len(rows))),
 	}}
+
 	if worst.Owner != "" {
 		m := t.findMember(worst.Owner)
 		o.Facts = append(o.Facts, diagnose.FactText("client", m.ClientID))
@@ -49,9 +51,11 @@ func (t *table) newOutcome(rows []row, describe func(row) string) diagnose.Outco
 			o.Facts = append(o.Facts, diagnose.FactText("host", hostOf(m)))
 		}
 	}
+
 	for _, r := range rows[:min(len(rows), maxCited)] {
 		o.Citations = append(o.Citations, t.citeRow(r, describe(r)))
 	}
+
 	return o
 }
 
@@ -61,11 +65,13 @@ func (t *table) newScope(rows []row) (s diagnose.Scope) {
 		if !slices.Contains(s.Partitions, r.TopicPartition) {
 			s.Partitions = append(s.Partitions, r.TopicPartition)
 		}
+
 		if r.Owner != "" && !slices.ContainsFunc(s.Members, func(m diagnose.ScopeMember) bool { return m.ID == r.Owner }) {
 			m := t.findMember(r.Owner)
 			s.Members = append(s.Members, diagnose.ScopeMember{ID: m.ID, Name: t.nameMember(m), Host: hostOf(m)})
 		}
 	}
+
 	return s
 }
 
@@ -74,10 +80,12 @@ func namePartitions(rows []row) string {
 	if len(rows) <= maxCited { // all are named, and read better in their own order
 		rows = slices.SortedFunc(slices.Values(rows), func(a, b row) int { return a.index - b.index })
 	}
+
 	var out []string
 	for _, r := range rows {
 		out = append(out, r.Name())
 	}
+
 	return say.Some(out, len(out))
 }
 

@@ -42,13 +42,16 @@ func CompareSiblings(f *facts.Facts, c *diagnose.Finding) {
 	kind := diagnose.SignKind(sign.Text)
 	isSlow := c.Class == diagnose.LagStableGroup || (c.Class == diagnose.Undecided && kind == diagnose.SignBehind)
 	isStopped := c.Class.Is(diagnose.Hangs) && (c.Class.Decides() || kind == diagnose.SignStalled || kind == diagnose.SignUnread)
+
 	if g == nil || !g.Progress.Usable() || (!isSlow && !isStopped) {
 		return
 	}
+
 	t := newTable(f, g)
 	if t == nil || t.waits {
 		return
 	}
+
 	s := siblings{table: t, fine: t.filterRows(func(r row) bool { return r.measured.KeepsUp() && r.stands.IsZero() })}
 	if isSlow {
 		s.suffering = t.filterRows(func(r row) bool { return r.measured.IsBehind() })
@@ -58,6 +61,7 @@ func CompareSiblings(f *facts.Facts, c *diagnose.Finding) {
 			return !r.stands.IsZero() && (!c.Class.Decides() || c.Scope.MayBeCut() || slices.Contains(c.Scope.Partitions, r.TopicPartition))
 		}))
 	}
+
 	switch {
 	case len(s.suffering) == 0, len(s.fine) == 0:
 	case isStopped:
@@ -114,6 +118,7 @@ func (s siblings) readTrait(r row, of trait) string {
 	case of == sharesLeader && r.Leader >= 0:
 		return strconv.Itoa(int(r.Leader))
 	}
+
 	return ""
 }
 

@@ -30,10 +30,12 @@ func (s siblings) tellSlow(c *diagnose.Finding, shared trait) {
 		if c.Class.Decides() {
 			c.Headline, c.Past = who+" is falling behind on "+s.countSuffering(), who+" fell behind on "+s.countSuffering()
 		}
+
 		c.Summary = s.describeLag() + " Only " + namePartitions(s.suffering) + say.Fitting(len(s.suffering), " lags. ", " lag. ") +
 			s.describeShared(shared) + health.DescribeGrowth(s.g, s.health)
 		c.Citations = slices.Insert(c.Citations, 0, s.citeRow(s.suffering[0], describeRates(s.suffering[0])), s.citeSibling())
 	}
+
 	c.Scope = s.newScope(s.suffering)
 	s.addFacts(c, shared)
 }
@@ -47,8 +49,10 @@ func (s siblings) tellStopped(c *diagnose.Finding) {
 			c.Headline, c.Past = who+" commits nothing on "+s.countSuffering(), who+" committed nothing on "+s.countSuffering()
 			c.Summary = s.describeLag() + " " + namePartitions(s.suffering) + say.Fitting(len(s.suffering), " has", " have") + " had no commit since " + since + "; others keep up."
 		}
+
 		c.Scope, c.Citations = s.newScope(s.suffering), append(c.Citations, s.citeSibling())
 	}
+
 	isTold := len(s.suffering) == 1 || (shared == sharesMember && !s.areSetApartBy(sharesLeader)) || (shared == sharesNothing && c.Class == diagnose.SlowBatch)
 	switch words := s.describeShared(shared); {
 	case isTold:
@@ -57,6 +61,7 @@ func (s siblings) tellStopped(c *diagnose.Finding) {
 	default:
 		c.Summary += " " + words
 	}
+
 	s.addFacts(c, shared)
 }
 
@@ -70,6 +75,7 @@ func (s siblings) describeShared(shared trait) string {
 	n, suspect := len(s.suffering), s.nameSuspect(shared)
 	them := say.Fitting(n, "it", "them")
 	leader := s.nameSuspect(sharesLeader)
+
 	switch {
 	case shared == sharesLeader:
 		return say.Upper(suspect) + " leads them, and no partition that keeps up."
@@ -88,6 +94,7 @@ func (s siblings) describeShared(shared trait) string {
 	case s.areSetApartBy(sharesLeader):
 		return "Its leader, " + leader + ", leads none that keeps up."
 	}
+
 	return "No leader or consumer sets it apart."
 }
 
@@ -111,8 +118,10 @@ func (s siblings) pickSibling() row {
 				n++
 			}
 		}
+
 		return n
 	}
+
 	return slices.MaxFunc(s.fine, func(a, b row) int { return likeness(a) - likeness(b) })
 }
 

@@ -37,6 +37,7 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 	if t.waits {
 		return t.judgeRebalanceWait()
 	}
+
 	busy, _ := t.splitStuckReaders()
 	switch {
 	case !t.settled:
@@ -44,6 +45,7 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 	case len(busy) == 0:
 		return diagnose.Excluded("no consumer has stopped as a whole")
 	}
+
 	c, now, rows := busy[0], t.f.At(), listStuck(busy)
 	since := t.findStop(c)
 	all := len(busy) > 1 && len(t.filterRows(func(r row) bool { return r.waiting > 0 && r.stands.IsZero() })) == 0
@@ -55,44 +57,54 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 	o.Alternatives = []diagnose.Alternative{{Class: diagnose.StuckPartition, Because: "a consumer that polls and fails on the same record each time, or has paused, looks alike until max.poll.interval.ms expires"}}
 	o.Decides = "what its thread is doing: a thread dump, or the end of its log"
 	lastStop := since // what is said of several holds only since the last of them stopped
+
 	for _, b := range busy {
 		lastStop = facts.Latest(lastStop, t.findStop(b))
 		o.Members = append(o.Members, diagnose.MemberLine{Consumer: t.nameMember(b.Member), Host: hostOf(b.Member), State: "no commit for " + say.Ago(now.Sub(t.findStop(b)))})
 	}
+
 	if len(busy) > 1 {
 		o.Headline = fmt.Sprintf("Group %s: %d consumers have committed nothing for %s", t.g.ID, len(busy), say.Ago(now.Sub(lastStop)))
 		o.Past = fmt.Sprintf("Group %s had %d consumers that committed nothing", t.g.ID, len(busy))
 		o.Summary = fmt.Sprintf("They heartbeat, but commit nothing for %s. %s", namePartitions(rows), t.describeLag())
 	}
+
 	rival := " I can't tell whether " + say.Fitting(len(busy), "it is", "they are") + " slow, hung or retrying."
 	if all {
 		for _, r := range rows {
 			lastStop = facts.Latest(lastStop, r.Still)
 		}
+
 		o.Headline = fmt.Sprintf("Group %s: no consumer has committed for %s", t.g.ID, say.Ago(now.Sub(lastStop)))
 		who := say.Fitting(len(busy)-1, "Both", "All "+say.Count(len(busy)))
 		o.Summary = who + " consumers still heartbeat, so they may wait for a database or service. " + t.describeLag()
 	}
+
 	if at := findJoinWithoutCommit(busy); !at.IsZero() {
 		o.Headline = t.describeSilent(len(busy))
 		o.Summary = fmt.Sprintf("They started at %s. Either they are still in their first batch, or this version doesn't commit. %s", say.Clock(at), t.describeLag())
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
 	}
+
 	t.capUrgency(&o)
 	o.Summary = o.Summary + rival
 	o.NamesOpen = true
+
 	if at := c.leavesAt(); !at.IsZero() {
 		o.Provisional = true
 		if !findJoinWithoutCommit(busy).IsZero() {
 			return o // it may poll all the time
 		}
+
 		if limit := c.polled.Add(c.limit); limit.After(now) {
 			o.Summary += fmt.Sprintf(" At %s `max.poll.interval.ms` expires.", say.Clock(limit))
 		} else if at.After(now) {
 			o.Summary += " " + say.Fitting(len(busy), "Its", "An") + " eviction is due at " + say.Clock(at) + "."
 		}
+
 		o.NextLookSeconds = max(15, int(at.Sub(now).Seconds())+15)
 	}
+
 	return o
 }
 
@@ -109,6 +121,7 @@ func allowForEvictions(judge func(*table) diagnose.Outcome) func(*table) diagnos
 			o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.PollInterval, Because: "earlier owners may have been evicted on the same records"})
 			o.Missing = append(o.Missing, "the group's earlier members")
 		}
+
 		return o
 	}
 }

@@ -36,6 +36,7 @@ func judgeStuck(t *table) diagnose.Outcome {
 	if o, blind := t.checkCommitHistory(); blind {
 		return o
 	}
+
 	_, stuck := t.splitStuckReaders()
 	switch {
 	case !t.settled:
@@ -43,6 +44,7 @@ func judgeStuck(t *table) diagnose.Outcome {
 	case len(stuck) == 0:
 		return diagnose.Excluded("every partition with new records has moved, or its consumer is late, throttled or has stopped as a whole")
 	}
+
 	rows := listStuck(stuck)
 	r := rows[0]
 	c := stuck[0]
@@ -52,6 +54,7 @@ func judgeStuck(t *table) diagnose.Outcome {
 	o.Summary = fmt.Sprintf("Consumer %s still polls, but commits nothing past offset %s of %s. Either that record blocks it, or the partition is paused. %s",
 		t.describeMember(c.Member), say.Count(r.Committed), r.Name(), t.describeLag())
 	o.Facts = append(o.Facts, diagnose.FactTime("since", r.stands))
+
 	// Brokers can't see why a client asks for nothing: retries with a delay pause on purpose.
 	o.Missing = []string{"whether it is paused on purpose"}
 	o.Decides = "the log of " + t.describeMember(c.Member) + " since " + say.Clock(r.stands) + ". If an error repeats, a record keeps failing; if there is none, the partition is paused"
@@ -61,17 +64,20 @@ func judgeStuck(t *table) diagnose.Outcome {
 		o.Decides = "whether this version commits: enable.auto.commit, or a call to commit"
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
 	}
+
 	t.capUrgency(&o)
 	o.Facts = append(o.Facts, diagnose.FactYes("skippable", r.Jump.To >= r.Jump.From && r.OffsetInLog() && c.fetchesFromSameLeader(r)))
 	if r.OffsetDeleted() {
 		o.Facts = append(o.Facts, diagnose.FactCount("log_start", float64(r.Start)), diagnose.FactCount("to_read", float64(r.Waiting())))
 	}
+
 	o.Citations = append(o.Citations, t.citeRepeatedError(r)...)
 	if len(c.moves) > 0 {
 		o.Citations = append(o.Citations, t.citeRow(c.moves[0], t.nameMember(c.Member)+" committed a new offset at "+say.Clock(c.moves[0].Still)))
 	} else {
 		o.Missing = append(o.Missing, "another partition of the same consumer that moves")
 	}
+
 	return o
 }
 
@@ -82,9 +88,11 @@ func (t *table) citeRepeatedError(r row) []diagnose.Citation {
 	i := slices.IndexFunc(e.LogText.Findings, func(f diagnose.LogFinding) bool {
 		return f.Level == "ERROR" && f.Count > 1 && (f.Group == "" || f.Group == t.g.ID) && f.First.Sub(r.stands).Abs() < standsAfter
 	})
+
 	if i < 0 || !e.Logs.Usable() {
 		return nil
 	}
+
 	line := e.LogText.Findings[i]
 	return []diagnose.Citation{facts.Cite(fmt.Sprintf("logs.findings[%d]", i), "logged "+say.Count(line.Count)+" times: "+line.Sample, e.Logs)}
 }

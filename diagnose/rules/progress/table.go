@@ -60,27 +60,33 @@ func newTable(f *facts.Facts, g *diagnose.Group) *table {
 	if g.Progress.Known() == diagnose.StatusSkipped {
 		return nil
 	}
+
 	t := &table{f: f, g: g, health: f.HealthOf(facts.OfGroup(g.ID))}
 	if f.Health == nil { // these rules may be run by themselves
 		t.health = health.Group(f, g)
 	}
+
 	st, described := facts.State(g)
 	t.st = st
 	if described && len(st.Members) > 0 {
 		t.settled = groupstate.Of(st).IsConsuming()
 		t.waits = !t.settled
 	}
+
 	for i, p := range timeline.Of(f, g).Partitions {
 		r := row{PartitionProgress: g.Progress.Partitions[i], measured: p, index: i, waiting: p.Lag}
 		if p.Stable >= 0 && p.Stable < p.End {
 			r.waiting = max(0, p.Stable-max(p.Committed, p.Start))
 			r.held = p.Committed >= 0 && (r.waiting <= markers || t.stoppedWithTransaction(r))
 		}
+
 		r.in, r.out, r.rated = p.In.PerMinute, p.Out.PerMinute, p.In.Known() && p.Out.Known()
 		if r.held && p.Rests.IsZero() {
 			p.Rests = p.Arrived // a read_committed consumer has been blocked since then
 		}
+
 		mayBeOnPurpose := p.HiddenDelay && !r.held
+
 		// A consumer is not to blame for the time before it got the partition, or in which the brokers were away.
 		if !p.Rests.IsZero() && !t.health.Healthy() && !p.LagMayBeMarkers() && !mayBeOnPurpose && (!r.held || p.Lag > markers) {
 			outage, _ := timeline.Of(f, g).FindOutageBehind(p.Rests, p.Patience())
@@ -88,8 +94,10 @@ func newTable(f *facts.Facts, g *diagnose.Group) *table {
 				r.stands = p.Rests
 			}
 		}
+
 		t.rows = append(t.rows, r)
 	}
+
 	return t
 }
 
@@ -162,12 +170,14 @@ type tables struct {
 func (all *tables) tableOf(f *facts.Facts, g *diagnose.Group) *table {
 	all.mu.Lock()
 	defer all.mu.Unlock()
+
 	if all.f != f {
 		all.f, all.byGroup = f, map[string]*table{}
 	}
 	if all.byGroup[g.ID] == nil {
 		all.byGroup[g.ID] = newTable(f, g)
 	}
+
 	return all.byGroup[g.ID]
 }
 
@@ -180,13 +190,16 @@ func (all *tables) judgeEachGroup(judge func(t *table) diagnose.Outcome) func(f 
 			if t == nil {
 				continue
 			}
+
 			o := diagnose.Blind(diagnose.NeedLag, "the group's partitions could not be read")
 			if g.Progress.Usable() {
 				o = judge(t)
 			}
+
 			o.Subject = facts.OfGroup(g.ID)
 			out = append(out, o)
 		}
+
 		return out
 	}
 }

@@ -53,6 +53,7 @@ func judgeThrottled(t *table) diagnose.Outcome {
 	if o, blind := t.checkCommitHistory(); blind {
 		return o
 	}
+
 	late := slices.ContainsFunc(t.rows, func(r row) bool { return r.isFallingBehind(t.lagThreshold()) })
 	switch {
 	case !late:
@@ -62,18 +63,21 @@ func judgeThrottled(t *table) diagnose.Outcome {
 	case len(t.g.Progress.Quotas) == 0:
 		return diagnose.Excluded("no quota holds for its consumers")
 	}
+
 	reads, writes := t.measureTraffic()
 	for _, client := range slices.Sorted(maps.Keys(reads)) {
 		if fits := t.findQuotasInUse(client, reads, writes); len(fits) > 0 {
 			return t.describeThrottling(client, fits)
 		}
 	}
+
 	if slices.ContainsFunc(t.g.Progress.Quotas, func(q diagnose.ClientQuota) bool { return q.Key != "consumer_byte_rate" }) {
 		return diagnose.Blind(diagnose.NeedBrokerMetrics, "a quota limits the time that brokers spend on its consumers' requests, and only brokers count that")
 	}
 	if slices.ContainsFunc(t.rows, t.standsUnderQuota) {
 		return diagnose.Blind(diagnose.NeedBrokerMetrics, "a quota may hold for its consumers, and a consumer that is held back for long looks like one that hangs")
 	}
+
 	return diagnose.Excluded("no quota fits the rate at which its consumers read")
 }
 
@@ -91,14 +95,17 @@ func (t *table) findQuotasInUse(client string, reads, writes traffic) (fits []qu
 		if q.ClientID == "" { // all client ids of a user share it
 			used = findBusiest(slices.Collect(maps.Values(reads))...)
 		}
+
 		least := atQuota
 		if !q.OfNamedUser() && writes[client][own.broker] > q.Value {
 			least = atTightQuota
 		}
+
 		if used.bytes >= least*q.Value && own.bytes < pastQuota*q.Value {
 			fits = append(fits, quotaUse{q, i, used})
 		}
 	}
+
 	return fits
 }
 
@@ -108,9 +115,11 @@ func (t *table) isStarvedByQuota(client string) bool {
 	isThrottled := func(r row) bool {
 		return r.stands.IsZero() && r.isFallingBehind(t.lagThreshold()) && t.findMember(r.Owner).ClientID == client
 	}
+
 	if len(t.g.Progress.Quotas) == 0 || !slices.ContainsFunc(t.rows, isThrottled) {
 		return false
 	}
+
 	reads, writes := t.measureTraffic()
 	return slices.ContainsFunc(t.findQuotasInUse(client, reads, writes), func(q quotaUse) bool { return !q.OfNamedUser() })
 }
@@ -137,14 +146,17 @@ func (t *table) measureTraffic() (reads, writes traffic) {
 	sizes := map[string]float64{}
 	reads = traffic{}
 	writes = traffic{}
+
 	for _, x := range t.g.Progress.Topics {
 		sizes[x.Topic] = x.RecordBytes
 	}
+
 	byClient := map[string][]timeline.Partition{}
 	for _, r := range t.filterRows(func(r row) bool { return r.Owner != "" && r.rated && r.stands.IsZero() }) {
 		client := t.findMember(r.Owner).ClientID
 		byClient[client] = append(byClient[client], r.measured)
 	}
+
 	for client, parts := range byClient {
 		reads[client], writes[client] = map[int32]float64{}, map[int32]float64{}
 		for _, p := range timeline.AlignRates(parts, t.f.At()) {
@@ -152,6 +164,7 @@ func (t *table) measureTraffic() (reads, writes traffic) {
 			writes[client][p.Leader] += p.In.PerMinute / 60 * sizes[p.Topic]
 		}
 	}
+
 	return reads, writes
 }
 
@@ -163,11 +176,13 @@ func findBusiest(clients ...map[int32]float64) (most brokerRead) {
 			sums[broker] += math.Round(bytes) // whole numbers add up the same in any order
 		}
 	}
+
 	for _, broker := range slices.Sorted(maps.Keys(sums)) {
 		if sums[broker] > most.bytes {
 			most = brokerRead{broker, sums[broker]}
 		}
 	}
+
 	return most
 }
 
@@ -179,18 +194,22 @@ func listQuotasOf(client string, quotas []diagnose.ClientQuota) []int {
 		if q.Key != "consumer_byte_rate" || (q.ClientID != "" && q.ClientID != "*" && q.ClientID != client) {
 			continue
 		}
+
 		user := ""
 		if q.OfNamedUser() {
 			user = q.User
 		}
+
 		if j, found := byUser[user]; !found || q.Precedence() < quotas[j].Precedence() {
 			byUser[user] = i
 		}
 	}
+
 	var out []int
 	for _, user := range slices.Sorted(maps.Keys(byUser)) {
 		out = append(out, byUser[user])
 	}
+
 	return out
 }
 
@@ -204,6 +223,7 @@ func nameHolder(q diagnose.ClientQuota) string {
 			parts = append(parts, e[0]+" "+e[1])
 		}
 	}
+
 	return strings.Join(parts, " with ")
 }
 
@@ -224,20 +244,25 @@ func (t *table) describeThrottling(client string, fits []quotaUse) diagnose.Outc
 		diagnose.FactYes("own_quota", last.User == "" && q.ClientID != "*" && reading.OK()))
 	o.Missing = []string{"the brokers' throttle-time metrics"}
 	o.Alternatives = []diagnose.Alternative{{Class: diagnose.LagStableGroup, Because: "consumers that are slow by themselves may read as much"}}
+
 	if slices.ContainsFunc(rows, func(r row) bool { return !r.stands.IsZero() }) {
 		o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.SlowBatch, Because: "a consumer that gets nothing of the quota looks like one that hangs"})
 	}
+
 	o.Decides = "fetch-throttle-time-avg in the consumers' own metrics: above 0 while the quota holds them back"
 	if last.User != "" {
 		o.Facts = append(o.Facts, diagnose.FactText("user", last.User))
 	}
+
 	if last.OfNamedUser() {
 		o.Missing = append(o.Missing, "whether its consumers log in as "+last.User)
 	}
+
 	if q.OfNamedUser() {
 		o.Headline = fmt.Sprintf("Group %s may be throttled by the quota of user %s", t.g.ID, q.User)
 		o.Hedged = true
 		o.Past = fmt.Sprintf("Group %s may have been throttled by a quota", t.g.ID)
 	}
+
 	return o
 }

@@ -48,14 +48,17 @@ func judgeUnowned(t *table) diagnose.Outcome {
 	if !t.settled || !slices.ContainsFunc(t.rows, func(r row) bool { return r.Owner != "" || (len(t.st.Members) > 0 && t.countSubscribers(r.Topic) != 0) }) {
 		return diagnose.Excluded("the group has no consumer with partitions, or it is rebalancing")
 	}
+
 	rows := t.filterRows(func(r row) bool { return t.isUnowned(r) && !t.expectedBy(r).After(t.f.At()) })
 	early := len(rows) == 0
 	if early {
 		rows = t.filterRows(t.isUnowned)
 	}
+
 	if len(rows) == 0 {
 		return diagnose.Excluded("every partition with new records has a consumer")
 	}
+
 	r := rows[0]
 	o := t.newOutcome(rows, func(r row) string { return "unassigned, " + say.Plural(r.Waiting(), "unread record", "unread records") })
 	o.Headline = fmt.Sprintf("Group %s has no consumer for %s", t.g.ID, namePartitions(rows))
@@ -63,14 +66,17 @@ func judgeUnowned(t *table) diagnose.Outcome {
 	o.Summary = fmt.Sprintf("The group has %s; none is assigned %s. %s",
 		say.Plural(len(t.st.Members), "member", "members"), say.Fitting(len(rows), "this partition", "these partitions"), t.describeLag())
 	o.Facts = append(append(o.Facts, diagnose.FactCount("members", float64(len(t.st.Members)))), t.describeTopicOffsets(r.Topic)...)
+
 	if !slices.ContainsFunc(rows, func(r row) bool { return !r.measured.SyncBlocked }) {
 		o.Headline = "Group " + t.g.ID + " gets no new offsets for " + r.Topic
 		o.Past = "Group " + t.g.ID + " got no new offsets for " + r.Topic
 		o.Summary = "It has " + say.Plural(len(t.st.Members), "member", "members") + " here, and only empty groups are synced. " + t.describeLag()
 		o.Missing = append(o.Missing, "whether this is a failover")
 		o.Urgency, o.Facts = diagnose.Today, append(o.Facts, diagnose.FactYes("sync_blocked", true))
+
 		return o
 	}
+
 	switch n := t.countSubscribers(r.Topic); {
 	case n < 0:
 		o.Missing = append(o.Missing, "which topics its consumers subscribe to")
@@ -79,6 +85,7 @@ func judgeUnowned(t *table) diagnose.Outcome {
 		o.Headline, o.Past = fmt.Sprintf("Group %s no longer subscribes to topic %s", t.g.ID, r.Topic), fmt.Sprintf("Group %s no longer subscribed to topic %s", t.g.ID, r.Topic)
 		o.Summary = fmt.Sprintf("%s Its %s other topics.", t.describeLag(), say.Plural(len(t.st.Members), "consumer reads", "consumers read"))
 		o.Missing = append(o.Missing, "whether "+r.Topic+" was dropped on purpose")
+
 		if !r.measured.Held {
 			o.Alternatives = []diagnose.Alternative{{Class: diagnose.StrayCommits, Because: "a reader that uses assign() can't commit while the group has members"}}
 			o.Decides = "whether the reader of " + r.Topic + " runs, and logs UNKNOWN_MEMBER_ID"
@@ -86,11 +93,13 @@ func judgeUnowned(t *table) diagnose.Outcome {
 	default:
 		o.Facts = append(o.Facts, diagnose.FactCount("subscribers", float64(n)))
 	}
+
 	if early {
 		t.markAwaitingConsumer(&o, rows)
 	} else if t.health.State == diagnose.HealthUnknown {
 		o.Urgency = diagnose.UrgencyUnknown
 	}
+
 	return o
 }
 
@@ -99,16 +108,20 @@ func (t *table) describeTopicOffsets(topic string) []diagnose.Fact {
 	const listed = 8
 	var offsets []string
 	var unread int64
+
 	for _, r := range t.filterRows(func(r row) bool { return r.Topic == topic }) {
 		if unread += r.Waiting(); r.Committed >= 0 {
 			offsets = append(offsets, fmt.Sprintf("%d=%d", r.Partition, r.Committed))
 		}
 	}
+
 	out := []diagnose.Fact{diagnose.FactCount("unread", float64(unread))}
+
 	// Partitions that the evidence left out would be missing from the way back.
 	if n := len(offsets); n > 0 && n <= listed && t.g.Progress.Rest.Partitions == 0 {
 		out = append(out, diagnose.FactText("offsets", strings.Join(offsets, ", ")))
 	}
+
 	return out
 }
 
@@ -119,9 +132,11 @@ func (t *table) isUnowned(r row) bool {
 	if r.Owner != "" || r.Leader < 0 || r.measured.Lag == 0 || isOnItsWay {
 		return false
 	}
+
 	if r.Committed < 0 {
 		return true
 	}
+
 	// A recent commit to an unassigned partition comes from a consumer that uses assign().
 	outside := !r.StillLonger && t.f.At().Sub(r.Still) < standsAfter && r.Still.After(t.assignedAt(r))
 	return !outside && (t.countSubscribers(r.Topic) > 0 || r.Oldest.IsZero() || t.f.At().Sub(r.Oldest) < 24*time.Hour)
@@ -151,17 +166,20 @@ func (t *table) markAwaitingConsumer(o *diagnose.Outcome, rows []row) {
 	for _, r := range rows {
 		by = facts.Latest(by, t.expectedBy(r))
 	}
+
 	if !slices.ContainsFunc(t.rows, func(r row) bool {
 		return (r.Topic != rows[0].Topic && r.Owner == "") || (r.Topic == rows[0].Topic && r.Owner != "")
 	}) {
 		what = rows[0].Topic
 	}
+
 	o.Headline = fmt.Sprintf("Group %s has no consumer for %s now", t.g.ID, what)
 	o.Summary = t.describeLag() + " If it's a deploy, a consumer is back in a minute or two."
 	if !slices.ContainsFunc(rows, func(r row) bool { return !t.mayBeNew(r) }) {
 		o.Headline = fmt.Sprintf("Group %s has no consumer for %s yet", t.g.ID, what)
 		o.Summary = t.describeLag() + " Consumers find new partitions within 5 minutes, unless `metadata.max.age.ms` is longer."
 	}
+
 	o.Urgency = diagnose.Today
 	o.Provisional = true
 	o.NextLookSeconds = max(15, int(by.Sub(t.f.At()).Seconds())+1)

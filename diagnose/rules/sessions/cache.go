@@ -49,6 +49,7 @@ func measureCache(b *facts.Broker) cache {
 	if len(c.errors) > 0 || !countsErrors(b) {
 		c.takeover = last.takeover
 	}
+
 	return c
 }
 
@@ -83,6 +84,7 @@ func outlastsRestart(b *facts.Broker, last episode) bool {
 	now := measureSpan(b, b.Start, b.Facts.At())
 	hasSameSlots := findPeakSessions(b, last.from, b.Start) >= b.Facts.Limits.FullShare*now.capacity
 	isStillSmall := now.isTooSmall() || hasSameSlots
+
 	return isStillSmall && (isRefilling(b) || now.isFull(b.Facts.Limits))
 }
 

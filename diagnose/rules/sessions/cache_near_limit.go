@@ -34,14 +34,17 @@ func describeNearLimit(b *facts.Broker, c cache) diagnose.Outcome {
 	if !counted {
 		used = c.sessions
 	}
+
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Citations: citeCache(b, c), Past: fmt.Sprintf("Broker %d had few fetch session slots left", b.ID),
 		Facts: append(cacheFactValues(b, c), diagnose.FactPercent("used_percent", used/c.capacity), diagnose.FactYes("overflow_visible", counted && !c.isDemandAbove(1))),
 	}
+
 	if len(listMissingCounters(b, diagnose.SignalEvictions, diagnose.SignalErrors70)) > 0 {
 		o.Missing = append(o.Missing, "evictions or fetch session errors")
 		o.Blind = append(o.Blind, diagnose.NeedBrokerMetrics)
 	}
+
 	if noneIsHidden := b.Facts.Evidence.GroupsReading.OK() && b.Demand.Hint == ""; isDemandCounted(b) && noneIsHidden {
 		o.Facts = append(o.Facts, diagnose.FactYes("groups_counted", true))
 	}
@@ -63,10 +66,12 @@ func describeNearLimit(b *facts.Broker, c cache) diagnose.Outcome {
 			{Class: diagnose.CacheThrash, Because: "if sessions are evicted, clients get errors in waves"},
 			{Class: diagnose.CacheSaturated, Because: "if they are not, new clients get no session, and no error"},
 		}
+
 		o.Decides = "evictions and FETCH_SESSION_ID_NOT_FOUND of this broker over 10 min"
 	default:
 		o.Headline = fmt.Sprintf("Broker %d has few fetch session slots left", b.ID)
 		o.Summary = fmt.Sprintf("Its clients need %s of %s. Nothing is wrong yet, but the next deploy may not fit.", say.Count(used), say.Count(c.capacity))
 	}
+
 	return o
 }

@@ -41,6 +41,7 @@ func describeSaturation(b *facts.Broker, c cache) diagnose.Outcome {
 		Citations: append(citeCache(b, c), citeCalm(b, c)...),
 		Facts:     cacheFactValues(b, c),
 	}
+
 	if errors := facts.Total(c.errors); errors > countErrorsWithoutEviction(b, c.errors) {
 		o.Summary = "New clients get no session, and " + say.Count(errors) + " lost theirs. They keep reading, but their full fetches cost CPU and network."
 		o.Facts = append(o.Facts, diagnose.FactCount("errors", errors))
@@ -65,6 +66,7 @@ func describeSaturation(b *facts.Broker, c cache) diagnose.Outcome {
 	if last := findLastEpisode(b); last.over && facts.Total(last.steps) <= maxEvictionsPerRestart(b) {
 		o.Missing = append(o.Missing, "whether a follower evicted the few sessions that were lost earlier")
 	}
+
 	noteUncountedErrors(b, &o)
 
 	need := time.Duration(b.Facts.Limits.MinWindowSeconds) * time.Second
@@ -74,6 +76,7 @@ func describeSaturation(b *facts.Broker, c cache) diagnose.Outcome {
 		o.Decides = fmt.Sprintf("no eviction for three periods of %d s; seen for %s so far", b.Facts.Limits.WaveSeconds, say.Span(seen))
 		o.NextLookSeconds = max(15, int((need-seen+b.Scrapes.Every)/time.Second))
 	}
+
 	return o
 }
 
@@ -82,6 +85,7 @@ func restOnFullFetches(b *facts.Broker, c cache, o *diagnose.Outcome) {
 	if c.demand.low >= 0 {
 		o.Summary += " " + say.Sentence(say.Upper(describeFewInGroups(b)))
 	}
+
 	o.Missing = append(o.Missing, "how many "+nameUncounted(c)+" need a session: the diagnosis rests on the share of full fetches")
 	o.Blind = append(o.Blind, diagnose.NeedDemand)
 

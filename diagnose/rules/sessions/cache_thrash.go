@@ -64,6 +64,7 @@ func judgeThrashing(b *facts.Broker) diagnose.Outcome {
 			return describePastThrashing(b, past)
 		}
 	}
+
 	return judgeByCacheClues(b, measureCache(b), diagnose.CacheThrash, describeThrashing)
 }
 
@@ -85,12 +86,14 @@ func describeThrashing(b *facts.Broker, c cache) diagnose.Outcome {
 		Citations: slices.Concat(citeErrors(b, c), []diagnose.Citation{citeWaves(b, c)}, citeCache(b, c)),
 		Facts:     slices.Concat(cacheFactValues(b, c), waveFactValues(b, c)),
 	}
+
 	if len(sumByWave(b, c.evictions)) < 2 {
 		secondWave := c.evictions[0].At.Add(b.Facts.Wave() + 2*b.Scrapes.Every)
 		o.Provisional = true
 		o.Decides = fmt.Sprintf("a second wave of evictions, due within %d s", b.Facts.Limits.WaveSeconds)
 		o.NextLookSeconds = max(15, int(secondWave.Sub(b.Facts.At())/time.Second))
 	}
+
 	noteUncountedErrors(b, &o)
 
 	if c.takeover != nil {
@@ -106,6 +109,7 @@ func describeThrashing(b *facts.Broker, c cache) diagnose.Outcome {
 	case len(o.Alternatives) > 0 && !c.isTooSmall():
 		o.Headline = fmt.Sprintf("Broker %d evicts fetch sessions that are in use", b.ID)
 	}
+
 	return o
 }
 
@@ -139,6 +143,7 @@ func describeTakeover(b *facts.Broker, c cache, o *diagnose.Outcome) {
 		o.Headline = fmt.Sprintf("Broker %d's fetch session cache thrashes while it leads another broker's partitions", b.ID)
 		return
 	}
+
 	o.Headline = o.Past
 	o.Summary = "They moved back by " + say.Clock(c.takeover.to) + ", and their consumers with them. It is too early to call it over."
 	o.Facts = append(o.Facts, diagnose.FactYes("leaders_left", true))
@@ -161,12 +166,14 @@ func describePastThrashing(b *facts.Broker, past cache) diagnose.Outcome {
 		Missing: []string{"how many clients needed a session then"},
 		Facts:   slices.Concat(sizeFactValues(b, past), waveFactValues(b, past)),
 	}
+
 	switch {
 	case past.takeover != nil:
 		o.Past = fmt.Sprintf(thrashedInTakeover, b.ID)
 	case len(sumByWave(b, past.evictions)) < 2:
 		o.Past = fmt.Sprintf("Broker %d evicted one wave of fetch sessions that were in use", b.ID)
 	}
+
 	tellAsOver(b, &o, past.to)
 	return o
 }
@@ -188,6 +195,7 @@ func weakenThrash(b *facts.Broker, c cache, o *diagnose.Outcome) {
 		o.Missing = append(o.Missing, "how many clients outside groups need a session: only their connections were counted")
 		o.Blind = append(o.Blind, diagnose.NeedDemand)
 	}
+
 	if unseen := listMissingCounters(b, routingSignals()...); len(unseen) > 0 && countsErrors(b) {
 		o.Missing = append(o.Missing, "signs of a routing fault: "+strings.Join(unseen, ", "))
 	}
@@ -196,6 +204,7 @@ func weakenThrash(b *facts.Broker, c cache, o *diagnose.Outcome) {
 		o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: class, Because: because})
 		o.Decides = cmp.Or(o.Decides, decides)
 	}
+
 	if n := countTopicIDErrors(b); n > 0 {
 		addAlternative(diagnose.MisroutedSessions, say.Plural(n, "topic id error", "topic id errors")+" (106)", "whether several brokers advertise one address")
 	} else if !counted && hasPeerWithOddErrors(b) {
@@ -208,6 +217,7 @@ func weakenThrash(b *facts.Broker, c cache, o *diagnose.Outcome) {
 		addAlternative(diagnose.FollowerChurn, "there were so few evictions that a restart of another broker, if it is not visible, gives as many",
 			"whether other brokers were restarted at the time of the evictions")
 	}
+
 	if !countsErrors(b) && !c.isTooSmall() {
 		addAlternative(diagnose.DeadSessionTurnover, "the clients that I count just fit, and without request errors I can't see who was evicted",
 			"the consumers' logs for "+notFound+": without it the evicted sessions were unused")

@@ -28,15 +28,18 @@ func CiteFullCaches(f *facts.Facts) []diagnose.Citation {
 	if len(full) == 0 {
 		return nil
 	}
+
 	b := slices.MaxFunc(full, func(a, b *facts.Broker) int { return boundDemand(a).low - boundDemand(b).low })
 	where := b.Subject()
 	load := describeSlotsInUse(b, measureCache(b).sessions)
+
 	if len(full) > 1 {
 		where = say.Count(len(full)) + " brokers"
 	}
 	if clients := boundDemand(b).low; clients > b.Capacity {
 		load = fmt.Sprintf("about %s clients for %s slots", say.Count(clients), say.Count(b.Capacity))
 	}
+
 	return []diagnose.Citation{b.Cite(diagnose.SignalSessions, "the fetch session cache is full on "+where+": "+load)}
 }
 
@@ -52,12 +55,14 @@ func citeCache(b *facts.Broker, c cache) []diagnose.Citation {
 	if c.demand.low >= 0 {
 		out = append(out, facts.Cite(b.Path("demand"), describeDemand(b), b.Demand.Reading))
 	}
+
 	if who := b.Demand.ByClient; len(who) > 0 {
 		out = append(out, facts.Cite(b.Path("demand.by_client"), "most consumers by client id: "+nameTopClients(who), b.Demand.Reading))
 	}
 	if c.share >= 0 {
 		out = append(out, citeFullFetches(b, c))
 	}
+
 	return out
 }
 
@@ -80,6 +85,7 @@ func citeErrors(b *facts.Broker, c cache) []diagnose.Citation {
 	if b.Counter(diagnose.SignalErrors70).Increase(c.from, c.to) > facts.Total(c.errors) {
 		words += ", besides those of its restart"
 	}
+
 	return []diagnose.Citation{b.Cite(diagnose.SignalErrors70, words)}
 }
 
@@ -132,6 +138,7 @@ func cacheFactValues(b *facts.Broker, c cache) []diagnose.Fact {
 	if c.demand.low >= 0 {
 		out = append(out, diagnose.FactCount("demand_consumers", float64(countConsumers(b))), diagnose.FactCount("demand_followers", float64(b.Demand.Followers)))
 	}
+
 	if c.isTooSmall() {
 		out = append(out, diagnose.FactYes("too_small", true))
 	}
@@ -141,10 +148,12 @@ func cacheFactValues(b *facts.Broker, c cache) []diagnose.Fact {
 	if p, ok := b.Now(diagnose.SignalCachedPartitions); ok && c.sessions > 0 {
 		out = append(out, diagnose.FactCount("partitions_per_session", float64(int(p/c.sessions+0.5))))
 	}
+
 	// Where groups need few of the slots, their size is not the problem.
 	if g := b.Demand.ByGroup; len(g) > 0 && c.isDemandNearCapacity(b.Facts.Limits) {
 		out = append(out, diagnose.FactText("biggest_group", g[0].Group), diagnose.FactCount("biggest_group_members", float64(g[0].Members)))
 	}
+
 	return append(out, measureConnectionRate(b)...)
 }
 

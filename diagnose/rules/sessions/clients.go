@@ -27,6 +27,7 @@ func listLibraries(b *facts.Broker, holds func(s diagnose.Software) bool) []diag
 	if !b.SoftwareReading.Usable() {
 		return nil
 	}
+
 	var out []diagnose.Software
 	for _, s := range b.Software {
 		if isUnnamedLibrary(s) && b.Demand.Reading.Usable() {
@@ -36,9 +37,11 @@ func listLibraries(b *facts.Broker, holds func(s diagnose.Software) bool) []diag
 			out = append(out, s)
 		}
 	}
+
 	slices.SortFunc(out, func(x, y diagnose.Software) int {
 		return cmp.Or(cmp.Compare(y.Connections, x.Connections), cmp.Compare(x.Label(), y.Label()))
 	})
+
 	return out
 }
 
@@ -59,17 +62,20 @@ func citeLikelyLeakers(b *facts.Broker, o *diagnose.Outcome) {
 		o.Missing = append(o.Missing, "which client libraries are connected")
 		return
 	}
+
 	may := listLibraries(b, func(s diagnose.Software) bool { return isThirdPartyWithSessions(s) && s.Library() == "" })
 	if len(may) == 0 {
 		o.Citations = append(o.Citations, facts.Cite(b.Path("software"), "no library stands out: those connected reuse their sessions, or use none", b.SoftwareReading))
 		return
 	}
+
 	var few []string
 	for _, s := range may {
 		if s.Connections == may[len(may)-1].Connections && len(few) < namedMost {
 			few = append(few, describeLibrary(s))
 		}
 	}
+
 	likely := say.List(few)
 	o.Facts = append(o.Facts, diagnose.FactText("likely_clients", likely))
 	o.Citations = append(o.Citations, facts.Cite(b.Path("software"), "likely: "+likely+"; not known to reuse a session", b.SoftwareReading))

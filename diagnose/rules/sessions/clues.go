@@ -79,6 +79,7 @@ func listEvictionClues(b *facts.Broker, c cache) []cacheClue {
 	if errors.Known {
 		counts = say.Plural(facts.Total(c.errors), notFound, notFound) + " and " + counts
 	}
+
 	notSilent := "that alone causes no errors or evictions, but I counted " + counts + " in " + c.span()
 
 	// Until two waves were due, silence says less against thrashing than free slots do.

@@ -44,17 +44,20 @@ func describeTurnover(b *facts.Broker, c cache) diagnose.Outcome {
 		Headline: fmt.Sprintf("Broker %d evicts unused fetch sessions", b.ID), Past: fmt.Sprintf("Broker %d evicted unused fetch sessions", b.ID),
 		Summary: "That is normal cleanup; clients notice nothing.",
 	}
+
 	if !countsErrors(b) {
 		o.Summary = "Its clients need fewer slots than it has, so that is normal cleanup."
 	}
 	if n := facts.Total(c.errors); n > 0 {
 		o.Summary = "Hardly anybody used them. " + say.Plural(n, "client got one harmless error.", "clients got one harmless error each.")
 	}
+
 	if t.ceiling {
 		o.Urgency = diagnose.CanWait
 		o.Headline = fmt.Sprintf("Short-lived clients fill broker %d's fetch session cache", b.ID)
 		o.Summary = "They leave fetch sessions behind, so new clients get none. Those read without errors, but with full fetches."
 	}
+
 	if !c.isDemandWithin(b.Facts.Limits.NearShare) {
 		o.Missing = append(o.Missing, "how many clients outside groups need a session")
 	}
@@ -64,15 +67,18 @@ func describeTurnover(b *facts.Broker, c cache) diagnose.Outcome {
 	if t.crowded {
 		o.Missing = append(o.Missing, "who opens the new connections: there are many more than sessions")
 	}
+
 	if t.mostly || t.crowded || (t.ceiling && t.connected < 0) {
 		o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.LeakingClient, Because: mechanisms[leak]})
 		o.Decides = "new connections on this broker: about one for each evicted session means short-lived clients, hardly any means a client that leaks"
 	}
+
 	addThrashAlternative(b, c, &o)
 	noteUncountedErrors(b, &o)
 
 	if hasEnded {
 		tellAsOver(b, &o, lastEviction)
 	}
+
 	return o
 }

@@ -26,6 +26,7 @@ func boundDemand(b *facts.Broker) bound {
 	if b.Demand.Connections >= demand.low {
 		demand.high = max(b.Demand.Connections, b.ConnectionsPeak)
 	}
+
 	return demand
 }
 
@@ -52,6 +53,7 @@ func fitsOwnConsumers(b *facts.Broker) bool {
 	if preferred := b.Demand.PreferredConsumers; preferred != nil {
 		own = *preferred
 	}
+
 	return float64(own+b.Demand.Followers) <= b.Facts.Limits.DemandShare*float64(b.Capacity)
 }
 
@@ -139,6 +141,7 @@ func wasFilledByTakeover(b *facts.Broker, c cache) bool {
 	limits := b.Facts.Limits
 	takeovers := listTakeovers(b)
 	lasts := slices.ContainsFunc(takeovers, func(t takeover) bool { return t.to.IsZero() })
+
 	if lasts || !isDemandCounted(b) || c.isDemandNearCapacity(limits) {
 		return false
 	}
@@ -177,11 +180,13 @@ func describeDemand(b *facts.Broker) string {
 	words := fmt.Sprintf("%s a session (%s + %s)", say.Plural(demand.low, "client needs", "clients need"),
 		say.Plural(countConsumers(b), "consumer in a group", "consumers in groups"),
 		say.Plural(b.Demand.Followers, "replica fetcher", "replica fetchers"))
+
 	if countConsumers(b) > b.Demand.Consumers {
 		words += " once it leads its partitions again"
 	}
 	if demand.high >= 0 {
 		words += fmt.Sprintf("; %s connections", say.Count(demand.high))
 	}
+
 	return words
 }

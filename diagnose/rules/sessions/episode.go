@@ -28,6 +28,7 @@ func findLastEpisode(b *facts.Broker) episode {
 	if !countsErrors(b) {
 		last.steps = b.Counter(diagnose.SignalEvictions).Within(time.Time{}, b.Facts.At())
 	}
+
 	if len(last.steps) == 0 || !last.end().After(b.Facts.CacheFrom()) {
 		return episode{}
 	}
@@ -46,6 +47,7 @@ func findLastEpisode(b *facts.Broker) episode {
 	} else {
 		last.over = isQuietSince(b, last.end())
 	}
+
 	return last
 }
 
@@ -94,6 +96,7 @@ func findCausingTakeover(b *facts.Broker, errors []facts.Step) *takeover {
 	slack := 2*b.Scrapes.Every + b.Facts.PollGap()
 	var last *takeover
 	during := 0.0
+
 	for _, step := range errors {
 		if i := slices.IndexFunc(takeovers, func(t takeover) bool { return t.covers(step, slack) }); i >= 0 {
 			last = &takeovers[i]
@@ -104,6 +107,7 @@ func findCausingTakeover(b *facts.Broker, errors []facts.Step) *takeover {
 	if during < takeoverShare*facts.Total(errors) {
 		return nil
 	}
+
 	return last
 }
 

@@ -53,6 +53,7 @@ func judgeEpochs(b *facts.Broker) diagnose.Outcome {
 	n := e.Increase(from, at)
 	fetches := b.Counter(diagnose.SignalFetchRequests).Increase(from, at)
 	steps := e.Within(at.Add(-epochPeriod), at)
+
 	switch few := say.Plural(n, wrongEpoch, wrongEpoch); {
 	case !e.Known:
 		return diagnose.Blind(diagnose.NeedBrokerMetrics, wrongEpoch+" errors are not visible")
@@ -78,24 +79,30 @@ func describeEpochErrors(b *facts.Broker, n, fetches float64) diagnose.Outcome {
 			diagnose.FactCount("errors", n), diagnose.FactCount("per_minute", max(1, float64(int(n/w.Minutes()+0.5)))), diagnose.FactSeconds("window_seconds", w),
 		},
 	}
+
 	if o.Provisional {
 		o.Decides = "whether the errors go on for another 10 min"
 		o.NextLookSeconds = int(epochPeriod / time.Second)
 	}
+
 	if _, dated := b.Age(); !dated {
 		o.Missing = append(o.Missing, "the broker's start time")
 	}
+
 	if fetches > 0 {
 		o.Citations = append(o.Citations, b.Cite(diagnose.SignalFetchRequests, say.Plural(fetches, "consumer fetch", "consumer fetches")+" in "+say.Span(w)))
 	} else {
 		o.Missing = append(o.Missing, "the number of consumer fetches")
 	}
+
 	if n := b.Counter(diagnose.SignalErrors106).Increase(b.Facts.CacheFrom(), b.Facts.At()); n > 0 {
 		o.Missing = append(o.Missing, "the cause of "+say.Count(n)+" FETCH_SESSION_TOPIC_ID_ERROR beside them: versions may be changing")
 	}
+
 	// The Apache Kafka client was fixed in 2.3 (KAFKA-8052).
 	if strange := listLibraries(b, isThirdPartyWithSessions); len(strange) > 0 {
 		citeSuspectLibrary(b, strange[0], &o)
 	}
+
 	return o
 }

@@ -28,6 +28,7 @@ func listSustainedErrors(b *facts.Broker) []facts.Step {
 			sustained = append(sustained, step)
 		}
 	}
+
 	return sustained
 }
 
@@ -43,6 +44,7 @@ func belongsToRestart(b *facts.Broker, step facts.Step) bool {
 	if !b.Leaders.Known {
 		return !step.At.After(findFirstError(b, start).Add(slack))
 	}
+
 	return b.Leaders.Explains(step, b.Scrapes.Every, b.Facts.PollGap()) || cameFromSlowClients(b, step, start)
 }
 
@@ -85,6 +87,7 @@ func countErrorsFromEvictions(b *facts.Broker) map[time.Time]float64 {
 	if b.Evicted != nil {
 		return b.Evicted
 	}
+
 	b.Evicted = map[time.Time]float64{}
 
 	unmatched := slices.Clone(b.Counter(diagnose.SignalEvictions).Steps)
@@ -99,5 +102,6 @@ func countErrorsFromEvictions(b *facts.Broker) map[time.Time]float64 {
 			unmatched[i].N -= n
 		}
 	}
+
 	return b.Evicted
 }

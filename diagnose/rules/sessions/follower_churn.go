@@ -49,6 +49,7 @@ func judgeFollowers(b *facts.Broker) diagnose.Outcome {
 
 	c := measureSpan(b, from, b.Facts.At())
 	c.takeover = last.takeover
+
 	return judgeByCacheClues(b, c, diagnose.FollowerChurn, judgeFollowerChurn)
 }
 
@@ -58,6 +59,7 @@ func judgeFollowerChurn(b *facts.Broker, c cache) diagnose.Outcome {
 	excess, proven := findOverrun(b, c)
 	restarts := findExplainingRestarts(b, c)
 	evictions := citeEvictions(b, c)
+
 	if restarts == nil && (!proven || isFromOneRestart(b, c, excess)) {
 		return diagnose.Excluded("%s: not more than consumers can cause in any 120 s, and not just with another broker's restart", evictions.Value)
 	}
@@ -74,6 +76,7 @@ func judgeFollowerChurn(b *facts.Broker, c cache) diagnose.Outcome {
 		evictions.Value += fmt.Sprintf(", %s of them within %s; consumers alone could cause %s", say.Count(excess.n), say.Span(busiest), say.Count(excess.most))
 		o.Facts = append(o.Facts, diagnose.FactCount("most_by_consumers", excess.most), diagnose.FactCount("busiest_evictions", excess.n), diagnose.FactSeconds("busiest_seconds", busiest))
 	}
+
 	o.Citations = slices.Concat([]diagnose.Citation{evictions}, citeErrors(b, c), citeCache(b, c))
 
 	switch len(restarts) {
@@ -89,6 +92,7 @@ func judgeFollowerChurn(b *facts.Broker, c cache) diagnose.Outcome {
 		o.Past = fmt.Sprintf("Other brokers restarted and disturbed consumers of broker %d", b.ID)
 		o.Summary = "Consumers keep reading: with each restart, some get one harmless FETCH_SESSION_ID_NOT_FOUND."
 	}
+
 	citeFollowers(b, &o)
 	noteUncountedErrors(b, &o)
 
@@ -102,6 +106,7 @@ func judgeFollowerChurn(b *facts.Broker, c cache) diagnose.Outcome {
 	if lastEviction := c.evictions[len(c.evictions)-1].At; haveFollowersSettled(b, c, lastEviction) {
 		tellAsOver(b, &o, lastEviction)
 	}
+
 	return o
 }
 
@@ -153,6 +158,7 @@ func citeFollowers(b *facts.Broker, o *diagnose.Outcome) {
 		o.Facts = append(o.Facts, diagnose.FactText("follower", back.Subject()))
 		o.Citations = append(o.Citations, back.Cite(diagnose.SignalProcessStart, back.Subject()+" started "+say.Clock(back.Start)))
 	}
+
 	if urp, known := b.Peak(diagnose.SignalUnderReplicated, b.Facts.CacheFrom()); known && urp > 0 {
 		o.Citations = append(o.Citations, b.Cite(diagnose.SignalUnderReplicated, "up to "+say.Plural(urp, "under-replicated partition", "under-replicated partitions")))
 	} else if len(returns) == 0 {

@@ -46,27 +46,32 @@ func findOverrun(b *facts.Broker, c cache) (worst overrun, ok bool) {
 	if b.Capacity <= 0 {
 		return worst, false
 	}
+
 	sessions := b.Gauge(diagnose.SignalSessions)
 	sum := 0.0
 	first := 0
+
 	for i, s := range steps {
 		sum += s.N
 		for first < i && s.At.Sub(steps[first].From) > b.Facts.Wave()-scrapeJitter {
 			sum -= steps[first].N
 			first++
 		}
+
 		if s.At.Sub(steps[first].From) > b.Facts.Wave()-scrapeJitter {
 			continue // a gap between scrapes: its evictions cannot be dated
 		}
 		if start := b.Scrapes.StartBy(s.At); s.At.Sub(start) < b.Facts.Wave() && !b.Scrapes.Before(start).IsZero() {
 			continue // after its own restart every follower opens new sessions, as leadership returns
 		}
+
 		x := overrun{n: sum, most: countEvictableSessions(b, sessions, steps[first].From, s.At), from: steps[first].From, at: s.At}
 		if x.n > x.most+max(1, overrunShare*x.most) && x.n-x.most > worst.n-worst.most {
 			worst = x
 			ok = true
 		}
 	}
+
 	return worst, ok
 }
 
@@ -85,11 +90,13 @@ func countEvictableSessions(b *facts.Broker, sessions facts.Chain, from, at time
 	if !b.Estimated && b.Scrapes.StartBy(at).After(since) {
 		return 0 // the cache is younger than that
 	}
+
 	most := float64(b.Capacity)
 	i, _ := slices.BinarySearchFunc(sessions, since, func(s diagnose.Sample, t time.Time) int { return s.T.Compare(t) })
 	for ; i < len(sessions) && !sessions[i].T.After(from); i++ {
 		most = min(most, sessions[i].V)
 	}
+
 	return most
 }
 
@@ -120,12 +127,14 @@ func findExplainingRestarts(b *facts.Broker, c cache) []peerRestart {
 		return slices.ContainsFunc(all, func(v peerRestart) bool { return v.covers(s, b.Scrapes.Every-b.Facts.Wave()) })
 	}
 	inUse := c.errors
+
 	if !countsErrors(b) {
 		inUse = c.evictions[:min(1, len(c.evictions))]
 	}
 	if len(inUse) == 0 || slices.ContainsFunc(inUse, func(s facts.Step) bool { return !early(s) }) {
 		return nil // sessions in use go when the new ones are opened, or not at all
 	}
+
 	for _, s := range c.evictions {
 		left := s.N
 		for i := len(all) - 1; i >= 0; i-- {
@@ -136,10 +145,12 @@ func findExplainingRestarts(b *facts.Broker, c cache) []peerRestart {
 				v.taken = v.taken + n
 			}
 		}
+
 		if left > 0 {
 			return nil
 		}
 	}
+
 	return slices.DeleteFunc(all, func(v peerRestart) bool { return v.taken == 0 })
 }
 
@@ -165,13 +176,16 @@ func listPeerRestarts(b *facts.Broker) []peerRestart {
 			if other == b || !inWindow || s.Before(b.Start.Add(startedTogether)) {
 				continue
 			}
+
 			down := s
 			if t := other.Scrapes.Before(s); !t.IsZero() && s.Sub(t) < b.Facts.Grace() {
 				down = t
 			}
+
 			out = append(out, peerRestart{peer: other, from: down.Add(-stopping), to: s.Add(2 * b.Facts.Wave()), slots: maxEvictionsPerRestart(b)})
 		}
 	}
+
 	slices.SortStableFunc(out, func(x, y peerRestart) int { return x.to.Compare(y.to) })
 	return out
 }
@@ -191,8 +205,10 @@ func listUnderReplicatedSpans(b *facts.Broker) []lossSpan {
 		case s.V > 0 && len(out) > 0:
 			out[len(out)-1].to = s.T
 		}
+
 		was = s.V
 	}
+
 	return out
 }
 
@@ -207,5 +223,6 @@ func findExplainingUnderReplication(b *facts.Broker, c cache) []lossSpan {
 			return nil
 		}
 	}
+
 	return out
 }

@@ -19,6 +19,7 @@ func hasLeadersBack(b *facts.Broker) bool {
 	// The number from before the start may include the partitions of a neighbour that was down.
 	awaitsNone := b.Awaited != nil && *b.Awaited == 0
 	scrapeIsBehind := b.Leaders.Now == 0 && leadsByTopology(b)
+
 	return awaitsNone && !scrapeIsBehind
 }
 
@@ -60,6 +61,7 @@ func listTakeovers(b *facts.Broker) []takeover {
 	var all []takeover
 	var lastScrape time.Time
 	lasts := false
+
 	for _, count := range counts {
 		switch more := count.V > own; {
 		case more && !lasts:
@@ -69,6 +71,7 @@ func listTakeovers(b *facts.Broker) []takeover {
 			all[len(all)-1].to = count.T
 			lasts = false
 		}
+
 		lastScrape = count.T
 	}
 
@@ -78,6 +81,7 @@ func listTakeovers(b *facts.Broker) []takeover {
 		}
 		all[len(all)-1].to = b.Facts.At() // Kafka knows of its end before the next scrape
 	}
+
 	return all
 }
 
@@ -121,5 +125,6 @@ func findLastLeaderChange(b *facts.Broker) time.Time {
 			changed = counts[i].T
 		}
 	}
+
 	return changed
 }

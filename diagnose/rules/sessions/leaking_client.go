@@ -39,6 +39,7 @@ func judgeLeak(b *facts.Broker, c cache) diagnose.Outcome {
 	t := measureTurnover(b, c)
 	opened := countAbandonedSessions(b, c, t)
 	known := listLibraries(b, diagnose.Software.OpensForEachFetch)
+
 	switch {
 	case opened == 0:
 		return diagnose.Excluded("sessions do not pile up: %s in the cache", say.Plural(c.sessions, "session", "sessions"))
@@ -83,10 +84,12 @@ func describeLeak(b *facts.Broker, c cache, t turnover, opened float64, known []
 		Summary: "It takes up all fetch sessions. Other clients still read without errors, but with full fetches.",
 		Facts:   append(turnoverValues(b, c, t), diagnose.FactCount("opened", opened)),
 	}
+
 	if !c.isFull(b.Facts.Limits) {
 		left := (c.capacity - c.sessions) / opened * float64(b.Facts.CacheWindow())
 		o.Summary = "It opens new fetch sessions all the time. At this rate there is no slot left for others in " + say.Ago(time.Duration(left)) + "."
 	}
+
 	if len(known) > 0 {
 		citeSuspectLibrary(b, known[0], &o)
 	} else {
@@ -94,14 +97,17 @@ func describeLeak(b *facts.Broker, c cache, t turnover, opened float64, known []
 		o.Decides = "which client opens one session after the other (session id 0, epoch 0) in the broker's request log"
 		citeLikelyLeakers(b, &o)
 	}
+
 	if t.connected < 0 {
 		o.Missing = append(o.Missing, "the rate of new connections: it is not exported")
 	}
+
 	addThrashAlternative(b, c, &o)
 
 	if last := findLastNewSession(b, c); isQuietSince(b, last) {
 		tellAsOver(b, &o, last)
 	}
+
 	return o
 }
 
@@ -118,5 +124,6 @@ func findLastNewSession(b *facts.Broker, c cache) time.Time {
 			last = facts.Latest(last, sessions[i].T)
 		}
 	}
+
 	return last
 }

@@ -60,10 +60,12 @@ func judgeMisrouted(b *facts.Broker) diagnose.Outcome {
 	if unseen := listMissingCounters(b, diagnose.SignalRebootstrap, diagnose.SignalNotLeaderFetch, diagnose.SignalNotLeaderList, diagnose.SignalErrors70); len(unseen) > 0 {
 		return diagnose.Blind(diagnose.NeedBrokerMetrics, "signs of a routing fault are not visible: "+strings.Join(unseen, ", "))
 	}
+
 	c := measureCache(b)
 	if hasOddErrors(b, c) && c.isFull(b.Facts.Limits) && (c.demand.high < 0 || hasPeerWithOddErrors(b)) {
 		return diagnose.Blind(diagnose.NeedDemand, "with a full cache a routing fault looks like thrashing, and the number of clients that need a session does not tell them apart")
 	}
+
 	return diagnose.Excluded("no client keeps asking the wrong broker")
 }
 
@@ -75,12 +77,14 @@ func citeMisrouting(b *facts.Broker) []diagnose.Citation {
 		// A client that goes on asking gets an answer each time.
 		sign(diagnose.SignalRebootstrap, say.Plural(n, "response told a client", "responses told clients")+" to bootstrap again (REBOOTSTRAP_REQUIRED)")
 	}
+
 	for _, s := range []diagnose.Signal{diagnose.SignalNotLeaderFetch, diagnose.SignalNotLeaderList} {
 		if steps, on := listNotLeaderErrors(b, s); on || (s == diagnose.SignalNotLeaderList && hasNotLeaderOnSeveralBrokers(b)) {
 			sign(s, say.Plural(facts.Total(steps), "NOT_LEADER_OR_FOLLOWER", "NOT_LEADER_OR_FOLLOWER")+" while its number of leaders was constant")
 			break
 		}
 	}
+
 	return append(out, citeLostSessions(b)...)
 }
 
@@ -94,6 +98,7 @@ func citeLostSessions(b *facts.Broker) []diagnose.Citation {
 	total := facts.Total(c.errors)
 	withoutEviction := countErrorsWithoutEviction(b, c.errors)
 	var words string
+
 	switch {
 	case hasManyErrorsWithoutEviction(b, c):
 		words = say.Plural(withoutEviction, notFound, notFound) + " that no eviction explains"
@@ -103,6 +108,7 @@ func citeLostSessions(b *facts.Broker) []diagnose.Citation {
 	default:
 		return nil
 	}
+
 	return []diagnose.Citation{b.Cite(diagnose.SignalErrors70, words+"; other brokers have such errors too")}
 }
 
@@ -126,13 +132,16 @@ func listNotLeaderErrors(b *facts.Broker, s diagnose.Signal) (steps []facts.Step
 			steps = append(steps, x)
 		}
 	}
+
 	if len(steps) == 0 {
 		return nil, false
 	}
+
 	// A lower bound: the first error may have come just before its scrape, and the last
 	// just after the scrape before.
 	lasted := steps[len(steps)-1].From.Sub(steps[0].At)
 	storm := lasted >= stormLasts && facts.Total(steps) >= stormRate*lasted.Seconds()
+
 	// Leaders that trade places leave their number as it is, and each such election gives an error or two.
 	return steps, storm || (len(sumByWave(b, steps)) >= sustainedPeriods && facts.Total(steps) >= sustainedPeriods*unexplainedErrors)
 }
@@ -148,6 +157,7 @@ func hasNotLeaderOnSeveralBrokers(b *facts.Broker) bool {
 			return false
 		}
 	}
+
 	return n > 1
 }
 
@@ -174,11 +184,13 @@ func describeMisrouting(b *facts.Broker, signs []diagnose.Citation) diagnose.Out
 	for _, s := range signs {
 		said = append(said, s.Value)
 	}
+
 	for _, other := range b.Facts.Brokers {
 		if _, stop := other.Unreadable(); !stop && len(citeMisrouting(other)) > 0 {
 			brokers = append(brokers, say.Count(other.ID))
 		}
 	}
+
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Citations: signs,
 		Headline: fmt.Sprintf("Clients end up at broker %d instead of another broker", b.ID),
@@ -186,14 +198,17 @@ func describeMisrouting(b *facts.Broker, signs []diagnose.Citation) diagnose.Out
 		Summary:  "Several brokers share one address, which slows reading down.",
 		Facts:    []diagnose.Fact{diagnose.FactText("signs", strings.Join(said, "; ")), diagnose.FactText("brokers", strings.Join(brokers, ", "))},
 	}
+
 	told := len(sumByWave(b, listRebootstraps(b)))
 	if len(signs) < 2 && len(brokers) < 2 && told < 2 {
 		o.Missing = append(o.Missing, "a second symptom, or a second broker that shows it")
 		o.Decides = "whether other brokers show it, and what the advertised listeners resolve to"
 	}
+
 	if _, dated := b.Age(); !dated {
 		o.Missing = append(o.Missing, "the broker's start time")
 	}
+
 	_, fetches := listNotLeaderErrors(b, diagnose.SignalNotLeaderFetch)
 	_, lists := listNotLeaderErrors(b, diagnose.SignalNotLeaderList)
 	if once := len(signs) == 1 && (told == 1 || (hasNotLeaderOnSeveralBrokers(b) && !fetches && !lists)); once || b.Young() {
@@ -201,6 +216,7 @@ func describeMisrouting(b *facts.Broker, signs []diagnose.Citation) diagnose.Out
 		o.Decides = "whether it goes on: a restart moves leaders, and an address that changes its owner gives this once"
 		o.NextLookSeconds = int(2 * b.Facts.Wave() / time.Second)
 	}
+
 	return o
 }
 

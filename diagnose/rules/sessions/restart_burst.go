@@ -27,10 +27,12 @@ func measureBurst(b *facts.Broker) burst {
 	e := b.Counter(diagnose.SignalErrors70)
 	x := burst{total: e.Raw, undated: e.Older}
 	evicted := countErrorsFromEvictions(b)
+
 	for _, s := range e.Steps {
 		if !s.At.After(b.Start) {
 			continue
 		}
+
 		if belongsToRestart(b, s) {
 			x.total -= evicted[s.At]
 			x.in += s.N - evicted[s.At]
@@ -38,6 +40,7 @@ func measureBurst(b *facts.Broker) burst {
 			x.out += s.N
 		}
 	}
+
 	return x
 }
 
@@ -48,10 +51,12 @@ func boundRestartedClients(b *facts.Broker) (n float64, ok bool) {
 		n = float64(countConsumers(b))
 		ok = true
 	}
+
 	if s, known := b.Peak(diagnose.SignalSessions, b.Start.Add(-b.Facts.Wave())); known {
 		n = max(n, s)
 		ok = true
 	}
+
 	return n, ok
 }
 
@@ -108,6 +113,7 @@ func judgeBurst(b *facts.Broker) diagnose.Outcome {
 	if !e.Known {
 		return diagnose.Blind(diagnose.NeedBrokerMetrics, "fetch session errors are not visible")
 	}
+
 	age, dated := b.Age()
 	if !dated {
 		// Errors from before the samples may be of a start that is not visible.
@@ -116,10 +122,12 @@ func judgeBurst(b *facts.Broker) diagnose.Outcome {
 		}
 		return diagnose.Blind(diagnose.NeedBrokerMetrics, "the broker's start time")
 	}
+
 	x := measureBurst(b)
 	if age > b.Facts.Grace()+b.Facts.CacheWindow() || (age > b.Facts.Grace() && x.in+x.undated == 0) {
 		return diagnose.Excluded("up for %s: no fetch session error of the last %s is from a restart", say.Span(age), say.Span(b.Facts.CacheWindow()))
 	}
+
 	if !b.LeadersBack() || x.total == 0 {
 		return judgeExpectedBurst(b, x, age)
 	}
@@ -129,6 +137,7 @@ func judgeBurst(b *facts.Broker) diagnose.Outcome {
 	if n, many := hasMoreErrorsThanClients(b); many {
 		return diagnose.Excluded("%s errors since the restart, more than one for each of %s", say.Count(x.total), say.Plural(n, "client", "clients"))
 	}
+
 	return describeBurst(b, x, age)
 }
 
@@ -146,6 +155,7 @@ func judgeExpectedBurst(b *facts.Broker, x burst, age time.Duration) diagnose.Ou
 	case back && b.Leaders.Before <= 0:
 		return diagnose.Excluded("no fetch session error, and it is not known to have led partitions before its start: these may be new ones")
 	}
+
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Provisional: true, NextLookSeconds: diagnose.DefaultNextLook, Past: fmt.Sprintf("Broker %d restarted", b.ID),
 		Headline:  fmt.Sprintf("Broker %d restarted and leads no partition yet", b.ID),
@@ -154,11 +164,13 @@ func judgeExpectedBurst(b *facts.Broker, x burst, age time.Duration) diagnose.Ou
 		Citations: citeBurst(b, x), Facts: burstFacts(b, x, false), Touched: touchedByStart(b),
 		Alternatives: []diagnose.Alternative{{Class: diagnose.Quiet, Because: "there may be no error at all: after a kill hardly any client gets one, nor do clients without fetch sessions"}},
 	}
+
 	if back || leadsByTopology(b) {
 		o.Headline = fmt.Sprintf("Broker %d restarted and leads partitions again", b.ID)
 		o.Summary = "Each consumer may now get one harmless FETCH_SESSION_ID_NOT_FOUND. No records are lost."
 		o.Decides = "the next two scrapes show the errors, or there are none"
 	}
+
 	return o
 }
 
@@ -174,6 +186,7 @@ func describeBurst(b *facts.Broker, x burst, age time.Duration) diagnose.Outcome
 		Headline: fmt.Sprintf("Broker %d restarted; its fetch session errors are harmless", b.ID), Past: fmt.Sprintf("Broker %d restarted; all clients are back", b.ID),
 		Summary: say.Plural(x.total, "consumer got one FETCH_SESSION_ID_NOT_FOUND.", "consumers got one FETCH_SESSION_ID_NOT_FOUND each.") + " That loses no record and stops no consumer.",
 	}
+
 	if e.AtLeast {
 		o.Summary = "Consumers got one FETCH_SESSION_ID_NOT_FOUND each; Prometheus doesn't show how many. " +
 			"That loses no record and stops no consumer."
@@ -183,6 +196,7 @@ func describeBurst(b *facts.Broker, x burst, age time.Duration) diagnose.Outcome
 		o.Headline = o.Past
 		return o
 	}
+
 	o.NextLookSeconds = diagnose.DefaultNextLook
 	if left := need - e.Silent(); settled && left > 0 {
 		o.Decides = fmt.Sprintf("no new error until %s: two silent periods of %d s and a scrape", say.Clock(b.Facts.At().Add(left)), b.Facts.Limits.WaveSeconds)
@@ -190,6 +204,7 @@ func describeBurst(b *facts.Broker, x burst, age time.Duration) diagnose.Outcome
 	} else {
 		o.Decides = fmt.Sprintf("leadership at its earlier number (now %s of %s), then two silent periods of %d s", say.Count(b.Leaders.Now), say.Count(max(b.Leaders.Before, b.Leaders.Now)), b.Facts.Limits.WaveSeconds)
 	}
+
 	return o
 }
 
@@ -198,12 +213,14 @@ func listBurstGaps(b *facts.Broker, x burst) []string {
 	if len(b.Leaders.Rises) == 0 {
 		out = append(out, "the return of leadership is not in the samples")
 	}
+
 	if x.undated > 0 {
 		out = append(out, fmt.Sprintf("%s happened before the samples begin", say.Plural(x.undated, "error", "errors")))
 	}
 	if b.Estimated {
 		out = append(out, "the broker's start time is not exported; it was inferred from counters that fell")
 	}
+
 	return out
 }
 
@@ -213,16 +230,19 @@ func citeBurst(b *facts.Broker, x burst) []diagnose.Citation {
 	if x.total > 0 {
 		words = say.Count(x.total) + " FETCH_SESSION_ID_NOT_FOUND since the restart"
 	}
+
 	if x.total > 0 && e.AtLeast {
 		words = "at least " + words
 	}
 	if x.total > 0 && e.Silent() >= time.Minute {
 		words += ", none in the last " + say.Span(e.Silent())
 	}
+
 	out := []diagnose.Citation{b.Cite(diagnose.SignalErrors70, words)}
 	if !b.Estimated {
 		out = append(out, b.Cite(diagnose.SignalProcessStart, b.Subject()+" started "+say.Clock(b.Start)))
 	}
+
 	if t := b.Leaders.Back(); !t.IsZero() {
 		out = append(out, b.Cite(diagnose.SignalLeaders, fmt.Sprintf("partitions it leads: 0 → %s at %s", say.Count(b.Leaders.Rises[0].N), say.Clock(t))))
 	} else if b.Leaders.Known {
@@ -231,14 +251,17 @@ func citeBurst(b *facts.Broker, x burst) []diagnose.Citation {
 			words += fmt.Sprintf(" at the last scrape, %s by now", say.Count(*b.Leading))
 			out = append(out, facts.Cite(b.Path("leading"), "Kafka names it as the leader of "+say.Plural(*b.Leading, "partition", "partitions"), b.Facts.Evidence.Cluster.Reading))
 		}
+
 		out = append(out, b.Cite(diagnose.SignalLeaders, words))
 	}
+
 	if ev := b.Counter(diagnose.SignalEvictions); ev.Known {
 		out = append(out, b.Cite(diagnose.SignalEvictions, say.Plural(ev.Raw, "eviction", "evictions")+" since the restart"))
 	}
 	if n, ok := b.Now(diagnose.SignalSessions); ok {
 		out = append(out, b.Cite(diagnose.SignalSessions, describeSlotsInUse(b, n)))
 	}
+
 	return out
 }
 
@@ -258,6 +281,7 @@ func touchedByStart(b *facts.Broker) []diagnose.Touched {
 			out = append(out, diagnose.Touched{Subject: facts.OfGroup(p.Group), Until: facts.Earliest(b.Start.Add(facts.AfterStart), b.Facts.At())})
 		}
 	}
+
 	for _, other := range b.Facts.Brokers {
 		if other == b {
 			continue
@@ -266,6 +290,7 @@ func touchedByStart(b *facts.Broker) []diagnose.Touched {
 			out = append(out, diagnose.Touched{Subject: other.Subject(), Until: x.to.Add(facts.AlertDelay)})
 		}
 	}
+
 	return out
 }
 
@@ -275,10 +300,12 @@ func findUnderReplicationByRestart(b *facts.Broker, other *facts.Broker) (lossSp
 	if t := other.Scrapes.Before(down); !t.IsZero() {
 		down = t
 	}
+
 	for _, x := range listUnderReplicatedSpans(b) {
 		if !x.from.Before(down.Add(-stopping)) && !x.from.After(other.Start.Add(stopping+b.Scrapes.Every)) {
 			return x, true
 		}
 	}
+
 	return lossSpan{}, false
 }

@@ -23,21 +23,26 @@ func QuietMissing(b *facts.Broker) []string {
 	if _, stop := b.Unreadable(); stop {
 		return nil
 	}
+
 	var out []string
 	watched := append(routingSignals(), diagnose.SignalErrors71, diagnose.SignalEvictions)
 	if unseen := listMissingCounters(b, watched...); len(unseen) > 0 {
 		out = append(out, b.Subject()+": not visible: "+strings.Join(unseen, ", "))
 	}
+
 	if e := b.Counter(diagnose.SignalErrors70); !e.Covers(b.Facts.CacheFrom()) {
 		out = append(out, b.Subject()+": seen for "+say.Span(b.Watched(e))+" only")
 	}
+
 	age, known := b.Age()
 	if !known {
 		out = append(out, b.Subject()+": its start time is not visible")
 	}
+
 	if !b.Leaders.Known && known && age <= b.Facts.Grace() {
 		out = append(out, b.Subject()+": it restarted, and whether it leads its partitions again is not visible")
 	}
+
 	c := measureCache(b)
 	if c.isFull(b.Facts.Limits) && !c.isDemandWithin(b.Facts.Limits.NearShare) {
 		words := ": clients outside groups are not counted"
@@ -46,9 +51,11 @@ func QuietMissing(b *facts.Broker) []string {
 		}
 		out = append(out, b.Subject()+words)
 	}
+
 	if c.demand.low < 0 && (b.Young() || c.sessions >= b.Facts.Limits.NearShare*c.capacity) {
 		out = append(out, b.Subject()+": the number of clients that need a session is not known")
 	}
+
 	return out
 }
 
@@ -59,12 +66,14 @@ func Normal(b *facts.Broker) []diagnose.Citation {
 	if e := b.Counter(diagnose.SignalErrors70); len(e.Within(b.Facts.CacheFrom(), b.Facts.At())) > 0 {
 		words = fmt.Sprintf("%s: no fetch session error in the last %s that a restart does not explain", b.Subject(), say.Span(e.Silent()))
 	}
+
 	if b.Counter(diagnose.SignalEvictions).Known {
 		words += ", no eviction"
 	}
 	if n, ok := b.Now(diagnose.SignalSessions); ok {
 		words += ", " + describeSlotsInUse(b, n)
 	}
+
 	return []diagnose.Citation{b.Cite(diagnose.SignalErrors70, words)}
 }
 

@@ -46,6 +46,7 @@ func judgeDisabled(b *facts.Broker) diagnose.Outcome {
 		o, _ := b.Unreadable()
 		return o
 	}
+
 	n, seen := b.Peak(diagnose.SignalSessions, b.Facts.CacheFrom())
 	switch {
 	case seen && n > 0:
@@ -68,21 +69,26 @@ func describeDisabledSessions(b *facts.Broker, seen bool) diagnose.Outcome {
 		Citations: []diagnose.Citation{citeSlots(b)},
 		Facts:     []diagnose.Fact{diagnose.FactCount("slots", float64(b.SlotCount))},
 	}
+
 	if b.SlotCount > 0 {
 		o.Citations[0].Value += fmt.Sprintf(": %d shards share them, and none gets one", facts.Shards)
 	}
+
 	if seen {
 		o.Citations = append(o.Citations, b.Cite(diagnose.SignalSessions, "0 sessions in the cache for "+say.Span(b.Facts.CacheWindow())))
 	} else {
 		o.Missing = append(o.Missing, "the number of sessions")
 		o.Blind = append(o.Blind, diagnose.NeedBrokerMetrics)
 	}
+
 	if b.Capacity < 0 {
 		o.Missing = append(o.Missing, "whether the cache is sharded (Kafka 3.8 and newer)")
 		o.Blind = append(o.Blind, diagnose.NeedAdmin)
 	}
+
 	if boundDemand(b).low >= 0 {
 		o.Facts = append(o.Facts, diagnose.FactCount("demand_consumers", float64(b.Demand.Consumers)), diagnose.FactCount("demand_followers", float64(b.Demand.Followers)))
 	}
+
 	return o
 }

@@ -46,10 +46,12 @@ func listLostSessionSymptoms(b *facts.Broker) []facts.Symptom {
 			errors.Urgency = diagnose.NothingToDo
 			errors.Facts = []diagnose.Fact{diagnose.FactYes("over", true)}
 		}
+
 		errors.Decides = "whether one address leads to several brokers"
 		if !b.Counter(diagnose.SignalEvictions).Known {
 			errors.Decides = "the broker's evictions; `kafka-oncall check` prints the exporter rules that it lacks for them"
 		}
+
 		errors.By = []diagnose.Class{diagnose.RestartBurst, dead, saturated, nearLimit}
 		out = append(out, withCandidates(errors, thrash, diagnose.MisroutedSessions, churn))
 	}
@@ -60,12 +62,15 @@ func listLostSessionSymptoms(b *facts.Broker) []facts.Symptom {
 		evictions.Decides = "which clients keep reconnecting"
 		evictions.By = []diagnose.Class{diagnose.RestartBurst, diagnose.MisroutedSessions, saturated, nearLimit}
 		evictions = withCandidates(evictions, thrash, dead, churn, leak)
+
 		if !countsErrors(b) {
 			evictions.Decides = "the consumers' logs for " + notFound + ": without it the evicted sessions were unused"
 			evictions = withCandidates(evictions, diagnose.MisroutedSessions)
 		}
+
 		out = append(out, evictions)
 	}
+
 	return out
 }
 
@@ -87,6 +92,7 @@ func listOtherErrorSymptoms(b *facts.Broker) []facts.Symptom {
 		topicIDs.By = []diagnose.Class{thrash}
 		out = append(out, withCandidates(topicIDs, diagnose.MisroutedSessions))
 	}
+
 	return out
 }
 

@@ -56,6 +56,7 @@ func measureTurnover(b *facts.Broker, c cache) turnover {
 		t.stayed = t.mostly && t.unconnected > countWaitingClients(b, c)
 		t.crowded = t.connected > connectionsEach*opened
 	}
+
 	return t
 }
 
@@ -69,21 +70,26 @@ func countSessionsBeyondConnections(b *facts.Broker, c cache, made facts.Counter
 	first := math.NaN()
 	gone := 0.0
 	connections := 0.0
+
 	for _, s := range b.Gauge(diagnose.SignalSessions) {
 		if s.T.Before(from) {
 			continue
 		}
+
 		gone += ev.Increase(last, s.T)
 		connections += made.Increase(last, s.T)
 		last = s.T
+
 		if math.IsNaN(first) {
 			first = s.V
 		}
+
 		now := gone + s.V - connections
 		low = min(low, now)
 		most = max(most, now-low)
 		opened = gone + s.V - first
 	}
+
 	return most, opened
 }
 
@@ -117,6 +123,7 @@ func evictsAtMaxRate(b *facts.Broker, c cache) bool {
 			hit++
 		}
 	}
+
 	return hit >= 2
 }
 
@@ -132,6 +139,7 @@ func addThrashAlternative(b *facts.Broker, c cache, o *diagnose.Outcome) {
 	if ev == 0 || e < deadRatio*ev {
 		return
 	}
+
 	o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.CacheThrash, Because: fmt.Sprintf("%s for %s: some of the evicted sessions were in use", say.Plural(e, notFound, notFound), say.Plural(ev, "eviction", "evictions"))})
 	if o.Decides == "" {
 		o.Decides = notFound + " per eviction: about 1 means sessions in use, 0 means stale ones"

@@ -66,6 +66,7 @@ func (c Scope) followsRestart() bool {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -93,6 +94,7 @@ func (c Scope) restartedBeforeEach(lost diagnose.LogFinding) bool {
 			return false
 		}
 	}
+
 	return len(episodes) > 0
 }
 
@@ -119,5 +121,6 @@ func (c Scope) lostSessionsTogether() bool {
 			return false
 		}
 	}
+
 	return len(brokers) > 0 && clients >= max(leastClients, 2*len(brokers)) && !c.lostMostlyNewSessions()
 }

@@ -35,6 +35,7 @@ func (c Scope) findLatestEpisode(pause time.Duration) diagnose.LogEpisode {
 	for _, i := range c.at {
 		untimed.Count += c.S.All[i].Count
 	}
+
 	return untimed
 }
 
@@ -80,6 +81,7 @@ func (c Scope) dropUnrelatedRoutine() Scope {
 	if isNewest || (!isDeploy && !lastLoss.After(last.Last)) {
 		kept = append(kept, last)
 	}
+
 	return c.keepWithin(kept, isRoutine)
 }
 
@@ -105,6 +107,7 @@ func (c Scope) keepWithin(spans []diagnose.LogEpisode, applies func(diagnose.Log
 		if len(kept) == 0 {
 			continue
 		}
+
 		out.at = append(out.at, i)
 		if len(kept) == len(all) && kept[0].First.Equal(f.First) {
 			continue
@@ -114,8 +117,10 @@ func (c Scope) keepWithin(spans []diagnose.LogEpisode, applies func(diagnose.Log
 			out.S = new(*c.S)
 			out.S.All = slices.Clone(c.S.All)
 		}
+
 		out.S.All[i] = cutFinding(f, kept)
 	}
+
 	return out
 }
 
@@ -133,6 +138,7 @@ func cutFinding(f diagnose.LogFinding, episodes []diagnose.LogEpisode) diagnose.
 		f.Low = min(f.Low, e.Low)
 		f.High = max(f.High, e.High)
 	}
+
 	return f
 }
 
@@ -149,6 +155,7 @@ func (c Scope) describeEarlierLines(kinds ...diagnose.LogKind) string {
 	all := c.withAllEpisodes().ofKinds(kinds...)
 	earlier := all.countLines(kinds...) - c.countLines(kinds...)
 	episodes := all.listEpisodes(episodePause)
+
 	if earlier == 0 || len(episodes) < 2 {
 		return ""
 	}

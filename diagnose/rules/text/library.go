@@ -68,6 +68,7 @@ func rewordSettings(text string, library diagnose.Library) string {
 			if s.java != strings.TrimPrefix(words, article) {
 				continue
 			}
+
 			switch library {
 			case diagnose.LibraryLibrdkafka:
 				return article + cmp.Or(s.librdkafka, s.java)
@@ -81,6 +82,7 @@ func rewordSettings(text string, library diagnose.Library) string {
 			default:
 			}
 		}
+
 		return words
 	})
 }

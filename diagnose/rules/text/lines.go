@@ -50,23 +50,28 @@ func Cite(e *diagnose.Evidence, i int) diagnose.Citation {
 	if x.Kind == diagnose.LogOtherError { // its Cause is only a guess
 		words = "other error"
 	}
+
 	if x.Count > 1 {
 		words += ", " + say.Plural(x.Count, "line", "lines")
 	}
+
 	if !x.First.IsZero() {
 		// As the log writes it, because that is where the reader looks for it.
 		form := time.TimeOnly
 		if e.LogText.To.Sub(e.LogText.From) > 24*time.Hour {
 			form = time.DateTime
 		}
+
 		words += ", " + x.First.Format(form)
 		if d := x.Last.Sub(x.First); d > 0 {
 			words += " to " + x.Last.Format(form)
 		}
 	}
+
 	if x.Sample != "" {
 		words += ": " + x.Sample
 	}
+
 	return facts.Cite("logs.findings["+strconv.Itoa(i)+"]", words, e.Logs)
 }
 
@@ -90,6 +95,7 @@ func Read(e *diagnose.Evidence) *Log {
 		if f.Group == "" {
 			continue
 		}
+
 		s.Groups = append(s.Groups, f.Group)
 		for _, name := range []string{f.Client, f.Member} {
 			if was, known := groups[name]; known && was != f.Group {
@@ -99,6 +105,7 @@ func Read(e *diagnose.Evidence) *Log {
 			}
 		}
 	}
+
 	delete(groups, "")
 	s.Groups = facts.Unique(s.Groups)
 	for _, f := range s.All {
@@ -108,6 +115,7 @@ func Read(e *diagnose.Evidence) *Log {
 		}
 		s.Of = append(s.Of, g)
 	}
+
 	s.relateTimeouts()
 	return s
 }
@@ -118,11 +126,13 @@ func (s *Log) Asked() []string {
 	if s.E.Target.Broker != nil {
 		return nil
 	}
+
 	ids := slices.Clone(s.Groups)
 	want := s.E.Target.Group
 	if slices.Contains(s.Of, "") {
 		ids = append(ids, "")
 	}
+
 	return slices.DeleteFunc(ids, func(g string) bool { return want != "" && g != "" && g != want })
 }
 
@@ -164,6 +174,7 @@ func (s *Log) Group(id string) Scope {
 	if id == "" {
 		subject = UnnamedGroup
 	}
+
 	return s.selectLines(subject, func(i int, f diagnose.LogFinding) bool {
 		return s.Of[i] == id || (s.Of[i] == "" && slices.Contains(surroundings, f.Kind))
 	})
@@ -200,6 +211,7 @@ func (c Scope) listBrokerIDs(kinds ...diagnose.LogKind) []int32 {
 			out = append(out, *n)
 		}
 	}
+
 	slices.Sort(out)
 	return slices.Compact(out)
 }
@@ -211,11 +223,14 @@ func (c Scope) findTimeSpan(kinds ...diagnose.LogKind) (from, to time.Time) {
 		if f.First.IsZero() {
 			continue
 		}
+
 		if from.IsZero() || f.First.Before(from) {
 			from = f.First
 		}
+
 		to = facts.Latest(to, f.Last)
 	}
+
 	return from, to
 }
 

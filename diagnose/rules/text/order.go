@@ -31,27 +31,32 @@ func (s *Log) Order(found []diagnose.Finding) []diagnose.Finding {
 	for _, f := range found {
 		all = append(all, logged{f, s.findLastLine(f)})
 	}
+
 	left := slices.DeleteFunc(s.listTroubles(), func(l *errorLines) bool {
 		return slices.ContainsFunc(all, func(f logged) bool {
 			return l.belongsTo(f) && (f.Class != diagnose.RollingDeploy || !s.precedesStop(l))
 		})
 	})
+
 	// A consumer that an error ends closes on its way out, and that is no deploy.
 	all = slices.DeleteFunc(all, func(f logged) bool {
 		return f.Class == diagnose.RollingDeploy && slices.ContainsFunc(left, func(l *errorLines) bool { return l.last.Sub(f.last).Abs() < sameEvent })
 	})
 	all = dropOldDeploys(append(all, s.describeTroubles(left)...))
 	var newest time.Time
+
 	for _, f := range all {
 		if f.Urgency.Exceeds(diagnose.CanWait) {
 			newest = facts.Latest(newest, f.last)
 		}
 	}
+
 	slices.SortStableFunc(all, func(a, b logged) int { return cmp.Compare(a.rankByUrgency(newest), b.rankByUrgency(newest)) })
 	var out []diagnose.Finding
 	for _, f := range all {
 		out = append(out, s.doubtDeploy(f.Finding))
 	}
+
 	return out
 }
 
@@ -91,6 +96,7 @@ func (s *Log) doubtDeploy(f diagnose.Finding) diagnose.Finding {
 			f.Headline = "The group rebalanced, and this client rejoined"
 			f.Summary += " The answer \"rebalancing\" is how a member learns of one, and no failure. A client's log doesn't say whether another member joined, left or was evicted."
 		}
+
 		if _, chosen := f.Fact(logcause.FactName); !chosen {
 			f.Decides = `how often the generation rises, and the reasons in "Preparing to rebalance", in the coordinator's log`
 			f.Facts = append(f.Facts, diagnose.FactText(logcause.FactName, string(diagnose.LogRebalanceBegan)))
@@ -99,6 +105,7 @@ func (s *Log) doubtDeploy(f diagnose.Finding) diagnose.Finding {
 		f.Urgency = diagnose.CanWait
 		f.Summary += " These lines don't show that it came back."
 	}
+
 	return f
 }
 
@@ -135,6 +142,7 @@ func (s *Log) listCited(f diagnose.Finding) []diagnose.LogFinding {
 			lines = append(lines, s.All[i])
 		}
 	}
+
 	return lines
 }
 
@@ -152,6 +160,7 @@ func (s *Log) WithoutUnrelatedCloses(group string) *Log {
 	out.All = slices.Clone(s.All)
 	others := c.Where(func(f diagnose.LogFinding) bool { return !slices.Contains(closing, f.Kind) })
 	from, to := others.findTimeSpan(LossKinds...)
+
 	for _, i := range c.Only(closing...) {
 		f := s.All[i]
 		far := !from.IsZero() && !f.First.IsZero() && (from.Sub(f.Last) > staleAfter || f.First.Sub(to) > staleAfter)
@@ -159,6 +168,7 @@ func (s *Log) WithoutUnrelatedCloses(group string) *Log {
 			out.All[i].Kind = "" // citations need the positions
 		}
 	}
+
 	return &out
 }
 
@@ -168,6 +178,7 @@ func (l *errorLines) belongsTo(f logged) bool {
 	harmful := f.Urgency.Exceeds(diagnose.CanWait)
 	isLast := l.last.IsZero() || !l.last.Before(f.last)
 	endsInError := l.severe && l.Class != diagnose.Quiet && !l.over && isLast && l.Kind.Trouble()
+
 	switch {
 	case l.stalled && f.Urgency != diagnose.ActNow:
 		return false
@@ -188,5 +199,6 @@ func (l *errorLines) belongsTo(f logged) bool {
 		explained := harmful || (f.Class == diagnose.Undecided && f.Urgency == diagnose.UrgencyUnknown)
 		return l.over || (!outlasts && (explained || l.isBrief()))
 	}
+
 	return false
 }

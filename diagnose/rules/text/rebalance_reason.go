@@ -61,16 +61,19 @@ func (c Scope) findRebalanceReason() rebalanceReason {
 	if len(stated) == 0 {
 		return rebalanceReason{}
 	}
+
 	for _, r := range rebalanceReasons {
 		if slices.ContainsFunc(stated, func(i int) bool { return r.words.MatchString(c.S.All[i].Detail) }) {
 			return r
 		}
 	}
+
 	const maxWords = 20
 	words := strings.Fields(c.S.All[slices.MaxFunc(stated, func(a, b int) int { return c.S.All[a].Count - c.S.All[b].Count })].Detail)
 	if len(words) > maxWords {
 		words = append(words[:maxWords], "…")
 	}
+
 	return rebalanceReason{because: `"` + strings.Join(words, " ") + `"`}
 }
 
@@ -88,6 +91,7 @@ func (c Scope) addRebalanceReason(o *diagnose.Outcome) {
 	if r.because == "" {
 		return
 	}
+
 	o.Summary = joinSentences(o.Summary, r.describe())
 	if r.check != "" && o.Facts == nil && !c.Has(diagnose.LogProcessStop) {
 		o.Decides, o.Facts = r.check, useOwnStep(c)
@@ -99,6 +103,7 @@ func (s *Log) fitRebalance(l *errorLines) {
 	if l.Kind != diagnose.LogHeartbeatRebal && !slices.Contains(statingKinds, l.Kind) {
 		return
 	}
+
 	if r := s.Group(s.Of[l.at[0]]).findRebalanceReason(); r.because != "" {
 		l.Headline, l.Means = "A group began to rebalance", r.describe()+" These lines don't show how it ended."
 		if r.check != "" {
@@ -118,12 +123,14 @@ var (
 func (c Scope) lostSubscribedTopic() bool {
 	countTopics := func(list string) int { return strings.Count(list, "=") + strings.Count(list, ":") }
 	byMetadata := c.Where(func(f diagnose.LogFinding) bool { return strings.Contains(strings.ToLower(f.Detail), "metadata") }).Has(statingKinds...)
+
 	return byMetadata && c.Where(func(f diagnose.LogFinding) bool {
 		if m := topicCounts.FindStringSubmatch(f.Detail); m != nil {
 			before, _ := strconv.Atoi(m[1])
 			after, _ := strconv.Atoi(m[2])
 			return after < before
 		}
+
 		m := topicLists.FindStringSubmatch(f.Detail)
 		return m != nil && countTopics(m[2]) < countTopics(m[1])
 	}).Has(statingKinds...)

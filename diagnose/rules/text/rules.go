@@ -374,6 +374,7 @@ func withReason(kind diagnose.LogKind) func(Scope) []diagnose.Fact {
 		if library := c.ofKinds(kind).findLibrary(); library != diagnose.LibraryJava {
 			v.Text("library", string(library))
 		}
+
 		return v
 	}
 }
@@ -399,6 +400,7 @@ func (s *Log) AboutSessions() []diagnose.Finding {
 			found[i].Summary = joinSentences(f.Summary, c.describeEarlierLines(sessionErrors...))
 		}
 	}
+
 	return found
 }
 
@@ -417,10 +419,12 @@ func (c Scope) applyFirstRule(rules []rule) []diagnose.Finding {
 		if r.recurs {
 			judged = c.keepLatestEpisode(r.of...)
 		}
+
 		if r.when == nil || r.when(judged) {
 			return []diagnose.Finding{diagnose.NewFinding(r.class, r.describeOutcome(judged), nil)}
 		}
 	}
+
 	return nil
 }
 
@@ -431,34 +435,42 @@ func (r rule) describeOutcome(c Scope) diagnose.Outcome {
 		Decides:   rewordSettings(r.decides, c.ofKinds(r.of...).findLibrary()),
 		Citations: c.citeLines(c.Only(append(slices.Clone(r.of), r.beside...)...)),
 	}
+
 	if r.class == diagnose.Undecided {
 		o.Answer, o.Aside = diagnose.Unknown, true // it stands behind what is decided
 	}
+
 	var names []string
 	if r.facts != nil {
 		o.Facts = r.facts(c)
 	}
+
 	for _, f := range o.Facts {
 		names = append(names, " {"+f.Name+"}", " "+f.Text)
 	}
+
 	if first, _ := c.findTimeSpan(r.of...); first.IsZero() {
 		names = append(names, " in {time}", "", " within {time}", "")
 	}
+
 	n := c.countLines(r.of...)
 	brokers := cmp.Or(c.nameBrokers(r.of...), c.nameBrokers(r.beside...))
 	fill := strings.NewReplacer(append(names, " {client_id}", "", " {instance_id}", "",
 		"{timeout}", say.Span(c.findFetchTimeout()), "{rebalance}", say.Span(c.measureRebalance()),
 		"{n}", say.Count(n), "{clients}", say.Plural(n, "client", "clients"), "{time}", say.Span(max(c.measureDuration(r.of...), time.Second)), "{where}", cmp.Or(brokers, "a broker"),
 	)...)
+
 	o.Subject, o.Headline, o.Summary = cmp.Or(c.Subject, brokers, "fetch sessions"), say.Upper(fill.Replace(r.headline)), fill.Replace(r.says)
 	if r.givesReason {
 		c.addRebalanceReason(&o)
 	}
+
 	if lasted := c.ofKinds(r.of...).measureStandstill(retryWithin); r.stalls && lasted > 0 {
 		if o.Urgency = diagnose.ActNow; !strings.Contains(r.says, "{time}") {
 			o.Summary += describeStandstill(lasted)
 		}
 	}
+
 	return o
 }
 
@@ -468,6 +480,7 @@ func (c Scope) nameBrokers(kinds ...diagnose.LogKind) string {
 	for _, n := range c.listBrokerIDs(kinds...) {
 		ids = append(ids, fmt.Sprint(n))
 	}
+
 	switch len(ids) {
 	case 0:
 		return ""
@@ -507,6 +520,7 @@ func (c Scope) keepsLosingSessions() bool {
 	count := c.countLines(kinds...)
 	lasted := c.measureDuration(kinds...)
 	isFrequent := lasted <= time.Duration(count-1)*logcause.Pause
+
 	return count >= 5 && lasted > 4*time.Minute && isFrequent
 }
 
@@ -522,6 +536,7 @@ func (c Scope) findOldBrokerFact() []diagnose.Fact {
 			break
 		}
 	}
+
 	return v
 }
 
@@ -532,6 +547,7 @@ func (c Scope) rejoinedInSameGeneration() bool {
 	c = c.withAllEpisodes() // the first join may be days old
 	forgotten, _ := c.findTimeSpan(diagnose.LogHeartbeatUnknown)
 	joins := c.Where(func(f diagnose.LogFinding) bool { return f.Kind == diagnose.LogJoined && f.Member != "" && f.High > 0 })
+
 	return slices.ContainsFunc(joins.at, func(i int) bool {
 		before := c.S.All[i]
 		return !before.First.After(forgotten) && joins.Where(func(f diagnose.LogFinding) bool {

@@ -28,6 +28,7 @@ func (c Scope) measureStandstill(every time.Duration) time.Duration {
 	if lasted < standstillAfter || isSparse || isOver {
 		return 0
 	}
+
 	return lasted
 }
 
@@ -46,14 +47,17 @@ func (s *Log) raiseStandstill(l *errorLines) {
 	if l.over || l.Urgency == diagnose.ActNow || (!l.Stalls && !l.fatal) {
 		return
 	}
+
 	every := logcause.Pause
 	if (l.Transient || l.Weak) && !l.fatal {
 		every = retryWithin
 	}
+
 	c := Scope{S: s, at: l.at}
 	if l.Kind != diagnose.LogOtherError {
 		c = s.selectAskedLines().Where(func(f diagnose.LogFinding) bool { return f.Kind == l.Kind && f.Cause == l.ID })
 	}
+
 	if lasted := c.measureStandstill(every); lasted > 0 {
 		l.Urgency = diagnose.ActNow
 		l.Transient = false
@@ -73,11 +77,13 @@ func (c Scope) RaiseLossLoop(found []diagnose.Finding) []diagnose.Finding {
 		})
 		lasted = max(lasted, own.measureStandstill(logcause.Pause))
 	}
+
 	for i, f := range found {
 		if lasted > 0 && f.Class != diagnose.RollingDeploy {
 			found[i].Urgency, found[i].Summary = diagnose.ActNow, f.Summary+describeStandstill(lasted)
 		}
 	}
+
 	return found
 }
 

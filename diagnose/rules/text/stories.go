@@ -24,6 +24,7 @@ func (c Scope) heartbeatedUntilLost() bool {
 			mayBeOwn := f.Client == lost.Client || f.Client == "" || lost.Client == ""
 			return mayBeOwn && !f.IsFromOtherProcess(lost) && f.First.Before(lost.First)
 		})
+
 		beats := own.ofKinds(diagnose.LogHeartbeatRebal, diagnose.LogAlreadyRebalance)
 		var from, to time.Time
 		for _, j := range beats.at {
@@ -32,9 +33,11 @@ func (c Scope) heartbeatedUntilLost() bool {
 				to = f.Last
 			}
 		}
+
 		between := func(t time.Time) bool { return t.After(from) && t.Before(lost.First) }
 		joined := own.Where(func(f diagnose.LogFinding) bool { return between(f.First) || between(f.Last) }).Has(diagnose.LogJoined, diagnose.LogSynced)
 		steady := to.Sub(from) <= time.Duration(beats.countLines(diagnose.LogHeartbeatRebal, diagnose.LogAlreadyRebalance))*beat
+
 		return lost.Detail == logcause.WhileRevoking || (!from.IsZero() && lost.First.Sub(from) >= least && lost.First.Sub(to) <= beat && steady && !joined)
 	})
 }
@@ -50,12 +53,14 @@ func (c Scope) measureRebalance() (longest time.Duration) {
 		earlier := c.Where(func(f diagnose.LogFinding) bool { return !f.First.After(end) })
 		_, began := earlier.findTimeSpan(diagnose.LogRebalanceBegan)
 		_, reset := earlier.findTimeSpan(diagnose.LogGroupEmpty, diagnose.LogGroupLoaded)
+
 		// An excerpt may lack the line with which the last one began.
 		paired := end.Equal(first) || (began.After(first) && earlier.countLines(diagnose.LogRebalanceBegan) >= c.countLines(diagnose.LogStabilized))
 		if began.After(reset) && paired {
 			longest = max(longest, end.Sub(began))
 		}
 	}
+
 	return longest
 }
 
@@ -87,16 +92,19 @@ func (s *Log) NormalStart() []diagnose.Finding {
 		}
 		return !slices.Contains(starting, f.Kind) || (f.Kind == diagnose.LogRejoin && !c.joinedAfter(f))
 	})
+
 	// Starts that are minutes apart may be those of a crash loop.
 	if len(unusual.at) > 0 || c.measureDuration(ready...) > 2*sameEvent {
 		return nil
 	}
+
 	if c.Has(diagnose.LogNoOffset) {
 		r.urgency = diagnose.CanWait
 		r.beside = []diagnose.LogKind{diagnose.LogNoOffset}
 		r.says += " The group had no committed offset: it is new, or its offsets have expired."
 		r.decides = "whether the group is new; if not, where auto.offset.reset has put it"
 	}
+
 	return c.applyFirstRule([]rule{r})
 }
 

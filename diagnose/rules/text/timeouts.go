@@ -31,13 +31,16 @@ func (s *Log) relateTimeouts() {
 		if !logcause.WaitsForGroup(waited.Cause) && waited.Cause != logcause.FetchTimeout {
 			continue
 		}
+
 		meanwhile := func(f diagnose.LogFinding) bool {
 			return f.First.IsZero() || waited.First.IsZero() || (f.First.Sub(waited.Last) < sameEvent && waited.First.Sub(f.Last) < sameEvent)
 		}
+
 		if slices.ContainsFunc(lines, func(f diagnose.LogFinding) bool { return meanwhile(f) && isOtherTimeout(f, waited.Cause) }) {
 			s.All[i].Cause = ""
 			continue
 		}
+
 		for j, f := range lines {
 			follows := f.Kind == diagnose.LogCoordinatorLost || (f.Kind == diagnose.LogLeaderDisconnect && waited.Cause == logcause.JoinTimeout)
 			if follows && logcause.WaitsForGroup(waited.Cause) && s.Of[i] == s.Of[j] && meanwhile(f) {
@@ -66,6 +69,7 @@ func (s *Log) fitTimeout(l *errorLines) {
 	if names := l.Settings[line.By]; names != "" {
 		l.Check += " (" + names + ")"
 	}
+
 	switch l.Kind {
 	case diagnose.LogReadTimeout: // every Go client words it alike, and the playbook's step is Sarama's
 		l.Playbook = slices.ContainsFunc(s.All, func(f diagnose.LogFinding) bool { return f.By == string(diagnose.LibrarySarama) })
@@ -81,6 +85,7 @@ func describeRefusedSession(f diagnose.LogFinding, general string) string {
 	high := time.Duration(f.High) * time.Millisecond
 	least, minimum := describeLimit(f.Min, minSession, "min")
 	most, maximum := describeLimit(f.Max, maxSession, "max")
+
 	switch short, long := low > 0 && low < least, high > most; {
 	case short && !long:
 		return "Its session timeout of " + formatSetting(low) + " is below " + minimum + ". Use a longer one."
@@ -91,6 +96,7 @@ func describeRefusedSession(f diagnose.LogFinding, general string) string {
 	case low > 0 && low == high:
 		return "Its session timeout of " + formatSetting(low) + " fits Kafka's defaults, so these brokers have their own group.min.session.timeout.ms or group.max.session.timeout.ms."
 	}
+
 	return general
 }
 
@@ -122,10 +128,12 @@ func (c Scope) findFetchTimeout() time.Duration {
 		if f.Count < leastLines || f.By != string(diagnose.LibraryJava) || strings.HasPrefix(f.Client, "ReplicaFetcher") { // a follower has other settings
 			continue
 		}
+
 		timeouts := []time.Duration{requestTimeout}
 		if f.High > 0 {
 			timeouts = []time.Duration{time.Duration(f.Low) * time.Millisecond, time.Duration(f.High) * time.Millisecond}
 		}
+
 		interval := f.Last.Sub(f.First) / time.Duration(f.Count-1)
 		for _, timeout := range timeouts {
 			if timeout > early && interval >= timeout-early && interval <= timeout+backoff {
@@ -133,6 +141,7 @@ func (c Scope) findFetchTimeout() time.Duration {
 			}
 		}
 	}
+
 	return 0
 }
 
@@ -147,15 +156,18 @@ func (c Scope) listFetchFailures() []diagnose.LogFinding {
 			isOwn := sum.Client == f.Client && sum.Origin == f.Origin
 			return isOwn && sum.Node != nil && f.Node != nil && *sum.Node == *f.Node
 		})
+
 		if at < 0 {
 			sums = append(sums, f)
 			continue
 		}
+
 		sum := &sums[at]
 		sum.Count, sum.Last = sum.Count+f.Count, facts.Latest(sum.Last, f.Last)
 		if f.First.Before(sum.First) {
 			sum.First = f.First
 		}
 	}
+
 	return append(single, sums...)
 }

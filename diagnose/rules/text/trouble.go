@@ -61,6 +61,7 @@ func (s *Log) reconnectedAfter(since time.Time, node *int32) bool {
 		}
 		return f.Kind != diagnose.LogFetchUnknown || node == nil || f.Node == nil || *f.Node == *node
 	})
+
 	_, last := c.findTimeSpan(diagnose.LogCoordinatorFound, diagnose.LogJoined, diagnose.LogSynced, diagnose.LogNotCoordinator, diagnose.LogFetchUnknown)
 	return !since.IsZero() && last.After(since)
 }
@@ -78,6 +79,7 @@ func (s *Log) listTroubles() []*errorLines {
 		if cause == nil || (s.E.Target.Group != "" && s.Of[i] != "" && s.Of[i] != s.E.Target.Group) {
 			continue
 		}
+
 		id := cause.Name() + strings.Join(strings.FieldsFunc(f.Detail, unicode.IsDigit), "")
 		l := said[id]
 		if l == nil {
@@ -87,21 +89,25 @@ func (s *Log) listTroubles() []*errorLines {
 			}
 			said[id], all = l, append(all, l)
 		}
+
 		l.count = l.count + f.Count
 		l.at = append(l.at, i)
 		l.severe = l.severe || f.Level == "ERROR" || f.Level == "FATAL"
 		l.fatal = l.fatal || f.Fatal
 		l.warns = l.warns || f.Level == "WARN" || f.Level == ""
 	}
+
 	for _, l := range all {
 		l.first, l.last = Scope{S: s, at: l.at}.findTimeSpan(l.Kind)
 		l.latest = Scope{S: s, at: l.at}.findLatestEpisode(episodePause)
 		s.weighTrouble(l)
 		s.raiseStandstill(l)
 	}
+
 	slices.SortStableFunc(all, func(a, b *errorLines) int {
 		return cmp.Or(cmp.Compare(a.rankByDetail(), b.rankByDetail()), cmp.Compare(a.Rank, b.Rank), cmp.Compare(b.weight, a.weight), cmp.Compare(b.count, a.count))
 	})
+
 	return all
 }
 
@@ -130,6 +136,7 @@ func (s *Log) weighTrouble(l *errorLines) {
 	l.Means, l.Check = rewordSettings(l.Means, library), rewordSettings(l.Check, library)
 	s.fitTimeout(l)
 	s.fitRebalance(l)
+
 	switch {
 	case l.isCrash():
 		l.Urgency = diagnose.Today
@@ -150,6 +157,7 @@ func (s *Log) weighTrouble(l *errorLines) {
 		l.over = true
 		l.Urgency = diagnose.CanWait
 		l.Means = "It was reached again afterwards, so that broker was restarted, or the network to it failed for a while."
+
 		if l.Kind != diagnose.LogNoCoordinator {
 			l.Headline = "A broker couldn't be reached for a while"
 			l.Class = diagnose.BrokerDown
@@ -188,9 +196,11 @@ func (s *Log) describeTroubles(all []*errorLines) []logged {
 		same := func(x *errorLines) bool {
 			return x.Rank == l.Rank && (x.Urgency == l.Urgency || ((x.fatal || l.fatal) && l.Kind != diagnose.LogOtherError))
 		}
+
 		if slices.ContainsFunc(all[:i], func(x *errorLines) bool { return same(x) || x.makesRedundant(l) }) {
 			continue
 		}
+
 		var at []int
 		var last time.Time
 		for _, x := range all[i:] {
@@ -198,20 +208,25 @@ func (s *Log) describeTroubles(all []*errorLines) []logged {
 				at, last = append(at, x.at[0]), facts.Latest(last, x.last)
 			}
 		}
+
 		if l.Class == diagnose.ClientMisconfigured && slices.ContainsFunc(all, func(x *errorLines) bool { return x.Class == diagnose.BrokerError && l.isMoreExactThan(x) }) {
 			l.Class = diagnose.BrokerError // the setting is a broker's
 		}
+
 		if l.Ends {
 			at = s.explainEnd(l, all, at)
 		} else if l.fatal {
 			l.addAftermath(all)
 		}
+
 		f := s.describeTrouble(l, at[:min(len(at), maxWordings)])
 		if slices.ContainsFunc(all[i+1:], l.causedUrgentEffect) {
 			f.Urgency = diagnose.ActNow
 		}
+
 		out = append(out, logged{f, last})
 	}
+
 	return out
 }
 
@@ -229,9 +244,11 @@ func (s *Log) explainEnd(end *errorLines, all []*errorLines, cited []int) []int 
 	if i < 0 {
 		i = slices.IndexFunc(all, func(x *errorLines) bool { return x.Weak && x.severe && end.endsWith(x) && x.at[0] < end.at[0] })
 	}
+
 	if i < 0 {
 		return cited
 	}
+
 	why := all[i]
 	if !why.fatal {
 		end.Means += ` Before it: "` + s.All[why.at[0]].Detail + `".`
@@ -239,16 +256,20 @@ func (s *Log) explainEnd(end *errorLines, all []*errorLines, cited []int) []int 
 			end.Check = "that earlier error first, then whether the process runs again"
 			end.Playbook = false
 		}
+
 		return append(cited[:1], why.at[0])
 	}
+
 	end.count = why.count
 	end.at = why.at
+
 	// A row with a headline knows what ended, and its step is better than one guessed from words.
 	if why.Kind != diagnose.LogOtherError || (why.IsTheme() && end.Headline == "") {
 		end.Means = joinSentences(end.Means, why.DescribeGuess(), why.Means)
 		end.Check = why.Check
 		end.Playbook = false
 	}
+
 	return append(cited[:1], why.at[0])
 }
 
@@ -286,6 +307,7 @@ func (s *Log) describeTrouble(l *errorLines, at []int) diagnose.Finding {
 		Answer: diagnose.Yes, Subject: "log", Headline: s.addCountAndTime(l, s.All[l.at[0]].Detail), Summary: l.Means, Urgency: l.Urgency, Decides: l.Check,
 		Alternatives: l.Alternatives, NamesOpen: true, Missing: []string{OnlyText}, Citations: Scope{S: s}.citeLines(at),
 	}
+
 	if line := s.All[l.at[0]]; l.Headline != "" {
 		brokers := cmp.Or(Scope{S: s, at: l.at}.nameBrokers(l.Kind), "a broker")
 		o.Headline = nameTopic(strings.Replace(l.Headline, "{broker}", brokers, 1), line.Topic)
@@ -295,6 +317,7 @@ func (s *Log) describeTrouble(l *errorLines, at []int) diagnose.Finding {
 			o.Summary += " Logged: " + s.addCountAndTime(l, "this error") + "."
 		}
 	}
+
 	if l.IsTheme() {
 		o.Summary = joinSentences("I don't know this exact error.", l.DescribeGuess(), o.Summary)
 	}
@@ -304,14 +327,17 @@ func (s *Log) describeTrouble(l *errorLines, at []int) diagnose.Finding {
 	if l.Kind == diagnose.LogOtherError {
 		o.Summary = strings.TrimSpace(logcause.DescribeOrigin(s.All[l.at[0]].Sample, l.fatal) + " " + o.Summary)
 	}
+
 	if l.Class == diagnose.Undecided || l.Guess {
 		o.Answer = diagnose.Unknown
 	}
+
 	if !l.Playbook {
 		o.Facts = []diagnose.Fact{diagnose.FactText(logcause.FactName, l.Name())}
 	} else if l.Class.Decides() && slices.ContainsFunc(logcause.All(), func(c *logcause.Cause) bool { return c.Playbook && c.Class == l.Class && c.Kind != l.Kind }) {
 		o.Facts = []diagnose.Fact{diagnose.FactText("reason", string(l.Kind))} // the class has a step for each
 	}
+
 	return diagnose.NewFinding(l.Class, o, nil)
 }
 
@@ -324,6 +350,7 @@ func (l *errorLines) fitQuote(line string) string {
 	const cardWords, least = 52, 6
 	words := strings.Fields(line)
 	room := cardWords - len(strings.Fields(l.Means+" "+l.Check))
+
 	switch {
 	case len(say.Moments(line)) > 0: // a card would rewrite them
 		return ""
@@ -332,6 +359,7 @@ func (l *errorLines) fitQuote(line string) string {
 	case room < least:
 		return ""
 	}
+
 	return strings.Join(slices.Concat(words[:room/3], []string{"…"}, words[len(words)-(room-room/3):]), " ")
 }
 
@@ -347,6 +375,7 @@ func (s *Log) addCountAndTime(l *errorLines, words string) string {
 	if l.count > 1 {
 		words = say.Count(l.count) + " × " + words
 	}
+
 	if !l.first.IsZero() {
 		form := "15:04"
 		if s.E.LogText.To.Sub(s.E.LogText.From) > 24*time.Hour {
@@ -354,5 +383,6 @@ func (s *Log) addCountAndTime(l *errorLines, words string) string {
 		}
 		words += ", since " + l.first.Format(form)
 	}
+
 	return words
 }

@@ -106,6 +106,7 @@ func AllMembers(g *diagnose.Group) iter.Seq[diagnose.RecordMember] {
 				}
 			}
 		}
+
 		for _, s := range g.Snapshots {
 			for _, m := range s.Members {
 				if !yield(diagnose.RecordMember{ID: m.ID, InstanceID: m.InstanceID, ClientID: m.ClientID, Host: m.Host, Partitions: m.Partitions}) {
@@ -191,6 +192,7 @@ func LastAssignor(g *diagnose.Group) string {
 	if record, found := LastRecord(g); found && g.History.Usable() {
 		return record.Assignor
 	}
+
 	return ""
 }
 
@@ -225,9 +227,11 @@ func ListGenerations(g *diagnose.Group, from, to time.Time) (generations []diagn
 		n := len(generations)
 		isSameGeneration := n > 0 && generations[n-1].Generation == record.Generation
 		isLaterBaseline := n == 1 && record.At.Before(from)
+
 		if isSameGeneration || isLaterBaseline {
 			generations = generations[:n-1]
 		}
+
 		generations = append(generations, record)
 	}
 
@@ -244,15 +248,18 @@ func FindAssignment(g *diagnose.Group, p diagnose.TopicPartition, owner string) 
 		}
 		return at
 	}
+
 	if len(g.Snapshots) > 1 { // the only one says nothing of the time before it
 		state, _ := State(g)
 		at = state.At
 	}
+
 	for _, r := range records {
 		if r.At.After(at) {
 			at = r.At
 		}
 	}
+
 	return at
 }
 
@@ -272,9 +279,11 @@ func FindLossOfPartitions(g *diagnose.Group) (at time.Time, path string, found b
 	for i > 0 && !slices.ContainsFunc(records[i-1].Members, func(m diagnose.RecordMember) bool { return len(m.Partitions) > 0 }) {
 		i--
 	}
+
 	if i == 0 || i == len(records) || len(records[i].Members) == 0 {
 		return time.Time{}, "", false
 	}
+
 	return records[i].At, diagnose.PathOfGroup(g.ID, fmt.Sprintf("history.records[%d]", i)), true
 }
 
@@ -287,9 +296,11 @@ func ListTopics(g *diagnose.Group) (topics []string) {
 			}
 		}
 	}
+
 	for _, c := range g.History.Commits {
 		topics = append(topics, c.Topic)
 	}
+
 	return topics
 }
 
@@ -322,6 +333,7 @@ func CountMostCommitsAfter(g *diagnose.Group, at time.Time) (most int) {
 			most = max(most, counts[c.TopicPartition])
 		}
 	}
+
 	return most
 }
 
@@ -340,5 +352,6 @@ func FindLag(g *diagnose.Group, at time.Time) diagnose.LagPoint {
 		}
 		found = p
 	}
+
 	return found
 }

@@ -15,12 +15,15 @@ func SumCommitsWhileLevel(g *diagnose.Group, topic string, now time.Time) (sums 
 	if !g.Progress.OK() || !g.History.OK() || !g.LagReading.OK() || len(parts) == 0 || g.Progress.Rest.Partitions > 0 || len(g.Lag) < 2 {
 		return nil
 	}
+
 	first := g.Lag[0]
 	last := g.Lag[len(g.Lag)-1]
 	level := float64(last.EndTotal-first.EndTotal) * levelWithin.Seconds() / max(1, last.At.Sub(first.At).Seconds())
+
 	if slices.ContainsFunc(g.Lag, func(p diagnose.LagPoint) bool { return float64(p.Total) > level }) {
 		return nil
 	}
+
 	for at := now; now.Sub(at) <= longest; at = at.Add(-time.Minute) {
 		sum := diagnose.Sample{T: at}
 		for _, p := range parts {
@@ -30,7 +33,9 @@ func SumCommitsWhileLevel(g *diagnose.Group, topic string, now time.Time) (sums 
 			}
 			sum.V += float64(c.Offset)
 		}
+
 		sums = slices.Insert(sums, 0, sum)
 	}
+
 	return sums
 }

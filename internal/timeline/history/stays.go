@@ -38,6 +38,7 @@ func ListStays(g *diagnose.Group) []Stay {
 			note(member, record.At)
 		}
 	}
+
 	for _, snapshot := range g.Snapshots {
 		for _, member := range snapshot.Members {
 			note(diagnose.RecordMember{ID: member.ID, ClientID: member.ClientID, Host: member.Host}, snapshot.At)

@@ -67,16 +67,19 @@ func (k *checker) checkAlertmanager(c alertmanagerConfig) {
 			k.add(field, "must start with http:// or https:// and name a host")
 		}
 	}
+
 	check("alertmanager.url", c.URL, c.URL != "" && c.PostIncidents)
 	for i, address := range c.URLs {
 		check(fmt.Sprintf("alertmanager.urls[%d]", i), address, true)
 	}
+
 	if c.PostIncidents && len(c.ListURLs()) == 0 {
 		k.add("alertmanager.post_incidents", `needs urls, for example urls: ["http://alertmanager:9093"]`)
 	}
 	if c.PostAlerted && !c.PostIncidents {
 		k.add("alertmanager.post_alerted_incidents", "needs post_incidents: true")
 	}
+
 	k.checkAlertmanagerSigV4(c)
 }
 
@@ -104,9 +107,11 @@ func (k *checker) checkSlack(c Config, getenv func(string) string) {
 	if err == nil {
 		err = resolved.Validate()
 	}
+
 	if err == nil || c.Server.WithoutSlack {
 		return
 	}
+
 	lines := strings.Split(err.Error(), "\n")
 	switch {
 	case c.hasSlackToken(getenv):
@@ -115,6 +120,7 @@ func (k *checker) checkSlack(c Config, getenv func(string) string) {
 	default:
 		lines[0] += ". Incidents must go somewhere: to run without Slack, set alertmanager.post_incidents"
 	}
+
 	for _, line := range lines {
 		k.errs("slack", errors.New(strings.TrimPrefix(line, "slack: ")))
 	}
@@ -129,6 +135,7 @@ func NewAlertmanager(c alertmanagerConfig) (all alertmanager.Instances, err erro
 		}
 		all = append(all, alertmanager.NewClient(address, client))
 	}
+
 	return all, nil
 }
 

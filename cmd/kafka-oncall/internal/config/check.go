@@ -46,6 +46,7 @@ func (k *checker) errs(field string, err error) {
 	if err == nil {
 		return
 	}
+
 	for _, line := range strings.Split(err.Error(), "\n") {
 		line = strings.TrimSpace(line)
 		key, text, ok := strings.Cut(line, ": ")
@@ -53,6 +54,7 @@ func (k *checker) errs(field string, err error) {
 			k.add(field, "%s", line)
 			continue
 		}
+
 		k.add(strings.TrimPrefix(field+"."+key, "."), "%s", text)
 	}
 }
@@ -68,6 +70,7 @@ func (c Config) check() []playbooks.Problem {
 	if len(c.Clusters) == 0 {
 		k.add("clusters", "is empty: name at least one cluster")
 	}
+
 	names := map[string]bool{}
 	urls := map[string]int{}
 	for i, cl := range c.Clusters {
@@ -75,24 +78,30 @@ func (c Config) check() []playbooks.Problem {
 		if names[cl.Name] {
 			k.add(fmt.Sprintf("clusters[%d].name", i), "the name %q is used twice", cl.Name)
 		}
+
 		names[cl.Name] = true
 		urls[cl.Prometheus.URL]++
 	}
+
 	for i, cl := range c.Clusters {
 		if cl.Prometheus.URL != "" && urls[cl.Prometheus.URL] > 1 && cl.Prometheus.Selector == "" {
 			k.add(fmt.Sprintf("clusters[%d].prometheus", i),
 				"selector is missing: several clusters share this Prometheus, for example selector: '{cluster=%q}'", cl.Name)
 		}
 	}
+
 	k.limits(c.Limits)
 	if levels := []string{"debug", "info", "warn", "error"}; !slices.Contains(levels, c.Log.Level) {
 		k.add("log.level", "%q is not debug, info, warn or error%s", c.Log.Level, nearest.DidYouMean(c.Log.Level, levels))
 	}
+
 	if !slices.Contains([]string{"json", "text"}, c.Log.Format) {
 		k.add("log.format", "%q is not json or text", c.Log.Format)
 	}
+
 	k.playbooks(c.PlaybooksDir)
 	strictyaml.Sort(k.problems)
+
 	return k.problems
 }
 
@@ -106,44 +115,53 @@ func (k *checker) cluster(field string, c Cluster) {
 	if c.Budget < time.Second || c.Budget > time.Minute {
 		k.add(field+".budget", "must be 1s to 1m")
 	}
+
 	if c.History.MaxMB < 0 {
 		k.add(field+".history.max_mb", "must be positive")
 	}
 	if n := c.History.FollowKBPerSecond; n < 0 || (n == 0 && k.doc.Has("$."+field+".history.follow_kb_per_second")) {
 		k.add(field+".history.follow_kb_per_second", "must be positive; on_demand: true stops the following")
 	}
+
 	for i, p := range c.Groups {
 		if err := p.Validate(); err != nil {
 			k.add(fmt.Sprintf("%s.groups[%d]", field, i), "%v", err)
 		}
 	}
+
 	for i, p := range c.Topics {
 		if err := p.Validate(); err != nil {
 			k.add(fmt.Sprintf("%s.topics[%d]", field, i), "%v", err)
 		}
 	}
+
 	before := len(k.problems)
 	if tls := "$." + field + ".kafka.tls"; k.doc.Has(tls) && !k.doc.Has(tls+".enabled") {
 		k.add(field+".kafka.tls", "does not say whether TLS is on: write enabled: true, or leave the block out")
 	}
+
 	k.errs(field+".kafka", c.Kafka.Validate())
 	if len(k.problems) == before {
 		k.kafka(field+".kafka", c.Kafka)
 	}
+
 	if c.Connect.URL != "" {
 		_, err := collect.NewConnect(c.Connect)
 		k.errs(field+".connect", err)
 	}
+
 	if c.Loki.URL != "" || len(c.Loki.Queries) > 0 {
 		_, err := collect.NewLoki(c.Loki)
 		k.errs(field+".loki", err)
 	}
+
 	if c.Prometheus.URL == "" {
 		if c.Prometheus.Selector != "" {
 			k.add(field+".prometheus", "url is missing: give it, or leave the block out")
 		}
 		return
 	}
+
 	_, err := collect.NewPrometheus(c.Prometheus, slog.New(slog.DiscardHandler))
 	k.errs(field+".prometheus", err)
 }
@@ -168,6 +186,7 @@ func (k *checker) limits(l diagnose.Limits) {
 			k.add("limits."+x.key, "must be above 0 and at most 1")
 		}
 	}
+
 	for _, x := range []struct {
 		key   string
 		value int64
@@ -181,6 +200,7 @@ func (k *checker) limits(l diagnose.Limits) {
 			k.add("limits."+x.key, "must be above 0")
 		}
 	}
+
 	if l.MinWindowSeconds < 3*l.WaveSeconds {
 		k.add("limits.min_window_seconds", "must be at least three times wave_seconds, or a window can fall into a silence")
 	}
@@ -191,10 +211,12 @@ func (k *checker) playbooks(dir string) {
 	if dir == "" {
 		return
 	}
+
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
 		k.add("playbooks_dir", "is not a folder that can be read")
 		return
 	}
+
 	problems, _ := LintPlaybooks(dir)
 	k.problems = append(k.problems, problems...)
 }
@@ -205,28 +227,35 @@ func (c Config) CheckServe(getenv func(string) string) []playbooks.Problem {
 	if _, port, err := net.SplitHostPort(c.Server.Listen); err != nil || port == "" {
 		k.add("listen", "%q is not an address such as :8080", c.Server.Listen)
 	}
+
 	k.errs("", c.Server.Validate())
 	if _, err := c.StorePassword(); err != nil {
 		k.add("store_password_file", "cannot be read: %v", say.FileError(err))
 	} else if c.StorePasswordFile != "" && !store.IsPostgres(c.Server.Store) {
 		k.add("store_password_file", "is for PostgreSQL, and store names a file")
 	}
+
 	if _, err := c.Server.Labels.Compile(nil); err != nil {
 		k.add("labels.broker_pod", "is not a regular expression: %v", err)
 	}
+
 	k.channels(c)
 	k.checkAlertmanager(c.Alertmanager)
 	if u, err := url.Parse(c.ExternalURL); c.ExternalURL != "" && (err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "") {
 		k.add("external_url", "must start with http:// or https:// and name a host")
 	}
+
 	k.tokens("webhook", c.Webhook.BearerTokenFiles)
 	k.tokens("api", c.API.BearerTokenFiles)
 	passwords := k.webConfig(c)
+
 	if len(c.Webhook.BearerTokenFiles) == 0 && !passwords && !c.Webhook.Open && !IsLoopback(c.Server.Listen) {
 		k.add("webhook", "everybody who reaches %s could send alerts: name a token file in bearer_token_files, listen on 127.0.0.1, or write open: true", c.Server.Listen)
 	}
+
 	k.checkSlack(c, getenv)
 	strictyaml.Sort(k.problems)
+
 	return k.problems
 }
 
@@ -236,27 +265,33 @@ func (k *checker) webConfig(c Config) bool {
 	if file == "" {
 		return false
 	}
+
 	var content struct {
 		Users map[string]string `yaml:"basic_auth_users"`
 	}
 	data, err := textfile.Read(file, maxConfigFile)
+
 	if _, p := strictyaml.Parse(data); p != nil {
 		p.File = file
 		err = errors.New(p.String())
 	}
+
 	if err == nil {
 		err = web.Validate(file)
 	}
 	if err == nil {
 		err = yaml.Unmarshal(data, &content)
 	}
+
 	if err != nil {
 		k.add("web_config_file", "%v", say.FileError(err))
 		return false
 	}
+
 	if len(content.Users) == 0 {
 		return false
 	}
+
 	// They are asked for everywhere on this address, and a request can prove one thing only.
 	if len(c.Webhook.BearerTokenFiles) > 0 {
 		k.add("webhook.bearer_token_files", "can't be used beside basic_auth_users of web_config_file: Alertmanager sends a token or a password; remove one of the two")
@@ -267,6 +302,7 @@ func (k *checker) webConfig(c Config) bool {
 	if c.Slack.SigningSecretFile != "" {
 		k.add("slack.signing_secret_file", "can't be used beside basic_auth_users of web_config_file: Slack sends no password; use an app token")
 	}
+
 	return true
 }
 
@@ -299,16 +335,20 @@ func (k *checker) channels(c Config) {
 			k.add(field, "%v", err)
 		}
 	}
+
 	if c.Server.Channel != c.Slack.DefaultChannel {
 		check("channel", c.Server.Channel)
 	}
+
 	check("fallback_channel", c.Server.Fallback)
 	for i, t := range c.Server.Teams {
 		check(fmt.Sprintf("teams[%d].channel", i), t.Channel)
 	}
+
 	for i, r := range c.Server.Routes {
 		check(fmt.Sprintf("routes[%d].channel", i), r.Channel)
 	}
+
 	for i, cl := range c.Clusters {
 		for j, ch := range cl.Channels {
 			check(fmt.Sprintf("clusters[%d].channels[%d]", i, j), ch)

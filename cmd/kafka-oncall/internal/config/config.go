@@ -158,31 +158,39 @@ func LoadEdited(file string, getenv func(string) string, edit func(*Config) erro
 	if err != nil {
 		return Config{}, fmt.Errorf("read the configuration: %w", err)
 	}
+
 	c := Default()
 	c.File = file
 	doc, ps := strictyaml.Decode(file, data, &c)
+
 	if len(ps) > 0 {
 		return c, playbooks.Problems(ps)
 	}
+
 	c.Doc = doc
 	c.override(getenv)
 	c.relativeTo(filepath.Dir(file))
+
 	if err := edit(&c); err != nil {
 		return c, err
 	}
+
 	for i := range c.Clusters {
 		c.Clusters[i].WithDefaults()
 		c.Clusters[i].Kafka, _ = c.Clusters[i].Kafka.Resolve() // check reports the error, with its place
 		c.Server.Clusters = append(c.Server.Clusters, bot.Cluster{Name: c.Clusters[i].Name, Channels: c.Clusters[i].Channels, OpenThreads: c.Clusters[i].Watch.OpenThreads})
 	}
+
 	if c.Server.Channel == "" {
 		c.Server.Channel = c.Slack.DefaultChannel
 	}
+
 	c.chooseOutlets(getenv)
 	ps = c.loadTeams()
 	if ps = append(ps, c.check()...); len(ps) > 0 {
 		return c, playbooks.Problems(ps)
 	}
+
 	return c, nil
 }
 
@@ -206,12 +214,15 @@ func (c *Config) relativeTo(dir string) {
 			*p = filepath.Join(dir, *p)
 		}
 	}
+
 	for i := range c.Webhook.BearerTokenFiles {
 		join(&c.Webhook.BearerTokenFiles[i])
 	}
+
 	for i := range c.API.BearerTokenFiles {
 		join(&c.API.BearerTokenFiles[i])
 	}
+
 	join(&c.PlaybooksDir)
 	join(&c.TeamsFile)
 	join(&c.Server.WebConfigFile)
@@ -220,11 +231,13 @@ func (c *Config) relativeTo(dir string) {
 	join(&c.Slack.BotTokenFile)
 	join(&c.Slack.AppTokenFile)
 	join(&c.Slack.SigningSecretFile)
+
 	for i := range c.Clusters {
 		c.Clusters[i].Prometheus.HTTP.SetDirectory(dir)
 		c.Clusters[i].Loki.HTTP.SetDirectory(dir)
 		c.Clusters[i].Connect.HTTP.SetDirectory(dir)
 		k := &c.Clusters[i].Kafka
+
 		for _, p := range []*string{
 			&k.CommandConfig, &k.TLS.CAFile, &k.TLS.CertFile, &k.TLS.KeyFile, &k.SASL.PasswordFile,
 			&k.SASL.OAuth.TokenFile, &k.SASL.OAuth.CAFile, &k.SASL.OAuth.ClientSecretFile,
@@ -242,12 +255,15 @@ func ReadTokens(files []string) ([]slack.Secret, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		t := strings.TrimSpace(string(b))
 		if t == "" {
 			return nil, fmt.Errorf("%s is empty", f)
 		}
+
 		tokens = append(tokens, slack.Secret(t))
 	}
+
 	return tokens, nil
 }
 
@@ -257,10 +273,12 @@ func (c Config) StorePassword() (slack.Secret, error) {
 	if c.StorePasswordFile == "" {
 		return "", nil
 	}
+
 	b, err := textfile.Read(c.StorePasswordFile, textfile.MaxSecret)
 	if err != nil {
 		return "", fmt.Errorf("read the database's password: %w", err)
 	}
+
 	return slack.Secret(strings.TrimSpace(string(b))), nil
 }
 
@@ -283,9 +301,11 @@ func (c Config) Cluster(name string) (Cluster, error) {
 		}
 		names = append(names, x.Name)
 	}
+
 	if name == "" {
 		return Cluster{}, fmt.Errorf("name a cluster with --cluster: %s", strings.Join(names, ", "))
 	}
+
 	return Cluster{}, fmt.Errorf("there is no cluster %q in %s%s; it has: %s", name, c.File, nearest.DidYouMean(name, names), strings.Join(names, ", "))
 }
 

@@ -30,6 +30,7 @@ func describeStray(pattern string) string {
 	invisible := strings.IndexFunc(pattern, func(r rune) bool {
 		return (r != ' ' && unicode.IsSpace(r)) || unicode.IsControl(r) || unicode.Is(unicode.Cf, r)
 	})
+
 	switch {
 	case strings.Trim(pattern, quotes) != pattern:
 		return `has typographic quotes, which count as part of the name: type plain ones (")`
@@ -42,6 +43,7 @@ func describeStray(pattern string) string {
 	case strings.ContainsAny(pattern, "‐‑–—"):
 		return "has a typographic dash: type a plain one (-)"
 	}
+
 	return ""
 }
 
@@ -58,6 +60,7 @@ func describeGlob(pattern, label string) string {
 	const oneEach = "write one entry for each pattern"
 	plain := globEscape.ReplaceAllString(pattern, "?")
 	literal := strings.NewReplacer("*", "", "?", "", `\`, "").Replace(plain)
+
 	switch stray := describeStray(pattern); {
 	case stray != "":
 		return stray
@@ -70,6 +73,7 @@ func describeGlob(pattern, label string) string {
 	case label == topicLabel && notInTopic.MatchString(literal):
 		return describeNeeded(notInTopic.FindString(literal), label, "a name has letters, digits and . _ - only; "+oneEach)
 	}
+
 	return ""
 }
 
@@ -85,6 +89,7 @@ func describeExact(value, label, fix string) string {
 	if why := cmp.Or(describeStray(value), describeStar(value, fix)); why != "" {
 		return why
 	}
+
 	switch {
 	case strings.Contains(value, ","):
 		return describeNeeded(",", label, fix)
@@ -93,6 +98,7 @@ func describeExact(value, label, fix string) string {
 	case label == topicLabel && notInTopic.MatchString(value):
 		return describeNeeded(notInTopic.FindString(value), label, "a name has letters, digits and . _ - only")
 	}
+
 	return ""
 }
 
@@ -111,6 +117,7 @@ func describeRegexp(pattern, label string) string {
 	if err != nil {
 		return ""
 	}
+
 	plain := regexpEscape.ReplaceAllString(strings.ReplaceAll(pattern, `\\`, "\x00"), ".")
 	switch stray, star := describeStray(pattern), globStar.FindStringSubmatch(plain); {
 	case stray != "":
@@ -130,6 +137,7 @@ func describeRegexp(pattern, label string) string {
 	case label == topicLabel && findNonTopic(re) != "":
 		return describeNeeded(findNonTopic(re), label, "a name has letters, digits and . _ - only")
 	}
+
 	return ""
 }
 
@@ -144,5 +152,6 @@ func findNonTopic(re *syntax.Regexp) (found string) {
 		}
 	default:
 	}
+
 	return found
 }

@@ -20,14 +20,17 @@ func (k *checker) checkPatterns(c Config) {
 	k.checkRoutes(c.Server.Routes)
 	k.checkTeamPatterns(c)
 	k.checkLabels(c.Server.Labels)
+
 	for i, host := range c.Server.LinkHosts {
 		if _, err := netip.ParseAddr(host); err != nil && !hostName.MatchString(host) {
 			k.add(fmt.Sprintf("link_hosts[%d]", i), "%q never matches: write one host's name, without scheme, port or *; example.com takes in all hosts below it", host)
 		}
 	}
+
 	for _, start := range slices.Sorted(maps.Keys(c.Server.Links)) {
 		k.addMismatch("links", start, cmp.Or(describeStray(start), describeStar(start, "write the plain beginning of the link")))
 	}
+
 	for i, cl := range c.Clusters {
 		k.checkClusterPatterns(fmt.Sprintf("clusters[%d]", i), cl)
 	}
@@ -46,6 +49,7 @@ func (k *checker) checkClusterPatterns(field string, c Cluster) {
 	for i, p := range c.Topics {
 		k.addMismatch(fmt.Sprintf("%s.topics[%d].match", field, i), p.Match, describeGlob(p.Match, topicLabel))
 	}
+
 	for i, p := range c.Groups {
 		why := describeGlob(p.Match, "group")
 		for j, earlier := range c.Groups[:i] {
@@ -53,17 +57,21 @@ func (k *checker) checkClusterPatterns(field string, c Cluster) {
 				why = fmt.Sprintf("is never reached, since groups[%d] matches all of its groups and the first match holds: move it above that one", j)
 			}
 		}
+
 		k.addMismatch(fmt.Sprintf("%s.groups[%d].match", field, i), p.Match, why)
 	}
+
 	p := c.Prometheus
 	k.addMismatch(field+".prometheus.broker_id.pattern", p.BrokerID.Pattern, describeRegexp(p.BrokerID.Pattern, p.BrokerID.Label))
 	k.checkSelector(field+".prometheus.selector", p.Selector)
 	k.checkSelector(field+".prometheus.client_selector", p.ClientSelector)
 	k.checkSelector(field+".prometheus.group_selector", p.GroupSelector)
 	k.checkSelector(field+".prometheus.pod_selector", p.PodSelector)
+
 	for _, signal := range slices.Sorted(maps.Keys(p.Overrides)) {
 		k.checkSelector(fmt.Sprintf("%s.prometheus.overrides.%s", field, signal), p.Overrides[signal])
 	}
+
 	for i, query := range c.Loki.Queries {
 		k.checkSelector(fmt.Sprintf("%s.loki.queries[%d]", field, i), query)
 	}
@@ -88,9 +96,11 @@ func (k *checker) checkSelector(field, selector string) {
 		label := m[1]
 		operator := m[2]
 		quoted := m[3]
+
 		if quoted[0] == '\'' {
 			quoted = `"` + quoted[1:len(quoted)-1] + `"`
 		}
+
 		value, err := strconv.Unquote(quoted)
 		switch {
 		case err != nil, strings.Contains(value, "{{"): // filled in for each question
@@ -108,9 +118,11 @@ func (k *checker) checkRoutes(routes []bot.Route) {
 		for _, label := range slices.Sorted(maps.Keys(r.Match)) {
 			k.addMismatch(field+".match."+label, r.Match[label], describeExact(r.Match[label], label, "use match_re, with a regular expression such as payments-.* or a|b"))
 		}
+
 		for _, label := range slices.Sorted(maps.Keys(r.MatchRE)) {
 			k.addMismatch(field+".match_re."+label, r.MatchRE[label], describeRegexp(r.MatchRE[label], label))
 		}
+
 		if j := slices.IndexFunc(routes[:i], func(earlier bot.Route) bool { return coversRoute(earlier, r) }); j >= 0 {
 			k.add(field, "is never reached, since routes[%d] matches all of its alerts and the first match holds: move it above that one", j)
 		}
@@ -124,6 +136,7 @@ func coversRoute(a, b bot.Route) bool {
 			return false
 		}
 	}
+
 	for label, pattern := range a.MatchRE {
 		value, exact := b.Match[label]
 		fits, _ := regexp.MatchString("^(?:"+pattern+")$", value)
@@ -131,6 +144,7 @@ func coversRoute(a, b bot.Route) bool {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -139,20 +153,24 @@ func (k *checker) checkLabels(m alertmanager.Mapping) {
 	if re, err := regexp.Compile(m.BrokerPod); why == "" && m.BrokerPod != "" && err == nil && re.NumSubexp() != 1 {
 		why = `never gives a broker id: it needs exactly one group, as in ^kafka-(\d+)$; write other groups as (?:…)`
 	}
+
 	k.addMismatch("labels.broker_pod", m.BrokerPod, why)
 	const oneByOne = "give each value an entry of its own"
 	for _, value := range slices.Sorted(maps.Keys(m.Clusters)) {
 		k.addMismatch("labels.clusters", value, describeExact(value, "", oneByOne))
 	}
+
 	for _, value := range slices.Sorted(maps.Keys(m.Brokers)) {
 		k.addMismatch("labels.brokers", value, describeExact(value, "", oneByOne))
 	}
+
 	// Names are compared by their letters alone, so spaces and quotes do no harm.
 	for i, name := range m.Ignore {
 		if strings.ContainsAny(name, "*?,|") {
 			k.add(fmt.Sprintf("labels.ignore[%d]", i), "%q is read as the whole name of one alert, not as a pattern: list each alert by its name", name)
 		}
 	}
+
 	for i, rule := range m.Kinds {
 		for j, part := range rule.Contains {
 			if strings.ContainsAny(strings.Trim(part, ".*"), "*?,|") {

@@ -30,5 +30,6 @@ func LintPlaybooks(dir string) (problems, warnings []playbooks.Problem) {
 	case err != nil:
 		return []playbooks.Problem{{Message: err.Error()}}, nil
 	}
+
 	return playbooks.Review(set, rules.Rules())
 }

@@ -23,12 +23,14 @@ func (c Config) ListReloadedFiles() []string {
 		[]string{c.File, c.TeamsFile, c.StorePasswordFile, c.Slack.BotTokenFile, c.Slack.AppTokenFile, c.Slack.SigningSecretFile},
 		c.Webhook.BearerTokenFiles, c.API.BearerTokenFiles,
 	)
+
 	entries, _ := os.ReadDir(c.PlaybooksDir) // the reload says why it can't be read
 	for _, e := range entries {
 		if !e.IsDir() && !strings.HasPrefix(e.Name(), ".") {
 			files = append(files, filepath.Join(c.PlaybooksDir, e.Name()))
 		}
 	}
+
 	return slices.DeleteFunc(files, func(name string) bool { return name == "" })
 }
 
@@ -42,10 +44,12 @@ func (c Config) ListRestartKeys(next Config) []string {
 	c.API = next.API
 	c.Slack.BotTokenFile = next.Slack.BotTokenFile
 	c.Slack.DefaultChannel = next.Slack.DefaultChannel
+
 	if (c.Slack.AppToken == "") == (next.Slack.AppToken == "") && (c.Slack.SigningSecret == "") == (next.Slack.SigningSecret == "") {
 		c.Slack.AppTokenFile = next.Slack.AppTokenFile
 		c.Slack.SigningSecretFile = next.Slack.SigningSecretFile
 	}
+
 	c.Clusters = slices.Clone(c.Clusters)
 	for i, k := range c.Clusters {
 		if from, err := next.Cluster(k.Name); err == nil {
@@ -55,6 +59,7 @@ func (c Config) ListRestartKeys(next Config) []string {
 			}
 		}
 	}
+
 	return listDifferingKeys("", reflect.ValueOf(c), reflect.ValueOf(next))
 }
 
@@ -75,5 +80,6 @@ func listDifferingKeys(key string, a, b reflect.Value) (keys []string) {
 	default:
 		keys = append(keys, key)
 	}
+
 	return keys
 }

@@ -20,23 +20,29 @@ func (c *Config) loadTeams() []playbooks.Problem {
 	if c.TeamsFile == "" {
 		return nil
 	}
+
 	fail := func(text string) []playbooks.Problem { return []playbooks.Problem{c.Doc.At("$.teams_file", text)} }
 	if len(c.Server.Teams) > 0 {
 		return fail("can't be used beside teams: keep all teams in one place, as their order counts")
 	}
+
 	data, err := textfile.Read(c.TeamsFile, maxConfigFile)
 	if err != nil {
 		return fail(fmt.Sprintf("cannot be read: %v", say.FileError(err)))
 	}
+
 	var content struct {
 		Teams []bot.Team `yaml:"teams"`
 	}
 	doc, problems := strictyaml.Decode(c.TeamsFile, data, &content)
+
 	if len(problems) == 0 && content.Teams == nil { // a file that is being written must not take all owners away
 		return fail(c.TeamsFile + " lists no teams: begin it with teams:, or write teams: [] for none")
 	}
+
 	c.Server.Teams = content.Teams
 	c.teamsDoc = doc
+
 	return problems
 }
 
@@ -50,10 +56,12 @@ func (k *checker) checkTeamPatterns(c Config) {
 		})
 		k.checkOwned(field, "group", t, earlier, func(t bot.Team) []string { return t.Groups })
 		k.checkOwned(field, topicLabel, t, earlier, func(t bot.Team) []string { return t.Topics })
+
 		if j := slices.IndexFunc(earlier, bot.Team.TakesTheRest); j >= 0 && t.TakesTheRest() {
 			k.add(field, "gets nothing, since team %s already takes what nobody owns: give it groups, topics or other clusters", earlier[j].Name)
 		}
 	}
+
 	for i, r := range c.Server.Routes {
 		k.checkRouteCluster(fmt.Sprintf("routes[%d]", i), r, c.Clusters)
 		pattern := cmp.Or(r.Match["group"], strings.ReplaceAll(r.MatchRE["group"], ".*", "*"))
@@ -74,6 +82,7 @@ func (k *checker) checkOwned(field, kind string, t bot.Team, earlier []bot.Team,
 				why = fmt.Sprintf("is never reached, since team %s owns all of its %ss and the first match holds: move this team above that one", o.Name, kind)
 			}
 		}
+
 		k.addMismatch(fmt.Sprintf("%s.%ss[%d]", field, kind, i), pattern, why)
 	}
 }
@@ -84,10 +93,12 @@ func (k *checker) checkRouteCluster(field string, r bot.Route, clusters []Cluste
 	for _, c := range clusters {
 		names = append(names, c.Name)
 	}
+
 	known := "; there are: " + strings.Join(names, ", ")
 	if name := r.Match["cluster"]; name != "" && !slices.Contains(names, name) && describeExact(name, "cluster", "") == "" {
 		k.addMismatch(field+".match.cluster", name, "is none of the clusters"+nearest.DidYouMean(name, names)+known)
 	}
+
 	pattern := r.MatchRE["cluster"]
 	if re, err := regexp.Compile("^(?:" + pattern + ")$"); pattern != "" && err == nil && !slices.ContainsFunc(names, re.MatchString) && describeRegexp(pattern, "cluster") == "" {
 		k.addMismatch(field+".match_re.cluster", pattern, "matches none of the clusters"+known)

@@ -23,30 +23,37 @@ func (c Config) Warnings() []playbooks.Problem {
 				k.add(field+".http_client", "%s starts with a byte order mark, which is sent as part of the secret: save it as UTF-8 without one", file)
 			}
 		}
+
 		if h.TLSConfig.InsecureSkipVerify {
 			k.add(field+".http_client.tls_config.insecure_skip_verify", "any certificate is taken: whoever answers there gets the secrets of http_client")
 		}
 	}
+
 	if _, err := playbooks.ParseLayout(c.Server.Card); err != nil {
 		k.add("card", "%v; until then cards have the usual layout", err)
 	}
+
 	if c.PlaybooksDir != "" {
 		if _, ws := LintPlaybooks(c.PlaybooksDir); len(ws) > 0 {
 			k.add("playbooks_dir", "the playbooks load with %s: see kafka-oncall playbooks lint --dir %s", playbooks.Count(len(ws), "warning"), playbooks.ShellQuote(c.PlaybooksDir))
 		}
 	}
+
 	if c.Server.WithoutSlack && slices.ContainsFunc(c.Server.Teams, func(t bot.Team) bool { return t.Channel != "" }) {
 		k.add("slack", "has no token, so the teams' channels get nothing: set slack.bot_token_file and channel, or remove the teams' channels")
 	}
+
 	http("alertmanager", c.Alertmanager.HTTP)
 	for i, cl := range c.Clusters {
 		field := fmt.Sprintf("clusters[%d]", i)
 		http(field+".prometheus", cl.Prometheus.HTTP)
 		http(field+".loki", cl.Loki.HTTP)
 		http(field+".connect", cl.Connect.HTTP)
+
 		for _, warning := range cl.Kafka.Warnings() {
 			k.add(field+".kafka.command_config", "%s", warning)
 		}
+
 		switch mechanism := strings.ToUpper(strings.TrimSpace(cl.Kafka.SASL.Mechanism)); {
 		case cl.Kafka.TLS.InsecureSkipVerify:
 			k.add(field+".kafka.tls.insecure_skip_verify", "any certificate is taken: whoever answers there gets the password")
@@ -54,6 +61,7 @@ func (c Config) Warnings() []playbooks.Problem {
 			k.add(field+".kafka.sasl.mechanism", "%s without TLS sends the password as it is: set tls.enabled to true", mechanism)
 		}
 	}
+
 	k.checkPatterns(c)
 	return k.problems
 }
@@ -69,12 +77,14 @@ func listSecretFiles(h collect.HTTPClient) []string {
 	if h.BasicAuth != nil {
 		files = append(files, h.BasicAuth.UsernameFile, h.BasicAuth.PasswordFile)
 	}
+
 	if h.Authorization != nil {
 		files = append(files, h.Authorization.CredentialsFile)
 	}
 	if h.OAuth2 != nil {
 		files = append(files, h.OAuth2.ClientSecretFile)
 	}
+
 	return files
 }
 

@@ -44,12 +44,15 @@ func Run(ctx context.Context, p Scenario, f Options, stdout, stderr io.Writer) e
 		return fmt.Errorf("make a folder for the demo: %w", err)
 	}
 	defer os.RemoveAll(dir)
+
 	log := slog.New(slog.DiscardHandler)
 	if f.Verbose {
 		log = service.NewLogger(stderr, config.Log{Level: "debug", Format: "text"})
 	}
+
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+
 	g, ctx := errgroup.WithContext(ctx)
 	d := &demo{dir: dir, log: log, out: stdout, ctx: ctx, group: g, listen: map[string]string{p.Name: f.Listen}, open: map[string]*stack{}}
 	if f.Once {
@@ -60,9 +63,11 @@ func Run(ctx context.Context, p Scenario, f Options, stdout, stderr io.Writer) e
 	} else if err := d.showPage(ctx, f.Page, p); err != nil {
 		return err
 	}
+
 	if err := g.Wait(); err != nil && !errors.Is(err, context.Canceled) {
 		return err
 	}
+
 	return nil
 }
 
@@ -86,16 +91,20 @@ func (d *demo) printf(format string, args ...any) { _, _ = fmt.Fprintf(d.out, fo
 func (d *demo) startStack(p Scenario) (*stack, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	if t := d.open[p.Name]; t != nil {
 		return t, nil
 	}
+
 	d.printf("Playing: %s.\n", p.Title)
 	t, err := d.newStack(p)
 	if err != nil {
 		return nil, err
 	}
+
 	d.open[p.Name] = t
 	d.group.Go(func() error { return t.run(d.ctx) })
+
 	return t, nil
 }
 
@@ -113,12 +122,15 @@ func (d *demo) showPage(ctx context.Context, addr string, first Scenario) error 
 	if err != nil {
 		return fmt.Errorf("open the page (without --page any free port will do): %w", err)
 	}
+
 	d.printf("Open http://%s/ in a browser. Ctrl-C ends the demo.\n", ln.Addr())
 	mux := http.NewServeMux()
 	mux.Handle("GET /{$}", http.RedirectHandler("/"+first.Name+"/", http.StatusFound))
+
 	for _, p := range Scenarios() {
 		mux.Handle("/"+p.Name+"/", http.StripPrefix("/"+p.Name, d.pageHandler(p)))
 	}
+
 	srv := &http.Server{Handler: mux, ReadHeaderTimeout: 5 * time.Second}
 	context.AfterFunc(ctx, func() { _ = srv.Close() })
 	d.group.Go(func() error {
@@ -127,10 +139,12 @@ func (d *demo) showPage(ctx context.Context, addr string, first Scenario) error 
 		}
 		return nil
 	})
+
 	t, err := d.startStack(first)               // before anybody asks, so that the verdict is there
 	if err == nil && t.awaitReady(ctx) == nil { // the stack reports its own failure
 		d.printf("Its bot takes Alertmanager's webhooks at %s\n", t.webhookURL())
 	}
+
 	return err
 }
 
@@ -142,6 +156,7 @@ func (d *demo) pageHandler(p Scenario) http.Handler {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
 		}
+
 		t.slack.Page(t.front()).ServeHTTP(w, r)
 	})
 }
@@ -155,9 +170,11 @@ func (t *stack) front() slackdouble.Front {
 		Purpose: purpose, Intro: p.story + " " + p.hint, Alert: t.nameAlert(), OpensThread: true,
 		Commands: []string{"/kafka-diagnose " + p.question}, Mentions: []string{sleepQuestion, "is data lost?", "is it fixed?"},
 	}
+
 	for _, other := range Scenarios() {
 		front.Menu = append(front.Menu, slackdouble.Link{Text: other.Title, Note: other.cause, URL: "/" + other.Name + "/", Here: other.Name == p.Name})
 	}
+
 	return front
 }
 
@@ -167,6 +184,7 @@ func (d *demo) playOnce(ctx context.Context, p Scenario) error {
 	if err != nil {
 		return err
 	}
+
 	d.printf("%s\n\nPlaying: %s.\n%s\nThe bot is real, Kafka is a recording, and minutes pass in seconds. anna is on call.\n\n",
 		strings.Replace(purpose, ", and ", ",\nand ", 1), p.Title, p.story)
 	printer := newPrinter(d.out, t.slack)
@@ -175,13 +193,16 @@ func (d *demo) playOnce(ctx context.Context, p Scenario) error {
 
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
+
 	var printing sync.WaitGroup
 	printing.Go(func() { printer.follow(ctx) })
 	err = t.verifyThread(ctx)
 	cancel()
 	printing.Wait()
+
 	if err == nil {
 		d.printf("\nAs expected: %s.\n", t.label())
 	}
+
 	return err
 }

@@ -33,9 +33,11 @@ func (p *printer) follow(ctx context.Context) {
 		p.mu.Lock()
 		p.printNews()
 		p.mu.Unlock()
+
 		if ended {
 			return
 		}
+
 		select {
 		case <-ctx.Done():
 		case <-changed:

@@ -92,6 +92,7 @@ func FindScenario(name string) (Scenario, error) {
 		}
 		known = append(append(known, p.Name), p.aliases...)
 	}
+
 	return Scenario{}, fmt.Errorf("there is no scenario %q%s; there are: %s", name, nearest.DidYouMean(name, known), strings.Join(known, ", "))
 }
 
@@ -104,9 +105,11 @@ func (p Scenario) labels(about diagnose.Target) map[string]string {
 	if about.Group != "" {
 		l["group"] = about.Group
 	}
+
 	if about.Broker != nil {
 		l["broker_id"] = fmt.Sprint(*about.Broker)
 	}
+
 	return l
 }
 
@@ -125,6 +128,7 @@ func (p Scenario) Webhook(about diagnose.Target, started, ended time.Time) map[s
 	if !ended.IsZero() {
 		status = "resolved"
 	}
+
 	return map[string]any{
 		"version": "4", "groupKey": `{}:{alertname="` + p.Alert + `"}`, "truncatedAlerts": 0, "status": status, "receiver": "kafka-oncall",
 		"groupLabels": map[string]string{"alertname": p.Alert}, "commonLabels": labels, "commonAnnotations": map[string]string{},
@@ -146,19 +150,23 @@ func (t *stack) sendAlert(ctx context.Context, started, ended time.Time) error {
 	if err != nil {
 		return err
 	}
+
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, t.webhookURL(), bytes.NewReader(body))
 	if err != nil {
 		return err
 	}
+
 	req.Header.Set("Content-Type", "application/json")
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
 		return err
 	}
 	defer resp.Body.Close()
+
 	text, _ := io.ReadAll(io.LimitReader(resp.Body, 1000))
 	if resp.StatusCode != http.StatusOK {
 		return fmt.Errorf("the webhook answered %d: %s", resp.StatusCode, text)
 	}
+
 	return nil
 }

@@ -49,11 +49,13 @@ func newStack(p Scenario, listen, dir string, log *slog.Logger) (*stack, error) 
 	if err != nil {
 		return nil, err
 	}
+
 	// Moved to the moment of the repair, the evictions that later looks remember would pass for new ones.
 	rec.KeepsTimes = p.expect == diagnose.PollInterval
 	t := &stack{scenario: p, about: rec.Snapshots[0].Target, clock: playback.NewClock(beginsAgo, catchesUpWithin, p.repairTakes+p.heals+confirmsWithin)}
 	t.onAlert = func(time.Time, string) {}
 	t.player = playback.NewPlayer(rec, t.clock.Now)
+
 	// Nobody else on this machine knows the tokens.
 	tokens := slack.Config{BotToken: slack.Secret("xoxb-" + rand.Text()), AppToken: slack.Secret("xapp-" + rand.Text())}
 	t.slack, err = slackdouble.Start("127.0.0.1:0", slackdouble.Options{
@@ -62,12 +64,14 @@ func newStack(p Scenario, listen, dir string, log *slog.Logger) (*stack, error) 
 	if err != nil {
 		return nil, err
 	}
+
 	tokens.APIURL = t.slack.APIURL()
 	tokens.Connections = 1
 	if err := t.buildService(tokens, listen, filepath.Join(dir, p.Name+".db"), log); err != nil {
 		t.slack.Close()
 		return nil, err
 	}
+
 	return t, nil
 }
 
@@ -84,15 +88,18 @@ func (t *stack) buildService(tokens slack.Config, listen, store string, log *slo
 	if err != nil {
 		return err
 	}
+
 	if cfg.Slack, err = tokens.Resolve(func(string) string { return "" }); err != nil {
 		return err
 	}
+
 	t.service, err = service.New(cfg, &service.Clusters{}, words, prometheus.NewRegistry(), log, func(d *bot.Deps) {
 		d.Collector = t.player
 		d.Now = t.clock.Now
 		d.Real = t.clock.Real
 		d.Silencer = noSilencer{}
 	})
+
 	return err
 }
 
@@ -105,12 +112,15 @@ func (noSilencer) Silence(context.Context, alertmanager.Silence, time.Time) erro
 // run plays until the context ends.
 func (t *stack) run(ctx context.Context) error {
 	defer t.slack.Close()
+
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return t.service.Run(ctx) })
 	g.Go(func() error { return t.playAlerts(ctx) })
+
 	if err := g.Wait(); err != nil && !errors.Is(err, context.Canceled) {
 		return err
 	}
+
 	return nil
 }
 
@@ -126,11 +136,13 @@ func (t *stack) playAlerts(ctx context.Context) error {
 	if err := t.awaitReady(ctx); err != nil {
 		return fmt.Errorf("wait for the server: %w", err)
 	}
+
 	started := t.clock.Now()
 	t.onAlert(started, "alert fires: "+t.nameAlert())
 	if err := t.sendAlert(ctx, started, time.Time{}); err != nil {
 		return fmt.Errorf("send the alert: %w", err)
 	}
+
 	wait := t.scenario.heals
 	if t.scenario.passes {
 		if err := t.awaitWords(ctx, playbooks.TitleWhy); err != nil {
@@ -142,21 +154,26 @@ func (t *stack) playAlerts(ctx context.Context) error {
 		}
 		wait = cmp.Or(t.scenario.lingers, clearsAfter)
 	}
+
 	t.clock.Spend(healsWithin)
+
 	// The bot sleeps by the clock's earlier pace. A repeat of the alert wakes it.
 	if err := t.sendAlert(ctx, started, time.Time{}); err != nil {
 		return fmt.Errorf("repeat the alert: %w", err)
 	}
+
 	select {
 	case <-time.After(t.clock.Real(wait)):
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+
 	ended := t.clock.Now()
 	t.onAlert(ended, "alert resolved: "+t.nameAlert())
 	if err := t.sendAlert(ctx, started, ended); err != nil {
 		return fmt.Errorf("end the alert: %w", err)
 	}
+
 	return nil
 }
 
@@ -192,8 +209,10 @@ func (t *stack) awaitWords(ctx context.Context, words string) error {
 func (t *stack) awaitReady(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
+
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
+
 	for t.service.Server.Addr() == nil || !t.service.Receiver.Ready() {
 		select {
 		case <-ctx.Done():
@@ -201,6 +220,7 @@ func (t *stack) awaitReady(ctx context.Context) error {
 		case <-tick.C:
 		}
 	}
+
 	return nil
 }
 
@@ -240,14 +260,18 @@ func (t *stack) verifyThread(ctx context.Context) error {
 		}
 		return strings.Contains(last, t.label()+" · ")
 	})
+
 	if err != nil {
 		return fmt.Errorf("the expected cause was %q; the thread ends with: %s", t.label(), last)
 	}
+
 	root := t.slack.Messages(slackdouble.DefaultChannel)[0]
+
 	// A person reads why before doing anything, too.
 	if err := t.awaitWords(ctx, playbooks.TitleWhy); err != nil {
 		return fmt.Errorf("the thread should say why: %w", err)
 	}
+
 	if !t.scenario.passes {
 		if err := t.askInThread(ctx, root, sleepQuestion); err != nil {
 			return err
@@ -256,21 +280,25 @@ func (t *stack) verifyThread(ctx context.Context) error {
 			return fmt.Errorf("press Done: %w", err)
 		}
 	}
+
 	err = t.slack.Wait(ctx, "the end", func() bool {
 		thread := t.slack.Thread(root.Channel, root.TS)
 		told := t.scenario.passes || slices.ContainsFunc(thread[1:], saysEnd) // only who has acted gets a reply
 		return told && t.scenario.isLastCard(thread[0])
 	})
+
 	if err != nil {
 		return fmt.Errorf("the thread should say that it's over: %w", err)
 	}
 	if n := len(t.slack.Messages(slackdouble.DefaultChannel)); n > 1 {
 		return fmt.Errorf("%d roots were posted for one incident", n)
 	}
+
 	callsOnCall := func(remark string) bool { return strings.HasSuffix(remark, "mentions <@"+slackdouble.DefaultUser+">") }
 	if wrong := slices.DeleteFunc(t.slack.Audit(), callsOnCall); len(wrong) > 0 {
 		return fmt.Errorf("these calls break Slack's rules: %s", strings.Join(wrong, "; "))
 	}
+
 	return nil
 }
 

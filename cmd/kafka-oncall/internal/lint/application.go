@@ -24,6 +24,7 @@ func (s *setting) readApplicationKey() {
 		s.leaveToApplication()
 		return
 	}
+
 	if s.name = dotted; name != dotted { // a typed property, which may have a unit
 		s.Value = convertSpringValue(dotted, s.Value)
 	}
@@ -39,5 +40,6 @@ func hasPrefixedKeys(entries []properties.Entry) bool {
 			lead++
 		}
 	}
+
 	return lead > 0
 }

@@ -37,6 +37,7 @@ func (c *checker) checkBrokerCount(s scope) {
 		if brokers == 0 || replicas <= brokers || s.unsure(p.factor) {
 			continue
 		}
+
 		if at == nil {
 			// Many clusters have no transactions or share groups, and never miss their topics.
 			if p.factor != offsetsFactor || !c.doc.cluster.plainDefaults {
@@ -44,6 +45,7 @@ func (c *checker) checkBrokerCount(s scope) {
 			}
 			origin = " (the default of " + p.factor + ")"
 		}
+
 		c.add(Advice, at, note{
 			check: "broker-count", source: "KIP-115",
 			message: fmt.Sprintf("this file has %s, too few for %d replicas of %s%s: %s", playbooks.Count(int(brokers), "broker"), replicas, p.topic, origin, p.effect),
@@ -64,6 +66,7 @@ func (o *object) noteBrokers(kind, api string) {
 	text := func(keys ...string) string { return o.t.text(o.root, keys...) }
 	strimzi, namespace := strings.Contains(api, "strimzi.io/"), text("metadata", "namespace")+"/"
 	replicas := parseReplicas(cmp.Or(text("spec", "kafka", "replicas"), text("spec", "replicas")))
+
 	switch {
 	case strimzi && kind == "KafkaNodePool":
 		if roles, _ := o.t.joinScalars(o.t.get(o.root, "spec", "roles")); strings.Contains(roles, "broker") {
@@ -87,13 +90,16 @@ func (o *object) noteWorkload(kind, namespace string, replicas int) {
 		if d == nil || d.Kind != Broker || d.base().text("process.roles") == "controller" {
 			continue
 		}
+
 		s := d.base()
 		o.f.pooled[name] += replicas
+
 		// A Deployment is often one broker of several, each in a file of its own.
 		whole := kind == "StatefulSet"
 		if strings.Contains(s.text("process.roles"), "controller") {
 			whole = strings.Count(s.text("controller.quorum.voters"), ",") < replicas
 		}
+
 		if whole {
 			plain := plainImage.MatchString(o.t.text(container, "image")) && !o.hasAny(container, "envFrom", "command", "args")
 			o.f.kafkas = append(o.f.kafkas, kafkaResource{d, name, cluster{plainDefaults: plain}})
@@ -105,10 +111,12 @@ func (o *object) noteWorkload(kind, namespace string, replicas int) {
 func (o *object) countChartBrokers() {
 	chart := cmp.Or(o.t.get(o.root, "kafka"), o.t.get(o.root, "cp-kafka"), o.root)
 	count := cmp.Or(o.t.text(chart, "brokers"), o.t.text(chart, "replicaCount"), o.t.text(chart, "replicas"))
+
 	// Pools of nodes have default sizes that the values don't show.
 	if count == "" || o.hasAny(chart, "controller", "broker", "nodePools") {
 		return
 	}
+
 	for _, d := range o.f.docs[o.before:] {
 		d.cluster.brokers = parseReplicas(count)
 	}
@@ -148,6 +156,7 @@ func (o *object) countComposeBrokers() {
 	services := o.t.pairs(o.t.get(o.root, "services"))
 	var docs []*Doc
 	brokers := 0
+
 	for _, p := range services {
 		service := o.t.resolve(p.value)
 		d, image := o.containers[service], o.t.text(service, "image")
@@ -158,18 +167,22 @@ func (o *object) countComposeBrokers() {
 			}
 			continue
 		}
+
 		s := d.base()
 		if strings.Count(s.text("controller.quorum.voters")+s.text("zookeeper.connect"), ",") >= len(services) {
 			return // the cluster goes on in other files
 		}
+
 		if s.text("process.roles") != "controller" {
 			d.cluster.plainDefaults = plainImage.MatchString(image) && !o.hasAny(service, "env_file", "extends", "command", "entrypoint")
 			docs, brokers = append(docs, d), brokers+o.countContainers(service)
 		}
 	}
+
 	if o.hasAny(o.root, "include") {
 		return
 	}
+
 	for _, d := range docs {
 		d.cluster.brokers = brokers
 	}

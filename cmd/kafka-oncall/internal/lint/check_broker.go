@@ -18,9 +18,11 @@ func (c *checker) broker() {
 	c.checkMinISR(s)
 	c.checkBrokerCount(s)
 	c.moving(s)
+
 	if c.o.Version.Before(3, 7) {
 		return
 	}
+
 	c.newGroups(s)
 }
 
@@ -30,16 +32,20 @@ func (c *checker) slots(s scope) {
 	if x == nil || s.unsure(slotsKey) {
 		return
 	}
+
 	n, ok := x.whole(Broker)
 	if !ok || n < 0 {
 		return // said by the bounds
 	}
+
 	sharded := !c.o.Version.Before(3, 8)
 	holds := sizing.Capacity(n, sharded)
 	since := ""
+
 	if !c.o.Version.Known() {
 		since = "from Kafka 3.8 on, "
 	}
+
 	const source = "KAFKA-9401: 8 shards of slots ÷ 8 since 3.8; class FetchSessionCache"
 	switch {
 	case sizing.CacheBytes(float64(n), sizing.PartitionsAssumed) > anyHeap:
@@ -54,6 +60,7 @@ func (c *checker) slots(s scope) {
 	case holds < n && n >= sizing.DefaultSlots:
 		c.add(Warning, x, note{check: "fetch-slots", message: fmt.Sprintf("%s%d slots hold %d sessions: each of %d shards gets %d, the rest is lost", since, n, holds, sizing.Shards, holds/sizing.Shards), fix: fmt.Sprintf("%s=%d", slotsKey, roundUp8(n)), source: source})
 	}
+
 	if n < sizing.DefaultSlots {
 		rest := ""
 		if holds < n {
@@ -61,6 +68,7 @@ func (c *checker) slots(s scope) {
 		}
 		c.add(Warning, x, note{check: "fetch-slots", message: fmt.Sprintf("%d is below the default of 1,000%s. One consumer needs a slot on each broker it fetches from, and %s of heap is all that 1,000 cost at %d partitions each", n, rest, heap(sizing.DefaultSlots), sizing.PartitionsAssumed), fix: "delete the line", source: "measured: 270 B a session and 97 B a cached partition"})
 	}
+
 	if n > sizing.DefaultSlots {
 		more := ""
 		if n > sizing.PlatformSlots {
@@ -87,9 +95,11 @@ func (c *checker) groupBounds(s scope) {
 	if at == nil || s.unsure(low, high) {
 		return
 	}
+
 	l := s.number(low, c.o.Version)
 	h := s.number(high, c.o.Version)
 	const source = "class GroupCoordinator: error 26 INVALID_SESSION_TIMEOUT"
+
 	switch {
 	case l > h:
 		c.add(Error, at, note{check: "broker-bounds", message: fmt.Sprintf("%s (%s) is above %s (%s). The broker starts, and no classic consumer can join", low, millis(l), high, millis(h)), source: source + "; measured: 3.9.2 and 4.4.0 accept it"})
@@ -112,6 +122,7 @@ func (c *checker) pairs(s scope) {
 		if at == nil || s.unsure(p.small, p.large) {
 			continue
 		}
+
 		if a, b := s.number(p.small, c.o.Version), s.number(p.large, c.o.Version); a > b {
 			c.add(Error, at, note{check: "broker-bounds", message: fmt.Sprintf("the broker refuses to start: %s (%s) must be at most %s (%s)", p.small, millis(a), p.large, millis(b)), source: "class KafkaConfig (measured on 3.9.2 and 4.4.0)"})
 		}
@@ -131,9 +142,11 @@ func (c *checker) checkMinISR(s scope) {
 		at := s.set[p.factor]
 		replicas := s.number(p.factor, c.o.Version)
 		needed := s.number(p.minimum, c.o.Version)
+
 		if at == nil || s.unsure(p.factor, p.minimum) || replicas < 1 || replicas >= needed {
 			continue
 		}
+
 		const capped = "Kafka lowers the minimum to the replication factor, so writes are less safe than the file says"
 		switch {
 		case !c.o.Version.Known():
@@ -143,10 +156,12 @@ func (c *checker) checkMinISR(s scope) {
 			p.severity = Advice
 			p.effect = capped
 		}
+
 		if s.set[p.minimum] == nil && c.doc.partial {
 			p.severity = Advice
 			p.effect = "unless the image or chart lowers that default, " + p.effect
 		}
+
 		c.add(p.severity, at, note{
 			check: "min-isr", source: "class Partition, effectiveMinIsr",
 			message: fmt.Sprintf("%s gets %s, fewer than %s (%d): %s", p.topic, playbooks.Count(int(replicas), "replica"), p.minimum, needed, p.effect),
@@ -162,30 +177,38 @@ func (c *checker) newGroups(s scope) {
 		value := "group.consumer." + what
 		high := "group.consumer.max." + what
 		at := s.first(value, low, high)
+
 		if at == nil || s.unsure(low, value, high) {
 			continue
 		}
+
 		l := s.number(low, c.o.Version)
 		v := s.number(value, c.o.Version)
 		h := s.number(high, c.o.Version)
+
 		if l > v || v > h {
 			c.add(Error, at, note{check: "broker-bounds", message: fmt.Sprintf("the broker refuses to start: %s (%s) must lie between %s (%s) and %s (%s)", value, millis(v), low, millis(l), high, millis(h)), source: "class GroupCoordinatorConfig (measured on 3.9.2 and 4.4.0)"})
 		}
 	}
+
 	const beatKey, sessKey = "group.consumer.heartbeat.interval.ms", "group.consumer.session.timeout.ms"
 	const leastBeatKey = "group.consumer.min.heartbeat.interval.ms"
 	at := s.first(beatKey, sessKey)
+
 	if at == nil || s.unsure(beatKey, sessKey) {
 		return
 	}
+
 	beat := s.number(beatKey, c.o.Version)
 	sess := s.number(sessKey, c.o.Version)
 	if limit := int64(sizing.MaxHeartbeat(float64(sess))); beat > limit {
 		fix := fmt.Sprintf("%s=%d or less", beatKey, limit)
+
 		// The broker refuses to start with an interval below its own minimum.
 		if limit < s.number(leastBeatKey, c.o.Version) {
 			fix = fmt.Sprintf("%s=%d and %s=%d", beatKey, limit, leastBeatKey, limit)
 		}
+
 		c.add(Warning, at, note{check: "heartbeat-ratio", message: fmt.Sprintf("fewer than 3 heartbeats fit a session: %s of %s ÷ 3 = %s, and %s is %s", sessKey, millis(sess), millis(limit), beatKey, millis(beat)), fix: fix, source: "KIP-848"})
 	}
 }

@@ -26,9 +26,11 @@ func (c *checker) consumer(s scope) {
 	if !worker && s.first("group.id", static, session, heartbeat, interval, records, "group.protocol", "auto.offset.reset", "enable.auto.commit", "application.id") == nil && c.o.PerRecord == 0 {
 		return
 	}
+
 	if s.kind == Connect && s.label == "consumer" && s.first(session, heartbeat, interval, records, static, "group.protocol") == nil {
 		return // sink tasks with nothing of their own
 	}
+
 	switch {
 	case c.o.Move && (worker || s.kind == Streams):
 		c.stays(s)
@@ -39,11 +41,13 @@ func (c *checker) consumer(s scope) {
 		c.sessionBounds(s)
 		c.sessionLength(s, worker)
 	}
+
 	c.remoteAssignor(s)
 	c.requests(s)
 	if worker {
 		return
 	}
+
 	c.fixedMember(s)
 	c.pollBudget(s)
 }
@@ -68,15 +72,18 @@ func (c *checker) heartbeats(s scope) {
 	if at == nil || s.unsure(heartbeat, session) {
 		return
 	}
+
 	beat := s.number(heartbeat, c.o.Version)
 	sess := s.number(session, c.o.Version)
 	held, of := c.heldSession(s, sess)
 	limit := int64(sizing.MaxHeartbeat(float64(held)))
 	sum := fmt.Sprintf("%s of %s ÷ 3 = %s, and %s is %s", session, of, millis(limit), heartbeat, millis(beat))
 	fix := fmt.Sprintf("%s=%d or less", heartbeat, limit)
+
 	if limit < 1 {
 		fix = ""
 	}
+
 	const source = "KIP-62; class org.apache.kafka.clients.consumer.internals.Heartbeat"
 	switch {
 	case beat < 0:
@@ -112,6 +119,7 @@ func (c *checker) heldSession(s scope, sess int64) (int64, string) {
 		held := c.usualSession()
 		return held, millis(held) + ", which the broker allows,"
 	}
+
 	return sess, millis(sess)
 }
 
@@ -121,14 +129,17 @@ func (c *checker) sessionBounds(s scope) {
 	if x == nil || s.unsure(session) {
 		return
 	}
+
 	n := s.number(session, c.o.Version)
 	b := c.o.Bounds
 	from := "Kafka's defaults"
 	unless := ", unless the brokers change that limit; name their file too to check it"
+
 	if b.From != "" {
 		from = b.From
 		unless = ""
 	}
+
 	const source = "class GroupCoordinator: error 26 INVALID_SESSION_TIMEOUT"
 	switch {
 	case n < b.MinMS:
@@ -148,9 +159,11 @@ func (c *checker) sessionLength(s scope, worker bool) {
 	if at == nil || s.unsure(session, interval) {
 		return
 	}
+
 	sess := s.number(session, c.o.Version)
 	beat := s.number(heartbeat, c.o.Version)
 	poll := s.number(interval, c.o.Version)
+
 	if s.set[session] != nil && sess >= min(c.o.Bounds.MinMS, leastSession) && (sess >= shortSessionMS || !s.unsure(heartbeat)) {
 		pause := int64(sizing.PauseNeeded(float64(sess), float64(beat)))
 		switch {
@@ -160,14 +173,17 @@ func (c *checker) sessionLength(s scope, worker bool) {
 			c.add(Advice, s.set[session], note{check: "session-length", message: fmt.Sprintf("a process that died keeps its partitions unread for %s", millis(sess)), source: "KIP-62"})
 		}
 	}
+
 	if worker || poll <= 0 || sess <= poll {
 		return
 	}
+
 	fix := c.advisePollLimit(sess)
 	if s.library().Constraints.SessionWithinPollLimit {
 		c.add(Error, at, note{check: "session-poll", message: fmt.Sprintf("librdkafka refuses to start: %s (%s) must be at least %s (%s)", interval, millis(poll), session, millis(sess)), fix: fix, source: "librdkafka 2.16 (measured)"})
 		return
 	}
+
 	c.add(Warning, at, note{check: "session-poll", message: fmt.Sprintf("%s (%s) is above %s (%s): a process that died is noticed later than one that is slow, and a static member later still", session, millis(sess), interval, millis(poll)), fix: fix, source: "KIP-62"})
 }
 
@@ -178,6 +194,7 @@ func (c *checker) requests(s scope) {
 	if s.kind == Librdkafka {
 		wait = "fetch.wait.max.ms"
 	}
+
 	if at := s.first(wait, timeout); at != nil && !s.unsure(wait, timeout) {
 		w := s.number(wait, c.o.Version)
 		t := s.number(timeout, c.o.Version)
@@ -190,6 +207,7 @@ func (c *checker) requests(s scope) {
 			c.add(Warning, at, note{check: "request-timeout", message: fmt.Sprintf("%s of %s: a fetch session that is silent for more than 120 s can be evicted by any new session", wait, millis(w)), source: "class FetchSessionCache, constant of 120 s"})
 		}
 	}
+
 	if x := s.set[request]; x != nil && s.kind != Librdkafka && !s.unsure(request, session) {
 		if t := s.number(request, c.o.Version); t > 0 && t < 5000 {
 			c.add(Warning, x, note{check: "request-timeout", message: fmt.Sprintf("%s: a coordinator that is busy for that long loses the request, and the retry makes it busier", millis(t)), fix: "30 s is Kafka's default", source: "class NetworkClient"})
@@ -203,6 +221,7 @@ func (c *checker) fixedMember(s scope) {
 	if x == nil {
 		return
 	}
+
 	if strings.TrimSpace(x.Value) == "" {
 		return
 	}
@@ -212,9 +231,11 @@ func (c *checker) fixedMember(s scope) {
 	if !x.filledLater() {
 		c.add(Advice, x, note{check: "static-member", message: "group.instance.id must be unique: two processes with one id fence each other (FENCED_INSTANCE_ID)", fix: "have the deployment fill it in, for example with the pod's name", source: "KIP-345"})
 	}
+
 	if s.unsure(session, interval) || c.newProtocol(s) {
 		return
 	}
+
 	sess := s.number(session, c.o.Version)
 	poll := s.number(interval, c.o.Version)
 	c.add(Advice, x, note{check: "static-member", message: fmt.Sprintf(
@@ -228,32 +249,39 @@ func (c *checker) pollBudget(s scope) {
 	if c.o.PerRecord <= 0 || s.unsure(records, interval) || unread || s.isProducerOnly() {
 		return
 	}
+
 	at := s.first(records, interval, "group.id", "application.id")
 	each, limit := c.o.PerRecord.Seconds(), float64(s.number(interval, c.o.Version))/1000
 	if limit <= 0 {
 		return // said by the bounds
 	}
+
 	n := float64(s.number(records, c.o.Version))
 	fit := sizing.FitRecords(limit, each)
 	name := playbooks.Count(int(n), "record")
 	hasBatchSetting := s.library().Defaults.BatchRecords > 0
+
 	if !hasBatchSetting {
 		// Its classic consumer hands out one message a call.
 		n = 1
 		name = "1 message a call"
 	}
+
 	if n < 1 {
 		return // said by the bounds
 	}
+
 	took := n * each
 	sum := fmt.Sprintf("%s × %s = %s, %s of %s = %s", name, span(each), span(took), percent(took/limit), interval, span(limit))
 	fits := fmt.Sprintf("%s would stay within half of it (%s ÷ 2 ÷ %s)", playbooks.Count(int(fit), "record"), span(limit), span(each))
 	fix := fmt.Sprintf("%s=%.0f: it stays within half of %s (%s ÷ 2 ÷ %s)", records, fit, interval, span(limit), span(each))
+
 	if fit < 1 || !hasBatchSetting {
 		// One record a poll: a longer limit for all of a batch could be more than
 		// Kafka's int holds.
 		fix = c.adviseForSlowRecord(s, n > 1)
 	}
+
 	n1 := note{check: "poll-budget", source: "KIP-62; half of the limit is kept for slow batches"}
 	switch {
 	case took > limit:
@@ -315,9 +343,11 @@ func (c *checker) producer(s scope) {
 	if x == nil || s.kind == Librdkafka || s.unsure(delivery, linger, request) {
 		return
 	}
+
 	d := s.number(delivery, c.o.Version)
 	l := s.number(linger, c.o.Version)
 	r := s.number(request, c.o.Version)
+
 	if s.set[linger] == nil && (!c.o.Version.Known() || c.o.Version.Before(4, 0)) {
 		l = 0 // 5 ms by default only since 4.0 (ConfigDef of 3.9 and 4.0)
 	}

@@ -65,38 +65,47 @@ func (c *checker) keys() {
 		if s.inherited || c.allowed(s.Key) {
 			continue
 		}
+
 		if what := s.DescribeInvisible(); what != "" && (!s.foreign || s.unchecked) {
 			c.add(Warning, s, note{check: "encoding", message: what, fix: "retype the line"})
 			continue
 		}
+
 		if s.foreign {
 			continue
 		}
+
 		id := s.Section + "\x00" + s.Key
 		k, ok := find(c.doc.listRoles(s), s.name)
+
 		// A repeated word that is no key belongs to a line of another format.
 		if first := seen[id]; first != nil && (ok || c.doc.stated || strings.ContainsAny(s.Key, "._")) {
 			counts := "this later line counts"
 			if c.doc.yaml {
 				counts = "some readers of YAML refuse that, for others this later line counts"
 			}
+
 			c.add(Warning, s, note{check: "duplicate-key", message: fmt.Sprintf(
 				"is used twice, first in line %d with %q; %s", first.Line, c.shown(first), counts),
 				fix: "keep one of them"})
 		}
+
 		seen[id] = s
 		if s.ignored != nil {
 			severity := Warning
 			if s.assumed || ownBlocks[springBlock(s)] {
 				severity = Advice
 			}
+
 			c.add(severity, s, c.describeIgnored(s))
 			continue
 		}
+
 		if !ok {
 			c.unknown(s)
 			continue
 		}
+
 		c.age(s, k)
 		c.value(s, k)
 	}
@@ -155,25 +164,30 @@ func (c *checker) unknown(s *setting) {
 			source:  "KIP-227 lists it under constants; class FetchSessionCache"})
 		return
 	}
+
 	sev := Warning
 	effect := "Kafka does not know this key and ignores it"
 	if c.doc.Kind == Librdkafka {
 		sev = Error
 		effect = "librdkafka does not know this key and refuses to start"
 	}
+
 	if c.passesOn() && isPluginKey(s.name) {
 		return
 	}
+
 	if parent, ok := findPluginClass(c.doc.listRoles(s), s.name); ok {
 		if parent.last != newest && !s.mixed {
 			c.age(s, parent)
 		}
 		return
 	}
+
 	n := note{check: "unknown-key", message: effect}
 	near := c.near(c.doc.listRoles(s), s.name)
 	elsewhere := c.elsewhere(s.name)
 	meantForKafka := c.doc.stated || (near != "" && !slices.Contains(commonKeys, s.name)) || (elsewhere != "" && (c.doc.Kind == Broker || !isCommonWord(s.name))) || c.doc.looksLikeKafkas(s)
+
 	switch taken := c.doc.findSetting(&setting{Entry: s.Entry, name: near, scope: s.scope, client: s.client, profiles: s.profiles}); {
 	case s.mixed && !strings.Contains(near, "."):
 		return
@@ -198,6 +212,7 @@ func (c *checker) unknown(s *setting) {
 	case c.passesOn():
 		n.fix = fmt.Sprintf("if code of yours reads it, say --allow '%s'", s.Key)
 	}
+
 	c.add(sev, s, n)
 }
 
@@ -212,6 +227,7 @@ func findPluginClass(roles []string, name string) (key, bool) {
 			return k, true
 		}
 	}
+
 	return key{}, false
 }
 
@@ -227,11 +243,13 @@ func (c *checker) elsewhere(name string) string {
 			return fmt.Sprintf("it is librdkafka's; Java has %s", p[0])
 		}
 	}
+
 	for _, k := range []Kind{Java, Broker, Librdkafka, Streams, Connect} {
 		own := k.roles()
 		if k != Java {
 			own = own[:1]
 		}
+
 		if k != c.doc.Kind && known(own, name) {
 			if k == Streams {
 				return "it is a setting of Kafka Streams"
@@ -239,9 +257,11 @@ func (c *checker) elsewhere(name string) string {
 			return fmt.Sprintf("it is a setting of a %s", k.Words())
 		}
 	}
+
 	if slices.Contains(topicKeys, name) {
 		return "it is a setting of a topic"
 	}
+
 	return ""
 }
 
@@ -257,6 +277,7 @@ func (c *checker) near(roles []string, name string) string {
 	if c.typos++; c.typos > maxTypos || len(name) > maxTypoLen {
 		return ""
 	}
+
 	all := names(roles)
 	plain := strings.NewReplacer("_", ".", "-", ".").Replace(strings.ToLower(strings.TrimSpace(name)))
 	for _, try := range []string{plain, plain + ".ms", plain + ".bytes", strings.TrimSuffix(plain, ".ms"), plain + ".millis"} {
@@ -264,14 +285,17 @@ func (c *checker) near(roles []string, name string) string {
 			return try
 		}
 	}
+
 	close := slices.DeleteFunc(slices.Clone(all), func(n string) bool { return len(n)-len(plain) > 2 || len(plain)-len(n) > 2 })
 	if best := nearest.Word(plain, close); best != "" && !isOtherWord(plain, best) {
 		return best
 	}
+
 	i := slices.IndexFunc(all, func(n string) bool { return oneWordOff(plain, n) })
 	if i < 0 || isOtherWord(plain, all[i]) {
 		return ""
 	}
+
 	return all[i]
 }
 
@@ -283,6 +307,7 @@ func oneWordOff(a, b string) bool {
 	if len(x) != len(y) || len(x) < 3 {
 		return false
 	}
+
 	off := 0
 	for i := range x {
 		if x[i] == y[i] {
@@ -292,6 +317,7 @@ func oneWordOff(a, b string) bool {
 			return false
 		}
 	}
+
 	return off == 1
 }
 
@@ -304,6 +330,7 @@ func (c *checker) age(s *setting, k key) {
 		}
 		return
 	}
+
 	switch {
 	case v.Known() && v.compare(k.last) > 0 && k.last != newest:
 		c.add(Warning, s, note{check: "removed-key", message: fmt.Sprintf("Kafka %s does not know this key: %s was the last that did, as far as examined", v, k.last), fix: "delete the line", source: "ConfigDef of Kafka " + k.last.String() + " and " + after(k.last).String()})
@@ -329,18 +356,22 @@ func (c *checker) value(s *setting, k key) {
 	if s.filledLater() {
 		return
 	}
+
 	v := strings.TrimSpace(s.Value)
 	if len(v) >= 2 && (v[0] == '"' || v[0] == '\'') && v[len(v)-1] == v[0] && !c.doc.yaml && !secret.MatchString(s.name) {
 		severity := Error
 		if k.kind == "string" && k.bounds == "" {
 			severity = Warning // any text is valid, but hardly the one that was meant
 		}
+
 		c.add(severity, s, note{check: "bad-value", message: "quotes are part of the value here: remove them", source: "java.util.Properties"})
 		return
 	}
+
 	if c.adviseOnFormerValue(s, k, v) {
 		return
 	}
+
 	switch k.kind {
 	case "int", "long", "short", "integer":
 		c.wholeNumber(s, k, v)
@@ -392,6 +423,7 @@ func (c *checker) wholeNumber(s *setting, k key, v string) {
 	case c.doc.Kind == Librdkafka && (!decimal.MatchString(v) || strconv.FormatInt(n, 10) != strings.TrimPrefix(v, "+")):
 		c.add(Error, s, note{check: "bad-value", message: fmt.Sprintf("librdkafka reads %q as %d and says nothing%s", c.shown(s), n, behind(k.name, v)), source: "librdkafka 2.16 (measured): strtol, which stops at the first character that is no digit and takes a leading 0 for octal"})
 	}
+
 	low, high := limits(k)
 	if n < low || n > high {
 		c.bad(s, fmt.Sprintf("%d is outside %s", n, rangeWords(low, high)))
@@ -424,16 +456,19 @@ func limits(k key) (low, high int64) {
 		low = math.MinInt16
 		high = math.MaxInt16
 	}
+
 	from, to, ok := strings.Cut(k.bounds, "..")
 	if !ok {
 		return low, high
 	}
+
 	if n, err := strconv.ParseInt(from, 10, 64); err == nil {
 		low = n
 	}
 	if n, err := strconv.ParseInt(to, 10, 64); err == nil {
 		high = n
 	}
+
 	return low, high
 }
 
@@ -465,12 +500,14 @@ func (c *checker) word(s *setting, k key, v string) {
 			return
 		}
 	}
+
 	if k.bounds != "" && !strings.Contains(k.bounds, "..") {
 		options := strings.Split(k.bounds, ",")
 		items := []string{v}
 		if k.kind == "list" || k.name == "topology.optimization" { // a string that holds a list
 			items = strings.Split(v, ",")
 		}
+
 		for _, item := range items {
 			item = strings.TrimSpace(item)
 			same := func(o string) bool { return item == o || (c.doc.Kind == Librdkafka && strings.EqualFold(item, o)) }
@@ -478,8 +515,10 @@ func (c *checker) word(s *setting, k key, v string) {
 				c.bad(s, fmt.Sprintf("%q is not one of %s", item, strings.Join(options, ", ")))
 			}
 		}
+
 		return
 	}
+
 	if strings.Contains(v, " #") && !secret.MatchString(s.name) {
 		c.add(Warning, s, note{check: "bad-value", message: "a comment behind a value is part of it", fix: "give the comment a line of its own", source: "java.util.Properties"})
 	}

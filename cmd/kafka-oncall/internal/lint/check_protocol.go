@@ -27,24 +27,30 @@ func (c *checker) protocol(s scope) {
 	if at == nil {
 		at = s.first("group.id", session, heartbeat, assignors)
 	}
+
 	if c.tooOld(at) {
 		return
 	}
+
 	for _, name := range []string{session, heartbeat, assignors} {
 		x := s.set[name]
 		if x == nil {
 			continue
 		}
+
 		fix := "delete the line; consumer.session.timeout.ms and consumer.heartbeat.interval.ms are settings of the group (kafka-configs.sh --entity-type groups), with bounds at the broker"
 		if own := ownAssignor(s); name == assignors && own != "" {
 			c.add(Error, x, note{check: "group-move", message: own + " runs in the clients, but the consumer protocol assigns at the broker. If it hands data to the members, the broker doesn't let the running group move: new instances end with GROUP_ID_NOT_FOUND", fix: "roll the group to CooperativeStickyAssignor first, then delete the line and set group.protocol=consumer", source: "class GroupMetadataManager (measured on 4.4.0)"})
 			continue
 		}
+
 		if name == assignors {
 			fix = "delete the line; group.remote.assignor picks the broker's assignor"
 		}
+
 		c.add(Error, x, note{check: "group-protocol", message: "with group.protocol=consumer " + c.sparedBy(s) + ": the broker decides", fix: fix, source: "KIP-848; measured on kafka-clients 3.9.2 and 4.4.0, librdkafka 2.16"})
 	}
+
 	if c.o.Move && len(c.out) == before {
 		c.add(Advice, at, note{check: "group-move", message: "nothing in this file keeps the group from group.protocol=consumer. Its partitions are then assigned by the broker's uniform assignor; an application that joins topics by partition wants group.remote.assignor=range", fix: "group.protocol=consumer, one instance after another; check the brokers' file the same way", source: "KIP-848; measured on 4.4.0"})
 	}
@@ -61,6 +67,7 @@ func (c *checker) tooOld(at *setting) bool {
 		c.add(Error, at, note{check: "group-move", message: fmt.Sprintf("in Kafka %s group.protocol=consumer is a preview", v), fix: "upgrade brokers and clients to 4.0 or newer first", source: "KIP-848"})
 		return true
 	}
+
 	return false
 }
 
@@ -70,11 +77,13 @@ func ownAssignor(s scope) string {
 	if x == nil || x.filledLater() || s.kind == Librdkafka {
 		return "" // librdkafka takes no others than Kafka's
 	}
+
 	for name := range strings.SplitSeq(x.Value, ",") {
 		if name = strings.TrimSpace(name); name != "" && !strings.HasPrefix(name, "org.apache.kafka.clients.consumer.") {
 			return name
 		}
 	}
+
 	return ""
 }
 
@@ -85,9 +94,11 @@ func (c *checker) remoteAssignor(s scope) {
 		c.add(Error, x, note{check: "group-protocol", message: "the client refuses to start: this is a setting of group.protocol=consumer, and the group uses the classic protocol", fix: "delete the line, or set group.protocol=consumer", source: "class ConsumerConfig (measured on 4.4.0)"})
 		return
 	}
+
 	if x == nil || x.filledLater() || slices.Contains([]string{"", "uniform", "range"}, strings.TrimSpace(x.Value)) {
 		return
 	}
+
 	c.add(Warning, x, note{check: "group-protocol", message: "Kafka's brokers have the assignors uniform and range. With another name the client ends with UNSUPPORTED_ASSIGNOR, unless group.consumer.assignors of the brokers adds it", fix: remote + "=uniform or range", source: "KIP-848; measured on 4.4.0"})
 }
 
@@ -105,12 +116,14 @@ func (c *checker) moving(s scope) {
 	const enabled = "group.coordinator.rebalance.protocols"
 	severity := Advice
 	before := len(c.out)
+
 	switch {
 	case c.o.Move && c.tooOld(nil), c.o.Version.Before(4, 0):
 		return
 	case c.o.Move:
 		severity = Error
 	}
+
 	if x := s.set[enabled]; x != nil && !x.filledLater() && !slices.Contains(strings.Split(strings.ReplaceAll(x.Value, " ", ""), ","), "consumer") {
 		c.add(severity, x, note{check: "group-move", message: "clients with group.protocol=consumer are refused: the list lacks consumer", fix: "delete the line", source: "class KafkaApis: error 35 UNSUPPORTED_VERSION"})
 	}

@@ -19,8 +19,10 @@ func findConnectorClass(entries []properties.Entry) (class string, ok bool) {
 // newConnector reads the settings of a connector's clients; the rest are its plugin's.
 func newConnector(class string, entries []properties.Entry) *Doc {
 	d := &Doc{Kind: Connect, connector: true, Skipped: "a connector's own settings are not checked, only those of its clients (consumer.override.…)"}
+
 	// MirrorMaker 2 makes its own clients (class MirrorConnectorConfig).
 	mirror := strings.Contains(class, "Mirror")
+
 	// Confluent Cloud's connectors have max.poll.… among their own keys.
 	managed := hasKey(entries, "kafka.auth.mode", "kafka.api.key", "kafka.service.account.id", "input.data.format")
 	for _, e := range entries {
@@ -28,6 +30,7 @@ func newConnector(class string, entries []properties.Entry) *Doc {
 		if mirror {
 			s.name = strings.TrimPrefix(strings.TrimPrefix(s.name, "source."), "target.")
 		}
+
 		s.cutScope(Connect)
 		switch {
 		case s.scope != "" && (mirror || strings.HasPrefix(s.Key, s.scope+".override.")):
@@ -39,11 +42,14 @@ func newConnector(class string, entries []properties.Entry) *Doc {
 			s.foreign = true
 			s.unchecked = true
 		}
+
 		if !s.foreign {
 			d.Skipped = ""
 		}
+
 		d.settings = append(d.settings, s)
 	}
+
 	d.markWrongSide("")
 	return d
 }

@@ -29,6 +29,7 @@ func (o *object) readContainer(container ast.Node, env pair, label string) {
 	command, _ := o.t.joinScalars(o.t.get(container, "command"))
 	entrypoint, _ := o.t.joinScalars(o.t.get(container, "entrypoint"))
 	args, _ := o.t.joinScalars(o.t.get(container, "args"))
+
 	switch d := newEnvironment(o.t.text(container, "image"), command, vars); {
 	case d == nil:
 	case d.Kind == Broker && runsOnlyTools(entrypoint+" "+command+" "+args, vars):
@@ -50,10 +51,12 @@ func runsOnlyTools(command string, vars []properties.Entry) bool {
 	listens := slices.ContainsFunc(vars, func(e properties.Entry) bool {
 		return strings.HasSuffix(e.Key, "_LISTENERS") && (strings.ContainsAny(e.Value, ":${") || e.Value == "")
 	})
+
 	// Confluent's image demands an id even where a command replaces the broker.
 	if strings.TrimSpace(command) != "" && slices.ContainsFunc(vars, func(e properties.Entry) bool { return e.Key == "KAFKA_BROKER_ID" && e.Value == "ignored" }) {
 		return true
 	}
+
 	return !listens && toolCommand.MatchString(command) && !startCommand.MatchString(command)
 }
 
@@ -70,6 +73,7 @@ func parseEnvFile(data []byte) *Doc {
 	if err != nil {
 		return nil
 	}
+
 	for i, e := range vars {
 		name := variableName.FindStringSubmatch(e.Key)
 		if name == nil {
@@ -77,9 +81,11 @@ func parseEnvFile(data []byte) *Doc {
 		}
 		vars[i].Key, vars[i].Value = name[1], variableValue.ReplaceAllString(e.Value, "$1$2$3")
 	}
+
 	if d := newEnvironment("", "", vars); d != nil && d.Skipped == "" {
 		return d
 	}
+
 	return nil
 }
 
@@ -104,8 +110,10 @@ func newEnvironment(image, command string, vars []properties.Entry) *Doc {
 		default:
 			s.resolve(kind)
 		}
+
 		d.settings = append(d.settings, s)
 	}
+
 	d.markWrongSide("")
 	if !slices.ContainsFunc(d.settings, func(s *setting) bool { return !s.foreign }) {
 		if !slices.ContainsFunc(d.settings, func(s *setting) bool { return s.unchecked }) {
@@ -113,6 +121,7 @@ func newEnvironment(image, command string, vars []properties.Entry) *Doc {
 		}
 		d.Skipped = "none of its variables is known to become a Kafka setting"
 	}
+
 	return d
 }
 
@@ -125,6 +134,7 @@ func endsInKafkaKey(name string) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -141,6 +151,7 @@ func detectContainer(image string, vars []properties.Entry) (Kind, string) {
 			return ok && strings.Contains(name, ".") && name != "zookeeper.connect" && votes(name)[kind] >= soleVote
 		})
 	}
+
 	switch {
 	case strings.Contains(image, "zookeeper"):
 		return "", ""
@@ -165,12 +176,14 @@ func parseImageVersion(image string) Version {
 		v, _ := ParseVersion(m[1])
 		return v
 	}
+
 	if m := confluentTag.FindStringSubmatch(image); m != nil {
 		v, _ := ParseVersion(m[1])
 		if base, ok := confluentBase[v.Major]; ok {
 			return Version{base.Major, base.Minor + v.Minor}
 		}
 	}
+
 	return Version{}
 }
 
@@ -181,10 +194,12 @@ func (o *object) readList(n ast.Node) []properties.Entry {
 		key, value, _ := strings.Cut(o.t.text(x), "=")
 		key = cmp.Or(key, o.t.text(x, "name"))
 		value = cmp.Or(value, o.t.text(x, "value"))
+
 		if line, col := position(first(o.t, x)); key != "" {
 			out = append(out, properties.Entry{Key: strings.TrimSpace(key), Value: strings.TrimSpace(value), Line: line, Column: col, ValueLine: line, ValueColumn: col})
 		}
 	}
+
 	return out
 }
 

@@ -75,6 +75,7 @@ func ParseVersion(s string) (Version, error) {
 	if len(parts) < 2 || len(parts) > 4 {
 		return Version{}, bad
 	}
+
 	var n [4]int
 	for i, p := range parts {
 		var err error
@@ -82,6 +83,7 @@ func ParseVersion(s string) (Version, error) {
 			return Version{}, bad
 		}
 	}
+
 	return Version{n[0], n[1]}, nil
 }
 
@@ -111,25 +113,31 @@ func Check(d *Doc, o Options) []Finding {
 	if o.Bounds == (Bounds{}) {
 		o.Bounds = Bounds{MinMS: 6000, MaxMS: 1800000}
 	}
+
 	c := &checker{doc: d, o: o, out: []Finding{}, unreadPollKeys: d.findUnreadPollKeys()}
 	c.checkEncoding()
 	c.keys()
+
 	if d.Kind == Broker {
 		c.scope = d.base()
 		c.broker()
 	}
+
 	for _, s := range d.scopes() {
 		c.scope = s
 		if s.label != "producer" {
 			c.consumer(s)
 		}
+
 		if s.label != "consumer" {
 			c.producer(s)
 		}
 	}
+
 	slices.SortStableFunc(c.out, func(a, b Finding) int {
 		return cmp.Or(cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))
 	})
+
 	// Clients that inherit one faulty setting have the same finding.
 	seen := map[Finding]bool{}
 	return slices.DeleteFunc(c.out, func(f Finding) bool {
@@ -159,17 +167,20 @@ func (c *checker) add(sev Severity, s *setting, n note) {
 	if s != nil && s.inherited {
 		return
 	}
+
 	n.fix = c.respell(n.fix, s)
 	f := Finding{
 		File: c.doc.Name, Part: playbooks.Clean(c.doc.Part, 200), Severity: sev, Check: n.check, Message: playbooks.Clean(n.message, 700),
 		Fix: playbooks.Clean(n.fix, 400), Source: n.source,
 	}
+
 	if c.doc.Line > 0 {
 		f.Line, f.Column = c.doc.Line, 1 // the part, where no key is meant
 	}
 	if s != nil {
 		f.Line, f.Column, f.Key = s.Line, s.Column, playbooks.Clean(s.Key, 200)
 	}
+
 	c.out = append(c.out, f)
 }
 
@@ -187,8 +198,10 @@ func millis(n int64) string {
 	case abs >= 59_950:
 		unit = 1000
 	}
+
 	if n%unit != 0 {
 		return fmt.Sprintf("%d ms", n)
 	}
+
 	return playbooks.Seconds(float64(n) / 1000)
 }

@@ -37,14 +37,17 @@ func (c *checker) adviseOnFormerValue(s *setting, k key, v string) bool {
 	if !ok || (c.o.Version.Known() && c.o.Version.compare(f.refuses) >= 0) {
 		return false
 	}
+
 	n, err := strconv.ParseInt(v, 10, 64)
 	low, _ := limits(k)
 	if (f.words != nil && !f.words.MatchString(v)) || (f.words == nil && (err != nil || n < f.least || n >= low)) {
 		return false
 	}
+
 	c.add(Advice, s, note{
 		check: "bad-value", fix: f.fix, source: "ConfigDef of these versions",
 		message: fmt.Sprintf("Kafka %s and newer refuse %s; %s still took it", f.refuses, v, f.took),
 	})
+
 	return true
 }

@@ -29,6 +29,7 @@ func (s *setting) cutPrefix(table []keyPrefix, key string) (rest string, ok bool
 			return key[m[1]:], true
 		}
 	}
+
 	return "", false
 }
 
@@ -40,6 +41,7 @@ func detectFramework(entries []properties.Entry) Kind {
 			return hasAnyPrefix(key, prefixes...)
 		})
 	}
+
 	switch {
 	case slices.ContainsFunc(entries, func(e properties.Entry) bool {
 		return springKafkaKey.MatchString(e.Key) || findStreamPlace(e.Key) != ""
@@ -68,6 +70,7 @@ func hasMostlyPlainKeys(entries []properties.Entry) bool {
 			plain++
 		}
 	}
+
 	return plain > ofFrameworks
 }
 
@@ -94,12 +97,14 @@ func (d *Doc) listClients() (clients []clientRef, profiles []string) {
 	var shared []clientRef
 	seen := map[clientRef]bool{}
 	profiles = []string{""}
+
 	for _, s := range d.settings {
 		profiles = append(profiles, s.profiles...)
 		ref := clientRef{s.client, s.scope}
 		if s.foreign || s.ignored != nil || seen[ref] {
 			continue
 		}
+
 		seen[ref] = true
 		switch s.scope {
 		case "consumer", "producer":
@@ -112,6 +117,7 @@ func (d *Doc) listClients() (clients []clientRef, profiles []string) {
 			shared = append(shared, clientRef{s.client, "consumer"}, clientRef{s.client, "producer"})
 		}
 	}
+
 	slices.SortStableFunc(shared, func(a, b clientRef) int { return len(b.client) - len(a.client) })
 	for _, ref := range shared {
 		inherits := func(c clientRef) bool { return c.label == ref.label && strings.HasPrefix(c.client, ref.client) }
@@ -119,6 +125,7 @@ func (d *Doc) listClients() (clients []clientRef, profiles []string) {
 			clients = append(clients, ref)
 		}
 	}
+
 	slices.Sort(profiles)
 	return clients, slices.Compact(profiles)
 }
@@ -129,6 +136,7 @@ func (d *Doc) resolveClient(ref clientRef, profile string) scope {
 	if strings.HasPrefix(ref.client, streamsClient) {
 		out.kind = Streams
 	}
+
 	for _, s := range d.settings {
 		switch old := out.set[s.name]; {
 		case s.foreign, s.ignored != nil, !strings.HasPrefix(ref.client, s.client), s.scope != "" && s.scope != ref.label:
@@ -138,6 +146,7 @@ func (d *Doc) resolveClient(ref clientRef, profile string) scope {
 			out.set[s.name] = s
 		}
 	}
+
 	return out
 }
 

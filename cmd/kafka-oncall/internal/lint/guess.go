@@ -46,18 +46,22 @@ func newGuessedDoc(kind Kind, entries []properties.Entry, place string) *Doc {
 	if d.connector || kind == Spring || kind == Quarkus || kind == Application {
 		return d // its prefixes say which keys are Kafka's
 	}
+
 	if kind == Librdkafka {
 		d.setAsideOtherSections()
 	}
+
 	if why := d.doubtKind(entries, place); why != "" {
 		d.Kind = ""
 		d.Skipped = why
 		d.doubted = true
+
 		for _, s := range d.settings {
 			s.foreign = true
 			s.unchecked = true
 		}
 	}
+
 	return d
 }
 
@@ -73,9 +77,11 @@ func (d *Doc) doubtKind(entries []properties.Entry, place string) string {
 	case identifiesClient(entries), d.Kind == Broker && identifiesBroker(entries) && hasKey(entries, "listeners", "zookeeper.connect"):
 		return ""
 	}
+
 	fit := 0
 	unfit := 0
 	search := &checker{doc: d}
+
 	for _, s := range d.settings {
 		switch roles := d.listRoles(s); {
 		case s.foreign, isPluginKey(s.name) && !known(roles, s.name):
@@ -85,9 +91,11 @@ func (d *Doc) doubtKind(entries []properties.Entry, place string) string {
 			unfit++
 		}
 	}
+
 	if unfit <= fit {
 		return ""
 	}
+
 	return fmt.Sprintf("%d of %d keys are unknown to a %s, so another program may read them; if not, say --kind", unfit, fit+unfit, d.Kind.Words())
 }
 
@@ -95,6 +103,7 @@ func isTopic(entries []properties.Entry, place string) bool {
 	own := 0
 	shared := 0
 	others := 0
+
 	for _, e := range entries {
 		switch {
 		case slices.Contains(topicKeys, e.Key), e.Key == "compression.type" && (e.Value == "producer" || e.Value == "uncompressed"):
@@ -105,9 +114,11 @@ func isTopic(entries []properties.Entry, place string) bool {
 			others++
 		}
 	}
+
 	if others == 0 && shared > 0 && strings.Contains(strings.ToLower(place), "topic") {
 		return true
 	}
+
 	return own > others && !identifiesBroker(entries) && !hasKey(entries, "bootstrap.servers", "application.id")
 }
 
@@ -129,6 +140,7 @@ func isQuotedFormat(entries []properties.Entry, name string) bool {
 			bare++
 		}
 	}
+
 	return quoted > bare && slices.Contains([]string{".conf", ".hocon", ".toml", ".tfvars"}, strings.ToLower(path.Ext(name)))
 }
 
@@ -145,10 +157,12 @@ func (d *Doc) setAsideTemplate() {
 			s.unchecked = false
 			part++
 		}
+
 		if hasAnyPrefix(s.Key, "//", ";") { // no comment to Java, but it does what one would
 			s.foreign = true
 			s.unchecked = false
 		}
+
 		if part > 0 {
 			s.Section += fmt.Sprint("/", part)
 		}
@@ -161,6 +175,7 @@ func (d *Doc) setAsideOtherSections() {
 	for _, s := range d.settings {
 		isKafka[s.Section] = isKafka[s.Section] || (!isCommonWord(s.name) && knownAnywhere(s.name))
 	}
+
 	for _, s := range d.settings {
 		if !isKafka[s.Section] {
 			s.foreign = true

@@ -49,14 +49,18 @@ var keyTable = sync.OnceValue(func() map[string]map[string]key {
 		if len(f) != 8 {
 			continue
 		}
+
 		k := key{role: f[0], name: f[1], kind: f[2], value: f[3], bounds: f[4], mark: f[7]}
 		k.first, _ = ParseVersion(f[5])
 		k.last, _ = ParseVersion(f[6])
+
 		if out[k.role] == nil {
 			out[k.role] = map[string]key{}
 		}
+
 		out[k.role][k.name] = k
 	}
+
 	return out
 })
 
@@ -78,6 +82,7 @@ func names(roles []string) []string {
 			out = append(out, n)
 		}
 	}
+
 	slices.Sort(out)
 	return slices.Compact(out)
 }

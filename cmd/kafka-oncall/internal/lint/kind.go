@@ -96,16 +96,20 @@ func newDoc(kind Kind, entries []properties.Entry) *Doc {
 	if class, ok := findConnectorClass(entries); ok && kind == Connect {
 		return newConnector(class, entries)
 	}
+
 	d := &Doc{Kind: kind}
 	for _, e := range entries {
 		d.settings = append(d.settings, newSetting(kind, e))
 	}
+
 	d.setAsideTemplate()
 	if kind == Quarkus {
 		d.skipOtherConnectors()
 	}
+
 	d.markWrongSide("")
 	d.acceptReferenced()
+
 	return d
 }
 
@@ -115,9 +119,11 @@ func (d *Doc) checkSize() error {
 	if len(d.settings) > properties.MaxEntries {
 		return &properties.Error{Line: at.Line, Column: at.Column, Message: fmt.Sprintf("more than %d keys: this is no configuration file", properties.MaxEntries)}
 	}
+
 	if clients, profiles := d.listClients(); len(clients)*len(profiles) > maxClients {
 		return &properties.Error{Line: at.Line, Column: at.Column, Message: fmt.Sprintf("more than %d clients, counted once for each profile: split the file", maxClients)}
 	}
+
 	return nil
 }
 
@@ -128,6 +134,7 @@ func (d *Doc) Unchecked(findings []Finding) []string {
 	for _, f := range findings {
 		seen[f.Key] = true
 	}
+
 	var keys []string
 	for _, s := range d.settings {
 		unknown := !s.foreign && !known(d.listRoles(s), s.name)
@@ -136,6 +143,7 @@ func (d *Doc) Unchecked(findings []Finding) []string {
 			seen[key] = true
 		}
 	}
+
 	return keys
 }
 
@@ -145,10 +153,12 @@ func Parse(name string, data []byte, kind Kind) (*Doc, error) {
 	if kind != "" && !slices.Contains(Kinds(), kind) {
 		return nil, fmt.Errorf("the kind %q is not known", kind)
 	}
+
 	if d := parseEnvFile(data); d != nil {
 		d.Name = name
 		return d, d.checkSize()
 	}
+
 	var err error
 	stated := kind != ""
 	if !stated {
@@ -156,27 +166,33 @@ func Parse(name string, data []byte, kind Kind) (*Doc, error) {
 			return nil, err
 		}
 	}
+
 	parse := properties.ParseJava
 	if kind == Librdkafka {
 		parse = properties.ParsePlain
 	}
+
 	entries, err := parse(data)
 	if err != nil {
 		return nil, err
 	}
+
 	if len(entries) == 0 {
 		return nil, ErrEmpty
 	}
+
 	var d *Doc
 	if stated {
 		d = newDoc(kind, entries)
 	} else {
 		d = newGuessedDoc(kind, entries, path.Base(name))
 	}
+
 	d.Name, d.stated, d.bom, d.utf16 = name, stated, textfile.HasBOM(data), textfile.IsUTF16(data)
 	if kind == Spring {
 		d.splitSpringDocuments(string(textfile.Decode(data)))
 	}
+
 	return d, d.checkSize()
 }
 
@@ -194,9 +210,11 @@ func tell(data []byte) (Kind, error) {
 		entries = java
 		err = nil
 	}
+
 	if err != nil {
 		return "", err
 	}
+
 	return tellEntries(entries)
 }
 
@@ -207,6 +225,7 @@ func tellEntries(entries []properties.Entry) (Kind, error) {
 	if properties.HasBlocks(entries) {
 		return "", errors.New("it has blocks in braces, as JAAS and HOCON files do, which are not read")
 	}
+
 	score := map[Kind]int{}
 	ofKafka := false
 	for _, e := range entries {
@@ -216,20 +235,25 @@ func tellEntries(entries []properties.Entry) (Kind, error) {
 		case strings.Contains(e.Key, "->"):
 			return "", errors.New("it looks like MirrorMaker 2's, which is not read")
 		}
+
 		for k, n := range votes(e.Key) {
 			score[k] += n
 		}
+
 		ofKafka = ofKafka || (knownAnywhere(e.Key) && (strings.Contains(e.Key, ".") || settingWord(e.Key) || e.Key == "listeners"))
 	}
+
 	if hasKey(entries, "bootstrap.servers", "group.id") && !identifiesBroker(entries) {
 		score[Broker] = 0
 	}
+
 	sections := slices.ContainsFunc(entries, func(e properties.Entry) bool { return e.Section != "" || strings.HasPrefix(e.Key, "[") })
 	for _, e := range entries {
 		if !sections && javaOnly.MatchString(e.Key) && known(Java.roles(), e.Key) && !known(Librdkafka.roles(), e.Key) {
 			score[Librdkafka] -= 2 * soleVote
 		}
 	}
+
 	best := Java
 	most := 0
 	for _, k := range []Kind{Java, Streams, Connect, Librdkafka, Broker} {
@@ -238,9 +262,11 @@ func tellEntries(entries []properties.Entry) (Kind, error) {
 			most = score[k]
 		}
 	}
+
 	if best == Java && hasKey(entries, "application.id") && !hasKey(entries, "group.id") {
 		best = Streams // it takes the keys of all clients, which outvote its own
 	}
+
 	switch {
 	case hasPrefixedKeys(entries):
 		return Application, nil
@@ -265,25 +291,30 @@ func votes(name string) map[Kind]int {
 	if strings.HasPrefix(name, "[") && strings.HasSuffix(name, "]") {
 		return map[Kind]int{Librdkafka: 20} // a section, as the tools around librdkafka have them
 	}
+
 	have := map[Kind]bool{
 		Java: known([]string{"consumer", "producer", "admin"}, name), Librdkafka: known([]string{"librdkafka"}, name),
 		Broker: known([]string{"broker"}, name), Streams: known([]string{"streams"}, name), Connect: known([]string{"connect"}, name),
 	}
+
 	sharers := 0
 	for _, h := range have {
 		if h {
 			sharers++
 		}
 	}
+
 	for k, h := range have {
 		if !h {
 			continue
 		}
+
 		out[k] = 1
 		if sharers == 1 && (!isCommonWord(name) || name == "num.partitions") {
 			out[k] = soleVote
 		}
 	}
+
 	// Client keys may stand in all files of Java's; they speak for a client.
 	if have[Java] {
 		out[Java]++
@@ -291,6 +322,7 @@ func votes(name string) map[Kind]int {
 	if name == "application.id" || name == inventedKey {
 		out[map[string]Kind{"application.id": Streams, inventedKey: Broker}[name]] += 20
 	}
+
 	return out
 }
 
@@ -305,14 +337,17 @@ func (d *Doc) SessionBounds() (b Bounds, ok bool) {
 	if d.Kind != Broker {
 		return Bounds{}, false
 	}
+
 	s := d.base()
 	const low, high = "group.min.session.timeout.ms", "group.max.session.timeout.ms"
 	b = Bounds{MaxMS: math.MaxInt32, From: d.Name} // a limit that can't be read keeps nobody out
+
 	if !s.unsure(low) {
 		b.MinMS = s.number(low, Version{})
 	}
 	if !s.unsure(high) {
 		b.MaxMS = s.number(high, Version{})
 	}
+
 	return b, true
 }

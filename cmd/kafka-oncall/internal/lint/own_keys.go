@@ -28,6 +28,7 @@ var keyStarts = sync.OnceValue(func() map[string]map[string]bool {
 			out[role][words[0]], out[role][strings.Join(words[:min(2, len(words))], ".")] = true, true
 		}
 	}
+
 	return out
 })
 
@@ -50,6 +51,7 @@ func (d *Doc) looksLikeKafkas(s *setting) bool {
 	begins := func(n int) bool {
 		return len(words) > n && slices.ContainsFunc(roles, func(role string) bool { return keyStarts()[role][strings.Join(words[:n], ".")] })
 	}
+
 	switch {
 	case d.Kind == Broker: // no application shares its file, and plugins have prefixes of their own
 		return begins(1) || (len(words) > 1 && !slices.ContainsFunc(words, func(w string) bool { return !brokerWords()[w] }))
@@ -66,6 +68,7 @@ func isOtherWord(name, near string) bool {
 	if strings.TrimRight(name, ".0123456789") == near {
 		return true
 	}
+
 	x := strings.Split(name, ".")
 	y := strings.Split(near, ".")
 	for i := range min(len(x), len(y)) {
@@ -73,5 +76,6 @@ func isOtherWord(name, near string) bool {
 			return len(y[i]) <= 4 && nearest.Distance(x[i], y[i]) > 1
 		}
 	}
+
 	return false
 }

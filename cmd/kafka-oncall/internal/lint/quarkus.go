@@ -29,9 +29,11 @@ func (s *setting) readQuarkusKey() {
 		s.leaveToApplication()
 		return
 	}
+
 	if !strings.HasPrefix(s.client, "channel/") {
 		name = strings.ReplaceAll(name, "-", ".")
 	}
+
 	s.name = strings.Trim(name, `"`)
 	s.mixed = true
 }
@@ -46,6 +48,7 @@ func (d *Doc) skipOtherConnectors() {
 			}
 		}
 	}
+
 	for _, s := range d.settings {
 		if kafka, named := isKafka[s.client]; named && !kafka {
 			s.foreign = true

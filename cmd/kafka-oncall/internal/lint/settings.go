@@ -72,6 +72,7 @@ func (s *setting) resolve(kind Kind) {
 		}
 	default:
 	}
+
 	s.cutScope(s.reader(kind))
 }
 
@@ -105,9 +106,11 @@ func (c *checker) respell(fix string, at *setting) string {
 		if x := c.scope.set[name]; x != nil {
 			return x.Key + "="
 		}
+
 		if !known(c.scope.roles, name) {
 			return m
 		}
+
 		beside := cmp.Or(at, c.doc.settings[0])
 		prefix, plain := strings.CutSuffix(beside.path, beside.name)
 		switch {
@@ -120,6 +123,7 @@ func (c *checker) respell(fix string, at *setting) string {
 		case c.doc.Kind == Quarkus:
 			name = "kafka." + name
 		}
+
 		return beside.spell(name) + "="
 	})
 }
@@ -130,11 +134,13 @@ func (s *setting) listener(rest string) {
 	if !ok {
 		return
 	}
+
 	if known([]string{"broker"}, name) {
 		s.name = name
 		s.scope = "listener"
 		return
 	}
+
 	if _, inner, ok := strings.Cut(name, "."); ok && known([]string{"broker"}, inner) {
 		s.name = inner
 		s.scope = "listener"
@@ -168,6 +174,7 @@ func strtol(v string) (int64, bool) {
 	if m == "" {
 		return 0, false
 	}
+
 	digits := strings.TrimLeft(m, "+-")
 	if len(digits) > 1 && digits[0] == '0' && digits[1] != 'x' && digits[1] != 'X' {
 		end := strings.IndexAny(digits, "89")
@@ -175,6 +182,7 @@ func strtol(v string) (int64, bool) {
 			m = m[:len(m)-len(digits)+end]
 		}
 	}
+
 	n, err := strconv.ParseInt(strings.TrimPrefix(m, "+"), 0, 64)
 	return n, err == nil
 }
@@ -201,6 +209,7 @@ func (d *Doc) scopeOf(label string, roles []string) scope {
 			}
 		}
 	}
+
 	return s
 }
 
@@ -218,6 +227,7 @@ func (d *Doc) scopes() []scope {
 				out = append(out, d.resolveClient(ref, profile))
 			}
 		}
+
 		return out
 	case Streams:
 		return []scope{d.scopeOf("consumer", append([]string{"streams"}, clients...)), d.scopeOf("producer", clients)}
@@ -247,8 +257,10 @@ func (s scope) fallback(name string, v Version) int64 {
 	case name == "session.timeout.ms" && v.Before(3, 0) && s.roles[0] != "connect" && s.kind != Librdkafka:
 		return 10000 // KIP-735
 	}
+
 	k, _ := find(s.roles, name)
 	n, _ := strconv.ParseInt(k.value, 10, 64)
+
 	return n
 }
 
@@ -281,9 +293,11 @@ func (s scope) unsure(names ...string) bool {
 		if x == nil {
 			continue
 		}
+
 		if _, ok := x.whole(s.kind); !ok || x.filledLater() {
 			return true
 		}
 	}
+
 	return false
 }

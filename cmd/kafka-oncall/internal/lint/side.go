@@ -21,10 +21,12 @@ func (d *Doc) markWrongSide(side string) {
 		if own == "restore" || own == "global" {
 			own = "consumer"
 		}
+
 		other := otherSide[own]
 		if other == "" || s.foreign || s.ignored != nil || known([]string{own}, s.name) || !known([]string{other}, s.name) {
 			continue
 		}
+
 		reader := "a " + own
 		if d.Kind == Quarkus && strings.HasPrefix(s.client, "channel/") {
 			// A channel's health check makes an admin client of its settings.
@@ -33,12 +35,14 @@ func (d *Doc) markWrongSide(side string) {
 			}
 			reader = map[string]string{"consumer": "an incoming channel", "producer": "an outgoing channel"}[own]
 		}
+
 		why := fmt.Sprintf("%s ignores this key: it is a setting of a %s", reader, other)
 		s.ignored = &note{check: "unknown-key", message: why, fix: fmt.Sprintf("delete the line, or move it to the %s's settings", other)}
 		if serializerWord.MatchString(s.path) {
 			s.meant = serializerWord.ReplaceAllString(s.path, map[string]string{"consumer": "deserializer$1", "producer": "serializer$1"}[own])
 			s.ignored.fix = s.spell(s.meant) + "=…, with a class for that direction"
 		}
+
 		s.assumed = d.Kind == Application && !micronautClient.MatchString(s.path)
 	}
 }

@@ -58,11 +58,13 @@ func (s *setting) readSpringKey() {
 	key := bracketsToDots.Replace(listIndex.ReplaceAllString(s.name, ""))
 	binder := ""
 	binderPrefix := ""
+
 	if m := namedBinder.FindStringSubmatch(key); m != nil {
 		key = key[len(m[0]):]
 		binder = "named " + m[1] + "/"
 		binderPrefix = m[0]
 	}
+
 	name, inMap := s.cutPrefix(springMaps, key)
 	switch group := bindingGroup.FindStringSubmatch(key); {
 	case inMap:
@@ -83,6 +85,7 @@ func (s *setting) readSpringKey() {
 	default:
 		s.leaveToApplication()
 	}
+
 	if binder != "" {
 		s.client = cmp.Or(s.client, "binder/") + binder
 	}
@@ -95,7 +98,9 @@ func (s *setting) readSpringProperty(path string) {
 		label = ""
 		rest = path
 	}
+
 	p, found := springProperties()[squash(path)]
+
 	// Only in the name of a variable may a dot stand for a dash.
 	if !found || (s.envPrefix == "" && strings.Count(path, ".") != strings.Count(p.path, ".")) {
 		if meant := guessSpringKey(label, fitSerializerKey(label, rest, s.Value)); meant != "" {
@@ -103,15 +108,19 @@ func (s *setting) readSpringProperty(path string) {
 		} else {
 			s.leaveToApplication()
 		}
+
 		return
 	}
+
 	s.name = p.kafkaKey
 	s.scope = label
 	s.foreign = p.kafkaKey == "" || s.Value == ""
+
 	if label == "streams" {
 		s.client = streamsClient
 		s.scope = ""
 	}
+
 	if !s.filledLater() {
 		s.Value = convertSpringValue(s.name, s.Value)
 	}
@@ -132,6 +141,7 @@ func fitSerializerKey(label, key, class string) string {
 	case strings.Contains(class, "serializer"), label == "producer":
 		return m[1] + "-serializer"
 	}
+
 	return key
 }
 
@@ -142,9 +152,11 @@ func guessSpringKey(label, rest string) string {
 	if label == "streams" {
 		roles = Streams.roles()
 	}
+
 	if strings.Contains(rest, ".") && known(roles, rest) {
 		return "spring.kafka." + join(label, "properties."+rest)
 	}
+
 	for _, unit := range []string{"", "ms", "bytes"} {
 		if name := squashedKeys()[squash(rest)+unit]; known(roles, name) {
 			owner := springLabel(name)
@@ -154,6 +166,7 @@ func guessSpringKey(label, rest string) string {
 			return springPath(cmp.Or(owner, label), name)
 		}
 	}
+
 	path := squash(label + rest)
 	var similar []string
 	for other := range springProperties() {
@@ -161,12 +174,14 @@ func guessSpringKey(label, rest string) string {
 			similar = append(similar, other)
 		}
 	}
+
 	slices.Sort(similar)
 	for _, try := range []string{path, squash(rest), "listener" + squash(rest), nearest.Word(path, similar)} {
 		if p, ok := springProperties()[try]; ok {
 			return "spring.kafka." + p.path
 		}
 	}
+
 	return ""
 }
 
@@ -208,6 +223,7 @@ func (d *Doc) splitSpringDocuments(text string) {
 			starts = append(starts, i+1)
 		}
 	}
+
 	profiles := map[string][]string{}
 	for _, s := range d.settings {
 		n, _ := slices.BinarySearch(starts, s.Line)
@@ -215,6 +231,7 @@ func (d *Doc) splitSpringDocuments(text string) {
 			profiles[s.Section] = []string{s.Value}
 		}
 	}
+
 	for _, s := range d.settings {
 		s.profiles = profiles[s.Section]
 	}
@@ -230,6 +247,7 @@ func (d *Doc) acceptReferenced() {
 			read[m[1]] = read[m[1]] || m[1] != s.Key
 		}
 	}
+
 	for _, s := range d.settings {
 		if s.ignored != nil && read[s.Key] {
 			s.ignored = nil
@@ -255,6 +273,7 @@ func (d *Doc) findOwnBlocks() map[string]bool {
 	const many = 5
 	ignored := map[string]int{}
 	bound := map[string]bool{"": true}
+
 	for _, s := range d.settings {
 		if block := springBlock(s); s.ignored != nil {
 			ignored[block]++
@@ -262,9 +281,11 @@ func (d *Doc) findOwnBlocks() map[string]bool {
 			bound[block] = true
 		}
 	}
+
 	own := map[string]bool{}
 	for block, n := range ignored {
 		own[block] = n >= many && !bound[block]
 	}
+
 	return own
 }

@@ -52,6 +52,7 @@ var springProperties = sync.OnceValue(func() map[string]springProperty {
 		if parent == "" || slices.Contains(springClients, parent) {
 			fields += springCommonFields
 		}
+
 		for field := range strings.FieldsSeq(fields) {
 			name, key, mapped := strings.Cut(field, "=")
 			if mapped && key == "" {
@@ -60,6 +61,7 @@ var springProperties = sync.OnceValue(func() map[string]springProperty {
 			out[squash(parent+name)] = springProperty{join(parent, name), parent, key}
 		}
 	}
+
 	return out
 })
 
@@ -102,9 +104,11 @@ func convertSpringValue(name, value string) string {
 		v = strings.TrimPrefix(v, "p")
 		units = map[string]int64{"d": 24 * time.Hour.Milliseconds()}
 	}
+
 	if m := withUnit.FindStringSubmatch(v); m != nil && units[m[2]] > 0 {
 		n, _ := strconv.ParseInt(m[1], 10, 64)
 		return strconv.FormatInt(n*units[m[2]], 10)
 	}
+
 	return value
 }

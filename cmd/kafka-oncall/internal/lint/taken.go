@@ -13,6 +13,7 @@ func (c *checker) describeIgnored(s *setting) note {
 	if c.typos++; s.meant == "" || c.typos > maxTypos {
 		return n
 	}
+
 	moved := &setting{Entry: s.Entry, name: s.meant, profiles: s.profiles}
 	moved.resolve(c.doc.Kind)
 	if taken := c.doc.findSetting(moved); taken != nil {
@@ -21,6 +22,7 @@ func (c *checker) describeIgnored(s *setting) note {
 		n.fix = fmt.Sprintf("%s=…, but only if it is to override %s, which is set already; else delete the line; if code of yours reads it, say --allow '%s'",
 			s.spell(s.meant), c.doc.settings[i].Key, s.Key)
 	}
+
 	return n
 }
 
@@ -40,6 +42,7 @@ func (d *Doc) findSetting(like *setting) *setting {
 	if like.name == "" && like.path == "" {
 		return nil
 	}
+
 	path := squash(like.path)
 	for _, s := range d.settings {
 		if s.inherited || s.ignored != nil || s.Section != like.Section || !slices.Equal(s.profiles, like.profiles) {
@@ -49,6 +52,7 @@ func (d *Doc) findSetting(like *setting) *setting {
 			return s
 		}
 	}
+
 	return nil
 }
 

@@ -23,6 +23,7 @@ func ParseAll(name string, data []byte, kind Kind) ([]*Doc, error) {
 	if kind != "" && !slices.Contains(Kinds(), kind) {
 		return nil, fmt.Errorf("the kind %q is not known", kind)
 	}
+
 	if isYAML(name, textfile.Decode(data)) {
 		docs, err := parseYAML(name, data, kind, 0)
 		if err != nil {
@@ -30,10 +31,12 @@ func ParseAll(name string, data []byte, kind Kind) ([]*Doc, error) {
 		}
 		return docs, refuseEmpty(docs)
 	}
+
 	d, err := Parse(name, data, kind)
 	if err != nil {
 		return nil, err
 	}
+
 	return []*Doc{d}, nil
 }
 
@@ -58,6 +61,7 @@ func isYAML(name string, data []byte) bool {
 	case ".properties", ".conf", ".cfg", ".config", ".ini":
 		return false
 	}
+
 	start := data[:min(len(data), 64<<10)]
 	return yamlStart.Match(start) || (nestedKey.Match(start) && !assignment.Match(start))
 }
@@ -95,14 +99,17 @@ func parseYAML(name string, data []byte, kind Kind, nested int) ([]*Doc, error) 
 	if err != nil {
 		return nil, err
 	}
+
 	for i, line := range lines {
 		lines[i] = mavenPlaceholder.ReplaceAllString(line, "$1$$$2$$")
 	}
+
 	dropEmptyBlocks(lines)
 	parsed, err := parse(lines)
 	if err != nil {
 		return nil, err
 	}
+
 	f := &yamlFile{name: name, kind: kind, nested: nested, lines: lines, pooled: map[string]int{}}
 	for _, d := range parsed.Docs {
 		if d.Body == nil {
@@ -112,8 +119,10 @@ func parseYAML(name string, data []byte, kind Kind, nested int) ([]*Doc, error) 
 			return nil, err
 		}
 	}
+
 	f.countOperatorBrokers()
 	slices.SortStableFunc(f.docs, func(a, b *Doc) int { return cmp.Compare(a.Line, b.Line) })
+
 	return f.docs, nil
 }
 
@@ -129,10 +138,12 @@ func dropEmptyBlocks(lines []string) {
 		if text == "" {
 			continue
 		}
+
 		indent := len(line) - len(text)
 		if above >= 0 && indent <= aboveIndent && text[0] == '#' {
 			lines[above] = blockHeader.ReplaceAllString(lines[above], `: ""`)
 		}
+
 		above = i
 		aboveIndent = indent
 	}
@@ -152,10 +163,12 @@ func refuseEmpty(docs []*Doc) error {
 			why = append(why, d.Part+": "+d.Skipped)
 		}
 	}
+
 	message := "holds no Kafka settings that are read"
 	if len(why) > 0 {
 		message += " (" + strings.Join(why, "; ") + ")"
 	}
+
 	return &properties.Error{Message: message + ". Read are spring.kafka.…, Quarkus, connectors, the environment of containers, config maps of Strimzi and Confluent for Kubernetes, and any map or text block with Kafka's keys, such as config: in Helm values or a ConfigMap's *.properties"}
 }
 
@@ -165,6 +178,7 @@ func parse(lines []string) (*ast.File, error) {
 	if p == nil {
 		return file, nil
 	}
+
 	out := &properties.Error{Line: p.Line, Column: p.Column, Message: "cannot be read as YAML or JSON: " + p.Message}
 	for _, l := range lines {
 		if strings.Contains(l, "{{") {
@@ -172,6 +186,7 @@ func parse(lines []string) (*ast.File, error) {
 			break
 		}
 	}
+
 	return nil, out
 }
 
@@ -211,6 +226,7 @@ func (w *anchorWalk) Visit(n ast.Node) ast.Visitor {
 			w.t.lend(x.Value)
 		}
 	}
+
 	return w
 }
 
@@ -246,6 +262,7 @@ func (t *tree) resolve(n ast.Node) ast.Node {
 			return n
 		}
 	}
+
 	return nil
 }
 
@@ -254,13 +271,16 @@ func (t *tree) anchor(a *ast.AliasNode) ast.Node {
 	if a.Value == nil {
 		return nil
 	}
+
 	all := t.anchors[a.Value.GetToken().Value]
 	i, _ := slices.BinarySearchFunc(all, a.GetToken().Position.Offset, func(x *ast.AnchorNode, at int) int {
 		return cmp.Compare(x.GetToken().Position.Offset, at)
 	})
+
 	if i == 0 {
 		return nil
 	}
+
 	return all[i-1].Value
 }
 
@@ -276,9 +296,11 @@ func (t *tree) merged(n ast.Node, depth int) []pair {
 	case *ast.MappingValueNode:
 		values = []*ast.MappingValueNode{x}
 	}
+
 	if depth > maxYAMLDepth || t.spend(len(values)) {
 		return nil
 	}
+
 	var own, from []pair
 	have := map[string]bool{}
 	for _, v := range values {
@@ -286,17 +308,20 @@ func (t *tree) merged(n ast.Node, depth int) []pair {
 			from = append(from, t.merge(v.Value, depth+1)...)
 			continue
 		}
+
 		p := pair{key: t.keyText(v.Key), value: v.Value}
 		p.line, p.col = position(v.Key)
 		own = append(own, p)
 		have[p.key] = true
 	}
+
 	for _, p := range from {
 		if !have[p.key] {
 			own = append(own, p)
 			have[p.key] = true
 		}
 	}
+
 	return own
 }
 
@@ -306,10 +331,12 @@ func (t *tree) merge(n ast.Node, depth int) []pair {
 	if !ok {
 		return t.merged(n, depth)
 	}
+
 	var out []pair
 	for _, v := range list.Values {
 		out = append(out, t.merged(v, depth)...)
 	}
+
 	return out
 }
 
@@ -339,10 +366,12 @@ func (t *tree) get(n ast.Node, keys ...string) ast.Node {
 				next = p.value
 			}
 		}
+
 		if n = next; n == nil {
 			return nil
 		}
 	}
+
 	return t.resolve(n)
 }
 
@@ -381,9 +410,11 @@ func (t *tree) joinScalars(n ast.Node) (string, bool) {
 			values = append(values, v)
 		}
 	}
+
 	if values == nil {
 		return t.scalar(n)
 	}
+
 	return strings.Join(values, ","), true
 }
 
@@ -392,9 +423,11 @@ func (t *tree) keyText(n ast.MapKeyNode) string {
 		s, _ := t.scalar(k.Value)
 		return s
 	}
+
 	if s, ok := t.scalar(n); ok {
 		return s
 	}
+
 	return ""
 }
 

@@ -34,6 +34,7 @@ func (f *yamlFile) object(t *tree, n ast.Node, depth int) {
 		}
 		return
 	}
+
 	o := object{f: f, t: t, root: n, before: len(f.docs), read: map[[2]int]bool{}, containers: map[ast.Node]*Doc{}}
 	o.line, _ = position(first(t, n))
 	switch {
@@ -47,6 +48,7 @@ func (f *yamlFile) object(t *tree, n ast.Node, depth int) {
 		o.countChartBrokers()
 		o.countComposeBrokers()
 	}
+
 	if len(f.docs) == o.before && t.err == nil {
 		o.skip(o.name, noSettings)
 	}
@@ -62,6 +64,7 @@ func first(t *tree, n ast.Node) ast.Node {
 	case *ast.MappingValueNode:
 		return x.Key
 	}
+
 	return n
 }
 
@@ -111,11 +114,13 @@ func (o *object) resource(kind, api string) {
 				o.version = v
 			}
 		}
+
 		var paths []string
 		for _, p := range ps {
 			o.at(p, o.root, "", strings.Split(p.path, "."))
 			paths = append(paths, p.path)
 		}
+
 		if len(o.f.docs) == o.before {
 			o.skip(o.name, "nothing in "+strings.Join(paths, ", "))
 		}
@@ -135,16 +140,19 @@ func (o *object) at(p place, n ast.Node, label string, keys []string) {
 		o.config(p, n, label)
 		return
 	}
+
 	key, list := strings.CutSuffix(keys[0], "[]")
 	next := o.t.get(n, key)
 	if next == nil {
 		return
 	}
+
 	label = join(label, key)
 	if !list {
 		o.at(p, next, label, keys[1:])
 		return
 	}
+
 	for i, x := range o.t.items(next) {
 		o.at(p, x, fmt.Sprintf("%s[%d]", label, i), keys[1:])
 	}
@@ -159,6 +167,7 @@ func (o *object) config(p place, n ast.Node, label string) {
 		o.add(label, newConnector(cmp.Or(o.t.text(o.root, "spec", "class"), o.t.text(o.root, "kind")), entries))
 		return
 	}
+
 	d := newDoc(p.kind, entries)
 	d.markWrongSide(strings.TrimSuffix(strings.TrimPrefix(p.path, "spec."), ".config"))
 	o.add(label, d)
@@ -170,24 +179,29 @@ func (o *object) flat(n ast.Node, prefix string, depth int) []properties.Entry {
 	if depth > maxYAMLDepth {
 		return nil
 	}
+
 	var out []properties.Entry
 	for _, p := range o.t.pairs(n) {
 		key := join(prefix, p.key)
 		if prefix != "" && strings.HasPrefix(p.key, "[") {
 			key = prefix + p.key
 		}
+
 		v, scalar := o.t.joinScalars(p.value)
 		if !scalar {
 			out = append(out, o.flat(p.value, key, depth+1)...)
 			continue
 		}
+
 		line := p.line
 		col := p.col
 		if p.value != nil {
 			line, col = position(p.value)
 		}
+
 		out = append(out, properties.Entry{Key: key, Value: v, Line: p.line, Column: p.col, ValueLine: line, ValueColumn: col})
 	}
+
 	return out
 }
 
@@ -196,6 +210,7 @@ func (o *object) add(label string, d *Doc) {
 	if len(d.settings) == 0 {
 		return
 	}
+
 	d.Name = o.f.name
 	d.Part = strings.TrimSpace(o.name + " " + label)
 	d.Line = d.settings[0].Line
@@ -220,6 +235,7 @@ func (o *object) readApplication() {
 		}
 		return
 	}
+
 	d := newDoc(kind, entries)
 	profile := ""
 	for _, s := range d.settings {
@@ -230,6 +246,7 @@ func (o *object) readApplication() {
 			profile = s.Value
 		}
 	}
+
 	o.search(o.root, "", 0)
 	elsewhere := map[[2]int]bool{}
 	for _, other := range o.f.docs[o.before:] {
@@ -237,14 +254,17 @@ func (o *object) readApplication() {
 			elsewhere[s.position()] = true
 		}
 	}
+
 	d.settings = slices.DeleteFunc(d.settings, func(s *setting) bool {
 		return !o.read[s.position()] && (!s.unchecked || elsewhere[s.position()])
 	})
 	label := ""
+
 	if kind == Spring {
 		d.settings = append(d.settings, o.findRepeatedMaps(o.root, "", 0)...)
 		label = o.f.inheritSpring(d, profile)
 	}
+
 	o.add(label, d)
 }
 
@@ -254,11 +274,13 @@ func (o *object) findRepeatedMaps(n ast.Node, prefix string, depth int) (found [
 	if depth > maxYAMLDepth {
 		return nil
 	}
+
 	firstLine := map[string]int{}
 	for _, p := range o.t.pairs(n) {
 		if o.t.pairs(p.value) == nil {
 			continue
 		}
+
 		key := join(prefix, p.key)
 		if line, repeated := firstLine[key]; repeated {
 			found = append(found, &setting{Entry: properties.Entry{Key: key, Line: p.line, Column: p.col}, name: key, ignored: &note{
@@ -267,8 +289,10 @@ func (o *object) findRepeatedMaps(n ast.Node, prefix string, depth int) (found [
 		} else {
 			firstLine[key] = p.line
 		}
+
 		found = append(found, o.findRepeatedMaps(p.value, key, depth+1)...)
 	}
+
 	return found
 }
 
@@ -279,10 +303,12 @@ func (f *yamlFile) inheritSpring(d *Doc, profile string) (label string) {
 		client, scope, name string
 		rank                int
 	}
+
 	taken := map[slot]bool{}
 	for _, s := range own {
 		taken[slot{s.client, s.scope, s.name, s.rank}] = true
 	}
+
 	for _, s := range f.spring {
 		if !taken[slot{s.client, s.scope, s.name, s.rank}] {
 			c := *s
@@ -290,9 +316,11 @@ func (f *yamlFile) inheritSpring(d *Doc, profile string) (label string) {
 			d.settings = append(d.settings, &c)
 		}
 	}
+
 	if profile != "" {
 		return "spring.kafka, profile " + profile
 	}
+
 	f.spring = append(f.spring, own...)
 	return "spring.kafka"
 }
@@ -305,10 +333,12 @@ func (o *object) search(n ast.Node, label string, depth int) {
 	if n == nil || depth > maxYAMLDepth || o.t.err != nil {
 		return
 	}
+
 	if class := o.t.text(n, "connector.class"); class != "" {
 		o.add(label, newConnector(class, o.flat(n, "", 0)))
 		return
 	}
+
 	var found []properties.Entry
 	sure := false
 	for _, p := range o.t.pairs(n) {
@@ -326,6 +356,7 @@ func (o *object) search(n ast.Node, label string, depth int) {
 				continue
 			}
 		}
+
 		s, scalar := o.t.scalar(p.value)
 		switch {
 		case o.read[[2]int{p.line, p.col}]:
@@ -340,6 +371,7 @@ func (o *object) search(n ast.Node, label string, depth int) {
 			sure = sure || (strings.Contains(p.key, ".") && knownAnywhere(p.key))
 		}
 	}
+
 	block, anchored := n.(*ast.AnchorNode)
 	switch {
 	case !sure:
@@ -348,6 +380,7 @@ func (o *object) search(n ast.Node, label string, depth int) {
 	default:
 		o.addMap(label, found)
 	}
+
 	for i, x := range o.t.items(n) {
 		o.search(x, fmt.Sprintf("%s[%d]", label, i), depth+1)
 	}
@@ -365,6 +398,7 @@ func (o *object) addMap(label string, entries []properties.Entry) {
 	default:
 		d = newGuessedDoc(kind, entries, o.name+" "+label+"/")
 	}
+
 	d.stated = o.f.kind != ""
 	d.partial = true
 	o.add(label, d)
@@ -404,6 +438,7 @@ func (o *object) block(p pair, label, s string) {
 	ext := strings.ToLower(path.Ext(p.key))
 	inner := o.lines(p.value, s)
 	named := ext == ".properties" || ext == ".conf" || ext == ".cfg" || ext == ".config"
+
 	switch {
 	case ext == ".sh", !named && !isYAML(p.key, []byte(s)) && shellLine.MatchString(s):
 		if settingsText(s) {
@@ -414,16 +449,20 @@ func (o *object) block(p pair, label, s string) {
 			o.skip(o.name+" "+label, "a file in a file in a file is not read")
 			return
 		}
+
 		docs, err := parseYAML(o.f.name, []byte(s), o.f.kind, o.f.nested+1)
+
 		// A dashboard or another program's file is no more worth a word than any other value.
 		if err != nil && (strings.Contains(strings.ToLower(s), "kafka") || settingsText(s)) {
 			o.skip(o.name+" "+label, problem(err))
 		}
+
 		docs = slices.DeleteFunc(docs, func(d *Doc) bool { return d.Skipped == noSettings })
 		for _, d := range docs {
 			d.Part = o.name + " " + label + ", " + d.Part
 			inner.move(d)
 		}
+
 		o.f.docs = append(o.f.docs, docs...)
 	case named || settingsText(s):
 		d, err := Parse(label, []byte(s), o.f.kind)
@@ -437,6 +476,7 @@ func (o *object) block(p pair, label, s string) {
 			o.skip(o.name+" "+label, err.Error())
 			return
 		}
+
 		d.Name = o.f.name
 		d.Part = o.name + " " + label
 		d.Line = p.line
@@ -483,17 +523,21 @@ func (o *object) lines(n ast.Node, s string) inset {
 	if !ok || x.Start == nil || !strings.HasPrefix(x.Start.Value, "|") {
 		return in
 	}
+
 	for i, l := range strings.Split(strings.TrimSuffix(s, "\n"), "\n") {
 		if in.line+i >= len(o.f.lines) {
 			return inset{line: in.line, col: in.col}
 		}
+
 		raw := strings.TrimRight(o.f.lines[in.line+i], " ")
 		l = strings.TrimRight(l, " ")
 		if !strings.HasSuffix(raw, l) {
 			return inset{line: in.line, col: in.col}
 		}
+
 		in.indent = append(in.indent, utf8.RuneCountInString(raw)-utf8.RuneCountInString(l))
 	}
+
 	return in
 }
 

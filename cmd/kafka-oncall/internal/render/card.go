@@ -39,26 +39,31 @@ func Card(out io.Writer, env []string, zone *time.Location, d diagnose.Diagnosis
 	if !verbose {
 		p.most = screen - 2 - len(m.Footer)
 	}
+
 	w := Terminal{Zone: zone, live: IsTerminal(out) && hyperlinks(env)}
 	p.Line("%s", lipgloss.NewStyle().Bold(true).Foreground(colour(d)).Render(w.Text(m.Title)))
 	for _, r := range []playbooks.Rich{m.Subject, m.Summary, m.Also, m.Before} {
 		p.Wrapped("", w.Text(r))
 	}
+
 	if len(m.Next) > 0 {
 		p.Wrapped("", Bold("Next:")+" "+w.Text(m.Next))
 	}
 	if m.Command != "" {
 		p.Line("  $ %s", m.Command)
 	}
+
 	p.Wrapped("", w.Text(m.Avoid))
 	for i, x := range m.Details {
 		if i == 0 || len(x.Text) == 0 || len(m.Details[i-1].Text) == 0 { // one-liners stand together
 			p.Line("")
 		}
+
 		if len(x.Text) > 0 {
 			p.Wrapped("", Bold(x.Title)+" "+w.Text(x.Text))
 			continue
 		}
+
 		p.Line("%s", Bold(x.Title))
 		for _, l := range x.Lines {
 			if command, ok := l.Command(); ok { // in one piece, to be copied
@@ -68,9 +73,11 @@ func Card(out io.Writer, env []string, zone *time.Location, d diagnose.Diagnosis
 			p.Wrapped("  • ", w.Text(l))
 		}
 	}
+
 	if verbose {
 		w.queries(p)
 	}
+
 	p.rest()
 	p.Line("")
 	for _, r := range m.Footer {
@@ -79,6 +86,7 @@ func Card(out io.Writer, env []string, zone *time.Location, d diagnose.Diagnosis
 		}
 		p.Line("%s", w.Text(r))
 	}
+
 	return p.Err
 }
 
@@ -134,6 +142,7 @@ func (w *Terminal) Text(r playbooks.Rich) string {
 			b.WriteString(s.Text)
 		}
 	}
+
 	return strings.TrimSpace(b.String())
 }
 
@@ -167,5 +176,6 @@ func hyperlinks(env []string) bool {
 			return true
 		}
 	}
+
 	return false
 }

@@ -16,6 +16,7 @@ func Markdown(w io.Writer, m playbooks.Message) error {
 	if len(m.Also) > 0 {
 		p.Line("\n%s", markdown.Inline(m.Also))
 	}
+
 	if len(m.Before) > 0 {
 		p.Line("\n%s", markdown.Inline(m.Before))
 	}
@@ -25,14 +26,17 @@ func Markdown(w io.Writer, m playbooks.Message) error {
 	if m.Command != "" {
 		p.Line("\n%s", markdown.CodeBlock(m.Command))
 	}
+
 	if len(m.Avoid) > 0 {
 		p.Line("\n%s", markdown.Inline(m.Avoid))
 	}
+
 	for _, d := range m.Details {
 		if len(d.Text) > 0 {
 			p.Line("\n**%s** %s", d.Title, markdown.Inline(d.Text))
 			continue
 		}
+
 		p.Line("\n### %s\n", d.Title)
 		for _, l := range d.Lines {
 			if c, ok := l.Command(); ok && strings.Contains(c, "\n") { // a code span would join its lines
@@ -42,9 +46,11 @@ func Markdown(w io.Writer, m playbooks.Message) error {
 			p.Line("- %s", markdown.Inline(l))
 		}
 	}
+
 	for _, f := range m.Footer {
 		p.Line("\n*%s*", markdown.Inline(f))
 	}
+
 	return p.Err
 }
 

@@ -57,24 +57,30 @@ func (p *Printer) Wrapped(prefix, text string) {
 	if width == 0 {
 		width = textWidth
 	}
+
 	indent := strings.Repeat(" ", len([]rune(prefix)))
 	line := prefix
 	start := true
+
 	for _, word := range unbreakable.FindAllString(text, -1) {
 		if !p.keepBackticks {
 			word = strings.ReplaceAll(word, "`", "")
 		}
+
 		if !start && lipgloss.Width(line)+1+lipgloss.Width(word) > width {
 			p.Line("%s", line)
 			line = indent
 			start = true
 		}
+
 		if !start {
 			line += " "
 		}
+
 		line += word
 		start = false
 	}
+
 	if !start {
 		p.Line("%s", line)
 	}

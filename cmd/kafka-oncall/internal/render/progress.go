@@ -42,6 +42,7 @@ func (p Progress) Done(e diagnose.Evidence) {
 	if !p.On {
 		return
 	}
+
 	for _, x := range []struct {
 		what string
 		r    diagnose.Reading
@@ -54,6 +55,7 @@ func (p Progress) Done(e diagnose.Evidence) {
 		}
 		_, _ = fmt.Fprintf(p.W, "  %-15s %-13s %.1f s\n", x.what, x.r.Known().Words(), float64(x.r.DurationMS)/1000)
 	}
+
 	for _, g := range e.Groups {
 		if h := g.History; g.ID == e.Target.Group && !h.CompleteFrom.IsZero() {
 			_, _ = fmt.Fprintf(p.W, "  %-15s %-13s %.1f s, covers the last %s\n", "group history", h.Known().Words(), float64(h.DurationMS)/1000, say.Span(e.At.Sub(h.CompleteFrom)))

@@ -17,6 +17,7 @@ func Runbook(out io.Writer, env []string, r playbooks.Runbook) error {
 	w := Terminal{Zone: time.UTC, live: IsTerminal(out) && hyperlinks(env)}
 	p.Line("%s · %s", Bold(r.Title), r.Class)
 	p.Wrapped("", w.Text(r.Meaning)+" "+w.Text(r.Impact))
+
 	for _, s := range r.Sections {
 		p.Line("")
 		p.Wrapped("", Bold(w.Text(s.Heading)+":"))
@@ -25,16 +26,20 @@ func Runbook(out io.Writer, env []string, r playbooks.Runbook) error {
 			if item.Number > 0 {
 				prefix = "  " + strconv.Itoa(item.Number) + ". "
 			}
+
 			indent := strings.Repeat(" ", len([]rune(prefix)))
 			p.Wrapped(prefix, w.Text(item.Line()))
 			if item.Command != "" {
 				p.Line("%s$ %s", indent, item.Command)
 			}
+
 			p.Wrapped(indent, w.Text(item.Avoid))
 		}
 	}
+
 	p.Line("")
 	p.Wrapped("", w.Text(r.Note))
+
 	return p.Err
 }
 
@@ -44,11 +49,13 @@ func Choice(out io.Writer, env []string, m playbooks.Message) error {
 	w := Terminal{Zone: time.UTC, live: IsTerminal(out) && hyperlinks(env)}
 	p.Line("%s", Bold(w.Text(m.Title)))
 	p.Wrapped("", w.Text(m.Summary))
+
 	for _, d := range m.Details {
 		p.Line("\n%s", Bold(d.Title))
 		for _, line := range d.Lines {
 			p.Wrapped("  • ", w.Text(line))
 		}
 	}
+
 	return p.Err
 }

@@ -66,17 +66,21 @@ func OpenClusters(cfg config.Config, registry prometheus.Registerer, log *slog.L
 			s.Close()
 			return nil, err
 		}
+
 		s.byName[c.Name] = one
 		s.names = append(s.names, c.Name)
 		one.lookout = newLookout(one, cfg.Limits, log.With("cluster", c.Name), now)
+
 		if registry == nil {
 			continue
 		}
+
 		if err := registry.Register(one.lookout); err != nil {
 			s.Close()
 			return nil, fmt.Errorf("registering the metrics of cluster %s: %w", c.Name, err)
 		}
 	}
+
 	sort.Strings(s.names)
 	return s, nil
 }
@@ -87,14 +91,17 @@ func openCluster(c config.Cluster, registry prometheus.Registerer, log *slog.Log
 	if err != nil {
 		return nil, err
 	}
+
 	r.Watcher, err = collect.NewWatcher(collect.WatcherConfig{
 		Cluster: c.Name, Interval: c.Watch.Interval, FullInterval: c.Watch.Full, Groups: c.Groups, Registerer: registry, Now: now,
 		FollowRate: c.History.FollowRate(), WatchTopics: c.Watch.OpenThreads, Topics: c.Topics, Connect: r.Connect,
 	}, r.Kafka, log)
+
 	if err != nil {
 		r.Kafka.Close()
 		return nil, err
 	}
+
 	reading, read := context.WithTimeout(context.Background(), firstRead)
 	return &cluster{
 		name: c.Name, kafka: r.Kafka, watcher: r.Watcher, runner: collect.NewRunner(r, log), instances: map[string]int32{},
@@ -122,10 +129,12 @@ func (s *Clusters) watch(ctx context.Context, g *errgroup.Group) {
 			one.watcher.RunJournal(ctx)
 			return nil
 		})
+
 		g.Go(func() error {
 			one.lookout.run(ctx)
 			return nil
 		})
+
 		g.Go(func() error {
 			one.refreshTargets(ctx)
 			return nil
@@ -136,6 +145,7 @@ func (s *Clusters) watch(ctx context.Context, g *errgroup.Group) {
 func (o *cluster) refreshTargets(ctx context.Context) {
 	tick := time.NewTicker(warmEvery)
 	defer tick.Stop()
+
 	o.refreshInventory(ctx, diagnose.Evidence{}) // Kafka may be slow to fail
 	for {
 		safely.Do(o.lookout.log, "the routine reading of cluster "+o.name, func() {
@@ -144,6 +154,7 @@ func (o *cluster) refreshTargets(ctx context.Context) {
 			o.lookout.noteErrors(e)
 			o.refreshInventory(ctx, e)
 		})
+
 		o.inventoryRead()
 		select {
 		case <-ctx.Done():
@@ -166,9 +177,11 @@ func (s *Clusters) getInventory(name string) diagnose.Inventory {
 	if !ok {
 		return diagnose.Inventory{}
 	}
+
 	one.awaitInventory()
 	one.mu.Lock()
 	defer one.mu.Unlock()
+
 	return one.inventory
 }
 
@@ -176,10 +189,12 @@ func (s *Clusters) getInventory(name string) diagnose.Inventory {
 func (o *cluster) rememberTargets(e diagnose.Evidence) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+
 	for _, b := range e.Brokers {
 		if !b.Identity.Usable() {
 			continue
 		}
+
 		for _, m := range b.Signals {
 			for _, series := range m.Series {
 				if instance := series.Labels["instance"]; instance != "" {
@@ -195,12 +210,15 @@ func (s *Clusters) Collect(ctx context.Context, r diagnose.Request) (diagnose.Ev
 	if r.Target.Cluster == "" && len(s.names) == 1 {
 		r.Target.Cluster = s.names[0]
 	}
+
 	one, ok := s.byName[r.Target.Cluster]
 	if !ok {
 		return diagnose.Evidence{}, unknownCluster(r.Target.Cluster, s.names)
 	}
+
 	e := one.runner.Collect(ctx, r)
 	one.rememberTargets(e)
+
 	return one.lookout.replaceBlind(r, e), nil
 }
 
@@ -228,15 +246,19 @@ func (s *Clusters) Names(ctx context.Context, cluster string) diagnose.Names {
 	if !ok {
 		return diagnose.Names{}
 	}
+
 	names := one.runner.Names(ctx)
 	if names.Brokers == nil {
 		names.Brokers = map[int32][]string{}
 	}
+
 	one.mu.Lock()
 	defer one.mu.Unlock()
+
 	for id, aliases := range one.inventory.Brokers {
 		names.Brokers[id] = append(names.Brokers[id], aliases...)
 	}
+
 	return names
 }
 
@@ -253,27 +275,34 @@ func (s *Clusters) Reports() (all []bot.Report) {
 	for _, name := range s.names {
 		r := s.byName[name].lookout.report()
 		w := s.byName[name].watcher
+
 		// What a stopped source starves is on that connector's card. A standby's offsets come with its records.
 		r.Troubles = slices.DeleteFunc(r.Troubles, func(t bot.Trouble) bool {
 			topic := t.Sign.Partition.Topic
 			return readers.Of(t.Traits.Reader).Standby && (w.IsStarved(topic, t.Sign.Since) || (t.Sign.Kind == diagnose.SignUnread && w.IsInUsualPause(topic, t.Sign.Since.Add(syncSlack))))
 		})
+
 		silent := slices.DeleteFunc(w.SilentTopics(), func(t collect.SilentTopic) bool { return w.IsStarved(t.Topic, t.Since) })
 		r.Troubles, silent = dropMirrorEchoes(r.Troubles, silent)
 		fallen := slices.DeleteFunc(w.FallenTopics(), func(t collect.FallenTopic) bool { return w.IsStarved(t.Topic, t.Since) })
+
 		for _, t := range fallen {
 			r.Troubles = append(r.Troubles, describeFallenTopic(t))
 		}
+
 		for _, t := range silent {
 			if !slices.ContainsFunc(fallen, func(f collect.FallenTopic) bool { return f.Topic == t.Topic }) { // it has its card
 				r.Troubles = append(r.Troubles, describeSilentTopic(t))
 			}
 		}
+
 		for _, c := range w.StoppedConnectors() {
 			r.Troubles = append(r.Troubles, describeStoppedConnector(c))
 		}
+
 		all = append(all, r)
 	}
+
 	return all
 }
 
@@ -298,6 +327,7 @@ func describeStoppedConnector(c collect.StoppedConnector) bot.Trouble {
 		Subject: incident.Subject{Kind: incident.SubjectConnector, Name: c.Name}, At: c.At, State: diagnose.Unwell,
 		Class: diagnose.ConnectTaskFailed, Urgency: diagnose.Today, Headline: "Connector " + c.Name + " has failed",
 	}
+
 	switch {
 	case c.Paused:
 		x.Class = diagnose.Undecided
@@ -305,6 +335,7 @@ func describeStoppedConnector(c collect.StoppedConnector) bot.Trouble {
 	case c.Urgent:
 		x.Urgency = diagnose.ActNow
 	}
+
 	return bot.Trouble{Found: c.Since, Standing: x}
 }
 
@@ -389,8 +420,10 @@ func (s *Clusters) brokerOf(cluster, instance string) (int32, bool) {
 	if !ok {
 		return 0, false
 	}
+
 	one.mu.Lock()
 	defer one.mu.Unlock()
+
 	id, ok := one.instances[instance]
 	return id, ok
 }
@@ -402,6 +435,7 @@ func RunnerConfig(c config.Cluster, log *slog.Logger, now func() time.Time) (col
 	if err != nil {
 		return collect.RunnerConfig{}, fmt.Errorf("set up Kafka of cluster %s: %w", c.Name, err)
 	}
+
 	r := collect.RunnerConfig{Cluster: c.Name, Kafka: kafka, Window: c.Window, Budget: c.Budget, HistoryBytes: int64(c.History.MaxMB) * 1e6, Groups: c.Groups, Now: now}
 	if c.Prometheus.URL != "" {
 		if r.Prometheus, err = collect.NewPrometheus(c.Prometheus, log); err != nil {
@@ -409,18 +443,21 @@ func RunnerConfig(c config.Cluster, log *slog.Logger, now func() time.Time) (col
 			return collect.RunnerConfig{}, fmt.Errorf("set up Prometheus of cluster %s: %w", c.Name, err)
 		}
 	}
+
 	if c.Connect.URL != "" {
 		if r.Connect, err = collect.NewConnect(c.Connect); err != nil {
 			kafka.Close()
 			return collect.RunnerConfig{}, fmt.Errorf("set up Connect of cluster %s: %w", c.Name, err)
 		}
 	}
+
 	if c.Loki.URL != "" {
 		if r.Loki, err = collect.NewLoki(c.Loki); err != nil {
 			kafka.Close()
 			return collect.RunnerConfig{}, fmt.Errorf("set up Loki of cluster %s: %w", c.Name, err)
 		}
 	}
+
 	return r, nil
 }
 

@@ -23,6 +23,7 @@ func findBlindness(e diagnose.Evidence, x assessment) coverage.Reason {
 	if x.State == diagnose.Well || x.State == diagnose.Unwell {
 		return ""
 	}
+
 	needed := []diagnose.Reading{e.Cluster.Reading}
 	useful := []diagnose.Reading{e.Basics.Partitions.Reading}
 	for _, g := range e.Groups {
@@ -31,12 +32,14 @@ func findBlindness(e diagnose.Evidence, x assessment) coverage.Reason {
 			useful = []diagnose.Reading{g.Progress.Reading, g.History.Reading}
 		}
 	}
+
 	if i := slices.IndexFunc(needed, func(r diagnose.Reading) bool { return !r.Usable() }); i >= 0 {
 		return coverage.ReasonOf(needed[i].Status)
 	}
 	if x.Sign.Kind == diagnose.SignTimedOut || slices.ContainsFunc(useful, func(r diagnose.Reading) bool { return r.Status == diagnose.StatusTimeout }) {
 		return coverage.Timeout
 	}
+
 	return ""
 }
 
@@ -55,13 +58,16 @@ func (c *suspectCase) findGap(now time.Time) coverage.Gap {
 	if c.isConfirmed() {
 		return coverage.Gap{}
 	}
+
 	gap := coverage.Gap{Reason: c.blind, Sampled: c.suspect.Urgency != diagnose.ActNow}
 	if gap.Reason == "" && now.Sub(c.due) > overdueAfter {
 		gap.Reason = coverage.Behind
 	}
+
 	if c.wasJudged || gap.Reason == coverage.Behind || gap.Reason == coverage.Timeout { // also a bot that is slow from its start says so
 		gap.Since = slices.MaxFunc([]time.Time{cmp.Or(c.blindSince, c.due), c.symptom.confirmed}, time.Time.Compare)
 	}
+
 	return gap
 }
 
@@ -73,6 +79,7 @@ func (f brokerFault) hides(reason coverage.Reason) bool {
 	if reason == coverage.Login || reason == coverage.Credentials {
 		return f.class == diagnose.KafkaUnreachable
 	}
+
 	isSilence := f.class == diagnose.KafkaUnreachable || f.isSilentBroker()
 	return reason == coverage.Failed || reason == coverage.Partitions || (isSilence && (reason == coverage.Unreachable || reason == coverage.Timeout))
 }
@@ -94,9 +101,11 @@ func (l *lookout) measureCoverage(now time.Time) coverage.Cluster {
 	out := l.sampled
 	out.At, out.Groups.Unseen, out.Brokers.Unseen = now, slices.Clone(out.Groups.Unseen), slices.Clone(out.Brokers.Unseen)
 	unsampled := map[string]bool{}
+
 	for _, g := range out.Groups.Unseen {
 		unsampled[g.Name] = true
 	}
+
 	for sub, c := range l.cases {
 		switch gap := c.findGap(now); {
 		case gap.Reason == "":
@@ -108,12 +117,15 @@ func (l *lookout) measureCoverage(now time.Time) coverage.Cluster {
 			out.Groups.Unseen = append(out.Groups.Unseen, gap)
 		}
 	}
+
 	for i, g := range out.Groups.Unseen {
 		out.Groups.Unseen[i].Explained = l.faults.explains(g, now)
 	}
+
 	for i, b := range out.Brokers.Unseen {
 		out.Brokers.Unseen[i].ServesOthers = slices.Contains(l.cutOff, incident.Subject{Kind: incident.SubjectBroker, Name: b.Name})
 	}
+
 	slices.SortFunc(out.Groups.Unseen, func(a, b coverage.Gap) int { return cmp.Compare(a.Name, b.Name) })
 	return out
 }
@@ -143,6 +155,7 @@ func (m coverageMetrics) collect(ch chan<- prometheus.Metric, c coverage.Cluster
 	}
 	gauge(m.lost, c.CountUnexplained())
 	gauge(m.groups, c.Groups.Ignored, coverage.StateIgnored, "")
+
 	for d, census := range map[*prometheus.Desc]coverage.Census{m.groups: c.Groups, m.brokers: c.Brokers} {
 		gauge(d, census.Judged, coverage.StateJudged, "")
 		for _, r := range coverage.Reasons {

@@ -67,27 +67,33 @@ func assessCluster(d diagnose.Diagnosis, b diagnose.Basics) assessment {
 		d.Findings = findings
 		return incident.Assess(d, wholeCluster, incident.Traits{})
 	}
+
 	isOfClient := func(f diagnose.Finding) bool {
 		kind := subjects.Parse(f.Subject).Kind
 		return kind == subjects.Group || kind == subjects.Connector
 	}
+
 	x := assessment{Standing: assess(slices.DeleteFunc(slices.Clone(d.Findings), isOfClient)...)}
 	for _, s := range b.Silent {
 		if s.ServesOthers() {
 			x.cutOff = append(x.cutOff, incident.Broker(s.ID))
 		}
 	}
+
 	for i, f := range d.Findings {
 		if isOfClient(f) || !f.Urgency.Exceeds(diagnose.UrgencyUnknown) {
 			continue
 		}
+
 		// Another fault's signs may have raised what is only a restart so far.
 		if f.Class == diagnose.BrokerDown && f.Confidence == diagnose.Provisional && f.Urgency != diagnose.ActNow {
 			x.Pending = true
 			continue
 		}
+
 		x.findings = append(x.findings, brokerFinding{assess(f), listFaults(f, b), i == 0})
 	}
+
 	return x
 }
 
@@ -97,19 +103,23 @@ func listFaults(f diagnose.Finding, b diagnose.Basics) (all []brokerFault) {
 			all = append(all, x)
 		}
 	}
+
 	for _, sub := range listSubjects(f, b) {
 		if add(sub, gradePlain); f.Urgency == diagnose.ActNow {
 			add(sub, gradeUrgent)
 		}
 	}
+
 	if f.IsRestartLoop() {
 		add(parseSubject(f), gradeRestartLoop)
 	}
+
 	for _, p := range b.Partitions.Faulty {
 		if f.Impact.Offline > 0 && p.Leader < 0 && len(p.Replicas) > 1 {
 			add(incident.Broker(p.Replicas[0]), gradeNoFailover)
 		}
 	}
+
 	return all
 }
 
@@ -126,6 +136,7 @@ func listSubjects(f diagnose.Finding, b diagnose.Basics) (all []incident.Subject
 	for _, a := range b.Absent {
 		absent = append(absent, incident.Broker(a.ID))
 	}
+
 	switch {
 	case f.Class == diagnose.BrokerDown && parseSubject(f) == wholeCluster:
 		all = absent
@@ -138,8 +149,10 @@ func listSubjects(f diagnose.Finding, b diagnose.Basics) (all []incident.Subject
 			}
 		}
 	}
+
 	if len(all) == 0 {
 		return []incident.Subject{parseSubject(f)}
 	}
+
 	return all
 }

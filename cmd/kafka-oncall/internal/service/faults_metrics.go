@@ -32,6 +32,7 @@ func (f brokerFault) pickSign() brokerSign {
 	case f.grade == gradeUrgent && f.isSilentBroker():
 		return signUnresponsive
 	}
+
 	return ""
 }
 
@@ -40,6 +41,7 @@ func (l *lookout) collectBrokerTrouble(ch chan<- prometheus.Metric) {
 		broker string
 		sign   brokerSign
 	}
+
 	all := map[series]bool{}
 	l.mu.Lock()
 	for fault, h := range l.faults.byFault {
@@ -47,6 +49,7 @@ func (l *lookout) collectBrokerTrouble(ch chan<- prometheus.Metric) {
 			all[series{fault.subject.Name, sign}] = true
 		}
 	}
+
 	l.mu.Unlock()
 	for s := range all {
 		if s.sign != signOfflinePartitions && l.isBrokerPlanned(s.broker) {

@@ -132,6 +132,7 @@ func newLookout(c *cluster, limits diagnose.Limits, log *slog.Logger, now func()
 	if now == nil {
 		now = time.Now
 	}
+
 	return &lookout{
 		cluster: c.name, suspects: c.watcher.Suspects, lesson: c.watcher.Lesson, collect: c.runner.Collect, limits: limits, now: now, log: log,
 		isIgnored: c.watcher.IsIgnored, recall: c.runner.Recall, pace: pace.New(lookoutParallel, slowDiagnosis),
@@ -146,6 +147,7 @@ func newLookout(c *cluster, limits diagnose.Limits, log *slog.Logger, now func()
 func (l *lookout) run(ctx context.Context) {
 	tick := time.NewTicker(lookoutEvery)
 	defer tick.Stop()
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -169,9 +171,11 @@ func (l *lookout) diagnoseDue(ctx context.Context) {
 	l.judgeBySamples(start)
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if !l.behind && l.completed.IsZero() && !l.began.IsZero() && start.Sub(l.began) > firstSamples {
 		l.completed = l.now()
 	}
+
 	l.noteWarmth(l.now())
 }
 
@@ -181,46 +185,57 @@ func (l *lookout) listDue(seen collect.Suspicion, now time.Time) (due []incident
 	for _, s := range seen.Groups {
 		current[incident.Subject{Kind: incident.SubjectGroup, Name: s.Group}] = s
 	}
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if seen.Cluster || now.Sub(l.errorsSeen) < lasting {
 		current[wholeCluster] = collect.Suspect{Changed: seen.ClusterChanged}
 	}
+
 	l.began = seen.Since
 	for sub := range current {
 		if l.cases[sub] == nil {
 			l.cases[sub] = &suspectCase{changed: now, due: now, owed: now, wasJudged: !seen.Since.IsZero() && now.Sub(seen.Since) > firstSamples}
 		}
 	}
+
 	for sub, c := range l.cases {
 		s, suspected := current[sub]
 		if c.isConfirmed() {
 			c.symptom.confirmed = now
 		}
+
 		if c.symptom.only && s.Urgency != diagnose.ActNow {
 			c.dropSymptom()
 		}
+
 		if !suspected && c.unwell.IsZero() && !c.showsEviction(now) && (sub == wholeCluster || !c.awaitsTurn(now)) {
 			delete(l.cases, sub)
 			continue
 		}
+
 		if s != c.suspect {
 			if suspected {
 				c.owed = cmp.Or(c.owed, now)
 				c.tried = false
 				c.membersChanged = s.Changed
 			}
+
 			if c.suspect, c.changed = s, now; c.due.After(now) {
 				c.due = now
 			}
 		}
+
 		if !c.due.After(now) {
 			due = append(due, sub)
 		}
 	}
+
 	slices.SortFunc(due, func(a, b incident.Subject) int {
 		return cmp.Or(l.cases[a].due.Compare(l.cases[b].due), cmp.Compare(a.Name, b.Name))
 	})
+
 	return due
 }
 
@@ -242,6 +257,7 @@ func (l *lookout) diagnose(ctx context.Context, sub incident.Subject) {
 		}
 		l.keep(x)
 	}()
+
 	start := l.now()
 	e := l.collect(ctx, l.request(sub))
 	x = l.assess(e, sub)
@@ -260,10 +276,12 @@ func (l *lookout) assess(e diagnose.Evidence, sub incident.Subject) (x assessmen
 	} else {
 		x = assessGroup(d, sub, incident.ReadTraits(e, l.limits))
 	}
+
 	x.blind = findBlindness(e, x)
 	x.mayMissEviction = x.Evicted.IsZero() && slices.ContainsFunc(e.Groups, func(g diagnose.Group) bool {
 		return g.ID == sub.Name && (g.History.Status == diagnose.StatusTimeout || g.History.Status == diagnose.StatusPartial)
 	})
+
 	return x
 }
 
@@ -277,6 +295,7 @@ func assessGroup(d diagnose.Diagnosis, sub incident.Subject, t incident.Traits) 
 			}
 		}
 	}
+
 	return x
 }
 
@@ -285,31 +304,38 @@ func (l *lookout) keep(x assessment) {
 	now := l.now()
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	c := l.cases[x.Subject]
 	if c == nil || (x.Subject != wholeCluster && l.isIgnored(x.Subject.Name)) { // a lesson or a rule came during the diagnosis
 		delete(l.cases, x.Subject)
 		return
 	}
+
 	if x.State == diagnose.Unwell && c.unwell.IsZero() {
 		c.changed = now
 	}
+
 	c.noteBlindness(x.blind, now)
 	c.noteTurn(x.blind == "" && !x.mayMissEviction, now)
 	c.noteFullDiagnosis(x, now)
 	latest := latestAgain
+
 	if x.Subject == wholeCluster || x.blind != "" { // no change in the suspicion need announce a new fault of brokers, or that the view is back
 		latest = time.Minute
 	}
+
 	c.due = now.Add(min(max(now.Sub(c.changed)/10, soonestAgain), latest))
 	if x.Pending && x.Sign.Due.After(now) && x.Sign.Due.Before(c.due) {
 		c.due = x.Sign.Due
 	}
+
 	if c.standing.Evicted.IsZero() || c.firstEvicted.IsZero() {
 		c.firstEvicted = x.Evicted
 	}
 	if known := c.firstEvicted.Add(successorWait); known.After(now) && known.Before(c.due) {
 		c.due = known
 	}
+
 	x.At, x.Traits = now, incident.Traits{Topics: x.Traits.Topics, Reader: x.Traits.Reader}
 	if x.Subject == wholeCluster {
 		l.faults.observe(x)
@@ -318,6 +344,7 @@ func (l *lookout) keep(x assessment) {
 			c.due = now.Add(wait)
 		}
 	}
+
 	switch {
 	case x.State == diagnose.Unwell:
 		c.standing = x.Standing
@@ -345,6 +372,7 @@ func (l *lookout) reconsider(groups []string) {
 	now := l.now()
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	for _, id := range groups {
 		sub := incident.Subject{Kind: incident.SubjectGroup, Name: id}
 		switch c := l.cases[sub]; {
@@ -362,14 +390,17 @@ func (l *lookout) reconsider(groups []string) {
 // listSigns names the case's trouble; none where it needs nobody.
 func (c *suspectCase) listSigns(now time.Time) (signs []diagnose.SignKind) {
 	x := c.standing
+
 	// Without its commits, a group that has just hung shows only as growing lag.
 	passing := (x.Sign.Kind == diagnose.SignBehind && x.Sign.Urgency != diagnose.ActNow && !c.ratesChanged) || (x.Sign.Kind == "" && x.Class == diagnose.LagStableGroup)
 	if !c.unwell.IsZero() && (!passing || x.At.Sub(c.unwell) >= lasting) && (x.Sign.State == diagnose.Unwell || x.Evicted.IsZero()) {
 		signs = slices.Compact(slices.Sorted(slices.Values(append([]diagnose.SignKind{cmp.Or(x.Sign.Kind, "other")}, c.signs...))))
 	}
+
 	if c.showsEviction(now) {
 		signs = append(signs, diagnose.SignMembersLost)
 	}
+
 	return signs
 }
 
@@ -385,16 +416,19 @@ func (l *lookout) report() bot.Report {
 	now := l.now()
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	r := bot.Report{Cluster: l.cluster, Began: l.began, Complete: !l.completed.IsZero(), Completed: l.completed, Coverage: l.measureCoverage(now)}
 	for sub, c := range l.cases {
 		if signs := c.listSigns(now); len(signs) > 0 && sub != wholeCluster {
 			r.Troubles = append(r.Troubles, bot.Trouble{Standing: c.standing, Signs: signs, Found: cmp.Or(c.unwell, c.standing.Evicted)})
 		}
 	}
+
 	r.Troubles = slices.AppendSeq(r.Troubles, maps.Values(l.faults.troubles))
 	slices.SortFunc(r.Troubles, func(a, b bot.Trouble) int {
 		return cmp.Or(diagnose.ByUrgency(a.Urgency, b.Urgency), b.Sign.Since.Compare(a.Sign.Since), cmp.Compare(a.Subject.Name, b.Subject.Name))
 	})
+
 	return r
 }
 
@@ -414,16 +448,20 @@ func (l *lookout) Collect(ch chan<- prometheus.Metric) {
 	r := l.report()
 	l.metrics.collect(ch, r.Coverage)
 	l.collectBrokerTrouble(ch)
+
 	if l.isOutagePlanned(r.Troubles) {
 		ch <- prometheus.MustNewConstMetric(l.plannedDesc, prometheus.GaugeValue, 1)
 	}
+
 	for _, t := range r.Troubles {
 		name := strings.ToValidUTF8(t.Subject.Name, "\uFFFD") // a client chooses it
+
 		// A job is overdue only after one and a half periods.
 		retired := t.Sign.Kind == diagnose.SignUnread && l.now().Sub(t.Sign.Since) >= seriesAge+l.lesson(t.Subject.Name).Period*3/2
 		if t.Subject.Kind != incident.SubjectGroup || retired || l.isGroupPlanned(t) || served[name] || len(served) == maxSeries {
 			continue
 		}
+
 		served[name] = true
 		for _, sign := range t.Signs {
 			ch <- prometheus.MustNewConstMetric(l.desc, prometheus.GaugeValue, 1, name, string(sign), string(t.Urgency))

@@ -22,6 +22,7 @@ func (l *lookout) noteWarmth(now time.Time) {
 	if l.firstAnswered.IsZero() && l.sampled.Brokers.Judged > 0 {
 		l.firstAnswered = now
 	}
+
 	switch {
 	case l.warm, l.firstAnswered.IsZero():
 	case l.completed.IsZero():

@@ -37,15 +37,18 @@ func newReloader(cfg config.Config, registry prometheus.Registerer) *reloader {
 		registry.MustRegister(g)
 		return g
 	}
+
 	r := &reloader{
 		started: cfg, turn: make(chan struct{}, 1), done: make(chan struct{}, 1),
 		successful:   gauge("last_reload_successful", "1 if the configuration was good when it was last read."),
 		succeeded:    gauge("last_reload_success_timestamp_seconds", "When a good configuration was last read."),
 		needsRestart: gauge("keys_needing_restart", "Changed keys of the configuration that only a restart applies."),
 	}
+
 	r.current.Store(&cfg)
 	r.successful.Set(1)
 	r.succeeded.SetToCurrentTime()
+
 	return r
 }
 
@@ -60,25 +63,30 @@ func (s *Service) Reload() error {
 	r := s.reloader
 	r.turn <- struct{}{}
 	defer func() { <-r.turn }()
+
 	cfg, err := s.applyConfig()
 	if err != nil {
 		r.successful.Set(0)
 		s.log.Error("the configuration was not reloaded, and the old one still holds", "error", err)
 		return err
 	}
+
 	keys := r.started.ListRestartKeys(cfg)
 	r.successful.Set(1)
 	r.succeeded.SetToCurrentTime()
 	r.needsRestart.Set(float64(len(keys)))
 	logWarnings(s.log, cfg)
+
 	if len(keys) > 0 {
 		s.log.Warn("some changes of the configuration need a restart", "keys", strings.Join(keys, ", "))
 	}
+
 	s.log.Info("configuration reloaded", "teams", len(cfg.Server.Teams), "routes", len(cfg.Server.Routes))
 	select {
 	case r.done <- struct{}{}:
 	default:
 	}
+
 	return nil
 }
 
@@ -87,15 +95,19 @@ func (s *Service) applyConfig() (config.Config, error) {
 	if err != nil {
 		return cfg, err
 	}
+
 	words, err := config.LoadPlaybooks(cfg.PlaybooksDir)
 	if err != nil {
 		return cfg, fmt.Errorf("load playbooks: %w", err)
 	}
+
 	if err := s.Server.Reload(cfg.Server, words); err != nil {
 		return cfg, err
 	}
+
 	s.reloader.current.Store(&cfg)
 	s.clusters.SetRules(cfg.Clusters)
+
 	return cfg, nil
 }
 
@@ -105,9 +117,11 @@ func (s *Service) reloadOnChange(ctx context.Context) {
 	if s.reloader.started.Reload.Watch {
 		rounds = time.Tick(watchEvery)
 	}
+
 	loaded := s.reloader.digestFiles()
 	seen := loaded
 	var retry <-chan time.Time
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -121,6 +135,7 @@ func (s *Service) reloadOnChange(ctx context.Context) {
 				continue
 			}
 		}
+
 		if loaded, retry = seen, nil; s.Reload() != nil && rounds != nil {
 			retry = time.After(time.Minute)
 		}
@@ -136,5 +151,6 @@ func (r *reloader) digestFiles() [sha256.Size]byte {
 			_, _ = fmt.Fprintf(sum, "%q %q\n", name, data)
 		}
 	}
+
 	return [sha256.Size]byte(sum.Sum(nil))
 }

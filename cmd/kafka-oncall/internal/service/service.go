@@ -40,16 +40,19 @@ func Serve(ctx context.Context, cfg config.Config, stderr io.Writer, now func() 
 		return err
 	}
 	defer clusters.Close()
+
 	words, err := config.LoadPlaybooks(cfg.PlaybooksDir)
 	if err != nil {
 		return fmt.Errorf("load playbooks: %w", err)
 	}
+
 	var s *Service
 	mcp := o.NewMCP(cfg, clusters, func() *playbooks.Set { return s.Server.Playbooks() })
 	s, err = New(cfg, clusters, words, registry, log, func(d *bot.Deps) { d.MCP = mcp })
 	if err != nil {
 		return err
 	}
+
 	s.Options = o
 	return s.Run(ctx)
 }
@@ -97,29 +100,35 @@ func New(cfg config.Config, clusters *Clusters, words *playbooks.Set, registry *
 		Playbooks: words, BrokerOf: clusters.brokerOf, Inventory: clusters.getInventory, Log: log, Registry: registry,
 		Connected: func() bool { return s.Receiver == nil || s.Receiver.Ready() },
 	}
+
 	hasSlack := !cfg.Server.WithoutSlack
 	if hasSlack {
 		sender := slack.NewSender(cfg.Slack, log, metrics)
 		deps.Poster, deps.Forms, deps.Responder = sender, sender, slack.NewResponder(cfg.Slack, log, metrics)
 		deps.People, deps.Files = slack.NewPeople(cfg.Slack, metrics), slack.NewFiles(cfg.Slack)
 	}
+
 	var requests *slack.Requests
 	if hasSlack && cfg.Slack.SigningSecret != "" {
 		deps.Requests = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { requests.ServeHTTP(w, r) })
 	}
+
 	if cfg.Reload.HTTP {
 		deps.Reload = s.Reload
 	}
 	if err := connectAlertmanager(&deps, cfg); err != nil {
 		return nil, err
 	}
+
 	for _, change := range with {
 		change(&deps)
 	}
+
 	server, err := bot.New(cfg.Server, deps)
 	if err != nil {
 		return nil, err
 	}
+
 	s.Server = server
 	switch {
 	case hasSlack && cfg.Slack.AppToken != "":
@@ -128,6 +137,7 @@ func New(cfg config.Config, clusters *Clusters, words *playbooks.Set, registry *
 		requests = slack.NewRequests(cfg.Slack, server, log, metrics)
 		s.Receiver = requests
 	}
+
 	return s, nil
 }
 
@@ -135,14 +145,17 @@ func connectAlertmanager(deps *bot.Deps, cfg config.Config) error {
 	if len(cfg.Alertmanager.ListURLs()) == 0 {
 		return nil
 	}
+
 	instances, err := config.NewAlertmanager(cfg.Alertmanager)
 	deps.Asker = instances
 	deps.Silencer = instances
+
 	if cfg.Alertmanager.PostIncidents {
 		for _, client := range instances {
 			deps.Pagers = append(deps.Pagers, client)
 		}
 	}
+
 	return err
 }
 
@@ -150,29 +163,35 @@ func connectAlertmanager(deps *bot.Deps, cfg config.Config) error {
 func (s *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	g, gctx := errgroup.WithContext(ctx)
 	s.clusters.watch(gctx, g) // the server maps stored alerts as it starts
 	if err := s.Server.Start(gctx); err != nil {
 		cancel()
 		return errors.Join(fmt.Errorf("start: %w", err), g.Wait())
 	}
+
 	g.Go(func() error {
 		s.receive(gctx)
 		return nil
 	})
+
 	if s.LoadConfig != nil {
 		g.Go(func() error {
 			s.reloadOnChange(gctx)
 			return nil
 		})
 	}
+
 	<-gctx.Done()
 	s.log.Info("stopping")
+
 	// The context has ended; stopping has its own bound.
 	err := s.Server.Stop(context.WithoutCancel(ctx))
 	if err := errors.Join(g.Wait(), err); err != nil && !errors.Is(err, context.Canceled) {
 		return err
 	}
+
 	return nil
 }
 
@@ -182,14 +201,17 @@ func (s *Service) receive(ctx context.Context) {
 		s.log.Info("no Slack: incidents go only to Alertmanager")
 		return
 	}
+
 	if s.Receiver == nil {
 		s.log.Warn("no app token and no signing secret: commands and buttons do not work")
 		return
 	}
+
 	for ctx.Err() == nil {
 		if err := s.Receiver.Run(ctx); err != nil {
 			s.log.Error("commands and buttons do not work any more", "fix", "correct the app or its tokens' files, and reload with SIGHUP", "error", err)
 		}
+
 		select {
 		case <-ctx.Done():
 		case <-s.reloader.done:
@@ -203,14 +225,17 @@ func NewLogger(w io.Writer, c config.Log) *slog.Logger {
 	if level.UnmarshalText([]byte(c.Level)) != nil {
 		level = slog.LevelInfo
 	}
+
 	opts := &slog.HandlerOptions{Level: level, ReplaceAttr: func(_ []string, a slog.Attr) slog.Attr {
 		if a.Key == "error" && a.Value.Any() == nil {
 			return slog.Attr{} // "error":null reads like one
 		}
 		return a
 	}}
+
 	if c.Format == "text" {
 		return slog.New(slog.NewTextHandler(w, opts))
 	}
+
 	return slog.New(slog.NewJSONHandler(w, opts))
 }

@@ -33,6 +33,7 @@ func (l *lookout) judgeBySamples(round time.Time) {
 			late = append(late, sub)
 		}
 	}
+
 	l.mu.Unlock()
 	for _, sub := range late {
 		l.judgeOneBySamples(sub)
@@ -49,15 +50,18 @@ func (l *lookout) judgeOneBySamples(sub incident.Subject) {
 			l.log.Error("judging a suspect by its samples panicked", "subject", sub.String(), "panic", p)
 		}
 	}()
+
 	e, stopped := l.recall(l.request(sub))
 	if !stopped {
 		return
 	}
+
 	x := l.assess(e, sub)
 	now := l.now()
 	x.At, x.Traits = now, incident.Traits{Topics: x.Traits.Topics}
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if c := l.cases[sub]; c != nil && x.HasStopped() {
 		c.standing = x.Standing
 		c.signs = x.signs
@@ -74,6 +78,7 @@ func (c *suspectCase) noteFullDiagnosis(x assessment, now time.Time) {
 	if c.symptom.only && x.State != diagnose.Unwell {
 		c.dropSymptom()
 	}
+
 	c.symptom = symptomState{excusedUntil: x.Sign.Due}
 	if x.Sign.Kind == diagnose.SignBetweenRuns || (c.suspect.Stopped && !x.HasStopped() && x.Sign.Due.IsZero()) {
 		c.symptom.excusedUntil = now.Add(seriesAge) // in effect, until the next one

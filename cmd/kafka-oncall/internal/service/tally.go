@@ -45,6 +45,7 @@ func (t faultTally) observe(x assessment) {
 	if x.State != diagnose.Well && x.State != diagnose.Unwell && !x.Pending { // it saw too little to end a spell
 		return
 	}
+
 	t.extendSpells(x)
 	current := map[incident.Subject]bot.Trouble{}
 	for _, f := range x.findings {
@@ -54,6 +55,7 @@ func (t faultTally) observe(x assessment) {
 			if h.found.IsZero() {
 				continue
 			}
+
 			trouble, named := current[h.reportedAs]
 			if was, reported := t.troubles[h.reportedAs]; !named && reported && !news && t.hasYoung(f) {
 				trouble.Standing = was.Standing // or the young fault would be reported without its wait
@@ -62,15 +64,19 @@ func (t faultTally) observe(x assessment) {
 				trouble.Subject = h.reportedAs
 				trouble.At = x.At
 			}
+
 			if h.found.After(trouble.Found) {
 				trouble.Found = h.found
 			}
+
 			current[h.reportedAs] = trouble
 		}
 	}
+
 	if _, young := t.findNextToCount(); !young && !x.Pending { // else what is missing may only be hidden
 		clear(t.troubles)
 	}
+
 	maps.Copy(t.troubles, current)
 }
 
@@ -83,6 +89,7 @@ func (t faultTally) extendSpells(x assessment) {
 			}
 		}
 	}
+
 	for fault, h := range t.byFault {
 		switch {
 		case shown[fault] && h.open:
@@ -92,6 +99,7 @@ func (t faultTally) extendSpells(x assessment) {
 		case x.State == diagnose.Well:
 			h.found = time.Time{}
 		}
+
 		h.open = shown[fault]
 		if h.spells = slices.DeleteFunc(h.spells, func(s spell) bool { return x.At.Sub(s.to) > spellsWithin }); len(h.spells) == 0 {
 			delete(t.byFault, fault)
@@ -106,18 +114,22 @@ func (t faultTally) countFaults(f brokerFinding, x assessment) (news bool) {
 		if !h.found.IsZero() || h.measure() < fault.patience() {
 			continue
 		}
+
 		h.found = h.spells[len(h.spells)-1].from
 		h.reportedAs = wholeCluster
 		news = true
+
 		// A card on the cluster would show what leads: a group's trouble, or an older fault.
 		isOlder := func(o brokerFault) bool {
 			found := t.byFault[o].found
 			return !found.IsZero() && h.found.Sub(found) > lasting
 		}
+
 		if first := x.findings[0]; !f.leads && (!first.leads || slices.ContainsFunc(first.faults, isOlder)) {
 			h.reportedAs = fault.subject
 		}
 	}
+
 	return news
 }
 
@@ -131,9 +143,11 @@ func (h *faultHistory) measure() (total time.Duration) {
 	if len(spells) < spellsAddUp {
 		spells = spells[len(spells)-1:]
 	}
+
 	for _, s := range spells {
 		total += s.to.Sub(s.from)
 	}
+
 	return total
 }
 

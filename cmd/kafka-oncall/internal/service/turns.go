@@ -26,12 +26,14 @@ func (l *lookout) diagnoseInTurn(ctx context.Context, due []incident.Subject, un
 	urgent := l.sortByUrgency(due)
 	ended := make(chan struct{})
 	running := 0
+
 	for {
 		if now := l.now(); len(due) > 0 && ctx.Err() == nil && now.Before(until) && l.pace.Allows(running, now) {
 			sub := urgent[0]
 			if l.turns++; l.turns%oldestEvery == 0 {
 				sub = due[0]
 			}
+
 			isTaken := func(s incident.Subject) bool { return s == sub }
 			due = slices.DeleteFunc(due, isTaken)
 			urgent = slices.DeleteFunc(urgent, isTaken)
@@ -40,11 +42,14 @@ func (l *lookout) diagnoseInTurn(ctx context.Context, due []incident.Subject, un
 				l.diagnose(ctx, sub)
 				ended <- struct{}{}
 			}()
+
 			continue
 		}
+
 		if running == 0 {
 			return len(due) == 0
 		}
+
 		<-ended
 		running--
 	}
@@ -53,6 +58,7 @@ func (l *lookout) diagnoseInTurn(ctx context.Context, due []incident.Subject, un
 func (l *lookout) sortByUrgency(due []incident.Subject) []incident.Subject {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	rank := func(sub incident.Subject) (int, diagnose.Urgency) {
 		switch c := l.cases[sub]; {
 		case sub == wholeCluster:
@@ -67,6 +73,7 @@ func (l *lookout) sortByUrgency(due []incident.Subject) []incident.Subject {
 			return 3, ""
 		}
 	}
+
 	return slices.SortedStableFunc(slices.Values(due), func(a, b incident.Subject) int {
 		ra, ua := rank(a)
 		rb, ub := rank(b)

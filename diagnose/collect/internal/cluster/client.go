@@ -25,5 +25,6 @@ func Connect(cfg readkafka.Config, log *slog.Logger, o readkafka.Options) (*Clie
 	if err != nil {
 		return nil, err
 	}
+
 	return &Client{Client: c, Config: cfg}, nil
 }

@@ -25,6 +25,7 @@ func (h ISRHistory) Add(t *Topology) ISRHistory {
 	if !t.At.After(h.at) {
 		return h
 	}
+
 	next := ISRHistory{t.At, map[diagnose.TopicPartition]diagnose.FaultyPartition{}, slices.Clone(h.drops), slices.Clone(h.changes)}
 	seen := map[diagnose.ISRDrop]bool{}
 	for _, p := range t.Faults {
@@ -35,11 +36,13 @@ func (h ISRHistory) Add(t *Topology) ISRHistory {
 			}
 			continue
 		}
+
 		next.short[p.TopicPartition] = p
 		wasInSync := func(id int32) bool { return !wasShort || slices.Contains(was.InSync, id) }
 		if wasShort && !slices.ContainsFunc(p.InSync, wasInSync) {
 			next.changes = append(next.changes, diagnose.LeaderChange{TopicPartition: p.TopicPartition, At: t.At, From: was.Leader, To: p.Leader})
 		}
+
 		for _, id := range p.Replicas {
 			drop := diagnose.ISRDrop{At: t.At, Leader: p.Leader, Follower: id}
 			if wasInSync(id) && !slices.Contains(p.InSync, id) && !seen[drop] {
@@ -47,8 +50,10 @@ func (h ISRHistory) Add(t *Topology) ISRHistory {
 			}
 		}
 	}
+
 	next.drops = next.drops[max(0, len(next.drops)-maxISRChanges):]
 	next.changes = next.changes[max(0, len(next.changes)-maxISRChanges):]
+
 	return next
 }
 

@@ -27,12 +27,15 @@ func ByLeader(topo *Topology, all []diagnose.TopicPartition) map[int32]map[strin
 		if _, silent := topo.Silent[leader]; leader < 0 || silent || seen[tp] {
 			continue
 		}
+
 		seen[tp] = true
 		if out[leader] == nil {
 			out[leader] = map[string][]int32{}
 		}
+
 		out[leader][tp.Topic] = append(out[leader][tp.Topic], tp.Partition)
 	}
+
 	return out
 }
 
@@ -46,15 +49,18 @@ func AskLeaders[V any](ctx context.Context, parts map[int32]map[string][]int32, 
 	failed := map[int32]outcome.Failure{}
 	var mu sync.Mutex
 	var wg source.Group
+
 	for leader, of := range parts {
 		wg.Go(func() {
 			resp, err := q(ctx, leader, of)
 			mu.Lock()
 			defer mu.Unlock()
+
 			if err != nil {
 				failed[leader] = outcome.KafkaFailure(err, "Describe on the topics")
 				return
 			}
+
 			for _, t := range resp.Topics {
 				for _, p := range t.Partitions {
 					if p.ErrorCode == 0 {
@@ -64,6 +70,7 @@ func AskLeaders[V any](ctx context.Context, parts map[int32]map[string][]int32, 
 			}
 		})
 	}
+
 	wg.Wait()
 	return out, failed
 }

@@ -18,10 +18,12 @@ func FindOffsetsPartition(topo *Topology, group string) (partition, leader int32
 	if info == nil || len(info.Partitions) == 0 {
 		return -1, -1, false
 	}
+
 	n := int32(len(info.Partitions))
 	if partition = offsets.Partition(group, n); IsRedpanda(topo.ClusterID) {
 		partition = jumpHash(xxhash.Sum64String(group), n)
 	}
+
 	leader = info.Partitions[partition].Leader
 	return partition, leader, leader >= 0
 }
@@ -35,5 +37,6 @@ func jumpHash(key uint64, buckets int32) int32 {
 		key = key*multiplier + 1
 		next = int64(float64(bucket+1) * (float64(1<<31) / float64(key>>33+1)))
 	}
+
 	return int32(bucket)
 }

@@ -96,6 +96,7 @@ func (t *Topology) CountReplicas(broker int32) int {
 			}
 		}
 	}
+
 	return n
 }
 
@@ -181,11 +182,13 @@ func SubtractBrokers(a, b []int32) []int32 {
 	for _, id := range b {
 		have[id] = true
 	}
+
 	var out []int32
 	for _, id := range a {
 		if !have[id] {
 			out = append(out, id)
 		}
 	}
+
 	return out
 }

@@ -36,14 +36,17 @@ func New(address string, cfg config.HTTPClientConfig) (*Client, error) {
 	if address == "" {
 		return nil, errors.New("url: missing; give the address of a worker, for example http://connect:8083")
 	}
+
 	base, err := source.CheckURL("url", address, true)
 	if err != nil {
 		return nil, err
 	}
+
 	client, _, err := source.NewHTTPClient(cfg, maxBody)
 	if err != nil {
 		return nil, err
 	}
+
 	return &Client{base, client}, nil
 }
 
@@ -77,28 +80,34 @@ func (c *Client) Read(ctx context.Context, topic string) diagnose.Connect {
 	}
 	list := c.base.JoinPath("connectors")
 	list.RawQuery = "expand=status"
+
 	if err := c.get(ctx, list, &all); err != nil {
 		return diagnose.Connect{Reading: explainError(err)}
 	}
+
 	out := diagnose.Connect{Reading: diagnose.Reading{Status: diagnose.StatusOK}, Connectors: len(all)}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		if all[name].Status.Connector.State == "" {
 			return diagnose.Connect{Reading: explainError(errNotConnect)}
 		}
+
 		s := all[name].Status
 		found, hasFailed := s.findFailure(name)
 		if hasFailed {
 			out.Failed = append(out.Failed, found)
 		}
+
 		if s.Connector.State == paused || s.Connector.State == stopped {
 			out.Paused = append(out.Paused, diagnose.PausedConnector{Name: name, Type: s.Type})
 		} else if !hasFailed && (s.Connector.State != running || found.RunningTasks < found.Tasks) {
 			out.Unsettled = append(out.Unsettled, name)
 		}
 	}
+
 	if topic != "" {
 		c.markUsers(ctx, &out, topic)
 	}
+
 	return out
 }
 
@@ -111,6 +120,7 @@ func (c *Client) markUsers(ctx context.Context, out *diagnose.Connect, topic str
 		}
 		out.Failed[i].UsesTopic = slices.Contains(topics, topic)
 	}
+
 	for i, x := range out.Paused {
 		if x.Type == diagnose.SourceConnector {
 			topics, _ := c.ListTopics(ctx, x.Name) // without them, its topic's silence only lacks a reason
@@ -123,6 +133,7 @@ func (s status) findFailure(name string) (diagnose.FailedConnector, bool) {
 	out := diagnose.FailedConnector{Name: name, Type: s.Type, Tasks: len(s.Tasks)}
 	first := s.Connector
 	slices.SortFunc(s.Tasks, func(a, b instance) int { return cmp.Compare(a.ID, b.ID) })
+
 	for _, task := range slices.Backward(s.Tasks) {
 		switch task.State {
 		case running:
@@ -133,8 +144,10 @@ func (s status) findFailure(name string) (diagnose.FailedConnector, bool) {
 		case paused, stopped:
 		}
 	}
+
 	out.Task, out.Worker, out.InConverter = first.ID, first.Worker, failedInConverter(first.Trace)
 	out.Exception, out.Message = findRootCause(first.Trace)
+
 	return out, first.State == failed
 }
 
@@ -158,17 +171,20 @@ func (c *Client) get(ctx context.Context, u *url.URL, into any) error {
 	if err != nil {
 		return err
 	}
+
 	resp, err := c.http.Do(req)
 	if err != nil {
 		return err
 	}
 	defer resp.Body.Close()
+
 	if resp.StatusCode != http.StatusOK {
 		return statusError(resp.StatusCode)
 	}
 	if err := json.NewDecoder(resp.Body).Decode(into); err != nil {
 		return errors.Join(errNotConnect, err)
 	}
+
 	return nil
 }
 
@@ -177,6 +193,7 @@ func explainError(err error) diagnose.Reading {
 	r := diagnose.Reading{Status: diagnose.StatusFailed, Hint: "check connect.url, and that the worker runs"}
 	var code statusError
 	var large *source.BodyTooLargeError
+
 	switch {
 	case errors.As(err, &code):
 		r.Error = code.Error()
@@ -196,5 +213,6 @@ func explainError(err error) diagnose.Reading {
 		r.Status = diagnose.StatusUnreachable
 		r.Error = "Connect can't be reached"
 	}
+
 	return r
 }

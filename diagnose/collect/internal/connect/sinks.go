@@ -14,6 +14,7 @@ func MatchSinks(out *diagnose.Connect, groups []diagnose.Group, listed func(grou
 	for _, g := range slices.Backward(groups) {
 		sinks[FindSink(g)] = g.ID
 	}
+
 	findGroup := func(sink string) string {
 		if id, found := sinks[sink]; found {
 			return id
@@ -21,13 +22,16 @@ func MatchSinks(out *diagnose.Connect, groups []diagnose.Group, listed func(grou
 		if id := readers.NameSinkGroup(sink); listed(id) {
 			return id
 		}
+
 		return ""
 	}
+
 	for i, failed := range out.Failed {
 		if failed.Type == diagnose.SinkConnector {
 			out.Failed[i].Group = findGroup(failed.Name)
 		}
 	}
+
 	for i, paused := range out.Paused {
 		if paused.Type == diagnose.SinkConnector {
 			out.Paused[i].Group = findGroup(paused.Name)
@@ -42,11 +46,13 @@ func ListStoppedSources(c diagnose.Connect) (names []string) {
 			names = append(names, x.Name)
 		}
 	}
+
 	for _, x := range c.Paused {
 		if x.Type == diagnose.SourceConnector && !slices.Contains(names, x.Name) {
 			names = append(names, x.Name)
 		}
 	}
+
 	return names
 }
 

@@ -26,11 +26,13 @@ func findRootCause(trace string) (exception, message string) {
 	if i := strings.LastIndex(trace, causedBy); i >= 0 {
 		trace = trace[i+len(causedBy):]
 	}
+
 	message = strings.Join(strings.Fields(frame.Split(trace, 2)[0]), " ")
 	if m := throwable.FindStringSubmatch(message); m != nil {
 		exception = m[1]
 		message = message[len(m[0]):]
 	}
+
 	return exception, maskLiterals(logs.Excerpt(message, maxMessage))
 }
 
@@ -41,6 +43,7 @@ func maskLiterals(message string) string {
 		if identifierKind.MatchString(before) {
 			return quoted
 		}
+
 		mark := quoted[len(before) : len(before)+1]
 		return before + mark + "***" + mark
 	})

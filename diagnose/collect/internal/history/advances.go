@@ -33,12 +33,14 @@ func (r *Reader) FindAdvances(ctx context.Context, silent map[int32]outcome.Fail
 			partitions = append(partitions, tp.Partition)
 		}
 	}
+
 	found, now := sweep.Advances{}, r.now()
 	var mu sync.Mutex
 	for some := range slices.Chunk(partitions, advancesAtOnce) {
 		if len(found) == len(silent) || ctx.Err() != nil {
 			break
 		}
+
 		var wg source.Group
 		for _, p := range some {
 			// A shared tail may have far more to catch up on.
@@ -48,6 +50,7 @@ func (r *Reader) FindAdvances(ctx context.Context, silent map[int32]outcome.Fail
 				one.read(ctx, map[int32][]string{p: nil}, windowFrom(now.Add(-2*diagnose.MaxAdvanceAge)), func(*cursor) bool { return false }, func(c *cursor, _ error) {
 					mu.Lock()
 					defer mu.Unlock()
+
 					read = read || len(c.d.Groups()) > 0
 					for _, a := range listAdvances(c.d) {
 						leader := r.topo.Leader(a.TopicPartition)
@@ -58,8 +61,10 @@ func (r *Reader) FindAdvances(ctx context.Context, silent map[int32]outcome.Fail
 				})
 			})
 		}
+
 		wg.Wait()
 	}
+
 	return found, read
 }
 
@@ -75,5 +80,6 @@ func listAdvances(d *offsets.Decoder) []diagnose.Advance {
 			}
 		}
 	}
+
 	return out
 }

@@ -37,10 +37,12 @@ func (s Sighting) confirms(r diagnose.GroupRecord) bool {
 	for _, m := range r.Members {
 		assigned[m.ID] = slices.SortedFunc(slices.Values(m.Partitions), cluster.ComparePartitions)
 	}
+
 	differs := func(m diagnose.Member) bool {
 		partitions, listed := assigned[m.ID]
 		return !listed || !slices.Equal(partitions, slices.SortedFunc(slices.Values(m.Partitions), cluster.ComparePartitions))
 	}
+
 	return len(assigned) > 0 && slices.ContainsFunc(s.Snapshots, func(x diagnose.GroupSnapshot) bool {
 		return len(x.Members) == len(assigned) && !slices.ContainsFunc(x.Members, differs)
 	})
@@ -54,21 +56,25 @@ func (c *cursor) readWindowOf(ctx context.Context, groups []string) error {
 	if c.r.recallSighting == nil {
 		return c.readBackTo(ctx, margin)
 	}
+
 	isUndated := func(id string) bool { return !c.isDated(id) }
 	mayHaveChanged := func(id string) bool { return !c.d.Baseline(id, margin) || c.d.KIP848(id) }
 	if err := c.readBackTo(ctx, from.Add(-paceMargin)); err != nil {
 		return err
 	}
+
 	adoptsFirst := !c.covers(margin) && c.isBusy() && !slices.ContainsFunc(groups, isUndated)
 	if adoptsFirst {
 		if c.adoptBaselines(ctx, groups, from); !slices.ContainsFunc(groups, mayHaveChanged) {
 			return nil
 		}
 	}
+
 	err := c.readBackTo(ctx, margin)
 	if err == nil && !adoptsFirst {
 		c.adoptBaselines(ctx, slices.DeleteFunc(slices.Clone(groups), isUndated), from)
 	}
+
 	return err
 }
 
@@ -78,14 +84,17 @@ func (c *cursor) isDated(group string) bool {
 	const paceSteps = 3
 	seen := c.r.recallSighting(group, c.since)
 	trail := c.d.Trail(group)
+
 	if len(seen.Snapshots) == 0 || len(trail) == 0 {
 		return false
 	}
+
 	for tp := range seen.Behind {
 		if len(trail[tp]) == 0 {
 			return false
 		}
 	}
+
 	for tp, steps := range trail {
 		moves := slices.CompactFunc(steps, func(a, b offsets.Step) bool { return a.Offset == b.Offset })
 		idle := len(moves) == 1 && !seen.Behind[tp] && moves[0].At.Before(c.r.sp.From)
@@ -93,6 +102,7 @@ func (c *cursor) isDated(group string) bool {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -103,14 +113,17 @@ func (c *cursor) adoptBaselines(ctx context.Context, groups []string, before tim
 	if len(groups) == 0 || c.atStart || c.r.recallSighting == nil {
 		return
 	}
+
 	first, err := c.offsetAt(ctx, readkafka.AtStart)
 	if err != nil || float64(c.lo-first)*c.perOffset <= fetchBytes { // one more piece has it all
 		return
 	}
+
 	start, err := c.decodeStart(ctx, first, groups)
 	if err != nil {
 		return
 	}
+
 	for _, id := range groups {
 		records := start.Membership(id, c.since)
 		if n := len(records); n > 0 && c.r.recallSighting(id, c.since).confirms(records[n-1]) {
@@ -127,10 +140,12 @@ func (c *cursor) decodeStart(ctx context.Context, next int64, groups []string) (
 		if c.r.bytesLeft() <= 0 {
 			return nil, errByteLimit
 		}
+
 		f, err := c.fetch(ctx, next, startPiece)
 		if err != nil {
 			return nil, err
 		}
+
 		var records int64
 		if err := f.Visit(next, c.lo, func(r *readkafka.Record) {
 			if records++; !r.Control {
@@ -139,8 +154,10 @@ func (c *cursor) decodeStart(ctx context.Context, next int64, groups []string) (
 		}); err != nil {
 			return nil, err
 		}
+
 		compacted = records < f.Next-next
 		next = f.Next
 	}
+
 	return d, nil
 }

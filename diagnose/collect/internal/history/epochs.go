@@ -20,6 +20,7 @@ func (e epochSpans) add(epoch int32, written Span) {
 	if known, found := e[epoch]; found {
 		written = Span{facts.Earliest(known.From, written.From), facts.Latest(known.To, written.To)}
 	}
+
 	e[epoch] = written
 
 	if len(e) > maxEpochs {
@@ -38,5 +39,6 @@ func (e epochSpans) listElections(since time.Time) []diagnose.CoordinatorElectio
 			elections = append(elections, election)
 		}
 	}
+
 	return elections
 }

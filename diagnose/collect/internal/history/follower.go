@@ -66,6 +66,7 @@ func NewFollower(topic *Topic, clusterName string, rate int64, interval time.Dur
 	opts := func(name, help string) prometheus.Opts {
 		return prometheus.Opts{Name: "kafka_oncall_history_" + name, Help: help, ConstLabels: prometheus.Labels{"cluster": clusterName}}
 	}
+
 	return &Follower{
 		topic: topic, log: log.With("component", "history"), now: now, rate: rate, burst: max(followBurst, interval), Tails: &Tails{}, MaxMemory: maxTailMemory,
 		bytes: prometheus.NewCounterVec(prometheus.CounterOpts(opts("fetched_bytes_total",
@@ -93,6 +94,7 @@ func (f *Follower) Share(r *Reader, recall func(group string, since time.Time) S
 	if r.past || window+Margin >= f.Retention() {
 		return
 	}
+
 	r.tails = f.Tails
 	r.recallSighting = recall
 	r.commitsOf = nil
@@ -113,38 +115,47 @@ func (f *Follower) Follow(ctx context.Context, topo *cluster.Topology) (moved bo
 	now := f.now()
 	r := &Reader{topic: f.topic, topo: topo, tails: f.Tails, sp: Span{To: now}, now: f.now, counter: f.bytes.WithLabelValues("follow")}
 	info := topo.Topics[cluster.OffsetsTopic]
+
 	if info == nil {
 		return false
 	}
+
 	f.trim(len(info.Partitions), now)
 	unfollowed := len(info.Partitions)
 	defer func() { f.unfollowed.Set(float64(unfollowed)) }()
+
 	if f.rate < 0 || f.IsClosed(topo) {
 		return false
 	}
+
 	earned := func(d time.Duration) int64 { return int64(float64(f.rate) * min(d, f.burst).Seconds()) }
 	r.maxBytes = min(earned(f.burst), f.allowance+earned(now.Sub(f.filledAt)))
 	f.filledAt = now
 	backlogs, moved := f.listBacklogs(ctx, r)
+
 	for _, b := range backlogs {
 		if b.bytes > max(0, r.bytesLeft()) {
 			break
 		}
+
 		err := b.fetchAll(ctx)
 		if errors.Is(err, kerr.TopicAuthorizationFailed) {
 			f.deniedAt = now
 			f.log.Info("an ACL denies reading __consumer_offsets: it is not followed")
 			break
 		}
+
 		if err == nil {
 			unfollowed--
 		}
 	}
+
 	f.allowance = r.bytesLeft()
 	if ahead := f.topic.client.Ahead(); ahead != f.loggedAhead {
 		f.loggedAhead = ahead
 		f.log.Warn("the difference between this machine's clock and the brokers' has changed: ages are corrected by it", "brokers_ahead", ahead.Round(time.Second).String())
 	}
+
 	return moved
 }
 
@@ -159,9 +170,11 @@ func (b backlog) fetchAll(ctx context.Context) error {
 		return nil
 	}
 	defer b.release()
+
 	if !b.continuesTo(b.end) { // or a question has read past that end meanwhile
 		return b.sync(ctx)
 	}
+
 	return b.catchUp(ctx, b.end)
 }
 
@@ -173,8 +186,10 @@ func (f *Follower) listBacklogs(ctx context.Context, r *Reader) (out []backlog, 
 			byLeader[part.Leader] = append(byLeader[part.Leader], int32(p))
 		}
 	}
+
 	ctx, cancel := source.HalfOf(ctx) // a silent broker leaves time for the others
 	defer cancel()
+
 	var mu sync.Mutex
 	var wg source.Group
 	for leader, partitions := range byLeader {
@@ -183,8 +198,10 @@ func (f *Follower) listBacklogs(ctx context.Context, r *Reader) (out []backlog, 
 			if err != nil || len(resp.Topics) == 0 {
 				return // counted as unfollowed
 			}
+
 			mu.Lock()
 			defer mu.Unlock()
+
 			for _, p := range resp.Topics[0].Partitions {
 				if moved = moved || p.ErrorCode == kerr.NotLeaderForPartition.Code; p.ErrorCode == 0 {
 					out = append(out, measureBacklog(r.newCursor(p.Partition), p.Offset))
@@ -192,8 +209,10 @@ func (f *Follower) listBacklogs(ctx context.Context, r *Reader) (out []backlog, 
 			}
 		})
 	}
+
 	wg.Wait()
 	slices.SortFunc(out, func(a, b backlog) int { return cmp.Compare(a.bytes, b.bytes) })
+
 	return out, moved
 }
 
@@ -206,6 +225,7 @@ func measureBacklog(c *cursor, end int64) backlog {
 		}
 		b.bytes = c.backlog(end)
 	}
+
 	return b
 }
 
@@ -217,15 +237,18 @@ func (f *Follower) trim(partitions int, now time.Time) {
 		partition, bytes int
 		askedMS          int64
 	}
+
 	all, total, keepFrom := make([]sized, partitions), 0, now.Add(-f.Retention())
 	if f.isCrowded {
 		keepFrom = keepFrom.Add(Margin - paceMargin)
 	}
+
 	for p := range all {
 		t := f.Tails.get(int32(p))
 		all[p] = sized{t, p, t.trim(keepFrom), t.askedMS.Load()}
 		total += all[p].bytes
 	}
+
 	f.isCrowded = total > f.MaxMemory/2
 	slices.SortFunc(all, func(a, b sized) int { return cmp.Or(cmp.Compare(a.askedMS, b.askedMS), b.bytes-a.bytes) })
 	for _, t := range all {
@@ -236,6 +259,7 @@ func (f *Follower) trim(partitions int, now time.Time) {
 			t.release()
 		}
 	}
+
 	f.memory.Set(float64(total))
 }
 
@@ -245,10 +269,12 @@ func (t *tail) trim(before time.Time) int {
 		return 0
 	}
 	defer t.release()
+
 	if t.d == nil || t.syncedAt.Before(before) || t.d.Stats().Dropped > 0 {
 		t.tailState = tailState{}
 		return 0
 	}
+
 	if before.Sub(t.forgotten) >= forgetEvery || t.grewBack {
 		t.d.Forget(before)
 		t.forgotten = before
@@ -256,6 +282,7 @@ func (t *tail) trim(before time.Time) int {
 		t.missed = slices.DeleteFunc(t.missed, func(s Span) bool { return s.To.Before(before) })
 		maps.DeleteFunc(t.transactions, func(_ int64, p *producerEnds) bool { return len(p.open) == 0 && p.first.at.Before(before) })
 	}
+
 	return t.d.Size()
 }
 
@@ -269,13 +296,16 @@ func (f *Follower) ListRebalanced(topo *cluster.Topology, since time.Time) map[s
 			if !t.tryAcquire() { // a question is reading it; the next round looks back far enough
 				continue
 			}
+
 			if t.d != nil {
 				for _, id := range t.d.Changed(since) {
 					out[id] = findLastDrop(t.d.Membership(id, since))
 				}
 			}
+
 			t.release()
 		}
 	}
+
 	return out
 }

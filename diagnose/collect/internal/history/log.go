@@ -55,6 +55,7 @@ func (r *Reader) ReadGroups(ctx context.Context, groups []string) map[string]Log
 	out := map[string]Log{}
 	byPartition := map[int32][]string{}
 	hidden := sync.OnceValue(func() diagnose.Reading { return r.topic.offsetsHidden(ctx, r.now) })
+
 	for _, id := range groups {
 		if partition, _, ok := cluster.FindOffsetsPartition(r.topo, id); ok {
 			byPartition[partition] = append(byPartition[partition], id)
@@ -62,11 +63,13 @@ func (r *Reader) ReadGroups(ctx context.Context, groups []string) map[string]Log
 			out[id] = Log{GroupHistory: diagnose.GroupHistory{Reading: hidden(), OffsetsPartition: -1}}
 		}
 	}
+
 	lacksBaseline := func(c *cursor) bool {
 		return slices.ContainsFunc(byPartition[c.partition], func(id string) bool {
 			return !c.d.Baseline(id, r.sp.From) || c.d.UnknownLost(id, r.sp.From) > 0
 		})
 	}
+
 	readWindow := func(ctx context.Context, c *cursor) error { return c.readWindowOf(ctx, byPartition[c.partition]) }
 	r.read(ctx, byPartition, readWindow, lacksBaseline, func(c *cursor, err error) {
 		for _, id := range byPartition[c.partition] {
@@ -75,19 +78,24 @@ func (r *Reader) ReadGroups(ctx context.Context, groups []string) map[string]Log
 			if h.Since = h.From; c.covers(from) {
 				h.Since = from
 			}
+
 			if !h.Since.IsZero() {
 				h.Since = facts.Latest(h.Since, c.forgotten)
 				h.CompleteFrom = facts.Latest(h.Since, c.compacted)
 			}
+
 			h.Elections = c.epochs.listElections(facts.Latest(from, c.compacted))
 			h.Baseline = h.Baseline || (err == nil && c.compacted.IsZero() && beginsGroup(h.Records))
 			h.Reading = outcome.Took(c.describeHistory(id, h.GroupHistory, err), start, r.now())
+
 			if at, ok := r.synced.Load(c.d); ok { // reading backwards took time, and brought nothing newer
 				h.AsOf, _ = at.(time.Time)
 			}
+
 			out[id] = h
 		}
 	})
+
 	return out
 }
 
@@ -105,10 +113,12 @@ func (c *cursor) describeHistory(group string, h diagnose.GroupHistory, err erro
 	if !h.CompleteFrom.IsZero() {
 		r.Source += " from " + say.Clock(h.CompleteFrom)
 	}
+
 	from := c.r.sp.From
 	undecoded, why := c.d.Undecoded(group)
 	unknown := c.d.UnknownLost(group, from)
 	changedUntil := func(t time.Time) bool { return HasChangedIn(h.Records, Span{from, t}) }
+
 	// Reading may have gone on for another group's sake.
 	whole := h.Baseline && unknown == 0 && (c.covers(from.Add(-Margin)) || (c.covers(from) && c.d.HasAdopted(group)))
 	switch {
@@ -133,6 +143,7 @@ func (c *cursor) describeHistory(group string, h diagnose.GroupHistory, err erro
 	default:
 		r.Status = diagnose.StatusOK
 	}
+
 	return r
 }
 
@@ -142,11 +153,13 @@ func (c *cursor) describeStop(err error) outcome.Failure {
 	if errors.Is(err, errByteLimit) {
 		f = outcome.Failure{Status: diagnose.StatusPartial, Text: "reached the limit of " + say.Bytes(float64(c.r.maxBytes)), Hint: "raise --history-max-mb (history.max_mb)"}
 	}
+
 	if c.lo < c.hi {
 		f.Text = "read back only to " + say.Clock(c.since) + ": " + f.Text
 		if f.Status == diagnose.StatusTimeout {
 			f.Hint = "raise --budget"
 		}
 	}
+
 	return f
 }

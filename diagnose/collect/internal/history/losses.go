@@ -22,6 +22,7 @@ func listLosses(group string, coordinator int32, step timeline.Step) []diagnose.
 			By:          step.After.At(),
 		})
 	}
+
 	return losses
 }
 

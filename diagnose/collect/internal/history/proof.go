@@ -22,6 +22,7 @@ func (c *cursor) wouldShowCommits(group string) bool {
 	if c.atStart { // compaction keeps each partition's last commit
 		return false
 	}
+
 	others := c.d.Groups()
 	return len(others) >= placementWitnesses && !slices.ContainsFunc(others, func(id string) bool {
 		partition, _, _ := cluster.FindOffsetsPartition(c.r.topo, id)

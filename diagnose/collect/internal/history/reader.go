@@ -29,12 +29,14 @@ type Tails struct {
 func (ts *Tails) get(partition int32) *tail {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
+
 	if ts.of == nil {
 		ts.of = map[int32]*tail{}
 	}
 	if ts.of[partition] == nil {
 		ts.of[partition] = newTail()
 	}
+
 	return ts.of[partition]
 }
 
@@ -117,13 +119,16 @@ func (r *Reader) read(ctx context.Context, groups map[int32][]string, readWindow
 		ctx, cancel = context.WithTimeout(ctx, time.Until(deadline)*2/3)
 		defer cancel()
 	}
+
 	var mu sync.Mutex
 	var later []int32
+
 	// A search for an old record must not use up the limits before every partition has its window.
 	visit := func(p int32, searches bool) {
 		c := r.newCursor(p)
 		err := c.open(ctx)
 		defer c.tail.release()
+
 		extend := func() {
 			if err == nil {
 				err = readWindow(ctx, c)
@@ -132,6 +137,7 @@ func (r *Reader) read(ctx context.Context, groups map[int32][]string, readWindow
 				err = c.readBackWhile(ctx, func() bool { return needed(c) })
 			}
 		}
+
 		if extend(); err == nil && c.d.Stats().Dropped > 0 && groups[p] != nil { // too many groups for one decoder
 			c.tail = newTail()
 			c.only = groups[p]
@@ -139,14 +145,18 @@ func (r *Reader) read(ctx context.Context, groups map[int32][]string, readWindow
 			err = c.open(ctx)
 			extend()
 		}
+
 		mu.Lock()
 		defer mu.Unlock()
+
 		if err == nil && !searches && !c.atStart && needed(c) {
 			later = append(later, p)
 			return
 		}
+
 		use(c, err)
 	}
+
 	forEachPartition(slices.Sorted(maps.Keys(groups)), func(p int32) { visit(p, false) })
 	forEachPartition(later, func(p int32) { visit(p, true) })
 }
@@ -164,11 +174,13 @@ func (c *cursor) open(ctx context.Context) error {
 	if err == nil {
 		err = c.syncOrRelease(ctx)
 	}
+
 	if err != nil {
 		c.tail = newTail()
 		c.tryAcquire()
 		c.reset(0)
 	}
+
 	c.d.NameTopics(c.r.topo.TopicNames)
 	return err
 }
@@ -183,10 +195,12 @@ func (c *cursor) syncOrRelease(ctx context.Context) error {
 			c.release()
 		}
 	}()
+
 	err := c.sync(ctx)
 	if synced = err == nil; synced {
 		c.r.synced.Store(c.d, c.r.now())
 	}
+
 	return err
 }
 
@@ -200,5 +214,6 @@ func forEachPartition(partitions []int32, do func(int32)) {
 			do(p)
 		})
 	}
+
 	wg.Wait()
 }

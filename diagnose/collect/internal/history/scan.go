@@ -38,12 +38,14 @@ func (r *Reader) Scan(ctx context.Context, from time.Time, brokers ...int32) Sca
 	if info == nil {
 		return Scan{Reading: r.topic.offsetsHidden(ctx, r.now)}
 	}
+
 	partitions := map[int32][]string{}
 	for p, part := range info.Partitions {
 		if part.Leader >= 0 && (len(brokers) == 0 || slices.Contains(brokers, part.Leader)) {
 			partitions[int32(p)] = nil
 		}
 	}
+
 	var out Scan
 	failed := map[int32]outcome.Failure{}
 	looked := false
@@ -58,16 +60,19 @@ func (r *Reader) Scan(ctx context.Context, from time.Time, brokers ...int32) Sca
 		}
 		return err
 	}
+
 	r.read(ctx, partitions, readWindow, lacksBaseline, func(c *cursor, err error) {
 		for _, id := range c.d.Changed(from) {
 			records := c.d.Membership(id, from)
 			losses := findLosses(id, c.leader, records, from)
 			unknown := !c.d.Baseline(id, from) || HasChangedIn(records, Span{from, c.missedUntil()})
+
 			if len(losses) > 0 || unknown {
 				out.Suspects = append(out.Suspects, Suspect{id, len(losses), unknown})
 				out.Losses = append(out.Losses, losses...)
 			}
 		}
+
 		switch {
 		case !c.covers(from):
 			failed[c.leader], complete = c.describeStop(err), facts.Latest(complete, c.since)
@@ -76,12 +81,15 @@ func (r *Reader) Scan(ctx context.Context, from time.Time, brokers ...int32) Sca
 		case c.d.Stats().Malformed > 0:
 			failed[c.leader] = outcome.Failure{Status: diagnose.StatusPartial, Text: fmt.Sprintf("%s-%d holds records that could not be decoded", cluster.OffsetsTopic, c.partition)}
 		}
+
 		looked, complete = looked || c.lo < c.hi, facts.Latest(complete, c.compacted)
 	})
+
 	out.Reading = outcome.OK(SrcOffsets+" from "+say.Clock(complete)+", all partitions of the coordinator", r.now())
 	if n := len(info.Partitions) - len(partitions); n > 0 && len(brokers) == 0 {
 		out.Reading.Status, out.Reading.Error = diagnose.StatusPartial, "no leader for "+say.Plural(n, "partition", "partitions")+" of "+cluster.OffsetsTopic
 	}
+
 	if len(failed) > 0 {
 		out.Reading.Status, out.Reading.Error = diagnose.StatusPartial, outcome.DescribeFailures(failed)
 		for _, f := range failed {
@@ -91,6 +99,7 @@ func (r *Reader) Scan(ctx context.Context, from time.Time, brokers ...int32) Sca
 			}
 		}
 	}
+
 	Rank(out.Suspects)
 	return out
 }
@@ -103,9 +112,11 @@ func Rank(s []Suspect) {
 		if a.Lost != b.Lost {
 			return a.Lost > b.Lost
 		}
+
 		if a.Unknown != b.Unknown {
 			return a.Unknown
 		}
+
 		return a.Group < b.Group
 	})
 }

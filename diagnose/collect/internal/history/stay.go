@@ -36,23 +36,28 @@ func (r *Reader) FindLastStay(ctx context.Context, u diagnose.UnreadGroup, asked
 	if !found {
 		return s
 	}
+
 	readWindow := windowFrom(r.sp.To)
 	if asked && r.recallSighting != nil { // its history reads the same tail
 		readWindow = func(ctx context.Context, c *cursor) error { return c.readWindowOf(ctx, []string{u.Group}) }
 	}
+
 	if !asked { // the server asks this every few minutes: catching up on a shared tail would evade its rate cap
 		r = &Reader{topic: r.topic, topo: r.topo, tails: &Tails{}, sp: r.sp, past: r.past, now: r.now,
 			commitsOf: []string{u.Group}, maxBytes: min(stayBytes, r.bytesLeft()), counter: r.counter}
 	}
+
 	needed := func(c *cursor) bool {
 		s := stayIn(c.d.History(u.Group, time.Time{}))
 		// The joins before an adopted record were compacted away.
 		return s.Joined.IsZero() && !c.d.HasAdopted(u.Group) && (!u.Assigns || s.Commit.IsZero())
 	}
+
 	// What came before an error counts; the rest stays unknown.
 	r.read(ctx, map[int32][]string{partition: {u.Group}}, readWindow, needed, func(c *cursor, _ error) {
 		s = stayIn(c.d.History(u.Group, time.Time{}))
 	})
+
 	return s
 }
 
@@ -65,12 +70,14 @@ func stayIn(h diagnose.GroupHistory) Stay {
 		}
 		ps = append(ps, p)
 	}
+
 	s := lastStayOf(ps)
 	for _, c := range h.Commits {
 		if c.At.After(s.Commit) {
 			s.Commit = c.At
 		}
 	}
+
 	return s
 }
 
@@ -84,6 +91,7 @@ func FindStay(snapshots []diagnose.GroupSnapshot) Stay {
 		}
 		ps = append(ps, p)
 	}
+
 	return lastStayOf(ps)
 }
 
@@ -93,16 +101,20 @@ func lastStayOf(ps []presence) Stay {
 	for i >= 0 && len(ps[i].members) == 0 {
 		i--
 	}
+
 	var s Stay
 	if i+1 < len(ps) && (i >= 0 || ps[0].first) {
 		s.Left = ps[i+1].at
 	}
+
 	if i < 0 || s.Left.IsZero() {
 		return s
 	}
+
 	who := ps[i].members[0]
 	s.Client = who.client
 	s.Host = who.host
+
 	for ; i >= 0 && len(ps[i].members) > 0; i-- {
 		if i > 0 || ps[i].first {
 			s.Joined = ps[i].at
@@ -110,8 +122,10 @@ func lastStayOf(ps []presence) Stay {
 			s.Joined = time.Time{} // somebody was there before the memory begins
 		}
 	}
+
 	for ; i >= 0 && len(ps[i].members) == 0; i-- {
 		s.EmptyBefore = s.Joined.Sub(ps[i].at)
 	}
+
 	return s
 }

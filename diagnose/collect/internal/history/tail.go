@@ -81,6 +81,7 @@ func (t *tail) acquire(ctx context.Context) error {
 	if t.tryAcquire() { // what is in memory needs no time
 		return nil
 	}
+
 	select {
 	case t.lock <- struct{}{}:
 		return nil
@@ -116,6 +117,7 @@ func (c *cursor) reset(end int64) {
 	if c.r.commitsOf != nil && c.only == nil {
 		d.KeepCommitsOf(c.r.commitsOf...)
 	}
+
 	c.tailState = tailState{
 		d: d, topicID: c.r.topicID(), ahead: c.r.topic.client.Ahead(), lo: end, hi: end,
 		since: c.r.sp.To, syncedAt: c.r.sp.To, unwrittenAt: c.r.sp.To, perOffset: firstGuess, epochs: epochSpans{},
@@ -136,21 +138,25 @@ func (c *cursor) sync(ctx context.Context) (err error) {
 			return err
 		}
 	}
+
 	if end < 0 { // nothing is as young as that
 		if end, err = c.offsetAt(ctx, readkafka.AtEnd); err != nil {
 			return err
 		}
 	}
+
 	if c.continuesTo(end) {
 		// The other half is for reading backwards, should the backlog be too long.
 		half, cancel := source.HalfOf(ctx)
 		defer cancel()
+
 		if c.backlog(end) <= c.r.bytesLeft() {
 			if err = c.catchUp(half, end); err == nil || half.Err() == nil || ctx.Err() != nil {
 				return err
 			}
 		}
 	}
+
 	c.reset(end)
 	return nil
 }
@@ -167,27 +173,33 @@ func (c *cursor) catchUp(ctx context.Context, end int64) error {
 			c.reset(end)
 			return nil
 		}
+
 		if err != nil {
 			return err
 		}
 		if f.Next <= c.hi {
 			break
 		}
+
 		p, err := c.decode([]readkafka.Fetched{f}, c.hi, f.Next, c.r.sp.To)
 		if err != nil {
 			return err
 		}
+
 		if !c.r.past && !p.newest.IsZero() {
 			c.r.topic.client.CompareClocks(readkafka.FreshCommits{Broker: c.leader, First: p.oldest.Add(c.ahead), Last: p.newest.Add(c.ahead), After: c.unwrittenAt, By: c.r.now()})
 		}
+
 		c.transactions = joinTransactions(c.d, c.transactions, p.transactions)
 		c.perNewOffset = float64(f.Bytes) / float64(f.Next-c.hi)
 		if c.hi = f.Next; !p.compacted.IsZero() {
 			c.missed = append(c.missed, Span{c.syncedAt, facts.Latest(c.missedUntil(), p.compacted)})
 		}
 	}
+
 	c.syncedAt = facts.Latest(c.syncedAt, c.r.sp.To)
 	c.unwrittenAt = c.r.sp.To
+
 	return nil
 }
 
@@ -201,14 +213,18 @@ func (c *cursor) readBackTo(ctx context.Context, from time.Time) error {
 	if c.covers(from) {
 		return nil
 	}
+
 	start, err := c.offsetAt(ctx, from.UnixMilli())
+
 	// The answer skips what compaction removed. Only the offset before it shows whether it did.
 	for err == nil && start >= 0 && c.lo >= start && !c.atStart {
 		err = c.readPiece(ctx, max(0, start-1))
 	}
+
 	if err == nil {
 		c.since = facts.Earliest(c.since, from)
 	}
+
 	return err
 }
 
@@ -226,6 +242,7 @@ func (c *cursor) readBackWhile(ctx context.Context, needed func() bool) error {
 // readPiece adds the piece before lo, whole or not at all. It begins at floor or later.
 func (c *cursor) readPiece(ctx context.Context, floor int64) error {
 	const least, most = 16 << 10, 4 * fetchBytes
+
 	// A little less than a fetch, as the size of a record is an estimate.
 	size := 0.9 * float64(min(fetchBytes, max(least, c.r.bytesLeft())))
 	lo := max(floor, c.lo-max(1, int64(min(float64(c.lo), size/c.perOffset))))
@@ -233,6 +250,7 @@ func (c *cursor) readPiece(ctx context.Context, floor int64) error {
 	var logStart int64
 	pos := lo
 	bytes := 0
+
 	for pos < c.lo {
 		if bytes >= most { // denser than expected: the next call takes a smaller step
 			return nil
@@ -240,6 +258,7 @@ func (c *cursor) readPiece(ctx context.Context, floor int64) error {
 		if len(piece) == 0 && c.r.bytesLeft() <= 0 {
 			return errByteLimit
 		}
+
 		f, err := c.fetch(ctx, pos, int32(min(fetchBytes, least+1.02*c.perOffset*float64(c.lo-pos))))
 		if logStart = f.Start; errors.Is(err, kerr.OffsetOutOfRange) { // that answer doesn't name the log's start
 			if first, failed := c.offsetAt(ctx, readkafka.AtStart); failed == nil && pos < first {
@@ -250,30 +269,37 @@ func (c *cursor) readPiece(ctx context.Context, floor int64) error {
 				continue
 			}
 		}
+
 		if err != nil {
 			return err
 		}
 		if f.Next <= pos {
 			break
 		}
+
 		piece = append(piece, f)
 		pos = f.Next
 		bytes = bytes + f.Bytes
+
 		// Where compaction left little, the steps grow.
 		c.perOffset = max(c.perOffset/4, float64(bytes)/float64(pos-lo))
 	}
+
 	p, err := c.decode(piece, lo, c.lo, c.since)
 	if err != nil {
 		return err
 	}
+
 	if bytes == 0 {
 		c.perOffset /= 4
 	}
+
 	c.transactions = joinTransactions(c.d, p.transactions, c.transactions)
 	c.lo, c.since, c.atStart = lo, facts.Earliest(c.since, p.oldest), lo <= logStart
 	if c.atStart && logStart > 0 { // what came before was deleted
 		c.compacted = facts.Latest(c.compacted, p.oldest)
 	}
+
 	return nil
 }
 
@@ -295,6 +321,7 @@ func (c *cursor) decode(piece []readkafka.Fetched, lo, hi int64, until time.Time
 			if r.Offset > next {
 				p.compacted = p.newest
 			}
+
 			next = r.Offset + 1
 			c.epochs.add(r.LeaderEpoch, Span{p.newest, p.newest})
 			if r.Transactional {
@@ -302,18 +329,22 @@ func (c *cursor) decode(piece []readkafka.Fetched, lo, hi int64, until time.Time
 				corrected.At = p.newest
 				p.transactions.add(c.d, &corrected)
 			}
+
 			if !r.Control {
 				c.d.Add(offsets.Record{Offset: r.Offset, At: r.At, Key: r.Key, Value: r.Value, Ahead: c.ahead})
 			}
 		})
+
 		if err != nil {
 			c.reset(c.hi) // half a piece would be a hole
 			return p, err
 		}
 	}
+
 	if next < hi {
 		p.compacted = until
 	}
+
 	c.compacted = facts.Latest(c.compacted, p.compacted)
 	return p, nil
 }
@@ -329,6 +360,7 @@ func (c *cursor) fetch(ctx context.Context, offset int64, size int32) (readkafka
 	if err != nil {
 		return readkafka.Fetched{}, err
 	}
+
 	if len(got) == 0 {
 		return readkafka.Fetched{}, errors.New("the answer of Fetch lacks the partition")
 	}
@@ -345,12 +377,15 @@ func (c *cursor) offsetAt(ctx context.Context, at int64) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
+
 	if len(resp.Topics) == 0 || len(resp.Topics[0].Partitions) == 0 {
 		return 0, errors.New("the answer of ListOffsets lacks the partition")
 	}
+
 	p := resp.Topics[0].Partitions[0]
 	if err := kerr.ErrorForCode(p.ErrorCode); err != nil {
 		return 0, fmt.Errorf("ListOffsets: %w", err)
 	}
+
 	return p.Offset, nil
 }

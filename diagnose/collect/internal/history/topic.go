@@ -56,5 +56,6 @@ func (t *Topic) offsetsHidden(ctx context.Context, now func() time.Time) diagnos
 	case errors.Is(err, kerr.UnknownTopicOrPartition):
 		return diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: now(), Source: SrcOffsets, Error: "the topic does not exist here, or is hidden by the service", Hint: outcome.AdviseACL(needOffsets)}
 	}
+
 	return outcome.KafkaFailure(err, needOffsets).Reading(SrcOffsets, now())
 }

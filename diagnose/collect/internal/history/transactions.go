@@ -30,6 +30,7 @@ func (ts transactions) add(d *offsets.Decoder, r *readkafka.Record) {
 		p = &producerEnds{}
 		ts[r.Producer] = p
 	}
+
 	switch n := len(p.open); {
 	case r.Control:
 		p.end(d, marker{r.At, r.Aborts()})
@@ -46,6 +47,7 @@ func (p *producerEnds) end(d *offsets.Decoder, m marker) {
 			d.Abort(o[0], o[1], m.at)
 		}
 	}
+
 	if p.open = p.open[:0]; p.first.at.IsZero() {
 		p.first = m
 	}
@@ -56,16 +58,20 @@ func joinTransactions(d *offsets.Decoder, earlier, later transactions) transacti
 	if len(earlier) == 0 {
 		return later
 	}
+
 	for id, next := range later {
 		p := earlier[id]
 		if p == nil {
 			earlier[id] = next
 			continue
 		}
+
 		if !next.first.at.IsZero() {
 			p.end(d, next.first)
 		}
+
 		p.open = append(p.open, next.open...)
 	}
+
 	return earlier
 }

@@ -54,9 +54,11 @@ func DecodeCertificates(data []byte, password secret.Text) (certs []*x509.Certif
 	default:
 		certs, err = decodePEMCertificates(data)
 	}
+
 	if err == nil && len(certs) == 0 {
 		err = errNoCertificate
 	}
+
 	return certs, err
 }
 
@@ -69,10 +71,12 @@ func DecodeKey(data []byte, p Passwords) (crypto.PrivateKey, []*x509.Certificate
 	case isBinary(data):
 		return decodePKCS12(data, p.Store)
 	}
+
 	key, err := decodePEMKey(data, p.Key)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	certs, err := decodePEMCertificates(data)
 	return key, certs, err
 }
@@ -85,9 +89,11 @@ func BuildChain(key crypto.PrivateKey, certs []*x509.Certificate) (*tls.Certific
 		public, ok := c.PublicKey.(interface{ Equal(crypto.PublicKey) bool })
 		return ok && canSign && public.Equal(signer.Public())
 	})
+
 	if i < 0 {
 		return nil, errors.New("no certificate matches the private key")
 	}
+
 	chain := &tls.Certificate{PrivateKey: key, Leaf: certs[i]}
 	for i >= 0 {
 		last := certs[i]
@@ -95,6 +101,7 @@ func BuildChain(key crypto.PrivateKey, certs []*x509.Certificate) (*tls.Certific
 		certs = slices.DeleteFunc(slices.Clone(certs), last.Equal)
 		i = slices.IndexFunc(certs, func(c *x509.Certificate) bool { return bytes.Equal(c.RawSubject, last.RawIssuer) })
 	}
+
 	return chain, nil
 }
 
@@ -110,10 +117,12 @@ func decodePKCS12Certificates(data []byte, password secret.Text) ([]*x509.Certif
 			return certs, nil
 		}
 	}
+
 	_, certs, err := decodePKCS12(data, password) // one file may serve as both stores
 	if errors.Is(err, errNoKey) || errors.Is(err, errSeveralKeys) {
 		return nil, errors.New("can't be used as a trust store: extract its certificates with openssl pkcs12 -nokeys -in FILE -out ca.pem")
 	}
+
 	return certs, err
 }
 
@@ -121,6 +130,7 @@ func decodePKCS12(data []byte, password secret.Text) (crypto.PrivateKey, []*x509
 	if bytes.HasPrefix(data, []byte(magicJCEKS)) {
 		return nil, nil, errors.New("JCEKS is not supported: " + convertHint)
 	}
+
 	key, first, rest, err := pkcs12.DecodeChain(data, password.Reveal())
 	switch {
 	case errors.Is(err, pkcs12.ErrIncorrectPassword):
@@ -132,6 +142,7 @@ func decodePKCS12(data []byte, password secret.Text) (crypto.PrivateKey, []*x509
 	case strings.Contains(err.Error(), "exactly one key bag"):
 		return nil, nil, errSeveralKeys
 	}
+
 	return nil, nil, fmt.Errorf("can't be used as a PKCS12 store: %w", err)
 }
 
@@ -145,6 +156,7 @@ func encodeJKSPassword(password secret.Text) []byte {
 		}
 		latin1 = append(latin1, byte(r))
 	}
+
 	return latin1
 }
 
@@ -157,6 +169,7 @@ func openJKS(data []byte, password secret.Text) (jks.KeyStore, error) {
 	case password != "": // without one, Java skips the integrity check too
 		return store, ErrStorePassword
 	}
+
 	return store, nil
 }
 
@@ -165,6 +178,7 @@ func decodeJKSCertificates(data []byte, password secret.Text) ([]*x509.Certifica
 	if err != nil {
 		return nil, err
 	}
+
 	var found []jks.Certificate
 	for _, alias := range store.Aliases() {
 		if entry, err := store.GetTrustedCertificateEntry(alias); err == nil {
@@ -173,6 +187,7 @@ func decodeJKSCertificates(data []byte, password secret.Text) ([]*x509.Certifica
 			found = append(found, chain[0])
 		}
 	}
+
 	return parseJKSCertificates(found)
 }
 
@@ -181,21 +196,26 @@ func decodeJKSKey(data []byte, p Passwords) (crypto.PrivateKey, []*x509.Certific
 	if err != nil {
 		return nil, nil, err
 	}
+
 	aliases := slices.DeleteFunc(store.Aliases(), store.IsTrustedCertificateEntry)
 	if len(aliases) == 0 {
 		return nil, nil, errNoKey
 	}
+
 	if len(aliases) > 1 {
 		return nil, nil, fmt.Errorf("holds several private keys, %q: %s -srcalias ALIAS", aliases, convertHint)
 	}
+
 	entry, err := store.GetPrivateKeyEntry(aliases[0], encodeJKSPassword(p.Key))
 	if err != nil {
 		return nil, nil, ErrKeyPassword
 	}
+
 	key, err := parseKey(entry.PrivateKey)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	certs, err := parseJKSCertificates(entry.CertificateChain)
 	return key, certs, err
 }
@@ -216,8 +236,10 @@ func parseCertificates(ders [][]byte) (certs []*x509.Certificate, err error) {
 			certs = append(certs, cert)
 		}
 	}
+
 	if len(certs) == 0 {
 		return nil, err
 	}
+
 	return certs, nil
 }

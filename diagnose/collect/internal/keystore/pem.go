@@ -23,6 +23,7 @@ func findBlocks(data []byte, typeSuffix string) (blocks []*pem.Block) {
 			blocks = append(blocks, block)
 		}
 	}
+
 	return blocks
 }
 
@@ -39,6 +40,7 @@ func decodePEMKey(data []byte, password secret.Text) (crypto.PrivateKey, error) 
 	if len(blocks) == 0 {
 		return nil, errNoKey
 	}
+
 	switch block := blocks[0]; {
 	case block.Type == "ENCRYPTED PRIVATE KEY":
 		return decryptPKCS8(block.Bytes, password)
@@ -63,5 +65,6 @@ func parseKey(der []byte) (crypto.PrivateKey, error) {
 	if key, err := x509.ParseECPrivateKey(der); err == nil {
 		return key, nil
 	}
+
 	return nil, errors.New("the private key is damaged, or not RSA, ECDSA or Ed25519")
 }

@@ -31,10 +31,12 @@ func decryptPKCS8(der []byte, password secret.Text) (key crypto.PrivateKey, err 
 			err = errKeyCipher
 		}
 	}()
+
 	var info struct {
 		Scheme pkix.AlgorithmIdentifier
 		Data   []byte
 	}
+
 	switch _, err := asn1.Unmarshal(der, &info); {
 	case err != nil:
 		return nil, errKeyCipher
@@ -43,12 +45,14 @@ func decryptPKCS8(der []byte, password secret.Text) (key crypto.PrivateKey, err 
 	case info.Scheme.Algorithm.Equal(oidSHA1And3DES):
 		return decrypt3DES(info.Data, info.Scheme.Parameters.FullBytes, password)
 	}
+
 	switch key, err := pkcs8.ParsePKCS8PrivateKey(der, []byte(password.Reveal())); {
 	case err == nil:
 		return key, nil
 	case strings.Contains(err.Error(), "incorrect password"): // the library exports no such error
 		return nil, ErrKeyPassword
 	}
+
 	return nil, errKeyCipher
 }
 
@@ -59,21 +63,25 @@ func decrypt3DES(data, parameters []byte, password secret.Text) (crypto.PrivateK
 	if _, err := asn1.Unmarshal(parameters, &p); err != nil || len(data)%des.BlockSize != 0 || p.Iterations < 1 || p.Iterations > 1e7 {
 		return nil, errKeyCipher
 	}
+
 	bmp, err := unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewEncoder().Bytes([]byte(password.Reveal() + "\x00"))
 	if err != nil {
 		return nil, ErrKeyPassword
 	}
+
 	const forKey, forIV = 1, 2
 	block, err := des.NewTripleDESCipher(p.deriveBytes(bmp, forKey, 24))
 	if err != nil {
 		return nil, err
 	}
+
 	plain := make([]byte, len(data))
 	cipher.NewCBCDecrypter(block, p.deriveBytes(bmp, forIV, des.BlockSize)).CryptBlocks(plain, data)
 	key, err := x509.ParsePKCS8PrivateKey(plain) // stops before the padding
 	if err != nil {
 		return nil, ErrKeyPassword
 	}
+
 	return key, nil
 }
 
@@ -87,11 +95,13 @@ func (p pbeParameters) deriveBytes(password []byte, purpose byte, size int) (out
 	const v = sha1.BlockSize
 	fillBlocks := func(b []byte) []byte { return bytes.Repeat(b, v)[:(len(b)+v-1)/v*v] }
 	input := slices.Concat(fillBlocks(p.Salt), fillBlocks(password))
+
 	for len(out) < size {
 		hash := sha1.Sum(slices.Concat(fillBlocks([]byte{purpose}), input))
 		for range p.Iterations - 1 {
 			hash = sha1.Sum(hash[:])
 		}
+
 		out = append(out, hash[:]...)
 		for block := range slices.Chunk(input, v) {
 			for i, carry := v-1, 1; i >= 0; i-- {
@@ -100,5 +110,6 @@ func (p pbeParameters) deriveBytes(password []byte, purpose byte, size int) (out
 			}
 		}
 	}
+
 	return out[:size]
 }

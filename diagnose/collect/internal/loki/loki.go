@@ -59,11 +59,13 @@ func New(cfg Config) (*Client, error) {
 	if len(cfg.Queries) == 0 || len(cfg.Queries) > maxLokiQueries {
 		errs = append(errs, fmt.Errorf(`queries: wants 1 to %d LogQL queries, for example {namespace="kafka"} |= "{{group}}"`, maxLokiQueries))
 	}
+
 	for i, q := range cfg.Queries {
 		if err := checkLogQL(q); err != nil {
 			errs = append(errs, fmt.Errorf("queries[%d]: %w", i, err))
 		}
 	}
+
 	if cfg.MaxLines < 0 || cfg.MaxLines > mostLokiLines {
 		errs = append(errs, fmt.Errorf("max_lines: must be 0 to %d", mostLokiLines))
 	}
@@ -73,16 +75,19 @@ func New(cfg Config) (*Client, error) {
 	if err := errors.Join(errs...); err != nil {
 		return nil, err
 	}
+
 	if cfg.MaxLines == 0 {
 		cfg.MaxLines = defaultLokiLines
 	}
 	if cfg.MaxBodyBytes == 0 {
 		cfg.MaxBodyBytes = defaultLokiBody
 	}
+
 	client, _, err := source.NewHTTPClient(cfg.HTTP, cfg.MaxBodyBytes)
 	if err != nil {
 		return nil, err
 	}
+
 	return &Client{cfg: cfg, base: base, client: client}, nil
 }
 
@@ -101,20 +106,24 @@ func checkLogQL(q string) error {
 	if len(q) > 2000 {
 		return errors.New("is longer than 2000 characters")
 	}
+
 	for _, m := range placeholder.FindAllStringSubmatchIndex(q, -1) {
 		name := strings.TrimSuffix(q[m[2]:m[3]], "_re")
 		if !slices.Contains(placeholders, name) {
 			return fmt.Errorf("{{%s}} is not known; there are {{group}}, {{broker}}, {{pod}} and {{cluster}}, each also with _re", q[m[2]:m[3]])
 		}
+
 		quoted, pattern := quotedAt(q, m[0])
 		if !quoted {
 			return fmt.Errorf("{{%s}} must be inside a double-quoted string", q[m[2]:m[3]])
 		}
+
 		// A group may be called .*, and a question about it would read everybody's lines.
 		if pattern && name == q[m[2]:m[3]] {
 			return fmt.Errorf("{{%s}} is in a regular expression; write {{%s_re}} there", name, name)
 		}
 	}
+
 	return nil
 }
 
@@ -139,6 +148,7 @@ func quotedAt(q string, at int) (quoted, pattern bool) {
 			pattern = false // another operator; "or" goes on with the last one
 		}
 	}
+
 	return in == '"', pattern
 }
 
@@ -148,9 +158,11 @@ func placeholderValues(q diagnose.Request) map[string]string {
 	if q.Target.Broker != nil {
 		v["broker"] = strconv.Itoa(int(*q.Target.Broker))
 	}
+
 	if q.Trigger != nil {
 		v["pod"] = q.Trigger.Labels["pod"]
 	}
+
 	return v
 }
 
@@ -161,16 +173,20 @@ func bind(q string, values map[string]string) (string, bool) {
 		name := m[2 : len(m)-2]
 		base := strings.TrimSuffix(name, "_re")
 		v := values[base]
+
 		if v == "" {
 			complete = false
 			return m
 		}
+
 		if base != name {
 			v = regexp.QuoteMeta(v)
 		}
+
 		quoted := strconv.Quote(v)
 		return quoted[1 : len(quoted)-1]
 	})
+
 	return out, complete
 }
 
@@ -191,11 +207,13 @@ func (l *Client) Read(ctx context.Context, q diagnose.Request, now func() time.T
 	asked := 0
 	full := false
 	var failed []diagnose.Reading
+
 	for _, template := range l.cfg.Queries {
 		query, ok := bind(template, values)
 		if !ok {
 			continue
 		}
+
 		asked++
 		n, err := l.query(ctx, query, q.At.Add(-q.Window-logMargin), q.At, rd)
 		if err != nil {
@@ -205,18 +223,22 @@ func (l *Client) Read(ctx context.Context, q diagnose.Request, now func() time.T
 			}
 			continue
 		}
+
 		full = full || n >= l.cfg.MaxLines
 	}
+
 	stamp := func(r diagnose.Reading) diagnose.Reading {
 		r.Source, r.AsOf, r.DurationMS = Source, q.At, now().Sub(start).Milliseconds()
 		return r
 	}
+
 	if asked > 0 && len(failed) == asked {
 		return Result{Reading: stamp(failed[0])}
 	}
 	if asked == 0 {
 		return Result{Reading: failure(diagnose.StatusSkipped, "no log query fits this question: each needs a value that it does not name", "")}
 	}
+
 	out := Result{Text: rd.Text(), Reading: stamp(diagnose.Reading{Status: diagnose.StatusOK})}
 	switch {
 	case len(failed) > 0:
@@ -231,6 +253,7 @@ func (l *Client) Read(ctx context.Context, q diagnose.Request, now func() time.T
 		out.Reading.Status = diagnose.StatusPartial
 		out.Reading.Error = "there are more lines than were read; the latest were"
 	}
+
 	return out
 }
 
@@ -264,26 +287,32 @@ func (l *Client) query(ctx context.Context, query string, from, to time.Time, rd
 		"query": {query}, "start": {strconv.FormatInt(from.UnixNano(), 10)}, "end": {strconv.FormatInt(to.UnixNano(), 10)},
 		"limit": {strconv.Itoa(l.cfg.MaxLines)}, "direction": {"backward"},
 	}.Encode()
+
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), http.NoBody)
 	if err != nil {
 		return 0, err
 	}
+
 	resp, err := l.client.Do(req)
 	if err != nil {
 		return 0, err
 	}
 	defer resp.Body.Close()
+
 	if resp.StatusCode != http.StatusOK {
 		b, _ := io.ReadAll(io.LimitReader(resp.Body, 2000))
 		return 0, &statusError{resp.StatusCode, bytes.Contains(b, []byte("max entries limit"))}
 	}
+
 	var a answer
 	if err := json.NewDecoder(resp.Body).Decode(&a); err != nil {
 		return 0, err
 	}
+
 	if a.Data.ResultType != "streams" {
 		return 0, errNoStreams
 	}
+
 	lines := a.lines(l.cfg.MaxLines)
 	for _, x := range lines {
 		if err := ctx.Err(); err != nil {
@@ -293,6 +322,7 @@ func (l *Client) query(ctx context.Context, query string, from, to time.Time, rd
 			return 0, err
 		}
 	}
+
 	return len(lines), nil
 }
 
@@ -314,11 +344,13 @@ func (a answer) lines(most int) []entry {
 			}
 		}
 	}
+
 	slices.Reverse(all)
 	slices.SortStableFunc(all, func(a, b entry) int { return int(min(1, max(-1, a.at-b.at))) })
 	for i, e := range all {
 		all[i].text = time.Unix(0, e.at).UTC().Format(time.RFC3339Nano) + " " + strings.TrimRight(e.text, "\r\n") + "\n"
 	}
+
 	return all
 }
 
@@ -331,6 +363,7 @@ func explainError(err error) diagnose.Reading {
 	var status *statusError
 	var large *source.BodyTooLargeError
 	var syntax *json.SyntaxError
+
 	switch {
 	case errors.As(err, &status):
 		return explainStatus(status)
@@ -347,6 +380,7 @@ func explainError(err error) diagnose.Reading {
 	case errors.Is(err, context.Canceled):
 		return failure(diagnose.StatusSkipped, "stopped before it was read", "")
 	}
+
 	return failure(diagnose.StatusUnreachable, "Loki cannot be reached", "check loki.url and http_client")
 }
 
@@ -370,5 +404,6 @@ func explainStatus(e *statusError) diagnose.Reading {
 	case e.code >= 500:
 		return failure(diagnose.StatusUnreachable, text, "Loki or the proxy before it is in trouble; ask again later")
 	}
+
 	return failure(diagnose.StatusFailed, text, "")
 }

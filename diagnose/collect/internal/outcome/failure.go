@@ -64,6 +64,7 @@ func codeFailure(ke *kerr.Error, need string) Failure {
 	case kerr.UnknownTopicOrPartition.Code, kerr.UnknownTopicID.Code:
 		return Failure{Status: diagnose.StatusFailed, Text: "the broker does not know the topic"}
 	}
+
 	return Failure{Status: diagnose.StatusFailed, Text: "the broker answered " + ke.Message}
 }
 
@@ -85,6 +86,7 @@ func securityFailure(err error) (text, hint string) {
 		cert    *tls.CertificateVerificationError
 		roots   x509.UnknownAuthorityError
 	)
+
 	switch alert := readTLSAlert(err); {
 	case errors.As(err, &aws):
 		return NoCredentials + ": " + aws.Error(), awsauth.Hint
@@ -109,6 +111,7 @@ func securityFailure(err error) (text, hint string) {
 	case alert != "":
 		return "the broker refused the TLS handshake", "check the client certificate, TLS versions and cipher suites"
 	}
+
 	return "", ""
 }
 
@@ -116,6 +119,7 @@ func transportFailure(err error) Failure {
 	if text, hint := securityFailure(err); text != "" {
 		return Failure{diagnose.StatusFailed, text, hint}
 	}
+
 	var (
 		first *kgo.ErrFirstReadEOF
 		plain tls.RecordHeaderError
@@ -123,6 +127,7 @@ func transportFailure(err error) Failure {
 		nerr  net.Error
 		op    *net.OpError
 	)
+
 	switch {
 	case errors.As(err, &plain):
 		return Failure{diagnose.StatusUnreachable, "it doesn't speak TLS", HintTLSOff}
@@ -149,6 +154,7 @@ func transportFailure(err error) Failure {
 	case strings.Contains(err.Error(), "broker is too old"):
 		return Failure{Status: diagnose.StatusUnsupported, Text: "this broker version does not know the request"}
 	}
+
 	return Failure{Status: diagnose.StatusFailed, Text: "the request failed"}
 }
 
@@ -176,5 +182,6 @@ func FindLoginGap(err error) coverage.Reason {
 	case errors.Is(err, kerr.SaslAuthenticationFailed), errors.Is(err, kerr.UnsupportedSaslMechanism), strings.Contains(readTLSAlert(err), "certificate"):
 		return coverage.Login
 	}
+
 	return ""
 }

@@ -24,13 +24,16 @@ func AbsentBrokers(topo *cluster.Topology, q Quorum, deaf map[int32]outcome.Fail
 			out = append(out, diagnose.AbsentBroker{ID: f.id, Partitions: topo.CountReplicas(f.id), LastSeen: f.caughtUp})
 		}
 	}
+
 	for id, f := range deaf {
 		if q.Quorum && q.Status == diagnose.StatusTimeout && f.Status == diagnose.StatusUnreachable && topo.HasBroker(id) {
 			out = append(out, diagnose.AbsentBroker{ID: id, Partitions: topo.CountReplicas(id)})
 		}
 	}
+
 	for id, n := range topo.Absent {
 		out = append(out, diagnose.AbsentBroker{ID: id, Partitions: n, LastSeen: seen[id]})
 	}
+
 	return out
 }

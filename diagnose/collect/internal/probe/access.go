@@ -30,6 +30,7 @@ func (pr *Prober) CheckAccess(ctx context.Context, now func() time.Time) diagnos
 		IAM:       strings.EqualFold(cfg.SASL.Mechanism, readkafka.MechanismIAM),
 		Bootstrap: pr.probeBootstrap(ctx),
 	}
+
 	pr.explainDoors(ctx, out.Bootstrap)
 	if !slices.ContainsFunc(out.Bootstrap, func(a diagnose.Address) bool { return a.Said == "" }) {
 		return out
@@ -53,6 +54,7 @@ func (pr *Prober) CheckAccess(ctx context.Context, now func() time.Time) diagnos
 	out.Rights = rightsProbe{pr.client, out.Brokers[i].ID, now()}.probeAll(ctx, topo, out.ACLs)
 	out.Ahead = pr.measureClock(ctx, topo, now)
 	out.CheckpointTopic = topo.FindCheckpointTopic()
+
 	return out
 }
 
@@ -67,6 +69,7 @@ func (pr *Prober) explainDoors(ctx context.Context, all []diagnose.Address) {
 			})
 		}
 	}
+
 	wg.Wait()
 }
 
@@ -85,8 +88,10 @@ func (pr *Prober) explainDoor(ctx context.Context, a *diagnose.Address) {
 			a.Said = "a web server answers there, not Kafka"
 			a.Hint = "check the port"
 		}
+
 		return
 	}
+
 	ours := strings.ToUpper(strings.TrimSpace(pr.client.Config.SASL.Mechanism))
 	switch {
 	case len(offered) == 0 && ours != "":
@@ -113,14 +118,17 @@ func (pr *Prober) explainDoor(ctx context.Context, a *diagnose.Address) {
 func webServer(ctx context.Context, address string) bool {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
+
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/", nil)
 	if err != nil {
 		return false
 	}
+
 	resp, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(req)
 	if err != nil {
 		return false
 	}
+
 	_ = resp.Body.Close()
 	return true
 }
@@ -138,6 +146,7 @@ func (pr *Prober) brokerAddresses(ctx context.Context, topo *cluster.Topology, n
 			}
 		})
 	}
+
 	wg.Wait()
 	return out
 }
@@ -153,12 +162,14 @@ func principal(c readkafka.Config) string {
 	case c.SASL.Mechanism != "":
 		return "User:" + c.SASL.Username
 	}
+
 	if cert := readkafka.LoadClientCertificate(c.TLS); cert != nil {
 		var name pkix.RDNSequence // keeps the order in which Java writes the subject
 		if _, err := asn1.Unmarshal(cert.RawSubject, &name); err == nil {
 			return "User:" + name.String()
 		}
 	}
+
 	return "User:ANONYMOUS"
 }
 
@@ -168,10 +179,12 @@ func readTokenSubject(file string) string {
 	if err != nil {
 		return ""
 	}
+
 	parts := strings.Split(string(token), ".")
 	if len(parts) != 3 {
 		return ""
 	}
+
 	body, err := base64.RawURLEncoding.DecodeString(parts[1])
 	var claims struct {
 		Sub string `json:"sub"`
@@ -179,5 +192,6 @@ func readTokenSubject(file string) string {
 	if err != nil || json.Unmarshal(body, &claims) != nil {
 		return ""
 	}
+
 	return claims.Sub
 }

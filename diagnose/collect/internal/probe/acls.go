@@ -36,6 +36,7 @@ func (pr *Prober) ReadACLs(ctx context.Context, now time.Time) ([]diagnose.ACL, 
 			Name:     acl.Name,
 			Prefixed: acl.Pattern == kadm.ACLPatternPrefixed,
 		}
+
 		if pattern.Covers(diagnose.ResourcePattern{Resource: "cluster", Name: "kafka-cluster"}) {
 			pattern = diagnose.ResourcePattern{Resource: "cluster"}
 		} else if pattern.Resource != "group" && pattern.Resource != "topic" {
@@ -75,6 +76,7 @@ func listPatterns(acls []diagnose.ACL, resource string) []diagnose.ResourcePatte
 			patterns = append(patterns, a.ResourcePattern)
 		}
 	}
+
 	return patterns
 }
 
@@ -88,12 +90,15 @@ func pickProbeName(p diagnose.ResourcePattern, all []diagnose.ResourcePattern) s
 	} else if !p.IsWildcard() {
 		return p.Name
 	}
+
 	const probe = "kafka-oncall-check"
 	try := diagnose.ResourcePattern{Resource: p.Resource, Name: prefix + probe}
 	isNarrower := func(o diagnose.ResourcePattern) bool { return o.Covers(try) && !o.Covers(p) }
+
 	// A narrower pattern rules out one first character, so this ends.
 	for first := 'a'; slices.ContainsFunc(all, isNarrower); first++ {
 		try.Name = prefix + string(first) + "-" + probe
 	}
+
 	return try.Name
 }

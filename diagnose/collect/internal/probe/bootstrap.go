@@ -37,16 +37,19 @@ func (pr *Prober) probeBootstrap(ctx context.Context) []diagnose.Address {
 			out = append(out, diagnose.Address{Address: pr.seeds[i]})
 			continue
 		}
+
 		f := outcome.KafkaFailure(err, "")
 		var op *net.OpError
 		open := f.Status != diagnose.StatusTimeout && !(errors.As(err, &op) && op.Op == "dial")
 		var fault diagnose.ConnectionFault
+
 		if errors.Is(err, syscall.ECONNREFUSED) {
 			fault = diagnose.ConnectionRefused
 		}
 		if outcome.FindLoginGap(err) == coverage.Login {
 			fault = diagnose.ConnectionLoginRefused
 		}
+
 		if f.Status == diagnose.StatusTimeout {
 			f.Text = fmt.Sprintf("no answer in %d s", int(time.Since(start).Round(time.Second).Seconds()))
 			f.Hint = "a firewall may drop the connection, or the broker hangs"
@@ -54,8 +57,10 @@ func (pr *Prober) probeBootstrap(ctx context.Context) []diagnose.Address {
 				fault = pr.findTimeoutFault(ctx, pr.seeds[i])
 			}
 		}
+
 		out = append(out, diagnose.Address{Address: pr.seeds[i], Said: f.Text, Hint: outcome.FitHint(pr.client.Config, f.Hint), Open: open, Fault: fault})
 	}
+
 	return out
 }
 

@@ -18,26 +18,31 @@ const freshCommit = 10 * time.Second
 func (pr *Prober) measureClock(ctx context.Context, topo *cluster.Topology, now func() time.Time) time.Duration {
 	ctx, cancel := context.WithTimeout(ctx, sweep.CommitWait)
 	defer cancel()
+
 	parts := cluster.ByLeader(topo, topo.PartitionsOf(cluster.OffsetsTopic))
 	before, _ := cluster.AskLeaders(ctx, parts, pr.client.AtTimestamp(readkafka.AtNewest), cluster.PickMark)
 	var newest time.Time
+
 	for _, m := range before {
 		if m.Offset >= 0 {
 			newest = facts.Latest(newest, m.At)
 		}
 	}
+
 	if newest.IsZero() {
 		return 0
 	}
 	if ahead := newest.Add(pr.client.Ahead()).Sub(now()); ahead >= -freshCommit {
 		return max(0, ahead)
 	}
+
 	for {
 		select {
 		case <-ctx.Done():
 			return 0
 		case <-time.After(sweep.CommitPoll):
 		}
+
 		after, _ := cluster.AskLeaders(ctx, parts, pr.client.AtTimestamp(readkafka.AtNewest), cluster.PickMark)
 		for tp, m := range after {
 			if was, read := before[tp]; read && m.Offset > was.Offset {

@@ -68,6 +68,7 @@ func (pr *Prober) ReadControllers(ctx context.Context, topo *cluster.Topology, k
 	if !kraft {
 		return Quorum{Controllers: diagnose.Controllers{Reading: outcome.OK(cluster.SrcMetadata, topo.At), Leader: topo.Controller}}
 	}
+
 	start := now()
 	ids := topo.BrokerIDs()
 	p, err := pr.client.Quorum(ctx, ids[:min(maxQuorumAsked, len(ids))], quorumTime)
@@ -77,8 +78,10 @@ func (pr *Prober) ReadControllers(ctx context.Context, topo *cluster.Topology, k
 		q.Quorum = true
 		return q
 	}
+
 	q := Quorum{Controllers: diagnose.Controllers{Reading: outcome.Took(outcome.OK(SrcQuorum, at), start, at), Quorum: true, Leader: p.LeaderID}}
 	q.addReplicas(p, at)
+
 	return q
 }
 
@@ -103,12 +106,14 @@ func (q *Quorum) addReplicas(p *kmsg.DescribeQuorumResponseTopicPartition, at ti
 			end = v.LogEndOffset
 		}
 	}
+
 	when := func(ms int64) time.Time {
 		if ms <= 0 || clock <= 0 {
 			return time.Time{} // before Kafka 3.3, or never
 		}
 		return at.Add(-time.Duration(clock-ms) * time.Millisecond)
 	}
+
 	add := func(r kmsg.DescribeQuorumResponseTopicPartitionReplicaState, voter bool) time.Time {
 		caughtUp := when(r.LastCaughtUpTimestamp)
 		asked := when(r.LastFetchTimestamp)
@@ -116,10 +121,12 @@ func (q *Quorum) addReplicas(p *kmsg.DescribeQuorumResponseTopicPartition, at ti
 			silent: (asked.IsZero() && r.LogEndOffset < end) || (!asked.IsZero() && at.Sub(asked) > silentAfter)})
 		return caughtUp
 	}
+
 	for _, v := range p.CurrentVoters {
 		caughtUp := add(v, true)
 		q.Voters = append(q.Voters, diagnose.Voter{ID: v.ReplicaID, Behind: max(0, end-v.LogEndOffset), CaughtUp: caughtUp})
 	}
+
 	for _, o := range p.Observers {
 		add(o, false)
 	}

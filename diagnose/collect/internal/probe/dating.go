@@ -78,10 +78,12 @@ func (u *WaitingRecord) guess(now time.Time, later bool) time.Time {
 	if u.from.At.IsZero() {
 		return u.to.At.Add(-9 * max(time.Minute, now.Sub(u.to.At)))
 	}
+
 	span := u.to.At.Sub(u.from.At)
 	if u.rounds >= datingRounds {
 		return u.from.At.Add(span / 2)
 	}
+
 	at := u.from.At.Add(time.Duration(float64(span) * float64(u.offset-u.from.Offset) / float64(max(1, u.to.Offset-u.from.Offset))))
 	edge := u.doubt(now) / 3
 	if later {
@@ -89,6 +91,7 @@ func (u *WaitingRecord) guess(now time.Time, later bool) time.Time {
 	} else {
 		at = at.Add(-edge)
 	}
+
 	// Never outside, or nothing is learnt.
 	if least := u.from.At.Add(span / 20); at.Before(least) {
 		return least
@@ -96,6 +99,7 @@ func (u *WaitingRecord) guess(now time.Time, later bool) time.Time {
 	if most := u.to.At.Add(-span / 20); at.After(most) {
 		return most
 	}
+
 	return at
 }
 
@@ -106,14 +110,17 @@ func (pr *Prober) CloseIn(ctx context.Context, topo *cluster.Topology, open []*W
 		if len(asks) == 0 { // every group has had its turn
 			asks = pickFirst(open, func(u *WaitingRecord) bool { return u.wantsRound(now) })
 		}
+
 		if len(asks) == 0 || ctx.Err() != nil {
 			break
 		}
+
 		next := map[diagnose.TopicPartition]time.Time{}
 		for tp, u := range asks {
 			next[tp] = u.guess(now, u.rounds%2 == 0)
 			u.rounds++
 		}
+
 		found, _ := cluster.AskLeaders(ctx, cluster.ByLeader(topo, slices.Collect(maps.Keys(asks))), pr.client.AtMoments(func(tp diagnose.TopicPartition) time.Time { return next[tp] }), cluster.PickMark)
 		for _, u := range open {
 			if m, ok := found[u.TopicPartition]; ok {
@@ -151,12 +158,15 @@ func (pr *Prober) DateWaiting(ctx context.Context, topo *cluster.Topology, group
 			}
 		}
 	}
+
 	parts := cluster.ByLeader(topo, all)
 	marks := make([]map[diagnose.TopicPartition]cluster.Mark, len(ages))
 	var wg source.Group
+
 	for i, age := range ages {
 		wg.Go(func() { marks[i] = pr.client.MarksAt(ctx, parts, now.Add(-age)) })
 	}
+
 	wg.Wait()
 	for _, open := range out {
 		for _, u := range open {
@@ -165,6 +175,7 @@ func (pr *Prober) DateWaiting(ctx context.Context, topo *cluster.Topology, group
 			}
 		}
 	}
+
 	return out
 }
 

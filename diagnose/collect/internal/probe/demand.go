@@ -51,22 +51,27 @@ func CountDemand(in DemandInput) map[int32]diagnose.Demand {
 	hosts := namedByBroker(in, func(m diagnose.Member) string { return m.Host })
 	base := groupsReading(in.Groups)
 	out := map[int32]diagnose.Demand{}
+
 	for _, b := range in.Topology.Brokers {
 		d := diagnose.Demand{Reading: base, Followers: followers[b.ID], Connections: -1}
 		if n, ok := in.Connections[b.ID]; ok {
 			d.Connections = n
 		}
+
 		d.ByGroup = topGroups(members[b.ID])
 		d.ByClient, d.ByHost = topNamed(clients[b.ID]), topNamed(hosts[b.ID])
 		d.Consumers = sumMembers(members[b.ID])
+
 		if n := sumMembers(preferred[b.ID]); n != d.Consumers {
 			d.PreferredConsumers = &n
 		}
 		if census := in.Software[b.ID]; len(census) > 0 {
 			applyCensus(&d, census)
 		}
+
 		out[b.ID] = d
 	}
+
 	return out
 }
 
@@ -92,6 +97,7 @@ func membersByLeader(in DemandInput, leader func(diagnose.TopicPartition) int32)
 			if sessionlessID(m.ID) {
 				continue
 			}
+
 			for _, b := range leadersOf(m, leader) {
 				if out[b] == nil {
 					out[b] = map[string]int{}
@@ -100,6 +106,7 @@ func membersByLeader(in DemandInput, leader func(diagnose.TopicPartition) int32)
 			}
 		}
 	}
+
 	return out
 }
 
@@ -113,6 +120,7 @@ func leadersOf(m diagnose.Member, leader func(diagnose.TopicPartition) int32) []
 			out = append(out, l)
 		}
 	}
+
 	return out
 }
 
@@ -136,6 +144,7 @@ func followersByBroker(in DemandInput) map[int32]int {
 			}
 		}
 	}
+
 	out := map[int32]int{}
 	for pr, n := range parts {
 		fetchers := 1
@@ -144,6 +153,7 @@ func followersByBroker(in DemandInput) map[int32]int {
 		}
 		out[pr.leader] += min(fetchers, n)
 	}
+
 	return out
 }
 
@@ -157,12 +167,14 @@ func topGroups(members map[string]int) []diagnose.GroupDemand {
 	for id, n := range members {
 		out = append(out, diagnose.GroupDemand{Group: id, Members: n})
 	}
+
 	sort.Slice(out, func(i, j int) bool {
 		if out[i].Members != out[j].Members {
 			return out[i].Members > out[j].Members
 		}
 		return out[i].Group < out[j].Group
 	})
+
 	return out[:min(MaxByGroup, len(out))]
 }
 
@@ -176,15 +188,18 @@ func namedByBroker(in DemandInput, name func(diagnose.Member) string) map[int32]
 			if who == "" || sessionlessID(m.ID) {
 				continue
 			}
+
 			for _, b := range leadersOf(m, in.Topology.Leader) {
 				if out[b] == nil {
 					out[b] = map[string]*diagnose.NamedDemand{}
 				}
+
 				d := out[b][who]
 				if d == nil {
 					d = &diagnose.NamedDemand{Name: who}
 					out[b][who] = d
 				}
+
 				d.Members++
 				if !counted[d] {
 					counted[d] = true
@@ -193,6 +208,7 @@ func namedByBroker(in DemandInput, name func(diagnose.Member) string) map[int32]
 			}
 		}
 	}
+
 	return out
 }
 
@@ -201,12 +217,14 @@ func topNamed(all map[string]*diagnose.NamedDemand) []diagnose.NamedDemand {
 	for _, d := range all {
 		out = append(out, *d)
 	}
+
 	sort.Slice(out, func(i, j int) bool {
 		if out[i].Members != out[j].Members {
 			return out[i].Members > out[j].Members
 		}
 		return out[i].Name < out[j].Name
 	})
+
 	return out[:min(MaxByGroup, len(out))]
 }
 
@@ -226,12 +244,14 @@ func clientFamily(m diagnose.Member) string {
 	if r := []rune(id); len(r) > maxClientID {
 		id = string(r[:maxClientID])
 	}
+
 	id = idPart.ReplaceAllStringFunc(uuid.ReplaceAllLiteralString(id, "*"), func(part string) string {
 		if numeral.MatchString(part) || (len(part) >= 5 && random.MatchString(part)) {
 			return "*"
 		}
 		return part
 	})
+
 	return starParts.ReplaceAllLiteralString(id, "*")
 }
 
@@ -244,10 +264,12 @@ func groupsReading(groups map[string]*sweep.Group) diagnose.Reading {
 	unread := 0
 	moving := 0
 	hidden := 0
+
 	for _, g := range groups {
 		if g.Reading.AsOf.After(r.AsOf) {
 			r.AsOf = g.Reading.AsOf
 		}
+
 		switch {
 		case g.IsShareOrStreams(), g.Reading.Known() == diagnose.StatusSkipped:
 		case !g.Reading.Usable():
@@ -258,21 +280,26 @@ func groupsReading(groups map[string]*sweep.Group) diagnose.Reading {
 			moving++
 		}
 	}
+
 	var why []string
 	if unread > 0 {
 		why = append(why, say.Plural(unread, "group", "groups")+" could not be described")
 	}
+
 	if moving > 0 {
 		why = append(why, say.Plural(moving, "group", "groups")+" in a rebalance without an assignment")
 	}
+
 	if hidden > 0 {
 		why = append(why, say.Plural(hidden, "group", "groups")+" with topics that are not visible")
 		r.Hint = outcome.AdviseACL("Describe on all topics")
 	}
+
 	if len(why) > 0 {
 		r.Status = diagnose.StatusPartial
 		r.Error = strings.Join(why, "; ")
 	}
+
 	return r
 }
 
@@ -291,6 +318,7 @@ func applyCensus(d *diagnose.Demand, census []diagnose.Software) {
 			with += s.Connections
 		}
 	}
+
 	if without == 0 {
 		return
 	}
@@ -298,6 +326,7 @@ func applyCensus(d *diagnose.Demand, census []diagnose.Software) {
 	withSessions := func(members int) int {
 		return int(math.Round(float64(members) * float64(with) / float64(with+without)))
 	}
+
 	if d.PreferredConsumers != nil {
 		d.PreferredConsumers = new(withSessions(*d.PreferredConsumers))
 	}
@@ -309,9 +338,11 @@ func applyCensus(d *diagnose.Demand, census []diagnose.Software) {
 	d.Consumers = withSessions(all)
 	d.Status = diagnose.StatusPartial
 	why := fmt.Sprintf("%s, of which about %d use sessions: %d of %d client connections are of libraries without", say.Plural(all, "member", "members"), d.Consumers, without, with+without)
+
 	if d.Error != "" {
 		why = d.Error + "; " + why
 	}
+
 	d.Error = why
 }
 
@@ -325,5 +356,6 @@ func FetcherCounts(settings map[int32]BrokerSettings) map[int32]int {
 			}
 		}
 	}
+
 	return out
 }

@@ -34,20 +34,25 @@ func (pr *Prober) ReadDisks(ctx context.Context, brokers []int32, now func() tim
 	var out Disks
 	var mu sync.Mutex
 	var wg source.Group
+
 	for _, id := range brokers {
 		wg.Go(func() {
 			found, err := pr.disksOf(ctx, id, now)
 			mu.Lock()
 			defer mu.Unlock()
+
 			if err != nil {
 				failed[id] = outcome.KafkaFailure(err, "Describe on the Cluster")
 			}
+
 			out.List = append(out.List, found...)
 		})
 	}
+
 	wg.Wait()
 	at := now()
 	out.Reading = outcome.Took(outcome.OK(SrcDisks, at), start, at)
+
 	switch {
 	case len(failed) > 0 && len(failed) == len(brokers):
 		for _, f := range failed {
@@ -60,6 +65,7 @@ func (pr *Prober) ReadDisks(ctx context.Context, brokers []int32, now func() tim
 		out.Reading.Error = "the brokers name no log directory"
 		out.Reading.Hint = outcome.AdviseACL("Describe on the Cluster") // brokers before 3.2 refuse with an empty answer
 	}
+
 	return out
 }
 
@@ -68,6 +74,7 @@ func (pr *Prober) disksOf(ctx context.Context, broker int32, now func() time.Tim
 	if err != nil {
 		return nil, err
 	}
+
 	at := now()
 	var out []diagnose.Disk
 	for _, d := range dirs[:min(maxDirs, len(dirs))] {
@@ -78,8 +85,10 @@ func (pr *Prober) disksOf(ctx context.Context, broker int32, now func() time.Tim
 			disk.Total = -1
 			disk.Usable = -1
 		}
+
 		out = append(out, disk)
 	}
+
 	return out, nil
 }
 
@@ -93,5 +102,6 @@ func ListCurrentLogs(dirs []kadm.DescribedLogDir) []kadm.DescribedLogDirPartitio
 			}
 		}
 	}
+
 	return logs
 }

@@ -19,11 +19,13 @@ func (pr *Prober) ReadUncleanTopics(ctx context.Context, topo *cluster.Topology,
 	const config, need = "unclean.leader.election.enable", "DescribeConfigs on the topics"
 	var out []string
 	reading := outcome.OK(srcMinInSync, now())
+
 	for topics := range slices.Chunk(slices.Sorted(maps.Keys(topo.Topics)), maxMinTopics) {
 		resp, err := pr.client.TopicConfigs(ctx, topo.Brokers[0].ID, topics, config)
 		if err != nil {
 			return nil, outcome.KafkaFailure(err, need).Reading(srcMinInSync, now())
 		}
+
 		for _, r := range resp.Resources {
 			switch err := kerr.ErrorForCode(r.ErrorCode); {
 			case r.ResourceType != kmsg.ConfigResourceTypeTopic:
@@ -36,5 +38,6 @@ func (pr *Prober) ReadUncleanTopics(ctx context.Context, topo *cluster.Topology,
 			}
 		}
 	}
+
 	return out, reading
 }

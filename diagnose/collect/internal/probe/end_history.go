@@ -30,6 +30,7 @@ func (h EndHistory) Add(ends map[diagnose.TopicPartition]int64, at time.Time) En
 	if len(ends) == 0 || (len(h) > 0 && at.Sub(h[len(h)-1].at) < 50*time.Second) {
 		return h
 	}
+
 	s := endSample{at, map[string][]int64{}}
 	for tp, end := range ends {
 		of := s.ends[tp.Topic]
@@ -38,6 +39,7 @@ func (h EndHistory) Add(ends map[diagnose.TopicPartition]int64, at time.Time) En
 		}
 		of[tp.Partition], s.ends[tp.Topic] = end, of
 	}
+
 	return append(slices.DeleteFunc(slices.Clone(h), func(old endSample) bool { return at.Sub(old.at) > moments[0] }), s)
 }
 
@@ -49,9 +51,11 @@ func (h EndHistory) Samples(tp diagnose.TopicPartition, now time.Time) []diagnos
 			out = append(out, diagnose.Sample{T: s.at, V: float64(end)})
 		}
 	}
+
 	if len(out) == 0 || now.Sub(out[0].T) < moments[len(moments)-1] {
 		return nil
 	}
+
 	return out
 }
 
@@ -77,23 +81,28 @@ func (h EndHistory) findCrossing(c sweep.Commit, target int64, now time.Time) cr
 	goBack := func(records, spanMS int64) int64 {
 		return int64(max(Undated, float64(atMS)-(float64(end-target)+0.5)*float64(spanMS)/float64(records)))
 	}
+
 	for _, s := range slices.Backward(h) {
 		earlier := s.end(c.TopicPartition)
 		if earlier < 0 || !s.at.Before(now) {
 			continue
 		}
+
 		if earlier > end { // the topic was created again
 			break
 		}
 		if earlier < target {
 			return crossing{goBack(end-earlier, atMS-s.at.UnixMilli()), earlier}
 		}
+
 		end = earlier
 		atMS = s.at.UnixMilli()
 	}
+
 	if end == c.End {
 		return crossing{Undated, -1}
 	}
+
 	return crossing{goBack(c.End-end, now.UnixMilli()-atMS), -1}
 }
 

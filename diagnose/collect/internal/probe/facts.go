@@ -66,6 +66,7 @@ func (pr *Prober) ReadFacts(ctx context.Context, topo *cluster.Topology, silent 
 		Versions: map[int32]map[int16]int16{}, failed: map[int32]outcome.Failure{},
 		Settings: map[int32]BrokerSettings{},
 	}
+
 	var mu sync.Mutex
 	var wg source.Group
 	for _, b := range topo.Brokers {
@@ -74,28 +75,35 @@ func (pr *Prober) ReadFacts(ctx context.Context, topo *cluster.Topology, silent 
 			v, err := pr.client.MaxVersions(ctx, id, now())
 			mu.Lock()
 			defer mu.Unlock()
+
 			if err != nil {
 				f.failed[id] = outcome.KafkaFailure(err, "")
 				return
 			}
+
 			f.Versions[id] = v
 		})
+
 		wg.Go(func() {
 			s := pr.readSettings(ctx, id, now)
 			if s.Reach = silent[id]; !outcome.IsSilence(s.Reach) {
 				s.Reach = pr.ConfirmSilence(ctx, b, s.Slots.Reading)
 			}
+
 			mu.Lock()
 			defer mu.Unlock()
+
 			f.Settings[id] = s
 		})
 	}
+
 	wg.Wait()
 	if len(f.Versions) == 0 {
 		f.Quorum = NoQuorum(diagnose.Reading{Status: diagnose.StatusFailed, AsOf: now(), Source: SrcQuorum,
 			Error: "no broker said what it can do: " + outcome.DescribeFailures(f.failed)})
 		return f
 	}
+
 	f.Quorum = pr.ReadControllers(ctx, topo, isKRaft(f.Versions), now)
 	return f
 }
@@ -105,13 +113,16 @@ func (pr *Prober) readSettings(ctx context.Context, id int32, now func() time.Ti
 	const source = "kafka: DescribeConfigs"
 	resp, err := pr.client.BrokerConfigs(ctx, id, append([]string{slotsConfig}, brokerConfigs...))
 	at := now()
+
 	if err == nil && len(resp.Resources) > 0 {
 		err = kerr.ErrorForCode(resp.Resources[0].ErrorCode)
 	}
+
 	if err != nil {
 		r := outcome.Took(outcome.KafkaFailure(err, "DescribeConfigs on the Cluster").Reading(source, at), start, at)
 		return BrokerSettings{Slots: diagnose.Setting{Reading: r}, Others: UnreadSettings(r)}
 	}
+
 	found := settingsFound(resp, source, start, at)
 	return splitSettings(found, outcome.Took(diagnose.Reading{Status: diagnose.StatusUnsupported, AsOf: at, Source: source,
 		Error: "this broker version has no such setting"}, start, at))
@@ -133,17 +144,20 @@ func (pr *Prober) ReadGroupSettings(ctx context.Context, broker int32, group, pr
 	const source = "kafka: DescribeConfigs of the group"
 	resp, err := pr.client.GroupConfigs(ctx, broker, group, groupConfigs(protocol))
 	at := now()
+
 	if err == nil && len(resp.Resources) > 0 {
 		err = kerr.ErrorForCode(resp.Resources[0].ErrorCode)
 	}
 	if err == nil {
 		return settingsFound(resp, source, start, at)
 	}
+
 	r := outcome.Took(outcome.KafkaFailure(err, "DescribeConfigs on Group "+group).Reading(source, at), start, at)
 	out := map[string]diagnose.Setting{}
 	for _, name := range groupConfigs(protocol) {
 		out[name] = diagnose.Setting{Reading: r}
 	}
+
 	return out
 }
 
@@ -158,6 +172,7 @@ func settingsFound(resp *kmsg.DescribeConfigsResponse, source string, start, at 
 			found[c.Name] = s
 		}
 	}
+
 	return found
 }
 
@@ -177,9 +192,11 @@ func splitSettings(found map[string]diagnose.Setting, absent diagnose.Reading) B
 		}
 		return diagnose.Setting{Reading: absent}
 	}
+
 	out := BrokerSettings{Slots: get(slotsConfig), Others: map[string]diagnose.Setting{}}
 	for _, name := range brokerConfigs {
 		out.Others[name] = get(name)
 	}
+
 	return out
 }

@@ -17,6 +17,7 @@ func findJump(steps []offsets.Step, records []diagnose.GroupRecord, since time.T
 		n := sort.Search(len(records), func(k int) bool { return records[k].At.After(steps[i].At) })
 		return n > 0 && len(records[n-1].Members) == 0 && steps[i].At.After(records[n-1].At)
 	}
+
 	var largest diagnose.OffsetJump
 	size := func(j diagnose.OffsetJump) int64 { return max(j.From-j.To, j.To-j.From) }
 	for i := 1; i < len(steps); i++ {
@@ -24,12 +25,14 @@ func findJump(steps []offsets.Step, records []diagnose.GroupRecord, since time.T
 		if size(j) <= size(largest) || j.To < 0 || (j.At.Before(since) && steps[len(steps)-1].Offset >= j.From) {
 			continue
 		}
+
 		// Readers that assign their partitions commit to an empty group all the time; a reset does once.
 		isAlone := whileEmpty(i) && !whileEmpty(i-1) && (i+1 == len(steps) || !whileEmpty(i+1))
 		if j.To < j.From || (isAlone && !joinsRightAfter(records, j.At)) {
 			largest = j
 		}
 	}
+
 	return largest
 }
 
@@ -49,6 +52,7 @@ func findLoop(steps []offsets.Step) (since time.Time, loops bool) {
 	const laps = 3 // a person may rewind once or twice
 	var highest offsets.Step
 	var back []time.Time
+
 	for i, s := range steps {
 		switch {
 		case i == 0 || s.Offset > highest.Offset:
@@ -58,5 +62,6 @@ func findLoop(steps []offsets.Step) (since time.Time, loops bool) {
 			back = append(back, s.At)
 		}
 	}
+
 	return highest.At, len(back) >= laps && steps[len(steps)-1].At.Sub(back[len(back)-laps]) < timeline.MinPatience
 }

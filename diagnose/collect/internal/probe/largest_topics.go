@@ -24,24 +24,30 @@ func (pr *Prober) ReadLargestTopics(ctx context.Context, topo *cluster.Topology,
 		}
 		return free
 	}
+
 	disks = slices.DeleteFunc(disks, func(d diagnose.Disk) bool { return d.Total <= 0 || rank(d) > 0.5 })
 	slices.SortFunc(disks, func(a, b diagnose.Disk) int { return cmp.Compare(rank(a), rank(b)) })
 	var out []diagnose.StoredTopic
+
 	for _, d := range disks[:min(len(disks), maxSizedDisks)] {
 		out = append(out, pr.sizeTopics(ctx, topo, d)...)
 	}
+
 	if len(out) == 0 {
 		return nil
 	}
+
 	topics := map[string][]int32{}
 	for _, t := range out {
 		topics[t.Topic] = nil
 	}
+
 	retention := pr.readRetention(ctx, topo, map[int32]map[string][]int32{0: topics})
 	for i, t := range out {
 		r := retention[t.Topic]
 		out[i].RetentionMS, out[i].RetentionBytes, out[i].Compacted = r.RetentionMS, r.RetentionBytes, r.Compacted
 	}
+
 	return out
 }
 
@@ -68,6 +74,7 @@ func (pr *Prober) sizeTopics(ctx context.Context, topo *cluster.Topology, d diag
 		for _, p := range partitions {
 			stored.Bytes += p.Size
 		}
+
 		if stored.Bytes > 0 {
 			out = append(out, stored)
 		}
@@ -76,5 +83,6 @@ func (pr *Prober) sizeTopics(ctx context.Context, topo *cluster.Topology, d diag
 	slices.SortFunc(out, func(a, b diagnose.StoredTopic) int {
 		return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Topic, b.Topic))
 	})
+
 	return out[:min(len(out), maxSizedTopics)]
 }

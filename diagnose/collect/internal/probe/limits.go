@@ -45,24 +45,29 @@ func (pr *Prober) readRetention(ctx context.Context, topo *cluster.Topology, par
 			topics = append(topics, t)
 		}
 	}
+
 	slices.Sort(topics)
 	topics = slices.Compact(topics)
 	if len(topo.Brokers) == 0 || len(topics) == 0 {
 		return out
 	}
+
 	resp, err := pr.client.TopicConfigs(ctx, topo.Brokers[0].ID, topics[:min(maxMinTopics, len(topics))], "retention.ms", "retention.bytes", "cleanup.policy")
 	if err != nil {
 		return out
 	}
+
 	for _, r := range resp.Resources {
 		if r.ResourceType != kmsg.ConfigResourceTypeTopic || r.ErrorCode != 0 {
 			continue
 		}
+
 		t := diagnose.TopicProgress{Topic: r.ResourceName}
 		for _, c := range r.Configs {
 			if c.Value == nil {
 				continue
 			}
+
 			n, _ := strconv.ParseInt(*c.Value, 10, 64)
 			switch c.Name {
 			case "retention.ms":
@@ -73,8 +78,10 @@ func (pr *Prober) readRetention(ctx context.Context, topo *cluster.Topology, par
 				t.Compacted = strings.Contains(*c.Value, "compact")
 			}
 		}
+
 		out[r.ResourceName] = t
 	}
+
 	return out
 }
 
@@ -87,20 +94,24 @@ func (pr *Prober) readTransactions(ctx context.Context, topo *cluster.Topology, 
 			held = append(held, tp)
 		}
 	}
+
 	if len(held) == 0 {
 		e.transactionReading = diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: e.at, Source: SrcTransactions, Error: "no transaction is open there"}
 		return
 	}
+
 	e.transactionReading = outcome.OK(SrcTransactions, e.at)
 	producers, err := pr.openProducers(ctx, cluster.ByLeader(topo, held))
 	if err != nil {
 		e.transactionReading = outcome.KafkaFailure(err, "Read on the topics").Reading(SrcTransactions, e.at)
 		return
 	}
+
 	ids := make([]int64, 0, len(producers))
 	for _, t := range producers {
 		ids = append(ids, t.ProducerID)
 	}
+
 	slices.Sort(ids)
 	known, err := pr.transactionsOf(ctx, topo, slices.Compact(ids))
 	if err != nil {
@@ -109,6 +120,7 @@ func (pr *Prober) readTransactions(ctx context.Context, topo *cluster.Topology, 
 		e.transactionReading.Error = "whose transactions they are: " + f.Text
 		e.transactionReading.Hint = f.Hint
 	}
+
 	for i := range producers {
 		t := &producers[i]
 		if s, found := known[t.ProducerID]; found {
@@ -116,11 +128,13 @@ func (pr *Prober) readTransactions(ctx context.Context, topo *cluster.Topology, 
 			t.State = s.State
 			t.TimeoutMS = s.TimeoutMillis
 			t.Listed = new(listsPartition(s, t.TopicPartition))
+
 			if s.StartTimestamp > 0 {
 				t.Started = time.UnixMilli(s.StartTimestamp).UTC()
 			}
 		}
 	}
+
 	e.transactions = producers
 }
 
@@ -142,6 +156,7 @@ func (pr *Prober) openProducers(ctx context.Context, parts map[int32]map[string]
 			if producer.CurrentTxnStartOffset < 0 {
 				continue
 			}
+
 			open = append(open, diagnose.Transaction{
 				TopicPartition: diagnose.TopicPartition{Topic: p.Topic, Partition: p.Partition},
 				ProducerID:     producer.ProducerID,
@@ -154,6 +169,7 @@ func (pr *Prober) openProducers(ctx context.Context, parts map[int32]map[string]
 	if len(open) > 0 {
 		return open, nil
 	}
+
 	return nil, failed
 }
 
@@ -164,17 +180,21 @@ func (pr *Prober) transactionsOf(ctx context.Context, topo *cluster.Topology, pr
 	if len(producers) == 0 {
 		return out, nil
 	}
+
 	var failed error
 	var mu sync.Mutex
 	var wg source.Group
+
 	for _, b := range topo.BrokerIDs() {
 		wg.Go(func() {
 			states, err := pr.client.Transactions(ctx, b, producers)
 			mu.Lock()
 			defer mu.Unlock()
+
 			if err != nil {
 				failed = err
 			}
+
 			for _, s := range states {
 				if s.ErrorCode == 0 {
 					out[s.ProducerID] = s
@@ -182,6 +202,7 @@ func (pr *Prober) transactionsOf(ctx context.Context, topo *cluster.Topology, pr
 			}
 		})
 	}
+
 	wg.Wait()
 	return out, failed
 }
@@ -192,16 +213,19 @@ func (pr *Prober) readQuotas(ctx context.Context, topo *cluster.Topology, groups
 	if len(topo.Brokers) == 0 {
 		return nil, outcome.Skipped("there is no broker to ask")
 	}
+
 	clients := map[string]bool{"": true, "*": true}
 	for _, g := range groups {
 		for _, m := range g.Snapshot.Members {
 			clients[m.ClientID] = true
 		}
 	}
+
 	quotas, err := pr.client.Quotas(ctx)
 	if err != nil {
 		return nil, outcome.KafkaFailure(err, "DescribeConfigs on the Cluster").Reading(SrcQuotas, now)
 	}
+
 	var out []diagnose.ClientQuota
 	for _, entry := range quotas {
 		var q diagnose.ClientQuota
@@ -211,6 +235,7 @@ func (pr *Prober) readQuotas(ctx context.Context, topo *cluster.Topology, groups
 			if e.Name != nil {
 				name = *e.Name
 			}
+
 			switch e.Type {
 			case "client-id":
 				q.ClientID = name
@@ -221,15 +246,18 @@ func (pr *Prober) readQuotas(ctx context.Context, topo *cluster.Topology, groups
 				ours = false
 			}
 		}
+
 		for _, v := range entry.Values {
 			if ours && (v.Key == byteRate || v.Key == "request_percentage") {
 				out = append(out, diagnose.ClientQuota{User: q.User, ClientID: q.ClientID, Key: v.Key, Value: v.Value})
 			}
 		}
 	}
+
 	if len(out) == 0 {
 		return nil, diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: now, Source: SrcQuotas, Error: "no quota holds for these clients"}
 	}
+
 	return boundQuotas(out, outcome.OK(SrcQuotas, now))
 }
 
@@ -238,11 +266,13 @@ func boundQuotas(all []diagnose.ClientQuota, r diagnose.Reading) ([]diagnose.Cli
 	if len(all) <= maxQuotas {
 		return all, r
 	}
+
 	slices.SortStableFunc(all, func(a, b diagnose.ClientQuota) int {
 		return cmp.Or(source.TrueFirst(!a.OfNamedUser(), !b.OfNamedUser()), a.Precedence()-b.Precedence())
 	})
 	r.Status = diagnose.StatusPartial
 	r.Error = strconv.Itoa(len(all)-maxQuotas) + " more quotas may hold"
+
 	return all[:maxQuotas], r
 }
 
@@ -251,18 +281,22 @@ func boundQuotas(all []diagnose.ClientQuota, r diagnose.Reading) ([]diagnose.Cli
 func (pr *Prober) readRecordSizes(ctx context.Context, parts map[int32]map[string][]int32, e *LogEnds) {
 	bytes := map[string]int64{}
 	records := map[string]int64{}
+
 	// Sizes count local segments only. Brokers without tiered storage give the start, or an error.
 	local := pr.client.MarksAt(ctx, parts, time.UnixMilli(readkafka.AtLocalStart))
 	var mu sync.Mutex
 	var wg source.Group
+
 	for leader, of := range parts {
 		wg.Go(func() {
 			dirs, err := pr.client.PartitionSizes(ctx, leader, of)
 			if err != nil {
 				return // the sizes stay unknown
 			}
+
 			mu.Lock()
 			defer mu.Unlock()
+
 			for _, p := range ListCurrentLogs(dirs) {
 				tp := diagnose.TopicPartition{Topic: p.Topic, Partition: p.Partition}
 				if start := e.start(tp); start >= 0 {
@@ -272,6 +306,7 @@ func (pr *Prober) readRecordSizes(ctx context.Context, parts map[int32]map[strin
 			}
 		})
 	}
+
 	wg.Wait()
 	for topic, n := range records {
 		if t := e.topics[topic]; n > 0 {

@@ -22,6 +22,7 @@ func (e *LogEnds) listSmallLags(groups []*sweep.Group) []diagnose.TopicPartition
 			}
 		}
 	}
+
 	return out
 }
 
@@ -42,7 +43,9 @@ func (pr *Prober) countMarkerWriters(ctx context.Context, parts map[int32]map[st
 				writers++
 			}
 		}
+
 		counts[diagnose.TopicPartition{Topic: p.Topic, Partition: p.Partition}] = &writers
 	}
+
 	return counts
 }

@@ -27,6 +27,7 @@ func findPlacements(resp *kmsg.DescribeConfigsResponse) map[string]placement {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -35,12 +36,15 @@ func parsePlacement(text string) (p placement) {
 	if json.Unmarshal([]byte(text), &in) != nil {
 		return p
 	}
+
 	for _, r := range in.Replicas {
 		p.synchronous += r.Count
 	}
+
 	for _, o := range in.Observers {
 		p.observers += o.Count
 	}
+
 	return p
 }
 
@@ -51,6 +55,7 @@ func (pl placement) dropObservers(p diagnose.FaultyPartition, topo *cluster.Topo
 	if p.Leader < 0 || pl.synchronous <= 0 || pl.observers <= 0 {
 		return p.Replicas
 	}
+
 	kept := slices.Clone(p.Replicas)
 	spare := min(pl.observers, len(p.Replicas)-pl.synchronous)
 	for i, id := range slices.Backward(p.Replicas) {
@@ -61,5 +66,6 @@ func (pl placement) dropObservers(p diagnose.FaultyPartition, topo *cluster.Topo
 			kept = slices.Delete(kept, i, i+1)
 		}
 	}
+
 	return kept
 }

@@ -35,15 +35,18 @@ func (pr *Prober) ReadPartitions(ctx context.Context, topo *cluster.Topology, no
 		out.MinReading = outcome.Skipped("every replica is in sync")
 		return out
 	}
+
 	wanted, reading := pr.readReplication(ctx, topo, now)
 	out.MinReading = reading
 	moving := pr.readMoving(ctx, topo.Faults)
+
 	for _, p := range topo.Faults {
 		p.MinInSync = cmp.Or(wanted.minInSync[p.Topic], wanted.usualMin)
 		p.Moving = moving[p.TopicPartition]
 		if p.Replicas = wanted.placements[p.Topic].dropObservers(p, topo); !cluster.LacksReplica(p) {
 			continue
 		}
+
 		out.Faulty = append(out.Faulty, p)
 		switch {
 		case p.Leader < 0:
@@ -51,10 +54,12 @@ func (pr *Prober) ReadPartitions(ctx context.Context, topo *cluster.Topology, no
 		case len(p.InSync) < len(p.Replicas):
 			out.UnderReplicated++
 		}
+
 		if refusesWrites(p) {
 			out.BelowMin++
 		}
 	}
+
 	return out
 }
 
@@ -70,6 +75,7 @@ func WorstFirst(ps []diagnose.FaultyPartition, asked func(diagnose.FaultyPartiti
 		if !asked(p) {
 			n += 4
 		}
+
 		switch {
 		case p.Leader < 0:
 		case refusesWrites(p):
@@ -77,14 +83,18 @@ func WorstFirst(ps []diagnose.FaultyPartition, asked func(diagnose.FaultyPartiti
 		default:
 			n += 2
 		}
+
 		if strings.HasPrefix(p.Topic, "__") {
 			return 2*n + 1 // or the 50 partitions of __consumer_offsets crowd out users' topics
 		}
+
 		return 2 * n
 	}
+
 	slices.SortFunc(ps, func(a, b diagnose.FaultyPartition) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 	})
+
 	return ps[:min(len(ps), diagnose.MaxFaulty)]
 }
 
@@ -102,11 +112,13 @@ func (pr *Prober) readReplication(ctx context.Context, topo *cluster.Topology, n
 	for _, p := range topo.Faults {
 		topics = append(topics, p.Topic)
 	}
+
 	slices.Sort(topics)
 	topics = slices.Compact(topics)
 	if len(topo.Brokers) == 0 {
 		return replication{}, diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: topo.At, Source: cluster.SrcMetadata, Error: "the cluster lists no broker to ask"}
 	}
+
 	start := now()
 	resp, err := pr.client.TopicConfigs(ctx, topo.Brokers[0].ID, topics[:min(maxMinTopics, len(topics))], minInSyncConfig, placementConfig)
 	at := now()
@@ -114,6 +126,7 @@ func (pr *Prober) readReplication(ctx context.Context, topo *cluster.Topology, n
 	if err != nil {
 		return replication{}, outcome.Took(outcome.KafkaFailure(err, need).Reading(srcMinInSync, at), start, at)
 	}
+
 	byTopic, usual, refused := minInSync(resp)
 	reading := outcome.Took(outcome.OK(srcMinInSync, at), start, at)
 	if lacking := len(topics) - len(byTopic); lacking > 0 {
@@ -121,6 +134,7 @@ func (pr *Prober) readReplication(ctx context.Context, topo *cluster.Topology, n
 		if refused != nil {
 			reading.Hint = outcome.KafkaFailure(refused, need).Hint
 		}
+
 		if usual == 0 {
 			reading.Error = minInSyncConfig + " of " + say.Plural(lacking, "topic", "topics") + " was not read"
 		}
@@ -128,6 +142,7 @@ func (pr *Prober) readReplication(ctx context.Context, topo *cluster.Topology, n
 			reading = outcome.Took(outcome.KafkaFailure(refused, need).Reading(srcMinInSync, at), start, at)
 		}
 	}
+
 	return replication{byTopic, usual, findPlacements(resp)}, reading
 }
 
@@ -140,10 +155,12 @@ func minInSync(resp *kmsg.DescribeConfigsResponse) (byTopic map[string]int, usua
 			refused = err
 			continue
 		}
+
 		for _, c := range r.Configs {
 			if c.Name != minInSyncConfig || c.Value == nil {
 				continue
 			}
+
 			n, err := strconv.Atoi(*c.Value)
 			switch {
 			case err != nil:
@@ -154,6 +171,7 @@ func minInSync(resp *kmsg.DescribeConfigsResponse) (byTopic map[string]int, usua
 			}
 		}
 	}
+
 	return byTopic, usual, refused
 }
 
@@ -173,5 +191,6 @@ func (pr *Prober) readMoving(ctx context.Context, faults []diagnose.FaultyPartit
 	reassignments.Each(func(r kadm.ListPartitionReassignmentsResponse) {
 		moving[diagnose.TopicPartition{Topic: r.Topic, Partition: r.Partition}] = true
 	})
+
 	return moving
 }

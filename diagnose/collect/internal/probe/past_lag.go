@@ -32,6 +32,7 @@ func (pr *Prober) ReadPastLag(
 		mark, isMarked := marks[partition]
 		start := known(starts, partition)
 		end := mark.Offset
+
 		if end < 0 { // nothing was written since
 			end = known(ends, partition)
 		}
@@ -48,6 +49,7 @@ func (pr *Prober) ReadPastLag(
 		lag.EndTotal += end
 		lag.CommittedTotal += offset
 	}
+
 	lag.Total = lag.EndTotal - lag.CommittedTotal
 
 	return lag, diagnose.Reading{

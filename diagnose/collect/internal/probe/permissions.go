@@ -57,11 +57,13 @@ func (p rightsProbe) probeAll(ctx context.Context, topo *cluster.Topology, acls 
 		},
 		func() []diagnose.Right { return one("Read", "topic", cluster.OffsetsTopic, p.readOffsets(ctx, topo)) },
 	}
+
 	found := make([][]diagnose.Right, len(probes))
 	var wg source.Group
 	for i, probe := range probes {
 		wg.Go(func() { found[i] = probe() })
 	}
+
 	wg.Wait()
 	return slices.Concat(found...)
 }
@@ -74,17 +76,20 @@ func (p rightsProbe) probePatterns(ctx context.Context, operation string, patter
 		for i, pattern := range batch {
 			names[i] = pickProbeName(pattern, patterns)
 		}
+
 		codes, err := probe(ctx, names)
 		for i, pattern := range batch {
 			r := p.judgeAnswer(codes.findError(names[i], err))
 			if pattern.IsWildcard() || !r.OK() {
 				rights = append(rights, diagnose.Right{Operation: operation, Resource: pattern.Resource, Name: pattern.Name, Prefixed: pattern.Prefixed, Reading: r})
 			}
+
 			if pattern.IsWildcard() && !r.OK() {
 				return rights // the narrower patterns add nothing
 			}
 		}
 	}
+
 	return rights
 }
 
@@ -104,14 +109,17 @@ func (p rightsProbe) judgeAnswer(err error) diagnose.Reading {
 	is := func(kinds ...error) bool {
 		return slices.ContainsFunc(kinds, func(kind error) bool { return errors.Is(err, kind) })
 	}
+
 	if err == nil || is(kerr.UnknownTopicOrPartition, kerr.InvalidTopicException, kerr.OffsetOutOfRange, kerr.NotLeaderForPartition, kerr.LeaderNotAvailable,
 		kerr.GroupIDNotFound, kerr.InvalidGroupID, kerr.NotCoordinator, kerr.CoordinatorNotAvailable, kerr.CoordinatorLoadInProgress) {
 		return outcome.OK("kafka", p.now)
 	}
+
 	r := outcome.KafkaFailure(err, "").Reading("kafka", p.now)
 	if r.Status == diagnose.StatusForbidden && !is(kerr.TopicAuthorizationFailed, kerr.GroupAuthorizationFailed, kerr.ClusterAuthorizationFailed) {
 		r.Status = diagnose.StatusFailed // a failed login doesn't show that the resource is closed
 	}
+
 	return r
 }
 
@@ -132,10 +140,12 @@ func (p rightsProbe) describeGroups(ctx context.Context, names []string) (errorC
 	if err != nil {
 		return nil, err
 	}
+
 	codes := errorCodes{}
 	for _, g := range resp.Groups {
 		codes[g.Group] = g.ErrorCode
 	}
+
 	return codes, nil
 }
 
@@ -144,12 +154,14 @@ func (p rightsProbe) describeTopics(ctx context.Context, names []string) (errorC
 	if err != nil {
 		return nil, err
 	}
+
 	codes := errorCodes{}
 	for _, t := range resp.Topics {
 		if t.Topic != nil {
 			codes[*t.Topic] = t.ErrorCode
 		}
 	}
+
 	return codes, nil
 }
 
@@ -170,10 +182,12 @@ func (p rightsProbe) describeConfigs(ctx context.Context, kind kmsg.ConfigResour
 	if err != nil {
 		return nil, err
 	}
+
 	codes := errorCodes{}
 	for _, r := range resp.Resources {
 		codes[r.ResourceName] = r.ErrorCode
 	}
+
 	return codes, nil
 }
 
@@ -184,27 +198,33 @@ func (p rightsProbe) readOffsets(ctx context.Context, topo *cluster.Topology) er
 			if part.Leader < 0 {
 				continue
 			}
+
 			got, err := p.client.Fetch(ctx, readkafka.FetchSpec{
 				Broker: part.Leader, Topic: cluster.OffsetsTopic, TopicID: topic.ID, Offsets: map[int32]int64{int32(i): 0}, MaxBytes: 1,
 			})
 			if err != nil {
 				return err
 			}
+
 			if len(got) > 0 {
 				return got[0].Err
 			}
+
 			break
 		}
 	} else if err := p.client.TopicVisible(ctx, cluster.OffsetsTopic); errors.Is(err, kerr.TopicAuthorizationFailed) {
 		return err
 	}
+
 	// Before the first consumer there is no such topic. DescribeProducers needs Read all the same.
 	partitions, err := p.client.ProducersAt(ctx, p.broker, map[string][]int32{cluster.OffsetsTopic: {0}})
 	if err != nil {
 		return err
 	}
+
 	if len(partitions) == 0 {
 		return errUnanswered
 	}
+
 	return partitions[0].Err
 }

@@ -72,6 +72,7 @@ func (pr *Prober) ReadEnds(ctx context.Context, topo *cluster.Topology, groups [
 		transactionReading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: now, Source: SrcTransactions, Error: "no transaction holds the group back"},
 		quotaReading:       outcome.Skipped("the group isn't late"),
 	}
+
 	var all, unknown []diagnose.TopicPartition
 	for _, g := range groups {
 		e.Asked[g.ID] = true
@@ -82,11 +83,13 @@ func (pr *Prober) ReadEnds(ctx context.Context, topo *cluster.Topology, groups [
 			}
 		}
 	}
+
 	for _, tp := range all {
 		if _, read := e.end[tp]; !read {
 			unknown = append(unknown, tp)
 		}
 	}
+
 	parts := cluster.ByLeader(topo, all)
 	var wg source.Group
 	var ends map[diagnose.TopicPartition]int64
@@ -105,19 +108,24 @@ func (pr *Prober) ReadEnds(ctx context.Context, topo *cluster.Topology, groups [
 	wg.Wait()
 	maps.Copy(e.end, ends)
 	maps.Copy(e.failed, topo.Silent)
+
 	for _, f := range failed {
 		maps.Copy(e.failed, f)
 	}
+
 	e.firsts = pr.client.MarksAt(ctx, cluster.ByLeader(topo, e.listOvershot(groups)), time.UnixMilli(0))
 	groups = slices.DeleteFunc(slices.Clone(groups), func(g *sweep.Group) bool { return !e.isLate(topo, g) && !e.mayHaveLoneRecord(g) })
 	all = nil
+
 	for _, g := range groups {
 		e.Late[g.ID] = true
 		all = append(all, g.Partitions(topo)...)
 	}
+
 	if len(groups) > 0 {
 		pr.readReasons(ctx, topo, e, groups, cluster.ByLeader(topo, all))
 	}
+
 	return e
 }
 
@@ -135,6 +143,7 @@ func (pr *Prober) lookUpMoments(ctx context.Context, e *LogEnds, parts map[int32
 			e.before[i] = marks
 		})
 	}
+
 	wg.Wait()
 }
 
@@ -147,9 +156,11 @@ func (e *LogEnds) countArrivals(tp diagnose.TopicPartition) int64 {
 			return int64(max(0, float64(end)-s.V) / span.Minutes())
 		}
 	}
+
 	if before := e.endAt(len(moments)-1, tp); before >= 0 && !e.misdated[tp.Topic] {
 		return int64(float64(end-before) / age.Minutes())
 	}
+
 	return 0
 }
 
@@ -163,6 +174,7 @@ func (e *LogEnds) listOvershot(groups []*sweep.Group) []diagnose.TopicPartition 
 			}
 		}
 	}
+
 	return out
 }
 
@@ -191,9 +203,11 @@ func (pr *Prober) readReasons(ctx context.Context, topo *cluster.Topology, e *Lo
 	wg.Go(func() { e.quotas, e.quotaReading = pr.readQuotas(ctx, topo, groups, e.at) })
 	wg.Wait()
 	sized := slices.ContainsFunc(e.quotas, func(q diagnose.ClientQuota) bool { return q.Key == byteRate })
+
 	for _, t := range e.topics {
 		sized = sized || t.RetentionBytes > 0
 	}
+
 	if sized {
 		pr.readRecordSizes(ctx, parts, e)
 	}
@@ -223,16 +237,20 @@ func (pr *Prober) dateUnread(ctx context.Context, topo *cluster.Topology, e *Log
 	// Old records may lie in remote storage, and the answer can do without their age.
 	ctx, cancel := source.HalfOf(ctx)
 	defer cancel()
+
 	var watched []diagnose.TopicPartition
 	for _, g := range groups {
 		watched = append(watched, slices.DeleteFunc(g.Partitions(topo), func(tp diagnose.TopicPartition) bool { return !e.isWatched(tp) })...)
 	}
+
 	var wg source.Group
 	wg.Go(func() { pr.lookUpMoments(ctx, e, cluster.ByLeader(topo, watched)) })
+
 	// The first record since 1970 is the first of the log, and comes with its time.
 	first := pr.client.MarksAt(ctx, parts, time.UnixMilli(0))
 	wg.Wait()
 	var open []*WaitingRecord
+
 	for _, g := range groups {
 		at := g.CommittedOffsets()
 		for _, tp := range g.Partitions(topo) {
@@ -241,14 +259,17 @@ func (pr *Prober) dateUnread(ctx context.Context, topo *cluster.Topology, e *Log
 			if undated := first[tp].Offset < 0; !known || end <= offset || undated {
 				continue
 			}
+
 			u := &WaitingRecord{GroupPartition: sweep.GroupPartition{Group: g.ID, TopicPartition: tp}, offset: offset, to: cluster.Mark{Offset: end, At: e.at}}
 			u.learn(first[tp], time.Time{})
 			for i, age := range moments {
 				u.learn(e.before[i][tp], e.at.Add(-age))
 			}
+
 			open = append(open, u)
 		}
 	}
+
 	pr.CloseIn(ctx, topo, open, e.at)
 	for _, u := range open {
 		e.oldest[u.GroupPartition] = u.to.At
@@ -261,38 +282,46 @@ func (e *LogEnds) Progress(topo *cluster.Topology, g *sweep.Group, log history.L
 		Reading: outcome.OK(srcProgress, e.at), Since: log.Since,
 		TransactionsReading: e.transactionReading, QuotasReading: e.quotaReading, Quotas: e.quotas,
 	}
+
 	owners := FindOwners(g.Snapshot)
 	committed := g.CommittedOffsets()
 	all := g.Partitions(topo)
 	unknown := 0
+
 	for _, tp := range all {
 		x := diagnose.PartitionProgress{
 			TopicPartition: tp, Leader: topo.Leader(tp), Owner: owners[tp], Start: e.start(tp), End: known(e.end, tp), Stable: known(e.stable, tp),
 			Committed: committed(tp), Oldest: e.oldest[sweep.GroupPartition{Group: g.ID, TopicPartition: tp}], TransactionalProducers: e.markerWriters[tp],
 		}
+
 		if x.End < 0 {
 			unknown++
 		}
 		if m, read := e.firsts[tp]; read && m.Offset >= 0 {
 			x.FirstAt = m.At
 		}
+
 		e.walk(&x, log)
 		p.Partitions = append(p.Partitions, x)
 		if n := len(p.Topics); n == 0 || p.Topics[n-1].Topic != tp.Topic {
 			t := e.topics[tp.Topic]
 			t.Topic = tp.Topic
 			t.Subscribers = -1
+
 			if g.Subscribers != nil && !g.ByPattern {
 				t.Subscribers = g.Subscribers[tp.Topic]
 			}
+
 			p.Topics = append(p.Topics, t)
 		}
 	}
+
 	for _, t := range e.transactions {
 		if slices.Contains(all, t.TopicPartition) {
 			p.Transactions = append(p.Transactions, t)
 		}
 	}
+
 	switch {
 	case len(all) == 0:
 		p.Status = diagnose.StatusEmpty
@@ -304,6 +333,7 @@ func (e *LogEnds) Progress(topo *cluster.Topology, g *sweep.Group, log history.L
 			p.Error += "; " + outcome.DescribeFailures(e.failed)
 		}
 	}
+
 	p.Partitions, p.Rest = KeepStandingOut(p.Partitions)
 	return p
 }
@@ -333,36 +363,44 @@ func (e *LogEnds) walk(x *diagnose.PartitionProgress, log history.Log) {
 	x.Misdated = e.misdated[x.Topic]
 	x.Recheck = e.rechecks[x.TopicPartition]
 	x.EndsObserved, x.Jump = x.Ends != nil, findJump(steps, log.Records, log.WindowFrom)
+
 	for i, age := range moments {
 		if end := e.endAt(i, x.TopicPartition); end >= 0 && !x.EndsObserved {
 			x.Ends = append(x.Ends, diagnose.Sample{T: e.at.Add(-age), V: float64(end)})
 		}
 	}
+
 	for _, end := range x.Ends {
 		at := end.T
 		if log.Since.IsZero() || log.Since.After(at) || x.Committed < 0 {
 			continue
 		}
+
 		o := offsets.CommittedAt(steps, at)
 		if len(steps) == 0 {
 			o = x.Committed
 		}
+
 		if o >= 0 && (o == x.Committed || !log.HasMissed(at)) {
 			x.Commits = append(x.Commits, diagnose.Sample{T: at, V: float64(o)})
 		}
 	}
+
 	if log.Since.IsZero() || x.Committed < 0 {
 		return
 	}
+
 	if len(steps) == 0 {
 		x.Still = log.Since
 		x.StillLonger = true
 		return
 	}
+
 	still, pause := offsets.Still(steps)
 	if since, loops := findLoop(steps); loops {
 		still = since
 	}
+
 	x.CommitAt = steps[len(steps)-1].At
 	x.Still = still
 	x.PauseSeconds = int(pause.Seconds())
@@ -376,22 +414,26 @@ func KeepStandingOut(ps []diagnose.PartitionProgress) ([]diagnose.PartitionProgr
 	if len(ps) <= diagnose.MaxProgress {
 		return ps, rest
 	}
+
 	still := func(p diagnose.PartitionProgress) time.Time {
 		if p.Waiting() == 0 || p.Still.IsZero() {
 			return time.Unix(1<<40, 0)
 		}
 		return p.Still
 	}
+
 	slices.SortStableFunc(ps, func(a, b diagnose.PartitionProgress) int {
 		return cmp.Or(
 			source.TrueFirst(a.Leader < 0, b.Leader < 0),
 			source.TrueFirst(a.Owner == "" && a.Waiting() > 0, b.Owner == "" && b.Waiting() > 0),
 			still(a).Compare(still(b)), cmp.Compare(b.Waiting(), a.Waiting()))
 	})
+
 	for _, p := range ps[diagnose.MaxProgress:] {
 		rest.Partitions++
 		rest.Waiting += p.Waiting()
 	}
+
 	return ps[:diagnose.MaxProgress], rest
 }
 
@@ -402,29 +444,35 @@ func LagBefore(p diagnose.Progress) []diagnose.LagPoint {
 	if !p.OK() || p.Rest.Partitions > 0 {
 		return nil
 	}
+
 	var out []diagnose.LagPoint
 	for _, age := range moments {
 		at := p.AsOf.Add(-age)
 		point := diagnose.LagPoint{At: at}
 		whole := true
+
 		for _, x := range p.Partitions {
 			if x.Committed < 0 {
 				continue
 			}
+
 			end, e := valueAt(x.Ends, at)
 			committed, c := valueAt(x.Commits, at)
 			if !e || !c || end < committed || x.Misdated {
 				whole = false
 				break
 			}
+
 			point.EndTotal += end
 			point.CommittedTotal += committed
 			point.Total += end - committed
 		}
+
 		if whole && point.EndTotal > 0 {
 			out = append(out, point)
 		}
 	}
+
 	return out
 }
 

@@ -30,21 +30,26 @@ func (pr *Prober) recheckEnds(ctx context.Context, topo *cluster.Topology, e *Lo
 			doubted = append(doubted, slices.DeleteFunc(g.Partitions(topo), e.isWatched)...)
 		}
 	}
+
 	recent := e.at.Add(-clockSlack)
 	current := topicsWithRecord(pr.client.MarksAt(ctx, cluster.ByLeader(topo, doubted), recent))
 	doubted = slices.DeleteFunc(doubted, func(tp diagnose.TopicPartition) bool { return current[tp.Topic] && !e.misdated[tp.Topic] })
+
 	if deadline, ok := ctx.Deadline(); len(doubted) == 0 || (ok && time.Until(deadline) < 2*recheckAfter) {
 		return
 	}
+
 	select {
 	case <-ctx.Done():
 		return
 	case <-time.After(recheckAfter - time.Since(e.readAt)):
 	}
+
 	ends, _ := cluster.AskLeaders(ctx, cluster.ByLeader(topo, doubted), pr.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	after := time.Since(e.readAt)
 	grown := slices.DeleteFunc(doubted, func(tp diagnose.TopicPartition) bool { return ends[tp] <= e.end[tp] })
 	marks := pr.client.MarksAt(ctx, cluster.ByLeader(topo, grown), recent)
+
 	for tp, end := range ends {
 		e.rechecks[tp] = diagnose.Recheck{AfterMS: after.Milliseconds(), Written: max(0, end-e.end[tp])}
 		if marks[tp].Offset < 0 {

@@ -21,15 +21,18 @@ func (pr *Prober) FillCluster(topo *cluster.Topology, f Facts, r diagnose.Readin
 	if c.Flavour == "" {
 		c.Flavour = flavourOf(topo.ClusterID, slices.Concat(pr.seeds, topo.Hosts()))
 	}
+
 	c.Version, c.ShardedCache = releases(f.Versions)
 	if len(f.failed) > 0 {
 		c.Status, c.Error = diagnose.StatusPartial, outcome.DescribeFailures(f.failed)
 	}
+
 	if pr.version != "" {
 		sharded := !olderThan38(pr.version)
 		c.Version = pr.version
 		c.ShardedCache = &sharded
 	}
+
 	return c
 }
 
@@ -45,10 +48,12 @@ func flavourOf(clusterID string, hosts []string) string {
 	case strings.HasPrefix(clusterID, "vci_"): // the id of a virtual cluster
 		return "warpstream"
 	}
+
 	for _, h := range hosts {
 		if host, _, err := net.SplitHostPort(h); err == nil {
 			h = host
 		}
+
 		h = "." + strings.ToLower(strings.TrimSuffix(h, "."))
 		for _, d := range namedDomains {
 			if strings.HasSuffix(h, d.domain) {
@@ -56,6 +61,7 @@ func flavourOf(clusterID string, hosts []string) string {
 			}
 		}
 	}
+
 	return "apache"
 }
 
@@ -86,9 +92,11 @@ func releases(versions map[int32]map[int16]int16) (string, *bool) {
 	if len(versions) == 0 {
 		return "", nil
 	}
+
 	names := map[string]int{}
 	sharded := 0
 	plain := 0
+
 	for _, v := range versions {
 		name, order := release(v)
 		names[name] = order
@@ -98,11 +106,13 @@ func releases(versions map[int32]map[int16]int16) (string, *bool) {
 			plain++
 		}
 	}
+
 	var shards *bool
 	if sharded == 0 || plain == 0 {
 		all := sharded > 0
 		shards = &all
 	}
+
 	return joinReleases(names), shards
 }
 
@@ -139,5 +149,6 @@ func release(v map[int16]int16) (string, int) {
 	case v[kmsg.OffsetFetch.Int16()] >= sweep.BatchedOffsets:
 		return "3.0", 30
 	}
+
 	return "older than 3.0", 20
 }

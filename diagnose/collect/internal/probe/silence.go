@@ -19,6 +19,7 @@ func (pr *Prober) ConfirmSilence(ctx context.Context, b cluster.Broker, r diagno
 	if !outcome.IsSilence(r) {
 		return r
 	}
+
 	address := net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
 	if pr.client.Dial(ctx, address) != nil {
 		if r.Status == diagnose.StatusTimeout && ctx.Err() == nil {
@@ -27,6 +28,7 @@ func (pr *Prober) ConfirmSilence(ctx context.Context, b cluster.Broker, r diagno
 		}
 		return r
 	}
+
 	switch err := pr.client.AskAnew(ctx, b.ID, address); {
 	case err == nil:
 		r.Status = diagnose.StatusOK
@@ -38,5 +40,6 @@ func (pr *Prober) ConfirmSilence(ctx context.Context, b cluster.Broker, r diagno
 		r.Error = f.Text
 		r.Hint = f.Hint
 	}
+
 	return r
 }

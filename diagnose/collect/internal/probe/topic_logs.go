@@ -28,14 +28,17 @@ func (pr *Prober) OpenLogs(ctx context.Context, topo *cluster.Topology, topics [
 	l := TopicLogs{prober: pr, topo: topo, horizons: map[string]time.Time{}, readAt: time.Now()}
 	firsts := map[string]time.Time{}
 	l.ends, _ = cluster.AskLeaders(ctx, cluster.ByLeader(topo, cluster.ListPartitions(topo, topics)), pr.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
+
 	for _, name := range topics {
 		firsts[name] = time.UnixMilli(0)
 	}
+
 	for name, oldest := range pr.FindRecords(ctx, topo, firsts) {
 		if !slices.ContainsFunc(topo.PartitionsOf(name), func(tp diagnose.TopicPartition) bool { return known(l.ends, tp) < 0 }) {
 			l.horizons[name] = topicwatch.FindHorizon(oldest)
 		}
 	}
+
 	return l
 }
 
@@ -58,6 +61,7 @@ func (l TopicLogs) SumEndsAt(ctx context.Context, moments map[string][]time.Time
 		if !answered {
 			continue
 		}
+
 		out[name] = nil
 		for i, at := range keepFrom(horizon, all) {
 			if i == len(rounds) {
@@ -66,6 +70,7 @@ func (l TopicLogs) SumEndsAt(ctx context.Context, moments map[string][]time.Time
 			rounds[i][name] = at
 		}
 	}
+
 	answers := make([]map[diagnose.TopicPartition]int64, len(rounds))
 	var wg source.Group
 	for i, at := range rounds {
@@ -74,6 +79,7 @@ func (l TopicLogs) SumEndsAt(ctx context.Context, moments map[string][]time.Time
 			answers[i], _ = cluster.AskLeaders(ctx, parts, l.prober.client.AtMoments(func(tp diagnose.TopicPartition) time.Time { return at[tp.Topic] }), cluster.PickOffset)
 		})
 	}
+
 	wg.Wait()
 	for i, round := range rounds {
 		for name, at := range round {
@@ -84,6 +90,7 @@ func (l TopicLogs) SumEndsAt(ctx context.Context, moments map[string][]time.Time
 			}
 		}
 	}
+
 	return out
 }
 
@@ -102,11 +109,14 @@ func (l TopicLogs) sumAnswers(topic string, offsets map[diagnose.TopicPartition]
 		if !answered {
 			return 0, false
 		}
+
 		if offset < 0 { // nothing was written since
 			offset = l.ends[tp]
 		}
+
 		sum += float64(min(offset, l.ends[tp]))
 	}
+
 	return sum, true
 }
 
@@ -117,9 +127,11 @@ func (l TopicLogs) ReadPrecedents(ctx context.Context, falls map[string]topicwat
 	for name, f := range falls {
 		days[name], weeks[name] = f.ListPrecedentMoments()
 	}
+
 	dayBefore = l.SumEndsAt(ctx, days)
 	weekBefore = l.SumEndsAt(ctx, weeks)
 	maps.DeleteFunc(dayBefore, func(name string, _ []diagnose.Sample) bool { _, answered := weekBefore[name]; return !answered })
+
 	return dayBefore, weekBefore
 }
 
@@ -142,17 +154,21 @@ func (l TopicLogs) MarkMisdated(ctx context.Context, flows []diagnose.TopicFlow,
 			doubted = append(doubted, f.Topic)
 		}
 	}
+
 	if len(doubted) == 0 {
 		return
 	}
+
 	select {
 	case <-ctx.Done():
 		return
 	case <-time.After(recheckAfter - time.Since(l.readAt)):
 	}
+
 	parts := cluster.ByLeader(l.topo, cluster.ListPartitions(l.topo, doubted))
 	ends, _ := cluster.AskLeaders(ctx, parts, l.prober.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	current := topicsWithRecord(l.prober.client.MarksAt(ctx, parts, now.Add(-clockSlack)))
+
 	for tp, end := range ends {
 		if end > l.ends[tp] && !current[tp.Topic] {
 			flows[slices.IndexFunc(flows, func(f diagnose.TopicFlow) bool { return f.Topic == tp.Topic })] = diagnose.TopicFlow{Topic: tp.Topic, Misdated: true}
@@ -165,6 +181,7 @@ func (pr *Prober) FindRecords(ctx context.Context, topo *cluster.Topology, at ma
 	all := cluster.ListPartitions(topo, slices.Collect(maps.Keys(at)))
 	out := map[string][]topicwatch.Record{}
 	marks, _ := cluster.AskLeaders(ctx, cluster.ByLeader(topo, all), pr.client.AtMoments(func(tp diagnose.TopicPartition) time.Time { return at[tp.Topic] }), cluster.PickMark)
+
 	for tp, m := range marks {
 		records := out[tp.Topic]
 		if m.Offset >= 0 {
@@ -172,10 +189,12 @@ func (pr *Prober) FindRecords(ctx context.Context, topo *cluster.Topology, at ma
 		}
 		out[tp.Topic] = records
 	}
+
 	for _, tp := range all {
 		if _, answered := marks[tp]; !answered {
 			delete(out, tp.Topic)
 		}
 	}
+
 	return out
 }

@@ -40,21 +40,25 @@ func (p *Client) Alert(ctx context.Context, at time.Time, rng time.Duration, t d
 		out.Status, out.Error, out.Hint = explain(err, c.Status)
 		p.log.Warn("prometheus rules were not read", "http_status", c.Status, "status", string(out.Status), "error", err)
 	}
+
 	rule, firing := ruleOf(rules, t)
 	out.ActiveAt = firing.ActiveAt.UTC()
 	if err == nil {
 		out.Traffic = p.readTrafficChange(ctx, cmp.Or(out.ActiveAt, t.StartsAt, at), at)
 	}
+
 	if rule == nil {
 		if err == nil {
 			out.Status = diagnose.StatusEmpty
 			out.Error = "Prometheus has no rule for this alert"
 			out.Hint = "Another Prometheus or a ruler may hold it."
 		}
+
 		// Nobody vouches for what the alert's link says: it names the series, no more.
 		out.Metrics = p.metricsOf(measure(t.Expression).series)
 		return out
 	}
+
 	// A rule's fixed label replaces the series' label of that name.
 	t.Labels = maps.Clone(t.Labels)
 	maps.DeleteFunc(t.Labels, func(name, value string) bool { return string(rule.Labels[model.LabelName(name)]) == value })
@@ -62,17 +66,21 @@ func (p *Client) Alert(ctx context.Context, at time.Time, rng time.Duration, t d
 	out.Expression = cutTo(rule.Query, maxExpression)
 	out.Comparison = m.sign
 	out.Threshold = m.threshold
+
 	if m.sign != "" {
 		out.Value = finite(firing.Value)
 		p.addContext(ctx, &out, m.of, t)
 	}
+
 	if m.of != "" {
 		out.Link = p.graph(m.of, at, rng)
 	}
+
 	out.Metrics = p.metricsOf(m.series)
 	if i := slices.IndexFunc(out.Metrics, func(m diagnose.AlertMetric) bool { return !m.Watched }); i >= 0 {
 		out.Metrics[i].About = p.about(ctx, out.Metrics[i].Name)
 	}
+
 	return out
 }
 
@@ -85,9 +93,11 @@ func ruleOf(rules v1.RulesResult, t diagnose.Trigger) (rule *v1.AlertingRule, fi
 			if !alerting || r.Name != t.AlertName || !agree(r.Labels, t.Labels) {
 				continue
 			}
+
 			mine := slices.DeleteFunc(slices.Clone(r.Alerts), func(a *v1.Alert) bool {
 				return a == nil || a.State != v1.AlertStateFiring || !agree(a.Labels, t.Labels)
 			})
+
 			if len(mine) == 1 {
 				return &r, *mine[0]
 			}
@@ -96,6 +106,7 @@ func ruleOf(rules v1.RulesResult, t diagnose.Trigger) (rule *v1.AlertingRule, fi
 			}
 		}
 	}
+
 	return rule, v1.Alert{}
 }
 
@@ -124,10 +135,12 @@ func measure(text string) measured {
 	if text == "" || len(text) > maxExpression {
 		return measured{}
 	}
+
 	e, err := parser.NewParser(parser.Options{}).ParseExpr(text)
 	if err != nil {
 		return measured{}
 	}
+
 	m := measured{of: e.String()}
 	if b := comparison(e); b != nil {
 		m.of, m.sign = b.LHS.String(), b.Op.String()
@@ -137,12 +150,14 @@ func measure(text string) measured {
 			m.of, m.sign, m.threshold = b.RHS.String(), mirrored(m.sign), finiteNumber(n)
 		}
 	}
+
 	parser.Inspect(e, func(n parser.Node, _ []parser.Node) error {
 		if v, is := n.(*parser.VectorSelector); is {
 			m.series = append(m.series, v)
 		}
 		return nil
 	})
+
 	return m
 }
 
@@ -160,6 +175,7 @@ func comparison(e parser.Expr) *parser.BinaryExpr {
 			return x
 		}
 	}
+
 	return nil
 }
 
@@ -181,6 +197,7 @@ func fixedNumber(e parser.Expr) (float64, bool) {
 		b, right := fixedNumber(x.RHS)
 		return calculated(x.Op, a, b, left && right)
 	}
+
 	return 0, false
 }
 
@@ -197,6 +214,7 @@ func calculated(op parser.ItemType, a, b float64, fixed bool) (float64, bool) {
 	case parser.POW:
 		return math.Pow(a, b), fixed
 	}
+
 	return 0, false
 }
 
@@ -227,14 +245,17 @@ func (p *Client) metricsOf(series []*parser.VectorSelector) []diagnose.AlertMetr
 		if name == nil || name.Type != labels.MatchEqual || len(out) >= maxMeasured {
 			continue
 		}
+
 		if name.Value == "ALERTS" && len(out) > 0 { // a condition, as in a rule that keeps its own alert firing
 			continue
 		}
+
 		m := diagnose.AlertMetric{Name: cutTo(name.Value, maxName), Watched: slices.ContainsFunc(read, func(s selector) bool { return s.meets(v.LabelMatchers) })}
 		if !slices.Contains(out, m) {
 			out = append(out, m)
 		}
 	}
+
 	return out
 }
 
@@ -244,13 +265,16 @@ func (p *Client) about(ctx context.Context, name string) string {
 	if err != nil || len(meta[name]) == 0 {
 		return "" // the name has to do
 	}
+
 	help := strings.TrimSpace(meta[name][0].Help)
 	if b, ok := parseHelp(help); ok {
 		return cutTo(b.kind, maxAbout)
 	}
+
 	if help == "" || len(help) > maxAbout {
 		return ""
 	}
+
 	return name + " (" + strings.TrimRight(help, ".") + ")"
 }
 
@@ -265,6 +289,7 @@ func (p *Client) watched() []selector {
 	if p.dialect != nil {
 		ds = append(ds, *p.dialect)
 	}
+
 	p.mu.Unlock()
 	var texts []string
 	for _, d := range ds {
@@ -272,17 +297,21 @@ func (p *Client) watched() []selector {
 			texts = append(texts, sels...)
 		}
 	}
+
 	for _, names := range clientSeries() {
 		texts = append(texts, names...)
 	}
+
 	for _, x := range groupSeries() {
 		for name := range x.series {
 			texts = append(texts, name)
 		}
 	}
+
 	for name := range podSeries() {
 		texts = append(texts, name)
 	}
+
 	texts = append(texts, `{__name__=~"`+ownSeries+`.+"}`)
 	var out []selector
 	for _, text := range texts {
@@ -290,9 +319,11 @@ func (p *Client) watched() []selector {
 			out = append(out, s)
 		}
 	}
+
 	for _, s := range p.set.overrides {
 		out = append(out, s)
 	}
+
 	return out
 }
 

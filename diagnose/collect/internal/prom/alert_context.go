@@ -44,15 +44,18 @@ var dimensions = []dimension{
 func (p *Client) findFiringBranch(ctx context.Context, rule string, at time.Time, t diagnose.Trigger) string {
 	ctx, cancel := context.WithTimeout(ctx, contextBudget)
 	defer cancel()
+
 	for _, branch := range alertexpr.ListBranches(rule) {
 		a := p.ask(ctx, branch, at)
 		if !a.reading.Usable() && a.reading.Status != diagnose.StatusEmpty {
 			break // a later side may hold too, with another value
 		}
+
 		if slices.ContainsFunc(a.vector, func(s *model.Sample) bool { return agree(model.LabelSet(s.Metric), t.Labels) }) {
 			return branch
 		}
 	}
+
 	return rule
 }
 
@@ -61,19 +64,23 @@ func (p *Client) findFiringBranch(ctx context.Context, rule string, at time.Time
 func (p *Client) addContext(ctx context.Context, a *diagnose.Alert, expr string, t diagnose.Trigger) {
 	ctx, cancel := context.WithTimeout(ctx, contextBudget)
 	defer cancel()
+
 	all := p.ask(ctx, expr, a.AsOf).vector
 	mine := slices.DeleteFunc(slices.Clone(all), func(s *model.Sample) bool { return !agree(model.LabelSet(s.Metric), t.Labels) })
 	if len(mine) != 1 {
 		return
 	}
+
 	own := mine[0].Metric
 	a.Value = cmp.Or(finiteNumber(float64(mine[0].Value)), a.Value)
 	a.History = p.readHistory(ctx, selectOwn(expr, own), cmp.Or(a.ActiveAt, t.StartsAt, a.AsOf), a.AsOf)
+
 	for _, d := range dimensions {
 		if own[d.label] != "" && addPeers(a, all, own, d) {
 			return
 		}
 	}
+
 	for _, d := range []dimension{{"consumergroup", subjects.Group}, {"topic", subjects.Topic}, {"instance", subjects.Instance}} {
 		if split, ok := splitBy(expr, d.label); ok && own[d.label] == "" && addPeers(a, p.ask(ctx, selectOwn(split, own), a.AsOf).vector, own, d) {
 			return
@@ -91,6 +98,7 @@ func selectOwn(expr string, own model.Metric) string {
 			filter = fmt.Sprintf(`label_replace(%s, %q, %q, "", "")`, filter, name, strings.ReplaceAll(string(own[name]), "$", "$$"))
 		}
 	}
+
 	return fmt.Sprintf("(%s) and on (%s) %s", expr, strings.Join(names, ", "), filter)
 }
 
@@ -101,12 +109,14 @@ func (p *Client) readHistory(ctx context.Context, expr string, onset, at time.Ti
 	if len(got) != 1 {
 		return nil
 	}
+
 	var out []diagnose.Sample
 	for _, s := range got[0].Values {
 		if v := finiteNumber(float64(s.Value)); v != nil {
 			out = append(out, diagnose.Sample{T: s.Timestamp.Time().UTC(), V: *v})
 		}
 	}
+
 	return out
 }
 
@@ -116,6 +126,7 @@ func splitBy(expr string, label model.LabelName) (split string, ok bool) {
 	if err != nil {
 		return "", false
 	}
+
 	parser.Inspect(e, func(n parser.Node, _ []parser.Node) error {
 		if a, is := n.(*parser.AggregateExpr); is {
 			ok, a.Grouping = true, slices.DeleteFunc(a.Grouping, func(name string) bool { return name == string(label) })
@@ -123,8 +134,10 @@ func splitBy(expr string, label model.LabelName) (split string, ok bool) {
 				a.Grouping = append(a.Grouping, string(label))
 			}
 		}
+
 		return nil
 	})
+
 	return e.String(), ok
 }
 
@@ -132,10 +145,12 @@ func splitBy(expr string, label model.LabelName) (split string, ok bool) {
 func addPeers(a *diagnose.Alert, all model.Vector, own model.Metric, d dimension) bool {
 	// Another cluster is no peer, and neither is another quantile or request.
 	shared := append(clusterSpellings(), "namespace", "env", "name", "quantile", "request", "error", "area", "mountpoint", "kafka_cr", "juju_application")
+
 	// Those last two operators scrape each broker under a job of its own.
 	if own["kafka_cr"]+own["juju_application"] == "" {
 		shared = append(shared, "job")
 	}
+
 	var peers []diagnose.AlertPeer
 	for _, s := range all {
 		name := s.Metric[d.label]
@@ -144,27 +159,33 @@ func addPeers(a *diagnose.Alert, all model.Vector, own model.Metric, d dimension
 			peers = append(peers, diagnose.AlertPeer{Name: cutTo(string(name), maxName), Value: float64(s.Value), Alerted: name == own[d.label]})
 		}
 	}
+
 	slices.SortFunc(peers, func(x, y diagnose.AlertPeer) int {
 		return cmp.Or(cmp.Compare(y.Value, x.Value), cmp.Compare(x.Name, y.Name))
 	})
+
 	if a.FiresLow() {
 		slices.Reverse(peers)
 	}
+
 	seen := map[string]bool{}
 	peers = slices.DeleteFunc(peers, func(p diagnose.AlertPeer) bool {
 		again := seen[p.Name]
 		seen[p.Name] = true
 		return again
 	})
+
 	if len(peers) < 2 {
 		return false
 	}
+
 	// Thinning keeps the extremes and about the median.
 	for i, p := range peers {
 		if i < 2 || i == len(peers)-1 || i%(len(peers)/maxPeers+1) == 0 || p.Alerted {
 			a.Peers = append(a.Peers, p)
 		}
 	}
+
 	a.PeerKind = string(d.kind)
 	return true
 }
@@ -179,23 +200,28 @@ func (p *Client) readTrafficChange(ctx context.Context, onset, at time.Time) (ou
 	const span, scrape = 2 * time.Minute, 30 * time.Second
 	ctx, cancel := context.WithTimeout(ctx, contextBudget)
 	defer cancel()
+
 	sel, _ := parseSelector(topicBytesIn) // a test reads it
 	rate := "sum by (topic) (rate(" + sel.and(p.set.cluster).overRange(span) + "))"
 	before := p.ask(ctx, "quantile_over_time(0.5, "+rate+"[15m:1m])", onset)
+
 	if !before.reading.OK() || len(before.vector) == 0 {
 		return out
 	}
+
 	was := map[model.LabelValue]float64{}
 	for _, s := range before.vector {
 		if v := finiteNumber(float64(s.Value)); v != nil {
 			was[s.Metric["topic"]], out.Total = *v, out.Total+*v
 		}
 	}
+
 	for _, s := range p.ask(ctx, rate, onset.Add(min(scrape, at.Sub(onset)))).vector {
 		topic, v := s.Metric["topic"], finiteNumber(float64(s.Value))
 		if v != nil && math.Abs(*v-was[topic]) > math.Abs(out.After-out.Before) {
 			out.Topic, out.Before, out.After = cutTo(string(topic), maxName), was[topic], *v
 		}
 	}
+
 	return out
 }

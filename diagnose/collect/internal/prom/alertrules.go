@@ -31,26 +31,31 @@ func (p *Client) AlertRules(ctx context.Context, at time.Time) ([]diagnose.Alert
 		reading.Status, reading.Error, reading.Hint = explain(err, c.Status)
 		return nil, reading
 	}
+
 	found := findKafkaRules(rules)
 	if len(found) > maxRules {
 		reading.Status, reading.Error = diagnose.StatusPartial, fmt.Sprintf("only the first %d of %d were tried", maxRules, len(found))
 		found = found[:maxRules]
 	}
+
 	out := make([]diagnose.AlertRule, len(found))
 	outside := p.externalLabels(ctx)
 	slots := make(chan struct{}, parallel)
 	var wg source.Group
+
 	for i, rule := range found {
 		out[i] = diagnose.AlertRule{Name: rule.Name, Expression: rule.Query, FixedLabels: buildAlertLabels(rule, nil, outside)}
 		if rule.Health == v1.RuleHealthBad {
 			out[i].Trouble = cutTo(rule.LastError, maxExpression)
 		}
+
 		wg.Go(func() {
 			slots <- struct{}{}
 			defer func() { <-slots }()
 			out[i].Labels = p.alertLabels(ctx, rule, outside, at)
 		})
 	}
+
 	wg.Wait()
 	return out, reading
 }
@@ -72,6 +77,7 @@ func findKafkaRules(rules v1.RulesResult) (found []v1.AlertingRule) {
 			}
 		}
 	}
+
 	return found
 }
 
@@ -81,18 +87,22 @@ func (p *Client) alertLabels(ctx context.Context, rule v1.AlertingRule, outside 
 	if of == "" {
 		return nil
 	}
+
 	by := slices.Concat(clusterSpellings(), []string{"kafka_cr", "exported_cluster", "namespace", "env"})
 	for _, name := range p.set.cluster.labelNames() {
 		if name != "instance" && name != "pod" && model.LegacyValidation.IsValidLabelName(name) && !slices.Contains(by, name) {
 			by = append(by, name)
 		}
 	}
+
 	a := p.ask(ctx, "topk by ("+strings.Join(by, ", ")+") (1, "+of+")", at)
 	slices.SortFunc(a.vector, func(a, b *model.Sample) int { return strings.Compare(a.Metric.String(), b.Metric.String()) })
 	var out []map[string]string
+
 	for _, s := range a.vector[:min(len(a.vector), 20)] {
 		out = append(out, buildAlertLabels(rule, s.Metric, outside))
 	}
+
 	return out
 }
 
@@ -102,16 +112,20 @@ func buildAlertLabels(rule v1.AlertingRule, series model.Metric, outside map[str
 	for n, v := range series {
 		labels[string(n)] = string(v)
 	}
+
 	for n, v := range rule.Labels {
 		value := labelTemplate.ReplaceAllStringFunc(string(v), func(t string) string {
 			return string(series[model.LabelName(labelTemplate.FindStringSubmatch(t)[1])])
 		})
+
 		if value != "" && !strings.Contains(value, "{{") {
 			labels[string(n)] = value
 		}
 	}
+
 	delete(labels, model.MetricNameLabel)
 	labels[model.AlertNameLabel] = rule.Name
+
 	return labels
 }
 
@@ -121,13 +135,16 @@ func (p *Client) externalLabels(ctx context.Context) map[string]string {
 	if err != nil {
 		return nil // some services hide it
 	}
+
 	var file struct {
 		Global struct {
 			Labels map[string]string `yaml:"external_labels"`
 		} `yaml:"global"`
 	}
+
 	if yaml.Unmarshal([]byte(got.YAML), &file) != nil {
 		return nil
 	}
+
 	return file.Global.Labels
 }

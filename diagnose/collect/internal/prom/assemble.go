@@ -29,10 +29,12 @@ func unreadBroker(id int32, r diagnose.Reading) diagnose.Broker {
 	if r.Usable() {
 		r.Status = diagnose.StatusNotExported
 	}
+
 	b := diagnose.Broker{ID: id, Identity: r, SoftwareReading: r, SoftwareGoneReading: r, Signals: map[diagnose.Signal]diagnose.Metric{}}
 	for _, s := range diagnose.BrokerSignals() {
 		b.Signals[s] = diagnose.Metric{Reading: r}
 	}
+
 	return b
 }
 
@@ -48,11 +50,13 @@ func (p *Client) assemble(r raw, l queryScope) Result {
 		source.Status = diagnose.StatusEmpty
 		source.Hint = "No broker series match prometheus.selector in the last " + say.Ago(l.rng) + "."
 	}
+
 	if !source.Usable() || len(r.targets) == 0 {
 		res := nothing(source.Reading, l.known)
 		res.Source = source
 		return res
 	}
+
 	resolver{known: l.known, idLabel: p.set.idLabel, idPattern: p.set.idPattern}.resolve(r.targets)
 	if text, hint := twoClusters(r.targets, len(p.set.cluster.match) > 0); text != "" {
 		source.Status = diagnose.StatusFailed
@@ -60,11 +64,14 @@ func (p *Client) assemble(r raw, l queryScope) Result {
 		source.Hint = hint
 		res := nothing(source.Reading, l.known)
 		res.Source = source
+
 		return res
 	}
+
 	r.targets = onceEach(r.targets)
 	source.ScrapeSeconds = scrapeSeconds(r.targets)
 	res := Result{Source: source, Connections: map[int32]int{}, UncleanElections: p.collectElections(r, l), naming: r.dialect.naming}
+
 	for _, b := range r.infos(l.known) {
 		broker, conns, ok := p.broker(r, l, b)
 		res.Brokers = append(res.Brokers, broker)
@@ -72,6 +79,7 @@ func (p *Client) assemble(r raw, l queryScope) Result {
 			res.Connections[b.ID] = conns
 		}
 	}
+
 	return res
 }
 
@@ -92,23 +100,29 @@ func (r raw) source(l queryScope) diagnose.MetricsSource {
 		s.Status = diagnose.StatusPartial
 		s.Error = r.dialect.note
 	}
+
 	bad := 0
 	for _, a := range r.answers {
 		if a.reading.Status == diagnose.StatusOK {
 			continue
 		}
+
 		if bad == 0 {
 			s.Error = a.reading.Error
 			s.Hint = a.reading.Hint
 		}
+
 		if !a.reading.Usable() {
 			bad++
 		}
+
 		s.Status = diagnose.StatusPartial
 	}
+
 	if bad == len(r.answers) {
 		s.Reading = r.answers[0].reading
 	}
+
 	return s
 }
 
@@ -117,12 +131,14 @@ func (r raw) infos(known []BrokerInfo) []BrokerInfo {
 	if len(known) > 0 {
 		return sortedInfos(known)
 	}
+
 	var out []BrokerInfo
 	for _, t := range r.targets {
 		if t.resolved && !slices.ContainsFunc(out, func(b BrokerInfo) bool { return b.ID == t.id }) {
 			out = append(out, BrokerInfo{ID: t.id})
 		}
 	}
+
 	return sortedInfos(out)
 }
 
@@ -142,6 +158,7 @@ func (p *Client) broker(r raw, l queryScope, info BrokerInfo) (diagnose.Broker, 
 	if len(ts) == 0 {
 		return unreadBroker(info.ID, identity), 0, false
 	}
+
 	b := diagnose.Broker{ID: info.ID, Host: info.Host, Rack: info.Rack, Identity: identity, Signals: map[diagnose.Signal]diagnose.Metric{}}
 	for i, batch := range r.batches {
 		for _, look := range batch.lookups {
@@ -151,11 +168,13 @@ func (p *Client) broker(r raw, l queryScope, info BrokerInfo) (diagnose.Broker, 
 			b.Signals[look.signal] = p.metric(r, l, ts, look, r.answers[i].reading)
 		}
 	}
+
 	for _, s := range diagnose.BrokerSignals() {
 		if _, ok := b.Signals[s]; !ok {
 			b.Signals[s] = diagnose.Metric{Reading: diagnose.Reading{Status: diagnose.StatusNotExported, AsOf: l.at.UTC(), Hint: r.dialect.hint(s)}}
 		}
 	}
+
 	markStale(b.Signals, r.silence(ts, l))
 	who := r.census.of(ts, r.dialect)
 	b.SoftwareReading = who.reading
@@ -163,6 +182,7 @@ func (p *Client) broker(r raw, l queryScope, info BrokerInfo) (diagnose.Broker, 
 	b.SoftwareGoneReading = who.past
 	b.SoftwareGone = who.gone
 	b.ConnectionsPeak = who.peak
+
 	return b, who.total, who.known
 }
 
@@ -174,14 +194,17 @@ func (r raw) identity(ts []*target, l queryScope, info BrokerInfo) diagnose.Read
 		for _, t := range ts {
 			how = append(how, t.how)
 		}
+
 		slices.Sort(how)
 		out.Source = "prometheus: " + strings.Join(slices.Compact(how), ", ")
 		if len(l.known) == 0 {
 			out.Status = diagnose.StatusPartial
 			out.Error = "The broker ids could not be checked with the admin API"
 		}
+
 		return out
 	}
+
 	r.whyUnplaced(&out, info)
 	return out
 }
@@ -197,6 +220,7 @@ func (r raw) whyUnplaced(out *diagnose.Reading, info BrokerInfo) {
 			placed++
 		}
 	}
+
 	switch {
 	case open > 0:
 		out.Status = diagnose.StatusFailed
@@ -221,10 +245,12 @@ func (r raw) silence(ts []*target, l queryScope) time.Duration {
 			newest = to
 		}
 	}
+
 	usual := time.Duration(missedScrapes * scrapeSeconds(r.targets) * float64(time.Second))
 	if gap := l.at.Sub(newest); !newest.IsZero() && gap > max(usual, minSilence) {
 		return gap
 	}
+
 	return 0
 }
 
@@ -241,6 +267,7 @@ func markStale(signals map[diagnose.Signal]diagnose.Metric, gap time.Duration) {
 	if gap == 0 {
 		return
 	}
+
 	for s, m := range signals {
 		if m.Status == diagnose.StatusOK || m.Status == diagnose.StatusEmpty {
 			m.Status = diagnose.StatusPartial
@@ -259,11 +286,13 @@ func (p *Client) metric(r raw, l queryScope, ts []*target, want lookup, reading 
 		if want.signal == diagnose.SignalErrorsAny {
 			fs = witness(fs)
 		}
+
 		for _, f := range fs {
 			m.Series = append(m.Series, f.series)
 			want = f.lookup
 		}
 	}
+
 	sel := want.sel.and(p.set.cluster)
 	m.Source, m.Link = "prometheus: "+sel.overRange(l.rng), p.link(sel, l.at, l.rng)
 	switch {
@@ -272,6 +301,7 @@ func (p *Client) metric(r raw, l queryScope, ts []*target, want lookup, reading 
 	case len(m.Series) == 0 && reading.Status == diagnose.StatusPartial:
 		m.Hint = "The series may be in the part that did not answer."
 	}
+
 	return m
 }
 
@@ -297,6 +327,7 @@ func (r raw) absent(ts []*target, s diagnose.Signal) (diagnose.Status, string) {
 	case s.MBean().Lazy():
 		kind = auxRequests
 	}
+
 	has := func(want diagnose.Signal) func(*target) bool {
 		return func(t *target) bool {
 			for sig := range t.found {
@@ -304,14 +335,17 @@ func (r raw) absent(ts []*target, s diagnose.Signal) (diagnose.Status, string) {
 					return true
 				}
 			}
+
 			return false
 		}
 	}
+
 	switch {
 	case kind != "" && slices.ContainsFunc(ts, has(kind)):
 		return diagnose.StatusEmpty, ""
 	case kind == "" && slices.ContainsFunc(r.targets, has(s)):
 		return diagnose.StatusEmpty, "Other brokers of the cluster show this series."
 	}
+
 	return diagnose.StatusNotExported, r.dialect.hint(s)
 }

@@ -73,12 +73,15 @@ func (p *Client) countConnections(ctx context.Context, d dialect, l queryScope) 
 		r := diagnose.Reading{Status: diagnose.StatusNotExported, Hint: d.censusHint}
 		return census{reading: r, past: r}
 	}
+
 	sel = sel.and(p.set.cluster)
 	now := p.ask(ctx, sel.String(), l.at)
 	over := "max_over_time("
+
 	if strings.Contains(d.census, "__name__") {
 		over = "last_over_time(" // the only one that keeps names, by which these series differ
 	}
+
 	past := p.ask(ctx, over+sel.overRange(l.rng)+")", l.at)
 	return census{
 		reading: now.reading, exported: len(now.vector) > 0, byTarget: byTarget(now.vector),
@@ -95,6 +98,7 @@ func byTarget(v model.Vector) map[string]*connected {
 		}
 		out[key].count(s)
 	}
+
 	return out
 }
 
@@ -108,6 +112,7 @@ func (c *connected) count(s *model.Sample) {
 		c.skipped[listener] = true
 		return
 	}
+
 	c.counted[listener] = true
 	if n := float64(s.Value); n > 0 {
 		c.counts[[2]string{name, version}] += int(n)
@@ -133,18 +138,22 @@ func (c census) of(ts []*target, d dialect) clients {
 	if !out.reading.Usable() {
 		return out
 	}
+
 	sum := newConnected()
 	seen := newConnected()
 	for _, t := range ts {
 		sum.add(c.byTarget[t.key])
 		seen.add(c.most[t.key])
 	}
+
 	for k := range seen.counts {
 		out.peak += max(seen.counts[k], sum.counts[k])
 	}
+
 	for k := range sum.counts {
 		delete(seen.counts, k)
 	}
+
 	out.gone, _ = seen.software()
 	switch {
 	case !c.exported:
@@ -155,9 +164,11 @@ func (c census) of(ts []*target, d dialect) clients {
 		out.reading.Status = diagnose.StatusEmpty
 		return out
 	}
+
 	out.reading.Source += "; listeners counted: " + namesOf(sum.counted) + "; left out: " + namesOf(sum.skipped)
 	out.software, out.total = sum.software()
 	out.known = true
+
 	return out
 }
 
@@ -165,12 +176,15 @@ func (c *connected) add(o *connected) {
 	if o == nil {
 		return
 	}
+
 	for k, n := range o.counts {
 		c.counts[k] += n
 	}
+
 	for l := range o.counted {
 		c.counted[l] = true
 	}
+
 	for l := range o.skipped {
 		c.skipped[l] = true
 	}
@@ -183,12 +197,14 @@ func (c *connected) software() ([]diagnose.Software, int) {
 		out = append(out, diagnose.Software{Name: source.Clip(k[0]), Version: source.Clip(k[1]), Connections: n})
 		total += n
 	}
+
 	sort.Slice(out, func(i, j int) bool {
 		if out[i].Connections != out[j].Connections {
 			return out[i].Connections > out[j].Connections
 		}
 		return fmt.Sprint(out[i]) < fmt.Sprint(out[j])
 	})
+
 	return out[:min(len(out), maxSoftware)], total
 }
 
@@ -196,10 +212,12 @@ func namesOf(set map[string]bool) string {
 	if len(set) == 0 {
 		return "none"
 	}
+
 	out := make([]string, 0, len(set))
 	for l := range set {
 		out = append(out, source.Clip(l))
 	}
+
 	slices.Sort(out)
 	return strings.Join(out[:min(len(out), 6)], ", ")
 }

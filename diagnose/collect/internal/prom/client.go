@@ -91,20 +91,25 @@ func New(cfg Config, log *slog.Logger) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("prometheus configuration: %w", err)
 	}
+
 	hc, t, err := source.NewHTTPClient(set.http, set.maxBody)
 	if err != nil {
 		return nil, fmt.Errorf("prometheus configuration: %w", err)
 	}
+
 	if hc.Transport, err = awsauth.SignRequests(hc.Transport, cfg.URL, cfg.SigV4); err != nil {
 		return nil, fmt.Errorf("prometheus configuration: sigv4: %w", err)
 	}
+
 	client, err := api.NewClient(api.Config{Address: set.base.String(), Client: hc})
 	if err != nil {
 		return nil, fmt.Errorf("prometheus configuration: url: %w", err)
 	}
+
 	if err := checkDialects(); err != nil {
 		return nil, fmt.Errorf("prometheus dialects: %w", err)
 	}
+
 	return &Client{set: set, api: v1.NewAPI(client), transport: t, log: log, dialects: dialects()}, nil
 }
 
@@ -126,6 +131,7 @@ func (p *Client) Brokers(ctx context.Context, at time.Time, rng time.Duration, k
 	res.Source.Selector = p.set.cluster.String()
 	res.Source.RangeSeconds = int(rng.Seconds())
 	res.Source.DurationMS = time.Since(began).Milliseconds()
+
 	return res
 }
 
@@ -141,6 +147,7 @@ func (p *Client) brokers(ctx context.Context, l queryScope) Result {
 	if failed != nil {
 		return nothing(*failed, l.known)
 	}
+
 	r := p.read(ctx, d, l)
 	if cached && r.silent() {
 		// The exporter may have been reconfigured since.
@@ -150,6 +157,7 @@ func (p *Client) brokers(ctx context.Context, l queryScope) Result {
 		}
 		r = p.read(ctx, d, l)
 	}
+
 	return p.assemble(r, l)
 }
 
@@ -159,26 +167,33 @@ func (p *Client) resolveDialect(ctx context.Context, l queryScope) (d dialect, c
 	if p.set.dialect != nil {
 		return *p.set.dialect, false, nil
 	}
+
 	p.mu.Lock()
 	known := p.dialect
 	p.mu.Unlock()
+
 	if known != nil {
 		return *known, true, nil
 	}
+
 	sel := probe(p.dialects).and(p.set.cluster)
 	by := strings.Join(append([]string{model.MetricNameLabel}, clusterSpellings()...), ", ")
 	a := p.ask(ctx, "count by ("+by+") (last_over_time("+sel.overRange(l.rng)+"))", l.at)
+
 	if !a.reading.Usable() {
 		return dialect{}, false, &a.reading
 	}
+
 	d, failed = p.choose(ctx, a, l.at)
 	if failed != nil {
 		return d, false, failed
 	}
+
 	p.mu.Lock()
 	p.dialect = &d
 	p.mu.Unlock()
 	p.log.Info("metric dialect found", "dialect", d.name)
+
 	return d, false, nil
 }
 
@@ -192,6 +207,7 @@ func (p *Client) choose(ctx context.Context, a answer, at time.Time) (dialect, *
 		counts[string(s.Metric[model.MetricNameLabel])] += float64(s.Value)
 		ts = append(ts, &target{labels: targetLabels(s.Metric)})
 	}
+
 	r := a.reading
 	if len(p.set.cluster.match) == 0 {
 		if text, hint := mixed(ts, families(p.dialects, counts)); text != "" {
@@ -201,13 +217,16 @@ func (p *Client) choose(ctx context.Context, a answer, at time.Time) (dialect, *
 			return dialect{}, &r
 		}
 	}
+
 	d, ok := pick(p.dialects, counts)
 	if !ok {
 		return p.chooseUnknown(ctx, a.reading, counts, at)
 	}
+
 	if f := families(p.dialects, counts); len(f) > 1 {
 		d.note = "The brokers use more than one exporter configuration; only the one of most series is read"
 	}
+
 	return d, nil
 }
 
@@ -225,17 +244,21 @@ func (p *Client) chooseUnknown(ctx context.Context, r diagnose.Reading, counts m
 	case len(p.set.overrides) > 0:
 		return custom(), nil
 	}
+
 	r.Status = diagnose.StatusEmpty
 	r.Hint = "No metrics of a Kafka broker match prometheus.selector. Check the selector and the scrape job. " +
 		"If the brokers have no JMX exporter yet, start one with deploy/jmx-exporter/kafka-broker.yaml."
+
 	if others := p.others(ctx, at); others != "" {
 		r.Error = "Prometheus has only other brokers' metrics"
 		r.Hint = "No broker series match prometheus.selector. " + others
 		return d, &r
 	}
+
 	if !meta.Usable() {
 		r.Hint += " The HELP texts, which could tell an unknown exporter configuration, were not read: " + meta.Known().Words() + "."
 	}
+
 	return d, &r
 }
 
@@ -246,6 +269,7 @@ func (p *Client) others(ctx context.Context, at time.Time) string {
 	if len(names) == 0 {
 		return ""
 	}
+
 	var found []string
 	for _, s := range p.ask(ctx, "count by ("+strings.Join(names, ", ")+") ("+probe(p.dialects).String()+")", at).vector {
 		var labels []string
@@ -254,17 +278,21 @@ func (p *Client) others(ctx context.Context, at time.Time) string {
 				labels = append(labels, fmt.Sprintf("%s=%q", n, source.Clip(string(v))))
 			}
 		}
+
 		if len(labels) > 0 {
 			found = append(found, "{"+strings.Join(labels, ", ")+"}")
 		} else {
 			found = append(found, "no label "+strings.Join(names, " or "))
 		}
 	}
+
 	if len(found) == 0 {
 		return ""
 	}
+
 	slices.Sort(found)
 	found = slices.Compact(found)
+
 	return "Those that are there have " + strings.Join(found[:min(len(found), 5)], ", ") + "."
 }
 
@@ -308,9 +336,11 @@ func (p *Client) read(ctx context.Context, d dialect, l queryScope) raw {
 			f()
 		})
 	}
+
 	for i, b := range r.batches {
 		run(func() { r.answers[i] = p.ask(ctx, b.sel.and(p.set.cluster).overRange(l.rng), l.at) })
 	}
+
 	run(func() { r.census = p.countConnections(ctx, d, l) })
 	wg.Wait()
 	for _, t := range sortIn(r.batches, r.answers) {
@@ -321,5 +351,6 @@ func (p *Client) read(ctx context.Context, d dialect, l queryScope) raw {
 			r.targets = append(r.targets, t)
 		}
 	}
+
 	return r
 }

@@ -65,13 +65,16 @@ func (p *Client) Clients(ctx context.Context, at time.Time, rng time.Duration, c
 	if len(ids) == 0 {
 		return diagnose.Reading{Status: diagnose.StatusSkipped, AsOf: at.UTC()}, nil
 	}
+
 	asked := ids[:min(len(ids), maxAskedClients)]
 	rng = max(rng.Round(time.Second), time.Minute)
 	sel := clientSelector(asked).and(p.set.client)
 	a := p.ask(ctx, sel.overRange(rng), at)
+
 	if !a.reading.Usable() {
 		return a.reading, nil
 	}
+
 	byKey := groupClients(a.matrix, asked)
 	if values, name := clientClusters(byKey); len(values) > 1 && len(p.set.client.match) == 0 {
 		a.reading.Status = diagnose.StatusFailed
@@ -79,6 +82,7 @@ func (p *Client) Clients(ctx context.Context, at time.Time, rng time.Duration, c
 		a.reading.Hint = fmt.Sprintf("Set prometheus.client_selector by the label %s, for example {%s=%q}.", name, name, source.Clip(values[0]))
 		return a.reading, nil
 	}
+
 	out := p.clients(byKey, a.reading, at, rng)
 	p.addGC(ctx, at, rng, byKey, out)
 	switch {
@@ -89,6 +93,7 @@ func (p *Client) Clients(ctx context.Context, at time.Time, rng time.Duration, c
 		a.reading.Status = diagnose.StatusPartial
 		a.reading.Error = fmt.Sprintf("Asked for %d of %d client ids", len(asked), len(ids))
 	}
+
 	return a.reading, out
 }
 
@@ -99,6 +104,7 @@ func uniqueIDs(in []string) []string {
 			out = append(out, id)
 		}
 	}
+
 	slices.Sort(out)
 	return slices.Compact(out)
 }
@@ -141,6 +147,7 @@ func groupClients(m model.Matrix, ids []string) []oneClient {
 		if !ok || !slices.Contains(ids, id) {
 			continue
 		}
+
 		lset := targetLabels(stream.Metric)
 		key := id + lset.String()
 		c, ok := byKey[key]
@@ -148,15 +155,18 @@ func groupClients(m model.Matrix, ids []string) []oneClient {
 			c = &oneClient{id: id, target: &target{key: key, labels: lset, found: map[diagnose.Signal][]found{}}, void: map[diagnose.Signal]bool{}}
 			byKey[key] = c
 		}
+
 		samples := clean(stream.Values, 1)
 		if len(samples) == 0 {
 			c.void[sig] = true
 			continue
 		}
+
 		c.target.found[sig] = append(c.target.found[sig], found{
 			lookup: lookup{signal: sig, rank: rank}, metric: stream.Metric, series: diagnose.Series{Samples: samples},
 		})
 	}
+
 	out := make([]oneClient, 0, len(byKey))
 	for _, c := range byKey {
 		for _, fs := range c.target.found {
@@ -164,6 +174,7 @@ func groupClients(m model.Matrix, ids []string) []oneClient {
 		}
 		out = append(out, *c)
 	}
+
 	sort.Slice(out, func(i, j int) bool { return out[i].target.key < out[j].target.key })
 	return out
 }
@@ -182,11 +193,13 @@ func clientClusters(cs []oneClient) (values []string, label string) {
 	for i := range cs {
 		ts[i] = cs[i].target
 	}
+
 	for _, l := range clusterLabels() {
 		if vs := valuesOf(ts, l); len(vs) > 1 {
 			return vs, spelling(ts, l)
 		}
 	}
+
 	return nil, ""
 }
 
@@ -199,21 +212,26 @@ func (p *Client) clients(cs []oneClient, base diagnose.Reading, at time.Time, rn
 			if sig == diagnose.SignalGC {
 				continue // addGC
 			}
+
 			m := diagnose.Metric{Reading: base}
 			name := series[sig][0]
 			for _, f := range c.target.best(sig) {
 				m.Series = append(m.Series, f.series)
 				name = string(f.metric[model.MetricNameLabel])
 			}
+
 			sel := p.oneClientSelector(name, c)
 			m.Source, m.Link = "prometheus: "+sel.overRange(rng), p.link(sel, at, rng)
 			if len(m.Series) == 0 && base.Status == diagnose.StatusOK {
 				m.Status, m.Hint = c.missing(sig)
 			}
+
 			cl.Signals[sig] = m
 		}
+
 		out = append(out, cl)
 	}
+
 	return out
 }
 
@@ -227,10 +245,12 @@ func (p *Client) oneClientSelector(name string, c oneClient) selector {
 			}
 		}
 	}
+
 	s := selector{match: []*labels.Matcher{
 		labels.MustNewMatcher(labels.MatchEqual, model.MetricNameLabel, name),
 		labels.MustNewMatcher(labels.MatchEqual, label, c.id),
 	}}
+
 	return s.and(p.set.client)
 }
 

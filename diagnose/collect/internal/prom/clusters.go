@@ -45,12 +45,14 @@ func twoClusters(ts []*target, configured bool) (text, hint string) {
 			return text, hint
 		}
 	}
+
 	if a := controllers(ts); len(a) > 1 {
 		return "Series of two clusters answer: there are two active controllers", advise(a, configured)
 	}
 	if a := rivals(ts); len(a) > 1 {
 		return fmt.Sprintf("Series of two clusters answer: two processes are broker %d", a[0].id), advise(a, configured)
 	}
+
 	return "", ""
 }
 
@@ -62,9 +64,11 @@ func mixed(ts []*target, families []string) (text, hint string) {
 			return fmt.Sprintf("Series of %d clusters answer", len(vs)), adviseOn(ts, l, false)
 		}
 	}
+
 	if len(families) > 1 {
 		return fmt.Sprintf("Series of %d exporter configurations answer, probably of as many clusters", len(families)), advise(ts, false)
 	}
+
 	return "", ""
 }
 
@@ -75,6 +79,7 @@ func valuesOf(ts []*target, name string) []string {
 			out = append(out, v)
 		}
 	}
+
 	slices.Sort(out)
 	return slices.Compact(out)
 }
@@ -86,9 +91,11 @@ func advise(ts []*target, configured bool) string {
 			return adviseOn(ts, l, configured)
 		}
 	}
+
 	if configured {
 		return "Make prometheus.selector narrower, so that only one cluster's series match."
 	}
+
 	return `Set prometheus.selector to matchers that only this cluster's series have, for example {job="kafka"}.`
 }
 
@@ -96,9 +103,11 @@ func adviseOn(ts []*target, label string, configured bool) string {
 	name := spelling(ts, label)
 	values := valuesOf(ts, label)
 	verb := "Set"
+
 	if configured {
 		verb = "Narrow"
 	}
+
 	return fmt.Sprintf("%s prometheus.selector by the label %s, for example {%s=%q}; there are %s.",
 		verb, name, name, source.Clip(values[0]), strings.Join(clipAll(values), ", "))
 }
@@ -112,6 +121,7 @@ func spelling(ts []*target, label string) string {
 			}
 		}
 	}
+
 	return label
 }
 
@@ -126,6 +136,7 @@ func controllers(ts []*target) []*target {
 			out = append(out, t)
 		}
 	}
+
 	return out
 }
 
@@ -135,11 +146,13 @@ func active(samples []diagnose.Sample) bool {
 	if len(samples) < controllerScrapes {
 		return false
 	}
+
 	for _, s := range samples[len(samples)-controllerScrapes:] {
 		if s.V != 1 {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -162,6 +175,7 @@ func rivals(ts []*target) []*target {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -175,6 +189,7 @@ func overlap(a, b *target) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -186,10 +201,12 @@ func onceEach(ts []*target) []*target {
 		double := func(o *target) bool {
 			return t.resolved && o.resolved && t.id == o.id && overlap(t, o) && t.sameProcess(o)
 		}
+
 		if !slices.ContainsFunc(out, double) {
 			out = append(out, t)
 		}
 	}
+
 	return out
 }
 
@@ -198,9 +215,11 @@ func clipAll(values []string) []string {
 	for i := range out {
 		out[i] = source.Clip(out[i])
 	}
+
 	sort.Strings(out)
 	if len(values) > len(out) {
 		out = append(out, "…")
 	}
+
 	return out
 }

@@ -70,12 +70,15 @@ func (c Config) check() (settings, error) {
 	s.client, errs[3] = checkMatchers("client_selector", c.ClientSelector)
 	s.idPattern, errs[4] = c.BrokerID.check()
 	s.overrides, errs[5] = checkOverrides(c.Overrides)
+
 	if c.MaxBodyBytes < 0 {
 		errs[6] = errors.New("max_body_bytes: must not be negative")
 	}
+
 	s.dialect, errs[7] = checkDialect(c.Dialect)
 	s.groups, errs[8] = checkMatchers("group_selector", c.GroupSelector)
 	s.pods, errs[9] = checkMatchers("pod_selector", c.PodSelector)
+
 	if h := c.HTTP; c.SigV4 != (awsauth.Config{}) && (h.BasicAuth != nil || h.Authorization != nil || h.OAuth2 != nil) {
 		errs[10] = errors.New("sigv4: can't be used beside basic_auth, authorization or oauth2")
 	}
@@ -85,6 +88,7 @@ func (c Config) check() (settings, error) {
 	if err := errors.Join(errs[:]...); err != nil {
 		return settings{}, err
 	}
+
 	return s, nil
 }
 
@@ -92,6 +96,7 @@ func checkDialect(name string) (*dialect, error) {
 	if name == "" {
 		return nil, nil
 	}
+
 	var names []string
 	for _, d := range dialects() {
 		if d.name == name {
@@ -99,6 +104,7 @@ func checkDialect(name string) (*dialect, error) {
 		}
 		names = append(names, d.name)
 	}
+
 	slices.Sort(names)
 	return nil, fmt.Errorf("dialect: there is no %q; leave it out to have it found, or write one of %s", source.Clip(name), strings.Join(names, ", "))
 }
@@ -108,9 +114,11 @@ func checkMatchers(key, text string) (selector, error) {
 	if err != nil {
 		return s, fmt.Errorf("%s: %w; write matchers in braces, for example {cluster=\"kafka-prod\"}", key, err)
 	}
+
 	if s.name() != nil {
 		return s, fmt.Errorf("%s: must not name a metric; write only matchers, for example {cluster=\"kafka-prod\"}", key)
 	}
+
 	return s, nil
 }
 
@@ -121,13 +129,16 @@ func (b BrokerIDConfig) check() (*regexp.Regexp, error) {
 	if b.Label == "" {
 		return nil, errors.New("broker_id.label: missing; broker_id.pattern needs the label it is applied to, for example instance")
 	}
+
 	re, err := regexp.Compile(b.Pattern)
 	if err != nil {
 		return nil, fmt.Errorf("broker_id.pattern: %w", err)
 	}
+
 	if re.NumSubexp() < 1 {
 		return nil, errors.New(`broker_id.pattern: needs a group around the id, as in ^kafka-(\d+)`)
 	}
+
 	return re, nil
 }
 
@@ -147,5 +158,6 @@ func checkOverrides(in map[diagnose.Signal]string) (map[diagnose.Signal]selector
 			out[sig] = s
 		}
 	}
+
 	return out, errors.Join(errs...)
 }

@@ -97,11 +97,14 @@ func jmxNone() dialect {
 		censusHint: "Without rules the JMX exporter serves socket-server-metrics; look for a metric_relabel_configs or includeObjectNames entry " +
 			"that drops kafka_server_socket_server_metrics_connections.",
 	}
+
 	d.mapSignals(nameWithoutRules)
+
 	// The Runtime bean is the broker's in every set-up; process_start_time_seconds
 	// is the exporter's own where it runs beside the broker.
 	d.signals[diagnose.SignalProcessStart] = append(d.signals[diagnose.SignalProcessStart], "process_start_time_seconds")
 	d.signals[auxAppInfo] = []string{"kafka_server_app_info_StartTimeMs"}
+
 	return d
 }
 
@@ -115,6 +118,7 @@ func ruled(perSec string, sockets ...string) dialect {
 			"look for a metric_relabel_configs entry that drops it.",
 		"Runtime": "The JMX exporter as a Java agent serves process_start_time_seconds; look for a metric_relabel_configs entry that drops it.",
 	}
+
 	return d
 }
 
@@ -129,8 +133,10 @@ func jmxExamples() dialect {
 		`{__name__=~"kafka_server_app_info_client_id_[0-9]+_start_time_ms"}`,
 		"kafka_server_quota_start_time_ms",
 	}
+
 	d.census = `{__name__=~"kafka_server_socket_server_metrics_clientsoftwarename_.+_connections"}`
 	d.censusHint = "The rules kafka-2_0_0.yml drop the connections by client library. " + runCheck
+
 	return d
 }
 
@@ -147,6 +153,7 @@ func strimzi() dialect {
 	d.hints["RequestMetrics"] = narrowed
 	d.hints[socketMetrics] = narrowed
 	d.censusHint = narrowed
+
 	return d
 }
 

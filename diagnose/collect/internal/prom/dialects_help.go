@@ -67,14 +67,17 @@ func (p *Client) helped(ctx context.Context, at time.Time) (dialect, bool, diagn
 	if !reading.Usable() {
 		return dialect{}, false, reading
 	}
+
 	h := readHelp(meta)
 	if !h.broker() {
 		return dialect{}, false, reading
 	}
+
 	d := h.dialect(p.requestLabels(ctx, h.of(inHelp(diagnose.SignalErrorsAny.MBean())), at))
 	if len(meta) >= maxMetadata {
 		d.note = fmt.Sprintf("Only %d HELP texts were read; a series may be among the others", maxMetadata)
 	}
+
 	return d, true, reading
 }
 
@@ -93,10 +96,12 @@ func (p *Client) metadata(ctx context.Context, at time.Time) (map[string][]v1.Me
 		Status: diagnose.StatusOK, AsOf: at.UTC(), DurationMS: time.Since(began).Milliseconds(),
 		Source: "prometheus: metadata (HELP texts)",
 	}
+
 	if err != nil {
 		r.Status, r.Error, r.Hint = explain(err, c.Status)
 		p.log.Warn("prometheus metadata was not read", "http_status", c.Status, "status", string(r.Status), "error", err)
 	}
+
 	return meta, r
 }
 
@@ -109,6 +114,7 @@ func readHelp(meta map[string][]v1.Metadata) helpIndex {
 		if !model.LegacyValidation.IsValidMetricName(name) {
 			continue
 		}
+
 		seen := map[mbean]bool{}
 		for _, m := range meta[name] {
 			if b, ok := parseHelp(m.Help); ok && !seen[b] && len(h[b]) < maxHelped {
@@ -117,6 +123,7 @@ func readHelp(meta map[string][]v1.Metadata) helpIndex {
 			}
 		}
 	}
+
 	return h
 }
 
@@ -126,18 +133,22 @@ func (h helpIndex) of(b mbean) []string {
 	if b.name == "null" {
 		return h[b]
 	}
+
 	if names := h[b]; len(names) > 0 {
 		// The series may hold sister beans besides, told apart by this label.
 		return each(names, fmt.Sprintf("name=~%q", b.name+"|"))
 	}
+
 	var out []string
 	for other, names := range h {
 		if other.domain == b.domain && other.kind == b.kind && other.attribute == b.attribute && other.name != "null" {
 			out = append(out, each(names, fmt.Sprintf("name=%q", b.name))...)
 		}
 	}
+
 	slices.Sort(out)
 	out = slices.Compact(out)
+
 	return out[:min(len(out), maxHelped)]
 }
 
@@ -163,17 +174,21 @@ func (p *Client) requestLabels(ctx context.Context, errors []string, at time.Tim
 			parts = append(parts, "topk(50, "+sel.and(p.set.cluster).String()+")")
 		}
 	}
+
 	if sel, err := parseSelector(`jmx_exporter_build_info{name="jmx_prometheus_javaagent"}`); err == nil {
 		parts = append(parts, "topk(1, "+sel.and(p.set.cluster).String()+")")
 	}
+
 	for _, s := range p.ask(ctx, strings.Join(parts, " or "), at).vector {
 		if s.Metric[model.MetricNameLabel] == "jmx_exporter_build_info" {
 			out.agent = true
 			continue
 		}
+
 		out.seen = true
 		out.read(s.Metric)
 	}
+
 	return out
 }
 
@@ -210,6 +225,7 @@ func (h helpIndex) dialect(l labelled) dialect {
 		hints: map[string]string{}, scale: map[string]float64{},
 		beanLabels: []string{l.request, l.err}, hasErrorCounters: l.seen,
 	}
+
 	d.mapSignals(func(b diagnose.MBean) []string { return l.matchKeys(b, h.findSeries(b)...) })
 	for s, b := range signalBeans() {
 		advice := "Give its selector under prometheus.overrides."
@@ -218,13 +234,16 @@ func (h helpIndex) dialect(l labelled) dialect {
 		}
 		d.hints[string(s)] = "I found no series for " + inHelp(b).String() + ". " + advice
 	}
+
 	h.start(&d, l)
 	sockets := mbean{"kafka.server", "null", socketMetrics, "connections"}
 	if names := h.of(sockets); len(names) > 0 {
 		d.census = with(names[0], `listener=~".+"`)
 	}
+
 	d.censusHint = "No HELP text names " + sockets.String() + ": add a rule for it that keeps clientSoftwareName, clientSoftwareVersion and listener."
 	d.otherwise = "No HELP text names the MBean of this signal: give the selector under prometheus.overrides."
+
 	return d
 }
 
@@ -234,6 +253,7 @@ func (h helpIndex) start(d *dialect, l labelled) {
 	for _, n := range d.signals[diagnose.SignalProcessStart] {
 		d.scale[n] = 0.001
 	}
+
 	if l.agent {
 		d.signals[diagnose.SignalProcessStart] = append(slices.Clone(d.signals[diagnose.SignalProcessStart]), "process_start_time_seconds")
 	} else {
@@ -248,9 +268,11 @@ func (h helpIndex) findSeries(b diagnose.MBean) []string {
 	if b.Type == socketMetrics {
 		return each(h.of(own), `listener=~".+"`)
 	}
+
 	if !strings.HasSuffix(b.Attribute, "Percentile") {
 		return h.of(own)
 	}
+
 	out := each(h.of(own), `quantile=""`)
 	var shared []string
 	for other, names := range h {
@@ -258,9 +280,11 @@ func (h helpIndex) findSeries(b diagnose.MBean) []string {
 			shared = append(shared, names...)
 		}
 	}
+
 	slices.Sort(shared)
 	for _, name := range slices.Compact(shared) {
 		out = append(out, matchQuantile(b, name)...)
 	}
+
 	return out[:min(len(out), 2*maxHelped)]
 }

@@ -49,6 +49,7 @@ func bitnami() dialect {
 		otherwise:  leftOut,
 		censusHint: "The rules of Bitnami's chart drop the connections by client library. " + runCheck,
 	}
+
 	d.mapSignals(nameAsBitnami)
 	delete(d.signals, diagnose.SignalBrokerGC)
 	d.hints = map[string]string{
@@ -56,6 +57,7 @@ func bitnami() dialect {
 		"Runtime":          "Keep java.lang:* in metrics.jmx.whitelistObjectNames, and look for a metric_relabel_configs entry that drops it.",
 		"GarbageCollector": "The exporter of Bitnami's chart runs beside the broker, and doesn't report its garbage collection.",
 	}
+
 	return d
 }
 
@@ -88,5 +90,6 @@ func metricsReporter() dialect {
 	d.hints["Runtime"] = "Look for a metric_relabel_configs entry that drops process_start_time_seconds."
 	d.otherwise = "The allow-list of the metrics reporter leaves this metric out. " + runCheck
 	d.censusHint = "The allow-list of the metrics reporter may leave out the connections by client library: add kafka_server_socket_server_metrics.* to " + setting + "."
+
 	return d
 }

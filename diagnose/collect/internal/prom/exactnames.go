@@ -42,6 +42,7 @@ func (p *Client) runQuery(ctx context.Context, query string, at time.Time) (mode
 			return p.queryEachName(ctx, expr, patterned, at)
 		}
 	}
+
 	value, warnings, _, err := p.api.Query(ctx, query, at)
 	if e, ok := errors.AsType[*v1.Error](err); ok && (e.Type == v1.ErrBadData || strings.Contains(e.Msg+e.Detail, model.MetricNameLabel)) {
 		if expr, patterned := findNamePattern(query); patterned != nil {
@@ -52,6 +53,7 @@ func (p *Client) runQuery(ctx context.Context, query string, at time.Time) (mode
 			}
 		}
 	}
+
 	return value, warnings, err
 }
 
@@ -61,6 +63,7 @@ func findNamePattern(query string) (parser.Expr, *parser.VectorSelector) {
 	if err != nil {
 		return nil, nil
 	}
+
 	var found []*parser.VectorSelector
 	parser.Inspect(expr, func(node parser.Node, _ []parser.Node) error {
 		if s, ok := node.(*parser.VectorSelector); ok {
@@ -68,11 +71,14 @@ func findNamePattern(query string) (parser.Expr, *parser.VectorSelector) {
 				found = append(found, s)
 			}
 		}
+
 		return nil
 	})
+
 	if len(found) != 1 {
 		return nil, nil
 	}
+
 	return expr, found[0]
 }
 
@@ -83,11 +89,13 @@ func (p *Client) queryEachName(ctx context.Context, expr parser.Expr, s *parser.
 	if err != nil {
 		return nil, nil, err
 	}
+
 	s.LabelMatchers = slices.DeleteFunc(s.LabelMatchers, func(m *labels.Matcher) bool { return m == pattern })
 	values := make([]model.Value, len(names))
 	warnings := make([]v1.Warnings, len(names))
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallelNames)
+
 	for i, name := range names {
 		s.Name = name
 		query := expr.String()
@@ -99,12 +107,14 @@ func (p *Client) queryEachName(ctx context.Context, expr parser.Expr, s *parser.
 			return nil
 		})
 	}
+
 	if err := group.Wait(); err != nil {
 		return nil, nil, err
 	}
 	if expr.Type() == parser.ValueTypeMatrix {
 		return concatValues[model.Matrix](values), slices.Concat(warnings...), nil
 	}
+
 	return concatValues[model.Vector](values), slices.Concat(warnings...), nil
 }
 
@@ -130,27 +140,33 @@ func (p *Client) matchNames(ctx context.Context, pattern *labels.Matcher) ([]str
 	if err != nil {
 		return nil, err
 	}
+
 	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !pattern.Matches(name) })
 	if len(names) > maxNames {
 		return nil, fmt.Errorf("%d metric names match, and at most %d are queried one by one", len(names), maxNames)
 	}
+
 	return names, nil
 }
 
 func (p *Client) listNames(ctx context.Context) ([]string, error) {
 	p.exact.mu.Lock()
 	defer p.exact.mu.Unlock()
+
 	if time.Since(p.exact.listedAt) < namesTTL {
 		return p.exact.names, nil
 	}
+
 	values, _, _, err := p.api.LabelValues(ctx, model.MetricNameLabel, nil, time.Time{}, time.Time{})
 	if err != nil {
 		return nil, err
 	}
+
 	p.exact.names = nil
 	p.exact.listedAt = time.Now()
 	for _, name := range values {
 		p.exact.names = append(p.exact.names, string(name))
 	}
+
 	return p.exact.names, nil
 }

@@ -74,13 +74,16 @@ func (p *Client) Groups(ctx context.Context, at time.Time, rng time.Duration, id
 	if len(ids) == 0 {
 		return diagnose.ExportedGroups{Reading: diagnose.Reading{Status: diagnose.StatusSkipped, AsOf: at.UTC()}}
 	}
+
 	asked := ids[:min(len(ids), maxExported)]
 	rng = max(rng.Round(time.Second), time.Minute)
 	a := p.ask(ctx, groupSelector(asked).and(p.groupMatchers()).overRange(rng), at)
 	out := diagnose.ExportedGroups{Reading: a.reading}
+
 	if !a.reading.Usable() {
 		return out
 	}
+
 	all := sortExported(a.matrix, asked)
 	if text, hint := mixedExporters(all, len(p.groupMatchers().match) > 0); text != "" {
 		out.Status = diagnose.StatusFailed
@@ -88,11 +91,13 @@ func (p *Client) Groups(ctx context.Context, at time.Time, rng time.Duration, id
 		out.Hint = hint
 		return out
 	}
+
 	for _, id := range asked {
 		if g, ok := pickExported(all, id); ok {
 			out.Groups = append(out.Groups, g)
 		}
 	}
+
 	switch {
 	case len(out.Groups) == 0 && out.Status == diagnose.StatusOK:
 		out.Status = diagnose.StatusNotExported
@@ -100,6 +105,7 @@ func (p *Client) Groups(ctx context.Context, at time.Time, rng time.Duration, id
 	case len(asked) < len(ids):
 		out.Status, out.Error = diagnose.StatusPartial, fmt.Sprintf("Asked for %d of %d groups", len(asked), len(ids))
 	}
+
 	return out
 }
 
@@ -148,14 +154,17 @@ func sortExported(m model.Matrix, ids []string) []exportedSeries {
 		if !ok || !slices.Contains(ids, id) || (strings.HasPrefix(x.name, "Amazon") && stream.Metric["name"] != "SumOffsetLag") {
 			continue
 		}
+
 		s := exportedSeries{
 			exporter: x.name, rank: rank, fact: x.series[string(stream.Metric[model.MetricNameLabel])], group: id,
 			target: targetLabels(stream.Metric, exporterLabels...), metric: stream.Metric, samples: clean(stream.Values, 1),
 		}
+
 		if len(s.samples) > 0 {
 			out = append(out, s)
 		}
 	}
+
 	sort.SliceStable(out, func(i, j int) bool { return out[i].metric.String() < out[j].metric.String() })
 	return out
 }
@@ -183,10 +192,12 @@ func mixedExporters(all []exportedSeries, selected bool) (text, hint string) {
 	if selected {
 		return "", ""
 	}
+
 	var ts []*target
 	for _, s := range all {
 		ts = append(ts, &target{labels: s.target})
 	}
+
 	for _, l := range clusterLabels() {
 		if vs := valuesOf(ts, l); len(vs) > 1 {
 			name := spelling(ts, l)
@@ -194,6 +205,7 @@ func mixedExporters(all []exportedSeries, selected bool) (text, hint string) {
 				fmt.Sprintf("Set prometheus.group_selector by the label %s, for example {%s=%q}.", name, name, source.Clip(vs[0]))
 		}
 	}
+
 	return "", ""
 }
 
@@ -205,6 +217,7 @@ func pickExported(all []exportedSeries, id string) (diagnose.ExportedGroup, bool
 	best := ""
 	most := 0
 	rank := 0
+
 	for _, s := range all {
 		if s.group != id {
 			continue
@@ -212,21 +225,25 @@ func pickExported(all []exportedSeries, id string) (diagnose.ExportedGroup, bool
 		key := s.exporter + s.target.String()
 		by[key] = append(by[key], s)
 	}
+
 	keys := slices.Sorted(maps.Keys(by))
 	for _, k := range keys {
 		n := 0
 		for _, s := range by[k] {
 			n = max(n, len(s.samples))
 		}
+
 		if r := by[k][0].rank; best == "" || r < rank || (r == rank && n > most) {
 			best = k
 			most = n
 			rank = r
 		}
 	}
+
 	if best == "" {
 		return diagnose.ExportedGroup{}, false
 	}
+
 	return joinExported(by[best], id), true
 }
 
@@ -245,8 +262,10 @@ func joinExported(ss []exportedSeries, id string) diagnose.ExportedGroup {
 			parts = append(parts, s.samples)
 		}
 	}
+
 	g.Lag = summed(parts)
 	doubtMembers(&g)
+
 	return g
 }
 
@@ -258,6 +277,7 @@ func doubtMembers(g *diagnose.ExportedGroup) {
 	empty := len(g.States) > 0 && !slices.ContainsFunc(g.States, func(s diagnose.StateSpan) bool {
 		return groupstate.State(s.State) != groupstate.Empty
 	})
+
 	switch {
 	case len(g.Members) > 0 && zero && !empty:
 		g.Members = nil
@@ -265,6 +285,7 @@ func doubtMembers(g *diagnose.ExportedGroup) {
 	case len(g.Members) == 0:
 		g.Doubt = g.Exporter + " does not count the members of this group"
 	}
+
 	g.States = slices.DeleteFunc(g.States, func(s diagnose.StateSpan) bool {
 		return groupstate.State(s.State) == groupstate.Dead
 	})
@@ -284,16 +305,19 @@ func summed(parts [][]diagnose.Sample) []diagnose.Sample {
 			n[s.T.UnixMilli()]++
 		}
 	}
+
 	full := 0
 	for _, k := range n {
 		full = max(full, k)
 	}
+
 	var out []diagnose.Sample
 	for t, v := range sum {
 		if n[t] == full {
 			out = append(out, diagnose.Sample{T: time.UnixMilli(t).UTC(), V: v})
 		}
 	}
+
 	sort.Slice(out, func(i, j int) bool { return out[i].T.Before(out[j].T) })
 	return out
 }

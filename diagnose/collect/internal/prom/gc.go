@@ -35,14 +35,17 @@ func (p *Client) addGC(ctx context.Context, at time.Time, rng time.Duration, cs 
 			instances = append(instances, v)
 		}
 	}
+
 	slices.Sort(instances)
 	instances = slices.Compact(instances)
 	if len(instances) == 0 {
 		return
 	}
+
 	sel := oneOfValues(gcSeries, "instance", instances).and(p.set.client)
 	a := p.ask(ctx, sel.overRange(rng), at)
 	a.reading.Link = p.link(sel, at, rng)
+
 	for i, c := range cs {
 		m := diagnose.Metric{Reading: a.reading}
 		for _, stream := range a.matrix {
@@ -50,10 +53,12 @@ func (p *Client) addGC(ctx context.Context, at time.Time, rng time.Duration, cs 
 				m.Series = append(m.Series, s)
 			}
 		}
+
 		if len(m.Series) == 0 && m.Status == diagnose.StatusOK {
 			m.Status = diagnose.StatusNotExported
 			m.Hint = gcHint
 		}
+
 		out[i].Signals[diagnose.SignalGC] = m
 	}
 }
@@ -64,6 +69,7 @@ func gcOf(t model.Metric, stream *model.SampleStream) (diagnose.Series, bool) {
 	if m["instance"] != t["instance"] || (t["job"] != "" && m["job"] != t["job"]) {
 		return diagnose.Series{}, false
 	}
+
 	scale := 1.0
 	gc := labelValue(m, "gc", "jvmgcname")
 	if f := gcInName.FindStringSubmatch(string(m[model.MetricNameLabel])); f != nil {
@@ -72,6 +78,7 @@ func gcOf(t model.Metric, stream *model.SampleStream) (diagnose.Series, bool) {
 			gc = f[1]
 		}
 	}
+
 	samples := clean(stream.Values, scale)
 	lset := map[string]string{"gc": source.Clip(strings.ReplaceAll(gc, "_", " "))}
 	for _, n := range []string{"action", "cause"} {
@@ -79,5 +86,6 @@ func gcOf(t model.Metric, stream *model.SampleStream) (diagnose.Series, bool) {
 			lset[n] = source.Clip(v)
 		}
 	}
+
 	return diagnose.Series{Labels: lset, Samples: samples}, len(samples) > 0
 }

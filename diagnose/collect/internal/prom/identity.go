@@ -69,10 +69,12 @@ func (r resolver) byValue(t *target) {
 		if err != nil {
 			continue
 		}
+
 		if _, ok := r.info(int32(id)); !ok && len(r.known) > 0 {
 			t.foreign = true
 			return
 		}
+
 		t.place(int32(id), way.how)
 		return
 	}
@@ -88,12 +90,14 @@ func (t *target) appInfoID() string {
 		if m := fusedAppInfo.FindStringSubmatch(string(f.metric["__name__"])); m != nil {
 			return m[1]
 		}
+
 		if v := labelValue(f.metric, "id", "clientid"); v != "" {
 			if _, err := strconv.Atoi(v); err == nil {
 				return v
 			}
 		}
 	}
+
 	return ""
 }
 
@@ -101,13 +105,16 @@ func (r resolver) patternID(t *target) string {
 	if r.idLabel == "" {
 		return ""
 	}
+
 	v := labelValue(t.labels, plain(r.idLabel))
 	if r.idPattern == nil {
 		return v
 	}
+
 	if m := r.idPattern.FindStringSubmatch(v); m != nil {
 		return m[1]
 	}
+
 	return ""
 }
 
@@ -127,9 +134,11 @@ func (r resolver) byOrdinal(ts []*target) {
 			ids[t] = n
 		}
 	}
+
 	if len(ids) == 0 || len(r.known) == 0 || sharedOrdinal(ids) || !r.onlyIdentityFits(ids) {
 		return
 	}
+
 	for t, id := range ids {
 		if info, _ := r.info(id); !r.contradicts(t, info) {
 			t.place(id, "pod ordinal")
@@ -147,6 +156,7 @@ func sharedOrdinal(ids map[*target]int32) bool {
 			}
 		}
 	}
+
 	return false
 }
 
@@ -157,11 +167,14 @@ func (r resolver) onlyIdentityFits(ids map[*target]int32) bool {
 				return false
 			}
 		}
+
 		return true
 	}
+
 	if !fits(0) {
 		return false
 	}
+
 	for _, a := range ids {
 		for _, b := range r.known {
 			// Ordinals start at 0: a shift that would need a negative one for the
@@ -171,6 +184,7 @@ func (r resolver) onlyIdentityFits(ids map[*target]int32) bool {
 			}
 		}
 	}
+
 	return true
 }
 
@@ -183,10 +197,12 @@ func (t *target) ordinal() (int32, bool) {
 	if name == "" {
 		name, _, _ = strings.Cut(hostOf(labelValue(t.labels, "instance")), ".")
 	}
+
 	m := ordinal.FindStringSubmatch(name)
 	if m == nil || addressName.MatchString(name) {
 		return 0, false
 	}
+
 	n, err := strconv.ParseInt(m[1], 10, 32)
 	return int32(n), err == nil
 }
@@ -216,9 +232,11 @@ func (r resolver) hostMatch(t *target, exact bool) (int32, bool) {
 			}
 		}
 	}
+
 	if len(hit) != 1 {
 		return 0, false
 	}
+
 	return hit[0], true
 }
 
@@ -261,12 +279,14 @@ func (r resolver) byCounts(ts []*target) {
 			byPair[k] = append(byPair[k], b.ID)
 		}
 	}
+
 	seen := map[counts]int{}
 	for _, t := range ts {
 		if c, ok := t.counts(); ok && t.current(ts) {
 			seen[c]++
 		}
 	}
+
 	for _, t := range ts {
 		c, ok := t.counts()
 		if ok && t.open() && t.current(ts) && len(byPair[c]) == 1 && seen[c] == 1 && !taken(ts, byPair[c][0]) {
@@ -304,6 +324,7 @@ func (r resolver) onlyOne(ts []*target) {
 	if len(ts) != 1 || len(r.known) != 1 || !ts[0].open() {
 		return
 	}
+
 	var most float64
 	fs := ts[0].best(auxPartitions)
 	for _, f := range fs {
@@ -311,10 +332,12 @@ func (r resolver) onlyOne(ts []*target) {
 			most = max(most, s.V)
 		}
 	}
+
 	want := r.known[0].Replicas
 	if len(fs) > 0 && want != nil && math.Abs(most-float64(*want)) > maxCountDrift {
 		return
 	}
+
 	ts[0].place(r.known[0].ID, "only broker")
 }
 
@@ -331,6 +354,7 @@ func (t *target) current(ts []*target) bool {
 			newest = to
 		}
 	}
+
 	_, to := t.span()
 	return newest.Sub(to) <= staleAfter
 }

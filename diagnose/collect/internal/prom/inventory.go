@@ -25,15 +25,18 @@ func (p *Client) FillInventory(ctx context.Context, at time.Time, cluster string
 	if !a.reading.Usable() && a.reading.Status != diagnose.StatusEmpty {
 		return
 	}
+
 	values := map[string][]string{}
 	if len(instances) == 0 {
 		maps.Copy(values, inv.Labels)
 	}
+
 	add := func(name, value string) {
 		if !slices.Contains(values[name], value) {
 			values[name] = append(slices.Clip(values[name]), value)
 		}
 	}
+
 	for _, s := range a.vector {
 		id, isBroker := instances[string(s.Metric["instance"])]
 		for name, value := range s.Metric {
@@ -43,9 +46,11 @@ func (p *Client) FillInventory(ctx context.Context, at time.Time, cluster string
 			}
 		}
 	}
+
 	for name, value := range p.externalLabels(ctx) {
 		add(name, value)
 	}
+
 	inv.Labels = values
 	if rules, err := p.api.Rules(ctx, nil); err == nil {
 		inv.Rules = map[string][]string{}
@@ -64,8 +69,10 @@ func (p *Client) buildInventoryQuery(cluster string) string {
 			parts = append(parts, fmt.Sprintf("count by (%s) (%s{%[1]s=%[3]q})", label, metric, cluster))
 		}
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	if d := cmp.Or(p.set.dialect, p.dialect); d != nil {
 		for _, text := range d.signals[diagnose.SignalLeaders] {
 			if s, err := parseSelector(text); err == nil {
@@ -73,6 +80,7 @@ func (p *Client) buildInventoryQuery(cluster string) string {
 			}
 		}
 	}
+
 	return strings.Join(parts, " or ")
 }
 

@@ -22,9 +22,11 @@ func signalBeans() map[diagnose.Signal]diagnose.MBean {
 		auxUnclean:    {Domain: "kafka.controller", Type: "ControllerStats", Name: "UncleanLeaderElectionsPerSec", Attribute: "Count"},
 		auxRequests:   {Domain: "kafka.network", Type: "RequestMetrics", Name: requestsPerSec, Attribute: "Count", Request: "ApiVersions"},
 	}
+
 	for _, s := range diagnose.BrokerSignals() {
 		out[s] = s.MBean()
 	}
+
 	return out
 }
 
@@ -41,17 +43,21 @@ func (d *dialect) mapSignals(selectors naming) {
 			d.signals[s] = found
 		}
 	}
+
 	// The exporter's own collector, whatever its rules are.
 	d.signals[diagnose.SignalBrokerGC] = []string{"jvm_gc_collection_seconds_sum"}
+
 	// Newer brokers have a meter that leaves out the handlers of a controller in the same process.
 	own := diagnose.SignalHandlerIdle.MBean()
 	own.Name = "Broker" + own.Name
 	d.signals[diagnose.SignalHandlerIdle] = append(selectors(own), d.signals[diagnose.SignalHandlerIdle]...)
+
 	// The requests that every client starts with. A fresh broker that no client has called
 	// shows the controller's registrations instead (measured).
 	witness := diagnose.SignalErrorsAny.MBean()
 	witness.Request = "(ApiVersions|Fetch|BrokerRegistration|ControllerRegistration|Metadata)"
 	witness.Error = "NONE"
+
 	if found := selectors(witness); len(found) > 0 {
 		d.witness = found[0]
 	}
@@ -67,6 +73,7 @@ func nameWithoutRules(b diagnose.MBean) []string {
 	case b.Name == "":
 		return []string{name}
 	}
+
 	return plainLabels.matchKeys(b, with(name, is("name", b.Name)))
 }
 
@@ -94,6 +101,7 @@ func nameInLowerCase(perSec string, sockets ...string) naming {
 		default:
 			out = matchQuantile(b, name)
 		}
+
 		return plainLabels.matchKeys(b, out...)
 	}
 }
@@ -110,6 +118,7 @@ func nameAsBitnami(b diagnose.MBean) []string {
 	case b.Domain == "kafka.server" && b.Type != topicMetrics: // read by topic
 		kind += "_total"
 	}
+
 	return labelled{request: "request", fused: true}.matchKeys(b, strings.ToLower(joinName(b.Domain, kind, b.Name, b.Attribute)))
 }
 
@@ -140,6 +149,7 @@ func (l labelled) matchKeys(b diagnose.MBean, series ...string) []string {
 	case b.Error != "":
 		return each(series, is(l.request, b.Request)+","+is(l.err, b.Error))
 	}
+
 	return each(series, is(l.request, b.Request))
 }
 

@@ -57,10 +57,12 @@ func plan(d dialect, overrides map[diagnose.Signal]selector) ([]batch, error) {
 		if _, ok := overrides[sig]; ok {
 			continue
 		}
+
 		ls, err := d.lookups(sig)
 		if err != nil {
 			return nil, err
 		}
+
 		for _, l := range ls {
 			key := strings.Join(l.fetch.labelNames(), ",")
 			if b := sig.MBean(); b.Request == "Produce" && b.Attribute != "Count" {
@@ -69,6 +71,7 @@ func plan(d dialect, overrides map[diagnose.Signal]selector) ([]batch, error) {
 			groups[key] = append(groups[key], l)
 		}
 	}
+
 	keys := slices.Sorted(maps.Keys(groups))
 	for _, k := range keys {
 		var sels []selector
@@ -77,10 +80,12 @@ func plan(d dialect, overrides map[diagnose.Signal]selector) ([]batch, error) {
 		}
 		out = append(out, batch{sel: merge(sels), lookups: groups[k]})
 	}
+
 	for _, sig := range slices.Sorted(maps.Keys(overrides)) {
 		l := lookup{signal: sig, sel: overrides[sig], fetch: overrides[sig], scale: 1, override: true}
 		out = append(out, batch{sel: l.fetch, lookups: []lookup{l}})
 	}
+
 	return out, nil
 }
 
@@ -91,17 +96,21 @@ func (d dialect) lookups(sig diagnose.Signal) ([]lookup, error) {
 		if err != nil {
 			return nil, fmt.Errorf("dialect %s, signal %s: %w", d.name, sig, err)
 		}
+
 		l := lookup{signal: sig, rank: rank, sel: sel, fetch: sel, scale: 1, beanLabels: d.beanLabels}
 		if f, ok := d.scale[sel.name().Value]; ok {
 			l.scale = f
 		}
+
 		if sig == diagnose.SignalErrorsAny {
 			if l.fetch, err = parseSelector(d.witness); err != nil {
 				return nil, fmt.Errorf("dialect %s, witness: %w", d.name, err)
 			}
 		}
+
 		out = append(out, l)
 	}
+
 	return out, nil
 }
 
@@ -129,6 +138,7 @@ func pick(ds []dialect, counts map[string]float64) (dialect, bool) {
 			most = n
 		}
 	}
+
 	return best, most > 0
 }
 

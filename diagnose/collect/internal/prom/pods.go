@@ -44,28 +44,34 @@ func (p *Client) Pods(ctx context.Context, at time.Time, rng time.Duration, host
 	if len(ips) == 0 && len(names) == 0 {
 		return diagnose.Reading{Status: diagnose.StatusSkipped, AsOf: at.UTC()}, nil
 	}
+
 	rng = max(rng.Round(time.Second), time.Minute)
 	a := p.findPods(ctx, at, rng, ips, names[:min(len(names), maxPodNames)])
 	if !a.reading.Usable() {
 		return a.reading, nil
 	}
+
 	pods, note := podsOf(a.matrix, names)
 	if len(pods) == 0 {
 		if a.reading.Status == diagnose.StatusOK {
 			a.reading.Status = diagnose.StatusNotExported
 			a.reading.Hint = podHint
 		}
+
 		a.reading.Error = note
 		return a.reading, nil
 	}
+
 	exported := slices.ContainsFunc(a.matrix, func(s *model.SampleStream) bool { return s.Metric["exported_pod"] != "" })
 	r := p.podDetails(ctx, at, rng, pods, exported)
 	if note != "" && r.Status == diagnose.StatusOK {
 		r.Status = diagnose.StatusPartial
 		r.Error = note
 	}
+
 	r.Source = a.reading.Source + "; " + strings.TrimPrefix(r.Source, "prometheus: ")
 	r.DurationMS += a.reading.DurationMS
+
 	return r, pods
 }
 
@@ -80,19 +86,23 @@ func (p *Client) findPods(ctx context.Context, at time.Time, rng time.Duration, 
 		if len(q.values) == 0 || (q.label == "exported_pod" && len(out.matrix) > 0) {
 			continue
 		}
+
 		a := p.ask(ctx, oneOfValues(podInfo, q.label, q.values).and(p.set.pods).overRange(rng), at)
 		if out.reading.Status == "" || !a.reading.Usable() {
 			out.reading = a.reading
 		}
+
 		for _, s := range a.matrix {
 			if !slices.ContainsFunc(out.matrix, func(o *model.SampleStream) bool { return o.Metric.Equal(s.Metric) }) {
 				out.matrix = append(out.matrix, s)
 			}
 		}
+
 		if !a.reading.Usable() {
 			return out
 		}
 	}
+
 	return out
 }
 
@@ -113,8 +123,10 @@ func addresses(hosts []string) []string {
 			out = append(out, h)
 		}
 	}
+
 	slices.Sort(out)
 	out = slices.Compact(out)
+
 	return out[:min(len(out), maxPods)]
 }
 
@@ -128,6 +140,7 @@ func podsOf(m model.Matrix, names []string) ([]diagnose.Pod, string) {
 		if len(samples) == 0 {
 			continue
 		}
+
 		key := string(kubeLabel(s.Metric, "namespace") + "/" + kubeLabel(s.Metric, "pod") + "/" + s.Metric["pod_ip"] + "/" + s.Metric["uid"])
 		pod, ok := by[key]
 		if !ok {
@@ -137,6 +150,7 @@ func podsOf(m model.Matrix, names []string) ([]diagnose.Pod, string) {
 			}
 			by[key] = pod
 		}
+
 		if samples[0].T.Before(pod.FirstSeen) {
 			pod.FirstSeen = samples[0].T
 		}
@@ -144,6 +158,7 @@ func podsOf(m model.Matrix, names []string) ([]diagnose.Pod, string) {
 			pod.LastSeen = last
 		}
 	}
+
 	var out []diagnose.Pod
 	shared := 0
 	for _, a := range by {
@@ -155,20 +170,25 @@ func podsOf(m model.Matrix, names []string) ([]diagnose.Pod, string) {
 			}
 			pod.IP = ""
 		}
+
 		out = append(out, pod)
 	}
+
 	sort.Slice(out, func(i, j int) bool {
 		a := out[i]
 		b := out[j]
 		if a.Name != b.Name {
 			return a.Name < b.Name
 		}
+
 		return a.FirstSeen.Before(b.FirstSeen)
 	})
+
 	note := ""
 	if shared > 0 {
 		note = fmt.Sprintf("%d pods share an address (host network, or two clusters): which one holds the member is not visible", shared)
 	}
+
 	return out[:min(len(out), maxPods)], note
 }
 
@@ -191,15 +211,18 @@ func (p *Client) podDetails(ctx context.Context, at time.Time, rng time.Duration
 	for n := range series {
 		names = append(names, n)
 	}
+
 	sort.Strings(names)
 	var wanted []string
 	for _, pod := range pods {
 		wanted = append(wanted, pod.Name)
 	}
+
 	slices.Sort(wanted)
 	wanted = slices.Compact(wanted)
 	sel := oneOfValues(strings.Join(names, "|"), "pod", wanted).and(p.set.pods)
 	a := p.ask(ctx, sel.overRange(rng), at)
+
 	if exported && a.reading.Usable() {
 		// cAdvisor's series keep their labels; kube-state-metrics' were moved.
 		b := p.ask(ctx, oneOfValues(strings.Join(names, "|"), "exported_pod", wanted).and(p.set.pods).overRange(rng), at)
@@ -208,15 +231,18 @@ func (p *Client) podDetails(ctx context.Context, at time.Time, rng time.Duration
 			a.reading = b.reading
 		}
 	}
+
 	for i := range pods {
 		for _, sig := range diagnose.PodSignals() {
 			pods[i].Signals[sig] = diagnose.Metric{Reading: a.reading}
 		}
+
 		for _, s := range a.matrix {
 			if string(kubeLabel(s.Metric, "pod")) == pods[i].Name && string(kubeLabel(s.Metric, "namespace")) == pods[i].Namespace {
 				addPodSeries(&pods[i], series, s)
 			}
 		}
+
 		for sig, m := range pods[i].Signals {
 			if len(m.Series) == 0 && m.Status == diagnose.StatusOK {
 				m.Status = diagnose.StatusNotExported
@@ -225,6 +251,7 @@ func (p *Client) podDetails(ctx context.Context, at time.Time, rng time.Duration
 			pods[i].Signals[sig] = m
 		}
 	}
+
 	return a.reading
 }
 
@@ -244,6 +271,7 @@ func addPodSeries(pod *diagnose.Pod, series map[string]diagnose.Signal, s *model
 		if v := s.Metric["reason"]; v != "" {
 			lset["reason"] = source.Clip(string(v))
 		}
+
 		m := pod.Signals[series[name]]
 		m.Series = append(m.Series, diagnose.Series{Labels: lset, Samples: samples})
 		pod.Signals[series[name]] = m

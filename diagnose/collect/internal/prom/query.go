@@ -37,9 +37,11 @@ func (p *Client) ask(ctx context.Context, query string, at time.Time) answer {
 	ctx, c := source.WithCall(ctx)
 	began := time.Now()
 	value, warnings, err := p.runQuery(ctx, query, at)
+
 	if part, ok := errors.AsType[*partError](err); ok {
 		c.Status = part.status
 	}
+
 	a := answer{reading: diagnose.Reading{
 		Status: diagnose.StatusOK, AsOf: at.UTC(), DurationMS: time.Since(began).Milliseconds(), Source: "prometheus: " + query,
 	}}
@@ -48,6 +50,7 @@ func (p *Client) ask(ctx context.Context, query string, at time.Time) answer {
 		p.log.Warn("prometheus query failed", "query", query, "http_status", c.Status, "status", string(a.reading.Status), "error", err)
 		return a
 	}
+
 	switch v := value.(type) {
 	case model.Matrix:
 		a.matrix = v
@@ -58,11 +61,13 @@ func (p *Client) ask(ctx context.Context, query string, at time.Time) answer {
 		a.reading.Error = "Prometheus answered with an unexpected type of result"
 		return a
 	}
+
 	if len(warnings) > 0 {
 		a.reading.Status = diagnose.StatusPartial
 		a.reading.Error = fmt.Sprintf("Prometheus answered with %d warning(s): a part of the data may be missing", len(warnings))
 		p.log.Warn("prometheus query has warnings", "query", query, "warnings", strings.Join(warnings, "; "))
 	}
+
 	return a
 }
 
@@ -72,6 +77,7 @@ func explain(err error, status int) (diagnose.Status, string, string) {
 	var big *source.BodyTooLargeError
 	var apiErr *v1.Error
 	var aws *awsauth.CredentialsError
+
 	switch {
 	case errors.As(err, &aws):
 		return diagnose.StatusFailed, "The request to Prometheus can't be signed: " + aws.Error(), say.Upper(awsauth.Hint) + "."
@@ -83,6 +89,7 @@ func explain(err error, status int) (diagnose.Status, string, string) {
 	case isTimeout(err):
 		return diagnose.StatusTimeout, "Prometheus did not answer in time", ""
 	}
+
 	return explainTransport(err)
 }
 
@@ -114,6 +121,7 @@ func explainAPI(e *v1.Error, status int) (diagnose.Status, string, string) {
 	case e.Type == v1.ErrBadData, e.Type == v1.ErrExec:
 		return diagnose.StatusFailed, "Prometheus could not run the query (" + string(e.Type) + ")", ""
 	}
+
 	return diagnose.StatusFailed, "Prometheus answered with an error (" + code + ")", ""
 }
 
@@ -122,6 +130,7 @@ func explainTransport(err error) (diagnose.Status, string, string) {
 	var unknown x509.UnknownAuthorityError
 	var dns *net.DNSError
 	var op *net.OpError
+
 	switch {
 	case errors.As(err, &cert), errors.As(err, &unknown):
 		return diagnose.StatusUnreachable, "The TLS certificate of Prometheus was not accepted", "Check prometheus.http_client.tls_config."
@@ -130,6 +139,7 @@ func explainTransport(err error) (diagnose.Status, string, string) {
 	case errors.As(err, &op):
 		return diagnose.StatusUnreachable, "No connection to Prometheus", ""
 	}
+
 	return diagnose.StatusUnreachable, "The request to Prometheus failed", "The log has the details."
 }
 
@@ -144,6 +154,7 @@ func (p *Client) graph(expr string, at time.Time, rng time.Duration) string {
 	if p.set.external == nil {
 		return ""
 	}
+
 	u := *p.set.external
 	u.Path = path.Join("/", u.Path, "graph")
 	u.RawQuery = url.Values{
@@ -151,5 +162,6 @@ func (p *Client) graph(expr string, at time.Time, rng time.Duration) string {
 		"g0.range_input": {model.Duration(rng).String()},
 		"g0.end_input":   {at.UTC().Format("2006-01-02 15:04:05")},
 	}.Encode()
+
 	return u.String()
 }

@@ -28,10 +28,12 @@ func parseSelector(text string) (selector, error) {
 	if strings.TrimSpace(text) == "" {
 		return selector{}, nil
 	}
+
 	ms, err := parser.NewParser(parser.Options{}).ParseMetricSelector(text)
 	if err != nil {
 		return selector{}, fmt.Errorf("read PromQL selector %q: %w", text, err)
 	}
+
 	return selector{match: ms}, nil
 }
 
@@ -54,6 +56,7 @@ func (s selector) labelNames() []string {
 			out = append(out, m.Name)
 		}
 	}
+
 	slices.Sort(out)
 	return slices.Compact(out)
 }
@@ -82,6 +85,7 @@ func (s selector) meets(others []*labels.Matcher) bool {
 			}
 		}
 	}
+
 	return true
 }
 
@@ -111,6 +115,7 @@ func merge(sels []selector) selector {
 			values[m.Name] = append(values[m.Name], pattern(m))
 		}
 	}
+
 	names := slices.Sorted(maps.Keys(values))
 	var out selector
 	for _, n := range names {
@@ -119,6 +124,7 @@ func merge(sels []selector) selector {
 		v = slices.Compact(v)
 		out.match = append(out.match, oneOf(n, v, sels))
 	}
+
 	return out
 }
 
@@ -141,6 +147,7 @@ func oneOf(name string, patterns []string, sels []selector) *labels.Matcher {
 			}
 		}
 	}
+
 	return labels.MustNewMatcher(labels.MatchRegexp, name, strings.Join(patterns, "|"))
 }
 
@@ -162,6 +169,7 @@ func labelValue(m model.Metric, names ...string) string {
 			}
 		}
 	}
+
 	return ""
 }
 

@@ -28,6 +28,7 @@ func (p *Client) ShareLocks(ctx context.Context, at time.Time, rng time.Duration
 		labels.MustNewMatcher(labels.MatchRegexp, model.MetricNameLabel, locksPlain+"|"+locksRuled),
 		labels.MustNewMatcher(labels.MatchRegexp, "name", lockMeter+"|"),
 	}}
+
 	a := p.ask(ctx, sel.and(p.set.cluster).overRange(max(rng.Round(time.Second), time.Minute)), at)
 	out := diagnose.ShareLocks{Reading: a.reading}
 	for _, s := range a.matrix {
@@ -37,14 +38,17 @@ func (p *Client) ShareLocks(ctx context.Context, at time.Time, rng time.Duration
 			out.Partitions = append(out.Partitions, diagnose.ShareLock{TopicPartition: diagnose.TopicPartition{Topic: topic, Partition: int32(n)}, RanOut: samples})
 		}
 	}
+
 	slices.SortFunc(out.Partitions, func(a, b diagnose.ShareLock) int {
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 	})
+
 	if len(a.matrix) == 0 && a.reading.Usable() {
 		out.Status = diagnose.StatusNotExported
 		out.Error = "Prometheus has nothing about the locks of share groups"
 		out.Hint = "The brokers count it as " + lockMeter + " of the bean SharePartitionMetrics; let the JMX exporter serve that."
 	}
+
 	return out
 }
 

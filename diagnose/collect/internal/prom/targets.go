@@ -71,6 +71,7 @@ func sortIn(batches []batch, answers []answer) []*target {
 			}
 		}
 	}
+
 	out := make([]*target, 0, len(byKey))
 	for _, t := range byKey {
 		for _, fs := range t.found {
@@ -78,6 +79,7 @@ func sortIn(batches []batch, answers []answer) []*target {
 		}
 		out = append(out, t)
 	}
+
 	sort.Slice(out, func(i, j int) bool { return out[i].key < out[j].key })
 	return out
 }
@@ -94,6 +96,7 @@ func add(byKey map[string]*target, l lookup, stream *model.SampleStream) {
 	if len(samples) == 0 || isMisnamedRate(stream.Metric) || (l.signal == diagnose.SignalConnectionsMade && !clientListener(stream.Metric)) {
 		return
 	}
+
 	lset := targetLabels(stream.Metric, l.beanLabels...)
 	key := lset.String()
 	t, ok := byKey[key]
@@ -101,6 +104,7 @@ func add(byKey map[string]*target, l lookup, stream *model.SampleStream) {
 		t = &target{key: key, labels: lset, found: map[diagnose.Signal][]found{}}
 		byKey[key] = t
 	}
+
 	t.override = t.override || l.override
 	t.found[l.signal] = append(t.found[l.signal], found{
 		lookup: l, metric: stream.Metric,
@@ -122,6 +126,7 @@ func clean(in []model.SamplePair, scale float64) []diagnose.Sample {
 		}
 		out = append(out, diagnose.Sample{T: p.Timestamp.Time().UTC(), V: v * scale})
 	}
+
 	return out
 }
 
@@ -132,21 +137,25 @@ func telling(m model.Metric, l lookup) map[string]string {
 	fixed := func(n model.LabelName) bool {
 		return slices.ContainsFunc(l.sel.match, func(x *labels.Matcher) bool { return x.Name == string(n) && x.Type == labels.MatchEqual })
 	}
+
 	for n, v := range m {
 		if (ownLabels[plain(string(n))] || slices.Contains(l.beanLabels, string(n))) && !fixed(n) {
 			out[strings.TrimPrefix(string(n), "exported_")] = string(v)
 		}
 	}
+
 	if f := fusedListener.FindStringSubmatch(string(m[model.MetricNameLabel])); f != nil {
 		delete(out, model.MetricNameLabel)
 		out["listener"], out["networkProcessor"] = f[1], f[2]
 	}
+
 	for i, name := range l.beanLabels {
 		if v, ok := out[name]; ok {
 			delete(out, name)
 			out[[]string{"request", "error"}[i]] = v
 		}
 	}
+
 	unfuse(out)
 	for _, n := range []string{"instance", "pod"} {
 		if v := m[model.LabelName(n)]; v != "" {
@@ -154,6 +163,7 @@ func telling(m model.Metric, l lookup) map[string]string {
 			break
 		}
 	}
+
 	return out
 }
 
@@ -174,10 +184,12 @@ func (t *target) best(s diagnose.Signal) []found {
 	if len(fs) == 0 {
 		return nil
 	}
+
 	n := 1
 	for n < len(fs) && fs[n].lookup.rank == fs[0].lookup.rank {
 		n++
 	}
+
 	return fs[:n]
 }
 
@@ -208,10 +220,12 @@ func spanOf(fs []found) (from, to time.Time) {
 		if from.IsZero() || a.Before(from) {
 			from = a
 		}
+
 		if b.After(to) {
 			to = b
 		}
 	}
+
 	return from, to
 }
 
@@ -227,9 +241,11 @@ func scrapeSeconds(ts []*target) float64 {
 			}
 		}
 	}
+
 	if len(gaps) == 0 {
 		return 0
 	}
+
 	slices.Sort(gaps)
 	return math.Round(gaps[len(gaps)/2]*1000) / 1000
 }

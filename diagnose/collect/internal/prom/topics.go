@@ -28,11 +28,13 @@ func (p *Client) Traffic(ctx context.Context, at time.Time, of Result) (diagnose
 	if rate == "" {
 		return diagnose.Reading{Status: diagnose.StatusNotExported, AsOf: at.UTC()}, nil
 	}
+
 	// max, because two jobs may scrape one broker.
 	rate = "max by (instance, pod, topic) (" + rate + ")"
 	a := p.ask(ctx, fmt.Sprintf("topk by (instance, pod) (3, %[1]s) or sum by (instance, pod) (%[1]s)", rate), at)
 	var out []diagnose.TopicTraffic
 	totals := map[int32]float64{}
+
 	for _, s := range a.vector {
 		id, known := findBroker(of, string(cmp.Or(s.Metric["instance"], s.Metric["pod"])))
 		switch topic := string(s.Metric["topic"]); {
@@ -42,9 +44,11 @@ func (p *Client) Traffic(ctx context.Context, at time.Time, of Result) (diagnose
 			out = append(out, diagnose.TopicTraffic{Broker: id, Topic: topic, BytesPerSecond: float64(s.Value)})
 		}
 	}
+
 	for i, t := range out {
 		out[i].Share = t.BytesPerSecond / max(t.BytesPerSecond, totals[t.Broker])
 	}
+
 	return a.reading, out
 }
 
@@ -56,6 +60,7 @@ func findBroker(in Result, target string) (int32, bool) {
 			return b.ID, true
 		}
 	}
+
 	return 0, false
 }
 
@@ -70,18 +75,22 @@ func (p *Client) Writes(ctx context.Context, at time.Time, of Result, topic stri
 			parts = append(parts, fmt.Sprintf(`label_replace(sum(%s), "meter", %q, "", "")`, rate, meter))
 		}
 	}
+
 	if len(parts) == 0 {
 		return diagnose.Reading{Status: diagnose.StatusNotExported, AsOf: at.UTC()}, m
 	}
+
 	a := p.ask(ctx, strings.Join(parts, " or "), at)
 	for _, s := range a.vector {
 		m.Accepted = m.Accepted || (s.Value > 0 && s.Metric["meter"] == bytesIn)
 		m.Oversized = m.Oversized || (s.Value > 0 && s.Metric["meter"] == bytesRejected)
 		m.Failed = m.Failed || (s.Value > 0 && s.Metric["meter"] == failedProduce)
 	}
+
 	if len(a.vector) == 0 && a.reading.Usable() {
 		a.reading.Status = diagnose.StatusNotExported
 	}
+
 	return a.reading, m
 }
 
@@ -90,11 +99,13 @@ func (p *Client) buildTopicRate(of Result, meter string, topic *labels.Matcher) 
 	if of.naming == nil {
 		return ""
 	}
+
 	span := max(time.Minute, time.Duration(4*of.Source.ScrapeSeconds)*time.Second)
 	for _, text := range of.naming(diagnose.MBean{Domain: "kafka.server", Type: topicMetrics, Name: meter, Attribute: "Count"}) {
 		if sel, err := parseSelector(text); err == nil {
 			return "rate(" + sel.and(selector{match: []*labels.Matcher{topic}}).and(p.set.cluster).overRange(span) + ")"
 		}
 	}
+
 	return ""
 }

@@ -28,9 +28,11 @@ func askAnyBroker[R any](ctx context.Context, c *Client, key kmsg.Key, call func
 		}
 		return answer{value: value}, explainFailure(ctx, key, err)
 	})
+
 	if err != nil {
 		return first.value, err
 	}
+
 	return first.value, first.refusal
 }
 

@@ -73,6 +73,7 @@ func askAboutGroup[M ~map[string]G, G any](ctx context.Context, c *Client, id st
 		if !found {
 			return none, errUnanswered
 		}
+
 		return group, nil
 	}
 }

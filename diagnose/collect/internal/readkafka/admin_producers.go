@@ -19,6 +19,7 @@ func (c *Client) Producers(ctx context.Context, byLeader map[int32]map[string][]
 	for _, parts := range byLeader {
 		asked.Merge(toTopicsSet(parts))
 	}
+
 	if len(asked) == 0 {
 		return nil, nil // kadm would ask about all topics
 	}
@@ -37,6 +38,7 @@ func (c *Client) Producers(ctx context.Context, byLeader map[int32]map[string][]
 			partition.ActiveProducers[id] = producer
 		}
 	}
+
 	return partitions, err
 }
 
@@ -52,6 +54,7 @@ func (c *Client) describeProducers(ctx context.Context, asked kadm.TopicsSet) ([
 	if callers, limited := ctx.Deadline(); limited {
 		left = min(left, time.Until(callers))
 	}
+
 	deadline := time.Now().Add(left * 9 / 10)
 
 	first, err := askAnyBroker(ctx, c, kmsg.DescribeProducers, func(ctx context.Context) (answer, error) {
@@ -63,8 +66,10 @@ func (c *Client) describeProducers(ctx context.Context, asked kadm.TopicsSet) ([
 		if len(partitions) == 0 {
 			return answer{}, addCause(ctx, err)
 		}
+
 		return answer{partitions, explainFailure(ctx, kmsg.DescribeProducers, err)}, nil
 	})
+
 	return first.partitions, errors.Join(err, first.unanswered)
 }
 
@@ -75,16 +80,19 @@ func (c *Client) askLeadersForProducers(ctx context.Context, byLeader map[int32]
 		mu     sync.Mutex
 		wg     sync.WaitGroup
 	)
+
 	for leader, parts := range byLeader {
 		wg.Go(func() {
 			partitions, err := c.ProducersAt(ctx, leader, parts)
 
 			mu.Lock()
 			defer mu.Unlock()
+
 			all = append(all, partitions...)
 			failed = errors.Join(failed, err)
 		})
 	}
+
 	wg.Wait()
 	return all, failed
 }
@@ -108,6 +116,7 @@ func (c *Client) ProducersAt(ctx context.Context, broker int32, parts map[string
 			partitions = append(partitions, toDescribedPartition(topic.Topic, partition))
 		}
 	}
+
 	return partitions, nil
 }
 
@@ -118,6 +127,7 @@ func toDescribedPartition(topic string, in kmsg.DescribeProducersResponseTopicPa
 		ActiveProducers: kadm.DescribedProducers{},
 		Err:             codeErr(in.ErrorCode),
 	}
+
 	for _, producer := range in.ActiveProducers {
 		out.ActiveProducers[producer.ProducerID] = kadm.DescribedProducer{
 			ProducerID:            producer.ProducerID,
@@ -126,5 +136,6 @@ func toDescribedPartition(topic string, in kmsg.DescribeProducersResponseTopicPa
 			CurrentTxnStartOffset: producer.CurrentTxnStartOffset,
 		}
 	}
+
 	return out
 }

@@ -20,9 +20,11 @@ func (c *Client) askMetadataOnce(ctx context.Context, req *kmsg.MetadataRequest)
 		shard := c.cl.RequestSharded(ctx, &kmsg.MetadataRequest{Topics: []kmsg.MetadataRequestTopic{}})[0]
 		return shard.Meta.NodeID, explainFailure(ctx, kmsg.Metadata, shard.Err)
 	})
+
 	if err != nil {
 		return nil, err
 	}
+
 	return ask[*kmsg.MetadataResponse](ctx, c, broker, req)
 }
 

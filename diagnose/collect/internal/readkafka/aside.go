@@ -38,12 +38,15 @@ func (a *aside) meetBrokers(ctx context.Context, timeout time.Duration) error {
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
+
 	if len(a.cl.DiscoveredBrokers()) > 0 {
 		return nil
 	}
+
 	if _, err := (&Client{cl: a.cl, timeout: timeout}).Metadata(ctx, []string{}); err != nil {
 		// Not wrapped: a timeout here does not say that the request was held back.
 		return errors.New("find the brokers to ask: " + err.Error())
 	}
+
 	return nil
 }

@@ -64,43 +64,54 @@ func New(cfg Config, log *slog.Logger, o Options) (*Client, error) {
 	if err == nil {
 		err = cfg.Validate()
 	}
+
 	if err != nil {
 		return nil, fmt.Errorf("kafka configuration: %w", err)
 	}
+
 	cfg = cfg.withDefaults()
 	opts, err := options(cfg, log, o)
 	if err != nil {
 		return nil, fmt.Errorf("kafka configuration: %w", err)
 	}
+
 	cl, err := kgo.NewClient(opts...)
 	if err != nil {
 		return nil, fmt.Errorf("kafka client: %w", err)
 	}
+
 	stranger := func(server string, other bool) (*kgo.Client, error) {
 		cfg := cfg
 		cfg.SASL = SASLConfig{}
 		cfg.BootstrapServers = []string{server}
+
 		if other {
 			cfg.TLS = TLSConfig{Enabled: !cfg.TLS.Enabled, InsecureSkipVerify: true} // it is told no secret
 		}
+
 		opts, err := options(cfg, log, o)
 		if err != nil {
 			return nil, err
 		}
+
 		return kgo.NewClient(opts...)
 	}
+
 	c := &Client{
 		cl: cl, admin: kadm.NewClient(cl), asides: map[kmsg.Key]*aside{}, opts: opts, timeout: cfg.RequestTimeout, dialTimeout: cfg.DialTimeout,
 		dialer: o.Dialer, stranger: stranger, versions: map[int32]brokerVersions{},
 	}
+
 	for _, key := range asideKeys {
 		a, err := newAside(opts)
 		if err != nil {
 			c.Close()
 			return nil, fmt.Errorf("kafka client: %w", err)
 		}
+
 		c.asides[key] = a
 	}
+
 	return c, nil
 }
 
@@ -127,6 +138,7 @@ func options(cfg Config, log *slog.Logger, o Options) ([]kgo.Opt, error) {
 		kgo.WithLogger(kgoLog{log}),
 		kgo.WithHooks(o.Hooks...),
 	}
+
 	switch {
 	case o.Dialer != nil:
 		opts = append(opts, kgo.Dialer(o.Dialer))
@@ -137,6 +149,7 @@ func options(cfg Config, log *slog.Logger, o Options) ([]kgo.Opt, error) {
 		}
 		opts = append(opts, kgo.Dialer(cfg.TLS.newDialer(cfg.DialTimeout, settings)))
 	}
+
 	if cfg.SASL.Mechanism != "" {
 		m, err := cfg.SASL.mechanism(cfg.followSASL(log))
 		if err != nil {
@@ -144,6 +157,7 @@ func options(cfg Config, log *slog.Logger, o Options) ([]kgo.Opt, error) {
 		}
 		opts = append(opts, kgo.SASL(m))
 	}
+
 	return opts, nil
 }
 
@@ -178,9 +192,11 @@ func (c *Client) pickClient(ctx context.Context, key kmsg.Key, broker int32) (*k
 	if aside == nil {
 		return c.cl, nil
 	}
+
 	if err := aside.meetBrokers(ctx, c.timeout); err != nil {
 		return nil, fmt.Errorf("%s: %w", key.Name(), err)
 	}
+
 	return aside.cl, nil
 }
 
@@ -202,9 +218,11 @@ func (c *Client) send(ctx context.Context, broker int32, req kmsg.Request) (kmsg
 	} else {
 		resp, err = cl.Broker(int(broker)).RetriableRequest(ctx, req)
 	}
+
 	if err != nil {
 		return nil, explainFailure(ctx, key, err)
 	}
+
 	return resp, nil
 }
 
@@ -218,6 +236,7 @@ func explainFailure(ctx context.Context, key kmsg.Key, err error) error {
 	if strings.Contains(err.Error(), "response exceeds BrokerMaxReadBytes") { // the client exports no such error
 		err = fmt.Errorf("%w: %w", ErrTooLarge, err)
 	}
+
 	return fmt.Errorf("%s: %w", key.Name(), err)
 }
 
@@ -237,10 +256,12 @@ func ask[R kmsg.Response](ctx context.Context, c *Client, broker int32, req kmsg
 	if err != nil {
 		return zero, err
 	}
+
 	typed, ok := resp.(R)
 	if !ok {
 		return zero, fmt.Errorf("%s: unexpected answer %T", kmsg.NameForKey(req.Key()), resp)
 	}
+
 	return typed, nil
 }
 

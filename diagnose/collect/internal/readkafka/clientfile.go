@@ -38,33 +38,40 @@ func readClientFile(name string) (*clientFile, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	f := &clientFile{name: name, librdkafka: librdkafkaKey.Match(data) && !javaKey.Match(data), entries: map[string]properties.Entry{}, taken: map[string]bool{}}
 	parse := properties.ParseJava
 	if f.librdkafka {
 		parse = properties.ParsePlain // a backslash in a password is no escape there
 	}
+
 	entries, err := parse(data)
 	if err != nil {
 		return nil, fmt.Errorf("%s:%w", name, err)
 	}
+
 	if properties.HasBlocks(entries) {
 		return nil, fmt.Errorf("%s: is a JAAS or HOCON file: name a client.properties, with security.protocol, sasl.mechanism and the login module as sasl.jaas.config", name)
 	}
 	if len(entries) > 0 && !slices.ContainsFunc(entries, func(e properties.Entry) bool { return dottedKey.MatchString(e.Key) }) {
 		return nil, fmt.Errorf("%s: holds no Kafka client property, such as security.protocol=SASL_SSL", name)
 	}
+
 	for _, e := range entries {
 		// The key is cut at the character: a value may have been read into it.
 		if key := properties.CutInvisible(e.Key); key != e.Key && securityKey.MatchString(key) {
 			f.refuse(properties.Entry{Key: key, Line: e.Line}, e.DescribeInvisible()+": retype the line")
 			continue
 		}
+
 		e.Value = strings.TrimSpace(e.Value)
 		if before, ok := f.entries[e.Key]; ok && before.Section != e.Section && before.Value != e.Value && securityKey.MatchString(e.Key) {
 			f.refuse(e, "differs between sections: keep one section")
 		}
+
 		f.entries[e.Key] = e
 	}
+
 	return f, nil
 }
 
@@ -77,6 +84,7 @@ func (f *clientFile) take(keys ...string) properties.Entry {
 			return e
 		}
 	}
+
 	return properties.Entry{Key: keys[0], Line: f.entries[keys[0]].Line}
 }
 
@@ -124,6 +132,7 @@ func (f *clientFile) warnOfUnused() {
 	if !f.taken["security.protocol"] {
 		why = "has no effect, as security.protocol is not set"
 	}
+
 	for _, e := range slices.SortedFunc(maps.Values(f.entries), func(a, b properties.Entry) int { return cmp.Compare(a.Line, b.Line) }) {
 		if !f.taken[e.Key] && e.Value != "" && securityKey.MatchString(e.Key) {
 			f.warn(e, why)
@@ -151,15 +160,18 @@ func (f *clientFile) expandVariables(e properties.Entry) string {
 			f.warn(e, "its ${…} is taken as text, as config.providers doesn't declare that provider")
 			return text
 		}
+
 		f.taken[class.Key] = true
 		value, err := lookUpVariable(class.Value, f.findFile(m[2]), m[3])
 		if err == nil && value == "" {
 			err = errors.New("is not set")
 		}
+
 		if err != nil {
 			f.refuse(e, text+": "+err.Error())
 			return text
 		}
+
 		return value
 	})
 }
@@ -176,13 +188,16 @@ func lookUpVariable(class, path, key string) (value string, err error) {
 		if err != nil {
 			return "", err
 		}
+
 		entries, err := properties.ParseJava(data)
 		for _, e := range entries {
 			if e.Key == key {
 				value = strings.TrimSpace(e.Value)
 			}
 		}
+
 		return value, err
 	}
+
 	return "", errors.New("only Kafka's file, directory and environment config.providers are supported")
 }

@@ -36,6 +36,7 @@ func (f *clientFile) takeSASL() SASLConfig {
 	if s.Mechanism == "" {
 		return s
 	}
+
 	f.refuseKeys("sasl.login.class")
 	entry := f.take("sasl.jaas.config")
 	module, options, err := parseJAAS(entry.Value)
@@ -43,10 +44,12 @@ func (f *clientFile) takeSASL() SASLConfig {
 		f.refuse(entry, err.Error())
 		return s
 	}
+
 	if module != "" && !loginModule.MatchString(module) {
 		f.refuse(entry, "only Kafka's PlainLoginModule, ScramLoginModule and OAuthBearerLoginModule, and MSK's IAMLoginModule are supported")
 		return s
 	}
+
 	switch s.Mechanism {
 	case mechOAuth:
 		s.OAuth = f.takeOAuth(options)
@@ -61,14 +64,17 @@ func (f *clientFile) takeSASL() SASLConfig {
 		if module == "" {
 			s.Username, s.Password = f.take("sasl.username").Value, Secret(f.take("sasl.password").Value)
 		}
+
 		s.delegationToken = s.Mechanism != mechPlain && strings.EqualFold(options.take("tokenauth"), "true")
 		if s.Username == "" || s.Password == "" {
 			f.refuse(entry, "needs username and password, or else sasl.username and sasl.password; a JAAS file in KAFKA_OPTS is not read")
 		}
+
 		if unfinishedLogin.MatchString(s.Username) || unfinishedLogin.MatchString(s.Password.Reveal()) {
 			f.warn(f.take("sasl.jaas.config", "sasl.password"), "the username or password is a placeholder, or is in typographic quotes; it is sent as it is")
 		}
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(options)) {
 		switch {
 		case harmlessOption.MatchString(name):
@@ -79,6 +85,7 @@ func (f *clientFile) takeSASL() SASLConfig {
 			f.refuse(entry, "option "+name+" is not supported with "+s.Mechanism)
 		}
 	}
+
 	return s
 }
 
@@ -90,6 +97,7 @@ func (f *clientFile) takeMechanism() string {
 		f.refuse(e, "must be one of "+strings.Join(mechanisms, ", ")+"; Kerberos (GSSAPI, Kafka's default) is not supported")
 		return ""
 	}
+
 	for _, key := range []string{"sasl.login.callback.handler.class", "sasl.client.callback.handler.class"} {
 		switch e := f.take(key); {
 		case e.Value == "", handlers[e.Value] == mechanism:
@@ -103,6 +111,7 @@ func (f *clientFile) takeMechanism() string {
 			return ""
 		}
 	}
+
 	return mechanism
 }
 
@@ -122,26 +131,31 @@ func (f *clientFile) takeOAuth(options jaasOptions) OAuthConfig {
 		CAFile:       f.findFile(cmp.Or(f.take("https.ca.location").Value, options.take("ssl.truststore.location", "oauth.ssl.truststore.location"))),
 		Extensions:   map[string]string{},
 	}
+
 	options.take("ssl.truststore.type", "oauth.ssl.truststore.type") // the content tells
 	if password := options.take("ssl.truststore.password", "oauth.ssl.truststore.password"); o.CAFile != "" {
 		var err error
 		o.roots, err = openStore(o.CAFile).readRoots(Secret(password))
 		f.refuseStore(f.take("https.ca.location", "sasl.jaas.config"), err, "its option ssl.truststore.password")
 	}
+
 	for _, pair := range splitList(f.take(p + "extensions").Value) {
 		name, value, _ := strings.Cut(pair, "=")
 		o.Extensions[name] = value
 	}
+
 	for option := range options {
 		if name, ok := strings.CutPrefix(option, "extension_"); ok {
 			o.Extensions[name] = options.take(option)
 		}
 	}
+
 	if path, ok := strings.CutPrefix(o.TokenURL, "file:"); ok {
 		o.TokenURL, o.TokenFile = "", f.findFile(strings.TrimPrefix(path, "//"))
 	}
 	if len(o.check()) > 0 {
 		f.refuse(endpoint, "OAUTHBEARER needs an https URL with a client id and secret, or the file: URL of a token")
 	}
+
 	return o
 }

@@ -22,12 +22,15 @@ func (f *clientFile) takeTLS() TLSConfig {
 	f.takeChoice("ssl.trustmanager.algorithm", "SunX509", "PKIX")
 	names := f.takeChoice("ssl.endpoint.identification.algorithm", "https", "none")
 	t.loaded.skipHostname = names.Line > 0 && !strings.EqualFold(names.Value, "https")
+
 	if verify, err := strconv.ParseBool(f.takeChoice("enable.ssl.certificate.verification", "true", "false", "1", "0").Value); err == nil {
 		t.InsecureSkipVerify = !verify
 	}
+
 	f.takeRoots(t.loaded)
 	f.takeIdentity(t.loaded)
 	f.takeVersions(t.loaded)
+
 	return t
 }
 
@@ -58,6 +61,7 @@ func (f *clientFile) takeIdentity(s *tlsSettings) {
 		}
 		return
 	}
+
 	keys := f.openStore(key)
 	certs := f.openStore(chain)
 	passwords := keystore.Passwords{Store: Secret(f.take("ssl.keystore.password").Value), Key: Secret(f.take("ssl.key.password").Value)}
@@ -84,6 +88,7 @@ func (f *clientFile) openStore(e properties.Entry) store {
 	if e.Value == "" {
 		return nil
 	}
+
 	path := f.findFile(e.Value)
 	switch info, err := os.Stat(path); {
 	case !strings.HasSuffix(e.Key, ".location"), err != nil && (len(e.Value) > maxPath || strings.Contains(e.Value, "-----")):
@@ -91,6 +96,7 @@ func (f *clientFile) openStore(e properties.Entry) store {
 	case e.Key == "ssl.ca.location" && err == nil && info.IsDir():
 		return func() ([]byte, error) { return readHashedDirectory(path) }
 	}
+
 	return openStore(path)
 }
 
@@ -113,21 +119,25 @@ func (f *clientFile) takeVersions(s *tlsSettings) {
 			f.refuse(e, why)
 		}
 	}
+
 	if strings.EqualFold(f.takeChoice("ssl.protocol", "TLS", "SSL", "TLSv1.2", "TLSv1.3").Value, "TLSv1.2") {
 		versions = versions[:1]
 	}
+
 	enabled := f.take("ssl.enabled.protocols")
 	keep(enabled, "must allow TLSv1.2 or TLSv1.3, up to ssl.protocol", func(v uint16) bool {
 		return strings.Contains(enabled.Value, strings.Replace(tls.VersionName(v), " ", "v", 1))
 	})
 	suites := f.take("ssl.cipher.suites")
 	var covered []uint16
+
 	for _, suite := range tls.CipherSuites() {
 		if slices.Contains(splitList(suites.Value), suite.Name) {
 			s.cipherSuites = append(s.cipherSuites, suite.ID)
 			covered = append(covered, suite.SupportedVersions...)
 		}
 	}
+
 	keep(suites, "names no supported suite for the enabled protocols; use IANA names such as TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
 		func(v uint16) bool { return slices.Contains(covered, v) })
 	s.minVersion, s.maxVersion = slices.Min(versions), slices.Max(versions)

@@ -98,40 +98,49 @@ type clockEstimate struct {
 func (e *clockEstimate) add(broker int32, b clockBounds) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	if e.rounds == nil {
 		e.rounds = map[int32][]clockBounds{}
 	}
+
 	rounds := e.rounds[broker]
 	if n := len(rounds); n > 0 && b.at.Sub(rounds[n-1].at).Abs() < clockRound {
 		rounds[n-1] = rounds[n-1].intersect(b)
 	} else {
 		e.rounds[broker] = append(rounds[max(0, n-clockRounds+1):], b)
 	}
+
 	var others []time.Duration
 	voters := 0
 	for _, rounds := range e.rounds {
 		if b.at.Sub(rounds[len(rounds)-1].at).Abs() > clockVotes {
 			continue
 		}
+
 		voters++
 		if len(rounds) < clockRounds || slices.ContainsFunc(rounds, func(r clockBounds) bool { return r.allows(e.ahead) }) {
 			continue
 		}
+
 		all := rounds[0]
 		for _, r := range rounds[1:] {
 			all = all.intersect(r)
 		}
+
 		if !all.allows(e.ahead) {
 			others = append(others, all.guess())
 		}
 	}
+
 	if 2*len(others) <= voters {
 		return
 	}
+
 	// The median of all voters, so that clocks which are wrong in both directions move nothing.
 	for len(others) < voters {
 		others = append(others, e.ahead)
 	}
+
 	slices.Sort(others)
 	e.ahead = min(max(e.ahead, others[(voters-1)/2]), others[voters/2])
 }

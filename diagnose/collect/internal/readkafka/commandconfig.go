@@ -16,19 +16,24 @@ func (c Config) Resolve() (Config, error) {
 		if c.TLS != (TLSConfig{}) || c.SASL.Mechanism != "" || c.SASL.Username != "" {
 			return c, errors.New("command_config: replaces the tls and sasl blocks; leave them out")
 		}
+
 		read, errs := c.readCommandConfig()
 		for i, err := range errs {
 			errs[i] = fmt.Errorf("command_config: %w", err)
 		}
+
 		if len(errs) > 0 {
 			return c, errors.Join(errs...)
 		}
+
 		c = read
 	}
+
 	servers, err := c.splitServers()
 	if err == nil {
 		c.BootstrapServers = servers
 	}
+
 	return c, err
 }
 
@@ -60,9 +65,11 @@ func (c Config) readCommandConfig() (Config, []error) {
 	if err != nil {
 		return c, []error{err}
 	}
+
 	if len(c.BootstrapServers) == 0 {
 		c.BootstrapServers = strings.Fields(f.take("bootstrap.servers", "metadata.broker.list").Value)
 	}
+
 	c.ClientID = cmp.Or(c.ClientID, f.take("client.id").Value)
 	switch protocol := f.take("security.protocol"); strings.ToUpper(protocol.Value) {
 	case "", "PLAINTEXT":
@@ -75,9 +82,11 @@ func (c Config) readCommandConfig() (Config, []error) {
 	default:
 		f.refuse(protocol, "must be PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL")
 	}
+
 	f.warnOfUnused()
 	info, err := os.Stat(c.CommandConfig)
 	c.origin = &origin{warnings: f.warnings, fitsTools: !f.librdkafka && err == nil && info.Mode().IsRegular()}
+
 	return c, f.errs
 }
 
@@ -95,7 +104,9 @@ func (c Config) splitServers() (servers []string, err error) {
 		case strings.HasSuffix(strings.ToUpper(prefix), "SSL://") && !c.TLS.Enabled:
 			return nil, fmt.Errorf("bootstrap_servers: %s needs TLS: set security.protocol in a file for --command-config, or tls.enabled in the configuration", server)
 		}
+
 		servers = append(servers, strings.TrimSuffix(server[len(prefix):], "/"))
 	}
+
 	return servers, nil
 }

@@ -118,6 +118,7 @@ func (c Config) withDefaults() Config {
 	if c.RequestTimeout <= 0 {
 		c.RequestTimeout = 4 * time.Second
 	}
+
 	c.SASL.Mechanism = strings.ToUpper(strings.TrimSpace(c.SASL.Mechanism))
 	return c
 }
@@ -128,27 +129,33 @@ func (c Config) Validate() error {
 	if err != nil {
 		return err
 	}
+
 	c = c.withDefaults()
 	var errs []error
 	if c.SASL.Mechanism == MechanismIAM && !c.TLS.Enabled {
 		errs = append(errs, errors.New("sasl: AWS_MSK_IAM needs TLS: set tls.enabled, or security.protocol=SASL_SSL"))
 	}
+
 	if c.SASL.Mechanism != MechanismIAM && c.SASL.AWS != (awsauth.Config{}) {
 		errs = append(errs, errors.New("sasl.aws: needs mechanism AWS_MSK_IAM"))
 	}
 	if len(c.BootstrapServers) == 0 {
 		errs = append(errs, errors.New("bootstrap_servers is empty: give at least one host:port"))
 	}
+
 	for i, s := range c.BootstrapServers {
 		if err := checkHostPort(s); err != nil {
 			errs = append(errs, fmt.Errorf("bootstrap_servers[%d]: %w", i, err))
 		}
 	}
+
 	if c.RequestTimeout+time.Second > 15*time.Minute { // franz-go's bound, which it words without the key
 		errs = append(errs, fmt.Errorf("request_timeout: %s is too long: give less than 15m", c.RequestTimeout))
 	}
+
 	errs = append(errs, c.TLS.check()...)
 	errs = append(errs, c.SASL.check()...)
+
 	return errors.Join(errs...)
 }
 
@@ -157,9 +164,11 @@ func checkHostPort(s string) error {
 	if err != nil || host == "" {
 		return fmt.Errorf("%q is not host:port", s)
 	}
+
 	if n, err := strconv.Atoi(port); err != nil || n < 1 || n > 65535 {
 		return fmt.Errorf("%q: the port must be 1 to 65535", s)
 	}
+
 	return nil
 }
 
@@ -168,9 +177,11 @@ func (t TLSConfig) check() []error {
 	if !t.Enabled && (t.CAFile != "" || t.CertFile != "" || t.KeyFile != "") {
 		errs = append(errs, errors.New("tls: files are given but enabled is false"))
 	}
+
 	if (t.CertFile == "") != (t.KeyFile == "") {
 		errs = append(errs, errors.New("tls: cert_file and key_file belong together"))
 	}
+
 	return errs
 }
 
@@ -183,13 +194,16 @@ func (s SASLConfig) check() []error {
 		if s.Username == "" {
 			errs = append(errs, errors.New("sasl: username is missing"))
 		}
+
 		if err := s.password().check(); err != nil {
 			errs = append(errs, fmt.Errorf("sasl: %w", err))
 		}
+
 		return errs
 	case mechOAuth:
 		return s.OAuth.check()
 	}
+
 	return []error{fmt.Errorf("sasl: mechanism %q is not known: use one of %s", s.Mechanism, strings.Join(mechanisms, ", "))}
 }
 
@@ -204,16 +218,19 @@ func (o OAuthConfig) check() []error {
 	if o.TokenFile != "" {
 		return nil
 	}
+
 	var errs []error
 	if u, err := url.Parse(o.TokenURL); err != nil || u.Host == "" || (u.Scheme != "https" && (u.Scheme != "http" || !thisMachine(u.Hostname()))) {
 		errs = append(errs, errors.New("sasl.oauth: token_url must be https"))
 	}
+
 	if o.ClientID == "" {
 		errs = append(errs, errors.New("sasl.oauth: client_id is missing"))
 	}
 	if err := o.secret().check(); err != nil {
 		errs = append(errs, fmt.Errorf("sasl.oauth: %w", err))
 	}
+
 	return errs
 }
 

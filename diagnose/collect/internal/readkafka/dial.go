@@ -14,14 +14,17 @@ import (
 func (c *Client) Dial(ctx context.Context, address string) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
+
 	dial := c.dialer
 	if dial == nil {
 		dial = new(net.Dialer).DialContext
 	}
+
 	conn, err := dial(ctx, "tcp", address)
 	if err != nil {
 		return err
 	}
+
 	return conn.Close()
 }
 
@@ -33,11 +36,14 @@ func (c *Client) AskAnew(ctx context.Context, broker int32, address string) erro
 		return err
 	}
 	defer cl.Close()
+
 	ctx, cancel := context.WithTimeoutCause(ctx, c.dialTimeout, ErrTimeout)
 	defer cancel()
+
 	_, err = cl.SeedBrokers()[0].Request(ctx, brokerConfigsRequest(broker, []string{"broker.id"}))
 	if cause := context.Cause(ctx); err != nil && cause != nil {
 		return cause
 	}
+
 	return err
 }

@@ -41,15 +41,18 @@ func (c *Client) Fetch(ctx context.Context, s FetchSpec) ([]Fetched, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if err := codeErr(resp.ErrorCode); err != nil {
 		return nil, fmt.Errorf("Fetch: %w", err)
 	}
+
 	var out []Fetched
 	for _, t := range resp.Topics {
 		for i := range t.Partitions {
 			out = append(out, s.decode(&t.Partitions[i]))
 		}
 	}
+
 	return out, nil
 }
 
@@ -59,12 +62,14 @@ func (s FetchSpec) request() *kmsg.FetchRequest {
 	req.MaxWaitMillis = 0
 	req.MinBytes = 0
 	req.MaxBytes = s.MaxBytes
+
 	// Id 0 with epoch -1 is a fetch without a session (KIP-227).
 	req.SessionID = 0
 	req.SessionEpoch = -1
 	t := kmsg.NewFetchRequestTopic()
 	t.Topic = s.Topic
 	t.TopicID = s.TopicID
+
 	for _, p := range slices.Sorted(maps.Keys(s.Offsets)) {
 		fp := kmsg.NewFetchRequestTopicPartition()
 		fp.Partition = p
@@ -75,6 +80,7 @@ func (s FetchSpec) request() *kmsg.FetchRequest {
 		fp.LogStartOffset = -1
 		t.Partitions = append(t.Partitions, fp)
 	}
+
 	req.Topics = append(req.Topics, t)
 	return req
 }
@@ -84,10 +90,12 @@ func (s FetchSpec) decode(p *kmsg.FetchResponseTopicPartition) Fetched {
 		Next: s.Offsets[p.Partition], Start: p.LogStartOffset,
 		Bytes: len(p.RecordBatches),
 	}
+
 	if err := codeErr(p.ErrorCode); err != nil {
 		f.Err = fmt.Errorf("Fetch: %w", err)
 		return f
 	}
+
 	f.split(p.RecordBatches)
 	return f
 }

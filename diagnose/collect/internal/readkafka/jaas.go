@@ -35,10 +35,12 @@ func parseJAAS(text string) (module string, options jaasOptions, err error) {
 	if text == "" {
 		return "", nil, nil
 	}
+
 	m := jaasModule.FindStringSubmatch(text)
 	if m == nil {
 		return "", nil, errJAAS
 	}
+
 	module = m[1]
 	options = jaasOptions{}
 	for text = text[len(m[0]):]; !jaasEnd.MatchString(text); text = text[len(m[0]):] {
@@ -47,6 +49,7 @@ func parseJAAS(text string) (module string, options jaasOptions, err error) {
 		}
 		options[m[1]] = jaasEscape.ReplaceAllStringFunc(m[2]+m[3], unescapeJAAS) + m[4]
 	}
+
 	return module, options, nil
 }
 

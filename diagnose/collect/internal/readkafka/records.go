@@ -46,10 +46,12 @@ func (f *Fetched) split(b []byte) {
 		if size <= magicAt || size > len(b) {
 			return
 		}
+
 		last := int64(binary.BigEndian.Uint64(b))
 		if b[magicAt] == 2 && size >= recordsAt {
 			last += int64(binary.BigEndian.Uint32(b[lastDeltaAt:]))
 		}
+
 		f.batches = append(f.batches, b[:size])
 		f.Next = max(f.Next, last+1)
 		b = b[size:]
@@ -64,16 +66,19 @@ func (f Fetched) Visit(from, to int64, visit func(*Record)) error {
 			visit(r)
 		}
 	}
+
 	var r Record
 	for _, b := range f.batches {
 		read := visitBatch
 		if b[magicAt] != 2 {
 			read = visitMessageSet
 		}
+
 		if err := read(b, &r, within); err != nil {
 			return fmt.Errorf("decoding the record batch at offset %d: %w", binary.BigEndian.Uint64(b), err)
 		}
 	}
+
 	return nil
 }
 
@@ -82,29 +87,36 @@ func visitBatch(raw []byte, r *Record, visit func(*Record)) (err error) {
 	if b.UnsafeReadFrom(raw) != nil || uint32(b.CRC) != crc32.Checksum(raw[attributesAt:], castagnoli) {
 		return errCorrupt
 	}
+
 	rest := b.Records
 	if codec := kgo.CompressionCodecType(b.Attributes & codecMask); codec != kgo.CodecNone {
 		if rest, err = decompressor.Decompress(rest, codec); err != nil {
 			return err
 		}
 	}
+
 	*r = Record{At: time.UnixMilli(b.MaxTimestamp), Producer: b.ProducerID, LeaderEpoch: b.PartitionLeaderEpoch,
 		Transactional: b.Attributes&transactionalFlag != 0, Control: b.Attributes&controlFlag != 0}
 	var rec kmsg.Record
+
 	for range b.NumRecords {
 		size, n := binary.Varint(rest)
 		if n <= 0 || size < 0 || size > int64(len(rest)-n) || rec.UnsafeReadFrom(rest[:n+int(size)]) != nil {
 			return errCorrupt
 		}
+
 		rest = rest[n+int(size):]
 		r.Offset = b.FirstOffset + int64(rec.OffsetDelta)
 		r.Key = rec.Key
 		r.Value = rec.Value
+
 		if b.Attributes&appendTimeFlag == 0 {
 			r.At = time.UnixMilli(b.FirstTimestamp + rec.TimestampDelta64)
 		}
+
 		visit(r)
 	}
+
 	return nil
 }
 

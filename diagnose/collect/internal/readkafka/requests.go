@@ -30,15 +30,18 @@ func (c *Client) Metadata(ctx context.Context, topics []string) (resp *kmsg.Meta
 			req.Topics = append(req.Topics, t)
 		}
 	}
+
 	if (topics == nil || len(topics) > fewTopics) && !c.fewPartitions.Load() {
 		resp, err = c.askMetadataOnce(ctx, req)
 	} else {
 		any3 := []int32{anyBroker, anyBroker, anyBroker}
 		resp, err = hedge[*kmsg.MetadataResponse](ctx, c, any3, c.timeout, func() kmsg.Request { r := *req; return &r })
 	}
+
 	if topics == nil && err == nil {
 		c.notePartitions(resp)
 	}
+
 	return resp, err
 }
 
@@ -48,10 +51,12 @@ func (c *Client) ListBrokers(ctx context.Context, broker int32) ([]int32, error)
 	if err != nil {
 		return nil, err
 	}
+
 	ids := make([]int32, len(resp.Brokers))
 	for i, b := range resp.Brokers {
 		ids[i] = b.NodeID
 	}
+
 	return ids, nil
 }
 
@@ -70,13 +75,16 @@ func race[R any](ctx context.Context, key kmsg.Key, most int, within time.Durati
 	var none R
 	ctx, cancel := context.WithTimeoutCause(ctx, within, ErrTimeout)
 	defer cancel()
+
 	type result struct {
 		resp R
 		err  error
 	}
+
 	results := make(chan result, most)
 	timer := time.NewTimer(0)
 	defer timer.Stop()
+
 	last := errors.New("no broker to ask")
 	for asked, done := 0, 0; done < most; {
 		select {
@@ -87,6 +95,7 @@ func race[R any](ctx context.Context, key kmsg.Key, most int, within time.Durati
 				resp, err := try(ctx, n)
 				results <- result{resp, err}
 			}()
+
 			if asked < most {
 				timer.Reset(patience(within))
 			}
@@ -96,6 +105,7 @@ func race[R any](ctx context.Context, key kmsg.Key, most int, within time.Durati
 			if r.err == nil {
 				return r.resp, nil
 			}
+
 			done = done + 1
 			last = r.err
 			if asked < most {
@@ -103,6 +113,7 @@ func race[R any](ctx context.Context, key kmsg.Key, most int, within time.Durati
 			}
 		}
 	}
+
 	return none, last
 }
 
@@ -111,13 +122,16 @@ func race[R any](ctx context.Context, key kmsg.Key, most int, within time.Durati
 func (c *Client) Bootstrap(ctx context.Context) []error {
 	ctx, cancel := context.WithTimeoutCause(ctx, c.dialTimeout, ErrTimeout)
 	defer cancel()
+
 	seeds := c.cl.SeedBrokers()
 	out := make([]error, len(seeds))
 	var wg sync.WaitGroup
+
 	for i, seed := range seeds {
 		wg.Go(func() {
 			req := kmsg.NewPtrMetadataRequest()
 			req.Topics = []kmsg.MetadataRequestTopic{}
+
 			// A connection that has just died says less than a new one: try twice.
 			_, out[i] = seed.RetriableRequest(ctx, req)
 			if cause := context.Cause(ctx); out[i] != nil && cause != nil {
@@ -125,6 +139,7 @@ func (c *Client) Bootstrap(ctx context.Context) []error {
 			}
 		})
 	}
+
 	wg.Wait()
 	return out
 }
@@ -138,18 +153,22 @@ func (c *Client) Hello(ctx context.Context, server string, other bool) (mechanis
 		return nil, err
 	}
 	defer cl.Close()
+
 	ctx, cancel := context.WithTimeoutCause(ctx, c.dialTimeout, ErrTimeout)
 	defer cancel()
+
 	req := kmsg.NewPtrSASLHandshakeRequest()
 	req.Mechanism = "NONE" // there is none of this name, so that the answer lists them
 	resp, err := cl.SeedBrokers()[0].Request(ctx, req)
 	if err != nil {
 		return nil, err
 	}
+
 	hello, ok := resp.(*kmsg.SASLHandshakeResponse)
 	if !ok || hello.ErrorCode == kerr.IllegalSaslState.Code {
 		return nil, nil // a listener without SASL
 	}
+
 	return hello.SupportedMechanisms, nil
 }
 
@@ -159,9 +178,11 @@ func (c *Client) MaxVersions(ctx context.Context, broker int32, now time.Time) (
 	c.mu.Lock()
 	known, ok := c.versions[broker]
 	c.mu.Unlock()
+
 	if ok && now.Sub(known.at) < versionsAge {
 		return known.max, nil
 	}
+
 	req := kmsg.NewPtrApiVersionsRequest()
 	req.ClientSoftwareName = softwareName
 	req.ClientSoftwareVersion = "1"
@@ -169,16 +190,20 @@ func (c *Client) MaxVersions(ctx context.Context, broker int32, now time.Time) (
 	if err != nil {
 		return nil, err
 	}
+
 	if err := codeErr(resp.ErrorCode); err != nil {
 		return nil, err
 	}
+
 	max := make(map[int16]int16, len(resp.ApiKeys))
 	for _, k := range resp.ApiKeys {
 		max[k.ApiKey] = k.MaxVersion
 	}
+
 	c.mu.Lock()
 	c.versions[broker] = brokerVersions{at: now, max: max}
 	c.mu.Unlock()
+
 	return max, nil
 }
 
@@ -249,6 +274,7 @@ func (c *Client) OffsetFetch(ctx context.Context, broker int32, groups []string)
 		rg.MemberEpoch = -1
 		req.Groups = append(req.Groups, rg)
 	}
+
 	return ask[*kmsg.OffsetFetchResponse](ctx, c, broker, req)
 }
 
@@ -299,6 +325,7 @@ func (c *Client) offsets(ctx context.Context, broker int32, parts map[string][]i
 	req.ReplicaID = -1
 	req.IsolationLevel = isolation
 	ahead := c.Ahead()
+
 	for _, topic := range slices.Sorted(maps.Keys(parts)) {
 		t := kmsg.NewListOffsetsRequestTopic()
 		t.Topic = topic
@@ -307,17 +334,21 @@ func (c *Client) offsets(ctx context.Context, broker int32, parts map[string][]i
 			tp.Partition, tp.Timestamp, tp.CurrentLeaderEpoch = p, shift(at(topic, p), ahead), -1
 			t.Partitions = append(t.Partitions, tp)
 		}
+
 		req.Topics = append(req.Topics, t)
 	}
+
 	resp, err := ask[*kmsg.ListOffsetsResponse](ctx, c, broker, req)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, t := range resp.Topics {
 		for i, p := range t.Partitions {
 			t.Partitions[i].Timestamp = shift(p.Timestamp, -ahead)
 		}
 	}
+
 	return resp, nil
 }
 
@@ -327,23 +358,28 @@ func (c *Client) Transactions(ctx context.Context, broker int32, producers []int
 	list := kmsg.NewPtrListTransactionsRequest()
 	list.ProducerIDFilters = producers
 	listed, err := ask[*kmsg.ListTransactionsResponse](ctx, c, broker, list)
+
 	if err == nil {
 		err = codeErr(listed.ErrorCode)
 	}
 	if err != nil || len(listed.TransactionStates) == 0 {
 		return nil, err
 	}
+
 	req := kmsg.NewPtrDescribeTransactionsRequest()
 	for _, t := range listed.TransactionStates {
 		req.TransactionalIDs = append(req.TransactionalIDs, t.TransactionalID)
 	}
+
 	resp, err := ask[*kmsg.DescribeTransactionsResponse](ctx, c, broker, req)
 	if err != nil {
 		return nil, err
 	}
+
 	for i, s := range resp.TransactionStates {
 		resp.TransactionStates[i].StartTimestamp = shift(s.StartTimestamp, -c.Ahead())
 	}
+
 	return resp.TransactionStates, nil
 }
 
@@ -358,24 +394,29 @@ func (c *Client) Quorum(ctx context.Context, brokers []int32, within time.Durati
 	if err := c.asides[kmsg.DescribeQuorum].meetBrokers(ctx, c.timeout); err != nil { // before the deadline begins
 		return nil, err
 	}
+
 	resp, err := hedge[*kmsg.DescribeQuorumResponse](ctx, c, brokers, within, func() kmsg.Request {
 		req := kmsg.NewPtrDescribeQuorumRequest()
 		t := kmsg.NewDescribeQuorumRequestTopic()
 		t.Topic = metadataTopic
 		t.Partitions = append(t.Partitions, kmsg.NewDescribeQuorumRequestTopicPartition())
 		req.Topics = append(req.Topics, t)
+
 		return req
 	})
+
 	if err != nil {
 		return nil, err
 	}
 	if err := codeErr(resp.ErrorCode); err != nil {
 		return nil, err
 	}
+
 	for _, t := range resp.Topics {
 		for i := range t.Partitions {
 			return &t.Partitions[i], codeErr(t.Partitions[i].ErrorCode)
 		}
 	}
+
 	return nil, errors.New("DescribeQuorum: the answer lacks the partition")
 }

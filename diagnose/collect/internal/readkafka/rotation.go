@@ -31,12 +31,14 @@ func followFile[T any](file string, first T, log *slog.Logger, read func(last T)
 func (r *rotating[T]) load() T {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	fresh, err := r.read(r.last)
 	if err == nil {
 		r.last = fresh
 	} else if !r.failing {
 		r.log.Warn("a file of the Kafka login could not be read again; what it held before is used", "file", r.file, "error", err)
 	}
+
 	r.failing = err != nil
 	return r.last
 }
@@ -48,11 +50,14 @@ func (c Config) followSASL(log *slog.Logger) func() SASLConfig {
 		if err != nil {
 			return last, err
 		}
+
 		s := f.takeSASL()
+
 		// A new provider's secret must not go to the old one.
 		if len(f.errs) == 0 && (s.Mechanism != last.Mechanism || s.OAuth.TokenURL != last.OAuth.TokenURL) {
 			return last, errors.New("another SASL mechanism or token endpoint needs a restart")
 		}
+
 		return s, errors.Join(f.errs...)
 	})
 }
@@ -66,13 +71,16 @@ func (c Config) followTLS(log *slog.Logger) (func() tlsSettings, error) {
 			return s, err
 		}), err
 	}
+
 	return followFile(c.CommandConfig, first, log, func(s tlsSettings) (tlsSettings, error) {
 		f, err := readClientFile(c.CommandConfig)
 		if err != nil {
 			return s, err
 		}
+
 		f.takeRoots(&s)
 		f.takeIdentity(&s)
+
 		return s, errors.Join(f.errs...)
 	}), err
 }

@@ -30,6 +30,7 @@ func (s SASLConfig) mechanism(current func() SASLConfig) (sasl.Mechanism, error)
 		pass, err := s.loadPassword()
 		return scram.Auth{User: s.Username, Pass: pass.Reveal(), IsToken: s.delegationToken}, err
 	}
+
 	switch s.Mechanism {
 	case mechPlain:
 		return plain.Plain(func(context.Context) (plain.Auth, error) {
@@ -46,6 +47,7 @@ func (s SASLConfig) mechanism(current func() SASLConfig) (sasl.Mechanism, error)
 	case MechanismIAM:
 		return newIAMMechanism(s.AWS)
 	}
+
 	return nil, fmt.Errorf("sasl: mechanism %q is not known", s.Mechanism)
 }
 
@@ -54,6 +56,7 @@ func newIAMMechanism(c awsauth.Config) (sasl.Mechanism, error) {
 	if err != nil {
 		return nil, fmt.Errorf("sasl.aws: %w", err)
 	}
+
 	return aws.ManagedStreamingIAM(func(ctx context.Context) (aws.Auth, error) {
 		found, err := provider.Retrieve(ctx)
 		if err != nil {
@@ -75,10 +78,12 @@ func (o OAuthConfig) mechanism(current func() OAuthConfig) (sasl.Mechanism, erro
 	if o.TokenURL == "" {
 		return o.newLogin(o.fromFile), nil
 	}
+
 	cache, err := o.fromEndpoint(current)
 	if err != nil {
 		return nil, err
 	}
+
 	return renewingLogin{o.newLogin(cache.load), cache}, nil
 }
 
@@ -100,22 +105,27 @@ func (o OAuthConfig) fromEndpoint(current func() OAuthConfig) (*tokenCache, erro
 	client := &http.Client{Timeout: 5 * time.Second, CheckRedirect: func(*http.Request, []*http.Request) error {
 		return http.ErrUseLastResponse // the client secret would go along
 	}}
+
 	if o.CAFile != "" && o.roots == nil {
 		var err error
 		if o.roots, err = loadRoots(o.CAFile); err != nil {
 			return nil, fmt.Errorf("sasl.oauth: ca_file: %w", err)
 		}
 	}
+
 	if o.roots != nil {
 		client.Transport = &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: &tls.Config{RootCAs: o.roots, MinVersion: tls.VersionTLS12}}
 	}
+
 	return &tokenCache{fetch: func() (*oauth2.Token, error) {
 		o := current()
 		secret, err := o.secret().load()
 		if err != nil {
 			return nil, err
 		}
+
 		cc := clientcredentials.Config{ClientID: o.ClientID, ClientSecret: secret.Reveal(), TokenURL: o.TokenURL, Scopes: o.Scopes}
+
 		// The token outlives the call that fetched it, so the caller's context
 		// must not be bound to it; the HTTP client has its own timeout.
 		t, err := cc.Token(context.WithValue(context.Background(), oauth2.HTTPClient, client))
@@ -133,5 +143,6 @@ func tokenError(err error) error {
 	case errors.As(err, &re) && re.Response != nil:
 		return fmt.Errorf("the token endpoint answered %d", re.Response.StatusCode)
 	}
+
 	return errors.New("the token endpoint did not answer")
 }

@@ -30,10 +30,12 @@ func (s source) load() (Secret, error) {
 		if err != nil {
 			return "", fmt.Errorf("%s_file: %w", s.field, unwrapPath(err))
 		}
+
 		v := strings.TrimRight(string(b), "\r\n")
 		if v == "" {
 			return "", fmt.Errorf("%s_file is empty", s.field)
 		}
+
 		return Secret(v), nil
 	case s.env != "":
 		v := os.Getenv(s.env)
@@ -42,6 +44,7 @@ func (s source) load() (Secret, error) {
 		}
 		return Secret(v), nil
 	}
+
 	return "", fmt.Errorf("%s_file or %s_env is missing", s.field, s.field)
 }
 
@@ -53,12 +56,14 @@ func (s source) check() error {
 			n++
 		}
 	}
+
 	switch n {
 	case 0:
 		return fmt.Errorf("%s_file or %s_env is missing", s.field, s.field)
 	case 1:
 		return nil
 	}
+
 	return fmt.Errorf("%s_file and %s_env: give only one", s.field, s.field)
 }
 

@@ -34,19 +34,23 @@ func (t TLSConfig) loadSettings() (s tlsSettings, err error) {
 	if t.loaded != nil {
 		return *t.loaded, nil
 	}
+
 	if t.CAFile != "" {
 		if s.roots, err = loadRoots(t.CAFile); err != nil {
 			return s, fmt.Errorf("tls: ca_file: %w", adviseCommandConfig(err))
 		}
 	}
+
 	if t.CertFile != "" {
 		s.loadIdentity = func() (*tls.Certificate, error) {
 			return loadIdentity(openStore(t.KeyFile), openStore(t.CertFile), keystore.Passwords{})
 		}
+
 		if _, err := s.loadIdentity(); err != nil {
 			return s, fmt.Errorf("tls: cert_file and key_file: %w", adviseCommandConfig(err))
 		}
 	}
+
 	return s, nil
 }
 
@@ -89,15 +93,18 @@ func loadIdentity(keys, chain store, p keystore.Passwords) (*tls.Certificate, er
 	if err != nil {
 		return nil, err
 	}
+
 	key, certs, err := keystore.DecodeKey(data, p)
 	if err != nil {
 		return nil, err
 	}
+
 	if chain != nil {
 		if certs, err = chain.readCertificates(""); err != nil {
 			return nil, fmt.Errorf("its certificate: %w", err)
 		}
 	}
+
 	return keystore.BuildChain(key, certs)
 }
 
@@ -117,6 +124,7 @@ func (t TLSConfig) newDialer(timeout time.Duration, current func() tlsSettings) 
 		if err != nil {
 			return nil, err
 		}
+
 		host = cmp.Or(t.ServerName, host)
 		s := current()
 		cfg := &tls.Config{
@@ -132,12 +140,15 @@ func (t TLSConfig) newDialer(timeout time.Duration, current func() tlsSettings) 
 				if err := s.verifyBroker(state.PeerCertificates, host); err != nil {
 					return &tls.CertificateVerificationError{UnverifiedCertificates: state.PeerCertificates, Err: err}
 				}
+
 				return nil
 			},
 		}
+
 		if s.loadIdentity != nil {
 			cfg.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return s.loadIdentity() }
 		}
+
 		return (&tls.Dialer{NetDialer: &net.Dialer{Timeout: timeout}, Config: cfg}).DialContext(ctx, network, address)
 	}
 }
@@ -152,13 +163,16 @@ func (s tlsSettings) verifyBroker(certs []*x509.Certificate, host string) error 
 	for _, cert := range certs[1:] {
 		intermediates.AddCert(cert)
 	}
+
 	chains, err := leaf.Verify(x509.VerifyOptions{Roots: s.roots, Intermediates: intermediates})
 	if err != nil || s.skipHostname {
 		return err
 	}
+
 	constrained := slices.ContainsFunc(chains[0], func(c *x509.Certificate) bool { return len(c.PermittedDNSDomains)+len(c.ExcludedDNSDomains) > 0 })
 	if len(leaf.DNSNames) == 0 && s.roots != nil && !constrained {
 		leaf.DNSNames = []string{leaf.Subject.CommonName}
 	}
+
 	return leaf.VerifyHostname(host)
 }

@@ -32,6 +32,7 @@ type tokenCache struct {
 func (c *tokenCache) load(context.Context) (Secret, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if !time.Now().Before(c.renewAt) {
 		t, err := c.fetch()
 		if err != nil {
@@ -39,6 +40,7 @@ func (c *tokenCache) load(context.Context) (Secret, error) {
 		}
 		c.token, c.fetched, c.renewAt = Secret(t.AccessToken), time.Now(), findExpiry(t).Add(-tokenMargin)
 	}
+
 	return c.token, nil
 }
 
@@ -53,14 +55,17 @@ func findExpiry(t *oauth2.Token) time.Time {
 	if !t.Expiry.IsZero() {
 		return t.Expiry
 	}
+
 	var claims struct {
 		Exp float64 `json:"exp"`
 	}
+
 	if parts := strings.Split(t.AccessToken, "."); len(parts) == 3 {
 		if payload, err := base64.RawURLEncoding.DecodeString(parts[1]); err == nil && json.Unmarshal(payload, &claims) == nil && claims.Exp > 0 {
 			return time.Unix(int64(claims.Exp), 0)
 		}
 	}
+
 	return time.Now().Add(undatedTokenLife)
 }
 

@@ -23,6 +23,7 @@ func (t *Group) Go(f func()) {
 				t.caught.CompareAndSwap(nil, &s)
 			}
 		}()
+
 		f()
 	})
 }

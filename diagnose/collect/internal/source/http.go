@@ -28,10 +28,12 @@ func NewHTTPClient(cfg config.HTTPClientConfig, maxBody int64) (*http.Client, *T
 	if cfg.String() == (config.HTTPClientConfig{}).String() {
 		cfg = config.DefaultHTTPClientConfig
 	}
+
 	rt, err := config.NewRoundTripperFromConfig(cfg, "kafka-oncall")
 	if err != nil {
 		return nil, nil, fmt.Errorf("http_client: %w", err)
 	}
+
 	t := &Transport{next: rt, maxBody: maxBody, Pause: retryPause}
 	return &http.Client{Transport: t, CheckRedirect: func(req *http.Request, via []*http.Request) error {
 		// The transport adds headers with secrets to every request. So nothing may
@@ -41,6 +43,7 @@ func NewHTTPClient(cfg config.HTTPClientConfig, maxBody int64) (*http.Client, *T
 		if !cfg.FollowRedirects || !home || len(via) >= 3 {
 			return http.ErrUseLastResponse
 		}
+
 		return nil
 	}}, t, nil
 }
@@ -73,20 +76,25 @@ func (t *Transport) RoundTrip(req *http.Request) (*http.Response, error) {
 	if err != nil || !worthRetry(resp.StatusCode) {
 		return resp, err
 	}
+
 	pause, ok := t.retryAfter(resp)
 	again, cloned := cloneRequest(req)
 	if !ok || !cloned {
 		return resp, nil
 	}
+
 	timer := time.NewTimer(pause)
 	defer timer.Stop()
+
 	select {
 	case <-req.Context().Done():
 		return resp, nil
 	case <-timer.C:
 	}
+
 	_ = resp.Body.Close() // the first answer is thrown away
 	t.Retries.Add(1)
+
 	return t.once(again)
 }
 
@@ -96,9 +104,11 @@ func (t *Transport) once(req *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if c, ok := req.Context().Value(callKey{}).(*Call); ok {
 		c.Status = resp.StatusCode
 	}
+
 	resp.Body = &boundedBody{ReadCloser: resp.Body, left: t.maxBody, limit: t.maxBody, total: &t.Bytes}
 	return resp, nil
 }
@@ -112,10 +122,12 @@ func (t *Transport) retryAfter(resp *http.Response) (time.Duration, bool) {
 	if h == "" {
 		return t.Pause, true
 	}
+
 	s, err := strconv.Atoi(h)
 	if err != nil || s < 0 {
 		return t.Pause, true // an HTTP date: not worth reading a clock for
 	}
+
 	d := time.Duration(s) * time.Second
 	return d, d <= maxRetryAfter
 }
@@ -125,13 +137,16 @@ func cloneRequest(req *http.Request) (*http.Request, bool) {
 	if req.Body == nil {
 		return again, true
 	}
+
 	if req.GetBody == nil {
 		return nil, false
 	}
+
 	body, err := req.GetBody()
 	if err != nil {
 		return nil, false
 	}
+
 	again.Body = body
 	return again, true
 }
@@ -155,11 +170,14 @@ func (b *boundedBody) Read(p []byte) (int, error) {
 	if int64(len(p)) > b.left+1 {
 		p = p[:b.left+1]
 	}
+
 	n, err := b.ReadCloser.Read(p)
 	b.total.Add(uint64(n))
 	b.left -= int64(n)
+
 	if b.left < 0 {
 		return 0, &BodyTooLargeError{Limit: b.limit}
 	}
+
 	return n, err
 }

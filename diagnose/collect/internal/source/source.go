@@ -24,6 +24,7 @@ func CheckURL(key, text string, mandatory bool) (*url.URL, error) {
 		}
 		return nil, nil
 	}
+
 	u, err := url.Parse(text)
 	switch {
 	case err != nil && !strings.Contains(text, "://"):
@@ -35,5 +36,6 @@ func CheckURL(key, text string, mandatory bool) (*url.URL, error) {
 	case u.User != nil:
 		return nil, fmt.Errorf("%s: must not contain a user or password; use http_client.basic_auth", key)
 	}
+
 	return u, nil
 }

@@ -34,25 +34,31 @@ func (sw *Sweeper) PollAdvances(ctx context.Context, s *Sweep, now func() time.T
 	if deadline, ok := ctx.Deadline(); ok { // the rest is for the sources that follow
 		wait = min(wait, time.Until(deadline)*3/4)
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
+
 	// The sweep of a question about one group holds no other.
 	all := sw.collectBrokers(ctx, s.Answered(), Want{Describe: NoGroup}, now, nil)
 	silent := s.SilentBrokers()
 	lists := choosePolled(all.Brokers, s)
+
 	for len(lists) > 0 {
 		again := sw.fetchCommits(ctx, s.Topology, lists, now)
 		sw.polled.add(again, silent)
 		found, waited := sw.polled.find(s.Topology, silent, now())
+
 		if len(found) == len(silent) || waited {
 			return found
 		}
+
 		select {
 		case <-ctx.Done():
 			return found
 		case <-time.After(CommitPoll):
 		}
 	}
+
 	return nil
 }
 
@@ -62,6 +68,7 @@ func choosePolled(brokers []Coordinator, s *Sweep) map[int32][]Listing {
 	lists := map[int32][]Listing{}
 	var known, others []Listing
 	onSilent := func(c Commit) bool { _, ok := silent[s.Topology.Leader(c.TopicPartition)]; return ok }
+
 	for _, b := range brokers {
 		for _, g := range b.lists {
 			switch swept := s.Groups[g.ID]; {
@@ -73,6 +80,7 @@ func choosePolled(brokers []Coordinator, s *Sweep) map[int32][]Listing {
 			}
 		}
 	}
+
 	for _, groups := range [][]Listing{known, others} {
 		slices.SortFunc(groups, func(a, b Listing) int { return cmp.Compare(a.ID, b.ID) }) // the same ones each time
 		for _, g := range groups {
@@ -81,6 +89,7 @@ func choosePolled(brokers []Coordinator, s *Sweep) map[int32][]Listing {
 			}
 		}
 	}
+
 	return lists
 }
 
@@ -89,16 +98,20 @@ func (sw *Sweeper) fetchCommits(ctx context.Context, topo *cluster.Topology, lis
 	s := &Sweep{At: now(), Topology: topo, Groups: map[string]*Group{}}
 	want := Everything()
 	want.Describe = NoGroup
+
 	for id, groups := range lists {
 		s.Brokers = append(s.Brokers, Coordinator{ID: id, lists: groups})
 	}
+
 	var wg source.Group
 	for i := range s.Brokers {
 		wg.Go(func() { sw.askCoordinator(ctx, &s.Brokers[i], want, now) })
 	}
+
 	wg.Wait()
 	for i := range s.Brokers {
 		s.merge(&s.Brokers[i])
 	}
+
 	return s
 }

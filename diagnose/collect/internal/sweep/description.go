@@ -160,6 +160,7 @@ func (g *Group) takeMembers(d description, mostPartitions int, at time.Time) {
 		if described.hasSubscription {
 			g.subscribe(described.subscription)
 		}
+
 		g.ByPattern = g.ByPattern || described.byPattern
 	}
 
@@ -172,6 +173,7 @@ func listAssigned(assignment []topicPartitions, most int) (kept []diagnose.Topic
 	for _, topic := range assignment {
 		all += len(topic.partitions)
 	}
+
 	if all == 0 {
 		return nil, 0
 	}

@@ -88,14 +88,17 @@ func (g *Group) ListTopics() []string {
 	for _, c := range g.Commits {
 		topics[c.Topic] = true
 	}
+
 	for _, m := range g.Snapshot.Members {
 		for _, tp := range m.Partitions {
 			topics[tp.Topic] = true
 		}
 	}
+
 	for t := range g.Subscribers {
 		topics[t] = true
 	}
+
 	return slices.Sorted(maps.Keys(topics))
 }
 
@@ -125,6 +128,7 @@ func (g *Group) CommittedOffsets() func(diagnose.TopicPartition) int64 {
 	for _, c := range g.Commits {
 		by[c.TopicPartition] = c.Offset
 	}
+
 	return func(tp diagnose.TopicPartition) int64 {
 		if o, ok := by[tp]; ok {
 			return o
@@ -143,6 +147,7 @@ func (g *Group) DescribeSource() string {
 	case ProtocolStreams:
 		return srcStreams
 	}
+
 	return SrcDescribe
 }
 

@@ -45,6 +45,7 @@ func (sw *Sweeper) readSubject(ctx context.Context, g Listing) subjectAnswers {
 			answers.offsets = sw.readCommits(ctx, g.ID)
 		}
 	})
+
 	wg.Wait()
 
 	return answers
@@ -62,6 +63,7 @@ func (sw *Sweeper) describeSubject(ctx context.Context, g Listing) *description 
 		if err != nil {
 			return nil
 		}
+
 		d = convertShareGroup(group)
 		coordinator = group.Coordinator
 	case ProtocolConsumer:
@@ -69,6 +71,7 @@ func (sw *Sweeper) describeSubject(ctx context.Context, g Listing) *description 
 		if err != nil {
 			return nil
 		}
+
 		d = convertConsumerGroup(group)
 		coordinator = group.Coordinator
 	default:
@@ -76,6 +79,7 @@ func (sw *Sweeper) describeSubject(ctx context.Context, g Listing) *description 
 		if err != nil {
 			return nil
 		}
+
 		d = convertClassicGroup(group)
 		coordinator = group.Coordinator
 	}
@@ -86,6 +90,7 @@ func (sw *Sweeper) describeSubject(ctx context.Context, g Listing) *description 
 	if hasMoved || hasFailed || lacksTopicNames(d) {
 		return nil
 	}
+
 	return &d
 }
 
@@ -106,6 +111,7 @@ func (sw *Sweeper) readCommits(ctx context.Context, id string) *groupOffsets {
 	if _, isUnnamed := answer.Fetched[""]; isUnnamed {
 		return nil
 	}
+
 	return new(convertCommits(answer.Fetched))
 }
 
@@ -141,15 +147,19 @@ func convertClassicGroup(in kadm.DescribedGroup) description {
 		member := describedMember{
 			Member: diagnose.Member{ID: m.MemberID, InstanceID: orEmpty(m.InstanceID), ClientID: m.ClientID, Host: m.ClientHost, Epoch: -1},
 		}
+
 		if subscription, isConsumer := m.Join.AsConsumer(); isConsumer {
 			member.subscription = subscription.Topics
 			member.hasSubscription = wasDecoded(subscription)
 		}
+
 		if assignment, isConsumer := m.Assigned.AsConsumer(); isConsumer {
 			member.assignment = listClassicAssignment(assignment)
 		}
+
 		d.members = append(d.members, member)
 	}
+
 	return d
 }
 
@@ -187,6 +197,7 @@ func convertConsumerGroup(in kadm.DescribedConsumerGroup) description {
 			byPattern:       orEmpty(m.SubscribedTopicRegex) != "",
 		})
 	}
+
 	return d
 }
 
@@ -207,6 +218,7 @@ func convertShareGroup(in kadm.DescribedShareGroup) description {
 			subscription:    m.SubscribedTopicNames,
 		})
 	}
+
 	return d
 }
 

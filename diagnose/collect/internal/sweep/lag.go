@@ -22,19 +22,23 @@ func (sw *Sweeper) readLag(ctx context.Context, s *Sweep, now func() time.Time) 
 			wanted[c.TopicPartition] = true
 		}
 	}
+
 	s.EndsAsked = slices.Collect(maps.Keys(wanted))
 	parts := cluster.ByLeader(s.Topology, s.EndsAsked)
 	silent := s.SilentBrokers()
 	sw.polled.add(s, silent)
 	sw.silences.update(s, now())
+
 	for leader := range silent {
 		// It was waited for once already.
 		delete(parts, leader)
 	}
+
 	s.Requests += len(parts)
 	ends, failed := cluster.AskLeaders(ctx, parts, sw.client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	maps.Copy(failed, silent)
 	s.Ends, s.EndsAt = ends, now()
+
 	for _, g := range s.Groups {
 		g.countLag(ends, s.EndsAt)
 		g.explainLag(failed)
@@ -47,6 +51,7 @@ func (g *Group) countLag(ends map[diagnose.TopicPartition]int64, at time.Time) {
 	if !g.LagReading.Usable() {
 		return
 	}
+
 	g.Lag.At = at
 	for i := range g.Commits {
 		c := &g.Commits[i]
@@ -55,6 +60,7 @@ func (g *Group) countLag(ends map[diagnose.TopicPartition]int64, at time.Time) {
 			g.Lag.Hidden++
 			continue
 		}
+
 		c.End = end
 		g.Lag.EndTotal += end
 		g.Lag.CommittedTotal += c.Offset
@@ -67,19 +73,23 @@ func (g *Group) explainLag(failed map[int32]outcome.Failure) {
 	if !g.LagReading.Usable() {
 		return
 	}
+
 	if len(g.Commits) == 0 && g.Lag.Hidden == 0 && g.Protocol != ProtocolShare {
 		g.LagReading.Status = diagnose.StatusEmpty
 		g.LagReading.Error = "the group has committed nothing"
 		return
 	}
+
 	if g.Lag.Hidden == 0 {
 		return
 	}
+
 	g.LagReading.Status = diagnose.StatusPartial
 	g.LagReading.Error = say.Plural(g.Lag.Hidden, "partition", "partitions") + " could not be read"
 	if len(failed) > 0 {
 		g.LagReading.Error += "; " + outcome.DescribeFailures(failed)
 	}
+
 	if len(g.HiddenTopics) > 0 {
 		g.LagReading.Hint = outcome.AdviseACL("Describe on Topic " + outcome.ListNames(g.HiddenTopics))
 	}

@@ -19,10 +19,12 @@ func (s *Sweep) merge(b *Coordinator) {
 		g.Snapshot.State = string(l.State)
 		mine[l.ID] = g
 	}
+
 	b.applyFailures(mine)
 	if g := mine[b.raw.subject.id]; g != nil {
 		g.takeSubjectAnswers(b.raw.subject, s.Topology, b.raw.describedAt)
 	}
+
 	for n, resp := range b.raw.described {
 		b.raw.described[n] = nil // what is taken need not wait for the rest
 		for i := range resp.Groups {
@@ -31,6 +33,7 @@ func (s *Sweep) merge(b *Coordinator) {
 			}
 		}
 	}
+
 	for n, resp := range b.raw.consumer {
 		b.raw.consumer[n] = nil
 		for i := range resp.Groups {
@@ -39,6 +42,7 @@ func (s *Sweep) merge(b *Coordinator) {
 			}
 		}
 	}
+
 	for n, resp := range b.raw.offsets {
 		b.raw.offsets[n] = nil
 		for i := range resp.Groups {
@@ -47,6 +51,7 @@ func (s *Sweep) merge(b *Coordinator) {
 			}
 		}
 	}
+
 	b.raw.newer.merge(mine, s.Topology, b.raw.describedAt)
 	for id, g := range mine {
 		g.findHidden(s.Topology)
@@ -62,11 +67,13 @@ func (a newerAnswers) merge(mine map[string]*Group, topo *cluster.Topology, at t
 			g.Reading = outcome.KafkaFailure(err, NeedGroup(id)).Reading(g.DescribeSource(), at)
 		}
 	}
+
 	for id, err := range a.lagFailed {
 		if g := mine[id]; g != nil {
 			g.LagReading = outcome.KafkaFailure(err, NeedGroup(id)).Reading(srcShareLag, at)
 		}
 	}
+
 	for _, resp := range a.share {
 		for i := range resp.Groups {
 			if g := mine[resp.Groups[i].GroupID]; g != nil {
@@ -74,6 +81,7 @@ func (a newerAnswers) merge(mine map[string]*Group, topo *cluster.Topology, at t
 			}
 		}
 	}
+
 	for _, resp := range a.shareOffsets {
 		for i := range resp.Groups {
 			if g := mine[resp.Groups[i].GroupID]; g != nil {
@@ -81,6 +89,7 @@ func (a newerAnswers) merge(mine map[string]*Group, topo *cluster.Topology, at t
 			}
 		}
 	}
+
 	for _, resp := range a.streams {
 		for i := range resp.Groups {
 			if g := mine[resp.Groups[i].Group]; g != nil {
@@ -100,6 +109,7 @@ func (b *Coordinator) applyFailures(mine map[string]*Group) {
 			g.Reading = outcome.KafkaFailure(err, NeedGroup(id)).Reading(g.DescribeSource(), b.raw.describedAt)
 		}
 	}
+
 	for id, err := range b.raw.offsetsFailed {
 		if g := mine[id]; g != nil {
 			g.LagReading = outcome.KafkaFailure(err, NeedGroup(id)).Reading(SrcLag, b.raw.describedAt)
@@ -117,16 +127,19 @@ func (g *Group) findHidden(topo *cluster.Topology) {
 			for n < len(ps) && ps[n].Topic == name {
 				n++
 			}
+
 			ps = ps[n:]
 			if topo.Topics[name] != nil {
 				continue
 			}
+
 			g.Lag.Hidden += n
 			if name != "" {
 				g.HiddenTopics = append(g.HiddenTopics, name)
 			}
 		}
 	}
+
 	slices.Sort(g.HiddenTopics)
 	g.HiddenTopics = slices.Compact(g.HiddenTopics)
 }

@@ -71,6 +71,7 @@ func (g *Group) takeShareLag(partitions []shareOffset) {
 			g.Lag.Hidden++
 			continue
 		}
+
 		g.Lag.Total += p.lag
 		g.Lag.CommittedTotal += p.start
 		g.Lag.EndTotal += p.start + p.lag

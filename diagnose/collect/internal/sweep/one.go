@@ -20,8 +20,10 @@ func (sw *Sweeper) SweepOne(ctx context.Context, topo *cluster.Topology, g Listi
 	if g.Protocol == ProtocolConsumer {
 		protocols = protocols[1:]
 	}
+
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	found := false
 	var wg source.Group
 	for i, id := range topo.BrokerIDs() {
@@ -29,36 +31,43 @@ func (sw *Sweeper) SweepOne(ctx context.Context, topo *cluster.Topology, g Listi
 			s.Brokers[i] = Coordinator{ID: id, List: heard}
 			continue
 		}
+
 		wg.Go(func() {
 			const source = "kafka: ApiVersions"
 			b := &s.Brokers[i]
 			b.ID, b.List = id, outcome.OK(source, s.At)
+
 			if err := sw.client.Ping(ctx, id); err != nil {
 				b.List = outcome.KafkaFailure(err, "").Reading(source, now())
 			}
 			if id != g.Coordinator {
 				return
 			}
+
 			found = !b.List.OK() // lists would only wait for it again
 			for n := 0; n < len(protocols) && !found; n++ {
 				b.lists = []Listing{{ID: g.ID, Coordinator: id, Protocol: protocols[n]}}
 				if protocols[n] == ProtocolConsumer {
 					b.lists[0].ProtocolType = "consumer"
 				}
+
 				sw.askCoordinator(ctx, b, want, now)
 				clear(s.Groups)
 				s.merge(b)
 				swept := s.Groups[g.ID]
 				found = (swept.Reading.OK() && swept.State != groupstate.Dead) || swept.Reading.Status == diagnose.StatusTimeout
 			}
+
 			if !found {
 				cancel()
 			}
 		})
 	}
+
 	if wg.Wait(); !found {
 		return nil
 	}
+
 	sw.readLag(ctx, s, now)
 	return s
 }

@@ -27,13 +27,16 @@ type polledCommit struct {
 func (p *polledCommits) add(s *Sweep, silent map[int32]outcome.Failure) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	if p.of == nil {
 		p.of = map[GroupPartition]polledCommit{}
 	}
+
 	maps.DeleteFunc(p.of, func(_ GroupPartition, c polledCommit) bool { return s.At.Sub(c.seen) > diagnose.MaxAdvanceAge })
 	if len(silent) == 0 {
 		return
 	}
+
 	for id, g := range s.Groups {
 		for _, c := range g.Commits {
 			key := GroupPartition{id, c.TopicPartition}
@@ -41,6 +44,7 @@ func (p *polledCommits) add(s *Sweep, silent map[int32]outcome.Failure) {
 			if _, isSilent := silent[s.Topology.Leader(c.TopicPartition)]; !isSilent || s.At.Before(was.seen) { // another diagnosis was faster
 				continue
 			}
+
 			next := polledCommit{offset: c.Offset, since: s.At, seen: s.At}
 			switch {
 			case known && c.Offset == was.offset:
@@ -49,6 +53,7 @@ func (p *polledCommits) add(s *Sweep, silent map[int32]outcome.Failure) {
 			case known && c.Offset > was.offset:
 				next.advance = diagnose.Advance{Group: id, TopicPartition: c.TopicPartition, At: was.seen, PauseSeconds: int(s.At.Sub(was.since).Seconds())}
 			}
+
 			p.of[key] = next
 		}
 	}
@@ -58,6 +63,7 @@ func (p *polledCommits) add(s *Sweep, silent map[int32]outcome.Failure) {
 func (p *polledCommits) find(topo *cluster.Topology, silent map[int32]outcome.Failure, now time.Time) (found Advances, waited bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	found = Advances{}
 	waited = true
 	for key, c := range p.of {
@@ -65,10 +71,13 @@ func (p *polledCommits) find(topo *cluster.Topology, silent map[int32]outcome.Fa
 		if _, isSilent := silent[leader]; !isSilent {
 			continue
 		}
+
 		if c.advance.GoesOn(now) && c.advance.At.After(found[leader].At) {
 			found[leader] = c.advance
 		}
+
 		waited = waited && now.Sub(c.since) >= CommitWait
 	}
+
 	return found, waited
 }

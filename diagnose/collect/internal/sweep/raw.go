@@ -32,6 +32,7 @@ func decodeClassicGroup(in *kmsg.DescribeGroupsResponseGroup) description {
 			member.assignment = decodeAssignment(m.MemberAssignment)
 		}
 	}
+
 	return d
 }
 
@@ -77,12 +78,15 @@ func decodeConsumerGroup(in *kmsg.ConsumerGroupDescribeResponseGroup, topo *clus
 			subscription:    m.SubscribedTopics,
 			byPattern:       orEmpty(m.SubscribedTopicRegex) != "",
 		}
+
 		for _, t := range m.Assignment.TopicPartitions {
 			name := cmp.Or(t.Topic, topo.TopicNames[t.TopicID])
 			member.assignment = append(member.assignment, topicPartitions{topic: name, partitions: t.Partitions})
 		}
+
 		d.members = append(d.members, member)
 	}
+
 	return d
 }
 
@@ -101,11 +105,14 @@ func decodeShareGroup(in *kmsg.ShareGroupDescribeResponseGroup) description {
 			hasSubscription: true,
 			subscription:    m.SubscribedTopicNames,
 		}
+
 		for _, t := range m.Assignment.TopicPartitions {
 			member.assignment = append(member.assignment, topicPartitions{topic: t.Topic, partitions: t.Partitions})
 		}
+
 		d.members = append(d.members, member)
 	}
+
 	return d
 }
 
@@ -116,6 +123,7 @@ func decodeStreamsGroup(in *kmsg.StreamsGroupDescribeResponseGroup, topo *cluste
 		state:    in.State,
 		epoch:    in.Epoch,
 	}
+
 	if d.err != nil {
 		return d
 	}
@@ -123,6 +131,7 @@ func decodeStreamsGroup(in *kmsg.StreamsGroupDescribeResponseGroup, topo *cluste
 	if in.Topology != nil {
 		d.streams = streamsTopics(in.Topology.Subtopologies, topo.CountPartitions)
 	}
+
 	reads := map[string][]string{} // topics by subtopology
 	for _, t := range d.streams {
 		if t.Role != diagnose.StreamsChangelog {
@@ -136,6 +145,7 @@ func decodeStreamsGroup(in *kmsg.StreamsGroupDescribeResponseGroup, topo *cluste
 			assignment: listTaskPartitions(m.Assignment.ActiveTasks, reads, topo),
 		})
 	}
+
 	return d
 }
 
@@ -157,6 +167,7 @@ func decodeCommits(in *kmsg.OffsetFetchResponseGroup, topo *cluster.Topology) gr
 			o.addCommit(diagnose.TopicPartition{Topic: name, Partition: p.Partition}, p.Offset, kerr.ErrorForCode(p.ErrorCode))
 		}
 	}
+
 	return o
 }
 

@@ -62,6 +62,7 @@ func (sw *Sweeper) askCoordinator(ctx context.Context, b *Coordinator, want Want
 		default:
 			classic = append(classic, g.ID)
 		}
+
 		switch {
 		case raw.subject.hasOffsetsOf(g.ID):
 		case want.Offsets == nil || !want.Offsets(g):
@@ -71,6 +72,7 @@ func (sw *Sweeper) askCoordinator(ctx context.Context, b *Coordinator, want Want
 			offsets = append(offsets, g.ID)
 		}
 	}
+
 	b.requests += chunks(classic) + chunks(consumer) + chunks(offsets) + chunks(share) + chunks(shareOffsets) + chunks(streams)
 
 	raw.describeFailed = map[string]error{}
@@ -82,11 +84,13 @@ func (sw *Sweeper) askCoordinator(ctx context.Context, b *Coordinator, want Want
 			return sw.client.DescribeGroups(ctx, b.ID, gs)
 		})
 	})
+
 	wg.Go(func() {
 		raw.consumer = inChunks(consumer, raw.describeFailed, &mu, func(gs []string) (*kmsg.ConsumerGroupDescribeResponse, error) {
 			return sw.client.ConsumerGroupDescribe(ctx, b.ID, gs)
 		})
 	})
+
 	wg.Go(func() { raw.offsets = sw.fetchOffsets(ctx, b.ID, offsets, raw.offsetsFailed, now) })
 	wg.Go(func() { raw.newer = sw.describeNewer(ctx, b.ID, share, shareOffsets, streams) })
 	wg.Wait()
@@ -102,16 +106,19 @@ func (sw *Sweeper) describeNewer(ctx context.Context, broker int32, share, share
 			return sw.client.ShareGroupDescribe(ctx, broker, gs)
 		})
 	})
+
 	wg.Go(func() {
 		a.shareOffsets = inChunks(shareOffsets, a.lagFailed, &sync.Mutex{}, func(gs []string) (*kmsg.DescribeShareGroupOffsetsResponse, error) {
 			return sw.client.ShareGroupOffsets(ctx, broker, gs)
 		})
 	})
+
 	wg.Go(func() {
 		a.streams = inChunks(streams, a.failed, &mu, func(gs []string) (*kmsg.StreamsGroupDescribeResponse, error) {
 			return sw.client.StreamsGroupDescribe(ctx, broker, gs)
 		})
 	})
+
 	wg.Wait()
 	return a
 }
@@ -135,14 +142,18 @@ func inHalves[R any](groups []string, failed map[string]error, mu *sync.Mutex, a
 	if err == nil {
 		return []R{resp}
 	}
+
 	if half := len(groups) / 2; half > 0 && errors.Is(err, readkafka.ErrTooLarge) {
 		return append(inHalves(groups[:half], failed, mu, ask), inHalves(groups[half:], failed, mu, ask)...)
 	}
+
 	mu.Lock()
 	defer mu.Unlock()
+
 	for _, g := range groups {
 		failed[g] = err
 	}
+
 	return nil
 }
 
@@ -161,6 +172,7 @@ func (sw *Sweeper) fetchOffsets(ctx context.Context, broker int32, groups []stri
 	if len(groups) == 0 {
 		return nil
 	}
+
 	var mu sync.Mutex
 	versions, err := sw.client.MaxVersions(ctx, broker, now())
 	if err != nil {
@@ -169,28 +181,35 @@ func (sw *Sweeper) fetchOffsets(ctx context.Context, broker int32, groups []stri
 		}
 		return nil
 	}
+
 	if versions[kmsg.OffsetFetch.Int16()] >= BatchedOffsets {
 		return inChunks(groups, failed, &mu, func(gs []string) (*kmsg.OffsetFetchResponse, error) {
 			return sw.client.OffsetFetch(ctx, broker, gs)
 		})
 	}
+
 	var out []*kmsg.OffsetFetchResponse
 	var wg source.Group
 	slots := make(chan struct{}, oldOffsetsAtOnce)
+
 	for _, g := range groups {
 		slots <- struct{}{}
 		wg.Go(func() {
 			defer func() { <-slots }()
+
 			resp, err := sw.client.OffsetFetchOne(ctx, broker, g)
 			mu.Lock()
 			defer mu.Unlock()
+
 			if err != nil {
 				failed[g] = err
 				return
 			}
+
 			out = append(out, asBatch(g, resp))
 		})
 	}
+
 	wg.Wait()
 	return out
 }
@@ -200,6 +219,7 @@ func asBatch(group string, resp *kmsg.OffsetFetchResponse) *kmsg.OffsetFetchResp
 	g := kmsg.NewOffsetFetchResponseGroup()
 	g.Group = group
 	g.ErrorCode = resp.ErrorCode
+
 	for _, t := range resp.Topics {
 		gt := kmsg.NewOffsetFetchResponseGroupTopic()
 		gt.Topic = t.Topic
@@ -210,9 +230,12 @@ func asBatch(group string, resp *kmsg.OffsetFetchResponse) *kmsg.OffsetFetchResp
 			gp.ErrorCode = p.ErrorCode
 			gt.Partitions = append(gt.Partitions, gp)
 		}
+
 		g.Topics = append(g.Topics, gt)
 	}
+
 	out := kmsg.NewPtrOffsetFetchResponse()
 	out.Groups = append(out.Groups, g)
+
 	return out
 }

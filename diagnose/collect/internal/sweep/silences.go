@@ -37,6 +37,7 @@ func (m *silences) update(s *Sweep, now time.Time) {
 		if now.Sub(known.last) > silenceMemory {
 			known.first = now
 		}
+
 		known.last = now
 		m.of[broker] = known
 	}

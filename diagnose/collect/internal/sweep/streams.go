@@ -19,6 +19,7 @@ func listTaskPartitions(tasks []kmsg.TaskIDs, reads map[string][]string, topo *c
 			assignment = append(assignment, topicPartitions{topic: topic, partitions: partitions})
 		}
 	}
+
 	return assignment
 }
 
@@ -33,10 +34,12 @@ func streamsTopics(parts []kmsg.StreamsGroupDescribeResponseGroupTopologySubtopo
 			needs[t] = count(t)
 			out = append(out, diagnose.StreamsTopic{Topic: t, Role: diagnose.StreamsSource, Part: s.SubtopologyID, Partitions: count(t)})
 		}
+
 		for _, t := range s.RepartitionSourceTopics {
 			needs[t.Topic] = int(t.NumPartitions)
 		}
 	}
+
 	// A part that reads a repartition topic may write another: as many rounds as parts settle it.
 	for range parts {
 		for _, s := range parts {
@@ -48,11 +51,13 @@ func streamsTopics(parts []kmsg.StreamsGroupDescribeResponseGroupTopologySubtopo
 			}
 		}
 	}
+
 	for _, s := range parts {
 		add := func(role string, t kmsg.TopicInfo, need int) {
 			out = append(out, diagnose.StreamsTopic{Topic: t.Topic, Role: role, Part: s.SubtopologyID, Partitions: count(t.Topic), Needs: need, Copies: int(max(0, t.ReplicationFactor))})
 		}
 		tasks := largest(s, needs)
+
 		for _, t := range s.RepartitionSourceTopics {
 			need := needs[t.Topic]
 			if t.NumPartitions == 0 && slices.ContainsFunc(s.SourceTopics, func(src string) bool { return count(src) != need }) {
@@ -60,10 +65,12 @@ func streamsTopics(parts []kmsg.StreamsGroupDescribeResponseGroupTopologySubtopo
 			}
 			add(diagnose.StreamsRepartition, t, need)
 		}
+
 		for _, t := range s.StateChangelogTopics {
 			add(diagnose.StreamsChangelog, t, tasks)
 		}
 	}
+
 	return out
 }
 
@@ -76,12 +83,14 @@ func largest(s kmsg.StreamsGroupDescribeResponseGroupTopologySubtopology, needs 
 		}
 		most = max(most, needs[t])
 	}
+
 	for _, t := range s.RepartitionSourceTopics {
 		if needs[t.Topic] == 0 {
 			return 0
 		}
 		most = max(most, needs[t.Topic])
 	}
+
 	return most
 }
 
@@ -94,5 +103,6 @@ func fixedPartitions(parts []kmsg.StreamsGroupDescribeResponseGroupTopologySubto
 			}
 		}
 	}
+
 	return 0
 }

@@ -104,6 +104,7 @@ func (s *Sweep) ListUnread() []*Group {
 			out = append(out, g)
 		}
 	}
+
 	slices.SortFunc(out, func(a, b *Group) int { return cmp.Compare(a.ID, b.ID) })
 	return out
 }

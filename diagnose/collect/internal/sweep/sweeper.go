@@ -38,20 +38,25 @@ func (sw *Sweeper) SweepAll(ctx context.Context, known *cluster.Topology, want W
 		if err != nil {
 			return nil, err
 		}
+
 		s := sw.SweepGroups(ctx, topo, want, now)
 		s.Requests++
+
 		return s, nil
 	}
+
 	var fresh *cluster.Topology
 	var err error
 	s := sw.collectBrokers(ctx, known.BrokerIDs(), want, now, func() { fresh, err = sw.client.ReadTopology(ctx, now()) })
 	if err != nil {
 		return nil, err
 	}
+
 	s.Topology = fresh
 	s.Requests++
 	s.addBrokers(sw.collectBrokers(ctx, cluster.SubtractBrokers(fresh.BrokerIDs(), known.BrokerIDs()), want, now, nil))
 	sw.finish(ctx, s, want, now)
+
 	return s, nil
 }
 
@@ -68,6 +73,7 @@ func (sw *Sweeper) collectBrokers(ctx context.Context, ids []int32, want Want, n
 	s := &Sweep{At: now(), Brokers: make([]Coordinator, len(ids)), Groups: map[string]*Group{}}
 	var wg source.Group
 	slots := make(chan struct{}, cmp.Or(want.AtOnce, len(ids)))
+
 	for i, id := range ids {
 		slots <- struct{}{}
 		wg.Go(func() {
@@ -77,9 +83,11 @@ func (sw *Sweeper) collectBrokers(ctx context.Context, ids []int32, want Want, n
 			s.Brokers[i] = sw.sweepBroker(ctx, id, want, now)
 		})
 	}
+
 	if beside != nil {
 		wg.Go(beside)
 	}
+
 	wg.Wait()
 	return s
 }
@@ -91,11 +99,13 @@ func (sw *Sweeper) finish(ctx context.Context, s *Sweep, want Want, now func() t
 		s.Brokers[i].raw = rawAnswers{}
 		s.Requests += s.Brokers[i].requests
 	}
+
 	sw.findUnlisted(ctx, s, want.Expected, now)
 	if want.Offsets != nil {
 		sw.readLag(ctx, s, now)
 		return
 	}
+
 	for _, g := range s.Groups {
 		if g.Unlisted { // its offsets were read without the ends
 			g.LagReading = outcome.Skipped("not asked for")
@@ -109,18 +119,22 @@ func (sw *Sweeper) sweepBroker(ctx context.Context, id int32, want Want, now fun
 	b := Coordinator{ID: id, requests: 1}
 	start := now()
 	resp, err := sw.client.ListGroups(ctx, id)
+
 	if err == nil {
 		err = kerr.ErrorForCode(resp.ErrorCode)
 	}
+
 	b.listed = now()
 	b.ListErr = err
 	if err != nil {
 		b.List = outcome.Took(outcome.KafkaFailure(err, "Describe on the groups").Reading("kafka: ListGroups", b.listed), start, b.listed)
 		return b
 	}
+
 	b.List = outcome.Took(outcome.OK("kafka: ListGroups", b.listed), start, b.listed)
 	b.lists = listed(id, resp)
 	sw.askCoordinator(ctx, &b, want, now)
+
 	return b
 }
 
@@ -132,6 +146,7 @@ func listed(broker int32, resp *kmsg.ListGroupsResponse) []Listing {
 			State: groupstate.State(g.GroupState), Protocol: strings.ToLower(g.GroupType),
 		})
 	}
+
 	return out
 }
 
@@ -144,5 +159,6 @@ func (sw *Sweeper) ListGroupIDs(ctx context.Context, topo *cluster.Topology) (id
 			}
 		}
 	}
+
 	return ids
 }

@@ -25,9 +25,11 @@ func (sw *Sweeper) findUnlisted(ctx context.Context, s *Sweep, expected []Listin
 			lacking = append(lacking, g)
 		}
 	}
+
 	if len(lacking) == 0 || len(s.Answered()) < len(s.Brokers) { // a broker that failed may have them
 		return
 	}
+
 	asked := make([]Coordinator, len(s.Brokers))
 	var wg source.Group
 	for i, id := range s.Answered() {
@@ -37,13 +39,16 @@ func (sw *Sweeper) findUnlisted(ctx context.Context, s *Sweep, expected []Listin
 		}
 		wg.Go(func() { sw.askCoordinator(ctx, &asked[i], Everything(), now) })
 	}
+
 	wg.Wait()
 	s.Undecided = map[string]diagnose.Reading{}
 	deleted := map[string]bool{}
+
 	for i := range asked {
 		answers := &Sweep{Topology: s.Topology, Groups: map[string]*Group{}}
 		answers.merge(&asked[i])
 		s.Requests += asked[i].requests
+
 		for id, g := range answers.Groups {
 			unknown := g.Reading.Status == diagnose.StatusEmpty || g.State == groupstate.Dead
 			switch {
@@ -65,6 +70,7 @@ func (sw *Sweeper) findUnlisted(ctx context.Context, s *Sweep, expected []Listin
 			}
 		}
 	}
+
 	for id := range s.Undecided {
 		if deleted[id] || s.Groups[id] != nil {
 			delete(s.Undecided, id)

@@ -10,6 +10,7 @@ import (
 func (w *Watcher) followBrokers(ctx context.Context) {
 	tick := time.NewTicker(max(w.cfg.Tick/pollsPerRound, time.Millisecond))
 	defer tick.Stop()
+
 	for w.pollBrokers(ctx) {
 		select {
 		case <-ctx.Done():
@@ -26,15 +27,19 @@ func (w *Watcher) pollBrokers(ctx context.Context) bool {
 	if !needed {
 		return false
 	}
+
 	listed, err := w.k.Client.ListBrokers(ctx, asked)
 	if err != nil || len(listed) == 0 { // the next round finds it failing, and another is picked
 		return true
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	for id, b := range w.brokers.known {
 		w.brokers.noteListing(b, slices.Contains(listed, id), at)
 	}
+
 	return true
 }
 

@@ -92,11 +92,13 @@ func (bs *watchedBrokers) meet(s *sweep.Sweep, now time.Time) {
 			known = &knownBroker{seen: s.Topology.At, points: map[string][]diagnose.DiskPoint{}}
 			bs.known[b.ID] = known
 		}
+
 		known.host = b.Host
 		if _, isSilent := silent[b.ID]; !isSilent {
 			known.seen = s.At
 		}
 	}
+
 	for id, b := range bs.known {
 		if now.Sub(b.seen) > brokerMemory {
 			delete(bs.known, id)
@@ -110,17 +112,20 @@ func (bs *watchedBrokers) noteBrokers(s *sweep.Sweep, now time.Time) bool {
 	bs.logins.noteLogins(s)
 	clear(bs.failed)
 	bs.roundFailed = ""
+
 	for _, b := range s.Brokers {
 		if !b.List.OK() {
 			bs.failed[b.ID] = b.List
 		}
 	}
+
 	if len(bs.failed) == len(s.Brokers) {
 		return false
 	}
 	if bs.looked.IsZero() || now.Sub(bs.looked) > gapFactor*bs.cfg.Interval {
 		bs.since = now
 	}
+
 	bs.looked = now
 	return len(bs.failed) == 0
 }
@@ -141,6 +146,7 @@ func (bs *watchedBrokers) remind(out *diagnose.Basics, at time.Time) {
 			out.Returns = append(out.Returns, diagnose.BrokerReturns{Broker: id, At: returns})
 		}
 	}
+
 	out.HeldUp = bs.outages.listHeldUp()
 	for i := range out.Absent {
 		a := &out.Absent[i]
@@ -151,10 +157,12 @@ func (bs *watchedBrokers) remind(out *diagnose.Basics, at time.Time) {
 			}
 		}
 	}
+
 	if out.DisksReading.Status == diagnose.StatusUnreachable || out.DisksReading.Status == diagnose.StatusTimeout {
 		bs.recallDisks(out)
 		return
 	}
+
 	for i := range out.Disks {
 		if b := bs.known[out.Disks[i].Broker]; b != nil {
 			out.Disks[i].Before = pickEarlierSample(b.points[out.Disks[i].Dir], out.Disks[i], at)

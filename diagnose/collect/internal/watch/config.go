@@ -55,16 +55,20 @@ func (c Config) withDefaults() Config {
 			*d = v
 		}
 	}
+
 	set(&c.Interval, 10*time.Second)
 	set(&c.Tick, c.Interval)
 	set(&c.FullInterval, time.Minute)
 	set(&c.LagInterval, time.Minute)
 	set(&c.Keep, time.Hour)
+
 	if c.MaxGroups <= 0 {
 		c.MaxGroups = 50_000
 	}
+
 	c.FollowRate = cmp.Or(c.FollowRate, history.DefaultFollowRate)
 	c.Now = source.Clock(c.Now)
+
 	return c
 }
 

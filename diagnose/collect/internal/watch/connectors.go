@@ -61,8 +61,10 @@ func (w *Watcher) readConnectors(ctx context.Context) {
 			w.withConnectors(func(c *connectorWatch) { c.noteGap(coverage.Failed, w.cfg.Now()) })
 		}
 	}()
+
 	ctx, cancel := context.WithTimeout(ctx, connectRounds*w.cfg.Interval)
 	defer cancel()
+
 	read := w.cfg.Connect.Read(ctx, "")
 	now := w.cfg.Now()
 	if !read.OK() {
@@ -70,6 +72,7 @@ func (w *Watcher) readConnectors(ctx context.Context) {
 		w.withConnectors(func(c *connectorWatch) { c.noteGap(coverage.ReasonOf(read.Status), now) })
 		return
 	}
+
 	var unlisted []string
 	w.withConnectors(func(c *connectorWatch) {
 		if len(read.Failed) > 0 {
@@ -78,6 +81,7 @@ func (w *Watcher) readConnectors(ctx context.Context) {
 		c.note(read, now)
 		unlisted = c.noteStarved(connect.ListStoppedSources(read), now)
 	})
+
 	for _, name := range unlisted {
 		if topics, err := w.cfg.Connect.ListTopics(ctx, name); err == nil {
 			w.withConnectors(func(c *connectorWatch) { c.noteTopics(name, topics, now) })
@@ -104,11 +108,13 @@ func (c *connectorWatch) note(read diagnose.Connect, now time.Time) {
 		x.At = now
 		stopped[x.Name] = x
 	}
+
 	for _, x := range read.Paused {
 		if x.Type == diagnose.SourceConnector { // a sink's lag shows whether its pause matters
 			stop(StoppedConnector{Name: x.Name, Paused: true})
 		}
 	}
+
 	for _, x := range read.Failed {
 		if x.Group == "" {
 			stop(StoppedConnector{Name: x.Name, Urgent: x.Stops()})
@@ -116,11 +122,13 @@ func (c *connectorWatch) note(read diagnose.Connect, now time.Time) {
 			sinks[x.Group] = cmp.Or(c.sinks[x.Group], now)
 		}
 	}
+
 	for _, name := range read.Unsettled { // it doesn't run yet
 		if x, stood := c.stopped[name]; stood {
 			stopped[name] = x
 		}
 	}
+
 	c.sinks = sinks
 	c.stopped = stopped
 	c.answered = now
@@ -142,6 +150,7 @@ func (c *connectorWatch) noteStarved(sources []string, now time.Time) (unlisted 
 	if c.starved == nil {
 		c.starved = map[string]starvation{}
 	}
+
 	for _, name := range sources {
 		if s, listed := c.starved[name]; listed && s.from.Equal(c.stopped[name].Since) {
 			c.starved[name] = starvation{s.topics, s.from, now}
@@ -149,6 +158,7 @@ func (c *connectorWatch) noteStarved(sources []string, now time.Time) (unlisted 
 			unlisted = append(unlisted, name)
 		}
 	}
+
 	for name, s := range c.starved {
 		if x := c.stopped[name]; x.Since.Equal(s.from) && x.At.Before(now) { // it is unassigned or restarting
 			c.starved[name] = starvation{s.topics, s.from, now}
@@ -156,6 +166,7 @@ func (c *connectorWatch) noteStarved(sources []string, now time.Time) (unlisted 
 			delete(c.starved, name)
 		}
 	}
+
 	return unlisted
 }
 
@@ -168,6 +179,7 @@ func (w *Watcher) StoppedConnectors() (all []StoppedConnector) {
 			}
 		}
 	})
+
 	return all
 }
 

@@ -36,6 +36,7 @@ func (gs *watchedGroups) addCoverage(out *coverage.Cluster) {
 			})
 		}
 	}
+
 	out.Groups.Unseen = append(out.Groups.Unseen, slices.Repeat([]coverage.Gap{{Reason: coverage.OverLimit}}, gs.overflow)...)
 }
 
@@ -58,14 +59,17 @@ func (gs *watchedGroups) dateGap(r *groupRing, reason coverage.Reason) time.Time
 	if since.IsZero() && reason != coverage.New { // a bot that is blind from its start has to say so too
 		return r.met
 	}
+
 	if last := r.last(); r.reading.Status == diagnose.StatusForbidden && last != nil && last.Until.Before(since) {
 		return last.Until
 	}
+
 	for id := range gs.brokers.failed {
 		if b := gs.brokers.known[id]; reason == coverage.Partitions && b != nil && b.seen.Before(since) && r.seen.Sub(b.seen) <= gs.cfg.LagInterval+gs.cfg.Interval {
 			since = b.seen
 		}
 	}
+
 	return since
 }
 
@@ -103,6 +107,7 @@ func (gs *watchedGroups) findGap(r *groupRing) coverage.Reason {
 	if reason := gs.brokers.findBrokerGap(r.coordinator); reason != "" {
 		return reason
 	}
+
 	switch lag := r.lagRead; {
 	case r.undecided.Status != "":
 		return coverage.ReasonOf(r.undecided.Status)
@@ -121,5 +126,6 @@ func (gs *watchedGroups) findGap(r *groupRing) coverage.Reason {
 	case r.hasHiddenTopics:
 		return coverage.Forbidden
 	}
+
 	return coverage.Partitions
 }

@@ -16,21 +16,25 @@ func (bs *watchedBrokers) rememberDisks(found []diagnose.Disk) {
 	for _, d := range found {
 		by[d.Broker] = append(by[d.Broker], d)
 	}
+
 	for id, ds := range by {
 		b := bs.known[id]
 		if b == nil {
 			continue
 		}
+
 		b.disks = ds
 		for _, d := range ds {
 			if d.Usable < 0 {
 				continue
 			}
+
 			ps := b.points[d.Dir]
 			ps = append(ps, diagnose.DiskPoint{At: d.AsOf, Usable: d.Usable})
 			for len(ps) > 0 && d.AsOf.Sub(ps[0].At) > bs.cfg.Keep {
 				ps = ps[1:]
 			}
+
 			b.points[d.Dir] = ps
 		}
 	}
@@ -70,6 +74,7 @@ func pickEarlierSample(ps []diagnose.DiskPoint, now diagnose.Disk, at time.Time)
 		}
 		return pace(p) > pace(than)
 	}
+
 	for _, p := range ps {
 		switch {
 		case now.Usable < 0 || !p.At.Before(now.AsOf) || p.At.After(at):
@@ -77,5 +82,6 @@ func pickEarlierSample(ps []diagnose.DiskPoint, now diagnose.Disk, at time.Time)
 			best = &p
 		}
 	}
+
 	return best
 }

@@ -34,10 +34,12 @@ func (w *Watcher) readDiversions(ctx context.Context) {
 			w.log.Error("reading the retry and dead-letter topics panicked", "panic", p, "stack", string(debug.Stack()))
 		}
 	}()
+
 	topo := w.Topology()
 	if topo == nil {
 		return
 	}
+
 	sources := map[string]string{}
 	read := sync.OnceValue(w.listReadTopics)
 	for topic := range topo.Topics {
@@ -45,21 +47,28 @@ func (w *Watcher) readDiversions(ctx context.Context) {
 			sources[topic] = source
 		}
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, DiversionSpan/4)
 	defer cancel()
+
 	topics := slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(slices.Collect(maps.Keys(sources)), maps.Values(sources)))))
 	ends, _ := cluster.AskLeaders(ctx, cluster.ByLeader(topo, cluster.ListPartitions(topo, topics)), w.k.Client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	written := map[string]int64{}
+
 	for tp, before := range w.diversions.ends[0] {
 		written[tp.Topic] += max(0, ends[tp]-before)
 	}
+
 	w.diversions.ends = [2]map[diagnose.TopicPartition]int64{w.diversions.ends[1], ends}
 	maps.DeleteFunc(sources, func(topic, source string) bool { return !health.IsDiverted(written[topic], written[source]) })
 	groups := map[string]bool{}
+
 	for _, id := range w.ListReaders(slices.Collect(maps.Values(sources))) {
 		groups[id] = true
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	w.diversions.groups = groups
 }

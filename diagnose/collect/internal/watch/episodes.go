@@ -39,7 +39,9 @@ func (s episodes) still(x ledger.Episode, tp diagnose.TopicPartition, span time.
 	if span < stillAfter {
 		return
 	}
+
 	since := now.Add(-span)
+
 	// What was remembered a moment ago goes on.
 	x.From = now.Add(-min(span, stillAfter))
 	x.To = now
@@ -69,6 +71,7 @@ func rebalances(was, now diagnose.GroupSnapshot) int {
 	if groupstate.Of(now).IsJoiningOrSyncing() || !maps.EqualFunc(dealt(was), dealt(now), slices.Equal) {
 		return 1
 	}
+
 	return 0
 }
 

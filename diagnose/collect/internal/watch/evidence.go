@@ -21,24 +21,29 @@ func (gs *watchedGroups) memory(window time.Duration, at time.Time) diagnose.Wat
 	if gs.brokers.since.IsZero() {
 		return out
 	}
+
 	from := at.Add(-window)
 	if gs.brokers.gap.To.After(from) && !gs.brokers.gap.To.After(at) {
 		out.Gap = gs.brokers.gap
 	}
+
 	hurt := map[string]bool{}
 	for _, l := range gs.losses {
 		if l.By.After(at) {
 			continue
 		}
+
 		out.Losses = append(out.Losses, l)
 		if l.By.After(from) {
 			hurt[l.Group] = true
 		}
 	}
+
 	sort.SliceStable(out.Losses, func(i, j int) bool { return out.Losses[i].By.Before(out.Losses[j].By) })
 	if over := len(out.Losses) - maxEvidenceLosses; over > 0 {
 		out.Losses = out.Losses[over:]
 	}
+
 	out.StableGroups = gs.countStable(hurt)
 	return out
 }
@@ -50,21 +55,25 @@ func (gs *watchedGroups) countStable(hurt map[string]bool) []diagnose.Coordinato
 	for broker, n := range gs.populated {
 		by[broker] = &diagnose.CoordinatorGroups{Broker: broker, Stable: n}
 	}
+
 	for id := range hurt {
 		r := gs.rings[id]
 		if r == nil {
 			continue
 		}
+
 		c := cmp.Or(by[r.coordinator], &diagnose.CoordinatorGroups{Broker: r.coordinator})
 		by[r.coordinator] = c
 		if c.Hurt++; r.hasMembers() {
 			c.Stable--
 		}
 	}
+
 	var out []diagnose.CoordinatorGroups
 	for _, c := range by {
 		out = append(out, *c)
 	}
+
 	sort.Slice(out, func(i, j int) bool { return out[i].Broker < out[j].Broker })
 	return out
 }
@@ -94,6 +103,7 @@ func (gs *watchedGroups) reading(at time.Time) diagnose.Reading {
 		r.Status = diagnose.StatusPartial
 		r.Error = "many changes: the memory reaches back only to " + gs.shortened.UTC().Format(time.RFC3339)
 	}
+
 	return r
 }
 
@@ -114,6 +124,7 @@ func (gs *watchedGroups) recall(id string, from, to time.Time) (RememberedGroup,
 	if r == nil {
 		return RememberedGroup{}, false
 	}
+
 	return RememberedGroup{
 		Coordinator: r.coordinator, Protocol: r.protocol, ProtocolType: r.protocolType, Committed: r.committed,
 		Snapshots: r.snapshots(from, to), Lag: gs.addDensePoints(r, r.lagPoints(from, to), to), Habit: gs.habitOf(id),
@@ -130,6 +141,7 @@ func (gs *watchedGroups) addDensePoints(r *groupRing, lag []diagnose.LagPoint, t
 			lag = append(lag, p.point())
 		}
 	}
+
 	slices.SortFunc(lag, func(a, b diagnose.LagPoint) int { return a.At.Compare(b.At) })
 	return lag
 }
@@ -141,9 +153,11 @@ func (gs *watchedGroups) rankByLosses(broker *int32, sp history.Span) (found []h
 			n[l.Group]++
 		}
 	}
+
 	for g, lost := range n {
 		found = append(found, history.Suspect{Group: g, Lost: lost})
 	}
+
 	history.Rank(found)
 	return found, !gs.brokers.since.IsZero() && !gs.brokers.since.After(sp.From) && gs.reading(sp.To).OK()
 }
@@ -153,15 +167,18 @@ func (gs *watchedGroups) recallSighting(group string, since time.Time) history.S
 	if r == nil {
 		return history.Sighting{}
 	}
+
 	s := history.Sighting{Behind: map[diagnose.TopicPartition]bool{}}
 	for _, x := range r.snaps {
 		if !x.Until.Before(since) {
 			s.Snapshots = append(s.Snapshots, x.GroupSnapshot)
 		}
 	}
+
 	for _, x := range r.rests {
 		s.Behind[x.TopicPartition] = true
 	}
+
 	return s
 }
 
@@ -170,6 +187,7 @@ func (gs *watchedGroups) lastStay(group string) history.Stay {
 	if r == nil {
 		return history.Stay{}
 	}
+
 	snapshots := make([]diagnose.GroupSnapshot, len(r.snaps))
 	for i, s := range r.snaps {
 		snapshots[i] = s.GroupSnapshot
@@ -183,5 +201,6 @@ func (gs *watchedGroups) lastStay(group string) history.Stay {
 		}
 		was = p
 	}
+
 	return out
 }

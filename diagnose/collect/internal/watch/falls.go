@@ -20,6 +20,7 @@ func (w *Watcher) ListTopicEnds(topics []string) map[string][]diagnose.Sample {
 			}
 		})
 	}
+
 	return all
 }
 
@@ -28,12 +29,14 @@ func (w *Watcher) judgeFalls(ctx context.Context, wanted func(topic string) topi
 	var falls map[string]topicwatch.Fall
 	w.topics.with(func(t *topicwatch.Watch) { falls = t.TakeFalls(w.cfg.Now(), wanted) })
 	var days, weeks map[string][]diagnose.Sample
+
 	if len(falls) > 0 {
 		days, weeks = w.k.Prober.OpenLogs(ctx, w.Topology(), slices.Collect(maps.Keys(falls))).ReadPrecedents(ctx, falls)
 	}
 	if missed := len(falls) - len(days); missed > 0 {
 		w.log.Warn("the past of topics whose writes fell could not be looked up", "topics", missed)
 	}
+
 	w.topics.with(func(t *topicwatch.Watch) {
 		for name, day := range days {
 			t.LearnPrecedent(name, falls[name], falls[name].Compare(day, weeks[name]))
@@ -58,6 +61,7 @@ func (w *Watcher) FallenTopics() (all []FallenTopic) {
 			all = append(all, FallenTopic{diagnose.FallenTopic{Topic: f.Topic, Since: f.At, Before: f.Before, Now: f.After}, f.Found, f.Read})
 		}
 	}
+
 	return all
 }
 

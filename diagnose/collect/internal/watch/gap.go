@@ -19,11 +19,13 @@ func fellBehindUnseen(g *sweep.Group, before ringLag, interval time.Duration) bo
 	if before.atMS == 0 || gap < interval*3/2 {
 		return false
 	}
+
 	arrived := float64(g.Lag.EndTotal-before.end) / float64(max(1, len(g.Commits)))
 	usual := max(1, int64(arrived*(timeline.MinPatience/2).Seconds()/gap.Seconds()))
 	if len(g.Commits) == 0 { // a share group has only its sum
 		return g.Lag.Total > usual
 	}
+
 	return slices.ContainsFunc(g.Commits, func(c sweep.Commit) bool { return c.End-c.Offset > usual })
 }
 
@@ -64,5 +66,6 @@ func (p *poller) trackGap(ctx context.Context, s *sweep.Sweep) (gap diagnose.Wat
 			t.mended = s.At
 		}
 	}
+
 	return gap, false
 }

@@ -89,6 +89,7 @@ func (gs *watchedGroups) noteSweep(s *sweep.Sweep, complete bool, now time.Time)
 	ids := slices.AppendSeq(make([]string, 0, len(s.Groups)), maps.Keys(s.Groups))
 	slices.Sort(ids)
 	beyond := 0
+
 	for _, id := range ids {
 		if !gs.applyGroup(s.Groups[id]) {
 			beyond++
@@ -99,9 +100,11 @@ func (gs *watchedGroups) noteSweep(s *sweep.Sweep, complete bool, now time.Time)
 		missesGroup = gs.noteMissing(s, now)
 		gs.began = cmp.Or(gs.began, now)
 	}
+
 	if complete || beyond > gs.overflow {
 		gs.noteOverflow(beyond)
 	}
+
 	gs.noteSeen(s, now)
 	gs.noteEndedGroups(now)
 	gs.forget(now)
@@ -112,6 +115,7 @@ func (gs *watchedGroups) noteSweep(s *sweep.Sweep, complete bool, now time.Time)
 			gs.populated[r.coordinator]++
 		}
 	}
+
 	gs.metrics.groups.Set(float64(len(gs.rings)))
 	return missesGroup
 }
@@ -126,15 +130,18 @@ func (gs *watchedGroups) applyGroup(g *sweep.Group) bool {
 		if r = (&groupRing{id: g.ID, met: gs.brokers.looked}); !gs.began.IsZero() {
 			r.born = gs.brokers.looked
 		}
+
 		gs.rings[g.ID] = r
 		if len(gs.rings) <= maxZeros {
 			gs.metrics.seen(g.ID)
 		}
 	}
+
 	r.coordinator = g.Coordinator
 	r.missed = 0
 	r.unlisted = g.Unlisted
 	r.undecided = diagnose.Reading{}
+
 	if g.Protocol != "" {
 		r.protocol = g.Protocol
 	}
@@ -144,17 +151,21 @@ func (gs *watchedGroups) applyGroup(g *sweep.Group) bool {
 	if g.Reading.Known() != diagnose.StatusSkipped {
 		r.reading = g.Reading
 	}
+
 	if g.Reading.OK() {
 		r.hasHiddenTopics = len(g.HiddenTopics) > 0
 		gs.change(r, g.Snapshot)
 	}
+
 	if g.LagReading.Known() != diagnose.StatusSkipped {
 		before := r.lag.last
 		r.addLag(g.Lag, len(g.Commits), g.LagReading)
 		r.hasReadablePart = g.Lag.Hidden < len(g.Commits)
+
 		if g.LagReading.OK() {
 			r.noteTimeLag(g.Commits, gs.ends, g.Lag.At)
 		}
+
 		if g.LagReading.Usable() {
 			r.addRests(g.Commits, g.Lag.At)
 			gs.learnHabit(r, g)
@@ -166,6 +177,7 @@ func (gs *watchedGroups) applyGroup(g *sweep.Group) bool {
 			gs.episodes.still(gs.episodeOf(r), tp, span, g.Lag.At)
 		}
 	}
+
 	return true
 }
 
@@ -175,6 +187,7 @@ func (gs *watchedGroups) change(r *groupRing, s diagnose.GroupSnapshot) {
 	if last := r.last(); last != nil {
 		was = *last
 	}
+
 	losses := r.add(s)
 	gs.lose(losses)
 	if !was.At.IsZero() && r.last().At.Equal(s.At) { // else nothing has changed
@@ -191,6 +204,7 @@ func (gs *watchedGroups) lose(losses []diagnose.Loss) {
 		gs.losses = append(gs.losses, l)
 		gs.metrics.lost(l.Group)
 	}
+
 	// Twice the limit before it is cut: a copy for each loss would be quadratic.
 	if len(gs.losses) > 2*maxLosses {
 		gs.losses = append([]diagnose.Loss(nil), gs.losses[len(gs.losses)-maxLosses:]...)
@@ -207,6 +221,7 @@ func (gs *watchedGroups) noteOverflow(n int) {
 	case n == 0 && gs.overflow > 0:
 		gs.log.Info("all groups are watched again")
 	}
+
 	gs.overflow = n
 	gs.metrics.unwatched.Set(float64(n))
 }
@@ -227,6 +242,7 @@ func (gs *watchedGroups) addDense(s *sweep.Sweep, from time.Time) {
 			r.dense.add(packed(g.Lag))
 			r.dense.forget(from)
 		}
+
 		g.LagReading = outcome.Skipped("not asked for")
 	}
 }
@@ -243,6 +259,7 @@ func (gs *watchedGroups) forget(now time.Time) {
 			gs.metrics.forget(id)
 		}
 	}
+
 	if gs.shortened.Before(cut) {
 		gs.shortened = time.Time{}
 	}
@@ -252,6 +269,7 @@ func (gs *watchedGroups) forget(now time.Time) {
 	if gs.shortened.IsZero() {
 		gs.log.Warn("the groups change too much for the watcher's memory: it reaches less far back")
 	}
+
 	// Down to three quarters, so that not every sample has to cut.
 	for keep := gs.cfg.Keep * 3 / 4; gs.entries() > maxEntries*3/4 && keep > gs.cfg.Interval; keep = keep * 3 / 4 {
 		gs.shortened = now.Add(-keep)
@@ -265,10 +283,12 @@ func (gs *watchedGroups) forgetBefore(cut time.Time) {
 	for _, r := range gs.rings {
 		r.forget(cut)
 	}
+
 	n := 0
 	for n < len(gs.losses) && gs.losses[n].By.Before(cut) {
 		n++
 	}
+
 	gs.losses = gs.losses[n:]
 }
 
@@ -303,6 +323,7 @@ func (gs *watchedGroups) comparePolicies(before GroupPolicies) (changed []string
 		was := before.Find(id)
 		is := gs.overrides.groups.Find(id)
 		was.Match = is.Match // another pattern may say the same
+
 		if was == is {
 			continue
 		}
@@ -312,5 +333,6 @@ func (gs *watchedGroups) comparePolicies(before GroupPolicies) (changed []string
 			r.health = &diagnose.Health{State: diagnose.Well}
 		}
 	}
+
 	return changed
 }

@@ -58,6 +58,7 @@ func (l *habitLearner) add(s habitSample, interval time.Duration) {
 		l.learnRuns(s)
 		l.learnCommits(s)
 	}
+
 	// The store forgets habits that were not written for long.
 	newDay := !l.last.at.IsZero() && s.at.YearDay() != l.last.at.YearDay() && (l.Runs.Usual+l.Commits.Usual > 0 || l.hasEnded())
 	l.last = s
@@ -72,10 +73,12 @@ func (l *habitLearner) learnRuns(s habitSample) {
 		l.pauseBefore = 0
 		l.joinedLate = l.last.hadMembers
 		l.Weekdays |= 1 << s.at.Weekday()
+
 		if l.Planned = s.planned; !l.IdleSince.IsZero() {
 			l.pauseBefore = s.at.Sub(l.IdleSince)
 			l.IdleSince = time.Time{}
 		}
+
 		if l.Served && l.pauseBefore >= nightly { // an outage, which would count at once
 			l.pauseBefore = 0
 		}
@@ -91,6 +94,7 @@ func (l *habitLearner) learnRuns(s habitSample) {
 		l.IdleSince = l.last.at
 		l.Committed = s.committed
 		l.Failed = s.committed < l.goal
+
 		if l.Failed {
 			l.Runs.Repeats = 0
 		} else if l.pauseBefore > 0 && !l.Planned && !l.spansWeekend(l.pauseBefore) {
@@ -128,6 +132,7 @@ func (l *habitLearner) learnCommits(s habitSample) {
 		l.quickCommits = 0
 		l.Commits.Observe(pause, s.at.Sub(l.last.at), commitRepeats)
 	}
+
 	if moved || s.rebalanced {
 		l.waitingSince = time.Time{}
 	}
@@ -140,14 +145,17 @@ func (l *habitLearner) evidence() diagnose.Habit {
 	if l == nil {
 		return diagnose.Habit{}
 	}
+
 	h := diagnose.Habit{CommitPauseSeconds: int(l.Commits.Usual.Seconds())}
 	if l.runSince.IsZero() {
 		h.EarlierRunSeconds = int(l.earlierRun.Seconds())
 	}
+
 	h.PlannedPause = l.Planned
 	if h.Replaced, h.Brief = l.Replaced, l.Brief; !l.Failed {
 		h.RunPauseSeconds = int(l.expectedPause().Seconds())
 	}
+
 	return h
 }
 
@@ -164,11 +172,13 @@ func (l *habitLearner) expectedPause() time.Duration {
 	if pause == 0 && l.Runs.Last >= nightly {
 		pause = l.Runs.Last
 	}
+
 	// Friday's run may fall on Thursday or Saturday in UTC.
 	next := l.IdleSince.Add(pause).Weekday()
 	if pause >= nightly && pause < weekend && l.Weekdays&(1<<next) == 0 && (next >= time.Friday || next == time.Sunday) {
 		pause += weekend
 	}
+
 	return pause
 }
 

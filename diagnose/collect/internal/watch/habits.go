@@ -15,16 +15,19 @@ func (gs *watchedGroups) learnHabit(r *groupRing, g *sweep.Group) {
 	if now == nil || !g.LagReading.OK() {
 		return
 	}
+
 	l := gs.habits[r.id]
 	if l == nil {
 		l = &habitLearner{Habit: ledger.Habit{Cluster: gs.cfg.Cluster, Group: r.id}}
 		gs.habits[r.id] = l
 	}
+
 	rebalanced := len(r.snaps) > 1 && now.At.After(l.last.at)
 	l.add(habitSample{
 		at: g.Lag.At, committed: g.Lag.CommittedTotal, due: g.Lag.EndTotal - int64(len(g.Commits)),
 		hadMembers: len(now.Members) > 0 || rebalanced, rebalanced: rebalanced, planned: !l.IdleSince.IsZero() && gs.overrides.isPlannedSince(r.id, l.IdleSince),
 	}, max(gs.cfg.LagInterval, gs.cfg.Interval))
+
 	if r.read.IsZero() {
 		r.read = l.IdleSince
 	}
@@ -78,9 +81,11 @@ func (gs *watchedGroups) isEmptyOnPurpose(id string) bool {
 	if r == nil || r.health == nil {
 		return gs.habits[id].hasEnded()
 	}
+
 	if _, taught := gs.overrides.lessons[id]; taught {
 		return r.excused()
 	}
+
 	_, rests := r.health.Sign(diagnose.SignBetweenRuns)
 	return rests || gs.habits[id].hasEnded()
 }
@@ -99,6 +104,7 @@ func (gs *watchedGroups) noteEndedGroups(now time.Time) {
 			young = append(young, r)
 		}
 	}
+
 	for id, r := range gs.rings {
 		l := gs.habits[id]
 		switch {
@@ -123,8 +129,10 @@ func (r *groupRing) isReplacedBy(next *groupRing) bool {
 	if stem := generated.ReplaceAllString(r.id, ""); stem == r.id || stem != generated.ReplaceAllString(next.id, "") {
 		return false
 	}
+
 	topics := r.listLastTopics()
 	taken := next.listLastTopics()
+
 	return len(topics) > 0 && !slices.ContainsFunc(topics, func(t string) bool { return !slices.Contains(taken, t) })
 }
 
@@ -133,13 +141,17 @@ func (gs *watchedGroups) habitOf(id string) diagnose.Habit {
 	learned := gs.habits[id]
 	lesson := gs.overrides.lessons[id]
 	h := learned.evidence()
+
 	if !lesson.IsJob() {
 		return h
 	}
+
 	h.Brief = false
+
 	// Whoever called it a job has seen its last run, but not a later one that fell short.
 	if learned == nil || !learned.Failed || learned.IdleSince.Before(lesson.At) {
 		h.RunPauseSeconds = max(h.RunPauseSeconds, int(lesson.Period.Seconds())) // it may have learned a weekend
 	}
+
 	return h
 }

@@ -24,10 +24,12 @@ func (gs *watchedGroups) measureHealth(r *groupRing, swept *sweep.Group, before 
 	case last == nil, swept.Lag.Total == 0, len(last.Members) > 0 && !resting && swept.Lag.CommittedTotal >= before.end:
 		return nil
 	}
+
 	g := gs.assembleGroup(r, swept.Commits, now)
 	e := diagnose.Evidence{At: now, WindowSeconds: int(history.DefaultWindow.Seconds())}
 	e.Basics.Unread = []diagnose.UnreadGroup{{Group: r.id, LastCommit: r.read}}
 	h := health.Group(&facts.Facts{Evidence: &e}, &g)
+
 	return &h
 }
 
@@ -38,16 +40,20 @@ func (gs *watchedGroups) assembleGroup(r *groupRing, commits []sweep.Commit, now
 		Snapshots: r.snapshots(time.Time{}, now), LagReading: r.lagRead, Lag: r.lagPoints(time.Time{}, now),
 		Progress: diagnose.Progress{Reading: r.lagRead}, Habit: gs.habitOf(r.id), Kind: gs.overrides.groups.Find(r.id).Kind,
 	}
+
 	owners := probe.FindOwners(*r.last())
 	for _, c := range commits {
 		p := diagnose.PartitionProgress{
 			TopicPartition: c.TopicPartition, Owner: owners[c.TopicPartition], End: c.End, Committed: c.Offset,
 			Still: now, Ends: gs.ends.Samples(c.TopicPartition, now), EndsObserved: true,
 		}
+
 		if since, rests := r.restsSince(c.TopicPartition, c.Offset); rests {
 			p.Still = since
 		}
+
 		g.Progress.Partitions = append(g.Progress.Partitions, p)
 	}
+
 	return g
 }

@@ -79,9 +79,11 @@ func (r *JournalReader) readSettings(ctx context.Context, a diagnose.Aspect, of 
 				wg.Go(func() { _ = r.describeConfigs(ctx, int32(id), a, []diagnose.Entity{b}) }) // the journal has the failure
 			}
 		}
+
 		wg.Wait()
 		return
 	}
+
 	for some := range slices.Chunk(of, ConfigsChunk) {
 		broker, done := r.pickBroker()
 		done(r.describeConfigs(ctx, broker, a, some))
@@ -105,6 +107,7 @@ func (r *JournalReader) describeConfigs(ctx context.Context, broker int32, a dia
 		r.Journal.Fail(a, outcome.KafkaFailure(err, resource.need).Reading(srcConfigs, began), of...)
 		return err
 	}
+
 	sheets := map[diagnose.Entity]journal.Sheet{}
 	for _, res := range resp.Resources {
 		e := diagnose.Entity{Kind: of[0].Kind, Name: res.ResourceName}
@@ -117,6 +120,7 @@ func (r *JournalReader) describeConfigs(ctx context.Context, broker int32, a dia
 			sheets[e] = describeSettings(res)
 		}
 	}
+
 	r.Journal.Observe(journal.Reading{Aspect: a, Began: began, Ended: r.now(), Sheets: sheets})
 	return nil
 }
@@ -136,11 +140,13 @@ func (r *JournalReader) confirmDeletions(ctx context.Context) {
 	if missing = missing[:min(len(missing), 8*ConfigsChunk)]; len(missing) == 0 {
 		return
 	}
+
 	resp, err := r.k.Client.Metadata(ctx, listNames(missing))
 	if err != nil {
 		r.Journal.Fail(diagnose.AspectTopics, outcome.KafkaFailure(err, "").Reading(cluster.SrcMetadata, began), missing...)
 		return
 	}
+
 	reading := journal.Reading{Aspect: diagnose.AspectTopics, Began: began, Ended: r.now()}
 	for _, t := range resp.Topics {
 		switch err := kerr.ErrorForCode(t.ErrorCode); {
@@ -151,6 +157,7 @@ func (r *JournalReader) confirmDeletions(ctx context.Context) {
 			r.Journal.Fail(diagnose.AspectTopics, outcome.KafkaFailure(err, "Describe on the topics").Reading(cluster.SrcMetadata, began), journal.Topic(*t.Topic))
 		}
 	}
+
 	r.Journal.Observe(reading)
 }
 
@@ -160,6 +167,7 @@ func (r *JournalReader) readAccess(ctx context.Context, pause time.Duration) {
 		return
 	}
 	defer r.listing.Unlock()
+
 	if began := r.now(); r.Journal.IsListingDue(diagnose.AspectQuotas, began, pause) {
 		quotas, err := r.k.Client.Quotas(ctx)
 		if err != nil {
@@ -168,15 +176,18 @@ func (r *JournalReader) readAccess(ctx context.Context, pause time.Duration) {
 			r.Journal.Observe(journal.Reading{Aspect: diagnose.AspectQuotas, Extent: journal.All, Began: began, Ended: r.now(), Sheets: describeQuotas(quotas)})
 		}
 	}
+
 	if r.acls.Load() > manyACLs {
 		pause = journalRounds * journalTick
 	}
+
 	if began := r.now(); r.Journal.IsListingDue(diagnose.AspectACLs, began, pause) {
 		acls, reading := r.k.Prober.ReadACLs(ctx, began)
 		if !reading.OK() {
 			r.Journal.Fail(diagnose.AspectACLs, reading)
 			return
 		}
+
 		r.acls.Store(int64(len(acls)))
 		r.Journal.Observe(journal.Reading{Aspect: diagnose.AspectACLs, Extent: journal.All, Began: began, Ended: r.now(), Sheets: describeACLs(acls)})
 	}
@@ -195,7 +206,9 @@ func (r *JournalReader) NoteSweep(s *sweep.Sweep, listsAll bool) {
 	if !r.Journal.IsOpen() || len(s.Topology.Brokers) == 0 {
 		return
 	}
+
 	now := r.now()
+
 	// A topology without its silent brokers would tell that they have left.
 	if known := r.topo.Load(); (known == nil || s.Topology.At.After(known.At)) && len(s.Topology.Silent) == 0 {
 		r.topo.Store(s.Topology)
@@ -203,10 +216,12 @@ func (r *JournalReader) NoteSweep(s *sweep.Sweep, listsAll bool) {
 		r.Journal.Observe(journal.Reading{Aspect: diagnose.AspectBrokers, Extent: journal.All, Began: s.Topology.At, Ended: now, Sheets: describeBrokers(s.Topology)})
 		r.Journal.Observe(journal.Reading{Aspect: diagnose.AspectTopics, Extent: journal.Visible, Began: s.Topology.At, Ended: now, Sheets: describeTopics(s.Topology)})
 	}
+
 	groups := journal.Reading{Aspect: diagnose.AspectGroups, Began: s.At, Ended: now, Sheets: map[diagnose.Entity]journal.Sheet{}}
 	if listsAll && len(s.Answered()) == len(s.Brokers) {
 		groups.Extent = journal.Visible
 	}
+
 	for id, g := range s.Groups {
 		// A group that is just forming has yet to say what it reads.
 		state := groupstate.Of(g.Snapshot)
@@ -217,6 +232,7 @@ func (r *JournalReader) NoteSweep(s *sweep.Sweep, listsAll bool) {
 			groups.Unread = append(groups.Unread, journal.Group(id))
 		}
 	}
+
 	r.Journal.Observe(groups)
 	if listsAll && s.Ends != nil {
 		r.noteCounts(s)

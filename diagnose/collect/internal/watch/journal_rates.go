@@ -26,6 +26,7 @@ func (r *JournalReader) noteCounts(s *sweep.Sweep) {
 	counts := make([]journal.Count, 0, len(s.Groups))
 	topics := map[string]journal.Count{}
 	firsts := map[string]diagnose.TopicPartition{}
+
 	for p, end := range s.Ends {
 		c, known := topics[p.Topic]
 		topics[p.Topic] = journal.Count{Of: journal.Topic(p.Topic), Records: c.Records + end, Over: c.Over + 1<<20 + int(p.Partition)}
@@ -33,11 +34,13 @@ func (r *JournalReader) noteCounts(s *sweep.Sweep) {
 			firsts[p.Topic] = p
 		}
 	}
+
 	for id, g := range s.Groups {
 		if g.LagReading.OK() {
 			counts = append(counts, journal.Count{Of: journal.Group(id), Records: g.Lag.CommittedTotal, Over: len(g.Commits)})
 		}
 	}
+
 	r.Journal.ObserveCounts(diagnose.AspectRates, s.At, slices.AppendSeq(counts, maps.Values(topics)))
 	r.sampled.Store(new(slices.Collect(maps.Values(firsts))))
 }
@@ -49,25 +52,30 @@ func (r *JournalReader) readRecordSizes(ctx context.Context, pause time.Duration
 	if sampled == nil || !r.Journal.IsListingDue(diagnose.AspectRecordSizes, began, pause) {
 		return
 	}
+
 	var mu sync.Mutex
 	var counts []journal.Count
 	var refusal error
 	var wg source.Group
+
 	for leader, parts := range cluster.ByLeader(r.topo.Load(), *sampled) {
 		wg.Go(func() {
 			some, err := r.countBytes(ctx, leader, parts)
 			mu.Lock()
 			defer mu.Unlock()
+
 			if counts = append(counts, some...); err != nil {
 				refusal = err
 			}
 		})
 	}
+
 	wg.Wait()
 	if len(counts) == 0 && refusal != nil {
 		r.Journal.Fail(diagnose.AspectRecordSizes, outcome.KafkaFailure(refusal, "Describe on the Cluster").Reading(srcSizes, began))
 		return
 	}
+
 	r.Journal.ObserveCounts(diagnose.AspectRecordSizes, began, counts)
 }
 
@@ -76,6 +84,7 @@ func (r *JournalReader) countBytes(ctx context.Context, leader int32, parts map[
 	if err != nil {
 		return nil, err
 	}
+
 	if len(dirs) == 0 { // how brokers before 3.0 refuse
 		return nil, kerr.ClusterAuthorizationFailed
 	}
@@ -86,5 +95,6 @@ func (r *JournalReader) countBytes(ctx context.Context, leader int32, parts map[
 			counts = append(counts, journal.Count{Of: journal.Topic(p.Topic), Records: end, Bytes: p.Size, Over: int(leader)<<20 + int(p.Partition)})
 		}
 	}
+
 	return counts, nil
 }

@@ -20,6 +20,7 @@ func (w *Watcher) JournalReader() *JournalReader { return w.journal }
 func (w *Watcher) RunJournal(ctx context.Context) {
 	tick := time.NewTicker(journalTick)
 	defer tick.Stop()
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -36,12 +37,15 @@ func (w *Watcher) readJournal(ctx context.Context) {
 			w.log.Error("an update of the change log panicked", "panic", p, "stack", string(debug.Stack()))
 		}
 	}()
+
 	r := w.journal
 	if !r.Journal.IsOpen() || r.topo.Load() == nil {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, journalTick)
 	defer cancel()
+
 	const pause = journalPause - journalTick/2 // a reading that began a moment after its tick is not left for the next
 	var wg source.Group
 	for aspect, least := range map[diagnose.Aspect]int{
@@ -50,6 +54,7 @@ func (w *Watcher) readJournal(ctx context.Context) {
 		due, all := r.Journal.ListDue(aspect, r.now(), pause)
 		wg.Go(func() { r.readSettings(ctx, aspect, due[:min(len(due), max(least, all/journalRounds+1))]) })
 	}
+
 	wg.Go(func() { r.readRecordSizes(ctx, pause) })
 	r.confirmDeletions(ctx)
 	r.readAccess(ctx, pause)

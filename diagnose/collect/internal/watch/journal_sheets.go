@@ -48,6 +48,7 @@ func describeTopics(t *cluster.Topology) map[diagnose.Entity]journal.Sheet {
 	sheets := make(map[diagnose.Entity]journal.Sheet, len(t.Topics))
 	var assignment []byte
 	var brokers []int32
+
 	for name, info := range t.Topics {
 		assignment = assignment[:0]
 		brokers = brokers[:0]
@@ -58,19 +59,24 @@ func describeTopics(t *cluster.Topology) map[diagnose.Entity]journal.Sheet {
 				assignment = binary.AppendVarint(assignment, int64(id))
 			}
 		}
+
 		slices.Sort(brokers)
 		var ids []string
 		for _, id := range slices.Compact(brokers) {
 			ids = append(ids, strconv.Itoa(int(id)))
 		}
+
 		values := append(make([]journal.Value, 0, 3),
 			journal.Value{Kind: diagnose.ChangePartitions, Text: strconv.Itoa(len(info.Partitions))},
 			journal.Value{Kind: diagnose.ChangeReplicas, Text: strings.Join(ids, ","), Digest: journal.Digest(assignment)})
+
 		if info.ID != [16]byte{} {
 			values = append(values, journal.Value{Kind: diagnose.ChangeRecreated, Digest: journal.Digest(info.ID[:])})
 		}
+
 		sheets[journal.Topic(name)] = journal.Sheet{Values: values}
 	}
+
 	return sheets
 }
 
@@ -79,14 +85,17 @@ func describeGroup(g *sweep.Group) (s journal.Sheet) {
 		s.AddMember(m.ID, m.Host)
 		s.Clients = append(s.Clients, boundText(m.ClientID))
 	}
+
 	if groupstate.Of(g.Snapshot) != groupstate.Stable { // a rebalance shows some members' word, or nobody's
 		return s
 	}
+
 	add := func(kind diagnose.ChangeKind, item, text string) {
 		if text != "" {
 			s.Values = append(s.Values, journal.Value{Kind: kind, Item: boundText(item), Text: boundText(text)})
 		}
 	}
+
 	add(diagnose.ChangeProtocol, "", g.Protocol)
 	add(diagnose.ChangeAssignor, "", g.Snapshot.Assignor)
 	if !g.ByPattern && len(g.Subscribers) <= sweep.MaxUnseen {
@@ -94,6 +103,7 @@ func describeGroup(g *sweep.Group) (s journal.Sheet) {
 			add(diagnose.ChangeSubscription, topic, journal.Present)
 		}
 	}
+
 	return s
 }
 
@@ -107,15 +117,18 @@ func describeSettings(res kmsg.DescribeConfigsResponseResource) (s journal.Sheet
 		if res.ResourceType == kmsg.ConfigResourceTypeBroker {
 			isOwn = c.Source != kmsg.ConfigSourceDefaultConfig && !c.IsDefault
 		}
+
 		if isOwn {
 			text := maskSetting(c)
 			v := journal.Value{Kind: diagnose.ChangeSetting, Key: boundText(c.Name), Text: boundText(text)}
 			if len(text) > maxValue {
 				v.Text, v.Digest = v.Text+"…", journal.Digest([]byte(text))
 			}
+
 			s.Values = append(s.Values, v)
 		}
 	}
+
 	return s
 }
 
@@ -139,6 +152,7 @@ func describeQuotas(quotas kadm.DescribedClientQuotas) map[diagnose.Entity]journ
 			if e.Name != nil {
 				name = *e.Name
 			}
+
 			switch e.Type {
 			case "user":
 				of.User = name
@@ -149,12 +163,15 @@ func describeQuotas(quotas kadm.DescribedClientQuotas) map[diagnose.Entity]journ
 				of.Name = name
 			}
 		}
+
 		s := sheets[of]
 		for _, v := range entry.Values {
 			s.Values = append(s.Values, journal.Value{Kind: diagnose.ChangeSetting, Key: v.Key, Text: strconv.FormatFloat(v.Value, 'f', -1, 64)})
 		}
+
 		sheets[of] = s
 	}
+
 	return sheets
 }
 
@@ -166,7 +183,9 @@ func describeACLs(acls []diagnose.ACL) map[diagnose.Entity]journal.Sheet {
 		if a.Deny {
 			v.Kind = diagnose.ChangeDeny
 		}
+
 		sheets[of] = journal.Sheet{Values: append(sheets[of].Values, v)}
 	}
+
 	return sheets
 }

@@ -27,6 +27,7 @@ func (l *loginLog) noteLogins(s *sweep.Sweep) {
 		if reason != "" {
 			failed[b.ID] = reason
 		}
+
 		switch {
 		case reason == l.failed[b.ID]:
 		case reason != "":
@@ -35,6 +36,7 @@ func (l *loginLog) noteLogins(s *sweep.Sweep) {
 			l.log.Info("the login to Kafka works again", "broker", b.ID)
 		}
 	}
+
 	l.failed = failed
 }
 
@@ -52,9 +54,11 @@ func (l *loginLog) blameLogin(reason coverage.Reason, failedBrokers int) coverag
 	if (reason != coverage.Failed && reason != coverage.Partitions) || len(l.failed) < failedBrokers {
 		return reason
 	}
+
 	var login coverage.Reason
 	for _, r := range l.failed {
 		login = max(login, r) // the same one each time
 	}
+
 	return cmp.Or(login, reason)
 }

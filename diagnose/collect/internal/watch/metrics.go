@@ -49,17 +49,21 @@ func newWatcherMetrics(cluster string, reg prometheus.Registerer) (*watcherMetri
 			Help: "Sweeps of all groups by result: ok, partial (some brokers did not answer) or failed.",
 		}, []string{"result"}),
 	}
+
 	for _, result := range []string{"ok", "partial", "failed"} {
 		m.sweeps.WithLabelValues(result)
 	}
+
 	if reg == nil {
 		return m, nil
 	}
+
 	for _, c := range m.all() {
 		if err := reg.Register(c); err != nil {
 			return nil, err
 		}
 	}
+
 	return m, nil
 }
 
@@ -85,6 +89,7 @@ func (m *watcherMetrics) swept(s *sweep.Sweep, err error, took time.Duration) {
 		m.sweeps.WithLabelValues("failed").Inc()
 		return
 	}
+
 	m.requests.Set(float64(s.Requests))
 	result := "ok"
 	for _, b := range s.Brokers {
@@ -92,5 +97,6 @@ func (m *watcherMetrics) swept(s *sweep.Sweep, err error, took time.Duration) {
 			result = "partial"
 		}
 	}
+
 	m.sweeps.WithLabelValues(result).Inc()
 }

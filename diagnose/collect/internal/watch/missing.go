@@ -50,17 +50,21 @@ func (gs *watchedGroups) noteMissing(s *sweep.Sweep, now time.Time) (missesNewOn
 		if s.Groups[id] != nil || !r.isExpected(s.Ends != nil) {
 			continue
 		}
+
 		if r.missed == 0 {
 			r.missedAt = now
 			missesNewOne = true
 		}
+
 		if r.undecided = s.Undecided[id]; r.undecided.Status != "" && now.Sub(r.missedAt) < undecidedFor {
 			r.missed = 1
 			continue
 		}
+
 		if r.missed++; r.missed == goneAfter {
 			gs.change(r, diagnose.GroupSnapshot{At: r.missedAt, Until: now, State: string(groupstate.Dead), Epoch: -1})
 		}
 	}
+
 	return missesNewOne
 }

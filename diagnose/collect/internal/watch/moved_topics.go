@@ -35,6 +35,7 @@ func (gs *watchedGroups) findTopicSuccessor(group, topic string, lastMove, now t
 			successor = id
 		}
 	}
+
 	return successor
 }
 
@@ -55,5 +56,6 @@ func (r *groupRing) lostMemberTo(next *groupRing) bool {
 			return true
 		}
 	}
+
 	return false
 }

@@ -34,6 +34,7 @@ func (bs *watchedBrokers) followOutages(s *sweep.Sweep, rings map[string]*groupR
 			}
 		}
 	}
+
 	if s == nil || len(bs.failed)+len(leaderless)+len(log.byGroup) > 0 {
 		for id, r := range rings {
 			if o, isOut := bs.findOutage(s, r, leaderless); isOut {
@@ -43,15 +44,18 @@ func (bs *watchedBrokers) followOutages(s *sweep.Sweep, rings map[string]*groupR
 			}
 		}
 	}
+
 	for id, all := range log.byGroup {
 		all = slices.DeleteFunc(all, func(o diagnose.GroupOutage) bool {
 			wasOnlyBlind := bs.gap.Commits && !o.From.Before(bs.gap.From) && o.From.Before(bs.gap.To)
 			return wasOnlyBlind || (!o.To.IsZero() && at.Sub(o.To) > outageMemory)
 		})
+
 		if log.byGroup[id] = all; len(all) == 0 || rings[id] == nil {
 			delete(log.byGroup, id)
 		}
 	}
+
 	log.lastRound = at
 }
 
@@ -63,11 +67,13 @@ func (bs *watchedBrokers) findOutage(s *sweep.Sweep, r *groupRing, leaderless ma
 	if s == nil || len(bs.failed) == len(s.Brokers) {
 		return diagnose.GroupOutage{Of: diagnose.OutageOfCluster, Broker: r.coordinator}, true
 	}
+
 	status := bs.failed[r.coordinator].Status
 	partition, _, isLed := cluster.FindOffsetsPartition(s.Topology, r.id)
 	if status == diagnose.StatusUnreachable || status == diagnose.StatusTimeout || (partition >= 0 && !isLed) {
 		return diagnose.GroupOutage{Of: diagnose.OutageOfCoordinator, Broker: r.coordinator}, true
 	}
+
 	for _, m := range r.last().Members {
 		for _, p := range m.Partitions {
 			if broker, found := leaderless[p]; found {
@@ -75,6 +81,7 @@ func (bs *watchedBrokers) findOutage(s *sweep.Sweep, r *groupRing, leaderless ma
 			}
 		}
 	}
+
 	return o, false
 }
 
@@ -95,9 +102,11 @@ func (l *outageLog) note(group string, o diagnose.GroupOutage) {
 			return
 		}
 	}
+
 	if l.byGroup == nil {
 		l.byGroup = map[string][]diagnose.GroupOutage{}
 	}
+
 	o.From = l.lastRound
 	l.byGroup[group] = append(all[max(0, len(all)+1-maxOutages):], o)
 }
@@ -112,6 +121,7 @@ func (l *outageLog) list(group string, at time.Time) (known []diagnose.GroupOuta
 			known = append(known, o)
 		}
 	}
+
 	return known
 }
 
@@ -126,10 +136,13 @@ func (l *outageLog) listHeldUp() *diagnose.HeldUpGroups {
 			held.Since = all[len(all)-1].From
 		}
 	}
+
 	if held.Count = len(held.Names); held.Count == 0 {
 		return nil
 	}
+
 	slices.Sort(held.Names)
 	held.Names = held.Names[:min(held.Count, maxHeldUp)]
+
 	return &held
 }

@@ -50,17 +50,20 @@ func (o *overrides) applyLessons() (changed []string) {
 			fresh[l.Group] = l
 		}
 	}
+
 	o.topicLessons = topics
 	for id := range o.lessons {
 		if _, still := fresh[id]; !still {
 			changed = append(changed, id)
 		}
 	}
+
 	for id, l := range fresh {
 		if old := o.lessons[id]; !old.At.Equal(l.At) || old.Period != l.Period {
 			changed = append(changed, id)
 		}
 	}
+
 	o.lessons = fresh
 	return changed
 }

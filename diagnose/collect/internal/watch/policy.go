@@ -32,6 +32,7 @@ func (all GroupPolicies) Find(id string) GroupPolicy {
 			return p
 		}
 	}
+
 	return GroupPolicy{}
 }
 

@@ -87,9 +87,11 @@ func (p *poller) readGroups(ctx context.Context, r round, want sweep.Want, broke
 	if r.full {
 		p.lastFull = r.at
 	}
+
 	if r.lag {
 		p.lastLag = r.at
 	}
+
 	return s, nil
 }
 
@@ -119,6 +121,7 @@ func (p *poller) readBasics(ctx context.Context, s *sweep.Sweep) (watchedBasics,
 	if kraft, known := p.prober.DetectKRaft(ctx, s, p.cfg.Now); known {
 		q = p.prober.ReadControllers(ctx, s.Topology, kraft, p.cfg.Now)
 	}
+
 	found.controllers = q.Unless(s.SilentBrokers())
 	for _, b := range probe.AbsentBrokers(s.Topology, q, s.SilentBrokers()) {
 		found.absent = append(found.absent, b.ID)
@@ -128,6 +131,7 @@ func (p *poller) readBasics(ctx context.Context, s *sweep.Sweep) (watchedBasics,
 	if now.Sub(p.lastDisks) < p.cfg.FullInterval {
 		return found, nil
 	}
+
 	p.lastDisks = now
 	return found, p.prober.ReadDisks(ctx, s.Answered(), p.cfg.Now).List
 }

@@ -25,6 +25,7 @@ func (gs *watchedGroups) listReaders(topics []string, now time.Time) (ids []stri
 	for _, topic := range topics {
 		wanted[topic] = true
 	}
+
 	isWanted := func(topic string) bool { return wanted[topic] }
 	for id, r := range gs.rings {
 		holds := (r.hasMembers() && slices.ContainsFunc(r.listLastTopics(), isWanted)) || slices.ContainsFunc(gs.committedTopics[id], isWanted)
@@ -33,6 +34,7 @@ func (gs *watchedGroups) listReaders(topics []string, now time.Time) (ids []stri
 			ids = append(ids, id)
 		}
 	}
+
 	return ids
 }
 
@@ -46,9 +48,11 @@ func (gs *watchedGroups) listSinkGroups() (all []diagnose.Group) {
 			if g := (diagnose.Group{ID: id, ProtocolType: r.protocolType, Snapshots: []diagnose.GroupSnapshot{s.GroupSnapshot}}); connect.FindSink(g) != "" {
 				all = append(all, g)
 			}
+
 			break
 		}
 	}
+
 	slices.SortFunc(all, func(a, b diagnose.Group) int { return cmp.Compare(a.ID, b.ID) })
 	return all
 }
@@ -57,15 +61,18 @@ func (gs *watchedGroups) listReadTopics(now time.Time) map[string]topicwatch.Int
 	read := map[string]topicwatch.Interest{}
 	topo := gs.brokers.lastTopo
 	exists := func(topic string) bool { return topo != nil && topo.Topics[topic] != nil }
+
 	for id, r := range gs.rings {
 		if gs.overrides.isIgnored(id, now) {
 			continue
 		}
+
 		if r.hasMembers() {
 			for _, topic := range r.listLastTopics() {
 				read[topic] = max(read[topic], topicwatch.Read)
 			}
 		}
+
 		for _, topic := range gs.committedTopics[id] {
 			read[topic] = max(read[topic], topicwatch.Read)
 			if stated := gs.overrides.groups.Find(id).Kind; readers.Of(stated).Standby || (stated == "" && slices.ContainsFunc(readers.ListCheckpointTopics(topic), exists)) {
@@ -73,6 +80,7 @@ func (gs *watchedGroups) listReadTopics(now time.Time) map[string]topicwatch.Int
 			}
 		}
 	}
+
 	return read
 }
 
@@ -82,6 +90,7 @@ func (gs *watchedGroups) noteCommittedTopics(s *sweep.Sweep) {
 		if !r.readsWithoutJoining(s.EndsAt) {
 			continue
 		}
+
 		committed[id] = gs.committedTopics[id]
 		if g := s.Groups[id]; g != nil && len(g.Commits) > 0 {
 			topics := map[string]bool{}
@@ -91,6 +100,7 @@ func (gs *watchedGroups) noteCommittedTopics(s *sweep.Sweep) {
 			committed[id] = slices.Collect(maps.Keys(topics))
 		}
 	}
+
 	gs.committedTopics = committed
 }
 
@@ -107,9 +117,11 @@ func (r *groupRing) listLastTopics() (topics []string) {
 				topics = append(topics, p.Topic)
 			}
 		}
+
 		if len(topics) > 0 {
 			break
 		}
 	}
+
 	return slices.Compact(topics)
 }

@@ -41,11 +41,14 @@ func (w *Watcher) ListNames() ([]string, *cluster.Topology) {
 	if w == nil {
 		return nil, nil
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	if w.groups.began.IsZero() || w.groups.overflow > 0 {
 		return nil, nil
 	}
+
 	return slices.Collect(maps.Keys(w.groups.rings)), w.brokers.lastTopo
 }
 
@@ -127,6 +130,7 @@ func (w *Watcher) RecallListing(id string) sweep.Listing {
 			return r.listing()
 		}
 	}
+
 	return sweep.Listing{ID: id, Protocol: sweep.ProtocolClassic, ProtocolType: "consumer"}
 }
 
@@ -198,6 +202,7 @@ func (w *Watcher) ListReaders(topics []string) (ids []string) {
 	now := w.cfg.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.groups.listReaders(topics, now)
 }
 
@@ -228,6 +233,7 @@ func (w *Watcher) recallIf(id string, shows func(*groupRing, time.Time) bool) (_
 	if r == nil || !shows(r, now) || w.overrides.isIgnored(id, now) {
 		return LastSample{}, false
 	}
+
 	return w.groups.recallLastSample(r), true
 }
 
@@ -242,6 +248,7 @@ func (w *Watcher) MarkMovedTopics(g *diagnose.Group) {
 		held[p.Topic] = held[p.Topic] || p.Owner != ""
 		groupsLastMove = facts.Latest(groupsLastMove, p.Still)
 	}
+
 	holdsAny := slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Owner != "" })
 
 	for i, topic := range g.Progress.Topics {

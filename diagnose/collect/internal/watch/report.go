@@ -30,6 +30,7 @@ func (w *Watcher) Coverage() coverage.Cluster {
 	out := coverage.Cluster{At: now, Connect: coverage.Gap{Reason: w.connectors.gap, Since: w.connectors.answered}}
 	w.groups.addCoverage(&out)
 	w.brokers.addCoverage(&out)
+
 	return out
 }
 

@@ -32,6 +32,7 @@ func (l *returnLog) noteListing(listed bool, at time.Time) (returned bool) {
 	if at.Before(l.noted) {
 		return false
 	}
+
 	l.noted = at
 	returned = listed && !l.left.IsZero()
 	switch {
@@ -41,6 +42,7 @@ func (l *returnLog) noteListing(listed bool, at time.Time) (returned bool) {
 	case !listed:
 		l.left = cmp.Or(l.left, at)
 	}
+
 	l.returns = slices.DeleteFunc(l.returns, func(was time.Time) bool { return at.Sub(was) > health.LoopWindow })
 	return returned
 }
@@ -72,6 +74,7 @@ func (bs *watchedBrokers) noteReturns(topo *cluster.Topology, now time.Time) {
 		if !b.isInDoubt(now) {
 			bs.noteListing(b, topo.HasBroker(id), topo.At)
 		}
+
 		if _, failed := bs.failed[id]; failed {
 			b.failing = cmp.Or(b.failing, now)
 		} else {
@@ -101,8 +104,10 @@ func (bs *watchedBrokers) pickSteadiest(now time.Time) (id int32, needed bool) {
 	up := slices.DeleteFunc(ids, func(id int32) bool {
 		return !bs.known[id].left.IsZero() || !bs.known[id].failing.IsZero()
 	})
+
 	if len(up) == 0 {
 		return 0, false
 	}
+
 	return slices.MinFunc(up, func(a, b int32) int { return bs.known[a].lastUpset().Compare(bs.known[b].lastUpset()) }), needed
 }

@@ -97,28 +97,34 @@ func (r *groupRing) add(s diagnose.GroupSnapshot) []diagnose.Loss {
 	if len(s.Members) > 0 {
 		r.read = s.At
 	}
+
 	r.mostMembers = max(r.mostMembers, len(s.Members))
 	prev := r.last()
 	if prev == nil {
 		r.snaps = append(r.snaps, ringSnapshot{GroupSnapshot: s})
 		return nil
 	}
+
 	if SameSnapshot(*prev, s) {
 		prev.Until = s.At
 		return nil
 	}
+
 	losses := history.CompareSnapshots(*prev, s, r.id, r.coordinator)
 	if len(losses) > 0 {
 		if r.upset = s.At; len(s.Members) == 0 {
 			r.memberless++
 		}
 	}
+
 	var fresh int
 	s.Members, fresh = shareMembers(prev.Members, s.Members)
 	r.snaps = append(r.snaps, ringSnapshot{s, fresh})
+
 	if len(r.snaps) > maxSnapshots {
 		r.snaps = slices.Delete(r.snaps, 0, len(r.snaps)-maxSnapshots)
 	}
+
 	return losses
 }
 
@@ -139,23 +145,28 @@ func shareMembers(old, now []diagnose.Member) ([]diagnose.Member, int) {
 	if slices.EqualFunc(old, now, sameMember) {
 		return old, 0
 	}
+
 	fresh := 0
 	byID := make(map[string]diagnose.Member, len(old))
 	for _, m := range old {
 		byID[m.ID] = m
 	}
+
 	for i, m := range now {
 		was, ok := byID[m.ID]
 		if ok {
 			now[i].ID, now[i].InstanceID, now[i].ClientID, now[i].Host = was.ID, was.InstanceID, was.ClientID, was.Host
 		}
+
 		if ok && slices.Equal(was.Partitions, m.Partitions) {
 			now[i].Partitions = was.Partitions
 			fresh++
 			continue
 		}
+
 		fresh += entriesOf(m)
 	}
+
 	return now, fresh
 }
 
@@ -168,21 +179,26 @@ func (r *groupRing) addLag(p diagnose.LagPoint, committed int, reading diagnose.
 	if !reading.Usable() {
 		return
 	}
+
 	if r.lag.n > 0 && p.CommittedTotal > r.lag.last.committed {
 		r.read = r.dateCommit(r.lag.last.at(), p.At)
 		r.advances++
 	}
+
 	if r.lag.n > 0 && reading.OK() && committed >= r.committed && p.CommittedTotal < r.lag.last.committed {
 		r.upset = p.At
 	}
+
 	// A partition counts from its first commit. The backlog that it brings along is no growth.
 	if committed > r.committed && p.Total > r.lag.last.total() {
 		r.lag = lagLog{}
 		r.dense = lagLog{}
 	}
+
 	if reading.OK() || committed > r.committed {
 		r.committed = committed
 	}
+
 	r.lag.add(packed(p))
 }
 
@@ -219,6 +235,7 @@ func (r *groupRing) snapshots(from, to time.Time) []diagnose.GroupSnapshot {
 	var out []diagnose.GroupSnapshot
 	for i, x := range r.snaps {
 		s := x.GroupSnapshot
+
 		// A snapshot is in force until the next one begins.
 		if (i+1 < len(r.snaps) && !r.snaps[i+1].At.After(from)) || s.At.After(to) {
 			continue
@@ -226,8 +243,10 @@ func (r *groupRing) snapshots(from, to time.Time) []diagnose.GroupSnapshot {
 		if s.Until.After(to) {
 			s.Until = to
 		}
+
 		out = append(out, s)
 	}
+
 	return out
 }
 

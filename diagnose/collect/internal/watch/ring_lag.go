@@ -42,6 +42,7 @@ func (l *lagLog) add(p ringLag) {
 			l.steps = binary.AppendVarint(l.steps, step)
 		}
 	}
+
 	l.last = p
 	l.n++
 }
@@ -62,6 +63,7 @@ func (l *lagLog) all() iter.Seq[ringLag] {
 		if l.n == 0 || !yield(l.first) {
 			return
 		}
+
 		for p, steps := l.first, l.steps; len(steps) > 0; {
 			if p, steps = p.after(steps); !yield(p) {
 				return

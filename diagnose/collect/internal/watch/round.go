@@ -33,6 +33,7 @@ func (w *Watcher) Look(ctx context.Context) {
 	if ctx.Err() != nil && err != nil {
 		err = fmt.Errorf("%w: %w", context.Cause(ctx), err)
 	}
+
 	w.metrics.swept(s, err, w.cfg.Now().Sub(start))
 	w.followGap(ctx, s) // before the sweep makes suspects
 
@@ -43,6 +44,7 @@ func (w *Watcher) Look(ctx context.Context) {
 			w.followOutages(nil, start)
 			w.journal.noteFailure(err)
 		}
+
 		return
 	}
 
@@ -58,6 +60,7 @@ func (w *Watcher) Look(ctx context.Context) {
 	if w.follower.Follow(ctx, s.Topology) {
 		w.poller.staleTopo = true
 	}
+
 	w.poller.rebalanced = w.follower.ListRebalanced(s.Topology, start.Add(-2*w.cfg.Interval))
 	w.noteDrops()
 }
@@ -70,6 +73,7 @@ func (w *Watcher) readGroups(ctx context.Context, now time.Time) (*sweep.Sweep, 
 	want.Describe = func(g sweep.Listing) bool {
 		return round.full || w.poller.hasRebalanced(g.ID) || w.hasChanged(g)
 	}
+
 	if round.lag {
 		want.Offsets = func(sweep.Listing) bool { return true }
 	}
@@ -91,6 +95,7 @@ func (w *Watcher) readGroups(ctx context.Context, now time.Time) (*sweep.Sweep, 
 	if isDense {
 		w.keepDensePoints(s)
 	}
+
 	return s, nil
 }
 
@@ -135,6 +140,7 @@ func (w *Watcher) followGap(ctx context.Context, s *sweep.Sweep) {
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	w.brokers.gap = gap
 }
 
@@ -173,10 +179,12 @@ func (w *Watcher) noteEnds(s *sweep.Sweep) {
 	if s.Ends == nil {
 		return
 	}
+
 	w.noteCommittedTopics(s)
 	if w.topics.observe(s.EndsAt, s.EndsAsked, s.Ends); !w.cfg.WatchTopics {
 		return
 	}
+
 	select {
 	case w.topics.sampled <- struct{}{}:
 	default:
@@ -194,10 +202,12 @@ func (w *Watcher) lookAtBasics(ctx context.Context, s *sweep.Sweep) {
 	if !w.poller.areBasicsDue(s) {
 		return
 	}
+
 	basics, disks := w.poller.readBasics(ctx, s)
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	w.brokers.setBasics(basics)
 	w.brokers.rememberDisks(disks)
 }
@@ -213,14 +223,17 @@ func (w *Watcher) dateUnread(ctx context.Context, s *sweep.Sweep) {
 			unknown = append(unknown, g)
 		}
 	}
+
 	w.mu.Unlock()
 	if len(unknown) == 0 {
 		return
 	}
+
 	now := w.cfg.Now()
 	found := w.k.Prober.DateWaiting(ctx, s.Topology, unknown, now)
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	for _, g := range unknown {
 		if r := w.groups.rings[g.ID]; r != nil && r.read.IsZero() {
 			r.read = probe.FindOldest(found[g.ID], now)

@@ -29,6 +29,7 @@ func newBasicsMetrics(w *Watcher) *basicsMetrics {
 	desc := func(name, help string, labels ...string) *prometheus.Desc {
 		return prometheus.NewDesc("kafka_oncall_"+name, help, labels, prometheus.Labels{"cluster": w.cfg.Cluster})
 	}
+
 	return &basicsMetrics{
 		w:          w,
 		reachable:  desc("kafka_reachable", "1 while Kafka answers the bot, 0 while no broker does."),
@@ -61,6 +62,7 @@ func (m *basicsMetrics) Describe(ch chan<- *prometheus.Desc) {
 func (m *basicsMetrics) Collect(ch chan<- prometheus.Metric) {
 	m.w.mu.Lock()
 	defer m.w.mu.Unlock()
+
 	b := m.w.brokers.basics
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		for i := range labels {
@@ -68,28 +70,35 @@ func (m *basicsMetrics) Collect(ch chan<- prometheus.Metric) {
 		}
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}
+
 	if !b.asked {
 		return
 	}
+
 	gauge(m.reachable, asNumber(b.reachable))
 	if !b.reachable {
 		return
 	}
+
 	gauge(m.leaderless, float64(b.partitions.Leaderless))
 	gauge(m.under, float64(b.partitions.UnderReplicated))
 	gauge(m.belowMin, float64(b.partitions.BelowMin))
+
 	if c := b.controllers; c.OK() || (c.Quorum && c.Status == diagnose.StatusTimeout) {
 		gauge(m.controller, asNumber(c.Leader >= 0))
 		late := slices.DeleteFunc(slices.Clone(c.Voters), func(v diagnose.Voter) bool { return !v.Late(c.AsOf) })
 		gauge(m.late, float64(len(late)))
 	}
+
 	for _, id := range b.absent {
 		gauge(m.broker, 0, strconv.Itoa(int(id)))
 	}
+
 	for id, known := range m.w.brokers.known {
 		if slices.Contains(b.absent, id) || !m.w.brokers.lastTopo.HasBroker(id) {
 			continue
 		}
+
 		gauge(m.broker, 1, strconv.Itoa(int(id)))
 		for _, d := range known.disks {
 			labels := []string{strconv.Itoa(int(id)), d.Dir}
@@ -100,15 +109,18 @@ func (m *basicsMetrics) Collect(ch chan<- prometheus.Metric) {
 			}
 		}
 	}
+
 	now := m.w.cfg.Now()
 	m.collectLargest(gauge, m.unread, maxUnreadSeries, func(r *groupRing) (float64, bool) {
 		n := r.waiting(now)
 		return float64(n), n > 0
 	})
+
 	m.collectLargest(gauge, m.still, maxUnreadSeries, func(r *groupRing) (float64, bool) {
 		d := r.stillFor(now)
 		return d.Seconds(), d >= 2*m.w.cfg.LagInterval
 	})
+
 	m.collectLargest(gauge, m.timeLag, maxTimeLagSeries, func(r *groupRing) (float64, bool) { return m.w.groups.measureTimeLag(r, now) })
 	m.collectUnwell(gauge)
 }
@@ -119,12 +131,14 @@ func (m *basicsMetrics) collectLargest(gauge func(*prometheus.Desc, float64, ...
 		group string
 		value float64
 	}
+
 	var all []series
 	for id, r := range m.w.groups.rings {
 		if v, served := value(r); served {
 			all = append(all, series{label(id), v})
 		}
 	}
+
 	slices.SortFunc(all, func(a, b series) int { return cmp.Or(cmp.Compare(b.value, a.value), cmp.Compare(a.group, b.group)) })
 	served := map[string]bool{} // two ids that aren't UTF-8 can share a label, which would fail the scrape
 	for _, s := range all[:min(most, len(all))] {
@@ -143,9 +157,11 @@ func (m *basicsMetrics) collectUnwell(gauge func(*prometheus.Desc, float64, ...s
 			all = append(all, r)
 		}
 	}
+
 	slices.SortFunc(all, func(a, b *groupRing) int {
 		return cmp.Or(diagnose.ByUrgency(a.health.Urgency, b.health.Urgency), cmp.Compare(a.id, b.id))
 	})
+
 	for _, r := range all[:min(maxUnreadSeries, len(all))] {
 		gauge(m.unwell, 1, r.id, string(r.health.Signs[0].Kind), string(r.health.Urgency))
 	}

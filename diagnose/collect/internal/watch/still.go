@@ -27,23 +27,28 @@ func (r *groupRing) addRests(commits []sweep.Commit, at time.Time) {
 			behind++
 		}
 	}
+
 	was := r.rests
 	r.rests = nil
 	if behind == 0 {
 		return
 	}
+
 	r.rests = make([]rest, 0, behind)
 	for _, c := range commits {
 		if c.End <= c.Offset {
 			continue
 		}
+
 		for len(was) > 0 && cluster.ComparePartitions(was[0].TopicPartition, c.TopicPartition) < 0 {
 			was = was[1:]
 		}
+
 		x := rest{c.TopicPartition, c.Offset, at.UnixMilli()}
 		if len(was) > 0 && was[0].TopicPartition == x.TopicPartition && was[0].offset == x.offset {
 			x.sinceMS = was[0].sinceMS
 		}
+
 		r.rests = append(r.rests, x)
 	}
 }
@@ -61,12 +66,14 @@ func (r *groupRing) stillest(now time.Time) (tp diagnose.TopicPartition, longest
 	if last == nil || len(last.Members) == 0 || r.missed > 0 || r.excused() || (r.health != nil && len(r.health.Signs) == 0) {
 		return tp, 0
 	}
+
 	for _, x := range r.rests { // sorted, so that the same one is found each time
 		if span := now.Sub(x.since()); span > longest {
 			tp = x.TopicPartition
 			longest = span
 		}
 	}
+
 	return tp, longest
 }
 

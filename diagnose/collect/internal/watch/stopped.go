@@ -29,6 +29,7 @@ func (r *groupRing) noteSteadiness(g *sweep.Group, before ringLag, interval time
 		since, rests := r.restsSince(c.TopicPartition, c.Offset)
 		return rests && since.Before(now) && c.End-c.Offset > idleLag
 	}
+
 	moved := r.hasMembers() && before.atMS != 0 && g.Lag.CommittedTotal > before.committed
 	switch {
 	case !moved || (r.health != nil && slices.ContainsFunc(g.Commits, waits)):
@@ -38,11 +39,13 @@ func (r *groupRing) noteSteadiness(g *sweep.Group, before ringLag, interval time
 	default:
 		s.untilMS = now.UnixMilli()
 	}
+
 	if len(g.Commits) == 0 || r.health == nil || r.health.Urgency != diagnose.ActNow {
 		s.commits = nil
 		s.broke = false
 		return
 	}
+
 	// Its last commit falls between the last steady sample and the next. A partition that had no lag rests from the one after.
 	s.commits = new(g.Commits)
 	s.broke = s.broke || r.health.Signs[0].Since.Sub(time.UnixMilli(s.untilMS)) <= interval*5/2
@@ -53,10 +56,12 @@ func (gs *watchedGroups) showsStopped(r *groupRing, now time.Time) bool {
 	if !r.steady.broke || r.excused() || !gs.areSamplesCurrent(r, now) { // a lesson excuses it between two samples
 		return false
 	}
+
 	sign := r.health.Signs[0]
 	if r.hasMembers() {
 		return sign.Kind == diagnose.SignStalled && r.hasStoppedMember()
 	}
+
 	return sign.Kind == diagnose.SignUnread && r.wasService()
 }
 
@@ -85,11 +90,13 @@ func (r *groupRing) hasStoppedMember() bool {
 	owners := probe.FindOwners(*r.last())
 	read := r.lag.last.at()
 	stopped := map[string]bool{}
+
 	for _, x := range r.rests {
 		owner := owners[x.TopicPartition]
 		was, known := stopped[owner]
 		stopped[owner] = (was || !known) && read.Sub(x.since()) >= timeline.MinPatience/2
 	}
+
 	return slices.ContainsFunc(r.last().Members, func(m diagnose.Member) bool { return stopped[m.ID] })
 }
 

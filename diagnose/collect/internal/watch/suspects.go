@@ -57,6 +57,7 @@ func (gs *watchedGroups) listSuspects(failedSinks map[string]time.Time, diverted
 		if !standsOut || !gs.canDiagnose(id, r, now) {
 			continue
 		}
+
 		if !hasFailed && gs.hasEndedOnPurpose(id, r, now) {
 			continue
 		}
@@ -67,6 +68,7 @@ func (gs *watchedGroups) listSuspects(failedSinks map[string]time.Time, diverted
 			s.Urgency = r.health.Urgency
 			s.Stopped = gs.showsStopped(r, now)
 		}
+
 		all = append(all, s)
 	}
 
@@ -101,6 +103,7 @@ func (gs *watchedGroups) hasEndedOnPurpose(id string, r *groupRing, now time.Tim
 	case gs.overrides.lessons[id].IsJob():
 		return false
 	}
+
 	return r.wasBrief() || gs.habits[id].hasEnded()
 }
 
@@ -115,17 +118,20 @@ func (r *groupRing) noteUnowned(g *sweep.Group, topo *cluster.Topology) {
 	if r.last() == nil || groupstate.Of(*r.last()) != groupstate.Stable {
 		return
 	}
+
 	known := map[string][]int32{}
 	for _, m := range r.last().Members {
 		for _, p := range m.Partitions {
 			known[p.Topic] = append(known[p.Topic], p.Partition)
 		}
 	}
+
 	for _, c := range g.Commits {
 		if held := known[c.Topic]; held != nil {
 			known[c.Topic] = append(held, c.Partition)
 		}
 	}
+
 	count := 0
 	for topic, held := range known {
 		if t := topo.Topics[topic]; t != nil {
@@ -133,9 +139,11 @@ func (r *groupRing) noteUnowned(g *sweep.Group, topo *cluster.Topology) {
 			count += max(0, len(t.Partitions)-len(slices.Compact(held)))
 		}
 	}
+
 	if count = min(count, math.MaxUint16); count > int(r.unowned) {
 		r.unownedAt = int32(g.Lag.At.Unix() / 60) //nolint:gosec // it lasts for 4,000 years
 	}
+
 	r.unowned = uint16(count) //nolint:gosec // it was just bounded
 }
 
@@ -168,6 +176,7 @@ func (gs *watchedGroups) hasLoneRecord(r *groupRing, now time.Time) bool {
 		if r.lag.last.at().Sub(x.since()) < gs.cfg.LagInterval/2 {
 			return false
 		}
+
 		ends := gs.ends.Samples(x.TopicPartition, now)
 		return len(ends) > 0 && int64(ends[0].V) <= x.offset && int64(ends[len(ends)-1].V) == x.offset+1 &&
 			slices.ContainsFunc(ends, func(e diagnose.Sample) bool { return int64(e.V) == x.offset })
@@ -183,6 +192,7 @@ func (bs *watchedBrokers) suspectsCluster(now time.Time) bool {
 			return true
 		}
 	}
+
 	return b.asked && (!b.reachable || len(b.absent)+len(bs.failed)+b.partitions.Leaderless+b.partitions.UnderReplicated > 0 ||
 		(b.controllers.OK() && b.controllers.Leader < 0))
 }

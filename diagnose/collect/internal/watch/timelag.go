@@ -23,10 +23,12 @@ func (r *groupRing) noteTimeLag(commits []sweep.Commit, ends probe.EndHistory, n
 	earlier := r.arrivals
 	oldestMS := now.UnixMilli()
 	r.arrivals = nil
+
 	for _, c := range commits {
 		if c.End <= c.Offset {
 			continue
 		}
+
 		atMS := ends.DateArrival(c, now)
 		switch was, known := earlier[c.TopicPartition]; {
 		case known && was.offset == c.Offset:
@@ -36,6 +38,7 @@ func (r *groupRing) noteTimeLag(commits []sweep.Commit, ends probe.EndHistory, n
 		case was.offset < c.Offset: // no record is older than one before it
 			atMS = max(atMS, was.atMS)
 		}
+
 		if oldestMS = min(oldestMS, atMS); atMS != probe.Undated && now.Sub(time.UnixMilli(atMS)) > keepArrivalAfter {
 			if r.arrivals == nil {
 				r.arrivals = map[diagnose.TopicPartition]arrival{}
@@ -43,6 +46,7 @@ func (r *groupRing) noteTimeLag(commits []sweep.Commit, ends probe.EndHistory, n
 			r.arrivals[c.TopicPartition] = arrival{c.Offset, atMS}
 		}
 	}
+
 	if r.timeLag = -1; oldestMS != probe.Undated {
 		r.timeLag = float32(now.Sub(time.UnixMilli(oldestMS)).Round(time.Second).Seconds())
 	}

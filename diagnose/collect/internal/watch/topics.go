@@ -43,8 +43,10 @@ func (t *watchedTopics) observe(at time.Time, asked []diagnose.TopicPartition, e
 		} else {
 			s.Partial = true
 		}
+
 		samples[tp.Topic] = s
 	}
+
 	t.with(func(w *topicwatch.Watch) { w.Observe(at, samples) })
 }
 
@@ -55,8 +57,10 @@ func (w *Watcher) judgeTopics(ctx context.Context) {
 			w.log.Error("judging the topics panicked", "panic", p, "stack", string(debug.Stack()))
 		}
 	}()
+
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
+
 	read := sync.OnceValue(w.listReadTopics)
 	wanted := func(topic string) topicwatch.Interest {
 		if w.IsTopicIgnored(topic) {
@@ -64,18 +68,22 @@ func (w *Watcher) judgeTopics(ctx context.Context) {
 		}
 		return read()[topic]
 	}
+
 	var questions []topicwatch.Question
 	w.topics.with(func(t *topicwatch.Watch) { questions = t.TakeQuestions(w.cfg.Now(), wanted) })
 	found := topicwatch.LookUp(questions, func(at map[string]time.Time) map[string][]topicwatch.Record {
 		return w.k.Prober.FindRecords(ctx, w.Topology(), at)
 	})
+
 	if missed := len(questions) - len(found); missed > 0 {
 		w.log.Warn("the past of silent topics could not be looked up", "topics", missed)
 	}
+
 	w.topics.with(func(t *topicwatch.Watch) {
 		t.Learn(found)
 		t.Decide(w.cfg.Now(), wanted)
 	})
+
 	w.judgeFalls(ctx, wanted)
 }
 
@@ -99,6 +107,7 @@ func (w *Watcher) SilentTopics() (all []SilentTopic) {
 	if w == nil {
 		return nil
 	}
+
 	var silent []topicwatch.Silence
 	w.topics.with(func(t *topicwatch.Watch) { silent = t.ListSilent(w.cfg.Now()) })
 	for _, s := range silent {
@@ -106,6 +115,7 @@ func (w *Watcher) SilentTopics() (all []SilentTopic) {
 			all = append(all, SilentTopic{diagnose.SilentTopic{Topic: s.Topic, Since: s.Since}, s.Found, s.At})
 		}
 	}
+
 	return all
 }
 
@@ -123,11 +133,13 @@ func (w *Watcher) CheckSilence(ctx context.Context, reported diagnose.Silence) (
 	for _, s := range reported.Silent {
 		names = append(names, s.Topic)
 	}
+
 	names = append(names, nameFallen(reported.Fallen)...)
 	topo := w.Topology()
 	if topo == nil {
 		return &diagnose.Silence{Unread: names}, names[0]
 	}
+
 	all := cluster.ListPartitions(topo, names)
 	ends, _ := cluster.AskLeaders(ctx, cluster.ByLeader(topo, all), w.k.Client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	w.topics.observe(w.cfg.Now(), all, ends)
@@ -138,6 +150,7 @@ func (w *Watcher) CheckSilence(ctx context.Context, reported diagnose.Silence) (
 				addFall(out, t, f, w.cfg.Now())
 			}
 		}
+
 		for _, s := range reported.Silent {
 			switch state := t.Check(s.Topic, s.Since, w.cfg.Now()); {
 			case topo.Topics[s.Topic] == nil:
@@ -151,5 +164,6 @@ func (w *Watcher) CheckSilence(ctx context.Context, reported diagnose.Silence) (
 			}
 		}
 	})
+
 	return out, slices.Concat(silent, nameFallen(out.Fallen), out.Unread, nameFallen(out.Settled), out.Written, names)[0]
 }

@@ -55,6 +55,7 @@ func New(cfg Config, k Readers, log *slog.Logger) (*Watcher, error) {
 		topics:    watchedTopics{sampled: make(chan struct{}, 1)},
 		overrides: overrides{cluster: cfg.Cluster, groups: cfg.Groups, topics: cfg.Topics},
 	}
+
 	w.poller = poller{cfg: &w.cfg, sweeper: k.Sweeper, prober: k.Prober}
 	w.brokers = newWatchedBrokers(&w.cfg, loginLog{client: k.Client, log: w.log})
 	w.groups = newWatchedGroups(&w.cfg, &w.overrides, &w.brokers, m, w.log)
@@ -64,6 +65,7 @@ func New(cfg Config, k Readers, log *slog.Logger) (*Watcher, error) {
 			return nil, fmt.Errorf("registering the metrics of cluster %s: %w", cfg.Cluster, err)
 		}
 	}
+
 	return w, nil
 }
 
@@ -71,14 +73,17 @@ func New(cfg Config, k Readers, log *slog.Logger) (*Watcher, error) {
 func (w *Watcher) Run(ctx context.Context) error {
 	tick := time.NewTicker(w.cfg.Tick)
 	defer tick.Stop()
+
 	looked := make(chan struct{}, 1)
 	var polls source.Group
 	defer polls.Wait()
+
 	polls.Go(func() {
 		for range looked {
 			w.followBrokers(ctx)
 		}
 	})
+
 	polls.Go(func() {
 		for {
 			select {
@@ -89,17 +94,21 @@ func (w *Watcher) Run(ctx context.Context) error {
 			}
 		}
 	})
+
 	if w.cfg.Connect != nil {
 		polls.Go(func() { repeatEvery(ctx, connectRounds*w.cfg.Tick, w.readConnectors) })
 	}
+
 	polls.Go(func() { repeatEvery(ctx, DiversionSpan/2, w.readDiversions) })
 	defer close(looked)
+
 	for {
 		w.Look(ctx)
 		select {
 		case looked <- struct{}{}:
 		default:
 		}
+
 		select {
 		case <-ctx.Done():
 			return nil
@@ -112,6 +121,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 func repeatEvery(ctx context.Context, pause time.Duration, read func(context.Context)) {
 	tick := time.NewTicker(pause)
 	defer tick.Stop()
+
 	for {
 		select {
 		case <-ctx.Done():

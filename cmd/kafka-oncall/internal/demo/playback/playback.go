@@ -38,9 +38,11 @@ func Load(name string) (Recording, error) {
 	if r.Snapshots, err = load(name, "look-*.json.gz"); err == nil && len(r.Snapshots) == 0 {
 		err = fmt.Errorf("there is no recording %s", name)
 	}
+
 	if err == nil {
 		r.Fixed, err = load(name, "fixed-*.json.gz")
 	}
+
 	return r, err
 }
 
@@ -49,21 +51,26 @@ func load(name, pattern string) ([]diagnose.Evidence, error) {
 	if err != nil {
 		return nil, fmt.Errorf("find the recording %s: %w", name, err)
 	}
+
 	var out []diagnose.Evidence
 	for _, f := range files {
 		data, err := embedded.ReadFile(f)
 		if err == nil {
 			data, err = evidencefile.Unpack(data)
 		}
+
 		var e diagnose.Evidence
 		if err == nil {
 			e, err = diagnose.Decode(data)
 		}
+
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", f, err)
 		}
+
 		out = append(out, e)
 	}
+
 	return out, nil
 }
 
@@ -109,12 +116,14 @@ func (p *Player) showDue() {
 func (p *Player) Fix() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	if len(p.fixed) == 0 {
 		return
 	}
 	if !p.keepsTimes {
 		p.by = p.now().Sub(p.fixed[0].At)
 	}
+
 	p.enqueue(p.fixed)
 	p.fixed = nil
 }
@@ -135,10 +144,12 @@ func (p *Player) Collect(_ context.Context, r diagnose.Request) (diagnose.Eviden
 func (p *Player) Names(context.Context, string) diagnose.Names {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	names := diagnose.Names{Topics: map[string]int{}, Brokers: map[int32][]string{}}
 	for _, b := range p.shown.Brokers {
 		names.Brokers[b.ID] = []string{b.Host}
 	}
+
 	for _, g := range p.shown.Groups {
 		names.Groups = append(names.Groups, g.ID)
 		for _, s := range g.Snapshots {
@@ -149,6 +160,7 @@ func (p *Player) Names(context.Context, string) diagnose.Names {
 			}
 		}
 	}
+
 	return names
 }
 

@@ -20,6 +20,7 @@ func main() {
 		log.Error("gen wants the tables of KeyDump and of librdkafka")
 		os.Exit(2)
 	}
+
 	keys := map[string]*key{}
 	for _, read := range []func() error{
 		func() error { return eachLine(os.Args[1], func(l string) { java(keys, l) }) },
@@ -30,10 +31,12 @@ func main() {
 			os.Exit(1)
 		}
 	}
+
 	var lines []string
 	for _, k := range keys {
 		lines = append(lines, strings.Join([]string{k.role, k.name, k.kind, k.value, k.bounds, k.first, k.last, k.mark}, "\t"))
 	}
+
 	slices.Sort(lines)
 	fmt.Println(strings.Join(lines, "\n"))
 }
@@ -44,11 +47,13 @@ func eachLine(file string, do func(string)) error {
 		return err
 	}
 	defer f.Close()
+
 	s := bufio.NewScanner(f)
 	s.Buffer(nil, 1<<20)
 	for s.Scan() {
 		do(s.Text())
 	}
+
 	return s.Err()
 }
 
@@ -58,13 +63,16 @@ func java(keys map[string]*key, line string) {
 	if len(f) != 7 {
 		return
 	}
+
 	version := f[0][:strings.LastIndex(f[0], ".")]
 	id := f[1] + " " + f[2]
 	k := keys[id]
+
 	if k == nil {
 		k = &key{role: f[1], name: f[2], first: version}
 		keys[id] = k
 	}
+
 	k.kind, k.value, k.bounds, k.last, k.mark = strings.ToLower(f[3]), short(f[4]), bounds(f[5]), version, f[6]
 }
 
@@ -81,17 +89,20 @@ func bounds(s string) string {
 	if strings.Contains(s, "case insensitive") || len(s) > 300 {
 		return ""
 	}
+
 	inner, open := strings.CutPrefix(s, "[")
 	inner, closed := strings.CutSuffix(inner, "]")
 	if !open || !closed || strings.ContainsAny(inner, "[]():") {
 		return ""
 	}
+
 	if low, high, ranged := strings.Cut(inner, ",...,"); ranged && !strings.Contains(high, ",") {
 		return low + ".." + high
 	}
 	if low, ok := strings.CutSuffix(inner, ",..."); ok {
 		return low + ".."
 	}
+
 	return strings.ReplaceAll(inner, ", ", ",")
 }
 
@@ -102,21 +113,25 @@ func librdkafka(keys map[string]*key, line string) {
 	if len(f) != 6 || (strings.TrimSpace(f[1]) != "*" && strings.TrimSpace(f[1]) != "C" && strings.TrimSpace(f[1]) != "P") {
 		return
 	}
+
 	k := &key{role: "librdkafka", name: strings.TrimSpace(f[0]), value: short(strings.TrimSpace(f[3])), first: "2.16", last: "2.16"}
 	if _, t, ok := strings.Cut(f[5], "*Type: "); ok {
 		k.kind = strings.TrimSuffix(strings.TrimSpace(t), "*")
 	}
+
 	if strings.Contains(f[5], "DEPRECATED") {
 		k.mark = "deprecated"
 	}
 	if _, alias, ok := strings.Cut(f[5], "Alias for `"); ok {
 		k.mark = "alias of " + alias[:strings.Index(alias, "`")]
 	}
+
 	if r := strings.TrimSpace(f[2]); strings.Contains(r, "..") {
 		k.bounds = strings.ReplaceAll(r, " .. ", "..")
 	} else if k.kind == "enum value" || k.kind == "boolean" {
 		k.bounds = strings.ReplaceAll(r, ", ", ",")
 	}
+
 	// A key can stand there twice, for the client and for a topic: the first
 	// is the client's.
 	if id := k.role + " " + k.name; keys[id] == nil {
