@@ -13,7 +13,6 @@ linters:
     - errorlint
     - exhaustive
     - forbidigo
-    - funlen
     - gocritic
     - godot
     - govet
@@ -237,9 +236,6 @@ linters:
       disabled-checks:
         # Tests cut a text at a marker that the line above put there.
         - offBy1
-    funlen:
-      lines: 80
-      statements: 60
     godot:
       scope: declarations
     nolintlint:
@@ -274,10 +270,10 @@ linters:
         linters: [forbidigo]
       # Tests of the cores may read files and the clock.
       - path: _test\.go
-        linters: [forbidigo, funlen, depguard, noctx, errcheck]
+        linters: [forbidigo, depguard, noctx, errcheck]
       # Tables of cases and their builders; what they hold is named for reading tests.
       - path: internal/rigs/(testkit/evidencetest|synthetic)/
-        linters: [forbidigo, funlen, depguard, noctx, errcheck, revive]
+        linters: [forbidigo, depguard, noctx, errcheck, revive]
       # The rig of bot's tests is test code in a package of its own.
       - path: bot/internal/bottest/
         linters: [depguard, errcheck]
