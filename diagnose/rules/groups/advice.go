@@ -9,21 +9,21 @@ import (
 
 // listAdviceFacts returns the facts by which a playbook chooses its branch.
 func (l *loss) listAdviceFacts(alternatives []diagnose.Alternative) []diagnose.Fact {
-	var v facts.Values
+	var values facts.Values
 
 	if slices.Contains(noHeartbeats, l.decision.class()) {
-		v.Text("reason", string(l.findSilenceReason()))
+		values.Text("reason", string(l.findSilenceReason()))
 	}
 
 	if l.mayHaveQueuedBehindCommits() {
-		v.Text("behind_commits", "yes")
+		values.Text("behind_commits", "yes")
 	}
 
 	if includesPollTimeout(alternatives) {
-		v.Text("poll_timeout_open", "yes")
+		values.Text("poll_timeout_open", "yes")
 	}
 
-	return v
+	return values
 }
 
 func includesPollTimeout(alternatives []diagnose.Alternative) bool {
@@ -54,16 +54,16 @@ func (l *loss) listPollCheckFacts() []diagnose.Fact {
 
 	library, _ := l.findLibrary()
 
-	var v facts.Values
-	v.Text("poll_timeout_open", "yes")
-	v.Text("member", l.member.ID)
-	v.Text("who", l.shortName())
-	v.Text("host", hostOf(l.member))
-	v.Text("library", string(library))
+	var values facts.Values
+	values.Text("poll_timeout_open", "yes")
+	values.Text("member", l.member.ID)
+	values.Text("who", l.shortName())
+	values.Text("host", hostOf(l.member))
+	values.Text("library", string(library))
 
 	if l.hasPollTimeoutLine() {
-		v.Text("poll_timeout_logged", "yes")
+		values.Text("poll_timeout_logged", "yes")
 	}
 
-	return v
+	return values
 }

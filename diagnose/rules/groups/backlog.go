@@ -10,128 +10,158 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
-// A poll that takes too long had a batch that is too large, or a call that blocked. The backlog tells which, but
-// only the one at the beginning: a standstill builds its own, and hands it on to whoever takes the partition next.
+// A consumer exceeds max.poll.interval.ms because its batch was too large, or because a call blocked. The backlog tells
+// which, but only the backlog from before the partition stopped: a stopped partition builds up its own, and its next
+// owner inherits that.
 
-// smallBatch is the number of records that no max.poll.records would cut in time.
+// smallBatch is a number of records so small that a lower max.poll.records wouldn't help.
 const smallBatch = 20
 
-// findBacklog says whether the evicted members were behind when they stopped. An eviction
-// leaves a backlog itself, so one member that had kept up decides.
+// findBacklog says whether the evicted members were behind when they stopped. Each eviction leaves a backlog for the
+// next member, so the answer is No if just one of them had kept up.
 func (p loop) findBacklog() diagnose.Answer {
 	answer := diagnose.Unknown
 	for _, l := range p.losses {
-		if _, a := l.measureBacklog(); a != diagnose.Unknown && answer != diagnose.No {
-			answer = a
+		_, behind := l.measureBacklog()
+		if behind != diagnose.Unknown && answer != diagnose.No {
+			answer = behind
 		}
 	}
+
 	return answer
 }
 
-// measureBacklog says how much was unread when the member's partitions stopped, and whether that is more than arrives
-// between two commits at its usual pace. Its longest pause may be a slow batch already.
+// measureBacklog returns how many records were unread when the member's partitions stopped, and whether that is more
+// than usually arrives between two of its commits.
 func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
-	usual := float64(smallBatch)
-	measured := 0
-	dated := 0
-	pause := min(l.silence.commitInterval, facts.MedianGap(l.listCommitTimes(l.member.ID)))
+	// The member's longest pause between commits may be a slow batch already, so the median caps it.
+	medianPause := facts.MedianGap(l.listCommitTimes(l.member.ID))
+	usualPause := min(l.silence.commitInterval, medianPause)
 
-	for _, p := range l.history.group.Progress.Partitions {
-		committed, known := l.history.findOffsetAt(p, l.droppedBy)
-		if !l.heldPartition(p.TopicPartition) || !known || (p.Misdated && !p.EndsObserved) {
+	usualUnread := float64(smallBatch)
+	measuredPartitions := 0
+	datedPartitions := 0
+
+	for _, partition := range l.history.group.Progress.Partitions {
+		committed, known := l.history.findOffsetAt(partition, l.droppedBy)
+		lacksReliableTimes := partition.Misdated && !partition.EndsObserved
+		if !l.heldPartition(partition.TopicPartition) || !known || lacksReliableTimes {
 			continue
 		}
 
-		stopped := l.findStop(p, committed)
-		end, known := estimateEnd(p, stopped.at, l.history.facts.At())
+		stopped := l.findStop(partition, committed)
+		end, known := estimateEnd(partition, stopped.at, l.history.facts.At())
 		if !known {
 			continue
 		}
 
-		unread = unread + max(0, end.offset-float64(committed))
-		usual = usual + end.margin + end.perSecond*pause.Seconds()
-		measured = measured + 1
+		unread += max(0, end.offset-float64(committed))
+		usualUnread = usualUnread + end.margin + end.perSecond*usualPause.Seconds()
+		measuredPartitions++
 
 		if !stopped.unseen {
-			dated++
+			datedPartitions++
 		}
 	}
 
 	switch {
-	case l.pollLimit() == 0 || measured == 0:
+	case l.pollLimit() == 0 || measuredPartitions == 0:
 		return 0, diagnose.Unknown
-	case unread > 2*usual:
+	case unread > 2*usualUnread:
 		return unread, diagnose.Yes
-	case unread <= usual && dated == len(l.member.Partitions):
+	case unread <= usualUnread && datedPartitions == len(l.member.Partitions):
 		return unread, diagnose.No
 	}
 
 	return unread, diagnose.Unknown
 }
 
-// stop is how a partition came to stand still, as far as its owners and offsets show.
+// stop is when and how a partition came to stand still, as far as its owners and offsets show.
 type stop struct {
 	at time.Time
-	// midway says that an owner before the lost one hung there in the middle of its work.
+	// midway says that an earlier owner than the lost member hung there, in the middle of its work.
 	midway bool
-	// unseen says that it was before the records begin, so that the partition may have had no owner.
+	// unseen says that the partition stopped before the group's records begin, so it may have had no owner then.
 	unseen bool
 }
 
-// findStop dates the standstill in which the member was lost: by the first owner that hung in it, or else by
-// the member's own last poll.
-func (l *loss) findStop(p diagnose.PartitionProgress, committed int64) stop {
-	moved, exact := l.history.commits.FindLastProgress(p, l.droppedBy)
-	waiting := moved
-	if !p.Oldest.IsZero() && p.Oldest.Before(l.droppedBy) && !p.Misdated && (!exact || p.Oldest.Sub(moved) > firstCommitDelay) {
-		waiting = p.Oldest
+// findStop returns when a partition of the lost member stopped: when its first owner hung on it, or else at the member's
+// own last poll.
+func (l *loss) findStop(partition diagnose.PartitionProgress, committed int64) stop {
+	lastMove, isExact := l.history.commits.FindLastProgress(partition, l.droppedBy)
+
+	// Records have waited since the last progress, unless the oldest unread one or the end offsets tell better.
+	waitingSince := lastMove
+	oldestIsUsable := !partition.Oldest.IsZero() && partition.Oldest.Before(l.droppedBy) && !partition.Misdated
+	oldestTellsBetter := !isExact || partition.Oldest.Sub(lastMove) > firstCommitDelay
+	if oldestIsUsable && oldestTellsBetter {
+		waitingSince = partition.Oldest
 	}
 
-	for _, e := range append(slices.Clone(p.Ends), diagnose.Sample{T: l.history.facts.At(), V: float64(p.End)}) {
-		if e.V <= float64(committed) {
-			waiting = facts.Latest(waiting, e.T)
+	for _, end := range listEndOffsetsUpToNow(partition, l.history.facts.At()) {
+		if end.V <= float64(committed) {
+			waitingSince = facts.Latest(waitingSince, end.T)
 		}
 	}
 
-	h := l.history.group.History
 	if !l.history.hasRecords() {
 		return stop{at: l.polledAt()}
 	}
 
-	deadFor := l.sessionTimeout() + firstCommitDelay // a dead process stays a member for its session timeout
-	if waiting.Before(facts.Earliest(h.CompleteFrom, l.history.firstRecordAt().Add(-deadFor))) {
-		return stop{at: waiting, unseen: true}
+	// A dead process stays a member for its session timeout, so only an owner that stayed for longer has hung.
+	hungAfter := l.sessionTimeout() + firstCommitDelay
+	completeFrom := l.history.group.History.CompleteFrom
+	firstRecordAt := l.history.firstRecordAt()
+
+	visibleFrom := facts.Earliest(completeFrom, firstRecordAt.Add(-hungAfter))
+	if waitingSince.Before(visibleFrom) {
+		return stop{at: waitingSince, unseen: true}
 	}
 
-	tenures := l.history.membership.ListTenures(p.TopicPartition, l.droppedBy)
-	if moved.After(h.CompleteFrom) { // whoever committed before the first record stayed until then
-		tenures = slices.Insert(tenures, 0, timeline.Tenure{From: h.CompleteFrom, Until: l.history.firstRecordAt()})
+	tenures := l.history.membership.ListTenures(partition.TopicPartition, l.droppedBy)
+	if lastMove.After(completeFrom) { // whoever committed before the first record stayed until then
+		tenures = slices.Insert(tenures, 0, timeline.Tenure{From: completeFrom, Until: firstRecordAt})
 	}
 
-	for _, t := range tenures {
-		if since := facts.Latest(waiting, t.From); t.Owner != l.member.ID && t.Until.Sub(since) > deadFor {
-			return stop{at: facts.Earliest(since, l.polledAt()), midway: moved.Sub(t.From) > firstCommitDelay}
+	for _, tenure := range tenures {
+		stoppedAt := facts.Latest(waitingSince, tenure.From)
+		if tenure.Owner != l.member.ID && tenure.Until.Sub(stoppedAt) > hungAfter {
+			return stop{
+				at:     facts.Earliest(stoppedAt, l.polledAt()),
+				midway: lastMove.Sub(tenure.From) > firstCommitDelay,
+			}
 		}
 	}
 
 	return stop{at: l.polledAt()}
 }
 
-// inheritedHang reports whether an owner before it had stopped in the middle of its work, on records that it got next.
-func (l *loss) inheritedHang() bool {
-	return slices.ContainsFunc(l.history.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool {
-		committed, known := l.history.findOffsetAt(p, l.droppedBy)
-		return known && l.heldPartition(p.TopicPartition) && l.findStop(p, committed).midway
-	})
+// listEndOffsetsUpToNow returns a copy of a partition's samples of its end offset, followed by the present one.
+func listEndOffsetsUpToNow(partition diagnose.PartitionProgress, now time.Time) []diagnose.Sample {
+	return append(slices.Clone(partition.Ends), diagnose.Sample{T: now, V: float64(partition.End)})
 }
 
-// estimatedEnd is where a log ended at some moment, give or take a margin, and how fast it usually grows.
+// inheritedHang reports whether the member got records on which an earlier owner had hung in the middle of its work.
+func (l *loss) inheritedHang() bool {
+	for _, partition := range l.history.group.Progress.Partitions {
+		committed, known := l.history.findOffsetAt(partition, l.droppedBy)
+		if known && l.heldPartition(partition.TopicPartition) && l.findStop(partition, committed).midway {
+			return true
+		}
+	}
+
+	return false
+}
+
+// estimatedEnd is a partition's end offset at some moment, give or take a margin, and how fast it usually grows.
 type estimatedEnd struct{ offset, margin, perSecond float64 }
 
-// estimateEnd works out from later end offsets where a log ended at a moment. A burst between that moment and the
-// next sample counts as there already.
-func estimateEnd(p diagnose.PartitionProgress, at, now time.Time) (estimatedEnd, bool) {
-	ends := slices.DeleteFunc(append(slices.Clone(p.Ends), diagnose.Sample{T: now, V: float64(p.End)}), func(e diagnose.Sample) bool { return !e.T.After(at) })
+// estimateEnd works out a partition's end offset at a moment from later samples. A burst between that moment and the
+// next sample counts as written already.
+func estimateEnd(partition diagnose.PartitionProgress, at, now time.Time) (estimatedEnd, bool) {
+	ends := listEndOffsetsUpToNow(partition, now)
+	ends = slices.DeleteFunc(ends, func(end diagnose.Sample) bool { return !end.T.After(at) })
+
 	var rates []float64
 	for i := 1; i < len(ends); i++ {
 		if span := ends[i].T.Sub(ends[i-1].T); span >= firstCommitDelay {
@@ -143,18 +173,22 @@ func estimateEnd(p diagnose.PartitionProgress, at, now time.Time) (estimatedEnd,
 		return estimatedEnd{}, false
 	}
 
+	// The median leaves out both a later burst and a slow minute.
 	slices.Sort(rates)
-	perSecond := rates[(len(rates)-1)/2] // neither a later burst nor a slow minute is usual
-	since := perSecond * ends[0].T.Sub(at).Seconds()
+	perSecond := rates[(len(rates)-1)/2]
+	writtenSince := perSecond * ends[0].T.Sub(at).Seconds()
 
-	return estimatedEnd{ends[0].V - since, since / 10, perSecond}, true
+	return estimatedEnd{offset: ends[0].V - writtenSince, margin: writtenSince / 10, perSecond: perSecond}, true
 }
 
 // findOffsetAt returns a partition's committed offset at a moment.
-func (s *groupHistory) findOffsetAt(p diagnose.PartitionProgress, at time.Time) (offset int64, known bool) {
-	if p.Committed >= 0 && !p.Still.IsZero() && p.Still.Before(at) {
-		return p.Committed, true
+func (s *groupHistory) findOffsetAt(partition diagnose.PartitionProgress, at time.Time) (offset int64, known bool) {
+	hasNotMovedSince := !partition.Still.IsZero() && partition.Still.Before(at)
+	if partition.Committed >= 0 && hasNotMovedSince {
+		return partition.Committed, true
 	}
-	last, known := history.FindCommit(s.group, p.TopicPartition, at.Add(-time.Nanosecond))
+
+	last, known := history.FindCommit(s.group, partition.TopicPartition, at.Add(-time.Nanosecond))
+
 	return max(0, last.Offset), known
 }

@@ -8,14 +8,15 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// clause words a cause, as in "its process" "froze". The parts let a sentence hedge it or join it with others.
+// clause words a cause as a subject and a predicate, such as "its process" and "froze". They are kept apart so that
+// a sentence can hedge the cause, or join it with others.
 type clause struct{ subject, predicate string }
 
 func (c clause) String() string { return c.subject + " " + c.predicate }
 
 func (c clause) hedge() clause { return clause{c.subject, "probably " + c.predicate} }
 
-// says is a cause whose subject alone depends on how many members were lost.
+// says returns a function that words a cause. Only the subject depends on whether one or many members were lost.
 func says(one, many, predicate string) func(*loss, int) clause {
 	return func(_ *loss, n int) clause { return clause{say.Fitting(n, one, many), predicate} }
 }
@@ -24,7 +25,7 @@ func itOrThey(n int) string { return say.Fitting(n, "it", "they") }
 
 func nameProcesses(n int) string { return say.Fitting(n, "its process", "their processes") }
 
-// maxCauses is how many a sentence names.
+// maxCauses is the most causes that one sentence names.
 const maxCauses = 3
 
 // listEither names the causes that are left, likelier ones first, as in "Either its network failed,
@@ -37,30 +38,34 @@ func listEither(causes []clause) string {
 	return joinClauses("Either ", causes)
 }
 
-// listLikeliest names some of the causes that are left.
-func listLikeliest(causes []clause) string { return joinClauses(maybe, causes) }
+// listLikeliest words the likeliest causes, where more are left than a sentence can name.
+func listLikeliest(causes []clause) string { return joinClauses(causeUnknownPrefix, causes) }
 
-const maybe = "Cause unknown: maybe "
+const causeUnknownPrefix = "Cause unknown: maybe "
 
-func joinClauses(start string, causes []clause) string {
+// joinClauses makes one sentence of the causes, and names each subject once. A sentence with one subject mostly needs
+// no prefix.
+func joinClauses(prefix string, causes []clause) string {
 	var subjects, parts []string
-	for _, c := range causes {
-		if i := slices.Index(subjects, c.subject); i >= 0 {
-			parts[i] = strings.ReplaceAll(parts[i], " or ", ", ") + joinPredicate(c.predicate)
+	for _, cause := range causes {
+		if i := slices.Index(subjects, cause.subject); i >= 0 {
+			parts[i] = strings.ReplaceAll(parts[i], " or ", ", ") + joinPredicate(cause.predicate)
 		} else {
-			subjects, parts = append(subjects, c.subject), append(parts, c.String())
+			subjects = append(subjects, cause.subject)
+			parts = append(parts, cause.String())
 		}
 	}
 
-	last := len(parts) - 1
-	switch isPronoun := subjects[0] == "it" || subjects[0] == "they"; {
-	case last == 0 && (start == maybe || (len(causes) > 1 && isPronoun)):
-		return start + parts[0] + "."
-	case last == 0:
-		return say.Upper(parts[0]) + "."
+	if last := len(parts) - 1; last > 0 {
+		return prefix + strings.Join(parts[:last], ", ") + ", or " + parts[last] + "."
 	}
 
-	return start + strings.Join(parts[:last], ", ") + ", or " + parts[last] + "."
+	isPronoun := subjects[0] == "it" || subjects[0] == "they"
+	if prefix == causeUnknownPrefix || (len(causes) > 1 && isPronoun) {
+		return prefix + parts[0] + "."
+	}
+
+	return say.Upper(parts[0]) + "."
 }
 
 // joinPredicate continues a list of predicates, which has one "or" only.
@@ -75,9 +80,11 @@ func joinPredicate(predicate string) string {
 // joinFirstNames lists at most six names.
 func joinFirstNames(names []string) string {
 	const most = 6
+
 	if len(names) <= most {
 		return strings.Join(names, ", ")
 	}
+
 	return strings.Join(names[:most], ", ") + fmt.Sprintf(", %d more", len(names)-most)
 }
 

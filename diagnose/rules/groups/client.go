@@ -22,36 +22,44 @@ func newClientView(l *loss) clientView {
 		return clientView{why: "client metrics are not in Prometheus"}
 	}
 
-	c, why := l.pickClient()
-	if c == nil {
+	client, why := l.pickClient()
+	if client == nil {
 		return clientView{why: why}
 	}
 
 	from, to := l.clientMetricsSpan()
-	v := clientView{known: true, scrapeGap: longestScrapeGap(c, from, to), scrapedWhileSilent: l.wasScrapedWhileSilent(c)}
-	v.longestPoll, v.cite = findPeak(c, diagnose.SignalPollMax, from, to, time.Millisecond, "longest time between two polls %s")
-	waiting, cite := findPeak(c, diagnose.SignalLastPoll, from, to, time.Second, "last poll %s ago")
-
-	if v.sinceLastPoll = waiting; waiting > v.longestPoll {
-		v.cite = cite
+	view := clientView{
+		known:              true,
+		scrapeGap:          longestScrapeGap(client, from, to),
+		scrapedWhileSilent: l.wasScrapedWhileSilent(client),
 	}
 
-	v.hasLastPollAge = len(clientSamples(c, diagnose.SignalLastPoll, from, l.droppedBy)) > 0
-	v.scrapedAfterRejoin = l.rejoin != nil && len(clientSamples(c, diagnose.SignalPollMax, l.rejoin.at, to)) > 0
-	v.ranOn = v.scrapedWhileSilent && v.scrapeGap == 0 && anyMetricChanged(c, l.droppedBy, to)
+	// Two gauges show a stall. The one with the longer stall is cited.
+	var lastPollCite diagnose.Citation
+	view.longestPoll, view.cite = findPeak(client, diagnose.SignalPollMax, from, to, time.Millisecond, "longest time between two polls %s")
+	view.sinceLastPoll, lastPollCite = findPeak(client, diagnose.SignalLastPoll, from, to, time.Second, "last poll %s ago")
 
-	if v.cite.Path == "" && v.scrapeGap == 0 {
+	if view.sinceLastPoll > view.longestPoll {
+		view.cite = lastPollCite
+	}
+
+	view.hasLastPollAge = len(clientSamples(client, diagnose.SignalLastPoll, from, l.droppedBy)) > 0
+	view.scrapedAfterRejoin = l.rejoin != nil && len(clientSamples(client, diagnose.SignalPollMax, l.rejoin.at, to)) > 0
+	view.ranOn = view.scrapedWhileSilent && view.scrapeGap == 0 && anyMetricChanged(client, l.droppedBy, to)
+
+	if view.cite.Path == "" && view.scrapeGap == 0 {
 		return clientView{why: "the client's poll metrics have no samples around the eviction"}
 	}
 
-	return v
+	return view
 }
 
 // clientMetricsSpan is the time in which the client's metrics can show why it was lost.
 func (l *loss) clientMetricsSpan() (from, to time.Time) {
 	from = l.silentSince()
 	if !l.silence.known {
-		from = facts.Earliest(from, l.droppedAfter.Add(-max(l.rebalanceTimeout(), l.sessionTimeout(), time.Minute)))
+		longestTimeout := max(l.rebalanceTimeout(), l.sessionTimeout(), time.Minute)
+		from = facts.Earliest(from, l.droppedAfter.Add(-longestTimeout))
 	}
 
 	to = l.history.facts.At()
@@ -62,75 +70,87 @@ func (l *loss) clientMetricsSpan() (from, to time.Time) {
 	return from, to
 }
 
-// pickClient finds the client behind the member: by client id, and by host
-// where several share it.
-func (l *loss) pickClient() (*diagnose.Client, string) {
-	var named, here []*diagnose.Client
-	for i := range l.history.facts.Evidence.Clients {
-		c := &l.history.facts.Evidence.Clients[i]
-		if c.ClientID != l.member.ClientID {
+// pickClient finds the client behind the member: by client id, and by host where several share that id. If it finds
+// none, it says why.
+func (l *loss) pickClient() (_ *diagnose.Client, why string) {
+	clients := l.history.facts.Evidence.Clients
+	host := hostOf(l.member)
+
+	var sameID, sameHost []*diagnose.Client
+	for i := range clients {
+		client := &clients[i]
+		if client.ClientID != l.member.ClientID {
 			continue
 		}
 
-		named = append(named, c)
-		if host := strings.TrimPrefix(l.member.Host, "/"); host != "" && strings.HasPrefix(c.Instance, host) {
-			here = append(here, c)
+		sameID = append(sameID, client)
+		if host != "" && strings.HasPrefix(client.Instance, host) {
+			sameHost = append(sameHost, client)
 		}
 	}
 
 	switch {
-	case len(named) == 0:
+	case len(sameID) == 0:
 		return nil, "no client metrics of " + l.member.ClientID
-	case len(named) == 1:
-		return named[0], ""
-	case len(here) == 1:
-		return here[0], ""
+	case len(sameID) == 1:
+		return sameID[0], ""
+	case len(sameHost) == 1:
+		return sameHost[0], ""
 	default:
-		return nil, fmt.Sprintf("%d clients share the id %s", len(named), l.member.ClientID)
+		return nil, fmt.Sprintf("%d clients share the id %s", len(sameID), l.member.ClientID)
 	}
 }
 
 // clientSamples returns the samples of all series of a client's signal in a span, in the order of time.
-func clientSamples(c *diagnose.Client, s diagnose.Signal, from, to time.Time) []diagnose.Sample {
-	var out []diagnose.Sample
-	for _, ch := range facts.Chains(c.Signals[s]) {
-		for _, x := range ch {
-			if !x.T.Before(from) && !x.T.After(to) {
-				out = append(out, x)
+func clientSamples(client *diagnose.Client, signal diagnose.Signal, from, to time.Time) []diagnose.Sample {
+	var samples []diagnose.Sample
+	for _, chain := range facts.Chains(client.Signals[signal]) {
+		for _, sample := range chain {
+			if !sample.T.Before(from) && !sample.T.After(to) {
+				samples = append(samples, sample)
 			}
 		}
 	}
 
-	slices.SortStableFunc(out, func(a, b diagnose.Sample) int { return a.T.Compare(b.T) })
-	return out
+	slices.SortStableFunc(samples, func(a, b diagnose.Sample) int { return a.T.Compare(b.T) })
+
+	return samples
 }
 
-// findPeak returns the highest value of a client's gauge in a span as a duration, and its citation.
-func findPeak(c *diagnose.Client, s diagnose.Signal, from, to time.Time, unit time.Duration, words string) (time.Duration, diagnose.Citation) {
-	all := clientSamples(c, s, from, to)
-	if len(all) == 0 {
+// findPeak returns the highest value of a client's gauge in a span as a duration, and its citation. The gauge counts
+// in unit, and format words the citation around the value.
+func findPeak(
+	client *diagnose.Client, signal diagnose.Signal, from, to time.Time, unit time.Duration, format string,
+) (time.Duration, diagnose.Citation) {
+	samples := clientSamples(client, signal, from, to)
+	if len(samples) == 0 {
 		return 0, diagnose.Citation{}
 	}
-	best := slices.MaxFunc(all, func(a, b diagnose.Sample) int { return cmp.Compare(a.V, b.V) })
-	d := time.Duration(max(0, best.V) * float64(unit))
-	return d, facts.Cite("clients["+c.ClientID+"]."+string(s), fmt.Sprintf(words, say.Seconds(d)), c.Signals[s].Reading)
+
+	highest := slices.MaxFunc(samples, func(a, b diagnose.Sample) int { return cmp.Compare(a.V, b.V) })
+	peak := time.Duration(max(0, highest.V) * float64(unit))
+
+	path := "clients[" + client.ClientID + "]." + string(signal)
+	words := fmt.Sprintf(format, say.Seconds(peak))
+
+	return peak, facts.Cite(path, words, client.Signals[signal].Reading)
 }
 
-// longestScrapeGap is the longest time between two scrapes of a client that overlaps a span; 0 up to 2.5 scrape
-// intervals.
-func longestScrapeGap(c *diagnose.Client, from, to time.Time) time.Duration {
-	m := c.Signals[diagnose.SignalPollMax]
-	if len(m.Series) == 0 {
-		m = c.Signals[diagnose.SignalLastHeartbeat]
+// longestScrapeGap is the longest time between two scrapes of a client that overlaps a span. A gap of up to 2.5 scrape
+// intervals counts as 0.
+func longestScrapeGap(client *diagnose.Client, from, to time.Time) time.Duration {
+	metric := client.Signals[diagnose.SignalPollMax]
+	if len(metric.Series) == 0 {
+		metric = client.Signals[diagnose.SignalLastHeartbeat]
 	}
 
-	var times []time.Time
-	for _, ch := range facts.Chains(m) {
-		times = append(times, sampleTimes(ch)...)
+	var scrapes []time.Time
+	for _, chain := range facts.Chains(metric) {
+		scrapes = append(scrapes, sampleTimes(chain)...)
 	}
 
-	longest := longestOverlappingGap(times, from, to)
-	if 2*longest <= 5*facts.MedianGap(times) {
+	longest := longestOverlappingGap(scrapes, from, to)
+	if 2*longest <= 5*facts.MedianGap(scrapes) {
 		return 0
 	}
 
@@ -139,21 +159,30 @@ func longestScrapeGap(c *diagnose.Client, from, to time.Time) time.Duration {
 
 // wasScrapedWhileSilent reports whether the client's scrapes leave no room for a freeze that would end its
 // session.
-func (l *loss) wasScrapedWhileSilent(c *diagnose.Client) bool {
-	need := l.minSilenceToExpire()
+func (l *loss) wasScrapedWhileSilent(client *diagnose.Client) bool {
+	minFreeze := l.minSilenceToExpire()
+	if minFreeze <= 0 {
+		return false
+	}
+
 	from := l.silentSince()
-	return need > 0 && slices.ContainsFunc([]diagnose.Signal{diagnose.SignalLastPoll, diagnose.SignalPollMax}, func(s diagnose.Signal) bool {
-		scrapes := sampleTimes(clientSamples(c, s, from, l.droppedBy))
-		return len(scrapes) > 0 && longestPause(scrapes, from, l.droppedBy) < need
-	})
+	for _, signal := range []diagnose.Signal{diagnose.SignalLastPoll, diagnose.SignalPollMax} {
+		scrapes := sampleTimes(clientSamples(client, signal, from, l.droppedBy))
+		if len(scrapes) > 0 && longestPause(scrapes, from, l.droppedBy) < minFreeze {
+			return true
+		}
+	}
+
+	return false
 }
 
 // anyMetricChanged reports whether one of the client's metrics changed its value in a span.
-func anyMetricChanged(c *diagnose.Client, from, to time.Time) bool {
-	for _, m := range c.Signals {
-		for _, ch := range facts.Chains(m) {
-			for i := 1; i < len(ch); i++ {
-				if ch[i].T.After(from) && !ch[i].T.After(to) && ch[i].V != ch[i-1].V {
+func anyMetricChanged(client *diagnose.Client, from, to time.Time) bool {
+	for _, metric := range client.Signals {
+		for _, chain := range facts.Chains(metric) {
+			for i := 1; i < len(chain); i++ {
+				isInSpan := chain[i].T.After(from) && !chain[i].T.After(to)
+				if isInSpan && chain[i].V != chain[i-1].V {
 					return true
 				}
 			}
@@ -172,36 +201,52 @@ func (v clientView) longestStall() time.Duration {
 // scrapes then have a gap that long. A gap that is only long enough with an unusual heartbeat interval leaves it
 // unknown.
 func (l *loss) processFroze() diagnose.Answer {
-	need := l.minSilenceToExpire()
+	minFreeze := l.minSilenceToExpire()
+
 	switch {
-	case !l.client.known || need <= 0:
+	case !l.client.known || minFreeze <= 0:
 		return diagnose.Unknown
 	case l.ranWithoutPolling():
 		return diagnose.Unknown
 	case l.client.longestStall() >= l.silenceSureToExpire():
 		return diagnose.Yes
-	case l.client.longestStall() >= need:
+	case l.client.longestStall() >= minFreeze:
 		return diagnose.Unknown
 	case l.client.scrapedWhileSilent && l.client.hasLastPollAge:
 		return diagnose.No
-	case l.rejoin != nil && l.client.scrapedAfterRejoin && l.client.longestPoll > 0:
+	case l.hasLongestPollAfterRejoin():
 		return diagnose.No
 	default:
 		return diagnose.Unknown
 	}
 }
 
+// hasLongestPollAfterRejoin reports whether the longest time between two polls was scraped after the member's return,
+// so that it would show a stall during the member's absence.
+func (l *loss) hasLongestPollAfterRejoin() bool {
+	return l.rejoin != nil && l.client.scrapedAfterRejoin && l.client.longestPoll > 0
+}
+
 // metricsCoverSilence reports whether the client's metrics show what its process did while the member was
 // silent: they were scraped all through, or so soon after its return that they still hold the longest poll.
 func (l *loss) metricsCoverSilence() bool {
-	return l.client.known && ((l.client.scrapedWhileSilent && l.client.scrapeGap < l.minSilenceToExpire()) || l.client.scrapedAfterRejoin)
+	if !l.client.known {
+		return false
+	}
+
+	scrapedThroughout := l.client.scrapedWhileSilent && l.client.scrapeGap < l.minSilenceToExpire()
+
+	return scrapedThroughout || l.client.scrapedAfterRejoin
 }
 
 // ranWithoutPolling reports whether the process answered scrapes while the member was silent, but didn't poll:
 // only its polling thread was blocked.
 func (l *loss) ranWithoutPolling() bool {
-	need := l.minSilenceToExpire()
-	return l.client.known && l.client.scrapedWhileSilent && l.client.hasLastPollAge && need > 0 && l.client.sinceLastPoll >= need
+	minFreeze := l.minSilenceToExpire()
+	ran := l.client.known && l.client.scrapedWhileSilent
+	stoppedPolling := l.client.hasLastPollAge && minFreeze > 0 && l.client.sinceLastPoll >= minFreeze
+
+	return ran && stoppedPolling
 }
 
 // exceededPollLimit tells from the client's metrics whether the time between two polls reached
@@ -212,7 +257,7 @@ func (l *loss) exceededPollLimit() diagnose.Answer {
 		return diagnose.Unknown
 	case max(l.client.longestPoll, l.client.sinceLastPoll) >= l.rebalanceTimeout():
 		return diagnose.Yes
-	case l.rejoin != nil && l.client.scrapedAfterRejoin && l.client.longestPoll > 0:
+	case l.hasLongestPollAfterRejoin():
 		return diagnose.No
 	default:
 		return diagnose.Unknown

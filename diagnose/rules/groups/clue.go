@@ -8,9 +8,10 @@ import (
 
 // clue is one observation about a lost member, and a row of clueTable.
 type clue struct {
-	// says is the observation in words. A name in braces stands for a number of the loss,
-	// always in brackets, which are left out where it is not known.
+	// says is the observation in words. A name in braces is a placeholder for a value of the loss. It always stands
+	// in brackets, which are left out if the value is not known.
 	says string
+	// seen reports whether the observation holds for a loss.
 	seen func(l *loss) bool
 
 	// assumes is what the clue takes for granted about the client. Such a clue neither excludes nor proves.

@@ -4,7 +4,7 @@ import "github.com/kafka-oncall/kafka-oncall/diagnose"
 
 // departureClues say whether the member left by itself, and whether its process lived.
 var departureClues = []clue{
-	// It left, or it did not.
+	// Whether the member left by itself.
 	{
 		says:     "it left by itself ({leaves})",
 		seen:     (*loss).sentLeave,
@@ -53,7 +53,7 @@ var departureClues = []clue{
 		fits: []diagnose.Class{diagnose.RollingDeploy},
 	},
 
-	// Its process lived, or it did not.
+	// Whether the member's process lived on.
 	{
 		says:     "it sent requests after the eviction, so its process lived",
 		seen:     (*loss).usedOldID,
@@ -107,7 +107,9 @@ var departureClues = []clue{
 	{
 		says: "it has stayed away for longer than a pause takes ({away})",
 		seen: func(l *loss) bool {
-			return l.isLongGone() && !l.usedOldID() && !l.mayHaveBeenClosed() && !l.handlerBlocksHeartbeats()
+			showsNoLife := l.isLongGone() && !l.usedOldID()
+
+			return showsNoLife && !l.mayHaveBeenClosed() && !l.handlerBlocksHeartbeats()
 		},
 		assumes: heartbeatsHaveTheirThread,
 		fits:    []diagnose.Class{diagnose.ProcessGone},

@@ -6,9 +6,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
 )
 
-// logClues are what logs say.
+// logClues are the clues from the logs of clients and brokers.
 var logClues = []clue{
-	// What a log says in so many words.
+	// Lines that name the cause, or the timer that ran out.
 	{
 		says:        "the broker's log says that an admin removed it",
 		seen:        func(l *loss) bool { return l.hasLogLine(diagnose.LogAdminRemoved) },
@@ -76,7 +76,7 @@ var logClues = []clue{
 		only: []diagnose.Class{diagnose.ClientUnreachable},
 	},
 
-	// What the lines of a log say together, where there is nothing else.
+	// What follows from several lines together, mostly where a log is the only evidence.
 	{
 		says: "a log says that its heartbeats didn't arrive",
 		seen: (*loss).logsSilence,
@@ -123,11 +123,14 @@ var logClues = []clue{
 		fits: []diagnose.Class{diagnose.SickLeader},
 	},
 	{
-		says:     "a client was told that its group doesn't exist",
-		seen:     func(l *loss) bool { return l.hasLogLine(diagnose.LogGroupGone) },
-		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.RollingDeploy, diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.RebalanceTimeout, diagnose.CoordinatorTrouble},
-		fits:     []diagnose.Class{diagnose.GroupMetadataLost},
-		opens:    []diagnose.Class{diagnose.RemovedByAdmin},
+		says: "a client was told that its group doesn't exist",
+		seen: func(l *loss) bool { return l.hasLogLine(diagnose.LogGroupGone) },
+		excludes: []diagnose.Class{
+			diagnose.PollInterval, diagnose.RollingDeploy, diagnose.SessionTimeout, diagnose.ClientUnreachable,
+			diagnose.RebalanceTimeout, diagnose.CoordinatorTrouble,
+		},
+		fits:  []diagnose.Class{diagnose.GroupMetadataLost},
+		opens: []diagnose.Class{diagnose.RemovedByAdmin},
 	},
 	{
 		says: "the rejected commit is the one that a client sends as it polls again, and no heartbeat was rejected",

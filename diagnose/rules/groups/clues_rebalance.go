@@ -2,9 +2,9 @@ package groups
 
 import "github.com/kafka-oncall/kafka-oncall/diagnose"
 
-// rebalanceClues are about the rebalance in which it went, and about its coordinator.
+// rebalanceClues are about the rebalance in which the member was lost, and about its coordinator.
 var rebalanceClues = []clue{
-	// Joining.
+	// Whether the member had finished joining.
 	{
 		says: "it never committed and was evicted one rebalance timeout after it joined ({joined})",
 		seen: func(l *loss) bool {
@@ -29,10 +29,12 @@ var rebalanceClues = []clue{
 		fits:     []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
-		says:     "it never committed, and was out too soon after it joined for any timeout",
-		seen:     (*loss).leftAfterJoining,
-		excludes: append([]diagnose.Class{diagnose.ProcessReplaced, diagnose.CoordinatorTrouble, diagnose.RebalanceTimeout, diagnose.PollIntervalStatic}, noHeartbeats...),
-		fits:     []diagnose.Class{diagnose.RollingDeploy},
+		says: "it never committed, and was out too soon after it joined for any timeout",
+		seen: (*loss).leftAfterJoining,
+		excludes: append([]diagnose.Class{
+			diagnose.ProcessReplaced, diagnose.CoordinatorTrouble, diagnose.RebalanceTimeout, diagnose.PollIntervalStatic,
+		}, noHeartbeats...),
+		fits: []diagnose.Class{diagnose.RollingDeploy},
 	},
 	{
 		says:     "it led the group, whose record is written at its leader's SyncGroup",
@@ -67,7 +69,7 @@ var rebalanceClues = []clue{
 		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone},
 	},
 
-	// A rebalance that waited for it.
+	// Whether a rebalance waited for the member.
 	{
 		says:    "a rebalance waited for it for longer than a usual session timeout ({listed})",
 		seen:    (*loss).heldUpRebalanceForLong,
@@ -75,10 +77,13 @@ var rebalanceClues = []clue{
 		fits:    []diagnose.Class{diagnose.RebalanceTimeout, diagnose.PollInterval},
 	},
 	{
-		says:     "it kept heartbeating while the group waited for it ({listed})",
-		seen:     (*loss).blockedRebalance,
-		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.CoordinatorTrouble, diagnose.PollIntervalStatic},
-		fits:     []diagnose.Class{diagnose.RebalanceTimeout},
+		says: "it kept heartbeating while the group waited for it ({listed})",
+		seen: (*loss).blockedRebalance,
+		excludes: []diagnose.Class{
+			diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced,
+			diagnose.CoordinatorTrouble, diagnose.PollIntervalStatic,
+		},
+		fits: []diagnose.Class{diagnose.RebalanceTimeout},
 	},
 	{
 		says: "nobody of the group committed for its rebalance timeout ({still})",
@@ -105,7 +110,16 @@ var rebalanceClues = []clue{
 	{
 		says: "it committed less than its rebalance timeout ({limit}) before it was evicted",
 		seen: func(l *loss) bool {
-			return l.history.isClassic() && !l.blockedRebalance() && !l.commitsShowBlockedRebalance() && !l.workedThroughRebalance() && !l.wentAtRebalanceDeadline() && l.committedWithinRebalanceTimeout()
+			switch {
+			case !l.history.isClassic():
+				return false
+			case l.blockedRebalance(), l.commitsShowBlockedRebalance():
+				return false
+			case l.workedThroughRebalance(), l.wentAtRebalanceDeadline():
+				return false
+			default:
+				return l.committedWithinRebalanceTimeout()
+			}
 		},
 		assumes:  commitsBetweenPolls,
 		unlikely: []diagnose.Class{diagnose.RebalanceTimeout},
@@ -167,12 +181,18 @@ var rebalanceClues = []clue{
 	{
 		says: "a rebalance before it was evicted never ended",
 		seen: func(l *loss) bool {
-			return l.skippedGeneration() && (!l.history.compareRecords(l.record).hasNewMember || (l.wasGroupLeader() && !l.blockedRebalance())) && !l.sentLeave()
+			if !l.skippedGeneration() || l.sentLeave() {
+				return false
+			}
+
+			nobodyJoined := !l.history.compareRecords(l.record).hasNewMember
+
+			return nobodyJoined || (l.wasGroupLeader() && !l.blockedRebalance())
 		},
 		opens: []diagnose.Class{diagnose.SickLeader},
 	},
 
-	// The coordinator.
+	// Whether the coordinator was healthy, and kept the group's state.
 	{
 		says: "its coordinator was in trouble ({coordinator})",
 		seen: func(l *loss) bool { return l.coordinator.healthy == diagnose.No },

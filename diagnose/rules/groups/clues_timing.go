@@ -2,18 +2,24 @@ package groups
 
 import "github.com/kafka-oncall/kafka-oncall/diagnose"
 
-// timingClues hold its silence against its timeouts, and read its own metrics.
+// timingClues compare the member's silence with its timeouts, and read its client's own metrics.
 var timingClues = []clue{
-	// How long it had been silent, against its timeouts.
+	// How long the member had been silent, compared with its timeouts.
 	{
-		says:     "it had committed within session.timeout.ms ({session})",
-		seen:     (*loss).leftRightAfterCommit,
-		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.CoordinatorTrouble, diagnose.SickLeader},
+		says: "it had committed within session.timeout.ms ({session})",
+		seen: (*loss).leftRightAfterCommit,
+		excludes: []diagnose.Class{
+			diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced,
+			diagnose.CoordinatorTrouble, diagnose.SickLeader,
+		},
 	},
 	{
-		says:     "its session ({session}) can't have run out so soon after its last commit or rebalance",
-		seen:     (*loss).wentWithinSession,
-		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.PollIntervalStatic},
+		says: "its session ({session}) can't have run out so soon after its last commit or rebalance",
+		seen: (*loss).wentWithinSession,
+		excludes: []diagnose.Class{
+			diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced,
+			diagnose.PollIntervalStatic,
+		},
 	},
 	{
 		says:  "it went right after a commit ({silence}), and so does a member that somebody removes",
@@ -26,8 +32,14 @@ var timingClues = []clue{
 		fits: []diagnose.Class{diagnose.RemovedByAdmin},
 	},
 	{
-		says:  "it used its old member id and was back at once, as a removed member is",
-		seen:  func(l *loss) bool { return !l.silence.known && !l.sentNoLeave() && l.usedOldID() && l.rejoinedAtOnce() },
+		says: "it used its old member id and was back at once, as a removed member is",
+		seen: func(l *loss) bool {
+			if l.silence.known || l.sentNoLeave() {
+				return false
+			}
+
+			return l.usedOldID() && l.rejoinedAtOnce()
+		},
 		opens: []diagnose.Class{diagnose.RemovedByAdmin},
 	},
 	{
@@ -66,8 +78,16 @@ var timingClues = []clue{
 	{
 		says: "it was silent for its session timeout ({silence}), and its max.poll.interval.ms hadn't run out",
 		seen: func(l *loss) bool {
-			return (l.tooSoonForPollLimit() || l.polledUntilSilent() || (l.lacksPollLimit() && l.matchesSession())) && !l.leftRightAfterCommit() && !l.leftBetweenCommits() &&
-				!l.mayHaveBeenClosed() && (l.rejoin == nil || !l.rejoin.sameRecord)
+			pollTimerWasRunning := l.tooSoonForPollLimit() || l.polledUntilSilent()
+			isNoPollTimeout := pollTimerWasRunning || (l.lacksPollLimit() && l.matchesSession())
+			if !isNoPollTimeout {
+				return false
+			}
+
+			mayHaveLeft := l.leftRightAfterCommit() || l.leftBetweenCommits() || l.mayHaveBeenClosed()
+			wasBackAtOnce := l.rejoin != nil && l.rejoin.sameRecord
+
+			return !mayHaveLeft && !wasBackAtOnce
 		},
 		fits: []diagnose.Class{diagnose.SessionTimeout},
 	},
@@ -115,7 +135,12 @@ var timingClues = []clue{
 	{
 		says: "its last commit was too recent ({silence}) for max.poll.interval.ms and session timeout together",
 		seen: func(l *loss) bool {
-			return l.isStatic() && l.silence.known && l.rebalanceTimeout() > 0 && l.sessionTimeout() > 0 && l.silence.longest < l.pollLimitPlusSession() && !l.mayHaveCommittedInBatch()
+			timeoutsKnown := l.rebalanceTimeout() > 0 && l.sessionTimeout() > 0
+			if !l.isStatic() || !l.silence.known || !timeoutsKnown {
+				return false
+			}
+
+			return l.silence.longest < l.pollLimitPlusSession() && !l.mayHaveCommittedInBatch()
 		},
 		assumes:  commitsBetweenPolls,
 		unlikely: []diagnose.Class{diagnose.PollIntervalStatic},
@@ -141,7 +166,7 @@ var timingClues = []clue{
 		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic},
 	},
 
-	// What its own metrics say.
+	// What the client's own metrics say.
 	{
 		says:     "its own metrics show that it went on polling (at most {polls} apart)",
 		seen:     func(l *loss) bool { return l.processFroze() == diagnose.No },

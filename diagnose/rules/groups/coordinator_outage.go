@@ -31,9 +31,10 @@ func (l *loss) findCoordinatorOutage() (coordinatorView, bool) {
 		return coordinatorView{healthy: diagnose.No, sure: true, kind: coordAway, why: why, cite: cite, outage: outage}, true
 	}
 
-	if b := l.history.coordinator(); b != nil {
-		if restart, _ := l.findCoordinatorRestart(b); restart.sure {
-			return coordinatorView{}, false // its metrics say more
+	// A restart that the broker's metrics show says more than an election does.
+	if broker := l.history.coordinator(); broker != nil {
+		if restart, _ := l.findCoordinatorRestart(broker); restart.sure {
+			return coordinatorView{}, false
 		}
 	}
 
@@ -55,7 +56,15 @@ func (l *loss) findCoordinatorElection() (coordinatorView, bool) {
 		why := fmt.Sprintf("the coordinator restarted or moved, and took no commit from %s to %s", say.Clock(pause.From), say.Clock(pause.To))
 		cite := facts.Cite(diagnose.PathOfGroup(group.ID, "history.elections"), why, group.History.Reading)
 
-		return coordinatorView{healthy: diagnose.No, sure: true, kind: coordAway, why: why, cite: cite, outage: pause, isInferred: true}, true
+		return coordinatorView{
+			healthy:    diagnose.No,
+			sure:       true,
+			kind:       coordAway,
+			why:        why,
+			cite:       cite,
+			outage:     pause,
+			isInferred: true,
+		}, true
 	}
 
 	return coordinatorView{}, false
@@ -75,9 +84,13 @@ func (l *loss) reconnectedAfter(at time.Time) bool {
 		return true
 	}
 
-	// One that left first and came back later looks the same after a deploy, or after a slow batch.
 	wasCommitting := l.silence.known && !l.silence.idle
-	return l.isBackOnItsHost() && wasCommitting && !l.leftRightAfterCommit() && !l.matchesPollLimit()
+	if !l.isBackOnItsHost() || !wasCommitting {
+		return false
+	}
+
+	// A member that left first and came back later looks the same after a deploy, or after a slow batch.
+	return !l.leftRightAfterCommit() && !l.matchesPollLimit()
 }
 
 // listedBy reports whether a listing up to a moment has the member.
@@ -88,7 +101,8 @@ func (s *groupHistory) listedBy(id string, at time.Time) bool {
 // dropReconnections forgets the static members that only took a new id because their coordinator was away.
 func (s *groupHistory) dropReconnections() {
 	s.replaced = slices.DeleteFunc(s.replaced, func(replaced *loss) bool {
-		l := *replaced // no other rule expects the silence of a replaced member
+		// Measure a copy: no other rule expects a replaced member to have a silence.
+		l := *replaced
 		l.measureSilence()
 
 		_, wasCutOff := l.findCoordinatorOutage()
@@ -98,23 +112,28 @@ func (s *groupHistory) dropReconnections() {
 	})
 }
 
-// wentWith reports whether the member fell silent with an outage, and didn't get through it.
+// wentWith reports whether the member fell silent when an outage began, and was lost because of it.
 func (l *loss) wentWith(outage diagnose.GroupOutage) bool {
-	// The commit that had waited for the coordinator may still get through.
+	// waitingCommit is how long after the outage a commit that had waited for the coordinator may still get through.
 	const waitingCommit = 10 * time.Second
 
-	// shortSession stands for one that isn't known. It is the default of kafka-go and kafkajs.
+	// shortSession stands for a session timeout that isn't known. It is the default of kafka-go and kafkajs.
 	const shortSession = 30 * time.Second
 
-	session := cmp.Or(l.sessionTimeout(), defaultSession)
+	shortestSession := cmp.Or(l.sessionTimeout(), shortSession)
+	longestSession := cmp.Or(l.sessionTimeout(), defaultSession)
 	end := l.findEndOfOutage(outage)
 
-	shortest := cmp.Or(l.sessionTimeout(), shortSession)
-	endsSession := end.Sub(outage.From) >= shortest*2/3
-	wentThen := l.droppedBy.After(outage.From.Add(shortest/2)) && l.droppedAfter.Before(end.Add(session+groupLoadTime))
-	workedOn := !l.lastActive().Before(end.Add(waitingCommit))
+	canEndSession := end.Sub(outage.From) >= shortestSession*2/3
+	wentThen := l.droppedBy.After(outage.From.Add(shortestSession/2)) &&
+		l.droppedAfter.Before(end.Add(longestSession+groupLoadTime))
+	if !canEndSession || !wentThen {
+		return false
+	}
 
-	return endsSession && wentThen && !workedOn && !l.hadHungBy(outage.From)
+	workedAfterwards := !l.lastActive().Before(end.Add(waitingCommit))
+
+	return !workedAfterwards && !l.hadHungBy(outage.From)
 }
 
 // findEndOfOutage returns when an outage was over for the member. The bot finds the next coordinator within seconds. A
@@ -147,6 +166,7 @@ func (l *loss) hungWhileCoordinatorAnswered() bool {
 	return l.history.facts.Evidence.Watcher.Usable() && l.hadHungBy(l.droppedAfter.Add(-session))
 }
 
+// wasCutOff reports whether the member was lost in an outage of its coordinator or of the cluster.
 func (l *loss) wasCutOff() bool { return l.coordinator.kind == coordAway }
 
 // findEvictor returns the broker that the loss is put down to. Another may coordinate the group by now.
@@ -158,15 +178,17 @@ func (l *loss) findEvictor() int32 {
 	return l.history.group.Coordinator
 }
 
-func nameAbsentee(o diagnose.GroupOutage) string {
-	if o.Of == diagnose.OutageOfCluster {
+// nameAbsentee names what didn't answer in an outage, as the subject of a sentence.
+func nameAbsentee(outage diagnose.GroupOutage) string {
+	if outage.Of == diagnose.OutageOfCluster {
 		return "the cluster"
 	}
-	return fmt.Sprintf("broker %d, the coordinator,", o.Broker)
+
+	return fmt.Sprintf("broker %d, the coordinator,", outage.Broker)
 }
 
-// countMissing is by how many members their groups are smaller than before the outage. A consumer is back under its
-// new id before its old one expires, so no loss is followed by a return.
+// countMissing returns by how many members the groups of these losses are smaller than before the outage. Rejoins can't
+// be counted instead: a consumer is back under its new id before its old one expires, so none follows the loss.
 func countMissing(lost []*loss) (missing int) {
 	counted := map[*groupHistory]bool{}
 	for _, l := range lost {
@@ -174,25 +196,28 @@ func countMissing(lost []*loss) (missing int) {
 			continue
 		}
 
-		before := 1
-		for _, x := range l.history.listings {
-			if !x.From.After(l.coordinator.outage.From) {
-				before = len(x.IDs)
+		counted[l.history] = true
+
+		sizeBefore := 1
+		for _, listed := range l.history.listings {
+			if !listed.From.After(l.coordinator.outage.From) {
+				sizeBefore = len(listed.IDs)
 			}
 		}
 
-		counted[l.history], missing = true, missing+max(0, before-l.history.countMembers())
+		missing += max(0, sizeBefore-l.history.countMembers())
 	}
 
 	return missing
 }
 
-// describeReturn says whether the consumers are back from an outage. If so, nothing is left of it.
-func describeReturn(o *diagnose.Outcome, lost []*loss) {
-	if n := countMissing(lost); n > 0 {
-		o.Summary = say.Plural(n, "consumer hasn't", "consumers haven't") + " rejoined since."
+// writeOutageSummary says in the summary whether the consumers are back from an outage. If so, the finding can wait.
+func writeOutageSummary(outcome *diagnose.Outcome, lost []*loss) {
+	if missing := countMissing(lost); missing > 0 {
+		outcome.Summary = say.Plural(missing, "consumer hasn't", "consumers haven't") + " rejoined since."
 		return
 	}
-	o.Summary = "Recovered: the consumers are back. They did nothing wrong."
-	o.Urgency = diagnose.CanWait
+
+	outcome.Summary = "Recovered: the consumers are back. They did nothing wrong."
+	outcome.Urgency = diagnose.CanWait
 }

@@ -11,15 +11,18 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// A coordinator that froze, was away or overloaded, or has just started drops members of healthy
-// clients.
+// coordinatorTrouble is the cause in which a coordinator evicts healthy clients, because it froze, was away or
+// overloaded, or has just started.
 var coordinatorTrouble = lossCause{
 	Rule: diagnose.Rule{
 		Class:         diagnose.CoordinatorTrouble,
 		Needs:         []diagnose.Need{diagnose.NeedWatcher, diagnose.NeedOffsets},
 		Corroboration: []string{"other groups of the same coordinator lost members in the same second"},
 		Source:        "measured: a broker frozen for 8 to 10 s with sessions of 6 s drops everybody within 1 to 2 ms as it wakes (3.9.2, 4.4.0; not every time); frozen for 12 s it is fenced as well, registers again and reads its groups from the log, so that whoever it had dropped is listed again; on 3.9.2 members expired exactly one session after the load",
-		Explains:      []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.RebalanceTimeout, diagnose.RebalanceStorm, diagnose.LagStableGroup},
+		Explains: []diagnose.Class{
+			diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced,
+			diagnose.RebalanceTimeout, diagnose.RebalanceStorm, diagnose.LagStableGroup,
+		},
 		Provides: []diagnose.FactSpec{
 			{Name: "kind", Unit: diagnose.UnitText, Meaning: "frozen, started, away, overloaded or several groups"},
 			{Name: "lost_members", Unit: diagnose.UnitCount, Meaning: "members that it dropped, in the groups that were looked at"},
@@ -51,127 +54,152 @@ func (f *Membership) describeOtherCoordinator() string {
 // judgeCoordinators gives one finding for each broker that evicted members, however many groups it hit. A group
 // that lost nobody to its coordinator gets an answer of its own.
 func judgeCoordinators(f *Membership) []diagnose.Outcome {
-	var brokers, rest []diagnose.Outcome
-	decided := map[int32][]*loss{}
-	for _, g := range f.GroupsAsked() {
-		for _, l := range f.History(g).lossesDecidedFor(diagnose.CoordinatorTrouble) {
-			decided[l.findEvictor()] = append(decided[l.findEvictor()], l)
+	lossesByBroker := map[int32][]*loss{}
+	for _, group := range f.GroupsAsked() {
+		for _, l := range f.History(group).lossesDecidedFor(diagnose.CoordinatorTrouble) {
+			broker := l.findEvictor()
+			lossesByBroker[broker] = append(lossesByBroker[broker], l)
 		}
 	}
 
-	for _, id := range slices.Sorted(maps.Keys(decided)) {
-		brokers = append(brokers, buildCoordinatorOutcome(f, id, decided[id]))
+	var brokerOutcomes []diagnose.Outcome
+	for _, broker := range slices.Sorted(maps.Keys(lossesByBroker)) {
+		brokerOutcomes = append(brokerOutcomes, buildCoordinatorOutcome(f, broker, lossesByBroker[broker]))
 	}
 
-	for _, g := range f.GroupsAsked() {
-		s := f.History(g)
-		if len(s.lossesDecidedFor(diagnose.CoordinatorTrouble)) > 0 || g.Protocol == "share" {
+	var otherOutcomes []diagnose.Outcome
+	for _, group := range f.GroupsAsked() {
+		past := f.History(group)
+		if len(past.lossesDecidedFor(diagnose.CoordinatorTrouble)) > 0 || group.Protocol == "share" {
 			continue
 		}
 
-		o := s.judgeCause(diagnose.CoordinatorTrouble)
-		o.Subject = facts.OfGroup(g.ID)
-		switch x := s.judgeFreezeWithoutLoss(); {
-		case x.Answer == diagnose.Yes:
-			o = x
-		case x.Answer == diagnose.Unknown && o.Answer == diagnose.No && len(s.losses) == 0:
-			x.Subject, o = o.Subject, x
+		outcome := past.judgeCause(diagnose.CoordinatorTrouble)
+		outcome.Subject = facts.OfGroup(group.ID)
+
+		freeze := past.judgeFreezeWithoutLoss()
+		switch {
+		case freeze.Answer == diagnose.Yes:
+			outcome = freeze
+		case freeze.Answer == diagnose.Unknown && outcome.Answer == diagnose.No && len(past.losses) == 0:
+			freeze.Subject = outcome.Subject
+			outcome = freeze
 		}
 
-		if !slices.ContainsFunc(slices.Concat(rest, brokers), func(p diagnose.Outcome) bool { return p.Subject == o.Subject }) {
-			rest = append(rest, o) // one answer a broker, first of all from those it hurt
+		// A broker gets one answer. The one from the groups that lost members to it comes first.
+		hasSameSubject := func(other diagnose.Outcome) bool { return other.Subject == outcome.Subject }
+		if !slices.ContainsFunc(otherOutcomes, hasSameSubject) && !slices.ContainsFunc(brokerOutcomes, hasSameSubject) {
+			otherOutcomes = append(otherOutcomes, outcome)
 		}
 	}
 
-	return append(rest, brokers...)
+	return append(otherOutcomes, brokerOutcomes...)
 }
 
 // buildCoordinatorOutcome builds the finding about a broker from the losses that were decided for it.
-func buildCoordinatorOutcome(f *Membership, id int32, decided []*loss) diagnose.Outcome {
-	slices.SortStableFunc(decided, func(a, b *loss) int { return a.droppedBy.Compare(b.droppedBy) })
-	l := decided[len(decided)-1]
-	var groups []string
+func buildCoordinatorOutcome(f *Membership, broker int32, decided []*loss) diagnose.Outcome {
+	slices.SortStableFunc(decided, compareLossesByDroppedBy)
 
-	for _, x := range decided {
-		groups = facts.Unique(slices.Concat(groups, x.peers.hitAtOnce, []string{x.history.group.ID}))
-		if x.coordinator.sure && !l.coordinator.sure {
-			l = x
+	// The finding rests on the last loss. If that isn't surely the broker's fault, it takes the first one that is.
+	best := decided[len(decided)-1]
+
+	var groups []string
+	for _, l := range decided {
+		groups = facts.Unique(slices.Concat(groups, l.peers.hitAtOnce, []string{l.history.group.ID}))
+		if l.coordinator.sure && !best.coordinator.sure {
+			best = l
 		}
 	}
 
 	lost := newLossScope(decided)
-	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Subject: facts.OfBroker(id), At: l.droppedBy, Scope: lost.toScope(), Citations: []diagnose.Citation{l.coordinator.cite, lost.citeMembers()},
-		Alternatives: l.listAlternatives(), Facts: listCoordinatorFacts(l, lost, groups), Touched: touchedGroups(groups, l.droppedBy),
+	outcome := diagnose.Outcome{
+		Answer:       diagnose.Yes,
+		Subject:      facts.OfBroker(broker),
+		At:           best.droppedBy,
+		Scope:        lost.toScope(),
+		Citations:    []diagnose.Citation{best.coordinator.cite, lost.citeMembers()},
+		Alternatives: best.listAlternatives(),
+		Facts:        listCoordinatorFacts(best, lost, groups),
+		Touched:      touchedGroups(groups, best.droppedBy),
 	}
 
-	if l.oldIDUse.cite.Path != "" && l.oldIDUse.n > 0 {
-		o.Citations = append(o.Citations, l.oldIDUse.cite)
-	}
-	if len(groups) < 2 && !l.wasCutOff() {
-		o.Missing = append(o.Missing, "whether other groups of broker "+fmt.Sprint(id)+" were hit too")
-	}
-	if l.coordinator.isInferred {
-		o.Missing = append(o.Missing, "which broker was offline, and for how long")
+	if best.oldIDUse.cite.Path != "" && best.oldIDUse.n > 0 {
+		outcome.Citations = append(outcome.Citations, best.oldIDUse.cite)
 	}
 
-	if !l.history.baselineKnown() {
-		o.Missing = append(o.Missing, "earlier members")
+	// What would make the finding certain.
+	if len(groups) < 2 && !best.wasCutOff() {
+		outcome.Missing = append(outcome.Missing, "whether other groups of broker "+fmt.Sprint(broker)+" were hit too")
 	}
 
-	o.Missing = append(o.Missing, f.listUnreadMetadata()...)
-	if len(o.Alternatives) > 0 {
-		o.Decides = fmt.Sprintf("Whether other groups of broker %d lost members in the same second.", id)
+	if best.coordinator.isInferred {
+		outcome.Missing = append(outcome.Missing, "which broker was offline, and for how long")
 	}
 
-	o.Headline = writeCoordinatorHeadline(l, id, lost, groups)
-	o.Past = o.Headline
-	if i := slices.IndexFunc(decided, func(x *loss) bool { return x.rejoin == nil && x.history.countMembers() == 0 }); i >= 0 {
-		l = decided[i]
+	if !best.history.baselineKnown() {
+		outcome.Missing = append(outcome.Missing, "earlier members")
 	}
 
-	o.Summary = l.history.describeState(&o, lost, "it") + " The fault was the broker's."
+	outcome.Missing = append(outcome.Missing, f.listUnreadMetadata()...)
+
+	if len(outcome.Alternatives) > 0 {
+		outcome.Decides = fmt.Sprintf("Whether other groups of broker %d lost members in the same second.", broker)
+	}
+
+	outcome.Headline = writeCoordinatorHeadline(best, broker, lost, groups)
+	outcome.Past = outcome.Headline
+
+	// The summary is about a group that was left without members, if there is one.
+	summarized := best
+	emptiedGroup := func(l *loss) bool { return l.rejoin == nil && l.history.countMembers() == 0 }
+	if i := slices.IndexFunc(decided, emptiedGroup); i >= 0 {
+		summarized = decided[i]
+	}
+
+	outcome.Summary = summarized.history.describeState(&outcome, lost, "it") + " The fault was the broker's."
 	if lost.countRejoined() == len(lost) { // of other groups only the number is known
-		o.Summary = "Recovered: the broker and the consumers are back."
+		outcome.Summary = "Recovered: the broker and the consumers are back."
 	}
 
-	if l.wasCutOff() {
-		describeReturn(&o, decided)
+	if summarized.wasCutOff() {
+		writeOutageSummary(&outcome, decided)
 	}
 
-	return o
+	return outcome
 }
 
 // listCoordinatorFacts returns the facts that coordinatorTrouble provides; l is the loss with the best evidence.
 func listCoordinatorFacts(l *loss, lost lossScope, groups []string) []diagnose.Fact {
-	var v facts.Values
-	v.Text("kind", l.coordinator.kind)
-	v.Count("lost_members", len(lost))
-	v.Count("hurt_groups", len(groups))
-	v.Text("groups", joinFirstNames(groups))
-	v.Time("dropped_at", l.droppedBy)
+	var values facts.Values
+	values.Text("kind", l.coordinator.kind)
+	values.Count("lost_members", len(lost))
+	values.Count("hurt_groups", len(groups))
+	values.Text("groups", joinFirstNames(groups))
+	values.Time("dropped_at", l.droppedBy)
 
 	if l.sessionTimeout() > 0 && !l.sessionChanged {
-		v.Seconds("session_timeout_seconds", l.sessionTimeout())
-		v.Seconds("session_max_seconds", l.longestSession())
+		values.Seconds("session_timeout_seconds", l.sessionTimeout())
+		values.Seconds("session_max_seconds", l.longestSession())
 	}
 
-	lost.addPollLimit(&v)
-	v.Text("protocol", commonProtocol(lost))
+	lost.addPollLimit(&values)
+	values.Text("protocol", commonProtocol(lost))
+
 	if l.wasCutOff() {
-		v.Count("returned_members", max(0, len(lost)-countMissing(lost)))
+		values.Count("returned_members", max(0, len(lost)-countMissing(lost)))
 	} else {
-		v.Count("returned_members", lost.countRejoined())
+		values.Count("returned_members", lost.countRejoined())
 	}
 
-	return v
+	return values
 }
 
 // writeCoordinatorHeadline says what the broker did and whom it evicted. It doesn't count the groups: each check knows
 // only those that it read, so each would give another number.
-func writeCoordinatorHeadline(l *loss, id int32, lost lossScope, groups []string) string {
+func writeCoordinatorHeadline(l *loss, broker int32, lost lossScope, groups []string) string {
 	whom := lost.formatCount() + " of group " + l.history.group.ID
 	sessions := say.Fitting(len(lost), "its session", "their sessions")
+
 	if len(groups) > 1 {
 		whom = "consumers of several groups"
 		sessions = "their sessions"
@@ -183,23 +211,39 @@ func writeCoordinatorHeadline(l *loss, id int32, lost lossScope, groups []string
 	case l.coordinator.outage.Of == diagnose.OutageOfCluster:
 		return "The cluster's outage cost " + whom + " " + sessions
 	case l.wasCutOff():
-		return fmt.Sprintf("The outage of broker %d cost %s %s", id, whom, sessions)
+		return fmt.Sprintf("The outage of broker %d cost %s %s", broker, whom, sessions)
 	}
 
-	did := map[string]string{coordFrozen: "froze and ", coordStarted: "restarted and ", coordOverloaded: "is overloaded and "}[l.coordinator.kind]
-	return fmt.Sprintf("Broker %d %sevicted %s", id, did, whom)
+	var trouble string
+	switch l.coordinator.kind {
+	case coordFrozen:
+		trouble = "froze and "
+	case coordStarted:
+		trouble = "restarted and "
+	case coordOverloaded:
+		trouble = "is overloaded and "
+	}
+
+	return fmt.Sprintf("Broker %d %sevicted %s", broker, trouble, whom)
 }
 
 // coordinatorCovers reports whether the broker's trouble explains a finding about one of its groups: a loss
 // within a minute, or rebalances and lag in a group that it hit.
 func coordinatorCovers(f *facts.Facts, cause, symptom diagnose.Finding) bool {
-	g := f.SubjectGroup(symptom.Subject)
-	if g == nil || (facts.OfBroker(g.Coordinator) != cause.Subject && !cause.Reaches(symptom.Subject)) {
+	group := f.SubjectGroup(symptom.Subject)
+	if group == nil {
+		return false
+	}
+
+	isItsCoordinator := facts.OfBroker(group.Coordinator) == cause.Subject
+	if !isItsCoordinator && !cause.Reaches(symptom.Subject) {
 		return false
 	}
 
 	if symptom.Class == diagnose.RebalanceStorm || symptom.Class == diagnose.LagStableGroup {
-		kind, _ := cause.Fact("kind") // what goes on after an outage is the group's own
+		// Rebalances and lag that go on after an outage are the group's own trouble.
+		kind, _ := cause.Fact("kind")
+
 		return cause.Reaches(symptom.Subject) && kind.Text != coordAway
 	}
 

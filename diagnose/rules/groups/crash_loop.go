@@ -2,14 +2,11 @@ package groups
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
@@ -60,7 +57,9 @@ func crashLoopRule() diagnose.Rule {
 // judgeCrashLoops leaves out groups whose partitions the collector didn't try to read.
 func judgeCrashLoops(f *Membership) []diagnose.Outcome {
 	hasProgress := func(g *diagnose.Group) bool { return g.Progress.Known() != diagnose.StatusSkipped }
-	return f.judgeGroupsWhere(hasProgress, func(g *diagnose.Group) diagnose.Outcome { return f.History(g).judgeCrashLoop() })
+	judge := func(g *diagnose.Group) diagnose.Outcome { return f.History(g).judgeCrashLoop() }
+
+	return f.judgeGroupsWhere(hasProgress, judge)
 }
 
 // crashSite is a stuck partition with the consumers that were lost on it, oldest first.
@@ -71,45 +70,63 @@ type crashSite struct {
 	began time.Time
 }
 
-// offset is that of the record which each new consumer reads first.
+// offset returns the offset of the record that each new consumer reads first.
 func (c crashSite) offset() int64 { return max(c.Committed, c.Start) }
+
+func (c crashSite) lastCrash() *loss { return c.lost[len(c.lost)-1] }
 
 func (s *groupHistory) judgeCrashLoop() diagnose.Outcome {
 	if !s.group.Progress.Usable() {
 		return diagnose.Blind(diagnose.NeedLag, "the group's partitions could not be read")
 	}
-	if sites := s.findCrashSites(); len(sites) > 0 {
-		return s.buildCrashLoopOutcome(sites)
+
+	sites := s.findCrashSites()
+	if len(sites) == 0 {
+		return diagnose.Excluded("no stuck partition keeps losing its consumer")
 	}
-	return diagnose.Excluded("no stuck partition keeps losing its consumer")
+
+	return s.buildCrashLoopOutcome(sites)
 }
 
-// findCrashSites returns the partitions on which consumers die: most deaths first, then the one where they
-// began. It leaves out a partition that only stopped later, when its owners inherited such a one.
+// findCrashSites returns the partitions on which consumers crash: most crashes first, and among equals the one where
+// they began earlier. It leaves out a partition that only stopped later, because its owners inherited a crash site.
 func (s *groupHistory) findCrashSites() []crashSite {
 	departed := s.listDeparted()
 	if len(departed) < minCrashes {
 		return nil
 	}
 
-	var all []crashSite
-	for _, p := range timeline.Of(s.facts, s.group).Partitions {
-		if lost := s.findCrashesOn(p); len(lost) >= minCrashes && !s.hasOutlivedCrashes(p, lost) {
-			first := slices.IndexFunc(departed, func(l *loss) bool { return l.droppedBy.After(p.Still) && l.heldPartition(p.TopicPartition) })
-			began := departed[first].droppedBy
+	var candidates []crashSite
+	for _, partition := range timeline.Of(s.facts, s.group).Partitions {
+		crashes := s.findCrashesOn(partition)
+		if len(crashes) < minCrashes || s.hasOutlivedCrashes(partition, crashes) {
+			continue
+		}
 
-			// A deploy stops each consumer once, whatever it has in hand.
-			if slices.ContainsFunc(lost[1:], func(l *loss) bool { return !l.joined.Before(began) }) {
-				all = append(all, crashSite{p.PartitionProgress, lost, began})
-			}
+		first := slices.IndexFunc(departed, func(l *loss) bool {
+			return l.droppedBy.After(partition.Still) && l.heldPartition(partition.TopicPartition)
+		})
+		began := departed[first].droppedBy
+
+		// A deploy stops each consumer once, whatever it has in hand. So one that joined afterwards must have crashed too.
+		joinedAfterwards := func(l *loss) bool { return !l.joined.Before(began) }
+		if slices.ContainsFunc(crashes[1:], joinedAfterwards) {
+			candidates = append(candidates, crashSite{PartitionProgress: partition.PartitionProgress, lost: crashes, began: began})
 		}
 	}
 
-	slices.SortStableFunc(all, func(a, b crashSite) int { return cmp.Or(len(b.lost)-len(a.lost), a.began.Compare(b.began)) })
+	slices.SortStableFunc(candidates, func(a, b crashSite) int {
+		return cmp.Or(len(b.lost)-len(a.lost), a.began.Compare(b.began))
+	})
+
 	var sites []crashSite
-	for _, c := range all {
-		if !slices.ContainsFunc(sites, func(worse crashSite) bool { return worse.began.Before(c.began) && c.sharesCrashesWith(worse) }) {
-			sites = append(sites, c)
+	for _, candidate := range candidates {
+		explainsIt := func(worse crashSite) bool {
+			return worse.began.Before(candidate.began) && candidate.sharesCrashesWith(worse)
+		}
+
+		if !slices.ContainsFunc(sites, explainsIt) {
+			sites = append(sites, candidate)
 		}
 	}
 
@@ -118,47 +135,56 @@ func (s *groupHistory) findCrashSites() []crashSite {
 
 // findCrashesOn returns the owners of a stuck partition that were lost while its first unread record was there.
 // Those that sent LeaveGroup count too, since a consumer that closes on an exception does.
-func (s *groupHistory) findCrashesOn(p timeline.Partition) []*loss {
-	if !p.StandsAtRecord() {
+func (s *groupHistory) findCrashesOn(partition timeline.Partition) []*loss {
+	if !partition.StandsAtRecord() {
 		return nil
 	}
 
-	since := facts.Latest(p.Still, p.Arrived)
-	if !p.Misdated {
-		since = facts.Latest(since, p.Oldest)
+	stuckSince := facts.Latest(partition.Still, partition.Arrived)
+	if !partition.Misdated {
+		stuckSince = facts.Latest(stuckSince, partition.Oldest)
 	}
 
-	var out []*loss
-	patience := min(p.Patience(), timeline.LongestBatch)
+	var crashes []*loss
+	hungAfter := min(partition.Patience(), timeline.LongestBatch)
 	rejoined := 0
-	loggedOn := false
+	logShowsSurvivor := false
 
 	for _, l := range slices.Concat(s.earlier, s.listDeparted()) {
+		hadRecord := l.heldPartition(partition.TopicPartition) && l.droppedBy.After(stuckSince) && l.silence.waited != diagnose.No
+		if !hadRecord || l.wasReplacedElsewhere() {
+			continue
+		}
+
 		switch {
-		case !l.heldPartition(p.TopicPartition) || !l.droppedBy.After(since) || l.silence.waited == diagnose.No || l.wasReplacedElsewhere():
-		case l.outlivedRecord(since, patience): // the record makes its reader hang, and people restart the next ones sooner
-			patience = firstCommitDelay
-			out = nil
+		case l.outlivedRecord(stuckSince, hungAfter):
+			// The record makes its reader hang, so the earlier losses were no crashes. People restart the next ones sooner.
+			hungAfter = firstCommitDelay
+			crashes = nil
 		case l.droppedBy.Before(s.facts.From()):
+			// A loss from before the window can only show a hang.
 		case l.logShowsProcessLived():
-			loggedOn = true
+			logShowsSurvivor = true
 		case l.rejoinedOnExpiry():
 			rejoined++
-		case !l.processSurvived() && !l.heldForPollLimit(p.PartitionProgress) && !slices.ContainsFunc(out, l.stoppedTogetherWith):
-			out = append(out, l)
+		case l.processSurvived(), l.heldForPollLimit(partition.PartitionProgress):
+			// The member was lost, but its process didn't crash.
+		case !slices.ContainsFunc(crashes, l.stoppedTogetherWith):
+			crashes = append(crashes, l)
 		}
 	}
 
-	if rejoined > len(out) { // most lived with the record before them, and not every return is seen so well
+	// If most processes survived the record, the others probably did too: not every return is seen so clearly.
+	if rejoined > len(crashes) {
 		return nil
 	}
 
 	// A log is pasted for one consumer, and speaks for those that went alike unless they are known to have died.
-	if loggedOn && countDeaths(out) < minCrashes {
+	if logShowsSurvivor && countDeaths(crashes) < minCrashes {
 		return nil
 	}
 
-	return out
+	return crashes
 }
 
 // countDeaths counts the members whose processes are known to have ended. Without the coordinator's UNKNOWN_MEMBER_ID
@@ -173,31 +199,52 @@ func countDeaths(lost []*loss) (deaths int) {
 	return deaths
 }
 
-// hasOutlivedCrashes reports whether the partition's owner has run for far longer than the restarted ones before it did,
-// and than a dead one stays listed. Its first commit may be a minute away.
-func (s *groupHistory) hasOutlivedCrashes(p timeline.Partition, lost []*loss) bool {
-	joined := s.membership.FindJoin(p.Owner)
-	last := lost[len(lost)-1]
-	if !joined.After(last.droppedBy) { // it inherited the partition, and may have other work first
-		return p.Owner != "" && !p.Queued && last.timeSinceDrop() >= timeline.MinPatience+last.sessionTimeout()
+// hasOutlivedCrashes reports whether the partition's present owner has run for far longer than the restarted ones
+// before it did, and for longer than a dead one stays listed. Commits can't tell: its first may be a minute away.
+func (s *groupHistory) hasOutlivedCrashes(partition timeline.Partition, crashes []*loss) bool {
+	const margin = 3
+
+	joined := s.membership.FindJoin(partition.Owner)
+	last := crashes[len(crashes)-1]
+
+	// An owner that was a member before the last crash inherited the partition, and may have other work first.
+	if !joined.After(last.droppedBy) {
+		isBeingRead := partition.Owner != "" && !partition.Queued
+
+		return isBeingRead && last.timeSinceDrop() >= timeline.MinPatience+last.sessionTimeout()
 	}
 
-	const margin = 3
-	return !slices.ContainsFunc(lost[1:], func(l *loss) bool {
-		return s.facts.At().Sub(joined) < max(firstCommitDelay, margin*l.droppedBy.Sub(l.assignedAt()))
-	})
+	ownerAge := s.facts.At().Sub(joined)
+	for _, restarted := range crashes[1:] {
+		lifetime := restarted.droppedBy.Sub(restarted.assignedAt())
+		if ownerAge < max(firstCommitDelay, margin*lifetime) {
+			return false
+		}
+	}
+
+	return true
 }
 
-// outlivedRecord reports whether the member sent heartbeats for that long with the record before it. It hung, and
-// whatever ended it came later, such as somebody's restart.
-func (l *loss) outlivedRecord(since time.Time, patience time.Duration) bool {
-	return l.droppedAfter.Sub(facts.Latest(since, l.assignedAt())) >= patience+l.minSilenceToExpire()
+// outlivedRecord reports whether the member went on sending heartbeats for hungAfter while it had the stuck record. Then
+// it hung, and whatever ended it came later, such as somebody's restart.
+func (l *loss) outlivedRecord(stuckSince time.Time, hungAfter time.Duration) bool {
+	hadRecordSince := facts.Latest(stuckSince, l.assignedAt())
+
+	return l.droppedAfter.Sub(hadRecordSince) >= hungAfter+l.minSilenceToExpire()
 }
 
 // heldForPollLimit reports whether the member may have left at max.poll.interval.ms: a LeaveGroup was counted,
 // and it had held the stuck partition for that long.
-func (l *loss) heldForPollLimit(p diagnose.PartitionProgress) bool {
-	return l.leave.n > 0 && l.pollLimit() > 0 && !l.lacksPollLimit() && l.droppedBy.Sub(facts.Latest(facts.Latest(p.Still, l.assignedAt()), l.silence.lastCommit)) >= l.pollLimit()-pollSlack
+func (l *loss) heldForPollLimit(partition diagnose.PartitionProgress) bool {
+	mayHaveLeft := l.leave.n > 0 && l.pollLimit() > 0 && !l.lacksPollLimit()
+	if !mayHaveLeft {
+		return false
+	}
+
+	heldSince := facts.Latest(partition.Still, l.assignedAt())
+	batchBegan := facts.Latest(heldSince, l.silence.lastCommit)
+
+	return l.droppedBy.Sub(batchBegan) >= l.pollLimit()-pollSlack
 }
 
 // stoppedTogetherWith reports whether both were members together and went within seconds, as when a service is
@@ -209,90 +256,24 @@ func (l *loss) stoppedTogetherWith(other *loss) bool {
 // processSurvived reports whether the member's process outlived the loss: it sent requests afterwards, or the
 // cause is one that kills no process.
 func (l *loss) processSurvived() bool {
-	spares := []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.RebalanceTimeout, diagnose.CoordinatorTrouble, diagnose.RemovedByAdmin, diagnose.GroupMetadataLost}
-	heartbeated := l.decision.is(diagnose.JoinSyncRace) && l.expiredAtRebalanceTimeout() && l.rebalanceTimeout() > l.sessionTimeout()+l.heartbeatInterval()
-	return heartbeated || l.usedOldID() || l.mayHaveLeftAtPollLimit() || (l.rejoin != nil && l.rejoin.sameID) || slices.Contains(spares, l.decision.class())
-}
-
-// maxCitedSites bounds the partitions that a crash loop cites.
-const maxCitedSites = 3
-
-// buildCrashLoopOutcome builds the finding. The sites are its scope, worst first; the facts are those of the first.
-func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome {
-	worst := sites[0]
-	last := worst.lost[len(worst.lost)-1]
-	lost := lossScope{last}
-
-	for _, l := range slices.Backward(s.listDeparted()) {
-		if l != last && slices.ContainsFunc(sites, func(c crashSite) bool { return slices.Contains(c.lost, l) }) {
-			lost = append(lost, l)
-		}
+	// A joining member that lasted until a rebalance timeout longer than its session must have sent heartbeats.
+	sentHeartbeats := l.decision.is(diagnose.JoinSyncRace) &&
+		l.expiredAtRebalanceTimeout() &&
+		l.rebalanceTimeout() > l.sessionTimeout()+l.heartbeatInterval()
+	if sentHeartbeats || l.usedOldID() || l.mayHaveLeftAtPollLimit() {
+		return true
 	}
 
-	o := diagnose.Outcome{
-		Answer: diagnose.Yes, At: last.droppedBy, Scope: diagnose.Scope{Members: lost.toScope().Members},
-		Decides: "the last lines of " + last.name() + " before " + say.Clock(last.droppedBy),
+	if l.rejoin != nil && l.rejoin.sameID {
+		return true
 	}
 
-	// If nothing was committed since the first crash, the program may fail at its start.
-	othersMoved := slices.ContainsFunc(s.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Still.After(worst.began) })
-	for i, c := range sites {
-		if o.Scope.Partitions = append(o.Scope.Partitions, c.TopicPartition); i == 0 || (othersMoved && i < maxCitedSites) {
-			o.Citations = append(o.Citations, s.citePartition(c.TopicPartition)...)
-		}
+	killNoProcess := []diagnose.Class{
+		diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.RebalanceTimeout,
+		diagnose.CoordinatorTrouble, diagnose.RemovedByAdmin, diagnose.GroupMetadataLost,
 	}
 
-	o.Citations = slices.Insert(o.Citations, 1, lost.citeMembers())
-	died := countDeaths(worst.lost) >= minCrashes
-	mayHaveFrozen := !died && !slices.ContainsFunc(worst.lost, func(l *loss) bool { return !l.mayHaveOnlyFrozen() })
-	s.writeCrashCard(&o, sites, lost, othersMoved, mayHaveFrozen)
-
-	if !died {
-		o.Missing = append(o.Missing, "the consumers' logs, which would confirm the crashes")
-		switch {
-		case mayHaveFrozen:
-			o.Alternatives = []diagnose.Alternative{{Class: diagnose.SessionTimeout, Because: "a process that blocks or freezes for its session timeout goes and comes back alike"}}
-			o.NamesOpen = true
-		case s.countMembers() == 0:
-			o.Alternatives = []diagnose.Alternative{{Class: diagnose.GroupWithoutMembers, Because: "somebody may have stopped them"}}
-			o.Summary = o.Summary + " Less likely: somebody stopped them."
-			o.NamesOpen = true
-		}
-	}
-
-	var v facts.Values
-	v.Text("group", s.group.ID)
-	v.Text("partition", worst.Name())
-	v.Text("topic", worst.Topic)
-	v.Count("number", int(worst.Partition))
-	v.Count("partitions", len(sites))
-	v.Count("lost_members", len(lost))
-
-	if consumers := len(lost.keepLatest()); consumers < len(lost) {
-		v.Count("lost_consumers", consumers)
-	}
-
-	v.Text("host", hostOf(last.member))
-	v.Time("first_at", worst.began)
-	v.Time("last", last.droppedBy)
-	v = append(v, diagnose.FactCount("offset", float64(worst.offset())), diagnose.FactText("client", last.member.ClientID),
-		diagnose.FactYes("skippable", died && othersMoved && s.isOnlySuspectRecord(sites)))
-
-	if mayHaveFrozen {
-		v.Text("undecided_end", "yes")
-	}
-
-	o.Facts = slices.Concat(v, worst.listCrashLogFacts(s.facts.Evidence))
-	return o
-}
-
-// isOnlySuspectRecord reports whether nothing but the record at the first site's offset explains its crashes.
-func (s *groupHistory) isOnlySuspectRecord(sites []crashSite) bool {
-	// With auto.offset.reset=none, one offset out of range ends a consumer of many partitions.
-	outOfRange := slices.ContainsFunc(s.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.OffsetDeleted() || p.Committed > p.End })
-	worst := sites[0]
-	rewound := worst.Jump.To < worst.Jump.From
-	return worst.OffsetInLog() && !outOfRange && !rewound && !slices.ContainsFunc(sites[1:], worst.sharesCrashesWith)
+	return slices.Contains(killNoProcess, l.decision.class())
 }
 
 // sharesCrashesWith reports whether each consumer that was lost here held the other partition too, so
@@ -301,75 +282,11 @@ func (c crashSite) sharesCrashesWith(other crashSite) bool {
 	return !slices.ContainsFunc(c.lost, func(l *loss) bool { return !slices.Contains(other.lost, l) })
 }
 
-// writeCrashCard names the partitions only if others moved on; otherwise no record may be to blame.
-func (s *groupHistory) writeCrashCard(o *diagnose.Outcome, sites []crashSite, lost lossScope, othersMoved, mayHaveFrozen bool) {
-	lag, _ := health.FormatLag(timeline.Of(s.facts, s.group))
-	first := slices.MinFunc(lost, func(a, b *loss) int { return a.droppedBy.Compare(b.droppedBy) })
-	times := formatTimes(len(lost)) + " in the last " + say.Ago(s.facts.At().Sub(first.droppedBy))
-
-	words := crashWords
-	if mayHaveFrozen {
-		words = crashOrBlockWords
-	}
-
-	if !othersMoved {
-		o.Headline = s.title() + ": all consumers " + words.loop
-		o.Past = s.title() + ": all consumers " + words.pastLoop
-		o.Summary = fmt.Sprintf("%s %s. Nothing is committed; lag is %s. %s", words.lost, times, lag, words.reasons)
-
-		return
-	}
-
-	var names []string
-	for _, site := range sites {
-		names = append(names, site.Name())
-	}
-
-	where := " when they read " + say.Some(names, len(names))
-	o.Headline = s.title() + ": consumers " + words.fail + where
-	o.Past = s.title() + ": consumers " + words.failed + where
-
-	place := "all at offset " + say.Count(sites[0].offset())
-	record := "one bad record there"
-
-	if len(sites) > 1 {
-		place = "always at the same offsets"
-		record = "a bad record there"
-	}
-
-	o.Summary = fmt.Sprintf("%s %s, %s. Most likely %s %s them. Lag is %s.", words.lost, times, place, record, words.effect, lag)
-}
-
-// loopWords are the parts of a crash loop's card that depend on whether the processes are known to end.
-type loopWords struct{ loop, pastLoop, fail, failed, lost, effect, reasons string }
-
-var crashWords = loopWords{
-	loop:     "are in a crash loop",
-	pastLoop: "were in a crash loop",
-	fail:     "crash",
-	failed:   "crashed",
-	lost:     "Consumers crashed",
-	effect:   "crashes",
-	reasons:  "Either a bad record crashes them, or they can't start.",
-}
-
-var crashOrBlockWords = loopWords{
-	loop:     "crash or block, again and again",
-	pastLoop: "crashed or blocked, again and again",
-	fail:     "crash or block",
-	failed:   "crashed or blocked",
-	lost:     "Consumers were evicted",
-	effect:   "crashes or blocks",
-	reasons:  "Their heartbeats stop. I can't tell whether they crash, or a record or their start blocks them.",
-}
-
-// listDeparted returns the window's losses, and the static members whose successor came within their session.
+// listDeparted returns the window's losses, and the static members whose successor came within their session, oldest
+// first.
 func (s *groupHistory) listDeparted() []*loss {
-	return slices.SortedStableFunc(slices.Values(slices.Concat(s.losses, s.replaced)), func(a, b *loss) int { return a.droppedBy.Compare(b.droppedBy) })
-}
+	departed := slices.Concat(s.losses, s.replaced)
+	slices.SortStableFunc(departed, compareLossesByDroppedBy)
 
-// mayHaveOnlyFrozen reports whether nothing shows that the member's process ended: it wasn't seen to leave, and no new
-// host took its place.
-func (l *loss) mayHaveOnlyFrozen() bool {
-	return l.mayBeCausedBy(diagnose.SessionTimeout) && l.pod.ended != diagnose.Yes && (l.rejoin == nil || !l.rejoin.elsewhere)
+	return departed
 }

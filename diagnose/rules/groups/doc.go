@@ -6,10 +6,11 @@
 // and the others are its alternatives. A row that assumes a behaviour of the client can
 // only make a class unlikely. A new kind of evidence comes in as a row.
 //
-// groups.go is where it begins. What is known of a group and of each lost member stands in
-// history.go; the other files fill that in from their source (timeline.go, signals.go,
-// client.go, coordinator.go, pods.go, log_statements.go) or make findings of it (finding.go),
-// whose members and partitions all come from one scope (scope.go).
+// Begin at groups.go. What is known of a group is in history.go, of a lost member in
+// history_loss.go, and what each source saw of that member in history_views.go. Other files
+// fill that in from their source (timeline.go, signals.go, client.go, coordinator.go, pods.go,
+// log_statements.go). finding.go makes findings of it, and finding_card.go words them. A
+// finding's members and partitions all come from one scope (scope.go).
 //
 // A class is one value in a file of its own (poll_interval.go): what it needs, the words
 // of its card, and where one can read that it was this and nothing else.

@@ -45,9 +45,11 @@ func (s *groupHistory) judgeDuplicateID() diagnose.Outcome {
 	if blind := s.Invisible(); len(blind) > 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "the group's members are not visible", Blind: blind}
 	}
+
 	if s.isClassic() {
 		return s.judgeFenced()
 	}
+
 	return s.judgeUnreleased()
 }
 
@@ -55,178 +57,214 @@ func (s *groupHistory) judgeDuplicateID() diagnose.Outcome {
 // FENCED_INSTANCE_ID.
 func (s *groupHistory) judgeFenced() diagnose.Outcome {
 	fenced := s.measureFencing()
-	n := fenced.own
+	noTakeover := len(s.replaced) == 0
+
 	switch {
-	case len(s.replaced) == 0 && s.baselineKnown():
+	case noTakeover && s.baselineKnown():
 		return diagnose.Excluded("no member id was replaced under its group.instance.id since %s", say.Clock(s.facts.From()))
-	case len(s.replaced) == 0 && !s.hasStaticMembers():
+	case noTakeover && !s.hasStaticMembers():
 		return diagnose.Excluded("the group has no static member")
-	case len(s.replaced) == 0:
-		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "whether an instance id changed hands is not visible", Blind: []diagnose.Need{diagnose.NeedOffsets, diagnose.NeedWatcher}}
+	case noTakeover:
+		return diagnose.Outcome{
+			Answer:  diagnose.Unknown,
+			Because: "whether an instance id changed hands is not visible",
+			Blind:   []diagnose.Need{diagnose.NeedOffsets, diagnose.NeedWatcher},
+		}
 	case !fenced.known:
-		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "whether anybody was fenced is not visible", Blind: []diagnose.Need{diagnose.NeedBrokerMetrics}}
-	case n == 0 && fenced.foreign > 0:
-		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "the coordinator's FENCED_INSTANCE_ID errors didn't begin with this group's restarts", Blind: []diagnose.Need{diagnose.NeedLogs}}
-	case n == 0:
+		return diagnose.Blind(diagnose.NeedBrokerMetrics, "whether anybody was fenced is not visible")
+	case fenced.own == 0 && fenced.foreign > 0:
+		return diagnose.Blind(diagnose.NeedLogs, "the coordinator's FENCED_INSTANCE_ID errors didn't begin with this group's restarts")
+	case fenced.own == 0:
 		return diagnose.Excluded("an instance id changed hands and nobody was fenced: a restart within its session timeout")
 	}
 
-	l := s.replaced[len(s.replaced)-1]
-	b := s.coordinator()
-	o := diagnose.Outcome{
-		Answer: diagnose.Yes,
-		Citations: []diagnose.Citation{
-			b.Cite(fenced.signal, fmt.Sprintf("%s rejected with FENCED_INSTANCE_ID at broker %d since %s", say.Plural(n, "request", "requests"), b.ID, say.Clock(s.facts.From()))),
-			l.citeTakeover(),
-		},
-		Scope:   l.toInstanceScope(),
-		Facts:   s.listDuplicateFacts(l, n),
-		Summary: "The newer one is reading; the older one was fenced.",
-	}
+	oldHolder := s.replaced[len(s.replaced)-1]
+	broker := s.coordinator()
+	rejections := fmt.Sprintf("%s rejected with FENCED_INSTANCE_ID at broker %d since %s",
+		say.Plural(fenced.own, "request", "requests"), broker.ID, say.Clock(s.facts.From()))
 
-	o.Headline, o.Past = s.writeSharedIDHeadline(l)
+	outcome := diagnose.Outcome{
+		Answer:    diagnose.Yes,
+		Citations: []diagnose.Citation{broker.Cite(fenced.signal, rejections), oldHolder.citeTakeover()},
+		Scope:     oldHolder.toInstanceScope(),
+		Facts:     s.listDuplicateFacts(oldHolder, fenced.own),
+		Summary:   "The newer one is reading; the older one was fenced.",
+	}
+	outcome.Headline, outcome.Past = s.writeSharedIDHeadline(oldHolder)
+
 	if !s.baselineKnown() {
-		o.Missing = append(o.Missing, "earlier members")
+		outcome.Missing = append(outcome.Missing, "earlier members")
 	}
 
 	if fenced.foreign > 0 {
-		o.Missing = append(o.Missing, "which group it was: the counter is the broker's")
+		outcome.Missing = append(outcome.Missing, "which group it was: the counter is the broker's")
 	}
 
-	return o
+	return outcome
 }
 
 // judgeUnreleased judges a KIP-848 group: the newcomer gets UNRELEASED_INSTANCE_ID, and the holder stays. A
 // killed process that restarts gets the same error, but only until its old session expires.
 func (s *groupHistory) judgeUnreleased() diagnose.Outcome {
-	b := s.coordinator()
 	if !s.hasStaticMembers() {
 		return diagnose.Excluded("the group has no static member")
 	}
 
-	if b == nil || !b.Counter(diagnose.SignalUnreleased).Known {
-		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "whether anybody was refused its instance id is not visible", Blind: []diagnose.Need{diagnose.NeedBrokerMetrics}}
+	broker := s.coordinator()
+	if broker == nil || !broker.Counter(diagnose.SignalUnreleased).Known {
+		return diagnose.Blind(diagnose.NeedBrokerMetrics, "whether anybody was refused its instance id is not visible")
 	}
 
-	steps := b.Counter(diagnose.SignalUnreleased).Within(s.facts.From(), s.facts.At())
+	steps := broker.Counter(diagnose.SignalUnreleased).Within(s.facts.From(), s.facts.At())
 	if len(steps) == 0 {
-		return diagnose.Excluded("nobody was refused its instance id at broker %d", b.ID)
+		return diagnose.Excluded("nobody was refused its instance id at broker %d", broker.ID)
 	}
 
-	session := cmp.Or(millis(s.serverSession()), defaultSession)
-	first := steps[0].From
 	if len(s.replaced) > 0 {
 		return diagnose.Excluded("the instance id changed hands, so its holder was let go: a killed process came back and waited for that")
 	}
 
-	if slices.ContainsFunc(s.losses, func(l *loss) bool {
-		return l.isStatic() && l.droppedBy.After(first.Add(-session)) && l.droppedAfter.Before(first.Add(session+watcherInterval))
-	}) {
+	session := cmp.Or(millis(s.serverSession()), defaultSession)
+	firstRejection := steps[0].From
+	isStaticEvictedThen := func(l *loss) bool {
+		return l.isStatic() &&
+			l.droppedBy.After(firstRejection.Add(-session)) &&
+			l.droppedAfter.Before(firstRejection.Add(session+watcherInterval))
+	}
+
+	if slices.ContainsFunc(s.losses, isStaticEvictedThen) {
 		return diagnose.Excluded("a static member was evicted around the rejections: a killed process came back and waited for its former self's session to run out")
 	}
 
-	n := facts.Total(steps)
+	rejected := facts.Total(steps)
+	rejections := fmt.Sprintf("%s with UNRELEASED_INSTANCE_ID at broker %d since %s",
+		say.Plural(rejected, "heartbeat rejected", "heartbeats rejected"), broker.ID, say.Clock(firstRejection))
+
 	holder := s.findOnlyStaticMember()
-	o := diagnose.Outcome{
-		Answer: diagnose.Yes,
-		Citations: []diagnose.Citation{
-			b.Cite(diagnose.SignalUnreleased, fmt.Sprintf("%s with UNRELEASED_INSTANCE_ID at broker %d since %s", say.Plural(n, "heartbeat rejected", "heartbeats rejected"), b.ID, say.Clock(first))),
-			facts.Cite(s.listings[len(s.listings)-1].Path, "the holders of the instance ids are still members", s.listings[len(s.listings)-1].Reading),
-		},
-		Facts:   s.listDuplicateFacts(holder, n),
+	present := s.listings[len(s.listings)-1]
+	stillMember := facts.Cite(present.Path, "the holders of the instance ids are still members", present.Reading)
+
+	outcome := diagnose.Outcome{
+		Answer:  diagnose.Yes,
+		Facts:   s.listDuplicateFacts(holder, rejected),
 		Summary: "The newer one gets UNRELEASED_INSTANCE_ID and stops. The other one reads on.",
 	}
+	outcome.Headline, outcome.Past = s.writeSharedIDHeadline(holder)
 
-	o.Headline, o.Past = s.writeSharedIDHeadline(holder)
 	if holder != nil {
-		o.Scope, o.Citations[1].Value = holder.toInstanceScope(), holder.name()+" still holds group.instance.id="+holder.member.InstanceID
+		outcome.Scope = holder.toInstanceScope()
+		stillMember.Value = holder.name() + " still holds group.instance.id=" + holder.member.InstanceID
 	}
 
-	if s.facts.At().Sub(steps[0].At) < session+watcherInterval {
-		o.Provisional = true
-		o.NextLookSeconds = int(session.Seconds()) + 15
-		o.Summary = "Or one was killed, and came back before its old session ran out. Then it gets the id back soon."
-		o.Decides = fmt.Sprintf("Whether the holder is still a member %s after the first rejection: a killed process that came back waits for that.", say.Seconds(session))
+	outcome.Citations = []diagnose.Citation{broker.Cite(diagnose.SignalUnreleased, rejections), stillMember}
+
+	holderMayStillExpire := s.facts.At().Sub(steps[0].At) < session+watcherInterval
+	if holderMayStillExpire {
+		outcome.Provisional = true
+		outcome.NextLookSeconds = int(session.Seconds()) + 15
+		outcome.Summary = "Or one was killed, and came back before its old session ran out. Then it gets the id back soon."
+		outcome.Decides = fmt.Sprintf("Whether the holder is still a member %s after the first rejection: "+
+			"a killed process that came back waits for that.", say.Seconds(session))
 	}
 
-	if kept, hurt, known := countGroupsAt(s.facts.Facts, b.ID); !known || kept+hurt > 1 {
-		o.Missing = append(o.Missing, "which group it was: the counter is the broker's")
+	if s.mayShareCoordinatorCounters(broker.ID) {
+		outcome.Missing = append(outcome.Missing, "which group it was: the counter is the broker's")
 	}
 
-	return o
+	return outcome
+}
+
+// mayShareCoordinatorCounters reports whether the broker may coordinate other groups too. Its error counters don't
+// tell its groups apart.
+func (s *groupHistory) mayShareCoordinatorCounters(broker int32) bool {
+	stable, withLosses, known := countGroupsAt(s.facts.Facts, broker)
+
+	return !known || stable+withLosses > 1
 }
 
 // toInstanceScope is the scope of a finding about the member's group.instance.id.
 func (l *loss) toInstanceScope() diagnose.Scope {
-	return diagnose.Scope{Partitions: l.member.Partitions, Members: []diagnose.ScopeMember{{ID: l.member.ID, Name: l.member.InstanceID, Host: hostOf(l.member)}}}
+	return diagnose.Scope{
+		Partitions: l.member.Partitions,
+		Members:    []diagnose.ScopeMember{{ID: l.member.ID, Name: l.member.InstanceID, Host: hostOf(l.member)}},
+	}
 }
 
 // citeTakeover cites the moment at which another process took the member's group.instance.id.
 func (l *loss) citeTakeover() diagnose.Citation {
-	c := l.citeDrop()
-	c.Value += "; a new member took over group.instance.id=" + l.member.InstanceID
-	return c
+	cite := l.citeDrop()
+	cite.Value += "; a new member took over group.instance.id=" + l.member.InstanceID
+
+	return cite
 }
 
 // writeSharedIDHeadline returns the headline in the present and in the past tense.
 func (s *groupHistory) writeSharedIDHeadline(holder *loss) (now, past string) {
 	who := s.title() + ": two processes"
+
 	id := " the same group.instance.id"
 	if holder != nil {
 		id = " group.instance.id=" + holder.member.InstanceID
 	}
+
 	return who + " use" + id, who + " used" + id
 }
 
-// hasStaticMembers says that the group has, or had, a member with an instance id.
+// hasStaticMembers reports whether the group has, or had, a member with an instance id.
 func (s *groupHistory) hasStaticMembers() bool {
-	return slices.ContainsFunc(s.listings, func(x listing) bool {
-		for _, m := range x.Members {
-			if m.InstanceID != "" {
+	for _, listed := range s.listings {
+		for _, member := range listed.Members {
+			if member.InstanceID != "" {
 				return true
 			}
 		}
+	}
 
-		return false
-	})
+	return false
 }
 
-// findOnlyStaticMember returns the group's static member, nil unless there is exactly one. Only its member field
-// is set.
+// findOnlyStaticMember returns the group's static member, nil unless there is exactly one. The member wasn't lost, so
+// the result has only its history and member set.
 func (s *groupHistory) findOnlyStaticMember() *loss {
-	var out *loss
-	for _, id := range s.listings[len(s.listings)-1].IDs {
-		if m := s.mergeMember(id, len(s.listings)-1); m.InstanceID != "" {
-			if out != nil {
-				return nil
-			}
-			out = &loss{history: s, member: m}
+	last := len(s.listings) - 1
+
+	var only *loss
+	for _, id := range s.listings[last].IDs {
+		member := s.mergeMember(id, last)
+		if member.InstanceID == "" {
+			continue
 		}
+
+		if only != nil {
+			return nil
+		}
+
+		only = &loss{history: s, member: member}
 	}
 
-	return out
+	return only
 }
 
-// listDuplicateFacts returns the facts of duplicate-static-id; l is the old holder or nil, n the number of
-// rejections.
-func (s *groupHistory) listDuplicateFacts(l *loss, n float64) []diagnose.Fact {
-	var v facts.Values
-	v.Text("group", s.group.ID)
-	if l != nil {
-		v.Text("instance_id", l.member.InstanceID)
-		v.Text("host", hostOf(l.member))
-		v.Time("taken_over_at", l.droppedBy)
+// listDuplicateFacts returns the facts of duplicate-static-id. oldHolder is nil if it isn't known who held the id.
+func (s *groupHistory) listDuplicateFacts(oldHolder *loss, rejected float64) []diagnose.Fact {
+	var values facts.Values
+	values.Text("group", s.group.ID)
 
-		if m, ok := s.findNewHolder(l); ok {
-			v.Text("new_host", hostOf(m))
+	if oldHolder != nil {
+		values.Text("instance_id", oldHolder.member.InstanceID)
+		values.Text("host", hostOf(oldHolder.member))
+		values.Time("taken_over_at", oldHolder.droppedBy)
+
+		if newHolder, found := s.findNewHolder(oldHolder); found {
+			values.Text("new_host", hostOf(newHolder))
 		}
 	}
 
-	v.Count("takeovers", len(s.replaced))
-	v.Count("refused", int(n))
-	v.Text("coordinator", facts.OfBroker(s.group.Coordinator))
+	values.Count("takeovers", len(s.replaced))
+	values.Count("refused", int(rejected))
+	values.Text("coordinator", facts.OfBroker(s.group.Coordinator))
 
-	return v
+	return values
 }
 
 // findNewHolder is the member that took an instance id over.

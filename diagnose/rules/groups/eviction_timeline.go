@@ -10,65 +10,70 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// buildTimeline orders an eviction in time: last commit, limit, leave and return. It is empty where
-// the commits don't show the limit running out, as with a client that commits while it hangs.
-func (l *loss) buildTimeline(w *lossCause, o diagnose.Outcome) []diagnose.Event {
+// buildTimeline lists the events of an eviction in order: last commit, timeout, drop and return. It is empty if the
+// commits don't show the timeout running out, as with a client that commits while it hangs.
+func (l *loss) buildTimeline(cause *lossCause, outcome diagnose.Outcome) []diagnose.Event {
 	var setting string
-	var limit time.Duration
+	var timeout time.Duration
+
 	switch {
-	case w.byBatch:
+	case cause.byBatch:
 		setting = "max.poll.interval.ms"
-		limit = l.pollLimit()
-	case slices.Contains(noHeartbeats, w.Class):
+		timeout = l.pollLimit()
+	case slices.Contains(noHeartbeats, cause.Class):
 		setting = "session.timeout.ms"
-		limit = l.sessionTimeout()
+		timeout = l.sessionTimeout()
 	}
 
-	if !l.silence.known || limit <= 0 || l.silence.longest < limit/2 {
+	if !l.silence.known || timeout <= 0 || l.silence.longest < timeout/2 {
 		return nil
 	}
 
-	drop := o.Citations[0]
-	if len(o.Members) > 1 { // their table names them
+	drop := outcome.Citations[0]
+	switch {
+	case len(outcome.Members) > 1: // the card's table names the members
 		drop.Value = "one of them dropped out at " + say.Clock(l.droppedBy)
-	} else if len(o.Scope.Members) > 1 { // the line follows one member
+	case len(outcome.Scope.Members) > 1: // the citation is about all, but the timeline follows one member
 		drop.Value = l.citeDrop().Value
 	}
 
 	end := diagnose.Event{Text: "it hasn't rejoined"}
 	if l.rejoin != nil {
-		back := l.citeRejoin()
-		end = diagnose.Event{Text: back.Value, Replaces: back.Path}
+		rejoined := l.citeRejoin()
+		end = diagnose.Event{Text: rejoined.Value, Replaces: rejoined.Path}
 	} else if l.wasReplaced() {
 		end.Text = "a new process took its place"
 	}
 
-	timer := setting + " is " + say.Seconds(limit)
-	if w.byBatch && l.silence.longest < limit {
-		timer += ", from the poll before"
+	timeoutWords := setting + " is " + say.Seconds(timeout)
+	if cause.byBatch && l.silence.longest < timeout {
+		timeoutWords += ", from the poll before"
 	}
 
 	return []diagnose.Event{
 		{Text: "last commit at " + say.Clock(l.silence.lastCommit)},
-		{Text: "no commit for " + l.silence.format() + " (" + timer + ")", Replaces: l.citeLastCommit().Path},
+		{Text: "no commit for " + l.silence.format() + " (" + timeoutWords + ")", Replaces: l.citeLastCommit().Path},
 		{Text: drop.Value, Replaces: drop.Path},
 		end,
 	}
 }
 
-// citeLastCommit cites the member's last commit, with the timeouts that it ran against.
+// citeLastCommit cites the member's last commit, together with its timeouts.
 func (l *loss) citeLastCommit() diagnose.Citation {
-	v := "its last commit was " + l.silence.describeLastCommit()
+	words := "its last commit was " + l.silence.describeLastCommit()
 	if l.sessionTimeout() > 0 {
-		v += "; session.timeout.ms " + say.Seconds(l.sessionTimeout())
+		words += "; session.timeout.ms " + say.Seconds(l.sessionTimeout())
 	}
 
 	switch {
 	case l.mayHaveOtherPollLimit():
-		v += ", rebalance timeout " + say.Seconds(l.rebalanceTimeout())
+		words += ", rebalance timeout " + say.Seconds(l.rebalanceTimeout())
 	case l.pollLimit() > 0 && !l.lacksPollLimit():
-		v += ", max.poll.interval.ms " + say.Seconds(l.pollLimit())
+		words += ", max.poll.interval.ms " + say.Seconds(l.pollLimit())
 	}
 
-	return facts.Cite(diagnose.PathOfGroup(l.history.group.ID, fmt.Sprintf("history.commits[%d]", l.silence.commit)), v, l.history.group.History.Reading)
+	group := l.history.group
+	path := diagnose.PathOfGroup(group.ID, fmt.Sprintf("history.commits[%d]", l.silence.commit))
+
+	return facts.Cite(path, words, group.History.Reading)
 }

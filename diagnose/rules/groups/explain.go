@@ -9,46 +9,57 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
 )
 
-// Explain shows how the members that were lost were weighed: the rows of the table that
-// matched. Same evidence and limits as rules.Classify.
+// Explain shows how each lost member was weighed: the rows of the table of clues that matched. It takes the same
+// evidence and limits as rules.Classify.
 func Explain(e diagnose.Evidence, l diagnose.Limits) []Weighed {
 	e = e.Sorted()
+
 	var losses []*loss
 	if text.LogsOnly(&e) {
-		s := text.Read(&e)
-		for _, id := range s.Asked() {
-			losses = append(losses, Losses(s, id)...)
+		log := text.Read(&e)
+		for _, id := range log.Asked() {
+			losses = append(losses, Losses(log, id)...)
 		}
 	} else {
-		f := NewMembership(facts.New(&e, l))
-		for _, g := range f.GroupsAsked() {
-			losses = append(losses, f.History(g).losses...)
+		membership := NewMembership(facts.New(&e, l))
+		for _, group := range membership.GroupsAsked() {
+			losses = append(losses, membership.History(group).losses...)
 		}
 	}
 
-	var out []Weighed
-	for _, x := range losses {
-		out = append(out, x.explainDecision())
+	var explained []Weighed
+	for _, lost := range losses {
+		explained = append(explained, lost.explainDecision())
 	}
 
-	return out
+	return explained
 }
 
 // explainDecision lists the clues that matched, for people.
 func (l *loss) explainDecision() Weighed {
-	w := Weighed{Group: l.history.group.ID, Member: l.name(), MemberID: l.member.ID, ClientID: l.member.ClientID, At: l.droppedBy, Class: l.decision.class()}
+	weighed := Weighed{
+		Group:    l.history.group.ID,
+		Member:   l.name(),
+		MemberID: l.member.ID,
+		ClientID: l.member.ClientID,
+		At:       l.droppedBy,
+		Class:    l.decision.class(),
+	}
+
 	for _, i := range l.decision.matched {
-		s := Spoken{Says: l.fillPlaceholders(clueTable[i].describeWithAssumption())}
+		row := &clueTable[i]
+		spoken := Spoken{Says: l.fillPlaceholders(row.describeWithAssumption())}
+
 		for _, kind := range clueKinds {
-			if of := kind.classes(&clueTable[i]); len(of) > 0 {
-				s.Of = append(s.Of, ClassesOf{Means: kind.means, Classes: of})
+			if classes := kind.classes(row); len(classes) > 0 {
+				spoken.Of = append(spoken.Of, ClassesOf{Means: kind.means, Classes: classes})
 			}
 		}
 
-		w.Clues = append(w.Clues, s)
+		weighed.Clues = append(weighed.Clues, spoken)
 	}
 
-	return w
+	return weighed
 }
 
 // Weighed is one lost member and the clues that were seen of it, for people.
@@ -75,19 +86,21 @@ type ClassesOf struct {
 	Classes []diagnose.Class
 }
 
-// Clues is the column of one class in the table that weighs lost members; empty for
-// classes that are no way to lose one.
+// Clues returns all clues about one class from the table that weighs lost members. It is empty for a class that is no
+// way to lose a member.
 func Clues(c diagnose.Class) []Clue {
-	var out []Clue
+	var clues []Clue
 	for _, kind := range clueKinds {
 		for i := range clueTable {
-			if slices.Contains(kind.classes(&clueTable[i]), c) {
-				out = append(out, Clue{Says: bracket.ReplaceAllString(clueTable[i].describeWithAssumption(), ""), Means: kind.means})
+			row := &clueTable[i]
+			if slices.Contains(kind.classes(row), c) {
+				withoutPlaceholders := bracket.ReplaceAllString(row.describeWithAssumption(), "")
+				clues = append(clues, Clue{Says: withoutPlaceholders, Means: kind.means})
 			}
 		}
 	}
 
-	return out
+	return clues
 }
 
 // Clue is an observation about a lost member and what it says of one class.
@@ -99,7 +112,7 @@ type Clue struct {
 	Means string
 }
 
-// clueKinds are the words that a clue has for a class, the strongest first.
+// clueKinds lists what a clue can mean for a class, from the strongest support to exclusion.
 var clueKinds = [...]struct {
 	means   string
 	classes func(c *clue) []diagnose.Class

@@ -12,16 +12,19 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
-// The coordinator loses a group's state: its generation begins again, and committed
-// offsets usually go with it. A group that was empty or deleted in between begins again
-// as well, and is another matter.
+// groupMetadataLost is the cause in which the coordinator loses a group's state: the generation starts over, and the
+// committed offsets are usually gone too. A group that was empty or deleted in between starts over as well, but
+// doesn't count.
 var groupMetadataLost = lossCause{
 	Rule: diagnose.Rule{
 		Class:         diagnose.GroupMetadataLost,
 		Needs:         []diagnose.Need{diagnose.NeedOffsets, diagnose.NeedAdmin},
 		Corroboration: []string{"commits rejected with ILLEGAL_GENERATION (22, up to 3.9) or GROUP_ID_NOT_FOUND (69, from 4.0), or KIP-848 heartbeats with 69"},
 		Source:        "measured: after the loss 3.9.2 answers commits with 22 and heartbeats once with 25, 4.4.0 commits with 69; both rejoin with generation 1, offsets gone. KIP-848 Java clients stop for good on heartbeat 69 (4.4.0)",
-		Explains:      []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup, diagnose.SessionTimeout, diagnose.ProcessGone, diagnose.ClientUnreachable, diagnose.CoordinatorTrouble},
+		Explains: []diagnose.Class{
+			diagnose.RebalanceStorm, diagnose.LagStableGroup, diagnose.SessionTimeout, diagnose.ProcessGone,
+			diagnose.ClientUnreachable, diagnose.CoordinatorTrouble,
+		},
 		Provides: []diagnose.FactSpec{
 			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
 			{Name: "lost_at", Unit: diagnose.UnitTime, Meaning: "when its state was gone, at the latest"},
@@ -30,21 +33,36 @@ var groupMetadataLost = lossCause{
 			{Name: "protocol", Unit: diagnose.UnitText, Meaning: "classic or consumer (KIP-848)"},
 		},
 	},
-	judge: judgeMetadataLost,
-	rare:  true, defaultReason: "nothing points to a reset of the group's state",
+	judge:         judgeMetadataLost,
+	rare:          true,
+	defaultReason: "nothing points to a reset of the group's state",
 	cause:         says("Kafka", "Kafka", "lost the group's state"),
 	describeCheck: func(*loss) string { return "Whether the group's generation is back at 1: then its state was lost." },
 }
 
 // findStateLoss returns the last moment in the window at which the coordinator lost the group's state, or nil.
 func (s *groupHistory) findStateLoss() *stateLoss {
-	var out *stateLoss
-	for _, r := range []*stateLoss{s.findGenerationReset(), s.findRecreatedGroup(), s.findEpochReset(), s.findVanishedGroup(), s.findGroupNotFoundErrors()} {
-		if r != nil && r.by.After(s.facts.From()) && !r.by.After(s.facts.At()) && (out == nil || r.by.After(out.by)) {
-			out = r
+	candidates := []*stateLoss{
+		s.findGenerationReset(),
+		s.findRecreatedGroup(),
+		s.findEpochReset(),
+		s.findVanishedGroup(),
+		s.findGroupNotFoundErrors(),
+	}
+
+	var latest *stateLoss
+	for _, reset := range candidates {
+		if reset == nil {
+			continue
+		}
+
+		isInWindow := reset.by.After(s.facts.From()) && !reset.by.After(s.facts.At())
+		if isInWindow && (latest == nil || reset.by.After(latest.by)) {
+			latest = reset
 		}
 	}
-	return out
+
+	return latest
 }
 
 // findGenerationReset finds a record whose generation is lower than that of the record before, which had
@@ -70,54 +88,75 @@ func (s *groupHistory) findGenerationReset() *stateLoss {
 // isGenerationReset tells a reset from two records in the wrong order, as the clocks of two coordinators may
 // differ: a fall by one counts only with rejected requests.
 func (s *groupHistory) isGenerationReset(before, now int32) bool {
-	return now < before && now <= firstGenerations && (before-now > 1 || s.countLostStateErrors(s.facts.From()).n > 0)
+	if now >= before || now > firstGenerations {
+		return false
+	}
+
+	return before-now > 1 || s.countLostStateErrors(s.facts.From()).n > 0
 }
 
-// lostStateErrors are the calls that the coordinator refused because it did not have the state of
-// a group: ILLEGAL_GENERATION up to 3.9, GROUP_ID_NOT_FOUND from 4.0 on.
+// lostStateErrors are the requests that the coordinator rejected because it didn't have a group's state:
+// ILLEGAL_GENERATION up to 3.9, GROUP_ID_NOT_FOUND from 4.0 on.
 type lostStateErrors struct {
+	// n is how many were counted.
 	n float64
-	// known says that they would have been seen, cite is one of them.
+	// known says that such errors would have been seen.
 	known bool
-	cite  diagnose.Citation
+	// cite cites one of the counters that rose.
+	cite diagnose.Citation
 }
 
 // countLostStateErrors counts the coordinator's lostStateErrors since a moment.
 func (s *groupHistory) countLostStateErrors(since time.Time) lostStateErrors {
-	var r lostStateErrors
-	b := s.coordinator()
-	if b == nil {
-		return r
+	broker := s.coordinator()
+	if broker == nil {
+		return lostStateErrors{}
 	}
 
-	for _, sig := range diagnose.LostStateSignals {
-		c := b.Counter(sig)
-		r.known = r.known || (c.Known && !c.Since.After(since))
-		if n := c.Increase(since, c.Last); n > 0 {
-			r.n += n
-			r.cite = b.Cite(sig, fmt.Sprintf("%s at broker %d since %s", say.Plural(n, "request rejected", "requests rejected"), b.ID, say.Clock(since)))
+	var rejected lostStateErrors
+	for _, signal := range diagnose.LostStateSignals {
+		counter := broker.Counter(signal)
+		if counter.Known && !counter.Since.After(since) {
+			rejected.known = true
+		}
+
+		if n := counter.Increase(since, counter.Last); n > 0 {
+			words := fmt.Sprintf("%s at broker %d since %s",
+				say.Plural(n, "request rejected", "requests rejected"), broker.ID, say.Clock(since))
+
+			rejected.n += n
+			rejected.cite = broker.Cite(signal, words)
 		}
 	}
 
-	return r
+	return rejected
 }
 
 // findVanishedGroup finds a group that no broker lists, although it just had members. A deleted group would have
 // been empty, and have left a tombstone.
 func (s *groupHistory) findVanishedGroup() *stateLoss {
-	g := s.group
-	if !facts.Unlisted(g) || g.History.Status != diagnose.StatusEmpty {
+	group := s.group
+	if !facts.Unlisted(group) || group.History.Status != diagnose.StatusEmpty {
 		return nil
 	}
 
-	x, _ := history.LastSnapshot(g)
-	if groupstate.Of(x) == groupstate.Empty || len(x.Members) == 0 {
+	last, _ := history.LastSnapshot(group)
+	if groupstate.Of(last) == groupstate.Empty || len(last.Members) == 0 {
 		return nil
 	}
 
-	return &stateLoss{after: facts.Until(x), by: g.AsOf, members: len(x.Members), hadEpoch: x.Epoch > 0, unlisted: true, cite: facts.Cite(
-		diagnose.PathOfGroup(g.ID, "status"),
-		fmt.Sprintf("no broker lists the group at %s, and it was %s with %s at %s", say.Clock(g.AsOf), x.State, say.Plural(len(x.Members), "member", "members"), say.Clock(facts.Until(x))), g.Reading)}
+	lastSeen := facts.Until(last)
+	words := fmt.Sprintf("no broker lists the group at %s, and it was %s with %s at %s",
+		say.Clock(group.AsOf), last.State, say.Plural(len(last.Members), "member", "members"), say.Clock(lastSeen))
+
+	return &stateLoss{
+		after:    lastSeen,
+		by:       group.AsOf,
+		members:  len(last.Members),
+		hadEpoch: last.Epoch > 0,
+		unlisted: true,
+		cite:     facts.Cite(diagnose.PathOfGroup(group.ID, "status"), words, group.Reading),
+	}
 }
 
 // findRecreatedGroup finds a group whose oldest record is of its first generation, although an earlier snapshot
@@ -152,18 +191,28 @@ func (s *groupHistory) findRecreatedGroup() *stateLoss {
 // findGroupNotFoundErrors finds GROUP_ID_NOT_FOUND errors right before the first record of a group that nobody
 // watched. From 4.0 on, members get that error when their group's state is gone.
 func (s *groupHistory) findGroupNotFoundErrors() *stateLoss {
-	at, unseen := s.UnseenBirth()
-	b := s.coordinator()
-	if !unseen || b == nil {
+	firstRecordAt, isUnseen := s.UnseenBirth()
+	broker := s.coordinator()
+	if !isUnseen || broker == nil {
 		return nil
 	}
 
-	from := at.Add(-groupLoadTime)
-	for _, sig := range [...]diagnose.Signal{diagnose.SignalCommit69, diagnose.SignalGroupBeat69} {
-		if n := b.Counter(sig).Increase(from, at.Add(2*b.Scrapes.Every)); n > 0 {
-			now, _ := history.LastRecord(s.group)
-			return &stateLoss{after: from, by: at, members: len(now.Members), byErrorsOnly: true, cite: b.Cite(sig,
-				fmt.Sprintf("%s with GROUP_ID_NOT_FOUND right before the group's first record, of %s", say.Plural(n, "request was rejected", "requests were rejected"), say.Clock(at)))}
+	from := firstRecordAt.Add(-groupLoadTime)
+	to := firstRecordAt.Add(2 * broker.Scrapes.Every)
+
+	for _, signal := range [...]diagnose.Signal{diagnose.SignalCommit69, diagnose.SignalGroupBeat69} {
+		if rejected := broker.Counter(signal).Increase(from, to); rejected > 0 {
+			last, _ := history.LastRecord(s.group)
+			words := fmt.Sprintf("%s with GROUP_ID_NOT_FOUND right before the group's first record, of %s",
+				say.Plural(rejected, "request was rejected", "requests were rejected"), say.Clock(firstRecordAt))
+
+			return &stateLoss{
+				after:        from,
+				by:           firstRecordAt,
+				members:      len(last.Members),
+				byErrorsOnly: true,
+				cite:         broker.Cite(signal, words),
+			}
 		}
 	}
 
@@ -173,51 +222,74 @@ func (s *groupHistory) findGroupNotFoundErrors() *stateLoss {
 // findEpochReset finds a KIP-848 group whose epoch fell by half, or fell or vanished while requests were
 // rejected.
 func (s *groupHistory) findEpochReset() *stateLoss {
-	var out *stateLoss
-	refused := s.countLostStateErrors(s.facts.From()).n > 0
-	for _, fall := range s.membership.ListEpochFalls() {
-		a := fall.Before
-		b := fall.After
-		vanished := b.Epoch < 0 && len(b.Members) == 0 && refused
-		fell := b.Epoch >= 0 && (2*b.Epoch <= a.Epoch || refused)
+	wereRejected := s.countLostStateErrors(s.facts.From()).n > 0
 
+	var latest *stateLoss
+	for _, fall := range s.membership.ListEpochFalls() {
+		before := fall.Before
+		after := fall.After
+
+		vanished := after.Epoch < 0 && len(after.Members) == 0 && wereRejected
+		fell := after.Epoch >= 0 && (2*after.Epoch <= before.Epoch || wereRejected)
 		if !vanished && !fell {
 			continue
 		}
 
-		words := fmt.Sprintf("epoch %d at %s after epoch %d with %s", b.Epoch, say.Clock(b.From), a.Epoch, say.Plural(len(a.Members), "member", "members"))
-		if b.Epoch < 0 {
-			words = fmt.Sprintf("%s without members at %s after epoch %d with %s", b.State, say.Clock(b.From), a.Epoch, say.Plural(len(a.Members), "member", "members"))
+		state := fmt.Sprintf("epoch %d", after.Epoch)
+		if vanished {
+			state = fmt.Sprintf("%s without members", after.State)
 		}
 
-		out = &stateLoss{after: a.Until, by: b.From, members: len(a.Members), hadEpoch: true,
-			cite: facts.Cite(b.Path, words, b.Reading)}
+		words := fmt.Sprintf("%s at %s after epoch %d with %s",
+			state, say.Clock(after.From), before.Epoch, say.Plural(len(before.Members), "member", "members"))
+
+		latest = &stateLoss{
+			after:    before.Until,
+			by:       after.From,
+			members:  len(before.Members),
+			hadEpoch: true,
+			cite:     facts.Cite(after.Path, words, after.Reading),
+		}
 	}
 
-	return out
+	return latest
 }
 
 // droppedAtStateLoss reports whether the member was dropped when the coordinator lost the group's state.
 func (l *loss) droppedAtStateLoss() bool {
-	r := l.history.Rebirth
-	return r != nil && !l.droppedBy.Before(r.after.Add(-clockSkew)) && !l.droppedAfter.After(r.by.Add(clockSkew))
+	reset := l.history.Rebirth
+	if reset == nil {
+		return false
+	}
+
+	return !l.droppedBy.Before(reset.after.Add(-clockSkew)) && !l.droppedAfter.After(reset.by.Add(clockSkew))
 }
 
 // mayBeStateLoss reports whether all members went at once and a loss of the group's state can't be excluded:
 // there are no records, or they begin at that moment and the error counters weren't read.
 func (l *loss) mayBeStateLoss() bool {
-	otherwiseExplained := l.coordinator.healthy == diagnose.Yes || l.sentLeave()
-	switch {
-	case l.survivors != 0:
+	if l.survivors != 0 {
 		return false
-	case !l.history.hasRecords(): // then only the errors, or the lack of another explanation, speak for it
-		return l.history.countLostStateErrors(l.droppedAfter).n > 0 || (l.history.isClassic() && !otherwiseExplained)
+	}
+
+	isOtherwiseExplained := l.coordinator.healthy == diagnose.Yes || l.sentLeave()
+
+	// Without records, only the errors or the lack of another explanation speak for a loss of state.
+	if !l.history.hasRecords() {
+		wereRejected := l.history.countLostStateErrors(l.droppedAfter).n > 0
+
+		return wereRejected || (l.history.isClassic() && !isOtherwiseExplained)
 	}
 
 	first, _ := history.FirstRecord(l.history.group)
-	beganAtLoss := !first.Tombstone && first.Generation <= firstGenerations && first.At.After(l.droppedAfter) && !first.At.After(l.droppedBy.Add(clockSkew))
+	startsOver := !first.Tombstone && first.Generation <= firstGenerations
+	isAtLoss := first.At.After(l.droppedAfter) && !first.At.After(l.droppedBy.Add(clockSkew))
 
-	return beganAtLoss && !otherwiseExplained && !l.history.countLostStateErrors(l.droppedAfter).known
+	if !startsOver || !isAtLoss || isOtherwiseExplained {
+		return false
+	}
+
+	return !l.history.countLostStateErrors(l.droppedAfter).known
 }
 
 func judgeMetadataLost(f *Membership) []diagnose.Outcome {
@@ -229,21 +301,27 @@ func (s *groupHistory) judgeStateLoss() diagnose.Outcome {
 	if s.facts.NotApacheKafka() {
 		return diagnose.Excluded("%s", s.facts.describeOtherCoordinator())
 	}
-	if r := s.Rebirth; r != nil {
-		return s.buildStateLossOutcome(r)
+
+	if s.Rebirth != nil {
+		return s.buildStateLossOutcome(s.Rebirth)
 	}
+
 	if blind := s.Invisible(); len(blind) > 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "whether the group's state was reset is not visible", Blind: blind}
 	}
 
-	if at, ok := s.UnseenBirth(); ok {
-		return diagnose.Outcome{Answer: diagnose.Unknown, Because: fmt.Sprintf("whether it had members before %s, when its history begins", say.Clock(at)), Blind: []diagnose.Need{diagnose.NeedWatcher}}
+	if firstRecordAt, isUnseen := s.UnseenBirth(); isUnseen {
+		because := fmt.Sprintf("whether it had members before %s, when its history begins", say.Clock(firstRecordAt))
+
+		return diagnose.Blind(diagnose.NeedWatcher, because)
 	}
+
 	if s.hasRecords() || !s.isClassic() || s.baselineKnown() {
 		return diagnose.Excluded("the group's %s did not fall back", s.generationWord())
 	}
+
 	if len(s.losses) == 0 {
-		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "the group's generations, which are only in the offsets topic", Blind: []diagnose.Need{diagnose.NeedOffsets}}
+		return diagnose.Blind(diagnose.NeedOffsets, "the group's generations, which are only in the offsets topic")
 	}
 
 	return diagnose.Excluded("nothing points to a loss of the group's state")
@@ -257,15 +335,21 @@ func (s *groupHistory) UnseenBirth() (time.Time, bool) {
 	}
 
 	first, _ := s.membership.FindOpeningRecord()
-	isBirth := !first.Tombstone && first.Generation <= firstGenerations && (len(first.Members) > 0 || first.Generation <= 0)
-	if !isBirth || !first.At().After(s.facts.From()) || first.At().After(s.facts.At()) {
+	at := first.At()
+
+	isEarlyGeneration := !first.Tombstone && first.Generation <= firstGenerations
+	createsGroup := isEarlyGeneration && (len(first.Members) > 0 || first.Generation <= 0)
+	isInWindow := at.After(s.facts.From()) && !at.After(s.facts.At())
+
+	if !createsGroup || !isInWindow {
 		return time.Time{}, false
 	}
 
-	w := s.facts.Evidence.Watcher
-	watched := (w.Usable() && !w.Since.IsZero() && w.Since.Before(first.At())) || (len(s.listings) > 0 && s.listings[0].Until.Before(first.At().Add(-2*clockSkew)))
+	watcher := s.facts.Evidence.Watcher
+	wasWatchedBefore := watcher.Usable() && !watcher.Since.IsZero() && watcher.Since.Before(at)
+	wasListedBefore := len(s.listings) > 0 && s.listings[0].Until.Before(at.Add(-2*clockSkew))
 
-	return first.At(), !watched
+	return at, !wasWatchedBefore && !wasListedBefore
 }
 
 // startedAtZero reports whether the first commit of every partition is offset 0, so that the group had no
@@ -273,51 +357,62 @@ func (s *groupHistory) UnseenBirth() (time.Time, bool) {
 func (s *groupHistory) startedAtZero() bool { return s.commits.BeginAtZero() }
 
 // buildStateLossOutcome builds the finding about a group whose state the coordinator lost.
-func (s *groupHistory) buildStateLossOutcome(r *stateLoss) diagnose.Outcome {
-	calls := s.countLostStateErrors(r.after)
-	o := diagnose.Outcome{Answer: diagnose.Yes, Citations: []diagnose.Citation{r.cite}, Facts: s.listStateLossFacts(r)}
+func (s *groupHistory) buildStateLossOutcome(reset *stateLoss) diagnose.Outcome {
+	outcome := diagnose.Outcome{
+		Answer:    diagnose.Yes,
+		Citations: []diagnose.Citation{reset.cite},
+		Facts:     s.listStateLossFacts(reset),
+		Headline:  "The committed offsets of group " + s.group.ID + " may be gone",
+		Past:      "The coordinator lost the state of group " + s.group.ID,
+		Summary:   "Without them, its consumers skip records or reprocess everything, depending on auto.offset.reset.",
+	}
+
 	switch {
-	case calls.n > 0:
-		o.Citations = append(o.Citations, calls.cite)
-	case !calls.known:
-		o.Missing = append(o.Missing, "whether commits were rejected: the coordinator's error counters were not read")
+	case reset.unlisted:
+		outcome.Summary += " Nobody has joined again yet."
+	case !s.wasClassic(reset) && s.countMembers() == 0:
+		outcome.Summary += " Its Java consumers have stopped for good."
+	}
+
+	rejected := s.countLostStateErrors(reset.after)
+	switch {
+	case rejected.n > 0:
+		outcome.Citations = append(outcome.Citations, rejected.cite)
+	case !rejected.known:
+		outcome.Missing = append(outcome.Missing, "whether commits were rejected: the coordinator's error counters were not read")
 	default:
-		o.Missing = append(o.Missing, "commits rejected with ILLEGAL_GENERATION or GROUP_ID_NOT_FOUND: none were counted")
+		outcome.Missing = append(outcome.Missing, "commits rejected with ILLEGAL_GENERATION or GROUP_ID_NOT_FOUND: none were counted")
 	}
 
-	o.Missing = append(o.Missing, s.facts.listUnreadMetadata()...)
-	if r.unlisted {
-		o.Missing = append(o.Missing, "its members joining again")
+	outcome.Missing = append(outcome.Missing, s.facts.listUnreadMetadata()...)
+
+	if reset.unlisted {
+		outcome.Missing = append(outcome.Missing, "its members joining again")
 	}
 
-	if kept, hurt, known := countGroupsAt(s.facts.Facts, s.group.Coordinator); r.byErrorsOnly && (!known || kept+hurt > 1) {
-		o.Missing = append(o.Missing, "whose requests were rejected: the counter is the broker's")
+	if reset.byErrorsOnly && s.mayShareCoordinatorCounters(s.group.Coordinator) {
+		outcome.Missing = append(outcome.Missing, "whose requests were rejected: the counter is the broker's")
 	}
 
-	o.Headline = "The committed offsets of group " + s.group.ID + " may be gone"
-	o.Past = "The coordinator lost the state of group " + s.group.ID
-	o.Summary = "Without them, its consumers skip records or reprocess everything, depending on auto.offset.reset."
-
-	switch {
-	case r.unlisted:
-		o.Summary += " Nobody has joined again yet."
-	case !s.wasClassic(r) && s.countMembers() == 0:
-		o.Summary += " Its Java consumers have stopped for good."
-	}
-
-	return o
+	return outcome
 }
 
-func (s *groupHistory) listStateLossFacts(r *stateLoss) []diagnose.Fact {
-	var v facts.Values
-	v.Text("group", s.group.ID)
-	v.Time("lost_at", r.by)
-	v.Count("members", max(0, s.countMembers()))
-	v.Count("baseline_members", r.members)
-	v.Text("protocol", map[bool]string{true: "classic", false: "consumer"}[s.wasClassic(r)])
-	return v
+func (s *groupHistory) listStateLossFacts(reset *stateLoss) []diagnose.Fact {
+	protocol := "consumer"
+	if s.wasClassic(reset) {
+		protocol = "classic"
+	}
+
+	var values facts.Values
+	values.Text("group", s.group.ID)
+	values.Time("lost_at", reset.by)
+	values.Count("members", max(0, s.countMembers()))
+	values.Count("baseline_members", reset.members)
+	values.Text("protocol", protocol)
+
+	return values
 }
 
 // wasClassic tells the group's protocol before the loss: the coordinator may list a KIP-848 group that it has
 // forgotten as an empty classic one (measured on 4.4.0).
-func (s *groupHistory) wasClassic(r *stateLoss) bool { return s.isClassic() && !r.hadEpoch }
+func (s *groupHistory) wasClassic(reset *stateLoss) bool { return s.isClassic() && !reset.hadEpoch }

@@ -7,7 +7,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
@@ -19,47 +18,25 @@ func NewMembership(f *facts.Facts) *Membership {
 		m.histories = append(m.histories, newHistory(m, &f.Evidence.Groups[i]))
 	}
 
-	// Signals of a broker are shared by its groups: attributing them needs the
-	// losses of all.
-	for _, s := range m.histories {
-		for _, l := range s.losses {
-			l.measureSilence()
-			l.backdateSession()
-			l.findWaitingSuccessor()
-		}
-
-		s.dropReconnections()
+	// A broker's counters are shared by its groups. So the losses of all groups are dated before any is given its share.
+	for _, past := range m.histories {
+		past.dateAllLosses()
 	}
 
 	m.losses = m.listLosses()
 	m.moments = m.listMoments()
-	for _, s := range m.histories {
-		s.Rebirth = s.findStateLoss()
-		s.measureBackground()
-		for _, l := range s.losses {
+
+	for _, past := range m.histories {
+		past.Rebirth = past.findStateLoss()
+		past.measureBackground()
+
+		for _, l := range past.losses {
 			l.readSources()
 		}
 	}
 
-	for _, s := range m.histories {
-		for _, l := range s.losses {
-			if l.wasTakenOver() && !l.sharesClientID() && !l.leftRightAfterCommit() {
-				s.takenOver = append(s.takenOver, l)
-			}
-		}
-
-		for _, l := range s.losses {
-			l.decision = weighClues(l.matchClues())
-			l.promoteHiddenRival()
-			l.keepDeployAsAlternative()
-		}
-
-		s.releaseMisfitLines()
-		s.dropTransientMembers()
-		s.weighEarlierLosses()
-		s.alignRepeatedLosses()
-		s.decideSilentRestart()
-		s.dropReturnsOfReplaced()
+	for _, past := range m.histories {
+		past.decideAllLosses()
 	}
 
 	f.Past = m.summarizePasts()
@@ -69,24 +46,66 @@ func NewMembership(f *facts.Facts) *Membership {
 	return m
 }
 
+// dateAllLosses works out for each lost member when it fell silent and when it was dropped.
+func (s *groupHistory) dateAllLosses() {
+	for _, l := range s.losses {
+		l.measureSilence()
+		l.backdateSession()
+		l.findWaitingSuccessor()
+	}
+
+	s.dropReconnections()
+}
+
+// decideAllLosses weighs the clues of each loss, and then corrects the decisions by what the losses show together.
+func (s *groupHistory) decideAllLosses() {
+	for _, l := range s.losses {
+		if l.wasTakenOver() && !l.sharesClientID() && !l.leftRightAfterCommit() {
+			s.takenOver = append(s.takenOver, l)
+		}
+	}
+
+	for _, l := range s.losses {
+		l.decision = weighClues(l.matchClues())
+		l.promoteHiddenRival()
+		l.keepDeployAsAlternative()
+	}
+
+	s.releaseMisfitLines()
+	s.dropTransientMembers()
+	s.weighEarlierLosses()
+	s.alignRepeatedLosses()
+	s.decideSilentRestart()
+	s.dropReturnsOfReplaced()
+}
+
 // newHistory works out from records, snapshots and the watcher who left a group and who came back.
-func newHistory(f *Membership, g *diagnose.Group) *groupHistory {
-	s := &groupHistory{facts: f, group: g, changes: map[int]memberChange{}, survivorCounts: map[[2]int]int{}, relisted: map[string]time.Time{}}
-	s.membership = timeline.Of(f, g).Membership
-	if !f.Evidence.GroupsReading.Usable() || !g.Usable() {
+func newHistory(f *Membership, group *diagnose.Group) *groupHistory {
+	s := &groupHistory{
+		facts:          f,
+		group:          group,
+		changes:        map[int]memberChange{},
+		survivorCounts: map[[2]int]int{},
+		relisted:       map[string]time.Time{},
+	}
+
+	s.membership = timeline.Of(f, group).Membership
+	if !f.Evidence.GroupsReading.Usable() || !group.Usable() {
 		s.membership = s.membership.OnlyRecorded() // old snapshots would pass for the present
 	}
 
 	s.listings = s.membership.Listings
 	s.newMembers = s.membership.ListNewMembers()
-	s.commits = timeline.Of(f, g).Commits()
+
+	s.commits = timeline.Of(f, group).Commits()
 	s.commitTimes = s.commits.RequestTimes
 	s.usualCommit = facts.MedianGap(s.commitTimes)
+
 	s.findLosses()
 	s.addWatcherLosses()
 	s.earlier = s.earlier[max(0, len(s.earlier)-maxEarlier):]
 	s.findRejoins()
-	slices.SortStableFunc(s.losses, func(a, b *loss) int { return a.droppedBy.Compare(b.droppedBy) })
+	slices.SortStableFunc(s.losses, compareLossesByDroppedBy)
 
 	return s
 }
@@ -94,163 +113,124 @@ func newHistory(f *Membership, g *diagnose.Group) *groupHistory {
 // summarizePasts gives health and the other families what they need of each group's losses, in the order of the
 // evidence.
 func (f *Membership) summarizePasts() []facts.GroupPast {
-	var out []facts.GroupPast
-	for _, s := range f.histories {
-		p := facts.GroupPast{Group: s.group.ID, Coordinator: s.group.Coordinator}
-		if b := s.coordinator(); b != nil && s.keptMembersSince(b.Start) {
-			p.Kept, p.Stormed = true, s.afterCoordinatorStart(s.countRebalances())
-		}
-
-		if n := len(s.losses); n > 0 {
-			l := s.losses[n-1]
-			p.Last = &facts.LastMember{Host: l.member.Host, Client: l.member.ClientID, How: "left", At: l.droppedBy}
-			if l.sentLeave() {
-				p.Last.How = "left by itself"
-			} else if l.sentNoLeave() {
-				p.Last.How = "was evicted"
-			}
-		}
-
-		for _, l := range s.losses {
-			looksEvicted := l.fellSilent() || l.letRecordsWait() || l.isRepeatedEviction()
-			if !looksEvicted {
-				continue
-			}
-
-			isExcused := s.restartedSilently || l.didNoHarm() || l.wasCutOff()
-			if !isExcused {
-				p.Silent = p.Silent + 1
-				p.SilentAt = l.droppedBy
-			}
-		}
-
-		out = append(out, p)
+	var summaries []facts.GroupPast
+	for _, past := range f.histories {
+		summaries = append(summaries, past.toGroupPast())
 	}
 
-	return out
+	return summaries
+}
+
+// toGroupPast sums up whether the group got through its coordinator's start, which member it lost last, and how many
+// evictions did harm.
+func (s *groupHistory) toGroupPast() facts.GroupPast {
+	summary := facts.GroupPast{Group: s.group.ID, Coordinator: s.group.Coordinator}
+
+	broker := s.coordinator()
+	if broker != nil && s.keptMembersSince(broker.Start) {
+		summary.Kept = true
+		summary.Stormed = s.afterCoordinatorStart(s.countRebalances())
+	}
+
+	if len(s.losses) > 0 {
+		last := s.losses[len(s.losses)-1]
+
+		how := "left"
+		if last.sentLeave() {
+			how = "left by itself"
+		} else if last.sentNoLeave() {
+			how = "was evicted"
+		}
+
+		summary.Last = &facts.LastMember{Host: last.member.Host, Client: last.member.ClientID, How: how, At: last.droppedBy}
+	}
+
+	for _, l := range s.losses {
+		looksEvicted := l.fellSilent() || l.letRecordsWait() || l.isRepeatedEviction()
+		if !looksEvicted {
+			continue
+		}
+
+		isExcused := s.restartedSilently || l.didNoHarm() || l.wasCutOff()
+		if !isExcused {
+			summary.Silent++
+			summary.SilentAt = l.droppedBy
+		}
+	}
+
+	return summary
 }
 
 // keptMembersSince reports whether the group had members before a moment, and has lost none.
-func (s *groupHistory) keptMembersSince(t time.Time) bool {
-	if t.IsZero() || len(s.losses)+len(s.replaced) > 0 || s.Rebirth != nil {
+func (s *groupHistory) keptMembersSince(since time.Time) bool {
+	if since.IsZero() || len(s.losses)+len(s.replaced) > 0 || s.Rebirth != nil {
 		return false
 	}
 
-	var before []string
-	for _, l := range s.listings {
-		if l.From.Before(t) {
-			before = l.IDs
+	var membersBefore []string
+	for _, listed := range s.listings {
+		if listed.From.Before(since) {
+			membersBefore = listed.IDs
 		}
 	}
 
-	return len(before) > 0 && s.stillHasAll(before)
+	return len(membersBefore) > 0 && s.stillHasAll(membersBefore)
 }
 
-// Rules are the rules about consumer groups. They judge by what is known of
-// the groups' members; without it (nil) they only say what they are.
+// Rules returns the rules about consumer groups. They judge by what m knows of the groups' members. With a nil m they
+// can be listed, but not run.
 func Rules(m *Membership) []facts.Rule {
-	by := func(judge func(*Membership) []diagnose.Outcome) func(*facts.Facts) []diagnose.Outcome {
+	bind := func(judge func(*Membership) []diagnose.Outcome) func(*facts.Facts) []diagnose.Outcome {
 		return func(*facts.Facts) []diagnose.Outcome { return judge(m) }
 	}
+
 	lost := []diagnose.SignKind{diagnose.SignMembersLost, diagnose.SignChurn}
 	lagging := []diagnose.SignKind{diagnose.SignBehind, diagnose.SignStalled}
+	unread := []diagnose.SignKind{diagnose.SignUnread}
 	stopped := append([]diagnose.SignKind{diagnose.SignUnread}, lagging...)
-	out := []facts.Rule{
-		{Rule: strayCommitsRule(), Judge: by(judgeStrayCommits), Covers: strayCommitsCover, Signs: []diagnose.SignKind{diagnose.SignUnread}},
-		{Rule: duplicateStaticIDRule(), Judge: by(judgeDuplicateIDs), Signs: slices.Concat(lost, lagging)},
-		{Rule: crashLoopRule(), Judge: by(judgeCrashLoops), Signs: slices.Concat(lost, stopped)},
-		{Rule: streamsNotReadyRule(), Judge: by(judgeStreams), Signs: stopped},
-		{Rule: shareLockShortRule(), Judge: by(judgeShareLocks), Signs: lagging},
-		{Rule: rebalanceStormRule(), Judge: by(judgeStorms), Signs: append([]diagnose.SignKind{diagnose.SignChurn}, lagging...)},
-		{Rule: lagStableGroupRule(), Judge: by(judgeLagStableGroup), Signs: lagging},
+	churning := append([]diagnose.SignKind{diagnose.SignChurn}, lagging...)
+
+	rules := []facts.Rule{
+		{Rule: strayCommitsRule(), Judge: bind(judgeStrayCommits), Covers: strayCommitsCover, Signs: unread},
+		{Rule: duplicateStaticIDRule(), Judge: bind(judgeDuplicateIDs), Signs: slices.Concat(lost, lagging)},
+		{Rule: crashLoopRule(), Judge: bind(judgeCrashLoops), Signs: slices.Concat(lost, stopped)},
+		{Rule: streamsNotReadyRule(), Judge: bind(judgeStreams), Signs: stopped},
+		{Rule: shareLockShortRule(), Judge: bind(judgeShareLocks), Signs: lagging},
+		{Rule: rebalanceStormRule(), Judge: bind(judgeStorms), Signs: churning},
+		{Rule: lagStableGroupRule(), Judge: bind(judgeLagStableGroup), Signs: lagging},
 	}
 
-	out = slices.Grow(out, len(lossCauses))
+	// Each way to lose a member is a rule too.
+	rules = slices.Grow(rules, len(lossCauses))
 	for i := range lossCauses {
-		r := facts.Rule{Rule: lossCauses[i].completeRule(), Judge: by(lossCauses[i].judgeGroups), Covers: lossCauses[i].covers}
-		if entry, _ := diagnose.Lookup(r.Class); entry.Urgency != diagnose.NothingToDo {
-			r.Signs = lost
+		cause := &lossCauses[i]
+		rule := facts.Rule{Rule: cause.completeRule(), Judge: bind(cause.judgeGroups), Covers: cause.covers}
+
+		if entry, _ := diagnose.Lookup(rule.Class); entry.Urgency != diagnose.NothingToDo {
+			rule.Signs = lost
 		}
 
-		if lossCauses[i].recurs {
-			m.declareLoopEffects(&r, &lossCauses[i])
+		if cause.recurs {
+			m.declareLoopEffects(&rule, cause)
 		}
 
-		out = append(out, r)
+		rules = append(rules, rule)
 	}
 
-	return declarePrecedence(m, out)
+	return declarePrecedence(m, rules)
 }
 
 // readSources fills in what each source saw around the loss. All losses must have been dated before.
 func (l *loss) readSources() {
 	l.leave = l.checkLeaveRequests()
 	l.oldIDUse = l.checkOldIDUse()
-	l.client, l.peers = newClientView(l), l.findPeers()
-	l.library = nil // its metrics may show it
+	l.peers = l.findPeers()
+
+	l.client = newClientView(l)
+	l.library = nil // find it again: the client's metrics may show it
+
 	l.coordinator = newCoordinatorView(l)
-	l.pod, l.gc, l.logLines = newPodView(l), newGCView(l), l.findLogLines()
-}
-
-// Losses are the members that a group's lines tell of, each with its lines.
-func Losses(s *text.Log, id string) []*loss {
-	c := s.Group(id)
-	g := &groupHistory{facts: &Membership{Facts: &facts.Facts{Evidence: s.E}}, group: &diagnose.Group{ID: id, Coordinator: -1}}
-	var out []*loss
-
-	for _, i := range c.Only(text.LossKinds...) {
-		k := slices.IndexFunc(out, func(l *loss) bool {
-			return !slices.ContainsFunc(l.logLines, func(j int) bool { return nameDifferentMembers(s.All[i], s.All[j]) })
-		})
-
-		if k < 0 {
-			k = len(out)
-			out = append(out, &loss{
-				history: g, lastListing: -1, dropListing: -1, record: -1, watcherLoss: -1, together: 1, survivors: -1,
-				silence: silence{commit: -1, survivorCommit: -1, rejoinTime: -1}, wait: rebalanceWait{at: -1, most: -1}, text: c,
-			})
-		}
-
-		out[k].logLines = append(out[k].logLines, i)
-	}
-
-	for _, l := range out {
-		l.addRepeatedClientLines()
-		l.readLogLines()
-		l.decision = weighClues(l.matchClues())
-	}
-
-	return out
-}
-
-// LostInLog are the findings about the losses of one group, one a class; undecided only
-// where no other is.
-func LostInLog(losses []*loss, subject string) []diagnose.Finding {
-	var out []diagnose.Finding
-	for k := range lossCauses {
-		w := &lossCauses[k]
-		if decided := slices.DeleteFunc(slices.Clone(losses), func(l *loss) bool { return !l.decision.is(w.Class) }); len(decided) > 0 {
-			o := w.buildLogOutcome(decided)
-			o.Subject = subject
-			out = append(out, diagnose.NewFinding(w.Class, o, nil))
-		}
-	}
-
-	if len(out) == 0 {
-		l := losses[0]
-		out = append(out, diagnose.NewFinding(diagnose.Undecided, diagnose.Outcome{
-			Answer: diagnose.Unknown, Subject: subject, Alternatives: l.listAlternatives(), Citations: l.citeOwnLogLines(), Missing: []string{text.OnlyText}, Decides: l.nameMissingLog(),
-			Facts:   l.listPollCheckFacts(),
-			Summary: l.describeLoggedLoss(), NamesOpen: l.hasLogLine(diagnose.LogHeartbeatUnknown, diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed, diagnose.LogMemberUnknown),
-		}, nil))
-	}
-
-	return out
-}
-
-// fellSilent reports whether the member stopped committing for about a session timeout before it went, and
-// wasn't seen to close normally.
-func (l *loss) fellSilent() bool {
-	closed := l.logsClose() || (l.sentLeave() && !l.wasSilentBeforeLeaving())
-	return !closed && l.missedCommits() && l.sessionTimeout() > 0 && l.silence.longest >= l.silenceSureToExpire() && l.silence.shortest >= l.sessionTimeout()/3
+	l.pod = newPodView(l)
+	l.gc = newGCView(l)
+	l.logLines = l.findLogLines()
 }

@@ -9,27 +9,30 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
-// didNoHarm reports whether no record waited for the member, it was retired, or it was at the end of a job's run, and
-// nothing shows that a running process was evicted.
+// didNoHarm reports whether the loss is harmless: no record waited for the member, it was retired, or its job's run had
+// ended. A loss is never harmless if something shows that a running process was evicted.
 func (l *loss) didNoHarm() bool {
 	if l.showsEviction() {
 		return false
 	}
 
 	delayedNothing := l.keptRecordsWaiting() == diagnose.No && !l.heldUpOthers()
+
 	return delayedNothing || l.endedRun() || l.wasRetired()
 }
 
 // showsEviction reports whether anything suggests that the member's process didn't just finish.
 func (l *loss) showsEviction() bool {
-	processLivedOn := l.usedOldID() || len(l.logLines) > 0 || l.returnedUnderItsID() || l.rejoinedOnExpiry()
-	podFailed := l.pod.cause != "" && l.pod.cause != "Completed"
-	if processLivedOn || podFailed {
+	switch {
+	case l.usedOldID(), len(l.logLines) > 0, l.returnedUnderItsID(), l.rejoinedOnExpiry(): // its process lived on
 		return true
+	case l.pod.cause != "" && l.pod.cause != "Completed": // its pod failed
+		return true
+	case l.keepsFailing(), l.isRepeatedEviction():
+		return true
+	default:
+		return l.mayHaveCommittedInBatch() || l.outlastedShortPollLimit()
 	}
-
-	repeats := l.keepsFailing() || l.isRepeatedEviction()
-	return repeats || l.mayHaveCommittedInBatch() || l.outlastedShortPollLimit()
 }
 
 // returnedUnderItsID reports whether the very process came back. A static member's successor has its id too.
@@ -38,35 +41,53 @@ func (l *loss) returnedUnderItsID() bool { return l.rejoin != nil && l.rejoin.sa
 // deployStartUp is how long before or after a member's end its successor may start.
 const deployStartUp = time.Minute
 
-// wasRetired reports whether the member went in a deploy or a scale-down that sends no LeaveGroup. A process that crashes or
-// freezes comes back where it was.
+// wasRetired reports whether the member went in a deploy or a scale-down that sends no LeaveGroup. A process that crashes
+// or freezes comes back on the same host instead.
 func (l *loss) wasRetired() bool {
-	mayHaveStopped := l.decision.lossCause == nil || l.decision.class().Is(diagnose.FollowsRestart) ||
-		(l.decision.is(diagnose.SickLeader) && l.mayBeCausedBy(diagnose.ProcessGone) && l.successor != "") // a leader that is stopped assigns nothing either
-	hung := l.outlivedSession() && l.silence.shortest >= timeline.MinPatience // a rebalance that waits for another takes less
-	return mayHaveStopped && !hung && l.lastListing >= 0 && (l.rejoin == nil || l.rejoin.elsewhere) && (l.wasReplacedElsewhere() || l.wasSurplus())
+	// A group leader that is stopped assigns nothing either, and so looks like a sick one.
+	mayBeStoppedLeader := l.decision.is(diagnose.SickLeader) && l.mayBeCausedBy(diagnose.ProcessGone) && l.successor != ""
+	isUndecided := l.decision.lossCause == nil
+	mayHaveStopped := isUndecided || l.decision.class().Is(diagnose.FollowsRestart) || mayBeStoppedLeader
+
+	// A shorter silence may be a rebalance that waited for another member.
+	hung := l.outlivedSession() && l.silence.shortest >= timeline.MinPatience
+
+	if !mayHaveStopped || hung {
+		return false
+	}
+
+	if l.lastListing < 0 || l.rejoinedFromSameHost() {
+		return false
+	}
+
+	return l.wasReplacedElsewhere() || l.wasSurplus()
 }
 
 // wasReplacedElsewhere reports whether a member that had run for a while was soon followed from a host that is new to the
 // group. One that keeps crashing on new hosts doesn't run for long.
 func (l *loss) wasReplacedElsewhere() bool {
-	const settled = 3 * time.Minute
-	if l.droppedBy.Sub(l.joined) < settled {
+	const minLifetime = 3 * time.Minute
+
+	if l.droppedBy.Sub(l.joined) < minLifetime {
 		return false
 	}
 
-	known := map[string]bool{l.member.Host: true}
-	from := l.droppedAfter.Add(-cmp.Or(l.sessionTimeout(), defaultSession) - deployStartUp)
-	for i, x := range l.history.listings {
-		if x.From.After(l.droppedBy.Add(deployStartUp)) {
+	session := cmp.Or(l.sessionTimeout(), defaultSession)
+	from := l.droppedAfter.Add(-session - deployStartUp)
+	to := l.droppedBy.Add(deployStartUp)
+	knownHosts := map[string]bool{l.member.Host: true}
+
+	for i, listed := range l.history.listings {
+		if listed.From.After(to) {
 			break
 		}
 
-		for _, m := range x.Members {
-			if i > 0 && x.From.After(from) && !known[m.Host] {
+		for _, member := range listed.Members {
+			if i > 0 && listed.From.After(from) && !knownHosts[member.Host] {
 				return true
 			}
-			known[m.Host] = true
+
+			knownHosts[member.Host] = true
 		}
 	}
 
@@ -75,45 +96,72 @@ func (l *loss) wasReplacedElsewhere() bool {
 
 // wentInDeploy reports whether the member never came back, and one from a new host took its place.
 func (l *loss) wentInDeploy() bool {
-	return (l.rejoin == nil || l.rejoin.elsewhere) && l.wasReplacedElsewhere()
+	return !l.rejoinedFromSameHost() && l.wasReplacedElsewhere()
 }
 
-// wasSurplus reports whether the member had come from a new host to add to the group, and left no fewer behind than were
-// there before that scale-up.
+// wasSurplus reports whether the loss only undid a scale-up: the member had joined from a new host, and without it the
+// group is no smaller than before that scale-up.
 func (l *loss) wasSurplus() bool {
-	all, first := l.history.listings, l.findFirstListing()
-	if first <= 0 || l.dropListing < 0 || slices.ContainsFunc(all[:first], func(x listing) bool { return x.HasHost(l.member.Host) }) {
+	listings := l.history.listings
+	first := l.findFirstListing()
+	if first <= 0 || l.dropListing < 0 {
 		return false
 	}
 
-	before := 0
-	for _, x := range slices.Backward(all[:first]) {
-		if len(x.IDs) == 0 || slices.ContainsFunc(x.IDs, func(id string) bool { return !all[first].Has(id) }) {
-			break
-		}
-		before = len(x.IDs)
+	hasItsHost := func(listed listing) bool { return listed.HasHost(l.member.Host) }
+	if slices.ContainsFunc(listings[:first], hasItsHost) {
+		return false
 	}
 
-	return before > 0 && len(all[l.dropListing].IDs) >= before
+	// The scale-up reaches back for as long as members only joined.
+	wasGoneAtJoin := func(id string) bool { return !listings[first].Has(id) }
+	sizeBefore := 0
+
+	for _, listed := range slices.Backward(listings[:first]) {
+		if len(listed.IDs) == 0 || slices.ContainsFunc(listed.IDs, wasGoneAtJoin) {
+			break
+		}
+
+		sizeBefore = len(listed.IDs)
+	}
+
+	return sizeBefore > 0 && len(listings[l.dropListing].IDs) >= sizeBefore
 }
 
 // keepsFailing reports whether the member's process goes and comes back by a timer, or again and again while others stay.
 // A deploy does neither.
 func (l *loss) keepsFailing() bool {
-	isBack := l.rejoin != nil && !l.rejoin.elsewhere
-	if l.decision.is(diagnose.JoinSyncRace) && ((l.keepsRejoining() && len(l.member.Partitions) == 0) || (isBack && l.expiredAtRebalanceTimeout())) {
-		return true
+	if l.decision.is(diagnose.JoinSyncRace) {
+		if l.keepsRejoining() && len(l.member.Partitions) == 0 {
+			return true
+		}
+
+		if l.rejoinedFromSameHost() && l.expiredAtRebalanceTimeout() {
+			return true
+		}
 	}
-	return slices.ContainsFunc(l.history.losses, func(other *loss) bool { return l.failedAgainAs(other) || other.failedAgainAs(l) })
+
+	return slices.ContainsFunc(l.history.losses, func(other *loss) bool {
+		return l.failedAgainAs(other) || other.failedAgainAs(l)
+	})
 }
 
-// failedAgainAs reports whether the member came back on its host as a later one, and another outlasted both.
+// failedAgainAs reports whether the member came back on its host and was lost again as later, while another member
+// stayed through both losses.
 func (l *loss) failedAgainAs(later *loss) bool {
-	if !l.rejoinedAs(later) || l.member.Host != later.member.Host || l.lastListing < 0 || later.dropListing < 0 ||
-		l.decision.is(diagnose.RollingDeploy) || later.decision.is(diagnose.RollingDeploy) {
+	switch {
+	case !l.rejoinedAs(later), l.member.Host != later.member.Host:
+		return false
+	case l.lastListing < 0, later.dropListing < 0:
+		return false
+	case l.decision.is(diagnose.RollingDeploy), later.decision.is(diagnose.RollingDeploy):
 		return false
 	}
-	return slices.ContainsFunc(l.history.listings[l.lastListing].IDs, l.history.listings[later.dropListing].Has)
+
+	before := l.history.listings[l.lastListing]
+	after := l.history.listings[later.dropListing]
+
+	return slices.ContainsFunc(before.IDs, after.Has)
 }
 
 // heldUpOthers reports whether a rebalance waited for the member while records waited anywhere in the group.
@@ -122,32 +170,40 @@ func (l *loss) heldUpOthers() bool {
 		return false
 	}
 
-	t := timeline.Of(l.history.facts, l.history.group)
-	var all []diagnose.TopicPartition
-	for _, p := range t.Partitions {
-		all = append(all, p.TopicPartition)
+	groupTimeline := timeline.Of(l.history.facts, l.history.group)
+
+	var partitions []diagnose.TopicPartition
+	for _, partition := range groupTimeline.Partitions {
+		partitions = append(partitions, partition.TopicPartition)
 	}
 
-	waited, _ := t.FindWaiting(all, l.droppedBy)
+	waited, _ := groupTimeline.FindWaiting(partitions, l.droppedBy)
+
 	return waited == diagnose.Yes
 }
 
 // findRole tells whether the group is a job.
 func (s *groupHistory) findRole() timeline.Role {
-	return timeline.Of(s.facts, s.group).FindRole(timeline.FindUnread(s.facts.Evidence, s.group.ID))
+	unread := timeline.FindUnread(s.facts.Evidence, s.group.ID)
+
+	return timeline.Of(s.facts, s.group).FindRole(unread)
 }
 
 // endedRun reports whether the member went with the end of one of a job's runs.
 func (l *loss) endedRun() bool {
-	s := l.history
-	if role := s.findRole(); !role.IsHabit && role.Pause < timeline.MinPatience { // a consumer that keeps failing is back sooner
+	past := l.history
+
+	// A short pause between runs may be a consumer that keeps failing.
+	role := past.findRole()
+	if !role.IsHabit && role.Pause < timeline.MinPatience {
 		return false
 	}
 
-	runs := timeline.Of(s.facts, s.group).CompleteRuns(timeline.FindUnread(s.facts.Evidence, s.group.ID))
-	return slices.ContainsFunc(runs, func(r timeline.Run) bool {
-		return r.To.Sub(l.droppedBy).Abs() <= cmp.Or(l.sessionTimeout(), defaultSession)
-	})
+	unread := timeline.FindUnread(past.facts.Evidence, past.group.ID)
+	runs := timeline.Of(past.facts, past.group).CompleteRuns(unread)
+	session := cmp.Or(l.sessionTimeout(), defaultSession)
+
+	return slices.ContainsFunc(runs, func(run timeline.Run) bool { return run.To.Sub(l.droppedBy).Abs() <= session })
 }
 
 // areHarmless reports whether none of the losses did harm.
@@ -155,28 +211,61 @@ func (lost lossScope) areHarmless() bool {
 	return !slices.ContainsFunc(lost, func(l *loss) bool { return !l.didNoHarm() })
 }
 
-// listEvictions is lossesDecidedFor without those that did no harm, if any did.
-func (s *groupHistory) listEvictions(c diagnose.Class) []*loss {
-	decided := s.lossesDecidedFor(c)
-	if c == diagnose.RollingDeploy || lossScope(decided).areHarmless() {
+// listEvictions returns the losses that were decided for a class. If some did harm, it leaves out the harmless ones,
+// except in a deploy.
+func (s *groupHistory) listEvictions(class diagnose.Class) []*loss {
+	decided := s.lossesDecidedFor(class)
+	if class == diagnose.RollingDeploy || lossScope(decided).areHarmless() {
 		return decided
 	}
+
 	return slices.DeleteFunc(decided, (*loss).didNoHarm)
 }
 
 // letRecordsWait reports whether the member was evicted while records waited for it, and not just between two commits.
 // That shows harm where it commits too rarely to be seen falling silent.
 func (l *loss) letRecordsWait() bool {
-	outlastedSession := !l.silence.known || (l.silence.longest >= l.silenceSureToExpire() && l.silence.longest > l.silence.commitInterval)
-	mayBeEviction := (l.decision.lossCause == nil && l.mayBeCausedBy(diagnose.SessionTimeout)) ||
-		(l.decision.lossCause != nil && l.decision.assessmentOf(l.decision.class()).family() == diagnose.FamilyEvictionTrigger)
-	return mayBeEviction && (outlastedSession || l.returnedUnderItsID()) && !l.sentLeave() && l.keptRecordsWaiting() == diagnose.Yes
+	var mayBeEviction bool
+	if l.decision.lossCause == nil {
+		mayBeEviction = l.mayBeCausedBy(diagnose.SessionTimeout)
+	} else {
+		mayBeEviction = l.decision.assessmentOf(l.decision.class()).family() == diagnose.FamilyEvictionTrigger
+	}
+
+	if !mayBeEviction || l.sentLeave() {
+		return false
+	}
+
+	mayHaveOutlastedSession := !l.silence.known ||
+		(l.silence.longest >= l.silenceSureToExpire() && l.silence.longest > l.silence.commitInterval)
+	if !mayHaveOutlastedSession && !l.returnedUnderItsID() {
+		return false
+	}
+
+	return l.keptRecordsWaiting() == diagnose.Yes
 }
 
 // keptRecordsWaiting reports whether records waited for the member for long enough to show that it wasn't simply closed.
 func (l *loss) keptRecordsWaiting() diagnose.Answer {
-	if x := l.silence; x.waited != diagnose.Yes || l.droppedBy.Sub(x.waitedSince) >= cmp.Or(l.sessionTimeout(), defaultSession)*2/3 {
-		return x.waited
+	if l.silence.waited != diagnose.Yes {
+		return l.silence.waited
 	}
-	return diagnose.No
+
+	session := cmp.Or(l.sessionTimeout(), defaultSession)
+	if l.droppedBy.Sub(l.silence.waitedSince) < session*2/3 {
+		return diagnose.No
+	}
+
+	return diagnose.Yes
+}
+
+// fellSilent reports whether the member stopped committing for about a session timeout before it went, and
+// wasn't seen to close normally.
+func (l *loss) fellSilent() bool {
+	closed := l.logsClose() || (l.sentLeave() && !l.wasSilentBeforeLeaving())
+	if closed || !l.missedCommits() || l.sessionTimeout() <= 0 {
+		return false
+	}
+
+	return l.silence.longest >= l.silenceSureToExpire() && l.silence.shortest >= l.sessionTimeout()/3
 }

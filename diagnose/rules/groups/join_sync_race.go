@@ -11,7 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
-// A member joins and never syncs in time.
+// joinSyncRace is the cause in which a member sends JoinGroup, and then no SyncGroup in time.
 var joinSyncRace = lossCause{
 	Rule: diagnose.Rule{
 		Class:         diagnose.JoinSyncRace,
@@ -22,55 +22,84 @@ var joinSyncRace = lossCause{
 			diagnose.FactSpec{Name: "pending_seconds", Unit: diagnose.UnitSeconds, Meaning: "join to drop"},
 		),
 	},
-	timer:   joinTimer,
-	missing: noteLeaveUnknown,
-	lookAlike: func(l *loss) string {
-		if n, _ := l.countRejectedSyncs(); n == 0 && l.sentNoHeartbeat() && l.silence.waited == diagnose.Yes && l.mayBeCausedBy(diagnose.ProcessGone) {
-			return "a crash at its first record"
-		}
-		return ""
-	},
-	rare: true, recurs: true, defaultReason: "nothing points to a join that it didn't finish",
-	describeWait: func(l *loss) (wait, takeover string) {
-		wait = "Nobody read its partitions while it was a member"
-		if waited := min(l.rebalanceTimeout(), l.timeAsMember()); waited > 0 {
-			wait = "Nobody read its partitions for " + say.Ago(waited)
-		}
-		return wait, ". Then the others took them over"
-	},
-	cause: says("it", "they", "stalled between JoinGroup and SyncGroup"),
+	timer:         joinTimer,
+	rare:          true,
+	recurs:        true,
+	defaultReason: "nothing points to a join that it didn't finish",
+	cause:         says("it", "they", "stalled between JoinGroup and SyncGroup"),
+	missing:       noteLeaveUnknown,
+	lookAlike:     nameUnfinishedJoinLookAlike,
+	describeWait:  describeUnfinishedJoinWait,
+	ownFacts:      listUnfinishedJoinFacts,
+	cites:         citeUnfinishedJoin,
 	describeCheck: func(*loss) string {
 		return "“Pending sync request expiration” in the broker's log: it never finished joining."
 	},
-	ownFacts: func(l *loss) []diagnose.Fact {
-		var v facts.Values
-		v.Time("joined_at", l.joined)
-		v.Seconds("pending_seconds", l.timeAsMember())
-		return v
-	},
-	cites: func(l *loss) []diagnose.Citation {
-		var out []diagnose.Citation
-		if c := l.citeDrop(); !l.joined.IsZero() && !l.silence.known && l.commitsVisible() {
-			c.Value = "it had joined " + say.Seconds(l.timeAsMember()) + " before, and never committed"
-			out = append(out, c)
-		}
-
-		if n, c := l.countRejectedSyncs(); n > 0 {
-			if l.history.noisyErrors {
-				c.Value += " (a broker-wide count)"
-			}
-			out = append(out, c)
-		}
-
-		return out
-	},
 }
 
-// expiredAfterJoin says that a member of a classic group which never committed was evicted
-// exactly one timeout after it joined.
+// nameUnfinishedJoinLookAlike names the crash that leaves the same traces, unless a rejected SyncGroup tells them apart.
+func nameUnfinishedJoinLookAlike(l *loss) string {
+	rejectedSyncs, _ := l.countRejectedSyncs()
+	if rejectedSyncs != 0 || !l.sentNoHeartbeat() {
+		return ""
+	}
+
+	if l.silence.waited == diagnose.Yes && l.mayBeCausedBy(diagnose.ProcessGone) {
+		return "a crash at its first record"
+	}
+
+	return ""
+}
+
+func describeUnfinishedJoinWait(l *loss) (wait, takeover string) {
+	wait = "Nobody read its partitions while it was a member"
+	if waited := min(l.rebalanceTimeout(), l.timeAsMember()); waited > 0 {
+		wait = "Nobody read its partitions for " + say.Ago(waited)
+	}
+
+	return wait, ". Then the others took them over"
+}
+
+func listUnfinishedJoinFacts(l *loss) []diagnose.Fact {
+	var values facts.Values
+	values.Time("joined_at", l.joined)
+	values.Seconds("pending_seconds", l.timeAsMember())
+
+	return values
+}
+
+// citeUnfinishedJoin cites that the member never committed, and that its SyncGroup was rejected, as far as either was seen.
+func citeUnfinishedJoin(l *loss) []diagnose.Citation {
+	var cites []diagnose.Citation
+
+	if !l.joined.IsZero() && !l.silence.known && l.commitsVisible() {
+		drop := l.citeDrop()
+		drop.Value = "it had joined " + say.Seconds(l.timeAsMember()) + " before, and never committed"
+		cites = append(cites, drop)
+	}
+
+	if rejectedSyncs, cite := l.countRejectedSyncs(); rejectedSyncs > 0 {
+		if l.history.noisyErrors {
+			cite.Value += " (a broker-wide count)"
+		}
+
+		cites = append(cites, cite)
+	}
+
+	return cites
+}
+
+// expiredAfterJoin reports whether a member of a classic group never committed, and was evicted exactly one timeout
+// after it joined.
 func (l *loss) expiredAfterJoin(timeout time.Duration) bool {
-	return l.history.isClassic() && !l.joined.IsZero() && !l.silence.known && timeout > 0 &&
-		max(0, l.droppedAfter.Sub(l.joined)) <= timeout+syncSlack && l.timeAsMember() >= timeout-pollSlack && l.commitsVisible()
+	if !l.history.isClassic() || l.joined.IsZero() || timeout <= 0 {
+		return false
+	}
+
+	shortestMembership := max(0, l.droppedAfter.Sub(l.joined))
+	fitsTimeout := shortestMembership <= timeout+syncSlack && l.timeAsMember() >= timeout-pollSlack
+
+	return fitsTimeout && !l.silence.known && l.commitsVisible()
 }
 
 // expiredAtRebalanceTimeout reports whether the member never committed, and was evicted one rebalance timeout
@@ -78,29 +107,49 @@ func (l *loss) expiredAfterJoin(timeout time.Duration) bool {
 func (l *loss) expiredAtRebalanceTimeout() bool { return l.expiredAfterJoin(l.rebalanceTimeout()) }
 
 // syncedTooLate reports whether the member's session expired before its SyncGroup, again and again; some clients
-// send no heartbeat until then. A crash at start has the same timing, so a late SyncGroup must have been
-// counted. Where none can be, other members that stay alive are enough.
+// send no heartbeat until then. A crash at start has the same timing, so a rejected SyncGroup must have been
+// counted. Where none can be, it is enough that other members stay alive.
 func (l *loss) syncedTooLate() bool {
 	if l.sentLeave() || !l.sentNoHeartbeat() || !l.keepsRejoining() {
 		return false
 	}
-	b := l.history.coordinator()
-	uncounted := b == nil || b.Counter(diagnose.SignalSyncGroup25).Last.Before(l.droppedBy.Add(l.sessionTimeout()))
-	n, _ := l.countRejectedSyncs()
-	return n > 0 || (l.survivors > 0 && (uncounted || len(l.member.Partitions) == 0))
+
+	if rejectedSyncs, _ := l.countRejectedSyncs(); rejectedSyncs > 0 {
+		return true
+	}
+
+	broker := l.history.coordinator()
+	syncDueBy := l.droppedBy.Add(l.sessionTimeout())
+	isUncounted := broker == nil || broker.Counter(diagnose.SignalSyncGroup25).Last.Before(syncDueBy)
+
+	return l.survivors > 0 && (isUncounted || len(l.member.Partitions) == 0)
 }
 
 // sentNoHeartbeat reports whether the member never committed, and was evicted one session timeout after it
 // joined.
 func (l *loss) sentNoHeartbeat() bool {
-	return l.expiredAfterJoin(l.sessionTimeout()) && l.timeAsMember() <= l.sessionTimeout()+max(l.heartbeatInterval(), 2*defaultHeartbeat)
+	if !l.expiredAfterJoin(l.sessionTimeout()) {
+		return false
+	}
+
+	slack := max(l.heartbeatInterval(), 2*defaultHeartbeat)
+
+	return l.timeAsMember() <= l.sessionTimeout()+slack
 }
 
 // keepsRejoining reports whether the same client joined again. A member without partitions looks like one that a
 // deploy closed, so it must have failed twice in a row.
 func (l *loss) keepsRejoining() bool {
-	failedTwice := func(other *loss) bool { return (other.rejoinedAs(l) || l.rejoinedAs(other)) && other.sentNoHeartbeat() }
-	return (l.rejoin != nil && !l.rejoin.sameRecord && len(l.member.Partitions) > 0) || slices.ContainsFunc(l.history.losses, failedTwice)
+	rejoinedLater := l.rejoin != nil && !l.rejoin.sameRecord
+	if rejoinedLater && len(l.member.Partitions) > 0 {
+		return true
+	}
+
+	return slices.ContainsFunc(l.history.losses, func(other *loss) bool {
+		isSameClient := other.rejoinedAs(l) || l.rejoinedAs(other)
+
+		return isSameClient && other.sentNoHeartbeat()
+	})
 }
 
 // syncedAsLeader reports whether the member never committed but led a generation that has a record. The record
@@ -109,31 +158,38 @@ func (l *loss) syncedAsLeader() bool {
 	return (l.expiredAtRebalanceTimeout() || l.sentNoHeartbeat()) && history.HasLed(l.history.group, l.member.ID)
 }
 
-// hungLikeAnother reports whether a member that is known to have synced went the same way: the owner of its
-// records before it, or the leader, as when a deploy makes all hang.
+// hungLikeAnother reports whether another member, which is known to have synced, was lost in the same way. That is the
+// previous owner of its records, or the group's leader, as when a deploy makes all members hang.
 func (l *loss) hungLikeAnother() bool {
-	wentAlike := func(other *loss) bool {
-		return other != l && other.syncedAsLeader() && other.sentNoHeartbeat() == l.sentNoHeartbeat()
-	}
-
 	if l.expiredAtRebalanceTimeout() && l.pollLimit() > 0 && l.inheritedHang() {
 		return true
 	}
 
-	return (l.expiredAtRebalanceTimeout() || l.sentNoHeartbeat()) && slices.ContainsFunc(l.history.losses, wentAlike)
+	if !l.expiredAtRebalanceTimeout() && !l.sentNoHeartbeat() {
+		return false
+	}
+
+	return slices.ContainsFunc(l.history.losses, func(other *loss) bool {
+		return other != l && other.syncedAsLeader() && other.sentNoHeartbeat() == l.sentNoHeartbeat()
+	})
 }
 
 // expiredAfterSync reports whether the member sent no heartbeat after a join that it, or a member like it, is known to
 // have finished.
 func (l *loss) expiredAfterSync() bool {
-	return l.sentNoHeartbeat() && !l.sentLeave() && (l.syncedAsLeader() || l.hungLikeAnother())
+	if !l.sentNoHeartbeat() || l.sentLeave() {
+		return false
+	}
+
+	return l.syncedAsLeader() || l.hungLikeAnother()
 }
 
 // mayHaveMissedLastSync reports whether a follower that had worked before took part in a rebalance, and then fell silent
 // at once. The record is written at the leader's SyncGroup, so it doesn't show whether a follower sent its own.
 func (l *loss) mayHaveMissedLastSync() bool {
 	assigned := l.assignedAt()
-	if !l.history.isClassic() || !l.silence.known || assigned.IsZero() || l.sessionTimeout() == 0 || l.sentLeave() {
+	timesKnown := l.silence.known && !assigned.IsZero() && l.sessionTimeout() != 0
+	if !l.history.isClassic() || !timesKnown || l.sentLeave() {
 		return false
 	}
 
@@ -147,14 +203,24 @@ func (l *loss) mayHaveMissedLastSync() bool {
 	return l.droppedAfter.Before(expiry.Add(syncSlack)) && l.droppedBy.After(expiry.Add(-syncSlack))
 }
 
-// mayHaveJustJoined reports whether the member may have been lost while joining: one session timeout after its
-// join by the records, or by snapshots within a rebalance timeout of its first one, or soon after another member came.
+// mayHaveJustJoined reports whether the member may have been lost while it joined.
 func (l *loss) mayHaveJustJoined() bool {
-	if !l.history.isClassic() || l.history.hasRecords() || l.isFromLogOnly() {
+	// Records date the join, so the loss must have come one session timeout later.
+	hasOnlySnapshots := l.history.isClassic() && !l.history.hasRecords() && !l.isFromLogOnly()
+	if !hasOnlySnapshots {
 		return l.expiredAfterJoin(l.sessionTimeout()) && l.rejoin == nil && !l.isLongGone()
 	}
-	i := l.findFirstListing()
-	return i < 0 || l.droppedBy.Sub(l.history.listings[i].From) <= max(l.rebalanceTimeout(), 5*time.Minute) || l.wentSoonAfterNewcomer()
+
+	// By snapshots, it is enough that the loss came within a rebalance timeout of the member's first one, or soon after
+	// another member joined.
+	first := l.findFirstListing()
+	if first < 0 {
+		return true
+	}
+
+	listedFor := l.droppedBy.Sub(l.history.listings[first].From)
+
+	return listedFor <= max(l.rebalanceTimeout(), 5*time.Minute) || l.wentSoonAfterNewcomer()
 }
 
 // wentSoonAfterNewcomer reports whether another member joined within a usual session timeout before the drop. All
@@ -173,28 +239,40 @@ func (l *loss) wentSoonAfterNewcomer() bool {
 // commitsVisible reports whether commits of the member would have been seen: others were read for that time, or
 // the log is complete and its partitions have offsets.
 func (l *loss) commitsVisible() bool {
-	whole := !l.history.group.History.CompleteFrom.IsZero() && !l.history.group.History.CompleteFrom.After(l.joined)
-	if whole && slices.ContainsFunc(l.history.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Committed >= 0 && l.heldPartition(p.TopicPartition) }) {
+	group := l.history.group
+	completeFrom := group.History.CompleteFrom
+
+	isCompleteSinceJoin := !completeFrom.IsZero() && !completeFrom.After(l.joined)
+	isOwnWithOffset := func(p diagnose.PartitionProgress) bool {
+		return p.Committed >= 0 && l.heldPartition(p.TopicPartition)
+	}
+
+	if isCompleteSinceJoin && slices.ContainsFunc(group.Progress.Partitions, isOwnWithOffset) {
 		return true
 	}
-	from := l.joined.Add(-l.sessionTimeout())
-	return l.history.commits.HasAnyBetween(from, l.droppedBy)
+
+	return l.history.commits.HasAnyBetween(l.joined.Add(-l.sessionTimeout()), l.droppedBy)
 }
 
 // syncedAfterEviction reports whether the member was evicted at its rebalance timeout, and its SyncGroup was
 // rejected afterwards.
 func (l *loss) syncedAfterEviction() bool {
-	n, _ := l.countRejectedSyncs()
-	return l.expiredAtRebalanceTimeout() && n > 0 && !l.history.noisyErrors
+	rejectedSyncs, _ := l.countRejectedSyncs()
+
+	return l.expiredAtRebalanceTimeout() && rejectedSyncs > 0 && !l.history.noisyErrors
 }
 
 // countRejectedSyncs counts UNKNOWN_MEMBER_ID on SyncGroup after the drop; 0 when it
 // is not known.
 func (l *loss) countRejectedSyncs() (float64, diagnose.Citation) {
-	b := l.history.coordinator()
-	if b == nil || !b.Counter(diagnose.SignalSyncGroup25).Known {
+	broker := l.history.coordinator()
+	if broker == nil || !broker.Counter(diagnose.SignalSyncGroup25).Known {
 		return 0, diagnose.Citation{}
 	}
-	n := l.countOwnErrors(b.Counter(diagnose.SignalSyncGroup25).Steps...)
-	return n, b.Cite(diagnose.SignalSyncGroup25, fmt.Sprintf("%s on SyncGroup at broker %d since %s", say.Plural(n, "UNKNOWN_MEMBER_ID", "UNKNOWN_MEMBER_ID"), b.ID, say.Clock(l.droppedAfter)))
+
+	rejected := l.countOwnErrors(broker.Counter(diagnose.SignalSyncGroup25).Steps...)
+	words := fmt.Sprintf("%s on SyncGroup at broker %d since %s",
+		say.Plural(rejected, "UNKNOWN_MEMBER_ID", "UNKNOWN_MEMBER_ID"), broker.ID, say.Clock(l.droppedAfter))
+
+	return rejected, broker.Cite(diagnose.SignalSyncGroup25, words)
 }

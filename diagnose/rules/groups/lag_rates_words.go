@@ -11,48 +11,57 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
-// describeShift says on a finding about growing lag which rate has changed.
-func describeShift(s timeline.Shift, o *diagnose.Outcome, g *diagnose.Group, t lagTrend) {
-	if s.Level > 0 {
-		level := fmt.Sprintf("it read too little for all of the %s that I can see: %s records/s are written, and %s read", say.Ago(s.Level), formatRate(s.Now.Written), formatRate(s.Now.Read))
-		o.Citations = append(o.Citations, facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), level, g.LagReading))
+// describeShift rewrites a finding about growing lag to say which rate has changed: writes, reads or both.
+func describeShift(shift timeline.Shift, outcome *diagnose.Outcome, group *diagnose.Group, trend lagTrend) {
+	writtenNow := formatRate(shift.Now.Written)
+	readNow := formatRate(shift.Now.Read)
+
+	if shift.Level > 0 {
+		words := fmt.Sprintf("it read too little for all of the %s that I can see: %s records/s are written, and %s read",
+			say.Ago(shift.Level), writtenNow, readNow)
+		outcome.Citations = append(outcome.Citations, facts.Cite(diagnose.PathOfGroup(group.ID, "lag"), words, group.LagReading))
 	}
 
-	if !s.HasChanged() {
+	if !shift.HasChanged() {
 		return
 	}
 
 	writes := "writes"
-	if topic, known := findOnlyTopic(g); known {
+	if topic, known := findOnlyTopic(group); known {
 		writes += " to " + topic
-		o.Facts = append(o.Facts, diagnose.FactText("topic", topic))
+		outcome.Facts = append(outcome.Facts, diagnose.FactText("topic", topic))
 	}
 
-	rose := fmt.Sprintf("writes rose from %s to %s records/s", formatRate(s.Before.Written), formatRate(s.Now.Written))
-	from := fmt.Sprintf("from %s to %s", formatRate(s.Before.Read), formatRate(s.Now.Read))
-	var cause, figures string
+	writesRose := fmt.Sprintf("writes rose from %s to %s records/s", formatRate(shift.Before.Written), writtenNow)
+	readsFell := fmt.Sprintf("reads fell from %s to %s", formatRate(shift.Before.Read), readNow)
 
+	var cause, figures string
 	switch {
-	case !s.Slowed.IsZero():
-		cause, figures = writes+" rose and reads fell", rose+", and at about "+say.Clock(s.Slowed.Round(time.Minute))+" reads fell "+from
-	case s.WritesRose && s.ReadsFell:
+	case !shift.Slowed.IsZero():
 		cause = writes + " rose and reads fell"
-		figures = rose + ", and reads fell " + from
-	case s.WritesRose:
-		cause, figures = writes+" rose"+formatFold(s.Now.Written, s.Before.Written), rose+"; "+formatRate(s.Now.Read)+" are read"
+		figures = writesRose + ", and at about " + say.Clock(shift.Slowed.Round(time.Minute)) + " " + readsFell
+	case shift.WritesRose && shift.ReadsFell:
+		cause = writes + " rose and reads fell"
+		figures = writesRose + ", and " + readsFell
+	case shift.WritesRose:
+		cause = writes + " rose" + formatFold(shift.Now.Written, shift.Before.Written)
+		figures = writesRose + "; " + readNow + " are read"
 	default:
 		cause = "its consumers slowed down"
-		figures = "reads fell " + from + " records/s; " + formatRate(s.Now.Written) + " are written"
+		figures = readsFell + " records/s; " + writtenNow + " are written"
 	}
 
-	began := s.Began.Round(time.Minute)
-	o.Headline = "Group " + g.ID + " is falling behind: " + cause
-	o.Past = "Group " + g.ID + " fell behind: " + cause
-	o.Summary = "At about " + say.Clock(began) + " " + figures + ". Lag is " + t.figure + "."
-	o.Facts = append(o.Facts, diagnose.FactYes("writes_rose", s.WritesRose), diagnose.FactYes("reads_fell", s.ReadsFell), diagnose.FactTime("rates_changed_at", began))
-	o.Facts = append(o.Facts,
-		diagnose.FactCount("produce_before_per_second", s.Before.Written),
-		diagnose.FactCount("consume_before_per_second", s.Before.Read),
+	began := shift.Began.Round(time.Minute)
+	outcome.Headline = "Group " + group.ID + " is falling behind: " + cause
+	outcome.Past = "Group " + group.ID + " fell behind: " + cause
+	outcome.Summary = "At about " + say.Clock(began) + " " + figures + ". Lag is " + trend.figure + "."
+
+	outcome.Facts = append(outcome.Facts,
+		diagnose.FactYes("writes_rose", shift.WritesRose),
+		diagnose.FactYes("reads_fell", shift.ReadsFell),
+		diagnose.FactTime("rates_changed_at", began),
+		diagnose.FactCount("produce_before_per_second", shift.Before.Written),
+		diagnose.FactCount("consume_before_per_second", shift.Before.Read),
 	)
 }
 
@@ -64,14 +73,16 @@ func findOnlyTopic(g *diagnose.Group) (string, bool) {
 	return g.Progress.Topics[0].Topic, true
 }
 
+// formatRate writes a rate as a whole number, or with two digits if it is below 10.
 func formatRate(perSecond float64) string {
 	if perSecond >= 9.95 || perSecond == 0 {
 		return say.Count(math.Round(perSecond))
 	}
+
 	return fmt.Sprintf("%.2g", perSecond)
 }
 
-// formatFold is " 15-fold", and empty below twice as much or from next to nothing.
+// formatFold words a rise as " 15-fold". It is empty if the rate hasn't doubled, or rose from next to nothing.
 func formatFold(now, before float64) string {
 	if now < 2*before || now > 1000*before {
 		return ""

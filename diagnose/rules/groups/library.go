@@ -10,8 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
 )
 
-// findLibrary is the client library of the lost member, empty when no source shows it or
-// two contradict each other.
+// findLibrary returns the lost member's client library, and what shows it. The library is empty if no source shows it,
+// or two contradict each other.
 func (l *loss) findLibrary() (diagnose.Library, string) {
 	if l.library == nil {
 		shown := l.history.facts.LibraryShown(l.history.group, l.member.ID, l.member.ClientID)
@@ -46,12 +46,18 @@ var springMarks = regexp.MustCompile(`\d --- \[|ntainer#\d+-\d+-C-\d|org\.spring
 
 // findFramework is "spring" where the lost member's own log shows that. A broker can't tell it from Java's client.
 func (l *loss) findFramework() string {
-	e := l.history.facts.Evidence
-	for i, f := range e.LogText.Findings {
-		if e.Logs.Usable() && f.By != "broker" && (slices.Contains(l.logLines, i) || l.matchesLogLine(f)) && springMarks.MatchString(f.Sample) {
+	evidence := l.history.facts.Evidence
+	if !evidence.Logs.Usable() {
+		return ""
+	}
+
+	for i, line := range evidence.LogText.Findings {
+		isOwn := line.By != "broker" && (slices.Contains(l.logLines, i) || l.matchesLogLine(line))
+		if isOwn && springMarks.MatchString(line.Sample) {
 			return "spring"
 		}
 	}
+
 	return ""
 }
 
@@ -64,96 +70,108 @@ func (l *loss) describeLibrary() string {
 // listLibraryWitnesses returns what the client itself shows of its library: its log, and metrics that only Java
 // clients have.
 func (l *loss) listLibraryWitnesses() []diagnose.Witness {
-	var out []diagnose.Witness
+	var witnesses []diagnose.Witness
 	if l.client.known {
-		out = append(out, diagnose.Witness{Library: diagnose.LibraryJava, By: "its metrics"})
+		witnesses = append(witnesses, diagnose.Witness{Library: diagnose.LibraryJava, By: "its metrics"})
 	}
 
-	e := l.history.facts.Evidence
-	if !e.Logs.Usable() {
-		return out
+	evidence := l.history.facts.Evidence
+	if !evidence.Logs.Usable() {
+		return witnesses
 	}
 
-	for _, f := range e.LogText.Findings {
-		if lib := l.findWriter(f); lib != "" && (l.matchesLogLine(f) || l.isOfSameClient(f)) {
-			return append(out, diagnose.Witness{Library: lib, By: "its log"})
+	for _, line := range evidence.LogText.Findings {
+		library := l.findWriter(line)
+		if library != "" && (l.matchesLogLine(line) || l.isOfSameClient(line)) {
+			return append(witnesses, diagnose.Witness{Library: library, By: "its log"})
 		}
 	}
 
 	if l.isFromLogOnly() {
-		out = append(out, l.listLoggedLibraries()...)
+		witnesses = append(witnesses, l.listLoggedLibraries()...)
 	}
 
-	return out
+	return witnesses
 }
 
-// findWriter returns the library that wrote a line, if the line shows that. Brokers have Java's marks, and several
-// libraries copy its words. So a line without other marks counts only if it names its client.
+// findWriter returns the library that wrote a line, if the line shows that. A broker's lines look like those of Java's
+// client, and several libraries copy that client's words. So a line that only looks like Java's counts only if it names
+// its client.
 func (l *loss) findWriter(line diagnose.LogFinding) diagnose.Library {
 	if line.By == "broker" {
 		return ""
 	}
 
-	marked := clientlib.Recognize(line.Sample)
-	if marked != "" && (marked != diagnose.LibraryJava || line.Client != "") {
-		return marked
+	recognized := clientlib.Recognize(line.Sample)
+	if recognized != "" && (recognized != diagnose.LibraryJava || line.Client != "") {
+		return recognized
 	}
 
-	if line.Client+line.Member == "" {
+	if line.Client == "" && line.Member == "" {
 		return ""
 	}
 
 	return line.Library(l.member.ClientID)
 }
 
-// listLoggedLibraries returns the libraries that a log shows by their own words, in a loss's lines and its group's heartbeats.
+// listLoggedLibraries returns the libraries whose own wording appears in the loss's log lines, or in its group's lines
+// about heartbeats.
 func (l *loss) listLoggedLibraries() []diagnose.Witness {
-	var out []diagnose.Witness
+	var witnesses []diagnose.Witness
 	for _, i := range slices.Concat(l.logLines, l.text.Only(diagnose.LogHeartbeatRebal)) {
-		f := l.history.facts.Evidence.LogText.Findings[i]
-		lib := cmp.Or(l.findWriter(f), f.Library(l.member.ClientID))
-		if lib != "" && lib != diagnose.LibraryJava { // others copy Java's words
-			out = append(out, diagnose.Witness{Library: lib, By: "its log"})
+		line := l.history.facts.Evidence.LogText.Findings[i]
+
+		library := cmp.Or(l.findWriter(line), line.Library(l.member.ClientID))
+		if library != "" && library != diagnose.LibraryJava { // others copy Java's words
+			witnesses = append(witnesses, diagnose.Witness{Library: library, By: "its log"})
 		}
 	}
 
-	return out
+	return witnesses
 }
 
-// findLibrary is the one library of all members listed now, empty when one of them is of
-// another or not known.
+// findLibrary returns the library that all present members use, and what shows it. The library is empty if they differ,
+// or that of one member isn't known.
 func (s *groupHistory) findLibrary() (diagnose.Library, string) {
 	if len(s.listings) == 0 {
 		return "", ""
 	}
 
-	last := s.listings[len(s.listings)-1]
-	var only diagnose.Library
-	var how string
+	present := s.listings[len(s.listings)-1]
 
-	for _, id := range last.IDs {
-		lib, by := diagnose.Agreed(s.facts.LibraryShown(s.group, id, last.Member(id).ClientID))
-		if lib == "" || (only != "" && lib != only) {
+	var common diagnose.Library
+	var shownBy string
+
+	for _, id := range present.IDs {
+		witnesses := s.facts.LibraryShown(s.group, id, present.Member(id).ClientID)
+
+		library, by := diagnose.Agreed(witnesses)
+		if library == "" || (common != "" && library != common) {
 			return "", ""
 		}
 
-		only = lib
-		how = by
+		common = library
+		shownBy = by
 	}
 
-	return only, how
+	return common, shownBy
 }
 
 // mayCommitByTimer reports whether the client may be librdkafka, which commits in the background. If its library
 // is unknown, the coordinator's connections decide.
 func (l *loss) mayCommitByTimer() bool {
-	lib, _ := l.findLibrary()
-	if b := l.history.coordinator(); lib == "" {
-		return b == nil || !l.history.facts.Evidence.Metrics.Usable() || slices.ContainsFunc(slices.Concat(b.Software, b.SoftwareGone), func(s diagnose.Software) bool {
-			return s.Library() == diagnose.LibraryLibrdkafka
-		})
+	if library, _ := l.findLibrary(); library != "" {
+		return library == diagnose.LibraryLibrdkafka
 	}
-	return lib == diagnose.LibraryLibrdkafka
+
+	broker := l.history.coordinator()
+	if broker == nil || !l.history.facts.Evidence.Metrics.Usable() {
+		return true
+	}
+
+	connected := slices.Concat(broker.Software, broker.SoftwareGone)
+
+	return slices.ContainsFunc(connected, func(s diagnose.Software) bool { return s.Library() == diagnose.LibraryLibrdkafka })
 }
 
 // longestClientSession is the longest session timeout that every library accepts.
@@ -166,8 +184,8 @@ func (l *loss) protocol() string {
 		return l.history.group.Protocol
 	}
 
-	for _, x := range l.history.listings {
-		if x.Member(l.member.ID).SessionTimeoutMS > 0 {
+	for _, listed := range l.history.listings {
+		if listed.Member(l.member.ID).SessionTimeoutMS > 0 {
 			return "classic"
 		}
 	}

@@ -15,19 +15,19 @@ import (
 // listLogFacts returns the values of [lossLogSpecs]. A log speaks for all that were lost alike, or else each further
 // eviction would ask for it again.
 func (lost lossScope) listLogFacts() []diagnose.Fact {
-	var v facts.Values
+	var values facts.Values
 
 	if slices.ContainsFunc(lost, (*loss).hasPollTimeoutLine) {
-		v.Text("poll_timeout_logged", "yes")
+		values.Text("poll_timeout_logged", "yes")
 	}
 
 	if slices.ContainsFunc(lost, (*loss).hasSessionTimeoutLine) {
-		v.Text("session_timeout_logged", "yes")
+		values.Text("session_timeout_logged", "yes")
 	}
 
-	v.Text("process_in_log", lost.describeProcessInLog())
+	values.Text("process_in_log", lost.describeProcessInLog())
 
-	return v
+	return values
 }
 
 func (lost lossScope) describeProcessInLog() string {
@@ -44,7 +44,8 @@ func (lost lossScope) describeProcessInLog() string {
 	return ""
 }
 
-// hasPollTimeoutLine reports whether the line is there, whatever it proves. aiokafka logs only that it has left.
+// hasPollTimeoutLine reports whether the member has logged a poll timeout, even if that wasn't why it was lost. aiokafka
+// logs only that it has left.
 func (l *loss) hasPollTimeoutLine() bool {
 	if l.profile().Library == diagnose.LibraryAiokafka && l.hasLogLine(diagnose.LogLeaveSent) {
 		return true
@@ -69,17 +70,17 @@ func (l *loss) hasSessionTimeoutLine() bool {
 }
 
 // listCrashLogFacts returns what a log says of the record at which a partition's consumers crash.
-func (c crashSite) listCrashLogFacts(e *diagnose.Evidence) []diagnose.Fact {
-	if !e.Logs.Usable() {
+func (c crashSite) listCrashLogFacts(evidence *diagnose.Evidence) []diagnose.Fact {
+	if !evidence.Logs.Usable() {
 		return nil
 	}
 
-	var v facts.Values
+	var values facts.Values
 
-	if offset, isNamed := c.findLoggedOffset(e.LogText.Findings); isNamed {
-		v.Text("record_logged", "yes")
+	if offset, isNamed := c.findLoggedOffset(evidence.LogText.Findings); isNamed {
+		values.Text("record_logged", "yes")
 
-		return append(v, diagnose.FactCount("logged_offset", float64(offset)))
+		return append(values, diagnose.FactCount("logged_offset", float64(offset)))
 	}
 
 	// A line that names an offset is about another record, such as one that was skipped earlier.
@@ -89,11 +90,11 @@ func (c crashSite) listCrashLogFacts(e *diagnose.Evidence) []diagnose.Fact {
 		return isOwn && line.Kind == diagnose.LogBadRecord && len(listNamedRecords(line)) == 0
 	}
 
-	if slices.ContainsFunc(e.LogText.Findings, isAboutUnnamedRecord) {
-		v.Text("record_logged", "yes")
+	if slices.ContainsFunc(evidence.LogText.Findings, isAboutUnnamedRecord) {
+		values.Text("record_logged", "yes")
 	}
 
-	return v
+	return values
 }
 
 // findLoggedOffset returns the partition's first unread offset that an error names.

@@ -2,6 +2,8 @@ package groups
 
 import "github.com/kafka-oncall/kafka-oncall/diagnose"
 
+// These functions tell people which log line to look for, in the words of the member's library or its coordinator.
+
 // logsSessionTimeout reports whether the member's client times its session, and writes "session timed out" as it
 // ends. Under KIP-848 only the coordinator times it: the client hears of it once it is back, whatever kept it away.
 func (l *loss) logsSessionTimeout() bool {

@@ -8,114 +8,174 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// matchesGivenLine takes the word of whoever gave a line that it is about this group's trouble, unless the line itself
-// says otherwise. One with a time is about its client's nearest loss, and one without about its last. A close would make the answer calmer,
-// which only a measurement may do.
-func (l *loss) matchesGivenLine(f diagnose.LogFinding) bool {
+// These functions decide which log lines are about a loss. A given line is one that somebody handed to the bot.
+
+// matchesGivenLine reports whether a given line is about this loss. It trusts whoever gave the line that it is about this
+// group's trouble, unless the line itself says otherwise. A line with a time is about its client's nearest loss, and
+// one without about its last.
+func (l *loss) matchesGivenLine(line diagnose.LogFinding) bool {
 	switch {
-	case f.Kind == diagnose.LogMemberClosed, f.Group != "" && f.Group != l.history.group.ID:
+	case line.Kind == diagnose.LogMemberClosed: // it would make the answer calmer, which only a measurement may do
 		return false
-	case f.Member != "" && f.Member != "INVALID":
-		return f.Member == l.member.ID
-	case !l.mayHaveWritten(f):
+	case l.history.isLineOfOtherGroup(line):
+		return false
+	case lineNamesMemberID(line):
+		return line.Member == l.member.ID
+	case !l.mayHaveWritten(line):
 		return false
 	}
 
-	from := l.droppedAfter.Add(-l.sessionTimeout() - l.rebalanceTimeout() - time.Minute)
-	to := l.droppedBy.Add(l.rebalanceTimeout() + time.Minute)
-	if !f.First.IsZero() && !f.Last.Before(from) && !f.First.After(to) {
-		return !slices.ContainsFunc(l.history.losses, func(other *loss) bool {
-			return other.mayHaveWritten(f) && other.fitsTimeBetter(l, f)
-		})
+	from, to := l.spanOfItsLogLines()
+
+	isInSpan := !line.First.IsZero() && !line.Last.Before(from) && !line.First.After(to)
+	if isInSpan {
+		isNearerLoss := func(other *loss) bool { return other.mayHaveWritten(line) && other.fitsTimeBetter(l, line) }
+
+		return !slices.ContainsFunc(l.history.losses, isNearerLoss)
 	}
 
-	isLast := !slices.ContainsFunc(l.history.losses, func(later *loss) bool {
-		return later.droppedBy.Sub(l.droppedBy) > exactWithin && later.mayHaveWritten(f)
-	})
-
-	return isLast && f.MayBeWithin(from, to)
-}
-
-// mayHaveWritten reports whether a given line can be this member's. A client may log its trouble a session before it is evicted.
-func (l *loss) mayHaveWritten(f diagnose.LogFinding) bool {
-	client, _, _ := strings.Cut(f.Client, "#")
-	return (client == "" || client == l.member.ClientID) && !l.droppedAfter.After(f.GivenAt.Add(max(l.sessionTimeout(), time.Minute)))
-}
-
-// measureDistance returns how far the lines are from the member's last session.
-func (l *loss) measureDistance(f diagnose.LogFinding) time.Duration {
-	return max(0, l.droppedAfter.Add(-l.sessionTimeout()).Sub(f.Last), f.First.Sub(l.droppedBy))
-}
-
-// fitsTimeBetter reports whether lines are rather about this loss than another. Clocks may differ by a minute, but lines
-// from within one member's last session show that they don't. Java's consumers all have the same client id.
-func (l *loss) fitsTimeBetter(other *loss, f diagnose.LogFinding) bool {
-	if l.measureDistance(f) == 0 {
-		return other.measureDistance(f) > defaultHeartbeat
+	isLaterLoss := func(other *loss) bool {
+		return other.droppedBy.Sub(l.droppedBy) > exactWithin && other.mayHaveWritten(line)
 	}
-	return l.measureDistance(f)+time.Minute < other.measureDistance(f)
+
+	return !slices.ContainsFunc(l.history.losses, isLaterLoss) && line.MayBeWithin(from, to)
+}
+
+// spanOfItsLogLines is the time in which the member's client may have logged this loss.
+func (l *loss) spanOfItsLogLines() (from, to time.Time) {
+	from = l.droppedAfter.Add(-l.sessionTimeout() - l.rebalanceTimeout() - time.Minute)
+	to = l.droppedBy.Add(l.rebalanceTimeout() + time.Minute)
+
+	return from, to
+}
+
+func (s *groupHistory) isLineOfOtherGroup(line diagnose.LogFinding) bool {
+	return line.Group != "" && line.Group != s.group.ID
+}
+
+func lineNamesMemberID(line diagnose.LogFinding) bool {
+	return line.Member != "" && line.Member != "INVALID"
+}
+
+// clientIDOfLine returns the client id that a line names, without the "#…" that librdkafka appends.
+func clientIDOfLine(line diagnose.LogFinding) string {
+	clientID, _, _ := strings.Cut(line.Client, "#")
+
+	return clientID
+}
+
+// mayHaveWritten reports whether a given line can be this member's. It may have been given before the loss: a client may
+// log its trouble one session timeout before it is evicted.
+func (l *loss) mayHaveWritten(line diagnose.LogFinding) bool {
+	if clientID := clientIDOfLine(line); clientID != "" && clientID != l.member.ClientID {
+		return false
+	}
+
+	latestDrop := line.GivenAt.Add(max(l.sessionTimeout(), time.Minute))
+
+	return !l.droppedAfter.After(latestDrop)
+}
+
+// measureDistance returns how long before or after the member's last session a line was written; 0 within it.
+func (l *loss) measureDistance(line diagnose.LogFinding) time.Duration {
+	sessionBegan := l.droppedAfter.Add(-l.sessionTimeout())
+
+	return max(0, sessionBegan.Sub(line.Last), line.First.Sub(l.droppedBy))
+}
+
+// fitsTimeBetter reports whether a line's time fits this loss better than another. Only the time can tell, as Java's
+// consumers all have the same client id. Clocks may differ by a minute, but a line from within one member's last session
+// shows that they don't.
+func (l *loss) fitsTimeBetter(other *loss, line diagnose.LogFinding) bool {
+	distance := l.measureDistance(line)
+	otherDistance := other.measureDistance(line)
+
+	if distance == 0 {
+		return otherDistance > defaultHeartbeat
+	}
+
+	return distance+time.Minute < otherDistance
 }
 
 // matchesLogLine reports whether a log line is about this loss: by member id, by group and client id around the
 // drop, or by time alone in a log of this group.
-func (l *loss) matchesLogLine(f diagnose.LogFinding) bool {
-	if !f.GivenAt.IsZero() {
-		return l.matchesGivenLine(f)
-	}
-	if f.Member != "" && f.Member != "INVALID" {
-		return f.Member == l.member.ID
-	}
-	if f.First.IsZero() || (f.Group != "" && f.Group != l.history.group.ID) {
+func (l *loss) matchesLogLine(line diagnose.LogFinding) bool {
+	switch {
+	case !line.GivenAt.IsZero():
+		return l.matchesGivenLine(line)
+	case lineNamesMemberID(line):
+		return line.Member == l.member.ID
+	case line.First.IsZero(), l.history.isLineOfOtherGroup(line):
 		return false
 	}
 
-	if f.Client == "" { // Python's clients don't log their id
-		atDrop := func(t time.Time) bool {
-			return t.After(l.droppedAfter.Add(-exactWithin)) && t.Before(l.droppedBy.Add(exactWithin))
+	// Python's clients don't log their id, so only the time can tell.
+	if line.Client == "" {
+		isAtDrop := func(at time.Time) bool {
+			return at.After(l.droppedAfter.Add(-exactWithin)) && at.Before(l.droppedBy.Add(exactWithin))
 		}
-		return f.By != "broker" && (atDrop(f.First) || atDrop(f.Last)) && l.history.ownsLog()
+		wasWrittenAtDrop := isAtDrop(line.First) || isAtDrop(line.Last)
+
+		return line.By != "broker" && wasWrittenAtDrop && l.history.ownsLog()
 	}
 
-	client, _, _ := strings.Cut(f.Client, "#")
-	if client != l.member.ClientID {
+	if clientIDOfLine(line) != l.member.ClientID {
 		return false
 	}
 
-	from := l.droppedAfter.Add(-l.sessionTimeout() - l.rebalanceTimeout() - time.Minute)
-	return !f.Last.Before(from) && !f.First.After(l.droppedBy.Add(l.rebalanceTimeout()+time.Minute))
+	from, to := l.spanOfItsLogLines()
+
+	return !line.Last.Before(from) && !line.First.After(to)
 }
 
-// ownsLog says that the log names this group and no other.
+// ownsLog reports whether the log names this group and no other.
 func (s *groupHistory) ownsLog() bool {
 	log := s.facts.Evidence.LogText
-	return log.Groups == 1 && slices.ContainsFunc(log.Findings, func(f diagnose.LogFinding) bool { return f.Group == s.group.ID })
+	namesGroup := func(line diagnose.LogFinding) bool { return line.Group == s.group.ID }
+
+	return log.Groups == 1 && slices.ContainsFunc(log.Findings, namesGroup)
 }
 
 // findLogLines returns the indexes of the log lines about this loss.
 func (l *loss) findLogLines() []int {
-	var out []int
-	for i, f := range l.history.facts.Evidence.LogText.Findings {
-		if l.history.facts.Evidence.Logs.Usable() && l.matchesLogLine(f) {
-			out = append(out, i)
+	evidence := l.history.facts.Evidence
+	if !evidence.Logs.Usable() {
+		return nil
+	}
+
+	var indexes []int
+	for i, line := range evidence.LogText.Findings {
+		if l.matchesLogLine(line) {
+			indexes = append(indexes, i)
 		}
 	}
-	return out
+
+	return indexes
 }
 
 // anyLogLine reports whether one of the log lines about this loss matches.
-func (l *loss) anyLogLine(like func(f diagnose.LogFinding) bool) bool {
-	return slices.ContainsFunc(l.logLines, func(i int) bool { return like(l.history.facts.Evidence.LogText.Findings[i]) })
+func (l *loss) anyLogLine(matches func(line diagnose.LogFinding) bool) bool {
+	for _, i := range l.logLines {
+		if matches(l.history.facts.Evidence.LogText.Findings[i]) {
+			return true
+		}
+	}
+
+	return false
 }
 
-// hasLogLine says that a log has a line of one of the kinds about this loss.
+// hasLogLine reports whether a log has a line of one of the kinds about this loss.
 func (l *loss) hasLogLine(kinds ...diagnose.LogKind) bool {
-	return l.anyLogLine(func(f diagnose.LogFinding) bool { return slices.Contains(kinds, f.Kind) })
+	return l.anyLogLine(func(line diagnose.LogFinding) bool { return slices.Contains(kinds, line.Kind) })
 }
 
 // isOfSameClient reports whether a given line is from the member's application, whenever it was written.
-func (l *loss) isOfSameClient(f diagnose.LogFinding) bool {
-	client, _, _ := strings.Cut(f.Client, "#")
-	isOfGroup := f.Group == "" || f.Group == l.history.group.ID
+func (l *loss) isOfSameClient(line diagnose.LogFinding) bool {
+	if line.GivenAt.IsZero() || l.history.isLineOfOtherGroup(line) {
+		return false
+	}
 
-	return !f.GivenAt.IsZero() && isOfGroup && (client == "" || client == l.member.ClientID)
+	clientID := clientIDOfLine(line)
+
+	return clientID == "" || clientID == l.member.ClientID
 }

@@ -25,7 +25,11 @@ func (l *loss) logsPollLimit() bool {
 // missedRebalanceFirst reports whether a rebalance had waited its whole timeout for the member, which polled until
 // then. Its poll timer began a moment later, as it does in a callback that blocks.
 func (l *loss) missedRebalanceFirst() bool {
-	return l.missedRevokeDeadline() || (l.blockedRebalance() && l.commitsShowBlockedRebalance() && l.tooSoonAfterCommitForPollLimit())
+	if l.missedRevokeDeadline() {
+		return true
+	}
+
+	return l.blockedRebalance() && l.commitsShowBlockedRebalance() && l.tooSoonAfterCommitForPollLimit()
 }
 
 // sessionExpiredBefore reports whether the member had lost its session when it logged a poll timeout.
@@ -71,9 +75,9 @@ func (l *loss) mayHaveQueuedBehindCommits() bool {
 		return line.Request == "Heartbeat" && line.HeldBackBy == "OffsetCommit"
 	}
 
-	return l.anyLogLine(isHeldBack) || slices.ContainsFunc(l.history.losses, func(other *loss) bool {
-		return other.anyLogLine(isHeldBack)
-	})
+	logsHeldBack := func(other *loss) bool { return other.anyLogLine(isHeldBack) }
+
+	return logsHeldBack(l) || slices.ContainsFunc(l.history.losses, logsHeldBack)
 }
 
 // evictionLines are what a client writes when it learns of its eviction.
@@ -115,7 +119,8 @@ func (l *loss) logsFormerCoordinator() bool {
 // findSilentBroker returns the broker that the member's own log says didn't answer, or else the present coordinator.
 func (l *loss) findSilentBroker() int32 {
 	for _, i := range l.logLines {
-		if line := l.history.facts.Evidence.LogText.Findings[i]; line.Kind == diagnose.LogSessionTimedOut && line.Node != nil {
+		line := l.history.facts.Evidence.LogText.Findings[i]
+		if line.Kind == diagnose.LogSessionTimedOut && line.Node != nil {
 			return *line.Node
 		}
 	}

@@ -1,0 +1,315 @@
+package groups
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// Losses returns the lost members that a log tells of for one group, each with its lines. It is for evidence that has
+// nothing but the log.
+func Losses(s *text.Log, id string) []*loss {
+	groupLines := s.Group(id)
+	past := &groupHistory{
+		facts: &Membership{Facts: &facts.Facts{Evidence: s.E}},
+		group: &diagnose.Group{ID: id, Coordinator: -1},
+	}
+
+	// A line belongs to the first loss that has no line about another member.
+	var losses []*loss
+	for _, line := range groupLines.Only(text.LossKinds...) {
+		namesOtherMember := func(other int) bool { return nameDifferentMembers(s.All[line], s.All[other]) }
+		fitsLine := func(l *loss) bool { return !slices.ContainsFunc(l.logLines, namesOtherMember) }
+
+		i := slices.IndexFunc(losses, fitsLine)
+		if i < 0 {
+			i = len(losses)
+			losses = append(losses, newLogOnlyLoss(past, groupLines))
+		}
+
+		losses[i].logLines = append(losses[i].logLines, line)
+	}
+
+	for _, l := range losses {
+		l.addRepeatedClientLines()
+		l.readLogLines()
+		l.decision = weighClues(l.matchClues())
+	}
+
+	return losses
+}
+
+// newLogOnlyLoss returns a loss in which all that records, snapshots and the watcher would tell is marked as unknown.
+func newLogOnlyLoss(past *groupHistory, groupLines text.Scope) *loss {
+	return &loss{
+		history:     past,
+		lastListing: -1,
+		dropListing: -1,
+		record:      -1,
+		watcherLoss: -1,
+		together:    1,
+		survivors:   -1,
+		silence:     silence{commit: -1, survivorCommit: -1, rejoinTime: -1},
+		wait:        rebalanceWait{at: -1, most: -1},
+		text:        groupLines,
+	}
+}
+
+// LostInLog returns the findings about the [Losses] of one group, one for each class. If no loss was decided, it returns
+// one undecided finding.
+func LostInLog(losses []*loss, subject string) []diagnose.Finding {
+	var findings []diagnose.Finding
+	for i := range lossCauses {
+		cause := &lossCauses[i]
+
+		decided := slices.DeleteFunc(slices.Clone(losses), func(l *loss) bool { return !l.decision.is(cause.Class) })
+		if len(decided) == 0 {
+			continue
+		}
+
+		outcome := cause.buildLogOutcome(decided)
+		outcome.Subject = subject
+		findings = append(findings, diagnose.NewFinding(cause.Class, outcome, nil))
+	}
+
+	if len(findings) > 0 {
+		return findings
+	}
+
+	l := losses[0]
+	wasRejected := l.hasLogLine(
+		diagnose.LogHeartbeatUnknown, diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed, diagnose.LogMemberUnknown,
+	)
+	outcome := diagnose.Outcome{
+		Answer:       diagnose.Unknown,
+		Subject:      subject,
+		Alternatives: l.listAlternatives(),
+		Citations:    l.citeOwnLogLines(),
+		Missing:      []string{text.OnlyText},
+		Decides:      l.nameMissingLog(),
+		Facts:        l.listPollCheckFacts(),
+		Summary:      l.describeLoggedLoss(),
+		NamesOpen:    wasRejected, // the summary then lists the candidates
+	}
+
+	return []diagnose.Finding{diagnose.NewFinding(diagnose.Undecided, outcome, nil)}
+}
+
+// nameDifferentMembers reports whether two log lines are about different members. A classic member id begins
+// with the client id; a KIP-848 id has 22 characters and doesn't.
+func nameDifferentMembers(a, b diagnose.LogFinding) bool {
+	const kip848IDLength = 22
+
+	switch {
+	case a.Member != "" && b.Member != "":
+		return a.Member != b.Member
+	case a.IsFromOtherProcess(b): // replicas share their client id
+		return true
+	case a.Client != "" && b.Client != "":
+		return a.Client != b.Client
+	}
+
+	// At most one line names a member, and at most one a client.
+	member := cmp.Or(a.Member, b.Member)
+	client := cmp.Or(a.Client, b.Client)
+
+	// A static member's id begins with its instance id instead.
+	instance := cmp.Or(a.Instance, b.Instance)
+	if instance != "" && strings.HasPrefix(member, instance) {
+		return false
+	}
+
+	return client != "" && len(member) > kip848IDLength && !strings.HasPrefix(member, client)
+}
+
+// addRepeatedClientLines adds to a loss that a broker logged the lines that its client wrote around that time. A client's
+// lines name no member, so one log finding holds them for all of that client's losses.
+func (l *loss) addRepeatedClientLines() {
+	brokerLine := l.text.S.All[l.logLines[0]]
+	if brokerLine.By != "broker" || brokerLine.First.IsZero() {
+		return
+	}
+
+	loggedAt := brokerLine.First
+
+	for _, i := range l.text.Only(text.LossKinds...) {
+		line := l.text.S.All[i]
+		isFromItsClient := line.By != "broker" && line.Member == "" && !nameDifferentMembers(line, brokerLine)
+		repeatsThen := line.Count > 1 && loggedAt.After(line.First) && loggedAt.Before(line.Last.Add(longestUsualSession))
+
+		if isFromItsClient && repeatsThen && !slices.Contains(l.logLines, i) {
+			l.logLines = append(l.logLines, i)
+		}
+	}
+}
+
+// readLogLines fills in the member, the time and the signals of a loss that only a log shows.
+func (l *loss) readLogLines() {
+	// Each name comes from the first line that has it, and the time from the earliest line.
+	for _, i := range l.logLines {
+		line := l.text.S.All[i]
+		l.member.ID = cmp.Or(l.member.ID, line.Member)
+		l.member.ClientID = cmp.Or(l.member.ClientID, line.Client)
+		l.member.InstanceID = cmp.Or(l.member.InstanceID, line.Instance)
+
+		if !line.First.IsZero() && (l.droppedBy.IsZero() || line.First.Before(l.droppedBy)) {
+			l.droppedAfter = line.First
+			l.droppedBy = line.First
+		}
+	}
+
+	idPrefix := trimMemberID(l.member.ID)
+	if len(l.member.ID)-len(idPrefix) == uuidLength {
+		l.member.ClientID = cmp.Or(l.member.ClientID, idPrefix)
+	}
+
+	// The member that gave up on the group's leader is healthy. The lost one is the leader, which the line doesn't name.
+	if l.hasLogLine(diagnose.LogLeaderDisconnect) {
+		l.member = diagnose.RecordMember{}
+	}
+
+	if l.hasLogLine(diagnose.LogLeaveSent, diagnose.LogMemberLeft, diagnose.LogMemberClosed) {
+		l.leave.answer = diagnose.Yes
+	}
+
+	// A rejected heartbeat shows that the process lived, unless it was being stopped: it sends requests until it is gone.
+	if l.hasLogLine(diagnose.LogHeartbeatUnknown) && !l.text.Stopped(text.LossKinds...) {
+		l.oldIDUse.answer = diagnose.Yes
+	}
+
+	// The rest looks for why a session expired: a successor, or trouble at the coordinator.
+	if !l.logsExpiry() || l.droppedBy.IsZero() {
+		return
+	}
+
+	linesOfNewID := l.text.Where(func(line diagnose.LogFinding) bool {
+		return line.Member != l.member.ID && trimMemberID(line.Member) == idPrefix && l.wasLoggedInLastSession(line)
+	})
+	isDistinctive := idPrefix != "" && !slices.Contains(commonNames, idPrefix)
+
+	if isDistinctive && linesOfNewID.Has(diagnose.LogRebalanceBegan, diagnose.LogNewMember) {
+		l.successor = idPrefix
+	}
+
+	if l.followedCoordinatorMove() {
+		l.coordinator = coordinatorView{healthy: diagnose.No, why: "a broker had just taken the group over"}
+	}
+
+	if groups := countGroupsHitAt(l.text.S, l.droppedBy); groups >= togetherGroups {
+		why := fmt.Sprintf("%d groups lost members at the same time", groups)
+		l.coordinator = coordinatorView{healthy: diagnose.No, sure: true, why: why}
+	}
+}
+
+// uuidLength is the length of the random end of a member id, with its dash.
+const uuidLength = 37
+
+// trimMemberID returns a member id without its random end, which is a UUID with most clients. What is left is the client
+// id, or a static member's instance id.
+func trimMemberID(member string) string {
+	if i := len(member) - uuidLength; i > 0 && strings.Count(member[i:], "-") == 5 {
+		return member[:i]
+	}
+
+	return member[:max(0, strings.LastIndexByte(member, '-'))]
+}
+
+// wasLoggedInLastSession reports whether a line first or last appeared in the member's last session.
+func (l *loss) wasLoggedInLastSession(line diagnose.LogFinding) bool {
+	return l.isInLastSession(line.First) || l.isInLastSession(line.Last)
+}
+
+// isInLastSession reports whether a line's time lies within a usual session timeout before the member expired.
+func (l *loss) isInLastSession(at time.Time) bool {
+	return !at.IsZero() && at.Before(l.droppedBy) && l.droppedBy.Sub(at) <= longestUsualSession
+}
+
+// followedCoordinatorMove reports whether the member expired within a session timeout of its group's move to another
+// coordinator. It may never have found the new one.
+func (l *loss) followedCoordinatorMove() bool {
+	return l.text.Where(l.wasLoggedInLastSession).Has(diagnose.LogGroupLoaded)
+}
+
+// togetherGroups is the number of groups that lose members at the same time for which no
+// single client or host is to blame.
+const togetherGroups = 3
+
+// countGroupsHitAt is how many groups lost members within a second of a moment.
+func countGroupsHitAt(log *text.Log, at time.Time) int {
+	var groups []string
+	for i, line := range log.All {
+		isExpiry := line.Kind == diagnose.LogMemberFailed || line.Kind == diagnose.LogMemberExpired
+		if isExpiry && line.First.Sub(at).Abs() <= time.Second && log.Of[i] != "" {
+			groups = append(groups, log.Of[i])
+		}
+	}
+
+	return len(facts.Unique(groups))
+}
+
+// describeLoggedLoss says as much of an undecided loss as its lines do.
+func (l *loss) describeLoggedLoss() string {
+	who := say.Upper(l.name())
+	if l.logsSilence() && l.followedCoordinatorMove() {
+		return who + " timed out just after the group had moved to another coordinator. It may have been gone already, or not have reached the new one."
+	}
+
+	if !l.sentLeave() {
+		return who + " is out of its group, and these lines don't say why." + l.explainRejection()
+	}
+
+	for _, i := range l.logLines {
+		line := l.text.S.All[i]
+
+		isLeave := line.Kind == diagnose.LogLeaveSent || line.Kind == diagnose.LogMemberLeft
+		if isLeave && !vagueLeave.MatchString(line.Detail) {
+			return who + ` left its group with a LeaveGroup request. The log's reason: "` + line.Detail + `".`
+		}
+	}
+
+	return who + " is out of its group by a LeaveGroup request, and these lines don't say why." + l.explainRejection()
+}
+
+// vagueLeave matches the details of a leave that are no reason.
+var vagueLeave = regexp.MustCompile(`^(?:not provided.*|leave|.*left the consumer group|)$`)
+
+// explainRejection returns sentences on what can lie behind the rejected heartbeat or commit in the log.
+func (l *loss) explainRejection() string {
+	switch {
+	case l.hasLogLine(diagnose.LogHeartbeatUnknown):
+		words := " Either it was silent for longer than its session timeout, it didn't rejoin in time, or somebody removed it from the group."
+
+		isByKafkaJS := func(line diagnose.LogFinding) bool { return line.By == "kafkajs" }
+		if l.anyLogLine(isByKafkaJS) {
+			words += " While kafkajs handles a record it sends no heartbeat, so one slow record is enough."
+		}
+
+		return words
+	case l.rejectedWithoutPollLimit():
+		return " It was silent for longer than its session timeout, it didn't rejoin in time, or somebody removed it from the group."
+	case l.hasLogLine(diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed):
+		return " It was silent for too long, it exceeded max.poll.interval.ms, it didn't rejoin in time, somebody removed it, or it never joined (assign()). A rejected commit mentions max.poll.interval.ms whatever the cause."
+	case l.hasLogLine(diagnose.LogMemberUnknown):
+		return " It was silent for too long, it exceeded max.poll.interval.ms, it didn't rejoin in time, somebody removed it, or it never joined (assign())."
+	case l.hasLogLine(diagnose.LogHeartbeatOld):
+		return " Its heartbeat was rejected because a rebalance had gone on without it."
+	default:
+		return ""
+	}
+}
+
+// nameMissingLog names the log that would decide: the broker's if the client's was given, else the client's.
+func (l *loss) nameMissingLog() string {
+	if l.hasClientLog() {
+		return "the coordinator's reason for dropping that member, in its broker's log"
+	}
+	return "the client's own log of the minutes before, and whether its process was stopped or killed"
+}

@@ -1,0 +1,70 @@
+package groups
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// scrapeGap is a time in which a broker could not be scraped.
+type scrapeGap struct{ from, to time.Time }
+
+// findScrapeGaps returns the gaps in a broker's scrapes that are at least as long as silence. It leaves out those that
+// all brokers share.
+func findScrapeGaps(broker *facts.Broker, silence time.Duration) []scrapeGap {
+	minGap := minScrapeGap(broker, silence)
+	if minGap <= 0 {
+		return nil
+	}
+
+	var gaps []scrapeGap
+	for i := 1; i < len(broker.Scrapes.Times); i++ {
+		gap := scrapeGap{from: broker.Scrapes.Times[i-1], to: broker.Scrapes.Times[i]}
+		if gap.to.Sub(gap.from) >= minGap && !monitoringWasDown(broker.Facts, gap.from, gap.to, broker) {
+			gaps = append(gaps, gap)
+		}
+	}
+
+	return gaps
+}
+
+// minScrapeGap is the length from which a gap between scrapes counts: the given silence, and more than one
+// missed scrape.
+func minScrapeGap(broker *facts.Broker, silence time.Duration) time.Duration {
+	return max(silence, 5*broker.Scrapes.Every/2)
+}
+
+// monitoringWasDown reports whether there are other brokers, and none of them was scraped in a span either.
+func monitoringWasDown(f *facts.Facts, from, to time.Time, except *facts.Broker) bool {
+	hasOthers := false
+	for _, broker := range f.Brokers {
+		if broker == except || len(broker.Scrapes.Times) == 0 {
+			continue
+		}
+
+		hasOthers = true
+		for _, scraped := range broker.Scrapes.Times {
+			if scraped.After(from.Add(broker.Scrapes.Every)) && scraped.Before(to.Add(-broker.Scrapes.Every)) {
+				return false
+			}
+		}
+	}
+
+	return hasOthers
+}
+
+// describe words the gap for a clue.
+func (g scrapeGap) describe(broker *facts.Broker) string {
+	return fmt.Sprintf("broker %d, the coordinator, could not be scraped for %s from %s",
+		broker.ID, say.Span(g.to.Sub(g.from)), say.Clock(g.from))
+}
+
+// cite returns the citation of the gap.
+func (g scrapeGap) cite(broker *facts.Broker) diagnose.Citation {
+	words := fmt.Sprintf("broker %d sent no metrics from %s to %s", broker.ID, say.Clock(g.from), say.Clock(g.to))
+
+	return broker.Cite(diagnose.SignalErrorsAny, words)
+}
