@@ -76,8 +76,8 @@ func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
 	return unread, diagnose.Unknown
 }
 
-// stop is when and how a partition came to stand still, as far as its owners and offsets show.
-type stop struct {
+// partitionStop is when and how a partition came to stand still, as far as its owners and offsets show.
+type partitionStop struct {
 	at time.Time
 	// midway says that an earlier owner than the lost member hung there, in the middle of its work.
 	midway bool
@@ -87,7 +87,7 @@ type stop struct {
 
 // findStop returns when a partition of the lost member stopped: when its first owner hung on it, or else at the member's
 // own last poll.
-func (l *loss) findStop(partition diagnose.PartitionProgress, committed int64) stop {
+func (l *loss) findStop(partition diagnose.PartitionProgress, committed int64) partitionStop {
 	lastMove, isExact := l.history.commits.FindLastProgress(partition, l.droppedBy)
 
 	// Records have waited since the last progress, unless the oldest unread one or the end offsets tell better.
@@ -105,7 +105,7 @@ func (l *loss) findStop(partition diagnose.PartitionProgress, committed int64) s
 	}
 
 	if !l.history.hasRecords() {
-		return stop{at: l.polledAt()}
+		return partitionStop{at: l.polledAt()}
 	}
 
 	// A dead process stays a member for its session timeout, so only an owner that stayed for longer has hung.
@@ -115,7 +115,7 @@ func (l *loss) findStop(partition diagnose.PartitionProgress, committed int64) s
 
 	visibleFrom := facts.Earliest(completeFrom, firstRecordAt.Add(-hungAfter))
 	if waitingSince.Before(visibleFrom) {
-		return stop{at: waitingSince, unseen: true}
+		return partitionStop{at: waitingSince, unseen: true}
 	}
 
 	tenures := l.history.membership.ListTenures(partition.TopicPartition, l.droppedBy)
@@ -126,14 +126,14 @@ func (l *loss) findStop(partition diagnose.PartitionProgress, committed int64) s
 	for _, tenure := range tenures {
 		stoppedAt := facts.Latest(waitingSince, tenure.From)
 		if tenure.Owner != l.member.ID && tenure.Until.Sub(stoppedAt) > hungAfter {
-			return stop{
+			return partitionStop{
 				at:     facts.Earliest(stoppedAt, l.polledAt()),
 				midway: lastMove.Sub(tenure.From) > firstCommitDelay,
 			}
 		}
 	}
 
-	return stop{at: l.polledAt()}
+	return partitionStop{at: l.polledAt()}
 }
 
 // listEndOffsetsUpToNow returns a copy of a partition's samples of its end offset, followed by the present one.

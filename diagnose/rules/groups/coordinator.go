@@ -23,11 +23,11 @@ func (s *groupHistory) longestCommitGap(from, to time.Time) time.Duration {
 
 // The kinds of trouble a coordinator can be in.
 const (
-	coordFrozen     = "frozen"
-	coordStarted    = "started"
-	coordAway       = "away"
-	coordOverloaded = "overloaded"
-	coordMany       = "several groups"
+	coordFrozen        = "frozen"
+	coordStarted       = "started"
+	coordAway          = "away"
+	coordOverloaded    = "overloaded"
+	coordSeveralGroups = "several groups"
 )
 
 // newCoordinatorView tells whether the coordinator was healthy while the member was lost. If it accepted other members'
@@ -121,7 +121,7 @@ func (l *loss) findCoordinatorTrouble() (coordinatorView, bool) {
 	cite := l.citeDrop()
 	cite.Value = fmt.Sprintf("%s on broker %d lost members at the same moment, %s",
 		say.Plural(len(l.peers.hit), "other group", "other groups"), l.history.group.Coordinator, say.Clock(l.droppedBy))
-	view := coordinatorView{healthy: diagnose.No, sure: l.survivors == 0, kind: coordMany, why: cite.Value, cite: cite}
+	view := coordinatorView{healthy: diagnose.No, sure: l.survivors == 0, kind: coordSeveralGroups, why: cite.Value, cite: cite}
 
 	return view, l.wentWithMostOfCoordinatorsGroups()
 }

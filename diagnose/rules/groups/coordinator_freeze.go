@@ -27,7 +27,7 @@ func (s *groupHistory) judgeFreezeWithoutLoss() diagnose.Outcome {
 	}
 
 	outcome := diagnose.Outcome{Answer: diagnose.No}
-	minFreeze := s.shortestSilence()
+	minFreeze := s.shortestSilenceToExpire()
 	commitsUnknown := len(s.commitTimes) < minCommitRequests
 	evictionsUnknown := !s.facts.Evidence.Watcher.Usable()
 
@@ -98,7 +98,7 @@ func (s *groupHistory) findFreezeEvictions(gap scrapeGap) freezeEvictions {
 			continue
 		}
 
-		firstExpiry := gap.from.Add(s.shortestSilence() - scrapeInterval)
+		firstExpiry := gap.from.Add(s.shortestSilenceToExpire() - scrapeInterval)
 		if lost.By.After(firstExpiry) && lost.After.Before(gap.to.Add(scrapeInterval)) {
 			path := fmt.Sprintf("watcher.losses[%d]", i)
 			words := fmt.Sprintf("group %s lost a member between %s and %s", lost.Group, say.Clock(lost.After), say.Clock(lost.By))
@@ -134,9 +134,9 @@ func (s *groupHistory) findFreezeEvictions(gap scrapeGap) freezeEvictions {
 	return evictions
 }
 
-// shortestSilence is the shortest time without heartbeats that can expire a session in this group: two thirds of
+// shortestSilenceToExpire is the shortest time without heartbeats that can expire a session in this group: two thirds of
 // its shortest session timeout, or of the default.
-func (s *groupHistory) shortestSilence() time.Duration {
+func (s *groupHistory) shortestSilenceToExpire() time.Duration {
 	session := defaultSession
 	last := len(s.listings) - 1
 

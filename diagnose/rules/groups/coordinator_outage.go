@@ -21,11 +21,11 @@ func (l *loss) findCoordinatorOutage() (coordinatorView, bool) {
 	group := l.history.group
 
 	for _, outage := range timeline.Of(l.history.facts.Facts, group).ListOutages() {
-		if outage.Of == diagnose.OutageOfLeader || !l.wentWith(outage) {
+		if outage.Of == diagnose.OutageOfLeader || !l.fellSilentWithOutage(outage) {
 			continue
 		}
 
-		why := fmt.Sprintf("%s didn't answer from %s to %s", nameAbsentee(outage), say.Clock(outage.From), say.Clock(outage.To))
+		why := fmt.Sprintf("%s didn't answer from %s to %s", nameOutageSubject(outage), say.Clock(outage.From), say.Clock(outage.To))
 		cite := facts.Cite(diagnose.PathOfGroup(group.ID, "outages"), why, l.history.facts.Evidence.Watcher.Reading)
 
 		return coordinatorView{healthy: diagnose.No, sure: true, kind: coordAway, why: why, cite: cite, outage: outage}, true
@@ -49,7 +49,7 @@ func (l *loss) findCoordinatorElection() (coordinatorView, bool) {
 
 	for _, pause := range timeline.Of(l.history.facts.Facts, group).ListElections() {
 		wentSoonAfter := !l.droppedBy.Before(pause.To.Add(-clockSkew)) && l.droppedBy.Before(pause.To.Add(session+groupLoadTime))
-		if !wentSoonAfter || !l.wentWith(pause) || !l.reconnectedAfter(pause.From) {
+		if !wentSoonAfter || !l.fellSilentWithOutage(pause) || !l.reconnectedAfter(pause.From) {
 			continue
 		}
 
@@ -112,8 +112,8 @@ func (s *groupHistory) dropReconnections() {
 	})
 }
 
-// wentWith reports whether the member fell silent when an outage began, and was lost because of it.
-func (l *loss) wentWith(outage diagnose.GroupOutage) bool {
+// fellSilentWithOutage reports whether the member fell silent when an outage began, and was lost because of it.
+func (l *loss) fellSilentWithOutage(outage diagnose.GroupOutage) bool {
 	// waitingCommit is how long after the outage a commit that had waited for the coordinator may still get through.
 	const waitingCommit = 10 * time.Second
 
@@ -169,8 +169,8 @@ func (l *loss) hungWhileCoordinatorAnswered() bool {
 // wasCutOff reports whether the member was lost in an outage of its coordinator or of the cluster.
 func (l *loss) wasCutOff() bool { return l.coordinator.kind == coordAway }
 
-// findEvictor returns the broker that the loss is put down to. Another may coordinate the group by now.
-func (l *loss) findEvictor() int32 {
+// findEvictingBroker returns the broker that the loss is put down to. Another may coordinate the group by now.
+func (l *loss) findEvictingBroker() int32 {
 	if l.wasCutOff() {
 		return l.coordinator.outage.Broker
 	}
@@ -178,8 +178,8 @@ func (l *loss) findEvictor() int32 {
 	return l.history.group.Coordinator
 }
 
-// nameAbsentee names what didn't answer in an outage, as the subject of a sentence.
-func nameAbsentee(outage diagnose.GroupOutage) string {
+// nameOutageSubject names what didn't answer in an outage, as the subject of a sentence.
+func nameOutageSubject(outage diagnose.GroupOutage) string {
 	if outage.Of == diagnose.OutageOfCluster {
 		return "the cluster"
 	}
@@ -187,9 +187,9 @@ func nameAbsentee(outage diagnose.GroupOutage) string {
 	return fmt.Sprintf("broker %d, the coordinator,", outage.Broker)
 }
 
-// countMissing returns by how many members the groups of these losses are smaller than before the outage. Rejoins can't
+// countMissingAfterOutage returns by how many members the groups of these losses are smaller than before the outage. Rejoins can't
 // be counted instead: a consumer is back under its new id before its old one expires, so none follows the loss.
-func countMissing(lost []*loss) (missing int) {
+func countMissingAfterOutage(lost []*loss) (missing int) {
 	counted := map[*groupHistory]bool{}
 	for _, l := range lost {
 		if counted[l.history] {
@@ -213,7 +213,7 @@ func countMissing(lost []*loss) (missing int) {
 
 // writeOutageSummary says in the summary whether the consumers are back from an outage. If so, the finding can wait.
 func writeOutageSummary(outcome *diagnose.Outcome, lost []*loss) {
-	if missing := countMissing(lost); missing > 0 {
+	if missing := countMissingAfterOutage(lost); missing > 0 {
 		outcome.Summary = say.Plural(missing, "consumer hasn't", "consumers haven't") + " rejoined since."
 		return
 	}

@@ -57,7 +57,7 @@ func judgeCoordinators(f *Membership) []diagnose.Outcome {
 	lossesByBroker := map[int32][]*loss{}
 	for _, group := range f.GroupsAsked() {
 		for _, l := range f.History(group).lossesDecidedFor(diagnose.CoordinatorTrouble) {
-			broker := l.findEvictor()
+			broker := l.findEvictingBroker()
 			lossesByBroker[broker] = append(lossesByBroker[broker], l)
 		}
 	}
@@ -186,7 +186,7 @@ func listCoordinatorFacts(l *loss, lost lossScope, groups []string) []diagnose.F
 	values.Text("protocol", commonProtocol(lost))
 
 	if l.wasCutOff() {
-		values.Count("returned_members", max(0, len(lost)-countMissing(lost)))
+		values.Count("returned_members", max(0, len(lost)-countMissingAfterOutage(lost)))
 	} else {
 		values.Count("returned_members", lost.countRejoined())
 	}

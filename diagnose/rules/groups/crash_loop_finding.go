@@ -186,10 +186,10 @@ func (s *groupHistory) writeCrashCard(outcome *diagnose.Outcome, sites []crashSi
 		words.lost, times, place, record, words.effect, lag)
 }
 
-// loopWords are the parts of a crash loop's card that depend on whether the processes are known to end.
-type loopWords struct{ loop, pastLoop, fail, failed, lost, effect, reasons string }
+// crashLoopWords are the parts of a crash loop's card that depend on whether the processes are known to end.
+type crashLoopWords struct{ loop, pastLoop, fail, failed, lost, effect, reasons string }
 
-var crashWords = loopWords{
+var crashWords = crashLoopWords{
 	loop:     "are in a crash loop",
 	pastLoop: "were in a crash loop",
 	fail:     "crash",
@@ -199,7 +199,7 @@ var crashWords = loopWords{
 	reasons:  "Either a bad record crashes them, or they can't start.",
 }
 
-var crashOrBlockWords = loopWords{
+var crashOrBlockWords = crashLoopWords{
 	loop:     "crash or block, again and again",
 	pastLoop: "crashed or blocked, again and again",
 	fail:     "crash or block",

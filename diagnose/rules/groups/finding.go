@@ -59,26 +59,26 @@ func (s *groupHistory) judgeCause(class diagnose.Class) diagnose.Outcome {
 
 // explainExcludedCause says why a class is excluded for all losses, by the example of the most severe one.
 func (s *groupHistory) explainExcludedCause(class diagnose.Class) string {
-	gravest, mixed := s.findGravestLoss()
-	reason := gravest.decision.assessmentOf(class)
+	mostSevere, mixed := s.findMostSevereLoss()
+	reason := mostSevere.decision.assessmentOf(class)
 
 	// A static member never leaves at a poll timeout, so only the class for static members says anything about its polls.
-	if class == diagnose.PollInterval && gravest.isStatic() {
-		if static := gravest.decision.assessmentOf(diagnose.PollIntervalStatic); static.fit == excluded {
+	if class == diagnose.PollInterval && mostSevere.isStatic() {
+		if static := mostSevere.decision.assessmentOf(diagnose.PollIntervalStatic); static.fit == excluded {
 			reason = static
 		}
 	}
 
-	because := gravest.explainAssessment(reason)
+	because := mostSevere.explainAssessment(reason)
 	if mixed {
-		return "at " + say.Clock(gravest.droppedBy) + ", " + because
+		return "at " + say.Clock(mostSevere.droppedBy) + ", " + because
 	}
 
 	return because
 }
 
-// findGravestLoss returns the last loss of the most severe class, and whether there are losses of other classes.
-func (s *groupHistory) findGravestLoss() (gravest *loss, mixed bool) {
+// findMostSevereLoss returns the last loss of the most severe class, and whether there are losses of other classes.
+func (s *groupHistory) findMostSevereLoss() (mostSevere *loss, mixed bool) {
 	highestSeverity := -1
 	for _, l := range s.losses {
 		if !l.decision.is(s.losses[0].decision.class()) {
@@ -87,12 +87,12 @@ func (s *groupHistory) findGravestLoss() (gravest *loss, mixed bool) {
 
 		entry, _ := diagnose.Lookup(l.decision.class())
 		if entry.Severity >= highestSeverity {
-			gravest = l
+			mostSevere = l
 			highestSeverity = entry.Severity
 		}
 	}
 
-	return gravest, mixed
+	return mostSevere, mixed
 }
 
 // judgeWithoutLosses excludes a cause only if a loss would have been seen.
@@ -152,7 +152,7 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 
 	if w.returns && l.awaitsRejoin() && evictionLoop.period == 0 {
 		outcome.Provisional = true
-		outcome.NextLookSeconds = l.secondsToNextLook()
+		outcome.NextLookSeconds = l.secondsToNextCheck()
 	}
 
 	// The rest writes the card.
@@ -234,8 +234,8 @@ func (lost lossScope) listAlternatives() []diagnose.Alternative {
 	return alternatives
 }
 
-// secondsToNextLook is the time until the member has been gone for two session timeouts, between 15 s and 2 min.
-func (l *loss) secondsToNextLook() int {
+// secondsToNextCheck is the time until the member has been gone for two session timeouts, between 15 s and 2 min.
+func (l *loss) secondsToNextCheck() int {
 	left := 2*l.sessionTimeout() - l.timeSinceDrop()
 	return int(min(max(left.Seconds()+1, 15), 120))
 }

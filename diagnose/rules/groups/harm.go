@@ -18,7 +18,7 @@ func (l *loss) didNoHarm() bool {
 
 	delayedNothing := l.keptRecordsWaiting() == diagnose.No && !l.heldUpOthers()
 
-	return delayedNothing || l.endedRun() || l.wasRetired()
+	return delayedNothing || l.endedWithJobRun() || l.wasStoppedWithoutLeave()
 }
 
 // showsEviction reports whether anything suggests that the member's process didn't just finish.
@@ -41,9 +41,9 @@ func (l *loss) returnedUnderItsID() bool { return l.rejoin != nil && l.rejoin.sa
 // deployStartUp is how long before or after a member's end its successor may start.
 const deployStartUp = time.Minute
 
-// wasRetired reports whether the member went in a deploy or a scale-down that sends no LeaveGroup. A process that crashes
+// wasStoppedWithoutLeave reports whether the member went in a deploy or a scale-down that sends no LeaveGroup. A process that crashes
 // or freezes comes back on the same host instead.
-func (l *loss) wasRetired() bool {
+func (l *loss) wasStoppedWithoutLeave() bool {
 	// A group leader that is stopped assigns nothing either, and so looks like a sick one.
 	mayBeStoppedLeader := l.decision.is(diagnose.SickLeader) && l.mayBeCausedBy(diagnose.ProcessGone) && l.successor != ""
 	isUndecided := l.decision.lossCause == nil
@@ -60,7 +60,7 @@ func (l *loss) wasRetired() bool {
 		return false
 	}
 
-	return l.wasReplacedElsewhere() || l.wasSurplus()
+	return l.wasReplacedElsewhere() || l.undidScaleUp()
 }
 
 // wasReplacedElsewhere reports whether a member that had run for a while was soon followed from a host that is new to the
@@ -99,9 +99,9 @@ func (l *loss) wentInDeploy() bool {
 	return !l.rejoinedFromSameHost() && l.wasReplacedElsewhere()
 }
 
-// wasSurplus reports whether the loss only undid a scale-up: the member had joined from a new host, and without it the
+// undidScaleUp reports whether the loss only undid a scale-up: the member had joined from a new host, and without it the
 // group is no smaller than before that scale-up.
-func (l *loss) wasSurplus() bool {
+func (l *loss) undidScaleUp() bool {
 	listings := l.history.listings
 	first := l.findFirstListing()
 	if first <= 0 || l.dropListing < 0 {
@@ -189,8 +189,8 @@ func (s *groupHistory) findRole() timeline.Role {
 	return timeline.Of(s.facts, s.group).FindRole(unread)
 }
 
-// endedRun reports whether the member went with the end of one of a job's runs.
-func (l *loss) endedRun() bool {
+// endedWithJobRun reports whether the member went with the end of one of a job's runs.
+func (l *loss) endedWithJobRun() bool {
 	past := l.history
 
 	// A short pause between runs may be a consumer that keeps failing.

@@ -20,7 +20,7 @@ func (l *loss) logsKill() bool {
 		return false
 	}
 
-	ownNames := nameParts(l.member.ID + " " + l.member.ClientID + " " + l.member.InstanceID + " " + l.history.group.ID)
+	ownNames := splitDistinctiveWords(l.member.ID + " " + l.member.ClientID + " " + l.member.InstanceID + " " + l.history.group.ID)
 	isOwnName := func(name string) bool { return slices.Contains(ownNames, name) }
 
 	isShortlyBefore := func(at time.Time) bool {
@@ -32,7 +32,7 @@ func (l *loss) logsKill() bool {
 			return false
 		}
 
-		names := nameParts(line.Member + " " + line.Client + " " + line.Instance)
+		names := splitDistinctiveWords(line.Member + " " + line.Client + " " + line.Instance)
 		if len(names) == 0 {
 			return len(l.text.S.Groups) <= 1
 		}
@@ -43,9 +43,9 @@ func (l *loss) logsKill() bool {
 	return linesAboutIt.Has(diagnose.LogProcessKilled)
 }
 
-// nameParts are the parts of names that may tell processes apart: words of three
+// splitDistinctiveWords are the parts of names that may tell processes apart: words of three
 // letters and more, without those that every consumer's name has.
-func nameParts(names string) []string {
+func splitDistinctiveWords(names string) []string {
 	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 	words := strings.FieldsFunc(strings.ToLower(names), isSeparator)
 

@@ -76,8 +76,8 @@ func (l *loss) mayHaveWritten(line diagnose.LogFinding) bool {
 	return !l.droppedAfter.After(latestDrop)
 }
 
-// measureDistance returns how long before or after the member's last session a line was written; 0 within it.
-func (l *loss) measureDistance(line diagnose.LogFinding) time.Duration {
+// distanceFromLastSession returns how long before or after the member's last session a line was written; 0 within it.
+func (l *loss) distanceFromLastSession(line diagnose.LogFinding) time.Duration {
 	sessionBegan := l.droppedAfter.Add(-l.sessionTimeout())
 
 	return max(0, sessionBegan.Sub(line.Last), line.First.Sub(l.droppedBy))
@@ -87,8 +87,8 @@ func (l *loss) measureDistance(line diagnose.LogFinding) time.Duration {
 // consumers all have the same client id. Clocks may differ by a minute, but a line from within one member's last session
 // shows that they don't.
 func (l *loss) fitsTimeBetter(other *loss, line diagnose.LogFinding) bool {
-	distance := l.measureDistance(line)
-	otherDistance := other.measureDistance(line)
+	distance := l.distanceFromLastSession(line)
+	otherDistance := other.distanceFromLastSession(line)
 
 	if distance == 0 {
 		return otherDistance > defaultHeartbeat

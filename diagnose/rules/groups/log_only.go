@@ -26,7 +26,7 @@ func Losses(s *text.Log, id string) []*loss {
 	// A line belongs to the first loss that has no line about another member.
 	var losses []*loss
 	for _, line := range groupLines.Only(text.LossKinds...) {
-		namesOtherMember := func(other int) bool { return nameDifferentMembers(s.All[line], s.All[other]) }
+		namesOtherMember := func(other int) bool { return areAboutDifferentMembers(s.All[line], s.All[other]) }
 		fitsLine := func(l *loss) bool { return !slices.ContainsFunc(l.logLines, namesOtherMember) }
 
 		i := slices.IndexFunc(losses, fitsLine)
@@ -103,9 +103,9 @@ func LostInLog(losses []*loss, subject string) []diagnose.Finding {
 	return []diagnose.Finding{diagnose.NewFinding(diagnose.Undecided, outcome, nil)}
 }
 
-// nameDifferentMembers reports whether two log lines are about different members. A classic member id begins
+// areAboutDifferentMembers reports whether two log lines are about different members. A classic member id begins
 // with the client id; a KIP-848 id has 22 characters and doesn't.
-func nameDifferentMembers(a, b diagnose.LogFinding) bool {
+func areAboutDifferentMembers(a, b diagnose.LogFinding) bool {
 	const kip848IDLength = 22
 
 	switch {
@@ -142,7 +142,7 @@ func (l *loss) addRepeatedClientLines() {
 
 	for _, i := range l.text.Only(text.LossKinds...) {
 		line := l.text.S.All[i]
-		isFromItsClient := line.By != "broker" && line.Member == "" && !nameDifferentMembers(line, brokerLine)
+		isFromItsClient := line.By != "broker" && line.Member == "" && !areAboutDifferentMembers(line, brokerLine)
 		repeatsThen := line.Count > 1 && loggedAt.After(line.First) && loggedAt.Before(line.Last.Add(longestUsualSession))
 
 		if isFromItsClient && repeatsThen && !slices.Contains(l.logLines, i) {
@@ -203,7 +203,7 @@ func (l *loss) readLogLines() {
 		l.coordinator = coordinatorView{healthy: diagnose.No, why: "a broker had just taken the group over"}
 	}
 
-	if groups := countGroupsHitAt(l.text.S, l.droppedBy); groups >= togetherGroups {
+	if groups := countGroupsHitAt(l.text.S, l.droppedBy); groups >= minGroupsHitTogether {
 		why := fmt.Sprintf("%d groups lost members at the same time", groups)
 		l.coordinator = coordinatorView{healthy: diagnose.No, sure: true, why: why}
 	}
@@ -238,9 +238,9 @@ func (l *loss) followedCoordinatorMove() bool {
 	return l.text.Where(l.wasLoggedInLastSession).Has(diagnose.LogGroupLoaded)
 }
 
-// togetherGroups is the number of groups that lose members at the same time for which no
+// minGroupsHitTogether is the number of groups that lose members at the same time for which no
 // single client or host is to blame.
-const togetherGroups = 3
+const minGroupsHitTogether = 3
 
 // countGroupsHitAt is how many groups lost members within a second of a moment.
 func countGroupsHitAt(log *text.Log, at time.Time) int {

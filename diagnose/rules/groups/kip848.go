@@ -14,9 +14,9 @@ import (
 //   - They say how far a member had taken up its assignment.
 //   - They don't say why a member went. A leave and a fence look alike, except for a static member's temporary leave.
 
-// sameFence is how far apart losses may be to count as one moment. The members of a KIP-848 group are fenced one by
+// simultaneousFenceSpan is how far apart losses may be to count as one moment. The members of a KIP-848 group are fenced one by
 // one (measured: all of a group within 1–2 ms).
-const sameFence = 100 * time.Millisecond
+const simultaneousFenceSpan = 100 * time.Millisecond
 
 // mergeSimultaneousLosses recounts together and survivors for a KIP-848 group, which writes one record for each
 // member that it fences at the same moment.
@@ -28,7 +28,7 @@ func (s *groupHistory) mergeSimultaneousLosses() {
 
 		gone := map[string]bool{}
 		for _, other := range s.losses {
-			if other.record >= 0 && other.droppedBy.Sub(l.droppedBy).Abs() <= sameFence {
+			if other.record >= 0 && other.droppedBy.Sub(l.droppedBy).Abs() <= simultaneousFenceSpan {
 				gone[other.member.ID] = true
 			}
 		}
