@@ -78,11 +78,9 @@ func judgeCoordinators(f *Membership) []diagnose.Outcome {
 		outcome.Subject = facts.OfGroup(group.ID)
 
 		freeze := past.judgeFreezeWithoutLoss()
-		switch {
-		case freeze.Answer == diagnose.Yes:
-			outcome = freeze
-		case freeze.Answer == diagnose.Unknown && outcome.Answer == diagnose.No && len(past.losses) == 0:
-			freeze.Subject = outcome.Subject
+		nothingElseShows := outcome.Answer == diagnose.No && len(past.losses) == 0
+
+		if freeze.Answer == diagnose.Yes || (freeze.Answer == diagnose.Unknown && nothingElseShows) {
 			outcome = freeze
 		}
 
