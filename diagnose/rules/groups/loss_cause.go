@@ -7,47 +7,54 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
 
-// lossCause is a class of lost members: one way to lose one. Each stands in its own file.
+// lossCause is one way to lose a member, and the class of finding for it. Each has a file of its own.
 type lossCause struct {
-	// Rule has its class, needs, source and facts. Its conditions are the clues.
+	// Rule has the class, needs, source and facts. It lists no conditions: those are the clues.
 	diagnose.Rule
 	// timer is the one that runs out for this cause.
 	timer timer
-	// judge answers about all groups in scope; nil = each for its own losses.
+	// judge answers about all groups in scope. If it is nil, each group is judged by its own losses.
 	judge func(f *Membership) []diagnose.Outcome
-	// covers is that of [facts.Rule].
+	// covers becomes the Covers of its [facts.Rule].
 	covers func(f *facts.Facts, cause, symptom diagnose.Finding) bool
-	// silent says that the old member id is never used after this cause, so an unread error counter is no gap.
+
+	// silent says that the old member id is never used after this cause. An error counter that wasn't read is
+	// then no missing evidence.
 	silent bool
 	// rare says that the cause is excluded unless a clue points to it.
 	rare bool
-	// usual says that the cause comes first when no clue fits any.
+	// usual says that the cause comes first when no clue fits any cause.
 	usual bool
 	// defaultReason says why the cause is possible, or excluded if it is rare, when no clue is about it.
 	defaultReason string
+
 	// cause ends the sentence "orders lost a consumer: …"; n is how many were lost alike.
 	cause func(l *loss, n int) clause
-	// describeWait says who had to wait for it, and for how long, where somebody had to.
-	// takeover continues that sentence where others have its partitions now.
+	// describeWait says who had to wait for the member, and for how long. It is nil if this cause makes nobody
+	// wait. takeover continues that sentence if others have the member's partitions now.
 	describeWait func(l *loss) (wait, takeover string)
-	// describeCheck says where one can read that it was this and nothing else.
+	// describeCheck says where one can read that it was this cause and no other.
 	describeCheck func(l *loss) string
-	// ownFacts are the facts that only this class provides, cites what it rests on besides
-	// what every loss cites, and missing what would make it certain.
+	// ownFacts returns the facts that only this class provides.
 	ownFacts func(l *loss) []diagnose.Fact
-	cites    func(l *loss) []diagnose.Citation
-	missing  func(l *loss) []string
-	// lookAlike names the other cause that leaves the very same traces of this loss, if there is one.
+	// cites returns what this class rests on, besides what every loss cites.
+	cites func(l *loss) []diagnose.Citation
+	// missing returns the evidence that would make this class certain.
+	missing func(l *loss) []string
+	// lookAlike names another cause that leaves the very same traces of this loss, if there is one.
 	lookAlike func(l *loss) string
+
 	// returns says that the member usually rejoins by itself, so the finding is provisional while it is gone.
 	returns bool
-	// recurs says that the process survives, so that it can be evicted again (see loop). byBatch says that the
-	// records cause it, so their next owner is evicted too.
-	recurs, byBatch bool
+	// recurs says that the process survives, so that it can be evicted again (see loop).
+	recurs bool
+	// byBatch says that the records cause the eviction, so their next owner is evicted too.
+	byBatch bool
 	// restarts says that the process ends, so that only its successors can repeat the loss.
 	restarts bool
+
 	// finish replaces writeCard for a cause whose losses only mean something together.
-	finish func(o diagnose.Outcome, decided []*loss) diagnose.Outcome
+	finish func(outcome diagnose.Outcome, decided []*loss) diagnose.Outcome
 }
 
 // timer is what ends a membership. Kafka often shows which one ran out, and mostly not why.
@@ -63,20 +70,21 @@ const (
 
 // completeRule returns the class's rule, with the defaults that most causes share.
 func (w *lossCause) completeRule() diagnose.Rule {
-	r := w.Rule
-	if r.Needs == nil {
-		r.Needs = []diagnose.Need{diagnose.NeedOffsets}
+	rule := w.Rule
+
+	if rule.Needs == nil {
+		rule.Needs = []diagnose.Need{diagnose.NeedOffsets}
+	}
+	if rule.Explains == nil {
+		rule.Explains = []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup}
+	}
+	if rule.Provides == nil {
+		rule.Provides = lossSpecs()
 	}
 
-	if r.Explains == nil {
-		r.Explains = []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup}
-	}
-	if r.Provides == nil {
-		r.Provides = lossSpecs()
-	}
+	rule.Corroboration = append(slices.Clone(rule.Corroboration), "membership before the window is known")
 
-	r.Corroboration = append(slices.Clone(r.Corroboration), "membership before the window is known")
-	return r
+	return rule
 }
 
 // fit says how well a class explains one loss.
@@ -115,7 +123,8 @@ type decision struct {
 	alternatives []assessment
 	// isStated says that a log names that class in so many words, and leaves no other.
 	isStated bool
-	// contested says that the first alternative might win, if other groups didn't hide what a counter says.
+	// contested says that the first alternative might win on a counter of the coordinator, which can't be
+	// attributed because other groups raise it too.
 	contested bool
 	// contradiction is set where a log states a class that a measurement excludes.
 	contradiction contradiction
@@ -144,16 +153,20 @@ func (d decision) assessmentOf(c diagnose.Class) assessment {
 
 // family is the family of the class in the catalogue.
 func (w *lossCause) family() diagnose.Family {
-	e, _ := diagnose.Lookup(w.Class)
-	return e.Family
+	entry, _ := diagnose.Lookup(w.Class)
+	return entry.Family
 }
 
 // noHeartbeats are the causes for which a session runs out.
 var noHeartbeats = []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone}
 
 // mayBeCausedBy reports whether a class is the decided cause or one of its alternatives.
-func (l *loss) mayBeCausedBy(c diagnose.Class) bool {
-	return l.decision.is(c) || slices.ContainsFunc(l.decision.alternatives, func(v assessment) bool { return v.Class == c })
+func (l *loss) mayBeCausedBy(class diagnose.Class) bool {
+	if l.decision.is(class) {
+		return true
+	}
+
+	return slices.ContainsFunc(l.decision.alternatives, func(a assessment) bool { return a.Class == class })
 }
 
 // wasReplaced reports whether the loss was decided as a replaced process, and its successor was seen.

@@ -11,25 +11,27 @@ import (
 )
 
 // NoteRebalances adds to a finding about a group that has stalled or is behind how often it rebalanced meanwhile.
-// Findings about members count for themselves.
+// Findings about members are left alone: they have their own counts.
 func (f *Membership) NoteRebalances(g *diagnose.Group, c *diagnose.Finding) {
 	signs := f.HealthOf(c.Subject).Signs
-	i := slices.IndexFunc(signs, func(s diagnose.Sign) bool {
-		return s.State == diagnose.Unwell && (s.Kind == diagnose.SignStalled || s.Kind == diagnose.SignBehind)
+	i := slices.IndexFunc(signs, func(sign diagnose.Sign) bool {
+		return sign.State == diagnose.Unwell && (sign.Kind == diagnose.SignStalled || sign.Kind == diagnose.SignBehind)
 	})
-
 	if i < 0 || !isAboutProgress(c.Class) || f.History(g) == nil {
 		return
 	}
 
-	began := cmp.Or(signs[i].Since, f.At().Add(-timeline.Of(f.Facts, g).MeasureWait()))
-	x := f.History(g).countRebalancesSince(facts.Latest(began, f.From()))
-	if x.n < f.Limits.StormRebalances {
+	wait := timeline.Of(f.Facts, g).MeasureWait()
+	began := cmp.Or(signs[i].Since, f.At().Add(-wait))
+
+	rebalances := f.History(g).countRebalancesSince(facts.Latest(began, f.From()))
+	if rebalances.n < f.Limits.StormRebalances {
 		return
 	}
 
-	c.Summary += " It has rebalanced " + say.Count(x.n) + " times since " + say.Clock(x.from) + "."
-	c.Citations, c.Facts = append(c.Citations, x.cite), append(c.Facts, diagnose.FactCount("rebalances", float64(x.n)))
+	c.Summary += " It has rebalanced " + say.Count(rebalances.n) + " times since " + say.Clock(rebalances.from) + "."
+	c.Citations = append(c.Citations, rebalances.cite)
+	c.Facts = append(c.Facts, diagnose.FactCount("rebalances", float64(rebalances.n)))
 }
 
 // isAboutProgress reports whether a class tells of a group's offsets rather than its members.
@@ -43,5 +45,11 @@ func RebalanceFacts(c diagnose.Class) []diagnose.FactSpec {
 	if !isAboutProgress(c) {
 		return nil
 	}
-	return []diagnose.FactSpec{{Name: "rebalances", Unit: diagnose.UnitCount, Meaning: "rebalances since the group stalled or fell behind, if there were many", Optional: true}}
+
+	return []diagnose.FactSpec{{
+		Name:     "rebalances",
+		Unit:     diagnose.UnitCount,
+		Meaning:  "rebalances since the group stalled or fell behind, if there were many",
+		Optional: true,
+	}}
 }

@@ -13,19 +13,25 @@ import (
 
 // backdateSession gives a lost KIP-848 member the session timeout that it had then, or none where that can't be known.
 func (l *loss) backdateSession() {
-	s := l.history
-	if s.isClassic() || l.protocol() == "classic" {
+	past := l.history
+	if past.isClassic() || l.protocol() == "classic" {
 		return
 	}
 
 	today := l.member.SessionTimeoutMS
-	own := s.group.Settings[groupSessionKey]
-	switch change, found := s.findSessionChange(l.droppedBy); {
-	case found && (change.From.After(l.droppedBy) || !l.matchesSession()): // a change is dated only to a span
-		own.Value = change.Before
-		l.member.SessionTimeoutMS = cmp.Or(timeoutSetting(own), s.coordinatorSetting(groupSessionKey))
-	case own.Origin == "GROUP_CONFIG" && !s.wereSettingsWatched(l.droppedBy) && l.fellSilentForNoTimer():
-		if l.member.SessionTimeoutMS = s.coordinatorSetting(groupSessionKey); !l.matchesSession() {
+	setting := past.group.Settings[groupSessionKey]
+	change, found := past.findSessionChange(l.droppedBy)
+
+	switch {
+	// A change is dated only to a span. If the drop lies in it, a silence that doesn't match today's value decides.
+	case found && (change.From.After(l.droppedBy) || !l.matchesSession()):
+		setting.Value = change.Before
+		l.member.SessionTimeoutMS = cmp.Or(timeoutSetting(setting), past.coordinatorSetting(groupSessionKey))
+
+	// The group's own value may have been set unseen since. The coordinator's counts if the silence matches it.
+	case setting.Origin == "GROUP_CONFIG" && !past.wereSettingsWatched(l.droppedBy) && l.droppedBeforeAnyTimeout():
+		l.member.SessionTimeoutMS = past.coordinatorSetting(groupSessionKey)
+		if !l.matchesSession() {
 			l.member.SessionTimeoutMS = 0
 		}
 	}
@@ -33,29 +39,39 @@ func (l *loss) backdateSession() {
 	l.sessionChanged = l.member.SessionTimeoutMS != today
 }
 
-// fellSilentForNoTimer reports whether the member stopped committing, and was out before any of its timeouts had passed.
-func (l *loss) fellSilentForNoTimer() bool {
+// droppedBeforeAnyTimeout reports whether the member stopped committing, and was dropped before any of its timeouts
+// had passed.
+func (l *loss) droppedBeforeAnyTimeout() bool {
 	return l.missedCommits() && l.leftRightAfterCommit() && l.tooSoonForPollLimit()
 }
 
 // findSessionChange returns the first change of the group's own session timeout that may have come after a moment.
 func (s *groupHistory) findSessionChange(after time.Time) (diagnose.Change, bool) {
-	if changes := s.facts.Evidence.Changes; changes != nil {
-		for _, c := range changes.List {
-			if c.Aspect == diagnose.AspectGroupSettings && c.Of.Name == s.group.ID && c.Key == groupSessionKey && c.To.After(after) {
-				return c, true
-			}
+	changes := s.facts.Evidence.Changes
+	if changes == nil {
+		return diagnose.Change{}, false
+	}
+
+	for _, change := range changes.List {
+		isOwnSetting := change.Aspect == diagnose.AspectGroupSettings && change.Of.Name == s.group.ID
+		if isOwnSetting && change.Key == groupSessionKey && change.To.After(after) {
+			return change, true
 		}
 	}
 
 	return diagnose.Change{}, false
 }
 
-// wereSettingsWatched reports whether the journal would have every change of the group's settings since a moment.
+// wereSettingsWatched reports whether the change log would have every change of the group's settings since a moment.
 func (s *groupHistory) wereSettingsWatched(since time.Time) bool {
-	e := s.facts.Evidence
-	// Only the target's settings are compared anew for a diagnosis.
-	return e.Changes != nil && e.Target.Group == s.group.ID && slices.ContainsFunc(e.Changes.Compared, func(c diagnose.Comparison) bool {
+	evidence := s.facts.Evidence
+
+	// A diagnosis compares the settings of its target only.
+	if evidence.Changes == nil || evidence.Target.Group != s.group.ID {
+		return false
+	}
+
+	return slices.ContainsFunc(evidence.Changes.Compared, func(c diagnose.Comparison) bool {
 		return c.Aspect == diagnose.AspectGroupSettings && c.OK() && c.Since.Before(since)
 	})
 }

@@ -8,27 +8,31 @@ import (
 )
 
 var (
-	// placeholder matches a name in braces, bracket the parentheses around such names.
+	// placeholder matches a name in braces, such as "{session}".
 	placeholder = regexp.MustCompile(`\{(\w+)\}`)
-	bracket     = regexp.MustCompile(` \([^()]*\{[^()]*\)`)
+	// bracket matches parentheses that hold placeholders, with the space before them.
+	bracket = regexp.MustCompile(` \([^()]*\{[^()]*\)`)
 )
 
 // fillPlaceholders replaces each {name} in a sentence with this loss's value. It drops the parentheses around a
 // value that is unknown.
-func (l *loss) fillPlaceholders(says string) string {
-	return bracket.ReplaceAllStringFunc(says, func(s string) string {
-		known := true
-		s = placeholder.ReplaceAllStringFunc(s, func(name string) string {
-			v := l.formatPlaceholder(name[1 : len(name)-1])
-			known = known && v != ""
-			return v
+func (l *loss) fillPlaceholders(sentence string) string {
+	return bracket.ReplaceAllStringFunc(sentence, func(bracketed string) string {
+		allKnown := true
+		filled := placeholder.ReplaceAllStringFunc(bracketed, func(braced string) string {
+			value := l.formatPlaceholder(braced[1 : len(braced)-1])
+			if value == "" {
+				allKnown = false
+			}
+
+			return value
 		})
 
-		if !known {
+		if !allKnown {
 			return ""
 		}
 
-		return s
+		return filled
 	})
 }
 
@@ -83,9 +87,9 @@ func (l *loss) explainAssessment(v assessment) string { return l.fillPlaceholder
 
 // listAlternatives returns the other classes that the clues leave open, each with its reason.
 func (l *loss) listAlternatives() []diagnose.Alternative {
-	out := []diagnose.Alternative{}
-	for _, v := range l.decision.alternatives {
-		out = append(out, diagnose.Alternative{Class: v.Class, Because: l.explainAssessment(v)})
+	alternatives := []diagnose.Alternative{}
+	for _, other := range l.decision.alternatives {
+		alternatives = append(alternatives, diagnose.Alternative{Class: other.Class, Because: l.explainAssessment(other)})
 	}
-	return out
+	return alternatives
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
-// Kafka doesn't see a poll, and a commit is none: any client may commit in the middle of a batch, by hand or on a timer.
-// This file tells when a member must have polled, and when it may have been inside one batch.
+// Kafka doesn't see a poll, and a commit doesn't prove one: any client may commit in the middle of a batch, by hand
+// or on a timer. This file tells when a member must have polled, and when it may have been inside one batch.
 
 // pollTimeouts are the classes whose timer is max.poll.interval.ms.
 var pollTimeouts = []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic}
@@ -42,15 +42,18 @@ func (l *loss) mayHaveOtherPollLimit() bool {
 // wasYoungerThanPollLimit reports whether the member went less than max.poll.interval.ms after it had joined.
 func (l *loss) wasYoungerThanPollLimit() bool {
 	limit := l.declaredPollLimit()
-
 	joined := l.findLastJoin()
 
 	return limit > 0 && !joined.IsZero() && l.droppedBy.Sub(joined) < limit-joinDuration
 }
 
-// returnedWithoutPollTimeout reports whether the very process came back, and measurements exclude that it polled late.
+// returnedWithoutPollTimeout reports whether the same process came back, and measurements exclude that it polled late.
 func (l *loss) returnedWithoutPollTimeout() bool {
-	return l.returnedUnderItsID() && (l.lacksPollLimit() || l.wasYoungerThanPollLimit() || l.fetchedWithinPollLimit())
+	if !l.returnedUnderItsID() {
+		return false
+	}
+
+	return l.lacksPollLimit() || l.wasYoungerThanPollLimit() || l.fetchedWithinPollLimit()
 }
 
 // findLastJoin returns when the member joined last. A KIP-848 member keeps its id through an eviction.
@@ -95,7 +98,10 @@ func (l *loss) tooSoonAfterCommitForPollLimit() bool {
 // max.poll.interval.ms without a commit. With so short a limit, a poll timeout comes as soon as a close would.
 func (l *loss) outlastedShortPollLimit() bool {
 	limit := l.declaredPollLimit()
-	if limit == 0 || !l.leftRightAfterCommit() || l.sentNoLeave() || l.wentInDeploy() {
+	if limit == 0 || !l.leftRightAfterCommit() {
+		return false
+	}
+	if l.sentNoLeave() || l.wentInDeploy() {
 		return false
 	}
 
@@ -111,7 +117,12 @@ func (l *loss) outlastedShortPollLimit() bool {
 // its last max.poll.interval.ms it worked on records that were there before, and finished fewer than a batch has.
 func (l *loss) mayHaveCommittedInBatch() bool {
 	limit := l.declaredPollLimit()
-	if limit == 0 || !l.tooSoonAfterCommitForPollLimit() || l.wasYoungerThanPollLimit() || l.fetchedWithinPollLimit() {
+	if limit == 0 || !l.tooSoonAfterCommitForPollLimit() {
+		return false
+	}
+
+	polledInTime := l.wasYoungerThanPollLimit() || l.fetchedWithinPollLimit()
+	if polledInTime {
 		return false
 	}
 
@@ -133,18 +144,18 @@ func (l *loss) ranOutWhileCommitting() bool {
 		return false
 	}
 
-	polled := l.findLastPollSpan()
-	if polled.Length() > l.declaredPollLimit()/2 { // any moment would fit
+	lastPoll := l.findLastPollSpan()
+	if lastPoll.Length() > l.declaredPollLimit()/2 { // any moment would fit
 		return false
 	}
 
-	if polled.Holds(l.assignedAt()) {
+	if lastPoll.Holds(l.assignedAt()) {
 		return true
 	}
 
-	// Until it polled, it read all of its partitions. Each one's commit comes a moment earlier.
+	// Until its last poll it read all of its partitions, so one that the batch left out last moved a moment before.
 	moves := timeline.Of(l.history.facts, l.history.group).ListLastMoves(l.member.Partitions, l.droppedBy)
-	lastServed := timeline.Span{From: polled.From.Add(-defaultHeartbeat), To: polled.To}
+	lastServed := timeline.Span{From: lastPoll.From.Add(-defaultHeartbeat), To: lastPoll.To}
 
 	if len(moves) > 0 && lastServed.Holds(slices.MinFunc(moves, time.Time.Compare)) {
 		return true
@@ -154,7 +165,7 @@ func (l *loss) ranOutWhileCommitting() bool {
 	const rarity = 5
 	commits := l.listCommitTimes(l.member.ID)
 
-	return slices.ContainsFunc(commits, polled.Holds) && l.history.usualCommit >= rarity*polled.Length()
+	return slices.ContainsFunc(commits, lastPoll.Holds) && l.history.usualCommit >= rarity*lastPoll.Length()
 }
 
 // keepsLeavingInBatch reports whether the same client went twice in a row from what can be a long batch, and came back

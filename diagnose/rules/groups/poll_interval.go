@@ -22,13 +22,17 @@ var pollInterval = lossCause{
 		Provides: batchSpecs(),
 		Source:   "KIP-62; Java ConsumerCoordinator.maybeLeaveGroup; measured: drop 14.0 s after the last commit for 12 s (2.0 s of it the others' rejoin), no error 25 on classic groups",
 	},
-	timer: pollTimer,
-	usual: true, returns: true, recurs: true, byBatch: true, defaultReason: "how long it hadn't polled isn't visible",
+	timer:         pollTimer,
+	usual:         true,
+	returns:       true,
+	recurs:        true,
+	byBatch:       true,
+	defaultReason: "how long it hadn't polled isn't visible",
 	cause:         describeSlowBatch,
 	describeCheck: describePollCheck,
 	lookAlike: func(l *loss) string {
 		switch {
-		case l.expiredAtRebalanceTimeout() && l.mayBeCausedBy(diagnose.JoinSyncRace) && !l.history.hasCommittingVictim():
+		case l.expiredAtRebalanceTimeout() && l.mayBeCausedBy(diagnose.JoinSyncRace) && !l.history.hasPollTimeoutAfterCommit():
 			return "a member that never finished joining"
 		case l.outlastedBatchUnderKIP848() && l.rejoin == nil && l.mayBeCausedBy(diagnose.ProcessGone):
 			return "a slow consumer that died"
@@ -37,19 +41,21 @@ var pollInterval = lossCause{
 		return ""
 	},
 	missing: func(l *loss) []string {
-		out := noteLeaveUnknown(l)
-		if lib, _ := l.findLibrary(); lib == "" && l.rebalanceTimeout() == defaultRebalance && l.exceededPollLimit() != diagnose.Yes {
-			out = append(out, "whether its client has a max.poll.interval.ms at all: 60 s is also the fixed rebalance timeout of franz-go, Sarama and Connect")
+		missing := noteLeaveUnknown(l)
+		library, _ := l.findLibrary()
+
+		if library == "" && l.rebalanceTimeout() == defaultRebalance && l.exceededPollLimit() != diagnose.Yes {
+			missing = append(missing, "whether its client has a max.poll.interval.ms at all: 60 s is also the fixed rebalance timeout of franz-go, Sarama and Connect")
+		}
+		if library == "" && l.silence.known && l.silence.longest < l.rebalanceTimeout()-pollSlack {
+			missing = append(missing, "its client library: only librdkafka commits after its last poll")
 		}
 
-		if lib, _ := l.findLibrary(); lib == "" && l.silence.known && l.silence.longest < l.rebalanceTimeout()-pollSlack {
-			out = append(out, "its client library: only librdkafka commits after its last poll")
-		}
-
-		return append(out, noteRejoinUnknown(l)...)
+		return append(missing, noteRejoinUnknown(l)...)
 	},
 }
 
+// batchSpecs are the facts of a cause that evicts for a slow batch.
 func batchSpecs() []diagnose.FactSpec {
 	return append(lossSpecs(),
 		diagnose.FactSpec{Name: "batches", Unit: diagnose.UnitText, Optional: true,
@@ -65,15 +71,15 @@ func batchSpecs() []diagnose.FactSpec {
 
 // batchFacts are the values that batchSpecs adds.
 func (p loop) batchFacts() []diagnose.Fact {
-	var v facts.Values
+	var values facts.Values
 	backlog := p.findBacklog()
 	switch {
 	case p.batchesFinish():
-		v.Text("batches", string(diagnose.BatchesFinishing))
+		values.Text("batches", string(diagnose.BatchesFinishing))
 	case backlog == diagnose.Yes:
-		v.Text("batches", string(diagnose.BatchesFull))
+		values.Text("batches", string(diagnose.BatchesFull))
 	case backlog == diagnose.No:
-		v.Text("batches", string(diagnose.BatchesSmall))
+		values.Text("batches", string(diagnose.BatchesSmall))
 	}
 
 	var slowest time.Duration
@@ -94,25 +100,25 @@ func (p loop) batchFacts() []diagnose.Fact {
 		slowest = p.lastLoss().pollLimit() * 5 / 4
 	}
 	if slowest > 0 {
-		v.Seconds("slowest_batch_seconds", slowest)
+		values.Seconds("slowest_batch_seconds", slowest)
 	}
 	if backlog == diagnose.Yes && len(backlogs) > 0 { // the backlog grows with each eviction, and already the least was too much
-		v.Count("backlog_records", int(slices.Min(backlogs)))
+		values.Count("backlog_records", int(slices.Min(backlogs)))
 	}
 
 	if len(p.losses) > 0 && p.lastLoss().pollLimit() > 0 {
-		v.Time("polled_at", p.lastLoss().polledAt())
+		values.Time("polled_at", p.lastLoss().polledAt())
 	}
 
 	if owner, found := p.findNextOwner(); found && !owner.isNew {
-		v.Text("next_owner", p.lastLoss().nameNextOwner(owner.RecordMember))
-		v.Text("next_owner_host", hostOf(owner.RecordMember))
+		values.Text("next_owner", p.lastLoss().nameNextOwner(owner.RecordMember))
+		values.Text("next_owner_host", hostOf(owner.RecordMember))
 	}
 
-	return v
+	return values
 }
 
-// polledAt is one poll limit before it fell silent.
+// polledAt estimates the member's last poll: one max.poll.interval.ms before it left, or stopped its heartbeats.
 func (l *loss) polledAt() time.Time {
 	if l.isStatic() || l.reactionToLatePoll() == clientlib.PollTimerSilent {
 		return l.droppedBy.Add(-l.pollLimit() - l.sessionTimeout())
@@ -140,8 +146,8 @@ func noteRejoinUnknown(l *loss) []string {
 	return []string{"whether it will rejoin"}
 }
 
-// awaitsRejoin reports whether only the member's return can show that its process outlived the loss. One that has logged
-// its poll timeout beside live evidence has shown that.
+// awaitsRejoin reports whether only the member's return can show that its process outlived the loss. A poll timeout
+// in its log shows that too, unless log text is the only evidence.
 func (l *loss) awaitsRejoin() bool {
 	return l.rejoin == nil && (l.isFromLogOnly() || !l.logsPollLimit())
 }
@@ -155,43 +161,86 @@ func (l *loss) tooSoonForPollLimit() bool {
 // gotRecordsTooLateForPollLimit reports whether the member had nothing to commit for a part of its last
 // max.poll.interval.ms, so that its silence then says nothing of its polls.
 func (l *loss) gotRecordsTooLateForPollLimit() bool {
-	return l.silence.waited == diagnose.Yes && !l.commitsRegardless() && l.droppedBy.Sub(l.silence.waitedSince) < l.rebalanceTimeout()-exactWithin
+	if l.silence.waited != diagnose.Yes || l.commitsRegardless() {
+		return false
+	}
+
+	return l.droppedBy.Sub(l.silence.waitedSince) < l.rebalanceTimeout()-exactWithin
 }
 
-// outlastedBatchUnderKIP848 reports whether records waited for the member for a whole max.poll.interval.ms, and it finished
-// no batch. It returns with its old id then, like a process that froze, and librdkafka even lets its session run out.
+// leavesAtPollLimit reports whether the member may have a max.poll.interval.ms, and would leave when that runs out.
+// A static member only stops its heartbeats.
+func (l *loss) leavesAtPollLimit() bool { return !l.lacksPollLimit() && !l.isStatic() }
+
+// outlastedBatchUnderKIP848 reports whether records waited for a KIP-848 member for a whole max.poll.interval.ms, and
+// it finished no batch. Such a member returns with its old id, like a process that froze, and librdkafka even lets
+// its session run out.
 func (l *loss) outlastedBatchUnderKIP848() bool {
-	switch {
-	case l.history.isClassic() || l.isStatic() || l.lacksPollLimit() || l.rebalanceTimeout() == 0 || l.wentInDeploy():
+	if l.history.isClassic() || l.isStatic() {
 		return false
-	case !l.silence.known:
+	}
+	if l.lacksPollLimit() || l.rebalanceTimeout() == 0 || l.wentInDeploy() {
+		return false
+	}
+
+	if !l.silence.known {
 		polled := l.droppedBy.Add(exactWithin - l.rebalanceTimeout())
 		return l.silence.waited == diagnose.Yes && l.silence.waitedSince.Before(polled) && l.wasListedBy(polled)
 	}
 
-	return l.mayHaveCommittedInBatch() && !l.leftRightAfterCommit() && (l.rejoin == nil || l.rejoin.sameID)
+	mayBeSameProcess := l.rejoin == nil || l.rejoin.sameID
+
+	return l.mayHaveCommittedInBatch() && !l.leftRightAfterCommit() && mayBeSameProcess
 }
 
-// matchesPollLimit says that the member was out one max.poll.interval.ms after its last commit. Unless it committed
-// steadily, only a match to within seconds is no chance: its client notices at a heartbeat, and the survivors at theirs.
+// matchesPollLimit reports whether the member was dropped one max.poll.interval.ms after its last commit.
 func (l *loss) matchesPollLimit() bool {
-	early, late := l.rebalanceTimeout()-l.silence.shortest, l.silence.longest-l.rebalanceTimeout()
-	exactly := l.silence.known && early <= exactWithin && !l.tooSoonForPollLimit() && late <= 2*l.defaultHeartbeatInterval()+clockSkew
-	if exactly && l.rebalanceTimeout() > l.sessionTimeout()+exactWithin && !l.lacksPollLimit() && !l.isStatic() {
-		return true
+	return l.matchesPollLimitExactly() || l.matchesPollLimitAsSteadyCommitter()
+}
+
+// matchesPollLimitExactly is for a member with any rhythm of commits. For it, only a match to within seconds is no
+// coincidence: its client notices the timeout at a heartbeat, and the survivors notice the leave at theirs.
+func (l *loss) matchesPollLimitExactly() bool {
+	limit := l.rebalanceTimeout()
+
+	tooShortBy := limit - l.silence.shortest
+	if !l.silence.known || tooShortBy > exactWithin || l.tooSoonForPollLimit() {
+		return false
 	}
-	return l.hasReliableSilence() && !l.lacksPollLimit() && !l.isStatic() && !l.tooSoonForPollLimit() && !l.gotRecordsTooLateForPollLimit() &&
-		l.silence.longest > l.sessionTimeout()+l.detectionDelay() && l.silence.shortest <= l.longestSilenceAtPollLimit()
+
+	tooLongBy := l.silence.longest - limit
+	if tooLongBy > 2*l.defaultHeartbeatInterval()+clockSkew {
+		return false
+	}
+
+	differsFromSession := limit > l.sessionTimeout()+exactWithin
+
+	return differsFromSession && l.leavesAtPollLimit()
+}
+
+// matchesPollLimitAsSteadyCommitter is for a member that committed steadily. Its silence must be longer than a
+// session timeout explains, and no longer than a poll timeout does.
+func (l *loss) matchesPollLimitAsSteadyCommitter() bool {
+	if !l.hasReliableSilence() || !l.leavesAtPollLimit() {
+		return false
+	}
+	if l.tooSoonForPollLimit() || l.gotRecordsTooLateForPollLimit() {
+		return false
+	}
+
+	isPastSession := l.silence.longest > l.sessionTimeout()+l.detectionDelay()
+
+	return isPastSession && l.silence.shortest <= l.longestSilenceAtPollLimit()
 }
 
 // longestSilenceAtPollLimit is how long after its last commit a steady committer is out at the latest, if it stops
 // polling. Under KIP-848 librdkafka doesn't leave then, and its session runs out on top.
 func (l *loss) longestSilenceAtPollLimit() time.Duration {
-	most := l.rebalanceTimeout() + l.detectionDelay()
+	longest := l.rebalanceTimeout() + l.detectionDelay()
 	if !l.history.isClassic() && l.mayCommitByTimer() {
-		most += l.sessionTimeout()
+		longest += l.sessionTimeout()
 	}
-	return most
+	return longest
 }
 
 // commitAfterPoll is how long after its last poll a member may still have committed. Java
@@ -209,11 +258,16 @@ func (l *loss) commitAfterPoll() time.Duration {
 // defaultPollLimit is max.poll.interval.ms in every library that has it.
 const defaultPollLimit = 5 * time.Minute
 
-// mayBeAiokafka goes by its timeouts where nothing names the library: aiokafka sends its
-// session timeout as its rebalance timeout.
+// mayBeAiokafka reports whether the member's library is aiokafka, or is unknown and behaves like it: aiokafka sends
+// its session timeout as its rebalance timeout, and keeps committing unchanged offsets.
 func (l *loss) mayBeAiokafka() bool {
-	lib, _ := l.findLibrary()
-	return lib == diagnose.LibraryAiokafka || (lib == "" && l.sessionTimeout() > 0 && l.rebalanceTimeout() == l.sessionTimeout() && l.timeWithoutProgress() > l.sessionTimeout())
+	if library, _ := l.findLibrary(); library != "" {
+		return library == diagnose.LibraryAiokafka
+	}
+
+	hasEqualTimeouts := l.sessionTimeout() > 0 && l.rebalanceTimeout() == l.sessionTimeout()
+
+	return hasEqualTimeouts && l.timeWithoutProgress() > l.sessionTimeout()
 }
 
 // polledUntilSilent reports whether an aiokafka member still made progress right before its session timeout of
@@ -225,7 +279,13 @@ func (l *loss) polledUntilSilent() bool {
 // stalledForDefaultPollLimit reports whether an aiokafka member, whose max.poll.interval.ms is in no record,
 // made no progress for the default one and then went.
 func (l *loss) stalledForDefaultPollLimit() bool {
-	return l.mayBeAiokafka() && !l.sentNoLeave() && (l.timeWithoutProgress()-defaultPollLimit).Abs() <= l.silence.commitInterval+l.detectionDelay()
+	if !l.mayBeAiokafka() || l.sentNoLeave() {
+		return false
+	}
+
+	tolerance := l.silence.commitInterval + l.detectionDelay()
+
+	return (l.timeWithoutProgress() - defaultPollLimit).Abs() <= tolerance
 }
 
 // stalledEquallyTwice reports whether an aiokafka client made no progress for equally long before two losses in
@@ -236,12 +296,18 @@ func (l *loss) stalledEquallyTwice() bool {
 	}
 
 	stall := l.timeWithoutProgress()
-	follows := func(first, next *loss) bool {
+	if stall <= 2*l.sessionTimeout() {
+		return false
+	}
+
+	rejoinedQuicklyAs := func(first, next *loss) bool {
 		return first.rejoin != nil && first.rejoinedAs(next) && first.rejoin.at.Sub(first.droppedBy) < stall
 	}
 
-	return stall > 2*l.sessionTimeout() && slices.ContainsFunc(l.history.losses, func(other *loss) bool {
-		return (follows(l, other) || follows(other, l)) && (other.timeWithoutProgress()-stall).Abs() <= l.silence.commitInterval+clockSkew
+	return slices.ContainsFunc(l.history.losses, func(other *loss) bool {
+		areInARow := rejoinedQuicklyAs(l, other) || rejoinedQuicklyAs(other, l)
+
+		return areInARow && (other.timeWithoutProgress()-stall).Abs() <= l.silence.commitInterval+clockSkew
 	})
 }
 
@@ -256,22 +322,38 @@ func (l *loss) pollLimit() time.Duration {
 	return l.rebalanceTimeout()
 }
 
-// mayHaveLeftAtPollLimit says that its poll limit had run out and that it may have sent LeaveGroup.
-// Such a client forgets its member id, so it comes back just as a new process does.
+// mayHaveLeftAtPollLimit reports whether the member's max.poll.interval.ms had run out, and it may have sent
+// LeaveGroup. Such a client forgets its member id, so it comes back just as a new process does.
 func (l *loss) mayHaveLeftAtPollLimit() bool {
-	return l.history.isClassic() && l.leave.n > 0 && l.silence.known && l.rebalanceTimeout() > 0 && !l.tooSoonForPollLimit() && !l.lacksPollLimit() && !l.isStatic()
+	mayHaveSentLeave := l.history.isClassic() && l.leave.n > 0
+	if !mayHaveSentLeave || !l.silence.known || l.rebalanceTimeout() <= 0 {
+		return false
+	}
+
+	return !l.tooSoonForPollLimit() && l.leavesAtPollLimit()
 }
 
-// mayStillBeInBatch reports whether the member may have left at its poll limit. It then stays away until its batch ends,
-// however long that takes, so its absence is no sign of death.
+// mayStillBeInBatch reports whether the member may have left at its poll limit. It then stays away until its batch
+// ends, however long that takes, so its absence is no sign that it died.
 func (l *loss) mayStillBeInBatch() bool {
-	return l.silence.known && !l.silence.idle && min(l.pollLimit(), l.silence.shortest) > l.sessionTimeout()+exactWithin &&
-		!l.tooSoonForPollLimit() && !l.lacksPollLimit() && !l.isStatic() && !l.sentNoLeave()
+	if !l.hasBusySilence() {
+		return false
+	}
+
+	isPastSession := min(l.pollLimit(), l.silence.shortest) > l.sessionTimeout()+exactWithin
+	if !isPastSession || l.tooSoonForPollLimit() {
+		return false
+	}
+
+	return l.leavesAtPollLimit() && !l.sentNoLeave()
 }
 
-// hasCommittingVictim reports whether a member that had committed, and so had finished joining, exceeded its poll limit.
-func (s *groupHistory) hasCommittingVictim() bool {
-	return slices.ContainsFunc(slices.Concat(s.earlier, s.losses), func(l *loss) bool { return l.silence.known && l.decision.is(diagnose.PollInterval) })
+// hasPollTimeoutAfterCommit reports whether a member that had committed, and so had finished joining, exceeded its
+// poll limit.
+func (s *groupHistory) hasPollTimeoutAfterCommit() bool {
+	return slices.ContainsFunc(slices.Concat(s.earlier, s.losses), func(l *loss) bool {
+		return l.silence.known && l.decision.is(diagnose.PollInterval)
+	})
 }
 
 // wasListedBy reports whether it was a member at a moment, or as far back as is visible.

@@ -3,9 +3,8 @@ package groups
 import (
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
 
 // A static member that stops polling sends no leave: its heartbeats stop at the poll
@@ -20,8 +19,12 @@ var pollIntervalStatic = lossCause{
 		Provides: batchSpecs(),
 		Source:   "KIP-345: a static member sends no LeaveGroup; measured: dropped 17.3 to 19 s after the last commit with a max.poll.interval.ms of 12 s and a session timeout of 6 s, no error 25",
 	},
-	timer: pollTimer,
-	usual: true, returns: true, recurs: true, byBatch: true, defaultReason: "a static member past its max.poll.interval.ms is evicted without leaving",
+	timer:         pollTimer,
+	usual:         true,
+	returns:       true,
+	recurs:        true,
+	byBatch:       true,
+	defaultReason: "a static member past its max.poll.interval.ms is evicted without leaving",
 	cause:         describeSlowBatch,
 	describeCheck: describePollCheck,
 	missing:       noteRejoinUnknown,
@@ -41,17 +44,27 @@ func (l *loss) staticExceededPollLimit() bool {
 		return false
 	}
 
-	if l.silence.waited == diagnose.Yes { // whatever its commit interval, so close a match is no chance
-		held := l.droppedBy.Sub(facts.Latest(l.silence.waitedSince, facts.Latest(l.silence.lastCommit, l.joined)))
-		if (held-l.rebalanceTimeout()-l.sessionTimeout()).Abs() <= exactWithin && l.sessionTimeout() > 2*exactWithin {
+	// Records that waited for just both timeouts are no coincidence, whatever the member's commit interval.
+	if l.silence.waited == diagnose.Yes {
+		lastSignOfLife := facts.Latest(l.silence.lastCommit, l.joined)
+		waited := l.droppedBy.Sub(facts.Latest(l.silence.waitedSince, lastSignOfLife))
+
+		matchesBothTimeouts := (waited - l.rebalanceTimeout() - l.sessionTimeout()).Abs() <= exactWithin
+		if matchesBothTimeouts && l.sessionTimeout() > 2*exactWithin {
 			return true
 		}
 	}
 
-	if !l.silence.known || l.gotRecordsTooLateForPollLimit() || (!l.outlivedSession() && !l.ranWithoutPolling()) {
+	if !l.silence.known || l.gotRecordsTooLateForPollLimit() {
 		return false
 	}
 
-	most := l.rebalanceTimeout() + l.sessionTimeout() + l.heartbeatInterval() + l.silence.commitInterval
-	return l.silence.longest >= l.pollLimitPlusSession() && l.silence.shortest <= most
+	processRan := l.outlivedSession() || l.ranWithoutPolling()
+	if !processRan {
+		return false
+	}
+
+	atMost := l.rebalanceTimeout() + l.sessionTimeout() + l.heartbeatInterval() + l.silence.commitInterval
+
+	return l.silence.longest >= l.pollLimitPlusSession() && l.silence.shortest <= atMost
 }

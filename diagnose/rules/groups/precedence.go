@@ -9,39 +9,50 @@ import (
 // declarePrecedence says how these causes stand to the other findings of a diagnosis.
 func declarePrecedence(m *Membership, rules []facts.Rule) []facts.Rule {
 	for i := range rules {
-		switch r := &rules[i]; r.Class { //nolint:exhaustive // most causes need no more than Explains
+		rule := &rules[i]
+
+		switch rule.Class { //nolint:exhaustive // most causes need no more than Explains
 		case diagnose.CrashLoop:
-			r.Absorbs = facts.AbsorbOwn
+			rule.Absorbs = facts.AbsorbOwn
 		case diagnose.CoordinatorTrouble:
-			r.Absorbs = func(cause diagnose.Finding, s facts.Symptom) bool { return cause.Subject == s.Under }
+			rule.Absorbs = func(cause diagnose.Finding, symptom facts.Symptom) bool { return cause.Subject == symptom.Under }
 		case diagnose.DuplicateStaticID: // the fenced process dies of it, or looks as if it had
-			r.Precedes = diagnose.FamilyEvictionTrigger
+			rule.Precedes = diagnose.FamilyEvictionTrigger
 		case diagnose.GroupMetadataLost:
-			r.Caveat = m.describeUnseenBirth
+			rule.Caveat = m.warnOfUnseenCreation
 		}
 	}
 
 	return rules
 }
 
-// describeUnseenBirth warns that a group which lost its state looks like a new one.
-func (f *Membership) describeUnseenBirth(subject string) (diagnose.Outcome, bool) {
-	g := f.SubjectGroup(subject)
-	if g == nil || f.History(g) == nil || len(f.History(g).Invisible()) > 0 {
+// warnOfUnseenCreation returns the caveat for a group that looks new: one that lost its state looks the same.
+func (f *Membership) warnOfUnseenCreation(subject string) (diagnose.Outcome, bool) {
+	group := f.SubjectGroup(subject)
+	if group == nil {
 		return diagnose.Outcome{}, false
 	}
 
-	at, unseen := f.History(g).UnseenBirth()
+	past := f.History(group)
+	if past == nil || len(past.Invisible()) > 0 {
+		return diagnose.Outcome{}, false
+	}
+
+	created, unseen := past.UnseenBirth()
+	at := say.Clock(created)
+
 	return diagnose.Outcome{
 		Headline: say.Upper(subject) + " looks fine, if it is new",
-		Summary:  "The group was created at " + say.Clock(at) + "; if it existed before, it lost its offsets.",
-		Because:  "the first record of " + subject + " is from " + say.Clock(at) + ": it is new, or its state was lost",
-		Decides:  "whether " + subject + " is older than " + say.Clock(at),
+		Summary:  "The group was created at " + at + "; if it existed before, it lost its offsets.",
+		Because:  "the first record of " + subject + " is from " + at + ": it is new, or its state was lost",
+		Decides:  "whether " + subject + " is older than " + at,
 	}, unseen
 }
 
 // CausesOfAbsence lists what makes a group vanish. A KIP-848 group whose records were wiped
 // is listed no longer, and its clients stop for good (seen on 4.4.0).
 func CausesOfAbsence() []diagnose.Alternative {
-	return []diagnose.Alternative{{Class: diagnose.GroupMetadataLost, Because: "if it was there before, Kafka has lost its state and its offsets"}}
+	return []diagnose.Alternative{
+		{Class: diagnose.GroupMetadataLost, Because: "if it was there before, Kafka has lost its state and its offsets"},
+	}
 }

@@ -18,25 +18,14 @@ var processReplaced = lossCause{
 		Corroboration: []string{"pod or node evidence: killed after its grace period, crash loop, or a Kafka Streams deploy"},
 		Source:        "measured: kill -9 and start again, and a Kafka Streams restart (no LeaveGroup on close): old and new member listed together for one session timeout, UNKNOWN_MEMBER_ID errors and LeaveGroup 0",
 	},
-	timer: sessionTimer,
-	rare:  true, restarts: true, defaultReason: "nothing points to a successor that came before it was evicted",
+	timer:         sessionTimer,
+	rare:          true,
+	restarts:      true,
+	defaultReason: "nothing points to a successor that came before it was evicted",
 	cause:         says("it", "they", "restarted without a LeaveGroup"),
 	describeCheck: func(*loss) string { return "Whether its pod was killed, crashes again and again, or was redeployed." },
-	cites: func(l *loss) []diagnose.Citation {
-		for _, x := range l.history.listings {
-			if l.successor != "" && x.Has(l.member.ID) && x.Has(l.successor) {
-				return []diagnose.Citation{facts.Cite(x.Path, "a new consumer joined by "+say.Clock(x.From)+", before the old one timed out", x.Reading)}
-			}
-		}
-
-		if l.awaited {
-			x := l.history.listings[l.dropListing]
-			return []diagnose.Citation{facts.Cite(x.Path, "a new consumer waited to join until the old one timed out", x.Reading)}
-		}
-
-		return nil
-	},
-	missing: noteProcessEndUnknown,
+	cites:         citeEarlySuccessor,
+	missing:       noteProcessEndUnknown,
 	lookAlike: func(l *loss) string {
 		if l.sharesClientID() && l.oldIDUse.answer == diagnose.Unknown && l.mayBeCausedBy(diagnose.SessionTimeout) {
 			return "a freeze while another consumer started"
@@ -45,17 +34,58 @@ var processReplaced = lossCause{
 	},
 }
 
+// citeEarlySuccessor cites the listing which shows that a new consumer came before the member timed out.
+func citeEarlySuccessor(l *loss) []diagnose.Citation {
+	for _, listed := range l.history.listings {
+		if l.successor != "" && listed.Has(l.member.ID) && listed.Has(l.successor) {
+			words := "a new consumer joined by " + say.Clock(listed.From) + ", before the old one timed out"
+			return []diagnose.Citation{facts.Cite(listed.Path, words, listed.Reading)}
+		}
+	}
+
+	if l.awaited {
+		const words = "a new consumer waited to join until the old one timed out"
+		drop := l.history.listings[l.dropListing]
+		return []diagnose.Citation{facts.Cite(drop.Path, words, drop.Reading)}
+	}
+
+	return nil
+}
+
 // wasTakenOver reports whether a new process of the same client joined before this member was dropped, and the
-// old one neither left nor used its id again. After a frozen coordinator the same process does that too, so it
-// doesn't count then.
+// old one neither left nor used its id again.
 func (l *loss) wasTakenOver() bool {
-	hasOwnSuccessor := l.silence.known && l.successor != "" && !l.sharesClientID()
-	oldIDUnused := l.oldIDUse.answer == diagnose.No || (l.history.noisyErrors && hasOwnSuccessor) || (l.awaited && !l.usedOldID()) // noisy or unread errors can't show it
-	if !oldIDUnused || l.sentLeave() || l.staticExceededPollLimit() || l.coordinator.kind == coordFrozen || l.rejoinedOnExpiry() {
+	if !l.oldIDCountsAsUnused() || l.sentLeave() || l.staticExceededPollLimit() {
 		return false
 	}
-	sessionExpired := l.sentNoLeave() && l.silence.known && !l.silence.idle && l.sessionTimeout() > 0 && l.silence.longest >= l.minSilenceToExpire()
-	return l.successor != "" || (l.wasSwappedInOneRecord() && sessionExpired)
+
+	// The same process joins under a new id too, after its coordinator froze or as soon as its session expired.
+	if l.coordinator.kind == coordFrozen || l.rejoinedOnExpiry() {
+		return false
+	}
+
+	if l.successor != "" {
+		return true
+	}
+
+	wasSilentLongEnough := l.hasBusySilence() && l.sessionTimeout() > 0 && l.silence.longest >= l.minSilenceToExpire()
+
+	return l.wasSwappedInOneRecord() && l.sentNoLeave() && wasSilentLongEnough
+}
+
+// oldIDCountsAsUnused reports whether no request came with the member's id after its drop. The error counters
+// can't show that if they are noisy or weren't read; a successor then stands in for them.
+func (l *loss) oldIDCountsAsUnused() bool {
+	if l.oldIDUse.answer == diagnose.No {
+		return true
+	}
+	if l.awaited && !l.usedOldID() {
+		return true
+	}
+
+	hasOwnSuccessor := l.silence.known && l.successor != "" && !l.sharesClientID()
+
+	return l.history.noisyErrors && hasOwnSuccessor
 }
 
 // wasSwappedInOneRecord reports whether the record that dropped the member has a new one of the same client.
@@ -65,21 +95,29 @@ func (l *loss) wasSwappedInOneRecord() bool {
 
 // wentAtSessionEnd is wasSilentForSession, also for a member that didn't live long enough to show its commit interval.
 func (l *loss) wentAtSessionEnd() bool {
-	brief := l.silence.known && !l.silence.idle && l.silence.commitInterval == 0 && !l.joined.IsZero()
-	return l.wasSilentForSession() || (brief && l.silence.longest >= l.silenceSureToExpire() && l.silence.longest <= l.sessionTimeout()+l.detectionDelay())
+	if l.wasSilentForSession() {
+		return true
+	}
+
+	wasShortLived := l.silence.commitInterval == 0 && !l.joined.IsZero()
+	if !l.hasBusySilence() || !wasShortLived {
+		return false
+	}
+
+	return l.silence.longest >= l.silenceSureToExpire() && l.silence.longest <= l.sessionTimeout()+l.detectionDelay()
 }
 
-// findWaitingSuccessor looks for a member of the same client that joined while this one's session was running out. That
-// is another process: one that froze takes a new id only after its eviction. No record of a classic group lists both, so
-// without snapshots it shows in a rebalance that was under way before the session ended.
+// findWaitingSuccessor looks for a member of the same client that joined while this one's session was running out.
+// That is another process, since one that froze takes a new id only after its eviction. No record of a classic group
+// lists both, so without snapshots the only sign is a rebalance that was under way before the session ended.
 func (l *loss) findWaitingSuccessor() {
 	if l.lastListing < 0 || !l.wentAtSessionEnd() {
 		return
 	}
 
-	for i, x := range l.history.listings[:l.lastListing+1] {
+	for i, listed := range l.history.listings[:l.lastListing+1] {
 		for _, id := range l.history.newMembers[i] {
-			if x.From.After(l.silence.lastCommit) && sameClient(l.member, x.Member(id)) && id != l.member.ID {
+			if listed.From.After(l.silence.lastCommit) && sameClient(l.member, listed.Member(id)) && id != l.member.ID {
 				l.successor = id
 				l.awaited = true
 				return
@@ -93,27 +131,34 @@ func (l *loss) findWaitingSuccessor() {
 	}
 }
 
-// othersWaitedForDrop reports whether every member that stayed had missed two commits when this one was dropped; a rebalance
-// that the drop begins is over sooner. It holds if none stayed, as an empty group gets a record of its own.
+// othersWaitedForDrop reports whether every member that stayed had missed two commits when this one was dropped. A
+// rebalance that only the drop begins is over sooner. Members with too few commits to tell are left out.
 func (l *loss) othersWaitedForDrop() bool {
 	stayed := l.history.compareRecords(l.record).stayed
-	waited := len(stayed) == 0
-	for _, m := range stayed {
-		commits := l.listCommitTimes(m.ID)
+	if len(stayed) == 0 {
+		return true // without somebody waiting to join, the empty group would have got a record of its own
+	}
+
+	anyWaited := false
+	for _, member := range stayed {
+		commits := l.listCommitTimes(member.ID)
 		if len(commits) < minCommitRequests {
 			continue
 		}
 
-		if waited = l.droppedBy.Sub(commits[len(commits)-1]) > 2*facts.MedianGap(commits)+defaultHeartbeat; !waited {
-			break
+		sinceLastCommit := l.droppedBy.Sub(commits[len(commits)-1])
+		if sinceLastCommit <= 2*facts.MedianGap(commits)+defaultHeartbeat {
+			return false
 		}
+
+		anyWaited = true
 	}
 
-	return waited
+	return anyWaited
 }
 
-// dropReturnsOfReplaced forgets the return of members whose successor came first: a later member of that client follows
-// the successor.
+// dropReturnsOfReplaced forgets the rejoin of members whose successor came before their drop. A later member of that
+// client follows the successor, and is no return of the replaced one.
 func (s *groupHistory) dropReturnsOfReplaced() {
 	for _, l := range s.losses {
 		if l.awaited && l.wasReplaced() {
@@ -122,25 +167,35 @@ func (s *groupHistory) dropReturnsOfReplaced() {
 	}
 }
 
-// wasReplacedWhileHung reports whether a member that heartbeated without committing went soon after its successor
-// came, and not at its poll limit. Its long silence then tells of the hang, and nothing of how it ended.
+// wasReplacedWhileHung reports whether a member that sent heartbeats without committing went soon after its successor
+// came, and not at its poll limit. Its long silence then shows the hang, and says nothing of how it ended.
 func (l *loss) wasReplacedWhileHung() bool {
-	succeeded := l.successor != "" || l.wasSwappedInOneRecord()
-	missedPollLimit := l.lacksPollLimit() || l.tooSoonForPollLimit() || l.gotRecordsTooLateForPollLimit() ||
-		(l.missedCommits() && l.silence.shortest > l.longestSilenceAtPollLimit())
-	endedByItself := l.sentLeave() || l.usedOldID() || l.staticExceededPollLimit() || l.blockedRebalance()
-	return succeeded && l.outlivedSession() && missedPollLimit && !endedByItself
+	hasSuccessor := l.successor != "" || l.wasSwappedInOneRecord()
+
+	cantBePollTimeout := l.lacksPollLimit() || l.tooSoonForPollLimit() || l.gotRecordsTooLateForPollLimit()
+	missedPollLimit := cantBePollTimeout || (l.missedCommits() && l.silence.shortest > l.longestSilenceAtPollLimit())
+
+	sentRequests := l.sentLeave() || l.usedOldID()
+	endedByItself := sentRequests || l.staticExceededPollLimit() || l.blockedRebalance()
+
+	hung := l.outlivedSession() && missedPollLimit
+
+	return hasSuccessor && hung && !endedByItself
 }
 
 // wasReplacedLikeOthers reports whether its client rejoined as a new process soon after the drop, and another
 // member was taken over within 5 minutes: the same deploy, with a slower start.
 func (l *loss) wasReplacedLikeOthers() bool {
-	restartedSoon := l.rejoin != nil && !l.rejoin.sameID && !l.usedOldID() && l.rejoin.at.Sub(l.droppedBy) <= max(l.sessionTimeout(), time.Minute)
-	if !restartedSoon || l.rejoinedOnExpiry() || l.sentLeave() || l.leftRightAfterCommit() {
+	isBackAsNewProcess := l.rejoin != nil && !l.rejoin.sameID && !l.usedOldID()
+	if !isBackAsNewProcess || l.rejoin.at.Sub(l.droppedBy) > max(l.sessionTimeout(), time.Minute) {
 		return false
 	}
-	return slices.ContainsFunc(l.history.takenOver, func(x *loss) bool {
-		return x != l && x.droppedBy.Sub(l.droppedBy).Abs() <= 5*time.Minute
+	if l.rejoinedOnExpiry() || l.sentLeave() || l.leftRightAfterCommit() {
+		return false
+	}
+
+	return slices.ContainsFunc(l.history.takenOver, func(other *loss) bool {
+		return other != l && other.droppedBy.Sub(l.droppedBy).Abs() <= 5*time.Minute
 	})
 }
 
@@ -151,8 +206,9 @@ func (l *loss) sharesClientID() bool {
 		return false
 	}
 
-	for _, m := range l.history.listings[l.lastListing].Members {
-		if m.ID != l.member.ID && m.ID != l.successor && m.ClientID == l.member.ClientID && m.InstanceID == "" {
+	for _, other := range l.history.listings[l.lastListing].Members {
+		isThirdMember := other.ID != l.member.ID && other.ID != l.successor
+		if isThirdMember && other.ClientID == l.member.ClientID && other.InstanceID == "" {
 			return true
 		}
 	}

@@ -1,7 +1,6 @@
 package groups
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -10,8 +9,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 func rebalanceStormRule() diagnose.Rule {
@@ -50,13 +47,6 @@ func judgeStorms(f *Membership) []diagnose.Outcome {
 	return f.judgeEachGroup((*groupHistory).judgeStorm)
 }
 
-// storm is a run of rebalances as one source shows it.
-type storm struct {
-	n        int
-	from, to time.Time
-	cite     diagnose.Citation
-}
-
 // judgeStorm answers whether the group keeps rebalancing for no reason that another class names: members that
 // come and go within seconds, or rebalances without a loss.
 func (s *groupHistory) judgeStorm() diagnose.Outcome {
@@ -64,192 +54,106 @@ func (s *groupHistory) judgeStorm() diagnose.Outcome {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "rebalances of the group are not visible", Blind: blind}
 	}
 
-	x := s.countRebalances()
-	if churn, ok := s.findSign(diagnose.SignChurn); ok && x.n > 0 {
-		w := health.Describe(facts.OfGroup(s.group.ID), churn, s.facts.At())
-		o := s.buildStormOutcome(x)
-		o.Headline = w.Headline
-		o.Summary = w.Detail
-
-		if lag := s.formatHarmlessLag(); lag != "" && churn.Records == 0 {
-			o.Summary += " It still keeps up: lag is " + lag + "."
-		}
-		if !s.hasRecords() && slices.ContainsFunc(s.losses, func(l *loss) bool { return l.mayBeCausedBy(diagnose.JoinSyncRace) }) {
-			o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.JoinSyncRace, Because: "a consumer whose SyncGroup keeps coming late is out as soon"})
-		}
-
-		o.Facts = append(o.Facts, diagnose.FactCount("short_lived", float64(churn.Count)))
-		return o
+	rebalances := s.countRebalances()
+	if churn, churns := s.findSign(diagnose.SignChurn); churns && rebalances.n > 0 {
+		return s.buildChurnOutcome(rebalances, churn)
 	}
 
+	threshold := s.facts.Limits.StormRebalances
+	areFew := rebalances.n < threshold
+	started := s.startedInWindow()
+	followsCoordinatorStart := s.afterCoordinatorStart(rebalances)
+	areRecent := s.facts.At().Sub(rebalances.to) <= time.Minute
+	joinsMayHideRebalances := !s.hasRecords() && s.countJoins() >= threshold
+
 	switch {
-	case !s.hasRecords() && s.countJoins() >= s.facts.Limits.StormRebalances && (x.n < s.facts.Limits.StormRebalances || s.startedInWindow()):
-		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "members came one after the other, and each of them may have made a rebalance between two of my checks", Blind: []diagnose.Need{diagnose.NeedOffsets}}
-	case x.n < s.facts.Limits.StormRebalances && s.rebalancesVisible():
-		return diagnose.Excluded("%s completed since %s", say.Plural(x.n, "rebalance", "rebalances"), say.Clock(s.facts.From()))
-	case x.n < s.facts.Limits.StormRebalances:
-		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "how often the group rebalanced", Blind: []diagnose.Need{diagnose.NeedOffsets, diagnose.NeedWatcher}}
+	case joinsMayHideRebalances && (areFew || started):
+		return diagnose.Outcome{
+			Answer:  diagnose.Unknown,
+			Because: "members came one after the other, and each of them may have made a rebalance between two of my checks",
+			Blind:   []diagnose.Need{diagnose.NeedOffsets},
+		}
+	case areFew && s.rebalancesVisible():
+		count := say.Plural(rebalances.n, "rebalance", "rebalances")
+		return diagnose.Excluded("%s completed since %s", count, say.Clock(s.facts.From()))
+	case areFew:
+		return diagnose.Outcome{
+			Answer:  diagnose.Unknown,
+			Because: "how often the group rebalanced",
+			Blind:   []diagnose.Need{diagnose.NeedOffsets, diagnose.NeedWatcher},
+		}
 	case len(s.losses) > 0:
 		return diagnose.Excluded("members were lost, which explains the rebalances")
 	case len(s.replaced) > 0:
 		return diagnose.Excluded("a static member was replaced")
-	case (s.startedInWindow() || s.afterCoordinatorStart(x)) && s.membership.CountRebalancesAfterStart() >= s.facts.Limits.StormRebalances && s.facts.At().Sub(x.to) <= time.Minute:
-		o := s.buildStormOutcome(x)
-		o.Provisional = true
-		o.Decides = "Whether the group still rebalances in a minute: it or its coordinator was started in the window, and a start ends when all members have come."
-		return o
-	case s.startedInWindow():
+	case !started && !followsCoordinatorStart:
+		return s.buildStormOutcome(rebalances)
+
+	// A start explains rebalances only until all members have come.
+	case s.membership.CountRebalancesAfterStart() >= threshold && areRecent:
+		outcome := s.buildStormOutcome(rebalances)
+		outcome.Provisional = true
+		outcome.Decides = "Whether the group still rebalances in a minute: it or its coordinator was started in the window, and a start ends when all members have come."
+		return outcome
+	case started:
 		return diagnose.Excluded("the group was started in the window")
-	case s.afterCoordinatorStart(x):
-		return diagnose.Excluded("broker %d, the coordinator, started at %s, right before them", s.group.Coordinator, say.Clock(s.coordinator().Start))
 	default:
-		return s.buildStormOutcome(x)
+		return diagnose.Excluded("broker %d, the coordinator, started at %s, right before them",
+			s.group.Coordinator, say.Clock(s.coordinator().Start))
 	}
+}
+
+// buildChurnOutcome builds the finding about rebalances that come from members who leave within seconds of joining.
+func (s *groupHistory) buildChurnOutcome(rebalances storm, churn diagnose.Sign) diagnose.Outcome {
+	words := health.Describe(facts.OfGroup(s.group.ID), churn, s.facts.At())
+
+	outcome := s.buildStormOutcome(rebalances)
+	outcome.Headline = words.Headline
+	outcome.Summary = words.Detail
+	outcome.Facts = append(outcome.Facts, diagnose.FactCount("short_lived", float64(churn.Count)))
+
+	if lag := s.formatHarmlessLag(); lag != "" && churn.Records == 0 {
+		outcome.Summary += " It still keeps up: lag is " + lag + "."
+	}
+
+	mayHaveSyncedLate := func(l *loss) bool { return l.mayBeCausedBy(diagnose.JoinSyncRace) }
+	if !s.hasRecords() && slices.ContainsFunc(s.losses, mayHaveSyncedLate) {
+		outcome.Alternatives = append(outcome.Alternatives, diagnose.Alternative{
+			Class:   diagnose.JoinSyncRace,
+			Because: "a consumer whose SyncGroup keeps coming late is out as soon",
+		})
+	}
+
+	return outcome
 }
 
 // countJoins counts the listings in the window that have a new member.
 func (s *groupHistory) countJoins() int {
-	n := 0
-	for i, x := range s.listings {
-		if i > 0 && len(s.newMembers[i]) > 0 && x.From.After(s.facts.From()) {
-			n++
+	joins := 0
+	for i, listed := range s.listings {
+		if i > 0 && len(s.newMembers[i]) > 0 && listed.From.After(s.facts.From()) {
+			joins++
 		}
 	}
-	return n
+	return joins
 }
 
-// rebalancesVisible says that rebalances of the whole window would be seen.
-func (s *groupHistory) rebalancesVisible() bool {
-	h := s.group.History
-	_, wasDescribed := history.LastSnapshot(s.group)
-	return (h.Usable() && h.Baseline) || s.hasFirstRecord() || (s.watchedWholeWindow() && wasDescribed)
-}
-
-// countRebalances returns the window's rebalances.
-func (s *groupHistory) countRebalances() storm { return s.countRebalancesSince(s.facts.From()) }
-
-// countRebalancesSince goes by the source that shows most of them; records win a tie.
-func (s *groupHistory) countRebalancesSince(from time.Time) storm {
-	out := s.countRebalancesInRecords(from)
-	for _, x := range []storm{s.countRebalancesInSnapshots(from), s.countRebalancesInClientMetrics(from)} {
-		if x.n > out.n {
-			out = x
-		}
-	}
-	return out
-}
-
-// countRebalancesInRecords counts the records of a higher generation or epoch.
-func (s *groupHistory) countRebalancesInRecords(from time.Time) storm {
-	rebalances := s.keepStepsSince(from, s.membership.ListRecordedRebalances())
-	if len(rebalances) == 0 {
-		return storm{}
-	}
-
-	first := rebalances[0]
-	last := rebalances[len(rebalances)-1].After
-	x := storm{n: len(rebalances), from: first.After.At(), to: last.At()}
-
-	span := say.Span(x.to.Sub(x.from))
-	words := fmt.Sprintf("%s %d to %d in %s", s.generationWord(), first.Before.Generation, last.Generation, span)
-	x.cite = facts.Cite(last.Path, words, last.Reading)
-
-	return x
-}
-
-// keepStepsSince keeps the steps that ended between a moment and now.
-func (s *groupHistory) keepStepsSince(from time.Time, steps []timeline.Step) []timeline.Step {
-	return slices.DeleteFunc(steps, func(step timeline.Step) bool {
-		return step.After.At().Before(from) || step.After.At().After(s.facts.At())
-	})
-}
-
-// generationWord is what the group's protocol calls a generation.
-func (s *groupHistory) generationWord() string {
-	if s.isClassic() {
-		return "generation"
-	}
-	return "epoch"
-}
-
-// countRebalancesInSnapshots counts how often snapshots show the group leaving Stable, or a higher epoch.
-func (s *groupHistory) countRebalancesInSnapshots(from time.Time) storm {
-	rebalances := s.keepStepsSince(from, s.membership.ListDescribedRebalances())
-	if len(rebalances) == 0 {
-		return storm{}
-	}
-
-	last := rebalances[len(rebalances)-1].After
-	x := storm{n: len(rebalances), from: rebalances[0].After.At(), to: last.At()}
-
-	words := fmt.Sprintf("seen rebalancing %s since %s", say.Plural(x.n, "time", "times"), say.Clock(x.from))
-	x.cite = facts.Cite(last.Path, words, last.Reading)
-
-	return x
-}
-
-// countRebalancesInClientMetrics takes the highest increase of rebalance-total among the group's members.
-func (s *groupHistory) countRebalancesInClientMetrics(from time.Time) storm {
-	var out storm
-	if !s.facts.Evidence.ClientsReading.Usable() || len(s.listings) == 0 {
-		return out
-	}
-
-	here := map[string]bool{}
-	for _, m := range s.listings[len(s.listings)-1].Members {
-		here[m.ClientID] = true
-	}
-
-	for _, c := range s.facts.Evidence.Clients {
-		if !here[c.ClientID] {
-			continue
-		}
-		if x := clientRebalances(c, from, s.facts.At()); x.n > out.n {
-			out = x
-		}
-	}
-
-	return out
-}
-
-// clientRebalances is the increase of one client's rebalance-total in a span.
-func clientRebalances(c diagnose.Client, from, to time.Time) storm {
-	var x storm
-	m := c.Signals[diagnose.SignalRebalances]
-	if !m.Usable() {
-		return x
-	}
-
-	for _, ch := range facts.Chains(m) {
-		for i := 1; i < len(ch); i++ {
-			if d := ch[i].V - ch[i-1].V; d > 0 && ch[i].T.After(from) && !ch[i].T.After(to) {
-				if x.n == 0 {
-					x.from = ch[i-1].T
-				}
-				x.n = x.n + int(d)
-				x.to = ch[i].T
-			}
-		}
-	}
-
-	x.cite = facts.Cite("clients["+c.ClientID+"]."+string(diagnose.SignalRebalances), fmt.Sprintf("%s since %s", say.Plural(x.n, "rebalance", "rebalances"), say.Clock(x.from)), m.Reading)
-	return x
-}
-
-// startedInWindow says that the group was made, or was empty, in the window: a group
-// that starts up rebalances as its members come.
+// startedInWindow reports whether the group was created, or was empty, in the window. A group that starts up
+// rebalances as its members come.
 func (s *groupHistory) startedInWindow() bool {
-	// Membership is known and nothing was written before the window: the group began in it.
-	// Its number doesn't tell, as KIP-848 groups begin at epoch 2 (measured on 4.4.0).
+	// If membership is known and nothing was written before the window, the group began in it. The first record's
+	// epoch doesn't tell, as KIP-848 groups begin at epoch 2 (measured on 4.4.0).
 	if s.hasRecords() && s.group.History.Baseline && s.firstRecordAt().After(s.facts.From()) {
 		return true
 	}
 
-	for _, x := range s.listings {
-		if x.Until.Before(s.facts.From()) {
+	for _, listed := range s.listings {
+		if listed.Until.Before(s.facts.From()) {
 			continue
 		}
-		if len(x.IDs) == 0 || (x.Record >= 0 && x.From.After(s.facts.From()) && x.Generation <= 1) {
+
+		isFirstGeneration := listed.Record >= 0 && listed.From.After(s.facts.From()) && listed.Generation <= 1
+		if len(listed.IDs) == 0 || isFirstGeneration {
 			return true
 		}
 	}
@@ -258,69 +162,110 @@ func (s *groupHistory) startedInWindow() bool {
 }
 
 // afterCoordinatorStart reports whether all the rebalances came shortly after the coordinator started.
-func (s *groupHistory) afterCoordinatorStart(x storm) bool {
-	b := s.coordinator()
-	return b != nil && !b.Start.IsZero() && !x.from.Before(b.Start) && x.to.Sub(b.Start) <= facts.AfterStart
+func (s *groupHistory) afterCoordinatorStart(rebalances storm) bool {
+	coordinator := s.coordinator()
+	if coordinator == nil || coordinator.Start.IsZero() {
+		return false
+	}
+
+	return !rebalances.from.Before(coordinator.Start) && rebalances.to.Sub(coordinator.Start) <= facts.AfterStart
+}
+
+// stormHeadlineEndings end the headline of a storm, by the kind of change from one rebalance to the next.
+var stormHeadlineEndings = map[string]string{
+	"scaling":  ": consumers join one by one",
+	"metadata": ": its topics change",
+	"assignor": ": its assignor changes",
+	"unknown":  "; I can't see why",
 }
 
 // buildStormOutcome builds the finding about a run of rebalances, with what changed in them and what couldn't be
 // seen.
-func (s *groupHistory) buildStormOutcome(x storm) diagnose.Outcome {
-	ch := s.findChanges()
-	o := diagnose.Outcome{Answer: diagnose.Yes, Citations: append([]diagnose.Citation{x.cite}, ch.cites...)}
-	if ch.kind == "unknown" {
-		o.Missing = append(o.Missing, "what triggers the rebalances: members, topics and partitions are the same as far as is visible")
-		o.Decides = "The reasons in the broker's log: “Preparing to rebalance group " + s.group.ID + " … (reason: …)”."
-		if !s.isClassic() {
-			o.Decides = "The lines before “[GroupId " + s.group.ID + "] Bumped group epoch” in the broker's log."
+func (s *groupHistory) buildStormOutcome(rebalances storm) diagnose.Outcome {
+	changed := s.findChanges()
+	span := rebalances.to.Sub(rebalances.from)
+
+	var values facts.Values
+	values.Text("group", s.group.ID)
+	values.Text("protocol", s.group.Protocol)
+	values.Count("rebalances", rebalances.n)
+	values.Seconds("span_seconds", span)
+	values.Text("changed", changed.kind)
+	values.Text("what", changed.words)
+	values.Count("joined_members", changed.joined)
+	values.Count("members", max(0, s.countMembers()))
+	values.Library(s.findLibrary())
+	values.Text("assignor", s.lastAssignor())
+
+	times := say.Plural(rebalances.n, "time", "times")
+	outcome := diagnose.Outcome{
+		Answer:    diagnose.Yes,
+		Headline:  s.title() + " keeps rebalancing" + stormHeadlineEndings[changed.kind],
+		Past:      s.title() + " rebalanced " + times + " in " + say.Ago(max(time.Second, span)),
+		Summary:   "All its consumers stop reading for a moment each time.",
+		Citations: append([]diagnose.Citation{rebalances.cite}, changed.cites...),
+		Facts:     values,
+	}
+
+	if s.rebalancesIncrementally() {
+		outcome.Summary = "Only the partitions that move pause for a moment each time."
+	}
+	if _, churns := s.findSign(diagnose.SignChurn); changed.kind == "scaling" && !churns {
+		outcome.Urgency = diagnose.CanWait
+	}
+
+	triggerIsUnknown := changed.kind == "unknown"
+	s.noteStormUnknowns(&outcome, triggerIsUnknown)
+
+	if triggerIsUnknown && len(outcome.Alternatives) > 1 {
+		outcome.NamesOpen = true
+		outcome.Summary += " It may be a deploy, or consumers that time out."
+	}
+
+	return outcome
+}
+
+// rebalancesIncrementally reports whether a rebalance pauses only the partitions that move.
+func (s *groupHistory) rebalancesIncrementally() bool {
+	return !s.isClassic() || strings.Contains(s.lastAssignor(), "cooperative")
+}
+
+// noteStormUnknowns adds what couldn't be seen, and the other classes that this leaves open. The last gap that
+// applies says what would decide.
+func (s *groupHistory) noteStormUnknowns(outcome *diagnose.Outcome, triggerIsUnknown bool) {
+	if triggerIsUnknown {
+		outcome.Missing = append(outcome.Missing,
+			"what triggers the rebalances: members, topics and partitions are the same as far as is visible")
+
+		if s.isClassic() {
+			outcome.Decides = "The reasons in the broker's log: “Preparing to rebalance group " + s.group.ID + " … (reason: …)”."
+		} else {
+			outcome.Decides = "The lines before “[GroupId " + s.group.ID + "] Bumped group epoch” in the broker's log."
 		}
 	}
 
-	if b := s.coordinator(); b == nil || b.Start.IsZero() || b.Estimated {
-		o.Missing = append(o.Missing, "whether its coordinator started right before")
-		o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.Quiet, Because: "its coordinator may have started right before: members come back one by one then"})
-		o.Decides = "When the broker that coordinates the group started."
+	if coordinator := s.coordinator(); coordinator == nil || coordinator.Start.IsZero() || coordinator.Estimated {
+		outcome.Missing = append(outcome.Missing, "whether its coordinator started right before")
+		outcome.Alternatives = append(outcome.Alternatives, diagnose.Alternative{
+			Class:   diagnose.Quiet,
+			Because: "its coordinator may have started right before: members come back one by one then",
+		})
+		outcome.Decides = "When the broker that coordinates the group started."
 	}
 
 	if !s.baselineKnown() {
-		o.Missing = append(o.Missing, "earlier members")
-		o.Blind = append(o.Blind, diagnose.NeedOffsets, diagnose.NeedWatcher)
-		o.Alternatives = append(o.Alternatives,
-			diagnose.Alternative{Class: diagnose.RollingDeploy, Because: "members may have left and come back; who was a member before is not visible"},
-			diagnose.Alternative{Class: diagnose.SessionTimeout, Because: "members may have been evicted; who was a member before is not visible"})
-		o.Decides = "Who was a member before: a longer read of the offsets topic, or the bot running for longer."
+		outcome.Missing = append(outcome.Missing, "earlier members")
+		outcome.Blind = append(outcome.Blind, diagnose.NeedOffsets, diagnose.NeedWatcher)
+		outcome.Alternatives = append(outcome.Alternatives,
+			diagnose.Alternative{
+				Class:   diagnose.RollingDeploy,
+				Because: "members may have left and come back; who was a member before is not visible",
+			},
+			diagnose.Alternative{
+				Class:   diagnose.SessionTimeout,
+				Because: "members may have been evicted; who was a member before is not visible",
+			},
+		)
+		outcome.Decides = "Who was a member before: a longer read of the offsets topic, or the bot running for longer."
 	}
-
-	var v facts.Values
-	v.Text("group", s.group.ID)
-	v.Text("protocol", s.group.Protocol)
-	v.Count("rebalances", x.n)
-	v.Seconds("span_seconds", x.to.Sub(x.from))
-	v.Text("changed", ch.kind)
-	v.Text("what", ch.words)
-	v.Count("joined_members", ch.joined)
-	v.Count("members", max(0, s.countMembers()))
-	v.Library(s.findLibrary())
-	v.Text("assignor", s.lastAssignor())
-	o.Facts = v
-	o.Past = s.title() + " rebalanced " + say.Plural(x.n, "time", "times") + " in " + say.Ago(max(time.Second, x.to.Sub(x.from)))
-	o.Headline = s.title() + " keeps rebalancing" + map[string]string{
-		"scaling": ": consumers join one by one", "metadata": ": its topics change", "assignor": ": its assignor changes", "unknown": "; I can't see why",
-	}[ch.kind]
-
-	if _, churns := s.findSign(diagnose.SignChurn); ch.kind == "scaling" && !churns {
-		o.Urgency = diagnose.CanWait
-	}
-
-	o.Summary = "All its consumers stop reading for a moment each time."
-	if !s.isClassic() || strings.Contains(s.lastAssignor(), "cooperative") {
-		o.Summary = "Only the partitions that move pause for a moment each time."
-	}
-
-	if ch.kind == "unknown" && len(o.Alternatives) > 1 {
-		o.NamesOpen = true
-		o.Summary += " It may be a deploy, or consumers that time out."
-	}
-
-	return o
 }

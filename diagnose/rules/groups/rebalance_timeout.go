@@ -2,7 +2,6 @@ package groups
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -22,11 +21,12 @@ var rebalanceTimeout = lossCause{
 			diagnose.FactSpec{Name: "assignor", Unit: diagnose.UnitText, Meaning: "the group's assignor, as it was last seen", Optional: true},
 		),
 	},
-	timer:  rebalanceTimer,
-	recurs: true, defaultReason: "whether the group waited for it isn't visible",
+	timer:         rebalanceTimer,
+	recurs:        true,
+	defaultReason: "whether the group waited for it isn't visible",
 	describeWait: func(l *loss) (wait, takeover string) {
 		waited := " waited up to " + say.Ago(l.rebalanceTimeout()) + " for it"
-		if !l.history.isClassic() || strings.Contains(l.history.lastAssignor(), "cooperative") {
+		if l.history.rebalancesIncrementally() {
 			return "The partitions that had to move" + waited, ". Then the others were assigned its partitions"
 		}
 		return "The others" + waited, ", then were assigned its partitions"
@@ -47,24 +47,28 @@ var rebalanceTimeout = lossCause{
 		if l.wait.at < 0 {
 			return nil
 		}
-		x := l.history.listings[l.wait.at]
-		return []diagnose.Citation{facts.Cite(x.Path, fmt.Sprintf("the group waited for %s in PreparingRebalance from %s", l.distinctName(), say.Clock(x.From)), x.Reading)}
+
+		first := l.history.listings[l.wait.at]
+		words := fmt.Sprintf("the group waited for %s in PreparingRebalance from %s",
+			l.distinctName(), say.Clock(first.From))
+
+		return []diagnose.Citation{facts.Cite(first.Path, words, first.Reading)}
 	},
 }
 
 // blockedRebalance reports whether the member kept sending heartbeats but didn't rejoin: snapshots list it in a
 // rebalance for longer than its session timeout, and that rebalance can have lasted its rebalance timeout.
 func (l *loss) blockedRebalance() bool {
-	w, reb := l.wait, l.rebalanceTimeout()
-	if reb <= 0 || w.listedFor <= l.sessionTimeout()+clockSkew {
+	timeout := l.rebalanceTimeout()
+	if timeout <= 0 || l.wait.listedFor <= l.sessionTimeout()+clockSkew {
 		return false
 	}
 
-	if !w.begun { // nearly all of it must have been seen
-		return w.least >= reb*8/10
+	if !l.wait.begun { // its start wasn't seen, so nearly all of it must have been
+		return l.wait.least >= timeout*8/10
 	}
 
-	return w.most >= reb-pollSlack
+	return l.wait.most >= timeout-pollSlack
 }
 
 // committedWithinRebalanceTimeout reports whether the member's last commit is too recent for a rebalance to have
@@ -79,12 +83,20 @@ func (l *loss) rebalanceWasShort() bool {
 	if l.wait.begun && l.wait.most < l.rebalanceTimeout()-watcherInterval {
 		return true
 	}
-	most := l.rebalanceTimeout() * 8 / 10
-	return l.history.isClassic() && most > 0 && !l.wasAwaitedByNewcomers() && l.silence.rejoinTime >= 0 && l.silence.rejoinTime < most && (l.wait.at < 0 || l.wait.least < most)
+
+	nearlyTimeout := l.rebalanceTimeout() * 8 / 10
+	if !l.history.isClassic() || nearlyTimeout <= 0 || l.wasAwaitedByNewcomers() {
+		return false
+	}
+
+	survivorsRejoinedSoon := l.silence.rejoinTime >= 0 && l.silence.rejoinTime < nearlyTimeout
+	snapshotsShowLongWait := l.wait.at >= 0 && l.wait.least >= nearlyTimeout
+
+	return survivorsRejoinedSoon && !snapshotsShowLongWait
 }
 
-// wentWithoutWait reports whether a classic member with an unknown rebalance timeout was in a settled group at one look,
-// and gone at the next.
+// wentWithoutWait reports whether a classic member with an unknown rebalance timeout was in a settled group in one
+// snapshot, and gone in the next.
 func (l *loss) wentWithoutWait() bool {
 	if !l.history.isClassic() || l.rebalanceTimeout() > 0 || l.lastListing < 0 {
 		return false
@@ -95,7 +107,10 @@ func (l *loss) wentWithoutWait() bool {
 
 // beganItsRebalance reports whether nothing but its own loss shows why the rebalance that dropped a member began.
 func (l *loss) beganItsRebalance() bool {
-	if !l.history.isClassic() || l.record < 1 || l.together > 1 || l.skippedGeneration() {
+	if !l.history.isClassic() || l.record < 1 {
+		return false
+	}
+	if l.together > 1 || l.skippedGeneration() {
 		return false
 	}
 
@@ -140,21 +155,29 @@ func (l *loss) wentAtRebalanceDeadline() bool {
 // generation has no record, since Sarama's other members give up on JoinGroup after 30 s (Net.ReadTimeout); the
 // next comes a session timeout later. Without survivors to show the wait, the library must be Sarama.
 func (l *loss) workedThroughRebalance() bool {
-	if !l.skippedGeneration() || l.sentLeave() || !l.silence.known || l.silence.commitInterval == 0 || l.rebalanceTimeout() <= l.sessionTimeout() {
+	if !l.skippedGeneration() || l.sentLeave() {
 		return false
 	}
 
-	silent := l.dropRecord().From.Sub(l.silence.lastCommit)
-	if silent < l.minSilenceToExpire() || silent > l.sessionTimeout()+l.detectionDelay() {
+	committedSteadily := l.silence.known && l.silence.commitInterval != 0
+	if !committedSteadily || l.rebalanceTimeout() <= l.sessionTimeout() {
+		return false
+	}
+
+	silentFor := l.dropRecord().From.Sub(l.silence.lastCommit)
+	if silentFor < l.minSilenceToExpire() || silentFor > l.sessionTimeout()+l.detectionDelay() {
 		return false
 	}
 
 	if l.standstill.known {
-		return l.silence.lastCommit.Sub(l.standstill.since) >= l.rebalanceTimeout()-l.lastCommitDelay()
+		workedAloneFor := l.silence.lastCommit.Sub(l.standstill.since)
+		return workedAloneFor >= l.rebalanceTimeout()-l.lastCommitDelay()
 	}
 
-	lib, _ := l.findLibrary()
-	return l.survivors == 0 && l.history.compareRecords(l.record).hasNewMember && (lib == diagnose.LibrarySarama || (lib == "" && l.rebalanceTimeout() == defaultRebalance))
+	library, _ := l.findLibrary()
+	mayBeSarama := library == diagnose.LibrarySarama || (library == "" && l.rebalanceTimeout() == defaultRebalance)
+
+	return l.survivors == 0 && l.history.compareRecords(l.record).hasNewMember && mayBeSarama
 }
 
 // blockedOthersRebalance reports whether the commits show the group waiting for this member, in a rebalance that
@@ -172,39 +195,50 @@ func (l *loss) leftAfterRebalanceTimeout() bool {
 		return false
 	}
 
-	first := l.rebalanceBeganBeforeLoss()
+	rebalanceCameFirst := l.rebalanceBeganBeforeLoss()
 	if l.tooSoonForPollLimit() {
-		return l.blockedRebalance() || (l.commitsShowBlockedRebalance() && first)
+		return l.blockedRebalance() || (l.commitsShowBlockedRebalance() && rebalanceCameFirst)
 	}
 
-	return l.blockedRebalance() && first && l.silence.known && l.silence.longest < l.rebalanceTimeout() && l.wait.least >= l.rebalanceTimeout()*8/10
+	if !l.blockedRebalance() || !rebalanceCameFirst {
+		return false
+	}
+
+	committedWithinTimeout := l.silence.known && l.silence.longest < l.rebalanceTimeout()
+	sawMostOfWait := l.wait.least >= l.rebalanceTimeout()*8/10
+
+	return committedWithinTimeout && sawMostOfWait
 }
 
-// timeSinceRevokeRequest is how long a KIP-848 member had been asked to give up partitions when it
-// was dropped; 0 when it was not, ok is false when that is not known.
-func (l *loss) timeSinceRevokeRequest() (d time.Duration, ok bool) {
-	m, i := l.findLastKIP848State()
+// timeSinceRevokeRequest is the time from the request that a KIP-848 member give up partitions to its drop. It is 0
+// if there was no such request.
+func (l *loss) timeSinceRevokeRequest() (elapsed time.Duration, known bool) {
+	member, i := l.findLastKIP848State()
 	switch {
-	case i < 0 || m.State == "":
+	case i < 0 || member.State == "":
 		return 0, false
-	case m.State != diagnose.MemberUnrevoked:
+	case member.State != diagnose.MemberUnrevoked:
 		return 0, true
 	default:
-		return l.droppedBy.Sub(m.StateAt), true
+		return l.droppedBy.Sub(member.StateAt), true
 	}
 }
 
-// missedRevokeDeadline says that it was fenced for not giving up partitions: exactly
-// its rebalance timeout after it was asked to. A client that left at its poll
-// limit goes before that, since it stopped polling before it was asked.
+// missedRevokeDeadline reports whether the member was fenced for not giving up partitions: exactly its rebalance
+// timeout after it was asked to. A client that leaves at its poll limit goes sooner, since it stopped polling before
+// it was asked.
 func (l *loss) missedRevokeDeadline() bool {
-	d, ok := l.timeSinceRevokeRequest()
-	return ok && l.rebalanceTimeout() > 0 && (d-l.rebalanceTimeout()).Abs() <= syncSlack
+	elapsed, known := l.timeSinceRevokeRequest()
+	return known && l.rebalanceTimeout() > 0 && (elapsed-l.rebalanceTimeout()).Abs() <= syncSlack
 }
 
 // hadNothingToRevoke reports whether a KIP-848 member had no partitions to revoke, or only for less than a
 // session timeout. Longer than that, a callback that blocks heartbeats (franz-go) may have cost it its session.
 func (l *loss) hadNothingToRevoke() bool {
-	d, ok := l.timeSinceRevokeRequest()
-	return ok && (d == 0 || l.sessionTimeout() == 0 || d < l.minSilenceToExpire()) && !l.missedRevokeDeadline()
+	elapsed, known := l.timeSinceRevokeRequest()
+	if !known || l.missedRevokeDeadline() {
+		return false
+	}
+
+	return elapsed == 0 || l.sessionTimeout() == 0 || elapsed < l.minSilenceToExpire()
 }

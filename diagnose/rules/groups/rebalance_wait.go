@@ -6,35 +6,36 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
-// measureStandstill measures the standstill before the record that dropped the member.
+// measureStandstill measures for how long the survivors committed nothing before the record that dropped the member.
 func (l *loss) measureStandstill() standstill {
 	if l.record < 1 || !l.history.isClassic() {
 		return standstill{}
 	}
 
-	end := l.dropRecord().From
-	x := standstill{}
-	for _, m := range l.history.compareRecords(l.record).stayed {
-		if len(m.Partitions) == 0 {
+	recorded := l.dropRecord().From
+	still := standstill{}
+	for _, survivor := range l.history.compareRecords(l.record).stayed {
+		if len(survivor.Partitions) == 0 {
 			continue // it commits nothing
 		}
 
 		// A slow survivor commits right before it rejoins, so every instant counts.
-		reqs := l.history.listCommitRequests(m.ID, time.Time{}, end.Add(-time.Nanosecond))
-		if len(reqs) < minCommitRequests {
+		requests := l.history.listCommitRequests(survivor.ID, time.Time{}, recorded.Add(-time.Nanosecond))
+		if len(requests) < minCommitRequests {
 			return standstill{}
 		}
 
-		x.commitInterval = max(x.commitInterval, l.longestCommitInterval(reqs, time.Time{}))
-		x.since = facts.Latest(x.since, l.commitAt(reqs[len(reqs)-1]))
+		still.commitInterval = max(still.commitInterval, l.longestCommitInterval(requests, time.Time{}))
+		still.since = facts.Latest(still.since, l.commitAt(requests[len(requests)-1]))
 	}
 
-	x.length = end.Sub(x.since)
-	x.known = !x.since.IsZero() && x.length > 3*x.commitInterval
+	still.length = recorded.Sub(still.since)
+	still.known = !still.since.IsZero() && still.length > 3*still.commitInterval
 
-	return x
+	return still
 }
 
 // lastCommitDelay is how long after a rebalance began its members may commit: up to the
@@ -46,13 +47,22 @@ func (l *loss) lastCommitDelay() time.Duration {
 // commitsShowBlockedRebalance reports whether the member committed until the others stopped, and they then
 // committed nothing for its rebalance timeout, which is longer than its session timeout.
 func (l *loss) commitsShowBlockedRebalance() bool {
-	x, reb := l.standstill, l.rebalanceTimeout()
-	if !x.known || !l.silence.known || reb == 0 || l.sessionTimeout() == 0 {
+	still := l.standstill
+	if !still.known || !l.silence.known {
 		return false
 	}
-	stoppedWithOthers := x.since.Sub(l.silence.lastCommit) <= l.lastCommitDelay()
-	lastedRebalanceTimeout := x.length >= reb-l.lastCommitDelay() && x.length <= reb+x.commitInterval+syncSlack
-	return stoppedWithOthers && lastedRebalanceTimeout && x.length > l.sessionTimeout()+l.lastCommitDelay()
+
+	timeout := l.rebalanceTimeout()
+	if timeout == 0 || l.sessionTimeout() == 0 {
+		return false
+	}
+
+	delay := l.lastCommitDelay()
+	stoppedWithOthers := still.since.Sub(l.silence.lastCommit) <= delay
+	lastedRebalanceTimeout := still.length >= timeout-delay && still.length <= timeout+still.commitInterval+syncSlack
+	outlastedSession := still.length > l.sessionTimeout()+delay
+
+	return stoppedWithOthers && lastedRebalanceTimeout && outlastedSession
 }
 
 // rebalanceBeganBeforeLoss says that the rebalance began before the member's session can
@@ -63,18 +73,55 @@ func (l *loss) rebalanceBeganBeforeLoss() bool {
 		return false
 	}
 
-	for _, m := range l.history.compareRecords(l.record).joined {
-		if !sameClient(l.member, m) {
+	for _, joined := range l.history.compareRecords(l.record).joined {
+		if !sameClient(l.member, joined) {
 			return true
 		}
 	}
 
-	b := l.history.coordinator()
-	if b == nil || l.history.noisyErrors {
+	coordinator := l.history.coordinator()
+	if coordinator == nil || l.history.noisyErrors {
 		return false
 	}
 
-	return slices.ContainsFunc(b.Counter(diagnose.SignalHeartbeat27).Steps, func(s facts.Step) bool {
-		return !s.From.Before(l.silence.lastCommit) && !s.At.After(l.silence.lastCommit.Add(l.minSilenceToExpire()))
+	earliestExpiry := l.silence.lastCommit.Add(l.minSilenceToExpire())
+
+	return slices.ContainsFunc(coordinator.Counter(diagnose.SignalHeartbeat27).Steps, func(step facts.Step) bool {
+		return !step.From.Before(l.silence.lastCommit) && !step.At.After(earliestExpiry)
 	})
+}
+
+// measureRebalanceWait measures the rebalance before the drop. A member that is only slow to rejoin stays listed
+// all through it; one whose session expires doesn't.
+func (l *loss) measureRebalanceWait() {
+	wait := rebalanceWait{at: -1, most: -1}
+	var lastListed time.Time
+
+	// Walk back from the drop, to the last snapshot before the rebalance.
+	for i := l.dropListing; i >= 0; i-- {
+		listed := l.history.listings[i]
+		if listed.Record >= 0 || (i == l.dropListing && listed.IsSettled()) {
+			continue // written, or seen, when the rebalance was over
+		}
+
+		if listed.State != groupstate.PreparingRebalance {
+			wait.begun = wait.seen
+			wait.most = l.droppedBy.Sub(listed.Until)
+			break
+		}
+
+		wait.seen = true
+		wait.least = l.droppedBy.Sub(listed.From)
+
+		if listed.Has(l.member.ID) {
+			if lastListed.IsZero() {
+				lastListed = listed.Until
+			}
+
+			wait.listedFor = lastListed.Sub(listed.From)
+			wait.at = i
+		}
+	}
+
+	l.wait = wait
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // Somebody removes members through the admin API, which sends a LeaveGroup in their
-// name; they call with their old id afterwards.
+// name. The members don't know, and go on sending requests with their old id.
 var removedByAdmin = lossCause{
 	Rule: diagnose.Rule{
 		Class: diagnose.RemovedByAdmin,
@@ -21,7 +21,8 @@ var removedByAdmin = lossCause{
 		Source:   "KIP-571 removeMembersFromConsumerGroup: one LeaveGroup request for all members; measured: victims get error 25 on heartbeat or commit and are back within a second, on classic and KIP-848 groups",
 		Explains: []diagnose.Class{diagnose.RebalanceStorm},
 	},
-	rare: true, defaultReason: "nothing points to a removal through the admin API",
+	rare:          true,
+	defaultReason: "nothing points to a removal through the admin API",
 	cause:         func(_ *loss, n int) clause { return clause{"somebody", "removed " + say.Fitting(n, "it", "them")} },
 	describeCheck: describeLeaveReasonCheck,
 	missing: func(l *loss) []string {
@@ -35,7 +36,8 @@ var removedByAdmin = lossCause{
 // describeLeaveReasonCheck says where to read why a member left.
 func describeLeaveReasonCheck(l *loss) string {
 	if !l.history.isClassic() {
-		return fmt.Sprintf("The log of client %s around %s, or its pod's record: the broker logs no reason.", l.distinctName(), say.Clock(l.droppedBy))
+		return fmt.Sprintf("The log of client %s around %s, or its pod's record: the broker logs no reason.",
+			l.distinctName(), say.Clock(l.droppedBy))
 	}
 	return "The leave reason in the broker's log."
 }
@@ -46,8 +48,12 @@ func (l *loss) rejoinedAtOnce() bool {
 	return l.rejoin != nil && !l.rejoin.elsewhere && l.rejoin.at.Sub(l.droppedBy) <= 5*time.Second
 }
 
-// leftInOneRequest says that fewer LeaveGroup requests came than members were taken out in
-// the same moment: clients that close send one each.
+// leftInOneRequest reports whether fewer LeaveGroup requests came than members were dropped at the same moment. Clients
+// that close send one each.
 func (l *loss) leftInOneRequest() bool {
-	return l.leave.n > 0 && l.together > 1 && int(l.leave.n) < l.together && l.leave.rivals == l.together && l.droppedBy.Sub(l.droppedAfter) <= leaveWithin
+	hasFewerRequests := l.leave.n > 0 && l.together > 1 && int(l.leave.n) < l.together
+	nobodyElseLeft := l.leave.rivals == l.together
+	isWellDated := l.droppedBy.Sub(l.droppedAfter) <= leaveWithin
+
+	return hasFewerRequests && nobodyElseLeft && isWellDated
 }

@@ -16,20 +16,20 @@ const (
 // isRepeatedEviction reports whether the loss is one of several recent evictions of clients that come back. The
 // newest counts before its client is back, or the trouble would end with each further eviction.
 func (l *loss) isRepeatedEviction() bool {
-	s := l.history
-	if len(s.earlier)+len(s.losses) < minRepeatedEvictions || !l.looksEvicted() {
+	past := l.history
+	if len(past.earlier)+len(past.losses) < minRepeatedEvictions || !l.looksEvicted() {
 		return false
 	}
 
 	var returned []*loss
-	for _, other := range slices.Concat(s.earlier, s.losses) {
+	for _, other := range slices.Concat(past.earlier, past.losses) {
 		if other.timeSinceDrop() <= repeatedWithin && other.isBackOnItsHost() && other.looksEvicted() {
 			returned = append(returned, other)
 		}
 	}
 
 	isOneOfThem := slices.ContainsFunc(returned, func(other *loss) bool { return other == l || other.rejoinedAs(l) })
-	if len(returned) < minRepeatedEvictions || !isOneOfThem || s.findRole().IsJob() {
+	if len(returned) < minRepeatedEvictions || !isOneOfThem || past.findRole().IsJob() {
 		return false
 	}
 
@@ -51,7 +51,7 @@ func (l *loss) looksEvicted() bool {
 // look like expired sessions, but they end no client more than twice.
 func mayBeRestartsOnPurpose(losses []*loss) bool {
 	timesLost := map[string]int{}
-	outlivedTimer := 0
+	withOtherCause := 0
 
 	for _, l := range losses {
 		times := timesLost[l.member.ID] + 1
@@ -59,12 +59,12 @@ func mayBeRestartsOnPurpose(losses []*loss) bool {
 			return false
 		}
 
-		timesLost[l.rejoin.id] = times
+		timesLost[l.rejoin.id] = times // the count follows the client to its new member id
 
 		if l.decision.lossCause != nil && !l.decision.class().Is(diagnose.FollowsRestart) {
-			outlivedTimer++
+			withOtherCause++
 		}
 	}
 
-	return outlivedTimer < minRepeatedEvictions
+	return withOtherCause < minRepeatedEvictions
 }

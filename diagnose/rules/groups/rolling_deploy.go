@@ -35,7 +35,9 @@ var rollingDeploy = lossCause{
 	judge:         judgeDeploys,
 	defaultReason: "whether it left by itself isn't visible",
 	finish:        finishDeploy,
-	cause:         func(_ *loss, n int) clause { return clause{itOrThey(n), say.Fitting(n, "was", "were") + " restarted"} },
+	cause: func(_ *loss, n int) clause {
+		return clause{itOrThey(n), say.Fitting(n, "was", "were") + " restarted"}
+	},
 	describeCheck: describeLeaveReasonCheck,
 	missing:       noteLeaveUnknown,
 }
@@ -44,19 +46,27 @@ var rollingDeploy = lossCause{
 // have left by itself must have passed max.poll.interval.ms too, since a client may be closed at the end of a
 // long batch.
 func (l *loss) wasSilentBeforeLeaving() bool {
-	switch long := l.silence.known && l.sessionTimeout() > 0 && l.silence.shortest >= l.minSilenceToExpire(); {
+	isLong := l.silence.known && l.sessionTimeout() > 0 && l.silence.shortest >= l.minSilenceToExpire()
+
+	switch {
 	case l.sentLeave(), l.mayHaveBeenClosed():
-		return long && !l.tooSoonForPollLimit() && !l.gotRecordsTooLateForPollLimit() && !l.lacksPollLimit()
+		if !isLong {
+			return false
+		}
+		return !l.tooSoonForPollLimit() && !l.gotRecordsTooLateForPollLimit() && !l.lacksPollLimit()
 	case l.history.isClassic():
-		return !l.leave.unreadable && (long || l.matchesSession())
+		return !l.leave.unreadable && (isLong || l.matchesSession())
 	default:
 		return l.missedCommits()
 	}
 }
 
-// isRestartedWorker stands in for the last commit, which tells a consumer's close from its eviction.
+// isRestartedWorker reports whether a Connect worker came back with a new id, in a group that lost no more members
+// than it had. A worker has no last commit, which tells a consumer's close from its eviction.
 func (l *loss) isRestartedWorker() bool {
-	return l.isWorker() && l.rejoin != nil && !l.rejoin.sameID && len(l.history.losses) <= l.history.countMembersBefore()
+	isBackWithNewID := l.rejoin != nil && !l.rejoin.sameID
+
+	return l.isWorker() && isBackWithNewID && len(l.history.losses) <= l.history.countMembersBefore()
 }
 
 // mayHaveBeenClosed reports whether the member outlived its session timeout, and other groups' requests hide
@@ -68,134 +78,190 @@ func (l *loss) mayHaveBeenClosed() bool {
 // keepDeployAsAlternative adds a deploy as the last alternative if only a LeaveGroup request would tell it from
 // the decided cause, and other groups' requests hide that one.
 func (l *loss) keepDeployAsAlternative() {
-	d := &l.decision
-	i := slices.IndexFunc(d.assessments, func(v assessment) bool { return v.Class == diagnose.RollingDeploy && v.fit == excluded })
-	if i < 0 || d.lossCause == nil || d.assessmentOf(d.class()).fit == proven || !l.history.noisyLeaves || l.leave.answer != diagnose.Unknown {
+	decided := &l.decision
+	i := slices.IndexFunc(decided.assessments, func(a assessment) bool {
+		return a.Class == diagnose.RollingDeploy && a.fit == excluded
+	})
+	if i < 0 || decided.lossCause == nil || decided.assessmentOf(decided.class()).fit == proven {
 		return
 	}
 
+	isLeaveHidden := l.history.noisyLeaves && l.leave.answer == diagnose.Unknown
+	if !isLeaveHidden {
+		return
+	}
+
+	// Weigh the loss again as if the member had sent LeaveGroup.
 	l.leave.answer = diagnose.Yes
-	then := weighClues(l.matchClues()).assessmentOf(diagnose.RollingDeploy)
+	deploy := weighClues(l.matchClues()).assessmentOf(diagnose.RollingDeploy)
 	l.leave.answer = diagnose.Unknown
 
-	if then.fit != excluded {
-		d.assessments[i] = assessment{then.lossCause, possible, then.defaultReason}
-		d.alternatives = append(d.alternatives, d.assessments[i])
+	if deploy.fit != excluded {
+		decided.assessments[i] = assessment{deploy.lossCause, possible, deploy.defaultReason}
+		decided.alternatives = append(decided.alternatives, decided.assessments[i])
 	}
 }
 
 // stalledBeforeLeaving reports whether the member stopped committing for a session timeout before it left, which
 // no deploy explains.
 func (l *loss) stalledBeforeLeaving() bool {
-	return (l.missedCommits() && l.sessionTimeout() > 0 && l.silence.shortest >= l.minSilenceToExpire()) || l.matchesSession()
+	stalledForSession := l.missedCommits() && l.sessionTimeout() > 0 && l.silence.shortest >= l.minSilenceToExpire()
+
+	return stalledForSession || l.matchesSession()
 }
 
 // judgeDeploys answers whether members were restarted normally. That includes a static member that took over its
 // own instance id, unless somebody was lost before.
 func judgeDeploys(f *Membership) []diagnose.Outcome {
-	return f.judgeEachGroup(func(s *groupHistory) diagnose.Outcome {
-		if _, churns := s.findSign(diagnose.SignChurn); churns {
+	return f.judgeEachGroup(func(past *groupHistory) diagnose.Outcome {
+		if _, churns := past.findSign(diagnose.SignChurn); churns {
 			return diagnose.Excluded("members leave within seconds of joining, again and again")
 		}
-		if s.isBetweenRuns() {
+		if past.isBetweenRuns() {
 			return diagnose.Excluded("the group runs at times only")
 		}
-		if n := len(s.replaced); n > 0 && !s.mayHaveLostMemberBy(s.replaced[n-1].droppedBy) && len(s.lossesDecidedFor(diagnose.RollingDeploy)) == 0 {
-			return s.judgeStaticRestart()
+		if past.hasOnlyStaticRestarts() {
+			return past.judgeStaticRestart()
 		}
 
-		return s.judgeCause(diagnose.RollingDeploy)
+		return past.judgeCause(diagnose.RollingDeploy)
 	})
+}
+
+// hasOnlyStaticRestarts reports whether static members were replaced in place, while no member was lost before the
+// last of them and none was closed normally.
+func (s *groupHistory) hasOnlyStaticRestarts() bool {
+	if len(s.replaced) == 0 {
+		return false
+	}
+
+	last := s.replaced[len(s.replaced)-1]
+
+	return !s.mayHaveLostMemberBy(last.droppedBy) && len(s.lossesDecidedFor(diagnose.RollingDeploy)) == 0
 }
 
 // finishDeploy writes the card for members that left normally. That is harmless only while the member count is
 // back, or may still come back; after that findMissingMembers reports it.
-func finishDeploy(o diagnose.Outcome, decided []*loss) diagnose.Outcome {
+func finishDeploy(outcome diagnose.Outcome, decided []*loss) diagnose.Outcome {
 	last := decided[len(decided)-1]
-	s := last.history
-	missing := max(0, s.countMembersBefore()-s.countMembers())
-	scaled := s.hasItsFormerMembers() // a deploy replaces members; scaling only adds some for a while
+	past := last.history
 
-	if scaled {
+	missing := max(0, past.countMembersBefore()-past.countMembers())
+	wasScaled := past.hasItsFormerMembers() // a deploy replaces members; scaling only adds some for a while
+	if wasScaled {
 		missing = 0
 	}
 
-	grace := time.Duration(s.facts.Limits.DeployBaselineSeconds) * time.Second
+	grace := time.Duration(past.facts.Limits.DeployBaselineSeconds) * time.Second
 	if missing > 0 && last.timeSinceDrop() > grace {
-		return diagnose.Outcome{Answer: diagnose.Unknown, Because: fmt.Sprintf("%s left and %s still missing %s later", say.Plural(len(decided), "member", "members"), say.Plural(missing, "is", "are"), say.Span(last.timeSinceDrop()))}
+		because := fmt.Sprintf("%s left and %s still missing %s later",
+			say.Plural(len(decided), "member", "members"), say.Plural(missing, "is", "are"), say.Span(last.timeSinceDrop()))
+		return diagnose.Outcome{Answer: diagnose.Unknown, Because: because}
 	}
 
-	o.Facts = append(o.Facts, listDeployFacts(decided, missing)...)
-	there := s.countMembers()
-	o.Past = s.title() + " was redeployed"
-	o.Headline = o.Past + "; " + describeAllBack(there)
-	o.Summary = "No member was evicted, and no record is lost."
+	outcome.Facts = append(outcome.Facts, listDeployFacts(decided, missing)...)
 
-	if slices.ContainsFunc(decided, func(l *loss) bool { return l.mayBeCausedBy(diagnose.PollInterval) }) {
-		o.Summary = "No record is lost."
+	writeDeployCard(&outcome, decided, wasScaled)
+	if missing > 0 {
+		past.markDeployUnfinished(&outcome, grace)
+	}
+
+	outcome.Missing = append(outcome.Missing, past.noteLagUnknown()...)
+	if growth := past.measureLagGrowthSince(last.droppedBy); growth > past.facts.Limits.LagGrowthRecords {
+		note := fmt.Sprintf("falling lag: it has grown by %s since %s, which a deploy alone does not explain once it is over",
+			say.Plural(growth, "record", "records"), say.Clock(last.droppedBy))
+		outcome.Missing = append(outcome.Missing, note)
+	}
+
+	return outcome
+}
+
+// writeDeployCard words a plain deploy, and then the special cases. Several can apply: a later one overwrites only
+// what it sets.
+func writeDeployCard(outcome *diagnose.Outcome, decided []*loss, wasScaled bool) {
+	last := decided[len(decided)-1]
+	past := last.history
+	allBack := describeAllBack(past.countMembers())
+
+	outcome.Past = past.title() + " was redeployed"
+	outcome.Headline = outcome.Past + "; " + allBack
+	outcome.Summary = "No member was evicted, and no record is lost."
+
+	mayBePollTimeout := func(l *loss) bool { return l.mayBeCausedBy(diagnose.PollInterval) }
+	if slices.ContainsFunc(decided, mayBePollTimeout) {
+		outcome.Summary = "No record is lost."
 	}
 
 	if last.isWorker() { // without commits, nothing shows that it left by itself
-		o.Past = s.title() + " of Connect's workers was probably restarted"
-		o.Hedged = true
-		o.Headline = o.Past
-		o.Summary = "Ask about a sink by its own group."
+		outcome.Past = past.title() + " of Connect's workers was probably restarted"
+		outcome.Headline = outcome.Past
+		outcome.Summary = "Ask about a sink by its own group."
+		outcome.Hedged = true
 	}
 
-	if s.noisyErrors && !scaled && !last.isWorker() && last.decision.assessmentOf(diagnose.RemovedByAdmin).fit != excluded {
-		o.Past = s.title() + " had a clean rebalance"
-		o.NamesOpen = true
-		o.Headline = o.Past + "; " + describeAllBack(there)
-		o.Summary = "Most likely a deploy or restart; a removal by an admin looks the same. No record is lost."
+	mayBeRemoval := past.noisyErrors && last.decision.assessmentOf(diagnose.RemovedByAdmin).fit != excluded
+	if mayBeRemoval && !wasScaled && !last.isWorker() {
+		outcome.Past = past.title() + " had a clean rebalance"
+		outcome.Headline = outcome.Past + "; " + allBack
+		outcome.Summary = "Most likely a deploy or restart; a removal by an admin looks the same. No record is lost."
+		outcome.NamesOpen = true
 	}
 
-	if scaled {
-		o.Past = s.title() + " was scaled out and back in"
-		o.Headline = o.Past
+	if wasScaled {
+		outcome.Past = past.title() + " was scaled out and back in"
+		outcome.Headline = outcome.Past
 	}
 
-	if s.findRole().IsJob() && len(decided) == len(s.losses) && len(last.decision.alternatives) == 0 {
-		o.Past = s.title() + " is a job whose consumers leave after each run"
-		o.Headline = o.Past
-		o.Summary = "No record is lost."
+	isJob := past.findRole().IsJob()
+	if isJob && len(decided) == len(past.losses) && len(last.decision.alternatives) == 0 {
+		outcome.Past = past.title() + " is a job whose consumers leave after each run"
+		outcome.Headline = outcome.Past
+		outcome.Summary = "No record is lost."
 	}
 
-	if len(decided) == 1 && last.stalledBeforeLeaving() && !s.findRole().IsJob() {
-		o.Past = s.title() + ": a consumer stalled, then left"
-		o.Headline = o.Past
-		o.Urgency = diagnose.Today
-		o.Summary = "It committed nothing for " + say.Ago(last.silence.shortest) + " before it was closed, as after a failed liveness probe. " + s.describeState(&o, decided, "it")
-		o.Facts = append(o.Facts, diagnose.FactTime("stalled_at", last.silence.lastCommit))
-		o.Missing = append(o.Missing, "why it stalled, and who stopped it")
+	if len(decided) == 1 && last.stalledBeforeLeaving() && !isJob {
+		outcome.Past = past.title() + ": a consumer stalled, then left"
+		outcome.Headline = outcome.Past
+		outcome.Urgency = diagnose.Today
+
+		state := past.describeState(outcome, decided, "it") // may raise the urgency
+		outcome.Summary = "It committed nothing for " + say.Ago(last.silence.shortest) +
+			" before it was closed, as after a failed liveness probe. " + state
+		outcome.Facts = append(outcome.Facts, diagnose.FactTime("stalled_at", last.silence.lastCommit))
+		outcome.Missing = append(outcome.Missing, "why it stalled, and who stopped it")
+	}
+}
+
+// markDeployUnfinished rewrites the card of a deploy whose members aren't all back, and still have time.
+func (s *groupHistory) markDeployUnfinished(outcome *diagnose.Outcome, grace time.Duration) {
+	present := s.countMembers()
+	before := s.countMembersBefore()
+
+	if present == 0 {
+		outcome.Headline = s.title() + " is being redeployed; it has no members yet"
+		outcome.Summary = "Lag grows until a consumer is back."
+	} else {
+		outcome.Headline = fmt.Sprintf("%s is being redeployed; %s of %s there",
+			s.title(), say.Count(present), say.Plural(before, "consumer is", "consumers are"))
+		outcome.Summary = "The others take over the partitions of their topics until then."
 	}
 
-	if missing > 0 {
-		o.Headline = fmt.Sprintf("%s is being redeployed; %s of %s there", s.title(), say.Count(there), say.Plural(s.countMembersBefore(), "consumer is", "consumers are"))
-		o.Summary = "The others take over the partitions of their topics until then."
-		o.NamesOpen = false
-
-		if there == 0 {
-			o.Headline = s.title() + " is being redeployed; it has no members yet"
-			o.Summary = "Lag grows until a consumer is back."
-		}
-
-		o.Provisional = true
-		o.NextLookSeconds = 60
-		o.Decides = "Whether the member count is back at " + say.Count(s.countMembersBefore()) + " within " + say.Span(grace) + "."
-	}
-
-	o.Missing = append(o.Missing, s.noteLagUnknown()...)
-	if grown := s.measureLagGrowthSince(last.droppedBy); grown > s.facts.Limits.LagGrowthRecords {
-		o.Missing = append(o.Missing, fmt.Sprintf("falling lag: it has grown by %s since %s, which a deploy alone does not explain once it is over", say.Plural(grown, "record", "records"), say.Clock(last.droppedBy)))
-	}
-
-	return o
+	outcome.NamesOpen = false
+	outcome.Provisional = true
+	outcome.NextLookSeconds = 60
+	outcome.Decides = "Whether the member count is back at " + say.Count(before) + " within " + say.Span(grace) + "."
 }
 
 // hasItsFormerMembers reports whether the group has exactly the members that it had before the window.
 func (s *groupHistory) hasItsFormerMembers() bool {
-	first := slices.IndexFunc(s.listings, func(x listing) bool { return len(x.IDs) > 0 })
-	return first >= 0 && s.listings[first].From.Before(s.facts.From()) && s.countMembers() == len(s.listings[first].IDs) && s.stillHasAll(s.listings[first].IDs)
+	i := slices.IndexFunc(s.listings, func(listed listing) bool { return len(listed.IDs) > 0 })
+	if i < 0 {
+		return false
+	}
+
+	first := s.listings[i]
+
+	return first.From.Before(s.facts.From()) && s.countMembers() == len(first.IDs) && s.stillHasAll(first.IDs)
 }
 
 // noteLagUnknown returns an entry for Outcome.Missing if lag wasn't read.
@@ -222,53 +288,66 @@ func (s *groupHistory) measureLagGrowthSince(since time.Time) int64 {
 // restart, unless the old process still runs and is fenced.
 func (s *groupHistory) judgeStaticRestart() diagnose.Outcome {
 	restarted := newLossScope(s.replaced)
-	l := restarted[0]
 	fenced := s.measureFencing()
 
 	switch {
 	case !fenced.known:
-		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "a static member's id was replaced, and whether the old one was fenced is not visible", Blind: []diagnose.Need{diagnose.NeedBrokerMetrics}}
+		return diagnose.Outcome{
+			Answer:  diagnose.Unknown,
+			Because: "a static member's id was replaced, and whether the old one was fenced is not visible",
+			Blind:   []diagnose.Need{diagnose.NeedBrokerMetrics},
+		}
 	case fenced.own > 0:
 		return diagnose.Excluded("the process that had the instance id still runs: it was fenced")
 	}
 
-	b := s.coordinator()
-	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Scope: restarted.toScope(), Facts: append(restarted.listFacts(), listDeployFacts(s.replaced, max(0, s.countMembersBefore()-s.countMembers()))...),
-		Citations: []diagnose.Citation{restarted.citeMembers(), b.Cite(diagnose.SignalCommitFenced, fmt.Sprintf("no FENCED_INSTANCE_ID at broker %d since %s", b.ID, say.Clock(s.facts.From())))},
+	coordinator := s.coordinator()
+	noneFenced := fmt.Sprintf("no FENCED_INSTANCE_ID at broker %d since %s", coordinator.ID, say.Clock(s.facts.From()))
+	headline := say.Upper(restarted.formatCount()) + " of group " + s.group.ID + " restarted without a rebalance"
+
+	outcome := diagnose.Outcome{
+		Answer:    diagnose.Yes,
+		Headline:  headline,
+		Past:      headline,
+		Summary:   "No record is lost or late.",
+		Scope:     restarted.toScope(),
+		Facts:     restarted.listFacts(),
+		Citations: []diagnose.Citation{restarted.citeMembers(), coordinator.Cite(diagnose.SignalCommitFenced, noneFenced)},
 	}
+
+	missing := max(0, s.countMembersBefore()-s.countMembers())
+	restarts := diagnose.Fact{Name: "static_restarts", Unit: diagnose.UnitCount, Number: float64(len(s.replaced))}
+	outcome.Facts = append(outcome.Facts, listDeployFacts(s.replaced, missing)...)
+	outcome.Facts = append(outcome.Facts, restarts)
 
 	if !s.baselineKnown() {
-		o.Missing = append(o.Missing, "earlier members")
+		outcome.Missing = append(outcome.Missing, "earlier members")
 	}
-
-	o.Missing = append(o.Missing, s.noteLagUnknown()...)
-	o.Facts = append(o.Facts, diagnose.Fact{Name: "static_restarts", Unit: diagnose.UnitCount, Number: float64(len(s.replaced))})
-	o.Headline = say.Upper(restarted.formatCount()) + " of group " + s.group.ID + " restarted without a rebalance"
-	o.Past = o.Headline
-	o.Summary = "No record is lost or late."
+	outcome.Missing = append(outcome.Missing, s.noteLagUnknown()...)
 
 	if fenced.foreign > 0 {
-		o.Citations = o.Citations[:1]
-		o.Decides = "whether a consumer of this group logs FENCED_INSTANCE_ID"
-		o.Alternatives = []diagnose.Alternative{{Class: diagnose.DuplicateStaticID, Because: "its coordinator fences somebody, but that didn't begin with these restarts"}}
+		outcome.Citations = outcome.Citations[:1] // without the one that says that nobody was fenced
+		outcome.Decides = "whether a consumer of this group logs FENCED_INSTANCE_ID"
+		outcome.Alternatives = []diagnose.Alternative{{
+			Class:   diagnose.DuplicateStaticID,
+			Because: "its coordinator fences somebody, but that didn't begin with these restarts",
+		}}
 	}
 
-	if l.record < 0 {
-		// Between two looks a member may as well have been dropped and be back.
-		o.Impact.Reprocessed = true
-		o.Headline = "A consumer of group " + s.group.ID + " left and came back"
-		o.NamesOpen = true
-		o.Urgency = diagnose.CanWait
-		o.Past = o.Headline
-		o.Summary = "It restarted, or it was evicted and its last records were processed twice."
-		o.Alternatives = []diagnose.Alternative{
+	// Without a record, the member may as well have been evicted and have come back between two snapshots.
+	if l := restarted[0]; l.record < 0 {
+		outcome.Headline = "A consumer of group " + s.group.ID + " left and came back"
+		outcome.Past = outcome.Headline
+		outcome.Summary = "It restarted, or it was evicted and its last records were processed twice."
+		outcome.NamesOpen = true
+		outcome.Urgency = diagnose.CanWait
+		outcome.Impact.Reprocessed = true
+		outcome.Decides = describeEvictionCheck(l)
+		outcome.Alternatives = []diagnose.Alternative{
 			{Class: diagnose.PollIntervalStatic, Because: "a slow batch drops a static member, and it comes back with a new id as well"},
 			{Class: diagnose.SessionTimeout, Because: "a member that froze comes back with a new id as well"},
 		}
-
-		o.Decides = describeEvictionCheck(l)
 	}
 
-	return o
+	return outcome
 }

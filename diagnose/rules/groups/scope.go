@@ -31,30 +31,30 @@ func newLossScope(losses []*loss) lossScope {
 
 // toScope returns the members, and the partitions that they held.
 func (lost lossScope) toScope() diagnose.Scope {
-	var out diagnose.Scope
+	var scope diagnose.Scope
 	for _, l := range lost {
 		if name := l.shortName(); name != "" {
-			out.Members = append(out.Members, diagnose.ScopeMember{ID: l.member.ID, Name: name, Host: hostOf(l.member)})
+			scope.Members = append(scope.Members, diagnose.ScopeMember{ID: l.member.ID, Name: name, Host: hostOf(l.member)})
 		}
 	}
 
-	out.Partitions = lost.listPartitions()
-	return out
+	scope.Partitions = lost.listPartitions()
+	return scope
 }
 
 func (lost lossScope) listPartitions() []diagnose.TopicPartition {
-	var out []diagnose.TopicPartition
+	var partitions []diagnose.TopicPartition
 	listed := map[diagnose.TopicPartition]bool{}
 	for _, l := range lost {
-		for _, p := range l.member.Partitions {
-			if !listed[p] {
-				out = append(out, p)
-				listed[p] = true
+		for _, partition := range l.member.Partitions {
+			if !listed[partition] {
+				partitions = append(partitions, partition)
+				listed[partition] = true
 			}
 		}
 	}
 
-	return out
+	return partitions
 }
 
 // maxNamedPartitions is how many a sentence names; more are counted.
@@ -101,52 +101,70 @@ func (lost lossScope) nameMembers() []string {
 
 // citeMembers cites the loss of the first member, and names all.
 func (lost lossScope) citeMembers() diagnose.Citation {
-	c := lost[0].citeDrop()
-	if names := lost.nameMembers(); len(names) > 1 {
-		c.Value += fmt.Sprintf("; %d in all, also %s", len(lost), say.List(names[1:]))
-	} else if n := len(lost.keepLatest()); n > 1 {
-		c.Value += fmt.Sprintf("; %d consumers in all", n)
-	} else if len(lost) > 1 {
-		c.Value += fmt.Sprintf("; that client id %s %d times", lost[0].describeExit(), len(lost))
+	citation := lost[0].citeDrop()
+	names := lost.nameMembers()
+
+	if len(names) > 1 {
+		citation.Value += fmt.Sprintf("; %d in all, also %s", len(lost), say.List(names[1:]))
+		return citation
 	}
 
-	return c
+	// One name can stand for several consumers, or for one that was lost again and again.
+	if consumers := len(lost.keepLatest()); consumers > 1 {
+		citation.Value += fmt.Sprintf("; %d consumers in all", consumers)
+	} else if len(lost) > 1 {
+		citation.Value += fmt.Sprintf("; that client id %s %d times", lost[0].describeExit(), len(lost))
+	}
+
+	return citation
 }
 
 // listMemberLines is the thread's list of the members, each with its state.
 func (lost lossScope) listMemberLines() []diagnose.MemberLine {
-	var out []diagnose.MemberLine
+	var lines []diagnose.MemberLine
 	for _, l := range lost[:min(len(lost), diagnose.MaxMembers)] {
-		m := diagnose.MemberLine{Consumer: l.distinctName(), Host: hostOf(l.member)}
+		line := diagnose.MemberLine{Consumer: l.distinctName(), Host: hostOf(l.member)}
 		switch {
-		case l.isFromLogOnly(): // no line tells whether it is back
-			m.State = "dropped out"
+		case l.isFromLogOnly(): // no log line tells whether it is back
+			line.State = "dropped out"
 		case l.rejoin == nil && l.wasReplaced():
-			m.State = "replaced"
+			line.State = "replaced"
 		case l.rejoin == nil:
-			m.State = "still gone"
+			line.State = "still gone"
 		case l.rejoin.at.Sub(l.droppedBy) >= time.Second:
-			m.State = "back after " + say.Ago(l.rejoin.at.Sub(l.droppedBy))
+			line.State = "back after " + say.Ago(l.rejoin.at.Sub(l.droppedBy))
 		default:
-			m.State = "back"
+			line.State = "back"
 		}
 
-		out = append(out, m)
+		lines = append(lines, line)
 	}
 
-	return out
+	return lines
 }
 
 // wentLast reports whether one of these members is among the last that the group lost.
 func (lost lossScope) wentLast() bool {
 	all := lost[0].history.losses
-	return len(all) == 0 || slices.ContainsFunc(lost, func(l *loss) bool { return all[len(all)-1].droppedBy.Sub(l.droppedBy) <= exactWithin })
+	if len(all) == 0 {
+		return true
+	}
+
+	lastDrop := all[len(all)-1].droppedBy
+
+	return slices.ContainsFunc(lost, func(l *loss) bool { return lastDrop.Sub(l.droppedBy) <= exactWithin })
 }
 
 // hasSurvivors reports whether one of the present members was there with the lost one, or may have been.
 func (l *loss) hasSurvivors() bool {
-	all := l.history.listings
-	return l.lastListing < 0 || slices.ContainsFunc(all[len(all)-1].IDs, all[l.lastListing].Has)
+	if l.lastListing < 0 {
+		return true
+	}
+
+	listings := l.history.listings
+	present := listings[len(listings)-1].IDs
+
+	return slices.ContainsFunc(present, listings[l.lastListing].Has)
 }
 
 func (lost lossScope) countRejoined() int {
@@ -177,18 +195,22 @@ func (lost lossScope) keepLatest() lossScope {
 // citeDrop cites the first record or snapshot that no longer lists the member.
 func (l *loss) citeDrop() diagnose.Citation {
 	if l.dropListing < 0 {
-		w := l.history.facts.Evidence.Watcher
-		return facts.Cite(fmt.Sprintf("watcher.losses[%d]", l.watcherLoss),
-			fmt.Sprintf("%s was lost between %s and %s", l.name(), say.Clock(l.droppedAfter), say.Clock(l.droppedBy)), w.Reading)
+		path := fmt.Sprintf("watcher.losses[%d]", l.watcherLoss)
+		words := fmt.Sprintf("%s was lost between %s and %s", l.name(), say.Clock(l.droppedAfter), say.Clock(l.droppedBy))
+
+		return facts.Cite(path, words, l.history.facts.Evidence.Watcher.Reading)
 	}
 
+	drop := l.history.listings[l.dropListing]
+	at := drop.From
 	if l.record >= 0 {
-		r := l.dropRecord()
-		return facts.Cite(r.Path, fmt.Sprintf("%s %s at %s", l.name(), l.describeExit(), say.Clock(r.At())), r.Reading)
+		drop = l.dropRecord()
+		at = drop.At()
 	}
 
-	x := l.history.listings[l.dropListing]
-	return facts.Cite(x.Path, fmt.Sprintf("%s %s at %s", l.name(), l.describeExit(), say.Clock(x.From)), x.Reading)
+	words := fmt.Sprintf("%s %s at %s", l.name(), l.describeExit(), say.Clock(at))
+
+	return facts.Cite(drop.Path, words, drop.Reading)
 }
 
 // describeExit is the verb for how a member went. A deploy must not read like a failure.
@@ -201,20 +223,23 @@ func (l *loss) describeExit() string {
 
 // citePartition cites since when a partition's committed offset has stood; nothing if its offsets weren't read.
 func (s *groupHistory) citePartition(of diagnose.TopicPartition) []diagnose.Citation {
-	i := slices.IndexFunc(s.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.TopicPartition == of })
+	progress := s.group.Progress
+	i := slices.IndexFunc(progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.TopicPartition == of })
 	if i < 0 {
 		return nil
 	}
 
-	p := s.group.Progress.Partitions[i]
-	words := "committed offset " + say.Count(p.Committed)
-	if p.Committed < 0 {
+	partition := progress.Partitions[i]
+	words := "committed offset " + say.Count(partition.Committed)
+	if partition.Committed < 0 {
 		words = "no committed offset"
-	} else if !p.Still.IsZero() {
-		words += " since " + say.Clock(p.Still)
+	} else if !partition.Still.IsZero() {
+		words += " since " + say.Clock(partition.Still)
 	}
 
-	return []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(s.group.ID, fmt.Sprintf("progress.partitions[%d]", i)), of.Name()+": "+words, s.group.Progress.Reading)}
+	path := diagnose.PathOfGroup(s.group.ID, fmt.Sprintf("progress.partitions[%d]", i))
+
+	return []diagnose.Citation{facts.Cite(path, of.Name()+": "+words, progress.Reading)}
 }
 
 // findLaterAbsence returns the loss by which this member, once back, is gone again, for whatever cause but a deploy.
@@ -223,9 +248,10 @@ func (l *loss) findLaterAbsence() *loss {
 		return nil
 	}
 
-	for _, x := range l.history.losses {
-		if x.member.ID == l.rejoin.id && x.rejoin == nil && x.successor == "" && !x.decision.is(diagnose.RollingDeploy) {
-			return x
+	for _, later := range l.history.losses {
+		isStillGone := later.rejoin == nil && later.successor == ""
+		if later.member.ID == l.rejoin.id && isStillGone && !later.decision.is(diagnose.RollingDeploy) {
+			return later
 		}
 	}
 

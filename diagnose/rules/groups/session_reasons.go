@@ -1,8 +1,6 @@
 package groups
 
-import (
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
-)
+import "github.com/kafka-oncall/kafka-oncall/diagnose"
 
 // Kafka shows that a session ran out, and not why. A card names a reason only on evidence for that reason. Otherwise it
 // names the timer, and lists the reasons.
@@ -19,12 +17,12 @@ const (
 
 // findSilenceReason returns the reason for a session's end that the member's metrics or its log show.
 func (l *loss) findSilenceReason() silenceReason {
-	least := l.minSilenceToExpire()
+	minSilence := l.minSilenceToExpire()
 
 	switch {
-	case l.gc.known && least > 0 && l.gc.spent >= least:
+	case l.gc.known && minSilence > 0 && l.gc.spent >= minSilence:
 		return reasonGC
-	case l.pod.throttled >= throttledTotal:
+	case l.pod.throttled >= stoppingThrottleShare:
 		return reasonThrottled
 	case l.processFroze() == diagnose.Yes, l.logShowsProcessRan() == diagnose.No:
 		return reasonFroze
@@ -42,10 +40,10 @@ func listPauseReasons(l *loss, n int) []clause {
 
 	froze := clause{nameProcesses(n), "froze"}
 
-	switch profile := l.profile(); {
+	switch {
 	case l.handlerBlocksHeartbeats():
 		return []clause{{"a slow handler", "stopped heartbeats"}, froze}
-	case profile.HandlerCanBlockHeartbeats():
+	case l.profile().HandlerCanBlockHeartbeats(): // the library is unknown
 		return []clause{{nameProcesses(n), "blocked or froze"}}
 	default:
 		return []clause{froze}
@@ -54,7 +52,9 @@ func listPauseReasons(l *loss, n int) []clause {
 
 // findPauseReason returns the reason for which there is evidence, if any.
 func (l *loss) findPauseReason(n int) (_ clause, found bool) {
-	switch reason := l.findSilenceReason(); {
+	reason := l.findSilenceReason()
+
+	switch {
 	case reason == reasonGC:
 		return clause{"garbage collection", "took too long"}, true
 	case reason == reasonThrottled:
@@ -89,19 +89,22 @@ func (l *loss) listOpenCauses(alternatives []diagnose.Alternative, n int) []clau
 	causes := l.decision.lossCause.listClauses(l, n)
 
 	for _, alternative := range alternatives {
-		if a := l.decision.assessmentOf(alternative.Class); a.fit != unlikely {
-			causes = append(causes, a.listClauses(l, n)...)
+		if other := l.decision.assessmentOf(alternative.Class); other.fit != unlikely {
+			causes = append(causes, other.listClauses(l, n)...)
 		}
 	}
 
 	return causes
 }
 
-// mayHaveOtherTimer reports whether a cause with another timer is among the alternatives.
+// mayHaveOtherTimer reports whether an alternative with at least that fit has another timer than the decided cause.
 func (l *loss) mayHaveOtherTimer(least fit) bool {
-	for _, a := range l.decision.alternatives {
-		endsSessions := a.Class == diagnose.CoordinatorTrouble && l.decision.lossCause.timer == sessionTimer
-		if a.fit >= least && a.timer != l.decision.lossCause.timer && !endsSessions {
+	for _, other := range l.decision.alternatives {
+		decided := l.decision.lossCause
+
+		// A coordinator in trouble has no timer of its own, but it too lets sessions run out.
+		endsSessions := other.Class == diagnose.CoordinatorTrouble && decided.timer == sessionTimer
+		if other.fit >= least && other.timer != decided.timer && !endsSessions {
 			return true
 		}
 	}

@@ -24,8 +24,11 @@ var sessionTimeout = lossCause{
 	},
 	timer: sessionTimer,
 	// A long silence alone proves no poll breach, since slow survivors stretch any silence.
-	usual: true, returns: true, recurs: true, defaultReason: "nothing shows that its heartbeats went on",
-	cause: func(l *loss, n int) clause { return listPauseReasons(l, n)[0] },
+	usual:         true,
+	returns:       true,
+	recurs:        true,
+	defaultReason: "nothing shows that its heartbeats went on",
+	cause:         func(l *loss, n int) clause { return listPauseReasons(l, n)[0] },
 	describeCheck: func(l *loss) string {
 		if l.rejoin == nil {
 			return "Whether its process still runs."
@@ -34,42 +37,43 @@ var sessionTimeout = lossCause{
 	},
 }
 
-// throttledTotal is the share of throttled CPU periods that stops a process for a
+// stoppingThrottleShare is the share of throttled CPU periods that stops a process for a
 // session timeout by itself.
-const throttledTotal = 0.9
+const stoppingThrottleShare = 0.9
 
 // newGCView sums the collectors that stop the application. Concurrent ones
 // (ZGC and Shenandoah cycles, G1's concurrent phase, CMS) run beside it: with
 // them the sum would overstate the pauses.
 func newGCView(l *loss) gcView {
-	c, _ := l.pickClient()
-	if c == nil || !c.Signals[diagnose.SignalGC].Usable() {
+	client, _ := l.pickClient()
+	if client == nil || !client.Signals[diagnose.SignalGC].Usable() {
 		return gcView{}
 	}
 
-	m := c.Signals[diagnose.SignalGC]
-	sum := 0.0
+	metric := client.Signals[diagnose.SignalGC]
+	seconds := 0.0
 	counted := false
 
-	for _, s := range m.Series {
-		if n := strings.ToLower(s.Labels["gc"]); strings.Contains(n, "cycle") || strings.Contains(n, "concurrent") {
+	for _, series := range metric.Series {
+		collector := strings.ToLower(series.Labels["gc"])
+		if strings.Contains(collector, "cycle") || strings.Contains(collector, "concurrent") {
 			continue
 		}
 
-		n, ok := spanGrowth(facts.Finite(s.Samples), l.silentSince(), l.droppedBy)
-		if !ok {
+		growth, known := measureCounterGrowth(facts.Finite(series.Samples), l.silentSince(), l.droppedBy)
+		if !known {
 			return gcView{}
 		}
 
-		sum = sum + n
+		seconds += growth
 		counted = true
 	}
 
-	spent := time.Duration(sum * float64(time.Second))
-	return gcView{
-		known: counted, spent: spent,
-		cite: facts.Cite("clients["+c.ClientID+"]."+string(diagnose.SignalGC), say.Seconds(spent)+" of garbage collection while it was silent", m.Reading),
-	}
+	spent := time.Duration(seconds * float64(time.Second))
+	path := "clients[" + client.ClientID + "]." + string(diagnose.SignalGC)
+	words := say.Seconds(spent) + " of garbage collection while it was silent"
+
+	return gcView{known: counted, spent: spent, cite: facts.Cite(path, words, metric.Reading)}
 }
 
 // rejoinWithin is how soon a running client is back once its late heartbeat is rejected (measured: 0.2 to 0.6 s).
@@ -80,22 +84,29 @@ const rejoinWithin = time.Second
 func (l *loss) rejoinedOnExpiry() bool {
 	drop, isRecorded := l.history.membership.StepTo(l.record)
 	next, hasNext := l.history.membership.StepTo(l.record + 1)
-	if !l.history.isClassic() || !isRecorded || !hasNext || l.sentLeave() || l.oldIDUse.answer == diagnose.No {
+	if !l.history.isClassic() || !isRecorded || !hasNext {
+		return false
+	}
+	if l.sentLeave() || l.oldIDUse.answer == diagnose.No {
 		return false
 	}
 
-	silent := drop.After.At().Sub(facts.Latest(drop.Before.At(), l.silence.lastCommit))
-	isBack := slices.ContainsFunc(next.ListJoined(), func(m diagnose.RecordMember) bool {
-		return sameClient(m, l.member) && m.Host == l.member.Host
-	})
-	lateSyncs, _ := l.countRejectedSyncs()
-	away := next.After.At().Sub(drop.After.At())
+	sessionRenewed := facts.Latest(drop.Before.At(), l.silence.lastCommit)
+	silentFor := drop.After.At().Sub(sessionRenewed)
+	sessionRanOut := (silentFor - l.sessionTimeout()).Abs() <= rejoinWithin
 
-	return isBack && away <= rejoinWithin && (silent-l.sessionTimeout()).Abs() <= rejoinWithin && lateSyncs == 0
+	isBack := slices.ContainsFunc(next.ListJoined(), func(joined diagnose.RecordMember) bool {
+		return sameClient(joined, l.member) && joined.Host == l.member.Host
+	})
+	isBackAtOnce := isBack && next.After.At().Sub(drop.After.At()) <= rejoinWithin
+
+	rejectedSyncs, _ := l.countRejectedSyncs()
+
+	return sessionRanOut && isBackAtOnce && rejectedSyncs == 0
 }
 
 // wentWithinSession reports whether a classic member was dropped before its session can have run out. The coordinator
-// starts the session anew at each commit that it accepts, and at the end of each rebalance.
+// renews the session at each commit that it accepts, and at the end of each rebalance.
 func (l *loss) wentWithinSession() bool {
 	if !l.history.isClassic() || l.sessionTimeout() == 0 {
 		return false

@@ -13,15 +13,16 @@ import (
 )
 
 const (
-	// shareLock and shareTries are Kafka's defaults (class ShareGroupConfig), mostShareLock
-	// that of group.share.max.record.lock.duration.ms.
-	shareLock     = 30 * time.Second
-	mostShareLock = 60 * time.Second
-	shareTries    = 5
-	// lateBatches tells a slow consumer from one that stood still for once: what that one had
-	// locked runs out within one lock duration. Of a killed one the broker frees the records
-	// as soon as its connection ends (measured on 4.4.0).
-	lateBatches = 3
+	// shareLockKey is the group's setting for the duration of an acquisition lock.
+	shareLockKey = "share.record.lock.duration.ms"
+	// defaultShareLock and defaultShareDeliveries are Kafka's defaults (class ShareGroupConfig).
+	defaultShareLock       = 30 * time.Second
+	defaultShareDeliveries = 5
+	// maxShareLock is the default of group.share.max.record.lock.duration.ms.
+	maxShareLock = 60 * time.Second
+	// minExpiredBatches tells a slow consumer from one that paused once, whose locks all expire within one lock
+	// duration. The broker frees a killed consumer's records as soon as its connection ends (measured on 4.4.0).
+	minExpiredBatches = 3
 )
 
 func shareLockShortRule() diagnose.Rule {
@@ -52,142 +53,181 @@ func judgeShareLocks(f *Membership) []diagnose.Outcome {
 	return f.judgeGroupsWhere(isShareGroup, func(g *diagnose.Group) diagnose.Outcome { return judgeShareLock(f, g) })
 }
 
-// lateBatch is one time at which locks ran out, with how many.
-type lateBatch struct {
+// expiredBatch is a batch of records whose acquisition locks ran out.
+type expiredBatch struct {
 	at      time.Time
 	records float64
 }
 
-// findLateBatches returns a partition's batches whose locks expired. Expiries within one lock duration are one
+// findExpiredBatches returns a partition's batches whose locks expired. Expiries within one lock duration are one
 // batch.
-func findLateBatches(samples []diagnose.Sample, from time.Time, lock time.Duration) []lateBatch {
-	var out []lateBatch
+func findExpiredBatches(samples []diagnose.Sample, from time.Time, lock time.Duration) []expiredBatch {
+	var batches []expiredBatch
+
 	for i := 1; i < len(samples); i++ {
-		n := samples[i].V - samples[i-1].V
-		if n < 0 {
-			n = samples[i].V // counted anew
+		sample := samples[i]
+		expired := sample.V - samples[i-1].V
+		if expired < 0 {
+			expired = sample.V // the counter was reset
 		}
 
-		switch last := len(out) - 1; {
-		case n <= 0 || samples[i].T.Before(from):
-		case last < 0 || samples[i].T.Sub(out[last].at) >= lock:
-			out = append(out, lateBatch{samples[i].T, n})
-		default:
-			out[last].records += n
+		if expired <= 0 || sample.T.Before(from) {
+			continue
+		}
+
+		last := len(batches) - 1
+		if last < 0 || sample.T.Sub(batches[last].at) >= lock {
+			batches = append(batches, expiredBatch{at: sample.T, records: expired})
+		} else {
+			batches[last].records += expired
 		}
 	}
 
-	return out
+	return batches
 }
 
-// judgeShareLock answers whether a share group's acquisition locks keep expiring, and works out a lock duration
-// and a batch size that would do.
-func judgeShareLock(f *Membership, g *diagnose.Group) diagnose.Outcome {
-	if g.Locks == nil || !g.Locks.Usable() {
+// judgeShareLock answers whether a share group's acquisition locks keep expiring.
+func judgeShareLock(f *Membership, group *diagnose.Group) diagnose.Outcome {
+	if group.Locks == nil || !group.Locks.Usable() {
 		return diagnose.Blind(diagnose.NeedBrokerMetrics, "how often locks ran out was not read")
 	}
 
-	lock := time.Duration(shareSetting(g, "share.record.lock.duration.ms", int(shareLock/time.Millisecond))) * time.Millisecond
-	worst := 0
-	most := []lateBatch(nil)
-	latest := time.Time{}
+	lockMS := shareSetting(group, shareLockKey, int(defaultShareLock/time.Millisecond))
+	lock := time.Duration(lockMS) * time.Millisecond
 
-	for i, p := range g.Locks.Partitions {
-		late := findLateBatches(p.RanOut, f.From(), lock)
-		if len(late) > len(most) {
+	var (
+		worst      int            // the index of the partition with the most expired batches
+		batches    []expiredBatch // those of that partition
+		lastExpiry time.Time      // of any partition
+	)
+
+	for i, partition := range group.Locks.Partitions {
+		expired := findExpiredBatches(partition.RanOut, f.From(), lock)
+		if len(expired) > len(batches) {
 			worst = i
-			most = late
+			batches = expired
 		}
-
-		if len(late) > 0 {
-			latest = facts.Latest(latest, late[len(late)-1].at)
+		if len(expired) > 0 {
+			lastExpiry = facts.Latest(lastExpiry, expired[len(expired)-1].at)
 		}
 	}
 
-	switch n := len(most); {
-	case len(g.Locks.Partitions) == 0:
+	switch {
+	case len(group.Locks.Partitions) == 0:
 		return diagnose.Excluded("nobody took records of it")
-	case n == 0:
+	case len(batches) == 0:
 		return diagnose.Excluded("its consumers finish their records in time")
-	case n < lateBatches:
-		return diagnose.Excluded("its consumers finish their records in time, but for %s", say.Plural(n, "batch", "batches"))
-	case f.At().Sub(latest) > lateBatches*usualGap(most): // or a lock that was just raised would be raised again
-		return diagnose.Excluded("its consumers have finished their records in time since %s", say.Clock(latest))
+	case len(batches) < minExpiredBatches:
+		count := say.Plural(len(batches), "batch", "batches")
+		return diagnose.Excluded("its consumers finish their records in time, but for %s", count)
+
+	// Old expiries don't count, or a lock that was just raised would be raised again.
+	case f.At().Sub(lastExpiry) > minExpiredBatches*medianBatchGap(batches):
+		return diagnose.Excluded("its consumers have finished their records in time since %s", say.Clock(lastExpiry))
+	default:
+		return buildShareLockOutcome(group, worst, batches, lock)
 	}
-
-	last := most[len(most)-1]
-	records := slices.MaxFunc(most, func(a, b lateBatch) int { return int(a.records - b.records) }).records
-	tries := shareSetting(g, "share.delivery.count.limit", shareTries)
-	o := diagnose.Outcome{
-		Answer: diagnose.Yes, At: last.at, Scope: diagnose.Scope{Partitions: []diagnose.TopicPartition{g.Locks.Partitions[worst].TopicPartition}},
-		Headline: "Share group " + g.ID + " handles the same records again and again", Past: "Share group " + g.ID + " handled records more than once",
-		Facts: []diagnose.Fact{diagnose.FactText("group", g.ID), diagnose.FactCount("late_records", records), diagnose.FactCount("tries", float64(tries))},
-		Citations: []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("locks.partitions[%d]", worst)),
-			fmt.Sprintf("%s-%d: locks ran out in %d batches, the last time at %s", g.Locks.Partitions[worst].Topic, g.Locks.Partitions[worst].Partition, len(most), say.Clock(last.at)), g.Locks.Reading)},
-	}
-
-	known := shareSetting(g, "share.record.lock.duration.ms", 0) > 0
-	if known {
-		o.Facts = append(o.Facts, diagnose.FactSeconds("lock_seconds", lock))
-	} else {
-		o.Missing = []string{"the group's lock duration: I assume Kafka's default"}
-	}
-
-	// How long a batch takes is seen of a consumer that has the partition to itself. Otherwise
-	// the longest lock is the best guess, and half of the records the next.
-	takes := fmt.Sprintf("Its consumers need longer for a batch than the acquisition lock of %s.", say.Span(lock))
-	batch := lock
-	need := mostShareLock
-	seen := g.Locks.Partitions[worst].RanOut
-	scrape := seen[len(seen)-1].T.Sub(seen[0].T) / time.Duration(len(seen)-1)
-
-	if every := usualGap(most); every >= 2*scrape && hasSingleConsumer(g, g.Locks.Partitions[worst].TopicPartition) {
-		batch = every
-		need = time.Duration(float64(every) / sizing.PollShare).Round(time.Second)
-		takes = fmt.Sprintf("Its consumer needs about %s for a batch, but the acquisition lock expires after %s.", say.Span(batch), say.Span(lock))
-	}
-
-	o.Summary = fmt.Sprintf("%s Records are redelivered, and dropped after %d deliveries.", takes, tries)
-	if known && need > lock && need <= mostShareLock {
-		o.Facts = append(o.Facts, diagnose.FactCount("lock_ms", float64(need/time.Millisecond)))
-	}
-
-	o.Facts = append(o.Facts, diagnose.FactCount("records", max(1, float64(int(records*sizing.PollShare*lock.Seconds()/batch.Seconds())))))
-	if t, ok := g.Settings["errors.deadletterqueue.topic.name"]; ok && t.Usable() && t.Value == "" {
-		o.Facts = append(o.Facts, diagnose.FactText("dead_letters", "dlq."+g.ID)) // brokers want that prefix
-	}
-
-	return o
 }
 
-// usualGap is the median time from one late batch to the next: a consumer takes the next when
-// it is done with one.
-func usualGap(late []lateBatch) time.Duration {
-	var gaps []time.Duration
-	for i := 1; i < len(late); i++ {
-		gaps = append(gaps, late[i].at.Sub(late[i-1].at))
+// buildShareLockOutcome builds the finding about the expired batches of the partition with index worst. It works out
+// a lock duration and a batch size that would do.
+func buildShareLockOutcome(group *diagnose.Group, worst int, batches []expiredBatch, lock time.Duration) diagnose.Outcome {
+	partition := group.Locks.Partitions[worst]
+	last := batches[len(batches)-1]
+	largest := slices.MaxFunc(batches, func(a, b expiredBatch) int { return int(a.records - b.records) })
+	deliveries := shareSetting(group, "share.delivery.count.limit", defaultShareDeliveries)
+
+	path := diagnose.PathOfGroup(group.ID, fmt.Sprintf("locks.partitions[%d]", worst))
+	words := fmt.Sprintf("%s-%d: locks ran out in %d batches, the last time at %s",
+		partition.Topic, partition.Partition, len(batches), say.Clock(last.at))
+
+	outcome := diagnose.Outcome{
+		Answer:    diagnose.Yes,
+		At:        last.at,
+		Scope:     diagnose.Scope{Partitions: []diagnose.TopicPartition{partition.TopicPartition}},
+		Headline:  "Share group " + group.ID + " handles the same records again and again",
+		Past:      "Share group " + group.ID + " handled records more than once",
+		Citations: []diagnose.Citation{facts.Cite(path, words, group.Locks.Reading)},
+		Facts: []diagnose.Fact{
+			diagnose.FactText("group", group.ID),
+			diagnose.FactCount("late_records", largest.records),
+			diagnose.FactCount("tries", float64(deliveries)),
+		},
 	}
+
+	isLockKnown := shareSetting(group, shareLockKey, 0) > 0
+	if isLockKnown {
+		outcome.Facts = append(outcome.Facts, diagnose.FactSeconds("lock_seconds", lock))
+	} else {
+		outcome.Missing = []string{"the group's lock duration: I assume Kafka's default"}
+	}
+
+	// The time of a batch shows only for a consumer that has the partition to itself. Without it, the best guess is
+	// the longest lock, and the next best is half of the records.
+	batchTime := lock
+	neededLock := maxShareLock
+	reason := fmt.Sprintf("Its consumers need longer for a batch than the acquisition lock of %s.", say.Span(lock))
+
+	samples := partition.RanOut
+	scrapeInterval := samples[len(samples)-1].T.Sub(samples[0].T) / time.Duration(len(samples)-1)
+	if gap := medianBatchGap(batches); gap >= 2*scrapeInterval && hasSingleConsumer(group, partition.TopicPartition) {
+		batchTime = gap
+		neededLock = time.Duration(float64(gap) / sizing.PollShare).Round(time.Second)
+		reason = fmt.Sprintf("Its consumer needs about %s for a batch, but the acquisition lock expires after %s.",
+			say.Span(batchTime), say.Span(lock))
+	}
+
+	outcome.Summary = fmt.Sprintf("%s Records are redelivered, and dropped after %d deliveries.", reason, deliveries)
+
+	if isLockKnown && neededLock > lock && neededLock <= maxShareLock {
+		outcome.Facts = append(outcome.Facts, diagnose.FactCount("lock_ms", float64(neededLock/time.Millisecond)))
+	}
+
+	batchSize := int(largest.records * sizing.PollShare * lock.Seconds() / batchTime.Seconds())
+	outcome.Facts = append(outcome.Facts, diagnose.FactCount("records", max(1, float64(batchSize))))
+
+	deadLetters, exists := group.Settings["errors.deadletterqueue.topic.name"]
+	if exists && deadLetters.Usable() && deadLetters.Value == "" {
+		outcome.Facts = append(outcome.Facts, diagnose.FactText("dead_letters", "dlq."+group.ID)) // brokers want that prefix
+	}
+
+	return outcome
+}
+
+// medianBatchGap is the median time from one expired batch to the next. That is the time of a batch, since a consumer
+// takes the next when it is done with one.
+func medianBatchGap(batches []expiredBatch) time.Duration {
+	var gaps []time.Duration
+	for i := 1; i < len(batches); i++ {
+		gaps = append(gaps, batches[i].at.Sub(batches[i-1].at))
+	}
+
 	slices.Sort(gaps)
+
 	return gaps[len(gaps)/2]
 }
 
-// shareSetting is a setting of the group, or Kafka's default where it was not read.
-func shareSetting(g *diagnose.Group, name string, otherwise int) int {
-	if n, err := strconv.Atoi(g.Settings[name].Value); err == nil && n > 0 && g.Settings[name].Usable() {
-		return n
+// shareSetting is a positive setting of the group, or the fallback where it was not read.
+func shareSetting(group *diagnose.Group, name string, fallback int) int {
+	setting := group.Settings[name]
+
+	value, err := strconv.Atoi(setting.Value)
+	if err != nil || value <= 0 || !setting.Usable() {
+		return fallback
 	}
-	return otherwise
+
+	return value
 }
 
 // hasSingleConsumer says that one consumer has the partition to itself.
-func hasSingleConsumer(g *diagnose.Group, p diagnose.TopicPartition) bool {
-	st, _ := facts.State(g)
-	n := 0
-	for _, m := range st.Members {
-		if slices.Contains(m.Partitions, p) {
-			n++
+func hasSingleConsumer(group *diagnose.Group, partition diagnose.TopicPartition) bool {
+	state, _ := facts.State(group)
+	consumers := 0
+	for _, member := range state.Members {
+		if slices.Contains(member.Partitions, partition) {
+			consumers++
 		}
 	}
 
-	return n == 1
+	return consumers == 1
 }

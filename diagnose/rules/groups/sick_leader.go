@@ -23,8 +23,10 @@ var sickLeader = lossCause{
 		Source:        "Kafka SocketServer mutes a connection while a request of it is answered; measured: Heartbeat 27 rose by 11, error 25 stayed 0, the leader ended as “haven't joined”",
 		Explains:      []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup, diagnose.SessionTimeout, diagnose.ClientUnreachable},
 	},
-	timer: joinTimer,
-	rare:  true, recurs: true, defaultReason: "nothing points to a rebalance that waited for its leader",
+	timer:         joinTimer,
+	rare:          true,
+	recurs:        true,
+	defaultReason: "nothing points to a rebalance that waited for its leader",
 	describeWait: func(l *loss) (string, string) {
 		wait := l.findAssignmentWait().length
 		if wait == 0 {
@@ -34,35 +36,44 @@ var sickLeader = lossCause{
 	},
 	cause: says("it", "they", "sent no assignment as group leader"),
 	describeCheck: func(l *loss) string {
-		return fmt.Sprintf("“Removed dynamic members who haven't joined” in the broker's log around %s names who held up the others.", say.Clock(l.droppedBy))
+		return fmt.Sprintf("“Removed dynamic members who haven't joined” in the broker's log around %s names who held up the others.",
+			say.Clock(l.droppedBy))
 	},
-	cites: func(l *loss) []diagnose.Citation {
-		var out []diagnose.Citation
-		if w := l.findAssignmentWait(); w.at >= 0 {
-			x := l.history.listings[w.at]
-			out = append(out, facts.Cite(x.Path, fmt.Sprintf("CompletingRebalance for %s from %s", say.Span(w.length), say.Clock(x.From)), x.Reading))
-		} else if l.skippedGeneration() {
-			out = append(out, facts.Cite(diagnose.PathOfGroup(l.history.group.ID, "history.records"), "it led a rebalance that ended without an assignment", l.history.group.History.Reading))
-		}
-
-		if n, c := l.countRebalanceInProgress(); n > 0 {
-			out = append(out, c)
-		}
-
-		return out
-	},
+	cites: citeWaitForLeader,
 	lookAlike: func(l *loss) string {
-		if n, _ := l.countRebalanceInProgress(); n == 0 && (l.rejoin == nil || l.rejoin.elsewhere) && l.mayBeCausedBy(diagnose.ProcessGone) {
+		heartbeats, _ := l.countRebalanceInProgress()
+		if heartbeats == 0 && !l.isBackOnItsHost() && l.mayBeCausedBy(diagnose.ProcessGone) {
 			return "a leader that was stopped during the rebalance"
 		}
 		return ""
 	},
 	missing: func(l *loss) []string {
-		if n, _ := l.countRebalanceInProgress(); n > 0 {
+		if heartbeats, _ := l.countRebalanceInProgress(); heartbeats > 0 {
 			return nil
 		}
 		return []string{logUnseen + "no REBALANCE_IN_PROGRESS at the coordinator can be told to be this group's"}
 	},
+}
+
+// citeWaitForLeader cites what shows that the group waited for an assignment, and that the followers were alive.
+func citeWaitForLeader(l *loss) []diagnose.Citation {
+	var citations []diagnose.Citation
+
+	if wait := l.findAssignmentWait(); wait.at >= 0 {
+		snapshot := l.history.listings[wait.at]
+		words := fmt.Sprintf("CompletingRebalance for %s from %s", say.Span(wait.length), say.Clock(snapshot.From))
+		citations = append(citations, facts.Cite(snapshot.Path, words, snapshot.Reading))
+	} else if l.skippedGeneration() {
+		const words = "it led a rebalance that ended without an assignment"
+		path := diagnose.PathOfGroup(l.history.group.ID, "history.records")
+		citations = append(citations, facts.Cite(path, words, l.history.group.History.Reading))
+	}
+
+	if heartbeats, citation := l.countRebalanceInProgress(); heartbeats > 0 {
+		citations = append(citations, citation)
+	}
+
+	return citations
 }
 
 // wasGroupLeader reports whether the member was the leader in the last record before its drop that names one.
@@ -74,20 +85,29 @@ func (l *loss) wasGroupLeader() bool {
 // groupWaitedForAssignment reports whether snapshots show the group in CompletingRebalance for about a session
 // timeout, after which followers give up on their leader.
 func (l *loss) groupWaitedForAssignment() bool {
-	least := watcherInterval
+	minWait := watcherInterval
 	if l.sessionTimeout() > 0 {
-		least = max(l.minSilenceToExpire(), time.Second)
+		minWait = max(l.minSilenceToExpire(), time.Second)
 	}
-	w := l.findAssignmentWait()
-	isOneOfDeploy := l.together > 1 && l.survivors == 0 && !l.wasGroupLeader() && l.wentInDeploy() // a group has one leader
-	return l.history.isClassic() && w.at >= 0 && w.most >= least && w.length >= least/2 && !isOneOfDeploy
+
+	wait := l.findAssignmentWait()
+	waitedLongEnough := wait.at >= 0 && wait.most >= minWait && wait.length >= minWait/2
+
+	// When a deploy takes all members at once, only one of them was the leader.
+	allWentTogether := l.together > 1 && l.survivors == 0
+	isFollowerInDeploy := allWentTogether && !l.wasGroupLeader() && l.wentInDeploy()
+
+	return l.history.isClassic() && waitedLongEnough && !isFollowerInDeploy
 }
 
-// assignmentWait is a time in CompletingRebalance: length from the first snapshot that shows it to the last,
-// most from the snapshot before to the one after.
+// assignmentWait is a time that the group spent in CompletingRebalance.
 type assignmentWait struct {
-	length, most time.Duration
-	at           int
+	// length runs from the first snapshot that shows it to the last.
+	length time.Duration
+	// most runs from the snapshot before it to the one after it.
+	most time.Duration
+	// at is the index of its listing, -1 if no wait was seen.
+	at int
 }
 
 // findAssignmentWait is the longest time for which the group was seen in
@@ -95,12 +115,17 @@ type assignmentWait struct {
 func (l *loss) findAssignmentWait() assignmentWait {
 	longest := assignmentWait{at: -1}
 	since := l.earliestWaitStart()
-	for i, x := range l.history.listings {
-		if x.State != groupstate.CompletingRebalance || x.From.After(l.droppedBy) || x.Until.Before(since) || !x.Has(l.member.ID) {
+
+	for i, listed := range l.history.listings {
+		if listed.State != groupstate.CompletingRebalance {
 			continue
 		}
-		if d := x.Until.Sub(x.From); longest.at < 0 || d > longest.length {
-			longest = assignmentWait{length: d, most: l.history.spanAroundSnapshot(i), at: i}
+		if listed.From.After(l.droppedBy) || listed.Until.Before(since) || !listed.Has(l.member.ID) {
+			continue
+		}
+
+		if length := listed.Until.Sub(listed.From); longest.at < 0 || length > longest.length {
+			longest = assignmentWait{length: length, most: l.history.spanAroundSnapshot(i), at: i}
 		}
 	}
 
@@ -138,25 +163,39 @@ func (l *loss) earliestWaitStart() time.Time {
 
 // countRebalanceInProgress counts REBALANCE_IN_PROGRESS on heartbeats since the group waited.
 func (l *loss) countRebalanceInProgress() (float64, diagnose.Citation) {
-	b := l.history.coordinator()
-	if b == nil || l.history.noisyErrors {
+	coordinator := l.history.coordinator()
+	if coordinator == nil || l.history.noisyErrors {
 		return 0, diagnose.Citation{}
 	}
-	n := b.Counter(diagnose.SignalHeartbeat27).Increase(l.earliestWaitStart(), l.droppedBy.Add(time.Minute))
-	return n, b.Cite(diagnose.SignalHeartbeat27, fmt.Sprintf("%s REBALANCE_IN_PROGRESS on Heartbeat at broker %d: followers were alive and waiting", say.Count(n), b.ID))
+
+	counter := coordinator.Counter(diagnose.SignalHeartbeat27)
+	heartbeats := counter.Increase(l.earliestWaitStart(), l.droppedBy.Add(time.Minute))
+	words := fmt.Sprintf("%s REBALANCE_IN_PROGRESS on Heartbeat at broker %d: followers were alive and waiting",
+		say.Count(heartbeats), coordinator.ID)
+
+	return heartbeats, coordinator.Cite(diagnose.SignalHeartbeat27, words)
 }
 
 // ledUnfinishedRebalance reports whether the member led a generation that has no record, so it never sent the
-// assignment, and nobody committed meanwhile. If it stays away it may have died instead, unless the group waited
-// for both of its timeouts.
+// assignment, and nobody committed meanwhile.
 func (l *loss) ledUnfinishedRebalance() bool {
 	if !l.skippedGeneration() || !l.wasGroupLeader() || l.sessionTimeout() == 0 {
 		return false
 	}
+
+	// A leader that stays away may have died instead, unless the group waited for both of its timeouts.
 	if l.isLongGone() {
-		return l.standstill.known && !l.history.compareRecords(l.record).hasNewMember && l.standstill.length >= l.rebalanceTimeout()+l.minSilenceToExpire()
+		waitedForBoth := l.standstill.length >= l.rebalanceTimeout()+l.minSilenceToExpire()
+		return l.standstill.known && !l.history.compareRecords(l.record).hasNewMember && waitedForBoth
 	}
-	return l.survivors > 0 && l.silence.known && longestPause(l.history.commitTimes, l.silence.lastCommit, l.droppedBy) >= max(l.minSilenceToExpire(), 3*l.history.usualCommit)
+
+	if l.survivors <= 0 || !l.silence.known {
+		return false
+	}
+
+	pause := longestPause(l.history.commitTimes, l.silence.lastCommit, l.droppedBy)
+
+	return pause >= max(l.minSilenceToExpire(), 3*l.history.usualCommit)
 }
 
 // wasLostInEndlessRebalance reports whether the member was one of several that came and went without an assignment. A
@@ -174,7 +213,8 @@ func (l *loss) wasLostInEndlessRebalance() bool {
 // wasNeverAssigned reports whether a classic member was seen to join, and only ever in a rebalance.
 func (l *loss) wasNeverAssigned() bool {
 	first := l.findFirstListing()
-	if !l.history.isClassic() || first <= 0 || l.dropListing < 0 || len(l.member.Partitions) > 0 {
+	sawJoinAndDrop := first > 0 && l.dropListing >= 0
+	if !l.history.isClassic() || !sawJoinAndDrop || len(l.member.Partitions) > 0 {
 		return false
 	}
 

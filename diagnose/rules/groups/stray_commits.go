@@ -40,66 +40,101 @@ func strayCommitsRule() diagnose.Rule {
 	}
 }
 
-// Refusals of a member that was dropped come once, when it calls again: it gives
-// up its id and rejoins at once. Those from outside go on: strayScrapes scrapes
-// over strayLeast are no return. Sooner the number tells: a few commits may be under way
-// as the first is refused (measured: up to 3 a partition), not strayOver.
+// An evicted member's commits are rejected in one burst: it then gives up its id and rejoins at once. Those of a
+// client outside the group go on.
 const (
-	strayOver    = 5
-	strayScrapes = 3
-	strayLeast   = 2 * time.Minute
+	// maxBurstRejections bounds that burst, for each partition. A few commits may be under way when the first is
+	// rejected (measured: up to 3 a partition).
+	maxBurstRejections = 5
+	// Rejections in minRejectionScrapes scrapes, over minRejectionSpan, are no burst however few they are.
+	minRejectionScrapes = 3
+	minRejectionSpan    = 2 * time.Minute
 )
 
 // judgeStrayCommits looks for commits from outside a group: first for groups whose reader is locked out, then at
 // each other broker in scope.
 func judgeStrayCommits(f *Membership) []diagnose.Outcome {
-	var out []diagnose.Outcome
-	named := map[int32]bool{}
-	for _, g := range f.GroupsAsked() {
-		if e, fits := f.GroupErrors[g.ID]; fits && e.Trouble == facts.LockedOut {
-			out = append(out, f.describeLockout(g, e))
-			named[g.Coordinator] = true
+	var outcomes []diagnose.Outcome
+
+	hasLockout := map[int32]bool{} // by coordinator
+	for _, group := range f.GroupsAsked() {
+		if groupError, found := f.GroupErrors[group.ID]; found && groupError.Trouble == facts.LockedOut {
+			outcomes = append(outcomes, f.describeLockout(group, groupError))
+			hasLockout[group.Coordinator] = true
 		}
 	}
 
-	for _, b := range f.Brokers {
-		subject, ok := f.findErrorSubject(b)
-		if !ok || named[b.ID] || f.Evidence.Target.Topic != "" {
+	if f.Evidence.Target.Topic != "" {
+		return outcomes
+	}
+
+	for _, broker := range f.Brokers {
+		subject, inScope := f.findErrorSubject(broker)
+		if !inScope || hasLockout[broker.ID] {
 			continue
 		}
 
-		o := f.judgeRejectedCommits(b)
-		if s, _ := f.HealthOf(subject).Sign(diagnose.SignUnread); o.Answer == diagnose.Yes && s.State == diagnose.Unwell {
-			o = diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLogs}, Because: "the rejected commits didn't begin with the group's trouble"}
-		}
+		outcome := f.judgeRejectedCommitsFor(subject, broker)
 
-		if g := f.SubjectGroup(subject); o.Answer == diagnose.Yes && g != nil && g.Progress.Usable() && !f.hasSingleGroup(b.ID) && !f.AlertMeasure().Has(measure.RequestErrors) {
-			o = diagnose.Excluded("broker %d rejects commits of some group, and nothing in this one's offsets points to it", b.ID)
-		}
-		if o.Answer == diagnose.Yes && f.Evidence.Basics.Past && f.SubjectGroup(subject) != nil {
-			o = diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLogs}, Because: "the rejected commits may have been another group's"}
-		}
-
-		// Who asks about a broker's fetch sessions asks about no group.
-		if len(f.GroupsAsked()) == 0 && (o.Answer == diagnose.No || slices.Contains(o.Blind, diagnose.NeedBrokerMetrics)) {
+		// A question that includes no group, such as one about a broker's fetch sessions, needs no empty answer.
+		isEmpty := outcome.Answer == diagnose.No || slices.Contains(outcome.Blind, diagnose.NeedBrokerMetrics)
+		if len(f.GroupsAsked()) == 0 && isEmpty {
 			continue
 		}
 
-		o.Subject = subject
-		out = append(out, o)
+		outcome.Subject = subject
+		outcomes = append(outcomes, outcome)
 	}
 
-	if g := f.Group(f.Evidence.Target.Group); g != nil && g.Protocol != "share" && len(out) == 0 && f.Evidence.Target.Topic == "" && !f.NotApacheKafka() {
-		o := StrayUnseen(facts.OfBroker(g.Coordinator))
-		if g.Coordinator < 0 {
-			o = StrayUnseen("the group's coordinator")
-		}
-
-		o.Subject = facts.OfGroup(g.ID)
-		out = append(out, o)
+	if len(outcomes) > 0 {
+		return outcomes
 	}
 
-	return out
+	// The group that was asked about gets an answer even if its coordinator is not among the brokers.
+	group := f.Group(f.Evidence.Target.Group)
+	if group == nil || group.Protocol == "share" || f.NotApacheKafka() {
+		return nil
+	}
+
+	coordinator := "the group's coordinator"
+	if group.Coordinator >= 0 {
+		coordinator = facts.OfBroker(group.Coordinator)
+	}
+
+	outcome := StrayUnseen(coordinator)
+	outcome.Subject = facts.OfGroup(group.ID)
+
+	return []diagnose.Outcome{outcome}
+}
+
+// judgeRejectedCommitsFor is judgeRejectedCommits, but withholds a Yes that may not be about the subject: the counter
+// is the broker's.
+func (f *Membership) judgeRejectedCommitsFor(subject string, broker *facts.Broker) diagnose.Outcome {
+	outcome := f.judgeRejectedCommits(broker)
+	if outcome.Answer != diagnose.Yes {
+		return outcome
+	}
+
+	unread, _ := f.HealthOf(subject).Sign(diagnose.SignUnread)
+	group := f.SubjectGroup(subject)
+	hasOffsets := group != nil && group.Progress.Usable()
+
+	switch {
+	case unread.State == diagnose.Unwell:
+		return unknownWithoutLogs("the rejected commits didn't begin with the group's trouble")
+	case hasOffsets && !f.hasSingleGroup(broker.ID) && !f.AlertMeasure().Has(measure.RequestErrors):
+		return diagnose.Excluded("broker %d rejects commits of some group, and nothing in this one's offsets points to it",
+			broker.ID)
+	case f.Evidence.Basics.Past && group != nil:
+		return unknownWithoutLogs("the rejected commits may have been another group's")
+	default:
+		return outcome
+	}
+}
+
+// unknownWithoutLogs is the answer where only a log can tell whose commits were rejected.
+func unknownWithoutLogs(because string) diagnose.Outcome {
+	return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLogs}, Because: because}
 }
 
 // hasSingleGroup says that a coordinator is known to have a single group.
@@ -109,39 +144,49 @@ func (f *Membership) hasSingleGroup(broker int32) bool {
 }
 
 // describeLockout reports a reader that committed without joining until the group got members.
-func (f *Membership) describeLockout(g *diagnose.Group, e facts.GroupError) diagnose.Outcome {
-	n, first, last := facts.Total(e.Steps), e.Steps[0].At, lastStepTime(e.Steps)
-	lag, _ := health.FormatLag(timeline.Of(f, g))
-	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Subject: facts.OfGroup(g.ID),
-		Headline: fmt.Sprintf("Group %s: its reader of topic %s can no longer commit", g.ID, e.Topic),
-		Past:     fmt.Sprintf("Group %s: its reader of topic %s couldn't commit", g.ID, e.Topic),
+func (f *Membership) describeLockout(group *diagnose.Group, lockout facts.GroupError) diagnose.Outcome {
+	rejected := facts.Total(lockout.Steps)
+	first := lockout.Steps[0].At
+	lag, _ := health.FormatLag(timeline.Of(f, group))
+	words := fmt.Sprintf("%s rejected with UNKNOWN_MEMBER_ID since %s",
+		say.Plural(rejected, "commit was", "commits were"), say.Clock(first))
+
+	outcome := diagnose.Outcome{
+		Answer:   diagnose.Yes,
+		Subject:  facts.OfGroup(group.ID),
+		Headline: fmt.Sprintf("Group %s: its reader of topic %s can no longer commit", group.ID, lockout.Topic),
+		Past:     fmt.Sprintf("Group %s: its reader of topic %s couldn't commit", group.ID, lockout.Topic),
 		Summary: fmt.Sprintf("It commits without joining. Since a subscriber joined at %s, broker %d rejects commits with UNKNOWN_MEMBER_ID. Lag is %s; a restart would read that again.",
-			say.Clock(e.Began), e.Broker.ID, lag),
-		Citations:    []diagnose.Citation{e.Broker.Cite(e.Signal, fmt.Sprintf("%s rejected with UNKNOWN_MEMBER_ID since %s", say.Plural(n, "commit was", "commits were"), say.Clock(first)))},
-		Missing:      []string{"which group the commits were for: the counter is the broker's"},
-		Alternatives: []diagnose.Alternative{{Class: diagnose.UnownedPartition, Because: "that reader may have stopped just then"}},
-		Decides:      "whether the reader of " + e.Topic + " runs, and logs UNKNOWN_MEMBER_ID",
+			say.Clock(lockout.Began), lockout.Broker.ID, lag),
+		Citations: []diagnose.Citation{lockout.Broker.Cite(lockout.Signal, words)},
+		Missing:   []string{"which group the commits were for: the counter is the broker's"},
+		Alternatives: []diagnose.Alternative{
+			{Class: diagnose.UnownedPartition, Because: "that reader may have stopped just then"},
+		},
+		Decides: "whether the reader of " + lockout.Topic + " runs, and logs UNKNOWN_MEMBER_ID",
 		Facts: []diagnose.Fact{
-			diagnose.FactCount("refused", n), diagnose.FactTime("first_at", first), diagnose.FactTime("last_at", last),
-			diagnose.FactText("coordinator", e.Broker.Subject()), diagnose.FactText("topic", e.Topic),
+			diagnose.FactCount("refused", rejected),
+			diagnose.FactTime("first_at", first),
+			diagnose.FactTime("last_at", lastStepTime(lockout.Steps)),
+			diagnose.FactText("coordinator", lockout.Broker.Subject()),
+			diagnose.FactText("topic", lockout.Topic),
 		},
 	}
 
-	for _, p := range g.Progress.Partitions {
-		if p.Topic == e.Topic {
-			o.Scope.Partitions = append(o.Scope.Partitions, p.TopicPartition)
+	for _, partition := range group.Progress.Partitions {
+		if partition.Topic == lockout.Topic {
+			outcome.Scope.Partitions = append(outcome.Scope.Partitions, partition.TopicPartition)
 		}
 	}
 
-	if len(o.Scope.Partitions) > 0 {
-		o.Citations = append(o.Citations, f.History(g).citePartition(o.Scope.Partitions[0])...)
+	if partitions := outcome.Scope.Partitions; len(partitions) > 0 {
+		outcome.Citations = append(outcome.Citations, f.History(group).citePartition(partitions[0])...)
 	}
-	if len(e.Rivals) > 0 {
-		o.Summary += " The errors may also be those of " + say.Some(e.Rivals, len(e.Rivals)) + "."
+	if len(lockout.Rivals) > 0 {
+		outcome.Summary += " The errors may also be those of " + say.Some(lockout.Rivals, len(lockout.Rivals)) + "."
 	}
 
-	return o
+	return outcome
 }
 
 // strayCommitsCover reports whether stray commits explain a finding: only a locked-out reader does, in its own
@@ -154,48 +199,59 @@ func strayCommitsCover(_ *facts.Facts, cause, symptom diagnose.Finding) bool {
 // StrayUnseen is the answer where refused commits are not counted. Nothing else
 // shows them: no record, no log line of the broker, and the group stays Stable.
 func StrayUnseen(broker string) diagnose.Outcome {
-	return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedBrokerMetrics}, Because: "commits that " + broker + " refuses show in its error counters only, which could not be read"}
+	return diagnose.Outcome{
+		Answer:  diagnose.Unknown,
+		Blind:   []diagnose.Need{diagnose.NeedBrokerMetrics},
+		Because: "commits that " + broker + " refuses show in its error counters only, which could not be read",
+	}
 }
 
 // judgeRejectedCommits answers whether a broker's UNKNOWN_MEMBER_ID errors on commits come from a client that is
 // no member.
-func (f *Membership) judgeRejectedCommits(b *facts.Broker) diagnose.Outcome {
-	c := b.Counter(diagnose.SignalOffsetCommit25)
-	if !f.Evidence.Metrics.Usable() || !c.Known || !b.Fresh() {
+func (f *Membership) judgeRejectedCommits(broker *facts.Broker) diagnose.Outcome {
+	counter := broker.Counter(diagnose.SignalOffsetCommit25)
+	if !f.Evidence.Metrics.Usable() || !counter.Known || !broker.Fresh() {
 		if f.NotApacheKafka() {
 			return diagnose.Excluded("%s", f.describeOtherCoordinator())
 		}
-		return StrayUnseen(b.Subject())
+		return StrayUnseen(broker.Subject())
 	}
 
-	steps := c.Within(f.From(), f.At())
-	n := facts.Total(steps)
-	last := lastStepTime(steps)
-	held := f.countHeldPartitions(b.ID)
-	hidden := f.findGroupWithUnknownPast(b.ID)
-
-	if hidden != nil {
-		// A member that was lost before the first record calls, and rejoins, within a
-		// session of it. What is refused later is nobody's who was in the group.
-		steps = c.Within(facts.Latest(f.From(), hidden.endOfUnseenMembers()), f.At())
+	steps := counter.Within(f.From(), f.At())
+	rejected := facts.Total(steps)
+	if rejected == 0 {
+		return diagnose.Excluded("no commit was rejected with UNKNOWN_MEMBER_ID at broker %d", broker.ID)
 	}
+
+	lastRejection := lastStepTime(steps)
+
+	// A member that was lost before the group's first record is rejected, and rejoins, within a session of it. Only
+	// later rejections can't be a former member's.
+	withUnknownPast := f.findGroupWithUnknownPast(broker.ID)
+	if withUnknownPast != nil {
+		steps = counter.Within(facts.Latest(f.From(), withUnknownPast.endOfUnseenMembers()), f.At())
+	}
+
+	persist := rejectionsPersist(steps, f.countHeldPartitions(broker.ID))
+	rejectedHeartbeats := broker.Counter(diagnose.SignalHeartbeat25).Increase(f.From(), f.At()) +
+		broker.Counter(diagnose.SignalGroupBeat25).Increase(f.From(), f.At())
 
 	switch {
-	case n == 0:
-		return diagnose.Excluded("no commit was rejected with UNKNOWN_MEMBER_ID at broker %d", b.ID)
-	case f.coordinatorLostMemberBy(b.ID, last), !rejectionsPersist(steps, held) && f.coordinatorLostMemberBy(b.ID, f.At()):
-		return diagnose.Excluded("a group of broker %d lost a member, whose own requests get that error", b.ID)
-	case b.Counter(diagnose.SignalHeartbeat25).Increase(f.From(), f.At())+b.Counter(diagnose.SignalGroupBeat25).Increase(f.From(), f.At()) > 0:
-		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLogs}, Because: "heartbeats are rejected as well, so somebody may have lost its membership"}
-	case !rejectionsPersist(steps, held):
-		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLogs}, Because: fmt.Sprintf("%s came at once: a member that returns, or somebody outside", say.Plural(n, "rejection", "rejections"))}
-	default:
-		o := f.buildStrayOutcome(b, steps)
-		if hidden != nil {
-			o.Missing = append(o.Missing, "who was a member before "+say.Clock(hidden.firstRecordAt()))
-		}
-		return o
+	case f.coordinatorLostMemberBy(broker.ID, lastRejection), !persist && f.coordinatorLostMemberBy(broker.ID, f.At()):
+		return diagnose.Excluded("a group of broker %d lost a member, whose own requests get that error", broker.ID)
+	case rejectedHeartbeats > 0:
+		return unknownWithoutLogs("heartbeats are rejected as well, so somebody may have lost its membership")
+	case !persist:
+		count := say.Plural(rejected, "rejection", "rejections")
+		return unknownWithoutLogs(count + " came at once: a member that returns, or somebody outside")
 	}
+
+	outcome := f.buildStrayOutcome(broker, steps)
+	if withUnknownPast != nil {
+		outcome.Missing = append(outcome.Missing, "who was a member before "+say.Clock(withUnknownPast.firstRecordAt()))
+	}
+
+	return outcome
 }
 
 // endOfUnseenMembers is when members that left before the first record have stopped sending requests: one
@@ -206,8 +262,8 @@ func (s *groupHistory) endOfUnseenMembers() time.Time {
 	}
 
 	var longest time.Duration
-	for _, m := range s.firstRecord().Members {
-		longest = max(longest, millis(m.SessionTimeoutMS))
+	for _, member := range s.firstRecord().Members {
+		longest = max(longest, millis(member.SessionTimeoutMS))
 	}
 
 	return s.firstRecordAt().Add(cmp.Or(longest, defaultSession))
@@ -215,80 +271,92 @@ func (s *groupHistory) endOfUnseenMembers() time.Time {
 
 // rejectionsPersist reports whether there are more rejections than one evicted member causes: many for each held
 // partition, or spread over several scrapes and minutes.
-func rejectionsPersist(steps []facts.Step, held int) bool {
-	if held > 0 && facts.Total(steps) > float64(strayOver*held) {
+func rejectionsPersist(steps []facts.Step, heldPartitions int) bool {
+	total := facts.Total(steps)
+	if heldPartitions > 0 && total > float64(maxBurstRejections*heldPartitions) {
 		return true
 	}
-	if len(steps) < strayScrapes || steps[len(steps)-1].At.Sub(steps[0].At) < strayLeast {
+
+	if len(steps) < minRejectionScrapes || lastStepTime(steps).Sub(steps[0].At) < minRejectionSpan {
 		return false
 	}
 
-	most := 0.0
-	for _, s := range steps {
-		most = max(most, s.N)
+	// One scrape with nearly all of them is a burst too.
+	largest := 0.0
+	for _, step := range steps {
+		largest = max(largest, step.N)
 	}
 
-	return most <= 0.8*facts.Total(steps)
+	return largest <= 0.8*total
 }
 
 // countHeldPartitions is the number of partitions that members of a coordinator's groups hold, as far
 // as these were looked at: a commit is refused once for each.
 func (f *Membership) countHeldPartitions(broker int32) int {
-	n := 0
-	for _, s := range f.histories {
-		if len(s.listings) == 0 || s.group.Coordinator != broker {
+	held := 0
+	for _, past := range f.histories {
+		if len(past.listings) == 0 || past.group.Coordinator != broker {
 			continue
 		}
 
-		for _, x := range s.listings[len(s.listings)-1].Members {
-			n += len(x.Partitions)
+		for _, member := range past.listings[len(past.listings)-1].Members {
+			held += len(member.Partitions)
 		}
 	}
 
-	return n
+	return held
 }
 
 // buildStrayOutcome builds the finding about commits that a broker keeps rejecting; steps are the rises of its
 // counter.
-func (f *Membership) buildStrayOutcome(b *facts.Broker, steps []facts.Step) diagnose.Outcome {
-	n := facts.Total(steps)
+func (f *Membership) buildStrayOutcome(broker *facts.Broker, steps []facts.Step) diagnose.Outcome {
+	rejected := facts.Total(steps)
 	first := steps[0].At
-	last := steps[len(steps)-1].At
-	words := fmt.Sprintf("%s rejected with UNKNOWN_MEMBER_ID from %s to %s", say.Plural(n, "commit was", "commits were"), say.Clock(first), say.Clock(last))
-	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Citations: []diagnose.Citation{b.Cite(diagnose.SignalOffsetCommit25, words)},
-		Headline: "A client commits offsets for a group that it hasn't joined",
-		Past:     fmt.Sprintf("Somebody outside committed to a group on broker %d", b.ID),
-		Summary:  "The coordinator rejects them with UNKNOWN_MEMBER_ID, so they are lost. The group itself is fine.",
+	last := lastStepTime(steps)
+	words := fmt.Sprintf("%s rejected with UNKNOWN_MEMBER_ID from %s to %s",
+		say.Plural(rejected, "commit was", "commits were"), say.Clock(first), say.Clock(last))
+
+	outcome := diagnose.Outcome{
+		Answer:    diagnose.Yes,
+		Citations: []diagnose.Citation{broker.Cite(diagnose.SignalOffsetCommit25, words)},
+		Headline:  "A client commits offsets for a group that it hasn't joined",
+		Past:      fmt.Sprintf("Somebody outside committed to a group on broker %d", broker.ID),
+		Summary:   "The coordinator rejects them with UNKNOWN_MEMBER_ID, so they are lost. The group itself is fine.",
 		Facts: []diagnose.Fact{
-			diagnose.FactCount("refused", n), diagnose.FactTime("first_at", first), diagnose.FactTime("last_at", last), diagnose.FactText("coordinator", b.Subject()),
+			diagnose.FactCount("refused", rejected),
+			diagnose.FactTime("first_at", first),
+			diagnose.FactTime("last_at", last),
+			diagnose.FactText("coordinator", broker.Subject()),
 		},
 	}
 
-	kept, hurt, known := countGroupsAt(f.Facts, b.ID)
-	if known {
-		o.Citations = append(o.Citations, facts.Cite("watcher.stable_groups", fmt.Sprintf("no group of broker %d lost a member", b.ID), f.Evidence.Watcher.Reading))
+	if _, _, known := countGroupsAt(f.Facts, broker.ID); known {
+		noLoss := fmt.Sprintf("no group of broker %d lost a member", broker.ID)
+		outcome.Citations = append(outcome.Citations, facts.Cite("watcher.stable_groups", noLoss, f.Evidence.Watcher.Reading))
 	}
 
-	if id := f.Evidence.Target.Group; kept+hurt == 1 && id != "" {
-		o.Headline = "A client outside group " + id + " commits offsets for it"
-		o.Past = "A client outside group " + id + " committed offsets for it"
-	}
-
-	if kept+hurt != 1 {
-		o.Missing = append(o.Missing, "which group the commits were for: the counter is the broker's, and the offsets topic keeps no rejected commit")
+	if !f.hasSingleGroup(broker.ID) {
+		outcome.Missing = append(outcome.Missing,
+			"which group the commits were for: the counter is the broker's, and the offsets topic keeps no rejected commit")
+	} else if id := f.Evidence.Target.Group; id != "" {
+		outcome.Headline = "A client outside group " + id + " commits offsets for it"
+		outcome.Past = "A client outside group " + id + " committed offsets for it"
 	}
 
 	if !f.watchedSince(f.From()) {
-		o.Blind = append(o.Blind, diagnose.NeedWatcher)
-		o.Alternatives = []diagnose.Alternative{{Class: diagnose.SessionTimeout, Because: "a member of a group that was not looked at may be losing its membership again and again"}}
-		o.Decides = "Whether any group of broker " + fmt.Sprint(b.ID) + " loses members: the bot has to run for the whole window."
+		outcome.Blind = append(outcome.Blind, diagnose.NeedWatcher)
+		outcome.Alternatives = []diagnose.Alternative{{
+			Class:   diagnose.SessionTimeout,
+			Because: "a member of a group that was not looked at may be losing its membership again and again",
+		}}
+		outcome.Decides = fmt.Sprintf("Whether any group of broker %d loses members: the bot has to run for the whole window.",
+			broker.ID)
 	}
 
-	if last.Sub(first) < strayLeast {
-		o.Provisional = true
-		o.Decides = cmp.Or(o.Decides, "Whether commits are still rejected in "+say.Span(strayLeast)+".")
+	if last.Sub(first) < minRejectionSpan {
+		outcome.Provisional = true
+		outcome.Decides = cmp.Or(outcome.Decides, "Whether commits are still rejected in "+say.Span(minRejectionSpan)+".")
 	}
 
-	return o
+	return outcome
 }

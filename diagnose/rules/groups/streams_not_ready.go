@@ -46,84 +46,134 @@ func judgeStreams(f *Membership) []diagnose.Outcome {
 }
 
 // judgeNotReady answers whether a missing or mismatched topic keeps a Streams application from starting.
-func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
-	st, described := facts.State(g)
-	switch {
-	case !g.Usable() || !described:
+func judgeNotReady(f *Membership, group *diagnose.Group) diagnose.Outcome {
+	state, described := facts.State(group)
+	if !group.Usable() || !described {
 		return diagnose.Blind(diagnose.NeedAdmin, "the group could not be described")
-	case groupstate.Of(st) != groupstate.NotReady && (groupstate.Of(st) != groupstate.Empty || f.Evidence.Target.Group == ""):
-		return diagnose.Excluded("the group is %s", st.State)
 	}
-
-	topics := streamsTopics(g.Streams)
-	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Past: "Group " + g.ID + " could not start",
-		Citations: []diagnose.Citation{facts.Cite(history.StatePath(g), "state "+st.State+", "+say.Plural(len(st.Members), "member", "members"), g.Reading)},
-		Facts:     []diagnose.Fact{diagnose.FactText("group", g.ID), diagnose.FactCount("brokers", float64(len(f.Brokers)))},
-	}
-
-	absent := topics.filter(func(t diagnose.StreamsTopic) bool { return t.Role == diagnose.StreamsSource && t.Partitions == 0 })
-	wrong := topics.filter(func(t diagnose.StreamsTopic) bool { return t.Partitions > 0 && t.Needs > 0 && t.Partitions != t.Needs })
-	uneven := topics.findUnevenSources()
 
 	// An instance that meets such a topic ends itself by default, and leaves the group empty.
-	// Of one that ran before, topics that merely differ say nothing.
-	if ran := g.LagReading.Known() != diagnose.StatusEmpty; groupstate.Of(st) == groupstate.Empty && len(absent)+len(wrong) == 0 && (ran || len(uneven) == 0) {
+	isEmpty := groupstate.Of(state) == groupstate.Empty
+	mayHaveGivenUp := isEmpty && f.Evidence.Target.Group != ""
+	if groupstate.Of(state) != groupstate.NotReady && !mayHaveGivenUp {
+		return diagnose.Excluded("the group is %s", state.State)
+	}
+
+	topics := streamsTopics(group.Streams)
+	absent := topics.filter(func(t diagnose.StreamsTopic) bool {
+		return t.Role == diagnose.StreamsSource && t.Partitions == 0
+	})
+	missized := topics.filter(func(t diagnose.StreamsTopic) bool {
+		return t.Partitions > 0 && t.Needs > 0 && t.Partitions != t.Needs
+	})
+	uncreated := topics.filter(func(t diagnose.StreamsTopic) bool {
+		return t.Role != diagnose.StreamsSource && t.Partitions == 0
+	})
+	uneven := topics.findUnevenSources()
+
+	// If the application ran before, source topics that merely differ say nothing.
+	ranBefore := group.LagReading.Known() != diagnose.StatusEmpty
+	hasObstacle := len(absent)+len(missized) > 0 || (len(uneven) > 0 && !ranBefore)
+	if isEmpty && !hasObstacle {
 		return diagnose.Excluded("no instance runs, and nothing is seen to keep one from starting")
 	}
 
-	uncreated := topics.filter(func(t diagnose.StreamsTopic) bool { return t.Role != diagnose.StreamsSource && t.Partitions == 0 })
-	switch { // in the order in which the coordinator checks them
-	case len(absent) > 0:
-		o.Headline = fmt.Sprintf("Group %s can't start: %s", g.ID, say.Fitting(len(absent), "topic "+absent.joinNames()+" doesn't exist", "topics "+absent.joinNames()+" don't exist"))
-		o.Summary = "It reads nothing until somebody creates " + say.Fitting(len(absent), "it", "them") + ". Kafka won't do that by itself."
-		o.Facts = append(o.Facts, diagnose.FactText("absent", absent[0].Topic))
-		o.Citations = append(o.Citations, absent.cite(g, "doesn't exist"))
-	case len(wrong) > 0:
-		t := wrong[0]
-		o.Facts = append(o.Facts, countInputs(g, topics)...)
-		o.Headline = fmt.Sprintf("Group %s can't start: its topics' partition counts disagree", g.ID)
-		o.Summary = fmt.Sprintf("%s has %s and needs %s. Most often somebody added partitions to a topic that it reads.", t.Topic, say.Plural(t.Partitions, "partition", "partitions"), say.Count(t.Needs))
-		fact := "internal"
-
-		if g.Protocol != "streams" {
-			fact = "outgrown"
-			o.Missing = []string{"the application's topology: under the classic protocol only topic names tell"}
-		}
-
-		o.Facts = append(o.Facts, diagnose.FactText(fact, t.Topic), diagnose.FactCount("partitions", float64(t.Needs)))
-		o.Citations = append(o.Citations, wrong.cite(g, fmt.Sprintf("%s, needs %d", say.Plural(t.Partitions, "partition", "partitions"), t.Needs)))
-	case len(uneven) > 0:
-		o.Headline = fmt.Sprintf("Group %s can't start: two topics have different numbers of partitions", g.ID)
-		o.Summary = fmt.Sprintf("%s. It joins them, so they need the same number.", uneven.describePartitionCounts())
-		o.Facts = append(o.Facts, diagnose.FactText("joined", uneven.describePartitionCounts()))
-		o.Citations = append(o.Citations, uneven.cite(g, say.Plural(uneven[0].Partitions, "partition", "partitions")))
-		o.Missing = []string{"whether the application joins them"}
-	case len(uncreated) > 0:
-		describeUncreatedTopics(f, g, uncreated, &o)
-	default:
-		o.Headline = "Group " + g.ID + " isn't ready yet"
-		o.Summary = "Its topics are there. It may be starting."
-		o.Provisional = true
-		o.Decides = "whether it has started in a minute"
+	words := "state " + state.State + ", " + say.Plural(len(state.Members), "member", "members")
+	outcome := diagnose.Outcome{
+		Answer:    diagnose.Yes,
+		Past:      "Group " + group.ID + " could not start",
+		Citations: []diagnose.Citation{facts.Cite(history.StatePath(group), words, group.Reading)},
+		Facts: []diagnose.Fact{
+			diagnose.FactText("group", group.ID),
+			diagnose.FactCount("brokers", float64(len(f.Brokers))),
+		},
 	}
 
-	return o
+	switch { // in the order in which the coordinator checks them
+	case len(absent) > 0:
+		describeAbsentSources(group, absent, &outcome)
+	case len(missized) > 0:
+		describeMissizedTopics(group, missized, &outcome)
+	case len(uneven) > 0:
+		describeUnevenSources(group, uneven, &outcome)
+	case len(uncreated) > 0:
+		describeUncreatedTopics(f, group, uncreated, &outcome)
+	default:
+		outcome.Headline = "Group " + group.ID + " isn't ready yet"
+		outcome.Summary = "Its topics are there. It may be starting."
+		outcome.Provisional = true
+		outcome.Decides = "whether it has started in a minute"
+	}
+
+	return outcome
 }
 
-// countInputs gives no fact unless the size of every source partition is known.
-func countInputs(g *diagnose.Group, ts streamsTopics) []diagnose.Fact {
+// describeAbsentSources completes the card for source topics that don't exist.
+func describeAbsentSources(group *diagnose.Group, absent streamsTopics, outcome *diagnose.Outcome) {
+	names := absent.joinNames()
+	problem := say.Fitting(len(absent), "topic "+names+" doesn't exist", "topics "+names+" don't exist")
+
+	outcome.Headline = fmt.Sprintf("Group %s can't start: %s", group.ID, problem)
+	outcome.Summary = "It reads nothing until somebody creates " + say.Fitting(len(absent), "it", "them") +
+		". Kafka won't do that by itself."
+	outcome.Facts = append(outcome.Facts, diagnose.FactText("absent", absent[0].Topic))
+	outcome.Citations = append(outcome.Citations, absent.cite(group, "doesn't exist"))
+}
+
+// describeMissizedTopics completes the card for internal topics with the wrong number of partitions.
+func describeMissizedTopics(group *diagnose.Group, missized streamsTopics, outcome *diagnose.Outcome) {
+	topic := missized[0]
+	partitions := say.Plural(topic.Partitions, "partition", "partitions")
+
+	outcome.Headline = fmt.Sprintf("Group %s can't start: its topics' partition counts disagree", group.ID)
+	outcome.Summary = fmt.Sprintf("%s has %s and needs %s. Most often somebody added partitions to a topic that it reads.",
+		topic.Topic, partitions, say.Count(topic.Needs))
+	outcome.Citations = append(outcome.Citations, missized.cite(group, fmt.Sprintf("%s, needs %d", partitions, topic.Needs)))
+
+	factName := "internal"
+	if group.Protocol != "streams" {
+		factName = "outgrown"
+		outcome.Missing = []string{"the application's topology: under the classic protocol only topic names tell"}
+	}
+
+	outcome.Facts = append(outcome.Facts, countSourceRecords(group)...)
+	outcome.Facts = append(outcome.Facts,
+		diagnose.FactText(factName, topic.Topic),
+		diagnose.FactCount("partitions", float64(topic.Needs)),
+	)
+}
+
+// describeUnevenSources completes the card for source topics that are read together, and differ in partitions.
+func describeUnevenSources(group *diagnose.Group, uneven streamsTopics, outcome *diagnose.Outcome) {
+	counts := uneven.describePartitionCounts()
+	partitions := say.Plural(uneven[0].Partitions, "partition", "partitions")
+
+	outcome.Headline = fmt.Sprintf("Group %s can't start: two topics have different numbers of partitions", group.ID)
+	outcome.Summary = counts + ". It joins them, so they need the same number."
+	outcome.Facts = append(outcome.Facts, diagnose.FactText("joined", counts))
+	outcome.Citations = append(outcome.Citations, uneven.cite(group, partitions))
+	outcome.Missing = []string{"whether the application joins them"}
+}
+
+// countSourceRecords returns the fact "to_read": how many records the source topics hold. It returns none unless the
+// size of every source partition is known.
+func countSourceRecords(group *diagnose.Group) []diagnose.Fact {
 	var records int64
-	for _, t := range ts.filter(func(t diagnose.StreamsTopic) bool { return t.Role == diagnose.StreamsSource }) {
-		seen := 0
-		for _, p := range g.Progress.Partitions {
-			if p.Topic == t.Topic && p.Start >= 0 && p.End >= p.Start {
-				seen = seen + 1
-				records = records + p.End - p.Start
+
+	for _, topic := range group.Streams {
+		if topic.Role != diagnose.StreamsSource {
+			continue
+		}
+
+		measured := 0
+		for _, partition := range group.Progress.Partitions {
+			if partition.Topic == topic.Topic && partition.Start >= 0 && partition.End >= partition.Start {
+				measured++
+				records += partition.End - partition.Start
 			}
 		}
 
-		if seen < t.Partitions {
+		if measured < topic.Partitions {
 			return nil
 		}
 	}
@@ -132,64 +182,74 @@ func countInputs(g *diagnose.Group, ts streamsTopics) []diagnose.Fact {
 }
 
 // describeUncreatedTopics completes the card for internal topics that the brokers should have created.
-func describeUncreatedTopics(f *Membership, g *diagnose.Group, ts streamsTopics, o *diagnose.Outcome) {
-	t := ts[0]
-	o.Headline = fmt.Sprintf("Group %s can't start: Kafka has not created its internal topics", g.ID)
-	o.Facts = append(o.Facts, diagnose.FactText("uncreated", t.Topic))
-	o.Citations = append(o.Citations, ts.cite(g, "doesn't exist"))
+func describeUncreatedTopics(f *Membership, group *diagnose.Group, uncreated streamsTopics, outcome *diagnose.Outcome) {
+	topic := uncreated[0]
 
-	if brokers := len(f.Brokers); t.Copies > brokers && brokers > 0 {
-		o.Summary = fmt.Sprintf("It asks for %d replicas of each, and the cluster has %s.", t.Copies, say.Plural(brokers, "broker", "brokers"))
-		o.Facts = append(o.Facts, diagnose.FactCount("copies", float64(t.Copies)))
+	outcome.Headline = fmt.Sprintf("Group %s can't start: Kafka has not created its internal topics", group.ID)
+	outcome.Facts = append(outcome.Facts, diagnose.FactText("uncreated", topic.Topic))
+	outcome.Citations = append(outcome.Citations, uncreated.cite(group, "doesn't exist"))
+
+	if brokers := len(f.Brokers); topic.Copies > brokers && brokers > 0 {
+		outcome.Summary = fmt.Sprintf("It asks for %d replicas of each, and the cluster has %s.",
+			topic.Copies, say.Plural(brokers, "broker", "brokers"))
+		outcome.Facts = append(outcome.Facts, diagnose.FactCount("copies", float64(topic.Copies)))
 		return
 	}
 
-	o.Summary = fmt.Sprintf("%s missing. The application may lack the Create ACL.", say.Fitting(len(ts), ts.joinNames()+" is", ts.joinNames()+" are"))
-	o.Provisional = true
-	o.Decides = "whether they are there in a minute"
+	names := uncreated.joinNames()
+	outcome.Summary = say.Fitting(len(uncreated), names+" is", names+" are") +
+		" missing. The application may lack the Create ACL."
+	outcome.Provisional = true
+	outcome.Decides = "whether they are there in a minute"
 }
 
+// streamsTopics are topics of a Streams application: those that it reads, and its internal ones.
 type streamsTopics []diagnose.StreamsTopic
 
-func (ts streamsTopics) filter(fits func(diagnose.StreamsTopic) bool) streamsTopics {
-	var out streamsTopics
-	for _, t := range ts {
-		if fits(t) {
-			out = append(out, t)
+func (ts streamsTopics) filter(keep func(diagnose.StreamsTopic) bool) streamsTopics {
+	var kept streamsTopics
+	for _, topic := range ts {
+		if keep(topic) {
+			kept = append(kept, topic)
 		}
 	}
-	return out
+	return kept
 }
 
 // findUnevenSources returns the source topics of the first subtopology in which their partition counts differ.
 func (ts streamsTopics) findUnevenSources() streamsTopics {
-	for _, first := range ts {
-		same := ts.filter(func(t diagnose.StreamsTopic) bool { return t.Part == first.Part && t.Role == diagnose.StreamsSource })
-		if slices.ContainsFunc(same, func(t diagnose.StreamsTopic) bool { return t.Partitions != same[0].Partitions }) {
-			return same
+	for _, topic := range ts {
+		sources := ts.filter(func(t diagnose.StreamsTopic) bool {
+			return t.Part == topic.Part && t.Role == diagnose.StreamsSource
+		})
+
+		differs := func(t diagnose.StreamsTopic) bool { return t.Partitions != sources[0].Partitions }
+		if slices.ContainsFunc(sources, differs) {
+			return sources
 		}
 	}
+
 	return nil
 }
 
 func (ts streamsTopics) joinNames() string {
-	var out []string
-	for _, t := range ts {
-		out = append(out, t.Topic)
+	var names []string
+	for _, topic := range ts {
+		names = append(names, topic.Topic)
 	}
-	return say.Some(out, len(out))
+	return say.Some(names, len(names))
 }
 
 func (ts streamsTopics) describePartitionCounts() string {
-	const most = 3
-	var out []string
-	for _, t := range ts[:min(most, len(ts))] {
-		out = append(out, fmt.Sprintf("%s has %s", t.Topic, say.Plural(t.Partitions, "partition", "partitions")))
+	const maxNamed = 3
+	var counts []string
+	for _, topic := range ts[:min(maxNamed, len(ts))] {
+		counts = append(counts, fmt.Sprintf("%s has %s", topic.Topic, say.Plural(topic.Partitions, "partition", "partitions")))
 	}
-	return strings.Join(out, ", ")
+	return strings.Join(counts, ", ")
 }
 
-// cite says what is wrong with the first of them.
+// cite cites the first of the topics; words say what is wrong with it.
 func (ts streamsTopics) cite(g *diagnose.Group, words string) diagnose.Citation {
 	i := slices.Index(g.Streams, ts[0])
 	return facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("streams[%d]", i)), ts[0].Topic+": "+words, g.Reading)

@@ -7,31 +7,43 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// lossCauses lists them, commoner ones first.
+// lossCauses are all the ways to lose a member, commoner ones first.
 var lossCauses = [...]lossCause{
-	joinSyncRace, pollInterval, rollingDeploy, sessionTimeout, processGone, clientUnreachable, pollIntervalStatic,
-	processReplaced, rebalanceTimeout, sickLeader, coordinatorTrouble, removedByAdmin, groupMetadataLost,
+	joinSyncRace,
+	pollInterval,
+	rollingDeploy,
+	sessionTimeout,
+	processGone,
+	clientUnreachable,
+	pollIntervalStatic,
+	processReplaced,
+	rebalanceTimeout,
+	sickLeader,
+	coordinatorTrouble,
+	removedByAdmin,
+	groupMetadataLost,
 }
 
 // matchClues returns the indexes of the rows of clueTable that hold for this loss. An outage of its coordinator voids
 // what its timing and its successor would say.
 func (l *loss) matchClues() []int {
-	out := make([]int, 0, 12)
+	matched := make([]int, 0, 12)
 	for i := range clueTable {
 		isVoid := l.wasCutOff() && !slices.Contains(clueTable[i].only, diagnose.CoordinatorTrouble)
 		if !isVoid && clueTable[i].seen(l) {
-			out = append(out, i)
+			matched = append(matched, i)
 		}
 	}
 
-	return out
+	return matched
 }
 
-// weighClues joins the clues that spoke about one loss.
+// weighClues decides the cause of one loss from the clues that hold for it.
 //
 // A class that is proven stands alone. Else a class that fits wins over one that is merely possible, and that over an
-// unlikely one. Among equals the commoner class is the primary, and the others are its alternatives. They stay
-// undecided if a wrong step would follow from that guess: see rivals. So does a loss for which only unlikely ones are left.
+// unlikely one. Among equals the commoner class is the primary, and the others are its alternatives.
+//
+// The loss stays undecided if a wrong step would follow from that guess (see rivals), or if only unlikely classes are left.
 func weighClues(matched []int) decision {
 	var summaries [len(lossCauses)]clueSummary
 	for _, i := range matched {
@@ -40,42 +52,46 @@ func weighClues(matched []int) decision {
 		}
 	}
 
-	d := decision{matched: matched, assessments: make([]assessment, 0, len(lossCauses))}
+	decided := decision{matched: matched, assessments: make([]assessment, 0, len(lossCauses))}
 	for k := range lossCauses {
-		d.assessments = append(d.assessments, lossCauses[k].assess(summaries[k]))
+		decided.assessments = append(decided.assessments, lossCauses[k].assess(summaries[k]))
 	}
 
-	d.excludeUnproven()
-	d.reopenContradictedStatement()
+	decided.excludeUnproven()
+	decided.reopenContradictedStatement()
 
-	var left []assessment
-	for _, a := range d.assessments {
+	var candidates []assessment
+	for _, a := range decided.assessments {
 		if a.fit != excluded {
-			left = append(left, a)
+			candidates = append(candidates, a)
 		}
 	}
 
-	slices.SortStableFunc(left, compareAssessments)
+	slices.SortStableFunc(candidates, compareAssessments)
 
-	d.alternatives = left
-	if len(left) == 0 || d.contradiction.isSet() {
-		return d
+	decided.alternatives = candidates
+	if len(candidates) == 0 || decided.contradiction.isSet() {
+		return decided
 	}
 
-	if left[0].fit == unlikely || slices.ContainsFunc(left, left[0].rivals) {
-		return d
+	best := candidates[0]
+	if best.fit == unlikely || slices.ContainsFunc(candidates, best.rivals) {
+		return decided
 	}
 
-	d.lossCause = left[0].lossCause
-	d.alternatives = left[1:]
-	d.isStated = len(left) == 1 && slices.ContainsFunc(matched, func(i int) bool { return clueTable[i].states(d.class()) })
+	statesBest := func(i int) bool { return clueTable[i].states(best.Class) }
 
-	// An assumption is not enough to name a timer, but a cause without one needs no such caution.
-	if d.lossCause.timer == noTimer {
-		d.alternatives = slices.DeleteFunc(d.alternatives, func(a assessment) bool { return a.fit == unlikely })
+	decided.lossCause = best.lossCause
+	decided.alternatives = candidates[1:]
+	decided.isStated = len(candidates) == 1 && slices.ContainsFunc(matched, statesBest)
+
+	// Unlikely classes stay as alternatives because an assumption is not enough to name a timer. A cause without a
+	// timer needs no such caution.
+	if decided.lossCause.timer == noTimer {
+		decided.alternatives = slices.DeleteFunc(decided.alternatives, func(a assessment) bool { return a.fit == unlikely })
 	}
 
-	return d
+	return decided
 }
 
 // rivals reports whether another class is as good as the best one, and too different to be its alternative. That is
@@ -97,40 +113,40 @@ type clueSummary struct {
 }
 
 // addClue notes what a clue says of a class.
-func (s *clueSummary) addClue(c *clue, class diagnose.Class) {
+func (s *clueSummary) addClue(row *clue, class diagnose.Class) {
 	note := func(first *string, classes []diagnose.Class) {
 		if *first == "" && slices.Contains(classes, class) {
-			*first = c.says
+			*first = row.says
 		}
 	}
 
-	note(&s.excludes, c.excludes)
-	note(&s.only, c.only)
-	note(&s.fits, c.fits)
-	note(&s.doubts, c.doubts)
-	note(&s.opens, c.opens)
+	note(&s.excludes, row.excludes)
+	note(&s.only, row.only)
+	note(&s.fits, row.fits)
+	note(&s.doubts, row.doubts)
+	note(&s.opens, row.opens)
 
-	if s.unlikely == nil && slices.Contains(c.unlikely, class) {
-		s.unlikely = c
+	if s.unlikely == nil && slices.Contains(row.unlikely, class) {
+		s.unlikely = row
 	}
 }
 
 // assess turns the clues about this class into its fit. A measurement that excludes it beats proof, and proof beats
 // whatever rests on an assumption.
-func (w *lossCause) assess(s clueSummary) assessment {
+func (w *lossCause) assess(clues clueSummary) assessment {
 	switch {
-	case s.excludes != "":
-		return assessment{w, excluded, s.excludes}
-	case s.only != "":
-		return assessment{w, proven, s.only}
-	case s.fits != "" && s.doubts == "" && s.unlikely == nil:
-		return assessment{w, fits, s.fits}
-	case w.rare && s.fits == "" && s.opens == "":
+	case clues.excludes != "":
+		return assessment{w, excluded, clues.excludes}
+	case clues.only != "":
+		return assessment{w, proven, clues.only}
+	case clues.fits != "" && clues.doubts == "" && clues.unlikely == nil:
+		return assessment{w, fits, clues.fits}
+	case w.rare && clues.fits == "" && clues.opens == "":
 		return assessment{w, excluded, w.defaultReason}
-	case s.unlikely != nil:
-		return assessment{w, unlikely, s.unlikely.describeDoubt()}
+	case clues.unlikely != nil:
+		return assessment{w, unlikely, clues.unlikely.describeDoubt()}
 	default:
-		return assessment{w, possible, cmp.Or(s.fits, s.doubts, s.opens, w.defaultReason)}
+		return assessment{w, possible, cmp.Or(clues.fits, clues.doubts, clues.opens, w.defaultReason)}
 	}
 }
 
@@ -170,49 +186,73 @@ func (d *decision) reopenContradictedStatement() {
 
 // compareAssessments puts a better fit first, and among merely possible causes the usual one.
 func compareAssessments(a, b assessment) int {
-	if d := cmp.Compare(b.fit, a.fit); d != 0 || a.fit != possible || a.usual == b.usual {
-		return d
-	}
-
-	if a.usual {
+	switch {
+	case a.fit != b.fit:
+		return cmp.Compare(b.fit, a.fit)
+	case a.fit != possible || a.usual == b.usual:
+		return 0
+	case a.usual:
 		return -1
+	default:
+		return 1
 	}
-
-	return 1
 }
 
-// promoteHiddenRival covers counters that other groups make unreadable. It weighs the loss with each answer that
-// they could give; a class that would then win becomes the first alternative.
+// promoteHiddenRival handles the coordinator's counters that other groups make unreadable. It weighs the loss with
+// each answer that they could give; a class that would then win becomes the first alternative.
 func (l *loss) promoteHiddenRival() {
-	d := &l.decision
-	if !l.history.noisyErrors || d.lossCause == nil || d.is(diagnose.RollingDeploy) || (l.matchesPollLimit() && !l.blockedRebalance()) {
+	past := l.history
+	decided := &l.decision
+	if !past.noisyErrors || decided.lossCause == nil || decided.is(diagnose.RollingDeploy) {
+		return
+	}
+	if l.matchesPollLimit() && !l.blockedRebalance() {
 		return // its own timer decides
 	}
-	defer func(leaves bool) { l.history.noisyLeaves, l.history.noisyErrors = leaves, true }(l.history.noisyLeaves)
 
-	l.history.noisyLeaves = false
-	l.history.noisyErrors = false
+	// Weigh as if the coordinator had no other groups.
+	noisyLeaves := past.noisyLeaves
+	past.noisyLeaves = false
+	past.noisyErrors = false
+
+	defer func() {
+		past.noisyLeaves = noisyLeaves
+		past.noisyErrors = true
+	}()
+
 	for _, counter := range [...]*signalView{&l.leave, &l.oldIDUse} {
 		if counter.answer != diagnose.Unknown || counter.unreadable {
 			continue
 		}
 
-		for _, counter.answer = range [...]diagnose.Answer{diagnose.Yes, diagnose.No} {
-			then := weighClues(l.matchClues())
-			if i := slices.IndexFunc(d.alternatives, func(v assessment) bool { return then.is(v.Class) && then.assessmentOf(v.Class).fit >= fits }); i >= 0 {
-				d.alternatives = slices.Concat(d.alternatives[i:i+1], d.alternatives[:i], d.alternatives[i+1:])
-				d.contested = true
-			}
+		for _, answer := range [...]diagnose.Answer{diagnose.Yes, diagnose.No} {
+			counter.answer = answer
+			decided.promoteWinnerOf(weighClues(l.matchClues()))
 		}
 
 		counter.answer = diagnose.Unknown
 	}
 }
 
+// promoteWinnerOf makes the class of a trial decision the first alternative, if it is an alternative and fits there.
+func (d *decision) promoteWinnerOf(trial decision) {
+	i := slices.IndexFunc(d.alternatives, func(a assessment) bool {
+		return trial.is(a.Class) && trial.assessmentOf(a.Class).fit >= fits
+	})
+	if i < 0 {
+		return
+	}
+
+	d.alternatives = slices.Concat(d.alternatives[i:i+1], d.alternatives[:i], d.alternatives[i+1:])
+	d.contested = true
+}
+
 // weighEarlierLosses weighs the losses from before the window by their timing alone: the
 // coordinator's counters are only attributed within it.
 func (s *groupHistory) weighEarlierLosses() {
-	if !slices.ContainsFunc(s.losses, func(l *loss) bool { return !l.decision.is(diagnose.RollingDeploy) }) {
+	// Earlier losses matter only for a loop, which needs a loss in the window that is no deploy.
+	isNoDeploy := func(l *loss) bool { return !l.decision.is(diagnose.RollingDeploy) }
+	if !slices.ContainsFunc(s.losses, isNoDeploy) {
 		s.earlier = nil
 	}
 
@@ -220,26 +260,30 @@ func (s *groupHistory) weighEarlierLosses() {
 		l.measureSilence()
 		l.backdateSession()
 		l.findWaitingSuccessor()
-		l.leave.unreadable, l.oldIDUse.unreadable = true, true
+
+		l.leave.unreadable = true
+		l.oldIDUse.unreadable = true
 		l.coordinator, _ = l.findCoordinatorOutage()
+
 		l.decision = weighClues(l.matchClues())
 	}
 }
 
-// releaseMisfitLines takes a log's statement from a loss that measurements exclude it for, if it fits another loss.
-// Clients share their ids, so one line may match several.
+// releaseMisfitLines takes log lines away from a loss whose measurements contradict them, if another loss with
+// a decided cause has the same lines. Clients share their ids, so one line may match several losses.
 func (s *groupHistory) releaseMisfitLines() {
 	for _, l := range s.losses {
 		if !l.decision.contradiction.isSet() {
 			continue
 		}
 
-		l.logLines = slices.DeleteFunc(l.logLines, func(line int) bool {
+		fitsAnotherLoss := func(line int) bool {
 			return slices.ContainsFunc(s.losses, func(other *loss) bool {
 				return other.decision.lossCause != nil && other != l && slices.Contains(other.logLines, line)
 			})
-		})
+		}
 
+		l.logLines = slices.DeleteFunc(l.logLines, fitsAnotherLoss)
 		l.decision = weighClues(l.matchClues())
 	}
 }

@@ -1,0 +1,160 @@
+package groups
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// alignRepeatedLosses gives repeated evictions one cause, unless their own clues differ. A member that inherits
+// a slow batch never commits and leaves few clues, so causes are passed on forwards in time, then backwards.
+func (s *groupHistory) alignRepeatedLosses() {
+	all := slices.Concat(s.earlier, s.losses)
+
+	for range 2 {
+		for i, l := range all {
+			for _, other := range slices.Backward(all[max(0, i-maxEarlier):i]) {
+				if !l.canShareCauseOf(other) { // the cheap test first
+					continue
+				}
+
+				if l.repeatsLoss(other) || other.repeatsLoss(l) {
+					l.adoptCauseOf(other)
+					break
+				}
+			}
+		}
+
+		slices.Reverse(all)
+	}
+}
+
+// adoptCauseOf takes another loss's cause, and keeps the alternatives that explain both losses. A deploy is never
+// kept: it doesn't repeat on a timer.
+func (l *loss) adoptCauseOf(other *loss) {
+	shared := slices.DeleteFunc(slices.Clone(other.decision.alternatives), func(a assessment) bool {
+		return !l.mayBeCausedBy(a.Class) || a.Class == diagnose.RollingDeploy
+	})
+
+	l.decision.lossCause = other.decision.lossCause
+	l.decision.alternatives = shared
+	l.decision.contested = l.decision.contested && len(shared) > 0
+}
+
+// canShareCauseOf reports whether the other loss has a recurring cause, and no cause fits this loss better.
+func (l *loss) canShareCauseOf(other *loss) bool {
+	cause := other.decision.lossCause
+	if cause == nil || !cause.recurs {
+		return false
+	}
+
+	isGuess := other.decision.assessmentOf(cause.Class).fit < fits && len(other.decision.alternatives) > 0
+	if isGuess {
+		return false
+	}
+
+	ownFit := l.decision.assessmentOf(cause.Class).fit
+	fitsBetter := func(a assessment) bool { return a.fit > ownFit }
+	if ownFit == excluded || slices.ContainsFunc(l.decision.assessments, fitsBetter) {
+		return false
+	}
+
+	if ownFit >= fits {
+		return true
+	}
+
+	// Without a clue for that cause, both members must have been silent for about as long.
+	if l.assignedAt().IsZero() {
+		return false
+	}
+
+	ownSilence := l.droppedBy.Sub(l.lastActive())
+	otherSilence := other.droppedBy.Sub(other.lastActive())
+
+	return (ownSilence - otherSilence).Abs() <= otherSilence/5
+}
+
+// repeatsLoss reports whether the cause of an earlier loss can have passed on to this one.
+func (l *loss) repeatsLoss(before *loss) bool {
+	if l.droppedBy.Sub(before.droppedBy) <= exactWithin {
+		return false
+	}
+
+	// Members whose sessions expire at the same moment have a common cause, which one that went alone didn't have.
+	if l.together > 1 && before.together == 1 && l.wasSilentForSession() {
+		return false
+	}
+
+	if !before.passesOnTo(l.member, l.lastProgress(), l.droppedBy) {
+		return false
+	}
+
+	return !l.mayBeSpareInDeploy() && !before.mayBeSpareInDeploy()
+}
+
+// findRepetition returns the index of the first of the losses that repeats this one, -1 without one.
+func (l *loss) findRepetition(losses []*loss) int {
+	return slices.IndexFunc(losses, func(later *loss) bool { return later.repeatsLoss(l) })
+}
+
+// passesOnTo reports whether the cause of this loss can be what stopped the member next: next is the same client,
+// or holds one of the same partitions. If the lost member wasn't back before the moment by, its records must have
+// stopped their next owner at once.
+func (l *loss) passesOnTo(next diagnose.RecordMember, stopped, by time.Time) bool {
+	if l.rejoin != nil && l.rejoin.id == next.ID {
+		return true
+	}
+
+	handedOver := l.droppedBy
+	if l.record >= 0 {
+		handedOver = l.dropRecord().At()
+	}
+
+	sharesPartition := slices.ContainsFunc(next.Partitions, l.heldPartition)
+	isBack := l.rejoin != nil && l.rejoin.at.Before(by)
+	stoppedAtOnce := stopped.Sub(handedOver) <= firstCommitDelay
+
+	return sharesPartition && (isBack || stoppedAtOnce)
+}
+
+// passesOnToStall is passesOnTo for whoever owns a stalled partition now.
+func (l *loss) passesOnToStall(stall diagnose.Sign) bool {
+	if stall.Partition.Topic == "" {
+		return true
+	}
+
+	var owner diagnose.RecordMember
+	if listings := l.history.listings; len(listings) > 0 {
+		for _, member := range listings[len(listings)-1].Members {
+			if slices.Contains(member.Partitions, stall.Partition) {
+				owner = member
+			}
+		}
+	}
+
+	return owner.ID == "" || l.passesOnTo(owner, stall.Since, l.history.facts.At())
+}
+
+// lastProgress is when the member last committed a new offset, zero if it never did.
+func (l *loss) lastProgress() time.Time {
+	if !l.silence.known {
+		return time.Time{}
+	}
+	return l.silence.lastCommit.Add(-l.timeWithoutProgress())
+}
+
+// mayBeSpareInDeploy reports whether the member may be an extra one that a deploy closed: it had no partitions,
+// so its silence means nothing.
+func (l *loss) mayBeSpareInDeploy() bool {
+	if !l.mayBeCausedBy(diagnose.RollingDeploy) || (l.sentNoHeartbeat() && l.keepsRejoining()) {
+		return false
+	}
+
+	// l.member keeps the partitions that it had earlier.
+	if last, found := l.history.membership.FindLastRecorded(l.member.ID); found {
+		return len(last.Partitions) == 0
+	}
+
+	return len(l.member.Partitions) == 0
+}

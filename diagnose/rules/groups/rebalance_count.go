@@ -1,0 +1,157 @@
+package groups
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
+)
+
+// storm is a run of rebalances as one source shows it.
+type storm struct {
+	// n is the number of rebalances.
+	n int
+	// from and to are the times of the first and the last.
+	from, to time.Time
+	cite     diagnose.Citation
+}
+
+// countRebalances returns the window's rebalances.
+func (s *groupHistory) countRebalances() storm { return s.countRebalancesSince(s.facts.From()) }
+
+// countRebalancesSince returns the rebalances as the source with most of them shows them. Records win a tie.
+func (s *groupHistory) countRebalancesSince(from time.Time) storm {
+	most := s.countRebalancesInRecords(from)
+
+	if seen := s.countRebalancesInSnapshots(from); seen.n > most.n {
+		most = seen
+	}
+	if counted := s.countRebalancesInClientMetrics(from); counted.n > most.n {
+		most = counted
+	}
+
+	return most
+}
+
+// countRebalancesInRecords counts the records of a higher generation or epoch.
+func (s *groupHistory) countRebalancesInRecords(from time.Time) storm {
+	rebalances := s.keepStepsSince(from, s.membership.ListRecordedRebalances())
+	if len(rebalances) == 0 {
+		return storm{}
+	}
+
+	first := rebalances[0]
+	last := rebalances[len(rebalances)-1].After
+	found := storm{n: len(rebalances), from: first.After.At(), to: last.At()}
+
+	span := say.Span(found.to.Sub(found.from))
+	words := fmt.Sprintf("%s %d to %d in %s", s.generationWord(), first.Before.Generation, last.Generation, span)
+	found.cite = facts.Cite(last.Path, words, last.Reading)
+
+	return found
+}
+
+// keepStepsSince keeps the steps that ended between a moment and now.
+func (s *groupHistory) keepStepsSince(from time.Time, steps []timeline.Step) []timeline.Step {
+	return slices.DeleteFunc(steps, func(step timeline.Step) bool {
+		return step.After.At().Before(from) || step.After.At().After(s.facts.At())
+	})
+}
+
+// generationWord is what the group's protocol calls a generation.
+func (s *groupHistory) generationWord() string {
+	if s.isClassic() {
+		return "generation"
+	}
+	return "epoch"
+}
+
+// countRebalancesInSnapshots counts how often snapshots show the group leaving Stable, or a higher epoch.
+func (s *groupHistory) countRebalancesInSnapshots(from time.Time) storm {
+	rebalances := s.keepStepsSince(from, s.membership.ListDescribedRebalances())
+	if len(rebalances) == 0 {
+		return storm{}
+	}
+
+	last := rebalances[len(rebalances)-1].After
+	found := storm{n: len(rebalances), from: rebalances[0].After.At(), to: last.At()}
+
+	words := fmt.Sprintf("seen rebalancing %s since %s", say.Plural(found.n, "time", "times"), say.Clock(found.from))
+	found.cite = facts.Cite(last.Path, words, last.Reading)
+
+	return found
+}
+
+// countRebalancesInClientMetrics takes the highest increase of rebalance-total among the group's members.
+func (s *groupHistory) countRebalancesInClientMetrics(from time.Time) storm {
+	var most storm
+	if !s.facts.Evidence.ClientsReading.Usable() || len(s.listings) == 0 {
+		return most
+	}
+
+	isMember := map[string]bool{}
+	for _, member := range s.listings[len(s.listings)-1].Members {
+		isMember[member.ClientID] = true
+	}
+
+	for _, client := range s.facts.Evidence.Clients {
+		if !isMember[client.ClientID] {
+			continue
+		}
+		if counted := countClientRebalances(client, from, s.facts.At()); counted.n > most.n {
+			most = counted
+		}
+	}
+
+	return most
+}
+
+// countClientRebalances returns the increase of one client's rebalance-total in a span.
+func countClientRebalances(client diagnose.Client, from, to time.Time) storm {
+	metric := client.Signals[diagnose.SignalRebalances]
+	if !metric.Usable() {
+		return storm{}
+	}
+
+	var found storm
+	for _, samples := range facts.Chains(metric) {
+		for i := 1; i < len(samples); i++ {
+			previous := samples[i-1]
+			sample := samples[i]
+			increase := sample.V - previous.V
+			isInSpan := sample.T.After(from) && !sample.T.After(to)
+
+			if increase > 0 && isInSpan {
+				if found.n == 0 {
+					found.from = previous.T
+				}
+
+				found.n += int(increase)
+				found.to = sample.T
+			}
+		}
+	}
+
+	path := "clients[" + client.ClientID + "]." + string(diagnose.SignalRebalances)
+	words := fmt.Sprintf("%s since %s", say.Plural(found.n, "rebalance", "rebalances"), say.Clock(found.from))
+	found.cite = facts.Cite(path, words, metric.Reading)
+
+	return found
+}
+
+// rebalancesVisible reports whether the records or the watcher cover the whole window, so that no rebalance is missed.
+func (s *groupHistory) rebalancesVisible() bool {
+	records := s.group.History
+	if (records.Usable() && records.Baseline) || s.hasFirstRecord() {
+		return true
+	}
+
+	_, wasDescribed := history.LastSnapshot(s.group)
+
+	return s.watchedWholeWindow() && wasDescribed
+}
