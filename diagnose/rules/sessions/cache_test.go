@@ -42,7 +42,7 @@ func TestClientsThatFillTheCacheAreNamed(t *testing.T) {
 		}},
 	})
 	const want = "most consumers by client id: notifier-* (40), billing (12), orders (4)"
-	if got := citeCache(b, cache{}); !slices.ContainsFunc(got, func(c diagnose.Citation) bool { return c.Value == want }) {
+	if got := citeCache(b, cacheState{}); !slices.ContainsFunc(got, func(c diagnose.Citation) bool { return c.Value == want }) {
 		t.Errorf("%+v", got)
 	}
 }

@@ -10,98 +10,113 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// Which client library may be behind a fault. A broker counts connections by library,
-// not sessions, so that these names are advice: only its request log shows who opened
-// a session.
+// This file names the client library that may be behind a fault. A broker counts connections by library, and not
+// sessions, so such a name is only advice: only the broker's request log shows who opened a session.
 
 const (
-	// namedMost is how many names a text has.
-	namedMost = 3
-	// nameMost bounds a name from outside, in characters.
-	nameMost = 40
+	// maxNames is the most clients or libraries that one text names.
+	maxNames = 3
+	// maxNameLength is the most characters that are shown of a name which a client has chosen.
+	maxNameLength = 40
 )
 
-// listLibraries lists the broker's client libraries for which a condition holds, most connections first. The connections
-// of replica fetchers, which give no name, are subtracted.
-func listLibraries(b *facts.Broker, holds func(s diagnose.Software) bool) []diagnose.Software {
-	if !b.SoftwareReading.Usable() {
+// listLibraries lists the broker's client libraries that match a condition, most connections first. The connections of
+// replica fetchers, which give no name, are subtracted.
+func listLibraries(broker *facts.Broker, matches func(diagnose.Software) bool) []diagnose.Software {
+	if !broker.SoftwareReading.Usable() {
 		return nil
 	}
 
-	var out []diagnose.Software
-	for _, s := range b.Software {
-		if isUnnamedLibrary(s) && b.Demand.Reading.Usable() {
-			s.Connections -= b.Demand.Followers
+	var libraries []diagnose.Software
+	for _, library := range broker.Software {
+		if isUnnamedLibrary(library) && broker.Demand.Reading.Usable() {
+			library.Connections -= broker.Demand.Followers
 		}
-		if s.Connections > 0 && holds(s) {
-			out = append(out, s)
+		if library.Connections > 0 && matches(library) {
+			libraries = append(libraries, library)
 		}
 	}
 
-	slices.SortFunc(out, func(x, y diagnose.Software) int {
-		return cmp.Or(cmp.Compare(y.Connections, x.Connections), cmp.Compare(x.Label(), y.Label()))
+	slices.SortFunc(libraries, func(a, b diagnose.Software) int {
+		return cmp.Or(cmp.Compare(b.Connections, a.Connections), cmp.Compare(a.Label(), b.Label()))
 	})
 
-	return out
+	return libraries
 }
 
-// isUnnamedLibrary says that the clients give no name (KIP-511): Java before 2.4, Sarama before
-// 1.30, kafkajs, kafka-go.
-func isUnnamedLibrary(s diagnose.Software) bool { return s.Name == "unknown" || s.Name == "" }
-
-// isThirdPartyWithSessions says that a library has fetch sessions and is neither the Apache Kafka
-// client nor the bot.
-func isThirdPartyWithSessions(s diagnose.Software) bool {
-	return s.Name != diagnose.JavaSoftware && s.Name != diagnose.BotSoftware && !s.Sessionless()
+// isUnnamedLibrary reports whether the clients give no name (KIP-511), as Java before 2.4, Sarama before 1.30, kafkajs
+// and kafka-go don't.
+func isUnnamedLibrary(library diagnose.Software) bool {
+	return library.Name == "unknown" || library.Name == ""
 }
 
-// citeLikelyLeakers cites the libraries that may open a session with every fetch. Of those not known to reuse sessions it
-// takes the ones with the fewest connections, since one client is enough for a leak.
-func citeLikelyLeakers(b *facts.Broker, o *diagnose.Outcome) {
-	if !b.SoftwareReading.Usable() {
-		o.Missing = append(o.Missing, "which client libraries are connected")
+// isThirdPartyWithSessions reports whether a library has fetch sessions, and is neither the Apache Kafka client nor
+// the bot.
+func isThirdPartyWithSessions(library diagnose.Software) bool {
+	return library.Name != diagnose.JavaSoftware && library.Name != diagnose.BotSoftware && !library.Sessionless()
+}
+
+// citeLikelyLeakers cites the libraries that may open a session with every fetch. Of those not known to reuse sessions
+// it takes the ones with the fewest connections, since one client is enough for a leak.
+func citeLikelyLeakers(broker *facts.Broker, outcome *diagnose.Outcome) {
+	if !broker.SoftwareReading.Usable() {
+		outcome.Missing = append(outcome.Missing, "which client libraries are connected")
 		return
 	}
 
-	may := listLibraries(b, func(s diagnose.Software) bool { return isThirdPartyWithSessions(s) && s.Library() == "" })
-	if len(may) == 0 {
-		o.Citations = append(o.Citations, facts.Cite(b.Path("software"), "no library stands out: those connected reuse their sessions, or use none", b.SoftwareReading))
+	candidates := listLibraries(broker, func(library diagnose.Software) bool {
+		return isThirdPartyWithSessions(library) && library.Library() == ""
+	})
+	if len(candidates) == 0 {
+		outcome.Citations = append(outcome.Citations,
+			citeLibraries(broker, "no library stands out: those connected reuse their sessions, or use none"))
 		return
 	}
 
-	var few []string
-	for _, s := range may {
-		if s.Connections == may[len(may)-1].Connections && len(few) < namedMost {
-			few = append(few, describeLibrary(s))
+	fewestConnections := candidates[len(candidates)-1].Connections
+	var names []string
+	for _, library := range candidates {
+		if library.Connections == fewestConnections && len(names) < maxNames {
+			names = append(names, describeLibrary(library))
 		}
 	}
 
-	likely := say.List(few)
-	o.Facts = append(o.Facts, diagnose.FactText("likely_clients", likely))
-	o.Citations = append(o.Citations, facts.Cite(b.Path("software"), "likely: "+likely+"; not known to reuse a session", b.SoftwareReading))
+	likely := say.List(names)
+	outcome.Facts = append(outcome.Facts, diagnose.FactText("likely_clients", likely))
+	outcome.Citations = append(outcome.Citations, citeLibraries(broker, "likely: "+likely+"; not known to reuse a session"))
 }
 
 // citeSuspectLibrary adds a library to the facts and citations as the likely cause.
-func citeSuspectLibrary(b *facts.Broker, s diagnose.Software, o *diagnose.Outcome) {
-	if !isUnnamedLibrary(s) { // nobody can look for a library without a name
-		o.Facts = append(o.Facts, diagnose.FactText("suspect", s.Label()), diagnose.FactCount("suspect_connections", float64(s.Connections)))
+func citeSuspectLibrary(broker *facts.Broker, library diagnose.Software, outcome *diagnose.Outcome) {
+	// The facts go into advice to look for the library, which nobody can do without its name.
+	if !isUnnamedLibrary(library) {
+		outcome.Facts = append(outcome.Facts,
+			diagnose.FactText("suspect", library.Label()),
+			diagnose.FactCount("suspect_connections", float64(library.Connections)),
+		)
 	}
-	o.Citations = append(o.Citations, facts.Cite(b.Path("software"), describeLibrary(s), b.SoftwareReading))
+
+	outcome.Citations = append(outcome.Citations, citeLibraries(broker, describeLibrary(library)))
+}
+
+// citeLibraries cites the broker's list of client libraries.
+func citeLibraries(broker *facts.Broker, words string) diagnose.Citation {
+	return facts.Cite(broker.Path("software"), words, broker.SoftwareReading)
 }
 
 // describeLibrary writes "sarama 1.26.1 (3 connections)".
-func describeLibrary(s diagnose.Software) string {
-	name := s.Label()
-	if isUnnamedLibrary(s) {
+func describeLibrary(library diagnose.Software) string {
+	name := library.Label()
+	if isUnnamedLibrary(library) {
 		name = "clients that give no name"
 	}
-	return fmt.Sprintf("%s (%s)", shortenName(name), say.Plural(s.Connections, "connection", "connections"))
+	return fmt.Sprintf("%s (%s)", shortenName(name), say.Plural(library.Connections, "connection", "connections"))
 }
 
-// shortenName cuts a name from outside.
+// shortenName cuts a name that a client has chosen to maxNameLength.
 func shortenName(name string) string {
-	if r := []rune(name); len(r) > nameMost {
-		return string(r[:nameMost-1]) + "…"
+	if runes := []rune(name); len(runes) > maxNameLength {
+		return string(runes[:maxNameLength-1]) + "…"
 	}
 	return name
 }

@@ -11,18 +11,31 @@ import (
 // A client gets FETCH_SESSION_ID_NOT_FOUND once for each session that it has lost. This file tells what the session
 // was lost to: an eviction, the broker's restart, or nothing that can be seen.
 
+// Kafka's names for errors 70 and 71.
+const (
+	notFound   = "FETCH_SESSION_ID_NOT_FOUND"
+	wrongEpoch = "INVALID_FETCH_SESSION_EPOCH"
+)
+
+// maxErrorDelay is how long it may take until the metrics show the error for a lost session: a slow client's next
+// fetch, and two scrapes.
+func maxErrorDelay(broker *facts.Broker) time.Duration {
+	return 2*broker.Scrapes.Every + broker.Facts.PollGap()
+}
+
 // listSustainedErrors returns the errors that no restart explains, as far back as the samples reach. A restart gives a
 // client one error at most, so if there are more it explains none.
-func listSustainedErrors(b *facts.Broker) []facts.Step {
-	all := b.Counter(diagnose.SignalErrors70).Within(time.Time{}, b.Facts.At())
-	if _, many := hasMoreErrorsThanClients(b); many {
+func listSustainedErrors(broker *facts.Broker) []facts.Step {
+	all := broker.Counter(diagnose.SignalErrors70).Within(time.Time{}, broker.Facts.At())
+	if _, tooMany := hasMoreErrorsThanClients(broker); tooMany {
 		return all
 	}
 
 	var sustained []facts.Step
 	for _, step := range all {
-		if belongsToRestart(b, step) {
-			step.N = countErrorsFromEvictions(b)[step.At]
+		if belongsToRestart(broker, step) {
+			// Of the errors that came with a restart, only those of evicted clients remain.
+			step.N = countErrorsFromEvictions(broker)[step.At]
 		}
 		if step.N > 0 {
 			sustained = append(sustained, step)
@@ -34,37 +47,42 @@ func listSustainedErrors(b *facts.Broker) []facts.Step {
 
 // belongsToRestart reports whether a scrape's errors came with a restart: this process's, or an earlier one's in a
 // series of restarts.
-func belongsToRestart(b *facts.Broker, step facts.Step) bool {
-	slack := 2*b.Scrapes.Every + b.Facts.PollGap()
-	start := b.Scrapes.StartBy(step.At)
-	if start.IsZero() || step.At.After(start.Add(b.Facts.Grace()+slack)) {
+func belongsToRestart(broker *facts.Broker, step facts.Step) bool {
+	delay := maxErrorDelay(broker)
+	start := broker.Scrapes.StartBy(step.At)
+	if start.IsZero() || step.At.After(start.Add(broker.Facts.Grace()+delay)) {
 		return false
 	}
 
-	if !b.Leaders.Known {
-		return !step.At.After(findFirstError(b, start).Add(slack))
+	// Where leaders aren't exported, the first error stands for their return.
+	if !broker.Leaders.Known {
+		firstError := findFirstError(broker, start)
+		return !step.At.After(firstError.Add(delay))
 	}
 
-	return b.Leaders.Explains(step, b.Scrapes.Every, b.Facts.PollGap()) || cameFromSlowClients(b, step, start)
+	cameWithLeaders := broker.Leaders.Explains(step, broker.Scrapes.Every, broker.Facts.PollGap())
+	return cameWithLeaders || cameFromSlowClients(broker, step, start)
 }
 
 // cameFromSlowClients reports whether a scrape's errors fit clients that fetch seldom, and so find out late that the
 // restart took their session (measured: 75 s for a burst of consumers that fetch every 20 s). Each session of the
 // former process gives one error at most.
-func cameFromSlowClients(b *facts.Broker, step facts.Step, start time.Time) bool {
-	soonAfterStart := step.At.Before(start.Add(b.Facts.Wave()))
-	soonAfterLeaders := b.Leaders.Explains(step, b.Scrapes.Every, b.Facts.Wave())
+func cameFromSlowClients(broker *facts.Broker, step facts.Step, start time.Time) bool {
+	soonAfterStart := step.At.Before(start.Add(broker.Facts.Wave()))
+	soonAfterLeaders := broker.Leaders.Explains(step, broker.Scrapes.Every, broker.Facts.Wave())
 	if !soonAfterStart && !soonAfterLeaders {
 		return false
 	}
 
-	soFar := b.Counter(diagnose.SignalErrors70).Within(start, step.At)
-	return countErrorsWithoutEviction(b, soFar) <= findPeakSessions(b, time.Time{}, start)
+	errorsSoFar := broker.Counter(diagnose.SignalErrors70).Within(start, step.At)
+	sessionsBeforeStart := findPeakSessions(broker, time.Time{}, start)
+
+	return countErrorsWithoutEviction(broker, errorsSoFar) <= sessionsBeforeStart
 }
 
 // findFirstError returns when the first error after a start was seen.
-func findFirstError(b *facts.Broker, start time.Time) time.Time {
-	for _, step := range b.Counter(diagnose.SignalErrors70).Steps {
+func findFirstError(broker *facts.Broker, start time.Time) time.Time {
+	for _, step := range broker.Counter(diagnose.SignalErrors70).Steps {
 		if step.At.After(start) {
 			return step.At
 		}
@@ -73,35 +91,39 @@ func findFirstError(b *facts.Broker, start time.Time) time.Time {
 }
 
 // countErrorsWithoutEviction counts those of the errors that no eviction explains.
-func countErrorsWithoutEviction(b *facts.Broker, errors []facts.Step) float64 {
+func countErrorsWithoutEviction(broker *facts.Broker, errors []facts.Step) float64 {
 	n := 0.0
 	for _, step := range errors {
-		n += step.N - countErrorsFromEvictions(b)[step.At]
+		n += step.N - countErrorsFromEvictions(broker)[step.At]
 	}
 	return n
 }
 
-// countErrorsFromEvictions counts, by scrape, the errors that an eviction explains. An evicted client gets the error with
-// its next fetch, so errors are matched to evictions in order. The result is cached on the broker.
-func countErrorsFromEvictions(b *facts.Broker) map[time.Time]float64 {
-	if b.Evicted != nil {
-		return b.Evicted
+// countErrorsFromEvictions counts, by scrape, the errors that an eviction explains. An evicted client gets the error
+// with its next fetch, so errors are matched to evictions in order. The result is cached on the broker.
+func countErrorsFromEvictions(broker *facts.Broker) map[time.Time]float64 {
+	if broker.Evicted != nil {
+		return broker.Evicted
 	}
 
-	b.Evicted = map[time.Time]float64{}
+	explained := map[time.Time]float64{}
+	unmatched := slices.Clone(broker.Counter(diagnose.SignalEvictions).Steps)
 
-	unmatched := slices.Clone(b.Counter(diagnose.SignalEvictions).Steps)
-	for _, errors := range b.Counter(diagnose.SignalErrors70).Steps {
-		// The broker counts a session as in use if its client fetches once in a wave.
-		oldest := facts.Latest(errors.From.Add(-b.Facts.Wave()), b.Scrapes.StartBy(errors.At))
-		unmatched = slices.DeleteFunc(unmatched, func(e facts.Step) bool { return e.N == 0 || e.At.Before(oldest) })
+	for _, errors := range broker.Counter(diagnose.SignalErrors70).Steps {
+		// The client of a session in use fetches at least once in a wave. So an older eviction explains no error, and
+		// neither does one of an earlier process.
+		oldest := facts.Latest(errors.From.Add(-broker.Facts.Wave()), broker.Scrapes.StartBy(errors.At))
+		unmatched = slices.DeleteFunc(unmatched, func(evictions facts.Step) bool {
+			return evictions.N == 0 || evictions.At.Before(oldest)
+		})
 
 		for i := 0; i < len(unmatched) && unmatched[i].From.Before(errors.At); i++ {
-			n := min(errors.N-b.Evicted[errors.At], unmatched[i].N)
-			b.Evicted[errors.At] += n
-			unmatched[i].N -= n
+			matched := min(errors.N-explained[errors.At], unmatched[i].N)
+			explained[errors.At] += matched
+			unmatched[i].N -= matched
 		}
 	}
 
-	return b.Evicted
+	broker.Evicted = explained
+	return explained
 }

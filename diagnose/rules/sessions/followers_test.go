@@ -67,8 +67,8 @@ func TestOverrun(t *testing.T) {
 			last := tt.evictions.Series[0].Samples
 			b := scraped(int(last[len(last)-1].T.Sub(synthetic.AtSecond(0)).Seconds()), 64, signals)
 			x, ok := findOverrun(b, measureSpan(b, b.Facts.CacheFrom(), b.Facts.At()))
-			if ok != tt.ok || x.n != tt.n || x.most != tt.most {
-				t.Errorf("%v of %v (%v), want %v of %v (%v)", x.n, x.most, ok, tt.n, tt.most, tt.ok)
+			if ok != tt.ok || x.evicted != tt.n || x.evictable != tt.most {
+				t.Errorf("%v of %v (%v), want %v of %v (%v)", x.evicted, x.evictable, ok, tt.n, tt.most, tt.ok)
 			}
 		})
 	}

@@ -19,102 +19,124 @@ var mechanisms = map[diagnose.Class]string{
 	diagnose.EpochMismatch:       "the same session is used out of step: duplicated requests, an old or faulty client",
 }
 
-// BrokerSymptoms are the observations about brokers that some class has to
-// account for. Candidates that a rule excludes are not offered.
+// BrokerSymptoms are the observations about brokers that some class has to account for. Candidates that a rule
+// excludes are not offered.
 func BrokerSymptoms(f *facts.Facts) []facts.Symptom {
-	var out []facts.Symptom
-	for _, b := range f.BrokersAsked() {
-		if _, stop := b.CacheUnreadable(); !stop {
-			out = slices.Concat(out, listLostSessionSymptoms(b), listOtherErrorSymptoms(b))
+	var symptoms []facts.Symptom
+	for _, broker := range f.BrokersAsked() {
+		if _, unreadable := broker.CacheUnreadable(); !unreadable {
+			symptoms = slices.Concat(symptoms, listLostSessionSymptoms(broker), listOtherErrorSymptoms(broker))
 		}
 	}
-	return out
+	return symptoms
 }
 
 // listLostSessionSymptoms lists the broker's FETCH_SESSION_ID_NOT_FOUND errors and its evictions.
-func listLostSessionSymptoms(b *facts.Broker) []facts.Symptom {
-	var out []facts.Symptom
-	c := measureCache(b)
-	last := findLastEpisode(b)
-	hasEnded := last.over && countsErrors(b)
+func listLostSessionSymptoms(broker *facts.Broker) []facts.Symptom {
+	var symptoms []facts.Symptom
+	cache := measureCache(broker)
+	lastEpisode := findLastEpisode(broker)
 
-	if len(c.errors) > 0 || hasEnded {
-		errors := newSymptom(b, diagnose.SignalErrors70, countInWords(c.errors, notFound)+" that no restart explains in "+c.span())
-		if hasEnded {
-			errors = newSymptom(b, diagnose.SignalErrors70, countInWords(last.steps, notFound)+" that no restart explains until "+say.Clock(last.end())+", and none since")
-			errors.Odd = fmt.Sprintf("Clients of broker %d got fetch session errors; I can't tell why", b.ID)
-			errors.Urgency = diagnose.NothingToDo
-			errors.Facts = []diagnose.Fact{diagnose.FactYes("over", true)}
-		}
-
-		errors.Decides = "whether one address leads to several brokers"
-		if !b.Counter(diagnose.SignalEvictions).Known {
-			errors.Decides = "the broker's evictions; `kafka-oncall check` prints the exporter rules that it lacks for them"
-		}
-
-		errors.By = []diagnose.Class{diagnose.RestartBurst, dead, saturated, nearLimit}
-		out = append(out, withCandidates(errors, thrash, diagnose.MisroutedSessions, churn))
+	switch {
+	case lastEpisode.over && exportsErrors(broker):
+		symptoms = append(symptoms, newPastErrorSymptom(broker, lastEpisode))
+	case len(cache.errors) > 0:
+		words := countInWords(cache.errors, notFound) + " that no restart explains in " + cache.describeSpan()
+		symptoms = append(symptoms, newErrorSymptom(broker, words))
 	}
 
-	if len(c.evictions) > 0 {
-		evictions := newSymptom(b, diagnose.SignalEvictions, citeEvictions(b, c).Value)
-		evictions.Odd = fmt.Sprintf("Broker %d evicts fetch sessions; I can't tell whose", b.ID)
-		evictions.Decides = "which clients keep reconnecting"
-		evictions.By = []diagnose.Class{diagnose.RestartBurst, diagnose.MisroutedSessions, saturated, nearLimit}
-		evictions = withCandidates(evictions, thrash, dead, churn, leak)
-
-		if !countsErrors(b) {
-			evictions.Decides = "the consumers' logs for " + notFound + ": without it the evicted sessions were unused"
-			evictions = withCandidates(evictions, diagnose.MisroutedSessions)
-		}
-
-		out = append(out, evictions)
+	if len(cache.evictions) > 0 {
+		symptoms = append(symptoms, newEvictionSymptom(broker, cache))
 	}
 
-	return out
+	return symptoms
 }
 
-// listOtherErrorSymptoms lists the broker's errors 71 and 106.
-func listOtherErrorSymptoms(b *facts.Broker) []facts.Symptom {
-	var out []facts.Symptom
-	window := " in " + say.Span(b.Facts.CacheWindow())
+// newErrorSymptom makes the symptom of session errors that no restart explains.
+func newErrorSymptom(broker *facts.Broker, words string) facts.Symptom {
+	symptom := newSymptom(broker, diagnose.SignalErrors70, words)
+	symptom.By = []diagnose.Class{diagnose.RestartBurst, dead, saturated, nearLimit}
 
-	epochErrors := b.Counter(diagnose.SignalErrors71).Within(b.Facts.CacheFrom(), b.Facts.At())
-	if len(epochErrors) > 0 && judgeEpochs(b).Answer != diagnose.No {
-		epochs := newSymptom(b, diagnose.SignalErrors71, countInWords(epochErrors, wrongEpoch)+window)
-		epochs.Decides = "whether the errors go on, and the client library behind them"
-		out = append(out, withCandidates(epochs, diagnose.EpochMismatch))
+	symptom.Decides = "whether one address leads to several brokers"
+	if !broker.Counter(diagnose.SignalEvictions).Known {
+		symptom.Decides = "the broker's evictions; `kafka-oncall check` prints the exporter rules that it lacks for them"
 	}
 
-	if n := countTopicIDErrors(b); n > 0 {
-		topicIDs := newSymptom(b, diagnose.SignalErrors106, say.Count(n)+" FETCH_SESSION_TOPIC_ID_ERROR"+window)
-		topicIDs.Decides = "whether several brokers advertise one address"
-		topicIDs.By = []diagnose.Class{thrash}
-		out = append(out, withCandidates(topicIDs, diagnose.MisroutedSessions))
-	}
-
-	return out
+	return withCandidates(symptom, thrash, diagnose.MisroutedSessions, churn)
 }
 
-func newSymptom(b *facts.Broker, signal diagnose.Signal, words string) facts.Symptom {
+// newPastErrorSymptom is newErrorSymptom for an episode that is over.
+func newPastErrorSymptom(broker *facts.Broker, past episode) facts.Symptom {
+	words := countInWords(past.steps, notFound) + " that no restart explains until " + say.Clock(past.end()) +
+		", and none since"
+
+	symptom := newErrorSymptom(broker, words)
+	symptom.Odd = fmt.Sprintf("Clients of broker %d got fetch session errors; I can't tell why", broker.ID)
+	symptom.Urgency = diagnose.NothingToDo
+	symptom.Facts = []diagnose.Fact{diagnose.FactYes("over", true)}
+
+	return symptom
+}
+
+// newEvictionSymptom makes the symptom of a cache that evicts sessions.
+func newEvictionSymptom(broker *facts.Broker, cache cacheState) facts.Symptom {
+	symptom := newSymptom(broker, diagnose.SignalEvictions, citeEvictions(broker, cache).Value)
+	symptom.Odd = fmt.Sprintf("Broker %d evicts fetch sessions; I can't tell whose", broker.ID)
+	symptom.Decides = "which clients keep reconnecting"
+	symptom.By = []diagnose.Class{diagnose.RestartBurst, diagnose.MisroutedSessions, saturated, nearLimit}
+	symptom = withCandidates(symptom, thrash, dead, churn, leak)
+
+	if !exportsErrors(broker) {
+		symptom.Decides = "the consumers' logs for " + notFound + ": without it the evicted sessions were unused"
+		symptom = withCandidates(symptom, diagnose.MisroutedSessions)
+	}
+
+	return symptom
+}
+
+// listOtherErrorSymptoms lists the broker's epoch errors (71) and topic id errors (106).
+func listOtherErrorSymptoms(broker *facts.Broker) []facts.Symptom {
+	var symptoms []facts.Symptom
+	inWindow := " in " + say.Span(broker.Facts.CacheWindow())
+
+	epochErrors := listStepsInWindow(broker, diagnose.SignalErrors71)
+	if len(epochErrors) > 0 && judgeEpochs(broker).Answer != diagnose.No {
+		symptom := newSymptom(broker, diagnose.SignalErrors71, countInWords(epochErrors, wrongEpoch)+inWindow)
+		symptom.Decides = "whether the errors go on, and the client library behind them"
+		symptoms = append(symptoms, withCandidates(symptom, diagnose.EpochMismatch))
+	}
+
+	if topicIDErrors := countTopicIDErrors(broker); topicIDErrors > 0 {
+		words := say.Count(topicIDErrors) + " FETCH_SESSION_TOPIC_ID_ERROR" + inWindow
+		symptom := newSymptom(broker, diagnose.SignalErrors106, words)
+		symptom.Decides = "whether several brokers advertise one address"
+		symptom.By = []diagnose.Class{thrash}
+		symptoms = append(symptoms, withCandidates(symptom, diagnose.MisroutedSessions))
+	}
+
+	return symptoms
+}
+
+func newSymptom(broker *facts.Broker, signal diagnose.Signal, words string) facts.Symptom {
 	return facts.Symptom{
-		Subject:   b.Subject(),
-		Odd:       fmt.Sprintf("Clients of broker %d get fetch session errors; I can't tell why", b.ID),
+		Subject:   broker.Subject(),
+		Odd:       fmt.Sprintf("Clients of broker %d get fetch session errors; I can't tell why", broker.ID),
 		Urgency:   diagnose.CanWait, // none of the causes loses records
 		Text:      words,
-		Citations: []diagnose.Citation{facts.Restated(b.Cite(signal, words))},
+		Citations: []diagnose.Citation{facts.Restated(broker.Cite(signal, words))},
 	}
 }
 
 // withCandidates adds the classes that may be behind a symptom, each of which also accounts for it.
-func withCandidates(s facts.Symptom, classes ...diagnose.Class) facts.Symptom {
+func withCandidates(symptom facts.Symptom, classes ...diagnose.Class) facts.Symptom {
 	for _, class := range classes {
-		s.Candidates = append(s.Candidates, diagnose.Alternative{Class: class, Because: mechanisms[class]})
-		s.By = append(s.By, class)
+		symptom.Candidates = append(symptom.Candidates, diagnose.Alternative{Class: class, Because: mechanisms[class]})
+		symptom.By = append(symptom.By, class)
 	}
-	return s
+	return symptom
 }
 
+// countInWords writes the number of errors before their name.
 func countInWords(errors []facts.Step, name string) string {
 	return say.Count(facts.Total(errors)) + " " + name
 }

@@ -10,152 +10,182 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// turnover describes who opens the sessions that are then left unused: short-lived clients, or one that leaks.
+// turnover describes who opens the sessions that are then left unused: short-lived clients, or one that leaks. A
+// client that comes and goes opens a connection for each session, and one that leaks opens only sessions.
 type turnover struct {
-	// ceiling: in two 120 s periods or more, as many sessions were evicted as
-	// there are slots without a live one. Newcomers are refused then (measured:
-	// 71 to 75 % of their fetches).
-	ceiling bool
-	// connected is the number of connections that were opened, as far as they are
-	// seen; -1 unknown.
-	connected float64
-	// unconnected is the most sessions that were opened in some span of the window
-	// beyond the connections that were. A client that comes and goes
-	// opens both, one that leaks only sessions; many connections at another time
-	// (a deploy) prove nothing.
-	unconnected float64
-	// mostly says that most sessions were opened without a new connection. stayed says that
-	// these also outnumber the clients, so a connected client opened sessions repeatedly.
-	mostly, stayed bool
-	// crowded: so many connections were opened for each session that most belong to
-	// others, and don't tell who opened the sessions.
-	crowded bool
+	// atMaxRate says that the cache evicts as fast as it can: see evictsAtMaxRate. Newcomers are refused then
+	// (measured: 71 to 75 % of their fetches).
+	atMaxRate bool
+
+	// newConnections is the number of connections that were seen to be opened, -1 when unknown.
+	newConnections float64
+	// extraSessions is the most by which new sessions outnumbered new connections in any part of the window. Many
+	// connections at another time, as in a deploy, prove nothing.
+	extraSessions float64
+
+	// mostlyOnOldConnections says that most sessions were opened without a new connection.
+	mostlyOnOldConnections bool
+	// openedRepeatedly says that those sessions also outnumber the clients, so a connected client opened several.
+	openedRepeatedly bool
+	// hasUnrelatedConnections says that so many connections were opened for each session that most belong to other
+	// clients, and don't tell who opened the sessions.
+	hasUnrelatedConnections bool
 }
 
 const (
-	// ceilingShare of the slots without a live session, evicted in one period,
-	// counts as all of them: scrapes cut periods.
-	ceilingShare = 0.8
-	// openedShare of the sessions that were opened must be beyond the new
-	// connections if clients that stayed connected opened them: a short-lived client
-	// makes at least one connection here.
-	openedShare = 0.5
-	// connectionsEach is how many connections a short-lived client opens on a broker at most
-	// for its session: to find the cluster, to its coordinator, and to read.
-	connectionsEach = 3
+	// maxRateShare is the share of the slots without a live session that counts as all of them, if it is evicted in
+	// one wave. It is below 1 because scrapes cut waves.
+	maxRateShare = 0.8
+	// oldConnectionShare is the share of the new sessions that must lack a new connection, for clients that stayed
+	// connected to have opened them. A short-lived client makes at least one connection to the broker.
+	oldConnectionShare = 0.5
+	// connectionsPerSession is the most connections that a short-lived client opens on a broker for its session: to
+	// find the cluster, to its coordinator, and to read.
+	connectionsPerSession = 3
+	// minPiledUpSessions is how many sessions must pile up in a cache with room to be a leak. Any client that ends
+	// without closing leaves one.
+	minPiledUpSessions = 10
 )
 
+// areConnectionsKnown reports whether the broker exports its new connections.
+func (t turnover) areConnectionsKnown() bool { return t.newConnections >= 0 }
+
 // measureTurnover compares the sessions that were opened in the window with the connections that were.
-func measureTurnover(b *facts.Broker, c cache) turnover {
-	t := turnover{connected: -1, ceiling: evictsAtMaxRate(b, c)}
-	if made := b.Counter(diagnose.SignalConnectionsMade); made.Known {
-		t.connected = made.Increase(c.from, c.to)
-		var opened float64
-		t.unconnected, opened = countSessionsBeyondConnections(b, c, made)
-		t.mostly = t.unconnected > 0 && t.unconnected >= openedShare*opened
-		t.stayed = t.mostly && t.unconnected > countWaitingClients(b, c)
-		t.crowded = t.connected > connectionsEach*opened
+func measureTurnover(broker *facts.Broker, cache cacheState) turnover {
+	measured := turnover{newConnections: -1, atMaxRate: evictsAtMaxRate(broker, cache)}
+
+	connections := broker.Counter(diagnose.SignalConnectionsMade)
+	if !connections.Known {
+		return measured
 	}
 
-	return t
+	extra, opened := countSessionsBeyondConnections(broker, cache, connections)
+
+	measured.newConnections = connections.Increase(cache.from, cache.to)
+	measured.extraSessions = extra
+	measured.mostlyOnOldConnections = extra > 0 && extra >= oldConnectionShare*opened
+	measured.openedRepeatedly = measured.mostlyOnOldConnections && extra > countWaitingClients(broker, cache)
+	measured.hasUnrelatedConnections = measured.newConnections > connectionsPerSession*opened
+
+	return measured
 }
 
-// countSessionsBeyondConnections returns by how much new sessions outnumbered new connections, in the span of the window where they did
-// most. opened is the number of new sessions in the whole window: the evictions plus the growth of the cache.
-func countSessionsBeyondConnections(b *facts.Broker, c cache, made facts.Counter) (most, opened float64) {
-	ev := b.Counter(diagnose.SignalEvictions)
-	from := facts.Latest(facts.Latest(c.from, b.Start), made.Since)
-	last := from
-	low := math.Inf(1)
-	first := math.NaN()
-	gone := 0.0
-	connections := 0.0
+// countSessionsBeyondConnections returns by how much new sessions outnumbered new connections, in the part of the
+// window where they did most. opened is the number of new sessions in the whole window: the evictions plus the growth
+// of the cache.
+func countSessionsBeyondConnections(
+	broker *facts.Broker, cache cacheState, connections facts.Counter,
+) (extra, opened float64) {
+	evictions := broker.Counter(diagnose.SignalEvictions)
+	from := facts.Latest(facts.Latest(cache.from, broker.Start), connections.Since)
 
-	for _, s := range b.Gauge(diagnose.SignalSessions) {
-		if s.T.Before(from) {
+	var evicted, connected float64
+	previousScrape := from
+	firstSessions := math.NaN()
+	lowestBalance := math.Inf(1)
+
+	for _, sessions := range broker.Gauge(diagnose.SignalSessions) {
+		if sessions.T.Before(from) {
 			continue
 		}
-
-		gone += ev.Increase(last, s.T)
-		connections += made.Increase(last, s.T)
-		last = s.T
-
-		if math.IsNaN(first) {
-			first = s.V
+		if math.IsNaN(firstSessions) {
+			firstSessions = sessions.V
 		}
 
-		now := gone + s.V - connections
-		low = min(low, now)
-		most = max(most, now-low)
-		opened = gone + s.V - first
+		evicted += evictions.Increase(previousScrape, sessions.T)
+		connected += connections.Increase(previousScrape, sessions.T)
+		previousScrape = sessions.T
+
+		// The balance rises with each new session and falls with each new connection. Its largest rise is the answer.
+		balance := evicted + sessions.V - connected
+		lowestBalance = min(lowestBalance, balance)
+		extra = max(extra, balance-lowestBalance)
+
+		opened = evicted + sessions.V - firstSessions
 	}
 
-	return most, opened
+	return extra, opened
 }
 
-// countWaitingClients returns how many clients may each open one session on an existing connection, because they had been refused
-// one or lost theirs in a restart. Where most of them have left since, only their connections tell how many there were.
-func countWaitingClients(b *facts.Broker, c cache) float64 {
-	mostHaveLeft := b.Demand.Connections >= 0 && 2*b.Demand.Connections < b.ConnectionsPeak
-	if c.demand.low >= 0 && !mostHaveLeft {
-		return float64(c.demand.low)
+// countWaitingClients returns how many clients may each open one session on an existing connection, because they had
+// been refused one or lost theirs in a restart. Where most of them have left since, only their connections tell how
+// many there were.
+func countWaitingClients(broker *facts.Broker, cache cacheState) float64 {
+	mostHaveLeft := broker.Demand.Connections >= 0 && 2*broker.Demand.Connections < broker.ConnectionsPeak
+	if cache.demand.hasLow() && !mostHaveLeft {
+		return float64(cache.demand.low)
 	}
-	return float64(max(0, c.demand.low, b.ConnectionsPeak))
+	return float64(max(0, cache.demand.low, broker.ConnectionsPeak))
 }
 
-// measureSessionGrowth is by how much the sessions rose over the window.
-func measureSessionGrowth(b *facts.Broker) float64 {
-	ch := b.Gauge(diagnose.SignalSessions)
-	i := slices.IndexFunc(ch, func(s diagnose.Sample) bool { return !s.T.Before(b.Facts.CacheFrom()) })
-	if i < 0 {
+// measureSessionGrowth returns by how much the sessions rose over the window.
+func measureSessionGrowth(broker *facts.Broker) float64 {
+	sessions := broker.Gauge(diagnose.SignalSessions)
+	first := slices.IndexFunc(sessions, func(s diagnose.Sample) bool { return !s.T.Before(broker.Facts.CacheFrom()) })
+	if first < 0 {
 		return 0
 	}
-	return ch[len(ch)-1].V - ch[i].V
+
+	return sessions[len(sessions)-1].V - sessions[first].V
 }
 
-// evictsAtMaxRate reports whether, in two 120 s periods or more, about as many sessions were evicted as there are slots
+// evictsAtMaxRate reports whether, in two waves or more, about as many sessions were evicted as there are slots
 // without a live session. The cache then can't free slots any faster.
-func evictsAtMaxRate(b *facts.Broker, c cache) bool {
-	free := c.capacity - float64(max(0, c.demand.low))
-	hit := 0
-	for _, n := range sumByWave(b, c.evictions) {
-		if n >= ceilingShare*free {
-			hit++
+func evictsAtMaxRate(broker *facts.Broker, cache cacheState) bool {
+	spareSlots := cache.capacity - float64(max(0, cache.demand.low))
+
+	wavesAtMaxRate := 0
+	for _, evicted := range sumByWave(broker, cache.evictions) {
+		if evicted >= maxRateShare*spareSlots {
+			wavesAtMaxRate++
 		}
 	}
 
-	return hit >= 2
+	return wavesAtMaxRate >= 2
 }
 
 // deadRatio is errors ÷ evictions under which evicted sessions count as dead.
 const deadRatio = 0.1
 
-// addThrashAlternative adds thrashing as an alternative to a verdict about unused sessions, if some evicted sessions were in use.
-// A client with more partitions may evict a session that is 120 s old (KIP-227; measured: 7 of 64 beside four Java
-// consumers).
-func addThrashAlternative(b *facts.Broker, c cache, o *diagnose.Outcome) {
-	e := facts.Total(c.errors)
-	ev := facts.Total(c.evictions)
-	if ev == 0 || e < deadRatio*ev {
+// addThrashAlternative adds thrashing as an alternative to a verdict about unused sessions, if some evicted sessions
+// were in use. A client with more partitions may evict a session that is 120 s old (KIP-227; measured: 7 of 64 beside
+// four Java consumers).
+func addThrashAlternative(cache cacheState, outcome *diagnose.Outcome) {
+	errors := facts.Total(cache.errors)
+	evictions := facts.Total(cache.evictions)
+	if evictions == 0 || errors < deadRatio*evictions {
 		return
 	}
 
-	o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.CacheThrash, Because: fmt.Sprintf("%s for %s: some of the evicted sessions were in use", say.Plural(e, notFound, notFound), say.Plural(ev, "eviction", "evictions"))})
-	if o.Decides == "" {
-		o.Decides = notFound + " per eviction: about 1 means sessions in use, 0 means stale ones"
+	outcome.Alternatives = append(outcome.Alternatives, diagnose.Alternative{
+		Class: diagnose.CacheThrash,
+		Because: fmt.Sprintf("%s for %s: some of the evicted sessions were in use",
+			describeErrors(errors), describeEvictions(evictions)),
+	})
+
+	if outcome.Decides == "" {
+		outcome.Decides = notFound + " per eviction: about 1 means sessions in use, 0 means stale ones"
 	}
 }
 
-// citeUnusedSessions are the observations that the classes of dead sessions share.
-func citeUnusedSessions(b *facts.Broker, c cache, t turnover) []diagnose.Citation {
-	out := slices.Concat([]diagnose.Citation{citeEvictions(b, c)}, citeErrors(b, c), citeCache(b, c))
-	if t.connected >= 0 {
-		out = append(out, b.Cite(diagnose.SignalConnectionsMade, fmt.Sprintf("%s opened in %s", say.Plural(t.connected, "connection", "connections"), c.span())))
+// citeUnusedSessions cites the observations that the classes of dead sessions share.
+func citeUnusedSessions(broker *facts.Broker, cache cacheState, turnover turnover) []diagnose.Citation {
+	citations := slices.Concat(
+		[]diagnose.Citation{citeEvictions(broker, cache)},
+		citeErrors(broker, cache),
+		citeCache(broker, cache),
+	)
+
+	if turnover.areConnectionsKnown() {
+		connections := say.Plural(turnover.newConnections, "connection", "connections")
+		words := fmt.Sprintf("%s opened in %s", connections, cache.describeSpan())
+		citations = append(citations, broker.Cite(diagnose.SignalConnectionsMade, words))
 	}
-	return out
+
+	return citations
 }
 
-// turnoverFacts are the values that the classes of dead sessions share.
+// turnoverFacts declares the facts that the classes of dead sessions share.
 func turnoverFacts() []diagnose.FactSpec {
 	return append(cacheFacts(),
 		diagnose.FactSpec{Name: "errors", Unit: diagnose.UnitCount, Meaning: "errors 70 in the window, where they are exported", Optional: true},
@@ -166,7 +196,12 @@ func turnoverFacts() []diagnose.FactSpec {
 	)
 }
 
-func turnoverValues(b *facts.Broker, c cache, t turnover) []diagnose.Fact {
-	values := slices.Concat(cacheFactValues(b, c), countFactValues(b, c))
-	return append(values, diagnose.FactYes("refused", t.ceiling), diagnose.FactSeconds("window_seconds", c.to.Sub(c.from)))
+// turnoverFactValues fills in turnoverFacts.
+func turnoverFactValues(broker *facts.Broker, cache cacheState, turnover turnover) []diagnose.Fact {
+	values := slices.Concat(cacheFactValues(broker, cache), countFactValues(broker, cache))
+
+	return append(values,
+		diagnose.FactYes("refused", turnover.atMaxRate),
+		diagnose.FactSeconds("window_seconds", cache.to.Sub(cache.from)),
+	)
 }
