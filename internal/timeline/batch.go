@@ -8,161 +8,249 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
-// measureLastBatch is how long a partition's owner took for the batch that it committed last.
-// Full batches take longer than the group's habit, which it formed while it kept up. It is 0
-// unless the batch's records were waiting when it began, and it ended within the rebalance
-// timeout: a longer pause was an outage.
-func measureLastBatch(g *diagnose.Group, p diagnose.PartitionProgress) time.Duration {
-	if p.Waiting() <= MarkerLag || p.Still.IsZero() {
+// A consumer commits none of its partitions before its batch is done, and Kafka can't tell a long batch from a hang.
+// This file measures the last batches, and finds the owners that may be in a long one.
+
+// lastBatches has the longest of the batches that were committed last, for each owner and for each topic.
+type lastBatches struct {
+	byOwner, byTopic map[string]time.Duration
+}
+
+// measureLastBatches measures the batches of several records that the owners' last commits finished.
+func measureLastBatches(group *diagnose.Group, now time.Time) lastBatches {
+	batches := lastBatches{byOwner: map[string]time.Duration{}, byTopic: map[string]time.Duration{}}
+
+	for _, partition := range group.Progress.Partitions {
+		if partition.Owner == "" {
+			continue
+		}
+
+		movedWithLastCommit := findOwnersLastCommit(group, partition.Owner, now).Sub(partition.Still) < time.Second
+		if !movedWithLastCommit || measureLastCommitSize(group.History.Commits, partition.TopicPartition) <= 1 {
+			continue
+		}
+
+		took := measureLastBatch(group, partition)
+		batches.byOwner[partition.Owner] = max(batches.byOwner[partition.Owner], took)
+		batches.byTopic[partition.Topic] = max(batches.byTopic[partition.Topic], took)
+	}
+
+	return batches
+}
+
+// measureLastBatch returns how long a partition's owner took for the batch that it committed last. Full batches take
+// longer than the group's habit, which it formed while it kept up. The result is 0 unless the batch's records were
+// waiting when it began, and it ended within the rebalance timeout: a longer pause was an outage.
+func measureLastBatch(group *diagnose.Group, partition diagnose.PartitionProgress) time.Duration {
+	ended := partition.Still
+	if partition.Waiting() <= MarkerLag || ended.IsZero() {
+		return 0
+	}
+	if !wasBatchWrittenBy(partition, ended.Add(-SmoothPause)) {
 		return 0
 	}
 
-	waited := func(since time.Time) bool {
-		return (!p.Misdated && !p.Oldest.IsZero() && p.Oldest.Before(since)) ||
-			slices.ContainsFunc(p.Ends, func(e diagnose.Sample) bool { return !e.T.After(since) && e.V >= float64(p.Committed) })
-	}
-
-	if !waited(p.Still.Add(-SmoothPause)) {
-		return 0
-	}
-
-	began := findBatchStart(g, p)
+	began := findBatchStart(group, partition)
 	if began.IsZero() {
 		return 0
 	}
 
-	var limit time.Duration
-	for _, r := range g.History.Records {
-		if r.At.Before(p.Still) && len(r.Members) > 0 {
-			began = latest(began, r.At)
-			limit = time.Duration(r.Members[0].RebalanceTimeoutMS) * time.Millisecond
+	// A batch is timed from the last rebalance.
+	var rebalanceTimeout time.Duration
+	for _, record := range group.History.Records {
+		if record.At.Before(ended) && len(record.Members) > 0 {
+			began = latest(began, record.At)
+			rebalanceTimeout = time.Duration(record.Members[0].RebalanceTimeoutMS) * time.Millisecond
 		}
 	}
 
-	if took := p.Still.Sub(began); waited(began) && took > SmoothPause && took < limit {
-		return took.Truncate(time.Second)
+	took := ended.Sub(began)
+	if !wasBatchWrittenBy(partition, began) || took <= SmoothPause || took >= rebalanceTimeout {
+		return 0
 	}
 
-	return 0
+	return took.Truncate(time.Second)
 }
 
-// findBatchStart is the commit before a partition's last move, by the member that held it then.
-func findBatchStart(g *diagnose.Group, p diagnose.PartitionProgress) time.Time {
-	before := p.Still.Add(-time.Second)
-	records := g.History.Records
-	if next := slices.IndexFunc(records, func(r diagnose.GroupRecord) bool { return !r.At.Before(p.Still) }); next > 0 {
-		for _, m := range records[next-1].Members {
-			held := func(x diagnose.TopicPartition) bool { return slices.Contains(m.Partitions, x) }
-			if !held(p.TopicPartition) {
+// wasBatchWrittenBy reports whether all records that are committed now were in the log at a moment. The next record's
+// timestamp shows that, or a sample of the log's end.
+func wasBatchWrittenBy(partition diagnose.PartitionProgress, at time.Time) bool {
+	if !partition.Misdated && !partition.Oldest.IsZero() && partition.Oldest.Before(at) {
+		return true
+	}
+
+	return slices.ContainsFunc(partition.Ends, func(end diagnose.Sample) bool {
+		return !end.T.After(at) && end.V >= float64(partition.Committed)
+	})
+}
+
+// findBatchStart returns the time of the commit before a partition's last move, by the member that held it then.
+func findBatchStart(group *diagnose.Group, partition diagnose.PartitionProgress) time.Time {
+	beforeLastMove := partition.Still.Add(-time.Second)
+
+	// If the group has rebalanced since, the last record before the move has the owner of that time.
+	records := group.History.Records
+	next := slices.IndexFunc(records, func(record diagnose.GroupRecord) bool { return !record.At.Before(partition.Still) })
+	if next > 0 {
+		for _, member := range records[next-1].Members {
+			if !slices.Contains(member.Partitions, partition.TopicPartition) {
 				continue
 			}
-
-			if at := findLastCommit(g, before, held); !at.IsZero() {
+			if at := findLastCommit(group, member.Partitions, beforeLastMove); !at.IsZero() {
 				return at
 			}
 		}
 	}
 
-	return findOwnersCommit(g, p.Owner, before)
+	return findOwnersLastCommit(group, partition.Owner, beforeLastMove)
+}
+
+// findOwnersLastCommit returns the time of the last commit before a moment to any partition of a member. It looks at
+// all of them, because of a busy group the evidence keeps only one partition of each request.
+func findOwnersLastCommit(group *diagnose.Group, owner string, before time.Time) time.Time {
+	var owned []diagnose.TopicPartition
+	for i := range group.Progress.Partitions {
+		if partition := &group.Progress.Partitions[i]; partition.Owner == owner {
+			owned = append(owned, partition.TopicPartition)
+		}
+	}
+
+	return findLastCommit(group, owned, before)
+}
+
+// findLastCommit returns the time of the last commit before a moment to any of some partitions, zero without one.
+func findLastCommit(group *diagnose.Group, partitions []diagnose.TopicPartition, before time.Time) time.Time {
+	for _, commit := range slices.Backward(group.History.Commits) {
+		if commit.At.Before(before) && slices.Contains(partitions, commit.TopicPartition) {
+			return commit.At
+		}
+	}
+	return time.Time{}
+}
+
+// markLongBatches finds the partitions whose owner has far more waiting than it used to read in that time. It may be at
+// work on a full batch, unless it has just committed another partition.
+func markLongBatches(partitions []Partition, now time.Time) {
+	const farMore = 2
+
+	waitingByOwner := map[string]float64{}
+	usualByOwner := map[string]float64{}
+	for _, partition := range partitions {
+		if !partition.Rests.IsZero() && partition.Owner != "" {
+			waitingByOwner[partition.Owner] += float64(partition.Lag)
+			usualByOwner[partition.Owner] += partition.estimateUsualReads(now)
+		}
+	}
+
+	for i, partition := range partitions {
+		waiting := waitingByOwner[partition.Owner]
+		hasBurstInHand := waiting >= FewRecords && waiting > farMore*usualByOwner[partition.Owner]
+		if !hasBurstInHand {
+			continue
+		}
+
+		ownerJustCommitted := slices.ContainsFunc(partitions, func(other Partition) bool {
+			return partition.hasOwnerMoved(other, SmoothPause) && now.Sub(other.Still) < SmoothPause
+		})
+		partitions[i].MayBeInBatch = !ownerJustCommitted
+	}
+}
+
+// estimateUsualReads returns how many records the owner would have read at its earlier pace, in the time that the
+// partition has waited. Without such a pace it returns the lag, as nothing shows that the lag is more than usual.
+func (p Partition) estimateUsualReads(now time.Time) float64 {
+	for _, earlier := range p.Commits {
+		span := p.Waits.Sub(earlier.T)
+		if span >= shortestRate {
+			read := float64(p.Committed) - earlier.V
+			return read * now.Sub(p.Waits).Seconds() / span.Seconds()
+		}
+	}
+
+	return float64(p.Lag)
 }
 
 // awaitFirstBatch restarts the clock of a partition that waited behind slow batches until its group grew. Its first
 // batch begins then, and takes as long as those of its topic. Members that only replace lost ones restart nothing.
-func (p *Partition) awaitFirstBatch(records []diagnose.GroupRecord, batch time.Duration) {
-	if batch == 0 || p.Rests.IsZero() || p.Owner == "" {
+func (p *Partition) awaitFirstBatch(records []diagnose.GroupRecord, topicBatch time.Duration) {
+	if topicBatch == 0 || p.Rests.IsZero() || p.Owner == "" {
 		return
 	}
 
-	most := 0
-	for _, r := range records {
-		if most > 0 && len(r.Members) > most && r.At.After(p.Rests) {
-			p.Waits = r.At
-			p.Rests = r.At
-			p.Pause = max(p.Pause, batch)
-			p.lastBatch = max(p.lastBatch, batch)
+	largestSize := 0
+	for _, record := range records {
+		hasGrown := largestSize > 0 && len(record.Members) > largestSize
+		if hasGrown && record.At.After(p.Rests) {
+			p.Waits = record.At
+			p.Rests = record.At
+			p.Pause = max(p.Pause, topicBatch)
+			p.lastBatch = max(p.lastBatch, topicBatch)
 		}
 
-		most = max(most, len(r.Members))
+		largestSize = max(largestSize, len(record.Members))
 	}
 }
 
-// measureRatesSinceRebalance keeps former members out of the pace. Five slow batches reach back to an outage, or to
-// before a scale-up. So the pace is that of the batches finished since, and a group that grew has none until then.
-func (p *Partition) measureRatesSinceRebalance(g *diagnose.Group, now time.Time) {
+// measureRatesSinceRebalance keeps former members out of the pace of slow batches. A rate spans five of them, which may
+// reach back to an outage, or to before a scale-up. So the pace is that of the batches finished since the last
+// rebalance, and a group that grew has none until the first is.
+func (p *Partition) measureRatesSinceRebalance(group *diagnose.Group, now time.Time) {
 	const maxPartitions = 400 // of more, the evidence lacks the offsets at the rebalance
-	records := g.History.Records
-	if len(records) < 2 || p.Owner == "" || len(g.Progress.Partitions) > maxPartitions {
+
+	records := group.History.Records
+	if len(records) < 2 || p.Owner == "" || len(group.Progress.Partitions) > maxPartitions {
 		return
 	}
 
-	before := records[len(records)-2]
-	last := records[len(records)-1]
-	span := now.Sub(last.At)
-	offset := int64(-1)
+	previous := records[len(records)-2]
+	rebalance := records[len(records)-1]
 
-	if span >= p.Out.Span {
+	sinceRebalance := now.Sub(rebalance.At)
+	if sinceRebalance >= p.Out.Span {
 		return
 	}
 
-	for _, c := range g.History.Commits {
-		if c.TopicPartition == p.TopicPartition && !c.At.After(last.At) {
-			offset = c.Offset
+	atRebalance, _ := history.FindCommit(group, p.TopicPartition, rebalance.At)
+	knowsProgress := atRebalance.Offset >= 0 && atRebalance.Offset <= p.Committed
+	untilLastCommit := findOwnersLastCommit(group, p.Owner, now).Sub(rebalance.At)
+	hasGrown := len(previous.Members) > 0 && len(rebalance.Members) > len(previous.Members)
+
+	switch {
+	case untilLastCommit > SmoothPause && knowsProgress:
+		took := max(untilLastCommit, sinceRebalance-p.Pause) // an overdue batch counts
+
+		// Under KIP-848 a batch goes on through a rebalance, so its time before that counts too.
+		joined, _ := history.FindJoin(group, p.Owner)
+		batchBegan := findOwnersLastCommit(group, p.Owner, rebalance.At)
+		if batchBegan.After(joined) {
+			took += min(p.Pause, rebalance.At.Sub(batchBegan))
 		}
-	}
 
-	switch finished := findOwnersCommit(g, p.Owner, now).Sub(last.At); {
-	case finished > SmoothPause && offset >= 0 && offset <= p.Committed:
-		took := max(finished, span-p.Pause) // an overdue batch counts
-
-		// Under KIP-848 a batch goes on through a rebalance.
-		joined, _ := history.FindJoin(g, p.Owner)
-		if began := findOwnersCommit(g, p.Owner, last.At); began.After(joined) {
-			took += min(p.Pause, last.At.Sub(began))
-		}
-
-		p.In = p.ArrivalOver(span, now)
-		p.Out = Rate{float64(p.Committed-offset) / took.Minutes(), span}
+		p.In = p.ArrivalOver(sinceRebalance, now)
+		p.Out = Rate{PerMinute: float64(p.Committed-atRebalance.Offset) / took.Minutes(), Span: sinceRebalance}
 		p.Rebalanced = true
-	case finished <= 0 && len(before.Members) > 0 && len(last.Members) > len(before.Members):
+
+	case untilLastCommit <= 0 && hasGrown:
 		p.Out = Rate{}
 		p.Rebalanced = true
 	}
 }
 
-// AwaitsPace says that its first batch after a scale-up isn't done. It was behind, so that is no health.
+// AwaitsPace reports whether the partition's first batch after a scale-up isn't done. The partition was behind, so that
+// shows no health.
 func (p Partition) AwaitsPace() bool { return p.Rebalanced && !p.Out.Known() }
 
-// RatesSinceRebalance sums the records written and read a second. It reports false unless all partitions were measured that way.
+// RatesSinceRebalance sums the records written and read a second. It reports false unless all partitions were measured
+// since the last rebalance.
 func (t *Timeline) RatesSinceRebalance() (written, read float64, ok bool) {
-	for _, p := range t.Partitions {
-		if !p.Rebalanced || !p.In.Known() || p.AwaitsPace() {
+	for _, partition := range t.Partitions {
+		if !partition.Rebalanced || !partition.In.Known() || partition.AwaitsPace() {
 			return 0, 0, false
 		}
-		written = written + p.In.PerMinute/60
-		read = read + p.Out.PerMinute/60
+
+		written += partition.In.PerMinute / 60
+		read += partition.Out.PerMinute / 60
 	}
 
 	return written, read, read > 0
-}
-
-// findOwnersCommit is the last commit before a moment to any partition of a member. Of a busy
-// group the evidence keeps one partition of each request only.
-func findOwnersCommit(g *diagnose.Group, owner string, before time.Time) time.Time {
-	var owned []diagnose.TopicPartition
-	for i := range g.Progress.Partitions {
-		if p := &g.Progress.Partitions[i]; p.Owner == owner {
-			owned = append(owned, p.TopicPartition)
-		}
-	}
-
-	return findLastCommit(g, before, func(x diagnose.TopicPartition) bool { return slices.Contains(owned, x) })
-}
-
-func findLastCommit(g *diagnose.Group, before time.Time, fits func(diagnose.TopicPartition) bool) time.Time {
-	for _, c := range slices.Backward(g.History.Commits) {
-		if c.At.Before(before) && fits(c.TopicPartition) {
-			return c.At
-		}
-	}
-	return time.Time{}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// sameRequest joins the commits of one request.
+// sameRequest is how far apart the commits of one request may be.
 const sameRequest = 100 * time.Millisecond
 
 // Commits are a group's commits, each with the member that held its partition then. A commit is named by its index
@@ -23,20 +23,21 @@ type Commits struct {
 }
 
 // attributeCommits tells for each commit which member held its partition then.
-func attributeCommits(g *diagnose.Group, records []Listing) Commits {
-	if !g.History.Usable() {
+func attributeCommits(group *diagnose.Group, records []Listing) Commits {
+	if !group.History.Usable() {
 		return Commits{}
 	}
 
 	c := Commits{
-		all:     g.History.Commits,
-		owners:  make([]string, len(g.History.Commits)),
+		all:     group.History.Commits,
+		owners:  make([]string, len(group.History.Commits)),
 		byOwner: map[string][]int{},
 	}
 
 	assignment := map[diagnose.TopicPartition]string{}
 
 	for i, commit := range c.all {
+		// Bring the assignment up to the commit's time.
 		for len(records) > 0 && !records[0].From.After(commit.At) {
 			setAssignment(assignment, records[0].Members)
 			records = records[1:]
@@ -54,6 +55,7 @@ func attributeCommits(g *diagnose.Group, records []Listing) Commits {
 	return c
 }
 
+// setAssignment replaces the contents of owners with the members' partitions.
 func setAssignment(owners map[diagnose.TopicPartition]string, members []diagnose.RecordMember) {
 	clear(owners)
 	for _, member := range members {
@@ -144,10 +146,10 @@ func (c *Commits) FindLastMove(member string, until time.Time) (moved time.Time)
 // FindLastProgress returns when a partition's offset last moved before a moment; at the latest, unless it is exact.
 // A new owner's single record is no progress: with auto-commit, librdkafka commits what it has handed to the
 // application.
-func (c *Commits) FindLastProgress(p diagnose.PartitionProgress, before time.Time) (at time.Time, exact bool) {
-	later := -1
+func (c *Commits) FindLastProgress(partition diagnose.PartitionProgress, before time.Time) (at time.Time, exact bool) {
+	later := -1 // the index of the partition's next commit
 	for i, commit := range slices.Backward(c.all) {
-		if commit.TopicPartition != p.TopicPartition || !commit.At.Before(before) {
+		if commit.TopicPartition != partition.TopicPartition || !commit.At.Before(before) {
 			continue
 		}
 
@@ -161,13 +163,14 @@ func (c *Commits) FindLastProgress(p diagnose.PartitionProgress, before time.Tim
 	}
 
 	// Still is dated by all commits, of which the history has a selection.
-	if !p.Still.IsZero() && (later < 0 || p.Still.Before(at)) {
-		return p.Still, !p.StillLonger
+	if !partition.Still.IsZero() && (later < 0 || partition.Still.Before(at)) {
+		return partition.Still, !partition.StillLonger
 	}
 
 	return at, exact
 }
 
+// isProgress reports whether the offset moved between two commits, by more than a new owner's single record.
 func (c *Commits) isProgress(earlier, later int) bool {
 	records := c.all[later].Offset - c.all[earlier].Offset
 	isNewOwnersFirst := records == 1 && c.owners[earlier] != c.owners[later]
@@ -177,16 +180,16 @@ func (c *Commits) isProgress(earlier, later int) bool {
 // NextOwnersReadNothing reports whether others committed a member's partitions after a moment, and first did so with
 // no higher offsets than the member had.
 func (c *Commits) NextOwnersReadNothing(member string, after time.Time) bool {
-	left := map[diagnose.TopicPartition]int64{}
+	lastOffsets := map[diagnose.TopicPartition]int64{}
 	takenOver := map[diagnose.TopicPartition]bool{}
 
 	for i, commit := range c.all {
 		if c.owners[i] == member {
-			left[commit.TopicPartition] = commit.Offset
+			lastOffsets[commit.TopicPartition] = commit.Offset
 			continue
 		}
 
-		offset, wasHeld := left[commit.TopicPartition]
+		offset, wasHeld := lastOffsets[commit.TopicPartition]
 		if !wasHeld || takenOver[commit.TopicPartition] || !commit.At.After(after) {
 			continue
 		}
@@ -216,16 +219,16 @@ func (c *Commits) BeginAtZero() bool {
 
 // WasRewoundPast reports whether an offset went below where it stood at a moment, by a later commit or jump.
 func (t *Timeline) WasRewoundPast(at time.Time) bool {
-	stood := map[diagnose.TopicPartition]int64{}
+	offsetsThen := map[diagnose.TopicPartition]int64{}
 	for _, commit := range t.group.History.Commits {
 		if !commit.At.After(at) {
-			stood[commit.TopicPartition] = commit.Offset
-		} else if commit.Offset < stood[commit.TopicPartition] {
+			offsetsThen[commit.TopicPartition] = commit.Offset
+		} else if commit.Offset < offsetsThen[commit.TopicPartition] {
 			return true
 		}
 	}
 
 	return slices.ContainsFunc(t.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool {
-		return p.Jump.At.After(at) && p.Jump.To < stood[p.TopicPartition]
+		return p.Jump.At.After(at) && p.Jump.To < offsetsThen[p.TopicPartition]
 	})
 }

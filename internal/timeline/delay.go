@@ -11,7 +11,8 @@ import (
 // so what waits beyond it is reported, and wakes nobody.
 const hiddenDelayPatience = time.Hour + MinPatience
 
-// AllowWait is the partition's patience, with a hidden delay. That only puts off a verdict, and proves no health.
+// AllowWait is the partition's patience, made longer for a hidden delay. Such a delay only puts off a verdict, and
+// proves no health.
 func (p Partition) AllowWait() time.Duration {
 	if p.HiddenDelay {
 		return max(p.Patience(), hiddenDelayPatience)
@@ -19,14 +20,21 @@ func (p Partition) AllowWait() time.Duration {
 	return p.Patience()
 }
 
-// ruleOutHiddenDelays takes that excuse from a partition that is past the group's max_lag, or whose owner lets an
-// ordinary one stall too.
-func (t *Timeline) ruleOutHiddenDelays(all []Partition) {
-	for i, p := range all {
-		if !p.HiddenDelay || p.Rests.IsZero() {
+// ruleOutHiddenDelays takes the excuse of a hidden delay from a partition that is past the group's max_lag, or whose
+// owner lets a partition without such a delay stall too.
+func (t *Timeline) ruleOutHiddenDelays(partitions []Partition) {
+	for i, partition := range partitions {
+		if !partition.HiddenDelay || partition.Rests.IsZero() {
 			continue
 		}
-		ownerStalls := slices.ContainsFunc(all, func(x Partition) bool { return x.Owner == p.Owner && !x.HiddenDelay && x.Stalled() })
-		all[i].HiddenDelay = !ownerStalls && (t.MaxLag == 0 || t.now.Sub(p.Rests) <= t.MaxLag)
+
+		isPastMaxLag := t.MaxLag != 0 && t.now.Sub(partition.Rests) > t.MaxLag
+		ownerStalls := slices.ContainsFunc(partitions, func(other Partition) bool {
+			return other.Owner == partition.Owner && !other.HiddenDelay && other.Stalled()
+		})
+
+		if isPastMaxLag || ownerStalls {
+			partitions[i].HiddenDelay = false
+		}
 	}
 }

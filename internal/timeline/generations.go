@@ -108,7 +108,10 @@ func (m Membership) findEndOfStart() (end int) {
 		record := m.records[i]
 
 		joinsStart := len(before.IDs) == 0 || record.At().Sub(before.At()) <= startBurst
-		if len(record.IDs) == 0 || (end == i-1 && joinsStart) {
+		isStillStarting := end == i-1
+
+		// A group that is empty starts again.
+		if len(record.IDs) == 0 || (isStillStarting && joinsStart) {
 			end = i
 		}
 	}
@@ -123,7 +126,7 @@ type Tenure struct {
 	From, Until time.Time
 }
 
-// ListTenures returns those that the records show of a partition up to a moment, oldest first.
+// ListTenures returns the tenures of a partition that the records show up to a moment, oldest first.
 func (m Membership) ListTenures(partition diagnose.TopicPartition, until time.Time) (tenures []Tenure) {
 	holdsIt := func(member diagnose.RecordMember) bool { return slices.Contains(member.Partitions, partition) }
 

@@ -11,104 +11,128 @@ import (
 // FarBehind is the delay from which lag that doesn't shrink is an outage.
 const FarBehind = time.Hour
 
-// CountLag returns the one figure that cards give as a group's lag. It leaves out transaction
-// markers, and topics that the group no longer reads.
+// CountLag returns the one figure that cards give as a group's lag. It leaves out transaction markers, and topics that
+// the group no longer reads.
 func (t *Timeline) CountLag() (records int64, known bool) {
-	if last, read := history.LastLag(t.group); len(t.Partitions) == 0 && read {
-		return last.Total, true
-	}
-	for _, p := range t.Partitions {
-		records += p.Lag
-	}
-	return records + t.group.Progress.Rest.Waiting, len(t.Partitions) > 0
-}
-
-// MeasureWait returns the age of the oldest unread record, or else how long the lag took to arrive. It is 0 without lag,
-// and where the age is unknown.
-func (t *Timeline) MeasureWait() (age time.Duration) {
-	lag, _ := t.CountLag()
-	var in float64
-	for _, p := range t.Partitions {
-		if in += p.In.PerMinute; p.Lag > 0 && !p.Arrived.IsZero() {
-			age = max(age, t.now.Sub(p.Arrived))
+	if len(t.Partitions) == 0 {
+		if sample, found := history.LastLag(t.group); found {
+			return sample.Total, true
 		}
 	}
 
-	if age < time.Second && in > 0 {
-		age = max(time.Second, Minutes(float64(lag-t.group.Progress.Rest.Waiting)/in))
+	for _, partition := range t.Partitions {
+		records += partition.Lag
 	}
 
-	backdated := in > 0 && age > FarBehind+10*Minutes(float64(lag)/in) // producers set the timestamps
-	if lag == 0 || age < time.Second || backdated {
+	return records + t.group.Progress.Rest.Waiting, len(t.Partitions) > 0
+}
+
+// MeasureWait returns the age of the oldest unread record, or else how long the lag took to arrive. It is 0 without
+// lag, and where the age is unknown.
+func (t *Timeline) MeasureWait() (age time.Duration) {
+	lag, _ := t.CountLag()
+
+	var writtenPerMinute float64
+	for _, partition := range t.Partitions {
+		writtenPerMinute += partition.In.PerMinute
+		if partition.hasDatedLag() {
+			age = max(age, t.now.Sub(partition.Arrived))
+		}
+	}
+
+	if age < time.Second && writtenPerMinute > 0 {
+		measuredLag := lag - t.group.Progress.Rest.Waiting
+		age = max(time.Second, Minutes(float64(measuredLag)/writtenPerMinute))
+	}
+
+	// Producers set the timestamps, so an age that the lag is far too small for isn't believed.
+	isBackdated := writtenPerMinute > 0 && age > FarBehind+10*Minutes(float64(lag)/writtenPerMinute)
+	if lag == 0 || age < time.Second || isBackdated {
 		return 0
 	}
 
 	return age
 }
 
-// withComparableLag leaves out the sums of lag that lack more or fewer partitions than the last: that difference is no progress.
-func withComparableLag(g *diagnose.Group) *diagnose.Group {
-	same := *g
-	same.Lag = slices.DeleteFunc(slices.Clone(g.Lag), func(p diagnose.LagPoint) bool { return p.Hidden != g.Lag[len(g.Lag)-1].Hidden })
-	return &same
-}
-
-// SumLag makes one partition of a group's total lag over time. It stands in where commits
-// have no history by partition.
+// SumLag makes one partition of a group's total lag over time. It stands in where commits have no history by
+// partition.
 func (t *Timeline) SumLag() (Partition, bool) {
-	g := withComparableLag(t.group)
-	now := t.now
-	n := len(g.Lag)
-
-	if !g.LagReading.Usable() || n == 0 || now.Sub(g.Lag[n-1].At) > FreshLag {
+	samples := withComparableLag(t.group).Lag
+	if !t.group.LagReading.Usable() || len(samples) == 0 {
 		return Partition{}, false
 	}
 
-	p := Partition{of: t}
-	if g.Lag[n-1].EndTotal == 0 { // a share group has lag, and no offsets that it comes from
-		return Partition{Lag: g.Lag[n-1].Total, Arrived: now, of: t}, true
+	last := samples[len(samples)-1]
+	if t.now.Sub(last.At) > FreshLag {
+		return Partition{}, false
 	}
 
-	var pauses []time.Duration
-	for i, x := range g.Lag {
-		if i == 0 || x.CommittedTotal != p.Committed {
-			switch {
-			case i == 0:
-			case p.Still.Equal(g.Lag[i-1].At): // from one sample to the next: that is their interval, and no pause of the group
-				pauses = append(pauses, 0)
-			default:
-				pauses = append(pauses, x.At.Sub(p.Still))
-			}
+	// A share group has lag, and no offsets that it comes from.
+	if last.EndTotal == 0 {
+		return Partition{Lag: last.Total, Arrived: t.now, timeline: t}, true
+	}
 
-			p.Still = x.At
+	sum := Partition{Lag: last.Total, timeline: t}
+	sum.Committed = last.CommittedTotal
+	sum.End = last.CommittedTotal + last.Total
+	sum.Still, sum.Pause = findMovesOfSum(samples)
+
+	for _, sample := range samples {
+		sum.Ends = append(sum.Ends, diagnose.Sample{T: sample.At, V: float64(sample.CommittedTotal + sample.Total)})
+		sum.Commits = append(sum.Commits, diagnose.Sample{T: sample.At, V: float64(sample.CommittedTotal)})
+	}
+
+	sum.measureRates(last.At)
+	if sum.Lag > MarkerLag {
+		sum.dateLag(time.Time{}, t.now)
+	}
+
+	return sum, true
+}
+
+// findMovesOfSum returns when the sum of the committed offsets last moved, and the usual pause between its moves.
+// There must be a sample.
+func findMovesOfSum(samples []diagnose.LagPoint) (lastMove time.Time, usualPause time.Duration) {
+	var pauses []time.Duration
+	lastMove = samples[0].At
+
+	for i := 1; i < len(samples); i++ {
+		previous := samples[i-1]
+		sample := samples[i]
+		if sample.CommittedTotal == previous.CommittedTotal {
+			continue
 		}
 
-		p.Committed = x.CommittedTotal
-		p.End = x.CommittedTotal + x.Total
-		p.Lag = x.Total
-		p.Ends = append(p.Ends, diagnose.Sample{T: x.At, V: float64(p.End)})
-		p.Commits = append(p.Commits, diagnose.Sample{T: x.At, V: float64(p.Committed)})
+		// Moves in two samples in a row show only the samples' interval, and no pause of the group.
+		pause := sample.At.Sub(lastMove)
+		if lastMove.Equal(previous.At) {
+			pause = 0
+		}
+
+		pauses = append(pauses, pause)
+		lastMove = sample.At
 	}
 
-	p.Pause = median(pauses)
-	p.measureRates(g.Lag[n-1].At)
-	if p.Lag > MarkerLag {
-		p.dateLag(time.Time{}, now)
-	}
-
-	return p, true
+	return lastMove, median(pauses)
 }
 
 // HasRestedThrough reports whether the samples show lag before a run, and the same offsets after it.
-func (t *Timeline) HasRestedThrough(r Run) bool {
+func (t *Timeline) HasRestedThrough(run Run) bool {
 	last, _ := history.LastLag(t.group)
-	return slices.ContainsFunc(t.group.Lag, func(p diagnose.LagPoint) bool {
-		return p.At.Before(r.From) && last.At.After(r.To) && p.Total > int64(max(1, len(t.Partitions))) && p.CommittedTotal == last.CommittedTotal
+	if !last.At.After(run.To) {
+		return false
+	}
+
+	markers := int64(max(1, len(t.Partitions))) // each partition may have one
+	return slices.ContainsFunc(t.group.Lag, func(sample diagnose.LagPoint) bool {
+		return sample.At.Before(run.From) && sample.Total > markers && sample.CommittedTotal == last.CommittedTotal
 	})
 }
 
 // hasOffsets reports whether any offset of the group is known.
-func hasOffsets(g *diagnose.Group) bool {
-	return slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Committed >= 0 }) ||
-		slices.ContainsFunc(g.Lag, func(p diagnose.LagPoint) bool { return p.CommittedTotal > 0 })
+func hasOffsets(group *diagnose.Group) bool {
+	hasOffset := func(partition diagnose.PartitionProgress) bool { return partition.Committed >= 0 }
+	sumsOffsets := func(sample diagnose.LagPoint) bool { return sample.CommittedTotal > 0 }
+
+	return slices.ContainsFunc(group.Progress.Partitions, hasOffset) || slices.ContainsFunc(group.Lag, sumsOffsets)
 }

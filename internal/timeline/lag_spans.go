@@ -63,9 +63,9 @@ func (t *Timeline) MeasureUnreadShare(before time.Time, longest time.Duration) (
 
 // MeasureSeriesTrend is [MeasureTrend] for an exporter's series of a group's lag.
 func MeasureSeriesTrend(series []diagnose.Sample, from, now time.Time) (_ Trend, isRecent bool) {
-	var g diagnose.Group
+	var group diagnose.Group
 	for _, sample := range series {
-		g.Lag = append(g.Lag, diagnose.LagPoint{At: sample.T, Total: int64(sample.V)})
+		group.Lag = append(group.Lag, diagnose.LagPoint{At: sample.T, Total: int64(sample.V)})
 	}
-	return MeasureTrend(&g, from, now)
+	return MeasureTrend(&group, from, now)
 }

@@ -102,8 +102,8 @@ func (l *Listing) setMembers(members []diagnose.RecordMember) {
 	}
 }
 
-func (l *Listing) setSource(g *diagnose.Group, field string, index int, reading diagnose.Reading) {
-	l.Path = diagnose.PathOfGroup(g.ID, fmt.Sprintf("%s[%d]", field, index))
+func (l *Listing) setSource(group *diagnose.Group, field string, index int, reading diagnose.Reading) {
+	l.Path = diagnose.PathOfGroup(group.ID, fmt.Sprintf("%s[%d]", field, index))
 	l.Reading = reading
 }
 

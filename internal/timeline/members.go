@@ -2,7 +2,6 @@ package timeline
 
 import (
 	"maps"
-	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -20,16 +19,18 @@ const (
 
 // Members sums up a group's [Membership]: its size, its runs and its owners.
 type Members struct {
-	// Count is their number now.
+	// Count is the number of members now.
 	Count int
-	// Rebalancing says that it has members, and that their assignment isn't final.
+	// Rebalancing says that the group has members, and that their assignment isn't final.
 	Rebalancing bool
-	// Started is since when it has had members without a gap, born that it had none before.
+
+	// Started is since when the group has had members without a gap.
 	Started time.Time
-	born    bool
-	// Resumed says that it was seen empty before, though the run before that may be compacted away.
+	// isInFirstRun says that the group had no members before Started.
+	isInFirstRun bool
+	// Resumed says that the group was seen empty before, though the run before that may be compacted away.
 	Resumed bool
-	// Shrank is from when to when it lost the members that it still lacks; zero if it lacks none.
+	// Shrank is from when to when the group lost the members that it still lacks; zero if it lacks none.
 	Shrank Span
 	// Runs are the times with members that are over, oldest first.
 	Runs []Run
@@ -37,205 +38,273 @@ type Members struct {
 	ShortLived []time.Time
 	// lastJoined and lastLeft are when a member last came and went.
 	lastJoined, lastLeft time.Time
-	// owners has the last known owner of each partition. readers has, for each topic, the
-	// size of the group when the topic was last assigned.
-	owners  map[diagnose.TopicPartition]string
-	readers map[string]int
+
+	// owners has the last known owner of each partition.
+	owners map[diagnose.TopicPartition]string
+	// sizeByTopic has, for each topic, the size of the group when the topic was last assigned.
+	sizeByTopic map[string]int
 	// orphaned are the topics whose readers were a service of their own, and left.
 	orphaned map[string]bool
-	// whole says that the membership before the window is known.
-	whole bool
-	// FromBirth says that it is known since the first generation.
+
+	// knowsEarlierMembers says that the membership before the window is known.
+	knowsEarlierMembers bool
+	// FromBirth says that the membership is known since the first generation.
 	FromBirth bool
 }
 
-func sumUpMembers(g *diagnose.Group, membership Membership, now time.Time) Members {
-	state, _ := history.State(g)
-	t := Members{
-		Count: len(state.Members), Rebalancing: len(state.Members) > 0 && groupstate.Of(state).IsRebalancing(),
-		owners: map[diagnose.TopicPartition]string{}, readers: map[string]int{}, orphaned: map[string]bool{},
+// joinTimes has the members of one listing, each with when it was first listed.
+type joinTimes map[string]time.Time
+
+// sumUpMembers walks through a group's listings, oldest first, and compares each with the one before.
+func sumUpMembers(group *diagnose.Group, membership Membership, now time.Time) Members {
+	state, _ := history.State(group)
+	records := group.History.Records
+
+	summary := Members{
+		Count:               len(state.Members),
+		Rebalancing:         len(state.Members) > 0 && groupstate.Of(state).IsRebalancing(),
+		Runs:                make([]Run, 0, len(records)/2), // a crash loop has a run for every two records
+		owners:              map[diagnose.TopicPartition]string{},
+		sizeByTopic:         map[string]int{},
+		orphaned:            map[string]bool{},
+		knowsEarlierMembers: group.History.Usable() && group.History.Baseline,
+		FromBirth:           group.History.Usable() && len(records) > 0 && records[0].Generation <= 1,
 	}
 
-	t.whole = g.History.Usable() && g.History.Baseline
-	t.FromBirth = g.History.Usable() && len(g.History.Records) > 0 && g.History.Records[0].Generation <= 1
-	var current Run
-	var emptySince time.Time
-	var lastRun time.Duration
-	pauseIsCut := false
-	var full int // the largest size that lasted: a deploy's extra member isn't missed
-	var before time.Time
-	joined := map[string]time.Time{}
-	spare := map[string]time.Time{}
-	t.Runs = make([]Run, 0, len(g.History.Records)/2) // a crash loop has a run for every two records
+	runs := runTracker{summary: &summary}
+	previous := joinTimes{}
+	current := joinTimes{}
+	var previousAt time.Time
 
-	for i, s := range membership.outline() {
-		t.whole = t.whole || (i == 0 && now.Sub(s.At()) >= MinPatience)
+	// fullSize is the largest size that lasted, so that a deploy's extra member isn't missed when it goes.
+	var fullSize int
+
+	for i, listing := range membership.outline() {
+		at := listing.At()
+		isOldest := i == 0
+
+		if isOldest && now.Sub(at) >= MinPatience {
+			summary.knowsEarlierMembers = true
+		}
+
+		hasMembers := len(listing.Members) > 0
+		hadMembers := len(previous) > 0
 		switch {
-		case len(s.Members) > 0 && len(joined) == 0:
-			t.Started = s.At()
-			current = Run{runBefore: lastRun}
-			if i > 0 || t.FromBirth {
-				current.From = s.At()
-			}
-
-			if i > 0 {
-				current.PauseBefore = s.At().Sub(emptySince)
-				current.pauseIsCut = pauseIsCut
-				t.Resumed = true
-			}
-		case len(s.Members) == 0 && len(joined) > 0:
-			current.To, emptySince, lastRun = s.At(), s.At(), s.At().Sub(t.Started)
-			if current.PauseBefore < min(MinPatience, current.runBefore) { // a restart only interrupts a service
-				lastRun += current.runBefore + current.PauseBefore
-			}
-
-			t.Runs = append(t.Runs, current)
-			pauseIsCut = false
-		case i == 0:
-			first, recorded := history.FirstRecord(g)
-			emptySince = s.At()
-			pauseIsCut = !recorded || !first.At.Equal(s.At())
+		case hasMembers && !hadMembers:
+			runs.beginRun(at, isOldest)
+		case !hasMembers && hadMembers:
+			runs.endRun(at)
+		case isOldest:
+			runs.beginEmpty(group, at)
 		}
 
-		if i == 1 || s.At().Sub(before) >= MinPatience {
-			full = max(full, len(joined))
+		// The oldest listing counts as one that lasted, since its beginning is unknown.
+		previousLasted := at.Sub(previousAt) >= MinPatience
+		if previousLasted || i == 1 {
+			fullSize = max(fullSize, len(previous))
 		}
 
-		t.noteSize(s, len(joined), full)
-		if s.At().Sub(before) >= MinPatience {
-			t.noteOrphans(s, joined)
+		summary.noteSize(listing, len(previous), fullSize)
+		if previousLasted {
+			summary.noteOrphans(listing, previous)
 		}
+		summary.noteOwners(listing)
+		summary.noteJoinsAndLeaves(listing, previous, current)
 
-		before = s.At()
-		t.addMembers(s, joined, spare)
-		joined, spare = spare, joined
+		// The two maps take turns, since a storm has hundreds of listings.
+		previous, current = current, previous
+		previousAt = at
 	}
 
-	t.born = t.FromBirth && len(t.Runs) == 0
-	return t
+	summary.isInFirstRun = summary.FromBirth && len(summary.Runs) == 0
+	return summary
 }
 
-// noteSize follows how the group falls short of its full size. Members that leave minutes apart leave for reasons of their own.
-func (t *Members) noteSize(s Listing, was, full int) {
-	switch n := len(s.Members); {
-	case n >= max(1, full):
-		t.Shrank = Span{}
-	case n < was && s.At().Sub(t.Shrank.To) > MinPatience:
-		t.Shrank = Span{s.At(), s.At()}
-	case n < was:
-		t.Shrank.To = s.At()
+// runTracker cuts a group's listings into runs, and adds them to a summary.
+type runTracker struct {
+	summary *Members
+	current Run
+
+	// emptySince is when the last pause began. pauseIsCut says that it was only first seen then.
+	emptySince time.Time
+	pauseIsCut bool
+	// lastLength is how long the last run lasted, across restarts.
+	lastLength time.Duration
+}
+
+// beginEmpty notes that the oldest listing has no members. Only a record tells that the pause began just then.
+func (r *runTracker) beginEmpty(group *diagnose.Group, at time.Time) {
+	firstRecord, found := history.FirstRecord(group)
+
+	r.emptySince = at
+	r.pauseIsCut = !found || !firstRecord.At.Equal(at)
+}
+
+// beginRun notes that the group has got members. If the oldest listing shows that, the run may have begun earlier.
+func (r *runTracker) beginRun(at time.Time, isOldestListing bool) {
+	r.summary.Started = at
+	r.current = Run{runBefore: r.lastLength}
+
+	if isOldestListing {
+		if r.summary.FromBirth {
+			r.current.From = at
+		}
+		return
+	}
+
+	r.current.From = at
+	r.current.PauseBefore = at.Sub(r.emptySince)
+	r.current.pauseIsCut = r.pauseIsCut
+	r.summary.Resumed = true
+}
+
+// endRun notes that the group has lost its last member.
+func (r *runTracker) endRun(at time.Time) {
+	r.current.To = at
+	r.summary.Runs = append(r.summary.Runs, r.current)
+
+	// A restart only interrupts a service, so the run before it adds to this one's length.
+	r.lastLength = at.Sub(r.summary.Started)
+	followedRestart := r.current.PauseBefore < min(MinPatience, r.current.runBefore)
+	if followedRestart {
+		r.lastLength += r.current.runBefore + r.current.PauseBefore
+	}
+
+	r.emptySince = at
+	r.pauseIsCut = false
+}
+
+// noteSize follows how the group falls short of its full size.
+func (m *Members) noteSize(listing Listing, previousSize, fullSize int) {
+	size := len(listing.Members)
+	at := listing.At()
+
+	switch {
+	case size >= max(1, fullSize):
+		m.Shrank = Span{}
+	case size < previousSize && at.Sub(m.Shrank.To) > MinPatience:
+		// Members that leave minutes apart leave for reasons of their own, so the span begins again.
+		m.Shrank = Span{From: at, To: at}
+	case size < previousSize:
+		m.Shrank.To = at
 	}
 }
 
-// noteOrphans looks at the end of a membership that lasted. A deploy that drops a topic replaces members
-// that read the others too, or follows one step with the next. Here members left that read
-// nothing of what the rest reads.
-func (t *Members) noteOrphans(s Listing, before map[string]time.Time) {
-	stays := map[string]bool{}
-	for _, m := range s.Members {
-		_, stays[m.ID] = before[m.ID]
-	}
+// noteOrphans notes the topics of members that left a membership which had lasted, if they read nothing of what the
+// rest reads. A deploy that drops a topic looks different: it replaces members that read the other topics too, or
+// follows one step with the next.
+func (m *Members) noteOrphans(listing Listing, previous joinTimes) {
+	topicsOfStayers := map[string]bool{}
+	topicsOfLeavers := map[string]bool{}
 
-	kept := map[string]bool{}
-	left := map[string]bool{}
-	for p, owner := range t.owners {
-		if _, was := before[owner]; stays[owner] {
-			kept[p.Topic] = true
-		} else if was {
-			left[p.Topic] = true
-		}
-	}
-
-	if len(kept) > 0 && !slices.ContainsFunc(slices.Collect(maps.Keys(left)), func(topic string) bool { return kept[topic] }) {
-		maps.Copy(t.orphaned, left)
-	}
-}
-
-// addMembers notes who holds what and who left, and fills joined with when each member did.
-func (t *Members) addMembers(s Listing, before, joined map[string]time.Time) {
-	clear(joined)
-	for _, m := range s.Members {
-		joined[m.ID] = s.At()
-		if _, was := before[m.ID]; !was {
-			t.lastJoined = s.At()
+	for partition, owner := range m.owners {
+		if _, wasMember := previous[owner]; !wasMember {
+			continue
 		}
 
-		for _, p := range m.Partitions {
-			t.owners[p], t.readers[p.Topic] = m.ID, len(s.Members)
-			delete(t.orphaned, p.Topic)
-		}
-	}
-
-	brief := false
-	for id, at := range before {
-		if _, stays := joined[id]; stays {
-			joined[id] = at
+		if listing.Has(owner) {
+			topicsOfStayers[partition.Topic] = true
 		} else {
-			t.lastLeft, brief = s.At(), brief || s.At().Sub(at) < shortLife
+			topicsOfLeavers[partition.Topic] = true
 		}
 	}
 
-	if brief {
-		t.ShortLived = append(t.ShortLived, s.At())
+	if len(topicsOfStayers) == 0 {
+		return
+	}
+	for topic := range topicsOfLeavers {
+		if topicsOfStayers[topic] {
+			return
+		}
+	}
+
+	maps.Copy(m.orphaned, topicsOfLeavers)
+}
+
+// noteOwners notes who holds which partition in a listing.
+func (m *Members) noteOwners(listing Listing) {
+	for _, member := range listing.Members {
+		for _, partition := range member.Partitions {
+			m.owners[partition] = member.ID
+			m.sizeByTopic[partition.Topic] = len(listing.Members)
+			delete(m.orphaned, partition.Topic)
+		}
 	}
 }
 
-// droppedTopic says that the group went on without a topic and is no smaller for it, as
-// after a new version. Where members went away with the topic, somebody is missing.
-func (t Members) droppedTopic(topic string) bool {
-	return t.whole && len(t.readers) > 0 && t.readers[topic] <= t.Count && !t.orphaned[topic]
+// noteJoinsAndLeaves notes who came and went with a listing, and refills current with its members.
+func (m *Members) noteJoinsAndLeaves(listing Listing, previous, current joinTimes) {
+	at := listing.At()
+
+	clear(current)
+	for _, id := range listing.IDs {
+		joined, wasMember := previous[id]
+		if !wasMember {
+			joined = at
+			m.lastJoined = at
+		}
+		current[id] = joined
+	}
+
+	lostShortLived := false
+	for id, joined := range previous {
+		if _, stays := current[id]; stays {
+			continue
+		}
+
+		m.lastLeft = at
+		if at.Sub(joined) < shortLife {
+			lostShortLived = true
+		}
+	}
+
+	if lostShortLived {
+		m.ShortLived = append(m.ShortLived, at)
+	}
 }
 
-// locksOut says that a partition was last committed to while the group had no members, and just
-// before they came. Kafka rejects the commits of a reader that doesn't join from then on.
-func (t Members) locksOut(p diagnose.PartitionProgress) bool {
-	if t.Count == 0 || (!t.born && !t.Resumed) || p.Committed < 0 || p.StillLonger {
+// wasDownBriefly reports whether the group has members again, after a pause as short as a deploy's.
+func (m Members) wasDownBriefly() bool {
+	if m.Count == 0 || len(m.Runs) == 0 {
 		return false
 	}
 
-	emptySince := time.Time{}
-	if n := len(t.Runs); n > 0 {
-		emptySince = t.Runs[n-1].To
-	}
-
-	// Offsets that a tool has set have no pause, and a reader that had ended before isn't locked out.
-	pause := time.Duration(p.PauseSeconds) * time.Second
-	return pause > 0 && p.Still.After(emptySince) && p.Still.Before(t.Started) && t.Started.Sub(p.Still) <= max(lastCommitSlack, UsualPauses*pause)
+	lastRun := m.Runs[len(m.Runs)-1]
+	return m.Started.Sub(lastRun.To) <= MinPatience
 }
 
-// Span is a stretch of time.
-type Span struct{ From, To time.Time }
+// hasDroppedTopic reports whether the group went on without a topic and is no smaller for it, as after a new version.
+// Where members went away with the topic, somebody is missing instead.
+func (m Members) hasDroppedTopic(topic string) bool {
+	knowsAssignments := m.knowsEarlierMembers && len(m.sizeByTopic) > 0
+	isNoSmaller := m.sizeByTopic[topic] <= m.Count
 
-// findHandover returns when a resting partition's owner got it, unless it has changed hands more than once since. A deploy
-// needn't empty the group, and its consumers get one fresh start too. So do those that join a group which is just back: under
-// KIP-848 the first member keeps every partition until its batch is done.
-func (t *Timeline) findHandover(p Partition) (at time.Time) {
-	if p.Owner == "" || p.Rests.IsZero() || t.now.Sub(p.Rests) < MinPatience/2 {
-		return at
+	return knowsAssignments && isNoSmaller && !m.orphaned[topic]
+}
+
+// locksOut reports whether a partition was last committed to while the group had no members, and just before they
+// came. Kafka rejects the commits of a reader that doesn't join from then on.
+func (m Members) locksOut(partition diagnose.PartitionProgress) bool {
+	sawMembersCome := m.Count > 0 && (m.isInFirstRun || m.Resumed)
+	knowsLastCommit := partition.Committed >= 0 && !partition.StillLonger
+	if !sawMembersCome || !knowsLastCommit {
+		return false
 	}
 
-	var owner string
-	since := t.AfterFreshStart(p.Rests)
-	handovers := 0
-
-	for _, r := range t.group.History.Records {
-		for _, m := range r.Members {
-			if m.ID == owner || !slices.Contains(m.Partitions, p.TopicPartition) {
-				continue
-			}
-
-			if r.At.After(since) && owner != "" {
-				at = r.At
-				handovers = handovers + 1
-			}
-
-			owner = m.ID
-		}
+	// Offsets that a tool has set have no pause.
+	pause := fromSeconds(partition.PauseSeconds)
+	if pause <= 0 {
+		return false
 	}
 
-	if handovers != 1 {
-		return time.Time{}
+	var emptySince time.Time
+	if len(m.Runs) > 0 {
+		emptySince = m.Runs[len(m.Runs)-1].To
 	}
+	committedWhileEmpty := partition.Still.After(emptySince) && partition.Still.Before(m.Started)
 
-	return at
+	// A reader that had ended before the members came isn't locked out.
+	wasStillReading := m.Started.Sub(partition.Still) <= max(lastCommitSlack, UsualPauses*pause)
+
+	return committedWhileEmpty && wasStillReading
 }

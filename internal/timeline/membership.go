@@ -20,28 +20,28 @@ type Membership struct {
 }
 
 // readMembership merges a group's records and snapshots.
-func readMembership(g *diagnose.Group) Membership {
+func readMembership(group *diagnose.Group) Membership {
 	var m Membership
 
-	if g.History.Usable() {
-		m.records = listRecords(g.History.Records)
+	if group.History.Usable() {
+		m.records = listRecords(group.History.Records)
 		for i := range m.records {
-			m.records[i].setSource(g, "history.records", i, g.History.Reading)
+			m.records[i].setSource(group, "history.records", i, group.History.Reading)
 		}
 	}
 
-	m.snapshots = make([]Listing, len(g.Snapshots))
-	for i, snapshot := range g.Snapshots {
+	m.snapshots = make([]Listing, len(group.Snapshots))
+	for i, snapshot := range group.Snapshots {
 		m.snapshots[i] = ListSnapshot(snapshot)
-		m.snapshots[i].setSource(g, "snapshots", i, g.Reading)
+		m.snapshots[i].setSource(group, "snapshots", i, group.Reading)
 	}
 
 	var unlisted []Listing
-	if history.IsUnlisted(g) {
-		state, _ := history.State(g)
+	if history.IsUnlisted(group) {
+		state, _ := history.State(group)
 		dead := ListSnapshot(state)
-		dead.Path = diagnose.PathOfGroup(g.ID, "status")
-		dead.Reading = g.Reading
+		dead.Path = diagnose.PathOfGroup(group.ID, "status")
+		dead.Reading = group.Reading
 		unlisted = append(unlisted, dead)
 	}
 
@@ -49,6 +49,7 @@ func readMembership(g *diagnose.Group) Membership {
 	return m
 }
 
+// mergeListings returns the listings of all sources in the order of time.
 func mergeListings(sources ...[]Listing) []Listing {
 	// A listing is large, so the sort moves pointers.
 	var order []*Listing
@@ -149,7 +150,7 @@ func (m Membership) ListNewMembers() [][]string {
 	return newMembers
 }
 
-// FindJoin returns the end of the join phase that made a member one. It is zero if no record lists the member, and
+// FindJoin returns the end of the join phase in which a member joined. It is zero if no record lists the member, and
 // if the oldest does, since it may have joined earlier.
 func (m Membership) FindJoin(id string) time.Time {
 	first := m.findFirstRecord(id)

@@ -16,21 +16,26 @@ const (
 	outageEdge = 15 * time.Second
 )
 
-// ListOutages returns the group's outages that are over, the newest first. One in which it committed was only the watcher's.
-func (t *Timeline) ListOutages() (all []diagnose.GroupOutage) {
-	for _, o := range slices.Backward(t.group.Outages) {
-		if !o.To.IsZero() && (o.Of == diagnose.OutageOfLeader || !t.committedThrough(o)) {
-			all = append(all, o)
+// ListOutages returns the group's outages that are over, the newest first. It leaves out those in which the group
+// committed, since only the watcher was cut off then. A leader's outage counts anyway, as other partitions were served.
+func (t *Timeline) ListOutages() (outages []diagnose.GroupOutage) {
+	for _, outage := range slices.Backward(t.group.Outages) {
+		if outage.To.IsZero() {
+			continue
+		}
+		if outage.Of == diagnose.OutageOfLeader || !t.hasCommittedDuring(outage) {
+			outages = append(outages, outage)
 		}
 	}
-	return all
+
+	return outages
 }
 
 // ListElections returns the pauses in which the group's coordinator restarted or moved, the newest first. Each is as
 // long as an outage can have been; on an idle partition there may have been none.
-func (t *Timeline) ListElections() (all []diagnose.GroupOutage) {
+func (t *Timeline) ListElections() (pauses []diagnose.GroupOutage) {
 	for _, election := range slices.Backward(t.group.History.Elections) {
-		all = append(all, diagnose.GroupOutage{
+		pauses = append(pauses, diagnose.GroupOutage{
 			Of:     diagnose.OutageOfCoordinator,
 			Broker: t.group.Coordinator,
 			From:   election.After,
@@ -38,28 +43,39 @@ func (t *Timeline) ListElections() (all []diagnose.GroupOutage) {
 		})
 	}
 
-	return all
+	return pauses
 }
 
-// committedThrough allows for a longer interval of the watcher by a share of the outage.
-func (t *Timeline) committedThrough(o diagnose.GroupOutage) bool {
-	edge := max(outageEdge, min(o.To.Sub(o.From)/4, sampleInterval))
-	return slices.ContainsFunc(t.group.History.Commits, func(c diagnose.Commit) bool {
-		return c.At.After(o.From.Add(edge)) && c.At.Before(o.To.Add(-edge))
+// hasCommittedDuring reports whether the group committed well within an outage. The edges of a long outage are wider,
+// to allow for a watcher with a longer interval.
+func (t *Timeline) hasCommittedDuring(outage diagnose.GroupOutage) bool {
+	edge := max(outageEdge, min(outage.To.Sub(outage.From)/4, sampleInterval))
+	from := outage.From.Add(edge)
+	to := outage.To.Add(-edge)
+
+	return slices.ContainsFunc(t.group.History.Commits, func(commit diagnose.Commit) bool {
+		return commit.At.After(from) && commit.At.Before(to)
 	})
+}
+
+// outlastsFailover reports whether an outage that is over took longer than a failover does.
+func outlastsFailover(outage diagnose.GroupOutage) bool {
+	return outage.To.Sub(outage.From) >= shortestOutage
 }
 
 // FindOutageBehind returns the outage that accounts for a standstill since a moment. A standstill is dated by the last
 // commit, which precedes an outage by up to half of the group's patience.
 func (t *Timeline) FindOutageBehind(since time.Time, patience time.Duration) (diagnose.GroupOutage, bool) {
-	for _, o := range t.ListOutages() {
-		until := o.To
-		if o.Of == diagnose.OutageOfLeader { // its other partitions were served
-			until = o.From.Add(patience / 2)
+	for _, outage := range t.ListOutages() {
+		explained := Span{From: outage.From.Add(-patience / 2), To: outage.To}
+
+		// While one leader was away the group's other partitions were served, so the standstill must have begun with it.
+		if outage.Of == diagnose.OutageOfLeader {
+			explained.To = outage.From.Add(patience / 2)
 		}
 
-		if o.To.Sub(o.From) >= shortestOutage && !since.Before(o.From.Add(-patience/2)) && !since.After(until) {
-			return o, true
+		if outlastsFailover(outage) && explained.Holds(since) {
+			return outage, true
 		}
 	}
 
@@ -68,27 +84,34 @@ func (t *Timeline) FindOutageBehind(since time.Time, patience time.Duration) (di
 
 // FindReconnection returns the outage after which the group still has time to reconnect.
 func (t *Timeline) FindReconnection() (diagnose.GroupOutage, bool) {
-	for _, o := range t.ListOutages() {
-		if o.To.Sub(o.From) >= shortestOutage && t.now.Sub(o.To) < MinPatience {
-			return o, true
+	for _, outage := range t.ListOutages() {
+		if outlastsFailover(outage) && t.now.Sub(outage.To) < MinPatience {
+			return outage, true
 		}
 	}
 	return diagnose.GroupOutage{}, false
 }
 
-// FindServedSince returns since when the watcher has seen no outage of the group, zero during one and without a watcher.
-func (t *Timeline) FindServedSince(w diagnose.Watcher) time.Time {
-	if !w.Usable() || w.Since.IsZero() || (t.Count == 0 && t.Shrank.To.Before(w.Since)) { // it follows only groups with members
+// FindServedSince returns since when the watcher has seen no outage of the group, zero during one and without a
+// watcher.
+func (t *Timeline) FindServedSince(watcher diagnose.Watcher) time.Time {
+	if !watcher.Usable() || watcher.Since.IsZero() {
 		return time.Time{}
 	}
 
-	since := w.Since
-	for _, o := range t.group.Outages {
-		if o.To.IsZero() {
+	// The watcher follows only groups with members.
+	wasEmptyThroughout := t.Count == 0 && t.Shrank.To.Before(watcher.Since)
+	if wasEmptyThroughout {
+		return time.Time{}
+	}
+
+	since := watcher.Since
+	for _, outage := range t.group.Outages {
+		if outage.To.IsZero() {
 			return time.Time{}
 		}
-		if o.To.Sub(o.From) >= shortestOutage {
-			since = latest(since, o.To)
+		if outlastsFailover(outage) {
+			since = latest(since, outage.To)
 		}
 	}
 

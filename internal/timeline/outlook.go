@@ -17,21 +17,29 @@ type Outlook struct {
 	UrgentIn time.Duration
 }
 
-// FindOutlook reads it from the sign of a group that is behind.
-func FindOutlook(s diagnose.Sign) Outlook {
-	if s.Kind != diagnose.SignBehind || s.State == diagnose.HealthUnknown || s.BehindSeconds == 0 {
+// FindOutlook works out the outlook from the sign of a group that is behind.
+func FindOutlook(sign diagnose.Sign) Outlook {
+	if sign.Kind != diagnose.SignBehind || sign.State == diagnose.HealthUnknown || sign.BehindSeconds == 0 {
 		return Outlook{}
 	}
-	read := float64(s.Records) / float64(s.BehindSeconds)
-	return Rates{Written: read + s.PerMinute/60, Read: read}.Project(s.Records)
+
+	// The sign gives how long its lag takes to read, and by how much it grows a minute.
+	read := float64(sign.Records) / float64(sign.BehindSeconds)
+	rates := Rates{Written: read + sign.PerMinute/60, Read: read}
+
+	return rates.Project(sign.Records)
 }
 
-// Project follows a lag at these rates. It is FarBehind when it holds all that came in that time.
+// Project follows a lag into the future at these rates. It becomes urgent when it is as many records as are written
+// in the time FarBehind.
 func (r Rates) Project(lag int64) Outlook {
-	growth := (r.Written - r.Read) * 60
-	if growth < leastGrowth {
+	growthPerMinute := (r.Written - r.Read) * 60
+	if growthPerMinute < leastGrowth {
 		return Outlook{Known: true}
 	}
-	left := Minutes((FarBehind.Seconds()*r.Written - float64(lag)) / growth)
-	return Outlook{Known: true, UrgentIn: max(0, left.Truncate(10*time.Minute))}
+
+	recordsLeft := FarBehind.Seconds()*r.Written - float64(lag)
+	timeLeft := Minutes(recordsLeft / growthPerMinute)
+
+	return Outlook{Known: true, UrgentIn: max(0, timeLeft.Truncate(10*time.Minute))}
 }

@@ -19,29 +19,32 @@ const (
 )
 
 // markDeclaredBatches gives a resting partition the poll limit that its owner chose, if that owner may be in one batch.
-func markDeclaredBatches(all []Partition, g *diagnose.Group) {
-	for i, p := range all {
-		if p.Waits.IsZero() || p.Owner == "" {
+func markDeclaredBatches(partitions []Partition, group *diagnose.Group) {
+	for i, partition := range partitions {
+		if partition.Waits.IsZero() || partition.Owner == "" {
 			continue
 		}
 
-		owner, _ := history.FindMember(g, p.Owner)
+		// A consumer sends its poll limit as its rebalance timeout.
+		owner, _ := history.FindMember(group, partition.Owner)
 		limit := time.Duration(owner.RebalanceTimeoutMS) * time.Millisecond
 		if limit <= MinPatience || limit == defaultPollLimit || limit > longestPollLimit {
 			continue
 		}
 
 		// Records that have outlasted an earlier owner are no slow batch.
-		joined, _ := history.FindJoin(g, p.Owner)
-		if joined.Sub(p.Waits) <= SmoothPause && !p.hasOwnerPolledSinceRest(all) {
-			all[i].DeclaredBatch = limit
+		joined, _ := history.FindJoin(group, partition.Owner)
+		outlastedEarlierOwner := joined.Sub(partition.Waits) > SmoothPause
+
+		if !outlastedEarlierOwner && !partition.hasOwnerPolledSinceRest(partitions) {
+			partitions[i].DeclaredBatch = limit
 		}
 	}
 }
 
-// hasOwnerPolledSinceRest reports whether its owner has committed anywhere since the partition came to rest.
-func (p Partition) hasOwnerPolledSinceRest(all []Partition) bool {
-	return slices.ContainsFunc(all, func(other Partition) bool {
+// hasOwnerPolledSinceRest reports whether the owner has committed anywhere since the partition came to rest.
+func (p Partition) hasOwnerPolledSinceRest(partitions []Partition) bool {
+	return slices.ContainsFunc(partitions, func(other Partition) bool {
 		return other.Owner == p.Owner && latest(other.Still, other.CommitAt).Sub(p.Rests) > SmoothPause
 	})
 }
@@ -49,5 +52,5 @@ func (p Partition) hasOwnerPolledSinceRest(all []Partition) bool {
 // OutlastsUsualBatch reports whether the partition has rested for half of the poll limit that its owner chose, and for
 // its patience. Such a limit leaves a margin, so the batch is unusually long by then.
 func (p Partition) OutlastsUsualBatch() bool {
-	return p.DeclaredBatch > 0 && p.Stalled() && p.of.now.Sub(p.Waits) >= max(p.DeclaredBatch/2, LongestBatch)
+	return p.DeclaredBatch > 0 && p.Stalled() && p.timeline.now.Sub(p.Waits) >= max(p.DeclaredBatch/2, LongestBatch)
 }

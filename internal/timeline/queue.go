@@ -9,61 +9,167 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
-// markQueued finds partitions that wait their turn. Clients work through what they fetched
-// from one partition, up to 1 MB, before the next. A consumer that keeps up anywhere
-// fetches from all of its partitions, so it has no such excuse.
-func markQueued(all []Partition, g *diagnose.Group, now time.Time) {
-	busy := map[string]bool{}
-	for _, p := range all {
-		recent := p.Patience() / 2
-		if !p.Arrived.IsZero() && p.Still.Sub(p.Arrived) >= recent {
-			recent = p.Patience() // it was far behind at its last commit, so it polls full batches
+// A client works through what it has fetched from one partition, up to 1 MB, before it turns to the next. So with a
+// backlog, its other partitions rest although nothing hangs: they are queued. A consumer that keeps up anywhere fetches
+// from all of its partitions, and has no such excuse.
+
+// markQueued finds the partitions that wait for their turn.
+func markQueued(partitions []Partition, group *diagnose.Group, now time.Time) {
+	isBusy := findBusyOwners(partitions, now)
+
+	for i, partition := range partitions {
+		// A partition's turn can't have come before its owner first fetched. This changes only the loop's copy.
+		if !partition.Rests.IsZero() {
+			joined, _ := history.FindJoin(group, partition.Owner)
+			partition.Rests = latest(partition.Rests, joined)
 		}
 
-		// Without a pace, little lag may just be the end of a backlog.
-		if p.Owner != "" && now.Sub(p.Still) < recent && (p.Out.Known() || p.hasBacklog(now)) {
-			was, seen := busy[p.Owner]
-			busy[p.Owner] = (was || !seen) && p.hasBacklog(now)
-		}
-	}
-
-	for i, p := range all {
-		if !p.Rests.IsZero() { // its turn can't have come before its owner first fetched
-			joined, _ := history.FindJoin(g, p.Owner)
-			p.Rests = latest(p.Rests, joined)
-		}
-		all[i].Queued = (busy[p.Owner] || p.ownerWorksElsewhere(all, now)) && !p.missedItsTurn(all, g.History.Commits, now)
+		ownerIsOccupied := isBusy[partition.Owner] || partition.ownerWorksElsewhere(partitions, now)
+		partitions[i].Queued = ownerIsOccupied && !partition.missedItsTurn(partitions, group.History.Commits, now)
 	}
 }
 
-// missedItsTurn says that its owner has worked through a whole fetch from its leader without it: another
-// partition there was read beyond the moment that this one began to rest, then a third, then that one again.
-func (p Partition) missedItsTurn(all []Partition, commits []diagnose.Commit, now time.Time) bool {
+// findBusyOwners tells, for each member that has lately moved offsets, whether all of those partitions have a backlog.
+func findBusyOwners(partitions []Partition, now time.Time) map[string]bool {
+	isBusy := map[string]bool{}
+
+	for _, partition := range partitions {
+		// An owner that was far behind at its last commit polls full batches, which take longer.
+		lately := partition.Patience() / 2
+		if !partition.Arrived.IsZero() && partition.Still.Sub(partition.Arrived) >= lately {
+			lately = partition.Patience()
+		}
+
+		if partition.Owner == "" || now.Sub(partition.Still) >= lately {
+			continue
+		}
+
+		// Without a pace, little lag may just be the end of a backlog, and shows nothing either way.
+		_, isDecided := isBusy[partition.Owner]
+		hasBacklog := partition.hasBacklog(now)
+		switch {
+		case hasBacklog && !isDecided:
+			isBusy[partition.Owner] = true
+		case !hasBacklog && partition.Out.Known():
+			isBusy[partition.Owner] = false
+		}
+	}
+
+	return isBusy
+}
+
+// hasOwnerMoved reports whether this partition's owner has moved another's offset, more than some time after this one
+// came to rest.
+func (p Partition) hasOwnerMoved(other Partition, after time.Duration) bool {
+	hasSameOwner := p.Owner != "" && other.Owner == p.Owner
+	return hasSameOwner && !p.Rests.IsZero() && other.Still.Sub(p.Rests) > after
+}
+
+// ownerWorksElsewhere reports whether the owner has lately moved another offset, and has or just had a backlog there.
+func (p Partition) ownerWorksElsewhere(partitions []Partition, now time.Time) bool {
+	if now.Sub(p.Rests) <= MinPatience/2 || p.ownerKeepsUp(partitions, now) {
+		return false
+	}
+
+	return slices.ContainsFunc(partitions, func(other Partition) bool {
+		return p.hasOwnerMoved(other, SmoothPause) && now.Sub(other.Still) < other.Patience()
+	})
+}
+
+// ownerKeepsUp reports whether the owner has lately read its other partitions as they were written. Such a consumer
+// fetches from all of them.
+func (p Partition) ownerKeepsUp(partitions []Partition, now time.Time) bool {
+	// Both are sums over the other partitions: the lag that keeping up leaves, and the lag at each recent moment.
+	usualLag := float64(1 + MarkerLag)
+	lagByTime := map[time.Time]float64{}
+
+	for _, other := range partitions {
+		if !p.hasOwnerMoved(other, MinPatience/2) {
+			continue
+		}
+
+		usualWait := SmoothPause + min(other.Pause, sampleInterval)
+		usualLag += other.findUsualArrival() * usualWait.Minutes()
+
+		lagByTime[now] += float64(other.Waiting())
+		for _, commit := range other.Commits {
+			i := slices.IndexFunc(other.Ends, func(end diagnose.Sample) bool { return end.T.Equal(commit.T) })
+			if i >= 0 && other.isRecentLag(other.Ends[i], now) {
+				lagByTime[commit.T] += other.Ends[i].V - commit.V
+			}
+		}
+	}
+
+	lags := slices.Collect(maps.Values(lagByTime))
+	return len(lags) > 0 && slices.Max(lags) <= usualLag
+}
+
+// isRecentLag reports whether the lag at a sample of the log's end says how the owner is doing now.
+func (p Partition) isRecentLag(end diagnose.Sample, now time.Time) bool {
+	if p.EndsObserved && now.Sub(end.T) <= MinPatience {
+		return true
+	}
+
+	// An older sample does while an owner with long batches has read nothing newer. It has only just worked that
+	// backlog off, and the next partition's turn began then. An owner that commits every few seconds would show that
+	// turn at once.
+	hasReadNothingNewer := !p.isMisdated() && float64(p.Committed) <= end.V && end.T.Before(p.Still)
+	hasLongBatches := p.Pause > SmoothPause
+
+	return hasReadNothingNewer && hasLongBatches && now.Sub(p.Still) <= MinPatience
+}
+
+// findUsualArrival returns the records that come a minute, and at most as many as are read. Where the records'
+// timestamps are wrong, what is read stands in.
+func (p Partition) findUsualArrival() float64 {
+	switch {
+	case p.In.PerMinute == 0 && !p.EndsObserved:
+		return p.Out.PerMinute
+	case !p.Out.Known():
+		return p.In.PerMinute
+	default:
+		return min(p.In.PerMinute, p.Out.PerMinute)
+	}
+}
+
+// missedItsTurn reports whether the owner has worked through a whole fetch from this partition's leader without it.
+// Three moves show that: a sibling on the same leader was read beyond where it ended when this partition came to rest,
+// then a third partition was read, and then the sibling again.
+func (p Partition) missedItsTurn(partitions []Partition, commits []diagnose.Commit, now time.Time) bool {
 	if p.Rests.IsZero() || now.Sub(p.Rests) < MinPatience/2 {
 		return false
 	}
 
-	return slices.ContainsFunc(all, func(x Partition) bool {
-		if x.Owner != p.Owner || x.Leader != p.Leader || !x.Still.After(p.Rests) {
-			return false
+	for _, sibling := range partitions {
+		isFetchedTogether := sibling.Owner == p.Owner && sibling.Leader == p.Leader
+		if !isFetchedTogether || !sibling.Still.After(p.Rests) {
+			continue
 		}
 
-		endThen := x.findHighestEnd(p.Rests.Add(SmoothPause), now)
-		i := slices.IndexFunc(commits, func(c diagnose.Commit) bool {
-			return c.TopicPartition == x.TopicPartition && c.Offset > endThen && c.At.After(p.Rests)
+		endAtRest := sibling.findHighestEnd(p.Rests.Add(SmoothPause), now)
+		beyondEnd := slices.IndexFunc(commits, func(commit diagnose.Commit) bool {
+			return commit.TopicPartition == sibling.TopicPartition && commit.Offset > endAtRest && commit.At.After(p.Rests)
 		})
+		if beyondEnd < 0 {
+			continue
+		}
 
-		return i >= 0 && slices.ContainsFunc(all, func(third Partition) bool {
-			return third.Owner == p.Owner && third.TopicPartition != x.TopicPartition && movedBetween(commits, third.TopicPartition, commits[i].At, x.Still)
-		})
-	})
+		for _, third := range partitions {
+			isThird := third.Owner == p.Owner && third.TopicPartition != sibling.TopicPartition
+			if isThird && hasMovedBetween(commits, third.TopicPartition, commits[beyondEnd].At, sibling.Still) {
+				return true
+			}
+		}
+	}
+
+	return false
 }
 
-// findHighestEnd returns where the log ended at a moment, at most. It counts back from the next sample at the lower of the
-// rates before and after that one, since a burst may have come just before the moment.
+// findHighestEnd returns where the log ended at a moment, at most. It counts back from the next sample at the lower of
+// the rates before and after that sample, since a burst may have come just before the moment.
 func (p Partition) findHighestEnd(at, now time.Time) int64 {
-	i := slices.IndexFunc(p.Ends, func(e diagnose.Sample) bool { return !e.T.Before(at) })
-	if i < 0 || p.misdated() {
+	i := slices.IndexFunc(p.Ends, func(end diagnose.Sample) bool { return !end.T.Before(at) })
+	if i < 0 || p.isMisdated() {
 		return p.End
 	}
 
@@ -72,117 +178,66 @@ func (p Partition) findHighestEnd(at, now time.Time) int64 {
 		return int64(next.V)
 	}
 
-	before := (next.V - p.Ends[i-1].V) / next.T.Sub(p.Ends[i-1].T).Seconds()
-	after := (float64(p.End) - next.V) / now.Sub(next.T).Seconds()
+	previous := p.Ends[i-1]
+	rateBefore := (next.V - previous.V) / next.T.Sub(previous.T).Seconds()
+	rateAfter := (float64(p.End) - next.V) / now.Sub(next.T).Seconds()
 
-	return int64(next.V - min(before, after)*next.T.Sub(at).Seconds())
+	return int64(next.V - min(rateBefore, rateAfter)*next.T.Sub(at).Seconds())
 }
 
-// movedBetween says that a partition's offset changed from one commit to the next, both within a span.
-func movedBetween(commits []diagnose.Commit, of diagnose.TopicPartition, from, to time.Time) bool {
-	offset := int64(-1)
-	for _, c := range commits {
-		if c.TopicPartition != of || c.At.Before(from) || !c.At.Before(to) {
+// hasMovedBetween reports whether a partition's offset changed from one commit to the next, both in [from, to).
+func hasMovedBetween(commits []diagnose.Commit, partition diagnose.TopicPartition, from, to time.Time) bool {
+	previousOffset := int64(-1)
+
+	for _, commit := range commits {
+		if commit.TopicPartition != partition || commit.At.Before(from) || !commit.At.Before(to) {
 			continue
 		}
-		if offset >= 0 && c.Offset != offset {
+
+		if previousOffset >= 0 && commit.Offset != previousOffset {
 			return true
 		}
-
-		offset = c.Offset
+		previousOffset = commit.Offset
 	}
 
 	return false
 }
 
-// HasLongQueue says that a partition would have stalled, if its consumer didn't work off another.
+// HasLongQueue reports whether a partition would have stalled, if its consumer didn't work off another.
 func (t *Timeline) HasLongQueue() bool {
 	return slices.ContainsFunc(t.Partitions, func(p Partition) bool { return p.isLongQueued(t.now) })
 }
 
-// ownerWorksElsewhere reports whether its owner has lately moved another offset, with a backlog before it or behind it.
-func (p Partition) ownerWorksElsewhere(all []Partition, now time.Time) bool {
-	return now.Sub(p.Rests) > MinPatience/2 && !p.ownerKeepsUp(all, now) && slices.ContainsFunc(all, func(x Partition) bool {
-		return p.isOwnersOtherMove(x, SmoothPause) && now.Sub(x.Still) < x.Patience()
-	})
-}
-
-// ownerKeepsUp reports whether its owner has lately read its other partitions as they were written. Such a consumer
-// fetches from all of them.
-func (p Partition) ownerKeepsUp(all []Partition, now time.Time) bool {
-	level := float64(1 + MarkerLag)
-	lags := map[time.Time]float64{}
-	for _, x := range all {
-		if !p.isOwnersOtherMove(x, MinPatience/2) {
-			continue
-		}
-
-		level += x.findUsualArrival() * (SmoothPause + min(x.Pause, sampleInterval)).Minutes()
-		lags[now] += float64(x.Waiting())
-		for _, c := range x.Commits {
-			i := slices.IndexFunc(x.Ends, func(e diagnose.Sample) bool { return e.T.Equal(c.T) })
-			if i >= 0 && x.isRecentLag(x.Ends[i], now) {
-				lags[c.T] += x.Ends[i].V - c.V
-			}
-		}
-	}
-
-	return len(lags) > 0 && slices.Max(slices.Collect(maps.Values(lags))) <= level
-}
-
-// isRecentLag reports whether the lag at a sample of the log's end says how the owner is doing. An older one does while
-// an owner with long batches has read nothing newer: it has only just worked that backlog off, and the next partition's
-// turn began then. One that commits every few seconds would show that turn at once.
-func (p Partition) isRecentLag(end diagnose.Sample, now time.Time) bool {
-	if p.EndsObserved && now.Sub(end.T) <= MinPatience {
-		return true
-	}
-
-	hasReadNothingNewer := !p.misdated() && float64(p.Committed) <= end.V && end.T.Before(p.Still)
-	return hasReadNothingNewer && p.Pause > SmoothPause && now.Sub(p.Still) <= MinPatience
-}
-
-// isOwnersOtherMove reports whether its owner has moved x, at least some time after this partition came to rest.
-func (p Partition) isOwnersOtherMove(x Partition, after time.Duration) bool {
-	return p.Owner != "" && x.Owner == p.Owner && !p.Rests.IsZero() && x.Still.Sub(p.Rests) > after
-}
-
-// findUsualArrival returns the records a minute. Where their timestamps are wrong, what is read stands in.
-func (p Partition) findUsualArrival() float64 {
-	if p.In.PerMinute == 0 && !p.EndsObserved {
-		return p.Out.PerMinute
-	}
-	if !p.Out.Known() {
-		return p.In.PerMinute
-	}
-	return min(p.In.PerMinute, p.Out.PerMinute)
-}
-
-// HasDoubtfulQueue reports whether partitions have waited long for their turn, and no larger backlog that shrinks explains that.
+// HasDoubtfulQueue reports whether partitions have waited long for their turn, and no larger backlog that shrinks
+// explains that.
 func (t *Timeline) HasDoubtfulQueue() bool {
-	var queued int64
-	for _, p := range t.Partitions {
-		if p.isLongQueued(t.now) {
-			queued += p.Lag
+	var queuedLag int64
+	for _, partition := range t.Partitions {
+		if partition.isLongQueued(t.now) {
+			queuedLag += partition.Lag
 		}
 	}
 
 	lag, _ := t.CountLag()
-	return queued > 0 && (2*queued > lag || !t.CatchesUp())
+	isMostOfLag := 2*queuedLag > lag
+
+	return queuedLag > 0 && (isMostOfLag || !t.CatchesUp())
 }
 
+// isLongQueued reports whether the partition has waited for its turn for as long as its patience.
 func (p Partition) isLongQueued(now time.Time) bool {
 	return p.Queued && !p.Rests.IsZero() && now.Sub(p.Rests) >= p.Patience()
 }
 
-// FindStop returns when a resting partition's owner stopped. Until it last moved another that has stalled since, with a
-// backlog from before this one's rest, this one only waited for its turn.
-func (t *Timeline) FindStop(p Partition) time.Time {
-	stopped := p.Rests
-	for _, x := range t.Partitions {
-		hadBacklog := !x.Arrived.IsZero() && x.Arrived.Sub(p.Rests) < SmoothPause
-		if p.isOwnersOtherMove(x, SmoothPause) && hadBacklog && x.Resting() {
-			stopped = latest(stopped, x.Still)
+// FindStop returns when a resting partition's owner stopped. That may be after the partition came to rest: it only
+// waited for its turn while the owner worked on an older backlog in another partition, which now rests too.
+func (t *Timeline) FindStop(partition Partition) time.Time {
+	stopped := partition.Rests
+
+	for _, other := range t.Partitions {
+		hadBacklog := !other.Arrived.IsZero() && other.Arrived.Sub(partition.Rests) < SmoothPause
+		if partition.hasOwnerMoved(other, SmoothPause) && hadBacklog && other.Resting() {
+			stopped = latest(stopped, other.Still)
 		}
 	}
 

@@ -10,32 +10,38 @@ import (
 // shortestJobPause tells a schedule from a supervisor that restarts a process.
 const shortestJobPause = 30 * time.Second
 
-// Run is a time with members. From is zero when it began before anything that was read.
+// Run is a time in which the group had members.
 type Run struct {
-	From, To    time.Time
+	// From is zero when the run began before anything that was read.
+	From, To time.Time
+	// PauseBefore is how long the group had been empty.
 	PauseBefore time.Duration
+
 	// pauseIsCut says that this pause began before the first snapshot.
 	pauseIsCut bool
 	// runBefore is how long the run before that pause was seen to last, across restarts.
 	runBefore time.Duration
 }
 
-// FindJobPause is the usual pause between a job's runs, 0 for a group that is no job. A job
-// pauses for longer than it runs, before and after: else a service's outage would be its habit.
+// FindJobPause returns the usual pause between a job's runs, 0 for a group that is no job. A job's pause is longer than
+// the runs before and after it: else a service's outage would become its habit.
 func FindJobPause(runs []Run) time.Duration {
 	var pauses []time.Duration
-	for i, r := range runs {
-		lasted := r.To.Sub(r.From)
-		before := r.runBefore
+
+	for i, run := range runs {
+		length := run.To.Sub(run.From)
+
+		// A run whose beginning wasn't seen may have been longer, so a pause that is barely longer proves nothing.
+		previousLength := run.runBefore
 		if i > 0 && runs[i-1].From.IsZero() {
-			before += before / 2 // it began earlier, so a pause that is barely longer proves nothing
+			previousLength += previousLength / 2
 		}
 
 		switch {
-		case r.PauseBefore < max(shortestJobPause, lasted, before):
-			pauses = nil
-		case !r.pauseIsCut || len(runs) == 1:
-			pauses = append(pauses, r.PauseBefore)
+		case run.PauseBefore < max(shortestJobPause, length, previousLength):
+			pauses = nil // only the pauses since the last one that is no job's count
+		case !run.pauseIsCut || len(runs) == 1:
+			pauses = append(pauses, run.PauseBefore)
 		}
 	}
 
@@ -53,63 +59,67 @@ type Role struct {
 // IsJob says that the group pauses between runs for longer than it runs.
 func (r Role) IsJob() bool { return r.Pause > 0 }
 
-// FindRole tells a job from a service. u is the last stay of an empty group, if that was looked up.
-func (t *Timeline) FindRole(u diagnose.UnreadGroup) Role {
-	if learned := t.group.Habit.RunPauseSeconds; learned > 0 {
-		return Role{Pause: time.Duration(learned) * time.Second, IsHabit: true}
+// FindRole tells a job from a service. unread has the last stay of an empty group, if that was looked up.
+func (t *Timeline) FindRole(unread diagnose.UnreadGroup) Role {
+	habit := t.group.Habit
+	if habit.RunPauseSeconds > 0 {
+		return Role{Pause: fromSeconds(habit.RunPauseSeconds), IsHabit: true}
 	}
-	if t.group.Habit.PlannedPause {
+	if habit.PlannedPause {
 		return Role{}
 	}
 
-	runs := t.CompleteRuns(u)
-
-	// The records may no longer reach the hours for which a service ran before its outage.
-	if n := len(runs); n > 0 && runs[n-1].PauseBefore < time.Duration(t.group.Habit.EarlierRunSeconds)*time.Second {
+	// The records may no longer reach the hours for which a service ran before its outage, but the habit does.
+	runs := t.CompleteRuns(unread)
+	if len(runs) > 0 && runs[len(runs)-1].PauseBefore < fromSeconds(habit.EarlierRunSeconds) {
 		return Role{}
 	}
 
 	return Role{Pause: FindJobPause(runs)}
 }
 
-// AfterFreshStart returns a moment, or the start of the present run if it is the first since then. Consumers that are back
-// get one fresh start.
-func (t Members) AfterFreshStart(since time.Time) time.Time {
-	if t.HasRestartedSince(since) || (len(t.Runs) == 0 && !t.Resumed && !t.born) {
+// AfterFreshStart returns a moment, or the start of the present run if that is the first run since then. Consumers that
+// are back get one fresh start.
+func (m Members) AfterFreshStart(since time.Time) time.Time {
+	isStartKnown := len(m.Runs) > 0 || m.Resumed || m.isInFirstRun
+	if !isStartKnown || m.HasRestartedSince(since) {
 		return since
 	}
-	return latest(since, t.Started)
+	return latest(since, m.Started)
 }
 
 // HasRestartedSince reports whether a run has begun after a moment, and is over again.
-func (t Members) HasRestartedSince(at time.Time) bool {
-	return slices.ContainsFunc(t.Runs, func(r Run) bool { return r.From.After(at) })
+func (m Members) HasRestartedSince(at time.Time) bool {
+	return slices.ContainsFunc(m.Runs, func(run Run) bool { return run.From.After(at) })
 }
 
-// CompleteRuns returns the runs of an empty group. The search for its last stay may have reached further back than its history.
-func (t Members) CompleteRuns(u diagnose.UnreadGroup) []Run {
-	if u.Left.IsZero() {
-		return t.Runs
+// CompleteRuns returns the runs of an empty group. It adds what the search for the group's last stay has found, which
+// may have reached further back than the history.
+func (m Members) CompleteRuns(unread diagnose.UnreadGroup) []Run {
+	if unread.Left.IsZero() {
+		return m.Runs
 	}
 
-	stay := Run{From: u.Joined, To: u.Left, PauseBefore: time.Duration(u.EmptyBeforeSeconds) * time.Second}
-	if len(t.Runs) == 0 {
-		return []Run{stay}
+	lastStay := Run{From: unread.Joined, To: unread.Left, PauseBefore: fromSeconds(unread.EmptyBeforeSeconds)}
+	if len(m.Runs) == 0 {
+		return []Run{lastStay}
 	}
 
-	runs := slices.Clone(t.Runs)
-	if last := &runs[len(runs)-1]; len(runs) == 1 && stay.PauseBefore > last.PauseBefore {
-		last.From = stay.From
-		last.PauseBefore = stay.PauseBefore
+	runs := slices.Clone(m.Runs)
+	if len(runs) == 1 && lastStay.PauseBefore > runs[0].PauseBefore {
+		runs[0].From = lastStay.From
+		runs[0].PauseBefore = lastStay.PauseBefore
 	}
 
 	return runs
 }
 
 // FindUnread returns what the evidence has on the last stay of an empty group, zero if nothing.
-func FindUnread(e *diagnose.Evidence, group string) diagnose.UnreadGroup {
-	if i := slices.IndexFunc(e.Basics.Unread, func(u diagnose.UnreadGroup) bool { return u.Group == group }); i >= 0 {
-		return e.Basics.Unread[i]
+func FindUnread(evidence *diagnose.Evidence, group string) diagnose.UnreadGroup {
+	for _, unread := range evidence.Basics.Unread {
+		if unread.Group == group {
+			return unread
+		}
 	}
 	return diagnose.UnreadGroup{}
 }

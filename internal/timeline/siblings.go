@@ -13,26 +13,44 @@ const siblingSpan = 5 * time.Minute
 
 // KeepsUp reports whether the partition gets records, and has been read about as they came.
 func (p Partition) KeepsUp() bool {
-	now := p.of.now
-	if p.Dropped || p.Out.PerMinute == 0 || p.Still.IsZero() || p.Stalled() || now.Sub(p.Still) >= p.Patience() {
+	now := p.timeline.now
+
+	isRead := !p.Dropped && p.Out.PerMinute != 0 && !p.Still.IsZero()
+	if !isRead || p.Stalled() || now.Sub(p.Still) >= p.Patience() {
 		return false
 	}
 
-	level := FewMarkers + p.findUsualArrival()*(SmoothPause+2*min(p.Pause, sampleInterval)).Minutes()
-	for _, c := range p.Commits {
-		for _, e := range p.Ends {
-			if e.T.Equal(c.T) && now.Sub(c.T) <= siblingSpan && !p.misdated() && e.V-c.V > level {
-				return false
+	// A consumer that keeps up leaves at most the records of about two pauses between commits.
+	usualWait := SmoothPause + 2*min(p.Pause, sampleInterval)
+	usualLag := FewMarkers + p.findUsualArrival()*usualWait.Minutes()
+
+	return float64(p.Waiting()) <= usualLag && !p.hadRecentLagAbove(usualLag)
+}
+
+// hadRecentLagAbove reports whether a sample of the last siblingSpan shows more than some lag.
+func (p Partition) hadRecentLagAbove(lag float64) bool {
+	if p.isMisdated() {
+		return false
+	}
+
+	for _, commit := range p.Commits {
+		if p.timeline.now.Sub(commit.T) > siblingSpan {
+			continue
+		}
+
+		for _, end := range p.Ends {
+			if end.T.Equal(commit.T) && end.V-commit.V > lag {
+				return true
 			}
 		}
 	}
 
-	return float64(p.Waiting()) <= level
+	return false
 }
 
 // IsBehind reports whether more waits in the partition, and for longer, than between two commits.
 func (p Partition) IsBehind() bool {
-	isOld := p.Arrived.IsZero() || p.of.now.Sub(p.Arrived) >= p.Patience()/2
+	isOld := p.Arrived.IsZero() || p.timeline.now.Sub(p.Arrived) >= p.Patience()/2
 	return p.Lag >= FewRecords && isOld && !p.KeepsUp()
 }
 
@@ -52,37 +70,46 @@ func (p Partition) MeasureBestRead() (best float64, known bool) {
 		}
 	}
 
-	return max(best, p.shareOfReads()*p.of.measureBestPace(span)), true
+	shareOfGroupsBest := p.measureShareOfReads() * p.timeline.measureBestPace(span)
+	return max(best, shareOfGroupsBest), true
 }
 
-// shareOfReads is its part of all that the group has read of its only topic; 0 with several, whose records may cost anything.
-func (p Partition) shareOfReads() float64 {
-	all := p.of.Partitions
-	if p.of.group.Progress.Rest.Partitions > 0 || slices.ContainsFunc(all, func(x Partition) bool { return x.Topic != p.Topic }) {
+// measureShareOfReads returns the partition's part of all that the group has read of its only topic. It is 0 for a
+// group with several topics, whose records may cost anything.
+func (p Partition) measureShareOfReads() float64 {
+	partitions := p.timeline.Partitions
+
+	lacksPartitions := p.timeline.group.Progress.Rest.Partitions > 0
+	hasOtherTopics := slices.ContainsFunc(partitions, func(other Partition) bool { return other.Topic != p.Topic })
+	if lacksPartitions || hasOtherTopics {
 		return 0
 	}
 
-	countRead := func(x Partition) int64 { return max(0, x.Committed-max(0, x.Start)) }
-	var sum int64
-	for _, x := range all {
-		sum += countRead(x)
+	countRead := func(partition Partition) int64 { return max(0, partition.Committed-max(0, partition.Start)) }
+
+	var readByGroup int64
+	for _, partition := range partitions {
+		readByGroup += countRead(partition)
 	}
 
-	return float64(countRead(p)) / float64(max(1, sum))
+	return float64(countRead(p)) / float64(max(1, readByGroup))
 }
 
-// measureBestPace is the most records a minute that the whole group has read over a span. Its samples reach further back
-// than a partition's.
+// measureBestPace returns the most records a minute that the whole group has read over a span. The group's samples
+// reach further back than a partition's.
 func (t *Timeline) measureBestPace(span time.Duration) (best float64) {
-	points := listComparable(t.group.Lag)
-	from := 0
-	for _, to := range points {
-		for from+1 < len(points) && to.At.Sub(points[from+1].At) >= span {
-			from++
+	samples := listContinuousLag(t.group.Lag)
+
+	// Each sample is compared with the newest one that is at least the span older.
+	older := 0
+	for _, to := range samples {
+		for older+1 < len(samples) && to.At.Sub(samples[older+1].At) >= span {
+			older++
 		}
 
-		if took := to.At.Sub(points[from].At); took >= span && took > 0 {
-			best = max(best, float64(to.CommittedTotal-points[from].CommittedTotal)/took.Minutes())
+		from := samples[older]
+		if took := to.At.Sub(from.At); took >= span && took > 0 {
+			best = max(best, float64(to.CommittedTotal-from.CommittedTotal)/took.Minutes())
 		}
 	}
 

@@ -14,31 +14,47 @@ import (
 const steadySteps = 2
 
 // findSlowdown returns the rates before and after reads fell during a climb of the lag, and about when they did.
-func findSlowdown(climb []diagnose.LagPoint) (s Shift) {
-	var points []diagnose.LagPoint // newest first
-	var reads []float64
-	for _, p := range slices.Backward(climb) {
-		if n := len(points); n == 0 {
-			points = append(points, p)
-		} else if points[n-1].At.Sub(p.At) >= shortestShift {
-			points, reads = append(points, p), append(reads, measureRatesBetween(p, points[n-1]).Read)
+func findSlowdown(climb []diagnose.LagPoint) (slowdown Shift) {
+	// Both lists go back in time. reads[i] is the rate of the step from samples[i+1] to samples[i].
+	var samples []diagnose.LagPoint
+	for _, sample := range slices.Backward(climb) {
+		if isWellBefore(sample, samples) {
+			samples = append(samples, sample)
 		}
 	}
 
-	// The step in which it happened has some of both rates.
-	for turn := steadySteps; turn+steadySteps < len(reads) && slices.Min(reads[:turn]) > 0; turn++ {
-		before := measureRatesBetween(points[turn+1+steadySteps], points[turn+1])
-		now := measureRatesBetween(points[turn], points[0])
-		isSlower := ShiftFactor*slices.Max(reads[:turn]) <= slices.Min(reads[turn+1:turn+1+steadySteps])
+	var reads []float64
+	for i := 1; i < len(samples); i++ {
+		reads = append(reads, measureRatesBetween(samples[i], samples[i-1]).Read)
+	}
 
-		if isSlower && before.Written > before.Read && levelFactor*now.Written >= before.Written && before.Read > s.Before.Read {
+	// Try each step as the turn, in which reads fell. That step has some of both rates, so it counts for neither.
+	for turn := steadySteps; turn+steadySteps < len(reads); turn++ {
+		readsAfter := reads[:turn]
+		readsBefore := reads[turn+1 : turn+1+steadySteps]
+		if slices.Min(readsAfter) <= 0 {
+			break // a pause is no slowdown
+		}
+
+		turnBegin := samples[turn+1]
+		turnEnd := samples[turn]
+		before := measureRatesBetween(samples[turn+1+steadySteps], turnBegin)
+		now := measureRatesBetween(turnEnd, samples[0])
+
+		isSlower := ShiftFactor*slices.Max(readsAfter) <= slices.Min(readsBefore)
+		wasBehind := before.Written > before.Read
+		writesHeld := levelFactor*now.Written >= before.Written
+		isSlowdown := isSlower && wasBehind && writesHeld
+
+		// An earlier turn replaces the one that was found for as long as the reads before it were faster still.
+		if isSlowdown && before.Read > slowdown.Before.Read {
 			fastShare := min(1, max(0, (reads[turn]-now.Read)/(before.Read-now.Read)))
-			at := points[turn+1].At.Add(time.Duration(fastShare * float64(points[turn].At.Sub(points[turn+1].At))))
-			s = Shift{ReadsFell: true, Before: before, Now: now, Began: at}
-		} else if s.ReadsFell {
+			fastFor := time.Duration(fastShare * float64(turnEnd.At.Sub(turnBegin.At)))
+			slowdown = Shift{ReadsFell: true, Before: before, Now: now, Began: turnBegin.At.Add(fastFor)}
+		} else if slowdown.ReadsFell {
 			break
 		}
 	}
 
-	return s
+	return slowdown
 }

@@ -1,5 +1,9 @@
 // Package timeline works out once what a group's raw history says: who its members were, how its offsets moved and at
 // which pace, and whether it is a service or a job. Health makes signs of that, and rules make causes. It is pure.
+//
+// [Build] goes from a group's [Membership] to its [Members], and then measures each [Partition]. From there, stall.go
+// says when a partition has stalled, starved.go when a group that commits reads next to nothing, and shift.go why a
+// group falls behind.
 package timeline
 
 import (
@@ -21,17 +25,19 @@ type Timeline struct {
 
 	group *diagnose.Group
 	now   time.Time
-	// commits are attributed when somebody asks, since only the rules about lost members do.
+	// commits gives the commits to their members on first use, since only the rules about lost members need that.
 	commits func() Commits
 }
 
 // Build works out a group's timeline.
-func Build(g *diagnose.Group, now time.Time) *Timeline {
-	t := &Timeline{MaxLag: time.Duration(g.MaxLagSeconds) * time.Second, group: g, now: now}
-	t.Membership = readMembership(g)
-	t.Members = sumUpMembers(g, t.Membership, now)
+func Build(group *diagnose.Group, now time.Time) *Timeline {
+	t := &Timeline{MaxLag: fromSeconds(group.MaxLagSeconds), group: group, now: now}
+
+	t.Membership = readMembership(group)
+	t.Members = sumUpMembers(group, t.Membership, now)
 	t.Partitions = t.measurePartitions()
-	t.commits = sync.OnceValue(func() Commits { return attributeCommits(g, t.Membership.records) })
+	t.commits = sync.OnceValue(func() Commits { return attributeCommits(group, t.Membership.records) })
+
 	return t
 }
 
@@ -45,7 +51,9 @@ type Cache struct {
 }
 
 // NewCache returns an empty cache.
-func NewCache() Cache { return Cache{new(sync.Mutex), map[*diagnose.Group]*Timeline{}} }
+func NewCache() Cache {
+	return Cache{mu: new(sync.Mutex), built: map[*diagnose.Group]*Timeline{}}
+}
 
 var _ interface{ cache() Cache } = Cache{}
 
@@ -58,32 +66,18 @@ type Diagnosis interface {
 }
 
 // Of returns a group's timeline in a diagnosis.
-func Of(d Diagnosis, g *diagnose.Group) *Timeline {
-	c := d.cache()
-	if c.built == nil {
-		return Build(g, d.At())
+func Of(diagnosis Diagnosis, group *diagnose.Group) *Timeline {
+	cache := diagnosis.cache()
+	if cache.built == nil {
+		return Build(group, diagnosis.At())
 	}
 
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
 
-	if c.built[g] == nil {
-		c.built[g] = Build(g, d.At())
+	if cache.built[group] == nil {
+		cache.built[group] = Build(group, diagnosis.At())
 	}
 
-	return c.built[g]
-}
-
-func latest(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
-}
-
-func earliest(a, b time.Time) time.Time {
-	if b.Before(a) {
-		return b
-	}
-	return a
+	return cache.built[group]
 }

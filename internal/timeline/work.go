@@ -11,26 +11,26 @@ import (
 
 // This file compares a consumer's commits with the ends of its partitions: did it read new records, or work on old ones?
 
-// Holds reports whether a moment lies within the span.
-func (s Span) Holds(at time.Time) bool { return !at.Before(s.From) && !at.After(s.To) }
-
-// Length is the time from the span's beginning to its end.
-func (s Span) Length() time.Duration { return s.To.Sub(s.From) }
-
 // ReadNewRecords reports whether records that were written within a span were also committed within it.
 func (t *Timeline) ReadNewRecords(partitions []diagnose.TopicPartition, span Span) bool {
-	for p := range t.selectPartitions(partitions) {
-		last, committed := history.FindCommit(t.group, p.TopicPartition, span.To)
-		isPassed := func(end diagnose.Sample) bool { return span.Holds(end.T) && int64(end.V) < last.Offset }
+	for partition := range t.selectPartitions(partitions) {
+		lastCommit, found := history.FindCommit(t.group, partition.TopicPartition, span.To)
+		if !found || partition.isMisdated() {
+			continue
+		}
 
-		if committed && !p.misdated() && slices.ContainsFunc(p.Ends, isPassed) {
+		wasPassed := func(end diagnose.Sample) bool { return span.Holds(end.T) && int64(end.V) < lastCommit.Offset }
+		if slices.ContainsFunc(partition.Ends, wasPassed) {
 			return true
 		}
 	}
 
 	// Whoever commits more records than the whole group had left to read has read new ones.
-	return slices.ContainsFunc(t.group.Lag, func(lag diagnose.LagPoint) bool {
-		return lag.Hidden == 0 && span.Holds(lag.At) && t.countCommittedWithin(partitions, Span{lag.At, span.To}) > lag.Total
+	return slices.ContainsFunc(t.group.Lag, func(sample diagnose.LagPoint) bool {
+		if sample.Hidden != 0 || !span.Holds(sample.At) {
+			return false
+		}
+		return t.countCommittedWithin(partitions, Span{From: sample.At, To: span.To}) > sample.Total
 	})
 }
 
@@ -48,26 +48,36 @@ type Work struct {
 // MeasureWork measures the work on some partitions in a span.
 func (t *Timeline) MeasureWork(partitions []diagnose.TopicPartition, span Span) Work {
 	work := Work{Records: t.countCommittedWithin(partitions, span)}
-	middle := span.From.Add(span.Length() / 2)
-	overdue := latest(middle, span.To.Add(-usualCommitDelay))
+	firstHalf := Span{From: span.From, To: span.From.Add(span.Length() / 2)}
 
-	for p := range t.selectPartitions(partitions) {
-		last, committed := history.FindCommit(t.group, p.TopicPartition, span.To)
-		if !committed {
+	// A partition shows a backlog if records from before this moment were unread at the span's end.
+	overdueBefore := latest(firstHalf.To, span.To.Add(-usualCommitDelay))
+
+	for partition := range t.selectPartitions(partitions) {
+		lastCommit, found := history.FindCommit(t.group, partition.TopicPartition, span.To)
+		if !found {
 			continue
 		}
 
-		wasAhead := func(end diagnose.Sample) bool { return end.T.Before(overdue) && int64(end.V) > last.Offset+MarkerLag }
-		stillWaits := p.Lag > 0 && !p.Arrived.IsZero() && p.Arrived.Before(overdue)
+		stillWaits := partition.hasDatedLag() && partition.Arrived.Before(overdueBefore)
+		wasAhead := func(end diagnose.Sample) bool {
+			return end.T.Before(overdueBefore) && int64(end.V) > lastCommit.Offset+MarkerLag
+		}
 
-		if stillWaits || (!p.misdated() && slices.ContainsFunc(p.Ends, wasAhead)) {
+		if stillWaits || (!partition.isMisdated() && slices.ContainsFunc(partition.Ends, wasAhead)) {
 			work.HadBacklog = true
 		}
 	}
 
-	for _, lag := range t.group.Lag {
-		isEarly := Span{span.From, middle}.Holds(lag.At)
-		if isEarly && lag.Total > t.countCommittedWithin(partitions, Span{lag.At, span.To})+MarkerLag*int64(len(t.Partitions)) {
+	// The group's lag shows one if it was more, early in the span, than was committed from then on.
+	markers := MarkerLag * int64(len(t.Partitions))
+	for _, sample := range t.group.Lag {
+		if !firstHalf.Holds(sample.At) {
+			continue
+		}
+
+		committedSince := t.countCommittedWithin(partitions, Span{From: sample.At, To: span.To})
+		if sample.Total > committedSince+markers {
 			work.HadBacklog = true
 		}
 	}
@@ -80,8 +90,8 @@ func (t *Timeline) ListLastMoves(partitions []diagnose.TopicPartition, before ti
 	var moves []time.Time
 	commits := t.Commits()
 
-	for p := range t.selectPartitions(partitions) {
-		if at, isExact := commits.FindLastProgress(p.PartitionProgress, before); isExact {
+	for partition := range t.selectPartitions(partitions) {
+		if at, isExact := commits.FindLastProgress(partition.PartitionProgress, before); isExact {
 			moves = append(moves, at)
 		}
 	}
@@ -109,6 +119,7 @@ func (t *Timeline) countCommittedWithin(partitions []diagnose.TopicPartition, sp
 	return max(0, records)
 }
 
+// selectPartitions yields those of the timeline's partitions that are wanted.
 func (t *Timeline) selectPartitions(wanted []diagnose.TopicPartition) iter.Seq[*Partition] {
 	return func(yield func(*Partition) bool) {
 		for i := range t.Partitions {

@@ -9,33 +9,56 @@ import (
 
 // SumCommitsWhileLevel returns the sums of a group's offsets in a topic, a minute apart and oldest first, if every
 // sample of its lag shows it level with the topic's writes. They then stand for the topic's end offsets.
-func SumCommitsWhileLevel(g *diagnose.Group, topic string, now time.Time) (sums []diagnose.Sample) {
-	const longest, levelWithin = time.Hour, 20 * time.Second
-	parts := slices.DeleteFunc(slices.Clone(g.Progress.Partitions), func(p diagnose.PartitionProgress) bool { return p.Topic != topic })
-	if !g.Progress.OK() || !g.History.OK() || !g.LagReading.OK() || len(parts) == 0 || g.Progress.Rest.Partitions > 0 || len(g.Lag) < 2 {
+func SumCommitsWhileLevel(group *diagnose.Group, topic string, now time.Time) (sums []diagnose.Sample) {
+	const longestSpan = time.Hour
+
+	wasFullyRead := group.Progress.OK() && group.History.OK() && group.LagReading.OK()
+	lacksPartitions := group.Progress.Rest.Partitions > 0
+	if !wasFullyRead || lacksPartitions || !wasAlwaysLevel(group.Lag) {
 		return nil
 	}
 
-	first := g.Lag[0]
-	last := g.Lag[len(g.Lag)-1]
-	level := float64(last.EndTotal-first.EndTotal) * levelWithin.Seconds() / max(1, last.At.Sub(first.At).Seconds())
-
-	if slices.ContainsFunc(g.Lag, func(p diagnose.LagPoint) bool { return float64(p.Total) > level }) {
+	var partitions []diagnose.TopicPartition
+	for _, partition := range group.Progress.Partitions {
+		if partition.Topic == topic {
+			partitions = append(partitions, partition.TopicPartition)
+		}
+	}
+	if len(partitions) == 0 {
 		return nil
 	}
 
-	for at := now; now.Sub(at) <= longest; at = at.Add(-time.Minute) {
+	// Go back for as long as every partition's offset is known.
+	for at := now; now.Sub(at) <= longestSpan; at = at.Add(-time.Minute) {
 		sum := diagnose.Sample{T: at}
-		for _, p := range parts {
-			c, found := FindCommit(g, p.TopicPartition, at)
+		for _, partition := range partitions {
+			commit, found := FindCommit(group, partition, at)
 			if !found {
 				return sums
 			}
-			sum.V += float64(c.Offset)
+			sum.V += float64(commit.Offset)
 		}
 
 		sums = slices.Insert(sums, 0, sum)
 	}
 
 	return sums
+}
+
+// wasAlwaysLevel reports whether there are several samples, and none has more lag than is written in 20 s.
+func wasAlwaysLevel(samples []diagnose.LagPoint) bool {
+	const levelWithin = 20 * time.Second
+
+	if len(samples) < 2 {
+		return false
+	}
+
+	oldest := samples[0]
+	newest := samples[len(samples)-1]
+	written := float64(newest.EndTotal - oldest.EndTotal)
+	highestLevelLag := written * levelWithin.Seconds() / max(1, newest.At.Sub(oldest.At).Seconds())
+
+	return !slices.ContainsFunc(samples, func(sample diagnose.LagPoint) bool {
+		return float64(sample.Total) > highestLevelLag
+	})
 }

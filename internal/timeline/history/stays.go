@@ -16,7 +16,7 @@ type Stay struct {
 }
 
 // ListStays returns one stay for each member id that the group has had, the oldest first.
-func ListStays(g *diagnose.Group) []Stay {
+func ListStays(group *diagnose.Group) []Stay {
 	var stays []Stay
 	indexOf := map[string]int{}
 
@@ -33,19 +33,19 @@ func ListStays(g *diagnose.Group) []Stay {
 		}
 	}
 
-	for _, record := range g.History.Records {
+	for _, record := range group.History.Records {
 		for _, member := range record.Members {
 			note(member, record.At)
 		}
 	}
 
-	for _, snapshot := range g.Snapshots {
+	for _, snapshot := range group.Snapshots {
 		for _, member := range snapshot.Members {
 			note(diagnose.RecordMember{ID: member.ID, ClientID: member.ClientID, Host: member.Host}, snapshot.At)
 		}
 	}
 
-	state, _ := State(g)
+	state, _ := State(group)
 	for _, member := range state.Members {
 		stays[indexOf[member.ID]].IsPresent = true
 	}

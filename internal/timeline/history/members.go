@@ -1,0 +1,179 @@
+package history
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// This file looks up a group's members, leaders and assignments.
+
+// AllMembers yields past and present members, as often as they were listed: first by records, then by snapshots.
+func AllMembers(group *diagnose.Group) iter.Seq[diagnose.RecordMember] {
+	return func(yield func(diagnose.RecordMember) bool) {
+		for _, record := range group.History.Records {
+			for _, member := range record.Members {
+				if !yield(member) {
+					return
+				}
+			}
+		}
+
+		for _, snapshot := range group.Snapshots {
+			for _, member := range snapshot.Members {
+				asRecorded := diagnose.RecordMember{
+					ID:         member.ID,
+					InstanceID: member.InstanceID,
+					ClientID:   member.ClientID,
+					Host:       member.Host,
+					Partitions: member.Partitions,
+				}
+
+				if !yield(asRecorded) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// LastDescribedMembers returns the members of the newest snapshot that has any.
+func LastDescribedMembers(group *diagnose.Group) []diagnose.Member {
+	for _, snapshot := range slices.Backward(group.Snapshots) {
+		if len(snapshot.Members) > 0 {
+			return snapshot.Members
+		}
+	}
+	return nil
+}
+
+// LastRecordedMembers returns the members of the newest record that has any. Only records have their timeouts.
+func LastRecordedMembers(group *diagnose.Group) []diagnose.RecordMember {
+	for _, record := range slices.Backward(group.History.Records) {
+		if len(record.Members) > 0 {
+			return record.Members
+		}
+	}
+	return nil
+}
+
+// FindMember returns a member as the newest record has it.
+func FindMember(group *diagnose.Group, id string) (_ diagnose.RecordMember, found bool) {
+	record, _ := LastRecord(group)
+	for _, member := range record.Members {
+		if member.ID == id {
+			return member, true
+		}
+	}
+	return diagnose.RecordMember{}, false
+}
+
+// FindJoin returns when the records first list a member, zero if they never do. One that the oldest record lists
+// may have joined earlier.
+func FindJoin(group *diagnose.Group, id string) (at time.Time, isExact bool) {
+	for i, record := range group.History.Records {
+		if slices.ContainsFunc(record.Members, func(member diagnose.RecordMember) bool { return member.ID == id }) {
+			return record.At, i > 0
+		}
+	}
+	return time.Time{}, false
+}
+
+// HadMembersAfter reports whether a record from after a moment lists a member.
+func HadMembersAfter(group *diagnose.Group, at time.Time) bool {
+	return slices.ContainsFunc(group.History.Records, func(record diagnose.GroupRecord) bool {
+		return record.At.After(at) && len(record.Members) > 0
+	})
+}
+
+// FindNextMembership returns the time of the first record with members after a moment, zero without one.
+func FindNextMembership(group *diagnose.Group, after time.Time) time.Time {
+	for _, record := range group.History.Records {
+		if record.At.After(after) && len(record.Members) > 0 {
+			return record.At
+		}
+	}
+	return time.Time{}
+}
+
+// HasLed reports whether any record names a member as the group's leader.
+func HasLed(group *diagnose.Group, id string) bool {
+	return slices.ContainsFunc(group.History.Records, func(record diagnose.GroupRecord) bool { return record.Leader == id })
+}
+
+// FindLeader returns the leader in the last record up to a moment that names one. It leaves out the record at an
+// index, unless that is -1.
+func FindLeader(group *diagnose.Group, at time.Time, except int) (id string, found bool) {
+	for i, record := range slices.Backward(group.History.Records) {
+		if i != except && !record.At.After(at) && record.Leader != "" {
+			return record.Leader, group.History.Usable()
+		}
+	}
+	return "", false
+}
+
+// FindAssignment returns when a partition got its owner, zero if that is unknown.
+func FindAssignment(group *diagnose.Group, partition diagnose.TopicPartition, owner string) (assigned time.Time) {
+	records := group.History.Records
+
+	// With KIP-848, consumers keep their partitions through a rebalance and read on.
+	if group.Protocol == "consumer" && len(records) > 0 {
+		for _, record := range slices.Backward(records) {
+			if findAssignee(record, partition) != owner {
+				break
+			}
+			assigned = record.At
+		}
+		return assigned
+	}
+
+	// Each rebalance of a classic group hands out all partitions again, so the last change counts. A single snapshot
+	// shows none, as it says nothing of the time before it.
+	if len(group.Snapshots) > 1 {
+		state, _ := State(group)
+		assigned = state.At
+	}
+
+	for _, record := range records {
+		if record.At.After(assigned) {
+			assigned = record.At
+		}
+	}
+
+	return assigned
+}
+
+// findAssignee returns the member that holds a partition in a record, "" if none does.
+func findAssignee(record diagnose.GroupRecord, partition diagnose.TopicPartition) (id string) {
+	for _, member := range record.Members {
+		if slices.Contains(member.Partitions, partition) {
+			return member.ID
+		}
+	}
+	return ""
+}
+
+// FindLossOfPartitions returns the rebalance since which no member has had a partition, if it left members, and the
+// path that cites it.
+func FindLossOfPartitions(group *diagnose.Group) (at time.Time, path string, found bool) {
+	records := group.History.Records
+	hasPartitions := func(member diagnose.RecordMember) bool { return len(member.Partitions) > 0 }
+
+	// The loss is the record after the last one with an assignment.
+	loss := len(records)
+	for loss > 0 && !slices.ContainsFunc(records[loss-1].Members, hasPartitions) {
+		loss--
+	}
+
+	neverHadPartitions := loss == 0
+	stillHasPartitions := loss == len(records)
+	if neverHadPartitions || stillHasPartitions || len(records[loss].Members) == 0 {
+		return time.Time{}, "", false
+	}
+
+	path = diagnose.PathOfGroup(group.ID, fmt.Sprintf("history.records[%d]", loss))
+	return records[loss].At, path, true
+}
