@@ -12,7 +12,8 @@ import (
 const (
 	// shortestOutage is more than a failover takes, with the watcher's rounds on both sides of it.
 	shortestOutage = 30 * time.Second
-	// outageEdge is how long after an outage's From, and before its To, the brokers may have served: a round of the watcher.
+	// outageEdge is how long after an outage's From, and before its To, the brokers may have served: a round of the
+	// watcher.
 	outageEdge = 15 * time.Second
 )
 

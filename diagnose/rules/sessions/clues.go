@@ -77,7 +77,8 @@ func judgePresentCaches(class diagnose.Class, judge cacheJudge) func(*facts.Fact
 	}
 }
 
-// listEvictingClasses lists the classes that can't hold without evictions. While the cache has room, a leak evicts nobody.
+// listEvictingClasses lists the classes that can't hold without evictions. While the cache has room, a leak evicts
+// nobody.
 func listEvictingClasses(broker *facts.Broker, cache cacheState) []diagnose.Class {
 	if cache.isFull(broker.Facts.Limits) {
 		return []diagnose.Class{thrash, dead, churn, leak}

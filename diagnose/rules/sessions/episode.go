@@ -78,7 +78,8 @@ func isQuietSince(broker *facts.Broker, lastSign time.Time) bool {
 	return broker.Scrapes.Last().Sub(quietFrom) >= quietToEnd(broker)
 }
 
-// measureGap returns the quiet between two steps, counted from the return of the leaders if a restart lies between them.
+// measureGap returns the quiet between two steps, counted from the return of the leaders if a restart lies between
+// them.
 func measureGap(broker *facts.Broker, before, after facts.Step) time.Duration {
 	if _, restarted := broker.Scrapes.StartIn(before.At, after.At); restarted {
 		return after.From.Sub(findLeadersReturn(broker))

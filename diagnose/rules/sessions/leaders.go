@@ -23,7 +23,8 @@ func hasLeadersBack(broker *facts.Broker) bool {
 	return awaitsNone && !scrapeIsBehind
 }
 
-// leadsByTopology reports whether Kafka names the broker as the leader of partitions. Metrics are older by up to a scrape.
+// leadsByTopology reports whether Kafka names the broker as the leader of partitions. Metrics are older by up to a
+// scrape.
 func leadsByTopology(broker *facts.Broker) bool { return broker.Leading != nil && *broker.Leading > 0 }
 
 // awaitsLeaders reports whether the broker has restarted, and its partitions are still to return.
@@ -44,8 +45,8 @@ func isRefilling(broker *facts.Broker) bool {
 	return broker.Young() && leadingFor < broker.Facts.Wave()
 }
 
-// findLastLeaderChange returns the window's last scrape at which the broker's leader count changed. It is zero if there is
-// none, or if the count isn't exported.
+// findLastLeaderChange returns the window's last scrape at which the broker's leader count changed. It is zero if
+// there is none, or if the count isn't exported.
 func findLastLeaderChange(broker *facts.Broker) time.Time {
 	var changed time.Time
 	counts := broker.Gauge(diagnose.SignalLeaders)
