@@ -28,7 +28,7 @@ func (w *Watcher) pollBrokers(ctx context.Context) bool {
 		return false
 	}
 
-	listed, err := w.k.Client.ListBrokers(ctx, asked)
+	listed, err := w.readers.Client.ListBrokers(ctx, asked)
 	if err != nil || len(listed) == 0 { // the next round finds it failing, and another is picked
 		return true
 	}

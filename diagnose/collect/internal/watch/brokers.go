@@ -23,10 +23,10 @@ type watchedBrokers struct {
 	known    map[int32]*knownBroker
 	isrs     cluster.ISRHistory
 
-	// since is when the watch without a gap began; looked is the last time any broker answered.
-	since  time.Time
-	looked time.Time
-	gap    diagnose.WatchGap
+	// watchedSince is when the watch without a gap began; looked is the last time any broker answered.
+	watchedSince time.Time
+	lastAnswer   time.Time
+	gap          diagnose.WatchGap
 
 	// failed are the brokers that did not list their groups in the last round.
 	failed map[int32]diagnose.Reading
@@ -38,8 +38,8 @@ type watchedBrokers struct {
 	basics watchedBasics
 	// basicsChanged is when they last differed from the sample before.
 	basicsChanged time.Time
-	// stirred is when a round last found something amiss with the cluster itself.
-	stirred time.Time
+	// lastTrouble is when a round last found something amiss with the cluster itself.
+	lastTrouble time.Time
 }
 
 func newWatchedBrokers(cfg *Config, logins loginLog) watchedBrokers {
@@ -54,12 +54,12 @@ func newWatchedBrokers(cfg *Config, logins loginLog) watchedBrokers {
 // knownBroker is what the watcher remembers of a broker, also when it has gone.
 type knownBroker struct {
 	returnLog
-	host string
-	seen time.Time
+	host     string
+	lastSeen time.Time
 	// disks are its log directories at the last sample, points their usable bytes
 	// in the last hour.
-	disks  []diagnose.Disk
-	points map[string][]diagnose.DiskPoint
+	disks      []diagnose.Disk
+	diskPoints map[string][]diagnose.DiskPoint
 }
 
 // watchedBasics is the last sample at brokers, partitions, disks and controllers.
@@ -89,18 +89,18 @@ func (bs *watchedBrokers) meet(s *sweep.Sweep, now time.Time) {
 	for _, b := range s.Topology.Brokers {
 		known := bs.known[b.ID]
 		if known == nil {
-			known = &knownBroker{seen: s.Topology.At, points: map[string][]diagnose.DiskPoint{}}
+			known = &knownBroker{lastSeen: s.Topology.At, diskPoints: map[string][]diagnose.DiskPoint{}}
 			bs.known[b.ID] = known
 		}
 
 		known.host = b.Host
 		if _, isSilent := silent[b.ID]; !isSilent {
-			known.seen = s.At
+			known.lastSeen = s.At
 		}
 	}
 
 	for id, b := range bs.known {
-		if now.Sub(b.seen) > brokerMemory {
+		if now.Sub(b.lastSeen) > brokerMemory {
 			delete(bs.known, id)
 		}
 	}
@@ -122,11 +122,11 @@ func (bs *watchedBrokers) noteBrokers(s *sweep.Sweep, now time.Time) bool {
 	if len(bs.failed) == len(s.Brokers) {
 		return false
 	}
-	if bs.looked.IsZero() || now.Sub(bs.looked) > gapFactor*bs.cfg.Interval {
-		bs.since = now
+	if bs.lastAnswer.IsZero() || now.Sub(bs.lastAnswer) > gapFactor*bs.cfg.Interval {
+		bs.watchedSince = now
 	}
 
-	bs.looked = now
+	bs.lastAnswer = now
 	return len(bs.failed) == 0
 }
 
@@ -140,7 +140,7 @@ func (bs *watchedBrokers) setBasics(b watchedBasics) {
 	bs.basics = b
 }
 
-func (bs *watchedBrokers) remind(out *diagnose.Basics, at time.Time) {
+func (bs *watchedBrokers) addToBasics(out *diagnose.Basics, at time.Time) {
 	for _, id := range slices.Sorted(maps.Keys(bs.known)) {
 		if returns := bs.known[id].listReturns(at); len(returns) > 0 {
 			out.Returns = append(out.Returns, diagnose.BrokerReturns{Broker: id, At: returns})
@@ -152,8 +152,8 @@ func (bs *watchedBrokers) remind(out *diagnose.Basics, at time.Time) {
 		a := &out.Absent[i]
 		if b := bs.known[a.ID]; b != nil {
 			a.Host, a.Disks = b.host, b.listLastDisks()
-			if b.seen.After(a.LastSeen) {
-				a.LastSeen = b.seen
+			if b.lastSeen.After(a.LastSeen) {
+				a.LastSeen = b.lastSeen
 			}
 		}
 	}
@@ -165,7 +165,7 @@ func (bs *watchedBrokers) remind(out *diagnose.Basics, at time.Time) {
 
 	for i := range out.Disks {
 		if b := bs.known[out.Disks[i].Broker]; b != nil {
-			out.Disks[i].Before = pickEarlierSample(b.points[out.Disks[i].Dir], out.Disks[i], at)
+			out.Disks[i].Before = pickEarlierSample(b.diskPoints[out.Disks[i].Dir], out.Disks[i], at)
 		}
 	}
 }

@@ -20,8 +20,8 @@ const (
 	connectorPatience = 2 * time.Minute
 	// starvedMargin is how far the samples of a topic may lag behind the state of its source.
 	starvedMargin = 3 * time.Minute
-	// maxFed bounds the sources whose names are remembered.
-	maxFed = 1000
+	// maxFedTopics bounds the sources whose names are remembered.
+	maxFedTopics = 1000
 )
 
 // StoppedConnector is a failed or paused connector that has no group, so that no lag would show it.
@@ -33,8 +33,8 @@ type StoppedConnector struct {
 	Since, At time.Time
 }
 
-// starvation is the time in which a source wrote nothing to its topics.
-type starvation struct {
+// sourceStop is the time in which a source wrote nothing to its topics.
+type sourceStop struct {
 	topics   []string
 	from, to time.Time
 }
@@ -44,10 +44,10 @@ type connectorWatch struct {
 	// sinks has, by group, when its connector was first seen failed.
 	sinks map[string]time.Time
 	// stopped and starved are by connector.
-	stopped map[string]StoppedConnector
-	starved map[string]starvation
-	// fed has a topic of each source that has stood. People ask for it by name, also once it runs again.
-	fed map[string]string
+	stopped     map[string]StoppedConnector
+	sourceStops map[string]sourceStop
+	// fedTopics has a topic of each source that has stood. People ask for it by name, also once it runs again.
+	fedTopics map[string]string
 	// answered is when Connect last did, or else was first asked. gap is why it hasn't since.
 	answered time.Time
 	gap      coverage.Reason
@@ -76,7 +76,7 @@ func (w *Watcher) readConnectors(ctx context.Context) {
 	var unlisted []string
 	w.withConnectors(func(c *connectorWatch) {
 		if len(read.Failed) > 0 {
-			connect.MatchSinks(&read, w.groups.listSinkGroups(), func(group string) bool { return w.groups.rings[group] != nil })
+			connect.MatchSinks(&read, w.groups.listSinkGroups(), func(group string) bool { return w.groups.byID[group] != nil })
 		}
 		c.note(read, now)
 		unlisted = c.noteStarved(connect.ListStoppedSources(read), now)
@@ -136,34 +136,34 @@ func (c *connectorWatch) note(read diagnose.Connect, now time.Time) {
 }
 
 func (c *connectorWatch) noteTopics(source string, topics []string, now time.Time) {
-	c.starved[source] = starvation{topics, c.stopped[source].Since, now}
-	if c.fed == nil || len(c.fed) >= maxFed {
-		c.fed = map[string]string{}
+	c.sourceStops[source] = sourceStop{topics, c.stopped[source].Since, now}
+	if c.fedTopics == nil || len(c.fedTopics) >= maxFedTopics {
+		c.fedTopics = map[string]string{}
 	}
 	if len(topics) > 0 {
-		c.fed[source] = slices.Min(topics)
+		c.fedTopics[source] = slices.Min(topics)
 	}
 }
 
 // noteStarved returns the sources whose topics have yet to be listed. Those don't change while a source stands.
 func (c *connectorWatch) noteStarved(sources []string, now time.Time) (unlisted []string) {
-	if c.starved == nil {
-		c.starved = map[string]starvation{}
+	if c.sourceStops == nil {
+		c.sourceStops = map[string]sourceStop{}
 	}
 
 	for _, name := range sources {
-		if s, listed := c.starved[name]; listed && s.from.Equal(c.stopped[name].Since) {
-			c.starved[name] = starvation{s.topics, s.from, now}
+		if s, listed := c.sourceStops[name]; listed && s.from.Equal(c.stopped[name].Since) {
+			c.sourceStops[name] = sourceStop{s.topics, s.from, now}
 		} else {
 			unlisted = append(unlisted, name)
 		}
 	}
 
-	for name, s := range c.starved {
+	for name, s := range c.sourceStops {
 		if x := c.stopped[name]; x.Since.Equal(s.from) && x.At.Before(now) { // it is unassigned or restarting
-			c.starved[name] = starvation{s.topics, s.from, now}
+			c.sourceStops[name] = sourceStop{s.topics, s.from, now}
 		} else if now.Sub(s.to) > starvedMargin {
-			delete(c.starved, name)
+			delete(c.sourceStops, name)
 		}
 	}
 
@@ -187,7 +187,7 @@ func (w *Watcher) StoppedConnectors() (all []StoppedConnector) {
 // stopped long before doesn't: something else has written there since.
 func (w *Watcher) IsStarved(topic string, since time.Time) (starved bool) {
 	w.withConnectors(func(c *connectorWatch) {
-		for _, s := range c.starved {
+		for _, s := range c.sourceStops {
 			starved = starved || (since.Sub(s.from) <= starvedMargin && slices.Contains(s.topics, topic))
 		}
 	})
@@ -198,5 +198,5 @@ func (w *Watcher) IsStarved(topic string, since time.Time) (starved bool) {
 func (w *Watcher) ListFedTopics() map[string]string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return maps.Clone(w.connectors.fed)
+	return maps.Clone(w.connectors.fedTopics)
 }

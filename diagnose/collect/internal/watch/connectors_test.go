@@ -24,7 +24,7 @@ func TestFailedConnectorsAreSuspectsUntilConnectSaysOtherwise(t *testing.T) {
 	}
 	tasks := diagnose.GroupSnapshot{Members: []diagnose.Member{{ClientID: "connector-consumer-jdbc-0"}, {ClientID: "console-consumer"}}}
 	w := newIdleWatcher(t, Config{Connect: c})
-	w.groups.rings = map[string]*groupRing{"connect-s3": {snaps: []ringSnapshot{{}}}, "own-id": {snaps: []ringSnapshot{{GroupSnapshot: tasks}, {}}}}
+	w.groups.byID = map[string]*watchedGroup{"connect-s3": {snapshots: []storedSnapshot{{}}}, "own-id": {snapshots: []storedSnapshot{{GroupSnapshot: tasks}, {}}}}
 	for _, tc := range []struct {
 		answer       string
 		source, sink bool

@@ -20,8 +20,8 @@ func findDelay(seen, now time.Time, interval time.Duration) coverage.Reason {
 }
 
 func (gs *watchedGroups) addCoverage(out *coverage.Cluster) {
-	for id, r := range gs.rings {
-		switch reason := cmp.Or(gs.findSampleGap(r), findDelay(r.seen, out.At, gs.cfg.Interval)); {
+	for id, r := range gs.byID {
+		switch reason := cmp.Or(gs.findSampleGap(r), findDelay(r.lastSeen, out.At, gs.cfg.Interval)); {
 		case r.missed >= goneAfter:
 		case gs.overrides.isIgnored(id, out.At):
 			out.Groups.Ignored++
@@ -42,22 +42,22 @@ func (gs *watchedGroups) addCoverage(out *coverage.Cluster) {
 
 func (bs *watchedBrokers) addCoverage(out *coverage.Cluster) {
 	for id, b := range bs.known {
-		switch reason := cmp.Or(bs.findBrokerGap(id), findDelay(bs.looked, out.At, bs.cfg.Interval)); {
+		switch reason := cmp.Or(bs.findBrokerGap(id), findDelay(bs.lastAnswer, out.At, bs.cfg.Interval)); {
 		case !bs.lastTopo.HasBroker(id) && !slices.Contains(bs.basics.absent, id): // it was taken out, with its replicas
 		case reason == "": // that includes one that the cluster reports offline
 			out.Brokers.Judged++
 		default:
-			out.Brokers.Unseen = append(out.Brokers.Unseen, coverage.Gap{Name: strconv.Itoa(int(id)), Reason: reason, Since: b.seen})
+			out.Brokers.Unseen = append(out.Brokers.Unseen, coverage.Gap{Name: strconv.Itoa(int(id)), Reason: reason, Since: b.lastSeen})
 		}
 	}
 }
 
 // dateGap returns since when a group is unseen. Two reasons show only with the next full round: a silent broker that hides
 // some partitions counts from its last answer, and an ACL from the group's last description.
-func (gs *watchedGroups) dateGap(r *groupRing, reason coverage.Reason) time.Time {
-	since := r.seen
+func (gs *watchedGroups) dateGap(r *watchedGroup, reason coverage.Reason) time.Time {
+	since := r.lastSeen
 	if since.IsZero() && reason != coverage.New { // a bot that is blind from its start has to say so too
-		return r.met
+		return r.firstListed
 	}
 
 	if last := r.last(); r.reading.Status == diagnose.StatusForbidden && last != nil && last.Until.Before(since) {
@@ -65,8 +65,8 @@ func (gs *watchedGroups) dateGap(r *groupRing, reason coverage.Reason) time.Time
 	}
 
 	for id := range gs.brokers.failed {
-		if b := gs.brokers.known[id]; reason == coverage.Partitions && b != nil && b.seen.Before(since) && r.seen.Sub(b.seen) <= gs.cfg.LagInterval+gs.cfg.Interval {
-			since = b.seen
+		if b := gs.brokers.known[id]; reason == coverage.Partitions && b != nil && b.lastSeen.Before(since) && r.lastSeen.Sub(b.lastSeen) <= gs.cfg.LagInterval+gs.cfg.Interval {
+			since = b.lastSeen
 		}
 	}
 
@@ -75,12 +75,12 @@ func (gs *watchedGroups) dateGap(r *groupRing, reason coverage.Reason) time.Time
 
 // noteSeen dates the groups of which a sweep leaves nothing unknown.
 func (gs *watchedGroups) noteSeen(s *sweep.Sweep, now time.Time) {
-	for id, r := range gs.rings {
+	for id, r := range gs.byID {
 		switch gap := gs.findGap(r); {
 		case gap == "" && (s.Groups[id] != nil || (r.unlisted && len(gs.brokers.failed) == 0)): // one that is unlisted isn't asked for in each round
-			r.seen = now
+			r.lastSeen = now
 		case gap.IsPermanent():
-			r.met = time.Time{}
+			r.firstListed = time.Time{}
 		}
 	}
 }
@@ -94,21 +94,21 @@ func (bs *watchedBrokers) findBrokerGap(id int32) coverage.Reason {
 }
 
 // findSampleGap is findGap once a round has ended, which may have missed the group.
-func (gs *watchedGroups) findSampleGap(r *groupRing) coverage.Reason {
+func (gs *watchedGroups) findSampleGap(r *watchedGroup) coverage.Reason {
 	reason := gs.findGap(r)
-	if reason == "" && r.seen.Before(gs.brokers.looked) && len(gs.brokers.failed) > 0 { // it left its coordinator, perhaps for one that fails
+	if reason == "" && r.lastSeen.Before(gs.brokers.lastAnswer) && len(gs.brokers.failed) > 0 { // it left its coordinator, perhaps for one that fails
 		return coverage.Failed
 	}
 	return reason
 }
 
 // findGap returns why the latest answers don't show how a group is doing, "" if they do.
-func (gs *watchedGroups) findGap(r *groupRing) coverage.Reason {
+func (gs *watchedGroups) findGap(r *watchedGroup) coverage.Reason {
 	if reason := gs.brokers.findBrokerGap(r.coordinator); reason != "" {
 		return reason
 	}
 
-	switch lag := r.lagRead; {
+	switch lag := r.lagReading; {
 	case r.undecided.Status != "":
 		return coverage.ReasonOf(r.undecided.Status)
 	case r.missed > 0:

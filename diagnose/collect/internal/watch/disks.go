@@ -29,13 +29,13 @@ func (bs *watchedBrokers) rememberDisks(found []diagnose.Disk) {
 				continue
 			}
 
-			ps := b.points[d.Dir]
+			ps := b.diskPoints[d.Dir]
 			ps = append(ps, diagnose.DiskPoint{At: d.AsOf, Usable: d.Usable})
 			for len(ps) > 0 && d.AsOf.Sub(ps[0].At) > bs.cfg.Keep {
 				ps = ps[1:]
 			}
 
-			b.points[d.Dir] = ps
+			b.diskPoints[d.Dir] = ps
 		}
 	}
 }
@@ -44,7 +44,7 @@ func (bs *watchedBrokers) rememberDisks(found []diagnose.Disk) {
 func (b *knownBroker) listLastDisks() []diagnose.Disk {
 	disks := slices.Clone(b.disks)
 	for i, d := range disks {
-		if ps := b.points[d.Dir]; len(ps) > 1 {
+		if ps := b.diskPoints[d.Dir]; len(ps) > 1 {
 			disks[i].Before = new(ps[len(ps)-2])
 		}
 	}

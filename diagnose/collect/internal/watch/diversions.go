@@ -52,7 +52,7 @@ func (w *Watcher) readDiversions(ctx context.Context) {
 	defer cancel()
 
 	topics := slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(slices.Collect(maps.Keys(sources)), maps.Values(sources)))))
-	ends, _ := cluster.AskLeaders(ctx, cluster.ByLeader(topo, cluster.ListPartitions(topo, topics)), w.k.Client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
+	ends, _ := cluster.AskLeaders(ctx, cluster.ByLeader(topo, cluster.ListPartitions(topo, topics)), w.readers.Client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	written := map[string]int64{}
 
 	for tp, before := range w.diversions.ends[0] {

@@ -11,9 +11,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
-// stillAfter is how long a partition has to stand still to be remembered: Kafka's default of
+// standstillAfter is how long a partition has to stand still to be remembered: Kafka's default of
 // max.poll.interval.ms. A consumer may take that long over a batch.
-const stillAfter = 5 * time.Minute
+const standstillAfter = 5 * time.Minute
 
 // episodes sums up what has unsettled the groups of a cluster until somebody fetches it: one
 // episode a group.
@@ -26,24 +26,24 @@ func (s episodes) add(x ledger.Episode) {
 	s[x.Group] = x
 }
 
-// changed takes two samples at a group that differ, and whom it has lost between them.
-func (s episodes) changed(x ledger.Episode, was, now diagnose.GroupSnapshot, losses []diagnose.Loss) {
+// noteChange takes two samples at a group that differ, and whom it has lost between them.
+func (s episodes) noteChange(x ledger.Episode, was, now diagnose.GroupSnapshot, losses []diagnose.Loss) {
 	x.From, x.To, x.Events = now.At, now.At, ledger.Of(losses, now.Members)
-	if x.Rebalances = rebalances(was, now); !x.Bare() {
+	if x.Rebalances = countRebalances(was, now); !x.Bare() {
 		s.add(x)
 	}
 }
 
-// still takes the partition that has stood still longest.
-func (s episodes) still(x ledger.Episode, tp diagnose.TopicPartition, span time.Duration, now time.Time) {
-	if span < stillAfter {
+// noteStandstill takes the partition that has stood still longest.
+func (s episodes) noteStandstill(x ledger.Episode, tp diagnose.TopicPartition, span time.Duration, now time.Time) {
+	if span < standstillAfter {
 		return
 	}
 
 	since := now.Add(-span)
 
 	// What was remembered a moment ago goes on.
-	x.From = now.Add(-min(span, stillAfter))
+	x.From = now.Add(-min(span, standstillAfter))
 	x.To = now
 	x.Still = &ledger.Still{Topic: tp.Topic, Partition: tp.Partition, Since: since, Until: now}
 	s.add(x)
@@ -58,25 +58,25 @@ func (s episodes) sorted() []ledger.Episode {
 	return out
 }
 
-// rebalances is how many began between two samples, as far as they tell. A KIP-848 group
+// countRebalances is how many began between two samples, as far as they tell. A KIP-848 group
 // counts them itself. A classic one is seen in the middle of one, or with partitions dealt
 // out anew.
-func rebalances(was, now diagnose.GroupSnapshot) int {
+func countRebalances(was, now diagnose.GroupSnapshot) int {
 	if was.Epoch >= 0 && now.Epoch >= 0 {
 		return int(max(0, now.Epoch-was.Epoch))
 	}
 	if groupstate.Of(was).IsJoiningOrSyncing() || len(now.Members) == 0 {
 		return 0
 	}
-	if groupstate.Of(now).IsJoiningOrSyncing() || !maps.EqualFunc(dealt(was), dealt(now), slices.Equal) {
+	if groupstate.Of(now).IsJoiningOrSyncing() || !maps.EqualFunc(mapAssignment(was), mapAssignment(now), slices.Equal) {
 		return 1
 	}
 
 	return 0
 }
 
-// dealt is who has which partitions, by names that outlive a restart of a static member.
-func dealt(s diagnose.GroupSnapshot) map[string][]diagnose.TopicPartition {
+// mapAssignment is who has which partitions, by names that outlive a restart of a static member.
+func mapAssignment(s diagnose.GroupSnapshot) map[string][]diagnose.TopicPartition {
 	out := map[string][]diagnose.TopicPartition{}
 	for _, m := range s.Members {
 		out[cmp.Or(m.InstanceID, m.ID)] = m.Partitions

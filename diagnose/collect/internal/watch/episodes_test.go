@@ -74,7 +74,7 @@ func TestRebalancesBetweenTwoLooks(t *testing.T) {
 		{"the group counts", look("Stable", 4, m("a", "", 1)), look("Stable", 7, m("a", "", 1)), 3},
 		{"and is gone", look("Stable", 4, m("a", "", 1)), look("Dead", -1), 0},
 	} {
-		if got := rebalances(tc.was, tc.now); got != tc.want {
+		if got := countRebalances(tc.was, tc.now); got != tc.want {
 			t.Errorf("%s: %d, want %d", tc.name, got, tc.want)
 		}
 	}

@@ -17,8 +17,8 @@ import (
 const maxEvidenceLosses = 500
 
 func (gs *watchedGroups) memory(window time.Duration, at time.Time) diagnose.Watcher {
-	out := diagnose.Watcher{Reading: gs.reading(at), Since: gs.brokers.since}
-	if gs.brokers.since.IsZero() {
+	out := diagnose.Watcher{Reading: gs.reading(at), Since: gs.brokers.watchedSince}
+	if gs.brokers.watchedSince.IsZero() {
 		return out
 	}
 
@@ -57,7 +57,7 @@ func (gs *watchedGroups) countStable(hurt map[string]bool) []diagnose.Coordinato
 	}
 
 	for id := range hurt {
-		r := gs.rings[id]
+		r := gs.byID[id]
 		if r == nil {
 			continue
 		}
@@ -80,15 +80,15 @@ func (gs *watchedGroups) countStable(hurt map[string]bool) []diagnose.Coordinato
 
 func (gs *watchedGroups) reading(at time.Time) diagnose.Reading {
 	const source = "watcher: ListGroups and DescribeGroups, sampled"
-	r := diagnose.Reading{Status: diagnose.StatusOK, AsOf: gs.brokers.looked, Source: source}
+	r := diagnose.Reading{Status: diagnose.StatusOK, AsOf: gs.brokers.lastAnswer, Source: source}
 	switch {
-	case gs.brokers.since.IsZero():
+	case gs.brokers.watchedSince.IsZero():
 		r.Status = diagnose.StatusFailed
 		r.Error = "the watcher has not seen the cluster yet"
-	case at.Before(gs.brokers.since):
+	case at.Before(gs.brokers.watchedSince):
 		r.Status = diagnose.StatusEmpty
 		r.Error = "the watcher did not run at that time"
-	case at.Sub(gs.brokers.looked) > gapFactor*gs.cfg.Interval:
+	case at.Sub(gs.brokers.lastAnswer) > gapFactor*gs.cfg.Interval:
 		r.Status = diagnose.StatusPartial
 		r.Error = "no broker has answered the watcher for a while"
 	case len(gs.brokers.failed) > 0:
@@ -99,9 +99,9 @@ func (gs *watchedGroups) reading(at time.Time) diagnose.Reading {
 		r.Status, r.Error = diagnose.StatusPartial, "groups of some brokers are not watched: "+outcome.DescribeFailures(failed)
 	case gs.overflow > 0:
 		r.Status, r.Error = diagnose.StatusPartial, fmt.Sprintf("%s beyond the limit of %d not watched", say.Plural(gs.overflow, "group", "groups"), gs.cfg.MaxGroups)
-	case !gs.shortened.IsZero():
+	case !gs.shortenedTo.IsZero():
 		r.Status = diagnose.StatusPartial
-		r.Error = "many changes: the memory reaches back only to " + gs.shortened.UTC().Format(time.RFC3339)
+		r.Error = "many changes: the memory reaches back only to " + gs.shortenedTo.UTC().Format(time.RFC3339)
 	}
 
 	return r
@@ -120,20 +120,20 @@ type RememberedGroup struct {
 }
 
 func (gs *watchedGroups) recall(id string, from, to time.Time) (RememberedGroup, bool) {
-	r := gs.rings[id]
+	r := gs.byID[id]
 	if r == nil {
 		return RememberedGroup{}, false
 	}
 
 	return RememberedGroup{
-		Coordinator: r.coordinator, Protocol: r.protocol, ProtocolType: r.protocolType, Committed: r.committed,
-		Snapshots: r.snapshots(from, to), Lag: gs.addDensePoints(r, r.lagPoints(from, to), to), Habit: gs.habitOf(id),
+		Coordinator: r.coordinator, Protocol: r.protocol, ProtocolType: r.protocolType, Committed: r.committedPartitions,
+		Snapshots: r.listSnapshots(from, to), Lag: gs.addDensePoints(r, r.listLagPoints(from, to), to), Habit: gs.habitOf(id),
 		Outages: gs.brokers.outages.list(id, to),
 	}, true
 }
 
 // addDensePoints adds the samples that lead up to the group's losses until a moment.
-func (gs *watchedGroups) addDensePoints(r *groupRing, lag []diagnose.LagPoint, to time.Time) []diagnose.LagPoint {
+func (gs *watchedGroups) addDensePoints(r *watchedGroup, lag []diagnose.LagPoint, to time.Time) []diagnose.LagPoint {
 	for p := range r.dense.all() {
 		if slices.ContainsFunc(gs.losses, func(l diagnose.Loss) bool {
 			return l.Group == r.id && !l.By.After(to) && !p.at().After(to) && l.By.Sub(p.at()) < history.Margin && p.at().Sub(l.By) < gs.cfg.Interval
@@ -159,17 +159,17 @@ func (gs *watchedGroups) rankByLosses(broker *int32, sp history.Span) (found []h
 	}
 
 	history.Rank(found)
-	return found, !gs.brokers.since.IsZero() && !gs.brokers.since.After(sp.From) && gs.reading(sp.To).OK()
+	return found, !gs.brokers.watchedSince.IsZero() && !gs.brokers.watchedSince.After(sp.From) && gs.reading(sp.To).OK()
 }
 
 func (gs *watchedGroups) recallSighting(group string, since time.Time) history.Sighting {
-	r := gs.rings[group]
+	r := gs.byID[group]
 	if r == nil {
 		return history.Sighting{}
 	}
 
 	s := history.Sighting{Behind: map[diagnose.TopicPartition]bool{}}
-	for _, x := range r.snaps {
+	for _, x := range r.snapshots {
 		if !x.Until.Before(since) {
 			s.Snapshots = append(s.Snapshots, x.GroupSnapshot)
 		}
@@ -183,13 +183,13 @@ func (gs *watchedGroups) recallSighting(group string, since time.Time) history.S
 }
 
 func (gs *watchedGroups) lastStay(group string) history.Stay {
-	r := gs.rings[group]
+	r := gs.byID[group]
 	if r == nil {
 		return history.Stay{}
 	}
 
-	snapshots := make([]diagnose.GroupSnapshot, len(r.snaps))
-	for i, s := range r.snaps {
+	snapshots := make([]diagnose.GroupSnapshot, len(r.snapshots))
+	for i, s := range r.snapshots {
 		snapshots[i] = s.GroupSnapshot
 	}
 

@@ -76,14 +76,14 @@ func TestMemberThatNoSampleListedMakesASuspect(t *testing.T) {
 		w := f.watch(Config{})
 		time.Sleep(time.Second)
 		w.mu.Lock()
-		ring := &groupRing{id: "orders"}
-		w.groups.rings["orders"] = ring
+		ring := &watchedGroup{id: "orders"}
+		w.groups.byID["orders"] = ring
 		w.mu.Unlock()
 		wasUpset := func() bool {
 			time.Sleep(15 * time.Second)
 			w.mu.Lock()
 			defer w.mu.Unlock()
-			return !ring.upset.IsZero()
+			return !ring.disruptedAt.IsZero()
 		}
 		log.Record("orders", time.Now(), 1, "a")
 		log.Record("orders", time.Now(), 2, "a", "b")

@@ -14,7 +14,7 @@ import (
 
 // fellBehindUnseen reports whether a sample follows a gap, and finds more waiting in a partition than comes in half of the
 // least patience. That spares the groups that kept up a diagnosis.
-func fellBehindUnseen(g *sweep.Group, before ringLag, interval time.Duration) bool {
+func fellBehindUnseen(g *sweep.Group, before lagSample, interval time.Duration) bool {
 	gap := g.Lag.At.Sub(before.at())
 	if before.atMS == 0 || gap < interval*3/2 {
 		return false

@@ -23,8 +23,8 @@ const (
 	// maxLosses is the number of losses that are remembered at least; twice as
 	// many at most.
 	maxLosses = 2000
-	// maxZeros is the number of groups that have a series before they lose anybody.
-	maxZeros = 2000
+	// maxZeroSeries is the number of groups that have a series before they lose anybody.
+	maxZeroSeries = 2000
 	// maxDenseGroups is the largest cluster whose commits are sampled at every interval.
 	maxDenseGroups = 2000
 	// goneAfter is the number of complete lists without a group after which it
@@ -43,7 +43,7 @@ type watchedGroups struct {
 
 	// began is when all brokers first listed their groups.
 	began  time.Time
-	rings  map[string]*groupRing
+	byID   map[string]*watchedGroup
 	habits map[string]*habitLearner
 	// committedTopics are those of the groups that commit without joining, which no assignment shows.
 	committedTopics map[string][]string
@@ -56,8 +56,8 @@ type watchedGroups struct {
 
 	// overflow counts the groups beyond MaxGroups.
 	overflow int
-	// shortened is the moment to which the memory was cut, zero while it has its full length.
-	shortened time.Time
+	// shortenedTo is the moment to which the memory was cut, zero while it has its full length.
+	shortenedTo time.Time
 }
 
 func newWatchedGroups(cfg *Config, o *overrides, bs *watchedBrokers, m *watcherMetrics, log *slog.Logger) watchedGroups {
@@ -67,14 +67,14 @@ func newWatchedGroups(cfg *Config, o *overrides, bs *watchedBrokers, m *watcherM
 		log:       log,
 		overrides: o,
 		brokers:   bs,
-		rings:     map[string]*groupRing{},
+		byID:      map[string]*watchedGroup{},
 		habits:    map[string]*habitLearner{},
 		episodes:  episodes{},
 	}
 }
 
 func (gs *watchedGroups) hasChanged(g sweep.Listing) bool {
-	r := gs.rings[g.ID]
+	r := gs.byID[g.ID]
 	if r == nil || r.last() == nil || r.coordinator != g.Coordinator || r.missed > 0 {
 		return true
 	}
@@ -110,29 +110,29 @@ func (gs *watchedGroups) noteSweep(s *sweep.Sweep, complete bool, now time.Time)
 	gs.forget(now)
 
 	gs.populated = map[int32]int{}
-	for _, r := range gs.rings {
+	for _, r := range gs.byID {
 		if r.hasMembers() {
 			gs.populated[r.coordinator]++
 		}
 	}
 
-	gs.metrics.groups.Set(float64(len(gs.rings)))
+	gs.metrics.groups.Set(float64(len(gs.byID)))
 	return missesGroup
 }
 
 // applyGroup is false for a group that has no place.
 func (gs *watchedGroups) applyGroup(g *sweep.Group) bool {
-	r := gs.rings[g.ID]
+	r := gs.byID[g.ID]
 	if r == nil {
-		if len(gs.rings) >= gs.cfg.MaxGroups {
+		if len(gs.byID) >= gs.cfg.MaxGroups {
 			return false
 		}
-		if r = (&groupRing{id: g.ID, met: gs.brokers.looked}); !gs.began.IsZero() {
-			r.born = gs.brokers.looked
+		if r = (&watchedGroup{id: g.ID, firstListed: gs.brokers.lastAnswer}); !gs.began.IsZero() {
+			r.createdAt = gs.brokers.lastAnswer
 		}
 
-		gs.rings[g.ID] = r
-		if len(gs.rings) <= maxZeros {
+		gs.byID[g.ID] = r
+		if len(gs.byID) <= maxZeroSeries {
 			gs.metrics.seen(g.ID)
 		}
 	}
@@ -154,7 +154,7 @@ func (gs *watchedGroups) applyGroup(g *sweep.Group) bool {
 
 	if g.Reading.OK() {
 		r.hasHiddenTopics = len(g.HiddenTopics) > 0
-		gs.change(r, g.Snapshot)
+		gs.addSnapshot(r, g.Snapshot)
 	}
 
 	if g.LagReading.Known() != diagnose.StatusSkipped {
@@ -171,31 +171,31 @@ func (gs *watchedGroups) applyGroup(g *sweep.Group) bool {
 			gs.learnHabit(r, g)
 			r.noteUnowned(g, gs.brokers.lastTopo)
 			r.health, r.fellBehind = gs.measureHealth(r, g, before), r.hasMembers() && fellBehindUnseen(g, before, max(gs.cfg.LagInterval, gs.cfg.Interval))
-			r.unevenLag = (r.unevenLag || r.lag.last.total() >= timeline.FewRecords) && r.lagsAgainAndAgain()
+			r.unevenLag = (r.unevenLag || r.lag.last.total() >= timeline.FewRecords) && r.showsRepeatedStalls()
 			r.noteSteadiness(g, before, max(gs.cfg.LagInterval, gs.cfg.Interval))
-			tp, span := r.stillest(g.Lag.At)
-			gs.episodes.still(gs.episodeOf(r), tp, span, g.Lag.At)
+			tp, span := r.findLongestRest(g.Lag.At)
+			gs.episodes.noteStandstill(gs.episodeOf(r), tp, span, g.Lag.At)
 		}
 	}
 
 	return true
 }
 
-// change takes a new sample at a group, and remembers whom it has lost.
-func (gs *watchedGroups) change(r *groupRing, s diagnose.GroupSnapshot) {
+// addSnapshot takes a new sample at a group, and remembers whom it has lost.
+func (gs *watchedGroups) addSnapshot(r *watchedGroup, s diagnose.GroupSnapshot) {
 	var was diagnose.GroupSnapshot
 	if last := r.last(); last != nil {
 		was = *last
 	}
 
-	losses := r.add(s)
+	losses := r.addSnapshot(s)
 	gs.lose(losses)
 	if !was.At.IsZero() && r.last().At.Equal(s.At) { // else nothing has changed
-		gs.episodes.changed(gs.episodeOf(r), was, s, losses)
+		gs.episodes.noteChange(gs.episodeOf(r), was, s, losses)
 	}
 }
 
-func (gs *watchedGroups) episodeOf(r *groupRing) ledger.Episode {
+func (gs *watchedGroups) episodeOf(r *watchedGroup) ledger.Episode {
 	return ledger.Episode{Cluster: gs.cfg.Cluster, Group: r.id, Broker: r.coordinator}
 }
 
@@ -228,8 +228,8 @@ func (gs *watchedGroups) noteOverflow(n int) {
 
 func (gs *watchedGroups) noteDrops(drops map[string]time.Time) {
 	for id, at := range drops {
-		if r := gs.rings[id]; r != nil {
-			r.upset = facts.Latest(r.upset, at)
+		if r := gs.byID[id]; r != nil {
+			r.disruptedAt = facts.Latest(r.disruptedAt, at)
 		}
 	}
 }
@@ -237,9 +237,9 @@ func (gs *watchedGroups) noteDrops(drops map[string]time.Time) {
 // addDense keeps such points from a moment on.
 func (gs *watchedGroups) addDense(s *sweep.Sweep, from time.Time) {
 	for id, g := range s.Groups {
-		if r := gs.rings[id]; r != nil && g.LagReading.Usable() {
+		if r := gs.byID[id]; r != nil && g.LagReading.Usable() {
 			r.addRests(g.Commits, g.Lag.At)
-			r.dense.add(packed(g.Lag))
+			r.dense.add(packLag(g.Lag))
 			r.dense.forget(from)
 		}
 
@@ -252,35 +252,35 @@ func (gs *watchedGroups) addDense(s *sweep.Sweep, from time.Time) {
 func (gs *watchedGroups) forget(now time.Time) {
 	cut := now.Add(-gs.cfg.Keep)
 	gs.forgetBefore(cut)
-	for id, r := range gs.rings {
+	for id, r := range gs.byID {
 		if r.missed >= goneAfter && r.missedAt.Before(cut) {
-			delete(gs.rings, id)
+			delete(gs.byID, id)
 			delete(gs.habits, id)
 			gs.metrics.forget(id)
 		}
 	}
 
-	if gs.shortened.Before(cut) {
-		gs.shortened = time.Time{}
+	if gs.shortenedTo.Before(cut) {
+		gs.shortenedTo = time.Time{}
 	}
-	if gs.entries() <= maxEntries {
+	if gs.countEntries() <= maxEntries {
 		return
 	}
-	if gs.shortened.IsZero() {
+	if gs.shortenedTo.IsZero() {
 		gs.log.Warn("the groups change too much for the watcher's memory: it reaches less far back")
 	}
 
 	// Down to three quarters, so that not every sample has to cut.
-	for keep := gs.cfg.Keep * 3 / 4; gs.entries() > maxEntries*3/4 && keep > gs.cfg.Interval; keep = keep * 3 / 4 {
-		gs.shortened = now.Add(-keep)
-		for _, r := range gs.rings {
-			r.forget(gs.shortened)
+	for keep := gs.cfg.Keep * 3 / 4; gs.countEntries() > maxEntries*3/4 && keep > gs.cfg.Interval; keep = keep * 3 / 4 {
+		gs.shortenedTo = now.Add(-keep)
+		for _, r := range gs.byID {
+			r.forget(gs.shortenedTo)
 		}
 	}
 }
 
 func (gs *watchedGroups) forgetBefore(cut time.Time) {
-	for _, r := range gs.rings {
+	for _, r := range gs.byID {
 		r.forget(cut)
 	}
 
@@ -292,10 +292,10 @@ func (gs *watchedGroups) forgetBefore(cut time.Time) {
 	gs.losses = gs.losses[n:]
 }
 
-func (gs *watchedGroups) entries() int {
+func (gs *watchedGroups) countEntries() int {
 	n := 0
-	for _, r := range gs.rings {
-		n += r.entries()
+	for _, r := range gs.byID {
+		n += r.countEntries()
 	}
 	return n
 }
@@ -304,7 +304,7 @@ func (gs *watchedGroups) entries() int {
 // sample of their lag.
 func (gs *watchedGroups) excuseByLessons(changed []string) {
 	for _, id := range changed {
-		r := gs.rings[id]
+		r := gs.byID[id]
 		if r == nil {
 			continue
 		}
@@ -319,7 +319,7 @@ func (gs *watchedGroups) excuseByLessons(changed []string) {
 
 // comparePolicies returns the groups whose policy isn't what it was before. Those that are ignored now are well at once.
 func (gs *watchedGroups) comparePolicies(before GroupPolicies) (changed []string) {
-	for id, r := range gs.rings {
+	for id, r := range gs.byID {
 		was := before.Find(id)
 		is := gs.overrides.groups.Find(id)
 		was.Match = is.Match // another pattern may say the same

@@ -26,8 +26,8 @@ type habitLearner struct {
 	runSince    time.Time
 	pauseBefore time.Duration
 	goal        int64
-	// joinedLate says that it was under way when the samples began.
-	joinedLate bool
+	// startUnseen says that it was under way when the samples began.
+	startUnseen bool
 	// lastRun and earlierRun are how long the last two that have ended were seen to last.
 	lastRun, earlierRun time.Duration
 	// waitingSince is since when the same members have had lag and no commit.
@@ -71,7 +71,7 @@ func (l *habitLearner) learnRuns(s habitSample) {
 		l.runSince = s.at
 		l.goal = l.last.due
 		l.pauseBefore = 0
-		l.joinedLate = l.last.hadMembers
+		l.startUnseen = l.last.hadMembers
 		l.Weekdays |= 1 << s.at.Weekday()
 
 		if l.Planned = s.planned; !l.IdleSince.IsZero() {
@@ -89,7 +89,7 @@ func (l *habitLearner) learnRuns(s habitSample) {
 		}
 	case !l.runSince.IsZero():
 		l.noteRun(s.at.Sub(l.runSince))
-		l.Served = l.joinedLate || s.at.Sub(l.runSince) >= nightly
+		l.Served = l.startUnseen || s.at.Sub(l.runSince) >= nightly
 		l.runSince = time.Time{}
 		l.IdleSince = l.last.at
 		l.Committed = s.committed
@@ -105,7 +105,7 @@ func (l *habitLearner) learnRuns(s habitSample) {
 
 func (l *habitLearner) noteRun(lasted time.Duration) {
 	switch {
-	case l.joinedLate: // it began earlier, so a pause that is barely longer proves nothing
+	case l.startUnseen: // it began earlier, so a pause that is barely longer proves nothing
 		l.earlierRun = 0
 		l.lastRun = lasted * 3 / 2
 	case l.pauseBefore > 0 && l.pauseBefore < min(timeline.MinPatience, l.lastRun): // a restart only interrupts a service

@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
 
-func (gs *watchedGroups) learnHabit(r *groupRing, g *sweep.Group) {
+func (gs *watchedGroups) learnHabit(r *watchedGroup, g *sweep.Group) {
 	now := r.last()
 	if now == nil || !g.LagReading.OK() {
 		return
@@ -22,14 +22,14 @@ func (gs *watchedGroups) learnHabit(r *groupRing, g *sweep.Group) {
 		gs.habits[r.id] = l
 	}
 
-	rebalanced := len(r.snaps) > 1 && now.At.After(l.last.at)
+	rebalanced := len(r.snapshots) > 1 && now.At.After(l.last.at)
 	l.add(habitSample{
 		at: g.Lag.At, committed: g.Lag.CommittedTotal, due: g.Lag.EndTotal - int64(len(g.Commits)),
 		hadMembers: len(now.Members) > 0 || rebalanced, rebalanced: rebalanced, planned: !l.IdleSince.IsZero() && gs.overrides.isPlannedSince(r.id, l.IdleSince),
 	}, max(gs.cfg.LagInterval, gs.cfg.Interval))
 
-	if r.read.IsZero() {
-		r.read = l.IdleSince
+	if r.lastRead.IsZero() {
+		r.lastRead = l.IdleSince
 	}
 }
 
@@ -61,29 +61,29 @@ const (
 // wasBrief reports whether the group was created under the watcher's eyes, had one consumer
 // for some minutes, and is empty: somebody read a topic, or a job ran for the first time. A
 // pod's successor that dies young is an outage.
-func (r *groupRing) wasBrief() bool {
+func (r *watchedGroup) wasBrief() bool {
 	// An excuse needs the latest moment at which it can have ended: its last sample at work may be a minute older.
-	ended := r.read
+	ended := r.lastRead
 	if empty := r.last(); r.mostMembers > 0 && empty != nil && empty.At.After(ended) {
 		ended = empty.At
 	}
-	return !r.born.IsZero() && !r.succeeds && !r.hasMembers() && ended.Sub(r.born) < briefLife && r.mostMembers <= 1 && r.memberless <= 1 &&
+	return !r.createdAt.IsZero() && !r.isSuccessor && !r.hasMembers() && ended.Sub(r.createdAt) < briefLife && r.mostMembers <= 1 && r.timesEmptied <= 1 &&
 		!r.commitsWithoutJoining()
 }
 
 // commitsWithoutJoining reports whether a reader runs that never is a member. A tool would have set the offsets once.
-func (r *groupRing) commitsWithoutJoining() bool {
+func (r *watchedGroup) commitsWithoutJoining() bool {
 	return r.mostMembers == 0 && r.protocolType == "" && r.advances > 1
 }
 
 func (gs *watchedGroups) isEmptyOnPurpose(id string) bool {
-	r := gs.rings[id]
+	r := gs.byID[id]
 	if r == nil || r.health == nil {
 		return gs.habits[id].hasEnded()
 	}
 
 	if _, taught := gs.overrides.lessons[id]; taught {
-		return r.excused()
+		return r.isExcused()
 	}
 
 	_, rests := r.health.Sign(diagnose.SignBetweenRuns)
@@ -98,23 +98,23 @@ var generated = regexp.MustCompile(`[-_.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{1
 // noteEndedGroups marks the groups that are empty on purpose, so that a restart of the bot
 // doesn't take them for outages.
 func (gs *watchedGroups) noteEndedGroups(now time.Time) {
-	var young []*groupRing
-	for _, r := range gs.rings {
-		if r.hasMembers() && r.committed > 0 && now.Sub(r.born) < 2*handover {
+	var young []*watchedGroup
+	for _, r := range gs.byID {
+		if r.hasMembers() && r.committedPartitions > 0 && now.Sub(r.createdAt) < 2*handover {
 			young = append(young, r)
 		}
 	}
 
-	for id, r := range gs.rings {
+	for id, r := range gs.byID {
 		l := gs.habits[id]
 		switch {
 		case l == nil || r.last() == nil:
 		case r.hasMembers(), r.commitsWithoutJoining():
 			l.setEnd(false, false)
-		case !l.Replaced && now.Sub(r.read) < lateSuccessor+handover:
+		case !l.Replaced && now.Sub(r.lastRead) < lateSuccessor+handover:
 			i := slices.IndexFunc(young, r.isReplacedBy)
 			if l.setEnd(l.Brief || r.wasBrief(), i >= 0); i >= 0 {
-				young[i].succeeds = true
+				young[i].isSuccessor = true
 			}
 		}
 	}
@@ -122,8 +122,8 @@ func (gs *watchedGroups) noteEndedGroups(now time.Time) {
 
 // isReplacedBy reports whether a new group with the same stem of its name took over all
 // topics of this one when it ended.
-func (r *groupRing) isReplacedBy(next *groupRing) bool {
-	if next == r || next.succeeds || r.read.Sub(next.born) > handover || next.born.Sub(r.read) > lateSuccessor || !next.born.After(r.born) {
+func (r *watchedGroup) isReplacedBy(next *watchedGroup) bool {
+	if next == r || next.isSuccessor || r.lastRead.Sub(next.createdAt) > handover || next.createdAt.Sub(r.lastRead) > lateSuccessor || !next.createdAt.After(r.createdAt) {
 		return false
 	}
 	if stem := generated.ReplaceAllString(r.id, ""); stem == r.id || stem != generated.ReplaceAllString(next.id, "") {

@@ -42,7 +42,7 @@ const (
 // JournalReader feeds a cluster's journal. Topics, brokers and groups come from sweeps that are made anyway;
 // it asks only for settings, quotas, ACLs and records' sizes. While the journal is closed it does nothing.
 type JournalReader struct {
-	k       Readers
+	readers Readers
 	Journal *journal.Journal
 	now     func() time.Time
 	// topo is the newest that a sweep had. acls is how many the last listing had.
@@ -57,7 +57,7 @@ type JournalReader struct {
 }
 
 func newJournalReader(k Readers, now func() time.Time) *JournalReader {
-	return &JournalReader{k: k, Journal: &journal.Journal{}, now: now}
+	return &JournalReader{readers: k, Journal: &journal.Journal{}, now: now}
 }
 
 // pickBroker returns a broker to ask, and what to call with the outcome.
@@ -102,7 +102,7 @@ var configResources = map[diagnose.EntityKind]struct {
 // describeConfigs reads entities of one kind.
 func (r *JournalReader) describeConfigs(ctx context.Context, broker int32, a diagnose.Aspect, of []diagnose.Entity) error {
 	resource, began := configResources[of[0].Kind], r.now()
-	resp, err := r.k.Client.AllConfigs(ctx, broker, resource.kind, listNames(of))
+	resp, err := r.readers.Client.AllConfigs(ctx, broker, resource.kind, listNames(of))
 	if err != nil {
 		r.Journal.Fail(a, outcome.KafkaFailure(err, resource.need).Reading(srcConfigs, began), of...)
 		return err
@@ -141,7 +141,7 @@ func (r *JournalReader) confirmDeletions(ctx context.Context) {
 		return
 	}
 
-	resp, err := r.k.Client.Metadata(ctx, listNames(missing))
+	resp, err := r.readers.Client.Metadata(ctx, listNames(missing))
 	if err != nil {
 		r.Journal.Fail(diagnose.AspectTopics, outcome.KafkaFailure(err, "").Reading(cluster.SrcMetadata, began), missing...)
 		return
@@ -169,7 +169,7 @@ func (r *JournalReader) readAccess(ctx context.Context, pause time.Duration) {
 	defer r.listing.Unlock()
 
 	if began := r.now(); r.Journal.IsListingDue(diagnose.AspectQuotas, began, pause) {
-		quotas, err := r.k.Client.Quotas(ctx)
+		quotas, err := r.readers.Client.Quotas(ctx)
 		if err != nil {
 			r.Journal.Fail(diagnose.AspectQuotas, outcome.KafkaFailure(err, "DescribeConfigs on the Cluster").Reading(probe.SrcQuotas, began))
 		} else {
@@ -182,7 +182,7 @@ func (r *JournalReader) readAccess(ctx context.Context, pause time.Duration) {
 	}
 
 	if began := r.now(); r.Journal.IsListingDue(diagnose.AspectACLs, began, pause) {
-		acls, reading := r.k.Prober.ReadACLs(ctx, began)
+		acls, reading := r.readers.Prober.ReadACLs(ctx, began)
 		if !reading.OK() {
 			r.Journal.Fail(diagnose.AspectACLs, reading)
 			return

@@ -80,7 +80,7 @@ func (r *JournalReader) readRecordSizes(ctx context.Context, pause time.Duration
 }
 
 func (r *JournalReader) countBytes(ctx context.Context, leader int32, parts map[string][]int32) (counts []journal.Count, err error) {
-	dirs, err := r.k.Client.PartitionSizes(ctx, leader, parts)
+	dirs, err := r.readers.Client.PartitionSizes(ctx, leader, parts)
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +89,7 @@ func (r *JournalReader) countBytes(ctx context.Context, leader int32, parts map[
 		return nil, kerr.ClusterAuthorizationFailed
 	}
 
-	ends, _ := cluster.AskLeaders(ctx, map[int32]map[string][]int32{leader: parts}, r.k.Client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
+	ends, _ := cluster.AskLeaders(ctx, map[int32]map[string][]int32{leader: parts}, r.readers.Client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	for _, p := range probe.ListCurrentLogs(dirs) {
 		if end, known := ends[diagnose.TopicPartition{Topic: p.Topic, Partition: p.Partition}]; known {
 			counts = append(counts, journal.Count{Of: journal.Topic(p.Topic), Records: end, Bytes: p.Size, Over: int(leader)<<20 + int(p.Partition)})

@@ -40,10 +40,10 @@ func TestWatcherMemoryInAStorm(t *testing.T) {
 			}
 			s.Groups[g.ID] = g
 		}
-		w.apply(s)
+		w.applySweep(s)
 		now = now.Add(10 * time.Second)
 	}
-	if n := w.groups.entries(); n > maxEntries {
+	if n := w.groups.countEntries(); n > maxEntries {
 		t.Errorf("%d member slots, want at most %d", n, maxEntries)
 	}
 	if len(w.groups.losses) > 2*maxLosses {
@@ -93,7 +93,7 @@ func TestWatcherRemembers20000Groups(t *testing.T) {
 		if look == looks-1 {
 			s.Groups[ids[groups-1]].Snapshot.Members = nil
 		}
-		w.apply(s)
+		w.applySweep(s)
 		now = now.Add(2 * time.Minute)
 	}
 	if held := heapMB() - before; held > 52 {
@@ -105,7 +105,7 @@ func TestWatcherRemembers20000Groups(t *testing.T) {
 	if g, _ := w.RecallGroup(ids[6], time.Time{}, now); len(g.Lag) != looks || g.Lag[looks-1].Total != 72 || g.Lag[looks-1].EndTotal != 12*29_006 || g.Lag[0].At != now.Add(-time.Hour) {
 		t.Errorf("lag %+v", g.Lag)
 	}
-	if n, err := testutil.GatherAndCount(reg, lostMetric); err != nil || n != maxZeros+1 {
-		t.Errorf("%d series of lost members, %v; want those of the first %d groups and of the one that lost somebody", n, err, maxZeros)
+	if n, err := testutil.GatherAndCount(reg, lostMetric); err != nil || n != maxZeroSeries+1 {
+		t.Errorf("%d series of lost members, %v; want those of the first %d groups and of the one that lost somebody", n, err, maxZeroSeries)
 	}
 }

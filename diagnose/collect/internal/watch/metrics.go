@@ -73,15 +73,15 @@ func (m *watcherMetrics) all() []prometheus.Collector {
 
 // seen creates the group's counter at 0, so that its first loss is an increase. The
 // alert rule also takes a series that begins above 0.
-func (m *watcherMetrics) seen(group string) { m.lostTotal.WithLabelValues(label(group)) }
+func (m *watcherMetrics) seen(group string) { m.lostTotal.WithLabelValues(toLabel(group)) }
 
-func (m *watcherMetrics) lost(group string) { m.lostTotal.WithLabelValues(label(group)).Inc() }
+func (m *watcherMetrics) lost(group string) { m.lostTotal.WithLabelValues(toLabel(group)).Inc() }
 
-func (m *watcherMetrics) forget(group string) { m.lostTotal.DeleteLabelValues(label(group)) }
+func (m *watcherMetrics) forget(group string) { m.lostTotal.DeleteLabelValues(toLabel(group)) }
 
-// label is a text that a label can hold: the library panics at others, and a
+// toLabel is a text that a label can hold: the library panics at others, and a
 // client chooses the name of its group.
-func label(s string) string { return strings.ToValidUTF8(s, "\uFFFD") }
+func toLabel(s string) string { return strings.ToValidUTF8(s, "\uFFFD") }
 
 func (m *watcherMetrics) swept(s *sweep.Sweep, err error, took time.Duration) {
 	m.duration.Observe(took.Seconds())

@@ -14,8 +14,8 @@ import (
 const undecidedFor = 24 * time.Hour
 
 func (gs *watchedGroups) listExpected(readsLag bool) []sweep.Listing {
-	out := make([]sweep.Listing, 0, len(gs.rings))
-	for _, r := range gs.rings {
+	out := make([]sweep.Listing, 0, len(gs.byID))
+	for _, r := range gs.byID {
 		if r.isExpected(readsLag) {
 			out = append(out, r.listing())
 		}
@@ -23,17 +23,17 @@ func (gs *watchedGroups) listExpected(readsLag bool) []sweep.Listing {
 	return out
 }
 
-func (r *groupRing) isExpected(readsLag bool) bool {
+func (r *watchedGroup) isExpected(readsLag bool) bool {
 	return r.missed < goneAfter && (readsLag || (!r.unlisted && r.undecided.Status == ""))
 }
 
-func (r *groupRing) listing() sweep.Listing {
+func (r *watchedGroup) listing() sweep.Listing {
 	return sweep.Listing{ID: r.id, Protocol: cmp.Or(r.protocol, sweep.ProtocolClassic), ProtocolType: r.protocolType}
 }
 
 func (gs *watchedGroups) isListed(id string, topo *cluster.Topology) bool {
 
-	r := gs.rings[id]
+	r := gs.byID[id]
 	if r == nil || r.missed > 0 || r.unlisted {
 		return false
 	}
@@ -46,7 +46,7 @@ func (gs *watchedGroups) isListed(id string, topo *cluster.Topology) bool {
 // noteMissing finds the groups that were deleted, in a sweep that all brokers answered. It reports whether
 // one is missing for the first time.
 func (gs *watchedGroups) noteMissing(s *sweep.Sweep, now time.Time) (missesNewOne bool) {
-	for id, r := range gs.rings {
+	for id, r := range gs.byID {
 		if s.Groups[id] != nil || !r.isExpected(s.Ends != nil) {
 			continue
 		}
@@ -62,7 +62,7 @@ func (gs *watchedGroups) noteMissing(s *sweep.Sweep, now time.Time) (missesNewOn
 		}
 
 		if r.missed++; r.missed == goneAfter {
-			gs.change(r, diagnose.GroupSnapshot{At: r.missedAt, Until: now, State: string(groupstate.Dead), Epoch: -1})
+			gs.addSnapshot(r, diagnose.GroupSnapshot{At: r.missedAt, Until: now, State: string(groupstate.Dead), Epoch: -1})
 		}
 	}
 

@@ -13,19 +13,19 @@ import (
 
 func (gs *watchedGroups) findTopicSuccessor(group, topic string, lastMove, now time.Time) (successor string) {
 
-	old := gs.rings[group]
+	old := gs.byID[group]
 	if old == nil {
 		return ""
 	}
 
-	for id, next := range gs.rings {
-		isNew := next.born.After(old.born) && lastMove.Sub(next.born) <= handover
-		if !isNew || next.committed == 0 || gs.overrides.isIgnored(id, now) {
+	for id, next := range gs.byID {
+		isNew := next.createdAt.After(old.createdAt) && lastMove.Sub(next.createdAt) <= handover
+		if !isNew || next.committedPartitions == 0 || gs.overrides.isIgnored(id, now) {
 			continue
 		}
 
 		// A reader that doesn't join is no member of either group, so only its commits date the move.
-		tookOver := next.commitsWithoutJoining() && next.born.Sub(lastMove) <= lateSuccessor &&
+		tookOver := next.commitsWithoutJoining() && next.createdAt.Sub(lastMove) <= lateSuccessor &&
 			slices.Contains(gs.committedTopics[id], topic)
 		if next.hasMembers() && !next.isReadByHand() {
 			tookOver = slices.Contains(next.listLastTopics(), topic) && old.lostMemberTo(next)
@@ -40,18 +40,18 @@ func (gs *watchedGroups) findTopicSuccessor(group, topic string, lastMove, now t
 }
 
 // isReadByHand reports whether a group's present members are tools that people run, such as a console consumer.
-func (r *groupRing) isReadByHand() bool {
+func (r *watchedGroup) isReadByHand() bool {
 	group := diagnose.Group{ID: r.id, Snapshots: []diagnose.GroupSnapshot{*r.last()}}
 	return readers.KindOf(&group).ByHand
 }
 
 // lostMemberTo reports whether a member left the group at about the time when another group was created.
-func (r *groupRing) lostMemberTo(next *groupRing) bool {
-	for i := 1; i < len(r.snaps); i++ {
-		before := r.snaps[i-1].GroupSnapshot
-		after := r.snaps[i].GroupSnapshot
+func (r *watchedGroup) lostMemberTo(next *watchedGroup) bool {
+	for i := 1; i < len(r.snapshots); i++ {
+		before := r.snapshots[i-1].GroupSnapshot
+		after := r.snapshots[i].GroupSnapshot
 
-		isThen := after.At.Sub(next.born) <= handover && next.born.Sub(after.At) <= lateSuccessor
+		isThen := after.At.Sub(next.createdAt) <= handover && next.createdAt.Sub(after.At) <= lateSuccessor
 		if isThen && len(history.CompareSnapshots(before, after, r.id, r.coordinator)) > 0 {
 			return true
 		}

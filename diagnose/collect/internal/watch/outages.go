@@ -24,7 +24,7 @@ type outageLog struct {
 	lastRound time.Time
 }
 
-func (bs *watchedBrokers) followOutages(s *sweep.Sweep, rings map[string]*groupRing, at time.Time) {
+func (bs *watchedBrokers) followOutages(s *sweep.Sweep, rings map[string]*watchedGroup, at time.Time) {
 	log := &bs.outages
 	leaderless := map[diagnose.TopicPartition]int32{}
 	if s != nil {
@@ -60,7 +60,7 @@ func (bs *watchedBrokers) followOutages(s *sweep.Sweep, rings map[string]*groupR
 }
 
 // findOutage returns what a group with members was without in a round.
-func (bs *watchedBrokers) findOutage(s *sweep.Sweep, r *groupRing, leaderless map[diagnose.TopicPartition]int32) (o diagnose.GroupOutage, isOut bool) {
+func (bs *watchedBrokers) findOutage(s *sweep.Sweep, r *watchedGroup, leaderless map[diagnose.TopicPartition]int32) (o diagnose.GroupOutage, isOut bool) {
 	if !r.hasMembers() {
 		return o, false
 	}

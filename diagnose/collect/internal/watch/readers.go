@@ -27,7 +27,7 @@ func (gs *watchedGroups) listReaders(topics []string, now time.Time) (ids []stri
 	}
 
 	isWanted := func(topic string) bool { return wanted[topic] }
-	for id, r := range gs.rings {
+	for id, r := range gs.byID {
 		holds := (r.hasMembers() && slices.ContainsFunc(r.listLastTopics(), isWanted)) || slices.ContainsFunc(gs.committedTopics[id], isWanted)
 		lags := r.protocolType == "" && r.health != nil && slices.ContainsFunc(r.health.Signs, func(s diagnose.Sign) bool { return wanted[s.Partition.Topic] })
 		if (holds || lags) && !gs.overrides.isIgnored(id, now) {
@@ -40,8 +40,8 @@ func (gs *watchedGroups) listReaders(topics []string, now time.Time) (ids []stri
 
 // listSinkGroups returns those that were last seen with a connector's client.
 func (gs *watchedGroups) listSinkGroups() (all []diagnose.Group) {
-	for id, r := range gs.rings {
-		for _, s := range slices.Backward(r.snaps) {
+	for id, r := range gs.byID {
+		for _, s := range slices.Backward(r.snapshots) {
 			if len(s.Members) == 0 {
 				continue
 			}
@@ -62,7 +62,7 @@ func (gs *watchedGroups) listReadTopics(now time.Time) map[string]topicwatch.Int
 	topo := gs.brokers.lastTopo
 	exists := func(topic string) bool { return topo != nil && topo.Topics[topic] != nil }
 
-	for id, r := range gs.rings {
+	for id, r := range gs.byID {
 		if gs.overrides.isIgnored(id, now) {
 			continue
 		}
@@ -86,7 +86,7 @@ func (gs *watchedGroups) listReadTopics(now time.Time) map[string]topicwatch.Int
 
 func (gs *watchedGroups) noteCommittedTopics(s *sweep.Sweep) {
 	committed := map[string][]string{}
-	for id, r := range gs.rings {
+	for id, r := range gs.byID {
 		if !r.readsWithoutJoining(s.EndsAt) {
 			continue
 		}
@@ -105,13 +105,13 @@ func (gs *watchedGroups) noteCommittedTopics(s *sweep.Sweep) {
 }
 
 // readsWithoutJoining reports whether its offsets have moved while it had no members, and it hasn't been left behind since.
-func (r *groupRing) readsWithoutJoining(now time.Time) bool {
+func (r *watchedGroup) readsWithoutJoining(now time.Time) bool {
 	last := r.last()
-	return last != nil && len(last.Members) == 0 && r.advances > 0 && r.read.Sub(last.At) > lastCommitSeen && (r.health == nil || now.Sub(r.read) < stillReading)
+	return last != nil && len(last.Members) == 0 && r.advances > 0 && r.lastRead.Sub(last.At) > lastCommitSeen && (r.health == nil || now.Sub(r.lastRead) < stillReading)
 }
 
-func (r *groupRing) listLastTopics() (topics []string) {
-	for _, s := range slices.Backward(r.snaps) {
+func (r *watchedGroup) listLastTopics() (topics []string) {
+	for _, s := range slices.Backward(r.snapshots) {
 		for _, m := range s.Members {
 			for _, p := range m.Partitions {
 				topics = append(topics, p.Topic)

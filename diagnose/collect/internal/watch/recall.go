@@ -49,7 +49,7 @@ func (w *Watcher) ListNames() ([]string, *cluster.Topology) {
 		return nil, nil
 	}
 
-	return slices.Collect(maps.Keys(w.groups.rings)), w.brokers.lastTopo
+	return slices.Collect(maps.Keys(w.groups.byID)), w.brokers.lastTopo
 }
 
 // HasTopic reports whether the last topology has a topic.
@@ -64,7 +64,7 @@ func (w *Watcher) HasTopic(name string) bool {
 func (w *Watcher) Remind(out *diagnose.Basics, at time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.brokers.remind(out, at)
+	w.brokers.addToBasics(out, at)
 }
 
 // RecallISRs returns what was seen of the ISRs.
@@ -85,7 +85,7 @@ func (w *Watcher) RecallFailure(broker int32) diagnose.Reading {
 func (w *Watcher) WasCalmSince(since, now time.Time) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return !w.brokers.suspectsCluster(now) && w.brokers.stirred.Before(since)
+	return !w.brokers.suspectsCluster(now) && w.brokers.lastTrouble.Before(since)
 }
 
 // EndHistory returns the samples of the partitions' ends; none without a watcher.
@@ -102,7 +102,7 @@ func (w *Watcher) EndHistory() probe.EndHistory {
 func (w *Watcher) HasGroup(group string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.groups.rings[group] != nil
+	return w.groups.byID[group] != nil
 }
 
 // IsLeftOut reports whether a group is none of those in the memory because the
@@ -110,7 +110,7 @@ func (w *Watcher) HasGroup(group string) bool {
 func (w *Watcher) IsLeftOut(group string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.groups.overflow > 0 && w.groups.rings[group] == nil
+	return w.groups.overflow > 0 && w.groups.byID[group] == nil
 }
 
 // RecallGroup returns the changes and lag points of a group in a span. ok is false
@@ -126,7 +126,7 @@ func (w *Watcher) RecallListing(id string) sweep.Listing {
 	if w != nil {
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		if r := w.groups.rings[id]; r != nil {
+		if r := w.groups.byID[id]; r != nil {
 			return r.listing()
 		}
 	}
@@ -159,7 +159,7 @@ func (w *Watcher) LastStay(group string) history.Stay {
 func (w *Watcher) StillSince(group string, tp diagnose.TopicPartition, offset int64) (time.Time, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	r := w.groups.rings[group]
+	r := w.groups.byID[group]
 	if r == nil {
 		return time.Time{}, false
 	}
@@ -180,7 +180,7 @@ func (w *Watcher) HasUnevenLag(id string) bool {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.groups.rings[id] != nil && w.groups.rings[id].unevenLag
+	return w.groups.byID[id] != nil && w.groups.byID[id].unevenLag
 }
 
 // HasRead reports whether a group's members were last seen to hold a topic.
@@ -190,7 +190,7 @@ func (w *Watcher) HasRead(group, topic string) bool {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.groups.rings[group] != nil && slices.Contains(w.groups.rings[group].listLastTopics(), topic)
+	return w.groups.byID[group] != nil && slices.Contains(w.groups.byID[group].listLastTopics(), topic)
 }
 
 // ListReaders returns the groups whose members hold one of the topics, and those that commit or lag there and never join.
@@ -224,12 +224,12 @@ func (w *Watcher) RecallReading(id string) (_ LastSample, shown bool) {
 	return w.recallIf(id, w.groups.showsReading)
 }
 
-func (w *Watcher) recallIf(id string, shows func(*groupRing, time.Time) bool) (_ LastSample, shown bool) {
+func (w *Watcher) recallIf(id string, shows func(*watchedGroup, time.Time) bool) (_ LastSample, shown bool) {
 	now := w.cfg.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	r := w.groups.rings[id]
+	r := w.groups.byID[id]
 	if r == nil || !shows(r, now) || w.overrides.isIgnored(id, now) {
 		return LastSample{}, false
 	}

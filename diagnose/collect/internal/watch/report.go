@@ -61,8 +61,8 @@ func (w *Watcher) RestoreHabits(habits []ledger.Habit) {
 func (w *Watcher) LastRead(group string) time.Time {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if r := w.groups.rings[group]; r != nil {
-		return r.read
+	if r := w.groups.byID[group]; r != nil {
+		return r.lastRead
 	}
 	return time.Time{}
 }

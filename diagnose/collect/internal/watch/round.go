@@ -48,7 +48,7 @@ func (w *Watcher) Look(ctx context.Context) {
 		return
 	}
 
-	w.apply(s)
+	w.applySweep(s)
 	w.followOutages(s, s.At)
 	w.noteEnds(s)
 	w.journal.NoteSweep(s, true)
@@ -79,7 +79,7 @@ func (w *Watcher) readGroups(ctx context.Context, now time.Time) (*sweep.Sweep, 
 	}
 
 	// Only this goroutine adds or removes groups, so counting them needs no lock.
-	isDense := round.between && w.follower.IsClosed(w.poller.topo) && len(w.groups.rings) <= maxDenseGroups
+	isDense := round.between && w.follower.IsClosed(w.poller.topo) && len(w.groups.byID) <= maxDenseGroups
 	if isDense {
 		inUse := func(g sweep.Listing) bool { return g.State != groupstate.Empty || w.hasChanged(g) }
 		want.Describe = inUse
@@ -153,8 +153,8 @@ func (w *Watcher) noKafka(err error) {
 	w.brokers.roundFailed = cmp.Or(outcome.FindLoginGap(err), coverage.ReasonOf(outcome.KafkaFailure(err, "").Status))
 }
 
-// apply takes a sweep into the memory.
-func (w *Watcher) apply(s *sweep.Sweep) {
+// applySweep takes a sweep into the memory.
+func (w *Watcher) applySweep(s *sweep.Sweep) {
 	now := w.cfg.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -171,7 +171,7 @@ func (w *Watcher) apply(s *sweep.Sweep) {
 func (w *Watcher) followOutages(s *sweep.Sweep, at time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.brokers.followOutages(s, w.groups.rings, at)
+	w.brokers.followOutages(s, w.groups.byID, at)
 }
 
 // noteEnds takes in a sweep that has read the lag.
@@ -219,7 +219,7 @@ func (w *Watcher) dateUnread(ctx context.Context, s *sweep.Sweep) {
 	var unknown []*sweep.Group
 	w.mu.Lock()
 	for _, g := range s.ListUnread() {
-		if r := w.groups.rings[g.ID]; r != nil && r.read.IsZero() && !g.Assigns() {
+		if r := w.groups.byID[g.ID]; r != nil && r.lastRead.IsZero() && !g.Assigns() {
 			unknown = append(unknown, g)
 		}
 	}
@@ -230,13 +230,13 @@ func (w *Watcher) dateUnread(ctx context.Context, s *sweep.Sweep) {
 	}
 
 	now := w.cfg.Now()
-	found := w.k.Prober.DateWaiting(ctx, s.Topology, unknown, now)
+	found := w.readers.Prober.DateWaiting(ctx, s.Topology, unknown, now)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
 	for _, g := range unknown {
-		if r := w.groups.rings[g.ID]; r != nil && r.read.IsZero() {
-			r.read = probe.FindOldest(found[g.ID], now)
+		if r := w.groups.byID[g.ID]; r != nil && r.lastRead.IsZero() {
+			r.lastRead = probe.FindOldest(found[g.ID], now)
 		}
 	}
 }
@@ -255,6 +255,6 @@ func (w *Watcher) noteStir() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.brokers.suspectsCluster(now) {
-		w.brokers.stirred = now
+		w.brokers.lastTrouble = now
 	}
 }

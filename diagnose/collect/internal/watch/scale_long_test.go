@@ -41,8 +41,8 @@ func TestALookAt20000Groups(t *testing.T) {
 		if n := (after.Mallocs - before.Mallocs) / groups; n > 60 {
 			t.Errorf("%d allocations for a group, want at most 60", n)
 		}
-		if len(w.groups.rings) != groups || w.groups.rings["group-19999"].lag.n != 2 || len(w.groups.rings["group-19999"].last().Members[0].Partitions) != partitions {
-			t.Errorf("%d groups in the memory", len(w.groups.rings))
+		if len(w.groups.byID) != groups || w.groups.byID["group-19999"].lag.n != 2 || len(w.groups.byID["group-19999"].last().Members[0].Partitions) != partitions {
+			t.Errorf("%d groups in the memory", len(w.groups.byID))
 		}
 	})
 }

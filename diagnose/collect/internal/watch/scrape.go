@@ -66,7 +66,7 @@ func (m *basicsMetrics) Collect(ch chan<- prometheus.Metric) {
 	b := m.w.brokers.basics
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		for i := range labels {
-			labels[i] = label(labels[i])
+			labels[i] = toLabel(labels[i])
 		}
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}
@@ -75,7 +75,7 @@ func (m *basicsMetrics) Collect(ch chan<- prometheus.Metric) {
 		return
 	}
 
-	gauge(m.reachable, asNumber(b.reachable))
+	gauge(m.reachable, boolToFloat(b.reachable))
 	if !b.reachable {
 		return
 	}
@@ -85,7 +85,7 @@ func (m *basicsMetrics) Collect(ch chan<- prometheus.Metric) {
 	gauge(m.belowMin, float64(b.partitions.BelowMin))
 
 	if c := b.controllers; c.OK() || (c.Quorum && c.Status == diagnose.StatusTimeout) {
-		gauge(m.controller, asNumber(c.Leader >= 0))
+		gauge(m.controller, boolToFloat(c.Leader >= 0))
 		late := slices.DeleteFunc(slices.Clone(c.Voters), func(v diagnose.Voter) bool { return !v.Late(c.AsOf) })
 		gauge(m.late, float64(len(late)))
 	}
@@ -102,7 +102,7 @@ func (m *basicsMetrics) Collect(ch chan<- prometheus.Metric) {
 		gauge(m.broker, 1, strconv.Itoa(int(id)))
 		for _, d := range known.disks {
 			labels := []string{strconv.Itoa(int(id)), d.Dir}
-			gauge(m.failed, asNumber(d.Failed), labels...)
+			gauge(m.failed, boolToFloat(d.Failed), labels...)
 			if d.Usable >= 0 {
 				gauge(m.total, float64(d.Total), labels...)
 				gauge(m.usable, float64(d.Usable), labels...)
@@ -111,31 +111,31 @@ func (m *basicsMetrics) Collect(ch chan<- prometheus.Metric) {
 	}
 
 	now := m.w.cfg.Now()
-	m.collectLargest(gauge, m.unread, maxUnreadSeries, func(r *groupRing) (float64, bool) {
-		n := r.waiting(now)
+	m.collectLargest(gauge, m.unread, maxUnreadSeries, func(r *watchedGroup) (float64, bool) {
+		n := r.countUnread(now)
 		return float64(n), n > 0
 	})
 
-	m.collectLargest(gauge, m.still, maxUnreadSeries, func(r *groupRing) (float64, bool) {
+	m.collectLargest(gauge, m.still, maxUnreadSeries, func(r *watchedGroup) (float64, bool) {
 		d := r.stillFor(now)
 		return d.Seconds(), d >= 2*m.w.cfg.LagInterval
 	})
 
-	m.collectLargest(gauge, m.timeLag, maxTimeLagSeries, func(r *groupRing) (float64, bool) { return m.w.groups.measureTimeLag(r, now) })
+	m.collectLargest(gauge, m.timeLag, maxTimeLagSeries, func(r *watchedGroup) (float64, bool) { return m.w.groups.measureTimeLag(r, now) })
 	m.collectUnwell(gauge)
 }
 
 // collectLargest serves one gauge for the groups with the largest values.
-func (m *basicsMetrics) collectLargest(gauge func(*prometheus.Desc, float64, ...string), desc *prometheus.Desc, most int, value func(*groupRing) (float64, bool)) {
+func (m *basicsMetrics) collectLargest(gauge func(*prometheus.Desc, float64, ...string), desc *prometheus.Desc, most int, value func(*watchedGroup) (float64, bool)) {
 	type series struct {
 		group string
 		value float64
 	}
 
 	var all []series
-	for id, r := range m.w.groups.rings {
+	for id, r := range m.w.groups.byID {
 		if v, served := value(r); served {
-			all = append(all, series{label(id), v})
+			all = append(all, series{toLabel(id), v})
 		}
 	}
 
@@ -151,14 +151,14 @@ func (m *basicsMetrics) collectLargest(gauge func(*prometheus.Desc, float64, ...
 
 // collectUnwell serves the worst sign of each unwell group.
 func (m *basicsMetrics) collectUnwell(gauge func(*prometheus.Desc, float64, ...string)) {
-	var all []*groupRing
-	for _, r := range m.w.groups.rings {
+	var all []*watchedGroup
+	for _, r := range m.w.groups.byID {
 		if r.health != nil && r.health.State == diagnose.Unwell && r.missed == 0 {
 			all = append(all, r)
 		}
 	}
 
-	slices.SortFunc(all, func(a, b *groupRing) int {
+	slices.SortFunc(all, func(a, b *watchedGroup) int {
 		return cmp.Or(diagnose.ByUrgency(a.health.Urgency, b.health.Urgency), cmp.Compare(a.id, b.id))
 	})
 
@@ -167,20 +167,20 @@ func (m *basicsMetrics) collectUnwell(gauge func(*prometheus.Desc, float64, ...s
 	}
 }
 
-func asNumber(b bool) float64 {
+func boolToFloat(b bool) float64 {
 	if b {
 		return 1
 	}
 	return 0
 }
 
-// waiting are the records that wait for a group without members, 0 for a retired
+// countUnread are the records that wait for a group without members, 0 for a retired
 // group and for readers that never join.
-func (r *groupRing) waiting(now time.Time) int64 {
+func (r *watchedGroup) countUnread(now time.Time) int64 {
 	last := r.last()
 	isEmpty := last != nil && groupstate.Of(*last) == groupstate.Empty && len(last.Members) == 0
 	neverJoins := r.protocol != sweep.ProtocolConsumer && r.protocolType == ""
-	if !isEmpty || neverJoins || r.lag.n == 0 || r.excused() || now.Sub(r.read) >= probe.RetiredAfter {
+	if !isEmpty || neverJoins || r.lag.n == 0 || r.isExcused() || now.Sub(r.lastRead) >= probe.RetiredAfter {
 		return 0
 	}
 	return r.lag.last.total()

@@ -22,7 +22,7 @@ const (
 )
 
 // noteSteadiness follows measureHealth.
-func (r *groupRing) noteSteadiness(g *sweep.Group, before ringLag, interval time.Duration) {
+func (r *watchedGroup) noteSteadiness(g *sweep.Group, before lagSample, interval time.Duration) {
 	s := &r.steady
 	now := g.Lag.At
 	waits := func(c sweep.Commit) bool {
@@ -52,8 +52,8 @@ func (r *groupRing) noteSteadiness(g *sweep.Group, before ringLag, interval time
 }
 
 // showsStopped reports whether fresh samples prove that nobody reads a group's records.
-func (gs *watchedGroups) showsStopped(r *groupRing, now time.Time) bool {
-	if !r.steady.broke || r.excused() || !gs.areSamplesCurrent(r, now) { // a lesson excuses it between two samples
+func (gs *watchedGroups) showsStopped(r *watchedGroup, now time.Time) bool {
+	if !r.steady.broke || r.isExcused() || !gs.areSamplesCurrent(r, now) { // a lesson excuses it between two samples
 		return false
 	}
 
@@ -66,27 +66,27 @@ func (gs *watchedGroups) showsStopped(r *groupRing, now time.Time) bool {
 }
 
 // wasService reports whether an empty group was seen at work for a whole window, with no pause that a job might take.
-func (r *groupRing) wasService() bool {
-	for i, s := range r.snaps {
-		if len(s.Members) == 0 && i < len(r.snaps)-1 && (i == 0 || s.Until.Sub(s.At) >= timeline.MinPatience) {
+func (r *watchedGroup) wasService() bool {
+	for i, s := range r.snapshots {
+		if len(s.Members) == 0 && i < len(r.snapshots)-1 && (i == 0 || s.Until.Sub(s.At) >= timeline.MinPatience) {
 			return false
 		}
 	}
-	return r.read.Sub(r.snaps[0].At) >= history.DefaultWindow
+	return r.lastRead.Sub(r.snapshots[0].At) >= history.DefaultWindow
 }
 
 // areSamplesCurrent reports whether nothing has changed since the lag was last read, and no outage of brokers could be the reason.
 // One through which the group has committed steadily is none.
-func (gs *watchedGroups) areSamplesCurrent(r *groupRing, now time.Time) bool {
+func (gs *watchedGroups) areSamplesCurrent(r *watchedGroup, now time.Time) bool {
 	b, read := gs.brokers.basics, r.lag.last.at()
 	isSpared := len(b.absent)+b.partitions.Leaderless == 0 || gs.brokers.basicsChanged.Before(time.UnixMilli(r.steady.untilMS).Add(-gs.cfg.LagInterval))
-	return gs.findGap(r) == "" && r.lagRead.OK() && now.Sub(read) < 2*max(gs.cfg.LagInterval, gs.cfg.Interval) && !r.last().At.After(read) &&
+	return gs.findGap(r) == "" && r.lagReading.OK() && now.Sub(read) < 2*max(gs.cfg.LagInterval, gs.cfg.Interval) && !r.last().At.After(read) &&
 		b.reachable && len(gs.brokers.failed) == 0 && isSpared
 }
 
 // hasStoppedMember reports whether a member has moved none of its offsets between two samples. One that moves some
 // may be working off a backlog.
-func (r *groupRing) hasStoppedMember() bool {
+func (r *watchedGroup) hasStoppedMember() bool {
 	owners := probe.FindOwners(*r.last())
 	read := r.lag.last.at()
 	stopped := map[string]bool{}
@@ -101,7 +101,7 @@ func (r *groupRing) hasStoppedMember() bool {
 }
 
 // showsReading reports whether fresh samples show that a group commits wherever records wait, and isn't falling behind.
-func (gs *watchedGroups) showsReading(r *groupRing, now time.Time) bool {
+func (gs *watchedGroups) showsReading(r *watchedGroup, now time.Time) bool {
 	return r.steady.run > 0 && (r.health == nil || r.health.Healthy()) && gs.areSamplesCurrent(r, now)
 }
 
@@ -112,7 +112,7 @@ type LastSample struct {
 	Unread diagnose.UnreadGroup
 }
 
-func (gs *watchedGroups) recallLastSample(r *groupRing) LastSample {
+func (gs *watchedGroups) recallLastSample(r *watchedGroup) LastSample {
 	var commits []sweep.Commit
 	if r.steady.commits != nil {
 		commits = *r.steady.commits
@@ -120,6 +120,6 @@ func (gs *watchedGroups) recallLastSample(r *groupRing) LastSample {
 
 	return LastSample{
 		Group:  gs.assembleGroup(r, commits, r.lag.last.at()),
-		Unread: diagnose.UnreadGroup{Group: r.id, Coordinator: r.coordinator, Waiting: r.lag.last.total(), LastCommit: r.read},
+		Unread: diagnose.UnreadGroup{Group: r.id, Coordinator: r.coordinator, Waiting: r.lag.last.total(), LastCommit: r.lastRead},
 	}
 }

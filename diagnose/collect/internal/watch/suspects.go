@@ -51,7 +51,7 @@ const (
 // whose records go to a retry or dead-letter topic.
 func (gs *watchedGroups) listSuspects(failedSinks map[string]time.Time, diverted map[string]bool, now time.Time) []Suspect {
 	var all []Suspect
-	for id, r := range gs.rings {
+	for id, r := range gs.byID {
 		failedAt, hasFailed := failedSinks[id]
 		standsOut := hasFailed || diverted[id] || gs.showsTrouble(r, now)
 		if !standsOut || !gs.canDiagnose(id, r, now) {
@@ -62,8 +62,8 @@ func (gs *watchedGroups) listSuspects(failedSinks map[string]time.Time, diverted
 			continue
 		}
 
-		s := Suspect{Group: id, Changed: facts.Latest(facts.Latest(r.last().At, r.upset), failedAt)}
-		if r.isLate() {
+		s := Suspect{Group: id, Changed: facts.Latest(facts.Latest(r.last().At, r.disruptedAt), failedAt)}
+		if r.showsLagSign() {
 			s.Sign = r.health.Signs[0].Kind
 			s.Urgency = r.health.Urgency
 			s.Stopped = gs.showsStopped(r, now)
@@ -77,8 +77,8 @@ func (gs *watchedGroups) listSuspects(failedSinks map[string]time.Time, diverted
 }
 
 // showsTrouble reports whether a group's own samples are worth a diagnosis.
-func (gs *watchedGroups) showsTrouble(r *groupRing, now time.Time) bool {
-	return r.isLate() ||
+func (gs *watchedGroups) showsTrouble(r *watchedGroup, now time.Time) bool {
+	return r.showsLagSign() ||
 		r.catchesUpSlowly() ||
 		gs.mayBeResting(r) ||
 		gs.hasLoneRecord(r, now) ||
@@ -89,11 +89,11 @@ func (gs *watchedGroups) showsTrouble(r *groupRing, now time.Time) bool {
 }
 
 // canDiagnose reports whether a group is there, has been described, and isn't ignored.
-func (gs *watchedGroups) canDiagnose(id string, r *groupRing, now time.Time) bool {
+func (gs *watchedGroups) canDiagnose(id string, r *watchedGroup, now time.Time) bool {
 	return r.missed == 0 && r.last() != nil && !gs.overrides.isIgnored(id, now)
 }
 
-func (gs *watchedGroups) hasEndedOnPurpose(id string, r *groupRing, now time.Time) bool {
+func (gs *watchedGroups) hasEndedOnPurpose(id string, r *watchedGroup, now time.Time) bool {
 	switch {
 	case gs.habits[id].evidence().Replaced:
 		return true
@@ -107,14 +107,16 @@ func (gs *watchedGroups) hasEndedOnPurpose(id string, r *groupRing, now time.Tim
 	return r.wasBrief() || gs.habits[id].hasEnded()
 }
 
-func (r *groupRing) isLate() bool {
+func (r *watchedGroup) showsLagSign() bool {
 	return r.health != nil && !r.health.Healthy() && len(r.health.Signs) > 0
 }
 
-func (r *groupRing) hasJustLostMember(now time.Time) bool { return now.Sub(r.upset) < suspectFor }
+func (r *watchedGroup) hasJustLostMember(now time.Time) bool {
+	return now.Sub(r.disruptedAt) < suspectFor
+}
 
 // noteUnowned looks for partitions that the samples of lag leave out, as no commit names them, and that no member holds either.
-func (r *groupRing) noteUnowned(g *sweep.Group, topo *cluster.Topology) {
+func (r *watchedGroup) noteUnowned(g *sweep.Group, topo *cluster.Topology) {
 	if r.last() == nil || groupstate.Of(*r.last()) != groupstate.Stable {
 		return
 	}
@@ -147,13 +149,13 @@ func (r *groupRing) noteUnowned(g *sweep.Group, topo *cluster.Topology) {
 	r.unowned = uint16(count) //nolint:gosec // it was just bounded
 }
 
-func (r *groupRing) hasNewlyUnowned(now time.Time) bool {
+func (r *watchedGroup) hasNewlyUnowned(now time.Time) bool {
 	return r.unowned > 0 && now.Sub(time.Unix(int64(r.unownedAt)*60, 0)) < unownedFor
 }
 
 // catchesUpSlowly reports whether a shrinking backlog will take minutes. Between two dumps any pace makes it shrink, and the
 // sums don't show a partition that waits.
-func (r *groupRing) catchesUpSlowly() bool {
+func (r *watchedGroup) catchesUpSlowly() bool {
 	return r.health != nil && slices.ContainsFunc(r.health.Signs, func(s diagnose.Sign) bool {
 		return s.State == diagnose.Recovering && time.Duration(s.BehindSeconds)*time.Second >= timeline.OutageWait
 	})
@@ -162,17 +164,17 @@ func (r *groupRing) catchesUpSlowly() bool {
 // mayBeResting reports whether a partition with lag has not moved between two samples, in a group
 // that isn't known to commit rarely. Samples date a stall up to two minutes late; a diagnosis
 // reads the commit itself.
-func (gs *watchedGroups) mayBeResting(r *groupRing) bool {
+func (gs *watchedGroups) mayBeResting(r *watchedGroup) bool {
 	if r.health == nil || !r.hasMembers() || r.lag.last.total() <= int64(len(r.rests)) || gs.habits[r.id].evidence().CommitPauseSeconds > 0 {
 		return false
 	}
-	return slices.ContainsFunc(r.rests, func(x rest) bool { return r.lag.last.at().Sub(x.since()) >= gs.cfg.LagInterval/2 })
+	return slices.ContainsFunc(r.rests, func(x restingOffset) bool { return r.lag.last.at().Sub(x.since()) >= gs.cfg.LagInterval/2 })
 }
 
 // hasLoneRecord reports whether a lag of one has lasted between two samples, in a partition that was seen without it.
 // A transaction's marker comes with its record.
-func (gs *watchedGroups) hasLoneRecord(r *groupRing, now time.Time) bool {
-	return r.health != nil && slices.ContainsFunc(r.rests, func(x rest) bool {
+func (gs *watchedGroups) hasLoneRecord(r *watchedGroup, now time.Time) bool {
+	return r.health != nil && slices.ContainsFunc(r.rests, func(x restingOffset) bool {
 		if r.lag.last.at().Sub(x.since()) < gs.cfg.LagInterval/2 {
 			return false
 		}

@@ -17,9 +17,9 @@ import (
 
 func TestOnlyASuccessorReplacesAGroup(t *testing.T) {
 	end := time.Date(2026, 11, 30, 2, 0, 0, 0, time.UTC)
-	ring := func(id, topic string, born time.Time) *groupRing {
-		r := &groupRing{id: id, born: born}
-		r.add(diagnose.GroupSnapshot{At: end, Members: []diagnose.Member{{ID: "m", Partitions: []diagnose.TopicPartition{{Topic: topic}}}}})
+	ring := func(id, topic string, born time.Time) *watchedGroup {
+		r := &watchedGroup{id: id, createdAt: born}
+		r.addSnapshot(diagnose.GroupSnapshot{At: end, Members: []diagnose.Member{{ID: "m", Partitions: []diagnose.TopicPartition{{Topic: topic}}}}})
 		return r
 	}
 	for _, c := range []struct {
@@ -61,11 +61,11 @@ func TestWeekdayJobMayRestForTheWeekend(t *testing.T) {
 }
 
 func TestEndedGroupsAndRestingJobsAreEmptyOnPurpose(t *testing.T) {
-	with := func(kind diagnose.SignKind) *groupRing {
-		return &groupRing{health: &diagnose.Health{Signs: []diagnose.Sign{{Kind: kind}}}}
+	with := func(kind diagnose.SignKind) *watchedGroup {
+		return &watchedGroup{health: &diagnose.Health{Signs: []diagnose.Sign{{Kind: kind}}}}
 	}
 	w := newIdleWatcher(t, Config{})
-	w.groups.rings = map[string]*groupRing{"job": with(diagnose.SignBetweenRuns), "stopped": with(diagnose.SignUnread), "visitor": with(diagnose.SignUnread)}
+	w.groups.byID = map[string]*watchedGroup{"job": with(diagnose.SignBetweenRuns), "stopped": with(diagnose.SignUnread), "visitor": with(diagnose.SignUnread)}
 	w.groups.habits = map[string]*habitLearner{"visitor": {Habit: ledger.Habit{Brief: true}}, "pod": {Habit: ledger.Habit{Replaced: true}}}
 	for id, want := range map[string]bool{"job": true, "visitor": true, "pod": true, "stopped": false, "unseen": false} {
 		if got := w.IsEmptyOnPurpose(id); got != want {
@@ -76,14 +76,14 @@ func TestEndedGroupsAndRestingJobsAreEmptyOnPurpose(t *testing.T) {
 
 func TestAYoungGroupIsASuspectUntilItsLossIsJudged(t *testing.T) {
 	now := time.Date(2026, 12, 18, 12, 0, 0, 0, time.UTC)
-	emptied := func(ago time.Duration) *groupRing {
-		return &groupRing{
-			snaps: []ringSnapshot{{}}, born: now.Add(-ago - 4*time.Minute), read: now.Add(-ago), upset: now.Add(-ago), mostMembers: 1, memberless: 1,
+	emptied := func(ago time.Duration) *watchedGroup {
+		return &watchedGroup{
+			snapshots: []storedSnapshot{{}}, createdAt: now.Add(-ago - 4*time.Minute), lastRead: now.Add(-ago), disruptedAt: now.Add(-ago), mostMembers: 1, timesEmptied: 1,
 			health: &diagnose.Health{State: diagnose.HealthUnknown, Signs: []diagnose.Sign{{Kind: diagnose.SignUnread}}},
 		}
 	}
 	w := newIdleWatcher(t, Config{})
-	w.groups.rings = map[string]*groupRing{"just-now": emptied(time.Minute), "long-ago": emptied(time.Hour), "pod": emptied(time.Minute)}
+	w.groups.byID = map[string]*watchedGroup{"just-now": emptied(time.Minute), "long-ago": emptied(time.Hour), "pod": emptied(time.Minute)}
 	w.groups.habits = map[string]*habitLearner{"just-now": {Habit: ledger.Habit{Brief: true}}, "pod": {Habit: ledger.Habit{Replaced: true}}}
 	w.cfg.Now = func() time.Time { return now }
 	if got := w.Suspects().Groups; len(got) != 1 || got[0].Group != "just-now" {
@@ -136,9 +136,9 @@ func TestPartitionsThatNobodyHoldsMakeASuspect(t *testing.T) {
 func TestALifeIsBriefByWhenItWasSeenToEnd(t *testing.T) {
 	born := time.Date(2026, 12, 18, 12, 0, 0, 0, time.UTC)
 	for emptyAfter, want := range map[time.Duration]bool{briefLife - 10*time.Second: true, briefLife + 30*time.Second: false} {
-		r := &groupRing{born: born}
-		r.add(diagnose.GroupSnapshot{At: born.Add(briefLife - 20*time.Second), State: "Stable", Members: []diagnose.Member{{ID: "m"}}})
-		r.add(diagnose.GroupSnapshot{At: born.Add(emptyAfter), State: "Empty"})
+		r := &watchedGroup{createdAt: born}
+		r.addSnapshot(diagnose.GroupSnapshot{At: born.Add(briefLife - 20*time.Second), State: "Stable", Members: []diagnose.Member{{ID: "m"}}})
+		r.addSnapshot(diagnose.GroupSnapshot{At: born.Add(emptyAfter), State: "Empty"})
 		if r.wasBrief() != want {
 			t.Errorf("empty after %s: brief is %t", emptyAfter, !want)
 		}

@@ -19,7 +19,7 @@ const (
 )
 
 // noteTimeLag takes the commits of a sample that has all their ends.
-func (r *groupRing) noteTimeLag(commits []sweep.Commit, ends probe.EndHistory, now time.Time) {
+func (r *watchedGroup) noteTimeLag(commits []sweep.Commit, ends probe.EndHistory, now time.Time) {
 	earlier := r.arrivals
 	oldestMS := now.UnixMilli()
 	r.arrivals = nil
@@ -53,11 +53,11 @@ func (r *groupRing) noteTimeLag(commits []sweep.Commit, ends probe.EndHistory, n
 }
 
 // measureTimeLag returns the lag of a group's worst partition at the last sample, if that of each is known.
-func (gs *watchedGroups) measureTimeLag(r *groupRing, now time.Time) (seconds float64, known bool) {
+func (gs *watchedGroups) measureTimeLag(r *watchedGroup, now time.Time) (seconds float64, known bool) {
 	last := r.lag.last
 	isStale := now.Sub(last.at()) > gapFactor*max(gs.cfg.LagInterval, gs.cfg.Interval)
 	hasOnlySum := last.total() > 0 && r.protocol == sweep.ProtocolShare
-	if !r.lagRead.OK() || isStale || hasOnlySum || gs.findSampleGap(r) != "" || gs.overrides.isIgnored(r.id, now) {
+	if !r.lagReading.OK() || isStale || hasOnlySum || gs.findSampleGap(r) != "" || gs.overrides.isIgnored(r.id, now) {
 		return 0, false
 	}
 	return float64(r.timeLag), r.timeLag >= 0

@@ -35,7 +35,7 @@ func TestTimeLag(t *testing.T) {
 		"a rewind":                     {5, func(m int64) (int64, int64) { return 600*m - m/5*2400, 600*m + 10 }, 241},
 		"the topic is created again":   {5, func(m int64) (int64, int64) { return 600 * (m % 5), 600*(m%5) + 10 }, unknown},
 	} {
-		var r groupRing
+		var r watchedGroup
 		var ends probe.EndHistory
 		now, tp := time.Date(2031, 3, 3, 0, 0, 0, 0, time.UTC), diagnose.TopicPartition{Topic: "t"}
 		for m := range c.minutes + 1 {
@@ -56,9 +56,9 @@ func TestTimeLagSeriesAreKnownAndBounded(t *testing.T) {
 	w := newIdleWatcher(t, Config{Groups: GroupPolicies{{Match: "ignored", Ignore: true}}})
 	w.brokers.basics = watchedBasics{asked: true, reachable: true}
 	w.brokers.failed = map[int32]diagnose.Reading{7: {Status: diagnose.StatusTimeout}}
-	add := func(id string) *groupRing {
-		w.groups.rings[id] = &groupRing{id: id, reading: outcome.OK("", now), lagRead: outcome.OK("", now), lag: lagLog{last: ringLag{atMS: now.UnixMilli(), end: 1}}}
-		return w.groups.rings[id]
+	add := func(id string) *watchedGroup {
+		w.groups.byID[id] = &watchedGroup{id: id, reading: outcome.OK("", now), lagReading: outcome.OK("", now), lag: lagLog{last: lagSample{atMS: now.UnixMilli(), end: 1}}}
+		return w.groups.byID[id]
 	}
 	want := func(series int) {
 		t.Helper()
@@ -68,7 +68,7 @@ func TestTimeLagSeriesAreKnownAndBounded(t *testing.T) {
 	}
 	add("ignored")
 	add("undated").timeLag = -1
-	add("partial").lagRead.Status = diagnose.StatusPartial
+	add("partial").lagReading.Status = diagnose.StatusPartial
 	add("stale").lag.last.atMS -= time.Hour.Milliseconds()
 	add("share").protocol = sweep.ProtocolShare
 	add("silent coordinator").coordinator = 7

@@ -72,7 +72,7 @@ func (w *Watcher) judgeTopics(ctx context.Context) {
 	var questions []topicwatch.Question
 	w.topics.with(func(t *topicwatch.Watch) { questions = t.TakeQuestions(w.cfg.Now(), wanted) })
 	found := topicwatch.LookUp(questions, func(at map[string]time.Time) map[string][]topicwatch.Record {
-		return w.k.Prober.FindRecords(ctx, w.Topology(), at)
+		return w.readers.Prober.FindRecords(ctx, w.Topology(), at)
 	})
 
 	if missed := len(questions) - len(found); missed > 0 {
@@ -141,7 +141,7 @@ func (w *Watcher) CheckSilence(ctx context.Context, reported diagnose.Silence) (
 	}
 
 	all := cluster.ListPartitions(topo, names)
-	ends, _ := cluster.AskLeaders(ctx, cluster.ByLeader(topo, all), w.k.Client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
+	ends, _ := cluster.AskLeaders(ctx, cluster.ByLeader(topo, all), w.readers.Client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
 	w.topics.observe(w.cfg.Now(), all, ends)
 	var silent []string
 	w.topics.with(func(t *topicwatch.Watch) {

@@ -16,7 +16,7 @@ import (
 // goroutine may do rounds.
 type Watcher struct {
 	cfg     Config
-	k       Readers
+	readers Readers
 	log     *slog.Logger
 	metrics *watcherMetrics
 
@@ -47,7 +47,7 @@ func New(cfg Config, k Readers, log *slog.Logger) (*Watcher, error) {
 
 	w := &Watcher{
 		cfg:       cfg,
-		k:         k,
+		readers:   k,
 		log:       log.With("component", "watcher"),
 		metrics:   m,
 		follower:  history.NewFollower(k.Offsets, cfg.Cluster, cfg.FollowRate, cfg.Interval, cfg.Now, log),

@@ -149,7 +149,7 @@ func TestWatcherSeesAGroupVanish(t *testing.T) {
 			g.Snapshot = diagnose.GroupSnapshot{At: now, Until: now, State: "Stable", Epoch: -1, Members: []diagnose.Member{{ID: "m"}}}
 			s.Groups["g"] = g
 		}
-		w.apply(s)
+		w.applySweep(s)
 		now = now.Add(10 * time.Second)
 	}
 	look(true)
@@ -175,8 +175,8 @@ func TestWatcherSeesAGroupVanish(t *testing.T) {
 	}
 	now = now.Add(2 * time.Hour)
 	look(false)
-	if len(w.groups.rings) != 0 || len(w.groups.losses) != 0 {
-		t.Errorf("still remembered after two hours: %v %v", w.groups.rings, w.groups.losses)
+	if len(w.groups.byID) != 0 || len(w.groups.losses) != 0 {
+		t.Errorf("still remembered after two hours: %v %v", w.groups.byID, w.groups.losses)
 	}
 }
 
@@ -231,7 +231,7 @@ func TestWatcherLogsItsLimitOnce(t *testing.T) {
 		for _, id := range groups {
 			s.Groups[id] = &sweep.Group{Listing: sweep.Listing{ID: id}, Reading: outcome.OK("x", now), LagReading: outcome.Skipped("")}
 		}
-		w.apply(s)
+		w.applySweep(s)
 		now = now.Add(10 * time.Second)
 	}
 	if begun, over := strings.Count(log.String(), "more groups than the watcher keeps"), strings.Count(log.String(), "watched again"); begun != 1 || over != 1 {
@@ -299,7 +299,7 @@ func TestWatcherCountsPartitions(t *testing.T) {
 			ps[i] = kafkatest.TP("t", int32(i)+look)
 		}
 		g.Snapshot = diagnose.GroupSnapshot{At: now, Until: now, State: "Stable", Epoch: -1, Members: []diagnose.Member{{ID: "m", Partitions: ps}}}
-		w.apply(&sweep.Sweep{At: now, Brokers: []sweep.Coordinator{{ID: 1, List: outcome.OK("x", now)}}, Groups: map[string]*sweep.Group{"g": g}, Topology: &cluster.Topology{}})
+		w.applySweep(&sweep.Sweep{At: now, Brokers: []sweep.Coordinator{{ID: 1, List: outcome.OK("x", now)}}, Groups: map[string]*sweep.Group{"g": g}, Topology: &cluster.Topology{}})
 		now = now.Add(10 * time.Second)
 	}
 	if held := heapMB() - before; held > 24 {

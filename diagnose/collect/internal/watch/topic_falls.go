@@ -31,7 +31,7 @@ func (w *Watcher) judgeFalls(ctx context.Context, wanted func(topic string) topi
 	var days, weeks map[string][]diagnose.Sample
 
 	if len(falls) > 0 {
-		days, weeks = w.k.Prober.OpenLogs(ctx, w.Topology(), slices.Collect(maps.Keys(falls))).ReadPrecedents(ctx, falls)
+		days, weeks = w.readers.Prober.OpenLogs(ctx, w.Topology(), slices.Collect(maps.Keys(falls))).ReadPrecedents(ctx, falls)
 	}
 	if missed := len(falls) - len(days); missed > 0 {
 		w.log.Warn("the past of topics whose writes fell could not be looked up", "topics", missed)

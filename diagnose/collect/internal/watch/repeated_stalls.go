@@ -7,11 +7,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
-// lagsAgainAndAgain reports whether the samples of the last minutes show steady writes, and a lag that keeps leaping up
+// showsRepeatedStalls reports whether the samples of the last minutes show steady writes, and a lag that keeps leaping up
 // and falling back. Samples are too rare to time such stalls, which a diagnosis does.
-func (r *groupRing) lagsAgainAndAgain() bool {
+func (r *watchedGroup) showsRepeatedStalls() bool {
 	const judged, spread, leastWait = 15 * time.Minute, 5 * time.Minute, 10 * time.Second
-	var points []ringLag
+	var points []lagSample
 	for p := range r.lag.all() {
 		if r.lag.last.at().Sub(p.at()) <= judged {
 			points = append(points, p)
@@ -22,7 +22,7 @@ func (r *groupRing) lagsAgainAndAgain() bool {
 		return false
 	}
 
-	measureWrites := func(from, to ringLag) float64 { return float64(to.end-from.end) / to.at().Sub(from.at()).Seconds() }
+	measureWrites := func(from, to lagSample) float64 { return float64(to.end-from.end) / to.at().Sub(from.at()).Seconds() }
 	mean := measureWrites(points[0], r.lag.last)
 	lags := make([]int64, len(points))
 

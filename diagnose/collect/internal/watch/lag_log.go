@@ -13,32 +13,32 @@ import (
 // one differs by. That takes 7 to 15 bytes a point, and a cluster with 20,000 groups has
 // more than a million of them.
 type lagLog struct {
-	first, last ringLag
+	first, last lagSample
 	n           int
 	steps       []byte
 }
 
-// ringLag is a LagPoint in numbers. hole is what total lacks to the distance between end
+// lagSample is a LagPoint in numbers. hole is what total lacks to the distance between end
 // and committed; it is 0 in most groups.
-type ringLag struct{ atMS, end, committed, hole, hidden int64 }
+type lagSample struct{ atMS, end, committed, uncounted, hidden int64 }
 
-func packed(p diagnose.LagPoint) ringLag {
-	return ringLag{p.At.UnixMilli(), p.EndTotal, p.CommittedTotal, p.EndTotal - p.CommittedTotal - p.Total, int64(p.Hidden)}
+func packLag(p diagnose.LagPoint) lagSample {
+	return lagSample{p.At.UnixMilli(), p.EndTotal, p.CommittedTotal, p.EndTotal - p.CommittedTotal - p.Total, int64(p.Hidden)}
 }
 
-func (p ringLag) at() time.Time { return time.UnixMilli(p.atMS).UTC() }
+func (p lagSample) at() time.Time { return time.UnixMilli(p.atMS).UTC() }
 
-func (p ringLag) total() int64 { return p.end - p.committed - p.hole }
+func (p lagSample) total() int64 { return p.end - p.committed - p.uncounted }
 
-func (p ringLag) point() diagnose.LagPoint {
+func (p lagSample) point() diagnose.LagPoint {
 	return diagnose.LagPoint{At: p.at(), Total: p.total(), EndTotal: p.end, CommittedTotal: p.committed, Hidden: int(p.hidden)}
 }
 
-func (l *lagLog) add(p ringLag) {
+func (l *lagLog) add(p lagSample) {
 	if l.n == 0 {
 		l.first = p
 	} else {
-		for _, step := range [...]int64{p.atMS - l.last.atMS, p.end - l.last.end, p.committed - l.last.committed, p.hole - l.last.hole, p.hidden - l.last.hidden} {
+		for _, step := range [...]int64{p.atMS - l.last.atMS, p.end - l.last.end, p.committed - l.last.committed, p.uncounted - l.last.uncounted, p.hidden - l.last.hidden} {
 			l.steps = binary.AppendVarint(l.steps, step)
 		}
 	}
@@ -48,8 +48,8 @@ func (l *lagLog) add(p ringLag) {
 }
 
 // after applies the first step to a point and returns the steps that are left.
-func (p ringLag) after(steps []byte) (ringLag, []byte) {
-	for _, v := range [...]*int64{&p.atMS, &p.end, &p.committed, &p.hole, &p.hidden} {
+func (p lagSample) after(steps []byte) (lagSample, []byte) {
+	for _, v := range [...]*int64{&p.atMS, &p.end, &p.committed, &p.uncounted, &p.hidden} {
 		step, n := binary.Varint(steps)
 		*v += step
 		steps = steps[n:]
@@ -58,8 +58,8 @@ func (p ringLag) after(steps []byte) (ringLag, []byte) {
 }
 
 // all yields the points, oldest first.
-func (l *lagLog) all() iter.Seq[ringLag] {
-	return func(yield func(ringLag) bool) {
+func (l *lagLog) all() iter.Seq[lagSample] {
+	return func(yield func(lagSample) bool) {
 		if l.n == 0 || !yield(l.first) {
 			return
 		}

@@ -13,14 +13,14 @@ import (
 // maxSnapshots bounds the memory of one group: the oldest changes go first.
 const maxSnapshots = 64
 
-// groupRing is what the watcher remembers of one group: its changes, not its
+// watchedGroup is what the watcher remembers of one group: its changes, not its
 // samples. Snapshots share the members that did not change.
-type groupRing struct {
+type watchedGroup struct {
 	id, protocol, protocolType string
 	// The small fields stand together, as padding counts 20,000 times.
 	coordinator int32
-	// succeeds says that it took over from another pod's group.
-	succeeds bool
+	// isSuccessor says that it took over from another pod's group.
+	isSuccessor bool
 	// unlisted says that it exists although no broker lists it.
 	unlisted bool
 	// hasHiddenTopics says that an ACL hides a part of its lag.
@@ -37,28 +37,28 @@ type groupRing struct {
 	// timeLag is its lag in seconds at the last sample, -1 if that is unknown.
 	timeLag float32
 	// reading is how the last attempt to describe it went.
-	reading diagnose.Reading
-	snaps   []ringSnapshot
-	lag     lagLog
-	lagRead diagnose.Reading
-	// committed is the number of partitions that the last point of lag sums.
-	committed int
+	reading    diagnose.Reading
+	snapshots      []storedSnapshot
+	lag        lagLog
+	lagReading diagnose.Reading
+	// committedPartitions is the number of partitions that the last point of lag sums.
+	committedPartitions int
 	// dense are the points between those of lag, where the offsets topic is closed.
 	dense lagLog
 	// rests are the partitions that were behind at the last sample, sorted.
-	rests []rest
+	rests []restingOffset
 	// arrivals are nil unless a partition is minutes behind.
 	arrivals map[diagnose.TopicPartition]arrival
 	// health is as of the last sample at its lag; nil for a group that keeps up.
 	health *diagnose.Health
 	steady steadiness
-	// read is the last sign of a reader: a member, or a commit that moved.
-	read time.Time
-	// born is when it appeared, zero if it was there when the watch began. upset is when it last
+	// lastRead is the last sign of a reader: a member, or a commit that moved.
+	lastRead time.Time
+	// createdAt is when it appeared, zero if it was there when the watch began. upset is when it last
 	// lost a member, or its offsets went back.
-	born, upset time.Time
+	createdAt, disruptedAt time.Time
 	// mostMembers is the largest size that it had, memberless how often it was seen to become empty.
-	mostMembers, memberless int
+	mostMembers, timesEmptied int
 	// advances counts the samples in which its offsets had moved on.
 	advances int
 	// missed counts complete lists in a row without the group; missedAt is the
@@ -67,41 +67,41 @@ type groupRing struct {
 	missedAt time.Time
 	// undecided is the answer that left open whether it exists.
 	undecided diagnose.Reading
-	// seen is when its members and lag were last known.
-	seen time.Time
-	// met is when it was first listed, zero once an ACL or the service is known to hide it.
-	met time.Time
+	// lastSeen is when its members and lag were last known.
+	lastSeen time.Time
+	// firstListed is when it was first listed, zero once an ACL or the service is known to hide it.
+	firstListed time.Time
 }
 
-// ringSnapshot is a sample with the entries that the one before does not hold.
-type ringSnapshot struct {
+// storedSnapshot is a sample with the entries that the one before does not hold.
+type storedSnapshot struct {
 	diagnose.GroupSnapshot
-	fresh int
+	newEntries int
 }
 
-func (r *groupRing) last() *diagnose.GroupSnapshot {
-	if len(r.snaps) == 0 {
+func (r *watchedGroup) last() *diagnose.GroupSnapshot {
+	if len(r.snapshots) == 0 {
 		return nil
 	}
-	return &r.snaps[len(r.snaps)-1].GroupSnapshot
+	return &r.snapshots[len(r.snapshots)-1].GroupSnapshot
 }
 
-func (r *groupRing) hasMembers() bool { return r.last() != nil && len(r.last().Members) > 0 }
+func (r *watchedGroup) hasMembers() bool { return r.last() != nil && len(r.last().Members) > 0 }
 
-// excused says that the group's lag was judged, and is no harm.
-func (r *groupRing) excused() bool { return r.health != nil && r.health.Healthy() }
+// isExcused says that the group's lag was judged, and is no harm.
+func (r *watchedGroup) isExcused() bool { return r.health != nil && r.health.Healthy() }
 
-// add takes a new sample and returns the members that are gone since the last
+// addSnapshot takes a new sample and returns the members that are gone since the last
 // one. The first sample at a group loses nobody.
-func (r *groupRing) add(s diagnose.GroupSnapshot) []diagnose.Loss {
+func (r *watchedGroup) addSnapshot(s diagnose.GroupSnapshot) []diagnose.Loss {
 	if len(s.Members) > 0 {
-		r.read = s.At
+		r.lastRead = s.At
 	}
 
 	r.mostMembers = max(r.mostMembers, len(s.Members))
 	prev := r.last()
 	if prev == nil {
-		r.snaps = append(r.snaps, ringSnapshot{GroupSnapshot: s})
+		r.snapshots = append(r.snapshots, storedSnapshot{GroupSnapshot: s})
 		return nil
 	}
 
@@ -112,17 +112,17 @@ func (r *groupRing) add(s diagnose.GroupSnapshot) []diagnose.Loss {
 
 	losses := history.CompareSnapshots(*prev, s, r.id, r.coordinator)
 	if len(losses) > 0 {
-		if r.upset = s.At; len(s.Members) == 0 {
-			r.memberless++
+		if r.disruptedAt = s.At; len(s.Members) == 0 {
+			r.timesEmptied++
 		}
 	}
 
 	var fresh int
 	s.Members, fresh = shareMembers(prev.Members, s.Members)
-	r.snaps = append(r.snaps, ringSnapshot{s, fresh})
+	r.snapshots = append(r.snapshots, storedSnapshot{s, fresh})
 
-	if len(r.snaps) > maxSnapshots {
-		r.snaps = slices.Delete(r.snaps, 0, len(r.snaps)-maxSnapshots)
+	if len(r.snapshots) > maxSnapshots {
+		r.snapshots = slices.Delete(r.snapshots, 0, len(r.snapshots)-maxSnapshots)
 	}
 
 	return losses
@@ -174,70 +174,70 @@ func shareMembers(old, now []diagnose.Member) ([]diagnose.Member, int) {
 // which need as much memory.
 func entriesOf(m diagnose.Member) int { return 1 + len(m.Partitions)/6 }
 
-func (r *groupRing) addLag(p diagnose.LagPoint, committed int, reading diagnose.Reading) {
-	r.lagRead = reading
+func (r *watchedGroup) addLag(p diagnose.LagPoint, committed int, reading diagnose.Reading) {
+	r.lagReading = reading
 	if !reading.Usable() {
 		return
 	}
 
 	if r.lag.n > 0 && p.CommittedTotal > r.lag.last.committed {
-		r.read = r.dateCommit(r.lag.last.at(), p.At)
+		r.lastRead = r.dateCommit(r.lag.last.at(), p.At)
 		r.advances++
 	}
 
-	if r.lag.n > 0 && reading.OK() && committed >= r.committed && p.CommittedTotal < r.lag.last.committed {
-		r.upset = p.At
+	if r.lag.n > 0 && reading.OK() && committed >= r.committedPartitions && p.CommittedTotal < r.lag.last.committed {
+		r.disruptedAt = p.At
 	}
 
 	// A partition counts from its first commit. The backlog that it brings along is no growth.
-	if committed > r.committed && p.Total > r.lag.last.total() {
+	if committed > r.committedPartitions && p.Total > r.lag.last.total() {
 		r.lag = lagLog{}
 		r.dense = lagLog{}
 	}
 
-	if reading.OK() || committed > r.committed {
-		r.committed = committed
+	if reading.OK() || committed > r.committedPartitions {
+		r.committedPartitions = committed
 	}
 
-	r.lag.add(packed(p))
+	r.lag.add(packLag(p))
 }
 
 // dateCommit returns the latest moment of a commit that came between two samples. Members that left meanwhile made it before.
-func (r *groupRing) dateCommit(after, by time.Time) time.Time {
-	if len(r.snaps) > 1 && !r.hasMembers() && r.last().At.After(after) {
+func (r *watchedGroup) dateCommit(after, by time.Time) time.Time {
+	if len(r.snapshots) > 1 && !r.hasMembers() && r.last().At.After(after) {
 		return facts.Earliest(r.last().At, by)
 	}
 	return by
 }
 
 // forget drops what ended before the cut. The current snapshot always stays.
-func (r *groupRing) forget(before time.Time) {
+func (r *watchedGroup) forget(before time.Time) {
 	n := 0
-	for n < len(r.snaps)-1 && r.snaps[n].Until.Before(before) && !r.snaps[n+1].At.After(before) {
+	for n < len(r.snapshots)-1 && r.snapshots[n].Until.Before(before) && !r.snapshots[n+1].At.After(before) {
 		n++
 	}
-	r.snaps = slices.Delete(r.snaps, 0, n)
+	r.snapshots = slices.Delete(r.snapshots, 0, n)
 	r.lag.forget(before)
 }
 
-// entries is how much its changes hold, see [entriesOf]. The first sample is not among
+// countEntries is how much its changes hold, see [entriesOf]. The first sample is not among
 // them: it stays whatever is forgotten.
-func (r *groupRing) entries() int {
+func (r *watchedGroup) countEntries() int {
 	n := 0
-	for _, s := range r.snaps[min(1, len(r.snaps)):] {
-		n += 1 + s.fresh
+	for _, s := range r.snapshots[min(1, len(r.snapshots)):] {
+		n += 1 + s.newEntries
 	}
 	return n
 }
 
-// snapshots copies those that overlap the span.
-func (r *groupRing) snapshots(from, to time.Time) []diagnose.GroupSnapshot {
+// listSnapshots copies those that overlap the span.
+func (r *watchedGroup) listSnapshots(from, to time.Time) []diagnose.GroupSnapshot {
 	var out []diagnose.GroupSnapshot
-	for i, x := range r.snaps {
+	for i, x := range r.snapshots {
 		s := x.GroupSnapshot
 
 		// A snapshot is in force until the next one begins.
-		if (i+1 < len(r.snaps) && !r.snaps[i+1].At.After(from)) || s.At.After(to) {
+		if (i+1 < len(r.snapshots) && !r.snapshots[i+1].At.After(from)) || s.At.After(to) {
 			continue
 		}
 		if s.Until.After(to) {
@@ -250,7 +250,7 @@ func (r *groupRing) snapshots(from, to time.Time) []diagnose.GroupSnapshot {
 	return out
 }
 
-func (r *groupRing) lagPoints(from, to time.Time) []diagnose.LagPoint {
+func (r *watchedGroup) listLagPoints(from, to time.Time) []diagnose.LagPoint {
 	var out []diagnose.LagPoint
 	for p := range r.lag.all() {
 		if at := p.at(); !at.Before(from) && !at.After(to) {

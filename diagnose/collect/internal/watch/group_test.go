@@ -12,7 +12,7 @@ import (
 )
 
 func TestFirstCommitIsNoGrowthOfLag(t *testing.T) {
-	var r groupRing
+	var r watchedGroup
 	for i, step := range []struct {
 		partitions int
 		lag        int64
@@ -27,16 +27,16 @@ func TestFirstCommitIsNoGrowthOfLag(t *testing.T) {
 
 func TestRingSnapshotsOfASpan(t *testing.T) {
 	at := func(s int) time.Time { return time.Unix(int64(s), 0).UTC() }
-	r := &groupRing{id: "g"}
+	r := &watchedGroup{id: "g"}
 	for i, s := range []int{0, 100, 200} {
-		r.add(diagnose.GroupSnapshot{At: at(s), Until: at(s + 50), State: fmt.Sprint(i)})
+		r.addSnapshot(diagnose.GroupSnapshot{At: at(s), Until: at(s + 50), State: fmt.Sprint(i)})
 	}
 	for _, tc := range []struct {
 		from, to int
 		want     string
 	}{{0, 300, "012"}, {120, 300, "12"}, {160, 190, "1"}, {0, 150, "01"}, {250, 300, "2"}} {
 		got := ""
-		for _, s := range r.snapshots(at(tc.from), at(tc.to)) {
+		for _, s := range r.listSnapshots(at(tc.from), at(tc.to)) {
 			got += s.State
 			if s.Until.After(at(tc.to)) {
 				t.Errorf("span %d–%d: snapshot until %s", tc.from, tc.to, s.Until)
@@ -47,8 +47,8 @@ func TestRingSnapshotsOfASpan(t *testing.T) {
 		}
 	}
 	r.forget(at(180))
-	if len(r.snaps) != 2 {
-		t.Errorf("%d snapshots after forgetting, want the one in force and the last", len(r.snaps))
+	if len(r.snapshots) != 2 {
+		t.Errorf("%d snapshots after forgetting, want the one in force and the last", len(r.snapshots))
 	}
 }
 
@@ -73,12 +73,12 @@ func TestWatcherTellsRestartsOfStaticMembersFromLosses(t *testing.T) {
 		{"all gone", look(1, m("a", ""), m("b", "")), look(2), []string{"a", "b"}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			r := &groupRing{id: "g", coordinator: 3}
-			if l := r.add(tc.first); l != nil {
+			r := &watchedGroup{id: "g", coordinator: 3}
+			if l := r.addSnapshot(tc.first); l != nil {
 				t.Errorf("the first look lost %v", l)
 			}
 			var got []string
-			for _, l := range r.add(tc.second) {
+			for _, l := range r.addSnapshot(tc.second) {
 				got = append(got, l.MemberID)
 				if l.Group != "g" || l.Coordinator != 3 || !l.After.Equal(tc.first.At) || !l.By.Equal(tc.second.At) {
 					t.Errorf("loss %+v", l)

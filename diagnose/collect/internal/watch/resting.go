@@ -9,18 +9,18 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
-// rest is an offset that has not changed while records waited. The watcher keeps one for
+// restingOffset is an offset that has not changed while records waited. The watcher keeps one for
 // each partition that is behind at its samples: that is all it takes to know who stands still.
-type rest struct {
+type restingOffset struct {
 	diagnose.TopicPartition
 	offset, sinceMS int64
 }
 
-func (x rest) since() time.Time { return time.UnixMilli(x.sinceMS).UTC() }
+func (x restingOffset) since() time.Time { return time.UnixMilli(x.sinceMS).UTC() }
 
 // addRests takes the commits of a sample, sorted. A partition without waiting records starts
 // anew.
-func (r *groupRing) addRests(commits []sweep.Commit, at time.Time) {
+func (r *watchedGroup) addRests(commits []sweep.Commit, at time.Time) {
 	behind := 0
 	for _, c := range commits {
 		if c.End > c.Offset {
@@ -34,7 +34,7 @@ func (r *groupRing) addRests(commits []sweep.Commit, at time.Time) {
 		return
 	}
 
-	r.rests = make([]rest, 0, behind)
+	r.rests = make([]restingOffset, 0, behind)
 	for _, c := range commits {
 		if c.End <= c.Offset {
 			continue
@@ -44,7 +44,7 @@ func (r *groupRing) addRests(commits []sweep.Commit, at time.Time) {
 			was = was[1:]
 		}
 
-		x := rest{c.TopicPartition, c.Offset, at.UnixMilli()}
+		x := restingOffset{c.TopicPartition, c.Offset, at.UnixMilli()}
 		if len(was) > 0 && was[0].TopicPartition == x.TopicPartition && was[0].offset == x.offset {
 			x.sinceMS = was[0].sinceMS
 		}
@@ -55,15 +55,15 @@ func (r *groupRing) addRests(commits []sweep.Commit, at time.Time) {
 
 // stillFor is how long the partition that has stood still longest has; 0 for a group
 // without members, of which another series tells.
-func (r *groupRing) stillFor(now time.Time) time.Duration {
-	_, span := r.stillest(now)
+func (r *watchedGroup) stillFor(now time.Time) time.Duration {
+	_, span := r.findLongestRest(now)
 	return span
 }
 
-// stillest is the partition that has stood still longest, and for how long.
-func (r *groupRing) stillest(now time.Time) (tp diagnose.TopicPartition, longest time.Duration) {
+// findLongestRest is the partition that has stood still longest, and for how long.
+func (r *watchedGroup) findLongestRest(now time.Time) (tp diagnose.TopicPartition, longest time.Duration) {
 	last := r.last()
-	if last == nil || len(last.Members) == 0 || r.missed > 0 || r.excused() || (r.health != nil && len(r.health.Signs) == 0) {
+	if last == nil || len(last.Members) == 0 || r.missed > 0 || r.isExcused() || (r.health != nil && len(r.health.Signs) == 0) {
 		return tp, 0
 	}
 
@@ -77,8 +77,10 @@ func (r *groupRing) stillest(now time.Time) (tp diagnose.TopicPartition, longest
 	return tp, longest
 }
 
-func (r *groupRing) restsSince(tp diagnose.TopicPartition, offset int64) (time.Time, bool) {
-	i, known := slices.BinarySearchFunc(r.rests, tp, func(x rest, tp diagnose.TopicPartition) int { return cluster.ComparePartitions(x.TopicPartition, tp) })
+func (r *watchedGroup) restsSince(tp diagnose.TopicPartition, offset int64) (time.Time, bool) {
+	i, known := slices.BinarySearchFunc(r.rests, tp, func(x restingOffset, tp diagnose.TopicPartition) int {
+		return cluster.ComparePartitions(x.TopicPartition, tp)
+	})
 	if !known || r.rests[i].offset != offset {
 		return time.Time{}, false
 	}

@@ -20,7 +20,7 @@ func TestLagLogGivesBackWhatItTook(t *testing.T) {
 	}
 	var l lagLog
 	for _, p := range in {
-		l.add(packed(p))
+		l.add(packLag(p))
 	}
 	for n, cut := range []int{0, 60, 61, 180, 181} {
 		l.forget(at(cut))
@@ -36,7 +36,7 @@ func TestLagLogGivesBackWhatItTook(t *testing.T) {
 			t.Errorf("cut %d: %d points %+v, want %+v", n, l.n, out, want)
 		}
 	}
-	l.add(packed(in[0]))
+	l.add(packLag(in[0]))
 	if l.n != 1 || l.last.point() != in[0] {
 		t.Errorf("after all was forgotten: %+v", l)
 	}
