@@ -23,10 +23,11 @@ type watchedBrokers struct {
 	known    map[int32]*knownBroker
 	isrs     cluster.ISRHistory
 
-	// watchedSince is when the watch without a gap began; looked is the last time any broker answered.
+	// watchedSince is since when the watch has had no gap.
 	watchedSince time.Time
-	lastAnswer   time.Time
-	gap          diagnose.WatchGap
+	// lastAnswer is the last time that any broker answered.
+	lastAnswer time.Time
+	gap        diagnose.WatchGap
 
 	// failed are the brokers that did not list their groups in the last round.
 	failed map[int32]diagnose.Reading
@@ -36,7 +37,7 @@ type watchedBrokers struct {
 	outages     outageLog
 
 	basics watchedBasics
-	// basicsChanged is when they last differed from the sample before.
+	// basicsChanged is when the basics last differed from the sample before.
 	basicsChanged time.Time
 	// lastTrouble is when a round last found something amiss with the cluster itself.
 	lastTrouble time.Time
@@ -56,116 +57,141 @@ type knownBroker struct {
 	returnLog
 	host     string
 	lastSeen time.Time
-	// disks are its log directories at the last sample, points their usable bytes
-	// in the last hour.
-	disks      []diagnose.Disk
+	// disks are its log directories at the last sample.
+	disks []diagnose.Disk
+	// diskPoints has the usable bytes of each directory in the last hour.
 	diskPoints map[string][]diagnose.DiskPoint
 }
 
-// watchedBasics is the last sample at brokers, partitions, disks and controllers.
+// watchedBasics is the last sample of brokers, partitions and controllers.
 type watchedBasics struct {
-	// asked says that there was a sample, reachable that Kafka answered it.
-	asked, reachable bool
-	absent           []int32
-	partitions       diagnose.Partitions
-	controllers      diagnose.Controllers
+	// asked says that there was a sample.
+	asked bool
+	// reachable says that Kafka answered it.
+	reachable   bool
+	absent      []int32
+	partitions  diagnose.Partitions
+	controllers diagnose.Controllers
 }
 
 // noteSweep takes in a sweep, and reports whether every broker listed its groups.
-func (bs *watchedBrokers) noteSweep(s *sweep.Sweep, now time.Time) (complete bool) {
-	bs.lastTopo = s.Topology
-	bs.isrs = bs.isrs.Add(s.Topology)
+func (bs *watchedBrokers) noteSweep(swept *sweep.Sweep, now time.Time) (complete bool) {
+	bs.lastTopo = swept.Topology
+	bs.isrs = bs.isrs.Add(swept.Topology)
 
-	bs.meet(s, now)
-	complete = bs.noteBrokers(s, now)
-	bs.noteReturns(s.Topology, now)
+	bs.rememberBrokers(swept, now)
+	complete = bs.noteAnswers(swept, now)
+	bs.noteReturns(swept.Topology, now)
+
 	return complete
 }
 
-// meet remembers the brokers of a sweep. A dead one may stay listed: it is seen when it
-// answers.
-func (bs *watchedBrokers) meet(s *sweep.Sweep, now time.Time) {
-	silent := s.SilentBrokers()
-	for _, b := range s.Topology.Brokers {
-		known := bs.known[b.ID]
-		if known == nil {
-			known = &knownBroker{lastSeen: s.Topology.At, diskPoints: map[string][]diagnose.DiskPoint{}}
-			bs.known[b.ID] = known
+// rememberBrokers adds the brokers of a sweep, and forgets those that are long gone. A dead broker may stay listed, so
+// one counts as seen only when it answers.
+func (bs *watchedBrokers) rememberBrokers(swept *sweep.Sweep, now time.Time) {
+	silent := swept.SilentBrokers()
+
+	for _, listed := range swept.Topology.Brokers {
+		broker := bs.known[listed.ID]
+		if broker == nil {
+			broker = &knownBroker{lastSeen: swept.Topology.At, diskPoints: map[string][]diagnose.DiskPoint{}}
+			bs.known[listed.ID] = broker
 		}
 
-		known.host = b.Host
-		if _, isSilent := silent[b.ID]; !isSilent {
-			known.lastSeen = s.At
+		broker.host = listed.Host
+		if _, isSilent := silent[listed.ID]; !isSilent {
+			broker.lastSeen = swept.At
 		}
 	}
 
-	for id, b := range bs.known {
-		if now.Sub(b.lastSeen) > brokerMemory {
+	for id, broker := range bs.known {
+		if now.Sub(broker.lastSeen) > brokerMemory {
 			delete(bs.known, id)
 		}
 	}
 }
 
-// noteBrokers keeps track of failing brokers and of gaps. It reports whether
-// every broker listed its groups.
-func (bs *watchedBrokers) noteBrokers(s *sweep.Sweep, now time.Time) bool {
-	bs.logins.noteLogins(s)
-	clear(bs.failed)
+// noteAnswers keeps track of failing brokers and of gaps. It reports whether every broker listed its groups.
+func (bs *watchedBrokers) noteAnswers(swept *sweep.Sweep, now time.Time) (complete bool) {
+	bs.logins.noteLogins(swept)
 	bs.roundFailed = ""
 
-	for _, b := range s.Brokers {
-		if !b.List.OK() {
-			bs.failed[b.ID] = b.List
+	clear(bs.failed)
+	for _, broker := range swept.Brokers {
+		if !broker.List.OK() {
+			bs.failed[broker.ID] = broker.List
 		}
 	}
 
-	if len(bs.failed) == len(s.Brokers) {
+	if len(bs.failed) == len(swept.Brokers) {
 		return false
 	}
-	if bs.lastAnswer.IsZero() || now.Sub(bs.lastAnswer) > gapFactor*bs.cfg.Interval {
+
+	followsGap := bs.lastAnswer.IsZero() || now.Sub(bs.lastAnswer) > gapFactor*bs.cfg.Interval
+	if followsGap {
 		bs.watchedSince = now
 	}
 
 	bs.lastAnswer = now
+
 	return len(bs.failed) == 0
 }
 
-// setBasics takes a sample, and notes whether it needs a diagnosis of its own.
-func (bs *watchedBrokers) setBasics(b watchedBasics) {
-	was := bs.basics
-	slices.Sort(b.absent)
-	if b.reachable != was.reachable || !slices.Equal(b.absent, was.absent) || b.partitions.Leaderless != was.partitions.Leaderless {
+// setBasics takes a sample, and notes the time if it differs enough to need a diagnosis of its own.
+func (bs *watchedBrokers) setBasics(basics watchedBasics) {
+	previous := bs.basics
+	slices.Sort(basics.absent)
+
+	hasChanged := basics.reachable != previous.reachable ||
+		!slices.Equal(basics.absent, previous.absent) ||
+		basics.partitions.Leaderless != previous.partitions.Leaderless
+	if hasChanged {
 		bs.basicsChanged = bs.cfg.Now()
 	}
-	bs.basics = b
+
+	bs.basics = basics
 }
 
-func (bs *watchedBrokers) addToBasics(out *diagnose.Basics, at time.Time) {
+// addToBasics adds to a diagnosis's basics what only the watcher knows, see [Watcher.Remind].
+func (bs *watchedBrokers) addToBasics(basics *diagnose.Basics, at time.Time) {
 	for _, id := range slices.Sorted(maps.Keys(bs.known)) {
 		if returns := bs.known[id].listReturns(at); len(returns) > 0 {
-			out.Returns = append(out.Returns, diagnose.BrokerReturns{Broker: id, At: returns})
+			basics.Returns = append(basics.Returns, diagnose.BrokerReturns{Broker: id, At: returns})
 		}
 	}
 
-	out.HeldUp = bs.outages.listHeldUp()
-	for i := range out.Absent {
-		a := &out.Absent[i]
-		if b := bs.known[a.ID]; b != nil {
-			a.Host, a.Disks = b.host, b.listLastDisks()
-			if b.lastSeen.After(a.LastSeen) {
-				a.LastSeen = b.lastSeen
-			}
+	basics.HeldUp = bs.outages.listHeldUp()
+
+	for i := range basics.Absent {
+		absent := &basics.Absent[i]
+
+		broker := bs.known[absent.ID]
+		if broker == nil {
+			continue
+		}
+
+		absent.Host = broker.host
+		absent.Disks = broker.listLastDisks()
+
+		if broker.lastSeen.After(absent.LastSeen) {
+			absent.LastSeen = broker.lastSeen
 		}
 	}
 
-	if out.DisksReading.Status == diagnose.StatusUnreachable || out.DisksReading.Status == diagnose.StatusTimeout {
-		bs.recallDisks(out)
+	if isUnanswered(basics.DisksReading.Status) {
+		bs.recallDisks(basics)
 		return
 	}
 
-	for i := range out.Disks {
-		if b := bs.known[out.Disks[i].Broker]; b != nil {
-			out.Disks[i].Before = pickEarlierSample(b.diskPoints[out.Disks[i].Dir], out.Disks[i], at)
+	for i := range basics.Disks {
+		disk := &basics.Disks[i]
+		if broker := bs.known[disk.Broker]; broker != nil {
+			disk.Before = pickEarlierSample(broker.diskPoints[disk.Dir], *disk, at)
 		}
 	}
+}
+
+// isUnanswered reports whether a read got no answer at all, as opposed to a refusal.
+func isUnanswered(status diagnose.Status) bool {
+	return status == diagnose.StatusUnreachable || status == diagnose.StatusTimeout
 }

@@ -2,14 +2,17 @@ package watch
 
 import (
 	"cmp"
+	"context"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/connect"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
@@ -20,10 +23,9 @@ type Config struct {
 	Cluster string
 	// Interval is the time between two lists of all groups; default 10 s.
 	Interval time.Duration
-	// FullInterval is the longest time after which a group is described anew
-	// though nothing seems to have changed; default 1 min. A rebalance that is
-	// over between two lists leaves no trace in them, so this bounds how
-	// precisely a loss is dated where the offsets topic isn't followed.
+	// FullInterval is the longest time after which a group is described again, though nothing seems to have
+	// changed; default 1 min. A rebalance that is over between two lists leaves no trace in them, so this bounds
+	// how precisely a loss is dated where the offsets topic isn't followed.
 	FullInterval time.Duration
 	// LagInterval is the time between two lag points; default 1 min.
 	LagInterval time.Duration
@@ -36,9 +38,10 @@ type Config struct {
 	FollowRate int64
 	// Groups say which groups are ignored, and how far behind they may be.
 	Groups GroupPolicies
-	// WatchTopics makes it look for topics that fall silent or get far fewer writes. Topics say which of them are ignored.
+	// WatchTopics makes it look for topics that fall silent or get far fewer writes.
 	WatchTopics bool
-	Topics      TopicPolicies
+	// Topics say which of those topics are ignored.
+	Topics TopicPolicies
 	// Connect is asked for failed connectors; nil = it isn't.
 	Connect *connect.Client
 	// Registerer takes the metrics; nil = none are exported.
@@ -50,17 +53,17 @@ type Config struct {
 }
 
 func (c Config) withDefaults() Config {
-	set := func(d *time.Duration, v time.Duration) {
-		if *d <= 0 {
-			*d = v
+	setDefault := func(field *time.Duration, value time.Duration) {
+		if *field <= 0 {
+			*field = value
 		}
 	}
 
-	set(&c.Interval, 10*time.Second)
-	set(&c.Tick, c.Interval)
-	set(&c.FullInterval, time.Minute)
-	set(&c.LagInterval, time.Minute)
-	set(&c.Keep, time.Hour)
+	setDefault(&c.Interval, 10*time.Second)
+	setDefault(&c.Tick, c.Interval)
+	setDefault(&c.FullInterval, time.Minute)
+	setDefault(&c.LagInterval, time.Minute)
+	setDefault(&c.Keep, time.Hour)
 
 	if c.MaxGroups <= 0 {
 		c.MaxGroups = 50_000
@@ -72,10 +75,19 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// Readers are those of one cluster. A diagnosis uses the same ones, as some remember what they have seen.
+// lagSampleInterval is the real time between two samples of the lag, since only a round reads it.
+func (c *Config) lagSampleInterval() time.Duration { return max(c.LagInterval, c.Interval) }
+
+// Readers read one cluster. A diagnosis uses the same ones as the watcher, as some remember what they have seen.
 type Readers struct {
 	Client  *cluster.Client
 	Sweeper *sweep.Sweeper
 	Offsets *history.Topic
 	Prober  *probe.Prober
+}
+
+// readEnds asks the leaders for the end offsets of partitions. Those that get no answer are left out.
+func (r Readers) readEnds(ctx context.Context, byLeader map[int32]map[string][]int32) map[diagnose.TopicPartition]int64 {
+	ends, _ := cluster.AskLeaders(ctx, byLeader, r.Client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
+	return ends
 }

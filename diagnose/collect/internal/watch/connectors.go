@@ -16,7 +16,8 @@ import (
 const (
 	// connectRounds is after how many of the watcher's rounds Connect is asked again.
 	connectRounds = 3
-	// connectorPatience outlasts an operator's automatic restart, and a pause for a change of configuration.
+	// connectorPatience is how long a connector may be stopped before it is reported. It outlasts an operator's
+	// automatic restart, and a pause for a change of configuration.
 	connectorPatience = 2 * time.Minute
 	// starvedMargin is how far the samples of a topic may lag behind the state of its source.
 	starvedMargin = 3 * time.Minute
@@ -33,27 +34,31 @@ type StoppedConnector struct {
 	Since, At time.Time
 }
 
-// sourceStop is the time in which a source wrote nothing to its topics.
+// sourceStop is the time in which a source connector wrote nothing to its topics.
 type sourceStop struct {
-	topics   []string
-	from, to time.Time
+	topics []string
+	from   time.Time
+	to     time.Time
 }
 
 // connectorWatch is what Connect last said. The watcher's lock guards it.
 type connectorWatch struct {
 	// sinks has, by group, when its connector was first seen failed.
 	sinks map[string]time.Time
-	// stopped and starved are by connector.
+	// stopped and sourceStops are by connector.
 	stopped     map[string]StoppedConnector
 	sourceStops map[string]sourceStop
-	// fedTopics has a topic of each source that has stood. People ask for it by name, also once it runs again.
+	// fedTopics has one topic of each source that has been stopped. People ask for such a source by name, also once
+	// it runs again.
 	fedTopics map[string]string
-	// answered is when Connect last did, or else was first asked. gap is why it hasn't since.
+	// answered is when Connect last answered, or else was first asked.
 	answered time.Time
-	gap      coverage.Reason
+	// gap is why it hasn't answered since.
+	gap coverage.Reason
 }
 
-// readConnectors keeps what it knew while Connect doesn't answer: that is no recovery.
+// readConnectors asks Connect for its connectors. While Connect doesn't answer, what it last said stays: silence is
+// no recovery.
 func (w *Watcher) readConnectors(ctx context.Context) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -65,33 +70,41 @@ func (w *Watcher) readConnectors(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, connectRounds*w.cfg.Interval)
 	defer cancel()
 
-	read := w.cfg.Connect.Read(ctx, "")
+	answer := w.cfg.Connect.Read(ctx, "")
 	now := w.cfg.Now()
-	if !read.OK() {
-		w.log.Debug("connectors were not read", "error", read.Error)
-		w.withConnectors(func(c *connectorWatch) { c.noteGap(coverage.ReasonOf(read.Status), now) })
+
+	if !answer.OK() {
+		w.log.Debug("connectors were not read", "error", answer.Error)
+		w.withConnectors(func(c *connectorWatch) { c.noteGap(coverage.ReasonOf(answer.Status), now) })
+
 		return
 	}
 
-	var unlisted []string
+	var newlyStopped []string
+
 	w.withConnectors(func(c *connectorWatch) {
-		if len(read.Failed) > 0 {
-			connect.MatchSinks(&read, w.groups.listSinkGroups(), func(group string) bool { return w.groups.byID[group] != nil })
+		if len(answer.Failed) > 0 {
+			hasGroup := func(id string) bool { return w.groups.byID[id] != nil }
+			connect.MatchSinks(&answer, w.groups.listSinkGroups(), hasGroup)
 		}
-		c.note(read, now)
-		unlisted = c.noteStarved(connect.ListStoppedSources(read), now)
+
+		c.noteAnswer(answer, now)
+		newlyStopped = c.extendSourceStops(connect.ListStoppedSources(answer), now)
 	})
 
-	for _, name := range unlisted {
-		if topics, err := w.cfg.Connect.ListTopics(ctx, name); err == nil {
-			w.withConnectors(func(c *connectorWatch) { c.noteTopics(name, topics, now) })
+	for _, name := range newlyStopped {
+		topics, err := w.cfg.Connect.ListTopics(ctx, name)
+		if err == nil {
+			w.withConnectors(func(c *connectorWatch) { c.addSourceStop(name, topics, now) })
 		}
 	}
 }
 
+// withConnectors calls a function under the watcher's lock.
 func (w *Watcher) withConnectors(do func(*connectorWatch)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	do(&w.connectors)
 }
 
@@ -100,32 +113,35 @@ func (c *connectorWatch) noteGap(why coverage.Reason, now time.Time) {
 	c.answered = cmp.Or(c.answered, now)
 }
 
-func (c *connectorWatch) note(read diagnose.Connect, now time.Time) {
+// noteAnswer replaces the failed sinks and the stopped connectors. Those that were known before keep their first time.
+func (c *connectorWatch) noteAnswer(answer diagnose.Connect, now time.Time) {
 	sinks := map[string]time.Time{}
 	stopped := map[string]StoppedConnector{}
-	stop := func(x StoppedConnector) {
-		x.Since = cmp.Or(c.stopped[x.Name].Since, now)
-		x.At = now
-		stopped[x.Name] = x
+
+	addStopped := func(connector StoppedConnector) {
+		connector.Since = cmp.Or(c.stopped[connector.Name].Since, now)
+		connector.At = now
+		stopped[connector.Name] = connector
 	}
 
-	for _, x := range read.Paused {
-		if x.Type == diagnose.SourceConnector { // a sink's lag shows whether its pause matters
-			stop(StoppedConnector{Name: x.Name, Paused: true})
+	for _, paused := range answer.Paused {
+		if paused.Type == diagnose.SourceConnector { // a sink's lag shows whether its pause matters
+			addStopped(StoppedConnector{Name: paused.Name, Paused: true})
 		}
 	}
 
-	for _, x := range read.Failed {
-		if x.Group == "" {
-			stop(StoppedConnector{Name: x.Name, Urgent: x.Stops()})
+	for _, failed := range answer.Failed {
+		if failed.Group == "" {
+			addStopped(StoppedConnector{Name: failed.Name, Urgent: failed.Stops()})
 		} else {
-			sinks[x.Group] = cmp.Or(c.sinks[x.Group], now)
+			sinks[failed.Group] = cmp.Or(c.sinks[failed.Group], now)
 		}
 	}
 
-	for _, name := range read.Unsettled { // it doesn't run yet
-		if x, stood := c.stopped[name]; stood {
-			stopped[name] = x
+	// An unsettled connector doesn't run yet, so it stays stopped if it was.
+	for _, name := range answer.Unsettled {
+		if connector, wasStopped := c.stopped[name]; wasStopped {
+			stopped[name] = connector
 		}
 	}
 
@@ -135,50 +151,63 @@ func (c *connectorWatch) note(read diagnose.Connect, now time.Time) {
 	c.gap = ""
 }
 
-func (c *connectorWatch) noteTopics(source string, topics []string, now time.Time) {
-	c.sourceStops[source] = sourceStop{topics, c.stopped[source].Since, now}
+// addSourceStop remembers the topics of a source connector that has stopped.
+func (c *connectorWatch) addSourceStop(name string, topics []string, now time.Time) {
+	c.sourceStops[name] = sourceStop{topics: topics, from: c.stopped[name].Since, to: now}
+
 	if c.fedTopics == nil || len(c.fedTopics) >= maxFedTopics {
 		c.fedTopics = map[string]string{}
 	}
+
 	if len(topics) > 0 {
-		c.fedTopics[source] = slices.Min(topics)
+		c.fedTopics[name] = slices.Min(topics)
 	}
 }
 
-// noteStarved returns the sources whose topics have yet to be listed. Those don't change while a source stands.
-func (c *connectorWatch) noteStarved(sources []string, now time.Time) (unlisted []string) {
+// extendSourceStops extends the stops that go on, and forgets those that are over. It returns the stopped sources whose
+// topics have yet to be listed. That is done once for each stop, as the topics don't change during one.
+func (c *connectorWatch) extendSourceStops(sources []string, now time.Time) (newlyStopped []string) {
 	if c.sourceStops == nil {
 		c.sourceStops = map[string]sourceStop{}
 	}
 
 	for _, name := range sources {
-		if s, listed := c.sourceStops[name]; listed && s.from.Equal(c.stopped[name].Since) {
-			c.sourceStops[name] = sourceStop{s.topics, s.from, now}
+		stop, known := c.sourceStops[name]
+		if known && stop.from.Equal(c.stopped[name].Since) {
+			stop.to = now
+			c.sourceStops[name] = stop
 		} else {
-			unlisted = append(unlisted, name)
+			newlyStopped = append(newlyStopped, name)
 		}
 	}
 
-	for name, s := range c.sourceStops {
-		if x := c.stopped[name]; x.Since.Equal(s.from) && x.At.Before(now) { // it is unassigned or restarting
-			c.sourceStops[name] = sourceStop{s.topics, s.from, now}
-		} else if now.Sub(s.to) > starvedMargin {
+	for name, stop := range c.sourceStops {
+		connector := c.stopped[name]
+		isUnsettled := connector.Since.Equal(stop.from) && connector.At.Before(now) // unassigned or restarting
+
+		switch {
+		case isUnsettled:
+			stop.to = now
+			c.sourceStops[name] = stop
+		case now.Sub(stop.to) > starvedMargin:
 			delete(c.sourceStops, name)
 		}
 	}
 
-	return unlisted
+	return newlyStopped
 }
 
-// StoppedConnectors returns those that have stood for a while, by name.
+// StoppedConnectors returns the connectors that have been stopped for a while, by name.
 func (w *Watcher) StoppedConnectors() (all []StoppedConnector) {
-	w.withConnectors(func(c *connectorWatch) {
-		for _, name := range slices.Sorted(maps.Keys(c.stopped)) {
-			if x := c.stopped[name]; x.At.Sub(x.Since) >= connectorPatience {
-				all = append(all, x)
-			}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	for _, name := range slices.Sorted(maps.Keys(w.connectors.stopped)) {
+		connector := w.connectors.stopped[name]
+		if connector.At.Sub(connector.Since) >= connectorPatience {
+			all = append(all, connector)
 		}
-	})
+	}
 
 	return all
 }
@@ -186,17 +215,22 @@ func (w *Watcher) StoppedConnectors() (all []StoppedConnector) {
 // IsStarved reports whether a stopped source connector explains that a topic has got nothing since a moment. One that
 // stopped long before doesn't: something else has written there since.
 func (w *Watcher) IsStarved(topic string, since time.Time) (starved bool) {
-	w.withConnectors(func(c *connectorWatch) {
-		for _, s := range c.sourceStops {
-			starved = starved || (since.Sub(s.from) <= starvedMargin && slices.Contains(s.topics, topic))
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	for _, stop := range w.connectors.sourceStops {
+		if since.Sub(stop.from) <= starvedMargin && slices.Contains(stop.topics, topic) {
+			return true
 		}
-	})
-	return starved
+	}
+
+	return false
 }
 
-// ListFedTopics has a topic of each source connector that has stood, by the connector's name.
+// ListFedTopics returns one topic of each source connector that has been stopped, by the connector's name.
 func (w *Watcher) ListFedTopics() map[string]string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return maps.Clone(w.connectors.fedTopics)
 }

@@ -12,61 +12,87 @@ import (
 )
 
 // findDelay blames the bot for what was last seen so long ago that the rounds can't have had the time that they need.
-func findDelay(seen, now time.Time, interval time.Duration) coverage.Reason {
-	if now.Sub(seen) > max(gapFactor*interval, time.Minute) {
+func findDelay(lastSeen, now time.Time, interval time.Duration) coverage.Reason {
+	if now.Sub(lastSeen) > max(gapFactor*interval, time.Minute) {
 		return coverage.Behind
 	}
+
 	return ""
 }
 
-func (gs *watchedGroups) addCoverage(out *coverage.Cluster) {
-	for id, r := range gs.byID {
-		switch reason := cmp.Or(gs.findSampleGap(r), findDelay(r.lastSeen, out.At, gs.cfg.Interval)); {
-		case r.missed >= goneAfter:
-		case gs.overrides.isIgnored(id, out.At):
-			out.Groups.Ignored++
+// addCoverage counts each group as ignored or judged, or lists why it is unseen.
+func (gs *watchedGroups) addCoverage(report *coverage.Cluster) {
+	for id, group := range gs.byID {
+		if group.missed >= goneAfter {
+			continue
+		}
+
+		reason := cmp.Or(gs.findSampleGap(group), findDelay(group.lastSeen, report.At, gs.cfg.Interval))
+
+		switch {
+		case gs.overrides.isIgnored(id, report.At):
+			report.Groups.Ignored++
 		case reason == "":
-			out.Groups.Judged++
+			report.Groups.Judged++
 		default:
-			out.Groups.Unseen = append(out.Groups.Unseen, coverage.Gap{
+			report.Groups.Unseen = append(report.Groups.Unseen, coverage.Gap{
 				Name:    id,
 				Reason:  gs.brokers.logins.blameLogin(reason, len(gs.brokers.failed)),
-				Since:   gs.dateGap(r, reason),
-				Sampled: reason == coverage.Partitions && r.hasReadablePart,
+				Since:   gs.dateGap(group, reason),
+				Sampled: reason == coverage.Partitions && group.hasReadablePart,
 			})
 		}
 	}
 
-	out.Groups.Unseen = append(out.Groups.Unseen, slices.Repeat([]coverage.Gap{{Reason: coverage.OverLimit}}, gs.overflow)...)
+	overLimit := slices.Repeat([]coverage.Gap{{Reason: coverage.OverLimit}}, gs.overflow)
+	report.Groups.Unseen = append(report.Groups.Unseen, overLimit...)
 }
 
-func (bs *watchedBrokers) addCoverage(out *coverage.Cluster) {
-	for id, b := range bs.known {
-		switch reason := cmp.Or(bs.findBrokerGap(id), findDelay(bs.lastAnswer, out.At, bs.cfg.Interval)); {
-		case !bs.lastTopo.HasBroker(id) && !slices.Contains(bs.basics.absent, id): // it was taken out, with its replicas
-		case reason == "": // that includes one that the cluster reports offline
-			out.Brokers.Judged++
-		default:
-			out.Brokers.Unseen = append(out.Brokers.Unseen, coverage.Gap{Name: strconv.Itoa(int(id)), Reason: reason, Since: b.lastSeen})
+// addCoverage counts each broker as judged, or lists why it is unseen.
+func (bs *watchedBrokers) addCoverage(report *coverage.Cluster) {
+	for id, broker := range bs.known {
+		wasRemoved := !bs.lastTopo.HasBroker(id) && !slices.Contains(bs.basics.absent, id) // with its replicas
+		if wasRemoved {
+			continue
 		}
+
+		reason := cmp.Or(bs.findBrokerGap(id), findDelay(bs.lastAnswer, report.At, bs.cfg.Interval))
+		if reason == "" {
+			report.Brokers.Judged++ // that includes a broker that the cluster reports offline
+			continue
+		}
+
+		gap := coverage.Gap{Name: strconv.Itoa(int(id)), Reason: reason, Since: broker.lastSeen}
+		report.Brokers.Unseen = append(report.Brokers.Unseen, gap)
 	}
 }
 
-// dateGap returns since when a group is unseen. Two reasons show only with the next full round: a silent broker that hides
-// some partitions counts from its last answer, and an ACL from the group's last description.
-func (gs *watchedGroups) dateGap(r *watchedGroup, reason coverage.Reason) time.Time {
-	since := r.lastSeen
-	if since.IsZero() && reason != coverage.New { // a bot that is blind from its start has to say so too
-		return r.firstListed
+// dateGap returns since when a group is unseen. Two reasons show only with the next full round, and so are dated
+// earlier: an ACL from the group's last description, and a silent broker that hides some partitions from its last answer.
+func (gs *watchedGroups) dateGap(group *watchedGroup, reason coverage.Reason) time.Time {
+	since := group.lastSeen
+	if since.IsZero() && reason != coverage.New {
+		return group.firstListed // a bot that is blind from its start has to say so too
 	}
 
-	if last := r.last(); r.reading.Status == diagnose.StatusForbidden && last != nil && last.Until.Before(since) {
+	last := group.last()
+	if group.reading.Status == diagnose.StatusForbidden && last != nil && last.Until.Before(since) {
 		return last.Until
 	}
 
+	if reason != coverage.Partitions {
+		return since
+	}
+
 	for id := range gs.brokers.failed {
-		if b := gs.brokers.known[id]; reason == coverage.Partitions && b != nil && b.lastSeen.Before(since) && r.lastSeen.Sub(b.lastSeen) <= gs.cfg.LagInterval+gs.cfg.Interval {
-			since = b.lastSeen
+		broker := gs.brokers.known[id]
+		if broker == nil {
+			continue
+		}
+
+		failedJustBefore := group.lastSeen.Sub(broker.lastSeen) <= gs.cfg.LagInterval+gs.cfg.Interval
+		if failedJustBefore && broker.lastSeen.Before(since) {
+			since = broker.lastSeen
 		}
 	}
 
@@ -74,56 +100,69 @@ func (gs *watchedGroups) dateGap(r *watchedGroup, reason coverage.Reason) time.T
 }
 
 // noteSeen dates the groups of which a sweep leaves nothing unknown.
-func (gs *watchedGroups) noteSeen(s *sweep.Sweep, now time.Time) {
-	for id, r := range gs.byID {
-		switch gap := gs.findGap(r); {
-		case gap == "" && (s.Groups[id] != nil || (r.unlisted && len(gs.brokers.failed) == 0)): // one that is unlisted isn't asked for in each round
-			r.lastSeen = now
+func (gs *watchedGroups) noteSeen(swept *sweep.Sweep, now time.Time) {
+	for id, group := range gs.byID {
+		gap := gs.findGap(group)
+
+		// An unlisted group isn't asked for in each round.
+		isAccountedFor := swept.Groups[id] != nil || (group.unlisted && len(gs.brokers.failed) == 0)
+
+		switch {
+		case gap == "" && isAccountedFor:
+			group.lastSeen = now
 		case gap.IsPermanent():
-			r.firstListed = time.Time{}
+			group.firstListed = time.Time{}
 		}
 	}
 }
 
 // findBrokerGap returns why a broker did not answer the last round, "" if it did or was not asked.
 func (bs *watchedBrokers) findBrokerGap(id int32) coverage.Reason {
-	if r, failed := bs.failed[id]; failed && bs.roundFailed == "" {
-		return cmp.Or(bs.logins.failed[id], coverage.ReasonOf(r.Status))
+	if reading, failed := bs.failed[id]; failed && bs.roundFailed == "" {
+		return cmp.Or(bs.logins.failed[id], coverage.ReasonOf(reading.Status))
 	}
+
 	return bs.roundFailed
 }
 
-// findSampleGap is findGap once a round has ended, which may have missed the group.
-func (gs *watchedGroups) findSampleGap(r *watchedGroup) coverage.Reason {
-	reason := gs.findGap(r)
-	if reason == "" && r.lastSeen.Before(gs.brokers.lastAnswer) && len(gs.brokers.failed) > 0 { // it left its coordinator, perhaps for one that fails
-		return coverage.Failed
-	}
-	return reason
-}
-
-// findGap returns why the latest answers don't show how a group is doing, "" if they do.
-func (gs *watchedGroups) findGap(r *watchedGroup) coverage.Reason {
-	if reason := gs.brokers.findBrokerGap(r.coordinator); reason != "" {
+// findSampleGap is findGap for use after a round, which may have missed the group.
+func (gs *watchedGroups) findSampleGap(group *watchedGroup) coverage.Reason {
+	if reason := gs.findGap(group); reason != "" {
 		return reason
 	}
 
-	switch lag := r.lagReading; {
-	case r.undecided.Status != "":
-		return coverage.ReasonOf(r.undecided.Status)
-	case r.missed > 0:
+	// The group has left its coordinator, perhaps for one that fails.
+	if group.lastSeen.Before(gs.brokers.lastAnswer) && len(gs.brokers.failed) > 0 {
 		return coverage.Failed
-	case !r.reading.OK():
-		return coverage.ReasonOf(r.reading.Status)
+	}
+
+	return ""
+}
+
+// findGap returns why the latest answers don't show how a group is doing, "" if they do.
+func (gs *watchedGroups) findGap(group *watchedGroup) coverage.Reason {
+	if reason := gs.brokers.findBrokerGap(group.coordinator); reason != "" {
+		return reason
+	}
+
+	lag := group.lagReading
+
+	switch {
+	case group.undecided.Status != "":
+		return coverage.ReasonOf(group.undecided.Status)
+	case group.missed > 0:
+		return coverage.Failed
+	case !group.reading.OK():
+		return coverage.ReasonOf(group.reading.Status)
 	case lag.OK(), lag.Status == diagnose.StatusEmpty:
 		return ""
 	case lag.Known() == diagnose.StatusSkipped:
 		return coverage.New
 	case lag.Status != diagnose.StatusPartial:
 		return coverage.ReasonOf(lag.Status)
-	case r.protocol == sweep.ProtocolShare:
+	case group.protocol == sweep.ProtocolShare:
 		return coverage.Unsupported
-	case r.hasHiddenTopics:
+	case group.hasHiddenTopics:
 		return coverage.Forbidden
 	}
 

@@ -7,81 +7,103 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// diskPace is the shortest span that tells how fast a disk fills: Kafka deletes
-// old segments every five minutes.
-const diskPace = 10 * time.Minute
+// minPaceSpan is the shortest span that tells how fast a disk fills: Kafka deletes old segments every five minutes.
+const minPaceSpan = 10 * time.Minute
 
-func (bs *watchedBrokers) rememberDisks(found []diagnose.Disk) {
-	by := map[int32][]diagnose.Disk{}
-	for _, d := range found {
-		by[d.Broker] = append(by[d.Broker], d)
+func (bs *watchedBrokers) rememberDisks(sampled []diagnose.Disk) {
+	byBroker := map[int32][]diagnose.Disk{}
+	for _, disk := range sampled {
+		byBroker[disk.Broker] = append(byBroker[disk.Broker], disk)
 	}
 
-	for id, ds := range by {
-		b := bs.known[id]
-		if b == nil {
+	for id, disks := range byBroker {
+		broker := bs.known[id]
+		if broker == nil {
 			continue
 		}
 
-		b.disks = ds
-		for _, d := range ds {
-			if d.Usable < 0 {
-				continue
-			}
+		broker.disks = disks
 
-			ps := b.diskPoints[d.Dir]
-			ps = append(ps, diagnose.DiskPoint{At: d.AsOf, Usable: d.Usable})
-			for len(ps) > 0 && d.AsOf.Sub(ps[0].At) > bs.cfg.Keep {
-				ps = ps[1:]
+		for _, disk := range disks {
+			if disk.Usable >= 0 {
+				broker.addDiskPoint(disk, bs.cfg.Keep)
 			}
-
-			b.diskPoints[d.Dir] = ps
 		}
 	}
 }
 
-// listLastDisks returns its disks at the last sample, with the one before: how fast they filled at the end.
+// addDiskPoint remembers a disk's usable bytes, and drops its points that are older than keep.
+func (b *knownBroker) addDiskPoint(disk diagnose.Disk, keep time.Duration) {
+	points := b.diskPoints[disk.Dir]
+	points = append(points, diagnose.DiskPoint{At: disk.AsOf, Usable: disk.Usable})
+
+	for len(points) > 0 && disk.AsOf.Sub(points[0].At) > keep {
+		points = points[1:]
+	}
+
+	b.diskPoints[disk.Dir] = points
+}
+
+// listLastDisks returns a broker's disks at the last sample. Each has the sample before, which tells how fast it
+// filled at the end.
 func (b *knownBroker) listLastDisks() []diagnose.Disk {
 	disks := slices.Clone(b.disks)
-	for i, d := range disks {
-		if ps := b.diskPoints[d.Dir]; len(ps) > 1 {
-			disks[i].Before = new(ps[len(ps)-2])
+	for i, disk := range disks {
+		if points := b.diskPoints[disk.Dir]; len(points) > 1 {
+			disks[i].Before = new(points[len(points)-2])
 		}
 	}
+
 	return disks
 }
 
-// recallDisks gives the last sample where nobody answers: a full disk may be the reason.
-func (bs *watchedBrokers) recallDisks(out *diagnose.Basics) {
-	for _, b := range bs.known {
-		out.Disks = append(out.Disks, b.listLastDisks()...)
+// recallDisks fills in the last sample of the disks when no broker answers, since a full disk may be the reason.
+func (bs *watchedBrokers) recallDisks(basics *diagnose.Basics) {
+	for _, broker := range bs.known {
+		basics.Disks = append(basics.Disks, broker.listLastDisks()...)
 	}
-	if len(out.Disks) > 0 {
-		out.DisksReading.Status = diagnose.StatusPartial
-		out.DisksReading.Error = "as the watcher saw them last: " + out.DisksReading.Error
+
+	if len(basics.Disks) > 0 {
+		basics.DisksReading.Status = diagnose.StatusPartial
+		basics.DisksReading.Error = "as the watcher saw them last: " + basics.DisksReading.Error
 	}
 }
 
-// pickEarlierSample picks the earlier sample from which the disk filled fastest, so that an hour
-// of peace does not hide the last ten minutes. One that foretells the end goes before a
-// short burst that does not. With a shorter memory it is the oldest one.
-func pickEarlierSample(ps []diagnose.DiskPoint, now diagnose.Disk, at time.Time) *diagnose.DiskPoint {
-	var best *diagnose.DiskPoint
-	pace := func(p diagnose.DiskPoint) float64 { return float64(p.Usable-now.Usable) / now.AsOf.Sub(p.At).Seconds() }
-	says := func(p, than diagnose.DiskPoint) bool {
-		if a, b := p.Foretells(now), than.Foretells(now); a != b {
-			return a
-		}
-		return pace(p) > pace(than)
+// pickEarlierSample picks the earlier sample from which a disk filled fastest, so that a quiet hour does not hide the
+// last ten minutes. If the memory is shorter than minPaceSpan, it picks the oldest sample.
+func pickEarlierSample(points []diagnose.DiskPoint, disk diagnose.Disk, at time.Time) *diagnose.DiskPoint {
+	if disk.Usable < 0 {
+		return nil
 	}
 
-	for _, p := range ps {
-		switch {
-		case now.Usable < 0 || !p.At.Before(now.AsOf) || p.At.After(at):
-		case best == nil, now.AsOf.Sub(p.At) >= diskPace && says(p, *best):
-			best = &p
+	var best *diagnose.DiskPoint
+
+	for _, point := range points {
+		isEarlier := point.At.Before(disk.AsOf) && !point.At.After(at)
+		if !isEarlier {
+			continue
+		}
+
+		tellsPace := disk.AsOf.Sub(point.At) >= minPaceSpan
+		if best == nil || (tellsPace && isMoreAlarming(disk, point, *best)) {
+			best = &point
 		}
 	}
 
 	return best
+}
+
+// isMoreAlarming compares two earlier samples of a disk by how fast it has filled since. A sample that foretells when
+// the disk is full goes before a short burst that does not.
+func isMoreAlarming(disk diagnose.Disk, point, other diagnose.DiskPoint) bool {
+	foretells := point.Foretells(disk)
+	if foretells != other.Foretells(disk) {
+		return foretells
+	}
+
+	bytesPerSecond := func(since diagnose.DiskPoint) float64 {
+		return float64(since.Usable-disk.Usable) / disk.AsOf.Sub(since.At).Seconds()
+	}
+
+	return bytesPerSecond(point) > bytesPerSecond(other)
 }

@@ -2,7 +2,6 @@ package watch
 
 import (
 	"context"
-	"maps"
 	"runtime/debug"
 	"slices"
 	"sync"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/topicwatch"
@@ -21,13 +19,15 @@ const DiversionSpan = 2 * time.Minute
 
 // diversionWatch follows retry and dead-letter topics apart from the lag, since often no group reads them.
 type diversionWatch struct {
-	// ends are the last two samples, oldest first. They belong to the goroutine of readDiversions.
-	ends [2]map[diagnose.TopicPartition]int64
+	// olderEnds and newerEnds are the last two samples of end offsets. They belong to the goroutine of readDiversions.
+	olderEnds map[diagnose.TopicPartition]int64
+	newerEnds map[diagnose.TopicPartition]int64
 	// groups read a topic whose records seem to fail. The watcher's lock guards them.
 	groups map[string]bool
 }
 
-// readDiversions sends no request where no such topic exists.
+// readDiversions finds the groups whose records go to a retry or dead-letter topic. It sends no request where no such
+// topic exists.
 func (w *Watcher) readDiversions(ctx context.Context) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -40,30 +40,32 @@ func (w *Watcher) readDiversions(ctx context.Context) {
 		return
 	}
 
-	sources := map[string]string{}
-	read := sync.OnceValue(w.listReadTopics)
-	for topic := range topo.Topics {
-		if source, found := readers.FindFailureSource(topic); found && read()[source] != topicwatch.Unwanted {
-			sources[topic] = source
-		}
+	sources := w.findFailureSources(topo)
+
+	var topics []string
+	for failureTopic, sourceTopic := range sources {
+		topics = append(topics, failureTopic, sourceTopic)
 	}
+
+	slices.Sort(topics)
+	topics = slices.Compact(topics)
 
 	ctx, cancel := context.WithTimeout(ctx, DiversionSpan/4)
 	defer cancel()
 
-	topics := slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(slices.Collect(maps.Keys(sources)), maps.Values(sources)))))
-	ends, _ := cluster.AskLeaders(ctx, cluster.ByLeader(topo, cluster.ListPartitions(topo, topics)), w.readers.Client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
-	written := map[string]int64{}
+	partitions := cluster.ListPartitions(topo, topics)
+	ends := w.readers.readEnds(ctx, cluster.ByLeader(topo, partitions))
+	written := w.diversions.countWritten(ends)
 
-	for tp, before := range w.diversions.ends[0] {
-		written[tp.Topic] += max(0, ends[tp]-before)
+	var failing []string
+	for failureTopic, sourceTopic := range sources {
+		if health.IsDiverted(written[failureTopic], written[sourceTopic]) {
+			failing = append(failing, sourceTopic)
+		}
 	}
 
-	w.diversions.ends = [2]map[diagnose.TopicPartition]int64{w.diversions.ends[1], ends}
-	maps.DeleteFunc(sources, func(topic, source string) bool { return !health.IsDiverted(written[topic], written[source]) })
 	groups := map[string]bool{}
-
-	for _, id := range w.ListReaders(slices.Collect(maps.Values(sources))) {
+	for _, id := range w.ListReaders(failing) {
 		groups[id] = true
 	}
 
@@ -71,4 +73,33 @@ func (w *Watcher) readDiversions(ctx context.Context) {
 	defer w.mu.Unlock()
 
 	w.diversions.groups = groups
+}
+
+// findFailureSources maps each retry or dead-letter topic to the topic whose failed records it gets, if a group reads that.
+func (w *Watcher) findFailureSources(topo *cluster.Topology) map[string]string {
+	listReadTopics := sync.OnceValue(w.listReadTopics)
+
+	sources := map[string]string{}
+	for topic := range topo.Topics {
+		sourceTopic, found := readers.FindFailureSource(topic)
+		if found && listReadTopics()[sourceTopic] != topicwatch.Unwanted {
+			sources[topic] = sourceTopic
+		}
+	}
+
+	return sources
+}
+
+// countWritten takes a new sample of end offsets. It returns the records that each topic got since the sample before
+// the last, which is [DiversionSpan] ago.
+func (d *diversionWatch) countWritten(ends map[diagnose.TopicPartition]int64) map[string]int64 {
+	written := map[string]int64{}
+	for partition, before := range d.olderEnds {
+		written[partition.Topic] += max(0, ends[partition]-before)
+	}
+
+	d.olderEnds = d.newerEnds
+	d.newerEnds = ends
+
+	return written
 }

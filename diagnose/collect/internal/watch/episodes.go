@@ -15,71 +15,82 @@ import (
 // max.poll.interval.ms. A consumer may take that long over a batch.
 const standstillAfter = 5 * time.Minute
 
-// episodes sums up what has unsettled the groups of a cluster until somebody fetches it: one
-// episode a group.
+// episodes sums up the losses, rebalances and standstills of a cluster's groups until somebody fetches them. It has
+// one episode for each group.
 type episodes map[string]ledger.Episode
 
-func (s episodes) add(x ledger.Episode) {
-	if before, ok := s[x.Group]; ok {
-		x = ledger.Join(before, x)
+func (e episodes) add(episode ledger.Episode) {
+	if earlier, found := e[episode.Group]; found {
+		episode = ledger.Join(earlier, episode)
 	}
-	s[x.Group] = x
+
+	e[episode.Group] = episode
 }
 
-// noteChange takes two samples at a group that differ, and whom it has lost between them.
-func (s episodes) noteChange(x ledger.Episode, was, now diagnose.GroupSnapshot, losses []diagnose.Loss) {
-	x.From, x.To, x.Events = now.At, now.At, ledger.Of(losses, now.Members)
-	if x.Rebalances = countRebalances(was, now); !x.Bare() {
-		s.add(x)
+// noteChange takes two snapshots of a group that differ, and the members that it lost between them.
+func (e episodes) noteChange(episode ledger.Episode, previous, current diagnose.GroupSnapshot, losses []diagnose.Loss) {
+	episode.From = current.At
+	episode.To = current.At
+	episode.Events = ledger.Of(losses, current.Members)
+	episode.Rebalances = countRebalances(previous, current)
+
+	if !episode.Bare() {
+		e.add(episode)
 	}
 }
 
-// noteStandstill takes the partition that has stood still longest.
-func (s episodes) noteStandstill(x ledger.Episode, tp diagnose.TopicPartition, span time.Duration, now time.Time) {
-	if span < standstillAfter {
+// noteStandstill takes the partition of a group that has stood still longest.
+func (e episodes) noteStandstill(episode ledger.Episode, partition diagnose.TopicPartition, lasted time.Duration, now time.Time) {
+	if lasted < standstillAfter {
 		return
 	}
 
-	since := now.Add(-span)
+	// The episode reaches back a little, so that it continues the one that was remembered a moment ago.
+	episode.From = now.Add(-standstillAfter)
+	episode.To = now
+	episode.Still = &ledger.Still{
+		Topic:     partition.Topic,
+		Partition: partition.Partition,
+		Since:     now.Add(-lasted),
+		Until:     now,
+	}
 
-	// What was remembered a moment ago goes on.
-	x.From = now.Add(-min(span, standstillAfter))
-	x.To = now
-	x.Still = &ledger.Still{Topic: tp.Topic, Partition: tp.Partition, Since: since, Until: now}
-	s.add(x)
+	e.add(episode)
 }
 
-// sorted are the episodes by the names of their groups.
-func (s episodes) sorted() []ledger.Episode {
-	out := make([]ledger.Episode, 0, len(s))
-	for _, group := range slices.Sorted(maps.Keys(s)) {
-		out = append(out, s[group])
+// sorted returns the episodes by the names of their groups.
+func (e episodes) sorted() []ledger.Episode {
+	sorted := make([]ledger.Episode, 0, len(e))
+	for _, group := range slices.Sorted(maps.Keys(e)) {
+		sorted = append(sorted, e[group])
 	}
-	return out
+
+	return sorted
 }
 
-// countRebalances is how many began between two samples, as far as they tell. A KIP-848 group
-// counts them itself. A classic one is seen in the middle of one, or with partitions dealt
-// out anew.
-func countRebalances(was, now diagnose.GroupSnapshot) int {
-	if was.Epoch >= 0 && now.Epoch >= 0 {
-		return int(max(0, now.Epoch-was.Epoch))
-	}
-	if groupstate.Of(was).IsJoiningOrSyncing() || len(now.Members) == 0 {
+// countRebalances returns how many rebalances began between two snapshots, as far as they tell. A KIP-848 group counts
+// them itself. A classic group is seen in the middle of one, or with a new assignment.
+func countRebalances(previous, current diagnose.GroupSnapshot) int {
+	switch {
+	case previous.Epoch >= 0 && current.Epoch >= 0:
+		return int(max(0, current.Epoch-previous.Epoch))
+	case groupstate.Of(previous).IsJoiningOrSyncing(), len(current.Members) == 0:
 		return 0
-	}
-	if groupstate.Of(now).IsJoiningOrSyncing() || !maps.EqualFunc(mapAssignment(was), mapAssignment(now), slices.Equal) {
+	case groupstate.Of(current).IsJoiningOrSyncing():
+		return 1
+	case !maps.EqualFunc(mapAssignment(previous), mapAssignment(current), slices.Equal):
 		return 1
 	}
 
 	return 0
 }
 
-// mapAssignment is who has which partitions, by names that outlive a restart of a static member.
-func mapAssignment(s diagnose.GroupSnapshot) map[string][]diagnose.TopicPartition {
-	out := map[string][]diagnose.TopicPartition{}
-	for _, m := range s.Members {
-		out[cmp.Or(m.InstanceID, m.ID)] = m.Partitions
+// mapAssignment returns each member's partitions, by a name that outlives the restart of a static member.
+func mapAssignment(snapshot diagnose.GroupSnapshot) map[string][]diagnose.TopicPartition {
+	assignment := map[string][]diagnose.TopicPartition{}
+	for _, member := range snapshot.Members {
+		assignment[cmp.Or(member.InstanceID, member.ID)] = member.Partitions
 	}
-	return out
+
+	return assignment
 }

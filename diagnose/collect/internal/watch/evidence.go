@@ -1,10 +1,9 @@
 package watch
 
 import (
-	"cmp"
 	"fmt"
+	"maps"
 	"slices"
-	"sort"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -16,95 +15,114 @@ import (
 // maxEvidenceLosses bounds the losses in one Evidence, newest kept.
 const maxEvidenceLosses = 500
 
+// memory is the watcher's evidence for a window that ends at a moment.
 func (gs *watchedGroups) memory(window time.Duration, at time.Time) diagnose.Watcher {
-	out := diagnose.Watcher{Reading: gs.reading(at), Since: gs.brokers.watchedSince}
+	evidence := diagnose.Watcher{Reading: gs.reading(at), Since: gs.brokers.watchedSince}
 	if gs.brokers.watchedSince.IsZero() {
-		return out
+		return evidence
 	}
 
 	from := at.Add(-window)
-	if gs.brokers.gap.To.After(from) && !gs.brokers.gap.To.After(at) {
-		out.Gap = gs.brokers.gap
+	if gap := gs.brokers.gap; gap.To.After(from) && !gap.To.After(at) {
+		evidence.Gap = gap
 	}
 
-	hurt := map[string]bool{}
-	for _, l := range gs.losses {
-		if l.By.After(at) {
+	lostInWindow := map[string]bool{}
+
+	for _, loss := range gs.losses {
+		if loss.By.After(at) {
 			continue
 		}
 
-		out.Losses = append(out.Losses, l)
-		if l.By.After(from) {
-			hurt[l.Group] = true
+		evidence.Losses = append(evidence.Losses, loss)
+		if loss.By.After(from) {
+			lostInWindow[loss.Group] = true
 		}
 	}
 
-	sort.SliceStable(out.Losses, func(i, j int) bool { return out.Losses[i].By.Before(out.Losses[j].By) })
-	if over := len(out.Losses) - maxEvidenceLosses; over > 0 {
-		out.Losses = out.Losses[over:]
+	slices.SortStableFunc(evidence.Losses, func(a, b diagnose.Loss) int { return a.By.Compare(b.By) })
+	if surplus := len(evidence.Losses) - maxEvidenceLosses; surplus > 0 {
+		evidence.Losses = evidence.Losses[surplus:]
 	}
 
-	out.StableGroups = gs.countStable(hurt)
-	return out
+	evidence.StableGroups = gs.countStable(lostInWindow)
+
+	return evidence
 }
 
-// countStable counts the groups with members by coordinator: those that lost
-// somebody in the window, and those that did not.
-func (gs *watchedGroups) countStable(hurt map[string]bool) []diagnose.CoordinatorGroups {
-	by := map[int32]*diagnose.CoordinatorGroups{}
-	for broker, n := range gs.populated {
-		by[broker] = &diagnose.CoordinatorGroups{Broker: broker, Stable: n}
+// countStable counts, by coordinator, the groups that lost a member in the window, and those with members that did not.
+func (gs *watchedGroups) countStable(lostInWindow map[string]bool) []diagnose.CoordinatorGroups {
+	byBroker := map[int32]diagnose.CoordinatorGroups{}
+	for broker, populated := range gs.populated {
+		byBroker[broker] = diagnose.CoordinatorGroups{Broker: broker, Stable: populated}
 	}
 
-	for id := range hurt {
-		r := gs.byID[id]
-		if r == nil {
+	for id := range lostInWindow {
+		group := gs.byID[id]
+		if group == nil {
 			continue
 		}
 
-		c := cmp.Or(by[r.coordinator], &diagnose.CoordinatorGroups{Broker: r.coordinator})
-		by[r.coordinator] = c
-		if c.Hurt++; r.hasMembers() {
-			c.Stable--
+		count := byBroker[group.coordinator]
+		count.Broker = group.coordinator
+		count.Hurt++
+
+		if group.hasMembers() {
+			count.Stable--
 		}
+
+		byBroker[group.coordinator] = count
 	}
 
-	var out []diagnose.CoordinatorGroups
-	for _, c := range by {
-		out = append(out, *c)
+	var counts []diagnose.CoordinatorGroups
+	for _, broker := range slices.Sorted(maps.Keys(byBroker)) {
+		counts = append(counts, byBroker[broker])
 	}
 
-	sort.Slice(out, func(i, j int) bool { return out[i].Broker < out[j].Broker })
-	return out
+	return counts
 }
 
+// reading says how complete the memory is at a moment.
 func (gs *watchedGroups) reading(at time.Time) diagnose.Reading {
-	const source = "watcher: ListGroups and DescribeGroups, sampled"
-	r := diagnose.Reading{Status: diagnose.StatusOK, AsOf: gs.brokers.lastAnswer, Source: source}
+	reading := diagnose.Reading{
+		Status: diagnose.StatusOK,
+		AsOf:   gs.brokers.lastAnswer,
+		Source: "watcher: ListGroups and DescribeGroups, sampled",
+	}
+
 	switch {
 	case gs.brokers.watchedSince.IsZero():
-		r.Status = diagnose.StatusFailed
-		r.Error = "the watcher has not seen the cluster yet"
+		reading.Status = diagnose.StatusFailed
+		reading.Error = "the watcher has not seen the cluster yet"
+
 	case at.Before(gs.brokers.watchedSince):
-		r.Status = diagnose.StatusEmpty
-		r.Error = "the watcher did not run at that time"
+		reading.Status = diagnose.StatusEmpty
+		reading.Error = "the watcher did not run at that time"
+
 	case at.Sub(gs.brokers.lastAnswer) > gapFactor*gs.cfg.Interval:
-		r.Status = diagnose.StatusPartial
-		r.Error = "no broker has answered the watcher for a while"
+		reading.Status = diagnose.StatusPartial
+		reading.Error = "no broker has answered the watcher for a while"
+
 	case len(gs.brokers.failed) > 0:
-		failed := map[int32]outcome.Failure{}
-		for id, f := range gs.brokers.failed {
-			failed[id] = outcome.Failure{Text: f.Error}
+		failures := map[int32]outcome.Failure{}
+		for id, failed := range gs.brokers.failed {
+			failures[id] = outcome.Failure{Text: failed.Error}
 		}
-		r.Status, r.Error = diagnose.StatusPartial, "groups of some brokers are not watched: "+outcome.DescribeFailures(failed)
+
+		reading.Status = diagnose.StatusPartial
+		reading.Error = "groups of some brokers are not watched: " + outcome.DescribeFailures(failures)
+
 	case gs.overflow > 0:
-		r.Status, r.Error = diagnose.StatusPartial, fmt.Sprintf("%s beyond the limit of %d not watched", say.Plural(gs.overflow, "group", "groups"), gs.cfg.MaxGroups)
+		groups := say.Plural(gs.overflow, "group", "groups")
+		reading.Status = diagnose.StatusPartial
+		reading.Error = fmt.Sprintf("%s beyond the limit of %d not watched", groups, gs.cfg.MaxGroups)
+
 	case !gs.shortenedTo.IsZero():
-		r.Status = diagnose.StatusPartial
-		r.Error = "many changes: the memory reaches back only to " + gs.shortenedTo.UTC().Format(time.RFC3339)
+		reading.Status = diagnose.StatusPartial
+		reading.Error = "many changes: the memory reaches back only to " + gs.shortenedTo.UTC().Format(time.RFC3339)
 	}
 
-	return r
+	return reading
 }
 
 // RememberedGroup is what the memory holds of one group.
@@ -120,87 +138,119 @@ type RememberedGroup struct {
 }
 
 func (gs *watchedGroups) recall(id string, from, to time.Time) (RememberedGroup, bool) {
-	r := gs.byID[id]
-	if r == nil {
+	group := gs.byID[id]
+	if group == nil {
 		return RememberedGroup{}, false
 	}
 
 	return RememberedGroup{
-		Coordinator: r.coordinator, Protocol: r.protocol, ProtocolType: r.protocolType, Committed: r.committedPartitions,
-		Snapshots: r.listSnapshots(from, to), Lag: gs.addDensePoints(r, r.listLagPoints(from, to), to), Habit: gs.habitOf(id),
-		Outages: gs.brokers.outages.list(id, to),
+		Committed:    group.committedPartitions,
+		Coordinator:  group.coordinator,
+		Protocol:     group.protocol,
+		ProtocolType: group.protocolType,
+		Snapshots:    group.listSnapshots(from, to),
+		Lag:          gs.addDensePoints(group, group.listLagPoints(from, to), to),
+		Habit:        gs.habitOf(id),
+		Outages:      gs.brokers.outages.list(id, to),
 	}, true
 }
 
-// addDensePoints adds the samples that lead up to the group's losses until a moment.
-func (gs *watchedGroups) addDensePoints(r *watchedGroup, lag []diagnose.LagPoint, to time.Time) []diagnose.LagPoint {
-	for p := range r.dense.all() {
-		if slices.ContainsFunc(gs.losses, func(l diagnose.Loss) bool {
-			return l.Group == r.id && !l.By.After(to) && !p.at().After(to) && l.By.Sub(p.at()) < history.Margin && p.at().Sub(l.By) < gs.cfg.Interval
-		}) {
-			lag = append(lag, p.point())
+// addDensePoints adds to a group's lag the dense points that lead up to its losses, until a moment.
+func (gs *watchedGroups) addDensePoints(group *watchedGroup, lag []diagnose.LagPoint, until time.Time) []diagnose.LagPoint {
+	for sample := range group.dense.all() {
+		if !sample.at().After(until) && gs.leadsUpToLoss(group.id, sample.at(), until) {
+			lag = append(lag, sample.point())
 		}
 	}
 
 	slices.SortFunc(lag, func(a, b diagnose.LagPoint) int { return a.At.Compare(b.At) })
+
 	return lag
 }
 
-func (gs *watchedGroups) rankByLosses(broker *int32, sp history.Span) (found []history.Suspect, covered bool) {
-	n := map[string]int{}
-	for _, l := range gs.losses {
-		if l.By.After(sp.From) && !l.By.After(sp.To) && (broker == nil || l.Coordinator == *broker) {
-			n[l.Group]++
+// leadsUpToLoss reports whether a moment lies shortly before one of a group's losses, or in the round after it. Losses
+// after until don't count.
+func (gs *watchedGroups) leadsUpToLoss(group string, at, until time.Time) bool {
+	for _, loss := range gs.losses {
+		if loss.Group != group || loss.By.After(until) {
+			continue
+		}
+
+		if loss.By.Sub(at) < history.Margin && at.Sub(loss.By) < gs.cfg.Interval {
+			return true
 		}
 	}
 
-	for g, lost := range n {
-		found = append(found, history.Suspect{Group: g, Lost: lost})
-	}
-
-	history.Rank(found)
-	return found, !gs.brokers.watchedSince.IsZero() && !gs.brokers.watchedSince.After(sp.From) && gs.reading(sp.To).OK()
+	return false
 }
 
-func (gs *watchedGroups) recallSighting(group string, since time.Time) history.Sighting {
-	r := gs.byID[group]
-	if r == nil {
+func (gs *watchedGroups) rankByLosses(broker *int32, span history.Span) (ranked []history.Suspect, covered bool) {
+	lostByGroup := map[string]int{}
+
+	for _, loss := range gs.losses {
+		isInSpan := loss.By.After(span.From) && !loss.By.After(span.To)
+		isOnBroker := broker == nil || loss.Coordinator == *broker
+
+		if isInSpan && isOnBroker {
+			lostByGroup[loss.Group]++
+		}
+	}
+
+	for group, lost := range lostByGroup {
+		ranked = append(ranked, history.Suspect{Group: group, Lost: lost})
+	}
+
+	history.Rank(ranked)
+
+	since := gs.brokers.watchedSince
+	covered = !since.IsZero() && !since.After(span.From) && gs.reading(span.To).OK()
+
+	return ranked, covered
+}
+
+func (gs *watchedGroups) recallSighting(id string, since time.Time) history.Sighting {
+	group := gs.byID[id]
+	if group == nil {
 		return history.Sighting{}
 	}
 
-	s := history.Sighting{Behind: map[diagnose.TopicPartition]bool{}}
-	for _, x := range r.snapshots {
-		if !x.Until.Before(since) {
-			s.Snapshots = append(s.Snapshots, x.GroupSnapshot)
+	sighting := history.Sighting{Behind: map[diagnose.TopicPartition]bool{}}
+
+	for _, stored := range group.snapshots {
+		if !stored.Until.Before(since) {
+			sighting.Snapshots = append(sighting.Snapshots, stored.GroupSnapshot)
 		}
 	}
 
-	for _, x := range r.rests {
-		s.Behind[x.TopicPartition] = true
+	for _, rest := range group.rests {
+		sighting.Behind[rest.TopicPartition] = true
 	}
 
-	return s
+	return sighting
 }
 
-func (gs *watchedGroups) lastStay(group string) history.Stay {
-	r := gs.byID[group]
-	if r == nil {
+// lastStay returns who was last seen in a group, and when its offsets last moved on.
+func (gs *watchedGroups) lastStay(id string) history.Stay {
+	group := gs.byID[id]
+	if group == nil {
 		return history.Stay{}
 	}
 
-	snapshots := make([]diagnose.GroupSnapshot, len(r.snapshots))
-	for i, s := range r.snapshots {
-		snapshots[i] = s.GroupSnapshot
+	snapshots := make([]diagnose.GroupSnapshot, len(group.snapshots))
+	for i, stored := range group.snapshots {
+		snapshots[i] = stored.GroupSnapshot
 	}
 
-	out := history.FindStay(snapshots)
-	was := r.lag.first
-	for p := range r.lag.all() {
-		if p.committed > was.committed {
-			out.Commit = r.dateCommit(was.at(), p.at())
+	stay := history.FindStay(snapshots)
+
+	previous := group.lag.first
+	for sample := range group.lag.all() {
+		if sample.committed > previous.committed {
+			stay.Commit = group.dateCommit(previous.at(), sample.at())
 		}
-		was = p
+
+		previous = sample
 	}
 
-	return out
+	return stay
 }

@@ -7,64 +7,88 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
-// Two samples show a stall. After a gap in the watch one has to do, or the wait would begin anew.
+// gapFactor times the interval without any answer is a gap in the watch.
+const gapFactor = 3
 
-// fellBehindUnseen reports whether a sample follows a gap, and finds more waiting in a partition than comes in half of the
-// least patience. That spares the groups that kept up a diagnosis.
-func fellBehindUnseen(g *sweep.Group, before lagSample, interval time.Duration) bool {
-	gap := g.Lag.At.Sub(before.at())
-	if before.atMS == 0 || gap < interval*3/2 {
+// fellBehindInGap reports whether a sample follows a gap in the watch, and finds more records waiting in a partition
+// than arrive in half of the shortest stall timeout.
+//
+// It takes two samples to show a stall. After a gap one has to do, or the wait would begin again. The threshold spares
+// the groups that kept up a diagnosis.
+func fellBehindInGap(sample *sweep.Group, previous lagSample, interval time.Duration) bool {
+	gap := sample.Lag.At.Sub(previous.at())
+	if previous.atMS == 0 || gap < interval*3/2 {
 		return false
 	}
 
-	arrived := float64(g.Lag.EndTotal-before.end) / float64(max(1, len(g.Commits)))
-	usual := max(1, int64(arrived*(timeline.MinPatience/2).Seconds()/gap.Seconds()))
-	if len(g.Commits) == 0 { // a share group has only its sum
-		return g.Lag.Total > usual
+	arrivedPerPartition := float64(sample.Lag.EndTotal-previous.end) / float64(max(1, len(sample.Commits)))
+	usualLag := max(1, int64(arrivedPerPartition*(timeline.MinPatience/2).Seconds()/gap.Seconds()))
+
+	if len(sample.Commits) == 0 { // a share group has only its sum
+		return sample.Lag.Total > usualLag
 	}
 
-	return slices.ContainsFunc(g.Commits, func(c sweep.Commit) bool { return c.End-c.Offset > usual })
+	return slices.ContainsFunc(sample.Commits, func(commit sweep.Commit) bool { return commit.End-commit.Offset > usualLag })
 }
 
 const (
-	// edgeRounds is how many rounds may find the cluster in part: a gap begins and ends in the middle of one.
+	// edgeRounds is how many rounds may reach only a part of the cluster: a gap begins and ends in the middle of one.
 	edgeRounds = 2
-	// Commits went on if each of the last commitSpans before the end of a gap has one. Together they are the time that
-	// groups get to reconnect after an outage.
-	commitSpan, commitSpans = 30 * time.Second, 6
+
+	// Commits went on during a gap if each of the last commitSpans spans before its end has one. Together those spans
+	// are the time that groups get to reconnect after an outage.
+	commitSpan  = 30 * time.Second
+	commitSpans = 6
 )
 
-// gapTracker finds the gaps that come between two rounds with a sound cluster. Around any other, a fault of some
-// brokers may have stopped groups.
+// gapTracker finds the gaps in the watch that lie between two rounds with a sound cluster. Around any other gap, a
+// fault of some brokers may have stopped groups.
 type gapTracker struct {
-	// sound is the last such round, and mended the first after any trouble that may have been the brokers'.
-	sound, mended time.Time
-	// blind and partial count the rounds since sound in which no broker answered, and the others.
-	blind, partial int
+	// lastSound is the last round in which all brokers answered and every partition had a leader.
+	lastSound time.Time
+	// recovered is the first sound round after any trouble that may have been the brokers'.
+	recovered time.Time
+	// blindRounds counts the rounds since lastSound in which no broker answered, and partialRounds the others.
+	blindRounds   int
+	partialRounds int
 }
 
 // trackGap returns the gap that a round ends, if it ends one. wasSound says that neither this round nor the one
 // before had any trouble.
-func (p *poller) trackGap(ctx context.Context, s *sweep.Sweep) (gap diagnose.WatchGap, wasSound bool) {
-	t := &p.gaps
+func (p *poller) trackGap(ctx context.Context, swept *sweep.Sweep) (gap diagnose.WatchGap, wasSound bool) {
+	tracker := &p.gaps
+
 	switch {
-	case s == nil || len(s.Answered()) == 0:
-		t.blind++
-	case len(s.Answered()) < len(s.Brokers) || slices.ContainsFunc(s.Topology.Faults, func(p diagnose.FaultyPartition) bool { return p.Leader < 0 }):
-		t.partial++
-	case t.blind+t.partial == 0:
-		t.sound = s.At
+	case swept == nil || len(swept.Answered()) == 0:
+		tracker.blindRounds++
+		return gap, false
+	case len(swept.Answered()) < len(swept.Brokers) || slices.ContainsFunc(swept.Topology.Faults, health.IsLeaderless):
+		tracker.partialRounds++
+		return gap, false
+	case tracker.blindRounds+tracker.partialRounds == 0:
+		tracker.lastSound = swept.At
 		return gap, true
-	default:
-		if t.blind > 0 && t.partial <= edgeRounds && t.sound.Sub(t.mended) >= commitSpans*commitSpan {
-			gap = diagnose.WatchGap{From: t.sound, To: s.At, Commits: p.prober.HadCommits(ctx, s.Topology, s.At, commitSpan, commitSpans)}
-		}
-		if t.sound, t.blind, t.partial = s.At, 0, 0; !gap.Commits {
-			t.mended = s.At
-		}
+	}
+
+	// This is the first sound round after some trouble.
+	wasOnlyBlind := tracker.blindRounds > 0 && tracker.partialRounds <= edgeRounds
+	wasCalmBefore := tracker.lastSound.Sub(tracker.recovered) >= commitSpans*commitSpan
+
+	if wasOnlyBlind && wasCalmBefore {
+		gap = diagnose.WatchGap{From: tracker.lastSound, To: swept.At}
+		gap.Commits = p.prober.HadCommits(ctx, swept.Topology, swept.At, commitSpan, commitSpans)
+	}
+
+	tracker.lastSound = swept.At
+	tracker.blindRounds = 0
+	tracker.partialRounds = 0
+
+	if !gap.Commits {
+		tracker.recovered = swept.At
 	}
 
 	return gap, false

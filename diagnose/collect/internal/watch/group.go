@@ -6,123 +6,140 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
 
 // maxSnapshots bounds the memory of one group: the oldest changes go first.
 const maxSnapshots = 64
 
-// watchedGroup is what the watcher remembers of one group: its changes, not its
-// samples. Snapshots share the members that did not change.
+// watchedGroup is what the watcher remembers of one group. It keeps a snapshot for each change, not for each sample,
+// and snapshots share the members that did not change.
 type watchedGroup struct {
-	id, protocol, protocolType string
-	// The small fields stand together, as padding counts 20,000 times.
+	id           string
+	protocol     string
+	protocolType string
+
+	// The small fields stand together, because padding adds up over 20,000 groups.
+
 	coordinator int32
-	// isSuccessor says that it took over from another pod's group.
+	// isSuccessor says that the group took over from the group of another pod.
 	isSuccessor bool
-	// unlisted says that it exists although no broker lists it.
+	// unlisted says that the group exists although no broker lists it.
 	unlisted bool
 	// hasHiddenTopics says that an ACL hides a part of its lag.
 	hasHiddenTopics bool
 	// hasReadablePart says that the last sample of its lag had the end of some partition.
 	hasReadablePart bool
-	// fellBehind says that it did during a gap before the last sample of its lag.
+	// fellBehind says that the group fell behind during a gap in the watch, right before the last sample of its lag.
 	fellBehind bool
-	// unevenLag is what [groupRing.lagsAgainAndAgain] said at the last sample.
+	// unevenLag is what [watchedGroup.showsRepeatedStalls] said at the last sample.
 	unevenLag bool
-	// unowned counts the partitions of its topics that have neither an owner nor a commit. unownedAt is the Unix minute in which it last rose.
-	unowned   uint16
+	// unowned counts the partitions of its topics that have neither an owner nor a commit.
+	unowned uint16
+	// unownedAt is the Unix minute in which unowned last rose.
 	unownedAt int32
 	// timeLag is its lag in seconds at the last sample, -1 if that is unknown.
 	timeLag float32
-	// reading is how the last attempt to describe it went.
-	reading    diagnose.Reading
-	snapshots      []storedSnapshot
-	lag        lagLog
+
+	// reading is how the last attempt to describe the group went.
+	reading   diagnose.Reading
+	snapshots []storedSnapshot
+
+	lag lagLog
+	// lagReading is how the last attempt to read its lag went.
 	lagReading diagnose.Reading
 	// committedPartitions is the number of partitions that the last point of lag sums.
 	committedPartitions int
-	// dense are the points between those of lag, where the offsets topic is closed.
+	// dense are the points between those of lag. They are sampled only where the offsets topic is closed.
 	dense lagLog
 	// rests are the partitions that were behind at the last sample, sorted.
 	rests []restingOffset
 	// arrivals are nil unless a partition is minutes behind.
 	arrivals map[diagnose.TopicPartition]arrival
-	// health is as of the last sample at its lag; nil for a group that keeps up.
+
+	// health is as of the last sample of its lag; nil for a group that keeps up.
 	health *diagnose.Health
 	steady steadiness
+
 	// lastRead is the last sign of a reader: a member, or a commit that moved.
 	lastRead time.Time
-	// createdAt is when it appeared, zero if it was there when the watch began. upset is when it last
-	// lost a member, or its offsets went back.
-	createdAt, disruptedAt time.Time
-	// mostMembers is the largest size that it had, memberless how often it was seen to become empty.
-	mostMembers, timesEmptied int
+	// createdAt is when the group appeared, zero if it was there when the watch began.
+	createdAt time.Time
+	// disruptedAt is when it last lost a member, or its offsets went back.
+	disruptedAt time.Time
+	// mostMembers is the largest size that it had.
+	mostMembers int
+	// timesEmptied is how often it was seen to become empty.
+	timesEmptied int
 	// advances counts the samples in which its offsets had moved on.
 	advances int
-	// missed counts complete lists in a row without the group; missedAt is the
-	// first of them.
+
+	// missed counts complete lists in a row without the group; missedAt is the first of them.
 	missed   int
 	missedAt time.Time
-	// undecided is the answer that left open whether it exists.
+	// undecided is the answer that left open whether the group exists.
 	undecided diagnose.Reading
 	// lastSeen is when its members and lag were last known.
 	lastSeen time.Time
-	// firstListed is when it was first listed, zero once an ACL or the service is known to hide it.
+	// firstListed is when a broker first listed it, zero once an ACL or the service is known to hide it.
 	firstListed time.Time
 }
 
-// storedSnapshot is a sample with the entries that the one before does not hold.
+// storedSnapshot is a snapshot with its cost in memory.
 type storedSnapshot struct {
 	diagnose.GroupSnapshot
+	// newEntries counts the entries that it doesn't share with the snapshot before.
 	newEntries int
 }
 
-func (r *watchedGroup) last() *diagnose.GroupSnapshot {
-	if len(r.snapshots) == 0 {
+// last returns the newest snapshot, nil for a group that was never described.
+func (g *watchedGroup) last() *diagnose.GroupSnapshot {
+	if len(g.snapshots) == 0 {
 		return nil
 	}
-	return &r.snapshots[len(r.snapshots)-1].GroupSnapshot
+
+	return &g.snapshots[len(g.snapshots)-1].GroupSnapshot
 }
 
-func (r *watchedGroup) hasMembers() bool { return r.last() != nil && len(r.last().Members) > 0 }
+func (g *watchedGroup) hasMembers() bool { return g.last() != nil && len(g.last().Members) > 0 }
 
-// isExcused says that the group's lag was judged, and is no harm.
-func (r *watchedGroup) isExcused() bool { return r.health != nil && r.health.Healthy() }
+// isExcused reports whether the group's lag was judged, and is no harm.
+func (g *watchedGroup) isExcused() bool { return g.health != nil && g.health.Healthy() }
 
-// addSnapshot takes a new sample and returns the members that are gone since the last
-// one. The first sample at a group loses nobody.
-func (r *watchedGroup) addSnapshot(s diagnose.GroupSnapshot) []diagnose.Loss {
-	if len(s.Members) > 0 {
-		r.lastRead = s.At
+// addSnapshot takes a new description and returns the members that are gone since the last one. The first
+// description of a group loses nobody.
+func (g *watchedGroup) addSnapshot(snapshot diagnose.GroupSnapshot) []diagnose.Loss {
+	if len(snapshot.Members) > 0 {
+		g.lastRead = snapshot.At
 	}
 
-	r.mostMembers = max(r.mostMembers, len(s.Members))
-	prev := r.last()
-	if prev == nil {
-		r.snapshots = append(r.snapshots, storedSnapshot{GroupSnapshot: s})
+	g.mostMembers = max(g.mostMembers, len(snapshot.Members))
+
+	previous := g.last()
+	if previous == nil {
+		g.snapshots = append(g.snapshots, storedSnapshot{GroupSnapshot: snapshot})
 		return nil
 	}
 
-	if SameSnapshot(*prev, s) {
-		prev.Until = s.At
+	if SameSnapshot(*previous, snapshot) {
+		previous.Until = snapshot.At
 		return nil
 	}
 
-	losses := history.CompareSnapshots(*prev, s, r.id, r.coordinator)
+	losses := history.CompareSnapshots(*previous, snapshot, g.id, g.coordinator)
 	if len(losses) > 0 {
-		if r.disruptedAt = s.At; len(s.Members) == 0 {
-			r.timesEmptied++
+		g.disruptedAt = snapshot.At
+		if len(snapshot.Members) == 0 {
+			g.timesEmptied++
 		}
 	}
 
-	var fresh int
-	s.Members, fresh = shareMembers(prev.Members, s.Members)
-	r.snapshots = append(r.snapshots, storedSnapshot{s, fresh})
+	members, newEntries := shareMembers(previous.Members, snapshot.Members)
+	snapshot.Members = members
+	g.snapshots = append(g.snapshots, storedSnapshot{GroupSnapshot: snapshot, newEntries: newEntries})
 
-	if len(r.snapshots) > maxSnapshots {
-		r.snapshots = slices.Delete(r.snapshots, 0, len(r.snapshots)-maxSnapshots)
+	if len(g.snapshots) > maxSnapshots {
+		g.snapshots = slices.Delete(g.snapshots, 0, len(g.snapshots)-maxSnapshots)
 	}
 
 	return losses
@@ -130,146 +147,164 @@ func (r *watchedGroup) addSnapshot(s diagnose.GroupSnapshot) []diagnose.Loss {
 
 // SameSnapshot reports whether nothing but the time differs between two samples of a group.
 func SameSnapshot(a, b diagnose.GroupSnapshot) bool {
-	return a.State == b.State && a.Assignor == b.Assignor && a.Epoch == b.Epoch && slices.EqualFunc(a.Members, b.Members, sameMember)
+	return a.State == b.State &&
+		a.Assignor == b.Assignor &&
+		a.Epoch == b.Epoch &&
+		slices.EqualFunc(a.Members, b.Members, sameMember)
 }
 
 func sameMember(a, b diagnose.Member) bool {
-	return a.ID == b.ID && a.InstanceID == b.InstanceID && a.ClientID == b.ClientID && a.Host == b.Host &&
-		a.Epoch == b.Epoch && slices.Equal(a.Partitions, b.Partitions)
+	return a.ID == b.ID &&
+		a.InstanceID == b.InstanceID &&
+		a.ClientID == b.ClientID &&
+		a.Host == b.Host &&
+		a.Epoch == b.Epoch &&
+		slices.Equal(a.Partitions, b.Partitions)
 }
 
-// shareMembers replaces members of the new snapshot by equal ones of the old,
-// so that their strings and partitions exist once. It also returns the entries
-// that are new.
-func shareMembers(old, now []diagnose.Member) ([]diagnose.Member, int) {
-	if slices.EqualFunc(old, now, sameMember) {
-		return old, 0
+// shareMembers makes the current members use the strings and partitions of the previous ones, so that those exist
+// once in memory. It also counts the entries that are new.
+func shareMembers(previous, current []diagnose.Member) (shared []diagnose.Member, newEntries int) {
+	if slices.EqualFunc(previous, current, sameMember) {
+		return previous, 0
 	}
 
-	fresh := 0
-	byID := make(map[string]diagnose.Member, len(old))
-	for _, m := range old {
-		byID[m.ID] = m
+	byID := make(map[string]diagnose.Member, len(previous))
+	for _, member := range previous {
+		byID[member.ID] = member
 	}
 
-	for i, m := range now {
-		was, ok := byID[m.ID]
-		if ok {
-			now[i].ID, now[i].InstanceID, now[i].ClientID, now[i].Host = was.ID, was.InstanceID, was.ClientID, was.Host
+	for i := range current {
+		member := &current[i]
+
+		old, stayed := byID[member.ID]
+		if stayed {
+			member.ID = old.ID
+			member.InstanceID = old.InstanceID
+			member.ClientID = old.ClientID
+			member.Host = old.Host
 		}
 
-		if ok && slices.Equal(was.Partitions, m.Partitions) {
-			now[i].Partitions = was.Partitions
-			fresh++
-			continue
+		if stayed && slices.Equal(old.Partitions, member.Partitions) {
+			member.Partitions = old.Partitions
+			newEntries++
+		} else {
+			newEntries += countMemberEntries(*member)
 		}
-
-		fresh += entriesOf(m)
 	}
 
-	return now, fresh
+	return current, newEntries
 }
 
-// entriesOf is what a member takes: one entry, and one more for six partitions,
-// which need as much memory.
-func entriesOf(m diagnose.Member) int { return 1 + len(m.Partitions)/6 }
+// countMemberEntries is a member's cost in memory: one entry, and one more for every six partitions, which need as much.
+func countMemberEntries(member diagnose.Member) int { return 1 + len(member.Partitions)/6 }
 
-func (r *watchedGroup) addLag(p diagnose.LagPoint, committed int, reading diagnose.Reading) {
-	r.lagReading = reading
+// addLag takes a sample of the group's lag, which is the sum over a number of partitions.
+func (g *watchedGroup) addLag(point diagnose.LagPoint, partitions int, reading diagnose.Reading) {
+	g.lagReading = reading
 	if !reading.Usable() {
 		return
 	}
 
-	if r.lag.n > 0 && p.CommittedTotal > r.lag.last.committed {
-		r.lastRead = r.dateCommit(r.lag.last.at(), p.At)
-		r.advances++
+	previous := g.lag.last
+	hasPrevious := g.lag.n > 0
+
+	if hasPrevious && point.CommittedTotal > previous.committed {
+		g.lastRead = g.dateCommit(previous.at(), point.At)
+		g.advances++
 	}
 
-	if r.lag.n > 0 && reading.OK() && committed >= r.committedPartitions && p.CommittedTotal < r.lag.last.committed {
-		r.disruptedAt = p.At
+	// A sum that lacks partitions is smaller without any rewind.
+	isComparable := hasPrevious && reading.OK() && partitions >= g.committedPartitions
+	if isComparable && point.CommittedTotal < previous.committed {
+		g.disruptedAt = point.At
 	}
 
 	// A partition counts from its first commit. The backlog that it brings along is no growth.
-	if committed > r.committedPartitions && p.Total > r.lag.last.total() {
-		r.lag = lagLog{}
-		r.dense = lagLog{}
+	hasNewPartitions := partitions > g.committedPartitions
+	if hasNewPartitions && point.Total > previous.total() {
+		g.lag = lagLog{}
+		g.dense = lagLog{}
 	}
 
-	if reading.OK() || committed > r.committedPartitions {
-		r.committedPartitions = committed
+	if reading.OK() || hasNewPartitions {
+		g.committedPartitions = partitions
 	}
 
-	r.lag.add(packLag(p))
+	g.lag.add(packLag(point))
 }
 
-// dateCommit returns the latest moment of a commit that came between two samples. Members that left meanwhile made it before.
-func (r *watchedGroup) dateCommit(after, by time.Time) time.Time {
-	if len(r.snapshots) > 1 && !r.hasMembers() && r.last().At.After(after) {
-		return facts.Earliest(r.last().At, by)
+// dateCommit returns the latest possible moment of a commit that came between two samples. If the members left
+// between them, they committed before they left.
+func (g *watchedGroup) dateCommit(after, by time.Time) time.Time {
+	emptiedMeanwhile := len(g.snapshots) > 1 && !g.hasMembers() && g.last().At.After(after)
+	if emptiedMeanwhile {
+		return facts.Earliest(g.last().At, by)
 	}
+
 	return by
 }
 
-// forget drops what ended before the cut. The current snapshot always stays.
-func (r *watchedGroup) forget(before time.Time) {
-	n := 0
-	for n < len(r.snapshots)-1 && r.snapshots[n].Until.Before(before) && !r.snapshots[n+1].At.After(before) {
-		n++
+// forget drops what ended before a cutoff. The current snapshot always stays.
+func (g *watchedGroup) forget(cutoff time.Time) {
+	expired := 0
+	for expired < len(g.snapshots)-1 {
+		hasEnded := g.snapshots[expired].Until.Before(cutoff) && !g.snapshots[expired+1].At.After(cutoff)
+		if !hasEnded {
+			break
+		}
+
+		expired++
 	}
-	r.snapshots = slices.Delete(r.snapshots, 0, n)
-	r.lag.forget(before)
+
+	g.snapshots = slices.Delete(g.snapshots, 0, expired)
+	g.lag.forget(cutoff)
 }
 
-// countEntries is how much its changes hold, see [entriesOf]. The first sample is not among
-// them: it stays whatever is forgotten.
-func (r *watchedGroup) countEntries() int {
-	n := 0
-	for _, s := range r.snapshots[min(1, len(r.snapshots)):] {
-		n += 1 + s.newEntries
+// countEntries is how much memory the group's changes hold, see [countMemberEntries]. The first snapshot doesn't
+// count, because one stays whatever is forgotten.
+func (g *watchedGroup) countEntries() int {
+	changes := g.snapshots[min(1, len(g.snapshots)):]
+
+	entries := 0
+	for _, change := range changes {
+		entries += 1 + change.newEntries
 	}
-	return n
+
+	return entries
 }
 
-// listSnapshots copies those that overlap the span.
-func (r *watchedGroup) listSnapshots(from, to time.Time) []diagnose.GroupSnapshot {
-	var out []diagnose.GroupSnapshot
-	for i, x := range r.snapshots {
-		s := x.GroupSnapshot
+// listSnapshots copies the snapshots that overlap a span.
+func (g *watchedGroup) listSnapshots(from, to time.Time) []diagnose.GroupSnapshot {
+	var overlapping []diagnose.GroupSnapshot
+
+	for i, stored := range g.snapshots {
+		snapshot := stored.GroupSnapshot
 
 		// A snapshot is in force until the next one begins.
-		if (i+1 < len(r.snapshots) && !r.snapshots[i+1].At.After(from)) || s.At.After(to) {
+		endedBefore := i+1 < len(g.snapshots) && !g.snapshots[i+1].At.After(from)
+		if endedBefore || snapshot.At.After(to) {
 			continue
 		}
-		if s.Until.After(to) {
-			s.Until = to
+
+		if snapshot.Until.After(to) {
+			snapshot.Until = to
 		}
 
-		out = append(out, s)
+		overlapping = append(overlapping, snapshot)
 	}
 
-	return out
+	return overlapping
 }
 
-func (r *watchedGroup) listLagPoints(from, to time.Time) []diagnose.LagPoint {
-	var out []diagnose.LagPoint
-	for p := range r.lag.all() {
-		if at := p.at(); !at.Before(from) && !at.After(to) {
-			out = append(out, p.point())
+func (g *watchedGroup) listLagPoints(from, to time.Time) []diagnose.LagPoint {
+	var points []diagnose.LagPoint
+
+	for sample := range g.lag.all() {
+		if at := sample.at(); !at.Before(from) && !at.After(to) {
+			points = append(points, sample.point())
 		}
 	}
-	return out
-}
 
-// steadiness is what the samples show of a group's commits before it stopped.
-type steadiness struct {
-	// run counts the latest samples before each of which it committed wherever records waited. untilMS is the last of such a run.
-	run int32
-	// broke says that its present stop came right after such a run. A sign is dated within the window only, so that is decided once.
-	broke   bool
-	untilMS int64
-	// commits are those of the last sample, kept only while that shows it stopped. A pointer keeps all other groups small.
-	commits *[]sweep.Commit
+	return points
 }
-
-// arrival is when the record at a committed offset arrived.
-type arrival struct{ offset, atMS int64 }

@@ -12,48 +12,74 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 )
 
-// measureHealth judges a group from the watcher's samples, as a diagnosis does from its
-// commits. before is the sample of its lag before this one. It returns nil for a group
-// that has read all that was there then, so that most groups cost nothing.
-func (gs *watchedGroups) measureHealth(r *watchedGroup, swept *sweep.Group, before lagSample) *diagnose.Health {
-	now := swept.Lag.At
-	resting := slices.ContainsFunc(r.rests, func(x restingOffset) bool { return x.since().Before(now) })
-	switch last := r.last(); {
-	case gs.overrides.isIgnored(r.id, now):
+// measureHealth judges a group from the watcher's samples, as a diagnosis does from its commits. previous is the
+// sample of its lag before this one. It returns nil for a group that has read all that was there then, so that most
+// groups cost nothing.
+func (gs *watchedGroups) measureHealth(group *watchedGroup, sample *sweep.Group, previous lagSample) *diagnose.Health {
+	now := sample.Lag.At
+	if gs.overrides.isIgnored(group.id, now) {
 		return &diagnose.Health{State: diagnose.Well}
-	case last == nil, swept.Lag.Total == 0, len(last.Members) > 0 && !resting && swept.Lag.CommittedTotal >= before.end:
+	}
+
+	if group.last() == nil || sample.Lag.Total == 0 {
 		return nil
 	}
 
-	g := gs.assembleGroup(r, swept.Commits, now)
-	e := diagnose.Evidence{At: now, WindowSeconds: int(history.DefaultWindow.Seconds())}
-	e.Basics.Unread = []diagnose.UnreadGroup{{Group: r.id, LastCommit: r.lastRead}}
-	h := health.Group(&facts.Facts{Evidence: &e}, &g)
+	isResting := slices.ContainsFunc(group.rests, func(rest restingOffset) bool { return rest.since().Before(now) })
+	keepsUp := group.hasMembers() && !isResting && sample.Lag.CommittedTotal >= previous.end
 
-	return &h
+	if keepsUp {
+		return nil
+	}
+
+	assembled := gs.assembleGroup(group, sample.Commits, now)
+
+	evidence := diagnose.Evidence{At: now, WindowSeconds: int(history.DefaultWindow.Seconds())}
+	evidence.Basics.Unread = []diagnose.UnreadGroup{{Group: group.id, LastCommit: group.lastRead}}
+
+	measured := health.Group(&facts.Facts{Evidence: &evidence}, &assembled)
+
+	return &measured
 }
 
-// assembleGroup makes a group's evidence of its samples, of which the last has these commits.
-func (gs *watchedGroups) assembleGroup(r *watchedGroup, commits []sweep.Commit, now time.Time) diagnose.Group {
-	g := diagnose.Group{
-		Reading: r.reading, ID: r.id, Coordinator: r.coordinator, Protocol: r.protocol, ProtocolType: r.protocolType, MaxLagSeconds: int(gs.overrides.groups.Find(r.id).MaxLag.Seconds()),
-		Snapshots: r.listSnapshots(time.Time{}, now), LagReading: r.lagReading, Lag: r.listLagPoints(time.Time{}, now),
-		Progress: diagnose.Progress{Reading: r.lagReading}, Habit: gs.habitOf(r.id), Kind: gs.overrides.groups.Find(r.id).Kind,
+// assembleGroup makes a group's evidence from its samples. commits are those of the last sample.
+func (gs *watchedGroups) assembleGroup(group *watchedGroup, commits []sweep.Commit, now time.Time) diagnose.Group {
+	policy := gs.overrides.groups.Find(group.id)
+
+	assembled := diagnose.Group{
+		Reading:       group.reading,
+		ID:            group.id,
+		Coordinator:   group.coordinator,
+		Protocol:      group.protocol,
+		ProtocolType:  group.protocolType,
+		MaxLagSeconds: int(policy.MaxLag.Seconds()),
+		Kind:          policy.Kind,
+		Snapshots:     group.listSnapshots(time.Time{}, now),
+		LagReading:    group.lagReading,
+		Lag:           group.listLagPoints(time.Time{}, now),
+		Progress:      diagnose.Progress{Reading: group.lagReading},
+		Habit:         gs.habitOf(group.id),
 	}
 
-	owners := probe.FindOwners(*r.last())
-	for _, c := range commits {
-		p := diagnose.PartitionProgress{
-			TopicPartition: c.TopicPartition, Owner: owners[c.TopicPartition], End: c.End, Committed: c.Offset,
-			Still: now, Ends: gs.ends.Samples(c.TopicPartition, now), EndsObserved: true,
+	owners := probe.FindOwners(*group.last())
+
+	for _, commit := range commits {
+		progress := diagnose.PartitionProgress{
+			TopicPartition: commit.TopicPartition,
+			Owner:          owners[commit.TopicPartition],
+			End:            commit.End,
+			Committed:      commit.Offset,
+			Still:          now,
+			Ends:           gs.ends.Samples(commit.TopicPartition, now),
+			EndsObserved:   true,
 		}
 
-		if since, rests := r.restsSince(c.TopicPartition, c.Offset); rests {
-			p.Still = since
+		if since, rests := group.restsSince(commit.TopicPartition, commit.Offset); rests {
+			progress.Still = since
 		}
 
-		g.Progress.Partitions = append(g.Progress.Partitions, p)
+		assembled.Progress.Partitions = append(assembled.Progress.Partitions, progress)
 	}
 
-	return g
+	return assembled
 }

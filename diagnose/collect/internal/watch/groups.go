@@ -18,12 +18,11 @@ import (
 )
 
 const (
-	// maxEntries bounds the memory, in entries of about 150 B, see [entriesOf].
+	// maxEntries bounds the memory, in entries of about 150 B, see [countMemberEntries].
 	maxEntries = 150_000
-	// maxLosses is the number of losses that are remembered at least; twice as
-	// many at most.
+	// maxLosses is the number of losses that are remembered at least; twice as many at most.
 	maxLosses = 2000
-	// maxZeroSeries is the number of groups that have a series before they lose anybody.
+	// maxZeroSeries is the number of groups that have a series of lost members before they lose any.
 	maxZeroSeries = 2000
 	// maxDenseGroups is the largest cluster whose commits are sampled at every interval.
 	maxDenseGroups = 2000
@@ -37,7 +36,8 @@ type watchedGroups struct {
 	cfg     *Config
 	metrics *watcherMetrics
 	log     *slog.Logger
-	// It only reads these two.
+
+	// overrides and brokers are only read from here.
 	overrides *overrides
 	brokers   *watchedBrokers
 
@@ -45,7 +45,7 @@ type watchedGroups struct {
 	began  time.Time
 	byID   map[string]*watchedGroup
 	habits map[string]*habitLearner
-	// committedTopics are those of the groups that commit without joining, which no assignment shows.
+	// committedTopics has the topics of each group that commits without joining, since no assignment shows them.
 	committedTopics map[string][]string
 	// populated counts the groups with members, by coordinator.
 	populated map[int32]int
@@ -60,277 +60,329 @@ type watchedGroups struct {
 	shortenedTo time.Time
 }
 
-func newWatchedGroups(cfg *Config, o *overrides, bs *watchedBrokers, m *watcherMetrics, log *slog.Logger) watchedGroups {
+func newWatchedGroups(
+	cfg *Config, overrides *overrides, brokers *watchedBrokers, metrics *watcherMetrics, log *slog.Logger,
+) watchedGroups {
 	return watchedGroups{
 		cfg:       cfg,
-		metrics:   m,
+		metrics:   metrics,
 		log:       log,
-		overrides: o,
-		brokers:   bs,
+		overrides: overrides,
+		brokers:   brokers,
 		byID:      map[string]*watchedGroup{},
 		habits:    map[string]*habitLearner{},
 		episodes:  episodes{},
 	}
 }
 
-func (gs *watchedGroups) hasChanged(g sweep.Listing) bool {
-	r := gs.byID[g.ID]
-	if r == nil || r.last() == nil || r.coordinator != g.Coordinator || r.missed > 0 {
+// hasChanged reports whether a broker's list shows a group differently from how it was last described.
+func (gs *watchedGroups) hasChanged(listed sweep.Listing) bool {
+	group := gs.byID[listed.ID]
+	if group == nil || group.last() == nil {
 		return true
 	}
-	return g.State.IsRebalancing() || g.State != groupstate.Of(*r.last())
+
+	if group.coordinator != listed.Coordinator || group.missed > 0 {
+		return true
+	}
+
+	return listed.State.IsRebalancing() || listed.State != groupstate.Of(*group.last())
 }
 
 // noteSweep takes in a sweep after the brokers have. complete says that every broker listed its groups.
 // It reports whether a group is missing for the first time.
-func (gs *watchedGroups) noteSweep(s *sweep.Sweep, complete bool, now time.Time) (missesGroup bool) {
-	gs.ends = gs.ends.Add(s.Ends, now)
+func (gs *watchedGroups) noteSweep(swept *sweep.Sweep, complete bool, now time.Time) (missesGroup bool) {
+	gs.ends = gs.ends.Add(swept.Ends, now)
 
-	ids := slices.AppendSeq(make([]string, 0, len(s.Groups)), maps.Keys(s.Groups))
+	ids := slices.AppendSeq(make([]string, 0, len(swept.Groups)), maps.Keys(swept.Groups))
 	slices.Sort(ids)
-	beyond := 0
 
+	overflow := 0
 	for _, id := range ids {
-		if !gs.applyGroup(s.Groups[id]) {
-			beyond++
+		sample := swept.Groups[id]
+
+		group := gs.findOrAdd(sample.ID)
+		if group == nil {
+			overflow++
+			continue
 		}
+
+		gs.applySample(group, sample)
 	}
 
 	if complete {
-		missesGroup = gs.noteMissing(s, now)
+		missesGroup = gs.noteMissing(swept, now)
 		gs.began = cmp.Or(gs.began, now)
 	}
 
-	if complete || beyond > gs.overflow {
-		gs.noteOverflow(beyond)
+	if complete || overflow > gs.overflow {
+		gs.noteOverflow(overflow)
 	}
 
-	gs.noteSeen(s, now)
+	gs.noteSeen(swept, now)
 	gs.noteEndedGroups(now)
 	gs.forget(now)
 
 	gs.populated = map[int32]int{}
-	for _, r := range gs.byID {
-		if r.hasMembers() {
-			gs.populated[r.coordinator]++
+	for _, group := range gs.byID {
+		if group.hasMembers() {
+			gs.populated[group.coordinator]++
 		}
 	}
 
 	gs.metrics.groups.Set(float64(len(gs.byID)))
+
 	return missesGroup
 }
 
-// applyGroup is false for a group that has no place.
-func (gs *watchedGroups) applyGroup(g *sweep.Group) bool {
-	r := gs.byID[g.ID]
-	if r == nil {
-		if len(gs.byID) >= gs.cfg.MaxGroups {
-			return false
-		}
-		if r = (&watchedGroup{id: g.ID, firstListed: gs.brokers.lastAnswer}); !gs.began.IsZero() {
-			r.createdAt = gs.brokers.lastAnswer
-		}
-
-		gs.byID[g.ID] = r
-		if len(gs.byID) <= maxZeroSeries {
-			gs.metrics.seen(g.ID)
-		}
+// findOrAdd returns a group's memory. It returns nil for a new group when MaxGroups are kept already.
+func (gs *watchedGroups) findOrAdd(id string) *watchedGroup {
+	if group := gs.byID[id]; group != nil {
+		return group
 	}
 
-	r.coordinator = g.Coordinator
-	r.missed = 0
-	r.unlisted = g.Unlisted
-	r.undecided = diagnose.Reading{}
-
-	if g.Protocol != "" {
-		r.protocol = g.Protocol
-	}
-	if g.ProtocolType != "" {
-		r.protocolType = g.ProtocolType
-	}
-	if g.Reading.Known() != diagnose.StatusSkipped {
-		r.reading = g.Reading
+	if len(gs.byID) >= gs.cfg.MaxGroups {
+		return nil
 	}
 
-	if g.Reading.OK() {
-		r.hasHiddenTopics = len(g.HiddenTopics) > 0
-		gs.addSnapshot(r, g.Snapshot)
+	group := &watchedGroup{id: id, firstListed: gs.brokers.lastAnswer}
+	if !gs.began.IsZero() {
+		group.createdAt = gs.brokers.lastAnswer
 	}
 
-	if g.LagReading.Known() != diagnose.StatusSkipped {
-		before := r.lag.last
-		r.addLag(g.Lag, len(g.Commits), g.LagReading)
-		r.hasReadablePart = g.Lag.Hidden < len(g.Commits)
-
-		if g.LagReading.OK() {
-			r.noteTimeLag(g.Commits, gs.ends, g.Lag.At)
-		}
-
-		if g.LagReading.Usable() {
-			r.addRests(g.Commits, g.Lag.At)
-			gs.learnHabit(r, g)
-			r.noteUnowned(g, gs.brokers.lastTopo)
-			r.health, r.fellBehind = gs.measureHealth(r, g, before), r.hasMembers() && fellBehindUnseen(g, before, max(gs.cfg.LagInterval, gs.cfg.Interval))
-			r.unevenLag = (r.unevenLag || r.lag.last.total() >= timeline.FewRecords) && r.showsRepeatedStalls()
-			r.noteSteadiness(g, before, max(gs.cfg.LagInterval, gs.cfg.Interval))
-			tp, span := r.findLongestRest(g.Lag.At)
-			gs.episodes.noteStandstill(gs.episodeOf(r), tp, span, g.Lag.At)
-		}
+	gs.byID[id] = group
+	if len(gs.byID) <= maxZeroSeries {
+		gs.metrics.addGroup(id)
 	}
 
-	return true
+	return group
 }
 
-// addSnapshot takes a new sample at a group, and remembers whom it has lost.
-func (gs *watchedGroups) addSnapshot(r *watchedGroup, s diagnose.GroupSnapshot) {
-	var was diagnose.GroupSnapshot
-	if last := r.last(); last != nil {
-		was = *last
+// applySample takes in what a sweep has read of one group. Its members and its lag may each have been skipped.
+func (gs *watchedGroups) applySample(group *watchedGroup, sample *sweep.Group) {
+	group.coordinator = sample.Coordinator
+	group.missed = 0
+	group.unlisted = sample.Unlisted
+	group.undecided = diagnose.Reading{}
+
+	if sample.Protocol != "" {
+		group.protocol = sample.Protocol
+	}
+	if sample.ProtocolType != "" {
+		group.protocolType = sample.ProtocolType
 	}
 
-	losses := r.addSnapshot(s)
-	gs.lose(losses)
-	if !was.At.IsZero() && r.last().At.Equal(s.At) { // else nothing has changed
-		gs.episodes.noteChange(gs.episodeOf(r), was, s, losses)
+	if sample.Reading.Known() != diagnose.StatusSkipped {
+		group.reading = sample.Reading
+	}
+
+	if sample.Reading.OK() {
+		group.hasHiddenTopics = len(sample.HiddenTopics) > 0
+		gs.addSnapshot(group, sample.Snapshot)
+	}
+
+	if sample.LagReading.Known() != diagnose.StatusSkipped {
+		gs.applyLag(group, sample)
 	}
 }
 
-func (gs *watchedGroups) episodeOf(r *watchedGroup) ledger.Episode {
-	return ledger.Episode{Cluster: gs.cfg.Cluster, Group: r.id, Broker: r.coordinator}
-}
+// applyLag takes in a sample of a group's lag, and judges the group by it.
+func (gs *watchedGroups) applyLag(group *watchedGroup, sample *sweep.Group) {
+	at := sample.Lag.At
+	previous := group.lag.last
 
-func (gs *watchedGroups) lose(losses []diagnose.Loss) {
-	for _, l := range losses {
-		gs.losses = append(gs.losses, l)
-		gs.metrics.lost(l.Group)
+	group.addLag(sample.Lag, len(sample.Commits), sample.LagReading)
+	group.hasReadablePart = sample.Lag.Hidden < len(sample.Commits)
+
+	if sample.LagReading.OK() {
+		group.noteTimeLag(sample.Commits, gs.ends, at)
 	}
 
-	// Twice the limit before it is cut: a copy for each loss would be quadratic.
+	if !sample.LagReading.Usable() {
+		return
+	}
+
+	group.noteRestingOffsets(sample.Commits, at)
+	gs.learnHabit(group, sample)
+	group.noteUnowned(sample, gs.brokers.lastTopo)
+
+	interval := gs.cfg.lagSampleInterval()
+	group.health = gs.measureHealth(group, sample, previous)
+	group.fellBehind = group.hasMembers() && fellBehindInGap(sample, previous, interval)
+
+	mayBeUneven := group.unevenLag || group.lag.last.total() >= timeline.FewRecords
+	group.unevenLag = mayBeUneven && group.showsRepeatedStalls()
+
+	group.noteSteadiness(sample, previous, interval)
+
+	partition, rest := group.findLongestRest(at)
+	gs.episodes.noteStandstill(gs.newEpisode(group), partition, rest, at)
+}
+
+// addSnapshot takes a new description of a group, and remembers whom the group has lost.
+func (gs *watchedGroups) addSnapshot(group *watchedGroup, snapshot diagnose.GroupSnapshot) {
+	var previous diagnose.GroupSnapshot
+	if last := group.last(); last != nil {
+		previous = *last
+	}
+
+	losses := group.addSnapshot(snapshot)
+	gs.addLosses(losses)
+
+	// A snapshot that shows no change only extends the last one, which keeps its time.
+	hasChanged := !previous.At.IsZero() && group.last().At.Equal(snapshot.At)
+	if hasChanged {
+		gs.episodes.noteChange(gs.newEpisode(group), previous, snapshot, losses)
+	}
+}
+
+func (gs *watchedGroups) newEpisode(group *watchedGroup) ledger.Episode {
+	return ledger.Episode{Cluster: gs.cfg.Cluster, Group: group.id, Broker: group.coordinator}
+}
+
+func (gs *watchedGroups) addLosses(losses []diagnose.Loss) {
+	for _, loss := range losses {
+		gs.losses = append(gs.losses, loss)
+		gs.metrics.countLoss(loss.Group)
+	}
+
+	// The list grows to twice the limit before it is cut: a copy for each loss would be quadratic.
 	if len(gs.losses) > 2*maxLosses {
-		gs.losses = append([]diagnose.Loss(nil), gs.losses[len(gs.losses)-maxLosses:]...)
+		newest := gs.losses[len(gs.losses)-maxLosses:]
+		gs.losses = append([]diagnose.Loss(nil), newest...)
 	}
 }
 
-// noteOverflow says how many groups have no place, in the log only when that
-// begins and when it ends.
-func (gs *watchedGroups) noteOverflow(n int) {
+// noteOverflow notes how many groups are beyond MaxGroups. It logs only when that begins and when it ends.
+func (gs *watchedGroups) noteOverflow(overflow int) {
 	switch {
-	case n > 0 && gs.overflow == 0:
+	case overflow > 0 && gs.overflow == 0:
 		gs.log.Warn("the cluster has more groups than the watcher keeps; members that the others lose are not counted",
-			"kept", gs.cfg.MaxGroups, "not_watched", n)
-	case n == 0 && gs.overflow > 0:
+			"kept", gs.cfg.MaxGroups, "not_watched", overflow)
+	case overflow == 0 && gs.overflow > 0:
 		gs.log.Info("all groups are watched again")
 	}
 
-	gs.overflow = n
-	gs.metrics.unwatched.Set(float64(n))
+	gs.overflow = overflow
+	gs.metrics.unwatched.Set(float64(overflow))
 }
 
-func (gs *watchedGroups) noteDrops(drops map[string]time.Time) {
-	for id, at := range drops {
-		if r := gs.byID[id]; r != nil {
-			r.disruptedAt = facts.Latest(r.disruptedAt, at)
+// noteRecordedLosses takes, by group, when the offsets topic last showed that it lost a member. That is zero if it didn't.
+func (gs *watchedGroups) noteRecordedLosses(lostAt map[string]time.Time) {
+	for id, at := range lostAt {
+		if group := gs.byID[id]; group != nil {
+			group.disruptedAt = facts.Latest(group.disruptedAt, at)
 		}
 	}
 }
 
-// addDense keeps such points from a moment on.
-func (gs *watchedGroups) addDense(s *sweep.Sweep, from time.Time) {
-	for id, g := range s.Groups {
-		if r := gs.byID[id]; r != nil && g.LagReading.Usable() {
-			r.addRests(g.Commits, g.Lag.At)
-			r.dense.add(packLag(g.Lag))
-			r.dense.forget(from)
+// takeDensePoints moves each group's lag from a sweep into its dense points, and drops the points before keepFrom.
+func (gs *watchedGroups) takeDensePoints(swept *sweep.Sweep, keepFrom time.Time) {
+	for id, sample := range swept.Groups {
+		group := gs.byID[id]
+		if group != nil && sample.LagReading.Usable() {
+			group.noteRestingOffsets(sample.Commits, sample.Lag.At)
+			group.dense.add(packLag(sample.Lag))
+			group.dense.forget(keepFrom)
 		}
 
-		g.LagReading = outcome.Skipped("not asked for")
+		sample.LagReading = outcome.Skipped("not asked for")
 	}
 }
 
-// forget drops what is older than the memory's length, and more when there is
-// too much of it.
+// forget drops what is older than the memory's length, and more if the memory is too large.
 func (gs *watchedGroups) forget(now time.Time) {
-	cut := now.Add(-gs.cfg.Keep)
-	gs.forgetBefore(cut)
-	for id, r := range gs.byID {
-		if r.missed >= goneAfter && r.missedAt.Before(cut) {
+	cutoff := now.Add(-gs.cfg.Keep)
+	gs.forgetBefore(cutoff)
+
+	for id, group := range gs.byID {
+		if group.missed >= goneAfter && group.missedAt.Before(cutoff) {
 			delete(gs.byID, id)
 			delete(gs.habits, id)
-			gs.metrics.forget(id)
+			gs.metrics.removeGroup(id)
 		}
 	}
 
-	if gs.shortenedTo.Before(cut) {
+	if gs.shortenedTo.Before(cutoff) {
 		gs.shortenedTo = time.Time{}
 	}
-	if gs.countEntries() <= maxEntries {
-		return
+
+	if gs.countEntries() > maxEntries {
+		gs.shortenMemory(now)
 	}
+}
+
+// shortenMemory drops the oldest changes until three quarters of maxEntries are left, so that not every sample has to.
+func (gs *watchedGroups) shortenMemory(now time.Time) {
 	if gs.shortenedTo.IsZero() {
 		gs.log.Warn("the groups change too much for the watcher's memory: it reaches less far back")
 	}
 
-	// Down to three quarters, so that not every sample has to cut.
-	for keep := gs.cfg.Keep * 3 / 4; gs.countEntries() > maxEntries*3/4 && keep > gs.cfg.Interval; keep = keep * 3 / 4 {
+	keep := gs.cfg.Keep * 3 / 4
+	for gs.countEntries() > maxEntries*3/4 && keep > gs.cfg.Interval {
 		gs.shortenedTo = now.Add(-keep)
-		for _, r := range gs.byID {
-			r.forget(gs.shortenedTo)
+		for _, group := range gs.byID {
+			group.forget(gs.shortenedTo)
 		}
+
+		keep = keep * 3 / 4
 	}
 }
 
-func (gs *watchedGroups) forgetBefore(cut time.Time) {
-	for _, r := range gs.byID {
-		r.forget(cut)
+func (gs *watchedGroups) forgetBefore(cutoff time.Time) {
+	for _, group := range gs.byID {
+		group.forget(cutoff)
 	}
 
-	n := 0
-	for n < len(gs.losses) && gs.losses[n].By.Before(cut) {
-		n++
+	expired := 0
+	for expired < len(gs.losses) && gs.losses[expired].By.Before(cutoff) {
+		expired++
 	}
 
-	gs.losses = gs.losses[n:]
+	gs.losses = gs.losses[expired:]
 }
 
 func (gs *watchedGroups) countEntries() int {
-	n := 0
-	for _, r := range gs.byID {
-		n += r.countEntries()
+	entries := 0
+	for _, group := range gs.byID {
+		entries += group.countEntries()
 	}
-	return n
+
+	return entries
 }
 
-// excuseByLessons takes groups for well that a new lesson excuses. Their health is measured only with the next
-// sample of their lag.
+// excuseByLessons marks the groups as well that a new lesson excuses. Otherwise their health would change only with
+// the next sample of their lag.
 func (gs *watchedGroups) excuseByLessons(changed []string) {
 	for _, id := range changed {
-		r := gs.byID[id]
-		if r == nil {
+		group := gs.byID[id]
+		if group == nil {
 			continue
 		}
 
 		lesson := gs.overrides.lessons[id]
-		restsAsJob := lesson.IsJob() && !r.hasMembers()
-		if lesson.Ignores(gs.cfg.Now()) || restsAsJob {
-			r.health = &diagnose.Health{State: diagnose.Well}
+		isBetweenRuns := lesson.IsJob() && !group.hasMembers()
+
+		if lesson.Ignores(gs.cfg.Now()) || isBetweenRuns {
+			group.health = &diagnose.Health{State: diagnose.Well}
 		}
 	}
 }
 
-// comparePolicies returns the groups whose policy isn't what it was before. Those that are ignored now are well at once.
+// comparePolicies returns the groups whose policy isn't what it was before. It marks those as well that are ignored now.
 func (gs *watchedGroups) comparePolicies(before GroupPolicies) (changed []string) {
-	for id, r := range gs.byID {
-		was := before.Find(id)
-		is := gs.overrides.groups.Find(id)
-		was.Match = is.Match // another pattern may say the same
+	for id, group := range gs.byID {
+		previous := before.Find(id)
+		current := gs.overrides.groups.Find(id)
 
-		if was == is {
+		previous.Match = current.Match // another pattern may say the same
+		if previous == current {
 			continue
 		}
 
 		changed = append(changed, id)
-		if is.Ignore {
-			r.health = &diagnose.Health{State: diagnose.Well}
+		if current.Ignore {
+			group.health = &diagnose.Health{State: diagnose.Well}
 		}
 	}
 

@@ -8,11 +8,18 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
-// gapFactor times the interval without any answer is a gap in the watch.
-const gapFactor = 3
+// A habit is what the manual calls a learned schedule: the usual pause between a job's runs, or between commits.
 
-// How many like pauses in a row make a habit.
-const runRepeats, commitRepeats = 2, 3
+const (
+	// runRepeats is how many similar pauses between runs make a habit, if they come in a row.
+	runRepeats = 2
+	// commitRepeats is the same for pauses between commits.
+	commitRepeats = 3
+
+	// nightly is the shortest pause of a job that may rest at weekends.
+	nightly = 12 * time.Hour
+	weekend = 48 * time.Hour
+)
 
 // habitLearner learns one group's habit from samples of its lag. A pause counts only once
 // the group has read everything that arrived during it.
@@ -21,94 +28,139 @@ type habitLearner struct {
 	// changed says that the habit has to be stored.
 	changed bool
 	last    habitSample
-	// The run under way: when it began, the pause before it (0 = unknown), and the sum of
-	// offsets that it has to reach.
-	runSince    time.Time
+
+	// runSince is when the run under way began, zero between runs.
+	runSince time.Time
+	// pauseBefore is the pause before that run, 0 if it is unknown.
 	pauseBefore time.Duration
-	goal        int64
-	// startUnseen says that it was under way when the samples began.
+	// goal is the sum of offsets that the run has to reach.
+	goal int64
+	// startUnseen says that the run was already under way when the samples began.
 	startUnseen bool
-	// lastRun and earlierRun are how long the last two that have ended were seen to last.
-	lastRun, earlierRun time.Duration
+	// lastRun and earlierRun are how long the last two runs that have ended were seen to last.
+	lastRun    time.Duration
+	earlierRun time.Duration
+
 	// waitingSince is since when the same members have had lag and no commit.
 	waitingSince time.Time
+	// quickCommits counts the commits in a row that came without a long pause.
 	quickCommits int
 }
 
 type habitSample struct {
 	at time.Time
+	// committed is the sum of committed offsets.
+	committed int64
 	// due is the sum of end offsets, less a transaction marker for each partition.
-	committed, due int64
+	due int64
 	// hadMembers and rebalanced are about the time since the sample before.
-	hadMembers, rebalanced bool
-	// planned says that a plan has named the group since its last run.
+	hadMembers bool
+	rebalanced bool
+	// planned says that planned work has named the group since its last run.
 	planned bool
 }
 
-func (l *habitLearner) add(s habitSample, interval time.Duration) {
-	was := l.Habit
-	if s.at.Sub(l.last.at) > gapFactor*interval { // only a pause in which nothing moved outlasts a gap
-		l.runSince = time.Time{}
-		l.waitingSince = time.Time{}
-		if s.hadMembers || s.committed != l.Committed {
-			l.IdleSince = time.Time{}
-			l.Failed = false
-		}
+func (l *habitLearner) add(sample habitSample, interval time.Duration) {
+	before := l.Habit
+
+	if sample.at.Sub(l.last.at) > gapFactor*interval {
+		l.resumeAfterGap(sample)
 	} else {
-		l.learnRuns(s)
-		l.learnCommits(s)
+		l.learnRuns(sample)
+		l.learnCommits(sample)
 	}
 
-	// The store forgets habits that were not written for long.
-	newDay := !l.last.at.IsZero() && s.at.YearDay() != l.last.at.YearDay() && (l.Runs.Usual+l.Commits.Usual > 0 || l.hasEnded())
-	l.last = s
-	l.changed = l.changed || was != l.Habit || newDay
+	// The store forgets habits that were not written for long, so one that is worth keeping is written daily.
+	isNewDay := !l.last.at.IsZero() && sample.at.YearDay() != l.last.at.YearDay()
+	isWorthKeeping := l.Runs.Usual+l.Commits.Usual > 0 || l.hasEnded()
+
+	if l.Habit != before || (isNewDay && isWorthKeeping) {
+		l.changed = true
+	}
+
+	l.last = sample
 }
 
-func (l *habitLearner) learnRuns(s habitSample) {
-	switch active := s.hadMembers || s.committed != l.last.committed; {
-	case active && l.runSince.IsZero():
-		l.runSince = s.at
-		l.goal = l.last.due
-		l.pauseBefore = 0
-		l.startUnseen = l.last.hadMembers
-		l.Weekdays |= 1 << s.at.Weekday()
+// resumeAfterGap forgets what was under way before a gap in the samples. Only a pause in which nothing moved goes on.
+func (l *habitLearner) resumeAfterGap(sample habitSample) {
+	l.runSince = time.Time{}
+	l.waitingSince = time.Time{}
 
-		if l.Planned = s.planned; !l.IdleSince.IsZero() {
-			l.pauseBefore = s.at.Sub(l.IdleSince)
-			l.IdleSince = time.Time{}
-		}
+	if sample.hadMembers || sample.committed != l.Committed {
+		l.IdleSince = time.Time{}
+		l.Failed = false
+	}
+}
 
-		if l.Served && l.pauseBefore >= nightly { // an outage, which would count at once
-			l.pauseBefore = 0
-		}
-	case active:
-		if s.at.Sub(l.runSince) > max(l.pauseBefore, l.Runs.Usual) { // a job pauses for longer than it runs
+// learnRuns learns the pause between a job's runs.
+func (l *habitLearner) learnRuns(sample habitSample) {
+	isActive := sample.hadMembers || sample.committed != l.last.committed
+	wasRunning := !l.runSince.IsZero()
+
+	switch {
+	case isActive && !wasRunning:
+		l.beginRun(sample)
+
+	case isActive:
+		// A job pauses for longer than it runs, so a group that runs longer is none.
+		if sample.at.Sub(l.runSince) > max(l.pauseBefore, l.Runs.Usual) {
 			l.Runs = ledger.Rhythm{}
 			l.pauseBefore = 0
 		}
-	case !l.runSince.IsZero():
-		l.noteRun(s.at.Sub(l.runSince))
-		l.Served = l.startUnseen || s.at.Sub(l.runSince) >= nightly
-		l.runSince = time.Time{}
-		l.IdleSince = l.last.at
-		l.Committed = s.committed
-		l.Failed = s.committed < l.goal
 
-		if l.Failed {
-			l.Runs.Repeats = 0
-		} else if l.pauseBefore > 0 && !l.Planned && !l.spansWeekend(l.pauseBefore) {
-			l.Runs.Observe(l.pauseBefore, s.at.Sub(l.last.at), runRepeats)
-		}
+	case wasRunning:
+		l.endRun(sample)
 	}
 }
 
-func (l *habitLearner) noteRun(lasted time.Duration) {
+func (l *habitLearner) beginRun(sample habitSample) {
+	l.runSince = sample.at
+	l.goal = l.last.due
+	l.startUnseen = l.last.hadMembers
+	l.Weekdays |= 1 << sample.at.Weekday()
+	l.Planned = sample.planned
+
+	l.pauseBefore = 0
+	if !l.IdleSince.IsZero() {
+		l.pauseBefore = sample.at.Sub(l.IdleSince)
+		l.IdleSince = time.Time{}
+	}
+
+	// A single pause this long would count as a habit at once. After a service's run it was an outage.
+	if l.Served && l.pauseBefore >= nightly {
+		l.pauseBefore = 0
+	}
+}
+
+func (l *habitLearner) endRun(sample habitSample) {
+	lasted := sample.at.Sub(l.runSince)
+	l.noteRunLength(lasted)
+
+	l.runSince = time.Time{}
+	l.Served = l.startUnseen || lasted >= nightly
+	l.IdleSince = l.last.at
+	l.Committed = sample.committed
+	l.Failed = sample.committed < l.goal
+
+	if l.Failed {
+		l.Runs.Repeats = 0
+		return
+	}
+
+	if l.pauseBefore > 0 && !l.Planned && !l.spansWeekend(l.pauseBefore) {
+		precision := sample.at.Sub(l.last.at)
+		l.Runs.Observe(l.pauseBefore, precision, runRepeats)
+	}
+}
+
+func (l *habitLearner) noteRunLength(lasted time.Duration) {
+	wasOnlyRestart := l.pauseBefore > 0 && l.pauseBefore < min(timeline.MinPatience, l.lastRun)
+
 	switch {
-	case l.startUnseen: // it began earlier, so a pause that is barely longer proves nothing
+	case l.startUnseen: // the run began earlier, so a pause that is barely longer proves nothing
 		l.earlierRun = 0
 		l.lastRun = lasted * 3 / 2
-	case l.pauseBefore > 0 && l.pauseBefore < min(timeline.MinPatience, l.lastRun): // a restart only interrupts a service
+	case wasOnlyRestart: // a restart only interrupts a service's run
 		l.lastRun += l.pauseBefore + lasted
 	default:
 		l.earlierRun = l.lastRun
@@ -116,54 +168,72 @@ func (l *habitLearner) noteRun(lasted time.Duration) {
 	}
 }
 
-func (l *habitLearner) learnCommits(s habitSample) {
-	moved := s.committed != l.last.committed
-	pause := s.at.Sub(l.waitingSince)
-	switch {
-	case !moved:
-	case l.waitingSince.IsZero() || pause < timeline.MinPatience:
-		l.Commits.Repeats = 0
-		if l.quickCommits++; l.quickCommits >= commitRepeats {
-			l.Commits = ledger.Rhythm{}
-		}
-	case s.rebalanced || s.committed < l.last.due:
-		l.Commits.Repeats = 0
-	default:
-		l.quickCommits = 0
-		l.Commits.Observe(pause, s.at.Sub(l.last.at), commitRepeats)
+// learnCommits learns the pause between the commits of a group that commits rarely.
+func (l *habitLearner) learnCommits(sample habitSample) {
+	moved := sample.committed != l.last.committed
+	if moved {
+		l.noteCommit(sample)
 	}
 
-	if moved || s.rebalanced {
+	if moved || sample.rebalanced {
 		l.waitingSince = time.Time{}
 	}
-	if l.waitingSince.IsZero() && s.committed < s.due && !s.rebalanced {
-		l.waitingSince = s.at
+
+	hasLag := sample.committed < sample.due
+	if l.waitingSince.IsZero() && hasLag && !sample.rebalanced {
+		l.waitingSince = sample.at
 	}
 }
 
+// noteCommit judges the pause that a commit has ended.
+func (l *habitLearner) noteCommit(sample habitSample) {
+	pause := sample.at.Sub(l.waitingSince)
+	wasQuick := l.waitingSince.IsZero() || pause < timeline.MinPatience
+	fellShort := sample.committed < l.last.due
+
+	switch {
+	case wasQuick:
+		l.Commits.Repeats = 0
+		l.quickCommits++
+
+		if l.quickCommits >= commitRepeats {
+			l.Commits = ledger.Rhythm{}
+		}
+
+	case sample.rebalanced || fellShort:
+		l.Commits.Repeats = 0
+
+	default:
+		l.quickCommits = 0
+
+		precision := sample.at.Sub(l.last.at)
+		l.Commits.Observe(pause, precision, commitRepeats)
+	}
+}
+
+// evidence is the habit as a diagnosis gets it. It may be called on nil.
 func (l *habitLearner) evidence() diagnose.Habit {
 	if l == nil {
 		return diagnose.Habit{}
 	}
 
-	h := diagnose.Habit{CommitPauseSeconds: int(l.Commits.Usual.Seconds())}
+	habit := diagnose.Habit{
+		CommitPauseSeconds: int(l.Commits.Usual.Seconds()),
+		PlannedPause:       l.Planned,
+		Replaced:           l.Replaced,
+		Brief:              l.Brief,
+	}
+
 	if l.runSince.IsZero() {
-		h.EarlierRunSeconds = int(l.earlierRun.Seconds())
+		habit.EarlierRunSeconds = int(l.earlierRun.Seconds())
 	}
 
-	h.PlannedPause = l.Planned
-	if h.Replaced, h.Brief = l.Replaced, l.Brief; !l.Failed {
-		h.RunPauseSeconds = int(l.expectedPause().Seconds())
+	if !l.Failed {
+		habit.RunPauseSeconds = int(l.expectedPause().Seconds())
 	}
 
-	return h
+	return habit
 }
-
-const (
-	// nightly is the shortest pause of a job that may rest at weekends.
-	nightly = 12 * time.Hour
-	weekend = 48 * time.Hour
-)
 
 // expectedPause is the pause before a job's next run. A single pause of a night or more
 // counts, if it lay between two shorter runs.
@@ -173,9 +243,14 @@ func (l *habitLearner) expectedPause() time.Duration {
 		pause = l.Runs.Last
 	}
 
+	isDaily := pause >= nightly && pause < weekend
+	nextDay := l.IdleSince.Add(pause).Weekday()
+	hasRunOnThatDay := l.Weekdays&(1<<nextDay) != 0
+
 	// Friday's run may fall on Thursday or Saturday in UTC.
-	next := l.IdleSince.Add(pause).Weekday()
-	if pause >= nightly && pause < weekend && l.Weekdays&(1<<next) == 0 && (next >= time.Friday || next == time.Sunday) {
+	mayBeWeekend := nextDay >= time.Friday || nextDay == time.Sunday
+
+	if isDaily && mayBeWeekend && !hasRunOnThatDay {
 		pause += weekend
 	}
 
@@ -187,10 +262,14 @@ func (l *habitLearner) spansWeekend(pause time.Duration) bool {
 	return l.Runs.Last >= nightly && (pause-weekend-l.Runs.Last).Abs() < nightly/2
 }
 
+// hasEnded reports whether the group is empty on purpose: it was brief, or was replaced. It may be called on nil.
 func (l *habitLearner) hasEnded() bool { return l != nil && (l.Brief || l.Replaced) }
 
 func (l *habitLearner) setEnd(brief, replaced bool) {
-	l.changed = l.changed || brief != l.Brief || replaced != l.Replaced
+	if brief != l.Brief || replaced != l.Replaced {
+		l.changed = true
+	}
+
 	l.Brief = brief
 	l.Replaced = replaced
 }

@@ -24,7 +24,7 @@ import (
 )
 
 const (
-	// journalTick is the time between two rounds, and the most that one may take.
+	// journalTick is the time between two rounds of the journal, and the most that one may take.
 	journalTick = 15 * time.Second
 	// journalPause is the least time between two readings of one thing in the background.
 	journalPause = time.Minute
@@ -32,7 +32,10 @@ const (
 	journalRounds = 15
 	// ConfigsChunk is the most resources in one DescribeConfigs. A topic takes about 2 kB, a broker 20 kB.
 	ConfigsChunk = 125
+	// brokersChunk is how many brokers' settings a round reads at least, if they are due.
 	brokersChunk = 4
+	// maxDeletionChecks is the most topics whose deletion is confirmed at once.
+	maxDeletionChecks = 8 * ConfigsChunk
 	// manyACLs take 300 kB. More are listed only once in journalRounds.
 	manyACLs = 5000
 
@@ -45,51 +48,169 @@ type JournalReader struct {
 	readers Readers
 	Journal *journal.Journal
 	now     func() time.Time
-	// topo is the newest that a sweep had. acls is how many the last listing had.
+
+	// topo is the newest topology that a sweep had.
 	topo atomic.Pointer[cluster.Topology]
+	// acls is how many ACLs the last listing had.
 	acls atomic.Int64
 	// sampled has one partition of each topic that groups read.
 	sampled atomic.Pointer[[]diagnose.TopicPartition]
-	// turn picks the broker to ask. It stays with one while that answers: two may be at different points of the metadata log.
+	// turn picks the broker to ask. It stays with one while that answers, because two brokers may be at different
+	// points of the metadata log.
 	turn atomic.Int64
 	// listing is held while quotas and ACLs are read, so that a burst of diagnoses reads them once.
 	listing sync.Mutex
 }
 
-func newJournalReader(k Readers, now func() time.Time) *JournalReader {
-	return &JournalReader{readers: k, Journal: &journal.Journal{}, now: now}
+func newJournalReader(kafka Readers, now func() time.Time) *JournalReader {
+	return &JournalReader{readers: kafka, Journal: &journal.Journal{}, now: now}
 }
 
-// pickBroker returns a broker to ask, and what to call with the outcome.
-func (r *JournalReader) pickBroker() (int32, func(error)) {
+// HasTopology reports whether a sweep has shown which brokers there are to ask.
+func (r *JournalReader) HasTopology() bool { return r.topo.Load() != nil }
+
+// NoteSweep takes in what a sweep has read. listsAll says that it asked every broker for its groups.
+func (r *JournalReader) NoteSweep(swept *sweep.Sweep, listsAll bool) {
+	if !r.Journal.IsOpen() || len(swept.Topology.Brokers) == 0 {
+		return
+	}
+
+	now := r.now()
+	r.noteTopology(swept.Topology, now)
+	r.noteGroups(swept, listsAll, now)
+
+	if listsAll && swept.Ends != nil {
+		r.noteCounts(swept)
+	}
+}
+
+// noteTopology gives the journal the brokers and topics of a topology, if that is the newest one.
+func (r *JournalReader) noteTopology(topo *cluster.Topology, now time.Time) {
+	known := r.topo.Load()
+	isNewest := known == nil || topo.At.After(known.At)
+
+	// A topology without its silent brokers would tell that they have left.
+	if !isNewest || len(topo.Silent) > 0 {
+		return
+	}
+
+	r.topo.Store(topo)
+	r.Journal.Identify(topo.ClusterID)
+
+	r.Journal.Observe(journal.Reading{
+		Aspect: diagnose.AspectBrokers,
+		Extent: journal.All,
+		Began:  topo.At,
+		Ended:  now,
+		Sheets: describeBrokers(topo),
+	})
+
+	r.Journal.Observe(journal.Reading{
+		Aspect: diagnose.AspectTopics,
+		Extent: journal.Visible,
+		Began:  topo.At,
+		Ended:  now,
+		Sheets: describeTopics(topo),
+	})
+}
+
+func (r *JournalReader) noteGroups(swept *sweep.Sweep, listsAll bool, now time.Time) {
+	reading := journal.Reading{
+		Aspect: diagnose.AspectGroups,
+		Began:  swept.At,
+		Ended:  now,
+		Sheets: map[diagnose.Entity]journal.Sheet{},
+	}
+
+	if listsAll && len(swept.Answered()) == len(swept.Brokers) {
+		reading.Extent = journal.Visible
+	}
+
+	for id, group := range swept.Groups {
+		entity := journal.Group(id)
+		state := groupstate.Of(group.Snapshot)
+
+		// A group that is just forming has yet to say what it reads.
+		isForming := state.IsRebalancing() && !r.Journal.HasRead(diagnose.AspectGroups, entity)
+
+		if group.Reading.OK() && state != groupstate.Dead && !isForming {
+			reading.Sheets[entity] = describeGroup(group)
+		} else {
+			reading.Unread = append(reading.Unread, entity)
+		}
+	}
+
+	r.Journal.Observe(reading)
+}
+
+// noteFailure tells the journal that no broker gave metadata.
+func (r *JournalReader) noteFailure(err error) {
+	failure := outcome.KafkaFailure(err, "").Reading(cluster.SrcMetadata, r.now())
+	for _, aspect := range []diagnose.Aspect{diagnose.AspectTopics, diagnose.AspectBrokers, diagnose.AspectGroups} {
+		r.Journal.Fail(aspect, failure)
+	}
+}
+
+// Reread reads some settings at once, and quotas and ACLs unless that was done within a pause.
+func (r *JournalReader) Reread(ctx context.Context, settings map[diagnose.Aspect][]diagnose.Entity, pause time.Duration) {
+	var wg source.Group
+	for aspect, entities := range settings {
+		wg.Go(func() { r.readSettings(ctx, aspect, entities) })
+	}
+
+	r.confirmDeletions(ctx)
+	r.readAccess(ctx, pause)
+	wg.Wait()
+}
+
+// pickBroker returns a broker to ask, and a function to call with the outcome. After a failure that is no refusal, it
+// is the next broker's turn.
+func (r *JournalReader) pickBroker() (id int32, done func(error)) {
 	turn := r.turn.Load()
 	brokers := r.topo.Load().Brokers
-	return brokers[turn%int64(len(brokers))].ID, func(err error) {
+
+	done = func(err error) {
 		if err != nil && !readkafka.IsRefusal(err) {
 			r.turn.CompareAndSwap(turn, turn+1)
 		}
 	}
+
+	return brokers[turn%int64(len(brokers))].ID, done
 }
 
-func (r *JournalReader) readSettings(ctx context.Context, a diagnose.Aspect, of []diagnose.Entity) {
-	if a == diagnose.AspectBrokerSettings { // only a broker itself knows its own
-		var wg source.Group
-		for _, b := range of {
-			if id, err := strconv.ParseInt(b.Name, 10, 32); err == nil {
-				wg.Go(func() { _ = r.describeConfigs(ctx, int32(id), a, []diagnose.Entity{b}) }) // the journal has the failure
-			}
-		}
-
-		wg.Wait()
+func (r *JournalReader) readSettings(ctx context.Context, aspect diagnose.Aspect, entities []diagnose.Entity) {
+	if aspect == diagnose.AspectBrokerSettings {
+		r.readBrokerSettings(ctx, entities)
 		return
 	}
 
-	for some := range slices.Chunk(of, ConfigsChunk) {
+	for chunk := range slices.Chunk(entities, ConfigsChunk) {
 		broker, done := r.pickBroker()
-		done(r.describeConfigs(ctx, broker, a, some))
+		err := r.describeConfigs(ctx, broker, aspect, chunk)
+		done(err)
 	}
 }
 
+// readBrokerSettings asks each broker, because only a broker itself knows its own settings.
+func (r *JournalReader) readBrokerSettings(ctx context.Context, brokers []diagnose.Entity) {
+	var wg source.Group
+
+	for _, broker := range brokers {
+		id, err := strconv.ParseInt(broker.Name, 10, 32)
+		if err != nil {
+			continue
+		}
+
+		wg.Go(func() {
+			// The journal has the failure.
+			_ = r.describeConfigs(ctx, int32(id), diagnose.AspectBrokerSettings, []diagnose.Entity{broker})
+		})
+	}
+
+	wg.Wait()
+}
+
+// configResources has, for each kind of entity, its type in DescribeConfigs and the ACL that reading it needs.
 var configResources = map[diagnose.EntityKind]struct {
 	kind kmsg.ConfigResourceType
 	need string
@@ -99,63 +220,88 @@ var configResources = map[diagnose.EntityKind]struct {
 	diagnose.EntityBroker: {kmsg.ConfigResourceTypeBroker, "DescribeConfigs on the Cluster"},
 }
 
-// describeConfigs reads entities of one kind.
-func (r *JournalReader) describeConfigs(ctx context.Context, broker int32, a diagnose.Aspect, of []diagnose.Entity) error {
-	resource, began := configResources[of[0].Kind], r.now()
-	resp, err := r.readers.Client.AllConfigs(ctx, broker, resource.kind, listNames(of))
+// describeConfigs reads the settings of entities of one kind into the journal.
+func (r *JournalReader) describeConfigs(ctx context.Context, broker int32, aspect diagnose.Aspect, entities []diagnose.Entity) error {
+	kind := entities[0].Kind
+	resource := configResources[kind]
+	began := r.now()
+
+	resp, err := r.readers.Client.AllConfigs(ctx, broker, resource.kind, listNames(entities))
 	if err != nil {
-		r.Journal.Fail(a, outcome.KafkaFailure(err, resource.need).Reading(srcConfigs, began), of...)
+		failure := outcome.KafkaFailure(err, resource.need)
+		r.Journal.Fail(aspect, failure.Reading(srcConfigs, began), entities...)
+
 		return err
 	}
 
 	sheets := map[diagnose.Entity]journal.Sheet{}
-	for _, res := range resp.Resources {
-		e := diagnose.Entity{Kind: of[0].Kind, Name: res.ResourceName}
-		switch err := kerr.ErrorForCode(res.ErrorCode); {
-		case errors.Is(err, kerr.InvalidRequest), err == nil && len(res.Configs) == 0:
-			r.Journal.Fail(a, outcome.Failure{Status: diagnose.StatusUnsupported, Text: "the broker tells no such settings"}.Reading(srcConfigs, began), e)
+
+	for _, described := range resp.Resources {
+		entity := diagnose.Entity{Kind: kind, Name: described.ResourceName}
+		err := kerr.ErrorForCode(described.ErrorCode)
+
+		switch {
+		case errors.Is(err, kerr.InvalidRequest), err == nil && len(described.Configs) == 0:
+			failure := outcome.Failure{Status: diagnose.StatusUnsupported, Text: "the broker tells no such settings"}
+			r.Journal.Fail(aspect, failure.Reading(srcConfigs, began), entity)
 		case err != nil:
-			r.Journal.Fail(a, outcome.KafkaFailure(err, resource.need).Reading(srcConfigs, began), e)
+			failure := outcome.KafkaFailure(err, resource.need)
+			r.Journal.Fail(aspect, failure.Reading(srcConfigs, began), entity)
 		default:
-			sheets[e] = describeSettings(res)
+			sheets[entity] = describeSettings(described)
 		}
 	}
 
-	r.Journal.Observe(journal.Reading{Aspect: a, Began: began, Ended: r.now(), Sheets: sheets})
+	r.Journal.Observe(journal.Reading{Aspect: aspect, Began: began, Ended: r.now(), Sheets: sheets})
+
 	return nil
 }
 
-func listNames(of []diagnose.Entity) []string {
-	names := make([]string, len(of))
-	for i, e := range of {
-		names[i] = e.Name
+func listNames(entities []diagnose.Entity) []string {
+	names := make([]string, len(entities))
+	for i, entity := range entities {
+		names[i] = entity.Name
 	}
+
 	return names
 }
 
-// confirmDeletions asks by name for topics that the metadata lack: only that tells a deleted one from one that an ACL hides.
+// confirmDeletions asks by name for the topics that the metadata lack. Only that tells a deleted topic from one that
+// an ACL hides.
 func (r *JournalReader) confirmDeletions(ctx context.Context) {
 	began := r.now()
+
 	missing := r.Journal.ListMissing(diagnose.AspectTopics, began, journalPause)
-	if missing = missing[:min(len(missing), 8*ConfigsChunk)]; len(missing) == 0 {
+	if len(missing) == 0 {
 		return
 	}
 
+	missing = missing[:min(len(missing), maxDeletionChecks)]
+
 	resp, err := r.readers.Client.Metadata(ctx, listNames(missing))
 	if err != nil {
-		r.Journal.Fail(diagnose.AspectTopics, outcome.KafkaFailure(err, "").Reading(cluster.SrcMetadata, began), missing...)
+		failure := outcome.KafkaFailure(err, "")
+		r.Journal.Fail(diagnose.AspectTopics, failure.Reading(cluster.SrcMetadata, began), missing...)
+
 		return
 	}
 
 	reading := journal.Reading{Aspect: diagnose.AspectTopics, Began: began, Ended: r.now()}
-	for _, t := range resp.Topics {
-		switch err := kerr.ErrorForCode(t.ErrorCode); {
-		case t.Topic == nil || err == nil:
-		case errors.Is(err, kerr.UnknownTopicOrPartition):
-			reading.Gone = append(reading.Gone, journal.Topic(*t.Topic))
-		default:
-			r.Journal.Fail(diagnose.AspectTopics, outcome.KafkaFailure(err, "Describe on the topics").Reading(cluster.SrcMetadata, began), journal.Topic(*t.Topic))
+
+	for _, topic := range resp.Topics {
+		err := kerr.ErrorForCode(topic.ErrorCode)
+		if topic.Topic == nil || err == nil {
+			continue
 		}
+
+		entity := journal.Topic(*topic.Topic)
+		if errors.Is(err, kerr.UnknownTopicOrPartition) {
+			reading.Gone = append(reading.Gone, entity)
+			continue
+		}
+
+		failure := outcome.KafkaFailure(err, "Describe on the topics")
+		r.Journal.Fail(diagnose.AspectTopics, failure.Reading(cluster.SrcMetadata, began), entity)
 	}
 
 	r.Journal.Observe(reading)
@@ -163,93 +309,61 @@ func (r *JournalReader) confirmDeletions(ctx context.Context) {
 
 // readAccess lists quotas and ACLs, unless that was done within a pause or is being done.
 func (r *JournalReader) readAccess(ctx context.Context, pause time.Duration) {
-	if !r.listing.TryLock() {
+	locked := r.listing.TryLock()
+	if !locked {
 		return
 	}
 	defer r.listing.Unlock()
 
-	if began := r.now(); r.Journal.IsListingDue(diagnose.AspectQuotas, began, pause) {
-		quotas, err := r.readers.Client.Quotas(ctx)
-		if err != nil {
-			r.Journal.Fail(diagnose.AspectQuotas, outcome.KafkaFailure(err, "DescribeConfigs on the Cluster").Reading(probe.SrcQuotas, began))
-		} else {
-			r.Journal.Observe(journal.Reading{Aspect: diagnose.AspectQuotas, Extent: journal.All, Began: began, Ended: r.now(), Sheets: describeQuotas(quotas)})
-		}
+	r.readQuotas(ctx, pause)
+	r.readACLs(ctx, pause)
+}
+
+func (r *JournalReader) readQuotas(ctx context.Context, pause time.Duration) {
+	began := r.now()
+	if !r.Journal.IsListingDue(diagnose.AspectQuotas, began, pause) {
+		return
 	}
 
+	quotas, err := r.readers.Client.Quotas(ctx)
+	if err != nil {
+		failure := outcome.KafkaFailure(err, "DescribeConfigs on the Cluster")
+		r.Journal.Fail(diagnose.AspectQuotas, failure.Reading(probe.SrcQuotas, began))
+
+		return
+	}
+
+	r.Journal.Observe(journal.Reading{
+		Aspect: diagnose.AspectQuotas,
+		Extent: journal.All,
+		Began:  began,
+		Ended:  r.now(),
+		Sheets: describeQuotas(quotas),
+	})
+}
+
+func (r *JournalReader) readACLs(ctx context.Context, pause time.Duration) {
 	if r.acls.Load() > manyACLs {
 		pause = journalRounds * journalTick
 	}
 
-	if began := r.now(); r.Journal.IsListingDue(diagnose.AspectACLs, began, pause) {
-		acls, reading := r.readers.Prober.ReadACLs(ctx, began)
-		if !reading.OK() {
-			r.Journal.Fail(diagnose.AspectACLs, reading)
-			return
-		}
-
-		r.acls.Store(int64(len(acls)))
-		r.Journal.Observe(journal.Reading{Aspect: diagnose.AspectACLs, Extent: journal.All, Began: began, Ended: r.now(), Sheets: describeACLs(acls)})
-	}
-}
-
-// noteFailure says that no broker gave metadata.
-func (r *JournalReader) noteFailure(err error) {
-	why := outcome.KafkaFailure(err, "").Reading(cluster.SrcMetadata, r.now())
-	for _, a := range []diagnose.Aspect{diagnose.AspectTopics, diagnose.AspectBrokers, diagnose.AspectGroups} {
-		r.Journal.Fail(a, why)
-	}
-}
-
-// NoteSweep takes in what a sweep has read. listsAll says that it asked every broker for its groups.
-func (r *JournalReader) NoteSweep(s *sweep.Sweep, listsAll bool) {
-	if !r.Journal.IsOpen() || len(s.Topology.Brokers) == 0 {
+	began := r.now()
+	if !r.Journal.IsListingDue(diagnose.AspectACLs, began, pause) {
 		return
 	}
 
-	now := r.now()
-
-	// A topology without its silent brokers would tell that they have left.
-	if known := r.topo.Load(); (known == nil || s.Topology.At.After(known.At)) && len(s.Topology.Silent) == 0 {
-		r.topo.Store(s.Topology)
-		r.Journal.Identify(s.Topology.ClusterID)
-		r.Journal.Observe(journal.Reading{Aspect: diagnose.AspectBrokers, Extent: journal.All, Began: s.Topology.At, Ended: now, Sheets: describeBrokers(s.Topology)})
-		r.Journal.Observe(journal.Reading{Aspect: diagnose.AspectTopics, Extent: journal.Visible, Began: s.Topology.At, Ended: now, Sheets: describeTopics(s.Topology)})
+	acls, reading := r.readers.Prober.ReadACLs(ctx, began)
+	if !reading.OK() {
+		r.Journal.Fail(diagnose.AspectACLs, reading)
+		return
 	}
 
-	groups := journal.Reading{Aspect: diagnose.AspectGroups, Began: s.At, Ended: now, Sheets: map[diagnose.Entity]journal.Sheet{}}
-	if listsAll && len(s.Answered()) == len(s.Brokers) {
-		groups.Extent = journal.Visible
-	}
-
-	for id, g := range s.Groups {
-		// A group that is just forming has yet to say what it reads.
-		state := groupstate.Of(g.Snapshot)
-		isForming := state.IsRebalancing() && !r.Journal.HasRead(diagnose.AspectGroups, journal.Group(id))
-		if g.Reading.OK() && state != groupstate.Dead && !isForming {
-			groups.Sheets[journal.Group(id)] = describeGroup(g)
-		} else {
-			groups.Unread = append(groups.Unread, journal.Group(id))
-		}
-	}
-
-	r.Journal.Observe(groups)
-	if listsAll && s.Ends != nil {
-		r.noteCounts(s)
-	}
-}
-
-// HasTopology reports whether a sweep has shown which brokers there are to ask.
-func (r *JournalReader) HasTopology() bool { return r.topo.Load() != nil }
-
-// Reread reads some settings at once, and quotas and ACLs unless that was done within a pause.
-func (r *JournalReader) Reread(ctx context.Context, settings map[diagnose.Aspect][]diagnose.Entity, pause time.Duration) {
-	var wg source.Group
-	for aspect, of := range settings {
-		wg.Go(func() { r.readSettings(ctx, aspect, of) })
-	}
-
-	r.confirmDeletions(ctx)
-	r.readAccess(ctx, pause)
-	wg.Wait()
+	r.acls.Store(int64(len(acls)))
+	r.Journal.Observe(journal.Reading{
+		Aspect: diagnose.AspectACLs,
+		Extent: journal.All,
+		Began:  began,
+		Ended:  r.now(),
+		Sheets: describeACLs(acls),
+	})
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/outcome"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/probe"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
@@ -21,79 +20,113 @@ import (
 
 const srcSizes = "kafka: DescribeLogDirs"
 
+// overShift packs two numbers into [journal.Count.Over], which has to differ between sums of different partitions. A
+// partition's number takes the low bits. Above them is the count of partitions, or the leader.
+const overShift = 20
+
 // noteCounts sums the end offsets of each topic that groups read, and the committed offsets of each group.
-func (r *JournalReader) noteCounts(s *sweep.Sweep) {
-	counts := make([]journal.Count, 0, len(s.Groups))
-	topics := map[string]journal.Count{}
-	firsts := map[string]diagnose.TopicPartition{}
+func (r *JournalReader) noteCounts(swept *sweep.Sweep) {
+	byTopic := map[string]journal.Count{}
+	firstPartitions := map[string]diagnose.TopicPartition{}
 
-	for p, end := range s.Ends {
-		c, known := topics[p.Topic]
-		topics[p.Topic] = journal.Count{Of: journal.Topic(p.Topic), Records: c.Records + end, Over: c.Over + 1<<20 + int(p.Partition)}
-		if !known || p.Partition < firsts[p.Topic].Partition {
-			firsts[p.Topic] = p
+	for partition, end := range swept.Ends {
+		topic := partition.Topic
+
+		sum, known := byTopic[topic]
+		sum.Of = journal.Topic(topic)
+		sum.Records += end
+		sum.Over += 1<<overShift + int(partition.Partition)
+		byTopic[topic] = sum
+
+		if !known || partition.Partition < firstPartitions[topic].Partition {
+			firstPartitions[topic] = partition
 		}
 	}
 
-	for id, g := range s.Groups {
-		if g.LagReading.OK() {
-			counts = append(counts, journal.Count{Of: journal.Group(id), Records: g.Lag.CommittedTotal, Over: len(g.Commits)})
+	counts := make([]journal.Count, 0, len(swept.Groups))
+	for id, group := range swept.Groups {
+		if group.LagReading.OK() {
+			count := journal.Count{Of: journal.Group(id), Records: group.Lag.CommittedTotal, Over: len(group.Commits)}
+			counts = append(counts, count)
 		}
 	}
 
-	r.Journal.ObserveCounts(diagnose.AspectRates, s.At, slices.AppendSeq(counts, maps.Values(topics)))
-	r.sampled.Store(new(slices.Collect(maps.Values(firsts))))
+	counts = slices.AppendSeq(counts, maps.Values(byTopic))
+	r.Journal.ObserveCounts(diagnose.AspectRates, swept.At, counts)
+
+	sampled := slices.Collect(maps.Values(firstPartitions))
+	r.sampled.Store(&sampled)
 }
 
 // readRecordSizes reads the size and the end of one partition of each topic. Their growth tells how large new records are.
 func (r *JournalReader) readRecordSizes(ctx context.Context, pause time.Duration) {
 	sampled := r.sampled.Load()
 	began := r.now()
+
 	if sampled == nil || !r.Journal.IsListingDue(diagnose.AspectRecordSizes, began, pause) {
 		return
 	}
 
-	var mu sync.Mutex
-	var counts []journal.Count
-	var refusal error
-	var wg source.Group
+	var (
+		wg      source.Group
+		mu      sync.Mutex
+		counts  []journal.Count
+		lastErr error
+	)
 
-	for leader, parts := range cluster.ByLeader(r.topo.Load(), *sampled) {
+	for leader, partitions := range cluster.ByLeader(r.topo.Load(), *sampled) {
 		wg.Go(func() {
-			some, err := r.countBytes(ctx, leader, parts)
+			ofLeader, err := r.countBytes(ctx, leader, partitions)
+
 			mu.Lock()
 			defer mu.Unlock()
 
-			if counts = append(counts, some...); err != nil {
-				refusal = err
+			counts = append(counts, ofLeader...)
+			if err != nil {
+				lastErr = err
 			}
 		})
 	}
 
 	wg.Wait()
-	if len(counts) == 0 && refusal != nil {
-		r.Journal.Fail(diagnose.AspectRecordSizes, outcome.KafkaFailure(refusal, "Describe on the Cluster").Reading(srcSizes, began))
+
+	if len(counts) == 0 && lastErr != nil {
+		failure := outcome.KafkaFailure(lastErr, "Describe on the Cluster")
+		r.Journal.Fail(diagnose.AspectRecordSizes, failure.Reading(srcSizes, began))
+
 		return
 	}
 
 	r.Journal.ObserveCounts(diagnose.AspectRecordSizes, began, counts)
 }
 
-func (r *JournalReader) countBytes(ctx context.Context, leader int32, parts map[string][]int32) (counts []journal.Count, err error) {
-	dirs, err := r.readers.Client.PartitionSizes(ctx, leader, parts)
+// countBytes reads the records and bytes of some partitions that one broker leads.
+func (r *JournalReader) countBytes(ctx context.Context, leader int32, partitions map[string][]int32) ([]journal.Count, error) {
+	dirs, err := r.readers.Client.PartitionSizes(ctx, leader, partitions)
 	if err != nil {
 		return nil, err
 	}
 
-	if len(dirs) == 0 { // how brokers before 3.0 refuse
+	if len(dirs) == 0 { // that is how brokers before 3.0 refuse
 		return nil, kerr.ClusterAuthorizationFailed
 	}
 
-	ends, _ := cluster.AskLeaders(ctx, map[int32]map[string][]int32{leader: parts}, r.readers.Client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
-	for _, p := range probe.ListCurrentLogs(dirs) {
-		if end, known := ends[diagnose.TopicPartition{Topic: p.Topic, Partition: p.Partition}]; known {
-			counts = append(counts, journal.Count{Of: journal.Topic(p.Topic), Records: end, Bytes: p.Size, Over: int(leader)<<20 + int(p.Partition)})
+	ends := r.readers.readEnds(ctx, map[int32]map[string][]int32{leader: partitions})
+
+	var counts []journal.Count
+
+	for _, replica := range probe.ListCurrentLogs(dirs) {
+		end, known := ends[diagnose.TopicPartition{Topic: replica.Topic, Partition: replica.Partition}]
+		if !known {
+			continue
 		}
+
+		counts = append(counts, journal.Count{
+			Of:      journal.Topic(replica.Topic),
+			Records: end,
+			Bytes:   replica.Size,
+			Over:    int(leader)<<overShift + int(replica.Partition),
+		})
 	}
 
 	return counts, nil

@@ -3,34 +3,22 @@ package watch
 import (
 	"context"
 	"runtime/debug"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 )
 
-// Journal is closed until whoever stores it opens it.
+// Journal returns the cluster's change log. It is closed until whoever stores it opens it.
 func (w *Watcher) Journal() *journal.Journal { return w.journal.Journal }
 
-// JournalReader feeds the journal, which a diagnosis brings up to date on its subject.
+// JournalReader returns what feeds the journal. A diagnosis uses it to bring the journal up to date on its subject.
 func (w *Watcher) JournalReader() *JournalReader { return w.journal }
 
 // RunJournal reads settings, quotas and ACLs for the journal until the context ends.
-func (w *Watcher) RunJournal(ctx context.Context) {
-	tick := time.NewTicker(journalTick)
-	defer tick.Stop()
+func (w *Watcher) RunJournal(ctx context.Context) { repeatEvery(ctx, journalTick, w.readJournal) }
 
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-			w.readJournal(ctx)
-		}
-	}
-}
-
+// readJournal does one round of the journal's own reads.
 func (w *Watcher) readJournal(ctx context.Context) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -38,25 +26,35 @@ func (w *Watcher) readJournal(ctx context.Context) {
 		}
 	}()
 
-	r := w.journal
-	if !r.Journal.IsOpen() || r.topo.Load() == nil {
+	reader := w.journal
+	if !reader.Journal.IsOpen() || !reader.HasTopology() {
 		return
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, journalTick)
 	defer cancel()
 
-	const pause = journalPause - journalTick/2 // a reading that began a moment after its tick is not left for the next
-	var wg source.Group
-	for aspect, least := range map[diagnose.Aspect]int{
-		diagnose.AspectTopicSettings: ConfigsChunk, diagnose.AspectGroupSettings: ConfigsChunk, diagnose.AspectBrokerSettings: brokersChunk,
-	} {
-		due, all := r.Journal.ListDue(aspect, r.now(), pause)
-		wg.Go(func() { r.readSettings(ctx, aspect, due[:min(len(due), max(least, all/journalRounds+1))]) })
+	// The pause is half a tick shorter, so that a reading that began a moment after its tick is not left for the next.
+	const pause = journalPause - journalTick/2
+
+	leastPerRound := map[diagnose.Aspect]int{
+		diagnose.AspectTopicSettings:  ConfigsChunk,
+		diagnose.AspectGroupSettings:  ConfigsChunk,
+		diagnose.AspectBrokerSettings: brokersChunk,
 	}
 
-	wg.Go(func() { r.readRecordSizes(ctx, pause) })
-	r.confirmDeletions(ctx)
-	r.readAccess(ctx, pause)
+	var wg source.Group
+
+	for aspect, least := range leastPerRound {
+		due, total := reader.Journal.ListDue(aspect, reader.now(), pause)
+		perRound := max(least, total/journalRounds+1)
+		batch := due[:min(len(due), perRound)]
+
+		wg.Go(func() { reader.readSettings(ctx, aspect, batch) })
+	}
+
+	wg.Go(func() { reader.readRecordSizes(ctx, pause) })
+	reader.confirmDeletions(ctx)
+	reader.readAccess(ctx, pause)
 	wg.Wait()
 }

@@ -19,59 +19,62 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
-// What the journal compares of Kafka's answers.
+// A sheet is what the journal compares of one entity. This file makes sheets of Kafka's answers.
 
 const (
-	// maxValue bounds a value that is kept, maxCompared one that is compared, in bytes.
-	maxValue    = 250
+	// maxValue bounds a value that is kept, in bytes.
+	maxValue = 250
+	// maxCompared bounds a value that is compared, in bytes.
 	maxCompared = 64 << 10
 	masked      = "***"
 )
 
 var (
 	// secretKey finds the settings of plugins, which brokers don't know to be sensitive.
-	secretKey  = regexp.MustCompile(`(?i)passw|secret|credential|jaas|token|(api|access|private|license)[._-]?key|user[._-]?info`)
+	secretKey = regexp.MustCompile(`(?i)passw|secret|credential|jaas|token|(api|access|private|license)[._-]?key|user[._-]?info`)
+	// plainValue is a value that is no secret under any name.
 	plainValue = regexp.MustCompile(`^(true|false)$`)
 	// measureKey ends the name of a setting that is a number, such as delegation.token.expiry.time.ms.
 	measureKey = regexp.MustCompile(`\.(ms|seconds|bytes|length|iterations)$`)
 )
 
-func describeBrokers(t *cluster.Topology) map[diagnose.Entity]journal.Sheet {
+func describeBrokers(topo *cluster.Topology) map[diagnose.Entity]journal.Sheet {
 	sheets := map[diagnose.Entity]journal.Sheet{}
-	for _, id := range t.BrokerIDs() {
+	for _, id := range topo.BrokerIDs() {
 		sheets[journal.Broker(id)] = journal.Sheet{}
 	}
+
 	return sheets
 }
 
-func describeTopics(t *cluster.Topology) map[diagnose.Entity]journal.Sheet {
-	sheets := make(map[diagnose.Entity]journal.Sheet, len(t.Topics))
+func describeTopics(topo *cluster.Topology) map[diagnose.Entity]journal.Sheet {
+	sheets := make(map[diagnose.Entity]journal.Sheet, len(topo.Topics))
+
+	// All topics share these two buffers.
 	var assignment []byte
 	var brokers []int32
 
-	for name, info := range t.Topics {
+	for name, topic := range topo.Topics {
 		assignment = assignment[:0]
 		brokers = brokers[:0]
-		for _, p := range info.Partitions {
-			assignment = append(assignment, byte(len(p.Replicas)))
-			brokers = append(brokers, p.Replicas...)
-			for _, id := range p.Replicas {
+
+		for _, partition := range topic.Partitions {
+			brokers = append(brokers, partition.Replicas...)
+
+			assignment = append(assignment, byte(len(partition.Replicas)))
+			for _, id := range partition.Replicas {
 				assignment = binary.AppendVarint(assignment, int64(id))
 			}
 		}
 
-		slices.Sort(brokers)
-		var ids []string
-		for _, id := range slices.Compact(brokers) {
-			ids = append(ids, strconv.Itoa(int(id)))
-		}
+		values := make([]journal.Value, 0, 3)
+		values = append(values,
+			journal.Value{Kind: diagnose.ChangePartitions, Text: strconv.Itoa(len(topic.Partitions))},
+			journal.Value{Kind: diagnose.ChangeReplicas, Text: joinDistinct(brokers), Digest: journal.Digest(assignment)},
+		)
 
-		values := append(make([]journal.Value, 0, 3),
-			journal.Value{Kind: diagnose.ChangePartitions, Text: strconv.Itoa(len(info.Partitions))},
-			journal.Value{Kind: diagnose.ChangeReplicas, Text: strings.Join(ids, ","), Digest: journal.Digest(assignment)})
-
-		if info.ID != [16]byte{} {
-			values = append(values, journal.Value{Kind: diagnose.ChangeRecreated, Digest: journal.Digest(info.ID[:])})
+		if topic.ID != [16]byte{} {
+			values = append(values, journal.Value{Kind: diagnose.ChangeRecreated, Digest: journal.Digest(topic.ID[:])})
 		}
 
 		sheets[journal.Topic(name)] = journal.Sheet{Values: values}
@@ -80,111 +83,152 @@ func describeTopics(t *cluster.Topology) map[diagnose.Entity]journal.Sheet {
 	return sheets
 }
 
-func describeGroup(g *sweep.Group) (s journal.Sheet) {
-	for _, m := range g.Snapshot.Members {
-		s.AddMember(m.ID, m.Host)
-		s.Clients = append(s.Clients, boundText(m.ClientID))
+// joinDistinct lists brokers once each and in order, as in "1,2,3". It reorders its argument.
+func joinDistinct(brokers []int32) string {
+	slices.Sort(brokers)
+
+	var ids []string
+	for _, id := range slices.Compact(brokers) {
+		ids = append(ids, strconv.Itoa(int(id)))
 	}
 
-	if groupstate.Of(g.Snapshot) != groupstate.Stable { // a rebalance shows some members' word, or nobody's
-		return s
+	return strings.Join(ids, ",")
+}
+
+func describeGroup(group *sweep.Group) (sheet journal.Sheet) {
+	for _, member := range group.Snapshot.Members {
+		sheet.AddMember(member.ID, member.Host)
+		sheet.Clients = append(sheet.Clients, boundText(member.ClientID))
+	}
+
+	// During a rebalance, Kafka shows the assignor and subscriptions of only some members, or of none.
+	if groupstate.Of(group.Snapshot) != groupstate.Stable {
+		return sheet
 	}
 
 	add := func(kind diagnose.ChangeKind, item, text string) {
 		if text != "" {
-			s.Values = append(s.Values, journal.Value{Kind: kind, Item: boundText(item), Text: boundText(text)})
+			sheet.Values = append(sheet.Values, journal.Value{Kind: kind, Item: boundText(item), Text: boundText(text)})
 		}
 	}
 
-	add(diagnose.ChangeProtocol, "", g.Protocol)
-	add(diagnose.ChangeAssignor, "", g.Snapshot.Assignor)
-	if !g.ByPattern && len(g.Subscribers) <= sweep.MaxUnseen {
-		for topic := range g.Subscribers {
+	add(diagnose.ChangeProtocol, "", group.Protocol)
+	add(diagnose.ChangeAssignor, "", group.Snapshot.Assignor)
+
+	if !group.ByPattern && len(group.Subscribers) <= sweep.MaxUnseen {
+		for topic := range group.Subscribers {
 			add(diagnose.ChangeSubscription, topic, journal.Present)
 		}
 	}
 
-	return s
+	return sheet
 }
 
-// boundText makes a client's bytes a text that is the same after it was stored.
-func boundText(s string) string { return strings.ToValidUTF8(s[:min(len(s), maxValue)], "?") }
+// boundText cuts a client's bytes and makes them valid UTF-8, so that the text is the same after it was stored.
+func boundText(text string) string {
+	cut := text[:min(len(text), maxValue)]
+	return strings.ToValidUTF8(cut, "?")
+}
 
 // describeSettings keeps what was set for the resource itself. What a topic or group inherits is a setting of the brokers.
-func describeSettings(res kmsg.DescribeConfigsResponseResource) (s journal.Sheet) {
-	for _, c := range res.Configs {
-		isOwn := c.Source == kmsg.ConfigSourceDynamicTopicConfig || c.Source == kmsg.ConfigSourceGroupConfig
-		if res.ResourceType == kmsg.ConfigResourceTypeBroker {
-			isOwn = c.Source != kmsg.ConfigSourceDefaultConfig && !c.IsDefault
+func describeSettings(resource kmsg.DescribeConfigsResponseResource) (sheet journal.Sheet) {
+	for _, setting := range resource.Configs {
+		if !isOwnSetting(resource.ResourceType, setting) {
+			continue
 		}
 
-		if isOwn {
-			text := maskSetting(c)
-			v := journal.Value{Kind: diagnose.ChangeSetting, Key: boundText(c.Name), Text: boundText(text)}
-			if len(text) > maxValue {
-				v.Text, v.Digest = v.Text+"…", journal.Digest([]byte(text))
-			}
+		text := maskSetting(setting)
+		value := journal.Value{Kind: diagnose.ChangeSetting, Key: boundText(setting.Name), Text: boundText(text)}
 
-			s.Values = append(s.Values, v)
+		if len(text) > maxValue {
+			value.Text += "…"
+			value.Digest = journal.Digest([]byte(text))
 		}
+
+		sheet.Values = append(sheet.Values, value)
 	}
 
-	return s
+	return sheet
 }
 
-// maskSetting comes before any comparison, so that not even a digest of a secret is kept.
-func maskSetting(c kmsg.DescribeConfigsResponseResourceConfig) string {
-	switch {
-	case c.IsSensitive || c.Value == nil:
-		return masked
-	case secretKey.MatchString(c.Name) && !measureKey.MatchString(c.Name) && !plainValue.MatchString(*c.Value):
+func isOwnSetting(of kmsg.ConfigResourceType, setting kmsg.DescribeConfigsResponseResourceConfig) bool {
+	if of == kmsg.ConfigResourceTypeBroker {
+		return setting.Source != kmsg.ConfigSourceDefaultConfig && !setting.IsDefault
+	}
+
+	return setting.Source == kmsg.ConfigSourceDynamicTopicConfig || setting.Source == kmsg.ConfigSourceGroupConfig
+}
+
+// maskSetting returns a setting's value without secrets. It comes before any comparison, so that not even a digest of
+// a secret is kept.
+func maskSetting(setting kmsg.DescribeConfigsResponseResourceConfig) string {
+	if setting.IsSensitive || setting.Value == nil {
 		return masked
 	}
-	return cmp.Or(logs.Excerpt(*c.Value, maxCompared), `""`)
+
+	isNamedLikeSecret := secretKey.MatchString(setting.Name) && !measureKey.MatchString(setting.Name)
+	if isNamedLikeSecret && !plainValue.MatchString(*setting.Value) {
+		return masked
+	}
+
+	return cmp.Or(logs.Excerpt(*setting.Value, maxCompared), `""`)
 }
 
 func describeQuotas(quotas kadm.DescribedClientQuotas) map[diagnose.Entity]journal.Sheet {
 	sheets := map[diagnose.Entity]journal.Sheet{}
-	for _, entry := range quotas {
-		of := diagnose.Entity{Kind: diagnose.EntityClient}
-		for _, e := range entry.Entity {
-			name := "*"
-			if e.Name != nil {
-				name = *e.Name
-			}
 
-			switch e.Type {
-			case "user":
-				of.User = name
-			case "ip":
-				of.Kind = diagnose.EntityAddress
-				of.Name = name
-			default:
-				of.Name = name
-			}
+	for _, quota := range quotas {
+		entity := nameQuotaEntity(quota)
+
+		sheet := sheets[entity]
+		for _, limit := range quota.Values {
+			text := strconv.FormatFloat(limit.Value, 'f', -1, 64)
+			sheet.Values = append(sheet.Values, journal.Value{Kind: diagnose.ChangeSetting, Key: limit.Key, Text: text})
 		}
 
-		s := sheets[of]
-		for _, v := range entry.Values {
-			s.Values = append(s.Values, journal.Value{Kind: diagnose.ChangeSetting, Key: v.Key, Text: strconv.FormatFloat(v.Value, 'f', -1, 64)})
-		}
-
-		sheets[of] = s
+		sheets[entity] = sheet
 	}
 
 	return sheets
 }
 
-func describeACLs(acls []diagnose.ACL) map[diagnose.Entity]journal.Sheet {
-	sheets := map[diagnose.Entity]journal.Sheet{}
-	for _, a := range acls {
-		of := diagnose.Entity{Kind: diagnose.EntityKind(a.Resource), Name: a.Name, Prefixed: a.Prefixed}
-		v := journal.Value{Kind: diagnose.ChangeAllow, Key: a.Operation, Item: a.Principal, Host: a.Host, Text: journal.Present}
-		if a.Deny {
-			v.Kind = diagnose.ChangeDeny
+// nameQuotaEntity returns the user, client or address that a quota applies to. A default quota is named "*".
+func nameQuotaEntity(quota kadm.DescribedClientQuota) diagnose.Entity {
+	entity := diagnose.Entity{Kind: diagnose.EntityClient}
+
+	for _, component := range quota.Entity {
+		name := "*"
+		if component.Name != nil {
+			name = *component.Name
 		}
 
-		sheets[of] = journal.Sheet{Values: append(sheets[of].Values, v)}
+		switch component.Type {
+		case "user":
+			entity.User = name
+		case "ip":
+			entity.Kind = diagnose.EntityAddress
+			entity.Name = name
+		default:
+			entity.Name = name
+		}
+	}
+
+	return entity
+}
+
+func describeACLs(acls []diagnose.ACL) map[diagnose.Entity]journal.Sheet {
+	sheets := map[diagnose.Entity]journal.Sheet{}
+
+	for _, acl := range acls {
+		kind := diagnose.ChangeAllow
+		if acl.Deny {
+			kind = diagnose.ChangeDeny
+		}
+
+		entity := diagnose.Entity{Kind: diagnose.EntityKind(acl.Resource), Name: acl.Name, Prefixed: acl.Prefixed}
+		value := journal.Value{Kind: kind, Key: acl.Operation, Item: acl.Principal, Host: acl.Host, Text: journal.Present}
+
+		sheets[entity] = journal.Sheet{Values: append(sheets[entity].Values, value)}
 	}
 
 	return sheets

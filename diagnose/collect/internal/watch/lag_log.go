@@ -9,75 +9,107 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// lagLog is the lag of a group over the last hour: the oldest point, and what each later
-// one differs by. That takes 7 to 15 bytes a point, and a cluster with 20,000 groups has
-// more than a million of them.
+// lagLog is the lag of a group over the last hour. It stores the oldest sample, and for each later one how it differs
+// from the one before, as varints. That takes 7 to 15 bytes a sample, and a cluster with 20,000 groups has more than a
+// million of them.
 type lagLog struct {
-	first, last lagSample
-	n           int
-	steps       []byte
+	first lagSample
+	last  lagSample
+	// n counts the samples.
+	n     int
+	steps []byte
 }
 
-// lagSample is a LagPoint in numbers. hole is what total lacks to the distance between end
-// and committed; it is 0 in most groups.
-type lagSample struct{ atMS, end, committed, uncounted, hidden int64 }
-
-func packLag(p diagnose.LagPoint) lagSample {
-	return lagSample{p.At.UnixMilli(), p.EndTotal, p.CommittedTotal, p.EndTotal - p.CommittedTotal - p.Total, int64(p.Hidden)}
+// lagSample is a LagPoint in numbers that change little from one sample to the next.
+type lagSample struct {
+	atMS      int64
+	end       int64
+	committed int64
+	// uncounted is by how much the total lag is less than end minus committed. It is 0 in most groups.
+	uncounted int64
+	hidden    int64
 }
 
-func (p lagSample) at() time.Time { return time.UnixMilli(p.atMS).UTC() }
-
-func (p lagSample) total() int64 { return p.end - p.committed - p.uncounted }
-
-func (p lagSample) point() diagnose.LagPoint {
-	return diagnose.LagPoint{At: p.at(), Total: p.total(), EndTotal: p.end, CommittedTotal: p.committed, Hidden: int(p.hidden)}
+func packLag(point diagnose.LagPoint) lagSample {
+	return lagSample{
+		atMS:      point.At.UnixMilli(),
+		end:       point.EndTotal,
+		committed: point.CommittedTotal,
+		uncounted: point.EndTotal - point.CommittedTotal - point.Total,
+		hidden:    int64(point.Hidden),
+	}
 }
 
-func (l *lagLog) add(p lagSample) {
-	if l.n == 0 {
-		l.first = p
-	} else {
-		for _, step := range [...]int64{p.atMS - l.last.atMS, p.end - l.last.end, p.committed - l.last.committed, p.uncounted - l.last.uncounted, p.hidden - l.last.hidden} {
-			l.steps = binary.AppendVarint(l.steps, step)
-		}
+func (s lagSample) at() time.Time { return time.UnixMilli(s.atMS).UTC() }
+
+func (s lagSample) total() int64 { return s.end - s.committed - s.uncounted }
+
+func (s lagSample) point() diagnose.LagPoint {
+	return diagnose.LagPoint{
+		At:             s.at(),
+		Total:          s.total(),
+		EndTotal:       s.end,
+		CommittedTotal: s.committed,
+		Hidden:         int(s.hidden),
+	}
+}
+
+// applyStep decodes the first of some steps. It returns the next sample and the steps that are left.
+func (s lagSample) applyStep(steps []byte) (lagSample, []byte) {
+	for _, field := range [...]*int64{&s.atMS, &s.end, &s.committed, &s.uncounted, &s.hidden} {
+		difference, size := binary.Varint(steps)
+		*field += difference
+		steps = steps[size:]
 	}
 
-	l.last = p
+	return s, steps
+}
+
+func (l *lagLog) add(sample lagSample) {
+	if l.n == 0 {
+		l.first = sample
+	} else {
+		// The order is that of [lagSample.applyStep].
+		l.steps = binary.AppendVarint(l.steps, sample.atMS-l.last.atMS)
+		l.steps = binary.AppendVarint(l.steps, sample.end-l.last.end)
+		l.steps = binary.AppendVarint(l.steps, sample.committed-l.last.committed)
+		l.steps = binary.AppendVarint(l.steps, sample.uncounted-l.last.uncounted)
+		l.steps = binary.AppendVarint(l.steps, sample.hidden-l.last.hidden)
+	}
+
+	l.last = sample
 	l.n++
 }
 
-// after applies the first step to a point and returns the steps that are left.
-func (p lagSample) after(steps []byte) (lagSample, []byte) {
-	for _, v := range [...]*int64{&p.atMS, &p.end, &p.committed, &p.uncounted, &p.hidden} {
-		step, n := binary.Varint(steps)
-		*v += step
-		steps = steps[n:]
-	}
-	return p, steps
-}
-
-// all yields the points, oldest first.
+// all yields the samples, oldest first.
 func (l *lagLog) all() iter.Seq[lagSample] {
 	return func(yield func(lagSample) bool) {
 		if l.n == 0 || !yield(l.first) {
 			return
 		}
 
-		for p, steps := l.first, l.steps; len(steps) > 0; {
-			if p, steps = p.after(steps); !yield(p) {
+		sample := l.first
+		steps := l.steps
+
+		for len(steps) > 0 {
+			sample, steps = sample.applyStep(steps)
+			if !yield(sample) {
 				return
 			}
 		}
 	}
 }
 
-func (l *lagLog) forget(before time.Time) {
-	steps := l.steps
-	for l.n > 0 && l.first.atMS < before.UnixMilli() {
-		if l.n--; l.n > 0 {
-			l.first, steps = l.first.after(steps)
+// forget drops the samples before a cutoff.
+func (l *lagLog) forget(cutoff time.Time) {
+	kept := l.steps
+
+	for l.n > 0 && l.first.atMS < cutoff.UnixMilli() {
+		l.n--
+		if l.n > 0 {
+			l.first, kept = l.first.applyStep(kept)
 		}
 	}
-	l.steps = slices.Delete(l.steps, 0, len(l.steps)-len(steps))
+
+	l.steps = slices.Delete(l.steps, 0, len(l.steps)-len(kept))
 }

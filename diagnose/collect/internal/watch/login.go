@@ -10,9 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
 )
 
-// Open connections outlive a changed password. So a refused login shows at one broker, perhaps days later, when that one restarts.
-
-// loginLog follows which brokers don't let the bot in.
+// loginLog follows which brokers don't let the bot in. Open connections outlive a changed password, so a refused login
+// shows at one broker, perhaps days later, when that broker restarts.
 type loginLog struct {
 	client *cluster.Client
 	log    *slog.Logger
@@ -20,44 +19,54 @@ type loginLog struct {
 }
 
 // noteLogins keeps the brokers at which the login fails, and logs when that begins and ends.
-func (l *loginLog) noteLogins(s *sweep.Sweep) {
+func (l *loginLog) noteLogins(swept *sweep.Sweep) {
 	failed := map[int32]coverage.Reason{}
-	for _, b := range s.Brokers {
-		reason := outcome.FindLoginGap(b.ListErr)
+
+	for _, broker := range swept.Brokers {
+		reason := outcome.FindLoginGap(broker.ListErr)
 		if reason != "" {
-			failed[b.ID] = reason
+			failed[broker.ID] = reason
+		}
+
+		if reason == l.failed[broker.ID] {
+			continue
 		}
 
 		switch {
-		case reason == l.failed[b.ID]:
 		case reason != "":
-			l.log.Error("the login to Kafka failed", "broker", b.ID, "reason", reason.Why(), "hint", outcome.FitHint(l.client.Config, b.List.Hint), "error", b.ListErr)
-		case b.List.OK():
-			l.log.Info("the login to Kafka works again", "broker", b.ID)
+			hint := outcome.FitHint(l.client.Config, broker.List.Hint)
+			l.log.Error("the login to Kafka failed",
+				"broker", broker.ID, "reason", reason.Why(), "hint", hint, "error", broker.ListErr)
+		case broker.List.OK():
+			l.log.Info("the login to Kafka works again", "broker", broker.ID)
 		}
 	}
 
 	l.failed = failed
 }
 
-// logFailedRound tells of a round that got no metadata.
+// logFailedRound logs a round that got no metadata.
 func (l *loginLog) logFailedRound(err error) {
-	if reason := outcome.FindLoginGap(err); reason != "" {
-		l.log.Error("the login to Kafka failed", "reason", reason.Why(), "hint", outcome.FitHint(l.client.Config, outcome.KafkaFailure(err, "").Hint), "error", err)
+	reason := outcome.FindLoginGap(err)
+	if reason == "" {
+		l.log.Warn("groups could not be listed", "error", err)
 		return
 	}
-	l.log.Warn("groups could not be listed", "error", err)
+
+	hint := outcome.FitHint(l.client.Config, outcome.KafkaFailure(err, "").Hint)
+	l.log.Error("the login to Kafka failed", "reason", reason.Why(), "hint", hint, "error", err)
 }
 
 // blameLogin replaces a reason that only says that some broker failed, if all that failed did so at the login.
 func (l *loginLog) blameLogin(reason coverage.Reason, failedBrokers int) coverage.Reason {
-	if (reason != coverage.Failed && reason != coverage.Partitions) || len(l.failed) < failedBrokers {
+	isVague := reason == coverage.Failed || reason == coverage.Partitions
+	if !isVague || len(l.failed) < failedBrokers {
 		return reason
 	}
 
 	var login coverage.Reason
-	for _, r := range l.failed {
-		login = max(login, r) // the same one each time
+	for _, refusal := range l.failed {
+		login = max(login, refusal) // picks the same one whatever the map's order
 	}
 
 	return cmp.Or(login, reason)

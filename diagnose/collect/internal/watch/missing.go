@@ -13,56 +13,72 @@ import (
 // undecidedFor is how long the watcher asks for a group of which no broker tells whether it exists.
 const undecidedFor = 24 * time.Hour
 
+// listExpected lists the groups that a round has to find.
 func (gs *watchedGroups) listExpected(readsLag bool) []sweep.Listing {
-	out := make([]sweep.Listing, 0, len(gs.byID))
-	for _, r := range gs.byID {
-		if r.isExpected(readsLag) {
-			out = append(out, r.listing())
+	expected := make([]sweep.Listing, 0, len(gs.byID))
+	for _, group := range gs.byID {
+		if group.isExpected(readsLag) {
+			expected = append(expected, group.listing())
 		}
 	}
-	return out
+
+	return expected
 }
 
-func (r *watchedGroup) isExpected(readsLag bool) bool {
-	return r.missed < goneAfter && (readsLag || (!r.unlisted && r.undecided.Status == ""))
-}
-
-func (r *watchedGroup) listing() sweep.Listing {
-	return sweep.Listing{ID: r.id, Protocol: cmp.Or(r.protocol, sweep.ProtocolClassic), ProtocolType: r.protocolType}
-}
-
-func (gs *watchedGroups) isListed(id string, topo *cluster.Topology) bool {
-
-	r := gs.byID[id]
-	if r == nil || r.missed > 0 || r.unlisted {
+// isExpected reports whether a round has to find the group. One that is known to be in no broker's list is asked for
+// only by a round that reads the lag.
+func (g *watchedGroup) isExpected(readsLag bool) bool {
+	if g.missed >= goneAfter {
 		return false
 	}
 
-	// A cluster that was set up anew has another id. One that showed __consumer_offsets before may have lost it.
+	shouldBeListed := !g.unlisted && g.undecided.Status == ""
+
+	return readsLag || shouldBeListed
+}
+
+func (g *watchedGroup) listing() sweep.Listing {
+	return sweep.Listing{ID: g.id, Protocol: cmp.Or(g.protocol, sweep.ProtocolClassic), ProtocolType: g.protocolType}
+}
+
+// isListed reports whether the last round found a group in a broker's list, on the cluster that topo shows.
+func (gs *watchedGroups) isListed(id string, topo *cluster.Topology) bool {
+	group := gs.byID[id]
+	if group == nil || group.missed > 0 || group.unlisted {
+		return false
+	}
+
+	// A cluster that was set up again has another id. One that showed __consumer_offsets before may have lost it.
 	last := gs.brokers.lastTopo
+
 	return last != nil && last.ClusterID == topo.ClusterID && last.Topics[cluster.OffsetsTopic] == nil
 }
 
 // noteMissing finds the groups that were deleted, in a sweep that all brokers answered. It reports whether
 // one is missing for the first time.
-func (gs *watchedGroups) noteMissing(s *sweep.Sweep, now time.Time) (missesNewOne bool) {
-	for id, r := range gs.byID {
-		if s.Groups[id] != nil || !r.isExpected(s.Ends != nil) {
+func (gs *watchedGroups) noteMissing(swept *sweep.Sweep, now time.Time) (missesNewOne bool) {
+	hasReadLag := swept.Ends != nil
+
+	for id, group := range gs.byID {
+		if swept.Groups[id] != nil || !group.isExpected(hasReadLag) {
 			continue
 		}
 
-		if r.missed == 0 {
-			r.missedAt = now
+		if group.missed == 0 {
+			group.missedAt = now
 			missesNewOne = true
 		}
 
-		if r.undecided = s.Undecided[id]; r.undecided.Status != "" && now.Sub(r.missedAt) < undecidedFor {
-			r.missed = 1
+		group.undecided = swept.Undecided[id]
+		if group.undecided.Status != "" && now.Sub(group.missedAt) < undecidedFor {
+			group.missed = 1 // it is missing, but doesn't count as gone
 			continue
 		}
 
-		if r.missed++; r.missed == goneAfter {
-			gs.addSnapshot(r, diagnose.GroupSnapshot{At: r.missedAt, Until: now, State: string(groupstate.Dead), Epoch: -1})
+		group.missed++
+		if group.missed == goneAfter {
+			dead := diagnose.GroupSnapshot{At: group.missedAt, Until: now, State: string(groupstate.Dead), Epoch: -1}
+			gs.addSnapshot(group, dead)
 		}
 	}
 

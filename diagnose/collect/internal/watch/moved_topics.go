@@ -9,26 +9,30 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
-// A service that shared a group id, and gets one of its own, leaves its offsets in the old group.
+// A topic has moved if a service that shared a group id gets one of its own. Its offsets stay behind in the old group.
 
+// findTopicSuccessor returns the new group that took a topic over from another, "" without one. lastMove is when the
+// old group's offsets there last changed. Of several groups it returns the first by name.
 func (gs *watchedGroups) findTopicSuccessor(group, topic string, lastMove, now time.Time) (successor string) {
-
 	old := gs.byID[group]
 	if old == nil {
 		return ""
 	}
 
 	for id, next := range gs.byID {
-		isNew := next.createdAt.After(old.createdAt) && lastMove.Sub(next.createdAt) <= handover
+		isNew := next.createdAt.After(old.createdAt) && lastMove.Sub(next.createdAt) <= successorLead
 		if !isNew || next.committedPartitions == 0 || gs.overrides.isIgnored(id, now) {
 			continue
 		}
 
-		// A reader that doesn't join is no member of either group, so only its commits date the move.
-		tookOver := next.commitsWithoutJoining() && next.createdAt.Sub(lastMove) <= lateSuccessor &&
-			slices.Contains(gs.committedTopics[id], topic)
+		var tookOver bool
 		if next.hasMembers() && !next.isReadByHand() {
 			tookOver = slices.Contains(next.listLastTopics(), topic) && old.lostMemberTo(next)
+		} else {
+			// A reader that doesn't join is no member of either group, so only its commits date the move.
+			tookOver = next.commitsWithoutJoining() &&
+				next.createdAt.Sub(lastMove) <= successorDelay &&
+				slices.Contains(gs.committedTopics[id], topic)
 		}
 
 		if tookOver && (successor == "" || id < successor) {
@@ -40,19 +44,23 @@ func (gs *watchedGroups) findTopicSuccessor(group, topic string, lastMove, now t
 }
 
 // isReadByHand reports whether a group's present members are tools that people run, such as a console consumer.
-func (r *watchedGroup) isReadByHand() bool {
-	group := diagnose.Group{ID: r.id, Snapshots: []diagnose.GroupSnapshot{*r.last()}}
-	return readers.KindOf(&group).ByHand
+func (g *watchedGroup) isReadByHand() bool {
+	present := diagnose.Group{ID: g.id, Snapshots: []diagnose.GroupSnapshot{*g.last()}}
+	return readers.KindOf(&present).ByHand
 }
 
 // lostMemberTo reports whether a member left the group at about the time when another group was created.
-func (r *watchedGroup) lostMemberTo(next *watchedGroup) bool {
-	for i := 1; i < len(r.snapshots); i++ {
-		before := r.snapshots[i-1].GroupSnapshot
-		after := r.snapshots[i].GroupSnapshot
+func (g *watchedGroup) lostMemberTo(next *watchedGroup) bool {
+	for i := 1; i < len(g.snapshots); i++ {
+		before := g.snapshots[i-1].GroupSnapshot
+		after := g.snapshots[i].GroupSnapshot
 
-		isThen := after.At.Sub(next.createdAt) <= handover && next.createdAt.Sub(after.At) <= lateSuccessor
-		if isThen && len(history.CompareSnapshots(before, after, r.id, r.coordinator)) > 0 {
+		if after.At.Sub(next.createdAt) > successorLead || next.createdAt.Sub(after.At) > successorDelay {
+			continue
+		}
+
+		losses := history.CompareSnapshots(before, after, g.id, g.coordinator)
+		if len(losses) > 0 {
 			return true
 		}
 	}

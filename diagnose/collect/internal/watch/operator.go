@@ -6,37 +6,43 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
 
-// SetPolicies replaces the configuration's policies while the watcher runs, and returns the groups for which that changes
-// something. Samples and habits stay.
+// SetPolicies replaces the configuration's policies while the watcher runs, and returns the groups for which that
+// changes something. Samples and habits stay.
 func (w *Watcher) SetPolicies(groups GroupPolicies, topics TopicPolicies) (changed []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
 	before := w.overrides.groups
 	w.overrides.setPolicies(groups, topics)
+
 	if slices.Equal(before, groups) {
 		return nil
 	}
 
-	w.groups.excuseByLessons(w.overrides.applyLessons())
+	withChangedLesson := w.overrides.applyLessons()
+	w.groups.excuseByLessons(withChangedLesson)
+
 	return w.groups.comparePolicies(before)
 }
 
-// SetLessons replaces what people have said of the groups and topics of its cluster, and returns the groups for which that changes
-// something. A lesson about a group that the configuration matches has no effect.
+// SetLessons replaces what people have said of the groups and topics of its cluster, and returns the groups for which
+// that changes something. A lesson about a group that the configuration matches has no effect.
 func (w *Watcher) SetLessons(all []ledger.Lesson) (changed []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
 	changed = w.overrides.setLessons(all)
 	w.groups.excuseByLessons(changed)
+
 	return changed
 }
 
-// SetPlans replaces the planned work, with that which has just ended. A group's planned stop doesn't make it a job.
+// SetPlans replaces the planned work, which should include work that has just ended. With it, a group's planned stop
+// isn't learned as a job's pause.
 func (w *Watcher) SetPlans(all []ledger.Plan) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	w.overrides.setPlans(all)
 }
 
@@ -45,8 +51,10 @@ func (w *Watcher) Lesson(group string) ledger.Lesson {
 	if w == nil {
 		return ledger.Lesson{}
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.overrides.lessons[group]
 }
 
@@ -54,6 +62,7 @@ func (w *Watcher) Lesson(group string) ledger.Lesson {
 func (w *Watcher) IsConfigured(group string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.overrides.groups.Find(group).overridesLessons()
 }
 
@@ -61,6 +70,7 @@ func (w *Watcher) IsConfigured(group string) bool {
 func (w *Watcher) IsTopicConfigured(topic string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.overrides.topics.find(topic).Match != ""
 }
 
@@ -69,8 +79,10 @@ func (w *Watcher) IsIgnored(group string) bool {
 	if w == nil {
 		return false
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.overrides.isIgnored(group, w.cfg.Now())
 }
 
@@ -78,5 +90,6 @@ func (w *Watcher) IsIgnored(group string) bool {
 func (w *Watcher) IsTopicIgnored(topic string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.overrides.isTopicIgnored(topic, w.cfg.Now())
 }

@@ -15,14 +15,14 @@ type overrides struct {
 	groups GroupPolicies
 	topics TopicPolicies
 
-	// taught are all lessons, as one counts again when the policy that overrode it is removed.
-	taught []ledger.Lesson
+	// allLessons include the overridden ones, as a lesson counts again when the policy that overrode it is removed.
+	allLessons []ledger.Lesson
 	// lessons are by group, and only about those that the configuration doesn't match.
 	lessons map[string]ledger.Lesson
 	// topicLessons are by topic.
 	topicLessons map[string]ledger.Lesson
 
-	// plans are those that name groups of its cluster.
+	// plans are the planned work that names groups of this cluster.
 	plans []ledger.Plan
 }
 
@@ -33,44 +33,52 @@ func (o *overrides) setPolicies(groups GroupPolicies, topics TopicPolicies) {
 
 // setLessons returns the groups for which the new lessons change something.
 func (o *overrides) setLessons(all []ledger.Lesson) (changed []string) {
-	o.taught = slices.Clone(all)
+	o.allLessons = slices.Clone(all)
 	return o.applyLessons()
 }
 
-// applyLessons picks those that the policies leave room for.
+// applyLessons picks the lessons that no policy overrides. It returns the groups for which that changes something.
 func (o *overrides) applyLessons() (changed []string) {
-	fresh := map[string]ledger.Lesson{}
-	topics := map[string]ledger.Lesson{}
-	for _, l := range o.taught {
+	byGroup := map[string]ledger.Lesson{}
+	byTopic := map[string]ledger.Lesson{}
+
+	for _, lesson := range o.allLessons {
+		if lesson.Cluster != o.cluster {
+			continue
+		}
+
 		switch {
-		case l.Cluster != o.cluster:
-		case l.Topic != "":
-			topics[l.Topic] = l
-		case !o.groups.Find(l.Group).overridesLessons():
-			fresh[l.Group] = l
+		case lesson.Topic != "":
+			byTopic[lesson.Topic] = lesson
+		case !o.groups.Find(lesson.Group).overridesLessons():
+			byGroup[lesson.Group] = lesson
 		}
 	}
 
-	o.topicLessons = topics
 	for id := range o.lessons {
-		if _, still := fresh[id]; !still {
+		if _, remains := byGroup[id]; !remains {
 			changed = append(changed, id)
 		}
 	}
 
-	for id, l := range fresh {
-		if old := o.lessons[id]; !old.At.Equal(l.At) || old.Period != l.Period {
+	for id, lesson := range byGroup {
+		previous := o.lessons[id]
+		if !previous.At.Equal(lesson.At) || previous.Period != lesson.Period {
 			changed = append(changed, id)
 		}
 	}
 
-	o.lessons = fresh
+	o.lessons = byGroup
+	o.topicLessons = byTopic
+
 	return changed
 }
 
 func (o *overrides) setPlans(all []ledger.Plan) {
-	// Work on the whole cluster says nothing about any one group.
-	o.plans = slices.DeleteFunc(slices.Clone(all), func(p ledger.Plan) bool { return p.Cluster != o.cluster || p.Whole })
+	o.plans = slices.DeleteFunc(slices.Clone(all), func(plan ledger.Plan) bool {
+		// Work on the whole cluster says nothing about any one group.
+		return plan.Cluster != o.cluster || plan.Whole
+	})
 }
 
 // isIgnored reports whether the configuration or a lesson ignores a group.
@@ -84,5 +92,7 @@ func (o *overrides) isTopicIgnored(topic string, now time.Time) bool {
 
 // isPlannedSince reports whether a plan that names a group has lasted beyond a moment.
 func (o *overrides) isPlannedSince(group string, at time.Time) bool {
-	return slices.ContainsFunc(o.plans, func(p ledger.Plan) bool { return p.Until.After(at) && p.CoversGroup(group) })
+	return slices.ContainsFunc(o.plans, func(plan ledger.Plan) bool {
+		return plan.Until.After(at) && plan.CoversGroup(group)
+	})
 }

@@ -17,7 +17,8 @@ type GroupPolicy struct {
 	Kind   diagnose.ReaderKind
 }
 
-// overridesLessons is false for a kind alone.
+// overridesLessons reports whether lessons about the policy's groups have no effect. A policy that only states a kind
+// leaves them in force.
 func (p GroupPolicy) overridesLessons() bool { return p.Ignore || p.MaxLag != 0 }
 
 // GroupPolicies are tried in order.
@@ -27,9 +28,10 @@ type GroupPolicies []GroupPolicy
 func (all GroupPolicies) Find(id string) GroupPolicy {
 	// A slash means nothing in a group id, and path.Match would stop at it.
 	flatten := func(s string) string { return strings.ReplaceAll(s, "/", "\x00") }
-	for _, p := range all {
-		if ok, _ := path.Match(flatten(p.Match), flatten(id)); ok {
-			return p
+
+	for _, policy := range all {
+		if matches, _ := path.Match(flatten(policy.Match), flatten(id)); matches {
+			return policy
 		}
 	}
 
@@ -46,11 +48,13 @@ type TopicPolicy struct {
 // TopicPolicies are tried in order.
 type TopicPolicies []TopicPolicy
 
+// find returns the first policy that matches a topic, the zero one if none does.
 func (all TopicPolicies) find(topic string) TopicPolicy {
-	for _, p := range all {
-		if ok, _ := path.Match(p.Match, topic); ok {
-			return p
+	for _, policy := range all {
+		if matches, _ := path.Match(policy.Match, topic); matches {
+			return policy
 		}
 	}
+
 	return TopicPolicy{}
 }

@@ -18,8 +18,9 @@ type poller struct {
 	sweeper *sweep.Sweeper
 	prober  *probe.Prober
 
-	// topo is that of the last sweep. staleTopo says that the next one has to read it anew.
-	topo      *cluster.Topology
+	// topo is the topology of the last sweep.
+	topo *cluster.Topology
+	// staleTopo says that the next sweep has to read the topology again.
 	staleTopo bool
 
 	lastFull time.Time
@@ -29,10 +30,10 @@ type poller struct {
 	// rebalanced are the groups of which the offsets topic has a new membership record.
 	rebalanced map[string]time.Time
 
-	// basicsAt and basicsOf are the moment and the brokers of the last sample at the basics.
-	basicsAt  time.Time
-	basicsOf  []int32
-	lastDisks time.Time
+	// basicsAt and basicsBrokers are the moment and the brokers of the last sample of the basics.
+	basicsAt      time.Time
+	basicsBrokers []int32
+	lastDisks     time.Time
 
 	gaps gapTracker
 }
@@ -40,21 +41,23 @@ type poller struct {
 // round is what one round reads.
 type round struct {
 	at time.Time
-	// full says that every group is described, lag that every group's lag is read.
+	// full says that every group is described.
 	full bool
-	lag  bool
+	// lag says that every group's lag is read.
+	lag bool
 	// between says that neither is due, and that a topology is known.
 	between bool
 }
 
 func (p *poller) planRound(now time.Time) round {
-	r := round{
+	plan := round{
 		at:   now,
 		full: now.Sub(p.lastFull) >= p.cfg.FullInterval,
 		lag:  now.Sub(p.lastLag) >= p.cfg.LagInterval,
 	}
-	r.between = p.topo != nil && !r.full && !r.lag
-	return r
+	plan.between = p.topo != nil && !plan.full && !plan.lag
+
+	return plan
 }
 
 func (p *poller) hasRebalanced(group string) bool {
@@ -62,76 +65,92 @@ func (p *poller) hasRebalanced(group string) bool {
 	return rebalanced
 }
 
-// limitRound is the time that a round may take. It stays short of a gap in the watch.
-func (p *poller) limitRound() time.Duration {
+// roundTimeout is the time that a round may take. A large cluster gets more, but less than would be a gap in the watch.
+func (p *poller) roundTimeout() time.Duration {
 	limit := max(p.cfg.Interval, 5*time.Second)
 	if p.topo.IsLarge() {
 		return max(limit, gapFactor*p.cfg.Interval*5/6)
 	}
+
 	return limit
 }
 
-// readGroups does a round's sweep. Between two full ones it keeps the topology, unless that is in doubt.
-func (p *poller) readGroups(ctx context.Context, r round, want sweep.Want, brokersChanged bool) (s *sweep.Sweep, err error) {
-	if (r.full || r.lag) && p.topo.IsLarge() {
+// readGroups does a round's sweep. Between two full rounds it keeps the topology, unless that is in doubt.
+func (p *poller) readGroups(ctx context.Context, plan round, want sweep.Want, brokersChanged bool) (*sweep.Sweep, error) {
+	if (plan.full || plan.lag) && p.topo.IsLarge() {
 		want.AtOnce = sweep.LargeAtOnce
 	}
 
-	if r.between && !p.staleTopo && !brokersChanged {
-		s = p.sweeper.SweepGroups(ctx, p.topo, want, p.cfg.Now)
-	} else if s, err = p.sweeper.SweepAll(ctx, p.topo, want, p.cfg.Now); err != nil {
+	var swept *sweep.Sweep
+	var err error
+
+	keepsTopology := plan.between && !p.staleTopo && !brokersChanged
+	if keepsTopology {
+		swept = p.sweeper.SweepGroups(ctx, p.topo, want, p.cfg.Now)
+	} else {
+		swept, err = p.sweeper.SweepAll(ctx, p.topo, want, p.cfg.Now)
+	}
+
+	if err != nil {
 		return nil, err
 	}
 
-	p.topo = s.Topology
-	if r.full {
-		p.lastFull = r.at
+	p.topo = swept.Topology
+	if plan.full {
+		p.lastFull = plan.at
+	}
+	if plan.lag {
+		p.lastLag = plan.at
 	}
 
-	if r.lag {
-		p.lastLag = r.at
-	}
-
-	return s, nil
+	return swept, nil
 }
 
 // planLagAfterGap makes the next round read the lag once a broker answers that missed the last reading.
-func (p *poller) planLagAfterGap(s *sweep.Sweep) {
-	if s.Ends != nil {
-		p.missedLag = cluster.SubtractBrokers(s.Topology.BrokerIDs(), s.Answered())
-	} else if len(cluster.SubtractBrokers(p.missedLag, s.Answered())) < len(p.missedLag) {
+func (p *poller) planLagAfterGap(swept *sweep.Sweep) {
+	if swept.Ends != nil {
+		p.missedLag = cluster.SubtractBrokers(swept.Topology.BrokerIDs(), swept.Answered())
+		return
+	}
+
+	stillSilent := cluster.SubtractBrokers(p.missedLag, swept.Answered())
+	if len(stillSilent) < len(p.missedLag) {
 		p.lastLag = time.Time{}
 	}
 }
 
-// areBasicsDue reports whether a sweep has a topology that is new enough, or has other brokers.
-func (p *poller) areBasicsDue(s *sweep.Sweep) bool {
-	return s.Topology.At.Sub(p.basicsAt) >= p.cfg.FullInterval/2 || !slices.Equal(s.Topology.BrokerIDs(), p.basicsOf)
+// areBasicsDue reports whether a sweep's topology is much newer than the last sample of the basics, or has other brokers.
+func (p *poller) areBasicsDue(swept *sweep.Sweep) bool {
+	topo := swept.Topology
+	return topo.At.Sub(p.basicsAt) >= p.cfg.FullInterval/2 || !slices.Equal(topo.BrokerIDs(), p.basicsBrokers)
 }
 
-// readBasics takes one request to the controllers, and one to each broker when it is time for the disks.
-func (p *poller) readBasics(ctx context.Context, s *sweep.Sweep) (watchedBasics, []diagnose.Disk) {
-	p.basicsAt = s.Topology.At
-	p.basicsOf = s.Topology.BrokerIDs()
+// readBasics costs one request to the controllers, and one to each broker when it is time for the disks.
+func (p *poller) readBasics(ctx context.Context, swept *sweep.Sweep) (watchedBasics, []diagnose.Disk) {
+	topo := swept.Topology
+	p.basicsAt = topo.At
+	p.basicsBrokers = topo.BrokerIDs()
 
-	found := watchedBasics{asked: true, reachable: true}
-	found.partitions = p.prober.ReadPartitions(ctx, s.Topology, p.cfg.Now)
+	basics := watchedBasics{asked: true, reachable: true}
+	basics.partitions = p.prober.ReadPartitions(ctx, topo, p.cfg.Now)
 
-	q := probe.NoQuorum(outcome.Skipped("no broker answered"))
-	if kraft, known := p.prober.DetectKRaft(ctx, s, p.cfg.Now); known {
-		q = p.prober.ReadControllers(ctx, s.Topology, kraft, p.cfg.Now)
+	quorum := probe.NoQuorum(outcome.Skipped("no broker answered"))
+	if kraft, known := p.prober.DetectKRaft(ctx, swept, p.cfg.Now); known {
+		quorum = p.prober.ReadControllers(ctx, topo, kraft, p.cfg.Now)
 	}
 
-	found.controllers = q.Unless(s.SilentBrokers())
-	for _, b := range probe.AbsentBrokers(s.Topology, q, s.SilentBrokers()) {
-		found.absent = append(found.absent, b.ID)
+	basics.controllers = quorum.Unless(swept.SilentBrokers())
+	for _, broker := range probe.AbsentBrokers(topo, quorum, swept.SilentBrokers()) {
+		basics.absent = append(basics.absent, broker.ID)
 	}
 
 	now := p.cfg.Now()
 	if now.Sub(p.lastDisks) < p.cfg.FullInterval {
-		return found, nil
+		return basics, nil
 	}
 
 	p.lastDisks = now
-	return found, p.prober.ReadDisks(ctx, s.Answered(), p.cfg.Now).List
+	disks := p.prober.ReadDisks(ctx, swept.Answered(), p.cfg.Now)
+
+	return basics, disks.List
 }

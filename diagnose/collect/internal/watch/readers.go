@@ -20,17 +20,15 @@ const (
 	stillReading = 15 * time.Minute
 )
 
+// listReaders returns the groups that read one of the topics, and aren't ignored.
 func (gs *watchedGroups) listReaders(topics []string, now time.Time) (ids []string) {
 	wanted := map[string]bool{}
 	for _, topic := range topics {
 		wanted[topic] = true
 	}
 
-	isWanted := func(topic string) bool { return wanted[topic] }
-	for id, r := range gs.byID {
-		holds := (r.hasMembers() && slices.ContainsFunc(r.listLastTopics(), isWanted)) || slices.ContainsFunc(gs.committedTopics[id], isWanted)
-		lags := r.protocolType == "" && r.health != nil && slices.ContainsFunc(r.health.Signs, func(s diagnose.Sign) bool { return wanted[s.Partition.Topic] })
-		if (holds || lags) && !gs.overrides.isIgnored(id, now) {
+	for id, group := range gs.byID {
+		if gs.readsAny(id, group, wanted) && !gs.overrides.isIgnored(id, now) {
 			ids = append(ids, id)
 		}
 	}
@@ -38,83 +36,140 @@ func (gs *watchedGroups) listReaders(topics []string, now time.Time) (ids []stri
 	return ids
 }
 
-// listSinkGroups returns those that were last seen with a connector's client.
-func (gs *watchedGroups) listSinkGroups() (all []diagnose.Group) {
-	for id, r := range gs.byID {
-		for _, s := range slices.Backward(r.snapshots) {
-			if len(s.Members) == 0 {
-				continue
-			}
-			if g := (diagnose.Group{ID: id, ProtocolType: r.protocolType, Snapshots: []diagnose.GroupSnapshot{s.GroupSnapshot}}); connect.FindSink(g) != "" {
-				all = append(all, g)
-			}
+// readsAny reports whether a group's members hold one of the topics, or it commits or lags there and never joins.
+func (gs *watchedGroups) readsAny(id string, group *watchedGroup, topics map[string]bool) bool {
+	isWanted := func(topic string) bool { return topics[topic] }
 
-			break
+	switch {
+	case group.hasMembers() && slices.ContainsFunc(group.listLastTopics(), isWanted):
+		return true
+	case slices.ContainsFunc(gs.committedTopics[id], isWanted):
+		return true
+	case group.protocolType != "" || group.health == nil:
+		return false
+	}
+
+	return slices.ContainsFunc(group.health.Signs, func(sign diagnose.Sign) bool { return topics[sign.Partition.Topic] })
+}
+
+// listSinkGroups returns the groups that were last seen with a connector's client, by name.
+func (gs *watchedGroups) listSinkGroups() (sinks []diagnose.Group) {
+	for id, group := range gs.byID {
+		snapshot, found := group.findLastWithMembers()
+		if !found {
+			continue
+		}
+
+		candidate := diagnose.Group{ID: id, ProtocolType: group.protocolType, Snapshots: []diagnose.GroupSnapshot{snapshot}}
+		if connect.FindSink(candidate) != "" {
+			sinks = append(sinks, candidate)
 		}
 	}
 
-	slices.SortFunc(all, func(a, b diagnose.Group) int { return cmp.Compare(a.ID, b.ID) })
-	return all
+	slices.SortFunc(sinks, func(a, b diagnose.Group) int { return cmp.Compare(a.ID, b.ID) })
+
+	return sinks
 }
 
-func (gs *watchedGroups) listReadTopics(now time.Time) map[string]topicwatch.Interest {
-	read := map[string]topicwatch.Interest{}
-	topo := gs.brokers.lastTopo
-	exists := func(topic string) bool { return topo != nil && topo.Topics[topic] != nil }
+func (g *watchedGroup) findLastWithMembers() (_ diagnose.GroupSnapshot, found bool) {
+	for _, stored := range slices.Backward(g.snapshots) {
+		if len(stored.Members) > 0 {
+			return stored.GroupSnapshot, true
+		}
+	}
 
-	for id, r := range gs.byID {
+	return diagnose.GroupSnapshot{}, false
+}
+
+// listReadTopics returns the topics that a group holds, or commits without joining. Ignored groups don't count.
+func (gs *watchedGroups) listReadTopics(now time.Time) map[string]topicwatch.Interest {
+	interests := map[string]topicwatch.Interest{}
+
+	for id, group := range gs.byID {
 		if gs.overrides.isIgnored(id, now) {
 			continue
 		}
 
-		if r.hasMembers() {
-			for _, topic := range r.listLastTopics() {
-				read[topic] = max(read[topic], topicwatch.Read)
+		if group.hasMembers() {
+			for _, topic := range group.listLastTopics() {
+				interests[topic] = max(interests[topic], topicwatch.Read)
 			}
 		}
 
 		for _, topic := range gs.committedTopics[id] {
-			read[topic] = max(read[topic], topicwatch.Read)
-			if stated := gs.overrides.groups.Find(id).Kind; readers.Of(stated).Standby || (stated == "" && slices.ContainsFunc(readers.ListCheckpointTopics(topic), exists)) {
-				read[topic] = topicwatch.Mirrored
+			if gs.isStandbyOn(id, topic) {
+				interests[topic] = topicwatch.Mirrored
+			} else {
+				interests[topic] = max(interests[topic], topicwatch.Read)
 			}
 		}
 	}
 
-	return read
+	return interests
 }
 
-func (gs *watchedGroups) noteCommittedTopics(s *sweep.Sweep) {
+// isStandbyOn reports whether a mirror commits a group's offsets on a topic. The configuration may state the group's
+// kind. If it doesn't, the mirror's checkpoints topic tells.
+func (gs *watchedGroups) isStandbyOn(group, topic string) bool {
+	stated := gs.overrides.groups.Find(group).Kind
+	if readers.Of(stated).Standby {
+		return true
+	}
+
+	topo := gs.brokers.lastTopo
+	if stated != "" || topo == nil {
+		return false
+	}
+
+	return slices.ContainsFunc(readers.ListCheckpointTopics(topic), func(name string) bool { return topo.Topics[name] != nil })
+}
+
+// noteCommittedTopics updates the topics of the groups that commit without joining.
+func (gs *watchedGroups) noteCommittedTopics(swept *sweep.Sweep) {
 	committed := map[string][]string{}
-	for id, r := range gs.byID {
-		if !r.readsWithoutJoining(s.EndsAt) {
+
+	for id, group := range gs.byID {
+		if !group.readsWithoutJoining(swept.EndsAt) {
 			continue
 		}
 
-		committed[id] = gs.committedTopics[id]
-		if g := s.Groups[id]; g != nil && len(g.Commits) > 0 {
-			topics := map[string]bool{}
-			for _, c := range g.Commits {
-				topics[c.Topic] = true
-			}
-			committed[id] = slices.Collect(maps.Keys(topics))
+		sample := swept.Groups[id]
+		if sample == nil || len(sample.Commits) == 0 {
+			committed[id] = gs.committedTopics[id]
+			continue
 		}
+
+		topics := map[string]bool{}
+		for _, commit := range sample.Commits {
+			topics[commit.Topic] = true
+		}
+
+		committed[id] = slices.Collect(maps.Keys(topics))
 	}
 
 	gs.committedTopics = committed
 }
 
-// readsWithoutJoining reports whether its offsets have moved while it had no members, and it hasn't been left behind since.
-func (r *watchedGroup) readsWithoutJoining(now time.Time) bool {
-	last := r.last()
-	return last != nil && len(last.Members) == 0 && r.advances > 0 && r.lastRead.Sub(last.At) > lastCommitSeen && (r.health == nil || now.Sub(r.lastRead) < stillReading)
+// readsWithoutJoining reports whether the group's offsets have moved while it had no members, and it hasn't been left
+// with lag for long since.
+func (g *watchedGroup) readsWithoutJoining(now time.Time) bool {
+	last := g.last()
+	if last == nil || len(last.Members) > 0 {
+		return false
+	}
+
+	movedWhileEmpty := g.advances > 0 && g.lastRead.Sub(last.At) > lastCommitSeen
+	goesOn := g.health == nil || now.Sub(g.lastRead) < stillReading
+
+	return movedWhileEmpty && goesOn
 }
 
-func (r *watchedGroup) listLastTopics() (topics []string) {
-	for _, s := range slices.Backward(r.snapshots) {
-		for _, m := range s.Members {
-			for _, p := range m.Partitions {
-				topics = append(topics, p.Topic)
+// listLastTopics returns the topics of the newest snapshot that has an assignment. A topic may come more than once.
+func (g *watchedGroup) listLastTopics() (topics []string) {
+	for _, snapshot := range slices.Backward(g.snapshots) {
+		for _, member := range snapshot.Members {
+			for _, partition := range member.Partitions {
+				topics = append(topics, partition.Topic)
 			}
 		}
 

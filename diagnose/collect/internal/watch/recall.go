@@ -13,7 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
 
-// MaxGroups is the most groups that it keeps.
+// MaxGroups is the most groups that the watcher keeps.
 func (w *Watcher) MaxGroups() int { return w.cfg.MaxGroups }
 
 // FullInterval is the longest time between two readings of the whole cluster.
@@ -26,17 +26,19 @@ func (w *Watcher) Follower() *history.Follower { return w.follower }
 func (w *Watcher) Memory(window time.Duration, at time.Time) diagnose.Watcher {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.groups.memory(window, at)
 }
 
-// Topology is the last one that was read, nil before the first sample.
+// Topology is the last topology that was read, nil before the first sample.
 func (w *Watcher) Topology() *cluster.Topology {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.brokers.lastTopo
 }
 
-// ListNames returns no topology unless the watcher holds every group.
+// ListNames returns the names of all groups, and the topology. It returns neither unless the watcher holds every group.
 func (w *Watcher) ListNames() ([]string, *cluster.Topology) {
 	if w == nil {
 		return nil, nil
@@ -56,21 +58,24 @@ func (w *Watcher) ListNames() ([]string, *cluster.Topology) {
 func (w *Watcher) HasTopic(name string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.brokers.lastTopo != nil && w.brokers.lastTopo.Topics[name] != nil
 }
 
 // Remind adds to the basics what only the watcher knows: where a broker was that has
 // gone, when it was seen last, and how full the disks were.
-func (w *Watcher) Remind(out *diagnose.Basics, at time.Time) {
+func (w *Watcher) Remind(basics *diagnose.Basics, at time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.brokers.addToBasics(out, at)
+
+	w.brokers.addToBasics(basics, at)
 }
 
 // RecallISRs returns what was seen of the ISRs.
 func (w *Watcher) RecallISRs() cluster.ISRHistory {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.brokers.isrs
 }
 
@@ -78,13 +83,16 @@ func (w *Watcher) RecallISRs() cluster.ISRHistory {
 func (w *Watcher) RecallFailure(broker int32) diagnose.Reading {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.brokers.failed[broker]
 }
 
-// WasCalmSince reports whether no round since a moment has found anything amiss with brokers, partitions, controllers or disks.
+// WasCalmSince reports whether no round since a moment has found anything amiss with brokers, partitions,
+// controllers or disks.
 func (w *Watcher) WasCalmSince(since, now time.Time) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return !w.brokers.suspectsCluster(now) && w.brokers.lastTrouble.Before(since)
 }
 
@@ -93,8 +101,10 @@ func (w *Watcher) EndHistory() probe.EndHistory {
 	if w == nil {
 		return nil
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.groups.ends
 }
 
@@ -102,6 +112,7 @@ func (w *Watcher) EndHistory() probe.EndHistory {
 func (w *Watcher) HasGroup(group string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.groups.byID[group] != nil
 }
 
@@ -110,34 +121,41 @@ func (w *Watcher) HasGroup(group string) bool {
 func (w *Watcher) IsLeftOut(group string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.groups.overflow > 0 && w.groups.byID[group] == nil
 }
 
-// RecallGroup returns the changes and lag points of a group in a span. ok is false
-// for a group it has never seen.
+// RecallGroup returns the changes and lag points of a group in a span. It reports false for a group that the watcher
+// has never seen.
 func (w *Watcher) RecallGroup(id string, from, to time.Time) (RememberedGroup, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.groups.recall(id, from, to)
 }
 
 // RecallListing is a group as it was last listed. One that never was is taken for a classic consumer group.
 func (w *Watcher) RecallListing(id string) sweep.Listing {
-	if w != nil {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		if r := w.groups.byID[id]; r != nil {
-			return r.listing()
-		}
+	assumed := sweep.Listing{ID: id, Protocol: sweep.ProtocolClassic, ProtocolType: "consumer"}
+	if w == nil {
+		return assumed
 	}
 
-	return sweep.Listing{ID: id, Protocol: sweep.ProtocolClassic, ProtocolType: "consumer"}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	if group := w.groups.byID[id]; group != nil {
+		return group.listing()
+	}
+
+	return assumed
 }
 
 // ListsGroup reports whether the last round found a group in a broker's list, on the cluster that topo shows.
 func (w *Watcher) ListsGroup(id string, topo *cluster.Topology) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.groups.isListed(id, topo)
 }
 
@@ -145,6 +163,7 @@ func (w *Watcher) ListsGroup(id string, topo *cluster.Topology) bool {
 func (w *Watcher) RecallSighting(group string, since time.Time) history.Sighting {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.groups.recallSighting(group, since)
 }
 
@@ -152,24 +171,28 @@ func (w *Watcher) RecallSighting(group string, since time.Time) history.Sighting
 func (w *Watcher) LastStay(group string) history.Stay {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.groups.lastStay(group)
 }
 
 // StillSince is the moment from which the watcher knows the group to stand at an offset.
-func (w *Watcher) StillSince(group string, tp diagnose.TopicPartition, offset int64) (time.Time, bool) {
+func (w *Watcher) StillSince(group string, partition diagnose.TopicPartition, offset int64) (time.Time, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	r := w.groups.byID[group]
-	if r == nil {
+
+	known := w.groups.byID[group]
+	if known == nil {
 		return time.Time{}, false
 	}
-	return r.restsSince(tp, offset)
+
+	return known.restsSince(partition, offset)
 }
 
 // IsEmptyOnPurpose reports whether a group has ended, is a job between its runs, or is excused by a lesson.
 func (w *Watcher) IsEmptyOnPurpose(id string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.groups.isEmptyOnPurpose(id)
 }
 
@@ -178,9 +201,13 @@ func (w *Watcher) HasUnevenLag(id string) bool {
 	if w == nil {
 		return false
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.groups.byID[id] != nil && w.groups.byID[id].unevenLag
+
+	group := w.groups.byID[id]
+
+	return group != nil && group.unevenLag
 }
 
 // HasRead reports whether a group's members were last seen to hold a topic.
@@ -188,9 +215,13 @@ func (w *Watcher) HasRead(group, topic string) bool {
 	if w == nil {
 		return false
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.groups.byID[group] != nil && slices.Contains(w.groups.byID[group].listLastTopics(), topic)
+
+	known := w.groups.byID[group]
+
+	return known != nil && slices.Contains(known.listLastTopics(), topic)
 }
 
 // ListReaders returns the groups whose members hold one of the topics, and those that commit or lag there and never join.
@@ -200,6 +231,7 @@ func (w *Watcher) ListReaders(topics []string) (ids []string) {
 	}
 
 	now := w.cfg.Now()
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
@@ -208,10 +240,11 @@ func (w *Watcher) ListReaders(topics []string) (ids []string) {
 
 // RankByLosses ranks the groups that lost members in a span, on one coordinator or
 // on all (nil). covered says whether the memory covers the span.
-func (w *Watcher) RankByLosses(broker *int32, sp history.Span) (found []history.Suspect, covered bool) {
+func (w *Watcher) RankByLosses(broker *int32, span history.Span) (found []history.Suspect, covered bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.groups.rankByLosses(broker, sp)
+
+	return w.groups.rankByLosses(broker, span)
 }
 
 // RecallStopped returns the last sample of a group, if the samples prove that nobody reads its records.
@@ -224,38 +257,43 @@ func (w *Watcher) RecallReading(id string) (_ LastSample, shown bool) {
 	return w.recallIf(id, w.groups.showsReading)
 }
 
+// recallIf returns the last sample of a group that isn't ignored, if its samples show something.
 func (w *Watcher) recallIf(id string, shows func(*watchedGroup, time.Time) bool) (_ LastSample, shown bool) {
 	now := w.cfg.Now()
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	r := w.groups.byID[id]
-	if r == nil || !shows(r, now) || w.overrides.isIgnored(id, now) {
+	group := w.groups.byID[id]
+	if group == nil || !shows(group, now) || w.overrides.isIgnored(id, now) {
 		return LastSample{}, false
 	}
 
-	return w.groups.recallLastSample(r), true
+	return w.groups.recallLastSample(group), true
 }
 
 // MarkMovedTopics names the new group of each topic that a group has stopped reading, while it goes on with others.
-func (w *Watcher) MarkMovedTopics(g *diagnose.Group) {
+func (w *Watcher) MarkMovedTopics(group *diagnose.Group) {
 	lastMoves := map[string]time.Time{}
 	held := map[string]bool{}
-	var groupsLastMove time.Time
+	var lastMoveOfAny time.Time
 
-	for _, p := range g.Progress.Partitions {
-		lastMoves[p.Topic] = facts.Latest(lastMoves[p.Topic], p.Still)
-		held[p.Topic] = held[p.Topic] || p.Owner != ""
-		groupsLastMove = facts.Latest(groupsLastMove, p.Still)
+	for _, partition := range group.Progress.Partitions {
+		lastMoves[partition.Topic] = facts.Latest(lastMoves[partition.Topic], partition.Still)
+		lastMoveOfAny = facts.Latest(lastMoveOfAny, partition.Still)
+
+		if partition.Owner != "" {
+			held[partition.Topic] = true
+		}
 	}
 
-	holdsAny := slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Owner != "" })
-
-	for i, topic := range g.Progress.Topics {
+	for i, topic := range group.Progress.Topics {
 		lastMove := lastMoves[topic.Topic]
-		goesOn := holdsAny || groupsLastMove.Sub(lastMove) > time.Minute
-		if goesOn && !held[topic.Topic] && topic.Subscribers <= 0 {
-			g.Progress.Topics[i].MovedTo = w.findTopicSuccessor(g.ID, topic.Topic, lastMove)
+		readsOthers := len(held) > 0 || lastMoveOfAny.Sub(lastMove) > time.Minute
+		isGivenUp := !held[topic.Topic] && topic.Subscribers <= 0
+
+		if readsOthers && isGivenUp {
+			group.Progress.Topics[i].MovedTo = w.findTopicSuccessor(group.ID, topic.Topic, lastMove)
 		}
 	}
 }
@@ -264,7 +302,9 @@ func (w *Watcher) MarkMovedTopics(g *diagnose.Group) {
 // old group's offsets there last changed.
 func (w *Watcher) findTopicSuccessor(group, topic string, lastMove time.Time) (successor string) {
 	now := w.cfg.Now()
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.groups.findTopicSuccessor(group, topic, lastMove, now)
 }

@@ -10,6 +10,7 @@ import (
 // Suspects returns what stands out in the latest samples.
 func (w *Watcher) Suspects() Suspicion {
 	now := w.cfg.Now()
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
@@ -24,29 +25,36 @@ func (w *Watcher) Suspects() Suspicion {
 // Coverage accounts for every group and broker that the watcher knows of, by its samples.
 func (w *Watcher) Coverage() coverage.Cluster {
 	now := w.cfg.Now()
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	out := coverage.Cluster{At: now, Connect: coverage.Gap{Reason: w.connectors.gap, Since: w.connectors.answered}}
-	w.groups.addCoverage(&out)
-	w.brokers.addCoverage(&out)
+	report := coverage.Cluster{
+		At:      now,
+		Connect: coverage.Gap{Reason: w.connectors.gap, Since: w.connectors.answered},
+	}
+	w.groups.addCoverage(&report)
+	w.brokers.addCoverage(&report)
 
-	return out
+	return report
 }
 
-// Spells hands over what has unsettled groups since the last call.
+// Spells hands over the groups' episodes since the last call: their losses, rebalances and standstills.
 func (w *Watcher) Spells() []ledger.Episode {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	out := w.groups.episodes.sorted()
+
+	taken := w.groups.episodes.sorted()
 	clear(w.groups.episodes)
-	return out
+
+	return taken
 }
 
 // TakeHabits hands over the habits that changed since the last call, to be stored.
-func (w *Watcher) TakeHabits() (out []ledger.Habit) {
+func (w *Watcher) TakeHabits() (changed []ledger.Habit) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.groups.takeHabits()
 }
 
@@ -54,6 +62,7 @@ func (w *Watcher) TakeHabits() (out []ledger.Habit) {
 func (w *Watcher) RestoreHabits(habits []ledger.Habit) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	w.groups.restoreHabits(habits)
 }
 
@@ -61,8 +70,10 @@ func (w *Watcher) RestoreHabits(habits []ledger.Habit) {
 func (w *Watcher) LastRead(group string) time.Time {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if r := w.groups.byID[group]; r != nil {
-		return r.lastRead
+
+	if known := w.groups.byID[group]; known != nil {
+		return known.lastRead
 	}
+
 	return time.Time{}
 }

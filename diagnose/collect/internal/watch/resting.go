@@ -9,80 +9,86 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/sweep"
 )
 
-// restingOffset is an offset that has not changed while records waited. The watcher keeps one for
-// each partition that is behind at its samples: that is all it takes to know who stands still.
+// restingOffset is an offset that has not changed while records waited. The watcher keeps one for each partition
+// that is behind at its samples: that is all it takes to know which groups stand still.
 type restingOffset struct {
 	diagnose.TopicPartition
-	offset, sinceMS int64
+	offset  int64
+	sinceMS int64
 }
 
-func (x restingOffset) since() time.Time { return time.UnixMilli(x.sinceMS).UTC() }
+func (r restingOffset) since() time.Time { return time.UnixMilli(r.sinceMS).UTC() }
 
-// addRests takes the commits of a sample, sorted. A partition without waiting records starts
-// anew.
-func (r *watchedGroup) addRests(commits []sweep.Commit, at time.Time) {
+// noteRestingOffsets takes the commits of a sample, sorted by partition. A partition's rest ends when its offset moves,
+// or when no record waits.
+func (g *watchedGroup) noteRestingOffsets(commits []sweep.Commit, at time.Time) {
 	behind := 0
-	for _, c := range commits {
-		if c.End > c.Offset {
+	for _, commit := range commits {
+		if commit.End > commit.Offset {
 			behind++
 		}
 	}
 
-	was := r.rests
-	r.rests = nil
+	previous := g.rests
+	g.rests = nil
+
 	if behind == 0 {
 		return
 	}
 
-	r.rests = make([]restingOffset, 0, behind)
-	for _, c := range commits {
-		if c.End <= c.Offset {
+	g.rests = make([]restingOffset, 0, behind)
+
+	for _, commit := range commits {
+		if commit.End <= commit.Offset {
 			continue
 		}
 
-		for len(was) > 0 && cluster.ComparePartitions(was[0].TopicPartition, c.TopicPartition) < 0 {
-			was = was[1:]
+		// Both lists are sorted, so one pass finds each partition's previous rest.
+		for len(previous) > 0 && cluster.ComparePartitions(previous[0].TopicPartition, commit.TopicPartition) < 0 {
+			previous = previous[1:]
 		}
 
-		x := restingOffset{c.TopicPartition, c.Offset, at.UnixMilli()}
-		if len(was) > 0 && was[0].TopicPartition == x.TopicPartition && was[0].offset == x.offset {
-			x.sinceMS = was[0].sinceMS
+		rest := restingOffset{TopicPartition: commit.TopicPartition, offset: commit.Offset, sinceMS: at.UnixMilli()}
+
+		wasBehind := len(previous) > 0 && previous[0].TopicPartition == rest.TopicPartition
+		if wasBehind && previous[0].offset == rest.offset {
+			rest.sinceMS = previous[0].sinceMS
 		}
 
-		r.rests = append(r.rests, x)
+		g.rests = append(g.rests, rest)
 	}
 }
 
-// stillFor is how long the partition that has stood still longest has; 0 for a group
-// without members, of which another series tells.
-func (r *watchedGroup) stillFor(now time.Time) time.Duration {
-	_, span := r.findLongestRest(now)
-	return span
-}
-
-// findLongestRest is the partition that has stood still longest, and for how long.
-func (r *watchedGroup) findLongestRest(now time.Time) (tp diagnose.TopicPartition, longest time.Duration) {
-	last := r.last()
-	if last == nil || len(last.Members) == 0 || r.missed > 0 || r.isExcused() || (r.health != nil && len(r.health.Signs) == 0) {
-		return tp, 0
+// findLongestRest returns the partition that has stood still longest, and for how long. The time is 0 for a group
+// without members, of which another metric tells.
+func (g *watchedGroup) findLongestRest(now time.Time) (partition diagnose.TopicPartition, longest time.Duration) {
+	if !g.hasMembers() || g.missed > 0 {
+		return partition, 0
 	}
 
-	for _, x := range r.rests { // sorted, so that the same one is found each time
-		if span := now.Sub(x.since()); span > longest {
-			tp = x.TopicPartition
-			longest = span
+	hasNoSigns := g.health != nil && len(g.health.Signs) == 0
+	if g.isExcused() || hasNoSigns {
+		return partition, 0
+	}
+
+	for _, rest := range g.rests { // they are sorted, so the same one is found each time
+		if lasted := now.Sub(rest.since()); lasted > longest {
+			partition = rest.TopicPartition
+			longest = lasted
 		}
 	}
 
-	return tp, longest
+	return partition, longest
 }
 
-func (r *watchedGroup) restsSince(tp diagnose.TopicPartition, offset int64) (time.Time, bool) {
-	i, known := slices.BinarySearchFunc(r.rests, tp, func(x restingOffset, tp diagnose.TopicPartition) int {
-		return cluster.ComparePartitions(x.TopicPartition, tp)
+// restsSince returns since when a partition has rested at an offset, and false if it doesn't rest there.
+func (g *watchedGroup) restsSince(partition diagnose.TopicPartition, offset int64) (time.Time, bool) {
+	i, found := slices.BinarySearchFunc(g.rests, partition, func(rest restingOffset, wanted diagnose.TopicPartition) int {
+		return cluster.ComparePartitions(rest.TopicPartition, wanted)
 	})
-	if !known || r.rests[i].offset != offset {
+	if !found || g.rests[i].offset != offset {
 		return time.Time{}, false
 	}
-	return r.rests[i].since(), true
+
+	return g.rests[i].since(), true
 }

@@ -16,11 +16,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
-// Look does one round. Run calls it; the benches do without its pauses.
+// Look does one round. Run calls it at every tick, and the benches call it without pauses.
 func (w *Watcher) Look(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, w.poller.limitRound())
+	ctx, cancel := context.WithTimeout(ctx, w.poller.roundTimeout())
 	defer cancel()
-	defer w.noteStir()
+	defer w.noteClusterTrouble()
 	defer func() {
 		if p := recover(); p != nil {
 			w.metrics.sweeps.WithLabelValues("failed").Inc()
@@ -29,18 +29,21 @@ func (w *Watcher) Look(ctx context.Context) {
 	}()
 
 	start := w.cfg.Now()
-	s, err := w.readGroups(ctx, start)
+	swept, err := w.readGroups(ctx, start)
 	if ctx.Err() != nil && err != nil {
 		err = fmt.Errorf("%w: %w", context.Cause(ctx), err)
 	}
 
-	w.metrics.swept(s, err, w.cfg.Now().Sub(start))
-	w.followGap(ctx, s) // before the sweep makes suspects
+	w.metrics.countSweep(swept, err, w.cfg.Now().Sub(start))
+
+	// A gap in the watch has to be known before the sweep makes any group a suspect.
+	w.followGap(ctx, swept)
 
 	if err != nil {
 		w.brokers.logins.logFailedRound(err)
+
 		if !errors.Is(err, context.Canceled) {
-			w.noKafka(err)
+			w.noteUnreachable(err)
 			w.followOutages(nil, start)
 			w.journal.noteFailure(err)
 		}
@@ -48,21 +51,22 @@ func (w *Watcher) Look(ctx context.Context) {
 		return
 	}
 
-	w.applySweep(s)
-	w.followOutages(s, s.At)
-	w.noteEnds(s)
-	w.journal.NoteSweep(s, true)
+	w.applySweep(swept)
+	w.followOutages(swept, swept.At)
+	w.noteEnds(swept)
+	w.journal.NoteSweep(swept, true)
 
-	w.poller.planLagAfterGap(s)
-	w.lookAtBasics(ctx, s)
-	w.dateUnread(ctx, s)
+	w.poller.planLagAfterGap(swept)
+	w.sampleBasics(ctx, swept)
+	w.dateUnread(ctx, swept)
 
-	if w.follower.Follow(ctx, s.Topology) {
+	leaderMoved := w.follower.Follow(ctx, swept.Topology)
+	if leaderMoved {
 		w.poller.staleTopo = true
 	}
 
-	w.poller.rebalanced = w.follower.ListRebalanced(s.Topology, start.Add(-2*w.cfg.Interval))
-	w.noteDrops()
+	w.poller.rebalanced = w.follower.ListRebalanced(swept.Topology, start.Add(-2*w.cfg.Interval))
+	w.noteRecordedLosses()
 }
 
 // readGroups chooses the groups of a round by what is remembered of them, and has them read.
@@ -70,70 +74,76 @@ func (w *Watcher) readGroups(ctx context.Context, now time.Time) (*sweep.Sweep, 
 	round := w.poller.planRound(now)
 
 	want := sweep.Want{Expected: w.listExpected(round.lag)}
-	want.Describe = func(g sweep.Listing) bool {
-		return round.full || w.poller.hasRebalanced(g.ID) || w.hasChanged(g)
+	want.Describe = func(group sweep.Listing) bool {
+		return round.full || w.poller.hasRebalanced(group.ID) || w.hasChanged(group)
 	}
 
 	if round.lag {
 		want.Offsets = func(sweep.Listing) bool { return true }
 	}
 
+	// A dense round reads the commits between two samples of the lag, because the offsets topic can't be read.
 	// Only this goroutine adds or removes groups, so counting them needs no lock.
 	isDense := round.between && w.follower.IsClosed(w.poller.topo) && len(w.groups.byID) <= maxDenseGroups
 	if isDense {
-		inUse := func(g sweep.Listing) bool { return g.State != groupstate.Empty || w.hasChanged(g) }
+		inUse := func(group sweep.Listing) bool { return group.State != groupstate.Empty || w.hasChanged(group) }
 		want.Describe = inUse
 		want.Offsets = inUse
 	}
 
 	brokersChanged := round.between && w.haveBrokersChanged(w.poller.topo)
-	s, err := w.poller.readGroups(ctx, round, want, brokersChanged)
+
+	swept, err := w.poller.readGroups(ctx, round, want, brokersChanged)
 	if err != nil {
 		return nil, err
 	}
 
 	if isDense {
-		w.keepDensePoints(s)
+		w.keepDensePoints(swept)
 	}
 
-	return s, nil
+	return swept, nil
 }
 
-// listExpected lists the groups that a round has to find. Those that are already known not to be listed wait for one
-// that reads the lag.
+// listExpected lists the groups that a round has to find. A group that is already known to be in no broker's list is
+// asked for only by a round that reads the lag.
 func (w *Watcher) listExpected(readsLag bool) []sweep.Listing {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.groups.listExpected(readsLag)
 }
 
-// hasChanged says whether a listed group has to be described.
-func (w *Watcher) hasChanged(g sweep.Listing) bool {
+// hasChanged reports whether a listed group has to be described.
+func (w *Watcher) hasChanged(group sweep.Listing) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.groups.hasChanged(g)
+
+	return w.groups.hasChanged(group)
 }
 
 // haveBrokersChanged reports whether a broker has left or come back since the topology was read.
 func (w *Watcher) haveBrokersChanged(topo *cluster.Topology) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.brokers.haveChanged(topo)
 }
 
-// keepDensePoints takes the commits out of a sweep between two of the lag. Those stand in for a closed
-// offsets topic, and only time a stall and a lost member's silence.
-func (w *Watcher) keepDensePoints(s *sweep.Sweep) {
-	s.Ends = nil
+// keepDensePoints moves the commits of a dense round into the memory, so that the sweep doesn't count as a sample of
+// the lag. They stand in for a closed offsets topic, and only time a stall and a lost member's silence.
+func (w *Watcher) keepDensePoints(swept *sweep.Sweep) {
+	swept.Ends = nil
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.groups.addDense(s, s.At.Add(-w.follower.Retention()))
+
+	w.groups.takeDensePoints(swept, swept.At.Add(-w.follower.Retention()))
 }
 
-// followGap takes in a round, whose sweep is nil if it got no metadata.
-func (w *Watcher) followGap(ctx context.Context, s *sweep.Sweep) {
-	gap, wasSound := w.poller.trackGap(ctx, s)
+// followGap updates the last gap in the watch after a round. swept is nil if the round got no metadata.
+func (w *Watcher) followGap(ctx context.Context, swept *sweep.Sweep) {
+	gap, wasSound := w.poller.trackGap(ctx, swept)
 	if wasSound {
 		return
 	}
@@ -144,66 +154,71 @@ func (w *Watcher) followGap(ctx context.Context, s *sweep.Sweep) {
 	w.brokers.gap = gap
 }
 
-// noKafka notes that nobody answered.
-func (w *Watcher) noKafka(err error) {
-	w.poller.basicsOf = nil
+// noteUnreachable notes that no broker answered a round.
+func (w *Watcher) noteUnreachable(err error) {
+	w.poller.basicsBrokers = nil
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	w.brokers.setBasics(watchedBasics{asked: true})
-	w.brokers.roundFailed = cmp.Or(outcome.FindLoginGap(err), coverage.ReasonOf(outcome.KafkaFailure(err, "").Status))
+
+	failure := outcome.KafkaFailure(err, "")
+	w.brokers.roundFailed = cmp.Or(outcome.FindLoginGap(err), coverage.ReasonOf(failure.Status))
 }
 
 // applySweep takes a sweep into the memory.
-func (w *Watcher) applySweep(s *sweep.Sweep) {
+func (w *Watcher) applySweep(swept *sweep.Sweep) {
 	now := w.cfg.Now()
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	complete := w.brokers.noteSweep(s, now)
+	complete := w.brokers.noteSweep(swept, now)
 	w.poller.staleTopo = len(w.brokers.failed) > 0
 
-	if missesGroup := w.groups.noteSweep(s, complete, now); missesGroup {
-		w.poller.staleTopo = true // it may have moved to a broker that has just come back
+	missesGroup := w.groups.noteSweep(swept, complete, now)
+	if missesGroup {
+		w.poller.staleTopo = true // the group may have moved to a broker that has just come back
 	}
 }
 
-// followOutages takes in a round, whose sweep is nil if it got no metadata.
-func (w *Watcher) followOutages(s *sweep.Sweep, at time.Time) {
+// followOutages begins and ends the groups' outages after a round. swept is nil if the round got no metadata.
+func (w *Watcher) followOutages(swept *sweep.Sweep, at time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.brokers.followOutages(s, w.groups.byID, at)
+
+	w.brokers.followOutages(swept, w.groups.byID, at)
 }
 
-// noteEnds takes in a sweep that has read the lag.
-func (w *Watcher) noteEnds(s *sweep.Sweep) {
-	if s.Ends == nil {
+// noteEnds hands a sweep's end offsets to the watch of topics. Only a sweep that has read the lag has any.
+func (w *Watcher) noteEnds(swept *sweep.Sweep) {
+	if swept.Ends == nil {
 		return
 	}
 
-	w.noteCommittedTopics(s)
-	if w.topics.observe(s.EndsAt, s.EndsAsked, s.Ends); !w.cfg.WatchTopics {
-		return
-	}
+	w.noteCommittedTopics(swept)
+	w.topics.observe(swept.EndsAt, swept.EndsAsked, swept.Ends)
 
-	select {
-	case w.topics.sampled <- struct{}{}:
-	default:
+	if w.cfg.WatchTopics {
+		notify(w.topics.sampled)
 	}
 }
 
-func (w *Watcher) noteCommittedTopics(s *sweep.Sweep) {
+func (w *Watcher) noteCommittedTopics(swept *sweep.Sweep) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.groups.noteCommittedTopics(s)
+
+	w.groups.noteCommittedTopics(swept)
 }
 
-// lookAtBasics samples brokers, partitions, controllers and disks when that is due.
-func (w *Watcher) lookAtBasics(ctx context.Context, s *sweep.Sweep) {
-	if !w.poller.areBasicsDue(s) {
+// sampleBasics samples brokers, partitions, controllers and disks when that is due.
+func (w *Watcher) sampleBasics(ctx context.Context, swept *sweep.Sweep) {
+	if !w.poller.areBasicsDue(swept) {
 		return
 	}
 
-	basics, disks := w.poller.readBasics(ctx, s)
+	basics, disks := w.poller.readBasics(ctx, swept)
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -212,48 +227,54 @@ func (w *Watcher) lookAtBasics(ctx context.Context, s *sweep.Sweep) {
 	w.brokers.rememberDisks(disks)
 }
 
-// dateUnread finds out once how long a group has been waiting that was without a
-// reader when the watch began: else each restart of the bot would bring retired
-// groups back.
-func (w *Watcher) dateUnread(ctx context.Context, s *sweep.Sweep) {
-	var unknown []*sweep.Group
+// dateUnread finds out, once, how long records have waited for each group that had no reader when the watch began.
+// Without that, each restart of the bot would bring retired groups back.
+func (w *Watcher) dateUnread(ctx context.Context, swept *sweep.Sweep) {
+	var undated []*sweep.Group
+
 	w.mu.Lock()
-	for _, g := range s.ListUnread() {
-		if r := w.groups.byID[g.ID]; r != nil && r.lastRead.IsZero() && !g.Assigns() {
-			unknown = append(unknown, g)
+	for _, unread := range swept.ListUnread() {
+		group := w.groups.byID[unread.ID]
+		if group != nil && group.lastRead.IsZero() && !unread.Assigns() {
+			undated = append(undated, unread)
 		}
 	}
-
 	w.mu.Unlock()
-	if len(unknown) == 0 {
+
+	if len(undated) == 0 {
 		return
 	}
 
 	now := w.cfg.Now()
-	found := w.readers.Prober.DateWaiting(ctx, s.Topology, unknown, now)
+	waiting := w.readers.Prober.DateWaiting(ctx, swept.Topology, undated, now)
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	for _, g := range unknown {
-		if r := w.groups.byID[g.ID]; r != nil && r.lastRead.IsZero() {
-			r.lastRead = probe.FindOldest(found[g.ID], now)
+	for _, unread := range undated {
+		group := w.groups.byID[unread.ID]
+		if group != nil && group.lastRead.IsZero() {
+			group.lastRead = probe.FindOldest(waiting[unread.ID], now)
 		}
 	}
 }
 
-// noteDrops makes suspects of groups that lost a member which no sample has listed: a join
-// that fails leaves one for a single session timeout.
-func (w *Watcher) noteDrops() {
+// noteRecordedLosses makes suspects of the groups that lost a member by the offsets topic. No sample may have listed
+// that member: a join that fails leaves one for only a single session timeout.
+func (w *Watcher) noteRecordedLosses() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.groups.noteDrops(w.poller.rebalanced)
+
+	w.groups.noteRecordedLosses(w.poller.rebalanced)
 }
 
-// noteStir ends a round.
-func (w *Watcher) noteStir() {
+// noteClusterTrouble remembers the time if a round ends with something amiss in the cluster itself.
+func (w *Watcher) noteClusterTrouble() {
 	now := w.cfg.Now()
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	if w.brokers.suspectsCluster(now) {
 		w.brokers.lastTrouble = now
 	}

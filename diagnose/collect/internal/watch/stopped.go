@@ -17,109 +17,164 @@ import (
 const (
 	// steadySamples is how many samples of the lag in a row show a habit of committing often.
 	steadySamples = 3
-	// idleLag may rest for ever: it is what transaction markers leave.
+	// idleLag is a lag that may rest for ever: it is what transaction markers leave.
 	idleLag = 10
 )
 
-// noteSteadiness follows measureHealth.
-func (r *watchedGroup) noteSteadiness(g *sweep.Group, before lagSample, interval time.Duration) {
-	s := &r.steady
-	now := g.Lag.At
-	waits := func(c sweep.Commit) bool {
-		since, rests := r.restsSince(c.TopicPartition, c.Offset)
-		return rests && since.Before(now) && c.End-c.Offset > idleLag
+// steadiness is what the samples show of a group's commits before it stopped.
+type steadiness struct {
+	// streak counts the latest samples in a row before each of which the group committed wherever records waited.
+	streak int32
+	// stoppedAfterStreak says that the group's present stop came right after a streak of steadySamples. A sign is
+	// dated only within the window, so this is decided once.
+	stoppedAfterStreak bool
+	// untilMS is the last sample of such a streak.
+	untilMS int64
+	// commits are those of the last sample, kept only while that shows the group stopped. A pointer keeps all other
+	// groups small.
+	commits *[]sweep.Commit
+}
+
+// noteSteadiness takes in a sample of the lag. The group's health must have been measured from that sample first.
+func (g *watchedGroup) noteSteadiness(sample *sweep.Group, previous lagSample, interval time.Duration) {
+	steady := &g.steady
+	now := sample.Lag.At
+
+	letsRecordsWait := func(commit sweep.Commit) bool {
+		since, rests := g.restsSince(commit.TopicPartition, commit.Offset)
+		return rests && since.Before(now) && commit.End-commit.Offset > idleLag
 	}
 
-	moved := r.hasMembers() && before.atMS != 0 && g.Lag.CommittedTotal > before.committed
+	moved := g.hasMembers() && previous.atMS != 0 && sample.Lag.CommittedTotal > previous.committed
+
 	switch {
-	case !moved || (r.health != nil && slices.ContainsFunc(g.Commits, waits)):
-		s.run = 0
-	case s.run+1 < steadySamples:
-		s.run++
+	case !moved:
+		steady.streak = 0
+	case g.health != nil && slices.ContainsFunc(sample.Commits, letsRecordsWait):
+		steady.streak = 0
+	case steady.streak+1 < steadySamples:
+		steady.streak++
 	default:
-		s.untilMS = now.UnixMilli()
+		steady.untilMS = now.UnixMilli()
 	}
 
-	if len(g.Commits) == 0 || r.health == nil || r.health.Urgency != diagnose.ActNow {
-		s.commits = nil
-		s.broke = false
+	isUrgent := g.health != nil && g.health.Urgency == diagnose.ActNow
+	if len(sample.Commits) == 0 || !isUrgent {
+		steady.commits = nil
+		steady.stoppedAfterStreak = false
+
 		return
 	}
 
-	// Its last commit falls between the last steady sample and the next. A partition that had no lag rests from the one after.
-	s.commits = new(g.Commits)
-	s.broke = s.broke || r.health.Signs[0].Since.Sub(time.UnixMilli(s.untilMS)) <= interval*5/2
+	steady.commits = new(sample.Commits)
+
+	if !steady.stoppedAfterStreak {
+		// The last commit falls between the last steady sample and the next. A partition that had no lag then rests
+		// from the sample after that.
+		stoppedAfter := g.health.Signs[0].Since.Sub(time.UnixMilli(steady.untilMS))
+		steady.stoppedAfterStreak = stoppedAfter <= interval*5/2
+	}
 }
 
 // showsStopped reports whether fresh samples prove that nobody reads a group's records.
-func (gs *watchedGroups) showsStopped(r *watchedGroup, now time.Time) bool {
-	if !r.steady.broke || r.isExcused() || !gs.areSamplesCurrent(r, now) { // a lesson excuses it between two samples
+func (gs *watchedGroups) showsStopped(group *watchedGroup, now time.Time) bool {
+	// A lesson may have excused the group since its last sample.
+	if !group.steady.stoppedAfterStreak || group.isExcused() || !gs.areSamplesCurrent(group, now) {
 		return false
 	}
 
-	sign := r.health.Signs[0]
-	if r.hasMembers() {
-		return sign.Kind == diagnose.SignStalled && r.hasStoppedMember()
+	sign := group.health.Signs[0]
+	if group.hasMembers() {
+		return sign.Kind == diagnose.SignStalled && group.hasStoppedMember()
 	}
 
-	return sign.Kind == diagnose.SignUnread && r.wasService()
+	return sign.Kind == diagnose.SignUnread && group.wasService()
 }
 
 // wasService reports whether an empty group was seen at work for a whole window, with no pause that a job might take.
-func (r *watchedGroup) wasService() bool {
-	for i, s := range r.snapshots {
-		if len(s.Members) == 0 && i < len(r.snapshots)-1 && (i == 0 || s.Until.Sub(s.At) >= timeline.MinPatience) {
+func (g *watchedGroup) wasService() bool {
+	for i, snapshot := range g.snapshots {
+		isEarlierPause := len(snapshot.Members) == 0 && i < len(g.snapshots)-1
+
+		// How long the oldest snapshot had lasted before is unknown.
+		mayBeLong := i == 0 || snapshot.Until.Sub(snapshot.At) >= timeline.MinPatience
+
+		if isEarlierPause && mayBeLong {
 			return false
 		}
 	}
-	return r.lastRead.Sub(r.snapshots[0].At) >= history.DefaultWindow
+
+	return g.lastRead.Sub(g.snapshots[0].At) >= history.DefaultWindow
 }
 
-// areSamplesCurrent reports whether nothing has changed since the lag was last read, and no outage of brokers could be the reason.
-// One through which the group has committed steadily is none.
-func (gs *watchedGroups) areSamplesCurrent(r *watchedGroup, now time.Time) bool {
-	b, read := gs.brokers.basics, r.lag.last.at()
-	isSpared := len(b.absent)+b.partitions.Leaderless == 0 || gs.brokers.basicsChanged.Before(time.UnixMilli(r.steady.untilMS).Add(-gs.cfg.LagInterval))
-	return gs.findGap(r) == "" && r.lagReading.OK() && now.Sub(read) < 2*max(gs.cfg.LagInterval, gs.cfg.Interval) && !r.last().At.After(read) &&
-		b.reachable && len(gs.brokers.failed) == 0 && isSpared
+// areSamplesCurrent reports whether nothing has changed since a group's lag was last read, and no outage of brokers
+// could be the reason for that lag.
+func (gs *watchedGroups) areSamplesCurrent(group *watchedGroup, now time.Time) bool {
+	if gs.findGap(group) != "" || !group.lagReading.OK() {
+		return false
+	}
+
+	sampledAt := group.lag.last.at()
+	if now.Sub(sampledAt) >= 2*gs.cfg.lagSampleInterval() || group.last().At.After(sampledAt) {
+		return false
+	}
+
+	basics := gs.brokers.basics
+	if !basics.reachable || len(gs.brokers.failed) > 0 {
+		return false
+	}
+
+	// An outage through which the group has committed steadily is not the reason.
+	hasOutage := len(basics.absent)+basics.partitions.Leaderless != 0
+	lastSteady := time.UnixMilli(group.steady.untilMS)
+
+	return !hasOutage || gs.brokers.basicsChanged.Before(lastSteady.Add(-gs.cfg.LagInterval))
 }
 
 // hasStoppedMember reports whether a member has moved none of its offsets between two samples. One that moves some
 // may be working off a backlog.
-func (r *watchedGroup) hasStoppedMember() bool {
-	owners := probe.FindOwners(*r.last())
-	read := r.lag.last.at()
-	stopped := map[string]bool{}
+func (g *watchedGroup) hasStoppedMember() bool {
+	owners := probe.FindOwners(*g.last())
+	sampledAt := g.lag.last.at()
 
-	for _, x := range r.rests {
-		owner := owners[x.TopicPartition]
-		was, known := stopped[owner]
-		stopped[owner] = (was || !known) && read.Sub(x.since()) >= timeline.MinPatience/2
+	stopped := map[string]bool{}
+	for _, rest := range g.rests {
+		owner := owners[rest.TopicPartition]
+		restsLong := sampledAt.Sub(rest.since()) >= timeline.MinPatience/2
+
+		stoppedOnOthers, hasOthers := stopped[owner]
+		stopped[owner] = restsLong && (stoppedOnOthers || !hasOthers)
 	}
 
-	return slices.ContainsFunc(r.last().Members, func(m diagnose.Member) bool { return stopped[m.ID] })
+	return slices.ContainsFunc(g.last().Members, func(member diagnose.Member) bool { return stopped[member.ID] })
 }
 
 // showsReading reports whether fresh samples show that a group commits wherever records wait, and isn't falling behind.
-func (gs *watchedGroups) showsReading(r *watchedGroup, now time.Time) bool {
-	return r.steady.run > 0 && (r.health == nil || r.health.Healthy()) && gs.areSamplesCurrent(r, now)
+func (gs *watchedGroups) showsReading(group *watchedGroup, now time.Time) bool {
+	isWell := group.health == nil || group.health.Healthy()
+	return group.steady.streak > 0 && isWell && gs.areSamplesCurrent(group, now)
 }
 
 // LastSample is the last sample of a group, as evidence.
 type LastSample struct {
 	Group diagnose.Group
-	// Unread is what waits for it, should it have no members.
+	// Unread is what waits for the group, should it have no members.
 	Unread diagnose.UnreadGroup
 }
 
-func (gs *watchedGroups) recallLastSample(r *watchedGroup) LastSample {
+func (gs *watchedGroups) recallLastSample(group *watchedGroup) LastSample {
 	var commits []sweep.Commit
-	if r.steady.commits != nil {
-		commits = *r.steady.commits
+	if group.steady.commits != nil {
+		commits = *group.steady.commits
 	}
 
 	return LastSample{
-		Group:  gs.assembleGroup(r, commits, r.lag.last.at()),
-		Unread: diagnose.UnreadGroup{Group: r.id, Coordinator: r.coordinator, Waiting: r.lag.last.total(), LastCommit: r.lastRead},
+		Group: gs.assembleGroup(group, commits, group.lag.last.at()),
+		Unread: diagnose.UnreadGroup{
+			Group:       group.id,
+			Coordinator: group.coordinator,
+			Waiting:     group.lag.last.total(),
+			LastCommit:  group.lastRead,
+		},
 	}
 }

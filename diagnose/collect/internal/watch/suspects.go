@@ -21,7 +21,7 @@ type Suspect struct {
 	// Sign and Urgency are the worst by the samples; empty where only its members changed.
 	Sign    diagnose.SignKind
 	Urgency diagnose.Urgency
-	// Stopped says that the samples leave no doubt of it, so that [Watcher.RecallStopped] answers.
+	// Stopped says that the samples leave no doubt that the group has stopped, so that [Watcher.RecallStopped] answers.
 	Stopped bool
 	// Changed is when its members last changed, or its offsets went back.
 	Changed time.Time
@@ -41,160 +41,225 @@ type Suspicion struct {
 const (
 	// suspectFor is how long a lost member makes a group a suspect.
 	suspectFor = 3 * time.Minute
-	// unownedFor is how long partitions without an owner or a commit do. A client may take 5 minutes to learn of new ones.
+	// unownedFor is how long partitions without an owner or a commit make a group a suspect. A client may take
+	// 5 minutes to learn of new partitions.
 	unownedFor = 30 * time.Minute
 	// fullDisk is the share of free space below which a disk is worth a diagnosis.
 	fullDisk = 0.1
 )
 
-// listSuspects returns them by name. failedSinks has, by group, when its connector failed, and diverted the groups
-// whose records go to a retry or dead-letter topic.
+// listSuspects returns the suspects by name. failedSinks has, by group, when its connector failed, and diverted the
+// groups whose records go to a retry or dead-letter topic.
 func (gs *watchedGroups) listSuspects(failedSinks map[string]time.Time, diverted map[string]bool, now time.Time) []Suspect {
-	var all []Suspect
-	for id, r := range gs.byID {
+	var suspects []Suspect
+
+	for id, group := range gs.byID {
 		failedAt, hasFailed := failedSinks[id]
-		standsOut := hasFailed || diverted[id] || gs.showsTrouble(r, now)
-		if !standsOut || !gs.canDiagnose(id, r, now) {
+
+		standsOut := hasFailed || diverted[id] || gs.showsTrouble(group, now)
+		if !standsOut || !gs.canDiagnose(id, group, now) {
 			continue
 		}
 
-		if !hasFailed && gs.hasEndedOnPurpose(id, r, now) {
+		if !hasFailed && gs.hasEndedOnPurpose(id, group, now) {
 			continue
 		}
 
-		s := Suspect{Group: id, Changed: facts.Latest(facts.Latest(r.last().At, r.disruptedAt), failedAt)}
-		if r.showsLagSign() {
-			s.Sign = r.health.Signs[0].Kind
-			s.Urgency = r.health.Urgency
-			s.Stopped = gs.showsStopped(r, now)
+		changed := facts.Latest(group.last().At, group.disruptedAt)
+		suspect := Suspect{Group: id, Changed: facts.Latest(changed, failedAt)}
+
+		if group.showsLagSign() {
+			suspect.Sign = group.health.Signs[0].Kind
+			suspect.Urgency = group.health.Urgency
+			suspect.Stopped = gs.showsStopped(group, now)
 		}
 
-		all = append(all, s)
+		suspects = append(suspects, suspect)
 	}
 
-	slices.SortFunc(all, func(a, b Suspect) int { return cmp.Compare(a.Group, b.Group) })
-	return all
+	slices.SortFunc(suspects, func(a, b Suspect) int { return cmp.Compare(a.Group, b.Group) })
+
+	return suspects
 }
 
 // showsTrouble reports whether a group's own samples are worth a diagnosis.
-func (gs *watchedGroups) showsTrouble(r *watchedGroup, now time.Time) bool {
-	return r.showsLagSign() ||
-		r.catchesUpSlowly() ||
-		gs.mayBeResting(r) ||
-		gs.hasLoneRecord(r, now) ||
-		r.fellBehind ||
-		r.unevenLag ||
-		r.hasJustLostMember(now) ||
-		r.hasNewlyUnowned(now)
+func (gs *watchedGroups) showsTrouble(group *watchedGroup, now time.Time) bool {
+	return group.showsLagSign() ||
+		group.catchesUpSlowly() ||
+		gs.mayBeResting(group) ||
+		gs.hasLoneRecord(group, now) ||
+		group.fellBehind ||
+		group.unevenLag ||
+		group.hasJustLostMember(now) ||
+		group.hasNewlyUnowned(now)
 }
 
 // canDiagnose reports whether a group is there, has been described, and isn't ignored.
-func (gs *watchedGroups) canDiagnose(id string, r *watchedGroup, now time.Time) bool {
-	return r.missed == 0 && r.last() != nil && !gs.overrides.isIgnored(id, now)
+func (gs *watchedGroups) canDiagnose(id string, group *watchedGroup, now time.Time) bool {
+	return group.missed == 0 && group.last() != nil && !gs.overrides.isIgnored(id, now)
 }
 
-func (gs *watchedGroups) hasEndedOnPurpose(id string, r *watchedGroup, now time.Time) bool {
+func (gs *watchedGroups) hasEndedOnPurpose(id string, group *watchedGroup, now time.Time) bool {
 	switch {
 	case gs.habits[id].evidence().Replaced:
 		return true
-	case r.hasJustLostMember(now):
+	case group.hasJustLostMember(now):
 		// A young group's only consumer may have been killed rather than closed, which a diagnosis tells.
 		return false
 	case gs.overrides.lessons[id].IsJob():
 		return false
 	}
 
-	return r.wasBrief() || gs.habits[id].hasEnded()
+	return group.wasBrief() || gs.habits[id].hasEnded()
 }
 
-func (r *watchedGroup) showsLagSign() bool {
-	return r.health != nil && !r.health.Healthy() && len(r.health.Signs) > 0
+// showsLagSign reports whether the last sample of its lag has a sign, and doesn't show the group healthy.
+func (g *watchedGroup) showsLagSign() bool {
+	return g.health != nil && !g.health.Healthy() && len(g.health.Signs) > 0
 }
 
-func (r *watchedGroup) hasJustLostMember(now time.Time) bool {
-	return now.Sub(r.disruptedAt) < suspectFor
+func (g *watchedGroup) hasJustLostMember(now time.Time) bool {
+	return now.Sub(g.disruptedAt) < suspectFor
 }
 
-// noteUnowned looks for partitions that the samples of lag leave out, as no commit names them, and that no member holds either.
-func (r *watchedGroup) noteUnowned(g *sweep.Group, topo *cluster.Topology) {
-	if r.last() == nil || groupstate.Of(*r.last()) != groupstate.Stable {
+// noteUnowned counts the partitions of a group's topics that no member holds and no commit names. The samples of the
+// lag leave those out.
+func (g *watchedGroup) noteUnowned(sample *sweep.Group, topo *cluster.Topology) {
+	if g.last() == nil || groupstate.Of(*g.last()) != groupstate.Stable {
 		return
 	}
 
-	known := map[string][]int32{}
-	for _, m := range r.last().Members {
-		for _, p := range m.Partitions {
-			known[p.Topic] = append(known[p.Topic], p.Partition)
+	// covered has the partitions that are held or committed, for each topic of which a member holds any.
+	covered := map[string][]int32{}
+	for _, member := range g.last().Members {
+		for _, held := range member.Partitions {
+			covered[held.Topic] = append(covered[held.Topic], held.Partition)
 		}
 	}
 
-	for _, c := range g.Commits {
-		if held := known[c.Topic]; held != nil {
-			known[c.Topic] = append(held, c.Partition)
+	for _, commit := range sample.Commits {
+		if partitions := covered[commit.Topic]; partitions != nil {
+			covered[commit.Topic] = append(partitions, commit.Partition)
 		}
 	}
 
-	count := 0
-	for topic, held := range known {
-		if t := topo.Topics[topic]; t != nil {
-			slices.Sort(held)
-			count += max(0, len(t.Partitions)-len(slices.Compact(held)))
+	unowned := 0
+	for name, partitions := range covered {
+		if topic := topo.Topics[name]; topic != nil {
+			slices.Sort(partitions)
+			distinct := slices.Compact(partitions)
+			unowned += max(0, len(topic.Partitions)-len(distinct))
 		}
 	}
 
-	if count = min(count, math.MaxUint16); count > int(r.unowned) {
-		r.unownedAt = int32(g.Lag.At.Unix() / 60) //nolint:gosec // it lasts for 4,000 years
+	unowned = min(unowned, math.MaxUint16)
+	if unowned > int(g.unowned) {
+		g.unownedAt = int32(sample.Lag.At.Unix() / 60) //nolint:gosec // it lasts for 4,000 years
 	}
 
-	r.unowned = uint16(count) //nolint:gosec // it was just bounded
+	g.unowned = uint16(unowned) //nolint:gosec // it was just bounded
 }
 
-func (r *watchedGroup) hasNewlyUnowned(now time.Time) bool {
-	return r.unowned > 0 && now.Sub(time.Unix(int64(r.unownedAt)*60, 0)) < unownedFor
+func (g *watchedGroup) hasNewlyUnowned(now time.Time) bool {
+	roseAt := time.Unix(int64(g.unownedAt)*60, 0)
+	return g.unowned > 0 && now.Sub(roseAt) < unownedFor
 }
 
-// catchesUpSlowly reports whether a shrinking backlog will take minutes. Between two dumps any pace makes it shrink, and the
-// sums don't show a partition that waits.
-func (r *watchedGroup) catchesUpSlowly() bool {
-	return r.health != nil && slices.ContainsFunc(r.health.Signs, func(s diagnose.Sign) bool {
-		return s.State == diagnose.Recovering && time.Duration(s.BehindSeconds)*time.Second >= timeline.OutageWait
+// catchesUpSlowly reports whether a shrinking backlog will take minutes. The samples can't clear such a group: between
+// two bursts of writes any pace makes a backlog shrink, and the sums don't show a partition that waits.
+func (g *watchedGroup) catchesUpSlowly() bool {
+	if g.health == nil {
+		return false
+	}
+
+	return slices.ContainsFunc(g.health.Signs, func(sign diagnose.Sign) bool {
+		behind := time.Duration(sign.BehindSeconds) * time.Second
+		return sign.State == diagnose.Recovering && behind >= timeline.OutageWait
 	})
 }
 
-// mayBeResting reports whether a partition with lag has not moved between two samples, in a group
-// that isn't known to commit rarely. Samples date a stall up to two minutes late; a diagnosis
-// reads the commit itself.
-func (gs *watchedGroups) mayBeResting(r *watchedGroup) bool {
-	if r.health == nil || !r.hasMembers() || r.lag.last.total() <= int64(len(r.rests)) || gs.habits[r.id].evidence().CommitPauseSeconds > 0 {
+// mayBeResting reports whether a partition with lag has not moved between two samples, in a group that isn't known to
+// commit rarely. Samples date a stall up to two minutes late; a diagnosis reads the commit itself.
+func (gs *watchedGroups) mayBeResting(group *watchedGroup) bool {
+	if group.health == nil || !group.hasMembers() {
 		return false
 	}
-	return slices.ContainsFunc(r.rests, func(x restingOffset) bool { return r.lag.last.at().Sub(x.since()) >= gs.cfg.LagInterval/2 })
+
+	mayBeMarkers := group.lag.last.total() <= int64(len(group.rests)) // one for each partition
+	if mayBeMarkers {
+		return false
+	}
+
+	commitsRarely := gs.habits[group.id].evidence().CommitPauseSeconds > 0
+	if commitsRarely {
+		return false
+	}
+
+	return slices.ContainsFunc(group.rests, func(rest restingOffset) bool { return gs.spansTwoSamples(group, rest) })
+}
+
+// spansTwoSamples reports whether an offset was already resting at the sample before the last.
+func (gs *watchedGroups) spansTwoSamples(group *watchedGroup, rest restingOffset) bool {
+	return group.lag.last.at().Sub(rest.since()) >= gs.cfg.LagInterval/2
 }
 
 // hasLoneRecord reports whether a lag of one has lasted between two samples, in a partition that was seen without it.
-// A transaction's marker comes with its record.
-func (gs *watchedGroups) hasLoneRecord(r *watchedGroup, now time.Time) bool {
-	return r.health != nil && slices.ContainsFunc(r.rests, func(x restingOffset) bool {
-		if r.lag.last.at().Sub(x.since()) < gs.cfg.LagInterval/2 {
-			return false
+// That is no transaction's marker, which would have come together with its record.
+func (gs *watchedGroups) hasLoneRecord(group *watchedGroup, now time.Time) bool {
+	if group.health == nil {
+		return false
+	}
+
+	for _, rest := range group.rests {
+		if !gs.spansTwoSamples(group, rest) {
+			continue
 		}
 
-		ends := gs.ends.Samples(x.TopicPartition, now)
-		return len(ends) > 0 && int64(ends[0].V) <= x.offset && int64(ends[len(ends)-1].V) == x.offset+1 &&
-			slices.ContainsFunc(ends, func(e diagnose.Sample) bool { return int64(e.V) == x.offset })
-	})
-}
-
-func (bs *watchedBrokers) suspectsCluster(now time.Time) bool {
-	b := bs.basics
-	for _, known := range bs.known {
-		if known.isLooping(now) || slices.ContainsFunc(known.disks, func(d diagnose.Disk) bool {
-			return d.Failed || (d.Usable >= 0 && float64(d.Usable) < fullDisk*float64(d.Total))
-		}) {
+		ends := gs.ends.Samples(rest.TopicPartition, now)
+		if hasGrownByOne(ends, rest.offset) {
 			return true
 		}
 	}
 
-	return b.asked && (!b.reachable || len(b.absent)+len(bs.failed)+b.partitions.Leaderless+b.partitions.UnderReplicated > 0 ||
-		(b.controllers.OK() && b.controllers.Leader < 0))
+	return false
+}
+
+// hasGrownByOne reports whether a partition was seen to end at an offset, and now ends one record later.
+func hasGrownByOne(ends []diagnose.Sample, offset int64) bool {
+	if len(ends) == 0 {
+		return false
+	}
+
+	oldest := int64(ends[0].V)
+	newest := int64(ends[len(ends)-1].V)
+
+	if oldest > offset || newest != offset+1 {
+		return false
+	}
+
+	return slices.ContainsFunc(ends, func(end diagnose.Sample) bool { return int64(end.V) == offset })
+}
+
+// suspectsCluster reports whether brokers, partitions, controllers or disks are worth a diagnosis.
+func (bs *watchedBrokers) suspectsCluster(now time.Time) bool {
+	for _, broker := range bs.known {
+		if broker.isLooping(now) || slices.ContainsFunc(broker.disks, isDiskSuspect) {
+			return true
+		}
+	}
+
+	basics := bs.basics
+	if !basics.asked {
+		return false
+	}
+
+	faults := len(basics.absent) + len(bs.failed) + basics.partitions.Leaderless + basics.partitions.UnderReplicated
+	lacksController := basics.controllers.OK() && basics.controllers.Leader < 0
+
+	return !basics.reachable || faults > 0 || lacksController
+}
+
+func isDiskSuspect(disk diagnose.Disk) bool {
+	isNearlyFull := disk.Usable >= 0 && float64(disk.Usable) < fullDisk*float64(disk.Total)
+	return disk.Failed || isNearlyFull
 }

@@ -10,79 +10,108 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/topicwatch"
 )
 
-// ListTopicEnds returns the samples of some topics; none without a watcher.
+// A fall is a lasting drop in the writes to a topic.
+
+// ListTopicEnds returns the samples of some topics' end offsets; none without a watcher.
 func (w *Watcher) ListTopicEnds(topics []string) map[string][]diagnose.Sample {
-	all := map[string][]diagnose.Sample{}
-	if w != nil {
-		w.topics.with(func(t *topicwatch.Watch) {
-			for _, name := range topics {
-				all[name] = t.ListEnds(name, w.cfg.Now())
-			}
-		})
+	ends := map[string][]diagnose.Sample{}
+	if w == nil {
+		return ends
 	}
 
-	return all
+	w.topics.with(func(watch *topicwatch.Watch) {
+		for _, name := range topics {
+			ends[name] = watch.ListEnds(name, w.cfg.Now())
+		}
+	})
+
+	return ends
 }
 
-// judgeFalls looks up the days before each fall that has lasted, and reports those without a precedent.
-func (w *Watcher) judgeFalls(ctx context.Context, wanted func(topic string) topicwatch.Interest) {
+// judgeFalls looks up the days before each fall that has lasted, and reports the falls without a precedent.
+func (w *Watcher) judgeFalls(ctx context.Context, interest func(topic string) topicwatch.Interest) {
 	var falls map[string]topicwatch.Fall
-	w.topics.with(func(t *topicwatch.Watch) { falls = t.TakeFalls(w.cfg.Now(), wanted) })
-	var days, weeks map[string][]diagnose.Sample
+	w.topics.with(func(watch *topicwatch.Watch) { falls = watch.TakeFalls(w.cfg.Now(), interest) })
 
+	var days, weeks map[string][]diagnose.Sample
 	if len(falls) > 0 {
-		days, weeks = w.readers.Prober.OpenLogs(ctx, w.Topology(), slices.Collect(maps.Keys(falls))).ReadPrecedents(ctx, falls)
+		topics := slices.Collect(maps.Keys(falls))
+		topicLogs := w.readers.Prober.OpenLogs(ctx, w.Topology(), topics)
+		days, weeks = topicLogs.ReadPrecedents(ctx, falls)
 	}
+
 	if missed := len(falls) - len(days); missed > 0 {
 		w.log.Warn("the past of topics whose writes fell could not be looked up", "topics", missed)
 	}
 
-	w.topics.with(func(t *topicwatch.Watch) {
+	w.topics.with(func(watch *topicwatch.Watch) {
 		for name, day := range days {
-			t.LearnPrecedent(name, falls[name], falls[name].Compare(day, weeks[name]))
+			fall := falls[name]
+			watch.LearnPrecedent(name, fall, fall.Compare(day, weeks[name]))
 		}
-		t.DecideFalls(w.cfg.Now(), wanted)
+
+		watch.DecideFalls(w.cfg.Now(), interest)
 	})
 }
 
-// FallenTopic is one that has readers, and whose writes have been under a quarter for 10 minutes, unlike on the days before.
+// FallenTopic is a topic that has readers, and whose writes have been under a quarter for 10 minutes, unlike on the
+// days before.
 type FallenTopic struct {
 	diagnose.FallenTopic
 	// Found is when the watcher first knew, At when it last read the topic.
 	Found, At time.Time
 }
 
-// FallenTopics returns those that aren't ignored, by name. There are none without [Config.WatchTopics].
+// FallenTopics returns the fallen topics that aren't ignored, by name. There are none without [Config.WatchTopics].
 func (w *Watcher) FallenTopics() (all []FallenTopic) {
 	var falls []topicwatch.ReportedFall
-	w.topics.with(func(t *topicwatch.Watch) { falls = t.ListFallen(w.cfg.Now()) })
-	for _, f := range falls {
-		if !w.IsTopicIgnored(f.Topic) {
-			all = append(all, FallenTopic{diagnose.FallenTopic{Topic: f.Topic, Since: f.At, Before: f.Before, Now: f.After}, f.Found, f.Read})
+	w.topics.with(func(watch *topicwatch.Watch) { falls = watch.ListFallen(w.cfg.Now()) })
+
+	for _, fall := range falls {
+		if w.IsTopicIgnored(fall.Topic) {
+			continue
 		}
+
+		all = append(all, FallenTopic{
+			FallenTopic: diagnose.FallenTopic{Topic: fall.Topic, Since: fall.At, Before: fall.Before, Now: fall.After},
+			Found:       fall.Found,
+			At:          fall.Read,
+		})
 	}
 
 	return all
 }
 
-// addFall puts a reported fall where it belongs by the latest samples.
-func addFall(out *diagnose.Silence, t *topicwatch.Watch, f diagnose.FallenTopic, now time.Time) {
-	state, rate := t.CheckFall(f.Topic, topicwatch.Fall{At: f.Since, Before: f.Before}, now)
-	switch f.Now = rate; state {
+// recheckFall adds a reported fall to the list of the result in which it belongs by the latest samples.
+func recheckFall(result *diagnose.Silence, watch *topicwatch.Watch, fallen diagnose.FallenTopic, now time.Time) {
+	fall := topicwatch.Fall{At: fallen.Since, Before: fallen.Before}
+	state, rate := watch.CheckFall(fallen.Topic, fall, now)
+	fallen.Now = rate
+
+	switch state {
 	case topicwatch.Fallen:
-		out.Fallen = append(out.Fallen, f)
+		result.Fallen = append(result.Fallen, fallen)
 	case topicwatch.Settled:
-		out.Settled = append(out.Settled, f)
+		result.Settled = append(result.Settled, fallen)
 	case topicwatch.Written:
-		out.Written = append(out.Written, f.Topic)
+		result.Written = append(result.Written, fallen.Topic)
 	default:
-		out.Unread = append(out.Unread, f.Topic)
+		result.Unread = append(result.Unread, fallen.Topic)
 	}
 }
 
-func nameFallen(all []diagnose.FallenTopic) (names []string) {
-	for _, f := range all {
-		names = append(names, f.Topic)
+func nameFallen(topics []diagnose.FallenTopic) (names []string) {
+	for _, fallen := range topics {
+		names = append(names, fallen.Topic)
 	}
+
+	return names
+}
+
+func nameSilent(topics []diagnose.SilentTopic) (names []string) {
+	for _, silent := range topics {
+		names = append(names, silent.Topic)
+	}
+
 	return names
 }

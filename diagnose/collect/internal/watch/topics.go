@@ -9,7 +9,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/internal/topicwatch"
 )
 
@@ -25,32 +24,39 @@ type watchedTopics struct {
 	watch topicwatch.Watch
 }
 
+// with calls a function under the topics' lock.
 func (t *watchedTopics) with(do func(*topicwatch.Watch)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	do(&t.watch)
 }
 
+// observe takes the end offsets that came for the partitions that were asked for.
 func (t *watchedTopics) observe(at time.Time, asked []diagnose.TopicPartition, ends map[diagnose.TopicPartition]int64) {
 	samples := map[string]topicwatch.Sample{}
-	for _, tp := range asked {
-		s := samples[tp.Topic]
-		if end, answered := ends[tp]; answered {
-			for len(s.Ends) <= int(tp.Partition) {
-				s.Ends = append(s.Ends, -1)
+
+	for _, partition := range asked {
+		sample := samples[partition.Topic]
+
+		if end, answered := ends[partition]; answered {
+			for len(sample.Ends) <= int(partition.Partition) {
+				sample.Ends = append(sample.Ends, -1)
 			}
-			s.Ends[tp.Partition] = end
+
+			sample.Ends[partition.Partition] = end
 		} else {
-			s.Partial = true
+			sample.Partial = true
 		}
 
-		samples[tp.Topic] = s
+		samples[partition.Topic] = sample
 	}
 
-	t.with(func(w *topicwatch.Watch) { w.Observe(at, samples) })
+	t.with(func(watch *topicwatch.Watch) { watch.Observe(at, samples) })
 }
 
-// judgeTopics runs beside the rounds, which a lookup must not hold up.
+// judgeTopics decides which topics have fallen silent, or get far fewer writes. It runs beside the rounds, which a
+// lookup of the topics' past must not hold up.
 func (w *Watcher) judgeTopics(ctx context.Context) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -61,59 +67,70 @@ func (w *Watcher) judgeTopics(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
 
-	read := sync.OnceValue(w.listReadTopics)
-	wanted := func(topic string) topicwatch.Interest {
+	listReadTopics := sync.OnceValue(w.listReadTopics)
+	interest := func(topic string) topicwatch.Interest {
 		if w.IsTopicIgnored(topic) {
 			return topicwatch.Unwanted
 		}
-		return read()[topic]
+
+		return listReadTopics()[topic]
 	}
 
 	var questions []topicwatch.Question
-	w.topics.with(func(t *topicwatch.Watch) { questions = t.TakeQuestions(w.cfg.Now(), wanted) })
-	found := topicwatch.LookUp(questions, func(at map[string]time.Time) map[string][]topicwatch.Record {
+	w.topics.with(func(watch *topicwatch.Watch) { questions = watch.TakeQuestions(w.cfg.Now(), interest) })
+
+	answers := topicwatch.LookUp(questions, func(at map[string]time.Time) map[string][]topicwatch.Record {
 		return w.readers.Prober.FindRecords(ctx, w.Topology(), at)
 	})
 
-	if missed := len(questions) - len(found); missed > 0 {
+	if missed := len(questions) - len(answers); missed > 0 {
 		w.log.Warn("the past of silent topics could not be looked up", "topics", missed)
 	}
 
-	w.topics.with(func(t *topicwatch.Watch) {
-		t.Learn(found)
-		t.Decide(w.cfg.Now(), wanted)
+	w.topics.with(func(watch *topicwatch.Watch) {
+		watch.Learn(answers)
+		watch.Decide(w.cfg.Now(), interest)
 	})
 
-	w.judgeFalls(ctx, wanted)
+	w.judgeFalls(ctx, interest)
 }
 
-// listReadTopics returns those that a group which isn't ignored holds, or commits without joining.
+// listReadTopics returns the topics that a group holds, or commits without joining. Ignored groups don't count.
 func (w *Watcher) listReadTopics() map[string]topicwatch.Interest {
 	now := w.cfg.Now()
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	return w.groups.listReadTopics(now)
 }
 
-// SilentTopic is one that has readers, was written steadily, and no longer is.
+// SilentTopic is a topic that has readers, was written steadily, and no longer is.
 type SilentTopic struct {
 	diagnose.SilentTopic
 	// Found is when the watcher first knew, At when it last read the topic.
 	Found, At time.Time
 }
 
-// SilentTopics returns those that aren't ignored, by name. There are none without [Config.WatchTopics].
+// SilentTopics returns the silent topics that aren't ignored, by name. There are none without [Config.WatchTopics].
 func (w *Watcher) SilentTopics() (all []SilentTopic) {
 	if w == nil {
 		return nil
 	}
 
-	var silent []topicwatch.Silence
-	w.topics.with(func(t *topicwatch.Watch) { silent = t.ListSilent(w.cfg.Now()) })
-	for _, s := range silent {
-		if !w.IsTopicIgnored(s.Topic) {
-			all = append(all, SilentTopic{diagnose.SilentTopic{Topic: s.Topic, Since: s.Since}, s.Found, s.At})
+	var silences []topicwatch.Silence
+	w.topics.with(func(watch *topicwatch.Watch) { silences = watch.ListSilent(w.cfg.Now()) })
+
+	for _, silence := range silences {
+		if w.IsTopicIgnored(silence.Topic) {
+			continue
 		}
+
+		all = append(all, SilentTopic{
+			SilentTopic: diagnose.SilentTopic{Topic: silence.Topic, Since: silence.Since},
+			Found:       silence.Found,
+			At:          silence.At,
+		})
 	}
 
 	return all
@@ -121,49 +138,58 @@ func (w *Watcher) SilentTopics() (all []SilentTopic) {
 
 // IsInUsualPause reports whether a topic has not been written after a moment, and was seen to pause like that before.
 func (w *Watcher) IsInUsualPause(topic string, after time.Time) (usual bool) {
-	w.topics.with(func(t *topicwatch.Watch) { usual = t.IsInUsualPause(topic, after) })
+	w.topics.with(func(watch *topicwatch.Watch) { usual = watch.IsInUsualPause(topic, after) })
 	return usual
 }
 
 // CheckSilence reads the ends of reported topics again. It returns how they stand, and the one to diagnose: a silent
 // one, else a fallen one, else one that is unread, else one that is well. A deleted one counts only if all are.
 func (w *Watcher) CheckSilence(ctx context.Context, reported diagnose.Silence) (_ *diagnose.Silence, target string) {
-	out := &diagnose.Silence{}
-	var names []string
-	for _, s := range reported.Silent {
-		names = append(names, s.Topic)
-	}
+	names := append(nameSilent(reported.Silent), nameFallen(reported.Fallen)...)
 
-	names = append(names, nameFallen(reported.Fallen)...)
 	topo := w.Topology()
 	if topo == nil {
 		return &diagnose.Silence{Unread: names}, names[0]
 	}
 
-	all := cluster.ListPartitions(topo, names)
-	ends, _ := cluster.AskLeaders(ctx, cluster.ByLeader(topo, all), w.readers.Client.AtTimestamp(readkafka.AtEnd), cluster.PickOffset)
-	w.topics.observe(w.cfg.Now(), all, ends)
-	var silent []string
-	w.topics.with(func(t *topicwatch.Watch) {
-		for _, f := range reported.Fallen {
-			if topo.Topics[f.Topic] != nil {
-				addFall(out, t, f, w.cfg.Now())
+	partitions := cluster.ListPartitions(topo, names)
+	ends := w.readers.readEnds(ctx, cluster.ByLeader(topo, partitions))
+	w.topics.observe(w.cfg.Now(), partitions, ends)
+
+	result := &diagnose.Silence{}
+
+	w.topics.with(func(watch *topicwatch.Watch) {
+		for _, fallen := range reported.Fallen {
+			if topo.Topics[fallen.Topic] != nil {
+				recheckFall(result, watch, fallen, w.cfg.Now())
 			}
 		}
 
-		for _, s := range reported.Silent {
-			switch state := t.Check(s.Topic, s.Since, w.cfg.Now()); {
-			case topo.Topics[s.Topic] == nil:
-			case state == topicwatch.Silent:
-				out.Silent = append(out.Silent, s)
-				silent = append(silent, s.Topic)
-			case state == topicwatch.Written:
-				out.Written = append(out.Written, s.Topic)
+		for _, silent := range reported.Silent {
+			state := watch.Check(silent.Topic, silent.Since, w.cfg.Now())
+			if topo.Topics[silent.Topic] == nil {
+				continue // it was deleted
+			}
+
+			switch state {
+			case topicwatch.Silent:
+				result.Silent = append(result.Silent, silent)
+			case topicwatch.Written:
+				result.Written = append(result.Written, silent.Topic)
 			default:
-				out.Unread = append(out.Unread, s.Topic)
+				result.Unread = append(result.Unread, silent.Topic)
 			}
 		}
 	})
 
-	return out, slices.Concat(silent, nameFallen(out.Fallen), out.Unread, nameFallen(out.Settled), out.Written, names)[0]
+	worstFirst := slices.Concat(
+		nameSilent(result.Silent),
+		nameFallen(result.Fallen),
+		result.Unread,
+		nameFallen(result.Settled),
+		result.Written,
+		names,
+	)
+
+	return result, worstFirst[0]
 }

@@ -38,32 +38,39 @@ type Watcher struct {
 }
 
 // New prepares a watcher and registers its metrics. Run starts it.
-func New(cfg Config, k Readers, log *slog.Logger) (*Watcher, error) {
+func New(cfg Config, kafka Readers, log *slog.Logger) (*Watcher, error) {
 	cfg = cfg.withDefaults()
-	m, err := newWatcherMetrics(cfg.Cluster, cfg.Registerer)
+
+	metrics, err := newWatcherMetrics(cfg.Cluster, cfg.Registerer)
 	if err != nil {
 		return nil, fmt.Errorf("registering the watcher's metrics for cluster %s: %w", cfg.Cluster, err)
 	}
 
 	w := &Watcher{
 		cfg:       cfg,
-		readers:   k,
+		readers:   kafka,
 		log:       log.With("component", "watcher"),
-		metrics:   m,
-		follower:  history.NewFollower(k.Offsets, cfg.Cluster, cfg.FollowRate, cfg.Interval, cfg.Now, log),
-		journal:   newJournalReader(k, cfg.Now),
+		metrics:   metrics,
+		follower:  history.NewFollower(kafka.Offsets, cfg.Cluster, cfg.FollowRate, cfg.Interval, cfg.Now, log),
+		journal:   newJournalReader(kafka, cfg.Now),
 		topics:    watchedTopics{sampled: make(chan struct{}, 1)},
 		overrides: overrides{cluster: cfg.Cluster, groups: cfg.Groups, topics: cfg.Topics},
 	}
 
-	w.poller = poller{cfg: &w.cfg, sweeper: k.Sweeper, prober: k.Prober}
-	w.brokers = newWatchedBrokers(&w.cfg, loginLog{client: k.Client, log: w.log})
-	w.groups = newWatchedGroups(&w.cfg, &w.overrides, &w.brokers, m, w.log)
+	w.poller = poller{cfg: &w.cfg, sweeper: kafka.Sweeper, prober: kafka.Prober}
+	w.brokers = newWatchedBrokers(&w.cfg, loginLog{client: kafka.Client, log: w.log})
+	w.groups = newWatchedGroups(&w.cfg, &w.overrides, &w.brokers, metrics, w.log)
 
-	if cfg.Registerer != nil {
-		if err := errors.Join(cfg.Registerer.Register(newBasicsMetrics(w)), w.follower.Register(cfg.Registerer)); err != nil {
-			return nil, fmt.Errorf("registering the metrics of cluster %s: %w", cfg.Cluster, err)
-		}
+	if cfg.Registerer == nil {
+		return w, nil
+	}
+
+	err = errors.Join(
+		cfg.Registerer.Register(newBasicsMetrics(w)),
+		w.follower.Register(cfg.Registerer),
+	)
+	if err != nil {
+		return nil, fmt.Errorf("registering the metrics of cluster %s: %w", cfg.Cluster, err)
 	}
 
 	return w, nil
@@ -74,17 +81,19 @@ func (w *Watcher) Run(ctx context.Context) error {
 	tick := time.NewTicker(w.cfg.Tick)
 	defer tick.Stop()
 
-	looked := make(chan struct{}, 1)
-	var polls source.Group
-	defer polls.Wait()
+	var background source.Group
+	defer background.Wait()
 
-	polls.Go(func() {
-		for range looked {
+	roundDone := make(chan struct{}, 1)
+	defer close(roundDone)
+
+	background.Go(func() {
+		for range roundDone {
 			w.followBrokers(ctx)
 		}
 	})
 
-	polls.Go(func() {
+	background.Go(func() {
 		for {
 			select {
 			case <-ctx.Done():
@@ -96,18 +105,14 @@ func (w *Watcher) Run(ctx context.Context) error {
 	})
 
 	if w.cfg.Connect != nil {
-		polls.Go(func() { repeatEvery(ctx, connectRounds*w.cfg.Tick, w.readConnectors) })
+		background.Go(func() { repeatEvery(ctx, connectRounds*w.cfg.Tick, w.readConnectors) })
 	}
 
-	polls.Go(func() { repeatEvery(ctx, DiversionSpan/2, w.readDiversions) })
-	defer close(looked)
+	background.Go(func() { repeatEvery(ctx, DiversionSpan/2, w.readDiversions) })
 
 	for {
 		w.Look(ctx)
-		select {
-		case looked <- struct{}{}:
-		default:
-		}
+		notify(roundDone)
 
 		select {
 		case <-ctx.Done():
@@ -117,7 +122,16 @@ func (w *Watcher) Run(ctx context.Context) error {
 	}
 }
 
-// repeatEvery is for reads beside the rounds, so that one that hangs delays none.
+// notify wakes a channel's reader. It doesn't block if an earlier signal is still waiting.
+func notify(signal chan<- struct{}) {
+	select {
+	case signal <- struct{}{}:
+	default:
+	}
+}
+
+// repeatEvery calls read after each pause until the context ends. It is for reads beside the rounds, so that a read
+// that hangs delays no round.
 func repeatEvery(ctx context.Context, pause time.Duration, read func(context.Context)) {
 	tick := time.NewTicker(pause)
 	defer tick.Stop()
