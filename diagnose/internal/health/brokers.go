@@ -8,38 +8,59 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
 
+// RestartTime is how long a broker may be away before it counts as down. A clean
+// restart takes 10 to 60 s; a long log recovery is worth a look.
+const RestartTime = 2 * time.Minute
+
+// measureReach finds, among the brokers asked about, those that are offline, keep restarting, or don't answer.
 func measureReach(f *facts.Facts, asked func(id int32) bool) []diagnose.Sign {
-	var out []diagnose.Sign
-	all := OfflineBrokers(f)
-	if offline := slices.DeleteFunc(slices.Clone(all), func(a diagnose.AbsentBroker) bool { return !asked(a.ID) }); len(offline) > 0 {
-		out = countSign(diagnose.SignUnreachable, OfflineUrgency(f, all), len(offline))
-		out[0].Since = OfflineSince(offline)
+	var signs []diagnose.Sign
+
+	allOffline := OfflineBrokers(f)
+	offline := slices.DeleteFunc(slices.Clone(allOffline), func(broker diagnose.AbsentBroker) bool {
+		return !asked(broker.ID)
+	})
+
+	if len(offline) > 0 {
+		signs = countSign(diagnose.SignUnreachable, OfflineUrgency(f, allOffline), len(offline))
+		signs[0].Since = OfflineSince(offline)
 	}
 
-	out = append(out, countSign(diagnose.SignUnreachable, diagnose.Today, countLoops(f, asked))...)
-	silent := slices.DeleteFunc(SilentBrokers(f), func(s diagnose.SilentBroker) bool { return !asked(s.ID) })
+	looping := countLoops(f, asked)
+	signs = append(signs, countSign(diagnose.SignUnreachable, diagnose.Today, looping)...)
 
-	return append(out, countSign(diagnose.SignUnreachable, diagnose.ActNow, len(silent))...)
+	silent := slices.DeleteFunc(SilentBrokers(f), func(broker diagnose.SilentBroker) bool { return !asked(broker.ID) })
+	signs = append(signs, countSign(diagnose.SignUnreachable, diagnose.ActNow, len(silent))...)
+
+	return signs
 }
 
-// OfflineBrokers are those that the cluster knows and doesn't list. Evidence from before
-// the basics knows it only of the broker that was asked about.
+// IsOffline says whether a broker is missing from the cluster.
+func IsOffline(f *facts.Facts, id int32) bool {
+	return slices.ContainsFunc(f.Evidence.Basics.Absent, func(broker diagnose.AbsentBroker) bool { return broker.ID == id })
+}
+
+// OfflineBrokers are those that the cluster knows and doesn't list. Older evidence, which has no basics, knows that
+// only of the broker that was asked about.
 func OfflineBrokers(f *facts.Facts) []diagnose.AbsentBroker {
-	e := f.Evidence
-	if id := e.Target.Broker; id != nil && e.TargetReading.Status == diagnose.StatusUnreachable && !IsOffline(f, *id) {
-		return []diagnose.AbsentBroker{{ID: *id}}
+	evidence := f.Evidence
+
+	target := evidence.Target.Broker
+	if target != nil && evidence.TargetReading.Status == diagnose.StatusUnreachable && !IsOffline(f, *target) {
+		return []diagnose.AbsentBroker{{ID: *target}}
 	}
 
-	if !e.Basics.Partitions.Usable() {
+	if !evidence.Basics.Partitions.Usable() {
 		return nil
 	}
 
-	return e.Basics.Absent
+	return evidence.Basics.Absent
 }
 
 // OfflineSince is when the first of the brokers was last seen, zero when unknown.
 func OfflineSince(offline []diagnose.AbsentBroker) time.Time {
-	return slices.MinFunc(offline, func(x, y diagnose.AbsentBroker) int { return x.LastSeen.Compare(y.LastSeen) }).LastSeen
+	first := slices.MinFunc(offline, func(a, b diagnose.AbsentBroker) int { return a.LastSeen.Compare(b.LastSeen) })
+	return first.LastSeen
 }
 
 // MayBeRestarting says that the brokers have only just gone.
@@ -50,12 +71,16 @@ func MayBeRestarting(f *facts.Facts, offline []diagnose.AbsentBroker) bool {
 // OfflineUrgency follows from what has stopped. A broker without replicas may have been
 // taken out on purpose.
 func OfflineUrgency(f *facts.Facts, offline []diagnose.AbsentBroker) diagnose.Urgency {
-	switch cost := CountOfflineCost(f); {
-	case cost.Leaderless+cost.BelowMin > 0 || QuorumSilent(f) || QuorumLeaderless(f):
+	cost := CountOfflineCost(f)
+	holdReplicas := slices.ContainsFunc(offline, func(broker diagnose.AbsentBroker) bool { return broker.Partitions > 0 })
+
+	switch {
+	case cost.Leaderless+cost.BelowMin > 0, QuorumSilent(f), QuorumLeaderless(f):
 		return diagnose.ActNow
-	case MayBeRestarting(f, offline) || !slices.ContainsFunc(offline, func(a diagnose.AbsentBroker) bool { return a.Partitions > 0 }):
+	case MayBeRestarting(f, offline), !holdReplicas:
 		return diagnose.CanWait
 	}
+
 	return diagnose.Today
 }
 
@@ -68,7 +93,7 @@ func SilentBrokers(f *facts.Facts) []diagnose.SilentBroker {
 // CutOffBrokers are those that the bot can't reach while their consumers show no harm.
 // That is no outage, and explains nothing.
 func CutOffBrokers(f *facts.Facts) []diagnose.SilentBroker {
-	return slices.DeleteFunc(listUnanswering(f), func(s diagnose.SilentBroker) bool { return !s.MayServeOthers() })
+	return slices.DeleteFunc(listUnanswering(f), func(broker diagnose.SilentBroker) bool { return !broker.MayServeOthers() })
 }
 
 // CutOffSign is the sign of one of the CutOffBrokers. It has a Due while it is too early to say that others reach it.
@@ -77,33 +102,27 @@ func CutOffSign(broker diagnose.SilentBroker) diagnose.Sign {
 	if !broker.ServesOthers() {
 		sign.Due = broker.ProofFrom()
 	}
+
 	return sign
 }
 
+// listUnanswering returns the brokers that the cluster lists, and that don't answer the bot.
 func listUnanswering(f *facts.Facts) []diagnose.SilentBroker {
-	e := f.Evidence
-	if !e.Cluster.Usable() || !e.Basics.Partitions.Usable() {
+	evidence := f.Evidence
+	if !evidence.Cluster.Usable() || !evidence.Basics.Partitions.Usable() {
 		return nil
 	}
 
-	out := slices.Clone(e.Basics.Silent)
-	if len(out) == 0 && e.GroupsReading.Status == diagnose.StatusUnreachable {
-		// Older evidence has no such list, but shows that no broker took a connection.
-		for _, b := range e.Brokers {
-			if b.Slots.Status == diagnose.StatusUnreachable {
-				out = append(out, diagnose.SilentBroker{Reading: b.Slots.Reading, ID: b.ID, Host: b.Host})
+	silent := slices.Clone(evidence.Basics.Silent)
+
+	// Older evidence has no such list, but shows that no broker took a connection.
+	if len(silent) == 0 && evidence.GroupsReading.Status == diagnose.StatusUnreachable {
+		for _, broker := range evidence.Brokers {
+			if broker.Slots.Status == diagnose.StatusUnreachable {
+				silent = append(silent, diagnose.SilentBroker{Reading: broker.Slots.Reading, ID: broker.ID, Host: broker.Host})
 			}
 		}
 	}
 
-	return slices.DeleteFunc(out, func(s diagnose.SilentBroker) bool { return IsOffline(f, s.ID) })
+	return slices.DeleteFunc(silent, func(broker diagnose.SilentBroker) bool { return IsOffline(f, broker.ID) })
 }
-
-// IsOffline says whether a broker is missing from the cluster.
-func IsOffline(f *facts.Facts, id int32) bool {
-	return slices.ContainsFunc(f.Evidence.Basics.Absent, func(a diagnose.AbsentBroker) bool { return a.ID == id })
-}
-
-// RestartTime is how long a broker may be away before it counts as down. A clean
-// restart takes 10 to 60 s; a long log recovery is worth a look.
-const RestartTime = 2 * time.Minute

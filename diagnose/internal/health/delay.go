@@ -9,50 +9,74 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
-// Retry topics hold their records on purpose.
+// Retry topics hold their records on purpose. Some announce the delay in their name, and in others it is hidden.
 
 // holdsOnlyRetryTopics goes by the members' assignments, for a group whose lag is known only as a sum.
 func (g *group) holdsOnlyRetryTopics() bool {
-	var held []diagnose.TopicPartition
 	state, _ := facts.State(g.Group)
-	for _, m := range state.Members {
-		held = append(held, m.Partitions...)
+
+	var held []diagnose.TopicPartition
+	for _, member := range state.Members {
+		held = append(held, member.Partitions...)
 	}
 
-	return len(held) > 0 && !slices.ContainsFunc(held, func(p diagnose.TopicPartition) bool {
-		return !readers.HidesDelay(g.Group, p.Topic) && (g.Kind == diagnose.ReaderConsumer || readers.Delay(p.Topic) == 0)
-	})
+	for _, partition := range held {
+		announcesDelay := g.Kind != diagnose.ReaderConsumer && readers.Delay(partition.Topic) != 0
+		if !announcesDelay && !readers.HidesDelay(g.Group, partition.Topic) {
+			return false
+		}
+	}
+
+	return len(held) > 0
 }
 
 func haveHiddenDelays(parts []timeline.Partition) bool {
-	return len(parts) > 0 && !slices.ContainsFunc(parts, func(p timeline.Partition) bool { return !p.HiddenDelay })
+	return len(parts) > 0 && allPartitions(parts, func(p timeline.Partition) bool { return p.HiddenDelay })
 }
 
-// allowForDelay doubts a backlog that is no older than its topic's name announces. Its age wakes nobody where the delay is hidden.
+// allowForDelay leaves a backlog open that is no older than its topic's name announces. Where the delay is hidden, a
+// backlog's age wakes nobody.
 func (g *group) allowForDelay(signs []diagnose.Sign) []diagnose.Sign {
-	isOverdue := func(p timeline.Partition) bool {
-		return p.Lag > 0 && ((p.Delay == 0 && !p.HiddenDelay) || g.now.Sub(p.Arrived) > p.AllowWait())
-	}
+	for i, sign := range signs {
+		if sign.State != diagnose.Unwell || g.MaxLag > 0 {
+			continue
+		}
 
-	for i, s := range signs {
+		isOfTotal := sign.Partition.Topic == ""
 		behind := g.filter(func(p timeline.Partition) bool {
-			return p.Lag > 0 && (s.Partition.Topic == "" || p.TopicPartition == s.Partition)
+			return p.Lag > 0 && (isOfTotal || p.TopicPartition == sign.Partition)
 		})
 
 		switch {
-		case s.State != diagnose.Unwell || g.MaxLag > 0:
-		case !g.alerted() && !slices.ContainsFunc(g.parts, isOverdue):
-			signs[i] = g.deferSign(s, g.now.Add(timeline.MinPatience))
-		case s.Urgency == diagnose.ActNow && haveHiddenDelays(behind):
-			signs[i] = withUrgency(s, diagnose.Today)
+		case !g.alerted() && !slices.ContainsFunc(g.parts, g.outlastsDelay):
+			signs[i] = g.deferSign(sign, g.now.Add(timeline.MinPatience))
+		case sign.Urgency == diagnose.ActNow && haveHiddenDelays(behind):
+			signs[i] = withUrgency(sign, diagnose.Today)
 		}
 	}
 
 	return signs
 }
 
+// outlastsDelay reports whether a partition has lag that no intended delay explains.
+func (g *group) outlastsDelay(p timeline.Partition) bool {
+	if p.Lag <= 0 {
+		return false
+	}
+
+	hasDelay := p.Delay != 0 || p.HiddenDelay
+
+	return !hasDelay || g.now.Sub(p.Arrived) > p.AllowWait()
+}
+
 // MayWaitForHiddenDelay says that a sign is a wait on a retry topic whose delay is unknown.
-func MayWaitForHiddenDelay(f *facts.Facts, g *diagnose.Group, s diagnose.Sign) bool {
-	return (s.Kind == diagnose.SignStalled || s.Kind == diagnose.SignBehind) && g.MaxLagSeconds == 0 && readers.HidesDelay(g, s.Partition.Topic) &&
-		slices.ContainsFunc(timeline.Of(f, g).Partitions, func(p timeline.Partition) bool { return p.TopicPartition == s.Partition && p.HiddenDelay })
+func MayWaitForHiddenDelay(f *facts.Facts, g *diagnose.Group, sign diagnose.Sign) bool {
+	isWait := sign.Kind == diagnose.SignStalled || sign.Kind == diagnose.SignBehind
+	if !isWait || g.MaxLagSeconds != 0 || !readers.HidesDelay(g, sign.Partition.Topic) {
+		return false
+	}
+
+	return slices.ContainsFunc(timeline.Of(f, g).Partitions, func(p timeline.Partition) bool {
+		return p.TopicPartition == sign.Partition && p.HiddenDelay
+	})
 }

@@ -7,84 +7,117 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
 
+const (
+	// diskTight is the free share under which a disk counts as full: a broker needs room for its next segments, and
+	// stops at the first write that fails.
+	diskTight = 0.02
+	// diskScarce is the free share under which somebody should look in any case. The alert KafkaDiskFull has the same.
+	diskScarce = 0.05
+	// diskLow is the free share under which somebody should look if the disk is filling, or its pace is not known.
+	diskLow = 0.10
+
+	// diskPace is the shortest watch whose pace is believed.
+	diskPace = 10 * time.Minute
+	// diskAhead is how far ahead anybody needs to care that a disk will be full.
+	diskAhead = 24 * time.Hour
+)
+
 func measureDisks(f *facts.Facts, asked func(id int32) bool) []diagnose.Sign {
-	var out []diagnose.Sign
-	for _, d := range f.Evidence.Basics.Disks {
-		if s, ok := MeasureDisk(d); ok && asked(d.Broker) {
-			out = append(out, s)
+	var signs []diagnose.Sign
+	for _, disk := range f.Evidence.Basics.Disks {
+		if sign, found := MeasureDisk(disk); found && asked(disk.Broker) {
+			signs = append(signs, sign)
 		}
 	}
-	return out
+
+	return signs
 }
 
 // MeasureDisk returns the sign of a log directory that has failed or is short of space.
 // Due is when it will be full, where its pace says so.
-func MeasureDisk(d diagnose.Disk) (diagnose.Sign, bool) {
-	s := diagnose.Sign{Kind: diagnose.SignDisk, State: diagnose.Unwell, Urgency: diagnose.ActNow, Count: 1}
-	if left, filling := FullIn(d); filling && paced(d) && d.Before.Foretells(d) {
-		s.Due = d.AsOf.Add(left)
+func MeasureDisk(disk diagnose.Disk) (diagnose.Sign, bool) {
+	sign := diagnose.Sign{Kind: diagnose.SignDisk, State: diagnose.Unwell, Urgency: diagnose.ActNow, Count: 1}
+
+	left, filling := FullIn(disk)
+	if filling && isPaceKnown(disk) && disk.Before.Foretells(disk) {
+		sign.Due = disk.AsOf.Add(left)
 	}
 
-	if IsDiskFull(d) || !s.Due.IsZero() {
-		return s, true
+	if IsDiskFull(disk) || !sign.Due.IsZero() {
+		return sign, true
 	}
 
-	s.Urgency = diagnose.Today
-	return s, low(d)
+	sign.Urgency = diagnose.Today
+
+	return sign, isDiskLow(disk)
 }
-
-const (
-	// diskTight is the share of a disk under which it counts as full: a broker
-	// needs room for its next segments, and stops at the first write that fails.
-	diskTight = 0.02
-	// diskScarce is the share under which somebody should look in any case (the alert
-	// KafkaDiskFull has the same), diskLow where the pace is not known.
-	diskScarce = 0.05
-	diskLow    = 0.10
-	// diskPace is the shortest watch whose pace is believed, diskAhead how far ahead
-	// anybody needs to care.
-	diskPace  = 10 * time.Minute
-	diskAhead = 24 * time.Hour
-)
 
 // IsDiskFull says that a disk is full, or so nearly that the next segment may not fit.
-func IsDiskFull(d diagnose.Disk) bool {
-	return d.Failed || (d.Total > 0 && d.Usable >= 0 && float64(d.Usable) < diskTight*float64(d.Total))
+func IsDiskFull(disk diagnose.Disk) bool {
+	if disk.Failed {
+		return true
+	}
+
+	return isSizeKnown(disk) && float64(disk.Usable) < diskTight*float64(disk.Total)
 }
 
-// low says that little is free, or less than usual and it may be gone within a day.
-func low(d diagnose.Disk) bool {
-	if d.Total <= 0 || d.Usable < 0 {
+// isDiskLow says that little is free, or less than usual and it may be gone within a day.
+func isDiskLow(disk diagnose.Disk) bool {
+	if !isSizeKnown(disk) {
 		return false
 	}
-	free := float64(d.Usable) / float64(d.Total)
-	_, filling := FullIn(d)
-	return free < diskScarce || (free < diskLow && (filling || !paced(d)))
+
+	free := float64(disk.Usable) / float64(disk.Total)
+
+	_, filling := FullIn(disk)
+	mayFill := filling || !isPaceKnown(disk)
+
+	return free < diskScarce || (free < diskLow && mayFill)
 }
 
-// paced says that the disk was watched for long enough to know its pace.
-func paced(d diagnose.Disk) bool { return d.Before != nil && d.AsOf.Sub(d.Before.At) >= diskPace }
+func isSizeKnown(disk diagnose.Disk) bool { return disk.Total > 0 && disk.Usable >= 0 }
 
-// FullIn is the time until a disk is full at the pace since the earlier look.
-func FullIn(d diagnose.Disk) (time.Duration, bool) {
-	if d.Before == nil || d.Usable < 0 || d.Before.Usable <= d.Usable || !d.AsOf.After(d.Before.At) {
+// isPaceKnown says that the disk was watched for long enough to know how fast it fills.
+func isPaceKnown(disk diagnose.Disk) bool {
+	return disk.Before != nil && disk.AsOf.Sub(disk.Before.At) >= diskPace
+}
+
+// FullIn is the time until a disk is full at the pace since the earlier sample. It reports false beyond a day.
+func FullIn(disk diagnose.Disk) (time.Duration, bool) {
+	before := disk.Before
+	if before == nil || !disk.AsOf.After(before.At) {
 		return 0, false
 	}
 
-	perSecond := float64(d.Before.Usable-d.Usable) / d.AsOf.Sub(d.Before.At).Seconds()
-	left := float64(d.Usable) / perSecond
-	if left > diskAhead.Seconds() {
+	if disk.Usable < 0 || before.Usable <= disk.Usable {
 		return 0, false
 	}
 
-	return time.Duration(left * float64(time.Second)), true
+	bytesPerSecond := float64(before.Usable-disk.Usable) / disk.AsOf.Sub(before.At).Seconds()
+
+	secondsLeft := float64(disk.Usable) / bytesPerSecond
+	if secondsLeft > diskAhead.Seconds() {
+		return 0, false
+	}
+
+	return time.Duration(secondsLeft * float64(time.Second)), true
 }
 
-// RanOutOfDisk says that a broker that went away had no room left. Disks are looked at once a
-// minute or less, so the last look may be from shortly before. An older look says nothing of
-// a broker that outlived the pace: somebody has made room.
-func RanOutOfDisk(a diagnose.AbsentBroker, d diagnose.Disk) bool {
-	left, filling := FullIn(d)
-	outlived := a.LastSeen.Sub(d.AsOf) > max(left, RestartTime)
-	return IsDiskFull(d) || (filling && !outlived && !a.LastSeen.IsZero() && d.AsOf.Add(left).Before(a.LastSeen.Add(RestartTime)))
+// RanOutOfDisk says that a broker that went away had no room left. Disks are sampled once a minute or less, so the last
+// sample may show some room.
+func RanOutOfDisk(broker diagnose.AbsentBroker, disk diagnose.Disk) bool {
+	if IsDiskFull(disk) {
+		return true
+	}
+
+	left, filling := FullIn(disk)
+	if !filling || broker.LastSeen.IsZero() {
+		return false
+	}
+
+	// An older sample says nothing of a broker that outlived the pace: somebody has made room.
+	outlived := broker.LastSeen.Sub(disk.AsOf) > max(left, RestartTime)
+	fullAt := disk.AsOf.Add(left)
+
+	return !outlived && fullAt.Before(broker.LastSeen.Add(RestartTime))
 }

@@ -1,5 +1,9 @@
 // Package health measures how groups, brokers and the cluster are doing. It is pure and
 // knows no cause: rules explain its signs, and can't make them go away.
+//
+// [Group] shows the order in which a group's signs are found, and [Cluster] does so for brokers and the cluster. A sign
+// that is left open has an unknown urgency, and its Due says when that can be decided. A partition's patience is the
+// basis of what the manual calls the stall timeout.
 package health
 
 import (
@@ -11,30 +15,32 @@ import (
 
 // Measure measures what was asked about, worst first.
 func Measure(f *facts.Facts) []diagnose.Health {
-	out := Cluster(f)
+	measured := Cluster(f)
 	for _, g := range f.GroupsAsked() {
 		if !f.OutOfScope(facts.OfGroup(g.ID)) {
-			out = append(out, Group(f, g))
+			measured = append(measured, Group(f, g))
 		}
 	}
 
-	slices.SortStableFunc(out, func(a, b diagnose.Health) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
-	return out
+	slices.SortStableFunc(measured, func(a, b diagnose.Health) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
+
+	return measured
 }
 
-// FromSigns sums up a subject's signs. Without any it is well only if it was read whole.
+// FromSigns sums up a subject's signs, which it sorts. Without any the subject is well only if it was read whole.
 func FromSigns(subject string, signs []diagnose.Sign, readWhole bool) diagnose.Health {
 	slices.SortStableFunc(signs, func(a, b diagnose.Sign) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
-	h := diagnose.Health{Subject: subject, State: diagnose.Well, Urgency: diagnose.NothingToDo, Signs: signs}
+
+	health := diagnose.Health{Subject: subject, State: diagnose.Well, Urgency: diagnose.NothingToDo, Signs: signs}
 	if len(signs) > 0 {
-		h.State = signs[0].State
-		h.Urgency = signs[0].Urgency
+		health.State = signs[0].State
+		health.Urgency = signs[0].Urgency
 	}
 
-	if h.Healthy() && !readWhole {
-		h.State = diagnose.HealthUnknown
-		h.Urgency = diagnose.UrgencyUnknown
+	if health.Healthy() && !readWhole {
+		health.State = diagnose.HealthUnknown
+		health.Urgency = diagnose.UrgencyUnknown
 	}
 
-	return h
+	return health
 }

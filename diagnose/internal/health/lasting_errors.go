@@ -3,7 +3,6 @@ package health
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -24,12 +23,18 @@ const (
 
 // excuses has the routine errors that no healthy client gets for long. The others come with every transaction or rebalance.
 var excuses = map[string]Excuse{
-	"NOT_LEADER_OR_FOLLOWER": LeaderMoved, "NOT_LEADER_FOR_PARTITION": LeaderMoved, "LEADER_NOT_AVAILABLE": LeaderMoved, "REPLICA_NOT_AVAILABLE": LeaderMoved,
-	"FENCED_LEADER_EPOCH": LeaderMoved, "UNKNOWN_LEADER_EPOCH": LeaderMoved, "OFFSET_NOT_AVAILABLE": LeaderMoved,
+	"NOT_LEADER_OR_FOLLOWER":     LeaderMoved,
+	"NOT_LEADER_FOR_PARTITION":   LeaderMoved,
+	"LEADER_NOT_AVAILABLE":       LeaderMoved,
+	"REPLICA_NOT_AVAILABLE":      LeaderMoved,
+	"FENCED_LEADER_EPOCH":        LeaderMoved,
+	"UNKNOWN_LEADER_EPOCH":       LeaderMoved,
+	"OFFSET_NOT_AVAILABLE":       LeaderMoved,
 	"NOT_COORDINATOR":            CoordinatorMoved,
-	"UNKNOWN_TOPIC_OR_PARTITION": TopicChanged, "UNKNOWN_TOPIC_ID": TopicChanged,
-	"OFFSET_OUT_OF_RANGE":    OffsetReset,
-	"UNSTABLE_OFFSET_COMMIT": TransactionEnds,
+	"UNKNOWN_TOPIC_OR_PARTITION": TopicChanged,
+	"UNKNOWN_TOPIC_ID":           TopicChanged,
+	"OFFSET_OUT_OF_RANGE":        OffsetReset,
+	"UNSTABLE_OFFSET_COMMIT":     TransactionEnds,
 }
 
 // excuseLasts outlasts a client's refresh of its metadata, and a transaction's default timeout.
@@ -37,8 +42,12 @@ const excuseLasts = 3 * time.Minute
 
 // HasExcuse reports whether an error is routine only for a moment.
 func HasExcuse(request, code string) bool {
-	isLookup := slices.ContainsFunc(lookups, func(part string) bool { return strings.Contains(request, part) })
-	return excuses[code] != "" && (!isLookup || excuses[code] == TransactionEnds) // monitoring doesn't ask for stable offsets
+	excuse := excuses[code]
+	if excuse == TransactionEnds {
+		return true // even in a lookup, because monitoring doesn't ask for stable offsets
+	}
+
+	return excuse != "" && !isLookup(request)
 }
 
 // LastingError is a routine error that has outlasted its excuse.
@@ -49,98 +58,137 @@ type LastingError struct {
 	IsOlder, AfterMove bool
 }
 
-// ListLastingErrors returns a broker's, the most frequent first.
-func ListLastingErrors(b *facts.Broker) (out []LastingError) {
-	for _, e := range listErrorCounters(b) {
-		if !HasExcuse(e.Request, e.Error) || !b.Fresh() || !goesOn(b, e.Counter) {
+// ListLastingErrors returns a broker's lasting errors, the most frequent first.
+func ListLastingErrors(broker *facts.Broker) (out []LastingError) {
+	for _, errs := range listErrorCounters(broker) {
+		if !HasExcuse(errs.Request, errs.Error) || !broker.Fresh() || !keepsRising(broker, errs.Counter) {
 			continue
 		}
 
-		run := findLastRun(b, e.Counter)
-		recent := failingSpans * max(failingSpan, b.Scrapes.Every)
-		x := LastingError{Excuse: excuses[e.Error], IsOlder: run[0].From.Sub(b.Scrapes.Times[0]) < time.Minute && !e.Counter.Since.Before(b.Scrapes.Times[0])}
-		x.RequestFailure = RequestFailure{diagnose.Sign{
-			Kind: diagnose.SignRequestErrors, Request: e.Request, Error: e.Error, Since: run[0].At, Count: int(facts.Total(run)),
-			PerMinute: e.Counter.Increase(e.Counter.Last.Add(-recent), e.Counter.Last) / recent.Minutes(),
-		}, e.Signal}
+		moves := listLeaderMoves(broker)
 
-		moves := listLeaderMoves(b)
-		x.AfterMove = slices.ContainsFunc(moves, func(at time.Time) bool { return at.Sub(x.Since).Abs() <= time.Minute+b.Scrapes.Every })
-		if x.isFrequent() && !isStillExcused(b, x) && hasOutlasted(x, moves, findLastReturn(b.Facts), e.Counter.Last) {
-			out = append(out, x)
+		lasting := describeLastingError(broker, errs, moves)
+		if !lasting.isFrequent() || isStillExcused(broker, lasting) {
+			continue
+		}
+
+		if hasOutlastedExcuse(lasting, moves, findLastReturn(broker.Facts), errs.Counter.Last) {
+			out = append(out, lasting)
 		}
 	}
 
-	slices.SortStableFunc(out, func(x, y LastingError) int { return cmp.Compare(y.PerMinute, x.PerMinute) })
+	slices.SortStableFunc(out, func(a, b LastingError) int { return cmp.Compare(b.PerMinute, a.PerMinute) })
+
 	return out
 }
 
-// isFrequent leaves out forgotten clients: many ask for a deleted topic for months. A rejected write counts sooner, as it may be lost.
-func (x LastingError) isFrequent() bool {
-	switch x.Request {
-	case "Metadata":
-		return !x.IsOlder && x.PerMinute >= newErrorsPerMinute
-	case "Produce":
-		return x.PerMinute >= newErrorsPerMinute
+// describeLastingError sums up the last run of a counter that keeps rising.
+func describeLastingError(broker *facts.Broker, errs RequestErrors, leaderMoves []time.Time) LastingError {
+	run := findLastRun(broker, errs.Counter)
+
+	sign := diagnose.Sign{
+		Kind:      diagnose.SignRequestErrors,
+		Request:   errs.Request,
+		Error:     errs.Error,
+		Since:     run[0].At,
+		Count:     int(facts.Total(run)),
+		PerMinute: measureRecentRate(broker, errs.Counter),
 	}
-	return x.PerMinute >= steadyErrorsPerMinute
+
+	firstScrape := broker.Scrapes.Times[0]
+	isOlder := run[0].From.Sub(firstScrape) < time.Minute && !errs.Counter.Since.Before(firstScrape)
+
+	afterMove := slices.ContainsFunc(leaderMoves, func(at time.Time) bool {
+		return at.Sub(sign.Since).Abs() <= time.Minute+broker.Scrapes.Every
+	})
+
+	return LastingError{
+		RequestFailure: RequestFailure{Sign: sign, Signal: errs.Signal},
+		Excuse:         excuses[errs.Error],
+		IsOlder:        isOlder,
+		AfterMove:      afterMove,
+	}
 }
 
-// findLastRun returns the counter's last steps that follow each other without a pause. It must have some.
-func findLastRun(b *facts.Broker, c facts.Counter) []facts.Step {
-	i := len(c.Steps) - 1
-	for i > 0 && c.Steps[i].From.Sub(c.Steps[i-1].At) <= max(time.Minute, b.Scrapes.Every) {
-		i--
+// isFrequent leaves out forgotten clients: many ask for a deleted topic for months. A rejected write counts sooner, as
+// it may be lost.
+func (e LastingError) isFrequent() bool {
+	switch e.Request {
+	case "Metadata":
+		return !e.IsOlder && e.PerMinute >= newErrorsPerMinute
+	case "Produce":
+		return e.PerMinute >= newErrorsPerMinute
 	}
-	return c.Steps[i:]
+
+	return e.PerMinute >= steadyErrorsPerMinute
+}
+
+// findLastRun returns a counter's last steps that follow each other without a pause. The counter must have some.
+func findLastRun(broker *facts.Broker, counter facts.Counter) []facts.Step {
+	longestPause := max(time.Minute, broker.Scrapes.Every)
+	steps := counter.Steps
+
+	first := len(steps) - 1
+	for first > 0 && steps[first].From.Sub(steps[first-1].At) <= longestPause {
+		first--
+	}
+
+	return steps[first:]
 }
 
 // listLeaderMoves returns when the number of a broker's leaders changed, as it also does with a topic that comes or goes.
-func listLeaderMoves(b *facts.Broker) (moves []time.Time) {
-	leaders := b.Gauge(diagnose.SignalLeaders)
+func listLeaderMoves(broker *facts.Broker) (moves []time.Time) {
+	leaders := broker.Gauge(diagnose.SignalLeaders)
 	for i := 1; i < len(leaders); i++ {
 		if leaders[i].V != leaders[i-1].V {
 			moves = append(moves, leaders[i].T)
 		}
 	}
+
 	return moves
 }
 
 // findLastReturn returns when any broker last started or came back.
-func findLastReturn(f *facts.Facts) (at time.Time) {
-	for _, b := range f.Brokers {
-		at = facts.Latest(at, b.Start)
+func findLastReturn(f *facts.Facts) (last time.Time) {
+	for _, broker := range f.Brokers {
+		last = facts.Latest(last, broker.Start)
 	}
 
-	for _, r := range f.Evidence.Basics.Returns {
-		for _, back := range r.At {
-			at = facts.Latest(at, back)
+	for _, returns := range f.Evidence.Basics.Returns {
+		for _, at := range returns.At {
+			last = facts.Latest(last, at)
 		}
 	}
 
-	return at
+	return last
 }
 
 // isStillExcused reports whether the cluster is in a state in which healthy clients keep getting the error.
-func isStillExcused(b *facts.Broker, x LastingError) bool {
-	basics := b.Facts.Evidence.Basics
-	lacksLeaders := !basics.Partitions.Usable() || basics.Partitions.Leaderless+len(basics.Silent) > 0 || basics.NoCoordinator != nil
-	return lacksLeaders || (x.Request == "Fetch" && basics.Partitions.UnderReplicated > 0) // followers fetch too
+func isStillExcused(broker *facts.Broker, lasting LastingError) bool {
+	basics := broker.Facts.Evidence.Basics
+
+	mayLackLeaders := !basics.Partitions.Usable() || basics.Partitions.Leaderless+len(basics.Silent) > 0
+	mayBeFollowers := lasting.Request == "Fetch" && basics.Partitions.UnderReplicated > 0 // they fetch too
+
+	return mayLackLeaders || basics.NoCoordinator != nil || mayBeFollowers
 }
 
-// hasOutlasted reports whether the error went on for long enough without a new excuse. One that comes later doesn't make it harmless again.
-func hasOutlasted(x LastingError, moves []time.Time, returned, until time.Time) bool {
-	from := facts.Latest(x.Since, returned)
-	if x.Excuse == OffsetReset || x.Excuse == TransactionEnds {
-		moves = nil
+// hasOutlastedExcuse reports whether the error went on for long enough without a new excuse. An excuse that comes
+// later doesn't make it harmless again.
+func hasOutlastedExcuse(lasting LastingError, leaderMoves []time.Time, lastReturn, until time.Time) bool {
+	if lasting.Excuse == OffsetReset || lasting.Excuse == TransactionEnds {
+		leaderMoves = nil // they don't excuse these errors
 	}
 
-	for _, at := range append(slices.Clone(moves), until) {
-		if at.Sub(from) >= excuseLasts {
+	lastExcuse := facts.Latest(lasting.Since, lastReturn)
+
+	for _, move := range leaderMoves {
+		if move.Sub(lastExcuse) >= excuseLasts {
 			return true
 		}
-		from = facts.Latest(from, at)
+
+		lastExcuse = facts.Latest(lastExcuse, move)
 	}
 
-	return false
+	return until.Sub(lastExcuse) >= excuseLasts
 }

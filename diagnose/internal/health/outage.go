@@ -7,22 +7,44 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
-// allowForOutage leaves open what an outage of the brokers accounts for, until the group has had time to reconnect.
-func (g *group) allowForOutage(s diagnose.Sign) diagnose.Sign {
-	if s.State != diagnose.Unwell {
-		return s
+// allowForOutage leaves a sign open if an outage of the brokers accounts for it, until the group has had time to reconnect.
+func (g *group) allowForOutage(sign diagnose.Sign) diagnose.Sign {
+	if sign.State != diagnose.Unwell {
+		return sign
 	}
 
-	patience := timeline.Partition{Pause: time.Duration(s.HabitSeconds) * time.Second}.Patience()
-	if o, found := g.FindOutageBehind(s.Since, patience); found && (s.Kind == diagnose.SignStalled || s.Kind == diagnose.SignUnread) {
-		return g.deferSign(s, o.To.Add(timeline.MinPatience))
+	if sign.Kind == diagnose.SignStalled || sign.Kind == diagnose.SignUnread {
+		outage, found := g.FindOutageBehind(sign.Since, findPatience(sign))
+		if found {
+			return g.deferSign(sign, outage.To.Add(timeline.MinPatience))
+		}
 	}
 
-	// A backlog has no date, and a group empties only when the sessions expire.
-	o, found := g.FindReconnection()
-	if found && o.Of != diagnose.OutageOfLeader && (s.Kind == diagnose.SignBehind || (s.Kind == diagnose.SignUnread && s.Since.After(o.To))) {
-		return g.deferSign(s, o.To.Add(timeline.MinPatience))
+	outage, found := g.FindReconnection()
+	if !found || outage.Of == diagnose.OutageOfLeader {
+		return sign
 	}
 
-	return s
+	// Two signs aren't dated within the outage: a backlog has no date, and a group empties only when the sessions expire.
+	emptiedAfterwards := sign.Kind == diagnose.SignUnread && sign.Since.After(outage.To)
+	if sign.Kind == diagnose.SignBehind || emptiedAfterwards {
+		return g.deferSign(sign, outage.To.Add(timeline.MinPatience))
+	}
+
+	return sign
+}
+
+// isApartFromGap reports whether no outage behind a gap in the watch can have caused a sign. A sign is dated by the last
+// commit, which precedes any outage by up to a usual pause, so it has to be older than the gap by half of its patience.
+func isApartFromGap(sign diagnose.Sign, gap diagnose.WatchGap) bool {
+	if sign.Since.IsZero() {
+		return false
+	}
+
+	return gap.Commits || sign.Since.Add(findPatience(sign)/2).Before(gap.From)
+}
+
+// findPatience returns how long records may wait without a commit, by the usual pause that a sign states.
+func findPatience(sign diagnose.Sign) time.Duration {
+	return timeline.Partition{Pause: seconds(sign.HabitSeconds)}.Patience()
 }

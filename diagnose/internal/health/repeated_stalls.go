@@ -7,40 +7,40 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// findRepeatedStalls finds short stalls that add up. A job's pauses are none, nor are those of brokers' restarts, of lost
-// members, or of a group that doesn't catch up in between.
+// findRepeatedStalls finds short stalls that add up. The pauses of a job don't count, nor do those that come from
+// brokers' restarts or lost members, or those of a group that doesn't catch up in between.
 func (g *group) findRepeatedStalls(others []diagnose.Sign) []diagnose.Sign {
-	run, found := g.FindRepeatedStalls()
+	repeated, found := g.FindRepeatedStalls()
 	if !found || g.role.IsJob() || g.kind.NeverJoins {
 		return nil
 	}
 
 	var longest time.Duration
-	for _, stall := range run.Stalls {
+	for _, stall := range repeated.Stalls {
 		longest = max(longest, stall.To.Sub(stall.From))
 	}
 
-	saysMore := func(s diagnose.Sign) bool {
-		staysBehind := s.Kind == diagnose.SignBehind && time.Duration(s.BehindSeconds)*time.Second > longest+time.Minute
-		return staysBehind || s.Kind == diagnose.SignMembersLost || s.Kind == diagnose.SignChurn
+	for _, other := range others {
+		staysBehind := other.Kind == diagnose.SignBehind && seconds(other.BehindSeconds) > longest+time.Minute
+		if staysBehind || other.Kind == diagnose.SignMembersLost || other.Kind == diagnose.SignChurn {
+			return nil
+		}
 	}
 
-	if slices.ContainsFunc(others, saysMore) {
-		return nil
+	since := repeated.Stalls[0].From
+	for _, returns := range g.f.Evidence.Basics.Returns {
+		if slices.ContainsFunc(returns.At, since.Before) {
+			return nil // a broker has restarted since
+		}
 	}
 
-	since := run.Stalls[0].From
-	basics := g.f.Evidence.Basics
-	restarted := slices.ContainsFunc(basics.Returns, func(r diagnose.BrokerReturns) bool {
-		return slices.ContainsFunc(r.At, func(at time.Time) bool { return at.After(since) })
-	})
-
-	if restarted {
-		return nil
+	sign := diagnose.Sign{
+		Kind:         diagnose.SignRepeatedStalls,
+		Since:        since,
+		Count:        len(repeated.Stalls),
+		Partition:    repeated.Partition.TopicPartition,
+		HabitSeconds: repeated.Partition.PauseSeconds,
 	}
 
-	return []diagnose.Sign{withUrgency(diagnose.Sign{
-		Kind: diagnose.SignRepeatedStalls, Since: since, Count: len(run.Stalls), Partition: run.Partition.TopicPartition,
-		HabitSeconds: run.Partition.PauseSeconds,
-	}, diagnose.Today)}
+	return []diagnose.Sign{withUrgency(sign, diagnose.Today)}
 }

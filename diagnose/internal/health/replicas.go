@@ -7,44 +7,62 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
 
+// measureReplicas finds partitions without a leader, and those whose replicas lag or are offline.
 func measureReplicas(f *facts.Facts) []diagnose.Sign {
-	p := f.Evidence.Basics.Partitions
-	if !p.Usable() {
+	partitions := f.Evidence.Basics.Partitions
+	if !partitions.Usable() {
 		return nil
 	}
 
-	out := partitionSign(f, diagnose.SignLeaderless, diagnose.ActNow, p.Leaderless, FaultyPartitions(f, IsLeaderless))
+	leaderless := FaultyPartitions(f, IsLeaderless)
+	signs := partitionSign(f, diagnose.SignLeaderless, diagnose.ActNow, partitions.Leaderless, leaderless)
+
 	if lagging := LaggingPartitions(f); len(lagging) > 0 {
-		out = append(out, partitionSign(f, diagnose.SignUnderReplicated, LaggingUrgency(lagging), len(lagging), lagging)...)
+		urgency := LaggingUrgency(lagging)
+		signs = append(signs, partitionSign(f, diagnose.SignUnderReplicated, urgency, len(lagging), lagging)...)
 	}
 
 	if offline := OfflineBrokers(f); len(offline) > 0 {
-		hit := FaultyPartitions(f, func(p diagnose.FaultyPartition) bool { return !IsLeaderless(p) && HasOfflineReplica(f, p) })
-		out = append(out, partitionSign(f, diagnose.SignUnderReplicated, OfflineUrgency(f, offline), CountOfflineCost(f).UnderReplicated, hit)...)
+		affected := FaultyPartitions(f, func(p diagnose.FaultyPartition) bool {
+			return !IsLeaderless(p) && HasOfflineReplica(f, p)
+		})
+
+		urgency := OfflineUrgency(f, offline)
+		count := CountOfflineCost(f).UnderReplicated
+		signs = append(signs, partitionSign(f, diagnose.SignUnderReplicated, urgency, count, affected)...)
 	}
 
-	return out
+	return signs
 }
 
-// partitionSign counts n partitions, of which the evidence may list only some.
-func partitionSign(f *facts.Facts, kind diagnose.SignKind, urgency diagnose.Urgency, n int, listed []diagnose.FaultyPartition) []diagnose.Sign {
-	out := countSign(kind, urgency, n)
-	if len(out) > 0 && len(listed) > 0 {
-		out[0].Partition, out[0].Since = listed[0].TopicPartition, f.Evidence.Basics.Partitions.Since
+// partitionSign is the sign of a number of partitions, of which the evidence may list only some. There is none for 0.
+func partitionSign(
+	f *facts.Facts, kind diagnose.SignKind, urgency diagnose.Urgency, count int, listed []diagnose.FaultyPartition,
+) []diagnose.Sign {
+	signs := countSign(kind, urgency, count)
+	if len(signs) > 0 && len(listed) > 0 {
+		signs[0].Partition = listed[0].TopicPartition
+		signs[0].Since = f.Evidence.Basics.Partitions.Since
 	}
-	return out
+
+	return signs
 }
 
 // LaggingPartitions have replicas out of the ISR whose broker is online.
 func LaggingPartitions(f *facts.Facts) []diagnose.FaultyPartition {
 	return FaultyPartitions(f, func(p diagnose.FaultyPartition) bool {
-		return !IsLeaderless(p) && !HasOfflineReplica(f, p) && (len(OutOfSync(p)) > 0 || IsUnderMinISR(p))
+		if IsLeaderless(p) || HasOfflineReplica(f, p) {
+			return false
+		}
+
+		return len(OutOfSync(p)) > 0 || IsUnderMinISR(p)
 	})
 }
 
 // LaggingUrgency is that of the worst partition. A reassignment lags by design.
 func LaggingUrgency(lagging []diagnose.FaultyPartition) diagnose.Urgency {
 	urgency := diagnose.CanWait
+
 	for _, p := range lagging {
 		switch {
 		case IsUnderMinISR(p), !p.Moving && HasOneReplicaLeft(p):
@@ -64,26 +82,42 @@ func HasOneReplicaLeft(p diagnose.FaultyPartition) bool {
 
 // CountOfflineCost narrows the counts of faulty partitions to those that offline brokers account for.
 func CountOfflineCost(f *facts.Facts) diagnose.Partitions {
-	parts := f.Evidence.Basics.Partitions
-	parts.Leaderless = dueToAbsent(f, parts.Leaderless, IsLeaderless)
-	parts.BelowMin = dueToAbsent(f, parts.BelowMin, IsUnderMinISR)
-	parts.UnderReplicated = dueToAbsent(f, parts.UnderReplicated, func(p diagnose.FaultyPartition) bool { return !IsLeaderless(p) && len(OutOfSync(p)) > 0 })
-	return parts
+	cost := f.Evidence.Basics.Partitions
+	cost.Leaderless = countDueToOffline(f, cost.Leaderless, IsLeaderless)
+	cost.BelowMin = countDueToOffline(f, cost.BelowMin, IsUnderMinISR)
+	cost.UnderReplicated = countDueToOffline(f, cost.UnderReplicated, isUnderReplicated)
+
+	return cost
+}
+
+// countDueToOffline counts the partitions with a fault that is due to offline brokers: their total, less those that are
+// known to have another reason.
+func countDueToOffline(f *facts.Facts, total int, hasFault func(diagnose.FaultyPartition) bool) int {
+	otherReason := FaultyPartitions(f, func(p diagnose.FaultyPartition) bool {
+		return hasFault(p) && !HasOfflineReplica(f, p)
+	})
+
+	return max(0, total-len(otherReason))
 }
 
 // FaultyPartitions picks the partitions that stand out and fit.
 func FaultyPartitions(f *facts.Facts, fits func(p diagnose.FaultyPartition) bool) []diagnose.FaultyPartition {
-	var out []diagnose.FaultyPartition
+	var picked []diagnose.FaultyPartition
 	for _, p := range f.Evidence.Basics.Partitions.Faulty {
 		if fits(p) {
-			out = append(out, p)
+			picked = append(picked, p)
 		}
 	}
-	return out
+
+	return picked
 }
 
 // IsLeaderless says that the partition can be neither read nor written.
 func IsLeaderless(p diagnose.FaultyPartition) bool { return p.Leader < 0 }
+
+func isUnderReplicated(p diagnose.FaultyPartition) bool {
+	return !IsLeaderless(p) && len(OutOfSync(p)) > 0
+}
 
 // IsUnderMinISR says that writes with acks=all are refused. A topic with fewer copies than
 // min.insync.replicas needs only those that it has (measured on 3.9.2 and 4.4.0).
@@ -99,15 +133,11 @@ func OutOfSync(p diagnose.FaultyPartition) []int32 {
 // HasOfflineReplica says that a copy is missing because its broker is away. Without a leader
 // the last copy in sync may be the one that is away (seen on 3.9.2).
 func HasOfflineReplica(f *facts.Facts, p diagnose.FaultyPartition) bool {
-	if IsLeaderless(p) {
-		return slices.ContainsFunc(p.Replicas, func(a0 int32) bool { return IsOffline(f, a0) })
-	}
-	return slices.ContainsFunc(OutOfSync(p), func(a0 int32) bool { return IsOffline(f, a0) })
-}
+	isOffline := func(id int32) bool { return IsOffline(f, id) }
 
-// dueToAbsent counts what is due to brokers that are away: all of a kind, less those
-// that are known to have another reason.
-func dueToAbsent(f *facts.Facts, all int, kind func(diagnose.FaultyPartition) bool) int {
-	own := FaultyPartitions(f, func(p diagnose.FaultyPartition) bool { return kind(p) && !HasOfflineReplica(f, p) })
-	return max(0, all-len(own))
+	if IsLeaderless(p) {
+		return slices.ContainsFunc(p.Replicas, isOffline)
+	}
+
+	return slices.ContainsFunc(OutOfSync(p), isOffline)
 }

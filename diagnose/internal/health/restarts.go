@@ -21,10 +21,14 @@ const (
 
 // FindRestartLoop returns those of a broker's restarts, given in order, that are a loop which goes on; else nil.
 func FindRestartLoop(restarts []time.Time, now time.Time) []time.Time {
-	recent := slices.DeleteFunc(slices.Clone(restarts), func(at time.Time) bool { return now.Sub(at) > LoopWindow || at.After(now) })
+	recent := slices.DeleteFunc(slices.Clone(restarts), func(at time.Time) bool {
+		return now.Sub(at) > LoopWindow || at.After(now)
+	})
+
 	if len(recent) < loopRestarts || now.Sub(recent[len(recent)-1]) > LoopCalm {
 		return nil
 	}
+
 	return recent
 }
 
@@ -33,47 +37,67 @@ type RestartLoop struct {
 	Broker   int32
 	Restarts []time.Time
 	Citation diagnose.Citation
-	// Restarted says whether its process started anew meanwhile. A broker that hangs is fenced, and comes back too.
+	// Restarted says whether its process started again meanwhile. A broker that hangs is fenced, and comes back too.
 	Restarted diagnose.Answer
 }
 
 // RestartLoops takes for each broker the source that shows more restarts: its start times, or the watcher.
 func RestartLoops(f *facts.Facts) map[int32]RestartLoop {
 	loops := map[int32]RestartLoop{}
-	consider := func(id int32, restarts []time.Time, cite func(times string) diagnose.Citation) {
-		restarts = FindRestartLoop(restarts, f.At())
-		if restarts == nil || isMostlyRolls(restarts, listOthersRestarts(f, id)) {
-			return
+
+	for _, listed := range f.Evidence.Brokers {
+		broker := f.Broker(listed.ID)
+		if broker == nil || len(broker.Scrapes.Starts) <= 1 {
+			continue
 		}
 
-		if len(restarts) > len(loops[id].Restarts) {
-			times := fmt.Sprintf("%d times from %s to %s", len(restarts), say.Clock(restarts[0]), say.Clock(restarts[len(restarts)-1]))
-			loops[id] = RestartLoop{id, restarts, cite(times), hasStartedSince(f.Broker(id), restarts[0].Add(-RestartTime))}
-		}
-	}
+		restarts := broker.Scrapes.Starts[1:] // the first may be its very first start
 
-	for _, x := range f.Evidence.Brokers {
-		if b := f.Broker(x.ID); b != nil && len(b.Scrapes.Starts) > 1 {
-			consider(x.ID, b.Scrapes.Starts[1:], func(times string) diagnose.Citation { // the first may be its very first
-				return b.Cite(diagnose.SignalProcessStart, b.Subject()+" started "+times)
-			})
+		loop := findLoop(f, listed.ID, restarts)
+		if len(loop.Restarts) > len(loops[listed.ID].Restarts) {
+			loop.Citation = broker.Cite(diagnose.SignalProcessStart, broker.Subject()+" started "+loop.describeTimes())
+			loops[listed.ID] = loop
 		}
 	}
 
-	for i, x := range f.Evidence.Basics.Returns {
-		consider(x.Broker, x.At, func(times string) diagnose.Citation {
-			return facts.Cite(fmt.Sprintf("basics.returns[%d]", i), facts.OfBroker(x.Broker)+" came back into the cluster metadata "+times, f.Evidence.Watcher.Reading)
-		})
+	for i, returns := range f.Evidence.Basics.Returns {
+		loop := findLoop(f, returns.Broker, returns.At)
+		if len(loop.Restarts) > len(loops[returns.Broker].Restarts) {
+			text := facts.OfBroker(returns.Broker) + " came back into the cluster metadata " + loop.describeTimes()
+			loop.Citation = facts.Cite(fmt.Sprintf("basics.returns[%d]", i), text, f.Evidence.Watcher.Reading)
+			loops[returns.Broker] = loop
+		}
 	}
 
 	return loops
 }
 
+// findLoop returns the loop in a broker's restarts, without its citation. It is zero if there is none.
+func findLoop(f *facts.Facts, id int32, restarts []time.Time) RestartLoop {
+	restarts = FindRestartLoop(restarts, f.At())
+	if restarts == nil || isMostlyRolls(restarts, listOthersRestarts(f, id)) {
+		return RestartLoop{}
+	}
+
+	return RestartLoop{
+		Broker:    id,
+		Restarts:  restarts,
+		Restarted: hasStartedSince(f.Broker(id), restarts[0].Add(-RestartTime)),
+	}
+}
+
+func (l RestartLoop) describeTimes() string {
+	first := l.Restarts[0]
+	last := l.Restarts[len(l.Restarts)-1]
+
+	return fmt.Sprintf("%d times from %s to %s", len(l.Restarts), say.Clock(first), say.Clock(last))
+}
+
 // listOthersRestarts returns, for each other broker, when either source saw it start or come back.
 func listOthersRestarts(f *facts.Facts, id int32) map[int32][]time.Time {
 	others := map[int32][]time.Time{}
-	for _, b := range f.Brokers {
-		others[b.ID] = slices.Clone(b.Scrapes.Starts)
+	for _, broker := range f.Brokers {
+		others[broker.ID] = slices.Clone(broker.Scrapes.Starts)
 	}
 
 	for _, returns := range f.Evidence.Basics.Returns {
@@ -81,12 +105,13 @@ func listOthersRestarts(f *facts.Facts, id int32) map[int32][]time.Time {
 	}
 
 	delete(others, id)
+
 	return others
 }
 
-// isMostlyRolls reports whether too few restarts for a loop are left without those after which every other broker took
-// its turn, as when somebody restarts a broker and then rolls a setting out twice. If that holds after each of them,
-// all brokers keep restarting.
+// isMostlyRolls reports whether a broker's restarts are no loop once rolling restarts are left out, as when somebody
+// restarts a broker and then rolls a setting out twice. A restart is part of a roll if every other broker took its turn
+// after it. If that holds after each restart, they are no rolls: all brokers keep restarting.
 func isMostlyRolls(restarts []time.Time, others map[int32][]time.Time) bool {
 	rolls := 0
 	for i := 1; i < len(restarts); i++ {
@@ -94,26 +119,31 @@ func isMostlyRolls(restarts []time.Time, others map[int32][]time.Time) bool {
 			rolls++
 		}
 	}
-	return rolls < len(restarts)-1 && len(restarts)-rolls < loopRestarts
+
+	allKeepRestarting := rolls >= len(restarts)-1
+
+	return !allKeepRestarting && len(restarts)-rolls < loopRestarts
 }
 
 func haveAllRestarted(brokers map[int32][]time.Time, after, before time.Time) bool {
 	isBetween := func(at time.Time) bool { return at.After(after) && at.Before(before) }
+
 	for _, restarts := range brokers {
 		if !slices.ContainsFunc(restarts, isBetween) {
 			return false
 		}
 	}
+
 	return len(brokers) > 0
 }
 
-func hasStartedSince(b *facts.Broker, since time.Time) diagnose.Answer {
+func hasStartedSince(broker *facts.Broker, since time.Time) diagnose.Answer {
 	switch {
-	case b == nil || b.Estimated || len(b.Scrapes.Starts) == 0:
+	case broker == nil || broker.Estimated || len(broker.Scrapes.Starts) == 0:
 		return diagnose.Unknown
-	case b.Start.After(since):
+	case broker.Start.After(since):
 		return diagnose.Yes
-	case b.Fresh():
+	case broker.Fresh():
 		return diagnose.No
 	}
 
@@ -121,11 +151,12 @@ func hasStartedSince(b *facts.Broker, since time.Time) diagnose.Answer {
 }
 
 // countLoops counts the brokers asked about that keep restarting.
-func countLoops(f *facts.Facts, asked func(id int32) bool) (n int) {
+func countLoops(f *facts.Facts, asked func(id int32) bool) (loops int) {
 	for id := range RestartLoops(f) {
 		if asked(id) {
-			n++
+			loops++
 		}
 	}
-	return n
+
+	return loops
 }

@@ -19,11 +19,16 @@ const (
 	slowerBy = 4
 	// shutdownTime is how long a broker that has handed over its partitions may still say that it runs.
 	shutdownTime = 30 * time.Second
+	// stateRunning is the value of the metric BrokerState while a broker runs.
 	stateRunning = 3
 )
 
+// produceTails are the p99s of the stages of a Produce request.
 var produceTails = []diagnose.Signal{
-	diagnose.SignalProduceLocalP99, diagnose.SignalProduceQueueP99, diagnose.SignalProduceResponseP99, diagnose.SignalProduceRemoteP99,
+	diagnose.SignalProduceLocalP99,
+	diagnose.SignalProduceQueueP99,
+	diagnose.SignalProduceResponseP99,
+	diagnose.SignalProduceRemoteP99,
 }
 
 // Slowness is what shows that a running broker is slow. Its Sign is zero where nothing does.
@@ -36,150 +41,239 @@ type Slowness struct {
 	Fencings []facts.Step
 }
 
-// MeasureSlowness can wait while it rests on one observation, which a busy minute may produce.
-func MeasureSlowness(b *facts.Broker) Slowness {
-	var s Slowness
-	if !b.Fresh() || IsOffline(b.Facts, b.ID) {
-		return s
+// MeasureSlowness counts the symptoms of a slow broker. With a single one its sign can wait, since a busy minute may
+// produce that.
+func MeasureSlowness(broker *facts.Broker) Slowness {
+	var slowness Slowness
+	if !broker.Fresh() || IsOffline(broker.Facts, broker.ID) {
+		return slowness
 	}
 
-	observations := 0
-	since := b.Scrapes.Last().Add(-TailMemory)
+	symptoms := 0
+	since := broker.Scrapes.Last().Add(-TailMemory)
+
 	for _, signal := range produceTails {
-		if ms, n := compareTail(b, signal, since); n > observations {
-			s.Tail = signal
-			s.TailMS = ms
-			observations = n
+		if ms, failed := compareTail(broker, signal, since); failed > symptoms {
+			slowness.Tail = signal
+			slowness.TailMS = ms
+			symptoms = failed
 		}
 	}
 
-	s.Fencings = listFencings(b)
-	if observations += len(s.Fencings); len(s.Fencings) > 0 {
-		if since = s.Fencings[0].At; wereWritesSlow(b, s.Fencings[0].From) {
-			observations++
+	slowness.Fencings = listFencings(broker)
+	symptoms += len(slowness.Fencings)
+
+	if len(slowness.Fencings) > 0 {
+		first := slowness.Fencings[0]
+		since = first.At
+
+		if wereWritesSlow(broker, first.From) {
+			symptoms++
 		}
 	}
 
-	if observations > 0 {
-		s.Sign = withUrgency(diagnose.Sign{Kind: diagnose.SignSlow, Since: since, Count: len(s.Fencings)}, diagnose.CanWait)
-	}
-	if observations > 1 {
-		s.Urgency = diagnose.Today
+	if symptoms == 0 {
+		return slowness
 	}
 
-	return s
+	urgency := diagnose.CanWait
+	if symptoms > 1 {
+		urgency = diagnose.Today
+	}
+
+	sign := diagnose.Sign{Kind: diagnose.SignSlow, Since: since, Count: len(slowness.Fencings)}
+	slowness.Sign = withUrgency(sign, urgency)
+
+	return slowness
 }
 
 // compareTail returns the least that a p99 has been since a moment, and how many of two comparisons
-// it fails: with its own past, and with its peers. Restarts slow every broker's writes.
-func compareTail(b *facts.Broker, signal diagnose.Signal, since time.Time) (ms float64, failed int) {
-	f, writes := b.Facts, b.Counter(diagnose.SignalProduceRequests)
-	restarted := slices.ContainsFunc(f.Brokers, func(x *facts.Broker) bool { return x.Start.Add(RestartTime).After(since) })
-	ms, known := readLowest(b, signal, since, f.At())
+// it fails: with its own past, and with its peers.
+func compareTail(broker *facts.Broker, signal diagnose.Signal, since time.Time) (ms float64, failed int) {
+	f := broker.Facts
 
-	if !known || ms < SlowTailMS || restarted || len(f.Evidence.Basics.Absent) > 0 || !writes.Covers(since) || !isWrittenTo(b) {
+	ms, known := readLowest(broker, signal, since, f.At())
+	if !known || ms < SlowTailMS {
 		return 0, 0
 	}
-	if past, known := readLowest(b, signal, writes.Steps[0].At, since); known && ms >= slowerBy*past {
+
+	// A broker that restarts or is away slows every broker's writes.
+	anyRestarted := slices.ContainsFunc(f.Brokers, func(other *facts.Broker) bool {
+		return other.Start.Add(RestartTime).After(since)
+	})
+	if anyRestarted || len(f.Evidence.Basics.Absent) > 0 {
+		return 0, 0
+	}
+
+	writes := broker.Counter(diagnose.SignalProduceRequests)
+	if !writes.Covers(since) || !isWrittenTo(broker) {
+		return 0, 0
+	}
+
+	if past, known := readLowest(broker, signal, writes.Steps[0].At, since); known && ms >= slowerBy*past {
 		failed++
 	}
 
-	var peers []float64
-	for _, p := range f.Brokers {
-		if now, known := p.Now(signal); known && p != b && isWrittenTo(p) {
-			peers = append(peers, now)
-		}
-	}
-
-	if slices.Sort(peers); len(peers) > 0 && ms >= slowerBy*peers[len(peers)/2] {
+	if peers, known := findPeersMedian(broker, signal); known && ms >= slowerBy*peers {
 		failed++
 	}
 
 	return ms, failed
 }
 
-func isWrittenTo(b *facts.Broker) bool {
-	last := b.Scrapes.Last()
-	return b.Counter(diagnose.SignalProduceRequests).Increase(last.Add(-max(time.Minute, 2*b.Scrapes.Every)), last) >= MinWrites
+// findPeersMedian returns the median of a signal on the other brokers that get writes.
+func findPeersMedian(broker *facts.Broker, signal diagnose.Signal) (median float64, known bool) {
+	var values []float64
+	for _, peer := range broker.Facts.Brokers {
+		if value, known := peer.Now(signal); known && peer != broker && isWrittenTo(peer) {
+			values = append(values, value)
+		}
+	}
+
+	if len(values) == 0 {
+		return 0, false
+	}
+
+	slices.Sort(values)
+
+	return values[len(values)/2], true
 }
 
-func readLowest(b *facts.Broker, signal diagnose.Signal, from, to time.Time) (lowest float64, known bool) {
-	for _, s := range b.Gauge(signal) {
-		if !s.T.Before(from) && !s.T.After(to) && (!known || s.V < lowest) {
-			lowest = s.V
+func isWrittenTo(broker *facts.Broker) bool {
+	last := broker.Scrapes.Last()
+	span := max(time.Minute, 2*broker.Scrapes.Every)
+	writes := broker.Counter(diagnose.SignalProduceRequests)
+
+	return writes.Increase(last.Add(-span), last) >= MinWrites
+}
+
+// readLowest returns the lowest value of a gauge from one moment to another.
+func readLowest(broker *facts.Broker, signal diagnose.Signal, from, to time.Time) (lowest float64, known bool) {
+	for _, sample := range broker.Gauge(signal) {
+		if sample.T.Before(from) || sample.T.After(to) {
+			continue
+		}
+
+		if !known || sample.V < lowest {
+			lowest = sample.V
 			known = true
 		}
 	}
+
 	return lowest, known
 }
 
 // wereWritesSlow says that in the scrape up to a moment writes were slow on a broker, or waited for followers on another.
-func wereWritesSlow(b *facts.Broker, at time.Time) bool {
-	return slices.ContainsFunc(b.Facts.Brokers, func(x *facts.Broker) bool {
-		return slices.ContainsFunc(produceTails, func(signal diagnose.Signal) bool {
-			ms, _ := readLowest(x, signal, at.Add(-x.Scrapes.Every), at)
-			return ms >= SlowTailMS && (x == b || signal == diagnose.SignalProduceRemoteP99)
-		})
-	})
+func wereWritesSlow(broker *facts.Broker, at time.Time) bool {
+	for _, other := range broker.Facts.Brokers {
+		for _, signal := range produceTails {
+			if other != broker && signal != diagnose.SignalProduceRemoteP99 {
+				continue
+			}
+
+			ms, _ := readLowest(other, signal, at.Add(-other.Scrapes.Every), at)
+			if ms >= SlowTailMS {
+				return true
+			}
+		}
+	}
+
+	return false
 }
 
-// listFencings finds where the running process lost every leadership in the window. A broker that
-// was drained on purpose is no longer the preferred leader, and never left an ISR.
-func listFencings(b *facts.Broker) []facts.Step {
-	if state, known := b.Now(diagnose.SignalBrokerState); known && state != stateRunning {
+// listFencings finds where the running process lost every leadership in the window.
+func listFencings(broker *facts.Broker) []facts.Step {
+	if state, known := broker.Now(diagnose.SignalBrokerState); known && state != stateRunning {
 		return nil
 	}
 
-	var out []facts.Step
-	leaders := b.Gauge(diagnose.SignalLeaders)
+	var fencings []facts.Step
+
+	leaders := broker.Gauge(diagnose.SignalLeaders)
 	for i := 1; i < len(leaders); i++ {
-		s := facts.Step{From: leaders[i-1].T, At: leaders[i].T, N: leaders[i-1].V}
-		settled := s.From.After(b.Start.Add(RestartTime)) && b.Scrapes.Last().Sub(s.At) >= shutdownTime
-		if s.N == 0 || leaders[i].V > 0 || !settled || !s.At.After(b.Facts.From()) {
+		step := facts.Step{From: leaders[i-1].T, At: leaders[i].T, N: leaders[i-1].V}
+		if step.N == 0 || leaders[i].V > 0 || !step.At.After(broker.Facts.From()) {
 			continue
 		}
 
-		if (b.Leaders.Now == 0 && b.Awaited != nil && *b.Awaited > 0) || (b.Leaders.Now > 0 && didPeersLoseReplicas(b, s)) {
-			out = append(out, s)
+		mayBeStarting := !step.From.After(broker.Start.Add(RestartTime))
+		mayBeStopping := broker.Scrapes.Last().Sub(step.At) < shutdownTime
+
+		if !mayBeStarting && !mayBeStopping && lostLeadersUnplanned(broker, step) {
+			fencings = append(fencings, step)
 		}
 	}
 
-	return out
+	return fencings
+}
+
+// lostLeadersUnplanned tells a fenced broker from one that was drained on purpose. A drained one is no longer the
+// preferred leader, and never left an ISR.
+func lostLeadersUnplanned(broker *facts.Broker, loss facts.Step) bool {
+	if broker.Leaders.Now == 0 {
+		return broker.Awaited != nil && *broker.Awaited > 0
+	}
+
+	return broker.Leaders.Now > 0 && didPeersLoseReplicas(broker, loss)
+}
+
+func didPeersLoseReplicas(broker *facts.Broker, during facts.Step) bool {
+	for _, peer := range broker.Facts.Brokers {
+		if peer == broker {
+			continue
+		}
+
+		until := during.At.Add(peer.Scrapes.Every)
+
+		for _, sample := range peer.Gauge(diagnose.SignalUnderReplicated) {
+			if sample.V > 0 && sample.T.After(during.From) && sample.T.Before(until) {
+				return true
+			}
+		}
+	}
+
+	return false
 }
 
 // answersSlowly says that Metadata and DescribeLogDirs were both slow, and no broker that is away accounts for it.
 func answersSlowly(f *facts.Facts) bool {
-	e := f.Evidence
-	return e.Cluster.Usable() && min(e.Cluster.DurationMS, e.Basics.DisksReading.DurationMS) >= SlowTailMS && len(e.Basics.Absent)+len(e.Basics.Silent) == 0
+	evidence := f.Evidence
+	wereBothSlow := min(evidence.Cluster.DurationMS, evidence.Basics.DisksReading.DurationMS) >= SlowTailMS
+	areAllThere := len(evidence.Basics.Absent)+len(evidence.Basics.Silent) == 0
+
+	return evidence.Cluster.Usable() && wereBothSlow && areAllThere
 }
 
 // FindSlowAnswers names who is to blame where Kafka answers slowly and some reads got no answer in time:
 // the coordinator of a group that couldn't be described, the only broker, or else the cluster.
 func FindSlowAnswers(f *facts.Facts) (subject string, found bool) {
-	e := f.Evidence
 	if !answersSlowly(f) {
 		return "", false
 	}
 
-	all := []diagnose.Status{e.GroupsReading.Status, e.Basics.Controllers.Status, e.Basics.DisksReading.Status}
-	for _, g := range e.Groups {
+	evidence := f.Evidence
+	statuses := []diagnose.Status{
+		evidence.GroupsReading.Status,
+		evidence.Basics.Controllers.Status,
+		evidence.Basics.DisksReading.Status,
+	}
+
+	for _, g := range evidence.Groups {
 		if g.Status == diagnose.StatusTimeout && g.Coordinator >= 0 {
 			return facts.OfBroker(g.Coordinator), true
 		}
-		all = append(all, g.LagReading.Status, g.Progress.Status, g.Progress.QuotasReading.Status)
+
+		statuses = append(statuses, g.LagReading.Status, g.Progress.Status, g.Progress.QuotasReading.Status)
 	}
 
-	if subject = nameCluster(f); len(e.Brokers) == 1 && e.Target == (diagnose.Target{Cluster: e.Target.Cluster}) {
-		subject = facts.OfBroker(e.Brokers[0].ID)
+	subject = nameCluster(f)
+
+	isAboutCluster := evidence.Target == diagnose.Target{Cluster: evidence.Target.Cluster}
+	if isAboutCluster && len(evidence.Brokers) == 1 {
+		subject = facts.OfBroker(evidence.Brokers[0].ID)
 	}
 
-	return subject, slices.Contains(all, diagnose.StatusTimeout) || (e.Cluster.Status == diagnose.StatusPartial && e.Survey.Unjudged > 0)
-}
+	leftGroupsUnjudged := evidence.Cluster.Status == diagnose.StatusPartial && evidence.Survey.Unjudged > 0
 
-func didPeersLoseReplicas(b *facts.Broker, during facts.Step) bool {
-	return slices.ContainsFunc(b.Facts.Brokers, func(p *facts.Broker) bool {
-		return p != b && slices.ContainsFunc(p.Gauge(diagnose.SignalUnderReplicated), func(s diagnose.Sample) bool {
-			return s.V > 0 && s.T.After(during.From) && s.T.Before(during.At.Add(p.Scrapes.Every))
-		})
-	})
+	return subject, slices.Contains(statuses, diagnose.StatusTimeout) || leftGroupsUnjudged
 }

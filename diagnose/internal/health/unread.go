@@ -1,0 +1,289 @@
+package health
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
+)
+
+const (
+	// abandonedAfter outlasts a long weekend, and is less than the 7 days for which Kafka
+	// keeps the offsets of an empty group.
+	abandonedAfter = 5 * 24 * time.Hour
+	// trialRun is too short a life to show that anybody depends on a group.
+	trialRun = 30 * time.Second
+)
+
+// stop is how a group without members came to leave records unread.
+type stop struct {
+	// parts are the partitions in which records wait.
+	parts []timeline.Partition
+	// runs are the times in which the group had members. lastRun is zero without any.
+	runs    []timeline.Run
+	lastRun timeline.Run
+	// failed says that the last run left records that it should have read.
+	failed bool
+
+	// firstWait is since when records have waited, zero if that is unknown.
+	firstWait time.Time
+	// since is the last sign of a reader. After a failed run, or without such a sign, it is firstWait.
+	since time.Time
+}
+
+// findUnread judges the lag of a group without members.
+func (g *group) findUnread() []diagnose.Sign {
+	// A reader that doesn't join may still be running, so only its stalled partitions count.
+	parts := g.filter(func(p timeline.Partition) bool {
+		return p.Lag > 0 && (!g.assignsItself() || p.Stalled())
+	})
+
+	if len(parts) == 0 {
+		resting := g.filter(timeline.Partition.Resting)
+		if len(resting) == 0 {
+			return nil
+		}
+
+		return []diagnose.Sign{g.newStallSign(diagnose.SignStalled, resting)}
+	}
+
+	sign := g.newSign(diagnose.SignUnread, diagnose.ActNow, parts)
+	stopped := g.describeStop(parts, sign.Since)
+
+	sign.Since = stopped.since
+	sign = g.judgeUnread(sign, stopped)
+
+	mayStillRun := g.assignsItself() && sign.Kind == diagnose.SignUnread
+	if mayStillRun && slices.ContainsFunc(g.parts, timeline.Partition.KeepsUp) {
+		sign.Partial = true
+		sign.Since = cmp.Or(stopped.firstWait, sign.Since) // its last commit was on another partition
+	}
+
+	return []diagnose.Sign{sign}
+}
+
+func (g *group) describeStop(parts []timeline.Partition, firstWait time.Time) stop {
+	entry := g.unreadEntry()
+
+	stopped := stop{parts: parts, runs: g.CompleteRuns(entry), firstWait: firstWait, since: firstWait}
+	if len(stopped.runs) > 0 {
+		stopped.lastRun = stopped.runs[len(stopped.runs)-1]
+	}
+
+	stopped.failed = g.failedIn(stopped.lastRun)
+
+	lastActive := g.findLastActive(stopped.lastRun, entry)
+	if !stopped.failed && !lastActive.IsZero() {
+		stopped.since = lastActive
+	}
+
+	return stopped
+}
+
+// judgeUnread decides what it means that a group has left records unread. The sign comes as an outage, and the first
+// case that fits decides.
+func (g *group) judgeUnread(sign diagnose.Sign, stopped stop) diagnose.Sign {
+	idle := g.now.Sub(stopped.since)
+	due := g.findOutageTime(sign, stopped)
+
+	pause := g.findJobPause(stopped.lastRun)
+	isPausingJob := pause > 0 && !stopped.failed
+	isBetweenRuns := isPausingJob && idle < pause*3/2+time.Minute
+
+	exceedsMaxLag := g.MaxLag > 0 && (stopped.since.IsZero() || idle > g.MaxLag)
+
+	// With three pauses, a weekly job is overdue before it is abandoned.
+	isAbandoned := idle >= max(abandonedAfter, 3*g.role.Pause) && !stopped.failed
+
+	switch {
+	case exceedsMaxLag, g.hasBrokenItsPace(stopped, idle):
+		return sign
+
+	case g.alerted() && (isPausingJob || g.assignsItself()):
+		return withUrgency(sign, diagnose.Today)
+
+	case stopped.since.IsZero():
+		return sign
+
+	case g.alerted():
+		// The alert may have fired before a restart began.
+		waitsSince := cmp.Or(stopped.firstWait, stopped.since)
+		return g.deferSign(sign, facts.Earliest(due, waitsSince.Add(timeline.MinPatience)))
+
+	case g.MaxLag > 0, isBetweenRuns:
+		sign.Kind = diagnose.SignBetweenRuns
+		sign.HabitSeconds = int(pause.Seconds())
+
+		return withUrgency(sign, diagnose.NothingToDo)
+
+	case isAbandoned, g.Habit.Replaced:
+		sign.Kind = diagnose.SignAbandoned
+		return withUrgency(sign, diagnose.NothingToDo)
+
+	case g.assignsItself() && sign.HabitSeconds == 0:
+		// A tool has set the offsets, or the reader's earlier commits were compacted.
+		return withUrgency(sign, diagnose.UrgencyUnknown)
+
+	case g.assignsItself():
+		// Without a membership, a finished job looks the same.
+		return withUrgency(sign, diagnose.Today)
+
+	case g.kind.ByHand && !stopped.failed, g.Habit.Brief, g.hadOnlyTrialRun(stopped, idle):
+		// It was a console consumer, or a new service that failed.
+		return withUrgency(sign, diagnose.UrgencyUnknown)
+
+	case g.hasClosedOnQuietTopics(stopped):
+		return g.deferSign(withUrgency(sign, diagnose.Today), due)
+	}
+
+	return g.deferSign(sign, due)
+}
+
+// findOutageTime returns the moment from which a stop is an outage.
+func (g *group) findOutageTime(sign diagnose.Sign, stopped stop) time.Time {
+	due := stopped.since.Add(timeline.MinPatience)
+	if stopped.firstWait.IsZero() {
+		return due
+	}
+
+	// While no record waited, nobody was missed. The total lag, which has no topic, doesn't show that.
+	if sign.Partition.Topic != "" {
+		membersGone := stopped.since.Add(-g.measureLastSilence())
+		due = facts.Latest(stopped.firstWait, membersGone).Add(timeline.MinPatience)
+	}
+
+	// The group may have stopped reading long before it emptied.
+	if moved := findLastMoved(stopped.parts); moved.Topic != "" {
+		stoppedReading := facts.Latest(stopped.firstWait, moved.Still)
+		allowed := max(timeline.OutageWait, moved.LongestPause())
+		due = facts.Earliest(due, stoppedReading.Add(allowed))
+	}
+
+	return due
+}
+
+// findJobPause returns the usual pause between the group's runs, 0 if it is no job. A job that only a few runs have
+// shown is none if its last run lost a member: those runs don't show that it always ends so.
+func (g *group) findJobPause(lastRun timeline.Run) time.Duration {
+	if g.role.IsHabit {
+		return g.role.Pause
+	}
+
+	for _, loss := range g.findLosses() {
+		if loss.Since.After(lastRun.From) {
+			return 0
+		}
+	}
+
+	return g.role.Pause
+}
+
+// hasBrokenItsPace reports whether a reader that doesn't join has ceased its regular commits while records arrive.
+func (g *group) hasBrokenItsPace(stopped stop, idle time.Duration) bool {
+	if !g.assignsItself() || g.kind.Standby {
+		return false
+	}
+
+	return g.MaxLag == 0 && idle < abandonedAfter && slices.ContainsFunc(stopped.parts, g.BrokeItsPace)
+}
+
+// hadOnlyTrialRun reports whether the group has run once in its life, very briefly, and hasn't come back.
+func (g *group) hadOnlyTrialRun(stopped stop, idle time.Duration) bool {
+	if g.role.IsHabit || len(stopped.runs) != 1 {
+		return false
+	}
+
+	wasFirstRun := g.FromBirth || g.emptiedOnce()
+	wasBrief := stopped.lastRun.To.Sub(stopped.lastRun.From) < trialRun
+
+	return wasFirstRun && wasBrief && idle >= timeline.MinPatience
+}
+
+// hasClosedOnQuietTopics reports whether the consumers closed normally, and no record has arrived since.
+func (g *group) hasClosedOnQuietTopics(stopped stop) bool {
+	if stopped.failed {
+		return false
+	}
+
+	mayGetRecords := slices.ContainsFunc(stopped.parts, func(p timeline.Partition) bool {
+		return p.MayGrow() || p.Arrived.After(stopped.since)
+	})
+
+	return !mayGetRecords && len(g.findLosses()) == 0
+}
+
+// measureLastSilence is for how long the last members were gone before Kafka noticed: their session timeout, if they
+// fell silent.
+func (g *group) measureLastSilence() time.Duration {
+	const defaultSession = 45 * time.Second
+
+	members := history.LastRecordedMembers(g.Group)
+	if len(members) == 0 || len(g.findLosses()) == 0 {
+		return 0
+	}
+
+	session := time.Duration(members[0].SessionTimeoutMS) * time.Millisecond
+
+	return cmp.Or(session, defaultSession)
+}
+
+// emptiedOnce says that an empty group has had a single generation with members.
+func (g *group) emptiedOnce() bool {
+	last, _ := history.LastRecord(g.Group)
+	return last.Generation == 2
+}
+
+// failedIn says that a run left a partition stalled, or committed nothing of what waited for it. Such a run teaches
+// no habit.
+func (g *group) failedIn(run timeline.Run) bool {
+	if run.From.IsZero() {
+		return false
+	}
+
+	if g.Progress.Since.IsZero() { // only the watcher's sums have a past
+		return g.HasRestedThrough(run)
+	}
+
+	committedAny := slices.ContainsFunc(g.parts, func(p timeline.Partition) bool { return p.Still.After(run.From) })
+
+	for _, p := range g.parts {
+		if !p.Rests.Before(run.From) {
+			continue
+		}
+
+		if p.Stalled() {
+			return true
+		}
+
+		if !committedAny && !p.Rests.IsZero() && !p.LagMayBeMarkers() {
+			return true
+		}
+	}
+
+	return false
+}
+
+// findLastActive returns the last sign of a reader. The oldest unread record stands in where there is none: it was
+// written while somebody read, or soon after.
+func (g *group) findLastActive(lastRun timeline.Run, entry diagnose.UnreadGroup) time.Time {
+	active := facts.Latest(lastRun.To, entry.LastCommit)
+
+	record, found := history.LastRecord(g.Group)
+	if found && g.History.Usable() && lastRun.To.IsZero() {
+		active = facts.Latest(active, record.At)
+	}
+
+	for _, p := range g.parts {
+		active = facts.Latest(active, p.CommitAt)
+	}
+
+	if active.IsZero() {
+		return entry.Oldest
+	}
+
+	return active
+}
