@@ -66,7 +66,7 @@ func TestTheCardTurnsOffAutoCommitInTheLibrarysWords(t *testing.T) {
 		diagnose.LibraryAiokafka:    "enable_auto_commit=False",
 	} {
 		steps := defaultSet(t).Steps(withLibrary(pollBreach(), library))
-		card, _ := next(steps[len(steps)-1].View)
+		card, _ := describeStep(steps[len(steps)-1].View)
 
 		if !strings.HasPrefix(card.String(), "turn off auto-commit") || !strings.Contains(card.String(), want) {
 			t.Errorf("%q: the card says %q, want %s", library, card, want)

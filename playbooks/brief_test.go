@@ -21,7 +21,7 @@ func checkShort(t *testing.T, m Message) {
 		m.Next = m.Next[:1]
 	}
 	var under []string
-	context := len(strings.Fields(commas(m.Subject) + " " + m.Command)) // glanced at or copied, not read
+	context := len(strings.Fields(withCommas(m.Subject) + " " + m.Command)) // glanced at or copied, not read
 	for _, r := range []Rich{m.Subject, m.Summary, m.Also, m.Next, m.Avoid, T(m.Command)} {
 		if len(r) > 0 && r.String() != "" {
 			under = append(under, r.String())
@@ -147,7 +147,7 @@ func TestTimesInSentencesBecomeMoments(t *testing.T) {
 		"from 2026-11-30T02:14:09Z to 2026-11-30T02:14:40Z, then":   "from <02:14:09 UTC> to <02:14:40 UTC>, then",
 		"2026-13-30T02:14:09Z is no time, nor 2026-11-30 02:14:09Z": "2026-13-30T02:14:09Z is no time, nor 2026-11-30 02:14:09Z",
 	} {
-		if got := marked(moments(T(text), at, true)); got != want {
+		if got := marked(markTimes(T(text), at, true)); got != want {
 			t.Errorf("%q: %q, want %q", text, got, want)
 		}
 	}

@@ -69,7 +69,7 @@ func newChangeStep(c diagnose.Change, d diagnose.Diagnosis) Step {
 		view.Tells, view.Note = describeUndo(c)
 	}
 
-	facts := closed(TellChange(c))
+	facts := withPeriod(TellChange(c))
 	facts[0].Text = say.Upper(facts[0].Text)
 	doubt := " The trouble began after that; I can't tell whether because of it."
 

@@ -137,7 +137,7 @@ func TestASharedCardTellsThatEachGroupHadALikeChange(t *testing.T) {
 		{Name: "a", Since: stopped, AfterLikeChange: true}, {Name: "b", Since: stopped, AfterLikeChange: true},
 	}}}
 	const want = "Just before a stopped: at about 2026-03-04T01:58:00Z group a had 2 of its 2 consumers restart or rejoin. The same kind of change came for b."
-	if got := tellBefore(v).String(); got != want {
+	if got := buildBeforeLine(v).String(); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 	if summary := Root(v).Summary.String(); strings.Contains(summary, "depend on") {
@@ -149,7 +149,7 @@ func TestWhatChangedLeadsWithTheRateThatTheCardTells(t *testing.T) {
 	at := time.Date(2026, 3, 4, 2, 0, 0, 0, time.UTC)
 	f := diagnose.Finding{Class: diagnose.LagStableGroup, Subject: "group a", Summary: "Writes rose from 10 to 100 records/s. Lag is 5.", Facts: []diagnose.Fact{diagnose.FactTime("rates_changed_at", at)}}
 	d := afterChanges(diagnose.Diagnosis{At: at.Add(3 * time.Minute), Findings: []diagnose.Finding{f}})
-	if got := (asking{v: View{Diagnosis: &d}, f: f}).answerChanged().lead.String(); !strings.HasPrefix(got, "Writes rose from 10 to 100") {
+	if got := (answerer{view: View{Diagnosis: &d}, finding: f}).answerChanged().lead.String(); !strings.HasPrefix(got, "Writes rose from 10 to 100") {
 		t.Error(got)
 	}
 }

@@ -37,16 +37,16 @@ func Unfilled(text string) Rich {
 }
 
 // addDeprecated shows the deprecated fields of a view in the small print.
-func (d *dots) addDeprecated(v View, f diagnose.Finding) {
+func (d *dottedLine) addDeprecated(v View, f diagnose.Finding) {
 	if v.Phase != PhaseResolved {
 		if v.Was != nil && v.Was.Class != f.Class {
-			d.text("was: " + say.Lower(headline(v.Was.Class)))
+			d.addText("was: " + say.Lower(headline(v.Was.Class)))
 		}
-		d.moment("next look ", v.NextLook)
+		d.addTime("next look ", v.NextLook)
 	}
 
 	if v.Took > 0 {
-		d.text("verdict in " + seconds(v.Took.Seconds()))
+		d.addText("verdict in " + seconds(v.Took.Seconds()))
 	}
 }
 

@@ -116,7 +116,7 @@ func expectStep(t *testing.T, d diagnose.Diagnosis, id, says string) {
 		if offered := i >= 0; offered != (says != "") {
 			t.Errorf("%s: %s offered = %t", name, id, offered)
 		} else if offered {
-			card, _ := next(steps[i].View)
+			card, _ := describeStep(steps[i].View)
 			if !strings.Contains(steps[i].Text, says) || !strings.Contains(card.String(), steps[i].View.Note.String()) {
 				t.Errorf("%s: want %q; the step says %q, the card %q", name, says, steps[i].Text, card)
 			}

@@ -14,11 +14,11 @@ import (
 // the usual one. Buttons and small print stay below it.
 type Layout struct{ lines []template }
 
-// maxOwn bounds the lines of a layout: Slack's room, and a reader's.
-const maxOwn = 20
+// maxLayoutLines bounds the lines of a layout: Slack's room, and a reader's.
+const maxLayoutLines = 20
 
-// parts of a card that a layout may name.
-var parts = []string{"headline", "urgency", "context", "meaning", "before", "also", "next", "avoid", "cluster", "alert", "severity", "class"}
+// layoutParts of a card that a layout may name.
+var layoutParts = []string{"headline", "urgency", "context", "meaning", "before", "also", "next", "avoid", "cluster", "alert", "severity", "class"}
 
 // ParseLayout reads lines of text with **bold**, `code`, {parts} and links that begin with
 // https://. No text is no layout.
@@ -35,16 +35,16 @@ func ParseLayout(text string) (*Layout, error) {
 		}
 
 		for _, name := range t.names() {
-			if !slices.Contains(parts, name) {
-				return nil, fmt.Errorf("line %d: there is no {%s}; there are %s", i+1, name, strings.Join(parts, ", "))
+			if !slices.Contains(layoutParts, name) {
+				return nil, fmt.Errorf("line %d: there is no {%s}; there are %s", i+1, name, strings.Join(layoutParts, ", "))
 			}
 		}
 
 		l.lines = append(l.lines, t)
 	}
 
-	if len(l.lines) > maxOwn {
-		return nil, fmt.Errorf("it has %d lines; a card has room for %d", len(l.lines), maxOwn)
+	if len(l.lines) > maxLayoutLines {
+		return nil, fmt.Errorf("it has %d lines; a card has room for %d", len(l.lines), maxLayoutLines)
 	}
 
 	return l, nil
@@ -58,7 +58,7 @@ func (l *Layout) Lay(m Message, v View) Message {
 
 	has := map[string]Rich{
 		"context": m.Subject, "meaning": m.Summary, "before": m.Before, "also": m.Also, "next": m.Next, "avoid": m.Avoid,
-		"cluster": T(Clean(v.Target.Cluster, maxName)), "severity": T(severity(v)),
+		"cluster": T(Clean(v.Target.Cluster, maxName)), "severity": T(findSeverity(v)),
 	}
 
 	if len(m.Title) > 1 {
@@ -80,7 +80,7 @@ func (l *Layout) Lay(m Message, v View) Message {
 	for _, t := range l.lines {
 		names := t.names()
 		if len(names) == 0 || slices.ContainsFunc(names, func(name string) bool { return has[name].String() != "" }) {
-			m.Own = append(m.Own, t.lay(has))
+			m.Own = append(m.Own, t.fillLayoutLine(has))
 		}
 	}
 
@@ -91,11 +91,11 @@ func (l *Layout) Lay(m Message, v View) Message {
 	return m
 }
 
-var address = regexp.MustCompile(`https?://\S*`)
+var webAddress = regexp.MustCompile(`https?://\S*`)
 
-// lay fills a line. Only an address that the layout itself begins becomes a link: what is
+// fillLayoutLine fills a line. Only an address that the layout itself begins becomes a link: what is
 // filled in may come from anybody.
-func (t template) lay(has map[string]Rich) Rich {
+func (t template) fillLayoutLine(has map[string]Rich) Rich {
 	var out Rich
 	link := ""
 	end := func() {
@@ -131,7 +131,7 @@ func (t template) lay(has map[string]Rich) Rich {
 
 		for text != "" {
 			end()
-			at := address.FindStringIndex(text)
+			at := webAddress.FindStringIndex(text)
 			if at == nil {
 				out = append(out, Span{Text: text, Style: s.style})
 				text = ""

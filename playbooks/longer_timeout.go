@@ -82,7 +82,7 @@ func (st step) findLongerTimeout(setting, presentFact string, facts values) (*lo
 
 	computed := maps.Clone(facts)
 	for _, c := range st.compute {
-		if _, err := c.work(computed); err != nil {
+		if _, err := c.evaluate(computed); err != nil {
 			return nil, false
 		}
 	}

@@ -133,7 +133,7 @@ func TestALongerSessionTakesThePollLimitAlong(t *testing.T) {
 		}
 
 		step, _ := defaultSet(t).Next(d, []string{"find-the-process", "unblock-the-heartbeats", "read-the-client-log"})
-		if card, _ := next(step.View); card.String() != c.card || step.View.Command != c.command {
+		if card, _ := describeStep(step.View); card.String() != c.card || step.View.Command != c.command {
 			t.Errorf("%s: the card says %q, and the command is %q", name, card, step.View.Command)
 		}
 	}

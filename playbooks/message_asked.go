@@ -40,92 +40,92 @@ type Background struct {
 // reply answers one question.
 type reply struct {
 	// lead is the direct answer.
-	lead Rich
-	more details
+	lead    Rich
+	details details
 	// withNext adds the card's step, and avoid is a Don't to go with it.
 	withNext bool
 	avoid    Rich
 }
 
-func saying(sentences ...string) reply {
+func replyWith(sentences ...string) reply {
 	return reply{lead: markTerms(Clean(strings.Join(sentences, " "), maxSummary))}
 }
 
 func (r reply) andNext() reply { r.withNext = true; return r }
 
-func (r reply) and(title string, lines []Rich) reply {
-	r.more.list(title, lines)
+func (r reply) andList(title string, lines []Rich) reply {
+	r.details.addList(title, lines)
 	return r
 }
 
-// asking is one question about one incident.
-type asking struct {
+// answerer is one question about one incident.
+type answerer struct {
 	question.Question
 	Background
-	v     View
-	f     diagnose.Finding
-	card  OpenIncident
-	stage stage
+	view    View
+	finding diagnose.Finding
+	card    OpenIncident
+	stage   stage
 	// hasStep is false where the card asks for nothing.
 	hasStep bool
 }
 
-// answerers has, for each kind, what its answer is labelled with among several, and whether it
+// answersByKind has, for each kind, what its answer is labelled with among several, and whether it
 // can be given without a diagnosis.
-var answerers = map[question.Kind]struct {
+var answersByKind = map[question.Kind]struct {
 	label  string
-	answer func(asking) reply
+	answer func(answerer) reply
 	blind  bool
 }{
-	question.Sleep:    {"Urgency", asking.answerSleep, true},
-	question.Fixed:    {"State", asking.answerFixed, true},
-	question.Since:    {"Since", asking.answerSince, true},
-	question.Happened: {"So far", asking.answerHappened, true},
-	question.Changed:  {"Changes", asking.answerChanged, true},
-	question.Status:   {"Status", asking.answerStatus, true},
-	question.Subject:  {"Others", asking.answerSubject, true},
-	question.Else:     {"Others", asking.answerElse, true},
-	question.Silence:  {"Silence", asking.answerSilence, true},
-	question.Owner:    {"Who", asking.answerOwner, true},
-	question.Notify:   {"Watching", asking.answerNotify, true},
-	question.Did:      {"Done", asking.answerDid, true},
-	question.Help:     {"Help", func(asking) reply { return saying("Ask me about this incident:", examples, orderExamples) }, true},
-	question.Unknown:  {"", func(asking) reply { return saying("I don't know how to answer that. Try:", examples) }, true},
-	question.Lost:     {"Data loss", asking.answerLost, false},
-	question.Twice:    {"Processed twice", asking.answerTwice, false},
-	question.Impact:   {"Impact", asking.answerImpact, false},
-	question.Lag:      {"Lag", asking.answerLag, false},
-	question.Until:    {"How long", asking.answerUntil, false},
-	question.Recurs:   {"Recurrence", asking.answerRecurs, false},
-	question.Why:      {"Cause", asking.answerWhy, false},
-	question.Sure:     {"How sure", asking.answerSure, false},
-	question.Side:     {"Whose side", asking.answerSide, false},
-	question.Brokers:  {"Brokers", asking.answerBrokers, false},
-	question.Suspect:  {"That cause", asking.answerSuspect, false},
-	question.Where:    {"Where", asking.answerWhere, false},
-	question.Meaning:  {"Meaning", asking.answerMeaning, false},
-	question.Value:    {"Setting", asking.answerValue, false},
-	question.Next:     {"To do", asking.answerNext, false},
-	question.Steps:    {"Steps", asking.answerSteps, false},
-	question.Avoid:    {"Avoid", asking.answerAvoid, false},
-	question.Verify:   {"Check", asking.answerVerify, false},
-	question.Rights:   {"Access", asking.answerRights, false},
-	question.Risk:     {"Risk", asking.answerRisk, false},
-	question.DoIt: {"Doing it", func(asking) reply {
-		return saying("I can't: I only read, and never change or restart anything.").andNext()
+	question.Sleep:    {"Urgency", answerer.answerSleep, true},
+	question.Fixed:    {"State", answerer.answerFixed, true},
+	question.Since:    {"Since", answerer.answerSince, true},
+	question.Happened: {"So far", answerer.answerHappened, true},
+	question.Changed:  {"Changes", answerer.answerChanged, true},
+	question.Status:   {"Status", answerer.answerStatus, true},
+	question.Subject:  {"Others", answerer.answerSubject, true},
+	question.Else:     {"Others", answerer.answerElse, true},
+	question.Silence:  {"Silence", answerer.answerSilence, true},
+	question.Owner:    {"Who", answerer.answerOwner, true},
+	question.Notify:   {"Watching", answerer.answerNotify, true},
+	question.Did:      {"Done", answerer.answerDid, true},
+	question.Help:     {"Help", func(answerer) reply { return replyWith("Ask me about this incident:", questionExamples, orderExamples) }, true},
+	question.Unknown:  {"", func(answerer) reply { return replyWith("I don't know how to answer that. Try:", questionExamples) }, true},
+	question.Lost:     {"Data loss", answerer.answerLost, false},
+	question.Twice:    {"Processed twice", answerer.answerTwice, false},
+	question.Impact:   {"Impact", answerer.answerImpact, false},
+	question.Lag:      {"Lag", answerer.answerLag, false},
+	question.Until:    {"How long", answerer.answerUntil, false},
+	question.Recurs:   {"Recurrence", answerer.answerRecurs, false},
+	question.Why:      {"Cause", answerer.answerWhy, false},
+	question.Sure:     {"How sure", answerer.answerSure, false},
+	question.Side:     {"Whose side", answerer.answerSide, false},
+	question.Brokers:  {"Brokers", answerer.answerBrokers, false},
+	question.Suspect:  {"That cause", answerer.answerSuspect, false},
+	question.Where:    {"Where", answerer.answerWhere, false},
+	question.Meaning:  {"Meaning", answerer.answerMeaning, false},
+	question.Value:    {"Setting", answerer.answerValue, false},
+	question.Next:     {"To do", answerer.answerNext, false},
+	question.Steps:    {"Steps", answerer.answerSteps, false},
+	question.Avoid:    {"Avoid", answerer.answerAvoid, false},
+	question.Verify:   {"Check", answerer.answerVerify, false},
+	question.Rights:   {"Access", answerer.answerRights, false},
+	question.Risk:     {"Risk", answerer.answerRisk, false},
+	question.DoIt: {"Doing it", func(answerer) reply {
+		return replyWith("I can't: I only read, and never change or restart anything.").andNext()
 	}, true},
-	question.Should: {"Your idea", asking.answerShould, false},
+	question.Should: {"Your idea", answerer.answerShould, false},
 }
 
 const (
-	examples      = "can I sleep? · is data lost? · who else? · since when? · why? · what now? · should I restart it? · is it fixed?"
-	orderExamples = "Or tell me: ack · silence 1h · ignore · resolve · postmortem."
+	questionExamples = "can I sleep? · is data lost? · who else? · since when? · why? · what now? · should I restart it? · is it fixed?"
+	orderExamples    = "Or tell me: ack · silence 1h · ignore · resolve · postmortem."
 )
 
 // Replies answers the questions of one message in a thread, each in a line of its own.
 func Replies(v View, b Background, questions []question.Question) Message {
-	a := asking{Background: b, v: v, f: primary(v), card: NewOpenIncident(v)}
-	card := root(v)
+	a := answerer{Background: b, view: v, finding: primary(v), card: NewOpenIncident(v)}
+	card := buildCard(v)
 	a.stage = a.findStage()
 	a.hasStep = len(card.Next) > 0
 	var m Message
@@ -134,8 +134,8 @@ func Replies(v View, b Background, questions []question.Question) Message {
 	for _, a.Question = range questions {
 		label, r := a.answer()
 		if !slices.ContainsFunc(leads, func(d Detail) bool { return d.Text.String() == r.lead.String() }) {
-			leads.line(label+":", r.lead)
-			m.Details = append(m.Details, r.more...)
+			leads.addLine(label+":", r.lead)
+			m.Details = append(m.Details, r.details...)
 		}
 
 		if r.withNext && a.hasStep {
@@ -162,39 +162,39 @@ func Replies(v View, b Background, questions []question.Question) Message {
 	case 1:
 		m.Summary = leads[0].Text
 	default: // a step is shown above all details, and belongs below the answers
-		leads.line("Next:", m.Next)
+		leads.addLine("Next:", m.Next)
 		if m.Command != "" {
-			leads.line("Command:", Rich{{Text: m.Command, Style: Code}})
+			leads.addLine("Command:", Rich{{Text: m.Command, Style: Code}})
 		}
 
-		leads.line("Careful:", m.Avoid)
+		leads.addLine("Careful:", m.Avoid)
 		m = Message{Text: m.Text, Details: append(leads, m.Details...)}
 	}
 
-	return m.at(v.now())
+	return m.withTimes(v.now())
 }
 
-func (a asking) answer() (label string, r reply) {
+func (a answerer) answer() (label string, r reply) {
 	// What is known of this incident doesn't hold for another group or topic.
 	if a.About.Kind != subjects.Broker && a.About.Name != "" && !a.isOwn(a.About) && a.Kind != question.Subject {
 		switch r = a.answerSubject(); a.Kind {
 		case question.Should: // its status would read as advice
 			r = askByName(a.About)
 		case question.Next, question.Steps:
-			if slices.Contains(a.v.Course.listGroupNames(), Clean(a.About.Name, maxLine)) {
+			if slices.Contains(a.view.Course.listGroupNames(), Clean(a.About.Name, maxLine)) {
 				r.lead = slices.Concat(r.lead, T(" The card's steps are for "+Clean(a.subject(), maxName)+", so "), referToCommand([]string{Clean(a.About.Name, maxLine)}))
 			}
 		default:
 		}
 
-		if !slices.Contains(a.v.Course.listGroupNames(), Clean(a.About.Name, maxLine)) {
+		if !slices.Contains(a.view.Course.listGroupNames(), Clean(a.About.Name, maxLine)) {
 			r.lead = slices.Concat(T("This thread is about "+Clean(a.subject(), maxName)+", not "+Clean(a.About.Name, maxName)+". "), r.lead)
 		}
 
 		return Clean(a.About.Name, maxName), r
 	}
 
-	how, known := answerers[a.Kind]
+	how, known := answersByKind[a.Kind]
 	if label = how.label; a.Kind == question.Should {
 		label = cmp.Or(say.Upper(a.Remedy.Words()), label)
 	}
@@ -202,25 +202,25 @@ func (a asking) answer() (label string, r reply) {
 	switch {
 	case !known:
 		return label, reply{}
-	case a.f.Class == "" && !how.blind:
+	case a.finding.Class == "" && !how.blind:
 		return label, a.answerWithoutDiagnosis()
 	}
 
 	return label, how.answer(a)
 }
 
-func (a asking) answerWithoutDiagnosis() reply {
+func (a answerer) answerWithoutDiagnosis() reply {
 	switch {
-	case a.v.Trouble != "":
-		return saying("I don't know: I couldn't look into it.", a.v.Trouble)
-	case a.v.Phase == PhaseResolved:
-		return saying("I don't know: the alert ended before I found out why it fired.")
+	case a.view.Trouble != "":
+		return replyWith("I don't know: I couldn't look into it.", a.view.Trouble)
+	case a.view.Phase == PhaseResolved:
+		return replyWith("I don't know: the alert ended before I found out why it fired.")
 	}
-	return saying("I don't know yet: I'm still checking.")
+	return replyWith("I don't know yet: I'm still checking.")
 }
 
 // confirm opens a sentence with yes or no, where the question was put so. holds answers its direct form.
-func (a asking) confirm(holds bool, sentence string) string {
+func (a answerer) confirm(holds bool, sentence string) string {
 	switch {
 	case a.Form == question.Open:
 		return say.Upper(sentence)
@@ -230,8 +230,8 @@ func (a asking) confirm(holds bool, sentence string) string {
 	return "No, " + sentence
 }
 
-// choose gives the words with a yes or no where the question was put so, else those without.
-func (a asking) choose(direct, open string) string {
+// chooseWording gives the words with a yes or no where the question was put so, else those without.
+func (a answerer) chooseWording(direct, open string) string {
 	if a.Form == question.Direct {
 		return direct
 	}
@@ -239,17 +239,19 @@ func (a asking) choose(direct, open string) string {
 }
 
 // step is the card's step, if it has one.
-func (a asking) step() *StepView {
+func (a answerer) step() *StepView {
 	if !a.hasStep {
 		return nil
 	}
-	return shownStep(a.v)
+	return shownStep(a.view)
 }
 
-func (a asking) subject() string { return cmp.Or(about(a.v, a.f), "cluster "+a.v.Target.Cluster) }
+func (a answerer) subject() string {
+	return cmp.Or(findSubject(a.view, a.finding), "cluster "+a.view.Target.Cluster)
+}
 
 // headline is the card's, as a sentence.
-func (a asking) headline() string { return sentence(a.card.Headline) }
+func (a answerer) headline() string { return asSentence(a.card.Headline) }
 
 // Reasons answers "why?": what carries the verdict, and what speaks against the others.
 func Reasons(v View) Message {
@@ -272,7 +274,7 @@ func Standing(v View) Message {
 	m.Command = ""
 	m.Avoid = nil
 	m.Buttons = nil
-	m.Text = oneLine(v, m)
+	m.Text = buildNotification(v, m)
 	return m
 }
 

@@ -29,34 +29,34 @@ var aspectNames = []aspectName{
 	{diagnose.AspectRates, "rates of writes and reads"}, {diagnose.AspectRecordSizes, "records' sizes"},
 }
 
-func (a asking) answerChanged() reply {
-	if a.f.Class == "" {
+func (a answerer) answerChanged() reply {
+	if a.finding.Class == "" {
 		return a.answerWithoutDiagnosis()
 	}
 
-	report := cmp.Or(a.Changes, a.v.Diagnosis.Changes)
+	report := cmp.Or(a.Changes, a.view.Diagnosis.Changes)
 	if report == nil {
-		return saying("I don't know what changed: the diagnosis of this incident compared nothing.")
+		return replyWith("I don't know what changed: the diagnosis of this incident compared nothing.")
 	}
 
 	r := reply{lead: tellChanges("Just before it began:", report.JustBefore, len(report.JustBefore))}
-	_, hasRates := a.f.Fact("rates_changed_at")
+	_, hasRates := a.finding.Fact("rates_changed_at")
 	switch {
 	case len(r.lead) == 0 && hasRates:
-		r.lead = firstSentence(summary(a.f))
+		r.lead = firstSentence(buildSummary(a.finding))
 	case len(r.lead) == 0:
 		r.lead = T(denyChanges(*report))
 	case hasRates:
-		r.more.line("Traffic:", firstSentence(summary(a.f)))
+		r.details.addLine("Traffic:", firstSentence(buildSummary(a.finding)))
 	}
 
 	if len(report.List) > len(report.JustBefore) || len(report.List) > maxBefore || report.Omitted > 0 {
-		r = r.and("Changes around it", listChanges(*report, maxHappened))
+		r = r.andList("Changes around it", listChanges(*report, maxHappened))
 	}
 
 	compared, unread := DescribeComparisons(*report)
-	r.more.line("Compared:", compared)
-	r.more.line("Not compared:", unread)
+	r.details.addLine("Compared:", compared)
+	r.details.addLine("Not compared:", unread)
 
 	return r
 }
@@ -95,7 +95,7 @@ func denyChanges(r diagnose.ChangeReport) string {
 func listChanges(r diagnose.ChangeReport, most int) (lines []Rich) {
 	bounded := journal.Bound(r.Changes, most)
 	for _, c := range bounded.List {
-		line := closed(TellChange(c))
+		line := withPeriod(TellChange(c))
 		if line[0].Text = say.Upper(line[0].Text); journal.Touches(c, r.Around) == diagnose.Unknown {
 			line = append(line, Span{Text: " I can't see whether that applies to these clients."})
 		}
@@ -109,13 +109,13 @@ func listChanges(r diagnose.ChangeReport, most int) (lines []Rich) {
 	return lines
 }
 
-// phrases gathers aspects that have the same remark.
-type phrases struct {
+// aspectsByRemark gathers aspects that have the same remark.
+type aspectsByRemark struct {
 	remarks []string
 	aspects map[string][]string
 }
 
-func (p *phrases) add(aspect, remark string) {
+func (p *aspectsByRemark) add(aspect, remark string) {
 	if p.aspects == nil {
 		p.aspects = map[string][]string{}
 	}
@@ -125,7 +125,7 @@ func (p *phrases) add(aspect, remark string) {
 	p.aspects[remark] = append(p.aspects[remark], aspect)
 }
 
-func (p *phrases) list() (out []string) {
+func (p *aspectsByRemark) list() (out []string) {
 	for _, remark := range p.remarks {
 		out = append(out, strings.Join(p.aspects[remark], ", ")+remark)
 	}
@@ -134,7 +134,7 @@ func (p *phrases) list() (out []string) {
 
 // DescribeComparisons says what a report has compared since when, and what it hasn't.
 func DescribeComparisons(r diagnose.ChangeReport) (compared, unread Rich) {
-	var read, missed phrases
+	var read, missed aspectsByRemark
 	for _, name := range aspectNames {
 		i := slices.IndexFunc(r.Compared, func(c diagnose.Comparison) bool { return c.Aspect == name.aspect })
 		if i < 0 {

@@ -15,59 +15,61 @@ import (
 // The answers on what to do, and what not to.
 
 // listRemaining has the steps from the next one on.
-func (a asking) listRemaining() []Step {
-	i := slices.IndexFunc(a.v.Steps, func(s Step) bool { return a.v.Step != nil && s.ID == a.v.Step.ID })
+func (a answerer) listRemaining() []Step {
+	i := slices.IndexFunc(a.view.Steps, func(s Step) bool { return a.view.Step != nil && s.ID == a.view.Step.ID })
 	if i < 0 {
 		return nil
 	}
-	return a.v.Steps[i:]
+	return a.view.Steps[i:]
 }
 
-func (a asking) answerNext() reply {
+func (a answerer) answerNext() reply {
 	switch s := a.step(); {
 	case s != nil:
-		r := reply{withNext: true, avoid: avoid(a.v, a.f)}
-		r.more.line("To check it:", s.Verify)
+		r := reply{withNext: true, avoid: buildAvoidLine(a.view, a.finding)}
+		r.details.addLine("To check it:", s.Verify)
 		return r
 	case a.isOver() && a.hasStep:
-		return saying("It is over. Follow up in working hours.").andNext()
+		return replyWith("It is over. Follow up in working hours.").andNext()
 	case a.isOver():
-		return saying("Nothing to do now: it is over.")
-	case a.stage == stageBetter || a.v.Course.Fix.wasMade():
-		return saying("Wait: I'm checking whether the problem stays away.")
+		return replyWith("Nothing to do now: it is over.")
+	case a.stage == stageBetter || a.view.Course.Fix.wasMade():
+		return replyWith("Wait: I'm checking whether the problem stays away.")
 	case a.isHarmless():
-		return saying("Nothing to do.", a.headline())
+		return replyWith("Nothing to do.", a.headline())
 	}
 
-	return saying("I don't know what else to try: I have no step left, and it isn't over.", a.describeOwner())
+	return replyWith("I don't know what else to try: I have no step left, and it isn't over.", a.describeOwner())
 }
 
-func (a asking) answerSteps() reply {
+func (a answerer) answerSteps() reply {
 	var lines []Rich
 	for _, s := range a.listRemaining() {
-		lines = append(lines, slices.Concat(T(fmt.Sprintf("%d. ", s.View.Number)), s.View.do(), T(" ("+s.Safety.Words()+")")))
+		lines = append(lines, slices.Concat(T(fmt.Sprintf("%d. ", s.View.Number)), s.View.cloneTitle(), T(" ("+s.Safety.Words()+")")))
 	}
 
 	if len(lines) == 0 || (a.step() == nil && !a.isOver()) {
 		return a.answerNext()
 	}
 
-	r := saying("These are the steps, in order. More on the card has their commands.")
+	r := replyWith("These are the steps, in order. More on the card has their commands.")
 	if a.isOver() {
-		r = saying("It is over. These are the steps for its cause.")
+		r = replyWith("It is over. These are the steps for its cause.")
 	}
 
-	for _, alert := range first(1, a.v.Alerts) {
-		r.lead = append(r.lead, link(alert.RunbookURL, " The alert's runbook ▸")...)
+	for _, alert := range first(1, a.view.Alerts) {
+		r.lead = append(r.lead, linkTo(alert.RunbookURL, " The alert's runbook ▸")...)
 	}
 
-	return r.and("Steps", lines).and(headingPrevent, readParagraphs(a.v.prevent))
+	return r.andList("Steps", lines).andList(headingPrevent, readParagraphs(a.view.prevent))
 }
 
 // describeDont is a step's Don't with its whole reason.
-func describeDont(s Step) Rich { return joinSentences(closed(slices.Clone(s.View.Avoid)), s.View.Why) }
+func describeDont(s Step) Rich {
+	return joinSentences(withPeriod(slices.Clone(s.View.Avoid)), s.View.Why)
+}
 
-func (a asking) answerAvoid() reply {
+func (a answerer) answerAvoid() reply {
 	var lines []Rich
 	for i, s := range a.listRemaining() {
 		// A later step's Don't without a remedy makes sense only beside that step.
@@ -77,20 +79,20 @@ func (a asking) answerAvoid() reply {
 	}
 
 	if len(lines) == 0 {
-		return saying("I know of no particular mistake for this cause. Don't reset offsets or delete anything on a guess.")
+		return replyWith("I know of no particular mistake for this cause. Don't reset offsets or delete anything on a guess.")
 	}
 
-	return reply{lead: lines[0]}.and("Also", first(maxReasons, lines[1:]))
+	return reply{lead: lines[0]}.andList("Also", first(maxReasons, lines[1:]))
 }
 
-func (a asking) answerVerify() reply {
+func (a answerer) answerVerify() reply {
 	if s := a.step(); s != nil && len(s.Verify) > 0 {
 		return reply{lead: joinSentences(s.Verify, T("Press Done → next on the card, and I'll check it too."))}
 	}
-	return a.opened().answerFixed()
+	return a.asOpenQuestion().answerFixed()
 }
 
-func (a asking) answerRights() reply {
+func (a answerer) answerRights() reply {
 	s := a.step()
 	if s == nil {
 		return a.answerNext()
@@ -101,10 +103,10 @@ func (a asking) answerRights() reply {
 		ChangeBroker: "The next step needs admin permissions in Kafka.", Restart: "The next step needs access to the process that it restarts.",
 	}
 
-	return saying(needs[s.Safety], "If you can't do it, pass this thread on.", a.describeOwner()).andNext()
+	return replyWith(needs[s.Safety], "If you can't do it, pass this thread on.", a.describeOwner()).andNext()
 }
 
-func (a asking) answerRisk() reply {
+func (a answerer) answerRisk() reply {
 	s := a.step()
 	if s == nil {
 		return a.answerNext()
@@ -115,18 +117,18 @@ func (a asking) answerRisk() reply {
 		ChangeBroker: "The next step changes the cluster, so it isn't without risk.", Restart: "The next step starts or restarts a process, so it isn't without risk.",
 	}
 
-	return reply{lead: T(risks[s.Safety]), withNext: true, avoid: avoid(a.v, a.f)}
+	return reply{lead: T(risks[s.Safety]), withNext: true, avoid: buildAvoidLine(a.view, a.finding)}
 }
 
 // answerDid follows a new check, so it begins with what that has found.
-func (a asking) answerDid() reply {
+func (a answerer) answerDid() reply {
 	r := a.answerStatus()
 	if a.step() == nil {
 		return r
 	}
 
 	hint := "If you did the card's step, press Done → next."
-	if a.v.Step.Question != nil {
+	if a.view.Step.Question != nil {
 		hint = "If you made the card's check, answer it there."
 	}
 
@@ -143,12 +145,12 @@ func findStep(steps []Step, list func(Step) []remedy.Remedy, fits func(remedy.Re
 	return Step{}, false
 }
 
-func (s Step) listDone() []remedy.Remedy   { return s.does }
-func (s Step) listWarned() []remedy.Remedy { return s.warnsOf }
+func (s Step) listAdvised() []remedy.Remedy { return s.does }
+func (s Step) listWarned() []remedy.Remedy  { return s.warnsOf }
 
 // answerShould gives the step that does what is asked, or the Don't that warns of it. It says
 // yes only to the card's own step.
-func (a asking) answerShould() reply {
+func (a answerer) answerShould() reply {
 	steps := a.listRemaining()
 	asked := a.Remedy
 	if asked.Action == "" {
@@ -157,41 +159,41 @@ func (a asking) answerShould() reply {
 		return r
 	}
 
-	step, advised := findStep(steps, Step.listDone, asked.Includes)
+	step, advised := findStep(steps, Step.listAdvised, asked.Includes)
 	warning, warned := findStep(steps, Step.listWarned, asked.Includes)
 	if !advised && !warned && asked.Setting != "" { // a setting stays wrong when its step is done
-		warning, warned = findStep(a.v.Steps, Step.listWarned, asked.Includes)
+		warning, warned = findStep(a.view.Steps, Step.listWarned, asked.Includes)
 	}
 
 	if !advised {
-		step, _ = findStep(steps, Step.listDone, asked.Resembles)
+		step, _ = findStep(steps, Step.listAdvised, asked.Resembles)
 	}
 
 	var r reply
 	switch isNext := step.ID != "" && step.ID == steps[0].ID; {
 	case a.mayMissMember() && (asked.Action == remedy.RestartConsumer || asked.Action == remedy.RestartGroup):
-		return saying("Only the lost consumer, if it still hangs or is down: I didn't see it rejoin. The group itself keeps up.")
-	case a.step() == nil && (a.isOver() || a.stage == stageBetter || a.v.Course.Fix.wasMade()):
+		return replyWith("Only the lost consumer, if it still hangs or is down: I didn't see it rejoin. The group itself keeps up.")
+	case a.step() == nil && (a.isOver() || a.stage == stageBetter || a.view.Course.Fix.wasMade()):
 		r = a.answerNext()
 		r.lead = joinSentences(T(say.Upper(asked.Words())+" isn't needed now."), r.lead)
 		if advised {
-			r.more.line("If it comes back:", closed(step.View.do()))
+			r.details.addLine("If it comes back:", withPeriod(step.View.cloneTitle()))
 		}
 
 		return r
 	case advised && isNext && a.step() != nil && !(warned && warning.ID == step.ID): // its own Don't says what comes first
-		r = saying(a.choose("Yes, in this way:", "That is the next step:")).andNext()
+		r = replyWith(a.chooseWording("Yes, in this way:", "That is the next step:")).andNext()
 	case asked.Action == remedy.Wait:
-		return a.opened().answerSleep()
+		return a.asOpenQuestion().answerSleep()
 	case warned:
 		r = reply{lead: describeDont(warning), withNext: true}
 		if a.Form == question.Direct {
 			r.lead = joinSentences(T(describeRefusal(warning, advised)), r.lead)
 		}
 	case advised && a.step() != nil:
-		r = reply{lead: slices.Concat(T(fmt.Sprintf("Try the step below first. What you ask is step %d: “", step.View.Number)), step.View.do(), T("”.")), withNext: true}
+		r = reply{lead: slices.Concat(T(fmt.Sprintf("Try the step below first. What you ask is step %d: “", step.View.Number)), step.View.cloneTitle(), T("”.")), withNext: true}
 	case isNext && a.step() != nil && (asked.Setting == "" || !slices.ContainsFunc(step.does, asked.Opposes)):
-		r = saying("Only in this way:").andNext()
+		r = replyWith("Only in this way:").andNext()
 	default:
 		r = a.answerUnadvised()
 	}
@@ -199,12 +201,12 @@ func (a asking) answerShould() reply {
 	if step.ID != "" && step.ID != steps[0].ID && a.step() != nil {
 		text := step.View.Text
 		if warned || !advised { // its text explains a command that isn't shown
-			text = closed(step.View.do())
+			text = withPeriod(step.View.cloneTitle())
 		}
 
-		r.more.line(fmt.Sprintf("Later, at step %d:", step.View.Number), text)
+		r.details.addLine(fmt.Sprintf("Later, at step %d:", step.View.Number), text)
 		if step.View.Command != "" && advised && !warned {
-			r.more.list("Its command", []Rich{{{Text: step.View.Command, Style: Code}}})
+			r.details.addList("Its command", []Rich{{{Text: step.View.Command, Style: Code}}})
 		}
 	}
 
@@ -219,39 +221,39 @@ func describeRefusal(warning Step, laterStep bool) string {
 	switch {
 	case laterStep:
 		return "Not yet."
-	case len(warning.View.Why) > 0 && warning.View.Why[0].Text == ifSo:
+	case len(warning.View.Why) > 0 && warning.View.Why[0].Text == ifThisCause:
 		return "Probably not."
 	}
 	return "No."
 }
 
 // answerUnadvised is for a remedy that no remaining step names.
-func (a asking) answerUnadvised() reply {
+func (a answerer) answerUnadvised() reply {
 	asked := a.Remedy
-	_, done := findStep(a.v.Steps[:len(a.v.Steps)-len(a.listRemaining())], Step.listDone, asked.Includes)
+	_, done := findStep(a.view.Steps[:len(a.view.Steps)-len(a.listRemaining())], Step.listAdvised, asked.Includes)
 	switch {
 	case done:
-		return saying("That step is marked as done, or as skipped.").andNext()
-	case a.isHarmless() && a.f.Class != diagnose.Quiet:
-		return saying(a.confirm(false, asked.Words()+" isn't needed: there is nothing to do."), a.headline())
+		return replyWith("That step is marked as done, or as skipped.").andNext()
+	case a.isHarmless() && a.finding.Class != diagnose.Quiet:
+		return replyWith(a.confirm(false, asked.Words()+" isn't needed: there is nothing to do."), a.headline())
 	case asked.Action == remedy.DumpThreads:
-		return saying("You can: a thread dump only reads, though it isn't among the steps for this cause.").andNext()
+		return replyWith("You can: a thread dump only reads, though it isn't among the steps for this cause.").andNext()
 	case asked.Action == remedy.RollBack && !a.findDeploy().IsZero():
-		return saying("It may help:", a.subject(), "was deployed at about", say.Clock(a.findDeploy())+", just before this began.").andNext()
-	case !a.f.Class.Decides():
-		return saying("I don't know whether", asked.Words(), "helps: I haven't found the cause.", asked.Cost()).andNext()
+		return replyWith("It may help:", a.subject(), "was deployed at about", say.Clock(a.findDeploy())+", just before this began.").andNext()
+	case !a.finding.Class.Decides():
+		return replyWith("I don't know whether", asked.Words(), "helps: I haven't found the cause.", asked.Cost()).andNext()
 	case asked.Action == remedy.RollBack:
-		return saying("I can't judge that. I saw no deploy just before this began, but Kafka doesn't show every release.").andNext()
+		return replyWith("I can't judge that. I saw no deploy just before this began, but Kafka doesn't show every release.").andNext()
 	}
 
-	return saying("I can't judge", asked.Words()+": nothing that I found speaks for it, and no step warns of it.", asked.Cost()).andNext()
+	return replyWith("I can't judge", asked.Words()+": nothing that I found speaks for it, and no step warns of it.", asked.Cost()).andNext()
 }
 
 // findDeploy returns when the group was deployed, if that was just before its trouble.
-func (a asking) findDeploy() time.Time {
-	if a.v.Diagnosis != nil {
-		for _, change := range JustBefore(*a.v.Diagnosis, a.v.Since) {
-			if release, found := journal.FindRelease(change, *a.v.Diagnosis.Changes); found {
+func (a answerer) findDeploy() time.Time {
+	if a.view.Diagnosis != nil {
+		for _, change := range JustBefore(*a.view.Diagnosis, a.view.Since) {
+			if release, found := journal.FindRelease(change, *a.view.Diagnosis.Changes); found {
 				return release.To
 			}
 		}

@@ -68,7 +68,7 @@ func TestAnswersNeverContradictTheCard(t *testing.T) {
 			answers := map[question.Kind]string{}
 			kinds := []question.Kind{question.Sleep, question.Fixed, question.Lost, question.Twice, question.Silence}
 			if everyKind || phase == "ailing" {
-				kinds = slices.Collect(maps.Keys(answerers))
+				kinds = slices.Collect(maps.Keys(answersByKind))
 			}
 			for _, kind := range kinds {
 				m := Replies(v, Background{}, []question.Question{{Kind: kind, Form: question.Direct}})

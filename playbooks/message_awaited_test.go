@@ -10,11 +10,11 @@ import (
 )
 
 func TestAcknowledgedCardPromisesNoMention(t *testing.T) {
-	a := asking{Background: Background{Mentions: true}, v: View{Watched: true}}
+	a := answerer{Background: Background{Mentions: true}, view: View{Watched: true}}
 	if got := a.describeWatch(); !strings.Contains(got, "I'll mention") {
 		t.Errorf("with nobody on it: %s", got)
 	}
-	a.v.AckedBy = "anna"
+	a.view.AckedBy = "anna"
 	if got := a.describeWatch(); strings.Contains(got, "I'll mention") || !strings.Contains(got, "anna is on it") {
 		t.Errorf("with anna on it: %s", got)
 	}
@@ -45,7 +45,7 @@ func TestLoopSaysUntilWhenAStepIsOpen(t *testing.T) {
 
 func TestAlsoLineDoesNotRepeatTheHeadline(t *testing.T) {
 	lost := diagnose.Finding{Class: diagnose.ProcessGone, Family: diagnose.FamilyEvictionTrigger, Subject: "group a", Urgency: diagnose.ActNow}
-	if got := also(View{}, diagnose.Diagnosis{Findings: []diagnose.Finding{lost, lost}}); got != nil {
+	if got := buildAlsoLine(View{}, diagnose.Diagnosis{Findings: []diagnose.Finding{lost, lost}}); got != nil {
 		t.Errorf("it says %q", got)
 	}
 }

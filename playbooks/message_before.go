@@ -31,8 +31,8 @@ func ChangeLine(d diagnose.Diagnosis) Rich {
 	return tellChanges("In the last hour:", recent, len(recent))
 }
 
-// tellBefore is the card's line. A shared card has the diagnosis of one of its groups, and says which.
-func tellBefore(v View) Rich {
+// buildBeforeLine is the card's line. A shared card has the diagnosis of one of its groups, and says which.
+func buildBeforeLine(v View) Rich {
 	if v.Course.Closure.As != "" {
 		return nil
 	}
@@ -76,7 +76,7 @@ func tellChanges(label string, changes []diagnose.Change, first int) Rich {
 		if i > 0 {
 			words[0].Text = " " + say.Upper(words[0].Text)
 		}
-		line = append(line, closed(words)...)
+		line = append(line, withPeriod(words)...)
 	}
 
 	if more := len(changes) - len(shown); more > 0 {

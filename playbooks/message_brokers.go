@@ -13,8 +13,8 @@ import (
 
 // Bounds on the brokers that a card names in one list, and on those that get a sentence of their own.
 const (
-	brokersListed    = 5
-	brokersSentenced = 2
+	maxListedBrokers   = 5
+	maxBrokerSentences = 2
 )
 
 func tellRollingRestart(m *Message, v View) {
@@ -26,7 +26,7 @@ func tellRollingRestart(m *Message, v View) {
 	switch {
 	case v.Phase == PhaseResolved && trouble >= 0:
 		urgency.words = "Over"
-		summary = "Its own errors were harmless. It doesn't explain this: " + sentence(nameFinding(c.BrokerFindings[trouble]))
+		summary = "Its own errors were harmless. It doesn't explain this: " + asSentence(nameFinding(c.BrokerFindings[trouble]))
 	case v.Phase == PhaseResolved:
 		urgency.words = "Over"
 		summary = "The FETCH_SESSION_ID_NOT_FOUND errors came from it, and were harmless."
@@ -36,7 +36,7 @@ func tellRollingRestart(m *Message, v View) {
 		summary = "Any FETCH_SESSION_ID_NOT_FOUND errors come from it, and are harmless. " + summary
 	}
 
-	m.Title = headed(urgency, "Rolling restart: "+c.describeRoll())
+	m.Title = makeTitle(urgency, "Rolling restart: "+c.describeRoll())
 	m.Summary = markTerms(summary)
 	m.Also = nil
 	m.Next = nil
@@ -66,7 +66,7 @@ func (c Course) describeOffline() string {
 }
 
 func nameBrokers(ids []string) string {
-	return say.Fitting(len(ids), "broker ", "brokers ") + listNames(ids, brokersListed)
+	return say.Fitting(len(ids), "broker ", "brokers ") + listNames(ids, maxListedBrokers)
 }
 
 // tellOtherBrokers makes the open card of a restart or a cache say how each of its other brokers is doing.
@@ -99,7 +99,7 @@ func tellOtherBrokers(m *Message, v View, shown diagnose.Finding) {
 			rest.ErrorNote = "" // they are the answer about the error
 		}
 
-		m.Also = also(v, rest)
+		m.Also = buildAlsoLine(v, rest)
 	}
 
 	m.Also = joinSentences(m.Also, describeBrokers(others, shown.Subject))
@@ -112,7 +112,7 @@ func isSameFinding(a, b diagnose.Finding) bool { return a.Class == b.Class && a.
 func describeBrokers(all []diagnose.Finding, own string) Rich {
 	var line Rich
 	var more, restarted, restartedEarlier, over []string
-	add := func(words string) { line = joinSentences(line, T(sentence(say.Upper(words)))) }
+	add := func(words string) { line = joinSentences(line, T(asSentence(say.Upper(words)))) }
 
 	told := 0
 	for _, f := range all {
@@ -124,7 +124,7 @@ func describeBrokers(all []diagnose.Finding, own string) Rich {
 			restarted = append(restarted, id)
 		case f.Class != diagnose.RestartBurst && f.IsOver():
 			over = append(over, id)
-		case told < brokersSentenced:
+		case told < maxBrokerSentences:
 			add(nameFinding(f))
 			told++
 		default:

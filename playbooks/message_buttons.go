@@ -6,8 +6,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// buttons follow the state: a button that would do nothing is not shown.
-func buttons(v View) []Button {
+// listButtons follow the state: a button that would do nothing is not shown.
+func listButtons(v View) []Button {
 	if v.IncidentID == "" {
 		return nil
 	}
@@ -33,7 +33,7 @@ func buttons(v View) []Button {
 
 // awaitsOwner reports whether the card is red, and nobody has said that they are on it.
 func (v View) awaitsOwner() bool {
-	return v.AckedBy == "" && v.Diagnosis != nil && urgencyOf(v, primary(v)).urgency() == diagnose.ActNow
+	return v.AckedBy == "" && v.Diagnosis != nil && chooseMark(v, primary(v)).urgency() == diagnose.ActNow
 }
 
 func listOwnerButtons(v View) []Button {

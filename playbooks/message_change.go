@@ -12,10 +12,10 @@ import (
 // repeatCard is a later reply: what the card says now, behind a word on why it is said again. Slack
 // doesn't notify on edits, so a reply is what people see, and it has to stand alone.
 func repeatCard(v View, why string) Message {
-	card := root(v)
+	card := buildCard(v)
 	headline, urgency := splitTitle(card.Title)
 	return Message{
-		Title: urgency.follow(why + ": " + headline.String()), Subject: card.Subject, Summary: card.Summary,
+		Title: urgency.putAfter(why + ": " + headline.String()), Subject: card.Subject, Summary: card.Summary,
 		Next: card.Next, Command: card.Command, Avoid: card.Avoid,
 	}
 }
@@ -32,18 +32,18 @@ func ChangeReply(v View, was, now diagnose.Diagnosis) Message {
 
 	v.Diagnosis = &now
 	m := repeatCard(v, describeVerdictChange(a, b))
-	if !apart(a, b) {
+	if !haveDifferentSubjects(a, b) {
 		var out details
-		out.list("What is new", listNewCitations(a, b))
+		out.addList("What is new", listNewCitations(a, b))
 		m.Details = out
 	}
 
-	return replied(m, v)
+	return finishReply(m, v)
 }
 
 func describeVerdictChange(was, now diagnose.Finding) string {
-	if was.Class == now.Class && !apart(was, now) && was.Confidence != now.Confidence && was.Urgency == now.Urgency {
-		return say.Upper(sure(now))
+	if was.Class == now.Class && !haveDifferentSubjects(was, now) && was.Confidence != now.Confidence && was.Urgency == now.Urgency {
+		return say.Upper(describeConfidence(now))
 	}
 	return "Update"
 }
@@ -52,11 +52,11 @@ func describeVerdictChange(was, now diagnose.Finding) string {
 func CallReply(v View) Message {
 	m := repeatCard(v, marks[diagnose.ActNow].words)
 	m.Title, m.Footer = m.Title[:1], []Rich{T("Press Acknowledge on the card above if you are on it.")}
-	return replied(m, v)
+	return finishReply(m, v)
 }
 
 // OverrunReply is the mention for trouble that has outlasted its planned work.
-func OverrunReply(v View) Message { return replied(repeatCard(v, "The planned work is over"), v) }
+func OverrunReply(v View) Message { return finishReply(repeatCard(v, "The planned work is over"), v) }
 
 // LogReply says that somebody's log has changed or confirmed the cause.
 func LogReply(v View, by string, was diagnose.Diagnosis) Message {
@@ -64,52 +64,52 @@ func LogReply(v View, by string, was diagnose.Diagnosis) Message {
 	if was.Primary().Class != primary(v).Class {
 		does = "'s log shows another cause"
 	}
-	return replied(repeatCard(v, Clean(by, maxLabel)+does), v)
+	return finishReply(repeatCard(v, Clean(by, maxLabel)+does), v)
 }
 
 // BackReply says that the trouble is back, and as what.
-func BackReply(v View) Message { return replied(repeatCard(v, "It is back"), v) }
+func BackReply(v View) Message { return finishReply(repeatCard(v, "It is back"), v) }
 
 // Note is a short reply about an incident.
 func Note(v View, title, sentence string) Message {
-	return replied(Message{Title: bold(title), Subject: describeReplySubject(v), Summary: T(sentence)}, v)
+	return finishReply(Message{Title: bold(title), Subject: describeReplySubject(v), Summary: T(sentence)}, v)
 }
 
 // describeReplySubject is the small line of a reply whose title doesn't say what it is about.
 func describeReplySubject(v View) Rich {
-	return context(v, diagnose.Finding{Subject: primary(v).Subject})
+	return buildContextLine(v, diagnose.Finding{Subject: primary(v).Subject})
 }
 
 // Remark is one sentence in a thread, without a heading.
 func Remark(v View, sentence string) Message {
-	return Message{Text: Clean(sentence, maxOneLine), Summary: T(Clean(sentence, maxOneLine))}.at(v.now())
+	return Message{Text: Clean(sentence, maxOneLine), Summary: T(Clean(sentence, maxOneLine))}.withTimes(v.now())
 }
 
-// replied gives a reply its one line of text and its moments.
-func replied(m Message, v View) Message {
-	text := fmt.Sprintf("%s: %s. %s", openNotification(v, m.Title, m.Title.String()), commas(context(View{Target: v.Target, Alerts: v.Alerts}, primary(v))), m.Summary)
+// finishReply gives a reply its one line of text and its moments.
+func finishReply(m Message, v View) Message {
+	text := fmt.Sprintf("%s: %s. %s", openNotification(v, m.Title, m.Title.String()), withCommas(buildContextLine(View{Target: v.Target, Alerts: v.Alerts}, primary(v))), m.Summary)
 	if len(m.Next) > 0 {
 		text += " Next: " + m.Next.String()
 	}
 	m.Text = Clean(text, maxOneLine)
-	return m.at(v.now())
+	return m.withTimes(v.now())
 }
 
-// apart says that two verdicts are about different subjects: the second does not
+// haveDifferentSubjects says that two verdicts are about different subjects: the second does not
 // replace the first.
-func apart(a, b diagnose.Finding) bool {
+func haveDifferentSubjects(a, b diagnose.Finding) bool {
 	return a.Subject != b.Subject && a.Class.Decides() && b.Class.Decides()
 }
 
-// changesShown bounds a reply that is meant to be short.
-const changesShown = 2
+// maxNewCitations bounds a reply that is meant to be short.
+const maxNewCitations = 2
 
 // listNewCitations lists the strongest observations that the verdict before didn't rest on.
 func listNewCitations(was, now diagnose.Finding) []Rich {
 	fresh := slices.DeleteFunc(slices.Clone(now.Citations), func(c diagnose.Citation) bool {
 		return slices.ContainsFunc(was.Citations, func(old diagnose.Citation) bool { return old.Path == c.Path })
 	})
-	return evidence(first(changesShown, fresh))
+	return citationLines(first(maxNewCitations, fresh))
 }
 
 // EndReply is the one short reply when an incident ends, or when nobody can
@@ -122,24 +122,24 @@ func EndReply(v View) Message {
 	if v.Course.Ailed {
 		m := repeatCard(v, "Over")
 		m.Title = m.Title[:1]
-		return replied(m, v)
+		return finishReply(m, v)
 	}
 
-	return Note(v, "Over", endSentence(v, primary(v)))
+	return Note(v, "Over", describeAlertEnd(v, primary(v)))
 }
 
 // StillReply says that a look after the end has found the cause again.
 //
 // Deprecated: an incident stays open while its trouble lasts.
 func StillReply(v View) Message {
-	words := "The alert has ended, and I still see it: " + inSentence(primary(v)) + "."
+	words := "The alert has ended, and I still see it: " + headlineInSentence(primary(v)) + "."
 	if s := shownStep(v); s != nil {
-		words += " Next: " + sentence(say.Lower(s.Title))
+		words += " Next: " + asSentence(say.Lower(s.Title))
 	}
 	return Note(v, "Its cause is still there", words)
 }
 
-func endSentence(v View, f diagnose.Finding) string {
+func describeAlertEnd(v View, f diagnose.Finding) string {
 	var b strings.Builder
 	b.WriteString("The alert has ended")
 	if !v.Since.IsZero() && v.EndedAt.After(v.Since) {

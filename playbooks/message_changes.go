@@ -24,10 +24,10 @@ func ChangesAnswer(subject string, r diagnose.ChangeReport, now time.Time) Messa
 
 	title := say.Upper(Clean(subject, maxName)) + ": " + head
 	var more details
-	more.list("Oldest first", listChanges(r, maxSpanChanges))
+	more.addList("Oldest first", listChanges(r, maxSpanChanges))
 	compared, unread := DescribeComparisons(r)
-	more.line("Compared:", compared)
-	more.line("Not compared:", unread)
+	more.addLine("Compared:", compared)
+	more.addLine("Not compared:", unread)
 
-	return Message{Text: title, Title: bold(title), Details: more}.at(now)
+	return Message{Text: title, Title: bold(title), Details: more}.withTimes(now)
 }

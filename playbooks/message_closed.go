@@ -78,7 +78,7 @@ func tellClosure(m *Message, v View, who string) {
 		state = " is retired"
 	}
 
-	m.Title, m.Summary = headed(mark{grey, "Closed by " + Clean(c.By, maxLabel)}, who+state), markTerms(describeGuard(v))
+	m.Title, m.Summary = makeTitle(mark{greySymbol, "Closed by " + Clean(c.By, maxLabel)}, who+state), markTerms(describeReopening(v))
 	if c.As == ClosedIgnored && !c.Retired && !c.ByRule {
 		m.Summary = joinSentences(T("That lasts until "+say.Clock(c.Until)+"."), m.Summary)
 	}
@@ -89,11 +89,11 @@ func tellClosure(m *Message, v View, who string) {
 	m.Avoid = nil
 }
 
-// describeGuard says what is still measured under a closed card, and what would open it again.
-func describeGuard(v View) string {
+// describeReopening says what is still measured under a closed card, and what would open it again.
+func describeReopening(v View) string {
 	c, f := v.Course, primary(v)
 	measured := c.Ailed && c.Recovered.IsZero() && !c.Well
-	still := "I still measure trouble: " + sentence(inSentence(f))
+	still := "I still measure trouble: " + asSentence(headlineInSentence(f))
 
 	if c.Kept && c.Lead != "" { // the finding's headline has the figures of its own time
 		still = "I still measure trouble: group " + Clean(c.Lead, maxName) + " " + cmp.Or(describeSign(c.Sign), "isn't confirmed healthy yet") + "."
@@ -133,11 +133,11 @@ func ClosedReply(v View, c Closure) Message {
 		return Remark(v, words+" It is off this card, which stays open for the rest.")
 	}
 
-	return Remark(v, words+" "+describeGuard(v))
+	return Remark(v, words+" "+describeReopening(v))
 }
 
-// describeUnread is the headline and summary of a group that needs nobody although it doesn't read.
-func describeUnread(c Course, who string) (headline, summary string) {
+// describeRetired is the headline and summary of a group that needs nobody although it doesn't read.
+func describeRetired(c Course, who string) (headline, summary string) {
 	if c.NewLevel {
 		return who + " still gets fewer writes", "That has lasted for 2 hours, so I take it as its new level. Nothing was fixed."
 	}
@@ -147,9 +147,9 @@ func describeUnread(c Course, who string) (headline, summary string) {
 	return who + " is no longer in use", "It was deleted or replaced, or nobody has read it for days. Nothing was fixed."
 }
 
-const mayBeJob = "It closed normally before I first started, so it may be a job. I mention nobody about it."
+const mayBeJobNote = "It closed normally before I first started, so it may be a job. I mention nobody about it."
 
 // nameWho is what a card is about, to begin a sentence.
 func nameWho(v View, f diagnose.Finding) string {
-	return say.Upper(Clean(cmp.Or(about(v, f), "it"), maxLine))
+	return say.Upper(Clean(cmp.Or(findSubject(v, f), "it"), maxLine))
 }

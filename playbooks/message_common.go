@@ -14,8 +14,8 @@ import (
 // How many groups of a common outage the headline names, and how many the card.
 const groupsInHeadline, groupsOnCard = 3, 40
 
-// tellCommon writes the card of groups that stopped together. The diagnosis is that of one of them.
-func tellCommon(m *Message, v View, urgency mark) {
+// tellCommonOutage writes the card of groups that stopped together. The diagnosis is that of one of them.
+func tellCommonOutage(m *Message, v View, urgency mark) {
 	c, f := v.Course, primary(v)
 	since := slices.MinFunc(c.Groups, func(a, b StoppedGroup) int { return a.Since.Compare(b.Since) }).Since
 	count, trigger, when := say.Count(len(c.Groups))+" groups", c.describeTrigger(), " at "
@@ -39,7 +39,7 @@ func tellCommon(m *Message, v View, urgency mark) {
 		}
 
 		heads = []string{resumed}
-		m.Summary = describeAftermath(v, "They had stopped together; for example, "+sentence(namePast(f)))
+		m.Summary = describeAftermath(v, "They had stopped together; for example, "+asSentence(namePast(f)))
 		if needsFollowUp(v) {
 			extendStep(m, v, v.isOtherToFollowUp)
 		}
@@ -50,22 +50,22 @@ func tellCommon(m *Message, v View, urgency mark) {
 		heads = sayStopped(" stopped")
 		m.Summary = markTerms(Clean(describeShared(c, v.Diagnosis)+c.describeGroups(), maxSummary))
 		if !v.isPlanned() && slices.ContainsFunc(c.Groups, func(g StoppedGroup) bool { return g.Urgent }) {
-			urgency = v.mute(marks[diagnose.ActNow])
+			urgency = v.markMuted(marks[diagnose.ActNow])
 		}
 
 		if !slices.Contains(unwell, nameLead(v)) {
 			m.Next = nil
 		}
 		if len(m.Next) > 0 && !c.Kept {
-			m.Summary = joinSentences(m.Summary, markTerms("For example, "+sentence(inSentence(f))))
+			m.Summary = joinSentences(m.Summary, markTerms("For example, "+asSentence(headlineInSentence(f))))
 		}
 		if !v.isPlanned() {
 			extendStep(m, v, func(g StoppedGroup) bool { return !g.Well })
 		}
 	}
 
-	headline, named := fitGroups(heads, c.listGroupNames(), urgency.measureRoom()-replyReason)
-	m.Title = headed(urgency, headline)
+	headline, named := fitGroups(heads, c.listGroupNames(), urgency.measureRoom()-replyPrefixWidth)
+	m.Title = makeTitle(urgency, headline)
 	m.Also = nil
 
 	if named < len(c.Groups) {
@@ -116,8 +116,8 @@ func (c Company) describeGroups() Rich {
 	return T(strings.Join(sentences, " "))
 }
 
-// replyReason is the width that a reply may put before the card's headline, as in "It is back: ".
-const replyReason = 14
+// replyPrefixWidth is the width that a reply may put before the card's headline, as in "It is back: ".
+const replyPrefixWidth = 14
 
 // fitGroups returns the first of heads that has room for a name, with as many names as fit, and how
 // many of them stand there whole. The others are counted.

@@ -149,13 +149,13 @@ func (c Course) isStopped() bool {
 // restsSinceHalt reports whether the group has read no more than a record a partition since it stopped.
 func (c Course) restsSinceHalt() bool { return !c.Halted.IsZero() && !c.Moving }
 
-// grey marks what is neither a problem nor known to be healthy.
-const grey = "⚫"
+// greySymbol marks what is neither a problem nor known to be healthy.
+const greySymbol = "⚫"
 
 // tellCourse rewrites the headline and summary of a card where its course says more than its diagnosis.
 func tellCourse(m *Message, v View, f diagnose.Finding) {
 	c, who := v.Course, nameWho(v, f)
-	urgency := urgencyOf(v, f)
+	urgency := chooseMark(v, f)
 	over := !c.Recovered.IsZero()
 
 	switch {
@@ -163,20 +163,20 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 		tellClosure(m, v, who)
 		return
 	case c.Fix.Confirmed:
-		m.Title, m.Summary = headed(mark{urgency.symbol, ""}, "Fixed: "+describeFixed(c, f)), describeFix(c.Fix)
+		m.Title, m.Summary = makeTitle(mark{urgency.symbol, ""}, "Fixed: "+describeFixed(c, f)), describeFix(c.Fix)
 		listGroups(m, c)
 	case c.Retired:
-		head, words := describeUnread(c, who)
-		m.Title, m.Summary = headed(urgency, head), T(words)
+		head, words := describeRetired(c, who)
+		m.Title, m.Summary = makeTitle(urgency, head), T(words)
 	case len(c.Groups) > 0:
-		tellCommon(m, v, urgency)
+		tellCommonOutage(m, v, urgency)
 	case c.Brokers > 0 && Urgency(f) != diagnose.ActNow:
 		tellRollingRestart(m, v)
 	case over && !c.Stopped.IsZero() && !f.Class.Is(diagnose.Lags):
-		m.Title = headed(urgency, who+" "+cmp.Or(readers.Of(f.Reader.Kind).Resumed, "is reading again"))
+		m.Title = makeTitle(urgency, who+" "+cmp.Or(readers.Of(f.Reader.Kind).Resumed, "is reading again"))
 		m.Summary = describeAftermath(v, describePast(f))
 	case over && (f.Past == "" || subjects.Parse(f.Subject).Kind == subjects.Group):
-		m.Title, m.Summary = headed(urgency, who+" has recovered"), describeAftermath(v, describePast(f))
+		m.Title, m.Summary = makeTitle(urgency, who+" has recovered"), describeAftermath(v, describePast(f))
 	case over:
 		m.Summary = describeAftermath(v, "It has recovered.")
 	case c.Kept:
@@ -191,7 +191,7 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 	case c.BehindBrokers:
 		m.Summary = T("Trouble with the brokers, or with my way to them, hides how it is doing. That has a thread of its own.")
 	case c.MayBeJob:
-		m.Summary = joinSentences(m.Summary, T(mayBeJob))
+		m.Summary = joinSentences(m.Summary, T(mayBeJobNote))
 	case awaitsEviction(v, f) && findLoopEnd(f.Dropout()).After(v.LastLook):
 		m.Summary = joinSentences(m.Summary, T(describeLoopEnd(f.Dropout())))
 	case c.Flapping:
@@ -236,13 +236,13 @@ func describePast(f diagnose.Finding) string {
 	if !f.Class.Decides() {
 		return "I never saw the cause."
 	}
-	return "Earlier, " + sentence(namePast(f))
+	return "Earlier, " + asSentence(namePast(f))
 }
 
 // namePast is the headline in the past tense, for the middle of a sentence.
 func namePast(f diagnose.Finding) string {
 	f.Headline = cmp.Or(f.Past, f.Headline)
-	return inSentence(f)
+	return headlineInSentence(f)
 }
 
 // describeAftermath follows what happened with what it cost, and with whether anything is left to do.
@@ -260,7 +260,7 @@ func describeAftermath(v View, happened string) Rich {
 		words = joinSentences(words, T("It has "+Count(n, "consumer")+" fewer than before: in working hours, restart any that still hangs."))
 	}
 	if v.hasFiringAlert() {
-		words = joinSentences(words, T(alertOutlives))
+		words = joinSentences(words, T(alertStillFires))
 	}
 
 	if !needsFollowUp(v) && harm.Lost == "" {
@@ -312,7 +312,7 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 		}
 
 		if v.hasFiringAlert() {
-			words = joinSentences(words, T(alertOutlives))
+			words = joinSentences(words, T(alertStillFires))
 		}
 	}
 
@@ -320,7 +320,7 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 		words = joinSentences(words, T(c.describeTurnover()))
 	}
 
-	m.Title = headed(urgency, head)
+	m.Title = makeTitle(urgency, head)
 	m.Summary = words
 }
 
@@ -459,17 +459,17 @@ func describeChange(f Fix) string {
 func describeFix(f Fix) Rich {
 	words := describeChange(f)
 	if f.Setting != "" && f.After != "" {
-		words += " " + say.Upper(sentence(f.After))
+		words += " " + say.Upper(asSentence(f.After))
 	}
 	return markTerms(Clean(words, maxSummary))
 }
 
 // FixedReply says that the advised change was made, and that the trouble has stayed away since.
 func FixedReply(v View) Message {
-	return replied(Message{Title: bold("Fixed: " + describeFixed(v.Course, primary(v))), Summary: describeFix(v.Course.Fix)}, v)
+	return finishReply(Message{Title: bold("Fixed: " + describeFixed(v.Course, primary(v))), Summary: describeFix(v.Course.Fix)}, v)
 }
 
 // Marked is a headline with its urgency.
 func Marked(u diagnose.Urgency, headline string) Rich {
-	return headed(cmp.Or(marks[u], marks[diagnose.UrgencyUnknown]), headline)
+	return makeTitle(cmp.Or(marks[u], marks[diagnose.UrgencyUnknown]), headline)
 }

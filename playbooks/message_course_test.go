@@ -24,7 +24,7 @@ func TestCardTellsItsCourse(t *testing.T) {
 		"kept, without a sign": {Course{Kept: true}, "🔴 Group a hangs — Act now", "I can't confirm yet"},
 		"one record is none":   {Course{Kept: true, Halted: stopped, Fix: Fix{Mended: over}}, "🔴 Group a hangs — Act now", "I haven't seen it resume reading since it stopped at 02:00 UTC."},
 		"a first batch":        {Course{Kept: true, Halted: stopped, Moving: true}, "🔴 Group a hangs — Act now", "I can't confirm yet"},
-		"it may be a job":      {Course{MayBeJob: true}, "🔴 Group a hangs — Act now", mayBeJob},
+		"it may be a job":      {Course{MayBeJob: true}, "🔴 Group a hangs — Act now", mayBeJobNote},
 		"blind":                {Course{Blind: true}, "🔴 Group a hangs — Act now", "I can't see"},
 		"well once":            {Course{Kept: true, Well: true}, "🟡 Group a hung — Looks better; nothing to do now", "turns green if it stays healthy"},
 		"well, with less lag":  {Course{Kept: true, Well: true, Lead: "a", Lag: 30, PeakLag: 900}, "🟡 Group a looks healthy again — Looks better; nothing to do now", "Lag is down from 900 to 30."},
@@ -136,7 +136,7 @@ func TestAStepWaitsForTheOneThatIsChecked(t *testing.T) {
 }
 
 func TestALongHeadlineLeavesRoomForTheUrgency(t *testing.T) {
-	title := headed(marks[diagnose.Today], "Group a — b "+strings.Repeat("x", 200))
+	title := makeTitle(marks[diagnose.Today], "Group a — b "+strings.Repeat("x", 200))
 	if headline, m := splitTitle(title); m != marks[diagnose.Today] || !strings.HasPrefix(headline.String(), "Group a — b") || len([]rune(title.String())) > 150 {
 		t.Errorf("%q", title)
 	}

@@ -17,22 +17,22 @@ const (
 	maxHeader = 150
 	// symbolWidth is that of an urgency's symbol and the space behind it.
 	symbolWidth = 3
-	// keptName is up to where a name stays whole although the end of its sentence has to go.
-	keptName = 64
-	// leastName is the least of a name that is worth showing.
-	leastName = 16
+	// maxWholeName is up to where a name stays whole although the end of its sentence has to go.
+	maxWholeName = 64
+	// minShownName is the least of a name that is worth showing.
+	minShownName = 16
 )
 
 // dash parts a title's headline from its urgency.
 var dash = Span{Text: " — "}
 
-// headed makes a title that fits Slack's header. Give it the headline and its names uncut.
-func headed(m mark, headline string) Rich {
-	return append(T(m.symbol+" "), m.follow(headline)...)
+// makeTitle makes a title that fits Slack's header. Give it the headline and its names uncut.
+func makeTitle(m mark, headline string) Rich {
+	return append(T(m.symbol+" "), m.putAfter(headline)...)
 }
 
-// follow puts the urgency's words behind a headline, which gives way to them.
-func (m mark) follow(headline string) Rich {
+// putAfter puts the urgency's words behind a headline, which gives way to them.
+func (m mark) putAfter(headline string) Rich {
 	title := bold(fitHeadline(Clean(headline, maxLink), m.measureRoom()))
 	if m.words == "" {
 		return title
@@ -99,15 +99,15 @@ func fitHeadline(headline string, room int) string {
 
 	if tooWide := sort.Search(maxHeader, func(most int) bool {
 		return measureWidth(strings.Join(shortenAll(most), " ")) > room
-	}); tooWide > keptName {
+	}); tooWide > maxWholeName {
 		return strings.Join(shortenAll(tooWide-1), " ")
 	}
 
 	kept := ""
-	for i, w := range shortenAll(keptName) {
+	for i, w := range shortenAll(maxWholeName) {
 		left := room - measureWidth(kept+" …")
 		if measureWidth(w) > left {
-			if left >= leastName && len(say.Moments(w)) == 0 {
+			if left >= minShownName && len(say.Moments(w)) == 0 {
 				kept += shortenName(whole[i], left) + " "
 			}
 			break
@@ -151,7 +151,7 @@ func measureWidth(text string) int {
 
 	if strings.Contains(text, "Z") { // spares the search
 		for _, at := range say.Moments(text) {
-			width += len(dated+clockSeconds+zoned) - (at[1] - at[0])
+			width += len(dateLayout+secondLayout+zoneLayout) - (at[1] - at[0])
 		}
 	}
 

@@ -23,7 +23,7 @@ func describeLastResort(v View, f diagnose.Finding) Rich {
 
 	facts := []string{"the cause is unknown"}
 	if f.Class.Decides() {
-		facts[0] = "the diagnosis is " + say.Cause(f.Class) + " (" + sure(f) + ")"
+		facts[0] = "the diagnosis is " + say.Cause(f.Class) + " (" + describeConfidence(f) + ")"
 	}
 
 	if n := len(v.StepsDone); n > 0 {
@@ -34,7 +34,7 @@ func describeLastResort(v View, f diagnose.Finding) Rich {
 }
 
 func nameOwner(v View, f diagnose.Finding) string {
-	switch subject := subjects.Parse(about(v, f)); subject.Kind {
+	switch subject := subjects.Parse(findSubject(v, f)); subject.Kind {
 	case subjects.Group, subjects.Topic:
 		return "the team that owns " + string(subject.Kind) + " " + Clean(subject.Name, maxName)
 	default:

@@ -10,31 +10,31 @@ import (
 // More is what the button of that name shows: the buttons, the next step in full, the later ones by
 // their titles, and the causes that were ruled out nearest to the verdict. [Full] has the rest.
 func More(v View) Message {
-	card := answer(v)
+	card := buildAnswer(v)
 	if v.Diagnosis == nil || len(v.Diagnosis.Findings) == 0 {
-		return card.at(v.now())
+		return card.withTimes(v.now())
 	}
 
 	d, f := *v.Diagnosis, primary(v)
 	out := details(surveyDetail(d, len(d.Health)))
-	out.list(titleSteps, stepLines(v, false))
+	out.addList(titleSteps, stepLines(v, false))
 
 	if !v.isCauseEarlier() { // they tell the present of their own check
-		out.list(titleWhyNot, first(maxRuledOut, ruledOut(sortNearestFirst(d.RuledOut, f.Class))))
-		out.line(decidesLabel(f)+":", slices.Concat(texts(some(f.Decides))...))
-		out.list("Also found", first(maxOthers, otherFindings(d)))
+		out.addList(titleWhyNot, first(maxRuledOut, ruledOutLines(sortNearestFirst(d.RuledOut, f.Class))))
+		out.addLine(decidesLabel(f)+":", slices.Concat(sentenceLines(listIfSet(f.Decides))...))
+		out.addList("Also found", first(maxOthers, otherFindingLines(d)))
 	}
 
-	out.line("Other groups:", v.Course.Company.describeGroups())
+	out.addLine("Other groups:", v.Course.Company.describeGroups())
 	if v.Firing > 1 {
-		out.line("Firing:", nameFiringAlerts(v))
+		out.addLine("Firing:", nameFiringAlerts(v))
 	}
 
 	if v.NextMention != "" {
-		out.line("Mentions:", T(v.NextMention))
+		out.addLine("Mentions:", T(v.NextMention))
 	}
 
-	return Message{Text: card.Text, Title: card.Title, Details: out, ButtonsFirst: true}.at(v.now())
+	return Message{Text: card.Text, Title: card.Title, Details: out, ButtonsFirst: true}.withTimes(v.now())
 }
 
 // nameFiringAlerts names each kind of alert once.
@@ -69,35 +69,35 @@ func sortNearestFirst(all []diagnose.RuledOut, c diagnose.Class) []diagnose.Rule
 // Full is everything that is known of an incident or an answer, for whoever asks for
 // more: all that was read and ruled out, and all steps with their sums.
 func Full(v View) Message {
-	m := answer(v)
-	m.Details = append(everything(v), alertDetails(v)...)
+	m := buildAnswer(v)
+	m.Details = append(listAllDetails(v), alertDetails(v)...)
 	m.Buttons = nil
-	return m.timed(v.now(), false)
+	return m.formatTimes(v.now(), false)
 }
 
-// everything lists all that a diagnosis holds beyond the root.
-func everything(v View) []Detail {
+// listAllDetails lists all that a diagnosis holds beyond the root.
+func listAllDetails(v View) []Detail {
 	if v.Diagnosis == nil || len(v.Diagnosis.Findings) == 0 {
 		return nil
 	}
 
 	d, f := *v.Diagnosis, v.Diagnosis.Primary()
 	out := details(surveyDetail(d, len(d.Health)))
-	out.list(titleSteps, stepLines(v, true))
+	out.addList(titleSteps, stepLines(v, true))
 
 	if v.isCauseEarlier() {
-		out.line("The evidence below is of", Rich{{Text: d.At.UTC().Format(dated), Time: d.At}})
+		out.addLine("The evidence below is of", Rich{{Text: d.At.UTC().Format(dateLayout), Time: d.At}})
 	}
 
-	out.list(TitleWhy, sourced(f.Citations))
-	out.list(titleBearing, sourced(d.Bearing))
-	out.list(titleWhyNot, ruledOut(d.RuledOut))
-	out.list(titleUnseen, append(texts(f.Missing), blindSpots(d)...))
-	out.list("What it means", meaning(v, f))
-	out.list("Also found", otherFindings(d))
-	out.list(alternativesLabel(f), alternativeLines(f))
-	out.list(decidesLabel(f), texts(some(f.Decides)))
-	out.list("Also affected", blast(d.Blast))
+	out.addList(TitleWhy, sourcedCitationLines(f.Citations))
+	out.addList(titleBearing, sourcedCitationLines(d.Bearing))
+	out.addList(titleWhyNot, ruledOutLines(d.RuledOut))
+	out.addList(titleUnseen, append(sentenceLines(f.Missing), blindSpotLines(d)...))
+	out.addList("What it means", meaningLines(v, f))
+	out.addList("Also found", otherFindingLines(d))
+	out.addList(alternativesLabel(f), alternativeLines(f))
+	out.addList(decidesLabel(f), sentenceLines(listIfSet(f.Decides)))
+	out.addList("Also affected", blastLines(d.Blast))
 	out = append(out, memberDetail(f.Members, len(f.Members))...)
 
 	if len(d.Partitions) > 0 {
@@ -113,7 +113,7 @@ const titleSteps = "All steps"
 func stepLines(v View, allInFull bool) []Rich {
 	var out []Rich
 	for _, s := range v.Steps {
-		r := append(Rich{{Text: fmt.Sprintf("%d. ", s.View.Number)}}, s.View.do()...)
+		r := append(Rich{{Text: fmt.Sprintf("%d. ", s.View.Number)}}, s.View.cloneTitle()...)
 		next := v.Step != nil && v.Step.ID == s.ID
 		if next && shownStep(v) != nil { // where the card asks for nothing, no step is next
 			r = append(r, Span{Text: " "}, Span{Text: "(next)", Style: Bold})
@@ -131,16 +131,16 @@ func stepLines(v View, allInFull bool) []Rich {
 		}
 
 		if next {
-			out = append(out, behind(s.View)...)
+			out = append(out, stepBackgroundLines(s.View)...)
 		}
 	}
 
 	return append(out, v.StepsDone...)
 }
 
-// behind is what the card leaves out of a step: how its value came about, why not
+// stepBackgroundLines is what the card leaves out of a step: how its value came about, why not
 // the popular fix, and how one sees that it worked.
-func behind(s StepView) []Rich {
+func stepBackgroundLines(s StepView) []Rich {
 	var out []Rich
 	add := func(label string, r Rich) {
 		if len(r) > 0 {

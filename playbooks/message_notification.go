@@ -11,8 +11,8 @@ import (
 const (
 	// onPhone is how much of a notification a phone is relied on to show: two lines.
 	onPhone = 80
-	// nameOnPhone leaves room behind a name for a title that begins with its urgency.
-	nameOnPhone = 60
+	// phoneNameWidth leaves room behind a name for a title that begins with its urgency.
+	phoneNameWidth = 60
 )
 
 // openNotification begins a message's Text. That is usual, the title in one line, if a phone shows its urgency
@@ -43,7 +43,7 @@ func openNotification(v View, title Rich, usual string) string {
 		front = urgency + ". " + front
 	}
 
-	return front + shortenName(name, min(nameOnPhone, onPhone-measureWidth(front))) + ": " + headline.String() + end
+	return front + shortenName(name, min(phoneNameWidth, onPhone-measureWidth(front))) + ": " + headline.String() + end
 }
 
 // findFirstSubject returns whom a card names first.
@@ -51,7 +51,7 @@ func findFirstSubject(v View) subjects.Subject {
 	if len(v.Course.Groups) > 0 {
 		return subjects.Subject{Kind: subjects.Group, Name: slices.Min(v.Course.listGroupNames())}
 	}
-	return subjects.Parse(about(v, primary(v)))
+	return subjects.Parse(findSubject(v, primary(v)))
 }
 
 func showsOnPhone(text, part string) bool {

@@ -71,7 +71,7 @@ func addOpenIncidents(m *Message, v View) {
 	list = append(list, Span{Text: "."})
 	headline, own := splitTitle(m.Title)
 	worst, f := open[0], primary(v)
-	isOwn := len(open) == 1 && worst.card != nil && worst.card.subject == about(v, diagnose.Finding{})
+	isOwn := len(open) == 1 && worst.card != nil && worst.card.subject == findSubject(v, diagnose.Finding{})
 	isSame := isOwn && worst.card.subject == f.Subject && worst.card.class == f.Class
 
 	// The cause of a named error yields its headline and its step only to an outage of the subject.
@@ -90,13 +90,13 @@ func addOpenIncidents(m *Message, v View) {
 
 		m.Summary = joinSentences(m.Summary, Rich{{Text: "This is an "}, {Text: "open incident", URL: worst.URL}, {Text: "."}})
 		if !isSame {
-			m.Summary = joinSentences(m.Summary, T("This diagnosis alone: "+sentence(headline.String())))
+			m.Summary = joinSentences(m.Summary, T("This diagnosis alone: "+asSentence(headline.String())))
 		}
 	case worse:
-		target := Clean(say.Upper(cmp.Or(about(v, diagnose.Finding{}), "cluster "+v.Target.Cluster)), maxLine)
-		m.Title = headed(cmp.Or(worst.mark, marks[worst.Urgency]), target+" has "+count)
+		target := Clean(say.Upper(cmp.Or(findSubject(v, diagnose.Finding{}), "cluster "+v.Target.Cluster)), maxLine)
+		m.Title = makeTitle(cmp.Or(worst.mark, marks[worst.Urgency]), target+" has "+count)
 		m.Subject = nil
-		m.Summary = slices.Concat(list[1:], T(" This diagnosis alone: "+sentence(strings.TrimPrefix(headline.String(), target+": "))))
+		m.Summary = slices.Concat(list[1:], T(" This diagnosis alone: "+asSentence(strings.TrimPrefix(headline.String(), target+": "))))
 		m.Next = T("read " + say.Fitting(len(open), "its thread.", "their threads, worst first."))
 		m.Command = ""
 		m.Avoid = nil
@@ -104,7 +104,7 @@ func addOpenIncidents(m *Message, v View) {
 		m.Summary = append(append(m.Summary, Span{Text: " "}), list...)
 	}
 
-	m.Text = oneLine(v, *m)
+	m.Text = buildNotification(v, *m)
 }
 
 // isOthersCache reports whether a broker was asked about, and the card that names it is open for another broker's cache.
@@ -112,7 +112,7 @@ func isOthersCache(v View, x OpenIncident) bool {
 	if v.Target.Broker == nil || x.card == nil {
 		return false
 	}
-	return x.card.class.Is(diagnose.FullCache) && x.card.subject != about(v, diagnose.Finding{})
+	return x.card.class.Is(diagnose.FullCache) && x.card.subject != findSubject(v, diagnose.Finding{})
 }
 
 // describeEnded lists incidents by the titles of their cards, which say whether to follow up.
@@ -131,7 +131,7 @@ func describeEnded(ended []OpenIncident) []Detail {
 	}
 
 	var out details
-	out.list("Recent incidents", lines)
+	out.addList("Recent incidents", lines)
 
 	return out
 }

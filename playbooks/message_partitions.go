@@ -83,7 +83,7 @@ func chartDetail(d diagnose.Diagnosis) []Detail {
 func PartitionLines(ls []diagnose.PartitionLine) []Rich {
 	var out []Rich
 	for _, l := range ls {
-		var line dots
+		var line dottedLine
 		lag := "lag " + say.Count(l.Waiting)
 		if l.Waiting > 0 && l.BehindSeconds >= 60 {
 			lag += " (oldest record: " + say.Span(time.Duration(l.BehindSeconds)*time.Second) + ")"
@@ -92,19 +92,19 @@ func PartitionLines(ls []diagnose.PartitionLine) []Rich {
 			}
 		}
 
-		line.text(lag)
+		line.addText(lag)
 		if l.StillSince.IsZero() {
-			line.moment("should catch up by ", l.LevelAt)
+			line.addTime("should catch up by ", l.LevelAt)
 		}
 
-		line.moment("stuck since ", l.StillSince)
+		line.addTime("stuck since ", l.StillSince)
 		if l.Consumer != "" {
-			line.text("consumer " + Clean(cmp.Or(l.Member, l.Consumer), maxName))
+			line.addText("consumer " + Clean(cmp.Or(l.Member, l.Consumer), maxName))
 		} else if !l.Memberless {
-			line.text("unassigned")
+			line.addText("unassigned")
 		}
 
-		out = append(out, append(Rich{{Text: l.Partition + ": "}}, line.r...))
+		out = append(out, append(Rich{{Text: l.Partition + ": "}}, line.spans...))
 	}
 
 	return out

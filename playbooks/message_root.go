@@ -16,43 +16,43 @@ import (
 // Root builds the card of an incident for somebody who was just woken up: what is
 // true, whether to get up, what it means, and the one thing to do. Why is in the
 // thread. Without a diagnosis it says that it is looking, or why it can't.
-func Root(v View) Message { return root(v).at(v.now()) }
+func Root(v View) Message { return buildCard(v).withTimes(v.now()) }
 
-func root(v View) Message {
+func buildCard(v View) Message {
 	if v.Diagnosis == nil || len(v.Diagnosis.Findings) == 0 {
-		return looking(v)
+		return buildLookingCard(v)
 	}
 	if v.IsSettled {
-		return tellSettled(v)
+		return buildSettledAnswer(v)
 	}
 
 	f := primary(v)
 	m := Message{
-		Title: title(v, f), Subject: context(v, f), Summary: summary(f), Also: also(v, *v.Diagnosis), Before: tellBefore(v),
-		Footer: footer(v, f), Buttons: buttons(v),
+		Title: buildTitle(v, f), Subject: buildContextLine(v, f), Summary: buildSummary(f), Also: buildAlsoLine(v, *v.Diagnosis), Before: buildBeforeLine(v),
+		Footer: buildFooter(v, f), Buttons: listButtons(v),
 	}
 
 	switch {
 	case v.Gone && v.Phase != PhaseResolved && !v.Course.Ailed:
-		m.Summary = T("I don't see the problem any more. " + alertOutlives)
+		m.Summary = T("I don't see the problem any more. " + alertStillFires)
 		m.Also = nil
-	case past(v, f):
+	case usesPastTense(v, f):
 		m.Summary = v.Course.harmOf(f).worst()
 	}
 
 	if s := shownStep(v); s != nil {
-		m.Next, m.Command = next(*s)
+		m.Next, m.Command = describeStep(*s)
 		m.Next = joinSentences(m.Next, askQuestion(v))
 	}
 
-	m.Avoid = avoid(v, f)
+	m.Avoid = buildAvoidLine(v, f)
 	tellCourse(&m, v, f)
 	tellOtherBrokers(&m, v, f)
 	m.Also = joinSentences(describeSecondTrouble(v, f), m.Also)
 	m.Unexplained = describeUnexplainedAlerts(v.Course.UnexplainedAlerts)
 
-	if when := sayWhen(v); when != "" && len(m.Next) > 0 {
-		m.Next = openStep(when, m.Next)
+	if when := describeTiming(v); when != "" && len(m.Next) > 0 {
+		m.Next = prefixStep(when, m.Next)
 	}
 	if v.awaitsLastStep() && !v.Course.Well && len(v.Course.Groups) == 0 && !awaitsEviction(v, f) {
 		m.Summary = joinSentences(m.Summary, T("I'll know by "+say.Clock(v.CheckBy)+" whether it is better after your last step."))
@@ -61,12 +61,12 @@ func root(v View) Message {
 		m.Next = describeLastResort(v, f)
 	}
 
-	m.Text = oneLine(v, m)
+	m.Text = buildNotification(v, m)
 	return m
 }
 
-// sayWhen opens a step that isn't for now: the trouble is over, or the step before it may still work.
-func sayWhen(v View) string {
+// describeTiming opens a step that isn't for now: the trouble is over, or the step before it may still work.
+func describeTiming(v View) string {
 	switch {
 	case !v.Course.Recovered.IsZero():
 		return "in working hours, "
@@ -80,8 +80,8 @@ func sayWhen(v View) string {
 	return ""
 }
 
-// openStep puts when before a step. Two conditions become one clause: "if A and B, do C".
-func openStep(when string, step Rich) Rich {
+// prefixStep puts when before a step. Two conditions become one clause: "if A and B, do C".
+func prefixStep(when string, step Rich) Rich {
 	if own, ok := strings.CutPrefix(step[0].Text, "if "); ok && strings.HasPrefix(when, "if ") {
 		step = slices.Clone(step)
 		when = strings.TrimSuffix(when, ", ") + " and "
@@ -100,8 +100,8 @@ func (v View) hasFiringAlert() bool {
 	return v.Phase != PhaseResolved && v.Firing > len(v.Course.UnexplainedAlerts) && len(v.Alerts) > 0
 }
 
-// unexplainedNamed bounds the alerts that the white line names.
-const unexplainedNamed = 2
+// maxUnexplainedAlerts bounds the alerts that the white line names.
+const maxUnexplainedAlerts = 2
 
 // describeUnexplainedAlerts is the white line of a card, nil without such alerts.
 func describeUnexplainedAlerts(alerts []string) Rich {
@@ -117,21 +117,21 @@ func sayUnexplained(alerts []string) string {
 		names = append(names, Clean(name, maxName))
 	}
 
-	return "I can't explain " + say.Fitting(len(names), "alert ", "alerts ") + listNames(names, unexplainedNamed) + "."
+	return "I can't explain " + say.Fitting(len(names), "alert ", "alerts ") + listNames(names, maxUnexplainedAlerts) + "."
 }
 
-const alertOutlives = "The alert still fires, and usually clears within minutes."
+const alertStillFires = "The alert still fires, and usually clears within minutes."
 
 // Looking is the card before the first verdict, or when there can be none.
-func Looking(v View) Message { return looking(v).at(v.now()) }
+func Looking(v View) Message { return buildLookingCard(v).withTimes(v.now()) }
 
-func looking(v View) Message {
+func buildLookingCard(v View) Message {
 	what := "this question"
 	if len(v.Alerts) > 0 {
 		what = Clean(v.Alerts[0].Name, maxHeadline/2)
 	}
 
-	m := Message{Subject: context(v, diagnose.Finding{}), Footer: footer(v, diagnose.Finding{}), Buttons: buttons(v)}
+	m := Message{Subject: buildContextLine(v, diagnose.Finding{}), Footer: buildFooter(v, diagnose.Finding{}), Buttons: listButtons(v)}
 	head := "I'm looking into " + what
 	m.Summary = T("I'm reading brokers, groups and metrics. The answer will appear here.")
 
@@ -143,18 +143,18 @@ func looking(v View) Message {
 		head, m.Summary = "I couldn't look into "+what, T(Clean(v.Trouble, maxSummary))
 	}
 
-	if m.Title = headed(urgencyOf(v, diagnose.Finding{}), head); v.Course.Closure.As != "" {
+	if m.Title = makeTitle(chooseMark(v, diagnose.Finding{}), head); v.Course.Closure.As != "" {
 		tellClosure(&m, v, what)
 	}
 
-	m.Text = oneLine(v, m)
+	m.Text = buildNotification(v, m)
 	return m
 }
 
 func bold(s string) Rich { return Rich{{Text: s, Style: Bold}} }
 
-// severity is that of the alert which the card names, or which was asked about.
-func severity(v View) string {
+// findSeverity is that of the alert which the card names, or which was asked about.
+func findSeverity(v View) string {
 	if len(v.Alerts) > 0 {
 		return Clean(v.Alerts[0].Severity, maxLabel)
 	}
@@ -162,38 +162,38 @@ func severity(v View) string {
 	return Clean(asked.Text, maxLabel)
 }
 
-// context is the line under the headline: cluster, what it is about, the alert
+// buildContextLine is the line under the headline: cluster, what it is about, the alert
 // with its severity, and since when.
-func context(v View, f diagnose.Finding) Rich {
-	var d dots
+func buildContextLine(v View, f diagnose.Finding) Rich {
+	var d dottedLine
 	if name := Clean(v.Target.Cluster, maxName); name != "" {
-		d.rich(Rich{{Text: "cluster "}, {Text: name, Style: Code}})
+		d.addRich(Rich{{Text: "cluster "}, {Text: name, Style: Code}})
 	}
 
-	if about := about(v, f); !inHeadline(f, about) && about != "cluster "+v.Target.Cluster {
-		d.text(Clean(about, maxName))
+	if about := findSubject(v, f); !isInHeadline(f, about) && about != "cluster "+v.Target.Cluster {
+		d.addText(Clean(about, maxName))
 	}
 
-	if !named(v, f) {
-		d.text(alertWords(v))
-	} else if s := severity(v); s != "" {
-		d.text("severity " + s)
+	if !headlineNamesAlert(v, f) {
+		d.addText(describeAlert(v))
+	} else if s := findSeverity(v); s != "" {
+		d.addText("severity " + s)
 	}
 
 	switch ended := v.findEnd(); {
 	case v.Since.IsZero():
 	case !ended.IsZero():
-		d.moment("", v.Since)
-		d.r = append(d.r, Span{Text: " to "}, Span{Time: ended})
+		d.addTime("", v.Since)
+		d.spans = append(d.spans, Span{Text: " to "}, Span{Time: ended})
 	default:
-		d.moment("since ", cmp.Or(v.Course.OwnSince, v.Since))
+		d.addTime("since ", cmp.Or(v.Course.OwnSince, v.Since))
 	}
 
 	if v.Occurrence > 1 {
-		d.text(fmt.Sprintf("happened %d times", v.Occurrence))
+		d.addText(fmt.Sprintf("happened %d times", v.Occurrence))
 	}
 
-	return d.r
+	return d.spans
 }
 
 // findEnd returns when the incident was over, zero while it isn't. Its alert may fire for longer.
@@ -204,7 +204,7 @@ func (v View) findEnd() time.Time {
 	return v.Course.Recovered
 }
 
-func about(v View, f diagnose.Finding) string {
+func findSubject(v View, f diagnose.Finding) string {
 	switch {
 	case f.Subject != "":
 		return f.Subject
@@ -219,20 +219,20 @@ func about(v View, f diagnose.Finding) string {
 	return ""
 }
 
-// inHeadline says that the headline is a sentence of the finding's own, which names
+// isInHeadline says that the headline is a sentence of the finding's own, which names
 // whom it is about.
-func inHeadline(f diagnose.Finding, about string) bool {
+func isInHeadline(f diagnose.Finding, about string) bool {
 	name := subjects.Parse(about).Name
 	return f.Headline != "" && (f.Headline != headline(f.Class) || (strings.Contains(f.Headline, name) && name != ""))
 }
 
-// named says that the heading holds the alert's name already.
-func named(v View, f diagnose.Finding) bool {
+// headlineNamesAlert says that the heading holds the alert's name already.
+func headlineNamesAlert(v View, f diagnose.Finding) bool {
 	return len(v.Alerts) > 0 && Urgency(f) == diagnose.UrgencyUnknown && strings.Contains(f.Headline, v.Alerts[0].Name)
 }
 
-// alertWords names one alert. More has the others, which come and go without changing what to do.
-func alertWords(v View) string {
+// describeAlert names one alert. More has the others, which come and go without changing what to do.
+func describeAlert(v View) string {
 	if len(v.Alerts) == 0 {
 		return ""
 	}
@@ -241,7 +241,7 @@ func alertWords(v View) string {
 	}
 
 	words := Clean(v.Alerts[0].Name, maxName)
-	if s := severity(v); s != "" {
+	if s := findSeverity(v); s != "" {
 		words += " (" + s + ")"
 	}
 
@@ -252,11 +252,11 @@ func alertWords(v View) string {
 	return words
 }
 
-// commas writes a line of parts for a sentence.
-func commas(r Rich) string { return strings.ReplaceAll(r.String(), " · ", ", ") }
+// withCommas writes a line of parts for a sentence.
+func withCommas(r Rich) string { return strings.ReplaceAll(r.String(), " · ", ", ") }
 
-// summary is what the finding means.
-func summary(f diagnose.Finding) Rich {
+// buildSummary is what the finding means.
+func buildSummary(f diagnose.Finding) Rich {
 	if f.Summary == "" {
 		return nil
 	}
@@ -296,9 +296,9 @@ func listOthers(d diagnose.Diagnosis) []diagnose.Finding {
 	return append(urgent, rest...)
 }
 
-// also is the line under the summary: the answer about a named error, unless the card leads with it, and one more
+// buildAlsoLine is the line under the summary: the answer about a named error, unless the card leads with it, and one more
 // finding. An incident's card leaves most of those to its thread.
-func also(v View, d diagnose.Diagnosis) Rich {
+func buildAlsoLine(v View, d diagnose.Diagnosis) Rich {
 	if v.IncidentID != "" {
 		areLossesTold := len(describeSecondTrouble(v, primary(v))) > 0
 		own := slices.DeleteFunc(slices.Clone(d.Findings[1:]), func(f diagnose.Finding) bool {
@@ -351,16 +351,16 @@ func nameAnotherFinding(d diagnose.Diagnosis) Rich {
 
 // nameFinding is a headline up to its first semicolon, with whom it is about.
 func nameFinding(f diagnose.Finding) string {
-	words, _, _ := strings.Cut(inSentence(f), ";")
-	if !inHeadline(f, f.Subject) && f.Subject != "" && subjects.Parse(f.Subject).Kind != subjects.Cluster {
+	words, _, _ := strings.Cut(headlineInSentence(f), ";")
+	if !isInHeadline(f, f.Subject) && f.Subject != "" && subjects.Parse(f.Subject).Kind != subjects.Cluster {
 		words += " (" + Clean(f.Subject, maxName) + ")"
 	}
 	return words
 }
 
-// inSentence is a headline after other words. One that starts with the name of a
+// headlineInSentence is a headline after other words. One that starts with the name of a
 // group keeps it as it is.
-func inSentence(f diagnose.Finding) string {
+func headlineInSentence(f diagnose.Finding) string {
 	head := Clean(f.Headline, maxHeadline)
 	if name := subjects.Parse(f.Subject).Name; name != "" && strings.HasPrefix(head, name) {
 		return head
@@ -368,8 +368,8 @@ func inSentence(f diagnose.Finding) string {
 	return say.Lower(head)
 }
 
-// sentence ends a text with a dot.
-func sentence(s string) string {
+// asSentence ends a text with a dot.
+func asSentence(s string) string {
 	s = strings.TrimSpace(s)
 	if s == "" || strings.HasSuffix(s, ".") || strings.HasSuffix(s, "?") || strings.HasSuffix(s, "!") {
 		return s
@@ -405,19 +405,19 @@ func shownStep(v View) *StepView {
 	return &view
 }
 
-// aside is how many words may stand behind the one that a card says: a longer
+// maxBriefWords is how many words may stand behind the one that a card says: a longer
 // explanation is in the thread.
-const aside = 12
+const maxBriefWords = 12
 
-func brief(r Rich) bool { return len(r) > 0 && len(strings.Fields(r.String())) <= aside }
+func isBrief(r Rich) bool { return len(r) > 0 && len(strings.Fields(r.String())) <= maxBriefWords }
 
-// next words a step as one sentence with the one thing to copy. A command that is
+// describeStep words a step as one sentence with the one thing to copy. A command that is
 // too long for a sentence comes back by itself.
-func next(s StepView) (Rich, string) {
-	line := s.do()
+func describeStep(s StepView) (Rich, string) {
+	line := s.cloneTitle()
 	command := s.Command
 	line[0].Text = say.Lower(line[0].Text)
-	line = closed(line)
+	line = withPeriod(line)
 
 	switch said := line.String(); {
 	case command == "":
@@ -428,7 +428,7 @@ func next(s StepView) (Rich, string) {
 		command = ""
 	case strings.ContainsAny(command, "'\n"): // a sentence is wrapped and cut, which would change what is quoted
 	case strings.Contains(said, command):
-		line = withCode(line, command)
+		line = markCommand(line, command)
 		command = ""
 	case len(command) <= maxInline:
 		line[len(line)-1].Text = strings.TrimSuffix(line[len(line)-1].Text, ".") + ": "
@@ -441,7 +441,7 @@ func next(s StepView) (Rich, string) {
 		return joinSentences(line, s.Text), command
 	case len(s.Tells) > 0:
 		line = append(append(line, Span{Text: " "}), s.Tells...)
-	case brief(s.Text):
+	case isBrief(s.Text):
 		return joinSentences(line, s.Text), command
 	}
 
@@ -459,16 +459,16 @@ func containsEveryLine(sentence, command string) bool {
 	return true
 }
 
-// do is the title with its code and times marked, to be changed freely.
-func (s StepView) do() Rich {
+// cloneTitle is the title with its code and times marked, to be changed freely.
+func (s StepView) cloneTitle() Rich {
 	if len(s.Do) == 0 {
 		return T(s.Title)
 	}
 	return slices.Clone(s.Do)
 }
 
-// closed ends a line with a dot that is never part of what to copy.
-func closed(r Rich) Rich {
+// withPeriod ends a line with a dot that is never part of what to copy.
+func withPeriod(r Rich) Rich {
 	last := &r[len(r)-1]
 	if last.Style == Code || last.URL != "" || !last.Time.IsZero() {
 		return append(r, Span{Text: "."})
@@ -481,8 +481,8 @@ func closed(r Rich) Rich {
 	return r
 }
 
-// withCode sets the command as code where a plain sentence holds it.
-func withCode(r Rich, command string) Rich {
+// markCommand sets the command as code where a plain sentence holds it.
+func markCommand(r Rich, command string) Rich {
 	for i, s := range r {
 		if before, after, ok := strings.Cut(s.Text, command); ok && s.Style == Plain {
 			parts := Rich{{Text: before}, {Text: command, Style: Code}, {Text: after}}
@@ -492,8 +492,8 @@ func withCode(r Rich, command string) Rich {
 	return r
 }
 
-// avoid is the popular wrong fix, with the first sentence of its reason.
-func avoid(v View, f diagnose.Finding) Rich {
+// buildAvoidLine is the popular wrong fix, with the first sentence of its reason.
+func buildAvoidLine(v View, f diagnose.Finding) Rich {
 	if v.isPlanned() {
 		return nil
 	}
@@ -508,13 +508,13 @@ func avoid(v View, f diagnose.Finding) Rich {
 		return nil
 	}
 
-	r := closed(slices.Clone(v.Step.View.Avoid))
+	r := withPeriod(slices.Clone(v.Step.View.Avoid))
 	why := firstSentence(v.Step.View.Why)
 	if len(why) == 0 {
 		return r
 	}
 
-	if why[0].Text == ifSo {
+	if why[0].Text == ifThisCause {
 		return nil // under another cause it may be the right thing to do
 	}
 
@@ -537,94 +537,94 @@ func firstSentence(r Rich) Rich {
 	return r
 }
 
-// footer says in small print what the verdict is called, how sure it is, and who is on it.
-func footer(v View, f diagnose.Finding) []Rich {
-	var d dots
+// buildFooter says in small print what the verdict is called, how sure it is, and who is on it.
+func buildFooter(v View, f diagnose.Finding) []Rich {
+	var d dottedLine
 	if f.Class.Decides() && f.Class != "" {
-		d.text("playbook: " + say.Cause(f.Class))
-		words := sure(f)
+		d.addText("playbook: " + say.Cause(f.Class))
+		words := describeConfidence(f)
 		if f.Confidence != "" && f.Confidence != diagnose.Open {
 			words = "diagnosis " + words
 		}
 
-		d.text(words)
+		d.addText(words)
 	}
 
 	if v.Phase == PhaseUnknown {
-		d.text("no news from the alert")
+		d.addText("no news from the alert")
 	}
 	if v.Phase != PhaseResolved {
-		d.moment("silenced until ", v.SilencedUntil)
+		d.addTime("silenced until ", v.SilencedUntil)
 	}
 	if len(v.LastAnswer) > 0 && shownStep(v) != nil {
-		d.rich(v.LastAnswer)
+		d.addRich(v.LastAnswer)
 	}
 
 	if v.AckedBy != "" && v.Phase != PhaseResolved {
-		d.rich(Rich{Somebody(v.AckedBy, v.AckedID), {Text: " is on it"}})
+		d.addRich(Rich{Somebody(v.AckedBy, v.AckedID), {Text: " is on it"}})
 	} else if until := v.Course.AckedUntil; !until.IsZero() {
-		d.rich(Rich{Somebody(v.AckedBy, v.AckedID), {Text: " acknowledged it, so I mention nobody if it recurs before "}, {Time: until.UTC()}})
+		d.addRich(Rich{Somebody(v.AckedBy, v.AckedID), {Text: " acknowledged it, so I mention nobody if it recurs before "}, {Time: until.UTC()}})
 	}
 
 	d.addDeprecated(v, f)
-	if len(d.r) == 0 {
+	if len(d.spans) == 0 {
 		return nil
 	}
 
-	return []Rich{d.r}
+	return []Rich{d.spans}
 }
 
-func sure(f diagnose.Finding) string {
+func describeConfidence(f diagnose.Finding) string {
 	if f.Confidence == diagnose.Open {
 		return "not excluded"
 	}
 	return string(f.Confidence)
 }
 
-// dots joins parts of a line.
-type dots struct{ r Rich }
+// dottedLine joins parts of a line.
+type dottedLine struct{ spans Rich }
 
-func (d *dots) between() {
-	if len(d.r) > 0 {
-		d.r = append(d.r, Span{Text: " · "})
+func (d *dottedLine) addSeparator() {
+	if len(d.spans) > 0 {
+		d.spans = append(d.spans, Span{Text: " · "})
 	}
 }
 
-func (d *dots) text(s string) {
+func (d *dottedLine) addText(s string) {
 	if s != "" {
-		d.between()
-		d.r = append(d.r, Span{Text: s})
+		d.addSeparator()
+		d.spans = append(d.spans, Span{Text: s})
 	}
 }
 
-func (d *dots) rich(r Rich) {
-	d.between()
-	d.r = append(d.r, r...)
+func (d *dottedLine) addRich(r Rich) {
+	d.addSeparator()
+	d.spans = append(d.spans, r...)
 }
 
-func (d *dots) moment(label string, t time.Time) {
+func (d *dottedLine) addTime(label string, t time.Time) {
 	if !t.IsZero() {
-		d.between()
+		d.addSeparator()
 		if label != "" {
-			d.r = append(d.r, Span{Text: label})
+			d.spans = append(d.spans, Span{Text: label})
 		}
-		d.r = append(d.r, Span{Time: t.UTC()})
+		d.spans = append(d.spans, Span{Time: t.UTC()})
 	}
 }
 
-// oneLine is the message for notifications and screen readers: what is true and
+// buildNotification is the message for notifications and screen readers: what is true and
 // how urgent it is, where, what it means, what to do.
-func oneLine(v View, m Message) string {
+func buildNotification(v View, m Message) string {
 	head, urgency := splitTitle(m.Title)
-	parts := []string{openNotification(v, m.Title[1:], strings.TrimSpace(sentence(head.String())+" "+sentence(urgency.words)))}
-	for _, r := range []Rich{context(View{Target: v.Target, Alerts: v.Alerts}, primary(v)), m.Summary} {
-		if s := commas(r); s != "" {
-			parts = append(parts, sentence(s))
+	parts := []string{openNotification(v, m.Title[1:], strings.TrimSpace(asSentence(head.String())+" "+asSentence(urgency.words)))}
+	for _, r := range []Rich{buildContextLine(View{Target: v.Target, Alerts: v.Alerts}, primary(v)), m.Summary} {
+		if s := withCommas(r); s != "" {
+			parts = append(parts, asSentence(s))
 		}
 	}
 
 	if len(m.Next) > 0 {
-		parts = append(parts, "Next: "+sentence(m.Next.String()))
+		parts = append(parts, "Next: "+asSentence(m.Next.String()))
 	}
 
 	return Clean(strings.Join(parts, " "), maxOneLine)

@@ -30,7 +30,7 @@ func (r Runbook) Message(now time.Time) Message {
 		m.Details = append(m.Details, d)
 	}
 
-	return m.at(now)
+	return m.withTimes(now)
 }
 
 func (it RunbookItem) listLines() []Rich {

@@ -37,24 +37,24 @@ func StepReply(v View, r StepResult) Message {
 	switch {
 	case isBetter && !fallsBehind:
 		m.Title = bold("It is better now")
-		return replied(m, v)
+		return finishReply(m, v)
 	case isBetter:
 		verdict = "It commits again, but it isn't catching up yet"
 	case r.Passed:
 		verdict = "Not fixed yet"
 	}
 
-	card := root(v)
+	card := buildCard(v)
 	_, urgency := splitTitle(card.Title)
-	m.Title = urgency.follow(verdict)
+	m.Title = urgency.putAfter(verdict)
 	m.Next = card.Next
 	m.Command = card.Command
 
-	return replied(m, v)
+	return finishReply(m, v)
 }
 
 func describeStepResult(r StepResult) string {
-	words := "The step was: " + sentence(say.Lower(r.Title))
+	words := "The step was: " + asSentence(say.Lower(r.Title))
 	if r.Passed {
 		saw := cmp.Or(strings.TrimSuffix(r.Saw, "."), "something has changed")
 		words += " Now " + saw + ", but the trouble goes on."
@@ -64,9 +64,9 @@ func describeStepResult(r StepResult) string {
 	case (r.Worked || r.Uncredited) && r.After == "":
 		words += " I don't see the problem any more."
 	case r.Before != "" && r.Before == r.After:
-		words += " Still: " + sentence(r.After)
+		words += " Still: " + asSentence(r.After)
 	case r.Before != "" && r.After != "":
-		words += " Before: " + sentence(r.Before) + " Now: " + sentence(r.After)
+		words += " Before: " + asSentence(r.Before) + " Now: " + asSentence(r.After)
 	}
 
 	return words

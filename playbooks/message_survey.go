@@ -51,8 +51,8 @@ func newSurvey(d diagnose.Diagnosis) survey {
 	return s
 }
 
-// count says how many groups need attention, or else how many are healthy.
-func (s survey) count(of diagnose.Survey, noun string) string {
+// describeCount says how many groups need attention, or else how many are healthy.
+func (s survey) describeCount(of diagnose.Survey, noun string) string {
 	n := of.Groups - of.Unjudged - len(s.unknown)
 	state := [...]string{" is healthy", " are healthy"}
 	if len(s.troubled) > 0 {
@@ -92,11 +92,11 @@ var leadingBroker = regexp.MustCompile(`^Broker \d+`)
 // headByBroker begins with the broker that was asked about, where it is well and the finding is another's.
 func headByBroker(m *Message, v View) {
 	f := v.Diagnosis.Primary()
-	asked := about(View{Target: v.Diagnosis.Target}, diagnose.Finding{})
+	asked := findSubject(View{Target: v.Diagnosis.Target}, diagnose.Finding{})
 	leads := cmp.Or(strings.ToLower(leadingBroker.FindString(f.Headline)), f.Subject)
 	well := slices.ContainsFunc(v.Diagnosis.Health, func(h diagnose.Health) bool { return h.Subject == asked && h.Healthy() })
 	if well && leads != asked {
-		headBy(m, v, say.Upper(asked)+" is up")
+		replaceHeadline(m, v, say.Upper(asked)+" is up")
 	}
 }
 
@@ -108,27 +108,27 @@ func headByReaders(m *Message, v View) {
 
 	switch {
 	case d.Survey.Groups > 0 && (kind == subjects.Broker || kind == subjects.Cluster) && f.Class != diagnose.Quiet && f.Class != diagnose.Anomaly:
-		headBy(m, v, topic+": "+newSurvey(d).count(d.Survey, "reader"))
+		replaceHeadline(m, v, topic+": "+newSurvey(d).describeCount(d.Survey, "reader"))
 	case d.Survey.Groups > 0:
 		addGroupCount(m, v)
 	case !hasReader && Urgency(f) == diagnose.NothingToDo && f.Basis != diagnose.BasisLogs:
-		headBy(m, v, topic+": I see no group that reads it")
+		replaceHeadline(m, v, topic+": I see no group that reads it")
 	}
 }
 
-// headBy gives the headline to the state of what was asked about. A finding that needs
+// replaceHeadline gives the headline to the state of what was asked about. A finding that needs
 // somebody stays in it, so that the urgency is understood.
-func headBy(m *Message, v View, state string) {
+func replaceHeadline(m *Message, v View, state string) {
 	f := v.Diagnosis.Primary()
 	switch {
 	case Urgency(f) != diagnose.NothingToDo:
-		state += "; " + inSentence(f)
+		state += "; " + headlineInSentence(f)
 	case f.Class != diagnose.Quiet:
-		m.Summary = append(T(sentence(Clean(f.Headline, maxHeadline))+" "), m.Summary...)
+		m.Summary = append(T(asSentence(Clean(f.Headline, maxHeadline))+" "), m.Summary...)
 	}
 
-	m.Title, m.Subject = headed(urgencyOf(v, f), state), context(View{Target: diagnose.Target{Cluster: v.Target.Cluster}}, diagnose.Finding{})
-	m.Text = oneLine(v, *m)
+	m.Title, m.Subject = makeTitle(chooseMark(v, f), state), buildContextLine(View{Target: diagnose.Target{Cluster: v.Target.Cluster}}, diagnose.Finding{})
+	m.Text = buildNotification(v, *m)
 }
 
 // addGroupCount counts the surveyed groups. Trouble of brokers keeps the headline.
@@ -145,17 +145,17 @@ func addGroupCount(m *Message, v View) {
 		noun = "reader"
 	}
 
-	count := newSurvey(d).count(d.Survey, noun)
+	count := newSurvey(d).describeCount(d.Survey, noun)
 	_, aboutGroup := subjects.GroupName(f.Subject)
 	if !aboutGroup && f.Class != diagnose.Quiet {
 		m.Summary = append(m.Summary, Span{Text: " " + say.Upper(count) + "."})
 		return
 	}
 
-	m.Title = headed(urgencyOf(v, f), Clean(whose, maxLine)+": "+count)
+	m.Title = makeTitle(chooseMark(v, f), Clean(whose, maxLine)+": "+count)
 	m.Subject = nil
 	if aboutGroup {
-		m.Summary = append(T(sentence(Clean(f.Headline, maxHeadline))+" "), m.Summary...)
+		m.Summary = append(T(asSentence(Clean(f.Headline, maxHeadline))+" "), m.Summary...)
 	}
 
 	d.Findings = append([]diagnose.Finding{f}, slices.DeleteFunc(slices.Clone(d.Findings[1:]), func(x diagnose.Finding) bool {
@@ -163,8 +163,8 @@ func addGroupCount(m *Message, v View) {
 		return isGroup
 	})...)
 
-	m.Also = also(v, d)
-	m.Text = oneLine(v, *m)
+	m.Also = buildAlsoLine(v, d)
+	m.Text = buildNotification(v, *m)
 }
 
 // surveyDetail lists the groups that need attention, a line each.
@@ -208,7 +208,7 @@ func surveyDetail(d diagnose.Diagnosis, most int) []Detail {
 	}
 
 	var out details
-	out.list(title, lines)
+	out.addList(title, lines)
 
 	return out
 }

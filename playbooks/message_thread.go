@@ -32,7 +32,7 @@ const (
 // Where that would only repeat the card, it returns the zero Message, which is not to be sent.
 func Thread(v View) Message {
 	f := primary(v)
-	m := Message{Subject: nameExample(v, f), Details: why(v)}
+	m := Message{Subject: nameExample(v, f), Details: explainVerdict(v)}
 	if len(m.Details) == 1 && m.Details[0].Title == TitleWhy && cardTellsReasons(f) {
 		m.Details = nil
 	}
@@ -41,27 +41,27 @@ func Thread(v View) Message {
 		return Message{}
 	}
 
-	m.Details = append(m.Details, firing(v)...)
+	m.Details = append(m.Details, firingAlertDetail(v)...)
 	if v.Diagnosis != nil && !v.Diagnosis.At.IsZero() { // it is edited only for another conclusion
 		m.Footer = []Rich{{{Text: "as of "}, {Time: v.Diagnosis.At.UTC()}}}
 	}
 
 	m.Text = TitleWhy
 	if f.Headline != "" {
-		m.Text += ", " + inSentence(f)
+		m.Text += ", " + headlineInSentence(f)
 	}
 
 	if len(f.Citations) > 0 {
 		m.Text += ": " + f.Citations[0].Value
 	}
 
-	m.Text = Clean(sentence(m.Text), maxOneLine)
-	return m.at(v.now())
+	m.Text = Clean(asSentence(m.Text), maxOneLine)
+	return m.withTimes(v.now())
 }
 
 // nameExample says whose evidence it is, under a card of several groups.
 func nameExample(v View, f diagnose.Finding) Rich {
-	who := about(v, f)
+	who := findSubject(v, f)
 	if len(v.Course.Groups) < 2 || who == "" {
 		return nil
 	}
@@ -106,11 +106,11 @@ func (v View) isCauseEarlier() bool {
 
 // Answer is the private answer to /kafka-diagnose and a mention, and what the
 // terminal prints: the root's content and the thread's in one message.
-func Answer(v View) Message { return answer(v).at(v.now()) }
+func Answer(v View) Message { return buildAnswer(v).withTimes(v.now()) }
 
-func answer(v View) Message {
+func buildAnswer(v View) Message {
 	v.Watched = false // nobody looks again for a question
-	m := root(v)
+	m := buildCard(v)
 	m.Buttons = nil
 
 	if v.Diagnosis == nil || len(v.Diagnosis.Findings) == 0 {
@@ -135,37 +135,37 @@ func answer(v View) Message {
 	case v.isCauseEarlier(): // its evidence is in the thread
 		m.Details = slices.Concat(m.Details, chartDetail(*v.latest()), partitionDetail(*v.latest()))
 	default:
-		m.Details = append(m.Details, why(v)...)
+		m.Details = append(m.Details, explainVerdict(v)...)
 	}
 
-	m.Footer = asked(v, m.Footer)
+	m.Footer = buildAnswerFooter(v, m.Footer)
 	return m
 }
 
 const describeMore = "Show me the steps and what was ruled out"
 
-// asked adds to the small print of an answer as of when it holds, and when asking
+// buildAnswerFooter adds to the small print of an answer as of when it holds, and when asking
 // again would tell more. Of an incident, the card will.
-func asked(v View, footer []Rich) []Rich {
+func buildAnswerFooter(v View, footer []Rich) []Rich {
 	d := v.latest()
-	var line dots
+	var line dottedLine
 	for _, r := range footer {
-		line.r = append(line.r, r...)
+		line.spans = append(line.spans, r...)
 	}
 
 	if !d.At.IsZero() {
-		line.between()
-		line.r = append(line.r, Span{Text: "as of "}, Span{Text: d.At.UTC().Format(dated), Time: d.At})
+		line.addSeparator()
+		line.spans = append(line.spans, Span{Text: "as of "}, Span{Text: d.At.UTC().Format(dateLayout), Time: d.At})
 	}
 
 	if !d.HistoryFrom.IsZero() {
-		line.text("covers the last " + say.WholeSpan(d.At.Sub(d.HistoryFrom).Round(time.Second)))
+		line.addText("covers the last " + say.WholeSpan(d.At.Sub(d.HistoryFrom).Round(time.Second)))
 	}
 	if f := d.Primary(); d.NextLookSeconds > 0 && !v.Course.Ailed && (f.Confidence == diagnose.Provisional || !f.Class.Decides()) {
-		line.moment("ask again at ", d.At.Add(time.Duration(d.NextLookSeconds)*time.Second))
+		line.addTime("ask again at ", d.At.Add(time.Duration(d.NextLookSeconds)*time.Second))
 	}
 
-	return []Rich{line.r}
+	return []Rich{line.spans}
 }
 
 // Titles of what the first reply says.
@@ -177,9 +177,9 @@ const (
 	titleUnseen    = "Couldn't see"
 )
 
-// why lists what carries the verdict, and in a line each what it could be taken for
+// explainVerdict lists what carries the verdict, and in a line each what it could be taken for
 // and what was not seen.
-func why(v View) []Detail {
+func explainVerdict(v View) []Detail {
 	if v.Diagnosis == nil || len(v.Diagnosis.Findings) == 0 {
 		return nil
 	}
@@ -200,23 +200,23 @@ func why(v View) []Detail {
 	}
 
 	out = append(out, partitions...)
-	out.list(TitleWhy, reasons)
-	out.list(titleBearing, evidence(d.Bearing))
+	out.addList(TitleWhy, reasons)
+	out.addList(titleBearing, citationLines(d.Bearing))
 
 	for _, x := range excluded {
-		out.line("Not", T(x.name+": "+x.because))
+		out.addLine("Not", T(x.name+": "+x.because))
 	}
 
 	if f.Rivals != "" {
-		out.line(alternativesLabel(f)+":", nameAlternatives(f))
+		out.addLine(alternativesLabel(f)+":", nameAlternatives(f))
 	}
 
-	out.line(titleUnseen, unseen(d, f))
+	out.addLine(titleUnseen, describeUnseen(d, f))
 	if v.IncidentID != "" {
 		return append(out, describeOthers(v)...)
 	}
 
-	out.line(titleAlsoFound, nameRemaining(d, 1)) // the line under the summary has the first
+	out.addLine(titleAlsoFound, nameRemaining(d, 1)) // the line under the summary has the first
 	return out
 }
 
@@ -226,8 +226,8 @@ func describeOthers(v View) []Detail {
 	others.Findings = slices.Concat(others.Findings[:1], slices.DeleteFunc(slices.Clone(others.Findings[1:]), v.isOnCard))
 
 	var out details
-	out.line(titleAlsoFound, nameRemaining(others, 0))
-	out.line("Other groups:", v.Course.Company.describeGroups())
+	out.addLine(titleAlsoFound, nameRemaining(others, 0))
+	out.addLine("Other groups:", v.Course.Company.describeGroups())
 	return out
 }
 
@@ -247,7 +247,7 @@ func (v View) isOwnSubject(f diagnose.Finding) bool { return f.Subject == primar
 // strongest of the others.
 func listReasons(f diagnose.Finding, excluded []exclusion) []Rich {
 	if len(f.Timeline) == 0 {
-		return evidence(pickReasons(f, excluded))
+		return citationLines(pickReasons(f, excluded))
 	}
 
 	var events []string
@@ -264,7 +264,7 @@ func listReasons(f diagnose.Finding, excluded []exclusion) []Rich {
 		return []Rich{T(line)}
 	}
 
-	return append([]Rich{T(line)}, evidence(first(1, pickReasons(f, excluded)))...)
+	return append([]Rich{T(line)}, citationLines(first(1, pickReasons(f, excluded)))...)
 }
 
 // pickReasons returns the strongest citations, without those that a reason against another
@@ -300,31 +300,31 @@ func nameRemaining(d diagnose.Diagnosis, told int) Rich {
 		return nil
 	}
 
-	var line dots
+	var line dottedLine
 	for _, f := range first(maxOthers, others[told:]) {
-		line.text(nameFinding(f))
+		line.addText(nameFinding(f))
 	}
 
-	return line.r
+	return line.spans
 }
 
 // details are lists under their titles; empty ones are left out.
 type details []Detail
 
-func (ds *details) list(title string, lines []Rich) {
+func (ds *details) addList(title string, lines []Rich) {
 	if len(lines) > 0 {
 		*ds = append(*ds, Detail{Title: title, Lines: lines})
 	}
 }
 
-func (ds *details) line(title string, text Rich) {
+func (ds *details) addLine(title string, text Rich) {
 	if len(text) > 0 {
 		*ds = append(*ds, Detail{Title: title, Text: text})
 	}
 }
 
-// against says of each cause that looks like f what excludes it.
-func against(d diagnose.Diagnosis, f diagnose.Finding) []string {
+// listExcludedLookAlikes says of each cause that looks like f what excludes it.
+func listExcludedLookAlikes(d diagnose.Diagnosis, f diagnose.Finding) []string {
 	var out []string
 	for _, a := range diagnose.LookAlikes(f.Class) {
 		if because, ok := findExclusion(d, a.Class); ok {
@@ -334,29 +334,29 @@ func against(d diagnose.Diagnosis, f diagnose.Finding) []string {
 	return out
 }
 
-// unseen says what would have made f certain: what it lacks, else which sources were
+// describeUnseen says what would have made f certain: what it lacks, else which sources were
 // blind. Why it was not seen is behind More.
-func unseen(d diagnose.Diagnosis, f diagnose.Finding) Rich {
-	var line dots
+func describeUnseen(d diagnose.Diagnosis, f diagnose.Finding) Rich {
+	var line dottedLine
 	missing := make([]string, len(f.Missing))
 	for i, s := range f.Missing {
 		missing[i], _, _ = strings.Cut(s, ": ")
 	}
 
 	for _, what := range slices.Compact(first(maxUnseen, missing)) {
-		line.text(Clean(strings.TrimSuffix(what, "."), maxLine))
+		line.addText(Clean(strings.TrimSuffix(what, "."), maxLine))
 	}
 
-	if len(line.r) > 0 || f.Confidence == diagnose.Confirmed {
-		return line.r
+	if len(line.spans) > 0 || f.Confidence == diagnose.Confirmed {
+		return line.spans
 	}
 
 	blind := slices.DeleteFunc(slices.Clone(d.BlindSpots), func(b diagnose.BlindSpot) bool { return !bearsOn(b, f) })
 	for _, b := range first(maxUnseen, blind) {
-		line.text(ReadingWords(b) + " (" + BlindWords(b) + ")")
+		line.addText(ReadingWords(b) + " (" + BlindWords(b) + ")")
 	}
 
-	return line.r
+	return line.spans
 }
 
 // bearsOn is false for a source that didn't fail, and that tells only of other causes than
@@ -377,26 +377,26 @@ func decidesLabel(f diagnose.Finding) string {
 	return "What decides"
 }
 
-// evidence turns citations into lines.
-func evidence(cs []diagnose.Citation) []Rich {
+// citationLines turns citations into lines.
+func citationLines(cs []diagnose.Citation) []Rich {
 	var out []Rich
 	for _, c := range cs {
-		out = append(out, citation(c))
+		out = append(out, citationLine(c))
 	}
 	return out
 }
 
-func citation(c diagnose.Citation) Rich {
+func citationLine(c diagnose.Citation) Rich {
 	// A log line stands as it was written, times included, so that it can be searched for.
 	if what, line, ok := strings.Cut(Clean(c.Value, maxLine), ": "); ok && strings.HasPrefix(c.Path, "logs.") {
-		return append(Rich{{Text: what + ": "}, {Text: line, Style: Code}}, link(c.Link, " ▸")...)
+		return append(Rich{{Text: what + ": "}, {Text: line, Style: Code}}, linkTo(c.Link, " ▸")...)
 	}
 	r := T(Clean(c.Value, maxLine))
-	return append(r, link(c.Link, " ▸")...)
+	return append(r, linkTo(c.Link, " ▸")...)
 }
 
-// link is a mark that leads to url, or nothing when url is not one of the web.
-func link(url, mark string) Rich {
+// linkTo is a mark that leads to url, or nothing when url is not one of the web.
+func linkTo(url, mark string) Rich {
 	if !strings.HasPrefix(url, "https://") && !strings.HasPrefix(url, "http://") {
 		return nil
 	}
@@ -406,10 +406,10 @@ func link(url, mark string) Rich {
 	return Rich{{Text: mark, URL: url}}
 }
 
-func meaning(v View, f diagnose.Finding) []Rich {
+func meaningLines(v View, f diagnose.Finding) []Rich {
 	var out []Rich
 	if e, ok := diagnose.Lookup(f.Class); ok {
-		out = append(out, Rich{{Text: string(f.Class), Style: Code}, {Text: ": " + sentence(e.Meaning)}})
+		out = append(out, Rich{{Text: string(f.Class), Style: Code}, {Text: ": " + asSentence(e.Meaning)}})
 	}
 
 	if v.Impact != "" {
@@ -419,9 +419,9 @@ func meaning(v View, f diagnose.Finding) []Rich {
 	return out
 }
 
-// sourced is every citation with where it was read.
-func sourced(cs []diagnose.Citation) []Rich {
-	out := evidence(cs)
+// sourcedCitationLines is every citation with where it was read.
+func sourcedCitationLines(cs []diagnose.Citation) []Rich {
+	out := citationLines(cs)
 	for i, c := range cs {
 		if c.Source != "" {
 			out[i] = append(out[i], Span{Text: " — "}, Span{Text: Clean(c.Source, maxLine), Style: Code})
@@ -430,12 +430,12 @@ func sourced(cs []diagnose.Citation) []Rich {
 	return out
 }
 
-func otherFindings(d diagnose.Diagnosis) []Rich {
+func otherFindingLines(d diagnose.Diagnosis) []Rich {
 	var out []Rich
 	for _, f := range d.Findings[1:] {
 		out = append(out, Rich{
 			{Text: Clean(f.Headline, maxName), Style: Bold},
-			{Text: fmt.Sprintf(" (%s, %s): %s", Clean(f.Subject, maxName), f.Confidence, Clean(sentence(f.Summary), maxLine))},
+			{Text: fmt.Sprintf(" (%s, %s): %s", Clean(f.Subject, maxName), f.Confidence, Clean(asSentence(f.Summary), maxLine))},
 		})
 	}
 
@@ -445,35 +445,35 @@ func otherFindings(d diagnose.Diagnosis) []Rich {
 func alternativeLines(f diagnose.Finding) []Rich {
 	var out []Rich
 	for _, a := range f.Alternatives {
-		out = append(out, Rich{{Text: headline(a.Class), Style: Bold}, {Text: ": " + Clean(sentence(a.Because), maxLine)}})
+		out = append(out, Rich{{Text: headline(a.Class), Style: Bold}, {Text: ": " + Clean(asSentence(a.Because), maxLine)}})
 	}
 	return out
 }
 
-func some(s string) []string {
+func listIfSet(s string) []string {
 	if s == "" {
 		return nil
 	}
 	return []string{s}
 }
 
-func texts(in []string) []Rich {
+func sentenceLines(in []string) []Rich {
 	var out []Rich
 	for _, s := range in {
-		out = append(out, T(say.Upper(Clean(sentence(s), maxLine))))
+		out = append(out, T(say.Upper(Clean(asSentence(s), maxLine))))
 	}
 	return out
 }
 
-func ruledOut(all []diagnose.RuledOut) []Rich {
+func ruledOutLines(all []diagnose.RuledOut) []Rich {
 	var out []Rich
 	for _, r := range all {
-		out = append(out, Rich{{Text: headline(r.Class), Style: Bold}, {Text: ": " + Clean(sentence(r.Because), maxLine)}})
+		out = append(out, Rich{{Text: headline(r.Class), Style: Bold}, {Text: ": " + Clean(asSentence(r.Because), maxLine)}})
 	}
 	return out
 }
 
-func blindSpots(d diagnose.Diagnosis) []Rich {
+func blindSpotLines(d diagnose.Diagnosis) []Rich {
 	var out []Rich
 	for _, b := range d.BlindSpots {
 		r := Rich{{Text: ReadingWords(b), Style: Bold}, {Text: ": " + BlindWords(b)}}
@@ -483,7 +483,7 @@ func blindSpots(d diagnose.Diagnosis) []Rich {
 
 		r = append(r, Span{Text: "."})
 		if b.Detail != "" {
-			r = append(r, Span{Text: " " + say.Upper(Clean(sentence(b.Detail), maxLine))})
+			r = append(r, Span{Text: " " + say.Upper(Clean(asSentence(b.Detail), maxLine))})
 		}
 
 		out = append(out, r)
@@ -500,14 +500,14 @@ func classList(cs []diagnose.Class) string {
 	return strings.Join(names, ", ")
 }
 
-func blast(b diagnose.Blast) []Rich {
+func blastLines(b diagnose.Blast) []Rich {
 	var out []Rich
 	if len(b.Groups) > 0 {
-		out = append(out, T(say.Fitting(len(b.Groups), "group: ", "groups: ")+names(b.Groups)))
+		out = append(out, T(say.Fitting(len(b.Groups), "group: ", "groups: ")+joinCleanNames(b.Groups)))
 	}
 
 	if len(b.Topics) > 0 {
-		out = append(out, T(Count(len(b.Topics), "topic")+": "+names(b.Topics)))
+		out = append(out, T(Count(len(b.Topics), "topic")+": "+joinCleanNames(b.Topics)))
 	}
 	if len(b.Groups) > 0 && b.LagRecords >= 0 {
 		out = append(out, T("lag of these groups: "+say.Plural(b.LagRecords, "record", "records")))
@@ -519,8 +519,8 @@ func blast(b diagnose.Blast) []Rich {
 	return out
 }
 
-// names lists names from outside, cut at maxNames.
-func names(in []string) string {
+// joinCleanNames lists names from outside, cut at maxNames.
+func joinCleanNames(in []string) string {
 	var out []string
 	for i, s := range in {
 		if i == maxNames {
@@ -533,8 +533,8 @@ func names(in []string) string {
 	return strings.Join(out, ", ")
 }
 
-// firing names the alerts behind an incident with what they say and where they lead.
-func firing(v View) []Detail {
+// firingAlertDetail names the alerts behind an incident with what they say and where they lead.
+func firingAlertDetail(v View) []Detail {
 	var lines []Rich
 	for _, a := range v.Alerts {
 		if a.Firing {
@@ -548,7 +548,7 @@ func firing(v View) []Detail {
 		return nil
 	}
 
-	return []Detail{{Title: fmt.Sprintf("Alerts (%d)", n), Lines: more(lines, maxFiring, v.Firing+v.Truncated)}}
+	return []Detail{{Title: fmt.Sprintf("Alerts (%d)", n), Lines: cutLines(lines, maxFiring, v.Firing+v.Truncated)}}
 }
 
 // alertDetails lists alerts, those that fire apart from those that have ended.
@@ -564,11 +564,11 @@ func alertDetails(v View) []Detail {
 
 	var out []Detail
 	if len(firing) > 0 {
-		out = append(out, Detail{Title: fmt.Sprintf("Firing alerts (%d)", max(v.Firing, len(firing))), Lines: more(firing, maxAlerts, v.Firing+v.Truncated)})
+		out = append(out, Detail{Title: fmt.Sprintf("Firing alerts (%d)", max(v.Firing, len(firing))), Lines: cutLines(firing, maxAlerts, v.Firing+v.Truncated)})
 	}
 
 	if len(ended) > 0 {
-		out = append(out, Detail{Title: fmt.Sprintf("Resolved alerts (%d)", max(v.Resolved, len(ended))), Lines: more(ended, maxAlerts, v.Resolved)})
+		out = append(out, Detail{Title: fmt.Sprintf("Resolved alerts (%d)", max(v.Resolved, len(ended))), Lines: cutLines(ended, maxAlerts, v.Resolved)})
 	}
 
 	return out
@@ -590,12 +590,12 @@ func alertLine(a AlertLine) Rich {
 		r = append(r, Span{Text: " "}, Span{Text: Clean(a.Labels, maxLine), Style: Code})
 	}
 
-	r = append(r, link(a.SourceURL, " ▸")...)
-	return append(r, link(a.RunbookURL, " runbook ▸")...)
+	r = append(r, linkTo(a.SourceURL, " ▸")...)
+	return append(r, linkTo(a.RunbookURL, " runbook ▸")...)
 }
 
-// more cuts a list and says how many are not shown out of all.
-func more(lines []Rich, most, all int) []Rich {
+// cutLines cuts a list and says how many are not shown out of all.
+func cutLines(lines []Rich, most, all int) []Rich {
 	shown := min(len(lines), most)
 	if left := max(all, len(lines)) - shown; left > 0 {
 		return append(lines[:shown:shown], T(fmt.Sprintf("+%s more", say.Count(left))))

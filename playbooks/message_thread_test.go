@@ -54,7 +54,7 @@ func TestOtherFindingsAreNamedUrgentFirst(t *testing.T) {
 	d.Findings = append(d.Findings,
 		diagnose.Finding{Class: diagnose.DiskFull, Subject: "broker 1", Headline: "Broker 1's disk is nearly full", Urgency: diagnose.Today},
 		diagnose.Finding{Class: diagnose.BrokerDown, Subject: "broker 3", Headline: "Broker 3 is offline", Urgency: diagnose.ActNow})
-	if got := also(View{}, d).String(); got != "Also: broker 3 is offline." {
+	if got := buildAlsoLine(View{}, d).String(); got != "Also: broker 3 is offline." {
 		t.Errorf("card: %q", got)
 	}
 	if got := replyLines(d); !slices.Equal(got, []string{"Also found: broker 1's disk is nearly full"}) {

@@ -31,7 +31,7 @@ func Urgency(f diagnose.Finding) diagnose.Urgency {
 	return diagnose.UrgencyUnknown
 }
 
-func urgencyOf(v View, f diagnose.Finding) mark {
+func chooseMark(v View, f diagnose.Finding) mark {
 	u := Urgency(f)
 	if c := v.Course; (c.Ailed && c.Recovered.IsZero() && !u.Exceeds(diagnose.UrgencyUnknown)) || (c.Flapping && c.Well) {
 		u = diagnose.Today // trouble that isn't known to be over is never green
@@ -39,23 +39,23 @@ func urgencyOf(v View, f diagnose.Finding) mark {
 
 	switch m := marks[u]; {
 	case v.Course.Retired:
-		return mark{grey, "Closed"}
+		return mark{greySymbol, "Closed"}
 	case v.isPlanned():
-		return mark{grey, "Planned work until " + say.Clock(v.PlannedUntil)}
+		return mark{greySymbol, "Planned work until " + say.Clock(v.PlannedUntil)}
 	case v.Course.Unconfirmed && !v.Course.Flapping:
 		return mark{marks[diagnose.CanWait].symbol, "Too early to tell"}
 	case v.Course.Well && v.Course.Kept && !v.Course.Flapping:
 		return mark{marks[diagnose.CanWait].symbol, "Looks better; nothing to do now"}
 	case v.Course.RetiredBy != "":
-		return mark{grey, "Silenced until it has members again"}
+		return mark{greySymbol, "Silenced until it has members again"}
 	case v.Phase == PhaseResolved && (shownStep(v) == nil || v.Course.Ailed), !v.Course.Recovered.IsZero():
 		return markEnded(v, "Over")
 	case v.Phase == PhaseResolved && u == diagnose.ActNow:
 		return marks[diagnose.Today] // the harm is over, its cause is not
 	case v.Gone && v.Phase != PhaseResolved:
 		return markEnded(v, "Seems over")
-	case v.quiet() != "":
-		return v.mute(m)
+	case v.describeMute() != "":
+		return v.markMuted(m)
 	case m.words == "" && f.Class != "":
 		return mark{m.symbol, describeUnknownUrgency(v, f)}
 	case m.words == "" && v.Trouble != "" && len(v.Alerts) > 0:
@@ -74,12 +74,12 @@ func (v View) isPlanned() bool {
 	return !v.PlannedUntil.IsZero() && v.Phase != PhaseResolved && !v.Gone
 }
 
-// mute says in a mark that nobody is notified. An outage keeps its urgency's words.
-func (v View) mute(m mark) mark {
-	if m == marks[diagnose.ActNow] && v.Course.Ailed && v.quiet() != "" {
-		return mark{m.symbol, v.quiet() + " (" + m.words + ")"}
+// markMuted says in a mark that nobody is notified. An outage keeps its urgency's words.
+func (v View) markMuted(m mark) mark {
+	if m == marks[diagnose.ActNow] && v.Course.Ailed && v.describeMute() != "" {
+		return mark{m.symbol, v.describeMute() + " (" + m.words + ")"}
 	}
-	return mark{m.symbol, cmp.Or(v.quiet(), m.words)}
+	return mark{m.symbol, cmp.Or(v.describeMute(), m.words)}
 }
 
 // markEnded is green, and says when to do the step that is left.
@@ -155,9 +155,9 @@ func describeUnknownUrgency(v View, f diagnose.Finding) string {
 	return urgencyUnknown
 }
 
-// quiet says that the sender tells nobody about the alerts: they neither fire for anybody
+// describeMute says that the sender tells nobody about the alerts: they neither fire for anybody
 // nor have they ended.
-func (v View) quiet() string {
+func (v View) describeMute() string {
 	switch {
 	case v.Phase == PhaseResolved:
 		return ""
@@ -173,17 +173,17 @@ func (v View) quiet() string {
 	return ""
 }
 
-func title(v View, f diagnose.Finding) Rich {
+func buildTitle(v View, f diagnose.Finding) Rich {
 	head := f.Headline
-	if past(v, f) {
+	if usesPastTense(v, f) {
 		head = f.Past
 	}
-	return headed(urgencyOf(v, f), head)
+	return makeTitle(chooseMark(v, f), head)
 }
 
-// past says that the card speaks of something that is over: what it did then is no
+// usesPastTense says that the card speaks of something that is over: what it did then is no
 // longer true.
-func past(v View, f diagnose.Finding) bool {
+func usesPastTense(v View, f diagnose.Finding) bool {
 	return f.Past != "" && (v.Phase == PhaseResolved || v.Gone) && (shownStep(v) == nil || v.Course.Ailed)
 }
 

@@ -20,11 +20,11 @@ func topicDetail(d diagnose.Diagnosis) []Detail {
 
 	var out details
 	if writes := describeWrites(*d.Topic); writes != "" {
-		out.line("Writes:", markTerms(writes))
+		out.addLine("Writes:", markTerms(writes))
 	}
 
 	if len(d.Topic.Partitions) > 0 {
-		out.line("Partitions:", T(describeTopicPartitions(*d.Topic, d.At)))
+		out.addLine("Partitions:", T(describeTopicPartitions(*d.Topic, d.At)))
 	}
 
 	return out

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// near is how old a time may be to stand without its date.
-const near = 12 * time.Hour
+// maxAgeWithoutDate is how old a time may be to stand without its date.
+const maxAgeWithoutDate = 12 * time.Hour
 
 // now is when the view was made, as far as it tells.
 func (v View) now() time.Time {
@@ -21,20 +21,20 @@ func (v View) now() time.Time {
 	return v.Since
 }
 
-// at makes every time in the message a moment that a renderer shows in the reader's
+// withTimes makes every time in the message a moment that a renderer shows in the reader's
 // zone, to the minute.
-func (m Message) at(now time.Time) Message { return m.timed(now, true) }
+func (m Message) withTimes(now time.Time) Message { return m.formatTimes(now, true) }
 
-// timed is like at; minutes says whether those in lists lack seconds, too.
-func (m Message) timed(now time.Time, minutes bool) Message {
+// formatTimes is like at; minutes says whether those in lists lack seconds, too.
+func (m Message) formatTimes(now time.Time, minutes bool) Message {
 	for _, r := range []*Rich{&m.Title, &m.Subject, &m.Summary, &m.Before, &m.Also, &m.Next, &m.Avoid} {
-		*r = moments(*r, now, true)
+		*r = markTimes(*r, now, true)
 	}
 
-	m.Footer = eachAt(m.Footer, now, true)
+	m.Footer = markTimesInLines(m.Footer, now, true)
 	details := make([]Detail, 0, len(m.Details))
 	for _, d := range m.Details {
-		d.Text, d.Lines = moments(d.Text, now, true), eachAt(d.Lines, now, minutes)
+		d.Text, d.Lines = markTimes(d.Text, now, true), markTimesInLines(d.Lines, now, minutes)
 		details = append(details, d)
 	}
 
@@ -45,42 +45,42 @@ func (m Message) timed(now time.Time, minutes bool) Message {
 	return m
 }
 
-func eachAt(lines []Rich, now time.Time, minutes bool) []Rich {
+func markTimesInLines(lines []Rich, now time.Time, minutes bool) []Rich {
 	var out []Rich
 	for _, r := range lines {
-		out = append(out, moments(r, now, minutes))
+		out = append(out, markTimes(r, now, minutes))
 	}
 	return out
 }
 
-// moments parts the times from the sentences that rules wrote them into, and gives
+// markTimes parts the times from the sentences that rules wrote them into, and gives
 // each the form that its distance from now asks for.
-func moments(r Rich, now time.Time, minutes bool) Rich {
+func markTimes(r Rich, now time.Time, minutes bool) Rich {
 	var out Rich
 	for _, s := range r {
 		if !s.Time.IsZero() || s.Style == Code || s.URL != "" || s.Person != "" {
 			out = append(out, s)
 			continue
 		}
-		out = append(out, parted(s)...)
+		out = append(out, splitAtTimes(s)...)
 	}
 
-	minutes = minutes && !collide(out)
+	minutes = minutes && !needsSeconds(out)
 	for i, s := range out {
 		if s.Time.IsZero() {
 			continue
 		}
 
-		form := clockSeconds
+		form := secondLayout
 		if minutes {
-			form = clockMinutes
+			form = minuteLayout
 		}
 
-		if strings.Contains(s.Text, "-") || now.Sub(s.Time).Abs() > near {
-			form = dated + form
+		if strings.Contains(s.Text, "-") || now.Sub(s.Time).Abs() > maxAgeWithoutDate {
+			form = dateLayout + form
 		}
 
-		out[i].Text = s.Time.UTC().Format(form + zoned)
+		out[i].Text = s.Time.UTC().Format(form + zoneLayout)
 	}
 
 	return out
@@ -88,39 +88,39 @@ func moments(r Rich, now time.Time, minutes bool) Rich {
 
 // The forms of a moment's text.
 const (
-	dated        = "2006-01-02 "
-	clockMinutes = "15:04"
-	clockSeconds = "15:04:05"
-	zoned        = " MST"
+	dateLayout   = "2006-01-02 "
+	minuteLayout = "15:04"
+	secondLayout = "15:04:05"
+	zoneLayout   = " MST"
 )
 
 // In writes the moment as a clock in loc shows it.
 func (s Span) In(loc *time.Location) string {
-	form := clockMinutes
+	form := minuteLayout
 	if strings.Count(s.Text, ":") > 1 {
-		form = clockSeconds
+		form = secondLayout
 	}
 
 	if strings.Contains(s.Text, "-") {
-		form = dated + form
+		form = dateLayout + form
 	}
 
-	return s.Time.In(loc).Format(form + zoned)
+	return s.Time.In(loc).Format(form + zoneLayout)
 }
 
 // Parted splits a text at the times in it, for a text that has no other place to be
 // worked out in.
 func Parted(text string) Rich {
-	r := parted(Span{Text: text})
+	r := splitAtTimes(Span{Text: text})
 	for i := range r {
 		if !r[i].Time.IsZero() {
-			r[i].Text = r[i].Time.UTC().Format(clockMinutes + zoned)
+			r[i].Text = r[i].Time.UTC().Format(minuteLayout + zoneLayout)
 		}
 	}
 	return r
 }
 
-func parted(s Span) Rich {
+func splitAtTimes(s Span) Rich {
 	var out Rich
 	from := 0
 	for _, at := range say.Moments(s.Text) {
@@ -144,8 +144,8 @@ func parted(s Span) Rich {
 	return out
 }
 
-// collide says that two times of a line would read the same without seconds.
-func collide(r Rich) bool {
+// needsSeconds says that two times of a line would read the same without seconds.
+func needsSeconds(r Rich) bool {
 	seen := map[time.Time]time.Time{}
 	for _, s := range r {
 		if s.Time.IsZero() {

@@ -47,14 +47,14 @@ func (s *Set) listSteps(d diagnose.Diagnosis, situation Situation) []Step {
 		return nil
 	}
 
-	out := b.filled(d, situation)
+	out := b.fillSteps(d, situation)
 	look, hasLook := b.findReaderStep(d)
 	if hasLook {
 		out = slices.Insert(out, 0, look)
 	}
 
 	if undecided, ok := s.byClass[diagnose.Undecided]; ok && len(out) == 0 && d.Primary().Basis == diagnose.BasisLogs {
-		out = undecided.filled(d, situation)
+		out = undecided.fillSteps(d, situation)
 	}
 
 	check, hasCheck := b.findPollCheck(d)
@@ -74,9 +74,9 @@ func (s *Set) listSteps(d diagnose.Diagnosis, situation Situation) []Step {
 	return out
 }
 
-// filled are the steps of a playbook that apply, with the values in them. One that needs a
+// fillSteps are the steps of a playbook that apply, with the values in them. One that needs a
 // value which is not known doesn't apply.
-func (b *playbook) filled(d diagnose.Diagnosis, situation Situation) []Step {
+func (b *playbook) fillSteps(d diagnose.Diagnosis, situation Situation) []Step {
 	facts := factsOf(d)
 	facts.takePresent(situation.Now)
 	facts.takePollCheckAnswer(situation.Answers[pollCheckID])
@@ -84,7 +84,7 @@ func (b *playbook) filled(d diagnose.Diagnosis, situation Situation) []Step {
 	settled := b.settleQuestions(facts, situation.Answers)
 	b.addAnswers(facts, settled)
 
-	v := b.judged(facts)
+	v := b.withConditions(facts)
 	lib := libraryOf(v)
 	var out []Step
 
@@ -111,9 +111,9 @@ func (b *playbook) filled(d diagnose.Diagnosis, situation Situation) []Step {
 	return out
 }
 
-// judged adds the conditions of the playbook to the facts. One that needs a missing fact is
+// withConditions adds the conditions of the playbook to the facts. One that needs a missing fact is
 // missing as well: neither it nor its opposite holds.
-func (b *playbook) judged(facts values) values {
+func (b *playbook) withConditions(facts values) values {
 	v := maps.Clone(facts)
 	b.deriveRetired(v)
 	env := v.env()
@@ -165,12 +165,12 @@ func (st step) fill(facts values, b *playbook, conn diagnose.Connection) (x Step
 	v := maps.Clone(facts)
 	var arithmetic Rich
 	for _, c := range st.compute {
-		show, err := c.work(v)
+		show, err := c.evaluate(v)
 		if err != nil {
 			return Step{}, false
 		}
 
-		arithmetic = append(arithmetic, between(arithmetic, show)...)
+		arithmetic = append(arithmetic, arithmeticSeparator(arithmetic, show)...)
 		arithmetic = append(arithmetic, show...)
 	}
 
@@ -225,9 +225,9 @@ func joinSentences(first, second Rich) Rich {
 	return slices.Concat(first, T(" "), second)
 }
 
-// work puts the value into v and words its arithmetic; without its condition
+// evaluate puts the value into v and words its arithmetic; without its condition
 // there is no value, and the words say what is missing.
-func (c computed) work(v values) (Rich, error) {
+func (c computed) evaluate(v values) (Rich, error) {
 	env := v.env()
 	if !holds(c.when, env) {
 		delete(v, c.def.Name) // it hides a fact of its name
@@ -243,9 +243,9 @@ func (c computed) work(v values) (Rich, error) {
 	return c.show.fill(v)
 }
 
-// between joins two pieces of arithmetic: a piece that starts with an arrow
+// arithmeticSeparator joins two pieces of arithmetic: a piece that starts with an arrow
 // goes on with the one before.
-func between(before, next Rich) Rich {
+func arithmeticSeparator(before, next Rich) Rich {
 	switch {
 	case len(before) == 0 || len(next) == 0:
 		return nil
@@ -329,13 +329,13 @@ func (st step) fillAvoid(v values) (what, why Rich, err error) {
 	_, open := v["alternatives"]
 	if open && v["confidence"].text != string(diagnose.Open) && st.happened {
 		why[0].Text = say.Lower(why[0].Text)
-		why = append(Rich{{Text: ifSo}}, why...)
+		why = append(Rich{{Text: ifThisCause}}, why...)
 	}
 
 	return what, why, nil
 }
 
-const ifSo = "If it is this cause: "
+const ifThisCause = "If it is this cause: "
 
 // Worked says whether a step has worked, by a diagnosis made after it was done: its
 // class is ruled out, or its verify condition holds already.
@@ -348,13 +348,13 @@ func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (boo
 	i := slices.IndexFunc(b.steps, func(st step) bool { return st.def.ID == id })
 	isInserted := i < 0 && (isPollCheckStep(id) || readers.IsFirstStep(id)) // a user's playbook may hold that step itself
 	if isAboutChange(id) || isInserted {
-		return excluded(fresh, c), nil
+		return isRuledOut(fresh, c), nil
 	}
 
 	if i < 0 {
 		return false, fmt.Errorf("the playbook of %s has no step %q", c, id)
 	}
-	if excluded(fresh, c) {
+	if isRuledOut(fresh, c) {
 		return true, nil
 	}
 
@@ -363,18 +363,18 @@ func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (boo
 	same.Findings = slices.DeleteFunc(slices.Clone(fresh.Findings), func(f diagnose.Finding) bool { return f.Class != c })
 	facts := factsOf(same)
 	b.addAnswers(facts, b.settleQuestions(facts, nil))
-	env := b.judged(facts).env()
+	env := b.withConditions(facts).env()
 	env["holds"] = func(class string) bool {
 		return slices.ContainsFunc(fresh.Findings, func(f diagnose.Finding) bool { return string(f.Class) == class })
 	}
-	env["ruled_out"] = func(class string) bool { return excluded(fresh, diagnose.Class(class)) }
+	env["ruled_out"] = func(class string) bool { return isRuledOut(fresh, diagnose.Class(class)) }
 	env["can_tell"] = func(class string) bool { return canTell(fresh, diagnose.Class(class)) }
 
 	return verify != nil && holds(verify, env), nil
 }
 
-// excluded says that a class was looked for with all that it takes, and isn't there.
-func excluded(d diagnose.Diagnosis, c diagnose.Class) bool {
+// isRuledOut says that a class was looked for with all that it takes, and isn't there.
+func isRuledOut(d diagnose.Diagnosis, c diagnose.Class) bool {
 	return canTell(d, c) && slices.ContainsFunc(d.RuledOut, func(r diagnose.RuledOut) bool { return r.Class == c })
 }
 

@@ -58,7 +58,7 @@ func (it RunbookItem) Line() Rich {
 		line = append(line, Span{Text: " (" + it.Touches + ")"})
 	}
 
-	return joinSentences(joinSentences(closed(line), it.Text), it.Question)
+	return joinSentences(joinSentences(withPeriod(line), it.Text), it.Question)
 }
 
 const (

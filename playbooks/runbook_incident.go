@@ -34,7 +34,7 @@ func (s *Set) IncidentRunbook(v View, done []string) (r Runbook, ok bool) {
 		item.Question = s.describeQuestion(st, v, done)
 		if slices.Contains(done, st.ID) {
 			item.State = stateDone
-		} else if v.Step != nil && v.Step.ID == st.ID && len(root(v).Next) > 0 {
+		} else if v.Step != nil && v.Step.ID == st.ID && len(buildCard(v).Next) > 0 {
 			item.State = stateNext
 			verify = st.View.Verify
 		}
@@ -70,9 +70,9 @@ func (s *Set) describeQuestion(st Step, v View, done []string) Rich {
 
 	for _, answer := range []diagnose.Answer{diagnose.Yes, diagnose.No} {
 		if following, found := s.findStepAfter(st, answer, v, done); found {
-			title := following.View.do()
+			title := following.View.cloneTitle()
 			title[0].Text = say.Lower(title[0].Text)
-			question = slices.Concat(question, T(" If "+answerWords[answer]+": "), closed(title))
+			question = slices.Concat(question, T(" If "+answerWords[answer]+": "), withPeriod(title))
 		}
 	}
 
@@ -98,7 +98,7 @@ func (s *Set) findStepAfter(asking Step, answer diagnose.Answer, v View, done []
 }
 
 func describeFilledStep(st Step, facts values) RunbookItem {
-	item := RunbookItem{ID: st.ID, Number: st.View.Number, Title: st.View.do(), Touches: describeTouches(st.Safety), Text: st.View.Text, Command: st.View.Command}
+	item := RunbookItem{ID: st.ID, Number: st.View.Number, Title: st.View.cloneTitle(), Touches: describeTouches(st.Safety), Text: st.View.Text, Command: st.View.Command}
 	if len(st.View.Avoid) > 0 {
 		item.Avoid = describeDont(st)
 	}

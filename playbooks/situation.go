@@ -21,8 +21,8 @@ type Present struct {
 	Measured bool
 }
 
-// passingFacts hold only at the time of their diagnosis. All others tell of an event, or of the group's setup.
-var passingFacts = []string{"members", "may_lack_members", "away_seconds", "urgency"}
+// transientFacts hold only at the time of their diagnosis. All others tell of an event, or of the group's setup.
+var transientFacts = []string{"members", "may_lack_members", "away_seconds", "urgency"}
 
 // takePresent replaces an earlier diagnosis's passing facts with those of the latest check. One that this check didn't
 // measure is missing, so that no step rests on it.
@@ -31,7 +31,7 @@ func (v values) takePresent(now *Present) {
 		return
 	}
 
-	for _, name := range passingFacts {
+	for _, name := range transientFacts {
 		delete(v, name)
 	}
 

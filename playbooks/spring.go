@@ -51,7 +51,7 @@ func (s *Step) noteSpringProperty(v values) {
 // springDetail is what an answer tells a client that is known to be Spring, unless its step has the property.
 func springDetail(v View) (out details) {
 	if v.Step != nil && len(describeSpringProperty(v.Step.View.Command)) == 0 {
-		out.list(headingSpring, readParagraphs(v.spring))
+		out.addList(headingSpring, readParagraphs(v.spring))
 	}
 	return out
 }

@@ -11,7 +11,7 @@ func TestUnrelatedFaultIsShownByItsUrgency(t *testing.T) {
 		diagnose.ActNow: "🔴 Unrelated, but urgent: broker 3 is offline.", diagnose.Today: "Unrelated: broker 3 is offline.", diagnose.NothingToDo: "",
 	} {
 		down := diagnose.Finding{Class: diagnose.BrokerDown, Subject: "broker 3", Headline: "Broker 3 is offline", Urgency: urgency, Unrelated: true}
-		if got := also(View{}, diagnose.Diagnosis{Findings: []diagnose.Finding{{Class: diagnose.UnexplainedAlert}, down}}).String(); got != want {
+		if got := buildAlsoLine(View{}, diagnose.Diagnosis{Findings: []diagnose.Finding{{Class: diagnose.UnexplainedAlert}, down}}).String(); got != want {
 			t.Errorf("%s: %q, want %q", urgency, got, want)
 		}
 	}
@@ -20,7 +20,7 @@ func TestUnrelatedFaultIsShownByItsUrgency(t *testing.T) {
 func TestAFaultOfTheAlertsOwnBrokerIsNotCalledUnrelated(t *testing.T) {
 	d := diag(diagnose.UnexplainedAlert, diagnose.Open, "broker 3")
 	d.Findings = append(d.Findings, diagnose.Finding{Class: diagnose.BrokerDown, Subject: "broker 3", Headline: "Broker 3 is offline", Urgency: diagnose.ActNow, Unrelated: true})
-	if got, want := also(View{}, d).String(), "🔴 Urgent, and may be related: broker 3 is offline."; got != want {
+	if got, want := buildAlsoLine(View{}, d).String(), "🔴 Urgent, and may be related: broker 3 is offline."; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

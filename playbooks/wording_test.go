@@ -30,7 +30,7 @@ func TestCountsOfOneReadAsOne(t *testing.T) {
 
 func TestUnjudgedReadersAreNotCountedAsUnhealthy(t *testing.T) {
 	for groups, want := range map[int]string{1: "I can't tell whether the only reader is healthy", 3: "I can't tell whether its 3 readers are healthy"} {
-		if got := (survey{}).count(diagnose.Survey{Groups: groups, Unjudged: groups}, "reader"); got != want {
+		if got := (survey{}).describeCount(diagnose.Survey{Groups: groups, Unjudged: groups}, "reader"); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}
