@@ -151,15 +151,29 @@ func mayTightenLimit(c diagnose.Change) bool {
 	after, errAfter := strconv.ParseFloat(c.After, 64)
 	words := strings.Split(c.Key, ".")
 	isUnknown := errBefore != nil || errAfter != nil
-	return (slices.Contains(words, "max") && (isUnknown || before < after)) || (slices.Contains(words, "min") && (isUnknown || before > after))
+
+	mayLowerMaximum := slices.Contains(words, "max") && (isUnknown || before < after)
+	mayRaiseMinimum := slices.Contains(words, "min") && (isUnknown || before > after)
+	return mayLowerMaximum || mayRaiseMinimum
+}
+
+// isSafeToUndo reports whether a changed setting can be written back as it was read, and that neither deletes records
+// nor makes brokers refuse any.
+func isSafeToUndo(c diagnose.Change) bool {
+	for _, text := range []string{c.Key, c.Before, c.After} {
+		if text != "" && !plainSetting.MatchString(text) {
+			return false
+		}
+	}
+
+	return !deletesData.MatchString(c.Key) && !mayTightenLimit(c)
 }
 
 // writeUndo returns the command that sets a quota, or a setting of a topic or group, back. It is empty for anything else.
 func writeUndo(c diagnose.Change, conn diagnose.Connection) string {
-	isPlain := func(s string) bool { return s == "" || plainSetting.MatchString(s) }
 	kind, hasTool := entityTypes[c.Aspect]
-	if !hasTool || c.Kind != diagnose.ChangeSetting || c.Of.Kind == diagnose.EntityAddress ||
-		!isPlain(c.Key) || !isPlain(c.Before) || !isPlain(c.After) || deletesData.MatchString(c.Key) || mayTightenLimit(c) {
+	isSettable := hasTool && c.Kind == diagnose.ChangeSetting && c.Of.Kind != diagnose.EntityAddress
+	if !isSettable || !isSafeToUndo(c) {
 		return ""
 	}
 

@@ -6,147 +6,180 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Layout is somebody's own order and words for an incident's card, a template a line. Nil is
-// the usual one. Buttons and small print stay below it.
+// Layout is a user's own order and words for an incident's card, with a template for each line. Nil is
+// the usual layout. Buttons and small print stay below it.
 type Layout struct{ lines []template }
 
-// maxLayoutLines bounds the lines of a layout: Slack's room, and a reader's.
+// maxLayoutLines bounds the lines of a layout, for Slack's sake and the reader's.
 const maxLayoutLines = 20
 
-// layoutParts of a card that a layout may name.
-var layoutParts = []string{"headline", "urgency", "context", "meaning", "before", "also", "next", "avoid", "cluster", "alert", "severity", "class"}
+// layoutParts are the parts of a card that a layout may name.
+var layoutParts = []string{
+	"headline", "urgency", "context", "meaning", "before", "also", "next", "avoid",
+	"cluster", "alert", "severity", "class",
+}
 
 // ParseLayout reads lines of text with **bold**, `code`, {parts} and links that begin with
-// https://. No text is no layout.
+// https://. An empty text gives nil, the usual layout.
 func ParseLayout(text string) (*Layout, error) {
-	if strings.TrimSpace(text) == "" {
+	text = strings.TrimSpace(text)
+	if text == "" {
 		return nil, nil //nolint:nilnil // nil is the usual layout
 	}
 
-	l := &Layout{}
-	for i, line := range strings.Split(strings.TrimSpace(text), "\n") {
-		t, err := parseTemplate(strings.TrimSpace(line))
+	layout := &Layout{}
+	for i, source := range strings.Split(text, "\n") {
+		line, err := parseTemplate(strings.TrimSpace(source))
 		if err != nil {
 			return nil, fmt.Errorf("line %d: %w", i+1, err)
 		}
 
-		for _, name := range t.names() {
+		for _, name := range line.names() {
 			if !slices.Contains(layoutParts, name) {
 				return nil, fmt.Errorf("line %d: there is no {%s}; there are %s", i+1, name, strings.Join(layoutParts, ", "))
 			}
 		}
 
-		l.lines = append(l.lines, t)
+		layout.lines = append(layout.lines, line)
 	}
 
-	if len(l.lines) > maxLayoutLines {
-		return nil, fmt.Errorf("it has %d lines; a card has room for %d", len(l.lines), maxLayoutLines)
+	if len(layout.lines) > maxLayoutLines {
+		return nil, fmt.Errorf("it has %d lines; a card has room for %d", len(layout.lines), maxLayoutLines)
 	}
 
-	return l, nil
+	return layout, nil
 }
 
-// Lay puts a card into the layout. A line is left out when nothing that it names is there.
+// Lay puts a card into the layout. A line is left out when all the parts that it names are empty.
 func (l *Layout) Lay(m Message, v View) Message {
 	if l == nil {
 		return m
 	}
 
-	has := map[string]Rich{
-		"context": m.Subject, "meaning": m.Summary, "before": m.Before, "also": m.Also, "next": m.Next, "avoid": m.Avoid,
-		"cluster": T(Clean(v.Target.Cluster, maxName)), "severity": T(findSeverity(v)),
-	}
+	parts := collectLayoutParts(m, v)
+	hasText := func(name string) bool { return parts[name].String() != "" }
 
-	if len(m.Title) > 1 {
-		headline, urgency := splitTitle(m.Title)
-		has["urgency"] = T(strings.TrimSpace(urgency.symbol + " " + urgency.words))
-		for _, s := range headline {
-			s.Style = Plain // the layout says how
-			has["headline"] = append(has["headline"], s)
+	for _, line := range l.lines {
+		names := line.names()
+		if len(names) == 0 || slices.ContainsFunc(names, hasText) {
+			m.Own = append(m.Own, line.fillLayoutLine(parts))
 		}
 	}
 
-	if len(v.Alerts) > 0 {
-		has["alert"] = T(Clean(v.Alerts[0].Name, maxName))
-	}
-	if c := primary(v).Class; c != diagnose.Class("") {
-		has["class"] = T(string(c))
-	}
-
-	for _, t := range l.lines {
-		names := t.names()
-		if len(names) == 0 || slices.ContainsFunc(names, func(name string) bool { return has[name].String() != "" }) {
-			m.Own = append(m.Own, t.fillLayoutLine(has))
-		}
-	}
-
-	if !slices.ContainsFunc(m.Own, func(r Rich) bool { return strings.TrimSpace(r.String()) != "" }) {
+	// The usual card is better than a blank one.
+	isVisible := func(line Rich) bool { return strings.TrimSpace(line.String()) != "" }
+	if !slices.ContainsFunc(m.Own, isVisible) {
 		m.Own = nil
 	}
 
 	return m
 }
 
+// collectLayoutParts returns the card's parts by their names in [layoutParts].
+func collectLayoutParts(card Message, view View) map[string]Rich {
+	parts := map[string]Rich{
+		"context":  card.Subject,
+		"meaning":  card.Summary,
+		"before":   card.Before,
+		"also":     card.Also,
+		"next":     card.Next,
+		"avoid":    card.Avoid,
+		"cluster":  T(Clean(view.Target.Cluster, maxName)),
+		"severity": T(findSeverity(view)),
+	}
+
+	if len(card.Title) > 1 {
+		headline, urgency := splitTitle(card.Title)
+		parts["urgency"] = T(strings.TrimSpace(urgency.symbol + " " + urgency.words))
+
+		for _, span := range headline {
+			span.Style = Plain // the layout sets the style
+			parts["headline"] = append(parts["headline"], span)
+		}
+	}
+
+	if len(view.Alerts) > 0 {
+		parts["alert"] = T(Clean(view.Alerts[0].Name, maxName))
+	}
+	if class := primary(view).Class; class != "" {
+		parts["class"] = T(string(class))
+	}
+
+	return parts
+}
+
+// fillLayoutLine puts the card's parts into one line of a layout. Only an address that begins in the layout's own
+// text becomes a link, because what is filled in may come from anybody.
+func (t template) fillLayoutLine(parts map[string]Rich) Rich {
+	var line layoutLine
+	for _, segment := range t {
+		if segment.name != "" {
+			line.addPart(parts[segment.name], segment.style)
+		} else {
+			line.addText(segment.text, segment.style)
+		}
+	}
+
+	line.endLink()
+	return line.spans
+}
+
 var webAddress = regexp.MustCompile(`https?://\S*`)
 
-// fillLayoutLine fills a line. Only an address that the layout itself begins becomes a link: what is
-// filled in may come from anybody.
-func (t template) fillLayoutLine(has map[string]Rich) Rich {
-	var out Rich
-	link := ""
-	end := func() {
-		if link != "" {
-			out = append(out, Span{Text: link, URL: link})
-			link = ""
-		}
+// layoutLine is a line of a layout while it is being filled.
+type layoutLine struct {
+	spans Rich
+	// link is the address that is being written. It may go on over several parts and texts, up to the next space.
+	link string
+}
+
+// addPart adds a part of the card. Inside an address it is escaped; elsewhere its plain spans take the layout's style.
+func (l *layoutLine) addPart(part Rich, style Style) {
+	if l.link != "" {
+		l.link += url.PathEscape(part.String())
+		return
 	}
 
-	for _, s := range t {
-		if s.name != "" && link != "" {
-			link += url.PathEscape(has[s.name].String())
-			continue
+	for _, span := range part {
+		if span.Style == Plain {
+			span.Style = style
 		}
+		l.spans = append(l.spans, span)
+	}
+}
 
-		if s.name != "" {
-			for _, span := range has[s.name] {
-				if span.Style == Plain {
-					span.Style = s.style
-				}
-				out = append(out, span)
-			}
-
-			continue
-		}
-
-		text := s.text
-		if link != "" {
-			rest := strings.IndexAny(text+" ", " ")
-			link = link + text[:rest]
-			text = text[rest:]
-		}
-
-		for text != "" {
-			end()
-			at := webAddress.FindStringIndex(text)
-			if at == nil {
-				out = append(out, Span{Text: text, Style: s.style})
-				text = ""
-				continue
-			}
-
-			if at[0] > 0 {
-				out = append(out, Span{Text: text[:at[0]], Style: s.style})
-			}
-
-			link = text[at[0]:at[1]]
-			text = text[at[1]:]
-		}
+// addText adds the layout's own text, in which addresses may begin, go on and end.
+func (l *layoutLine) addText(text string, style Style) {
+	if l.link != "" {
+		addressEnd := strings.Index(text+" ", " ")
+		l.link += text[:addressEnd]
+		text = text[addressEnd:]
 	}
 
-	end()
-	return out
+	for text != "" {
+		l.endLink()
+
+		match := webAddress.FindStringIndex(text)
+		if match == nil {
+			l.spans = append(l.spans, Span{Text: text, Style: style})
+			return
+		}
+
+		start, end := match[0], match[1]
+		if start > 0 {
+			l.spans = append(l.spans, Span{Text: text[:start], Style: style})
+		}
+
+		l.link = text[start:end]
+		text = text[end:]
+	}
+}
+
+func (l *layoutLine) endLink() {
+	if l.link != "" {
+		l.spans = append(l.spans, Span{Text: l.link, URL: l.link})
+		l.link = ""
+	}
 }

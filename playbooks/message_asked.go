@@ -22,24 +22,24 @@ const (
 
 // Background is what an incident holds beyond its card.
 type Background struct {
-	// Explained are the subjects that it is about or took in, such as "group orders".
+	// Explained are the subjects that the incident is about or has taken in, such as "group orders".
 	Explained []string
-	// Timeline is what has happened, oldest first. Earlier are the classes of its verdicts so far.
+	// Timeline is what has happened, oldest first. Earlier are the classes of the incident's verdicts so far.
 	Timeline []Rich
 	Earlier  []diagnose.Class
 	// Changes are newer than the diagnosis's, or nil.
 	Changes *diagnose.ChangeReport
 	// Latest is the worst sign of the last check, which may be newer than the diagnosis.
 	Latest diagnose.Sign
-	// Others are the other open incidents of its cluster, by subject.
+	// Others are the other open incidents of the cluster, by subject.
 	Others map[string]OpenIncident
-	// Mentions says that people are mentioned when it becomes urgent, CanSilence that More offers a silence.
+	// Mentions says that people are mentioned when the incident becomes urgent, CanSilence that More offers a silence.
 	Mentions, CanSilence bool
 }
 
-// reply answers one question.
+// reply is the answer to one question.
 type reply struct {
-	// lead is the direct answer.
+	// lead is the direct answer, and details are the lines and lists below it.
 	lead    Rich
 	details details
 	// withNext adds the card's step, and avoid is a Don't to go with it.
@@ -47,166 +47,201 @@ type reply struct {
 	avoid    Rich
 }
 
-func replyWith(sentences ...string) reply {
-	return reply{lead: markTerms(Clean(strings.Join(sentences, " "), maxSummary))}
+// replyWith joins its parts with spaces into a reply. Empty parts leave no gap.
+func replyWith(parts ...string) reply {
+	text := Clean(strings.Join(parts, " "), maxSummary)
+	return reply{lead: markTerms(text)}
 }
 
-func (r reply) andNext() reply { r.withNext = true; return r }
+// andNext returns the reply with the card's step below it.
+func (r reply) andNext() reply {
+	r.withNext = true
+	return r
+}
 
+// andList returns the reply with a titled list below it, unless that is empty.
 func (r reply) andList(title string, lines []Rich) reply {
 	r.details.addList(title, lines)
 	return r
 }
 
-// answerer is one question about one incident.
+// answerer answers one question about one incident.
 type answerer struct {
 	question.Question
 	Background
-	view    View
+
+	view View
+	// finding names the incident's cause. Its class is empty without a diagnosis.
 	finding diagnose.Finding
-	card    OpenIncident
-	stage   stage
+	// card has the headline and the urgency that people see.
+	card  OpenIncident
+	stage stage
 	// hasStep is false where the card asks for nothing.
 	hasStep bool
 }
 
-// answersByKind has, for each kind, what its answer is labelled with among several, and whether it
-// can be given without a diagnosis.
-var answersByKind = map[question.Kind]struct {
-	label  string
-	answer func(answerer) reply
-	blind  bool
-}{
-	question.Sleep:    {"Urgency", answerer.answerSleep, true},
-	question.Fixed:    {"State", answerer.answerFixed, true},
-	question.Since:    {"Since", answerer.answerSince, true},
-	question.Happened: {"So far", answerer.answerHappened, true},
-	question.Changed:  {"Changes", answerer.answerChanged, true},
-	question.Status:   {"Status", answerer.answerStatus, true},
-	question.Subject:  {"Others", answerer.answerSubject, true},
-	question.Else:     {"Others", answerer.answerElse, true},
-	question.Silence:  {"Silence", answerer.answerSilence, true},
-	question.Owner:    {"Who", answerer.answerOwner, true},
-	question.Notify:   {"Watching", answerer.answerNotify, true},
-	question.Did:      {"Done", answerer.answerDid, true},
-	question.Help:     {"Help", func(answerer) reply { return replyWith("Ask me about this incident:", questionExamples, orderExamples) }, true},
-	question.Unknown:  {"", func(answerer) reply { return replyWith("I don't know how to answer that. Try:", questionExamples) }, true},
-	question.Lost:     {"Data loss", answerer.answerLost, false},
-	question.Twice:    {"Processed twice", answerer.answerTwice, false},
-	question.Impact:   {"Impact", answerer.answerImpact, false},
-	question.Lag:      {"Lag", answerer.answerLag, false},
-	question.Until:    {"How long", answerer.answerUntil, false},
-	question.Recurs:   {"Recurrence", answerer.answerRecurs, false},
-	question.Why:      {"Cause", answerer.answerWhy, false},
-	question.Sure:     {"How sure", answerer.answerSure, false},
-	question.Side:     {"Whose side", answerer.answerSide, false},
-	question.Brokers:  {"Brokers", answerer.answerBrokers, false},
-	question.Suspect:  {"That cause", answerer.answerSuspect, false},
-	question.Where:    {"Where", answerer.answerWhere, false},
-	question.Meaning:  {"Meaning", answerer.answerMeaning, false},
-	question.Value:    {"Setting", answerer.answerValue, false},
-	question.Next:     {"To do", answerer.answerNext, false},
-	question.Steps:    {"Steps", answerer.answerSteps, false},
-	question.Avoid:    {"Avoid", answerer.answerAvoid, false},
-	question.Verify:   {"Check", answerer.answerVerify, false},
-	question.Rights:   {"Access", answerer.answerRights, false},
-	question.Risk:     {"Risk", answerer.answerRisk, false},
-	question.DoIt: {"Doing it", func(answerer) reply {
-		return replyWith("I can't: I only read, and never change or restart anything.").andNext()
-	}, true},
-	question.Should: {"Your idea", answerer.answerShould, false},
+// answerMethod says how one kind of question is answered.
+type answerMethod struct {
+	// label stands before the answer where a message has several.
+	label          string
+	answer         func(answerer) reply
+	needsDiagnosis bool
 }
 
-const (
-	questionExamples = "can I sleep? · is data lost? · who else? · since when? · why? · what now? · should I restart it? · is it fixed?"
-	orderExamples    = "Or tell me: ack · silence 1h · ignore · resolve · postmortem."
-)
+var answersByKind = map[question.Kind]answerMethod{
+	question.Sleep:    {label: "Urgency", answer: answerer.answerSleep},
+	question.Fixed:    {label: "State", answer: answerer.answerFixed},
+	question.Since:    {label: "Since", answer: answerer.answerSince},
+	question.Happened: {label: "So far", answer: answerer.answerHappened},
+	question.Changed:  {label: "Changes", answer: answerer.answerChanged},
+	question.Status:   {label: "Status", answer: answerer.answerStatus},
+	question.Subject:  {label: "Others", answer: answerer.answerSubject},
+	question.Else:     {label: "Others", answer: answerer.answerElse},
+	question.Silence:  {label: "Silence", answer: answerer.answerSilence},
+	question.Owner:    {label: "Who", answer: answerer.answerOwner},
+	question.Notify:   {label: "Watching", answer: answerer.answerNotify},
+	question.Did:      {label: "Done", answer: answerer.answerDid},
+	question.DoIt:     {label: "Doing it", answer: answerer.answerDoIt},
+	question.Help:     {label: "Help", answer: answerer.answerHelp},
+	question.Unknown:  {label: "", answer: answerer.answerUnknown},
+
+	question.Lost:    {label: "Data loss", answer: answerer.answerLost, needsDiagnosis: true},
+	question.Twice:   {label: "Processed twice", answer: answerer.answerTwice, needsDiagnosis: true},
+	question.Impact:  {label: "Impact", answer: answerer.answerImpact, needsDiagnosis: true},
+	question.Lag:     {label: "Lag", answer: answerer.answerLag, needsDiagnosis: true},
+	question.Until:   {label: "How long", answer: answerer.answerUntil, needsDiagnosis: true},
+	question.Recurs:  {label: "Recurrence", answer: answerer.answerRecurs, needsDiagnosis: true},
+	question.Why:     {label: "Cause", answer: answerer.answerWhy, needsDiagnosis: true},
+	question.Sure:    {label: "How sure", answer: answerer.answerSure, needsDiagnosis: true},
+	question.Side:    {label: "Whose side", answer: answerer.answerSide, needsDiagnosis: true},
+	question.Brokers: {label: "Brokers", answer: answerer.answerBrokers, needsDiagnosis: true},
+	question.Suspect: {label: "That cause", answer: answerer.answerSuspect, needsDiagnosis: true},
+	question.Where:   {label: "Where", answer: answerer.answerWhere, needsDiagnosis: true},
+	question.Meaning: {label: "Meaning", answer: answerer.answerMeaning, needsDiagnosis: true},
+	question.Value:   {label: "Setting", answer: answerer.answerValue, needsDiagnosis: true},
+	question.Next:    {label: "To do", answer: answerer.answerNext, needsDiagnosis: true},
+	question.Steps:   {label: "Steps", answer: answerer.answerSteps, needsDiagnosis: true},
+	question.Avoid:   {label: "Avoid", answer: answerer.answerAvoid, needsDiagnosis: true},
+	question.Verify:  {label: "Check", answer: answerer.answerVerify, needsDiagnosis: true},
+	question.Rights:  {label: "Access", answer: answerer.answerRights, needsDiagnosis: true},
+	question.Risk:    {label: "Risk", answer: answerer.answerRisk, needsDiagnosis: true},
+	question.Should:  {label: "Your idea", answer: answerer.answerShould, needsDiagnosis: true},
+}
 
 // Replies answers the questions of one message in a thread, each in a line of its own.
 func Replies(v View, b Background, questions []question.Question) Message {
-	a := answerer{Background: b, view: v, finding: primary(v), card: NewOpenIncident(v)}
 	card := buildCard(v)
-	a.stage = a.findStage()
-	a.hasStep = len(card.Next) > 0
-	var m Message
+	asked := answerer{Background: b, view: v, finding: primary(v), card: NewOpenIncident(v), hasStep: len(card.Next) > 0}
+	asked.stage = asked.findStage()
+
+	var message Message
 	var leads details
 
-	for _, a.Question = range questions {
-		label, r := a.answer()
-		if !slices.ContainsFunc(leads, func(d Detail) bool { return d.Text.String() == r.lead.String() }) {
-			leads.addLine(label+":", r.lead)
-			m.Details = append(m.Details, r.details...)
+	for _, q := range questions {
+		asked.Question = q
+		label, answer := asked.answer()
+
+		isRepeat := slices.ContainsFunc(leads, func(d Detail) bool { return d.Text.String() == answer.lead.String() })
+		if !isRepeat {
+			leads.addLine(label+":", answer.lead)
+			message.Details = append(message.Details, answer.details...)
 		}
 
-		if r.withNext && a.hasStep {
-			m.Next = card.Next
-			m.Command = card.Command
+		if answer.withNext && asked.hasStep {
+			message.Next = card.Next
+			message.Command = card.Command
 		}
-
-		if len(r.avoid) > 0 {
-			m.Avoid = r.avoid
+		if len(answer.avoid) > 0 {
+			message.Avoid = answer.avoid
 		}
 	}
 
-	for _, d := range leads {
-		m.Text += d.Text.String() + " "
-	}
-
-	if len(m.Next) > 0 {
-		m.Text += "Next: " + m.Next.String()
-	}
-
-	m.Text = Clean(m.Text, maxOneLine)
-	switch len(leads) {
-	case 0:
-	case 1:
-		m.Summary = leads[0].Text
-	default: // a step is shown above all details, and belongs below the answers
-		leads.addLine("Next:", m.Next)
-		if m.Command != "" {
-			leads.addLine("Command:", Rich{{Text: m.Command, Style: Code}})
-		}
-
-		leads.addLine("Careful:", m.Avoid)
-		m = Message{Text: m.Text, Details: append(leads, m.Details...)}
-	}
-
-	return m.withTimes(v.now())
+	return addLeads(message, leads).withTimes(v.now())
 }
 
-func (a answerer) answer() (label string, r reply) {
-	// What is known of this incident doesn't hold for another group or topic.
-	if a.About.Kind != subjects.Broker && a.About.Name != "" && !a.isOwn(a.About) && a.Kind != question.Subject {
-		switch r = a.answerSubject(); a.Kind {
-		case question.Should: // its status would read as advice
-			r = askByName(a.About)
-		case question.Next, question.Steps:
-			if slices.Contains(a.view.Course.listGroupNames(), Clean(a.About.Name, maxLine)) {
-				r.lead = slices.Concat(r.lead, T(" The card's steps are for "+Clean(a.subject(), maxName)+", so "), referToCommand([]string{Clean(a.About.Name, maxLine)}))
-			}
-		default:
-		}
+// addLeads puts the direct answers into a message that has their step and their details. A single one is the summary;
+// several are labelled lines.
+func addLeads(message Message, leads details) Message {
+	text := ""
+	for _, lead := range leads {
+		text += lead.Text.String() + " "
+	}
+	if len(message.Next) > 0 {
+		text += "Next: " + message.Next.String()
+	}
+	message.Text = Clean(text, maxOneLine)
 
-		if !slices.Contains(a.view.Course.listGroupNames(), Clean(a.About.Name, maxLine)) {
-			r.lead = slices.Concat(T("This thread is about "+Clean(a.subject(), maxName)+", not "+Clean(a.About.Name, maxName)+". "), r.lead)
-		}
-
-		return Clean(a.About.Name, maxName), r
+	switch len(leads) {
+	case 0:
+		return message
+	case 1:
+		message.Summary = leads[0].Text
+		return message
 	}
 
-	how, known := answersByKind[a.Kind]
-	if label = how.label; a.Kind == question.Should {
+	// Renderers show a step above all details. It belongs below the answers, so it becomes a detail too.
+	leads.addLine("Next:", message.Next)
+	if message.Command != "" {
+		leads.addLine("Command:", Rich{{Text: message.Command, Style: Code}})
+	}
+	leads.addLine("Careful:", message.Avoid)
+
+	return Message{Text: message.Text, Details: append(leads, message.Details...)}
+}
+
+// answer returns the reply to the question, and its label among several.
+func (a answerer) answer() (string, reply) {
+	if a.isAboutOtherSubject() {
+		return Clean(a.About.Name, maxName), a.answerForOtherSubject()
+	}
+
+	method, isKnown := answersByKind[a.Kind]
+	label := method.label
+	if a.Kind == question.Should {
 		label = cmp.Or(say.Upper(a.Remedy.Words()), label)
 	}
 
 	switch {
-	case !known:
+	case !isKnown:
 		return label, reply{}
-	case a.finding.Class == "" && !how.blind:
+	case method.needsDiagnosis && !a.hasDiagnosis():
 		return label, a.answerWithoutDiagnosis()
 	}
 
-	return label, how.answer(a)
+	return label, method.answer(a)
+}
+
+// isAboutOtherSubject reports whether the question names another group or topic, for which the incident's answers
+// don't hold.
+func (a answerer) isAboutOtherSubject() bool {
+	if a.Kind == question.Subject { // that kind has an answer for any subject
+		return false
+	}
+	return a.About.Name != "" && a.About.Kind != subjects.Broker && !a.isOwn(a.About)
+}
+
+// answerForOtherSubject says what is known of the subject that the question names, whatever it asks.
+func (a answerer) answerForOtherSubject() reply {
+	name := Clean(a.About.Name, maxLine)
+	own := Clean(a.subject(), maxName)
+	isOnCard := slices.Contains(a.view.Course.listGroupNames(), name)
+	asksForSteps := a.Kind == question.Next || a.Kind == question.Steps
+
+	answer := a.answerSubject()
+	switch {
+	case a.Kind == question.Should: // the subject's status would read as advice
+		answer = askByName(a.About)
+	case asksForSteps && isOnCard:
+		caveat := T(" The card's steps are for " + own + ", so ")
+		answer.lead = slices.Concat(answer.lead, caveat, referToCommand([]string{name}))
+	}
+
+	if !isOnCard {
+		caveat := T("This thread is about " + own + ", not " + Clean(a.About.Name, maxName) + ". ")
+		answer.lead = slices.Concat(caveat, answer.lead)
+	}
+
+	return answer
 }
 
 func (a answerer) answerWithoutDiagnosis() reply {
@@ -216,21 +251,39 @@ func (a answerer) answerWithoutDiagnosis() reply {
 	case a.view.Phase == PhaseResolved:
 		return replyWith("I don't know: the alert ended before I found out why it fired.")
 	}
+
 	return replyWith("I don't know yet: I'm still checking.")
 }
 
-// confirm opens a sentence with yes or no, where the question was put so. holds answers its direct form.
+const (
+	questionExamples = "can I sleep? · is data lost? · who else? · since when? · why? · what now? · should I restart it? · is it fixed?"
+	orderExamples    = "Or tell me: ack · silence 1h · ignore · resolve · postmortem."
+)
+
+func (answerer) answerHelp() reply {
+	return replyWith("Ask me about this incident:", questionExamples, orderExamples)
+}
+
+func (answerer) answerUnknown() reply {
+	return replyWith("I don't know how to answer that. Try:", questionExamples)
+}
+
+// confirm opens a sentence with yes or no, unless the question is an open one. holds is the answer to the question's
+// direct form; an inverse question gets the opposite.
 func (a answerer) confirm(holds bool, sentence string) string {
+	isDirect := a.Form == question.Direct
+
 	switch {
 	case a.Form == question.Open:
 		return say.Upper(sentence)
-	case holds == (a.Form == question.Direct):
+	case holds == isDirect:
 		return "Yes, " + sentence
 	}
+
 	return "No, " + sentence
 }
 
-// chooseWording gives the words with a yes or no where the question was put so, else those without.
+// chooseWording returns direct for a direct yes-or-no question, and open for any other.
 func (a answerer) chooseWording(direct, open string) string {
 	if a.Form == question.Direct {
 		return direct
@@ -238,7 +291,16 @@ func (a answerer) chooseWording(direct, open string) string {
 	return open
 }
 
-// step is the card's step, if it has one.
+// asOpenQuestion makes the question one that gets no yes or no. That is for borrowing the answer to another kind of
+// question, whose yes or no wouldn't fit.
+func (a answerer) asOpenQuestion() answerer {
+	a.Form = question.Open
+	return a
+}
+
+func (a answerer) hasDiagnosis() bool { return a.finding.Class != "" }
+
+// step returns the playbook's step on the card, nil if the card has none.
 func (a answerer) step() *StepView {
 	if !a.hasStep {
 		return nil
@@ -246,47 +308,43 @@ func (a answerer) step() *StepView {
 	return shownStep(a.view)
 }
 
+// subject returns what the incident is about, such as "group orders".
 func (a answerer) subject() string {
 	return cmp.Or(findSubject(a.view, a.finding), "cluster "+a.view.Target.Cluster)
 }
 
-// headline is the card's, as a sentence.
+// headline returns the card's headline as a sentence.
 func (a answerer) headline() string { return asSentence(a.card.Headline) }
 
 // Reasons answers "why?": what carries the verdict, and what speaks against the others.
-func Reasons(v View) Message {
-	return Replies(v, Background{}, []question.Question{{Kind: question.Why}})
+func Reasons(view View) Message {
+	return Replies(view, Background{}, []question.Question{{Kind: question.Why}})
 }
 
 // Affected answers "who else?". explained are subjects that the incident took in besides,
 // such as "group orders".
-func Affected(v View, explained []string) Message {
-	return Replies(v, Background{Explained: explained}, []question.Question{{Kind: question.Else}})
+func Affected(view View, explained []string) Message {
+	return Replies(view, Background{Explained: explained}, []question.Question{{Kind: question.Else}})
 }
 
 // Now answers "what now?": the next step with what to copy for it.
-func Now(v View) Message { return Replies(v, Background{}, []question.Question{{Kind: question.Next}}) }
+func Now(view View) Message {
+	return Replies(view, Background{}, []question.Question{{Kind: question.Next}})
+}
 
 // Standing answers "status": the card without its step.
 func Standing(v View) Message {
-	m := Root(v)
-	m.Next = nil
-	m.Command = ""
-	m.Avoid = nil
-	m.Buttons = nil
-	m.Text = buildNotification(v, m)
-	return m
+	card := Root(v)
+	card.Next = nil
+	card.Command = ""
+	card.Avoid = nil
+	card.Buttons = nil
+
+	card.Text = buildNotification(v, card)
+	return card
 }
 
 // Happened answers "what happened?": the newest lines of what has happened, oldest first.
-func Happened(v View, lines []Rich) Message {
-	return Replies(v, Background{Timeline: lines}, []question.Question{{Kind: question.Happened}})
-}
-
-func plainLines(in []string) []Rich {
-	var out []Rich
-	for _, s := range in {
-		out = append(out, T(say.Upper(s)))
-	}
-	return out
+func Happened(view View, lines []Rich) Message {
+	return Replies(view, Background{Timeline: lines}, []question.Question{{Kind: question.Happened}})
 }

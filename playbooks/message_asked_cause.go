@@ -6,20 +6,12 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafkakeys"
-	"github.com/kafka-oncall/kafka-oncall/internal/question"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
-// The answers on an incident's cause: why, how sure, and on whose side.
+// The answers on an incident's cause: why, how sure, where, and on whose side.
 
-// asOpenQuestion is the same question without its yes or no, for an answer that is borrowed from another.
-func (a answerer) asOpenQuestion() answerer {
-	a.Form = question.Open
-	return a
-}
-
-// describeCause is the finding's headline, which a card that is over no longer shows.
+// describeCause returns the finding's headline, in the past tense where the card no longer shows it.
 func (a answerer) describeCause() string {
 	if a.isOver() || a.view.Course.Kept {
 		return asSentence(cmp.Or(a.finding.Past, a.finding.Headline))
@@ -27,12 +19,20 @@ func (a answerer) describeCause() string {
 	return asSentence(a.finding.Headline)
 }
 
+// listEvidence returns up to limit of the finding's strongest citations.
+func (a answerer) listEvidence(limit int) []Rich {
+	return first(limit, citationLines(a.finding.Citations))
+}
+
 func (a answerer) answerWhy() reply {
-	r := replyWith(a.describeCause())
+	answer := replyWith(a.describeCause())
 	if !a.finding.Class.Decides() {
-		r = replyWith("I don't know the cause.", a.describeCause())
+		answer = replyWith("I don't know the cause.", a.describeCause())
 	}
-	return r.andList(TitleWhy, first(maxAnswered, citationLines(a.finding.Citations))).andList(alternativesLabel(a.finding), first(maxReasons, alternativeLines(a.finding)))
+
+	answer.details.addList(TitleWhy, a.listEvidence(maxAnswered))
+	answer.details.addList(alternativesLabel(a.finding), first(maxReasons, alternativeLines(a.finding)))
+	return answer
 }
 
 var sureWords = map[diagnose.Confidence]string{
@@ -43,56 +43,68 @@ var sureWords = map[diagnose.Confidence]string{
 }
 
 func (a answerer) answerSure() reply {
-	d, r := *a.view.Diagnosis, replyWith(sureWords[a.finding.Confidence], "If it is wrong, press More, then Wrong diagnosis.")
-	if !a.finding.Class.Decides() {
-		r = replyWith("I'm not sure of any cause.")
+	diagnosis := *a.view.Diagnosis
+	finding := a.finding
+
+	answer := replyWith(sureWords[finding.Confidence], "If it is wrong, press More, then Wrong diagnosis.")
+	if !finding.Class.Decides() {
+		answer = replyWith("I'm not sure of any cause.")
 	}
 
-	r = r.andList(TitleWhy, first(maxReasons, citationLines(a.finding.Citations))).andList(alternativesLabel(a.finding), first(maxReasons, alternativeLines(a.finding)))
-	r = r.andList(titleWhyNot, plainLines(first(maxReasons, listExcludedLookAlikes(d, a.finding))))
-	r.details.addLine(titleUnseen, describeUnseen(d, a.finding))
+	lookAlikes := listExcludedLookAlikes(diagnosis, finding)
+	answer.details.addList(TitleWhy, a.listEvidence(maxReasons))
+	answer.details.addList(alternativesLabel(finding), first(maxReasons, alternativeLines(finding)))
+	answer.details.addList(titleWhyNot, plainLines(first(maxReasons, lookAlikes)))
+	answer.details.addLine(titleUnseen, describeUnseen(diagnosis, finding))
 
-	return r
+	return answer
 }
 
 func (a answerer) answerMeaning() reply {
-	if e, _ := diagnose.Lookup(a.finding.Class); a.finding.Class.Decides() {
-		return replyWith(e.Headline+":", asSentence(e.Meaning), a.view.Impact)
+	if !a.finding.Class.Decides() {
+		return a.answerStatus()
 	}
-	return a.answerStatus()
+
+	entry, _ := diagnose.Lookup(a.finding.Class)
+	return replyWith(entry.Headline+":", asSentence(entry.Meaning), a.view.Impact)
 }
 
+// answerSuspect answers "is it the network?" and the like. The question names the classes that its words may mean.
 func (a answerer) answerSuspect() reply {
-	d := a.view.Diagnosis
-	asked := func(c diagnose.Class) bool { return slices.Contains(a.Classes, c) }
-	if deployed := a.readTime("deployed_at"); asked(diagnose.RollingDeploy) && !deployed.IsZero() {
-		return replyWith("It may be:", a.subject(), "was deployed at", say.Clock(deployed)+".", a.describeCause())
-	}
+	diagnosis := a.view.Diagnosis
+	finding := a.finding
+	cause := a.describeCause()
+	isSuspected := func(class diagnose.Class) bool { return slices.Contains(a.Classes, class) }
 
-	if len(a.Classes) == 1 && asked(a.finding.Class) {
-		return replyWith("That is what I found.", a.describeCause(), sureWords[a.finding.Confidence]).andNext()
-	}
-	if asked(a.finding.Class) {
-		return replyWith("It may be: that fits what I found.", a.describeCause()).andNext()
-	}
-	if i := slices.IndexFunc(a.finding.Alternatives, func(x diagnose.Alternative) bool { return asked(x.Class) }); i >= 0 {
-		return replyWith("It could be; I can't exclude it.", a.describeCause()).andList(alternativesLabel(a.finding), alternativeLines(a.finding)[i:i+1])
-	}
+	deployed := a.readTime("deployed_at")
+	alternative := slices.IndexFunc(finding.Alternatives, func(x diagnose.Alternative) bool { return isSuspected(x.Class) })
+	other := slices.IndexFunc(diagnosis.Findings, func(f diagnose.Finding) bool { return isSuspected(f.Class) })
 
-	if i := slices.IndexFunc(d.Findings, func(f diagnose.Finding) bool { return asked(f.Class) }); i >= 0 {
-		return replyWith("I found that too:", asSentence(nameFinding(d.Findings[i])), "It may not be the cause.")
-	}
-	if asked(diagnose.SlowBatch) {
-		return replyWith("I don't know: I can't see what the consumers call.", a.describeCause())
+	switch {
+	case isSuspected(diagnose.RollingDeploy) && !deployed.IsZero():
+		return replyWith("It may be:", a.subject(), "was deployed at", say.Clock(deployed)+".", cause)
+	case isSuspected(finding.Class) && len(a.Classes) == 1:
+		return replyWith("That is what I found.", cause, sureWords[finding.Confidence]).andNext()
+	case isSuspected(finding.Class):
+		return replyWith("It may be: that fits what I found.", cause).andNext()
+	case alternative >= 0:
+		line := alternativeLines(finding)[alternative]
+		return replyWith("It could be; I can't exclude it.", cause).andList(alternativesLabel(finding), []Rich{line})
+	case other >= 0:
+		found := asSentence(nameFinding(diagnosis.Findings[other]))
+		return replyWith("I found that too:", found, "It may not be the cause.")
+	case isSuspected(diagnose.SlowBatch):
+		return replyWith("I don't know: I can't see what the consumers call.", cause)
 	}
 
 	// A class that is ruled out doesn't clear all that people mean by "the network", least of all for a broker.
-	excluded := slices.DeleteFunc(slices.Clone(d.RuledOut), func(r diagnose.RuledOut) bool { return !asked(r.Class) })
-	if len(excluded) == 0 || !a.finding.Class.Decides() || a.finding.Family == diagnose.FamilyBasics {
-		return replyWith("I don't know: nothing that I read shows that, or rules it out.", a.describeCause())
+	ruledOut := without(diagnosis.RuledOut, func(r diagnose.RuledOut) bool { return !isSuspected(r.Class) })
+	if len(ruledOut) == 0 || !finding.Class.Decides() || finding.Family == diagnose.FamilyBasics {
+		return replyWith("I don't know: nothing that I read shows that, or rules it out.", cause)
 	}
 
-	return replyWith("I see no sign of that. What I found:", a.describeCause()).andList(titleWhyNot, ruledOutLines(first(maxWhyNot, excluded)))
+	reasons := ruledOutLines(first(maxWhyNot, ruledOut))
+	return replyWith("I see no sign of that. What I found:", cause).andList(titleWhyNot, reasons)
 }
 
 // side is whose part a cause lies in.
@@ -109,33 +121,64 @@ const (
 
 // sides has the causes that don't lie with their subject.
 var sides = map[diagnose.Class]side{
-	diagnose.CoordinatorTrouble: sideBrokers, diagnose.GroupMetadataLost: sideBrokers, diagnose.NoCoordinator: sideBrokers, diagnose.ThrottledClient: sideBrokers,
-	diagnose.OpenTransaction: sideProducers, diagnose.HotPartition: sideProducers,
-	diagnose.LeakingClient: sideClient, diagnose.DeadSessionTurnover: sideClient, diagnose.EpochMismatch: sideClient, diagnose.ClientMisconfigured: sideClient,
-	diagnose.ApplicationError: sideClient, diagnose.ConnectTaskFailed: sideClient,
-	diagnose.ClientUnreachable: sideNetwork, diagnose.MisroutedSessions: sideNetwork,
-	diagnose.KafkaUnreachable: sideUnknown, diagnose.AccessDenied: sideUnknown, diagnose.LoginFailed: sideUnknown, diagnose.WritesRejected: sideUnknown,
-	diagnose.TopicSilent: sideUnknown, diagnose.Anomaly: sideUnknown, diagnose.TopicMissing: sideUnknown, diagnose.LimitReached: sideUnknown, diagnose.RequestFailed: sideUnknown,
-	diagnose.OffsetOutOfRange: sideUnknown, diagnose.OffsetRewound: sideUnknown, diagnose.RemovedByAdmin: sideUnknown, diagnose.StreamsNotReady: sideUnknown,
+	diagnose.CoordinatorTrouble: sideBrokers,
+	diagnose.GroupMetadataLost:  sideBrokers,
+	diagnose.NoCoordinator:      sideBrokers,
+	diagnose.ThrottledClient:    sideBrokers,
+
+	diagnose.OpenTransaction: sideProducers,
+	diagnose.HotPartition:    sideProducers,
+
+	diagnose.LeakingClient:       sideClient,
+	diagnose.DeadSessionTurnover: sideClient,
+	diagnose.EpochMismatch:       sideClient,
+	diagnose.ClientMisconfigured: sideClient,
+	diagnose.ApplicationError:    sideClient,
+	diagnose.ConnectTaskFailed:   sideClient,
+
+	diagnose.ClientUnreachable: sideNetwork,
+	diagnose.MisroutedSessions: sideNetwork,
+
+	diagnose.KafkaUnreachable: sideUnknown,
+	diagnose.AccessDenied:     sideUnknown,
+	diagnose.LoginFailed:      sideUnknown,
+	diagnose.WritesRejected:   sideUnknown,
+	diagnose.TopicSilent:      sideUnknown,
+	diagnose.Anomaly:          sideUnknown,
+	diagnose.TopicMissing:     sideUnknown,
+	diagnose.LimitReached:     sideUnknown,
+	diagnose.RequestFailed:    sideUnknown,
+	diagnose.OffsetOutOfRange: sideUnknown,
+	diagnose.OffsetRewound:    sideUnknown,
+	diagnose.RemovedByAdmin:   sideUnknown,
+	diagnose.StreamsNotReady:  sideUnknown,
 }
 
 func (a answerer) findSide() side {
-	switch s, listed := sides[a.finding.Class]; {
-	case listed || !a.finding.Class.Decides():
-		return s
-	case subjects.Parse(a.finding.Subject).Kind == subjects.Group:
+	if listed, ok := sides[a.finding.Class]; ok {
+		return listed
+	}
+
+	switch {
+	case !a.finding.Class.Decides():
+		return sideUnknown
+	case isGroupSubject(a.finding.Subject):
 		return sideConsumers
 	}
+
 	return sideBrokers
 }
 
 func (a answerer) answerSide() reply {
-	if s := a.findSide(); s != sideUnknown {
-		return replyWith("What I found points to", string(s)+".", a.describeCause(), a.describeDoubt())
+	found := a.findSide()
+	if found == sideUnknown {
+		return replyWith("I can't tell on whose side it is.", a.describeCause())
 	}
-	return replyWith("I can't tell on whose side it is.", a.describeCause())
+
+	return replyWith("What I found points to", string(found)+".", a.describeCause(), a.describeDoubt())
 }
 
+// describeOwner says who can deal with the cause. It is empty where the cause's side doesn't tell.
 func (a answerer) describeOwner() string {
 	switch a.findSide() {
 	case sideBrokers:
@@ -147,67 +190,106 @@ func (a answerer) describeOwner() string {
 	}
 }
 
+// answerBrokers says whether the brokers are healthy.
 func (a answerer) answerBrokers() reply {
+	if a.findSide() == sideBrokers || a.finding.Class == diagnose.KafkaUnreachable {
+		return a.answerStatus()
+	}
+
 	var unwell []string
-	var well, unknown bool
-	for _, h := range a.view.Diagnosis.Health {
+	var isAnyWell, isAnyUnknown bool
+
+	for _, health := range a.view.Diagnosis.Health {
 		switch {
-		case subjects.Parse(h.Subject).Kind == subjects.Group:
-		case h.Healthy():
-			well = true
-		case h.State == diagnose.Unwell:
-			unwell = append(unwell, h.Subject)
+		case isGroupSubject(health.Subject):
+			continue
+		case health.Healthy():
+			isAnyWell = true
+		case health.State == diagnose.Unwell:
+			unwell = append(unwell, health.Subject)
 		default:
-			unknown = true
+			isAnyUnknown = true
 		}
 	}
 
-	switch at := say.Clock(a.view.Diagnosis.At); {
-	case a.findSide() == sideBrokers || a.finding.Class == diagnose.KafkaUnreachable:
-		return a.answerStatus()
+	at := say.Clock(a.view.Diagnosis.At)
+	switch {
 	case len(unwell) > 0:
 		return replyWith("I measured trouble in", listNames(unwell, maxAnswered), "at", at+".")
-	case well && !unknown:
+	case isAnyWell && !isAnyUnknown:
 		return replyWith("The brokers were healthy when I measured them at", at+".", a.describeCause())
 	}
 
 	return replyWith("I don't know: I couldn't measure the brokers' health.")
 }
 
-// placeFacts name where a finding is, each with its label.
-var placeFacts = [][2]string{{"who", "consumer"}, {"client", "consumer"}, {"host", "host"}, {"pod", "pod"}, {"topic", "topic"}, {"partition", "partition"}, {"offset", "offset"}, {"broker", "broker"}}
+// placeFacts are the facts that say where a finding is, each with its label.
+var placeFacts = []struct{ name, label string }{
+	{"who", "consumer"},
+	{"client", "consumer"},
+	{"host", "host"},
+	{"pod", "pod"},
+	{"topic", "topic"},
+	{"partition", "partition"},
+	{"offset", "offset"},
+	{"broker", "broker"},
+}
 
+// answerWhere names the consumers, hosts and partitions that the finding is about.
 func (a answerer) answerWhere() reply {
-	line, facts := dottedLine{spans: T(say.Upper(Clean(a.subject(), maxName)))}, factsOf(*a.view.Diagnosis)
-	said := []string{a.subject()}
-	for _, x := range placeFacts {
-		if v, ok := facts[x[0]]; ok && v.raw() != "" && !slices.Contains(said, x[1]+" "+v.raw()) {
-			said = append(said, x[1]+" "+v.raw())
-			line.addRich(Rich{{Text: x[1] + " "}, {Text: Clean(v.raw(), maxName), Style: Code}})
+	diagnosis := *a.view.Diagnosis
+	facts := factsOf(diagnosis)
+
+	subject := say.Upper(Clean(a.subject(), maxName))
+	line := dottedLine{spans: T(subject)}
+	places := []string{a.subject()}
+
+	for _, placeFact := range placeFacts {
+		fact, isKnown := facts[placeFact.name]
+		if !isKnown || fact.raw() == "" {
+			continue
+		}
+
+		place := placeFact.label + " " + fact.raw()
+		if !slices.Contains(places, place) {
+			places = append(places, place)
+			line.addRich(Rich{{Text: placeFact.label + " "}, {Text: Clean(fact.raw(), maxName), Style: Code}})
 		}
 	}
 
-	r := reply{lead: withPeriod(line.spans), details: slices.Concat(memberDetail(a.finding.Members, maxMembers), partitionDetail(*a.view.Diagnosis))}
-	if topics := a.view.Diagnosis.Blast.Topics; len(topics) > 0 {
-		r.details.addLine("Topics:", T(joinCleanNames(topics)))
+	answer := reply{
+		lead:    withPeriod(line.spans),
+		details: slices.Concat(memberDetail(a.finding.Members, maxMembers), partitionDetail(diagnosis)),
+	}
+	if topics := diagnosis.Blast.Topics; len(topics) > 0 {
+		answer.details.addLine("Topics:", T(joinCleanNames(topics)))
 	}
 
-	if len(said) == 1 && len(r.details) == 0 {
-		return replyWith(a.describeCause()).andList(TitleWhy, first(maxReasons, citationLines(a.finding.Citations)))
+	namesOnlySubject := len(places) == 1 && len(answer.details) == 0
+	if namesOnlySubject {
+		return replyWith(a.describeCause()).andList(TitleWhy, a.listEvidence(maxReasons))
 	}
 
-	return r
+	return answer
 }
 
-// settingFacts hold the present value of the settings that rules read.
+// settingFacts name the fact that holds a setting's value, for the settings that rules read.
 var settingFacts = map[string]string{
-	"max.poll.interval.ms": "rebalance_timeout_seconds", "session.timeout.ms": "session_timeout_seconds", "max.incremental.fetch.session.cache.slots": "slots",
+	"max.poll.interval.ms":                      "rebalance_timeout_seconds",
+	"session.timeout.ms":                        "session_timeout_seconds",
+	"max.incremental.fetch.session.cache.slots": "slots",
 }
 
+// answerValue says what a setting does, and its value if the diagnosis has read that.
 func (a answerer) answerValue() reply {
-	meaning := cmp.Or(kafkakeys.Meaning(a.Remedy.Setting), "I don't know what it does.")
-	if v, ok := factsOf(*a.view.Diagnosis)[settingFacts[a.Remedy.Setting]]; ok {
-		return replyWith(a.Remedy.Setting, "was", v.human(false), "when I read it at", say.Clock(a.view.Diagnosis.At)+".", meaning)
+	diagnosis := *a.view.Diagnosis
+	setting := a.Remedy.Setting
+	meaning := cmp.Or(kafkakeys.Meaning(setting), "I don't know what it does.")
+
+	fact, isKnown := factsOf(diagnosis)[settingFacts[setting]]
+	if !isKnown {
+		return replyWith(setting+":", meaning, "I can't see its value here.")
 	}
-	return replyWith(a.Remedy.Setting+":", meaning, "I can't see its value here.")
+
+	return replyWith(setting, "was", fact.human(false), "when I read it at", say.Clock(diagnosis.At)+".", meaning)
 }

@@ -13,37 +13,42 @@ import (
 const maxBefore = 2
 
 // JustBefore lists the changes that belong to a diagnosis's trouble. began is when its incident did, or zero.
-func JustBefore(d diagnose.Diagnosis, began time.Time) []diagnose.Change {
-	if d.Changes == nil || !journal.IsAbout(*d.Changes, d.Primary()) {
+func JustBefore(diagnosis diagnose.Diagnosis, began time.Time) []diagnose.Change {
+	if diagnosis.Changes == nil || !journal.IsAbout(*diagnosis.Changes, diagnosis.Primary()) {
 		return nil
 	}
-	return journal.Backdate(d, began).Changes.JustBefore
+	return journal.Backdate(diagnosis, began).Changes.JustBefore
 }
 
-// ChangeLine is an answer's line on changes: those just before its trouble, or without any, those of the last hour.
+// ChangeLine is an answer's line on changes: those just before its trouble or, without trouble, those of the last hour.
 func ChangeLine(d diagnose.Diagnosis) Rich {
-	r := d.Changes
-	if r == nil || !r.Onset.IsZero() {
+	report := d.Changes
+	if report == nil || !report.Onset.IsZero() {
 		return tellJustBefore("Just before:", d, time.Time{})
 	}
-	recent := slices.DeleteFunc(slices.Clone(r.List), func(c diagnose.Change) bool { return journal.Touches(c, r.Around) != diagnose.Yes })
+
+	recent := without(report.List, func(c diagnose.Change) bool { return journal.Touches(c, report.Around) != diagnose.Yes })
 	slices.Reverse(recent)
+
 	return tellChanges("In the last hour:", recent, len(recent))
 }
 
-// buildBeforeLine is the card's line. A shared card has the diagnosis of one of its groups, and says which.
-func buildBeforeLine(v View) Rich {
-	if v.Course.Closure.As != "" {
+// buildBeforeLine is the card's line on changes. The card of a common outage has the diagnosis of one of its groups,
+// and says which.
+func buildBeforeLine(view View) Rich {
+	if view.Course.isClosed() {
 		return nil
 	}
 
 	label := "Just before:"
-	if len(v.Course.Groups) > 0 {
-		label = "Just before " + nameLead(v) + " stopped:"
+	if view.Course.isCommonOutage() {
+		label = "Just before " + nameLead(view) + " stopped:"
 	}
 
-	line := tellJustBefore(label, journal.DropUndone(*v.Diagnosis, *v.latest()), v.Since)
-	alike := v.Course.selectGroups(func(g StoppedGroup) bool { return g.AfterLikeChange && Clean(g.Name, maxLine) != nameLead(v) })
+	diagnosis := journal.DropUndone(*view.Diagnosis, *view.latest())
+	line := tellJustBefore(label, diagnosis, view.Since)
+
+	alike := view.Course.selectGroups(func(g StoppedGroup) bool { return g.AfterLikeChange && !view.isLead(g) })
 	if len(line) > 0 && len(alike) > 0 {
 		line = append(line, Span{Text: " The same kind of change came for " + listNames(alike, groupsInHeadline) + "."})
 	}
@@ -51,28 +56,34 @@ func buildBeforeLine(v View) Rich {
 	return line
 }
 
-func tellJustBefore(label string, d diagnose.Diagnosis, began time.Time) Rich {
-	changes := JustBefore(d, began)
-	return tellChanges(label, changes, journal.CountTelling(changes, d.Primary()))
+func tellJustBefore(label string, diagnosis diagnose.Diagnosis, began time.Time) Rich {
+	changes := JustBefore(diagnosis, began)
+	return tellChanges(label, changes, journal.CountTelling(changes, diagnosis.Primary()))
 }
 
-// tellChanges words up to two of the first changes in one line, and counts the others.
-func tellChanges(label string, changes []diagnose.Change, first int) Rich {
+// tellChanges words up to [maxBefore] changes in one line, and counts the others. Only the first eligible changes may
+// be worded.
+func tellChanges(label string, changes []diagnose.Change, eligible int) Rich {
 	if len(changes) == 0 {
 		return nil
 	}
 
 	var shown []diagnose.Change
-	for _, c := range changes[:first] {
+	for _, change := range changes[:eligible] {
+		if len(shown) == maxBefore {
+			break
+		}
+
 		// One command changes a setting on every broker, and must not crowd out the next change.
-		if len(shown) < maxBefore && !slices.ContainsFunc(shown, func(x diagnose.Change) bool { return journal.IsSame(x, c) }) {
-			shown = append(shown, c)
+		isRepeat := slices.ContainsFunc(shown, func(other diagnose.Change) bool { return journal.IsSame(other, change) })
+		if !isRepeat {
+			shown = append(shown, change)
 		}
 	}
 
 	line := Rich{{Text: label, Style: Bold}, {Text: " "}}
-	for i, c := range shown {
-		words := TellChange(c)
+	for i, change := range shown {
+		words := TellChange(change)
 		if i > 0 {
 			words[0].Text = " " + say.Upper(words[0].Text)
 		}

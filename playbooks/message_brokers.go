@@ -17,30 +17,37 @@ const (
 	maxBrokerSentences = 2
 )
 
-func tellRollingRestart(m *Message, v View) {
-	c := v.Course
-	trouble := slices.IndexFunc(c.BrokerFindings, func(f diagnose.Finding) bool { return Urgency(f) != diagnose.NothingToDo })
+// tellRollingRestart writes the card of a rolling restart. It is green unless some broker's cache has trouble of its
+// own while the alert fires.
+func tellRollingRestart(card *Message, view View) {
+	const promise = "I'll say so if a broker stays offline or a partition goes offline."
+
+	findings := view.Course.BrokerFindings
+	trouble := slices.IndexFunc(findings, func(f diagnose.Finding) bool { return Urgency(f) != diagnose.NothingToDo })
+	hasTrouble := trouble >= 0
+
 	urgency := marks[diagnose.NothingToDo]
-	summary := "I'll say so if a broker stays offline or a partition goes offline."
+	var summary string
 
 	switch {
-	case v.Phase == PhaseResolved && trouble >= 0:
+	case view.Phase == PhaseResolved && hasTrouble:
 		urgency.words = "Over"
-		summary = "Its own errors were harmless. It doesn't explain this: " + asSentence(nameFinding(c.BrokerFindings[trouble]))
-	case v.Phase == PhaseResolved:
+		summary = "Its own errors were harmless. It doesn't explain this: " + asSentence(nameFinding(findings[trouble]))
+	case view.Phase == PhaseResolved:
 		urgency.words = "Over"
 		summary = "The FETCH_SESSION_ID_NOT_FOUND errors came from it, and were harmless."
-	case trouble >= 0:
-		urgency = marks[Urgency(c.BrokerFindings[trouble])]
+	case hasTrouble:
+		urgency = marks[Urgency(findings[trouble])]
+		summary = promise
 	default:
-		summary = "Any FETCH_SESSION_ID_NOT_FOUND errors come from it, and are harmless. " + summary
+		summary = "Any FETCH_SESSION_ID_NOT_FOUND errors come from it, and are harmless. " + promise
 	}
 
-	m.Title = makeTitle(urgency, "Rolling restart: "+c.describeRoll())
-	m.Summary = markTerms(summary)
-	m.Also = nil
-	m.Next = nil
-	m.Command = ""
+	card.Title = makeTitle(urgency, "Rolling restart: "+view.Course.describeRoll())
+	card.Summary = markTerms(summary)
+	card.Also = nil
+	card.Next = nil
+	card.Command = ""
 }
 
 // describeRoll counts the brokers that have restarted. The others may be up and wait for their turn.
@@ -49,11 +56,12 @@ func (c Course) describeRoll() string {
 		return fmt.Sprintf("all %d brokers are back", c.Brokers)
 	}
 
-	restarted := fmt.Sprintf("%d of %d brokers %s restarted", c.BrokersBack, c.Brokers, say.Fitting(c.BrokersBack, "has", "have"))
+	verb := say.Fitting(c.BrokersBack, "has", "have")
+	restarted := fmt.Sprintf("%d of %d brokers %s restarted", c.BrokersBack, c.Brokers, verb)
+
 	if len(c.BrokersOffline) == 0 {
 		return restarted + ", and all are up"
 	}
-
 	return restarted + ", and " + c.describeOffline()
 }
 
@@ -70,80 +78,91 @@ func nameBrokers(ids []string) string {
 }
 
 // tellOtherBrokers makes the open card of a restart or a cache say how each of its other brokers is doing.
-func tellOtherBrokers(m *Message, v View, shown diagnose.Finding) {
-	c := v.Course
-	isOpen := v.Phase != PhaseResolved && !v.Gone && c.Closure.As == ""
-	isOfCaches := shown.Class == diagnose.RestartBurst || shown.Class.Is(diagnose.FullCache) || c.Brokers > 0 ||
-		slices.ContainsFunc(c.BrokerFindings, func(f diagnose.Finding) bool { return isSameFinding(f, shown) })
+func tellOtherBrokers(card *Message, view View, shown diagnose.Finding) {
+	course := view.Course
+	isOpen := view.Phase != PhaseResolved && !view.Gone && !course.isClosed()
+	isRollingRestart := course.Brokers > 0
+	hasCacheCause := shown.Class == diagnose.RestartBurst || shown.Class.Is(diagnose.FullCache)
+	isOfCaches := isRollingRestart || hasCacheCause || containsFinding(course.BrokerFindings, shown)
 
 	if !isOpen || !isOfCaches {
 		return
 	}
 
-	others := slices.DeleteFunc(slices.Clone(c.BrokerFindings), func(f diagnose.Finding) bool {
-		isCounted := c.Brokers > 0 && f.Class == diagnose.RestartBurst
-		return isCounted || isSameFinding(f, shown)
+	others := without(course.BrokerFindings, func(f diagnose.Finding) bool {
+		isCountedInHeadline := isRollingRestart && f.Class == diagnose.RestartBurst
+		return isCountedInHeadline || isSameFinding(f, shown)
 	})
-
 	if len(others) == 0 {
 		return
 	}
 
-	if len(m.Also) > 0 { // it must not name one of them again
-		rest := *v.Diagnosis
-		rest.Findings = slices.DeleteFunc(slices.Clone(rest.Findings), func(f diagnose.Finding) bool {
-			return slices.ContainsFunc(others, func(o diagnose.Finding) bool { return isSameFinding(o, f) })
-		})
-
-		if slices.ContainsFunc(others, func(o diagnose.Finding) bool { return rest.ErrorName.CanComeFrom(o.Class) }) {
-			rest.ErrorNote = "" // they are the answer about the error
-		}
-
-		m.Also = buildAlsoLine(v, rest)
+	if len(card.Also) > 0 {
+		card.Also = buildAlsoLineWithout(view, others)
 	}
 
-	m.Also = joinSentences(m.Also, describeBrokers(others, shown.Subject))
+	card.Also = joinSentences(card.Also, describeBrokers(others, shown.Subject))
+}
+
+// buildAlsoLineWithout is [buildAlsoLine] without findings that the card tells elsewhere.
+func buildAlsoLineWithout(view View, told []diagnose.Finding) Rich {
+	rest := *view.Diagnosis
+	rest.Findings = without(rest.Findings, func(f diagnose.Finding) bool { return containsFinding(told, f) })
+
+	explainsError := func(f diagnose.Finding) bool { return rest.ErrorName.CanComeFrom(f.Class) }
+	if slices.ContainsFunc(told, explainsError) {
+		rest.ErrorNote = "" // the told findings are the answer about the error
+	}
+
+	return buildAlsoLine(view, rest)
 }
 
 func isSameFinding(a, b diagnose.Finding) bool { return a.Class == b.Class && a.Subject == b.Subject }
 
-// describeBrokers tells the trouble that goes on, then who only restarted, then where it is over. The card's own broker
-// has not only restarted.
-func describeBrokers(all []diagnose.Finding, own string) Rich {
-	var line Rich
-	var more, restarted, restartedEarlier, over []string
-	add := func(words string) { line = joinSentences(line, T(asSentence(say.Upper(words)))) }
+func containsFinding(findings []diagnose.Finding, finding diagnose.Finding) bool {
+	return slices.ContainsFunc(findings, func(other diagnose.Finding) bool { return isSameFinding(other, finding) })
+}
 
-	told := 0
-	for _, f := range all {
-		id := Clean(subjects.Parse(f.Subject).Name, maxName)
+// describeBrokers tells the trouble that goes on, then which brokers only restarted, then where it is over. The card's
+// own subject has other trouble, so it is never said to have only restarted.
+func describeBrokers(findings []diagnose.Finding, cardSubject string) Rich {
+	var sentences []string
+	var untold, restarted, restartedEarlier, over []string // brokers' ids
+
+	for _, finding := range findings {
+		id := Clean(subjects.Parse(finding.Subject).Name, maxName)
+		isRestart := finding.Class == diagnose.RestartBurst
+
 		switch {
-		case f.Class == diagnose.RestartBurst && f.IsOver():
+		case isRestart && finding.IsOver():
 			restartedEarlier = append(restartedEarlier, id)
-		case f.Class == diagnose.RestartBurst && f.Subject != own:
+		case isRestart && finding.Subject != cardSubject:
 			restarted = append(restarted, id)
-		case f.Class != diagnose.RestartBurst && f.IsOver():
+		case finding.IsOver():
 			over = append(over, id)
-		case told < maxBrokerSentences:
-			add(nameFinding(f))
-			told++
+		case len(sentences) < maxBrokerSentences:
+			sentences = append(sentences, nameFinding(finding))
 		default:
-			more = append(more, id)
+			untold = append(untold, id)
 		}
 	}
 
-	if len(more) > 0 {
-		add("there are findings on " + nameBrokers(more) + " too")
+	if len(untold) > 0 {
+		sentences = append(sentences, "there are findings on "+nameBrokers(untold)+" too")
 	}
 	if len(restarted) > 0 {
-		add(nameBrokers(restarted) + " only restarted")
+		sentences = append(sentences, nameBrokers(restarted)+" only restarted")
 	}
 	if len(restartedEarlier) > 0 {
-		add("the restart burst on " + nameBrokers(restartedEarlier) + " is over")
+		sentences = append(sentences, "the restart burst on "+nameBrokers(restartedEarlier)+" is over")
+	}
+	if len(over) > 0 {
+		sentences = append(sentences, "the trouble on "+nameBrokers(over)+" is over")
 	}
 
-	if len(over) > 0 {
-		add("the trouble on " + nameBrokers(over) + " is over")
+	var line Rich
+	for _, sentence := range sentences {
+		line = joinSentences(line, T(asSentence(say.Upper(sentence))))
 	}
 
 	return line

@@ -6,80 +6,100 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// listButtons follow the state: a button that would do nothing is not shown.
-func listButtons(v View) []Button {
-	if v.IncidentID == "" {
+const describeMore = "Show me the steps and what was ruled out"
+
+// listButtons returns the buttons of an incident's card. One that would do nothing is not shown.
+func listButtons(view View) []Button {
+	if view.IncidentID == "" {
 		return nil
 	}
 
-	out := append(listOwnerButtons(v), listStepButtons(v)...)
+	buttons := append(listOwnerButtons(view), listStepButtons(view)...)
 
-	if v.Course.MayBeJob && len(v.Course.Groups) == 0 {
-		out = append(out, Button{Action: ActionJob, Label: "It's a job", Describe: "Say how often this group runs"})
+	if view.Course.MayBeJob && !view.Course.isCommonOutage() {
+		buttons = append(buttons, Button{Action: ActionJob, Label: "It's a job", Describe: "Say how often this group runs"})
 	}
-	if v.Phase != PhaseLooking || v.Trouble != "" {
-		out = append(out, Button{Action: ActionLookAgain, Label: "Check again", Describe: "Read the evidence again now"})
+	if view.Phase != PhaseLooking || view.Trouble != "" {
+		buttons = append(buttons, Button{Action: ActionLookAgain, Label: "Check again", Describe: "Read the evidence again now"})
 	}
-	if v.Diagnosis != nil || v.Trouble != "" {
-		out = append(out, Button{Action: ActionMore, Label: "More", Describe: describeMore})
-	}
-
-	for i := range out {
-		out[i].Value = v.IncidentID
+	if view.Diagnosis != nil || view.Trouble != "" {
+		buttons = append(buttons, Button{Action: ActionMore, Label: "More", Describe: describeMore})
 	}
 
-	return out
+	for i := range buttons {
+		buttons[i].Value = view.IncidentID
+	}
+
+	return buttons
 }
 
 // awaitsOwner reports whether the card is red, and nobody has said that they are on it.
 func (v View) awaitsOwner() bool {
-	return v.AckedBy == "" && v.Diagnosis != nil && chooseMark(v, primary(v)).urgency() == diagnose.ActNow
+	if v.AckedBy != "" || v.Diagnosis == nil {
+		return false
+	}
+	return chooseMark(v, primary(v)).urgency() == diagnose.ActNow
 }
 
-func listOwnerButtons(v View) []Button {
-	isOver := v.Phase == PhaseResolved && v.Course.AckedUntil.IsZero()
+// listOwnerButtons returns Acknowledge or Unacknowledge, or neither once an acknowledgement has no effect.
+func listOwnerButtons(view View) []Button {
+	isOver := view.Phase == PhaseResolved && view.Course.AckedUntil.IsZero()
 
 	switch {
-	case isOver, v.Course.Closure.As != "":
+	case isOver, view.Course.isClosed():
 		return nil
-	case v.AckedBy == "":
-		return []Button{{Action: ActionAcknowledge, Label: "Acknowledge", Primary: v.awaitsOwner(), Describe: "Say that you are on it"}}
+	case view.AckedBy == "":
+		return []Button{{
+			Action:   ActionAcknowledge,
+			Label:    "Acknowledge",
+			Primary:  view.awaitsOwner(),
+			Describe: "Say that you are on it",
+		}}
 	}
 
 	return []Button{{Action: ActionRelease, Label: "Unacknowledge", Describe: "Say that nobody is on it any more"}}
 }
 
-func listStepButtons(v View) []Button {
-	step := shownStep(v)
+// listStepButtons returns Done for the card's step, or the answers to its question.
+func listStepButtons(view View) []Button {
+	const longestHint = 75
+
+	step := shownStep(view)
 	if step == nil {
 		return nil
 	}
 
-	const longestHint = 75
-	if question := findQuestion(v); question != nil {
+	if asked := findQuestion(view); asked != nil {
 		return []Button{
-			{Action: ActionYes, Label: "Yes", Describe: Clean("Say that "+question.Yes, longestHint)},
-			{Action: ActionNo, Label: "No", Describe: Clean("Say that "+question.No, longestHint)},
+			{Action: ActionYes, Label: "Yes", Describe: Clean("Say that "+asked.Yes, longestHint)},
+			{Action: ActionNo, Label: "No", Describe: Clean("Say that "+asked.No, longestHint)},
 			{Action: ActionDone, Label: "Can't tell", Describe: "Say that you can't tell, and show the next step"},
 		}
 	}
 
 	hint := fmt.Sprintf("Mark step %d, %s, as done and show the next one", step.Number, step.Title)
-	return []Button{{Action: ActionDone, Label: "Done → next", Primary: !v.awaitsOwner(), Describe: Clean(hint, longestHint)}}
+	return []Button{{
+		Action:   ActionDone,
+		Label:    "Done → next",
+		Primary:  !view.awaitsOwner(),
+		Describe: Clean(hint, longestHint),
+	}}
 }
 
-// askQuestion ends a step that asks one. Without buttons to answer it, it says where each answer leads.
-func askQuestion(v View) Rich {
-	if question := findQuestion(v); question != nil {
-		return bold(question.Text)
+// askQuestion returns the question that ends a step, if the step has one. Without buttons to answer it, the question
+// comes with where each answer leads.
+func askQuestion(view View) Rich {
+	if asked := findQuestion(view); asked != nil {
+		return bold(asked.Text)
 	}
-	return v.Step.branches
+	return view.Step.branches
 }
 
-// findQuestion returns what the step of an incident's card asks, nil if it asks nothing. An answer has no buttons for that.
-func findQuestion(v View) *Question {
-	if v.IncidentID == "" || shownStep(v) == nil {
+// findQuestion returns what the step of an incident's card asks, nil if it asks nothing. It is also nil for a private
+// answer, which has no buttons for that.
+func findQuestion(view View) *Question {
+	if view.IncidentID == "" || shownStep(view) == nil {
 		return nil
 	}
-	return v.Step.Question
+	return view.Step.Question
 }

@@ -8,10 +8,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// ClosedAs is the order by which somebody closed a card.
+// ClosedAs is how somebody closed a card.
 type ClosedAs string
 
-// The orders.
+// The ways to close a card.
 const (
 	ClosedResolved     ClosedAs = "resolved"
 	ClosedNothingWrong ClosedAs = "nothing_wrong"
@@ -19,7 +19,7 @@ const (
 	ClosedIgnored      ClosedAs = "ignored"
 )
 
-// Closure is such an order; zero for a card that nobody has closed.
+// Closure is the command that closed a card; zero for a card that nobody has closed.
 type Closure struct {
 	As ClosedAs
 	By string
@@ -36,25 +36,25 @@ type Closure struct {
 	Until time.Time
 }
 
-// Words says what was ordered, after the name of who did.
+// Words says what the command did, to follow the name of who gave it.
 func (c Closure) Words() string {
-	group := "group " + Clean(c.Group, maxName)
+	subject := "group " + Clean(c.Group, maxName)
 	if c.Topic != "" {
-		group = "topic " + Clean(c.Topic, maxName)
+		subject = "topic " + Clean(c.Topic, maxName)
 	}
 
 	switch c.As {
 	case ClosedJob:
-		return "marked " + group + " as " + say.Job(c.Period)
+		return "marked " + subject + " as " + say.Job(c.Period)
 	case ClosedIgnored:
 		if c.Retired {
-			return "marked " + group + " as retired"
+			return "marked " + subject + " as retired"
 		}
 		if c.ByRule {
-			return "ignores " + group
+			return "ignores " + subject
 		}
 
-		return "set " + group + " to be ignored until " + say.Clock(c.Until)
+		return "set " + subject + " to be ignored until " + say.Clock(c.Until)
 	case ClosedNothingWrong:
 		return "closed this: nothing is wrong"
 	default:
@@ -62,64 +62,86 @@ func (c Closure) Words() string {
 	}
 }
 
+// closedStates continue the subject in a closed card's headline.
+var closedStates = map[ClosedAs]string{
+	ClosedJob:          " is a job",
+	ClosedIgnored:      " is ignored",
+	ClosedNothingWrong: ": nothing is wrong",
+	ClosedResolved:     ": resolved",
+}
+
 // tellClosure writes the card that somebody has closed. It claims no recovery.
-func tellClosure(m *Message, v View, who string) {
-	c := v.Course.Closure
-	if c.Group != "" {
-		who = "Group " + Clean(c.Group, maxName)
-	} else if c.Topic != "" {
-		who = "Topic " + Clean(c.Topic, maxName)
-	} else if n := len(v.Course.Groups); n > 0 {
-		who = Count(n, "group") + " (" + listNames(v.Course.listGroupNames(), groupsInHeadline) + ")"
+func tellClosure(card *Message, view View, who string) {
+	course := view.Course
+	closure := course.Closure
+
+	switch {
+	case closure.Group != "":
+		who = "Group " + Clean(closure.Group, maxName)
+	case closure.Topic != "":
+		who = "Topic " + Clean(closure.Topic, maxName)
+	case course.isCommonOutage():
+		who = Count(len(course.Groups), "group") + " (" + listNames(course.listGroupNames(), groupsInHeadline) + ")"
 	}
 
-	state := map[ClosedAs]string{ClosedJob: " is a job", ClosedIgnored: " is ignored", ClosedNothingWrong: ": nothing is wrong", ClosedResolved: ": resolved"}[c.As]
-	if c.Retired {
+	state := closedStates[closure.As]
+	if closure.Retired {
 		state = " is retired"
 	}
 
-	m.Title, m.Summary = makeTitle(mark{greySymbol, "Closed by " + Clean(c.By, maxLabel)}, who+state), markTerms(describeReopening(v))
-	if c.As == ClosedIgnored && !c.Retired && !c.ByRule {
-		m.Summary = joinSentences(T("That lasts until "+say.Clock(c.Until)+"."), m.Summary)
+	closedBy := mark{greySymbol, "Closed by " + Clean(closure.By, maxLabel)}
+	card.Title = makeTitle(closedBy, who+state)
+
+	card.Summary = markTerms(describeReopening(view))
+	if closure.As == ClosedIgnored && !closure.Retired && !closure.ByRule {
+		card.Summary = joinSentences(T("That lasts until "+say.Clock(closure.Until)+"."), card.Summary)
 	}
 
-	m.Also = nil
-	m.Next = nil
-	m.Command = ""
-	m.Avoid = nil
+	card.Also = nil
+	card.Next = nil
+	card.Command = ""
+	card.Avoid = nil
 }
 
 // describeReopening says what is still measured under a closed card, and what would open it again.
-func describeReopening(v View) string {
-	c, f := v.Course, primary(v)
-	measured := c.Ailed && c.Recovered.IsZero() && !c.Well
-	still := "I still measure trouble: " + asSentence(headlineInSentence(f))
-
-	if c.Kept && c.Lead != "" { // the finding's headline has the figures of its own time
-		still = "I still measure trouble: group " + Clean(c.Lead, maxName) + " " + cmp.Or(describeSign(c.Sign), "isn't confirmed healthy yet") + "."
-	}
-	if c.Blind {
-		still = "I can't see how it is doing now."
-	}
+func describeReopening(view View) string {
+	course := view.Course
+	closure := course.Closure
+	finding := primary(view)
+	isUnwell := course.hasOpenTrouble() && !course.Well
 
 	switch {
-	case c.Closure.Retired:
+	case closure.Retired:
 		return "I report nothing about it until it reads again, and still answer if you ask by name."
-	case c.Closure.ByRule:
+	case closure.ByRule:
 		return "I report nothing about it for as long as its rule stays, and still answer if you ask by name."
-	case c.Closure.As == ClosedIgnored:
+	case closure.As == ClosedIgnored:
 		return "Until then I report nothing about it, and still answer if you ask by name."
-	case c.Closure.As == ClosedJob && (!measured || c.Empty):
+	case closure.As == ClosedJob && (!isUnwell || course.Empty):
 		return "Its pauses are normal from now on. If a run is overdue, that is an outage again."
-	case measured && Urgency(f) == diagnose.ActNow:
-		return still + " I'll open this again if it gets worse, or is still Act now at " + say.Clock(c.Closure.Until) + "."
-	case measured:
-		return still + " I'll open this again if it gets worse."
-	case c.Ailed:
-		return describePast(f) + " I'll open this again if it comes back."
+	case isUnwell && Urgency(finding) == diagnose.ActNow:
+		return describeRemainingTrouble(course, finding) +
+			" I'll open this again if it gets worse, or is still Act now at " + say.Clock(closure.Until) + "."
+	case isUnwell:
+		return describeRemainingTrouble(course, finding) + " I'll open this again if it gets worse."
+	case course.Ailed:
+		return describePast(finding) + " I'll open this again if it comes back."
 	}
 
 	return "I'll open this again if I measure trouble."
+}
+
+// describeRemainingTrouble says what the latest check found under a card that was closed before its trouble ended.
+func describeRemainingTrouble(course Course, finding diagnose.Finding) string {
+	switch {
+	case course.Blind:
+		return unseenNow
+	case course.Kept && course.Lead != "": // the finding's headline has out-of-date figures
+		state := cmp.Or(describeSign(course.Sign), "isn't confirmed healthy yet")
+		return "I still measure trouble: group " + Clean(course.Lead, maxName) + " " + state + "."
+	}
+
+	return "I still measure trouble: " + asSentence(headlineInSentence(finding))
 }
 
 // ClosedReply says who closed the card, or took one group off it, and what would open it again.
@@ -129,27 +151,8 @@ func ClosedReply(v View, c Closure) Message {
 		words = say.Upper(words)
 	}
 
-	if v.Course.Closure.As == "" {
+	if !v.Course.isClosed() {
 		return Remark(v, words+" It is off this card, which stays open for the rest.")
 	}
-
 	return Remark(v, words+" "+describeReopening(v))
-}
-
-// describeRetired is the headline and summary of a group that needs nobody although it doesn't read.
-func describeRetired(c Course, who string) (headline, summary string) {
-	if c.NewLevel {
-		return who + " still gets fewer writes", "That has lasted for 2 hours, so I take it as its new level. Nothing was fixed."
-	}
-	if c.Excused {
-		return who + " is between runs", "Nobody reads it now, and that is allowed for this group. Nothing was fixed."
-	}
-	return who + " is no longer in use", "It was deleted or replaced, or nobody has read it for days. Nothing was fixed."
-}
-
-const mayBeJobNote = "It closed normally before I first started, so it may be a job. I mention nobody about it."
-
-// nameWho is what a card is about, to begin a sentence.
-func nameWho(v View, f diagnose.Finding) string {
-	return say.Upper(Clean(cmp.Or(findSubject(v, f), "it"), maxLine))
 }

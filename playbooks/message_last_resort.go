@@ -7,34 +7,37 @@ import (
 )
 
 // needsLastResort reports whether an incident's card is red, and its playbook has no step left that fits.
-func needsLastResort(v View, card Message) bool {
+func needsLastResort(view View, card Message) bool {
 	_, urgency := splitTitle(card.Title)
-	isIncident := v.IncidentID != "" || v.Course.Ailed
+	isIncident := view.IncidentID != "" || view.Course.Ailed
 
 	return isIncident && urgency.urgency() == diagnose.ActNow && len(card.Next) == 0
 }
 
-// describeLastResort is the step of such a card: to bring in the owner, with the facts to pass on.
-func describeLastResort(v View, f diagnose.Finding) Rich {
-	owner := nameOwner(v, f)
-	if by := v.Course.CatchUpBy; by.After(v.now()) {
-		return T("let it catch up. If lag isn't falling at " + say.Clock(by) + ", bring in " + owner + ".")
+// describeLastResort is the step of a red card that has no other: to bring in the owner, with the facts to pass on.
+func describeLastResort(view View, finding diagnose.Finding) Rich {
+	owner := nameOwner(view, finding)
+	if catchUpBy := view.Course.CatchUpBy; catchUpBy.After(view.now()) {
+		return T("let it catch up. If lag isn't falling at " + say.Clock(catchUpBy) + ", bring in " + owner + ".")
 	}
 
-	facts := []string{"the cause is unknown"}
-	if f.Class.Decides() {
-		facts[0] = "the diagnosis is " + say.Cause(f.Class) + " (" + describeConfidence(f) + ")"
+	cause := "the cause is unknown"
+	if finding.Class.Decides() {
+		cause = "the diagnosis is " + say.Cause(finding.Class) + " (" + describeConfidence(finding) + ")"
 	}
 
-	if n := len(v.StepsDone); n > 0 {
-		facts = append(facts, say.Plural(n, "step hasn't", "steps haven't")+" ended it")
+	facts := []string{cause}
+	if done := len(view.StepsDone); done > 0 {
+		facts = append(facts, say.Plural(done, "step hasn't", "steps haven't")+" ended it")
 	}
 
 	return T("bring in " + owner + ". Send them this thread, and say that " + say.List(facts) + ".")
 }
 
-func nameOwner(v View, f diagnose.Finding) string {
-	switch subject := subjects.Parse(findSubject(v, f)); subject.Kind {
+func nameOwner(view View, finding diagnose.Finding) string {
+	subject := subjects.Parse(findSubject(view, finding))
+
+	switch subject.Kind {
 	case subjects.Group, subjects.Topic:
 		return "the team that owns " + string(subject.Kind) + " " + Clean(subject.Name, maxName)
 	default:

@@ -8,35 +8,37 @@ import (
 // maxMembers bounds the consumers that the lines of a message name; its table has more.
 const maxMembers = 3
 
-// memberDetail says what became of each consumer that the verdict is about: as a table, and in
-// up to most lines where there can be none.
-func memberDetail(ms []diagnose.MemberLine, most int) []Detail {
-	if len(ms) == 0 {
+// memberDetail says what became of each consumer that the verdict is about: as a table, and in up to limit lines for
+// renderers without tables. A limit above [maxMembers] also lifts the bound on the table's rows.
+func memberDetail(members []diagnose.MemberLine, limit int) []Detail {
+	if len(members) == 0 {
 		return nil
 	}
 
-	d := Detail{Title: "Consumers", Table: &Table{Columns: []string{"Consumer", "Host", "Now"}}}
-	for i, m := range ms {
-		name := Clean(m.Consumer, maxName)
-		host := Clean(m.Host, maxName)
-		state := Clean(m.State, maxName)
+	table := &Table{Columns: []string{"Consumer", "Host", "Now"}}
+	var lines []Rich
 
-		if i < maxRows || most > maxMembers {
-			d.Table.Rows = append(d.Table.Rows, []Cell{{Text: name}, {Text: host}, {Text: state}})
+	for i, member := range members {
+		name := Clean(member.Consumer, maxName)
+		host := Clean(member.Host, maxName)
+		state := Clean(member.State, maxName)
+
+		if i < maxRows || limit > maxMembers {
+			table.Rows = append(table.Rows, []Cell{{Text: name}, {Text: host}, {Text: state}})
 		}
 
-		if i < most {
+		if i < limit {
 			where := ""
 			if host != "" {
 				where = " on " + host
 			}
-			d.Lines = append(d.Lines, T(name+where+": "+state))
+			lines = append(lines, T(name+where+": "+state))
 		}
 	}
 
-	if left := len(ms) - most; left > 0 {
-		d.Lines = append(d.Lines, T(say.Plural(left, "other consumer", "other consumers")+" dropped out too"))
+	if more := len(members) - limit; more > 0 {
+		lines = append(lines, T(say.Plural(more, "other consumer", "other consumers")+" dropped out too"))
 	}
 
-	return []Detail{d}
+	return []Detail{{Title: "Consumers", Lines: lines, Table: table}}
 }

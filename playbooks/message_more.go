@@ -7,152 +7,165 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
+const titleSteps = "All steps"
+
 // More is what the button of that name shows: the buttons, the next step in full, the later ones by
 // their titles, and the causes that were ruled out nearest to the verdict. [Full] has the rest.
 func More(v View) Message {
 	card := buildAnswer(v)
-	if v.Diagnosis == nil || len(v.Diagnosis.Findings) == 0 {
+	if !v.hasFindings() {
 		return card.withTimes(v.now())
 	}
 
-	d, f := *v.Diagnosis, primary(v)
-	out := details(surveyDetail(d, len(d.Health)))
-	out.addList(titleSteps, stepLines(v, false))
+	diagnosis := *v.Diagnosis
+	finding := primary(v)
 
-	if !v.isCauseEarlier() { // they tell the present of their own check
-		out.addList(titleWhyNot, first(maxRuledOut, ruledOutLines(sortNearestFirst(d.RuledOut, f.Class))))
-		out.addLine(decidesLabel(f)+":", slices.Concat(sentenceLines(listIfSet(f.Decides))...))
-		out.addList("Also found", first(maxOthers, otherFindingLines(d)))
+	sections := details(surveyDetail(diagnosis, len(diagnosis.Health)))
+	sections.addList(titleSteps, stepLines(v, false))
+
+	if !v.isCauseEarlier() { // these lines are in the present tense, and an earlier check's would be out of date
+		ruledOut := sortNearestFirst(diagnosis.RuledOut, finding.Class)
+		decides := sentenceLines(listIfSet(finding.Decides))
+
+		sections.addList(titleWhyNot, first(maxRuledOut, ruledOutLines(ruledOut)))
+		sections.addLine(decidesLabel(finding)+":", slices.Concat(decides...))
+		sections.addList("Also found", first(maxOthers, otherFindingLines(diagnosis)))
 	}
 
-	out.addLine("Other groups:", v.Course.Company.describeGroups())
+	sections.addLine("Other groups:", v.Course.Company.describeGroups())
 	if v.Firing > 1 {
-		out.addLine("Firing:", nameFiringAlerts(v))
+		sections.addLine("Firing:", nameFiringAlerts(v))
 	}
-
 	if v.NextMention != "" {
-		out.addLine("Mentions:", T(v.NextMention))
+		sections.addLine("Mentions:", T(v.NextMention))
 	}
 
-	return Message{Text: card.Text, Title: card.Title, Details: out, ButtonsFirst: true}.withTimes(v.now())
+	return Message{Text: card.Text, Title: card.Title, Details: sections, ButtonsFirst: true}.withTimes(v.now())
 }
 
-// nameFiringAlerts names each kind of alert once.
-func nameFiringAlerts(v View) Rich {
-	var names []string
-	for _, a := range v.Alerts {
-		if name := Clean(a.Name, maxName); a.Firing && !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	return T(listNames(names, maxFiring) + " (" + Count(v.Firing+v.Truncated, "alert") + ")")
-}
+// sortNearestFirst puts the causes first that look like a class, then the rest of its family.
+func sortNearestFirst(causes []diagnose.RuledOut, class diagnose.Class) []diagnose.RuledOut {
+	own, _ := diagnose.Lookup(class)
+	lookAlikes := diagnose.LookAlikes(class)
 
-// sortNearestFirst puts first what looks like a class, then the rest of its family.
-func sortNearestFirst(all []diagnose.RuledOut, c diagnose.Class) []diagnose.RuledOut {
-	own, _ := diagnose.Lookup(c)
-	alike := diagnose.LookAlikes(c)
-	distance := func(r diagnose.RuledOut) int {
-		if i := slices.IndexFunc(alike, func(a diagnose.Alike) bool { return a.Class == r.Class }); i >= 0 {
-			return i
+	distance := func(cause diagnose.RuledOut) int {
+		rank := slices.IndexFunc(lookAlikes, func(a diagnose.Alike) bool { return a.Class == cause.Class })
+		if rank >= 0 {
+			return rank
 		}
-		if e, _ := diagnose.Lookup(r.Class); e.Family == own.Family {
-			return len(alike)
+		if entry, _ := diagnose.Lookup(cause.Class); entry.Family == own.Family {
+			return len(lookAlikes)
 		}
 
-		return len(alike) + 1
+		return len(lookAlikes) + 1
 	}
 
-	return slices.SortedStableFunc(slices.Values(all), func(a, b diagnose.RuledOut) int { return distance(a) - distance(b) })
+	byDistance := func(a, b diagnose.RuledOut) int { return distance(a) - distance(b) }
+	return slices.SortedStableFunc(slices.Values(causes), byDistance)
 }
 
 // Full is everything that is known of an incident or an answer, for whoever asks for
 // more: all that was read and ruled out, and all steps with their sums.
 func Full(v View) Message {
-	m := buildAnswer(v)
-	m.Details = append(listAllDetails(v), alertDetails(v)...)
-	m.Buttons = nil
-	return m.formatTimes(v.now(), false)
+	message := buildAnswer(v)
+	message.Details = append(listAllDetails(v), alertDetails(v)...)
+	message.Buttons = nil
+
+	return message.formatTimes(v.now(), false)
 }
 
-// listAllDetails lists all that a diagnosis holds beyond the root.
-func listAllDetails(v View) []Detail {
-	if v.Diagnosis == nil || len(v.Diagnosis.Findings) == 0 {
+// listAllDetails lists all that a diagnosis holds beyond the card.
+func listAllDetails(view View) []Detail {
+	if !view.hasFindings() {
 		return nil
 	}
 
-	d, f := *v.Diagnosis, v.Diagnosis.Primary()
-	out := details(surveyDetail(d, len(d.Health)))
-	out.addList(titleSteps, stepLines(v, true))
+	diagnosis := *view.Diagnosis
+	finding := diagnosis.Primary()
 
-	if v.isCauseEarlier() {
-		out.addLine("The evidence below is of", Rich{{Text: d.At.UTC().Format(dateLayout), Time: d.At}})
+	sections := details(surveyDetail(diagnosis, len(diagnosis.Health)))
+	sections.addList(titleSteps, stepLines(view, true))
+
+	if view.isCauseEarlier() {
+		sections.addLine("The evidence below is of", Rich{datedSpan(diagnosis.At)})
 	}
 
-	out.addList(TitleWhy, sourcedCitationLines(f.Citations))
-	out.addList(titleBearing, sourcedCitationLines(d.Bearing))
-	out.addList(titleWhyNot, ruledOutLines(d.RuledOut))
-	out.addList(titleUnseen, append(sentenceLines(f.Missing), blindSpotLines(d)...))
-	out.addList("What it means", meaningLines(v, f))
-	out.addList("Also found", otherFindingLines(d))
-	out.addList(alternativesLabel(f), alternativeLines(f))
-	out.addList(decidesLabel(f), sentenceLines(listIfSet(f.Decides)))
-	out.addList("Also affected", blastLines(d.Blast))
-	out = append(out, memberDetail(f.Members, len(f.Members))...)
+	sections.addList(TitleWhy, sourcedCitationLines(finding.Citations))
+	sections.addList(titleBearing, sourcedCitationLines(diagnosis.Bearing))
+	sections.addList(titleWhyNot, ruledOutLines(diagnosis.RuledOut))
+	sections.addList(titleUnseen, append(sentenceLines(finding.Missing), blindSpotLines(diagnosis)...))
+	sections.addList("What it means", meaningLines(view, finding))
+	sections.addList("Also found", otherFindingLines(diagnosis))
+	sections.addList(alternativesLabel(finding), alternativeLines(finding))
+	sections.addList(decidesLabel(finding), sentenceLines(listIfSet(finding.Decides)))
+	sections.addList("Also affected", blastLines(diagnosis.Blast))
 
-	if len(d.Partitions) > 0 {
-		out = append(out, Detail{Title: TitlePartitions, Lines: PartitionLines(d.Partitions), Table: partitionTable(d.Partitions)})
+	sections = append(sections, memberDetail(finding.Members, len(finding.Members))...)
+	if len(diagnosis.Partitions) > 0 {
+		sections = append(sections, Detail{
+			Title: TitlePartitions,
+			Lines: PartitionLines(diagnosis.Partitions),
+			Table: partitionTable(diagnosis.Partitions),
+		})
 	}
 
-	return out
+	return sections
 }
 
-const titleSteps = "All steps"
+// stepLines lists the steps: the next one in full, and the others by their titles unless allInFull is set. A command
+// never stands without its step's text, which has its conditions.
+func stepLines(view View, allInFull bool) []Rich {
+	var lines []Rich
+	for _, step := range view.Steps {
+		isNext := view.Step != nil && view.Step.ID == step.ID
 
-// stepLines lists the steps. A command never stands without its step's text, which has its conditions.
-func stepLines(v View, allInFull bool) []Rich {
-	var out []Rich
-	for _, s := range v.Steps {
-		r := append(Rich{{Text: fmt.Sprintf("%d. ", s.View.Number)}}, s.View.cloneTitle()...)
-		next := v.Step != nil && v.Step.ID == s.ID
-		if next && shownStep(v) != nil { // where the card asks for nothing, no step is next
-			r = append(r, Span{Text: " "}, Span{Text: "(next)", Style: Bold})
+		line := step.View.numberedTitle()
+		if isNext && shownStep(view) != nil { // where the card asks for nothing, no step is marked
+			line = append(line, Span{Text: " "}, Span{Text: "(next)", Style: Bold})
 		}
 
-		if !next && !allInFull {
-			out = append(out, append(r, Span{Text: " — " + s.Safety.Words() + "."}))
+		if !isNext && !allInFull {
+			line = append(line, Span{Text: " — " + step.Safety.Words() + "."})
+			lines = append(lines, line)
 			continue
 		}
 
-		r = append(r, Span{Text: " — " + s.Safety.Words() + ". "})
-		out = append(out, append(r, s.View.Text...))
-		if s.View.Command != "" {
-			out = append(out, Rich{{Text: s.View.Command, Style: Code}})
-		}
+		line = append(line, Span{Text: " — " + step.Safety.Words() + ". "})
+		line = append(line, step.View.Text...)
+		lines = append(lines, line)
 
-		if next {
-			out = append(out, stepBackgroundLines(s.View)...)
+		if step.View.Command != "" {
+			lines = append(lines, Rich{{Text: step.View.Command, Style: Code}})
+		}
+		if isNext {
+			lines = append(lines, stepBackgroundLines(step.View)...)
 		}
 	}
 
-	return append(out, v.StepsDone...)
+	return append(lines, view.StepsDone...)
 }
 
-// stepBackgroundLines is what the card leaves out of a step: how its value came about, why not
+// numberedTitle returns the title as an item of a list: "2. Restart the consumer".
+func (s StepView) numberedTitle() Rich {
+	number := T(fmt.Sprintf("%d. ", s.Number))
+	return append(number, s.cloneTitle()...)
+}
+
+// stepBackgroundLines are what the card leaves out of a step: how its value came about, why not
 // the popular fix, and how one sees that it worked.
-func stepBackgroundLines(s StepView) []Rich {
-	var out []Rich
-	add := func(label string, r Rich) {
-		if len(r) > 0 {
-			out = append(out, append(T(label), r...))
+func stepBackgroundLines(step StepView) []Rich {
+	var lines []Rich
+	add := func(label string, text Rich) {
+		if len(text) > 0 {
+			lines = append(lines, append(T(label), text...))
 		}
 	}
 
-	add("Calculation: ", s.Arithmetic)
-	if len(s.Why) > 0 {
-		add("", append(append(slices.Clone(s.Avoid), Span{Text: " "}), s.Why...))
+	add("Calculation: ", step.Arithmetic)
+	if len(step.Why) > 0 {
+		add("", slices.Concat(step.Avoid, T(" "), step.Why))
 	}
+	add("Check: ", step.Verify)
 
-	add("Check: ", s.Verify)
-	return out
+	return lines
 }

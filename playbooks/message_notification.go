@@ -8,52 +8,85 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
+// Widths in a notification, as [measureWidth] counts them.
 const (
 	// onPhone is how much of a notification a phone is relied on to show: two lines.
 	onPhone = 80
-	// phoneNameWidth leaves room behind a name for a title that begins with its urgency.
-	phoneNameWidth = 60
+	// maxNameOnPhone leaves room behind a name for a title that begins with its urgency.
+	maxNameOnPhone = 60
 )
 
-// openNotification begins a message's Text. That is usual, the title in one line, if a phone shows its urgency
-// and its first subject. Otherwise these two move to the front. title is without its symbol.
-func openNotification(v View, title Rich, usual string) string {
-	headline, urgency := splitUrgency(title)
-	who := findFirstSubject(v)
-	name := Clean(who.Name, maxLine)
+// buildNotification returns a card in one line, for notifications and screen readers: what is true and
+// how urgent it is, where, what it means, and what to do.
+func buildNotification(view View, card Message) string {
+	headline, urgency := splitTitle(card.Title)
+	title := strings.TrimSpace(asSentence(headline.String()) + " " + asSentence(urgency.words))
+	parts := []string{openNotification(view, card.Title[1:], title)}
 
-	// A title that names nobody, whole or shortened, leaves that to the words behind it.
-	named := name != "" && (strings.Contains(usual, name) || strings.Contains(usual, "…"))
-	showsName := func(text string) bool { return !named || showsOnPhone(text, name) }
+	for _, text := range []string{describeContext(view), withCommas(card.Summary)} {
+		if text != "" {
+			parts = append(parts, asSentence(text))
+		}
+	}
+
+	if len(card.Next) > 0 {
+		parts = append(parts, "Next: "+asSentence(card.Next.String()))
+	}
+
+	return Clean(strings.Join(parts, " "), maxOneLine)
+}
+
+// describeContext is the card's context line for a notification: cluster, subject and alert, without the times.
+func describeContext(view View) string {
+	timeless := View{Target: view.Target, Alerts: view.Alerts}
+	return withCommas(buildContextLine(timeless, primary(view)))
+}
+
+// openNotification returns the beginning of a message's Text. That is usual, the title in one line, if a phone shows
+// its urgency and its first subject. Otherwise these two move to the front. title is without its symbol.
+func openNotification(view View, title Rich, usual string) string {
+	headline, urgency := splitUrgency(title)
+	subject := findFirstSubject(view)
+	name := Clean(subject.Name, maxLine)
+
+	// A title that has the name neither whole nor shortened leaves it to the words that follow.
+	hasName := name != "" && (strings.Contains(usual, name) || strings.Contains(usual, "…"))
+	showsName := func(text string) bool { return !hasName || showsOnPhone(text, name) }
+
 	if showsName(usual) && (urgency == "" || measureWidth(usual) <= onPhone) {
 		return usual
 	}
 
-	end := ""
+	rest := headline.String()
 	if strings.HasSuffix(usual, ".") {
-		end = "."
+		rest += "."
 	}
 
-	if urgencyFirst := urgency + ". " + headline.String() + end; urgency != "" && showsName(urgencyFirst) {
-		return urgencyFirst
-	}
-
-	front := say.Upper(string(who.Kind)) + " "
+	// Moving the urgency to the front may be enough.
+	front := ""
 	if urgency != "" {
-		front = urgency + ". " + front
+		front = urgency + ". "
+		if showsName(front + rest) {
+			return front + rest
+		}
 	}
 
-	return front + shortenName(name, min(phoneNameWidth, onPhone-measureWidth(front))) + ": " + headline.String() + end
+	// Otherwise the subject moves there too.
+	front += say.Upper(string(subject.Kind)) + " "
+	room := min(maxNameOnPhone, onPhone-measureWidth(front))
+
+	return front + shortenName(name, room) + ": " + rest
 }
 
-// findFirstSubject returns whom a card names first.
-func findFirstSubject(v View) subjects.Subject {
-	if len(v.Course.Groups) > 0 {
-		return subjects.Subject{Kind: subjects.Group, Name: slices.Min(v.Course.listGroupNames())}
+// findFirstSubject returns the subject that a card names first.
+func findFirstSubject(view View) subjects.Subject {
+	if view.Course.isCommonOutage() {
+		return subjects.Subject{Kind: subjects.Group, Name: slices.Min(view.Course.listGroupNames())}
 	}
-	return subjects.Parse(findSubject(v, primary(v)))
+	return subjects.Parse(findSubject(view, primary(view)))
 }
 
+// showsOnPhone reports whether a part of a text ends within what a phone shows of it.
 func showsOnPhone(text, part string) bool {
 	before, _, found := strings.Cut(text, part)
 	return found && measureWidth(before+part) <= onPhone

@@ -34,9 +34,11 @@ type openCard struct {
 
 // NewOpenIncident reads an incident off its card, so that the two can't disagree.
 func NewOpenIncident(v View) OpenIncident {
-	card := openCard{Root(v), primary(v).Subject, primary(v).Class}
-	headline, m := splitTitle(card.Title)
-	urgency := m.urgency()
+	finding := primary(v)
+	card := openCard{Message: Root(v), subject: finding.Subject, class: finding.Class}
+
+	headline, shown := splitTitle(card.Title)
+	urgency := shown.urgency()
 
 	if v.isPlanned() { // a plan changes how the card looks, and not what was measured
 		v.PlannedUntil = time.Time{}
@@ -44,84 +46,120 @@ func NewOpenIncident(v View) OpenIncident {
 		urgency = unplanned.urgency()
 	}
 
-	return OpenIncident{ID: v.IncidentID, Headline: headline.String(), Urgency: urgency, mark: m, card: &card}
+	return OpenIncident{ID: v.IncidentID, Headline: headline.String(), Urgency: urgency, mark: shown, card: &card}
 }
 
-// addOpenIncidents names the target's open incidents. If one is more urgent than the
+// findMark returns the mark on the incident's card, or that of its urgency if it wasn't read off a card.
+func (o OpenIncident) findMark() mark { return cmp.Or(o.mark, marks[o.Urgency]) }
+
+// addOpenIncidents names the target's open incidents in an answer. If one is more urgent than the
 // answer, it takes the headline: one diagnosis can miss what a thread has followed for long.
-func addOpenIncidents(m *Message, v View) {
-	open := v.OpenIncidents
+func addOpenIncidents(answer *Message, view View) {
+	open := view.OpenIncidents
 	if len(open) == 0 {
 		return
 	}
 
-	count := say.Plural(len(open), "open incident", "open incidents")
-	list := T(say.Upper(count) + ": ")
-	for i, x := range first(maxListedIncidents, open) {
+	finding := primary(view)
+	_, answerMark := splitTitle(answer.Title)
+	worst := open[0]
+
+	isAboutTarget := len(open) == 1 && worst.card != nil && worst.card.subject == nameTarget(view.Target)
+	hasSameVerdict := isAboutTarget && worst.card.subject == finding.Subject && worst.card.class == finding.Class
+
+	// The cause of a named error yields its headline and its step only to an outage of the target.
+	explainsError := view.Diagnosis.ErrorName.CanComeFrom(finding.Class) && Urgency(finding) != diagnose.NothingToDo
+	isTargetsOutage := isAboutTarget && worst.Urgency == diagnose.ActNow
+	mayLead := (isTargetsOutage || !explainsError) && !isOthersCache(view, worst)
+	incidentLeads := mayLead && worst.Urgency.Exceeds(answerMark.urgency())
+
+	switch {
+	case isAboutTarget && incidentLeads, hasSameVerdict && worst.Urgency == answerMark.urgency():
+		repeatIncident(answer, worst, incidentLeads, hasSameVerdict)
+	case incidentLeads:
+		leadWithIncidents(answer, view)
+	default:
+		label := Span{Text: say.Upper(countIncidents(open)) + ": "}
+		answer.Summary = append(answer.Summary, Span{Text: " "}, label)
+		answer.Summary = append(answer.Summary, listIncidents(open)...)
+	}
+
+	answer.Text = buildNotification(view, *answer)
+}
+
+// repeatIncident gives an answer the step of its target's only incident, because only the thread knows which steps
+// are done. An incident that leads gives its title and summary too.
+func repeatIncident(answer *Message, incident OpenIncident, leads, hasSameVerdict bool) {
+	ownHeadline := answer.Headline().String()
+	card := incident.card
+
+	answer.Next = card.Next
+	answer.Command = card.Command
+	answer.Avoid = card.Avoid
+	if leads {
+		answer.Title = card.Title
+		answer.Summary = card.Summary
+	}
+
+	link := Rich{{Text: "This is an "}, {Text: "open incident", URL: incident.URL}, {Text: "."}}
+	answer.Summary = joinSentences(answer.Summary, link)
+	if !hasSameVerdict {
+		answer.Summary = joinSentences(answer.Summary, T("This diagnosis alone: "+asSentence(ownHeadline)))
+	}
+}
+
+// leadWithIncidents makes an answer a list of its target's open incidents, which its own headline follows.
+func leadWithIncidents(answer *Message, view View) {
+	open := view.OpenIncidents
+	target := cmp.Or(nameTarget(view.Target), "cluster "+view.Target.Cluster)
+	target = Clean(say.Upper(target), maxLine)
+	ownHeadline := strings.TrimPrefix(answer.Headline().String(), target+": ")
+
+	answer.Title = makeTitle(open[0].findMark(), target+" has "+countIncidents(open))
+	answer.Subject = nil
+	answer.Summary = slices.Concat(listIncidents(open), T(" This diagnosis alone: "+asSentence(ownHeadline)))
+	answer.Next = T("read " + say.Fitting(len(open), "its thread.", "their threads, worst first."))
+	answer.Command = ""
+	answer.Avoid = nil
+}
+
+func countIncidents(open []OpenIncident) string {
+	return say.Plural(len(open), "open incident", "open incidents")
+}
+
+// listIncidents names open incidents in a sentence, each with its symbol and a link to its thread.
+func listIncidents(open []OpenIncident) Rich {
+	var line Rich
+	for i, incident := range first(maxListedIncidents, open) {
 		if i > 0 {
-			list = append(list, Span{Text: "; "})
+			line = append(line, Span{Text: "; "})
 		}
-		list = append(list, Span{Text: cmp.Or(x.mark, marks[x.Urgency]).symbol + " "}, Span{Text: x.Headline, URL: x.URL})
+		line = append(line, Span{Text: incident.findMark().symbol + " "}, Span{Text: incident.Headline, URL: incident.URL})
 	}
 
 	if more := len(open) - maxListedIncidents; more > 0 {
-		list = append(list, Span{Text: "; and " + say.Count(more) + " more (/kafka-diagnose list)"})
+		line = append(line, Span{Text: "; and " + say.Count(more) + " more (/kafka-diagnose list)"})
 	}
 
-	list = append(list, Span{Text: "."})
-	headline, own := splitTitle(m.Title)
-	worst, f := open[0], primary(v)
-	isOwn := len(open) == 1 && worst.card != nil && worst.card.subject == findSubject(v, diagnose.Finding{})
-	isSame := isOwn && worst.card.subject == f.Subject && worst.card.class == f.Class
-
-	// The cause of a named error yields its headline and its step only to an outage of the subject.
-	namesCause := v.Diagnosis.ErrorName.CanComeFrom(f.Class) && Urgency(f) != diagnose.NothingToDo
-	isOutage := isOwn && worst.Urgency == diagnose.ActNow
-	worse := worst.Urgency.Exceeds(own.urgency()) && (isOutage || !namesCause) && !isOthersCache(v, worst)
-
-	switch {
-	case isOwn && worse, isSame && worst.Urgency == own.urgency():
-		card := worst.card
-		m.Next, m.Command, m.Avoid = card.Next, card.Command, card.Avoid // only the thread knows which steps are done
-		if worse {
-			m.Title = card.Title
-			m.Summary = card.Summary
-		}
-
-		m.Summary = joinSentences(m.Summary, Rich{{Text: "This is an "}, {Text: "open incident", URL: worst.URL}, {Text: "."}})
-		if !isSame {
-			m.Summary = joinSentences(m.Summary, T("This diagnosis alone: "+asSentence(headline.String())))
-		}
-	case worse:
-		target := Clean(say.Upper(cmp.Or(findSubject(v, diagnose.Finding{}), "cluster "+v.Target.Cluster)), maxLine)
-		m.Title = makeTitle(cmp.Or(worst.mark, marks[worst.Urgency]), target+" has "+count)
-		m.Subject = nil
-		m.Summary = slices.Concat(list[1:], T(" This diagnosis alone: "+asSentence(strings.TrimPrefix(headline.String(), target+": "))))
-		m.Next = T("read " + say.Fitting(len(open), "its thread.", "their threads, worst first."))
-		m.Command = ""
-		m.Avoid = nil
-	default:
-		m.Summary = append(append(m.Summary, Span{Text: " "}), list...)
-	}
-
-	m.Text = buildNotification(v, *m)
+	return append(line, Span{Text: "."})
 }
 
-// isOthersCache reports whether a broker was asked about, and the card that names it is open for another broker's cache.
-func isOthersCache(v View, x OpenIncident) bool {
-	if v.Target.Broker == nil || x.card == nil {
+// isOthersCache reports whether a broker was asked about, and the incident that names it is open for another broker's
+// cache.
+func isOthersCache(view View, incident OpenIncident) bool {
+	if view.Target.Broker == nil || incident.card == nil {
 		return false
 	}
-	return x.card.class.Is(diagnose.FullCache) && x.card.subject != findSubject(v, diagnose.Finding{})
+	return incident.card.class.Is(diagnose.FullCache) && incident.card.subject != nameTarget(view.Target)
 }
 
 // describeEnded lists incidents by the titles of their cards, which say whether to follow up.
 func describeEnded(ended []OpenIncident) []Detail {
 	var lines []Rich
-	for _, x := range first(maxListedIncidents, ended) {
-		line := Rich{{Text: x.mark.symbol + " "}, {Text: x.Headline, URL: x.URL}}
-		if x.mark.words != "" {
-			line = append(line, dash, Span{Text: x.mark.words})
+	for _, incident := range first(maxListedIncidents, ended) {
+		line := Rich{{Text: incident.mark.symbol + " "}, {Text: incident.Headline, URL: incident.URL}}
+		if incident.mark.words != "" {
+			line = append(line, dash, Span{Text: incident.mark.words})
 		}
 		lines = append(lines, line)
 	}
@@ -130,8 +168,7 @@ func describeEnded(ended []OpenIncident) []Detail {
 		lines = append(lines, T("and "+say.Count(more)+" more (/kafka-diagnose history)"))
 	}
 
-	var out details
-	out.addList("Recent incidents", lines)
-
-	return out
+	var sections details
+	sections.addList("Recent incidents", lines)
+	return sections
 }

@@ -2,7 +2,6 @@ package playbooks
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -12,111 +11,124 @@ import (
 // TitlePartitions heads the partitions of a group.
 const TitlePartitions = "Partitions"
 
-// maxPartitions bounds those that a message names.
+// maxPartitions bounds the partitions that the lines of a message name.
 const maxPartitions = 3
-
-// partitionDetail names the partitions that matter; a group that moves everywhere has none.
-func partitionDetail(d diagnose.Diagnosis) []Detail {
-	all := slices.DeleteFunc(slices.Clone(d.Partitions), func(l diagnose.PartitionLine) bool { return !l.StandsOut })
-	if len(all) == 0 {
-		return nil
-	}
-
-	out := Detail{Title: TitlePartitions, Lines: PartitionLines(first(maxPartitions, all)), Table: partitionTable(first(maxRows, all))}
-	if more := len(all) - maxPartitions; more > 0 {
-		out.Lines = append(out.Lines, T(say.Plural(more, "other partition lags", "other partitions lag")+" too"))
-	}
-
-	return []Detail{out}
-}
 
 // maxRows bounds a table in the first reply; people turn its pages.
 const maxRows = 20
 
-// partitionTable holds what partitionDetail says, of more partitions.
-func partitionTable(ls []diagnose.PartitionLine) *Table {
-	if len(ls) == 0 {
+// partitionDetail names the partitions that stand out. A group that makes progress everywhere has none.
+func partitionDetail(diagnosis diagnose.Diagnosis) []Detail {
+	partitions := without(diagnosis.Partitions, func(p diagnose.PartitionLine) bool { return !p.StandsOut })
+	if len(partitions) == 0 {
 		return nil
 	}
 
-	number := func(text string, n float64) Cell { return Cell{Text: text, Number: &n} }
-	t := &Table{Columns: []string{"Partition", "Lag", "Behind", "Growth", "Consumer"}}
-	if ls[0].Memberless { // they are of one group
-		t.Columns = t.Columns[:len(t.Columns)-1]
+	lines := PartitionLines(first(maxPartitions, partitions))
+	if more := len(partitions) - maxPartitions; more > 0 {
+		lines = append(lines, T(say.Plural(more, "other partition lags", "other partitions lag")+" too"))
 	}
 
-	for _, l := range ls {
-		behind := "–"
-		pace := "–"
-		if l.Waiting > 0 && l.BehindSeconds > 0 {
-			behind = say.Span(time.Duration(l.BehindSeconds) * time.Second)
-		}
-
-		gains, known := lagGrowth(l)
-		if known {
-			pace = formatGrowth(gains)
-		}
-
-		reader := Clean(cmp.Or(l.Member, l.Consumer), maxName)
-		if reader == "" {
-			reader = "unassigned"
-		}
-
-		t.Rows = append(t.Rows, []Cell{
-			{Text: Clean(l.Partition, maxName)}, number(say.Count(l.Waiting), float64(l.Waiting)), number(behind, float64(l.BehindSeconds)), number(pace, gains), {Text: reader},
-		}[:len(t.Columns)])
-	}
-
-	return t
+	return []Detail{{Title: TitlePartitions, Lines: lines, Table: partitionTable(first(maxRows, partitions))}}
 }
 
-// chartDetail is the chart of a diagnosis with its words.
-func chartDetail(d diagnose.Diagnosis) []Detail {
-	if d.Chart == nil {
+// partitionTable holds in columns what [PartitionLines] says.
+func partitionTable(partitions []diagnose.PartitionLine) *Table {
+	if len(partitions) == 0 {
 		return nil
 	}
-	return []Detail{{Title: d.Chart.Title + ":", Text: T(d.Chart.Words), Chart: d.Chart}}
+
+	columns := []string{"Partition", "Lag", "Behind", "Growth", "Consumer"}
+	if partitions[0].Memberless { // all are of one group, so none has a consumer
+		columns = columns[:len(columns)-1]
+	}
+
+	table := &Table{Columns: columns}
+	for _, partition := range partitions {
+		row := partitionRow(partition)
+		table.Rows = append(table.Rows, row[:len(columns)])
+	}
+
+	return table
+}
+
+func partitionRow(partition diagnose.PartitionLine) []Cell {
+	behind := "–"
+	if partition.Waiting > 0 && partition.BehindSeconds > 0 {
+		behind = formatBehind(partition)
+	}
+
+	growth := "–"
+	perMinute, isKnown := lagGrowth(partition)
+	if isKnown {
+		growth = formatGrowth(perMinute)
+	}
+
+	numberCell := func(text string, n float64) Cell { return Cell{Text: text, Number: &n} }
+
+	return []Cell{
+		{Text: Clean(partition.Partition, maxName)},
+		numberCell(say.Count(partition.Waiting), float64(partition.Waiting)),
+		numberCell(behind, float64(partition.BehindSeconds)),
+		numberCell(growth, perMinute),
+		{Text: cmp.Or(nameConsumer(partition), "unassigned")},
+	}
 }
 
 // PartitionLines says how far a group is in each partition, as in
 // "pay-0: lag 2,832 (24 min), +118/min · stuck since 11:02 · consumer pay-1".
 func PartitionLines(ls []diagnose.PartitionLine) []Rich {
-	var out []Rich
-	for _, l := range ls {
+	var lines []Rich
+	for _, partition := range ls {
 		var line dottedLine
-		lag := "lag " + say.Count(l.Waiting)
-		if l.Waiting > 0 && l.BehindSeconds >= 60 {
-			lag += " (oldest record: " + say.Span(time.Duration(l.BehindSeconds)*time.Second) + ")"
-			if gains, ok := lagGrowth(l); ok && int(gains) != 0 {
-				lag += ", " + formatGrowth(gains)
-			}
+		line.addText(describePartitionLag(partition))
+
+		if partition.StillSince.IsZero() {
+			line.addTime("should catch up by ", partition.LevelAt)
+		} else {
+			line.addTime("stuck since ", partition.StillSince)
 		}
 
-		line.addText(lag)
-		if l.StillSince.IsZero() {
-			line.addTime("should catch up by ", l.LevelAt)
-		}
-
-		line.addTime("stuck since ", l.StillSince)
-		if l.Consumer != "" {
-			line.addText("consumer " + Clean(cmp.Or(l.Member, l.Consumer), maxName))
-		} else if !l.Memberless {
+		if partition.Consumer != "" {
+			line.addText("consumer " + nameConsumer(partition))
+		} else if !partition.Memberless {
 			line.addText("unassigned")
 		}
 
-		out = append(out, append(Rich{{Text: l.Partition + ": "}}, line.spans...))
+		lines = append(lines, append(T(partition.Partition+": "), line.spans...))
 	}
 
-	return out
+	return lines
 }
 
-// lagGrowth is in records a minute. A stuck partition's lag can't shrink: such a rate was
-// measured before it got stuck.
-func lagGrowth(l diagnose.PartitionLine) (float64, bool) {
-	if l.Gains == nil || (*l.Gains < 0 && !l.StillSince.IsZero()) {
+// describePartitionLag gives a partition's lag, with its age and growth once it is a minute old.
+func describePartitionLag(partition diagnose.PartitionLine) string {
+	words := "lag " + say.Count(partition.Waiting)
+	if partition.Waiting <= 0 || partition.BehindSeconds < 60 {
+		return words
+	}
+
+	words += " (oldest record: " + formatBehind(partition) + ")"
+	if perMinute, isKnown := lagGrowth(partition); isKnown && int(perMinute) != 0 {
+		words += ", " + formatGrowth(perMinute)
+	}
+
+	return words
+}
+
+func nameConsumer(partition diagnose.PartitionLine) string {
+	return Clean(cmp.Or(partition.Member, partition.Consumer), maxName)
+}
+
+// lagGrowth returns how fast a partition's lag grows, in records a minute, and whether that is known. A stuck
+// partition's lag can't shrink: such a rate was measured before it got stuck.
+func lagGrowth(partition diagnose.PartitionLine) (float64, bool) {
+	isStuck := !partition.StillSince.IsZero()
+	if partition.Gains == nil || (isStuck && *partition.Gains < 0) {
 		return 0, false
 	}
-	return *l.Gains, true
+
+	return *partition.Gains, true
 }
 
 func formatGrowth(perMinute float64) string {
@@ -124,4 +136,17 @@ func formatGrowth(perMinute float64) string {
 		return say.Count(perMinute) + "/min"
 	}
 	return "+" + say.Count(perMinute) + "/min"
+}
+
+// formatBehind words the age of a partition's oldest unread record.
+func formatBehind(partition diagnose.PartitionLine) string {
+	return say.Span(time.Duration(partition.BehindSeconds) * time.Second)
+}
+
+// chartDetail is the chart of a diagnosis with its words.
+func chartDetail(diagnosis diagnose.Diagnosis) []Detail {
+	if diagnosis.Chart == nil {
+		return nil
+	}
+	return []Detail{{Title: diagnosis.Chart.Title + ":", Text: T(diagnosis.Chart.Words), Chart: diagnosis.Chart}}
 }

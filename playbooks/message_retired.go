@@ -1,18 +1,23 @@
 package playbooks
 
-import "github.com/kafka-oncall/kafka-oncall/diagnose"
+import (
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
 
 // OfferDeletion returns how to delete a retired group, which a diagnosis has found without members.
 func OfferDeletion(group string, conn diagnose.Connection) (next Rich, command string) {
-	t, err := parseTemplate(`kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --delete --group {group}`)
+	deletion, err := parseTemplate(`kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --delete --group {group}`)
 	if err != nil {
 		return nil, ""
 	}
 
-	command, withheld, err := t.fillCommand(values{"group": literal(group)}, conn)
+	command, withheld, err := deletion.fillCommand(values{"group": literal(group)}, conn)
 	if err != nil || withheld != "" {
 		return nil, ""
 	}
 
-	return markTerms("if nothing will read as this group again, delete it. That drops its offsets, and Kafka refuses it while the group has members. " + restoreOffsets), command
+	next = markTerms("if nothing will read as this group again, delete it. " +
+		"That drops its offsets, and Kafka refuses it while the group has members. " + restoreOffsets)
+
+	return next, command
 }

@@ -7,41 +7,47 @@ import (
 	"time"
 )
 
-// Message sets a runbook for a chat. Times in it are told as seen from now.
+// Message lays a runbook out for a chat. Times in it are written as seen from now.
 func (r Runbook) Message(now time.Time) Message {
-	m := Message{
+	message := Message{
 		Text:    Clean(r.Title+": "+r.Meaning.String(), maxOneLine),
-		Title:   Rich{{Text: r.Title, Style: Bold}},
+		Title:   bold(r.Title),
 		Subject: Rich{{Text: "playbook "}, {Text: string(r.Class), Style: Code}},
 		Summary: joinSentences(r.Meaning, r.Impact),
 		Footer:  []Rich{r.Note},
 	}
 
-	for _, s := range r.Sections {
-		d := Detail{Title: s.Heading.String()}
-		if len(d.Title) > maxName { // a title would be cut, and a condition must be read whole
-			d = Detail{Title: "If", Text: T(strings.TrimPrefix(d.Title, "If "))}
+	for _, section := range r.Sections {
+		heading := section.Heading.String()
+		detail := Detail{Title: heading}
+		if len(heading) > maxName { // a title would be cut, and a condition must be read whole
+			detail = Detail{Title: "If", Text: T(strings.TrimPrefix(heading, "If "))}
 		}
 
-		for _, item := range s.Items {
-			d.Lines = append(d.Lines, item.listLines()...)
+		for _, item := range section.Items {
+			detail.Lines = append(detail.Lines, item.listLines()...)
 		}
 
-		m.Details = append(m.Details, d)
+		message.Details = append(message.Details, detail)
 	}
 
-	return m.withTimes(now)
+	return message.withTimes(now)
 }
 
+// listLines returns the item in one line if it is short and has no command. Otherwise its command and its warning get
+// lines of their own.
 func (it RunbookItem) listLines() []Rich {
-	lines := []Rich{it.Line()}
+	text := it.Line()
 	if it.Number > 0 {
-		lines[0] = slices.Concat(T(strconv.Itoa(it.Number)+". "), lines[0])
+		text = slices.Concat(T(strconv.Itoa(it.Number)+". "), text)
 	}
 
-	if line := joinSentences(lines[0], it.Avoid); it.Command == "" && len(line.withAddresses()) <= maxText {
-		return []Rich{line}
+	joined := joinSentences(text, it.Avoid)
+	if it.Command == "" && len(joined.withAddresses()) <= maxText {
+		return []Rich{joined}
 	}
+
+	lines := []Rich{text}
 	if it.Command != "" {
 		lines = append(lines, Rich{{Text: it.Command, Style: Code}})
 	}

@@ -9,7 +9,7 @@ import (
 
 // Losses are what was measured of a group's members, whichever cause leads its card.
 type Losses struct {
-	// Last is when it last lost a consumer, zero unless that came after the card's cause was named.
+	// Last is when the group last lost a consumer, zero unless that came after the card's cause was named.
 	Last time.Time
 	// Away is zero unless a lost consumer is neither back nor replaced.
 	Away AwayConsumer
@@ -23,26 +23,30 @@ type AwayConsumer struct {
 	Members, MembersBefore int
 }
 
-// describeSecondTrouble tells the losses that the card's cause doesn't. It names no cause for them: they may be a
-// responder's restart.
-func describeSecondTrouble(v View, f diagnose.Finding) Rich {
-	c := v.Course
-	isOpen := c.Ailed && c.Recovered.IsZero() && c.Closure.As == "" && !c.Retired
-	if !isOpen || c.Blind || c.Empty || len(c.Groups) > 0 {
+// describeSecondTrouble tells of lost consumers that the card's cause doesn't cover. It names no cause for them,
+// because a responder may have restarted them.
+func describeSecondTrouble(view View, finding diagnose.Finding) Rich {
+	course := view.Course
+	if !course.hasOpenTrouble() || course.isClosed() || course.Retired {
+		return nil
+	}
+	if course.Blind || course.Empty || course.isCommonOutage() {
 		return nil
 	}
 
-	tellsLosses := f.Class.Is(diagnose.TellsLosses) || f.Class.Empties() || (len(f.Members) > 0 && !f.Class.Decides())
-	tellsWhoIsAway := tellsLosses && (!c.Kept || c.StillHangs)
+	listsMembers := len(finding.Members) > 0 && !finding.Class.Decides()
+	cardTellsLosses := finding.Class.Is(diagnose.TellsLosses) || finding.Class.Empties() || listsMembers
+	cardTellsWhoIsAway := cardTellsLosses && (!course.Kept || course.StillHangs)
 
-	switch away := c.Losses.Away; {
-	case !away.Since.IsZero() && !tellsWhoIsAway:
-		return describeAway(away)
-	case tellsLosses, c.Losses.Last.IsZero():
-		return nil
+	losses := course.Losses
+	switch {
+	case !losses.Away.Since.IsZero() && !cardTellsWhoIsAway:
+		return describeAway(losses.Away)
+	case !losses.Last.IsZero() && !cardTellsLosses:
+		return T("Also: a consumer left the group at " + say.Clock(losses.Last) + ".")
 	}
 
-	return T("Also: a consumer left the group at " + say.Clock(c.Losses.Last) + ".")
+	return nil
 }
 
 func describeAway(away AwayConsumer) Rich {

@@ -13,7 +13,7 @@ import (
 type StepResult struct {
 	Title string
 	// Worked says that health was measured to be better. Passed says that only the step's own check
-	// did, and Saw what that saw.
+	// passed, and Saw is what that check saw.
 	Worked, Passed bool
 	Saw            string
 	// Uncredited says that health is better, and that nothing shows this to be the step's doing.
@@ -26,53 +26,57 @@ type StepResult struct {
 	StillStopped time.Duration
 }
 
-// StepReply reports a step and what was measured after it, and what is next if the trouble stands. It never says that
-// the step did that: something else may have.
-func StepReply(v View, r StepResult) Message {
-	isBetter := r.Worked || r.Uncredited
-	fallsBehind := v.Course.Sign.Kind == diagnose.SignBehind && v.Course.Sign.PerMinute > 0
-	m := Message{Subject: describeReplySubject(v), Summary: T(describeStepResult(r))}
+// isBetter reports whether health has improved, through the step or not.
+func (r StepResult) isBetter() bool { return r.Worked || r.Uncredited }
 
-	verdict := "No change so far"
+// StepReply reports a step and what was measured after it, and what is next if the trouble goes on. It never says that
+// the step caused the result: something else may have.
+func StepReply(v View, r StepResult) Message {
+	message := Message{Subject: describeReplySubject(v), Summary: T(describeStepResult(r))}
+
+	fallsBehind := v.Course.Sign.Kind == diagnose.SignBehind && v.Course.Sign.PerMinute > 0
+	if r.isBetter() && !fallsBehind {
+		message.Title = bold("It is better now")
+		return finishReply(message, v)
+	}
+
+	headline := "No change so far"
 	switch {
-	case isBetter && !fallsBehind:
-		m.Title = bold("It is better now")
-		return finishReply(m, v)
-	case isBetter:
-		verdict = "It commits again, but it isn't catching up yet"
+	case r.isBetter():
+		headline = "It commits again, but it isn't catching up yet"
 	case r.Passed:
-		verdict = "Not fixed yet"
+		headline = "Not fixed yet"
 	}
 
 	card := buildCard(v)
 	_, urgency := splitTitle(card.Title)
-	m.Title = urgency.putAfter(verdict)
-	m.Next = card.Next
-	m.Command = card.Command
+	message.Title = urgency.putAfter(headline)
+	message.Next = card.Next
+	message.Command = card.Command
 
-	return finishReply(m, v)
+	return finishReply(message, v)
 }
 
-func describeStepResult(r StepResult) string {
-	words := "The step was: " + asSentence(say.Lower(r.Title))
-	if r.Passed {
-		saw := cmp.Or(strings.TrimSuffix(r.Saw, "."), "something has changed")
+func describeStepResult(result StepResult) string {
+	words := "The step was: " + asSentence(say.Lower(result.Title))
+	if result.Passed {
+		saw := cmp.Or(strings.TrimSuffix(result.Saw, "."), "something has changed")
 		words += " Now " + saw + ", but the trouble goes on."
 	}
 
 	switch {
-	case (r.Worked || r.Uncredited) && r.After == "":
+	case result.isBetter() && result.After == "":
 		words += " I don't see the problem any more."
-	case r.Before != "" && r.Before == r.After:
-		words += " Still: " + asSentence(r.After)
-	case r.Before != "" && r.After != "":
-		words += " Before: " + asSentence(r.Before) + " Now: " + asSentence(r.After)
+	case result.Before != "" && result.Before == result.After:
+		words += " Still: " + asSentence(result.After)
+	case result.Before != "" && result.After != "":
+		words += " Before: " + asSentence(result.Before) + " Now: " + asSentence(result.After)
 	}
 
 	return words
 }
 
 // VerifiedReply is [StepReply] for a step that has worked or changed nothing.
-func VerifiedReply(v View, title string, worked bool, before, now string) Message {
-	return StepReply(v, StepResult{Title: title, Worked: worked, Before: before, After: now})
+func VerifiedReply(view View, title string, worked bool, before, now string) Message {
+	return StepReply(view, StepResult{Title: title, Worked: worked, Before: before, After: now})
 }

@@ -11,10 +11,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
-// maxListedGroups is what an answer lists before More.
+// maxListedGroups bounds the groups that an answer lists. More has all.
 const maxListedGroups = 10
 
-// survey is the answer about all groups of a cluster, or all that read a topic.
+// survey sorts the groups of a cluster, or all that read a topic, by their health.
 type survey struct {
 	// troubled has the worst finding of each group that needs attention, worst first.
 	troubled []diagnose.Finding
@@ -22,207 +22,243 @@ type survey struct {
 	recovering, unknown, well []string
 }
 
-func newSurvey(d diagnose.Diagnosis) survey {
-	var s survey
-	all := slices.Clone(d.Findings)
-	slices.SortStableFunc(all, func(a, b diagnose.Finding) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
-	listed := map[string]bool{}
+func newSurvey(diagnosis diagnose.Diagnosis) survey {
+	findings := slices.Clone(diagnosis.Findings)
+	slices.SortStableFunc(findings, func(a, b diagnose.Finding) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
 
-	for _, f := range all {
-		if _, isGroup := subjects.GroupName(f.Subject); isGroup && !listed[f.Subject] && f.Urgency.Exceeds(diagnose.UrgencyUnknown) {
-			listed[f.Subject], s.troubled = true, append(s.troubled, f)
+	var groups survey
+	isListed := map[string]bool{}
+
+	for _, finding := range findings {
+		needsAttention := finding.Urgency.Exceeds(diagnose.UrgencyUnknown)
+		if isAboutNamedGroup(finding) && needsAttention && !isListed[finding.Subject] {
+			isListed[finding.Subject] = true
+			groups.troubled = append(groups.troubled, finding)
 		}
 	}
 
-	for _, h := range d.Health {
-		switch name, isGroup := subjects.GroupName(h.Subject); {
-		case !isGroup || listed[h.Subject]:
-		case h.State == diagnose.Unwell: // its cause is a broker's
-			s.troubled = append(s.troubled, diagnose.Finding{Urgency: h.Urgency, Headline: say.Upper(h.Subject) + ": " + string(h.Signs[0].Kind)})
-		case h.State == diagnose.Recovering:
-			s.recovering = append(s.recovering, Clean(name, maxName))
-		case h.State == diagnose.HealthUnknown:
-			s.unknown = append(s.unknown, Clean(name, maxName))
+	for _, health := range diagnosis.Health {
+		name, isGroup := subjects.GroupName(health.Subject)
+		if !isGroup || isListed[health.Subject] {
+			continue
+		}
+
+		switch health.State {
+		case diagnose.Unwell: // the group has no finding of its own, because the cause is a broker's
+			headline := say.Upper(health.Subject) + ": " + string(health.Signs[0].Kind)
+			groups.troubled = append(groups.troubled, diagnose.Finding{Urgency: health.Urgency, Headline: headline})
+		case diagnose.Recovering:
+			groups.recovering = append(groups.recovering, Clean(name, maxName))
+		case diagnose.HealthUnknown:
+			groups.unknown = append(groups.unknown, Clean(name, maxName))
 		default:
-			s.well = append(s.well, Clean(name, maxName))
+			groups.well = append(groups.well, Clean(name, maxName))
 		}
 	}
 
-	return s
+	return groups
+}
+
+func isAboutNamedGroup(finding diagnose.Finding) bool {
+	_, isGroup := subjects.GroupName(finding.Subject)
+	return isGroup
 }
 
 // describeCount says how many groups need attention, or else how many are healthy.
-func (s survey) describeCount(of diagnose.Survey, noun string) string {
-	n := of.Groups - of.Unjudged - len(s.unknown)
-	state := [...]string{" is healthy", " are healthy"}
+func (s survey) describeCount(totals diagnose.Survey, noun string) string {
+	count := totals.Groups - totals.Unjudged - len(s.unknown)
+	singular := " is healthy"
+	plural := " are healthy"
+
 	if len(s.troubled) > 0 {
-		n = len(s.troubled)
-		state = [...]string{" needs attention", " need attention"}
+		count = len(s.troubled)
+		singular = " needs attention"
+		plural = " need attention"
 	}
+
+	all := say.Plural(totals.Groups, noun, noun+"s")
 
 	switch {
-	case n == 1 && of.Groups == 1:
-		return "the only " + noun + state[0]
-	case of.Groups == 1:
-		return "I can't tell whether the only " + noun + state[0]
-	case n == 0:
-		return "I can't tell whether its " + say.Plural(of.Groups, noun, noun+"s") + state[1]
+	case count == 1 && totals.Groups == 1:
+		return "the only " + noun + singular
+	case totals.Groups == 1:
+		return "I can't tell whether the only " + noun + singular
+	case count == 0:
+		return "I can't tell whether its " + all + plural
 	}
 
-	return say.Count(n) + " of " + say.Plural(of.Groups, noun, noun+"s") + say.Fitting(n, state[0], state[1])
+	return say.Count(count) + " of " + all + say.Fitting(count, singular, plural)
 }
 
-// addSurvey adds what an answer knows beyond its finding.
-func addSurvey(m *Message, v View) {
-	switch d := v.Diagnosis; {
-	case d.ErrorName != "": // the question is the error, so its answer keeps the headline
-	case d.Target.Broker != nil:
-		headByBroker(m, v)
-	case d.Target.Topic != "":
-		headByReaders(m, v)
+// addSurvey adds what an answer knows of its target beyond its finding: the state of the broker or the groups that
+// were asked about, and their open incidents.
+func addSurvey(answer *Message, view View) {
+	diagnosis := view.Diagnosis
+
+	switch {
+	case diagnosis.ErrorName != "": // the question is the error, so its answer keeps the headline
+	case diagnosis.Target.Broker != nil:
+		leadWithBroker(answer, view)
+	case diagnosis.Target.Topic != "":
+		leadWithReaders(answer, view)
 	default:
-		addGroupCount(m, v)
+		addGroupCount(answer, view)
 	}
 
-	addOpenIncidents(m, v)
+	addOpenIncidents(answer, view)
 }
 
 var leadingBroker = regexp.MustCompile(`^Broker \d+`)
 
-// headByBroker begins with the broker that was asked about, where it is well and the finding is another's.
-func headByBroker(m *Message, v View) {
-	f := v.Diagnosis.Primary()
-	asked := findSubject(View{Target: v.Diagnosis.Target}, diagnose.Finding{})
-	leads := cmp.Or(strings.ToLower(leadingBroker.FindString(f.Headline)), f.Subject)
-	well := slices.ContainsFunc(v.Diagnosis.Health, func(h diagnose.Health) bool { return h.Subject == asked && h.Healthy() })
-	if well && leads != asked {
-		replaceHeadline(m, v, say.Upper(asked)+" is up")
+// leadWithBroker begins an answer with the broker that was asked about, if that is well and the finding is about
+// something else.
+func leadWithBroker(answer *Message, view View) {
+	finding := view.Diagnosis.Primary()
+	asked := nameTarget(view.Diagnosis.Target)
+
+	brokerInHeadline := strings.ToLower(leadingBroker.FindString(finding.Headline))
+	leading := cmp.Or(brokerInHeadline, finding.Subject)
+	isWell := slices.ContainsFunc(view.Diagnosis.Health, func(h diagnose.Health) bool {
+		return h.Subject == asked && h.Healthy()
+	})
+
+	if isWell && leading != asked {
+		replaceHeadline(answer, view, say.Upper(asked)+" is up")
 	}
 }
 
-// headByReaders counts a topic's readers. Trouble of the topic itself keeps the headline.
-func headByReaders(m *Message, v View) {
-	d, f := *v.Diagnosis, v.Diagnosis.Primary()
-	topic, kind := "Topic "+Clean(d.Target.Topic, maxLine), subjects.Parse(f.Subject).Kind
-	hasReader := slices.ContainsFunc(d.Health, func(h diagnose.Health) bool { return subjects.Parse(h.Subject).Kind == subjects.Group })
+// leadWithReaders begins an answer about a topic with a count of its readers. Trouble of the topic itself keeps the
+// headline.
+func leadWithReaders(answer *Message, view View) {
+	diagnosis := *view.Diagnosis
+	finding := diagnosis.Primary()
+	topic := "Topic " + Clean(diagnosis.Target.Topic, maxLine)
+
+	kind := subjects.Parse(finding.Subject).Kind
+	isAboutBrokers := kind == subjects.Broker || kind == subjects.Cluster
+	isBrokerTrouble := isAboutBrokers && finding.Class != diagnose.Quiet && finding.Class != diagnose.Anomaly
+	hasReader := slices.ContainsFunc(diagnosis.Health, func(h diagnose.Health) bool { return isGroupSubject(h.Subject) })
 
 	switch {
-	case d.Survey.Groups > 0 && (kind == subjects.Broker || kind == subjects.Cluster) && f.Class != diagnose.Quiet && f.Class != diagnose.Anomaly:
-		replaceHeadline(m, v, topic+": "+newSurvey(d).describeCount(d.Survey, "reader"))
-	case d.Survey.Groups > 0:
-		addGroupCount(m, v)
-	case !hasReader && Urgency(f) == diagnose.NothingToDo && f.Basis != diagnose.BasisLogs:
-		replaceHeadline(m, v, topic+": I see no group that reads it")
+	case diagnosis.Survey.Groups > 0 && isBrokerTrouble:
+		count := newSurvey(diagnosis).describeCount(diagnosis.Survey, "reader")
+		replaceHeadline(answer, view, topic+": "+count)
+	case diagnosis.Survey.Groups > 0:
+		addGroupCount(answer, view)
+	case !hasReader && Urgency(finding) == diagnose.NothingToDo && finding.Basis != diagnose.BasisLogs:
+		replaceHeadline(answer, view, topic+": I see no group that reads it")
 	}
 }
 
 // replaceHeadline gives the headline to the state of what was asked about. A finding that needs
 // somebody stays in it, so that the urgency is understood.
-func replaceHeadline(m *Message, v View, state string) {
-	f := v.Diagnosis.Primary()
+func replaceHeadline(answer *Message, view View, state string) {
+	finding := view.Diagnosis.Primary()
+
 	switch {
-	case Urgency(f) != diagnose.NothingToDo:
-		state += "; " + headlineInSentence(f)
-	case f.Class != diagnose.Quiet:
-		m.Summary = append(T(asSentence(Clean(f.Headline, maxHeadline))+" "), m.Summary...)
+	case Urgency(finding) != diagnose.NothingToDo:
+		state += "; " + headlineInSentence(finding)
+	case finding.Class != diagnose.Quiet:
+		moveHeadlineToSummary(answer, finding)
 	}
 
-	m.Title, m.Subject = makeTitle(chooseMark(v, f), state), buildContextLine(View{Target: diagnose.Target{Cluster: v.Target.Cluster}}, diagnose.Finding{})
-	m.Text = buildNotification(v, *m)
+	clusterOnly := View{Target: diagnose.Target{Cluster: view.Target.Cluster}}
+	answer.Title = makeTitle(chooseMark(view, finding), state)
+	answer.Subject = buildContextLine(clusterOnly, diagnose.Finding{})
+	answer.Text = buildNotification(view, *answer)
 }
 
-// addGroupCount counts the surveyed groups. Trouble of brokers keeps the headline.
-func addGroupCount(m *Message, v View) {
-	d, f := *v.Diagnosis, v.Diagnosis.Primary()
-	if d.Survey.Groups == 0 {
+// moveHeadlineToSummary begins the summary with the finding's headline, for an answer that gets another title.
+func moveHeadlineToSummary(answer *Message, finding diagnose.Finding) {
+	sentence := asSentence(Clean(finding.Headline, maxHeadline))
+	answer.Summary = append(T(sentence+" "), answer.Summary...)
+}
+
+// addGroupCount counts the surveyed groups in the headline. Trouble of brokers keeps the headline, and the count ends
+// the summary.
+func addGroupCount(answer *Message, view View) {
+	diagnosis := *view.Diagnosis
+	if diagnosis.Survey.Groups == 0 {
 		return
 	}
 
-	whose := "Cluster " + d.Target.Cluster
+	target := "Cluster " + diagnosis.Target.Cluster
 	noun := "group"
-	if d.Target.Topic != "" {
-		whose = "Topic " + d.Target.Topic
+	if diagnosis.Target.Topic != "" {
+		target = "Topic " + diagnosis.Target.Topic
 		noun = "reader"
 	}
 
-	count := newSurvey(d).describeCount(d.Survey, noun)
-	_, aboutGroup := subjects.GroupName(f.Subject)
-	if !aboutGroup && f.Class != diagnose.Quiet {
-		m.Summary = append(m.Summary, Span{Text: " " + say.Upper(count) + "."})
+	count := newSurvey(diagnosis).describeCount(diagnosis.Survey, noun)
+	finding := diagnosis.Primary()
+	if !isAboutNamedGroup(finding) && finding.Class != diagnose.Quiet {
+		answer.Summary = append(answer.Summary, Span{Text: " " + say.Upper(count) + "."})
 		return
 	}
 
-	m.Title = makeTitle(chooseMark(v, f), Clean(whose, maxLine)+": "+count)
-	m.Subject = nil
-	if aboutGroup {
-		m.Summary = append(T(asSentence(Clean(f.Headline, maxHeadline))+" "), m.Summary...)
+	answer.Title = makeTitle(chooseMark(view, finding), Clean(target, maxLine)+": "+count)
+	answer.Subject = nil
+	if isAboutNamedGroup(finding) {
+		moveHeadlineToSummary(answer, finding)
 	}
 
-	d.Findings = append([]diagnose.Finding{f}, slices.DeleteFunc(slices.Clone(d.Findings[1:]), func(x diagnose.Finding) bool {
-		_, isGroup := subjects.GroupName(x.Subject)
-		return isGroup
-	})...)
-
-	m.Also = buildAlsoLine(v, d)
-	m.Text = buildNotification(v, *m)
+	// The other groups have a list of their own.
+	answer.Also = buildAlsoLine(view, dropOtherFindings(diagnosis, isAboutNamedGroup))
+	answer.Text = buildNotification(view, *answer)
 }
 
-// surveyDetail lists the groups that need attention, a line each.
-func surveyDetail(d diagnose.Diagnosis, most int) []Detail {
-	if d.Survey.Groups == 0 {
+// surveyDetail lists up to limit groups that need attention, a line each, and sums up the others.
+func surveyDetail(diagnosis diagnose.Diagnosis, limit int) []Detail {
+	if diagnosis.Survey.Groups == 0 {
 		return nil
 	}
 
-	s := newSurvey(d)
+	groups := newSurvey(diagnosis)
+
 	var lines []Rich
-	for _, f := range first(most, s.troubled) {
-		m := marks[f.Urgency]
-		line := m.symbol + " " + Clean(f.Headline, maxHeadline) + " — " + m.words
-		if keepsUpAfterLoss(d, f) {
+	for _, finding := range first(limit, groups.troubled) {
+		urgency := marks[finding.Urgency]
+		line := urgency.symbol + " " + Clean(finding.Headline, maxHeadline) + " — " + urgency.words
+		if keepsUpAfterLoss(diagnosis, finding) {
 			line += "; it keeps up now"
 		}
 
 		lines = append(lines, T(line))
 	}
 
-	if n := len(s.troubled) - most; n > 0 {
+	if n := len(groups.troubled) - limit; n > 0 {
 		lines = append(lines, T(say.Plural(n, "other group needs", "other groups need")+" attention too"))
 	}
-	if n := len(s.recovering); n > 0 {
-		lines = append(lines, T("Catching up: "+say.Some(s.recovering, n)))
+	if n := len(groups.recovering); n > 0 {
+		lines = append(lines, T("Catching up: "+say.Some(groups.recovering, n)))
 	}
-	if n := len(s.unknown); n > 0 {
-		lines = append(lines, T("Can't tell yet: "+say.Some(s.unknown, n)))
+	if n := len(groups.unknown); n > 0 {
+		lines = append(lines, T("Can't tell yet: "+say.Some(groups.unknown, n)))
 	}
-
-	if n := d.Survey.Unjudged; n > 0 {
+	if n := diagnosis.Survey.Unjudged; n > 0 {
 		lines = append(lines, T("Not checked: "+say.Plural(n, "group", "groups")+". Ask about one by name."))
 	}
 
 	title := "Groups"
-	if d.Target.Topic != "" {
+	if diagnosis.Target.Topic != "" {
 		title = "Readers"
-		if len(s.well) > 0 {
-			lines = append(lines, T("Healthy: "+joinNames(s.well, 3*most)))
+		if len(groups.well) > 0 {
+			lines = append(lines, T("Healthy: "+joinNames(groups.well, 3*limit)))
 		}
 	}
 
-	var out details
-	out.addList(title, lines)
-
-	return out
-}
-
-func joinNames(names []string, most int) string {
-	if more := len(names) - most; more > 0 {
-		return strings.Join(names[:most], ", ") + " and " + say.Count(more) + " more"
-	}
-	return strings.Join(names, ", ")
+	var sections details
+	sections.addList(title, lines)
+	return sections
 }
 
 // keepsUpAfterLoss reports whether lost members are all that is wrong with a finding's group.
-func keepsUpAfterLoss(d diagnose.Diagnosis, f diagnose.Finding) bool {
-	return f.Urgency != diagnose.ActNow && slices.ContainsFunc(d.Health, func(h diagnose.Health) bool {
-		return h.Subject == f.Subject && len(h.Signs) == 1 && h.Signs[0].Kind == diagnose.SignMembersLost
+func keepsUpAfterLoss(diagnosis diagnose.Diagnosis, finding diagnose.Finding) bool {
+	if finding.Urgency == diagnose.ActNow {
+		return false
+	}
+
+	return slices.ContainsFunc(diagnosis.Health, func(h diagnose.Health) bool {
+		return h.Subject == finding.Subject && len(h.Signs) == 1 && h.Signs[0].Kind == diagnose.SignMembersLost
 	})
 }

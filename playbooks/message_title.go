@@ -2,197 +2,179 @@ package playbooks
 
 import (
 	"cmp"
-	"time"
+	"slices"
+	"sort"
+	"strings"
+	"unicode"
+	"unicode/utf16"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// mark is an urgency as people see it: never by its colour alone.
-type mark struct{ symbol, words string }
+// A title is an urgency's symbol, a headline and the urgency's words: "🔴 Group orders has no consumers — Act now".
 
-var marks = map[diagnose.Urgency]mark{
-	diagnose.ActNow:         {"🔴", "Act now"},
-	diagnose.Today:          {"🟠", "Fix in working hours"},
-	diagnose.CanWait:        {"🟡", "Can wait"},
-	diagnose.NothingToDo:    {"🟢", "Nothing to do"},
-	diagnose.UrgencyUnknown: {"⚪", ""},
+// Widths in a title, as [measureWidth] counts them.
+const (
+	// maxHeader is what Slack's header holds.
+	maxHeader = 150
+	// symbolWidth is that of an urgency's symbol and the space behind it.
+	symbolWidth = 3
+	// maxWholeName is the width up to which a name stays whole, even if the end of its headline has to go.
+	maxWholeName = 64
+	// minShownName is the least of a name that is worth showing.
+	minShownName = 16
+)
+
+// dash separates a title's headline from its urgency.
+var dash = Span{Text: " — "}
+
+// Marked is a headline with its urgency.
+func Marked(u diagnose.Urgency, headline string) Rich {
+	return makeTitle(cmp.Or(marks[u], marks[diagnose.UrgencyUnknown]), headline)
 }
 
-// Urgency is what the finding asks of the reader. Diagnoses that were kept by an
-// older version have only that of their class.
-func Urgency(f diagnose.Finding) diagnose.Urgency {
-	if f.Urgency != "" {
-		return f.Urgency
-	}
-	if e, ok := diagnose.Lookup(f.Class); ok && e.Urgency != "" {
-		return e.Urgency
-	}
-	return diagnose.UrgencyUnknown
+// makeTitle makes a title that fits Slack's header. Give it the headline and the names in it uncut.
+func makeTitle(urgency mark, headline string) Rich {
+	return append(T(urgency.symbol+" "), urgency.putAfter(headline)...)
 }
 
-func chooseMark(v View, f diagnose.Finding) mark {
-	u := Urgency(f)
-	if c := v.Course; (c.Ailed && c.Recovered.IsZero() && !u.Exceeds(diagnose.UrgencyUnknown)) || (c.Flapping && c.Well) {
-		u = diagnose.Today // trouble that isn't known to be over is never green
-	}
+// putAfter puts the urgency's words behind a headline, which is shortened to make room for them.
+func (m mark) putAfter(headline string) Rich {
+	headline = Clean(headline, maxLink)
+	title := bold(fitHeadline(headline, m.measureRoom()))
 
-	switch m := marks[u]; {
-	case v.Course.Retired:
-		return mark{greySymbol, "Closed"}
-	case v.isPlanned():
-		return mark{greySymbol, "Planned work until " + say.Clock(v.PlannedUntil)}
-	case v.Course.Unconfirmed && !v.Course.Flapping:
-		return mark{marks[diagnose.CanWait].symbol, "Too early to tell"}
-	case v.Course.Well && v.Course.Kept && !v.Course.Flapping:
-		return mark{marks[diagnose.CanWait].symbol, "Looks better; nothing to do now"}
-	case v.Course.RetiredBy != "":
-		return mark{greySymbol, "Silenced until it has members again"}
-	case v.Phase == PhaseResolved && (shownStep(v) == nil || v.Course.Ailed), !v.Course.Recovered.IsZero():
-		return markEnded(v, "Over")
-	case v.Phase == PhaseResolved && u == diagnose.ActNow:
-		return marks[diagnose.Today] // the harm is over, its cause is not
-	case v.Gone && v.Phase != PhaseResolved:
-		return markEnded(v, "Seems over")
-	case v.describeMute() != "":
-		return v.markMuted(m)
-	case m.words == "" && f.Class != "":
-		return mark{m.symbol, describeUnknownUrgency(v, f)}
-	case m.words == "" && v.Trouble != "" && len(v.Alerts) > 0:
-		return mark{m.symbol, urgencyUnknown}
-	case u == diagnose.Today && !v.Course.CatchUpBy.IsZero():
-		return mark{m.symbol, "Wait until " + say.Clock(v.Course.CatchUpBy) + ": it may catch up"}
-	case u == diagnose.Today && v.Phase != PhaseResolved:
-		return mark{m.symbol, cmp.Or(explainDeadline(v, f), m.words)}
-	default:
-		return m
+	if m.words == "" {
+		return title
 	}
+	return append(title, dash, Span{Text: m.words})
 }
 
-// isPlanned reports whether planned work covers trouble that goes on.
-func (v View) isPlanned() bool {
-	return !v.PlannedUntil.IsZero() && v.Phase != PhaseResolved && !v.Gone
+// measureRoom returns the width that the urgency leaves to a headline.
+func (m mark) measureRoom() int {
+	if m.words == "" {
+		return maxHeader - symbolWidth
+	}
+	return maxHeader - symbolWidth - measureWidth(dash.Text+m.words)
 }
 
-// markMuted says in a mark that nobody is notified. An outage keeps its urgency's words.
-func (v View) markMuted(m mark) mark {
-	if m == marks[diagnose.ActNow] && v.Course.Ailed && v.describeMute() != "" {
-		return mark{m.symbol, v.describeMute() + " (" + m.words + ")"}
-	}
-	return mark{m.symbol, cmp.Or(v.describeMute(), m.words)}
+// splitTitle returns the parts that [makeTitle] was given. Each time in them may have become a span of its own.
+func splitTitle(title Rich) (headline Rich, urgency mark) {
+	urgency.symbol = strings.TrimSpace(title[0].Text)
+	headline, urgency.words = splitUrgency(title[1:])
+	return headline, urgency
 }
 
-// markEnded is green, and says when to do the step that is left.
-func markEnded(v View, words string) mark {
-	if needsFollowUp(v) {
-		words += ". Follow up in working hours"
+// splitUrgency returns the parts that [mark.putAfter] has joined.
+func splitUrgency(title Rich) (headline Rich, words string) {
+	if i := slices.Index(title, dash); i >= 0 {
+		return title[:i], title[i+1:].String()
 	}
-	return mark{marks[diagnose.NothingToDo].symbol, words}
+	return title, ""
 }
 
-// describeDeadline words an urgency that may not hold until working hours, else it is empty.
-func describeDeadline(v View) string {
-	const night = 8 * time.Hour
-
-	switch left := v.findTimeLeft(); {
-	case primary(v).Class == diagnose.OffsetRewound:
-		return "Urgent if duplicates do harm"
-	case left > 0 && left < night:
-		return "Act within " + say.Ago(left)
+// Headline is the title of a card or an answer without its urgency. It is empty where there is no title.
+func (m Message) Headline() Rich {
+	if len(m.Title) == 0 {
+		return nil
 	}
-
-	return ""
+	headline, _ := splitTitle(m.Title)
+	return headline
 }
 
-// findTimeLeft returns how long the latest check gives the trouble until it is urgent, 0 where it gives no time.
-func (v View) findTimeLeft() time.Duration {
-	if v.Diagnosis == nil {
-		return 0
+// IsGreen reports whether a card or an answer bears the mark of [diagnose.NothingToDo].
+func (m Message) IsGreen() bool {
+	if len(m.Title) == 0 {
+		return false
+	}
+	_, urgency := splitTitle(m.Title)
+	return urgency.symbol == marks[diagnose.NothingToDo].symbol
+}
+
+// fitHeadline shortens a headline to the width of room. Very long names lose their middle first. Then the headline
+// loses its end, because it begins with its subject.
+func fitHeadline(headline string, room int) string {
+	if measureWidth(headline) <= room {
+		return headline
 	}
 
-	for _, f := range v.latest().Findings {
-		if v.isOwnSubject(f) && f.Impact != nil && f.Impact.UrgentInSeconds > 0 {
-			return time.Duration(f.Impact.UrgentInSeconds) * time.Second
+	words := strings.Fields(headline)
+	limitWords := func(limit int) string {
+		shortened := make([]string, len(words))
+		for i, word := range words {
+			shortened[i] = shortenName(word, limit)
 		}
+		return strings.Join(shortened, " ")
 	}
 
-	return 0
+	firstTooWide := sort.Search(maxHeader, func(limit int) bool { return measureWidth(limitWords(limit)) > room })
+	if firstTooWide > maxWholeName {
+		return limitWords(firstTooWide - 1)
+	}
+
+	return cutHeadline(words, room)
 }
 
-// explainDeadline is [describeDeadline] with what happens when the time is up.
-func explainDeadline(v View, f diagnose.Finding) string {
-	words := describeDeadline(v)
-	if words == "" || f.Class == diagnose.OffsetRewound {
-		return words
-	}
+// cutHeadline keeps as many of a headline's first words as fit. The first that doesn't fit is shortened, unless it
+// holds a time or too little of it would be left.
+func cutHeadline(words []string, room int) string {
+	kept := ""
+	for _, word := range words {
+		shortened := shortenName(word, maxWholeName)
+		left := room - measureWidth(kept+" …")
 
-	expires := v.Course.Sign.Kind == diagnose.SignExpiring
-	for _, h := range v.latest().Health {
-		_, has := h.Sign(diagnose.SignExpiring)
-		expires = expires || (has && h.Subject == f.Subject)
-	}
-
-	if expires {
-		return words + ", before unread records expire"
-	}
-
-	return words + ", before lag reaches an hour"
-}
-
-const urgencyUnknown = "Urgency unknown"
-
-// describeUnknownUrgency says whether time will tell.
-func describeUnknownUrgency(v View, f diagnose.Finding) string {
-	for _, h := range v.latest().Health {
-		if h.Subject == f.Subject && h.State == diagnose.HealthUnknown && len(h.Signs) > 0 && !h.Signs[0].Due.IsZero() {
-			if due := h.Signs[0].Due; v.Watched && due.After(v.now()) {
-				return "Too early to tell; I'll know by " + say.Clock(due)
+		if measureWidth(shortened) > left {
+			if left >= minShownName && len(say.Moments(shortened)) == 0 {
+				kept += shortenName(word, left) + " "
 			}
-			return "Too early to tell"
+			break
+		}
+
+		kept += shortened + " "
+	}
+
+	return kept + "…"
+}
+
+// shortenName takes out the middle of a name that is wider than limit. Both ends stay, because names that belong
+// together often differ only at one of them.
+func shortenName(name string, limit int) string {
+	if measureWidth(name) <= limit {
+		return name
+	}
+
+	runes := []rune(name)
+	keep := func(n int) string {
+		head := string(runes[:n-n/2])
+		tail := string(runes[len(runes)-n/2:])
+		return head + "…" + strings.TrimLeftFunc(tail, unicode.IsMark)
+	}
+
+	most := sort.Search(len(runes)-1, func(n int) bool { return measureWidth(keep(n+1)) > limit })
+	return keep(most)
+}
+
+// measureWidth returns the most that a text can take in Slack: in UTF-16 units, escaped, and with
+// each time in its longest form.
+func measureWidth(text string) int {
+	width := 0
+	for _, r := range text {
+		switch r {
+		case '&':
+			width += len("&amp;")
+		case '<', '>':
+			width += len("&lt;")
+		default:
+			width += max(1, utf16.RuneLen(r))
 		}
 	}
 
-	return urgencyUnknown
-}
-
-// describeMute says that the sender tells nobody about the alerts: they neither fire for anybody
-// nor have they ended.
-func (v View) describeMute() string {
-	switch {
-	case v.Phase == PhaseResolved:
-		return ""
-	case !v.SilencedUntil.IsZero():
-		return "Silenced"
-	case v.Inhibited:
-		if v.MuteInterval != "" {
-			return "Muted by a time interval"
-		}
-		return "Inhibited by another alert"
-	}
-
-	return ""
-}
-
-func buildTitle(v View, f diagnose.Finding) Rich {
-	head := f.Headline
-	if usesPastTense(v, f) {
-		head = f.Past
-	}
-	return makeTitle(chooseMark(v, f), head)
-}
-
-// usesPastTense says that the card speaks of something that is over: what it did then is no
-// longer true.
-func usesPastTense(v View, f diagnose.Finding) bool {
-	return f.Past != "" && (v.Phase == PhaseResolved || v.Gone) && (shownStep(v) == nil || v.Course.Ailed)
-}
-
-// urgency is the one that the symbol stands for.
-func (m mark) urgency() diagnose.Urgency {
-	for u, known := range marks {
-		if known.symbol == m.symbol {
-			return u
+	const longestTime = len(dateLayout + secondLayout + zoneLayout)
+	if strings.Contains(text, "Z") { // every time ends in Z, so most texts need no search
+		for _, match := range say.Moments(text) {
+			width += longestTime - (match[1] - match[0])
 		}
 	}
-	return diagnose.UrgencyUnknown
+
+	return width
 }

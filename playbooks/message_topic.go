@@ -12,46 +12,48 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/topicwatch"
 )
 
-// topicDetail says how the topic of a question is written, in a line each. Its readers have a list of their own.
-func topicDetail(d diagnose.Diagnosis) []Detail {
-	if d.Topic == nil {
+// topicDetail describes the writes and the partitions of a topic that was asked about, in a line each. Its readers
+// have a list of their own.
+func topicDetail(diagnosis diagnose.Diagnosis) []Detail {
+	topic := diagnosis.Topic
+	if topic == nil {
 		return nil
 	}
 
-	var out details
-	if writes := describeWrites(*d.Topic); writes != "" {
-		out.addLine("Writes:", markTerms(writes))
+	var sections details
+	if writes := describeWrites(*topic); writes != "" {
+		sections.addLine("Writes:", markTerms(writes))
+	}
+	if len(topic.Partitions) > 0 {
+		sections.addLine("Partitions:", T(describeTopicPartitions(*topic, diagnosis.At)))
 	}
 
-	if len(d.Topic.Partitions) > 0 {
-		out.addLine("Partitions:", T(describeTopicPartitions(*d.Topic, d.At)))
-	}
-
-	return out
+	return sections
 }
 
-func describeWrites(t diagnose.TopicSummary) string {
+// describeWrites gives a topic's rate of writes, and says whether brokers reject any. It is empty if neither is known.
+func describeWrites(topic diagnose.TopicSummary) string {
 	var parts []string
-	if t.Writes != nil {
-		words := say.Rate(*t.Writes) + " a second now"
-		if t.Earlier != nil {
-			words += ", " + say.Rate(*t.Earlier) + " before"
+	if topic.Writes != nil {
+		rates := say.Rate(*topic.Writes) + " a second now"
+		if topic.Earlier != nil {
+			rates += ", " + say.Rate(*topic.Earlier) + " before"
+		}
+		if topic.Yesterday != nil {
+			rates += ", " + say.Rate(*topic.Yesterday) + " at this time yesterday"
 		}
 
-		if t.Yesterday != nil {
-			words += ", " + say.Rate(*t.Yesterday) + " at this time yesterday"
-		}
-
-		parts = append(parts, words)
+		parts = append(parts, rates)
 	}
 
-	switch codes := Clean(say.List(t.Errors), maxLine); {
-	case t.Rejected != nil && *t.Rejected:
+	errorCodes := Clean(say.List(topic.Errors), maxLine)
+	switch {
+	case topic.Rejected != nil && *topic.Rejected:
 		parts = append(parts, "brokers reject writes to this topic")
-	case t.Rejected != nil:
+	case topic.Rejected != nil:
 		parts = append(parts, "none is rejected")
-	case codes != "":
-		parts = append(parts, "brokers reject writes with "+codes+", and don't say to which topic")
+	case errorCodes != "":
+		parts = append(parts, "brokers reject writes with "+errorCodes+", and don't say to which topic")
 	case len(parts) > 0:
 		parts = append(parts, "I can't see whether any is rejected")
 	}
@@ -59,40 +61,47 @@ func describeWrites(t diagnose.TopicSummary) string {
 	return strings.Join(parts, " · ")
 }
 
-// describeTopicPartitions names the leaders, and the partitions that have none or rest while others are written.
-func describeTopicPartitions(t diagnose.TopicSummary, now time.Time) string {
+// describeTopicPartitions names the leaders, the partitions that have none, and those that get no writes while others do.
+func describeTopicPartitions(topic diagnose.TopicSummary, now time.Time) string {
 	var offline, resting []string
-	leaders := map[int32]bool{}
-	for _, p := range t.Partitions {
-		if p.Leader < 0 {
-			offline = append(offline, fmt.Sprint(p.Partition))
+	isLeader := map[int32]bool{}
+
+	for _, partition := range topic.Partitions {
+		if partition.Leader < 0 {
+			offline = append(offline, fmt.Sprint(partition.Partition))
 			continue
 		}
 
-		if leaders[p.Leader] = true; topicwatch.IsResting(p, now) {
-			resting = append(resting, fmt.Sprint(p.Partition))
+		isLeader[partition.Leader] = true
+		if topicwatch.IsResting(partition, now) {
+			resting = append(resting, fmt.Sprint(partition.Partition))
 		}
 	}
 
-	words := say.Count(len(t.Partitions))
-	if len(t.Partitions) == diagnose.MaxProgress {
+	var leaders []string
+	for _, id := range slices.Sorted(maps.Keys(isLeader)) {
+		leaders = append(leaders, fmt.Sprint(id))
+	}
+
+	words := say.Count(len(topic.Partitions))
+	if len(topic.Partitions) == diagnose.MaxProgress { // the list may have been cut
 		words = "at least " + words
 	}
 
-	var ids []string
-	for _, id := range slices.Sorted(maps.Keys(leaders)) {
-		ids = append(ids, fmt.Sprint(id))
+	if len(leaders) > 0 {
+		words += ", led by " + nameIDs("broker", leaders)
 	}
-
-	if n := len(ids); n > 0 {
-		words += ", led by " + say.Fitting(n, "broker ", "brokers ") + say.Some(ids, n)
+	if len(offline) > 0 {
+		words += " · no leader for " + nameIDs("partition", offline)
 	}
-	if n := len(offline); n > 0 {
-		words += " · no leader for " + say.Fitting(n, "partition ", "partitions ") + say.Some(offline, n)
-	}
-	if n, rested := len(resting), topicwatch.FindLastRest(t.Partitions, now); !rested.IsZero() {
-		words += " · no write to " + say.Fitting(n, "partition ", "partitions ") + say.Some(resting, n) + " since " + say.Clock(rested)
+	if since := topicwatch.FindLastRest(topic.Partitions, now); !since.IsZero() {
+		words += " · no write to " + nameIDs("partition", resting) + " since " + say.Clock(since)
 	}
 
 	return words
+}
+
+// nameIDs puts a noun in the fitting number before some of the ids, as in "brokers 1 and 2".
+func nameIDs(noun string, ids []string) string {
+	return say.Fitting(len(ids), noun+" ", noun+"s ") + say.Some(ids, len(ids))
 }

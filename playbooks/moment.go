@@ -1,92 +1,17 @@
 package playbooks
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
-
+	"slices"
 	"strings"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// maxAgeWithoutDate is how old a time may be to stand without its date.
-const maxAgeWithoutDate = 12 * time.Hour
+// Rules and cards write times into their sentences as RFC 3339. As the last step of building a message, each becomes a
+// moment: a span of its own, which a renderer can show in the reader's time zone.
 
-// now is when the view was made, as far as it tells.
-func (v View) now() time.Time {
-	switch {
-	case !v.LastLook.IsZero():
-		return v.LastLook
-	case v.Diagnosis != nil && !v.Diagnosis.At.IsZero():
-		return v.Diagnosis.At
-	}
-	return v.Since
-}
-
-// withTimes makes every time in the message a moment that a renderer shows in the reader's
-// zone, to the minute.
-func (m Message) withTimes(now time.Time) Message { return m.formatTimes(now, true) }
-
-// formatTimes is like at; minutes says whether those in lists lack seconds, too.
-func (m Message) formatTimes(now time.Time, minutes bool) Message {
-	for _, r := range []*Rich{&m.Title, &m.Subject, &m.Summary, &m.Before, &m.Also, &m.Next, &m.Avoid} {
-		*r = markTimes(*r, now, true)
-	}
-
-	m.Footer = markTimesInLines(m.Footer, now, true)
-	details := make([]Detail, 0, len(m.Details))
-	for _, d := range m.Details {
-		d.Text, d.Lines = markTimes(d.Text, now, true), markTimesInLines(d.Lines, now, minutes)
-		details = append(details, d)
-	}
-
-	if len(details) > 0 {
-		m.Details = details
-	}
-
-	return m
-}
-
-func markTimesInLines(lines []Rich, now time.Time, minutes bool) []Rich {
-	var out []Rich
-	for _, r := range lines {
-		out = append(out, markTimes(r, now, minutes))
-	}
-	return out
-}
-
-// markTimes parts the times from the sentences that rules wrote them into, and gives
-// each the form that its distance from now asks for.
-func markTimes(r Rich, now time.Time, minutes bool) Rich {
-	var out Rich
-	for _, s := range r {
-		if !s.Time.IsZero() || s.Style == Code || s.URL != "" || s.Person != "" {
-			out = append(out, s)
-			continue
-		}
-		out = append(out, splitAtTimes(s)...)
-	}
-
-	minutes = minutes && !needsSeconds(out)
-	for i, s := range out {
-		if s.Time.IsZero() {
-			continue
-		}
-
-		form := secondLayout
-		if minutes {
-			form = minuteLayout
-		}
-
-		if strings.Contains(s.Text, "-") || now.Sub(s.Time).Abs() > maxAgeWithoutDate {
-			form = dateLayout + form
-		}
-
-		out[i].Text = s.Time.UTC().Format(form + zoneLayout)
-	}
-
-	return out
-}
-
-// The forms of a moment's text.
+// The pieces of a moment's text, as layouts for [time.Time.Format].
 const (
 	dateLayout   = "2006-01-02 "
 	minuteLayout = "15:04"
@@ -94,70 +19,150 @@ const (
 	zoneLayout   = " MST"
 )
 
-// In writes the moment as a clock in loc shows it.
-func (s Span) In(loc *time.Location) string {
-	form := minuteLayout
-	if strings.Count(s.Text, ":") > 1 {
-		form = secondLayout
+// maxAgeWithoutDate is how far from now a time may be to stand without its date.
+const maxAgeWithoutDate = 12 * time.Hour
+
+// withTimes makes every time in the message a moment, to the minute.
+func (m Message) withTimes(now time.Time) Message { return m.formatTimes(now, true) }
+
+// formatTimes makes every time in the message a moment. Those in lists keep their seconds unless listsToMinute is set.
+func (m Message) formatTimes(now time.Time, listsToMinute bool) Message {
+	for _, line := range []*Rich{&m.Title, &m.Subject, &m.Summary, &m.Before, &m.Also, &m.Next, &m.Avoid} {
+		*line = markTimes(*line, now, true)
 	}
 
-	if strings.Contains(s.Text, "-") {
-		form = dateLayout + form
-	}
+	m.Footer = markTimesInLines(m.Footer, now, true)
 
-	return s.Time.In(loc).Format(form + zoneLayout)
-}
-
-// Parted splits a text at the times in it, for a text that has no other place to be
-// worked out in.
-func Parted(text string) Rich {
-	r := splitAtTimes(Span{Text: text})
-	for i := range r {
-		if !r[i].Time.IsZero() {
-			r[i].Text = r[i].Time.UTC().Format(minuteLayout + zoneLayout)
+	if len(m.Details) > 0 {
+		m.Details = slices.Clone(m.Details) // the caller's message stays as it is
+		for i, detail := range m.Details {
+			m.Details[i].Text = markTimes(detail.Text, now, true)
+			m.Details[i].Lines = markTimesInLines(detail.Lines, now, listsToMinute)
 		}
 	}
-	return r
+
+	return m
 }
 
-func splitAtTimes(s Span) Rich {
-	var out Rich
-	from := 0
-	for _, at := range say.Moments(s.Text) {
-		t, err := time.Parse(time.RFC3339, s.Text[at[0]:at[1]])
+func markTimesInLines(lines []Rich, now time.Time, toMinute bool) []Rich {
+	var marked []Rich
+	for _, line := range lines {
+		marked = append(marked, markTimes(line, now, toMinute))
+	}
+	return marked
+}
+
+// markTimes makes each time in a line a moment. One that is far from now gets its date.
+func markTimes(line Rich, now time.Time, toMinute bool) Rich {
+	var marked Rich
+	for _, span := range line {
+		if span.isProse() {
+			marked = append(marked, splitAtTimes(span)...)
+		} else {
+			marked = append(marked, span)
+		}
+	}
+
+	clockLayout := secondLayout
+	if toMinute && !needsSeconds(marked) {
+		clockLayout = minuteLayout
+	}
+
+	for i, span := range marked {
+		if span.Time.IsZero() {
+			continue
+		}
+
+		layout := clockLayout
+		if span.showsDate() || now.Sub(span.Time).Abs() > maxAgeWithoutDate {
+			layout = dateLayout + layout
+		}
+
+		marked[i].Text = span.Time.UTC().Format(layout + zoneLayout)
+	}
+
+	return marked
+}
+
+// isProse reports whether a span is ordinary text, in which times may be rewritten.
+func (s Span) isProse() bool {
+	isReference := s.URL != "" || s.Person != ""
+	return s.Time.IsZero() && s.Style != Code && !isReference
+}
+
+// showsDate reports whether a moment's text has a date.
+func (s Span) showsDate() bool { return strings.Contains(s.Text, "-") }
+
+// datedSpan returns a moment that keeps its date however recent it is.
+func datedSpan(t time.Time) Span { return Span{Text: t.UTC().Format(dateLayout), Time: t} }
+
+// In writes the moment as a clock in loc shows it.
+func (s Span) In(loc *time.Location) string {
+	layout := minuteLayout
+	if strings.Count(s.Text, ":") > 1 {
+		layout = secondLayout
+	}
+	if s.showsDate() {
+		layout = dateLayout + layout
+	}
+
+	return s.Time.In(loc).Format(layout + zoneLayout)
+}
+
+// Parted splits a text at the times in it, and writes them to the minute. It is for texts that other packages build:
+// the messages of this one have their times split already.
+func Parted(text string) Rich {
+	spans := splitAtTimes(Span{Text: text})
+	for i, span := range spans {
+		if !span.Time.IsZero() {
+			spans[i].Text = span.Time.UTC().Format(minuteLayout + zoneLayout)
+		}
+	}
+
+	return spans
+}
+
+// splitAtTimes gives each time in a span's text a span of its own, still without a text.
+func splitAtTimes(span Span) Rich {
+	var spans Rich
+	consumed := 0
+
+	for _, match := range say.Moments(span.Text) {
+		start, end := match[0], match[1]
+		t, err := time.Parse(time.RFC3339, span.Text[start:end])
 		if err != nil {
 			continue
 		}
 
-		if at[0] > from {
-			out = append(out, Span{Text: s.Text[from:at[0]], Style: s.Style})
+		if start > consumed {
+			spans = append(spans, Span{Text: span.Text[consumed:start], Style: span.Style})
 		}
 
-		out = append(out, Span{Time: t})
-		from = at[1]
+		spans = append(spans, Span{Time: t})
+		consumed = end
 	}
 
-	if from < len(s.Text) || len(out) == 0 {
-		out = append(out, Span{Text: s.Text[from:], Style: s.Style})
+	if consumed < len(span.Text) || len(spans) == 0 {
+		spans = append(spans, Span{Text: span.Text[consumed:], Style: span.Style})
 	}
 
-	return out
+	return spans
 }
 
-// needsSeconds says that two times of a line would read the same without seconds.
-func needsSeconds(r Rich) bool {
-	seen := map[time.Time]time.Time{}
-	for _, s := range r {
-		if s.Time.IsZero() {
+// needsSeconds reports whether two different times of a line would read the same without seconds.
+func needsSeconds(line Rich) bool {
+	byMinute := map[time.Time]time.Time{}
+	for _, span := range line {
+		if span.Time.IsZero() {
 			continue
 		}
 
-		minute := s.Time.Truncate(time.Minute)
-		if other, ok := seen[minute]; ok && !other.Equal(s.Time) {
+		minute := span.Time.Truncate(time.Minute)
+		if other, ok := byMinute[minute]; ok && !other.Equal(span.Time) {
 			return true
 		}
 
-		seen[minute] = s.Time
+		byMinute[minute] = span.Time
 	}
 
 	return false

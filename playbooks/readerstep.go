@@ -28,8 +28,13 @@ func (b *playbook) findReaderStep(d diagnose.Diagnosis) (Step, bool) {
 
 	// Without members there is no consumer to look at, whatever its lag is called.
 	lags := kind.NeverJoins && (f.Class == diagnose.LagStableGroup || sign == diagnose.SignBehind)
-	_, keepsUpElsewhere := v["shared"]
-	if kind.First.Title == "" || b.overlay || (!stopped && !lags) || (kind.NeverJoins && keepsUpElsewhere) {
+	if !stopped && !lags {
+		return Step{}, false
+	}
+
+	_, isShared := v["shared"]
+	keepsUpElsewhere := kind.NeverJoins && isShared
+	if kind.First.Title == "" || b.overlay || keepsUpElsewhere {
 		return Step{}, false
 	}
 

@@ -21,11 +21,11 @@ type Present struct {
 	Measured bool
 }
 
-// transientFacts hold only at the time of their diagnosis. All others tell of an event, or of the group's setup.
+// transientFacts hold only at the time of their diagnosis. All others describe an event, or the group's setup.
 var transientFacts = []string{"members", "may_lack_members", "away_seconds", "urgency"}
 
-// takePresent replaces an earlier diagnosis's passing facts with those of the latest check. One that this check didn't
-// measure is missing, so that no step rests on it.
+// takePresent replaces an earlier diagnosis's transient facts with those of the latest check. A fact that this check
+// didn't measure is then missing, so that no step relies on it.
 func (v values) takePresent(now *Present) {
 	if now == nil {
 		return

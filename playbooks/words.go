@@ -17,7 +17,7 @@ const (
 	maxName    = 120
 	maxOneLine = 600
 	maxLink    = 2000
-	// maxHeadline bounds a headline that a sentence quotes; [headed] fits that of a title.
+	// maxHeadline bounds a headline that a sentence quotes; [makeTitle] fits that of a title.
 	maxHeadline = 120
 	maxLabel    = 20
 	maxInline   = 60

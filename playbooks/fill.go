@@ -1,0 +1,211 @@
+package playbooks
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// How one step of a playbook gets its values.
+
+// fill computes the step's values, and puts them and the facts into its texts. It reports whether the step applies.
+func (st step) fill(facts values, book *playbook, conn diagnose.Connection) (Step, bool) {
+	facts = maps.Clone(facts) // computed values belong to this step alone
+
+	var arithmetic Rich
+	for _, calculation := range st.compute {
+		shown, err := calculation.evaluate(facts)
+		if err != nil {
+			return Step{}, false
+		}
+
+		arithmetic = append(arithmetic, arithmeticSeparator(arithmetic, shown)...)
+		arithmetic = append(arithmetic, shown...)
+	}
+
+	if isMet(st.unless, facts) || !holds(st.when, facts.env()) {
+		return Step{}, false
+	}
+
+	risk := findHazard(book.Class, st.command.skeleton())
+	if risk.justified != nil && !risk.justified(facts) {
+		return Step{}, false
+	}
+
+	filled := Step{
+		Playbook: book.Class,
+		ID:       st.def.ID,
+		Safety:   st.safety,
+		View:     StepView{Safety: st.safety, Arithmetic: arithmetic},
+		does:     st.does,
+		warnsOf:  st.warnsOf,
+		branch:   st.def.Branch(),
+	}
+	if st.def.Verify != nil {
+		filled.Wait = st.def.Verify.Wait
+	}
+
+	err := st.fillCommand(&filled.View, facts, conn, risk, book.overlay)
+	if err == nil {
+		err = st.fillTexts(&filled, facts)
+	}
+
+	return filled, err == nil
+}
+
+// evaluate adds the computed value to the facts, and returns its arithmetic in words. Where its condition doesn't
+// hold there is no value, and the words say what is missing.
+func (c computed) evaluate(facts values) (Rich, error) {
+	env := facts.env()
+	if !holds(c.when, env) {
+		delete(facts, c.def.Name) // a fact of the same name must not stand in for the value
+		return c.otherwise.fill(facts)
+	}
+
+	exact, err := numeric(c.program, env)
+	if err != nil {
+		return nil, err
+	}
+
+	facts[c.def.Name] = value{unit: unit(c.def.Unit), number: c.round.apply(exact), exact: exact}
+	return c.show.fill(facts)
+}
+
+// arithmeticSeparator returns what stands between two pieces of arithmetic. A piece that starts with an arrow
+// continues the one before.
+func arithmeticSeparator(before, next Rich) Rich {
+	switch {
+	case len(before) == 0 || len(next) == 0:
+		return nil
+	case strings.HasPrefix(next[0].Text, "→"):
+		return T(" ")
+	default:
+		return T("; ")
+	}
+}
+
+// fillCommand sets the command, and the note that says how to undo it or why it is withheld.
+func (st step) fillCommand(view *StepView, facts values, conn diagnose.Connection, risk hazard, overlay bool) error {
+	command, withheld, err := st.command.fillCommand(facts, conn)
+	if err != nil {
+		return err
+	}
+
+	if risk.undo == restoreSetting && withheld == "" {
+		undo, refusal := st.checkSetting(command, facts, overlay)
+		risk.undo = undo
+		if refusal != "" {
+			command = ""
+			risk.undo = refusal
+		}
+	}
+
+	view.Command = command
+	view.Note, err = risk.fillNote(facts)
+	if withheld != "" {
+		view.Note = joinSentences(T(withheld), view.Note)
+	}
+
+	return err
+}
+
+// fillTexts sets all texts but the command and its note, which must be set already.
+func (st step) fillTexts(filled *Step, facts values) error {
+	view := &filled.View
+
+	title, err := st.title.fill(facts)
+	if err != nil {
+		return err
+	}
+
+	filled.Title = title.withAddresses()
+	view.Title = title.String()
+	view.Do = title
+
+	view.Tells, err = st.tells.fill(facts)
+	if err != nil {
+		return err
+	}
+
+	view.Text, err = st.text.fill(facts)
+	if err != nil {
+		return err
+	}
+
+	view.Text = joinSentences(view.Tells, view.Text)
+	view.Text = joinSentences(view.Text, view.Note)
+	filled.Text = view.Text.withAddresses()
+
+	view.Avoid, view.Why, err = st.fillAvoid(facts)
+	if err != nil {
+		return err
+	}
+
+	filled.Question, err = st.fillQuestion(facts)
+	if err != nil {
+		return err
+	}
+
+	view.Verify, err = st.fillVerify(facts)
+	return err
+}
+
+// fillVerify words how one sees that the step worked, as "what to read: what it shows. Give it 5 min.".
+func (st step) fillVerify(facts values) (Rich, error) {
+	if st.def.Verify == nil {
+		return nil, nil
+	}
+
+	read, err := st.read.fill(facts)
+	if err != nil {
+		return nil, err
+	}
+
+	shows, err := st.shows.fill(facts)
+	if err != nil {
+		return nil, err
+	}
+
+	if len(read) > 0 {
+		last := &read[len(read)-1]
+		last.Text = strings.TrimSuffix(strings.TrimSpace(last.Text), ".")
+	}
+	if len(shows) > 0 {
+		shows[0].Text = say.Lower(shows[0].Text)
+	}
+
+	line := slices.Concat(read, T(": "), shows)
+	if wait := st.def.Verify.Wait; wait > 0 {
+		line = append(line, Span{Text: " Give it " + seconds(wait.Seconds()) + "."})
+	}
+
+	return line, nil
+}
+
+// ifThisCause opens a reason that holds only if the diagnosed cause is the true one.
+const ifThisCause = "If it is this cause: "
+
+// fillAvoid words what not to do, and the reason. A reason that tells what happened depends on the cause, so it begins
+// with [ifThisCause] while other causes are possible.
+func (st step) fillAvoid(facts values) (warning, reason Rich, err error) {
+	warning, err = st.avoid.fill(facts)
+	if err != nil || len(warning) == 0 {
+		return nil, nil, err
+	}
+
+	reason, err = st.why.fill(facts)
+	if err != nil || len(reason) == 0 {
+		return warning, nil, err
+	}
+
+	_, hasAlternatives := facts["alternatives"]
+	if st.happened && hasAlternatives && facts["confidence"].text != string(diagnose.Open) {
+		reason[0].Text = say.Lower(reason[0].Text)
+		reason = append(T(ifThisCause), reason...)
+	}
+
+	return warning, reason, nil
+}

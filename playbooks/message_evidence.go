@@ -1,0 +1,180 @@
+package playbooks
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// The parts of a diagnosis as lines, for the thread, More and the answers to questions.
+
+// alternativesLabel titles the other causes that a finding could have.
+func alternativesLabel(finding diagnose.Finding) string {
+	if finding.Class == diagnose.Undecided {
+		return "It could be"
+	}
+	return "Less likely"
+}
+
+// decidesLabel titles what would make a finding certain: time, or an observation that tells its alternatives apart.
+func decidesLabel(finding diagnose.Finding) string {
+	if len(finding.Alternatives) == 0 && finding.Class != diagnose.Undecided {
+		return "Still to be confirmed"
+	}
+	return "What decides"
+}
+
+func citationLines(citations []diagnose.Citation) []Rich {
+	var lines []Rich
+	for _, citation := range citations {
+		lines = append(lines, citationLine(citation))
+	}
+	return lines
+}
+
+func citationLine(citation diagnose.Citation) Rich {
+	text := Clean(citation.Value, maxLine)
+	line := T(text)
+
+	// A log line is set as code, so that it stays as it was written, times included, and can be searched for.
+	label, logLine, hasLabel := strings.Cut(text, ": ")
+	if hasLabel && strings.HasPrefix(citation.Path, "logs.") {
+		line = Rich{{Text: label + ": "}, {Text: logLine, Style: Code}}
+	}
+
+	return append(line, linkTo(citation.Link, " ▸")...)
+}
+
+// sourcedCitationLines lists every citation with where it was read.
+func sourcedCitationLines(citations []diagnose.Citation) []Rich {
+	lines := citationLines(citations)
+	for i, citation := range citations {
+		if citation.Source != "" {
+			source := Span{Text: Clean(citation.Source, maxLine), Style: Code}
+			lines[i] = append(lines[i], Span{Text: " — "}, source)
+		}
+	}
+
+	return lines
+}
+
+// meaningLines says what the finding's class is, and what it costs.
+func meaningLines(view View, finding diagnose.Finding) []Rich {
+	var lines []Rich
+	if entry, ok := diagnose.Lookup(finding.Class); ok {
+		lines = append(lines, Rich{{Text: string(finding.Class), Style: Code}, {Text: ": " + asSentence(entry.Meaning)}})
+	}
+	if view.Impact != "" {
+		lines = append(lines, T(view.Impact))
+	}
+
+	return lines
+}
+
+// otherFindingLines lists all findings but the first.
+func otherFindingLines(diagnosis diagnose.Diagnosis) []Rich {
+	var lines []Rich
+	for _, finding := range diagnosis.Findings[1:] {
+		subject := Clean(finding.Subject, maxName)
+		summary := Clean(asSentence(finding.Summary), maxLine)
+
+		lines = append(lines, Rich{
+			{Text: Clean(finding.Headline, maxName), Style: Bold},
+			{Text: fmt.Sprintf(" (%s, %s): %s", subject, finding.Confidence, summary)},
+		})
+	}
+
+	return lines
+}
+
+func alternativeLines(finding diagnose.Finding) []Rich {
+	var lines []Rich
+	for _, alternative := range finding.Alternatives {
+		lines = append(lines, causeLine(alternative.Class, alternative.Because))
+	}
+	return lines
+}
+
+func ruledOutLines(causes []diagnose.RuledOut) []Rich {
+	var lines []Rich
+	for _, cause := range causes {
+		lines = append(lines, causeLine(cause.Class, cause.Because))
+	}
+	return lines
+}
+
+// causeLine names a cause, with what speaks for or against it.
+func causeLine(class diagnose.Class, because string) Rich {
+	return Rich{{Text: headline(class), Style: Bold}, {Text: ": " + Clean(asSentence(because), maxLine)}}
+}
+
+// sentenceLines cleans each text, and makes it a sentence in a line of its own.
+func sentenceLines(texts []string) []Rich {
+	var lines []Rich
+	for _, text := range texts {
+		sentence := Clean(asSentence(text), maxLine)
+		lines = append(lines, T(say.Upper(sentence)))
+	}
+
+	return lines
+}
+
+// plainLines gives each text a line and a capital letter.
+func plainLines(texts []string) []Rich {
+	var lines []Rich
+	for _, text := range texts {
+		lines = append(lines, T(say.Upper(text)))
+	}
+	return lines
+}
+
+// blindSpotLines says of each source that told nothing why, and which causes that leaves open.
+func blindSpotLines(diagnosis diagnose.Diagnosis) []Rich {
+	var lines []Rich
+	for _, spot := range diagnosis.BlindSpots {
+		line := Rich{{Text: ReadingWords(spot), Style: Bold}, {Text: ": " + BlindWords(spot)}}
+		if len(spot.LeavesOpen) > 0 {
+			line = append(line, Span{Text: "; " + OpenWords(spot)})
+		}
+
+		line = append(line, Span{Text: "."})
+		if spot.Detail != "" {
+			detail := Clean(asSentence(spot.Detail), maxLine)
+			line = append(line, Span{Text: " " + say.Upper(detail)})
+		}
+
+		lines = append(lines, line)
+	}
+
+	return lines
+}
+
+func classList(classes []diagnose.Class) string {
+	names := make([]string, len(classes))
+	for i, class := range classes {
+		names[i] = string(class)
+	}
+	return strings.Join(names, ", ")
+}
+
+// blastLines lists the groups and topics that the trouble reaches.
+func blastLines(blast diagnose.Blast) []Rich {
+	var lines []Rich
+	if len(blast.Groups) > 0 {
+		label := say.Fitting(len(blast.Groups), "group: ", "groups: ")
+		lines = append(lines, T(label+joinCleanNames(blast.Groups)))
+	}
+	if len(blast.Topics) > 0 {
+		lines = append(lines, T(Count(len(blast.Topics), "topic")+": "+joinCleanNames(blast.Topics)))
+	}
+	if len(blast.Groups) > 0 && blast.LagRecords >= 0 {
+		lines = append(lines, T("lag of these groups: "+say.Plural(blast.LagRecords, "record", "records")))
+	}
+	if blast.OtherGroups != "" {
+		lines = append(lines, T(Clean(blast.OtherGroups, maxLine)))
+	}
+
+	return lines
+}

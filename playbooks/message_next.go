@@ -1,0 +1,205 @@
+package playbooks
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// The card's "Next" and "Don't" lines.
+
+// shownStep returns the step to put under the verdict, nil where there is nothing to do. A card that has ended shows
+// a step only if the cause is still there, as that of an eviction is until somebody fixes it.
+func shownStep(view View) *StepView {
+	course := view.Course
+	finding := primary(view)
+
+	isDismissed := course.isClosed() || course.Retired || view.isPlanned()
+	if view.Step == nil || isDismissed {
+		return nil
+	}
+
+	isUnfixedEviction := finding.Family == diagnose.FamilyEvictionTrigger && !course.Fix.wasMade()
+	if course.hasRecovered() && isUnfixedEviction && Urgency(finding) != diagnose.ActNow {
+		return &view.Step.View
+	}
+
+	isGettingBetter := course.Kept && (course.Well || course.isFixHolding())
+	if isGettingBetter || course.RetiredBy != "" || view.Gone {
+		return nil
+	}
+	if finding.Class == "" || Urgency(finding) == diagnose.NothingToDo {
+		return nil
+	}
+
+	isWorthDoingLater := view.Still && view.Step.Safety != Look && finding.Family != diagnose.FamilyBasics
+	if view.Phase == PhaseResolved && !isWorthDoingLater {
+		return nil
+	}
+
+	step := view.Step.View
+	return &step
+}
+
+// describeStep words a step as one sentence with the one thing to copy. A command that doesn't fit into the sentence
+// is returned by itself.
+func describeStep(step StepView) (line Rich, command string) {
+	line = step.cloneTitle()
+	line[0].Text = say.Lower(line[0].Text)
+	line, command = placeCommand(withPeriod(line), step.Command)
+
+	switch {
+	case step.hasPreconditions():
+		return joinSentences(line, step.Text), command
+	case len(step.Tells) > 0:
+		line = append(line, Span{Text: " "})
+		line = append(line, step.Tells...)
+	case isBrief(step.Text):
+		return joinSentences(line, step.Text), command
+	}
+
+	return joinSentences(line, step.Note), command
+}
+
+// placeCommand puts a step's command into its sentence where it can. It returns the sentence, and the command if that
+// has to stand by itself.
+func placeCommand(line Rich, command string) (Rich, string) {
+	sentence := line.String()
+
+	switch {
+	case command == "":
+		return line, ""
+	case len(command) > maxCopied:
+		return append(line, Span{Text: " The command is under More."}), ""
+	case strings.Contains(command, "\n") && containsEveryLine(sentence, command):
+		return line, ""
+	case strings.ContainsAny(command, "'\n"): // a sentence is wrapped and cut, which would change what is quoted
+		return line, command
+	case strings.Contains(sentence, command):
+		return markCommand(line, command), ""
+	case len(command) <= maxInline:
+		replacePeriodWithColon(line)
+		return append(line, Span{Text: command, Style: Code}, Span{Text: "."}), ""
+	}
+
+	return line, command
+}
+
+// containsEveryLine reports whether a sentence has all of a command of several lines, such as two settings.
+func containsEveryLine(sentence, command string) bool {
+	for line := range strings.SplitSeq(command, "\n") {
+		if !strings.Contains(sentence, line) {
+			return false
+		}
+	}
+
+	return true
+}
+
+// markCommand sets the command as code where a plain span of the line holds it.
+func markCommand(line Rich, command string) Rich {
+	for i, span := range line {
+		before, after, found := strings.Cut(span.Text, command)
+		if found && span.Style == Plain {
+			parts := Rich{{Text: before}, {Text: command, Style: Code}, {Text: after}}
+			return slices.Replace(line, i, i+1, parts...)
+		}
+	}
+
+	return line
+}
+
+// maxBriefWords is the length up to which a step's text stands on the card. A longer one is in the thread.
+const maxBriefWords = 12
+
+func isBrief(text Rich) bool {
+	return len(text) > 0 && len(strings.Fields(text.String())) <= maxBriefWords
+}
+
+// cloneTitle returns a copy of the title with its code and times marked, which the caller may change.
+func (s StepView) cloneTitle() Rich {
+	if len(s.Do) == 0 {
+		return T(s.Title)
+	}
+	return slices.Clone(s.Do)
+}
+
+// hasPreconditions reports whether the card shows a command that changes Kafka. The card then needs the step's whole
+// text, which says what must be done or checked first.
+func (s StepView) hasPreconditions() bool {
+	return changingCommand.MatchString(s.Command) && len(s.Command) <= maxCopied && !s.tellsAll
+}
+
+// describeTiming returns the words before a step that isn't for now, because the trouble is over or the step before
+// it may still work. It is empty for any other step.
+func describeTiming(view View) string {
+	if view.Course.hasRecovered() {
+		return "in working hours, "
+	}
+
+	// On a card of several groups, the last step may have been for another group.
+	if !view.Checking || view.Course.isCommonOutage() {
+		return ""
+	}
+
+	// Only a read-only step can be done in the meantime: a second change would hide what the first one did.
+	if view.awaitsLastStep() && view.Step != nil && view.Step.Safety == Look {
+		return "meanwhile, "
+	}
+
+	return "if your last step doesn't help, "
+}
+
+// prefixStep puts the timing before a step. Two conditions become one clause: "if A and B, do C".
+func prefixStep(timing string, step Rich) Rich {
+	condition, isConditional := strings.CutPrefix(step[0].Text, "if ")
+	if isConditional && strings.HasPrefix(timing, "if ") {
+		timing = strings.TrimSuffix(timing, ", ") + " and "
+		step = slices.Clone(step)
+		step[0].Text = condition
+	}
+
+	return append(T(timing), step...)
+}
+
+// buildAvoidLine names the popular wrong fix, with the first sentence of the reason against it.
+func buildAvoidLine(view View, finding diagnose.Finding) Rich {
+	if !showsAvoidLine(view, finding) {
+		return nil
+	}
+
+	warning := withPeriod(slices.Clone(view.Step.View.Avoid))
+	reason := firstSentence(view.Step.View.Why)
+	if len(reason) == 0 {
+		return warning
+	}
+	if reason[0].Text == ifThisCause {
+		return nil // under another cause it may be the right thing to do
+	}
+
+	replacePeriodWithColon(warning)
+	reason[0].Text = say.Lower(reason[0].Text)
+
+	return append(warning, reason...)
+}
+
+// showsAvoidLine reports whether the next step warns of a wrong fix that somebody may still try.
+func showsAvoidLine(view View, finding diagnose.Finding) bool {
+	hasEnded := view.Gone || view.Phase == PhaseResolved
+	looksBetter := view.Course.Well && view.Course.Kept
+
+	switch {
+	case view.Step == nil || len(view.Step.View.Avoid) == 0:
+		return false
+	case view.isPlanned() || hasEnded || looksBetter:
+		return false
+	case finding.Reader.Kind != "" && Urgency(finding) == diagnose.NothingToDo:
+		return false // the class is a fault elsewhere, but normal for this kind of reader
+	}
+
+	// What harms a kind of reader does so whatever the cause, so that warning needs none.
+	return finding.Class.Decides() || readers.IsFirstStep(view.Step.ID)
+}
