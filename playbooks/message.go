@@ -58,6 +58,7 @@ type Message struct {
 	// Text is the whole message in one line, verdict first. It is what
 	// notifications and screen readers get.
 	Text string `json:"text"`
+
 	// Title is the headline with its urgency. Subject is the small line under it:
 	// cluster, alert and since when.
 	Title   Rich `json:"title,omitempty"`
@@ -66,25 +67,28 @@ type Message struct {
 	// else was found.
 	Summary Rich `json:"summary,omitempty"`
 	Also    Rich `json:"also,omitempty"`
-	// Unexplained names the firing alerts that nothing on a card explains. It stays below somebody's own layout.
+	// Unexplained names the firing alerts that nothing on a card explains. It stays below a user's own layout.
 	Unexplained Rich `json:"unexplained,omitempty"`
 	// Before names what changed just before the trouble.
 	Before Rich `json:"before,omitempty"`
 	// Calls are people and user groups that the message is to reach, by Slack's ids.
 	Calls []string `json:"calls,omitempty"`
+
 	// Next is the one thing to do, in a sentence. Command is what to copy for it
 	// where the sentence can't hold it.
 	Next    Rich   `json:"next,omitempty"`
 	Command string `json:"command,omitempty"`
 	// Avoid is the popular wrong fix.
 	Avoid Rich `json:"avoid,omitempty"`
-	// Own are the lines of somebody's own layout. They stand for all of the above but Command;
+
+	// Own are the lines of a user's own [Layout]. They replace all of the above but Command;
 	// a renderer that can't show them shows the usual card.
 	Own []Rich `json:"own,omitempty"`
 	// Details are titled lists for the thread and the terminal.
 	Details []Detail `json:"details,omitempty"`
 	// Footer is small print: the class, how sure, when it is checked again.
 	Footer []Rich `json:"footer,omitempty"`
+
 	// Buttons follow the incident's state.
 	Buttons []Button `json:"buttons,omitempty"`
 	// ButtonsFirst puts them under the title, where the details are long.
@@ -99,7 +103,7 @@ type StepView struct {
 	Safety Safety `json:"safety"`
 	// Do is the title with its code marked.
 	Do Rich `json:"do,omitempty"`
-	// Tells is the beginning of Text that the card needs: what a look says, in a few words.
+	// Tells is the beginning of Text that the card needs: what the step's result tells, in a few words.
 	Tells Rich `json:"tells,omitempty"`
 	Text  Rich `json:"text"`
 	// Arithmetic shows how a computed value came about, empty if none.
@@ -176,7 +180,7 @@ const (
 	ActionPostmortem Action = "postmortem"
 	// ActionJob asks how often the card's group runs. It is behind More, and on the card of a group that may be a job.
 	ActionJob Action = "job"
-	// ActionOrder proposes, confirms or undoes an order. It may stand there several times.
+	// ActionOrder proposes, confirms or undoes a typed command. It may stand there several times.
 	ActionOrder Action = "order"
 	// ActionYes and ActionNo answer the question of the card's step, to which ActionDone says "can't tell".
 	// ActionWithdraw takes the last answer back.
@@ -185,7 +189,8 @@ const (
 	ActionWithdraw Action = "answer_withdrawn"
 	// ActionSkip passes over the card's step.
 	ActionSkip Action = "step_skipped"
-	// ActionPasteLog opens a form for log lines, and ActionExpected one for planned work, a job, a retired group or a false alarm.
+	// ActionPasteLog opens a form for log lines, and ActionExpected one for planned work, a job, a retired group or a
+	// false alarm.
 	ActionPasteLog Action = "paste_log"
 	ActionExpected Action = "expected"
 )
@@ -216,11 +221,12 @@ type Step struct {
 	Wait time.Duration `json:"-"`
 	// Question is set where the next step depends on what this one finds.
 	Question *Question `json:"-"`
-	// does is what it has people do, warnsOf what its Don't is about.
+
+	// does are the remedies that the step has people do, and warnsOf those that its Don't is about.
 	does, warnsOf []remedy.Remedy
-	// branches is its question with the step that each answer leads to, for where there are no buttons.
+	// branches is the step's question with the step that each answer leads to, for where there are no buttons.
 	branches Rich
-	// branch is its condition in words; empty without one.
+	// branch is the step's condition in words; empty without one.
 	branch string
 }
 

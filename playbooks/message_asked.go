@@ -317,19 +317,19 @@ func (a answerer) subject() string {
 func (a answerer) headline() string { return asSentence(a.card.Headline) }
 
 // Reasons answers "why?": what carries the verdict, and what speaks against the others.
-func Reasons(view View) Message {
-	return Replies(view, Background{}, []question.Question{{Kind: question.Why}})
+func Reasons(v View) Message {
+	return Replies(v, Background{}, []question.Question{{Kind: question.Why}})
 }
 
 // Affected answers "who else?". explained are subjects that the incident took in besides,
 // such as "group orders".
-func Affected(view View, explained []string) Message {
-	return Replies(view, Background{Explained: explained}, []question.Question{{Kind: question.Else}})
+func Affected(v View, explained []string) Message {
+	return Replies(v, Background{Explained: explained}, []question.Question{{Kind: question.Else}})
 }
 
 // Now answers "what now?": the next step with what to copy for it.
-func Now(view View) Message {
-	return Replies(view, Background{}, []question.Question{{Kind: question.Next}})
+func Now(v View) Message {
+	return Replies(v, Background{}, []question.Question{{Kind: question.Next}})
 }
 
 // Standing answers "status": the card without its step.
@@ -345,6 +345,6 @@ func Standing(v View) Message {
 }
 
 // Happened answers "what happened?": the newest lines of what has happened, oldest first.
-func Happened(view View, lines []Rich) Message {
-	return Replies(view, Background{Timeline: lines}, []question.Question{{Kind: question.Happened}})
+func Happened(v View, lines []Rich) Message {
+	return Replies(v, Background{Timeline: lines}, []question.Question{{Kind: question.Happened}})
 }

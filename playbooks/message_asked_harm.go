@@ -103,6 +103,9 @@ func (a answerer) answerLost() reply {
 		unwritable = finding.Impact.Offline + finding.Impact.UnderMinISR
 	}
 
+	isKafkaTrouble := finding.Family == diagnose.FamilyBasics && finding.Class != diagnose.KafkaUnreachable
+	mayHitProducers := isKafkaTrouble && !isGroupSubject(finding.Subject)
+
 	switch {
 	case unwritable > 0 && a.isOver():
 		return replyWith("Records may have been lost: writes to", Count(unwritable, "partition"),
@@ -117,7 +120,7 @@ func (a answerer) answerLost() reply {
 	case a.hasMeasuredGroup():
 		return replyWith("I see no sign of loss: unread records stay in Kafka until retention deletes them. "+
 			"I can't see what the application itself drops.", a.describeLeadOnly())
-	case finding.Family == diagnose.FamilyBasics && finding.Class != diagnose.KafkaUnreachable && !isGroupSubject(finding.Subject):
+	case mayHitProducers:
 		return replyWith("I don't know: I can't see whether producers' sends failed. " +
 			"Records acknowledged with acks=all are kept while one in-sync replica is intact.")
 	}
@@ -168,7 +171,8 @@ func (a answerer) answerTwice() reply {
 		return replyWith("Some records may be processed twice: those that a consumer had processed and not yet committed. " +
 			"I can't count them.")
 	case a.isOfFetchSessions():
-		return replyWith("Not from this cause: a client without its fetch session goes on at the same offset.", a.describeDoubt())
+		return replyWith("Not from this cause: a client without its fetch session goes on at the same offset.",
+			a.describeDoubt())
 	case a.hasMeasuredGroup():
 		return replyWith("I see no sign of duplicates: I saw no eviction and no rewound offset. "+
 			"A consumer that restarts repeats what it hasn't committed.", a.describeLeadOnly())

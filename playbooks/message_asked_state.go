@@ -250,7 +250,8 @@ func (a answerer) answerFixedWhenRecovered() reply {
 	since := say.Clock(course.Recovered)
 
 	if a.mayMissMember() {
-		return replyWith("Partly: the group has kept up since " + since + ", but I didn't see the lost consumer rejoin.").andNext()
+		keptUp := "Partly: the group has kept up since " + since
+		return replyWith(keptUp + ", but I didn't see the lost consumer rejoin.").andNext()
 	}
 
 	outlook := "I saw no fix, so it may come back."

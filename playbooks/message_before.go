@@ -13,11 +13,11 @@ import (
 const maxBefore = 2
 
 // JustBefore lists the changes that belong to a diagnosis's trouble. began is when its incident did, or zero.
-func JustBefore(diagnosis diagnose.Diagnosis, began time.Time) []diagnose.Change {
-	if diagnosis.Changes == nil || !journal.IsAbout(*diagnosis.Changes, diagnosis.Primary()) {
+func JustBefore(d diagnose.Diagnosis, began time.Time) []diagnose.Change {
+	if d.Changes == nil || !journal.IsAbout(*d.Changes, d.Primary()) {
 		return nil
 	}
-	return journal.Backdate(diagnosis, began).Changes.JustBefore
+	return journal.Backdate(d, began).Changes.JustBefore
 }
 
 // ChangeLine is an answer's line on changes: those just before its trouble or, without trouble, those of the last hour.

@@ -99,8 +99,8 @@ func CallReply(v View) Message {
 }
 
 // OverrunReply is the mention for trouble that has outlasted its planned work.
-func OverrunReply(view View) Message {
-	return finishReply(repeatCard(view, "The planned work is over"), view)
+func OverrunReply(v View) Message {
+	return finishReply(repeatCard(v, "The planned work is over"), v)
 }
 
 // LogReply says that somebody's log has changed or confirmed the cause.
@@ -115,7 +115,7 @@ func LogReply(v View, by string, was diagnose.Diagnosis) Message {
 }
 
 // BackReply says that the trouble is back, and as what.
-func BackReply(view View) Message { return finishReply(repeatCard(view, "It is back"), view) }
+func BackReply(v View) Message { return finishReply(repeatCard(v, "It is back"), v) }
 
 // FixedReply says that the advised change was made, and that the trouble has stayed away since.
 func FixedReply(v View) Message {
@@ -176,8 +176,8 @@ func StillReply(v View) Message {
 }
 
 // Note is a short reply about an incident.
-func Note(view View, title, sentence string) Message {
-	return finishReply(Message{Title: bold(title), Subject: describeReplySubject(view), Summary: T(sentence)}, view)
+func Note(v View, title, sentence string) Message {
+	return finishReply(Message{Title: bold(title), Subject: describeReplySubject(v), Summary: T(sentence)}, v)
 }
 
 // describeReplySubject is the small line of a reply whose title doesn't say what it is about.

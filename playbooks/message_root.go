@@ -83,7 +83,7 @@ func promisesStepResult(view View, finding diagnose.Finding) bool {
 const alertStillFires = "The alert still fires, and usually clears within minutes."
 
 // Looking is the card before the first verdict, or when there can be none.
-func Looking(view View) Message { return buildLookingCard(view).withTimes(view.now()) }
+func Looking(v View) Message { return buildLookingCard(v).withTimes(v.now()) }
 
 func buildLookingCard(view View) Message {
 	what := "this question"

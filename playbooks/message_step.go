@@ -77,6 +77,6 @@ func describeStepResult(result StepResult) string {
 }
 
 // VerifiedReply is [StepReply] for a step that has worked or changed nothing.
-func VerifiedReply(view View, title string, worked bool, before, now string) Message {
-	return StepReply(view, StepResult{Title: title, Worked: worked, Before: before, After: now})
+func VerifiedReply(v View, title string, worked bool, before, now string) Message {
+	return StepReply(v, StepResult{Title: title, Worked: worked, Before: before, After: now})
 }

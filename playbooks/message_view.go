@@ -50,22 +50,25 @@ type View struct {
 	Course Course
 	// Situation is what [Set.Fill] goes by besides the diagnosis.
 	Situation Situation
+
 	// Diagnosis is nil while looking, or when looking failed (see Trouble).
 	Diagnosis *diagnose.Diagnosis
-	// Latest is the last check that measured something, where that is later than Diagnosis. All that a card says in the
-	// present tense comes from it, and from Course.
+	// Latest is the last check that measured something, where that is later than Diagnosis. All that a card says in
+	// the present tense comes from it, and from Course.
 	Latest *diagnose.Diagnosis
 	// Urgency is the incident's own. Where it is empty, that of Diagnosis holds.
 	Urgency diagnose.Urgency
-	// IsSettled says that an incident which is over has accounted for all that Diagnosis still finds.
+	// IsSettled says that all that Diagnosis still finds belongs to an incident which is over.
 	IsSettled bool
 	// Trouble is a safe sentence on why there is no diagnosis.
 	Trouble string
 	Step    *Step
+
 	// OpenIncidents are those on an answer's target, worst first.
 	OpenIncidents []OpenIncident
 	// EndedIncidents are those whose green cards stand for what a survey found in their groups.
 	EndedIncidents []OpenIncident
+
 	// Steps are all steps that apply, for the thread; [Set.Fill] sets Step,
 	// Steps and Impact.
 	Steps []Step
@@ -73,9 +76,10 @@ type View struct {
 	Impact   string
 	Since    time.Time
 	LastLook time.Time
-	// Watched says that it is looked at again.
+	// Watched says that the bot will check the incident again.
 	Watched bool
 	EndedAt time.Time
+
 	// Occurrence is 1, 2, 3 … for a re-fired incident.
 	Occurrence int
 	// Firing and Resolved count alerts; Truncated counts those the sender cut.
@@ -83,18 +87,20 @@ type View struct {
 	Alerts                      []AlertLine
 	// FirstAlert names the alert that this occurrence began with.
 	FirstAlert string
+
 	// AckedBy is who is on it, and AckedID their id in Slack.
 	AckedBy, AckedID string
-	// SilencedUntil is when the alerts are heard again, zero while they are.
+	// SilencedUntil is when the alerts' silence ends, zero without one.
 	SilencedUntil time.Time
-	// PlannedUntil is the end of the planned work that covers it, zero without any.
+	// PlannedUntil is the end of the planned work that covers the incident, zero without any.
 	PlannedUntil time.Time
-	// Inhibited says that their sender keeps quiet because of another alert.
+	// Inhibited says that the alerts' sender keeps quiet because of another alert.
 	Inhibited bool
 	// MuteInterval names the sender's time interval, where that is the reason instead.
 	MuteInterval string
 	// NextMention says when people are mentioned next, or why they aren't.
 	NextMention string
+
 	// Checking says that it isn't known yet whether a done step has worked. CheckBy is when it will be.
 	Checking bool
 	CheckBy  time.Time
@@ -105,6 +111,7 @@ type View struct {
 	// AnswerID is the value of the buttons of a private answer; without it they are
 	// left out.
 	AnswerID string
+
 	// Was is the verdict before this one.
 	//
 	// Deprecated: use [ChangeReply].

@@ -12,8 +12,8 @@ import (
 // Next returns the first step of the primary finding's playbook that applies
 // and whose id is not in done. ok is false when there is none: no playbook, or
 // everything is done.
-func (s *Set) Next(diagnosis diagnose.Diagnosis, done []string) (*Step, bool) {
-	return findFirstOpen(s.Steps(diagnosis), done)
+func (s *Set) Next(d diagnose.Diagnosis, done []string) (*Step, bool) {
+	return findFirstOpen(s.Steps(d), done)
 }
 
 func findFirstOpen(steps []Step, done []string) (*Step, bool) {
