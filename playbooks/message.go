@@ -58,6 +58,7 @@ type Message struct {
 	// Text is the whole message in one line, verdict first. It is what
 	// notifications and screen readers get.
 	Text string `json:"text"`
+
 	// Title is the headline with its urgency. Subject is the small line under it:
 	// cluster, alert and since when.
 	Title   Rich `json:"title,omitempty"`
@@ -66,25 +67,28 @@ type Message struct {
 	// else was found.
 	Summary Rich `json:"summary,omitempty"`
 	Also    Rich `json:"also,omitempty"`
-	// Unexplained names the firing alerts that nothing on a card explains. It stays below somebody's own layout.
+	// Unexplained names the firing alerts that nothing on a card explains. It stays below a user's own layout.
 	Unexplained Rich `json:"unexplained,omitempty"`
 	// Before names what changed just before the trouble.
 	Before Rich `json:"before,omitempty"`
 	// Calls are people and user groups that the message is to reach, by Slack's ids.
 	Calls []string `json:"calls,omitempty"`
+
 	// Next is the one thing to do, in a sentence. Command is what to copy for it
 	// where the sentence can't hold it.
 	Next    Rich   `json:"next,omitempty"`
 	Command string `json:"command,omitempty"`
 	// Avoid is the popular wrong fix.
 	Avoid Rich `json:"avoid,omitempty"`
-	// Own are the lines of somebody's own layout. They stand for all of the above but Command;
+
+	// Own are the lines of a user's own [Layout]. They replace all of the above but Command;
 	// a renderer that can't show them shows the usual card.
 	Own []Rich `json:"own,omitempty"`
 	// Details are titled lists for the thread and the terminal.
 	Details []Detail `json:"details,omitempty"`
 	// Footer is small print: the class, how sure, when it is checked again.
 	Footer []Rich `json:"footer,omitempty"`
+
 	// Buttons follow the incident's state.
 	Buttons []Button `json:"buttons,omitempty"`
 	// ButtonsFirst puts them under the title, where the details are long.
@@ -99,7 +103,7 @@ type StepView struct {
 	Safety Safety `json:"safety"`
 	// Do is the title with its code marked.
 	Do Rich `json:"do,omitempty"`
-	// Tells is the beginning of Text that the card needs: what a look says, in a few words.
+	// Tells is the beginning of Text that the card needs: what the step's result tells, in a few words.
 	Tells Rich `json:"tells,omitempty"`
 	Text  Rich `json:"text"`
 	// Arithmetic shows how a computed value came about, empty if none.
@@ -176,7 +180,7 @@ const (
 	ActionPostmortem Action = "postmortem"
 	// ActionJob asks how often the card's group runs. It is behind More, and on the card of a group that may be a job.
 	ActionJob Action = "job"
-	// ActionOrder proposes, confirms or undoes an order. It may stand there several times.
+	// ActionOrder proposes, confirms or undoes a typed command. It may stand there several times.
 	ActionOrder Action = "order"
 	// ActionYes and ActionNo answer the question of the card's step, to which ActionDone says "can't tell".
 	// ActionWithdraw takes the last answer back.
@@ -185,7 +189,8 @@ const (
 	ActionWithdraw Action = "answer_withdrawn"
 	// ActionSkip passes over the card's step.
 	ActionSkip Action = "step_skipped"
-	// ActionPasteLog opens a form for log lines, and ActionExpected one for planned work, a job, a retired group or a false alarm.
+	// ActionPasteLog opens a form for log lines, and ActionExpected one for planned work, a job, a retired group or a
+	// false alarm.
 	ActionPasteLog Action = "paste_log"
 	ActionExpected Action = "expected"
 )
@@ -216,11 +221,12 @@ type Step struct {
 	Wait time.Duration `json:"-"`
 	// Question is set where the next step depends on what this one finds.
 	Question *Question `json:"-"`
-	// does is what it has people do, warnsOf what its Don't is about.
+
+	// does are the remedies that the step has people do, and warnsOf those that its Don't is about.
 	does, warnsOf []remedy.Remedy
-	// branches is its question with the step that each answer leads to, for where there are no buttons.
+	// branches is the step's question with the step that each answer leads to, for where there are no buttons.
 	branches Rich
-	// branch is its condition in words; empty without one.
+	// branch is the step's condition in words; empty without one.
 	branch string
 }
 
@@ -238,118 +244,4 @@ type Report struct {
 	NextStep *Step `json:"next_step"`
 	// OpenIncidents are those on the target. Only the server knows them.
 	OpenIncidents []OpenIncident `json:"open_incidents,omitempty"`
-}
-
-// Phase is where an incident stands, as a card shows it.
-type Phase string
-
-// The phases.
-const (
-	PhaseLooking  Phase = "looking"
-	PhaseFiring   Phase = "firing"
-	PhasePartly   Phase = "partly resolved"
-	PhaseResolved Phase = "resolved"
-	PhaseUnknown  Phase = "unknown"
-)
-
-// AlertLine is one alert of an incident, as it came (bounded by the receiver).
-type AlertLine struct {
-	Name   string `json:"name"`
-	Firing bool   `json:"firing"`
-	// Quiet says that its sender tells nobody about it: silenced or inhibited.
-	Quiet string `json:"quiet,omitempty"`
-	// Severity is the alert's own.
-	Severity string `json:"severity,omitempty"`
-	Summary  string `json:"summary,omitempty"`
-	// Labels as sorted k=v text, without those the card shows anyway.
-	Labels string `json:"labels,omitempty"`
-	// RunbookURL and SourceURL come from the alert; a renderer drops invalid ones.
-	RunbookURL string `json:"runbook_url,omitempty"`
-	SourceURL  string `json:"source_url,omitempty"`
-}
-
-// View is everything a card shows about one incident or one question.
-type View struct {
-	// IncidentID is empty for a private answer.
-	IncidentID string
-	Target     diagnose.Target
-	Phase      Phase
-	// Gone says that the problem isn't seen any more, though the alert still fires. Still
-	// says that it was seen again after the alert's end.
-	Gone, Still bool
-	// Course is what an incident has been through; zero for an answer.
-	Course Course
-	// Situation is what [Set.Fill] goes by besides the diagnosis.
-	Situation Situation
-	// Diagnosis is nil while looking, or when looking failed (see Trouble).
-	Diagnosis *diagnose.Diagnosis
-	// Latest is the last check that measured something, where that is later than Diagnosis. All that a card says in the
-	// present tense comes from it, and from Course.
-	Latest *diagnose.Diagnosis
-	// Urgency is the incident's own. Where it is empty, that of Diagnosis holds.
-	Urgency diagnose.Urgency
-	// IsSettled says that an incident which is over has accounted for all that Diagnosis still finds.
-	IsSettled bool
-	// Trouble is a safe sentence on why there is no diagnosis.
-	Trouble string
-	Step    *Step
-	// OpenIncidents are those on an answer's target, worst first.
-	OpenIncidents []OpenIncident
-	// EndedIncidents are those whose green cards stand for what a survey found in their groups.
-	EndedIncidents []OpenIncident
-	// Steps are all steps that apply, for the thread; [Set.Fill] sets Step,
-	// Steps and Impact.
-	Steps []Step
-	// Impact is the playbook's sentence on what the class costs.
-	Impact   string
-	Since    time.Time
-	LastLook time.Time
-	// Watched says that it is looked at again.
-	Watched bool
-	EndedAt time.Time
-	// Occurrence is 1, 2, 3 … for a re-fired incident.
-	Occurrence int
-	// Firing and Resolved count alerts; Truncated counts those the sender cut.
-	Firing, Resolved, Truncated int
-	Alerts                      []AlertLine
-	// FirstAlert names the alert that this occurrence began with.
-	FirstAlert string
-	// AckedBy is who is on it, and AckedID their id in Slack.
-	AckedBy, AckedID string
-	// SilencedUntil is when the alerts are heard again, zero while they are.
-	SilencedUntil time.Time
-	// PlannedUntil is the end of the planned work that covers it, zero without any.
-	PlannedUntil time.Time
-	// Inhibited says that their sender keeps quiet because of another alert.
-	Inhibited bool
-	// MuteInterval names the sender's time interval, where that is the reason instead.
-	MuteInterval string
-	// NextMention says when people are mentioned next, or why they aren't.
-	NextMention string
-	// Checking says that it isn't known yet whether a done step has worked. CheckBy is when it will be.
-	Checking bool
-	CheckBy  time.Time
-	// StepsDone names who did which step, oldest first, in words.
-	StepsDone []Rich
-	// LastAnswer is what somebody found in the last check that asked, in words. It has picked the step.
-	LastAnswer Rich
-	// AnswerID is the value of the buttons of a private answer; without it they are
-	// left out.
-	AnswerID string
-	// Was is the verdict before this one.
-	//
-	// Deprecated: use [ChangeReply].
-	Was *Previous
-	// NextLook is when it is diagnosed again.
-	//
-	// Deprecated: use Watched; a time on the card costs an edit a minute.
-	NextLook time.Time
-	// Took is the time from the webhook to the verdict.
-	//
-	// Deprecated: see the metric kafka_oncall_verdict_seconds.
-	Took time.Duration
-
-	// prevent is how the playbook says to keep the trouble away. spring is what it says of Spring Boot, for a client
-	// that is known to be Spring.
-	prevent, spring []string
 }

@@ -6,33 +6,33 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafkakeys"
-	"github.com/kafka-oncall/kafka-oncall/internal/question"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
-// The answers on an incident's cause: why, how sure, and on whose side.
+// The answers on an incident's cause: why, how sure, where, and on whose side.
 
-// opened is the same question without its yes or no, for an answer that is borrowed from another.
-func (a asking) opened() asking {
-	a.Form = question.Open
-	return a
+// describeCause returns the finding's headline, in the past tense where the card no longer shows it.
+func (a answerer) describeCause() string {
+	if a.isOver() || a.view.Course.Kept {
+		return asSentence(cmp.Or(a.finding.Past, a.finding.Headline))
+	}
+	return asSentence(a.finding.Headline)
 }
 
-// describeCause is the finding's headline, which a card that is over no longer shows.
-func (a asking) describeCause() string {
-	if a.isOver() || a.v.Course.Kept {
-		return sentence(cmp.Or(a.f.Past, a.f.Headline))
-	}
-	return sentence(a.f.Headline)
+// listEvidence returns up to limit of the finding's strongest citations.
+func (a answerer) listEvidence(limit int) []Rich {
+	return first(limit, citationLines(a.finding.Citations))
 }
 
-func (a asking) answerWhy() reply {
-	r := saying(a.describeCause())
-	if !a.f.Class.Decides() {
-		r = saying("I don't know the cause.", a.describeCause())
+func (a answerer) answerWhy() reply {
+	answer := replyWith(a.describeCause())
+	if !a.finding.Class.Decides() {
+		answer = replyWith("I don't know the cause.", a.describeCause())
 	}
-	return r.and(TitleWhy, first(maxAnswered, evidence(a.f.Citations))).and(alternativesLabel(a.f), first(maxReasons, alternativeLines(a.f)))
+
+	answer.details.addList(TitleWhy, a.listEvidence(maxAnswered))
+	answer.details.addList(alternativesLabel(a.finding), first(maxReasons, alternativeLines(a.finding)))
+	return answer
 }
 
 var sureWords = map[diagnose.Confidence]string{
@@ -42,57 +42,69 @@ var sureWords = map[diagnose.Confidence]string{
 	diagnose.Open:        "I'm not sure: I only couldn't exclude it.",
 }
 
-func (a asking) answerSure() reply {
-	d, r := *a.v.Diagnosis, saying(sureWords[a.f.Confidence], "If it is wrong, press More, then Wrong diagnosis.")
-	if !a.f.Class.Decides() {
-		r = saying("I'm not sure of any cause.")
+func (a answerer) answerSure() reply {
+	diagnosis := *a.view.Diagnosis
+	finding := a.finding
+
+	answer := replyWith(sureWords[finding.Confidence], "If it is wrong, press More, then Wrong diagnosis.")
+	if !finding.Class.Decides() {
+		answer = replyWith("I'm not sure of any cause.")
 	}
 
-	r = r.and(TitleWhy, first(maxReasons, evidence(a.f.Citations))).and(alternativesLabel(a.f), first(maxReasons, alternativeLines(a.f)))
-	r = r.and(titleWhyNot, plainLines(first(maxReasons, against(d, a.f))))
-	r.more.line(titleUnseen, unseen(d, a.f))
+	lookAlikes := listExcludedLookAlikes(diagnosis, finding)
+	answer.details.addList(TitleWhy, a.listEvidence(maxReasons))
+	answer.details.addList(alternativesLabel(finding), first(maxReasons, alternativeLines(finding)))
+	answer.details.addList(titleWhyNot, plainLines(first(maxReasons, lookAlikes)))
+	answer.details.addLine(titleUnseen, describeUnseen(diagnosis, finding))
 
-	return r
+	return answer
 }
 
-func (a asking) answerMeaning() reply {
-	if e, _ := diagnose.Lookup(a.f.Class); a.f.Class.Decides() {
-		return saying(e.Headline+":", sentence(e.Meaning), a.v.Impact)
+func (a answerer) answerMeaning() reply {
+	if !a.finding.Class.Decides() {
+		return a.answerStatus()
 	}
-	return a.answerStatus()
+
+	entry, _ := diagnose.Lookup(a.finding.Class)
+	return replyWith(entry.Headline+":", asSentence(entry.Meaning), a.view.Impact)
 }
 
-func (a asking) answerSuspect() reply {
-	d := a.v.Diagnosis
-	asked := func(c diagnose.Class) bool { return slices.Contains(a.Classes, c) }
-	if deployed := a.readTime("deployed_at"); asked(diagnose.RollingDeploy) && !deployed.IsZero() {
-		return saying("It may be:", a.subject(), "was deployed at", say.Clock(deployed)+".", a.describeCause())
-	}
+// answerSuspect answers "is it the network?" and the like. The question names the classes that its words may mean.
+func (a answerer) answerSuspect() reply {
+	diagnosis := a.view.Diagnosis
+	finding := a.finding
+	cause := a.describeCause()
+	isSuspected := func(class diagnose.Class) bool { return slices.Contains(a.Classes, class) }
 
-	if len(a.Classes) == 1 && asked(a.f.Class) {
-		return saying("That is what I found.", a.describeCause(), sureWords[a.f.Confidence]).andNext()
-	}
-	if asked(a.f.Class) {
-		return saying("It may be: that fits what I found.", a.describeCause()).andNext()
-	}
-	if i := slices.IndexFunc(a.f.Alternatives, func(x diagnose.Alternative) bool { return asked(x.Class) }); i >= 0 {
-		return saying("It could be; I can't exclude it.", a.describeCause()).and(alternativesLabel(a.f), alternativeLines(a.f)[i:i+1])
-	}
+	deployed := a.readTime("deployed_at")
+	alternative := slices.IndexFunc(finding.Alternatives, func(x diagnose.Alternative) bool { return isSuspected(x.Class) })
+	other := slices.IndexFunc(diagnosis.Findings, func(f diagnose.Finding) bool { return isSuspected(f.Class) })
 
-	if i := slices.IndexFunc(d.Findings, func(f diagnose.Finding) bool { return asked(f.Class) }); i >= 0 {
-		return saying("I found that too:", sentence(nameFinding(d.Findings[i])), "It may not be the cause.")
-	}
-	if asked(diagnose.SlowBatch) {
-		return saying("I don't know: I can't see what the consumers call.", a.describeCause())
+	switch {
+	case isSuspected(diagnose.RollingDeploy) && !deployed.IsZero():
+		return replyWith("It may be:", a.subject(), "was deployed at", say.Clock(deployed)+".", cause)
+	case isSuspected(finding.Class) && len(a.Classes) == 1:
+		return replyWith("That is what I found.", cause, sureWords[finding.Confidence]).andNext()
+	case isSuspected(finding.Class):
+		return replyWith("It may be: that fits what I found.", cause).andNext()
+	case alternative >= 0:
+		line := alternativeLines(finding)[alternative]
+		return replyWith("It could be; I can't exclude it.", cause).andList(alternativesLabel(finding), []Rich{line})
+	case other >= 0:
+		found := asSentence(nameFinding(diagnosis.Findings[other]))
+		return replyWith("I found that too:", found, "It may not be the cause.")
+	case isSuspected(diagnose.SlowBatch):
+		return replyWith("I don't know: I can't see what the consumers call.", cause)
 	}
 
 	// A class that is ruled out doesn't clear all that people mean by "the network", least of all for a broker.
-	excluded := slices.DeleteFunc(slices.Clone(d.RuledOut), func(r diagnose.RuledOut) bool { return !asked(r.Class) })
-	if len(excluded) == 0 || !a.f.Class.Decides() || a.f.Family == diagnose.FamilyBasics {
-		return saying("I don't know: nothing that I read shows that, or rules it out.", a.describeCause())
+	ruledOut := without(diagnosis.RuledOut, func(r diagnose.RuledOut) bool { return !isSuspected(r.Class) })
+	if len(ruledOut) == 0 || !finding.Class.Decides() || finding.Family == diagnose.FamilyBasics {
+		return replyWith("I don't know: nothing that I read shows that, or rules it out.", cause)
 	}
 
-	return saying("I see no sign of that. What I found:", a.describeCause()).and(titleWhyNot, ruledOut(first(maxWhyNot, excluded)))
+	reasons := ruledOutLines(first(maxWhyNot, ruledOut))
+	return replyWith("I see no sign of that. What I found:", cause).andList(titleWhyNot, reasons)
 }
 
 // side is whose part a cause lies in.
@@ -109,34 +121,65 @@ const (
 
 // sides has the causes that don't lie with their subject.
 var sides = map[diagnose.Class]side{
-	diagnose.CoordinatorTrouble: sideBrokers, diagnose.GroupMetadataLost: sideBrokers, diagnose.NoCoordinator: sideBrokers, diagnose.ThrottledClient: sideBrokers,
-	diagnose.OpenTransaction: sideProducers, diagnose.HotPartition: sideProducers,
-	diagnose.LeakingClient: sideClient, diagnose.DeadSessionTurnover: sideClient, diagnose.EpochMismatch: sideClient, diagnose.ClientMisconfigured: sideClient,
-	diagnose.ApplicationError: sideClient, diagnose.ConnectTaskFailed: sideClient,
-	diagnose.ClientUnreachable: sideNetwork, diagnose.MisroutedSessions: sideNetwork,
-	diagnose.KafkaUnreachable: sideUnknown, diagnose.AccessDenied: sideUnknown, diagnose.LoginFailed: sideUnknown, diagnose.WritesRejected: sideUnknown,
-	diagnose.TopicSilent: sideUnknown, diagnose.Anomaly: sideUnknown, diagnose.TopicMissing: sideUnknown, diagnose.LimitReached: sideUnknown, diagnose.RequestFailed: sideUnknown,
-	diagnose.OffsetOutOfRange: sideUnknown, diagnose.OffsetRewound: sideUnknown, diagnose.RemovedByAdmin: sideUnknown, diagnose.StreamsNotReady: sideUnknown,
+	diagnose.CoordinatorTrouble: sideBrokers,
+	diagnose.GroupMetadataLost:  sideBrokers,
+	diagnose.NoCoordinator:      sideBrokers,
+	diagnose.ThrottledClient:    sideBrokers,
+
+	diagnose.OpenTransaction: sideProducers,
+	diagnose.HotPartition:    sideProducers,
+
+	diagnose.LeakingClient:       sideClient,
+	diagnose.DeadSessionTurnover: sideClient,
+	diagnose.EpochMismatch:       sideClient,
+	diagnose.ClientMisconfigured: sideClient,
+	diagnose.ApplicationError:    sideClient,
+	diagnose.ConnectTaskFailed:   sideClient,
+
+	diagnose.ClientUnreachable: sideNetwork,
+	diagnose.MisroutedSessions: sideNetwork,
+
+	diagnose.KafkaUnreachable: sideUnknown,
+	diagnose.AccessDenied:     sideUnknown,
+	diagnose.LoginFailed:      sideUnknown,
+	diagnose.WritesRejected:   sideUnknown,
+	diagnose.TopicSilent:      sideUnknown,
+	diagnose.Anomaly:          sideUnknown,
+	diagnose.TopicMissing:     sideUnknown,
+	diagnose.LimitReached:     sideUnknown,
+	diagnose.RequestFailed:    sideUnknown,
+	diagnose.OffsetOutOfRange: sideUnknown,
+	diagnose.OffsetRewound:    sideUnknown,
+	diagnose.RemovedByAdmin:   sideUnknown,
+	diagnose.StreamsNotReady:  sideUnknown,
 }
 
-func (a asking) findSide() side {
-	switch s, listed := sides[a.f.Class]; {
-	case listed || !a.f.Class.Decides():
-		return s
-	case subjects.Parse(a.f.Subject).Kind == subjects.Group:
+func (a answerer) findSide() side {
+	if listed, ok := sides[a.finding.Class]; ok {
+		return listed
+	}
+
+	switch {
+	case !a.finding.Class.Decides():
+		return sideUnknown
+	case isGroupSubject(a.finding.Subject):
 		return sideConsumers
 	}
+
 	return sideBrokers
 }
 
-func (a asking) answerSide() reply {
-	if s := a.findSide(); s != sideUnknown {
-		return saying("What I found points to", string(s)+".", a.describeCause(), a.describeDoubt())
+func (a answerer) answerSide() reply {
+	found := a.findSide()
+	if found == sideUnknown {
+		return replyWith("I can't tell on whose side it is.", a.describeCause())
 	}
-	return saying("I can't tell on whose side it is.", a.describeCause())
+
+	return replyWith("What I found points to", string(found)+".", a.describeCause(), a.describeDoubt())
 }
 
-func (a asking) describeOwner() string {
+// describeOwner says who can deal with the cause. It is empty where the cause's side doesn't tell.
+func (a answerer) describeOwner() string {
 	switch a.findSide() {
 	case sideBrokers:
 		return "It is for whoever runs the brokers."
@@ -147,67 +190,106 @@ func (a asking) describeOwner() string {
 	}
 }
 
-func (a asking) answerBrokers() reply {
-	var unwell []string
-	var well, unknown bool
-	for _, h := range a.v.Diagnosis.Health {
-		switch {
-		case subjects.Parse(h.Subject).Kind == subjects.Group:
-		case h.Healthy():
-			well = true
-		case h.State == diagnose.Unwell:
-			unwell = append(unwell, h.Subject)
-		default:
-			unknown = true
-		}
-	}
-
-	switch at := say.Clock(a.v.Diagnosis.At); {
-	case a.findSide() == sideBrokers || a.f.Class == diagnose.KafkaUnreachable:
+// answerBrokers says whether the brokers are healthy.
+func (a answerer) answerBrokers() reply {
+	if a.findSide() == sideBrokers || a.finding.Class == diagnose.KafkaUnreachable {
 		return a.answerStatus()
-	case len(unwell) > 0:
-		return saying("I measured trouble in", listNames(unwell, maxAnswered), "at", at+".")
-	case well && !unknown:
-		return saying("The brokers were healthy when I measured them at", at+".", a.describeCause())
 	}
 
-	return saying("I don't know: I couldn't measure the brokers' health.")
-}
+	var unwell []string
+	var isAnyWell, isAnyUnknown bool
 
-// placeFacts name where a finding is, each with its label.
-var placeFacts = [][2]string{{"who", "consumer"}, {"client", "consumer"}, {"host", "host"}, {"pod", "pod"}, {"topic", "topic"}, {"partition", "partition"}, {"offset", "offset"}, {"broker", "broker"}}
-
-func (a asking) answerWhere() reply {
-	line, facts := dots{r: T(say.Upper(Clean(a.subject(), maxName)))}, factsOf(*a.v.Diagnosis)
-	said := []string{a.subject()}
-	for _, x := range placeFacts {
-		if v, ok := facts[x[0]]; ok && v.raw() != "" && !slices.Contains(said, x[1]+" "+v.raw()) {
-			said = append(said, x[1]+" "+v.raw())
-			line.rich(Rich{{Text: x[1] + " "}, {Text: Clean(v.raw(), maxName), Style: Code}})
+	for _, health := range a.view.Diagnosis.Health {
+		switch {
+		case isGroupSubject(health.Subject):
+			continue
+		case health.Healthy():
+			isAnyWell = true
+		case health.State == diagnose.Unwell:
+			unwell = append(unwell, health.Subject)
+		default:
+			isAnyUnknown = true
 		}
 	}
 
-	r := reply{lead: closed(line.r), more: slices.Concat(memberDetail(a.f.Members, maxMembers), partitionDetail(*a.v.Diagnosis))}
-	if topics := a.v.Diagnosis.Blast.Topics; len(topics) > 0 {
-		r.more.line("Topics:", T(names(topics)))
+	at := say.Clock(a.view.Diagnosis.At)
+	switch {
+	case len(unwell) > 0:
+		return replyWith("I measured trouble in", listNames(unwell, maxAnswered), "at", at+".")
+	case isAnyWell && !isAnyUnknown:
+		return replyWith("The brokers were healthy when I measured them at", at+".", a.describeCause())
 	}
 
-	if len(said) == 1 && len(r.more) == 0 {
-		return saying(a.describeCause()).and(TitleWhy, first(maxReasons, evidence(a.f.Citations)))
-	}
-
-	return r
+	return replyWith("I don't know: I couldn't measure the brokers' health.")
 }
 
-// settingFacts hold the present value of the settings that rules read.
+// placeFacts are the facts that say where a finding is, each with its label.
+var placeFacts = []struct{ name, label string }{
+	{"who", "consumer"},
+	{"client", "consumer"},
+	{"host", "host"},
+	{"pod", "pod"},
+	{"topic", "topic"},
+	{"partition", "partition"},
+	{"offset", "offset"},
+	{"broker", "broker"},
+}
+
+// answerWhere names the consumers, hosts and partitions that the finding is about.
+func (a answerer) answerWhere() reply {
+	diagnosis := *a.view.Diagnosis
+	facts := factsOf(diagnosis)
+
+	subject := say.Upper(Clean(a.subject(), maxName))
+	line := dottedLine{spans: T(subject)}
+	places := []string{a.subject()}
+
+	for _, placeFact := range placeFacts {
+		fact, isKnown := facts[placeFact.name]
+		if !isKnown || fact.raw() == "" {
+			continue
+		}
+
+		place := placeFact.label + " " + fact.raw()
+		if !slices.Contains(places, place) {
+			places = append(places, place)
+			line.addRich(Rich{{Text: placeFact.label + " "}, {Text: Clean(fact.raw(), maxName), Style: Code}})
+		}
+	}
+
+	answer := reply{
+		lead:    withPeriod(line.spans),
+		details: slices.Concat(memberDetail(a.finding.Members, maxMembers), partitionDetail(diagnosis)),
+	}
+	if topics := diagnosis.Blast.Topics; len(topics) > 0 {
+		answer.details.addLine("Topics:", T(joinCleanNames(topics)))
+	}
+
+	namesOnlySubject := len(places) == 1 && len(answer.details) == 0
+	if namesOnlySubject {
+		return replyWith(a.describeCause()).andList(TitleWhy, a.listEvidence(maxReasons))
+	}
+
+	return answer
+}
+
+// settingFacts name the fact that holds a setting's value, for the settings that rules read.
 var settingFacts = map[string]string{
-	"max.poll.interval.ms": "rebalance_timeout_seconds", "session.timeout.ms": "session_timeout_seconds", "max.incremental.fetch.session.cache.slots": "slots",
+	"max.poll.interval.ms":                      "rebalance_timeout_seconds",
+	"session.timeout.ms":                        "session_timeout_seconds",
+	"max.incremental.fetch.session.cache.slots": "slots",
 }
 
-func (a asking) answerValue() reply {
-	meaning := cmp.Or(kafkakeys.Meaning(a.Remedy.Setting), "I don't know what it does.")
-	if v, ok := factsOf(*a.v.Diagnosis)[settingFacts[a.Remedy.Setting]]; ok {
-		return saying(a.Remedy.Setting, "was", v.human(false), "when I read it at", say.Clock(a.v.Diagnosis.At)+".", meaning)
+// answerValue says what a setting does, and its value if the diagnosis has read that.
+func (a answerer) answerValue() reply {
+	diagnosis := *a.view.Diagnosis
+	setting := a.Remedy.Setting
+	meaning := cmp.Or(kafkakeys.Meaning(setting), "I don't know what it does.")
+
+	fact, isKnown := factsOf(diagnosis)[settingFacts[setting]]
+	if !isKnown {
+		return replyWith(setting+":", meaning, "I can't see its value here.")
 	}
-	return saying(a.Remedy.Setting+":", meaning, "I can't see its value here.")
+
+	return replyWith(setting, "was", fact.human(false), "when I read it at", say.Clock(diagnosis.At)+".", meaning)
 }

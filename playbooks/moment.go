@@ -1,163 +1,168 @@
 package playbooks
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
-
+	"slices"
 	"strings"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// near is how old a time may be to stand without its date.
-const near = 12 * time.Hour
+// Rules and cards write times into their sentences as RFC 3339. As the last step of building a message, each becomes a
+// moment: a span of its own, which a renderer can show in the reader's time zone.
 
-// now is when the view was made, as far as it tells.
-func (v View) now() time.Time {
-	switch {
-	case !v.LastLook.IsZero():
-		return v.LastLook
-	case v.Diagnosis != nil && !v.Diagnosis.At.IsZero():
-		return v.Diagnosis.At
-	}
-	return v.Since
-}
+// The pieces of a moment's text, as layouts for [time.Time.Format].
+const (
+	dateLayout   = "2006-01-02 "
+	minuteLayout = "15:04"
+	secondLayout = "15:04:05"
+	zoneLayout   = " MST"
+)
 
-// at makes every time in the message a moment that a renderer shows in the reader's
-// zone, to the minute.
-func (m Message) at(now time.Time) Message { return m.timed(now, true) }
+// maxAgeWithoutDate is how far from now a time may be to stand without its date.
+const maxAgeWithoutDate = 12 * time.Hour
 
-// timed is like at; minutes says whether those in lists lack seconds, too.
-func (m Message) timed(now time.Time, minutes bool) Message {
-	for _, r := range []*Rich{&m.Title, &m.Subject, &m.Summary, &m.Before, &m.Also, &m.Next, &m.Avoid} {
-		*r = moments(*r, now, true)
-	}
+// withTimes makes every time in the message a moment, to the minute.
+func (m Message) withTimes(now time.Time) Message { return m.formatTimes(now, true) }
 
-	m.Footer = eachAt(m.Footer, now, true)
-	details := make([]Detail, 0, len(m.Details))
-	for _, d := range m.Details {
-		d.Text, d.Lines = moments(d.Text, now, true), eachAt(d.Lines, now, minutes)
-		details = append(details, d)
+// formatTimes makes every time in the message a moment. Those in lists keep their seconds unless listsToMinute is set.
+func (m Message) formatTimes(now time.Time, listsToMinute bool) Message {
+	for _, line := range []*Rich{&m.Title, &m.Subject, &m.Summary, &m.Before, &m.Also, &m.Next, &m.Avoid} {
+		*line = markTimes(*line, now, true)
 	}
 
-	if len(details) > 0 {
-		m.Details = details
+	m.Footer = markTimesInLines(m.Footer, now, true)
+
+	if len(m.Details) > 0 {
+		m.Details = slices.Clone(m.Details) // the caller's message stays as it is
+		for i, detail := range m.Details {
+			m.Details[i].Text = markTimes(detail.Text, now, true)
+			m.Details[i].Lines = markTimesInLines(detail.Lines, now, listsToMinute)
+		}
 	}
 
 	return m
 }
 
-func eachAt(lines []Rich, now time.Time, minutes bool) []Rich {
-	var out []Rich
-	for _, r := range lines {
-		out = append(out, moments(r, now, minutes))
+func markTimesInLines(lines []Rich, now time.Time, toMinute bool) []Rich {
+	var marked []Rich
+	for _, line := range lines {
+		marked = append(marked, markTimes(line, now, toMinute))
 	}
-	return out
+	return marked
 }
 
-// moments parts the times from the sentences that rules wrote them into, and gives
-// each the form that its distance from now asks for.
-func moments(r Rich, now time.Time, minutes bool) Rich {
-	var out Rich
-	for _, s := range r {
-		if !s.Time.IsZero() || s.Style == Code || s.URL != "" || s.Person != "" {
-			out = append(out, s)
-			continue
+// markTimes makes each time in a line a moment. One that is far from now gets its date.
+func markTimes(line Rich, now time.Time, toMinute bool) Rich {
+	var marked Rich
+	for _, span := range line {
+		if span.isProse() {
+			marked = append(marked, splitAtTimes(span)...)
+		} else {
+			marked = append(marked, span)
 		}
-		out = append(out, parted(s)...)
 	}
 
-	minutes = minutes && !collide(out)
-	for i, s := range out {
-		if s.Time.IsZero() {
+	clockLayout := secondLayout
+	if toMinute && !needsSeconds(marked) {
+		clockLayout = minuteLayout
+	}
+
+	for i, span := range marked {
+		if span.Time.IsZero() {
 			continue
 		}
 
-		form := clockSeconds
-		if minutes {
-			form = clockMinutes
+		layout := clockLayout
+		if span.showsDate() || now.Sub(span.Time).Abs() > maxAgeWithoutDate {
+			layout = dateLayout + layout
 		}
 
-		if strings.Contains(s.Text, "-") || now.Sub(s.Time).Abs() > near {
-			form = dated + form
-		}
-
-		out[i].Text = s.Time.UTC().Format(form + zoned)
+		marked[i].Text = span.Time.UTC().Format(layout + zoneLayout)
 	}
 
-	return out
+	return marked
 }
 
-// The forms of a moment's text.
-const (
-	dated        = "2006-01-02 "
-	clockMinutes = "15:04"
-	clockSeconds = "15:04:05"
-	zoned        = " MST"
-)
+// isProse reports whether a span is ordinary text, in which times may be rewritten.
+func (s Span) isProse() bool {
+	isReference := s.URL != "" || s.Person != ""
+	return s.Time.IsZero() && s.Style != Code && !isReference
+}
+
+// showsDate reports whether a moment's text has a date.
+func (s Span) showsDate() bool { return strings.Contains(s.Text, "-") }
+
+// datedSpan returns a moment that keeps its date however recent it is.
+func datedSpan(t time.Time) Span { return Span{Text: t.UTC().Format(dateLayout), Time: t} }
 
 // In writes the moment as a clock in loc shows it.
 func (s Span) In(loc *time.Location) string {
-	form := clockMinutes
+	layout := minuteLayout
 	if strings.Count(s.Text, ":") > 1 {
-		form = clockSeconds
+		layout = secondLayout
+	}
+	if s.showsDate() {
+		layout = dateLayout + layout
 	}
 
-	if strings.Contains(s.Text, "-") {
-		form = dated + form
-	}
-
-	return s.Time.In(loc).Format(form + zoned)
+	return s.Time.In(loc).Format(layout + zoneLayout)
 }
 
-// Parted splits a text at the times in it, for a text that has no other place to be
-// worked out in.
+// Parted splits a text at the times in it, and writes them to the minute. It is for texts that other packages build:
+// the messages of this one have their times split already.
 func Parted(text string) Rich {
-	r := parted(Span{Text: text})
-	for i := range r {
-		if !r[i].Time.IsZero() {
-			r[i].Text = r[i].Time.UTC().Format(clockMinutes + zoned)
+	spans := splitAtTimes(Span{Text: text})
+	for i, span := range spans {
+		if !span.Time.IsZero() {
+			spans[i].Text = span.Time.UTC().Format(minuteLayout + zoneLayout)
 		}
 	}
-	return r
+
+	return spans
 }
 
-func parted(s Span) Rich {
-	var out Rich
-	from := 0
-	for _, at := range say.Moments(s.Text) {
-		t, err := time.Parse(time.RFC3339, s.Text[at[0]:at[1]])
+// splitAtTimes gives each time in a span's text a span of its own, still without a text.
+func splitAtTimes(span Span) Rich {
+	var spans Rich
+	consumed := 0
+
+	for _, match := range say.Moments(span.Text) {
+		start, end := match[0], match[1]
+		t, err := time.Parse(time.RFC3339, span.Text[start:end])
 		if err != nil {
 			continue
 		}
 
-		if at[0] > from {
-			out = append(out, Span{Text: s.Text[from:at[0]], Style: s.Style})
+		if start > consumed {
+			spans = append(spans, Span{Text: span.Text[consumed:start], Style: span.Style})
 		}
 
-		out = append(out, Span{Time: t})
-		from = at[1]
+		spans = append(spans, Span{Time: t})
+		consumed = end
 	}
 
-	if from < len(s.Text) || len(out) == 0 {
-		out = append(out, Span{Text: s.Text[from:], Style: s.Style})
+	if consumed < len(span.Text) || len(spans) == 0 {
+		spans = append(spans, Span{Text: span.Text[consumed:], Style: span.Style})
 	}
 
-	return out
+	return spans
 }
 
-// collide says that two times of a line would read the same without seconds.
-func collide(r Rich) bool {
-	seen := map[time.Time]time.Time{}
-	for _, s := range r {
-		if s.Time.IsZero() {
+// needsSeconds reports whether two different times of a line would read the same without seconds.
+func needsSeconds(line Rich) bool {
+	byMinute := map[time.Time]time.Time{}
+	for _, span := range line {
+		if span.Time.IsZero() {
 			continue
 		}
 
-		minute := s.Time.Truncate(time.Minute)
-		if other, ok := seen[minute]; ok && !other.Equal(s.Time) {
+		minute := span.Time.Truncate(time.Minute)
+		if other, ok := byMinute[minute]; ok && !other.Equal(span.Time) {
 			return true
 		}
 
-		seen[minute] = s.Time
+		byMinute[minute] = span.Time
 	}
 
 	return false
