@@ -153,25 +153,37 @@ type lastWrite struct {
 
 // listLastWrites dates the last records of the question's partitions: by their timestamps, or by the last commit of a
 // reader that has read them all and used to commit often.
-func listLastWrites(f *facts.Facts) (all []lastWrite) {
+func listLastWrites(f *facts.Facts) []lastWrite {
+	const longestPauseSeconds = 60
+
 	topic := f.Evidence.Target.Topic
+
+	var writes []lastWrite
 	for _, p := range f.Evidence.Basics.Activity.Partitions {
 		if !p.Last.IsZero() {
-			all = append(all, lastWrite{diagnose.TopicPartition{Topic: topic, Partition: p.Partition}, p.Last})
+			writes = append(writes, lastWrite{diagnose.TopicPartition{Topic: topic, Partition: p.Partition}, p.Last})
 		}
 	}
 
-	if len(all) > 0 {
-		return all
+	if len(writes) > 0 {
+		return writes
 	}
 
-	for _, g := range f.GroupsAsked() {
-		for _, p := range g.Progress.Partitions {
-			if g.Progress.Usable() && p.Committed == p.End && p.PauseSeconds > 0 && p.PauseSeconds <= 60 && (p.Topic == topic || !isTopicQuestion(f)) {
-				all = append(all, lastWrite{p.TopicPartition, p.Still})
+	for _, group := range f.GroupsAsked() {
+		if !group.Progress.Usable() {
+			continue
+		}
+
+		for _, p := range group.Progress.Partitions {
+			isAsked := p.Topic == topic || !isTopicQuestion(f)
+			hasReadAll := p.Committed == p.End
+			committedOften := p.PauseSeconds > 0 && p.PauseSeconds <= longestPauseSeconds
+
+			if isAsked && hasReadAll && committedOften {
+				writes = append(writes, lastWrite{p.TopicPartition, p.Still})
 			}
 		}
 	}
 
-	return all
+	return writes
 }

@@ -71,34 +71,51 @@ func checkAllClear(e *diagnose.Evidence, m measure.Measure, c diagnose.Finding, 
 }
 
 // explainsAlert says that a finding can move what the alert measures, where it measures it.
-func explainsAlert(f *facts.Facts, m measure.Measure, c diagnose.Finding) bool {
-	target, kind := f.Evidence.Target, subjects.Parse(c.Subject).Kind
-	own := c.Subject == f.TargetSubject()
-	isGroupsError := target.Group != "" && f.Evidence.Trigger.ErrorName != ""
+func explainsAlert(f *facts.Facts, measured measure.Measure, finding diagnose.Finding) bool {
+	target := f.Evidence.Target
+	kind := subjects.Parse(finding.Subject).Kind
+	isOnTarget := finding.Subject == f.TargetSubject()
 
-	switch {
-	case isGroupsError && own && c.Urgency == diagnose.ActNow: // its outage comes before the answer about the error
-		return true
-	case isGroupsError && m == measure.FetchSessions && kind == subjects.Broker: // only its own brokers were judged
-		return listMeasures(c).Has(m)
-	case m == measure.Unknown: // harm to its very subject, or an outage, can move anything
-		ofClient := kind == subjects.Group || c.Class == diagnose.ConnectTaskFailed
-		return (own && kind != subjects.Cluster && c.Urgency != diagnose.NothingToDo) || (!ofClient && !c.Aside && c.Urgency == diagnose.ActNow)
-	case kind == subjects.Group && m.Has(measure.Connect):
-		return (own || c.Class == diagnose.ConnectTaskFailed || belongsToConnector(f, c.Subject)) && listMeasures(c).Has(measure.Lag|measure.Connect)
-	case !listMeasures(c).Has(m), c.Class == diagnose.RollingDeploy && countsUnreadErrors(f.Evidence):
-		return false
-	case own:
-		return true
-	case kind == subjects.Group:
-		return !c.Aside && m.Has(measure.OfGroup|measure.RequestErrors)
-	case target.Broker != nil && m.Has(measure.OfCluster):
-		return true
-	case target.Broker != nil && m.Has(measure.OfBroker) && kind == subjects.Broker:
-		return false
+	// The alert names a group and an error.
+	if target.Group != "" && f.Evidence.Trigger.ErrorName != "" {
+		if isOnTarget && finding.Urgency == diagnose.ActNow {
+			return true // the group's outage comes before the answer about the error
+		}
+		if measured == measure.FetchSessions && kind == subjects.Broker {
+			return listMeasures(finding).Has(measured) // only the group's own brokers were judged
+		}
 	}
 
-	return !c.Aside
+	// Whatever the alert measures, harm to its very subject or an outage can move it.
+	if measured == measure.Unknown {
+		harmsTarget := isOnTarget && kind != subjects.Cluster && finding.Urgency != diagnose.NothingToDo
+		isOfClient := kind == subjects.Group || finding.Class == diagnose.ConnectTaskFailed
+		isOutage := !isOfClient && !finding.Aside && finding.Urgency == diagnose.ActNow
+
+		return harmsTarget || isOutage
+	}
+
+	if kind == subjects.Group && measured.Has(measure.Connect) {
+		isOfConnector := isOnTarget || finding.Class == diagnose.ConnectTaskFailed || belongsToConnector(f, finding.Subject)
+		return isOfConnector && listMeasures(finding).Has(measure.Lag|measure.Connect)
+	}
+
+	switch {
+	case !listMeasures(finding).Has(measured):
+		return false
+	case finding.Class == diagnose.RollingDeploy && countsUnreadErrors(f.Evidence):
+		return false
+	case isOnTarget:
+		return true
+	case kind == subjects.Group:
+		return !finding.Aside && measured.Has(measure.OfGroup|measure.RequestErrors)
+	case target.Broker != nil && measured.Has(measure.OfCluster):
+		return true
+	case target.Broker != nil && measured.Has(measure.OfBroker) && kind == subjects.Broker:
+		return false // the finding is about another broker
+	default:
+		return !finding.Aside
+	}
 }
 
 // listMeasures returns the kinds of metrics that a finding can move. An undecided one moves those of its alternatives

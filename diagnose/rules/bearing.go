@@ -17,23 +17,30 @@ import (
 // maxBearing bounds what is shown beside a symptom.
 const maxBearing = 2
 
-// listBearing lists the evidence that bears on a symptom although no rule rests on it: errors that began with it, and its quotas.
-func listBearing(f *facts.Facts, d diagnose.Diagnosis) (out []diagnose.Citation) {
-	lead := d.Primary()
+// listBearing cites what may bear on a harmful symptom whose cause is open, although no rule rests on it:
+// the brokers' errors that began with it, and its group's quotas.
+func listBearing(f *facts.Facts, diagnosis diagnose.Diagnosis) []diagnose.Citation {
+	lead := diagnosis.Primary()
 	if !lead.Urgency.Exceeds(diagnose.CanWait) || !lead.LeavesCauseOpen() {
 		return nil
 	}
 
-	g := f.SubjectGroup(lead.Subject)
-	if onset := journal.FindOnset(d); !onset.IsZero() {
-		out = append(out, citeErrorsSince(f, onset, d.Findings)...)
+	var citations []diagnose.Citation
+	if onset := journal.FindOnset(diagnosis); !onset.IsZero() {
+		citations = append(citations, citeErrorsSince(f, onset, diagnosis.Findings)...)
 	}
 
-	if g != nil && !slices.ContainsFunc(d.Findings, func(x diagnose.Finding) bool { return x.Class == diagnose.ThrottledClient }) {
-		out = append(out, citeQuotas(g, journal.Surround(f.Evidence, journal.Group(g.ID)).Clients)...)
+	group := f.SubjectGroup(lead.Subject)
+	foundThrottling := slices.ContainsFunc(diagnosis.Findings, func(finding diagnose.Finding) bool {
+		return finding.Class == diagnose.ThrottledClient
+	})
+
+	if group != nil && !foundThrottling {
+		clients := journal.Surround(f.Evidence, journal.Group(group.ID)).Clients
+		citations = append(citations, citeQuotas(group, clients)...)
 	}
 
-	return out[:min(len(out), maxBearing)]
+	return citations[:min(len(citations), maxBearing)]
 }
 
 // citeErrorsSince cites each error code that began with a trouble once, unless a finding is about it. Producers' errors stop no group.

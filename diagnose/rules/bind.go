@@ -13,17 +13,17 @@ import (
 // declared is built once: declaring and sorting the rules costs a fifth of a diagnosis.
 var declared = sync.OnceValue(declareRules)
 
-// allRules returns every rule in the catalogue's order, with the group rules bound to m.
-// The progress rules are made anew too: they remember the tables of one diagnosis.
-func allRules(m *groups.Membership) []facts.Rule {
+// allRules returns every rule in the catalogue's order, ready for one diagnosis. Two families hold state,
+// so their rules are replaced by new ones: the group rules are bound to membership, and the progress rules
+// remember their tables.
+func allRules(membership *groups.Membership) []facts.Rule {
 	rules := slices.Clone(declared())
-	for _, family := range [][]facts.Rule{groups.Rules(m), progress.Rules()} {
+
+	for _, family := range [][]facts.Rule{groups.Rules(membership), progress.Rules()} {
 		for _, bound := range family {
-			for i := range rules {
-				if rules[i].Class == bound.Class {
-					rules[i] = bound
-					break
-				}
+			i := slices.IndexFunc(rules, func(rule facts.Rule) bool { return rule.Class == bound.Class })
+			if i >= 0 {
+				rules[i] = bound
 			}
 		}
 	}

@@ -22,9 +22,9 @@ import (
 // Classify names the causes. It is pure: the same evidence and limits give the same diagnosis.
 //
 // Health is measured first and sets the least urgency. Then all rules run, since an incident may have
-// two causes, and their findings are ordered as docs/maintainers/specification.md says. Without a finding the answer is
-// quiet if everything needed was read and normal, else undecided. The diagnosis also lists what was
-// ruled out, and what couldn't be read.
+// two causes, and their findings are ordered as docs/maintainers/specification.md says. Without a finding
+// the answer is quiet if everything needed was read and normal, else undecided. The diagnosis also lists
+// what was ruled out, and what couldn't be read.
 func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 	e = e.Sorted()
 	if text.LogsOnly(&e) {
@@ -32,91 +32,168 @@ func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 	}
 
 	f := groups.NewMembership(facts.New(&e, l))
-	d := classifyWith(f, allRules(f))
-	noteLogGaps(&d.Findings[0], e.LogText.Gaps)
-	d.Changes, d.Bearing = journal.Report(&e, d), listBearing(f.Facts, d)
+	diagnosis := classifyWith(f, allRules(f))
+	noteLogGaps(&diagnosis.Findings[0], e.LogText.Gaps)
 
-	// What is ruled out is that it was only a deploy, or one with a LeaveGroup.
-	followsDeploy := d.Changes != nil && slices.ContainsFunc(d.Changes.JustBefore, journal.IsDeploy)
-	if followsDeploy || isSilentRestart(d.Primary()) {
-		d.RuledOut = slices.DeleteFunc(d.RuledOut, func(r diagnose.RuledOut) bool { return r.Class == diagnose.RollingDeploy })
+	diagnosis.Changes = journal.Report(&e, diagnosis)
+	diagnosis.Bearing = listBearing(f.Facts, diagnosis)
+
+	// Ruling out RollingDeploy only says that the trouble was no mere deploy, or none with a LeaveGroup.
+	// Beside a deploy that did happen, it would read as a contradiction.
+	followsDeploy := diagnosis.Changes != nil && slices.ContainsFunc(diagnosis.Changes.JustBefore, journal.IsDeploy)
+	if followsDeploy || isSilentRestart(diagnosis.Primary()) {
+		diagnosis.RuledOut = slices.DeleteFunc(diagnosis.RuledOut, func(r diagnose.RuledOut) bool {
+			return r.Class == diagnose.RollingDeploy
+		})
 	}
 
 	if e.Basics.Past && !e.Mistyped() {
-		tellAsPast(f.Facts, &d)
+		tellAsPast(f.Facts, &diagnosis)
 	}
 
-	return d
+	return diagnosis
 }
 
-// classifyWith runs the rules and orders their findings.
+// classifyWith runs the rules and orders their findings. The numbered steps are those under "Ranking"
+// in docs/maintainers/specification.md.
 func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	e := f.Evidence
+
+	// Three kinds of question have an answer of their own.
 	if e.Silence != nil {
 		return classifySilence(f.Facts)
 	}
-
 	if len(e.Connect.Asked) > 0 {
 		return classifyConnectors(f.Facts)
 	}
-
-	if o, absent := describeUnknownSubject(f); absent {
-		return diagnose.Diagnosis{
-			Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, Findings: addBasicsToUnknownSubject(f, diagnose.NewFinding(diagnose.Undecided, o, nil)),
-			RuledOut: []diagnose.RuledOut{}, BlindSpots: []diagnose.BlindSpot{}, NotJudged: []diagnose.Class{}, NextLookSeconds: diagnose.DefaultNextLook,
-			Connection: e.Cluster.Connection(),
-		}
+	if outcome, absent := describeUnknownSubject(f); absent {
+		return classifyUnknownSubject(f, outcome)
 	}
 
-	t := judgeAll(f, rules)
+	verdicts := judgeAll(f, rules)
 
-	// The numbers are the steps of docs/maintainers/specification.md.
-	findings := rankFindings(calmStandbys(f.Facts, dropExplained(f, rules, t.listFindings()))) // 1; sorted, so that a sign goes to the first cause that can produce it
-	findings = append(findings, describeUnexplained(f, keepUnexplained(listSymptoms(f), findings), t)...)
+	// Step 1: effects are removed, and what no finding explains becomes an open question.
+	findings := dropExplained(f, rules, verdicts.listFindings())
+	findings = calmStandbys(f.Facts, findings)
+	findings = rankFindings(findings) // so that a sign goes to the first cause that can produce it
+
+	unexplained := keepUnexplained(listSymptoms(f), findings)
+	findings = append(findings, describeUnexplained(f, unexplained, verdicts)...)
+
 	stalls := listRepeatedStalls(f.Facts)
 	falls := listFalls(f.Facts)
 	findings = addRepeatedStalls(f.Facts, findings, stalls)
-	findings = raiseCauses(explainSigns(f.Facts, rules, dropPaused(f.Facts, findings))) // 2
-	wait := 0
-	nothing := len(findings) == 0
 
-	if nothing && !e.Trigger.Fires() {
-		findings, wait = judgeWithoutFindings(f, t)
+	// Step 2: health sets the minimum urgency.
+	findings = dropPaused(f.Facts, findings)
+	findings = explainSigns(f.Facts, rules, findings)
+	findings = raiseCauses(findings)
+
+	// Without a finding the answer is quiet or undecided. A firing alert gets its answer in step 10.
+	foundNothing := len(findings) == 0
+	nextLook := 0
+	if foundNothing && !e.Trigger.Fires() {
+		findings, nextLook = judgeWithoutFindings(f, verdicts)
 	}
 
+	// Steps 3 to 7.
 	if len(findings) > 0 {
-		findings = requireHarm(f.Facts, rankFindings(applySettleRules(findings))) // 3 to 5
-		noteHealthyTarget(f, t, findings)
-		findings = leadByHealth(f.Facts, findings)       // 6
-		findings = doubtRivals(f.Facts, rules, findings) // 7
-		findings = leadByTopic(f, t, findings)
+		findings = orderFindings(f, rules, verdicts, findings)
 	}
 
-	switch { // 8
-	case !findLastGiven(e).IsZero():
-		if !nothing {
-			findings = leadWithGivenLog(f.Facts, findings)
-		}
-	case nothing || findings[0].Urgency == diagnose.NothingToDo:
-		findings = addLoggedTrouble(f, findings, nothing)
-	}
-
+	// Step 8: a log may show what the cluster doesn't.
+	findings = weighLog(f, findings, foundNothing)
 	doubtTopicWrites(f, findings)
-	lasting := listLastingErrors(f.Facts, falls)
-	anomalies := slices.Concat(lasting, listSilentPartitions(f.Facts, lasting), falls)
-	findings = answerAlert(f, t, addAnomalies(f.Facts, findings, anomalies)) // 9 and 10
 
-	findings, errorNote := answerError(f, findings) // 11
+	// Step 9: anomalies take their place among the findings.
+	lastingErrors := listLastingErrors(f.Facts, falls)
+	silentPartitions := listSilentPartitions(f.Facts, lastingErrors)
+	anomalies := slices.Concat(lastingErrors, silentPartitions, falls)
+	findings = addAnomalies(f.Facts, findings, anomalies)
 
-	observations := append(listObservations(anomalies, stalls), addLastReadings(f.Facts, findings)...)
+	// Steps 10 and 11: the finding that explains a firing alert or a named error comes first.
+	findings = answerAlert(f, verdicts, findings)
+	findings, errorNote := answerError(f, findings)
+
+	// The order is final. What follows only adds detail.
+	observations := listObservations(anomalies, stalls)
+	observations = append(observations, addLastReadings(f.Facts, findings)...)
 	addCoordinators(f.Facts, findings)
+	findings = addImpact(f.Facts, findings)
+	findings = addCompany(f, findings)
+	findings = nameReaders(f.Facts, findings)
 
 	return diagnose.Diagnosis{
-		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, ErrorName: e.ErrorName, ErrorNote: errorNote,
-		HistoryFrom: f.HistoryFrom(), Health: f.Health, Survey: e.Survey, Findings: nameReaders(f.Facts, addCompany(f, addImpact(f.Facts, findings))), RuledOut: t.listRuledOut(findings), BlindSpots: t.listBlindSpots(f, findings),
-		NotJudged: []diagnose.Class{}, Blast: measureBlast(f, findings[0]), Partitions: progress.Lines(f.Facts, findings[0]),
-		Observations: observations, Topic: summariseTopic(f.Facts),
-		NextLookSeconds: cmp.Or(wait, secondsToNextLook(findings, t)), Connection: e.Cluster.Connection(),
+		Schema:          diagnose.SchemaVersion,
+		At:              e.At,
+		Target:          e.Target,
+		ErrorName:       e.ErrorName,
+		ErrorNote:       errorNote,
+		HistoryFrom:     f.HistoryFrom(),
+		Health:          f.Health,
+		Survey:          e.Survey,
+		Findings:        findings,
+		RuledOut:        verdicts.listRuledOut(findings),
+		BlindSpots:      verdicts.listBlindSpots(f, findings),
+		NotJudged:       []diagnose.Class{},
+		Blast:           measureBlast(f, findings[0]),
+		Partitions:      progress.Lines(f.Facts, findings[0]),
+		Observations:    observations,
+		Topic:           summariseTopic(f.Facts),
+		NextLookSeconds: cmp.Or(nextLook, secondsToNextLook(findings, verdicts)),
+		Connection:      e.Cluster.Connection(),
+	}
+}
+
+// classifyUnknownSubject answers a question about a group, topic or broker that the cluster lacks or hides.
+func classifyUnknownSubject(f *groups.Membership, outcome diagnose.Outcome) diagnose.Diagnosis {
+	e := f.Evidence
+	absent := diagnose.NewFinding(diagnose.Undecided, outcome, nil)
+
+	return diagnose.Diagnosis{
+		Schema:          diagnose.SchemaVersion,
+		At:              e.At,
+		Target:          e.Target,
+		Findings:        addBasicsToUnknownSubject(f, absent),
+		RuledOut:        []diagnose.RuledOut{},
+		BlindSpots:      []diagnose.BlindSpot{},
+		NotJudged:       []diagnose.Class{},
+		NextLookSeconds: diagnose.DefaultNextLook,
+		Connection:      e.Cluster.Connection(),
+	}
+}
+
+// orderFindings takes steps 3 to 7 of the ranking. It needs at least one finding.
+func orderFindings(f *groups.Membership, rules []facts.Rule, verdicts tally, findings []diagnose.Finding) []diagnose.Finding {
+	// Steps 3 to 5: some findings yield, and all are sorted.
+	findings = applySettleRules(findings)
+	findings = rankFindings(findings)
+	findings = requireHarm(f.Facts, findings)
+	noteHealthyTarget(f, verdicts, findings)
+
+	// Step 6: the first finding must be as urgent as the health.
+	findings = leadByHealth(f.Facts, findings)
+
+	// Step 7: competing causes aren't confirmed.
+	findings = doubtRivals(f.Facts, rules, findings)
+
+	return leadByTopic(f, verdicts, findings)
+}
+
+// weighLog lets the errors of a log lead. Lines that somebody gave for an incident may explain a measured
+// symptom. Any other log counts only if the cluster shows no harm.
+func weighLog(f *groups.Membership, findings []diagnose.Finding, foundNothing bool) []diagnose.Finding {
+	wasGiven := !findLastGiven(f.Evidence).IsZero()
+
+	switch {
+	case wasGiven && foundNothing:
+		return findings
+	case wasGiven:
+		return leadWithGivenLog(f.Facts, findings)
+	case foundNothing || findings[0].Urgency == diagnose.NothingToDo:
+		return addLoggedTrouble(f, findings, foundNothing)
+	default:
+		return findings
 	}
 }
 

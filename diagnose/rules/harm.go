@@ -58,7 +58,14 @@ func isAboutMembers(c diagnose.Class) bool {
 
 // isHarmless reports whether a finding about a group was measured to cost nothing, or may be no more than a deploy.
 // It is no cause of what holds the group back.
-func isHarmless(c diagnose.Finding) bool {
-	return (c.Urgency == diagnose.CanWait && (c.Class.Is(diagnose.StopsGroup) || c.Class == diagnose.RebalanceStorm)) ||
-		(c.Class == diagnose.Undecided && mayBe(c, diagnose.RollingDeploy) && mayBe(c, diagnose.DuplicateStaticID))
+func isHarmless(finding diagnose.Finding) bool {
+	if finding.Urgency == diagnose.CanWait {
+		if finding.Class.Is(diagnose.StopsGroup) || finding.Class == diagnose.RebalanceStorm {
+			return true
+		}
+	}
+
+	return finding.Class == diagnose.Undecided &&
+		mayBe(finding, diagnose.RollingDeploy) &&
+		mayBe(finding, diagnose.DuplicateStaticID)
 }

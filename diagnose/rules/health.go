@@ -39,21 +39,32 @@ func explainSigns(f *facts.Facts, rules []facts.Rule, found []diagnose.Finding) 
 
 // canProduce says whether a finding accounts for a sign. One that leaves several causes
 // open does so if any of them would.
-func canProduce(f *facts.Facts, rules []facts.Rule, c diagnose.Finding, subject string, s diagnose.Sign) bool {
-	// An aside can't lead, so the sign would be left to a finding that doesn't explain it.
-	if f.SubjectGroup(subject) != nil && ((c.Subject != subject && !c.Reaches(subject)) || (c.Aside && c.Subject == subject) || (isHarmless(c) && s.Kind != diagnose.SignChurn)) {
-		return false
+func canProduce(f *facts.Facts, rules []facts.Rule, finding diagnose.Finding, subject string, sign diagnose.Sign) bool {
+	isOnSubject := finding.Subject == subject
+
+	if f.SubjectGroup(subject) != nil {
+		switch {
+		case !isOnSubject && !finding.Reaches(subject):
+			return false
+		case isOnSubject && finding.Aside:
+			// An aside can't lead, so the sign would be left to a finding that doesn't explain it.
+			return false
+		case isHarmless(finding) && sign.Kind != diagnose.SignChurn:
+			return false
+		}
 	}
 
-	return slices.ContainsFunc(rules, func(r facts.Rule) bool {
-		if r.Class == c.Class && r.LoopSigns != nil && c.Subject == subject && slices.Contains(r.LoopSigns(c), s.Kind) {
+	return slices.ContainsFunc(rules, func(rule facts.Rule) bool {
+		isOwnRule := rule.Class == finding.Class
+		hasLoopSigns := isOwnRule && isOnSubject && rule.LoopSigns != nil
+		if hasLoopSigns && slices.Contains(rule.LoopSigns(finding), sign.Kind) {
 			return true
 		}
 
-		isCandidate := r.Class == c.Class || (!c.Class.Decides() && mayBe(c, r.Class))
-		fitsError := s.Kind != diagnose.SignRequestErrors || (r.Errors != nil && r.Errors(s.Request, s.Error))
+		isCandidate := isOwnRule || (!finding.Class.Decides() && mayBe(finding, rule.Class))
+		fitsError := sign.Kind != diagnose.SignRequestErrors || (rule.Errors != nil && rule.Errors(sign.Request, sign.Error))
 
-		return isCandidate && slices.Contains(r.Signs, s.Kind) && fitsError
+		return isCandidate && slices.Contains(rule.Signs, sign.Kind) && fitsError
 	})
 }
 
@@ -105,20 +116,59 @@ func shareSign(f *facts.Facts, rules []facts.Rule, c, other diagnose.Finding) bo
 
 // leadByHealth makes sure that the first finding is as urgent as the health of what was asked about: it moves
 // one up that is, or else raises the first.
-func leadByHealth(f *facts.Facts, all []diagnose.Finding) []diagnose.Finding {
-	var worst diagnose.Health
-	least := diagnose.NothingToDo
-	target := f.Evidence.Target
+func leadByHealth(f *facts.Facts, findings []diagnose.Finding) []diagnose.Finding {
+	least, worst := findLeastUrgency(f)
+	if least == diagnose.NothingToDo && hasGroupNeedingAttention(f, findings) {
+		least = diagnose.Today
+	}
 
+	lead := &findings[0]
+	if !least.Exceeds(lead.Urgency) {
+		return findings
+	}
+
+	if least == diagnose.UrgencyUnknown {
+		// What a cache costs is known, however little is known of the group that asked.
+		if lead.Urgency == diagnose.CanWait && isCauseOfError(f, *lead) {
+			return findings
+		}
+
+		// Among all groups, another one's deploy doesn't say why the answer is open.
+		if f.Evidence.Survey.Groups > 0 && len(worst.Signs) > 0 && f.SubjectGroup(lead.Subject) != nil {
+			whyOpen := describeSign(f, worst.Subject, worst.Signs[0])
+			return slices.Insert(findings, 0, diagnose.NewFinding(diagnose.Undecided, whyOpen, nil))
+		}
+	}
+
+	i := slices.IndexFunc(findings, func(finding diagnose.Finding) bool {
+		return !finding.Aside && !least.Exceeds(finding.Urgency)
+	})
+
+	if i < 0 || least == diagnose.UrgencyUnknown {
+		lead.Urgency = least
+		return findings
+	}
+
+	return slices.Concat(findings[i:i+1], findings[:i], findings[i+1:])
+}
+
+// findLeastUrgency returns the urgency that the health of what was asked about demands, and the health that
+// demands it, if one does.
+func findLeastUrgency(f *facts.Facts) (least diagnose.Urgency, worst diagnose.Health) {
+	least = diagnose.NothingToDo
 	if f.Evidence.Survey.Unjudged > 0 {
 		least = diagnose.UrgencyUnknown
 	}
 
+	target := f.Evidence.Target
+	asksWholeCluster := target == diagnose.Target{Cluster: target.Cluster}
+
 	for _, h := range f.Health {
 		// A question about a broker or a topic includes its groups, not the rest of the cluster.
-		included := target == diagnose.Target{Cluster: target.Cluster} || f.SubjectGroup(h.Subject) != nil
+		included := asksWholeCluster || f.SubjectGroup(h.Subject) != nil
 		pending := len(h.Signs) > 0 && !h.Signs[0].Due.IsZero()
-		asked := h.Subject == f.TargetSubject() || (included && (h.State == diagnose.Unwell || pending))
+		troubled := h.State == diagnose.Unwell || pending
+		asked := h.Subject == f.TargetSubject() || (included && troubled)
 
 		if asked && h.Urgency.Exceeds(least) {
 			least = h.Urgency
@@ -126,27 +176,22 @@ func leadByHealth(f *facts.Facts, all []diagnose.Finding) []diagnose.Finding {
 		}
 	}
 
-	// A group that keeps up may still need attention, if only for an open question. Its own deploy excuses that only while
-	// it is under way.
-	if least == diagnose.NothingToDo && slices.ContainsFunc(all, func(c diagnose.Finding) bool {
-		return !c.Aside && c.Urgency == diagnose.Today && f.SubjectGroup(c.Subject) != nil && (f.Evidence.Survey.Groups > 0 || (c.Subject == all[0].Subject && all[0].Confidence != diagnose.Provisional))
-	}) {
-		least = diagnose.Today
-	}
+	return least, worst
+}
 
-	i := slices.IndexFunc(all, func(c diagnose.Finding) bool { return !c.Aside && !least.Exceeds(c.Urgency) })
-	switch {
-	case !least.Exceeds(all[0].Urgency):
-	case least == diagnose.UrgencyUnknown && all[0].Urgency == diagnose.CanWait && isCauseOfError(f, all[0]):
-		// What a cache costs is known, however little is of the group that asked.
-	case least == diagnose.UrgencyUnknown && f.Evidence.Survey.Groups > 0 && len(worst.Signs) > 0 && f.SubjectGroup(all[0].Subject) != nil:
-		// Among all groups, another one's deploy doesn't say why the answer is open.
-		return slices.Insert(all, 0, diagnose.NewFinding(diagnose.Undecided, describeSign(f, worst.Subject, worst.Signs[0]), nil))
-	case i < 0 || least == diagnose.UrgencyUnknown:
-		all[0].Urgency = least
-	default:
-		return slices.Concat(all[i:i+1], all[:i], all[i+1:])
-	}
+// hasGroupNeedingAttention reports whether a group that keeps up needs attention today, if only for an open question.
+// Its own deploy excuses that only while it is under way.
+func hasGroupNeedingAttention(f *facts.Facts, findings []diagnose.Finding) bool {
+	return slices.ContainsFunc(findings, func(finding diagnose.Finding) bool {
+		if finding.Aside || finding.Urgency != diagnose.Today || f.SubjectGroup(finding.Subject) == nil {
+			return false
+		}
 
-	return all
+		if f.Evidence.Survey.Groups > 0 {
+			return true
+		}
+
+		lead := &findings[0]
+		return finding.Subject == lead.Subject && lead.Confidence != diagnose.Provisional
+	})
 }

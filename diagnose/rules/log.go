@@ -18,43 +18,66 @@ const (
 	maxLogGroups = 10
 )
 
-// classifyLogs judges log text alone. A line says what a program believed, so
-// nothing is ever confirmed here; where the text leaves several causes they are
-// named, and where they differ in what to do the answer is undecided.
+// classifyLogs judges log text alone. A line says what a program believed, so nothing is ever confirmed here.
+// Where the text leaves several causes they are named, and where they differ in what to do the answer is undecided.
 func classifyLogs(e diagnose.Evidence) diagnose.Diagnosis {
-	s := text.Read(&e)
-	all := rankFindings(listLogFindings(s))
-	if start := s.NormalStart(); len(all) == 0 && start != nil {
-		all = start
-	} else {
-		all = s.Order(all)
+	log := text.Read(&e)
+	findings := limitLogFindings(judgeLog(log), e.LogText)
+
+	affectedGroups := slices.Clone(log.Groups[:min(len(log.Groups), maxLogGroups)])
+	if slices.Contains(log.Groups, e.Target.Group) {
+		affectedGroups = []string{e.Target.Group}
 	}
 
-	if len(all) == 0 {
-		all = []diagnose.Finding{diagnose.NewFinding(diagnose.Undecided, diagnose.Outcome{
-			Answer: diagnose.Unknown, Subject: "log", Missing: []string{text.OnlyText}, Decides: "what the client and the group's coordinator wrote when the trouble began",
-			Summary: say.Plural(e.LogText.Lines, "line", "lines") + " read; none says anything that I know as a cause.",
-		}, nil)}
-	}
+	// Each alternative stays open because neither the cluster nor its metrics were read.
+	blindSpots := []diagnose.BlindSpot{}
+	for i := range findings {
+		findings[i].Basis = diagnose.BasisLogs
 
-	d := diagnose.Diagnosis{
-		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, Findings: limitLogFindings(all, e.LogText), RuledOut: []diagnose.RuledOut{}, BlindSpots: []diagnose.BlindSpot{}, NotJudged: []diagnose.Class{},
-		Blast: diagnose.Blast{LagRecords: -1, Groups: slices.Clone(s.Groups[:min(len(s.Groups), maxLogGroups)])},
-	}
-
-	if want := e.Target.Group; slices.Contains(s.Groups, want) {
-		d.Blast.Groups = []string{want}
-	}
-
-	for i, f := range d.Findings {
-		d.Findings[i].Basis = diagnose.BasisLogs
-		for _, a := range f.Alternatives {
-			d.BlindSpots = addBlindSpot(d.BlindSpots, diagnose.NeedAdmin, e.Cluster.Reading, []diagnose.Class{a.Class})
-			d.BlindSpots = addBlindSpot(d.BlindSpots, diagnose.NeedBrokerMetrics, e.Metrics.Reading, []diagnose.Class{a.Class})
+		for _, alternative := range findings[i].Alternatives {
+			open := []diagnose.Class{alternative.Class}
+			blindSpots = addBlindSpot(blindSpots, diagnose.NeedAdmin, e.Cluster.Reading, open)
+			blindSpots = addBlindSpot(blindSpots, diagnose.NeedBrokerMetrics, e.Metrics.Reading, open)
 		}
 	}
 
-	return d
+	return diagnose.Diagnosis{
+		Schema:     diagnose.SchemaVersion,
+		At:         e.At,
+		Target:     e.Target,
+		Findings:   findings,
+		RuledOut:   []diagnose.RuledOut{},
+		BlindSpots: blindSpots,
+		NotJudged:  []diagnose.Class{},
+		Blast:      diagnose.Blast{LagRecords: -1, Groups: affectedGroups},
+	}
+}
+
+// judgeLog returns a log's findings in order. If it shows no trouble, the only finding says that it is
+// a normal start, or that no line names a cause.
+func judgeLog(log *text.Log) []diagnose.Finding {
+	findings := rankFindings(listLogFindings(log))
+
+	normalStart := log.NormalStart()
+	if len(findings) == 0 && normalStart != nil {
+		findings = normalStart
+	} else {
+		findings = log.Order(findings)
+	}
+
+	if len(findings) > 0 {
+		return findings
+	}
+
+	noCause := diagnose.Outcome{
+		Answer:  diagnose.Unknown,
+		Subject: "log",
+		Summary: say.Plural(log.E.LogText.Lines, "line", "lines") + " read; none says anything that I know as a cause.",
+		Missing: []string{text.OnlyText},
+		Decides: "what the client and the group's coordinator wrote when the trouble began",
+	}
+
+	return []diagnose.Finding{diagnose.NewFinding(diagnose.Undecided, noCause, nil)}
 }
 
 // findLoggedTrouble returns the findings of a log that was given along with a cluster in which no harm shows. Brokers
@@ -136,10 +159,10 @@ func limitLogFindings(all []diagnose.Finding, t diagnose.LogText) []diagnose.Fin
 	return all
 }
 
-// noteLogGaps says on a finding what the log's reader had to skip.
-func noteLogGaps(f *diagnose.Finding, gaps diagnose.LogGaps) {
-	if words := gaps.String(); words != "" {
-		f.Missing = append([]string{words}, f.Missing...)
+// noteLogGaps says on a finding what the log's reader had to skip, before all else that is missing.
+func noteLogGaps(finding *diagnose.Finding, gaps diagnose.LogGaps) {
+	if skipped := gaps.String(); skipped != "" {
+		finding.Missing = append([]string{skipped}, finding.Missing...)
 	}
 }
 

@@ -14,38 +14,48 @@ import (
 // unkeptByKafka is what no diagnosis of a past moment can see.
 const unkeptByKafka = "Kafka keeps no history of offline brokers, leaders, ISR, disks, configs, quotas or unfinished rebalances"
 
-// tellAsPast says that a diagnosis is about a past moment, and what it can't see of that.
-func tellAsPast(f *facts.Facts, d *diagnose.Diagnosis) {
-	for i := range d.Findings {
-		finding := &d.Findings[i]
+// tellAsPast rewords a diagnosis of a past moment, and says what can't be seen of that moment any more.
+func tellAsPast(f *facts.Facts, diagnosis *diagnose.Diagnosis) {
+	for i := range diagnosis.Findings {
+		finding := &diagnosis.Findings[i]
 		finding.Headline = cmp.Or(finding.Past, finding.Headline)
 	}
 
-	d.NextLookSeconds = 0 // asking again shows the same
+	lead := &diagnosis.Findings[0]
+	lead.Summary = describePastMoment(f, lead.Summary)
 
-	lead := &d.Findings[0]
-	lead.Summary = strings.TrimSpace("As of " + say.Clock(f.At()) + ": " + say.Lower(cmp.Or(lead.Summary, "no cause is visible.")))
-	if group := describePastGroup(f); group != "" && !strings.Contains(lead.Summary, group) {
-		lead.Summary += " " + group
+	diagnosis.NextLookSeconds = 0 // asking again shows the same
+	diagnosis.BlindSpots = mergeAdminBlindSpots(f, diagnosis.BlindSpots)
+}
+
+// describePastMoment dates the leading finding's summary, and adds the group's state and what Kafka doesn't keep.
+func describePastMoment(f *facts.Facts, summary string) string {
+	summary = cmp.Or(summary, "no cause is visible.")
+	summary = strings.TrimSpace("As of " + say.Clock(f.At()) + ": " + say.Lower(summary))
+
+	if group := describePastGroup(f); group != "" && !strings.Contains(summary, group) {
+		summary += " " + group
 	}
 
-	lead.Summary += " " + unkeptByKafka + "."
+	return summary + " " + unkeptByKafka + "."
+}
 
-	detail := unkeptByKafka
-	if len(f.GroupsAsked()) > 0 {
-		detail += "; a group's preferred coordinator stands in for that of then"
-	}
-
-	// Whatever the admin API failed to show, the reason is the same.
+// mergeAdminBlindSpots puts one blind spot for the admin API first, in place of those that there are.
+// Whatever that API failed to show of a past moment, the reason is the same.
+func mergeAdminBlindSpots(f *facts.Facts, spots []diagnose.BlindSpot) []diagnose.BlindSpot {
 	admin := diagnose.BlindSpot{
 		Reading:    string(diagnose.NeedAdmin),
 		Status:     diagnose.StatusUnsupported,
 		LeavesOpen: []diagnose.Class{},
-		Detail:     detail,
+		Detail:     unkeptByKafka,
+	}
+
+	if len(f.GroupsAsked()) > 0 {
+		admin.Detail += "; a group's preferred coordinator stands in for that of then"
 	}
 
 	var others []diagnose.BlindSpot
-	for _, spot := range d.BlindSpots {
+	for _, spot := range spots {
 		if spot.Reading == admin.Reading {
 			admin.LeavesOpen = append(admin.LeavesOpen, spot.LeavesOpen...)
 		} else {
@@ -56,7 +66,7 @@ func tellAsPast(f *facts.Facts, d *diagnose.Diagnosis) {
 	slices.SortFunc(admin.LeavesOpen, diagnose.ByCatalogue)
 	admin.LeavesOpen = slices.Compact(admin.LeavesOpen)
 
-	d.BlindSpots = slices.Insert(others, 0, admin)
+	return slices.Insert(others, 0, admin)
 }
 
 // describePastGroup gives the members and the lag that the group of the question had, as far as they are known.

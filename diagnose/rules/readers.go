@@ -112,8 +112,8 @@ func recogniseReader(f *facts.Facts, g *diagnose.Group) diagnose.Reader {
 }
 
 // isSilentRestart reports whether a finding is the deploy of software that sends no LeaveGroup.
-func isSilentRestart(c diagnose.Finding) bool {
-	return c.Class == diagnose.ProcessReplaced && c.Urgency == diagnose.NothingToDo
+func isSilentRestart(finding diagnose.Finding) bool {
+	return finding.Class == diagnose.ProcessReplaced && finding.Urgency == diagnose.NothingToDo
 }
 
 func replacePrefix(s, from, to string) string {
@@ -134,10 +134,15 @@ func calmStandbys(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 }
 
 // asksForAbsentMembers says that a need is the membership history of a reader that never joins. Its lack is no gap.
-func asksForAbsentMembers(f *facts.Facts, subject string, n diagnose.Need) bool {
-	g := f.SubjectGroup(subject)
-	return g != nil && (n == diagnose.NeedOffsets || n == diagnose.NeedWatcher) &&
-		g.History.Status == diagnose.StatusEmpty && !g.Progress.Since.IsZero() && readers.KindOf(g).NeverJoins
+func asksForAbsentMembers(f *facts.Facts, subject string, need diagnose.Need) bool {
+	group := f.SubjectGroup(subject)
+	needsHistory := need == diagnose.NeedOffsets || need == diagnose.NeedWatcher
+	if group == nil || !needsHistory {
+		return false
+	}
+
+	hasNoHistory := group.History.Status == diagnose.StatusEmpty
+	return hasNoHistory && !group.Progress.Since.IsZero() && readers.KindOf(group).NeverJoins
 }
 
 // dropPaused drops the causes that rules see in a paused connector's lag.

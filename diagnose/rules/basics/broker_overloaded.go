@@ -45,9 +45,17 @@ func overloadCovers(_ *facts.Facts, cause, symptom diagnose.Finding) bool {
 // isSwamped says that the bot's requests time out while the broker still completes others.
 // It doesn't hang, and a restart would only move the load.
 func isSwamped(f *facts.Facts, b *facts.Broker) bool {
-	silent, writes := f.Evidence.Basics.Silent, b.Counter(diagnose.SignalProduceRequests)
-	return len(silent) == 1 && silent[0].ID == b.ID && silent[0].Status == diagnose.StatusTimeout && !silent[0].MayServeOthers() &&
-		len(writes.Steps) > 0 && writes.Silent() == 0
+	silent := f.Evidence.Basics.Silent
+	isOnlySilentBroker := len(silent) == 1 && silent[0].ID == b.ID
+	if !isOnlySilentBroker {
+		return false
+	}
+
+	timesOut := silent[0].Status == diagnose.StatusTimeout && !silent[0].MayServeOthers()
+	writes := b.Counter(diagnose.SignalProduceRequests)
+	stillTakesWrites := len(writes.Steps) > 0 && writes.Silent() == 0
+
+	return timesOut && stillTakesWrites
 }
 
 func judgeBrokerOverloaded(f *facts.Facts) []diagnose.Outcome {

@@ -25,9 +25,18 @@ func findInTopicMeters(w diagnose.TopicWrites, code string) (metered, counted bo
 
 // isOtherTopicsError reports whether a broker's ongoing Produce error belongs to another topic than the question's,
 // whose metrics would count it and don't.
-func isOtherTopicsError(f *facts.Facts, x health.RequestFailure) bool {
-	w := f.Evidence.Basics.Activity.Writes
-	metered, counted := findInTopicMeters(w, x.Error)
-	kindUnknown := w.Rejected && !w.Oversized && !w.Failed
-	return x.Request == "Produce" && x.PerMinute > 0 && w.MetersReading.OK() && !kindUnknown && metered && !counted
+func isOtherTopicsError(f *facts.Facts, failure health.RequestFailure) bool {
+	isOngoingProduceError := failure.Request == "Produce" && failure.PerMinute > 0
+	if !isOngoingProduceError {
+		return false
+	}
+
+	writes := f.Evidence.Basics.Activity.Writes
+	rejectedForUnknownReason := writes.Rejected && !writes.Oversized && !writes.Failed
+	if !writes.MetersReading.OK() || rejectedForUnknownReason {
+		return false
+	}
+
+	metered, counted := findInTopicMeters(writes, failure.Error)
+	return metered && !counted
 }

@@ -147,17 +147,27 @@ func findJoinWithoutCommit(all []reader) time.Time {
 
 // findPollLimit returns a member's max.poll.interval.ms, 0 if it has none or that is unknown, and its library. Clients
 // with the setting send it as their rebalance timeout; others send 60 s or 30 s, and aiokafka its session timeout.
-func (t *table) findPollLimit(m diagnose.Member) (time.Duration, diagnose.Library) {
-	lib, _ := diagnose.Agreed(t.f.LibraryShown(t.g, m.ID, m.ClientID))
-	r, recorded := history.FindMember(t.g, m.ID)
-	limit := time.Duration(r.RebalanceTimeoutMS) * time.Millisecond
-	ambiguous := limit == time.Minute || limit == time.Minute/2 || r.RebalanceTimeoutMS == r.SessionTimeoutMS
+func (t *table) findPollLimit(member diagnose.Member) (time.Duration, diagnose.Library) {
+	library, _ := diagnose.Agreed(t.f.LibraryShown(t.g, member.ID, member.ClientID))
 
-	if !recorded || (lib != "" && !lib.HasPollLimit()) || lib == diagnose.LibraryAiokafka || (lib == "" && ambiguous) {
-		return 0, lib
+	record, recorded := history.FindMember(t.g, member.ID)
+	if !recorded {
+		return 0, library
 	}
 
-	return limit, lib
+	limit := time.Duration(record.RebalanceTimeoutMS) * time.Millisecond
+	mayBeOtherTimeout := limit == time.Minute || limit == time.Minute/2 || record.RebalanceTimeoutMS == record.SessionTimeoutMS
+
+	switch {
+	case library == "" && mayBeOtherTimeout:
+		return 0, library
+	case library != "" && !library.HasPollLimit():
+		return 0, library
+	case library == diagnose.LibraryAiokafka:
+		return 0, library
+	default:
+		return limit, library
+	}
 }
 
 // findLingering returns the session timeout of a consumer that may only stop its heartbeats at its poll limit, and

@@ -66,39 +66,63 @@ func newTable(f *facts.Facts, g *diagnose.Group) *table {
 		t.health = health.Group(f, g)
 	}
 
-	st, described := facts.State(g)
-	t.st = st
-	if described && len(st.Members) > 0 {
-		t.settled = groupstate.Of(st).IsConsuming()
+	state, described := facts.State(g)
+	t.st = state
+	if described && len(state.Members) > 0 {
+		t.settled = groupstate.Of(state).IsConsuming()
 		t.waits = !t.settled
 	}
 
-	for i, p := range timeline.Of(f, g).Partitions {
-		r := row{PartitionProgress: g.Progress.Partitions[i], measured: p, index: i, waiting: p.Lag}
-		if p.Stable >= 0 && p.Stable < p.End {
-			r.waiting = max(0, p.Stable-max(p.Committed, p.Start))
-			r.held = p.Committed >= 0 && (r.waiting <= markers || t.stoppedWithTransaction(r))
-		}
-
-		r.in, r.out, r.rated = p.In.PerMinute, p.Out.PerMinute, p.In.Known() && p.Out.Known()
-		if r.held && p.Rests.IsZero() {
-			p.Rests = p.Arrived // a read_committed consumer has been blocked since then
-		}
-
-		mayBeOnPurpose := p.HiddenDelay && !r.held
-
-		// A consumer is not to blame for the time before it got the partition, or in which the brokers were away.
-		if !p.Rests.IsZero() && !t.health.Healthy() && !p.LagMayBeMarkers() && !mayBeOnPurpose && (!r.held || p.Lag > markers) {
-			outage, _ := timeline.Of(f, g).FindOutageBehind(p.Rests, p.Patience())
-			if p = p.Since(facts.Latest(t.assignedAt(r), outage.To)); p.Stalled() {
-				r.stands = p.Rests
-			}
-		}
-
-		t.rows = append(t.rows, r)
+	for i, partition := range timeline.Of(f, g).Partitions {
+		t.rows = append(t.rows, t.newRow(i, partition))
 	}
 
 	return t
+}
+
+// newRow measures the partition that has an index in the group's progress.
+func (t *table) newRow(index int, p timeline.Partition) row {
+	r := row{PartitionProgress: t.g.Progress.Partitions[index], measured: p, index: index, waiting: p.Lag}
+
+	hasOpenTransaction := p.Stable >= 0 && p.Stable < p.End
+	if hasOpenTransaction {
+		r.waiting = max(0, p.Stable-max(p.Committed, p.Start))
+		r.held = p.Committed >= 0 && (r.waiting <= markers || t.stoppedWithTransaction(r))
+	}
+
+	r.in = p.In.PerMinute
+	r.out = p.Out.PerMinute
+	r.rated = p.In.Known() && p.Out.Known()
+	r.stands = t.findStallStart(r)
+
+	return r
+}
+
+// findStallStart returns since when a partition has stalled under its present consumer, or zero if it hasn't.
+func (t *table) findStallStart(r row) time.Time {
+	p := r.measured
+	if r.held && p.Rests.IsZero() {
+		p.Rests = p.Arrived // a read_committed consumer has been blocked since then
+	}
+
+	if p.Rests.IsZero() || t.health.Healthy() {
+		return time.Time{}
+	}
+
+	mayBeMarkers := p.LagMayBeMarkers() || (r.held && p.Lag <= markers)
+	mayBeOnPurpose := p.HiddenDelay && !r.held
+	if mayBeMarkers || mayBeOnPurpose {
+		return time.Time{}
+	}
+
+	// A consumer is not to blame for the time before it got the partition, or in which the brokers were away.
+	outage, _ := timeline.Of(t.f, t.g).FindOutageBehind(p.Rests, p.Patience())
+	p = p.Since(facts.Latest(t.assignedAt(r), outage.To))
+	if !p.Stalled() {
+		return time.Time{}
+	}
+
+	return p.Rests
 }
 
 func (t *table) assignedAt(r row) time.Time {

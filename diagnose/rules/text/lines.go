@@ -36,8 +36,10 @@ const OnlyText = "anything but log text: no metrics, no group state, no group hi
 // LogsOnly says that log text is all there is: no cluster, no metrics, no
 // groups, no watcher.
 func LogsOnly(e *diagnose.Evidence) bool {
-	return e.Logs.Usable() && !e.Cluster.Usable() && !e.Metrics.Usable() && !e.GroupsReading.Usable() &&
-		!e.Watcher.Usable() && !e.ClientsReading.Usable()
+	hasKafka := e.Cluster.Usable() || e.GroupsReading.Usable() || e.Watcher.Usable()
+	hasMetrics := e.Metrics.Usable() || e.ClientsReading.Usable()
+
+	return e.Logs.Usable() && !hasKafka && !hasMetrics
 }
 
 // maxLogCites bounds the lines that a finding shows.
@@ -156,13 +158,17 @@ func (s *Log) selectLines(subject string, keep func(i int, f diagnose.LogFinding
 	return c.dropUnrelatedRoutine()
 }
 
-// selectAskedLines returns the lines that concern the question: those that name its broker, if it has one, and that belong to
-// its group or to none.
+// selectAskedLines returns the lines that concern the question: those that name its broker, if it has one,
+// and that belong to its group or to none.
 func (s *Log) selectAskedLines() Scope {
-	node := s.E.Target.Broker
+	broker := s.E.Target.Broker
 	group := s.E.Target.Group
-	return s.selectLines("", func(i int, f diagnose.LogFinding) bool {
-		return (node == nil || (f.Node != nil && *f.Node == *node)) && (group == "" || s.Of[i] == "" || s.Of[i] == group)
+
+	return s.selectLines("", func(i int, line diagnose.LogFinding) bool {
+		fitsBroker := broker == nil || (line.Node != nil && *line.Node == *broker)
+		fitsGroup := group == "" || s.Of[i] == "" || s.Of[i] == group
+
+		return fitsBroker && fitsGroup
 	})
 }
 

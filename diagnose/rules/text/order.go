@@ -74,10 +74,18 @@ func dropOldDeploys(all []logged) []logged {
 }
 
 // precedesStop reports whether an unknown error came before a consumer stopped for good, and so may be the reason.
-func (s *Log) precedesStop(l *errorLines) bool {
-	c := s.selectAskedLines()
-	stops := c.Only(append([]diagnose.LogKind{diagnose.LogProcessStop}, closing...)...)
-	return l.severe && l.Kind == diagnose.LogOtherError && l.ID != logcause.WhileStopping && len(stops) > 0 && l.at[0] < stops[0] && !c.Has(returning...)
+func (s *Log) precedesStop(lines *errorLines) bool {
+	isUnknownError := lines.severe && lines.Kind == diagnose.LogOtherError
+	if !isUnknownError || lines.ID == logcause.WhileStopping {
+		return false
+	}
+
+	asked := s.selectAskedLines()
+	stopKinds := append([]diagnose.LogKind{diagnose.LogProcessStop}, closing...)
+	stops := asked.Only(stopKinds...)
+	cameBeforeStop := len(stops) > 0 && lines.at[0] < stops[0]
+
+	return cameBeforeStop && !asked.Has(returning...)
 }
 
 // doubtDeploy raises a deploy from Nothing to do to Can wait unless the log shows both a stop and a return. A few

@@ -17,29 +17,51 @@ var rejections = []diagnose.LogKind{diagnose.LogHeartbeatUnknown, diagnose.LogHe
 // heartbeatedUntilLost says that a client's heartbeats were answered with REBALANCE_IN_PROGRESS
 // for a while and right up to its rejection, and that it didn't join in between.
 func (c Scope) heartbeatedUntilLost() bool {
-	const least, beat = 15 * time.Second, 20 * time.Second
 	return slices.ContainsFunc(c.Only(rejections...), func(i int) bool {
-		lost := c.S.All[i]
-		own := c.Where(func(f diagnose.LogFinding) bool {
-			mayBeOwn := f.Client == lost.Client || f.Client == "" || lost.Client == ""
-			return mayBeOwn && !f.IsFromOtherProcess(lost) && f.First.Before(lost.First)
-		})
-
-		beats := own.ofKinds(diagnose.LogHeartbeatRebal, diagnose.LogAlreadyRebalance)
-		var from, to time.Time
-		for _, j := range beats.at {
-			if f := c.S.All[j]; f.Count >= 3 {
-				from = facts.Latest(f.First, f.Resumed)
-				to = f.Last
-			}
-		}
-
-		between := func(t time.Time) bool { return t.After(from) && t.Before(lost.First) }
-		joined := own.Where(func(f diagnose.LogFinding) bool { return between(f.First) || between(f.Last) }).Has(diagnose.LogJoined, diagnose.LogSynced)
-		steady := to.Sub(from) <= time.Duration(beats.countLines(diagnose.LogHeartbeatRebal, diagnose.LogAlreadyRebalance))*beat
-
-		return lost.Detail == logcause.WhileRevoking || (!from.IsZero() && lost.First.Sub(from) >= least && lost.First.Sub(to) <= beat && steady && !joined)
+		rejection := c.S.All[i]
+		return rejection.Detail == logcause.WhileRevoking || c.heartbeatedUntil(rejection)
 	})
+}
+
+// heartbeatedUntil asks that of one rejection, by the earlier lines that may be of the same client.
+func (c Scope) heartbeatedUntil(rejection diagnose.LogFinding) bool {
+	const (
+		leastHeartbeats = 3
+		shortestRun     = 15 * time.Second
+		longestInterval = 20 * time.Second // between two heartbeats
+	)
+
+	earlier := c.Where(func(line diagnose.LogFinding) bool {
+		mayBeOwn := line.Client == rejection.Client || line.Client == "" || rejection.Client == ""
+		return mayBeOwn && !line.IsFromOtherProcess(rejection) && line.First.Before(rejection.First)
+	})
+
+	// The last run of heartbeats counts.
+	heartbeats := earlier.ofKinds(diagnose.LogHeartbeatRebal, diagnose.LogAlreadyRebalance)
+	var from, to time.Time
+	for _, i := range heartbeats.at {
+		if line := c.S.All[i]; line.Count >= leastHeartbeats {
+			from = facts.Latest(line.First, line.Resumed)
+			to = line.Last
+		}
+	}
+
+	if from.IsZero() {
+		return false
+	}
+
+	count := heartbeats.countLines(diagnose.LogHeartbeatRebal, diagnose.LogAlreadyRebalance)
+	steady := to.Sub(from) <= time.Duration(count)*longestInterval
+	lasted := rejection.First.Sub(from) >= shortestRun
+	reachedRejection := rejection.First.Sub(to) <= longestInterval
+	if !steady || !lasted || !reachedRejection {
+		return false
+	}
+
+	isBetween := func(t time.Time) bool { return t.After(from) && t.Before(rejection.First) }
+	between := earlier.Where(func(line diagnose.LogFinding) bool { return isBetween(line.First) || isBetween(line.Last) })
+
+	return !between.Has(diagnose.LogJoined, diagnose.LogSynced)
 }
 
 // slowRebalance is the default rebalance timeout of Sarama, franz-go and kafkajs. Healthy members rejoin within seconds.

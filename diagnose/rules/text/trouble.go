@@ -36,11 +36,24 @@ type errorLines struct {
 // Outage says that the brokers refused connections before anybody lost a member. A client
 // that reaches no broker loses its membership as well, and that is no cause.
 func (s *Log) Outage() bool {
-	c := s.selectAskedLines()
-	from, until := c.findTimeSpan(diagnose.LogNoConnection)
-	lost, lastLost := c.findTimeSpan(LossKinds...)
-	return c.countLines(diagnose.LogNoConnection) >= 2 && !from.IsZero() && !lost.IsZero() && from.Before(lost) && lastLost.Sub(until) < staleAfter &&
-		!c.Has(diagnose.LogFenced, diagnose.LogAdminRemoved, diagnose.LogGroupNotStored, diagnose.LogOffsetsDeleted, diagnose.LogProcessStop)
+	asked := s.selectAskedLines()
+	if asked.countLines(diagnose.LogNoConnection) < 2 {
+		return false
+	}
+
+	firstRefusal, lastRefusal := asked.findTimeSpan(diagnose.LogNoConnection)
+	firstLoss, lastLoss := asked.findTimeSpan(LossKinds...)
+	if firstRefusal.IsZero() || firstLoss.IsZero() {
+		return false
+	}
+
+	lossesFollowRefusals := firstRefusal.Before(firstLoss) && lastLoss.Sub(lastRefusal) < staleAfter
+	namesOtherCause := asked.Has(
+		diagnose.LogFenced, diagnose.LogAdminRemoved, diagnose.LogGroupNotStored,
+		diagnose.LogOffsetsDeleted, diagnose.LogProcessStop,
+	)
+
+	return lossesFollowRefusals && !namesOtherCause
 }
 
 // Ended says that an error ended a consumer of the scope. It closes on its way out, as in a
@@ -295,11 +308,22 @@ func (l *errorLines) endsWith(other *errorLines) bool {
 }
 
 // causedUrgentEffect says that an urgent effect came with this error, which makes it as urgent.
-// Of the transient errors only a missing topic ends a consumer: Kafka Streams.
 func (l *errorLines) causedUrgentEffect(effect *errorLines) bool {
+	if effect.Urgency != diagnose.ActNow || !l.endsWith(effect) {
+		return false
+	}
+
 	lasting := !l.Transient && l.Urgency.Exceeds(diagnose.CanWait)
-	follows := l.isMoreExactThan(effect) || (effect.Ends && (lasting || l.Kind == diagnose.LogNoTopic)) || (effect.Transient && lasting && l.Class == diagnose.ClientMisconfigured)
-	return follows && effect.Urgency == diagnose.ActNow && l.endsWith(effect)
+
+	switch {
+	case l.isMoreExactThan(effect):
+		return true
+	case effect.Ends && (lasting || l.Kind == diagnose.LogNoTopic):
+		// Of the transient errors only a missing topic ends a consumer: Kafka Streams.
+		return true
+	default:
+		return effect.Transient && lasting && l.Class == diagnose.ClientMisconfigured
+	}
 }
 
 func (s *Log) describeTrouble(l *errorLines, at []int) diagnose.Finding {
