@@ -80,13 +80,23 @@ func (h *held) continuedBy(raw []byte) bool {
 // startsAnother finds the next record behind whatever stern, grep or an export put before it:
 // the line has a part of a head that the held record has already, or the same prefix.
 func (h *held) startsAnother(line []byte) bool {
-	both := func(part string) bool {
-		return bytes.Contains(line, []byte(part)) && bytes.Contains(h.text, []byte(part))
-	}
 	first := h.line(0)
 	first = first[margin(first):] // never empty: nothing continues a blank line
-	return (hasLevel(line) && hasLevel(h.text) && !begins(first)) || (hasClock(line) && hasClock(first) && (hasLevel(first) || !begins(first))) ||
-		both(" clientId=") || both("[thrd:") || both(`{"`) || sharePrefix(first, line) || bytes.Contains(line, []byte("Caused by: "))
+
+	repeats := func(part string) bool {
+		return bytes.Contains(line, []byte(part)) && bytes.Contains(h.text, []byte(part))
+	}
+
+	switch {
+	case hasLevel(line) && hasLevel(h.text) && !begins(first):
+		return true // a second level
+	case hasClock(line) && hasClock(first) && (hasLevel(first) || !begins(first)):
+		return true // a second stamp
+	case repeats(" clientId="), repeats("[thrd:"), repeats(`{"`):
+		return true
+	default:
+		return sharePrefix(first, line) || bytes.Contains(line, []byte("Caused by: "))
+	}
 }
 
 // sharePrefix says that two lines begin alike, apart from their digits.
@@ -160,22 +170,43 @@ func begins(s []byte) bool {
 	case c >= '0' && c <= '9':
 		return shaped(s, "0000-00-00") || shaped(s, "0000/00/00") || shaped(s, "00:00:00")
 	case c == '[':
-		return shaped(s, "[0000-00-00") || shaped(s, "[00:00:00") || level(s[1:]) || bytes.HasPrefix(s, []byte("[sarama]"))
+		hasStamp := shaped(s, "[0000-00-00") || shaped(s, "[00:00:00")
+		return hasStamp || level(s[1:]) || bytes.HasPrefix(s, []byte("[sarama]"))
 	case c == '%':
-		return shaped(s, "%0|")
+		return shaped(s, "%0|") // librdkafka
 	case c == '.':
 		return bytes.HasPrefix(s, []byte("... "))
 	case c|0x20 < 'a' || c|0x20 > 'z':
 		return false
 	}
 
-	first, _, _ := bytes.Cut(s[:min(len(s), 120)], []byte(" "))
-	return shaped(s, "aaa 00 00:00:00") || shaped(s, "aaa  0 00:00:00") || shaped(s, "aaa 00, 0000 ") || level(s) ||
-		frame(s) || bytes.HasPrefix(s, []byte("Exception in thread")) || bytes.HasPrefix(s, []byte("Traceback")) ||
-		bytes.HasPrefix(s, []byte("Caused by")) || bytes.HasPrefix(s, []byte(`File "`)) ||
-		(bytes.Count(first, []byte(".")) >= 2 && bytes.Contains(first, []byte("Exception"))) || bytes.HasSuffix(first[1:], []byte("Error:")) ||
-		bytes.HasPrefix(s, []byte("time=")) || bytes.HasPrefix(s, []byte("level=")) || bytes.HasPrefix(s, []byte("ts=")) ||
-		bytes.HasPrefix(bytes.TrimLeft(s[len(first):], " "), []byte("| "))
+	firstWord, _, _ := bytes.Cut(s[:min(len(s), 120)], []byte(" "))
+	afterFirstWord := bytes.TrimLeft(s[len(firstWord):], " ")
+
+	switch {
+	case shaped(s, "aaa 00 00:00:00"), shaped(s, "aaa  0 00:00:00"), shaped(s, "aaa 00, 0000 "):
+		return true // a stamp with the month's name
+	case level(s), beginsWithAny(s, "time=", "level=", "ts="):
+		return true
+	case frame(s), beginsWithAny(s, "Exception in thread", "Traceback", "Caused by", `File "`):
+		return true // a stack trace
+	case bytes.Count(firstWord, []byte(".")) >= 2 && bytes.Contains(firstWord, []byte("Exception")):
+		return true // an exception's class with its package
+	case bytes.HasSuffix(firstWord[1:], []byte("Error:")):
+		return true // as in "ValueError:"
+	default:
+		return bytes.HasPrefix(afterFirstWord, []byte("| ")) // Docker Compose's "service | "
+	}
+}
+
+// beginsWithAny says that a text begins with one of the prefixes.
+func beginsWithAny(s []byte, prefixes ...string) bool {
+	for _, prefix := range prefixes {
+		if len(s) >= len(prefix) && string(s[:len(prefix)]) == prefix {
+			return true
+		}
+	}
+	return false
 }
 
 // frame says that a text is one of a stack trace, and not a sentence that goes on with "at".

@@ -90,6 +90,7 @@ func table() []pattern {
 func fetchPatterns() []pattern {
 	const request = `(?:\(sessionId=\S+, epoch=(?P<n>\d+)\))?`
 	return []pattern{
+		// Clients' errors.
 		p(diagnose.LogFetchUnknown, java, "fetch_session_id_not_found", `(?:Node (?P<node>\d+).*?`+request+`: |returned a )FETCH_SESSION_ID_NOT_FOUND`),
 		p(diagnose.LogFetchEpoch, java, "invalid_fetch_session_epoch", `Node (?P<node>\d+).*?`+request+`: INVALID_FETCH_SESSION_EPOCH`),
 		p(diagnose.LogFetchTopicID, java, "fetch_session_topic_id_error", ""),
@@ -103,12 +104,16 @@ func fetchPatterns() []pattern {
 		p(diagnose.LogFetchEpoch, franz, "resetting fetch session", `INVALID_FETCH_SESSION_EPOCH`),
 		p(diagnose.LogFetchUnknown, franz, "resetting fetch session", `SESSION_ID_NOT_FOUND`),
 		p(diagnose.LogFetchTransport, franz, "unable to fetch, retrying", ""),
+
+		// What brokers log and count of their sessions.
 		p(diagnose.LogSessionUnknown, broker, "no such session id found", ""),
 		p(diagnose.LogDuplicateFetch, broker, "possible duplicate request", `expected epoch (?P<n>\d+), but got`),
 		p(diagnose.LogFetchNew, broker, "session_id=0,session_epoch=0", `clientId=(?P<client>[^,)]+)`),
 		p(diagnose.LogFetchNew, broker, `"sessionid":0,"sessionepoch":0`, `"clientId":"(?P<client>[^"]+)"`),
 		p(diagnose.LogCacheSessions, broker, "numincrementalfetchsessions", `(?i)(?:node=(?P<node>\d+).*)?NumIncrementalFetchSessions(?:[^\d]|{[^}]*})*?[ =](?P<n>\d+)`),
 		p(diagnose.LogCacheEvictions, broker, "incrementalfetchsessionevictions", `(?i)(?:node=(?P<node>\d+).*)?IncrementalFetchSessionEvictions\w*(?:{[^}]*})?.*?[ =](?P<n>\d+(?:\.\d+)?)`),
+
+		// A fetch reached a broker that isn't the leader.
 		p(diagnose.LogNotLeader, java, "not_leader_or_follower", ""),
 		p(diagnose.LogNotLeader, java, "not_leader_for_partition", ""),
 	}
@@ -122,6 +127,7 @@ const (
 
 func brokerPatterns() []pattern {
 	return []pattern{
+		// A member is removed, or leaves.
 		p(diagnose.LogMemberFailed, broker, "has failed, removing it from the group", `[Mm]ember (?P<member>\S+) in group (?P<group>\S+) has failed`),
 		p(diagnose.LogMemberFailed, broker, "has failed", `GroupCoordinator.*Member (?P<member>\S+) in group (?P<group>\S+) has failed`),
 		p(diagnose.LogPendingMember, broker, "has been removed after session timeout expiration", `Pending member (?P<member>\S+) in group (?P<group>\S+)`),
@@ -141,6 +147,8 @@ func brokerPatterns() []pattern {
 		p(diagnose.LogMemberLeft, broker, "left the consumer group", `[mM]ember (?P<member>\S+) (?:with instance id (?P<instance>\S+) )?(?P<detail>(?:temporarily )?left the consumer group)`),
 		p(diagnose.LogNotJoined, broker, "failed to join before", `Group leader \[member\.?[iI]d: ?(?P<member>[^,]+),`),
 		p(diagnose.LogNotJoined, broker, "could not complete rebalance because no members rejoined", `Group (?P<group>\S+) could`),
+
+		// Static members, and what else a coordinator refuses or removes.
 		p(diagnose.LogStaticReplaced, broker, "to replace the existing member", `instance id (?P<instance>\S+) re-joins .*existing member (?P<member>[^\s.]+)`),
 		p(diagnose.LogStaticReplaced, broker, "replacing previously mapped member", `groupInstanceId=(?P<instance>\S+).* Replacing previously mapped member (?P<member>\S+)`),
 		p(diagnose.LogFenced, broker, "is fenced by ", `(?:memberId=|member )(?P<member>\S+) (?:for static member )?(?:with )?(?:groupInstanceId=|instance id )(?P<instance>\S+) is fenced by`),
@@ -154,6 +162,8 @@ func brokerPatterns() []pattern {
 		p(diagnose.LogGroupNotStored, broker, "when storing group assignment during syncgroup", `Preparing to rebalance group (?P<group>\S+)`),
 		p(diagnose.LogGroupNotStored, broker, "appending metadata message for group", `for group (?P<group>\S+) generation`),
 		p(diagnose.LogOffsetsDeleted, broker, "is scheduled for deletion", `__consumer_offsets-\d+ is renamed`),
+
+		// The course of a rebalance.
 		p(diagnose.LogRebalanceBegan, broker, "preparing to rebalance group", `Preparing to rebalance group (?P<group>\S+) in state .*?\(reason: (?P<detail>.*?)\)\.? ?(?:\((?:kafka|org)\.|[^()]*$)`),
 		// Old brokers give neither state nor reason.
 		p(diagnose.LogRebalanceBegan, broker, "with old generation", `Preparing to re(?:balance|stabilize) group (?P<group>\S+) with old`),
@@ -165,6 +175,8 @@ func brokerPatterns() []pattern {
 		p(diagnose.LogStaticReplaced, broker, "with unknown member id rejoins", `Static member (?:\w+\()?(?P<instance>[^\s()]+).* old member (?:id )?(?P<member>\S+)`),
 		p(diagnose.LogNewMember, broker, "with unknown member id rejoins", ""),
 		p(diagnose.LogGroupEmpty, broker, "is now empty", `Group (?P<group>\S+) with generation`),
+
+		// Coordinators and brokers that start or stop.
 		p(diagnose.LogGroupLoaded, broker, "loading group metadata for", `metadata for (?P<group>\S+) with`),
 		p(diagnose.LogGroupLoaded, broker, "loaded consumer group", `group (?P<group>\S+) with`),
 		p(diagnose.LogGroupLoaded, broker, "loaded classic group", `group (?P<group>\S+) with`),
@@ -182,6 +194,7 @@ func brokerPatterns() []pattern {
 // brod's subscribers: what runs a consumer, and ends with it.
 func frameworkPatterns() []pattern {
 	return []pattern{
+		// Kafka Streams has ended.
 		p(diagnose.LogEnded, java, "encountered the following", `(?:exception|error) during processing`),
 		p(diagnose.LogEnded, java, "all clients in this app will now begin to shutdown", ""),
 		p(diagnose.LogEnded, java, "is requesting to shutdown the application", ""),
@@ -193,6 +206,8 @@ func frameworkPatterns() []pattern {
 		p(diagnose.LogEnded, java, "the kafka cluster seems to be on a too old version", ""),
 		p(diagnose.LogEnded, java, "global state failed", `(?:Updating|Bootstrapping) global state failed`),
 		p(diagnose.LogEnded, java, "error happened while maintaining global state store", ""),
+
+		// A connector, its task or its worker has ended.
 		p(diagnose.LogEnded, java, "threw an uncaught and unrecoverable exception", `unrecoverable exception(?:[.:]| \(|\s*$)`), // not "during shutdown"
 		p(diagnose.LogEnded, java, "connector raised an error", ""),
 		p(diagnose.LogEnded, java, "connector has failed", `Connector has failed`),
@@ -205,6 +220,8 @@ func frameworkPatterns() []pattern {
 		p(diagnose.LogEnded, java, "failed to start connector", ""),
 		p(diagnose.LogEnded, java, "failed to start task", ""),
 		p(diagnose.LogEnded, java, "uncaught exception in herder work thread", ""),
+
+		// Spring's container or brod's subscriber has ended.
 		p(diagnose.LogEnded, java, "stopping container due to", ""),
 		p(diagnose.LogEnded, java, "fatal consumer exception; stopping container", ""),
 		p(diagnose.LogEnded, java, "emergency stop invoked", ""),
@@ -214,6 +231,8 @@ func frameworkPatterns() []pattern {
 		p(diagnose.LogEnded, brod, "group_subscriber_v2 worker crashed", `group_id = (?P<group>\S+)`),
 		p(diagnose.LogEnded, brod, "terminate reason:", `^.*Consumer \S+-\d+ terminate reason`),
 		p(diagnose.LogEnded, brod, "shutdown reason:", `Consumer \S+-\d+ shutdown`),
+
+		// Trouble with records, state, partitions and commits.
 		p(diagnose.LogRecordFailed, java, "exhausted for", `Backoff .*exhausted for \S+-\d+@\d+`),
 		p(diagnose.LogRecordFailed, java, "seek to current after exception", ""),
 		p(diagnose.LogStateRebuilt, java, "will close the task as dirty and re-create and bootstrap from scratch", ""),
@@ -289,6 +308,7 @@ func readyPatterns() []pattern {
 
 func javaPatterns() []pattern {
 	return []pattern{
+		// The consumer leaves its group.
 		p(diagnose.LogPollOvershoot, java, "exceeded approximately by", `by (?P<n>\d+) ?ms`),
 		p(diagnose.LogPollTimeout, java, "consumer poll timeout has expired", ""),
 		p(diagnose.LogPollTimeout, java, "worker poll timeout has expired", ""),
@@ -297,6 +317,8 @@ func javaPatterns() []pattern {
 		p(diagnose.LogMemberClosed, java, "due to the consumer is being closed", `sending LeaveGroup request`),
 		p(diagnose.LogMemberClosed, java, "due to the consumer unsubscribed from all topics", `sending LeaveGroup request`),
 		p(diagnose.LogLeaveSent, java, "sending leavegroup request", `(?:due to (?P<detail>[^.]*))?$`),
+
+		// A heartbeat or a sync fails, or the member is fenced.
 		p(diagnose.LogHeartbeatStale, java, "attempt to heartbeat with stale", ""),
 		p(diagnose.LogFenced, java, "failed due to fenced instance id", `instance id (?P<instance>[\w.-]+):`),
 		p(diagnose.LogFenced, java, "due to group instance id", `fenced`),
@@ -323,11 +345,15 @@ func javaPatterns() []pattern {
 		p(diagnose.LogAlreadyRebalance, java, "syncgroup failed: the group began another rebalance", ""),
 		p(diagnose.LogLeaderDisconnect, java, "rebalance failed due to", `Disconnect`),
 		p(diagnose.LogAlreadyRebalance, java, "group is already rebalancing", ""),
+
+		// The coordinator is lost.
 		p(diagnose.LogCoordinatorLost, java, "broker coordinator was unreachable for", `for (?P<n>\d+)ms`),
 		p(diagnose.LogCoordinatorLost, java, "is unavailable or invalid due to cause", `cause: (?P<detail>[^.]*)`),
 		p(diagnose.LogCoordinatorLost, java, "group coordinator", `is unavailable or invalid, will attempt rediscovery`),
 		p(diagnose.LogCoordinatorLost, java, "marking the coordinator", `rack: [^)]*\) dead(?: for group (?P<group>\S+))?`),
 		p(diagnose.LogCoordinatorLost, java, "has been disconnected from the group coordinator for", `for (?P<n>\d+)ms`),
+
+		// The membership is lost, and with it the partitions.
 		p(diagnose.LogPartitionsLost, java, "missed a rebalance and dropped out of the consumer group", ""),
 		p(diagnose.LogPartitionsLost, java, "lost previously assigned partitions", ""),
 		p(diagnose.LogPartitionsLost, java, "generation data was cleared by heartbeat thread", ""),
@@ -336,6 +362,8 @@ func javaPatterns() []pattern {
 		p(diagnose.LogMemberUnknown, java, "joingroup failed:", `Need to re-join the group`),
 		p(diagnose.LogMemberUnknown, java, "offsetfetch failed with", `not part of the group any ?more`),
 		p(diagnose.LogPartitionsLost, java, "giving away all assigned partitions as lost", ""),
+
+		// A commit fails.
 		p(diagnose.LogCommitNotSent, java, "failing offsetcommit request since the consumer is not part of an active group", ""),
 		p(diagnose.LogNotCoordinator, java, "this is not the correct coordinator", ""),
 		p(diagnose.LogNotCoordinator, "", "notcoordinator", `(?i:commit|joining).*NotCoordinator`),
@@ -352,6 +380,8 @@ func javaPatterns() []pattern {
 		p(diagnose.LogCommitFailed, java, "commit cannot be completed since the group has already rebalanced", ""),
 		p(diagnose.LogCommitFailed, java, "commitfailedexception", ""),
 		p(diagnose.LogCommitFailed, java, "offsetcommit failed", ""),
+
+		// The group is gone, or has another protocol.
 		p(diagnose.LogProtocolMismatch, "", "is not a consumer group", `Group \S+ is not a consumer group`),
 		p(diagnose.LogGroupGone, java, "groupidnotfoundexception", ""),
 		p(diagnose.LogGroupGone, "", "group_id_not_found", ""),
@@ -383,12 +413,15 @@ func javaRoutinePatterns() []pattern {
 
 func clientPatterns() []pattern {
 	return []pattern{
+		// librdkafka.
 		p(diagnose.LogPollTimeout, rdkafka, "application maximum poll interval", `interval \((?P<n>\d+)ms\) exceeded`),
 		p(diagnose.LogPollTimeout, rdkafka, "maximum application poll interval (max.poll.interval.ms) exceeded", ""),
 		p(diagnose.LogSessionTimedOut, rdkafka, "consumer group session timed out", `after (?P<n>\d+) ?ms(?:.*\(broker (?P<node>-?\d+)(?:, last error was (?P<detail>[^)]*)\))?)?`),
 		p(diagnose.LogFenced, rdkafka, "static consumer fenced by other consumer", ""),
 		p(diagnose.LogMemberLeft, rdkafka, "leave (in state", `Group "(?P<group>[^"]+)": (?P<detail>leave)`),
 		p(diagnose.LogHeartbeatOK, rdkafka, "|heartbeat|", `Heartbeat for group "(?P<group>[^"]+)"`),
+
+		// kafka-python and aiokafka.
 		p(diagnose.LogHeartbeatOK, python, "sending request heartbeatrequest", `group='(?P<group>[^']+)'`),
 		p(diagnose.LogPollTimeout, python, "heartbeat poll expired", ""),
 		p(diagnose.LogSessionTimedOut, python, "heartbeat session expired", ""),
@@ -407,6 +440,8 @@ func clientPatterns() []pattern {
 		p(diagnose.LogPartitionsLost, python, "lost membership; forcibly revoking", `Group (?P<group>\S+) lost`),
 		p(diagnose.LogLeaveSent, python, "leaving consumer group", `consumer group \(?(?P<group>[^\s()]+)`),
 		p(diagnose.LogLeaveSent, python, aiokafkaLeft, ""),
+
+		// Go's clients, and how they and Python's join and commit.
 		p(diagnose.LogFenced, sarama, "joingroup failed: group instance id", `instance id (?P<instance>\S+) has been fenced`),
 		p(diagnose.LogFenced, franz, "static instance is held by another member", ""),
 		p(diagnose.LogHeartbeatUnknown, franz, "consumer group heartbeat error, abandoning assignment", ""),
@@ -418,12 +453,16 @@ func clientPatterns() []pattern {
 		p(diagnose.LogCoordinatorFound, python, "discovered coordinator", `for group (?P<group>\S+)`),
 		p(diagnose.LogCoordinatorFound, sarama, "client/coordinator coordinator for", `for (?:consumergroup |consumer group )?(?P<group>\S+) is #`),
 		p(diagnose.LogJoined, python, "joined group '", `Joined group '(?P<group>[^']+)'(?: \(generation (?P<n>\d+))?`),
+
+		// kafkajs.
 		p(diagnose.LogJoined, kafkajs, "consumer has joined the group", ""),
 		p(diagnose.LogHeartbeatUnknown, kafkajs, "response heartbeat(key: 12", `not aware of this member`),
 		p(diagnose.LogHeartbeatUnknown, kafkajs, "is not aware of this member, re-joining the group", ""),
 		p(diagnose.LogMemberUnknown, kafkajs, "is not aware of this member", `Response \w+\(key: (?:8|11),`),
 		p(diagnose.LogHeartbeatRebal, kafkajs, "the group is rebalancing, re-joining", ""),
 		p(diagnose.LogHeartbeatRebal, kafkajs, "response heartbeat(key: 12", `rebalancing`),
+
+		// franz-go's rebalances, and any client's failed sync.
 		p(diagnose.LogHeartbeatUnknown, franz, "heartbeat errored", `UNKNOWN_MEMBER_ID`),
 		p(diagnose.LogHeartbeatRebal, franz, "heartbeat errored", `REBALANCE_IN_PROGRESS`),
 		p(diagnose.LogSyncUnknown, franz, "sync", `(?i)\bsync.*(?:failed|errored).*UNKNOWN_MEMBER_ID`),
@@ -432,6 +471,8 @@ func clientPatterns() []pattern {
 		p(diagnose.LogHeartbeatUnknown, franz, "rejoining without a member id", ""),
 		p(diagnose.LogJoined, franz, "new group session begun", ""),
 		p(diagnose.LogRejoin, franz, "rejoining the group", ""),
+
+		// brod.
 		p(diagnose.LogMemberUnknown, brod, "joining group, reason::unknown_member_id", ""),
 		p(diagnose.LogMemberUnknown, brod, "reason::illegal_generation", ""),
 		p(diagnose.LogHeartbeatRebal, brod, "joining group, reason::rebalance_in_progress", ""),
@@ -444,14 +485,19 @@ func clientPatterns() []pattern {
 // errorPatterns are texts of error codes, wherever a client repeats them.
 func errorPatterns() []pattern {
 	return []pattern{
+		// A static member is fenced.
 		p(diagnose.LogFenced, "", "fenced_instance_id", ""),
 		p(diagnose.LogFenced, "", "rejected this static consumer since another consumer", ""),
 		p(diagnose.LogFenced, "", "fencedinstanceidexception", ""),
 		p(diagnose.LogFenced, "", "unreleased_instance_id", ""),
 		p(diagnose.LogFenced, "", "unreleasedinstanceidexception", ""),
+
+		// The broker isn't the coordinator.
 		p(diagnose.LogNotCoordinator, rdkafka, "broker: not coordinator", ""),
 		p(diagnose.LogNotCoordinator, sarama, "consumer group that is not coordinated by this broker", ""),
 		p(diagnose.LogNotCoordinator, "", "not_coordinator", ""),
+
+		// The member is unknown, or its group is rebalancing.
 		p(diagnose.LogMemberUnknown, sarama, "the provided member is not known in the current generation", ""),
 		p(diagnose.LogMemberUnknown, kafkago, "unknown member id: the memberid is not in the current generation", ""),
 		p(diagnose.LogHeartbeatRebal, sarama, "a rebalance for the group is in progress", ""),
@@ -473,6 +519,7 @@ func errorPatterns() []pattern {
 func troublePatterns() []pattern {
 	const node = `(?:[nN]ode (?P<node>\d+))?`
 	return []pattern{
+		// Logins and TLS.
 		p(diagnose.LogNotLoggedIn, "", "failed authentication due to", node),
 		p(diagnose.LogNotLoggedIn, "", "saslauthenticationexception", ""),
 		p(diagnose.LogNotLoggedIn, "", "sasl authentication", `(?i)(?:failed SASL authentication|SASL authentication (?:failed|error))`),
@@ -486,6 +533,8 @@ func troublePatterns() []pattern {
 		p(diagnose.LogTLSFailed, "", "pkix path", ""),
 		p(diagnose.LogTLSFailed, "", "x509: certificate", ""),
 		p(diagnose.LogNotLoggedIn, rdkafka, "local: authentication failure", ""),
+
+		// ACLs.
 		p(diagnose.LogNotAllowed, "", "not authorized to", `(?i)not authorized to (?:\S+ ){0,4}(?:topic|group|partition|cluster|transaction|offset|this resource|kafka-cluster:)`),
 		p(diagnose.LogNotAllowed, "", "authorizationexception", aboutKafka.String()+`|ClusterAuthorization|Authentication/Authorization`),
 		p(diagnose.LogNotAllowed, "", "authorization failed", aboutKafka.String()+`|(?:cluster|token) authorization`),
@@ -493,6 +542,8 @@ func troublePatterns() []pattern {
 		p(diagnose.LogNotAllowed, "", "group authorization error", ""),
 		p(diagnose.LogNotAllowed, "", "authorization_failed", ""),
 		p(diagnose.LogNotAllowed, sarama, "not authorized to access", ""),
+
+		// Disks and records.
 		p(diagnose.LogDiskTrouble, "", "disk error when trying to access log file", ""),
 		p(diagnose.LogBadRecord, "", "seek past the record to continue consumption", ""),
 		p(diagnose.LogBadRecord, "", "error deserializing", ""),
@@ -501,6 +552,8 @@ func troublePatterns() []pattern {
 		p(diagnose.LogBadRecord, "", "deserializationexception", ""),
 		p(diagnose.LogLetterLost, broker, "failed to write to dlq", ""),
 		p(diagnose.LogLetterLost, broker, "dlq topic does not exist", ""),
+
+		// The group refuses a member.
 		p(diagnose.LogNoAssignor, "", "the assignor or its version range is not supported", ""),
 		p(diagnose.LogGroupFull, "", "has reached its max size", ""),
 		p(diagnose.LogGroupFull, "", "has reached maximum size", ""),
@@ -513,6 +566,7 @@ const optionalNode = `(?:[nN]ode (?P<node>\d+))?`
 // connectionPatterns are errors on the way to a broker.
 func connectionPatterns() []pattern {
 	return []pattern{
+		// No coordinator serves the group.
 		p(diagnose.LogNoCoordinator, "", "coordinator not available", ""),
 		p(diagnose.LogNoCoordinator, "", "coordinator is not available", ""),
 		p(diagnose.LogNoCoordinator, "", "coordinator_not_available", ""),
@@ -521,12 +575,16 @@ func connectionPatterns() []pattern {
 		p(diagnose.LogNoCoordinator, "", "coordinator load in progress", ""),
 		p(diagnose.LogNoCoordinator, "", "coordinatorloadinprogress", ""),
 		p(diagnose.LogNoCoordinator, "", "is loading the group", ""),
+
+		// A size, a timeout or a protocol doesn't fit.
 		p(diagnose.LogBigRecord, "", "whose size is larger than the fetch size", ""),
 		p(diagnose.LogBigRecord, sarama, "message is larger than consumer.fetch.max", ""),
 		p(diagnose.LogTimeoutRefused, "", "the session timeout is not within the range allowed by the broker", ""),
 		p(diagnose.LogOldProtocol, java, "does not support the new consumer group protocol", ""),
 		p(diagnose.LogOldProtocol, java, "heartbeatrequest failed due to unsupported version", ""),
 		p(diagnose.LogOldProtocol, java, "heartbeatrequest failed due to unsupported_version", ""),
+
+		// Partitions lack replicas or a leader.
 		p(diagnose.LogFewReplicas, "", "insufficient to satisfy the min.isr requirement", ""),
 		p(diagnose.LogFewReplicas, "", "notenoughreplicas", ""),
 		p(diagnose.LogFewReplicas, "", "not_enough_replicas", ""),
@@ -535,6 +593,8 @@ func connectionPatterns() []pattern {
 		p(diagnose.LogNoLeader, "", "there is no leader for this topic-partition", ""),
 		p(diagnose.LogNoLeader, sarama, "some partitions to be leaderless", ""),
 		p(diagnose.LogNoLeader, sarama, "in the middle of a leadership election", ""),
+
+		// Offsets, topics, producers and open files.
 		p(diagnose.LogOffsetGone, "", "is out of range for partition", ""),
 		p(diagnose.LogOffsetGone, "", "offsetoutofrange", ""),
 		p(diagnose.LogNoTopic, "", "unknowntopicorpartition", ""),
@@ -544,6 +604,8 @@ func connectionPatterns() []pattern {
 		p(diagnose.LogNoOffset, java, "found no committed offset for partition", ""),
 		p(diagnose.LogNoOffset, broker, "transitioned to dead in generation", `Group (?P<group>\S+) transitioned`),
 		p(diagnose.LogNoOffset, broker, "expired offsets in", `Removed [1-9]\d* expired offsets`),
+
+		// No connection, or no answer.
 		p(diagnose.LogWrongAddress, "", "could not be established", `[nN]ode (?P<node>\d+) \(localhost/127`),
 		p(diagnose.LogNoConnection, java, "could not be established", optionalNode+`.*(?:Broker|Node) may not be available`),
 		p(diagnose.LogNoConnection, rdkafka, "connection refused", `Connect to \S+ failed`),

@@ -320,44 +320,67 @@ func (r *Reader) record(rec record, shown string) {
 
 	rec.text = nameCodes(rec.text)
 	best, ended := r.match(rec.text)
-	exception := isThrown(rec.text) || (r.pythonThrower != "" && strings.Contains(rec.text, "Error: "))
-	level := normalizeLevel(cmp.Or(rec.level, levelOf(rec.text)))
+	isKnown := best.pattern != nil
+	isException := isThrown(rec.text) || (r.pythonThrower != "" && strings.Contains(rec.text, "Error: "))
 
-	// A trace has one exception of its own; a second one is what grep left of another record.
-	goesOn := rec.head != "" || (exception && rec.level == "" && (r.trace.root == "" || strings.Contains(rec.text, "Caused by: ")))
-	if level == "" && !exception && unlogged.MatchString(rec.text) {
+	level := normalizeLevel(cmp.Or(rec.level, levelOf(rec.text)))
+	if level == "" && !isException && unlogged.MatchString(rec.text) {
 		level = levelError
 	}
 
-	unknown := best.pattern == nil && (exception || (weighLevel(level) > 0 && !isRoutine(rec.text)) || reportsFailure(rec.text, level))
+	isUnknownError := !isKnown && (isException || looksLikeError(rec.text, level))
+	continuesTrace := r.continuesTrace(rec, isException)
 
 	// Below an error, a line without a level is the rest of its message.
-	if !goesOn && (best.pattern != nil || exception || level != "" || (unknown && weighLevel(r.trace.level) == 0)) {
+	standsAlone := isKnown || isException || level != ""
+	isNewError := isUnknownError && weighLevel(r.trace.level) == 0
+	if !continuesTrace && (standsAlone || isNewError) {
 		r.closeTrace()
 		r.trace.level = level
 	}
 
-	if exception {
+	if isException {
 		r.trace.root = rec.text
 		r.trace.thrower = r.pythonThrower
 		r.pythonThrower = ""
 		level = cmp.Or(r.trace.level, level, r.findLevelAbove())
 	}
 
-	if best.pattern == nil && !unknown {
+	if !isKnown && !isUnknownError {
 		return
 	}
 
-	c := r.describe(best, rec, goesOn || exception)
-	c.shown = shown
-	c.finding.Level = level
-	r.trace.add(&c)
+	found := r.describe(best, rec, continuesTrace || isException)
+	found.shown = shown
+	found.finding.Level = level
+	r.trace.add(&found)
 
+	// The same text may also say that something has ended.
 	if ended.pattern != nil {
-		end := c
-		end.hit, end.finding.Kind, end.finding.Cause = ended, ended.kind, ended.id
+		end := found
+		end.hit = ended
+		end.finding.Kind = ended.kind
+		end.finding.Cause = ended.id
 		r.trace.add(&end)
 	}
+}
+
+// looksLikeError reports whether a text that no pattern knows is an error, by its level or by its words.
+func looksLikeError(text, level string) bool {
+	return (weighLevel(level) > 0 && !isRoutine(text)) || reportsFailure(text, level)
+}
+
+// continuesTrace reports whether a text belongs to the stack trace that is being read.
+func (r *Reader) continuesTrace(rec record, isException bool) bool {
+	if rec.head != "" {
+		return true
+	}
+	if !isException || rec.level != "" {
+		return false
+	}
+
+	// A trace has one exception of its own; a second one is what grep left of another record.
+	return r.trace.root == "" || strings.Contains(rec.text, "Caused by: ")
 }
 
 // findLevelAbove is the level of an exception: that of the line above, if that has one.

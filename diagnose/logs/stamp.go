@@ -30,15 +30,27 @@ var (
 // findClock returns the bounds of the next H:MM, or -1. A regular expression for all forms
 // would cost more than the rest of the reader.
 func findClock[T string | []byte](text T, from int) (start, end int) {
-	for i := max(from, 1); i+2 < len(text); i++ {
-		if text[i] != ':' || !isDigit(text[i-1]) || !isDigit(text[i+1]) || !isDigit(text[i+2]) || (i+3 < len(text) && isDigit(text[i+3])) {
+	for colon := max(from, 1); colon+2 < len(text); colon++ {
+		if text[colon] != ':' || !isDigit(text[colon-1]) {
 			continue
 		}
-		if start = i - 1; start > 0 && isDigit(text[start-1]) {
+
+		// The minute has exactly two digits.
+		end = colon + 3
+		if !isDigit(text[colon+1]) || !isDigit(text[colon+2]) {
+			continue
+		}
+		if end < len(text) && isDigit(text[end]) {
+			continue
+		}
+
+		// The hour has one or two.
+		start = colon - 1
+		if start > 0 && isDigit(text[start-1]) {
 			start--
 		}
 		if start == 0 || !isDigit(text[start-1]) {
-			return start, i + 3
+			return start, end
 		}
 	}
 
@@ -179,40 +191,53 @@ var laterColumn = regexp.MustCompile(`(?:[,;]"?|\| |(?:time|timestamp|ts)"?[=:] 
 
 // parse reads the stamp around the H:MM at text[from:to]. It is zero if that is none.
 func (c *clockOf) parse(text string, from, to int) stamp {
-	m := afterMinute.FindStringSubmatch(text[to:min(len(text), to+40)])
+	match := afterMinute.FindStringSubmatch(text[to:min(len(text), to+40)])
+	var (
+		seconds       = match[1]
+		fraction      = match[2]
+		halfOfDay     = match[3]
+		offsetHours   = match[4]
+		offsetMinutes = match[5]
+		zoneName      = match[6]
+		trailingYear  = match[7]
+	)
+
 	year, month, day := c.parseDate(text[max(0, from-maxDate):from])
-	if month == 0 && (m[1] == "" || (from > 1 && text[from-1] == ':' && isDigit(text[from-2]))) {
+	hasDay := month != 0
+	followsNumber := from > 1 && text[from-1] == ':' && isDigit(text[from-2])
+	if !hasDay && (seconds == "" || followsNumber) {
 		return stamp{} // a port, or part of an address
 	}
 
 	hour := atoi(text[from : to-3])
 	minute := atoi(text[to-2 : to])
-	second := atoi(m[1])
-
-	if m[3] != "" && hour <= 12 {
-		if hour %= 12; strings.EqualFold(m[3], "p") {
+	if halfOfDay != "" && hour <= 12 {
+		hour %= 12
+		if strings.EqualFold(halfOfDay, "p") {
 			hour += 12
 		}
 	}
 
+	// What the stamp leaves out comes from the last one, or else from today.
 	known := cmp.Or(c.last, c.now.UTC())
-	hasDay := month != 0
 	if hasDay {
-		year = cmp.Or(year, atoi(m[7]))
+		year = cmp.Or(year, atoi(trailingYear))
 	} else {
 		month = int(known.Month())
 		day = known.Day()
 	}
 
-	t := time.Date(cmp.Or(year, known.Year()), time.Month(month), day, hour, minute, second, parseNanos(m[2]), time.UTC)
-	if t.Day() != day || month > 12 || minute > 59 || (year != 0 && (year <= 1970 || year > 2200)) {
+	t := time.Date(cmp.Or(year, known.Year()), time.Month(month), day, hour, minute, atoi(seconds), parseNanos(fraction), time.UTC)
+	overflows := t.Day() != day || month > 12 || minute > 59
+	hasUnlikelyYear := year != 0 && (year <= 1970 || year > 2200)
+	if overflows || hasUnlikelyYear {
 		return stamp{}
 	}
 
-	hours, isNamedZone := zoneHours[m[6]]
+	hours, isNamedZone := zoneHours[zoneName]
 	offset := time.Duration(hours) * time.Hour
-	if m[4] != "" {
-		offset, _ = time.ParseDuration(m[4] + "h0" + m[5] + "m")
+	if offsetHours != "" {
+		offset, _ = time.ParseDuration(offsetHours + "h0" + offsetMinutes + "m")
 	}
 
 	t = t.Add(-offset)
@@ -226,7 +251,7 @@ func (c *clockOf) parse(text string, from, to int) stamp {
 
 	c.sawDay = c.sawDay || hasDay
 
-	hasZone := isNamedZone || m[4] != "" || strings.HasPrefix(text[to+len(m[0]):], "Z")
+	hasZone := isNamedZone || offsetHours != "" || strings.HasPrefix(text[to+len(match[0]):], "Z")
 	return stamp{Time: t, hasDate: year != 0, hasZone: hasZone}
 }
 

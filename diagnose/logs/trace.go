@@ -60,7 +60,20 @@ func isFrame(text string) bool {
 
 // hasHead says that a line has the level of a record, or begins with a stamp that no stack frame follows.
 func hasHead(raw []byte) bool {
-	return hasLevel(raw) || (len(raw) > 0 && !isLetter(raw[0]) && raw[0] != '.' && begins(raw) && !bytes.Contains(raw, []byte("at ")) && !bytes.Contains(raw, []byte("... ")))
+	if hasLevel(raw) {
+		return true
+	}
+	if len(raw) == 0 {
+		return false
+	}
+
+	beginsWithStamp := !isLetter(raw[0]) && raw[0] != '.' && begins(raw)
+	if !beginsWithStamp {
+		return false
+	}
+
+	hasFrame := bytes.Contains(raw, []byte("at ")) || bytes.Contains(raw, []byte("... "))
+	return !hasFrame
 }
 
 func hasLevel(raw []byte) bool {
