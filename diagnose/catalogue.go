@@ -11,11 +11,17 @@ func (c Class) Decides() bool { return c != Quiet && c != Undecided && c != Unex
 
 // Empties says that the class can leave a group without members.
 func (c Class) Empties() bool {
-	if c == AccessDenied || c == LoginFailed || c == StreamsNotReady {
+	switch c {
+	case AccessDenied, LoginFailed, StreamsNotReady: // consumers can't start
 		return true
+	case CrashLoop, OffsetOutOfRange: // they end
+		return true
+	case RemovedByAdmin, CoordinatorTrouble, GroupMetadataLost: // the coordinator drops them
+		return true
+	default:
+		entry, _ := Lookup(c)
+		return entry.Family == FamilyEvictionTrigger
 	}
-	e, _ := Lookup(c)
-	return e.Family == FamilyEvictionTrigger || c == RemovedByAdmin || c == CoordinatorTrouble || c == GroupMetadataLost || c == CrashLoop || c == OffsetOutOfRange
 }
 
 // Family groups classes the way people on call speak of them.
@@ -152,6 +158,7 @@ const (
 // Catalogue lists every class in its documented order.
 func Catalogue() []Entry {
 	return []Entry{
+		// The basics: brokers, partitions, and whether anybody reads and writes.
 		{KafkaUnreachable, FamilyBasics, "Kafka can't be reached", "no bootstrap server answers, so brokers and groups can't be checked", 200, ActNow, measure.Outage | measure.OfCluster | measure.OfBroker | measure.OfGroup | measure.Load | measure.FetchSessions},
 		{BrokerDown, FamilyBasics, "A broker is down", "a broker that hosts partition replicas is offline", 190, ActNow, measure.Outage | measure.Controller | measure.UncleanElection | measure.LogDir | measure.Load},
 		{DiskFull, FamilyBasics, "A broker's disk is full", "a log directory has failed, is full, or will be soon", 185, ActNow, measure.DiskSpace | measure.LogDir | measure.Outage},
@@ -166,6 +173,8 @@ func Catalogue() []Entry {
 		{ISRFlapping, FamilyOther, "A flapping ISR", "replicas leave and rejoin the ISR again and again, although no broker restarts", 41, Today, measure.Replication | measure.Load},
 		{BrokerOverloaded, FamilyOther, "A slow or overloaded broker", "requests wait for a thread, the disk, followers or garbage collection", 40, Today, measure.Load | measure.Memory | measure.Traffic | measure.Balance | measure.ISRChurn},
 		{TopicSilent, FamilyOther, "A silent topic", "a topic gets no records any more: its producers have stopped, or are rejected", 42, Today, measure.Silence | measure.RequestErrors},
+
+		// Fetch sessions.
 		{RestartBurst, FamilyRestartBurst, "A broker's restart", "after a broker restarts, each client gets one harmless FETCH_SESSION_ID_NOT_FOUND", 30, NothingToDo, measure.FetchSessions | measure.RequestErrors | measure.Restarts | measure.Replication | measure.Balance | measure.Membership},
 		{CacheThrash, FamilySustainedThrash, "Fetch session cache thrashing", "clients evict each other's fetch sessions (FETCH_SESSION_ID_NOT_FOUND), because the cache has too few slots", 80, CanWait, measure.FetchSessions | measure.RequestErrors | measure.Load | measure.Lag},
 		{CacheSaturated, FamilySustainedThrash, "Fetch session cache full", "new clients get no fetch session and send full fetches: no errors, but more load on the broker", 70, CanWait, measure.FetchSessions | measure.Load},
@@ -176,6 +185,8 @@ func Catalogue() []Entry {
 		{EpochMismatch, FamilyOther, "Fetch session epoch mismatch", "a client or proxy sends fetches twice or out of order (INVALID_FETCH_SESSION_EPOCH)", 50, CanWait, measure.FetchSessions | measure.RequestErrors},
 		{MisroutedSessions, FamilyOther, "One address for several brokers", "fetches reach the wrong broker, through a load balancer or a shared advertised.listeners", 78, Today, measure.FetchSessions | measure.RequestErrors | measure.Consumers},
 		{SessionsDisabled, FamilyOther, "Fetch sessions turned off", "the fetch session cache has no usable slot, so every fetch is a full one", 40, CanWait, measure.FetchSessions | measure.Load},
+
+		// A group's members.
 		{SessionTimeout, FamilyEvictionTrigger, "Session timeout", "a consumer's process paused for longer than session.timeout.ms, and was evicted (UNKNOWN_MEMBER_ID)", 64, Today, measure.Consumers},
 		{ClientUnreachable, FamilyEvictionTrigger, "Network failure", "a consumer ran, but its heartbeats didn't reach the coordinator", 63, Today, measure.Consumers},
 		{ProcessGone, FamilyEvictionTrigger, "Dead process", "a consumer's process was killed, or its machine was lost", 65, Today, measure.Consumers},
@@ -192,6 +203,8 @@ func Catalogue() []Entry {
 		{StrayCommits, FamilyOther, "Commits from outside the group", "a non-member commits offsets, and the coordinator rejects them with UNKNOWN_MEMBER_ID", 42, Today, measure.Consumers | measure.RequestErrors},
 		{DuplicateStaticID, FamilyEvictionTrigger, "Duplicate group.instance.id", "two processes share a group.instance.id and fence each other (FENCED_INSTANCE_ID)", 60, Today, measure.Consumers},
 		{RebalanceStorm, FamilyOther, "Rebalance storm", "the group rebalances again and again, although no member is evicted", 55, Today, measure.Consumers},
+
+		// A group's progress.
 		{CrashLoop, FamilyStandstill, "Consumer crash loop", "each consumer of a partition dies at the same offset, often at a poison pill", 67, ActNow, measure.Consumers},
 		{OffsetOutOfRange, FamilyStandstill, "Offsets out of range", "the committed offset is past the log end offset or below the log start offset (OFFSET_OUT_OF_RANGE)", 66, ActNow, measure.OfGroup | measure.RequestErrors},
 		{OffsetRewound, FamilyOther, "Rewound offsets", "the group committed a lower offset than before, and reads records again", 60, Today, measure.Lag | measure.Rewind},
@@ -206,6 +219,8 @@ func Catalogue() []Entry {
 		{ConnectTaskFailed, FamilyStandstill, "A failed Connect task", "a task of Kafka Connect or MirrorMaker 2 is FAILED, and stays so until it is restarted", 73, ActNow, measure.Connect | measure.Consumers | measure.Silence},
 		{ShareLockShort, FamilyStandstill, "A share group redelivers records", "a batch takes longer than the record lock lasts (share.record.lock.duration.ms)", 55, Today, measure.Lag},
 		{LagStableGroup, FamilyOther, "Slow consumers", "the group is Stable, and lag grows because it has consumers that are too slow for the writes", 52, Today, measure.Lag},
+
+		// Errors of clients and brokers.
 		{AccessDenied, FamilyStandstill, "A missing ACL", "a broker denies a client's requests (TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED)", 71, ActNow, measure.Clients},
 		{LoginFailed, FamilyStandstill, "Failed logins", "a client's SASL login or TLS handshake fails", 70, ActNow, measure.Clients},
 		{WritesRejected, FamilyOther, "Rejected writes", "a broker rejects Produce requests, for example with MESSAGE_TOO_LARGE", 82, Today, measure.RequestErrors | measure.Silence | measure.Connect},
@@ -215,6 +230,8 @@ func Catalogue() []Entry {
 		{ApplicationError, FamilyOther, "An error in the application", "a consumer or Connect task fails at a record (a poison pill), or an exception has ended it", 53, ActNow, measure.Consumers | measure.Connect},
 		{BrokerError, FamilyOther, "An error in a broker's setup or storage", "a broker logs that it can't start or go on, for example with another cluster id or a locked log directory", 84, ActNow, measure.LogDir | measure.Outage},
 		{RequestFailed, FamilyOther, "A failed request", "a client logs a protocol error that no other cause covers, such as INVALID_REPLICATION_FACTOR", 41, Today, measure.RequestErrors},
+
+		// Answers that name no cause.
 		{Anomaly, FamilyOther, "An anomaly", "a topic's writes fell, a routine error goes on, or a group stalls again and again, and no cause explains it", 39, Today, measure.Silence | measure.RequestErrors | measure.Lag},
 		{Quiet, FamilyNone, "No problem found", "what was asked about was watched for long enough and is normal", 0, NothingToDo, measure.Unknown},
 		{UnexplainedAlert, FamilyNone, "I can't explain this alert", "an alert fires, and nothing that was found can move what it measures", 2, UrgencyUnknown, measure.Unknown},

@@ -160,27 +160,31 @@ func (c *collection) deaf() map[int32]outcome.Failure {
 // isAsked tells the partitions that the question is about: those of the topic, of
 // the broker, or of the group, with the one that keeps the group's offsets.
 func (c *collection) isAsked() func(diagnose.FaultyPartition) bool {
-	t := c.q.Target
-	topics := map[string]bool{t.Topic: true}
-	offsets := int32(-1)
+	target := c.q.Target
+	topics := map[string]bool{target.Topic: true}
+	offsetsPartition := int32(-1)
 
-	if t.Group != "" && c.topo != nil {
-		offsets, _, _ = cluster.FindOffsetsPartition(c.topo, t.Group)
-		if c.sweep.Sweep != nil && c.sweep.Groups[t.Group] != nil {
-			for _, cm := range c.sweep.Groups[t.Group].Commits {
-				topics[cm.Topic] = true
+	if target.Group != "" && c.topo != nil {
+		offsetsPartition, _, _ = cluster.FindOffsetsPartition(c.topo, target.Group)
+
+		if c.sweep.Sweep != nil && c.sweep.Groups[target.Group] != nil {
+			group := c.sweep.Groups[target.Group]
+			for _, commit := range group.Commits {
+				topics[commit.Topic] = true
 			}
 
-			for _, m := range c.sweep.Groups[t.Group].Snapshot.Members {
-				for _, tp := range m.Partitions {
-					topics[tp.Topic] = true
+			for _, member := range group.Snapshot.Members {
+				for _, assigned := range member.Partitions {
+					topics[assigned.Topic] = true
 				}
 			}
 		}
 	}
 
 	return func(p diagnose.FaultyPartition) bool {
-		return topics[p.Topic] || (offsets >= 0 && p.Topic == cluster.OffsetsTopic && p.Partition == offsets) ||
-			(t.Broker != nil && slices.Contains(p.Replicas, *t.Broker))
+		keepsOffsets := offsetsPartition >= 0 && p.Topic == cluster.OffsetsTopic && p.Partition == offsetsPartition
+		isOnBroker := target.Broker != nil && slices.Contains(p.Replicas, *target.Broker)
+
+		return topics[p.Topic] || keepsOffsets || isOnBroker
 	}
 }

@@ -65,27 +65,48 @@ func (c *collection) beginFlows(ctx context.Context) section[flowsResult] {
 // listComparedTopics returns the topic of the question, those that its group reads, or those that have a reader and a
 // partition on its broker.
 func (c *collection) listComparedTopics() []string {
-	t := c.q.Target
+	target := c.q.Target
 	topics := map[string]bool{}
-	if t.Topic != "" && t.Group == "" {
-		topics[t.Topic] = true
+
+	if target.Topic != "" && target.Group == "" {
+		topics[target.Topic] = true
 	} else if c.sweep.Sweep != nil {
-		for id, g := range c.sweep.Groups {
-			isReading := len(g.Snapshot.Members) > 0 || g.Assigns()
-			if id == t.Group || (t.Group == "" && isReading && !c.ignores(id)) {
-				for _, name := range g.ListTopics() {
-					topics[name] = true
-				}
+		for id, group := range c.sweep.Groups {
+			isReading := len(group.Snapshot.Members) > 0 || group.Assigns()
+			isAsked := id == target.Group || (target.Group == "" && isReading && !c.ignores(id))
+			if !isAsked {
+				continue
+			}
+
+			for _, name := range group.ListTopics() {
+				topics[name] = true
 			}
 		}
 	}
 
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(topics)), func(name string) bool {
-		info := c.topo.Topics[name]
-		w := c.r.watcher
-		return info == nil || (name != t.Topic && w != nil && w.IsTopicIgnored(name)) ||
-			(t.Broker != nil && !slices.ContainsFunc(info.Partitions, func(p cluster.Partition) bool { return p.Leader == *t.Broker }))
-	})
+	names := slices.Sorted(maps.Keys(topics))
+	return slices.DeleteFunc(names, func(name string) bool { return !c.mayCompareTopic(name) })
+}
+
+// mayCompareTopic reports whether a topic exists, isn't ignored, and has a leader on the question's broker,
+// if it names one. A topic that the question names is never ignored.
+func (c *collection) mayCompareTopic(name string) bool {
+	topic := c.topo.Topics[name]
+	if topic == nil {
+		return false
+	}
+
+	target := c.q.Target
+	watcher := c.r.watcher
+	if name != target.Topic && watcher != nil && watcher.IsTopicIgnored(name) {
+		return false
+	}
+
+	if target.Broker == nil {
+		return true
+	}
+
+	return slices.ContainsFunc(topic.Partitions, func(p cluster.Partition) bool { return p.Leader == *target.Broker })
 }
 
 func (c *collection) readFlows(ctx context.Context, topo *cluster.Topology, topics []string) flowsResult {

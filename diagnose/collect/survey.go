@@ -24,7 +24,12 @@ const (
 
 // surveys says that a person, or an alert on nobody's lag in particular, asks about the whole cluster as it is now.
 func (c *collection) surveys() bool {
-	return c.q.Scan && (c.q.Trigger == nil || asksAnyGroup(c.q.Request)) && c.q.Target.Broker == nil && !c.q.past && c.sweep.Sweep != nil
+	asksWholeCluster := c.q.Scan && c.q.Target.Broker == nil
+	if !asksWholeCluster || c.q.past || c.sweep.Sweep == nil {
+		return false
+	}
+
+	return c.q.Trigger == nil || asksAnyGroup(c.q.Request)
 }
 
 // asksAnyGroup says that an alert is about lag or offsets, and has summed the group's name away.

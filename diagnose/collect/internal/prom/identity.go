@@ -269,28 +269,34 @@ func sameHost(a, b string, exact bool) bool {
 
 type counts struct{ leaders, partitions int }
 
-// byCounts matches what a broker says it holds with what the metadata says it
-// holds, where that pair is unique on both sides.
-func (r resolver) byCounts(ts []*target) {
-	byPair := map[counts][]int32{}
-	for _, b := range r.known {
-		if b.Leading != nil && b.Replicas != nil {
-			k := counts{*b.Leading, *b.Replicas}
-			byPair[k] = append(byPair[k], b.ID)
+// byCounts matches the numbers of leaders and partitions that a target reports with those of a broker
+// in the metadata, where that pair is unique on both sides.
+func (r resolver) byCounts(targets []*target) {
+	brokersWith := map[counts][]int32{}
+	for _, broker := range r.known {
+		if broker.Leading != nil && broker.Replicas != nil {
+			pair := counts{*broker.Leading, *broker.Replicas}
+			brokersWith[pair] = append(brokersWith[pair], broker.ID)
 		}
 	}
 
-	seen := map[counts]int{}
-	for _, t := range ts {
-		if c, ok := t.counts(); ok && t.current(ts) {
-			seen[c]++
+	targetsWith := map[counts]int{}
+	for _, t := range targets {
+		if pair, ok := t.counts(); ok && t.current(targets) {
+			targetsWith[pair]++
 		}
 	}
 
-	for _, t := range ts {
-		c, ok := t.counts()
-		if ok && t.open() && t.current(ts) && len(byPair[c]) == 1 && seen[c] == 1 && !taken(ts, byPair[c][0]) {
-			t.place(byPair[c][0], "unique leader and partition count")
+	for _, t := range targets {
+		pair, ok := t.counts()
+		if !ok || !t.open() || !t.current(targets) {
+			continue
+		}
+
+		brokers := brokersWith[pair]
+		isUnique := len(brokers) == 1 && targetsWith[pair] == 1
+		if isUnique && !taken(targets, brokers[0]) {
+			t.place(brokers[0], "unique leader and partition count")
 		}
 	}
 }
