@@ -139,35 +139,44 @@ func (n *Names) walk(v reflect.Value, of treatment) {
 	}
 }
 
-func (n *Names) field(v reflect.Value, field string, of treatment) {
-	is := fields[field]
-	switch x := v.Interface().(type) {
+// field treats one field of a struct, which is named as in fields. The pass says whether names or texts
+// are replaced now.
+func (n *Names) field(v reflect.Value, field string, pass treatment) {
+	treatAs := fields[field]
+
+	switch content := v.Interface().(type) {
 	case string:
+		isName := treatAs == name || (treatAs == value && !kafkaValue.MatchString(content))
+		isText := treatAs == text || treatAs == dropped
+
 		switch {
-		case is == dropped && n.drops:
+		case treatAs == dropped && n.drops:
 			v.SetString("")
-		case (is == name || (is == value && !kafkaValue.MatchString(x))) && of == name:
-			v.SetString(n.as(x))
-		case (is == text || is == dropped) && of == text:
-			v.SetString(n.within(x))
+		case pass == name && isName:
+			v.SetString(n.as(content))
+		case pass == text && isText:
+			v.SetString(n.within(content))
 		}
+
 	case []string:
-		for i := range x {
-			if is == name && of == name {
-				x[i] = n.as(x[i])
+		if pass == name && treatAs == name {
+			for i := range content {
+				content[i] = n.as(content[i])
 			}
 		}
+
 	case map[string]string:
-		if of == name {
-			for _, k := range slices.Sorted(maps.Keys(x)) {
-				if !slices.Contains(keptLabels, k) {
-					x[k] = n.as(x[k])
+		if pass == name {
+			for _, label := range slices.Sorted(maps.Keys(content)) {
+				if !slices.Contains(keptLabels, label) {
+					content[label] = n.as(content[label])
 				}
 			}
 		}
+
 	default:
 		if v.CanSet() {
-			n.walk(v, of)
+			n.walk(v, pass)
 		}
 	}
 }

@@ -286,18 +286,45 @@ func (r *reader) takeName(i int) {
 // couldBeName reports whether an everyday word stands where nothing but a name does: "is
 // reporting stuck", "the delivery service", "group sync".
 func (r *reader) couldBeName(i int) bool {
-	w, after := r.words[i], r.at(i+1)
-	switch kind := r.kindBeside(i, 1); {
-	case len(w.low) < 4 || w.low == "data" || hasCue(w.low, groupCues) || hasCue(w.low, storageCues):
+	low := r.words[i].low
+	if isNeverName(low) {
 		return false
-	case slices.ContainsFunc(slices.Concat(keywords, applicationWords, leadIns), func(k string) bool { return samePart(w.low, k) }):
-		return false
-	case kind == subjects.Group || kind == subjects.Topic:
+	}
+
+	if kind := r.kindBeside(i, 1); kind == subjects.Group || kind == subjects.Topic {
 		return true
 	}
 
-	return (hasCue(w.low, likelyNames) && r.expectsName(i, 1) && (after.low != "" || (len(r.words) > 1 && r.at(i-1).low != "the") || !vocabulary[w.low])) ||
-		(slices.Contains(verbsOfState, r.at(r.skipArticles(i)).low) && hasCue(after.low, groupCues))
+	// It stands between a verb and a group's trouble: "is X stuck".
+	before := r.at(r.skipArticles(i))
+	after := r.at(i + 1)
+	if slices.Contains(verbsOfState, before.low) && hasCue(after.low, groupCues) {
+		return true
+	}
+
+	if !hasCue(low, likelyNames) || !r.expectsName(i, 1) {
+		return false
+	}
+
+	// As the last word, one of the vocabulary keeps its everyday meaning if it stands alone or after "the".
+	isLast := after.low == ""
+	isAloneOrAfterThe := len(r.words) <= 1 || r.at(i-1).low == "the"
+	isEveryday := isLast && isAloneOrAfterThe && vocabulary[low]
+
+	return !isEveryday
+}
+
+// isNeverName reports whether an everyday word is too short for a name, or has a meaning of its own in a question.
+func isNeverName(low string) bool {
+	switch {
+	case len(low) < 4, low == "data":
+		return true
+	case hasCue(low, groupCues), hasCue(low, storageCues):
+		return true
+	}
+
+	reserved := slices.Concat(keywords, applicationWords, leadIns)
+	return slices.ContainsFunc(reserved, func(keyword string) bool { return samePart(low, keyword) })
 }
 
 func isGroup(t diagnose.Target) bool { return t.Group != "" }
@@ -351,6 +378,14 @@ func (r *reader) expectsName(i, n int) bool {
 // opensClause reports whether no subject stands before a position.
 func (r *reader) opensClause(i int) bool {
 	before := r.at(i - 1)
-	return i <= 0 || before.ends || before.role == spanWord || before.role == clusterWord || before.role == termWord || before.role == verbWord ||
-		slices.Contains(questions, before.low) || slices.Contains(courtesies, before.low)
+	if i <= 0 || before.ends {
+		return true
+	}
+
+	switch before.role {
+	case spanWord, clusterWord, termWord, verbWord:
+		return true
+	default:
+		return slices.Contains(questions, before.low) || slices.Contains(courtesies, before.low)
+	}
 }

@@ -25,55 +25,89 @@ func ReadLog(text string, o logs.Options) diagnose.LogText {
 	return found
 }
 
-// readPasted reports whether the text is log lines, and finds what they are about: their
-// group, else their topic, else their broker. Only whole names count in them.
+// readPasted reports whether the text is log lines, and finds what they are about.
 func (r *reader) readPasted(text string) bool {
-	const sentence = 6 // words: fewer are a term with a name
 	log := ReadLog(text, logs.Options{Now: r.Now})
-	if !logShape.MatchString(sinceStamp.ReplaceAllString(text, "")) && (log.Recognised == 0 || len(r.words) < sentence || question.MatchString(text) || (r.namesTerm() && !strings.Contains(text, ":"))) {
+	if !r.isPastedLog(text, log) {
 		return false
 	}
 
 	r.Pasted = true
-	var groups, topics []string
-	var brokers []diagnose.Target
 
-	for _, f := range log.Findings {
-		groups, topics = append(groups, f.Group), append(topics, f.Topic, partitionName.ReplaceAllString(f.Topic, "$1"))
-		if f.Node != nil {
-			brokers = append(brokers, r.findBroker(*f.Node)...)
-		}
-	}
-
-	logged := slices.DeleteFunc(slices.Clone(groups), func(g string) bool { return g == "" })
-	for _, m := range groupInLine.FindAllStringSubmatch(text, maxWords) {
-		groups = append(groups, strings.TrimSuffix(m[1], "."))
-	}
-
-	var around []string
-	for _, w := range r.words {
-		if !isCommon(w.low) {
-			around = append(around, w.text, partitionName.ReplaceAllString(w.text, "$1"))
-		}
-	}
-
-	fits := r.findExactly(groups, nil)
-	if clusters := r.listClusters(); fits == nil && len(logged) > 0 && len(clusters) == 1 {
-		fits = []diagnose.Target{{Cluster: clusters[0].Cluster, Group: logged[0]}} // the diagnosis says that it isn't there
-	}
-
-	for _, next := range [][]diagnose.Target{r.findExactly(nil, topics), r.findExactly(around, nil), r.findExactly(nil, around), brokers} {
-		if fits == nil && len(logged) == 0 {
-			fits = next
-		}
-	}
-
-	if r.Fits = distinct(r.preferHome(fits)); len(r.Fits) > 1 {
-		r.Fits, r.Others = nil, r.Fits
+	fits := r.findPastedTargets(text, log)
+	r.Fits = distinct(r.preferHome(fits))
+	if len(r.Fits) > 1 {
+		r.Others = r.Fits
+		r.Fits = nil
 	}
 
 	r.takePastedError(log)
 	return true
+}
+
+// isPastedLog reports whether a program wrote the text. log is what the reader of logs made of it.
+func (r *reader) isPastedLog(text string, log diagnose.LogText) bool {
+	const sentence = 6 // words: fewer are a term with a name
+
+	switch {
+	case logShape.MatchString(sinceStamp.ReplaceAllString(text, "")):
+		return true
+	case log.Recognised == 0, len(r.words) < sentence, question.MatchString(text):
+		return false
+	default:
+		return !r.namesTerm() || strings.Contains(text, ":")
+	}
+}
+
+// findPastedTargets returns what log lines are about: their group, else their topic, else their broker.
+// Only whole names count in them.
+func (r *reader) findPastedTargets(text string, log diagnose.LogText) []diagnose.Target {
+	var groups, topics []string
+	var brokers []diagnose.Target
+
+	for _, line := range log.Findings {
+		groups = append(groups, line.Group)
+		topics = append(topics, line.Topic, partitionName.ReplaceAllString(line.Topic, "$1"))
+		if line.Node != nil {
+			brokers = append(brokers, r.findBroker(*line.Node)...)
+		}
+	}
+
+	loggedGroups := slices.DeleteFunc(slices.Clone(groups), func(group string) bool { return group == "" })
+	for _, match := range groupInLine.FindAllStringSubmatch(text, maxWords) {
+		groups = append(groups, strings.TrimSuffix(match[1], "."))
+	}
+
+	if fits := r.findExactly(groups, nil); fits != nil {
+		return fits
+	}
+
+	// The lines are of a group that no cluster has. With only one cluster, the diagnosis says so.
+	if len(loggedGroups) > 0 {
+		if clusters := r.listClusters(); len(clusters) == 1 {
+			return []diagnose.Target{{Cluster: clusters[0].Cluster, Group: loggedGroups[0]}}
+		}
+		return nil
+	}
+
+	var rareWords []string
+	for _, w := range r.words {
+		if !isCommon(w.low) {
+			rareWords = append(rareWords, w.text, partitionName.ReplaceAllString(w.text, "$1"))
+		}
+	}
+
+	if fits := r.findExactly(nil, topics); fits != nil {
+		return fits
+	}
+	if fits := r.findExactly(rareWords, nil); fits != nil {
+		return fits
+	}
+	if fits := r.findExactly(nil, rareWords); fits != nil {
+		return fits
+	}
+
+	return brokers
 }
 
 // takePastedError finds the error of pasted lines. The brokers count it, so lines that name nothing ask about the

@@ -36,56 +36,97 @@ func (r *reader) takeClusters() {
 	r.names = slices.DeleteFunc(r.names, func(n name) bool { return !isNamed(n.target.Cluster) })
 }
 
-// matchCluster takes words that name a cluster. A group or topic that fits as well has them,
+// matchCluster takes n words from i on if they name a cluster. A group or topic that fits as well has them,
 // unless the sentence says "cluster".
-func (r *reader) matchCluster(i, n int, typed string) (found []Cluster) {
-	s, w, kind := spell(typed), r.words[i], r.kindBeside(i, n)
-	keyword, located := kind == subjects.Cluster, slices.Contains([]string{"in", "on"}, r.at(r.skipArticles(i)).low)
-	stage := environments[s.flat]
-	best := whole
+func (r *reader) matchCluster(i, n int, typed string) []Cluster {
+	spelled := spell(typed)
+	stage := environments[spelled.flat]
+	isRare := !isCommon(r.words[i].low)
+	saysCluster := r.kindBeside(i, n) == subjects.Cluster
+	saysWhere := slices.Contains([]string{"in", "on"}, r.at(r.skipArticles(i)).low)
 
-	if n == 1 && (stage != "" || !isCommon(w.low)) {
-		best = misspelt
+	worst := whole
+	if n == 1 && (stage != "" || isRare) {
+		worst = misspelt
 	}
 
-	for _, c := range r.Clusters {
-		of := spell(c.Name)
-		g := gradeOf(s, of)
-		if stage != "" && slices.ContainsFunc(of.parts, func(p string) bool { return environments[p] == stage }) {
-			g = min(g, partial)
-		}
+	found, best := r.findBestClusters(spelled, stage, worst)
+	closed := slices.IndexFunc(r.Closed, func(name string) bool { return spell(name).flat == spelled.flat })
 
-		if g < best {
-			found = nil
-			best = g
-		}
-
-		if g == best {
-			found = append(found, c)
-		}
-	}
-
-	closed := slices.IndexFunc(r.Closed, func(c string) bool { return spell(c).flat == s.flat })
-	if len(found) == 0 && closed < 0 && (n > 1 || (stage == "" && !keyword)) {
+	fitsNoCluster := len(found) == 0 && closed < 0
+	mayBeUnknownCluster := n <= 1 && (stage != "" || saysCluster)
+	if fitsNoCluster && !mayBeUnknownCluster {
 		return nil
 	}
 
+	// rival is how well the words fit a group or topic.
 	rival := r.match(i, n, typed, misspelt).grade
-	switch inName := (r.match(i-1, 2, r.at(i-1).text+" "+typed, whole).grade == whole && i > 0) || r.match(i, 2, typed+" "+r.at(i+n).text, whole).grade == whole; {
-	case !keyword && (r.keywordBefore(i) != "" || inName || (rival <= best && !located && stage == "") || (rival == whole && best != whole)):
-		return nil
+	hasRival := rival != unlike
+
+	if !saysCluster {
+		switch {
+		case r.keywordBefore(i) != "", r.isPartOfName(i, n, typed):
+			return nil
+		case rival <= best && !saysWhere && stage == "":
+			return nil
+		case rival == whole && best != whole:
+			return nil
+		}
+	}
+
+	namesUnknownCluster := r.keywordBefore(i) == subjects.Cluster && isRare
+	namesUnknownStage := stage != "" && stage != "prod" && (saysWhere || saysCluster)
+
+	switch {
 	case closed >= 0:
 		r.Refused = r.Closed[closed]
 		found = nil
-	case len(found) > 0, stage == "prod" && len(r.Clusters) == 1:
-	case r.keywordBefore(i) == subjects.Cluster && rival == unlike && !isCommon(w.low), stage != "" && (located || keyword) && rival == unlike && stage != "prod":
+	case len(found) > 0:
+	case stage == "prod" && len(r.Clusters) == 1: // the only cluster is meant, whatever its name
+	case !hasRival && (namesUnknownCluster || namesUnknownStage):
 		r.Refused = typed
-	case stage == "" || rival != unlike:
+	case stage == "" || hasRival:
 		return nil
 	}
 
 	r.take(i, n, clusterWord)
 	return found
+}
+
+// findBestClusters returns the clusters whose names fit best, and how well, which is no worse than worst.
+// A name with a word for the same stage fits in part.
+func (r *reader) findBestClusters(typed spelling, stage string, worst grade) (found []Cluster, best grade) {
+	isOfStage := func(part string) bool { return environments[part] == stage }
+	best = worst
+
+	for _, cluster := range r.Clusters {
+		spelled := spell(cluster.Name)
+		fit := gradeOf(typed, spelled)
+		if stage != "" && slices.ContainsFunc(spelled.parts, isOfStage) {
+			fit = min(fit, partial)
+		}
+
+		if fit < best {
+			found = nil
+			best = fit
+		}
+		if fit == best {
+			found = append(found, cluster)
+		}
+	}
+
+	return found, best
+}
+
+// isPartOfName reports whether n words from i on spell a group or topic with the word before or after them.
+func (r *reader) isPartOfName(i, n int, typed string) bool {
+	withPrevious := r.at(i-1).text + " " + typed
+	if i > 0 && r.match(i-1, 2, withPrevious, whole).grade == whole {
+		return true
+	}
+
+	withNext := typed + " " + r.at(i+n).text
+	return r.match(i, 2, withNext, whole).grade == whole
 }
 
 var (
@@ -110,35 +151,58 @@ func parseNumber(low string) (int32, bool) {
 // takeBrokers takes brokers by host or by id. A host's number needn't be its id, so hosts come first.
 func (r *reader) takeBrokers() {
 	bare := bareBroker.FindStringSubmatch(r.said())
-	listing := false
+	inList := false // as after the 1 of "brokers 1, 2 and 3"
+
 	for i, w := range r.words {
-		if kind := r.keywordBefore(i); w.role != free || kind == subjects.Group || kind == subjects.Topic {
+		kind := r.keywordBefore(i)
+		if w.role != free || kind == subjects.Group || kind == subjects.Topic {
 			continue
 		}
 
 		before := r.at(r.skipArticles(i))
-		id, isNumber := parseNumber(w.low)
-		host, _, _ := strings.Cut(port.ReplaceAllString(w.low, ""), ".")
-		numbered := numberedBroker.FindStringSubmatch(host)
-		var fits []diagnose.Target
+		followsKeyword := brokerKeyword.MatchString(before.flat) && !before.ends
+		hasNoSubject := len(r.mentions) == 0 && r.Term == ""
+		isBare := bare != nil && bare[1] == w.low && hasNoSubject
 
+		id, isNumber := parseNumber(w.low)
+		mayBeHost := !isCommon(w.low) || strings.Count(w.low, ".") >= 3
+
+		var fits []diagnose.Target
 		switch {
-		case isNumber && ((brokerKeyword.MatchString(before.flat) && !before.ends) || listing || (bare != nil && bare[1] == w.low && len(r.mentions) == 0 && r.Term == "")):
-			if fits = r.findHosts("kafka-" + w.low); before.flat != "kafka" || fits == nil {
+		case isNumber && (followsKeyword || inList || isBare):
+			if before.flat == "kafka" {
+				fits = r.findHosts("kafka-" + w.low)
+			}
+			if fits == nil {
 				fits = r.findBroker(id)
 			}
-		case isNumber || (isCommon(w.low) && strings.Count(w.low, ".") < 3):
-		default:
-			if fits = r.findHosts(w.low); fits == nil && numbered != nil {
-				id, _ = parseNumber(numbered[1])
-				fits = r.findBroker(id)
-			}
+		case !isNumber && mayBeHost:
+			fits = r.findBrokerByHost(w.low)
 		}
 
-		if listing = (fits != nil && isNumber) || (listing && (w.low == "and" || w.low == "or")); fits != nil {
+		joinsList := w.low == "and" || w.low == "or"
+		inList = (fits != nil && isNumber) || (inList && joinsList)
+
+		if fits != nil {
 			r.add(mention{at: i, words: 1, typed: w.text, fits: fits})
 		}
 	}
+}
+
+// findBrokerByHost returns the brokers with an address, or else those with the id in a name such as broker-2.
+func (r *reader) findBrokerByHost(address string) []diagnose.Target {
+	if fits := r.findHosts(address); fits != nil {
+		return fits
+	}
+
+	host, _, _ := strings.Cut(port.ReplaceAllString(address, ""), ".")
+	numbered := numberedBroker.FindStringSubmatch(host)
+	if numbered == nil {
+		return nil
+	}
+
+	id, _ := parseNumber(numbered[1])
+	return r.findBroker(id)
 }
 
 // findBroker also returns an id that no cluster has: the diagnosis says which there are.

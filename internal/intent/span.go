@@ -279,54 +279,93 @@ func parseAmount(lead, said string) time.Duration {
 
 // parseMoment reads a time of day as the span since it last was.
 func (r *reader) parseMoment(lead, said string) time.Duration {
-	part, named := daytimes[said]
-	hour := part.from
-	minute := 0
-	zone := r.Now.Location()
-	period := day
-	m := clock.FindStringSubmatch(said)
-
-	if !named {
-		if m == nil || (m[4] == "" && !strings.Contains(said, ":") && !strings.HasPrefix(lead, "since") && (lead == "" || m[5] == "")) {
-			return 0
-		}
-
-		hour, _ = strconv.Atoi(m[2])
-		minute, _ = strconv.Atoi(m[3])
-		east, known := zones[m[5]]
-
-		if hour > 23 || minute > 59 || (m[5] != "" && !known) {
-			return 0
-		}
-		if known {
-			zone = time.FixedZone(strings.ToUpper(m[5]), int(east*3600))
-		}
-
-		switch {
-		case strings.HasPrefix(m[4], "a"):
-			hour %= 12
-		case strings.HasPrefix(m[4], "p"):
-			hour = hour%12 + 12
-		case hour <= 12 && m[2][0] != '0' && m[3] == "" && !strings.Contains(said, "yesterday"):
-			period = day / 2 // "since 2" is the last two o'clock
-		}
+	at, ok := r.parseTimeOfDay(lead, said)
+	if !ok {
+		return 0
 	}
 
-	now := r.Now.In(zone)
-	from := time.Date(now.Year(), now.Month(), now.Day(), hour, minute, 0, 0, zone)
-	span := (now.Sub(from) + 2*day) % period
+	now := r.Now.In(at.zone)
+	today := time.Date(now.Year(), now.Month(), now.Day(), at.hour, at.minute, 0, 0, at.zone)
+	span := (now.Sub(today) + 2*day) % at.period
 	r.Notes = append(r.Notes, "I read the time as "+now.Add(-span).Format("15:04 MST")+".")
-	lastEvening := hour >= 12 && (said == "overnight" || strings.HasSuffix(lead+said, "last night"))
 
-	if (lastEvening || strings.Contains(said, "yesterday")) && now.Add(-span).Day() == now.Day() {
+	lastEvening := at.hour >= 12 && (said == "overnight" || strings.HasSuffix(lead+said, "last night"))
+	meansYesterday := lastEvening || strings.Contains(said, "yesterday")
+	if meansYesterday && now.Add(-span).Day() == now.Day() {
 		span += day
 	}
-	if date, err := time.ParseInLocation("2006 01 02", said[:min(len(said), len("2006 01 02"))], zone); err == nil {
-		span = now.Sub(date.Add(time.Duration(hour*60+minute) * time.Minute))
+
+	const dateLayout = "2006 01 02"
+	if date, err := time.ParseInLocation(dateLayout, said[:min(len(said), len(dateLayout))], at.zone); err == nil {
+		sinceMidnight := time.Duration(at.hour*60+at.minute) * time.Minute
+		span = now.Sub(date.Add(sinceMidnight))
 	}
+
 	if strings.HasPrefix(lead, "at ") || strings.HasPrefix(lead, "around ") {
 		span += leadUp
 	}
 
-	return max(time.Minute, (span + time.Minute - 1).Truncate(time.Minute))
+	roundedUp := (span + time.Minute - 1).Truncate(time.Minute)
+	return max(time.Minute, roundedUp)
+}
+
+// timeOfDay is a time that somebody typed, without its date.
+type timeOfDay struct {
+	hour, minute int
+	zone         *time.Location
+	// period is how often it comes: once a day, or twice if it may be morning or afternoon.
+	period time.Duration
+}
+
+// parseTimeOfDay reads a part of the day such as "overnight", or a time on the clock.
+func (r *reader) parseTimeOfDay(lead, said string) (timeOfDay, bool) {
+	at := timeOfDay{zone: r.Now.Location(), period: day}
+	if part, named := daytimes[said]; named {
+		at.hour = part.from
+		return at, true
+	}
+
+	match := clock.FindStringSubmatch(said)
+	if match == nil {
+		return timeOfDay{}, false
+	}
+
+	var (
+		hour     = match[2]
+		minute   = match[3]
+		suffix   = match[4] // am, pm or o'clock
+		zoneName = match[5]
+	)
+
+	// A number is only a time if something says so.
+	looksLikeTime := suffix != "" || strings.Contains(said, ":")
+	standsLikeTime := strings.HasPrefix(lead, "since") || (lead != "" && zoneName != "")
+	if !looksLikeTime && !standsLikeTime {
+		return timeOfDay{}, false
+	}
+
+	at.hour, _ = strconv.Atoi(hour)
+	at.minute, _ = strconv.Atoi(minute)
+	if at.hour > 23 || at.minute > 59 {
+		return timeOfDay{}, false
+	}
+
+	if hoursEast, known := zones[zoneName]; known {
+		at.zone = time.FixedZone(strings.ToUpper(zoneName), int(hoursEast*3600))
+	} else if zoneName != "" {
+		return timeOfDay{}, false
+	}
+
+	isBareHour := at.hour <= 12 && hour[0] != '0' && minute == ""
+
+	switch {
+	case strings.HasPrefix(suffix, "a"):
+		at.hour %= 12
+	case strings.HasPrefix(suffix, "p"):
+		at.hour = at.hour%12 + 12
+	case isBareHour && !strings.Contains(said, "yesterday"):
+		at.period = day / 2 // "since 2" is the last two o'clock
+	}
+
+	return at, true
 }

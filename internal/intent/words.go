@@ -149,10 +149,21 @@ func isCommon(low string) bool {
 func isInflected(low string, stems map[string]bool) bool {
 	for _, suffix := range []string{"s", "es", "ed", "d", "ing", "ly", "y"} {
 		stem, ok := strings.CutSuffix(low, suffix)
-		if n := len(stem); ok && n > 2 && (stems[stem] || (suffix == "ing" && stems[stem+"e"]) || (stem[n-1] == stem[n-2] && stems[stem[:n-1]])) {
+		if !ok || len(stem) <= 2 {
+			continue
+		}
+
+		last := len(stem) - 1
+		switch {
+		case stems[stem]:
+			return true
+		case suffix == "ing" && stems[stem+"e"]: // consuming
+			return true
+		case stem[last] == stem[last-1] && stems[stem[:last]]: // lagging
 			return true
 		}
 	}
+
 	return stems[low]
 }
 

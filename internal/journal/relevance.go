@@ -305,33 +305,54 @@ func isReturnOfLost(c diagnose.Change, onset time.Time, f diagnose.Finding) bool
 	return (mayBeLoop && !c.To.Before(first.Add(-ahead))) || (!f.At.Before(c.From) && !f.At.After(c.End().Add(ahead)))
 }
 
-// mayFollowTrouble reports whether members came and went on known hosts as a trouble makes them do. A stop and start of them
-// all may be dated after the onset too, which is their last commit: it is a deploy unless more of that follows.
-func mayFollowTrouble(c diagnose.Change, r diagnose.ChangeReport, f diagnose.Finding) bool {
-	isOnKnownHosts := func(x diagnose.Change) bool {
-		return x.Kind == diagnose.ChangeMembers && x.Of == c.Of && len(x.Names) == 0
+// mayFollowTrouble reports whether members came and went on known hosts as a trouble makes them do. A stop and start
+// of them all may be dated after the onset too, which is their last commit: it is a deploy unless more of that follows.
+func mayFollowTrouble(change diagnose.Change, report diagnose.ChangeReport, finding diagnose.Finding) bool {
+	isOnKnownHosts := func(other diagnose.Change) bool {
+		return other.Kind == diagnose.ChangeMembers && other.Of == change.Of && len(other.Names) == 0
 	}
-	before, _ := strconv.Atoi(c.Before)
+
+	membersBefore, _ := strconv.Atoi(change.Before)
+	newcomersLeft := change.Left > membersBefore
+	beganWithTrouble := !change.To.Before(report.Onset)
 
 	switch {
-	case c.Kind == diagnose.ChangeMembers && c.Left > before && c.End().Sub(r.Onset) > nearOnset: // its count is mostly the trouble's
-		return true
-	case !isOnKnownHosts(c), c.Joined == 0 && f.Class.Is(diagnose.Lags):
+	case change.Kind == diagnose.ChangeMembers && newcomersLeft && change.End().Sub(report.Onset) > nearOnset:
+		return true // its count is mostly the trouble's
+	case !isOnKnownHosts(change):
 		return false
-	case c.Left > before && c.Joined > 1 && c.End().After(r.Onset): // newcomers have left too, and that went on into the trouble
+	case change.Joined == 0 && finding.Class.Is(diagnose.Lags):
+		return false
+	case newcomersLeft && change.Joined > 1 && change.End().After(report.Onset):
+		return true // it went on into the trouble
+	case change.Joined > 0 && change.Left > change.Joined:
+		return true // a deploy brings all of them back
+	case change.Left > 0 && !IsDeploy(change) && finding.Class.Is(diagnose.TellsLosses):
 		return true
-	case c.Joined > 0 && c.Left > c.Joined, c.Left > 0 && !IsDeploy(c) && f.Class.Is(diagnose.TellsLosses): // a deploy brings all of them back
-		return true
-	case !IsDeploy(c):
-		recurs := slices.ContainsFunc(r.List, func(x diagnose.Change) bool {
-			return isOnKnownHosts(x) && x.Left > 0 && x.Joined > 0 && x.To.After(c.To) && x.To.Sub(c.End()) <= nearOnset
-		})
-		return (c.Left > 0 && c.Joined > 0 && (!hasReplacedAll(c) || c.Left > before || recurs)) || !c.To.Before(r.Onset)
 	}
 
-	goesOn := slices.ContainsFunc(r.List, func(x diagnose.Change) bool {
-		return isOnKnownHosts(x) && x.Joined > 0 && x.To.After(c.End()) && x.To.Sub(c.End()) <= stepPause
+	if IsDeploy(change) {
+		goesOn := slices.ContainsFunc(report.List, func(other diagnose.Change) bool {
+			followsSoon := other.To.After(change.End()) && other.To.Sub(change.End()) <= stepPause
+			return followsSoon && isOnKnownHosts(other) && other.Joined > 0
+		})
+
+		tookLong := change.End().Sub(change.To) > actsAtOnce
+		hasMoreSteps := goesOn && !change.Until.IsZero()
+
+		return beganWithTrouble && (newcomersLeft || tookLong || hasMoreSteps)
+	}
+
+	if beganWithTrouble {
+		return true
+	}
+
+	cameAndWent := func(c diagnose.Change) bool { return c.Left > 0 && c.Joined > 0 }
+	recurs := slices.ContainsFunc(report.List, func(other diagnose.Change) bool {
+		followsSoon := other.To.After(change.To) && other.To.Sub(change.End()) <= nearOnset
+		return followsSoon && isOnKnownHosts(other) && cameAndWent(other)
 	})
 
-	return !c.To.Before(r.Onset) && (c.Left > before || c.End().Sub(c.To) > actsAtOnce || (goesOn && !c.Until.IsZero()))
+	isSingleRestart := hasReplacedAll(change) && !newcomersLeft && !recurs
+	return cameAndWent(change) && !isSingleRestart
 }

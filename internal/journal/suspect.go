@@ -24,7 +24,11 @@ func IsSame(a, b diagnose.Change) bool { return effectOf(a) == effectOf(b) }
 
 // isOfSameThing reports whether two changes are of one setting, ACL or other value.
 func isOfSameThing(a, b diagnose.Change) bool {
-	return a.Aspect == b.Aspect && a.Of == b.Of && a.Kind == b.Kind && a.Key == b.Key && a.Item == b.Item && a.Host == b.Host
+	if a.Aspect != b.Aspect || a.Of != b.Of || a.Kind != b.Kind {
+		return false
+	}
+
+	return a.Key == b.Key && a.Item == b.Item && a.Host == b.Host
 }
 
 // mayExplain reports whether a change may be why a subject shows a symptom, and somebody can be asked about it.
@@ -107,10 +111,19 @@ func FindLastChange(d diagnose.Diagnosis, after time.Time) (last *diagnose.Chang
 		return nil
 	}
 
-	for _, c := range d.Changes.List {
-		isTheStep := (c.Kind == diagnose.ChangeMembers || IsDeploy(c)) && c.From.Sub(after) < nearOnset
-		if c.From.After(after) && !isTheStep && c.Kind != diagnose.ChangeRate && c.Of.Kind != diagnose.EntityBroker && (last == nil || c.Compare(*last) > 0) {
-			last = &c
+	for _, change := range d.Changes.List {
+		if change.Kind == diagnose.ChangeRate || change.Of.Kind == diagnose.EntityBroker {
+			continue
+		}
+
+		isRestart := change.Kind == diagnose.ChangeMembers || IsDeploy(change)
+		isTheStep := isRestart && change.From.Sub(after) < nearOnset
+		if !change.From.After(after) || isTheStep {
+			continue
+		}
+
+		if last == nil || change.Compare(*last) > 0 {
+			last = &change
 		}
 	}
 

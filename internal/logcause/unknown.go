@@ -132,11 +132,23 @@ func FindTheme(f diagnose.LogFinding) string {
 		sample = everyday.ReplaceAllString(sample, "thing")
 	}
 
-	for _, clue := range []struct{ words, names string }{{words: detail}, {names: f.Source}, {words: sample}, {names: f.Sample}} {
+	clues := []struct{ words, names string }{
+		{words: detail},
+		{names: f.Source},
+		{words: sample},
+		{names: f.Sample},
+	}
+
+	for _, clue := range clues {
 		withoutAsked := askedFor.ReplaceAllString(clue.words, " $1")
+
 		for _, t := range themes() {
-			// The record names the activity, not its exception.
-			if (t.Doing != "" && t.isDoing(f.Sample)) || (t.Doing == "" && t.About != "" && t.isAbout(clue.words, withoutAsked)) || (t.Names != "" && t.words.MatchString(clue.names)) {
+			switch {
+			case t.Doing != "" && t.isDoing(f.Sample): // the record names the activity, not its exception
+				return t.ID
+			case t.Doing == "" && t.About != "" && t.isAbout(clue.words, withoutAsked):
+				return t.ID
+			case t.Names != "" && t.words.MatchString(clue.names):
 				return t.ID
 			}
 		}

@@ -262,13 +262,22 @@ func (c clause) ask(p phrase, text string) Question {
 	return q
 }
 
+// guessName returns the word that stands where a question has a name that the incident doesn't know, or "".
 func guessName(text string) string {
-	m := namesOther().FindStringSubmatch(text)
-	for i := range m {
-		if namesOther().SubexpNames()[i] == "name" && m[i] != "" && !vocabulary[m[i]] && !strings.HasPrefix(m[i], "named_") && !strings.Contains(m[i], ".") && letters.MatchString(m[i]) {
-			return m[i]
+	pattern := namesOther()
+
+	for i, word := range pattern.FindStringSubmatch(text) {
+		if pattern.SubexpNames()[i] != "name" || word == "" {
+			continue
+		}
+
+		isKnown := vocabulary[word] || strings.HasPrefix(word, "named_")
+		looksLikeName := letters.MatchString(word) && !strings.Contains(word, ".")
+		if !isKnown && looksLikeName {
+			return word
 		}
 	}
+
 	return ""
 }
 
@@ -288,16 +297,19 @@ func (c clause) readClear(text string) (qs []Question, rest string) {
 	return qs, rest
 }
 
+// readVague reads a clause by the phrases that fit loosely. It returns one question at most.
 func (c clause) readVague(text string) []Question {
-	find := func(phrases []phrase) []Question {
-		if i := slices.IndexFunc(phrases, func(p phrase) bool { return p.pattern().MatchString(text) }); i >= 0 {
-			return []Question{c.ask(phrases[i], text)}
+	askFirstMatch := func(phrases []phrase) []Question {
+		for _, p := range phrases {
+			if p.pattern().MatchString(text) {
+				return []Question{c.ask(p, text)}
+			}
 		}
 		return nil
 	}
 
-	if qs := find(firstVague); qs != nil {
-		return qs
+	if questions := askFirstMatch(firstVague); questions != nil {
+		return questions
 	}
 	if proposesAny().MatchString(text) {
 		return []Question{{Kind: Should, About: c.about}}
@@ -309,12 +321,18 @@ func (c clause) readVague(text string) []Question {
 		}
 	}
 
-	qs := find(lastVague)
-	if c.about.Name != "" && (qs == nil || qs[0].Kind == Else || qs[0].Kind == Side || qs[0].Kind == Status || c.about.Kind == subjects.Broker) {
+	questions := askFirstMatch(lastVague)
+	if c.about.Name == "" {
+		return questions
+	}
+
+	// With a name, a general question is one about that subject. So is any that names a broker.
+	isGeneral := questions == nil || slices.Contains([]Kind{Else, Side, Status}, questions[0].Kind)
+	if isGeneral || c.about.Kind == subjects.Broker {
 		return []Question{{Kind: Subject, About: c.about}}
 	}
 
-	return qs
+	return questions
 }
 
 // readRemedy finds what somebody proposes in the rest of a clause.

@@ -161,10 +161,20 @@ func (r Remedy) Resembles(other Remedy) bool {
 	return r.sharesSetting(other) || (f != alone && f == actions[other.Action].family)
 }
 
+// sharesSetting reports whether two remedies change the same setting. [Timeouts] stands for either timeout.
 func (r Remedy) sharesSetting(other Remedy) bool {
 	timeouts := []string{"session.timeout.ms", "max.poll.interval.ms"}
-	return (r.Setting != "" && r.Setting == other.Setting) ||
-		(r.Setting == Timeouts && slices.Contains(timeouts, other.Setting)) || (other.Setting == Timeouts && slices.Contains(timeouts, r.Setting))
+
+	switch {
+	case r.Setting == other.Setting:
+		return r.Setting != ""
+	case r.Setting == Timeouts:
+		return slices.Contains(timeouts, other.Setting)
+	case other.Setting == Timeouts:
+		return slices.Contains(timeouts, r.Setting)
+	default:
+		return false
+	}
 }
 
 // Opposes reports whether other moves the same setting the other way.

@@ -175,9 +175,13 @@ var (
 
 // isLeaf tells types that decode themselves.
 func isLeaf(t reflect.Type) bool {
-	p := reflect.PointerTo(t)
-	return p.Implements(bytesUnmarshaler) || p.Implements(ifaceUnmarshaler) || p.Implements(textUnmarshaler) ||
-		t == reflect.TypeFor[time.Duration]() || t == reflect.TypeFor[time.Time]() || t.Kind() == reflect.Interface
+	isTime := t == reflect.TypeFor[time.Duration]() || t == reflect.TypeFor[time.Time]()
+	if isTime || t.Kind() == reflect.Interface {
+		return true
+	}
+
+	pointer := reflect.PointerTo(t)
+	return pointer.Implements(bytesUnmarshaler) || pointer.Implements(ifaceUnmarshaler) || pointer.Implements(textUnmarshaler)
 }
 
 // fieldsOf lists the keys of a struct with their types; inlined structs count

@@ -180,9 +180,24 @@ func (w *Watch) ListEnds(name string, now time.Time) (ends []diagnose.Sample) {
 
 // awaitsReport reports whether the topic has a fall that may still get a report.
 func (t *topic) awaitsReport(now time.Time) bool {
-	f := t.flow.fall
-	return f != nil && f.found.IsZero() && t.found.IsZero() && t.isReadable(now) && f.IsDeep() && now.Sub(f.from) <= reportUntil &&
-		((f.precedent == nil && f.lookups < maxLookups) || (f.precedent != nil && *f.precedent == Unusual))
+	fall := t.flow.fall
+	if fall == nil {
+		return false
+	}
+
+	isReported := !fall.found.IsZero() || !t.found.IsZero() // as a fall, or as silence
+	isRecent := now.Sub(fall.from) <= reportUntil
+
+	switch {
+	case isReported, !isRecent:
+		return false
+	case !t.isReadable(now), !fall.IsDeep():
+		return false
+	case fall.precedent == nil:
+		return fall.lookups < maxLookups
+	default:
+		return *fall.precedent == Unusual
+	}
 }
 
 // TakeFalls returns, by topic, the falls whose days before are to be looked up now, and counts the try.
