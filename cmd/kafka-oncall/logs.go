@@ -23,7 +23,11 @@ import (
 
 // offline says that no live source was named.
 func (f diagnoseFlags) offline() bool {
-	return f.config == "" && f.cluster == "" && !f.given() && f.prometheus == "" && f.selector == "" && f.connect == ""
+	namesKafka := f.config != "" || f.cluster != "" || f.given()
+	namesPrometheus := f.prometheus != "" || f.selector != ""
+	namesConnect := f.connect != ""
+
+	return !namesKafka && !namesPrometheus && !namesConnect
 }
 
 // diagnoseLogs judges log text alone.

@@ -24,14 +24,11 @@ var fileName = regexp.MustCompile(`^(\.{0,2}/\S*|\S+\.(log|txt|out|json|gz))$`)
 // namesWait bounds the wait for a cluster's names. Without them a word is taken as it was typed.
 const namesWait = 3 * time.Second
 
-// takeArguments sorts the arguments into files and words. A folder is a word: a service's
-// source often lies in one with the name of its group.
+// takeArguments sorts the arguments into log files and words.
 func (f *diagnoseFlags) takeArguments(args []string, hasBroker bool) error {
 	var words []string
 	for _, arg := range args {
-		matches := expandPatterns([]string{arg})
-		info, err := os.Stat(matches[0])
-		if arg == "-" || (err == nil && !info.IsDir() && !strings.HasSuffix(arg, "?")) || (fileName.MatchString(arg) && (f.offline() || strings.Contains(arg, "/"))) {
+		if f.isLogArgument(arg) {
 			f.logs = append(f.logs, arg)
 		} else {
 			words = append(words, arg)
@@ -41,7 +38,8 @@ func (f *diagnoseFlags) takeArguments(args []string, hasBroker bool) error {
 	f.logs = expandPatterns(f.logs)
 	f.words = strings.Join(words, " ")
 
-	flagNamesSubject := hasBroker || f.group+f.topic != ""
+	// Beside a flag that names the subject, the words may still name an error.
+	flagNamesSubject := hasBroker || f.group != "" || f.topic != ""
 	if _, err := diagnose.ParseErrorName(f.words); err == nil && flagNamesSubject && f.errorName == "" {
 		f.errorName = f.words
 		f.words = ""
@@ -55,6 +53,25 @@ func (f *diagnoseFlags) takeArguments(args []string, hasBroker bool) error {
 	}
 
 	return nil
+}
+
+// isLogArgument reports whether an argument is meant as a log file, or as standard input. A folder is a word:
+// a service's source often lies in one with the name of its group.
+func (f *diagnoseFlags) isLogArgument(arg string) bool {
+	if arg == "-" {
+		return true
+	}
+
+	matches := expandPatterns([]string{arg})
+	info, err := os.Stat(matches[0])
+	isFile := err == nil && !info.IsDir()
+	endsQuestion := strings.HasSuffix(arg, "?") // as a pattern, it may match a file by chance
+	if isFile && !endsQuestion {
+		return true
+	}
+
+	mayNameSubject := !f.offline() && !strings.Contains(arg, "/")
+	return fileName.MatchString(arg) && !mayNameSubject
 }
 
 // answerWords matches words against the clusters' names, and answers what fits.

@@ -52,6 +52,7 @@ func Scenarios() []Scenario {
 			question: "why is orders lagging?",
 			expect:   diagnose.PollInterval, Alert: "KafkaGroupMemberLost", showsFix: true, lingers: 2 * time.Minute, heals: 11 * time.Minute,
 		},
+
 		{
 			Name: "restart-burst", Title: "Fetch errors after a restart", cause: "restart burst",
 			story:    "Consumers log FETCH_SESSION_ID_NOT_FOUND after a broker's restart.",
@@ -59,6 +60,7 @@ func Scenarios() []Scenario {
 			question: "what happened to broker 3?",
 			expect:   diagnose.RestartBurst, Alert: "KafkaFetchSessionErrors", passes: true, heals: 7 * time.Minute,
 		},
+
 		{
 			Name: "cache-thrash", Title: "Fetch errors keep coming", cause: "sustained thrashing",
 			story:    "Consumers log FETCH_SESSION_ID_NOT_FOUND as after a restart, but it doesn't stop.",
@@ -66,6 +68,7 @@ func Scenarios() []Scenario {
 			question: "is broker 1 ok?",
 			expect:   diagnose.CacheThrash, Alert: "KafkaFetchSessionLiveEvictions", showsFix: true, repairTakes: 14 * time.Minute, heals: 6 * time.Minute,
 		},
+
 		{
 			Name: "broker-down", Title: "A broker is down",
 			story:    "One of three brokers was killed.",
@@ -73,6 +76,7 @@ func Scenarios() []Scenario {
 			question: "is broker 3 up?",
 			expect:   diagnose.BrokerDown, Alert: "KafkaUnderReplicatedPartitions", heals: time.Minute,
 		},
+
 		{
 			Name: "stuck-partition", Title: "One partition lags",
 			story:    "The lag of group payments grows on one partition, although its consumer is alive.",

@@ -165,13 +165,6 @@ func (c *checker) unknown(s *setting) {
 		return
 	}
 
-	sev := Warning
-	effect := "Kafka does not know this key and ignores it"
-	if c.doc.Kind == Librdkafka {
-		sev = Error
-		effect = "librdkafka does not know this key and refuses to start"
-	}
-
 	if c.passesOn() && isPluginKey(s.name) {
 		return
 	}
@@ -183,20 +176,32 @@ func (c *checker) unknown(s *setting) {
 		return
 	}
 
-	n := note{check: "unknown-key", message: effect}
 	near := c.near(c.doc.listRoles(s), s.name)
-	elsewhere := c.elsewhere(s.name)
-	meantForKafka := c.doc.stated || (near != "" && !slices.Contains(commonKeys, s.name)) || (elsewhere != "" && (c.doc.Kind == Broker || !isCommonWord(s.name))) || c.doc.looksLikeKafkas(s)
-
-	switch taken := c.doc.findSetting(&setting{Entry: s.Entry, name: near, scope: s.scope, client: s.client, profiles: s.profiles}); {
-	case s.mixed && !strings.Contains(near, "."):
+	if s.mixed && !strings.Contains(near, ".") {
 		return
+	}
+
+	severity := Warning
+	n := note{check: "unknown-key", message: "Kafka does not know this key and ignores it"}
+	if c.doc.Kind == Librdkafka {
+		severity = Error
+		n.message = "librdkafka does not know this key and refuses to start"
+	}
+
+	elsewhere := c.elsewhere(s.name)
+	meantForKafka := c.isMeantForKafka(s, near, elsewhere)
+
+	// taken is the line that already sets the key that was probably meant.
+	corrected := setting{Entry: s.Entry, name: near, scope: s.scope, client: s.client, profiles: s.profiles}
+	taken := c.doc.findSetting(&corrected)
+
+	switch {
 	case !meantForKafka && c.passesOn() && hasAnyPrefix(s.name, "ssl.", "sasl."):
-		sev = Advice // applications have such keys too, but a missing credential is worth a look
+		severity = Advice // applications have such keys too, but a missing credential is worth a look
 	case !meantForKafka && c.passesOn():
 		return
 	case !meantForKafka:
-		sev = Advice
+		severity = Advice
 		n.message = "librdkafka does not know this key: the application has to take it out, or the client refuses to start"
 	case taken != nil && (s.envPrefix != "" || elsewhere == ""):
 		n.fix = describeTaken(taken)
@@ -204,8 +209,10 @@ func (c *checker) unknown(s *setting) {
 		n.fix = fmt.Sprintf("did you mean %s?", s.spell(strings.TrimSuffix(s.path, s.name)+near))
 	case elsewhere != "":
 		n.message += ": " + elsewhere
-		if c.doc.Kind == Java && !c.doc.stated && (s.name == "sasl.username" || s.name == "sasl.password") {
-			sev = Advice // applications build sasl.jaas.config from them
+
+		isCredential := s.name == "sasl.username" || s.name == "sasl.password"
+		if c.doc.Kind == Java && !c.doc.stated && isCredential {
+			severity = Advice // applications build sasl.jaas.config from them
 		}
 	case near != "":
 		n.fix = fmt.Sprintf("did you mean %s?", near)
@@ -213,7 +220,22 @@ func (c *checker) unknown(s *setting) {
 		n.fix = fmt.Sprintf("if code of yours reads it, say --allow '%s'", s.Key)
 	}
 
-	c.add(sev, s, n)
+	c.add(severity, s, n)
+}
+
+// isMeantForKafka reports whether an unknown key was written for Kafka, and not for the application.
+// near is the key that it resembles, and elsewhere names the software that knows it; both may be empty.
+func (c *checker) isMeantForKafka(s *setting, near, elsewhere string) bool {
+	switch {
+	case c.doc.stated:
+		return true
+	case near != "" && !slices.Contains(commonKeys, s.name):
+		return true
+	case elsewhere != "" && (c.doc.Kind == Broker || !isCommonWord(s.name)):
+		return true
+	default:
+		return c.doc.looksLikeKafkas(s)
+	}
 }
 
 // findPluginClass finds the key of a plugin above name, such as value.serializer.
@@ -357,35 +379,49 @@ func (c *checker) value(s *setting, k key) {
 		return
 	}
 
-	v := strings.TrimSpace(s.Value)
-	if len(v) >= 2 && (v[0] == '"' || v[0] == '\'') && v[len(v)-1] == v[0] && !c.doc.yaml && !secret.MatchString(s.name) {
+	value := strings.TrimSpace(s.Value)
+	if isInQuotes(value) && !c.doc.yaml && !secret.MatchString(s.name) {
 		severity := Error
 		if k.kind == "string" && k.bounds == "" {
 			severity = Warning // any text is valid, but hardly the one that was meant
 		}
 
-		c.add(severity, s, note{check: "bad-value", message: "quotes are part of the value here: remove them", source: "java.util.Properties"})
+		c.add(severity, s, note{
+			check:   "bad-value",
+			message: "quotes are part of the value here: remove them",
+			source:  "java.util.Properties",
+		})
 		return
 	}
 
-	if c.adviseOnFormerValue(s, k, v) {
+	if c.adviseOnFormerValue(s, k, value) {
 		return
 	}
 
 	switch k.kind {
 	case "int", "long", "short", "integer":
-		c.wholeNumber(s, k, v)
+		c.wholeNumber(s, k, value)
 	case "double", "float":
-		if _, err := strconv.ParseFloat(v, 64); err != nil {
+		if _, err := strconv.ParseFloat(value, 64); err != nil {
 			c.bad(s, fmt.Sprintf("%q is not a number", c.shown(s)))
 		}
 	case "boolean":
-		c.boolean(s, v)
+		c.boolean(s, value)
 	case "string", "list", "enum value":
-		c.word(s, k, v)
+		c.word(s, k, value)
 	case "class":
-		c.checkSerializer(s, v)
+		c.checkSerializer(s, value)
 	}
+}
+
+// isInQuotes reports whether a value begins and ends with the same quotation mark.
+func isInQuotes(value string) bool {
+	if len(value) < 2 {
+		return false
+	}
+
+	first := value[0]
+	return (first == '"' || first == '\'') && value[len(value)-1] == first
 }
 
 // stockSerializer is a class of Kafka, Spring or Confluent, whose name tells its direction. A user's own may do both.

@@ -32,22 +32,35 @@ var formerValues = map[string]formerValue{
 }
 
 // adviseOnFormerValue reports whether the value is one that the file's Kafka may still take, and advises if so.
-func (c *checker) adviseOnFormerValue(s *setting, k key, v string) bool {
-	f, ok := formerValues[k.name]
-	if !ok || (c.o.Version.Known() && c.o.Version.compare(f.refuses) >= 0) {
+func (c *checker) adviseOnFormerValue(s *setting, k key, value string) bool {
+	former, ok := formerValues[k.name]
+	if !ok {
 		return false
 	}
 
-	n, err := strconv.ParseInt(v, 10, 64)
-	low, _ := limits(k)
-	if (f.words != nil && !f.words.MatchString(v)) || (f.words == nil && (err != nil || n < f.least || n >= low)) {
+	isRefused := c.o.Version.Known() && c.o.Version.compare(former.refuses) >= 0
+	if isRefused || !former.matches(k, value) {
 		return false
 	}
 
 	c.add(Advice, s, note{
-		check: "bad-value", fix: f.fix, source: "ConfigDef of these versions",
-		message: fmt.Sprintf("Kafka %s and newer refuse %s; %s still took it", f.refuses, v, f.took),
+		check:   "bad-value",
+		message: fmt.Sprintf("Kafka %s and newer refuse %s; %s still took it", former.refuses, value, former.took),
+		fix:     former.fix,
+		source:  "ConfigDef of these versions",
 	})
 
 	return true
+}
+
+// matches reports whether a key's value is one that only the older Kafka took.
+func (f formerValue) matches(k key, value string) bool {
+	if f.words != nil {
+		return f.words.MatchString(value)
+	}
+
+	number, err := strconv.ParseInt(value, 10, 64)
+	presentLeast, _ := limits(k)
+
+	return err == nil && number >= f.least && number < presentLeast
 }

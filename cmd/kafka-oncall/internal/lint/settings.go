@@ -199,18 +199,27 @@ type scope struct {
 // base is what the file says without a prefix.
 func (d *Doc) base() scope { return d.scopeOf("", d.Kind.roles()) }
 
+// scopeOf gathers the settings of one client: those for all, and its own over them. In Connect a client
+// has only its own.
 func (d *Doc) scopeOf(label string, roles []string) scope {
-	s := scope{kind: d.Kind, label: label, roles: roles, set: map[string]*setting{}}
-	inherit := d.Kind != Connect || label == ""
-	for _, own := range []bool{false, true} {
-		for _, x := range d.settings {
-			if !x.foreign && x.ignored == nil && ((own && label != "" && x.scope == label) || (!own && x.scope == "" && inherit)) {
-				s.set[x.name] = x
+	client := scope{kind: d.Kind, label: label, roles: roles, set: map[string]*setting{}}
+
+	addSettingsOf := func(label string) {
+		for _, s := range d.settings {
+			if s.scope == label && !s.foreign && s.ignored == nil {
+				client.set[s.name] = s
 			}
 		}
 	}
 
-	return s
+	if d.Kind != Connect || label == "" {
+		addSettingsOf("")
+	}
+	if label != "" {
+		addSettingsOf(label)
+	}
+
+	return client
 }
 
 // scopes lists the clients in a file.

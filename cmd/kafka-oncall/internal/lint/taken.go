@@ -44,11 +44,20 @@ func (d *Doc) findSetting(like *setting) *setting {
 	}
 
 	path := squash(like.path)
+	setsSameKey := func(s *setting) bool {
+		if s.foreign {
+			return like.foreign && squash(s.path) == path
+		}
+		return s.name == like.name && s.scope == like.scope && s.client == like.client
+	}
+
 	for _, s := range d.settings {
-		if s.inherited || s.ignored != nil || s.Section != like.Section || !slices.Equal(s.profiles, like.profiles) {
+		if s.inherited || s.ignored != nil {
 			continue
 		}
-		if (s.foreign && like.foreign && squash(s.path) == path) || (!s.foreign && s.name == like.name && s.scope == like.scope && s.client == like.client) {
+
+		inSamePlace := s.Section == like.Section && slices.Equal(s.profiles, like.profiles)
+		if inSamePlace && setsSameKey(s) {
 			return s
 		}
 	}

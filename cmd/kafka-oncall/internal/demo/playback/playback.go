@@ -164,11 +164,13 @@ func (p *Player) Names(context.Context, string) diagnose.Names {
 	return names
 }
 
-// about says whether a question can be answered by a recording of have: it names the same,
+// about says whether a recording can answer a question: the question names the recording's group or broker,
 // or the cluster alone.
-func about(have, asked diagnose.Target) bool {
-	return (asked.Group == "" || asked.Group == have.Group) && asked.Topic == "" &&
-		(asked.Broker == nil || (have.Broker != nil && *asked.Broker == *have.Broker))
+func about(recorded, asked diagnose.Target) bool {
+	fitsGroup := asked.Group == "" || asked.Group == recorded.Group
+	fitsBroker := asked.Broker == nil || (recorded.Broker != nil && *asked.Broker == *recorded.Broker)
+
+	return fitsGroup && fitsBroker && asked.Topic == ""
 }
 
 type notRecorded struct{ have diagnose.Target }
