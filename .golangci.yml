@@ -166,7 +166,7 @@ linters:
             - {pkg: github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble, desc: "the double serves tests, demo and lab; one wrong number must not pass twice"}
             - {pkg: github.com/twmb/franz-go, desc: bot knows no Kafka client}
         bot-pure-parts:
-          files: ["**/bot/internal/{card,inspect,routing,settings}/*.go"]
+          files: ["**/bot/internal/{card,gate,inspect,routing,settings}/*.go"]
           deny:
             - {pkg: github.com/kafka-oncall/kafka-oncall/bot/internal/env, desc: these parts are pure}
             - {pkg: github.com/kafka-oncall/kafka-oncall/bot/store, desc: these parts are pure}

@@ -130,7 +130,7 @@ alertmanager:
   # Post each incident as the alert KafkaIncident, with its cause, step and links. Slack is then
   # optional. See docs/paging.md.
   post_incidents: false
-  # Also post the incidents that one of your own alerts has opened.
+  # Also post the trouble that one of your own alerts covers.
   post_alerted_incidents: false
 
 clusters:
