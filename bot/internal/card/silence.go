@@ -18,18 +18,31 @@ func (w *Writer) CanSilence(st incident.State) bool {
 }
 
 // listPageMatchers returns what silences an incident's pages. They name the severity, so that worse trouble still pages.
-func listPageMatchers(st incident.State) (sets []Matchers) {
-	for _, p := range st.ListFiringPages() {
-		set := Matchers{
-			{Name: "alertname", Value: routing.PageAlert},
-			{Name: routing.PageLabel, Value: p.Incident},
-			{Name: "severity", Value: string(p.Severity)},
+// They also name the subject, because a page keeps its label incident when its subject moves to another card. Only a
+// card with too many pages for that silences its own as a whole.
+func (w *Writer) listPageMatchers(st incident.State) (sets []Matchers) {
+	const mostBySubject = MaxSilences - 2 // which leaves room for the alerts
+
+	pages := st.ListFiringPages()
+	for _, page := range pages {
+		labels := w.config().ListPageLabels(page.PageLabels)
+		names := []string{"alertname", routing.PageLabel, "severity"}
+
+		isCarried := page.Incident != st.ID
+		if isCarried && page.Subject.Kind != incident.SubjectCluster {
+			names = append(names, "cluster")
+		}
+		if isCarried || len(pages) <= mostBySubject {
+			names = append(names, string(page.Subject.Kind))
 		}
 
-		isShared := slices.ContainsFunc(sets, func(other Matchers) bool { return slices.Equal(other, set) })
-		if !isShared {
-			sets = append(sets, set)
+		var set Matchers
+		for _, name := range names {
+			if labels[name] != "" {
+				set = append(set, alertmanager.Matcher{Name: name, Value: labels[name]})
+			}
 		}
+		sets = append(sets, set)
 	}
 	return sets
 }
@@ -47,14 +60,15 @@ const (
 // ListMatchers are what would keep an incident's alerts quiet, and nothing else; left counts
 // the firing alerts that they leave out.
 func (w *Writer) ListMatchers(st incident.State) (sets []Matchers, left int) {
-	const pageRoom = 130 // of one page's matchers
-	sets = listPageMatchers(st)
-	used := pageRoom * len(sets)
+	wanted := w.listPageMatchers(st)
 	for _, a := range inspect.WorstFirst(st.Alerts) {
-		if !a.Firing || a.Watcher {
-			continue
+		if a.Firing && !a.Watcher {
+			wanted = append(wanted, w.config().Mapping.Identify(a))
 		}
-		set := Matchers(w.config().Mapping.Identify(a))
+	}
+
+	used := 0
+	for _, set := range wanted {
 		if slices.ContainsFunc(sets, func(m Matchers) bool { return slices.Equal(m, set) }) {
 			continue
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
+	"github.com/kafka-oncall/kafka-oncall/internal/shippedrule"
 )
 
 // Config is the part of bot.Config that says where things go. The fields mean what they do there.
@@ -70,7 +71,7 @@ func (c Config) Channels() []string {
 
 // LabelsRead are the labels that decide something; they are cut last.
 func (c Config) LabelsRead() []string {
-	out := []string{"alertname", RuleLabel}
+	out := []string{"alertname", shippedrule.Label}
 	for _, r := range c.Routes {
 		out = slices.Concat(out, slices.Sorted(maps.Keys(r.Match)), slices.Sorted(maps.Keys(r.MatchRE)))
 	}

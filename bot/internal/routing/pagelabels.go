@@ -11,10 +11,6 @@ const (
 	PageAlert = "KafkaIncident"
 	// PageLabel holds the incident's id in those alerts.
 	PageLabel = "incident"
-
-	// RuleLabel is on each alert of a shipped rule. It is RuleOnBot if that rule reads the bot's own metrics.
-	RuleLabel = "kafka_oncall_rule"
-	RuleOnBot = "bot"
 )
 
 // IsPage reports whether an alert is one that the bot has posted.

@@ -13,6 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/paging"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
+	"github.com/kafka-oncall/kafka-oncall/internal/shippedrule"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -216,7 +217,7 @@ func (w *Worker) alert(a alertmanager.Alert, m alertmanager.Mapped) incident.Ale
 		Summary:    playbooks.Clean(text(a.Annotations, "summary", "message", "description"), card.MaxText),
 		RunbookURL: w.link(text(a.Annotations, "runbook_url", "runbook")),
 		Shipped:    isShipped(a),
-		ReadsBot:   a.Labels[routing.RuleLabel] == routing.RuleOnBot,
+		ReadsBot:   a.Labels[shippedrule.Label] == shippedrule.ReadsBot,
 		SourceURL:  w.link(a.GeneratorURL),
 		Expression: m.Expression, Measure: m.Measure, ClusterAdvice: playbooks.Clean(m.ClusterAdvice, card.MaxText),
 		ErrorName: m.ErrorName,
@@ -225,7 +226,7 @@ func (w *Worker) alert(a alertmanager.Alert, m alertmanager.Mapped) incident.Ale
 
 // isShipped also knows the rules of earlier releases, which have no label.
 func isShipped(a alertmanager.Alert) bool {
-	return a.Labels[routing.RuleLabel] != "" || strings.HasPrefix(a.Annotations[paging.AnnotationRunbook], paging.ClassPages)
+	return a.Labels[shippedrule.Label] != "" || strings.HasPrefix(a.Annotations[paging.AnnotationRunbook], paging.ClassPages)
 }
 
 // labelsShown is how many bytes an incident keeps of an alert's labels: more than a card shows, and too little to fill

@@ -2,18 +2,13 @@ package service
 
 import (
 	"cmp"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -22,6 +17,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/amdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -43,14 +39,14 @@ const (
 type company struct {
 	office
 	dir   string
-	pager *pager
+	pager pager
 }
 
 func inCompany(t *testing.T, moreConfig string, do func(t *testing.T, c *company)) {
 	t.Helper()
 	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
-		c := &company{office: openOffice(t, slackdouble.NewCompany()), dir: t.TempDir(), pager: &pager{}}
+		c := &company{office: openOffice(t, slackdouble.NewCompany()), dir: t.TempDir(), pager: newPager()}
 		c.write("bot.token", slackdouble.DefaultBotToken)
 		c.write("app.token", slackdouble.DefaultAppToken)
 		c.write("teams.yaml", companyTeams)
@@ -97,7 +93,7 @@ func (c *company) load() (config.Config, error) {
 func (c *company) start() {
 	cfg, err := c.load()
 	check(c.t, err)
-	client := alertmanager.NewClient("http://127.0.0.1:9093", &http.Client{Transport: c.pager})
+	client := c.pager.newClient()
 	c.service = newServer(c.t, cfg, c.kafka, func(d *bot.Deps) {
 		c.registry, d.Asker, d.Silencer, d.Pagers = d.Registry, client, client, []bot.Pager{client}
 	})
@@ -186,7 +182,7 @@ func (c *company) wantPages(want ...string) (last alertmanager.Postable) {
 		if !a.EndsAt.After(time.Now()) {
 			state = "resolved"
 		}
-		if a.Labels["severity"] == "critical" {
+		if a.Labels["alertname"] == bot.PageAlert && a.Labels["severity"] == "critical" {
 			got, last = append(got, a.Labels["team"]+" "+cmp.Or(a.Labels["group"], "brokers")+" "+state), a
 		}
 	}
@@ -196,57 +192,26 @@ func (c *company) wantPages(want ...string) (last alertmanager.Postable) {
 	return last
 }
 
-// pager stands in for Alertmanager's API. An alert that fires after its end is a new one.
-type pager struct {
-	away     atomic.Bool
-	mu       sync.Mutex
-	alerts   []alertmanager.Postable
-	silences []map[string]any
+// pager is Alertmanager, with its alerts as the bot posts them.
+type pager struct{ *amdouble.Pager }
+
+func newPager() pager { return pager{amdouble.New()} }
+
+func (p pager) newClient() *alertmanager.Client {
+	return alertmanager.NewClient("http://127.0.0.1:9093", &http.Client{Transport: p})
 }
 
-func (p *pager) list() []alertmanager.Postable {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return slices.Clone(p.alerts)
-}
-
-func (p *pager) describeSilences() string {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return fmt.Sprint(p.silences)
-}
-
-func (p *pager) RoundTrip(r *http.Request) (_ *http.Response, err error) {
-	if p.away.Load() {
-		return nil, errors.New("connection refused")
+// list returns the alerts that have ever fired. One that fires after its end is a new one.
+func (p pager) list() (all []alertmanager.Postable) {
+	for _, a := range p.ListAlerts() {
+		all = append(all, alertmanager.Postable{
+			Labels: a.Labels, Annotations: a.Annotations, StartsAt: a.StartsAt, EndsAt: a.EndsAt,
+		})
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	w := httptest.NewRecorder()
-	switch call := r.Method + " " + strings.TrimPrefix(r.URL.Path, "/api/v2/"); call {
-	case "POST alerts":
-		var posted []alertmanager.Postable
-		err = json.NewDecoder(r.Body).Decode(&posted)
-		for _, a := range posted {
-			if i := slices.IndexFunc(p.alerts, func(o alertmanager.Postable) bool {
-				return maps.Equal(o.Labels, a.Labels) && o.EndsAt.After(time.Now())
-			}); i >= 0 {
-				p.alerts[i] = a
-			} else if a.EndsAt.After(time.Now()) {
-				p.alerts = append(p.alerts, a)
-			}
-		}
-	case "POST silences":
-		s := map[string]any{"id": fmt.Sprint(time.Now().Unix(), "-", len(p.silences)), "status": map[string]string{"state": "active"}}
-		err = json.NewDecoder(r.Body).Decode(&s)
-		p.silences = append(p.silences, s)
-	case "GET silences":
-		err = json.NewEncoder(w).Encode(p.silences)
-	default:
-		before := len(p.silences)
-		if p.silences = slices.DeleteFunc(p.silences, func(s map[string]any) bool { return call == fmt.Sprint("DELETE silence/", s["id"]) }); len(p.silences) == before {
-			w.WriteHeader(http.StatusNotFound)
-		}
-	}
-	return w.Result(), err
+	return all
+}
+
+// listHolding returns the silences in force.
+func (p pager) listHolding() []amdouble.Silence {
+	return slices.DeleteFunc(p.ListSilences(), func(s amdouble.Silence) bool { return !s.HoldsAt(time.Now()) })
 }

@@ -30,7 +30,7 @@ type shopTeam struct {
 	// mailer is in the plan, and is healthy for as long as the release runs.
 	mailer *scriptedkafka.Group
 
-	pager    *pager
+	pager    pager
 	pagerURL string
 }
 
@@ -42,7 +42,7 @@ func addShopTeam(kafka *scriptedkafka.Cluster, began time.Time) *shopTeam {
 	shop := &shopTeam{
 		checkout: kafka.AddGroup("checkout", "carts", 2, 100, joined),
 		mailer:   kafka.AddGroup("mailer", "mails", 2, 100, joined),
-		pager:    &pager{},
+		pager:    newPager(),
 		pagerURL: "http://alertmanager.test",
 	}
 

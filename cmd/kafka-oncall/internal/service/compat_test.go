@@ -10,7 +10,6 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -87,7 +86,7 @@ func startUpgrade(t *testing.T, kind outageKind, recorded recordedOutage, store 
 	var neighbours []func(*bot.Deps)
 	if kind == pagedOutage {
 		u.shop.evictConsumers(u.began)
-		u.shop.pager.alerts = slices.Clone(recorded.Pages)
+		check(t, u.shop.pager.newClient().PostAlerts(t.Context(), recorded.Pages))
 		neighbours = append(neighbours, u.shop.connectInMemory)
 	}
 

@@ -49,12 +49,19 @@ func TestSavingExpectedUnchangedMutesNoOtherCard(t *testing.T) {
 		{"group", `x" group "orders`},
 	} {
 		t.Run(subject.label+" "+subject.value, func(t *testing.T) {
-			inCompany(t, withSlack, func(_ *testing.T, c *company) {
+			inCompany(t, withSlack, func(t *testing.T, c *company) {
 				c.pageForOrders()
 				card := c.fireAlert("KafkaSinkFailed", subject.label, subject.value)
 
 				c.pressOnCardOrUnderMore(card, "Expected…")
-				c.wantText(c.submit(nil), "I did nothing yet", "Say what it covers")
+				c.settle(c.slack.Submit(anna, nil))
+
+				// A connector's plan covers its group. For the others, the form stays open.
+				if subject.label == "connector" {
+					c.wantReplies(card, "connect-s3", 1)
+				} else if covers := c.slack.Modal(anna).Inputs[1]; !strings.Contains(covers.Error, "Say what it covers") {
+					t.Errorf("the form should ask what it covers: %+v", covers)
+				}
 				c.wantPages("shop orders firing")
 			})
 		})

@@ -80,6 +80,8 @@ func TestAFullDatabaseIsReportedUntilTheOutagePages(t *testing.T) {
 		c.orders.Hang(2)
 		time.Sleep(4 * time.Minute)
 		c.wantPages()
+		time.Sleep(2 * time.Minute)
+		c.wantMetric("outages_unpaged 1")
 		for range 10 {
 			c.wantMetric("store_failing 1")
 			c.wantReadiness(http.StatusServiceUnavailable, "No new incident is posted or paged")
@@ -91,5 +93,6 @@ func TestAFullDatabaseIsReportedUntilTheOutagePages(t *testing.T) {
 		c.wantMetric("store_failing 0")
 		c.wantReadiness(http.StatusOK)
 		c.wantPages("shop orders firing")
+		c.wantMetric("outages_unpaged 0")
 	})
 }

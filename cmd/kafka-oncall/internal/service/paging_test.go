@@ -27,23 +27,23 @@ func TestOneOutageIsOnePage(t *testing.T) {
 				}
 				c.restartAfter(5 * time.Minute)
 				c.orders.Leave(2)
-				c.pager.away.Store(true)
+				c.pager.SetAway(true)
 				time.Sleep(10 * time.Minute)
 				if ready := c.request(http.MethodGet, "/-/ready", "", "").Body.String(); !strings.Contains(ready, "incidents don't reach Alertmanager") {
 					t.Errorf("the bot says %q", ready)
 				}
-				c.pager.away.Store(false)
+				c.pager.SetAway(false)
 				c.giveOrdersToSearch()
 				time.Sleep(6 * time.Minute)
 				if now := c.wantPages("shop orders firing").Annotations; now["summary"] == first["summary"] {
 					t.Errorf("the page still says %q", now)
 				}
 
-				c.pager.away.Store(true) // so that only the next process can post the end
+				c.pager.SetAway(true) // so that only the next process can post the end
 				c.orders.Join(2)
 				time.Sleep(6 * time.Minute)
 				c.restartAfter(0)
-				c.pager.away.Store(false)
+				c.pager.SetAway(false)
 				time.Sleep(15 * time.Second)
 				c.wantPages("shop orders resolved")
 				c.orders.Hang(2)
@@ -77,20 +77,20 @@ func TestASilenceFromSlackEndsInSlack(t *testing.T) {
 		time.Sleep(4 * time.Minute)
 		id := c.wantPages("shop orders firing").Labels[bot.PageLabel]
 		c.click(ben, c.ask(ben, ordersChannel, "silence 2h"), "Silence for 2 hours: orders")
-		if held := c.pager.describeSilences(); !strings.Contains(held, "name:incident value:"+id) {
+		if held := fmt.Sprint(c.pager.listHolding()); !strings.Contains(held, "{incident "+id+" ") {
 			t.Errorf("Alertmanager holds %s", held)
 		}
 		time.Sleep(16 * time.Minute)
 		card := c.lastIn(ordersChannel, 1)
 		c.wantReplies(card, slackdouble.OrdersGroup, 1)
 
-		c.pager.away.Store(true)
+		c.pager.SetAway(true)
 		c.click(ben, c.ask(ben, ordersChannel, "list"), "Undo 1: group orders")
 		c.wantText(c.lastIn(ordersChannel, 1), "Silenced")
-		c.pager.away.Store(false)
+		c.pager.SetAway(false)
 		c.click(ben, c.ask(ben, ordersChannel, "list"), "Undo 1: group orders")
-		if held := c.pager.describeSilences(); held != "[]" {
-			t.Errorf("Alertmanager still holds %s", held)
+		if held := c.pager.listHolding(); len(held) > 0 {
+			t.Errorf("Alertmanager still holds %v", held)
 		}
 		c.wantReplies(card, slackdouble.OrdersGroup, 2)
 		c.wantPages("shop orders firing")
@@ -102,7 +102,7 @@ func TestASilenceOnAPageStopsItsMentions(t *testing.T) {
 		c.orders.Hang(2)
 		time.Sleep(4 * time.Minute)
 		silence := alertmanager.Silence{Matchers: []alertmanager.Matcher{{Name: "team", Value: "shop"}}, By: "ben", Ends: time.Now().Add(time.Hour)}
-		check(t, alertmanager.NewClient("http://127.0.0.1", &http.Client{Transport: c.pager}).Silence(t.Context(), silence, time.Now()))
+		check(t, c.pager.newClient().Silence(t.Context(), silence, time.Now()))
 		time.Sleep(17 * time.Minute)
 		c.wantText(c.lastIn(ordersChannel, 1), "Silenced")
 		c.wantReplies(c.lastIn(ordersChannel, 1), slackdouble.OrdersGroup, 1)
@@ -171,7 +171,7 @@ func TestASilenceFromSlackEndsInAlertmanager(t *testing.T) {
 		time.Sleep(4 * time.Minute)
 		c.click(ben, c.ask(ben, ordersChannel, "silence 2h"), "Silence for 2 hours: orders")
 		id := c.wantPages("shop orders firing").Labels[bot.PageLabel]
-		check(t, alertmanager.NewClient("http://127.0.0.1", &http.Client{Transport: c.pager}).ExpireSilences(t.Context(), id))
+		check(t, c.pager.newClient().ExpireSilences(t.Context(), id))
 		time.Sleep(2 * time.Minute)
 		c.wantReplies(c.lastIn(ordersChannel, 1), "silence is over", 1)
 	})

@@ -101,7 +101,7 @@ func newServer(t *testing.T, cfg config.Config, kafka inMemoryKafka, with ...fun
 	inMemory, err := collect.NewKafkaWith(cfg.Clusters[0].Kafka, log, collect.KafkaOptions{Dialer: kafka.Dial})
 	check(t, err)
 	clusters.Close()
-	*clusters.byName["prod"].kafka = *inMemory
+	*clusters.byName[cfg.Clusters[0].Name].kafka = *inMemory
 
 	words, err := config.LoadPlaybooks("")
 	check(t, err)

@@ -151,6 +151,7 @@ func (s *Server) Stop() error {
 	if s.run != nil {
 		_ = s.run.Process.Signal(syscall.SIGINT) // without waiting for its clients
 		_ = s.run.Wait()
+		s.run = nil
 	}
 	return os.RemoveAll(s.dir)
 }

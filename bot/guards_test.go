@@ -1,0 +1,103 @@
+package bot_test
+
+import (
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+func TestAJobThatPanicsIsSetAside(t *testing.T) {
+	const log = "```2000-01-01T00:07:30Z WARN [Consumer clientId=c-1, groupId=orders] consumer poll timeout has expired.```"
+
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r, ward := bottest.NewWatched(t)
+
+		var panics atomic.Int32
+		panicOnLogs := func(d *bot.Deps) {
+			d.Classify = func(e diagnose.Evidence, limits diagnose.Limits) diagnose.Diagnosis {
+				if e.Trigger != nil && e.LogText.Recognised > 0 {
+					panics.Add(1)
+					panic("a rule has broken")
+				}
+				return r.Oracle.Classify(e, limits)
+			}
+		}
+		r.Open(panicOnLogs)
+		r.Begin()
+
+		bottest.Pass(5 * time.Minute)
+		ward.Stop("orders", diagnose.GroupWithoutMembers, 3*time.Minute)
+		bottest.Pass(3 * time.Minute)
+
+		thread := r.Slack.Roots()[0].TS
+		r.Server.OnCommand(t.Context(), slack.Command{ID: "paste", ChannelID: "C-kafka", ThreadTS: thread, UserID: "U1", Text: log})
+		bottest.Pass(time.Minute)
+		if panics.Load() != 3 || !strings.Contains(r.Log.String(), "was set aside") {
+			t.Errorf("there were %d panics, want 3; the log:\n%s", panics.Load(), r.Log)
+		}
+
+		r.Stop()
+		r.Open(panicOnLogs)
+		r.Begin()
+		defer r.Stop()
+
+		ward.Mend("orders")
+		bottest.Pass(15 * time.Minute)
+		if card := bottest.Title(r.Slack.Roots()[0].Post.Message); panics.Load() != 3 || !strings.Contains(card, "🟢") {
+			t.Errorf("after a restart there were %d panics, and the card is %s", panics.Load(), card)
+		}
+	})
+}
+
+func TestAReloadKeepsTheWebhooksLastToken(t *testing.T) {
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t)
+		unguarded := r.Config
+		r.Config.WebhookTokens = []slack.Secret{"s3cret"}
+		r.Start()
+		defer r.Stop()
+
+		words, err := playbooks.Default()
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if err := r.Server.Reload(unguarded, words); err == nil {
+			t.Error("a reload has removed the last token")
+		}
+		if code := r.Post(bottest.Webhook(bottest.Burst("3"))); code != http.StatusUnauthorized {
+			t.Errorf("a webhook without a token gets %d", code)
+		}
+	})
+}
+
+func TestAPlanMutesOnlyItsOwnCluster(t *testing.T) {
+	for cluster, isMuted := range map[string]bool{"kafka-prod": true, "kafka-staging": false} {
+		t.Run(cluster, func(t *testing.T) {
+			bottest.InFakeTime(t, func(t *testing.T) {
+				r, ward := bottest.NewWatched(t)
+				r.Config.Clusters = append(r.Config.Clusters, bot.Cluster{Name: "kafka-staging"})
+				r.Start()
+				defer r.Stop()
+
+				proposal := r.AnswerTo("maintenance cluster for 2h in " + cluster)
+				r.Click("confirm", playbooks.ActionOrder, bottest.FindButton(proposal, playbooks.ActionOrder).Value)
+				bottest.Pass(5 * time.Minute)
+
+				ward.Stop("orders", diagnose.GroupWithoutMembers, 3*time.Minute)
+				bottest.Pass(5 * time.Minute)
+				if mentioned := r.Mentioned(); (len(mentioned) == 0) != isMuted {
+					t.Errorf("after %q it mentions %q:\n%s", proposal.Text, mentioned, r.Slack.Thread())
+				}
+			})
+		})
+	}
+}

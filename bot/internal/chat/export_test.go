@@ -1,0 +1,35 @@
+package chat
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// Row is what the gate's test needs to know of an action.
+type Row struct {
+	// Name is like "button done", "button order.undo", "question list" or "order silence".
+	Name   string
+	Button playbooks.Action
+	// Verb and Proposes are parts of the value of an order's button.
+	Verb, Proposes  string
+	HasForm         bool
+	NamesNoIncident bool
+}
+
+func ListRows() (rows []Row) {
+	for _, a := range listActions() {
+		name := "button " + strings.TrimSuffix(string(a.button)+"."+string(a.orderVerb), ".")
+		if a.button == "" {
+			kind := map[bool]string{true: "question ", false: "order "}[a.verb != ""]
+			name = kind + cmp.Or(string(a.verb), string(a.order))
+		}
+
+		rows = append(rows, Row{
+			Name: name, Button: a.button, Verb: string(a.orderVerb), Proposes: string(a.proposes),
+			HasForm: a.openForm != nil, NamesNoIncident: a.namesNoIncident,
+		})
+	}
+	return rows
+}

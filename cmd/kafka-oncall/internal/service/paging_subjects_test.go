@@ -1,0 +1,375 @@
+//go:build long
+
+package service
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/amdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
+)
+
+// Each subject in an outage has a page, or a reason for none, whatever card it is on.
+
+// addMailer adds a second group of team shop, which reads the topic of orders.
+func (c *company) addMailer() *scriptedkafka.Group {
+	mailer := c.kafka.AddGroup("orders-mailer", "purchases", 2, 100_000, time.Now())
+	time.Sleep(6 * time.Minute)
+	return mailer
+}
+
+// silenceInAlertmanager makes a silence as a person would there.
+func (c *company) silenceInAlertmanager(length time.Duration, matchers ...amdouble.Matcher) {
+	c.t.Helper()
+
+	body, err := json.Marshal(amdouble.Silence{
+		Matchers: matchers, StartsAt: time.Now(), EndsAt: time.Now().Add(length), CreatedBy: "dora", Comment: "work",
+	})
+	check(c.t, err)
+
+	answer, err := c.pager.RoundTrip(httptest.NewRequest(http.MethodPost, "/api/v2/silences", strings.NewReader(string(body))))
+	check(c.t, err)
+	defer answer.Body.Close()
+
+	if answer.StatusCode != http.StatusOK {
+		c.t.Fatalf("the silence gets %s", answer.Status)
+	}
+}
+
+// wantRinging compares the groups whose critical page fires now, and isn't silenced.
+func (c *company) wantRinging(want ...string) {
+	c.t.Helper()
+
+	var got []string
+	for _, spell := range c.pager.ListSpells() {
+		isPage := spell.Labels["alertname"] == bot.PageAlert && spell.Labels["severity"] == "critical"
+		if isPage && spell.Until.After(time.Now()) {
+			got = append(got, spell.Labels["group"])
+		}
+	}
+
+	if slices.Sort(got); !slices.Equal(got, want) {
+		c.t.Errorf("the pager rings for %q, want %q", got, want)
+	}
+}
+
+// usersAlert is an alert of the user's own on the lag of orders.
+type usersAlert struct {
+	Status   string            `json:"status"`
+	Labels   map[string]string `json:"labels"`
+	StartsAt time.Time         `json:"startsAt"`
+	EndsAt   time.Time         `json:"endsAt,omitzero"`
+}
+
+func (c *company) fireLagAlert(severity string) usersAlert {
+	labels := map[string]string{"alertname": "OrdersLag", "severity": severity, "cluster": "prod", "group": "orders"}
+	alert := usersAlert{Status: "firing", Labels: labels, StartsAt: time.Now()}
+	c.deliver(alert)
+	return alert
+}
+
+func (c *company) resolveAlert(alert usersAlert) {
+	alert.Status = "resolved"
+	alert.EndsAt = time.Now()
+	c.deliver(alert)
+}
+
+func (c *company) deliver(alert usersAlert) {
+	c.t.Helper()
+
+	body, err := json.Marshal(map[string]any{"version": "4", "status": alert.Status, "alerts": []usersAlert{alert}})
+	check(c.t, err)
+
+	if answer := c.request(http.MethodPost, "/webhook/alertmanager", "", string(body)); answer.Code >= 300 {
+		c.t.Fatalf("the webhook gets %d %s", answer.Code, answer.Body)
+	}
+}
+
+func TestARestartLosesNoOutage(t *testing.T) {
+	t.Run("during a silence", func(t *testing.T) {
+		inCompany(t, withSlack, func(_ *testing.T, c *company) {
+			c.silenceInAlertmanager(80*time.Minute, amdouble.Matcher{Name: "group", Value: "orders"})
+			c.orders.Leave(2)
+			time.Sleep(65 * time.Minute)
+
+			c.restartAfter(0)
+			time.Sleep(13 * time.Minute)
+			c.wantRinging()
+			c.wantMetric("outages_unpaged 0")
+
+			time.Sleep(3 * time.Minute)
+			c.wantRinging("orders")
+		})
+	})
+
+	t.Run("after an hour without the bot", func(t *testing.T) {
+		inCompany(t, withSlack, func(_ *testing.T, c *company) {
+			c.orders.Leave(2)
+			c.restartAfter(65 * time.Minute)
+
+			time.Sleep(4 * time.Minute)
+			c.wantRinging("orders")
+		})
+	})
+}
+
+func TestAWarningOfTheUsersHoldsNoPageBack(t *testing.T) {
+	inCompany(t, withSlack, func(_ *testing.T, c *company) {
+		c.orders.Hang(2)
+		warning := c.fireLagAlert("warning")
+		time.Sleep(4 * time.Minute)
+		c.wantRinging("orders")
+
+		c.resolveAlert(warning)
+		time.Sleep(10 * time.Minute)
+		c.wantPages("shop orders firing")
+	})
+}
+
+func TestTheUsersOwnAlertHoldsBackOnlyItsSubjectWhileItFires(t *testing.T) {
+	inCompany(t, withSlack, func(_ *testing.T, c *company) {
+		mailer := c.addMailer()
+		c.orders.Hang(2)
+		alert := c.fireLagAlert("critical")
+		time.Sleep(time.Minute)
+
+		mailer.Hang(2)
+		time.Sleep(5 * time.Minute)
+		c.wantRinging("orders-mailer")
+		c.wantText(c.ask(ben, ordersChannel, "list"), "Outages without a page", "Group orders: your alert OrdersLag covers it")
+		c.wantMetric("outages_unpaged 0")
+
+		c.resolveAlert(alert)
+		time.Sleep(110 * time.Second)
+		c.wantRinging("orders-mailer")
+
+		time.Sleep(100 * time.Second)
+		c.wantRinging("orders", "orders-mailer")
+	})
+}
+
+func TestAnOutageThatEndsWithTheUsersAlertNeverPages(t *testing.T) {
+	inCompany(t, withSlack, func(_ *testing.T, c *company) {
+		c.orders.Hang(2)
+		alert := c.fireLagAlert("critical")
+		time.Sleep(6 * time.Minute)
+
+		c.resolveAlert(alert)
+		time.Sleep(30 * time.Second)
+		c.orders.Leave(2)
+		c.orders.Join(2)
+
+		time.Sleep(10 * time.Minute)
+		c.wantPages()
+	})
+}
+
+func TestALaterAlertEndsNoPage(t *testing.T) {
+	inCompany(t, withSlack, func(_ *testing.T, c *company) {
+		c.pageForOrders()
+
+		c.fireLagAlert("critical")
+		time.Sleep(20 * time.Minute)
+		c.wantPages("shop orders firing")
+	})
+}
+
+// Vmalert and Grafana send no expression.
+func TestAShippedRuleOnTheBotsMetricsIsKnownByItsLabel(t *testing.T) {
+	inCompany(t, withSlack, func(_ *testing.T, c *company) {
+		c.orders.Hang(2)
+		c.deliver(usersAlert{Status: "firing", StartsAt: time.Now(), Labels: map[string]string{
+			"alertname": "KafkaGroupStandsStill", "severity": "critical", "cluster": "prod", "group": "orders",
+			"kafka_oncall_rule": "bot",
+		}})
+
+		time.Sleep(5 * time.Minute)
+		c.wantRinging("orders")
+	})
+}
+
+func TestTheBotExpiresOnlyItsOwnSilenceWhenAnOutageGetsWorse(t *testing.T) {
+	inCompany(t, withSlack, func(t *testing.T, c *company) {
+		c.silenceInAlertmanager(4*time.Hour, amdouble.Matcher{Name: "group", Value: "billing"})
+		c.orders.Hang(1)
+		time.Sleep(5 * time.Minute)
+
+		c.click(ben, c.ask(ben, ordersChannel, "silence orders 4h"), "Silence for 4 hours: orders")
+		time.Sleep(5 * time.Minute)
+		c.wantRinging()
+		c.wantText(c.ask(ben, ordersChannel, "list"), "Group orders: silenced by ben until")
+
+		c.orders.Leave(2)
+		time.Sleep(5 * time.Minute)
+		c.wantRinging("orders")
+
+		if held := c.pager.listHolding(); len(held) != 1 || held[0].CreatedBy != "dora" {
+			t.Errorf("Alertmanager holds %v, want only dora's silence", held)
+		}
+	})
+}
+
+func TestASilenceNamesTheSeverityOfItsPage(t *testing.T) {
+	inCompany(t, withSlack, func(t *testing.T, c *company) {
+		c.pageForOrders()
+		c.click(ben, c.ask(ben, ordersChannel, "silence orders 4h"), "Silence for 4 hours: orders")
+
+		// A silence covers the severities that were firing, so one made for a warning leaves the outage alone.
+		for _, silence := range c.pager.listHolding() {
+			namesSeverity := slices.ContainsFunc(silence.Matchers, func(m amdouble.Matcher) bool { return m.Name == "severity" })
+			if !namesSeverity {
+				t.Errorf("the silence %v covers any severity", silence.Matchers)
+			}
+		}
+	})
+}
+
+func TestASilenceOnOneGroupLeavesTheOtherOnItsCardPaged(t *testing.T) {
+	inCompany(t, withSlack, func(t *testing.T, c *company) {
+		mailer := c.addMailer()
+		c.orders.Hang(2)
+		mailer.Hang(2)
+		time.Sleep(5 * time.Minute)
+		c.lastIn(ordersChannel, 1)
+		c.wantRinging("orders", "orders-mailer")
+
+		incidents := map[string]bool{}
+		for _, page := range c.pager.list() {
+			incidents[page.Labels[bot.PageLabel]] = true
+		}
+		if len(incidents) != 1 {
+			t.Errorf("one card pages as %v", incidents)
+		}
+
+		c.silenceInAlertmanager(time.Hour, amdouble.Matcher{Name: "group", Value: "orders"})
+		time.Sleep(20 * time.Minute)
+		c.wantRinging("orders-mailer")
+	})
+}
+
+func TestOneGroupsPlanLeavesTheOtherOnItsCardPaged(t *testing.T) {
+	inCompany(t, withSlack, func(_ *testing.T, c *company) {
+		mailer := c.addMailer()
+		c.orders.Hang(2)
+		mailer.Hang(2)
+		time.Sleep(5 * time.Minute)
+		c.lastIn(ordersChannel, 1)
+
+		c.click(ben, c.ask(ben, ordersChannel, "maintenance orders for 1h"), "Plan 1 hour: group orders")
+		time.Sleep(5 * time.Minute)
+		c.wantRinging("orders-mailer")
+		c.wantPages("shop orders resolved", "shop orders-mailer firing")
+	})
+}
+
+func TestASilenceThatSparesPagesLetsAnOutageThrough(t *testing.T) {
+	inCompany(t, withSlack, func(_ *testing.T, c *company) {
+		c.silenceInAlertmanager(time.Hour,
+			amdouble.Matcher{Name: "cluster", Value: "prod"},
+			amdouble.Matcher{Name: "alertname", Value: bot.PageAlert, IsEqual: new(false)},
+		)
+
+		c.orders.Hang(2)
+		time.Sleep(5 * time.Minute)
+		c.wantRinging("orders")
+	})
+}
+
+func TestAnOutagePagesSoonAfterItsSilenceEnds(t *testing.T) {
+	inCompany(t, withSlack, func(_ *testing.T, c *company) {
+		c.silenceInAlertmanager(80*time.Minute, amdouble.Matcher{Name: "group", Value: "orders"})
+		c.orders.Hang(2)
+
+		time.Sleep(79 * time.Minute)
+		c.wantRinging()
+
+		time.Sleep(3 * time.Minute)
+		c.wantRinging("orders")
+	})
+}
+
+func TestAnOrderReachesItsSubjectOnTheOverflowCard(t *testing.T) {
+	for _, order := range []struct {
+		text, button, answer string
+		ringing              []string
+	}{
+		{text: "ack orders-mailer", answer: "acknowledged", ringing: []string{"billing", "orders", "orders-mailer"}},
+		{text: "silence orders-mailer 1h", button: "Silence for 1 hour: orders-mailer"},
+		{text: "resolve orders-mailer", button: "Resolve orders-mailer"},
+		{text: "ignore orders-mailer", button: "Ignore for 7 days: orders-mailer"},
+		{text: "maintenance orders-mailer for 1h", button: "Plan 1 hour: group orders-mailer"},
+	} {
+		t.Run(order.text, func(t *testing.T) {
+			inCompany(t, withSlack+"max_new_threads: 1\n", func(t *testing.T, c *company) {
+				c.kafka.CreateTopic("mails", 2, 10)
+				mailer := c.kafka.AddGroup("orders-mailer", "mails", 2, 100_000, time.Now())
+				time.Sleep(6 * time.Minute)
+
+				c.billing.Hang(2)
+				time.Sleep(90 * time.Second)
+				c.orders.Hang(2)
+				mailer.Leave(2)
+				time.Sleep(4 * time.Minute)
+				c.wantRinging("billing", "orders", "orders-mailer")
+				c.wantText(c.lastIn(ordersChannel, 1), "without a thread")
+
+				answer := c.ask(ben, ordersChannel, order.text)
+				c.wantText(answer, order.answer)
+				if order.button != "" {
+					c.click(ben, answer, order.button)
+				}
+
+				time.Sleep(3 * time.Minute)
+				if order.ringing == nil {
+					order.ringing = []string{"billing", "orders"}
+				}
+				c.wantRinging(order.ringing...)
+				c.wantMetric("outages_unpaged 0")
+			})
+		})
+	}
+}
+
+func TestThePageOfARenamedClusterResolves(t *testing.T) {
+	inCompany(t, withSlack, func(t *testing.T, c *company) {
+		c.pageForOrders()
+
+		config, err := os.ReadFile(filepath.Join(c.dir, "config.yaml"))
+		check(t, err)
+		c.write("config.yaml", strings.Replace(string(config), "name: prod", "name: live", 1))
+		c.restartAfter(0)
+
+		time.Sleep(5 * time.Minute)
+		if page := c.wantPages("shop orders resolved", "shop orders firing"); page.Labels["cluster"] != "live" {
+			t.Errorf("the outage pages as %v", page.Labels)
+		}
+
+		c.orders.Leave(2)
+		c.orders.Join(2)
+		time.Sleep(9 * time.Minute)
+		c.wantRinging()
+	})
+}
+
+func TestAnOutageThatAlertmanagerNeverGotIsCounted(t *testing.T) {
+	inCompany(t, withSlack, func(_ *testing.T, c *company) {
+		c.pager.SetAway(true)
+		c.orders.Hang(2)
+		time.Sleep(7 * time.Minute)
+		c.wantMetric("outages_unpaged 1")
+
+		c.pager.SetAway(false)
+		time.Sleep(90 * time.Second)
+		c.wantMetric("outages_unpaged 0")
+		c.wantRinging("orders")
+	})
+}
