@@ -63,6 +63,7 @@ func (m *move) planLook() {
 		return
 	}
 	wishes := append([]time.Time{s.CheckBy(), s.Mention.At, s.LastLook.Add(s.healthDue()), s.LeadStanding().findVerdictDue()}, m.lookBy...)
+	wishes = append(wishes, s.listDecidingChecks()...)
 	wishes = slices.DeleteFunc(wishes, func(at time.Time) bool { return !at.After(s.LastLook) })
 	at := later(earliest(append(wishes, m.p.nextLook(s.Since, m.now))...), m.now.Add(m.p.MinGap))
 	if s.Again {

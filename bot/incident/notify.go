@@ -47,7 +47,8 @@ const (
 // The reasons that only hold the page back.
 const (
 	HoldPagingOff HoldReason = "paging_off"
-	// HoldOwnAlert: an alert of the user's own has paged for it.
+	// HoldOwnAlert: an alert of the user's own has paged for it. Once that has resolved, the hold has an Until, after
+	// which the first check that shows no progress ends it.
 	HoldOwnAlert HoldReason = "own_alert"
 )
 
@@ -87,7 +88,30 @@ func (m *move) decideOutages() {
 			outages = append(outages, Outage{Cluster: a.standing.Cluster, Subject: a.subject, Hold: m.findHold(a)})
 		}
 	}
+
+	wasHeldByAlert := m.s.isHeldByFiringAlert()
 	m.s.Outages = outages
+
+	if m.s.isHeldByFiringAlert() && !wasHeldByAlert {
+		m.scheduleSenderCheck()
+	}
+}
+
+// isHeldByFiringAlert reports whether a page waits for the end of an alert of the user's own.
+func (s *State) isHeldByFiringAlert() bool {
+	return slices.ContainsFunc(s.Outages, func(o Outage) bool {
+		return o.Hold.Reason == HoldOwnAlert && o.Hold.Until.IsZero()
+	})
+}
+
+// listDecidingChecks returns when a check decides on a page that a resolved alert has held back.
+func (s *State) listDecidingChecks() (moments []time.Time) {
+	for _, o := range s.Outages {
+		if o.Hold.Reason == HoldOwnAlert {
+			moments = append(moments, o.Hold.Until)
+		}
+	}
+	return moments
 }
 
 // findHold is the only place that says why a subject's trouble notifies nobody. The first reason that holds decides.
@@ -116,7 +140,11 @@ func (m *move) findHold(a ailing) Hold {
 		return Hold{Reason: HoldPagingOff}
 	}
 	if alert, covers := m.findPagingAlert(a); covers {
-		return Hold{Reason: HoldOwnAlert, By: alert.Name}
+		hold := Hold{Reason: HoldOwnAlert, By: alert.Name}
+		if !alert.Firing {
+			hold.Until = alert.EndsAt.Add(alertEndGrace)
+		}
+		return hold
 	}
 	return Hold{}
 }

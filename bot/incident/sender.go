@@ -35,6 +35,9 @@ const (
 // after its own restart it knows none for a minute.
 const askTwice = 2 * time.Minute
 
+// askWhileHeld is how often the sender is asked about an alert that holds a page back. Its end may never be delivered.
+const askWhileHeld = time.Minute
+
 // scheduleSenderCheck sets when the sender is asked.
 func (m *move) scheduleSenderCheck() {
 	if !m.s.isAlerting() {
@@ -43,6 +46,9 @@ func (m *move) scheduleSenderCheck() {
 	wait := m.p.News
 	if m.p.Ask > 0 {
 		wait = min(m.p.Ask, wait)
+	}
+	if m.p.Ask > 0 && m.s.isHeldByFiringAlert() {
+		wait = min(askWhileHeld, wait)
 	}
 	m.setTimer(TimerNews, m.now.Add(wait))
 }

@@ -54,6 +54,11 @@ func describeHold(hold incident.Hold) playbooks.Rich {
 	case incident.HoldPagingOff:
 		words = " paging is off"
 	case incident.HoldOwnAlert:
+		if !hold.Until.IsZero() {
+			return playbooks.Rich{
+				{Text: " your alert " + by + " has resolved. I page if a check after "}, card.Dated(hold.Until), {Text: " shows no progress."},
+			}
+		}
 		words = " your alert " + by + " covers it"
 	}
 

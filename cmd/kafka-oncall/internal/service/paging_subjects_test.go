@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/amdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
@@ -64,10 +65,11 @@ func (c *company) wantRinging(want ...string) {
 
 // usersAlert is an alert of the user's own on the lag of orders.
 type usersAlert struct {
-	Status   string            `json:"status"`
-	Labels   map[string]string `json:"labels"`
-	StartsAt time.Time         `json:"startsAt"`
-	EndsAt   time.Time         `json:"endsAt,omitzero"`
+	Status      string            `json:"status"`
+	Labels      map[string]string `json:"labels"`
+	Fingerprint string            `json:"fingerprint,omitempty"`
+	StartsAt    time.Time         `json:"startsAt"`
+	EndsAt      time.Time         `json:"endsAt,omitzero"`
 }
 
 func (c *company) fireLagAlert(severity string) usersAlert {
@@ -149,10 +151,11 @@ func TestTheUsersOwnAlertHoldsBackOnlyItsSubjectWhileItFires(t *testing.T) {
 		c.wantMetric("outages_unpaged 0")
 
 		c.resolveAlert(alert)
-		time.Sleep(110 * time.Second)
+		c.wantText(c.ask(ben, ordersChannel, "list"), "your alert OrdersLag has resolved. I page if a check after")
+		time.Sleep(90 * time.Second)
 		c.wantRinging("orders-mailer")
 
-		time.Sleep(100 * time.Second)
+		time.Sleep(30 * time.Second)
 		c.wantRinging("orders", "orders-mailer")
 	})
 }
@@ -370,6 +373,28 @@ func TestAnOutageThatAlertmanagerNeverGotIsCounted(t *testing.T) {
 		c.pager.SetAway(false)
 		time.Sleep(90 * time.Second)
 		c.wantMetric("outages_unpaged 0")
+		c.wantRinging("orders")
+	})
+}
+
+func TestAnOutagePagesAlthoughTheEndOfTheUsersAlertIsLost(t *testing.T) {
+	inCompany(t, withSlack, func(t *testing.T, c *company) {
+		c.orders.Hang(2)
+
+		labels := map[string]string{"alertname": "OrdersLag", "severity": "critical", "cluster": "prod", "group": "orders"}
+		alert := usersAlert{Status: "firing", Labels: labels, StartsAt: time.Now()}
+		held := alertmanager.Postable{Labels: labels, StartsAt: alert.StartsAt, EndsAt: alert.StartsAt.Add(6 * time.Minute)}
+		check(t, c.pager.newClient().PostAlerts(t.Context(), []alertmanager.Postable{held}))
+
+		active, err := c.pager.newClient().Alerts(t.Context())
+		check(t, err)
+		alert.Fingerprint = active[0].Fingerprint
+		c.deliver(alert)
+
+		time.Sleep(7 * time.Minute)
+		c.wantRinging()
+
+		time.Sleep(5 * time.Minute)
 		c.wantRinging("orders")
 	})
 }

@@ -50,7 +50,11 @@ func (p paging) isTrue(r reason, at time.Duration) bool {
 	case plannedWork:
 		return p.isGroupMuted(r.subject, draw.Announce, at) || p.isGroupMuted(r.subject, draw.Expect, at)
 	case usersAlert:
-		return strings.Contains(r.words, draw.StrayAlertName) && p.hasUsersAlert(r.subject, at)
+		namesIt := strings.Contains(r.words, draw.StrayAlertName)
+		if strings.Contains(r.words, alertHasResolved) {
+			return namesIt && p.awaitsProgress(r.subject, at)
+		}
+		return namesIt && p.hasUsersAlert(r.subject, at)
 	case mayBeJob:
 		g, isGroup := p.findGroup(r.subject)
 		return isGroup && g.IsJob
@@ -88,6 +92,21 @@ func (p paging) hasUsersAlert(s Subject, at time.Duration) bool {
 
 	return slices.ContainsFunc(p.Mishaps, func(m draw.Mishap) bool {
 		return m.Kind == draw.StrayAlerts && m.At <= at && at < m.End()
+	})
+}
+
+// awaitsProgress reports whether the user's alert has ended, and the group is within its 2 minutes or isn't stopped.
+func (p paging) awaitsProgress(s Subject, at time.Duration) bool {
+	const grace = 2 * time.Minute
+
+	g, isGroup := p.findGroup(s)
+	if !isGroup || !g.HasStrayAlert() {
+		return false
+	}
+
+	return slices.ContainsFunc(p.Mishaps, func(m draw.Mishap) bool {
+		hasEnded := m.Kind == draw.StrayAlerts && m.End() <= at
+		return hasEnded && (at < m.End()+grace || !p.isStopped(s, at))
 	})
 }
 

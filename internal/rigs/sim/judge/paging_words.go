@@ -106,6 +106,9 @@ const (
 	ignored reasonKind = "ignored"
 )
 
+// alertHasResolved follows the name of a user's alert that no longer fires.
+const alertHasResolved = "has resolved"
+
 var outageReasons = []reasonKind{closedByPerson, plannedWork, silenced, inhibited, usersAlert, pagingIsOff, mayBeJob, brokersExplainIt}
 
 // reason is why the list says that a subject has no page.

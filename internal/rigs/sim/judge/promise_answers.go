@@ -3,6 +3,7 @@ package judge
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/truth"
@@ -47,6 +48,9 @@ func (p promises) checkMuteIsListed(a truth.Action, list Message) {
 		if m.Kind == draw.Resolve && (!p.findCardAt(m.Thread, list.At+editDelay).isClosed || !p.isStanding(m.Group, list.At)) {
 			continue
 		}
+		if m.Kind == draw.Silence && p.wasOutgrown(m, list.At) {
+			continue
+		}
 		isReplaced := slices.ContainsFunc(p.mutes, func(later mute) bool {
 			return later.From > m.From && later.From < list.At && later.Thread == m.Thread && later.Kind == m.Kind
 		})
@@ -57,4 +61,10 @@ func (p promises) checkMuteIsListed(a truth.Action, list Message) {
 			p.fail(mutesAreListed, []string{a.Group}, a.At, "%s %s at %s, and the list doesn't say so", m.By, m.Kind, formatClock(m.From))
 		}
 	}
+}
+
+// wasOutgrown reports whether a mention has broken a silence by a moment. The bot then ends that silence.
+func (p promises) wasOutgrown(silence mute, at time.Duration) bool {
+	isInSilence := func(m Message) bool { return m.Thread == silence.Thread && silence.From < m.At && m.At <= at }
+	return slices.ContainsFunc(p.threads, func(t *thread) bool { return slices.ContainsFunc(t.mentions, isInSilence) })
 }
