@@ -95,6 +95,8 @@ type Alert struct {
 	LastSeen   time.Time `json:"last_seen,omitzero"`
 	// AtSender is how it stood when the sender was asked.
 	AtSender AtSender `json:"at_sender,omitempty"`
+	// Missed is when its sender first failed to list it, while AtSender is SenderForgot.
+	Missed time.Time `json:"missed,omitzero"`
 	// Interval names the time interval in which the sender mutes it.
 	Interval string `json:"interval,omitempty"`
 	// Occurrence is the incident's occurrence in which it last fired.

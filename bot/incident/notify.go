@@ -92,8 +92,8 @@ func (m *move) decideOutages() {
 	wasHeldByAlert := m.s.isHeldByFiringAlert()
 	m.s.Outages = outages
 
-	if m.s.isHeldByFiringAlert() && !wasHeldByAlert {
-		m.scheduleSenderCheck()
+	if m.s.isHeldByFiringAlert() && !wasHeldByAlert && m.p.Ask > 0 {
+		m.askSender()
 	}
 }
 
@@ -140,11 +140,7 @@ func (m *move) findHold(a ailing) Hold {
 		return Hold{Reason: HoldPagingOff}
 	}
 	if alert, covers := m.findPagingAlert(a); covers {
-		hold := Hold{Reason: HoldOwnAlert, By: alert.Name}
-		if !alert.Firing {
-			hold.Until = alert.EndsAt.Add(alertEndGrace)
-		}
-		return hold
+		return Hold{Reason: HoldOwnAlert, By: alert.Name, Until: alert.findEndOfGrace()}
 	}
 	return Hold{}
 }
@@ -201,6 +197,18 @@ func (m *move) isSilenced(a ailing) bool {
 // alertEndGrace is how long after the end of the user's own alert its outage may take to end too.
 const alertEndGrace = 2 * time.Minute
 
+// findEndOfGrace returns zero while the alert fires. One whose end was never delivered counts from when Alertmanager
+// first failed to list it.
+func (a Alert) findEndOfGrace() time.Time {
+	switch {
+	case a.AtSender == SenderForgot && !a.Missed.IsZero():
+		return a.Missed.Add(alertEndGrace)
+	case !a.Firing:
+		return a.EndsAt.Add(alertEndGrace)
+	}
+	return time.Time{}
+}
+
 // findPagingAlert returns an alert of the user's own that has paged for a subject, and still stands for its trouble.
 func (m *move) findPagingAlert(a ailing) (_ Alert, found bool) {
 	if m.p.Paging == PageAll {
@@ -217,7 +225,8 @@ func (m *move) findPagingAlert(a ailing) (_ Alert, found bool) {
 			return alert, true
 		}
 
-		isOutlasted := !alert.Firing && m.s.showsNoProgressAfter(a, alert.EndsAt.Add(alertEndGrace))
+		graceEnds := alert.findEndOfGrace()
+		isOutlasted := !graceEnds.IsZero() && m.s.showsNoProgressAfter(a, graceEnds)
 		if !alert.isMereWarning() && !isOutlasted {
 			return alert, true
 		}

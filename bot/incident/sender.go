@@ -125,7 +125,7 @@ func (m *move) syncAlertsWithSender(e Asked, atOnce bool) (again bool) {
 		case atOnce, was == SenderForgot:
 			a.Firing, a.EndsAt, c.ended = false, m.now, true
 		case was != "":
-			a.AtSender, again = SenderForgot, true
+			a.AtSender, a.Missed, again = SenderForgot, m.now, true
 		}
 	}
 	if c.news || atOnce {

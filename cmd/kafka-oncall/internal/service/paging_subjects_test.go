@@ -394,7 +394,7 @@ func TestAnOutagePagesAlthoughTheEndOfTheUsersAlertIsLost(t *testing.T) {
 		time.Sleep(7 * time.Minute)
 		c.wantRinging()
 
-		time.Sleep(5 * time.Minute)
+		time.Sleep(150 * time.Second)
 		c.wantRinging("orders")
 	})
 }
