@@ -43,10 +43,10 @@ func (c *company) submitAs(user, channel string, values map[string]string) *slac
 }
 
 func TestSavingExpectedUnchangedMutesNoOtherCard(t *testing.T) {
-	for _, subject := range []struct{ label, value string }{
-		{"connector", "s3"},
-		{"group", "*"},
-		{"group", `x" group "orders`},
+	for _, subject := range []struct{ label, value, problem string }{
+		{"connector", "s3", "connect-s3"},
+		{"group", "*", "Say what it covers"},
+		{"group", `x" group "orders`, "Say what it covers"},
 	} {
 		t.Run(subject.label+" "+subject.value, func(t *testing.T) {
 			inCompany(t, withSlack, func(t *testing.T, c *company) {
@@ -56,11 +56,8 @@ func TestSavingExpectedUnchangedMutesNoOtherCard(t *testing.T) {
 				c.pressOnCardOrUnderMore(card, "Expected…")
 				c.settle(c.slack.Submit(anna, nil))
 
-				// A connector's plan covers its group. For the others, the form stays open.
-				if subject.label == "connector" {
-					c.wantReplies(card, "connect-s3", 1)
-				} else if covers := c.slack.Modal(anna).Inputs[1]; !strings.Contains(covers.Error, "Say what it covers") {
-					t.Errorf("the form should ask what it covers: %+v", covers)
+				if covers := c.slack.Modal(anna).Inputs[1]; !strings.Contains(covers.Error, subject.problem) {
+					t.Errorf("the form should stay open and say %q: %+v", subject.problem, covers)
 				}
 				c.wantPages("shop orders firing")
 			})
