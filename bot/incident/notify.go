@@ -47,7 +47,8 @@ const (
 // The reasons that only hold the page back.
 const (
 	HoldPagingOff HoldReason = "paging_off"
-	// HoldOwnAlert: an alert of the user's own has paged for it.
+	// HoldOwnAlert: an alert of the user's own has paged for it. Once that has resolved, the hold has an Until, after
+	// which the first check that shows no progress ends it.
 	HoldOwnAlert HoldReason = "own_alert"
 )
 
@@ -87,7 +88,30 @@ func (m *move) decideOutages() {
 			outages = append(outages, Outage{Cluster: a.standing.Cluster, Subject: a.subject, Hold: m.findHold(a)})
 		}
 	}
+
+	wasHeldByAlert := m.s.isHeldByFiringAlert()
 	m.s.Outages = outages
+
+	if m.s.isHeldByFiringAlert() && !wasHeldByAlert && m.p.Ask > 0 {
+		m.askSender()
+	}
+}
+
+// isHeldByFiringAlert reports whether a page waits for the end of an alert of the user's own.
+func (s *State) isHeldByFiringAlert() bool {
+	return slices.ContainsFunc(s.Outages, func(o Outage) bool {
+		return o.Hold.Reason == HoldOwnAlert && o.Hold.Until.IsZero()
+	})
+}
+
+// listDecidingChecks returns when a check decides on a page that a resolved alert has held back.
+func (s *State) listDecidingChecks() (moments []time.Time) {
+	for _, o := range s.Outages {
+		if o.Hold.Reason == HoldOwnAlert {
+			moments = append(moments, o.Hold.Until)
+		}
+	}
+	return moments
 }
 
 // findHold is the only place that says why a subject's trouble notifies nobody. The first reason that holds decides.
@@ -116,7 +140,7 @@ func (m *move) findHold(a ailing) Hold {
 		return Hold{Reason: HoldPagingOff}
 	}
 	if alert, covers := m.findPagingAlert(a); covers {
-		return Hold{Reason: HoldOwnAlert, By: alert.Name}
+		return Hold{Reason: HoldOwnAlert, By: alert.Name, Until: alert.findEndOfGrace()}
 	}
 	return Hold{}
 }
@@ -173,6 +197,18 @@ func (m *move) isSilenced(a ailing) bool {
 // alertEndGrace is how long after the end of the user's own alert its outage may take to end too.
 const alertEndGrace = 2 * time.Minute
 
+// findEndOfGrace returns zero while the alert fires. One whose end was never delivered counts from when Alertmanager
+// first failed to list it.
+func (a Alert) findEndOfGrace() time.Time {
+	switch {
+	case a.AtSender == SenderForgot && !a.Missed.IsZero():
+		return a.Missed.Add(alertEndGrace)
+	case !a.Firing:
+		return a.EndsAt.Add(alertEndGrace)
+	}
+	return time.Time{}
+}
+
 // findPagingAlert returns an alert of the user's own that has paged for a subject, and still stands for its trouble.
 func (m *move) findPagingAlert(a ailing) (_ Alert, found bool) {
 	if m.p.Paging == PageAll {
@@ -189,7 +225,8 @@ func (m *move) findPagingAlert(a ailing) (_ Alert, found bool) {
 			return alert, true
 		}
 
-		isOutlasted := !alert.Firing && m.s.showsNoProgressAfter(a, alert.EndsAt.Add(alertEndGrace))
+		graceEnds := alert.findEndOfGrace()
+		isOutlasted := !graceEnds.IsZero() && m.s.showsNoProgressAfter(a, graceEnds)
 		if !alert.isMereWarning() && !isOutlasted {
 			return alert, true
 		}

@@ -43,18 +43,22 @@ func (c *company) submitAs(user, channel string, values map[string]string) *slac
 }
 
 func TestSavingExpectedUnchangedMutesNoOtherCard(t *testing.T) {
-	for _, subject := range []struct{ label, value string }{
-		{"connector", "s3"},
-		{"group", "*"},
-		{"group", `x" group "orders`},
+	for _, subject := range []struct{ label, value, problem string }{
+		{"connector", "s3", "connect-s3"},
+		{"group", "*", "Say what it covers"},
+		{"group", `x" group "orders`, "Say what it covers"},
 	} {
 		t.Run(subject.label+" "+subject.value, func(t *testing.T) {
-			inCompany(t, withSlack, func(_ *testing.T, c *company) {
+			inCompany(t, withSlack, func(t *testing.T, c *company) {
 				c.pageForOrders()
 				card := c.fireAlert("KafkaSinkFailed", subject.label, subject.value)
 
 				c.pressOnCardOrUnderMore(card, "Expected…")
-				c.wantText(c.submit(nil), "I did nothing yet", "Say what it covers")
+				c.settle(c.slack.Submit(anna, nil))
+
+				if covers := c.slack.Modal(anna).Inputs[1]; !strings.Contains(covers.Error, subject.problem) {
+					t.Errorf("the form should stay open and say %q: %+v", subject.problem, covers)
+				}
 				c.wantPages("shop orders firing")
 			})
 		})
