@@ -134,7 +134,7 @@ func TestStormSources(t *testing.T) {
 		}
 		e := c.Ev.Sorted()
 		s := NewMembership(facts.New(&e, diagnose.DefaultLimits())).histories[0]
-		if x := s.countRebalances(); x.n < 3 || x.cite.Path == "" || !x.from.Before(x.to) {
+		if x := s.countRebalances(); x.count < 3 || x.cite.Path == "" || !x.from.Before(x.to) {
 			t.Errorf("%s: %+v", c.Name, x)
 		}
 	}

@@ -88,8 +88,8 @@ func joinFirstNames(names []string) string {
 	return strings.Join(names[:most], ", ") + fmt.Sprintf(", %d more", len(names)-most)
 }
 
-// logUnseen begins an entry of Outcome.Missing about something that the consumer's log would settle.
-const logUnseen = "the consumer's log, which would confirm this: "
+// missingLogPrefix begins an entry of Outcome.Missing about something that the consumer's log would settle.
+const missingLogPrefix = "the consumer's log, which would confirm this: "
 
 // keepFirstSubject returns the causes that share the subject of the likeliest, and so make one short clause.
 func keepFirstSubject(causes []clause) []clause {

@@ -47,7 +47,7 @@ var logClues = []clue{
 	},
 	{
 		says:     "a log says that its session ran out, and its library ({library}) leaves at a poll timeout",
-		seen:     func(l *loss) bool { return l.logsExpiry() && l.reactionToLatePoll() == clientlib.PollTimerLeaves },
+		seen:     func(l *loss) bool { return l.logsExpiry() && l.reactionToPollTimeout() == clientlib.PollTimerLeaves },
 		excludes: []diagnose.Class{diagnose.PollInterval},
 	},
 	{

@@ -143,7 +143,7 @@ var rebalanceClues = []clue{
 	},
 	{
 		says:     "no rebalance was seen waiting for it",
-		seen:     (*loss).wentWithoutWait,
+		seen:     (*loss).wentWithoutRebalanceWait,
 		assumes:  waitsForLong,
 		unlikely: []diagnose.Class{diagnose.RebalanceTimeout},
 	},

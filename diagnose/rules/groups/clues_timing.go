@@ -65,7 +65,7 @@ var timingClues = []clue{
 	},
 	{
 		says:   "it went just as max.poll.interval.ms ({limit}) ran out, counted from when it got its records",
-		seen:   (*loss).ranOutWhileCommitting,
+		seen:   (*loss).exceededPollLimitWhileCommitting,
 		fits:   pollTimeouts,
 		doubts: append([]diagnose.Class{diagnose.RollingDeploy, diagnose.RemovedByAdmin}, noHeartbeats...),
 	},

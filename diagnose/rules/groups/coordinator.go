@@ -14,7 +14,7 @@ import (
 // commit intervals counts as 0.
 func (s *groupHistory) longestCommitGap(from, to time.Time) time.Duration {
 	longest := longestOverlappingGap(s.commitTimes, from, to)
-	if s.usualCommit == 0 || longest <= 3*s.usualCommit {
+	if s.usualCommitInterval == 0 || longest <= 3*s.usualCommitInterval {
 		return 0
 	}
 

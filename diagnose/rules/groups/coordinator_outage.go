@@ -140,11 +140,11 @@ func (l *loss) fellSilentWithOutage(outage diagnose.GroupOutage) bool {
 // client may wait on its frozen connection for a session timeout or more, and its commits show how long.
 func (l *loss) findEndOfOutage(outage diagnose.GroupOutage) time.Time {
 	commits := l.listCommitTimes(l.member.ID)
-	began := timeline.Span{From: outage.From.Add(-l.history.usualCommit), To: outage.To}
+	began := timeline.Span{From: outage.From.Add(-l.history.usualCommitInterval), To: outage.To}
 
 	// Only a pause that ended counts. A member that sent nothing more may as well have been stopped then.
 	for i := 1; i < len(commits); i++ {
-		isUnusual := commits[i].Sub(commits[i-1]) > timeline.UsualPauses*l.history.usualCommit
+		isUnusual := commits[i].Sub(commits[i-1]) > timeline.UsualPauses*l.history.usualCommitInterval
 		if isUnusual && began.Holds(commits[i-1]) {
 			return facts.Latest(outage.To, commits[i])
 		}
@@ -155,7 +155,7 @@ func (l *loss) findEndOfOutage(outage diagnose.GroupOutage) time.Time {
 
 // hadHungBy reports whether, by a moment, the member had left records waiting for longer than a pause explains.
 func (l *loss) hadHungBy(at time.Time) bool {
-	longestPause := max(timeline.MinPatience/2, timeline.UsualPauses*l.history.usualCommit)
+	longestPause := max(timeline.MinPatience/2, timeline.UsualPauses*l.history.usualCommitInterval)
 	return l.silence.known && !l.silence.idle && at.Sub(l.lastActive()) > longestPause
 }
 
@@ -166,12 +166,12 @@ func (l *loss) hungWhileCoordinatorAnswered() bool {
 	return l.history.facts.Evidence.Watcher.Usable() && l.hadHungBy(l.droppedAfter.Add(-session))
 }
 
-// wasCutOff reports whether the member was lost in an outage of its coordinator or of the cluster.
-func (l *loss) wasCutOff() bool { return l.coordinator.kind == coordAway }
+// wasLostInOutage reports whether the member was lost in an outage of its coordinator or of the cluster.
+func (l *loss) wasLostInOutage() bool { return l.coordinator.kind == coordAway }
 
 // findEvictingBroker returns the broker that the loss is put down to. Another may coordinate the group by now.
 func (l *loss) findEvictingBroker() int32 {
-	if l.wasCutOff() {
+	if l.wasLostInOutage() {
 		return l.coordinator.outage.Broker
 	}
 

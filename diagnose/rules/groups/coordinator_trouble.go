@@ -126,7 +126,7 @@ func buildCoordinatorOutcome(f *Membership, broker int32, decided []*loss) diagn
 	}
 
 	// What would make the finding certain.
-	if len(groups) < 2 && !best.wasCutOff() {
+	if len(groups) < 2 && !best.wasLostInOutage() {
 		outcome.Missing = append(outcome.Missing, "whether other groups of broker "+fmt.Sprint(broker)+" were hit too")
 	}
 
@@ -159,7 +159,7 @@ func buildCoordinatorOutcome(f *Membership, broker int32, decided []*loss) diagn
 		outcome.Summary = "Recovered: the broker and the consumers are back."
 	}
 
-	if summarized.wasCutOff() {
+	if summarized.wasLostInOutage() {
 		writeOutageSummary(&outcome, decided)
 	}
 
@@ -183,7 +183,7 @@ func listCoordinatorFacts(l *loss, lost lossScope, groups []string) []diagnose.F
 	lost.addPollLimit(&values)
 	values.Text("protocol", commonProtocol(lost))
 
-	if l.wasCutOff() {
+	if l.wasLostInOutage() {
 		values.Count("returned_members", max(0, len(lost)-countMissingAfterOutage(lost)))
 	} else {
 		values.Count("returned_members", lost.countRejoined())
@@ -208,7 +208,7 @@ func writeCoordinatorHeadline(l *loss, broker int32, lost lossScope, groups []st
 		return "The coordinator's restart or move cost " + whom + " " + sessions
 	case l.coordinator.outage.Of == diagnose.OutageOfCluster:
 		return "The cluster's outage cost " + whom + " " + sessions
-	case l.wasCutOff():
+	case l.wasLostInOutage():
 		return fmt.Sprintf("The outage of broker %d cost %s %s", broker, whom, sessions)
 	}
 

@@ -17,7 +17,7 @@ func (l *loss) buildTimeline(cause *lossCause, outcome diagnose.Outcome) []diagn
 	var timeout time.Duration
 
 	switch {
-	case cause.byBatch:
+	case cause.causedByBatch:
 		setting = "max.poll.interval.ms"
 		timeout = l.pollLimit()
 	case slices.Contains(noHeartbeats, cause.Class):
@@ -46,7 +46,7 @@ func (l *loss) buildTimeline(cause *lossCause, outcome diagnose.Outcome) []diagn
 	}
 
 	timeoutWords := setting + " is " + say.Seconds(timeout)
-	if cause.byBatch && l.silence.longest < timeout {
+	if cause.causedByBatch && l.silence.longest < timeout {
 		timeoutWords += ", from the poll before"
 	}
 

@@ -133,7 +133,7 @@ func judgeExportedLag(f *Membership, id string, fallback diagnose.Outcome) diagn
 	case trend.Growth < f.Limits.LagGrowthRecords:
 		return diagnose.Excluded("lag is %s and grew by %s in %s (%s)",
 			say.Plural(trend.Last.Total, "record", "records"), say.Count(max(0, trend.Growth)), say.Span(trend.Span), exporter)
-	case float64(trend.Last.Total) < lagFalling*float64(trend.Peak):
+	case float64(trend.Last.Total) < fallingLagShare*float64(trend.Peak):
 		return diagnose.Excluded("lag peaked at %s and is falling: %s (%s)",
 			say.Plural(trend.Peak, "record", "records"), say.Count(trend.Last.Total), exporter)
 	case count.changed || count.last == 0:

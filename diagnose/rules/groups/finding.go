@@ -134,7 +134,7 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	}
 
 	// A consumer that was restarted several times is still one consumer to check.
-	if w.restarts {
+	if w.endsProcess {
 		outcome.Scope.Members = lost.keepLatest().toScope().Members
 	}
 
@@ -150,7 +150,7 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 		outcome.Facts = append(outcome.Facts, diagnose.FactTime("deployed_at", l.findLaterDeploy().droppedBy))
 	}
 
-	if w.returns && l.awaitsRejoin() && evictionLoop.period == 0 {
+	if w.rejoinsByItself && l.awaitsRejoin() && evictionLoop.period == 0 {
 		outcome.Provisional = true
 		outcome.NextLookSeconds = l.secondsToNextCheck()
 	}
@@ -181,7 +181,7 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 		}
 	}
 
-	if w.byBatch && len(outcome.Alternatives) == 0 && evictionLoop.findBacklog() == diagnose.No {
+	if w.causedByBatch && len(outcome.Alternatives) == 0 && evictionLoop.findBacklog() == diagnose.No {
 		outcome.Summary += " It had no backlog before."
 	}
 
@@ -191,7 +191,7 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 // listRecurrenceFacts returns the facts about the batches behind a loss, how often the loss repeats, and since when.
 func (w *lossCause) listRecurrenceFacts(l *loss, evictionLoop loop) []diagnose.Fact {
 	var recurrence []diagnose.Fact
-	if w.byBatch {
+	if w.causedByBatch {
 		recurrence = append(recurrence, evictionLoop.batchFacts()...)
 	}
 
@@ -206,7 +206,7 @@ func (w *lossCause) listRecurrenceFacts(l *loss, evictionLoop loop) []diagnose.F
 	}
 
 	previous := l.findPreviousLoss()
-	if w.restarts && previous != nil && previous.decision.is(w.Class) {
+	if w.endsProcess && previous != nil && previous.decision.is(w.Class) {
 		recurrence = append(recurrence, diagnose.FactTime("first_at", previous.droppedBy))
 	}
 
@@ -286,7 +286,7 @@ func (l *loss) citeRejoin() diagnose.Citation {
 func (l *loss) listMissingEvidence(cause *lossCause) []string {
 	// If the client or the coordinator has logged the cause, no counter and no earlier record is needed.
 	switch {
-	case cause.byBatch && l.logsPollLimit():
+	case cause.causedByBatch && l.logsPollLimit():
 		return noteRejoinUnknown(l)
 	case cause.Class == diagnose.JoinSyncRace && l.hasLogLine(diagnose.LogPendingSync):
 		return nil
@@ -298,8 +298,8 @@ func (l *loss) listMissingEvidence(cause *lossCause) []string {
 	}
 
 	oldIDUseIsOpen := l.oldIDUse.answer == diagnose.Unknown && l.oldIDUse.why != ""
-	if oldIDUseIsOpen && !cause.silent && l.logShowsProcessRan() == diagnose.Unknown {
-		missing = append(missing, logUnseen+"whether its process outlived the eviction is open, as "+l.oldIDUse.why)
+	if oldIDUseIsOpen && !cause.neverUsesOldID && l.logShowsProcessRan() == diagnose.Unknown {
+		missing = append(missing, missingLogPrefix+"whether its process outlived the eviction is open, as "+l.oldIDUse.why)
 	}
 
 	if l.sentLeave() && !l.history.facts.Evidence.Watcher.Usable() {

@@ -24,7 +24,7 @@ func NewMembership(f *facts.Facts) *Membership {
 	}
 
 	m.losses = m.listLosses()
-	m.moments = m.listMoments()
+	m.lossMoments = m.listLossMoments()
 
 	for _, past := range m.histories {
 		past.Rebirth = past.findStateLoss()
@@ -71,7 +71,7 @@ func (s *groupHistory) decideAllLosses() {
 		l.keepDeployAsAlternative()
 	}
 
-	s.releaseMisfitLines()
+	s.dropContradictedLogLines()
 	s.dropTransientMembers()
 	s.weighEarlierLosses()
 	s.alignRepeatedLosses()
@@ -99,7 +99,7 @@ func newHistory(f *Membership, group *diagnose.Group) *groupHistory {
 
 	s.commits = timeline.Of(f, group).Commits()
 	s.commitTimes = s.commits.RequestTimes
-	s.usualCommit = facts.MedianGap(s.commitTimes)
+	s.usualCommitInterval = facts.MedianGap(s.commitTimes)
 
 	s.findLosses()
 	s.addWatcherLosses()
@@ -151,7 +151,7 @@ func (s *groupHistory) toGroupPast() facts.GroupPast {
 			continue
 		}
 
-		isExcused := s.restartedSilently || l.didNoHarm() || l.wasCutOff()
+		isExcused := s.restartedSilently || l.didNoHarm() || l.wasLostInOutage()
 		if !isExcused {
 			summary.Silent++
 			summary.SilentAt = l.droppedBy

@@ -17,8 +17,8 @@ type Membership struct {
 	histories []*groupHistory
 	// losses are those of all groups, by coordinator.
 	losses map[int32][]diagnose.Loss
-	// moments are the times at which groups lost members, by group.
-	moments map[string][]time.Time
+	// lossMoments are the times at which groups lost members, by group.
+	lossMoments map[string][]time.Time
 }
 
 // History returns the membership history of a group in scope.
@@ -90,8 +90,8 @@ type groupHistory struct {
 	relisted map[string]time.Time
 	// commitTimes are the moments at which the group committed, usualCommit the usual time
 	// between two of them.
-	commitTimes []time.Time
-	usualCommit time.Duration
+	commitTimes         []time.Time
+	usualCommitInterval time.Duration
 
 	// changes caches compareRecords, by record.
 	changes map[int]memberChange

@@ -38,8 +38,8 @@ type loss struct {
 	rejoin *rejoin
 	// successor is the id of a new member of the same client that joined before this one was dropped.
 	successor string
-	// awaited says that the successor came after this one fell silent, and waited for its session to run out.
-	awaited bool
+	// successorWaited says that the successor came after this one fell silent, and waited for its session to run out.
+	successorWaited bool
 
 	// wait is what was seen of the rebalance that ended without it.
 	wait rebalanceWait

@@ -47,8 +47,8 @@ func lagStableGroupRule() diagnose.Rule {
 	}
 }
 
-// lagFalling is the share of the peak under which lag counts as falling.
-const lagFalling = 0.9
+// fallingLagShare is the share of the peak under which lag counts as falling.
+const fallingLagShare = 0.9
 
 // judgeLagStableGroup judges each group's lag by Kafka, or else by a group exporter.
 func judgeLagStableGroup(f *Membership) []diagnose.Outcome {
@@ -86,7 +86,9 @@ func newLagTrend(trend timeline.Trend) lagTrend {
 }
 
 // isFallingFromPeak reports whether the lag is now clearly below its peak.
-func (t lagTrend) isFallingFromPeak() bool { return float64(t.Last.Total) < lagFalling*float64(t.Peak) }
+func (t lagTrend) isFallingFromPeak() bool {
+	return float64(t.Last.Total) < fallingLagShare*float64(t.Peak)
+}
 
 // measureLagTrend sums up the lag samples of the window, and reports whether the last one is recent.
 func (f *Membership) measureLagTrend(group *diagnose.Group) (lagTrend, bool) {

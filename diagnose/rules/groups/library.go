@@ -29,8 +29,8 @@ func (l *loss) profile() clientlib.Profile {
 	return clientlib.Lookup(library)
 }
 
-// reactionToLatePoll is what the member does when its max.poll.interval.ms runs out.
-func (l *loss) reactionToLatePoll() clientlib.PollTimer {
+// reactionToPollTimeout is what the member does when its max.poll.interval.ms runs out.
+func (l *loss) reactionToPollTimeout() clientlib.PollTimer {
 	return l.profile().OnPollTimeout(clientlib.Membership{Static: l.isStatic(), KIP848: l.protocol() == "consumer"})
 }
 

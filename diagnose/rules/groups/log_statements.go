@@ -67,7 +67,7 @@ func (l *loss) logsRejectedHeartbeat() bool { return l.hasLogLine(diagnose.LogHe
 // mayHaveQueuedBehindCommits reports whether librdkafka says that a heartbeat timed out behind a commit on their shared
 // connection, and the member may commit often enough to cause that. A slow link or a frozen coordinator gives that line too.
 func (l *loss) mayHaveQueuedBehindCommits() bool {
-	if l.silence.known && l.history.usualCommit >= time.Second {
+	if l.silence.known && l.history.usualCommitInterval >= time.Second {
 		return false
 	}
 
@@ -104,7 +104,7 @@ func (l *loss) usedIDThatLeavingForgets() bool {
 		return false
 	}
 
-	return l.oldIDUse.byHeartbeat || (!l.matchesPollLimit() && !l.ranOutWhileCommitting())
+	return l.oldIDUse.byHeartbeat || (!l.matchesPollLimit() && !l.exceededPollLimitWhileCommitting())
 }
 
 // logsFormerCoordinator reports whether librdkafka says that its session timed out at a broker which no longer

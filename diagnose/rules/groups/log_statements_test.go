@@ -68,7 +68,7 @@ func TestALiveLibrdkafkaConsumerIsNotCalledRestarted(t *testing.T) {
 
 	for _, l := range losses {
 		isNamed := len(l.decision.alternatives) == 0 || l.decision.lossCause != nil && l.hasClearFavourite()
-		if l.decision.lossCause != nil && l.decision.lossCause.restarts && isNamed {
+		if l.decision.lossCause != nil && l.decision.lossCause.endsProcess && isNamed {
 			t.Errorf("%s is called %s", l.name(), l.decision.class())
 		}
 	}

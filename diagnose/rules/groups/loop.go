@@ -58,12 +58,12 @@ func (s *groupHistory) dropTransientMembers() {
 // of them lies in the window.
 func (s *groupHistory) findLoop(cause *lossCause) loop {
 	decided := s.listEvictions(cause.Class)
-	canRepeat := cause.recurs || cause.restarts
+	canRepeat := cause.recurs || cause.endsProcess
 	if !canRepeat || lossScope(decided).areHarmless() || decided[0].isFromLogOnly() {
 		return loop{}
 	}
 
-	if cause.restarts {
+	if cause.endsProcess {
 		return s.findRestartLoop(cause)
 	}
 
@@ -113,7 +113,7 @@ func (p loop) isStuck(partition timeline.Partition) bool {
 // that hung first may have been killed for that: it doesn't count, but the chain goes on through it.
 func (s *groupHistory) findRestartLoop(cause *lossCause) loop {
 	deaths := slices.DeleteFunc(slices.Concat(s.earlier, s.losses), func(l *loss) bool {
-		return l.decision.lossCause == nil || !l.decision.lossCause.restarts || l.didNoHarm()
+		return l.decision.lossCause == nil || !l.decision.lossCause.endsProcess || l.didNoHarm()
 	})
 	hungFirst := func(i int) bool { return deaths[i].outlivedSession() }
 
@@ -207,7 +207,7 @@ func (p loop) hasRecovered() bool {
 		return true
 	}
 
-	batchWasInherited := p.cause.byBatch && p.period > 0 && last.expiredAtRebalanceTimeout()
+	batchWasInherited := p.cause.causedByBatch && p.period > 0 && last.expiredAtRebalanceTimeout()
 
 	return batchWasInherited && last.history.countCommitsSince(last.droppedBy.Add(firstCommitDelay)) >= 2
 }
@@ -231,11 +231,11 @@ func (p loop) expectsNextEviction() bool {
 	}
 
 	timeToEviction := last.droppedBy.Sub(last.lastActive())
-	if p.cause.byBatch {
+	if p.cause.causedByBatch {
 		timeToEviction = cmp.Or(last.pollLimit(), defaultPollLimit) + last.sessionTimeout()
 	}
 
-	mayBeInBatch := stalled && p.cause.byBatch
+	mayBeInBatch := stalled && p.cause.causedByBatch
 	stallsAgain := mayBeInBatch && (p.period > 0 || last.passesOnToStall(stall))
 	isOverdue := past.facts.At().Sub(stuckSince) > timeToEviction+exactWithin
 
@@ -248,7 +248,7 @@ func (p loop) explainsClass(class diagnose.Class) bool {
 		return p.rewoundAtReturn()
 	}
 	if class == diagnose.StuckPartition {
-		return p.ongoing && len(p.stuck) > 0 && p.cause.byBatch
+		return p.ongoing && len(p.stuck) > 0 && p.cause.causedByBatch
 	}
 
 	return p.ongoing
@@ -275,7 +275,7 @@ func (l *loss) rewoundPastLoss() bool {
 // restartsBatch reports whether the same slow batch stops its next owner too: that one was evicted as well, or
 // has had it for a while without a commit.
 func (p loop) restartsBatch() bool {
-	if !p.ongoing || len(p.stuck) == 0 || !p.cause.byBatch {
+	if !p.ongoing || len(p.stuck) == 0 || !p.cause.causedByBatch {
 		return false
 	}
 	if p.period > 0 {
@@ -344,7 +344,7 @@ func (p loop) findNextOwner() (owner nextOwner, found bool) {
 
 // batchesFinish reports whether restarted consumers now finish their batches, and lag shrinks.
 func (p loop) batchesFinish() bool {
-	if len(p.losses) == 0 || !p.cause.byBatch {
+	if len(p.losses) == 0 || !p.cause.causedByBatch {
 		return false
 	}
 	if p.ongoing || !p.hasRecovered() {

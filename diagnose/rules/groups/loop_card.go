@@ -82,7 +82,7 @@ func (p loop) writeKnownCauseCard(outcome *diagnose.Outcome, l *loss) {
 	outcome.Hedged = len(outcome.Alternatives) > 0
 
 	cause := p.cause.cause(l, len(p.losses))
-	if p.cause.restarts {
+	if p.cause.endsProcess {
 		cause = clause{"they", "crash or are killed"}
 	}
 	if outcome.Hedged {
@@ -114,7 +114,7 @@ func (p loop) writeCatchingUpCard(outcome *diagnose.Outcome, l *loss) {
 // "is back" would read as a recovery.
 func (p loop) describeNextOwner(outcome *diagnose.Outcome, l *loss) {
 	owner, found := p.findNextOwner()
-	if !found || !p.cause.byBatch || outcome.NamesOpen {
+	if !found || !p.cause.causedByBatch || outcome.NamesOpen {
 		return
 	}
 

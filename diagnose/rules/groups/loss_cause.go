@@ -18,9 +18,9 @@ type lossCause struct {
 	// covers becomes the Covers of its [facts.Rule].
 	covers func(f *facts.Facts, cause, symptom diagnose.Finding) bool
 
-	// silent says that the old member id is never used after this cause. An error counter that wasn't read is
+	// neverUsesOldID says that the old member id is never used after this cause. An error counter that wasn't read is
 	// then no missing evidence.
-	silent bool
+	neverUsesOldID bool
 	// rare says that the cause is excluded unless a clue points to it.
 	rare bool
 	// usual says that the cause comes first when no clue fits any cause.
@@ -44,14 +44,14 @@ type lossCause struct {
 	// lookAlike names another cause that leaves the very same traces of this loss, if there is one.
 	lookAlike func(l *loss) string
 
-	// returns says that the member usually rejoins by itself, so the finding is provisional while it is gone.
-	returns bool
+	// rejoinsByItself says that the member usually rejoins by itself, so the finding is provisional while it is gone.
+	rejoinsByItself bool
 	// recurs says that the process survives, so that it can be evicted again (see loop).
 	recurs bool
-	// byBatch says that the records cause the eviction, so their next owner is evicted too.
-	byBatch bool
-	// restarts says that the process ends, so that only its successors can repeat the loss.
-	restarts bool
+	// causedByBatch says that the records cause the eviction, so their next owner is evicted too.
+	causedByBatch bool
+	// endsProcess says that the process ends, so that only its successors can repeat the loss.
+	endsProcess bool
 
 	// finish replaces writeCard for a cause whose losses only mean something together.
 	finish func(outcome diagnose.Outcome, decided []*loss) diagnose.Outcome

@@ -168,7 +168,7 @@ func (l *loss) addTimingFacts(values *facts.Values) {
 	}
 
 	limit := l.rebalanceTimeout()
-	if cause := l.decision.lossCause; cause != nil && cause.byBatch {
+	if cause := l.decision.lossCause; cause != nil && cause.causedByBatch {
 		limit = l.pollLimit() // the playbooks of these causes compute with that
 	}
 

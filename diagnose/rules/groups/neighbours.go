@@ -38,8 +38,8 @@ func (f *Membership) listLosses() map[int32][]diagnose.Loss {
 	return byCoordinator
 }
 
-// listMoments returns, by group, the separate moments at which it lost members.
-func (f *Membership) listMoments() map[string][]time.Time {
+// listLossMoments returns, by group, the separate moments at which it lost members.
+func (f *Membership) listLossMoments() map[string][]time.Time {
 	byGroup := map[string][]time.Time{}
 
 	for _, coordinator := range slices.Sorted(maps.Keys(f.losses)) {
@@ -57,7 +57,7 @@ func (f *Membership) listMoments() map[string][]time.Time {
 // losesMembersOften reports whether a group lost members at so many moments that one more says nothing about its
 // coordinator.
 func (f *Membership) losesMembersOften(group string) bool {
-	return len(f.moments[group]) >= backgroundMoments
+	return len(f.lossMoments[group]) >= backgroundMoments
 }
 
 // countCoordinatorLosses counts the losses at the group's coordinator that can lie in a span: all, and those of

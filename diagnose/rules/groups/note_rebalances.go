@@ -25,13 +25,13 @@ func (f *Membership) NoteRebalances(g *diagnose.Group, c *diagnose.Finding) {
 	began := cmp.Or(signs[i].Since, f.At().Add(-wait))
 
 	rebalances := f.History(g).countRebalancesSince(facts.Latest(began, f.From()))
-	if rebalances.n < f.Limits.StormRebalances {
+	if rebalances.count < f.Limits.StormRebalances {
 		return
 	}
 
-	c.Summary += " It has rebalanced " + say.Count(rebalances.n) + " times since " + say.Clock(rebalances.from) + "."
+	c.Summary += " It has rebalanced " + say.Count(rebalances.count) + " times since " + say.Clock(rebalances.from) + "."
 	c.Citations = append(c.Citations, rebalances.cite)
-	c.Facts = append(c.Facts, diagnose.FactCount("rebalances", float64(rebalances.n)))
+	c.Facts = append(c.Facts, diagnose.FactCount("rebalances", float64(rebalances.count)))
 }
 
 // isAboutProgress reports whether a class tells of a group's offsets rather than its members.

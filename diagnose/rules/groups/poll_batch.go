@@ -136,10 +136,10 @@ func (l *loss) mayHaveCommittedInBatch() bool {
 	return work.HadBacklog && work.Records < largestBatch
 }
 
-// ranOutWhileCommitting reports whether the member committed from within a batch, and went one max.poll.interval.ms
+// exceededPollLimitWhileCommitting reports whether the member committed from within a batch, and went one max.poll.interval.ms
 // after a moment at which it can have got that batch: its assignment, the last move of a partition that the batch
 // left out, or one of a few commits.
-func (l *loss) ranOutWhileCommitting() bool {
+func (l *loss) exceededPollLimitWhileCommitting() bool {
 	if !l.mayHaveCommittedInBatch() {
 		return false
 	}
@@ -165,7 +165,7 @@ func (l *loss) ranOutWhileCommitting() bool {
 	const rarity = 5
 	commits := l.listCommitTimes(l.member.ID)
 
-	return slices.ContainsFunc(commits, lastPoll.Holds) && l.history.usualCommit >= rarity*lastPoll.Length()
+	return slices.ContainsFunc(commits, lastPoll.Holds) && l.history.usualCommitInterval >= rarity*lastPoll.Length()
 }
 
 // keepsLeavingInBatch reports whether the same client went twice in a row from what can be a long batch, and came back

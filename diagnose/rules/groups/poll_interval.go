@@ -22,14 +22,14 @@ var pollInterval = lossCause{
 		Provides: batchSpecs(),
 		Source:   "KIP-62; Java ConsumerCoordinator.maybeLeaveGroup; measured: drop 14.0 s after the last commit for 12 s (2.0 s of it the others' rejoin), no error 25 on classic groups",
 	},
-	timer:         pollTimer,
-	usual:         true,
-	returns:       true,
-	recurs:        true,
-	byBatch:       true,
-	defaultReason: "how long it hadn't polled isn't visible",
-	cause:         describeSlowBatch,
-	describeCheck: describePollCheck,
+	timer:           pollTimer,
+	usual:           true,
+	rejoinsByItself: true,
+	recurs:          true,
+	causedByBatch:   true,
+	defaultReason:   "how long it hadn't polled isn't visible",
+	cause:           describeSlowBatch,
+	describeCheck:   describePollCheck,
 	lookAlike: func(l *loss) string {
 		switch {
 		case l.expiredAtRebalanceTimeout() && l.mayBeCausedBy(diagnose.JoinSyncRace) && !l.history.hasPollTimeoutAfterCommit():
@@ -120,7 +120,7 @@ func (p loop) batchFacts() []diagnose.Fact {
 
 // polledAt estimates the member's last poll: one max.poll.interval.ms before it left, or stopped its heartbeats.
 func (l *loss) polledAt() time.Time {
-	if l.isStatic() || l.reactionToLatePoll() == clientlib.PollTimerSilent {
+	if l.isStatic() || l.reactionToPollTimeout() == clientlib.PollTimerSilent {
 		return l.droppedBy.Add(-l.pollLimit() - l.sessionTimeout())
 	}
 	return l.droppedBy.Add(-l.pollLimit())
@@ -135,7 +135,7 @@ func noteLeaveUnknown(l *loss) []string {
 	if l.leave.answer != diagnose.Unknown || l.leave.why == "" {
 		return nil
 	}
-	return []string{logUnseen + "whether it sent LeaveGroup is open (" + l.leave.why + ")"}
+	return []string{missingLogPrefix + "whether it sent LeaveGroup is open (" + l.leave.why + ")"}
 }
 
 // noteRejoinUnknown returns an entry for Outcome.Missing while the member's return is awaited.

@@ -12,7 +12,7 @@ var processGone = lossCause{
 		Source:        "Kafka GroupCoordinator heartbeat expiry; measured: kill -9 leaves UNKNOWN_MEMBER_ID errors at 0 for ever",
 	},
 	timer:         sessionTimer,
-	restarts:      true,
+	endsProcess:   true,
 	defaultReason: "nothing shows that its process lived",
 	cause: func(l *loss, n int) clause {
 		if l.pod.cause == "OOMKilled" {

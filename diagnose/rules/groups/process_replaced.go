@@ -20,7 +20,7 @@ var processReplaced = lossCause{
 	},
 	timer:         sessionTimer,
 	rare:          true,
-	restarts:      true,
+	endsProcess:   true,
 	defaultReason: "nothing points to a successor that came before it was evicted",
 	cause:         says("it", "they", "restarted without a LeaveGroup"),
 	describeCheck: func(*loss) string { return "Whether its pod was killed, crashes again and again, or was redeployed." },
@@ -43,7 +43,7 @@ func citeEarlySuccessor(l *loss) []diagnose.Citation {
 		}
 	}
 
-	if l.awaited {
+	if l.successorWaited {
 		const words = "a new consumer waited to join until the old one timed out"
 		drop := l.history.listings[l.dropListing]
 		return []diagnose.Citation{facts.Cite(drop.Path, words, drop.Reading)}
@@ -79,7 +79,7 @@ func (l *loss) oldIDCountsAsUnused() bool {
 	if l.oldIDUse.answer == diagnose.No {
 		return true
 	}
-	if l.awaited && !l.usedOldID() {
+	if l.successorWaited && !l.usedOldID() {
 		return true
 	}
 
@@ -119,7 +119,7 @@ func (l *loss) findWaitingSuccessor() {
 		for _, id := range l.history.newMembers[i] {
 			if listed.From.After(l.silence.lastCommit) && sameClient(l.member, listed.Member(id)) && id != l.member.ID {
 				l.successor = id
-				l.awaited = true
+				l.successorWaited = true
 				return
 			}
 		}
@@ -127,7 +127,7 @@ func (l *loss) findWaitingSuccessor() {
 
 	if l.history.isClassic() && l.wasSwappedInOneRecord() && l.othersWaitedForDrop() {
 		l.successor = l.rejoin.id
-		l.awaited = true
+		l.successorWaited = true
 	}
 }
 
@@ -161,7 +161,7 @@ func (l *loss) othersWaitedForDrop() bool {
 // client follows the successor, and is no return of the replaced one.
 func (s *groupHistory) dropReturnsOfReplaced() {
 	for _, l := range s.losses {
-		if l.awaited && l.wasReplaced() {
+		if l.successorWaited && l.wasReplaced() {
 			l.rejoin = nil
 		}
 	}

@@ -14,8 +14,8 @@ import (
 
 // storm is a run of rebalances as one source shows it.
 type storm struct {
-	// n is the number of rebalances.
-	n int
+	// count is the number of rebalances.
+	count int
 	// from and to are the times of the first and the last.
 	from, to time.Time
 	cite     diagnose.Citation
@@ -28,10 +28,10 @@ func (s *groupHistory) countRebalances() storm { return s.countRebalancesSince(s
 func (s *groupHistory) countRebalancesSince(from time.Time) storm {
 	most := s.countRebalancesInRecords(from)
 
-	if seen := s.countRebalancesInSnapshots(from); seen.n > most.n {
+	if seen := s.countRebalancesInSnapshots(from); seen.count > most.count {
 		most = seen
 	}
-	if counted := s.countRebalancesInClientMetrics(from); counted.n > most.n {
+	if counted := s.countRebalancesInClientMetrics(from); counted.count > most.count {
 		most = counted
 	}
 
@@ -47,7 +47,7 @@ func (s *groupHistory) countRebalancesInRecords(from time.Time) storm {
 
 	first := rebalances[0]
 	last := rebalances[len(rebalances)-1].After
-	found := storm{n: len(rebalances), from: first.After.At(), to: last.At()}
+	found := storm{count: len(rebalances), from: first.After.At(), to: last.At()}
 
 	span := say.Span(found.to.Sub(found.from))
 	words := fmt.Sprintf("%s %d to %d in %s", s.generationWord(), first.Before.Generation, last.Generation, span)
@@ -79,9 +79,9 @@ func (s *groupHistory) countRebalancesInSnapshots(from time.Time) storm {
 	}
 
 	last := rebalances[len(rebalances)-1].After
-	found := storm{n: len(rebalances), from: rebalances[0].After.At(), to: last.At()}
+	found := storm{count: len(rebalances), from: rebalances[0].After.At(), to: last.At()}
 
-	words := fmt.Sprintf("seen rebalancing %s since %s", say.Plural(found.n, "time", "times"), say.Clock(found.from))
+	words := fmt.Sprintf("seen rebalancing %s since %s", say.Plural(found.count, "time", "times"), say.Clock(found.from))
 	found.cite = facts.Cite(last.Path, words, last.Reading)
 
 	return found
@@ -103,7 +103,7 @@ func (s *groupHistory) countRebalancesInClientMetrics(from time.Time) storm {
 		if !isMember[client.ClientID] {
 			continue
 		}
-		if counted := countClientRebalances(client, from, s.facts.At()); counted.n > most.n {
+		if counted := countClientRebalances(client, from, s.facts.At()); counted.count > most.count {
 			most = counted
 		}
 	}
@@ -127,18 +127,18 @@ func countClientRebalances(client diagnose.Client, from, to time.Time) storm {
 			isInSpan := sample.T.After(from) && !sample.T.After(to)
 
 			if increase > 0 && isInSpan {
-				if found.n == 0 {
+				if found.count == 0 {
 					found.from = previous.T
 				}
 
-				found.n += int(increase)
+				found.count += int(increase)
 				found.to = sample.T
 			}
 		}
 	}
 
 	path := "clients[" + client.ClientID + "]." + string(diagnose.SignalRebalances)
-	words := fmt.Sprintf("%s since %s", say.Plural(found.n, "rebalance", "rebalances"), say.Clock(found.from))
+	words := fmt.Sprintf("%s since %s", say.Plural(found.count, "rebalance", "rebalances"), say.Clock(found.from))
 	found.cite = facts.Cite(path, words, metric.Reading)
 
 	return found

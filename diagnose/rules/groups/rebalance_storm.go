@@ -55,12 +55,12 @@ func (s *groupHistory) judgeStorm() diagnose.Outcome {
 	}
 
 	rebalances := s.countRebalances()
-	if churn, churns := s.findSign(diagnose.SignChurn); churns && rebalances.n > 0 {
+	if churn, churns := s.findSign(diagnose.SignChurn); churns && rebalances.count > 0 {
 		return s.buildChurnOutcome(rebalances, churn)
 	}
 
 	threshold := s.facts.Limits.StormRebalances
-	areFew := rebalances.n < threshold
+	areFew := rebalances.count < threshold
 	started := s.startedInWindow()
 	followsCoordinatorStart := s.afterCoordinatorStart(rebalances)
 	areRecent := s.facts.At().Sub(rebalances.to) <= time.Minute
@@ -74,7 +74,7 @@ func (s *groupHistory) judgeStorm() diagnose.Outcome {
 			Blind:   []diagnose.Need{diagnose.NeedOffsets},
 		}
 	case areFew && s.rebalancesVisible():
-		count := say.Plural(rebalances.n, "rebalance", "rebalances")
+		count := say.Plural(rebalances.count, "rebalance", "rebalances")
 		return diagnose.Excluded("%s completed since %s", count, say.Clock(s.facts.From()))
 	case areFew:
 		return diagnose.Outcome{
@@ -188,7 +188,7 @@ func (s *groupHistory) buildStormOutcome(rebalances storm) diagnose.Outcome {
 	var values facts.Values
 	values.Text("group", s.group.ID)
 	values.Text("protocol", s.group.Protocol)
-	values.Count("rebalances", rebalances.n)
+	values.Count("rebalances", rebalances.count)
 	values.Seconds("span_seconds", span)
 	values.Text("changed", changed.kind)
 	values.Text("what", changed.words)
@@ -197,7 +197,7 @@ func (s *groupHistory) buildStormOutcome(rebalances storm) diagnose.Outcome {
 	values.Library(s.findLibrary())
 	values.Text("assignor", s.lastAssignor())
 
-	times := say.Plural(rebalances.n, "time", "times")
+	times := say.Plural(rebalances.count, "time", "times")
 	outcome := diagnose.Outcome{
 		Answer:    diagnose.Yes,
 		Headline:  s.title() + " keeps rebalancing" + stormHeadlineEndings[changed.kind],

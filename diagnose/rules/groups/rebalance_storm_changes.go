@@ -109,7 +109,7 @@ func (s *groupHistory) inferScalingFromSnapshots() stormChanges {
 		}
 	}
 
-	if 2*changes.joined >= s.countRebalances().n {
+	if 2*changes.joined >= s.countRebalances().count {
 		changes.kind = "scaling"
 		changes.words = say.Plural(changes.joined, "member joined", "members joined")
 	}

@@ -95,9 +95,9 @@ func (l *loss) rebalanceWasShort() bool {
 	return survivorsRejoinedSoon && !snapshotsShowLongWait
 }
 
-// wentWithoutWait reports whether a classic member with an unknown rebalance timeout was in a settled group in one
+// wentWithoutRebalanceWait reports whether a classic member with an unknown rebalance timeout was in a settled group in one
 // snapshot, and gone in the next.
-func (l *loss) wentWithoutWait() bool {
+func (l *loss) wentWithoutRebalanceWait() bool {
 	if !l.history.isClassic() || l.rebalanceTimeout() > 0 || l.lastListing < 0 {
 		return false
 	}

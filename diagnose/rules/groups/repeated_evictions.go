@@ -38,7 +38,7 @@ func (l *loss) isRepeatedEviction() bool {
 
 // looksEvicted reports whether a timer ended the membership, or at least nothing points to a normal close.
 func (l *loss) looksEvicted() bool {
-	if l.wasCutOff() {
+	if l.wasLostInOutage() {
 		return false
 	}
 	if l.decision.lossCause == nil {

@@ -31,10 +31,10 @@ var rollingDeploy = lossCause{
 			diagnose.FactSpec{Name: "static_restarts", Unit: diagnose.UnitCount, Meaning: "static members that took their id over within the session timeout: nobody left", Optional: true},
 		),
 	},
-	silent:        true,
-	judge:         judgeDeploys,
-	defaultReason: "whether it left by itself isn't visible",
-	finish:        finishDeploy,
+	neverUsesOldID: true,
+	judge:          judgeDeploys,
+	defaultReason:  "whether it left by itself isn't visible",
+	finish:         finishDeploy,
 	cause: func(_ *loss, n int) clause {
 		return clause{itOrThey(n), say.Fitting(n, "was", "were") + " restarted"}
 	},

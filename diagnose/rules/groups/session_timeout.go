@@ -24,11 +24,11 @@ var sessionTimeout = lossCause{
 	},
 	timer: sessionTimer,
 	// A long silence alone proves no poll breach, since slow survivors stretch any silence.
-	usual:         true,
-	returns:       true,
-	recurs:        true,
-	defaultReason: "nothing shows that its heartbeats went on",
-	cause:         func(l *loss, n int) clause { return listPauseReasons(l, n)[0] },
+	usual:           true,
+	rejoinsByItself: true,
+	recurs:          true,
+	defaultReason:   "nothing shows that its heartbeats went on",
+	cause:           func(l *loss, n int) clause { return listPauseReasons(l, n)[0] },
 	describeCheck: func(l *loss) string {
 		if l.rejoin == nil {
 			return "Whether its process still runs."
@@ -124,7 +124,7 @@ func (l *loss) wentWithinSession() bool {
 func (l *loss) wasFencedAndReturned() bool {
 	isBack := l.rejoin != nil && l.rejoin.sameID
 
-	return isBack && l.usedOldID() && l.reactionToLatePoll() != clientlib.PollTimerSilent
+	return isBack && l.usedOldID() && l.reactionToPollTimeout() != clientlib.PollTimerSilent
 }
 
 // matchesSession says that a steady committer was out one session timeout after its last commit.

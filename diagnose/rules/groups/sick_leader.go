@@ -51,7 +51,7 @@ var sickLeader = lossCause{
 		if heartbeats, _ := l.countRebalanceInProgress(); heartbeats > 0 {
 			return nil
 		}
-		return []string{logUnseen + "no REBALANCE_IN_PROGRESS at the coordinator can be told to be this group's"}
+		return []string{missingLogPrefix + "no REBALANCE_IN_PROGRESS at the coordinator can be told to be this group's"}
 	},
 }
 
@@ -195,7 +195,7 @@ func (l *loss) ledUnfinishedRebalance() bool {
 
 	pause := longestPause(l.history.commitTimes, l.silence.lastCommit, l.droppedBy)
 
-	return pause >= max(l.minSilenceToExpire(), 3*l.history.usualCommit)
+	return pause >= max(l.minSilenceToExpire(), 3*l.history.usualCommitInterval)
 }
 
 // wasLostInEndlessRebalance reports whether the member was one of several that came and went without an assignment. A

@@ -29,7 +29,7 @@ var lossCauses = [...]lossCause{
 func (l *loss) matchClues() []int {
 	matched := make([]int, 0, 12)
 	for i := range clueTable {
-		isVoid := l.wasCutOff() && !slices.Contains(clueTable[i].only, diagnose.CoordinatorTrouble)
+		isVoid := l.wasLostInOutage() && !slices.Contains(clueTable[i].only, diagnose.CoordinatorTrouble)
 		if !isVoid && clueTable[i].seen(l) {
 			matched = append(matched, i)
 		}
@@ -269,9 +269,9 @@ func (s *groupHistory) weighEarlierLosses() {
 	}
 }
 
-// releaseMisfitLines takes log lines away from a loss whose measurements contradict them, if another loss with
+// dropContradictedLogLines takes log lines away from a loss whose measurements contradict them, if another loss with
 // a decided cause has the same lines. Clients share their ids, so one line may match several losses.
-func (s *groupHistory) releaseMisfitLines() {
+func (s *groupHistory) dropContradictedLogLines() {
 	for _, l := range s.losses {
 		if !l.decision.contradiction.isSet() {
 			continue
