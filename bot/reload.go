@@ -34,10 +34,19 @@ const noChannel = "none"
 
 // Reloaded returns the configuration with those parts of another that a running server can take.
 func (c Config) Reloaded(from Config) Config {
-	c.Teams, c.Routes, c.Channel, c.Fallback, c.Call, c.Rights = from.Teams, from.Routes, from.Channel, from.Fallback, from.Call, from.Rights
-	c.Card, c.Links, c.LinkHosts = from.Card, from.Links, from.LinkHosts
+	c.Teams = from.Teams
+	c.Routes = from.Routes
+	c.Channel = from.Channel
+	c.Fallback = from.Fallback
+	c.Call = from.Call
+	c.Rights = from.Rights
+	c.Card = from.Card
+	c.Links = from.Links
+	c.LinkHosts = from.LinkHosts
 	c.RunbookURL = from.RunbookURL
-	c.WebhookTokens, c.APITokens, c.StorePassword = from.WebhookTokens, from.APITokens, from.StorePassword
+	c.WebhookTokens = from.WebhookTokens
+	c.APITokens = from.APITokens
+	c.StorePassword = from.StorePassword
 	c.Clusters = slices.Clone(c.Clusters)
 	for i, k := range c.Clusters {
 		if j := slices.IndexFunc(from.Clusters, func(o Cluster) bool { return o.Name == k.Name }); j >= 0 {

@@ -32,7 +32,8 @@ func (m Mapping) findBroker(a parsedAlert, c candidate) (id *int32, hint string)
 	if id, ok := m.lookUpBroker(a, c); ok {
 		return &id, ""
 	}
-	instance, volume := First(a.labels, m.Instance), First(a.labels, m.Volume)
+	instance := First(a.labels, m.Instance)
+	volume := First(a.labels, m.Volume)
 	for _, name := range names {
 		if id, ok := m.readOrdinal(name, c); ok && name != instance {
 			return &id, ""
@@ -98,7 +99,8 @@ func (c candidate) findOnlyBroker(fits func(name string) bool) (found int32, ok 
 	n := 0
 	for id, names := range c.Brokers {
 		if slices.ContainsFunc(names, fits) {
-			found, n = id, n+1
+			found = id
+			n = n + 1
 		}
 	}
 	return found, n == 1

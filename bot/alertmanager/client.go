@@ -162,7 +162,8 @@ func (c *Client) StillFiring(ctx context.Context, fingerprints []string) (incide
 		m := incident.Muted{Fingerprint: a.Fingerprint}
 		for _, s := range silences {
 			if slices.Contains(a.SilencedBy, s.ID) && s.Ends.After(m.Until) {
-				m.By, m.Until = playbooks.Clean(s.By, maxBy), s.Ends
+				m.By = playbooks.Clean(s.By, maxBy)
+				m.Until = s.Ends
 			}
 		}
 		if a.tellsIntervals && !a.Inhibited && m.Until.IsZero() {

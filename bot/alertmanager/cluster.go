@@ -27,7 +27,8 @@ type candidate struct {
 
 // WithClusters returns a mapping that chooses among these clusters. inventory may be nil.
 func (m Mapping) WithClusters(names []string, inventory func(cluster string) diagnose.Inventory) Mapping {
-	m.configured, m.inventory = names, inventory
+	m.configured = names
+	m.inventory = inventory
 	return m
 }
 
@@ -62,13 +63,15 @@ func (m Mapping) findCluster(a parsedAlert, all []candidate) (found candidate, a
 		if label := m.findConflict(a, c); label != "" {
 			// Mapping a label that rules out an unlikely cluster would not help.
 			if slices.Compare(score, nearest) >= 0 {
-				conflict, nearest = label, score
+				conflict = label
+				nearest = score
 			}
 			continue
 		}
 		switch slices.Compare(score, top) {
 		case 1:
-			best, top = []candidate{c}, score
+			best = []candidate{c}
+			top = score
 		case 0:
 			best = append(best, c)
 		}
@@ -106,7 +109,8 @@ func (m Mapping) findConflict(a parsedAlert, c candidate) string {
 		if value == "" || m.namesCluster(value, c) || c.hasLabel(label, value) {
 			continue
 		}
-		selected, seen := brokers[label] != nil, len(c.Labels[label]) > 0
+		selected := brokers[label] != nil
+		seen := len(c.Labels[label]) > 0
 		conflicts := selected || seen
 		switch {
 		case strings.HasSuffix(label, "namespace"):
@@ -170,7 +174,9 @@ func (c candidate) namesControllers(label, value string) bool {
 
 // scoreCluster lists what speaks for a cluster, strongest first.
 func (m Mapping) scoreCluster(a parsedAlert, c candidate) []int {
-	named, shared, mentioned := false, 0, 0
+	named := false
+	shared := 0
+	mentioned := 0
 	for label, value := range a.labels {
 		named = named || m.Clusters[value] == c.name || m.namesCluster(value, c) && (value == c.ID || slices.Contains(m.Cluster, label))
 		shared += count(c.hasLabel(label, value))

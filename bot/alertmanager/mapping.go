@@ -78,7 +78,8 @@ func (m Mapping) Compile(brokerOf func(cluster, instance string) (int32, bool)) 
 	if err != nil {
 		return Mapping{}, err
 	}
-	m.pod, m.brokerOf = pod, brokerOf
+	m.pod = pod
+	m.brokerOf = brokerOf
 	return m, nil
 }
 
@@ -124,7 +125,8 @@ func (m Mapped) Explainable() bool {
 
 // Map finds what an alert is about: by its expression, then its labels, then its name.
 func (m Mapping) Map(alert Alert) Mapped {
-	name, clusters := normal(alert.Name()), m.listCandidates()
+	name := normal(alert.Name())
+	clusters := m.listCandidates()
 	a := parseAlert(alert, clusters)
 	cluster, advice := m.findCluster(a, clusters)
 	out := Mapped{
@@ -165,7 +167,8 @@ func (m Mapping) findGroup(a parsedAlert, c candidate) string {
 		guesses = sub[1:]
 	}
 	if a.measure.Has(measure.OfGroup) || a.errorName != "" {
-		group, guesses = cmp.Or(group, First(a.conditions, m.Group)), append(guesses, a.labels["name"])
+		group = cmp.Or(group, First(a.conditions, m.Group))
+		guesses = append(guesses, a.labels["name"])
 	}
 	for _, guess := range guesses {
 		if group == "" && guess != "" && c.HasGroup != nil && c.HasGroup(guess) {

@@ -30,7 +30,8 @@ type Beginning struct {
 
 // findBeginning returns that of the card's group, while its trouble lasts.
 func (s *State) findBeginning() (Beginning, bool) {
-	x, f := s.LeadStanding(), s.cause()
+	x := s.LeadStanding()
+	f := s.cause()
 	switch slowed := journal.ReadTime(f, "rates_changed_at"); {
 	case !s.Lead.isGroup(), !s.IsAiling(), s.Hidden, x.ByBroker, x.State != diagnose.Unwell:
 	case x.HasStopped() && x.lacksOwnCause():
@@ -77,7 +78,8 @@ func (s Standing) sharesWith(o Standing) bool {
 	overlap := func(a, b []string) bool {
 		return slices.ContainsFunc(a, func(name string) bool { return slices.Contains(b, name) })
 	}
-	a, b := s.Traits, o.Traits
+	a := s.Traits
+	b := o.Traits
 	return overlap(a.Topics, b.Topics) || overlap(a.Hosts, b.Hosts) || overlap(a.Clients, b.Clients) || s.After != 0 && s.After == o.After
 }
 
@@ -91,7 +93,8 @@ func (s *State) isTiedTo(x Standing) bool {
 // countStoppedAlike counts the groups of an incident's channel that have stopped like its own, that one included. Those
 // that were reported with it and wait for their first verdict count too.
 func (b *Index) countStoppedAlike(of State) int {
-	x, alike := of.LeadStanding(), map[Subject]bool{of.Lead: true}
+	x := of.LeadStanding()
+	alike := map[Subject]bool{of.Lead: true}
 	for _, s := range b.byID {
 		if !s.isWithinReach(of.Cluster, of.firstAlert()) || s.isOver() {
 			continue

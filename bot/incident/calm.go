@@ -38,5 +38,7 @@ func (s *State) findColourWait(x Standing, now time.Time) time.Duration {
 // awaitNextCheck leaves the card as the last check left it.
 func (m *move) awaitNextCheck(within time.Duration) {
 	m.lookWithin(within)
-	m.shown, m.s.Present, m.awaitsCheck = !m.lastCheck.kept, m.lastCheck.present, true
+	m.shown = !m.lastCheck.kept
+	m.s.Present = m.lastCheck.present
+	m.awaitsCheck = true
 }

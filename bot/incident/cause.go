@@ -72,7 +72,8 @@ func (s Standing) stoppedWith(o Standing) bool {
 	if !s.lacksOwnCause() || !o.lacksOwnCause() {
 		return s.Class == o.Class && s.Sign.Partition.Topic == o.Sign.Partition.Topic
 	}
-	evicted, otherEvicted := !s.Evicted.Before(s.Course.Stopped.Add(-together)), !o.Evicted.Before(o.Sign.Since.Add(-together))
+	evicted := !s.Evicted.Before(s.Course.Stopped.Add(-together))
+	otherEvicted := !o.Evicted.Before(o.Sign.Since.Add(-together))
 	return s.Sign.Kind == o.Sign.Kind && evicted == otherEvicted
 }
 

@@ -126,10 +126,12 @@ const restartShows = time.Minute
 
 // checkSteps judges the steps whose time has come.
 func (m *move) checkSteps(e Examined) {
-	s, d := &m.s, e.Diagnosis
+	s := &m.s
+	d := e.Diagnosis
 	for i := range s.Done {
 		step := &s.Done[i]
-		x, waitOver := s.standingOf("", step.Subject), !m.now.Before(step.At.Add(step.Wait))
+		x := s.standingOf("", step.Subject)
+		waitOver := !m.now.Before(step.At.Add(step.Wait))
 		recovered := s.recoveredAt().After(step.At)
 		// After a change, an intermittent fault has to stay away for the whole wait.
 		due := waitOver || step.Class.Is(diagnose.Continuous) || step.Restarts && recovered
@@ -142,7 +144,8 @@ func (m *move) checkSteps(e Examined) {
 		case isBetter, waitOver && !x.isUnsettledSince(step.At), x.loopsDespite(step.At):
 			isSeen := !slices.Contains(e.Unseen, step.Step)
 			step.Judged, step.After = m.now, x.describeMeasure(d, step.Class)
-			step.Later, step.LastStopped = journal.FindLastChange(d, step.At), x.Course.LastStopped
+			step.Later = journal.FindLastChange(d, step.At)
+			step.LastStopped = x.Course.LastStopped
 			step.Worked = isBetter && isSeen && step.Later == nil && step.LastStopped.Sub(step.At) < restartShows
 			step.Uncredited = isBetter && !step.Worked
 			if step.Passed = passes && isSeen && !isBetter; step.Passed {

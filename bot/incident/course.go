@@ -110,7 +110,8 @@ func (s Standing) stopsAnew(before Course) bool {
 
 // continueCourse adds a new measurement to the course of the one before.
 func (s Standing) continueCourse(before Standing, now time.Time) Standing {
-	s.At, s.Course = now, before.Course
+	s.At = now
+	s.Course = before.Course
 	if s.Class.Is(diagnose.CutsOffClients) && s.Urgency == diagnose.ActNow {
 		s.Course.OutageAt = now
 	}
@@ -119,10 +120,14 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	}
 	s.followHalt(before)
 	if s.Course.Ailed && (s.Traits.Overdue || s.hasYetToGain(before)) && s.State == diagnose.Well && !s.Retired && s.Sign.Kind != diagnose.SignBetweenRuns {
-		s.State, s.Pending = diagnose.HealthUnknown, true
+		s.State = diagnose.HealthUnknown
+		s.Pending = true
 	}
 	if s.goesOnCatchingUp(before) {
-		s.State, s.Pending, s.Sign.State, s.Urgency = diagnose.Well, false, diagnose.Recovering, before.Urgency
+		s.State = diagnose.Well
+		s.Pending = false
+		s.Sign.State = diagnose.Recovering
+		s.Urgency = before.Urgency
 	}
 	s.holdUrgency(before)
 	c := &s.Course
@@ -136,7 +141,8 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 		c.Extent = max(ExtentPart, s.AtRest)
 	}
 	if !before.HasRecovered() {
-		c.PeakLag, c.PeakWait = max(c.PeakLag, s.lag()), max(c.PeakWait, s.Traits.Wait)
+		c.PeakLag = max(c.PeakLag, s.lag())
+		c.PeakWait = max(c.PeakWait, s.Traits.Wait)
 	}
 	s.countWells(before)
 	s.Evicted, s.Mended = later(s.Evicted, before.Evicted), later(s.Mended, before.Mended)
@@ -155,7 +161,8 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	if s.Traits.Measured {
 		c.LastMeasured = Figures{At: now, Members: s.Traits.Members, Lag: s.Traits.Lag}
 	}
-	c.Backlog, c.Period = cmp.Or(s.Backlog, c.Backlog), max(s.Period, c.Period)
+	c.Backlog = cmp.Or(s.Backlog, c.Backlog)
+	c.Period = max(s.Period, c.Period)
 	s.Traits.Offsets, s.Traits.Resting = nil, nil // the halt has those that count
 	return s
 }
@@ -183,14 +190,20 @@ func (s *Standing) findBeginning() time.Time {
 
 // followHalt begins or ends a halt. While one stands, a group that passes for well or behind is unknown.
 func (s *Standing) followHalt(before Standing) {
-	c, was := &s.Course, before.Course.Halt
+	c := &s.Course
+	was := before.Course.Halt
 	switch c.Halt = was.follow(*s); {
 	case s.HasStopped():
 		if !was.stands() {
-			c.Began, c.Extent, c.LastExtent = s.Sign.Since, 0, 0
+			c.Began = s.Sign.Since
+			c.Extent = 0
+			c.LastExtent = 0
 		}
 		c.Restarted = c.Restarted || was.Kind == diagnose.SignUnread && s.Sign.Kind == diagnose.SignStalled
-		c.Stopped, c.LastStopped, c.StoppedBy, c.Rested = cmp.Or(c.Stopped, s.Sign.Since), s.At, s.Class, s.Sign.Since
+		c.Stopped = cmp.Or(c.Stopped, s.Sign.Since)
+		c.LastStopped = s.At
+		c.StoppedBy = s.Class
+		c.Rested = s.Sign.Since
 		if c.BeganWith == "" && s.Class.Is(diagnose.Hangs) && s.Class.Decides() {
 			c.HungWith = s.Traits.Members
 		}
@@ -198,11 +211,14 @@ func (s *Standing) followHalt(before Standing) {
 		c.followExtent(s.Sign, s.At)
 	case !was.stands(), s.Retired:
 	case !c.Halt.stands():
-		c.Resumed, c.ExtentChanging = s.At, time.Time{}
+		c.Resumed = s.At
+		c.ExtentChanging = time.Time{}
 	case s.Sign.Kind == diagnose.SignBetweenRuns && (s.Traits.Excused || s.Sign.HabitSeconds == 0):
 		s.Retired = true
 	case s.State == diagnose.Well, s.Sign.Kind == diagnose.SignBehind:
-		s.State, s.Pending, s.Sign = diagnose.HealthUnknown, true, diagnose.Sign{}
+		s.State = diagnose.HealthUnknown
+		s.Pending = true
+		s.Sign = diagnose.Sign{}
 	}
 }
 
@@ -211,7 +227,10 @@ func (s *Standing) followHalt(before Standing) {
 func (s *Standing) holdUrgency(before Standing) {
 	c := s.Course
 	if s.State == diagnose.HealthUnknown && c.Ailed {
-		s.Class, s.Cause, s.Headline, s.Urgency = before.Class, before.Cause, before.Headline, before.Urgency
+		s.Class = before.Class
+		s.Cause = before.Cause
+		s.Headline = before.Headline
+		s.Urgency = before.Urgency
 		s.FromLogs = before.FromLogs
 		if c.Resumed.Equal(s.At) && !s.Traits.Partial || before.Urgency == diagnose.NothingToDo {
 			s.Urgency = diagnose.Today
@@ -228,7 +247,8 @@ func (s *Standing) holdUrgency(before Standing) {
 // hasOutlastedOutage reports whether a group is measured to keep up, and has read for longer than its last outage took.
 // Red needs harm, so where no record is late, the time in which a new stall would show is enough.
 func (s *Standing) hasOutlastedOutage() bool {
-	c, needed := s.Course, afterEviction
+	c := s.Course
+	needed := afterEviction
 	if !s.Traits.Measured || s.Traits.Wait >= timeline.MinPatience {
 		needed = max(needed, c.Resumed.Sub(c.Began))
 	}
@@ -247,13 +267,16 @@ func (s *Standing) countWells(before Standing) {
 	if s.State == diagnose.Unwell {
 		c.UnwellSince = cmp.Or(c.UnwellSince, s.At)
 	} else if s.State == diagnose.Well && !c.UnwellSince.IsZero() {
-		c.UnwellSince, c.Improved = time.Time{}, s.At
+		c.UnwellSince = time.Time{}
+		c.Improved = s.At
 	}
 	switch {
 	case s.State != diagnose.Well, s.At.Sub(later(s.Evicted, before.Evicted)) < afterEviction:
-		c.WellSince, c.Wells = time.Time{}, 0
+		c.WellSince = time.Time{}
+		c.Wells = 0
 	case c.Wells == 0, s.showsTrouble(before): // an eviction between two checks
-		c.WellSince, c.Wells = s.At, 1
+		c.WellSince = s.At
+		c.Wells = 1
 	case s.At.Sub(c.WellSince) < shortestRecovery:
 	case s.Sign.State == diagnose.Recovering && s.Traits.Wait >= timeline.OutageWait && c.Wells == 1 && (c.Period == 0 || s.lag() >= before.lag() || s.mayLeavePartitionUnread()):
 		// It isn't over while records are that late. A loop is, once the evictions stay away and all of its backlog shrinks.

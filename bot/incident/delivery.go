@@ -19,9 +19,14 @@ type changes struct {
 }
 
 func (e Delivered) apply(m *move) {
-	c, added := changes{repeat: e.Repeat, alerting: m.s.isAlerting(), news: true}, JoinedIt
+	c := changes{repeat: e.Repeat, alerting: m.s.isAlerting(), news: true}
+	added := JoinedIt
 	if m.s.Phase == "" {
-		m.s.Opened, m.s.Since, m.s.Occurrence, m.s.Hidden, added = m.now, m.now, 1, true, Opened
+		m.s.Opened = m.now
+		m.s.Since = m.now
+		m.s.Occurrence = 1
+		m.s.Hidden = true
+		added = Opened
 	}
 	for _, a := range e.Alerts {
 		m.wakeForAlert(a.Alert)
@@ -32,7 +37,8 @@ func (e Delivered) apply(m *move) {
 	}
 	m.addGroupKey(e.GroupKey)
 	if cut := cmp.Or(e.Truncated+c.dropped, m.s.Truncated); cut != m.s.Truncated {
-		m.s.Truncated, c.text = cut, true
+		m.s.Truncated = cut
+		c.text = true
 	}
 	m.s.LastNews = m.now
 	m.followAlerts(c)
@@ -57,7 +63,10 @@ func (m *move) applyAlert(a Placed, added Decision, c *changes) (Decision, Reaso
 		return Dropped, WhyOverLimit
 	}
 	in := a.trimAt(len(m.s.Alerts))
-	in.First, in.LastSeen, in.Occurrence, in.EndsAt = in.Summary, m.now, m.s.Occurrence, time.Time{}
+	in.First = in.Summary
+	in.LastSeen = m.now
+	in.Occurrence = m.s.Occurrence
+	in.EndsAt = time.Time{}
 	in.Unexplained = false // that was another card's answer
 	in.Joined = a.Why == WhyExplained || slices.Contains(m.s.Joined, in.Subject)
 	switch m.s.Alerts, c.began = append(m.s.Alerts, in), true; {
@@ -74,7 +83,12 @@ func (m *move) applyAlert(a Placed, added Decision, c *changes) (Decision, Reaso
 // bot's own alerts keep theirs, by which they are recognised and routed.
 func (a Alert) trimAt(place int) Alert {
 	if place >= maxShown && !a.IsOwn() {
-		a.Labels, a.Summary, a.RunbookURL, a.SourceURL, a.Expression, a.ClusterAdvice = nil, "", "", "", "", ""
+		a.Labels = nil
+		a.Summary = ""
+		a.RunbookURL = ""
+		a.SourceURL = ""
+		a.Expression = ""
+		a.ClusterAdvice = ""
 	}
 	return a
 }
@@ -94,7 +108,8 @@ func (m *move) updateAlert(i int, a Alert, c *changes) (Decision, Reason) {
 			k.Labels, k.Severity = a.Labels, a.Severity // routes go by them
 		}
 		if a.Summary != k.Summary {
-			k.Summary, c.text = a.Summary, true
+			k.Summary = a.Summary
+			c.text = true
 		}
 		if again {
 			return Duplicate, WhyResent
@@ -103,9 +118,15 @@ func (m *move) updateAlert(i int, a Alert, c *changes) (Decision, Reason) {
 	case a.Firing && !a.StartsAt.After(k.EndsAt):
 		return Ignored, WhyStaleFiring
 	case a.Firing:
-		k.Firing, k.StartsAt, k.EndsAt = true, a.StartsAt, time.Time{}
+		k.Firing = true
+		k.StartsAt = a.StartsAt
+		k.EndsAt = time.Time{}
 		k.Summary, k.First, k.LastSeen, k.Occurrence = a.Summary, a.Summary, m.now, m.s.Occurrence
-		k.Severity, k.AtSender, k.Interval, k.Labels, k.Fall = a.Severity, "", "", a.Labels, a.Fall
+		k.Severity = a.Severity
+		k.AtSender = ""
+		k.Interval = ""
+		k.Labels = a.Labels
+		k.Fall = a.Fall
 		k.ExplainedAt = time.Time{}
 		k.Unexplained = false
 		if a.Subject.isGroup() && k.Subject.Kind == SubjectBroker { // see adoptBrokers; it may be another broker now
@@ -118,7 +139,9 @@ func (m *move) updateAlert(i int, a Alert, c *changes) (Decision, Reason) {
 	case !a.EndsAt.IsZero() && a.EndsAt.Before(k.StartsAt):
 		return Ignored, WhyStaleResolved
 	}
-	k.Firing, k.EndsAt, k.LastSeen = false, cmp.Or(a.EndsAt, m.now), m.now
+	k.Firing = false
+	k.EndsAt = cmp.Or(a.EndsAt, m.now)
+	k.LastSeen = m.now
 	c.ended = true
 	return Ended, WhyKnown
 }
@@ -157,7 +180,8 @@ func (m *move) followAlerts(c changes) {
 func (s *State) findPeakSeverity() (top int, severity string) {
 	for a := range s.firing() {
 		if !a.Watcher && a.Rank() > top {
-			top, severity = a.Rank(), a.Severity
+			top = a.Rank()
+			severity = a.Severity
 		}
 	}
 	return top, severity

@@ -49,8 +49,10 @@ type Dismissed struct{ Dismissal }
 type Unmuted struct{ By string }
 
 func (e Dismissed) apply(m *move) {
-	d, group := e.Dismissal, Subject{SubjectGroup, e.Group}
-	d.At, d.Until = m.now, cmp.Or(d.Until, m.now.Add(DismissalHolds))
+	d := e.Dismissal
+	group := Subject{SubjectGroup, e.Group}
+	d.At = m.now
+	d.Until = cmp.Or(d.Until, m.now.Add(DismissalHolds))
 	switch {
 	case m.s.isOver():
 		return
@@ -61,7 +63,9 @@ func (e Dismissed) apply(m *move) {
 		m.lookNow = true // the card may show that group's diagnosis
 	case m.s.goesBeyond(d): // the card stays, for the brokers
 	default:
-		m.s.Dismissal, m.s.Again, m.s.Flapping = &d, true, false
+		m.s.Dismissal = &d
+		m.s.Again = true
+		m.s.Flapping = false
 		m.s.learnTrouble(m.now)
 	}
 	m.say(Say{Line: LineDismissed, Dismissal: &d})
@@ -81,7 +85,8 @@ func (s *State) goesBeyond(d Dismissal) bool {
 // reinstateIfWorse opens a closed card again: if it goes beyond the order, if its trouble has got worse,
 // unless its group is ignored, or if it is Act now when the order's time is up.
 func (m *move) reinstateIfWorse() {
-	s, d := &m.s, m.s.Dismissal
+	s := &m.s
+	d := m.s.Dismissal
 	if d.Group != "" && s.Known.Urgency == "" { // it came from another card, where the order was for this trouble
 		m.s.learnTrouble(m.now)
 	}
@@ -100,18 +105,22 @@ func (m *move) liftDismissal() {
 }
 
 func (e Unmuted) apply(m *move) {
-	s, d := &m.s, m.s.Dismissal
+	s := &m.s
+	d := m.s.Dismissal
 	local := s.silence().Local && !s.silence().Posted
 	if local {
-		s.Silence, s.Timers.Silence = nil, 0
+		s.Silence = nil
+		s.Timers.Silence = 0
 	}
 	if d != nil && !s.isOver() { // without the order, a card that ended by it would claim a recovery
-		by, id := s.AckedBy, s.AckedID
+		by := s.AckedBy
+		id := s.AckedID
 		m.liftDismissal()
 		s.AckedBy, s.AckedID = by, id // only the order is taken back
 	}
 	if local || d != nil || s.RetiredBy != "" {
-		s.RetiredBy, s.Again = "", true
+		s.RetiredBy = ""
+		s.Again = true
 		m.say(Say{Line: LineUnmuted, By: e.By, Dismissal: d})
 	}
 }

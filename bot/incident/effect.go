@@ -48,22 +48,30 @@ func (m *move) attribute(x Standing) Standing {
 	x.Traits.Excused = x.Traits.Excused || m.s.Dismissal != nil && m.s.Dismissal.Reason == AsJob
 	x.ByBroker, x.Remedy = m.followsOutage(x), m.isRemedy(x, c)
 	if c.accountsForLoop(x) {
-		x.Remedy, x.Period = true, 0
+		x.Remedy = true
+		x.Period = 0
 	}
 	// Losses that age out of sight can make a loop's period seem longer. Only a new eviction shows that it goes on.
 	if m.s.hasRecovered() && x.isLooping() && x.Sign.Kind == "" && !x.hasEvictionSince(m.s.recallAfterEnd(x.Cluster, x.Subject)) {
-		x.State, x.Period = diagnose.Well, 0
+		x.State = diagnose.Well
+		x.Period = 0
 	}
 	switch {
 	case x.Subject.isGroup() && x.State == diagnose.Well && x.BrokersDown && m.s.isBrokerOutage(): // one group's recovery doesn't end that
-		x.State, x.Pending = diagnose.HealthUnknown, true
+		x.State = diagnose.HealthUnknown
+		x.Pending = true
 	case x.ByBroker && x.State != diagnose.Well:
-		x.State, x.Pending, x.Urgency, x.Sign = diagnose.HealthUnknown, true, diagnose.UrgencyUnknown, diagnose.Sign{}
+		x.State = diagnose.HealthUnknown
+		x.Pending = true
+		x.Urgency = diagnose.UrgencyUnknown
+		x.Sign = diagnose.Sign{}
 	case !x.Remedy, x.State != diagnose.Unwell, x.Sign.State == diagnose.Unwell, x.isLooping():
 	case x.Sign.State == diagnose.HealthUnknown:
-		x.State, x.Pending = diagnose.HealthUnknown, true
+		x.State = diagnose.HealthUnknown
+		x.Pending = true
 	default:
-		x.State, x.Urgency = diagnose.Well, diagnose.Today
+		x.State = diagnose.Well
+		x.Urgency = diagnose.Today
 	}
 	return x
 }
@@ -116,7 +124,8 @@ func correctsGuess(was, f diagnose.Finding) bool {
 // beganAfterImprovement reports whether a group was measured healthy after the card's cause last showed, and has
 // stopped or begun to lose members only since.
 func (s *State) beganAfterImprovement(x Standing) bool {
-	was, improved := s.cause(), x.Course.Improved
+	was := s.cause()
+	improved := x.Course.Improved
 	began := x.Evicted
 	if x.HasStopped() {
 		began = x.Sign.Since
@@ -186,7 +195,8 @@ func (s State) IsCatchingUp() bool {
 // Knows reports whether the card has accounted for what a diagnosis of one of its groups leads with: the
 // remedy of its trouble, or a member that was lost before it was well again.
 func (s State) Knows(d diagnose.Diagnosis, now time.Time) bool {
-	m, group := move{s: s, now: now}, Subject{SubjectGroup, d.Target.Group}
+	m := move{s: s, now: now}
+	group := Subject{SubjectGroup, d.Target.Group}
 	known := s.standingOf("", group)
 	x := m.attribute(Assess(d, group, known.Traits))
 	return known.Course.Ailed && (x.State == diagnose.Well && !x.showsTrouble(known) || x.Remedy && s.IsAiling())

@@ -41,7 +41,9 @@ func (s *State) isCutOffFromGroup() bool {
 func (m *move) followHealth(e Examined) {
 	s, lead := &m.s, m.s.LeadStanding()
 	if s.Flapping && m.now.Sub(cmp.Or(lead.Course.UnwellSince, m.now)) >= flapsNoMore {
-		s.Flapping, s.Relapses, s.Calls = false, 0, 0
+		s.Flapping = false
+		s.Relapses = 0
+		s.Calls = 0
 		if m.reword(); s.AckedBy != "" { // no mention will come, so the channel has to see it
 			m.say(Say{Line: LineRefired, Occurrence: s.Occurrence, Now: s.Diagnosis, Broadcast: true})
 		}
@@ -51,7 +53,8 @@ func (m *move) followHealth(e Examined) {
 	}
 	recovers := s.IsAiling() && !slices.ContainsFunc(s.listAiled(), m.isStillUnwell) && !s.hasUnchecked()
 	if recovers {
-		s.Gone, s.Flapping = m.now, false
+		s.Gone = m.now
+		s.Flapping = false
 		m.endWatcherAlerts()
 		m.reword()
 	}
@@ -82,7 +85,8 @@ func (s *State) isBetweenFlaps() bool {
 func (m *move) endWatcherAlerts() {
 	for a := range m.s.firing() {
 		if a.Watcher {
-			a.Firing, a.EndsAt = false, m.now
+			a.Firing = false
+			a.EndsAt = m.now
 		}
 	}
 }
@@ -90,7 +94,8 @@ func (m *move) endWatcherAlerts() {
 // replyOverIfInvolved replies once, and only to people who were mentioned or have acted.
 func (m *move) replyOverIfInvolved() {
 	if s := &m.s; !s.ToldOver && (s.isInvolved() || s.Gathers() && s.Kind != KindEarlier) {
-		s.ToldOver, s.HasEndReply = true, true
+		s.ToldOver = true
+		s.HasEndReply = true
 		m.say(Say{Line: LineResolved, Lasted: m.now.Sub(s.Since), Occurrence: s.Occurrence, Now: s.Diagnosis})
 	}
 }
@@ -109,7 +114,9 @@ func (m *move) wakeForAlert(by Alert) {
 	if by.Subject.isGroup() && slices.Contains(s.Subjects, by.Subject) {
 		s.Lead = by.Subject
 	}
-	s.Gone, s.Ended, s.Waking = cmp.Or(s.Gone, s.Ended), time.Time{}, true
+	s.Gone = cmp.Or(s.Gone, s.Ended)
+	s.Ended = time.Time{}
+	s.Waking = true
 	m.enter(Firing)
 }
 
@@ -125,7 +132,8 @@ func (m *move) reopenUndiagnosed() {
 // reopen is the one way back from a recovery. It begins a new occurrence, unless the end came before the
 // trouble was measured. Only an acknowledgement, a silence or flapping let people's knowledge outlast it.
 func (m *move) reopen(anew bool) {
-	s, was := &m.s, m.s
+	s := &m.s
+	was := m.s
 	m.enter(Firing)
 	m.reword()
 	since := m.now.Sub(cmp.Or(was.Gone, was.Ended, m.now))
@@ -133,7 +141,8 @@ func (m *move) reopen(anew bool) {
 	if !soon || (was.AckedBy == "" || since >= ackOutlasts) && !was.Flapping {
 		m.forgetKnown()
 	} else if !was.Flapping {
-		s.Called, s.Calls = time.Time{}, 0
+		s.Called = time.Time{}
+		s.Calls = 0
 	}
 	if !anew {
 		s.Ended, s.Gone, s.Over, s.ToldOver, s.Known.Outages = time.Time{}, time.Time{}, false, was.ToldOver && !was.isOver(), nil

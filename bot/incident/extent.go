@@ -38,11 +38,14 @@ const restartWithin = 150 * time.Second
 func (c *Course) followExtent(s diagnose.Sign, now time.Time) {
 	seen := extentOf(s)
 	if seen != c.LastExtent {
-		c.LastExtent, c.LastExtentSince = seen, now
+		c.LastExtent = seen
+		c.LastExtentSince = now
 	}
-	c.Extent, c.ExtentChanging = cmp.Or(c.Extent, seen), cmp.Or(c.ExtentChanging, now)
+	c.Extent = cmp.Or(c.Extent, seen)
+	c.ExtentChanging = cmp.Or(c.ExtentChanging, now)
 	if seen == c.Extent || now.Sub(c.ExtentChanging) >= restartWithin {
-		c.Extent, c.ExtentChanging = seen, time.Time{}
+		c.Extent = seen
+		c.ExtentChanging = time.Time{}
 	}
 }
 

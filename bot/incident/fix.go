@@ -83,7 +83,8 @@ func (m *move) followFix(e Examined) {
 	m.reword()
 
 	if !s.HasEndReply { // one reply ends an incident
-		s.ToldOver, s.HasEndReply = true, true
+		s.ToldOver = true
+		s.HasEndReply = true
 		m.say(Say{Line: LineFixed})
 	}
 }

@@ -36,7 +36,8 @@ func (h Halt) follow(x Standing) Halt {
 		progress = x.State == diagnose.Well && !hasNotRun || x.Sign.Kind == diagnose.SignBehind && x.At.Sub(h.At) >= catchUp
 	} else {
 		if max(o.Committed-h.Reached, h.Reached-o.Committed) > read {
-			h.Moves, h.Reached = h.Moves+1, o.Committed
+			h.Moves = h.Moves + 1
+			h.Reached = o.Committed
 		}
 		// One batch may be all that a new consumer takes before it hangs. Half of what waited is more.
 		progress = o.Committed >= h.Offset.End || h.Moves > 1 || h.Moves == 1 && 2*o.Committed >= h.Offset.Committed+h.Offset.End

@@ -106,7 +106,8 @@ func (b *Index) findAbout(cluster string, sub Subject, fits func(State) bool) (S
 func (b *Index) findBest(ids iter.Seq[string], fits func(State) bool) (best State, found bool) {
 	for id := range ids {
 		if s := b.byID[id]; fits(s) && (!found || isPreferred(s, best)) {
-			best, found = s, true
+			best = s
+			found = true
 		}
 	}
 	return best, found

@@ -13,7 +13,8 @@ import (
 func (e Diagnosed) apply(m *move) { Examined{Diagnosed: e}.apply(m) }
 
 func (e Examined) apply(m *move) {
-	s, d := &m.s, e.Diagnosis
+	s := &m.s
+	d := e.Diagnosis
 	if len(d.Findings) == 0 && !s.Gathers() || !m.endLook(e.Seq) {
 		return
 	}
@@ -23,7 +24,9 @@ func (e Examined) apply(m *move) {
 	m.lastCheck = lastCheck{s.Kept, s.Present, s.Rival}
 	m.rewordIf(s.Trouble != "")
 	s.forget(oneCheck)
-	m.checked, m.outageAt, m.outageFrom = true, e.OutageAt, e.OutageFrom
+	m.checked = true
+	m.outageAt = e.OutageAt
+	m.outageFrom = e.OutageFrom
 	s.EndedBefore = later(s.EndedBefore, e.EndedBefore)
 	m.lookWithin(time.Duration(d.NextLookSeconds) * time.Second)
 	if !s.Gathers() && !s.isAboutFormerLead(d) {
@@ -90,7 +93,8 @@ func (m *move) judgeDiagnosis(d diagnose.Diagnosis, t Traits) {
 	switch {
 	case independent && !s.Lead.isGroup():
 		m.recordStanding(x)
-		s.Waking, s.Over = false, ended
+		s.Waking = false
+		s.Over = ended
 	case splits || s.Lead.isOtherGroupThan(f):
 		m.rewordIf(s.hasUndiagnosedAlert())
 		s.Waking = false
@@ -113,12 +117,14 @@ func (m *move) showFirstVerdict(d diagnose.Diagnosis, x Standing) {
 // isNews reports whether an independent finding deserves a message of its own: it is trouble
 // that the incident doesn't know, or answers an alert that has just fired.
 func (s *State) isNews(d diagnose.Diagnosis, x Standing) bool {
-	f, known := d.Primary(), s.LeadStanding()
+	f := d.Primary()
+	known := s.LeadStanding()
 	late := s.hasOnlyLateAlerts(f)
 	switch {
 	case isOfGroup(f) && f.Subject != s.Lead.String():
 		// A process that is gone sends no requests, so it moves no counter that an alert is on.
-		x, known = Assess(d, groupOf(f), Traits{Streams: true}), Standing{Evicted: later(s.Since, s.Gone)}
+		x = Assess(d, groupOf(f), Traits{Streams: true})
+		known = Standing{Evicted: later(s.Since, s.Gone)}
 	case !s.Lead.isGroup():
 		return !late
 	case isFetchSessionTrouble(f) && s.hasFiring(Alert.CountsFetchErrors): // the group's health doesn't show that
@@ -195,7 +201,8 @@ func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
 		m.reopen(true)
 		m.showFirstVerdict(named, x)
 		if !named.At.Equal(d.At) {
-			m.shown, m.isNamed = false, false
+			m.shown = false
+			m.isNamed = false
 		}
 
 		if f.Urgency != diagnose.NothingToDo && !flapping {
@@ -225,7 +232,8 @@ func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
 // hasOnlyLateAlerts reports whether the firing alerts only report the trouble that has just ended, or the restart that
 // fixed it.
 func (s *State) hasOnlyLateAlerts(f diagnose.Finding) bool {
-	was, justEnded := s.cause(), s.LastLook.Sub(s.Gone) < outlives
+	was := s.cause()
+	justEnded := s.LastLook.Sub(s.Gone) < outlives
 	switch {
 	case isRestart(f) && (was.Class.Is(diagnose.FullCache) || s.countRolled() > 0):
 		return !s.hasRecovered() || justEnded

@@ -26,7 +26,10 @@ func (m *move) startLook() {
 	if !s.Again || s.Looking || !m.lookNow && m.now.Sub(s.LastLook) < m.p.MinGap {
 		return
 	}
-	s.Looking, s.Again, s.Timers.Look, s.NextLook = true, false, 0, time.Time{}
+	s.Looking = true
+	s.Again = false
+	s.Timers.Look = 0
+	s.NextLook = time.Time{}
 	s.LookSeq++
 	t, scan := s.Target()
 	if t.Group != "" && !s.Gathers() {
@@ -47,7 +50,9 @@ func (m *move) endLook(seq int64) bool {
 		return false
 	}
 	m.s.Looking = m.s.Looking && seq != m.s.LookSeq
-	m.s.SeenSeq, m.s.LastLook, m.s.NextLook = seq, m.now, time.Time{}
+	m.s.SeenSeq = seq
+	m.s.LastLook = m.now
+	m.s.NextLook = time.Time{}
 	return true
 }
 
@@ -59,7 +64,8 @@ func (m *move) planLook() {
 		return
 	}
 	if s.isOver() && !s.Again && !m.needsFollowUp() {
-		s.Timers.Look, s.NextLook = 0, time.Time{}
+		s.Timers.Look = 0
+		s.NextLook = time.Time{}
 		return
 	}
 	wishes := append([]time.Time{s.CheckBy(), s.Mention.At, s.LastLook.Add(s.healthDue()), s.LeadStanding().findVerdictDue()}, m.lookBy...)
@@ -67,7 +73,8 @@ func (m *move) planLook() {
 	wishes = slices.DeleteFunc(wishes, func(at time.Time) bool { return !at.After(s.LastLook) })
 	at := later(earliest(append(wishes, m.p.nextLook(s.Since, m.now))...), m.now.Add(m.p.MinGap))
 	if s.Again {
-		at, s.Again = later(m.now, s.LastLook.Add(m.p.MinGap)), false
+		at = later(m.now, s.LastLook.Add(m.p.MinGap))
+		s.Again = false
 	}
 	if !earliest(s.NextLook, at).Equal(s.NextLook) {
 		s.NextLook = at
@@ -110,7 +117,9 @@ func (e LookFailed) apply(m *move) {
 	if m.s.awaitsVerdict() && m.s.Trouble == "" {
 		m.say(Say{Line: LineTrouble, Trouble: e.Trouble, Late: true})
 	}
-	m.s.Trouble, m.s.Waking, m.edit = e.Trouble, false, true
+	m.s.Trouble = e.Trouble
+	m.s.Waking = false
+	m.edit = true
 	measured := m.s.Since
 	for i, x := range m.s.Standings {
 		m.s.Standings[i].Course.Wells, m.s.Standings[i].Pending, measured = 0, false, later(measured, x.At)

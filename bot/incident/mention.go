@@ -239,7 +239,8 @@ func (m *move) reviewKnown() {
 	switch {
 	case s.Known.Occurrence == 0, s.Known.Occurrence < s.Occurrence && !f.Class.Decides() && f.Urgency != diagnose.ActNow:
 	case s.Known.Occurrence == s.Occurrence, s.Known.Class.IsSameCause(f.Class) && !f.Urgency.Exceeds(s.Known.Urgency):
-		s.Known.Occurrence, s.Known.Class = s.Occurrence, f.Class
+		s.Known.Occurrence = s.Occurrence
+		s.Known.Class = f.Class
 	default:
 		m.forgetKnown()
 	}
@@ -263,12 +264,18 @@ func (m *move) forgetKnown() {
 
 // resetMentions makes a mention due as soon as nothing mutes it, whoever had acknowledged the card.
 func (m *move) resetMentions() {
-	m.s.AckedBy, m.s.AckedID, m.s.Called, m.s.Calls, m.edit = "", "", time.Time{}, 0, true
+	m.s.AckedBy = ""
+	m.s.AckedID = ""
+	m.s.Called = time.Time{}
+	m.s.Calls = 0
+	m.edit = true
 }
 
 func (e Acknowledged) apply(m *move) {
 	if m.s.AckedBy == "" {
-		m.s.AckedBy, m.s.AckedID, m.edit = e.By, e.ByID, true
+		m.s.AckedBy = e.By
+		m.s.AckedID = e.ByID
+		m.edit = true
 		m.s.learnTrouble(m.now)
 	}
 }

@@ -153,7 +153,8 @@ func (a ailing) isNews(known Known) bool {
 // mayBeJob reports whether a group is empty and closed normally before the bot's first start, while no alert of the
 // user's own fires for it. Its next run doesn't change that.
 func (m *move) mayBeJob(a ailing) bool {
-	s, x := &m.s, a.standing
+	s := &m.s
+	x := a.standing
 	if s.Overrun != nil {
 		return false
 	}

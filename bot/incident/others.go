@@ -32,7 +32,8 @@ func (s State) Others() []Other {
 		o := Other{a.Cluster, a.Subject}
 		unsettled := (!s.isOver() || s.awaitsFix()) && (measured[o].Course.Ailed || measured[o].State == diagnose.HealthUnknown)
 		if !listed[o] && s.measuresApart(a.Subject) && (a.Firing || unsettled) {
-			out, listed[o] = append(out, o), true
+			out = append(out, o)
+			listed[o] = true
 		}
 	}
 	slices.SortStableFunc(out, func(a, b Other) int { return measured[a].At.Compare(measured[b].At) })
@@ -70,7 +71,8 @@ func (m *move) keepOrSplitOthers(others []Standing) {
 			m.reopen(true)
 			m.recordStanding(x)
 		default:
-			relapsed, s.Again = x.Subject, true
+			relapsed = x.Subject
+			s.Again = true
 		}
 	}
 	m.splitSubjects(apart, nil)
@@ -104,7 +106,8 @@ func (s *State) stoppedByChance(lead, before, x Standing) bool {
 
 // countStoppedWithLead counts the lead, the groups that have stopped on its card, and those of others that did with it.
 func (s *State) countStoppedWithLead(others []Standing) int {
-	n, lead := max(1, len(s.Common())), s.LeadStanding()
+	n := max(1, len(s.Common()))
+	lead := s.LeadStanding()
 	for _, x := range others {
 		n += countTrue(x.Subject != s.Lead && s.standingOf(x.Cluster, x.Subject).Course.Stopped.IsZero() && lead.stoppedWith(x))
 	}
@@ -159,7 +162,10 @@ func (m *move) removeSubjects(gone ...Subject) {
 
 // makeWatcherAlert returns a watcher's alert on a group, routed like an alert that has ended or doesn't name the group.
 func (s *State) makeWatcherAlert(a Alert, group Subject) Alert {
-	a.Fingerprint, a.Subject, a.Firing, a.Watcher = WatcherFingerprint(s.Cluster, a.Channel, group), group, true, true
+	a.Fingerprint = WatcherFingerprint(s.Cluster, a.Channel, group)
+	a.Subject = group
+	a.Firing = true
+	a.Watcher = true
 	return a
 }
 
@@ -171,7 +177,9 @@ func (m *move) moveAlerts(fits func(Alert) bool, groups ...Subject) {
 			if moved = append(moved, *a); !m.s.Waking {
 				moved[len(moved)-1].StartsAt = m.now // until now it was about the other cause
 			}
-			a.Firing, a.EndsAt, a.Occurrence = false, m.now, 0
+			a.Firing = false
+			a.EndsAt = m.now
+			a.Occurrence = 0
 		}
 	}
 	if len(moved) == 0 {

@@ -98,7 +98,8 @@ func (s Standing) beganBefore(outage time.Time) bool {
 // The card shows that loss, and only measured trouble keeps its cause through a remedy.
 func (m *move) adoptLoss(x Standing) Standing {
 	if i := m.s.findStanding(x.Cluster, x.Subject); i >= 0 && x.ByBroker && x.State == diagnose.Well && !m.s.Ailed() {
-		x.ByBroker, m.s.Standings[i].Evicted = false, time.Time{}
+		x.ByBroker = false
+		m.s.Standings[i].Evicted = time.Time{}
 	}
 	return x
 }
@@ -115,7 +116,10 @@ func (m *move) leaveCardToBrokers(d diagnose.Diagnosis, x Standing) bool {
 	}
 	brokers := s.Alerts[i].Subject
 	m.splitSubjects([]Subject{group}, nil)
-	s.Lead, s.Kind, m.shown, m.lookNow = brokers, KindBroker, true, true
+	s.Lead = brokers
+	s.Kind = KindBroker
+	m.shown = true
+	m.lookNow = true
 	m.recordStanding(Assess(outage, s.leadSubject(), x.Traits)) // the group's was the only measurement that kept the card open
 	for a := range s.firing() {
 		a.Joined = a.Joined && a.Subject != brokers

@@ -52,7 +52,8 @@ type MentionCarried struct {
 }
 
 func (e MentionCarried) apply(m *move) {
-	m.s.Called, m.s.Calls = e.At, 1
+	m.s.Called = e.At
+	m.s.Calls = 1
 	m.s.Known = Known{At: e.At, Occurrence: m.s.Occurrence, Outages: []string{e.Subject.String()}}
 }
 

@@ -52,7 +52,8 @@ func (e Reassigned) apply(m *move) {
 		return
 	}
 	if m.reword(); !s.isOver() && !s.Hidden {
-		s.Called, s.Calls = time.Time{}, 0
+		s.Called = time.Time{}
+		s.Calls = 0
 		m.say(Say{Line: LineReassigned, Owner: home})
 	}
 }

@@ -28,11 +28,13 @@ func (e Replanned) apply(m *move) {
 
 // followPlan notes which plan covers the card. Trouble that a plan no longer covers is news again.
 func (m *move) followPlan() {
-	s, was := &m.s, m.s.Plan
+	s := &m.s
+	was := m.s.Plan
 	lasts := func(p ledger.Plan) bool { return p.Until.After(m.now) }
 	switch plan := s.findPlan(lasts); {
 	case plan != nil:
-		s.Plan, s.Overrun = plan, nil
+		s.Plan = plan
+		s.Overrun = nil
 		if !s.hasRecovered() {
 			s.Planned = plan
 		}
@@ -45,9 +47,14 @@ func (m *move) followPlan() {
 			s.Overrun = s.findPlan(func(p ledger.Plan) bool { return began.Before(p.Until) })
 		}
 	case lasts(*was):
-		s.Plan, s.Known.Outages, s.Called, m.edit = nil, nil, time.Time{}, true
+		s.Plan = nil
+		s.Known.Outages = nil
+		s.Called = time.Time{}
+		m.edit = true
 	case m.checked && !s.hasJustResumed(): // the next checks may end its outage
-		s.Plan, s.Overrun, s.Known.Outages = nil, was, nil
+		s.Plan = nil
+		s.Overrun = was
+		s.Known.Outages = nil
 		m.resetMentions()
 	}
 	if s.Overrun != nil && !s.isUnwell() {

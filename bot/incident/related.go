@@ -62,7 +62,8 @@ func dismissesCritical(f diagnose.Finding, a Alert) bool {
 // SharesCause reports whether two open incidents of one channel were diagnosed with the same
 // cause on the same subject, or with a full cache on any brokers. An episode that is over takes in none that goes on.
 func (s State) SharesCause(o State) bool {
-	a, b := s.cause(), o.cause()
+	a := s.cause()
+	b := o.cause()
 	if a.IsOver() && namesTrouble(b) {
 		return false
 	}
@@ -106,7 +107,8 @@ func (m *move) adoptJoined() {
 	}
 	for a := range s.firing() {
 		if !a.Subject.isGroup() || !s.Ailed() { // the groups of an outage are measured anyway
-			a.Joined, s.Again = false, true
+			a.Joined = false
+			s.Again = true
 		}
 	}
 }

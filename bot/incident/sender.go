@@ -89,7 +89,9 @@ func (m *move) askAboutRemainingAlerts(e Delivered) {
 
 // apply takes in Alertmanager's answer to whether the alerts still fire.
 func (a Asked) apply(m *move) {
-	s, line, again := &m.s, LineLoud, false
+	s := &m.s
+	line := LineLoud
+	again := false
 	switch {
 	case !s.isAlerting():
 	case a.Known && s.hasFiring(Alert.IsAtAlertmanager):
@@ -117,15 +119,22 @@ func (m *move) syncAlertsWithSender(e Asked, atOnce bool) (again bool) {
 		switch was := a.AtSender; {
 		case !a.IsAtAlertmanager():
 		case slices.Contains(e.Firing, a.Fingerprint):
-			c.news, a.AtSender, a.Interval = true, SenderTells, ""
+			c.news = true
+			a.AtSender = SenderTells
+			a.Interval = ""
 			if i := slices.IndexFunc(e.Muted, func(x Muted) bool { return x.Fingerprint == a.Fingerprint }); i >= 0 {
-				a.AtSender, a.Interval = e.Muted[i].standing(SenderInhibits), e.Muted[i].Interval
+				a.AtSender = e.Muted[i].standing(SenderInhibits)
+				a.Interval = e.Muted[i].Interval
 			}
 			c.text = c.text || a.AtSender != cmp.Or(was, SenderTells)
 		case atOnce, was == SenderForgot:
-			a.Firing, a.EndsAt, c.ended = false, m.now, true
+			a.Firing = false
+			a.EndsAt = m.now
+			c.ended = true
 		case was != "":
-			a.AtSender, a.Missed, again = SenderForgot, m.now, true
+			a.AtSender = SenderForgot
+			a.Missed = m.now
+			again = true
 		}
 	}
 	if c.news || atOnce {
@@ -145,13 +154,15 @@ func (x Muted) standing(otherwise AtSender) AtSender {
 
 // syncSilence follows a silence that somebody created, changed or expired in Alertmanager itself.
 func (m *move) syncSilence(muted []Muted) {
-	last, s := slices.MaxFunc(append([]Muted{{}}, muted...), func(a, b Muted) int { return a.Until.Compare(b.Until) }), m.s.Silence
+	last := slices.MaxFunc(append([]Muted{{}}, muted...), func(a, b Muted) int { return a.Until.Compare(b.Until) })
+	s := m.s.Silence
 	switch silenced := m.s.areAllAlerts(SenderSilences); {
 	case silenced && s == nil:
 		m.beginSilence(Silence{By: last.By, Until: last.Until})
 	case s == nil:
 	case silenced && last.Until.Sub(s.Until).Abs() > time.Second && last.Until.After(m.now):
-		m.s.Silence, m.edit = &Silence{By: last.By, Until: last.Until, Posted: s.Posted, Outgrown: s.Outgrown}, true
+		m.s.Silence = &Silence{By: last.By, Until: last.Until, Posted: s.Posted, Outgrown: s.Outgrown}
+		m.edit = true
 		m.setTimer(TimerSilence, last.Until)
 	case !s.Local && last.Until.IsZero() && m.s.hasFiring(func(a Alert) bool { return a.AtSender == SenderTells }):
 		m.endSilence(LineLoud)

@@ -55,7 +55,8 @@ func (e SilenceExpired) apply(m *move) {
 		m.endSilence(LineLoud)
 		return
 	}
-	m.s.Silence, m.s.Timers.Silence = nil, 0
+	m.s.Silence = nil
+	m.s.Timers.Silence = 0
 	m.say(Say{Line: LineUnmuted, By: e.By})
 	if m.s.isAlerting() { // another silence may hold for them
 		m.askSender()

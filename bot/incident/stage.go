@@ -73,7 +73,8 @@ func (s State) IsAiling() bool { return s.Ailed() && !s.hasRecovered() }
 
 // enter sets the phase, and the timer that closes a thread which nothing keeps open.
 func (m *move) enter(p Phase) {
-	m.s.Phase, m.s.Timers.Close = p, 0
+	m.s.Phase = p
+	m.s.Timers.Close = 0
 	if p == Resolved || p == Unknown {
 		m.setTimer(TimerClose, m.now.Add(m.p.Reopen))
 	}
@@ -115,7 +116,8 @@ func (m *move) postIfConfirmed() {
 		m.out = slices.Insert(m.out, 0, Effect(OpenRoot{}))
 	case m.checked:
 		m.closeIncident()
-		m.edit, m.checked = false, false
+		m.edit = false
+		m.checked = false
 		m.out = slices.DeleteFunc(m.out, func(e Effect) bool { _, split := e.(Split); return !split })
 	}
 }
@@ -141,7 +143,8 @@ func (m *move) mayEnd() bool {
 
 // resolveIncident ends the incident. It may come back until its thread closes.
 func (m *move) resolveIncident() {
-	m.s.Ended, m.s.Timers.News = m.now, 0
+	m.s.Ended = m.now
+	m.s.Timers.News = 0
 	m.endWatcherAlerts()
 	m.replyOverIfInvolved()
 	m.s.ToldOver = true // an alert that comes late ends it again
@@ -161,6 +164,10 @@ func (m *move) markUnknown() {
 
 func (m *move) closeIncident() {
 	m.enter(Closed)
-	m.s.ClosedAt, m.s.Looking, m.s.Again, m.s.NextLook = m.now, false, false, time.Time{}
-	m.s.Timers, m.edit = Timers{Last: m.s.Timers.Last}, true
+	m.s.ClosedAt = m.now
+	m.s.Looking = false
+	m.s.Again = false
+	m.s.NextLook = time.Time{}
+	m.s.Timers = Timers{Last: m.s.Timers.Last}
+	m.edit = true
 }

@@ -77,14 +77,18 @@ func Assess(d diagnose.Diagnosis, sub Subject, t Traits) Standing {
 
 	switch {
 	case t.Deleted && !f.Class.Decides():
-		s.State, s.Retired = diagnose.Well, true
+		s.State = diagnose.Well
+		s.Retired = true
 	case len(d.Health) == 0:
 	case sub.Kind == SubjectGroup:
 		s.assessGroup(d)
 	case len(d.Health[0].Signs) > 0 && d.Health[0].Signs[0].Kind == diagnose.SignNewLevel:
-		s.State, s.Retired, s.Sign = diagnose.Well, true, d.Health[0].Signs[0]
+		s.State = diagnose.Well
+		s.Retired = true
+		s.Sign = d.Health[0].Signs[0]
 	case isRestart(f) && f.Class != diagnose.RestartBurst:
-		s.State, s.Pending = diagnose.HealthUnknown, true
+		s.State = diagnose.HealthUnknown
+		s.Pending = true
 	case !isOfGroup(f) && f.Urgency.Exceeds(diagnose.UrgencyUnknown):
 		s.State = diagnose.Unwell
 	case slices.ContainsFunc(d.Health, func(h diagnose.Health) bool { return h.State == diagnose.HealthUnknown && !isGroup(h.Subject) }):
@@ -136,7 +140,8 @@ func (s *Standing) assessGroup(d diagnose.Diagnosis) {
 		s.State = diagnose.Unwell
 	case s.Traits.Partial && s.Sign.Kind == "": // a lost member is all that its health can say
 	default:
-		s.State, s.Retired = diagnose.Well, s.Sign.Kind == diagnose.SignAbandoned
+		s.State = diagnose.Well
+		s.Retired = s.Sign.Kind == diagnose.SignAbandoned
 	}
 }
 

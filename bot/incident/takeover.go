@@ -148,7 +148,8 @@ type Conclusion struct {
 // concludeAnew reports whether the card has come to another conclusion than its evidence has, and notes it.
 // Another group's turn to lead, or less certainty as evidence ages out, is none.
 func (s *State) concludeAnew() bool {
-	f, was := s.cause(), s.Conclusion
+	f := s.cause()
+	was := s.Conclusion
 	now := Conclusion{causeOf(f), f.Confidence == diagnose.Confirmed, len(s.Common())}
 	isSame := was.includes(now.Cause) && was.Subject == now.Subject && (was.IsConfirmed || !now.IsConfirmed) || was.Groups > 0
 	if s.Diagnosis == nil || isSame && was.Groups == now.Groups {

@@ -55,7 +55,8 @@ func (e LogGiven) apply(m *move) {
 	defer m.noteTurn(s.readFace(), e.EvidenceID)
 
 	if was, d := s.Diagnosis, e.Diagnosis; was != nil && d != nil && s.Lead.isGroup() && d.Primary().Subject == s.Lead.String() {
-		e.Log.Decided, s.Rival = d.Primary().Class, Cause{}
+		e.Log.Decided = d.Primary().Class
+		s.Rival = Cause{}
 		m.reviseVerdict(verdict{*d, s.cause().Urgency})
 		m.out = slices.DeleteFunc(m.out, func(f Effect) bool { say, _ := f.(Say); return say.Line == LineChanged })
 		m.say(Say{Line: LineLogDecided, By: e.Log.By, Was: was, Now: s.Diagnosis})

@@ -81,7 +81,8 @@ func (t Traits) sumOffsets(first diagnose.TopicPartition, others []diagnose.Topi
 	wanted := append([]diagnose.TopicPartition{first}, others...)
 	for _, o := range t.Offsets {
 		if slices.Contains(wanted, o.TopicPartition) {
-			sum, read = Offset{first, sum.Committed + o.Committed, sum.End + o.End}, read+1
+			sum = Offset{first, sum.Committed + o.Committed, sum.End + o.End}
+			read = read + 1
 		}
 	}
 	return sum, read
@@ -196,7 +197,8 @@ func hasReturnedSinceLastScrape(f *facts.Facts, b *facts.Broker) bool {
 func (t *Traits) readGroup(g diagnose.Group, of *timeline.Timeline) {
 	state, isDescribed := facts.State(&g)
 	t.Measured = isDescribed && g.Progress.OK()
-	t.Streams, t.Members = g.Protocol == "streams", len(state.Members)
+	t.Streams = g.Protocol == "streams"
+	t.Members = len(state.Members)
 	t.Reader = readers.Recognise(&g).Kind
 	t.ScaledIn = of.Membership.WasScaledIn()
 	t.LostAddedMember = of.Membership.HasLostAddedMember()
@@ -238,7 +240,8 @@ func (t *Traits) readGroup(g diagnose.Group, of *timeline.Timeline) {
 		if m.SessionTimeoutMS == 0 { // under KIP-848 it is the group's
 			timeout = g.Settings["consumer.session.timeout.ms"].Value
 		}
-		session, poll = append(session, timeout), append(poll, strconv.Itoa(int(m.RebalanceTimeoutMS)))
+		session = append(session, timeout)
+		poll = append(poll, strconv.Itoa(int(m.RebalanceTimeoutMS)))
 	}
 	t.addSetting(facts.OfGroup(g.ID), diagnose.SettingSessionTimeout, session...)
 	t.addSetting(facts.OfGroup(g.ID), diagnose.SettingPollInterval, poll...)

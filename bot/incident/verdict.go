@@ -24,7 +24,8 @@ func (v verdict) finding() diagnose.Finding {
 // reviseVerdict makes a new diagnosis the one that names the cause, and replies if its reader has to do something else.
 func (m *move) reviseVerdict(v verdict) {
 	s := &m.s
-	was, f := s.cause(), v.finding()
+	was := s.cause()
+	f := v.finding()
 	m.replyToChange(was, f, &v.diagnosis)
 
 	if was.Class != f.Class {
@@ -45,7 +46,8 @@ func (m *move) reviseVerdict(v verdict) {
 // that cause again.
 func (m *move) reviseUrgency(u diagnose.Urgency) {
 	s := &m.s
-	was, f := s.cause(), verdict{*s.Diagnosis, u}.finding()
+	was := s.cause()
+	f := verdict{*s.Diagnosis, u}.finding()
 	m.replyToChange(was, f, s.Diagnosis)
 
 	m.rewordIf(was.Urgency != f.Urgency)
@@ -129,7 +131,8 @@ func (s *State) hasShown(fits func(diagnose.Class) bool) bool {
 // isMoreUrgent reports whether a verdict is more urgent than the one before. After an unknown urgency only Act now is; a
 // broker's restart never is.
 func isMoreUrgent(was, now diagnose.Finding) bool {
-	before, after := urgencyOf(was), urgencyOf(now)
+	before := urgencyOf(was)
+	after := urgencyOf(now)
 	bothKnown := !slices.Contains([]diagnose.Urgency{before, after}, diagnose.UrgencyUnknown)
 	return !isRestart(now) && after.Exceeds(before) && (bothKnown || after == diagnose.ActNow)
 }

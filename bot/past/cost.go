@@ -28,14 +28,17 @@ func (r Record) Cost() Cost {
 			continue
 		}
 		harm := playbooks.HarmOf(f)
-		c.Twice, c.Lost = cmp.Or(harm.Twice, NotKnown), cmp.Or(harm.Lost, NotKnown)
+		c.Twice = cmp.Or(harm.Twice, NotKnown)
+		c.Lost = cmp.Or(harm.Lost, NotKnown)
 		break
 	}
 	return c
 }
 
 func (r Record) late() string {
-	most, oldest, known := int64(0), 0, false
+	most := int64(0)
+	oldest := 0
+	known := false
 	var at time.Time
 	for _, l := range r.ListOwnLooks() {
 		waiting := l.Diagnosis.Blast.LagRecords
@@ -46,7 +49,8 @@ func (r Record) late() string {
 			continue
 		}
 		if known = true; waiting > most {
-			most, at = waiting, l.At
+			most = waiting
+			at = l.At
 		}
 	}
 

@@ -86,7 +86,8 @@ func lostWords(x ledger.Episode) string {
 	}
 	var hosts, clients []string
 	for _, l := range x.Lost {
-		hosts, clients = append(hosts, cmp.Or(l.Host, l.Client)), append(clients, cmp.Or(l.Client, "one without a name"))
+		hosts = append(hosts, cmp.Or(l.Host, l.Client))
+		clients = append(clients, cmp.Or(l.Client, "one without a name"))
 	}
 	first := hosts[0]
 	slices.Sort(hosts)
@@ -174,13 +175,15 @@ func groupsOf(episodes []ledger.Episode) []string {
 
 func manyAtOnce(episodes []ledger.Episode, groups []string) Moment {
 	m := Moment{From: episodes[len(episodes)-1].From, Groups: groups}
-	rebalances, losses := 0, 0
+	rebalances := 0
+	losses := 0
 	wasStuck := false
 	for _, x := range episodes {
 		if x.To.After(m.To) {
 			m.To = x.To
 		}
-		rebalances, losses = rebalances+x.Rebalances, losses+x.Losses
+		rebalances = rebalances + x.Rebalances
+		losses = losses + x.Losses
 		wasStuck = wasStuck || x.Still != nil
 	}
 	var parts []string

@@ -53,7 +53,8 @@ func Habit(episodes []ledger.Episode, now time.Time) (a Again, ok bool) {
 	if len(began) < againLeast {
 		return a, false
 	}
-	a.Times, a.Within = len(began), began[0].Sub(began[len(began)-1])
+	a.Times = len(began)
+	a.Within = began[0].Sub(began[len(began)-1])
 	a.From, a.To = hours(began)
 	return a, true
 }
@@ -61,7 +62,8 @@ func Habit(episodes []ledger.Episode, now time.Time) (a Again, ok bool) {
 // hours finds the full hours between which all moments fall, the newest first, if that
 // says something: each is of another day, and the hours are few.
 func hours(at []time.Time) (from, to time.Time) {
-	early, late := time.Duration(0), time.Duration(0)
+	early := time.Duration(0)
+	late := time.Duration(0)
 	for i, t := range at {
 		if i > 0 && at[i-1].Sub(t) < 12*time.Hour {
 			return from, to
@@ -71,7 +73,8 @@ func hours(at []time.Time) (from, to time.Time) {
 		if apart < -12*time.Hour {
 			apart += 24 * time.Hour
 		}
-		early, late = min(early, apart), max(late, apart)
+		early = min(early, apart)
+		late = max(late, apart)
 	}
 	from = at[0].Add(early).Truncate(time.Hour)
 	to = at[0].Add(late).Truncate(time.Hour).Add(time.Hour)

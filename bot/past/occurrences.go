@@ -57,7 +57,8 @@ func readOccurrences(ctx context.Context, s *store.Store, r Record) ([]Occurrenc
 
 // findLastVerdicts returns a timeline's last verdict of each occurrence, by number.
 func findLastVerdicts(story []incident.Entry) map[int]incident.Verdict {
-	last, number := map[int]incident.Verdict{}, 1
+	last := map[int]incident.Verdict{}
+	number := 1
 	for _, e := range story {
 		if e.What == incident.CameBack {
 			number = e.More

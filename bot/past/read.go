@@ -218,7 +218,8 @@ func summary(ctx context.Context, s *store.Store, st incident.State, now time.Ti
 	worst := -1
 	for _, a := range st.Alerts {
 		if a.Rank() > worst {
-			worst, out.Alert = a.Rank(), a.Name
+			worst = a.Rank()
+			out.Alert = a.Name
 		}
 	}
 	if len(st.Subjects) > 0 {
@@ -254,13 +255,17 @@ func nameOtherGroups(st incident.State, lead string) string {
 func (s *Summary) setCause(st incident.State) {
 	for _, v := range slices.Backward(st.History) {
 		if v.Class.Decides() && v.At.Before(st.Since) && !st.Ailed() && st.Diagnosis != nil && !st.Diagnosis.Primary().Class.Decides() {
-			s.Headline, s.Class, s.Confidence = v.Headline, v.Class, v.Confidence
+			s.Headline = v.Headline
+			s.Class = v.Class
+			s.Confidence = v.Confidence
 			return
 		}
 	}
 	if st.Diagnosis != nil {
 		f := st.Diagnosis.Primary()
-		s.Headline, s.Class, s.Confidence = f.Headline, f.Class, f.Confidence
+		s.Headline = f.Headline
+		s.Class = f.Class
+		s.Confidence = f.Confidence
 		if f.Past != "" && s.State == Over {
 			s.Headline = f.Past
 		}
@@ -271,7 +276,9 @@ func (s *Summary) setCause(st incident.State) {
 	}
 	if n := len(st.History); n > 0 {
 		v := st.History[n-1]
-		s.Headline, s.Class, s.Confidence = v.Headline, v.Class, v.Confidence
+		s.Headline = v.Headline
+		s.Class = v.Class
+		s.Confidence = v.Confidence
 		return
 	}
 	s.Headline = s.Alert + ", and I never found out why"

@@ -93,7 +93,9 @@ func chooseRemedy(r diagnose.Right, a diagnose.Access) remedy {
 	if a.IAM {
 		return remedyIAM
 	}
-	p, hasACL, allowed := r.Pattern(), false, false
+	p := r.Pattern()
+	hasACL := false
+	allowed := false
 	for _, acl := range a.ACLs {
 		if !acl.Covers(p) {
 			continue

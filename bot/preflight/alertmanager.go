@@ -202,7 +202,8 @@ func (f *findings) followRoutes(to routing, hooks []botWebhook, alerts []Alert, 
 			alone = append(alone, a.Name)
 		}
 	}
-	lost, alone = unique(lost), unique(alone)
+	lost = unique(lost)
+	alone = unique(alone)
 	if len(lost) > 0 {
 		f.add(Fault, "Alertmanager doesn't send me "+say.Some(lost, len(lost)), routeFix, to.routeLines(name, listNames(alerts)...)...)
 	} else if unsure = unique(unsure); len(unsure) > 0 {

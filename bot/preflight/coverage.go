@@ -38,7 +38,8 @@ func (f *findings) reportCoverage(metrics scrape) {
 func (s scrape) readCoverage() map[string]coverage.Cluster {
 	out := map[string]coverage.Cluster{}
 	for _, sample := range s {
-		name, n := string(sample.Metric["cluster"]), max(0, int(sample.Value))
+		name := string(sample.Metric["cluster"])
+		n := max(0, int(sample.Value))
 		c := out[name]
 		var census *coverage.Census
 		switch sample.Metric["__name__"] {

@@ -102,7 +102,8 @@ func (a API) shown() string {
 	if err != nil {
 		return "the configured address"
 	}
-	u.User, u.RawQuery = nil, ""
+	u.User = nil
+	u.RawQuery = ""
 	return u.String()
 }
 
@@ -159,7 +160,8 @@ func (a API) prefix(ctx context.Context) string {
 	if err != nil {
 		return ""
 	}
-	u.Path, u.RawQuery = "/", ""
+	u.Path = "/"
+	u.RawQuery = ""
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
 	if err != nil {
 		return ""
@@ -177,7 +179,9 @@ func (a API) prefix(ctx context.Context) string {
 	for _, page := range []string{"/classic/graph", "/graph", "/query"} { // the longer one first
 		path = strings.TrimSuffix(path, page)
 	}
-	to.Path, to.RawQuery, to.Fragment = path, "", ""
+	to.Path = path
+	to.RawQuery = ""
+	to.Fragment = ""
 	if found := strings.TrimRight(to.String(), "/"); found != strings.TrimRight(a.URL, "/") {
 		return found
 	}
@@ -189,7 +193,8 @@ func location(resp *http.Response) string {
 	if err != nil {
 		return "it doesn't say which"
 	}
-	to.User, to.RawQuery = nil, ""
+	to.User = nil
+	to.RawQuery = ""
 	return to.String()
 }
 

@@ -28,9 +28,11 @@ func (s Setup) checkKafka(ctx context.Context, site Site) []Result {
 // bootstrap reports the configured servers, and whether any of them is Kafka.
 func (f *findings) bootstrap(site Site, all []diagnose.Address) bool {
 	up := slices.ContainsFunc(all, func(a diagnose.Address) bool { return a.Said == "" })
-	state, what := Fault, "Kafka can't be reached at %s: %s"
+	state := Fault
+	what := "Kafka can't be reached at %s: %s"
 	if up {
-		state, what = Warning, "One of the bootstrap servers doesn't answer, %s: %s"
+		state = Warning
+		what = "One of the bootstrap servers doesn't answer, %s: %s"
 	}
 	for _, a := range all {
 		if a.Said == "" {

@@ -51,9 +51,11 @@ func (s Setup) checkMetrics(ctx context.Context) (out []Result, seen []diagnose.
 // metrics reports what the cluster's exporters show.
 func (f *findings) metrics(ctx context.Context, site Site, e diagnose.Evidence) {
 	if m := e.Metrics; !m.Usable() || m.Status == diagnose.StatusEmpty {
-		state, what := Fault, cmp.Or(m.Error, "Prometheus has no broker metrics for "+site.Name)
+		state := Fault
+		what := cmp.Or(m.Error, "Prometheus has no broker metrics for "+site.Name)
 		if m.Status == diagnose.StatusEmpty && m.Error == "" || e.RunsWithoutBrokerMetrics() { // not a misspelt selector
-			state, what = Warning, what+", so "+withoutMetrics
+			state = Warning
+			what = what + ", so " + withoutMetrics
 		}
 		f.add(state, what, m.Hint+" ("+site.nameSetting("prometheus", "--prometheus, --selector")+")")
 		return

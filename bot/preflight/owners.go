@@ -36,7 +36,8 @@ func (s Setup) checkOwners(ctx context.Context) []Result {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	f, names := &findings{about: "Owners"}, map[string]diagnose.Names{}
+	f := &findings{about: "Owners"}
+	names := map[string]diagnose.Names{}
 	for _, site := range s.Sites {
 		lister, can := site.Cluster.(nameLister)
 		if !can {
@@ -63,7 +64,8 @@ func (f *findings) reportOwners(cfg bot.Config, cluster string, groups []string)
 		owner := cfg.FindOwner(cluster, incident.Subject{Kind: incident.SubjectGroup, Name: name})
 		i := slices.IndexFunc(all, func(o Ownership) bool { return o.Owner == owner })
 		if i < 0 {
-			i, all = len(all), append(all, Ownership{Cluster: cluster, Owner: owner, Unowned: owner == rest})
+			i = len(all)
+			all = append(all, Ownership{Cluster: cluster, Owner: owner, Unowned: owner == rest})
 		}
 		if all[i].Groups = append(all[i].Groups, name); owner == rest {
 			unowned = append(unowned, name)

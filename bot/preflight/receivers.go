@@ -42,7 +42,8 @@ func (r routing) findBotWebhooks(f *findings) ([]botWebhook, delivery) {
 			case u.Path == webhookPath:
 				byPath = append(byPath, hook)
 			case named:
-				misdirected, misdirectedBy = u, rc.Name
+				misdirected = u
+				misdirectedBy = rc.Name
 			}
 		}
 	}

@@ -122,7 +122,8 @@ func (c *ruleCheck) tryRule(rule diagnose.AlertRule) {
 	}
 	examples := rule.Labels
 	if len(examples) == 0 {
-		examples, c.untried = []map[string]string{rule.FixedLabels}, append(c.untried, rule.Name)
+		examples = []map[string]string{rule.FixedLabels}
+		c.untried = append(c.untried, rule.Name)
 	}
 	link := "?" + url.Values{"g0.expr": {rule.Expression}}.Encode()
 	var found []Alert
@@ -135,11 +136,16 @@ func (c *ruleCheck) tryRule(rule diagnose.AlertRule) {
 		switch {
 		case len(rule.Labels) == 0:
 		case bot.IsSelfAlert(rule.Name):
-			a.Subject, a.Measure, a.Explainable = "the bot itself", "its own health", true
+			a.Subject = "the bot itself"
+			a.Measure = "its own health"
+			a.Explainable = true
 		case m.ClusterAdvice != "":
-			a.Subject, a.foreign, advice = subject, m.Cluster != "", append(advice, m.ClusterAdvice)
+			a.Subject = subject
+			a.foreign = m.Cluster != ""
+			advice = append(advice, m.ClusterAdvice)
 		default:
-			a.Cluster, a.Subject = m.Cluster, subject
+			a.Cluster = m.Cluster
+			a.Subject = subject
 			c.checkSubject(rule.Name, m, labels)
 		}
 		found = append(found, a)

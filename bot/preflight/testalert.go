@@ -160,7 +160,8 @@ func (t *trial) follow(ctx context.Context, wait time.Duration, tell func(Result
 	defer cancel()
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
-	arrived, unread := false, error(nil)
+	arrived := false
+	unread := error(nil)
 	for n := 0; ; n++ {
 		if now := t.count(ctx); !arrived && now.taken > t.before.taken {
 			arrived = true
@@ -229,7 +230,8 @@ func (t *trial) stuck(ctx context.Context, arrived bool, unread error) {
 
 func (t *trial) count(ctx context.Context) counts {
 	page, _ := t.ask(ctx, "/metrics")
-	own, theirs := parseScrape(page), parseScrape(t.Alertmanager.page(ctx, "/metrics"))
+	own := parseScrape(page)
+	theirs := parseScrape(t.Alertmanager.page(ctx, "/metrics"))
 	return counts{
 		here: own.isFromBot(), refused: own.countRejectedWebhooks(),
 		taken:    own.sum("kafka_oncall_alerts_total", model.LabelSet{"decision": "opened", "reason": "test"}),

@@ -129,7 +129,8 @@ func (d *directory) listMembers(ctx context.Context, channel string) (map[string
 		return members, nil
 	}
 	doing := "asking Slack who is in channel " + channel
-	members, cursor := map[string]bool{}, ""
+	members := map[string]bool{}
+	cursor := ""
 	for range maxMemberPages {
 		var page []string
 		err := d.ask(ctx, methodChannelMembers, doing, func() (err error) {

@@ -175,7 +175,8 @@ func (c Config) httpClient() *http.Client {
 	t := http.DefaultTransport.(*http.Transport).Clone()
 	t.MaxIdleConnsPerHost = 4
 	if c.Dial != nil {
-		t.DialContext, t.Proxy = c.Dial, nil
+		t.DialContext = c.Dial
+		t.Proxy = nil
 	}
 	timeout := c.Timeout
 	if timeout == 0 {

@@ -65,7 +65,8 @@ func dial(ctx context.Context, cfg Config, url string) (*conn, error) {
 		ReadBufferSize: ackBuffer, WriteBufferSize: ackBuffer,
 	}
 	if cfg.Dial != nil {
-		d.NetDialContext, d.Proxy = cfg.Dial, nil
+		d.NetDialContext = cfg.Dial
+		d.Proxy = nil
 	}
 	ws, resp, err := d.DialContext(ctx, url, nil)
 	if resp != nil {

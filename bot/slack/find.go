@@ -58,7 +58,8 @@ type page func(ctx context.Context, p Post, oldest, cursor string, limit int) ([
 
 func (s *Sender) search(ctx context.Context, p Post, since time.Time, most int, next page) (all []Posted, err error) {
 	oldest := fmt.Sprintf("%010d.000000", since.Unix())
-	cursor, limit := "", pageSize
+	cursor := ""
+	limit := pageSize
 	for range maxPages {
 		messages, more, err := next(ctx, p, oldest, cursor, limit)
 		if err != nil && limit > smallPageSize && ErrorCode(err) == "invalid_limit" {

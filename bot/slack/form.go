@@ -104,7 +104,9 @@ func input(f Field) *slackapi.InputBlock {
 	var element slackapi.BlockElement
 	if len(f.Options) == 0 {
 		text := slackapi.NewPlainTextInputBlockElement(nil, f.Name)
-		text.Multiline, text.MaxLength, text.InitialValue = !f.OneLine, f.Most, f.Initial
+		text.Multiline = !f.OneLine
+		text.MaxLength = f.Most
+		text.InitialValue = f.Initial
 		element = text
 	} else {
 		var options []*slackapi.OptionBlockObject

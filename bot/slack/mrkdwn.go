@@ -64,12 +64,15 @@ func span(s playbooks.Span, limit int) string {
 func marks(s playbooks.Span, core string) (before, after string) {
 	switch {
 	case s.Style == playbooks.Bold && !strings.Contains(core, "*"):
-		before, after = "*", "*"
+		before = "*"
+		after = "*"
 	case s.Style == playbooks.Code:
-		before, after = "`", "`"
+		before = "`"
+		after = "`"
 	}
 	if u, ok := link(s.URL); ok {
-		before, after = before+"<"+u+"|", ">"+after
+		before = before + "<" + u + "|"
+		after = ">" + after
 	}
 	return before, after
 }

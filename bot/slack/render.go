@@ -28,7 +28,13 @@ type rendered struct {
 func render(m playbooks.Message) rendered {
 	text := messageText(m)
 	if len(m.Own) > 0 {
-		m.Title, m.Subject, m.Summary, m.Before, m.Also, m.Next, m.Avoid = nil, nil, nil, nil, nil, nil, nil
+		m.Title = nil
+		m.Subject = nil
+		m.Summary = nil
+		m.Before = nil
+		m.Also = nil
+		m.Next = nil
+		m.Avoid = nil
 	}
 	l := newLayout(m, MaxTotal-omissions-size(text))
 	l.own(m.Own)
@@ -82,7 +88,8 @@ func messageText(m playbooks.Message) string {
 func textOnly(m playbooks.Message) string {
 	parts := []string{calls(m.Calls), bold(plain(m.Title, maxTitle)), rich(m.Subject, maxSubject), rich(m.Summary, maxSummary)}
 	parts = append(parts, nextTexts(m)...)
-	text, used := "", 0
+	text := ""
+	used := 0
 	for _, part := range parts {
 		if used += len(part) + 1; used > MaxText {
 			break
@@ -250,7 +257,8 @@ func (l *layout) detail(heading string, lines []playbooks.Rich) {
 		if left == 0 {
 			return
 		}
-		heading, lines = "", lines[len(lines)-left:]
+		heading = ""
+		lines = lines[len(lines)-left:]
 	}
 }
 
@@ -296,7 +304,8 @@ func tellApart(list []playbooks.Button) []playbooks.Button {
 	const kept = 10 // characters on both sides of the gap
 	out := slices.Clone(list)
 	for i, b := range list {
-		label, common := []rune(b.Label), 0
+		label := []rune(b.Label)
+		common := 0
 		for _, other := range list {
 			if other.Label != b.Label {
 				common = max(common, countCommonStart(label, []rune(other.Label)))
@@ -328,7 +337,8 @@ const numbered = ":"
 func buttons(list []playbooks.Button) []*slackapi.ButtonBlockElement {
 	var out []*slackapi.ButtonBlockElement
 	seen := map[string]bool{}
-	primary, total := false, 0
+	primary := false
+	total := 0
 	for _, b := range tellApart(list) {
 		id := string(b.Action)
 		if b.Action == playbooks.ActionChoose || b.Action == playbooks.ActionOrder {
@@ -343,7 +353,8 @@ func buttons(list []playbooks.Button) []*slackapi.ButtonBlockElement {
 		}
 		seen[id] = true
 		if b.Primary && !primary {
-			e.Style, primary = slackapi.StylePrimary, true
+			e.Style = slackapi.StylePrimary
+			primary = true
 		}
 		out = append(out, e)
 	}

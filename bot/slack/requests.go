@@ -42,7 +42,8 @@ func (r *Requests) Ready() bool {
 func (r *Requests) open(handlers context.Context, taking bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.handlers, r.taking = handlers, taking
+	r.handlers = handlers
+	r.taking = taking
 }
 
 // Run takes requests until ctx ends, once it is known whose people may ask. It fails if

@@ -114,7 +114,8 @@ func (r *Responder) respondIn(ctx context.Context, to, thread string, m playbook
 	}
 	b := body(render(m), o)
 	if b.Thread = thread; state.failures >= blockTries { // Slack has been seen to answer blocks that it won't take with status 500
-		b.Text, b.Blocks = textOnly(m), nil
+		b.Text = textOnly(m)
+		b.Blocks = nil
 	}
 	err = r.send(ctx, to, b)
 	if errors.Is(err, ErrRefused) && hasNatives(m) {

@@ -94,7 +94,8 @@ func (s *Socket) lane(ctx, handling context.Context) error {
 			if old != nil {
 				old.drain(drainTime)
 			}
-			old, backoff = c, minBackoff
+			old = c
+			backoff = minBackoff
 			since := time.Now()
 			err = c.awaitEnd(ctx)
 			if err == nil || time.Since(since) > steady && !permanent(err) {

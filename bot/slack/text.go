@@ -87,7 +87,8 @@ func byteCost(r rune) int {
 // most limit by the given measure. It never cuts inside a rune, so it never
 // cuts inside an entity.
 func cut(s string, limit int, measure func(rune) int) string {
-	total, end := 0, 0
+	total := 0
+	end := 0
 	const ellipsis = "…"
 	room := limit - measure('…')
 	for i, r := range s {

@@ -15,7 +15,8 @@ var autoLink = regexp.MustCompile(`<([^<>|]*)(?:\|([^<>]*))?>`)
 func unescape(text string) string {
 	text = autoLink.ReplaceAllStringFunc(text, func(m string) string {
 		parts := autoLink.FindStringSubmatch(m)
-		target, label := parts[1], parts[2]
+		target := parts[1]
+		label := parts[2]
 		if label != "" {
 			return label
 		}
@@ -50,7 +51,8 @@ func tokens(text string) ([]string, error) {
 		if n == 0 {
 			return nil, usage("A quotation mark is never closed.", `/kafka-diagnose group "my group"`)
 		}
-		out, rest = append(out, word), rest[n:]
+		out = append(out, word)
+		rest = rest[n:]
 	}
 }
 

@@ -31,7 +31,8 @@ func (s *Store) StartTimers(ctx context.Context, on OnTimer, clean func(ctx cont
 	}
 	go func() {
 		defer close(loop.done)
-		poll, hourly := time.Tick(time.Second), time.Tick(time.Hour)
+		poll := time.Tick(time.Second)
+		hourly := time.Tick(time.Hour)
 		for {
 			var err error
 			select {

@@ -74,7 +74,8 @@ type SpellQuery struct {
 
 // Episodes returns episodes, the last ended first.
 func (s *Store) Episodes(ctx context.Context, q EpisodeQuery) ([]Episode, error) {
-	query, args := episodeColumns+"ended >= ?", []any{toMilli(q.Since)}
+	query := episodeColumns + "ended >= ?"
+	args := []any{toMilli(q.Since)}
 	with := func(condition string, arg any) { query, args = query+" AND "+condition, append(args, arg) }
 	switch {
 	case q.Group != "" && q.Cluster != "":
@@ -95,7 +96,8 @@ func (s *Store) Episodes(ctx context.Context, q EpisodeQuery) ([]Episode, error)
 	}
 	query += " ORDER BY ended DESC, cluster, group_id"
 	if q.Most > 0 {
-		query, args = query+" LIMIT ?", append(args, q.Most)
+		query = query + " LIMIT ?"
+		args = append(args, q.Most)
 	}
 	return all(ctx, s, "reading what groups did", scanEpisode, query, args...)
 }

@@ -34,7 +34,8 @@ AND seq <= (SELECT seq FROM happened WHERE incident = ? ORDER BY seq DESC LIMIT 
 // HappenedTo returns what is kept of an incident, oldest first.
 func (s *Store) HappenedTo(ctx context.Context, incident string) ([]Happened, error) {
 	return all(ctx, s, "reading what happened", func(scan func(...any) error) (Happened, error) {
-		h, at := Happened{Incident: incident}, int64(0)
+		h := Happened{Incident: incident}
+		at := int64(0)
 		err := scan(&at, &h.Body)
 		h.At = fromMilli(at)
 		return h, err

@@ -187,7 +187,8 @@ func (s *Store) watchInbox() {
 		case <-tick.C:
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
-		before, n := s.waiting.Load(), int64(0)
+		before := s.waiting.Load()
+		n := int64(0)
 		err := s.read.QueryRowContext(ctx, "SELECT count(*) FROM inbox").Scan(&n)
 		cancel()
 		// Where this process has changed the inbox meanwhile, the next look counts.

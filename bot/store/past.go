@@ -56,9 +56,11 @@ func (s *Store) checkVersion(ctx context.Context, oldest int) error {
 // EachIncident hands over the incidents that have changed since a moment, newest first.
 // Their states must hold all the given texts. do must not keep the body.
 func (s *Store) EachIncident(ctx context.Context, since time.Time, texts []string, do func(Incident) error) error {
-	query, args := incidentColumns+"changed >= ?", []any{toMilli(since)}
+	query := incidentColumns + "changed >= ?"
+	args := []any{toMilli(since)}
 	for _, t := range texts {
-		query, args = query+" AND "+s.holds("body"), append(args, []byte(t))
+		query = query + " AND " + s.holds("body")
+		args = append(args, []byte(t))
 	}
 	_, err := all(ctx, s, "reading incidents", func(scan func(...any) error) (struct{}, error) {
 		i, err := scanIncident(scan)

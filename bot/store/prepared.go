@@ -33,7 +33,8 @@ func (c *statementCache) prepare(ctx context.Context, db *sql.DB, query string) 
 		return nil
 	}
 	c.mu.Lock()
-	stmt, full := c.byText[query], len(c.byText) >= maxPrepared
+	stmt := c.byText[query]
+	full := len(c.byText) >= maxPrepared
 	c.mu.Unlock()
 	if stmt != nil || full {
 		return stmt

@@ -22,7 +22,8 @@ func (w *Writer) AddCluster(m playbooks.Message, cluster string) playbooks.Messa
 	tag := w.TagCluster(cluster)
 	if i := slices.IndexFunc(m.Title, func(x playbooks.Span) bool { return x.Style == playbooks.Bold }); i >= 0 && tag != "" && !strings.HasPrefix(m.Title[i].Text, "Cluster "+cluster+" ") {
 		m.Title = slices.Clone(m.Title)
-		m.Title[i].Text, m.Text = tag+m.Title[i].Text, tag+m.Text
+		m.Title[i].Text = tag + m.Title[i].Text
+		m.Text = tag + m.Text
 	}
 	return m
 }

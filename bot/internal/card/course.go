@@ -74,7 +74,8 @@ func describeCourse(st incident.State) playbooks.Course {
 		c.Closure = past.DescribeClosure(*st.Dismissal)
 	}
 	if st.IsAiling() {
-		c.Blind, c.LastMeasured = st.IsBlind(), playbooks.Figures(lead.Course.LastMeasured)
+		c.Blind = st.IsBlind()
+		c.LastMeasured = playbooks.Figures(lead.Course.LastMeasured)
 		c.Losses = describeLosses(st)
 		c.BehindBrokers = lead.ByBroker && lead.Pending
 		c.BrokersReturned = c.BehindBrokers && !lead.BrokersDown
@@ -82,20 +83,26 @@ func describeCourse(st incident.State) playbooks.Course {
 		c.StillHangs = c.Well && lead.LacksHungMember()
 		c.Well = c.Well && !st.IsRefillingCache() && !c.StillHangs
 		if halt := lead.Course.Halt; halt.Kind != "" {
-			c.Halted, c.Moving = cmp.Or(lead.Course.Rested, lead.Course.Began), halt.Moves > 0 || lead.Course.LastExtent == incident.ExtentPart
+			c.Halted = cmp.Or(lead.Course.Rested, lead.Course.Began)
+			c.Moving = halt.Moves > 0 || lead.Course.LastExtent == incident.ExtentPart
 		}
 		if st.Kept {
 			c.Kept, c.Sign, c.Lead, c.Lag = true, findPresentSign(lead), lead.Subject.Name, lead.Traits.Lag
-			c.Wait, c.Members, c.Measured, c.Partial = lead.Traits.Wait, lead.Traits.Members, lead.Traits.Measured, lead.Traits.Partial
+			c.Wait = lead.Traits.Wait
+			c.Members = lead.Traits.Members
+			c.Measured = lead.Traits.Measured
+			c.Partial = lead.Traits.Partial
 			c.Unconfirmed = lead.IsUnconfirmed() && len(st.Common()) == 0
 			c.Looped = lead.Course.Period > 0
-			c.CatchUpBy, c.Outlasted = lead.CatchUpBy(), st.Present != nil
+			c.CatchUpBy = lead.CatchUpBy()
+			c.Outlasted = st.Present != nil
 			c.Relapsed = st.Diagnosis != nil && lead.Course.Relapsed.After(st.Diagnosis.At)
 			c.Restarted = lead.Course.Restarted && st.Present == nil || hasLeftSince(st.Advised(), lead.Traits)
 		}
 	}
 	if back, all, ok := st.RollingRestart(); ok {
-		c.BrokersBack, c.Brokers = back, all
+		c.BrokersBack = back
+		c.Brokers = all
 	}
 	c.BrokersOffline = lead.Traits.Offline
 	c.BrokerFindings = st.BrokerFindings
@@ -110,7 +117,8 @@ func describeCourse(st incident.State) playbooks.Course {
 			c.Fix.Setting = "consumer." + f.Setting
 		}
 	}
-	c.Fix.Mended, c.Fix.Confirmed = st.Fix.Mended, !st.Fix.At.IsZero()
+	c.Fix.Mended = st.Fix.Mended
+	c.Fix.Confirmed = !st.Fix.At.IsZero()
 	if well := st.LeadStanding().Course.WellSince; !c.Fix.Mended.IsZero() && st.Diagnosis != nil && st.Diagnosis.Primary().Class.Is(diagnose.KillsMembers) && well.After(c.Fix.Mended) {
 		c.Fix.Mended = well // the loss of a member that never committed isn't dated
 	}
@@ -152,7 +160,8 @@ func describeLosses(st incident.State) playbooks.Losses {
 // findPresentSign returns what a card tells of a group whose diagnosis it doesn't show. An outage stands until progress
 // is measured, also while that diagnosis has no sign of it.
 func findPresentSign(x incident.Standing) diagnose.Sign {
-	s, halt := x.Sign, x.Course.Halt
+	s := x.Sign
+	halt := x.Course.Halt
 	switch {
 	case s.Kind != "" || halt.Kind == "" || x.Traits.Lag == 0:
 	case halt.Moves > 0 || x.Traits.Moved.After(halt.At):

@@ -60,11 +60,13 @@ func (w *Writer) gathered(st incident.State) playbooks.Message {
 		summary += w.known(st.Subjects[0].Name)
 	}
 	if st.Kind == incident.KindSelf && len(alerts) > 0 {
-		title, summary = playbooks.Count(len(alerts), "alert")+" about me, not about Kafka", SelfAlerts[alerts[0].Name]
+		title = playbooks.Count(len(alerts), "alert") + " about me, not about Kafka"
+		summary = SelfAlerts[alerts[0].Name]
 	}
 	switch {
 	case len(alerts) == 0:
-		title, summary = "Nothing left here", "These alerts have threads of their own now."
+		title = "Nothing left here"
+		summary = "These alerts have threads of their own now."
 	case phase(st) == playbooks.PhaseResolved:
 		summary = "All of them have ended."
 	}
@@ -146,9 +148,11 @@ func describeEarlier(st incident.State) playbooks.Message {
 		Details: []playbooks.Detail{{Title: "Worst first", Lines: boundLines(lines)}},
 	}
 	if len(lines) == 0 {
-		title, m = "What was unhealthy before I started has recovered, has a thread now, or is no longer in use", playbooks.Message{}
+		title = "What was unhealthy before I started has recovered, has a thread now, or is no longer in use"
+		m = playbooks.Message{}
 	}
-	m.Title, m.Text = playbooks.Rich{{Text: title, Style: playbooks.Bold}}, title+"."
+	m.Title = playbooks.Rich{{Text: title, Style: playbooks.Bold}}
+	m.Text = title + "."
 	return m
 }
 
@@ -182,7 +186,9 @@ func (w *Writer) gatheredLine(st incident.State, f incident.Say) playbooks.Messa
 		m.Summary = card.Details[0].Lines[0]
 	}
 	if f.Line == incident.LineCall {
-		m.Calls, m.Summary, m.Details = w.config().ListCalled(st), nil, card.Details[:min(1, len(card.Details))]
+		m.Calls = w.config().ListCalled(st)
+		m.Summary = nil
+		m.Details = card.Details[:min(1, len(card.Details))]
 	}
 	return m
 }
@@ -229,9 +235,11 @@ func IsSelfAlert(name string) bool { return SelfAlerts[name] != "" }
 
 // tested is the card of a test.
 func tested(st incident.State) playbooks.Message {
-	title, summary := "🧪 Test alert: it's over", "Its end has arrived, too. There is nothing to do."
+	title := "🧪 Test alert: it's over"
+	summary := "Its end has arrived, too. There is nothing to do."
 	if st.Phase == incident.Firing {
-		title, summary = "🧪 Test alert: it has arrived", "This is only a test. Nothing is wrong, and nobody is called. It ends by itself."
+		title = "🧪 Test alert: it has arrived"
+		summary = "This is only a test. Nothing is wrong, and nobody is called. It ends by itself."
 		if took := st.Opened.Sub(st.Alerts[0].StartsAt); took >= 0 && took < time.Hour {
 			summary += fmt.Sprintf(" It took %s to get here.", say.Seconds(took))
 		}

@@ -32,7 +32,8 @@ func FindGist(st incident.State, card playbooks.Message) Gist {
 	}
 	if st.Diagnosis != nil {
 		f := st.Diagnosis.Primary()
-		g.Class, g.Subject = f.Class, f.Subject
+		g.Class = f.Class
+		g.Subject = f.Subject
 	}
 	return g
 }

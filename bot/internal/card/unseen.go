@@ -60,10 +60,14 @@ func WordUnseen(m *playbooks.Message, st incident.State) {
 	for _, o := range others {
 		lines.Lines = append(lines.Lines, playbooks.T(alertWords(o)+": "+SelfAlerts[o.Name]))
 	}
-	m.Summary, m.Details = playbooks.T(words.summary), []playbooks.Detail{lines}
+	m.Summary = playbooks.T(words.summary)
+	m.Details = []playbooks.Detail{lines}
 	if !a.Firing {
-		x.Urgency, x.Headline = diagnose.NothingToDo, words.over+a.Cluster
-		m.Summary, m.Details = playbooks.T(words.afterwards), nil
+		x.Urgency = diagnose.NothingToDo
+		x.Headline = words.over + a.Cluster
+		m.Summary = playbooks.T(words.afterwards)
+		m.Details = nil
 	}
-	m.Title, m.Text = playbooks.Marked(cmp.Or(x.Urgency, diagnose.Today), x.Headline), x.Headline+"."
+	m.Title = playbooks.Marked(cmp.Or(x.Urgency, diagnose.Today), x.Headline)
+	m.Text = x.Headline + "."
 }

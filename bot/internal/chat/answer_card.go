@@ -47,7 +47,8 @@ func (b *batch) findCardToAnswerWith(a worker.Ask) (incident.State, bool) {
 func (b *batch) viewThroughCard(st incident.State, a worker.Ask) playbooks.View {
 	card := b.chat.Cards.View(st)
 	if st.IsAiling() && !st.HasReleased(inspect.SubjectOf(a.Target)) {
-		card.IncidentID, card.AnswerID = "", a.ID
+		card.IncidentID = ""
+		card.AnswerID = a.ID
 		return card
 	}
 

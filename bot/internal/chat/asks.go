@@ -46,7 +46,11 @@ func logLeads(a worker.Ask) bool {
 func (b *batch) answerAsks(ctx context.Context, v check.Verdict) {
 	for _, a := range b.ListWaitingFor(v.Job) {
 		id := a.ID
-		a.Done, a.Diagnosis, a.Trouble, a.Near, a.Started = true, v.Diagnosis, v.Trouble, v.Near, v.Started
+		a.Done = true
+		a.Diagnosis = v.Diagnosis
+		a.Trouble = v.Trouble
+		a.Near = v.Near
+		a.Started = v.Started
 		b.KeepAsk(&a)
 		if a.Order != nil {
 			b.resumeOrder(ctx, a)
@@ -81,7 +85,8 @@ func (b *batch) answerView(a worker.Ask) playbooks.View {
 	}
 	v := playbooks.View{Target: target, Diagnosis: a.Diagnosis, Trouble: a.Trouble, LastLook: b.Now, AnswerID: a.ID}
 	if logLeads(a) {
-		v.Diagnosis, v.Trouble = a.Logged, ""
+		v.Diagnosis = a.Logged
+		v.Trouble = ""
 	}
 	if d := a.Diagnosis; d != nil && a.Since == 0 && !logLeads(a) {
 		cardsAnswerIt := d.ErrorName == "" // a card's findings aren't ordered by the error
@@ -148,9 +153,11 @@ func hasSecondOpinion(a worker.Ask) bool {
 
 // describeSecondOpinion tells the one of log and cluster that doesn't have the headline.
 func describeSecondOpinion(a worker.Ask) playbooks.Detail {
-	title, v := "The lines alone:", playbooks.View{Diagnosis: a.Logged}
+	title := "The lines alone:"
+	v := playbooks.View{Diagnosis: a.Logged}
 	if logLeads(a) {
-		title, v = say.Upper(inspect.NameTarget(a.Target))+" now:", playbooks.View{Target: a.Target, Diagnosis: a.Diagnosis, Trouble: a.Trouble}
+		title = say.Upper(inspect.NameTarget(a.Target)) + " now:"
+		v = playbooks.View{Target: a.Target, Diagnosis: a.Diagnosis, Trouble: a.Trouble}
 	}
 	m := playbooks.Answer(v)
 	text := append(playbooks.T(say.Sentence(m.Headline().String())+" "), m.Summary...)

@@ -14,7 +14,8 @@ import (
 
 // tellChanges answers "what changed?" about any subject and span. In a thread, without a name, that is the incident's subject.
 func (b *batch) tellChanges(ctx context.Context, asked typed, q slack.Query) string {
-	c, in := asked.Command, *asked.Intent
+	c := asked.Command
+	in := *asked.Intent
 	t, ok := b.resolveTarget(c, targetOf(q))
 	if !ok {
 		return "cluster"
@@ -26,7 +27,8 @@ func (b *batch) tellChanges(ctx context.Context, asked typed, q slack.Query) str
 	}
 	var from, to time.Time
 	if in.Past != nil {
-		from, to = in.Past.From, in.Past.To
+		from = in.Past.From
+		to = in.Past.To
 	}
 	report, err := b.chat.Journals.Search(ctx, t, from, to)
 	if err != nil {
@@ -39,7 +41,8 @@ func (b *batch) tellChanges(ctx context.Context, asked typed, q slack.Query) str
 		return "choice"
 	}
 	m := playbooks.ChangesAnswer(aloud(t), report, b.Now)
-	in.Fits, in.Typed = []diagnose.Target{t}, ""
+	in.Fits = []diagnose.Target{t}
+	in.Typed = ""
 	m.Subject = playbooks.T(in.Understood())
 	b.reply(c, b.addOffers(m, c, offerIntent(intent.Intent{Verb: intent.Diagnose, Fits: in.Fits})))
 	return "ok"

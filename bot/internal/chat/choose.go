@@ -22,7 +22,8 @@ func listChoices(a worker.Ask) (all []diagnose.Target) {
 	for _, name := range a.Near {
 		t := diagnose.Target{Cluster: a.Target.Cluster, Topic: name}
 		if a.Target.Group != "" {
-			t.Group, t.Topic = name, ""
+			t.Group = name
+			t.Topic = ""
 		}
 		all = append(all, t)
 	}
@@ -44,7 +45,10 @@ func addChoices(a worker.Ask, m playbooks.Message) playbooks.Message {
 		return m
 	}
 	if len(a.Near) > 0 && !logLeads(a) || a.Intent != nil && len(a.Intent.Fits) > 1 {
-		m.Next, m.Command, m.Avoid, m.Buttons = playbooks.T("choose the one that you meant."), "", nil, nil
+		m.Next = playbooks.T("choose the one that you meant.")
+		m.Command = ""
+		m.Avoid = nil
+		m.Buttons = nil
 	}
 	severalClusters := slices.ContainsFunc(all, func(t diagnose.Target) bool { return t.Cluster != all[0].Cluster })
 	for i, t := range all {
@@ -62,7 +66,8 @@ func addChoices(a worker.Ask, m playbooks.Message) playbooks.Message {
 // answerAtOnce answers what needs no look at a cluster: log lines that name nothing in it, and
 // words that fit several names.
 func (b *batch) answerAtOnce(c typed) string {
-	a, in := b.newAsk(c), c.Intent
+	a := b.newAsk(c)
+	in := c.Intent
 	a.Done = true
 	b.KeepAsk(a)
 
@@ -102,7 +107,10 @@ func (b *batch) choose(ctx context.Context, c pressed) string {
 		Intent:  &intent.Intent{Verb: intent.Diagnose, Fits: listChoices(*a)[i : i+1], Since: a.Since}, Logged: a.Logged,
 	}
 	if in := a.Intent; in != nil {
-		again.Intent.Verb, again.Intent.Since, again.Intent.Term, again.Intent.Pasted = in.Verb, in.Since, in.Term, in.Pasted
+		again.Intent.Verb = in.Verb
+		again.Intent.Since = in.Since
+		again.Intent.Term = in.Term
+		again.Intent.Pasted = in.Pasted
 		again.Intent.Past = in.Past
 		again.Intent.ErrorName = in.ErrorName
 		again.Intent.AsksMeaning = in.AsksMeaning

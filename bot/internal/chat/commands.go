@@ -49,10 +49,12 @@ func (b *batch) command(ctx context.Context, c typed) {
 
 	q, err := c.query()
 	here, inThread := b.threadOf(ctx, c.Command, slack.Query{})
-	verb, result := string(q.Verb), "usage"
+	verb := string(q.Verb)
+	result := "usage"
 	switch {
 	case c.onlyIntroducesFiles():
-		verb, result = string(slack.VerbDiagnose), "logs"
+		verb = string(slack.VerbDiagnose)
+		result = "logs"
 		if inThread && c.isRemark() && !c.hasPastedLines() {
 			b.keepNote(here, person{c.UserName, c.UserID}, c.Plain())
 		}
@@ -67,7 +69,8 @@ func (b *batch) command(ctx context.Context, c typed) {
 		}
 		result = b.diagnoseErrorInThread(ctx, c, here)
 	case inThread && c.followsUp(here):
-		verb, result = "question", string(b.inThread(ctx, c.Command, here, c.listNamed()...))
+		verb = "question"
+		result = string(b.inThread(ctx, c.Command, here, c.listNamed()...))
 	case err != nil:
 		verb = "unknown"
 		b.reply(c.Command, card.Sentence(err.Error()))

@@ -77,7 +77,8 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, q slack.Query) 
 		return "cluster"
 	}
 	a := b.newAsk(asked)
-	a.Since, a.Target = q.Since, t
+	a.Since = q.Since
+	a.Target = t
 	if inThread {
 		a.Target, _ = here.Target()
 	}
@@ -95,7 +96,8 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, q slack.Query) 
 	open = open && b.chat.Config().IsSpokenOf(st, c.ChannelID)
 	inOpenThread := inThread && !inspect.HasEnded(here)
 	if inOpenThread {
-		st, open = here, true
+		st = here
+		open = true
 	}
 	if open {
 		a.Incident = st.ID

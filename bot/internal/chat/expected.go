@@ -124,7 +124,9 @@ func (ch *Chat) resolveCovers(ctx context.Context, text, cluster, channel string
 			known = c.Names
 		}
 	}
-	p.Groups, p.Topics, p.Brokers = names.Groups, names.Topics, names.Brokers
+	p.Groups = names.Groups
+	p.Topics = names.Topics
+	p.Brokers = names.Brokers
 	for _, name := range names.Bare {
 		_, isTopic := known.Topics[name]
 		switch {
@@ -257,7 +259,8 @@ func (e expectation) asLesson() (d directive, problem string) {
 	}
 	switch d.Group, d.More = d.More[0], d.More[1:]; {
 	case e.Kind == asRetired:
-		d.Order, d.Retired = order.Order{Kind: order.Ignore, For: maxIgnore}, true
+		d.Order = order.Order{Kind: order.Ignore, For: maxIgnore}
+		d.Retired = true
 	case e.Kind == asJob && e.Period >= time.Minute:
 		d.Order = order.Order{Kind: order.Job, Period: e.Period}
 	default:

@@ -47,7 +47,9 @@ func (ch *Chat) sendFiles(ctx context.Context, r fileRequest) (problem, result s
 	st, ok := ch.ReadIncident(ctx, r.incident)
 	th, posted, err := ch.Store.Thread(ctx, r.incident)
 	if r.thread != "" {
-		th.Channel, th.RootTS, posted = r.channel, r.thread, true
+		th.Channel = r.channel
+		th.RootTS = r.thread
+		posted = true
 	}
 	refusal := ch.Gate.Check(ctx, gate.Request{Channel: r.channel, Incident: &st})
 

@@ -61,7 +61,8 @@ func formOnCard(lay formLayout) func(*Chat, context.Context, slack.Click) string
 func (ch *Chat) showForm(ctx context.Context, c slack.Click, f slack.Form, state formState) string {
 	body, err := json.Marshal(state)
 	if err == nil {
-		f.Name, f.State = string(c.Action), string(body)
+		f.Name = string(c.Action)
+		f.State = string(body)
 		err = ch.Forms.Open(ctx, c.Trigger, f)
 	}
 	if err != nil {

@@ -61,7 +61,8 @@ func (b *batch) listPage(ctx context.Context, channel string, page int, turn ord
 	}
 	last := max(0, len(open)-1, len(mutes)-1, len(unpaged)-1) / PageSize
 	page = min(max(page, 0), last)
-	incidents, muted := playbooks.Detail{Title: "Most urgent first"}, playbooks.Detail{Title: "Muted"}
+	incidents := playbooks.Detail{Title: "Most urgent first"}
+	muted := playbooks.Detail{Title: "Muted"}
 	heldBack := playbooks.Detail{Title: "Outages without a page"}
 	if b.chat.Config().IsTeamChannel(channel) {
 		incidents.Title = "This channel's first, then by urgency"
@@ -76,7 +77,8 @@ func (b *batch) listPage(ctx context.Context, channel string, page int, turn ord
 		if i >= len(mutes) {
 			continue
 		}
-		x, number := mutes[i], strconv.Itoa(i+1)
+		x := mutes[i]
+		number := strconv.Itoa(i + 1)
 		muted.Lines = append(muted.Lines, slices.Concat(playbooks.Rich{{Text: number + ". " + say.Upper(x.name) + ":", Style: playbooks.Bold}}, x.how, b.linkThread(ctx, x.incident)))
 		if x.canUndo() {
 			m.Buttons = append(m.Buttons, newOrderButton("Undo "+number+": "+b.chat.Cards.TagCluster(x.cluster)+playbooks.Clean(strings.TrimSuffix(x.name, " in "+x.cluster), labelName), verbUndo, x.id()))

@@ -105,7 +105,8 @@ func (b *batch) offerVerbs(c typed) string {
 	offers := []offer{offerIntent(*c.Intent)}
 	for _, v := range slices.DeleteFunc(verbs, func(v intent.Verb) bool { return v == c.Intent.Verb || v == intent.Diagnose && len(c.Intent.Fits) == 0 }) {
 		in := *c.Intent
-		in.Verb, in.Past = v, nil
+		in.Verb = v
+		in.Past = nil
 		offers = append(offers, offerIntent(in))
 	}
 	b.reply(c.Command, b.addOffers(askWhich(c.Intent.Unread), c.Command, offers...))

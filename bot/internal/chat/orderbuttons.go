@@ -174,7 +174,9 @@ func (b *batch) carryOutLesson(d directive, by person) (playbooks.Message, strin
 		done = "marked " + names + " as retired. I watch it again if it reads after " + say.Clock(b.Now.Add(memory.RetirementGrace)) + "."
 	}
 	for _, g := range d.listGroups() {
-		l.Cluster, l.Group, l.Topic = g.Cluster, g.Group, g.Topic
+		l.Cluster = g.Cluster
+		l.Group = g.Group
+		l.Topic = g.Topic
 		if err := b.Teach(l); err != nil {
 			b.chat.Log.Error("an override was not saved", "error", err)
 			return card.Sentence(notStored), "not_kept"

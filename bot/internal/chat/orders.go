@@ -69,7 +69,8 @@ func (ch *Chat) readOrders(ctx context.Context, c slack.Command) (out ordered, o
 		out.Orders = append(out.Orders, typed)
 	}
 	// "ack" and "ignore lag" ask about a group of that name, unless they have something else to act on.
-	words, first := strings.Fields(c.Plain()), out.Orders[0]
+	words := strings.Fields(c.Plain())
+	first := out.Orders[0]
 	if len(words) <= 2 && slices.ContainsFunc(groups, func(g routing.Ref) bool { return g.Group == words[0] }) {
 		return out, first.Name == "" && ch.threadCluster(ctx, c) != "" || first.Name != "" && len(first.Groups) > 0
 	}

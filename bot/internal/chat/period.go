@@ -19,7 +19,8 @@ import (
 
 // tellPeriod tells the incidents of a past span, and what groups went through in it.
 func (b *batch) tellPeriod(ctx context.Context, asked typed, q slack.Query) string {
-	c, in := asked.Command, *asked.Intent
+	c := asked.Command
+	in := *asked.Intent
 	t, ok := b.resolveTarget(c, targetOf(q))
 	if !ok {
 		return "cluster"
@@ -37,7 +38,8 @@ func (b *batch) tellPeriod(ctx context.Context, asked typed, q slack.Query) stri
 	var offers []offer
 	switch {
 	case in.Unknown != "" && len(found)+len(episodes) == 0:
-		title, offers = in.NotFound(), offerOthers(in, intent.History)
+		title = in.NotFound()
+		offers = offerOthers(in, intent.History)
 	case len(found) == 0:
 		title = say.Upper(aloud(t)) + ": no incident on record"
 	}

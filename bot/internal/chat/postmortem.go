@@ -31,7 +31,8 @@ func (b *batch) findNamedIncident(ctx context.Context, c slack.Command) string {
 // choosePostmortem gives that of the incident that is named, of the thread's, or of a subject's
 // newest. Of a whole cluster the person chooses.
 func (b *batch) choosePostmortem(ctx context.Context, asked typed, q slack.Query) string {
-	c, in := asked.Command, asked.Intent
+	c := asked.Command
+	in := asked.Intent
 	if in == nil {
 		in = &intent.Intent{}
 	}

@@ -112,16 +112,20 @@ func (b *batch) offer(to addressee, o order.Order, choices []directive) string {
 	}
 	m := card.Sentence("Which one?")
 	if len(choices) > maxOffered {
-		m, choices = card.Sentence("Which one? More fit than these: type its name if it isn't here."), choices[:maxOffered]
+		m = card.Sentence("Which one? More fit than these: type its name if it isn't here.")
+		choices = choices[:maxOffered]
 	}
-	verb, list := verbPick, playbooks.Detail{Title: "To choose from"}
+	verb := verbPick
+	list := playbooks.Detail{Title: "To choose from"}
 	if !o.Kind.Mutes() {
 		verb = verbTake
 	}
 	for i, d := range choices {
 		name, line := d.Group.Subject().Name, playbooks.T(b.chat.Cards.NameGroup(d.Group))
 		if st, ok := b.Incident(d.Incident); ok {
-			name, line, choices[i].Seen = strings.Join(listNames(st), ", "), b.chat.Cards.DescribeIncident(st), b.chat.readScene(st)
+			name = strings.Join(listNames(st), ", ")
+			line = b.chat.Cards.DescribeIncident(st)
+			choices[i].Seen = b.chat.readScene(st)
 		}
 		number := strconv.Itoa(i+1) + ". "
 		list.Lines = append(list.Lines, append(playbooks.T(number), line...))
@@ -139,13 +143,15 @@ func (b *batch) offer(to addressee, o order.Order, choices []directive) string {
 func (b *batch) propose(to addressee, d directive) string {
 	m, problem := b.describeDirective(&d)
 	if d.From != "" {
-		m, problem = b.warnOfOtherTeams(m, d), cmp.Or(b.refusePrivate(d, d.From), problem)
+		m = b.warnOfOtherTeams(m, d)
+		problem = cmp.Or(b.refusePrivate(d, d.From), problem)
 	}
 	if problem != "" {
 		b.send(to, card.Sentence(problem))
 		return "refused"
 	}
-	verb, choices := verbConfirm, []directive{d}
+	verb := verbConfirm
+	choices := []directive{d}
 	if !d.Kind.Mutes() {
 		verb = verbTake
 	}
@@ -161,7 +167,8 @@ func (b *batch) propose(to addressee, d directive) string {
 }
 
 func (b *batch) sendProposal(to addressee, m playbooks.Message, choices []directive) {
-	p, now := proposal{Choices: choices, Public: to.envelope.URL == "" || to.envelope.Options.InChannel, Thread: to.envelope.ThreadTS}, b.Now
+	p := proposal{Choices: choices, Public: to.envelope.URL == "" || to.envelope.Options.InChannel, Thread: to.envelope.ThreadTS}
+	now := b.Now
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
 		body, err := json.Marshal(p)
 		if err != nil {

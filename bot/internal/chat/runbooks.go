@@ -48,7 +48,8 @@ func (b *batch) showPlaybook(ctx context.Context, asked typed, q slack.Query) st
 
 // askWhichPlaybook says how playbooks are found, and offers those of the main causes.
 func (b *batch) askWhichPlaybook(c slack.Command, words string, inThread bool) {
-	title, problem := "Which playbook?", ""
+	title := "Which playbook?"
+	problem := ""
 	if words != "" {
 		title = "There is no playbook for “" + playbooks.Clean(words, card.MaxName) + "”"
 	} else if inThread {
@@ -57,10 +58,12 @@ func (b *batch) askWhichPlaybook(c slack.Command, words string, inThread bool) {
 	var names []string
 	var classes []diagnose.Class
 	for _, cause := range intent.ListMainCauses(b.chat.Config().Playbooks) {
-		names, classes = append(names, cause.Term), append(classes, cause.Classes...)
+		names = append(names, cause.Term)
+		classes = append(classes, cause.Classes...)
 	}
 	m := card.Sentence(problem + "Say what you see: an error code, an alert's name or a setting. The main causes are " + say.List(names) + ".")
-	m.Text, m.Title = say.Sentence(title)+" "+m.Text, playbooks.Rich{{Text: title, Style: playbooks.Bold}}
+	m.Text = say.Sentence(title) + " " + m.Text
+	m.Title = playbooks.Rich{{Text: title, Style: playbooks.Bold}}
 	var codes []string
 	for _, p := range b.chat.Config().Playbooks.List() {
 		codes = append(codes, string(p.Class))

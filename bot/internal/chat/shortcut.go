@@ -45,7 +45,8 @@ func (b *batch) shortcut(ctx context.Context, c shared) {
 		ID: b.chat.NewID(), User: c.UserID, UserName: c.UserName, Channel: c.ChannelID, Thread: c.ThreadTS, URL: c.ResponseURL, Created: b.Now, Logs: true,
 		CheckRefusal: c.CheckRefusal,
 	}
-	a.Key, a.Look = c.ID, "ask "+a.ID
+	a.Key = c.ID
+	a.Look = "ask " + a.ID
 	b.KeepAsk(a)
 	b.lookingInto(*a)
 	b.AddJob(check.Job{ID: a.Look, Purpose: check.PurposeCommand, Logs: &c.Shortcut})

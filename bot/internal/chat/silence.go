@@ -85,10 +85,12 @@ const morning = 9
 
 // periods are the choices; the last one ends on a morning where the person lives.
 func (ch *Chat) periods(ctx context.Context, user string) []slack.Option {
-	zone, name := time.UTC, " UTC"
+	zone := time.UTC
+	name := " UTC"
 	if z, ok := ch.People.(Zoned); ok {
 		if there, err := z.Zone(ctx, user); err == nil {
-			zone, name = there, ""
+			zone = there
+			name = ""
 		}
 	}
 	now := ch.Now().In(zone)

@@ -63,9 +63,11 @@ func newStepDone(st incident.State, step playbooks.Step, c slack.Click) incident
 	done.Question = step.Question.Text
 	switch c.Action {
 	case playbooks.ActionYes:
-		done.Answer, done.Found = diagnose.Yes, step.Question.Yes
+		done.Answer = diagnose.Yes
+		done.Found = step.Question.Yes
 	case playbooks.ActionNo:
-		done.Answer, done.Found = diagnose.No, step.Question.No
+		done.Answer = diagnose.No
+		done.Found = step.Question.No
 	default: // Can't tell, which is also what Done means on a card from before the step had a question
 		done.Found = step.Question.Yes
 	}

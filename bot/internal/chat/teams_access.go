@@ -123,7 +123,8 @@ func (b *batch) actForTeams(d directive, channel string, act func() (playbooks.M
 	if refusal := b.refusePrivate(d, channel); refusal != "" {
 		return card.Sentence(refusal), "not_allowed"
 	}
-	teams, before := b.listOtherTeams(d, channel), b.CountRepliesByChannel()
+	teams := b.listOtherTeams(d, channel)
+	before := b.CountRepliesByChannel()
 	m, result := act()
 	if result != "ok" {
 		return m, result

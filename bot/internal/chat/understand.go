@@ -61,13 +61,15 @@ func (ch *Chat) understand(ctx context.Context, c slack.Command) typed {
 	if err == nil && (in.Verb == intent.Playbook && in.Class == "" && in.Term == "" || hasName && problem == "" && keepsName(q, cluster, known, &in)) {
 		return typed{Command: c}
 	}
-	in.Fits, in.Others = in.Fits[:min(len(in.Fits), maxChoices+1)], in.Others[:min(len(in.Others), maxChoices)]
+	in.Fits = in.Fits[:min(len(in.Fits), maxChoices+1)]
+	in.Others = in.Others[:min(len(in.Others), maxChoices)]
 	out := typed{Command: c, Intent: &in}
 	if in.Pasted {
 		e := logs.Evidence(intent.ReadLog(c.Plain(), logs.Options{Now: known.Now}), known.Now)
 		e.Logs.Source = "log text: a message in Slack"
 		d := ch.Classify(e, ch.Limits)
-		out.Logged, out.LogText = &d, e.LogText
+		out.Logged = &d
+		out.LogText = e.LogText
 	}
 	return out
 }
@@ -151,7 +153,9 @@ func (c typed) query() (slack.Query, error) {
 	}
 	if len(in.Fits) > 0 {
 		t := in.Fits[0]
-		q.Cluster, q.Group, q.Topic = cmp.Or(in.Refused, t.Cluster), t.Group, t.Topic
+		q.Cluster = cmp.Or(in.Refused, t.Cluster)
+		q.Group = t.Group
+		q.Topic = t.Topic
 		if t.Broker != nil {
 			q.Broker = new(int(*t.Broker))
 		}

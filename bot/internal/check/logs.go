@@ -37,7 +37,8 @@ func (s *Scheduler) readLogs(ctx context.Context, c slack.Shortcut) (diagnose.Ev
 	if err := r.Add(strings.NewReader(strings.ReplaceAll(c.Text, pasted, "\n"))); err != nil {
 		return diagnose.Evidence{}, fmt.Errorf("reading a message as a log: %w", err)
 	}
-	left, binary := int64(MaxLogBytes), ""
+	left := int64(MaxLogBytes)
+	binary := ""
 	origins := nameOrigins(c.Files)
 	for i, f := range c.Files {
 		if left -= f.Size; left < 0 {

@@ -84,7 +84,8 @@ func (g *Gate) May(ctx context.Context, user string, r Right) (ok, known bool) {
 
 	known = true
 	for _, group := range groups {
-		isMember, err := false, errNobodyKnows
+		isMember := false
+		err := errNobodyKnows
 		if g.People != nil {
 			isMember, err = g.People.InGroup(ctx, user, group)
 		}

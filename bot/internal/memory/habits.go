@@ -52,7 +52,8 @@ func (h *habitSync) restore(ctx context.Context, learner collectorapi.HabitLearn
 		habits = append(habits, one)
 	}
 	learner.RestoreHabits(habits)
-	h.restored, h.unsaved = true, map[[2]string]ledger.Habit{}
+	h.restored = true
+	h.unsaved = map[[2]string]ledger.Habit{}
 	return nil
 }
 

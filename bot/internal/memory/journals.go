@@ -35,7 +35,8 @@ func (m *Journals) listJournals() map[string]*journal.Journal {
 
 // Run holds the journals open while this replica works. Each goes on from what is stored, whoever stored it.
 func (m *Journals) Run(ctx context.Context) {
-	journals, saved := m.listJournals(), map[string]time.Time{}
+	journals := m.listJournals()
+	saved := map[string]time.Time{}
 	for _, j := range journals {
 		defer j.Close()
 	}

@@ -144,7 +144,11 @@ func (s *Sender) unspeakable(ctx context.Context, o store.Out, cause error) erro
 // shortenMessage leaves a message's one line of text, its small print and its buttons.
 func shortenMessage(m playbooks.Message) playbooks.Message {
 	m.Title, m.Subject, m.Summary, m.Before, m.Also = nil, nil, playbooks.Parted(m.Text), nil, nil
-	m.Next, m.Command, m.Avoid, m.Own, m.Details = nil, "", nil, nil, nil
+	m.Next = nil
+	m.Command = ""
+	m.Avoid = nil
+	m.Own = nil
+	m.Details = nil
 	return m
 }
 
@@ -158,7 +162,8 @@ func (s *Sender) sendShortened(ctx context.Context, whole slack.Post) (slack.Pos
 		return short, posted, err
 	}
 	// The proxy may just as well have stopped everything, until this moment.
-	whole.Channel, whole.UpdateTS = posted.Channel, posted.TS
+	whole.Channel = posted.Channel
+	whole.UpdateTS = posted.TS
 	if _, err := s.Poster.Send(ctx, whole); err == nil {
 		return whole, posted, nil
 	}
@@ -246,7 +251,9 @@ func (s *Sender) stray(ctx context.Context, o store.Out, th store.Thread, posted
 // anew forgets a thread's messages and asks the worker to post them again: it
 // alone knows the state.
 func (s *Sender) anew(ctx context.Context, tx *store.Tx, th store.Thread, previous string) error {
-	th.Previous, th.RootTS, th.DetailsTS = previous, "", ""
+	th.Previous = previous
+	th.RootTS = ""
+	th.DetailsTS = ""
 	if err := tx.SaveThread(ctx, th); err != nil {
 		return err
 	}

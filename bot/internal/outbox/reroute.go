@@ -86,7 +86,9 @@ func (s *Sender) moveThread(ctx context.Context, tx *store.Tx, th store.Thread, 
 			return err
 		}
 	}
-	th.Lane, th.Channel, th.Reason = to, "", ""
+	th.Lane = to
+	th.Channel = ""
+	th.Reason = ""
 	if to != home {
 		th.Reason = fmt.Sprintf("This belongs in %s, which does not take messages (unknown, archived, or the bot is not in it).", home)
 	}

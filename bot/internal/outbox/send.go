@@ -193,7 +193,8 @@ func (s *Sender) compose(ctx context.Context, o store.Out) (p slack.Post, th sto
 	case store.KindEdit:
 		p.UpdateTS = th.RootTS
 	case store.KindEditDetails:
-		p.ThreadTS, p.UpdateTS = th.RootTS, th.DetailsTS
+		p.ThreadTS = th.RootTS
+		p.UpdateTS = th.DetailsTS
 	}
 	if o.Kind == store.KindRoot || o.Kind == store.KindEdit {
 		p.Message = s.decorate(p.Message, th, s.late(o))
@@ -226,8 +227,11 @@ func (s *Sender) sent(ctx context.Context, o store.Out, th store.Thread, posted 
 		if ok && now.RootTS == th.RootTS && now.Lane == th.Lane { // else it has moved meanwhile
 			switch o.Kind {
 			case store.KindRoot:
-				now.RootTS, now.Channel, now.Roots = posted.TS, posted.Channel, now.Roots+1
-				now.Gist, now.Replaced = body.Gist.Encode(), time.Time{}
+				now.RootTS = posted.TS
+				now.Channel = posted.Channel
+				now.Roots = now.Roots + 1
+				now.Gist = body.Gist.Encode()
+				now.Replaced = time.Time{}
 				if late := s.late(o); late >= s.Config().LateAfter {
 					now.Late = late
 				}

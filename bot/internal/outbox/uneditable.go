@@ -39,13 +39,15 @@ func (s *Sender) replyInsteadOfEditing(ctx context.Context, o store.Out) error {
 	if !ok || o.Kind != store.KindEdit {
 		return s.Store.Update(ctx, doing, func(tx *store.Tx) error { return tx.Sent(ctx, o) })
 	}
-	card, now := s.RenderCard(st), s.Now()
+	card := s.RenderCard(st)
+	now := s.Now()
 	return s.Store.Update(ctx, doing, func(tx *store.Tx) error {
 		th, ok, err := tx.Thread(ctx, o.Thread)
 		if err != nil {
 			return err
 		}
-		was, is := ReadGist(th), card.Gist
+		was := ReadGist(th)
+		is := card.Gist
 		pressed := is.AckedBy != was.AckedBy || is.StepsDone != was.StepsDone
 		switch due := th.Replaced.Add(CardEvery); {
 		case !ok, is == was:
@@ -54,7 +56,8 @@ func (s *Sender) replyInsteadOfEditing(ctx context.Context, o store.Out) error {
 		default:
 			s.Log.Info("slack doesn't let a card be edited any more; it is posted in its thread", "incident_id", th.ID)
 			card.Broadcast = is.Colour != was.Colour // the channel would show only the old colour
-			th.Gist, th.Replaced = is.Encode(), now
+			th.Gist = is.Encode()
+			th.Replaced = now
 			err = errors.Join(enqueueCard(ctx, tx, th, st, card, now), tx.SaveThread(ctx, th))
 		}
 		return errors.Join(err, tx.Sent(ctx, o))

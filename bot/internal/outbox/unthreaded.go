@@ -32,7 +32,8 @@ func (s *Sender) unthread(ctx context.Context, o store.Out, th store.Thread) err
 			return errors.Join(tx.Drop(ctx, o.Seq), tx.DropKind(ctx, o.Thread, store.KindEditDetails))
 		})
 	}
-	body.Unthreaded, body.Broadcast = true, false
+	body.Unthreaded = true
+	body.Broadcast = false
 	body.Message.Footer = append(body.Message.Footer, playbooks.Rich{
 		{Text: "This belongs to "}, {Text: "a card", URL: s.Workspace.Permalink(th.Channel, th.RootTS)}, {Text: " that takes no replies."},
 	})

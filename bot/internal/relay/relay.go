@@ -287,11 +287,15 @@ func (t Trouble) asAlert(cfg routing.Config, cluster string) incident.Alert {
 		a.Kind, a.Labels["group"], a.Labels["topic"] = incident.KindLag, t.Subject.Name, a.Topic
 	}
 	if t.Subject.Kind == incident.SubjectTopic {
-		a.Kind, a.StartsAt, a.Topic, a.Labels["topic"] = incident.KindOther, t.Sign.Since, t.Subject.Name, t.Subject.Name
+		a.Kind = incident.KindOther
+		a.StartsAt = t.Sign.Since
+		a.Topic = t.Subject.Name
+		a.Labels["topic"] = t.Subject.Name
 		a.Fall = t.Fall
 	}
 	if t.Subject.Kind == incident.SubjectConnector {
-		a.Kind, a.Labels["connector"] = incident.KindOther, t.Subject.Name
+		a.Kind = incident.KindOther
+		a.Labels["connector"] = t.Subject.Name
 	}
 	return cfg.Route(cluster, a)
 }

@@ -57,7 +57,8 @@ func (s *Service) CountUnpaged(ctx context.Context) {
 			overdue[o] = true
 		}
 
-		since, logged = lasting, overdue
+		since = lasting
+		logged = overdue
 		s.unpaged.Store(int64(len(overdue)))
 		s.Loops.Sleep(ctx, unpagedEvery, nil)
 	}

@@ -122,7 +122,8 @@ func describeSilent(c coverage.Cluster) string {
 	servesOthers := true
 	for _, g := range c.Brokers.Unseen {
 		if g.Name != "" && (g.Reason == coverage.Unreachable || g.Reason == coverage.Timeout) {
-			ids, servesOthers = append(ids, g.Name), servesOthers && g.ServesOthers
+			ids = append(ids, g.Name)
+			servesOthers = servesOthers && g.ServesOthers
 		}
 	}
 	if len(ids) == 0 {

@@ -12,7 +12,8 @@ func (c Config) Audiences() []slack.Audience {
 	all := []slack.Audience{{Channel: c.Channel, Who: c.Call.Who, Key: "call.who"}}
 	add := func(a slack.Audience) {
 		if a.Who == nil {
-			a.Who, a.Key = all[0].Who, all[0].Key
+			a.Who = all[0].Who
+			a.Key = all[0].Key
 		}
 		all = append(all, a)
 	}
@@ -25,7 +26,8 @@ func (c Config) Audiences() []slack.Audience {
 	all = slices.DeleteFunc(all, func(a slack.Audience) bool { return len(a.Who) == 0 })
 	for _, a := range slices.Clone(all) {
 		if c.FindFallback(a.Channel) != "" && a.Channel != c.Fallback {
-			a.Channel, a.Fallback = c.Fallback, true
+			a.Channel = c.Fallback
+			a.Fallback = true
 			all = append(all, a)
 		}
 	}

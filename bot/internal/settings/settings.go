@@ -73,7 +73,8 @@ func (s *Settings) LinksTo(host string) bool {
 		}
 	}
 	return slices.ContainsFunc(s.LinkHosts, func(h string) bool {
-		h, host := strings.ToLower(h), strings.ToLower(host)
+		h = strings.ToLower(h)
+		host := strings.ToLower(host)
 		return host == h || strings.HasSuffix(host, "."+h)
 	})
 }

@@ -55,7 +55,8 @@ func (b *Batch) mergeByCause(ctx context.Context, t *touched) bool {
 	}
 	held = held || t.open
 	b.swallow(st, t.st)
-	t.absorbed, t.edit = held, !held
+	t.absorbed = held
+	t.edit = !held
 	return true
 }
 
@@ -66,7 +67,11 @@ func (b *Batch) swallow(st, o incident.State) incident.State {
 	b.w.index.Put(closed)
 	b.takeStep(st, into, nil, effects)
 	gone := b.touch(closed)
-	gone.open, gone.edit, gone.details, gone.says, gone.absorbed = false, false, false, nil, true
+	gone.open = false
+	gone.edit = false
+	gone.details = false
+	gone.says = nil
+	gone.absorbed = true
 	b.AfterCommit(func() {
 		b.w.Log.Info("incident absorbed", "incident_id", closed.ID, "into", into.ID)
 	})

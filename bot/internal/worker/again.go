@@ -25,9 +25,11 @@ func (b *Batch) sameAgain(ctx context.Context, t *touched) {
 		return
 	}
 	found = slices.DeleteFunc(found, func(x past.Summary) bool { return x.ID == t.st.ID || x.Class != f.Class })
-	words, last := b.habit(ctx, t.st, f.Class), "Last time"
+	words := b.habit(ctx, t.st, f.Class)
+	last := "Last time"
 	if words == "" && len(found) > 0 {
-		words, last = "The same happened at "+say.Clock(found[0].Began), "Its thread"
+		words = "The same happened at " + say.Clock(found[0].Began)
+		last = "Its thread"
 		if more := len(found) - 1; more > 0 {
 			words += " and " + playbooks.Count(more, "more time") + " in the last 7 days"
 		}

@@ -21,7 +21,8 @@ func askAboutConnectors(r diagnose.Request, st incident.State) diagnose.Request 
 		}
 	}
 	if len(names) > 0 && !r.Trigger.Fires() && r.Target.IsCluster() && !st.Gathers() {
-		r.Trigger, r.Connectors = nil, &diagnose.Connectors{Names: names}
+		r.Trigger = nil
+		r.Connectors = &diagnose.Connectors{Names: names}
 	}
 	return r
 }

@@ -72,7 +72,8 @@ func (b *Batch) room(groups []*group, in incident.Alert) bool {
 // gather puts an alert into the one thread of its channel that counts those
 // without a thread of their own.
 func (b *Batch) gather(groups []*group, kind incident.Kind, cluster string, in incident.Alert) []*group {
-	channel, why := b.w.Config().ChannelFor(cluster, in), incident.WhyNoThread
+	channel := b.w.Config().ChannelFor(cluster, in)
+	why := incident.WhyNoThread
 	switch kind {
 	case incident.KindUnknownCluster:
 		why = incident.WhyUnknown

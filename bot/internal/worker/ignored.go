@@ -43,7 +43,8 @@ func (b *Batch) takeIgnoredOffOverflow(t *touched) {
 	for _, a := range t.st.Alerts {
 		ref := routing.Ref{Cluster: b.w.Config().NameCluster(a.Cluster), Group: a.Subject.Name}
 		if a.Subject.Kind == incident.SubjectTopic {
-			ref.Group, ref.Topic = "", a.Subject.Name
+			ref.Group = ""
+			ref.Topic = a.Subject.Name
 		}
 
 		if a.Firing && a.IsOwn() && !a.Subject.Wide() && b.w.Overrides.IsIgnoredByRule(ref) {

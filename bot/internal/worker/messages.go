@@ -252,7 +252,9 @@ func (b *Batch) repost(r outbox.RepostEvent) {
 		return
 	}
 	t := b.touch(st)
-	t.repost, t.edit, t.details = true, true, st.Diagnosis != nil
+	t.repost = true
+	t.edit = true
+	t.details = st.Diagnosis != nil
 }
 
 // CountRepliesByChannel counts the replies that this batch has for the threads of each channel.

@@ -91,7 +91,8 @@ func (b *Batch) endEarlier(e relay.Event) {
 		for _, a := range st.Alerts {
 			over := slices.Contains(e.Ended, a.Subject) || e.All && !slices.ContainsFunc(e.Notices, func(n relay.Notice) bool { return n.Alert.Subject == a.Subject })
 			if st.Kind == incident.KindEarlier && a.Firing && a.Cluster == e.Cluster && over {
-				a.Firing, a.EndsAt = false, b.Now
+				a.Firing = false
+				a.EndsAt = b.Now
 				ended = append(ended, incident.Placed{Alert: a, Why: incident.WhyKnown})
 			}
 		}
@@ -108,7 +109,8 @@ func (b *Batch) ListSilencedTroubles() iter.Seq2[SilencedTrouble, incident.Muted
 
 // followUnseen opens, renews or ends the card. What is lost counts as measured trouble, so that the usual rules decide on mentions.
 func (b *Batch) followUnseen(cluster string, n relay.UnseenNotice) {
-	a, muted := n.Alert, n.Muted.Until.After(b.Now)
+	a := n.Alert
+	muted := n.Muted.Until.After(b.Now)
 	st, known := b.w.index.Known(a.Fingerprint)
 	open := known && st.Fires(a.Fingerprint)
 	if t := (SilencedTrouble{cluster, a.Subject}); muted && a.Firing && !n.Explained {
@@ -121,14 +123,17 @@ func (b *Batch) followUnseen(cluster string, n relay.UnseenNotice) {
 	}
 	why := incident.WhyKnown
 	if !known {
-		st, why = incident.NewGathering(b.w.NewID(), a.Channel, incident.KindSelf), incident.WhyNew
+		st = incident.NewGathering(b.w.NewID(), a.Channel, incident.KindSelf)
+		why = incident.WhyNew
 	}
 	x := incident.Standing{Cluster: cluster, Subject: a.Subject, State: diagnose.Unwell, Urgency: diagnose.Today, Headline: n.Headline}
 	if a.Rank() == incident.WorstRank && !muted {
 		x.Urgency = diagnose.ActNow
 	}
 	if a.StartsAt = b.Now; !a.Firing {
-		x.State, x.Urgency, x.Settled = diagnose.Well, diagnose.NothingToDo, true
+		x.State = diagnose.Well
+		x.Urgency = diagnose.NothingToDo
+		x.Settled = true
 	}
 	st = b.Step(st, incident.Delivered{Alerts: []incident.Placed{{Alert: a, Why: why}}})
 	b.Step(st, incident.Examined{Diagnosed: incident.Diagnosed{Seq: st.SeenSeq + 1}, Others: []incident.Standing{x}})

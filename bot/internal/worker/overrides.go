@@ -47,7 +47,8 @@ func (b *Batch) Teach(taught ledger.Lesson) error {
 		l.Row.Group = "topic " + strconv.Quote(l.Topic) // no group's key begins so
 	}
 	if l.IsJob() {
-		l.Row.Expires, d.Reason = l.At.Add(memory.JobKept), incident.AsJob
+		l.Row.Expires = l.At.Add(memory.JobKept)
+		d.Reason = incident.AsJob
 	}
 	b.lessons[l.Ref()] = l
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.SaveLesson(ctx, l.Row) })

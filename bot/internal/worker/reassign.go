@@ -52,7 +52,8 @@ func (b *Batch) reassign(ctx context.Context, st incident.State) {
 		return
 	}
 
-	cfg, was := b.w.Config(), st.Owner()
+	cfg := b.w.Config()
+	was := st.Owner()
 	owners, differ := cfg.ListOwners(st)
 	if differ && (!st.Gathers() || st.Kind == incident.KindRest || st.Kind == incident.KindEarlier) {
 		t := b.stepAndTouch(st, incident.Reassigned{Owners: owners})
@@ -68,7 +69,8 @@ func (b *Batch) reassign(ctx context.Context, st incident.State) {
 	}
 	if _, posted, err := b.w.Store.Thread(ctx, st.ID); err == nil && !posted && !st.Gathers() { // it began without Slack
 		t := b.touch(st)
-		t.open, t.details = true, st.Diagnosis != nil
+		t.open = true
+		t.details = st.Diagnosis != nil
 	} else if b.w.applied != nil {
 		b.touch(st).edit = true // its playbook, layout or links may be others
 	}
@@ -105,7 +107,9 @@ func (b *Batch) handOverThread(ctx context.Context, tx *store.Tx, t *touched, ol
 		t.says = slices.DeleteFunc(t.says, func(s saying) bool { return s.isHandover })
 		th.Roots = old.Roots
 	}
-	t.repost, t.edit, t.details = true, true, t.st.Diagnosis != nil
+	t.repost = true
+	t.edit = true
+	t.details = t.st.Diagnosis != nil
 	if err := errors.Join(tx.Forget(ctx, old.ID), tx.SaveThread(ctx, th)); err != nil || old.RootTS == "" {
 		return th, err
 	}

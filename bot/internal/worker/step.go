@@ -32,7 +32,8 @@ func (b *Batch) stepAndTouch(st incident.State, e incident.Event) *touched {
 
 // takeStep keeps an incident's new state and does what its step asks for.
 func (b *Batch) takeStep(st, next incident.State, e incident.Event, effects []incident.Effect) *touched {
-	t, happened := b.touch(next), incident.Happened(st, next, e, effects, b.Now)
+	t := b.touch(next)
+	happened := incident.Happened(st, next, e, effects, b.Now)
 	t.happened = append(t.happened, happened...)
 	b.logMentions(st, next, happened)
 	b.logOutages(st, next)
@@ -115,7 +116,8 @@ func (b *Batch) effect(t *touched, f incident.Effect) {
 
 // decided is the one line that says what became of an alert.
 func (b *Batch) decided(st incident.State, d incident.Decided) {
-	cluster, id := st.Cluster, st.ID
+	cluster := st.Cluster
+	id := st.ID
 	b.AfterCommit(func() {
 		b.w.Metrics.Alerts.WithLabelValues(string(d.Decision), string(d.Reason)).Inc()
 		b.w.Log.Info("alert decided", "decision", string(d.Decision), "reason", string(d.Reason),

@@ -29,7 +29,8 @@ func askAboutSilence(r diagnose.Request, st incident.State) diagnose.Request {
 	if len(alerts) == 0 || r.Trigger.Fires() || r.Target.Topic == "" || r.Target.Group != "" {
 		return r
 	}
-	r.Trigger, r.Silence = nil, &diagnose.Silence{}
+	r.Trigger = nil
+	r.Silence = &diagnose.Silence{}
 	for _, a := range alerts {
 		if a.Fall.Topic != "" {
 			r.Silence.Fallen = append(r.Silence.Fallen, a.Fall)
