@@ -74,7 +74,7 @@ func checkTeamLink(name, link string) (problem string) {
 		}
 	}
 	// Braces in a host don't parse, so that no client can choose where a link leads.
-	if u, err := url.Parse(strings.ReplaceAll(link, "{cluster}", "cluster")); err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
+	if u, err := url.Parse(strings.ReplaceAll(link, "{cluster}", "cluster")); err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" {
 		return "must start with http:// or https:// and name a host, in which only {cluster} can be filled in"
 	}
 	return ""

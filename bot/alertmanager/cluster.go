@@ -116,7 +116,7 @@ func (m Mapping) findConflict(a parsedAlert, c candidate) string {
 		case strings.HasSuffix(label, "namespace"):
 			conflicts = conflicts && (m.comesFromKafka(a) || First(a.labels, m.Volume) != "" || m.pod.MatchString(First(a.labels, m.Pod)))
 		case slices.Contains(targetLabels, label):
-			controllers := c.namesControllers(label, value) || label == "instance" && c.namesControllers("job", a.labels["job"])
+			controllers := c.namesControllers(label, value) || (label == "instance" && c.namesControllers("job", a.labels["job"]))
 			conflicts = m.comesFromKafka(a) && !controllers && (selected || slices.Contains(c.Labels[label], c.name))
 		case label == "cluster" && m.namesCluster(a.labels["exported_cluster"], c):
 			conflicts = false // that is where the exporter runs
@@ -178,7 +178,7 @@ func (m Mapping) scoreCluster(a parsedAlert, c candidate) []int {
 	shared := 0
 	mentioned := 0
 	for label, value := range a.labels {
-		named = named || m.Clusters[value] == c.name || m.namesCluster(value, c) && (value == c.ID || slices.Contains(m.Cluster, label))
+		named = named || m.Clusters[value] == c.name || (m.namesCluster(value, c) && (value == c.ID || slices.Contains(m.Cluster, label)))
 		shared += count(c.hasLabel(label, value))
 		if slices.Contains(targetLabels, label) || slices.Contains(m.Pod, label) || slices.Contains(m.Volume, label) {
 			mentioned = max(mentioned, count(containsWords(value, c.name))*len(c.name))

@@ -20,7 +20,7 @@ func (s *State) listAiling() []ailing {
 	var all []ailing
 	for _, x := range s.Standings {
 		isHeldUp := x.ByBroker && x.State != diagnose.Well
-		if !x.Course.Ailed && !isHeldUp || s.hasRecoveredAlone(x) {
+		if (!x.Course.Ailed && !isHeldUp) || s.hasRecoveredAlone(x) {
 			continue
 		}
 

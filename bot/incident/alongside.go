@@ -80,7 +80,7 @@ func (s Standing) sharesWith(o Standing) bool {
 	}
 	a := s.Traits
 	b := o.Traits
-	return overlap(a.Topics, b.Topics) || overlap(a.Hosts, b.Hosts) || overlap(a.Clients, b.Clients) || s.After != 0 && s.After == o.After
+	return overlap(a.Topics, b.Topics) || overlap(a.Hosts, b.Hosts) || overlap(a.Clients, b.Clients) || (s.After != 0 && s.After == o.After)
 }
 
 // isTiedTo reports whether a group shares something with another that has stopped on the card.

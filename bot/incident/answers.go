@@ -40,7 +40,7 @@ func (s *State) relateToAllAlerts(d diagnose.Diagnosis) diagnose.Diagnosis {
 // isAboutSubjectOf reports whether a finding is about what an alert names. One that names nothing is about all brokers.
 func isAboutSubjectOf(f diagnose.Finding, a Alert) bool {
 	namesNothing := a.Subject.Kind == SubjectCluster || a.Subject.Kind == SubjectInstance
-	return f.Subject == a.Subject.String() || namesNothing && !isOfGroup(f)
+	return f.Subject == a.Subject.String() || (namesNothing && !isOfGroup(f))
 }
 
 // withFirst returns a diagnosis that is led by one of its findings.
@@ -65,7 +65,7 @@ func (m *move) answerAlerts(d diagnose.Diagnosis) {
 			a.ExplainedAt = m.now
 		}
 
-		isExplained := m.now.Sub(a.ExplainedAt) < outlives || isCauseRecent && mayExplain(s.cause(), *a, of)
+		isExplained := m.now.Sub(a.ExplainedAt) < outlives || (isCauseRecent && mayExplain(s.cause(), *a, of))
 		if !isExplained && s.Again { // it may have come while this diagnosis ran
 			continue
 		}

@@ -164,7 +164,7 @@ func (m *move) noteBrokerFindings(d diagnose.Diagnosis) {
 		i := slices.IndexFunc(all, func(x diagnose.Finding) bool { return x.Subject == f.Subject })
 		if i < 0 {
 			all = append(all, brief)
-		} else if f.Urgency.Exceeds(all[i].Urgency) || all[i].Class == diagnose.RestartBurst && f.Class.Is(diagnose.FullCache) {
+		} else if f.Urgency.Exceeds(all[i].Urgency) || (all[i].Class == diagnose.RestartBurst && f.Class.Is(diagnose.FullCache)) {
 			all[i] = brief
 		}
 	}

@@ -32,7 +32,7 @@ func familyOf(c diagnose.Class) diagnose.Family {
 
 // isRestart reports whether a finding is what any restart of a broker brings.
 func isRestart(f diagnose.Finding) bool {
-	return f.Class == diagnose.RestartBurst || f.Class.Is(diagnose.BrokerAway) && f.Urgency == diagnose.CanWait
+	return f.Class == diagnose.RestartBurst || (f.Class.Is(diagnose.BrokerAway) && f.Urgency == diagnose.CanWait)
 }
 
 func isRestartOrFullCache(f diagnose.Finding) bool {
@@ -57,7 +57,7 @@ func isSameTrouble(a, b diagnose.Finding) bool {
 	case isOfGroup(a):
 		return areBoth(a.Class, b.Class, diagnose.StopsGroup) || areBoth(a.Class, b.Class, diagnose.Hangs)
 	}
-	return areBoth(a.Class, b.Class, diagnose.FullCache) || isOutage(a) && isOutage(b)
+	return areBoth(a.Class, b.Class, diagnose.FullCache) || (isOutage(a) && isOutage(b))
 }
 
 // together is how far apart groups may stop and still have one origin.
@@ -91,7 +91,7 @@ func (s Standing) origin() origin {
 
 // lacksOwnCause reports whether something outside the group could have stopped it like this.
 func (s Standing) lacksOwnCause() bool {
-	return s.Class.Is(diagnose.StopsGroup) || s.Class == diagnose.StuckPartition && s.Whole
+	return s.Class.Is(diagnose.StopsGroup) || (s.Class == diagnose.StuckPartition && s.Whole)
 }
 
 // hasClusterCause reports whether the card is about brokers or topics, and has found a cause there.
@@ -146,7 +146,7 @@ func (s *State) isIndependent(f diagnose.Finding) bool {
 	}
 	_, _, rolling := s.RollingRestart()
 	followsUp := s.isOver() && !s.Ailed() // only to confirm or contradict a provisional verdict
-	return was.Confidence != diagnose.Provisional || rolling || s.hasRecovered() && !followsUp
+	return was.Confidence != diagnose.Provisional || rolling || (s.hasRecovered() && !followsUp)
 }
 
 // clearCause returns the standing of the card's cause after a diagnosis that no longer finds it: well if that

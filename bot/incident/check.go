@@ -134,7 +134,7 @@ func (m *move) checkSteps(e Examined) {
 		waitOver := !m.now.Before(step.At.Add(step.Wait))
 		recovered := s.recoveredAt().After(step.At)
 		// After a change, an intermittent fault has to stay away for the whole wait.
-		due := waitOver || step.Class.Is(diagnose.Continuous) || step.Restarts && recovered
+		due := waitOver || step.Class.Is(diagnose.Continuous) || (step.Restarts && recovered)
 		passes := slices.Contains(e.Worked, step.Step) && d.At.After(step.At)
 		isBetter := due && x.isBetterSince(step.At) && (passes || recovered)
 		switch {
@@ -164,7 +164,7 @@ func (m *move) checkSteps(e Examined) {
 // isBetterSince reports whether it is measured well, or has read again since a moment. Where no health
 // was ever measured to be wrong, nothing speaks against it.
 func (s Standing) isBetterSince(at time.Time) bool {
-	return !s.Course.Ailed || !s.Course.Halt.stands() && (s.State == diagnose.Well || s.Course.Resumed.After(at) && !s.IsUrgent())
+	return !s.Course.Ailed || (!s.Course.Halt.stands() && (s.State == diagnose.Well || (s.Course.Resumed.After(at) && !s.IsUrgent())))
 }
 
 func (s Standing) fallsBehind() bool {
@@ -174,7 +174,7 @@ func (s Standing) fallsBehind() bool {
 // isUnsettledSince reports whether it is too early to say that trouble stands: health can't be measured, or
 // the next eviction of a loop has yet to come.
 func (s Standing) isUnsettledSince(at time.Time) bool {
-	return s.Course.Ailed && s.State == diagnose.HealthUnknown || s.isLooping() && s.Evicted.Before(at)
+	return (s.Course.Ailed && s.State == diagnose.HealthUnknown) || (s.isLooping() && s.Evicted.Before(at))
 }
 
 // CheckBy is when the next step has to be judged, zero without one.

@@ -88,7 +88,7 @@ func (m *move) recordStanding(x Standing) Standing {
 		x.Course.Onset = x.findOnsetAfter(m.s.EndedBefore)
 	}
 	m.rewordIf(x.Course.Ailed && (x.State != before.State || x.Sign.Kind != before.Sign.Kind))
-	if x.stopsAnew(before.Course) || x.Course.Eased && !before.Course.Eased && !m.s.Flapping {
+	if x.stopsAnew(before.Course) || (x.Course.Eased && !before.Course.Eased && !m.s.Flapping) {
 		m.s.Known.forget(x)
 	}
 	m.noteGrowth(before.Course, x)
@@ -199,7 +199,7 @@ func (s *Standing) followHalt(before Standing) {
 			c.Extent = 0
 			c.LastExtent = 0
 		}
-		c.Restarted = c.Restarted || was.Kind == diagnose.SignUnread && s.Sign.Kind == diagnose.SignStalled
+		c.Restarted = c.Restarted || (was.Kind == diagnose.SignUnread && s.Sign.Kind == diagnose.SignStalled)
 		c.Stopped = cmp.Or(c.Stopped, s.Sign.Since)
 		c.LastStopped = s.At
 		c.StoppedBy = s.Class
@@ -232,11 +232,11 @@ func (s *Standing) holdUrgency(before Standing) {
 		s.Headline = before.Headline
 		s.Urgency = before.Urgency
 		s.FromLogs = before.FromLogs
-		if c.Resumed.Equal(s.At) && !s.Traits.Partial || before.Urgency == diagnose.NothingToDo {
+		if (c.Resumed.Equal(s.At) && !s.Traits.Partial) || before.Urgency == diagnose.NothingToDo {
 			s.Urgency = diagnose.Today
 		}
 	}
-	switch holds := before.IsUrgent() && (c.Halt.stands() && !s.Retired || s.isLooping() && !s.Remedy); {
+	switch holds := before.IsUrgent() && ((c.Halt.stands() && !s.Retired) || (s.isLooping() && !s.Remedy)); {
 	case holds && !c.Eased && s.hasOutlastedOutage(): // only once, or a loop would flap
 		s.Course.Eased = true
 	case holds, before.IsUrgent() && s.Traits.Overdue && !s.Retired:

@@ -170,11 +170,11 @@ func (m *move) followAlerts(c changes) {
 		m.say(Say{Line: LineSeverity, Severity: severity, Broadcast: true})
 	}
 	s.Peak = max(s.Peak, top)
-	s.Again = s.Again || c.began || c.ended && !s.isAlerting() && s.Ailed()
+	s.Again = s.Again || c.began || (c.ended && !s.isAlerting() && s.Ailed())
 	if c.began && !c.alerting {
 		m.scheduleSenderCheck()
 	}
-	m.edit = m.edit || (c.began || c.ended || c.text) && !s.Waking
+	m.edit = m.edit || ((c.began || c.ended || c.text) && !s.Waking)
 }
 
 func (s *State) findPeakSeverity() (top int, severity string) {

@@ -79,7 +79,7 @@ func (s *State) hasOthersAiling(d Dismissal) bool {
 // group's, or a brokers' outage that has no other thread.
 func (s *State) goesBeyond(d Dismissal) bool {
 	lead := s.LeadStanding()
-	return d.Group != "" && (s.hasOthersAiling(d) || s.isBrokerOutage() && lead.IsUrgent() && !lead.ByBroker)
+	return d.Group != "" && (s.hasOthersAiling(d) || (s.isBrokerOutage() && lead.IsUrgent() && !lead.ByBroker))
 }
 
 // reinstateIfWorse opens a closed card again: if it goes beyond the order, if its trouble has got worse,
@@ -90,8 +90,8 @@ func (m *move) reinstateIfWorse() {
 	if d.Group != "" && s.Known.Urgency == "" { // it came from another card, where the order was for this trouble
 		m.s.learnTrouble(m.now)
 	}
-	worse := m.grew || s.hasNewOutage() || s.urgency().Exceeds(s.Known.Urgency) && s.urgency().Exceeds(diagnose.UrgencyUnknown)
-	if s.goesBeyond(*d) || worse && d.Reason != AsIgnored || m.checked && !m.now.Before(d.Until) && len(s.listOutages()) > 0 {
+	worse := m.grew || s.hasNewOutage() || (s.urgency().Exceeds(s.Known.Urgency) && s.urgency().Exceeds(diagnose.UrgencyUnknown))
+	if s.goesBeyond(*d) || (worse && d.Reason != AsIgnored) || (m.checked && !m.now.Before(d.Until) && len(s.listOutages()) > 0) {
 		m.liftDismissal()
 		m.say(Say{Line: LineReinstated, Dismissal: d})
 	}

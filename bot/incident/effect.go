@@ -30,7 +30,7 @@ func (m *move) isRemedy(x Standing, c Course) bool {
 // somebody who has answered the card, or a successor for the lost consumer.
 func (m *move) expectsRestart(x Standing) bool {
 	since := m.now.Sub(cmp.Or(m.s.Gone, m.now))
-	return !m.s.hasRecovered() || m.s.isInvolved() && since < relapseWithin || x.Class == diagnose.ProcessReplaced && since < outlives
+	return !m.s.hasRecovered() || (m.s.isInvolved() && since < relapseWithin) || (x.Class == diagnose.ProcessReplaced && since < outlives)
 }
 
 // accountsForLoop reports whether what looks like a loop is only an outage and its remedy: Kafka shows the kill of a hung
@@ -45,7 +45,7 @@ func (c Course) accountsForLoop(x Standing) bool {
 // its state to measured health.
 func (m *move) attribute(x Standing) Standing {
 	c := m.s.standingOf(x.Cluster, x.Subject).Course
-	x.Traits.Excused = x.Traits.Excused || m.s.Dismissal != nil && m.s.Dismissal.Reason == AsJob
+	x.Traits.Excused = x.Traits.Excused || (m.s.Dismissal != nil && m.s.Dismissal.Reason == AsJob)
 	x.ByBroker, x.Remedy = m.followsOutage(x), m.isRemedy(x, c)
 	if c.accountsForLoop(x) {
 		x.Remedy = true
@@ -107,10 +107,10 @@ func (s *State) explainsAsEffect(f diagnose.Finding, before, x Standing) bool {
 	case areBoth(was.Class, f.Class, diagnose.Hangs) && f.Class.Decides():
 		return false // more or fewer of a consumer's partitions stand
 	case f.Class.Is(diagnose.Symptom):
-		return was.Class.Empties() || !before.Course.Stopped.IsZero() && !areBoth(was.Class, f.Class, diagnose.Lags) || !f.Class.Decides()
+		return was.Class.Empties() || (!before.Course.Stopped.IsZero() && !areBoth(was.Class, f.Class, diagnose.Lags)) || !f.Class.Decides()
 	}
 	// While the brokers are away, a diagnosis weighs a loss against their outage itself.
-	mayBeItsLoss := was.Class.Is(diagnose.KillsMembers) || was.Class.Is(diagnose.CutsOffClients) && !x.BrokersDown
+	mayBeItsLoss := was.Class.Is(diagnose.KillsMembers) || (was.Class.Is(diagnose.CutsOffClients) && !x.BrokersDown)
 	return f.Class.Is(diagnose.TellsLosses) && f.Confidence != diagnose.Confirmed && mayBeItsLoss && !correctsGuess(was, f)
 }
 
@@ -142,7 +142,7 @@ func (s *State) isOldNews(f diagnose.Finding, x Standing) bool {
 // isOwnEviction reports whether the diagnosis of a group that is well names the eviction that its card is about, or
 // that its hang led to.
 func isOwnEviction(was, f diagnose.Finding, x Standing) bool {
-	same := x.Course.Stopped.IsZero() && !was.Class.Is(diagnose.Lags) || was.Class == f.Class || was.Class == diagnose.SlowBatch && was.Class.IsSameCause(f.Class)
+	same := (x.Course.Stopped.IsZero() && !was.Class.Is(diagnose.Lags)) || was.Class == f.Class || (was.Class == diagnose.SlowBatch && was.Class.IsSameCause(f.Class))
 	return f.Family == diagnose.FamilyEvictionTrigger && was.Subject == f.Subject && (same || correctsGuess(was, f)) && !x.isEffect()
 }
 
@@ -162,7 +162,7 @@ func (s Standing) CatchUpBy() time.Time {
 func needsOwnSteps(was, f diagnose.Finding, x Standing) bool {
 	outdated := x.Course.Restarted || !was.Class.Empties() || f.Class.Is(diagnose.CutsOffClients) || x.hasOutlivedDeaths(was)
 	hadTimeToCatchUp := x.At.Sub(later(x.Course.LastStopped, x.Evicted)) >= catchUp
-	lasts := x.HasStopped() && outdated || hadTimeToCatchUp && (outdated || x.Sign.Kind == diagnose.SignBehind)
+	lasts := (x.HasStopped() && outdated) || (hadTimeToCatchUp && (outdated || x.Sign.Kind == diagnose.SignBehind))
 	isOther := f.Class.Decides() && !was.Class.IsSameCause(f.Class) && (!f.Class.Is(diagnose.TellsLosses) || x.Remedy)
 	return x.State == diagnose.Unwell && !x.isLooping() && lasts && isOther && (!x.Remedy || x.Sign.Kind == diagnose.SignUnread)
 }
@@ -199,7 +199,7 @@ func (s State) Knows(d diagnose.Diagnosis, now time.Time) bool {
 	group := Subject{SubjectGroup, d.Target.Group}
 	known := s.standingOf("", group)
 	x := m.attribute(Assess(d, group, known.Traits))
-	return known.Course.Ailed && (x.State == diagnose.Well && !x.showsTrouble(known) || x.Remedy && s.IsAiling())
+	return known.Course.Ailed && ((x.State == diagnose.Well && !x.showsTrouble(known)) || (x.Remedy && s.IsAiling()))
 }
 
 // HasEvidenceForChanges reports whether the latest diagnosis bears out the steps that change something. Those against

@@ -93,7 +93,7 @@ func (m *move) endWatcherAlerts() {
 
 // replyOverIfInvolved replies once, and only to people who were mentioned or have acted.
 func (m *move) replyOverIfInvolved() {
-	if s := &m.s; !s.ToldOver && (s.isInvolved() || s.Gathers() && s.Kind != KindEarlier) {
+	if s := &m.s; !s.ToldOver && (s.isInvolved() || (s.Gathers() && s.Kind != KindEarlier)) {
 		s.ToldOver = true
 		s.HasEndReply = true
 		m.say(Say{Line: LineResolved, Lasted: m.now.Sub(s.Since), Occurrence: s.Occurrence, Now: s.Diagnosis})
@@ -138,7 +138,7 @@ func (m *move) reopen(anew bool) {
 	m.reword()
 	since := m.now.Sub(cmp.Or(was.Gone, was.Ended, m.now))
 	soon := since < relapseWithin
-	if !soon || (was.AckedBy == "" || since >= ackOutlasts) && !was.Flapping {
+	if !soon || ((was.AckedBy == "" || since >= ackOutlasts) && !was.Flapping) {
 		m.forgetKnown()
 	} else if !was.Flapping {
 		s.Called = time.Time{}

@@ -43,7 +43,7 @@ const mendingShown = 3 * time.Minute
 // awaitsFix reports whether later checks may show a fix.
 func (s *State) awaitsFix() bool {
 	looped := slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Course.Period > 0 })
-	return s.Fix.isPending() || looped && s.LastLook.Sub(s.Gone) < mendingShown
+	return s.Fix.isPending() || (looped && s.LastLook.Sub(s.Gone) < mendingShown)
 }
 
 // followFix keeps the advised setting as it was during the trouble and as it is now, and replies that a

@@ -33,14 +33,14 @@ func (h Halt) follow(x Standing) Halt {
 	var progress bool
 	if o, read := x.Traits.sumOffsets(h.Offset.TopicPartition, h.Resting); read < max(1, h.Summed) { // a stall would show again within catchUp
 		hasNotRun := x.Sign.Kind == diagnose.SignBetweenRuns && x.Sign.Since.Before(h.At)
-		progress = x.State == diagnose.Well && !hasNotRun || x.Sign.Kind == diagnose.SignBehind && x.At.Sub(h.At) >= catchUp
+		progress = (x.State == diagnose.Well && !hasNotRun) || (x.Sign.Kind == diagnose.SignBehind && x.At.Sub(h.At) >= catchUp)
 	} else {
 		if max(o.Committed-h.Reached, h.Reached-o.Committed) > read {
 			h.Moves = h.Moves + 1
 			h.Reached = o.Committed
 		}
 		// One batch may be all that a new consumer takes before it hangs. Half of what waited is more.
-		progress = o.Committed >= h.Offset.End || h.Moves > 1 || h.Moves == 1 && 2*o.Committed >= h.Offset.Committed+h.Offset.End
+		progress = o.Committed >= h.Offset.End || h.Moves > 1 || (h.Moves == 1 && 2*o.Committed >= h.Offset.Committed+h.Offset.End)
 	}
 	if progress && !x.mayHaveStopped() && !x.Retired {
 		return Halt{}

@@ -39,7 +39,7 @@ func (b *Index) Put(s State) {
 	for _, a := range s.Alerts {
 		// An alert may have moved on to another incident: it belongs where it fires.
 		other, held := b.byID[b.byFP[a.Fingerprint]]
-		if !held || a.Firing && !s.Gathers() || !other.Fires(a.Fingerprint) && !isPreferred(other, s) {
+		if !held || (a.Firing && !s.Gathers()) || (!other.Fires(a.Fingerprint) && !isPreferred(other, s)) {
 			b.byFP[a.Fingerprint] = s.ID
 		}
 	}
@@ -197,7 +197,7 @@ func (b *Index) FindHome(o State) (home State, found bool) {
 		// Planned work explains its own groups, and no others.
 		hasOneOrigin := s.beganWith(o) && (isCrowd || s.isTiedTo(o.LeadStanding())) && (s.Plan == nil) == (o.Plan == nil)
 		ignored := s.Dismissal != nil && s.Dismissal.Reason == AsIgnored && isOfItsGroup(s) // it must join no other group's card
-		if mayTake(s) && (ignored || s.SharesCause(o) || hasOneOrigin || o.LeadStanding().ByBroker && s.isBrokerOutage() && !s.isOver()) {
+		if mayTake(s) && (ignored || s.SharesCause(o) || hasOneOrigin || (o.LeadStanding().ByBroker && s.isBrokerOutage() && !s.isOver())) {
 			return s, true
 		}
 	}
@@ -211,11 +211,11 @@ func (b *Index) FindHome(o State) (home State, found bool) {
 func (b *Index) Covers(cluster string, a Alert, seen time.Time) bool {
 	_, found := b.findBest(maps.Keys(b.byID), func(s State) bool {
 		fires := s.hasFiring(func(k Alert) bool { return cmp.Or(k.Cluster, s.Cluster) == cluster && k.Subject == a.Subject })
-		about := fires || s.Cluster == cluster && (s.Lead == a.Subject || s.standingOf("", a.Subject).Course.Ailed)
+		about := fires || (s.Cluster == cluster && (s.Lead == a.Subject || s.standingOf("", a.Subject).Course.Ailed))
 		if a.Subject.Kind == SubjectCluster {
 			about = s.Cluster == cluster && s.Ailed() && isOutage(s.cause())
 		}
-		known := !s.hasRecovered() && (s.Ailed() || s.Looking) || seen.Before(s.recoveredAt())
+		known := (!s.hasRecovered() && (s.Ailed() || s.Looking)) || seen.Before(s.recoveredAt())
 		return about && known && (s.sharesChannel(a) || a.Rank() < WorstRank)
 	})
 	return found
@@ -236,7 +236,7 @@ func (s State) Explains(a Alert, p Policy, now time.Time) bool {
 		}
 		// A basic fault that the card names in passing has no thread yet.
 		own := i == 0 || f.Family != diagnose.FamilyBasics
-		if (own && f.Subject == a.Subject.String() || affectsSubject(f, a) || s.sharesCoordinator(f, a)) && canExplain(f, a) {
+		if ((own && f.Subject == a.Subject.String()) || affectsSubject(f, a) || s.sharesCoordinator(f, a)) && canExplain(f, a) {
 			return true
 		}
 	}

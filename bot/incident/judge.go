@@ -15,7 +15,7 @@ func (e Diagnosed) apply(m *move) { Examined{Diagnosed: e}.apply(m) }
 func (e Examined) apply(m *move) {
 	s := &m.s
 	d := e.Diagnosis
-	if len(d.Findings) == 0 && !s.Gathers() || !m.endLook(e.Seq) {
+	if (len(d.Findings) == 0 && !s.Gathers()) || !m.endLook(e.Seq) {
 		return
 	}
 	defer m.noteTurn(s.readFace(), e.EvidenceID)
@@ -48,7 +48,7 @@ func (e Examined) apply(m *move) {
 	m.adoptJoined()
 	m.noteAlongside(e.Beginnings)
 	m.checkSteps(e)
-	m.rewordIf(advised != s.advisedClass() || e.Skipped != "" && m.shown) // the card has another next step
+	m.rewordIf(advised != s.advisedClass() || (e.Skipped != "" && m.shown)) // the card has another next step
 }
 
 // isAboutFormerLead reports whether another group has become the lead while this diagnosis ran.
@@ -78,8 +78,8 @@ func (m *move) judgeDiagnosis(d diagnose.Diagnosis, t Traits) {
 		return
 	}
 	ended := s.hasRecovered() || s.isBetweenFlaps()
-	independent := s.isIndependent(f) || x.ByBroker && ended
-	if s.hasClusterCause() && (independent || !f.Class.Decides() && x.State != diagnose.Unwell) {
+	independent := s.isIndependent(f) || (x.ByBroker && ended)
+	if s.hasClusterCause() && (independent || (!f.Class.Decides() && x.State != diagnose.Unwell)) {
 		x = s.clearCause(d, x)
 	}
 	if x.State != "" && s.awaitsBrokerOfCache(d, t) {
@@ -130,7 +130,7 @@ func (s *State) isNews(d diagnose.Diagnosis, x Standing) bool {
 	case isFetchSessionTrouble(f) && s.hasFiring(Alert.CountsFetchErrors): // the group's health doesn't show that
 		return true
 	}
-	return x.showsTrouble(known) || s.Waking && !late
+	return x.showsTrouble(known) || (s.Waking && !late)
 }
 
 func groupOf(f diagnose.Finding) Subject {
@@ -187,7 +187,7 @@ const outlives = 15 * time.Minute
 // judgeAfterEnd tells a relapse from an alert that is late, or that has another cause.
 func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
 	s, was, f, known := &m.s, m.s.cause(), d.Primary(), m.s.recallAfterEnd("", m.s.leadSubject())
-	trouble := x.showsTrouble(known) || x.State == "" && was.Subject == f.Subject && isMoreUrgent(was, f)
+	trouble := x.showsTrouble(known) || (x.State == "" && was.Subject == f.Subject && isMoreUrgent(was, f))
 	waking, flapping, undiagnosed := s.Waking, s.Flapping, s.hasUndiagnosedAlert()
 	unanswered := undiagnosed && !s.hasOnlyLateAlerts(f)
 	outlived := !s.hasOnlyOwnAlerts() && !flapping && m.now.Sub(s.Gone) >= outlives

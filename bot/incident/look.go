@@ -23,7 +23,7 @@ func (s *State) awaitsVerdict() bool { return s.Diagnosis == nil && !s.Gathers()
 func (m *move) startLook() {
 	s := &m.s
 	s.Again = (s.Again || m.lookNow) && s.isDiagnosed()
-	if !s.Again || s.Looking || !m.lookNow && m.now.Sub(s.LastLook) < m.p.MinGap {
+	if !s.Again || s.Looking || (!m.lookNow && m.now.Sub(s.LastLook) < m.p.MinGap) {
 		return
 	}
 	s.Looking = true
@@ -91,7 +91,7 @@ func (s *State) healthDue() time.Duration {
 	switch {
 	case s.hasUnchecked():
 		return time.Second
-	case s.IsAiling() && slices.ContainsFunc(s.listAiled(), Standing.mayBeRecovering) || slices.ContainsFunc(s.Standings, Standing.isChangingExtent):
+	case (s.IsAiling() && slices.ContainsFunc(s.listAiled(), Standing.mayBeRecovering)) || slices.ContainsFunc(s.Standings, Standing.isChangingExtent):
 		return confirmWithin
 	case s.Ailed() && !s.isOver(), s.awaitsFix(), s.LeadStanding().Pending, s.hasOwnAlertOnUnmeasured(), s.isCutOffFromGroup():
 		return ailing
@@ -104,7 +104,7 @@ func (s *State) healthDue() time.Duration {
 func (m *move) needsFollowUp() bool {
 	s := &m.s
 	unseen := !s.Ailed() && !s.Over && s.Diagnosis != nil && (!s.LastLook.After(s.Ended) || s.cause().Confidence == diagnose.Provisional)
-	return !s.CheckBy().IsZero() || m.now.Sub(s.Ended) < m.p.Confirm && (s.awaitsFix() || unseen)
+	return !s.CheckBy().IsZero() || (m.now.Sub(s.Ended) < m.p.Confirm && (s.awaitsFix() || unseen))
 }
 
 func (e LookFailed) apply(m *move) {

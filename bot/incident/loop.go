@@ -41,7 +41,7 @@ func (s *Standing) readLoop(d diagnose.Diagnosis) {
 		if s.Backlog = cmp.Or(backlogOf[loss.Batches], s.Backlog); !s.Evicted.IsZero() {
 			s.Period = max(s.Period, loss.Period)
 		}
-		if !s.Traits.ScaledIn && (f.Class == diagnose.RollingDeploy || f.Class == diagnose.ProcessReplaced && !s.Repeats) {
+		if !s.Traits.ScaledIn && (f.Class == diagnose.RollingDeploy || (f.Class == diagnose.ProcessReplaced && !s.Repeats)) {
 			s.Mended = later(s.Mended, loss.At)
 		}
 	}

@@ -165,7 +165,7 @@ func (m *move) mentionPeople() {
 	m.out = slices.DeleteFunc(m.out, func(e Effect) bool {
 		other, _ := e.(Say)
 		repeats := slices.Contains([]Line{LineWorse, LineChanged, LineRefired}, other.Line)
-		say.Broadcast = say.Broadcast || repeats && other.Broadcast
+		say.Broadcast = say.Broadcast || (repeats && other.Broadcast)
 		return repeats
 	})
 	m.say(say)
@@ -246,7 +246,7 @@ func (m *move) reviewKnown() {
 	}
 	for _, x := range s.Standings {
 		switch {
-		case x.hasLongRecovered(m.now), !s.Flapping && (x.HasRecovered() && !s.isTakenOn() || x.hasBeenWellFor(ackOutlasts, m.now) && s.Silence == nil):
+		case x.hasLongRecovered(m.now), !s.Flapping && ((x.HasRecovered() && !s.isTakenOn()) || (x.hasBeenWellFor(ackOutlasts, m.now) && s.Silence == nil)):
 			s.Known.forget(x)
 		case x.HasStopped() && x.Sign.Since.Before(s.Called) && m.now.Sub(s.Called) <= 2*together && !s.isTakenOn() && !s.Gathers() && (m.now.Sub(s.Called) <= beforeAnybodyLooks || s.isCommonOutage(x)):
 			s.Known.Outages = appendNew(s.Known.Outages, x.outageName())

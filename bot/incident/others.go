@@ -42,7 +42,7 @@ func (s State) Others() []Other {
 
 // measuresApart reports whether a subject gets a standing of its own.
 func (s *State) measuresApart(sub Subject) bool {
-	return s.Kind == KindRest || sub.isGroup() && !s.Gathers()
+	return s.Kind == KindRest || (sub.isGroup() && !s.Gathers())
 }
 
 // hasUnchecked reports whether the watcher has reported a subject that no look has measured yet.
@@ -95,7 +95,7 @@ func (m *move) belongsOnCard(lead, before, x Standing) bool {
 	case x.showsTrouble(before):
 		return !s.hasRecovered() && lead.stoppedWith(x)
 	default:
-		return !lead.Course.Ailed || slices.Contains(s.Joined, x.Subject) || s.hasOnlyOwnAlerts() && !s.Hidden
+		return !lead.Course.Ailed || slices.Contains(s.Joined, x.Subject) || (s.hasOnlyOwnAlerts() && !s.Hidden)
 	}
 }
 
@@ -118,7 +118,7 @@ func (s *State) countStoppedWithLead(others []Standing) int {
 func (m *move) passLead() {
 	s, lead, ailed := &m.s, m.s.LeadStanding(), m.s.listAiled()
 	i := slices.IndexFunc(ailed, func(x Standing) bool {
-		return lead.At.IsZero() || lead.State == diagnose.Well && x.State == diagnose.Unwell
+		return lead.At.IsZero() || (lead.State == diagnose.Well && x.State == diagnose.Unwell)
 	})
 	if i >= 0 && s.Lead.isGroup() && ailed[i].Subject.isGroup() && s.Diagnosis != nil {
 		s.Lead = ailed[i].Subject
@@ -198,7 +198,7 @@ func (m *move) moveAlerts(fits func(Alert) bool, groups ...Subject) {
 // A new trouble of the lead takes all of them: this card must not stay green beside it.
 func (m *move) splitAlerts(f diagnose.Finding) {
 	s := &m.s
-	all := s.Waking || s.Lead.isGroup() && !s.Lead.isOtherGroupThan(f)
+	all := s.Waking || (s.Lead.isGroup() && !s.Lead.isOtherGroupThan(f))
 	fits := func(a Alert) bool {
 		explained := !f.Unrelated && canExplain(f, a) && (f.Urgency != diagnose.NothingToDo || s.hasRecovered())
 		return !a.Subject.isOtherGroupThan(f) && (explained || all)
@@ -234,5 +234,5 @@ func (s State) Common() []Standing {
 // or too many have stopped for chance.
 func (s *State) isCommonOutage(x Standing) bool {
 	all := s.Common()
-	return len(all) >= beyondChance || len(all) > 0 && s.isTiedTo(x)
+	return len(all) >= beyondChance || (len(all) > 0 && s.isTiedTo(x))
 }

@@ -74,7 +74,7 @@ func (m *move) followsOutage(x Standing) bool {
 	meanwhile := !began.IsZero() && !x.Sign.BrokersServed && began.Before(m.outageAt.Add(together)) && !x.beganBefore(m.outageFrom) && !x.beganApartFrom(m.outageFrom)
 	afterwards := meanwhile && !x.BrokersDown && x.lacksOwnCause() && (recent || x.State == diagnose.Well)
 	blamesBrokers := x.Class.Is(diagnose.CutsOffClients) || x.Class == diagnose.CoordinatorTrouble
-	return x.Subject.isGroup() && (recent && blamesBrokers || afterwards)
+	return x.Subject.isGroup() && ((recent && blamesBrokers) || afterwards)
 }
 
 // beganApartFrom reports whether the brokers served a group all through an outage, and its trouble came minutes later.
@@ -87,7 +87,7 @@ func (s Standing) beganApartFrom(outage time.Time) bool {
 // beganBefore reports whether a group's trouble is older than an outage. A stall is dated by the last commit, which
 // precedes any outage by up to half of the group's patience.
 func (s Standing) beganBefore(outage time.Time) bool {
-	if s.Sign.Kind == diagnose.SignUnread && !s.Evicted.IsZero() || s.Sign.Since.IsZero() {
+	if (s.Sign.Kind == diagnose.SignUnread && !s.Evicted.IsZero()) || s.Sign.Since.IsZero() {
 		return s.Evicted.Before(outage)
 	}
 	patience := timeline.Partition{Pause: time.Duration(s.Sign.HabitSeconds) * time.Second}.Patience()

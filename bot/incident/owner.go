@@ -39,7 +39,7 @@ func (e Reassigned) apply(m *move) {
 	}
 	var leaving []Subject
 	for i, a := range s.Alerts {
-		to, stays := e.Owners[i], e.Owners[i] == home || s.Gathers() && e.Owners[i].Channel == home.Channel
+		to, stays := e.Owners[i], e.Owners[i] == home || (s.Gathers() && e.Owners[i].Channel == home.Channel)
 		if !stays && !a.Subject.Wide() && !e.leadsTo(s, a.Subject, home) {
 			leaving = appendNew(leaving, a.Subject)
 		} else if !stays {
@@ -48,7 +48,7 @@ func (e Reassigned) apply(m *move) {
 		s.Alerts[i] = a.RoutedTo(cmp.Or(a.Cluster, s.Cluster), to)
 	}
 	m.handOverSubjects(leaving)
-	if s.Gathers() || home == was || was.Channel == "" && home.Team == "" {
+	if s.Gathers() || home == was || (was.Channel == "" && home.Team == "") {
 		return
 	}
 	if m.reword(); !s.isOver() && !s.Hidden {
@@ -65,7 +65,7 @@ func (e Reassigned) chooseHome(s *State) Owner {
 	}
 	home := e.Owners[0]
 	for i, a := range s.Alerts {
-		switch isMain := a.Subject == s.Lead || !a.Joined && !a.Subject.Wide() && !s.HasReleased(a.Subject); {
+		switch isMain := a.Subject == s.Lead || (!a.Joined && !a.Subject.Wide() && !s.HasReleased(a.Subject)); {
 		case isMain && e.Owners[i] == s.Owner():
 			return s.Owner()
 		case a.Subject == s.Lead:
@@ -92,7 +92,7 @@ func (m *move) handOverSubjects(leaving []Subject) {
 	}
 	s := &m.s
 	m.splitSubjects(slices.DeleteFunc(slices.Clone(leaving), func(sub Subject) bool {
-		return s.isOver() || s.Kind == KindEarlier || s.HasReleased(sub) || s.Gathers() && !s.hasFiring(func(a Alert) bool { return a.Subject == sub })
+		return s.isOver() || s.Kind == KindEarlier || s.HasReleased(sub) || (s.Gathers() && !s.hasFiring(func(a Alert) bool { return a.Subject == sub }))
 	}), nil)
 	m.removeSubjects(leaving...)
 	m.lookNow = !s.isOver() // the card may show the diagnosis of one that has left

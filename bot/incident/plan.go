@@ -102,12 +102,12 @@ func (m *move) findPlanOf(a ailing) (longest *ledger.Plan) {
 }
 
 func (s *State) isUnwell() bool {
-	return len(s.listOutages()) > 0 || !s.hasRecovered() && slices.ContainsFunc(s.listAiled(), func(x Standing) bool { return x.State == diagnose.Unwell })
+	return len(s.listOutages()) > 0 || (!s.hasRecovered() && slices.ContainsFunc(s.listAiled(), func(x Standing) bool { return x.State == diagnose.Unwell }))
 }
 
 // findPlan returns the first to end of the plans that together cover the card's outages, or without any its other trouble.
 func (s *State) findPlan(counts func(ledger.Plan) bool) (first *ledger.Plan) {
-	if len(s.Plans) == 0 || s.Diagnosis == nil && !s.Gathers() {
+	if len(s.Plans) == 0 || (s.Diagnosis == nil && !s.Gathers()) {
 		return nil
 	}
 	troubles := s.listAiled()
@@ -171,6 +171,6 @@ func namesTopicOrConnector(p ledger.Plan, sub Subject) bool {
 func (s *State) showsLoss(x Standing) bool {
 	f := s.cause()
 	rejected, _ := f.Fact("rejected")
-	isOnCard := x.Subject == s.leadSubject() && (rejected.Text == "yes" || f.Impact != nil && f.Impact.Offline+f.Impact.UnderMinISR > 0)
+	isOnCard := x.Subject == s.leadSubject() && (rejected.Text == "yes" || (f.Impact != nil && f.Impact.Offline+f.Impact.UnderMinISR > 0))
 	return isOnCard || ledger.IsLoss(x.Class, x.Sign.Kind)
 }

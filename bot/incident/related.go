@@ -14,7 +14,7 @@ func (a Alert) SharesChannel(o Alert) bool {
 
 // Resembles reports whether one diagnosis answers two alerts on one subject.
 func (a Alert) Resembles(o Alert) bool {
-	return a.Name == o.Name || a.Measure != "" && a.Measure == o.Measure
+	return a.Name == o.Name || (a.Measure != "" && a.Measure == o.Measure)
 }
 
 // firstAlert is the one that chose the channel.
@@ -40,19 +40,19 @@ func (s State) answersAlert(a Alert) bool {
 		return true
 	}
 	// A group is diagnosed as a whole, its brokers' caches aside, so only a green card may have missed the point.
-	whole := a.Subject.isGroup() && !a.ErrorName.IsAboutFetchSessions() || a.Measure == "" && !s.Lead.isGroup()
+	whole := (a.Subject.isGroup() && !a.ErrorName.IsAboutFetchSessions()) || (a.Measure == "" && !s.Lead.isGroup())
 	if s.Diagnosis == nil {
 		return whole && a.Rank() < WorstRank
 	}
 	f := s.cause()
-	return canExplain(f, a) || whole && f.Urgency != diagnose.NothingToDo
+	return canExplain(f, a) || (whole && f.Urgency != diagnose.NothingToDo)
 }
 
 // canExplain reports whether a finding's class can move what an alert measures. A critical
 // alert is called harmless only by a diagnosis of its own.
 func canExplain(f diagnose.Finding, a Alert) bool {
 	m := a.findMeasure()
-	return !dismissesCritical(f, a) && (f.Class.CanExplain(m) || m == measure.Unknown && a.Kind != KindOther)
+	return !dismissesCritical(f, a) && (f.Class.CanExplain(m) || (m == measure.Unknown && a.Kind != KindOther))
 }
 
 func dismissesCritical(f diagnose.Finding, a Alert) bool {
@@ -68,7 +68,7 @@ func (s State) SharesCause(o State) bool {
 		return false
 	}
 
-	same := a.Class == b.Class && a.Subject == b.Subject && a.Urgency == b.Urgency || areBoth(a.Class, b.Class, diagnose.FullCache)
+	same := (a.Class == b.Class && a.Subject == b.Subject && a.Urgency == b.Urgency) || areBoth(a.Class, b.Class, diagnose.FullCache)
 	return s.canMerge(o) && s.Gone.IsZero() && s.hasCause() && !s.Lead.isOtherGroupThan(a) && a.Confidence != diagnose.Open && same
 }
 
@@ -81,7 +81,7 @@ func (s State) beganWith(o State) bool {
 // one's rolling restart, or may carry out its fix.
 func (s State) takesRestart(o State) bool {
 	longOver := s.hasRecovered() && o.Opened.Sub(later(s.Gone, s.Ended)) > recentRestart
-	return isRestart(o.cause()) && !longOver && (s.countRolled() > 0 || s.cause().Class.Is(diagnose.FullCache) && s.Ailed())
+	return isRestart(o.cause()) && !longOver && (s.countRolled() > 0 || (s.cause().Class.Is(diagnose.FullCache) && s.Ailed()))
 }
 
 // countsAtCoordinator reports whether the alert is about lost members, and names only their coordinator.
@@ -102,7 +102,7 @@ func (s State) canMoveTo(into State) bool {
 func (m *move) adoptJoined() {
 	s, f := &m.s, m.s.cause()
 	own := s.IsAiling() || s.hasFiring(func(a Alert) bool { return !a.Joined })
-	if own || f.Class.Decides() && (s.Gone.IsZero() || f.Family != diagnose.FamilyBasics) {
+	if own || (f.Class.Decides() && (s.Gone.IsZero() || f.Family != diagnose.FamilyBasics)) {
 		return
 	}
 	for a := range s.firing() {

@@ -188,7 +188,7 @@ func (s Standing) keepsUp() bool {
 
 // isHidden reports whether missing evidence, or an outage of brokers, hides how it is doing and why.
 func (s Standing) isHidden() bool {
-	return s.State == diagnose.HealthUnknown && (s.ByBroker || !s.Pending && !s.Class.Decides())
+	return s.State == diagnose.HealthUnknown && (s.ByBroker || (!s.Pending && !s.Class.Decides()))
 }
 
 // IsUnconfirmed reports whether it was last measured healthy, and the latest check can't tell yet whether it still is.
@@ -210,7 +210,7 @@ const sameEviction = 30 * time.Second
 
 // showsTrouble reports whether it is unwell, or has an eviction of its own that was not known before.
 func (s Standing) showsTrouble(before Standing) bool {
-	return s.State == diagnose.Unwell || s.hasEvictionSince(before) && !s.isEffect()
+	return s.State == diagnose.Unwell || (s.hasEvictionSince(before) && !s.isEffect())
 }
 
 func (s Standing) hasEvictionSince(before Standing) bool {

@@ -61,7 +61,7 @@ type lastCheck struct {
 func (m *move) needsSecondCheck(f diagnose.Finding, x Standing) bool {
 	was := m.s.cause()
 	isRival := m.s.Lead.isGroup() && !m.s.Lead.isOtherGroupThan(was) && blames(was) && !causeOf(was).includes(causeOf(f))
-	beginsOutage := x.IsUrgent() && urgencyOf(was) != diagnose.ActNow || m.grew
+	beginsOutage := (x.IsUrgent() && urgencyOf(was) != diagnose.ActNow) || m.grew
 	return isRival && !beginsOutage && m.lastCheck.rival != causeOf(f)
 }
 
@@ -93,7 +93,7 @@ func (m *move) keepCause(d diagnose.Diagnosis, x Standing) {
 		m.reviseUrgency(urgency)
 	}
 
-	if needsOwnSteps(was, f, x) || x.missesMemberOf(f) && !was.Class.Is(diagnose.TellsLosses) {
+	if needsOwnSteps(was, f, x) || (x.missesMemberOf(f) && !was.Class.Is(diagnose.TellsLosses)) {
 		s.Present = &d
 		return
 	}
@@ -120,7 +120,7 @@ func putFirst(d diagnose.Diagnosis, was diagnose.Finding) (diagnose.Diagnosis, b
 		isSameLoss := was.Class.Is(diagnose.KillsMembers) || f.Dropout().At.Sub(was.Dropout().At).Abs() < sameEviction
 		return causeOf(was).includes(causeOf(f)) && f.Subject == was.Subject && !f.Aside && isSameLoss
 	})
-	if i < 0 || !isOfGroup(was) && !was.Class.Is(diagnose.CutsOffClients) || !was.Class.Decides() {
+	if i < 0 || (!isOfGroup(was) && !was.Class.Is(diagnose.CutsOffClients)) || !was.Class.Decides() {
 		return d, false
 	}
 	return withFirst(d, i), true
@@ -151,8 +151,8 @@ func (s *State) concludeAnew() bool {
 	f := s.cause()
 	was := s.Conclusion
 	now := Conclusion{causeOf(f), f.Confidence == diagnose.Confirmed, len(s.Common())}
-	isSame := was.includes(now.Cause) && was.Subject == now.Subject && (was.IsConfirmed || !now.IsConfirmed) || was.Groups > 0
-	if s.Diagnosis == nil || isSame && was.Groups == now.Groups {
+	isSame := (was.includes(now.Cause) && was.Subject == now.Subject && (was.IsConfirmed || !now.IsConfirmed)) || was.Groups > 0
+	if s.Diagnosis == nil || (isSame && was.Groups == now.Groups) {
 		return false
 	}
 	s.Conclusion = now

@@ -134,7 +134,7 @@ func (s *State) findAlertToRead() (Alert, bool) {
 		if target.Group != "" {
 			elsewhere = a.Subject != Subject{SubjectGroup, target.Group}
 		}
-		return elsewhere || a.IsOwn() || a.Joined && !a.Firing
+		return elsewhere || a.IsOwn() || (a.Joined && !a.Firing)
 	})
 	if len(alerts) == 0 {
 		return Alert{}, false

@@ -111,7 +111,7 @@ func (s State) IsBlind() bool {
 	isUnmeasured := lead.State == diagnose.HealthUnknown && !lead.Pending && lead.Sign.Kind != diagnose.SignBehind && !lead.Traits.Measured
 
 	// A diagnosis that is shown says by itself what it lacks.
-	return s.IsAiling() && (s.Trouble != "" || isUnmeasured && s.Kept)
+	return s.IsAiling() && (s.Trouble != "" || (isUnmeasured && s.Kept))
 }
 
 // gist is what makes a verdict another one.

@@ -84,7 +84,7 @@ func (f *findings) reportPermissions(site Site, a diagnose.Access) {
 // isImplied reports whether the fix for another refused permission is also the fix for r.
 func isImplied(r diagnose.Right, all []diagnose.Right) bool {
 	return slices.ContainsFunc(all, func(o diagnose.Right) bool {
-		wider := o.Operation == r.Operation && o.Pattern() != r.Pattern() || o.Operation == "Read" && r.Operation == "Describe"
+		wider := (o.Operation == r.Operation && o.Pattern() != r.Pattern()) || (o.Operation == "Read" && r.Operation == "Describe")
 		return wider && o.Status == diagnose.StatusForbidden && o.Pattern().Covers(r.Pattern())
 	})
 }

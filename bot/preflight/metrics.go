@@ -53,7 +53,7 @@ func (f *findings) metrics(ctx context.Context, site Site, e diagnose.Evidence) 
 	if m := e.Metrics; !m.Usable() || m.Status == diagnose.StatusEmpty {
 		state := Fault
 		what := cmp.Or(m.Error, "Prometheus has no broker metrics for "+site.Name)
-		if m.Status == diagnose.StatusEmpty && m.Error == "" || e.RunsWithoutBrokerMetrics() { // not a misspelt selector
+		if (m.Status == diagnose.StatusEmpty && m.Error == "") || e.RunsWithoutBrokerMetrics() { // not a misspelt selector
 			state = Warning
 			what = what + ", so " + withoutMetrics
 		}
@@ -148,7 +148,7 @@ func (a API) down(ctx context.Context, host string) string {
 		return "" // some services have no such list
 	}
 	for _, t := range answer.Data.Active {
-		named := strings.Contains(strings.ToLower(fmt.Sprint(t.Labels)), "kafka") || host != "" && strings.Contains(t.URL, host)
+		named := strings.Contains(strings.ToLower(fmt.Sprint(t.Labels)), "kafka") || (host != "" && strings.Contains(t.URL, host))
 		if t.Health == "down" && named {
 			return fmt.Sprintf(" Prometheus says of %s: %s.", t.URL, strings.TrimRight(t.LastError, "."))
 		}

@@ -48,7 +48,7 @@ func (s Setup) ask(ctx context.Context, path string) (string, int) {
 	if err != nil {
 		return "", 0
 	}
-	if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
+	if ip := net.ParseIP(host); host == "" || (ip != nil && ip.IsUnspecified()) {
 		host = "127.0.0.1"
 	}
 	address := net.JoinHostPort(host, port) + path

@@ -27,7 +27,7 @@ func (s Setup) opensThreads(site Site) bool {
 
 // expectsAlerts is false for a cluster whose threads are all meant to come from the watcher.
 func (s Setup) expectsAlerts(site Site) bool {
-	return !s.opensThreads(site) || site.Prometheus.URL != "" && s.Alertmanager.URL != ""
+	return !s.opensThreads(site) || (site.Prometheus.URL != "" && s.Alertmanager.URL != "")
 }
 
 // checkThreads proves that each cluster's trouble can open a thread, and reach somebody.

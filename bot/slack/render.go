@@ -248,7 +248,7 @@ func (l *layout) full() bool {
 func (l *layout) detail(heading string, lines []playbooks.Rich) {
 	for {
 		text, left := bullets(lines, maxLine, min(MaxSection, l.room)-size(heading))
-		if left == len(lines) && left > 0 || left > 0 && l.full() {
+		if (left == len(lines) && left > 0) || (left > 0 && l.full()) {
 			more := fmt.Sprintf("_… %s left out, too long for Slack_", playbooks.Count(left, "more line"))
 			l.section(joinLines(heading, text, more))
 			return

@@ -77,7 +77,7 @@ func (r *Responder) Respond(ctx context.Context, to string, m playbooks.Message,
 		return err
 	}
 	switch {
-	case at.thread == "" || o.ReplaceOriginal || o.DeleteOriginal || at.channelToo && o.InChannel:
+	case at.thread == "" || o.ReplaceOriginal || o.DeleteOriginal || (at.channelToo && o.InChannel):
 		return r.respondIn(ctx, to, "", m, o)
 	case at.channelToo:
 		err := r.respondIn(ctx, to, "", m, o)

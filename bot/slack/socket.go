@@ -98,7 +98,7 @@ func (s *Socket) lane(ctx, handling context.Context) error {
 			backoff = minBackoff
 			since := time.Now()
 			err = c.awaitEnd(ctx)
-			if err == nil || time.Since(since) > steady && !permanent(err) {
+			if err == nil || (time.Since(since) > steady && !permanent(err)) {
 				continue
 			}
 			c.drain(drainTime)

@@ -40,7 +40,7 @@ func (s *Sender) Upload(ctx context.Context, channel, thread string, files []Upl
 // postFile sends the bytes as they are, which needs no token. slack-go's form ends with two closing boundaries.
 func (s *Sender) postFile(ctx context.Context, to string, body []byte) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, to, bytes.NewReader(body))
-	if err != nil || req.URL.Scheme != "https" && req.URL.Host != s.ownHost {
+	if err != nil || (req.URL.Scheme != "https" && req.URL.Host != s.ownHost) {
 		return errors.New("the address for the file is no https URL")
 	}
 	req.Header.Set("Content-Type", "application/octet-stream")

@@ -54,7 +54,7 @@ ON CONFLICT (name) DO UPDATE SET holder = excluded.holder, expires = excluded.ex
 // Leads reports whether this process holds the lease at this very moment.
 func (s *Store) Leads() bool {
 	t := s.term.Load()
-	return !s.postgres || t != nil && time.Now().Before(t.until)
+	return !s.postgres || (t != nil && time.Now().Before(t.until))
 }
 
 // Resign gives the lease up, so that another process needn't wait for its end. Whatever

@@ -74,7 +74,7 @@ func (w *Writer) listSpareButtons(st incident.State) (spare []playbooks.Button) 
 // wantsLog reports whether a consumer's or a coordinator's log could decide what a group's card leaves open.
 func wantsLog(st incident.State) bool {
 	f := st.Cause()
-	isOpenCause := f.Class.Is(diagnose.TellsLosses) && f.Confidence != diagnose.Confirmed || f.Class == diagnose.GroupWithoutMembers || !f.Class.Decides()
+	isOpenCause := (f.Class.Is(diagnose.TellsLosses) && f.Confidence != diagnose.Confirmed) || f.Class == diagnose.GroupWithoutMembers || !f.Class.Decides()
 	target, _ := st.Target()
 	group, isOfGroup := subjects.GroupName(f.Subject)
 	return isOfGroup && group == target.Group && isOpenCause

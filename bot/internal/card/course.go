@@ -97,7 +97,7 @@ func describeCourse(st incident.State) playbooks.Course {
 			c.CatchUpBy = lead.CatchUpBy()
 			c.Outlasted = st.Present != nil
 			c.Relapsed = st.Diagnosis != nil && lead.Course.Relapsed.After(st.Diagnosis.At)
-			c.Restarted = lead.Course.Restarted && st.Present == nil || hasLeftSince(st.Advised(), lead.Traits)
+			c.Restarted = (lead.Course.Restarted && st.Present == nil) || hasLeftSince(st.Advised(), lead.Traits)
 		}
 	}
 	if back, all, ok := st.RollingRestart(); ok {

@@ -199,7 +199,7 @@ func current(st incident.State) (alerts []incident.Alert, clusters int) {
 	firing, _ := st.Counts()
 	names := map[string]bool{}
 	for _, a := range inspect.WorstFirst(st.Alerts) {
-		if a.Firing || firing == 0 && a.Occurrence == st.Occurrence {
+		if a.Firing || (firing == 0 && a.Occurrence == st.Occurrence) {
 			alerts = append(alerts, a)
 			names[a.Cluster] = true
 		}

@@ -14,7 +14,7 @@ import (
 // CanSilence reports whether there is anything to silence, and a form for it.
 func (w *Writer) CanSilence(st incident.State) bool {
 	sets, _ := w.ListMatchers(st)
-	return w.HasForms && !st.Gathers() && (w.HasSilencer && len(sets) > 0 || w.SilencesLocally(st))
+	return w.HasForms && !st.Gathers() && ((w.HasSilencer && len(sets) > 0) || w.SilencesLocally(st))
 }
 
 // listPageMatchers returns what silences an incident's pages. They name the severity, so that worse trouble still pages.

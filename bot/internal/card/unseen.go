@@ -44,7 +44,7 @@ func WordUnseen(m *playbooks.Message, st incident.State) {
 	others := slices.DeleteFunc(slices.Clone(st.Alerts), func(a incident.Alert) bool {
 		return !a.Firing || a.Name == UnseenAlert || a.Name == "KafkaOncallSeesNothing" || a.Name == UnseenConnectAlert
 	})
-	if i < 0 || !st.Alerts[i].Firing && len(others) > 0 {
+	if i < 0 || (!st.Alerts[i].Firing && len(others) > 0) {
 		return
 	}
 	a := st.Alerts[i]

@@ -133,7 +133,7 @@ func (b *batch) answerMessage(a worker.Ask) playbooks.Message {
 		m.Footer = append(m.Footer, append(playbooks.T("This group:"), b.chat.describeTaught(l)...))
 	}
 	b.noteExpected(&m, v, lessons, a.Channel)
-	linked := a.Diagnosis != nil && len(v.OpenIncidents) > 0 || v.IsSettled
+	linked := (a.Diagnosis != nil && len(v.OpenIncidents) > 0) || v.IsSettled
 	if line := b.openIncident(a); line != nil && !linked {
 		m.Footer = append(m.Footer, line)
 	}

@@ -44,7 +44,7 @@ func addChoices(a worker.Ask, m playbooks.Message) playbooks.Message {
 		m.Next = playbooks.T(fmt.Sprintf("type more of the name: over %d fit.", maxChoices))
 		return m
 	}
-	if len(a.Near) > 0 && !logLeads(a) || a.Intent != nil && len(a.Intent.Fits) > 1 {
+	if (len(a.Near) > 0 && !logLeads(a)) || (a.Intent != nil && len(a.Intent.Fits) > 1) {
 		m.Next = playbooks.T("choose the one that you meant.")
 		m.Command = ""
 		m.Avoid = nil

@@ -111,7 +111,7 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, q slack.Query) 
 	if asksTheSame && inOpenThread && here.Diagnosis != nil && isBareQuestion(*a) { // its readers have the card
 		a.Questions = []question.Question{{Kind: question.Status}}
 	}
-	if asksTheSame && (inOpenThread || open && a.Logged == nil && measuresOnly(st, a.Target)) {
+	if asksTheSame && (inOpenThread || (open && a.Logged == nil && measuresOnly(st, a.Target))) {
 		return "joined_incident"
 	}
 
@@ -135,5 +135,5 @@ func (b *batch) rejoin(c slack.Command, old worker.Ask) {
 // isBareQuestion reports whether an ask wants to know how its subject is doing, and nothing besides.
 func isBareQuestion(a worker.Ask) bool {
 	in := a.Intent
-	return a.Logged == nil && (in == nil || !in.Pasted && !in.Restart && in.Term == "" && in.Unknown == "")
+	return a.Logged == nil && (in == nil || (!in.Pasted && !in.Restart && in.Term == "" && in.Unknown == ""))
 }

@@ -103,7 +103,9 @@ func (b *batch) offerVerbs(c typed) string {
 		verbs = []intent.Verb{intent.Diagnose, intent.History, intent.Help}
 	}
 	offers := []offer{offerIntent(*c.Intent)}
-	for _, v := range slices.DeleteFunc(verbs, func(v intent.Verb) bool { return v == c.Intent.Verb || v == intent.Diagnose && len(c.Intent.Fits) == 0 }) {
+	for _, v := range slices.DeleteFunc(verbs, func(v intent.Verb) bool {
+		return v == c.Intent.Verb || (v == intent.Diagnose && len(c.Intent.Fits) == 0)
+	}) {
 		in := *c.Intent
 		in.Verb = v
 		in.Past = nil

@@ -17,7 +17,7 @@ import (
 // target's diagnosis, which may be nil, they include those on the topics that it reads.
 func (ch *Chat) listOpenIncidents(ctx context.Context, all []incident.State, t diagnose.Target, d *diagnose.Diagnosis) (open []playbooks.OpenIncident) {
 	for _, st := range all {
-		matters := concerns(st, t) || st.Cluster == t.Cluster && (worker.Starves(st, d) || worker.IsFedBy(st, t))
+		matters := concerns(st, t) || (st.Cluster == t.Cluster && (worker.Starves(st, d) || worker.IsFedBy(st, t)))
 		if !matters || st.Gathers() || st.Hidden || !inspect.IsOpen(st) {
 			continue
 		}
@@ -41,7 +41,7 @@ func (ch *Chat) listOpenIncidents(ctx context.Context, all []incident.State, t d
 
 // concerns reports whether an incident is about a target, or explains its trouble.
 func concerns(st incident.State, t diagnose.Target) bool {
-	return st.Cluster == t.Cluster && (t.IsCluster() || st.About(inspect.SubjectOf(t)) && !st.HasReleased(inspect.SubjectOf(t)))
+	return st.Cluster == t.Cluster && (t.IsCluster() || (st.About(inspect.SubjectOf(t)) && !st.HasReleased(inspect.SubjectOf(t))))
 }
 
 // ReadOpenIncidents is listOpenIncidents for callers outside the worker, which owns the index.

@@ -102,7 +102,7 @@ func (b *batch) pressProposal(ctx context.Context, c pressed) string {
 		b.chat.Log.Error("a proposed command could not be read", "click_id", c.ID, "error", err)
 	}
 	i, err := strconv.Atoi(number)
-	if err != nil || i < 0 || i >= len(p.Choices) || verb == verbTake && p.Choices[i].Kind.Mutes() {
+	if err != nil || i < 0 || i >= len(p.Choices) || (verb == verbTake && p.Choices[i].Kind.Mutes()) {
 		b.tell(c.ID, c.ResponseURL, "That button has expired, so I did nothing. Please repeat the command.")
 		return "expired"
 	}
@@ -138,7 +138,7 @@ func (b *batch) carryOut(c slack.Click, d directive) (playbooks.Message, string)
 	}
 	st, ok := b.Incident(d.Incident)
 	switch {
-	case !ok || !inspect.IsOpen(st) || d.Kind == order.Silence && len(d.Silences) == 0 && !st.IsAiling():
+	case !ok || !inspect.IsOpen(st) || (d.Kind == order.Silence && len(d.Silences) == 0 && !st.IsAiling()):
 		return card.Sentence("That incident is over or closed by now, so I did nothing."), "closed"
 	case !d.Seen.covers(b.chat.readScene(st)), d.Kind == order.Silence && len(d.Silences) == 0 && !b.chat.Cards.SilencesLocally(st):
 		return card.Sentence("The incident has changed since, so I did nothing. Read its card, and repeat the command if it still holds."), "stale"

@@ -62,7 +62,7 @@ func (ch *Chat) readOrders(ctx context.Context, c slack.Command) (out ordered, o
 	out.CheckRefusal = ch.refuseCheckInThread(ctx, c)
 	for _, o := range orders {
 		// "Can you ack?" may be a request, to the bot or to a colleague.
-		o.Asked = o.Asked || c.ToOthers || c.Question && !slices.Contains(order.Read(c.Plain()+"?"), o)
+		o.Asked = o.Asked || c.ToOthers || (c.Question && !slices.Contains(order.Read(c.Plain()+"?"), o))
 		fits := findFits(o, groups, topics)
 		typed := typedOrder{Order: o, Refusal: ch.refuseCommand(ctx, c, findOrder(o.Kind).right), Groups: fits[:min(len(fits), maxOffered+1)]}
 		typed.resolveMoreNames(groups, topics)
@@ -72,7 +72,7 @@ func (ch *Chat) readOrders(ctx context.Context, c slack.Command) (out ordered, o
 	words := strings.Fields(c.Plain())
 	first := out.Orders[0]
 	if len(words) <= 2 && slices.ContainsFunc(groups, func(g routing.Ref) bool { return g.Group == words[0] }) {
-		return out, first.Name == "" && ch.threadCluster(ctx, c) != "" || first.Name != "" && len(first.Groups) > 0
+		return out, (first.Name == "" && ch.threadCluster(ctx, c) != "") || (first.Name != "" && len(first.Groups) > 0)
 	}
 	return out, true
 }

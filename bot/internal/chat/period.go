@@ -82,7 +82,7 @@ func (b *batch) listIncidents(ctx context.Context, t diagnose.Target, p *intent.
 		}
 	}
 	found, err := b.listPast(ctx, q, channel)
-	return slices.DeleteFunc(found, func(x past.Summary) bool { return x.Began.After(p.To) || !x.Ended.IsZero() && x.Ended.Before(p.From) }), err
+	return slices.DeleteFunc(found, func(x past.Summary) bool { return x.Began.After(p.To) || (!x.Ended.IsZero() && x.Ended.Before(p.From)) }), err
 }
 
 // describeGap says for which part of a period the record may be incomplete.

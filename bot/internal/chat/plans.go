@@ -56,7 +56,7 @@ func (b *batch) noteExpected(m *playbooks.Message, v playbooks.View, lessons map
 	}
 	for _, p := range b.ListPlans() {
 		isOfBroker := p.Whole || slices.ContainsFunc(p.Brokers, func(id int32) bool { return incident.Broker(id).Name == of.Name })
-		covers := of.Kind == subjects.Group && p.CoversGroup(of.Name) || of.Kind == subjects.Topic && p.CoversTopic(of.Name) || of.Kind == subjects.Broker && isOfBroker
+		covers := (of.Kind == subjects.Group && p.CoversGroup(of.Name)) || (of.Kind == subjects.Topic && p.CoversTopic(of.Name)) || (of.Kind == subjects.Broker && isOfBroker)
 		if covers && p.Cluster == v.Target.Cluster && p.Until.After(b.Now) && b.refusePrivate(directive{Plan: &p}, channel) == "" {
 			m.Summary = slices.Concat(m.Summary, playbooks.Rich{{Text: " " + playbooks.Clean(p.By, card.MaxName) + " has planned work on " + b.chat.Cards.NamePlanned(p) + " until "}, card.Dated(p.Until), {Text: ": ask before you change that."}})
 			return

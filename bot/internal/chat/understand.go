@@ -58,7 +58,7 @@ func (ch *Chat) understand(ctx context.Context, c slack.Command) typed {
 		known.Now = known.Now.In(ch.findZone(ctx, c.UserID))
 		in = intent.Read(c.Plain(), known)
 	}
-	if err == nil && (in.Verb == intent.Playbook && in.Class == "" && in.Term == "" || hasName && problem == "" && keepsName(q, cluster, known, &in)) {
+	if err == nil && ((in.Verb == intent.Playbook && in.Class == "" && in.Term == "") || (hasName && problem == "" && keepsName(q, cluster, known, &in))) {
 		return typed{Command: c}
 	}
 	in.Fits = in.Fits[:min(len(in.Fits), maxChoices+1)]
@@ -97,10 +97,10 @@ func keepsName(q slack.Query, cluster string, known intent.Known, in *intent.Int
 	names := known.Clusters[slices.IndexFunc(known.Clusters, func(c intent.Cluster) bool { return c.Name == cluster })]
 	asked := diagnose.Target{Cluster: cluster, Group: q.Group, Topic: q.Topic}
 	if _, hasTopic := names.Topics[q.Topic]; names.Topics == nil || hasTopic || slices.Contains(names.Groups, q.Group) ||
-		!in.Named() || in.Pasted || in.Fits[0] == asked || q.Verb != slack.VerbDiagnose && in.Loose {
+		!in.Named() || in.Pasted || in.Fits[0] == asked || (q.Verb != slack.VerbDiagnose && in.Loose) {
 		return true
 	}
-	if fit := in.Fits[0]; q.Group != "" && fit.Group == "" || q.Topic != "" && fit.Topic == "" {
+	if fit := in.Fits[0]; (q.Group != "" && fit.Group == "") || (q.Topic != "" && fit.Topic == "") {
 		in.Fits, in.Others, in.Typed = []diagnose.Target{asked}, in.Fits, ""
 	}
 	return false
@@ -225,9 +225,9 @@ func (c typed) followsUp(here incident.State) bool {
 		return in.Past == nil && (!in.Named() || in.Guessed || in.Loose || slices.ContainsFunc(in.Fits, isOwn))
 	case in.Past != nil && !in.Doubted && !c.isRemark() && !asksMoreThanWhatHappened(c.Text), in.Verb == intent.Postmortem:
 		return false
-	case in.Pasted || in.Restart || in.Verb == intent.Playbook && strings.Contains(strings.ToLower(c.Text), "book"):
+	case in.Pasted || in.Restart || (in.Verb == intent.Playbook && strings.Contains(strings.ToLower(c.Text), "book")):
 		return false
 	}
 	return c.isRemark() || !in.Named() || in.Guessed || slices.ContainsFunc(slices.Concat(in.Fits, in.Others), isOwn) ||
-		aboutThisIncident.MatchString(strings.Replace(c.Plain(), in.Typed, "", 1)) || in.Loose && !turnsTo.MatchString(c.Plain())
+		aboutThisIncident.MatchString(strings.Replace(c.Plain(), in.Typed, "", 1)) || (in.Loose && !turnsTo.MatchString(c.Plain()))
 }

@@ -62,7 +62,7 @@ func Purpose(first bool) string {
 // Priority orders jobs by their purposes. The lowest runs first.
 func Priority(purpose string) int {
 	for i, p := range []string{purposeFirst, PurposeCommand, PurposeSilence, PurposeAsk} {
-		if p == purpose || p == PurposeCommand && purpose == PurposeLog {
+		if p == purpose || (p == PurposeCommand && purpose == PurposeLog) {
 			return i
 		}
 	}

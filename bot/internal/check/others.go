@@ -27,7 +27,7 @@ func (s *Scheduler) measureOthers(ctx context.Context, j Job) (out []incident.St
 	parallel := s.limitOthers()
 	g.SetLimit(parallel)
 	for i, o := range j.Others {
-		if i >= parallel && time.Since(start) > OthersBudget || ctx.Err() != nil {
+		if (i >= parallel && time.Since(start) > OthersBudget) || ctx.Err() != nil {
 			break
 		}
 		g.Go(func() error {

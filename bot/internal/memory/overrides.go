@@ -160,5 +160,5 @@ func (m *Overrides) listGroupNames(ctx context.Context, cluster string) []string
 // IsIgnoredByRule reports whether that rule ignores it.
 func (m *Overrides) IsIgnoredByRule(g routing.Ref) bool {
 	ruler, ok := m.Collector.(collectorapi.Ignorer)
-	return m.IsConfigured(g) && (g.Topic != "" || ok && ruler.IsIgnored(g.Cluster, g.Group)) // a topic's rule can only ignore it
+	return m.IsConfigured(g) && (g.Topic != "" || (ok && ruler.IsIgnored(g.Cluster, g.Group))) // a topic's rule can only ignore it
 }

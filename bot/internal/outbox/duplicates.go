@@ -131,7 +131,7 @@ type Overtaken struct {
 // one may send it too, and an edit may bring back what was there before.
 func (s *Sender) tellOvertaken(o store.Out, th store.Thread, err error) {
 	var retry *slack.RetryError
-	if !s.IsShared() || errors.Is(err, slack.ErrLate) || errors.As(err, &retry) && !retry.Ambiguous {
+	if !s.IsShared() || errors.Is(err, slack.ErrLate) || (errors.As(err, &retry) && !retry.Ambiguous) {
 		return // nobody took over, or it was not sent
 	}
 	s.Log.Warn("a message was under way while another replica took over", "incident_id", o.Thread, "seq", o.Seq, "kind", o.Kind)

@@ -150,7 +150,7 @@ func (s *Sender) sendMessage(ctx context.Context, o store.Out) error {
 	if errors.Is(err, slack.ErrIntercepted) && o.Attempt >= shortenFrom {
 		p, posted, err = s.sendShortened(call, p)
 	}
-	if !s.Store.Leads() || ctx.Err() != nil && err != nil {
+	if !s.Store.Leads() || (ctx.Err() != nil && err != nil) {
 		s.tellOvertaken(o, th, err)
 		return nil // the intent stands, the next one searches
 	}
@@ -167,7 +167,7 @@ func (s *Sender) sendMessage(ctx context.Context, o store.Out) error {
 
 // uprooted says that what a row changes or stands under isn't there.
 func uprooted(kind string, th store.Thread) bool {
-	return kind != store.KindRoot && th.RootTS == "" || kind == store.KindEditDetails && th.DetailsTS == ""
+	return (kind != store.KindRoot && th.RootTS == "") || (kind == store.KindEditDetails && th.DetailsTS == "")
 }
 
 // compose builds what is sent; ok is false when the row has nowhere to go any more.

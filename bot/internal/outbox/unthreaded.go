@@ -12,7 +12,7 @@ import (
 // isThreaded reports whether a row is to be posted under its root.
 func isThreaded(o store.Out) bool {
 	var body Outgoing
-	return o.Kind == store.KindDetails || o.Kind == store.KindReply && json.Unmarshal(o.Body, &body) == nil && !body.Unthreaded
+	return o.Kind == store.KindDetails || (o.Kind == store.KindReply && json.Unmarshal(o.Body, &body) == nil && !body.Unthreaded)
 }
 
 // unthread deals with a reply that its thread doesn't take. A mention goes into the channel, as does

@@ -48,13 +48,13 @@ type unseenRelay struct {
 func (relay unseenRelay) diff(cfg routing.Config, r Report) (*UnseenNotice, unseenRelay) {
 	lost := r.Coverage.ListLost()
 	// A new process doesn't know which groups its predecessor had judged.
-	ends := relay.firing || !relay.settled && r.Complete && !r.Coverage.HasPassingGaps()
+	ends := relay.firing || (!relay.settled && r.Complete && !r.Coverage.HasPassingGaps())
 	soon := r.Coverage
 	soon.At = soon.At.Add(unseenConfirmed)
 	if relay.next = cmp.Or(relay.next, soon.At); len(lost) == 0 && (ends || len(soon.ListLost()) == 0) {
 		relay.next = time.Time{}
 	}
-	if len(lost) == 0 && !ends || r.Coverage.At.Before(relay.next) {
+	if (len(lost) == 0 && !ends) || r.Coverage.At.Before(relay.next) {
 		return nil, relay
 	}
 	if relay.firing, relay.settled = len(lost) > 0, true; relay.firing {
@@ -101,7 +101,7 @@ type connectRelay struct {
 // diff returns the notice that is due, if one is.
 func (relay connectRelay) diff(cfg routing.Config, r Report) (*UnseenNotice, connectRelay) {
 	gap, lost := r.Coverage.Connect, r.Coverage.HasLostConnect()
-	ends := gap.Reason == "" && (!relay.next.IsZero() || !relay.settled && r.Complete)
+	ends := gap.Reason == "" && (!relay.next.IsZero() || (!relay.settled && r.Complete))
 	if !ends && (!lost || r.Coverage.At.Before(relay.next)) {
 		return nil, relay
 	}

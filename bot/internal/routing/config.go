@@ -81,7 +81,7 @@ func (c Config) LabelsRead() []string {
 // Knows reports whether a cluster can be diagnosed. Alerts that name none are
 // about the only one.
 func (c Config) Knows(cluster string) bool {
-	return len(c.Clusters) == 0 || cluster == "" && len(c.Clusters) == 1 ||
+	return len(c.Clusters) == 0 || (cluster == "" && len(c.Clusters) == 1) ||
 		slices.ContainsFunc(c.Clusters, func(k Cluster) bool { return k.Name == cluster })
 }
 

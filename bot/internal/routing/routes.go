@@ -165,7 +165,7 @@ func (c Config) ListOwners(st incident.State) (owners []incident.Owner, differ b
 		if a.Labels == nil && i > 0 && !to.isNamed { // only the first alerts keep the labels that routes read
 			to.Owner = owners[0]
 		}
-		owners, differ = append(owners, to.Owner), differ || to.Owner != a.Owner() && a.Channel+to.Team != ""
+		owners, differ = append(owners, to.Owner), differ || (to.Owner != a.Owner() && a.Channel+to.Team != "")
 	}
 	return owners, differ
 }

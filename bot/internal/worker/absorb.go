@@ -23,10 +23,10 @@ func (b *Batch) absorb(ctx context.Context, st incident.State) {
 		if t, ok := b.state[o.ID]; ok && t.split {
 			continue
 		}
-		if !young || st.Hidden || st.Phase == incident.Closed || o.Diagnosis != nil && o.Ailed() || !st.Absorbs(o, b.w.Config().Incident, b.Now) {
+		if !young || st.Hidden || st.Phase == incident.Closed || (o.Diagnosis != nil && o.Ailed()) || !st.Absorbs(o, b.w.Config().Incident, b.Now) {
 			continue
 		}
-		if t, ok := b.state[o.ID]; ok && t.open || o.Hidden {
+		if t, ok := b.state[o.ID]; (ok && t.open) || o.Hidden {
 			// Hidden, or opened in this very batch: there is no root to withhold yet.
 			st = b.swallow(st, o)
 			continue

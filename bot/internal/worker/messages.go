@@ -49,7 +49,7 @@ func (b *Batch) messages(ctx context.Context, tx *store.Tx, t *touched) error {
 		return err
 	}
 	for _, s := range t.says {
-		if s.late && waiting || s.message.Text == "" {
+		if (s.late && waiting) || s.message.Text == "" {
 			continue
 		}
 		body, err := outbox.Encode(outbox.Outgoing{Message: s.message, Broadcast: s.broadcast})
@@ -74,7 +74,7 @@ func (b *Batch) messages(ctx context.Context, tx *store.Tx, t *touched) error {
 // root shows the state in the root; waiting is true when the root was not
 // attempted yet.
 func (b *Batch) root(ctx context.Context, tx *store.Tx, t *touched, th store.Thread) (waiting bool, err error) {
-	fresh := t.open || t.repost && th.RootTS == "" // a repost may be asked for twice
+	fresh := t.open || (t.repost && th.RootTS == "") // a repost may be asked for twice
 	if !fresh && !t.edit && th.RootTS != "" {
 		return false, nil // it is posted, and nothing in it has changed
 	}

@@ -89,7 +89,7 @@ func (b *Batch) endEarlier(e relay.Event) {
 	for _, st := range b.w.index.All() {
 		var ended []incident.Placed
 		for _, a := range st.Alerts {
-			over := slices.Contains(e.Ended, a.Subject) || e.All && !slices.ContainsFunc(e.Notices, func(n relay.Notice) bool { return n.Alert.Subject == a.Subject })
+			over := slices.Contains(e.Ended, a.Subject) || (e.All && !slices.ContainsFunc(e.Notices, func(n relay.Notice) bool { return n.Alert.Subject == a.Subject }))
 			if st.Kind == incident.KindEarlier && a.Firing && a.Cluster == e.Cluster && over {
 				a.Firing = false
 				a.EndsAt = b.Now
