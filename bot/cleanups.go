@@ -35,11 +35,13 @@ func (c *cleanups) run(ctx context.Context) error {
 	c.stack = nil
 	c.mu.Unlock()
 	var errs []error
+
 	for i := len(stack) - 1; i >= 0; i-- {
 		if err := stack[i].do(ctx); err != nil {
 			errs = append(errs, fmt.Errorf("stopping %s: %w", stack[i].name, err))
 		}
 		c.log.Debug("stopped", "part", stack[i].name)
 	}
+
 	return errors.Join(errs...)
 }

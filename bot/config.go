@@ -129,6 +129,7 @@ func (c Config) Validate() error {
 	if c.Channel == "" && !c.WithoutSlack {
 		errs = append(errs, errors.New("channel: name the Slack channel for alerts"))
 	}
+
 	if c.Store == "" {
 		errs = append(errs, errors.New("store: name the database file"))
 	}
@@ -138,6 +139,7 @@ func (c Config) Validate() error {
 	if c.Parallel < 1 {
 		errs = append(errs, fmt.Errorf("parallel: %d diagnoses at once is not enough, use at least 1", c.Parallel))
 	}
+
 	if c.LookTimeout <= 0 {
 		errs = append(errs, errors.New("look_timeout: must be above 0, for example 15s"))
 	}
@@ -147,28 +149,35 @@ func (c Config) Validate() error {
 	if c.MaxOpenIncidents < 1 {
 		errs = append(errs, errors.New("max_open_incidents: must be at least 1, or no alert gets a thread"))
 	}
+
 	for i, r := range c.Routes {
 		errs = append(errs, r.validate(fmt.Sprintf("routes[%d]", i))...)
 	}
+
 	errs = append(errs, validateCall("call.who", c.Call.Who)...)
 	errs = append(errs, c.validateTeams()...)
 	errs = append(errs, c.Rights.validate()...)
+
 	for i, h := range c.LinkHosts {
 		if h == "" || strings.ContainsAny(h, "/:* ") {
 			errs = append(errs, fmt.Errorf("link_hosts[%d]: %q is not a host's name, for example wiki.example.com", i, h))
 		}
 	}
+
 	if err := paging.CheckRunbookURL(c.RunbookURL); err != nil {
 		errs = append(errs, fmt.Errorf("runbook_url: %w", err))
 	}
+
 	for i, cl := range c.Clusters {
 		if cl.Name == "" {
 			errs = append(errs, fmt.Errorf("clusters[%d]: needs a name", i))
 		}
 	}
+
 	if len(c.Incident.Looks) > 0 && !slices.IsSorted(c.Incident.Looks) {
 		errs = append(errs, errors.New("incident.looks: must be in ascending order"))
 	}
+
 	return errors.Join(errs...)
 }
 

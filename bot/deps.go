@@ -116,6 +116,7 @@ func (d Deps) validate(cfg Config) error {
 	if !diagnoses || !posts || d.Playbooks == nil {
 		return errors.New("a collector, a poster, a responder and playbooks are needed")
 	}
+
 	return nil
 }
 
@@ -129,6 +130,7 @@ func (d Deps) withDefaults() Deps {
 	if d.Now == nil {
 		d.Now = func() time.Time { return time.Now().UTC() }
 	}
+
 	if d.NewID == nil {
 		d.NewID = newID
 	}
@@ -138,8 +140,10 @@ func (d Deps) withDefaults() Deps {
 	if d.Real == nil {
 		d.Real = func(wait time.Duration) time.Duration { return wait }
 	}
+
 	if d.Connected == nil {
 		d.Connected = func() bool { return true }
 	}
+
 	return d
 }

@@ -18,12 +18,15 @@ func (s *Server) gauges() []prometheus.Collector {
 	outbox := func() store.OutboxState {
 		ctx, cancel := context.WithTimeout(s.env.Loops.Context(), 2*time.Second)
 		defer cancel()
+
 		st, err := s.env.Store.Outbox(ctx, s.env.Now())
 		if err != nil {
 			s.env.Metrics.CountStoreError(err)
 		}
+
 		return st
 	}
+
 	return []prometheus.Collector{
 		gauge("channels_closed", "Configured Slack channels that can't be posted to; /-/ready names them.", func() float64 { return float64(len(s.workspace.ListClosedChannels())) }),
 		gauge("threads_undelivered", "Incidents with a message that Slack has not taken for 15 s or more; /-/ready says where and why.", s.outbox.CountUndelivered),

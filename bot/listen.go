@@ -16,6 +16,7 @@ func (s *Server) listen(ctx context.Context) (net.Listener, error) {
 	if s.config.Load().Listen == "" {
 		return nil, nil
 	}
+
 	var lc net.ListenConfig
 	ln, err := lc.Listen(ctx, "tcp", s.config.Load().Listen)
 	if err != nil {
@@ -25,10 +26,12 @@ func (s *Server) listen(ctx context.Context) (net.Listener, error) {
 		}
 		return nil, fmt.Errorf("listening on %s: %w", s.config.Load().Listen, err)
 	}
+
 	s.cleanups.add("listener", func(context.Context) error { return ignoreClosed(ln.Close()) })
 	if a, ok := ln.Addr().(*net.TCPAddr); ok {
 		s.addr.Store(a)
 	}
+
 	return ln, nil
 }
 
@@ -37,6 +40,7 @@ func (s *Server) serve(ln net.Listener) {
 		Handler: s.Handler(), ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 30 * time.Second,
 		WriteTimeout: 30 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 64 << 10,
 	}
+
 	s.env.Loops.Go(func(context.Context) {
 		serve := srv.Serve
 		if file := s.config.Load().WebConfigFile; file != "" {
@@ -44,10 +48,12 @@ func (s *Server) serve(ln net.Listener) {
 				return web.Serve(ln, srv, &web.FlagConfig{WebConfigFile: &file}, s.env.Log)
 			}
 		}
+
 		if err := serve(ln); err != nil && !errors.Is(err, http.ErrServerClosed) {
 			s.env.Log.Error("the HTTP server ended", "error", err)
 		}
 	})
+
 	s.cleanups.add("http", func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, s.config.Load().StopTimeout/3)
 		defer cancel()

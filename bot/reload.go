@@ -13,6 +13,7 @@ func (s *Server) setConfig(cfg Config, words *playbooks.Set, mapping alertmanage
 	if cfg.WithoutSlack {
 		cfg.Channel = noChannel
 	}
+
 	cfg.Incident.CallAgain = cfg.Call.Again
 
 	layout, err := playbooks.ParseLayout(cfg.Card)
@@ -48,11 +49,13 @@ func (c Config) Reloaded(from Config) Config {
 	c.APITokens = from.APITokens
 	c.StorePassword = from.StorePassword
 	c.Clusters = slices.Clone(c.Clusters)
+
 	for i, k := range c.Clusters {
 		if j := slices.IndexFunc(from.Clusters, func(o Cluster) bool { return o.Name == k.Name }); j >= 0 {
 			c.Clusters[i].Channels = from.Clusters[j].Channels
 		}
 	}
+
 	return c
 }
 
@@ -70,6 +73,7 @@ func (s *Server) Reload(cfg Config, words *playbooks.Set) error {
 	case len(cfg.WebhookTokens) == 0 && len(was.WebhookTokens) > 0: // what is to guard the webhook instead may need one too
 		return errors.New("webhook.bearer_token_files: removing the last token needs a restart")
 	}
+
 	if err := cfg.Validate(); err != nil {
 		return err
 	}
@@ -80,6 +84,7 @@ func (s *Server) Reload(cfg Config, words *playbooks.Set) error {
 
 	s.workspace.Wake()
 	s.worker.Wake()
+
 	return nil
 }
 

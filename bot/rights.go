@@ -28,5 +28,6 @@ func (r Rights) validate() []error {
 			}
 		}
 	}
+
 	return errs
 }

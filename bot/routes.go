@@ -26,11 +26,13 @@ func (r Route) validate(key string) []error {
 	if r.Channel == "" || len(r.Match)+len(r.MatchRE) == 0 {
 		errs = append(errs, fmt.Errorf("%s: needs match and channel; match_re may replace match", key))
 	}
+
 	for _, label := range slices.Sorted(maps.Keys(r.MatchRE)) {
 		if _, err := regexp.Compile(r.MatchRE[label]); err != nil {
 			errs = append(errs, fmt.Errorf("%s.match_re.%s: write a regular expression such as payments-.*: %w", key, label, err))
 		}
 	}
+
 	return errs
 }
 

@@ -81,6 +81,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("checking labels.broker_pod: %w", err)
 	}
+
 	mapping = mapping.WithClusters(cfg.toRouting().ListClusterNames(), deps.Inventory)
 
 	log, clusters := clusterlog.New(deps.Log)
@@ -93,6 +94,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	if err := s.open(cfg, deps, mapping); err != nil {
 		return nil, errors.Join(err, s.cleanups.run(context.Background()))
 	}
+
 	return s, nil
 }
 
@@ -108,9 +110,11 @@ func (s *Server) open(cfg Config, deps Deps, mapping alertmanager.Mapping) error
 		MaxPages: cfg.MaxStoreBytes / store.PageBytes,
 		Log:      s.env.Log,
 	})
+
 	if err != nil {
 		return fmt.Errorf("opening the store %s: %w", cfg.Store, err)
 	}
+
 	s.cleanups.add("store", func(context.Context) error { return db.Close() })
 	s.env.Store = db
 	s.env.Now = func() time.Time { return db.Time(deps.Now()) }
@@ -142,9 +146,11 @@ func (s *Server) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	if err := s.worker.RetakeUnknownClusters(ctx); err != nil {
 		return err
 	}
+
 	s.cleanups.add("loops", s.stopLoops)
 	s.env.StoreHealth.CheckRoom(ctx) // a full database must not look ready until the first outage
 	s.startLoops()
@@ -152,6 +158,7 @@ func (s *Server) start(ctx context.Context) error {
 	if ln != nil {
 		s.serve(ln)
 	}
+
 	return nil
 }
 
@@ -173,6 +180,7 @@ func (s *Server) Stop(ctx context.Context) error {
 		s.env.Loops.Cancel()
 		s.env.Log.Info("stopped", "error", s.stopErr)
 	})
+
 	return s.stopErr
 }
 

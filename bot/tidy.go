@@ -15,16 +15,19 @@ func (s *Server) tidy(ctx context.Context) {
 		if s.env.Loops.Stopping(ctx) {
 			return
 		}
+
 		s.outbox.ForgetShown()
 		s.clusters.ForgetClosed()
 		if err := s.env.Store.Clean(ctx, string(incident.Closed), s.env.Now().Add(-s.env.Config().Retention)); err != nil {
 			s.env.Metrics.CountStoreError(err)
 			s.env.Log.Error("what is old was not removed, trying again in an hour", "reason", metrics.StoreReason(err), "error", err)
 		}
+
 		if err := s.overrides.Tidy(ctx); err != nil {
 			s.env.Metrics.CountStoreError(err)
 			s.env.Log.Error("overrides for groups were not renewed or removed, trying again in an hour", "reason", metrics.StoreReason(err), "error", err)
 		}
+
 		if err := s.episodes.Condense(ctx); err != nil {
 			s.env.Metrics.CountStoreError(err)
 			s.env.Log.Error("what restless groups did was not summed up, trying again in an hour", "reason", metrics.StoreReason(err), "error", err)

@@ -68,6 +68,7 @@ func (b Bounds) pairs(m map[string]string, n, limit int, dropped *int, c *Cut) m
 	if len(m) == 0 {
 		return nil
 	}
+
 	out := make(map[string]string, min(len(m), n))
 	for _, k := range b.order(m) {
 		if len(out) >= n {
@@ -76,6 +77,7 @@ func (b Bounds) pairs(m map[string]string, n, limit int, dropped *int, c *Cut) m
 		}
 		out[b.cutTo(k, b.NameBytes, c)] = b.cutTo(m[k], limit, c)
 	}
+
 	return out
 }
 
@@ -84,16 +86,19 @@ func (b Bounds) order(m map[string]string) []string {
 	for _, k := range b.Keep {
 		rank[k] = -1
 	}
+
 	keys := make([]string, 0, len(m))
 	for k := range m {
 		keys = append(keys, k)
 	}
+
 	sort.Slice(keys, func(i, j int) bool {
 		if rank[keys[i]] != rank[keys[j]] {
 			return rank[keys[i]] < rank[keys[j]]
 		}
 		return keys[i] < keys[j]
 	})
+
 	return keys
 }
 
@@ -105,14 +110,17 @@ func (b Bounds) cutTo(s string, limit int, c *Cut) string {
 	if len(s) <= limit {
 		return s
 	}
+
 	c.Texts++
 	end := limit - len(cutMark)
 	if end < 0 {
 		end = 0
 	}
+
 	for end > 0 && !utf8.RuneStart(s[end]) {
 		end--
 	}
+
 	return s[:end] + cutMark
 }
 
@@ -133,11 +141,13 @@ func fingerprint(labels map[string]string) string {
 	for k := range labels {
 		keys = append(keys, k)
 	}
+
 	sort.Strings(keys)
 	h := sha256.New()
 	for _, k := range keys {
 		h.Write([]byte(k + "\x00" + labels[k] + "\x00"))
 	}
+
 	return hex.EncodeToString(h.Sum(nil)[:8])
 }
 

@@ -16,22 +16,27 @@ func (m Mapping) findBroker(a parsedAlert, c candidate) (id *int32, hint string)
 	if a.source == fromController {
 		return nil, "" // it reports on the whole cluster
 	}
+
 	named := First(a.labels, m.Broker)
 	if id, ok := brokerID(named); ok {
 		return &id, ""
 	}
+
 	if a.source == fromExporter || a.source == fromClient {
 		return nil, "" // pod and instance are its own, even on a broker's host
 	}
+
 	names := m.listBrokerNames(a)
 	for _, name := range names {
 		if id, ok := m.Brokers[name]; ok {
 			return &id, ""
 		}
 	}
+
 	if id, ok := m.lookUpBroker(a, c); ok {
 		return &id, ""
 	}
+
 	instance := First(a.labels, m.Instance)
 	volume := First(a.labels, m.Volume)
 	for _, name := range names {
@@ -39,13 +44,16 @@ func (m Mapping) findBroker(a parsedAlert, c candidate) (id *int32, hint string)
 			return &id, ""
 		}
 	}
+
 	if id, ok := brokerID(instance); ok {
 		return &id, ""
 	}
+
 	hint = cmp.Or(named, volume, First(a.labels, m.Pod), instance)
 	if a.measure.Has(measure.BrokerUp) && servesCluster.MatchString(a.labels["job"]+" "+hint) {
 		return nil, ""
 	}
+
 	return nil, hint
 }
 
@@ -58,12 +66,14 @@ func (m Mapping) listBrokerNames(a parsedAlert) []string {
 	if volume := First(a.labels, m.Volume); volume != "" {
 		return []string{volume}
 	}
+
 	var out []string
 	for _, label := range slices.Concat(m.Broker, m.Pod, m.Instance) {
 		if value := a.labels[label]; value != "" {
 			out = append(out, value)
 		}
 	}
+
 	return out
 }
 
@@ -72,6 +82,7 @@ func (m Mapping) lookUpBroker(a parsedAlert, c candidate) (int32, bool) {
 	if volume := First(a.labels, m.Volume); volume != "" {
 		return c.findOnlyBroker(func(known string) bool { return containsWords(volume, dropPodSuffix(shortenHost(known))) })
 	}
+
 	// Another pod on a broker's node is not that broker, unless it reports on the node.
 	byHost := First(a.labels, m.Pod) == "" || a.source == fromNode
 	for _, name := range m.listBrokerNames(a) {
@@ -80,18 +91,21 @@ func (m Mapping) lookUpBroker(a parsedAlert, c candidate) (int32, bool) {
 				return id, true
 			}
 		}
+
 		if id, ok := c.findOnlyBroker(func(known string) bool { return known == name }); ok {
 			return id, true
 		}
 		if id, ok := c.findOnlyBroker(func(known string) bool { return dropPodSuffix(known) == dropPodSuffix(name) }); ok {
 			return id, true
 		}
+
 		if byHost || name != First(a.labels, m.Instance) {
 			if id, ok := c.findOnlyBroker(func(known string) bool { return isSameHost(known, name) }); ok {
 				return id, true
 			}
 		}
 	}
+
 	return 0, false
 }
 
@@ -103,6 +117,7 @@ func (c candidate) findOnlyBroker(fits func(name string) bool) (found int32, ok 
 			n = n + 1
 		}
 	}
+
 	return found, n == 1
 }
 
@@ -117,6 +132,7 @@ func (m Mapping) readOrdinal(name string, c candidate) (int32, bool) {
 			return id, ok && (known || len(c.Brokers) == 0)
 		}
 	}
+
 	return 0, false
 }
 

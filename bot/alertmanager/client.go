@@ -59,9 +59,11 @@ func (c *Client) Alerts(ctx context.Context) ([]Active, error) {
 			MutedBy     []string `json:"mutedBy"`
 		} `json:"status"`
 	}
+
 	if err := c.list(ctx, "alerts", &wire); err != nil {
 		return nil, err
 	}
+
 	out := make([]Active, 0, len(wire))
 	for _, w := range wire {
 		out = append(out, Active{
@@ -69,6 +71,7 @@ func (c *Client) Alerts(ctx context.Context) ([]Active, error) {
 			tellsIntervals: w.Status.MutedBy != nil,
 		})
 	}
+
 	return out, nil
 }
 
@@ -84,21 +87,25 @@ func (c *Client) list(ctx context.Context, what string, into any) error {
 	doing := "asking Alertmanager for its " + what
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
+
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.base+"/api/v2/"+what, nil)
 	if err != nil {
 		return errors.New(doing + ": the configured URL is not valid")
 	}
+
 	resp, err := c.http.Do(req)
 	if err != nil {
 		return fmt.Errorf("%s: %w", doing, plain(err))
 	}
 	defer resp.Body.Close()
+
 	if resp.StatusCode != http.StatusOK {
 		return fmt.Errorf("%s: it answered %d", doing, resp.StatusCode)
 	}
 	if err := json.NewDecoder(io.LimitReader(resp.Body, alertsBytes)).Decode(into); err != nil {
 		return fmt.Errorf("%s: the answer is not a list of %s: %w", doing, what, err)
 	}
+
 	return nil
 }
 
@@ -140,8 +147,10 @@ func (c *Client) StillFiring(ctx context.Context, fingerprints []string) (incide
 	if err != nil {
 		return incident.Asked{}, err
 	}
+
 	out := incident.Asked{Known: true}
 	var silences []made
+
 	// Groups that can't be read mute nothing: better a mention too many, and silences still count.
 	listGroups := sync.OnceValue(func() (groups []alertGroup) {
 		if c.list(ctx, "alerts/groups", &groups) != nil {
@@ -149,16 +158,19 @@ func (c *Client) StillFiring(ctx context.Context, fingerprints []string) (incide
 		}
 		return groups
 	})
+
 	for _, a := range active {
 		if !slices.Contains(fingerprints, a.Fingerprint) {
 			continue
 		}
+
 		out.Firing = append(out.Firing, a.Fingerprint)
 		if len(a.SilencedBy) > 0 && silences == nil {
 			if err := c.list(ctx, "silences", &silences); err != nil {
 				return incident.Asked{}, err
 			}
 		}
+
 		m := incident.Muted{Fingerprint: a.Fingerprint}
 		for _, s := range silences {
 			if slices.Contains(a.SilencedBy, s.ID) && s.Ends.After(m.Until) {
@@ -166,6 +178,7 @@ func (c *Client) StillFiring(ctx context.Context, fingerprints []string) (incide
 				m.Until = s.Ends
 			}
 		}
+
 		if a.tellsIntervals && !a.Inhibited && m.Until.IsZero() {
 			m.Interval = playbooks.Clean(findMutingInterval(listGroups(), a.Fingerprint), maxBy)
 		}
@@ -173,6 +186,7 @@ func (c *Client) StillFiring(ctx context.Context, fingerprints []string) (incide
 			out.Muted = append(out.Muted, m)
 		}
 	}
+
 	return out, nil
 }
 

@@ -40,6 +40,7 @@ func (m Mapping) listCandidates() []candidate {
 			out[i].Inventory = m.inventory(name)
 		}
 	}
+
 	return out
 }
 
@@ -52,12 +53,15 @@ func (m Mapping) findCluster(a parsedAlert, all []candidate) (found candidate, a
 	if len(all) == 0 {
 		return candidate{name: cmp.Or(first, m.DefaultCluster)}, ""
 	}
+
 	if i := slices.Index(m.configured, first); i >= 0 {
 		return all[i], ""
 	}
+
 	var best []candidate
 	var top, nearest []int
 	conflict := ""
+
 	for _, c := range all {
 		score := m.scoreCluster(a, c)
 		if label := m.findConflict(a, c); label != "" {
@@ -68,6 +72,7 @@ func (m Mapping) findCluster(a parsedAlert, all []candidate) (found candidate, a
 			}
 			continue
 		}
+
 		switch slices.Compare(score, top) {
 		case 1:
 			best = []candidate{c}
@@ -76,6 +81,7 @@ func (m Mapping) findCluster(a parsedAlert, all []candidate) (found candidate, a
 			best = append(best, c)
 		}
 	}
+
 	switch len(best) {
 	case 0:
 		value := a.labels[conflict]
@@ -83,10 +89,12 @@ func (m Mapping) findCluster(a parsedAlert, all []candidate) (found candidate, a
 		if slices.Contains(m.configured, value) {
 			value = conflict + "=" + value
 		}
+
 		return candidate{name: value}, advice
 	case 1:
 		return best[0], ""
 	}
+
 	return candidate{}, "Several clusters fit alike. Set labels.default_cluster, or map a label's value in labels.clusters."
 }
 
@@ -104,14 +112,17 @@ func (m Mapping) findConflict(a parsedAlert, c candidate) string {
 	if len(c.Selectors) > 0 {
 		brokers = c.Selectors[0]
 	}
+
 	for _, label := range slices.Concat(m.Cluster, slices.Sorted(maps.Keys(brokers)), []string{"namespace", "kubernetes_namespace"}) {
 		value := a.labels[label]
 		if value == "" || m.namesCluster(value, c) || c.hasLabel(label, value) {
 			continue
 		}
+
 		selected := brokers[label] != nil
 		seen := len(c.Labels[label]) > 0
 		conflicts := selected || seen
+
 		switch {
 		case strings.HasSuffix(label, "namespace"):
 			conflicts = conflicts && (m.comesFromKafka(a) || First(a.labels, m.Volume) != "" || m.pod.MatchString(First(a.labels, m.Pod)))
@@ -125,10 +136,12 @@ func (m Mapping) findConflict(a parsedAlert, c candidate) string {
 		case c.Labels == nil || !slices.Contains(siteLabels, label):
 			conflicts = conflicts || !c.selects(a.labels)
 		}
+
 		if conflicts {
 			return label
 		}
 	}
+
 	return ""
 }
 
@@ -150,10 +163,12 @@ func (m Mapping) comesFromKafka(a parsedAlert) bool {
 	case a.source == fromClient, observer.MatchString(program) && !strings.Contains(program, "jmx"):
 		return false
 	}
+
 	brokerPod := m.pod.MatchString(First(a.labels, m.Pod))
 	if a.metric == "" {
 		return brokerPod
 	}
+
 	// A consumer has up and jvm_… too.
 	return ownMetric.MatchString(a.metric) && (brokerPod || a.source == fromController || First(a.labels, m.Group) == "")
 }
@@ -165,8 +180,10 @@ func (c candidate) namesControllers(label, value string) bool {
 	if !controllerRole.MatchString(value) {
 		return false
 	}
+
 	rest := strings.Trim(controllerRole.ReplaceAllString(value, ""), "-")
 	known := c.name + "-" + strings.Join(c.Labels[label], "-")
+
 	return c.hasLabel(label, rest) || !slices.ContainsFunc(strings.Split(rest, "-"), func(word string) bool {
 		return !genericWord.MatchString(word) && !containsWords(known, word)
 	})
@@ -177,6 +194,7 @@ func (m Mapping) scoreCluster(a parsedAlert, c candidate) []int {
 	named := false
 	shared := 0
 	mentioned := 0
+
 	for label, value := range a.labels {
 		named = named || m.Clusters[value] == c.name || (m.namesCluster(value, c) && (value == c.ID || slices.Contains(m.Cluster, label)))
 		shared += count(c.hasLabel(label, value))
@@ -184,9 +202,11 @@ func (m Mapping) scoreCluster(a parsedAlert, c candidate) []int {
 			mentioned = max(mentioned, count(containsWords(value, c.name))*len(c.name))
 		}
 	}
+
 	_, hosts := m.lookUpBroker(a, c)
 	id, numbered := brokerID(First(a.labels, m.Broker))
 	_, hasID := c.Brokers[id]
+
 	return []int{
 		count(named), count(c.selects(a.labels)), count(hosts), shared,
 		count(c.HasGroup != nil && c.HasGroup(m.findGroup(a, c))),
@@ -215,6 +235,7 @@ func (c candidate) selects(labels map[string]string) bool {
 				return false
 			}
 		}
+
 		return len(s) > 0
 	})
 }

@@ -22,5 +22,6 @@ func findErrorName(annotations map[string]string) diagnose.ErrorName {
 			}
 		}
 	}
+
 	return ""
 }

@@ -29,21 +29,25 @@ func findMutingInterval(groups []alertGroup, fingerprint string) string {
 			if a.Fingerprint != fingerprint {
 				continue
 			}
+
 			interval := ""
 			if len(a.Status.MutedBy) > 0 {
 				interval = a.Status.MutedBy[0]
 			}
+
 			all = append(all, interval)
 			if receivername.IsBot(g.Receiver.Name) {
 				own = append(own, interval)
 			}
 		}
 	}
+
 	if len(own) == 0 {
 		own = all
 	}
 	if len(own) == 0 || slices.Contains(own, "") {
 		return ""
 	}
+
 	return own[0]
 }

@@ -32,21 +32,26 @@ func (p *wirePairs) UnmarshalJSON(data []byte) error {
 	if err != nil || open == nil {
 		return err
 	}
+
 	if open != json.Delim('{') {
 		return &json.UnmarshalTypeError{Value: "value", Type: reflect.TypeFor[wirePairs]()}
 	}
+
 	*p = wirePairs{}
 	for n := 0; n < maxPairs && d.More(); n++ {
 		name, err := d.Token()
 		if err != nil {
 			return err
 		}
+
 		var value string
 		if err := d.Decode(&value); err != nil {
 			return err
 		}
+
 		(*p)[name.(string)] = value
 	}
+
 	return nil
 }
 
@@ -72,9 +77,11 @@ func (d *decoding) delim(want json.Delim, problem string) error {
 	if err != nil {
 		return err
 	}
+
 	if got, ok := t.(json.Delim); !ok || got != want {
 		return &ShapeError{problem}
 	}
+
 	return nil
 }
 
@@ -89,6 +96,7 @@ func (d *decoding) skip() error {
 		if err != nil {
 			return err
 		}
+
 		switch t {
 		case json.Delim('{'), json.Delim('['):
 			if depth++; depth > maxDepth {
@@ -97,6 +105,7 @@ func (d *decoding) skip() error {
 		case json.Delim('}'), json.Delim(']'):
 			depth--
 		}
+
 		if depth == 0 {
 			return nil
 		}
@@ -113,6 +122,7 @@ func (d *decoding) memberError(n int, err error) error {
 	case errors.As(err, &at):
 		return &ShapeError{fmt.Sprintf("alerts[%d] has a time that is not RFC 3339", n)}
 	}
+
 	return err
 }
 
@@ -125,5 +135,6 @@ func (d *decoding) explain(err error) error {
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return &ShapeError{"the body ends too early"}
 	}
+
 	return err
 }

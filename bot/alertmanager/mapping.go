@@ -137,9 +137,11 @@ func (m Mapping) Map(alert Alert) Mapped {
 		Kind:     m.findKind(name, a.measure),
 		Ignored:  slices.ContainsFunc(m.Ignore, func(n string) bool { return normal(n) == name }),
 	}
+
 	if a.measure != measure.Unknown {
 		out.Measure = a.measure.String()
 	}
+
 	out.Broker, out.BrokerHint = m.findBroker(a, cluster)
 
 	out.ErrorName = a.errorName
@@ -148,6 +150,7 @@ func (m Mapping) Map(alert Alert) Mapped {
 		out.BrokerHint = ""
 		out.Topic = ""
 	}
+
 	return out
 }
 
@@ -156,25 +159,30 @@ var defaultClientID = regexp.MustCompile(`^consumer-(.+)-\d+$`)
 
 func (m Mapping) findGroup(a parsedAlert, c candidate) string {
 	group := First(a.labels, m.Group)
+
 	// Sites also call a set of scrape targets or of rules a group.
 	measuresNoGroup := a.measure != measure.Unknown && !a.measure.Has(measure.OfGroup) && a.errorName == ""
 	if group == a.labels["group"] && measuresNoGroup && a.expression != "" {
 		return ""
 	}
+
 	// These are guesses, so the cluster has to have such a group.
 	var guesses []string
 	if sub := defaultClientID.FindStringSubmatch(a.labels["client_id"]); sub != nil {
 		guesses = sub[1:]
 	}
+
 	if a.measure.Has(measure.OfGroup) || a.errorName != "" {
 		group = cmp.Or(group, First(a.conditions, m.Group))
 		guesses = append(guesses, a.labels["name"])
 	}
+
 	for _, guess := range guesses {
 		if group == "" && guess != "" && c.HasGroup != nil && c.HasGroup(guess) {
 			return guess
 		}
 	}
+
 	return group
 }
 
@@ -186,6 +194,7 @@ func (m Mapping) findKind(normalName string, of measure.Measure) incident.Kind {
 			}
 		}
 	}
+
 	switch {
 	case of.Has(measure.Connect):
 		return incident.KindOther
@@ -198,6 +207,7 @@ func (m Mapping) findKind(normalName string, of measure.Measure) incident.Kind {
 	case of.Has(measure.OfBroker | measure.OfCluster | measure.Load):
 		return incident.KindBroker
 	}
+
 	return incident.KindOther
 }
 
@@ -208,9 +218,11 @@ func (m Mapped) Subject() incident.Subject {
 	topic := incident.Subject{Kind: incident.SubjectTopic, Name: m.Topic}
 	instance := incident.Subject{Kind: incident.SubjectInstance, Name: m.BrokerHint}
 	broker := incident.Subject{}
+
 	if m.Broker != nil {
 		broker = incident.Broker(*m.Broker)
 	}
+
 	order := []incident.Subject{broker, group, topic, instance}
 	switch m.Kind {
 	case incident.KindLag:
@@ -221,10 +233,12 @@ func (m Mapped) Subject() incident.Subject {
 		order = []incident.Subject{group, topic, broker, instance}
 	case incident.KindFetch, incident.KindBroker, incident.KindUnknownCluster, incident.KindRest, incident.KindEarlier, incident.KindSelf, incident.KindTest:
 	}
+
 	i := slices.IndexFunc(order, func(s incident.Subject) bool { return s.Name != "" })
 	if i < 0 {
 		return incident.Subject{Kind: incident.SubjectCluster}
 	}
+
 	return order[i]
 }
 

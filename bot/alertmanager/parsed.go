@@ -56,11 +56,13 @@ func parseAlert(a Alert, clusters []candidate) parsedAlert {
 	if !certain {
 		out.expression, certain = findExpression(a.Name(), clusters)
 	}
+
 	expr := alertexpr.Parse(out.expression)
 	if certain {
 		maps.Copy(out.labels, expr.Pinned)
 		out.conditions = expr.Conditions
 	}
+
 	for name, value := range a.Labels {
 		// Where a sum has dropped a pinned cluster label, an external label takes its place.
 		if out.labels[name] == "" || !slices.Contains(siteLabels, name) {
@@ -79,6 +81,7 @@ func parseAlert(a Alert, clusters []candidate) parsedAlert {
 	if !certain {
 		out.expression = ""
 	}
+
 	return out
 }
 
@@ -89,9 +92,11 @@ func findExpression(name string, clusters []candidate) (expression string, certa
 	for _, c := range clusters {
 		all = append(all, c.Rules[name]...)
 	}
+
 	if len(all) == 0 {
 		return "", false
 	}
+
 	return all[0], len(slices.Compact(all)) == 1
 }
 
@@ -107,13 +112,16 @@ func findSource(metric string, m measure.Measure) source {
 	case m.Has(measure.Controller | measure.BrokerCount):
 		return fromController
 	}
+
 	for _, s := range sources {
 		if s.metric.MatchString(strings.ToLower(metric)) {
 			return s.source
 		}
 	}
+
 	if m.Has(measure.OfflinePartitions | measure.UncleanElection) {
 		return fromController
 	}
+
 	return fromUnknown
 }

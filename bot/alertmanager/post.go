@@ -33,19 +33,23 @@ func (c *Client) PostAlerts(ctx context.Context, alerts []Postable) error {
 func (c *Client) send(ctx context.Context, doing, method, path string, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
+
 	req, err := http.NewRequestWithContext(ctx, method, c.base+"/api/v2/"+path, bytes.NewReader(body))
 	if err != nil {
 		return errors.New(doing + ": the configured URL is not valid")
 	}
+
 	req.Header.Set("Content-Type", "application/json")
 	resp, err := c.http.Do(req)
 	if err != nil {
 		return fmt.Errorf("%s: %w", doing, plain(err))
 	}
 	defer resp.Body.Close()
+
 	if resp.StatusCode != http.StatusOK {
 		return fmt.Errorf("%s: %w", doing, refusal(resp))
 	}
+
 	return nil
 }
 

@@ -48,6 +48,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	code, text := h.serve(w, r)
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.WriteHeader(code)
+
 	if text != "" {
 		_, _ = w.Write([]byte(text + "\n"))
 	}
@@ -61,19 +62,23 @@ func (h *Handler) serve(w http.ResponseWriter, r *http.Request) (int, string) {
 		w.Header().Set("Allow", http.MethodPost)
 		return http.StatusMethodNotAllowed, "post an Alertmanager webhook here"
 	}
+
 	if !h.Tokens.Allow(r) {
 		w.Header().Set("WWW-Authenticate", "Bearer")
 		h.Log.Warn("webhook refused", "reason", "token", "code", http.StatusUnauthorized)
 		return http.StatusUnauthorized, "the bearer token is missing or wrong: set http_config.authorization.credentials of the receiver"
 	}
+
 	d, err := h.read(w, r)
 	if err != nil {
 		return h.refuse(err)
 	}
+
 	if err := h.Sink.OnAlerts(r.Context(), d); err != nil {
 		h.Log.Error("webhook not kept", "error", err, "code", http.StatusServiceUnavailable, "alerts", len(d.Alerts))
 		return http.StatusServiceUnavailable, "not stored, send it again"
 	}
+
 	return http.StatusOK, ""
 }
 
@@ -90,6 +95,7 @@ func (h *Handler) read(w http.ResponseWriter, r *http.Request) (Delivery, error)
 			return Delivery{}, r.Context().Err()
 		}
 	}
+
 	return Decode(http.MaxBytesReader(w, r.Body, h.Bounds.BodyBytes), h.Bounds)
 }
 
@@ -105,6 +111,7 @@ func (h *Handler) refuse(err error) (int, string) {
 		h.Log.Warn("webhook refused", "reason", "shape", "code", http.StatusBadRequest, "problem", shape.Problem)
 		return http.StatusBadRequest, shape.Error()
 	}
+
 	// The connection broke: whoever sent it will send it again.
 	h.Log.Warn("webhook not read", "error", err, "code", http.StatusServiceUnavailable)
 	return http.StatusServiceUnavailable, "the body could not be read, send it again"
@@ -134,15 +141,18 @@ func (t Tokens) Allow(r *http.Request) bool {
 	if !t.Required() {
 		return true
 	}
+
 	scheme, text, found := strings.Cut(r.Header.Get("Authorization"), " ")
 	if !found || !strings.EqualFold(scheme, "Bearer") {
 		return false
 	}
+
 	got := sha256.Sum256([]byte(strings.TrimSpace(text)))
 	ok := 0
 	for _, want := range t.digests {
 		ok |= subtle.ConstantTimeCompare(got[:], want[:])
 	}
+
 	return ok == 1
 }
 
@@ -200,9 +210,11 @@ func Decode(r io.Reader, b Bounds) (Delivery, error) {
 	if err := d.object(); err != nil {
 		return Delivery{}, d.explain(err)
 	}
+
 	if err := d.check(); err != nil {
 		return Delivery{}, err
 	}
+
 	d.out.Grafana = d.version == grafanaVersion
 	return d.out, nil
 }
@@ -222,21 +234,25 @@ func (d *decoding) object() error {
 	if err := d.delim('{', "the body is not a JSON object"); err != nil {
 		return err
 	}
+
 	for d.dec.More() {
 		t, err := d.dec.Token()
 		if err != nil {
 			return err
 		}
+
 		if err := d.field(t.(string)); err != nil {
 			return err
 		}
 	}
+
 	if _, err := d.dec.Token(); err != nil {
 		return err
 	}
 	if _, err := d.dec.Token(); !errors.Is(err, io.EOF) {
 		return &ShapeError{"there is more after the JSON object"}
 	}
+
 	return nil
 }
 
@@ -266,15 +282,18 @@ func (d *decoding) alerts() error {
 	if err := d.delim('[', `field "alerts" is not a list`); err != nil {
 		return err
 	}
+
 	for n := 0; d.dec.More(); n++ {
 		var w wireAlert
 		if err := d.dec.Decode(&w); err != nil {
 			return d.memberError(n, err)
 		}
+
 		if err := d.member(n, w); err != nil {
 			return err
 		}
 	}
+
 	_, err := d.dec.Token()
 	return err
 }
@@ -286,6 +305,7 @@ func (d *decoding) member(n int, w wireAlert) error {
 	if len(w.Labels) == 0 {
 		return &ShapeError{fmt.Sprintf("alerts[%d] has no labels", n)}
 	}
+
 	firing := w.Status == "firing"
 	switch {
 	case len(d.out.Alerts) < d.bounds.Members:
@@ -295,6 +315,7 @@ func (d *decoding) member(n int, w wireAlert) error {
 	default:
 		d.out.Cut.MembersResolved++
 	}
+
 	return nil
 }
 
@@ -309,6 +330,7 @@ func (d *decoding) check() error {
 	case d.out.Truncated < 0:
 		return &ShapeError{`field "truncatedAlerts" is negative`}
 	}
+
 	return nil
 }
 
@@ -329,6 +351,7 @@ func (b Bounds) alert(w wireAlert, c *Cut) Alert {
 		Firing:      w.Status == "firing",
 		StartsAt:    moment(w.StartsAt),
 	}
+
 	// While firing endsAt is 0001-01-01T00:00:00Z, or the moment at which
 	// Alertmanager would give up: neither is an end.
 	if !a.Firing {
@@ -337,10 +360,12 @@ func (b Bounds) alert(w wireAlert, c *Cut) Alert {
 	if !plainID(a.Fingerprint) {
 		a.Fingerprint = fingerprint(w.Labels)
 	}
+
 	a.Labels = b.pairs(w.Labels, b.Labels, b.LabelBytes, &c.Labels, c)
 	a.Annotations = b.pairs(w.Annotations, b.Annotations, b.AnnotationBytes, &c.Annotations, c)
 	if len(w.GeneratorURL) <= urlBytes && webURL(w.GeneratorURL) {
 		a.GeneratorURL = w.GeneratorURL
 	}
+
 	return a
 }

@@ -42,6 +42,7 @@ func (c *Client) Silence(ctx context.Context, s Silence, now time.Time) error {
 		Regex bool `json:"isRegex"`
 		Equal bool `json:"isEqual"`
 	}
+
 	wire := struct {
 		Matchers []matcher `json:"matchers"`
 		Starts   time.Time `json:"startsAt"`
@@ -49,13 +50,16 @@ func (c *Client) Silence(ctx context.Context, s Silence, now time.Time) error {
 		By       string    `json:"createdBy"`
 		Comment  string    `json:"comment"`
 	}{Starts: now, Ends: s.Ends, By: s.By, Comment: s.Comment}
+
 	for _, m := range s.Matchers {
 		wire.Matchers = append(wire.Matchers, matcher{m, false, true})
 	}
+
 	body, err := json.Marshal(wire)
 	if err != nil {
 		return fmt.Errorf("%s: %w", doing, err)
 	}
+
 	return c.send(ctx, doing, http.MethodPost, "silences", body)
 }
 
@@ -114,9 +118,11 @@ func (m Mapping) Identify(a incident.Alert) []Matcher {
 			}
 		}
 	}
+
 	if First(a.Labels, m.Group) == "" {
 		about = append(about, "client_id")
 	}
+
 	switch a.Subject.Kind {
 	case incident.SubjectTopic:
 		about = append(about, m.Topic...)
@@ -129,12 +135,14 @@ func (m Mapping) Identify(a incident.Alert) []Matcher {
 		}
 	case incident.SubjectGroup, incident.SubjectCluster, incident.SubjectChannel, incident.SubjectConnector:
 	}
+
 	var out []Matcher
 	for _, name := range about {
 		if v := a.Labels[name]; v != "" {
 			out = append(out, Matcher{name, v})
 		}
 	}
+
 	if len(out) == 0 {
 		// Nothing says what it is about, so only this very alert is meant.
 		for name, v := range a.Labels {
@@ -143,10 +151,12 @@ func (m Mapping) Identify(a incident.Alert) []Matcher {
 			}
 		}
 	}
+
 	slices.SortFunc(out, func(x, y Matcher) int { return strings.Compare(x.Name, y.Name) })
 	out = slices.Compact(append([]Matcher{{"alertname", a.Labels["alertname"]}}, out...))
 	if !a.IsAtAlertmanager() || out[0].Value == "" || slices.ContainsFunc(out, func(x Matcher) bool { return strings.HasSuffix(x.Value, cutMark) }) {
 		return nil
 	}
+
 	return out
 }

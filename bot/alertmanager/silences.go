@@ -105,6 +105,7 @@ func (x activeSilence) findUnknownLabel(labels map[string]string) string {
 			return m.Name
 		}
 	}
+
 	return ""
 }
 
@@ -116,5 +117,6 @@ func (m silenceMatcher) fits(value string) bool {
 			return false
 		}
 	}
+
 	return same == (m.Equal == nil || *m.Equal)
 }

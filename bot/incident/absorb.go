@@ -25,26 +25,33 @@ func (p Policy) Absorb(s, o State, now time.Time) (into, closed State, effects [
 		if common && a.Subject.isGroup() {
 			why = WhyNew
 		}
+
 		m.applyAlert(Placed{a, why}, JoinedIt, &c)
 	}
+
 	for _, k := range o.GroupKeys {
 		m.addGroupKey(k)
 	}
+
 	m.s.LastNews = later(m.s.LastNews, o.LastNews)
 	m.s.Truncated = m.s.Truncated + c.dropped
 	if common {
 		m.s.Standings = append(slices.DeleteFunc(m.s.Standings, func(x Standing) bool { return o.findStanding(x.Cluster, x.Subject) >= 0 }), o.Standings...)
 	}
+
 	m.followAlerts(c)
 	if o.Diagnosis == nil || s.SharesCause(o) {
 		m.s.Again = s.Again // it is explained: no reason for another look
 	}
+
 	gone := p.begin(o, now)
 	gone.closeIncident()
 	gone.s.Into = s.ID
 	gone.s.Pages = nil
+
 	// A page that has gone out lasts as long as its trouble. One that began with this very verdict hasn't gone out.
 	m.s.Pages = slices.Concat(m.s.Pages, slices.DeleteFunc(slices.Clone(o.Pages), func(p Page) bool { return p.Began.Equal(now) }))
 	into, effects = m.finish()
+
 	return into, gone.s, effects
 }

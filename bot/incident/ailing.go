@@ -29,6 +29,7 @@ func (s *State) listAiling() []ailing {
 			all = append(all, ailing{subject: sub, standing: x, name: x.outageName(), isOutage: x.Course.Ailed && x.IsUrgent()})
 		}
 	}
+
 	return all
 }
 
@@ -45,6 +46,7 @@ func (s *State) listUnmeasuredAiling() []ailing {
 	for _, sub := range s.listSubjectsOf(x) {
 		all = append(all, ailing{subject: sub, standing: x, name: cause.Subject, isOutage: cause.Urgency == diagnose.ActNow})
 	}
+
 	return all
 }
 
@@ -68,11 +70,13 @@ func (s *State) listSubjectsOf(x Standing) []Subject {
 	if cause := subjects.Parse(x.Cause); cause.Kind == subjects.Broker {
 		all = append(all, Subject{SubjectBroker, cause.Name})
 	}
+
 	if x.Class.Is(diagnose.CutsOffClients) {
 		for _, id := range x.Traits.Offline {
 			all = appendNew(all, Broker(id))
 		}
 	}
+
 	if len(all) > 0 {
 		return all
 	}
@@ -83,6 +87,7 @@ func (s *State) listSubjectsOf(x Standing) []Subject {
 			all = appendNew(all, alert.Subject)
 		}
 	}
+
 	if len(all) > 0 {
 		return all
 	}

@@ -177,6 +177,7 @@ func rankSeverity(severity string) int {
 	case "info", "information", "informational", "none", "notice", "low", "task", "ticket", "debug", "p4", "p5", "s4", "s5", "sev4", "sev5", "sev-4", "sev-5":
 		return 1
 	}
+
 	return 2
 }
 
@@ -221,5 +222,6 @@ func (s State) Counts() (firing, resolved int) {
 			resolved++
 		}
 	}
+
 	return firing, resolved
 }

@@ -39,6 +39,7 @@ func (s *State) findBeginning() (Beginning, bool) {
 	case causeOf(f).Shift.ReadsFell && !slowed.IsZero():
 		return Beginning{s.Lead.Name, slowed, false}, true
 	}
+
 	return Beginning{}, false
 }
 
@@ -60,15 +61,18 @@ func (m *move) noteAlongside(others []Beginning) {
 	isApart := func(x Beginning) bool {
 		return x.At.Sub(own.At).Abs() > sameMinute || s.About(Subject{SubjectGroup, x.Group})
 	}
+
 	if !found {
 		return
 	}
+
 	all := slices.DeleteFunc(slices.Clone(s.Alongside), isApart)
 	for _, x := range others {
 		if !isApart(x) && len(all) < maxAlongside && !slices.ContainsFunc(all, func(k Beginning) bool { return k.Group == x.Group }) {
 			all = append(all, x)
 		}
 	}
+
 	m.rewordIf(len(all) != len(s.Alongside))
 	s.Alongside = all
 }
@@ -102,12 +106,14 @@ func (b *Index) countStoppedAlike(of State) int {
 		if s.Diagnosis == nil && s.Lead.isGroup() && s.Opened.Sub(of.Opened).Abs() <= together {
 			alike[s.Lead] = true
 		}
+
 		for _, o := range s.Standings {
 			if o.Subject.isGroup() && o.stoppedWith(x) {
 				alike[o.Subject] = true
 			}
 		}
 	}
+
 	return len(alike)
 }
 

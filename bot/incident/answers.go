@@ -25,6 +25,7 @@ func (s *State) relateToAllAlerts(d diagnose.Diagnosis) diagnose.Diagnosis {
 		isExplained := func(a Alert) bool {
 			return !a.IsOwn() && !a.Resembles(read) && isAboutSubjectOf(f, a) && f.Class.CanExplain(a.findMeasure())
 		}
+
 		if !s.hasFiring(isExplained) {
 			continue
 		}
@@ -34,6 +35,7 @@ func (s *State) relateToAllAlerts(d diagnose.Diagnosis) diagnose.Diagnosis {
 			d = withFirst(d, i)
 		}
 	}
+
 	return d
 }
 
@@ -69,6 +71,7 @@ func (m *move) answerAlerts(d diagnose.Diagnosis) {
 		if !isExplained && s.Again { // it may have come while this diagnosis ran
 			continue
 		}
+
 		m.rewordIf(a.Unexplained == isExplained && s.Diagnosis != nil)
 		a.Unexplained = !isExplained
 	}
@@ -86,6 +89,7 @@ func isCovered(sub Subject, t diagnose.Target) bool {
 	case t.Broker != nil:
 		return sub == Broker(*t.Broker) || sub.Kind == SubjectInstance
 	}
+
 	return t.Topic == ""
 }
 
@@ -108,6 +112,7 @@ func mayExplain(f diagnose.Finding, a Alert, of measure.Measure) bool {
 	case of == measure.FetchSessions && a.Subject.Kind == SubjectBroker && isOfBroker(f) && !isOwn:
 		return false // each broker has its own cache
 	}
+
 	return f.Class.CanExplain(of)
 }
 
@@ -135,5 +140,6 @@ func (s State) ListUnexplainedAlerts() []Alert {
 			out = append(out, *a)
 		}
 	}
+
 	return out
 }

@@ -66,6 +66,7 @@ func (m *move) adoptBrokers(d diagnose.Diagnosis) bool {
 	f := d.Primary()
 	ofSeveralGroups := s.hasFetchErrorsOfSeveralGroups()
 	ofCacheInTrouble := s.Lead.isGroup() && s.onlyLogsFetchErrors() && isFetchSessionTrouble(f)
+
 	if !ofSeveralGroups && !ofCacheInTrouble {
 		return false
 	}
@@ -81,10 +82,12 @@ func (m *move) adoptBrokers(d diagnose.Diagnosis) bool {
 			s.Alerts[i].Subject = about
 		}
 	}
+
 	s.Subjects = appendNew(slices.DeleteFunc(s.Subjects, Subject.isGroup), about)
 	s.Lead = Subject{}
 	s.Standings = nil
 	s.Again = true // for the brokers' slots and restarts
+
 	return true
 }
 
@@ -102,6 +105,7 @@ func (s *State) findFullCache(d diagnose.Diagnosis) int {
 	if !hasOverflowed || d.Findings[first].Urgency.Exceeds(d.Findings[own].Urgency) {
 		return first
 	}
+
 	return own
 }
 
@@ -117,6 +121,7 @@ func (s *State) awaitsBrokerOfCache(d diagnose.Diagnosis, t Traits) bool {
 	if f := d.Primary(); goesOnFull(f) {
 		return f.Subject != was.Subject && slices.Contains(idle, was.Subject)
 	}
+
 	return len(idle) > 0
 }
 
@@ -131,6 +136,7 @@ func listIdleBrokers(d diagnose.Diagnosis, t Traits) (idle []string) {
 			idle = append(idle, f.Subject)
 		}
 	}
+
 	return idle
 }
 
@@ -161,6 +167,7 @@ func (m *move) noteBrokerFindings(d diagnose.Diagnosis) {
 			Class: f.Class, Subject: f.Subject, Headline: f.Headline, Urgency: f.Urgency,
 			Facts: []diagnose.Fact{diagnose.FactYes("over", f.IsOver())},
 		}
+
 		i := slices.IndexFunc(all, func(x diagnose.Finding) bool { return x.Subject == f.Subject })
 		if i < 0 {
 			all = append(all, brief)

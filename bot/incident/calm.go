@@ -32,6 +32,7 @@ func (s *State) findColourWait(x Standing, now time.Time) time.Duration {
 	case was == 0 && is == 1 && x.Pending && (x.Sign.Due.Sub(now) < shortestColour || (x.Sign.Kind == diagnose.SignUnread && now.Sub(before.At) < restartAfter+confirmWithin)):
 		return min(x.Sign.Due.Sub(now), shortestColour)
 	}
+
 	return 0
 }
 

@@ -57,6 +57,7 @@ func isSameTrouble(a, b diagnose.Finding) bool {
 	case isOfGroup(a):
 		return areBoth(a.Class, b.Class, diagnose.StopsGroup) || areBoth(a.Class, b.Class, diagnose.Hangs)
 	}
+
 	return areBoth(a.Class, b.Class, diagnose.FullCache) || (isOutage(a) && isOutage(b))
 }
 
@@ -72,8 +73,10 @@ func (s Standing) stoppedWith(o Standing) bool {
 	if !s.lacksOwnCause() || !o.lacksOwnCause() {
 		return s.Class == o.Class && s.Sign.Partition.Topic == o.Sign.Partition.Topic
 	}
+
 	evicted := !s.Evicted.Before(s.Course.Stopped.Add(-together))
 	otherEvicted := !o.Evicted.Before(o.Sign.Since.Add(-together))
+
 	return s.Sign.Kind == o.Sign.Kind && evicted == otherEvicted
 }
 
@@ -117,6 +120,7 @@ func (s *State) findContinuation(d diagnose.Diagnosis) int {
 	if i := s.findFullCache(d); i >= 0 && was.Class.Is(diagnose.FullCache) {
 		return i
 	}
+
 	if i := slices.IndexFunc(d.Findings, s.outgrowsRestart); i >= 0 && !d.Primary().Urgency.Exceeds(diagnose.CanWait) {
 		return i
 	}
@@ -125,6 +129,7 @@ func (s *State) findContinuation(d diagnose.Diagnosis) int {
 	if isRestart(was) && !isOfGroup(f) && !f.Unrelated && f.Class.Decides() && !f.IsOver() {
 		return 0 // it supersedes the restart
 	}
+
 	return slices.IndexFunc(d.Findings, func(x diagnose.Finding) bool { return isSameTrouble(was, x) && !x.Aside })
 }
 
@@ -144,8 +149,10 @@ func (s *State) isIndependent(f diagnose.Finding) bool {
 	case !f.Class.Decides(), isSameTrouble(was, f), s.outgrowsRestart(f):
 		return false
 	}
+
 	_, _, rolling := s.RollingRestart()
 	followsUp := s.isOver() && !s.Ailed() // only to confirm or contradict a provisional verdict
+
 	return was.Confidence != diagnose.Provisional || rolling || (s.hasRecovered() && !followsUp)
 }
 
@@ -161,6 +168,7 @@ func (s *State) clearCause(d diagnose.Diagnosis, x Standing) Standing {
 	case x.State == diagnose.Unwell:
 		x.State = diagnose.Well
 	}
+
 	return x
 }
 

@@ -87,16 +87,19 @@ func (e StepDone) apply(m *move) {
 	if s.Diagnosis == nil || s.advisedClass() != e.Class || len(s.DoneSteps()) != e.Count || len(s.Done) >= maxDone {
 		return
 	}
+
 	if e.Skipped {
 		s.Skipped = keepLast(s.Skipped, Done{Class: e.Class, Step: e.Step, Title: e.Title, By: e.By, ByID: e.ByID, At: m.now, Occurrence: s.Occurrence}, maxDone)
 		m.reword()
 		return
 	}
+
 	s.Done = append(s.Done, Done{
 		Class: e.Class, Step: e.Step, Title: e.Title, By: e.By, ByID: e.ByID, At: m.now, Wait: e.Wait, Restarts: e.Restarts,
 		Question: e.Question, Answer: e.Answer, Found: e.Found,
 		Occurrence: s.Occurrence, Subject: s.leadSubject(), Urgency: s.urgency(), Before: x.describeMeasure(*s.Advised(), e.Class),
 	})
+
 	m.edit = true
 	m.lookWithin(time.Minute)
 }
@@ -133,10 +136,12 @@ func (m *move) checkSteps(e Examined) {
 		x := s.standingOf("", step.Subject)
 		waitOver := !m.now.Before(step.At.Add(step.Wait))
 		recovered := s.recoveredAt().After(step.At)
+
 		// After a change, an intermittent fault has to stay away for the whole wait.
 		due := waitOver || step.Class.Is(diagnose.Continuous) || (step.Restarts && recovered)
 		passes := slices.Contains(e.Worked, step.Step) && d.At.After(step.At)
 		isBetter := due && x.isBetterSince(step.At) && (passes || recovered)
+
 		switch {
 		case !step.Pending():
 		case !s.isOfOccurrence(*step), x.At.IsZero(): // its trouble is no longer the card's
@@ -148,6 +153,7 @@ func (m *move) checkSteps(e Examined) {
 			step.LastStopped = x.Course.LastStopped
 			step.Worked = isBetter && isSeen && step.Later == nil && step.LastStopped.Sub(step.At) < restartShows
 			step.Uncredited = isBetter && !step.Worked
+
 			if step.Passed = passes && isSeen && !isBetter; step.Passed {
 				step.Saw = cmp.Or(findRuledOut(d, step.Class), x.describeMembers())
 			}

@@ -84,22 +84,27 @@ func (m *move) recordStanding(x Standing) Standing {
 	if before.Course.Ailed && rankColour(x) != rankColour(before) {
 		x.Course.ColouredAt = m.now
 	}
+
 	if x.Course.Ailed && !before.Course.Ailed {
 		x.Course.Onset = x.findOnsetAfter(m.s.EndedBefore)
 	}
+
 	m.rewordIf(x.Course.Ailed && (x.State != before.State || x.Sign.Kind != before.Sign.Kind))
 	if x.stopsAnew(before.Course) || (x.Course.Eased && !before.Course.Eased && !m.s.Flapping) {
 		m.s.Known.forget(x)
 	}
+
 	m.noteGrowth(before.Course, x)
 	if x.Subject == m.s.leadSubject() && !m.s.hasRecovered() {
 		m.countRestarts(x.Traits)
 	}
+
 	if i := m.s.findStanding(x.Cluster, x.Subject); i >= 0 {
 		m.s.Standings[i] = x
 	} else {
 		m.s.Standings = append(m.s.Standings, x)
 	}
+
 	return x
 }
 
@@ -115,40 +120,48 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	if s.Class.Is(diagnose.CutsOffClients) && s.Urgency == diagnose.ActNow {
 		s.Course.OutageAt = now
 	}
+
 	if before.State == diagnose.Well && before.Course.Ailed && s.mayHaveStopped() && !before.isLooping() {
 		s.Course.Relapsed = now
 	}
+
 	s.followHalt(before)
 	if s.Course.Ailed && (s.Traits.Overdue || s.hasYetToGain(before)) && s.State == diagnose.Well && !s.Retired && s.Sign.Kind != diagnose.SignBetweenRuns {
 		s.State = diagnose.HealthUnknown
 		s.Pending = true
 	}
+
 	if s.goesOnCatchingUp(before) {
 		s.State = diagnose.Well
 		s.Pending = false
 		s.Sign.State = diagnose.Recovering
 		s.Urgency = before.Urgency
 	}
+
 	s.holdUrgency(before)
 	c := &s.Course
 	if !c.Ailed && s.showsTrouble(before) {
 		c.Ailed, c.Began = true, cmp.Or(c.Began, s.findBeginning())
 	}
+
 	if s.State == diagnose.Unwell && s.IsUrgent() {
 		c.Urgent = true
 	}
 	if s.IsUrgent() && c.Stopped.IsZero() { // a stop is more, unless the card shows it already
 		c.Extent = max(ExtentPart, s.AtRest)
 	}
+
 	if !before.HasRecovered() {
 		c.PeakLag = max(c.PeakLag, s.lag())
 		c.PeakWait = max(c.PeakWait, s.Traits.Wait)
 	}
+
 	s.countWells(before)
 	s.Evicted, s.Mended = later(s.Evicted, before.Evicted), later(s.Mended, before.Mended)
 	if was, is := before.Traits.Settings, s.Traits.Settings; len(was) == len(is) && !slices.Equal(was, is) {
 		s.Mended = now // a new timeout needs a new process, however the old one ended
 	}
+
 	if s.Remedy {
 		if c.Restarted = true; s.Class.Is(diagnose.FollowsRestart) && s.Class.Decides() && !s.Traits.ScaledIn { // another loss may as well be the loop's last eviction
 			s.Mended = later(s.Mended, s.Lost)
@@ -156,14 +169,17 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	} else {
 		c.Trigger = cmp.Or(s.Class.Trigger(), c.Trigger)
 	}
+
 	s.followHungMember(before)
 	s.followMissing(before)
 	if s.Traits.Measured {
 		c.LastMeasured = Figures{At: now, Members: s.Traits.Members, Lag: s.Traits.Lag}
 	}
+
 	c.Backlog = cmp.Or(s.Backlog, c.Backlog)
 	c.Period = max(s.Period, c.Period)
 	s.Traits.Offsets, s.Traits.Resting = nil, nil // the halt has those that count
+
 	return s
 }
 
@@ -199,14 +215,17 @@ func (s *Standing) followHalt(before Standing) {
 			c.Extent = 0
 			c.LastExtent = 0
 		}
+
 		c.Restarted = c.Restarted || (was.Kind == diagnose.SignUnread && s.Sign.Kind == diagnose.SignStalled)
 		c.Stopped = cmp.Or(c.Stopped, s.Sign.Since)
 		c.LastStopped = s.At
 		c.StoppedBy = s.Class
 		c.Rested = s.Sign.Since
+
 		if c.BeganWith == "" && s.Class.Is(diagnose.Hangs) && s.Class.Decides() {
 			c.HungWith = s.Traits.Members
 		}
+
 		c.BeganWith = cmp.Or(c.BeganWith, s.Class)
 		c.followExtent(s.Sign, s.At)
 	case !was.stands(), s.Retired:
@@ -232,10 +251,12 @@ func (s *Standing) holdUrgency(before Standing) {
 		s.Headline = before.Headline
 		s.Urgency = before.Urgency
 		s.FromLogs = before.FromLogs
+
 		if (c.Resumed.Equal(s.At) && !s.Traits.Partial) || before.Urgency == diagnose.NothingToDo {
 			s.Urgency = diagnose.Today
 		}
 	}
+
 	switch holds := before.IsUrgent() && ((c.Halt.stands() && !s.Retired) || (s.isLooping() && !s.Remedy)); {
 	case holds && !c.Eased && s.hasOutlastedOutage(): // only once, or a loop would flap
 		s.Course.Eased = true
@@ -270,6 +291,7 @@ func (s *Standing) countWells(before Standing) {
 		c.UnwellSince = time.Time{}
 		c.Improved = s.At
 	}
+
 	switch {
 	case s.State != diagnose.Well, s.At.Sub(later(s.Evicted, before.Evicted)) < afterEviction:
 		c.WellSince = time.Time{}

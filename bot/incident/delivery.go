@@ -28,18 +28,22 @@ func (e Delivered) apply(m *move) {
 		m.s.Hidden = true
 		added = Opened
 	}
+
 	for _, a := range e.Alerts {
 		m.wakeForAlert(a.Alert)
 	}
+
 	for _, a := range e.Alerts {
 		decision, why := m.applyAlert(a, added, &c)
 		m.addEffect(Decided{a.Fingerprint, a.Name, decision, why})
 	}
+
 	m.addGroupKey(e.GroupKey)
 	if cut := cmp.Or(e.Truncated+c.dropped, m.s.Truncated); cut != m.s.Truncated {
 		m.s.Truncated = cut
 		c.text = true
 	}
+
 	m.s.LastNews = m.now
 	m.followAlerts(c)
 	m.askAboutRemainingAlerts(e)
@@ -62,6 +66,7 @@ func (m *move) applyAlert(a Placed, added Decision, c *changes) (Decision, Reaso
 		c.dropped++
 		return Dropped, WhyOverLimit
 	}
+
 	in := a.trimAt(len(m.s.Alerts))
 	in.First = in.Summary
 	in.LastSeen = m.now
@@ -69,6 +74,7 @@ func (m *move) applyAlert(a Placed, added Decision, c *changes) (Decision, Reaso
 	in.EndsAt = time.Time{}
 	in.Unexplained = false // that was another card's answer
 	in.Joined = a.Why == WhyExplained || slices.Contains(m.s.Joined, in.Subject)
+
 	switch m.s.Alerts, c.began = append(m.s.Alerts, in), true; {
 	case m.s.Gathers():
 	case in.Joined:
@@ -76,6 +82,7 @@ func (m *move) applyAlert(a Placed, added Decision, c *changes) (Decision, Reaso
 	default:
 		m.s.Subjects = appendNew(m.s.Subjects, in.Subject)
 	}
+
 	return added, a.Why
 }
 
@@ -90,6 +97,7 @@ func (a Alert) trimAt(place int) Alert {
 		a.Expression = ""
 		a.ClusterAdvice = ""
 	}
+
 	return a
 }
 
@@ -107,13 +115,16 @@ func (m *move) updateAlert(i int, a Alert, c *changes) (Decision, Reason) {
 		if k.LastSeen = m.now; k.Watcher {
 			k.Labels, k.Severity = a.Labels, a.Severity // routes go by them
 		}
+
 		if a.Summary != k.Summary {
 			k.Summary = a.Summary
 			c.text = true
 		}
+
 		if again {
 			return Duplicate, WhyResent
 		}
+
 		return Repeated, WhyKnown
 	case a.Firing && !a.StartsAt.After(k.EndsAt):
 		return Ignored, WhyStaleFiring
@@ -129,9 +140,11 @@ func (m *move) updateAlert(i int, a Alert, c *changes) (Decision, Reason) {
 		k.Fall = a.Fall
 		k.ExplainedAt = time.Time{}
 		k.Unexplained = false
+
 		if a.Subject.isGroup() && k.Subject.Kind == SubjectBroker { // see adoptBrokers; it may be another broker now
 			k.Subject = Subject{Kind: SubjectCluster}
 		}
+
 		c.began = true
 		return Refired, WhyLater
 	case !k.Firing:
@@ -139,10 +152,12 @@ func (m *move) updateAlert(i int, a Alert, c *changes) (Decision, Reason) {
 	case !a.EndsAt.IsZero() && a.EndsAt.Before(k.StartsAt):
 		return Ignored, WhyStaleResolved
 	}
+
 	k.Firing = false
 	k.EndsAt = cmp.Or(a.EndsAt, m.now)
 	k.LastSeen = m.now
 	c.ended = true
+
 	return Ended, WhyKnown
 }
 
@@ -165,15 +180,18 @@ func (m *move) followAlerts(c changes) {
 	case s.isOver():
 		return
 	}
+
 	top, severity := s.findPeakSeverity()
 	if s.Peak > 0 && top > s.Peak && !s.Waking {
 		m.say(Say{Line: LineSeverity, Severity: severity, Broadcast: true})
 	}
+
 	s.Peak = max(s.Peak, top)
 	s.Again = s.Again || c.began || (c.ended && !s.isAlerting() && s.Ailed())
 	if c.began && !c.alerting {
 		m.scheduleSenderCheck()
 	}
+
 	m.edit = m.edit || ((c.began || c.ended || c.text) && !s.Waking)
 }
 

@@ -53,6 +53,7 @@ func (e Dismissed) apply(m *move) {
 	group := Subject{SubjectGroup, e.Group}
 	d.At = m.now
 	d.Until = cmp.Or(d.Until, m.now.Add(DismissalHolds))
+
 	switch {
 	case m.s.isOver():
 		return
@@ -68,6 +69,7 @@ func (e Dismissed) apply(m *move) {
 		m.s.Flapping = false
 		m.s.learnTrouble(m.now)
 	}
+
 	m.say(Say{Line: LineDismissed, Dismissal: &d})
 }
 
@@ -90,6 +92,7 @@ func (m *move) reinstateIfWorse() {
 	if d.Group != "" && s.Known.Urgency == "" { // it came from another card, where the order was for this trouble
 		m.s.learnTrouble(m.now)
 	}
+
 	worse := m.grew || s.hasNewOutage() || (s.urgency().Exceeds(s.Known.Urgency) && s.urgency().Exceeds(diagnose.UrgencyUnknown))
 	if s.goesBeyond(*d) || (worse && d.Reason != AsIgnored) || (m.checked && !m.now.Before(d.Until) && len(s.listOutages()) > 0) {
 		m.liftDismissal()
@@ -108,16 +111,19 @@ func (e Unmuted) apply(m *move) {
 	s := &m.s
 	d := m.s.Dismissal
 	local := s.silence().Local && !s.silence().Posted
+
 	if local {
 		s.Silence = nil
 		s.Timers.Silence = 0
 	}
+
 	if d != nil && !s.isOver() { // without the order, a card that ended by it would claim a recovery
 		by := s.AckedBy
 		id := s.AckedID
 		m.liftDismissal()
 		s.AckedBy, s.AckedID = by, id // only the order is taken back
 	}
+
 	if local || d != nil || s.RetiredBy != "" {
 		s.RetiredBy = ""
 		s.Again = true

@@ -36,5 +36,6 @@ func (s State) Earlier(recovered time.Time) *diagnose.Earlier {
 			earlier.Causes = append(earlier.Causes, diagnose.EarlierCause{Class: v.Class, At: v.At})
 		}
 	}
+
 	return earlier
 }

@@ -47,15 +47,18 @@ func (m *move) attribute(x Standing) Standing {
 	c := m.s.standingOf(x.Cluster, x.Subject).Course
 	x.Traits.Excused = x.Traits.Excused || (m.s.Dismissal != nil && m.s.Dismissal.Reason == AsJob)
 	x.ByBroker, x.Remedy = m.followsOutage(x), m.isRemedy(x, c)
+
 	if c.accountsForLoop(x) {
 		x.Remedy = true
 		x.Period = 0
 	}
+
 	// Losses that age out of sight can make a loop's period seem longer. Only a new eviction shows that it goes on.
 	if m.s.hasRecovered() && x.isLooping() && x.Sign.Kind == "" && !x.hasEvictionSince(m.s.recallAfterEnd(x.Cluster, x.Subject)) {
 		x.State = diagnose.Well
 		x.Period = 0
 	}
+
 	switch {
 	case x.Subject.isGroup() && x.State == diagnose.Well && x.BrokersDown && m.s.isBrokerOutage(): // one group's recovery doesn't end that
 		x.State = diagnose.HealthUnknown
@@ -73,6 +76,7 @@ func (m *move) attribute(x Standing) Standing {
 		x.State = diagnose.Well
 		x.Urgency = diagnose.Today
 	}
+
 	return x
 }
 
@@ -109,6 +113,7 @@ func (s *State) explainsAsEffect(f diagnose.Finding, before, x Standing) bool {
 	case f.Class.Is(diagnose.Symptom):
 		return was.Class.Empties() || (!before.Course.Stopped.IsZero() && !areBoth(was.Class, f.Class, diagnose.Lags)) || !f.Class.Decides()
 	}
+
 	// While the brokers are away, a diagnosis weighs a loss against their outage itself.
 	mayBeItsLoss := was.Class.Is(diagnose.KillsMembers) || (was.Class.Is(diagnose.CutsOffClients) && !x.BrokersDown)
 	return f.Class.Is(diagnose.TellsLosses) && f.Confidence != diagnose.Confirmed && mayBeItsLoss && !correctsGuess(was, f)

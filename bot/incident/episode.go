@@ -44,13 +44,16 @@ func (m *move) followHealth(e Examined) {
 		s.Flapping = false
 		s.Relapses = 0
 		s.Calls = 0
+
 		if m.reword(); s.AckedBy != "" { // no mention will come, so the channel has to see it
 			m.say(Say{Line: LineRefired, Occurrence: s.Occurrence, Now: s.Diagnosis, Broadcast: true})
 		}
 	}
+
 	if lead.Sign.Kind != diagnose.SignUnread && lead.State != diagnose.HealthUnknown {
 		s.RetiredBy = "" // it has members again
 	}
+
 	recovers := s.IsAiling() && !slices.ContainsFunc(s.listAiled(), m.isStillUnwell) && !s.hasUnchecked()
 	if recovers {
 		s.Gone = m.now
@@ -58,6 +61,7 @@ func (m *move) followHealth(e Examined) {
 		m.endWatcherAlerts()
 		m.reword()
 	}
+
 	if m.followFix(e); recovers {
 		m.replyOverIfInvolved()
 	}
@@ -74,6 +78,7 @@ func (m *move) isStillUnwell(x Standing) bool {
 	case m.s.Relapses > 0 && m.s.cause().Class.Is(diagnose.ProcessDied) && x.Course.Period == 0 && !x.Course.Urgent:
 		calm = diagnose.EvictionPeriod // only a third crash shows a loop
 	}
+
 	return x.LacksHungMember() || !x.hasBeenWellFor(calm, m.now)
 }
 
@@ -107,13 +112,16 @@ func (m *move) wakeForAlert(by Alert) {
 	if !s.isWokenBy(by) {
 		return
 	}
+
 	if m.lookNow = true; s.Diagnosis == nil {
 		m.reopenUndiagnosed()
 		return
 	}
+
 	if by.Subject.isGroup() && slices.Contains(s.Subjects, by.Subject) {
 		s.Lead = by.Subject
 	}
+
 	s.Gone = cmp.Or(s.Gone, s.Ended)
 	s.Ended = time.Time{}
 	s.Waking = true
@@ -138,32 +146,39 @@ func (m *move) reopen(anew bool) {
 	m.reword()
 	since := m.now.Sub(cmp.Or(was.Gone, was.Ended, m.now))
 	soon := since < relapseWithin
+
 	if !soon || ((was.AckedBy == "" || since >= ackOutlasts) && !was.Flapping) {
 		m.forgetKnown()
 	} else if !was.Flapping {
 		s.Called = time.Time{}
 		s.Calls = 0
 	}
+
 	if !anew {
 		s.Ended, s.Gone, s.Over, s.ToldOver, s.Known.Outages = time.Time{}, time.Time{}, false, was.ToldOver && !was.isOver(), nil
 		s.HasEndReply = s.HasEndReply && s.ToldOver
 		return
 	}
+
 	s.forget(oneOccurrence)
 	s.forget(oneCheck)
 	s.Occurrence, s.Since, s.EndedBefore = was.Occurrence+1, m.now, cmp.Or(was.Gone, was.Ended, was.LeadStanding().Course.WellSince)
+
 	if s.Peak, _ = s.findPeakSeverity(); was.Ailed() && soon && !s.Gathers() { // what gathers is back for other subjects
 		s.Relapses = was.Relapses + 1
 	}
+
 	s.Flapping = s.Relapses >= flapsFrom
 	if m.checked { // they are of the diagnosis that found the relapse
 		s.BrokerFindings = was.BrokerFindings
 	}
+
 	for _, x := range was.Standings {
 		if !x.Evicted.IsZero() { // none of these counts as new
 			s.Standings = append(s.Standings, Standing{Cluster: x.Cluster, Subject: x.Subject, Evicted: x.Evicted})
 		}
 	}
+
 	for a := range s.firing() {
 		a.Occurrence = s.Occurrence
 	}

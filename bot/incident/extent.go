@@ -41,6 +41,7 @@ func (c *Course) followExtent(s diagnose.Sign, now time.Time) {
 		c.LastExtent = seen
 		c.LastExtentSince = now
 	}
+
 	c.Extent = cmp.Or(c.Extent, seen)
 	c.ExtentChanging = cmp.Or(c.ExtentChanging, now)
 	if seen == c.Extent || now.Sub(c.ExtentChanging) >= restartWithin {
@@ -64,13 +65,16 @@ func (m *move) noteGrowth(before Course, x Standing) {
 	if known == 0 {
 		return
 	}
+
 	if extent > known && k.At.Sub(x.Course.LastExtentSince) < shownWithin {
 		if m.grew = true; known == ExtentPart {
 			k.forget(x)
 		}
 	}
+
 	if k.Extents == nil {
 		k.Extents = map[string]Extent{}
 	}
+
 	k.Extents[name] = max(known, extent)
 }

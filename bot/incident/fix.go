@@ -53,9 +53,11 @@ func (m *move) followFix(e Examined) {
 	if !s.Ailed() || !s.Fix.At.IsZero() {
 		return
 	}
+
 	if setting := f.Class.Raise().Setting; s.Fix.Setting != setting || s.Fix.Was == "" {
 		s.Fix = Fix{Setting: setting, Of: f.Subject, Was: traits.findSetting(f.Subject, setting)}
 	}
+
 	raised := s.Fix.ChangesSetting()
 	s.Fix.Mended, s.Fix.Now = s.findMending(), cmp.Or(traits.findSetting(s.Fix.Of, s.Fix.Setting), s.Fix.Now) // a broker may be away
 	if m.rewordIf(raised != s.Fix.ChangesSetting()); s.Fix.Now == s.Fix.Was && m.shown {

@@ -54,11 +54,13 @@ func (b *Index) Threads(after time.Time) (open, young int) {
 		if s.Gathers() {
 			continue
 		}
+
 		open++
 		if s.Opened.After(after) {
 			young++
 		}
 	}
+
 	return open, young
 }
 

@@ -30,6 +30,7 @@ func (h Halt) follow(x Standing) Halt {
 		o, read := x.Traits.sumOffsets(x.Sign.Partition, x.Traits.Resting)
 		return Halt{Kind: x.Sign.Kind, At: x.At, Offset: o, Resting: x.Traits.Resting, Summed: read, Reached: o.Committed}
 	}
+
 	var progress bool
 	if o, read := x.Traits.sumOffsets(h.Offset.TopicPartition, h.Resting); read < max(1, h.Summed) { // a stall would show again within catchUp
 		hasNotRun := x.Sign.Kind == diagnose.SignBetweenRuns && x.Sign.Since.Before(h.At)
@@ -39,11 +40,14 @@ func (h Halt) follow(x Standing) Halt {
 			h.Moves = h.Moves + 1
 			h.Reached = o.Committed
 		}
+
 		// One batch may be all that a new consumer takes before it hangs. Half of what waited is more.
 		progress = o.Committed >= h.Offset.End || h.Moves > 1 || (h.Moves == 1 && 2*o.Committed >= h.Offset.Committed+h.Offset.End)
 	}
+
 	if progress && !x.mayHaveStopped() && !x.Retired {
 		return Halt{}
 	}
+
 	return h
 }

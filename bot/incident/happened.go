@@ -81,6 +81,7 @@ func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 		x.At = cmp.Or(x.At, at)
 		out = append(out, x)
 	}
+
 	if was.Phase != "" && now.Occurrence > was.Occurrence {
 		add(Entry{What: CameBack, More: now.Occurrence})
 	}
@@ -90,9 +91,11 @@ func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 	if released, ok := e.(Released); ok && was.AckedBy != "" {
 		add(Entry{What: GivenBack, By: cmp.Or(released.By, was.AckedBy)})
 	}
+
 	if entry, told := tellWhatWasGiven(was, now, e); told {
 		add(entry)
 	}
+
 	for i, d := range now.Done {
 		switch {
 		case i >= len(was.Done):
@@ -103,12 +106,14 @@ func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 			add(Entry{What: StepChecked, By: d.By, Step: &d})
 		}
 	}
+
 	if v := now.lastVerdict(); v != was.lastVerdict() {
 		add(Entry{What: VerdictGiven, Verdict: &v})
 	}
 	if now.Trouble != "" && now.Trouble != was.Trouble {
 		add(Entry{What: LookMissed, Text: now.Trouble})
 	}
+
 	for _, f := range effects {
 		s, _ := f.(Say)
 		if entry, told := entryOfLine[s.Line]; told {
@@ -117,6 +122,7 @@ func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 			add(Entry{What: ChannelTold, Text: string(s.Line)})
 		}
 	}
+
 	switch {
 	case was.Phase == now.Phase, was.Waking && was.Occurrence == now.Occurrence:
 	case now.Phase == Resolved:
@@ -126,6 +132,7 @@ func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 	case was.Phase == Unknown && now.Phase != Closed:
 		add(Entry{What: NewsAgain})
 	}
+
 	return out
 }
 
@@ -140,6 +147,7 @@ func tellWhatWasGiven(was, now State, e Event) (Entry, bool) {
 			return Entry{What: StepSkipped, By: e.By, Step: &now.Skipped[len(now.Skipped)-1]}, true
 		}
 	}
+
 	return Entry{}, false
 }
 
@@ -165,6 +173,7 @@ func listChangedAlerts(was, now State, at time.Time) []Entry {
 	for _, a := range was.Alerts {
 		fired[a.Fingerprint] = a.Firing
 	}
+
 	var began, ended []Alert
 	for _, a := range now.Alerts {
 		switch {
@@ -175,6 +184,7 @@ func listChangedAlerts(was, now State, at time.Time) []Entry {
 			ended = append(ended, a)
 		}
 	}
+
 	out := listAlertEntries(AlertBegan, began, func(a Alert) time.Time { return a.StartsAt }, at)
 	return append(out, listAlertEntries(AlertEnded, ended, func(a Alert) time.Time { return a.EndsAt }, at)...)
 }
@@ -185,8 +195,10 @@ func listAlertEntries(what Happening, alerts []Alert, when func(Alert) time.Time
 	for _, a := range alerts[:min(len(alerts), maxListed)] {
 		out = append(out, Entry{At: cmp.Or(when(a), at), What: what, Alert: a.Name, Severity: a.Severity, Subject: a.Subject.String(), Moved: a.Occurrence == 0})
 	}
+
 	if more := len(alerts) - maxListed; more > 0 {
 		out[maxListed-1].More = more
 	}
+
 	return out
 }

@@ -35,6 +35,7 @@ func (b *Index) Put(s State) {
 	if s.Phase == Closed {
 		return
 	}
+
 	b.byID[s.ID] = s
 	for _, a := range s.Alerts {
 		// An alert may have moved on to another incident: it belongs where it fires.
@@ -43,6 +44,7 @@ func (b *Index) Put(s State) {
 			b.byFP[a.Fingerprint] = s.ID
 		}
 	}
+
 	for _, sub := range s.allSubjects() {
 		k := subjectKey{s.Cluster, sub}
 		b.bySubj[k] = append(b.bySubj[k], s.ID)
@@ -61,6 +63,7 @@ func (b *Index) removeIncident(id string) {
 			delete(b.byFP, a.Fingerprint)
 		}
 	}
+
 	for _, sub := range old.allSubjects() {
 		k := subjectKey{old.Cluster, sub}
 		if rest := slices.DeleteFunc(b.bySubj[k], func(x string) bool { return x == id }); len(rest) > 0 {
@@ -83,9 +86,11 @@ func (b *Index) All() []State {
 		return cmp.Or(b.byID[x].Opened.Compare(b.byID[y].Opened), cmp.Compare(x, y))
 	})
 	all := slices.Grow([]State(nil), len(ids))
+
 	for _, id := range ids {
 		all = append(all, b.byID[id])
 	}
+
 	return all
 }
 
@@ -127,23 +132,28 @@ func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id stri
 				return other.ID, why, true
 			}
 		}
+
 		return s.ID, WhyKnown, true
 	}
+
 	if !a.Firing {
 		return "", WhyNeverFired, false
 	}
+
 	// Brokers come back with an alert of the same kind only: a full disk
 	// hours after a restart burst is not the burst again.
 	fits := func(s State) bool {
 		mayComeBack := !s.isOver() || s.Kind == a.Kind || a.Subject.Kind == SubjectGroup
 		return mayComeBack && !s.isDoneWith(a) && s.sharesChannel(a) && s.answersAlert(a)
 	}
+
 	if s, ok := b.findAbout(cluster, a.Subject, fits); ok {
 		return s.ID, WhySubject, true
 	}
 	if s, ok := b.findExplaining(cluster, a, now); ok {
 		return s.ID, WhyExplained, true
 	}
+
 	return "", "", false
 }
 
@@ -193,6 +203,7 @@ func (b *Index) FindHome(o State) (home State, found bool) {
 		return !s.Hidden && (s.Dismissal == nil || o.LeadStanding().ByBroker || isOfItsGroup(s)) && o.canMoveTo(s)
 	}
 	isCrowd := b.countStoppedAlike(o) >= beyondChance
+
 	for _, s := range b.All() {
 		// Planned work explains its own groups, and no others.
 		hasOneOrigin := s.beganWith(o) && (isCrowd || s.isTiedTo(o.LeadStanding())) && (s.Plan == nil) == (o.Plan == nil)
@@ -201,6 +212,7 @@ func (b *Index) FindHome(o State) (home State, found bool) {
 			return s, true
 		}
 	}
+
 	return b.findBest(maps.Keys(b.byID), func(s State) bool {
 		return mayTake(s) && (isOfItsGroup(s) || s.takesRestart(o))
 	})
@@ -215,9 +227,11 @@ func (b *Index) Covers(cluster string, a Alert, seen time.Time) bool {
 		if a.Subject.Kind == SubjectCluster {
 			about = s.Cluster == cluster && s.Ailed() && isOutage(s.cause())
 		}
+
 		known := (!s.hasRecovered() && (s.Ailed() || s.Looking)) || seen.Before(s.recoveredAt())
 		return about && known && (s.sharesChannel(a) || a.Rank() < WorstRank)
 	})
+
 	return found
 }
 
@@ -230,16 +244,19 @@ func (s State) Explains(a Alert, p Policy, now time.Time) bool {
 	if s.Diagnosis == nil || s.isDoneWith(a) || a.IsOwn() || now.Sub(later(s.Since, s.lastVerdict().At)) > p.Join || dismissesCritical(s.cause(), a) {
 		return false
 	}
+
 	for i, f := range s.Diagnosis.Findings {
 		if f.Confidence == diagnose.Open || !f.Class.Decides() {
 			continue
 		}
+
 		// A basic fault that the card names in passing has no thread yet.
 		own := i == 0 || f.Family != diagnose.FamilyBasics
 		if ((own && f.Subject == a.Subject.String()) || affectsSubject(f, a) || s.sharesCoordinator(f, a)) && canExplain(f, a) {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -253,6 +270,7 @@ func affectsSubject(f diagnose.Finding, a Alert) bool {
 	default:
 		return false
 	}
+
 	return slices.ContainsFunc(f.Touched, func(t diagnose.Touched) bool {
 		return t.Subject == a.Subject.String() && !a.StartsAt.After(t.Until)
 	})

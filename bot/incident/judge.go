@@ -29,6 +29,7 @@ func (e Examined) apply(m *move) {
 	m.outageFrom = e.OutageFrom
 	s.EndedBefore = later(s.EndedBefore, e.EndedBefore)
 	m.lookWithin(time.Duration(d.NextLookSeconds) * time.Second)
+
 	if !s.Gathers() && !s.isAboutFormerLead(d) {
 		m.addBrokerOfInstance(d.Target.Broker)
 		m.answerAlerts(d)
@@ -38,8 +39,10 @@ func (e Examined) apply(m *move) {
 		if m.adoptBrokers(related) {
 			e.Traits = Traits{} // they are the group's
 		}
+
 		m.judgeDiagnosis(s.putShownCauseFirst(related), e.Traits)
 	}
+
 	m.keepOrSplitOthers(e.Others)
 	s.Kept = s.Ailed() && !m.shown
 	m.noteLatest(d)
@@ -68,28 +71,34 @@ func (m *move) judgeDiagnosis(d diagnose.Diagnosis, t Traits) {
 	s, f := &m.s, d.Primary()
 	m.adoptGroup(f)
 	x := m.attribute(Assess(d, s.leadSubject(), t))
+
 	if s.Diagnosis == nil {
 		m.showFirstVerdict(d, x)
 		s.FirstAt = m.now
 		m.say(Say{Line: LineVerdict, Now: s.Diagnosis, Late: true})
 		return
 	}
+
 	if m.leaveCardToBrokers(d, x) {
 		return
 	}
+
 	ended := s.hasRecovered() || s.isBetweenFlaps()
 	independent := s.isIndependent(f) || (x.ByBroker && ended)
 	if s.hasClusterCause() && (independent || (!f.Class.Decides() && x.State != diagnose.Unwell)) {
 		x = s.clearCause(d, x)
 	}
+
 	if x.State != "" && s.awaitsBrokerOfCache(d, t) {
 		x.State = diagnose.HealthUnknown
 		x.Pending = true
 	}
+
 	splits := independent && s.isNews(d, x)
 	if splits {
 		m.splitAlerts(f)
 	}
+
 	switch {
 	case independent && !s.Lead.isGroup():
 		m.recordStanding(x)
@@ -120,6 +129,7 @@ func (s *State) isNews(d diagnose.Diagnosis, x Standing) bool {
 	f := d.Primary()
 	known := s.LeadStanding()
 	late := s.hasOnlyLateAlerts(f)
+
 	switch {
 	case isOfGroup(f) && f.Subject != s.Lead.String():
 		// A process that is gone sends no requests, so it moves no counter that an alert is on.
@@ -130,6 +140,7 @@ func (s *State) isNews(d diagnose.Diagnosis, x Standing) bool {
 	case isFetchSessionTrouble(f) && s.hasFiring(Alert.CountsFetchErrors): // the group's health doesn't show that
 		return true
 	}
+
 	return x.showsTrouble(known) || (s.Waking && !late)
 }
 
@@ -143,6 +154,7 @@ func (m *move) adoptGroup(f diagnose.Finding) {
 	s := &m.s
 	open := !s.Ailed() && (!s.hasCause() || isOfGroup(s.cause()))
 	lacksGroup := !s.Lead.isGroup() && slices.Contains([]Kind{KindMembership, KindLag}, s.Kind)
+
 	if open && lacksGroup && isOfGroup(f) && f.Urgency.Exceeds(diagnose.UrgencyUnknown) {
 		if s.Lead, s.Standings = groupOf(f), nil; !s.About(s.Lead) {
 			s.Subjects = append(s.Subjects, s.Lead)
@@ -158,6 +170,7 @@ func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 		m.awaitNextCheck(wait)
 		return
 	}
+
 	x = m.recordStanding(m.adoptLoss(x))
 	leads := x.State == diagnose.Unwell && (!s.explainsAsEffect(f, before, x) || s.isOutlastedBy(f, x))
 	switch {
@@ -191,6 +204,7 @@ func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
 	waking, flapping, undiagnosed := s.Waking, s.Flapping, s.hasUndiagnosedAlert()
 	unanswered := undiagnosed && !s.hasOnlyLateAlerts(f)
 	outlived := !s.hasOnlyOwnAlerts() && !flapping && m.now.Sub(s.Gone) >= outlives
+
 	switch s.Waking = false; {
 	case trouble && (s.Ailed() || waking), unanswered && !(s.Ailed() && x.State == diagnose.Well):
 		named := d
@@ -215,6 +229,7 @@ func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
 		if s.Over = !flapping; outlived || unanswered { // this card keeps its cause, and the alert gets its own
 			m.moveAlerts(func(a Alert) bool { return !a.IsOwn() })
 		}
+
 		m.rewordIf(undiagnosed)
 	case trouble, outlived, !s.isOver() && !s.findsOnlyTheEnd(f): // nothing had been measured that could recover
 		m.reopen(false)
@@ -242,8 +257,10 @@ func (s *State) hasOnlyLateAlerts(f diagnose.Finding) bool {
 	case s.hasOnlyOwnAlerts() && s.Lead.isGroup():
 		return true
 	}
+
 	otherTrouble := namesTrouble(f) && !isSameTrouble(was, f)
 	needsOwnAnswer := func(a Alert) bool { return !a.IsOwn() && (!canExplain(was, a) || a.Rank() == WorstRank) }
+
 	return justEnded && s.Ailed() && !otherTrouble && !s.isOfUnknownGroup(f) && !s.hasFiring(needsOwnAnswer)
 }
 

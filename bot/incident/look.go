@@ -26,17 +26,20 @@ func (m *move) startLook() {
 	if !s.Again || s.Looking || (!m.lookNow && m.now.Sub(s.LastLook) < m.p.MinGap) {
 		return
 	}
+
 	s.Looking = true
 	s.Again = false
 	s.Timers.Look = 0
 	s.NextLook = time.Time{}
 	s.LookSeq++
 	t, scan := s.Target()
+
 	if t.Group != "" && !s.Gathers() {
 		s.Lead = Subject{SubjectGroup, t.Group}
 	} else if s.haveBrokersAiled() { // one of their groups may have led meanwhile
 		s.Lead = Subject{}
 	}
+
 	m.addEffect(Look{
 		Seq:     s.LookSeq,
 		Request: diagnose.Request{Target: t, Trigger: s.pickTriggerAlert(), Scan: scan, Unresolved: s.findUnresolvedInstance()},
@@ -49,10 +52,12 @@ func (m *move) endLook(seq int64) bool {
 	if seq <= m.s.SeenSeq {
 		return false
 	}
+
 	m.s.Looking = m.s.Looking && seq != m.s.LookSeq
 	m.s.SeenSeq = seq
 	m.s.LastLook = m.now
 	m.s.NextLook = time.Time{}
+
 	return true
 }
 
@@ -63,19 +68,23 @@ func (m *move) planLook() {
 	if s.Looking || !s.isDiagnosed() {
 		return
 	}
+
 	if s.isOver() && !s.Again && !m.needsFollowUp() {
 		s.Timers.Look = 0
 		s.NextLook = time.Time{}
 		return
 	}
+
 	wishes := append([]time.Time{s.CheckBy(), s.Mention.At, s.LastLook.Add(s.healthDue()), s.LeadStanding().findVerdictDue()}, m.lookBy...)
 	wishes = append(wishes, s.listDecidingChecks()...)
 	wishes = slices.DeleteFunc(wishes, func(at time.Time) bool { return !at.After(s.LastLook) })
 	at := later(earliest(append(wishes, m.p.nextLook(s.Since, m.now))...), m.now.Add(m.p.MinGap))
+
 	if s.Again {
 		at = later(m.now, s.LastLook.Add(m.p.MinGap))
 		s.Again = false
 	}
+
 	if !earliest(s.NextLook, at).Equal(s.NextLook) {
 		s.NextLook = at
 		m.setTimer(TimerLook, at)
@@ -96,6 +105,7 @@ func (s *State) healthDue() time.Duration {
 	case s.Ailed() && !s.isOver(), s.awaitsFix(), s.LeadStanding().Pending, s.hasOwnAlertOnUnmeasured(), s.isCutOffFromGroup():
 		return ailing
 	}
+
 	return 0
 }
 
@@ -117,13 +127,16 @@ func (e LookFailed) apply(m *move) {
 	if m.s.awaitsVerdict() && m.s.Trouble == "" {
 		m.say(Say{Line: LineTrouble, Trouble: e.Trouble, Late: true})
 	}
+
 	m.s.Trouble = e.Trouble
 	m.s.Waking = false
 	m.edit = true
 	measured := m.s.Since
+
 	for i, x := range m.s.Standings {
 		m.s.Standings[i].Course.Wells, m.s.Standings[i].Pending, measured = 0, false, later(measured, x.At)
 	}
+
 	if !m.s.isAlerting() && m.now.Sub(measured) > m.p.Reopen { // such as a cluster that is no longer configured
 		m.closeIncident()
 	}

@@ -37,10 +37,12 @@ func (s *Standing) readLoop(d diagnose.Diagnosis) {
 		if f.Subject != s.Subject.String() {
 			continue
 		}
+
 		loss := f.Dropout()
 		if s.Backlog = cmp.Or(backlogOf[loss.Batches], s.Backlog); !s.Evicted.IsZero() {
 			s.Period = max(s.Period, loss.Period)
 		}
+
 		if !s.Traits.ScaledIn && (f.Class == diagnose.RollingDeploy || (f.Class == diagnose.ProcessReplaced && !s.Repeats)) {
 			s.Mended = later(s.Mended, loss.At)
 		}
@@ -68,11 +70,14 @@ func (s *State) findMending() (at time.Time) {
 		if x.Course.Period == 0 {
 			continue
 		}
+
 		isLate := !x.Evicted.IsZero() && x.Mended.Sub(x.Evicted) > x.Course.Period*3/2
 		if x.isLooping() || !x.Mended.After(later(s.Since, x.Evicted.Add(-x.Course.lingering()))) || isLate {
 			return time.Time{}
 		}
+
 		at = later(at, later(x.Mended, x.Evicted))
 	}
+
 	return at
 }

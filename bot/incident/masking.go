@@ -10,6 +10,7 @@ func (s *State) maskPeoplesText() {
 	for i, note := range s.Notes {
 		s.Notes[i].Text = secret.Mask(note.Text)
 	}
+
 	for i, correction := range s.Corrections {
 		s.Corrections[i].Words = secret.Mask(correction.Words)
 	}
@@ -17,6 +18,7 @@ func (s *State) maskPeoplesText() {
 	for i, plan := range s.Plans {
 		s.Plans[i].Words = secret.Mask(plan.Words)
 	}
+
 	for _, plan := range []*ledger.Plan{s.Plan, s.Overrun} {
 		if plan != nil {
 			plan.Words = secret.Mask(plan.Words)

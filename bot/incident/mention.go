@@ -92,9 +92,11 @@ func (m *move) decideMention() Mention {
 	case m.p.CallAgain == 0, s.Calls >= maxCalls && !s.isAlerting():
 		return Mention{Reason: QuietUsedUp}
 	}
+
 	if s.readsBetweenEvictions() || s.hasJustResumed() { // nobody is woken again while no record waits, or as the outage ends
 		return Mention{MentionRepeat, later(s.Called.Add(m.p.CallAgain), m.now.Add(time.Minute))}
 	}
+
 	return Mention{MentionRepeat, s.Called.Add(m.p.CallAgain)}
 }
 
@@ -118,6 +120,7 @@ func (m *move) listMentionable() []ailing {
 	case len(others) > 0:
 		return others
 	}
+
 	return []ailing{{subject: s.leadSubject()}}
 }
 
@@ -168,6 +171,7 @@ func (m *move) mentionPeople() {
 		say.Broadcast = say.Broadcast || (repeats && other.Broadcast)
 		return repeats
 	})
+
 	m.say(say)
 	m.s.learnTrouble(m.now)
 	s.Called, s.Calls, s.AckedBy, s.AckedID = m.now, s.Calls+countTrue(!s.isAlerting()), "", ""
@@ -204,9 +208,11 @@ func (s *State) urgency() diagnose.Urgency {
 	for _, x := range s.listAiled() {
 		all = append(all, x.Urgency)
 	}
+
 	if len(all) == 0 {
 		return s.cause().Urgency
 	}
+
 	return slices.MinFunc(all, diagnose.ByUrgency)
 }
 
@@ -244,6 +250,7 @@ func (m *move) reviewKnown() {
 	default:
 		m.forgetKnown()
 	}
+
 	for _, x := range s.Standings {
 		switch {
 		case x.hasLongRecovered(m.now), !s.Flapping && ((x.HasRecovered() && !s.isTakenOn()) || (x.hasBeenWellFor(ackOutlasts, m.now) && s.Silence == nil)):

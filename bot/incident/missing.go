@@ -29,6 +29,7 @@ func findMissing(d diagnose.Diagnosis, subject string) Missing {
 
 		consumer, _ := finding.Fact("who")
 		host, _ := finding.Fact("host")
+
 		return Missing{
 			Consumer:      consumer.Text,
 			Host:          diagnose.MemberAddress(host.Text),
@@ -36,6 +37,7 @@ func findMissing(d diagnose.Diagnosis, subject string) Missing {
 			MembersBefore: countMembersBefore(finding),
 		}
 	}
+
 	return Missing{}
 }
 
@@ -48,6 +50,7 @@ func (s *Standing) followMissing(before Standing) {
 	if s.Missing.At.IsZero() {
 		s.Missing = before.Missing
 	}
+
 	s.Missing.MembersBefore = max(s.Missing.MembersBefore, before.Missing.MembersBefore)
 
 	hasEnded := s.Retired || s.Sign.Kind == diagnose.SignBetweenRuns
@@ -73,6 +76,7 @@ func (s State) FindFurtherLoss() time.Time {
 	if !isFurther || x.ByBroker || x.At.Sub(x.Evicted) >= recent {
 		return time.Time{}
 	}
+
 	return x.Evicted
 }
 
@@ -90,5 +94,6 @@ func countMembersBefore(f diagnose.Finding) int {
 	if !hasMembers || !isCounted {
 		return int(before.Number)
 	}
+
 	return int(min(before.Number, members.Number+lost.Number))
 }

@@ -127,6 +127,7 @@ func (m *move) findHold(a ailing) Hold {
 	if plan := m.findPlanOf(a); plan != nil {
 		return Hold{Reason: HoldPlanned, By: plan.By, Until: plan.Until}
 	}
+
 	if m.mayBeJob(a) {
 		return Hold{Reason: HoldMayBeJob}
 	}
@@ -136,12 +137,14 @@ func (m *move) findHold(a ailing) Hold {
 	if m.isSilenced(a) {
 		return Hold{Reason: HoldSilenced, By: s.silence().By, Until: s.silence().Until}
 	}
+
 	if m.p.Paging == PageNone {
 		return Hold{Reason: HoldPagingOff}
 	}
 	if alert, covers := m.findPagingAlert(a); covers {
 		return Hold{Reason: HoldOwnAlert, By: alert.Name, Until: alert.findEndOfGrace()}
 	}
+
 	return Hold{}
 }
 
@@ -166,6 +169,7 @@ func (m *move) mayBeJob(a ailing) bool {
 
 	closedBeforeStart := x.Traits.ClosedNormally && x.Sign.Kind == diagnose.SignUnread && x.Sign.Since.Before(m.p.FirstStart)
 	isAlerted := s.hasFiring(func(alert Alert) bool { return !alert.IsOwn() && s.isAlertOn(alert, a) })
+
 	return closedBeforeStart && x.Evicted.IsZero() && !isAlerted
 }
 
@@ -187,6 +191,7 @@ func (m *move) isSilenced(a ailing) bool {
 	isOtherReport := func(alert Alert) bool {
 		return alert.Watcher && alert.AtSender != SenderSilences && s.isAlertOn(alert, a)
 	}
+
 	if s.hasFiring(isSilencedReport) && !s.hasFiring(isOtherReport) && !s.isAlerting() {
 		return true
 	}
@@ -232,6 +237,7 @@ func (m *move) findPagingAlert(a ailing) (_ Alert, found bool) {
 			return alert, true
 		}
 	}
+
 	return Alert{}, false
 }
 
@@ -261,6 +267,7 @@ func (s *State) isAlertOn(alert Alert, a ailing) bool {
 	case alert.Subject.Kind == a.subject.Kind: // another broker, topic or connector
 		return false
 	}
+
 	return !alert.Subject.isGroup() || !alert.Joined
 }
 

@@ -22,10 +22,12 @@ func (s State) Others() []Other {
 	if !s.isDiagnosed() {
 		return nil
 	}
+
 	measured := map[Other]Standing{}
 	for _, x := range s.Standings {
 		measured[Other{x.Cluster, x.Subject}] = x
 	}
+
 	var out []Other
 	listed := map[Other]bool{{Subject: s.Lead}: true}
 	for _, a := range s.Alerts {
@@ -36,6 +38,7 @@ func (s State) Others() []Other {
 			listed[o] = true
 		}
 	}
+
 	slices.SortStableFunc(out, func(a, b Other) int { return measured[a].At.Compare(measured[b].At) })
 	return out
 }
@@ -58,6 +61,7 @@ func (m *move) keepOrSplitOthers(others []Standing) {
 	var apart []Subject
 	var relapsed Subject
 	isCrowd := s.countStoppedWithLead(others) >= beyondChance
+
 	for _, x := range others {
 		before := s.standingOf(x.Cluster, x.Subject)
 		x = m.attribute(x)
@@ -75,6 +79,7 @@ func (m *move) keepOrSplitOthers(others []Standing) {
 			s.Again = true
 		}
 	}
+
 	m.splitSubjects(apart, nil)
 	m.passLead()
 	s.Lead = cmp.Or(relapsed, s.Lead) // its own diagnosis makes it a relapse
@@ -120,6 +125,7 @@ func (m *move) passLead() {
 	i := slices.IndexFunc(ailed, func(x Standing) bool {
 		return lead.At.IsZero() || (lead.State == diagnose.Well && x.State == diagnose.Unwell)
 	})
+
 	if i >= 0 && s.Lead.isGroup() && ailed[i].Subject.isGroup() && s.Diagnosis != nil {
 		s.Lead = ailed[i].Subject
 		s.Urgency = ailed[i].Urgency
@@ -137,8 +143,10 @@ func (m *move) splitSubjects(apart []Subject, d *Dismissal) {
 		if len(firing) == 0 {
 			firing = []Alert{m.s.makeWatcherAlert(append(own, m.s.firstAlert())[0], sub)}
 		}
+
 		moved = append(moved, firing...)
 	}
+
 	if len(moved) > 0 {
 		carried := m.s.listCarried(apart)
 		pages := m.s.takePages(func(p Page) bool { return slices.Contains(apart, p.Subject) })
@@ -153,9 +161,11 @@ func (m *move) removeSubjects(gone ...Subject) {
 	s.Alerts = slices.DeleteFunc(s.Alerts, func(a Alert) bool { return leaves(a.Subject) })
 	s.Standings = slices.DeleteFunc(s.Standings, func(x Standing) bool { return leaves(x.Subject) })
 	s.Subjects, s.Joined = slices.DeleteFunc(s.Subjects, leaves), slices.DeleteFunc(s.Joined, leaves)
+
 	if s.Fix.At.IsZero() && slices.ContainsFunc(gone, func(sub Subject) bool { return sub.String() == s.Fix.Of }) {
 		s.Fix = Fix{}
 	}
+
 	m.passLead()
 	m.reword()
 }
@@ -177,19 +187,23 @@ func (m *move) moveAlerts(fits func(Alert) bool, groups ...Subject) {
 			if moved = append(moved, *a); !m.s.Waking {
 				moved[len(moved)-1].StartsAt = m.now // until now it was about the other cause
 			}
+
 			a.Firing = false
 			a.EndsAt = m.now
 			a.Occurrence = 0
 		}
 	}
+
 	if len(moved) == 0 {
 		return
 	}
+
 	for _, group := range groups {
 		if !slices.ContainsFunc(moved, func(a Alert) bool { return a.Subject == group }) {
 			moved = slices.Insert(moved, 0, m.s.makeWatcherAlert(moved[0], group))
 		}
 	}
+
 	m.rewordIf(!m.s.Waking)
 	m.addEffect(Split{Alerts: moved})
 }
@@ -203,6 +217,7 @@ func (m *move) splitAlerts(f diagnose.Finding) {
 		explained := !f.Unrelated && canExplain(f, a) && (f.Urgency != diagnose.NothingToDo || s.hasRecovered())
 		return !a.Subject.isOtherGroupThan(f) && (explained || all)
 	}
+
 	if f.Subject == s.Lead.String() {
 		m.moveAlerts(fits, s.Lead)
 	} else {

@@ -36,6 +36,7 @@ func (b *Index) findLastOutage(of State) (last State) {
 			last = s
 		}
 	}
+
 	return last
 }
 
@@ -111,9 +112,11 @@ func (m *move) leaveCardToBrokers(d diagnose.Diagnosis, x Standing) bool {
 	outage, goesOn := putFirst(d, s.cause())
 	isOwnTrouble := f.Subject == group.String() && blames(f) && !f.Class.Is(diagnose.CutsOffClients) && x.showsTrouble(Standing{})
 	i := slices.IndexFunc(s.Alerts, func(a Alert) bool { return a.Firing && a.Kind == KindBroker })
+
 	if i < 0 || !group.isGroup() || !s.isBrokerOutage() || !goesOn || !isOwnTrouble {
 		return false
 	}
+
 	brokers := s.Alerts[i].Subject
 	m.splitSubjects([]Subject{group}, nil)
 	s.Lead = brokers
@@ -121,8 +124,10 @@ func (m *move) leaveCardToBrokers(d diagnose.Diagnosis, x Standing) bool {
 	m.shown = true
 	m.lookNow = true
 	m.recordStanding(Assess(outage, s.leadSubject(), x.Traits)) // the group's was the only measurement that kept the card open
+
 	for a := range s.firing() {
 		a.Joined = a.Joined && a.Subject != brokers
 	}
+
 	return true
 }

@@ -32,6 +32,7 @@ func (e GivenThread) apply(m *move) {
 			split.Alerts = append(split.Alerts, *alert)
 		}
 	}
+
 	if len(split.Alerts) == 0 {
 		return
 	}
@@ -39,6 +40,7 @@ func (e GivenThread) apply(m *move) {
 	if slices.Contains(s.Known.Outages, s.standingOf(e.Cluster, e.Subject).outageName()) {
 		split.Mentioned = s.Called
 	}
+
 	split.Pages = s.takePages(func(p Page) bool { return p.Cluster == e.Cluster && p.Subject == e.Subject })
 
 	TakenOff(e).apply(m)

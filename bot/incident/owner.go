@@ -37,6 +37,7 @@ func (e Reassigned) apply(m *move) {
 		m.closeIncident() // a relapse begins in the new channel
 		return
 	}
+
 	var leaving []Subject
 	for i, a := range s.Alerts {
 		to, stays := e.Owners[i], e.Owners[i] == home || (s.Gathers() && e.Owners[i].Channel == home.Channel)
@@ -45,12 +46,15 @@ func (e Reassigned) apply(m *move) {
 		} else if !stays {
 			to = home
 		}
+
 		s.Alerts[i] = a.RoutedTo(cmp.Or(a.Cluster, s.Cluster), to)
 	}
+
 	m.handOverSubjects(leaving)
 	if s.Gathers() || home == was || (was.Channel == "" && home.Team == "") {
 		return
 	}
+
 	if m.reword(); !s.isOver() && !s.Hidden {
 		s.Called = time.Time{}
 		s.Calls = 0
@@ -63,6 +67,7 @@ func (e Reassigned) chooseHome(s *State) Owner {
 	if s.Gathers() {
 		return Owner{Channel: s.Subjects[0].Name}
 	}
+
 	home := e.Owners[0]
 	for i, a := range s.Alerts {
 		switch isMain := a.Subject == s.Lead || (!a.Joined && !a.Subject.Wide() && !s.HasReleased(a.Subject)); {
@@ -72,6 +77,7 @@ func (e Reassigned) chooseHome(s *State) Owner {
 			home = e.Owners[i]
 		}
 	}
+
 	return home
 }
 
@@ -90,6 +96,7 @@ func (m *move) handOverSubjects(leaving []Subject) {
 	if len(leaving) == 0 {
 		return
 	}
+
 	s := &m.s
 	m.splitSubjects(slices.DeleteFunc(slices.Clone(leaving), func(sub Subject) bool {
 		return s.isOver() || s.Kind == KindEarlier || s.HasReleased(sub) || (s.Gathers() && !s.hasFiring(func(a Alert) bool { return a.Subject == sub }))
@@ -115,5 +122,6 @@ func (e ClusterRemoved) apply(m *move) {
 	if !m.s.isOver() && !m.s.Hidden {
 		m.say(Say{Line: LineClusterRemoved})
 	}
+
 	m.closeIncident()
 }

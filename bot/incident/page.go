@@ -65,6 +65,7 @@ func (s State) FindCriticalPage(outage Outage) (_ Page, found bool) {
 			return page, true
 		}
 	}
+
 	return Page{}, false
 }
 
@@ -91,6 +92,7 @@ func (m *move) followPages() {
 	if m.endsAllPages() || s.Waking {
 		return
 	}
+
 	for _, a := range troubled {
 		if severity, pages := m.chooseSeverity(a); pages {
 			m.beginPage(a, severity)
@@ -130,6 +132,7 @@ func (m *move) endsPage(page Page, troubled []ailing) bool {
 	case s.Gathers(), !page.Subject.Wide(): // not measured here yet
 		return !isOnCard
 	}
+
 	return false // the brokers recover together
 }
 
@@ -151,6 +154,7 @@ func (m *move) chooseSeverity(a ailing) (_ PageSeverity, pages bool) {
 	case a.isOutage:
 		return PageCritical, true
 	}
+
 	return PageWarning, true
 }
 

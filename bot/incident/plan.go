@@ -31,6 +31,7 @@ func (m *move) followPlan() {
 	s := &m.s
 	was := m.s.Plan
 	lasts := func(p ledger.Plan) bool { return p.Until.After(m.now) }
+
 	switch plan := s.findPlan(lasts); {
 	case plan != nil:
 		s.Plan = plan
@@ -38,6 +39,7 @@ func (m *move) followPlan() {
 		if !s.hasRecovered() {
 			s.Planned = plan
 		}
+
 		if (was == nil || was.ID != plan.ID) && !s.isOver() {
 			m.say(Say{Line: LinePlanned, Plan: plan, Late: true})
 		}
@@ -57,12 +59,14 @@ func (m *move) followPlan() {
 		s.Known.Outages = nil
 		m.resetMentions()
 	}
+
 	if s.Overrun != nil && !s.isUnwell() {
 		s.Overrun = nil
 	}
 	if s.Plan == nil && s.isUnwell() {
 		s.Planned = nil
 	}
+
 	m.forgetPlannedSubjects()
 }
 
@@ -98,6 +102,7 @@ func (m *move) findPlanOf(a ailing) (longest *ledger.Plan) {
 			longest = &p
 		}
 	}
+
 	return longest
 }
 
@@ -110,12 +115,14 @@ func (s *State) findPlan(counts func(ledger.Plan) bool) (first *ledger.Plan) {
 	if len(s.Plans) == 0 || (s.Diagnosis == nil && !s.Gathers()) {
 		return nil
 	}
+
 	troubles := s.listAiled()
 	if slices.ContainsFunc(troubles, Standing.IsUrgent) {
 		troubles = slices.DeleteFunc(troubles, func(x Standing) bool { return !x.IsUrgent() })
 	} else if len(troubles) == 0 {
 		troubles = []Standing{{Subject: s.leadSubject(), Class: s.cause().Class, Cause: s.cause().Subject}}
 	}
+
 	for _, x := range troubles {
 		var longest *ledger.Plan
 		for _, p := range s.Plans {
@@ -123,6 +130,7 @@ func (s *State) findPlan(counts func(ledger.Plan) bool) (first *ledger.Plan) {
 				longest = &p
 			}
 		}
+
 		if longest == nil {
 			return nil
 		}
@@ -130,6 +138,7 @@ func (s *State) findPlan(counts func(ledger.Plan) bool) (first *ledger.Plan) {
 			first = longest
 		}
 	}
+
 	return first
 }
 
@@ -143,6 +152,7 @@ func (s *State) isCoveredBy(p ledger.Plan, x Standing) bool {
 	if !s.mayBeCoveredBy(p, x) {
 		return false
 	}
+
 	switch of := subjects.Parse(x.Cause); {
 	case x.Subject.isGroup() && !x.Class.Is(diagnose.CutsOffClients):
 		return p.CoversGroup(x.Subject.Name)
@@ -156,6 +166,7 @@ func (s *State) isCoveredBy(p ledger.Plan, x Standing) bool {
 		id, err := strconv.ParseInt(of.Name, 10, 32)
 		return err == nil && p.CoversBrokers(append(slices.Clip(x.Traits.Offline), int32(id))...)
 	}
+
 	return p.CoversBrokers(x.Traits.Offline...)
 }
 

@@ -39,11 +39,13 @@ func (s State) answersAlert(a Alert) bool {
 	if hasLike || a.IsOwn() {
 		return true
 	}
+
 	// A group is diagnosed as a whole, its brokers' caches aside, so only a green card may have missed the point.
 	whole := (a.Subject.isGroup() && !a.ErrorName.IsAboutFetchSessions()) || (a.Measure == "" && !s.Lead.isGroup())
 	if s.Diagnosis == nil {
 		return whole && a.Rank() < WorstRank
 	}
+
 	f := s.cause()
 	return canExplain(f, a) || (whole && f.Urgency != diagnose.NothingToDo)
 }
@@ -105,6 +107,7 @@ func (m *move) adoptJoined() {
 	if own || (f.Class.Decides() && (s.Gone.IsZero() || f.Family != diagnose.FamilyBasics)) {
 		return
 	}
+
 	for a := range s.firing() {
 		if !a.Subject.isGroup() || !s.Ailed() { // the groups of an outage are measured anyway
 			a.Joined = false

@@ -43,13 +43,16 @@ func (m *move) scheduleSenderCheck() {
 	if !m.s.isAlerting() {
 		return
 	}
+
 	wait := m.p.News
 	if m.p.Ask > 0 {
 		wait = min(m.p.Ask, wait)
 	}
+
 	if m.p.Ask > 0 && m.s.isHeldByFiringAlert() {
 		wait = min(askWhileHeld, wait)
 	}
+
 	m.setTimer(TimerNews, m.now.Add(wait))
 }
 
@@ -92,6 +95,7 @@ func (a Asked) apply(m *move) {
 	s := &m.s
 	line := LineLoud
 	again := false
+
 	switch {
 	case !s.isAlerting():
 	case a.Known && s.hasFiring(Alert.IsAtAlertmanager):
@@ -103,6 +107,7 @@ func (a Asked) apply(m *move) {
 	case m.isRepeatOverdue():
 		m.markUnknown()
 	}
+
 	if s.silence().Over {
 		m.endSilence(line)
 	}
@@ -122,10 +127,12 @@ func (m *move) syncAlertsWithSender(e Asked, atOnce bool) (again bool) {
 			c.news = true
 			a.AtSender = SenderTells
 			a.Interval = ""
+
 			if i := slices.IndexFunc(e.Muted, func(x Muted) bool { return x.Fingerprint == a.Fingerprint }); i >= 0 {
 				a.AtSender = e.Muted[i].standing(SenderInhibits)
 				a.Interval = e.Muted[i].Interval
 			}
+
 			c.text = c.text || a.AtSender != cmp.Or(was, SenderTells)
 		case atOnce, was == SenderForgot:
 			a.Firing = false
@@ -137,9 +144,11 @@ func (m *move) syncAlertsWithSender(e Asked, atOnce bool) (again bool) {
 			again = true
 		}
 	}
+
 	if c.news || atOnce {
 		m.s.LastNews = m.now
 	}
+
 	m.followAlerts(c)
 	return again
 }

@@ -47,17 +47,21 @@ func (e SilenceExpired) apply(m *move) {
 	if m.s.Silence == nil {
 		return
 	}
+
 	if m.s.Silence.Outgrown && e.By == "" {
 		m.endSilence(LineOutgrown)
 		return
 	}
+
 	if e.By == "" {
 		m.endSilence(LineLoud)
 		return
 	}
+
 	m.s.Silence = nil
 	m.s.Timers.Silence = 0
 	m.say(Say{Line: LineUnmuted, By: e.By})
+
 	if m.s.isAlerting() { // another silence may hold for them
 		m.askSender()
 	}

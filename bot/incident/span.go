@@ -19,9 +19,11 @@ func (s State) Span() (from, to time.Time) {
 			to = later(to, a.EndsAt)
 		}
 	}
+
 	for _, x := range s.Standings {
 		from = earliest(from, x.Course.Stopped, x.Course.Onset, s.CarriedBy(x.Subject).Stopped)
 	}
+
 	switch {
 	case s.Ended.IsZero():
 		return from, time.Time{}
@@ -30,6 +32,7 @@ func (s State) Span() (from, to time.Time) {
 	case to.Before(from):
 		return from, s.Ended
 	}
+
 	return from, to
 }
 
@@ -49,12 +52,14 @@ func (b *Index) FindLastRecovery(of State) (last time.Time) {
 	if of.Ailed() || !of.Lead.isGroup() {
 		return last
 	}
+
 	for _, id := range b.bySubj[subjectKey{of.Cluster, of.Lead}] {
 		s := b.byID[id]
 		if x := s.standingOf("", of.Lead); id != of.ID && x.Course.Ailed && x.HasRecovered() {
 			last = later(last, x.Course.WellSince)
 		}
 	}
+
 	return last
 }
 

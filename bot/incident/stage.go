@@ -51,6 +51,7 @@ func (s State) Stage() Stage {
 	case s.Dismissal != nil:
 		return StageDismissed
 	}
+
 	return StageOpen
 }
 
@@ -96,6 +97,7 @@ func (m *move) settle() {
 		return
 	case StageOpen, StageSeemsOver:
 	}
+
 	switch firing, ended := m.s.Counts(); {
 	case m.mayEnd():
 		m.resolveIncident()
@@ -138,6 +140,7 @@ func (m *move) mayEnd() bool {
 	case s.Diagnosis == nil && s.Looking && m.now.Sub(s.Since) < firstLookWithin:
 		return false
 	}
+
 	return s.hasRecovered() || !slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Pending })
 }
 

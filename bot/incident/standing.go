@@ -96,6 +96,7 @@ func Assess(d diagnose.Diagnosis, sub Subject, t Traits) Standing {
 	default:
 		s.State = diagnose.Well
 	}
+
 	return s
 }
 
@@ -107,6 +108,7 @@ func (s *Standing) assessGroup(d diagnose.Diagnosis) {
 	if i < 0 {
 		return
 	}
+
 	h, f := d.Health[i], d.Primary()
 	s.Evicted = findEviction(d, h, s.Traits)
 	s.Lost = cmp.Or(f.Dropout().At, s.Evicted)
@@ -115,18 +117,22 @@ func (s *Standing) assessGroup(d diagnose.Diagnosis) {
 	s.Rebalances = countRebalances(d, h.Subject)
 	s.MembersBeforeHang = countMembersBeforeHang(d, h.Subject)
 	s.Missing = findMissing(d, h.Subject)
+
 	if i := slices.IndexFunc(h.Signs, func(x diagnose.Sign) bool { return x.Kind != diagnose.SignMembersLost }); i >= 0 {
 		s.Sign = h.Signs[i]
 		s.Whole = 2*s.Sign.Count > len(d.Partitions)
 	}
+
 	if stall, rests := h.Sign(diagnose.SignStalled); rests {
 		s.AtRest = extentOf(stall)
 	}
 	if f.Subject == h.Subject {
 		s.Onset = journal.FindOnset(d)
 	}
+
 	own := f.Subject == h.Subject && f.Class.Decides()
 	urgent := own && f.Urgency == diagnose.ActNow
+
 	// Harm that offsets don't show, such as a failed Connect task.
 	hiddenHarm := own && h.State != diagnose.Recovering && !f.Class.Empties() && !f.Class.Is(diagnose.Lags) && f.Urgency.Exceeds(diagnose.CanWait)
 	switch {
@@ -163,6 +169,7 @@ func findEviction(d diagnose.Diagnosis, h diagnose.Health, t Traits) (at time.Ti
 			at = later(at, silent.Since)
 		}
 	}
+
 	return at
 }
 

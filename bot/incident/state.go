@@ -205,6 +205,7 @@ func (s State) clone() State {
 	s.Done = slices.Clone(s.Done)
 	s.Corrections = slices.Clone(s.Corrections)
 	s.Known.Outages, s.Known.Extents = slices.Clone(s.Known.Outages), maps.Clone(s.Known.Extents)
+
 	return s
 }
 

@@ -58,6 +58,7 @@ func (m *move) finish() (State, []Effect) {
 	if m.s.Phase == "" {
 		return m.s, m.out
 	}
+
 	m.settle()
 	m.startLook()
 	m.reviewKnown()
@@ -68,6 +69,7 @@ func (m *move) finish() (State, []Effect) {
 	m.mentionIfDue()
 	m.refreshCard()
 	m.planLook()
+
 	return m.s, m.out
 }
 
@@ -103,6 +105,7 @@ func (m *move) refreshCard() {
 	if !m.edit {
 		return
 	}
+
 	if m.s.Edited = m.now; m.s.concludeAnew() {
 		m.addEffect(ShowDetails{})
 	}
@@ -123,6 +126,7 @@ func (t *Timers) of(k TimerKind) *int64 {
 	case TimerSilence:
 		return &t.Silence
 	}
+
 	return new(int64)
 }
 

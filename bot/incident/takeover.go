@@ -120,9 +120,11 @@ func putFirst(d diagnose.Diagnosis, was diagnose.Finding) (diagnose.Diagnosis, b
 		isSameLoss := was.Class.Is(diagnose.KillsMembers) || f.Dropout().At.Sub(was.Dropout().At).Abs() < sameEviction
 		return causeOf(was).includes(causeOf(f)) && f.Subject == was.Subject && !f.Aside && isSameLoss
 	})
+
 	if i < 0 || (!isOfGroup(was) && !was.Class.Is(diagnose.CutsOffClients)) || !was.Class.Decides() {
 		return d, false
 	}
+
 	return withFirst(d, i), true
 }
 
@@ -152,9 +154,11 @@ func (s *State) concludeAnew() bool {
 	was := s.Conclusion
 	now := Conclusion{causeOf(f), f.Confidence == diagnose.Confirmed, len(s.Common())}
 	isSame := (was.includes(now.Cause) && was.Subject == now.Subject && (was.IsConfirmed || !now.IsConfirmed)) || was.Groups > 0
+
 	if s.Diagnosis == nil || (isSame && was.Groups == now.Groups) {
 		return false
 	}
+
 	s.Conclusion = now
 	return true
 }

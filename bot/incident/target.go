@@ -20,6 +20,7 @@ func (s State) Target() (t diagnose.Target, scan bool) {
 	if !s.Lead.isGroup() && s.haveBrokersAiled() { // only a diagnosis of brokers sees their trouble end, or come back
 		subjects = slices.DeleteFunc(slices.Clone(subjects), Subject.isGroup)
 	}
+
 	first := append(subjects, Subject{})[0]
 	about := first
 	if _, _, rolling := s.RollingRestart(); s.Lead.Kind == SubjectGroup && !s.asksCoordinatorAgain(subjects) {
@@ -27,6 +28,7 @@ func (s State) Target() (t diagnose.Target, scan bool) {
 	} else if rolling || s.spansBrokers() {
 		return t, false
 	}
+
 	switch {
 	case about.Kind == SubjectGroup:
 		if t.Group = about.Name; about == first && len(topics) == 1 {
@@ -37,6 +39,7 @@ func (s State) Target() (t diagnose.Target, scan bool) {
 	case about.Kind == SubjectBroker && len(subjects) == 1:
 		t.Broker = brokerID(about.Name)
 	}
+
 	return t, about.Wide() && s.Kind == KindMembership
 }
 
@@ -73,15 +76,18 @@ func (s *State) listAlertSubjects() (out []Subject, topics []string) {
 			topics = appendNew(topics, a.Topic)
 		}
 	}
+
 	if len(out) == 0 {
 		return slices.Clip(s.Subjects), nil
 	}
+
 	for i, sub := range out {
 		// A diagnosis may have found which broker an instance is.
 		if sub.Kind == SubjectInstance && len(s.Subjects) <= 2 && s.Diagnosis != nil && s.Diagnosis.Target.Broker != nil {
 			out[i] = Broker(*s.Diagnosis.Target.Broker)
 		}
 	}
+
 	return out, topics
 }
 
@@ -118,6 +124,7 @@ func (s State) pickTriggerAlert() *diagnose.Trigger {
 	if !found {
 		return nil
 	}
+
 	return &diagnose.Trigger{
 		AlertName: a.Name, Labels: a.Labels, StartsAt: a.StartsAt, EndsAt: a.EndsAt,
 		Severity: a.Severity, RunbookURL: a.RunbookURL, Expression: a.Expression, ErrorName: a.ErrorName,
@@ -136,12 +143,15 @@ func (s *State) findAlertToRead() (Alert, bool) {
 		}
 		return elsewhere || a.IsOwn() || (a.Joined && !a.Firing)
 	})
+
 	if len(alerts) == 0 {
 		return Alert{}, false
 	}
+
 	a := slices.MinFunc(alerts, func(a, b Alert) int {
 		return slices.Compare([]int{countTrue(!a.Firing), countTrue(a.Joined), -a.Rank()}, []int{countTrue(!b.Firing), countTrue(b.Joined), -b.Rank()})
 	})
+
 	return a, true
 }
 

@@ -61,6 +61,7 @@ func (e LogGiven) apply(m *move) {
 		m.out = slices.DeleteFunc(m.out, func(f Effect) bool { say, _ := f.(Say); return say.Line == LineChanged })
 		m.say(Say{Line: LineLogDecided, By: e.Log.By, Was: was, Now: s.Diagnosis})
 	}
+
 	s.Logs = keepLast(s.Logs, e.Log, maxLogs)
 
 	// Lines that decide no cause may still answer the card's question.

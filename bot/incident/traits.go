@@ -85,6 +85,7 @@ func (t Traits) sumOffsets(first diagnose.TopicPartition, others []diagnose.Topi
 			read = read + 1
 		}
 	}
+
 	return sum, read
 }
 
@@ -128,25 +129,30 @@ func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
 		t.readBrokers(facts.New(&e, l))
 		return t
 	}
+
 	t.Deleted = e.TargetReading.Status == diagnose.StatusEmpty
 	for _, g := range e.Groups {
 		if g.ID != e.Target.Group {
 			continue
 		}
+
 		of := timeline.Build(&g, e.At)
 		t.readGroup(g, of)
 		t.readTimeline(of)
 		t.ServedSince = of.FindServedSince(e.Watcher)
 		t.Partial = t.Partial || g.Progress.Status == diagnose.StatusPartial
+
 		if len(e.Brokers) > 1 && g.Coordinator >= 0 {
 			t.Coordinator = strconv.Itoa(int(g.Coordinator))
 		}
+
 		t.ClosedNormally = g.Habit.RunPauseSeconds == 0 && slices.ContainsFunc(e.Basics.Unread, func(u diagnose.UnreadGroup) bool {
 			pausedBefore := time.Duration(u.EmptyBeforeSeconds)*time.Second >= u.Left.Sub(u.Joined)
 			// An eviction comes a session timeout after the last commit, at the earliest.
 			return u.Group == g.ID && u.Left.Sub(u.LastCommit) < t.sessionTimeout()*2/3 && !pausedBefore
 		})
 	}
+
 	return t
 }
 
@@ -155,6 +161,7 @@ func (t *Traits) readTimeline(of *timeline.Timeline) {
 	if n := len(of.Runs); n > 1 && !of.Runs[n-2].From.IsZero() {
 		t.RunEvery = of.Runs[n-1].From.Sub(of.Runs[n-2].From)
 	}
+
 	for _, p := range of.Partitions {
 		if t.Moved = later(t.Moved, p.Still); p.Resting() || p.AwaitsTurn() {
 			t.Resting = append(t.Resting, p.TopicPartition)
@@ -166,17 +173,20 @@ func (t *Traits) readBrokers(f *facts.Facts) {
 	for _, a := range f.Evidence.Basics.Absent {
 		t.Offline = append(t.Offline, a.ID)
 	}
+
 	t.Brokers = len(t.Offline)
 	for _, b := range f.Brokers {
 		if slices.Contains(t.Offline, b.ID) {
 			continue
 		}
+
 		t.Brokers++
 		if f.At().Sub(b.Start) < recentRestart && !b.Scrapes.Before(b.Start).IsZero() {
 			t.Restarted, t.LastStart = append(t.Restarted, b.ID), later(t.LastStart, b.Start)
 		} else if hasReturnedSinceLastScrape(f, b) {
 			t.Restarted = append(t.Restarted, b.ID)
 		}
+
 		t.addSetting(b.Subject(), diagnose.SettingCacheSlots, b.Slots.Value)
 	}
 }
@@ -210,9 +220,11 @@ func (t *Traits) readGroup(g diagnose.Group, of *timeline.Timeline) {
 		t.Left = addTrait(t.Left, departure.Member.ID)
 		t.Spare = t.Spare || len(departure.Member.Partitions) == 0
 	}
+
 	for _, m := range state.Members { // a KIP-848 member keeps its id when it rejoins
 		t.Left = slices.DeleteFunc(t.Left, func(id string) bool { return id == m.ID })
 	}
+
 	for _, p := range g.Progress.Partitions {
 		if timeline.FindTopic(&g, p.Topic).MovedTo != "" { // old offsets never move again
 			continue
@@ -223,26 +235,32 @@ func (t *Traits) readGroup(g diagnose.Group, of *timeline.Timeline) {
 			t.Offsets = append(t.Offsets, Offset{p.TopicPartition, p.Committed, p.End})
 		}
 	}
+
 	for _, m := range history.LastDescribedMembers(&g) {
 		t.Streams = t.Streams || strings.Contains(m.ClientID, "-StreamThread-")
+
 		// A sidecar's loopback address and a library's default client id are no common ground.
 		host := diagnose.MemberAddress(m.Host)
 		if !strings.HasPrefix(host, "127.") && host != "::1" {
 			t.Hosts = addTrait(t.Hosts, host)
 		}
+
 		if diagnose.ClientIDLibrary(m.ClientID, g.ID) == "" {
 			t.Clients = addTrait(t.Clients, m.ClientID)
 		}
 	}
+
 	var session, poll []string
 	for _, m := range history.LastRecordedMembers(&g) {
 		timeout := strconv.Itoa(int(m.SessionTimeoutMS))
 		if m.SessionTimeoutMS == 0 { // under KIP-848 it is the group's
 			timeout = g.Settings["consumer.session.timeout.ms"].Value
 		}
+
 		session = append(session, timeout)
 		poll = append(poll, strconv.Itoa(int(m.RebalanceTimeoutMS)))
 	}
+
 	t.addSetting(facts.OfGroup(g.ID), diagnose.SettingSessionTimeout, session...)
 	t.addSetting(facts.OfGroup(g.ID), diagnose.SettingPollInterval, poll...)
 }

@@ -19,6 +19,7 @@ func (s *State) readFace() face {
 	if s.Kept && s.LeadStanding().State == diagnose.Well {
 		return face{cause: causeOf(f), looksBetter: true}
 	}
+
 	return face{cause: causeOf(f), urgency: f.Urgency}
 }
 

@@ -23,6 +23,7 @@ func (s *State) upgrade() {
 	if s.Mention.Reason != "" || s.Phase == "" {
 		return
 	}
+
 	if s.Diagnosis != nil && len(s.Standings) == 0 {
 		if name := s.Diagnosis.Target.Group; name != "" {
 			s.Lead = Subject{SubjectGroup, name}
@@ -31,12 +32,15 @@ func (s *State) upgrade() {
 			s.Standings = []Standing{Assess(*s.Diagnosis, s.leadSubject(), Traits{}).continueCourse(Standing{}, s.LastLook)}
 		}
 	}
+
 	for i, x := range s.Standings {
 		s.Standings[i].Course.Began, s.Standings[i].Course.Halt = cmp.Or(x.Course.Stopped, s.Since), Halt{}.follow(x)
 	}
+
 	for i, step := range s.Done {
 		s.Done[i].Occurrence, s.Done[i].Subject = s.Occurrence-countTrue(step.At.Before(s.Since)), s.leadSubject()
 	}
+
 	// What an acknowledgement was for wasn't stored. Without a mention before it, it may have been for less.
 	if !s.Called.IsZero() || s.Silence != nil || s.RetiredBy != "" {
 		s.learnTrouble(s.LastLook)

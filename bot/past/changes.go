@@ -32,32 +32,39 @@ func Changes(ctx context.Context, s *store.Store, q ChangeQuery, now time.Time) 
 	if q.From.IsZero() {
 		q.From = q.To.Add(-changeSpan)
 	}
+
 	last := q.Live
 	if last == nil || !last.IsOpen() {
 		readings, err := s.JournalReadings(ctx, q.Target.Cluster)
 		if err != nil {
 			return report, err
 		}
+
 		last = journal.New()
 		if err := last.Open(readings, nil, now); err != nil {
 			return report, err
 		}
 	}
+
 	search := last.NewSearch(journal.SubjectOf(q.Target), q.From, q.To)
 	err = s.WalkJournal(ctx, q.Target.Cluster, q.From, func(page []byte) error {
 		var some []diagnose.Change
 		if err := json.Unmarshal(page, &some); err != nil {
 			return fmt.Errorf("stored changes are damaged: %w", err)
 		}
+
 		search.Add(some)
 		return nil
 	})
+
 	if err != nil {
 		return report, err
 	}
+
 	kept, err := s.JournalKeptSince(ctx)
 	if oldest := now.Add(-q.Retention); oldest.After(kept) {
 		kept = oldest
 	}
+
 	return search.Report(kept), err
 }

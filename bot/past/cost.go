@@ -27,11 +27,13 @@ func (r Record) Cost() Cost {
 		if !f.Class.Decides() || f.Class != r.Class {
 			continue
 		}
+
 		harm := playbooks.HarmOf(f)
 		c.Twice = cmp.Or(harm.Twice, NotKnown)
 		c.Lost = cmp.Or(harm.Lost, NotKnown)
 		break
 	}
+
 	return c
 }
 
@@ -40,14 +42,17 @@ func (r Record) late() string {
 	oldest := 0
 	known := false
 	var at time.Time
+
 	for _, l := range r.ListOwnLooks() {
 		waiting := l.Diagnosis.Blast.LagRecords
 		for _, p := range l.Diagnosis.Partitions {
 			oldest = max(oldest, p.BehindSeconds)
 		}
+
 		if len(l.Diagnosis.Blast.Groups) == 0 || waiting < 0 {
 			continue
 		}
+
 		if known = true; waiting > most {
 			most = waiting
 			at = l.At
@@ -71,6 +76,7 @@ func (r Record) late() string {
 	case peak == 0:
 		return "No lag at any check."
 	}
+
 	return fmt.Sprintf("Lag peaked at %s, at %s.", records, say.Clock(at)) + describeDelay("", longest)
 }
 
@@ -87,8 +93,10 @@ func (r Record) Unseen() []string {
 	if r.Incident.Diagnosis == nil {
 		return nil
 	}
+
 	for _, b := range r.Incident.Diagnosis.BlindSpots {
 		out = append(out, say.Upper(diagnose.Need(b.Reading).Words())+": "+say.Sentence(cmp.Or(b.Detail, b.Status.Words())))
 	}
+
 	return out
 }

@@ -21,6 +21,7 @@ func Episodes(ctx context.Context, s *store.Store, q store.EpisodeQuery) ([]ledg
 	if err != nil {
 		return nil, err
 	}
+
 	out := make([]ledger.Episode, 0, len(rows))
 	for _, r := range rows {
 		x, err := Unpack(r)
@@ -29,6 +30,7 @@ func Episodes(ctx context.Context, s *store.Store, q store.EpisodeQuery) ([]ledg
 		}
 		out = append(out, x)
 	}
+
 	return out, nil
 }
 
@@ -38,10 +40,12 @@ func Pack(x ledger.Episode) (store.Episode, error) {
 	if err != nil {
 		return store.Episode{}, fmt.Errorf("encoding what a group did: %w", err)
 	}
+
 	r := store.Episode{Cluster: x.Cluster, Group: x.Group, From: x.From, To: x.To, Broker: x.Broker, Body: body}
 	if x.Still != nil {
 		r.Topic = x.Still.Topic
 	}
+
 	return r, nil
 }
 
@@ -60,12 +64,14 @@ func EpisodeWords(x ledger.Episode) string {
 	if x.Rebalances > 0 {
 		parts = append(parts, say.Plural(x.Rebalances, "rebalance", "rebalances"))
 	}
+
 	if x.Losses > 0 {
 		parts = append(parts, lostWords(x))
 	}
 	if x.Still != nil {
 		parts = append(parts, fmt.Sprintf("%s-%d was stuck for %s", x.Still.Topic, x.Still.Partition, say.Ago(x.Still.Lasted())))
 	}
+
 	s := strings.Join(parts, ", ")
 	switch e, ok := diagnose.Lookup(x.Class); {
 	case ok:
@@ -73,6 +79,7 @@ func EpisodeWords(x ledger.Episode) string {
 	case x.Rebalances+x.Losses > 0:
 		return say.Upper(s)
 	}
+
 	return s // it begins with a topic's name
 }
 
@@ -84,21 +91,25 @@ func lostWords(x ledger.Episode) string {
 		}
 		return s
 	}
+
 	var hosts, clients []string
 	for _, l := range x.Lost {
 		hosts = append(hosts, cmp.Or(l.Host, l.Client))
 		clients = append(clients, cmp.Or(l.Client, "one without a name"))
 	}
+
 	first := hosts[0]
 	slices.Sort(hosts)
 	hosts = slices.Compact(hosts)
 	s := say.Plural(x.Losses, "consumer", "consumers") + " left the group"
+
 	switch {
 	case x.Unnamed() > 0:
 		return s + ", first " + first
 	case len(hosts) == 1:
 		return s + " on " + hosts[0] + ": " + say.List(clients)
 	}
+
 	return s + ": " + say.List(hosts)
 }
 
@@ -115,6 +126,7 @@ func alone(x ledger.Episode) string {
 	if len(x.Lost) == 0 || x.Unnamed() > 0 {
 		return ""
 	}
+
 	first := x.Lost[0]
 	if len(x.Lost) > 1 {
 		other := slices.ContainsFunc(x.Lost, func(l ledger.Lost) bool { return l.Host != first.Host })
@@ -123,9 +135,11 @@ func alone(x ledger.Episode) string {
 		}
 		return first.Host
 	}
+
 	if first.Host == "" || first.Client == "" {
 		return first.Host + first.Client
 	}
+
 	return fmt.Sprintf("%s (%s)", first.Host, first.Client)
 }
 
@@ -148,19 +162,23 @@ func Moments(episodes []ledger.Episode) []Moment {
 	episodes = slices.Clone(episodes)
 	slices.SortStableFunc(episodes, func(a, b ledger.Episode) int { return b.From.Compare(a.From) })
 	var out []Moment
+
 	for len(episodes) > 0 {
 		n := 1
 		for n < len(episodes) && episodes[0].From.Sub(episodes[n].From) <= together {
 			n++
 		}
+
 		if groups := groupsOf(episodes[:n]); len(groups) >= crowd {
 			out = append(out, manyAtOnce(episodes[:n], groups))
 		} else {
 			n = 1
 			out = append(out, Moment{From: episodes[0].From, To: episodes[0].To, Groups: groupsOf(episodes[:1]), Words: EpisodeWords(episodes[0])})
 		}
+
 		episodes = episodes[n:]
 	}
+
 	return out
 }
 
@@ -178,24 +196,29 @@ func manyAtOnce(episodes []ledger.Episode, groups []string) Moment {
 	rebalances := 0
 	losses := 0
 	wasStuck := false
+
 	for _, x := range episodes {
 		if x.To.After(m.To) {
 			m.To = x.To
 		}
+
 		rebalances = rebalances + x.Rebalances
 		losses = losses + x.Losses
 		wasStuck = wasStuck || x.Still != nil
 	}
+
 	var parts []string
 	if rebalances > 0 {
 		parts = append(parts, say.Plural(rebalances, "rebalance", "rebalances"))
 	}
+
 	if losses > 0 {
 		parts = append(parts, say.Plural(losses, "consumer left its group", "consumers left their groups"))
 	}
 	if wasStuck { // a second count of groups would seem to contradict that of the moment
 		parts = append(parts, "stuck partitions")
 	}
+
 	m.Words = strings.Join(parts, ", ")
 	return m
 }

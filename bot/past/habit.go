@@ -37,6 +37,7 @@ func Habit(episodes []ledger.Episode, now time.Time) (a Again, ok bool) {
 		if now.Sub(x.From) > Lately {
 			break
 		}
+
 		who := alone(x)
 		if who == "" {
 			if i == 0 {
@@ -44,18 +45,23 @@ func Habit(episodes []ledger.Episode, now time.Time) (a Again, ok bool) {
 			}
 			continue
 		}
+
 		if a.Who != "" && a.Who != who {
 			return a, false
 		}
+
 		a.Who = who
 		began = append(began, x.Lost[0].At)
 	}
+
 	if len(began) < againLeast {
 		return a, false
 	}
+
 	a.Times = len(began)
 	a.Within = began[0].Sub(began[len(began)-1])
 	a.From, a.To = hours(began)
+
 	return a, true
 }
 
@@ -68,19 +74,23 @@ func hours(at []time.Time) (from, to time.Time) {
 		if i > 0 && at[i-1].Sub(t) < 12*time.Hour {
 			return from, to
 		}
+
 		// How far it is from the newest by the clock on the wall.
 		apart := t.Sub(at[0]) % (24 * time.Hour)
 		if apart < -12*time.Hour {
 			apart += 24 * time.Hour
 		}
+
 		early = min(early, apart)
 		late = max(late, apart)
 	}
+
 	from = at[0].Add(early).Truncate(time.Hour)
 	to = at[0].Add(late).Truncate(time.Hour).Add(time.Hour)
 	if to.Sub(from) > againHours*time.Hour {
 		return time.Time{}, time.Time{}
 	}
+
 	return from, to
 }
 
@@ -106,6 +116,7 @@ func ordinal(n int) string {
 	if n < len(words) {
 		return words[n]
 	}
+
 	suffix := "th"
 	if n%100 < 11 || n%100 > 13 {
 		switch n % 10 {
@@ -117,5 +128,6 @@ func ordinal(n int) string {
 			suffix = "rd"
 		}
 	}
+
 	return say.Count(n) + suffix
 }

@@ -36,10 +36,12 @@ func readOccurrences(ctx context.Context, s *store.Store, r Record) ([]Occurrenc
 	if err != nil {
 		return nil, err
 	}
+
 	groups, err := s.GroupsByOccurrence(ctx, r.ID)
 	if err != nil {
 		return nil, err
 	}
+
 	verdicts := findLastVerdicts(r.Story)
 	out := make([]Occurrence, len(rows))
 	for i, row := range rows {
@@ -47,11 +49,14 @@ func readOccurrences(ctx context.Context, s *store.Store, r Record) ([]Occurrenc
 		if row.Number == r.Incident.Occurrence {
 			o.Groups = ListAilingGroups(r.Incident)
 		}
+
 		if v := verdicts[row.Number]; v.Class == o.Cause.Class {
 			o.Cause = v
 		}
+
 		out[i] = o
 	}
+
 	return out, nil
 }
 
@@ -67,6 +72,7 @@ func findLastVerdicts(story []incident.Entry) map[int]incident.Verdict {
 			last[number] = *e.Verdict
 		}
 	}
+
 	return last
 }
 
@@ -77,10 +83,12 @@ func (r Record) ListOwnLooks() (own []Look) {
 		isOwn := len(r.Occurrences) == 0 || slices.ContainsFunc(r.Occurrences, func(o Occurrence) bool {
 			return !l.At.Before(o.Began) && (o.Ended.IsZero() || !l.At.After(o.Ended))
 		})
+
 		if isOwn || i == 0 {
 			own = append(own, l)
 		}
 	}
+
 	return own
 }
 

@@ -98,24 +98,30 @@ func ListFitting(ctx context.Context, s *store.Store, q Query, now time.Time, fi
 		}
 		texts = []string{string(name)}
 	}
+
 	var found []incident.State
 	err := s.EachIncident(ctx, q.Since, texts, func(i store.Incident) error {
 		var st incident.State
 		if err := json.Unmarshal(i.Body, &st); err != nil {
 			return fmt.Errorf("reading incident %s: %w", i.ID, err)
 		}
+
 		asked := (q.Cluster == "" || st.Cluster == q.Cluster) && (q.Subject == incident.Subject{} || st.About(q.Subject))
 		if asked && fits(st) && !st.Gathers() && st.Into == "" && !st.Hidden && (st.Ended.IsZero() || !st.Ended.Before(q.Since)) {
 			found = append(found, st)
 		}
+
 		if len(found) == q.Most && q.Most > 0 {
 			return errEnough
 		}
+
 		return nil
 	})
+
 	if err != nil && !errors.Is(err, errEnough) {
 		return nil, err
 	}
+
 	out := make([]Summary, 0, len(found))
 	for _, st := range found {
 		sum, err := summary(ctx, s, st, now)
@@ -124,6 +130,7 @@ func ListFitting(ctx context.Context, s *store.Store, q Query, now time.Time, fi
 		}
 		out = append(out, sum)
 	}
+
 	return out, nil
 }
 
@@ -133,6 +140,7 @@ func Read(ctx context.Context, s *store.Store, id string, now time.Time) (r Reco
 	if err != nil || !ok {
 		return r, false, err
 	}
+
 	if err := json.Unmarshal(row.Body, &r.Incident); err != nil {
 		return r, false, fmt.Errorf("reading incident %s: %w", id, err)
 	}
@@ -142,13 +150,16 @@ func Read(ctx context.Context, s *store.Store, id string, now time.Time) (r Reco
 	if r.Story, err = Timeline(ctx, s, id); err != nil {
 		return r, false, err
 	}
+
 	if r.Occurrences, err = readOccurrences(ctx, s, r); err != nil {
 		return r, false, err
 	}
+
 	kept, err := s.EvidenceOf(ctx, id)
 	if err != nil {
 		return r, false, err
 	}
+
 	for _, k := range kept {
 		l := Look{At: k.Taken, Evidence: k.Body, IsTurn: slices.Contains(r.Incident.Turns, k.ID)}
 		if err := json.Unmarshal(k.Diagnosis, &l.Diagnosis); err != nil {
@@ -156,6 +167,7 @@ func Read(ctx context.Context, s *store.Store, id string, now time.Time) (r Reco
 		}
 		r.Looks = append(r.Looks, l)
 	}
+
 	return r, true, nil
 }
 
@@ -165,6 +177,7 @@ func Timeline(ctx context.Context, s *store.Store, id string) ([]incident.Entry,
 	if err != nil {
 		return nil, err
 	}
+
 	var out []incident.Entry
 	for _, h := range rows {
 		var e incident.Entry
@@ -173,6 +186,7 @@ func Timeline(ctx context.Context, s *store.Store, id string) ([]incident.Entry,
 		}
 		out = append(out, maskPeoplesText(e))
 	}
+
 	return out, nil
 }
 
@@ -187,6 +201,7 @@ func maskPeoplesText(e incident.Entry) incident.Entry {
 	if e.Plan != nil {
 		e.Plan.Words = secret.Mask(e.Plan.Words)
 	}
+
 	return e
 }
 
@@ -195,16 +210,19 @@ func summary(ctx context.Context, s *store.Store, st incident.State, now time.Ti
 	if err != nil {
 		return Summary{}, err
 	}
+
 	out := Summary{ID: st.ID, Cluster: st.Cluster, Team: st.Owner().Team, Times: st.Occurrence, State: standing(st)}
 	out.Began, out.Ended = st.Span()
 	if d := st.Dismissal; d != nil {
 		out.Closed = Closure{By: d.By, Order: d.Reason, At: d.At}
 	}
+
 	lasted := time.Duration(0)
 	for i, o := range fired {
 		if i == 0 {
 			out.Began = o.Started
 		}
+
 		switch {
 		case !o.Ended.IsZero():
 			lasted += o.Ended.Sub(o.Started)
@@ -214,6 +232,7 @@ func summary(ctx context.Context, s *store.Store, st incident.State, now time.Ti
 			lasted += now.Sub(o.Started)
 		}
 	}
+
 	out.Seconds = int(lasted / time.Second)
 	worst := -1
 	for _, a := range st.Alerts {
@@ -222,17 +241,21 @@ func summary(ctx context.Context, s *store.Store, st incident.State, now time.Ti
 			out.Alert = a.Name
 		}
 	}
+
 	if len(st.Subjects) > 0 {
 		out.Subject = st.Subjects[len(st.Subjects)-1].String()
 	}
+
 	out.setCause(st)
 	if plan := st.Planned; plan != nil {
 		out.PlannedBy = plan.By
 		out.Headline = say.Upper(NamePlan(*plan)) + " on " + out.Subject
 	}
+
 	if len(fired) > 1 && diagnose.Class(fired[0].Class) != out.Class {
 		out.FirstCause = diagnose.Class(fired[0].Class)
 	}
+
 	out.OtherGroups = nameOtherGroups(st, out.Subject)
 	return out, nil
 }
@@ -244,9 +267,11 @@ func nameOtherGroups(st incident.State, lead string) string {
 			names = append(names, sub.Name)
 		}
 	}
+
 	if len(names) == 0 {
 		return ""
 	}
+
 	return say.Some(names, len(names))
 }
 
@@ -261,19 +286,23 @@ func (s *Summary) setCause(st incident.State) {
 			return
 		}
 	}
+
 	if st.Diagnosis != nil {
 		f := st.Diagnosis.Primary()
 		s.Headline = f.Headline
 		s.Class = f.Class
 		s.Confidence = f.Confidence
+
 		if f.Past != "" && s.State == Over {
 			s.Headline = f.Past
 		}
 		if f.Subject != "" && f.Class.Decides() {
 			s.Subject = f.Subject
 		}
+
 		return
 	}
+
 	if n := len(st.History); n > 0 {
 		v := st.History[n-1]
 		s.Headline = v.Headline
@@ -281,5 +310,6 @@ func (s *Summary) setCause(st incident.State) {
 		s.Confidence = v.Confidence
 		return
 	}
+
 	s.Headline = s.Alert + ", and I never found out why"
 }

@@ -39,6 +39,7 @@ func standing(st incident.State) Standing {
 	case st.Phase == incident.Partly:
 		return Partly
 	}
+
 	return Firing
 }
 
@@ -84,19 +85,23 @@ func (r Record) Lines() []Line {
 		out = append(out, Line{At: c.Stopped, Words: fmt.Sprintf("%s stopped. Until it got this card, it was on that of incident %s, which has the mentions and steps of that time.",
 			say.Upper(playbooks.Clean(c.Subject.String(), nameShown)), c.From)})
 	}
+
 	for _, e := range r.Story {
 		l := Line{At: e.At, Who: e.By, Words: words(e, before)}
 		if e.Verdict != nil {
 			before = e.Verdict
 		}
+
 		if e.What == incident.CameBack {
 			before = nil
 		}
 		if e.What == incident.StepChecked {
 			l.Who = "" // the bot looked
 		}
+
 		out = append(out, l)
 	}
+
 	return out
 }
 
@@ -172,6 +177,7 @@ func words(e incident.Entry, before *incident.Verdict) string {
 	case incident.WasOver:
 		return "Over."
 	}
+
 	return strings.ReplaceAll(string(e.What), "_", " ") + "."
 }
 
@@ -183,6 +189,7 @@ func describeCheckedStep(d incident.Done) string {
 	case d.Passed:
 		return "Not fixed, although something changed: " + title
 	}
+
 	return "No change seen after: " + title
 }
 
@@ -207,12 +214,14 @@ func alert(e incident.Entry) string {
 	if e.Severity != "" {
 		s += " (" + e.Severity + ")"
 	}
+
 	if e.Subject != "" && e.Subject != "cluster" {
 		s += " for " + e.Subject
 	}
 	if e.More > 0 {
 		s += " and " + say.Plural(e.More, "other alert", "other alerts")
 	}
+
 	return s
 }
 
@@ -226,14 +235,17 @@ func verdict(v incident.Verdict, before *incident.Verdict) string {
 	case !v.Class.Decides():
 		lead = "Unclear: "
 	}
+
 	s := lead + v.Headline
 	if before == nil || before.Class != v.Class {
 		s += sure(v.Class, v.Confidence)
 	}
+
 	s = say.Sentence(s)
 	if v.Observed != "" {
 		s += " Seen: " + say.Sentence(v.Observed)
 	}
+
 	return s
 }
 
@@ -250,9 +262,11 @@ func Correction(c incident.Correction) string {
 	if entry, ok := diagnose.Lookup(c.Really); ok {
 		s += " It was: " + say.Sentence(say.Lower(entry.Headline))
 	}
+
 	if c.Words != "" {
 		s += " " + say.Sentence(c.Words)
 	}
+
 	return s
 }
 
@@ -275,6 +289,7 @@ func Outcome(d incident.Done) string {
 	case d.Pending():
 		return "Not checked yet."
 	}
+
 	return "Nothing shows whether it worked."
 }
 

@@ -43,16 +43,19 @@ func (f *findings) reportPermissions(site Site, a diagnose.Access) {
 	var order []refusal
 	refused := map[refusal][]diagnose.ResourcePattern{}
 	var untried []diagnose.Right
+
 	for _, r := range a.Rights {
 		switch {
 		case r.Status == diagnose.StatusForbidden:
 			if isImplied(r, a.Rights) {
 				continue
 			}
+
 			key := refusal{r.Operation, r.Resource, chooseRemedy(r, a)}
 			if refused[key] == nil {
 				order = append(order, key)
 			}
+
 			refused[key] = append(refused[key], r.Pattern())
 		case r.Status == diagnose.StatusUnsupported && needsKafka4(r.Operation, r.Resource):
 		case r.Status == diagnose.StatusUnsupported:
@@ -62,9 +65,11 @@ func (f *findings) reportPermissions(site Site, a diagnose.Access) {
 			untried = append(untried, r)
 		}
 	}
+
 	for _, key := range order {
 		f.reportRefusal(site, a.Principal, key, refused[key])
 	}
+
 	if len(untried) > 0 {
 		var names []string
 		for _, r := range untried {
@@ -72,10 +77,12 @@ func (f *findings) reportPermissions(site Site, a diagnose.Access) {
 		}
 		f.add(Warning, "I couldn't try "+say.Some(names, len(names))+": "+untried[0].Error, "Run this again.")
 	}
+
 	if !a.ACLReading.Usable() && !a.IAM {
 		f.add(Warning, "I can't list the ACLs, so I can't tell which topics and groups are open or hidden from me: "+cmp.Or(a.ACLReading.Error, "they weren't read"),
 			"Add no ACL but those printed here. With "+allowEveryone+"=true, the first ACL on a resource locks every other client out of it.")
 	}
+
 	if len(f.all) == before {
 		f.fine("I have every permission I need, so add no ACL for me")
 	}
@@ -93,13 +100,16 @@ func chooseRemedy(r diagnose.Right, a diagnose.Access) remedy {
 	if a.IAM {
 		return remedyIAM
 	}
+
 	p := r.Pattern()
 	hasACL := false
 	allowed := false
+
 	for _, acl := range a.ACLs {
 		if !acl.Covers(p) {
 			continue
 		}
+
 		hasACL = true
 		if (acl.Principal == a.Principal || acl.Principal == "User:*") && acl.Host == "*" && (acl.Operation == r.Operation || acl.Operation == "All") {
 			if acl.Deny {
@@ -108,6 +118,7 @@ func chooseRemedy(r diagnose.Right, a diagnose.Access) remedy {
 			allowed = true
 		}
 	}
+
 	switch {
 	case allowed:
 		return remedyPrincipal
@@ -122,6 +133,7 @@ func chooseRemedy(r diagnose.Right, a diagnose.Access) remedy {
 	case !survivesACLTool(p.Name) || !survivesACLTool(a.Principal):
 		return remedyAdminAPI
 	}
+
 	return remedyGrant
 }
 
@@ -138,9 +150,11 @@ func (f *findings) reportRefusal(site Site, principal string, r refusal, pattern
 	for _, p := range patterns {
 		names = append(names, describePattern(p))
 	}
+
 	if patterns[0].IsWildcard() && (r.remedy == remedyListFirst || r.remedy == remedyUnknown) {
 		names[0] = "some or " + names[0]
 	}
+
 	what := fmt.Sprintf("I can't see %s: %s has no ACL to %s %s", r.describeLoss(), principal, r.operation, say.Some(names, len(names)))
 	list := "kafka-acls.sh " + site.Admin + " --list"
 	switch r.remedy {
@@ -195,6 +209,7 @@ func (r refusal) describeLoss() string {
 	case r.operation == "Describe":
 		return "disks, controllers and partition reassignments"
 	}
+
 	return "the brokers' settings"
 }
 
@@ -203,6 +218,7 @@ func describePattern(p diagnose.ResourcePattern) string {
 	if strings.Contains(p.Name, " ") || !isPrintable(p.Name) {
 		p.Name = strings.ReplaceAll(strconv.Quote(p.Name), "  ", ` \x20`)
 	}
+
 	switch {
 	case p.Resource == "cluster":
 		return "the cluster"
@@ -211,6 +227,7 @@ func describePattern(p diagnose.ResourcePattern) string {
 	case p.Prefixed:
 		return p.Resource + "s with prefix " + p.Name
 	}
+
 	return p.Resource + " " + p.Name
 }
 
@@ -234,11 +251,14 @@ func writeGrants(site Site, principal, operation string, patterns []diagnose.Res
 					words = append(words, "--"+p.Resource, quoted(p.Name))
 				}
 			}
+
 			if prefixed {
 				words = append(words, "--resource-pattern-type prefixed")
 			}
+
 			commands = append(commands, strings.Join(words, " "))
 		}
 	}
+
 	return commands
 }

@@ -70,6 +70,7 @@ func (r *route) listLeaves(labels map[string]string, above route) (all []route) 
 	if above.Receiver = cmp.Or(r.Receiver, above.Receiver); r.GroupBy != nil {
 		above.GroupBy = r.GroupBy
 	}
+
 	for _, child := range r.Routes {
 		found := child.listLeaves(labels, above)
 		all = append(all, found...)
@@ -77,9 +78,11 @@ func (r *route) listLeaves(labels map[string]string, above route) (all []route) 
 			break
 		}
 	}
+
 	if len(all) == 0 {
 		return []route{above}
 	}
+
 	return all
 }
 
@@ -91,25 +94,30 @@ func (r *route) matches(labels map[string]string) bool {
 			return false
 		}
 	}
+
 	for name, pattern := range r.MatchRE {
 		if !whole(pattern, labels[name]) {
 			return false
 		}
 	}
+
 	for _, text := range r.Matchers {
 		m := matcher.FindStringSubmatch(text)
 		if m == nil {
 			continue
 		}
+
 		value := strings.NewReplacer(`\\`, `\`, `\"`, `"`).Replace(m[3])
 		fits := labels[m[1]] == value
 		if strings.HasSuffix(m[2], "~") {
 			fits = whole(value, labels[m[1]])
 		}
+
 		if fits == strings.HasPrefix(m[2], "!") {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -128,33 +136,41 @@ func (s Setup) checkAlertmanager(ctx context.Context, alerts []Alert) ([]Result,
 		} else if len(s.Sites) > 0 {
 			f.fine("none is set, so I checked no alert rules or routes")
 		}
+
 		return f.all, deliveryUnknown
 	}
+
 	to, t := s.routing(ctx, f)
 	if t != nil {
 		f.add(Fault, t.what, t.fix)
 		return f.all, deliveryPossible
 	}
+
 	if hooks, delivered := to.findBotWebhooks(&findings{}); len(hooks) == 0 && s.postsIncidents() && !slices.ContainsFunc(s.Sites, s.expectsAlerts) {
 		return f.all, delivered // it is only the way out
 	}
+
 	hooks, delivered := to.findBotWebhooks(f)
 	if len(hooks) == 0 {
 		return f.all, delivered
 	}
+
 	var names, unseen []string
 	for _, hook := range hooks {
 		if !to.Route.containsRoute(func(r *route) bool { return r.Receiver == hook.receiver }) {
 			continue
 		}
+
 		names = append(names, hook.receiver)
 		if hook.hidden {
 			unseen = append(unseen, "URL")
 		}
+
 		if !s.checkWebhook(hook, f) {
 			unseen = append(unseen, "token")
 		}
 	}
+
 	const test = "Send a test: kafka-oncall test-alert"
 	switch {
 	case len(names) == 0:
@@ -173,6 +189,7 @@ func (s Setup) checkAlertmanager(ctx context.Context, alerts []Alert) ([]Result,
 			delivered = deliveryNone
 		}
 	}
+
 	if len(f.all) == 0 {
 		what := "it routes alerts to receiver " + say.List(unique(names))
 		if len(unseen) > 0 {
@@ -180,6 +197,7 @@ func (s Setup) checkAlertmanager(ctx context.Context, alerts []Alert) ([]Result,
 		}
 		f.fine(what)
 	}
+
 	return f.all, delivered
 }
 
@@ -191,6 +209,7 @@ func (f *findings) followRoutes(to routing, hooks []botWebhook, alerts []Alert, 
 		told := to.Route.receivers(a.labels, "")
 		others := len(dropBot(told, hooks))
 		alerts[i].Routed = new(others < len(told))
+
 		switch {
 		case a.foreign:
 		case others == len(told) && a.Subject == "":
@@ -202,6 +221,7 @@ func (f *findings) followRoutes(to routing, hooks []botWebhook, alerts []Alert, 
 			alone = append(alone, a.Name)
 		}
 	}
+
 	lost = unique(lost)
 	alone = unique(alone)
 	if len(lost) > 0 {
@@ -209,6 +229,7 @@ func (f *findings) followRoutes(to routing, hooks []botWebhook, alerts []Alert, 
 	} else if unsure = unique(unsure); len(unsure) > 0 {
 		f.add(Warning, "Alertmanager may not send me "+say.Some(unsure, len(unsure)), routeFix, to.routeLines(name, listNames(alerts)...)...)
 	}
+
 	if len(alone) > 0 {
 		f.alone(alone, name, to.Route.Receiver)
 	}
@@ -235,15 +256,18 @@ func (s Setup) routing(ctx context.Context, f *findings) (routing, *trouble) {
 			Original string `json:"original"`
 		} `json:"config"`
 	}
+
 	var to routing
 	ahead, t := s.Alertmanager.get(ctx, "/api/v2/status", &answer)
 	if t != nil {
 		return to, t
 	}
+
 	f.clock("Alertmanager", ahead)
 	if err := yaml.Unmarshal([]byte(answer.Config.Original), &to); err != nil || to.Route == nil {
 		return to, &trouble{"Something else than Alertmanager answers at " + s.Alertmanager.shown(), "Correct " + s.Alertmanager.Key + ".url."}
 	}
+
 	return to, nil
 }
 
@@ -253,22 +277,26 @@ func (s Setup) checkWebhook(w botWebhook, f *findings) bool {
 	if w.hidden {
 		caution = "I know this receiver only by its name: if it pages somebody, leave it and add one for me. "
 	}
+
 	if w.Resolved != nil && !*w.Resolved {
 		f.add(Fault, "Alertmanager doesn't tell me when an alert ends", caution+"Correct receiver "+w.receiver+" in alertmanager.yml:", "send_resolved: true")
 	}
 	if len(s.Bot.WebhookTokens) == 0 {
 		return true
 	}
+
 	auth := w.HTTP.Authorization
 	if auth == nil {
 		f.add(Fault, "Alertmanager sends no token, so I refuse its alerts", caution+"Add this to receiver "+w.receiver+" in alertmanager.yml, with the same token as in webhook.bearer_token_files:",
 			"http_config:", "  authorization:", "    credentials_file: /etc/alertmanager/kafka-oncall.token")
 		return true
 	}
+
 	// On the same machine the two files can be compared.
 	token, err := os.ReadFile(auth.File)
 	if err == nil && !slices.Contains(s.Bot.WebhookTokens, slack.Secret(strings.TrimSpace(string(token)))) {
 		f.add(Fault, "Alertmanager sends another token than I want, so I refuse its alerts", caution+"Copy the file of webhook.bearer_token_files to "+auth.File+".")
 	}
+
 	return err == nil
 }

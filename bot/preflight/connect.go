@@ -11,6 +11,7 @@ func (site Site) checkConnect(ctx context.Context) []Result {
 	if site.Connect.URL == "" {
 		return nil
 	}
+
 	f := &findings{about: "Connect of " + site.Name}
 	var connectors map[string]struct{}
 	if _, t := site.Connect.get(ctx, "/connectors?expand=status", &connectors); t != nil {
@@ -18,5 +19,6 @@ func (site Site) checkConnect(ctx context.Context) []Result {
 	} else {
 		f.fine("the status of " + say.Plural(len(connectors), "connector", "connectors") + " can be read")
 	}
+
 	return f.all
 }

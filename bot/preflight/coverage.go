@@ -21,6 +21,7 @@ func (f *findings) reportCoverage(metrics scrape) {
 				remedies = append(remedies, r.Remedy())
 			}
 		}
+
 		switch what := "cluster " + name + ": " + c.Describe(); {
 		case len(remedies) > 0:
 			f.add(Warning, "The running bot doesn't see all of "+what, strings.Join(remedies, " "))
@@ -42,6 +43,7 @@ func (s scrape) readCoverage() map[string]coverage.Cluster {
 		n := max(0, int(sample.Value))
 		c := out[name]
 		var census *coverage.Census
+
 		switch sample.Metric["__name__"] {
 		case coverage.GroupsSeries:
 			census = &c.Groups
@@ -50,6 +52,7 @@ func (s scrape) readCoverage() map[string]coverage.Cluster {
 		default:
 			continue
 		}
+
 		switch sample.Metric["state"] {
 		case coverage.StateJudged:
 			census.Judged = n
@@ -58,7 +61,9 @@ func (s scrape) readCoverage() map[string]coverage.Cluster {
 		case coverage.StateUnseen:
 			census.Unseen = append(census.Unseen, slices.Repeat([]coverage.Gap{{Reason: coverage.Reason(sample.Metric["reason"])}}, n)...)
 		}
+
 		out[name] = c
 	}
+
 	return out
 }

@@ -41,6 +41,7 @@ func (f *findings) reportMissingSignals(e diagnose.Evidence) {
 			unseen = append(unseen, what)
 		}
 	}
+
 	if len(names) == 0 {
 		return
 	}
@@ -75,6 +76,7 @@ func adviseOnExporter(dialect string, missing []missingSignal) (fix string, line
 	if len(addition.Lines) > 0 {
 		advice = append(advice, addition.Instruction)
 	}
+
 	return strings.Join(advice, " "), addition.Lines
 }
 
@@ -89,6 +91,7 @@ func listMissingSignals(e diagnose.Evidence) []missingSignal {
 			missing = append(missing, missingSignal{signal: s, hint: e.Brokers[i].Signals[s].Hint})
 		}
 	}
+
 	return missing
 }
 

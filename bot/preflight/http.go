@@ -43,10 +43,12 @@ func (a API) get(ctx context.Context, path string, into any) (ahead time.Duratio
 func (a API) call(ctx context.Context, method, path string, send []byte, into any) (ahead time.Duration, t *trouble) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
+
 	req, err := http.NewRequestWithContext(ctx, method, strings.TrimRight(a.URL, "/")+path, bytes.NewReader(send))
 	if err != nil {
 		return 0, &trouble{a.Name + "'s address isn't a URL", "Correct " + a.Key + ".url."}
 	}
+
 	req.Header.Set("Content-Type", "application/json")
 	began := time.Now()
 	resp, err := a.HTTP.Do(req)
@@ -54,10 +56,12 @@ func (a API) call(ctx context.Context, method, path string, send []byte, into an
 		return 0, a.unreached(err)
 	}
 	defer resp.Body.Close()
+
 	if at, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
 		// The header has whole seconds, cut off.
 		ahead = at.Add(500 * time.Millisecond).Sub(began.Add(time.Since(began) / 2))
 	}
+
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
 	switch {
 	case resp.StatusCode != http.StatusOK:
@@ -67,6 +71,7 @@ func (a API) call(ctx context.Context, method, path string, send []byte, into an
 	case into != nil && json.Unmarshal(body, into) != nil:
 		return ahead, &trouble{"Something else than " + a.Name + " answers at " + a.shown(), "A login page or a proxy may be in between. Check " + a.Key + ".url and http_client."}
 	}
+
 	return ahead, nil
 }
 
@@ -80,19 +85,23 @@ func (a API) page(ctx context.Context, path string) string {
 func read(ctx context.Context, client *http.Client, address string) (string, int) {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
+
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
 		return "", 0
 	}
+
 	resp, err := client.Do(req)
 	if err != nil {
 		return "", 0
 	}
 	defer resp.Body.Close()
+
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
 	if err != nil {
 		return "", 0
 	}
+
 	return string(body), resp.StatusCode
 }
 
@@ -117,6 +126,7 @@ func (a API) unreached(err error) *trouble {
 	u, _ := url.Parse(a.URL) // it was dialled
 	at := a.Key + ".url"
 	var aws *awsauth.CredentialsError
+
 	switch {
 	case errors.As(err, &aws):
 		return &trouble{"Requests to " + a.Name + " can't be signed: " + aws.Error(), say.Upper(awsauth.Hint) + "."}
@@ -131,6 +141,7 @@ func (a API) unreached(err error) *trouble {
 	case errors.As(err, &timeout) && timeout.Timeout(), errors.Is(err, context.DeadlineExceeded):
 		return &trouble{a.Name + " doesn't answer at " + a.shown(), "A firewall may drop the connection. Check " + at + " and the network."}
 	}
+
 	return &trouble{"The connection to " + a.Name + " breaks at " + a.shown(), "Check " + at + ": is it the right port, http or https?"}
 }
 
@@ -151,6 +162,7 @@ func (a API) refused(ctx context.Context, resp *http.Response, body string) *tro
 		}
 		return &trouble{fmt.Sprintf("%s isn't at %s (%d)", a.Name, a.shown(), code), fix}
 	}
+
 	return &trouble{fmt.Sprintf("%s answers %d at %s", a.Name, resp.StatusCode, a.shown()), "Look at its log."}
 }
 
@@ -160,31 +172,38 @@ func (a API) prefix(ctx context.Context) string {
 	if err != nil {
 		return ""
 	}
+
 	u.Path = "/"
 	u.RawQuery = ""
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
 	if err != nil {
 		return ""
 	}
+
 	resp, err := a.HTTP.Do(req)
 	if err != nil {
 		return ""
 	}
 	defer resp.Body.Close()
+
 	to, err := resp.Location()
 	if err != nil || to.Host != u.Host {
 		return ""
 	}
+
 	path := strings.TrimRight(to.Path, "/")
 	for _, page := range []string{"/classic/graph", "/graph", "/query"} { // the longer one first
 		path = strings.TrimSuffix(path, page)
 	}
+
 	to.Path = path
 	to.RawQuery = ""
 	to.Fragment = ""
+
 	if found := strings.TrimRight(to.String(), "/"); found != strings.TrimRight(a.URL, "/") {
 		return found
 	}
+
 	return ""
 }
 
@@ -207,9 +226,11 @@ func (f *findings) clock(with string, ahead time.Duration) {
 	if ahead.Abs() <= maxSkew {
 		return
 	}
+
 	how := "behind"
 	if ahead < 0 {
 		how = "ahead of"
 	}
+
 	f.add(Fault, fmt.Sprintf("This machine's clock is %s %s %s", say.Span(ahead.Abs().Round(time.Second)), how, with), "Let both machines take their time from NTP.", "timedatectl status", "chronyc tracking")
 }

@@ -19,32 +19,38 @@ func (s Setup) checkMetrics(ctx context.Context) (out []Result, seen []diagnose.
 	all := make([]*findings, len(s.Sites))
 	seen = make([]diagnose.Evidence, len(s.Sites))
 	var wg sync.WaitGroup
+
 	for i, site := range s.Sites {
 		all[i] = &findings{about: "Metrics of " + site.Name}
 		if site.Prometheus.URL == "" && s.opensThreads(site) {
 			all[i].fine("no Prometheus is set, so " + withoutMetrics)
 			continue
 		}
+
 		if site.Prometheus.URL == "" {
 			all[i].add(Warning, "No Prometheus is set, so "+withoutMetrics, "Groups, lag, partitions and disks are read from Kafka. For the rest, set "+site.nameSetting("prometheus.url", "--prometheus")+".")
 			continue
 		}
+
 		wg.Go(func() {
 			ahead, t := site.Prometheus.get(ctx, "/api/v1/query?query=time()", &struct{}{})
 			if t != nil {
 				all[i].add(Fault, t.what, t.fix)
 				return
 			}
+
 			all[i].clock("Prometheus", ahead)
 			seen[i] = site.Collect(ctx, diagnose.Request{Target: diagnose.Target{Cluster: site.Name}})
 			all[i].metrics(ctx, site, seen[i])
 		})
 	}
+
 	wg.Wait()
 	for i, f := range all {
 		f.apart(s.Sites, seen, i)
 		out = append(out, f.all...)
 	}
+
 	return out, seen
 }
 
@@ -57,12 +63,15 @@ func (f *findings) metrics(ctx context.Context, site Site, e diagnose.Evidence) 
 			state = Warning
 			what = what + ", so " + withoutMetrics
 		}
+
 		f.add(state, what, m.Hint+" ("+site.nameSetting("prometheus", "--prometheus, --selector")+")")
 		return
 	}
+
 	if len(e.Brokers) == 0 {
 		f.add(Warning, "I know no broker, so I couldn't check whose metrics are there", "Run this again when Kafka answers.")
 	}
+
 	whole := 0
 	for _, b := range e.Brokers {
 		stale, failure := inspectSignals(b)
@@ -96,6 +105,7 @@ func inspectSignals(b diagnose.Broker) (stale bool, failure string) {
 			failure = cmp.Or(failure, m.Error, m.Status.Words())
 		}
 	}
+
 	return stale, failure
 }
 
@@ -106,6 +116,7 @@ func (f *findings) apart(sites []Site, seen []diagnose.Evidence, i int) {
 			f.add(Fault, fmt.Sprintf("%s and %s are the same Kafka cluster", sites[j].Name, sites[i].Name),
 				fmt.Sprintf("Correct bootstrap_servers in %s.kafka or %s.kafka.", sites[j].Key, sites[i].Key))
 		}
+
 		ours := instances(seen[i])
 		for at := range instances(seen[j]) {
 			if ours[at] && sites[i].Prometheus.URL == sites[j].Prometheus.URL {
@@ -128,6 +139,7 @@ func instances(e diagnose.Evidence) map[string]bool {
 			}
 		}
 	}
+
 	return out
 }
 
@@ -144,14 +156,17 @@ func (a API) down(ctx context.Context, host string) string {
 			} `json:"activeTargets"`
 		} `json:"data"`
 	}
+
 	if _, t := a.get(ctx, "/api/v1/targets?state=active", &answer); t != nil {
 		return "" // some services have no such list
 	}
+
 	for _, t := range answer.Data.Active {
 		named := strings.Contains(strings.ToLower(fmt.Sprint(t.Labels)), "kafka") || (host != "" && strings.Contains(t.URL, host))
 		if t.Health == "down" && named {
 			return fmt.Sprintf(" Prometheus says of %s: %s.", t.URL, strings.TrimRight(t.LastError, "."))
 		}
 	}
+
 	return ""
 }

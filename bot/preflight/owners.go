@@ -34,8 +34,10 @@ func (s Setup) checkOwners(ctx context.Context) []Result {
 	if len(s.Bot.Teams)+len(s.Bot.Routes) == 0 {
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
+
 	f := &findings{about: "Owners"}
 	names := map[string]diagnose.Names{}
 	for _, site := range s.Sites {
@@ -43,14 +45,17 @@ func (s Setup) checkOwners(ctx context.Context) []Result {
 		if !can {
 			continue
 		}
+
 		if n := lister.Names(ctx); n.Topics != nil { // else the check of Kafka says why
 			names[site.Name] = n
 			f.reportOwners(s.Bot, site.Name, slices.DeleteFunc(slices.Sorted(slices.Values(n.Groups)), lister.Ignores))
 		}
 	}
+
 	if len(names) == len(s.Bot.Clusters) {
 		f.reportIdlePatterns(s.Bot, names)
 	}
+
 	return f.all
 }
 
@@ -60,6 +65,7 @@ func (f *findings) reportOwners(cfg bot.Config, cluster string, groups []string)
 	rest := unrouted.FindOwner(cluster, incident.Subject{Kind: incident.SubjectCluster})
 	var all []Ownership
 	var unowned []string
+
 	for _, name := range groups {
 		owner := cfg.FindOwner(cluster, incident.Subject{Kind: incident.SubjectGroup, Name: name})
 		i := slices.IndexFunc(all, func(o Ownership) bool { return o.Owner == owner })
@@ -67,10 +73,12 @@ func (f *findings) reportOwners(cfg bot.Config, cluster string, groups []string)
 			i = len(all)
 			all = append(all, Ownership{Cluster: cluster, Owner: owner, Unowned: owner == rest})
 		}
+
 		if all[i].Groups = append(all[i].Groups, name); owner == rest {
 			unowned = append(unowned, name)
 		}
 	}
+
 	f.fine(fmt.Sprintf("a team or route takes %d of %s in %s", len(groups)-len(unowned), say.Plural(len(groups), "group", "groups"), cluster))
 	f.all[len(f.all)-1].Owners = all
 	if len(unowned) > 0 && len(cfg.Teams) > 0 {
@@ -78,6 +86,7 @@ func (f *findings) reportOwners(cfg bot.Config, cluster string, groups []string)
 		if rest.Team != "" {
 			goes = "go to team " + rest.Team
 		}
+
 		f.add(Warning, "No team owns "+say.Fitting(len(unowned), "group ", "groups ")+say.Some(unowned, len(unowned))+" in "+cluster,
 			"Add a pattern to a team's groups. Until then, such incidents "+goes+".")
 	}
@@ -92,8 +101,10 @@ func (f *findings) reportIdlePatterns(cfg bot.Config, names map[string]diagnose.
 				all["group"], all["topic"] = append(all["group"], n.Groups...), slices.AppendSeq(all["topic"], maps.Keys(n.Topics))
 			}
 		}
+
 		return all
 	}
+
 	for _, t := range cfg.Teams {
 		known := list(t.WorksIn)
 		report := func(kind string, patterns []string) {
@@ -103,9 +114,11 @@ func (f *findings) reportIdlePatterns(cfg bot.Config, names map[string]diagnose.
 				}
 			}
 		}
+
 		report("group", t.Groups)
 		report("topic", t.Topics)
 	}
+
 	for i, r := range cfg.Routes {
 		known := list(func(cluster string) bool { return acceptsAny(r, "cluster", cluster) })
 		for _, kind := range []string{"group", "topic"} {

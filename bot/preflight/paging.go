@@ -17,6 +17,7 @@ func (s Setup) checkPaging(ctx context.Context, alerts []Alert) []Result {
 	if !s.postsIncidents() || s.Alertmanager.URL == "" {
 		return nil
 	}
+
 	f := &findings{about: "Paging"}
 	for i, url := range s.MoreAlertmanagers {
 		other := s
@@ -25,29 +26,36 @@ func (s Setup) checkPaging(ctx context.Context, alerts []Alert) []Result {
 			f.add(Fault, fmt.Sprintf("Instance %d: %s", i+2, t.what), t.fix)
 		}
 	}
+
 	to, t := s.routing(ctx, &findings{})
 	if t != nil {
 		return f.all // the check of Alertmanager says so
 	}
+
 	if to.Route.containsRoute((*route).hasUnreadableMatcher) {
 		f.add(Warning, "I can't read a matcher of the routes, so I can't tell where incidents go", "Try: amtool config routes test alertname="+bot.PageAlert+" severity=critical")
 		return f.all
 	}
+
 	hooks, _ := to.findBotWebhooks(&findings{})
 	var pagers []string
 	var owners []pageOwner
+
 	for _, site := range s.Sites {
 		teams := slices.DeleteFunc(slices.Clone(s.Bot.Teams), func(t bot.Team) bool { return !t.WorksIn(site.Name) })
 		if !slices.ContainsFunc(teams, bot.Team.TakesTheRest) {
 			teams = append(teams, bot.Team{})
 		}
+
 		for _, team := range teams {
 			pagers = append(pagers, f.followPage(to, hooks, site.Name, team.Name)...)
 			owners = append(owners, pageOwner{cluster: site.Name, team: team.Name})
 		}
 	}
+
 	f.reportDoublePages(to, alerts, pagers)
 	f.reportInhibitions(to.Inhibitions, owners)
+
 	return f.all
 }
 
@@ -58,6 +66,7 @@ func (f *findings) followPage(to routing, hooks []botWebhook, cluster, team stri
 	if team != "" {
 		whose = "team " + team + "'s outages in " + cluster
 	}
+
 	const fix = "Put the first route of deploy/alertmanager/receiver.yaml at the top of your routes, with your pagers below it."
 	var receivers []string
 	for _, r := range to.Route.listLeaves(labels, route{}) {
@@ -97,6 +106,7 @@ func (f *findings) reportDoublePages(to routing, alerts []Alert, pagers []string
 			twice = append(twice, a.Name)
 		}
 	}
+
 	if twice = unique(twice); len(twice) > 0 {
 		f.add(Warning, "One outage can page twice: the receiver of "+bot.PageAlert+" also gets "+say.List(twice),
 			"Route those alerts only to me, with a route that has no continue: true.")

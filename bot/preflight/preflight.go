@@ -91,12 +91,14 @@ func (f *findings) fine(what string) { f.add(Fine, what, "") }
 // add takes texts from outside, too: names, labels, what servers say.
 func (f *findings) add(s State, what, fix string, run ...string) {
 	r := Result{About: f.about, State: s, What: playbooks.Clean(what, longest), Fix: playbooks.Clean(fix, longest)}
+
 	// A line that was tidied or cut would name something else.
 	if isPrintable(strings.Join(run, "")) {
 		r.Run = run
 	} else {
 		r.Fix += " (not shown: a name in it has unprintable characters)"
 	}
+
 	f.all = append(f.all, r)
 }
 
@@ -113,22 +115,26 @@ func (s Setup) Run(ctx context.Context) []Result {
 	for _, site := range s.Sites {
 		checks = append(checks, func(ctx context.Context) []Result { return s.checkKafka(ctx, site) }, site.checkLogs, site.checkConnect)
 	}
+
 	checks = append(checks, func(ctx context.Context) []Result {
 		metrics, seen := s.checkMetrics(ctx)
 		rules, alerts := s.checkRules(ctx, seen)
 		routes, delivered := s.checkAlertmanager(ctx, alerts)
 		return slices.Concat(metrics, rules, routes, s.checkPaging(ctx, alerts), s.checkThreads(delivered))
 	}, s.checkOwners, s.checkSlack)
+
 	found := make([][]Result, len(checks))
 	var wg sync.WaitGroup
 	for i, check := range checks {
 		wg.Go(func() { found[i] = check(ctx) })
 	}
+
 	wg.Wait()
 	var out []Result
 	for _, f := range found {
 		out = append(out, f...)
 	}
+
 	return out
 }
 

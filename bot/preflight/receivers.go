@@ -24,6 +24,7 @@ func (r routing) findBotWebhooks(f *findings) ([]botWebhook, delivery) {
 	var hidden []string
 	var misdirected *url.URL
 	misdirectedBy := ""
+
 	for _, rc := range r.Receivers {
 		for _, w := range rc.Webhooks {
 			u, err := url.Parse(w.URL)
@@ -35,6 +36,7 @@ func (r routing) findBotWebhooks(f *findings) ([]botWebhook, delivery) {
 				hidden = append(hidden, rc.Name)
 				continue
 			}
+
 			service, _, _ := strings.Cut(u.Hostname(), ".")
 			switch named := receivername.IsBot(rc.Name) || receivername.IsBot(service); {
 			case named && strings.HasSuffix(u.Path, webhookPath): // a proxy may add a prefix
@@ -47,11 +49,13 @@ func (r routing) findBotWebhooks(f *findings) ([]botWebhook, delivery) {
 			}
 		}
 	}
+
 	for _, hooks := range [][]botWebhook{byBoth, byPath, byName} {
 		if len(hooks) > 0 {
 			return hooks, deliveryPossible
 		}
 	}
+
 	switch {
 	case len(hidden) > 0:
 		f.add(Warning, "I can't tell whether one of Alertmanager's receivers is me: "+say.List(unique(hidden)),
@@ -65,6 +69,7 @@ func (r routing) findBotWebhooks(f *findings) ([]botWebhook, delivery) {
 	default:
 		f.add(Fault, "Alertmanager has no receiver that leads to me", "Merge deploy/alertmanager/receiver.yaml into alertmanager.yml and reload it.")
 	}
+
 	return nil, deliveryNone
 }
 

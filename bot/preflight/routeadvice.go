@@ -18,11 +18,13 @@ func (r routing) routeLines(receiver string, alerts ...string) []string {
 			patterns = append(patterns, regexp.QuoteMeta(name))
 		}
 	}
+
 	mine := "alertname=~" + strconv.Quote(strings.Join(patterns, "|"))
 	lines := []string{formatMatchers([]string{mine}), "  receiver: " + receiver, "  continue: true"}
 	if r.Route.Receiver == receiver {
 		return lines
 	}
+
 	lines = append(lines, "# your other routes")
 	for _, matchers := range r.listFallThroughs(receiver) {
 		if len(matchers) == 0 {
@@ -31,6 +33,7 @@ func (r routing) routeLines(receiver string, alerts ...string) []string {
 			lines = append(lines, formatMatchers(matchers), "  receiver: "+r.Route.Receiver)
 		}
 	}
+
 	return lines
 }
 
@@ -55,9 +58,11 @@ func (r routing) listFallThroughs(bot string) [][]string {
 					next = append(next, append(slices.Clone(matchers), opposite))
 				}
 			}
+
 			out = next
 		}
 	}
+
 	return out
 }
 
@@ -65,15 +70,18 @@ func (r *route) negateMatchers() (out []string) {
 	for _, name := range slices.Sorted(maps.Keys(r.Match)) {
 		out = append(out, name+"!="+strconv.Quote(r.Match[name]))
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(r.MatchRE)) {
 		out = append(out, name+"!~"+strconv.Quote(r.MatchRE[name]))
 	}
+
 	opposite := map[string]string{"=": "!=", "!=": "=", "=~": "!~", "!~": "=~"}
 	for _, text := range r.Matchers {
 		if m := matcher.FindStringSubmatch(text); m != nil {
 			out = append(out, m[1]+opposite[m[2]]+`"`+m[3]+`"`)
 		}
 	}
+
 	return out
 }
 

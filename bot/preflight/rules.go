@@ -58,6 +58,7 @@ func (s Setup) buildMapping(ctx context.Context, seen []diagnose.Evidence) (aler
 			inventories[site.Name] = r.Inventory(ctx, seen[i], diagnose.Inventory{})
 		}
 	}
+
 	mapping, err := s.Bot.Labels.Compile(nil)
 	return mapping.WithClusters(names, func(name string) diagnose.Inventory { return inventories[name] }), err
 }
@@ -69,6 +70,7 @@ func (s Setup) checkRules(ctx context.Context, seen []diagnose.Evidence) ([]Resu
 	if err != nil {
 		return nil, nil // the configuration's own check says so
 	}
+
 	c := &ruleCheck{findings: findings{about: "Alert rules"}, mapping: mapping, unplaced: map[string][]string{}}
 	listed := map[string]bool{} // by URL: whether that server has rules
 	for _, site := range s.Sites {
@@ -80,6 +82,7 @@ func (s Setup) checkRules(ctx context.Context, seen []diagnose.Evidence) ([]Resu
 			}
 		}
 	}
+
 	state := Warning
 	for _, site := range s.Sites {
 		if listed[site.Prometheus.URL] && !slices.ContainsFunc(c.alerts, func(a Alert) bool { return a.Cluster == site.Name }) {
@@ -87,10 +90,12 @@ func (s Setup) checkRules(ctx context.Context, seen []diagnose.Evidence) ([]Resu
 			c.add(Warning, "I found no alert rule that has series of "+site.Name, "Check that the rules' metric names and selectors fit this cluster.")
 		}
 	}
+
 	for _, advice := range slices.Sorted(maps.Keys(c.unplaced)) {
 		names := unique(c.unplaced[advice])
 		c.add(state, "I can't tell the cluster of "+say.Some(names, len(names)), advice)
 	}
+
 	if len(c.all) == 0 && len(c.alerts) > 0 {
 		c.fine(say.Plural(len(c.alerts)-len(c.untried), "alert", "alerts") + ", and I know what they are about")
 	}
@@ -100,6 +105,7 @@ func (s Setup) checkRules(ctx context.Context, seen []diagnose.Evidence) ([]Resu
 	if len(c.all) > 0 {
 		c.all[0].Alerts = c.alerts
 	}
+
 	return c.all, c.alerts
 }
 
@@ -120,19 +126,23 @@ func (c *ruleCheck) tryRule(rule diagnose.AlertRule) {
 	if rule.Trouble != "" {
 		c.add(Fault, fmt.Sprintf("Prometheus can't evaluate %s: %s", rule.Name, rule.Trouble), "Correct the rule, and reload Prometheus.")
 	}
+
 	examples := rule.Labels
 	if len(examples) == 0 {
 		examples = []map[string]string{rule.FixedLabels}
 		c.untried = append(c.untried, rule.Name)
 	}
+
 	link := "?" + url.Values{"g0.expr": {rule.Expression}}.Encode()
 	var found []Alert
 	var advice []string
+
 	for _, labels := range examples {
 		m := c.mapping.Map(alertmanager.Alert{Labels: labels, GeneratorURL: link})
 		a := Alert{Name: playbooks.Clean(rule.Name, longestName), Measure: m.Measure, Explainable: m.Explainable(), labels: labels, foreign: m.Ignored}
 		a.repeatsIncident = readsOwnSeries(rule) && !bot.IsSelfAlert(rule.Name)
 		subject := playbooks.Clean(m.Subject().String(), longestName)
+
 		switch {
 		case len(rule.Labels) == 0:
 		case bot.IsSelfAlert(rule.Name):
@@ -148,9 +158,12 @@ func (c *ruleCheck) tryRule(rule diagnose.AlertRule) {
 			a.Subject = subject
 			c.checkSubject(rule.Name, m, labels)
 		}
+
 		found = append(found, a)
 	}
+
 	c.alerts = append(c.alerts, found...)
+
 	// A rule may well cover other clusters beside the configured ones.
 	if len(advice) == len(found) {
 		c.unplaced[advice[0]] = append(c.unplaced[advice[0]], rule.Name)
@@ -190,14 +203,17 @@ func (f *findings) readRules(ctx context.Context, site Site) []diagnose.AlertRul
 		f.add(Warning, "I couldn't read the alert rules of "+site.Name+": "+r.Error, elsewhere)
 		return nil
 	}
+
 	if r.Status == diagnose.StatusPartial {
 		f.add(Warning, "I didn't check all alert rules of "+site.Name+": "+r.Error, "Check where the others go with amtool config routes test.")
 	}
+
 	var answer struct {
 		Data struct {
 			Active []struct{} `json:"activeAlertmanagers"`
 		} `json:"data"`
 	}
+
 	// Only a server that sends alerts itself has this list.
 	_, t := site.Prometheus.get(ctx, "/api/v1/alertmanagers", &answer)
 	switch sends := t == nil && answer.Data.Active != nil; {
@@ -212,5 +228,6 @@ func (f *findings) readRules(ctx context.Context, site Site) []diagnose.AlertRul
 		f.add(Fault, "Prometheus sends its alerts to no Alertmanager", "Name yours in prometheus.yml, and reload it:",
 			"alerting:", "  alertmanagers:", `    - static_configs: [{targets: ["alertmanager:9093"]}]`)
 	}
+
 	return rules
 }

@@ -24,21 +24,26 @@ func (s Setup) checkSlack(ctx context.Context) []Result {
 	if s.Slack.BotToken == "" {
 		return nil // the configuration's own check says so
 	}
+
 	sender := slack.NewSender(s.Slack, slog.New(slog.DiscardHandler), nil)
 	id, err := sender.Check(ctx)
 	if err != nil {
 		f.refused(err, "bot token", "Copy the Bot User OAuth Token (xoxb-…) from OAuth & Permissions in "+settings+" into slack.bot_token_file.")
 		return f.all
 	}
+
 	if !id.At.IsZero() {
 		f.clock("Slack", id.At.Sub(s.Now().Truncate(time.Second)))
 	}
+
 	f.scopes(id.Scopes)
 	for _, channel := range s.Bot.Channels() {
 		f.channel(ctx, sender, channel)
 	}
+
 	f.checkAudiences(ctx, sender, s.Bot.Audiences())
 	s.checkClicks(ctx, f)
+
 	return f.all
 }
 
@@ -47,6 +52,7 @@ func (f *findings) refused(err error, token, fix string) {
 	if f.limited(err, "try the "+token) {
 		return
 	}
+
 	var retry *slack.RetryError
 	switch code := slack.ErrorCode(err); {
 	case errors.As(err, &retry):
@@ -78,10 +84,12 @@ func (f *findings) scopes(has []string) {
 			} `yaml:"scopes"`
 		} `yaml:"oauth_config"`
 	}
+
 	if err := yaml.Unmarshal(deploy.SlackManifest, &manifest); err != nil || len(has) == 0 {
 		f.add(Warning, "I couldn't check the app's scopes: Slack's answer lists none", "Compare OAuth & Permissions in "+settings+" with deploy/slack/manifest.yaml.")
 		return
 	}
+
 	missing := slices.DeleteFunc(manifest.OAuth.Scopes.Bot, func(s string) bool { return slices.Contains(has, s) })
 	if len(missing) > 0 {
 		f.add(Fault, "The Slack app lacks "+say.Plural(len(missing), "scope", "scopes")+": "+say.List(missing),
@@ -95,6 +103,7 @@ func (f *findings) channel(ctx context.Context, sender *slack.Sender, channel st
 		f.add(Fault, e.Problem, e.Fix+".")
 		return
 	}
+
 	posted, err := postTrial(ctx, sender, channel, "")
 	switch {
 	case errors.Is(err, slack.ErrChannel):
@@ -106,13 +115,16 @@ func (f *findings) channel(ctx context.Context, sender *slack.Sender, channel st
 		f.add(Fault, fmt.Sprintf("I can't post in %s: %s", channel, err), "Run this again; if it stays so, look at the app's settings in "+settings+".")
 		return
 	}
+
 	reply, replyErr := postTrial(ctx, sender, channel, posted.TS)
 	if replyErr == nil { // first, or the root would leave a stub behind
 		err = sender.Delete(ctx, reply.Channel, reply.TS)
 	}
+
 	if err = errors.Join(err, sender.Delete(ctx, posted.Channel, posted.TS)); err != nil {
 		f.add(Warning, "I posted a test message in "+channel+" and couldn't delete it", "Delete it by hand.")
 	}
+
 	switch {
 	case errors.Is(replyErr, slack.ErrNoThreads):
 		f.add(Warning, "Threads are off in "+channel+": mentions go into the channel, and evidence and other replies are left out",
@@ -130,14 +142,17 @@ func postTrial(ctx context.Context, sender *slack.Sender, channel, thread string
 	const trial = "Trying whether I can post here. I delete this at once."
 	post := slack.Post{Channel: channel, ThreadTS: thread, IncidentID: "check", Message: playbooks.Message{Text: trial, Title: playbooks.T(trial)}}
 	posted, err := sender.Send(ctx, post)
+
 	for range 3 { // the running bot may have posted in this very second
 		var retry *slack.RetryError
 		if !errors.As(err, &retry) || retry.Ambiguous || retry.After > 2*time.Second {
 			break
 		}
+
 		time.Sleep(retry.After)
 		posted, err = sender.Send(ctx, post)
 	}
+
 	return posted, err
 }
 
@@ -146,6 +161,7 @@ func (f *findings) checkAudiences(ctx context.Context, sender *slack.Sender, aud
 	if len(audiences) == 0 {
 		return // checkThreads says so
 	}
+
 	unreached, err := sender.FindUnreached(ctx, audiences)
 	for _, u := range unreached {
 		state := Warning
@@ -154,6 +170,7 @@ func (f *findings) checkAudiences(ctx context.Context, sender *slack.Sender, aud
 		}
 		f.add(state, u.Problem, u.Fix+".")
 	}
+
 	switch {
 	case f.limited(err, "see whether mentions reach anybody"):
 	case errors.Is(err, slack.ErrChannel): // the channel's own check says so

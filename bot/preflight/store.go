@@ -26,13 +26,16 @@ func (s Setup) checkStore(ctx context.Context) []Result {
 		}
 		return f.all
 	}
+
 	path, err := filepath.Abs(s.Bot.Store)
 	if err != nil {
 		path = s.Bot.Store
 	}
+
 	if f.folder(filepath.Dir(path)); len(f.all) == 0 && f.file(path) {
 		f.database(ctx, store.Options{Path: path}, path)
 	}
+
 	switch {
 	case len(f.all) > 0:
 	case filepath.IsAbs(s.Bot.Store):
@@ -40,6 +43,7 @@ func (s Setup) checkStore(ctx context.Context) []Result {
 	default:
 		f.fine(path + " can be written; it is the bot's if that starts in this folder, too")
 	}
+
 	return f.all
 }
 
@@ -49,15 +53,18 @@ func (f *findings) folder(dir string) {
 		f.add(Fault, "There is no folder "+dir+" for the database", "Make it, for the user that runs the bot:", "install -d -m 700 "+quoted(dir))
 		return
 	}
+
 	probe, err := os.CreateTemp(dir, ".kafka-oncall-check-*")
 	if errors.Is(err, syscall.ENOSPC) {
 		f.add(Fault, "The disk of the database is full", "Make room, or set store to a file on another disk.")
 		return
 	}
+
 	if err != nil {
 		f.add(Fault, fmt.Sprintf("The database's folder %s can't be written: %s", dir, say.FileError(err)), who(dir, "Mount it writable, or give it to the user that runs the bot:"), give(quoted(dir))...)
 		return
 	}
+
 	_ = probe.Close()
 	_ = os.Remove(probe.Name())
 	if free, ok := freeOn(dir); ok && free < room {
@@ -89,14 +96,17 @@ func (f *findings) file(path string) bool {
 	if errors.Is(err, fs.ErrNotExist) {
 		return false
 	}
+
 	if err != nil {
 		f.add(Fault, fmt.Sprintf("The database %s can't be written: %s", path, say.FileError(err)), who(path, "Give it to the user that runs the bot:"), give(quoted(path)+"*")...)
 		return false
 	}
 	defer file.Close()
+
 	if info, err := file.Stat(); err == nil && openToOthers(info) {
 		f.add(Warning, "Others on this machine can read the database", "It names groups and hosts. The bot closes it when it starts. To do it now:", "chmod 600 "+quoted(path))
 	}
+
 	return true
 }
 
@@ -106,8 +116,10 @@ func who(path, fix string) string {
 	if err != nil {
 		return fix
 	}
+
 	if uid, ok := ownerOf(info); ok && uid != os.Getuid() {
 		return fmt.Sprintf("It belongs to user %d, and I run as %d. %s", uid, os.Getuid(), fix)
 	}
+
 	return fix
 }

@@ -44,12 +44,14 @@ func (s Setup) TestAlert(ctx context.Context, cluster string, wait time.Duration
 	t := &trial{Setup: s, findings: findings{about: "Alertmanager"}, id: id, began: s.Now(), labels: map[string]string{
 		"alertname": "KafkaOncallTest", "cluster": cluster, "severity": "info", bot.TestLabel: id,
 	}}
+
 	if t.leadsHere(ctx, tell) {
 		t.travel(ctx, wait, tell)
 	}
 	if ctx.Err() != nil {
 		t.all = []Result{{About: "Test alert", State: Fault, What: "stopped after " + t.took()}}
 	}
+
 	for _, r := range t.all {
 		tell(r)
 	}
@@ -63,10 +65,12 @@ func (t *trial) leadsHere(ctx context.Context, tell func(Result)) bool {
 		t.add(Fault, bad.what, bad.fix)
 		return false
 	}
+
 	told := to.Route.receivers(t.labels, "")
 	unsure := &findings{about: t.about}
 	hooks, _ := to.findBotWebhooks(unsure)
 	others := dropBot(told, hooks)
+
 	switch {
 	case len(hooks) == 0 && unsure.all[0].State == Fault:
 		t.all = append(t.all, unsure.all...)
@@ -75,12 +79,14 @@ func (t *trial) leadsHere(ctx context.Context, tell func(Result)) bool {
 		t.add(Fault, "It would send the test to "+say.List(told)+", not to me. I have sent none", routeFix, to.routeLines(hooks[0].receiver)...)
 		return false
 	}
+
 	if len(others) > 0 {
 		tell(Result{
 			About: t.about, State: Warning, What: "It sends the test to " + say.List(others) + ", too, if that lasts longer than group_wait (30 s unless you set it)",
 			Fix: "Ctrl-C ends the test.",
 		})
 	}
+
 	return true
 }
 
@@ -94,10 +100,12 @@ func (t *trial) travel(ctx context.Context, wait time.Duration, tell func(Result
 			tell(Result{About: t.about, State: Warning, What: "It doesn't take the end of the test: " + bad.what, Fix: "The test ends by itself in " + say.Span(ends.Sub(t.Now())) + "."})
 		}
 	}()
+
 	if bad := t.send(ctx, ends); bad != nil {
 		t.add(Fault, bad.what, bad.fix)
 		return
 	}
+
 	if t.taken(ctx) {
 		for _, r := range t.all {
 			tell(r)
@@ -115,9 +123,11 @@ func (t *trial) send(ctx context.Context, ends time.Time) *trouble {
 		"labels": t.labels, "startsAt": t.began, "endsAt": ends,
 		"annotations": map[string]string{"summary": "This is only a test, sent by kafka-oncall test-alert."},
 	}})
+
 	if err != nil {
 		return &trouble{what: err.Error()}
 	}
+
 	_, bad := t.Alertmanager.call(ctx, http.MethodPost, "/api/v2/alerts", body, nil)
 	return bad
 }
@@ -133,15 +143,18 @@ func (t *trial) taken(ctx context.Context) bool {
 			InhibitedBy []string `json:"inhibitedBy"`
 		} `json:"status"`
 	}
+
 	filter := url.Values{"filter": {fmt.Sprintf("%s=%q", bot.TestLabel, t.id)}}
 	if _, bad := t.Alertmanager.get(ctx, "/api/v2/alerts?"+filter.Encode(), &held); bad != nil || len(held) == 0 {
 		t.fine("took the alert after " + t.took())
 		return true
 	}
+
 	var names []string
 	for _, r := range held[0].Receivers {
 		names = append(names, r.Name)
 	}
+
 	switch s := held[0].Status; {
 	case len(s.SilencedBy) > 0:
 		t.add(Fault, "A silence keeps the alert quiet", "End it, and test again:", "amtool silence expire "+quoted(s.SilencedBy[0]))
@@ -150,6 +163,7 @@ func (t *trial) taken(ctx context.Context) bool {
 	default:
 		t.fine("took the alert after " + t.took() + ", and sends it to " + say.List(names))
 	}
+
 	return t.all[len(t.all)-1].State == Fine
 }
 
@@ -158,8 +172,10 @@ func (t *trial) follow(ctx context.Context, wait time.Duration, tell func(Result
 	sender := slack.NewSender(t.Slack, slog.New(slog.DiscardHandler), nil)
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
+
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
+
 	arrived := false
 	unread := error(nil)
 	for n := 0; ; n++ {
@@ -167,21 +183,25 @@ func (t *trial) follow(ctx context.Context, wait time.Duration, tell func(Result
 			arrived = true
 			tell(Result{About: "kafka-oncall", State: Fine, What: "had the alert after " + t.took()})
 		}
+
 		for _, channel := range t.Bot.Channels() {
 			// Slack allows some fifty questions a minute.
 			if n%2 == 1 && !arrived {
 				break
 			}
+
 			p, there, err := sender.Find(ctx, slack.Post{Channel: channel, IncidentID: bot.TestIncident(t.id)}, t.began.Add(-time.Minute))
 			if err == nil && there {
 				t.about = "Slack"
 				t.fine("showed the thread after " + t.took() + t.link(ctx, sender, p))
 				return
 			}
+
 			if err != nil && ctx.Err() == nil {
 				unread = err
 			}
 		}
+
 		select {
 		case <-ctx.Done():
 			if errors.Is(ctx.Err(), context.Canceled) {
@@ -216,6 +236,7 @@ func (t *trial) stuck(ctx context.Context, arrived bool, unread error) {
 		if r := t.running(ctx); r != nil && !r.locked && strings.TrimSpace(r.ready) != "ready" {
 			fix = "The bot says: " + strings.TrimSpace(r.ready)
 		}
+
 		t.add(Fault, "The bot has the alert, and Slack doesn't show it after "+t.took(), fix)
 	case now.refused > t.before.refused:
 		t.add(Fault, "The bot refuses the alert: Alertmanager's token is wrong or missing", "Copy the file of webhook.bearer_token_files to where the receiver's http_config.authorization.credentials_file is.")
@@ -232,6 +253,7 @@ func (t *trial) count(ctx context.Context) counts {
 	page, _ := t.ask(ctx, "/metrics")
 	own := parseScrape(page)
 	theirs := parseScrape(t.Alertmanager.page(ctx, "/metrics"))
+
 	return counts{
 		here: own.isFromBot(), refused: own.countRejectedWebhooks(),
 		taken:    own.sum("kafka_oncall_alerts_total", model.LabelSet{"decision": "opened", "reason": "test"}),

@@ -45,13 +45,16 @@ func (s Setup) checkThreads(alerts delivery) []Result {
 			f.add(Warning, "Unless something sends me alerts, I have no way to speak about "+site.Name+": I may not open threads myself", fix)
 		}
 	}
+
 	if len(watched) > 0 {
 		f.fine("I open threads for " + say.List(watched) + " without an alert; fetch sessions need Prometheus, and still come by alert")
 		f.checkWatcherRoutes(s.Bot.Routes, watched)
 	}
+
 	if len(s.Bot.Audiences()) == 0 && !s.postsIncidents() {
 		f.add(Warning, "I have nobody to mention, so not even Act now notifies anybody", "Set call.who to the ids of people or user groups, for example [S0123ABCD].")
 	}
+
 	return f.all
 }
 
@@ -61,6 +64,7 @@ func (f *findings) checkWatcherRoutes(routes []bot.Route, clusters []string) {
 		if !acceptsAny(r, "cluster", clusters...) {
 			continue // it is meant for other clusters
 		}
+
 		if labels := listUnmatchedLabels(r); len(labels) > 0 {
 			f.add(Warning, fmt.Sprintf("Threads that I open myself can't match routes[%d], which asks for %s", i, say.List(labels)),
 				"Add a route to "+r.Channel+" on cluster, group, topic or severity (critical or warning), if they belong there. Alerts still take this one.")
@@ -80,6 +84,7 @@ func listUnmatchedLabels(r bot.Route) []string {
 		case "alertname":
 			return acceptsAny(r, label, bot.WatcherAlert)
 		}
+
 		return acceptsAny(r, label, "")
 	})
 }

@@ -52,18 +52,21 @@ func (s *intake) findForeignTeam(ctx context.Context, a actor) (string, error) {
 	home := s.home()
 	allowed := append([]string{home.TeamID, home.EnterpriseID}, s.cfg.AllowTeams...)
 	i := slices.IndexFunc(a.teams, func(id string) bool { return id != "" && !slices.Contains(allowed, id) })
+
 	if i < 0 {
 		return "", nil
 	}
 	if !slices.ContainsFunc(allowed, func(id string) bool { return strings.HasPrefix(id, "E") }) {
 		return a.teams[i], nil
 	}
+
 	// On Enterprise Grid a delivery names any one of the person's workspaces. Its own
 	// enterprise field is no proof of who the person is: channels are shared.
 	org, err := s.people.findOrganisation(ctx, a.user)
 	if org != "" && slices.Contains(allowed, org) {
 		return "", nil
 	}
+
 	return a.teams[i], err
 }
 
@@ -71,6 +74,7 @@ func (s *intake) findForeignTeam(ctx context.Context, a actor) (string, error) {
 func (s *intake) sendRefusal(ctx context.Context, a actor, text string) {
 	ctx, cancel := context.WithTimeout(ctx, refusalTimeout)
 	defer cancel()
+
 	var err error
 	switch {
 	case a.responseURL != "":
@@ -80,10 +84,12 @@ func (s *intake) sendRefusal(ctx context.Context, a actor, text string) {
 		if a.threadTS != "" {
 			opts = append(opts, slackapi.MsgOptionTS(a.threadTS))
 		}
+
 		_, err = s.api.get().PostEphemeralContext(ctx, a.channel, a.user, opts...)
 		err = classify("answering a mention privately", err)
 		s.metrics.call(methodEphemeral, err)
 	}
+
 	if err != nil {
 		s.log.WarnContext(ctx, "somebody could not be told that they were refused", "error", err)
 	}

@@ -32,26 +32,31 @@ func stripMessages(answer []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if message, has := fields["message"]; has {
 		if fields["message"], err = json.Marshal(decodeHead(message)); err != nil {
 			return nil, err
 		}
 	}
+
 	var page []json.RawMessage
 	if json.Unmarshal(fields["messages"], &page) == nil {
 		heads := make([]messageHead, len(page))
 		for i, message := range page {
 			heads[i] = decodeHead(message)
 		}
+
 		if fields["messages"], err = json.Marshal(heads); err != nil {
 			return nil, err
 		}
 	}
+
 	if json.Unmarshal(fields["channel"], &channel) == nil { // elsewhere it is an id
 		delete(channel, "latest")
 		if fields["channel"], err = json.Marshal(channel); err != nil {
 			return nil, err
 		}
 	}
+
 	return json.Marshal(fields)
 }

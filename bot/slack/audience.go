@@ -47,6 +47,7 @@ func (s *Sender) FindUnreached(ctx context.Context, audiences []Audience) (all [
 		if err == nil || errors.Is(err, ErrChannel) { // Reach tells of that one; it must not hide another
 			err = cmp.Or(failed, err)
 		}
+
 		for _, u := range found {
 			if i := slices.IndexFunc(all, func(o Unreached) bool { return o.Problem == u.Problem }); i >= 0 {
 				all[i].Nobody = all[i].Nobody || u.Nobody
@@ -55,6 +56,7 @@ func (s *Sender) FindUnreached(ctx context.Context, audiences []Audience) (all [
 			}
 		}
 	}
+
 	return all, err
 }
 
@@ -79,19 +81,23 @@ func (d *directory) findUnreached(ctx context.Context, a Audience) (found []Unre
 	if err != nil {
 		return nil, err
 	}
+
 	if len(a.Who) > maxCalls {
 		found = append(found, Unreached{Problem: fmt.Sprintf("%s has %d ids, and I mention only %d", a.Key, len(a.Who), maxCalls), Fix: "Put the people into a user group"})
 	}
+
 	channel := "channel " + a.Channel
 	if a.Fallback {
 		channel = "the fallback channel " + a.Channel
 	}
+
 	reached := false
 	for _, id := range a.Who[:min(len(a.Who), maxCalls)] {
 		to, err := d.findAddressee(ctx, id)
 		if err != nil {
 			return found, err
 		}
+
 		absent := slices.DeleteFunc(slices.Clone(to.users), func(user string) bool { return members[user] })
 		reached = reached || len(absent) < len(to.users)
 		if to.flaw != "" {
@@ -103,9 +109,11 @@ func (d *directory) findUnreached(ctx context.Context, a Audience) (found []Unre
 			})
 		}
 	}
+
 	for i := range found {
 		found[i].Nobody = !reached && !a.Fallback
 	}
+
 	return found, nil
 }
 
@@ -117,10 +125,12 @@ func describeAbsent(id string, to addressee, absent []string) string {
 	case len(absent) == len(to.users):
 		return "The members of " + to.name + " are"
 	}
+
 	named := slices.Clone(absent[:min(len(absent), absentNamed)])
 	if more := len(absent) - len(named); more > 0 {
 		named = append(named, fmt.Sprintf("%d more", more))
 	}
+
 	return fmt.Sprintf("Of %s, %s %s", to.name, say.List(named), say.Fitting(len(absent), "is", "are"))
 }
 
@@ -128,26 +138,32 @@ func (d *directory) listMembers(ctx context.Context, channel string) (map[string
 	if members, known := d.members[channel]; known {
 		return members, nil
 	}
+
 	doing := "asking Slack who is in channel " + channel
 	members := map[string]bool{}
 	cursor := ""
+
 	for range maxMemberPages {
 		var page []string
 		err := d.ask(ctx, methodChannelMembers, doing, func() (err error) {
 			page, cursor, err = d.sender.api.get().GetUsersInConversationContext(ctx, &slackapi.GetUsersInConversationParameters{ChannelID: channel, Cursor: cursor, Limit: membersPage})
 			return err
 		})
+
 		if err != nil {
 			return nil, err
 		}
+
 		for _, id := range page {
 			members[id] = true
 		}
+
 		if cursor == "" {
 			d.members[channel] = members
 			return members, nil
 		}
 	}
+
 	return nil, fmt.Errorf("%s: it has more than %d members", doing, len(members))
 }
 
@@ -155,14 +171,17 @@ func (d *directory) findAddressee(ctx context.Context, id string) (to addressee,
 	if to, known := d.people[id]; known {
 		return to, nil
 	}
+
 	if person.MatchString(id) {
 		to, err = d.findPerson(ctx, id)
 	} else {
 		to, err = d.findGroup(ctx, id)
 	}
+
 	if err == nil {
 		d.people[id] = to
 	}
+
 	return to, err
 }
 
@@ -172,6 +191,7 @@ func (d *directory) findPerson(ctx context.Context, id string) (addressee, error
 		u, err = d.sender.api.get().GetUserInfoContext(ctx, id)
 		return err
 	})
+
 	switch code := ErrorCode(err); {
 	case code == "user_not_found":
 		return addressee{name: id, flaw: "Slack knows no such person", fix: "Copy the member ID from their profile"}, nil
@@ -182,6 +202,7 @@ func (d *directory) findPerson(ctx context.Context, id string) (addressee, error
 	case u.Deleted:
 		return addressee{name: nameWithID(u.Name, id), flaw: "the account is deactivated", fix: "Name somebody else"}, nil
 	}
+
 	return addressee{name: nameWithID(u.Name, id), users: []string{id}}, nil
 }
 
@@ -200,6 +221,7 @@ func (d *directory) findGroup(ctx context.Context, id string) (addressee, error)
 	case len(g.Users) == 0:
 		return addressee{name: name, flaw: "the user group is empty", fix: "Add whoever is on call to it"}, nil
 	}
+
 	return addressee{name: name, users: g.Users}, nil
 }
 
@@ -210,19 +232,23 @@ func (d *directory) readGroup(ctx context.Context, id string) (slackapi.UserGrou
 			d.groups, err = d.sender.api.get().GetUserGroupsContext(ctx, slackapi.GetUserGroupsOptionIncludeDisabled(true), slackapi.GetUserGroupsOptionIncludeUsers(true))
 			return err
 		})
+
 		if err != nil {
 			return slackapi.UserGroup{}, err
 		}
 	}
+
 	if i := slices.IndexFunc(d.groups, func(g slackapi.UserGroup) bool { return g.ID == id }); i >= 0 {
 		return d.groups[i], nil
 	}
+
 	// The list may lack the groups of a whole organisation.
 	var g slackapi.UserGroup
 	err := d.ask(ctx, methodMembers, "asking Slack who is in user group "+id, func() (err error) {
 		g.Users, err = d.sender.api.get().GetUserGroupMembersContext(ctx, id)
 		return err
 	})
+
 	return g, err
 }
 

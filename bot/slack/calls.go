@@ -30,5 +30,6 @@ func calls(ids []string) string {
 			out = append(out, "<@"+id+">")
 		}
 	}
+
 	return strings.Join(out, " ")
 }

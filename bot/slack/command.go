@@ -72,13 +72,16 @@ func ParseCommand(text string) (Query, error) {
 	if len(text) > maxCommandText {
 		return Query{}, usage("That is too long for a command.", exampleGroup)
 	}
+
 	words, err := tokens(unescape(text))
 	if err != nil {
 		return Query{}, err
 	}
+
 	if len(words) == 0 {
 		return Query{Verb: VerbDiagnose}, nil
 	}
+
 	switch verb := Verb(strings.ToLower(words[0])); verb {
 	case VerbHelp, VerbList, VerbStatus:
 		return alone(verb, words)
@@ -89,6 +92,7 @@ func ParseCommand(text string) (Query, error) {
 		q.Verb = verb
 		return q, err
 	}
+
 	return diagnosis(words)
 }
 
@@ -111,9 +115,11 @@ func playbook(words []string) (Query, error) {
 	case len(words) > 2:
 		return Query{}, usage("One cause at a time, please.", example)
 	}
+
 	if err := checkName("class", words[1], example); err != nil {
 		return Query{}, err
 	}
+
 	return Query{Verb: VerbPlaybook, Class: strings.ToLower(words[1])}, nil
 }
 
@@ -133,26 +139,32 @@ func diagnosis(words []string) (Query, error) {
 		key, value, joined := strings.Cut(words[i], "=")
 		key = strings.ToLower(key)
 		set, known := keywords[key]
+
 		if !known {
 			return Query{}, unknownWord(words[i])
 		}
+
 		if !joined {
 			if i++; i == len(words) {
 				return Query{}, usage(fmt.Sprintf("“%s” needs a value after it.", key), example(key))
 			}
 			value = words[i]
 		}
+
 		if seen[key] {
 			return Query{}, usage(fmt.Sprintf("“%s” is there twice.", key), example(key))
 		}
+
 		seen[key] = true
 		if err := set(&q, value); err != nil {
 			return Query{}, err
 		}
 	}
+
 	if len(subjects(q)) > 1 {
 		return Query{}, usage(fmt.Sprintf("I look at one thing at a time, not at %s together.", strings.Join(subjects(q), " and ")), exampleGroup)
 	}
+
 	return q, nil
 }
 
@@ -161,12 +173,14 @@ func subjects(q Query) []string {
 	if q.Group != "" {
 		s = append(s, "a group")
 	}
+
 	if q.Broker != nil {
 		s = append(s, "a broker")
 	}
 	if q.Topic != "" {
 		s = append(s, "a topic")
 	}
+
 	return s
 }
 
@@ -239,6 +253,7 @@ func checkName(what, v, example string) error {
 	case strings.ContainsFunc(v, func(r rune) bool { return unicode.IsControl(r) || invisible(r) || r == unicode.ReplacementChar }):
 		return usage(fmt.Sprintf("The %s has characters that cannot be seen; type it again by hand.", what), example)
 	}
+
 	return nil
 }
 

@@ -90,6 +90,7 @@ func (c Config) Resolve(lookup func(string) string) (Config, error) {
 	if c.BotToken, err = token("bot_token", c.BotToken, c.BotTokenFile, lookup(EnvBotToken)); err != nil {
 		return c, err
 	}
+
 	if c.AppToken, err = token("app_token", c.AppToken, c.AppTokenFile, lookup(EnvAppToken)); err != nil {
 		return c, err
 	}
@@ -99,9 +100,11 @@ func (c Config) Resolve(lookup func(string) string) (Config, error) {
 	if c.Connections == 0 {
 		c.Connections = defaultConnections
 	}
+
 	if c.Timeout == 0 {
 		c.Timeout = defaultTimeout
 	}
+
 	return c, nil
 }
 
@@ -114,6 +117,7 @@ func token(field string, given Secret, file, env string) (Secret, error) {
 	case file != "":
 		return tokenFile(field, file)
 	}
+
 	return Secret(strings.TrimSpace(env)), nil
 }
 
@@ -140,6 +144,7 @@ func (c Config) Validate() error {
 	} else if !strings.HasPrefix(c.BotToken.Reveal(), "xoxb-") {
 		errs = append(errs, errors.New("slack: bot_token does not start with xoxb-; take “Bot User OAuth Token” from the app's page OAuth & Permissions"))
 	}
+
 	if c.AppToken != "" && !strings.HasPrefix(c.AppToken.Reveal(), "xapp-") {
 		errs = append(errs, errors.New("slack: app_token does not start with xapp-; create an app-level token with connections:write on the app's page Basic Information"))
 	}
@@ -149,14 +154,17 @@ func (c Config) Validate() error {
 	if err := CheckChannel(c.DefaultChannel); c.DefaultChannel != "" && err != nil {
 		errs = append(errs, fmt.Errorf("slack: default_channel: %w", err))
 	}
+
 	for i, t := range c.AllowTeams {
 		if !teamID.MatchString(t) {
 			errs = append(errs, fmt.Errorf("slack: allow_teams[%d]: %q is not a workspace's id like T0123ABCD; the log names the id of whoever is refused", i, clip(t, 60)))
 		}
 	}
+
 	if c.Connections < 0 || c.Connections > maxConnections {
 		errs = append(errs, fmt.Errorf("slack: connections is %d; allowed are 1 to %d (Slack ends the eleventh of an app)", c.Connections, maxConnections))
 	}
+
 	return errors.Join(errs...)
 }
 
@@ -178,10 +186,12 @@ func (c Config) httpClient() *http.Client {
 		t.DialContext = c.Dial
 		t.Proxy = nil
 	}
+
 	timeout := c.Timeout
 	if timeout == 0 {
 		timeout = defaultTimeout
 	}
+
 	return &http.Client{Transport: t, Timeout: timeout, CheckRedirect: noRedirect}
 }
 

@@ -64,18 +64,22 @@ func dial(ctx context.Context, cfg Config, url string) (*conn, error) {
 		Proxy: http.ProxyFromEnvironment, HandshakeTimeout: helloTimeout,
 		ReadBufferSize: ackBuffer, WriteBufferSize: ackBuffer,
 	}
+
 	if cfg.Dial != nil {
 		d.NetDialContext = cfg.Dial
 		d.Proxy = nil
 	}
+
 	ws, resp, err := d.DialContext(ctx, url, nil)
 	if resp != nil {
 		_ = resp.Body.Close()
 	}
+
 	if err != nil {
 		// The URL holds a ticket, so the error must not hold the URL.
 		return nil, classifyNetwork("connecting to Slack's socket", scrub(err))
 	}
+
 	ws.SetReadLimit(maxFrame)
 	return &conn{ws: ws, hello: make(chan struct{}), leaving: make(chan struct{}), closed: make(chan struct{})}, nil
 }
@@ -101,6 +105,7 @@ type frames struct {
 func (c *conn) read(f frames) {
 	defer close(c.closed)
 	defer func() { _ = c.ws.Close() }()
+
 	c.alive()
 	c.ws.SetPingHandler(func(data string) error {
 		c.alive()
@@ -108,25 +113,30 @@ func (c *conn) read(f frames) {
 		if errors.Is(err, websocket.ErrCloseSent) {
 			return nil
 		}
+
 		return err
 	})
+
 	greeted := false
 	defer func() {
 		if greeted {
 			f.gone()
 		}
 	}()
+
 	for {
 		_, data, err := c.ws.ReadMessage()
 		if err != nil {
 			c.broke = fmt.Errorf("slack socket: %w", scrub(err))
 			return
 		}
+
 		c.alive()
 		var e envelope
 		if json.Unmarshal(data, &e) != nil {
 			continue
 		}
+
 		switch e.Type {
 		case typeHello:
 			if !greeted {
@@ -156,6 +166,7 @@ func (c *conn) leave(reason string) {
 		case "too_many_websockets":
 			c.told = errors.New("slack socket: the app has too many connections; does another bot use this app token?")
 		}
+
 		close(c.leaving)
 	})
 }
@@ -166,15 +177,19 @@ func (c *conn) ack(id string, answer *slackapi.ViewSubmissionResponse) error {
 		ID      string                           `json:"envelope_id"`
 		Payload *slackapi.ViewSubmissionResponse `json:"payload,omitempty"`
 	}{id, answer})
+
 	if err != nil {
 		return fmt.Errorf("encoding an acknowledgement: %w", err)
 	}
+
 	c.write.Lock()
 	defer c.write.Unlock()
+
 	_ = c.ws.SetWriteDeadline(time.Now().Add(ackTimeout))
 	if err := c.ws.WriteMessage(websocket.TextMessage, data); err != nil {
 		return fmt.Errorf("acknowledging: %w", scrub(err))
 	}
+
 	return nil
 }
 
@@ -182,6 +197,7 @@ func (c *conn) ack(id string, answer *slackapi.ViewSubmissionResponse) error {
 func (c *conn) awaitHello(ctx context.Context) error {
 	timer := time.NewTimer(helloTimeout)
 	defer timer.Stop()
+
 	select {
 	case <-c.hello:
 		return nil
@@ -205,6 +221,7 @@ func (c *conn) awaitEnd(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+
 	select {
 	case <-c.leaving: // announced and ended at once
 		return c.told

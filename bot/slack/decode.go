@@ -28,6 +28,7 @@ func (s *intake) decode(e envelope) (job func(context.Context), id string) {
 			return s.guardJob(from, func(ctx context.Context) { s.handler.OnCommand(ctx, c) }), c.ID
 		}
 	}
+
 	return nil, ""
 }
 
@@ -79,6 +80,7 @@ func (s *intake) interactive(e envelope) (job func(context.Context), id string) 
 		s.log.Warn("slack sent an interaction that can't be read", "error", err)
 		return nil, ""
 	}
+
 	p.ResponseURL = findPlace(p).appendTo(p.ResponseURL)
 	from := actor{user: p.User.ID, teams: []string{p.User.TeamID}, responseURL: p.ResponseURL}
 	switch p.Type { //nolint:exhaustive // the app has no others
@@ -95,6 +97,7 @@ func (s *intake) interactive(e envelope) (job func(context.Context), id string) 
 			return s.guardJob(from, func(ctx context.Context) { s.handler.OnShortcut(ctx, c) }), c.ID
 		}
 	}
+
 	return nil, ""
 }
 
@@ -104,10 +107,12 @@ func decodeCommand(e envelope) (Command, actor, bool) {
 	if json.Unmarshal(e.Payload, &p) != nil || p.Command == "" || p.UserID == "" {
 		return Command{}, actor{}, false
 	}
+
 	id := p.TriggerID
 	if id == "" {
 		id = e.ID
 	}
+
 	return Command{
 		ID: "command:" + id, ChannelID: p.ChannelID, UserID: p.UserID, UserName: clip(sanitize(p.UserName), 80),
 		Text: p.Text, ResponseURL: p.ResponseURL, Trigger: p.TriggerID,
@@ -120,18 +125,21 @@ func decodeClick(p interaction) (Click, bool) {
 	if len(p.Actions) == 0 {
 		return Click{}, false
 	}
+
 	a := p.Actions[0]
 	action, _, _ := strings.Cut(a.ActionID, numbered)
 	c := Click{
 		Action: playbooks.Action(action), Value: a.Value, ChannelID: p.Channel.ID, MessageTS: p.Message.TS,
 		UserID: p.User.ID, UserName: clip(sanitize(p.User.Name), 80), ResponseURL: p.ResponseURL, Trigger: p.TriggerID,
 	}
+
 	if c.MessageTS == "" {
 		c.MessageTS = p.Container.MessageTS
 	}
 	if c.ChannelID == "" {
 		c.ChannelID = p.Container.ChannelID
 	}
+
 	c.ID = strings.Join([]string{"click", c.ChannelID, c.MessageTS, a.ActionTS, c.UserID, a.ActionID}, ":")
 	return c, a.ActionID != "" && c.UserID != ""
 }
@@ -143,6 +151,7 @@ func decodeMention(e envelope, botUser string) (Command, actor, bool) {
 		EventID string          `json:"event_id"`
 		Event   json.RawMessage `json:"event"`
 	}
+
 	var m struct {
 		Type, User, Text, Channel, Team, TS string
 
@@ -153,17 +162,20 @@ func decodeMention(e envelope, botUser string) (Command, actor, bool) {
 		UserTeam   string `json:"user_team"`
 		SourceTeam string `json:"source_team"`
 	}
+
 	if json.Unmarshal(e.Payload, &outer) != nil || json.Unmarshal(outer.Event, &m) != nil {
 		return Command{}, actor{}, false
 	}
 	if m.Type != "app_mention" || m.BotID != "" || m.User == "" || isLateEdit(m.TS, m.Edited.TS) {
 		return Command{}, actor{}, false
 	}
+
 	from := actor{user: m.User, teams: []string{m.Team, m.UserTeam, m.SourceTeam}, channel: m.Channel, threadTS: m.ThreadTS}
 	thread := m.ThreadTS
 	if thread == "" {
 		thread = m.TS
 	}
+
 	text := extractCommand(m.Text, botUser)
 	return Command{
 		ID: nameMention(m.Channel, cmp.Or(m.TS, outer.EventID), text), ChannelID: m.Channel, ThreadTS: thread, MessageTS: m.TS, UserID: m.User, Text: text,

@@ -22,6 +22,7 @@ func nameMention(channel, ts, text string) string {
 			words = append(words, word)
 		}
 	}
+
 	sum := sha256.Sum256([]byte(strings.Join(words, " ")))
 	return fmt.Sprintf("mention:%s:%s:%x", channel, ts, sum[:8])
 }

@@ -94,22 +94,27 @@ func classify(doing string, err error) error {
 	if errors.Is(err, ErrIntercepted) {
 		return newInterceptedError(doing, http.StatusOK)
 	}
+
 	var limited *slackapi.RateLimitedError
 	if errors.As(err, &limited) {
 		return &RetryError{After: clamp(limited.RetryAfter), Err: fmt.Errorf("%s: %w", doing, errLimited)}
 	}
+
 	var status slackapi.StatusCodeError
 	if errors.As(err, &status) {
 		return classifyStatus(doing, status.Code)
 	}
+
 	var answer slackapi.SlackErrorResponse
 	if errors.As(err, &answer) {
 		return classifyWord(doing, answer)
 	}
+
 	if mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		return &RetryError{After: passingRetryAfter, Ambiguous: true, Err: fmt.Errorf(
 			"%s: Slack's answer could not be decoded: the field %s has an unexpected type", doing, clip(sanitize(mismatch.Field), 60))}
 	}
+
 	return classifyNetwork(doing, err)
 }
 
@@ -126,6 +131,7 @@ func classifyStatus(doing string, code int) error {
 	case code >= 500 || code == 408:
 		return &RetryError{After: passingRetryAfter, Ambiguous: true, Err: fmt.Errorf("%s: Slack answered with status %d", doing, code)}
 	}
+
 	// The Web API refuses a message with status 200 and an error word.
 	return newInterceptedError(doing, code)
 }
@@ -140,10 +146,12 @@ func classifyWord(doing string, a slackapi.SlackErrorResponse) error {
 	case a.Err == "missing_scope":
 		return &wordError{doing: doing, word: word, why: "needed " + clip(sanitize(a.Needed), 100), kind: ErrAuth}
 	}
+
 	kind, known := words[a.Err]
 	if !known {
 		kind = ErrRefused
 	}
+
 	return &wordError{doing: doing, word: word, why: refusals(a), kind: kind}
 }
 
@@ -162,11 +170,13 @@ func classifyNetwork(doing string, err error) error {
 	if errors.Is(err, context.Canceled) {
 		return fmt.Errorf("%s: %w", doing, &RetryError{Ambiguous: true, Err: context.Canceled})
 	}
+
 	var op *net.OpError
 	var dns *net.DNSError
 	if errors.Is(err, syscall.ECONNREFUSED) || errors.As(err, &dns) || (errors.As(err, &op) && op.Op == "dial") {
 		return &RetryError{After: passingRetryAfter, Err: fmt.Errorf("%s: %w", doing, ErrUnreachable)}
 	}
+
 	return &RetryError{After: passingRetryAfter, Ambiguous: true, Err: fmt.Errorf("%s: %s", doing, networkWord(err))}
 }
 
@@ -221,5 +231,6 @@ func outcomeOf(err error) string {
 	case errors.Is(err, ErrNoHistory):
 		return "no_history"
 	}
+
 	return "refused"
 }

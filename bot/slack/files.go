@@ -103,17 +103,21 @@ func (f *Files) Fetch(ctx context.Context, file File) (io.ReadCloser, error) {
 		if resp.StatusCode == http.StatusOK && !isPage {
 			return resp.Body, nil
 		}
+
 		_ = resp.Body.Close()
 
 		next, err := resp.Location()
 		if isRedirect := resp.StatusCode/100 == 3; !isRedirect || err != nil {
 			return nil, fmt.Errorf("%s: status %d: %w", fetchingFile, resp.StatusCode, ErrFile)
 		}
+
 		if strings.HasPrefix(address, "https:") && next.Scheme != "https" {
 			return nil, fmt.Errorf("%s: it is redirected to an address without TLS: %w", fetchingFile, ErrFile)
 		}
+
 		address = next.String()
 	}
+
 	return nil, fmt.Errorf("%s: it is redirected more than %d times: %w", fetchingFile, maxFileRedirects, ErrFile)
 }
 
@@ -127,12 +131,14 @@ func (f *Files) get(ctx context.Context, address string) (*http.Response, error)
 	if err != nil {
 		return nil, fmt.Errorf("%s: its address is no URL: %w", fetchingFile, ErrFile)
 	}
+
 	req.Header.Set("Authorization", "Bearer "+f.cfg.Secrets().BotToken.Reveal())
 
 	resp, err := f.client.Do(req)
 	if err != nil {
 		return nil, classifyNetwork(fetchingFile, err)
 	}
+
 	return resp, nil
 }
 
@@ -143,9 +149,11 @@ func leadsTo(to, own string, hosts ...string) bool {
 	if err != nil || u.User != nil {
 		return false
 	}
+
 	if own != "" && u.Host == own {
 		return true
 	}
+
 	_, domain, _ := strings.Cut(u.Host, ".")
 	return u.Scheme == "https" && slices.Contains(hosts, u.Host) && (own == "" || own == domain)
 }

@@ -30,10 +30,12 @@ func (s *Sender) Find(ctx context.Context, p Post, since time.Time) (Posted, boo
 	if p.UpdateTS != "" {
 		return s.findEdit(ctx, p)
 	}
+
 	all, err := s.copies(ctx, p, since, 1)
 	if len(all) == 0 {
 		return Posted{}, false, err
 	}
+
 	return all[0], true, nil
 }
 
@@ -60,24 +62,29 @@ func (s *Sender) search(ctx context.Context, p Post, since time.Time, most int, 
 	oldest := fmt.Sprintf("%010d.000000", since.Unix())
 	cursor := ""
 	limit := pageSize
+
 	for range maxPages {
 		messages, more, err := next(ctx, p, oldest, cursor, limit)
 		if err != nil && limit > smallPageSize && ErrorCode(err) == "invalid_limit" {
 			limit = smallPageSize
 			continue
 		}
+
 		if err != nil {
 			return all, noHistory(err)
 		}
+
 		for _, m := range messages {
 			if isCopy(m, p) {
 				all = append(all, Posted{Channel: p.Channel, TS: m.Timestamp, Threaded: m.ThreadTimestamp != "" && m.ThreadTimestamp != m.Timestamp})
 			}
 		}
+
 		if cursor = more; cursor == "" || len(all) >= most {
 			return all, nil
 		}
 	}
+
 	return all, fmt.Errorf("searching the channel: not found in %d pages, and there are more: %w", maxPages, ErrNoHistory)
 }
 
@@ -87,14 +94,17 @@ func (s *Sender) findEdit(ctx context.Context, p Post) (Posted, bool, error) {
 	if root.ThreadTS == "" {
 		root.ThreadTS = p.UpdateTS
 	}
+
 	messages, _, err := s.replies(ctx, root, p.UpdateTS, "", smallPageSize)
 	if err != nil {
 		return Posted{}, false, noHistory(err)
 	}
+
 	made := slices.ContainsFunc(messages, func(m slackapi.Message) bool { return m.Timestamp == p.UpdateTS && isCopy(m, p) })
 	if !made {
 		return Posted{}, false, nil
 	}
+
 	return Posted{Channel: p.Channel, TS: p.UpdateTS, Threaded: p.ThreadTS != ""}, true, nil
 }
 
@@ -102,6 +112,7 @@ func (s *Sender) history(ctx context.Context, p Post, oldest, cursor string, lim
 	if err := s.enter(ctx, methodHistory, waitingToRead); err != nil {
 		return nil, "", err
 	}
+
 	var out *slackapi.GetConversationHistoryResponse
 	err := s.call(ctx, methodHistory, "reading the channel's history", func() (err error) {
 		out, err = s.api.get().GetConversationHistoryContext(ctx, &slackapi.GetConversationHistoryParameters{
@@ -109,9 +120,11 @@ func (s *Sender) history(ctx context.Context, p Post, oldest, cursor string, lim
 		})
 		return err
 	})
+
 	if err != nil {
 		return nil, "", err
 	}
+
 	return out.Messages, out.ResponseMetaData.NextCursor, nil
 }
 
@@ -119,12 +132,14 @@ func (s *Sender) replies(ctx context.Context, p Post, oldest, cursor string, lim
 	if err := s.enter(ctx, methodReplies, waitingToRead); err != nil {
 		return nil, "", err
 	}
+
 	err = s.call(ctx, methodReplies, "reading the thread", func() (err error) {
 		messages, _, more, err = s.api.get().GetConversationRepliesContext(ctx, &slackapi.GetConversationRepliesParameters{
 			ChannelID: p.Channel, Timestamp: p.ThreadTS, Oldest: oldest, Inclusive: true, Cursor: cursor, Limit: limit, IncludeAllMetadata: true,
 		})
 		return err
 	})
+
 	return messages, more, err
 }
 
@@ -145,6 +160,7 @@ func number(v any) int64 {
 			return i
 		}
 	}
+
 	return -1
 }
 

@@ -80,14 +80,17 @@ func modal(f Form) slackapi.ModalViewRequest {
 		Type: slackapi.VTModal, CallbackID: f.Name, PrivateMetadata: f.State,
 		Title: label(f.Title, maxFormTitle), Submit: label(f.Submit, maxFormTitle), Close: label("Cancel", maxFormTitle),
 	}
+
 	for _, line := range f.Text {
 		if text := rich(line, maxFormText); text != "" {
 			v.Blocks.BlockSet = append(v.Blocks.BlockSet, section(text))
 		}
 	}
+
 	for _, field := range f.Fields {
 		v.Blocks.BlockSet = append(v.Blocks.BlockSet, input(field))
 	}
+
 	return v
 }
 
@@ -101,6 +104,7 @@ func input(f Field) *slackapi.InputBlock {
 	if f.Hint != "" {
 		hint = label(f.Hint, maxFormText/2)
 	}
+
 	var element slackapi.BlockElement
 	if len(f.Options) == 0 {
 		text := slackapi.NewPlainTextInputBlockElement(nil, f.Name)
@@ -115,14 +119,18 @@ func input(f Field) *slackapi.InputBlock {
 				options = append(options, slackapi.NewOptionBlockObject(o.Value, label(o.Label, maxFormOption), nil))
 			}
 		}
+
 		choice := slackapi.NewOptionsSelectBlockElement(slackapi.OptTypeStatic, nil, f.Name, options...)
 		if len(options) > 0 && !f.Optional {
 			choice.InitialOption = options[0]
 		}
+
 		element = choice
 	}
+
 	b := slackapi.NewInputBlock(f.Name, label(f.Label, MaxButtonText), hint, element)
 	b.Optional = f.Optional
+
 	return b
 }
 
@@ -132,20 +140,25 @@ func decodeSubmission(p interaction) (Submission, bool) {
 		ID: "form:" + p.View.ID, Form: p.View.CallbackID, State: p.View.PrivateMetadata, Values: map[string]string{},
 		UserID: p.User.ID, UserName: clip(sanitize(p.User.Name), 80),
 	}
+
 	if p.View.ID == "" || s.UserID == "" || p.View.State == nil {
 		return s, false
 	}
+
 	for _, fields := range p.View.State.Values {
 		for name, a := range fields {
 			v := a.Value
 			if a.SelectedOption.Value != "" {
 				v = a.SelectedOption.Value
 			}
+
 			if utf8.RuneCountInString(v) > maxFormText {
 				return s, false
 			}
+
 			s.Values[name] = strings.TrimSpace(strings.ToValidUTF8(v, "\uFFFD"))
 		}
 	}
+
 	return s, true
 }

@@ -35,6 +35,7 @@ func (s *intake) findFormErrors(ctx context.Context, e envelope) *slackapi.ViewS
 	if err != nil || p.Type != slackapi.InteractionTypeViewSubmission {
 		return nil
 	}
+
 	form, ok := decodeSubmission(p)
 	if !ok {
 		return nil
@@ -53,5 +54,6 @@ func (s *intake) findFormErrors(ctx context.Context, e envelope) *slackapi.ViewS
 	for field, text := range found {
 		shown[field] = playbooks.Clean(text, maxFieldError)
 	}
+
 	return slackapi.NewErrorsViewSubmissionResponse(shown)
 }

@@ -46,6 +46,7 @@ func newIntake(cfg Config, handler Handler, log *slog.Logger, metrics *Metrics) 
 	if metrics == nil {
 		metrics = NewMetrics(nil)
 	}
+
 	return &intake{
 		cfg: cfg, api: cfg.client(), handler: handler, log: log, metrics: metrics,
 		people: NewPeople(cfg, metrics), responder: NewResponder(cfg, log, metrics),
@@ -71,12 +72,14 @@ func (s *intake) learnHome(ctx context.Context) error {
 	if s.own.Load() != nil {
 		return nil
 	}
+
 	a, err := s.api.get().AuthTestContext(ctx)
 	err = classify("asking Slack which workspace the bot belongs to", err)
 	s.metrics.call(methodAuth, err)
 	if err != nil {
 		return err
 	}
+
 	s.own.Store(a)
 	return nil
 }
@@ -103,11 +106,13 @@ func (s *intake) take(ctx context.Context, e envelope, ack func(*slackapi.ViewSu
 		s.log.ErrorContext(ctx, "too many slack commands are waiting; one was not taken", "type", e.Type, "waiting", maxWaiting)
 		return false
 	}
+
 	if err := ack(formErrors); err != nil {
 		// The person sees a failure, but the wish is known: it is served all
 		// the same, and a second delivery will find it done.
 		s.log.WarnContext(ctx, "a delivery of Slack could not be acknowledged", "type", e.Type, "error", err)
 	}
+
 	switch {
 	case job == nil:
 		s.countEnvelope(e, "ignored")
@@ -118,6 +123,7 @@ func (s *intake) take(ctx context.Context, e envelope, ack func(*slackapi.ViewSu
 		s.countEnvelope(e, "taken")
 		s.start(ctx, job)
 	}
+
 	return true
 }
 
@@ -134,12 +140,14 @@ func (s *intake) countEnvelope(e envelope, outcome string) {
 func (s *intake) start(ctx context.Context, job func(context.Context)) {
 	s.work.Go(func() {
 		defer s.waiting.Add(-1)
+
 		select {
 		case s.slots <- struct{}{}:
 		case <-ctx.Done():
 			return
 		}
 		defer func() { <-s.slots }()
+
 		safely.Do(s.log, "handling what Slack sent", func() { job(ctx) })
 	})
 }
@@ -163,12 +171,15 @@ func newSeen(size int) *seen {
 func (s *seen) first(id string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if s.ids[id] {
 		return false
 	}
+
 	delete(s.ids, s.ring[s.next])
 	s.ring[s.next] = id
 	s.ids[id] = true
 	s.next = (s.next + 1) % len(s.ring)
+
 	return true
 }

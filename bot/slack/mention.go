@@ -24,12 +24,14 @@ func extractCommand(text, botUser string) string {
 	if _, err := ParseCommand(all); err == nil && all != "" {
 		return all
 	}
+
 	// The last is for a group that is called "thanks".
 	for _, candidate := range []string{trimCourtesy(after), after} {
 		if q, err := ParseCommand(candidate); err == nil && (len(subjects(q)) > 0 || q.Verb == VerbList || q.Verb == VerbPlaybook) {
 			return candidate
 		}
 	}
+
 	return all
 }
 

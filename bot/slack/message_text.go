@@ -44,6 +44,7 @@ func gatherText(m sharedMessage) string {
 		}
 		parts = append(parts, unescape(a.Pretext), unescape(a.Title), cmp.Or(joinParts(body), unescape(a.Fallback)))
 	}
+
 	return joinParts(parts)
 }
 
@@ -58,6 +59,7 @@ func chooseText(text string, blocks []json.RawMessage) string {
 			}
 		}
 	}
+
 	for _, block := range decodeBlocks(blocks) {
 		switch b := block.(type) {
 		case *slackapi.HeaderBlock:
@@ -76,10 +78,12 @@ func chooseText(text string, blocks []json.RawMessage) string {
 			parts = append(parts, readRichText(b.Elements))
 		}
 	}
+
 	text = unescape(text)
 	if shown := joinParts(parts); len(shown) > len(text) {
 		return shown
 	}
+
 	return text
 }
 
@@ -97,6 +101,7 @@ func readRichText(elements []slackapi.RichTextElement) string {
 			parts = append(parts, readRichText(e.Elements))
 		}
 	}
+
 	return joinParts(parts)
 }
 
@@ -110,6 +115,7 @@ func readSpans(spans []slackapi.RichTextSectionElement) string {
 			b.WriteString(cmp.Or(s.Text, s.URL))
 		}
 	}
+
 	return b.String()
 }
 

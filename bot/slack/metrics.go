@@ -32,9 +32,11 @@ func NewMetrics(reg prometheus.Registerer) *Metrics {
 			Help: "Socket Mode connections that said hello and are alive."}),
 		envelopes: counter("envelopes_total", "Socket Mode envelopes by type and what became of them.", "type", "outcome"),
 	}
+
 	if reg != nil {
 		reg.MustRegister(m.calls, m.rateLimited, m.waited, m.degraded, m.connections, m.envelopes)
 	}
+
 	return m
 }
 

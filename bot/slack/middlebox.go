@@ -27,17 +27,20 @@ func (c apiClient) Do(req *http.Request) (*http.Response, error) {
 	if err != nil || resp.StatusCode != http.StatusOK || !strings.HasPrefix(req.URL.String(), c.base) {
 		return resp, err
 	}
+
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
 	_ = resp.Body.Close()
 	if err != nil {
 		return nil, err
 	}
+
 	if parseResult(body) == "" {
 		return nil, ErrIntercepted
 	}
 	if body, err = stripMessages(body); err != nil {
 		return nil, err
 	}
+
 	resp.Body = io.NopCloser(bytes.NewReader(body))
 	return resp, nil
 }
@@ -48,12 +51,14 @@ func parseResult(body []byte) string {
 		OK    *bool  `json:"ok"`
 		Error string `json:"error"`
 	}
+
 	switch {
 	case json.Unmarshal(body, &result) != nil || result.OK == nil:
 		return ""
 	case *result.OK:
 		return "ok"
 	}
+
 	return result.Error
 }
 

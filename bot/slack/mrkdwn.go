@@ -22,12 +22,14 @@ func rich(r playbooks.Rich, limit int) string {
 		if strings.HasSuffix(b.String(), "`") && strings.HasPrefix(out, "`") {
 			out = " " + out // two code spans that touch would be none
 		}
+
 		b.WriteString(out)
 		room -= size(out)
 		if room < minSpan && i < len(r)-1 {
 			return strings.TrimRight(strings.TrimSpace(b.String()), "…") + "…"
 		}
 	}
+
 	return strings.TrimSpace(b.String())
 }
 
@@ -43,19 +45,23 @@ func span(s playbooks.Span, limit int) string {
 	if id := "<@" + s.Person + ">"; person.MatchString(s.Person) && size(id) <= limit {
 		return id
 	}
+
 	text := sanitizeInner(strings.ReplaceAll(s.Text, "`", "'"))
 	if s.Style != playbooks.Code {
 		text = unformatted(text)
 	}
+
 	lead, core, tail := split(text)
 	if core == "" {
 		return text
 	}
+
 	before, after := marks(s, core)
 	inner := limit - size(before) - size(after) - len(lead) - len(tail)
 	if inner < minSpan {
 		return escape(cut(text, limit, cost))
 	}
+
 	return lead + before + escape(cut(core, inner, cost)) + after + tail
 }
 
@@ -70,10 +76,12 @@ func marks(s playbooks.Span, core string) (before, after string) {
 		before = "`"
 		after = "`"
 	}
+
 	if u, ok := link(s.URL); ok {
 		before = before + "<" + u + "|"
 		after = ">" + after
 	}
+
 	return before, after
 }
 
@@ -95,15 +103,19 @@ func moment(s playbooks.Span, limit int) string {
 	if text == "" {
 		text = s.Time.UTC().Format(time.DateTime)
 	}
+
 	if !strings.Contains(text, "UTC") {
 		text += " UTC"
 	}
+
 	text = cut(text, maxFallback, cost)
 	lead, _, tail := split(sanitizeInner(s.Text))
 	out := lead + fmt.Sprintf("<!date^%d^%s|%s>", s.Time.Unix(), dateForm(text), escape(text)) + tail
+
 	if size(out) > limit {
 		return escape(cut(text, limit, cost))
 	}
+
 	return out
 }
 
@@ -115,9 +127,11 @@ func dateForm(fallback string) string {
 	if strings.Count(fallback, ":") > 1 {
 		form = "{time_secs}"
 	}
+
 	if strings.Contains(fallback, "-") {
 		form = "{date_short_pretty} " + form
 	}
+
 	return form
 }
 
@@ -178,16 +192,19 @@ func avoid(r playbooks.Rich) string {
 	for i := range r {
 		r[i].Style = playbooks.Plain // marks inside of italics are not read everywhere
 	}
+
 	text := rich(r, maxAdvice)
 	if text == "" {
 		return ""
 	}
+
 	start := strings.ToLower(sanitize(r.String()))
 	for _, word := range []string{"do not ", "don't ", "never "} {
 		if strings.HasPrefix(start, word) {
 			return text
 		}
 	}
+
 	return "Do not do this: " + text
 }
 
@@ -203,6 +220,7 @@ func command(c string) string {
 	case strings.Contains(c, "```") || strings.ContainsFunc(c, unprintable):
 		return "_The command has characters that Slack would change; `kafka-oncall diagnose -v` shows it._"
 	}
+
 	return "```\n" + escape(c) + "\n```"
 }
 
@@ -233,16 +251,19 @@ func unformatted(s string) string {
 			last[r] = i
 		}
 	}
+
 	out := []rune(s)
 	for i, r := range in {
 		opens := last[r] > i+1 && !wordAt(in, i-1) && !unicode.IsSpace(in[i+1])
 		if r == ':' {
 			opens = emojiAt(in, i)
 		}
+
 		if opens {
 			out[i] = lookalikes[r]
 		}
 	}
+
 	return string(out)
 }
 
@@ -264,5 +285,6 @@ func emojiAt(s []rune, i int) bool {
 			return false
 		}
 	}
+
 	return false
 }

@@ -67,10 +67,12 @@ func table(title string, t *playbooks.Table, room int) (block slackapi.Block, us
 	b := slackapi.NewDataTableBlock(caption).WithPageSize(tablePage)
 	var header []slackapi.DataTableCell
 	used = size(caption)
+
 	for _, c := range t.Columns[:min(len(t.Columns), maxColumns)] {
 		header = append(header, slackapi.NewDataTableRawTextCell(cell(c)))
 		used += size(cell(c))
 	}
+
 	b.AddRow(header...)
 	for i, r := range t.Rows {
 		var row []slackapi.DataTableCell
@@ -84,12 +86,15 @@ func table(title string, t *playbooks.Table, room int) (block slackapi.Block, us
 				row = append(row, slackapi.NewDataTableRawNumberCell(*c.Number).WithText(text))
 			}
 		}
+
 		if used+need+omission > room || i == maxTableRows || len(row) != len(header) {
 			return b, used, len(t.Rows) - i
 		}
+
 		used += need
 		b.AddRow(row...)
 	}
+
 	return b, used, 0
 }
 
@@ -110,18 +115,22 @@ func chart(c *diagnose.Chart) slackapi.Block {
 		label := strconv.Itoa(c.MinutesAgo(i))
 		at = append(at, label)
 		course = append(course, slackapi.NewDataVisualizationDataPoint(label, c.Values[i]))
+
 		if c.Limit != nil {
 			limit = append(limit, slackapi.NewDataVisualizationDataPoint(label, *c.Limit))
 		}
 	}
+
 	series := []slackapi.DataVisualizationDataSeries{slackapi.NewDataVisualizationDataSeries(something(c.Unit, maxChartName), course...)}
 	if len(limit) > 0 {
 		series = append(series, slackapi.NewDataVisualizationDataSeries("alert threshold", limit...))
 	}
+
 	addSpike := func(name string, step *int) {
 		if step == nil {
 			return
 		}
+
 		var points []slackapi.DataVisualizationDataPoint
 		for i, label := range at {
 			height := 0.0
@@ -130,10 +139,13 @@ func chart(c *diagnose.Chart) slackapi.Block {
 			}
 			points = append(points, slackapi.NewDataVisualizationDataPoint(label, height))
 		}
+
 		series = append(series, slackapi.NewDataVisualizationDataSeries(name, points...))
 	}
+
 	addSpike("broker restart", c.Restart)
 	addSpike("change", c.Change)
 	axes := slackapi.NewDataVisualizationAxisConfig(at...).WithXLabel("minutes before the last check")
+
 	return slackapi.NewDataVisualizationBlock(something(c.Title, maxChartTitle), slackapi.NewDataVisualizationLineChart(axes, series...))
 }

@@ -65,10 +65,12 @@ func (g *gate) enter(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+
 	if err := sleepUntil(ctx, g.free); err != nil {
 		g.leave()
 		return err
 	}
+
 	return nil
 }
 
@@ -77,11 +79,13 @@ func (g *gate) leave() { <-g.turn }
 func (p *pacer) gate(channel string) *gate {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	g := p.gates[channel]
 	if g == nil {
 		g = newGate()
 		p.gates[channel] = g
 	}
+
 	return g
 }
 
@@ -91,6 +95,7 @@ func (p *pacer) enterChannel(ctx context.Context, channel string) (leave func(),
 	if err := g.enter(ctx); err != nil {
 		return nil, err
 	}
+
 	return func() {
 		g.free = time.Now().Add(postEvery)
 		g.leave()
@@ -105,6 +110,7 @@ func (p *pacer) enterMethod(ctx context.Context, method string) error {
 		b = rate.NewLimiter(rate.Every(tier3Every), tier3Burst)
 		p.buckets[method] = b
 	}
+
 	p.mu.Unlock()
 	return b.Wait(ctx)
 }
@@ -127,11 +133,14 @@ func (p *pacer) note(what string, err error) bool {
 	if !errors.As(err, &retry) || retry.Ambiguous || !isLimited(err) {
 		return false
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	if until := time.Now().Add(retry.After); until.After(p.paused[what]) {
 		p.paused[what] = until
 	}
+
 	return true
 }
 
@@ -140,8 +149,10 @@ func sleepUntil(ctx context.Context, t time.Time) error {
 	if d <= 0 {
 		return ctx.Err()
 	}
+
 	timer := time.NewTimer(d)
 	defer timer.Stop()
+
 	select {
 	case <-timer.C:
 		return nil

@@ -54,14 +54,18 @@ func (p *People) InGroup(ctx context.Context, user, group string) (bool, error) 
 	p.mu.Lock()
 	old := p.members[group]
 	p.mu.Unlock()
+
 	if time.Since(old.at) < peopleFresh {
 		return slices.Contains(old.value, user), nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, peopleWait)
 	defer cancel()
+
 	users, err := p.api.get().GetUserGroupMembersContext(ctx, group)
 	err = classify("asking Slack who is in a user group", err)
 	p.metrics.call(methodMembers, err)
+
 	switch {
 	case err == nil:
 		p.mu.Lock()
@@ -71,6 +75,7 @@ func (p *People) InGroup(ctx context.Context, user, group string) (bool, error) 
 	case time.Since(old.at) < peopleStale:
 		return slices.Contains(old.value, user), nil
 	}
+
 	return false, err
 }
 
@@ -80,9 +85,11 @@ func (p *People) GroupName(ctx context.Context, group string) string {
 	p.mu.Lock()
 	handles := p.handles
 	p.mu.Unlock()
+
 	if time.Since(handles.at) >= peopleStale {
 		ctx, cancel := context.WithTimeout(ctx, peopleWait)
 		defer cancel()
+
 		list, err := p.api.get().GetUserGroupsContext(ctx)
 		p.metrics.call(methodGroups, classify("asking Slack for its user groups", err))
 		if err == nil {
@@ -90,14 +97,17 @@ func (p *People) GroupName(ctx context.Context, group string) string {
 			for _, g := range list {
 				handles.value[g.ID] = clip(sanitize(g.Handle), 80)
 			}
+
 			p.mu.Lock()
 			p.handles = handles
 			p.mu.Unlock()
 		}
 	}
+
 	if name := handles.value[group]; name != "" {
 		return "@" + name
 	}
+
 	return "the user group " + group
 }
 
@@ -107,14 +117,18 @@ func (p *People) findOrganisation(ctx context.Context, user string) (string, err
 	p.mu.Lock()
 	old := p.orgs[user]
 	p.mu.Unlock()
+
 	if time.Since(old.at) < peopleFresh {
 		return old.value, nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, 2*peopleWait) // nothing is done without this answer
 	defer cancel()
+
 	u, err := p.api.get().GetUserInfoContext(ctx, user)
 	err = classify("asking Slack for somebody's organisation", err)
 	p.metrics.call(methodUser, err)
+
 	switch {
 	case err == nil:
 		p.mu.Lock()
@@ -124,6 +138,7 @@ func (p *People) findOrganisation(ctx context.Context, user string) (string, err
 	case time.Since(old.at) < peopleStale:
 		return old.value, nil
 	}
+
 	return "", err
 }
 
@@ -131,11 +146,13 @@ func (p *People) findOrganisation(ctx context.Context, user string) (string, err
 func (p *People) UserName(ctx context.Context, user string) string {
 	ctx, cancel := context.WithTimeout(ctx, peopleWait)
 	defer cancel()
+
 	u, err := p.api.get().GetUserInfoContext(ctx, user)
 	p.metrics.call(methodUser, classify("asking Slack for somebody's name", err))
 	if err != nil {
 		return ""
 	}
+
 	return clip(sanitize(u.Name), 80)
 }
 
@@ -143,15 +160,18 @@ func (p *People) UserName(ctx context.Context, user string) string {
 func (p *People) Zone(ctx context.Context, user string) (*time.Location, error) {
 	ctx, cancel := context.WithTimeout(ctx, peopleWait)
 	defer cancel()
+
 	u, err := p.api.get().GetUserInfoContext(ctx, user)
 	err = classify("asking Slack for somebody's time zone", err)
 	p.metrics.call(methodUser, err)
 	if err != nil {
 		return nil, err
 	}
+
 	if u.TZ == "" {
 		return nil, errors.New("asking Slack for somebody's time zone: it knows none")
 	}
+
 	// By its offset, since the program may run where no names of zones are installed.
 	return time.FixedZone("", u.TZOffset), nil
 }

@@ -49,8 +49,10 @@ func cutPlace(placed string) (url string, p place) {
 	if thread, ok := strings.CutPrefix(fragment, inThread); ok {
 		return url, place{thread: thread}
 	}
+
 	if thread, ok := strings.CutPrefix(fragment, inThreadAndChannel); ok {
 		return url, place{thread: thread, channelToo: true}
 	}
+
 	return url, place{}
 }

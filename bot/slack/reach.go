@@ -18,6 +18,7 @@ func (s *Sender) Reach(ctx context.Context, channel string) error {
 	if err := s.enter(ctx, methodInfo, "waiting to ask Slack for a channel"); err != nil {
 		return err
 	}
+
 	var found slackapi.Channel
 	err := s.call(ctx, methodInfo, "asking Slack for channel "+channel, func() error {
 		ch, err := s.api.get().GetConversationInfoContext(ctx, &slackapi.GetConversationInfoInput{ChannelID: channel})
@@ -26,6 +27,7 @@ func (s *Sender) Reach(ctx context.Context, channel string) error {
 		}
 		return err
 	})
+
 	switch {
 	case errors.Is(err, ErrChannel): // Slack hides private channels from those outside
 		return &ChannelError{fmt.Sprintf("Slack doesn't show me channel %s", channel), "If it's private, type `/invite @kafka-oncall` there; else its id is wrong"}
@@ -36,11 +38,13 @@ func (s *Sender) Reach(ctx context.Context, channel string) error {
 	case found.IsMember || found.IsIM:
 		return nil
 	}
+
 	err = s.join(ctx, channel)
 	var retry *RetryError
 	if err == nil || errors.As(err, &retry) {
 		return err
 	}
+
 	return &ChannelError{fmt.Sprintf("I'm not in #%s (%s)", clip(sanitize(found.Name), 80), channel), "Type `/invite @kafka-oncall` there"}
 }
 

@@ -36,26 +36,33 @@ func render(m playbooks.Message) rendered {
 		m.Next = nil
 		m.Avoid = nil
 	}
+
 	l := newLayout(m, MaxTotal-omissions-size(text))
 	l.own(m.Own)
 	l.header(m.Title)
+
 	if m.ButtonsFirst {
 		l.actions(m.Buttons)
 		m.Buttons = nil
 	}
+
 	l.small(rich(m.Subject, maxSubject))
 	l.section(joinLines(joinLines(calls(m.Calls), rich(m.Summary, maxSummary)), rich(m.Also, maxSubject)))
 	l.section(rich(m.Unexplained, maxSubject))
 	l.section(rich(m.Before, maxSummary))
+
 	for _, text := range nextTexts(m) {
 		l.add(section(text))
 	}
+
 	l.details(m.Details)
 	l.actions(m.Buttons)
 	l.footer(m.Footer)
+
 	if len(l.blocks) == 0 {
 		l.section(text)
 	}
+
 	return rendered{text: text, blocks: l.blocks}
 }
 
@@ -65,9 +72,11 @@ func messageText(m playbooks.Message) string {
 	if text == "" {
 		text = sanitize(m.Title.String())
 	}
+
 	if text == "" {
 		text = "kafka-oncall has an update"
 	}
+
 	var b strings.Builder
 	for _, s := range playbooks.Parted(cut(text, maxNotice, byteCost)) {
 		if s.Time.IsZero() {
@@ -76,10 +85,12 @@ func messageText(m playbooks.Message) string {
 			b.WriteString(moment(s, maxNotice))
 		}
 	}
+
 	// Notifications are made of the text. The mentions come last, so that they begin with the verdict.
 	if who := calls(m.Calls); who != "" {
 		b.WriteString(" " + who)
 	}
+
 	return b.String()
 }
 
@@ -90,15 +101,18 @@ func textOnly(m playbooks.Message) string {
 	parts = append(parts, nextTexts(m)...)
 	text := ""
 	used := 0
+
 	for _, part := range parts {
 		if used += len(part) + 1; used > MaxText {
 			break
 		}
 		text = joinLines(text, part)
 	}
+
 	if text == "" {
 		return messageText(m)
 	}
+
 	return text
 }
 
@@ -146,13 +160,16 @@ func (l *layout) own(lines []playbooks.Rich) {
 		if room < omission {
 			break
 		}
+
 		next := rich(line, room)
 		if next == "" || size(text)+size(next) >= MaxSection {
 			l.section(text)
 			text = ""
 		}
+
 		text = joinLines(text, next)
 	}
+
 	l.section(text)
 }
 
@@ -175,13 +192,16 @@ func bullets(lines []playbooks.Rich, perLine, limit int) (text string, left int)
 		if item == "" {
 			continue
 		}
+
 		item = "• " + item + "\n"
 		if used+size(item)+omission > limit {
 			return strings.TrimSpace(b.String()), len(lines) - i
 		}
+
 		used += size(item)
 		b.WriteString(item)
 	}
+
 	return strings.TrimSpace(b.String()), 0
 }
 
@@ -192,11 +212,13 @@ func nextTexts(m playbooks.Message) []string {
 	if next != "" {
 		next = "*Next:* " + next
 	}
+
 	for _, text := range []string{next, command(m.Command), italic(avoid(m.Avoid))} {
 		if text != "" {
 			out = append(out, text)
 		}
 	}
+
 	return out
 }
 
@@ -207,20 +229,24 @@ func (l *layout) details(details []playbooks.Detail) {
 			l.section(fmt.Sprintf("_… %s left out, too long for Slack_", playbooks.Count(len(details)-i, "more list")))
 			return
 		}
+
 		if d.Table != nil && len(d.Table.Rows) > 0 && len(d.Table.Columns) > 0 {
 			l.table(d)
 			continue
 		}
+
 		if d.Chart != nil && len(d.Chart.Values) > 0 {
 			l.add(chart(d.Chart)) // it has the title
 			l.room -= chartRoom
 			l.small(rich(d.Text, min(maxLine, l.room/2)))
 			continue
 		}
+
 		title := bold(cut(oneLine(d.Title), maxDetail, cost))
 		if len(d.Text) > 0 {
 			title += " " + rich(d.Text, min(maxLine, l.room/2))
 		}
+
 		l.detail(title, d.Lines)
 	}
 }
@@ -232,6 +258,7 @@ func (l *layout) table(d playbooks.Detail) {
 		l.add(b)
 		l.room -= used
 	}
+
 	if left > 0 {
 		l.section(fmt.Sprintf("_… %s left out, too long for Slack_", playbooks.Count(left, "more line")))
 	}
@@ -253,10 +280,12 @@ func (l *layout) detail(heading string, lines []playbooks.Rich) {
 			l.section(joinLines(heading, text, more))
 			return
 		}
+
 		l.section(joinLines(heading, text))
 		if left == 0 {
 			return
 		}
+
 		heading = ""
 		lines = lines[len(lines)-left:]
 	}
@@ -277,6 +306,7 @@ func footerText(lines []playbooks.Rich) string {
 			parts = append(parts, text)
 		}
 	}
+
 	return strings.Join(parts, " · ")
 }
 
@@ -294,8 +324,10 @@ func listRows(list []playbooks.Button) (rows [][]slackapi.BlockElement) {
 		if n := len(rows); n == 0 || beginsRow || len(rows[n-1]) == shownInRow {
 			rows = append(rows, nil)
 		}
+
 		rows[len(rows)-1] = append(rows[len(rows)-1], e)
 	}
+
 	return rows
 }
 
@@ -311,10 +343,12 @@ func tellApart(list []playbooks.Button) []playbooks.Button {
 				common = max(common, countCommonStart(label, []rune(other.Label)))
 			}
 		}
+
 		if common >= shownOfLabel-1 {
 			out[i].Label = string(label[:kept]) + "…" + string(label[common-kept:])
 		}
 	}
+
 	return out
 }
 
@@ -339,25 +373,31 @@ func buttons(list []playbooks.Button) []*slackapi.ButtonBlockElement {
 	seen := map[string]bool{}
 	primary := false
 	total := 0
+
 	for _, b := range tellApart(list) {
 		id := string(b.Action)
 		if b.Action == playbooks.ActionChoose || b.Action == playbooks.ActionOrder {
 			id += numbered + strconv.Itoa(len(out))
 		}
+
 		if id == "" || seen[id] || len(id) > MaxActionID || len(b.Value) > MaxButtonValue || !opaque.MatchString(id) || !opaque.MatchString(b.Value) {
 			continue
 		}
+
 		e := button(id, b)
 		if total += buttonSize(e); total > maxButtonText || len(out) == maxButtons {
 			break
 		}
+
 		seen[id] = true
 		if b.Primary && !primary {
 			e.Style = slackapi.StylePrimary
 			primary = true
 		}
+
 		out = append(out, e)
 	}
+
 	return out
 }
 
@@ -366,9 +406,11 @@ func button(id string, b playbooks.Button) *slackapi.ButtonBlockElement {
 	if label == "" {
 		label = plain(playbooks.T(strings.ReplaceAll(id, "_", " ")), MaxButtonText)
 	}
+
 	no := false
 	e := slackapi.NewButtonBlockElement(id, b.Value, &slackapi.TextBlockObject{Type: slackapi.PlainTextType, Text: label, Emoji: &no})
 	e.AccessibilityLabel = plain(playbooks.T(b.Describe), MaxAccessibilityLabel)
+
 	return e
 }
 

@@ -51,10 +51,12 @@ func (r *Requests) open(handlers context.Context, taking bool) {
 func (r *Requests) Run(ctx context.Context) error {
 	handlers, finish := handling(ctx)
 	defer finish(r.intake)
+
 	for backoff := minBackoff; ; backoff = min(2*backoff, maxBackoff) {
 		call, cancel := context.WithTimeout(ctx, helloTimeout)
 		err := r.learnHome(call)
 		cancel()
+
 		if err == nil {
 			break
 		}
@@ -65,9 +67,11 @@ func (r *Requests) Run(ctx context.Context) error {
 			return nil
 		}
 	}
+
 	r.open(handlers, true)
 	<-ctx.Done()
 	r.open(handlers, false)
+
 	return nil
 }
 
@@ -79,6 +83,7 @@ func (r *Requests) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 		http.Error(w, http.StatusText(code), code)
 		return
 	}
+
 	var hello struct{ Type, Challenge string }
 	if e.Type == typeEvent && json.Unmarshal(e.Payload, &hello) == nil && hello.Type == "url_verification" {
 		w.Header().Set("Content-Type", "text/plain")
@@ -86,8 +91,10 @@ func (r *Requests) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 		_, _ = io.WriteString(w, clip(hello.Challenge, 1000))
 		return
 	}
+
 	r.mu.RLock()
 	defer r.mu.RUnlock()
+
 	ack := func(answer *slackapi.ViewSubmissionResponse) error {
 		if answer != nil {
 			w.Header().Set("Content-Type", "application/json")
@@ -97,6 +104,7 @@ func (r *Requests) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 		w.WriteHeader(http.StatusOK)
 		return http.NewResponseController(w).Flush()
 	}
+
 	if !r.taking || !r.take(r.handlers, e, ack) {
 		http.Error(w, "not now", http.StatusServiceUnavailable)
 	}
@@ -111,18 +119,22 @@ func (r *Requests) read(w http.ResponseWriter, req *http.Request) (e envelope, c
 	if req.URL.RawQuery != "" {
 		return e, http.StatusBadRequest, errors.New("it has a query")
 	}
+
 	check, err := slackapi.NewSecretsVerifier(req.Header, r.cfg.Secrets().SigningSecret.Reveal())
 	if err != nil {
 		return e, http.StatusUnauthorized, err
 	}
+
 	body, err := io.ReadAll(http.MaxBytesReader(w, req.Body, maxFrame))
 	if err != nil {
 		return e, http.StatusRequestEntityTooLarge, errors.New("its body is too large, or ended early")
 	}
+
 	_, _ = check.Write(body) // a hash takes everything
 	if err := check.Ensure(); err != nil {
 		return e, http.StatusUnauthorized, err
 	}
+
 	switch req.URL.Path {
 	case RequestPath + "events":
 		return envelope{Type: typeEvent, Payload: body}, 0, nil
@@ -131,11 +143,14 @@ func (r *Requests) read(w http.ResponseWriter, req *http.Request) (e envelope, c
 		if err != nil {
 			return e, http.StatusBadRequest, errors.New("its body is no form")
 		}
+
 		if req.URL.Path == RequestPath+"interactivity" {
 			return envelope{Type: typeInteractive, Payload: json.RawMessage(form.Get("payload"))}, 0, nil
 		}
+
 		return envelope{Type: typeCommand, Payload: fields(form)}, 0, nil
 	}
+
 	return e, http.StatusNotFound, errors.New("there is nothing")
 }
 

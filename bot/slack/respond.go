@@ -76,6 +76,7 @@ func (r *Responder) Respond(ctx context.Context, to string, m playbooks.Message,
 	if err := r.trusted(to); err != nil {
 		return err
 	}
+
 	switch {
 	case at.thread == "" || o.ReplaceOriginal || o.DeleteOriginal || (at.channelToo && o.InChannel):
 		return r.respondIn(ctx, to, "", m, o)
@@ -86,10 +87,12 @@ func (r *Responder) Respond(ctx context.Context, to string, m playbooks.Message,
 		}
 		return err
 	}
+
 	err := r.respondIn(ctx, to, at.thread, m, o)
 	if errors.Is(err, ErrRefused) || errors.Is(err, ErrNoThreads) || ErrorCode(err) == "thread_not_found" {
 		return r.respondIn(ctx, to, "", m, o)
 	}
+
 	return err
 }
 
@@ -106,31 +109,37 @@ func (r *Responder) respondIn(ctx context.Context, to, thread string, m playbook
 		return notSent("waiting to answer", err)
 	}
 	defer state.leave()
+
 	if state.uses >= responseUses || time.Since(state.first) > responseLife {
 		return fmt.Errorf("answering through the response URL: it is used up: %w", ErrGone)
 	}
 	if !r.natives.wanted() {
 		m = inText(m)
 	}
+
 	b := body(render(m), o)
 	if b.Thread = thread; state.failures >= blockTries { // Slack has been seen to answer blocks that it won't take with status 500
 		b.Text = textOnly(m)
 		b.Blocks = nil
 	}
+
 	err = r.send(ctx, to, b)
 	if errors.Is(err, ErrRefused) && hasNatives(m) {
 		r.natives.refused()
 		err = &RetryError{After: responseEvery, Err: err} // then in text
 	}
+
 	if retry, ok := errors.AsType[*RetryError](err); ok && retry.Ambiguous {
 		state.failures++
 	} else if err == nil {
 		state.failures = 0
 	}
+
 	state.free = time.Now().Add(responseEvery)
 	if !errors.Is(err, ErrIntercepted) { // if it did count, Slack will say used_url
 		state.uses++
 	}
+
 	r.metrics.call(methodRespond, err)
 	return err
 }
@@ -148,17 +157,20 @@ func (r *Responder) trusted(to string) error {
 func (r *Responder) state(to string) *responseURL {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	now := time.Now()
 	for u, s := range r.urls {
 		if now.Sub(s.first) > 2*responseLife {
 			delete(r.urls, u)
 		}
 	}
+
 	s := r.urls[to]
 	if s == nil {
 		s = &responseURL{gate: newGate(), first: now}
 		r.urls[to] = s
 	}
+
 	return s
 }
 
@@ -178,11 +190,13 @@ func body(m rendered, o ResponseOptions) responseBody {
 	if o.DeleteOriginal {
 		return responseBody{Delete: true}
 	}
+
 	no := false
 	b := responseBody{Type: "ephemeral", Replace: o.ReplaceOriginal, Text: m.text, Blocks: m.blocks, Links: &no, Media: &no}
 	if o.InChannel {
 		b.Type = "in_channel"
 	}
+
 	return b
 }
 
@@ -191,16 +205,19 @@ func (r *Responder) send(ctx context.Context, to string, b responseBody) error {
 	if err != nil {
 		return fmt.Errorf("encoding an answer: %w", err)
 	}
+
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, to, bytes.NewReader(payload))
 	if err != nil {
 		return fmt.Errorf("answering through the response URL: it is no URL: %w", ErrRefused)
 	}
+
 	req.Header.Set("Content-Type", "application/json; charset=utf-8")
 	resp, err := r.client.Do(req)
 	if err != nil {
 		return classifyNetwork("answering through the response URL", err)
 	}
 	defer func() { _ = resp.Body.Close() }()
+
 	text, _ := io.ReadAll(io.LimitReader(resp.Body, 4096))
 	return r.answer(resp, string(text))
 }
@@ -226,5 +243,6 @@ func (r *Responder) answer(resp *http.Response, text string) error {
 	case resp.StatusCode < http.StatusInternalServerError && resp.StatusCode != http.StatusRequestTimeout:
 		return fmt.Errorf("%s: %s: %w", doing, clip(sanitize(word), 60), ErrRefused)
 	}
+
 	return classifyStatus(doing, resp.StatusCode)
 }

@@ -59,8 +59,10 @@ func (s *Sender) Check(ctx context.Context) (Identity, error) {
 			}
 			id.At, _ = http.ParseTime(a.Header.Get("Date")) // zero where it isn't said
 		}
+
 		return err
 	})
+
 	return id, err
 }
 
@@ -74,6 +76,7 @@ func (s *Sender) Send(ctx context.Context, p Post) (Posted, error) {
 	if !s.natives.wanted() {
 		m = inText(m)
 	}
+
 	posted, err := s.sendJoining(ctx, p, render(m))
 	if refusedBlocks(err) && len(m.Own) > 0 {
 		s.metrics.degraded.Inc()
@@ -81,6 +84,7 @@ func (s *Sender) Send(ctx context.Context, p Post) (Posted, error) {
 		m.Own, p.Message.Own = nil, nil
 		posted, err = s.sendJoining(ctx, p, render(m))
 	}
+
 	if refusedBlocks(err) && hasNatives(m) {
 		s.log.InfoContext(ctx, "slack refused a table or a chart; text says the same", "incident_id", p.IncidentID, "seq", p.Seq, "error", err)
 		posted, err = s.sendJoining(ctx, p, render(inText(m)))
@@ -88,11 +92,14 @@ func (s *Sender) Send(ctx context.Context, p Post) (Posted, error) {
 			s.natives.refused()
 		}
 	}
+
 	if !refusedBlocks(err) {
 		return posted, err
 	}
+
 	s.metrics.degraded.Inc()
 	s.log.WarnContext(ctx, "slack refused the blocks of a message; sending it as text", "incident_id", p.IncidentID, "seq", p.Seq, "error", err)
+
 	return s.sendJoining(ctx, p, rendered{text: textOnly(p.Message)})
 }
 
@@ -103,15 +110,18 @@ func (s *Sender) sendJoining(ctx context.Context, p Post, r rendered) (Posted, e
 	if p.Outside || ErrorCode(err) != "not_in_channel" {
 		return posted, err
 	}
+
 	joinErr := s.join(ctx, p.Channel)
 	if joinErr == nil {
 		return s.send(ctx, p, r)
 	}
+
 	var retry *RetryError
 	if errors.As(joinErr, &retry) {
 		// Nothing was posted, whatever became of joining.
 		return Posted{}, &RetryError{After: retry.After, Err: joinErr}
 	}
+
 	return Posted{}, fmt.Errorf("the bot is not in the channel and cannot join it (%s); invite it with /invite: %w", joinErr.Error(), ErrChannel)
 }
 
@@ -130,6 +140,7 @@ func (s *Sender) post(ctx context.Context, p Post, r rendered) (Posted, error) {
 		return Posted{}, notSent("waiting to post", err)
 	}
 	defer leave()
+
 	opts := options(p, r)
 	opts = append(opts, slackapi.MsgOptionDisableLinkUnfurl(), slackapi.MsgOptionDisableMediaUnfurl())
 	if p.ThreadTS != "" {
@@ -138,19 +149,25 @@ func (s *Sender) post(ctx context.Context, p Post, r rendered) (Posted, error) {
 			opts = append(opts, slackapi.MsgOptionBroadcast())
 		}
 	}
+
 	var out Posted
+
 	// Slack limits posts by channel: one that is full holds up no other.
 	err = s.limited(ctx, methodPost, methodPost+" "+p.Channel, "posting to Slack", func() error {
 		if p.late() {
 			return ErrLate
 		}
+
 		channel, ts, m, err := s.api.get().PostMessageWithResponseContext(ctx, p.Channel, opts...)
 		out = Posted{Channel: channel, TS: ts, Threaded: m.ThreadTimestamp != ""}
+
 		return err
 	})
+
 	if err != nil {
 		return Posted{}, err
 	}
+
 	return checkPosted(out, p.Channel)
 }
 
@@ -170,6 +187,7 @@ func (s *Sender) update(ctx context.Context, p Post, r rendered) (Posted, error)
 	if err := s.enter(ctx, methodUpdate, "waiting to edit"); err != nil {
 		return Posted{}, err
 	}
+
 	err := s.call(ctx, methodUpdate, "editing a message in Slack", func() error {
 		if p.late() {
 			return ErrLate
@@ -177,9 +195,11 @@ func (s *Sender) update(ctx context.Context, p Post, r rendered) (Posted, error)
 		_, _, _, err := s.api.get().UpdateMessageContext(ctx, p.Channel, p.UpdateTS, options(p, r)...)
 		return err
 	})
+
 	if err != nil {
 		return Posted{}, err
 	}
+
 	return Posted{Channel: p.Channel, TS: p.UpdateTS, Threaded: p.ThreadTS != ""}, nil
 }
 
@@ -193,9 +213,11 @@ func options(p Post, r rendered) []slackapi.MsgOption {
 			"incident_id": p.IncidentID, "seq": p.Seq,
 		}}),
 	}
+
 	if len(r.blocks) > 0 {
 		opts = append(opts, slackapi.MsgOptionBlocks(r.blocks...))
 	}
+
 	return opts
 }
 
@@ -230,11 +252,13 @@ func (s *Sender) limited(ctx context.Context, method, name, doing string, do fun
 	if err := s.pace.check(name); err != nil {
 		return err
 	}
+
 	err := classify(doing, do())
 	if s.pace.note(name, err) {
 		s.metrics.rateLimited.WithLabelValues(method).Inc()
 		s.log.WarnContext(ctx, "slack limits the rate of a method", "method", method, "error", err)
 	}
+
 	s.metrics.call(method, err)
 	return err
 }

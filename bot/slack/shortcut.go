@@ -31,9 +31,11 @@ func decodeShortcut(p interaction) (Shortcut, bool) {
 		ChannelID: p.Channel.ID, ThreadTS: p.Message.ThreadTS, Text: clip(gatherText(p.Message), maxShortcutText),
 		UserID: p.User.ID, UserName: clip(sanitize(p.User.Name), 80), ResponseURL: p.ResponseURL,
 	}
+
 	if s.ThreadTS == "" {
 		s.ThreadTS = p.Message.TS
 	}
+
 	s.Files = listFiles(p.Message.Files)
 	return s, s.Name == ShortcutLogs && s.UserID != "" && s.ThreadTS != ""
 }

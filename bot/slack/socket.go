@@ -75,12 +75,15 @@ func (s *Socket) Run(ctx context.Context) error {
 	for range s.cfg.Connections {
 		g.Go(func() error { return s.lane(gctx, handling) })
 	}
+
 	err := g.Wait()
 	s.conns.Wait()
 	finish(s.intake)
+
 	if ctx.Err() != nil {
 		return nil
 	}
+
 	return err
 }
 
@@ -94,15 +97,19 @@ func (s *Socket) lane(ctx, handling context.Context) error {
 			if old != nil {
 				old.drain(drainTime)
 			}
+
 			old = c
 			backoff = minBackoff
 			since := time.Now()
 			err = c.awaitEnd(ctx)
+
 			if err == nil || (time.Since(since) > steady && !permanent(err)) {
 				continue
 			}
+
 			c.drain(drainTime)
 		}
+
 		if permanent(err) {
 			return fmt.Errorf("receiving from Slack: %w", err)
 		}
@@ -110,6 +117,7 @@ func (s *Socket) lane(ctx, handling context.Context) error {
 			backoff = s.pause(ctx, err, backoff)
 		}
 	}
+
 	return nil
 }
 
@@ -135,8 +143,10 @@ func (s *Socket) pause(ctx context.Context, err error, backoff time.Duration) ti
 	if errors.As(err, &retry) && isLimited(err) {
 		wait = max(wait, retry.After)
 	}
+
 	s.log.WarnContext(ctx, "slack socket is down, connecting again", "error", err, "wait_seconds", wait.Seconds(), "ready", s.Ready())
 	_ = sleepUntil(ctx, time.Now().Add(wait))
+
 	return min(2*backoff, maxBackoff)
 }
 
@@ -150,14 +160,18 @@ func (s *Socket) open(ctx context.Context) (*conn, error) {
 	if err := s.opens.Wait(ctx); err != nil {
 		return nil, notSent("waiting to open a socket", err)
 	}
+
 	callCtx, cancel := context.WithTimeout(ctx, helloTimeout)
 	defer cancel()
+
 	if err := s.learnHome(callCtx); err != nil {
 		return nil, err
 	}
+
 	_, url, err := s.api.get().StartSocketModeContext(callCtx)
 	err = classify("asking Slack for a socket", err)
 	s.metrics.call(methodOpen, err)
+
 	if isLimited(err) {
 		s.metrics.rateLimited.WithLabelValues(methodOpen).Inc()
 	}
@@ -167,11 +181,13 @@ func (s *Socket) open(ctx context.Context) (*conn, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	s.dialed.Add(1)
 	c, err := dial(callCtx, s.cfg, url)
 	if err != nil {
 		s.dialed.Add(-1)
 	}
+
 	return c, err
 }
 
@@ -181,6 +197,7 @@ func (s *Socket) serve(ctx, handling context.Context, c *conn) {
 		stop := context.AfterFunc(ctx, func() { c.close() })
 		defer stop()
 		defer s.dialed.Add(-1)
+
 		c.read(frames{
 			hello: func(connections int64) { s.count(1); s.greet(ctx, connections) },
 			gone:  func() { s.count(-1) },

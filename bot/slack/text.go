@@ -19,12 +19,14 @@ func sanitize(s string) string {
 	var b strings.Builder
 	b.Grow(len(s))
 	marks := 0
+
 	for _, r := range s {
 		if unicode.Is(unicode.Mn, r) {
 			marks++
 		} else {
 			marks = 0
 		}
+
 		switch {
 		case marks > maxMarks || invisible(r):
 		case unicode.IsControl(r) || r == '\u2028' || r == '\u2029':
@@ -33,6 +35,7 @@ func sanitize(s string) string {
 			b.WriteRune(r)
 		}
 	}
+
 	return strings.Join(strings.Fields(b.String()), " ")
 }
 
@@ -45,12 +48,14 @@ func sanitizeInner(s string) string {
 		}
 		return ""
 	}
+
 	if r, _ := utf8.DecodeRuneInString(s); unicode.IsSpace(r) {
 		clean = " " + clean
 	}
 	if r, _ := utf8.DecodeLastRuneInString(s); unicode.IsSpace(r) {
 		clean += " "
 	}
+
 	return clean
 }
 
@@ -91,10 +96,12 @@ func cut(s string, limit int, measure func(rune) int) string {
 	end := 0
 	const ellipsis = "…"
 	room := limit - measure('…')
+
 	for i, r := range s {
 		if total <= room {
 			end = i
 		}
+
 		if total += measure(r); total > limit {
 			if room < 0 {
 				return ""
@@ -102,6 +109,7 @@ func cut(s string, limit int, measure func(rune) int) string {
 			return strings.TrimRight(s[:end], " ") + ellipsis
 		}
 	}
+
 	return s
 }
 
@@ -132,10 +140,12 @@ func link(u string) (string, bool) {
 	if u == "" || len(u) > MaxURL || u != sanitize(u) {
 		return "", false
 	}
+
 	p, err := url.Parse(u)
 	if err != nil || (p.Scheme != "http" && p.Scheme != "https") || p.Host == "" || p.User != nil {
 		return "", false
 	}
+
 	out := urlEscaper.Replace(p.String())
 	return out, len(out) <= MaxURL
 }

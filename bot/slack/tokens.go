@@ -17,11 +17,14 @@ func unescape(text string) string {
 		parts := autoLink.FindStringSubmatch(m)
 		target := parts[1]
 		label := parts[2]
+
 		if label != "" {
 			return label
 		}
+
 		return strings.TrimPrefix(strings.TrimPrefix(target, "https://"), "http://")
 	})
+
 	return strings.NewReplacer("&lt;", "<", "&gt;", ">", "&amp;", "&").Replace(text)
 }
 
@@ -44,13 +47,16 @@ func tokens(text string) ([]string, error) {
 		for len(rest) > 0 && unicode.IsSpace(rest[0]) {
 			rest = rest[1:]
 		}
+
 		if len(rest) == 0 {
 			return out, nil
 		}
+
 		word, n := nextToken(rest)
 		if n == 0 {
 			return nil, usage("A quotation mark is never closed.", `/kafka-diagnose group "my group"`)
 		}
+
 		out = append(out, word)
 		rest = rest[n:]
 	}
@@ -65,18 +71,22 @@ func nextToken(in []rune) (string, int) {
 		if unicode.IsSpace(r) {
 			return b.String(), i
 		}
+
 		ends, quote := closers[r]
 		if !quote || (i > 0 && in[i-1] != '=') {
 			b.WriteRune(r)
 			continue
 		}
+
 		end := indexAny(in[i+1:], ends)
 		if end < 0 {
 			return "", 0
 		}
+
 		b.WriteString(string(in[i+1 : i+1+end]))
 		i += end + 1
 	}
+
 	return b.String(), len(in)
 }
 

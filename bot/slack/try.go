@@ -24,12 +24,15 @@ func TrySocket(ctx context.Context, cfg Config) (others int64, err error) {
 	if err != nil {
 		return 0, err
 	}
+
 	all := make(chan int64, 1)
 	go c.read(frames{hello: func(n int64) { all <- n }, gone: func() {}, deliver: func(envelope) bool { return false }})
 	defer c.close()
+
 	if err := c.awaitHello(ctx); err != nil {
 		return 0, err
 	}
+
 	return max(0, <-all-1), nil
 }
 
@@ -41,6 +44,7 @@ func TryRequests(ctx context.Context, cfg Config, base string) error {
 	if err != nil {
 		return fmt.Errorf("asking the server as Slack does: %w", err)
 	}
+
 	stamp := strconv.FormatInt(time.Now().Unix(), 10)
 	mac := hmac.New(sha256.New, []byte(cfg.SigningSecret.Reveal()))
 	_, _ = mac.Write([]byte("v0:" + stamp + ":" + hello))
@@ -52,6 +56,7 @@ func TryRequests(ctx context.Context, cfg Config, base string) error {
 		return errors.New("nothing answers there")
 	}
 	defer resp.Body.Close()
+
 	body, _ := io.ReadAll(io.LimitReader(resp.Body, 1000))
 	switch {
 	case resp.StatusCode == http.StatusUnauthorized:
@@ -59,5 +64,6 @@ func TryRequests(ctx context.Context, cfg Config, base string) error {
 	case resp.StatusCode != http.StatusOK || string(body) != "kafka-oncall-check":
 		return fmt.Errorf("what answers there isn't this bot (%d)", resp.StatusCode)
 	}
+
 	return nil
 }

@@ -27,11 +27,14 @@ func (s *Sender) Upload(ctx context.Context, channel, thread string, files []Upl
 			if err != nil {
 				return err
 			}
+
 			if err := s.postFile(ctx, to.UploadURL, f.Body); err != nil {
 				return err
 			}
+
 			sent = append(sent, slackapi.FileSummary{ID: to.FileID, Title: f.Name})
 		}
+
 		_, err := s.api.get().CompleteUploadExternalContext(ctx, slackapi.CompleteUploadExternalParameters{Files: sent, Channel: channel, ThreadTimestamp: thread})
 		return err
 	})
@@ -43,14 +46,17 @@ func (s *Sender) postFile(ctx context.Context, to string, body []byte) error {
 	if err != nil || (req.URL.Scheme != "https" && req.URL.Host != s.ownHost) {
 		return errors.New("the address for the file is no https URL")
 	}
+
 	req.Header.Set("Content-Type", "application/octet-stream")
 	resp, err := s.uploads.Do(req)
 	if err != nil {
 		return err
 	}
+
 	_ = resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
 		return slackapi.StatusCodeError{Code: resp.StatusCode, Status: resp.Status}
 	}
+
 	return nil
 }

@@ -29,8 +29,10 @@ func (s *Store) StartTimers(ctx context.Context, on OnTimer, clean func(ctx cont
 		cancel()
 		return errors.New("starting timers: they run already")
 	}
+
 	go func() {
 		defer close(loop.done)
+
 		poll := time.Tick(time.Second)
 		hourly := time.Tick(time.Hour)
 		for {
@@ -49,11 +51,13 @@ func (s *Store) StartTimers(ctx context.Context, on OnTimer, clean func(ctx cont
 					err = clean(ctx)
 				}
 			}
+
 			if err != nil && ctx.Err() == nil {
 				s.log.Warn("a timer failed and will be tried again", "error", err)
 			}
 		}
 	}()
+
 	return nil
 }
 
@@ -63,14 +67,17 @@ func (s *Store) fireTimers(ctx context.Context, on OnTimer) error {
 		if t.Due.After(time.Now()) {
 			break
 		}
+
 		err := on(ctx, t)
 		if err == nil {
 			// Also during a stop: it must not fire twice.
 			ctx := context.WithoutCancel(ctx)
 			err = s.Update(ctx, "dropping a timer", func(tx *Tx) error { return tx.DropTimer(ctx, t) })
 		}
+
 		failures = errors.Join(failures, err)
 	}
+
 	return failures
 }
 
@@ -82,6 +89,7 @@ func (s *Store) StopTimers(ctx context.Context) error {
 	if loop == nil {
 		return nil
 	}
+
 	loop.cancel()
 	select {
 	case <-loop.done:

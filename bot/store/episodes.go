@@ -77,6 +77,7 @@ func (s *Store) Episodes(ctx context.Context, q EpisodeQuery) ([]Episode, error)
 	query := episodeColumns + "ended >= ?"
 	args := []any{toMilli(q.Since)}
 	with := func(condition string, arg any) { query, args = query+" AND "+condition, append(args, arg) }
+
 	switch {
 	case q.Group != "" && q.Cluster != "":
 		with("cluster = ?", q.Cluster)
@@ -88,17 +89,20 @@ func (s *Store) Episodes(ctx context.Context, q EpisodeQuery) ([]Episode, error)
 		// the end stops after the newest.
 		with("cluster || '' = ?", q.Cluster)
 	}
+
 	if q.Topic != "" {
 		with("topic <> '' AND topic = ?", q.Topic) // the index has no others
 	}
 	if q.Broker != nil {
 		with("broker = ?", *q.Broker)
 	}
+
 	query += " ORDER BY ended DESC, cluster, group_id"
 	if q.Most > 0 {
 		query = query + " LIMIT ?"
 		args = append(args, q.Most)
 	}
+
 	return all(ctx, s, "reading what groups did", scanEpisode, query, args...)
 }
 

@@ -48,10 +48,12 @@ func kindOf(err error) error {
 	if errors.Is(err, sql.ErrConnDone) {
 		return ErrClosed
 	}
+
 	var e *sqlite.Error
 	if !errors.As(err, &e) {
 		return kindOfPostgres(err)
 	}
+
 	switch e.Code() & 0xff {
 	case sqlite3.SQLITE_FULL, sqlite3.SQLITE_IOERR:
 		return ErrFull
@@ -60,6 +62,7 @@ func kindOf(err error) error {
 	case sqlite3.SQLITE_READONLY, sqlite3.SQLITE_CANTOPEN, sqlite3.SQLITE_PERM:
 		return ErrReadOnly
 	}
+
 	return nil
 }
 
@@ -72,8 +75,10 @@ func kindOfPostgres(err error) error {
 		if errors.As(err, &connecting) || errors.As(err, &broken) {
 			return ErrAway
 		}
+
 		return nil
 	}
+
 	switch e.Code {
 	case "53100": // disk_full
 		return ErrFull
@@ -82,8 +87,10 @@ func kindOfPostgres(err error) error {
 	case "57P01", "57P02", "57P03": // it is stopping, or starting
 		return ErrAway
 	}
+
 	if len(e.Code) == 5 && e.Code[:2] == "XX" && e.Code != "XX000" {
 		return ErrCorrupt
 	}
+
 	return nil
 }

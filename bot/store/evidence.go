@@ -62,6 +62,7 @@ ON CONFLICT (id) DO NOTHING`, e.ID, e.Incident, e.Taken.UnixMilli(), e.Diagnosis
 	_, err := t.exec(ctx, `DELETE FROM evidence WHERE incident = ? AND id NOT IN `+first+`
 AND id NOT IN (SELECT id FROM evidence WHERE incident = ? AND id NOT IN `+first+`
 ORDER BY `+ranking+`, taken DESC, id DESC LIMIT CAST(? AS bigint))`, append(args, keep-1)...)
+
 	return err
 }
 
@@ -78,11 +79,14 @@ func (s *Store) EachDiagnosis(ctx context.Context, since time.Time, do func(Evid
 		var e Evidence
 		var at int64
 		err := scan(&e.ID, &e.Incident, &at, &e.Diagnosis)
+
 		if e.Taken = fromMilli(at); err == nil {
 			err = do(e)
 		}
+
 		return struct{}{}, err
 	}, "SELECT id, incident, taken, diagnosis FROM evidence WHERE taken >= ? ORDER BY incident, taken, id", toMilli(since))
+
 	return err
 }
 
@@ -95,12 +99,15 @@ func scanEvidence(scan func(...any) error) (Evidence, error) {
 	var e Evidence
 	var at int64
 	var packed []byte
+
 	if err := scan(&e.ID, &e.Incident, &at, &e.Diagnosis, &packed); err != nil {
 		return e, err
 	}
+
 	e.Taken = fromMilli(at)
 	var err error
 	e.Body, err = unpack(packed)
+
 	return e, err
 }
 
@@ -111,13 +118,16 @@ func compress(body []byte) ([]byte, error) {
 	var b bytes.Buffer
 	z := compressors.Get().(*gzip.Writer)
 	defer compressors.Put(z)
+
 	z.Reset(&b)
 	if _, err := z.Write(body); err != nil {
 		return nil, fmt.Errorf("packing evidence: %w", err)
 	}
+
 	if err := z.Close(); err != nil {
 		return nil, fmt.Errorf("packing evidence: %w", err)
 	}
+
 	return b.Bytes(), nil
 }
 
@@ -126,9 +136,11 @@ func unpack(packed []byte) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("unpacking evidence: %w", err)
 	}
+
 	body, err := io.ReadAll(z)
 	if err != nil {
 		return nil, fmt.Errorf("unpacking evidence: %w", err)
 	}
+
 	return body, nil
 }

@@ -28,5 +28,6 @@ func (s *Store) RecordStart(ctx context.Context, now time.Time) (time.Time, erro
 		}
 		return t.row(ctx, "SELECT coalesce(max(at), 0) FROM first_start").Scan(&at)
 	})
+
 	return fromMilli(at), err
 }

@@ -24,10 +24,12 @@ func (t *Tx) AddHappened(ctx context.Context, h Happened) error {
 	if _, err := t.exec(ctx, "INSERT INTO happened (incident, at, body) VALUES (?, ?, ?)", h.Incident, h.At.UnixMilli(), h.Body); err != nil {
 		return err
 	}
+
 	_, err := t.exec(ctx, `DELETE FROM happened WHERE incident = ?
 AND seq > (SELECT seq FROM happened WHERE incident = ? ORDER BY seq LIMIT 1 OFFSET ?)
 AND seq <= (SELECT seq FROM happened WHERE incident = ? ORDER BY seq DESC LIMIT 1 OFFSET ?)`,
 		h.Incident, h.Incident, firstKept-1, h.Incident, newestKept)
+
 	return err
 }
 

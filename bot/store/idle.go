@@ -41,19 +41,24 @@ func recall[K comparable, T string | Timer](ctx context.Context, c *idleCache, a
 	if ctx.Err() != nil {
 		return read()
 	}
+
 	c.mu.Lock()
 	rows, known := answers[key]
 	before := c.written
 	c.mu.Unlock()
+
 	if known {
 		return slices.Clone(rows), nil
 	}
+
 	rows, err := read()
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if err == nil && c.writing == 0 && c.written == before {
 		answers[key] = slices.Clone(rows)
 	}
+
 	return rows, err
 }
 

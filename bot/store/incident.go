@@ -79,6 +79,7 @@ func scanIncident(scan func(...any) error) (Incident, error) {
 func (s *Store) Clean(ctx context.Context, closedPhase string, before time.Time) error {
 	at := before.UnixMilli()
 	const old = "(SELECT id FROM incident WHERE phase = ? AND changed < ?)"
+
 	return s.Update(ctx, "cleaning up", func(t *Tx) error {
 		for _, q := range []string{
 			"DELETE FROM evidence WHERE incident IN " + old,
@@ -90,10 +91,12 @@ func (s *Store) Clean(ctx context.Context, closedPhase string, before time.Time)
 				return err
 			}
 		}
+
 		const orphans = "DELETE FROM thread WHERE id NOT IN (SELECT id FROM incident) AND id NOT IN (SELECT thread FROM outbox)"
 		if _, err := t.exec(ctx, orphans); err != nil {
 			return err
 		}
+
 		for _, q := range []string{
 			"DELETE FROM ask WHERE created < ?", "DELETE FROM seen WHERE at < ?", "DELETE FROM proposal WHERE created < ?",
 			"DELETE FROM planned_work WHERE expires < ?",
@@ -103,12 +106,14 @@ func (s *Store) Clean(ctx context.Context, closedPhase string, before time.Time)
 				return err
 			}
 		}
+
 		if err := t.forgetHabits(ctx, at); err != nil {
 			return err
 		}
 		if err := t.forgetJournals(ctx, at, maxJournalBytes); err != nil {
 			return err
 		}
+
 		return t.forgetEpisodes(ctx, at)
 	})
 }

@@ -16,16 +16,19 @@ func (s *Store) SaveJournal(ctx context.Context, cluster string, at time.Time, r
 	if err != nil {
 		return err
 	}
+
 	page, err := compress(changes)
 	if err != nil {
 		return err
 	}
+
 	return s.Update(ctx, "saving the change log", func(t *Tx) error {
 		_, err := t.exec(ctx, `INSERT INTO journal (cluster, saved, body) VALUES (?, ?, ?)
 ON CONFLICT (cluster) DO UPDATE SET saved = excluded.saved, body = excluded.body`, cluster, at.UnixMilli(), packedReadings)
 		if err == nil && len(changes) > 0 {
 			_, err = t.exec(ctx, "INSERT INTO journal_page (cluster, saved, body) VALUES (?, ?, ?)", cluster, at.UnixMilli(), page)
 		}
+
 		return err
 	})
 }
@@ -42,10 +45,12 @@ func (s *Store) JournalReadings(ctx context.Context, cluster string) ([]byte, er
 	if has, err := s.hasJournal(ctx); !has {
 		return nil, err
 	}
+
 	readings, _, err := first(ctx, s, "reading the change log", func(scan func(...any) error) (body []byte, err error) {
 		err = scan(&body)
 		return unpackIfPossible(body), err
 	}, "SELECT body FROM journal WHERE cluster = ?", cluster)
+
 	return readings, err
 }
 
@@ -66,23 +71,28 @@ func (s *Store) WalkJournal(ctx context.Context, cluster string, since time.Time
 	if has, err := s.hasJournal(ctx); !has {
 		return err
 	}
+
 	const atOnce = 100
 	for below, isMore := int64(math.MaxInt64), true; isMore; {
 		pages, err := all(ctx, s, "reading the change log", func(scan func(...any) error) (p journalPage, err error) {
 			err = scan(&p.id, &p.body)
 			return p, err
 		}, "SELECT id, body FROM journal_page WHERE cluster = ? AND saved >= ? AND id < ? ORDER BY id DESC LIMIT ?", cluster, toMilli(since), below, atOnce)
+
 		if err != nil {
 			return err
 		}
+
 		for _, p := range pages {
 			if err := visit(unpackIfPossible(p.body)); err != nil {
 				return err
 			}
 			below = p.id
 		}
+
 		isMore = len(pages) == atOnce
 	}
+
 	return nil
 }
 
@@ -91,13 +101,16 @@ func (s *Store) JournalKeptSince(ctx context.Context) (kept time.Time, err error
 	if has, err := s.hasJournal(ctx); !has {
 		return kept, err
 	}
+
 	var oldest, size int64
 	if err := s.row(ctx, "SELECT coalesce(min(saved), 0), coalesce(sum(length(body)), 0) FROM journal_page").Scan(&oldest, &size); err != nil {
 		return kept, typed("measuring the change log", err)
 	}
+
 	if size > maxJournalBytes*9/10 {
 		kept = fromMilli(oldest)
 	}
+
 	return kept, nil
 }
 
@@ -106,10 +119,12 @@ func (s *Store) Journal(ctx context.Context, cluster string, since time.Time) (r
 	if readings, err = s.JournalReadings(ctx, cluster); err != nil {
 		return nil, nil, err
 	}
+
 	err = s.WalkJournal(ctx, cluster, since, func(page []byte) error {
 		pages = append(pages, page)
 		return nil
 	})
+
 	slices.Reverse(pages)
 	return readings, pages, err
 }

@@ -39,15 +39,18 @@ func (s *Store) Lead(ctx context.Context) (leading context.Context, ok bool, err
 	if !s.postgres {
 		return ctx, true, nil
 	}
+
 	asked, holder := time.Now(), rand.Text()
 	ok, err = s.lease(ctx, `INSERT INTO lease (name, holder, expires) VALUES ('worker', $1, `+inFuture+`)
 ON CONFLICT (name) DO UPDATE SET holder = excluded.holder, expires = excluded.expires WHERE lease.expires <= `+databaseNow, holder)
 	if err != nil || !ok {
 		return nil, false, err
 	}
+
 	leading, end := context.WithCancel(ctx)
 	s.term.Store(&term{holder: holder, until: asked.Add(leaseFor), end: end})
 	go s.keepLease(leading)
+
 	return leading, true, nil
 }
 
@@ -97,19 +100,23 @@ func (s *Store) keepLease(ctx context.Context) {
 		if t == nil || ctx.Err() != nil {
 			return
 		}
+
 		select {
 		case <-ctx.Done():
 			return
 		case <-time.After(min(leaseRenewed, time.Until(t.until))):
 		}
+
 		if !s.Leads() {
 			t.end()
 			return
 		}
+
 		asked := time.Now()
 		call, cancel := context.WithDeadline(ctx, t.until)
 		ok, err := s.lease(call, "UPDATE lease SET expires = "+inFuture+" WHERE name = 'worker' AND holder = $1", t.holder)
 		cancel()
+
 		switch {
 		case err != nil:
 			s.log.Warn("the lease was not prolonged, trying again", "seconds_left", time.Until(t.until).Seconds(), "error", err)
@@ -132,12 +139,14 @@ var inFuture = fmt.Sprintf("%s + %d", databaseNow, leaseFor.Milliseconds())
 func (s *Store) lease(ctx context.Context, statement, holder string) (changed bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, leaseFor/2)
 	defer cancel()
+
 	var there int64
 	asked := time.Now()
 	err = s.lock.QueryRowContext(ctx, "WITH done AS ("+statement+" RETURNING 1) SELECT (SELECT count(*) > 0 FROM done), "+databaseNow, holder).Scan(&changed, &there)
 	if err != nil {
 		return false, typed("asking for the lease", err)
 	}
+
 	s.setClock(time.UnixMilli(there).Sub(asked.Add(time.Since(asked) / 2)))
 	return changed, nil
 }
@@ -163,16 +172,19 @@ func (s *Store) fence(ctx context.Context, tx *sql.Tx) error {
 	if !s.postgres {
 		return nil
 	}
+
 	t := s.term.Load()
 	if t == nil {
 		return ErrStandby
 	}
+
 	var one int
 	err := tx.QueryRowContext(ctx, "SELECT 1 FROM lease WHERE name = 'worker' AND holder = $1 FOR SHARE", t.holder).Scan(&one)
 	if errors.Is(err, sql.ErrNoRows) {
 		t.end()
 		return ErrStandby
 	}
+
 	return err
 }
 
@@ -180,17 +192,20 @@ func (s *Store) fence(ctx context.Context, tx *sql.Tx) error {
 func (s *Store) watchInbox() {
 	tick := time.NewTicker(500 * time.Millisecond)
 	defer tick.Stop()
+
 	for {
 		select {
 		case <-s.stop:
 			return
 		case <-tick.C:
 		}
+
 		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 		before := s.waiting.Load()
 		n := int64(0)
 		err := s.read.QueryRowContext(ctx, "SELECT count(*) FROM inbox").Scan(&n)
 		cancel()
+
 		// Where this process has changed the inbox meanwhile, the next look counts.
 		if err == nil && s.waiting.CompareAndSwap(before, n) && n > 0 {
 			s.signal()

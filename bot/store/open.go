@@ -77,6 +77,7 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 		done:    make(chan struct{}), stop: make(chan struct{}),
 		arrived: make(chan struct{}, 1),
 	}
+
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)
 	}
@@ -86,10 +87,12 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 	if err := s.open(ctx, o); err != nil {
 		return nil, errors.Join(err, s.closeFiles())
 	}
+
 	go s.writeInbox()
 	if s.postgres {
 		go s.watchInbox()
 	}
+
 	return s, nil
 }
 
@@ -98,16 +101,19 @@ func (s *Store) open(ctx context.Context, o Options) error {
 	if IsPostgres(o.Path) {
 		open = s.openPostgres
 	}
+
 	if err := open(ctx, o); err != nil {
 		return err
 	}
 	if err := s.migrate(ctx); err != nil {
 		return err
 	}
+
 	var n int64
 	if err := s.read.QueryRowContext(ctx, "SELECT count(*) FROM inbox").Scan(&n); err != nil {
 		return typed("counting the inbox", err)
 	}
+
 	s.waiting.Store(n)
 	return nil
 }
@@ -123,21 +129,26 @@ func (s *Store) migrate(ctx context.Context) error {
 		if _, err := tx.ExecContext(ctx, s.script(table)); err != nil {
 			return err
 		}
+
 		return s.markIfNew(ctx, tx)
 	})
+
 	if err != nil {
 		return err
 	}
+
 	names, err := fs.Glob(migrations, "migrations/*.sql")
 	if err != nil {
 		return err
 	}
+
 	sort.Strings(names)
 	for _, name := range names {
 		if err := s.migrateTo(ctx, name); err != nil {
 			return err
 		}
 	}
+
 	return s.checkNotNewer(ctx, len(names))
 }
 
@@ -147,25 +158,31 @@ func (s *Store) migrateTo(ctx context.Context, name string) error {
 	if err != nil {
 		return fmt.Errorf("migration %s has no number: %w", name, err)
 	}
+
 	script, err := migrations.ReadFile(name)
 	if err != nil {
 		return err
 	}
+
 	return s.inTx(ctx, "updating the schema", func(tx *sql.Tx) error {
 		var n int
 		err := s.alone(ctx, tx)
 		if err != nil {
 			return err
 		}
+
 		find, args := s.bind("SELECT count(*) FROM schema_version WHERE version = ?", version)
 		if err := tx.QueryRowContext(ctx, find, args...).Scan(&n); err != nil || n > 0 {
 			return err
 		}
+
 		if _, err := tx.ExecContext(ctx, s.script(string(script))); err != nil {
 			return err
 		}
+
 		note, args := s.bind("INSERT INTO schema_version (version) VALUES (?)", version)
 		_, err = tx.ExecContext(ctx, note, args...)
+
 		return err
 	})
 }
@@ -175,9 +192,11 @@ func (s *Store) checkNotNewer(ctx context.Context, known int) error {
 	if err := s.write.QueryRowContext(ctx, "SELECT max(version) FROM schema_version").Scan(&newest); err != nil {
 		return typed("reading the schema version", err)
 	}
+
 	if newest > known {
 		return fmt.Errorf("the database has schema %d and this program knows %d: use a newer program or another file", newest, known)
 	}
+
 	return nil
 }
 
@@ -195,12 +214,14 @@ func (s *Store) closeFiles() error {
 	if s.idle != nil {
 		s.idle.beginWrite() // never ended, so that reads fail from here on
 	}
+
 	var errs []error
 	for _, db := range []*sql.DB{s.read, s.write, s.lock} {
 		if db != nil {
 			errs = append(errs, db.Close())
 		}
 	}
+
 	return errors.Join(errs...)
 }
 

@@ -24,6 +24,7 @@ func openToRead(ctx context.Context, o Options, oldest int) (*Store, error) {
 	s := &Store{log: slog.New(slog.DiscardHandler), done: make(chan struct{}), stop: make(chan struct{})}
 	close(s.done) // nothing writes
 	open := s.openFileToRead
+
 	if IsPostgres(o.Path) {
 		open = s.openPostgresToRead
 	}
@@ -33,6 +34,7 @@ func openToRead(ctx context.Context, o Options, oldest int) (*Store, error) {
 	if err := s.checkVersion(ctx, oldest); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
+
 	return s, nil
 }
 
@@ -43,13 +45,16 @@ func (s *Store) checkVersion(ctx context.Context, oldest int) error {
 	if err != nil {
 		return err
 	}
+
 	has, err := s.readSchemaVersion(ctx)
 	if err != nil {
 		return err
 	}
+
 	if has < oldest || has > len(names) {
 		return &SchemaError{Has: has, Knows: len(names)}
 	}
+
 	return nil
 }
 
@@ -62,6 +67,7 @@ func (s *Store) EachIncident(ctx context.Context, since time.Time, texts []strin
 		query = query + " AND " + s.holds("body")
 		args = append(args, []byte(t))
 	}
+
 	_, err := all(ctx, s, "reading incidents", func(scan func(...any) error) (struct{}, error) {
 		i, err := scanIncident(scan)
 		if err == nil {
@@ -69,6 +75,7 @@ func (s *Store) EachIncident(ctx context.Context, since time.Time, texts []strin
 		}
 		return struct{}{}, err
 	}, query+" ORDER BY opened DESC, id", args...)
+
 	return err
 }
 
@@ -89,17 +96,21 @@ func (s *Store) GroupsByOccurrence(ctx context.Context, incident string) (map[in
 	if has, err := s.readSchemaVersion(ctx); err != nil || has < since {
 		return nil, err
 	}
+
 	found := map[int][]string{}
 	_, err := all(ctx, s, "reading the groups of occurrences", func(scan func(...any) error) (struct{}, error) {
 		var number int
 		var text []byte
 		var groups []string
 		err := scan(&number, &text)
+
 		if err == nil {
 			err = json.Unmarshal(text, &groups)
 		}
+
 		found[number] = groups
 		return struct{}{}, err
 	}, "SELECT number, group_ids FROM occurrence WHERE incident = ?", incident)
+
 	return found, err
 }

@@ -28,12 +28,14 @@ func CheckAddress(path string) error {
 	case !IsPostgres(path):
 		return errors.New("is neither a file nor a PostgreSQL database (postgres://…)")
 	}
+
 	if hasPassword(path) {
 		return errors.New("must not contain the password; name its file in store_password_file, or set PGPASSWORD")
 	}
 	if _, err := pgx.ParseConfig(path); err != nil {
 		return fmt.Errorf("is not the address of a PostgreSQL database: %w", err) // pgx hides passwords
 	}
+
 	return nil
 }
 
@@ -52,9 +54,11 @@ func (s *Store) openPostgres(_ context.Context, o Options) error {
 	if s.write, err = s.connect(o, 1, limitIdleTransactions); err != nil {
 		return err
 	}
+
 	if s.lock, err = s.connect(o, 1, limitIdleTransactions); err != nil {
 		return err
 	}
+
 	s.read, err = s.connect(o, 4, limitIdleTransactions)
 	return err
 }
@@ -86,17 +90,20 @@ func (s *Store) connect(o Options, most int, setUp pgconn.AfterConnectFunc) (*sq
 	if err != nil {
 		return nil, fmt.Errorf("reading the database's address: %w", err) // pgx hides the password
 	}
+
 	if o.Password != "" {
 		c.Password = o.Password
 	}
 	if c.ConnectTimeout == 0 {
 		c.ConnectTimeout = 5 * time.Second
 	}
+
 	c.RuntimeParams["application_name"] = "kafka-oncall"
 	c.AfterConnect = setUp
 	db := stdlib.OpenDB(*c, stdlib.OptionBeforeConnect(s.usePassword))
 	db.SetMaxOpenConns(most)
 	db.SetMaxIdleConns(most)
+
 	return db, nil
 }
 
@@ -122,12 +129,15 @@ func (s *Store) bind(query string, args ...any) (string, []any) {
 	if !s.postgres {
 		return query, args
 	}
+
 	parts := strings.Split(query, "?")
 	var b strings.Builder
 	b.WriteString(parts[0])
+
 	for i, p := range parts[1:] {
 		b.WriteString("$" + strconv.Itoa(i+1) + p)
 	}
+
 	out := make([]any, len(args))
 	for i, a := range args {
 		if text, ok := a.(string); ok {
@@ -135,6 +145,7 @@ func (s *Store) bind(query string, args ...any) (string, []any) {
 		}
 		out[i] = a
 	}
+
 	return b.String(), out
 }
 

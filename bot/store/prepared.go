@@ -32,24 +32,30 @@ func (c *statementCache) prepare(ctx context.Context, db *sql.DB, query string) 
 	if c == nil {
 		return nil
 	}
+
 	c.mu.Lock()
 	stmt := c.byText[query]
 	full := len(c.byText) >= maxPrepared
 	c.mu.Unlock()
+
 	if stmt != nil || full {
 		return stmt
 	}
+
 	// Not under the lock: it may wait for a connection.
 	stmt, err := db.PrepareContext(ctx, query)
 	if err != nil {
 		return nil
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if first := c.byText[query]; first != nil {
 		_ = stmt.Close() // never used
 		return first
 	}
+
 	c.byText[query] = stmt
 	return stmt
 }
@@ -75,14 +81,17 @@ func (t *Tx) findPrepared(ctx context.Context, query string) *sql.Stmt {
 	if c == nil {
 		return nil
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if stmt := c.byText[query]; stmt != nil {
 		return t.tx.StmtContext(ctx, stmt)
 	}
 	if len(c.byText)+len(c.missed) < maxPrepared && !slices.Contains(c.missed, query) {
 		c.missed = append(c.missed, query)
 	}
+
 	return nil
 }
 
@@ -91,10 +100,12 @@ func (s *Store) prepareWrites(ctx context.Context) {
 	if c == nil {
 		return
 	}
+
 	c.mu.Lock()
 	missed := c.missed
 	c.missed = nil
 	c.mu.Unlock()
+
 	for _, query := range missed {
 		c.prepare(ctx, s.write, query)
 	}

@@ -27,6 +27,7 @@ func (s *Store) Append(ctx context.Context, items ...Item) error {
 	if s.waiting.Load() >= s.maxInbox {
 		return ErrQueueFull
 	}
+
 	a := appending{items: items, result: make(chan error, 1)}
 	select {
 	case <-s.stop:
@@ -35,6 +36,7 @@ func (s *Store) Append(ctx context.Context, items ...Item) error {
 	default:
 		return ErrQueueFull
 	}
+
 	select {
 	case err := <-a.result:
 		return err
@@ -60,6 +62,7 @@ func (s *Store) lastWord(a appending) error {
 // group gathers, so a lone append is not delayed and a crowd shares.
 func (s *Store) writeInbox() {
 	defer close(s.done)
+
 	for {
 		select {
 		case a := <-s.appends:
@@ -83,12 +86,14 @@ func (s *Store) gather(first appending) []appending {
 			return group
 		}
 	}
+
 	return group
 }
 
 func (s *Store) commit(group []appending) {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
+
 	err := s.update(ctx, "storing in the inbox", func(t *Tx) error {
 		for _, a := range group {
 			for _, it := range a.items {
@@ -97,8 +102,10 @@ func (s *Store) commit(group []appending) {
 				}
 			}
 		}
+
 		return nil
 	})
+
 	for _, a := range group {
 		a.result <- err
 	}
@@ -154,6 +161,7 @@ func (t *Tx) Take(ctx context.Context, ids ...int64) error {
 		}
 		t.taken += n
 	}
+
 	return nil
 }
 
@@ -302,11 +310,13 @@ func (s *Store) NextDue(ctx context.Context, after time.Time) (time.Time, bool, 
 	if s.isKnownEmpty(ctx, "outbox") {
 		return time.Time{}, false, nil
 	}
+
 	var due *int64
 	err := s.row(ctx, "SELECT min(o.due)"+eligible+" AND o.due > ?", after.UnixMilli()).Scan(&due)
 	if err != nil || due == nil {
 		return time.Time{}, false, typed("reading the outbox", err)
 	}
+
 	return fromMilli(*due), true, nil
 }
 

@@ -21,16 +21,20 @@ func RestoreFile(ctx context.Context, file string, backup io.Reader) (previous s
 	if _, err := os.Stat(filepath.Dir(file)); err != nil {
 		return "", err
 	}
+
 	s := &Store{log: slog.New(slog.DiscardHandler)}
 	defer func() { err = errors.Join(err, s.closeFiles()) }()
+
 	if err := s.takeLock(ctx, file); err != nil {
 		return "", err
 	}
 	if err := copyOwner(file, file+".lock"); err != nil {
 		return "", err
 	}
+
 	staged := file + ".restoring"
 	defer func() { _ = os.Remove(staged) }()
+
 	if err := stageBackup(staged, backup); err != nil {
 		return "", fmt.Errorf("copying the backup: %w", err)
 	}
@@ -40,9 +44,11 @@ func RestoreFile(ctx context.Context, file string, backup io.Reader) (previous s
 	if err := copyOwner(file, staged); err != nil {
 		return "", err
 	}
+
 	if previous, err = moveDatabaseAside(file); err != nil {
 		return previous, err
 	}
+
 	return previous, os.Rename(staged, file)
 }
 
@@ -61,14 +67,17 @@ func checkBackup(ctx context.Context, file string) error {
 	if err != nil {
 		return err
 	}
+
 	// SQLite would fill a short last page with zeros.
 	if info.Size() == 0 || info.Size()%PageBytes != 0 {
 		return fmt.Errorf("its %d bytes are not a whole SQLite file; was it cut short, compressed, or sent through a terminal?", info.Size())
 	}
+
 	s := &Store{}
 	if err := s.openFileToRead(Options{Path: file}); err != nil {
 		return err
 	}
+
 	return errors.Join(s.checkIntegrity(ctx), s.closeFiles())
 }
 
@@ -81,6 +90,7 @@ func moveDatabaseAside(file string) (moved string, err error) {
 			break
 		}
 	}
+
 	for _, suffix := range []string{"", "-wal", "-shm"} {
 		switch err := os.Rename(file+suffix, aside+suffix); {
 		case err == nil && suffix == "":
@@ -91,5 +101,6 @@ func moveDatabaseAside(file string) (moved string, err error) {
 			aside = file + ".orphaned" // a log without its database must not meet a later one
 		}
 	}
+
 	return moved, nil
 }

@@ -35,13 +35,16 @@ func (s *Store) update(ctx context.Context, doing string, do func(*Tx) error) er
 		t.tx = tx
 		return do(t)
 	})
+
 	if err != nil {
 		return err
 	}
+
 	s.waiting.Add(t.put - t.taken)
 	if t.put > 0 {
 		s.signal()
 	}
+
 	return nil
 }
 
@@ -50,13 +53,16 @@ func (s *Store) inTx(ctx context.Context, doing string, do func(*sql.Tx) error) 
 		s.idle.beginWrite()
 		defer s.idle.endWrite()
 	}
+
 	tx, err := s.write.BeginTx(ctx, nil)
 	if err != nil {
 		return typed(doing, err)
 	}
+
 	if err := do(tx); err != nil {
 		return errors.Join(typed(doing, err), ignoreDone(tx.Rollback()))
 	}
+
 	return typed(doing, tx.Commit())
 }
 
@@ -101,6 +107,7 @@ func all[T any](ctx context.Context, s *Store, doing string, one scanner[T], que
 		return nil, typed(doing, err)
 	}
 	defer rows.Close()
+
 	var out []T
 	for rows.Next() {
 		v, err := one(rows.Scan)
@@ -109,6 +116,7 @@ func all[T any](ctx context.Context, s *Store, doing string, one scanner[T], que
 		}
 		out = append(out, v)
 	}
+
 	return out, typed(doing, rows.Err())
 }
 

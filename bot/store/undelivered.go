@@ -20,6 +20,7 @@ func (s *Store) DropStranded(ctx context.Context, closedPhase string) error {
 	if s.isKnownEmpty(ctx, "outbox") {
 		return nil
 	}
+
 	return s.Update(ctx, "dropping stranded messages", func(t *Tx) error {
 		_, err := t.exec(ctx, `DELETE FROM outbox WHERE seq IN (
 SELECT o.seq FROM outbox o JOIN thread t ON t.id = o.thread LEFT JOIN incident i ON i.id = t.id

@@ -25,11 +25,14 @@ func (s *Store) readSchemaVersion(ctx context.Context) (int, error) {
 	if s.postgres {
 		query = "SELECT to_regclass('schema_version') IS NOT NULL"
 	}
+
 	var exists bool
 	var version int
 	err := s.read.QueryRowContext(ctx, query).Scan(&exists)
+
 	if err == nil && exists {
 		err = s.read.QueryRowContext(ctx, "SELECT coalesce(max(version), 0) FROM schema_version").Scan(&version)
 	}
+
 	return version, typed("reading the schema version", err)
 }

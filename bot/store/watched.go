@@ -20,6 +20,7 @@ func (s *Store) RecordWatched(ctx context.Context, clusters []string, now time.T
 		err := scan(&row.name, &row.since)
 		return row, err
 	}, "SELECT cluster, since FROM watched_cluster")
+
 	if err != nil {
 		return nil, err
 	}
@@ -49,6 +50,7 @@ func (s *Store) RecordWatched(ctx context.Context, clusters []string, now time.T
 				return err
 			}
 		}
+
 		return nil
 	})
 }

@@ -40,6 +40,7 @@ func (w *Writer) listCardButtons(st incident.State, v playbooks.View, own []play
 
 	spare = append(w.listSpareButtons(st), spare...)
 	room := max(0, buttonsInRow-len(row)-len(more))
+
 	return slices.Concat(row, spare[:min(room, len(spare))], more)
 }
 
@@ -68,6 +69,7 @@ func (w *Writer) listSpareButtons(st incident.State) (spare []playbooks.Button) 
 	if canMute && w.CanSilence(st) {
 		spare = append(spare, playbooks.Button{Action: playbooks.ActionSilence, Label: SilenceLabel, Value: st.ID, Describe: SilenceHint})
 	}
+
 	return spare
 }
 
@@ -88,9 +90,11 @@ func describeWhatPeopleTold(st incident.State, v playbooks.View) (line playbooks
 		}
 		line = append(line, r...)
 	}
+
 	if l, found := st.FindDecidingLog(); found {
 		add(playbooks.Span{Text: "the cause rests on the log that "}, playbooks.Somebody(l.By, l.ByID), playbooks.Span{Text: " gave"})
 	}
+
 	if p := st.Plan; !v.PlannedUntil.IsZero() && inspect.IsOpen(st) {
 		// A new card that named them as Slack does would notify them.
 		add(playbooks.Span{Text: playbooks.Clean(p.By, MaxName) + " has planned this until "}, Dated(p.Until))
@@ -98,6 +102,7 @@ func describeWhatPeopleTold(st incident.State, v playbooks.View) (line playbooks
 			line = append(line, playbooks.Span{Text: ": “" + playbooks.Clean(p.Words, MaxListedNote) + "”"})
 		}
 	}
+
 	return line
 }
 

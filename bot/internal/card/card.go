@@ -12,20 +12,24 @@ func (w *Writer) Root(st incident.State) playbooks.Message {
 	if st.Gathers() {
 		return w.gathered(st)
 	}
+
 	v := w.View(st)
 	if st.Into != "" && st.Diagnosis != nil {
 		return playbooks.Note(v, "Same cause as another thread", "Its alerts moved to incident "+st.Into+" in this channel: "+st.Diagnosis.Primary().Headline+".")
 	}
+
 	m := w.config().Layout.Lay(w.AddCluster(playbooks.Root(v), st.Cluster), v)
 	if line := w.config().DescribeTeam(st); line != nil {
 		m.Footer = slices.Insert(m.Footer, 0, line)
 	}
+
 	if m.Buttons = w.listCardButtons(st, v, m.Buttons); st.Phase == incident.Closed {
 		m.Buttons = nil
 	}
 	if line := describeWhatPeopleTold(st, v); len(line) > 0 {
 		m.Footer = append(m.Footer, line)
 	}
+
 	return m
 }
 
@@ -39,9 +43,11 @@ func (w *Writer) Details(st incident.State) playbooks.Message {
 		}
 		m.Details = append(m.Details, playbooks.Detail{Title: "Group by group", Lines: lines})
 	}
+
 	if m.Text == "" && len(m.Details) > 0 {
 		m.Text = m.Details[0].Title + ": " + m.Details[0].Lines[len(m.Details[0].Lines)-1].String()
 	}
+
 	return m
 }
 

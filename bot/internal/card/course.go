@@ -19,6 +19,7 @@ func describeCompany(c *playbooks.Course, st incident.State, common []incident.S
 	if st.Kept && len(common) == 0 { // the diagnosis that tells of them isn't shown
 		c.Company.Rebalances = st.LeadStanding().Rebalances
 	}
+
 	for _, x := range st.Alongside {
 		if x.Stopped {
 			c.Company.Stopped = append(c.Company.Stopped, x.Group)
@@ -26,6 +27,7 @@ func describeCompany(c *playbooks.Course, st incident.State, common []incident.S
 			c.Company.Slowed = append(c.Company.Slowed, x.Group)
 		}
 	}
+
 	common = slices.DeleteFunc(slices.Clone(common), func(x incident.Standing) bool {
 		isReleased := st.HasReleased(x.Subject)
 		if isReleased {
@@ -33,9 +35,11 @@ func describeCompany(c *playbooks.Course, st incident.State, common []incident.S
 		}
 		return isReleased
 	})
+
 	if len(common) < 2 {
 		return nil
 	}
+
 	return common
 }
 
@@ -56,23 +60,28 @@ func describeCourse(st incident.State) playbooks.Course {
 	if was := st.CarriedBy(lead.Subject); !was.Stopped.IsZero() {
 		c.Stopped = inspect.Earlier(was.Stopped, cmp.Or(c.Stopped, was.Stopped))
 	}
+
 	c.Empty = lead.Sign.Kind == diagnose.SignUnread
 	c.MayBeJob = c.Empty && st.Mention.Reason == incident.QuietMayBeJob
 	c.Retired = c.Ailed && !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && !x.Retired })
 	c.Excused = c.Retired && lead.Sign.Kind == diagnose.SignBetweenRuns
 	c.NewLevel = c.Retired && lead.Sign.Kind == diagnose.SignNewLevel
+
 	if c.Ailed && !st.IsAiling() {
 		c.Recovered, c.Resumed, c.AckedUntil = st.Gone, lead.Course.Resumed, st.AckedUntil()
 		if n := lead.Traits.Members; n > 0 && len(st.Common()) == 0 {
 			c.Missing = max(0, lead.Course.HungWith-n)
 		}
+
 		if lead.Sign.Kind == diagnose.SignBehind && lead.Sign.State == diagnose.Recovering {
 			c.Backlog = lead.Sign.Records
 		}
 	}
+
 	if st.Dismissal != nil {
 		c.Closure = past.DescribeClosure(*st.Dismissal)
 	}
+
 	if st.IsAiling() {
 		c.Blind = st.IsBlind()
 		c.LastMeasured = playbooks.Figures(lead.Course.LastMeasured)
@@ -82,10 +91,12 @@ func describeCourse(st incident.State) playbooks.Course {
 		c.Well = !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && x.State != diagnose.Well })
 		c.StillHangs = c.Well && lead.LacksHungMember()
 		c.Well = c.Well && !st.IsRefillingCache() && !c.StillHangs
+
 		if halt := lead.Course.Halt; halt.Kind != "" {
 			c.Halted = cmp.Or(lead.Course.Rested, lead.Course.Began)
 			c.Moving = halt.Moves > 0 || lead.Course.LastExtent == incident.ExtentPart
 		}
+
 		if st.Kept {
 			c.Kept, c.Sign, c.Lead, c.Lag = true, findPresentSign(lead), lead.Subject.Name, lead.Traits.Lag
 			c.Wait = lead.Traits.Wait
@@ -100,15 +111,18 @@ func describeCourse(st incident.State) playbooks.Course {
 			c.Restarted = (lead.Course.Restarted && st.Present == nil) || hasLeftSince(st.Advised(), lead.Traits)
 		}
 	}
+
 	if back, all, ok := st.RollingRestart(); ok {
 		c.BrokersBack = back
 		c.Brokers = all
 	}
+
 	c.BrokersOffline = lead.Traits.Offline
 	c.BrokerFindings = st.BrokerFindings
 	for _, a := range st.ListUnexplainedAlerts() {
 		c.UnexplainedAlerts = append(c.UnexplainedAlerts, a.Name)
 	}
+
 	common := st.Common()
 	if f := st.Fix; f.ChangesSetting() && len(common) == 0 {
 		c.Fix = playbooks.Fix{Setting: f.Setting, Was: f.Was, Now: f.Now, Before: f.Before, After: f.After}
@@ -117,15 +131,18 @@ func describeCourse(st incident.State) playbooks.Course {
 			c.Fix.Setting = "consumer." + f.Setting
 		}
 	}
+
 	c.Fix.Mended = st.Fix.Mended
 	c.Fix.Confirmed = !st.Fix.At.IsZero()
 	if well := st.LeadStanding().Course.WellSince; !c.Fix.Mended.IsZero() && st.Diagnosis != nil && st.Diagnosis.Primary().Class.Is(diagnose.KillsMembers) && well.After(c.Fix.Mended) {
 		c.Fix.Mended = well // the loss of a member that never committed isn't dated
 	}
+
 	common = describeCompany(&c, st, common)
 	if len(common) == 0 && len(c.Company.Recovered) > 0 {
 		c.OwnSince = journal.Earliest(c.Stopped, lead.Course.Onset)
 	}
+
 	for _, x := range common {
 		c.Groups = append(c.Groups, playbooks.StoppedGroup{
 			Name: x.Subject.Name, Since: x.Course.Stopped, Well: x.State == diagnose.Well, Urgent: x.IsUrgent(),
@@ -134,9 +151,11 @@ func describeCourse(st incident.State) playbooks.Course {
 			Together: x.Class == diagnose.SlowBatch && x.Traits.Members > 1 && !x.Sign.Partial, AfterLikeChange: x.After != 0 && x.After == st.LeadStanding().After,
 		})
 	}
+
 	if len(common) > 0 {
 		c.Shared = describeShared(common)
 	}
+
 	return c
 }
 
@@ -154,6 +173,7 @@ func describeLosses(st incident.State) playbooks.Losses {
 			MembersBefore: x.Missing.MembersBefore,
 		}
 	}
+
 	return losses
 }
 
@@ -169,9 +189,11 @@ func findPresentSign(x incident.Standing) diagnose.Sign {
 	case x.Traits.Members > 0 && !x.Traits.Moved.IsZero():
 		s = diagnose.Sign{Kind: diagnose.SignStalled, Records: x.Traits.Lag, Since: x.Course.Rested}
 	}
+
 	if s.Kind == diagnose.SignStalled && !s.Partial && x.Traits.Moved.After(s.Since) {
 		s.Since = x.Traits.Moved // the sign dates the partition that stopped first
 	}
+
 	return s
 }
 

@@ -41,14 +41,17 @@ func (w *Writer) gathered(st incident.State) playbooks.Message {
 	if st.Kind == incident.KindEarlier {
 		return describeEarlier(st)
 	}
+
 	v := w.View(st)
 	v.Alerts = nil // one alert's runbook is not that of all
 	m := playbooks.Root(v)
 	alerts, clusters := current(st)
 	from := playbooks.Count(clusters, "cluster")
+
 	if clusters == 1 {
 		from = "a cluster"
 	}
+
 	title := fmt.Sprintf("%s from %s", playbooks.Count(len(alerts)+st.Truncated, "more alert"), from)
 	summary := fmt.Sprintf("I open %d threads in ten minutes at most, and these came on top. I name those that are urgent; about the others ask me with /kafka-diagnose.", w.config().MaxNewThreads)
 	if st.Kind == incident.KindUnknownCluster {
@@ -57,12 +60,15 @@ func (w *Writer) gathered(st incident.State) playbooks.Message {
 		if len(alerts) > 0 && alerts[0].ClusterAdvice != "" {
 			summary = "I can't look into them. " + alerts[0].ClusterAdvice
 		}
+
 		summary += w.known(st.Subjects[0].Name)
 	}
+
 	if st.Kind == incident.KindSelf && len(alerts) > 0 {
 		title = playbooks.Count(len(alerts), "alert") + " about me, not about Kafka"
 		summary = SelfAlerts[alerts[0].Name]
 	}
+
 	switch {
 	case len(alerts) == 0:
 		title = "Nothing left here"
@@ -70,30 +76,37 @@ func (w *Writer) gathered(st incident.State) playbooks.Message {
 	case phase(st) == playbooks.PhaseResolved:
 		summary = "All of them have ended."
 	}
+
 	m.Title, m.Subject, m.Summary = playbooks.Rich{{Text: title, Style: playbooks.Bold}}, nil, playbooks.T(summary)
 	var lines []playbooks.Rich
 	for _, a := range alerts[:min(len(alerts), gatheredShown)] {
 		lines = append(lines, playbooks.T(alertWords(a)+" · "+place(a.Cluster, a.Subject)))
 	}
+
 	if more := len(alerts) - gatheredShown; more > 0 {
 		lines = append(lines, playbooks.T(fmt.Sprintf("+%d more", more)))
 	}
+
 	m.Details = nil
 	if len(lines) > 0 {
 		m.Details = []playbooks.Detail{{Title: "Worst first", Lines: lines}}
 	}
+
 	m.Text = title + "."
 	w.nameUrgent(&m, st)
 	if len(alerts) > 0 && !st.IsAiling() {
 		m.Text += " Worst: " + alertWords(alerts[0]) + ", " + place(alerts[0].Cluster, alerts[0].Subject) + "."
 	}
+
 	WordUnseen(&m, st)
 	if st.Phase == incident.Closed {
 		m.Buttons = nil
 	}
+
 	for i := range m.Buttons {
 		m.Buttons[i].Value = st.ID
 	}
+
 	return m
 }
 
@@ -106,11 +119,13 @@ func (w *Writer) nameUrgent(m *playbooks.Message, st incident.State) {
 	if len(unwell) == 0 || !st.IsAiling() {
 		return
 	}
+
 	slices.SortStableFunc(unwell, func(a, b incident.Standing) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
 	var lines []playbooks.Rich
 	for _, x := range unwell {
 		lines = append(lines, playbooks.Marked(x.Urgency, w.TagCluster(x.Cluster)+x.Headline))
 	}
+
 	title := playbooks.Count(len(unwell), "more problem") + " without a thread"
 	m.Title, m.Text = playbooks.Marked(unwell[0].Urgency, title), title+". Worst: "+playbooks.Clean(unwell[0].Headline, MaxText)+"."
 	m.Details = []playbooks.Detail{{Title: "Worst first", Lines: boundLines(lines)}}
@@ -139,20 +154,25 @@ func describeEarlier(st incident.State) playbooks.Message {
 			lines = append(lines, playbooks.Parted(cmp.Or(a.Summary, a.Subject.String())+" ("+a.Cluster+")"))
 		}
 	}
+
 	title := "Unhealthy before I started: " + playbooks.Count(len(lines), "problem")
 	if slices.ContainsFunc(st.Alerts, func(a incident.Alert) bool { return a.Firing && a.Subject.Kind == SubjectUnseen }) {
 		title = "Unhealthy or not visible since before I started"
 	}
+
 	m := playbooks.Message{
 		Summary: playbooks.T("None of this is new, so I open no threads for it. Ask about one with /kafka-diagnose, or set ignore under clusters[].groups."),
 		Details: []playbooks.Detail{{Title: "Worst first", Lines: boundLines(lines)}},
 	}
+
 	if len(lines) == 0 {
 		title = "What was unhealthy before I started has recovered, has a thread now, or is no longer in use"
 		m = playbooks.Message{}
 	}
+
 	m.Title = playbooks.Rich{{Text: title, Style: playbooks.Bold}}
 	m.Text = title + "."
+
 	return m
 }
 
@@ -165,9 +185,11 @@ func (w *Writer) known(channel string) string {
 			names = append(names, c.Name)
 		}
 	}
+
 	if len(names) == 0 {
 		return ""
 	}
+
 	return " I know " + strings.Join(names, ", ") + "."
 }
 
@@ -176,20 +198,24 @@ func (w *Writer) gatheredLine(st incident.State, f incident.Say) playbooks.Messa
 	if st.Kind == incident.KindTest {
 		return short(tested(st))
 	}
+
 	card := w.gathered(st)
 	title := map[incident.Line]string{
 		incident.LineSeverity: "Got worse", incident.LineResolved: "Over", incident.LineRefired: "Firing again",
 		incident.LineUnknown: "No news", incident.LineNewsAgain: "Still firing", incident.LineCall: "Act now",
 	}[f.Line]
+
 	m := playbooks.Message{Text: title + ": " + card.Text, Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}}
 	if len(card.Details) > 0 {
 		m.Summary = card.Details[0].Lines[0]
 	}
+
 	if f.Line == incident.LineCall {
 		m.Calls = w.config().ListCalled(st)
 		m.Summary = nil
 		m.Details = card.Details[:min(1, len(card.Details))]
 	}
+
 	return m
 }
 
@@ -204,6 +230,7 @@ func current(st incident.State) (alerts []incident.Alert, clusters int) {
 			names[a.Cluster] = true
 		}
 	}
+
 	return alerts, len(names)
 }
 
@@ -213,9 +240,11 @@ func alertWords(a incident.Alert) string {
 	if name == "" {
 		name = "An alert without a name"
 	}
+
 	if a.Severity == "" {
 		return name
 	}
+
 	return name + " (" + a.Severity + ")"
 }
 
@@ -244,5 +273,6 @@ func tested(st incident.State) playbooks.Message {
 			summary += fmt.Sprintf(" It took %s to get here.", say.Seconds(took))
 		}
 	}
+
 	return playbooks.Message{Text: title + ". " + summary, Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}, Summary: playbooks.T(summary)}
 }

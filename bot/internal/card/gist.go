@@ -27,14 +27,17 @@ func FindGist(st incident.State, card playbooks.Message) Gist {
 	if g.Phase == playbooks.PhasePartly {
 		g.Phase = playbooks.PhaseFiring // a count of alerts is a figure
 	}
+
 	if len(card.Title) > 1 { // a list of alerts has no symbol before its headline
 		g.Colour = card.Title[0].Text
 	}
+
 	if st.Diagnosis != nil {
 		f := st.Diagnosis.Primary()
 		g.Class = f.Class
 		g.Subject = f.Subject
 	}
+
 	return g
 }
 

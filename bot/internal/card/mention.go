@@ -35,6 +35,7 @@ func describeMention(st incident.State) string {
 	case incident.QuietUsedUp:
 		return "no more: the last was at " + say.Clock(st.Called) + ", and nobody has acknowledged it."
 	}
+
 	return ""
 }
 
@@ -44,6 +45,7 @@ func describeOutage(st incident.State, name string) string {
 	if i < 0 {
 		return ""
 	}
+
 	group := playbooks.Clean(name, MaxName)
 	return map[incident.Extent]string{
 		incident.ExtentPart:  ": a part of " + group + " has stopped",
@@ -58,11 +60,13 @@ func FindMuter(st incident.State) string {
 	if st.Silence != nil && st.Mention.Reason == incident.QuietSilenced {
 		by = st.Silence.By
 	}
+
 	if st.Plan != nil {
 		by = st.Plan.By
 	}
 	if st.Dismissal != nil {
 		by = st.Dismissal.By
 	}
+
 	return playbooks.Clean(by, MaxName)
 }

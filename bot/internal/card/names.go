@@ -18,12 +18,14 @@ func (w *Writer) ReadUrgency(st incident.State) diagnose.Urgency {
 	if !st.Gathers() {
 		return playbooks.NewOpenIncident(w.View(st)).Urgency
 	}
+
 	worst := diagnose.UrgencyUnknown
 	for _, x := range st.Standings {
 		if x.State == diagnose.Unwell && x.Urgency.Exceeds(worst) {
 			worst = x.Urgency
 		}
 	}
+
 	return worst
 }
 
@@ -35,10 +37,12 @@ func (w *Writer) DescribeIncident(st incident.State) playbooks.Rich {
 	} else {
 		card = playbooks.Root(w.View(st))
 	}
+
 	about := " · " + w.NameSubjects(st)
 	if team := st.Owner().Team; team != "" && !st.Gathers() {
 		about += " · team " + team
 	}
+
 	return playbooks.Rich{{Text: w.AddCluster(card, st.Cluster).Title.String(), Style: playbooks.Bold}, {Text: about}}
 }
 
@@ -48,10 +52,12 @@ func (w *Writer) NameSubjects(st incident.State) string {
 	if st.Gathers() || len(subjects) == 0 {
 		return "alerts without threads of their own"
 	}
+
 	name := w.NameInCluster(subjects[0].String(), w.config().RefIn(st, "").Cluster)
 	if len(subjects) > 1 {
 		name += fmt.Sprintf(" and %d more", len(subjects)-1)
 	}
+
 	return name
 }
 

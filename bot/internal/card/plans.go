@@ -14,15 +14,19 @@ func ListPlanned(p ledger.Plan) (names []string) {
 	if p.Whole {
 		return []string{"the whole cluster"}
 	}
+
 	for _, g := range p.Groups {
 		names = append(names, "group "+playbooks.Clean(g, MaxName))
 	}
+
 	for _, t := range p.Topics {
 		names = append(names, "topic "+playbooks.Clean(t, MaxName))
 	}
+
 	for _, id := range p.Brokers {
 		names = append(names, incident.Broker(id).String())
 	}
+
 	return names
 }
 
@@ -41,9 +45,11 @@ func DescribePlanEffect(p ledger.Plan) string {
 	if p.CoversLoss {
 		except = ", not even for leaderless partitions, rejected writes or lost data"
 	}
+
 	spared := ""
 	if len(p.SparedGroups)+len(p.SparedTopics) > 0 && (p.Whole || strings.Contains(strings.Join(p.Groups, ""), "*")) {
 		spared = " The plan doesn't cover what private teams own."
 	}
+
 	return "Until then I mention nobody for it" + except + ". If it isn't healthy by then, I do. Alert rules of your own still reach your pager." + spared
 }

@@ -19,6 +19,7 @@ func (w *Writer) Reply(st incident.State, f incident.Say) playbooks.Message {
 	if st.Gathers() && !slices.Contains([]incident.Line{incident.LineDismissed, incident.LineUnmuted, incident.LineSilenced, incident.LineLoud, incident.LineOutgrown, incident.LinePlanned}, f.Line) {
 		return w.gatheredLine(st, f)
 	}
+
 	switch f.Line {
 	case incident.LineVerdict:
 		return short(playbooks.Root(w.View(st)))
@@ -54,9 +55,11 @@ func (w *Writer) Reply(st incident.State, f incident.Say) playbooks.Message {
 			m = playbooks.OverrunReply(w.View(st))
 			m.Footer = []playbooks.Rich{describeOverrun(*f.Plan)}
 		}
+
 		if m.Calls = w.config().ListCalled(st); f.By != "" {
 			m.Footer = slices.Insert(m.Footer, 0, playbooks.T("This is more than "+playbooks.Clean(f.By, MaxName)+" had acknowledged"+describeOutage(st, f.Outage)+"."))
 		}
+
 		return m
 	case incident.LineLogDecided:
 		return playbooks.LogReply(w.View(st), f.By, *f.Was)
@@ -84,6 +87,7 @@ func (w *Writer) Reply(st incident.State, f incident.Say) playbooks.Message {
 	case incident.LineTrouble:
 		return playbooks.Note(w.View(st), "No diagnosis", f.Trouble+" I'll retry at the next check.")
 	}
+
 	return playbooks.Note(w.View(st), string(f.Line), "")
 }
 
@@ -116,9 +120,11 @@ func describeHandover(st incident.State) string {
 	if team := st.Owner().Team; team != "" {
 		text = "The configuration has changed, and this incident now belongs to team " + team + "."
 	}
+
 	if pages := st.ListFiringPages(); len(pages) > 0 && pages[0].Team != st.Owner().Team {
 		text += " Its alert in Alertmanager stays with the former owner until this trouble is over."
 	}
+
 	return text
 }
 
@@ -131,6 +137,7 @@ func silenceWords(line incident.Line, s incident.Silence) string {
 	case incident.LineBlind:
 		return by + "'s silence is over. I couldn't ask Alertmanager whether the alert still fires."
 	}
+
 	return by + " silenced this until " + s.Until.UTC().Format(time.RFC3339) + "."
 }
 
@@ -143,9 +150,11 @@ func correctionWords(c incident.Correction) string {
 	} else if ok {
 		b.WriteString(": it was “" + e.Headline + "”")
 	}
+
 	b.WriteString(".")
 	if c.Words != "" {
 		b.WriteString(" “" + c.Words + "”")
 	}
+
 	return b.String()
 }

@@ -32,6 +32,7 @@ func (w *Writer) listPageMatchers(st incident.State) (sets []Matchers) {
 		if isCarried && page.Subject.Kind != incident.SubjectCluster {
 			names = append(names, "cluster")
 		}
+
 		if isCarried || len(pages) <= mostBySubject {
 			names = append(names, string(page.Subject.Kind))
 		}
@@ -42,8 +43,10 @@ func (w *Writer) listPageMatchers(st incident.State) (sets []Matchers) {
 				set = append(set, alertmanager.Matcher{Name: name, Value: labels[name]})
 			}
 		}
+
 		sets = append(sets, set)
 	}
+
 	return sets
 }
 
@@ -72,14 +75,17 @@ func (w *Writer) ListMatchers(st incident.State) (sets []Matchers, left int) {
 		if slices.ContainsFunc(sets, func(m Matchers) bool { return slices.Equal(m, set) }) {
 			continue
 		}
+
 		body, err := json.Marshal(set)
 		if err != nil || len(set) == 0 || len(sets) >= MaxSilences || used+len(body) > silenceRoom {
 			left++
 			continue
 		}
+
 		used += len(body) + 1
 		sets = append(sets, set)
 	}
+
 	return sets, left
 }
 

@@ -44,22 +44,28 @@ func WordUnseen(m *playbooks.Message, st incident.State) {
 	others := slices.DeleteFunc(slices.Clone(st.Alerts), func(a incident.Alert) bool {
 		return !a.Firing || a.Name == UnseenAlert || a.Name == "KafkaOncallSeesNothing" || a.Name == UnseenConnectAlert
 	})
+
 	if i < 0 || (!st.Alerts[i].Firing && len(others) > 0) {
 		return
 	}
+
 	a := st.Alerts[i]
 	words := UnseenWords[a.Subject]
 	x := incident.Standing{Urgency: diagnose.Today, Headline: words.Headline + a.Cluster}
+
 	if n := slices.IndexFunc(st.Standings, func(x incident.Standing) bool { return x.Subject == a.Subject }); n >= 0 {
 		x = st.Standings[n]
 	}
+
 	lines := playbooks.Detail{Title: "Not visible"}
 	for line := range strings.SplitSeq(a.Summary, "\n") {
 		lines.Lines = append(lines.Lines, playbooks.Parted(line))
 	}
+
 	for _, o := range others {
 		lines.Lines = append(lines.Lines, playbooks.T(alertWords(o)+": "+SelfAlerts[o.Name]))
 	}
+
 	m.Summary = playbooks.T(words.summary)
 	m.Details = []playbooks.Detail{lines}
 	if !a.Firing {
@@ -68,6 +74,7 @@ func WordUnseen(m *playbooks.Message, st incident.State) {
 		m.Summary = playbooks.T(words.afterwards)
 		m.Details = nil
 	}
+
 	m.Title = playbooks.Marked(cmp.Or(x.Urgency, diagnose.Today), x.Headline)
 	m.Text = x.Headline + "."
 }

@@ -31,26 +31,32 @@ func View(st incident.State, words *playbooks.Set, now time.Time) playbooks.View
 		Since: began, LastLook: st.LastLook, Watched: st.Looking || !st.NextLook.IsZero(), EndedAt: ended, Occurrence: st.Occurrence,
 		Firing: firing, Resolved: resolved, Truncated: st.Truncated, Alerts: alertLines(st), AckedBy: st.AckedBy, AckedID: st.AckedID,
 	}
+
 	v.Latest, v.Urgency, v.FirstAlert = st.Latest, st.Urgency, nameFirstAlert(st)
 	v.Checking, v.CheckBy = awaitsAdvisedStep(st), st.CheckBy()
 	v.Inhibited, v.NextMention = st.Inhibited(), describeMention(st)
+
 	for _, a := range st.Alerts {
 		if a.Firing && a.Interval != "" {
 			v.MuteInterval = a.Interval
 		}
 	}
+
 	v.Gone, v.Course = !st.Gone.IsZero(), describeCourse(st)
 	if st.Silence != nil {
 		v.SilencedUntil = st.Silence.Until
 	}
+
 	if st.Plan != nil && st.Plan.Until.After(now) {
 		v.PlannedUntil = st.Plan.Until
 	}
+
 	for _, d := range st.Done {
 		if d.Occurrence == st.Occurrence && d.WithdrawnBy == "" {
 			v.StepsDone = append(v.StepsDone, stepWords(d))
 		}
 	}
+
 	if answer, found := st.LastAnswer(); found && answer.Answer != diagnose.Unknown {
 		v.LastAnswer = answerWords(answer)
 	}
@@ -90,6 +96,7 @@ func stepWords(d incident.Done) playbooks.Rich {
 	case !d.Judged.IsZero():
 		return append(r, playbooks.Span{Text: " (no change seen)"})
 	}
+
 	return r
 }
 
@@ -109,6 +116,7 @@ func phase(st incident.State) playbooks.Phase {
 	case st.Phase == incident.Partly:
 		return playbooks.PhasePartly
 	}
+
 	return playbooks.PhaseFiring
 }
 
@@ -125,12 +133,14 @@ func alertLines(st incident.State) []playbooks.AlertLine {
 			if a.Watcher || a.Firing != firing || a.Occurrence != st.Occurrence || len(out) >= alertsShown {
 				continue
 			}
+
 			out = append(out, playbooks.AlertLine{
 				Name: a.Name, Firing: a.Firing, Severity: a.Severity, Summary: values(a), Labels: labelText(a.Labels),
 				RunbookURL: a.RunbookURL, SourceURL: a.SourceURL, Quiet: quiet(a),
 			})
 		}
 	}
+
 	return out
 }
 
@@ -143,6 +153,7 @@ func quiet(a incident.Alert) string {
 	case a.Firing && a.AtSender == incident.SenderInhibits:
 		return "inhibited by another alert"
 	}
+
 	return ""
 }
 
@@ -168,6 +179,7 @@ func labelText(labels map[string]string) string {
 			out = append(out, k+"="+v)
 		}
 	}
+
 	sort.Strings(out)
 	return strings.Join(out, " ")
 }

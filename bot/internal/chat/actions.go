@@ -215,6 +215,7 @@ func (a action) incidentOf(c slack.Click) string {
 	if a.namesNoIncident || len(id) > longestID {
 		return ""
 	}
+
 	return id
 }
 

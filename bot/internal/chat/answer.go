@@ -34,6 +34,7 @@ func (b *batch) answer(id string, out outbox.Outgoing) {
 		if err != nil {
 			return err
 		}
+
 		_, err = tx.Enqueue(ctx, store.Out{Lane: outbox.AnswerLane(id), Thread: "answer " + id, Kind: store.KindRespond, Body: body, Created: now, Due: now})
 		return err
 	})
@@ -47,15 +48,18 @@ func (b *batch) lookingInto(a worker.Ask) {
 	if a.URL == "" {
 		return // a thread that everybody reads gets the answer only
 	}
+
 	now, what := b.Now, aloud(a.Target)
 	if a.Logs {
 		what = "these logs"
 	}
+
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
 		body, err := outbox.Encode(outbox.Outgoing{URL: a.URL, Message: card.Sentence("I'm looking into " + what + ".")})
 		if err != nil {
 			return err
 		}
+
 		_, err = tx.Enqueue(ctx, store.Out{Lane: outbox.AnswerLane(a.ID), Thread: "looking " + a.ID, Kind: store.KindRespond, Body: body, Created: now, Due: now.Add(silence)})
 		return err
 	})

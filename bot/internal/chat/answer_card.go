@@ -67,6 +67,7 @@ func (b *batch) viewThroughCard(st incident.State, a worker.Ask) playbooks.View 
 	if lacksOwnStep(st, a.Diagnosis.Primary()) {
 		return b.chat.Config().Playbooks.Fill(v, nil)
 	}
+
 	return v
 }
 
@@ -86,20 +87,24 @@ func (b *batch) yieldToCards(v *playbooks.View) {
 		if !ok {
 			continue
 		}
+
 		card := playbooks.NewOpenIncident(b.chat.Cards.View(st))
 		if card.Urgency == diagnose.NothingToDo && !slices.ContainsFunc(v.EndedIncidents, func(x playbooks.OpenIncident) bool { return x.ID == card.ID }) {
 			card.URL = b.LinkTo(b.chat.Loops.Context(), st.ID)
 			v.EndedIncidents = append(v.EndedIncidents, card)
 		}
+
 		d.Health[i] = forgetLosses(h)
 		d.Findings = slices.DeleteFunc(d.Findings, func(f diagnose.Finding) bool { return f.Subject == h.Subject })
 		if len(d.Findings) == 0 {
 			d.Findings = []diagnose.Finding{{Class: diagnose.Quiet, Subject: h.Subject, Headline: card.Headline, Urgency: diagnose.NothingToDo}}
 		}
 	}
+
 	if d.Primary().Class != v.Diagnosis.Primary().Class || d.Primary().Subject != v.Diagnosis.Primary().Subject {
 		d.Chart, d.Partitions, d.RuledOut, d.Bearing = nil, nil, nil, nil // they were about the finding that led
 	}
+
 	v.Diagnosis = &d
 }
 
@@ -124,6 +129,7 @@ func forgetLosses(h diagnose.Health) diagnose.Health {
 	case 0:
 		return diagnose.Health{Subject: h.Subject, State: diagnose.Well, Urgency: diagnose.NothingToDo}
 	}
+
 	return diagnose.Health{Subject: h.Subject, State: present[0].State, Urgency: present[0].Urgency, Signs: present}
 }
 
@@ -133,6 +139,7 @@ func (b *batch) findCalmCard(survey diagnose.Diagnosis, h diagnose.Health) (inci
 	if !isGroup || forgetLosses(h).State == diagnose.Unwell {
 		return incident.State{}, false
 	}
+
 	own := diagnose.Diagnosis{At: survey.At, HistoryFrom: survey.HistoryFrom, Health: []diagnose.Health{h}}
 	own.Target = diagnose.Target{Cluster: survey.Target.Cluster, Group: name}
 	for _, f := range survey.Findings {
@@ -140,6 +147,7 @@ func (b *batch) findCalmCard(survey diagnose.Diagnosis, h diagnose.Health) (inci
 			own.Findings = append(own.Findings, f)
 		}
 	}
+
 	st, ok := b.findCardThatKnows(own.Target, own)
 	return st, ok && !b.chat.Cards.ReadUrgency(st).Exceeds(diagnose.CanWait)
 }

@@ -28,6 +28,7 @@ func logLeads(a worker.Ask) bool {
 	if a.Logged == nil || a.Diagnosis == nil {
 		return a.Logged != nil
 	}
+
 	logged := a.Logged.Primary()
 	measured := a.Diagnosis.Primary()
 
@@ -39,6 +40,7 @@ func logLeads(a worker.Ask) bool {
 	case name.CanComeFrom(measured.Class), !logged.Class.Decides():
 		return false
 	}
+
 	return playbooks.Urgency(logged).Exceeds(diagnose.UrgencyUnknown) || measured.Class == diagnose.Undecided
 }
 
@@ -52,6 +54,7 @@ func (b *batch) answerAsks(ctx context.Context, v check.Verdict) {
 		a.Near = v.Near
 		a.Started = v.Started
 		b.KeepAsk(&a)
+
 		if a.Order != nil {
 			b.resumeOrder(ctx, a)
 			continue
@@ -73,6 +76,7 @@ func (b *batch) answerAsks(ctx context.Context, v check.Verdict) {
 				continue
 			}
 		}
+
 		b.answer(id, out)
 	}
 }
@@ -83,31 +87,38 @@ func (b *batch) answerView(a worker.Ask) playbooks.View {
 	if a.Diagnosis != nil && a.Diagnosis.Target.Cluster != "" {
 		target = a.Diagnosis.Target
 	}
+
 	v := playbooks.View{Target: target, Diagnosis: a.Diagnosis, Trouble: a.Trouble, LastLook: b.Now, AnswerID: a.ID}
 	if logLeads(a) {
 		v.Diagnosis = a.Logged
 		v.Trouble = ""
 	}
+
 	if d := a.Diagnosis; d != nil && a.Since == 0 && !logLeads(a) {
 		cardsAnswerIt := d.ErrorName == "" // a card's findings aren't ordered by the error
 		if st, ok := b.findCardToAnswerWith(a); ok && cardsAnswerIt && b.chat.Config().IsSpokenOf(st, a.Channel) {
 			return b.viewThroughCard(st, a)
 		}
+
 		if d.Survey.Groups > 0 && cardsAnswerIt {
 			b.yieldToCards(&v)
 		}
+
 		v.EndedIncidents = slices.DeleteFunc(append(v.EndedIncidents, b.listJustEnded(a.Target)...), func(x playbooks.OpenIncident) bool {
 			st, _ := b.Incident(x.ID)
 			return !b.chat.Config().IsSpokenOf(st, a.Channel)
 		})
 	}
+
 	if !a.Logs && a.Look != "" {
 		v.OpenIncidents = b.chat.listOpenIncidents(context.Background(), b.listShownIn(a.Channel), target, a.Diagnosis)
 	}
+
 	if d, hidden := b.chat.Config().HidePrivateLead(v.Diagnosis, a.Channel); hidden && !a.Logs && !logLeads(a) {
 		v.Diagnosis = &d
 		return v
 	}
+
 	return b.chat.Config().Playbooks.Fill(v, nil)
 }
 
@@ -118,25 +129,30 @@ func (b *batch) answerMessage(a worker.Ask) playbooks.Message {
 	if !logLeads(a) {
 		m = b.chat.Cards.AddCluster(m, v.Target.Cluster)
 	}
+
 	if hasSecondOpinion(a) {
 		m.Details = slices.Insert(m.Details, 0, describeSecondOpinion(a))
 	}
+
 	if a.Intent != nil {
 		m = a.Intent.Frame(m, b.chat.Config().Playbooks)
 		if a.Intent.Restart && a.Diagnosis != nil {
 			m.Summary = slices.Concat(playbooks.T(a.Intent.DescribeRestart(a.Started, a.Created)+" "), m.Summary)
 		}
 	}
+
 	m = addChoices(a, m)
 	lessons, _ := b.ReadLessons(b.chat.Loops.Context()) // the answer is right without them
 	if l, ok := lessons[routing.Ref{Cluster: v.Target.Cluster, Group: v.Target.Group}]; ok {
 		m.Footer = append(m.Footer, append(playbooks.T("This group:"), b.chat.describeTaught(l)...))
 	}
+
 	b.noteExpected(&m, v, lessons, a.Channel)
 	linked := (a.Diagnosis != nil && len(v.OpenIncidents) > 0) || v.IsSettled
 	if line := b.openIncident(a); line != nil && !linked {
 		m.Footer = append(m.Footer, line)
 	}
+
 	return m
 }
 
@@ -159,11 +175,13 @@ func describeSecondOpinion(a worker.Ask) playbooks.Detail {
 		title = say.Upper(inspect.NameTarget(a.Target)) + " now:"
 		v = playbooks.View{Target: a.Target, Diagnosis: a.Diagnosis, Trouble: a.Trouble}
 	}
+
 	m := playbooks.Answer(v)
 	text := append(playbooks.T(say.Sentence(m.Headline().String())+" "), m.Summary...)
 	if v.Diagnosis != nil && v.Diagnosis.ErrorNote != "" {
 		text = slices.Concat(text, playbooks.T(" "), m.Also)
 	}
+
 	return playbooks.Detail{Title: title, Text: text}
 }
 
@@ -173,6 +191,7 @@ func (b *batch) openIncident(a worker.Ask) playbooks.Rich {
 	if a.Incident == "" {
 		return nil
 	}
+
 	line := playbooks.Rich{{Text: "This belongs to an incident"}}
 	th, ok, err := b.chat.Store.Thread(context.Background(), a.Incident)
 	if err == nil && ok {
@@ -183,6 +202,7 @@ func (b *batch) openIncident(a worker.Ask) playbooks.Rich {
 			return append(line, playbooks.Span{Text: ": "}, playbooks.Span{Text: "its thread", URL: link})
 		}
 	}
+
 	return append(line, playbooks.Span{Text: " (" + a.Incident + ")."})
 }
 
@@ -198,6 +218,7 @@ func (b *batch) share(ctx context.Context, c pressed) string {
 	case !a.Done:
 		return "ignored"
 	}
+
 	out := *a
 	out.Shared = true
 	b.KeepAsk(&out)
@@ -205,6 +226,7 @@ func (b *batch) share(ctx context.Context, c pressed) string {
 	m.Buttons = outbox.WithoutShare(m.Buttons)
 	m.Footer = append(m.Footer, playbooks.Rich{{Text: "asked and shared by "}, playbooks.Somebody(who(c.UserName, c.UserID), c.UserID)})
 	b.answer("share "+a.ID, outbox.Outgoing{URL: c.ResponseURL, Message: m, Options: slack.ResponseOptions{InChannel: true}, Channel: c.ChannelID})
+
 	return "ok"
 }
 

@@ -26,6 +26,7 @@ func (ch *Chat) takeAttached(ctx context.Context, c slack.Command, hasPastedLine
 	if hasPastedLines {
 		message.Text = c.Plain()
 	}
+
 	return ch.keepShared(ctx, message)
 }
 
@@ -48,5 +49,6 @@ func (c typed) onlyIntroducesFiles() bool {
 	asksAboutSubject := len(c.listNamed()) > 0 && !c.isRemark()
 	questions := question.Read(c.Text, question.Thread{}).Sure
 	asksMoreThanWhy := slices.ContainsFunc(questions, func(q question.Question) bool { return q.Kind != question.Why })
+
 	return !asksAboutSubject && !asksMoreThanWhy
 }

@@ -20,31 +20,37 @@ func (b *batch) tellChanges(ctx context.Context, asked typed, q slack.Query) str
 	if !ok {
 		return "cluster"
 	}
+
 	if in.Unknown != "" { // a topic that was deleted is the one name that the cluster lacks and the journal has
 		t = diagnose.Target{Cluster: t.Cluster, Topic: in.Unknown}
 	} else if here, inThread := b.threadOf(ctx, c, slack.Query{}); inThread && t.IsCluster() && here.Cluster == t.Cluster {
 		t, _ = here.Target()
 	}
+
 	var from, to time.Time
 	if in.Past != nil {
 		from = in.Past.From
 		to = in.Past.To
 	}
+
 	report, err := b.chat.Journals.Search(ctx, t, from, to)
 	if err != nil {
 		b.chat.Log.Error("the change log could not be read", "command_id", c.ID, "error", err)
 		b.reply(c, card.Sentence("I couldn't read my change log; my log has the reason."))
 		return "failed"
 	}
+
 	if in.Unknown != "" && !hasOwnChange(report) {
 		b.reply(c, b.addOffers(card.Sentence(in.NotFound()+"."), c, offerOthers(in, intent.Changes)...))
 		return "choice"
 	}
+
 	m := playbooks.ChangesAnswer(aloud(t), report, b.Now)
 	in.Fits = []diagnose.Target{t}
 	in.Typed = ""
 	m.Subject = playbooks.T(in.Understood())
 	b.reply(c, b.addOffers(m, c, offerIntent(intent.Intent{Verb: intent.Diagnose, Fits: in.Fits})))
+
 	return "ok"
 }
 

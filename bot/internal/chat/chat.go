@@ -95,5 +95,6 @@ func (ch *Chat) TakeEvent(ctx context.Context, in *worker.Batch, it store.Item) 
 	case inbox.Expired:
 		return inbox.Decode(it.Body, b.takeExpiry)
 	}
+
 	return fmt.Errorf("nobody knows events of kind %q", it.Kind)
 }

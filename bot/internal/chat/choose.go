@@ -25,8 +25,10 @@ func listChoices(a worker.Ask) (all []diagnose.Target) {
 			t.Group = name
 			t.Topic = ""
 		}
+
 		all = append(all, t)
 	}
+
 	switch in := a.Intent; {
 	case in == nil:
 		return all
@@ -44,12 +46,14 @@ func addChoices(a worker.Ask, m playbooks.Message) playbooks.Message {
 		m.Next = playbooks.T(fmt.Sprintf("type more of the name: over %d fit.", maxChoices))
 		return m
 	}
+
 	if (len(a.Near) > 0 && !logLeads(a)) || (a.Intent != nil && len(a.Intent.Fits) > 1) {
 		m.Next = playbooks.T("choose the one that you meant.")
 		m.Command = ""
 		m.Avoid = nil
 		m.Buttons = nil
 	}
+
 	severalClusters := slices.ContainsFunc(all, func(t diagnose.Target) bool { return t.Cluster != all[0].Cluster })
 	for i, t := range all {
 		label := intent.Label(t)
@@ -58,8 +62,10 @@ func addChoices(a worker.Ask, m playbooks.Message) playbooks.Message {
 		} else if severalClusters && !t.IsCluster() {
 			label = t.Cluster + ": " + label // Slack may cut its end
 		}
+
 		m.Buttons = append(m.Buttons, playbooks.Button{Action: playbooks.ActionChoose, Label: label, Value: a.ID + "." + strconv.Itoa(i), Describe: "Look into " + label})
 	}
+
 	return m
 }
 
@@ -75,6 +81,7 @@ func (b *batch) answerAtOnce(c typed) string {
 		b.reply(c.Command, b.answerMessage(*a))
 		return "logs"
 	}
+
 	b.reply(c.Command, addChoices(*a, in.Choice(b.chat.Config().Playbooks)))
 	return "choice"
 }
@@ -96,16 +103,19 @@ func (b *batch) choose(ctx context.Context, c pressed) string {
 	if number, ok := strings.CutPrefix(number, offerMark); ok {
 		return b.takeOffer(ctx, c.Click, id, number)
 	}
+
 	a, ok := b.findAskIn(ctx, id, c.ChannelID)
 	i, err := strconv.Atoi(number)
 	if !ok || err != nil || i < 0 || i >= len(listChoices(*a)) {
 		b.tell(c.ID, c.ResponseURL, notKept)
 		return "unknown"
 	}
+
 	again := typed{
 		Command: repeatBy(*a, c.Click),
 		Intent:  &intent.Intent{Verb: intent.Diagnose, Fits: listChoices(*a)[i : i+1], Since: a.Since}, Logged: a.Logged,
 	}
+
 	if in := a.Intent; in != nil {
 		again.Intent.Verb = in.Verb
 		again.Intent.Since = in.Since
@@ -115,6 +125,7 @@ func (b *batch) choose(ctx context.Context, c pressed) string {
 		again.Intent.ErrorName = in.ErrorName
 		again.Intent.AsksMeaning = in.AsksMeaning
 	}
+
 	q, _ := again.query() // an intent has no error
 	return b.obey(ctx, again, q)
 }

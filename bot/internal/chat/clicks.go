@@ -67,6 +67,7 @@ func (b *batch) click(ctx context.Context, c pressed) {
 	if press == nil {
 		press = onCard((*batch).ignoreUnknownCardButton)
 	}
+
 	result := press(b, ctx, c)
 
 	b.AfterCommit(func() {
@@ -85,6 +86,7 @@ func onCard(handle func(*batch, incident.State, slack.Click) string) func(*batch
 			b.tell(c.ID, c.ResponseURL, "I don't know this incident. If two of us use the same Slack app, the other one may have posted it: give each its own app.")
 			return "unknown"
 		}
+
 		if !ok || st.Phase == incident.Closed {
 			b.tell(c.ID, c.ResponseURL, "That incident is closed.")
 			return "closed"
@@ -132,6 +134,7 @@ func (b *batch) checkAgain(st incident.State, c slack.Click) string {
 		m := playbooks.Remark(b.chat.Cards.View(st), "I'm checking, and the card will show what I find. The step may take until "+until.UTC().Format(time.RFC3339)+" to show.")
 		b.answer(c.ID, outbox.Outgoing{URL: c.ResponseURL, Message: m})
 	}
+
 	return "ok"
 }
 

@@ -30,9 +30,11 @@ func (ch *Chat) OnCommand(ctx context.Context, c slack.Command) {
 		understood.CheckRefusal = ch.refuseCheckInThread(ctx, c)
 		err = ch.Inbox.Append(ctx, inbox.Command, understood)
 	}
+
 	if err == nil && c.Attached != nil {
 		err = ch.takeAttached(ctx, c, understood.hasPastedLines())
 	}
+
 	if err != nil {
 		ch.Log.Error("command not kept", "command_id", c.ID, "error", err)
 		ch.Metrics.Commands.WithLabelValues("unknown", "not_kept").Inc()
@@ -45,12 +47,14 @@ func (b *batch) command(ctx context.Context, c typed) {
 	if !b.Once(ctx, "command "+c.ID) {
 		return
 	}
+
 	b.checkRefusal = c.CheckRefusal
 
 	q, err := c.query()
 	here, inThread := b.threadOf(ctx, c.Command, slack.Query{})
 	verb := string(q.Verb)
 	result := "usage"
+
 	switch {
 	case c.onlyIntroducesFiles():
 		verb = string(slack.VerbDiagnose)
@@ -79,6 +83,7 @@ func (b *batch) command(ctx context.Context, c typed) {
 	default:
 		result = b.obey(ctx, c, q)
 	}
+
 	b.countCommand(c.ID, verb, result)
 }
 
@@ -95,17 +100,21 @@ func (b *batch) threadOf(ctx context.Context, c slack.Command, q slack.Query) (i
 	if c.ThreadTS == "" || q.Group+q.Topic+q.Cluster != "" || q.Broker != nil {
 		return incident.State{}, false
 	}
+
 	id, ok, err := b.chat.Store.ThreadAt(ctx, c.ChannelID, c.ThreadTS)
 	if err != nil {
 		b.chat.Log.Error("it could not be seen which thread a mention is in", "command_id", c.ID, "error", err)
 	}
+
 	if !ok {
 		return incident.State{}, false
 	}
+
 	st, there := b.Incident(id)
 	if !there { // it is closed
 		st, there = b.ReadClosed(ctx, id)
 	}
+
 	return st, there && !st.Gathers()
 }
 
@@ -126,6 +135,7 @@ func (ch *Chat) clusterFor(named, channel string) (cluster, problem string) {
 		}
 		return named, ""
 	}
+
 	var names, here []string
 	for _, c := range ch.Config().Clusters {
 		if ch.Config().SpokenOf(c.Name, channel) {
@@ -135,6 +145,7 @@ func (ch *Chat) clusterFor(named, channel string) (cluster, problem string) {
 			here = append(here, c.Name)
 		}
 	}
+
 	switch {
 	case named == "" && len(here) == 1:
 		return here[0], ""
@@ -149,5 +160,6 @@ func (ch *Chat) clusterFor(named, channel string) (cluster, problem string) {
 	case named == "":
 		return "", "Which cluster? Add: cluster " + strings.Join(names, " | ")
 	}
+
 	return "", fmt.Sprintf("I do not know cluster “%s”. I know: %s.", playbooks.Clean(named, card.MaxName), strings.Join(names, ", "))
 }

@@ -49,20 +49,25 @@ func correctionForm(shown diagnose.Finding, all []diagnose.Finding) slack.Form {
 		}
 		options = append(options, slack.Option{Value: string(c), Label: e.Headline})
 	}
+
 	for _, a := range diagnose.LookAlikes(shown.Class) {
 		add(a.Class)
 	}
+
 	for _, a := range shown.Alternatives {
 		add(a.Class)
 	}
+
 	for _, other := range all {
 		add(other.Class)
 	}
+
 	for _, e := range diagnose.Catalogue() {
 		if e.Family == shown.Family {
 			add(e.Class)
 		}
 	}
+
 	return slack.Form{
 		Title: "Wrong diagnosis", Submit: "Send",
 		Text: []playbooks.Rich{append(playbooks.T("I said: "), playbooks.Span{Text: playbooks.Clean(shown.Headline, 200), Style: playbooks.Bold})},
@@ -78,13 +83,16 @@ func (b *batch) takeCorrectionForm(st incident.State, f slack.Submission, state 
 	if e, ok := diagnose.Lookup(diagnose.Class(f.Values[fieldReally])); ok {
 		c.Really = e.Class
 	}
+
 	if f.Values[fieldReally] == nothingWrong {
 		c.Really = diagnose.Quiet
 	}
+
 	b.Step(st, incident.Corrected{Correction: c})
 	if c.Really == diagnose.Quiet && inspect.IsOpen(st) { // closing the card takes another right, and a button of its own
 		b.offerOnCard(privately(f.ID, state.URL), st.ID, order.NothingWrong)
 		return
 	}
+
 	b.tell(f.ID, state.URL, "Thank you. I keep that with the incident's evidence.")
 }

@@ -61,6 +61,7 @@ func (b *batch) resolveTarget(c slack.Command, t diagnose.Target) (_ diagnose.Ta
 	if problem != "" {
 		b.reply(c, card.Sentence(problem))
 	}
+
 	return t, problem == ""
 }
 
@@ -69,48 +70,59 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, q slack.Query) 
 	c := asked.Command
 	here, inThread := b.threadOf(ctx, c, q)
 	t := targetOf(q)
+
 	if inThread {
 		t.Cluster = here.Cluster
 	}
+
 	t, ok := b.resolveTarget(c, t)
 	if !ok {
 		return "cluster"
 	}
+
 	a := b.newAsk(asked)
 	a.Since = q.Since
 	a.Target = t
+
 	if inThread {
 		a.Target, _ = here.Target()
 	}
+
 	a.Key = strings.Join([]string{c.UserID, c.ChannelID, c.ThreadTS, t.Cluster, inspect.NameTarget(a.Target), q.Since.String()}, "|")
 	if in := a.Intent; in != nil && (in.Pasted || in.Restart || in.Term != "" || in.Unknown != "") { // their answers differ for one target
 		a.Key += "|" + c.ID
 	}
+
 	if old, ok := b.FindRecentAsk(ctx, a.Key); ok {
 		b.rejoin(c, *old)
 		return "joined"
 	}
+
 	b.KeepAsk(a)
 	b.lookingInto(*a)
 	st, open := b.about(a.Target)
 	open = open && b.chat.Config().IsSpokenOf(st, c.ChannelID)
 	inOpenThread := inThread && !inspect.HasEnded(here)
+
 	if inOpenThread {
 		st = here
 		open = true
 	}
+
 	if open {
 		a.Incident = st.ID
 	}
 	if open && q.Since == 0 { // so that the card doesn't lag behind the answer
 		b.Step(st, incident.LookAsked{By: who(c.UserName, c.UserID)})
 	}
+
 	// An incident's diagnosis answers its alert, so it only stands in for "look again", and for a question
 	// about the one group whose trouble it measures: answer and card must agree.
 	asksTheSame := q.Since == 0 && findErrorName(*a) == ""
 	if asksTheSame && inOpenThread && here.Diagnosis != nil && isBareQuestion(*a) { // its readers have the card
 		a.Questions = []question.Question{{Kind: question.Status}}
 	}
+
 	if asksTheSame && (inOpenThread || (open && a.Logged == nil && measuresOnly(st, a.Target))) {
 		return "joined_incident"
 	}
@@ -120,6 +132,7 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, q slack.Query) 
 
 	a.Look = "ask " + a.ID
 	b.AddJob(check.Job{ID: a.Look, Purpose: check.PurposeCommand, Request: request})
+
 	return "ok"
 }
 

@@ -52,6 +52,7 @@ func (ch *Chat) takeMaintenance(ctx context.Context, c slack.Command, a order.An
 		ch.Outbox.AnswerNow(ctx, c.ID, e.Reply)
 		return nil
 	}
+
 	switch isWhole := a.For > 0 && a.Covers != ""; {
 	case a.UnreadTime != "":
 		e.Problem = "I can't read the time in “" + playbooks.Clean(a.UnreadTime, card.MaxName) + "”. A plan begins at once, and takes a length of time, such as for 2h."
@@ -66,6 +67,7 @@ func (ch *Chat) takeMaintenance(ctx context.Context, c slack.Command, a order.An
 		e.Plan, e.Problem = ch.resolveCovers(ctx, a.Covers, a.Cluster, c.ChannelID)
 		e.Plan.Words = playbooks.Clean(a.Words, maxWords)
 	}
+
 	return ch.Inbox.Append(ctx, inbox.Expected, e)
 }
 
@@ -92,6 +94,7 @@ func (ch *Chat) readExpectedForm(ctx context.Context, f slack.Submission, state 
 		ID: f.ID, UserID: f.UserID, UserName: f.UserName, Reply: outbox.Outgoing{URL: state.URL}, Incident: state.Incident, Channel: state.Channel,
 		Kind: expectedKind(f.Values[fieldExpected]), Until: f.Values[fieldUntil], WarnedOfPage: state.WarnedOfPage,
 	}
+
 	e.Period, _ = time.ParseDuration(f.Values[fieldEvery]) // a job without one is refused
 	var cluster string
 	if st, ok := ch.ReadIncident(ctx, state.Incident); ok {
@@ -99,9 +102,11 @@ func (ch *Chat) readExpectedForm(ctx context.Context, f slack.Submission, state 
 	} else if i := slices.IndexFunc(ch.Config().Clusters, func(c routing.Cluster) bool { return digest(c.Name) == f.Values[fieldCluster] }); i >= 0 {
 		cluster = ch.Config().Clusters[i].Name
 	}
+
 	if e.Kind != asFalseAlarm {
 		e.Plan, e.Problem = ch.resolveCovers(ctx, f.Values[fieldCovers], cluster, state.Channel)
 	}
+
 	e.Plan.CoversLoss, e.Plan.Words = f.Values[fieldLoss] == coversLoss, playbooks.Clean(f.Values[fieldWords], maxWords)
 	return e
 }
@@ -114,19 +119,23 @@ func (ch *Chat) resolveCovers(ctx context.Context, text, cluster, channel string
 	if secret.IsMasked(text) { // the mask would be read as a pattern
 		return p, "A name there looks like a secret, and I know no group or topic of that name."
 	}
+
 	names, unread := order.ReadNames(text)
 	if unread != "" {
 		return p, "I can't read “" + playbooks.Clean(unread, card.MaxName) + "” there. Write names such as: orders, billing-*, topic clicks, broker 3."
 	}
+
 	var known diagnose.Names
 	for _, c := range ch.listKnown(ctx, channel).Clusters {
 		if c.Name == p.Cluster {
 			known = c.Names
 		}
 	}
+
 	p.Groups = names.Groups
 	p.Topics = names.Topics
 	p.Brokers = names.Brokers
+
 	for _, name := range names.Bare {
 		_, isTopic := known.Topics[name]
 		switch {
@@ -141,12 +150,14 @@ func (ch *Chat) resolveCovers(ctx context.Context, text, cluster, channel string
 			return p, "I know no group or topic “" + shown + "”" + cmp.Or(nearest.DidYouMean(name, known.Groups), ".") + " If it is a group that doesn't exist yet, write: group " + shown + "."
 		}
 	}
+
 	switch named := len(p.Groups) + len(p.Topics) + len(p.Brokers); {
 	case names.Whole && named > 0:
 		return p, "Name either the whole cluster or some of its parts. To say which cluster they are in, add: in " + playbooks.Clean(p.Cluster, card.MaxName) + "."
 	case !names.Whole && named == 0:
 		return p, "Say what it covers, for example: orders, billing-*, topic clicks, broker 3."
 	}
+
 	p.Whole = names.Whole
 	return ch.Config().ScopePlan(p, known.Groups, channel), ""
 }
@@ -228,6 +239,7 @@ func (b *batch) takeLessonForm(to addressee, e expectation) {
 		b.send(to, card.Sentence(problem))
 		return
 	}
+
 	d.From = e.Channel
 
 	by := person{e.UserName, e.UserID}
@@ -246,6 +258,7 @@ func (b *batch) takeLessonForm(to addressee, e expectation) {
 	if d.Retired && result == "ok" {
 		offerDeletion(&m, card, d.Group)
 	}
+
 	b.send(to, m)
 }
 
@@ -254,9 +267,11 @@ func (e expectation) asLesson() (d directive, problem string) {
 	if len(p.Groups) == 0 || len(p.Topics)+len(p.Brokers) > 0 || slices.ContainsFunc(p.Groups, func(g string) bool { return strings.Contains(g, "*") }) {
 		return d, "Only groups can be jobs or be retired, each by its whole name, so I did nothing."
 	}
+
 	for _, g := range p.Groups {
 		d.More = append(d.More, routing.Ref{Cluster: p.Cluster, Group: g})
 	}
+
 	switch d.Group, d.More = d.More[0], d.More[1:]; {
 	case e.Kind == asRetired:
 		d.Order = order.Order{Kind: order.Ignore, For: maxIgnore}
@@ -266,6 +281,7 @@ func (e expectation) asLesson() (d directive, problem string) {
 	default:
 		return d, "I couldn't read that form, so I did nothing. Please open it again."
 	}
+
 	return d, ""
 }
 

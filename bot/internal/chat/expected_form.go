@@ -77,6 +77,7 @@ func (ch *Chat) layExpectedFormOfCard(ctx context.Context, st incident.State, us
 	if state.WarnedOfPage {
 		f.Text = append(f.Text, playbooks.T("This card has an open page. Marking its trouble as expected resolves that page."))
 	}
+
 	return f, ""
 }
 
@@ -85,6 +86,7 @@ func (ch *Chat) maintenanceForm(ctx context.Context, user, channel string, typed
 	f := ch.layExpectedForm(ctx, user, []expectedKind{asPlanned, asJob, asRetired}, typed.Covers, 0)
 	choice := slack.Field{Name: fieldCluster, Label: "In which cluster?"}
 	first, _ := ch.clusterFor(typed.Cluster, channel)
+
 	for _, c := range ch.Config().Clusters {
 		if o := (slack.Option{Value: digest(c.Name), Label: c.Name}); c.Name == first {
 			choice.Options = slices.Insert(choice.Options, 0, o)
@@ -92,9 +94,11 @@ func (ch *Chat) maintenanceForm(ctx context.Context, user, channel string, typed
 			choice.Options = append(choice.Options, o)
 		}
 	}
+
 	if len(choice.Options) > 1 {
 		f.Fields = slices.Insert(f.Fields, 2, choice)
 	}
+
 	return f
 }
 
@@ -103,6 +107,7 @@ func (ch *Chat) layExpectedForm(ctx context.Context, user string, kinds []expect
 	for _, k := range kinds {
 		what.Options = append(what.Options, slack.Option{Value: string(k), Label: expectedLabels[k]})
 	}
+
 	periods := ch.periods(ctx, user)
 	morning := periods[len(periods)-1]
 	ends := slices.Concat(listLengths(say.Exactly, time.Hour, 10*time.Minute, 30*time.Minute, 2*time.Hour, 4*time.Hour, 8*time.Hour), []slack.Option{morning},
@@ -115,9 +120,11 @@ func (ch *Chat) layExpectedForm(ctx context.Context, user string, kinds []expect
 			{Value: "mention", Label: "Still mention for those"}, {Value: coversLoss, Label: "Those are planned too"},
 		}},
 	}
+
 	if slices.Contains(kinds, asJob) {
 		fields = append(fields, slack.Field{Name: fieldEvery, Label: "If a job: how often does it run?", Options: listJobPeriods(runsEvery)})
 	}
+
 	words := slack.Field{Name: fieldWords, Label: "What is going on?", Optional: true, Most: maxWords, Hint: "Everybody in the channel can read this."}
 	return slack.Form{Title: "Expected", Submit: "Save", Fields: append(fields, words)}
 }
@@ -135,9 +142,11 @@ func listJobPeriods(seen time.Duration) []slack.Option {
 	first := cmp.Or(seen.Round(m), order.Daily)
 	usual := slices.DeleteFunc([]time.Duration{5 * m, 10 * m, 15 * m, 30 * m, h, 2 * h, 6 * h, 12 * h, order.Daily, order.Weekly}, func(d time.Duration) bool { return d == first })
 	options := listLengths(say.Period, append([]time.Duration{first}, usual...)...)
+
 	if seen >= m {
 		options[0].Label += ", as I saw it"
 	}
+
 	return options
 }
 
@@ -149,6 +158,7 @@ func writeCovers(st incident.State) string {
 			names = append(names, name)
 		}
 	}
+
 	for _, sub := range inspect.ListSubjects(st) {
 		if sub.Kind == incident.SubjectConnector {
 			sub = incident.Subject{Kind: incident.SubjectGroup, Name: "connect-" + sub.Name}
@@ -157,9 +167,11 @@ func writeCovers(st incident.State) string {
 			add(string(sub.Kind) + " " + order.Quote(sub.Name))
 		}
 	}
+
 	for _, id := range st.LeadStanding().Traits.Offline {
 		add(incident.Broker(id).String())
 	}
+
 	return strings.Join(names, ", ")
 }
 

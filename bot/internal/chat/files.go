@@ -51,6 +51,7 @@ func (ch *Chat) sendFiles(ctx context.Context, r fileRequest) (problem, result s
 		th.RootTS = r.thread
 		posted = true
 	}
+
 	refusal := ch.Gate.Check(ctx, gate.Request{Channel: r.channel, Incident: &st})
 
 	var files []slack.Upload
@@ -71,6 +72,7 @@ func (ch *Chat) sendFiles(ctx context.Context, r fileRequest) (problem, result s
 		files, err = ch.draftPostmortem(ctx, st.ID, r.user)
 		instead = " Until then, kafka-oncall incident export " + st.ID + " DIR writes the postmortem."
 	}
+
 	if err == nil {
 		call, cancel := context.WithTimeout(ctx, workspace.CallTimeout)
 		defer cancel()
@@ -78,6 +80,7 @@ func (ch *Chat) sendFiles(ctx context.Context, r fileRequest) (problem, result s
 			return "", "ok"
 		}
 	}
+
 	ch.Log.Warn("files could not be uploaded", "incident_id", st.ID, "error", err)
 	switch slack.ErrorCode(err) {
 	case "file_uploads_disabled", "file_type_not_allowed":
@@ -85,9 +88,11 @@ func (ch *Chat) sendFiles(ctx context.Context, r fileRequest) (problem, result s
 	case "accesslimited":
 		return "This workspace doesn't take calls from my network. A Slack admin can allow it." + instead, "refused"
 	}
+
 	if errors.Is(err, slack.ErrAuth) {
 		return "Slack doesn't let me upload files. Whoever runs me can add the scope files:write to the app and install it again." + instead, "refused"
 	}
+
 	return "I couldn't upload the files. Please try again in a minute.", "refused"
 }
 
@@ -97,10 +102,12 @@ func (ch *Chat) files(ctx context.Context, st incident.State) ([]slack.Upload, e
 	if err != nil {
 		return nil, err
 	}
+
 	var d diagnose.Diagnosis
 	if st.Diagnosis != nil {
 		d = *st.Diagnosis
 	}
+
 	out := []slack.Upload{{Name: "incident-" + st.ID + ".txt", Body: []byte(lists(playbooks.Full(ch.Cards.View(st)), d.Partitions))}}
 	if len(kept) > 0 {
 		last := kept[len(kept)-1]
@@ -109,6 +116,7 @@ func (ch *Chat) files(ctx context.Context, st incident.State) ([]slack.Upload, e
 		}
 		out = append(out, slack.Upload{Name: "evidence-" + st.ID + ".json", Body: last.Body})
 	}
+
 	return out, nil
 }
 
@@ -120,20 +128,25 @@ func lists(m playbooks.Message, partitions []diagnose.PartitionLine) string {
 		if d.Table != nil || d.Chart != nil {
 			continue // a table has some of the partitions
 		}
+
 		b.WriteString("\n" + strings.TrimSpace(d.Title+" "+d.Text.String()) + "\n")
 		for _, line := range d.Lines {
 			b.WriteString("- " + line.String() + "\n")
 		}
 	}
+
 	if len(partitions) == 0 {
 		return b.String()
 	}
+
 	b.WriteString("\nPartitions\n")
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	_, _ = fmt.Fprintln(w, "partition\twaiting\tbehind\tconsumer") // a strings.Builder takes everything
+
 	for _, p := range partitions {
 		_, _ = fmt.Fprintf(w, "%s\t%d\t%s\t%s\n", playbooks.Clean(p.Partition, 300), p.Waiting, time.Duration(p.BehindSeconds)*time.Second, playbooks.Clean(p.Consumer, 300))
 	}
+
 	_ = w.Flush()
 	return b.String()
 }

@@ -65,11 +65,13 @@ func (ch *Chat) showForm(ctx context.Context, c slack.Click, f slack.Form, state
 		f.State = string(body)
 		err = ch.Forms.Open(ctx, c.Trigger, f)
 	}
+
 	if err != nil {
 		ch.Log.Warn("a form could not be opened", "action", string(c.Action), "error", err)
 		ch.Outbox.AnswerNow(ctx, c.ID, outbox.Outgoing{URL: c.ResponseURL, Message: card.Sentence("Slack didn't open the form. Please try again.")})
 		return "refused"
 	}
+
 	return "ok"
 }
 
@@ -85,9 +87,11 @@ func (ch *Chat) OnSubmit(ctx context.Context, f slack.Submission) {
 		if err == nil {
 			return
 		}
+
 		ch.Log.Error("a form was not kept", "form_id", f.ID, "error", err)
 		refusal = notStored
 	}
+
 	ch.Outbox.AnswerNow(ctx, f.ID, outbox.Outgoing{URL: state.URL, Message: card.Sentence(refusal)})
 }
 
@@ -114,10 +118,12 @@ func (b *batch) form(ctx context.Context, f slack.Submission) error {
 	if !b.Once(ctx, f.ID) {
 		return nil
 	}
+
 	var state formState
 	if err := json.Unmarshal([]byte(f.State), &state); err != nil {
 		return fmt.Errorf("reading what a form carried: %w", err)
 	}
+
 	st, ok := b.Incident(state.Incident)
 	if !ok || st.Phase == incident.Closed {
 		b.tell(f.ID, state.URL, "That incident is closed.")
@@ -128,6 +134,7 @@ func (b *batch) form(ctx context.Context, f slack.Submission) error {
 	if submit == nil {
 		return errors.New("nobody knows this form")
 	}
+
 	submit(b, st, f, state)
 	return nil
 }

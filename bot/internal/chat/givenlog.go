@@ -34,9 +34,11 @@ func (ch *Chat) layLogForm(_ context.Context, st incident.State, _ string, _ *fo
 		Name: fieldLog, Label: "Log lines of group " + playbooks.Clean(target.Group, card.MaxName), Most: maxPasted,
 		Hint: "I keep the lines that I know, without secrets. For more, post a file in the thread and choose Diagnose these logs in its menu.",
 	}}}
+
 	if st.Diagnosis != nil && st.Diagnosis.Primary().Decides != "" {
 		f.Text = []playbooks.Rich{playbooks.Parted("What would decide: " + say.Sentence(say.Lower(playbooks.Clean(st.Diagnosis.Primary().Decides, card.MaxLine))))}
 	}
+
 	return f, ""
 }
 
@@ -63,20 +65,24 @@ func (b *batch) takeLog(st incident.State, text diagnose.LogText, by person, to 
 	began, _ := st.Span()
 	lines, fit := givenlog.Select(text, target.Group, began, b.Now)
 	alone := b.chat.Classify(logs.Evidence(text, b.Now), b.chat.Limits).Primary()
+
 	if fit != givenlog.Fits || st.Phase == incident.Closed {
 		b.send(to, answerUnusedLog(explainMisfit(fit, text, target), alone))
 		return "logs"
 	}
+
 	log := check.OfferedLog{
 		GivenLog: incident.GivenLog{By: by.String(), ByID: by.id, At: b.Now, Lines: lines},
 		Alone:    alone,
 		ReplyID:  to.id,
 		Reply:    to.envelope,
 	}
+
 	request := diagnose.Request{Target: target, Scan: scan}
 	if lost := st.LeadStanding().Evicted; !lost.IsZero() && b.Now.Sub(lost) > lossMargin {
 		request.Window = min(b.Now.Sub(lost)+lossMargin, logReach)
 	}
+
 	b.AddJob(check.Job{
 		ID:       st.ID + "/log/" + digest(to.id),
 		Purpose:  check.PurposeLog,
@@ -87,6 +93,7 @@ func (b *batch) takeLog(st incident.State, text diagnose.LogText, by person, to 
 		Lines:    st.ListGivenLines(),
 		Log:      &log,
 	})
+
 	return "joined_incident"
 }
 
@@ -101,6 +108,7 @@ func explainMisfit(fit givenlog.Fit, text diagnose.LogText, target diagnose.Targ
 		return "These lines end at " + text.To.UTC().Format("2006-01-02 15:04") + ", which isn't the time of this trouble."
 	case givenlog.Fits:
 	}
+
 	return "This incident is closed."
 }
 
@@ -109,6 +117,7 @@ func (b *batch) takeWeighedLog(v check.Verdict) {
 	log := v.Job.Log
 	to := addressee{log.ReplyID, log.Reply}
 	st, ok := b.Incident(v.Job.Incident)
+
 	switch {
 	case !ok || st.Phase == incident.Closed:
 		b.send(to, answerUnusedLog("This incident is closed.", log.Alone))
@@ -120,10 +129,12 @@ func (b *batch) takeWeighedLog(v check.Verdict) {
 		b.send(to, answerUnusedLog("These lines suggest less trouble than I measure.", log.Alone))
 		return
 	}
+
 	e, was := incident.LogGiven{Log: log.GivenLog, EvidenceID: v.Job.ID}, cmp.Or(st.Diagnosis, &diagnose.Diagnosis{}).Primary()
 	if v.LogEffect == givenlog.Decides {
 		e.Diagnosis = v.Diagnosis
 	}
+
 	switch now := b.Step(st, e); {
 	case now.Logs[len(now.Logs)-1].Decided != "":
 	case v.Diagnosis == nil:

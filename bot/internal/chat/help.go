@@ -31,6 +31,7 @@ func helpMessage(private bool) playbooks.Message {
 		{"/kafka-diagnose status", "my own health"},
 		{"@kafka-oncall can I sleep?", "in an incident's thread; also: is data lost? who else? should I restart?"},
 	}
+
 	orders := [][2]string{
 		{"ack", "you are on it"},
 		{"silence orders 1h", "no mentions for that long"},
@@ -39,10 +40,12 @@ func helpMessage(private bool) playbooks.Message {
 		{"orders is a daily job", "its pauses are normal"},
 		{"resolve orders", "close its incident"},
 	}
+
 	seenBy := "I answer a mention in its thread, for all to see."
 	if private {
 		seenBy = "Only you see the answer until you share it."
 	}
+
 	sentence := "Ask in your own words. I look at Kafka and its metrics, and say what is wrong and what to do next. " + seenBy
 	return playbooks.Message{
 		Text: "What I can do: diagnose a group, a broker or a topic; list, playbook, status.", Title: playbooks.Rich{{Text: "What I can do", Style: playbooks.Bold}},

@@ -50,23 +50,28 @@ func (b *batch) listPage(ctx context.Context, channel string, page int, turn ord
 	if len(open) == 0 {
 		title = "No open incident."
 	}
+
 	if len(mutes) > 0 {
 		title = fmt.Sprintf("%s. Muted: %d", strings.TrimSuffix(title, "."), len(mutes))
 	}
+
 	m := playbooks.Message{Text: title, Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}}
 	if err != nil {
 		m.Summary = playbooks.T("I couldn't read the jobs and ignored groups from my database, so they are missing here.")
 	} else if len(open)+len(mutes)+len(unpaged) == 0 {
 		return card.Sentence(title)
 	}
+
 	last := max(0, len(open)-1, len(mutes)-1, len(unpaged)-1) / PageSize
 	page = min(max(page, 0), last)
 	incidents := playbooks.Detail{Title: "Most urgent first"}
 	muted := playbooks.Detail{Title: "Muted"}
 	heldBack := playbooks.Detail{Title: "Outages without a page"}
+
 	if b.chat.Config().IsTeamChannel(channel) {
 		incidents.Title = "This channel's first, then by urgency"
 	}
+
 	for i := page * PageSize; i < (page+1)*PageSize; i++ {
 		if i < len(open) {
 			incidents.Lines = append(incidents.Lines, b.listLine(ctx, open[i]))
@@ -77,18 +82,22 @@ func (b *batch) listPage(ctx context.Context, channel string, page int, turn ord
 		if i >= len(mutes) {
 			continue
 		}
+
 		x := mutes[i]
 		number := strconv.Itoa(i + 1)
 		muted.Lines = append(muted.Lines, slices.Concat(playbooks.Rich{{Text: number + ". " + say.Upper(x.name) + ":", Style: playbooks.Bold}}, x.how, b.linkThread(ctx, x.incident)))
+
 		if x.canUndo() {
 			m.Buttons = append(m.Buttons, newOrderButton("Undo "+number+": "+b.chat.Cards.TagCluster(x.cluster)+playbooks.Clean(strings.TrimSuffix(x.name, " in "+x.cluster), labelName), verbUndo, x.id()))
 		}
 	}
+
 	m.Details = slices.DeleteFunc([]playbooks.Detail{incidents, heldBack, muted}, func(d playbooks.Detail) bool { return len(d.Lines) == 0 })
 	if last > 0 {
 		m.Footer = []playbooks.Rich{playbooks.T(fmt.Sprintf("Page %d of %d. Jobs and ignored groups are sorted by name.", page+1, last+1))}
 		m.Buttons = append(m.Buttons, listPageButtons(page, last, turn)...)
 	}
+
 	return m
 }
 
@@ -109,17 +118,20 @@ func (b *batch) listByUrgency(channel string) []incident.State {
 		return !inspect.IsOpen(st) || st.Hidden || !b.chat.Config().IsSpokenOf(st, channel)
 	})
 	urgency := map[string]diagnose.Urgency{}
+
 	for _, st := range open {
 		if urgency[st.ID] = b.chat.Cards.ReadUrgency(st); st.Plan != nil {
 			urgency[st.ID] = diagnose.NothingToDo
 		}
 	}
+
 	slices.SortStableFunc(open, func(x, y incident.State) int { return diagnose.ByUrgency(urgency[x.ID], urgency[y.ID]) })
 	if cfg := b.chat.Config(); cfg.IsTeamChannel(channel) {
 		isForeign := func(st incident.State) bool { return cfg.IsForeign(st, channel) }
 		own := slices.DeleteFunc(slices.Clone(open), isForeign)
 		return append(own, slices.DeleteFunc(open, func(st incident.State) bool { return !isForeign(st) })...)
 	}
+
 	return open
 }
 
@@ -128,11 +140,13 @@ func (b *batch) listLine(ctx context.Context, st incident.State) playbooks.Rich 
 	if st.AckedBy != "" {
 		owner = playbooks.Somebody(st.AckedBy, st.AckedID)
 	}
+
 	began := b.chat.Cards.ReadBeginning(st)
 	since := card.Dated(began)
 	if b.Now.Sub(began).Hours() < 12 {
 		since.Text = began.UTC().Format("15:04 UTC")
 	}
+
 	return slices.Concat(b.chat.Cards.DescribeIncident(st), playbooks.Rich{{Text: " · "}, owner, {Text: " is on it · since "}, since}, b.linkThread(ctx, st.ID), describeLastNote(st))
 }
 

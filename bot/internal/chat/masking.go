@@ -29,6 +29,7 @@ func (ch *Chat) maskCommand(ctx context.Context, c slack.Command) slack.Command 
 	if masked != plain || markupHasSecret {
 		c.Text = slackEscaper.Replace(masked)
 	}
+
 	return c
 }
 
@@ -54,6 +55,7 @@ func (ch *Chat) maskAroundNames(ctx context.Context, text, channel string) strin
 				return true
 			}
 		}
+
 		return false
 	}
 
@@ -65,5 +67,6 @@ func (ch *Chat) maskAroundNames(ctx context.Context, text, channel string) strin
 			written = at[1]
 		}
 	}
+
 	return out.String() + secret.Mask(text[written:])
 }

@@ -41,6 +41,7 @@ func (b *batch) showMore(ctx context.Context, c pressed) string {
 			Action: playbooks.ActionMore, Label: "Show everything", Value: id + Everything,
 			Describe: "Show me all evidence, all steps and all that was ruled out",
 		}
+
 		m = playbooks.More(v)
 		m.Buttons = append([]playbooks.Button{showAll}, buttons...)
 	}
@@ -62,6 +63,7 @@ func (ch *Chat) listAllowedUnderMore(ctx context.Context, user string) (allowed 
 			allowed = append(allowed, row.button)
 		}
 	}
+
 	return allowed
 }
 
@@ -90,5 +92,6 @@ func (ch *Chat) listButtonsUnderMore(st incident.State, allowed []playbooks.Acti
 	if len(muting) > 0 {
 		muting[0].NewRow = true
 	}
+
 	return append(reading, muting...)
 }

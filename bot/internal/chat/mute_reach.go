@@ -41,6 +41,7 @@ func (b *batch) listMutedCards(d directive) []mutedCard {
 			muted = append(muted, mutedCard{card, resolved})
 		}
 	}
+
 	return muted
 }
 
@@ -63,6 +64,7 @@ func (b *batch) tryPlan(card incident.State, plan ledger.Plan) incident.State {
 	plan.Until = b.Now.Add(maxSilence)
 	plans := append(slices.Clone(card.Plans), plan)
 	planned, _ := b.chat.Config().Incident.Step(card, incident.Replanned{Plans: plans}, b.Now)
+
 	return planned
 }
 
@@ -83,8 +85,10 @@ func (b *batch) tryLesson(card incident.State, d directive) incident.State {
 		if d.Kind == order.Job {
 			dismissal = incident.Dismissal{Reason: incident.AsJob, Group: ref.Group, Period: d.Period}
 		}
+
 		card, _ = b.chat.Config().Incident.Step(card, incident.Dismissed{Dismissal: dismissal}, b.Now)
 	}
+
 	return card
 }
 
@@ -97,6 +101,7 @@ func (b *batch) warnOfResolvedPages(d directive) string {
 			names = append(names, b.chat.Cards.NameInCluster(subject.String(), muted.card.Cluster))
 		}
 	}
+
 	if len(names) == 0 {
 		return ""
 	}
@@ -105,6 +110,7 @@ func (b *batch) warnOfResolvedPages(d directive) string {
 	if d.Plan != nil {
 		subject = "The plan"
 	}
+
 	pages := say.Fitting(len(names), "page", "pages")
 	return " " + subject + " resolves the open " + pages + " of " + say.Some(names, len(names)) + ", although that trouble goes on."
 }
@@ -126,5 +132,6 @@ func (b *batch) reachesBeyondForm(e expectation, d directive) bool {
 			return true
 		}
 	}
+
 	return false
 }

@@ -39,6 +39,7 @@ func (c typed) saysMoreThanTheError() bool {
 		question.Why, question.Meaning, question.Suspect, question.Where, question.Status, question.Subject,
 		question.Else, question.Brokers, question.Next, question.LookAgain, question.Unknown,
 	}
+
 	return slices.ContainsFunc(question.Read(c.Text, question.Thread{}).Sure, func(q question.Question) bool {
 		return !slices.Contains(answeredByDiagnosis, q.Kind)
 	})
@@ -60,5 +61,6 @@ func (b *batch) diagnoseErrorInThread(ctx context.Context, c typed, here inciden
 
 	c.Intent = &in
 	query, _ := c.query() // an intent has no error
+
 	return b.obey(ctx, c, query)
 }

@@ -18,11 +18,13 @@ func (b *batch) keepNote(st incident.State, by person, text string) string {
 	if st.Phase == incident.Closed {
 		return "This incident is closed, so I keep no note of that."
 	}
+
 	text = secret.Mask(strings.Join(strings.Fields(text), " ")) // an earlier release may have left it in the inbox
 	b.Step(st, incident.Noted{Note: incident.Note{By: by.String(), ByID: by.id, Text: playbooks.Clean(text, card.MaxNote)}})
 	if utf8.RuneCountInString(text) > card.MaxNote {
 		return "I noted the first 2,000 characters for the timeline, the handover and the postmortem."
 	}
+
 	return "I noted that for the timeline, the handover and the postmortem."
 }
 
@@ -58,5 +60,6 @@ func describeLastNote(st incident.State) playbooks.Rich {
 	if n > 1 {
 		words += " (" + playbooks.Count(n-1, "other note") + ")"
 	}
+
 	return playbooks.Rich{{Text: words}}
 }

@@ -42,6 +42,7 @@ func (b *batch) addOffers(m playbooks.Message, c slack.Command, offers ...offer)
 	for i, o := range offers {
 		m.Buttons = append(m.Buttons, playbooks.Button{Action: playbooks.ActionChoose, Label: o.Label, Value: kept.ID + "." + offerMark + strconv.Itoa(i)})
 	}
+
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
 		body, err := json.Marshal(kept)
 		if err != nil {
@@ -49,6 +50,7 @@ func (b *batch) addOffers(m playbooks.Message, c slack.Command, offers ...offer)
 		}
 		return tx.SaveAsk(ctx, store.Ask{ID: kept.ID, Key: kept.Key, Created: kept.Created, Body: body})
 	})
+
 	return m
 }
 
@@ -61,6 +63,7 @@ func (b *batch) takeOffer(ctx context.Context, c slack.Click, id, number string)
 		b.tell(c.ID, c.ResponseURL, notKept)
 		return "unknown"
 	}
+
 	o, again := kept.Offers[i], repeatBy(kept.Ask, c)
 	switch {
 	case o.Postmortem != "":
@@ -70,11 +73,13 @@ func (b *batch) takeOffer(ctx context.Context, c slack.Click, id, number string)
 		q, _ := asked.query() // an intent has no error
 		return b.obey(ctx, asked, q)
 	}
+
 	st, ok := b.threadOf(ctx, again, slack.Query{})
 	if !ok || o.Question == nil {
 		b.tell(c.ID, c.ResponseURL, notKept)
 		return "unknown"
 	}
+
 	b.answerInThread(ctx, again, st, []question.Question{*o.Question})
 	return "ok"
 }
@@ -102,6 +107,7 @@ func (b *batch) offerVerbs(c typed) string {
 	if c.Intent.Named() {
 		verbs = []intent.Verb{intent.Diagnose, intent.History, intent.Help}
 	}
+
 	offers := []offer{offerIntent(*c.Intent)}
 	for _, v := range slices.DeleteFunc(verbs, func(v intent.Verb) bool {
 		return v == c.Intent.Verb || (v == intent.Diagnose && len(c.Intent.Fits) == 0)
@@ -111,6 +117,7 @@ func (b *batch) offerVerbs(c typed) string {
 		in.Past = nil
 		offers = append(offers, offerIntent(in))
 	}
+
 	b.reply(c.Command, b.addOffers(askWhich(c.Intent.Unread), c.Command, offers...))
 	return "choice"
 }

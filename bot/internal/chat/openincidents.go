@@ -21,20 +21,25 @@ func (ch *Chat) listOpenIncidents(ctx context.Context, all []incident.State, t d
 		if !matters || st.Gathers() || st.Hidden || !inspect.IsOpen(st) {
 			continue
 		}
+
 		x := playbooks.NewOpenIncident(ch.Cards.View(st))
 		if x.Urgency == diagnose.NothingToDo {
 			continue
 		}
+
 		thread, _, err := ch.Store.Thread(ctx, st.ID)
 		if err != nil {
 			ch.Log.Warn("an answer can't link an incident's thread", "incident_id", st.ID, "error", err)
 		}
+
 		if st.Diagnosis == nil && thread.RootTS == "" {
 			continue // nobody has seen it, and its first verdict may drop it
 		}
+
 		x.URL = ch.Workspace.Permalink(thread.Channel, thread.RootTS)
 		open = append(open, x)
 	}
+
 	slices.SortStableFunc(open, func(a, b playbooks.OpenIncident) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
 	return open
 }
@@ -50,11 +55,13 @@ func (ch *Chat) ReadOpenIncidents(ctx context.Context, t diagnose.Target, d *dia
 	if err != nil {
 		return nil, err
 	}
+
 	all := make([]incident.State, len(rows))
 	for i, row := range rows {
 		if err := json.Unmarshal(row.Body, &all[i]); err != nil {
 			return nil, fmt.Errorf("reading incident %s: %w", row.ID, err)
 		}
 	}
+
 	return ch.listOpenIncidents(ctx, all, t, d), nil
 }

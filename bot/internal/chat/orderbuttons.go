@@ -73,6 +73,7 @@ func (b *batch) proposeClosing(_ context.Context, c pressed) string {
 	if !isOffered {
 		return "unknown"
 	}
+
 	return b.offerOnCard(privately(c.ID, c.ResponseURL), id, kind)
 }
 
@@ -83,10 +84,12 @@ func (b *batch) offerOnCard(to addressee, id string, kind order.Kind) string {
 	if ok && kind.IsLesson() {
 		return b.offer(to, o, b.chat.aimAtGroups(typedOrder{Order: o}, []incident.State{st}))
 	}
+
 	if !ok {
 		b.send(to, card.Sentence("That incident is closed."))
 		return "closed"
 	}
+
 	return b.propose(to, directive{Order: o, Incident: id})
 }
 
@@ -95,34 +98,41 @@ func (b *batch) pressProposal(ctx context.Context, c pressed) string {
 	verb, id, number := splitOrderValue(c.Value)
 	body, ok, err := b.chat.Store.Proposal(ctx, id, b.Now.Add(-proposalLife))
 	var p proposal
+
 	if ok {
 		err = json.Unmarshal(body, &p)
 	}
 	if err != nil {
 		b.chat.Log.Error("a proposed command could not be read", "click_id", c.ID, "error", err)
 	}
+
 	i, err := strconv.Atoi(number)
 	if err != nil || i < 0 || i >= len(p.Choices) || (verb == verbTake && p.Choices[i].Kind.Mutes()) {
 		b.tell(c.ID, c.ResponseURL, "That button has expired, so I did nothing. Please repeat the command.")
 		return "expired"
 	}
+
 	if refusal := b.refusePrivate(p.Choices[i], c.ChannelID); refusal != "" {
 		b.tell(c.ID, c.ResponseURL, refusal)
 		return "not_allowed"
 	}
+
 	if !b.Once(ctx, "proposal "+id) {
 		b.tell(c.ID, c.ResponseURL, "That was pressed already, so I did nothing more.")
 		return "repeated"
 	}
+
 	to := addressee{c.ID, outbox.Outgoing{URL: c.ResponseURL, Options: slack.ResponseOptions{ReplaceOriginal: true, InChannel: p.Public}}}
 	if verb == verbPick {
 		return b.propose(to, p.Choices[i])
 	}
+
 	before := b.CountReplies(ctx, p.Thread)
 	m, result := b.actForTeams(p.Choices[i], c.ChannelID, func() (playbooks.Message, string) { return b.carryOut(c.Click, p.Choices[i]) })
 	if b.CountReplies(ctx, p.Thread) > before { // the incident confirms it right below
 		to.envelope.Options = slack.ResponseOptions{DeleteOriginal: true}
 	}
+
 	b.send(to, m)
 	return result
 }
@@ -133,9 +143,11 @@ func (b *batch) carryOut(c slack.Click, d directive) (playbooks.Message, string)
 	if d.Kind.IsLesson() {
 		return b.carryOutLesson(d, by)
 	}
+
 	if d.Plan != nil {
 		return b.beginPlan(*d.Plan, by, b.Now.Add(d.For))
 	}
+
 	st, ok := b.Incident(d.Incident)
 	switch {
 	case !ok || !inspect.IsOpen(st) || (d.Kind == order.Silence && len(d.Silences) == 0 && !st.IsAiling()):
@@ -150,12 +162,15 @@ func (b *batch) carryOut(c slack.Click, d directive) (playbooks.Message, string)
 		if len(d.Silences) > 0 {
 			return by.says("asked Alertmanager for a silence until " + say.Clock(end) + ". The incident's thread says when it holds."), "ok"
 		}
+
 		return by.says("silenced " + b.chat.Cards.NameIncident(st) + " for " + say.Exactly(d.For) + "."), "ok"
 	}
+
 	reason := incident.AsResolved
 	if d.Kind == order.NothingWrong {
 		reason = incident.AsNothingWrong
 	}
+
 	b.Step(st, incident.Dismissed{Dismissal: incident.Dismissal{Reason: reason, By: by.String(), ByID: by.id}})
 	return by.says("closed " + b.chat.Cards.NameIncident(st) + "."), "ok"
 }
@@ -164,23 +179,28 @@ func (b *batch) carryOutLesson(d directive, by person) (playbooks.Message, strin
 	if _, problem := b.chat.describeLesson(&d); problem != "" { // the configuration may be another by now
 		return card.Sentence(problem), "refused"
 	}
+
 	l := ledger.Lesson{Period: d.Period, Retired: d.Retired, By: by.String(), ByID: by.id, At: b.Now}
 	names := b.chat.Cards.NameGroups(d.listGroups())
 	done := "marked " + names + " as " + say.Job(d.Period) + "."
+
 	if d.Kind == order.Ignore {
 		l.Until, done = b.Now.Add(d.For), "has me ignore "+names+" for "+say.Exactly(d.For)+"."
 	}
 	if d.Retired {
 		done = "marked " + names + " as retired. I watch it again if it reads after " + say.Clock(b.Now.Add(memory.RetirementGrace)) + "."
 	}
+
 	for _, g := range d.listGroups() {
 		l.Cluster = g.Cluster
 		l.Group = g.Group
 		l.Topic = g.Topic
+
 		if err := b.Teach(l); err != nil {
 			b.chat.Log.Error("an override was not saved", "error", err)
 			return card.Sentence(notStored), "not_kept"
 		}
 	}
+
 	return by.says(done + " /kafka-diagnose list can undo that."), "ok"
 }

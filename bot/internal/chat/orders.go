@@ -49,15 +49,18 @@ func (ch *Chat) readOrders(ctx context.Context, c slack.Command) (out ordered, o
 	if len(orders) == 0 {
 		return out, false
 	}
+
 	var groups, topics []routing.Ref
 	for _, k := range ch.listKnown(ctx, c.ChannelID).Clusters {
 		for _, id := range k.Groups {
 			groups = append(groups, routing.Ref{Cluster: k.Name, Group: id})
 		}
+
 		for name := range k.Topics {
 			topics = append(topics, routing.Ref{Cluster: k.Name, Topic: name})
 		}
 	}
+
 	out.Command = ch.addUserName(ctx, c)
 	out.CheckRefusal = ch.refuseCheckInThread(ctx, c)
 	for _, o := range orders {
@@ -68,12 +71,14 @@ func (ch *Chat) readOrders(ctx context.Context, c slack.Command) (out ordered, o
 		typed.resolveMoreNames(groups, topics)
 		out.Orders = append(out.Orders, typed)
 	}
+
 	// "ack" and "ignore lag" ask about a group of that name, unless they have something else to act on.
 	words := strings.Fields(c.Plain())
 	first := out.Orders[0]
 	if len(words) <= 2 && slices.ContainsFunc(groups, func(g routing.Ref) bool { return g.Group == words[0] }) {
 		return out, (first.Name == "" && ch.threadCluster(ctx, c) != "") || (first.Name != "" && len(first.Groups) > 0)
 	}
+
 	return out, true
 }
 
@@ -90,6 +95,7 @@ func (t *typedOrder) resolveMoreNames(groups, topics []routing.Ref) {
 	if t.MoreNames == "" || t.Refusal != "" {
 		return
 	}
+
 	for i, name := range append([]string{t.Name}, strings.Split(t.MoreNames, "\n")...) {
 		one := t.Order
 		one.Name = name
@@ -118,9 +124,11 @@ func findNamed[T any](all []T, o order.Order, describe func(T) (cluster string, 
 			part = append(part, x)
 		}
 	}
+
 	if len(whole) > 0 {
 		return whole
 	}
+
 	return part
 }
 
@@ -129,6 +137,7 @@ func (b *batch) takeOrders(ctx context.Context, c ordered) {
 	if !b.Once(ctx, "command "+c.ID) {
 		return
 	}
+
 	b.checkRefusal = c.CheckRefusal
 
 	for _, o := range c.Orders {
@@ -138,6 +147,7 @@ func (b *batch) takeOrders(ctx context.Context, c ordered) {
 		to := addressee{id: c.ID + " " + string(o.Kind), envelope: outbox.ReplyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, playbooks.Message{})}
 		b.countCommand(c.ID, string(o.Kind), b.takeOrder(ctx, c.Command, o, to))
 	}
+
 	askedBesides := c.Question && !slices.ContainsFunc(c.Orders, func(o typedOrder) bool { return o.Asked || o.Kind.Mutes() })
 	if here, inThread := b.threadOf(ctx, c.Command, slack.Query{}); inThread && askedBesides {
 		b.inThread(ctx, c.Command, here)
@@ -188,19 +198,23 @@ func (b *batch) takeOrderForCard(ctx context.Context, c slack.Command, o typedOr
 	incidents = findNamed(incidents, o.Order, func(st incident.State) (string, []string) {
 		return b.chat.Config().RefIn(st, "").Cluster, listNames(st)
 	})
+
 	if len(incidents) == 0 && o.Name == "" && b.chat.Config().IsTeamChannel(c.ChannelID) {
 		b.send(to, card.Sentence("There is no open incident here, so I did nothing. To act on another team's, name its group."))
 		return "no_fit"
 	}
+
 	if len(incidents) == 1 && !b.chat.Config().IsForeign(incidents[0], c.ChannelID) && !o.Kind.Mutes() && !o.Asked && (o.Name == "" || slices.Contains(listNames(incidents[0]), o.Name)) {
 		m, result := b.setOwner(incidents[0], o.Kind, person{c.UserName, c.UserID})
 		b.send(to, m)
 		return result
 	}
+
 	var choices []directive
 	for _, st := range incidents {
 		choices = append(choices, directive{Order: o.Order, Incident: st.ID})
 	}
+
 	return b.offer(to, o.Order, givenIn(c.ChannelID, choices))
 }
 
@@ -218,11 +232,13 @@ func (b *batch) listAddressed(ctx context.Context, c slack.Command, o order.Orde
 		b.chat.Log.Error("it could not be seen which thread a command is in", "command_id", c.ID, "error", err)
 		return nil
 	}
+
 	if inThread && c.ThreadTS != "" {
 		here, ok := b.Incident(id)
 		if !ok {
 			here, ok = b.ReadClosed(ctx, id)
 		}
+
 		if !ok && o.Name == "" && len(b.chat.Config().Teams) > 0 { // the thread of one that has moved away
 			return nil
 		}
@@ -230,6 +246,7 @@ func (b *batch) listAddressed(ctx context.Context, c slack.Command, o order.Orde
 			return []incident.State{here}
 		}
 	}
+
 	return slices.DeleteFunc(b.ListOpen(), func(st incident.State) bool {
 		needsItsName := o.Name == "" && b.chat.Config().IsTeamChannel(c.ChannelID) && b.chat.Config().IsForeign(st, c.ChannelID)
 		return needsItsName || !inspect.IsOpen(st) || st.Hidden || st.Gathers() || !b.chat.Config().IsSpokenOf(st, c.ChannelID)
@@ -247,14 +264,17 @@ func (ch *Chat) aimAtGroups(o typedOrder, incidents []incident.State) (choices [
 			groups = append(groups, ch.Config().ListTopics(st)...)
 		}
 	}
+
 	if o.Name != "" {
 		groups = append(groups, o.Groups...)
 	}
+
 	for _, g := range findNamed(groups, o.Order, routing.Ref.Describe) {
 		if d := (directive{Order: o.Order, Group: g, More: o.More}); !slices.ContainsFunc(choices, func(x directive) bool { return x.Group == g }) {
 			choices = append(choices, d)
 		}
 	}
+
 	return choices
 }
 
@@ -282,6 +302,7 @@ func explainNoFit(o order.Order) string {
 	} else if o.Kind.IsLesson() {
 		what = "consumer group"
 	}
+
 	switch {
 	case o.Name != "":
 		named := playbooks.Clean(o.Name, card.MaxName)
@@ -294,6 +315,7 @@ func explainNoFit(o order.Order) string {
 	case o.Kind.IsLesson():
 		return "Which group? Name it, for example: ignore orders for 2 days, or: orders is a nightly job."
 	}
+
 	return "There is no open incident, so I did nothing."
 }
 
@@ -325,6 +347,7 @@ func (b *batch) setOwner(st incident.State, kind order.Kind, p person) (playbook
 		m.Summary = playbooks.Rich{{Text: "Already acknowledged by "}, playbooks.Somebody(st.AckedBy, st.AckedID), {Text: "."}}
 		return m, "repeated"
 	}
+
 	b.Step(st, incident.Acknowledged{By: p.String(), ByID: p.id})
 	return p.says("acknowledged " + b.chat.Cards.NameIncident(st) + "."), "ok"
 }

@@ -41,6 +41,7 @@ func (b *batch) giveThreadFirst(c slack.Command, o typedOrder, to addressee) boo
 	if opened {
 		b.KeepAsk(&worker.Ask{ID: b.chat.NewID(), Key: to.id, Channel: c.ChannelID, Created: b.Now, Incident: own.ID, Order: body})
 	}
+
 	return opened
 }
 
@@ -59,6 +60,7 @@ func (b *batch) findOnOverflow(channel string, o typedOrder) (_ incident.State, 
 			return st, st.Alerts[i], true
 		}
 	}
+
 	return incident.State{}, incident.Alert{}, false
 }
 

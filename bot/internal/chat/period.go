@@ -25,17 +25,21 @@ func (b *batch) tellPeriod(ctx context.Context, asked typed, q slack.Query) stri
 	if !ok {
 		return "cluster"
 	}
+
 	found, err := b.listIncidents(ctx, t, in.Past, c.ChannelID)
 	if err != nil {
 		return b.failHistory(c, err)
 	}
+
 	episodes, err := b.chat.Episodes.ListOfTarget(ctx, t.Cluster, t, in.Past.From)
 	if err != nil {
 		b.chat.Log.Error("what groups did could not be read", "command_id", c.ID, "error", err)
 	}
+
 	episodes = slices.DeleteFunc(b.chat.Config().DropHiddenEpisodes(episodes, c.ChannelID), func(x ledger.Episode) bool { return x.From.After(in.Past.To) })
 	title := say.Upper(aloud(t)) + ": " + playbooks.Count(len(found), "incident")
 	var offers []offer
+
 	switch {
 	case in.Unknown != "" && len(found)+len(episodes) == 0:
 		title = in.NotFound()
@@ -43,16 +47,19 @@ func (b *batch) tellPeriod(ctx context.Context, asked typed, q slack.Query) stri
 	case len(found) == 0:
 		title = say.Upper(aloud(t)) + ": no incident on record"
 	}
+
 	if in.Unknown != "" {
 		in.Fits = []diagnose.Target{t}
 	} else if in.Since > 0 && in.Since <= diagnose.MaxWindow {
 		diagnosis := intent.Intent{Verb: intent.Diagnose, Fits: in.Fits, Since: in.Since, ErrorName: in.ErrorName}
 		offers = append(offers, offerIntent(diagnosis))
 	}
+
 	m := playbooks.Message{
 		Text: playbooks.Clean(title, card.MaxName) + ", " + in.Past.Words, Title: playbooks.Rich{{Text: playbooks.Clean(title, card.MaxName), Style: playbooks.Bold}},
 		Subject: playbooks.T(in.Understood()), Summary: b.describeGap(*in.Past), Details: b.listDetails(ctx, t, found, episodes),
 	}
+
 	b.reply(c, b.addOffers(b.chat.Cards.AddCluster(m, t.Cluster), c, offers...))
 	return "ok"
 }
@@ -71,16 +78,19 @@ func (b *batch) listIncidents(ctx context.Context, t diagnose.Target, p *intent.
 	if !t.IsCluster() {
 		q.Subject = inspect.SubjectOf(t)
 	}
+
 	if p == nil {
 		q.Most = historyMost
 		return b.listPast(ctx, q, channel)
 	}
+
 	q.Since = p.From
 	for _, st := range b.ListOpen() { // the store finds by the last change, and an open incident may have had none since
 		if st.Phase != incident.Resolved && st.Since.Before(q.Since) {
 			q.Since = st.Since
 		}
 	}
+
 	found, err := b.listPast(ctx, q, channel)
 	return slices.DeleteFunc(found, func(x past.Summary) bool { return x.Began.After(p.To) || (!x.Ended.IsZero() && x.Ended.Before(p.From)) }), err
 }
@@ -91,8 +101,10 @@ func (b *batch) describeGap(p intent.Period) playbooks.Rich {
 	if oldest := b.Now.Add(-b.chat.Config().Retention); p.From.Before(oldest) {
 		r = playbooks.Rich{{Text: fmt.Sprintf("I keep incidents for %s, so I can't say what happened before ", say.Ago(b.chat.Config().Retention))}, card.Dated(oldest), {Text: ". "}}
 	}
+
 	if p.From.Before(b.chat.Started) {
 		r = append(r, playbooks.Span{Text: "I was last started at "}, card.Dated(b.chat.Started), playbooks.Span{Text: ", and know nothing of times when I wasn't running."})
 	}
+
 	return r
 }

@@ -25,6 +25,7 @@ func (b *batch) beginPlan(p ledger.Plan, by person, until time.Time) (playbooks.
 	if len(b.ListPlans()) >= maxPlans {
 		return card.Sentence(fmt.Sprintf("I keep %d plans at most, so I did nothing. Undo one in /kafka-diagnose list, or use a pattern such as billing-*.", maxPlans)), "refused"
 	}
+
 	p.ID, p.By, p.ByID, p.At, p.Until = b.chat.NewID(), by.String(), by.id, b.Now, until
 	pages := b.warnOfResolvedPages(directive{Plan: &p, From: p.Channel})
 
@@ -32,6 +33,7 @@ func (b *batch) beginPlan(p ledger.Plan, by person, until time.Time) (playbooks.
 		b.chat.Log.Error("planned work was not kept", "error", err)
 		return card.Sentence(notStored), "not_kept"
 	}
+
 	return by.says("has planned work on " + b.chat.Cards.NamePlanned(p) + " until " + say.Clock(until) + ". " + card.DescribePlanEffect(p) + pages + " /kafka-diagnose list can undo that."), "ok"
 }
 
@@ -49,11 +51,13 @@ func (b *batch) noteExpected(m *playbooks.Message, v playbooks.View, lessons map
 	if v.Diagnosis == nil || !v.PlannedUntil.IsZero() || len(m.Next) == 0 || !playbooks.Urgency(v.Diagnosis.Primary()).Exceeds(diagnose.UrgencyUnknown) {
 		return
 	}
+
 	of := subjects.Parse(v.Diagnosis.Primary().Subject)
 	if l := lessons[routing.Ref{Cluster: v.Target.Cluster, Group: of.Name}]; l.Retired && of.Kind == subjects.Group && !b.chat.Config().HidesSubject(l.Cluster, l.Ref().Subject(), channel) {
 		m.Summary = slices.Concat(m.Summary, playbooks.T(" "+playbooks.Clean(l.By, card.MaxName)+" has marked "+b.chat.Cards.NameGroup(l.Ref())+" as retired: ask before you start it."))
 		return
 	}
+
 	for _, p := range b.ListPlans() {
 		isOfBroker := p.Whole || slices.ContainsFunc(p.Brokers, func(id int32) bool { return incident.Broker(id).Name == of.Name })
 		covers := (of.Kind == subjects.Group && p.CoversGroup(of.Name)) || (of.Kind == subjects.Topic && p.CoversTopic(of.Name)) || (of.Kind == subjects.Broker && isOfBroker)

@@ -25,6 +25,7 @@ func (b *batch) findNamedIncident(ctx context.Context, c slack.Command) string {
 			return st.ID
 		}
 	}
+
 	return ""
 }
 
@@ -36,13 +37,16 @@ func (b *batch) choosePostmortem(ctx context.Context, asked typed, q slack.Query
 	if in == nil {
 		in = &intent.Intent{}
 	}
+
 	if id := b.findNamedIncident(ctx, c); id != "" {
 		return b.givePostmortem(ctx, c, id)
 	}
+
 	t := diagnose.Target{Group: q.Group, Topic: q.Topic, Broker: broker32(q.Broker)}
 	if here, ok := b.threadOf(ctx, c, slack.Query{}); ok && t.IsCluster() && in.Past == nil && in.Refused == "" {
 		return b.givePostmortem(ctx, c, here.ID)
 	}
+
 	if len(in.Fits) > 1 && in.Refused == "" {
 		only, ok := b.findOnlyIncident(ctx, *in, c.ChannelID)
 		if !ok {
@@ -50,10 +54,12 @@ func (b *batch) choosePostmortem(ctx context.Context, asked typed, q slack.Query
 		}
 		return b.givePostmortem(ctx, c, only)
 	}
+
 	t, ok := b.resolveTarget(c, targetOf(q))
 	if !ok {
 		return "cluster"
 	}
+
 	found, err := b.listIncidents(ctx, t, in.Past, c.ChannelID)
 	switch {
 	case err != nil:
@@ -63,17 +69,21 @@ func (b *batch) choosePostmortem(ctx context.Context, asked typed, q slack.Query
 		if in.Unknown != "" {
 			what = "“" + in.Unknown + "”, and of none about a group of that name"
 		}
+
 		m := card.Sentence(fmt.Sprintf("I know of no incident %s. I keep them for %s.", playbooks.Clean(what, card.MaxName), say.Ago(b.chat.Config().Retention)))
 		m.Subject = asked.understood()
 		b.reply(c, m)
+
 		return "unknown"
 	case !t.IsCluster():
 		return b.givePostmortem(ctx, c, found[0].ID)
 	}
+
 	var offers []offer
 	for _, x := range found[:min(len(found), maxChoices)] {
 		offers = append(offers, offer{Label: x.Began.UTC().Format("2 Jan 15:04 UTC") + " " + x.Subject, Postmortem: x.ID})
 	}
+
 	b.reply(c, b.addOffers(card.Sentence("Of which incident? These are the newest."), c, offers...))
 	return "choice"
 }
@@ -90,6 +100,7 @@ func (b *batch) findOnlyIncident(ctx context.Context, in intent.Intent, channel 
 			id = found[0].ID
 		}
 	}
+
 	return id, id != ""
 }
 
@@ -101,12 +112,14 @@ func (b *batch) givePostmortem(ctx context.Context, c slack.Command, id string) 
 	if c.ResponseURL == "" {
 		asked.thread = c.ThreadTS
 	}
+
 	b.AfterCommit(func() {
 		s.Loops.Go(func(ctx context.Context) {
 			problem := s.refuseCommand(ctx, c, findButton(asked.action, "").right)
 			if problem == "" {
 				problem, _ = s.sendFiles(ctx, asked)
 			}
+
 			m := card.Sentence(problem)
 			switch {
 			case problem != "":
@@ -116,9 +129,11 @@ func (b *batch) givePostmortem(ctx context.Context, c slack.Command, id string) 
 				m = card.Sentence("The postmortem of incident " + id + " is in its thread.")
 				m.Summary = playbooks.Rich{{Text: "The postmortem of incident " + id + " is in "}, {Text: "its thread", URL: link}, {Text: "."}}
 			}
+
 			s.Outbox.AnswerNow(ctx, c.ID, outbox.ReplyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, m))
 		})
 	})
+
 	return "ok"
 }
 
@@ -128,8 +143,10 @@ func (ch *Chat) draftPostmortem(ctx context.Context, id, user string) ([]slack.U
 	if err != nil {
 		return nil, err
 	}
+
 	if !ok {
 		return nil, fmt.Errorf("reading incident %s: it isn't kept", id)
 	}
+
 	return []slack.Upload{{Name: "postmortem-" + id + ".md", Body: postmortem.Draft(r, ch.Config().Playbooks, ch.findZone(ctx, user))}}, nil
 }

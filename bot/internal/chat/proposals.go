@@ -110,16 +110,19 @@ func (b *batch) offer(to addressee, o order.Order, choices []directive) string {
 	case len(choices) == 1:
 		return b.propose(to, choices[0])
 	}
+
 	m := card.Sentence("Which one?")
 	if len(choices) > maxOffered {
 		m = card.Sentence("Which one? More fit than these: type its name if it isn't here.")
 		choices = choices[:maxOffered]
 	}
+
 	verb := verbPick
 	list := playbooks.Detail{Title: "To choose from"}
 	if !o.Kind.Mutes() {
 		verb = verbTake
 	}
+
 	for i, d := range choices {
 		name, line := d.Group.Subject().Name, playbooks.T(b.chat.Cards.NameGroup(d.Group))
 		if st, ok := b.Incident(d.Incident); ok {
@@ -127,15 +130,19 @@ func (b *batch) offer(to addressee, o order.Order, choices []directive) string {
 			line = b.chat.Cards.DescribeIncident(st)
 			choices[i].Seen = b.chat.readScene(st)
 		}
+
 		number := strconv.Itoa(i+1) + ". "
 		list.Lines = append(list.Lines, append(playbooks.T(number), line...))
 		if verb == verbTake {
 			number += say.Upper(string(o.Kind)) + " "
 		}
+
 		m.Buttons = append(m.Buttons, newOrderButton(number+b.tagClusterOf(d)+shortenForButton(cmp.Or(name, "the cluster")), verb, digest(to.id), strconv.Itoa(i)))
 	}
+
 	m.Details = []playbooks.Detail{list}
 	b.sendProposal(to, m, choices)
+
 	return "choice"
 }
 
@@ -146,22 +153,27 @@ func (b *batch) propose(to addressee, d directive) string {
 		m = b.warnOfOtherTeams(m, d)
 		problem = cmp.Or(b.refusePrivate(d, d.From), problem)
 	}
+
 	if problem != "" {
 		b.send(to, card.Sentence(problem))
 		return "refused"
 	}
+
 	verb := verbConfirm
 	choices := []directive{d}
 	if !d.Kind.Mutes() {
 		verb = verbTake
 	}
+
 	if d.Kind == order.Job && d.Period == 0 {
 		choices = []directive{d, d}
 		choices[0].Period, choices[1].Period = order.Daily, order.Weekly
 	}
+
 	for i, x := range choices {
 		m.Buttons = append(m.Buttons, newOrderButton(b.labelDirective(x), verb, digest(to.id), strconv.Itoa(i)))
 	}
+
 	b.sendProposal(to, m, choices)
 	return "proposed"
 }
@@ -176,6 +188,7 @@ func (b *batch) sendProposal(to addressee, m playbooks.Message, choices []direct
 		}
 		return tx.SaveProposal(ctx, digest(to.id), now, body)
 	})
+
 	b.send(to, m)
 }
 
@@ -197,18 +210,22 @@ func (b *batch) describeDirective(d *directive) (m playbooks.Message, problem st
 		warning := b.warnOfResolvedPages(*d)
 		m.Text += warning
 		m.Summary = append(m.Summary, playbooks.T(warning)...)
+
 		return m, ""
 	case d.Plan != nil:
 		note := d.boundTime(0, maxSilence)
 		return card.Sentence(note + "This plans work on " + b.chat.Cards.NamePlanned(*d.Plan) + " for " + say.Exactly(d.For) + ". " + card.DescribePlanEffect(*d.Plan) + b.warnOfResolvedPages(*d)), ""
 	}
+
 	st, ok := b.Incident(d.Incident)
 	if !ok || !inspect.IsOpen(st) {
 		return m, "That incident is over or closed, so I did nothing."
 	}
+
 	if st.Gathers() && d.Kind.Mutes() {
 		return m, "This thread only counts alerts. Name the one that you mean, as in: silence orders for 2h."
 	}
+
 	d.Seen = b.chat.readScene(st)
 	switch d.Kind {
 	case order.Silence:
@@ -218,14 +235,17 @@ func (b *batch) describeDirective(d *directive) (m playbooks.Message, problem st
 		if st.IsAiling() {
 			text += " I still measure trouble there."
 		}
+
 		if len(st.ListFiringPages()) > 0 {
 			text += " Its page resolves."
 		}
+
 		return card.Sentence(text + " If it gets worse, or is still Act now in an hour, the card opens again."), ""
 	case order.Acknowledge:
 		return card.Sentence("This puts your name on " + b.chat.Cards.NameIncident(st) + ", and stops its repeated mentions."), ""
 	case order.Release, order.Job, order.Ignore, order.Undo, order.Maintenance:
 	}
+
 	return card.Sentence("This leaves " + b.chat.Cards.NameIncident(st) + " to whoever is on call."), ""
 }
 
@@ -235,6 +255,7 @@ func (ch *Chat) describeLesson(d *directive) (m playbooks.Message, problem strin
 			return m, "The configuration has a rule for " + ch.Cards.NameGroup(g) + ", and that wins over what I am told here. Change it in " + g.ConfigKey() + "."
 		}
 	}
+
 	group := ch.Cards.NameGroups(d.listGroups())
 	if d.Kind == order.Job {
 		text := "This makes the pauses of " + group + " normal, and closes its card. It is an outage again when a run hangs, or is half a period overdue."
@@ -243,17 +264,21 @@ func (ch *Chat) describeLesson(d *directive) (m playbooks.Message, problem strin
 		}
 		return card.Sentence(text), ""
 	}
+
 	if d.Retired {
 		return card.Sentence("This marks " + group + " as retired: its card closes, and I ignore it until it reads again."), ""
 	}
+
 	note := d.boundTime(usualIgnore, maxIgnore)
 	if note != "" {
 		note += explainIgnoringForGood(d.Group) + " "
 	}
+
 	if d.Group.Topic != "" {
 		return card.Sentence(note + "This ignores " + group + " for " + say.Exactly(d.For) + ": the watcher doesn't report its silence. " +
 			"Its readers are still watched, and you can still ask about it by name."), ""
 	}
+
 	return card.Sentence(note + "This ignores " + group + " for " + say.Exactly(d.For) + ", even if it stops: its card closes, and it is left out of " +
 		"the watcher, the shipped rules and answers about the cluster. You can still ask about it by name."), ""
 }
@@ -271,10 +296,12 @@ func (ch *Chat) describeSilence(d *directive, st incident.State) (m playbooks.Me
 	default:
 		return m, "None of its alerts can be silenced in Alertmanager."
 	}
+
 	d.Silences = sets
 	note := d.boundTime(usualSilence, maxSilence)
 	m = card.Sentence(note + "This silences " + ch.Cards.NameIncident(st) + " for " + say.Exactly(d.For) + ".")
 	m.Details = []playbooks.Detail{{Title: "Meanwhile:", Text: lines[0], Lines: lines[1:]}}
+
 	return m, ""
 }
 
@@ -293,13 +320,16 @@ func (b *batch) labelDirective(d directive) string {
 	for _, g := range d.listGroups() {
 		names = append(names, g.Subject().Name)
 	}
+
 	if st, ok := b.Incident(d.Incident); ok {
 		names = listNames(st)
 	}
+
 	name := b.tagClusterOf(d) + shortenForButton(cmp.Or(strings.Join(names, ", "), "the cluster"))
 	if d.Retired {
 		return "Retire " + name
 	}
+
 	switch d.Kind {
 	case order.Job:
 		return say.Upper(say.Period(d.Period)) + ": " + name
@@ -311,6 +341,7 @@ func (b *batch) labelDirective(d directive) string {
 		return "Plan " + say.Exactly(d.For) + ": " + b.tagClusterOf(d) + strings.Join(card.ListPlanned(*d.Plan), ", ")
 	case order.Acknowledge, order.Release, order.Resolve, order.Undo:
 	}
+
 	return say.Upper(string(d.Kind)) + " " + name
 }
 

@@ -21,6 +21,7 @@ func (b *batch) inThread(ctx context.Context, c slack.Command, st incident.State
 	known := b.readBackground(ctx, st)
 	read := question.Read(c.Text, describeThread(b.chat.Cards.View(st), known, named))
 	kind := question.Kind("none")
+
 	switch {
 	case len(read.Sure) > 0:
 		kind = read.Sure[0].Kind
@@ -30,6 +31,7 @@ func (b *batch) inThread(ctx context.Context, c slack.Command, st incident.State
 	default:
 		b.offerToAcknowledge(c, st)
 	}
+
 	if now, open := b.Incident(st.ID); read.TellsMore && open { // an answer may have changed it
 		b.answerRemark(c, now, read)
 	} else if read.TellsMore {
@@ -37,6 +39,7 @@ func (b *batch) inThread(ctx context.Context, c slack.Command, st incident.State
 	} else if len(read.Nearest) > 0 {
 		b.offerQuestions(c, read.Nearest)
 	}
+
 	return kind
 }
 
@@ -112,12 +115,15 @@ func (b *batch) readBackground(ctx context.Context, st incident.State) playbooks
 		Timeline: b.happened(ctx, st), Latest: st.LeadStanding().Sign, Others: map[string]playbooks.OpenIncident{},
 		Mentions: len(b.chat.Config().ListCalled(st)) > 0, CanSilence: b.chat.Cards.CanSilence(st),
 	}
+
 	for _, x := range slices.Concat(st.Subjects, st.Joined) {
 		known.Explained = append(known.Explained, x.String())
 	}
+
 	for _, verdict := range st.History {
 		known.Earlier = append(known.Earlier, verdict.Class)
 	}
+
 	for _, open := range b.chat.listOpenIncidents(ctx, b.listShownIn(b.chat.Config().ChannelOf(st)), diagnose.Target{Cluster: st.Cluster}, nil) {
 		if other, ok := b.Incident(open.ID); ok && open.ID != st.ID {
 			for _, x := range slices.Concat(other.Subjects, other.Joined) {
@@ -125,6 +131,7 @@ func (b *batch) readBackground(ctx context.Context, st incident.State) playbooks
 			}
 		}
 	}
+
 	return known
 }
 
@@ -137,36 +144,45 @@ func describeThread(v playbooks.View, known playbooks.Background, named []incide
 		for _, h := range d.Health {
 			all = append(all, h.Subject)
 		}
+
 		for _, t := range f.Touched {
 			all = append(all, t.Subject)
 		}
+
 		for _, group := range d.Blast.Groups {
 			all = append(all, "group "+group)
 		}
+
 		for _, topic := range d.Blast.Topics {
 			all = append(all, "topic "+topic)
 		}
+
 		for _, name := range []string{"who", "client", "pod"} {
 			if consumer, ok := f.Fact(name); ok {
 				all = append(all, "instance "+consumer.Text)
 			}
 		}
 	}
+
 	for subject := range known.Others {
 		all = append(all, subject)
 	}
+
 	for _, x := range named {
 		all = append(all, x.String())
 	}
+
 	var t question.Thread
 	for _, subject := range all {
 		if s := subjects.Parse(subject); s.Kind != subjects.Cluster && s.Name != "" {
 			t.Names = append(t.Names, s)
 		}
 	}
+
 	if len(all) > 0 {
 		t.About = subjects.Parse(all[0])
 	}
+
 	return t
 }
 
@@ -176,6 +192,7 @@ func (b *batch) happened(ctx context.Context, st incident.State) []playbooks.Ric
 	if err != nil {
 		b.chat.Log.Error("what has happened could not be read", "incident_id", st.ID, "error", err)
 	}
+
 	var out []playbooks.Rich
 	for _, l := range (past.Record{Story: timeline}).Lines() {
 		words := playbooks.Clean(l.Words, card.MaxLine)
@@ -184,5 +201,6 @@ func (b *batch) happened(ctx context.Context, st incident.State) []playbooks.Ric
 		}
 		out = append(out, playbooks.Rich{{Time: l.At}, {Text: " " + words}})
 	}
+
 	return out
 }

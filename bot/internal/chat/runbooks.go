@@ -22,6 +22,7 @@ func (b *batch) showPlaybook(ctx context.Context, asked typed, q slack.Query) st
 	set := b.chat.Config().Playbooks
 	found := intent.FindPlaybooks(words, set)
 	st, inThread := b.threadOf(ctx, c, slack.Query{})
+
 	if inThread {
 		own, ok := set.IncidentRunbook(b.chat.Cards.View(st), st.DoneSteps())
 		if ok && (words == "" || slices.Contains(found.Classes, own.Class)) {
@@ -29,6 +30,7 @@ func (b *batch) showPlaybook(ctx context.Context, asked typed, q slack.Query) st
 			return "ok"
 		}
 	}
+
 	switch {
 	case len(found.Classes) == 1:
 		r, _ := set.Runbook(found.Classes[0])
@@ -36,6 +38,7 @@ func (b *batch) showPlaybook(ctx context.Context, asked typed, q slack.Query) st
 		if meaning := found.Introduce(set); len(meaning) > 0 {
 			m.Summary, m.Before = slices.Concat(playbooks.T(playbooks.Clean(found.Term, card.MaxName)+": "), meaning), m.Summary
 		}
+
 		b.reply(c, m)
 	case found.Term != "":
 		b.reply(c, b.offerPlaybooks(intent.Explain(found.Term, set), c, found.Classes))
@@ -43,6 +46,7 @@ func (b *batch) showPlaybook(ctx context.Context, asked typed, q slack.Query) st
 		b.askWhichPlaybook(c, words, inThread)
 		return "unknown_class"
 	}
+
 	return "ok"
 }
 
@@ -55,23 +59,28 @@ func (b *batch) askWhichPlaybook(c slack.Command, words string, inThread bool) {
 	} else if inThread {
 		problem = "This incident has no steps yet. "
 	}
+
 	var names []string
 	var classes []diagnose.Class
 	for _, cause := range intent.ListMainCauses(b.chat.Config().Playbooks) {
 		names = append(names, cause.Term)
 		classes = append(classes, cause.Classes...)
 	}
+
 	m := card.Sentence(problem + "Say what you see: an error code, an alert's name or a setting. The main causes are " + say.List(names) + ".")
 	m.Text = say.Sentence(title) + " " + m.Text
 	m.Title = playbooks.Rich{{Text: title, Style: playbooks.Bold}}
 	var codes []string
+
 	for _, p := range b.chat.Config().Playbooks.List() {
 		codes = append(codes, string(p.Class))
 	}
+
 	all := playbooks.Detail{Title: "All playbooks"}
 	for some := range slices.Chunk(codes, codesInLine) {
 		all.Lines = append(all.Lines, playbooks.T(strings.Join(some, ", ")))
 	}
+
 	m.Details = []playbooks.Detail{all}
 	b.reply(c, b.offerPlaybooks(m, c, classes))
 }

@@ -41,10 +41,12 @@ func (b *batch) shortcut(ctx context.Context, c shared) {
 	if !b.Once(ctx, c.ID) {
 		return
 	}
+
 	a := &worker.Ask{
 		ID: b.chat.NewID(), User: c.UserID, UserName: c.UserName, Channel: c.ChannelID, Thread: c.ThreadTS, URL: c.ResponseURL, Created: b.Now, Logs: true,
 		CheckRefusal: c.CheckRefusal,
 	}
+
 	a.Key = c.ID
 	a.Look = "ask " + a.ID
 	b.KeepAsk(a)

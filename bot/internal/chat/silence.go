@@ -33,6 +33,7 @@ func (ch *Chat) laySilenceForm(ctx context.Context, st incident.State, user stri
 	if st.MayRetire() {
 		periods = append(periods, slack.Option{Value: untilMembers, Label: "Until the group has members again (only my mentions)"})
 	}
+
 	period := slack.Field{Name: fieldPeriod, Label: "For how long?", Options: periods}
 
 	text, sets := ch.planSilence(st)
@@ -44,6 +45,7 @@ func (ch *Chat) laySilenceForm(ctx context.Context, st incident.State, user stri
 	case len(sets) == 0:
 		return slack.Form{Title: "Silence", Submit: "Silence", Text: text, Fields: []slack.Field{period}}, ""
 	}
+
 	return slack.Form{
 		Title: "Silence alerts", Submit: "Silence", Text: text,
 		Fields: []slack.Field{
@@ -59,10 +61,12 @@ func (ch *Chat) planSilence(st incident.State) ([]playbooks.Rich, []card.Matcher
 	if ch.Cards.SilencesLocally(st) {
 		return []playbooks.Rich{playbooks.T("I will mention nobody about this incident, unless there is a new outage. The card stays up to date.")}, nil
 	}
+
 	sets, left := ch.Cards.ListMatchers(st)
 	if len(sets) == 0 || ch.Silencer == nil {
 		return nil, nil
 	}
+
 	text := []playbooks.Rich{playbooks.T("Alertmanager will keep quiet about alerts with these labels, and about no others:")}
 	for _, set := range sets {
 		var line playbooks.Rich
@@ -72,11 +76,14 @@ func (ch *Chat) planSilence(st incident.State) ([]playbooks.Rich, []card.Matcher
 			}
 			line = append(line, playbooks.Span{Text: m.String(), Style: playbooks.Code})
 		}
+
 		text = append(text, line)
 	}
+
 	if left > 0 {
 		text = append(text, playbooks.T(fmt.Sprintf("%s of this incident won't be silenced.", playbooks.Count(left, "more alert"))))
 	}
+
 	return text, sets
 }
 
@@ -93,11 +100,13 @@ func (ch *Chat) periods(ctx context.Context, user string) []slack.Option {
 			name = ""
 		}
 	}
+
 	now := ch.Now().In(zone)
 	end := time.Date(now.Year(), now.Month(), now.Day(), morning, 0, 0, 0, zone)
 	for end.Sub(now) < longest {
 		end = end.AddDate(0, 0, 1)
 	}
+
 	return []slack.Option{
 		{Value: "30m", Label: "30 minutes"}, {Value: "1h", Label: "1 hour"}, {Value: longest.String(), Label: "4 hours"},
 		{Value: strconv.FormatInt(end.Unix(), 10), Label: "Until " + end.Format("Monday 15:04") + name},
@@ -118,9 +127,11 @@ func silenceEnd(choice string, now time.Time) (time.Time, error) {
 	} else if at, err := strconv.ParseInt(choice, 10, 64); err == nil {
 		end = time.Unix(at, 0).UTC()
 	}
+
 	if d := end.Sub(now); d <= 0 || d > maxSilence {
 		return end, errors.New("a silence has to end within two days from now")
 	}
+
 	return end, nil
 }
 
@@ -130,15 +141,18 @@ func (b *batch) takeSilenceForm(st incident.State, f slack.Submission, state for
 		b.tell(f.ID, state.URL, "It is over by now, so I silenced nothing.")
 		return
 	}
+
 	if f.Values[fieldPeriod] == untilMembers {
 		b.Step(st, incident.Retired{By: who(f.UserName, f.UserID)})
 		return
 	}
+
 	end, err := silenceEnd(f.Values[fieldPeriod], b.Now)
 	if err != nil {
 		b.tell(f.ID, state.URL, "That time is over. Please press Silence again.")
 		return
 	}
+
 	b.orderSilence(st, silenceRequest{
 		id: f.ID, url: state.URL, by: who(f.UserName, f.UserID), comment: playbooks.Clean(f.Values[fieldComment], maxComment), end: end, sets: state.Silences,
 	})
@@ -160,12 +174,14 @@ func (b *batch) orderSilence(st incident.State, r silenceRequest) {
 		b.Step(st, incident.Silenced{By: r.by, Until: r.end})
 		return
 	}
+
 	order := check.SilenceOrder{Form: r.id, URL: r.url}
 	for _, set := range r.sets {
 		order.Silences = append(order.Silences, alertmanager.Silence{
 			Matchers: set, Ends: r.end, By: r.by, Comment: cmp.Or(r.comment, "Silenced from Slack") + " " + alertmanager.MarkSilence(st.ID),
 		})
 	}
+
 	b.AddJob(check.Job{ID: "silence " + r.id, Purpose: check.PurposeSilence, Incident: st.ID, Silence: &order})
 }
 
@@ -176,12 +192,15 @@ func (b *batch) silenced(e check.Silenced) {
 	if ok && e.Made > 0 {
 		b.Step(st, incident.SilencePosted{By: all[0].By, Until: all[0].Ends})
 	}
+
 	if e.Trouble == "" {
 		return
 	}
+
 	text := "Nothing was silenced. " + e.Trouble
 	if e.Made > 0 {
 		text = fmt.Sprintf("Only %d of %d silences were made. %s", e.Made, len(all), e.Trouble)
 	}
+
 	b.tell(e.Order.Form+" trouble", e.Order.URL, text)
 }

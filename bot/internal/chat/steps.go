@@ -71,6 +71,7 @@ func newStepDone(st incident.State, step playbooks.Step, c slack.Click) incident
 	default: // Can't tell, which is also what Done means on a card from before the step had a question
 		done.Found = step.Question.Yes
 	}
+
 	return done
 }
 

@@ -90,6 +90,7 @@ func (b *batch) describeToGate(d directive, channel string) gate.Request {
 		r.Subjects = routing.ListNamedInPlan(*d.Plan)
 		r.Teams = b.chat.Config().ListTeamsOfPlan(*d.Plan, channel)
 	}
+
 	return r
 }
 
@@ -110,10 +111,12 @@ func (b *batch) warnOfOtherTeams(m playbooks.Message, d directive) playbooks.Mes
 	for _, t := range b.listOtherTeams(d, d.From) {
 		names = append(names, t.Name)
 	}
+
 	if len(names) > 0 {
 		warning := "This concerns " + say.Fitting(len(names), "team ", "teams ") + say.List(names) + ", and I will tell them. "
 		m.Text, m.Summary = warning+m.Text, append(playbooks.T(warning), m.Summary...)
 	}
+
 	return m
 }
 
@@ -123,15 +126,18 @@ func (b *batch) actForTeams(d directive, channel string, act func() (playbooks.M
 	if refusal := b.refusePrivate(d, channel); refusal != "" {
 		return card.Sentence(refusal), "not_allowed"
 	}
+
 	teams := b.listOtherTeams(d, channel)
 	before := b.CountRepliesByChannel()
 	m, result := act()
+
 	if result != "ok" {
 		return m, result
 	}
 	if st, ok := b.Incident(d.Incident); ok && !d.Kind.Mutes() && b.chat.Config().IsForeign(st, channel) { // an order that mutes has a reply anyway
 		b.SayInThread(st.ID, m)
 	}
+
 	after := b.CountRepliesByChannel()
 	for _, t := range teams {
 		if to := b.chat.Config().FindTeamChannel(t); d.Incident == "" && after[to] == before[to] {
@@ -139,6 +145,7 @@ func (b *batch) actForTeams(d directive, channel string, act func() (playbooks.M
 			after[to]++
 		}
 	}
+
 	return m, result
 }
 

@@ -41,6 +41,7 @@ func (ch *Chat) understand(ctx context.Context, c slack.Command) typed {
 	cluster, problem := ch.clusterFor(q.Cluster, c.ChannelID)
 	_, hasPlaybook := ch.Config().Playbooks.Show(diagnose.Class(q.Class))
 	hasName := q.Group+q.Topic != ""
+
 	switch {
 	case err != nil && slices.Contains([]string{"group", "topic"}, strings.TrimSpace(c.Text)):
 		return typed{Command: c}
@@ -48,22 +49,27 @@ func (ch *Chat) understand(ctx context.Context, c slack.Command) typed {
 	case problem == "", q.Verb != slack.VerbDiagnose && q.Verb != slack.VerbHistory, ofThread != "" && q.Cluster == "" && q.Broker == nil:
 		return typed{Command: c}
 	}
+
 	known := ch.listKnown(ctx, c.ChannelID)
 	known.Home, _ = ch.clusterFor(ofThread, c.ChannelID)
 	if len(known.Clusters) == 0 {
 		return typed{Command: c, Intent: &intent.Intent{Verb: intent.Diagnose, Refused: known.Closed[0]}}
 	}
+
 	in := intent.Read(c.Plain(), known)
 	if in.Since > 0 && err != nil { // only then is Slack asked for the zone
 		known.Now = known.Now.In(ch.findZone(ctx, c.UserID))
 		in = intent.Read(c.Plain(), known)
 	}
+
 	if err == nil && ((in.Verb == intent.Playbook && in.Class == "" && in.Term == "") || (hasName && problem == "" && keepsName(q, cluster, known, &in))) {
 		return typed{Command: c}
 	}
+
 	in.Fits = in.Fits[:min(len(in.Fits), maxChoices+1)]
 	in.Others = in.Others[:min(len(in.Others), maxChoices)]
 	out := typed{Command: c, Intent: &in}
+
 	if in.Pasted {
 		e := logs.Evidence(intent.ReadLog(c.Plain(), logs.Options{Now: known.Now}), known.Now)
 		e.Logs.Source = "log text: a message in Slack"
@@ -71,6 +77,7 @@ func (ch *Chat) understand(ctx context.Context, c slack.Command) typed {
 		out.Logged = &d
 		out.LogText = e.LogText
 	}
+
 	return out
 }
 
@@ -80,14 +87,17 @@ func (ch *Chat) findZone(ctx context.Context, user string) *time.Location {
 	if !ok {
 		return time.UTC
 	}
+
 	zone, err := z.Zone(ctx, user)
 	if err != nil {
 		return time.UTC
 	}
+
 	now := ch.Now().In(zone)
 	if name, offset := now.Zone(); name == "" { // Slack tells only the offset
 		return time.FixedZone("UTC"+strings.TrimSuffix(now.Format("Z07:00"), "Z"), offset)
 	}
+
 	return zone
 }
 
@@ -100,9 +110,11 @@ func keepsName(q slack.Query, cluster string, known intent.Known, in *intent.Int
 		!in.Named() || in.Pasted || in.Fits[0] == asked || (q.Verb != slack.VerbDiagnose && in.Loose) {
 		return true
 	}
+
 	if fit := in.Fits[0]; (q.Group != "" && fit.Group == "") || (q.Topic != "" && fit.Topic == "") {
 		in.Fits, in.Others, in.Typed = []diagnose.Target{asked}, in.Fits, ""
 	}
+
 	return false
 }
 
@@ -126,18 +138,23 @@ func (ch *Chat) listKnown(ctx context.Context, channel string) intent.Known {
 			known.Closed = append(known.Closed, c.Name)
 		}
 	}
+
 	if len(ch.Config().Clusters) == 0 {
 		known.Clusters = []intent.Cluster{{Name: ch.Config().Labels.DefaultCluster}}
 	}
+
 	if lister, ok := ch.Collector.(collectorapi.NameLister); ok {
 		ctx, cancel := context.WithTimeout(ctx, collectorapi.NamesWait)
 		defer cancel()
+
 		var wg sync.WaitGroup
 		for i, c := range known.Clusters {
 			wg.Go(func() { known.Clusters[i].Names = lister.Names(ctx, c.Name) })
 		}
+
 		wg.Wait()
 	}
+
 	return known
 }
 
@@ -147,25 +164,30 @@ func (c typed) query() (slack.Query, error) {
 	if in == nil {
 		return slack.ParseCommand(c.Text)
 	}
+
 	q := slack.Query{Verb: slack.Verb(in.Verb), Class: string(in.Class), Since: in.Window(), Cluster: in.Refused}
 	if in.Verb == intent.Playbook {
 		q.Class = cmp.Or(q.Class, in.Term)
 	}
+
 	if len(in.Fits) > 0 {
 		t := in.Fits[0]
 		q.Cluster = cmp.Or(in.Refused, t.Cluster)
 		q.Group = t.Group
 		q.Topic = t.Topic
+
 		if t.Broker != nil {
 			q.Broker = new(int(*t.Broker))
 		}
 	}
+
 	if in.Verb == intent.History || in.Verb == intent.Postmortem || in.Past != nil {
 		q.Since = in.Since
 		if !in.Named() {
 			q.Group = in.Unknown // it may be gone
 		}
 	}
+
 	return q, nil
 }
 
@@ -216,6 +238,7 @@ func (c typed) followsUp(here incident.State) bool {
 	isOwn := func(t diagnose.Target) bool {
 		return t.Cluster == here.Cluster && slices.Contains(here.Subjects, inspect.SubjectOf(t))
 	}
+
 	switch {
 	case err == nil:
 		return q.Verb == slack.VerbStatus || q.Verb == slack.VerbHelp
@@ -228,6 +251,7 @@ func (c typed) followsUp(here incident.State) bool {
 	case in.Pasted || in.Restart || (in.Verb == intent.Playbook && strings.Contains(strings.ToLower(c.Text), "book")):
 		return false
 	}
+
 	return c.isRemark() || !in.Named() || in.Guessed || slices.ContainsFunc(slices.Concat(in.Fits, in.Others), isOwn) ||
 		aboutThisIncident.MatchString(strings.Replace(c.Plain(), in.Typed, "", 1)) || (in.Loose && !turnsTo.MatchString(c.Plain()))
 }

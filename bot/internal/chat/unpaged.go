@@ -30,6 +30,7 @@ func (b *batch) listUnpaged(channel string) (lines []playbooks.Rich) {
 			}
 		}
 	}
+
 	return lines
 }
 
@@ -59,11 +60,13 @@ func describeHold(hold incident.Hold) playbooks.Rich {
 				{Text: " your alert " + by + " has resolved. I page if a check after "}, card.Dated(hold.Until), {Text: " shows no progress."},
 			}
 		}
+
 		words = " your alert " + by + " covers it"
 	}
 
 	if hold.Until.IsZero() {
 		return playbooks.T(words + ".")
 	}
+
 	return playbooks.Rich{{Text: words + " until "}, card.Dated(hold.Until), {Text: "."}}
 }

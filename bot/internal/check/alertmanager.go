@@ -13,15 +13,18 @@ func (s *Scheduler) askSender(ctx context.Context, j Job) {
 	if s.Asker != nil {
 		ask, cancel := context.WithTimeout(ctx, s.Config().LookTimeout)
 		defer cancel()
+
 		var err error
 		if e.Asked, err = s.Asker.StillFiring(ask, j.Ask); err != nil {
 			s.Log.Warn("nobody could say whether it still fires", "incident_id", j.Incident, "error", err)
 			e.Asked = incident.Asked{}
 		}
 	}
+
 	if ctx.Err() != nil {
 		return
 	}
+
 	finishJob(ctx, s, j, inbox.Asked, e)
 }
 
@@ -34,16 +37,20 @@ func (s *Scheduler) makeSilences(ctx context.Context, j Job) {
 		if s.Silencer != nil {
 			err = s.Silencer.Silence(ctx, order, s.Now())
 		}
+
 		if ctx.Err() != nil {
 			return
 		}
+
 		if err != nil {
 			s.Log.Error("no silence was made", "incident_id", j.Incident, "error", err)
 			e.Trouble = describeAlertmanagerError(err)
 			break
 		}
+
 		e.Made++
 	}
+
 	finishJob(ctx, s, j, inbox.Silenced, e)
 }
 
@@ -60,13 +67,16 @@ func (s *Scheduler) expireSilences(ctx context.Context, j Job) {
 	if expirer, can := s.Silencer.(SilenceExpirer); can {
 		err = expirer.ExpireSilences(ctx, j.Incident)
 	}
+
 	if ctx.Err() != nil {
 		return
 	}
+
 	if err != nil {
 		s.Log.Error("a silence was not ended", "incident_id", j.Incident, "error", err)
 		e.Trouble = describeAlertmanagerError(err)
 	}
+
 	finishJob(ctx, s, j, inbox.Expired, e)
 }
 

@@ -21,6 +21,7 @@ func (s *Scheduler) runDiagnosis(ctx context.Context, j Job) {
 	start := time.Now()
 	call, cancel := context.WithTimeout(ctx, s.Config().LookTimeout)
 	defer cancel()
+
 	evidence, d, err := s.Diagnose(call, j)
 	v := Verdict{Job: j, Unsilenced: s.isSilenceGone(call, j)}
 	switch {
@@ -36,13 +37,16 @@ func (s *Scheduler) runDiagnosis(ctx context.Context, j Job) {
 			v.HeldUp = held.Names
 		}
 	}
+
 	if ctx.Err() != nil {
 		return // stopping: the row stays, the next start looks again
 	}
+
 	var packed store.Packed
 	if err == nil {
 		packed, err = s.pack(j, evidence, d)
 	}
+
 	v.Job.Logs, v.Job.Others, v.Job.Lines, v.Job.Earlier = nil, nil, nil, nil // they are long
 	if err != nil {
 		v.Trouble = ExplainFailure(err, s.Config().LookTimeout)
@@ -52,10 +56,12 @@ func (s *Scheduler) runDiagnosis(ctx context.Context, j Job) {
 		if evidence.Mistyped() {
 			v.Near = evidence.Near
 		}
+
 		if j.Purpose == PurposeCommand {
 			v.Started = findBrokerStart(evidence, s.Limits)
 		}
 	}
+
 	s.RecordDiagnosis(j, start, d, err)
 	s.finish(ctx, func(tx *store.Tx) error { return s.storeVerdict(ctx, tx, v, packed) })
 }
@@ -72,6 +78,7 @@ func (s *Scheduler) RecordDiagnosis(j Job, start time.Time, d diagnose.Diagnosis
 		s.Log.Info("diagnosed", "cluster", cluster, "incident_id", j.Incident, "purpose", j.Purpose, "class", string(f.Class),
 			"confidence", string(f.Confidence), "subject", f.Subject, "took_ms", took.Milliseconds())
 	}
+
 	s.Metrics.LookSeconds.Observe(took.Seconds())
 	s.Metrics.Looks.WithLabelValues(j.Purpose, result).Inc()
 }
@@ -84,6 +91,7 @@ func (s *Scheduler) Diagnose(ctx context.Context, j Job) (e diagnose.Evidence, d
 			err = errors.New("the diagnosis broke")
 		}
 	}()
+
 	switch {
 	case j.Logs != nil:
 		e, err = s.readLogs(ctx, *j.Logs)
@@ -94,14 +102,17 @@ func (s *Scheduler) Diagnose(ctx context.Context, j Job) (e diagnose.Evidence, d
 		e = givenlog.Attach(e, j.Lines)
 		e.Earlier = j.Earlier
 	}
+
 	if err != nil {
 		return e, d, err
 	}
+
 	if d = s.Classify(e, s.Limits); len(d.Findings) == 0 {
 		err = errors.New("the diagnosis has no finding")
 	} else {
 		d.Chart = rules.Chart(e, d, s.Limits)
 	}
+
 	return e, d, err
 }
 
@@ -112,14 +123,17 @@ func (s *Scheduler) pack(j Job, e diagnose.Evidence, d diagnose.Diagnosis) (stor
 	if err != nil {
 		return store.Packed{}, fmt.Errorf("encoding evidence: %w", err)
 	}
+
 	verdict, err := json.Marshal(d)
 	if err != nil {
 		return store.Packed{}, fmt.Errorf("encoding a diagnosis: %w", err)
 	}
+
 	owner := j.Incident
 	if owner == "" {
 		owner = j.ID
 	}
+
 	return store.Pack(store.Evidence{ID: j.ID, Incident: owner, Taken: s.Now(), Diagnosis: verdict, Body: body})
 }
 
@@ -129,13 +143,16 @@ func (s *Scheduler) storeVerdict(ctx context.Context, tx *store.Tx, v Verdict, e
 	if err != nil || !there {
 		return err
 	}
+
 	it, err := s.Inbox.NewItem(inbox.Verdict, v)
 	if err != nil {
 		return err
 	}
+
 	if err := tx.Put(ctx, it); err != nil || v.Diagnosis == nil {
 		return err
 	}
+
 	return tx.AddEvidenceKeeping(ctx, evidence, s.Config().KeepEvidence, v.Job.Turns)
 }
 
@@ -148,6 +165,7 @@ func ExplainFailure(err error, budget time.Duration) string {
 	case errors.Is(err, context.DeadlineExceeded):
 		return fmt.Sprintf("The sources gave no answer within %s.", budget)
 	}
+
 	return "The diagnosis could not be made; the bot's log has the reason."
 }
 
@@ -157,11 +175,13 @@ func findBrokerStart(e diagnose.Evidence, l diagnose.Limits) time.Time {
 	if e.Target.Broker == nil {
 		return time.Time{}
 	}
+
 	e = e.Sorted()
 	b := facts.New(&e, l).Broker(*e.Target.Broker)
 	if b == nil || b.Start.IsZero() || b.Estimated || e.At.Sub(b.Scrapes.Last()) > stale {
 		return time.Time{}
 	}
+
 	return b.Start
 }
 

@@ -19,15 +19,18 @@ func (s *Scheduler) collect(ctx context.Context, j Job) (diagnose.Evidence, erro
 		if e, stopped := from.Recall(j.Request); stopped {
 			return e, nil
 		}
+
 		if isFurther := j.Purpose == ""; isFurther && s.pace.IsSlow() {
 			if e, reads := from.RecallReading(j.Request); reads {
 				return e, nil
 			}
 		}
 	}
+
 	if j.Incident != "" { // a question may be slow because it is large
 		defer func(start time.Time) { s.pace.Observe(start, time.Now()) }(time.Now())
 	}
+
 	return s.Collector.Collect(ctx, j.Request)
 }
 

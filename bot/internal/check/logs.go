@@ -34,24 +34,30 @@ func (s *Scheduler) readLogs(ctx context.Context, c slack.Shortcut) (diagnose.Ev
 	now := s.Now()
 	r := logs.NewReader(logs.Options{Now: now})
 	const pasted = "```" // around what people paste
+
 	if err := r.Add(strings.NewReader(strings.ReplaceAll(c.Text, pasted, "\n"))); err != nil {
 		return diagnose.Evidence{}, fmt.Errorf("reading a message as a log: %w", err)
 	}
+
 	left := int64(MaxLogBytes)
 	binary := ""
 	origins := nameOrigins(c.Files)
+
 	for i, f := range c.Files {
 		if left -= f.Size; left < 0 {
 			return diagnose.Evidence{}, shownError(fmt.Sprintf("That is too much for me: I read %d MB at once. kafka-oncall diagnose --logs reads more, on your own machine.", MaxLogBytes>>20))
 		}
+
 		isText, err := s.readFile(ctx, r, f, origins[i])
 		if err != nil {
 			return diagnose.Evidence{}, err
 		}
+
 		if !isText {
 			binary = f.Name
 		}
 	}
+
 	text := r.Text()
 	switch {
 	case binary != "" && text.Recognised == 0:
@@ -61,8 +67,10 @@ func (s *Scheduler) readLogs(ctx context.Context, c slack.Shortcut) (diagnose.Ev
 	case text.Lines == 0:
 		return diagnose.Evidence{}, shownError("There is no text in this message.")
 	}
+
 	e := logs.Evidence(text, now)
 	e.Logs.Source = "log text: a message in Slack"
+
 	return e, nil
 }
 
@@ -78,6 +86,7 @@ func nameOrigins(files []slack.File) []string {
 		origins[i] = fmt.Sprintf("%d/%s", seen[f.Name], f.Name)
 		seen[f.Name]++
 	}
+
 	return origins
 }
 
@@ -86,19 +95,23 @@ func (s *Scheduler) readFile(ctx context.Context, r *logs.Reader, f slack.File, 
 	if s.Files == nil {
 		return false, shownError("I can't read files here. Paste the lines instead.")
 	}
+
 	in, err := s.Files.Fetch(ctx, f)
 	if errors.Is(err, slack.ErrFile) {
 		s.Log.Warn("a file was not read", "error", err)
 		return false, shownError("Slack doesn't let me read this file. Invite me to the channel, or paste the lines.")
 	}
+
 	if err != nil {
 		return false, err
 	}
 	defer in.Close()
+
 	text, err := logs.Unzipped(io.LimitReader(in, MaxLogBytes), maxLogUnzipped)
 	if err != nil {
 		return false, shownError("This file is broken: it can't be unzipped.")
 	}
+
 	head, _ := text.Peek(512)
 	isText = strings.HasPrefix(http.DetectContentType(head), "text/")
 	if err := r.AddFrom(origin, text); errors.Is(err, logs.ErrTooLarge) {
@@ -106,6 +119,7 @@ func (s *Scheduler) readFile(ctx context.Context, r *logs.Reader, f slack.File, 
 	} else if err != nil {
 		return false, fmt.Errorf("reading a file as a log: %w", err)
 	}
+
 	return isText, nil
 }
 
@@ -114,12 +128,15 @@ func (s *Scheduler) weighLog(e diagnose.Evidence, without diagnose.Diagnosis, lo
 	if s.Diagnoser != nil {
 		return e, without, givenlog.None
 	}
+
 	with := givenlog.Attach(e, log.Lines)
 	d := s.Classify(with, s.Limits)
 	effect := givenlog.Compare(without.Primary(), d.Primary())
+
 	if effect == givenlog.Calms {
 		return e, without, effect
 	}
+
 	d.Chart = without.Chart
 	return with, d, effect
 }

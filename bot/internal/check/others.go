@@ -26,27 +26,33 @@ func (s *Scheduler) measureOthers(ctx context.Context, j Job) (out []incident.St
 	var g errgroup.Group
 	parallel := s.limitOthers()
 	g.SetLimit(parallel)
+
 	for i, o := range j.Others {
 		if (i >= parallel && time.Since(start) > OthersBudget) || ctx.Err() != nil {
 			break
 		}
+
 		g.Go(func() error {
 			call, cancel := context.WithTimeout(ctx, s.Config().LookTimeout)
 			defer cancel()
+
 			x := incident.Standing{Subject: o.Subject, State: diagnose.HealthUnknown}
 			if e, d, err := s.Diagnose(call, Job{Incident: j.Incident, Request: requestOther(j.Request.Target.Cluster, o)}); err == nil {
 				safely.Do(s.Log, "assessing "+o.Subject.String(), func() { x = incident.Assess(d, o.Subject, incident.ReadTraits(e, s.Limits)) })
 			}
+
 			x.Cluster, found[i] = o.Cluster, &x
 			return nil
 		})
 	}
+
 	_ = g.Wait() // none fails
 	for _, x := range found {
 		if x != nil {
 			out = append(out, *x)
 		}
 	}
+
 	return out
 }
 
@@ -55,6 +61,7 @@ func requestOther(cluster string, o incident.Other) diagnose.Request {
 	if o.Cluster != "" {
 		t.Cluster = o.Cluster
 	}
+
 	switch o.Subject.Kind {
 	case incident.SubjectGroup:
 		t.Group = o.Subject.Name
@@ -68,5 +75,6 @@ func requestOther(cluster string, o incident.Other) diagnose.Request {
 		return diagnose.Request{Target: t, Connectors: &diagnose.Connectors{Names: []string{o.Subject.Name}}}
 	case incident.SubjectInstance, incident.SubjectCluster, incident.SubjectChannel:
 	}
+
 	return diagnose.Request{Target: t}
 }

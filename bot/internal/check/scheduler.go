@@ -25,6 +25,7 @@ func (s *Scheduler) Run(ctx context.Context) {
 		case <-s.Loops.Quit():
 		case <-ctx.Done():
 		}
+
 		if s.Loops.Stopping(ctx) {
 			for range running {
 				<-ended
@@ -40,16 +41,19 @@ func (s *Scheduler) startJobs(ctx context.Context, running map[string]bool, ende
 	if len(running) >= s.Config().Parallel || s.Loops.Stopping(ctx) {
 		return
 	}
+
 	rows, err := s.Store.Looks(ctx, s.Config().Parallel+len(running))
 	if err != nil {
 		s.Metrics.CountStoreError(err)
 		s.Log.Error("diagnoses to make could not be read", "error", err)
 		return
 	}
+
 	for _, r := range rows {
 		if running[r.ID] || len(running) >= s.Config().Parallel || s.holdsBack(r, len(running)) {
 			continue
 		}
+
 		running[r.ID] = true
 		go func() {
 			defer func() { ended <- r.ID }()
@@ -72,6 +76,7 @@ func (s *Scheduler) runJob(ctx context.Context, r store.Look) {
 		}
 		s.Loops.Sleep(ctx, time.Second, nil)
 	}
+
 	s.setAside(ctx, j)
 }
 
@@ -121,6 +126,7 @@ func (s *Scheduler) finish(ctx context.Context, do func(*store.Tx) error) {
 		if err == nil || s.Loops.Stopping(ctx) {
 			return
 		}
+
 		s.StoreHealth.NoteFailedWrite(err)
 		s.Log.Error("a result was not kept, trying again", "reason", metrics.StoreReason(err), "error", err)
 		s.Loops.Sleep(ctx, time.Second, nil)
@@ -134,10 +140,12 @@ func finishJob[E Asked | Silenced | Expired](ctx context.Context, s *Scheduler, 
 		if err != nil || !there {
 			return err
 		}
+
 		it, err := s.Inbox.NewItem(kind, e)
 		if err != nil {
 			return err
 		}
+
 		return tx.Put(ctx, it)
 	})
 }

@@ -65,6 +65,7 @@ func (l handler) findCluster(attrs iter.Seq[slog.Attr]) (lacking []slog.Attr) {
 			}
 		}
 	}
+
 	return lacking
 }
 

@@ -75,11 +75,14 @@ func (g *Gate) ListOwners(r Request) (owners []routing.Team) {
 	if r.Incident != nil {
 		add(cfg.FindTeamOf(*r.Incident))
 	}
+
 	for _, subject := range r.Subjects {
 		add(cfg.FindOwningTeam(r.Cluster, subject))
 	}
+
 	for _, team := range r.Teams {
 		add(team)
 	}
+
 	return owners
 }

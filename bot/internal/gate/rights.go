@@ -63,6 +63,7 @@ func (g *Gate) findGrant(r Right) grant {
 		return grant{groups: rights.WrongVerdict, does: "correct a diagnosis"}
 	case Everybody, ToUseAPI, ToReload:
 	}
+
 	return grant{}
 }
 
@@ -93,11 +94,13 @@ func (g *Gate) May(ctx context.Context, user string, r Right) (ok, known bool) {
 		if isMember {
 			return true, true
 		}
+
 		if err != nil {
 			g.Log.Warn("it can't be told who may press a button", "group", group, "error", err)
 			known = false
 		}
 	}
+
 	return false, known
 }
 
@@ -123,6 +126,7 @@ func (g *Gate) checkRight(ctx context.Context, user string, needed Right) string
 	if !known {
 		return fmt.Sprintf("Only %s can %s, and Slack doesn't tell me who that is. Please try again in a minute.", who, grant.does)
 	}
+
 	return fmt.Sprintf("Only %s can %s here.", who, grant.does)
 }
 
@@ -136,6 +140,7 @@ func (g *Gate) checkToken(r *http.Request, needed Right) Refusal {
 	for _, token := range g.Settings.Load().APITokens {
 		known = append(known, token.Reveal())
 	}
+
 	tokens := alertmanager.NewTokens(known)
 
 	switch {
@@ -146,5 +151,6 @@ func (g *Gate) checkToken(r *http.Request, needed Right) Refusal {
 	case !tokens.Allow(r):
 		return Refusal{"The bearer token is missing or wrong: send Authorization: Bearer TOKEN, with a token of api.bearer_token_files.", http.StatusUnauthorized}
 	}
+
 	return Refusal{}
 }

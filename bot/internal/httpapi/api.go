@@ -68,6 +68,7 @@ func (a *api) answer(do func(http.ResponseWriter, *http.Request) (any, error)) h
 		if err == nil {
 			body, err = json.Marshal(out)
 		}
+
 		if err == nil {
 			writeJSON(w, http.StatusOK, body)
 			return
@@ -78,6 +79,7 @@ func (a *api) answer(do func(http.ResponseWriter, *http.Request) (any, error)) h
 			a.s.Log.Error("a question to the API was not answered", "path", r.URL.Path, "error", err)
 			why = refused{http.StatusInternalServerError, "That didn't work; the bot's log has the reason."}
 		}
+
 		writeJSONError(w, why.text, why.code)
 	})
 }
@@ -99,6 +101,7 @@ func (a *api) diagnose(w http.ResponseWriter, r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	select {
 	case a.looking <- struct{}{}:
 		defer func() { <-a.looking }()
@@ -106,16 +109,20 @@ func (a *api) diagnose(w http.ResponseWriter, r *http.Request) (any, error) {
 		w.Header().Set("Retry-After", strconv.Itoa(int(apiAgain.Seconds())))
 		return nil, refused{http.StatusTooManyRequests, fmt.Sprintf("%d diagnoses are being made for others. Ask again in %.0f s.", MaxDiagnoses, apiAgain.Seconds())}
 	}
+
 	start, bound := time.Now(), a.s.Config().LookTimeout
+
 	// The server's own bound may be shorter than a diagnosis. Not every writer has one.
 	_ = http.NewResponseController(w).SetWriteDeadline(start.Add(bound + apiAgain))
 	ctx, cancel := context.WithTimeout(r.Context(), bound)
 	defer cancel()
+
 	j := check.Job{Purpose: check.PurposeAPI, Request: ask}
 	e, d, err := a.s.Checks.Diagnose(ctx, j)
 	if r.Context().Err() != nil {
 		return nil, refused{http.StatusServiceUnavailable, "Stopped before the answer was there. Ask again."}
 	}
+
 	a.s.Checks.RecordDiagnosis(j, start, d, err)
 	switch {
 	case err != nil:
@@ -125,8 +132,10 @@ func (a *api) diagnose(w http.ResponseWriter, r *http.Request) (any, error) {
 	case e.Mistyped():
 		return nil, refused{http.StatusNotFound, playbooks.Clean(d.Primary().Summary, 500)}
 	}
+
 	report := playbooks.NewReport(d, a.s.Config().Playbooks, nil)
 	report.OpenIncidents, err = a.s.Chat.ReadOpenIncidents(r.Context(), ask.Target, &d)
+
 	return report, err
 }
 
@@ -136,11 +145,13 @@ func (a *api) question(w http.ResponseWriter, r *http.Request) (diagnose.Request
 	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, MaxBody))
 	dec.DisallowUnknownFields()
 	err := dec.Decode(&q)
+
 	if err == nil {
 		if _, more := dec.Token(); !errors.Is(more, io.EOF) {
 			err = errors.New("there is more after the JSON object")
 		}
 	}
+
 	var big *http.MaxBytesError
 	switch {
 	case errors.As(err, &big):
@@ -148,10 +159,12 @@ func (a *api) question(w http.ResponseWriter, r *http.Request) (diagnose.Request
 	case err != nil && !errors.Is(err, io.EOF):
 		return diagnose.Request{}, refused{http.StatusBadRequest, playbooks.Clean(fmt.Sprintf(`The question can't be read: %v. Send for example {"group": "orders", "since": "30m"}.`, err), 500)}
 	}
+
 	ask, err := a.request(q)
 	if err == nil && ask.Target.Cluster == "" && len(a.s.Config().Clusters) > 1 {
 		err = a.askWhichCluster()
 	}
+
 	return ask, err
 }
 
@@ -173,6 +186,7 @@ func (a *api) request(q diagnose.Question) (diagnose.Request, error) {
 	if err != nil {
 		return ask, refused{http.StatusBadRequest, playbooks.Clean(err.Error(), 500)}
 	}
+
 	names := a.clusters()
 	switch {
 	case q.Cluster == "" && len(names) == 1:
@@ -180,6 +194,7 @@ func (a *api) request(q diagnose.Question) (diagnose.Request, error) {
 	case q.Cluster != "" && !slices.Contains(names, q.Cluster):
 		return ask, refused{http.StatusNotFound, fmt.Sprintf("There is no cluster %s%s. There are: %s.", playbooks.Clean(q.Cluster, 100), nearest.DidYouMean(q.Cluster, names), strings.Join(names, ", "))}
 	}
+
 	return ask, nil
 }
 
@@ -189,10 +204,12 @@ func (a *api) incidents(_ http.ResponseWriter, r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	all, err := past.List(r.Context(), a.s.Store, ask, a.s.Now())
 	if err != nil {
 		return nil, err
 	}
+
 	return all, nil
 }
 
@@ -214,19 +231,23 @@ func (a *api) readFilter(given url.Values, more ...string) (t diagnose.Target, s
 			return t, since, refused{http.StatusBadRequest, fmt.Sprintf("There is no parameter %s%s. There are: %s.", playbooks.Clean(k, 100), nearest.DidYouMean(k, known), strings.Join(known, ", "))}
 		}
 	}
+
 	q := diagnose.Question{Cluster: given.Get("cluster"), Group: given.Get("group"), Topic: given.Get("topic")}
 	if b := given.Get("broker"); b != "" {
 		id, err := strconv.ParseInt(b, 10, 32)
 		if err != nil {
 			return t, since, refused{http.StatusBadRequest, fmt.Sprintf("broker %s: wants a whole number.", playbooks.Clean(b, 100))}
 		}
+
 		broker := int32(id)
 		q.Broker = &broker
 	}
+
 	ask, err := a.request(q)
 	if err != nil {
 		return t, since, err
 	}
+
 	since, err = a.readAgo(given, "since")
 	return ask.Target, since, err
 }
@@ -237,10 +258,12 @@ func (a *api) readAgo(given url.Values, name string) (time.Time, error) {
 	if s == "" {
 		return time.Time{}, nil
 	}
+
 	span, err := diagnose.ParseSpan(s)
 	if err != nil {
 		return time.Time{}, refused{http.StatusBadRequest, fmt.Sprintf("%s %s %v.", name, playbooks.Clean(s, 100), err)}
 	}
+
 	return a.s.Now().Add(-span), nil
 }
 
@@ -261,5 +284,6 @@ func (a *api) incident(_ http.ResponseWriter, r *http.Request) (any, error) {
 	case x.Incident.Into != "":
 		return nil, refused{http.StatusNotFound, fmt.Sprintf("Incident %s was part of another one from the start: ask for %s.", playbooks.Clean(id, 100), x.Incident.Into)}
 	}
+
 	return apiIncident{Told: x.Told(), Diagnosis: advice.Report(x.Incident, a.s.Config().Playbooks)}, nil
 }

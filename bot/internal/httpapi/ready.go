@@ -55,14 +55,17 @@ func (s *Server) ready(w http.ResponseWriter, r *http.Request) {
 	default:
 		_, _ = fmt.Fprintln(w, "ready")
 	}
+
 	// A wrong channel is no reason to keep alerts out: they are stored, and posted elsewhere
 	// or later.
 	for _, what := range warnings {
 		_, _ = fmt.Fprintln(w, "but: "+what)
 	}
+
 	for _, what := range unseen {
 		_, _ = fmt.Fprintln(w, "unseen: "+what)
 	}
+
 	for _, what := range s.Workspace.ListUnreached() {
 		_, _ = fmt.Fprintln(w, "mentions: "+what)
 	}
@@ -72,21 +75,26 @@ func (s *Server) ready(w http.ResponseWriter, r *http.Request) {
 func (s *Server) unready(ctx context.Context) (bad, warnings, unseen []string) {
 	s.readiness.mu.Lock()
 	defer s.readiness.mu.Unlock()
+
 	if time.Since(s.readiness.at) < time.Second {
 		return s.readiness.bad, s.readiness.warnings, s.readiness.unseen
 	}
+
 	// Others read the answer too: it must not end with whoever asked first.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 	defer cancel()
+
 	s.readiness.bad = nil
 	for _, c := range append(s.ownChecks(), s.Ready...) {
 		if err := c.Do(ctx); err != nil {
 			s.readiness.bad = append(s.readiness.bad, c.Name+": "+err.Error())
 		}
 	}
+
 	s.readiness.warnings = slices.Concat(s.Workspace.ListClosedChannels(), s.Outbox.DescribeUndelivered(ctx), s.Pages.DescribeUnpaged())
 	s.readiness.unseen = s.Relay.DescribeCoverage(func(r relay.Report) bool { return !r.Coverage.IsWhole() })
 	s.readiness.at = time.Now()
+
 	return s.readiness.bad, s.readiness.warnings, s.readiness.unseen
 }
 

@@ -140,6 +140,7 @@ func (s *Server) guard(route Route) http.Handler {
 		if refusal.Status == http.StatusUnauthorized {
 			w.Header().Set("WWW-Authenticate", "Bearer")
 		}
+
 		writeError(w, refusal.Text, refusal.Status)
 	})
 }

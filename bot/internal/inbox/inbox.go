@@ -54,10 +54,12 @@ func (in *Inbox) Append(ctx context.Context, kind string, v any) error {
 	if err != nil {
 		return err
 	}
+
 	if err := in.store.Append(ctx, it); err != nil {
 		in.health.NoteFailedWrite(err)
 		return err
 	}
+
 	return nil
 }
 

@@ -28,6 +28,7 @@ func SubjectOf(t diagnose.Target) incident.Subject {
 	case t.Topic != "":
 		return incident.Subject{Kind: incident.SubjectTopic, Name: t.Topic}
 	}
+
 	return incident.Subject{Kind: incident.SubjectCluster}
 }
 
@@ -41,6 +42,7 @@ func NameTarget(t diagnose.Target) string {
 	case t.Topic != "":
 		return "topic " + t.Topic
 	}
+
 	return "cluster"
 }
 
@@ -59,6 +61,7 @@ func ListSubjects(st incident.State) (subjects []incident.Subject) {
 			subjects = append(subjects, sub)
 		}
 	}
+
 	if st.Lead.Kind == incident.SubjectGroup {
 		add(st.Lead)
 		for _, x := range st.Standings {
@@ -67,9 +70,11 @@ func ListSubjects(st incident.State) (subjects []incident.Subject) {
 			}
 		}
 	}
+
 	for _, sub := range st.Subjects {
 		add(sub)
 	}
+
 	return subjects
 }
 

@@ -36,12 +36,14 @@ func (e *Elector) Run(ctx context.Context, work func(context.Context)) {
 			if e.Loops.Stopping(ctx) {
 				return
 			}
+
 			if err := e.Store.Resign(ctx); err != nil {
 				e.Metrics.CountStoreError(err)
 			}
 			if !e.Workspace.IsHeard() {
 				e.Loops.Sleep(ctx, 5*standbyPause, nil) // the other one goes first
 			}
+
 			continue
 		case err != nil:
 			e.Metrics.CountStoreError(err)
@@ -51,16 +53,19 @@ func (e *Elector) Run(ctx context.Context, work func(context.Context)) {
 		case !quiet:
 			e.Log.Info("standing by: another replica works")
 		}
+
 		quiet = true
 
 		if err == nil {
 			e.OnStandby()
 		}
+
 		if err == nil && e.Workspace.IsHeard() {
 			if err := e.Store.Offer(ctx); err != nil {
 				e.Metrics.CountStoreError(err)
 			}
 		}
+
 		e.Loops.Sleep(ctx, standbyPause, nil)
 	}
 }
@@ -88,6 +93,7 @@ func (e *Elector) giveWay(ctx context.Context, leave func()) {
 		if e.Workspace.IsHeard() {
 			continue
 		}
+
 		if better, err := e.Store.Offered(ctx); err == nil && better {
 			e.Log.Warn("Slack can't be reached from here: another replica takes over")
 			leave()

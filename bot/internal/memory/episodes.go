@@ -57,6 +57,7 @@ func (m *Episodes) Run(ctx context.Context) {
 	if m.IsShared() {
 		m.notes.forget(m.Collector) // the replica that worked until now has written it
 	}
+
 	habits := habitSync{Deps: m.Deps}
 	habits.run(ctx)
 	for {
@@ -64,11 +65,13 @@ func (m *Episodes) Run(ctx context.Context) {
 		if ctx.Err() != nil {
 			return
 		}
+
 		habits.run(ctx)
 		if err := m.Flush(ctx); err != nil {
 			m.StoreHealth.NoteFailedWrite(err)
 			m.Log.Warn("what groups did was not written down, trying again in a minute", "reason", metrics.StoreReason(err), "error", err)
 		}
+
 		if m.Loops.Stopping(ctx) {
 			return
 		}
@@ -103,22 +106,27 @@ func (m *Episodes) Flush(ctx context.Context) error {
 func (m *Episodes) writeEpisodes(ctx context.Context) (more bool, err error) {
 	m.notes.mu.Lock()
 	defer m.notes.mu.Unlock()
+
 	m.notes.fetch(m.Collector)
 	some := m.notes.fresh[:min(ledgerRows, len(m.notes.fresh))]
 	if len(some) == 0 {
 		return false, nil
 	}
+
 	err = m.Store.Update(ctx, "writing down what groups did", func(tx *store.Tx) error {
 		for _, x := range some {
 			if err := writeEpisode(ctx, tx, x); err != nil {
 				return err
 			}
 		}
+
 		return nil
 	})
+
 	if err == nil {
 		m.notes.fresh = slices.Clone(m.notes.fresh[len(some):])
 	}
+
 	return len(m.notes.fresh) > 0, err
 }
 
@@ -128,6 +136,7 @@ func writeEpisode(ctx context.Context, tx *store.Tx, x ledger.Episode) error {
 	if err != nil {
 		return err
 	}
+
 	var known []ledger.Episode
 	if ok {
 		before, err := past.Unpack(row)
@@ -136,16 +145,19 @@ func writeEpisode(ctx context.Context, tx *store.Tx, x ledger.Episode) error {
 		}
 		known = []ledger.Episode{before}
 	}
+
 	known = ledger.Add(known, x)
 	if len(known) == 0 {
 		return nil
 	}
+
 	last := known[len(known)-1]
 	if ok && last.From.Before(row.From) {
 		if err := tx.DropEpisodes(ctx, row.Cluster, row.Group, row.From, row.From); err != nil {
 			return err
 		}
 	}
+
 	return saveEpisode(ctx, tx, last)
 }
 
@@ -163,33 +175,40 @@ func (m *Episodes) Condense(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	for _, g := range groups {
 		if err := m.condenseGroup(ctx, store.EpisodeQuery{Cluster: g[0], Group: g[1]}); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
 func (m *Episodes) condenseGroup(ctx context.Context, group store.EpisodeQuery) error {
 	m.notes.mu.Lock() // nobody else writes episodes meanwhile
 	defer m.notes.mu.Unlock()
+
 	episodes, err := past.Episodes(ctx, m.Store, group)
 	if err != nil || len(episodes) == 0 {
 		return err
 	}
+
 	slices.Reverse(episodes) // the oldest first
+
 	// A few less than allowed, so that this isn't done for each new one.
 	fewer := ledger.Condense(episodes, ledger.MostOfGroup*9/10)
 	return m.Store.Update(ctx, "joining what a group did", func(tx *store.Tx) error {
 		if err := tx.DropEpisodes(ctx, group.Cluster, group.Group, episodes[0].From, episodes[len(episodes)-1].From); err != nil {
 			return err
 		}
+
 		for _, x := range fewer {
 			if err := saveEpisode(ctx, tx, x); err != nil {
 				return err
 			}
 		}
+
 		return nil
 	})
 }
@@ -201,12 +220,15 @@ func (m *Episodes) NoteCause(d diagnose.Diagnosis) {
 	if !ok || !f.Class.Decides() {
 		return
 	}
+
 	at := f.At
 	if at.IsZero() {
 		at = m.Now()
 	}
+
 	m.notes.mu.Lock()
 	defer m.notes.mu.Unlock()
+
 	m.notes.fresh = append(m.notes.fresh, ledger.Episode{
 		Cluster: d.Target.Cluster, Group: group, From: at, To: at, Events: ledger.Events{Class: f.Class},
 	})
@@ -216,17 +238,20 @@ func (m *Episodes) NoteCause(d diagnose.Diagnosis) {
 func (m *Episodes) ListOfGroup(ctx context.Context, cluster, group string, since time.Time) ([]ledger.Episode, error) {
 	m.notes.mu.Lock()
 	defer m.notes.mu.Unlock()
+
 	m.notes.fetch(m.Collector)
 	out, err := past.Episodes(ctx, m.Store, store.EpisodeQuery{Cluster: cluster, Group: group, Since: since})
 	if err != nil {
 		return nil, err
 	}
+
 	slices.Reverse(out)
 	for _, x := range m.notes.fresh {
 		if x.Cluster == cluster && x.Group == group {
 			out = ledger.Add(out, x)
 		}
 	}
+
 	slices.Reverse(out)
 	return out, nil
 }

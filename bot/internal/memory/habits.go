@@ -27,10 +27,12 @@ func (h *habitSync) run(ctx context.Context) {
 	if !ok {
 		return
 	}
+
 	step := h.save
 	if !h.restored {
 		step = h.restore
 	}
+
 	if err := step(ctx, learner); err != nil && ctx.Err() == nil {
 		h.Metrics.CountStoreError(err)
 		h.Log.Warn("the groups' learned schedules were not synced with the database, trying again in a minute", "error", err)
@@ -42,6 +44,7 @@ func (h *habitSync) restore(ctx context.Context, learner collectorapi.HabitLearn
 	if err != nil {
 		return err
 	}
+
 	var habits []ledger.Habit
 	for _, body := range bodies {
 		var one ledger.Habit
@@ -49,11 +52,14 @@ func (h *habitSync) restore(ctx context.Context, learner collectorapi.HabitLearn
 			h.Log.Warn("a stored schedule is damaged and will be learned again", "error", err)
 			continue
 		}
+
 		habits = append(habits, one)
 	}
+
 	learner.RestoreHabits(habits)
 	h.restored = true
 	h.unsaved = map[[2]string]ledger.Habit{}
+
 	return nil
 }
 
@@ -61,6 +67,7 @@ func (h *habitSync) save(ctx context.Context, learner collectorapi.HabitLearner)
 	for _, x := range learner.TakeHabits() {
 		h.unsaved[[2]string{x.Cluster, x.Group}] = x
 	}
+
 	for some := range slices.Chunk(slices.Collect(maps.Values(h.unsaved)), ledgerRows) {
 		err := h.Store.Update(ctx, "saving the groups' learned schedules", func(tx *store.Tx) error {
 			for _, x := range some {
@@ -68,16 +75,20 @@ func (h *habitSync) save(ctx context.Context, learner collectorapi.HabitLearner)
 				if err == nil { // quoted, as a group id may hold bytes that PostgreSQL's text can't
 					err = tx.SaveHabit(ctx, x.Cluster, strconv.Quote(x.Group), time.Now(), body)
 				}
+
 				if err != nil {
 					return err
 				}
 			}
+
 			return nil
 		})
+
 		if err != nil {
 			return err
 		}
 	}
+
 	clear(h.unsaved)
 	return nil
 }

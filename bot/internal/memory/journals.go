@@ -40,6 +40,7 @@ func (m *Journals) Run(ctx context.Context) {
 	for _, j := range journals {
 		defer j.Close()
 	}
+
 	for ctx.Err() == nil {
 		isLast := m.Loops.Stopping(ctx)
 		for cluster, j := range journals {
@@ -50,14 +51,17 @@ func (m *Journals) Run(ctx context.Context) {
 			case isLast || j.HasUnsaved() || now.Sub(saved[cluster]) >= journalIdle:
 				saved[cluster], err = now, m.saveJournal(ctx, cluster, j)
 			}
+
 			if err != nil && ctx.Err() == nil {
 				m.StoreHealth.NoteFailedWrite(err)
 				m.Log.Warn("the change log was not synced with the database, trying again", "cluster", cluster, "reason", metrics.StoreReason(err), "error", err)
 			}
 		}
+
 		if isLast {
 			return
 		}
+
 		m.Loops.Sleep(ctx, JournalEvery, nil)
 	}
 }
@@ -68,6 +72,7 @@ func (m *Journals) openJournal(ctx context.Context, cluster string, j *journal.J
 	if err != nil {
 		return err
 	}
+
 	var changes []diagnose.Change
 	for _, page := range pages {
 		var some []diagnose.Change
@@ -75,11 +80,14 @@ func (m *Journals) openJournal(ctx context.Context, cluster string, j *journal.J
 			m.Log.Warn("stored changes are damaged; the change log starts over", "cluster", cluster, "error", err)
 			readings = nil // with them it would claim to have compared that time
 		}
+
 		changes = append(changes, some...)
 	}
+
 	if err := j.Open(readings, changes, now); err != nil {
 		m.Log.Warn("the stored readings are damaged; the change log starts over", "cluster", cluster, "error", err)
 	}
+
 	return nil
 }
 
@@ -88,15 +96,18 @@ func (m *Journals) saveJournal(ctx context.Context, cluster string, j *journal.J
 	if err != nil {
 		return err
 	}
+
 	var page []byte
 	if len(c.Changes) > 0 {
 		if page, err = json.Marshal(c.Changes); err != nil {
 			return fmt.Errorf("encoding changes: %w", err)
 		}
 	}
+
 	if err := m.Store.SaveJournal(ctx, cluster, m.Now(), c.Readings, page); err != nil {
 		return err
 	}
+
 	j.MarkSaved(c)
 	return nil
 }

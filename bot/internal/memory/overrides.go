@@ -69,6 +69,7 @@ func (m *Overrides) ReadLessons(ctx context.Context) (holding, expired []Lesson,
 			expired = append(expired, l)
 		}
 	}
+
 	return holding, expired, err
 }
 
@@ -76,21 +77,25 @@ func (m *Overrides) ReadLessons(ctx context.Context) (holding, expired []Lesson,
 func (m *Overrides) Apply(ctx context.Context) {
 	m.applying.Lock() // an older reading must not be handed over last
 	defer m.applying.Unlock()
+
 	m.applyPlans(ctx)
 	taker, ok := m.Collector.(collectorapi.LessonTaker)
 	if !ok {
 		return
 	}
+
 	holding, _, err := m.ReadLessons(ctx)
 	if err != nil {
 		m.Metrics.CountStoreError(err)
 		m.Log.Warn("the overrides for groups could not be read; those read before still hold", "error", err)
 		return
 	}
+
 	all := make([]ledger.Lesson, len(holding))
 	for i, l := range holding {
 		all[i] = l.Lesson
 	}
+
 	taker.SetLessons(all)
 }
 
@@ -111,6 +116,7 @@ func (m *Overrides) Tidy(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	renewed := m.Now().Add(JobKept)
 	groups := map[string][]string{}
 	jobs := slices.DeleteFunc(holding, func(l Lesson) bool {
@@ -120,30 +126,38 @@ func (m *Overrides) Tidy(ctx context.Context) error {
 		if _, listed := groups[l.Cluster]; !listed {
 			groups[l.Cluster] = m.listGroupNames(ctx, l.Cluster)
 		}
+
 		return !slices.Contains(groups[l.Cluster], l.Group)
 	})
+
 	if len(jobs)+len(expired) == 0 {
 		return nil
 	}
+
 	err = m.Store.Update(ctx, "renewing and removing overrides", func(tx *store.Tx) error {
 		for _, l := range jobs {
 			if err := tx.RenewLesson(ctx, l.Row, renewed); err != nil {
 				return err
 			}
 		}
+
 		for _, l := range expired {
 			if err := tx.DropLesson(ctx, l.Row); err != nil {
 				return err
 			}
 		}
+
 		return nil
 	})
+
 	if err != nil {
 		return err
 	}
+
 	for _, l := range expired {
 		m.Log.Info("lesson expired", l.LogAttrs()...)
 	}
+
 	return nil
 }
 

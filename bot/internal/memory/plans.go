@@ -19,6 +19,7 @@ func (m *Overrides) applyPlans(ctx context.Context) {
 		m.Log.Warn("the planned work could not be read; what was read before still holds", "error", err)
 		return
 	}
+
 	var all []ledger.Plan
 	for _, row := range rows {
 		var p ledger.Plan
@@ -27,6 +28,7 @@ func (m *Overrides) applyPlans(ctx context.Context) {
 			all = append(all, p)
 		}
 	}
+
 	m.plans.Store(&all)
 	if taker, ok := m.Collector.(collectorapi.PlanTaker); ok {
 		taker.SetPlans(m.ListSparingPlans())
@@ -50,5 +52,6 @@ func (m *Overrides) ListSparingPlans() []ledger.Plan {
 			return routing.Spares(p, owner)
 		}
 	}
+
 	return plans
 }

@@ -17,6 +17,7 @@ func (m *Overrides) WatchRetired(ctx context.Context) {
 	if !ok {
 		return
 	}
+
 	for m.Loops.Sleep(ctx, time.Minute, nil); !m.Loops.Stopping(ctx); m.Loops.Sleep(ctx, time.Minute, nil) {
 		holding, _, _ := m.ReadLessons(ctx) // Apply logs an error
 		for _, l := range holding {

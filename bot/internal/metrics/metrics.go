@@ -76,12 +76,15 @@ func New(reg *prometheus.Registry, hasPagers bool) *Metrics {
 		PagePosts:      counters("alertmanager_posts_total", "Posts of incidents to instances of Alertmanager, by result.", "result"),
 		Clicks:         counters("clicks_total", "Pressed buttons by action and result.", "action", "result"),
 	}
+
 	if hasPagers { // so that a rule sees the first error
 		m.PagePosts.WithLabelValues("ok")
 		m.PagePosts.WithLabelValues("error")
 	}
+
 	reg.MustRegister(m.All()...)
 	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+
 	return m
 }
 
@@ -136,5 +139,6 @@ func StoreReason(err error) string {
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		return "timeout"
 	}
+
 	return "other"
 }

@@ -31,12 +31,15 @@ func (s *Sender) respond(ctx context.Context, o store.Out) error {
 	if err := json.Unmarshal(o.Body, &body); err != nil {
 		return s.drop(ctx, o, "unreadable", err)
 	}
+
 	call, cancel := context.WithTimeout(ctx, workspace.CallTimeout)
 	defer cancel()
+
 	err := s.sendAnswer(call, o.Thread, o.Seq, body)
 	if ctx.Err() != nil && err != nil {
 		return nil
 	}
+
 	var retry *slack.RetryError
 	switch {
 	case err == nil:
@@ -49,6 +52,7 @@ func (s *Sender) respond(ctx context.Context, o store.Out) error {
 		s.count(o, "rerouted")
 		return s.intoChannel(ctx, o, body)
 	}
+
 	return s.drop(ctx, o, "answer_url", err)
 }
 
@@ -57,15 +61,18 @@ func (s *Sender) sendAnswer(ctx context.Context, id string, seq int64, out Outgo
 	if out.URL != "" || out.ThreadTS == "" {
 		return s.Responder.Respond(ctx, out.URL, out.Message, out.Options)
 	}
+
 	p := slack.Post{Channel: out.Channel, ThreadTS: out.ThreadTS, Message: out.Message, IncidentID: id, Seq: seq, Outside: out.Instead != ""}
 	_, err := s.Poster.Send(ctx, p)
 	if out.Instead != "" && errors.Is(err, slack.ErrChannel) {
 		return s.Responder.Respond(ctx, out.Instead, out.Message, out.Options)
 	}
+
 	if errors.Is(err, slack.ErrNoThreads) {
 		p.ThreadTS = ""
 		_, err = s.Poster.Send(ctx, p)
 	}
+
 	return err
 }
 
@@ -75,16 +82,19 @@ func (s *Sender) intoChannel(ctx context.Context, o store.Out, body Outgoing) er
 	if err != nil {
 		return err
 	}
+
 	return s.Store.Update(ctx, "posting an answer", func(tx *store.Tx) error {
 		id := fmt.Sprintf("answer-%d", o.Seq)
 		if err := tx.SaveThread(ctx, store.Thread{ID: id, Lane: body.Channel}); err != nil {
 			return err
 		}
+
 		if _, err := tx.Enqueue(ctx, store.Out{
 			Lane: PostLane(body.Channel), Thread: id, Kind: store.KindRoot, Body: raw, Created: s.Now(), Due: s.Now(),
 		}); err != nil {
 			return err
 		}
+
 		return tx.Drop(ctx, o.Seq)
 	})
 }

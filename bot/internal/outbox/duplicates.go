@@ -42,10 +42,12 @@ func (s *Sender) expectDuplicate(ctx context.Context, o store.Out) error {
 	if _, can := s.Poster.(DuplicateFinder); !can || o.Kind == store.KindRespond {
 		return nil
 	}
+
 	th, ok, err := s.Store.Thread(ctx, o.Thread)
 	if err != nil || !ok {
 		return err
 	}
+
 	now := s.Now()
 	return s.Store.Update(ctx, "noting that a message may be there twice", func(tx *store.Tx) error {
 		return ScheduleDuplicateSearch(ctx, tx, o.Thread, newDuplicateSearch(o, th), now)
@@ -75,21 +77,26 @@ func (s *Sender) removeDuplicates(ctx context.Context, o store.Out) error {
 	if err != nil {
 		return err
 	}
+
 	if !can || !ok || json.Unmarshal(o.Body, &w) != nil {
 		return s.drop(ctx, o, "no_thread", nil)
 	}
+
 	if w.Kind == store.KindEdit || w.Kind == store.KindEditDetails {
 		return s.Store.Update(ctx, "having a message written again", func(tx *store.Tx) error {
 			it, err := s.Inbox.NewItem(inbox.Refresh, RepostEvent{o.Thread})
 			return errors.Join(err, tx.Put(ctx, it), tx.Drop(ctx, o.Seq))
 		})
 	}
+
 	p := slack.Post{Channel: w.Channel, IncidentID: o.Thread, Seq: w.Seq}
 	if w.Kind != store.KindRoot && !w.InChannel {
 		p.ThreadTS = th.RootTS
 	}
+
 	call, cancel := context.WithTimeout(ctx, workspace.CallTimeout)
 	defer cancel()
+
 	copies, err := slackHas.Copies(call, p, w.Since)
 	var retry *slack.RetryError
 	if errors.As(err, &retry) {
@@ -98,7 +105,9 @@ func (s *Sender) removeDuplicates(ctx context.Context, o store.Out) error {
 		}
 		s.Log.Warn("a message may be there twice, and the search for it is given up", "incident_id", o.Thread, "kind", w.Kind, "error", err)
 	}
+
 	slices.SortFunc(copies, func(a, b slack.Posted) int { return strings.Compare(a.TS, b.TS) })
+
 	// An edit gives a message a new number, so the one in use may not be among them.
 	keep := map[string]string{store.KindRoot: th.RootTS, store.KindDetails: th.DetailsTS}[w.Kind]
 	for _, c := range copies {
@@ -111,13 +120,16 @@ func (s *Sender) removeDuplicates(ctx context.Context, o store.Out) error {
 		if !s.Store.Leads() {
 			return nil // another replica knows which one is in use
 		}
+
 		if err := slackHas.Delete(call, c.Channel, c.TS); err != nil && !errors.Is(err, slack.ErrGone) {
 			s.Log.Warn("a message is there twice and could not be removed", "incident_id", o.Thread, "error", err)
 			continue
 		}
+
 		s.count(o, "removed")
 		s.Log.Info("a message was there twice, and one is removed", "incident_id", o.Thread, "kind", w.Kind)
 	}
+
 	return s.Store.Update(ctx, "ending a search for duplicates", func(tx *store.Tx) error { return tx.Drop(ctx, o.Seq) })
 }
 
@@ -134,14 +146,17 @@ func (s *Sender) tellOvertaken(o store.Out, th store.Thread, err error) {
 	if !s.IsShared() || errors.Is(err, slack.ErrLate) || (errors.As(err, &retry) && !retry.Ambiguous) {
 		return // nobody took over, or it was not sent
 	}
+
 	s.Log.Warn("a message was under way while another replica took over", "incident_id", o.Thread, "seq", o.Seq, "kind", o.Kind)
 	for !s.Loops.Stopping(s.Loops.Context()) {
 		ctx, cancel := context.WithTimeout(s.Loops.Context(), 10*time.Second)
 		err := s.Inbox.Append(ctx, inbox.Overtaken, Overtaken{o.Thread, newDuplicateSearch(o, th)})
 		cancel()
+
 		if err == nil {
 			return
 		}
+
 		s.Loops.Sleep(s.Loops.Context(), time.Second, nil)
 	}
 }

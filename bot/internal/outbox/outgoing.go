@@ -86,12 +86,15 @@ func Rank(st incident.State) int {
 	if st.Phase != incident.Firing && st.Phase != incident.Partly {
 		return 0
 	}
+
 	by := 1
 	if len(st.Alerts) > 0 {
 		by = 3 - inspect.WorstFirst(st.Alerts)[0].Rank()
 	}
+
 	if st.Cause().Urgency == diagnose.ActNow {
 		by = 0
 	}
+
 	return by
 }

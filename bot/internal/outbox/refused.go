@@ -59,8 +59,10 @@ func (s *Sender) refused(ctx context.Context, o store.Out, th store.Thread, err 
 		s.count(o, "refused")
 		return s.unspeakable(ctx, o, err)
 	}
+
 	s.count(o, "unknown")
 	s.Log.Error("a message was not sent, trying again", "incident_id", o.Thread, "seq", o.Seq, "kind", o.Kind, "error", err)
+
 	return s.later(ctx, o, pause(o.Attempt), true)
 }
 
@@ -71,16 +73,20 @@ func (s *Sender) lookForLost(ctx context.Context, o store.Out) (done bool, err e
 		s.Metrics.Duplicates.Inc()
 		return false, nil
 	}
+
 	p, th, ok, err := s.compose(ctx, o)
 	if err != nil || !ok {
 		return false, err
 	}
+
 	find, cancel := context.WithTimeout(ctx, searchFor)
 	defer cancel()
+
 	posted, found, findErr := s.Poster.Find(find, p, findSearchStart(o))
 	if ctx.Err() != nil {
 		return true, nil
 	}
+
 	var retry *slack.RetryError
 	left := o.Intent.Add(searchFor).Sub(s.Now())
 	switch {
@@ -100,11 +106,14 @@ func (s *Sender) lookForLost(ctx context.Context, o store.Out) (done bool, err e
 	case errors.Is(findErr, slack.ErrAuth) && !errors.Is(findErr, slack.ErrNoHistory):
 		return true, s.later(ctx, o, min(pause(o.Attempt), left), true)
 	}
+
 	if wait := o.Intent.Add(blindWait).Sub(s.Now()); wait > 0 {
 		return true, s.later(ctx, o, wait, true)
 	}
+
 	s.Metrics.Duplicates.Inc()
 	s.Log.Warn("a message is sent again although it may have arrived", "incident_id", o.Thread, "seq", o.Seq, "kind", o.Kind, "error", findErr)
+
 	return false, nil
 }
 
@@ -124,14 +133,17 @@ func (s *Sender) unspeakable(ctx context.Context, o store.Out, cause error) erro
 	if json.Unmarshal(o.Body, &body) != nil {
 		return s.drop(ctx, o, "refused", cause)
 	}
+
 	body.Message = shortenMessage(body.Message)
 	plain, err := Encode(body)
 	if err != nil {
 		return err
 	}
+
 	if bytes.Equal(plain, o.Body) {
 		return s.drop(ctx, o, "refused", cause)
 	}
+
 	s.Log.Error("slack refuses a message, its text alone is sent", "incident_id", o.Thread, "seq", o.Seq, "kind", o.Kind, "error", cause)
 	return s.Store.Update(ctx, "shortening a message", func(tx *store.Tx) error {
 		if err := tx.Rewrite(ctx, o.Seq, plain); err != nil {
@@ -161,12 +173,14 @@ func (s *Sender) sendShortened(ctx context.Context, whole slack.Post) (slack.Pos
 	if err != nil {
 		return short, posted, err
 	}
+
 	// The proxy may just as well have stopped everything, until this moment.
 	whole.Channel = posted.Channel
 	whole.UpdateTS = posted.TS
 	if _, err := s.Poster.Send(ctx, whole); err == nil {
 		return whole, posted, nil
 	}
+
 	s.Log.Warn("a proxy stops a message for its content or size, its text alone was sent", "incident_id", whole.IncidentID, "seq", whole.Seq)
 	return short, posted, nil
 }
@@ -190,17 +204,20 @@ func (s *Sender) detailsGone(ctx context.Context, o store.Out, th store.Thread) 
 		if err != nil || !ok {
 			return err
 		}
+
 		if now.DetailsTS == th.DetailsTS {
 			now.DetailsTS = ""
 			if err := tx.SaveThread(ctx, now); err != nil {
 				return err
 			}
+
 			if _, err := tx.Enqueue(ctx, store.Out{
 				Lane: PostLane(now.Lane), Thread: o.Thread, Kind: store.KindDetails, Body: o.Body, Created: s.Now(), Due: s.Now(),
 			}); err != nil {
 				return err
 			}
 		}
+
 		return tx.Drop(ctx, o.Seq)
 	})
 }
@@ -213,20 +230,24 @@ func (s *Sender) rootGone(ctx context.Context, o store.Out, th store.Thread, kee
 		if err != nil || !ok {
 			return err
 		}
+
 		if now.RootTS == th.RootTS && now.RootTS != "" {
 			if now.Roots >= maxRoots {
 				s.Log.Error("the root was deleted again and again and is not posted any more", "incident_id", th.ID)
 				return tx.Drop(ctx, o.Seq)
 			}
+
 			s.Metrics.Recreated.Inc()
 			s.Log.Warn("the root is gone and is posted again", "incident_id", th.ID)
 			if err := s.anew(ctx, tx, now, now.RootTS); err != nil {
 				return err
 			}
 		}
+
 		if keep {
 			return tx.Later(ctx, o.Seq, s.Now(), false)
 		}
+
 		return tx.Drop(ctx, o.Seq)
 	})
 }
@@ -240,11 +261,13 @@ func (s *Sender) stray(ctx context.Context, o store.Out, th store.Thread, posted
 	if d, ok := s.Poster.(Deleter); ok {
 		call, cancel := context.WithTimeout(ctx, workspace.CallTimeout)
 		defer cancel()
+
 		err := d.Delete(call, posted.Channel, posted.TS)
 		if removed = err == nil; err != nil {
 			s.Log.Warn("a stray reply could not be removed", "incident_id", o.Thread, "error", err)
 		}
 	}
+
 	return s.rootGone(ctx, o, th, removed && o.Kind == store.KindReply)
 }
 
@@ -254,18 +277,22 @@ func (s *Sender) anew(ctx context.Context, tx *store.Tx, th store.Thread, previo
 	th.Previous = previous
 	th.RootTS = ""
 	th.DetailsTS = ""
+
 	if err := tx.SaveThread(ctx, th); err != nil {
 		return err
 	}
+
 	for _, kind := range []string{store.KindEdit, store.KindEditDetails, store.KindDetails} {
 		if err := tx.DropKind(ctx, th.ID, kind); err != nil {
 			return err
 		}
 	}
+
 	it, err := s.Inbox.NewItem(inbox.Repost, RepostEvent{th.ID})
 	if err != nil {
 		return err
 	}
+
 	return tx.Put(ctx, it)
 }
 

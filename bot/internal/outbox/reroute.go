@@ -32,6 +32,7 @@ func (s *Sender) reroute(ctx context.Context, o store.Out, th store.Thread, caus
 	if err != nil {
 		return err
 	}
+
 	to, due := home, s.Now()
 	switch th.Lane {
 	case home:
@@ -39,23 +40,28 @@ func (s *Sender) reroute(ctx context.Context, o store.Out, th store.Thread, caus
 	case s.Config().Fallback:
 		due = due.Add(ChannelPause)
 	}
+
 	if to == th.Lane {
 		return s.later(ctx, o, ChannelPause, false)
 	}
+
 	return s.Store.Update(ctx, "moving to another channel", func(tx *store.Tx) error {
 		now, ok, err := tx.Thread(ctx, th.ID)
 		if err != nil || !ok {
 			return err
 		}
+
 		// Posts and edits of one thread may find out at the same time.
 		if now.Lane == th.Lane {
 			if err := s.moveThread(ctx, tx, now, to, home); err != nil {
 				return err
 			}
 		}
+
 		if o.Kind == store.KindEdit || o.Kind == store.KindEditDetails || o.Kind == store.KindDetails {
 			return tx.Drop(ctx, o.Seq)
 		}
+
 		return tx.Later(ctx, o.Seq, due, false)
 	})
 }
@@ -67,16 +73,19 @@ func (s *Sender) findHomeChannel(ctx context.Context, th store.Thread) (string, 
 	if err != nil || !ok { // answers and lists have no route
 		return th.Lane, err
 	}
+
 	var st incident.State
 	if err := json.Unmarshal(row.Body, &st); err != nil {
 		return "", fmt.Errorf("reading incident %s: %w", th.ID, err)
 	}
+
 	switch {
 	case st.Gathers() && slices.Contains(s.Config().Channels(), st.Subjects[0].Name):
 		return st.Subjects[0].Name, nil
 	case len(st.Alerts) > 0:
 		return s.Config().ChannelFor(st.Cluster, st.Alerts[0]), nil
 	}
+
 	return s.Config().Channel, nil
 }
 
@@ -86,14 +95,17 @@ func (s *Sender) moveThread(ctx context.Context, tx *store.Tx, th store.Thread, 
 			return err
 		}
 	}
+
 	th.Lane = to
 	th.Channel = ""
 	th.Reason = ""
+
 	if to != home {
 		th.Reason = fmt.Sprintf("This belongs in %s, which does not take messages (unknown, archived, or the bot is not in it).", home)
 	}
 	if th.RootTS != "" {
 		return s.anew(ctx, tx, th, "")
 	}
+
 	return tx.SaveThread(ctx, th)
 }

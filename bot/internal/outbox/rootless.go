@@ -29,11 +29,13 @@ func (s *Sender) restoreRoots(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	for _, id := range ids {
 		s.Log.Warn("an open incident has no root, posting one", "incident_id", id)
 		if err := s.Inbox.Append(ctx, inbox.Repost, RepostEvent{id}); err != nil {
 			return err
 		}
 	}
+
 	return s.Store.DropStranded(ctx, string(incident.Closed))
 }

@@ -36,6 +36,7 @@ func (s *Sender) Run(ctx context.Context) {
 			busy[lane] = true
 			go func() { s.sendLane(ctx, lane); ended <- lane }()
 		}
+
 		select {
 		case lane := <-ended:
 			delete(busy, lane)
@@ -44,6 +45,7 @@ func (s *Sender) Run(ctx context.Context) {
 		case <-s.Loops.Quit():
 		case <-ctx.Done():
 		}
+
 		if s.Loops.Stopping(ctx) {
 			for range busy {
 				<-ended
@@ -80,9 +82,11 @@ func (s *Sender) sendLane(ctx context.Context, lane string) {
 			s.Log.Error("the outbox could not be read", "error", err)
 			return
 		}
+
 		if !ok {
 			return
 		}
+
 		if err := s.sendRow(ctx, o); err != nil {
 			s.StoreHealth.NoteFailedWrite(err)
 			s.Log.Error("a message could not be booked", "seq", o.Seq, "reason", metrics.StoreReason(err), "error", err)
@@ -98,22 +102,27 @@ func (s *Sender) sendRow(ctx context.Context, o store.Out) error {
 	if o.Kind == store.KindDuplicateSearch {
 		return s.removeDuplicates(ctx, o)
 	}
+
 	if o.Maybe && o.Kind != store.KindEdit && o.Kind != store.KindEditDetails {
 		done, err := s.lookForLost(ctx, o)
 		if err != nil || done {
 			return err
 		}
+
 		if err := s.expectDuplicate(ctx, o); err != nil {
 			return err
 		}
 	}
+
 	out, ok, err := s.intend(ctx, o)
 	if err != nil || !ok {
 		return err
 	}
+
 	if out.Kind == store.KindRespond {
 		return s.respond(ctx, out)
 	}
+
 	return s.sendMessage(ctx, out)
 }
 
@@ -132,28 +141,35 @@ func (s *Sender) sendMessage(ctx context.Context, o store.Out) error {
 	if err != nil {
 		return err
 	}
+
 	if !ok {
 		return s.drop(ctx, o, "no_thread", nil)
 	}
+
 	if uprooted(o.Kind, th) {
 		// Another lane found the message gone since this row was picked. Sent now, it would
 		// stand in the channel by itself; it waits for what is posted anew.
 		return s.later(ctx, o, 0, false)
 	}
+
 	if s.shown.same(p) {
 		s.count(o, "same")
 		return s.sent(ctx, o, th, slack.Posted{Channel: p.Channel, TS: p.UpdateTS})
 	}
+
 	call, cancel := context.WithTimeout(ctx, workspace.CallTimeout)
 	defer cancel()
+
 	posted, err := s.Poster.Send(call, p)
 	if errors.Is(err, slack.ErrIntercepted) && o.Attempt >= shortenFrom {
 		p, posted, err = s.sendShortened(call, p)
 	}
+
 	if !s.Store.Leads() || (ctx.Err() != nil && err != nil) {
 		s.tellOvertaken(o, th, err)
 		return nil // the intent stands, the next one searches
 	}
+
 	s.noteAttempt(th.Lane, err)
 	if err == nil {
 		s.Workspace.SetTokenRefused(false)
@@ -162,6 +178,7 @@ func (s *Sender) sendMessage(ctx context.Context, o store.Out) error {
 		s.Metrics.PostDelay.WithLabelValues(o.Kind).Observe(max(0, s.Now().Sub(o.Wanted).Seconds()))
 		return s.sent(ctx, o, th, posted)
 	}
+
 	return s.refused(ctx, o, th, err)
 }
 
@@ -177,14 +194,17 @@ func (s *Sender) compose(ctx context.Context, o store.Out) (p slack.Post, th sto
 		s.Log.Error("a message could not be read and was dropped", "seq", o.Seq, "error", err)
 		return p, th, false, nil
 	}
+
 	th, ok, err = s.Store.Thread(ctx, o.Thread)
 	if err != nil || !ok {
 		return p, th, false, err
 	}
+
 	p = slack.Post{Channel: th.Channel, Message: body.Message, IncidentID: o.Thread, Seq: o.Seq, Broadcast: body.Broadcast, May: s.Store.Leads}
 	if p.Channel == "" {
 		p.Channel = th.Lane
 	}
+
 	switch o.Kind {
 	case store.KindReply, store.KindDetails:
 		if !body.Unthreaded {
@@ -196,9 +216,11 @@ func (s *Sender) compose(ctx context.Context, o store.Out) (p slack.Post, th sto
 		p.ThreadTS = th.RootTS
 		p.UpdateTS = th.DetailsTS
 	}
+
 	if o.Kind == store.KindRoot || o.Kind == store.KindEdit {
 		p.Message = s.decorate(p.Message, th, s.late(o))
 	}
+
 	return p, th, true, nil
 }
 
@@ -215,15 +237,18 @@ func (s *Sender) sent(ctx context.Context, o store.Out, th store.Thread, posted 
 	if !posted.Threaded && isThreaded(o) {
 		return s.stray(ctx, o, th, posted)
 	}
+
 	var body Outgoing
 	if o.Kind == store.KindRoot || o.Kind == store.KindEdit {
 		_ = json.Unmarshal(o.Body, &body) // what can't be read has no gist
 	}
+
 	return s.Store.Update(ctx, "booking a message", func(tx *store.Tx) error {
 		now, ok, err := tx.Thread(ctx, th.ID)
 		if err != nil {
 			return err
 		}
+
 		if ok && now.RootTS == th.RootTS && now.Lane == th.Lane { // else it has moved meanwhile
 			switch o.Kind {
 			case store.KindRoot:
@@ -232,6 +257,7 @@ func (s *Sender) sent(ctx context.Context, o store.Out, th store.Thread, posted 
 				now.Roots = now.Roots + 1
 				now.Gist = body.Gist.Encode()
 				now.Replaced = time.Time{}
+
 				if late := s.late(o); late >= s.Config().LateAfter {
 					now.Late = late
 				}
@@ -245,10 +271,12 @@ func (s *Sender) sent(ctx context.Context, o store.Out, th store.Thread, posted 
 			case store.KindDetails:
 				now.DetailsTS = posted.TS
 			}
+
 			if err := tx.SaveThread(ctx, now); err != nil {
 				return err
 			}
 		}
+
 		s.rooted(o, body)
 		return tx.Sent(ctx, o)
 	})
@@ -289,6 +317,7 @@ func (s *Sender) decorate(m playbooks.Message, th store.Thread, late time.Durati
 	if th.Reason != "" {
 		notes = append(notes, playbooks.T(th.Reason))
 	}
+
 	if th.Previous != "" {
 		notes = append(notes, playbooks.Rich{{Text: "Posted again, because the "}, {Text: "first message", URL: s.Workspace.Permalink(th.Channel, th.Previous)}, {Text: " was deleted."}})
 	}
@@ -298,5 +327,6 @@ func (s *Sender) decorate(m playbooks.Message, th store.Thread, late time.Durati
 	if len(notes) > 0 {
 		m.Footer = append(append([]playbooks.Rich{}, m.Footer...), notes...)
 	}
+
 	return m
 }

@@ -28,15 +28,18 @@ type sendFailures struct {
 func (s *Sender) noteAttempt(channel string, err error) {
 	s.failures.mu.Lock()
 	defer s.failures.mu.Unlock()
+
 	// A limit on edits or replies keeps nothing waiting.
 	if err == nil || errors.Is(err, slack.ErrEditClosed) || errors.Is(err, slack.ErrNoThreads) {
 		delete(s.failures.why, channel)
 		return
 	}
+
 	why := explainFailure(err)
 	if s.failures.why[channel] != why {
 		s.Log.Warn("a message did not get through to Slack", "channel", channel, "error", why)
 	}
+
 	s.failures.why[channel] = why
 }
 
@@ -45,12 +48,14 @@ func explainFailure(err error) string {
 	if errors.As(err, &retry) && retry.Err != nil {
 		err = retry.Err
 	}
+
 	switch {
 	case errors.Is(err, slack.ErrChannel):
 		return err.Error() + ". Type `/invite @kafka-oncall` there and let it post, or configure another channel or fallback_channel"
 	case errors.Is(err, slack.ErrIntercepted):
 		return err.Error() + ". Let this machine reach https://slack.com, and check HTTPS_PROXY"
 	}
+
 	return err.Error()
 }
 
@@ -66,14 +71,17 @@ func (s *Sender) readUndelivered(ctx context.Context) ([]store.Undelivered, erro
 func (s *Sender) CountUndelivered() float64 {
 	ctx, cancel := context.WithTimeout(s.Loops.Context(), 2*time.Second)
 	defer cancel()
+
 	channels, err := s.readUndelivered(ctx)
 	if err != nil {
 		return math.NaN()
 	}
+
 	n := 0
 	for _, c := range channels {
 		n += c.Incidents
 	}
+
 	return float64(n)
 }
 
@@ -83,8 +91,10 @@ func (s *Sender) DescribeUndelivered(ctx context.Context) []string {
 	if err != nil {
 		return []string{"the outbox cannot be read: " + metrics.StoreReason(err)}
 	}
+
 	s.failures.mu.Lock()
 	defer s.failures.mu.Unlock()
+
 	var lines []string
 	for _, c := range channels {
 		line := fmt.Sprintf("messages of %s have not reached channel %s", playbooks.Count(c.Incidents, "incident"), c.Channel)
@@ -93,5 +103,6 @@ func (s *Sender) DescribeUndelivered(ctx context.Context) []string {
 		}
 		lines = append(lines, line)
 	}
+
 	return lines
 }

@@ -39,16 +39,20 @@ func (s *Sender) replyInsteadOfEditing(ctx context.Context, o store.Out) error {
 	if !ok || o.Kind != store.KindEdit {
 		return s.Store.Update(ctx, doing, func(tx *store.Tx) error { return tx.Sent(ctx, o) })
 	}
+
 	card := s.RenderCard(st)
 	now := s.Now()
+
 	return s.Store.Update(ctx, doing, func(tx *store.Tx) error {
 		th, ok, err := tx.Thread(ctx, o.Thread)
 		if err != nil {
 			return err
 		}
+
 		was := ReadGist(th)
 		is := card.Gist
 		pressed := is.AckedBy != was.AckedBy || is.StepsDone != was.StepsDone
+
 		switch due := th.Replaced.Add(CardEvery); {
 		case !ok, is == was:
 		case due.After(now) && !pressed && st.Phase != incident.Closed:
@@ -60,6 +64,7 @@ func (s *Sender) replyInsteadOfEditing(ctx context.Context, o store.Out) error {
 			th.Replaced = now
 			err = errors.Join(enqueueCard(ctx, tx, th, st, card, now), tx.SaveThread(ctx, th))
 		}
+
 		return errors.Join(err, tx.Sent(ctx, o))
 	})
 }

@@ -22,6 +22,7 @@ func (s *Sender) unthread(ctx context.Context, o store.Out, th store.Thread) err
 	if err := json.Unmarshal(o.Body, &body); err != nil {
 		return s.drop(ctx, o, "unreadable", err)
 	}
+
 	if len(body.Message.Calls) == 0 && !body.Broadcast {
 		s.Log.Warn("a reply is left out, as its thread takes none; allow replies in the channel's posting permissions", "incident_id", o.Thread, "channel", th.Lane, "kind", o.Kind)
 		return s.Store.Update(ctx, "leaving a reply out", func(tx *store.Tx) error {
@@ -32,6 +33,7 @@ func (s *Sender) unthread(ctx context.Context, o store.Out, th store.Thread) err
 			return errors.Join(tx.Drop(ctx, o.Seq), tx.DropKind(ctx, o.Thread, store.KindEditDetails))
 		})
 	}
+
 	body.Unthreaded = true
 	body.Broadcast = false
 	body.Message.Footer = append(body.Message.Footer, playbooks.Rich{
@@ -41,6 +43,7 @@ func (s *Sender) unthread(ctx context.Context, o store.Out, th store.Thread) err
 	if err != nil {
 		return err
 	}
+
 	return s.Store.Update(ctx, "moving a reply into the channel", func(tx *store.Tx) error {
 		if err := tx.Rewrite(ctx, o.Seq, raw); err != nil {
 			return err

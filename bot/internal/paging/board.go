@@ -33,9 +33,11 @@ func newPageBoard(pagers int) *pageBoard {
 		subjects:   map[string][]Subject{},
 		delivered:  map[incident.PageLabels]time.Time{},
 	}
+
 	for range pagers {
 		b.changed = append(b.changed, loop.NewSignal())
 	}
+
 	return b
 }
 
@@ -55,11 +57,13 @@ func (b *pageBoard) put(id string, pages []Alert, subjects []Subject) (was []Ale
 	isSame := func(x, y Alert) bool {
 		return x.Page == y.Page && x.annotations[annotationCause] == y.annotations[annotationCause]
 	}
+
 	if !slices.EqualFunc(was, pages, isSame) {
 		for _, c := range b.changed {
 			c.Wake()
 		}
 	}
+
 	return was
 }
 
@@ -77,6 +81,7 @@ func (b *pageBoard) listDue(now time.Time) (due []Alert) {
 			delete(b.byIncident, id)
 		}
 	}
+
 	return due
 }
 
@@ -100,6 +105,7 @@ func (b *pageBoard) noteDelivered(pages []incident.Page, now time.Time) {
 			delete(b.delivered, page.PageLabels)
 		}
 	}
+
 	maps.DeleteFunc(b.delivered, func(_ incident.PageLabels, at time.Time) bool { return now.Sub(at) >= incident.PageLife })
 }
 
@@ -118,5 +124,6 @@ func (b *pageBoard) listSubjects(now time.Time) (all []Subject) {
 			all = append(all, subject)
 		}
 	}
+
 	return all
 }

@@ -76,6 +76,7 @@ func (s *Service) wordPagesSafely(st incident.State) (all []Alert) {
 			annotations: map[string]string{"summary": say.Upper(p.Subject.String()) + " needs attention"},
 		})
 	}
+
 	return all
 }
 
@@ -94,6 +95,7 @@ func (s *Service) Load(ctx context.Context, open []incident.State) error {
 		}
 		return nil
 	})
+
 	if err != nil {
 		return err
 	}
@@ -103,8 +105,10 @@ func (s *Service) Load(ctx context.Context, open []incident.State) error {
 		ids[st.ID] = true
 		s.Publish(st)
 	}
+
 	s.board.keepOnly(ids)
 	s.hasLed.Store(true)
+
 	return nil
 }
 
@@ -118,6 +122,7 @@ func (s *Service) renewPages(ctx context.Context, to Pager, changed loop.Signal)
 		} else if failing && !now {
 			s.board.failing.Add(-1)
 		}
+
 		failing = now
 	}
 	defer setFailing(false)
@@ -142,15 +147,18 @@ func (s *Service) renewPages(ctx context.Context, to Pager, changed loop.Signal)
 			if failing {
 				s.Log.Info("Alertmanager takes incidents again", "alertmanager", to.String())
 			}
+
 			setFailing(false)
 		case !s.Loops.Stopping(ctx):
 			s.Metrics.PagePosts.WithLabelValues("error").Inc()
 			if !failing {
 				s.Log.Error("incidents can't be posted to Alertmanager, trying again", "alertmanager", to.String(), "error", err)
 			}
+
 			setFailing(true)
 			post.next = min(post.next, pageRetry)
 		}
+
 		s.Loops.Sleep(ctx, post.next, changed)
 	}
 }
@@ -174,6 +182,7 @@ func (s *Service) readLinks(ctx context.Context, pages []Alert, known threadLink
 			links[page.Thread] = s.Workspace.Permalink(thread.Channel, thread.RootTS)
 		}
 	}
+
 	return links
 }
 
@@ -206,6 +215,7 @@ func (s *Service) preparePost(due []Alert, links threadLinks) post {
 			EndsAt:       cmp.Or(page.Ended, now.Add(incident.PageLife)),
 			GeneratorURL: cmp.Or(link, page.annotations[AnnotationRunbook]),
 		}
+
 		if link != "" {
 			alert.Annotations["thread_url"] = link
 		}
@@ -213,6 +223,7 @@ func (s *Service) preparePost(due []Alert, links threadLinks) post {
 		out.pages = append(out.pages, page.Page)
 		out.alerts = append(out.alerts, alert)
 	}
+
 	return out
 }
 

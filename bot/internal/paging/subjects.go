@@ -30,6 +30,7 @@ func (s *Service) listSubjectsOf(st incident.State) (all []Subject) {
 	if st.Phase == incident.Closed {
 		return nil
 	}
+
 	nameCluster := func(gathered string) string { return s.Config().NameCluster(cmp.Or(gathered, st.Cluster)) }
 
 	for _, outage := range st.Outages {
@@ -48,5 +49,6 @@ func (s *Service) listSubjectsOf(st incident.State) (all []Subject) {
 			all = append(all, Subject{Cluster: nameCluster(x.Cluster), Subject: x.Subject, Measured: x.At})
 		}
 	}
+
 	return all
 }

@@ -23,6 +23,7 @@ func dropLogQuotes(st incident.State) incident.State {
 			st.Standings[i].Headline = nameLoggedCause(standing.Class, standing.Subject.String())
 		}
 	}
+
 	return st
 }
 
@@ -43,6 +44,7 @@ func rewordLoggedFindings(d *diagnose.Diagnosis) *diagnose.Diagnosis {
 		measured := slices.IndexFunc(d.Findings, func(f diagnose.Finding) bool {
 			return f.Basis != diagnose.BasisLogs && f.Subject == logged.Subject
 		})
+
 		if measured >= 0 {
 			summary = say.Sentence(d.Findings[measured].Headline) + " " + summary
 		}
@@ -51,6 +53,7 @@ func rewordLoggedFindings(d *diagnose.Diagnosis) *diagnose.Diagnosis {
 		reworded.Findings[i].Past = ""
 		reworded.Findings[i].Summary = summary
 	}
+
 	return &reworded
 }
 

@@ -31,15 +31,19 @@ func (s *Service) wordPages(st incident.State) (all []Alert) {
 			"description":   describeInPlainText(card),
 			annotationCause: string(class), "next_step": say.Upper(spellLinks(card.Next)),
 		}
+
 		addRunbook(annotations, s.Config(), class)
 		if card.Command != "" { // never apart from its preconditions
 			annotations["next_step"] += "\n" + card.Command
 		}
+
 		for _, l := range links {
 			annotations[l.Name+"_url"] = l.URL
 		}
+
 		all = append(all, Alert{Page: p, Thread: st.ID, Labels: s.Config().ListPageLabels(p.PageLabels), annotations: routing.DropEmpty(annotations)})
 	}
+
 	return all
 }
 
@@ -52,14 +56,17 @@ func (s *Service) describePaged(st incident.State, p incident.Page) (playbooks.M
 		}
 		return playbooks.Root(s.Cards.View(st)), class, s.Config().ListTeamLinks(st)
 	}
+
 	x := incident.Standing{Headline: say.Upper(p.Subject.String()), Class: diagnose.Undecided}
 	if i := slices.IndexFunc(st.Standings, func(x incident.Standing) bool { return x.Subject == p.Subject && x.Cluster == p.Cluster }); i >= 0 {
 		x = st.Standings[i]
 	}
+
 	m := playbooks.Message{Title: playbooks.Marked(diagnose.Today, x.Headline), Summary: playbooks.T("Many incidents began at once, so this one has no diagnosis of its own yet.")}
 	if p.Subject.Kind == card.SubjectUnseen {
 		card.WordUnseen(&m, st)
 	}
+
 	return m, x.Class, s.Config().FindTeamNamed(p.Team).FillLinks(p.Cluster, p.Subject, "")
 }
 
@@ -82,15 +89,18 @@ func describeInPlainText(card playbooks.Message) string {
 			lines = append(lines, label+text)
 		}
 	}
+
 	add("", card.Summary.String())
 	add("", card.Before.String())
 	add("Next: ", spellLinks(card.Next))
 	add("", card.Command)
 	add("", card.Avoid.String())
+
 	for _, d := range card.Details {
 		for _, line := range d.Lines {
 			add("", line.String())
 		}
 	}
+
 	return strings.Join(lines, "\n")
 }

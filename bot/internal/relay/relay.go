@@ -121,6 +121,7 @@ func (s *Service) Run(ctx context.Context) {
 			relays[c.Name] = reportRelay{}
 		}
 	}
+
 	s.recordWatched(ctx, slices.Sorted(maps.Keys(relays)))
 
 	silences := newSilenceCache(s)
@@ -130,6 +131,7 @@ func (s *Service) Run(ctx context.Context) {
 				relays[r.Cluster] = s.passOn(ctx, r, relay, silences)
 			}
 		}
+
 		s.Loops.Sleep(ctx, ReportEvery, nil)
 	}
 }
@@ -166,6 +168,7 @@ func (s *Service) passOn(ctx context.Context, r Report, relay reportRelay, silen
 	if hasNews && s.Inbox.Append(ctx, inbox.Notice, e) != nil {
 		return relay
 	}
+
 	return next
 }
 
@@ -218,6 +221,7 @@ func (relay reportRelay) diff(cfg *settings.Settings, r Report, in reportContext
 		if _, listed := relay.sent[n.Alert.Subject]; e.All || listed { // only the first start's list tells of it
 			next.sent[n.Alert.Subject] = n.At
 		}
+
 		if e.All {
 			n.Muted = in.findSilence(n.Alert)
 			e.Notices = append(e.Notices, n)
@@ -232,6 +236,7 @@ func (relay reportRelay) diff(cfg *settings.Settings, r Report, in reportContext
 			e.Ended = append(e.Ended, sub)
 		}
 	}
+
 	return e, next
 }
 
@@ -254,6 +259,7 @@ func (t Trouble) isEarlier(r Report) bool {
 	case t.Urgency == diagnose.ActNow:
 		return t.HasStopped() && (t.Whole || t.Sign.Kind == diagnose.SignUnread) && t.Sign.Since.Before(r.Began.Add(-inUse))
 	}
+
 	return t.estimateBeginning().Before(r.Began)
 }
 
@@ -276,9 +282,11 @@ func (t Trouble) asAlert(cfg routing.Config, cluster string) incident.Alert {
 		Name: routing.WatcherAlert, Kind: incident.KindBroker, Firing: true, Watcher: true, StartsAt: t.At, Severity: "warning",
 		Subject: t.Subject, Topic: t.Sign.Partition.Topic, Summary: playbooks.Clean(t.Headline, card.MaxText),
 	}
+
 	if t.Urgency == diagnose.ActNow {
 		a.Severity = "critical"
 	}
+
 	a.Labels = map[string]string{"alertname": a.Name, "cluster": cluster, "severity": a.Severity}
 	if t.Subject.Kind == incident.SubjectGroup {
 		if a.Topic == "" && len(t.Traits.Topics) > 0 {
@@ -286,6 +294,7 @@ func (t Trouble) asAlert(cfg routing.Config, cluster string) incident.Alert {
 		}
 		a.Kind, a.Labels["group"], a.Labels["topic"] = incident.KindLag, t.Subject.Name, a.Topic
 	}
+
 	if t.Subject.Kind == incident.SubjectTopic {
 		a.Kind = incident.KindOther
 		a.StartsAt = t.Sign.Since
@@ -293,9 +302,11 @@ func (t Trouble) asAlert(cfg routing.Config, cluster string) incident.Alert {
 		a.Labels["topic"] = t.Subject.Name
 		a.Fall = t.Fall
 	}
+
 	if t.Subject.Kind == incident.SubjectConnector {
 		a.Kind = incident.KindOther
 		a.Labels["connector"] = t.Subject.Name
 	}
+
 	return cfg.Route(cluster, a)
 }

@@ -58,10 +58,12 @@ func (c *silenceCache) find(ctx context.Context, a incident.Alert) incident.Mute
 		if !isItsPage {
 			continue
 		}
+
 		if m := all.FindForPage(p.Thread, p.Labels); m.Until.After(muted.Until) {
 			muted = m
 		}
 	}
+
 	return muted
 }
 
@@ -72,7 +74,9 @@ func (c *silenceCache) read(ctx context.Context) alertmanager.Silences {
 		} else {
 			c.all = all
 		}
+
 		c.when = time.Now()
 	}
+
 	return c.all
 }

@@ -54,6 +54,7 @@ func (s *Service) CountUnpaged(ctx context.Context) {
 			if !logged[o] && !overdue[o] {
 				s.Log.Error("an outage has neither a page nor a reason for none", "cluster", o.cluster, "subject", o.subject.String())
 			}
+
 			overdue[o] = true
 		}
 
@@ -81,6 +82,7 @@ func (s *Service) listUnpaged(ctx context.Context, silences *silenceCache) (unpa
 	if s.Reporter == nil {
 		return unpaged
 	}
+
 	for _, r := range s.Reporter.Reports() {
 		if !s.expectsIncidents(r.Cluster) {
 			continue
@@ -92,6 +94,7 @@ func (s *Service) listUnpaged(ctx context.Context, silences *silenceCache) (unpa
 			}
 		}
 	}
+
 	return unpaged
 }
 
@@ -124,6 +127,7 @@ func (s *Service) isMutedWithoutIncident(ctx context.Context, r Report, t Troubl
 		mayCover := p.CoversLoss || !ledger.IsLoss(t.Class, t.Sign.Kind)
 		return lasts && mayCover && t.Subject.Kind == incident.SubjectGroup && p.CoversGroup(t.Subject.Name)
 	}
+
 	if slices.ContainsFunc(s.Overrides.ListSparingPlans(), coversIt) {
 		return true
 	}

@@ -47,10 +47,12 @@ type unseenRelay struct {
 // diff returns the notice that is due, if one is.
 func (relay unseenRelay) diff(cfg routing.Config, r Report) (*UnseenNotice, unseenRelay) {
 	lost := r.Coverage.ListLost()
+
 	// A new process doesn't know which groups its predecessor had judged.
 	ends := relay.firing || (!relay.settled && r.Complete && !r.Coverage.HasPassingGaps())
 	soon := r.Coverage
 	soon.At = soon.At.Add(unseenConfirmed)
+
 	if relay.next = cmp.Or(relay.next, soon.At); len(lost) == 0 && (ends || len(soon.ListLost()) == 0) {
 		relay.next = time.Time{}
 	}
@@ -60,15 +62,18 @@ func (relay unseenRelay) diff(cfg routing.Config, r Report) (*UnseenNotice, unse
 	if relay.firing, relay.settled = len(lost) > 0, true; relay.firing {
 		relay.next = r.Coverage.At.Add(unseenEvery)
 	}
+
 	n := UnseenNotice{Explained: r.Coverage.CountUnexplained() == 0}
 	a := incident.Alert{Name: card.UnseenAlert, Kind: incident.KindOther, Subject: card.UnseenGroups, Cluster: r.Cluster, Firing: len(lost) > 0, Severity: "warning", Local: true}
 	if r.Coverage.IsMostlyLost() {
 		a.Severity = "critical"
 	}
+
 	a.Labels = map[string]string{"alertname": a.Name, "cluster": r.Cluster, "severity": a.Severity}
 	a.Fingerprint = incident.WatcherFingerprint(r.Cluster, "", a.Subject)
 	a = cfg.Route(r.Cluster, a)
 	var lines []string
+
 	// One silent broker hides groups for several reasons, none of which names it.
 	if silent := describeSilent(r.Coverage); silent != "" && len(lost) > 0 {
 		lines = append(lines, silent)
@@ -76,17 +81,20 @@ func (relay unseenRelay) diff(cfg routing.Config, r Report) (*UnseenNotice, unse
 	if refusing := describeRefusing(r.Coverage); refusing != "" && len(lost) > 0 {
 		lines = append(lines, refusing)
 	}
+
 	for _, reason := range coverage.Reasons {
 		if gaps := filterGaps(lost, reason); len(gaps) > 0 {
 			since := slices.MinFunc(gaps, func(a, b coverage.Gap) int { return a.Since.Compare(b.Since) }).Since
 			lines = append(lines, nameGaps(gaps)+", since "+say.Clock(since)+": "+reason.Why()+". "+reason.Remedy())
 		}
 	}
+
 	a.Summary = strings.Join(lines, "\n")
 	n.Alert, n.Headline = a, "I can't see "+say.Count(len(lost))+" of "+say.Plural(r.Coverage.Groups.Judged+len(r.Coverage.Groups.Unseen), "group", "groups")+" in "+r.Cluster
 	if len(filterGaps(lost, coverage.Login)) > 0 {
 		n.Headline += ": my login is refused"
 	}
+
 	return &n, relay
 }
 
@@ -105,14 +113,17 @@ func (relay connectRelay) diff(cfg routing.Config, r Report) (*UnseenNotice, con
 	if !ends && (!lost || r.Coverage.At.Before(relay.next)) {
 		return nil, relay
 	}
+
 	a := incident.Alert{Name: card.UnseenConnectAlert, Kind: incident.KindOther, Subject: card.UnseenConnect, Cluster: r.Cluster, Firing: lost, Severity: "warning", Local: true}
 	a.Labels = map[string]string{"alertname": a.Name, "cluster": r.Cluster, "severity": a.Severity}
 	a.Fingerprint = incident.WatcherFingerprint(r.Cluster, "", a.Subject)
 	a = cfg.Route(r.Cluster, a)
+
 	if relay = (connectRelay{settled: true}); lost {
 		relay.next = r.Coverage.At.Add(unseenEvery)
 		a.Summary = "Since " + say.Clock(gap.Since) + ": " + gap.Reason.WhyOfConnect() + ". Check that the worker at connect.url runs; kafka-oncall check says more."
 	}
+
 	return &UnseenNotice{Alert: a, Headline: card.UnseenWords[card.UnseenConnect].Headline + r.Cluster}, relay
 }
 
@@ -126,14 +137,17 @@ func describeSilent(c coverage.Cluster) string {
 			servesOthers = servesOthers && g.ServesOthers
 		}
 	}
+
 	if len(ids) == 0 {
 		return ""
 	}
+
 	slices.Sort(ids)
 	text := "I get no answer from " + say.Fitting(len(ids), "broker ", "brokers ") + say.List(ids)
 	if servesOthers {
 		text += ", though consumers go on reading from " + say.Fitting(len(ids), "it", "them")
 	}
+
 	return text + ". " + coverage.Unreachable.Remedy()
 }
 
@@ -143,14 +157,17 @@ func describeRefusing(c coverage.Cluster) string {
 	for _, g := range filterGaps(c.Brokers.Unseen, coverage.Login) {
 		ids = append(ids, g.Name)
 	}
+
 	if len(ids) == 0 {
 		return ""
 	}
+
 	slices.Sort(ids)
 	text := say.Fitting(len(ids), "Broker ", "Brokers ") + say.List(ids) + say.Fitting(len(ids), " refuses", " refuse") + " my login."
 	if c.Brokers.Judged > 0 {
 		text += " The others may answer only because my connections to them are older."
 	}
+
 	return text
 }
 
@@ -163,13 +180,16 @@ func nameGaps(gaps []coverage.Gap) string {
 	if gaps[0].Name == "" {
 		return say.Plural(len(gaps), "group", "groups")
 	}
+
 	var names []string
 	for _, g := range gaps[:min(len(gaps), unseenNamed)] {
 		names = append(names, playbooks.Clean(g.Name, card.MaxName))
 	}
+
 	if more := len(gaps) - len(names); more > 0 {
 		names = append(names, say.Count(more)+" more")
 	}
+
 	return say.Fitting(len(gaps), "Group ", "Groups ") + say.List(names)
 }
 
@@ -180,10 +200,12 @@ func listNeverSeen(cfg routing.Config, r Report) (all []Notice) {
 		if len(gaps) == 0 || !reason.IsPermanent() {
 			continue
 		}
+
 		t := Trouble{Standing: incident.Standing{Subject: incident.Subject{Kind: card.SubjectUnseen, Name: string(reason)}, At: r.Completed}}
 		t.Headline = nameGaps(gaps) + " can't be watched: " + reason.Why()
 		all = append(all, Notice{Alert: t.asAlert(cfg, r.Cluster), At: t.At, Earlier: true})
 	}
+
 	return all
 }
 
@@ -196,5 +218,6 @@ func (s *Service) DescribeCoverage(fits func(Report) bool) (lines []string) {
 			}
 		}
 	}
+
 	return lines
 }

@@ -17,12 +17,15 @@ func (c Config) Audiences() []slack.Audience {
 		}
 		all = append(all, a)
 	}
+
 	for i, r := range c.Routes {
 		add(slack.Audience{Channel: r.Channel, Who: r.Call, Key: fmt.Sprintf("routes[%d].call", i)})
 	}
+
 	for i, t := range c.Teams {
 		add(slack.Audience{Channel: c.FindTeamChannel(t), Who: t.Call, Key: fmt.Sprintf("teams[%d].call", i)})
 	}
+
 	all = slices.DeleteFunc(all, func(a slack.Audience) bool { return len(a.Who) == 0 })
 	for _, a := range slices.Clone(all) {
 		if c.FindFallback(a.Channel) != "" && a.Channel != c.Fallback {
@@ -31,5 +34,6 @@ func (c Config) Audiences() []slack.Audience {
 			all = append(all, a)
 		}
 	}
+
 	return all
 }

@@ -59,12 +59,15 @@ func (c Config) Channels() []string {
 	if c.Fallback != "" {
 		out = append(out, c.Fallback)
 	}
+
 	for _, r := range c.Routes {
 		out = append(out, r.Channel)
 	}
+
 	for _, t := range c.Teams {
 		out = append(out, c.FindTeamChannel(t))
 	}
+
 	slices.Sort(out)
 	return slices.Compact(out)
 }

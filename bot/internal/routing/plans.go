@@ -33,8 +33,10 @@ func (c Config) ScopePlan(p ledger.Plan, groups []string, channel string) ledger
 	for _, subject := range covered {
 		p.Teams = append(p.Teams, c.FindOwner(p.Cluster, subject).Team)
 	}
+
 	slices.Sort(p.Teams)
 	p.Teams = slices.Compact(p.Teams)
+
 	return p
 }
 
@@ -46,12 +48,15 @@ func ListNamedInPlan(p ledger.Plan) (named []incident.Subject) {
 			named = append(named, Ref{Group: group}.Subject())
 		}
 	}
+
 	for _, topic := range p.Topics {
 		named = append(named, Ref{Topic: topic}.Subject())
 	}
+
 	for _, id := range p.Brokers {
 		named = append(named, incident.Broker(id))
 	}
+
 	return named
 }
 
@@ -62,6 +67,7 @@ func (c Config) ListTeamsOfPlan(p ledger.Plan, channel string) []Team {
 	for _, name := range p.Teams {
 		all = append(all, c.FindTeamNamed(name))
 	}
+
 	if p.Whole {
 		all = slices.DeleteFunc(slices.Clone(c.Teams), func(t Team) bool { return !t.WorksIn(p.Cluster) })
 		all = append(all, Team{}) // for what nobody owns
@@ -77,6 +83,7 @@ func (c Config) ListTeamsOfPlan(p ledger.Plan, channel string) []Team {
 	if shown := slices.DeleteFunc(slices.Clone(all), isHidden); len(shown) > 0 {
 		return shown
 	}
+
 	return all
 }
 

@@ -41,13 +41,16 @@ func (c Config) HidePrivateLead(d *diagnose.Diagnosis, channel string) (_ diagno
 		}
 		return c.FindOwningTeam(d.Target.Cluster, Ref{Group: name}.Subject())
 	}
+
 	if d == nil || !findTeam(d.Primary()).IsHiddenFrom(channel) || !d.Primary().Urgency.Exceeds(diagnose.UrgencyUnknown) {
 		return diagnose.Diagnosis{}, false
 	}
+
 	lead := diagnose.Finding{
 		Class: diagnose.Undecided, Confidence: diagnose.Open, Urgency: d.Primary().Urgency,
 		Headline: "A private team's group needs attention", Summary: ExplainPrivate(findTeam(d.Primary())),
 	}
+
 	others := slices.DeleteFunc(slices.Clone(d.Findings), func(f diagnose.Finding) bool { return findTeam(f).IsHiddenFrom(channel) })
 	return diagnose.Diagnosis{Schema: d.Schema, At: d.At, Target: d.Target, Findings: append([]diagnose.Finding{lead}, others...)}, true
 }

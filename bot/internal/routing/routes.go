@@ -28,11 +28,13 @@ func (r Route) matches(labels map[string]string) bool {
 			return false
 		}
 	}
+
 	for label, pattern := range r.MatchRE {
 		if fits, err := regexp.MatchString("^(?:"+pattern+")$", labels[label]); err != nil || !fits {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -54,6 +56,7 @@ func (c Config) findRoute(cluster string, a incident.Alert) destination {
 			t = c.FindTeam(func(t Team) bool { return t.TakesTheRest() && t.WorksIn(c.NameCluster(cluster)) })
 		}
 	}
+
 	return destination{incident.Owner{Channel: c.FindTeamChannel(t), Team: t.Name}, c.listCalledOf(t), !t.TakesTheRest()}
 }
 
@@ -86,6 +89,7 @@ func (c Config) FindOwner(cluster string, sub incident.Subject) incident.Owner {
 		outage.Labels["connector"] = sub.Name
 	default:
 	}
+
 	return c.findRoute(cluster, outage).Owner
 }
 
@@ -94,19 +98,23 @@ func (c Config) matchRoutes(cluster string, a incident.Alert) Route {
 	if len(c.Routes) == 0 {
 		return Route{}
 	}
+
 	labels := map[string]string{}
 	maps.Copy(labels, a.Labels)
 	labels["cluster"] = cluster
 	labels["group"] = alertmanager.First(a.Labels, c.Labels.Group)
 	labels["topic"] = cmp.Or(a.Topic, alertmanager.First(a.Labels, c.Labels.Topic))
+
 	if a.Subject.Kind == incident.SubjectGroup {
 		labels["group"] = a.Subject.Name
 	}
+
 	for _, r := range c.Routes {
 		if r.matches(labels) {
 			return r
 		}
 	}
+
 	return Route{}
 }
 
@@ -134,16 +142,20 @@ func (c Config) ListCalled(st incident.State) (who []string) {
 	if len(c.Teams) == 0 && !slices.ContainsFunc(c.Routes, func(r Route) bool { return r.Call != nil }) {
 		return c.Call.Who
 	}
+
 	for i, a := range st.Alerts {
 		if a.Labels == nil && i > 0 {
 			continue // only the first alerts keep theirs
 		}
+
 		ids := c.findRoute(cmp.Or(a.Cluster, st.Cluster), a).call
 		if a.Team != "" { // an alert may have moved with its card
 			ids = c.listCalledOf(c.FindTeamNamed(a.Team))
 		}
+
 		who = append(who, ids...)
 	}
+
 	slices.Sort(who)
 	return slices.Compact(who)
 }
@@ -167,5 +179,6 @@ func (c Config) ListOwners(st incident.State) (owners []incident.Owner, differ b
 		}
 		owners, differ = append(owners, to.Owner), differ || (to.Owner != a.Owner() && a.Channel+to.Team != "")
 	}
+
 	return owners, differ
 }

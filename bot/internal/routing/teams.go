@@ -116,10 +116,12 @@ func (t Team) FillLinks(cluster string, sub incident.Subject, topic string) (lin
 			isWhole = isWhole && values[placeholder] != ""
 			return strings.ReplaceAll(url.QueryEscape(values[placeholder]), "+", "%20") // safe in a path too
 		})
+
 		if isWhole {
 			links = append(links, TeamLink{name, filled})
 		}
 	}
+
 	return links
 }
 
@@ -139,9 +141,11 @@ func (c Config) DescribeTeam(st incident.State) playbooks.Rich {
 	if name == "" {
 		return nil
 	}
+
 	line := playbooks.T("team " + name)
 	for _, l := range c.ListTeamLinks(st) {
 		line = append(line, playbooks.Span{Text: " · "}, playbooks.Span{Text: l.Name, URL: l.URL})
 	}
+
 	return line
 }

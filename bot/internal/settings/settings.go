@@ -72,6 +72,7 @@ func (s *Settings) LinksTo(host string) bool {
 			return true
 		}
 	}
+
 	return slices.ContainsFunc(s.LinkHosts, func(h string) bool {
 		h = strings.ToLower(h)
 		host := strings.ToLower(host)

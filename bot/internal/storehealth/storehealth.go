@@ -65,6 +65,7 @@ func (h *failures) clearIfQuiet() bool {
 	if time.Since(h.failedAt) < storeQuietFor {
 		return false
 	}
+
 	h.failure = nil
 	return true
 }
@@ -112,6 +113,7 @@ func (m *Monitor) CheckRoom(ctx context.Context) bool {
 	if err != nil {
 		m.NoteFailedWrite(err)
 	}
+
 	return err == nil
 }
 
@@ -135,6 +137,7 @@ func (m *Monitor) CheckReady(ctx context.Context) error {
 	if failure == nil {
 		return nil
 	}
+
 	return fmt.Errorf("cannot be written: %s. No new incident is posted or paged. %s",
 		metrics.StoreReason(failure), m.advise(failure))
 }
@@ -157,6 +160,7 @@ func (m *Monitor) advise(err error) string {
 	case errors.Is(err, store.ErrQueueFull):
 		return "More events wait than max_inbox allows. Look for a storm of alerts, or for errors in the bot's log."
 	}
+
 	return "The bot's log has the error."
 }
 

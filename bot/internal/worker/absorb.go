@@ -19,22 +19,27 @@ func (b *Batch) absorb(ctx context.Context, st incident.State) {
 		if now, ok := b.Incident(o.ID); ok {
 			o = now
 		}
+
 		young := b.Now.Sub(o.Opened) <= 2*b.w.Config().FirstVerdict
 		if t, ok := b.state[o.ID]; ok && t.split {
 			continue
 		}
+
 		if !young || st.Hidden || st.Phase == incident.Closed || (o.Diagnosis != nil && o.Ailed()) || !st.Absorbs(o, b.w.Config().Incident, b.Now) {
 			continue
 		}
+
 		if t, ok := b.state[o.ID]; (ok && t.open) || o.Hidden {
 			// Hidden, or opened in this very batch: there is no root to withhold yet.
 			st = b.swallow(st, o)
 			continue
 		}
+
 		held, err := b.w.Store.Withhold(ctx, o.ID, b.Now.Add(withheld))
 		if err != nil {
 			b.w.Log.Warn("an incident could not be absorbed", "incident_id", o.ID, "into", st.ID, "error", err)
 		}
+
 		if held {
 			st = b.swallow(st, o)
 		}
@@ -48,15 +53,18 @@ func (b *Batch) mergeByCause(ctx context.Context, t *touched) bool {
 	if !found {
 		return false
 	}
+
 	held, err := b.w.Store.Withhold(ctx, t.st.ID, b.Now.Add(withheld))
 	if err != nil {
 		b.w.Log.Warn("an incident could not be absorbed", "incident_id", t.st.ID, "into", st.ID, "error", err)
 		return false
 	}
+
 	held = held || t.open
 	b.swallow(st, t.st)
 	t.absorbed = held
 	t.edit = !held
+
 	return true
 }
 
@@ -75,6 +83,7 @@ func (b *Batch) swallow(st, o incident.State) incident.State {
 	b.AfterCommit(func() {
 		b.w.Log.Info("incident absorbed", "incident_id", closed.ID, "into", into.ID)
 	})
+
 	for _, a := range b.w.asking {
 		if a.Incident == closed.ID {
 			moved := *a
@@ -82,5 +91,6 @@ func (b *Batch) swallow(st, o incident.State) incident.State {
 			b.KeepAsk(&moved)
 		}
 	}
+
 	return into
 }

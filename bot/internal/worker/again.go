@@ -19,31 +19,38 @@ func (b *Batch) sameAgain(ctx context.Context, t *touched) {
 	if !f.Class.Decides() || playbooks.Urgency(f) == diagnose.NothingToDo || len(t.st.Subjects) == 0 {
 		return
 	}
+
 	found, err := past.List(ctx, b.w.Store, past.Query{Since: b.Now.Add(-past.Lately), Cluster: t.st.Cluster, Subject: t.st.Subjects[0]}, b.Now)
 	if err != nil {
 		b.w.Log.Warn("whether it happened before can't be told", "incident_id", t.st.ID, "error", err)
 		return
 	}
+
 	found = slices.DeleteFunc(found, func(x past.Summary) bool { return x.ID == t.st.ID || x.Class != f.Class })
 	words := b.habit(ctx, t.st, f.Class)
 	last := "Last time"
+
 	if words == "" && len(found) > 0 {
 		words = "The same happened at " + say.Clock(found[0].Began)
 		last = "Its thread"
 		if more := len(found) - 1; more > 0 {
 			words += " and " + playbooks.Count(more, "more time") + " in the last 7 days"
 		}
+
 		words += "."
 	}
+
 	if words == "" {
 		return
 	}
+
 	m := playbooks.Remark(b.w.Cards.View(t.st), words)
 	if len(found) > 0 {
 		if link := b.LinkTo(ctx, found[0].ID); link != "" {
 			m.Summary = append(m.Summary, playbooks.Span{Text: " "}, playbooks.Span{Text: last, URL: link})
 		}
 	}
+
 	t.says = append(t.says, saying{message: m})
 }
 
@@ -52,14 +59,17 @@ func (b *Batch) habit(ctx context.Context, st incident.State, class diagnose.Cla
 	if st.Subjects[0].Kind != incident.SubjectGroup || !class.Empties() {
 		return ""
 	}
+
 	episodes, err := b.w.Episodes.ListOfGroup(ctx, st.Cluster, st.Subjects[0].Name, b.Now.Add(-past.Lately))
 	if err != nil {
 		b.w.Log.Warn("what the group did before can't be told", "incident_id", st.ID, "error", err)
 		return ""
 	}
+
 	h, ok := past.Habit(episodes, b.Now)
 	if !ok || b.Now.Sub(episodes[0].To) > time.Hour {
 		return ""
 	}
+
 	return h.String()
 }

@@ -34,27 +34,34 @@ func (b *Batch) alerts(d alertmanager.Delivery) {
 			b.decided(incident.State{Cluster: a.Labels["cluster"]}, incident.Decided{Fingerprint: a.Fingerprint, Name: routing.PageAlert, Decision: incident.Ignored, Reason: incident.WhyOwnPage})
 			continue
 		}
+
 		m := b.w.Config().Mapping.Map(a)
 		in := b.w.applied.Route(m.Cluster, b.w.alert(a, m))
 		in.Grafana = d.Grafana
+
 		// An end in the future would make each later start look old.
 		in.StartsAt, in.EndsAt = inspect.Earlier(in.StartsAt, b.Now), inspect.Earlier(in.EndsAt, b.Now)
 		if m.Ignored {
 			b.decided(incident.State{Cluster: m.Cluster}, incident.Decided{Fingerprint: in.Fingerprint, Name: in.Name, Decision: incident.Ignored, Reason: incident.WhyConfigured})
 			continue
 		}
+
 		if st, ok := b.w.index.Known(in.Fingerprint); ok && st.Kind == incident.KindUnknownCluster && b.w.Config().Knows(m.Cluster) {
 			b.Step(st, incident.MovedOut{Fingerprint: in.Fingerprint})
 		}
+
 		if _, known := b.w.index.Known(in.Fingerprint); !known && in.Firing && testID(a.Labels) != "" {
 			groups = b.test(groups, m.Cluster, testID(a.Labels), in)
 			continue
 		}
+
 		groups = b.place(groups, m.Cluster, in)
 	}
+
 	for _, g := range groups {
 		b.deliver(g, d)
 	}
+
 	b.cutMembers(d.Cut)
 }
 
@@ -71,6 +78,7 @@ func (b *Batch) place(groups []*group, cluster string, in incident.Alert) []*gro
 		b.decided(incident.State{Cluster: cluster}, incident.Decided{Fingerprint: in.Fingerprint, Name: in.Name, Decision: incident.Ignored, Reason: why})
 		return groups
 	}
+
 	return b.open(groups, cluster, in)
 }
 
@@ -119,6 +127,7 @@ func (b *Batch) carryPages(to *group, pages []incident.Page) (others []incident.
 	if len(own) > 0 {
 		b.Step(b.state[to.st.ID].st, incident.PagesCarried{Pages: own})
 	}
+
 	return others
 }
 
@@ -135,17 +144,21 @@ func (b *Batch) openWithin(groups []*group, cluster string, in incident.Alert, i
 	if !b.w.Config().Knows(cluster) {
 		return b.gather(groups, incident.KindUnknownCluster, cluster, in)
 	}
+
 	if g := sharing(groups, cluster, in); g != nil {
 		g.placed = append(g.placed, incident.Placed{Alert: in, Why: incident.WhyNew})
 		return groups
 	}
+
 	if isBounded && !b.room(groups, in) {
 		return b.gather(groups, incident.KindRest, cluster, in)
 	}
+
 	st := incident.New(b.w.NewID(), cluster, in.Kind)
 	if prev, ok := b.w.index.About(cluster, in.Subject); ok {
 		st.Previous = prev.ID
 	}
+
 	return add(groups, st, in, incident.WhyNew, true)
 }
 
@@ -156,6 +169,7 @@ func sharing(groups []*group, cluster string, in incident.Alert) *group {
 		if !g.fresh || g.st.Gathers() || g.st.Cluster != cluster || !g.placed[0].SharesChannel(in) {
 			continue
 		}
+
 		for _, p := range g.placed {
 			// One diagnosis of a group answers all alerts but those on its brokers' caches.
 			isOfSameGroup := in.Subject.Kind == incident.SubjectGroup && p.CountsFetchErrors() == in.CountsFetchErrors()
@@ -163,10 +177,12 @@ func sharing(groups []*group, cluster string, in incident.Alert) *group {
 				return g
 			}
 		}
+
 		if g.st.Kind == in.Kind && g.placed[0].Measure == in.Measure && isOfConnector(g.placed[0].Alert) == isOfConnector(in) {
 			last = g
 		}
 	}
+
 	return last
 }
 
@@ -178,6 +194,7 @@ func add(groups []*group, st incident.State, in incident.Alert, why incident.Rea
 			return groups
 		}
 	}
+
 	return append(groups, &group{st: st, placed: []incident.Placed{p}, fresh: fresh})
 }
 
@@ -187,12 +204,14 @@ func (b *Batch) deliver(g *group, d alertmanager.Delivery) {
 	if now, ok := b.Incident(g.st.ID); ok && now.Phase != incident.Closed {
 		g.st = now
 	}
+
 	joining := incident.State{Cluster: g.st.Cluster}
 	for _, p := range g.placed {
 		if p.Firing && p.Why != incident.WhyKnown && !g.st.Gathers() {
 			joining.Alerts = append(joining.Alerts, p.Alert)
 		}
 	}
+
 	b.Step(b.w.Config().CallAnew(g.st, joining), incident.Delivered{Alerts: g.placed, GroupKey: d.GroupKey, Truncated: d.Truncated + d.Cut.Members(), Repeat: d.Repeat()})
 }
 
@@ -201,6 +220,7 @@ func (b *Batch) cutMembers(c alertmanager.Cut) {
 	if c.Members() == 0 {
 		return
 	}
+
 	n := c.Members()
 	b.AfterCommit(func() {
 		b.w.Metrics.Alerts.WithLabelValues(string(incident.Dropped), string(incident.WhyOverLimit)).Add(float64(n))
@@ -243,12 +263,15 @@ func (w *Worker) shownLabels(labels map[string]string) map[string]string {
 			out[name], room = value, room-len(name)-len(value)
 		}
 	}
+
 	for _, name := range w.Config().LabelsRead() {
 		keep(name)
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(labels)) {
 		keep(name)
 	}
+
 	return out
 }
 
@@ -270,14 +293,17 @@ func (w *Worker) link(raw string) string {
 			best = from
 		}
 	}
+
 	raw = w.Config().Links[best] + strings.TrimPrefix(raw, best)
 	u, err := url.Parse(raw)
 	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || len(raw) > 2048 || u.User != nil {
 		return ""
 	}
+
 	if !w.Config().LinksTo(u.Hostname()) {
 		w.Log.Debug("a link was left out; link_hosts can allow its host", "host", u.Hostname())
 		return ""
 	}
+
 	return u.String()
 }

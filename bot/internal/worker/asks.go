@@ -67,16 +67,19 @@ func (w *Worker) loadAsks(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	w.asking = waiting{}
 	for _, r := range rows {
 		var a Ask
 		if err := json.Unmarshal(r.Body, &a); err != nil {
 			return fmt.Errorf("reading question %s: %w", r.ID, err)
 		}
+
 		if !a.Done {
 			w.asking[a.ID] = &a
 		}
 	}
+
 	return nil
 }
 
@@ -85,10 +88,12 @@ func (b *Batch) FindAsk(ctx context.Context, id string) (*Ask, bool) {
 	if a, ok := b.asks[id]; ok {
 		return a, true
 	}
+
 	row, ok, err := b.w.Store.AskByID(ctx, id)
 	if err != nil || !ok {
 		return nil, false
 	}
+
 	return decodeAsk(row)
 }
 
@@ -109,10 +114,12 @@ func (b *Batch) FindRecentAsk(ctx context.Context, key string) (*Ask, bool) {
 			return a, true
 		}
 	}
+
 	row, ok, err := b.w.Store.AskByKey(ctx, key, since)
 	if err != nil || !ok {
 		return nil, false
 	}
+
 	return decodeAsk(row)
 }
 
@@ -138,6 +145,7 @@ func (b *Batch) ListWaitingFor(job check.Job) (asks []Ask) {
 			asks = append(asks, *a)
 		}
 	}
+
 	return asks
 }
 
@@ -147,9 +155,11 @@ func (b *Batch) saveAsks(ctx context.Context, tx *store.Tx) error {
 		if err != nil {
 			return fmt.Errorf("encoding a question: %w", err)
 		}
+
 		if err := tx.SaveAsk(ctx, store.Ask{ID: id, Key: a.Key, Created: a.Created, Body: body}); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }

@@ -94,6 +94,7 @@ func (b *Batch) closeExpired(timers []store.Timer, received time.Time) (rest []s
 			rest = append(rest, t)
 		}
 	}
+
 	return rest
 }
 
@@ -122,6 +123,7 @@ func (b *Batch) dispatch(ctx context.Context, it store.Item) error {
 	case inbox.Repost:
 		return inbox.Decode(it.Body, b.repost)
 	}
+
 	return b.w.Chat.TakeEvent(ctx, b, it)
 }
 
@@ -130,16 +132,19 @@ func (b *Batch) write(ctx context.Context, tx *store.Tx) error {
 	if err := tx.Take(ctx, b.ids...); err != nil {
 		return err
 	}
+
 	for _, t := range b.rang {
 		if err := tx.DropTimer(ctx, t); err != nil {
 			return err
 		}
 	}
+
 	for _, w := range b.first {
 		if err := w(ctx, tx); err != nil {
 			return err
 		}
 	}
+
 	// Roots go out in this order: those that only count alerts come last.
 	slices.SortStableFunc(b.order, func(x, y string) int { return gathers(b.state[x].st) - gathers(b.state[y].st) })
 	for _, id := range b.order {
@@ -147,6 +152,7 @@ func (b *Batch) write(ctx context.Context, tx *store.Tx) error {
 			return fmt.Errorf("incident %s: %w", id, err)
 		}
 	}
+
 	for _, o := range b.ended {
 		if err := tx.SaveOccurrence(ctx, o.Occurrence); err != nil {
 			return err
@@ -155,6 +161,7 @@ func (b *Batch) write(ctx context.Context, tx *store.Tx) error {
 			return err
 		}
 	}
+
 	return b.saveAsks(ctx, tx)
 }
 
@@ -163,17 +170,20 @@ func (b *Batch) save(ctx context.Context, tx *store.Tx, t *touched) error {
 	if err != nil {
 		return fmt.Errorf("encoding the state: %w", err)
 	}
+
 	err = tx.SaveIncident(ctx, store.Incident{
 		ID: t.st.ID, Cluster: t.st.Cluster, Phase: string(t.st.Phase), Opened: t.st.Opened, Changed: b.Now, Body: body,
 	})
 	if err != nil {
 		return err
 	}
+
 	o := store.Occurrence{Incident: t.st.ID, Number: t.st.Occurrence}
 	o.Started, o.Ended = t.st.Span()
 	if t.st.Diagnosis != nil {
 		o.Class = string(t.st.Diagnosis.Primary().Class)
 	}
+
 	if t.st.Hidden {
 		return nil // nobody has seen it
 	}
@@ -194,12 +204,15 @@ func (b *Batch) committed() {
 	for _, f := range b.after {
 		f()
 	}
+
 	for _, id := range b.order {
 		b.w.Pages.Publish(b.state[id].st)
 	}
+
 	if len(b.order) > 0 {
 		b.w.Metrics.SetIncidents(b.w.index)
 	}
+
 	b.w.Outbox.Wake()
 	b.w.Checks.Wake()
 }
@@ -230,15 +243,18 @@ func (b *Batch) Once(ctx context.Context, id string) bool {
 	if err != nil {
 		b.w.Log.Error("it could not be seen whether this was taken before", "id", id, "error", err)
 	}
+
 	if known || b.seen[id] {
 		return false
 	}
+
 	b.seen[id] = true
 	now := b.Now
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
 		_, err := tx.Seen(ctx, id, now)
 		return err
 	})
+
 	return true
 }
 
@@ -248,9 +264,11 @@ func (b *Batch) ReadClosed(ctx context.Context, id string) (st incident.State, o
 	if err == nil && ok {
 		err = json.Unmarshal(row.Body, &st)
 	}
+
 	if err != nil {
 		b.w.Log.Error("a past incident could not be read", "incident_id", id, "error", err)
 	}
+
 	return st, ok && err == nil
 }
 
@@ -267,14 +285,17 @@ func (b *Batch) saveHappened(ctx context.Context, tx *store.Tx, t *touched) erro
 	if t.st.Gathers() {
 		return nil
 	}
+
 	for _, e := range t.happened {
 		body, err := json.Marshal(e)
 		if err != nil {
 			return fmt.Errorf("encoding what happened: %w", err)
 		}
+
 		if err := tx.AddHappened(ctx, store.Happened{Incident: t.st.ID, At: e.At, Body: body}); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }

@@ -20,10 +20,12 @@ func askAboutConnectors(r diagnose.Request, st incident.State) diagnose.Request 
 			names = append(names, a.Subject.Name)
 		}
 	}
+
 	if len(names) > 0 && !r.Trigger.Fires() && r.Target.IsCluster() && !st.Gathers() {
 		r.Trigger = nil
 		r.Connectors = &diagnose.Connectors{Names: names}
 	}
+
 	return r
 }
 

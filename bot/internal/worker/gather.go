@@ -27,10 +27,12 @@ func (w *Worker) RetakeUnknownClusters(ctx context.Context) error {
 				Fingerprint: a.Fingerprint, Firing: true, Labels: a.Labels, StartsAt: a.StartsAt,
 				Annotations: map[string]string{"summary": a.Summary, "runbook_url": a.RunbookURL}, GeneratorURL: a.SourceURL,
 			}
+
 			if st.Kind == incident.KindUnknownCluster && a.Firing && a.Labels != nil && w.Config().Knows(w.Config().Mapping.Map(again).Cluster) {
 				d.Alerts = append(d.Alerts, again)
 			}
 		}
+
 		if len(d.Alerts) == 0 {
 			continue
 		}
@@ -38,6 +40,7 @@ func (w *Worker) RetakeUnknownClusters(ctx context.Context) error {
 			return fmt.Errorf("taking alerts up again: %w", err)
 		}
 	}
+
 	return nil
 }
 
@@ -49,23 +52,28 @@ func (b *Batch) room(groups []*group, in incident.Alert) bool {
 	if in.Rank() < incident.WorstRank && !in.IsOwn() {
 		most -= most / 4
 	}
+
 	fresh := 0
 	for _, g := range groups {
 		if g.fresh && !g.st.Gathers() {
 			fresh++
 		}
 	}
+
 	open, young := b.w.index.Threads(b.Now.Add(-threadsWithin))
 	if young+fresh >= most {
 		return false
 	}
+
 	if open+fresh < b.w.Config().MaxOpenIncidents {
 		return true
 	}
+
 	old, ok := b.w.index.Ended()
 	if ok {
 		b.Step(old, incident.TimerDue{Timer: incident.TimerClose, Seq: old.Timers.Close})
 	}
+
 	return ok
 }
 
@@ -81,20 +89,24 @@ func (b *Batch) gather(groups []*group, kind incident.Kind, cluster string, in i
 		why = incident.WhyEarlier
 	default:
 	}
+
 	// Only a card reads these any more.
 	in.Cluster, in.Name, in.Severity, in.Topic = playbooks.Clean(cluster, card.MaxName), playbooks.Clean(in.Name, card.MaxName), playbooks.Clean(in.Severity, card.MaxName), ""
 	if kind == incident.KindUnknownCluster {
 		in.Subject.Name = playbooks.Clean(in.Subject.Name, card.MaxName)
 	}
+
 	for _, g := range groups {
 		if g.st.Kind == kind && g.st.Subjects[0].Name == channel {
 			g.placed = append(g.placed, incident.Placed{Alert: in, Why: why})
 			return groups
 		}
 	}
+
 	st, there := b.w.index.Gathering(channel, kind, b.Now)
 	if !there {
 		st = incident.NewGathering(b.w.NewID(), channel, kind)
 	}
+
 	return add(groups, st, in, why, !there)
 }

@@ -27,12 +27,14 @@ func (b *Batch) tellHeldUpOwners(ctx context.Context, st incident.State, groups 
 		}
 		b.Step(st, incident.OthersTold{})
 	}
+
 	if len(groups) == 0 || !st.IsAiling() || st.Hidden || st.Lead.Kind == incident.SubjectGroup || st.Diagnosis == nil || b.w.Cards.ReadUrgency(st) != diagnose.ActNow {
 		return
 	}
 	if f := st.Diagnosis.Primary(); !f.Class.Is(diagnose.CutsOffClients) || f.Class == diagnose.KafkaUnreachable { // perhaps only the bot is cut off
 		return
 	}
+
 	byChannel := map[string][]string{}
 	for _, name := range groups {
 		sub := routing.Ref{Group: name}.Subject()
@@ -41,6 +43,7 @@ func (b *Batch) tellHeldUpOwners(ctx context.Context, st incident.State, groups 
 			byChannel[channel] = append(byChannel[channel], playbooks.Clean(name, card.MaxName))
 		}
 	}
+
 	channels := slices.Sorted(maps.Keys(byChannel))
 	for _, channel := range channels {
 		names := byChannel[channel]
@@ -48,6 +51,7 @@ func (b *Batch) tellHeldUpOwners(ctx context.Context, st incident.State, groups 
 		b.PostToChannel(channel, b.describeForOthers(ctx, st, channel, title,
 			"A partition's leader or the group's coordinator is offline, so restarting the consumers won't help. I will say here when it is over."))
 	}
+
 	if len(channels) > 0 {
 		b.Step(st, incident.OthersTold{Channels: slices.Concat(st.ToldChannels, channels)})
 	}
@@ -62,6 +66,7 @@ func (b *Batch) describeForOthers(ctx context.Context, st incident.State, channe
 			m.Subject = append(m.Subject, playbooks.Span{Text: " · team " + team})
 		}
 	}
+
 	return b.w.Cards.AddCluster(m, st.Cluster)
 }
 
@@ -70,6 +75,7 @@ func (b *Batch) PostToChannel(channel string, m playbooks.Message) {
 	if b.w.Config().WithoutSlack {
 		return
 	}
+
 	th := store.Thread{ID: "notice " + b.w.NewID(), Lane: channel}
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
 		body, err := outbox.Encode(outbox.Outgoing{Message: m})

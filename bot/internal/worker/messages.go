@@ -30,44 +30,54 @@ func (b *Batch) messages(ctx context.Context, tx *store.Tx, t *touched) error {
 	if t.absorbed {
 		return tx.Forget(ctx, t.st.ID)
 	}
+
 	if t.open {
 		if err := tx.SaveThread(ctx, store.Thread{ID: t.st.ID, Lane: b.w.Config().ChannelOf(t.st)}); err != nil {
 			return err
 		}
 	}
+
 	th, ok, err := tx.Thread(ctx, t.st.ID)
 	if err != nil || !ok {
 		return err
 	}
+
 	if t.moved {
 		if th, err = b.handOverThread(ctx, tx, t, th); err != nil {
 			return err
 		}
 	}
+
 	waiting, err := b.root(ctx, tx, t, th)
 	if err != nil {
 		return err
 	}
+
 	for _, s := range t.says {
 		if (s.late && waiting) || s.message.Text == "" {
 			continue
 		}
+
 		body, err := outbox.Encode(outbox.Outgoing{Message: s.message, Broadcast: s.broadcast})
 		if err != nil {
 			return err
 		}
+
 		if err := b.post(ctx, tx, th, store.KindReply, body, outbox.Rank(t.st)); err != nil {
 			return err
 		}
+
 		if s.over {
 			if err := b.listOver(ctx, tx, th.Lane, t.st); err != nil {
 				return err
 			}
 		}
 	}
+
 	if t.details {
 		return b.details(ctx, tx, t, th)
 	}
+
 	return nil
 }
 
@@ -78,33 +88,40 @@ func (b *Batch) root(ctx context.Context, tx *store.Tx, t *touched, th store.Thr
 	if !fresh && !t.edit && th.RootTS != "" {
 		return false, nil // it is posted, and nothing in it has changed
 	}
+
 	card := b.w.Outbox.RenderCard(t.st)
 	card.Received = t.st.Opened
 	body, err := outbox.Encode(card)
 	if err != nil {
 		return false, err
 	}
+
 	if th.RootTS == "" {
 		there, err := tx.Merge(ctx, t.st.ID, store.KindRoot, body, outbox.Rank(t.st))
 		if err != nil {
 			return false, err
 		}
+
 		if there {
 			return true, tx.Hasten(ctx, t.st.ID, b.rootDue(t, th))
 		}
 	}
+
 	if fresh {
 		under, err := tx.Has(ctx, t.st.ID, store.KindRoot)
 		if err != nil {
 			return false, err
 		}
+
 		if !under {
 			return true, b.enqueueRoot(ctx, tx, t, th, body)
 		}
 	}
+
 	if !t.edit {
 		return false, nil
 	}
+
 	return false, b.merge(ctx, tx, th, store.KindEdit, body, outbox.Rank(t.st))
 }
 
@@ -113,9 +130,11 @@ func (b *Batch) enqueueRoot(ctx context.Context, tx *store.Tx, t *touched, th st
 	if err := tx.DropKind(ctx, th.ID, store.KindEdit); err != nil {
 		return err
 	}
+
 	_, err := tx.Enqueue(ctx, store.Out{
 		Lane: outbox.PostLane(th.Lane), Thread: th.ID, Kind: store.KindRoot, Body: body, Rank: outbox.Rank(t.st), Created: b.Now, Due: b.rootDue(t, th),
 	})
+
 	return err
 }
 
@@ -127,10 +146,12 @@ func (b *Batch) rootDue(t *touched, th store.Thread) time.Time {
 	if t.repost || t.st.Diagnosis != nil || t.st.Trouble != "" || t.st.Phase != incident.Firing || t.st.Kind == incident.KindTest {
 		return b.Now
 	}
+
 	if !t.st.Gathers() && !slices.ContainsFunc(t.st.Alerts, func(a incident.Alert) bool { return !a.IsOwn() }) {
 		// Such an alert says nothing that its verdict won't, and may belong on another card.
 		return t.st.Opened.Add(max(b.w.Config().FirstVerdict, b.w.Config().LookTimeout+check.OthersBudget))
 	}
+
 	return t.st.Opened.Add(b.w.Config().FirstVerdict)
 }
 
@@ -141,23 +162,28 @@ func (b *Batch) details(ctx context.Context, tx *store.Tx, t *touched, th store.
 	if m.Text == "" {
 		return nil // it would only repeat the card
 	}
+
 	body, err := outbox.Encode(outbox.Outgoing{Message: m})
 	if err != nil {
 		return err
 	}
+
 	if th.DetailsTS == "" {
 		there, err := tx.Merge(ctx, t.st.ID, store.KindDetails, body, outbox.Rank(t.st))
 		if err != nil || there {
 			return err
 		}
+
 		under, err := tx.Has(ctx, t.st.ID, store.KindDetails)
 		if err != nil {
 			return err
 		}
+
 		if !under {
 			return b.post(ctx, tx, th, store.KindDetails, body, outbox.Rank(t.st))
 		}
 	}
+
 	return b.merge(ctx, tx, th, store.KindEditDetails, body, outbox.RankLast)
 }
 
@@ -207,26 +233,32 @@ func (b *Batch) refresh(ctx context.Context, r outbox.RepostEvent) {
 	if !ok { // it is closed
 		st, ok = b.ReadClosed(ctx, r.Incident)
 	}
+
 	if !ok {
 		return
 	}
+
 	b.w.Outbox.ForgetShown()
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
 		th, ok, err := tx.Thread(ctx, st.ID)
 		if err != nil || !ok || th.RootTS == "" {
 			return err
 		}
+
 		root, err := outbox.Encode(b.w.Outbox.RenderCard(st))
 		if err != nil {
 			return err
 		}
+
 		if err := b.merge(ctx, tx, th, store.KindEdit, root, outbox.RankLast); err != nil || th.DetailsTS == "" {
 			return err
 		}
+
 		details, err := outbox.Encode(outbox.Outgoing{Message: b.w.Cards.Details(st)})
 		if err != nil {
 			return err
 		}
+
 		return b.merge(ctx, tx, th, store.KindEditDetails, details, outbox.RankLast)
 	})
 }
@@ -236,11 +268,13 @@ func (b *Batch) CountReplies(ctx context.Context, rootTS string) int {
 	if rootTS == "" {
 		return 0
 	}
+
 	for id, t := range b.state {
 		if th, ok, err := b.w.Store.Thread(ctx, id); err == nil && ok && th.RootTS == rootTS {
 			return len(t.says)
 		}
 	}
+
 	return 0
 }
 
@@ -251,6 +285,7 @@ func (b *Batch) repost(r outbox.RepostEvent) {
 		b.w.Log.Warn("a closed incident's message is gone and stays so", "incident_id", r.Incident)
 		return
 	}
+
 	t := b.touch(st)
 	t.repost = true
 	t.edit = true

@@ -27,18 +27,22 @@ func (b *Batch) notices(e relay.Event) {
 		a := n.Alert
 		muted := n.Muted.Until.After(b.Now)
 		holder, held := b.w.index.Known(a.Fingerprint)
+
 		if held && a.Fall.Topic != "" { // it may have begun as a silence, whose card has ended since
 			a.StartsAt = n.At
 		}
+
 		if held = held && holder.Fires(a.Fingerprint); held && holder.Kind == incident.KindEarlier && !n.Earlier {
 			b.Step(holder, incident.MovedOut{Fingerprint: a.Fingerprint})
 			held = false
 		}
+
 		if t := (SilencedTrouble{e.Cluster, a.Subject}); muted && !held {
 			b.w.silencedTroubles[t] = n.Muted
 		} else {
 			delete(b.w.silencedTroubles, t)
 		}
+
 		switch {
 		case held && (!holder.Gathers() || holder.Kind == incident.KindRest):
 			b.updateNotice(holder, n)
@@ -49,12 +53,15 @@ func (b *Batch) notices(e relay.Event) {
 			groups = b.place(groups, e.Cluster, a)
 		}
 	}
+
 	for _, g := range groups {
 		b.deliver(g, alertmanager.Delivery{})
 	}
+
 	for _, sub := range e.Ended {
 		delete(b.w.silencedTroubles, SilencedTrouble{e.Cluster, sub})
 	}
+
 	b.endEarlier(e)
 	for _, n := range e.ListUnseen() {
 		b.followUnseen(e.Cluster, *n)
@@ -75,6 +82,7 @@ func (b *Batch) updateNotice(st incident.State, n relay.Notice) {
 		st = b.Step(st, incident.Delivered{Alerts: []incident.Placed{{Alert: n.Alert, Why: incident.WhyKnown}}})
 		st = b.Step(st, incident.LookAsked{})
 	}
+
 	if muted := n.Muted.Until.After(b.Now); muted || a.AtSender == incident.SenderSilences {
 		n.Muted.Fingerprint = a.Fingerprint
 		b.Step(st, incident.WatcherMuted{Muted: n.Muted})
@@ -86,6 +94,7 @@ func (b *Batch) endEarlier(e relay.Event) {
 	if len(e.Ended) == 0 && !e.All {
 		return
 	}
+
 	for _, st := range b.w.index.All() {
 		var ended []incident.Placed
 		for _, a := range st.Alerts {
@@ -96,6 +105,7 @@ func (b *Batch) endEarlier(e relay.Event) {
 				ended = append(ended, incident.Placed{Alert: a, Why: incident.WhyKnown})
 			}
 		}
+
 		if len(ended) > 0 {
 			b.Step(st, incident.Delivered{Alerts: ended})
 		}
@@ -113,28 +123,34 @@ func (b *Batch) followUnseen(cluster string, n relay.UnseenNotice) {
 	muted := n.Muted.Until.After(b.Now)
 	st, known := b.w.index.Known(a.Fingerprint)
 	open := known && st.Fires(a.Fingerprint)
+
 	if t := (SilencedTrouble{cluster, a.Subject}); muted && a.Firing && !n.Explained {
 		b.w.silencedTroubles[t] = n.Muted
 	} else {
 		delete(b.w.silencedTroubles, t)
 	}
+
 	if !open && (!a.Firing || n.Explained || muted) {
 		return
 	}
+
 	why := incident.WhyKnown
 	if !known {
 		st = incident.NewGathering(b.w.NewID(), a.Channel, incident.KindSelf)
 		why = incident.WhyNew
 	}
+
 	x := incident.Standing{Cluster: cluster, Subject: a.Subject, State: diagnose.Unwell, Urgency: diagnose.Today, Headline: n.Headline}
 	if a.Rank() == incident.WorstRank && !muted {
 		x.Urgency = diagnose.ActNow
 	}
+
 	if a.StartsAt = b.Now; !a.Firing {
 		x.State = diagnose.Well
 		x.Urgency = diagnose.NothingToDo
 		x.Settled = true
 	}
+
 	st = b.Step(st, incident.Delivered{Alerts: []incident.Placed{{Alert: a, Why: why}}})
 	b.Step(st, incident.Examined{Diagnosed: incident.Diagnosed{Seq: st.SeenSeq + 1}, Others: []incident.Standing{x}})
 }

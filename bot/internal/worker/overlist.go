@@ -30,6 +30,7 @@ func (b *Batch) listOver(ctx context.Context, tx *store.Tx, lane string, st inci
 	if err != nil || waiting < overWaiting {
 		return err
 	}
+
 	id := "over " + lane
 	var list outbox.Outgoing
 	if body, ok, err := tx.Unsent(ctx, id, store.KindRoot); err != nil {
@@ -39,19 +40,23 @@ func (b *Batch) listOver(ctx context.Context, tx *store.Tx, lane string, st inci
 			return fmt.Errorf("reading what is over: %w", err)
 		}
 	}
+
 	list.Over = append(list.Over, b.w.Cards.NameInList(st))
 	list.Message = over(list.Over)
 	body, err := outbox.Encode(list)
 	if err != nil {
 		return err
 	}
+
 	const first = -1 // of all ranks
 	if there, err := tx.Merge(ctx, id, store.KindRoot, body, first); err != nil || there {
 		return err
 	}
+
 	if err := tx.SaveThread(ctx, store.Thread{ID: id, Lane: lane}); err != nil {
 		return err
 	}
+
 	_, err = tx.Enqueue(ctx, store.Out{Lane: outbox.PostLane(lane), Thread: id, Kind: store.KindRoot, Body: body, Rank: first, Created: b.Now, Due: b.Now.Add(overGathers)})
 	return err
 }
@@ -61,18 +66,22 @@ func over(names []string) playbooks.Message {
 	if len(names) > 1 {
 		title = playbooks.Count(len(names), "incident") + " are over"
 	}
+
 	m := playbooks.Message{
 		Text:    title + ". First: " + names[0] + ".",
 		Title:   playbooks.Rich{{Text: "🟢 "}, {Text: title, Style: playbooks.Bold}},
 		Summary: playbooks.T("The threads follow: Slack takes one message a second."),
 	}
+
 	var lines []playbooks.Rich
 	for _, name := range names[:min(len(names), overListed)] {
 		lines = append(lines, playbooks.T(name))
 	}
+
 	if more := len(names) - overListed; more > 0 {
 		lines = append(lines, playbooks.T(fmt.Sprintf("+%d more", more)))
 	}
+
 	m.Details = []playbooks.Detail{{Lines: lines}}
 	return m
 }

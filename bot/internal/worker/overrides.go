@@ -22,15 +22,18 @@ func (b *Batch) ReadLessons(ctx context.Context) (map[routing.Ref]memory.Lesson,
 		b.w.Log.Error("the overrides for groups could not be read", "error", err)
 		return nil, err
 	}
+
 	all := map[routing.Ref]memory.Lesson{}
 	for _, l := range holding {
 		all[l.Ref()] = l
 	}
+
 	for g, l := range b.lessons {
 		if all[g] = l; l.At.IsZero() {
 			delete(all, g)
 		}
 	}
+
 	return all, nil
 }
 
@@ -40,19 +43,23 @@ func (b *Batch) Teach(taught ledger.Lesson) error {
 	if err != nil {
 		return fmt.Errorf("encoding the override for %s: %w", memory.Lesson{Lesson: taught}.Ref().Subject(), err)
 	}
+
 	// Quoted, as a group id may hold bytes that PostgreSQL's text can't.
 	l := memory.Lesson{Lesson: taught, Row: store.Lesson{Cluster: taught.Cluster, Group: strconv.Quote(taught.Group), Expires: taught.Until, Body: body}}
 	d := incident.Dismissal{Reason: incident.AsIgnored, By: l.By, ByID: l.ByID, Group: l.Group, Topic: l.Topic, Period: l.Period, Retired: l.Retired, Until: l.Until}
 	if l.Topic != "" {
 		l.Row.Group = "topic " + strconv.Quote(l.Topic) // no group's key begins so
 	}
+
 	if l.IsJob() {
 		l.Row.Expires = l.At.Add(memory.JobKept)
 		d.Reason = incident.AsJob
 	}
+
 	b.lessons[l.Ref()] = l
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.SaveLesson(ctx, l.Row) })
 	b.announceLesson(func() { b.w.Log.Info("lesson taught", l.LogAttrs()...) })
+
 	for _, st := range b.w.index.All() {
 		switch {
 		case inspect.HasEnded(st):
@@ -66,6 +73,7 @@ func (b *Batch) Teach(taught ledger.Lesson) error {
 			b.dismissTopic(st, d)
 		}
 	}
+
 	return nil
 }
 
@@ -74,6 +82,7 @@ func (b *Batch) UndoLesson(l memory.Lesson, by string) {
 	b.lessons[l.Ref()] = memory.Lesson{}
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.DropLesson(ctx, l.Row) })
 	b.announceLesson(func() { b.w.Log.Info("lesson undone", append(l.LogAttrs(), "undone_by", by)...) })
+
 	for _, st := range b.w.index.All() {
 		if st.Dismissal != nil && b.w.Config().RefOfDismissal(st) == l.Ref() {
 			b.Step(st, incident.Unmuted{By: by})

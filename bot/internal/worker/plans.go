@@ -35,9 +35,11 @@ func (b *Batch) tellPlans(st incident.State, undoneBy string) incident.State {
 		isElsewhere := cluster != "" && p.Cluster != cluster
 		return isElsewhere || routing.Spares(p, owner)
 	})
+
 	if st.Phase == incident.Closed || slices.EqualFunc(st.Plans, plans, func(a, b ledger.Plan) bool { return a.ID == b.ID }) {
 		return st
 	}
+
 	return b.Step(st, incident.Replanned{Plans: plans, UndoneBy: undoneBy})
 }
 

@@ -22,6 +22,7 @@ func (w *Worker) applySettings(ctx context.Context) error {
 	if w.applied == cfg {
 		return nil
 	}
+
 	b := newBatch(w)
 	b.Now = w.Now().Truncate(time.Millisecond) // as the store keeps times
 	for _, st := range w.index.All() {
@@ -29,6 +30,7 @@ func (w *Worker) applySettings(ctx context.Context) error {
 			b.reassign(ctx, st)
 		}
 	}
+
 	if len(b.order) > 0 {
 		if err := w.Store.Update(ctx, "applying the configuration", func(tx *store.Tx) error { return b.write(ctx, tx) }); err != nil {
 			w.dirty = true
@@ -36,9 +38,11 @@ func (w *Worker) applySettings(ctx context.Context) error {
 		}
 		b.committed()
 	}
+
 	if err := w.Pages.Load(ctx, w.index.All()); err != nil {
 		return err
 	}
+
 	w.applied = cfg
 	return nil
 }
@@ -55,6 +59,7 @@ func (b *Batch) reassign(ctx context.Context, st incident.State) {
 	cfg := b.w.Config()
 	was := st.Owner()
 	owners, differ := cfg.ListOwners(st)
+
 	if differ && (!st.Gathers() || st.Kind == incident.KindRest || st.Kind == incident.KindEarlier) {
 		t := b.stepAndTouch(st, incident.Reassigned{Owners: owners})
 		if st = t.st; st.Owner() != was && !st.Gathers() {
@@ -64,9 +69,11 @@ func (b *Batch) reassign(ctx context.Context, st incident.State) {
 			})
 		}
 	}
+
 	if inspect.HasEnded(st) || st.Hidden || cfg.WithoutSlack {
 		return
 	}
+
 	if _, posted, err := b.w.Store.Thread(ctx, st.ID); err == nil && !posted && !st.Gathers() { // it began without Slack
 		t := b.touch(st)
 		t.open = true
@@ -94,6 +101,7 @@ func (b *Batch) dropRemovedClusters(st incident.State) incident.State {
 			st = b.Step(st, incident.ClusterRemoved{Cluster: cluster})
 		}
 	}
+
 	return st
 }
 
@@ -103,20 +111,25 @@ func (b *Batch) handOverThread(ctx context.Context, tx *store.Tx, t *touched, ol
 	if th.Lane == old.Lane {
 		return old, nil
 	}
+
 	if old.RootTS == "" { // nobody has seen it
 		t.says = slices.DeleteFunc(t.says, func(s saying) bool { return s.isHandover })
 		th.Roots = old.Roots
 	}
+
 	t.repost = true
 	t.edit = true
 	t.details = t.st.Diagnosis != nil
+
 	if err := errors.Join(tx.Forget(ctx, old.ID), tx.SaveThread(ctx, th)); err != nil || old.RootTS == "" {
 		return th, err
 	}
+
 	old.ID = outbox.MovedThread + b.w.NewID()
 	body, err := outbox.Encode(outbox.Outgoing{Message: card.Sentence(say.Upper(b.w.Cards.NameIncident(t.st)) + " has moved to " + past.NameOwner(t.st.Owner()) + ", and goes on there.")})
 	if err != nil {
 		return th, err
 	}
+
 	return th, errors.Join(tx.SaveThread(ctx, old), b.post(ctx, tx, old, store.KindEdit, body, 1), b.post(ctx, tx, old, store.KindReply, body, 1))
 }

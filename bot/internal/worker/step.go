@@ -37,13 +37,16 @@ func (b *Batch) takeStep(st, next incident.State, e incident.Event, effects []in
 	t.happened = append(t.happened, happened...)
 	b.logMentions(st, next, happened)
 	b.logOutages(st, next)
+
 	if next.Occurrence > st.Occurrence && st.Occurrence > 0 {
 		b.endOccurrence(st)
 	}
+
 	b.w.index.Put(next)
 	for _, f := range effects {
 		b.effect(t, f)
 	}
+
 	return t
 }
 
@@ -70,8 +73,10 @@ func (b *Batch) touch(st incident.State) *touched {
 		b.state[st.ID] = t
 		b.order = append(b.order, st.ID)
 	}
+
 	t.st = st
 	b.w.noteCluster(st)
+
 	return t
 }
 
@@ -138,6 +143,7 @@ func (b *Batch) logMentions(was, st incident.State, happened []incident.Entry) {
 	if m.Reason != was.Mention.Reason && (m.Reason != incident.QuietNotUrgent || was.Mention.Reason != "") {
 		b.AfterCommit(func() { log.Info("next mention decided", "reason", string(m.Reason), "by", by, "at", m.At) })
 	}
+
 	for _, e := range happened {
 		b.AfterCommit(func() {
 			switch e.What {

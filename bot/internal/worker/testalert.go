@@ -35,10 +35,12 @@ func (b *Batch) test(groups []*group, cluster, id string, in incident.Alert) []*
 			young++
 		}
 	}
+
 	if young >= TestsWithin {
 		b.decided(incident.State{Cluster: cluster}, incident.Decided{Fingerprint: in.Fingerprint, Name: in.Name, Decision: incident.Ignored, Reason: incident.WhyNoThread})
 		return groups
 	}
+
 	st := incident.NewGathering(TestIncident(id), b.w.Config().ChannelFor(cluster, in), incident.KindTest)
 	return add(groups, st, in, incident.WhyTest, true)
 }

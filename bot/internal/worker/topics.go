@@ -29,6 +29,7 @@ func askAboutSilence(r diagnose.Request, st incident.State) diagnose.Request {
 	if len(alerts) == 0 || r.Trigger.Fires() || r.Target.Topic == "" || r.Target.Group != "" {
 		return r
 	}
+
 	r.Trigger = nil
 	r.Silence = &diagnose.Silence{}
 	for _, a := range alerts {
@@ -38,6 +39,7 @@ func askAboutSilence(r diagnose.Request, st incident.State) diagnose.Request {
 			r.Silence.Silent = append(r.Silence.Silent, diagnose.SilentTopic{Topic: a.Subject.Name, Since: a.StartsAt})
 		}
 	}
+
 	return r
 }
 
@@ -48,6 +50,7 @@ func (b *Batch) dismissTopic(st incident.State, d incident.Dismissal) {
 		b.Step(st, incident.Dismissed{Dismissal: d})
 		return
 	}
+
 	for _, a := range listSilentTopics(st) {
 		if a.Subject == topic {
 			st = b.Step(st, incident.MovedOut{Fingerprint: a.Fingerprint})

@@ -29,6 +29,7 @@ func (b *Batch) applyVerdict(ctx context.Context, st incident.State, v check.Ver
 	if v.Unsilenced && findPageSilenceEnd(st).Equal(v.Job.SilencedUntil) {
 		st = b.Step(st, incident.SilenceExpired{})
 	}
+
 	first := st.FirstAt.IsZero()
 	var e incident.Event = incident.LookFailed{Seq: v.Job.Seq, Trouble: v.Trouble}
 	switch {
@@ -41,6 +42,7 @@ func (b *Batch) applyVerdict(ctx context.Context, st incident.State, v check.Ver
 	case v.Job.OnlyOthers:
 		e = incident.Examined{Diagnosed: incident.Diagnosed{Seq: v.Job.Seq}, Others: v.Others}
 	}
+
 	t := b.stepAndTouch(st, e)
 	if first && !t.st.FirstAt.IsZero() && !t.st.Hidden {
 		took := t.st.FirstAt.Sub(t.st.Opened)
@@ -51,6 +53,7 @@ func (b *Batch) applyVerdict(ctx context.Context, st incident.State, v check.Ver
 	} else if st.Lead == (incident.Subject{}) && t.st.Lead != st.Lead { // the group that it has found may have a card
 		b.mergeByCause(ctx, t)
 	}
+
 	b.absorb(ctx, t.st)
 	b.followIgnoreRules(t)
 	b.tellHeldUpOwners(ctx, t.st, v.HeldUp)
@@ -63,14 +66,17 @@ func (w *Worker) worked(st incident.State, fresh diagnose.Diagnosis) []string {
 		if !d.Pending() {
 			continue
 		}
+
 		ok, err := w.Config().Playbooks.Worked(d.Class, d.Step, fresh)
 		if err != nil {
 			w.Log.Warn("whether a step has worked can't be told", "incident_id", st.ID, "step", d.Step, "error", err)
 		}
+
 		if ok {
 			out = append(out, d.Step)
 		}
 	}
+
 	return out
 }
 
@@ -86,10 +92,12 @@ func (w *Worker) listUnseenSteps(st incident.State, fresh diagnose.Diagnosis) (u
 		if d.Pending() && !w.Config().Playbooks.ShowsEffect(d.Class, d.Step, fresh, from, d.At) {
 			unseen = append(unseen, d.Step)
 		}
+
 		if d.Wait > 0 {
 			after = d.At
 		}
 	}
+
 	return unseen
 }
 
@@ -99,10 +107,12 @@ func (w *Worker) skipped(st incident.State, fresh diagnose.Diagnosis) string {
 	if st.Diagnosis == nil || st.Advised().Primary().Class != fresh.Primary().Class {
 		return ""
 	}
+
 	shown, ok := w.Config().Playbooks.Next(*st.Advised(), st.DoneSteps())
 	if !ok || slices.ContainsFunc(w.Config().Playbooks.Steps(fresh), func(x playbooks.Step) bool { return x.ID == shown.ID }) {
 		return ""
 	}
+
 	return shown.Title
 }
 

@@ -105,6 +105,7 @@ func (w *Worker) Run(ctx context.Context) {
 		start := time.Now()
 		w.Loops.Beat()
 		n, err := w.workOnce(ctx)
+
 		switch {
 		case w.Loops.Stopping(ctx):
 			return
@@ -129,33 +130,41 @@ func (w *Worker) workOnce(ctx context.Context) (int, error) {
 		}
 		w.dirty = false
 	}
+
 	if err := w.applySettings(ctx); err != nil {
 		return 0, err
 	}
+
 	items, err := w.Store.Inbox(ctx, batchRows)
 	if err != nil {
 		return 0, err
 	}
+
 	timers, err := w.dueTimers(ctx, batchRows-len(items))
 	n := len(items) + len(timers)
 	if err != nil || n == 0 {
 		return 0, err
 	}
+
 	start := time.Now()
 	b := newBatch(w)
 	for _, it := range items {
 		timers = b.closeExpired(timers, it.Received)
 		b.take(ctx, it)
 	}
+
 	for _, t := range timers {
 		b.ring(t)
 	}
+
 	if err := w.Store.Update(ctx, "working events", func(tx *store.Tx) error { return b.write(ctx, tx) }); err != nil {
 		w.dirty = true
 		return 0, err
 	}
+
 	b.committed()
 	w.Metrics.Batches.Observe(time.Since(start).Seconds())
+
 	return n, nil
 }
 
@@ -185,9 +194,11 @@ func (w *Worker) awaitWork(ctx context.Context) {
 	wait := w.untilTimer(ctx)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	if w.After != nil {
 		w.After(wait, cancel)
 	}
+
 	select {
 	case <-time.After(wait):
 	case <-w.Store.Arrived():
@@ -207,16 +218,20 @@ func (w *Worker) Load(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	index := incident.NewIndex(w.Config().Incident)
 	for _, r := range rows {
 		var st incident.State
 		if err := json.Unmarshal(r.Body, &st); err != nil {
 			return fmt.Errorf("reading incident %s: %w", r.ID, err)
 		}
+
 		index.Put(st)
 		w.noteCluster(st)
 	}
+
 	w.index = index
 	w.Metrics.SetIncidents(index)
+
 	return w.loadAsks(ctx)
 }

@@ -19,13 +19,16 @@ func (m *Monitor) checkAudiences(ctx context.Context, wasUnchecked string) (unch
 	if m.Audiences == nil {
 		return ""
 	}
+
 	call, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
+
 	found, err := m.Audiences.FindUnreached(call, m.Config().Audiences())
 	var retry *slack.RetryError
 	if errors.As(err, &retry) {
 		return wasUnchecked // what was found holds while Slack doesn't answer
 	}
+
 	var lines []string
 	for _, u := range found {
 		line := u.Problem + ". " + u.Fix
@@ -38,13 +41,16 @@ func (m *Monitor) checkAudiences(ctx context.Context, wasUnchecked string) (unch
 			m.Log.Warn("a mention would not notify everybody", "problem", u.Problem, "fix", u.Fix)
 		}
 	}
+
 	m.unreached.Store(&lines)
 	if err == nil || errors.Is(err, slack.ErrChannel) { // checkChannels says so
 		return ""
 	}
+
 	if err.Error() != wasUnchecked {
 		m.Log.Warn("whether mentions reach anybody can't be checked; kafka-oncall check says what the Slack app lacks", "error", err)
 	}
+
 	return err.Error()
 }
 

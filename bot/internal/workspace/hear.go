@@ -20,6 +20,7 @@ func (m *Monitor) Hear(ctx context.Context) {
 			now := time.Now()
 			m.heard.Store(&now)
 		}
+
 		cancel()
 		m.Loops.Sleep(ctx, hearEvery, nil)
 	}

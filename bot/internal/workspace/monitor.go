@@ -78,17 +78,21 @@ func (m *Monitor) Watch(ctx context.Context) {
 func (m *Monitor) checkToken(ctx context.Context) bool {
 	call, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
+
 	id, err := m.Slack.Check(call)
 	if err == nil {
 		m.url.Store(&id.URL)
 	}
+
 	bad := errors.Is(err, slack.ErrAuth)
 	if bad && !m.tokenRefused.Load() {
 		m.Log.Error("slack refuses the token: nothing can be posted", "fix", "put a new one into slack.bot_token_file, and reload with SIGHUP", "error", err)
 	}
+
 	if err == nil || bad {
 		m.tokenRefused.Store(bad)
 	}
+
 	return err == nil
 }
 
@@ -102,9 +106,11 @@ func (m *Monitor) checkChannels(ctx context.Context, known map[string]error) {
 		cancel()
 		was := known[channel]
 		var retry *slack.RetryError
+
 		if errors.As(err, &retry) {
 			err = was
 		}
+
 		isNew := err != nil && (was == nil || was.Error() != err.Error())
 		switch {
 		case errors.Is(err, slack.ErrChannel):
@@ -116,8 +122,10 @@ func (m *Monitor) checkChannels(ctx context.Context, known map[string]error) {
 			m.Log.Warn("whether alerts can be posted to a channel will show with the first one; to know it now, install the Slack app again from its newest manifest",
 				"channel", channel, "error", err)
 		}
+
 		known[channel] = err
 	}
+
 	m.closed.Store(&closed)
 }
 
@@ -135,9 +143,11 @@ func (m *Monitor) Permalink(channel, ts string) string {
 	if told := m.url.Load(); workspace == "" && told != nil {
 		workspace = *told
 	}
+
 	if workspace == "" || channel == "" || ts == "" {
 		return ""
 	}
+
 	return strings.TrimRight(workspace, "/") + "/archives/" + channel + "/p" + strings.ReplaceAll(ts, ".", "")
 }
 
