@@ -18,7 +18,7 @@ func (s State) Absorbs(o State, p Policy, now time.Time) bool {
 // its alerts were decided when they came, so there is no second decision. An incident
 // that is over is diagnosed again.
 func (p Policy) Absorb(s, o State, now time.Time) (into, closed State, effects []Effect) {
-	m, c, common := p.begin(s, now), changes{alerting: s.isAlerting(), text: true}, s.beganWith(o)
+	m, c, common := p.begin(s, now), alertChanges{alerting: s.isAlerting(), text: true}, s.beganWith(o)
 	for _, a := range o.Alerts {
 		m.wakeForAlert(a)
 		why := WhyExplained
@@ -33,25 +33,25 @@ func (p Policy) Absorb(s, o State, now time.Time) (into, closed State, effects [
 		m.addGroupKey(k)
 	}
 
-	m.s.LastNews = later(m.s.LastNews, o.LastNews)
-	m.s.Truncated = m.s.Truncated + c.dropped
+	m.state.LastNews = later(m.state.LastNews, o.LastNews)
+	m.state.Truncated = m.state.Truncated + c.dropped
 	if common {
-		m.s.Standings = append(slices.DeleteFunc(m.s.Standings, func(x Standing) bool { return o.findStanding(x.Cluster, x.Subject) >= 0 }), o.Standings...)
+		m.state.Standings = append(slices.DeleteFunc(m.state.Standings, func(x Standing) bool { return o.findStanding(x.Cluster, x.Subject) >= 0 }), o.Standings...)
 	}
 
 	m.followAlerts(c)
 	if o.Diagnosis == nil || s.SharesCause(o) {
-		m.s.Again = s.Again // it is explained: no reason for another look
+		m.state.Again = s.Again // it is explained: no reason for another look
 	}
 
 	gone := p.begin(o, now)
 	gone.closeIncident()
-	gone.s.Into = s.ID
-	gone.s.Pages = nil
+	gone.state.Into = s.ID
+	gone.state.Pages = nil
 
 	// A page that has gone out lasts as long as its trouble. One that began with this very verdict hasn't gone out.
-	m.s.Pages = slices.Concat(m.s.Pages, slices.DeleteFunc(slices.Clone(o.Pages), func(p Page) bool { return p.Began.Equal(now) }))
+	m.state.Pages = slices.Concat(m.state.Pages, slices.DeleteFunc(slices.Clone(o.Pages), func(p Page) bool { return p.Began.Equal(now) }))
 	into, effects = m.finish()
 
-	return into, gone.s, effects
+	return into, gone.state, effects
 }

@@ -13,8 +13,8 @@ import (
 // own card, cause and mention, and names the others.
 
 const (
-	// beyondChance is how many groups must stop alike for that alone to show one origin.
-	beyondChance = 3
+	// minCrowd is how many groups must stop alike for that alone to show one origin.
+	minCrowd = 3
 	// sameMinute is how far apart troubles may begin and name each other.
 	sameMinute = time.Minute
 	// maxAlongside bounds those that an incident keeps.
@@ -56,7 +56,7 @@ func (b *Index) ListBeginnings(of State) (all []Beginning) {
 
 // noteAlongside keeps the troubles of other cards that began in the same minute as this one's.
 func (m *move) noteAlongside(others []Beginning) {
-	s := &m.s
+	s := &m.state
 	own, found := s.findBeginning()
 	isApart := func(x Beginning) bool {
 		return x.At.Sub(own.At).Abs() > sameMinute || s.About(Subject{SubjectGroup, x.Group})
@@ -73,7 +73,7 @@ func (m *move) noteAlongside(others []Beginning) {
 		}
 	}
 
-	m.rewordIf(len(all) != len(s.Alongside))
+	m.requestEditIf(len(all) != len(s.Alongside))
 	s.Alongside = all
 }
 
@@ -103,7 +103,7 @@ func (b *Index) countStoppedAlike(of State) int {
 		if !s.isWithinReach(of.Cluster, of.firstAlert()) || s.isOver() {
 			continue
 		}
-		if s.Diagnosis == nil && s.Lead.isGroup() && s.Opened.Sub(of.Opened).Abs() <= together {
+		if s.Diagnosis == nil && s.Lead.isGroup() && s.Opened.Sub(of.Opened).Abs() <= togetherWithin {
 			alike[s.Lead] = true
 		}
 
@@ -122,7 +122,7 @@ func (s State) HasReleased(sub Subject) bool {
 	x := s.standingOf("", sub)
 	return s.IsAiling() && s.Lead.isGroup() && sub != s.Lead && x.Course.Ailed && x.HasRecovered() &&
 		slices.ContainsFunc(s.listAiled(), func(o Standing) bool {
-			return o.State != diagnose.Well || o.Course.WellSince.IsZero() || o.Course.WellSince.Sub(x.Course.WellSince) > afterEviction
+			return o.State != diagnose.Well || o.Course.WellSince.IsZero() || o.Course.WellSince.Sub(x.Course.WellSince) > calmAfterEviction
 		})
 }
 

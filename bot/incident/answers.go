@@ -54,8 +54,8 @@ func withFirst(d diagnose.Diagnosis, i int) diagnose.Diagnosis {
 // answerAlerts notes of each firing alert that a diagnosis covers whether anything explains it. An alert looks back
 // some minutes, so trouble that has just ended explains it too.
 func (m *move) answerAlerts(d diagnose.Diagnosis) {
-	s := &m.s
-	isCauseRecent := s.hasCause() && (s.Gone.IsZero() || m.now.Sub(s.Gone) < outlives)
+	s := &m.state
+	isCauseRecent := s.hasCause() && (s.Gone.IsZero() || m.now.Sub(s.Gone) < alertLingers)
 
 	for a := range s.firing() {
 		if a.IsOwn() || a.Local || !isCovered(a.Subject, d.Target) {
@@ -67,12 +67,12 @@ func (m *move) answerAlerts(d diagnose.Diagnosis) {
 			a.ExplainedAt = m.now
 		}
 
-		isExplained := m.now.Sub(a.ExplainedAt) < outlives || (isCauseRecent && mayExplain(s.cause(), *a, of))
+		isExplained := m.now.Sub(a.ExplainedAt) < alertLingers || (isCauseRecent && mayExplain(s.cause(), *a, of))
 		if !isExplained && s.Again { // it may have come while this diagnosis ran
 			continue
 		}
 
-		m.rewordIf(a.Unexplained == isExplained && s.Diagnosis != nil)
+		m.requestEditIf(a.Unexplained == isExplained && s.Diagnosis != nil)
 		a.Unexplained = !isExplained
 	}
 }

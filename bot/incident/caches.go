@@ -20,8 +20,8 @@ func isFetchSessionTrouble(f diagnose.Finding) bool {
 	return isAboutFetchSessions(f) && namesTrouble(f)
 }
 
-// goesOnFull reports whether a finding is a cache that is still too small.
-func goesOnFull(f diagnose.Finding) bool {
+// isStillFullCache reports whether a finding is a cache that is still too small.
+func isStillFullCache(f diagnose.Finding) bool {
 	return f.Class.Is(diagnose.FullCache) && !f.IsOver() && !f.Aside
 }
 
@@ -33,7 +33,7 @@ func overflows(c diagnose.Class) bool {
 // outgrowsRestart reports whether a finding is a cache that overflows beside the card's restart, and has no alert that
 // could open a card for it. It takes this card then, which must not stay green.
 func (s *State) outgrowsRestart(f diagnose.Finding) bool {
-	if !isRestart(s.cause()) || s.Lead.isGroup() || !goesOnFull(f) || !overflows(f.Class) {
+	if !isRestart(s.cause()) || s.Lead.isGroup() || !isStillFullCache(f) || !overflows(f.Class) {
 		return false
 	}
 	return s.isAlerting() && !s.hasFiring(func(a Alert) bool { return canExplain(f, a) })
@@ -62,7 +62,7 @@ func (s *State) hasFetchErrorsOfSeveralGroups() bool {
 // adoptBrokers gives the card to the brokers, where its groups only log the errors of a cache in trouble, or several
 // groups log them. A group's health shows neither that trouble nor its end. It reports whether it has.
 func (m *move) adoptBrokers(d diagnose.Diagnosis) bool {
-	s := &m.s
+	s := &m.state
 	f := d.Primary()
 	ofSeveralGroups := s.hasFetchErrorsOfSeveralGroups()
 	ofCacheInTrouble := s.Lead.isGroup() && s.onlyLogsFetchErrors() && isFetchSessionTrouble(f)
@@ -94,8 +94,8 @@ func (m *move) adoptBrokers(d diagnose.Diagnosis) bool {
 // findFullCache returns the index of the full cache that a card of one shows next, -1 if none goes on. The card stays
 // with its broker, unless another one's trouble is worse, or its own is ending.
 func (s *State) findFullCache(d diagnose.Diagnosis) int {
-	first := slices.IndexFunc(d.Findings, goesOnFull)
-	own := slices.IndexFunc(d.Findings, func(f diagnose.Finding) bool { return goesOnFull(f) && f.Subject == s.cause().Subject })
+	first := slices.IndexFunc(d.Findings, isStillFullCache)
+	own := slices.IndexFunc(d.Findings, func(f diagnose.Finding) bool { return isStillFullCache(f) && f.Subject == s.cause().Subject })
 	if own < 0 || d.Findings[own].IsEnding() {
 		return first
 	}
@@ -118,7 +118,7 @@ func (s *State) awaitsBrokerOfCache(d diagnose.Diagnosis, t Traits) bool {
 	}
 
 	idle := listIdleBrokers(d, t)
-	if f := d.Primary(); goesOnFull(f) {
+	if f := d.Primary(); isStillFullCache(f) {
 		return f.Subject != was.Subject && slices.Contains(idle, was.Subject)
 	}
 
@@ -177,6 +177,6 @@ func (m *move) noteBrokerFindings(d diagnose.Diagnosis) {
 	}
 
 	isAlike := func(a, b diagnose.Finding) bool { return gistOf(a) == gistOf(b) }
-	m.rewordIf(len(all) > 1 && !m.s.hasRecovered() && !slices.EqualFunc(all, m.s.BrokerFindings, isAlike))
-	m.s.BrokerFindings = all
+	m.requestEditIf(len(all) > 1 && !m.state.hasRecovered() && !slices.EqualFunc(all, m.state.BrokerFindings, isAlike))
+	m.state.BrokerFindings = all
 }

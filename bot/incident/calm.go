@@ -38,8 +38,8 @@ func (s *State) findColourWait(x Standing, now time.Time) time.Duration {
 
 // awaitNextCheck leaves the card as the last check left it.
 func (m *move) awaitNextCheck(within time.Duration) {
-	m.lookWithin(within)
+	m.checkWithin(within)
 	m.shown = !m.lastCheck.kept
-	m.s.Present = m.lastCheck.present
+	m.state.Present = m.lastCheck.present
 	m.awaitsCheck = true
 }

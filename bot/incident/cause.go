@@ -61,21 +61,21 @@ func isSameTrouble(a, b diagnose.Finding) bool {
 	return areBoth(a.Class, b.Class, diagnose.FullCache) || (isOutage(a) && isOutage(b))
 }
 
-// together is how far apart groups may stop and still have one origin.
-const together = 90 * time.Second
+// togetherWithin is how far apart groups may stop and still have one origin.
+const togetherWithin = 90 * time.Second
 
 // stoppedWith reports whether two groups stopped at the same time, in the same way and after the same change, and
 // neither for a cause of its own.
 func (s Standing) stoppedWith(o Standing) bool {
-	if s.Course.Stopped.IsZero() || !o.HasStopped() || s.Course.Stopped.Sub(o.Sign.Since).Abs() > together || s.differsInEvictions(o) || s.origin() != o.origin() {
+	if s.Course.Stopped.IsZero() || !o.HasStopped() || s.Course.Stopped.Sub(o.Sign.Since).Abs() > togetherWithin || s.differsInEvictions(o) || s.origin() != o.origin() {
 		return false
 	}
 	if !s.lacksOwnCause() || !o.lacksOwnCause() {
 		return s.Class == o.Class && s.Sign.Partition.Topic == o.Sign.Partition.Topic
 	}
 
-	evicted := !s.Evicted.Before(s.Course.Stopped.Add(-together))
-	otherEvicted := !o.Evicted.Before(o.Sign.Since.Add(-together))
+	evicted := !s.Evicted.Before(s.Course.Stopped.Add(-togetherWithin))
+	otherEvicted := !o.Evicted.Before(o.Sign.Since.Add(-togetherWithin))
 
 	return s.Sign.Kind == o.Sign.Kind && evicted == otherEvicted
 }
@@ -188,9 +188,9 @@ func (s *State) countRolled() int {
 
 // countRestarts keeps the brokers that are back, also once their start is long ago.
 func (m *move) countRestarts(t Traits) {
-	all := slices.DeleteFunc(slices.Concat(m.s.Restarted, t.Restarted), func(id int32) bool { return slices.Contains(t.Offline, id) })
+	all := slices.DeleteFunc(slices.Concat(m.state.Restarted, t.Restarted), func(id int32) bool { return slices.Contains(t.Offline, id) })
 	slices.Sort(all)
 	all = slices.Compact(all)
-	m.rewordIf(len(all) != len(m.s.Restarted))
-	m.s.Restarted = all
+	m.requestEditIf(len(all) != len(m.state.Restarted))
+	m.state.Restarted = all
 }

@@ -85,7 +85,7 @@ func TestShownCauseLeadsItsDiagnosis(t *testing.T) {
 		aside.Headline, aside.Aside, again.Unrelated = "aside", true, true
 		c.d.Findings = append(c.d.Findings, aside, again, diagnose.Finding{Headline: "last"})
 		order := ""
-		for _, f := range c.s.putShownCauseFirst(c.d).Findings {
+		for _, f := range c.state.putShownCauseFirst(c.d).Findings {
 			if order += f.Headline[:1]; f.Unrelated {
 				order += "?"
 			}
@@ -102,7 +102,7 @@ func TestShownCauseLeadsItsDiagnosis(t *testing.T) {
 		{"no cause doesn't", b(diagnose.RestartBurst, diagnose.Undecided), "onal"},
 	})
 	c := b(diagnose.CacheThrash, diagnose.DiskFull)
-	if c.d.Findings = append(c.d.Findings, *c.was()); c.s.putShownCauseFirst(c.d).Primary().Headline != "old" {
+	if c.d.Findings = append(c.d.Findings, *c.was()); c.state.putShownCauseFirst(c.d).Primary().Headline != "old" {
 		t.Error("the shown cause stays in second place")
 	}
 }
@@ -110,12 +110,12 @@ func TestShownCauseLeadsItsDiagnosis(t *testing.T) {
 func TestWhichFindingIsIndependent(t *testing.T) {
 	g, b := groupVerdict, brokerVerdict
 	burst := func() *verdictScene { return b(diagnose.RestartBurst, diagnose.CacheThrash).provisional() }
-	checkVerdictRows(t, func(c *verdictScene) any { return c.s.isIndependent(*c.f()) }, []verdictRow{
+	checkVerdictRows(t, func(c *verdictScene) any { return c.state.isIndependent(*c.f()) }, []verdictRow{
 		{"another group's", g(diagnose.SlowBatch, diagnose.SlowBatch).about("group b"), true},
 		{"a broker's, while a group ails", g(diagnose.SlowBatch, diagnose.DiskFull).about("broker 1"), false},
 		{"an unknown group's, beside unexplained trouble", b(diagnose.Undecided, diagnose.CrashLoop).about("group b"), true},
 		{"without trouble", b(diagnose.Undecided, diagnose.CrashLoop).about("group b").neverAiled(), false},
-		{"a known group's", b(diagnose.Undecided, diagnose.CrashLoop).about("group b").with(func(c *verdictScene) { c.s.Subjects = []Subject{{SubjectGroup, "b"}} }), false},
+		{"a known group's", b(diagnose.Undecided, diagnose.CrashLoop).about("group b").with(func(c *verdictScene) { c.state.Subjects = []Subject{{SubjectGroup, "b"}} }), false},
 		{"the first cause", b(diagnose.Undecided, diagnose.DiskFull), false},
 		{"another fault while the group ails", g(diagnose.SlowBatch, diagnose.OpenTransaction), false},
 		{"after its recovery", g(diagnose.SlowBatch, diagnose.OpenTransaction).gone(m), true},
@@ -137,7 +137,10 @@ func TestWhichFindingIsIndependent(t *testing.T) {
 
 func TestCauseIsClearedOnlyWhereItCouldBeSeen(t *testing.T) {
 	b := brokerVerdict
-	checkVerdictRows(t, func(c *verdictScene) any { x := c.s.clearCause(c.d, c.x); return fmt.Sprint(x.State, " ", x.Pending) }, []verdictRow{
+	checkVerdictRows(t, func(c *verdictScene) any {
+		x := c.state.clearCause(c.d, c.x)
+		return fmt.Sprint(x.State, " ", x.Pending)
+	}, []verdictRow{
 		{"it has gone", b(diagnose.CacheThrash, diagnose.DiskFull), "well false"},
 		{"nothing was measured", b(diagnose.CacheThrash, diagnose.KafkaUnreachable).state(""), " false"},
 		{"unknown stays so", b(diagnose.CacheThrash, diagnose.DiskFull).state(diagnose.HealthUnknown), "unknown false"},
@@ -161,14 +164,14 @@ func TestRollingRestartCountsBrokersThatAreBack(t *testing.T) {
 	b := func(was diagnose.Class, offline ...int32) *verdictScene {
 		return brokerVerdict(was, was).with(func(c *verdictScene) { c.lead().Traits = Traits{Brokers: 5, Offline: offline} })
 	}
-	checkVerdictRows(t, func(c *verdictScene) any { return fmt.Sprint(c.s.RollingRestart()) }, []verdictRow{
+	checkVerdictRows(t, func(c *verdictScene) any { return fmt.Sprint(c.state.RollingRestart()) }, []verdictRow{
 		{"one is back", b(diagnose.RestartBurst).restarted(1), "1 5 false"},
 		{"and the next away", b(diagnose.RestartBurst, 2).restarted(1), "1 5 true"},
 		{"on another card", b(diagnose.DiskFull).restarted(1, 2), "2 5 false"},
 	})
 	checkVerdictRows(t, func(c *verdictScene) any {
 		c.countRestarts(Traits{Restarted: []int32{1}, Offline: []int32{2}})
-		return fmt.Sprint(c.s.Restarted, c.edit)
+		return fmt.Sprint(c.state.Restarted, c.needsEdit)
 	}, []verdictRow{
 		{"one more", b(diagnose.RestartBurst).restarted(3), "[1 3] true"},
 		{"the same again", b(diagnose.RestartBurst).restarted(1, 3), "[1 3] false"},

@@ -62,15 +62,15 @@ func (s *State) isOfOccurrence(d Done) bool { return d.Occurrence == s.Occurrenc
 func (s State) DoneSteps() []string {
 	var out []string
 	for _, d := range slices.Concat(s.Done, s.Skipped) {
-		if s.counts(d) {
+		if s.isDoneForCard(d) {
 			out = append(out, d.Step)
 		}
 	}
 	return out
 }
 
-// counts reports whether a step is done for the playbook that the card shows.
-func (s *State) counts(d Done) bool {
+// isDoneForCard reports whether a step is done for the playbook that the card shows.
+func (s *State) isDoneForCard(d Done) bool {
 	return s.isOfOccurrence(d) && d.Class == s.advisedClass() && !s.fellShort(d) && d.WithdrawnBy == ""
 }
 
@@ -83,14 +83,14 @@ func (s *State) fellShort(d Done) bool {
 
 // apply records the step, unless the button was for another verdict or was pressed twice.
 func (e StepDone) apply(m *move) {
-	s, x := &m.s, m.s.LeadStanding()
+	s, x := &m.state, m.state.LeadStanding()
 	if s.Diagnosis == nil || s.advisedClass() != e.Class || len(s.DoneSteps()) != e.Count || len(s.Done) >= maxDone {
 		return
 	}
 
 	if e.Skipped {
 		s.Skipped = keepLast(s.Skipped, Done{Class: e.Class, Step: e.Step, Title: e.Title, By: e.By, ByID: e.ByID, At: m.now, Occurrence: s.Occurrence}, maxDone)
-		m.reword()
+		m.requestEdit()
 		return
 	}
 
@@ -100,8 +100,8 @@ func (e StepDone) apply(m *move) {
 		Occurrence: s.Occurrence, Subject: s.leadSubject(), Urgency: s.urgency(), Before: x.describeMeasure(*s.Advised(), e.Class),
 	})
 
-	m.edit = true
-	m.lookWithin(time.Minute)
+	m.needsEdit = true
+	m.checkWithin(time.Minute)
 }
 
 // describeMeasure words what a step should move: the lag where that is the trouble, else the strongest
@@ -124,12 +124,12 @@ func (s Standing) describeMembers() string {
 	return "the group has " + say.Plural(s.Traits.Members, "member", "members")
 }
 
-// restartShows is how long a restart takes to show: the default session timeout, a rebalance and a commit.
-const restartShows = time.Minute
+// restartShowsWithin is how long a restart takes to show: the default session timeout, a rebalance and a commit.
+const restartShowsWithin = time.Minute
 
 // checkSteps judges the steps whose time has come.
 func (m *move) checkSteps(e Examined) {
-	s := &m.s
+	s := &m.state
 	d := e.Diagnosis
 	for i := range s.Done {
 		step := &s.Done[i]
@@ -151,7 +151,7 @@ func (m *move) checkSteps(e Examined) {
 			step.Judged, step.After = m.now, x.describeMeasure(d, step.Class)
 			step.Later = journal.FindLastChange(d, step.At)
 			step.LastStopped = x.Course.LastStopped
-			step.Worked = isBetter && isSeen && step.Later == nil && step.LastStopped.Sub(step.At) < restartShows
+			step.Worked = isBetter && isSeen && step.Later == nil && step.LastStopped.Sub(step.At) < restartShowsWithin
 			step.Uncredited = isBetter && !step.Worked
 
 			if step.Passed = passes && isSeen && !isBetter; step.Passed {
@@ -159,9 +159,9 @@ func (m *move) checkSteps(e Examined) {
 			}
 
 			// The end has its own reply, so only a step that wasn't enough gets one.
-			m.reword()
+			m.requestEdit()
 			if !isBetter || x.fallsBehind() {
-				m.say(Say{Line: LineStep, Step: new(*step)})
+				m.reply(Say{Line: LineStep, Step: new(*step)})
 			}
 		}
 	}
@@ -170,7 +170,7 @@ func (m *move) checkSteps(e Examined) {
 // isBetterSince reports whether it is measured well, or has read again since a moment. Where no health
 // was ever measured to be wrong, nothing speaks against it.
 func (s Standing) isBetterSince(at time.Time) bool {
-	return !s.Course.Ailed || (!s.Course.Halt.stands() && (s.State == diagnose.Well || (s.Course.Resumed.After(at) && !s.IsUrgent())))
+	return !s.Course.Ailed || (!s.Course.Halt.isActive() && (s.State == diagnose.Well || (s.Course.Resumed.After(at) && !s.IsUrgent())))
 }
 
 func (s Standing) fallsBehind() bool {

@@ -8,7 +8,7 @@ import "github.com/kafka-oncall/kafka-oncall/diagnose"
 func (s State) Answers() map[string]diagnose.Answer {
 	answers := map[string]diagnose.Answer{}
 	for _, d := range s.Done {
-		if d.Question != "" && s.counts(d) {
+		if d.Question != "" && s.isDoneForCard(d) {
 			answers[d.Step] = d.Answer
 		}
 	}
@@ -25,7 +25,7 @@ func (s State) LastAnswer() (_ Done, found bool) {
 
 func (s *State) findLastAnswer() int {
 	for i := len(s.Done) - 1; i >= 0; i-- {
-		if s.Done[i].Question != "" && s.counts(s.Done[i]) {
+		if s.Done[i].Question != "" && s.isDoneForCard(s.Done[i]) {
 			return i
 		}
 	}
@@ -36,11 +36,11 @@ func (s *State) findLastAnswer() int {
 type AnswerWithdrawn struct{ Step, By string }
 
 func (e AnswerWithdrawn) apply(m *move) {
-	i := m.s.findLastAnswer()
-	if i < 0 || m.s.Done[i].Step != e.Step {
+	i := m.state.findLastAnswer()
+	if i < 0 || m.state.Done[i].Step != e.Step {
 		return
 	}
 
-	m.s.Done[i].WithdrawnBy = e.By
-	m.reword()
+	m.state.Done[i].WithdrawnBy = e.By
+	m.requestEdit()
 }

@@ -19,11 +19,11 @@ func TestDoneIsRecordedOnceForTheShownVerdict(t *testing.T) {
 		d.Findings[0].Urgency = diagnose.Today
 		return in{State{Occurrence: 2, Lead: measuredGroup, Diagnosis: &d}, StepDone{Step: "raise", Title: "Raise", By: "ana", ByID: "U1", Class: diagnose.CacheThrash, Wait: m, Restarts: true}}
 	}, func(c in) []Done {
-		mv := &move{s: c.s, now: start}
+		mv := &move{state: c.s, now: start}
 		c.e.apply(mv)
-		added := append([]Done(nil), mv.s.Done[len(c.s.Done):]...)
-		if mv.edit != (added != nil) || earliest(mv.lookBy...).Equal(at(m)) != mv.edit {
-			t.Errorf("added %v: edit %v, next check %v", added, mv.edit, mv.lookBy)
+		added := append([]Done(nil), mv.state.Done[len(c.s.Done):]...)
+		if mv.needsEdit != (added != nil) || earliest(mv.wantedChecks...).Equal(at(m)) != mv.needsEdit {
+			t.Errorf("added %v: edit %v, next check %v", added, mv.needsEdit, mv.wantedChecks)
 		}
 		return added
 	})
@@ -63,15 +63,15 @@ func TestStepIsJudgedByItsCheckAndByHealth(t *testing.T) {
 			Done{Class: diagnose.PollInterval, Step: "fix", At: at(-m), Wait: m, Occurrence: 1, Subject: measuredGroup}, diagnose.Diagnosis{At: start}, []string{"fix"}}
 	}, func(c in) string {
 		c.s.Standings, c.s.Done = []Standing{c.x}, []Done{c.step}
-		mv := &move{s: c.s, now: start}
+		mv := &move{state: c.s, now: start}
 		mv.checkSteps(Examined{Diagnosed: Diagnosed{Diagnosis: c.d, Worked: c.passed}})
-		got := mv.s.Done[0]
+		got := mv.state.Done[0]
 		switch {
-		case len(mv.out) == 0 && got == c.step:
+		case len(mv.effects) == 0 && got == c.step:
 			return "untouched"
-		case len(mv.out) == 0 && got.Wait == 0:
+		case len(mv.effects) == 0 && got.Wait == 0:
 			return "dropped"
-		case got.Worked && len(mv.out) > 0, !got.Worked && (words(mv.out) != "say:"+string(LineStep) || *mv.out[0].(Say).Step != got):
+		case got.Worked && len(mv.effects) > 0, !got.Worked && (words(mv.effects) != "say:"+string(LineStep) || *mv.effects[0].(Say).Step != got):
 			return "a wrong reply"
 		case got.Judged != start || got.After != "lag 0" || got.LastStopped != at(-s):
 			return "a wrong record"
@@ -138,9 +138,9 @@ func TestStepGetsCreditOnlyForItsOwnEffect(t *testing.T) {
 		done := at(-5 * m)
 		x := Standing{Subject: measuredGroup, At: start, State: diagnose.Well, Course: Course{Ailed: true, Stopped: at(-h), LastStopped: done.Add(c.stoppedOnly)}}
 		step := Done{Class: diagnose.SlowBatch, Step: "restart", At: done, Wait: m, Occurrence: 1, Subject: measuredGroup}
-		mv := &move{s: State{Occurrence: 1, Standings: []Standing{x}, Done: []Done{step}}, now: start}
+		mv := &move{state: State{Occurrence: 1, Standings: []Standing{x}, Done: []Done{step}}, now: start}
 		mv.checkSteps(Examined{Diagnosed: Diagnosed{Diagnosis: diagnose.Diagnosis{At: start}, Worked: []string{"restart"}}, Unseen: c.unseen})
-		if got := mv.s.Done[0]; got.Worked != c.worked || got.Uncredited == c.worked {
+		if got := mv.state.Done[0]; got.Worked != c.worked || got.Uncredited == c.worked {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

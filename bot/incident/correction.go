@@ -21,11 +21,11 @@ type Correction struct {
 const maxCorrections = 20
 
 func (e Corrected) apply(m *move) {
-	if len(m.s.Corrections) >= maxCorrections {
+	if len(m.state.Corrections) >= maxCorrections {
 		return
 	}
 	c := e.Correction
 	c.At = m.now
-	m.s.Corrections = append(m.s.Corrections, c)
+	m.state.Corrections = append(m.state.Corrections, c)
 	m.addEffect(Say{Line: LineCorrected, Correction: &c})
 }

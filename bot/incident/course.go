@@ -79,38 +79,38 @@ type Figures struct {
 
 // recordStanding stores a subject's measurement and returns it with its course.
 func (m *move) recordStanding(x Standing) Standing {
-	before := m.s.standingOf(x.Cluster, x.Subject)
+	before := m.state.standingOf(x.Cluster, x.Subject)
 	x = x.continueCourse(before, m.now)
 	if before.Course.Ailed && rankColour(x) != rankColour(before) {
 		x.Course.ColouredAt = m.now
 	}
 
 	if x.Course.Ailed && !before.Course.Ailed {
-		x.Course.Onset = x.findOnsetAfter(m.s.EndedBefore)
+		x.Course.Onset = x.findOnsetAfter(m.state.EndedBefore)
 	}
 
-	m.rewordIf(x.Course.Ailed && (x.State != before.State || x.Sign.Kind != before.Sign.Kind))
-	if x.stopsAnew(before.Course) || (x.Course.Eased && !before.Course.Eased && !m.s.Flapping) {
-		m.s.Known.forget(x)
+	m.requestEditIf(x.Course.Ailed && (x.State != before.State || x.Sign.Kind != before.Sign.Kind))
+	if x.stopsForNewCause(before.Course) || (x.Course.Eased && !before.Course.Eased && !m.state.Flapping) {
+		m.state.Known.forget(x)
 	}
 
 	m.noteGrowth(before.Course, x)
-	if x.Subject == m.s.leadSubject() && !m.s.hasRecovered() {
+	if x.Subject == m.state.leadSubject() && !m.state.hasRecovered() {
 		m.countRestarts(x.Traits)
 	}
 
-	if i := m.s.findStanding(x.Cluster, x.Subject); i >= 0 {
-		m.s.Standings[i] = x
+	if i := m.state.findStanding(x.Cluster, x.Subject); i >= 0 {
+		m.state.Standings[i] = x
 	} else {
-		m.s.Standings = append(m.s.Standings, x)
+		m.state.Standings = append(m.state.Standings, x)
 	}
 
 	return x
 }
 
-// stopsAnew reports whether a group that had read again has stopped for another cause. The phases of a loop are none.
-func (s Standing) stopsAnew(before Course) bool {
-	return s.HasStopped() && !before.Halt.stands() && !cmp.Or(before.StoppedBy, s.Class).IsSameCause(s.Class) && s.Course.Period == 0
+// stopsForNewCause reports whether a group that had read again has stopped for another cause. The phases of a loop are none.
+func (s Standing) stopsForNewCause(before Course) bool {
+	return s.HasStopped() && !before.Halt.isActive() && !cmp.Or(before.StoppedBy, s.Class).IsSameCause(s.Class) && s.Course.Period == 0
 }
 
 // continueCourse adds a new measurement to the course of the one before.
@@ -126,7 +126,7 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	}
 
 	s.followHalt(before)
-	if s.Course.Ailed && (s.Traits.Overdue || s.hasYetToGain(before)) && s.State == diagnose.Well && !s.Retired && s.Sign.Kind != diagnose.SignBetweenRuns {
+	if s.Course.Ailed && (s.Traits.Overdue || s.hasLateBacklogGrown(before)) && s.State == diagnose.Well && !s.Retired && s.Sign.Kind != diagnose.SignBetweenRuns {
 		s.State = diagnose.HealthUnknown
 		s.Pending = true
 	}
@@ -183,8 +183,8 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	return s
 }
 
-// hasYetToGain reports whether a late backlog is no smaller than at the last check, which found the group no better.
-func (s Standing) hasYetToGain(before Standing) bool {
+// hasLateBacklogGrown reports whether a late backlog is no smaller than at the last check, which found the group no better.
+func (s Standing) hasLateBacklogGrown(before Standing) bool {
 	isLate := s.Sign.Kind == diagnose.SignBehind && s.Traits.Wait >= timeline.OutageWait
 	return isLate && before.State != diagnose.Well && before.Traits.Measured && s.Traits.Lag > before.Traits.Lag && s.Traits.Wait >= before.Traits.Wait
 }
@@ -199,7 +199,7 @@ func (s Standing) goesOnCatchingUp(before Standing) bool {
 // findBeginning dates trouble that is no outage. Lag that grows has no date, and takes minutes to show.
 func (s *Standing) findBeginning() time.Time {
 	if s.Evicted.IsZero() {
-		return cmp.Or(s.Sign.Since, s.At.Add(-catchUp))
+		return cmp.Or(s.Sign.Since, s.At.Add(-catchUpWindow))
 	}
 	return s.Evicted.Add(-s.Period - s.Traits.sessionTimeout())
 }
@@ -210,7 +210,7 @@ func (s *Standing) followHalt(before Standing) {
 	was := before.Course.Halt
 	switch c.Halt = was.follow(*s); {
 	case s.HasStopped():
-		if !was.stands() {
+		if !was.isActive() {
 			c.Began = s.Sign.Since
 			c.Extent = 0
 			c.LastExtent = 0
@@ -228,8 +228,8 @@ func (s *Standing) followHalt(before Standing) {
 
 		c.BeganWith = cmp.Or(c.BeganWith, s.Class)
 		c.followExtent(s.Sign, s.At)
-	case !was.stands(), s.Retired:
-	case !c.Halt.stands():
+	case !was.isActive(), s.Retired:
+	case !c.Halt.isActive():
 		c.Resumed = s.At
 		c.ExtentChanging = time.Time{}
 	case s.Sign.Kind == diagnose.SignBetweenRuns && (s.Traits.Excused || s.Sign.HabitSeconds == 0):
@@ -257,7 +257,7 @@ func (s *Standing) holdUrgency(before Standing) {
 		}
 	}
 
-	switch holds := before.IsUrgent() && ((c.Halt.stands() && !s.Retired) || (s.isLooping() && !s.Remedy)); {
+	switch holds := before.IsUrgent() && ((c.Halt.isActive() && !s.Retired) || (s.isLooping() && !s.Remedy)); {
 	case holds && !c.Eased && s.hasOutlastedOutage(): // only once, or a loop would flap
 		s.Course.Eased = true
 	case holds, before.IsUrgent() && s.Traits.Overdue && !s.Retired:
@@ -269,7 +269,7 @@ func (s *Standing) holdUrgency(before Standing) {
 // Red needs harm, so where no record is late, the time in which a new stall would show is enough.
 func (s *Standing) hasOutlastedOutage() bool {
 	c := s.Course
-	needed := afterEviction
+	needed := calmAfterEviction
 	if !s.Traits.Measured || s.Traits.Wait >= timeline.MinPatience {
 		needed = max(needed, c.Resumed.Sub(c.Began))
 	}
@@ -279,9 +279,9 @@ func (s *Standing) hasOutlastedOutage() bool {
 // shortestRecovery is how far apart two healthy measurements must be to count as two, so that no colour lasts only seconds.
 const shortestRecovery = 55 * time.Second
 
-// afterEviction is how long a group must keep its members before it counts as well. A new
+// calmAfterEviction is how long a group must keep its members before it counts as well. A new
 // stall takes that long to show.
-const afterEviction = 2 * time.Minute
+const calmAfterEviction = 2 * time.Minute
 
 func (s *Standing) countWells(before Standing) {
 	c := &s.Course
@@ -293,7 +293,7 @@ func (s *Standing) countWells(before Standing) {
 	}
 
 	switch {
-	case s.State != diagnose.Well, s.At.Sub(later(s.Evicted, before.Evicted)) < afterEviction:
+	case s.State != diagnose.Well, s.At.Sub(later(s.Evicted, before.Evicted)) < calmAfterEviction:
 		c.WellSince = time.Time{}
 		c.Wells = 0
 	case c.Wells == 0, s.showsTrouble(before): // an eviction between two checks

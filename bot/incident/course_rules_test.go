@@ -62,11 +62,11 @@ func TestRecordedMeasurementRewordsAndCountsRestarts(t *testing.T) {
 		was.Course = Course{Ailed: true, StoppedBy: diagnose.StuckPartition}
 		return in{State{Lead: measuredGroup, Standings: []Standing{was}, Known: Known{Outages: []string{"group a"}}}, stalledStanding()}
 	}, func(c in) out {
-		mv := &move{s: c.s, now: at(m)}
-		if x := mv.recordStanding(c.x); x.At != at(m) || !reflect.DeepEqual(x, mv.s.standingOf(x.Cluster, x.Subject)) {
+		mv := &move{state: c.s, now: at(m)}
+		if x := mv.recordStanding(c.x); x.At != at(m) || !reflect.DeepEqual(x, mv.state.standingOf(x.Cluster, x.Subject)) {
 			t.Errorf("not stored: %+v", x)
 		}
-		return out{mv.edit, len(mv.s.Standings), len(mv.s.Known.Outages), len(mv.s.Restarted)}
+		return out{mv.needsEdit, len(mv.state.Standings), len(mv.state.Known.Outages), len(mv.state.Restarted)}
 	})
 	row("the same again", out{false, 1, 1, 0}, nil)
 	row("another state", out{true, 1, 1, 0}, func(c *in) { c.x.State = diagnose.HealthUnknown })
@@ -81,7 +81,7 @@ func TestRecordedMeasurementRewordsAndCountsRestarts(t *testing.T) {
 func TestGroupStopsAnewOnlyForAnotherCauseAfterReading(t *testing.T) {
 	type in = twoChecks
 	row := varyInput(t, func() in { return in{Standing{Course: Course{StoppedBy: diagnose.CrashLoop}}, stalledStanding()} },
-		func(c in) bool { return c.is.stopsAnew(c.was.Course) })
+		func(c in) bool { return c.is.stopsForNewCause(c.was.Course) })
 	row("another cause", true, nil)
 	row("only behind", false, func(c *in) { c.is.Sign.Kind = diagnose.SignBehind })
 	row("it had not read again", false, func(c *in) { c.was.Course.Halt.Kind = diagnose.SignStalled })

@@ -8,8 +8,8 @@ import (
 
 // What alerts do to an incident.
 
-// changes is what a delivery changed.
-type changes struct {
+// alertChanges is what a delivery changed.
+type alertChanges struct {
 	// began: an alert is new or fires again. ended: one was resolved. text: a summary changed.
 	began, ended, text bool
 	// alerting: one fired before. news: somebody said that it still fires. repeat: the sender only reminds.
@@ -19,13 +19,13 @@ type changes struct {
 }
 
 func (e Delivered) apply(m *move) {
-	c := changes{repeat: e.Repeat, alerting: m.s.isAlerting(), news: true}
+	c := alertChanges{repeat: e.Repeat, alerting: m.state.isAlerting(), news: true}
 	added := JoinedIt
-	if m.s.Phase == "" {
-		m.s.Opened = m.now
-		m.s.Since = m.now
-		m.s.Occurrence = 1
-		m.s.Hidden = true
+	if m.state.Phase == "" {
+		m.state.Opened = m.now
+		m.state.Since = m.now
+		m.state.Occurrence = 1
+		m.state.Hidden = true
 		added = Opened
 	}
 
@@ -39,48 +39,50 @@ func (e Delivered) apply(m *move) {
 	}
 
 	m.addGroupKey(e.GroupKey)
-	if cut := cmp.Or(e.Truncated+c.dropped, m.s.Truncated); cut != m.s.Truncated {
-		m.s.Truncated = cut
+	if cut := cmp.Or(e.Truncated+c.dropped, m.state.Truncated); cut != m.state.Truncated {
+		m.state.Truncated = cut
 		c.text = true
 	}
 
-	m.s.LastNews = m.now
+	m.state.LastNews = m.now
 	m.followAlerts(c)
 	m.askAboutRemainingAlerts(e)
 }
 
-func (m *move) addGroupKey(key string) { m.s.GroupKeys = appendName(m.s.GroupKeys, key, maxKeys) }
+func (m *move) addGroupKey(key string) {
+	m.state.GroupKeys = appendName(m.state.GroupKeys, key, maxKeys)
+}
 
 func (m *move) findAlert(fingerprint string) int {
-	return slices.IndexFunc(m.s.Alerts, func(a Alert) bool { return a.Fingerprint == fingerprint })
+	return slices.IndexFunc(m.state.Alerts, func(a Alert) bool { return a.Fingerprint == fingerprint })
 }
 
 // applyAlert returns what became of an alert. added is the decision for a new one.
-func (m *move) applyAlert(a Placed, added Decision, c *changes) (Decision, Reason) {
+func (m *move) applyAlert(a Placed, added Decision, c *alertChanges) (Decision, Reason) {
 	switch i := m.findAlert(a.Fingerprint); {
 	case i >= 0:
 		return m.updateAlert(i, a.Alert, c)
 	case !a.Firing:
 		return Ignored, WhyNeverFired
-	case len(m.s.Alerts) >= maxAlerts:
+	case len(m.state.Alerts) >= maxAlerts:
 		c.dropped++
 		return Dropped, WhyOverLimit
 	}
 
-	in := a.trimAt(len(m.s.Alerts))
+	in := a.trimAt(len(m.state.Alerts))
 	in.First = in.Summary
 	in.LastSeen = m.now
-	in.Occurrence = m.s.Occurrence
+	in.Occurrence = m.state.Occurrence
 	in.EndsAt = time.Time{}
 	in.Unexplained = false // that was another card's answer
-	in.Joined = a.Why == WhyExplained || slices.Contains(m.s.Joined, in.Subject)
+	in.Joined = a.Why == WhyExplained || slices.Contains(m.state.Joined, in.Subject)
 
-	switch m.s.Alerts, c.began = append(m.s.Alerts, in), true; {
-	case m.s.Gathers():
+	switch m.state.Alerts, c.began = append(m.state.Alerts, in), true; {
+	case m.state.Gathers():
 	case in.Joined:
-		m.s.Joined = appendNew(m.s.Joined, in.Subject)
+		m.state.Joined = appendNew(m.state.Joined, in.Subject)
 	default:
-		m.s.Subjects = appendNew(m.s.Subjects, in.Subject)
+		m.state.Subjects = appendNew(m.state.Subjects, in.Subject)
 	}
 
 	return added, a.Why
@@ -103,15 +105,15 @@ func (a Alert) trimAt(place int) Alert {
 
 // resent: the same alert within this time is another replica, another route or
 // a retry; after it, a repeat.
-const resent = 30 * time.Second
+const resentWithin = 30 * time.Second
 
 // updateAlert updates an alert that the incident already holds. startsAt differs between Alertmanager's replicas and moves
 // with repeats, so it is compared only after an end.
-func (m *move) updateAlert(i int, a Alert, c *changes) (Decision, Reason) {
-	k, a := &m.s.Alerts[i], a.trimAt(i)
+func (m *move) updateAlert(i int, a Alert, c *alertChanges) (Decision, Reason) {
+	k, a := &m.state.Alerts[i], a.trimAt(i)
 	switch {
 	case a.Firing && k.Firing:
-		again := !c.repeat && m.now.Sub(k.LastSeen) < resent
+		again := !c.repeat && m.now.Sub(k.LastSeen) < resentWithin
 		if k.LastSeen = m.now; k.Watcher {
 			k.Labels, k.Severity = a.Labels, a.Severity // routes go by them
 		}
@@ -132,7 +134,7 @@ func (m *move) updateAlert(i int, a Alert, c *changes) (Decision, Reason) {
 		k.Firing = true
 		k.StartsAt = a.StartsAt
 		k.EndsAt = time.Time{}
-		k.Summary, k.First, k.LastSeen, k.Occurrence = a.Summary, a.Summary, m.now, m.s.Occurrence
+		k.Summary, k.First, k.LastSeen, k.Occurrence = a.Summary, a.Summary, m.now, m.state.Occurrence
 		k.Severity = a.Severity
 		k.AtSender = ""
 		k.Interval = ""
@@ -169,21 +171,21 @@ func (s State) isWokenBy(a Alert) bool {
 }
 
 // followAlerts asks for the replies, the edit and the diagnosis that follow from changed alerts.
-func (m *move) followAlerts(c changes) {
-	s := &m.s
+func (m *move) followAlerts(c alertChanges) {
+	s := &m.state
 	switch {
 	case s.Phase == "" && c.began:
 		m.enter(Firing)
 	case s.Phase == Unknown && c.news && s.isAlerting():
 		m.enter(Firing)
-		m.say(Say{Line: LineNewsAgain})
+		m.reply(Say{Line: LineNewsAgain})
 	case s.isOver():
 		return
 	}
 
 	top, severity := s.findPeakSeverity()
 	if s.Peak > 0 && top > s.Peak && !s.Waking {
-		m.say(Say{Line: LineSeverity, Severity: severity, Broadcast: true})
+		m.reply(Say{Line: LineSeverity, Severity: severity, Broadcast: true})
 	}
 
 	s.Peak = max(s.Peak, top)
@@ -192,7 +194,7 @@ func (m *move) followAlerts(c changes) {
 		m.scheduleSenderCheck()
 	}
 
-	m.edit = m.edit || ((c.began || c.ended || c.text) && !s.Waking)
+	m.needsEdit = m.needsEdit || ((c.began || c.ended || c.text) && !s.Waking)
 }
 
 func (s *State) findPeakSeverity() (top int, severity string) {
@@ -206,8 +208,8 @@ func (s *State) findPeakSeverity() (top int, severity string) {
 }
 
 func (e MovedOut) apply(m *move) {
-	m.s.Alerts = slices.DeleteFunc(m.s.Alerts, func(a Alert) bool { return a.Fingerprint == e.Fingerprint })
-	m.edit = true
+	m.state.Alerts = slices.DeleteFunc(m.state.Alerts, func(a Alert) bool { return a.Fingerprint == e.Fingerprint })
+	m.needsEdit = true
 }
 
 // ignoreAlerts records that alerts for a closed incident were ignored.

@@ -9,14 +9,14 @@ import (
 
 func TestKnownAlertIsUpdated(t *testing.T) {
 	var in Alert
-	var was changes
+	var was alertChanges
 	i := 0
 	run := func(c sketch) any {
 		d, why := c.updateAlert(i, in, &was)
 		return fmt.Sprint(d, "/", why, strings.Repeat(" began", countTrue(was.began)), strings.Repeat(" ended", countTrue(was.ended)), strings.Repeat(" text", countTrue(was.text)))
 	}
 	base := func(c sketch) {
-		in, was, i = *c.a(), changes{}, 0
+		in, was, i = *c.a(), alertChanges{}, 0
 		in.Severity, in.Labels = "page", map[string]string{"k": "v"}
 	}
 	const repeated = "repeated/known_fingerprint Alerts0.LastSeen=0s "
@@ -61,7 +61,7 @@ func TestNewAlertIsStored(t *testing.T) {
 		in = fired("b", Broker(1), start)
 		in.EndsAt, in.Labels, in.RunbookURL, in.SourceURL, in.Expression, in.ClusterAdvice = at(h), map[string]string{"k": "v"}, "r", "s", "e", "c"
 	}, func(c sketch) any {
-		var did changes
+		var did alertChanges
 		d, why := c.applyAlert(in, JoinedIt, &did)
 		if !did.began {
 			return fmt.Sprint(d, "/", why)
@@ -98,17 +98,17 @@ func TestCutAlertsAreCountedOnce(t *testing.T) {
 }
 
 func TestChangedAlertsReachTheCard(t *testing.T) {
-	var did changes
-	row := sketchActs(t, func(c sketch) { did, c.Peak = changes{alerting: true}, 2 }, func(x *move) { x.followAlerts(did) })
+	var did alertChanges
+	row := sketchActs(t, func(c sketch) { did, c.Peak = alertChanges{alerting: true}, 2 }, func(x *move) { x.followAlerts(did) })
 	row("nothing changed", "", nil)
 	row("a further alert", "Again=true stale", func(c sketch) { did.began = true })
-	row("the first", "Phase=firing Again=true stale news@5m0s Timers.News=1", func(c sketch) { c.Phase, did = "", changes{began: true} })
-	row("none began", "", func(c sketch) { c.Phase, did = "", changes{} })
+	row("the first", "Phase=firing Again=true stale news@5m0s Timers.News=1", func(c sketch) { c.Phase, did = "", alertChanges{began: true} })
+	row("none began", "", func(c sketch) { c.Phase, did = "", alertChanges{} })
 	row("new text", "stale", func(c sketch) { did.text = true })
 	row("one of several ended", "stale", func(c sketch) { did.ended = true })
 	row("the last ended", "stale Again=true", func(c sketch) { did.ended, c.Alerts = true, nil })
 	row("the last ended, without trouble", "stale", func(c sketch) { did.ended, c.Alerts, c.Standings = true, nil, nil })
-	row("a wish and an edit stay", "stale", func(c sketch) { c.Again, c.edit, c.Alerts = true, true, nil })
+	row("a wish and an edit stay", "stale", func(c sketch) { c.Again, c.needsEdit, c.Alerts = true, true, nil })
 	row("closed", "", func(c sketch) { c.Phase, did.began = Closed, true })
 	row("the peak doesn't fall", "", func(c sketch) { c.Peak = 3 })
 	row("over", "", func(c sketch) { c.Phase, did.began = Resolved, true })
@@ -122,7 +122,7 @@ func TestChangedAlertsReachTheCard(t *testing.T) {
 	row("undiagnosed after the end", "Peak=3", func(c sketch) { c.a().Severity, c.Waking, did.text = "page", true, true })
 
 	var e Delivered
-	row = sketchActs(t, func(c sketch) { e, c.Peak, c.LastNews, c.p.Ask = Delivered{}, 2, start, 0 }, func(x *move) { e.apply(x) })
+	row = sketchActs(t, func(c sketch) { e, c.Peak, c.LastNews, c.policy.Ask = Delivered{}, 2, start, 0 }, func(x *move) { e.apply(x) })
 	row("any delivery is news", "LastNews=0s", func(c sketch) { c.LastNews = at(-h) })
 	row("cut by the sender", "Truncated=3 stale", func(c sketch) { e.Truncated = 3 })
 	row("the count stays", "", func(c sketch) { c.Truncated = 3 })

@@ -55,22 +55,22 @@ func (e Dismissed) apply(m *move) {
 	d.Until = cmp.Or(d.Until, m.now.Add(DismissalHolds))
 
 	switch {
-	case m.s.isOver():
+	case m.state.isOver():
 		return
-	case d.Group != "" && m.s.Gathers():
+	case d.Group != "" && m.state.Gathers():
 		m.removeSubjects(group)
-	case d.Group != "" && (m.s.hasOthersAiling(d) || m.s.Lead != group):
+	case d.Group != "" && (m.state.hasOthersAiling(d) || m.state.Lead != group):
 		m.splitSubjects([]Subject{group}, &d)
-		m.lookNow = true // the card may show that group's diagnosis
-	case m.s.goesBeyond(d): // the card stays, for the brokers
+		m.checkNow = true // the card may show that group's diagnosis
+	case m.state.goesBeyond(d): // the card stays, for the brokers
 	default:
-		m.s.Dismissal = &d
-		m.s.Again = true
-		m.s.Flapping = false
-		m.s.learnTrouble(m.now)
+		m.state.Dismissal = &d
+		m.state.Again = true
+		m.state.Flapping = false
+		m.state.markTroubleKnown(m.now)
 	}
 
-	m.say(Say{Line: LineDismissed, Dismissal: &d})
+	m.reply(Say{Line: LineDismissed, Dismissal: &d})
 }
 
 func (s *State) hasOthersAiling(d Dismissal) bool {
@@ -87,29 +87,29 @@ func (s *State) goesBeyond(d Dismissal) bool {
 // reinstateIfWorse opens a closed card again: if it goes beyond the order, if its trouble has got worse,
 // unless its group is ignored, or if it is Act now when the order's time is up.
 func (m *move) reinstateIfWorse() {
-	s := &m.s
-	d := m.s.Dismissal
+	s := &m.state
+	d := m.state.Dismissal
 	if d.Group != "" && s.Known.Urgency == "" { // it came from another card, where the order was for this trouble
-		m.s.learnTrouble(m.now)
+		m.state.markTroubleKnown(m.now)
 	}
 
-	worse := m.grew || s.hasNewOutage() || (s.urgency().Exceeds(s.Known.Urgency) && s.urgency().Exceeds(diagnose.UrgencyUnknown))
+	worse := m.outageGrew || s.hasNewOutage() || (s.urgency().Exceeds(s.Known.Urgency) && s.urgency().Exceeds(diagnose.UrgencyUnknown))
 	if s.goesBeyond(*d) || (worse && d.Reason != AsIgnored) || (m.checked && !m.now.Before(d.Until) && len(s.listOutages()) > 0) {
 		m.liftDismissal()
-		m.say(Say{Line: LineReinstated, Dismissal: d})
+		m.reply(Say{Line: LineReinstated, Dismissal: d})
 	}
 }
 
 // liftDismissal makes a mention due, whoever had acknowledged the card before it was closed.
 func (m *move) liftDismissal() {
-	m.s.Dismissal = nil
+	m.state.Dismissal = nil
 	m.resetMentions()
-	m.reword()
+	m.requestEdit()
 }
 
 func (e Unmuted) apply(m *move) {
-	s := &m.s
-	d := m.s.Dismissal
+	s := &m.state
+	d := m.state.Dismissal
 	local := s.silence().Local && !s.silence().Posted
 
 	if local {
@@ -127,6 +127,6 @@ func (e Unmuted) apply(m *move) {
 	if local || d != nil || s.RetiredBy != "" {
 		s.RetiredBy = ""
 		s.Again = true
-		m.say(Say{Line: LineUnmuted, By: e.By, Dismissal: d})
+		m.reply(Say{Line: LineUnmuted, By: e.By, Dismissal: d})
 	}
 }

@@ -32,7 +32,7 @@ func (s State) Earlier(recovered time.Time) *diagnose.Earlier {
 	earlier.Rates = cause.EarlierRates()
 	for _, v := range s.History {
 		isOwn := v.Subject == cause.Subject && !v.At.Before(s.Since)
-		if isOwn && blames(diagnose.Finding{Class: v.Class}) {
+		if isOwn && namesCause(diagnose.Finding{Class: v.Class}) {
 			earlier.Causes = append(earlier.Causes, diagnose.EarlierCause{Class: v.Class, At: v.At})
 		}
 	}

@@ -10,19 +10,19 @@ import (
 
 func TestWhichBrokerOutageCountsForAGroup(t *testing.T) {
 	b := func() *verdictScene { return brokerVerdict(diagnose.BrokerDown, "").fires("critical") }
-	own := func(c *verdictScene) { c.s.ID = "asks" }
+	own := func(c *verdictScene) { c.state.ID = "asks" }
 	checkVerdictRows(t, func(c *verdictScene) any {
 		c.lead().Course.OutageAt = start
-		if c.s.History == nil {
-			c.s.History = []Verdict{verdictOf(c.s.cause(), c.s.Since)}
+		if c.state.History == nil {
+			c.state.History = []Verdict{verdictOf(c.state.cause(), c.state.Since)}
 		}
-		index := Index{byID: map[string]State{c.s.ID: c.s}}
+		index := Index{byID: map[string]State{c.state.ID: c.state}}
 		return index.FindOutage(State{ID: "asks", Cluster: "c", Alerts: []Alert{{Channel: "ops"}}}).Equal(start)
 	}, []verdictRow{
 		{"one with a thread", b(), true},
-		{"in another cluster", b().with(func(c *verdictScene) { c.s.Cluster = "d" }), false},
-		{"in another channel", b().with(func(c *verdictScene) { c.s.Alerts[0].Channel = "dev" }), false},
-		{"told in an earlier occurrence", b().with(func(c *verdictScene) { c.s.History = []Verdict{verdictOf(c.s.cause(), c.s.Since.Add(-h))} }), false},
+		{"in another cluster", b().with(func(c *verdictScene) { c.state.Cluster = "d" }), false},
+		{"in another channel", b().with(func(c *verdictScene) { c.state.Alerts[0].Channel = "dev" }), false},
+		{"told in an earlier occurrence", b().with(func(c *verdictScene) { c.state.History = []Verdict{verdictOf(c.state.cause(), c.state.Since.Add(-h))} }), false},
 		{"a fault that stops no client", brokerVerdict(diagnose.DiskFull, ""), false},
 		{"the card's own, for joined groups", b().with(own), true},
 		{"a group's own card", groupVerdict(diagnose.BrokerDown, "").with(own), false},
@@ -58,7 +58,7 @@ func (c *verdictScene) killed(after time.Duration) *verdictScene {
 func TestWhichLossIsTheRemedy(t *testing.T) {
 	g := func(was, now diagnose.Class) *verdictScene { return groupVerdict(was, now).killed(10 * m) }
 	b := func() *verdictScene { return g(diagnose.SlowBatch, diagnose.ProcessGone) }
-	answered := func(c *verdictScene) { c.s.Known.Occurrence = 1 }
+	answered := func(c *verdictScene) { c.state.Known.Occurrence = 1 }
 	checkVerdictRows(t, func(c *verdictScene) any { return c.isRemedy(c.x, c.lead().Course) }, []verdictRow{
 		{"a kill after 61 s", b().killed(61 * s), true},
 		{"after a minute", b().killed(m), false},
@@ -99,7 +99,7 @@ func TestOutageAndItsRemedyAreNoLoop(t *testing.T) {
 		{"it read between them", b().evicted(m + s), false},
 		{"but the process died", b().evicted(m + s).with(func(c *verdictScene) { c.lead().Course.StoppedBy = diagnose.ProcessGone }), true},
 	})
-	if c := b(); !c.attribute(c.x).Remedy || c.attribute(c.x).isLooping() {
+	if c := b(); !c.markConsequence(c.x).Remedy || c.markConsequence(c.x).isLooping() {
 		t.Error("the restart counts as a loop")
 	}
 }
@@ -113,7 +113,7 @@ func TestEffectsLeaveTheStateToHealth(t *testing.T) {
 	}
 	checkVerdictRows(t, func(c *verdictScene) any {
 		c.x.Urgency = diagnose.ActNow
-		x := c.attribute(c.x)
+		x := c.markConsequence(c.x)
 		return fmt.Sprintf("%s %v %s %s", x.State, x.Pending, x.Urgency, x.Sign.Kind)
 	}, []verdictRow{
 		{"stopped by brokers", cut(), "unknown true unknown "},
@@ -125,17 +125,17 @@ func TestEffectsLeaveTheStateToHealth(t *testing.T) {
 		{"during a loop", kill("").loops(), "unwell false act-now "},
 		{"too early to tell", kill(diagnose.HealthUnknown), "unknown true act-now "},
 	})
-	checkVerdictRows(t, func(c *verdictScene) any { return c.attribute(c.x).Traits.Excused }, []verdictRow{
+	checkVerdictRows(t, func(c *verdictScene) any { return c.markConsequence(c.x).Traits.Excused }, []verdictRow{
 		{"nobody allowed pauses", cut(), false},
 		{"the configuration does", cut().with(func(c *verdictScene) { c.x.Traits.Excused = true }), true},
-		{"it's a job", cut().with(func(c *verdictScene) { c.s.Dismissal = &Dismissal{Reason: AsJob} }), true},
-		{"it is ignored", cut().with(func(c *verdictScene) { c.s.Dismissal = &Dismissal{Reason: AsIgnored} }), false},
+		{"it's a job", cut().with(func(c *verdictScene) { c.state.Dismissal = &Dismissal{Reason: AsJob} }), true},
+		{"it is ignored", cut().with(func(c *verdictScene) { c.state.Dismissal = &Dismissal{Reason: AsIgnored} }), false},
 	})
 }
 
 func TestWhichFindingIsOnlyAnEffect(t *testing.T) {
 	g := groupVerdict
-	checkVerdictRows(t, func(c *verdictScene) any { return c.s.explainsAsEffect(*c.f(), *c.lead(), c.x) }, []verdictRow{
+	checkVerdictRows(t, func(c *verdictScene) any { return c.state.explainsAsConsequence(*c.f(), *c.lead(), c.x) }, []verdictRow{
 		{"the remedy", g(diagnose.SlowBatch, diagnose.ProcessGone).remedy(), true},
 		{"the empty group after an eviction", g(diagnose.PollInterval, diagnose.GroupWithoutMembers), true},
 		{"on a card of brokers", brokerVerdict(diagnose.PollInterval, diagnose.GroupWithoutMembers), false},
@@ -192,19 +192,19 @@ func TestWhenAnEffectNeedsItsOwnSteps(t *testing.T) {
 
 func TestCardSaysThatAGroupCatchesUp(t *testing.T) {
 	b := func(was diagnose.Class) *verdictScene {
-		return groupVerdict(was, diagnose.LagStableGroup).with(func(c *verdictScene) { c.s.Kept, c.lead().Course.Resumed = true, at(-m) })
+		return groupVerdict(was, diagnose.LagStableGroup).with(func(c *verdictScene) { c.state.Kept, c.lead().Course.Resumed = true, at(-m) })
 	}
-	checkVerdictRows(t, func(c *verdictScene) any { return c.s.IsCatchingUp() }, []verdictRow{
+	checkVerdictRows(t, func(c *verdictScene) any { return c.state.IsCatchingUp() }, []verdictRow{
 		{"it reads again", b(diagnose.SlowBatch), true},
-		{"the cause is current", b(diagnose.SlowBatch).with(func(c *verdictScene) { c.s.Kept = false }), false},
-		{"other steps are due", b(diagnose.SlowBatch).with(func(c *verdictScene) { c.s.Present = &c.d }), false},
+		{"the cause is current", b(diagnose.SlowBatch).with(func(c *verdictScene) { c.state.Kept = false }), false},
+		{"other steps are due", b(diagnose.SlowBatch).with(func(c *verdictScene) { c.state.Present = &c.d }), false},
 		{"it never resumed", b(diagnose.SlowBatch).with(func(c *verdictScene) { c.lead().Course.Resumed = time.Time{} }), false},
 		{"it has stopped again", b(diagnose.SlowBatch).halted(), false},
 		{"an eviction may come back", b(diagnose.PollInterval), false},
 	})
-	checkVerdictRows(t, func(c *verdictScene) any { return c.s.advisedClass() }, []verdictRow{
+	checkVerdictRows(t, func(c *verdictScene) any { return c.state.advisedClass() }, []verdictRow{
 		{"the cause's steps", b(diagnose.SlowBatch), diagnose.SlowBatch},
-		{"those for what is wrong now", b(diagnose.SlowBatch).with(func(c *verdictScene) { c.s.Present = &c.d }), diagnose.LagStableGroup},
+		{"those for what is wrong now", b(diagnose.SlowBatch).with(func(c *verdictScene) { c.state.Present = &c.d }), diagnose.LagStableGroup},
 		{"none before a verdict", b("").undiagnosed(), diagnose.Class("")},
 	})
 }
@@ -216,7 +216,7 @@ func TestWhatACardHasAccountedFor(t *testing.T) {
 			c.d.Health[0].Signs = []diagnose.Sign{{Kind: diagnose.SignBehind, State: diagnose.Unwell}}
 		})
 	}
-	checkVerdictRows(t, func(c *verdictScene) any { return c.s.Knows(c.d, start) }, []verdictRow{
+	checkVerdictRows(t, func(c *verdictScene) any { return c.state.Knows(c.d, start) }, []verdictRow{
 		{"health after its trouble", g(diagnose.Quiet).healthy(), true},
 		{"a group that was never unwell", g(diagnose.Quiet).healthy().neverAiled(), false},
 		{"a group that can't be measured", g(diagnose.Quiet), false},
@@ -224,6 +224,6 @@ func TestWhatACardHasAccountedFor(t *testing.T) {
 		{"a known one", g(diagnose.PollInterval).lost(m).with(func(c *verdictScene) { c.lead().Evicted = at(-m) }), true},
 		{"a Streams process that closed", g(diagnose.ProcessGone).lost(m).gone(h).with(func(c *verdictScene) { c.lead().Traits.Streams = true }), true},
 		{"the remedy", kill(), true},
-		{"trouble after the recovery", kill().gone(m).with(func(c *verdictScene) { c.s.Known.Occurrence = 1 }), false},
+		{"trouble after the recovery", kill().gone(m).with(func(c *verdictScene) { c.state.Known.Occurrence = 1 }), false},
 	})
 }

@@ -13,12 +13,12 @@ import (
 const (
 	// relapseWithin is how soon trouble must be back to count towards flapping, and how long a flapping subject must stay well.
 	relapseWithin = time.Hour
-	// ackOutlasts is how long an acknowledgement holds after the recovery. Whoever fixed it may have gone home since.
-	ackOutlasts = 10 * time.Minute
-	// flapsFrom is the relapse from which the incident stays open.
-	flapsFrom = 3
-	// flapsNoMore is how long unbroken trouble takes to be an outage again, with its mentions.
-	flapsNoMore = 30 * time.Minute
+	// ackHoldsFor is how long an acknowledgement holds after the recovery. Whoever fixed it may have gone home since.
+	ackHoldsFor = 10 * time.Minute
+	// relapsesToFlap is the relapse from which the incident stays open.
+	relapsesToFlap = 3
+	// flappingEndsAfter is how long unbroken trouble takes to be an outage again, with its mentions.
+	flappingEndsAfter = 30 * time.Minute
 )
 
 // hasOwnAlertOnUnmeasured reports whether a shipped rule repeated the bot's own judgement of a group
@@ -39,14 +39,14 @@ func (s *State) isCutOffFromGroup() bool {
 // followHealth applies the latest measurements to the incident: it ends flapping, confirms a fix, and ends the
 // trouble once every subject that was unwell has recovered.
 func (m *move) followHealth(e Examined) {
-	s, lead := &m.s, m.s.LeadStanding()
-	if s.Flapping && m.now.Sub(cmp.Or(lead.Course.UnwellSince, m.now)) >= flapsNoMore {
+	s, lead := &m.state, m.state.LeadStanding()
+	if s.Flapping && m.now.Sub(cmp.Or(lead.Course.UnwellSince, m.now)) >= flappingEndsAfter {
 		s.Flapping = false
 		s.Relapses = 0
 		s.Calls = 0
 
-		if m.reword(); s.AckedBy != "" { // no mention will come, so the channel has to see it
-			m.say(Say{Line: LineRefired, Occurrence: s.Occurrence, Now: s.Diagnosis, Broadcast: true})
+		if m.requestEdit(); s.AckedBy != "" { // no mention will come, so the channel has to see it
+			m.reply(Say{Line: LineRefired, Occurrence: s.Occurrence, Now: s.Diagnosis, Broadcast: true})
 		}
 	}
 
@@ -59,7 +59,7 @@ func (m *move) followHealth(e Examined) {
 		s.Gone = m.now
 		s.Flapping = false
 		m.endWatcherAlerts()
-		m.reword()
+		m.requestEdit()
 	}
 
 	if m.followFix(e); recovers {
@@ -71,11 +71,11 @@ func (m *move) followHealth(e Examined) {
 func (m *move) isStillUnwell(x Standing) bool {
 	var calm time.Duration
 	switch {
-	case m.s.Flapping && !x.Retired:
+	case m.state.Flapping && !x.Retired:
 		calm = relapseWithin
-	case m.s.mayBeEmptiedByRestart(x), m.s.cause().Class.Is(diagnose.FullCache) && m.s.Fix.isPending():
+	case m.state.mayBeEmptiedByRestart(x), m.state.cause().Class.Is(diagnose.FullCache) && m.state.Fix.isPending():
 		calm = diagnose.CachePeriod // a restart empties the cache and its counters, and so looks like a fix
-	case m.s.Relapses > 0 && m.s.cause().Class.Is(diagnose.ProcessDied) && x.Course.Period == 0 && !x.Course.Urgent:
+	case m.state.Relapses > 0 && m.state.cause().Class.Is(diagnose.ProcessDied) && x.Course.Period == 0 && !x.Course.Urgent:
 		calm = diagnose.EvictionPeriod // only a third crash shows a loop
 	}
 
@@ -88,7 +88,7 @@ func (s *State) isBetweenFlaps() bool {
 }
 
 func (m *move) endWatcherAlerts() {
-	for a := range m.s.firing() {
+	for a := range m.state.firing() {
 		if a.Watcher {
 			a.Firing = false
 			a.EndsAt = m.now
@@ -98,22 +98,22 @@ func (m *move) endWatcherAlerts() {
 
 // replyOverIfInvolved replies once, and only to people who were mentioned or have acted.
 func (m *move) replyOverIfInvolved() {
-	if s := &m.s; !s.ToldOver && (s.isInvolved() || (s.Gathers() && s.Kind != KindEarlier)) {
+	if s := &m.state; !s.ToldOver && (s.isInvolved() || (s.Gathers() && s.Kind != KindEarlier)) {
 		s.ToldOver = true
 		s.HasEndReply = true
-		m.say(Say{Line: LineResolved, Lasted: m.now.Sub(s.Since), Occurrence: s.Occurrence, Now: s.Diagnosis})
+		m.reply(Say{Line: LineResolved, Lasted: m.now.Sub(s.Since), Occurrence: s.Occurrence, Now: s.Diagnosis})
 	}
 }
 
 // wakeForAlert makes an ended incident fire again without posting: only a diagnosis tells a relapse from a late alert or
 // another cause.
 func (m *move) wakeForAlert(by Alert) {
-	s := &m.s
+	s := &m.state
 	if !s.isWokenBy(by) {
 		return
 	}
 
-	if m.lookNow = true; s.Diagnosis == nil {
+	if m.checkNow = true; s.Diagnosis == nil {
 		m.reopenUndiagnosed()
 		return
 	}
@@ -134,20 +134,20 @@ func (s *State) hasUndiagnosedAlert() bool { return s.Waking && s.isAlerting() }
 // reopenUndiagnosed begins a new occurrence that has no verdict yet.
 func (m *move) reopenUndiagnosed() {
 	m.reopen(true)
-	m.say(Say{Line: LineRefired, Occurrence: m.s.Occurrence, Broadcast: m.p.BroadcastRefired})
+	m.reply(Say{Line: LineRefired, Occurrence: m.state.Occurrence, Broadcast: m.policy.BroadcastRefired})
 }
 
 // reopen is the one way back from a recovery. It begins a new occurrence, unless the end came before the
 // trouble was measured. Only an acknowledgement, a silence or flapping let people's knowledge outlast it.
 func (m *move) reopen(anew bool) {
-	s := &m.s
-	was := m.s
+	s := &m.state
+	was := m.state
 	m.enter(Firing)
-	m.reword()
+	m.requestEdit()
 	since := m.now.Sub(cmp.Or(was.Gone, was.Ended, m.now))
 	soon := since < relapseWithin
 
-	if !soon || ((was.AckedBy == "" || since >= ackOutlasts) && !was.Flapping) {
+	if !soon || ((was.AckedBy == "" || since >= ackHoldsFor) && !was.Flapping) {
 		m.forgetKnown()
 	} else if !was.Flapping {
 		s.Called = time.Time{}
@@ -168,7 +168,7 @@ func (m *move) reopen(anew bool) {
 		s.Relapses = was.Relapses + 1
 	}
 
-	s.Flapping = s.Relapses >= flapsFrom
+	s.Flapping = s.Relapses >= relapsesToFlap
 	if m.checked { // they are of the diagnosis that found the relapse
 		s.BrokerFindings = was.BrokerFindings
 	}

@@ -32,9 +32,9 @@ func TestUnbrokenTroubleEndsFlappingAfterHalfAnHour(t *testing.T) {
 		return State{Occurrence: 4, Diagnosis: d, Lead: measuredGroup, Flapping: true, Relapses: 3, Calls: 2, RetiredBy: "ana",
 			Standings: []Standing{{Subject: measuredGroup, State: diagnose.Unwell, Course: Course{Ailed: true, UnwellSince: at(-30 * m)}}}}, out{reworded: true}
 	}, func(st State) out {
-		mv := &move{s: st, now: start}
+		mv := &move{state: st, now: start}
 		mv.followHealth(Examined{Diagnosed: Diagnosed{Diagnosis: *d}})
-		return out{mv.s.Flapping, mv.edit, mv.s.Relapses, mv.s.Calls, mv.s.RetiredBy, mv.out}
+		return out{mv.state.Flapping, mv.needsEdit, mv.state.Relapses, mv.state.Calls, mv.state.RetiredBy, mv.effects}
 	})
 	flaps := out{flapping: true, relapses: 3, calls: 2}
 	row("half an hour", nil)
@@ -63,7 +63,7 @@ func TestRecoveryEndsTheTroubleAndIsToldOnce(t *testing.T) {
 	}, func(st State) out {
 		mv := (Policy{}).begin(st, start)
 		mv.followHealth(Examined{Diagnosed: Diagnosed{Diagnosis: *d}})
-		return out{mv.s.Gone, mv.s.Flapping, mv.edit, mv.s.ToldOver, mv.s.Alerts, mv.out}
+		return out{mv.state.Gone, mv.state.Flapping, mv.needsEdit, mv.state.ToldOver, mv.state.Alerts, mv.effects}
 	})
 	open := func(st *State) out { return out{gone: st.Gone, flapping: true, alerts: st.Alerts} }
 	row("recovered", nil)
@@ -89,7 +89,7 @@ func TestSubjectHasToStayWellForLongEnough(t *testing.T) {
 		return in{State{Since: at(-h), Diagnosis: new(diagnosis(diagnose.CacheNearLimit, diagnose.Likely, 0))}, Standing{Course: Course{Ailed: true, Wells: 2, WellSince: start}}}
 	}, func(c in) out {
 		c.s.Standings = []Standing{c.x}
-		return out{slices.ContainsFunc(c.s.listAiled(), (&move{s: c.s, now: start}).isStillUnwell), c.s.isBetweenFlaps()}
+		return out{slices.ContainsFunc(c.s.listAiled(), (&move{state: c.s, now: start}).isStillUnwell), c.s.isBetweenFlaps()}
 	})
 	row("well twice", out{}, nil)
 	row("well once", out{unwell: true}, func(c *in) { c.x.Course.Wells = 1 })
@@ -120,9 +120,9 @@ func TestAlertWakesAnEndedIncident(t *testing.T) {
 		return in{State{Phase: Resolved, Occurrence: 1, Ended: at(-m), Diagnosis: &diagnose.Diagnosis{}, Subjects: []Subject{measuredGroup}}, Alert{Firing: true, Subject: measuredGroup}},
 			out{phase: Firing, lead: measuredGroup, gone: at(-m), waking: true, looks: true}
 	}, func(c in) out {
-		mv := &move{p: Policy{BroadcastRefired: true}, s: c.s, now: start}
+		mv := &move{policy: Policy{BroadcastRefired: true}, state: c.s, now: start}
 		mv.wakeForAlert(c.a)
-		return out{mv.s.Phase, mv.s.Lead, mv.s.Gone, mv.s.Ended, mv.s.Waking, mv.lookNow, mv.out}
+		return out{mv.state.Phase, mv.state.Lead, mv.state.Gone, mv.state.Ended, mv.state.Waking, mv.checkNow, mv.effects}
 	})
 	row("its group leads", nil)
 	row("the recovery keeps its date", func(c *in, w *out) { c.s.Gone, w.gone = at(-h), at(-h) })
@@ -145,9 +145,9 @@ func TestRelapseKeepsWhatPeopleKnowForTenMinutes(t *testing.T) {
 	row := varyInput(t, func() State {
 		return State{Gone: at(-10*m + s), Ended: at(-m), AckedBy: "ana", Called: at(-h), Calls: 2, Relapses: 1, Standings: []Standing{{Course: Course{Ailed: true}}}}
 	}, func(st State) out {
-		mv := &move{s: st, now: start}
+		mv := &move{state: st, now: start}
 		mv.reopen(true)
-		return out{mv.s.AckedBy != "", !mv.s.Called.IsZero(), mv.s.Flapping, mv.s.Calls, mv.s.Relapses}
+		return out{mv.state.AckedBy != "", !mv.state.Called.IsZero(), mv.state.Flapping, mv.state.Calls, mv.state.Relapses}
 	})
 	row("within ten minutes", out{acked: true, relapses: 2}, nil)
 	row("after ten minutes it is still a relapse", out{relapses: 2}, func(st *State) { st.Gone = at(-10 * m) })
@@ -175,11 +175,11 @@ func TestReopenedIncidentBeginsAnOccurrenceOrGoesOn(t *testing.T) {
 		want.Phase, want.Ended, want.Gone, want.Over, want.ToldOver = Firing, time.Time{}, time.Time{}, false, false
 		return in{s: st}, want
 	}, func(c in) State {
-		mv := &move{s: c.s, now: start}
-		if mv.reopen(c.anew); !mv.edit {
+		mv := &move{state: c.s, now: start}
+		if mv.reopen(c.anew); !mv.needsEdit {
 			t.Error("the card keeps its words")
 		}
-		return mv.s
+		return mv.state
 	})
 	row("it had ended too early", func(_ *in, w *State) { w.Known.Outages = nil })
 	row("it only seemed over, and said so", func(c *in, w *State) { c.s.Phase, w.ToldOver, w.Known.Outages = Firing, true, nil })
@@ -192,7 +192,7 @@ func TestReopenedIncidentBeginsAnOccurrenceOrGoesOn(t *testing.T) {
 
 func TestUndiagnosedRelapseStaysInItsThreadUnlessConfigured(t *testing.T) {
 	mv := &move{now: start}
-	if mv.reopenUndiagnosed(); words(mv.out) != "say:"+string(LineRefired) {
-		t.Errorf("got %s", words(mv.out))
+	if mv.reopenUndiagnosed(); words(mv.effects) != "say:"+string(LineRefired) {
+		t.Errorf("got %s", words(mv.effects))
 	}
 }

@@ -60,14 +60,14 @@ const shownWithin = time.Minute
 // card showed then. Growth from a part is a new outage. Who takes on a group that consumes nothing expects its eviction, so
 // that only opens a closed card.
 func (m *move) noteGrowth(before Course, x Standing) {
-	k, name, extent := &m.s.Known, x.outageName(), x.Course.Extent
+	k, name, extent := &m.state.Known, x.outageName(), x.Course.Extent
 	known := cmp.Or(k.Extents[name], before.Extent, extent)
 	if known == 0 {
 		return
 	}
 
 	if extent > known && k.At.Sub(x.Course.LastExtentSince) < shownWithin {
-		if m.grew = true; known == ExtentPart {
+		if m.outageGrew = true; known == ExtentPart {
 			k.forget(x)
 		}
 	}

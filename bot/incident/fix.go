@@ -36,20 +36,20 @@ func (f Fix) ChangesSetting() bool {
 
 func (f Fix) isPending() bool { return (f.ChangesSetting() || !f.Mended.IsZero()) && f.At.IsZero() }
 
-// mendingShown is how soon after a loop's recovery its redeploy is seen. Checks that went on for longer could
+// redeployShowsWithin is how soon after a loop's recovery its redeploy is seen. Checks that went on for longer could
 // take up a new trouble that has a card of its own.
-const mendingShown = 3 * time.Minute
+const redeployShowsWithin = 3 * time.Minute
 
 // awaitsFix reports whether later checks may show a fix.
 func (s *State) awaitsFix() bool {
 	looped := slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Course.Period > 0 })
-	return s.Fix.isPending() || (looped && s.LastLook.Sub(s.Gone) < mendingShown)
+	return s.Fix.isPending() || (looped && s.LastLook.Sub(s.Gone) < redeployShowsWithin)
 }
 
 // followFix keeps the advised setting as it was during the trouble and as it is now, and replies that a
 // change has worked once the fault has stayed away.
 func (m *move) followFix(e Examined) {
-	s, d, f, traits := &m.s, e.Diagnosis, m.s.cause(), m.s.LeadStanding().Traits
+	s, d, f, traits := &m.state, e.Diagnosis, m.state.cause(), m.state.LeadStanding().Traits
 	if !s.Ailed() || !s.Fix.At.IsZero() {
 		return
 	}
@@ -59,8 +59,8 @@ func (m *move) followFix(e Examined) {
 	}
 
 	raised := s.Fix.ChangesSetting()
-	s.Fix.Mended, s.Fix.Now = s.findMending(), cmp.Or(traits.findSetting(s.Fix.Of, s.Fix.Setting), s.Fix.Now) // a broker may be away
-	if m.rewordIf(raised != s.Fix.ChangesSetting()); s.Fix.Now == s.Fix.Was && m.shown {
+	s.Fix.Mended, s.Fix.Now = s.findLastRedeploy(), cmp.Or(traits.findSetting(s.Fix.Of, s.Fix.Setting), s.Fix.Now) // a broker may be away
+	if m.requestEditIf(raised != s.Fix.ChangesSetting()); s.Fix.Now == s.Fix.Was && m.shown {
 		s.Fix.Before = verdictOf(f, m.now).Observed
 	}
 
@@ -82,12 +82,12 @@ func (m *move) followFix(e Examined) {
 
 	s.Fix.At = m.now
 	s.Fix.After = findRuledOut(d, f.Class)
-	m.reword()
+	m.requestEdit()
 
 	if !s.HasEndReply { // one reply ends an incident
 		s.ToldOver = true
 		s.HasEndReply = true
-		m.say(Say{Line: LineFixed})
+		m.reply(Say{Line: LineFixed})
 	}
 }
 

@@ -29,7 +29,7 @@ func TestOnlyARaisedSettingIsAFix(t *testing.T) {
 // fixScene is a group that has been well for 6 minutes. Its poll interval was 100, and is read as this value.
 func fixScene(value string) *verdictScene {
 	c := groupVerdict(diagnose.PollInterval, diagnose.Quiet).gone(5 * m)
-	c.s.Fix = Fix{Of: "group a", Setting: diagnose.SettingPollInterval, Was: "100", Now: "100"}
+	c.state.Fix = Fix{Of: "group a", Setting: diagnose.SettingPollInterval, Was: "100", Now: "100"}
 	c.lead().Traits.Settings = []Setting{{"group a", diagnose.SettingPollInterval, value}}
 	c.lead().Course.Wells, c.lead().Course.WellSince = 2, at(-6*m)
 	c.d.RuledOut = []diagnose.RuledOut{{Class: diagnose.PollInterval, Because: "polls"}, {Class: diagnose.CrashLoop, Because: "lives"}}
@@ -40,18 +40,18 @@ func TestCardFollowsTheAdvisedSetting(t *testing.T) {
 	b, shown := fixScene, func(c *verdictScene) { c.shown = true }
 	checkVerdictMoves(t, func(c *verdictScene) { c.followFix(Examined{Diagnosed: Diagnosed{Diagnosis: c.d}}) }, []verdictRow{
 		{"raised, and the fault stayed away", b("200"), "fixed confirmed told was=100 now=200 after=polls"},
-		{"raised at an earlier check", b("200").with(func(c *verdictScene) { c.s.Fix.Now = "200" }), "fixed edit"},
+		{"raised at an earlier check", b("200").with(func(c *verdictScene) { c.state.Fix.Now = "200" }), "fixed edit"},
 		{"nothing rules the cause out", b("200").with(func(c *verdictScene) { c.d.RuledOut = c.d.RuledOut[1:] }), "fixed after="},
 		{"nothing was wrong", b("200").neverAiled(), "!fixed now=100"},
-		{"it was confirmed before", b("200").with(func(c *verdictScene) { c.s.Fix.At = at(-m) }), "!fixed now=100"},
-		{"not recovered", b("200").with(func(c *verdictScene) { c.s.Gone = time.Time{} }), "!fixed edit"},
+		{"it was confirmed before", b("200").with(func(c *verdictScene) { c.state.Fix.At = at(-m) }), "!fixed now=100"},
+		{"not recovered", b("200").with(func(c *verdictScene) { c.state.Gone = time.Time{} }), "!fixed edit"},
 		{"too early", b("200").with(func(c *verdictScene) { c.lead().Course.Wells = 1 }), "!fixed !confirmed"},
 		{"unchanged", b("100"), "!fixed !edit before="},
 		{"the trouble's observation is kept", b("100").with(shown), "before=old"},
 		{"not once the setting has changed", b("50").with(shown), "before= !fixed"},
 		{"unreadable for now", b(""), "now=100"},
-		{"read for the first time", b("200").with(func(c *verdictScene) { c.s.Fix.Was = "" }), "was=200 now=200 !fixed"},
-		{"another cause's setting", b("200").with(func(c *verdictScene) { c.s.Fix.Setting = diagnose.SettingSessionTimeout }), "was=200 now=200 !fixed"},
+		{"read for the first time", b("200").with(func(c *verdictScene) { c.state.Fix.Was = "" }), "was=200 now=200 !fixed"},
+		{"another cause's setting", b("200").with(func(c *verdictScene) { c.state.Fix.Setting = diagnose.SettingSessionTimeout }), "was=200 now=200 !fixed"},
 		{"the cause names another subject", b("200").wasAbout("group b"), "now=200"},
 		{"a loop ended with a redeploy", b("100").with(func(c *verdictScene) { c.lead().Course.Period, c.lead().Mended = m, at(-6*m) }), "fixed"},
 	})
@@ -59,10 +59,10 @@ func TestCardFollowsTheAdvisedSetting(t *testing.T) {
 
 func TestFixedSettlesThePendingSteps(t *testing.T) {
 	c := fixScene("200")
-	c.s.Done = []Done{{Occurrence: 1, Wait: m}, {Occurrence: 1}}
+	c.state.Done = []Done{{Occurrence: 1, Wait: m}, {Occurrence: 1}}
 	c.followFix(Examined{Diagnosed: Diagnosed{Diagnosis: c.d}})
 	for i, want := range []bool{true, false} {
-		if step := c.s.Done[i]; step.Worked != want || step.Judged.Equal(start) != want {
+		if step := c.state.Done[i]; step.Worked != want || step.Judged.Equal(start) != want {
 			t.Errorf("step %d: %+v, want worked %v", i, step, want)
 		}
 	}
@@ -73,10 +73,10 @@ func TestHowLongAFaultMustStayAway(t *testing.T) {
 		return fixScene("200").with(func(c *verdictScene) { c.lead().Course.WellSince, c.lead().Course.Period = at(-well), period })
 	}
 	mended := func(ago, period time.Duration) *verdictScene {
-		return b(m, period).with(func(c *verdictScene) { c.s.Fix.Mended = at(-ago) })
+		return b(m, period).with(func(c *verdictScene) { c.state.Fix.Mended = at(-ago) })
 	}
-	twice := func(c *verdictScene) { c.s.Standings = append(c.s.Standings, *c.lead()) }
-	checkVerdictRows(t, func(c *verdictScene) any { return c.s.hasFaultStayedAway(start) }, []verdictRow{
+	twice := func(c *verdictScene) { c.state.Standings = append(c.state.Standings, *c.lead()) }
+	checkVerdictRows(t, func(c *verdictScene) any { return c.state.hasFaultStayedAway(start) }, []verdictRow{
 		{"6 minutes", b(6*m, 0), true},
 		{"less", b(6*m-s, 0), false},
 		{"4 for the cache", b(4*m, 0).with(func(c *verdictScene) { c.was().Class = diagnose.CacheThrash }), true},

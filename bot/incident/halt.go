@@ -22,7 +22,7 @@ type Halt struct {
 	Reached int64 `json:"reached,omitempty"`
 }
 
-func (h Halt) stands() bool { return h.Kind != "" }
+func (h Halt) isActive() bool { return h.Kind != "" }
 
 // follow returns the halt after a measurement, and zero once the group has made progress.
 func (h Halt) follow(x Standing) Halt {
@@ -32,9 +32,9 @@ func (h Halt) follow(x Standing) Halt {
 	}
 
 	var progress bool
-	if o, read := x.Traits.sumOffsets(h.Offset.TopicPartition, h.Resting); read < max(1, h.Summed) { // a stall would show again within catchUp
+	if o, read := x.Traits.sumOffsets(h.Offset.TopicPartition, h.Resting); read < max(1, h.Summed) { // a stall would show again within catchUpWindow
 		hasNotRun := x.Sign.Kind == diagnose.SignBetweenRuns && x.Sign.Since.Before(h.At)
-		progress = (x.State == diagnose.Well && !hasNotRun) || (x.Sign.Kind == diagnose.SignBehind && x.At.Sub(h.At) >= catchUp)
+		progress = (x.State == diagnose.Well && !hasNotRun) || (x.Sign.Kind == diagnose.SignBehind && x.At.Sub(h.At) >= catchUpWindow)
 	} else {
 		if max(o.Committed-h.Reached, h.Reached-o.Committed) > read {
 			h.Moves = h.Moves + 1

@@ -92,7 +92,7 @@ func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 		add(Entry{What: GivenBack, By: cmp.Or(released.By, was.AckedBy)})
 	}
 
-	if entry, told := tellWhatWasGiven(was, now, e); told {
+	if entry, told := findInputEntry(was, now, e); told {
 		add(entry)
 	}
 
@@ -136,7 +136,7 @@ func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 	return out
 }
 
-func tellWhatWasGiven(was, now State, e Event) (Entry, bool) {
+func findInputEntry(was, now State, e Event) (Entry, bool) {
 	switch e := e.(type) {
 	case Noted:
 		return Entry{What: NoteMade, By: e.By, Text: e.Text}, now.Phase != Closed

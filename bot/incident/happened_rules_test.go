@@ -14,9 +14,9 @@ func TestTimelineTellsEachChangeOnce(t *testing.T) {
 	row := func(name, want string, change func(sketch)) {
 		t.Helper()
 		c, got := newSketch(), ""
-		was, e = newSketch().s, nil
+		was, e = newSketch().state, nil
 		change(c)
-		for _, x := range Happened(was, c.s, e, c.out, start) {
+		for _, x := range Happened(was, c.state, e, c.effects, start) {
 			got += fmt.Sprint(" ", x.What, x.By, x.Text, x.Severity, strings.Repeat("+", x.More), strings.Repeat(">", countTrue(x.Moved)))
 		}
 		if strings.TrimSpace(got) != want {
@@ -38,7 +38,7 @@ func TestTimelineTellsEachChangeOnce(t *testing.T) {
 	row("the same failure", "", func(c sketch) { was.Trouble, c.Trouble = "x", "x" })
 	row("no more failure", "", func(sketch) { was.Trouble = "x" })
 	row("replies", "people_called:r channel_toldworse", func(c sketch) {
-		c.out = []Effect{Say{Line: LineCall, Reason: ":r", Broadcast: true}, Say{Line: LineWorse, Broadcast: true}, Say{Line: LineChanged}}
+		c.effects = []Effect{Say{Line: LineCall, Reason: ":r", Broadcast: true}, Say{Line: LineWorse, Broadcast: true}, Say{Line: LineChanged}}
 	})
 	row("over", "ended", func(c sketch) { c.Phase = Resolved })
 	row("a late alert is no second end", "", func(c sketch) { was.Waking, c.Phase = true, Resolved })
@@ -87,7 +87,7 @@ func TestTimelineSaysWhoDidWhatAndWhen(t *testing.T) {
 		{At: start, What: StepTaken, By: "bo", Step: &c.Done[1]},
 		{At: start, What: VerdictGiven, Verdict: &c.History[0]},
 	}
-	if got := Happened(was.s, c.s, nil, nil, start); !reflect.DeepEqual(got, want) {
+	if got := Happened(was.state, c.state, nil, nil, start); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v\nwant %+v", got, want)
 	}
 }

@@ -13,10 +13,10 @@ import (
 // Index holds the incidents that may still change, and finds the one an alert
 // belongs to. It is not safe for concurrent use.
 type Index struct {
-	p      Policy
-	byID   map[string]State
-	byFP   map[string]string
-	bySubj map[subjectKey][]string
+	policy        Policy
+	byID          map[string]State
+	byFingerprint map[string]string
+	bySubject     map[subjectKey][]string
 }
 
 type subjectKey struct {
@@ -26,7 +26,7 @@ type subjectKey struct {
 
 // NewIndex returns an empty index.
 func NewIndex(p Policy) *Index {
-	return &Index{p: p, byID: map[string]State{}, byFP: map[string]string{}, bySubj: map[subjectKey][]string{}}
+	return &Index{policy: p, byID: map[string]State{}, byFingerprint: map[string]string{}, bySubject: map[subjectKey][]string{}}
 }
 
 // Put adds or replaces a state; a closed one is taken out.
@@ -39,15 +39,15 @@ func (b *Index) Put(s State) {
 	b.byID[s.ID] = s
 	for _, a := range s.Alerts {
 		// An alert may have moved on to another incident: it belongs where it fires.
-		other, held := b.byID[b.byFP[a.Fingerprint]]
+		other, held := b.byID[b.byFingerprint[a.Fingerprint]]
 		if !held || (a.Firing && !s.Gathers()) || (!other.Fires(a.Fingerprint) && !isPreferred(other, s)) {
-			b.byFP[a.Fingerprint] = s.ID
+			b.byFingerprint[a.Fingerprint] = s.ID
 		}
 	}
 
 	for _, sub := range s.allSubjects() {
 		k := subjectKey{s.Cluster, sub}
-		b.bySubj[k] = append(b.bySubj[k], s.ID)
+		b.bySubject[k] = append(b.bySubject[k], s.ID)
 	}
 }
 
@@ -59,17 +59,17 @@ func (b *Index) removeIncident(id string) {
 	old := b.byID[id]
 	delete(b.byID, id)
 	for _, a := range old.Alerts {
-		if b.byFP[a.Fingerprint] == id {
-			delete(b.byFP, a.Fingerprint)
+		if b.byFingerprint[a.Fingerprint] == id {
+			delete(b.byFingerprint, a.Fingerprint)
 		}
 	}
 
 	for _, sub := range old.allSubjects() {
 		k := subjectKey{old.Cluster, sub}
-		if rest := slices.DeleteFunc(b.bySubj[k], func(x string) bool { return x == id }); len(rest) > 0 {
-			b.bySubj[k] = rest
+		if rest := slices.DeleteFunc(b.bySubject[k], func(x string) bool { return x == id }); len(rest) > 0 {
+			b.bySubject[k] = rest
 		} else {
-			delete(b.bySubj, k)
+			delete(b.bySubject, k)
 		}
 	}
 }
@@ -95,7 +95,7 @@ func (b *Index) All() []State {
 }
 
 // Known returns the incident that holds a fingerprint.
-func (b *Index) Known(fingerprint string) (State, bool) { return b.Get(b.byFP[fingerprint]) }
+func (b *Index) Known(fingerprint string) (State, bool) { return b.Get(b.byFingerprint[fingerprint]) }
 
 // About returns the incident about a subject: one that fires, or else the
 // newest. A group that has recovered is no longer in the incident of those that haven't.
@@ -104,7 +104,7 @@ func (b *Index) About(cluster string, sub Subject) (State, bool) {
 }
 
 func (b *Index) findAbout(cluster string, sub Subject, fits func(State) bool) (State, bool) {
-	return b.findBest(slices.Values(b.bySubj[subjectKey{cluster, sub}]), fits)
+	return b.findBest(slices.Values(b.bySubject[subjectKey{cluster, sub}]), fits)
 }
 
 // findBest returns the preferred one of the incidents that fit.
@@ -172,7 +172,7 @@ func (s State) isDoneWith(a Alert) bool {
 	}
 
 	blamesThatBroker := s.cause().Subject == a.Subject.String()
-	return !blamesThatBroker && a.StartsAt.After(cmp.Or(s.Gone, s.Ended).Add(countedFor))
+	return !blamesThatBroker && a.StartsAt.After(cmp.Or(s.Gone, s.Ended).Add(alertDelay))
 }
 
 // findNewHome finds the open incident for an alert whose own has ended: a group has one card at a
@@ -189,7 +189,7 @@ func (b *Index) findNewHome(cluster string, a Alert, now time.Time) (State, Reas
 // findExplaining finds the open incident whose diagnosis accounts for an alert on another subject.
 func (b *Index) findExplaining(cluster string, a Alert, now time.Time) (State, bool) {
 	return b.findBest(maps.Keys(b.byID), func(s State) bool {
-		return s.isWithinReach(cluster, a) && !s.hasRecovered() && s.Explains(a, b.p, now)
+		return s.isWithinReach(cluster, a) && !s.hasRecovered() && s.Explains(a, b.policy, now)
 	})
 }
 
@@ -202,7 +202,7 @@ func (b *Index) FindHome(o State) (home State, found bool) {
 	mayTake := func(s State) bool {
 		return !s.Hidden && (s.Dismissal == nil || o.LeadStanding().ByBroker || isOfItsGroup(s)) && o.canMoveTo(s)
 	}
-	isCrowd := b.countStoppedAlike(o) >= beyondChance
+	isCrowd := b.countStoppedAlike(o) >= minCrowd
 
 	for _, s := range b.All() {
 		// Planned work explains its own groups, and no others.
@@ -276,9 +276,9 @@ func affectsSubject(f diagnose.Finding, a Alert) bool {
 	})
 }
 
-// countedFor is how long after a diagnosis an alert may begin on errors that the diagnosis
+// alertDelay is how long after a diagnosis an alert may begin on errors that the diagnosis
 // already saw: a scrape and the evaluation of its rule.
-const countedFor = time.Minute
+const alertDelay = time.Minute
 
 // sharesCoordinator reports whether an alert on a coordinator's counters is about the eviction that a finding names. Those
 // counters name no group, so the link is the broker and the time.
@@ -286,5 +286,5 @@ func (s State) sharesCoordinator(f diagnose.Finding, a Alert) bool {
 	if !a.countsAtCoordinator() || f.Family != diagnose.FamilyEvictionTrigger || !isOfGroup(f) {
 		return false
 	}
-	return !a.StartsAt.After(s.Diagnosis.At.Add(countedFor)) && cmp.Or(f.Coordinator, findCitedBroker(f, a.Subject)) == a.Subject.String()
+	return !a.StartsAt.After(s.Diagnosis.At.Add(alertDelay)) && cmp.Or(f.Coordinator, findCitedBroker(f, a.Subject)) == a.Subject.String()
 }

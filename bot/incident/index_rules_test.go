@@ -108,7 +108,7 @@ func TestClosedIncidentLeavesNoTraceInTheIndex(t *testing.T) {
 	if got := joinID(b.Known("b")) + joinID(b.About("prod", joinOrders)) + joinID(b.About("prod", joinBilling)); got != "bbnone" {
 		t.Errorf("after closing one: %s", got)
 	}
-	if b.Put(o); len(b.byID)+len(b.byFP)+len(b.bySubj) > 0 {
+	if b.Put(o); len(b.byID)+len(b.byFingerprint)+len(b.bySubject) > 0 {
 		t.Errorf("left over: %+v", b)
 	}
 }

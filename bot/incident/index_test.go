@@ -119,8 +119,8 @@ func TestBookForgetsWhatIsClosedOrChanged(t *testing.T) {
 	b.Put(s)
 	s.Phase = Closed
 	b.Put(s)
-	if len(b.All()) != 0 || len(b.byFP) != 0 || len(b.bySubj) != 0 {
-		t.Errorf("left: %v %v %v", b.byID, b.byFP, b.bySubj)
+	if len(b.All()) != 0 || len(b.byFingerprint) != 0 || len(b.bySubject) != 0 {
+		t.Errorf("left: %v %v %v", b.byID, b.byFingerprint, b.bySubject)
 	}
 }
 

@@ -13,22 +13,22 @@ import (
 func (e Diagnosed) apply(m *move) { Examined{Diagnosed: e}.apply(m) }
 
 func (e Examined) apply(m *move) {
-	s := &m.s
+	s := &m.state
 	d := e.Diagnosis
-	if (len(d.Findings) == 0 && !s.Gathers()) || !m.endLook(e.Seq) {
+	if (len(d.Findings) == 0 && !s.Gathers()) || !m.endCheck(e.Seq) {
 		return
 	}
-	defer m.noteTurn(s.readFace(), e.EvidenceID)
+	defer m.noteTurn(s.readAppearance(), e.EvidenceID)
 
 	advised := s.advisedClass()
 	m.lastCheck = lastCheck{s.Kept, s.Present, s.Rival}
-	m.rewordIf(s.Trouble != "")
+	m.requestEditIf(s.Trouble != "")
 	s.forget(oneCheck)
 	m.checked = true
 	m.outageAt = e.OutageAt
 	m.outageFrom = e.OutageFrom
 	s.EndedBefore = later(s.EndedBefore, e.EndedBefore)
-	m.lookWithin(time.Duration(d.NextLookSeconds) * time.Second)
+	m.checkWithin(time.Duration(d.NextLookSeconds) * time.Second)
 
 	if !s.Gathers() && !s.isAboutFormerLead(d) {
 		m.addBrokerOfInstance(d.Target.Broker)
@@ -51,7 +51,7 @@ func (e Examined) apply(m *move) {
 	m.adoptJoined()
 	m.noteAlongside(e.Beginnings)
 	m.checkSteps(e)
-	m.rewordIf(advised != s.advisedClass() || (e.Skipped != "" && m.shown)) // the card has another next step
+	m.requestEditIf(advised != s.advisedClass() || (e.Skipped != "" && m.shown)) // the card has another next step
 }
 
 // isAboutFormerLead reports whether another group has become the lead while this diagnosis ran.
@@ -61,21 +61,21 @@ func (s *State) isAboutFormerLead(d diagnose.Diagnosis) bool {
 
 // addBrokerOfInstance keeps the broker id that a diagnosis found for an instance.
 func (m *move) addBrokerOfInstance(id *int32) {
-	if id != nil && len(m.s.Subjects) == 1 && m.s.Subjects[0].Kind == SubjectInstance {
-		m.s.Subjects = append(m.s.Subjects, Broker(*id))
+	if id != nil && len(m.state.Subjects) == 1 && m.state.Subjects[0].Kind == SubjectInstance {
+		m.state.Subjects = append(m.state.Subjects, Broker(*id))
 	}
 }
 
 // judgeDiagnosis sets aside what belongs to another incident, and judges the rest by the stage.
 func (m *move) judgeDiagnosis(d diagnose.Diagnosis, t Traits) {
-	s, f := &m.s, d.Primary()
+	s, f := &m.state, d.Primary()
 	m.adoptGroup(f)
-	x := m.attribute(Assess(d, s.leadSubject(), t))
+	x := m.markConsequence(Assess(d, s.leadSubject(), t))
 
 	if s.Diagnosis == nil {
 		m.showFirstVerdict(d, x)
 		s.FirstAt = m.now
-		m.say(Say{Line: LineVerdict, Now: s.Diagnosis, Late: true})
+		m.reply(Say{Line: LineVerdict, Now: s.Diagnosis, Late: true})
 		return
 	}
 
@@ -105,7 +105,7 @@ func (m *move) judgeDiagnosis(d diagnose.Diagnosis, t Traits) {
 		s.Waking = false
 		s.Over = ended
 	case splits || s.Lead.isOtherGroupThan(f):
-		m.rewordIf(s.hasUndiagnosedAlert())
+		m.requestEditIf(s.hasUndiagnosedAlert())
 		s.Waking = false
 	case ended:
 		m.judgeAfterEnd(d, x)
@@ -116,7 +116,7 @@ func (m *move) judgeDiagnosis(d diagnose.Diagnosis, t Traits) {
 
 // showFirstVerdict puts the first verdict of an occurrence on the card.
 func (m *move) showFirstVerdict(d diagnose.Diagnosis, x Standing) {
-	if m.s.isOver() && x.showsTrouble(Standing{}) { // it came after the alert's end
+	if m.state.isOver() && x.showsTrouble(Standing{}) { // it came after the alert's end
 		m.reopen(false)
 	}
 	m.showVerdict(verdict{d, m.recordStanding(x).Urgency})
@@ -151,7 +151,7 @@ func groupOf(f diagnose.Finding) Subject {
 // adoptGroup makes the incident about the group that its verdict found, where the alert is
 // about members or lag and names none. A card that shows a group without being about it can't measure it.
 func (m *move) adoptGroup(f diagnose.Finding) {
-	s := &m.s
+	s := &m.state
 	open := !s.Ailed() && (!s.hasCause() || isOfGroup(s.cause()))
 	lacksGroup := !s.Lead.isGroup() && slices.Contains([]Kind{KindMembership, KindLag}, s.Kind)
 
@@ -165,19 +165,19 @@ func (m *move) adoptGroup(f diagnose.Finding) {
 // judgeOpen puts the latest diagnosis on the card, unless that shows only an effect of the card's cause, its remedy, its
 // recovery or a gap in the evidence. The urgency is always that of the lead's standing.
 func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
-	s, was, f, before := &m.s, m.s.cause(), d.Primary(), m.s.LeadStanding()
+	s, was, f, before := &m.state, m.state.cause(), d.Primary(), m.state.LeadStanding()
 	if wait := s.findColourWait(x, m.now); wait > 0 {
 		m.awaitNextCheck(wait)
 		return
 	}
 
 	x = m.recordStanding(m.adoptLoss(x))
-	leads := x.State == diagnose.Unwell && (!s.explainsAsEffect(f, before, x) || s.isOutlastedBy(f, x))
+	leads := x.State == diagnose.Unwell && (!s.explainsAsConsequence(f, before, x) || s.isOutlastedBy(f, x))
 	switch {
 	case !x.Course.Ailed && was.Class.Decides() && s.findsOnlyTheEnd(f):
 		s.Gone = m.now
-		m.reword()
-	case !x.Course.Ailed && isOfGroup(was) && was.Class.Decides() && x.isHidden(): // it was too early to tell, and now nothing tells
+		m.requestEdit()
+	case !x.Course.Ailed && isOfGroup(was) && was.Class.Decides() && x.isObscured(): // it was too early to tell, and now nothing tells
 	case !x.Course.Ailed, leads && !m.needsSecondCheck(f, x):
 		m.reviseVerdict(verdict{d, x.Urgency})
 		m.shown = true
@@ -193,17 +193,17 @@ func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 	}
 }
 
-// outlives is how long an alert may fire on after its cause has gone: rules look back some
+// alertLingers is how long an alert may fire on after its cause has gone: rules look back some
 // minutes, and Alertmanager tells an end with its next group interval.
-const outlives = 15 * time.Minute
+const alertLingers = 15 * time.Minute
 
 // judgeAfterEnd tells a relapse from an alert that is late, or that has another cause.
 func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
-	s, was, f, known := &m.s, m.s.cause(), d.Primary(), m.s.recallAfterEnd("", m.s.leadSubject())
+	s, was, f, known := &m.state, m.state.cause(), d.Primary(), m.state.recallAfterEnd("", m.state.leadSubject())
 	trouble := x.showsTrouble(known) || (x.State == "" && was.Subject == f.Subject && isMoreUrgent(was, f))
 	waking, flapping, undiagnosed := s.Waking, s.Flapping, s.hasUndiagnosedAlert()
 	unanswered := undiagnosed && !s.hasOnlyLateAlerts(f)
-	outlived := !s.hasOnlyOwnAlerts() && !flapping && m.now.Sub(s.Gone) >= outlives
+	outlived := !s.hasOnlyOwnAlerts() && !flapping && m.now.Sub(s.Gone) >= alertLingers
 
 	switch s.Waking = false; {
 	case trouble && (s.Ailed() || waking), unanswered && !(s.Ailed() && x.State == diagnose.Well):
@@ -220,7 +220,7 @@ func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
 		}
 
 		if f.Urgency != diagnose.NothingToDo && !flapping {
-			m.say(Say{Line: LineRefired, Occurrence: s.Occurrence, Now: s.Diagnosis, Broadcast: m.p.BroadcastRefired})
+			m.reply(Say{Line: LineRefired, Occurrence: s.Occurrence, Now: s.Diagnosis, Broadcast: m.policy.BroadcastRefired})
 		}
 	case s.Ailed(), x.ByBroker:
 		if former := s.standingOf("", groupOf(was)); !m.recordStanding(x).Course.Ailed && former.Course.Ailed {
@@ -230,7 +230,7 @@ func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
 			m.moveAlerts(func(a Alert) bool { return !a.IsOwn() })
 		}
 
-		m.rewordIf(undiagnosed)
+		m.requestEditIf(undiagnosed)
 	case trouble, outlived, !s.isOver() && !s.findsOnlyTheEnd(f): // nothing had been measured that could recover
 		m.reopen(false)
 		fallthrough
@@ -248,7 +248,7 @@ func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
 // fixed it.
 func (s *State) hasOnlyLateAlerts(f diagnose.Finding) bool {
 	was := s.cause()
-	justEnded := s.LastLook.Sub(s.Gone) < outlives
+	justEnded := s.LastLook.Sub(s.Gone) < alertLingers
 	switch {
 	case isRestart(f) && (was.Class.Is(diagnose.FullCache) || s.countRolled() > 0):
 		return !s.hasRecovered() || justEnded

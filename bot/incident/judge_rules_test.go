@@ -48,19 +48,19 @@ func checkVerdictMoves(t *testing.T, act func(*verdictScene), rows []verdictRow)
 }
 
 func (c *verdictScene) outcome() map[string]bool {
-	st, x := &c.s, c.s.LeadStanding()
+	st, x := &c.state, c.state.LeadStanding()
 	said := func(fits func(Say) bool) bool {
-		return slices.ContainsFunc(c.out, func(e Effect) bool { y, ok := e.(Say); return ok && fits(y) })
+		return slices.ContainsFunc(c.effects, func(e Effect) bool { y, ok := e.(Say); return ok && fits(y) })
 	}
 	line := func(l Line) bool {
 		return said(func(y Say) bool { return y.Line == l && y.Now != nil && y.Now.Primary().Headline == "new" })
 	}
 	return map[string]bool{
-		"new": st.cause().Headline == "new", "shown": c.shown, "edit": c.edit, "checked": c.checked, "kept": st.Kept,
+		"new": st.cause().Headline == "new", "shown": c.shown, "edit": c.needsEdit, "checked": c.checked, "kept": st.Kept,
 		"over": st.Over, "waking": st.Waking, "gone": st.Gone.Equal(start), "open": !st.hasRecovered(), "relapse": st.Occurrence == 2,
 		"measured": x.At.Equal(start), "present": st.Present != nil, "earlier": st.Was != nil, "logged": st.lastVerdict().At.Equal(start),
 		"first": st.FirstAt.Equal(start), "told": st.ToldOver, "confirmed": st.Fix.At.Equal(start),
-		"split": slices.ContainsFunc(c.out, func(e Effect) bool { _, ok := e.(Split); return ok }),
+		"split": slices.ContainsFunc(c.effects, func(e Effect) bool { _, ok := e.(Split); return ok }),
 		"reply": said(func(Say) bool { return true }), "broadcast": said(func(y Say) bool { return y.Broadcast }),
 		"late": said(func(y Say) bool { return y.Late }), "fixed": said(func(y Say) bool { return y.Line == LineFixed }),
 		"compares": said(func(y Say) bool { return y.Was != nil && y.Was.Primary().Headline == "old" }),
@@ -79,16 +79,16 @@ func verdictOn(sub Subject, about string, was, now diagnose.Class) *verdictScene
 		f.Headline, f.Citations = headline, []diagnose.Citation{{Value: headline}}
 		return diagnose.Diagnosis{At: start, Findings: []diagnose.Finding{f}}
 	}
-	c := &verdictScene{move: move{p: DefaultPolicy(), now: start}, d: one(now, "new")}
+	c := &verdictScene{move: move{policy: DefaultPolicy(), now: start}, d: one(now, "new")}
 	c.x = Standing{Subject: sub, At: start, State: diagnose.Unwell, Class: now, Urgency: diagnose.Today}
-	c.s = State{ID: "i", Cluster: "c", Phase: Firing, Occurrence: 1, Since: at(-2 * h), LastLook: start, Subjects: []Subject{sub}, Diagnosis: new(one(was, "old"))}
-	c.s.Standings = []Standing{{Subject: sub, At: at(-m), State: diagnose.Unwell, Class: was, Urgency: diagnose.Today, Course: Course{Ailed: true}}}
+	c.state = State{ID: "i", Cluster: "c", Phase: Firing, Occurrence: 1, Since: at(-2 * h), LastLook: start, Subjects: []Subject{sub}, Diagnosis: new(one(was, "old"))}
+	c.state.Standings = []Standing{{Subject: sub, At: at(-m), State: diagnose.Unwell, Class: was, Urgency: diagnose.Today, Course: Course{Ailed: true}}}
 	return c
 }
 
 func groupVerdict(was, now diagnose.Class) *verdictScene {
 	c := verdictOn(Subject{SubjectGroup, "a"}, "group a", was, now)
-	c.s.Lead, c.d.Target.Group = c.x.Subject, "a"
+	c.state.Lead, c.d.Target.Group = c.x.Subject, "a"
 	return c
 }
 
@@ -96,9 +96,9 @@ func brokerVerdict(was, now diagnose.Class) *verdictScene {
 	return verdictOn(Subject{Kind: SubjectCluster}, "broker 1", was, now)
 }
 
-func (c *verdictScene) was() *diagnose.Finding { return &c.s.Diagnosis.Findings[0] }
+func (c *verdictScene) was() *diagnose.Finding { return &c.state.Diagnosis.Findings[0] }
 func (c *verdictScene) f() *diagnose.Finding   { return &c.d.Findings[0] }
-func (c *verdictScene) lead() *Standing        { return &c.s.Standings[0] }
+func (c *verdictScene) lead() *Standing        { return &c.state.Standings[0] }
 
 func (c *verdictScene) with(change func(*verdictScene)) *verdictScene { change(c); return c }
 func (c *verdictScene) about(sub string) *verdictScene                { c.f().Subject = sub; return c }
@@ -123,13 +123,13 @@ func (c *verdictScene) halted() *verdictScene {
 	c.lead().Course.Halt.Kind = diagnose.SignStalled
 	return c
 }
-func (c *verdictScene) gone(d time.Duration) *verdictScene   { c.s.Gone = at(-d); return c }
-func (c *verdictScene) over() *verdictScene                  { c.s.Phase = Resolved; return c }
-func (c *verdictScene) waking() *verdictScene                { c.s.Waking = true; return c }
-func (c *verdictScene) flapping() *verdictScene              { c.s.Flapping = true; return c }
-func (c *verdictScene) undiagnosed() *verdictScene           { c.s.Diagnosis = nil; return c.neverAiled() }
-func (c *verdictScene) kind(k Kind) *verdictScene            { c.s.Kind = k; return c }
-func (c *verdictScene) restarted(ids ...int32) *verdictScene { c.s.Restarted = ids; return c }
+func (c *verdictScene) gone(d time.Duration) *verdictScene   { c.state.Gone = at(-d); return c }
+func (c *verdictScene) over() *verdictScene                  { c.state.Phase = Resolved; return c }
+func (c *verdictScene) waking() *verdictScene                { c.state.Waking = true; return c }
+func (c *verdictScene) flapping() *verdictScene              { c.state.Flapping = true; return c }
+func (c *verdictScene) undiagnosed() *verdictScene           { c.state.Diagnosis = nil; return c.neverAiled() }
+func (c *verdictScene) kind(k Kind) *verdictScene            { c.state.Kind = k; return c }
+func (c *verdictScene) restarted(ids ...int32) *verdictScene { c.state.Restarted = ids; return c }
 
 // health makes the diagnosis measure what its finding is about.
 func (c *verdictScene) health(v diagnose.HealthState) *verdictScene {
@@ -150,13 +150,13 @@ func (c *verdictScene) lost(ago time.Duration) *verdictScene {
 
 // fires adds an alert that any cause can explain.
 func (c *verdictScene) fires(severity string) *verdictScene {
-	c.s.Alerts = append(c.s.Alerts, Alert{Name: "X", Kind: KindLag, Firing: true, Severity: severity, Subject: Broker(1)})
+	c.state.Alerts = append(c.state.Alerts, Alert{Name: "X", Kind: KindLag, Firing: true, Severity: severity, Subject: Broker(1)})
 	return c
 }
 
 // firesOwn adds an alert that repeats the bot's judgement.
 func (c *verdictScene) firesOwn() *verdictScene {
-	c.s.Alerts = append(c.s.Alerts, Alert{Firing: true, Severity: "critical", Expression: TroubleSeries, Subject: c.x.Subject})
+	c.state.Alerts = append(c.state.Alerts, Alert{Firing: true, Severity: "critical", Expression: TroubleSeries, Subject: c.x.Subject})
 	return c
 }
 
@@ -164,9 +164,9 @@ func TestWhichDiagnosisReachesTheCard(t *testing.T) {
 	b := func() *verdictScene {
 		return groupVerdict(diagnose.StuckPartition, diagnose.StuckPartition).health(diagnose.Well)
 	}
-	same := func() *verdictScene { return b().with(func(c *verdictScene) { c.s.Diagnosis = new(c.d) }) }
+	same := func() *verdictScene { return b().with(func(c *verdictScene) { c.state.Diagnosis = new(c.d) }) }
 	instance := func(subjects ...Subject) *verdictScene {
-		return brokerVerdict(diagnose.DiskFull, diagnose.DiskFull).with(func(c *verdictScene) { c.s.Subjects, c.d.Target.Broker = subjects, new(int32(1)) })
+		return brokerVerdict(diagnose.DiskFull, diagnose.DiskFull).with(func(c *verdictScene) { c.state.Subjects, c.d.Target.Broker = subjects, new(int32(1)) })
 	}
 	host := Subject{SubjectInstance, "h"}
 	checkVerdictMoves(t, func(c *verdictScene) { Diagnosed{Seq: 1, Diagnosis: c.d}.apply(&c.move) }, []verdictRow{
@@ -174,9 +174,9 @@ func TestWhichDiagnosisReachesTheCard(t *testing.T) {
 		{"an empty one is dropped", b().with(func(c *verdictScene) { c.d.Findings = nil }), "!checked"},
 		{"a shared thread needs no finding", b().kind(KindRest).with(func(c *verdictScene) { c.d.Findings = nil }), "checked"},
 		{"a shared thread shows no verdict", b().kind(KindRest), "checked !new"},
-		{"a repeated one is dropped", b().with(func(c *verdictScene) { c.s.SeenSeq = 1 }), "!checked !new"},
-		{"the note of a failed check goes", same().with(func(c *verdictScene) { c.s.Trouble = "timeout" }), "edit"},
-		{"the cause's steps are back", same().with(func(c *verdictScene) { c.s.Present = &groupVerdict(diagnose.Quiet, diagnose.CrashLoop).d }), "edit !present"},
+		{"a repeated one is dropped", b().with(func(c *verdictScene) { c.state.SeenSeq = 1 }), "!checked !new"},
+		{"the note of a failed check goes", same().with(func(c *verdictScene) { c.state.Trouble = "timeout" }), "edit"},
+		{"the cause's steps are back", same().with(func(c *verdictScene) { c.state.Present = &groupVerdict(diagnose.Quiet, diagnose.CrashLoop).d }), "edit !present"},
 		{"a former lead's is set aside", b().with(func(c *verdictScene) { c.d.Target.Group = "b" }), "checked !new kept"},
 		{"a first one counts whoever leads", b().undiagnosed().with(func(c *verdictScene) { c.d.Target.Group = "b" }), "new"},
 		{"one without a group counts", b().with(func(c *verdictScene) { c.d.Target.Group = "" }), "new"},
@@ -189,8 +189,8 @@ func TestWhichDiagnosisReachesTheCard(t *testing.T) {
 	})
 	checkVerdictMoves(t, func(c *verdictScene) {
 		Examined{Diagnosed: Diagnosed{Seq: 1, Diagnosis: c.d, Skipped: "Restart"}, OutageAt: at(-m)}.apply(&c.move)
-		if !c.outageAt.Equal(at(-m)) || !slices.Equal(c.lookBy, []time.Time{at(40 * s)}) {
-			t.Errorf("outage at %v, next check by %v", c.outageAt, c.lookBy)
+		if !c.outageAt.Equal(at(-m)) || !slices.Equal(c.wantedChecks, []time.Time{at(40 * s)}) {
+			t.Errorf("outage at %v, next check by %v", c.outageAt, c.wantedChecks)
 		}
 	}, []verdictRow{
 		{"a skipped step rewords the card", same().with(func(c *verdictScene) { c.d.NextLookSeconds = 40 }), "edit"},
@@ -234,7 +234,7 @@ func TestWhichFindingIsNews(t *testing.T) {
 	other := func(class diagnose.Class) *verdictScene {
 		return groupVerdict(diagnose.SlowBatch, class).about("group b")
 	}
-	checkVerdictRows(t, func(c *verdictScene) any { return c.s.isNews(c.d, c.x) }, []verdictRow{
+	checkVerdictRows(t, func(c *verdictScene) any { return c.state.isNews(c.d, c.x) }, []verdictRow{
 		{"the lead is unwell", own(), true},
 		{"the lead is well", own().well(), false},
 		{"a known eviction", own().well().evicted(h).with(func(c *verdictScene) { c.lead().Evicted = at(-h) }), false},
@@ -265,7 +265,7 @@ func TestCardAdoptsTheGroupOfItsVerdict(t *testing.T) {
 		{"a finding on a broker", b("").undiagnosed().about("broker 1"), "lead="},
 		{"unknown urgency", b("").undiagnosed().urgency(diagnose.UrgencyUnknown), "lead="},
 		{"can wait", b("").undiagnosed().urgency(diagnose.CanWait), "lead=b"},
-		{"the group is listed once", b("").undiagnosed().with(func(c *verdictScene) { c.s.Subjects = []Subject{{SubjectGroup, "b"}} }), "lead=b subjects=1"},
+		{"the group is listed once", b("").undiagnosed().with(func(c *verdictScene) { c.state.Subjects = []Subject{{SubjectGroup, "b"}} }), "lead=b subjects=1"},
 	})
 }
 
@@ -286,16 +286,16 @@ func TestOpenCardKeepsOrReplacesItsCause(t *testing.T) {
 		{"after an outage that is only its cause", g(diagnose.PollInterval, diagnose.PollInterval).well().hadStopped(), "new !shown"},
 	})
 	c := g("", diagnose.CrashLoop).with(urgent)
-	if c.showFirstVerdict(c.d, c.x); c.s.cause().Urgency != diagnose.ActNow || c.f().Urgency != diagnose.Today {
-		t.Errorf("the card is %s and the diagnosis %s, want only the card to take the measured urgency", c.s.cause().Urgency, c.f().Urgency)
+	if c.showFirstVerdict(c.d, c.x); c.state.cause().Urgency != diagnose.ActNow || c.f().Urgency != diagnose.Today {
+		t.Errorf("the card is %s and the diagnosis %s, want only the card to take the measured urgency", c.state.cause().Urgency, c.f().Urgency)
 	}
 }
 
 func TestRelapseOrLateAlertAfterTheEnd(t *testing.T) {
 	recovered := func(c *verdictScene) { c.lead().State = diagnose.Well }
 	c := groupVerdict(diagnose.PollInterval, diagnose.Quiet).gone(h).well().fires("warning").firesOwn()
-	if c.judgeAfterEnd(c.d, c.x); c.s.Alerts[0].Firing || !c.s.Alerts[1].Firing {
-		t.Errorf("alerts %+v, want only the bot's own to stay on the card", c.s.Alerts)
+	if c.judgeAfterEnd(c.d, c.x); c.state.Alerts[0].Firing || !c.state.Alerts[1].Firing {
+		t.Errorf("alerts %+v, want only the bot's own to stay on the card", c.state.Alerts)
 	}
 	same := func() *verdictScene {
 		return groupVerdict(diagnose.PollInterval, diagnose.PollInterval).gone(5 * m).with(recovered)
@@ -308,7 +308,7 @@ func TestRelapseOrLateAlertAfterTheEnd(t *testing.T) {
 	}
 	checkVerdictMoves(t, func(c *verdictScene) { c.judgeAfterEnd(c.d, c.x) }, []verdictRow{
 		{"it is back", same(), "relapse new back second !broadcast"},
-		{"in the channel if so set", same().with(func(c *verdictScene) { c.p.BroadcastRefired = true }), "back broadcast"},
+		{"in the channel if so set", same().with(func(c *verdictScene) { c.policy.BroadcastRefired = true }), "back broadcast"},
 		{"no reply for nothing to do", same().urgency(diagnose.NothingToDo), "relapse !reply"},
 		{"no reply while it flaps", same().flapping(), "relapse !reply"},
 		{"a loss from before the recovery", same().well().evicted(5*m + 30*s), "!relapse over measured !edit"},
@@ -343,7 +343,7 @@ func TestWhichAlertsAreOnlyLate(t *testing.T) {
 	late := func(now diagnose.Class) *verdictScene {
 		return g(diagnose.PollInterval, now).gone(m).waking().fires("warning")
 	}
-	checkVerdictRows(t, func(c *verdictScene) any { return c.s.hasOnlyLateAlerts(*c.f()) }, []verdictRow{
+	checkVerdictRows(t, func(c *verdictScene) any { return c.state.hasOnlyLateAlerts(*c.f()) }, []verdictRow{
 		{"the restart for a full cache", b(diagnose.CacheThrash, diagnose.RestartBurst), true},
 		{"just after the recovery", b(diagnose.CacheThrash, diagnose.RestartBurst).gone(15*m - s), true},
 		{"15 minutes after it", b(diagnose.CacheThrash, diagnose.RestartBurst).gone(15 * m), false},
@@ -360,7 +360,7 @@ func TestWhichAlertsAreOnlyLate(t *testing.T) {
 		{"another, harmless finding", late(diagnose.RollingDeploy).urgency(diagnose.NothingToDo), true},
 		{"an unknown group", late(diagnose.Quiet).about("group b"), false},
 		{"a critical alert", late(diagnose.Quiet).fires("critical"), false},
-		{"an alert that the cause can't explain", late(diagnose.Quiet).with(func(c *verdictScene) { c.s.Alerts[0].Kind = KindOther }), false},
+		{"an alert that the cause can't explain", late(diagnose.Quiet).with(func(c *verdictScene) { c.state.Alerts[0].Kind = KindOther }), false},
 		{"the bot's own critical alert too", late(diagnose.Quiet).firesOwn(), true},
 		{"only its own, on a group", g(diagnose.PollInterval, diagnose.Quiet).gone(h).waking().firesOwn(), true},
 		{"only its own, on brokers", b(diagnose.DiskFull, diagnose.Quiet).gone(h).waking().firesOwn(), false},
@@ -371,10 +371,10 @@ func TestWhichRevisionGetsAReply(t *testing.T) {
 	g, b := groupVerdict, brokerVerdict
 	worse := func() *verdictScene { return g(diagnose.PollInterval, diagnose.PollInterval).urgency(diagnose.ActNow) }
 	better := func() *verdictScene { return g(diagnose.SlowBatch, diagnose.PollInterval) }
-	called, loop := func(c *verdictScene) { c.s.Called = at(-m) }, func(c *verdictScene) { c.lead().Period = m }
+	called, loop := func(c *verdictScene) { c.state.Called = at(-m) }, func(c *verdictScene) { c.lead().Period = m }
 	named := func(c *verdictScene) { c.was().Alternatives = []diagnose.Alternative{{Class: c.f().Class}} }
 	shown := func(class diagnose.Class, ago time.Duration) *verdictScene {
-		return better().with(func(c *verdictScene) { c.s.History = []Verdict{{Class: class, At: at(-ago)}} })
+		return better().with(func(c *verdictScene) { c.state.History = []Verdict{{Class: class, At: at(-ago)}} })
 	}
 	checkVerdictMoves(t, func(c *verdictScene) { c.reviseVerdict(verdict{diagnosis: c.d}) }, []verdictRow{
 		{"nothing has changed", g(diagnose.SlowBatch, diagnose.SlowBatch), "new !reply !logged !edit !earlier"},
@@ -413,10 +413,10 @@ func TestFullHistoryKeepsTheFirstVerdict(t *testing.T) {
 	for had, second := range map[int]string{maxHistory - 1: "1", maxHistory: "2"} {
 		c := groupVerdict(diagnose.SlowBatch, diagnose.PollInterval)
 		for i := range had {
-			c.s.History = append(c.s.History, Verdict{Headline: fmt.Sprint(i)})
+			c.state.History = append(c.state.History, Verdict{Headline: fmt.Sprint(i)})
 		}
 		c.showVerdict(verdict{diagnosis: c.d})
-		if got := c.s.History; len(got) != maxHistory || got[0].Headline != "0" || got[1].Headline != second || c.s.lastVerdict().Headline != "new" {
+		if got := c.state.History; len(got) != maxHistory || got[0].Headline != "0" || got[1].Headline != second || c.state.lastVerdict().Headline != "new" {
 			t.Errorf("after %d verdicts: %d, beginning with %v", had, len(got), got[:2])
 		}
 	}

@@ -9,9 +9,9 @@ import (
 
 // When the next diagnosis is made.
 
-func (LookAsked) apply(m *move) { m.s.Edited, m.lookNow = time.Time{}, !m.s.Looking }
+func (LookAsked) apply(m *move) { m.state.Edited, m.checkNow = time.Time{}, !m.state.Looking }
 
-func (m *move) lookWithin(d time.Duration) { m.lookBy = append(m.lookBy, m.now.Add(d)) }
+func (m *move) checkWithin(d time.Duration) { m.wantedChecks = append(m.wantedChecks, m.now.Add(d)) }
 
 // isDiagnosed reports whether the incident gets diagnoses at all.
 func (s *State) isDiagnosed() bool { return s.Phase != Closed && (!s.Gathers() || s.Kind == KindRest) }
@@ -19,11 +19,11 @@ func (s *State) isDiagnosed() bool { return s.Phase != Closed && (!s.Gathers() |
 // awaitsVerdict reports whether the card is to show a diagnosis, and has none yet.
 func (s *State) awaitsVerdict() bool { return s.Diagnosis == nil && !s.Gathers() }
 
-// startLook asks for a diagnosis if one is due. One that is under way goes first.
-func (m *move) startLook() {
-	s := &m.s
-	s.Again = (s.Again || m.lookNow) && s.isDiagnosed()
-	if !s.Again || s.Looking || (!m.lookNow && m.now.Sub(s.LastLook) < m.p.MinGap) {
+// startCheck asks for a diagnosis if one is due. One that is under way goes first.
+func (m *move) startCheck() {
+	s := &m.state
+	s.Again = (s.Again || m.checkNow) && s.isDiagnosed()
+	if !s.Again || s.Looking || (!m.checkNow && m.now.Sub(s.LastLook) < m.policy.MinGap) {
 		return
 	}
 
@@ -47,24 +47,24 @@ func (m *move) startLook() {
 	})
 }
 
-// endLook reports whether the result of a diagnosis is new.
-func (m *move) endLook(seq int64) bool {
-	if seq <= m.s.SeenSeq {
+// endCheck reports whether the result of a diagnosis is new.
+func (m *move) endCheck(seq int64) bool {
+	if seq <= m.state.SeenSeq {
 		return false
 	}
 
-	m.s.Looking = m.s.Looking && seq != m.s.LookSeq
-	m.s.SeenSeq = seq
-	m.s.LastLook = m.now
-	m.s.NextLook = time.Time{}
+	m.state.Looking = m.state.Looking && seq != m.state.LookSeq
+	m.state.SeenSeq = seq
+	m.state.LastLook = m.now
+	m.state.NextLook = time.Time{}
 
 	return true
 }
 
-// planLook moves the timer for the next diagnosis forward to the earliest of the schedule, a step's
+// scheduleCheck moves the timer for the next diagnosis forward to the earliest of the schedule, a step's
 // check, a mention, the next health check, and what the event wished for.
-func (m *move) planLook() {
-	s := &m.s
+func (m *move) scheduleCheck() {
+	s := &m.state
 	if s.Looking || !s.isDiagnosed() {
 		return
 	}
@@ -75,13 +75,13 @@ func (m *move) planLook() {
 		return
 	}
 
-	wishes := append([]time.Time{s.CheckBy(), s.Mention.At, s.LastLook.Add(s.healthDue()), s.LeadStanding().findVerdictDue()}, m.lookBy...)
+	wishes := append([]time.Time{s.CheckBy(), s.Mention.At, s.LastLook.Add(s.healthInterval()), s.LeadStanding().findVerdictDue()}, m.wantedChecks...)
 	wishes = append(wishes, s.listDecidingChecks()...)
 	wishes = slices.DeleteFunc(wishes, func(at time.Time) bool { return !at.After(s.LastLook) })
-	at := later(earliest(append(wishes, m.p.nextLook(s.Since, m.now))...), m.now.Add(m.p.MinGap))
+	at := later(earliest(append(wishes, m.policy.nextLook(s.Since, m.now))...), m.now.Add(m.policy.MinGap))
 
 	if s.Again {
-		at = later(m.now, s.LastLook.Add(m.p.MinGap))
+		at = later(m.now, s.LastLook.Add(m.policy.MinGap))
 		s.Again = false
 	}
 
@@ -94,8 +94,8 @@ func (m *move) planLook() {
 // confirmWithin is how soon a check follows one that found something which it takes two to believe.
 const confirmWithin = 20 * time.Second
 
-// healthDue is how soon health has to be measured again, 0 where nothing depends on it.
-func (s *State) healthDue() time.Duration {
+// healthInterval is how soon health has to be measured again, 0 where nothing depends on it.
+func (s *State) healthInterval() time.Duration {
 	const ailing = time.Minute
 	switch {
 	case s.hasUnchecked():
@@ -112,32 +112,32 @@ func (s *State) healthDue() time.Duration {
 // needsFollowUp reports whether a resolved incident needs another diagnosis: to judge a step, to confirm
 // a fix or a provisional verdict, or to see whether the cause of its alert has gone too.
 func (m *move) needsFollowUp() bool {
-	s := &m.s
+	s := &m.state
 	unseen := !s.Ailed() && !s.Over && s.Diagnosis != nil && (!s.LastLook.After(s.Ended) || s.cause().Confidence == diagnose.Provisional)
-	return !s.CheckBy().IsZero() || (m.now.Sub(s.Ended) < m.p.Confirm && (s.awaitsFix() || unseen))
+	return !s.CheckBy().IsZero() || (m.now.Sub(s.Ended) < m.policy.Confirm && (s.awaitsFix() || unseen))
 }
 
 func (e LookFailed) apply(m *move) {
-	if !m.endLook(e.Seq) {
+	if !m.endCheck(e.Seq) {
 		return
 	}
-	if m.s.hasUndiagnosedAlert() {
+	if m.state.hasUndiagnosedAlert() {
 		m.reopenUndiagnosed()
 	}
-	if m.s.awaitsVerdict() && m.s.Trouble == "" {
-		m.say(Say{Line: LineTrouble, Trouble: e.Trouble, Late: true})
+	if m.state.awaitsVerdict() && m.state.Trouble == "" {
+		m.reply(Say{Line: LineTrouble, Trouble: e.Trouble, Late: true})
 	}
 
-	m.s.Trouble = e.Trouble
-	m.s.Waking = false
-	m.edit = true
-	measured := m.s.Since
+	m.state.Trouble = e.Trouble
+	m.state.Waking = false
+	m.needsEdit = true
+	measured := m.state.Since
 
-	for i, x := range m.s.Standings {
-		m.s.Standings[i].Course.Wells, m.s.Standings[i].Pending, measured = 0, false, later(measured, x.At)
+	for i, x := range m.state.Standings {
+		m.state.Standings[i].Course.Wells, m.state.Standings[i].Pending, measured = 0, false, later(measured, x.At)
 	}
 
-	if !m.s.isAlerting() && m.now.Sub(measured) > m.p.Reopen { // such as a cluster that is no longer configured
+	if !m.state.isAlerting() && m.now.Sub(measured) > m.policy.Reopen { // such as a cluster that is no longer configured
 		m.closeIncident()
 	}
 }

@@ -10,14 +10,14 @@ import (
 func TestWhenADiagnosisStarts(t *testing.T) {
 	const look = " look#1 LookSeq=1 Looking=true "
 	row := sketchRows(t, func(c sketch) { c.Again, c.LastLook = true, at(-10*s) }, func(c sketch) any {
-		if c.startLook(); len(c.out) > 0 && c.out[0].(Look).First {
+		if c.startCheck(); len(c.effects) > 0 && c.effects[0].(Look).First {
 			return "first"
 		}
 		return nil
 	})
 	row("after the gap", look+"-Again -NextLook -Timers.Look", func(c sketch) { c.NextLook, c.Timers.Look = at(m), 7 })
 	row("within the gap", "", func(c sketch) { c.LastLook = at(-9 * s) })
-	row("asked for", look, func(c sketch) { c.LastLook, c.Again, c.lookNow = start, false, true })
+	row("asked for", look, func(c sketch) { c.LastLook, c.Again, c.checkNow = start, false, true })
 	row("not wanted", "", func(c sketch) { c.Again = false })
 	row("one is under way", "", func(c sketch) { c.Looking = true })
 	row("closed", "-Again", func(c sketch) { c.Phase = Closed })
@@ -25,10 +25,10 @@ func TestWhenADiagnosisStarts(t *testing.T) {
 	row("gathered", look+"-Again", func(c sketch) { c.Kind, c.Lead, c.Diagnosis = KindRest, Subject{}, nil })
 	row("the first", look+"-Again first Lead.Kind=group Lead.Name=a", func(c sketch) { c.Lead, c.Diagnosis = Subject{}, nil })
 	row("after the end", look+"-Again first", func(c sketch) { c.Waking = true })
-	row = sketchRows(t, func(c sketch) { c.Edited = start }, func(c sketch) any { LookAsked{}.apply(c.move); return c.lookNow })
+	row = sketchRows(t, func(c sketch) { c.Edited = start }, func(c sketch) any { LookAsked{}.apply(c.move); return c.checkNow })
 	row("check again", "true -Edited", nil)
 	row("check again during a check", "false -Edited", func(c sketch) { c.Looking = true })
-	row = sketchRows(t, func(c sketch) { c.Looking, c.LookSeq, c.SeenSeq, c.NextLook = true, 2, 1, start }, func(c sketch) any { return c.endLook(2) })
+	row = sketchRows(t, func(c sketch) { c.Looking, c.LookSeq, c.SeenSeq, c.NextLook = true, 2, 1, start }, func(c sketch) any { return c.endCheck(2) })
 	row("its result", "true -Looking SeenSeq=2 LastLook=0s -NextLook", nil)
 	row("an older result", "true SeenSeq=2 LastLook=0s -NextLook", func(c sketch) { c.LookSeq = 3 })
 	row("a result twice", "false", func(c sketch) { c.SeenSeq = 2 })
@@ -36,7 +36,7 @@ func TestWhenADiagnosisStarts(t *testing.T) {
 
 func TestWhenTheNextDiagnosisIs(t *testing.T) {
 	in := func(d string) string { return " Timers.Look=1 NextLook=" + d + " look@" + d }
-	row := sketchActs(t, func(c sketch) { c.LastLook, c.g().Course.Ailed = start, false }, (*move).planLook)
+	row := sketchActs(t, func(c sketch) { c.LastLook, c.g().Course.Ailed = start, false }, (*move).scheduleCheck)
 	row("by the schedule", in("5m0s"), nil)
 	row("the schedule keeps the gap", in("10s"), func(c sketch) { c.Since = at(-50 * s) })
 	row("or skips a moment", in("2m9s"), func(c sketch) { c.Since = at(-51 * s) })
@@ -44,7 +44,7 @@ func TestWhenTheNextDiagnosisIs(t *testing.T) {
 	row("after the schedule", in("15m0s"), func(c sketch) { c.Since = at(-h) })
 	row("one is under way", "", func(c sketch) { c.Looking = true })
 	row("never diagnosed", "", func(c sketch) { c.Kind = KindSelf })
-	row("a wish", in("30s"), func(c sketch) { c.lookWithin(30 * s) })
+	row("a wish", in("30s"), func(c sketch) { c.checkWithin(30 * s) })
 	row("a mention", in("2m0s"), func(c sketch) { c.Mention.At = at(2 * m) })
 	row("a step", in("3m0s"), func(c sketch) { c.Done = []Done{{At: start, Wait: 3 * m}} })
 	row("trouble", in("1m0s"), func(c sketch) { c.g().Course.Ailed = true })
@@ -90,9 +90,9 @@ func TestWhatAFailedDiagnosisChanges(t *testing.T) {
 
 func TestDiagnosisIsToldWhatItsAlertNames(t *testing.T) {
 	c := newSketch()
-	c.Kind, c.Lead, c.a().Subject, c.lookNow = KindMembership, Subject{}, Subject{SubjectInstance, "kafka-1:9404"}, true
-	c.startLook()
-	if r := c.out[0].(Look).Request; !r.Scan || r.Unresolved != "kafka-1:9404" || r.Trigger == nil || c.Lead != (Subject{}) {
+	c.Kind, c.Lead, c.a().Subject, c.checkNow = KindMembership, Subject{}, Subject{SubjectInstance, "kafka-1:9404"}, true
+	c.startCheck()
+	if r := c.effects[0].(Look).Request; !r.Scan || r.Unresolved != "kafka-1:9404" || r.Trigger == nil || c.Lead != (Subject{}) {
 		t.Errorf("%+v, led by %v", r, c.Lead)
 	}
 }

@@ -49,8 +49,8 @@ func (s *Standing) readLoop(d diagnose.Diagnosis) {
 	}
 }
 
-// lingering is how long after a deploy the old consumers may be evicted: at the end of their session, or of their batch.
-func (c Course) lingering() time.Duration {
+// evictionGrace is how long after a deploy the old consumers may be evicted: at the end of their session, or of their batch.
+func (c Course) evictionGrace() time.Duration {
 	const session = 90 * time.Second
 	if c.Trigger == diagnose.PollInterval {
 		return max(session, c.Period)
@@ -60,19 +60,19 @@ func (c Course) lingering() time.Duration {
 
 // loopsDespite reports whether the loop has evicted a consumer that a change, and any deploy after it, had reached.
 func (s Standing) loopsDespite(changed time.Time) bool {
-	return s.isLooping() && s.Evicted.After(later(changed, s.Mended).Add(s.Course.lingering()))
+	return s.isLooping() && s.Evicted.After(later(changed, s.Mended).Add(s.Course.evictionGrace()))
 }
 
-// findMending returns when the last of the groups in a loop of evictions was redeployed.
+// findLastRedeploy returns when the last of the groups in a loop of evictions was redeployed.
 // It is zero while one of them wasn't, or only after its next eviction had failed to come.
-func (s *State) findMending() (at time.Time) {
+func (s *State) findLastRedeploy() (at time.Time) {
 	for _, x := range s.Standings {
 		if x.Course.Period == 0 {
 			continue
 		}
 
 		isLate := !x.Evicted.IsZero() && x.Mended.Sub(x.Evicted) > x.Course.Period*3/2
-		if x.isLooping() || !x.Mended.After(later(s.Since, x.Evicted.Add(-x.Course.lingering()))) || isLate {
+		if x.isLooping() || !x.Mended.After(later(s.Since, x.Evicted.Add(-x.Course.evictionGrace()))) || isLate {
 			return time.Time{}
 		}
 

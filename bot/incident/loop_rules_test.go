@@ -68,7 +68,7 @@ func TestLoopIsReadFromTheGroupsOwnFindings(t *testing.T) {
 func TestLoopIsMendedByADeployAroundItsLastEviction(t *testing.T) {
 	row := varyInput(t, func() Standing { return Standing{Evicted: start, Mended: at(m), Course: Course{Period: 5 * m}} }, func(x Standing) time.Time {
 		st := State{Since: at(-h), Standings: []Standing{{}, x, {Mended: at(-30 * m), Course: Course{Period: m}}}}
-		return st.findMending()
+		return st.findLastRedeploy()
 	})
 	row("a deploy after it", at(m), nil)
 	row("a deploy when it had long been over", time.Time{}, func(x *Standing) { x.Mended = at(8 * m) })

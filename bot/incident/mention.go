@@ -57,15 +57,15 @@ func (k *Known) forget(x Standing) {
 	k.Outages = slices.DeleteFunc(k.Outages, func(name string) bool { return name == x.outageName() })
 }
 
-// beforeAnybodyLooks is how long after a mention a group may join the card, and be seen by whoever follows it.
-const beforeAnybodyLooks = 8 * time.Second
+// mentionReadWithin is how long after a mention a group may join the card, and be seen by whoever follows it.
+const mentionReadWithin = 8 * time.Second
 
 // maxCalls bounds the mentions of one outage while no alert fires.
 const maxCalls = 3
 
 // decideMention says whether people are mentioned for the card. Only outages that nothing mutes count.
 func (m *move) decideMention() Mention {
-	s := &m.s
+	s := &m.state
 
 	outages := m.listMentionable()
 	if len(outages) == 0 {
@@ -79,7 +79,7 @@ func (m *move) decideMention() Mention {
 	}
 
 	switch {
-	case !m.p.Call:
+	case !m.policy.Call:
 		return Mention{Reason: QuietNobody}
 	case m.findUnmutedNews() != "":
 		return Mention{MentionNew, m.now}
@@ -89,21 +89,21 @@ func (m *move) decideMention() Mention {
 		return Mention{Reason: QuietSilenced}
 	case s.Called.IsZero():
 		return Mention{MentionNew, m.now}
-	case m.p.CallAgain == 0, s.Calls >= maxCalls && !s.isAlerting():
+	case m.policy.CallAgain == 0, s.Calls >= maxCalls && !s.isAlerting():
 		return Mention{Reason: QuietUsedUp}
 	}
 
 	if s.readsBetweenEvictions() || s.hasJustResumed() { // nobody is woken again while no record waits, or as the outage ends
-		return Mention{MentionRepeat, later(s.Called.Add(m.p.CallAgain), m.now.Add(time.Minute))}
+		return Mention{MentionRepeat, later(s.Called.Add(m.policy.CallAgain), m.now.Add(time.Minute))}
 	}
 
-	return Mention{MentionRepeat, s.Called.Add(m.p.CallAgain)}
+	return Mention{MentionRepeat, s.Called.Add(m.policy.CallAgain)}
 }
 
 // listMentionable returns the subjects for which people may be mentioned: those in an outage, or else the trouble that
 // has outlasted a plan.
 func (m *move) listMentionable() []ailing {
-	s := &m.s
+	s := &m.state
 
 	var outages, others []ailing
 	for _, a := range s.listAiling() {
@@ -126,8 +126,8 @@ func (m *move) listMentionable() []ailing {
 
 // findUnmutedNews names an outage that people don't know of and that nothing mutes, "" if there is none.
 func (m *move) findUnmutedNews() string {
-	for _, a := range m.s.listAiling() {
-		if a.isNews(m.s.Known) && !m.findHold(a).mutesMentions() {
+	for _, a := range m.state.listAiling() {
+		if a.isNews(m.state.Known) && !m.findHold(a).mutesMentions() {
 			return a.name
 		}
 	}
@@ -141,7 +141,7 @@ func (s *State) readsBetweenEvictions() bool {
 
 // mentionIfDue carries the decision out, unless a diagnosis is under way that may change it.
 func (m *move) mentionIfDue() {
-	s := &m.s
+	s := &m.state
 	switch s.Mention = m.decideMention(); s.Mention.Reason {
 	case MentionNew, MentionRepeat:
 		if !s.Looking && !s.Mention.At.After(m.now) {
@@ -163,17 +163,17 @@ func (m *move) mentionIfDue() {
 // mentionPeople mentions them in a reply, which stands for the others that would repeat the card.
 // An acknowledgement was for lesser trouble, and ends.
 func (m *move) mentionPeople() {
-	s := &m.s
+	s := &m.state
 	say := Say{Line: LineCall, Now: s.Diagnosis, Reason: s.Mention.Reason, By: s.AckedBy, Outage: m.findUnmutedNews(), Plan: s.Overrun}
-	m.out = slices.DeleteFunc(m.out, func(e Effect) bool {
+	m.effects = slices.DeleteFunc(m.effects, func(e Effect) bool {
 		other, _ := e.(Say)
 		repeats := slices.Contains([]Line{LineWorse, LineChanged, LineRefired}, other.Line)
 		say.Broadcast = say.Broadcast || (repeats && other.Broadcast)
 		return repeats
 	})
 
-	m.say(say)
-	m.s.learnTrouble(m.now)
+	m.reply(say)
+	m.state.markTroubleKnown(m.now)
 	s.Called, s.Calls, s.AckedBy, s.AckedID = m.now, s.Calls+countTrue(!s.isAlerting()), "", ""
 	s.Overrun = nil
 	s.Mention = m.decideMention()
@@ -216,8 +216,8 @@ func (s *State) urgency() diagnose.Urgency {
 	return slices.MinFunc(all, diagnose.ByUrgency)
 }
 
-// learnTrouble notes that people know the card as it is now.
-func (s *State) learnTrouble(now time.Time) {
+// markTroubleKnown notes that people know the card as it is now.
+func (s *State) markTroubleKnown(now time.Time) {
 	s.Known = Known{At: now, Occurrence: s.Occurrence, Class: s.cause().Class, Urgency: s.urgency(), Outages: s.listOutages()}
 }
 
@@ -229,7 +229,7 @@ func (s State) AckedUntil() time.Time {
 	if s.AckedBy == "" {
 		return time.Time{}
 	}
-	return s.Gone.Add(ackOutlasts)
+	return s.Gone.Add(ackHoldsFor)
 }
 
 // isInvolved reports whether somebody was mentioned for this occurrence, or has answered it.
@@ -241,7 +241,7 @@ func (s *State) isInvolved() bool {
 // urgency no higher. Within an occurrence it follows the cause, and takes in the groups that had stopped
 // when the last mention came.
 func (m *move) reviewKnown() {
-	s, f := &m.s, m.s.cause()
+	s, f := &m.state, m.state.cause()
 	switch {
 	case s.Known.Occurrence == 0, s.Known.Occurrence < s.Occurrence && !f.Class.Decides() && f.Urgency != diagnose.ActNow:
 	case s.Known.Occurrence == s.Occurrence, s.Known.Class.IsSameCause(f.Class) && !f.Urgency.Exceeds(s.Known.Urgency):
@@ -253,9 +253,9 @@ func (m *move) reviewKnown() {
 
 	for _, x := range s.Standings {
 		switch {
-		case x.hasLongRecovered(m.now), !s.Flapping && ((x.HasRecovered() && !s.isTakenOn()) || (x.hasBeenWellFor(ackOutlasts, m.now) && s.Silence == nil)):
+		case x.hasLongRecovered(m.now), !s.Flapping && ((x.HasRecovered() && !s.isTakenOn()) || (x.hasBeenWellFor(ackHoldsFor, m.now) && s.Silence == nil)):
 			s.Known.forget(x)
-		case x.HasStopped() && x.Sign.Since.Before(s.Called) && m.now.Sub(s.Called) <= 2*together && !s.isTakenOn() && !s.Gathers() && (m.now.Sub(s.Called) <= beforeAnybodyLooks || s.isCommonOutage(x)):
+		case x.HasStopped() && x.Sign.Since.Before(s.Called) && m.now.Sub(s.Called) <= 2*togetherWithin && !s.isTakenOn() && !s.Gathers() && (m.now.Sub(s.Called) <= mentionReadWithin || s.isCommonOutage(x)):
 			s.Known.Outages = appendNew(s.Known.Outages, x.outageName())
 		}
 	}
@@ -264,30 +264,32 @@ func (m *move) reviewKnown() {
 // forgetKnown ends an acknowledgement. A silence holds for its outages until its own end.
 func (m *move) forgetKnown() {
 	m.resetMentions()
-	if m.s.Known.Occurrence = m.s.Occurrence; m.s.Silence == nil {
-		m.s.Known = Known{}
+	if m.state.Known.Occurrence = m.state.Occurrence; m.state.Silence == nil {
+		m.state.Known = Known{}
 	}
 }
 
 // resetMentions makes a mention due as soon as nothing mutes it, whoever had acknowledged the card.
 func (m *move) resetMentions() {
-	m.s.AckedBy = ""
-	m.s.AckedID = ""
-	m.s.Called = time.Time{}
-	m.s.Calls = 0
-	m.edit = true
+	m.state.AckedBy = ""
+	m.state.AckedID = ""
+	m.state.Called = time.Time{}
+	m.state.Calls = 0
+	m.needsEdit = true
 }
 
 func (e Acknowledged) apply(m *move) {
-	if m.s.AckedBy == "" {
-		m.s.AckedBy = e.By
-		m.s.AckedID = e.ByID
-		m.edit = true
-		m.s.learnTrouble(m.now)
+	if m.state.AckedBy == "" {
+		m.state.AckedBy = e.By
+		m.state.AckedID = e.ByID
+		m.needsEdit = true
+		m.state.markTroubleKnown(m.now)
 	}
 }
 
-func (Released) apply(m *move) { m.s.AckedBy, m.s.AckedID, m.edit = "", "", m.s.AckedBy != "" }
+func (Released) apply(m *move) {
+	m.state.AckedBy, m.state.AckedID, m.needsEdit = "", "", m.state.AckedBy != ""
+}
 
 // hasJustResumed reports whether all that is urgent are groups that commit again, and whose outage the next checks may end.
 func (s *State) hasJustResumed() bool {
@@ -297,5 +299,5 @@ func (s *State) hasJustResumed() bool {
 
 // commitsAgain reports whether a group that had stopped has just made progress.
 func (s Standing) commitsAgain() bool {
-	return s.Course.Halt.Moves > 0 && s.At.Sub(s.Course.LastStopped) < catchUp
+	return s.Course.Halt.Moves > 0 && s.At.Sub(s.Course.LastStopped) < catchUpWindow
 }

@@ -27,7 +27,7 @@ func TestFirstReasonThatFitsDecidesAMention(t *testing.T) {
 	row("unmeasured, the cause decides", again, func(c sketch) { c.Standings = nil })
 	row("unmeasured and mild", "not_urgent", func(c sketch) { c.Standings, c.f().Urgency = nil, diagnose.Today })
 	row("closed", "closed_by_order@1h0m0s", func(c sketch) { c.Dismissal = &Dismissal{Until: at(h)} })
-	row("nobody to mention", "nobody_configured", func(c sketch) { c.p.Call = false })
+	row("nobody to mention", "nobody_configured", func(c sketch) { c.policy.Call = false })
 	row("inhibited", "inhibited", func(c sketch) { c.a().AtSender = SenderInhibits })
 	row("inhibited from the start", "inhibited", func(c sketch) { c.a().AtSender, c.Known = SenderInhibits, Known{} })
 	row("inhibited, with a further outage", fresh, func(c sketch) { c.a().AtSender = SenderInhibits; c.addGroup("b") })
@@ -46,13 +46,13 @@ func TestFirstReasonThatFitsDecidesAMention(t *testing.T) {
 	row("silenced", "silenced@1s", func(c sketch) { c.Silence = &Silence{Until: at(s)} })
 	row("the silence is up", again, func(c sketch) { c.Silence = &Silence{Until: start} })
 	row("known but never mentioned", fresh, func(c sketch) { c.Called = time.Time{} })
-	row("repeats are off", "no_more_repeats", func(c sketch) { c.p.CallAgain = 0 })
+	row("repeats are off", "no_more_repeats", func(c sketch) { c.policy.CallAgain = 0 })
 	row("two mentions without an alert", again, func(c sketch) { c.Calls, c.Alerts = 2, nil })
 	row("three without an alert", "no_more_repeats", func(c sketch) { c.Calls, c.Alerts = 3, nil })
 	row("three, and an alert fires", again, func(c sketch) { c.Calls = 3 })
 
 	row = sketchRows(t, func(c sketch) {
-		c.p.FirstStart, c.a().Watcher, c.g().Traits.ClosedNormally, c.g().Sign.Kind = start, true, true, diagnose.SignUnread
+		c.policy.FirstStart, c.a().Watcher, c.g().Traits.ClosedNormally, c.g().Sign.Kind = start, true, true, diagnose.SignUnread
 	}, decide)
 	row("may be a job", "may_be_a_job", nil)
 	runs := func(c sketch) {
@@ -80,9 +80,9 @@ func TestDueMentionIsCarriedOut(t *testing.T) {
 	row("it ends an acknowledgement", first+"say.By=ana -AckedBy -AckedID", sketch.acked)
 	row("it waits for a diagnosis", "Mention.Reason=new_outage Mention.At=0s", func(c sketch) { c.Looking = true })
 	row("it stands for replies that repeat it", first+"say:step!", func(c sketch) {
-		c.out = []Effect{Say{Line: LineWorse}, Say{Line: LineChanged}, Say{Line: LineRefired}, Say{Line: LineStep, Broadcast: true}}
+		c.effects = []Effect{Say{Line: LineWorse}, Say{Line: LineChanged}, Say{Line: LineRefired}, Say{Line: LineStep, Broadcast: true}}
 	})
-	row("it inherits their broadcast", strings.Replace(first, "say:call", "say:call!", 1), func(c sketch) { c.out = []Effect{Say{Line: LineWorse, Broadcast: true}, Say{Line: LineChanged}} })
+	row("it inherits their broadcast", strings.Replace(first, "say:call", "say:call!", 1), func(c sketch) { c.effects = []Effect{Say{Line: LineWorse, Broadcast: true}, Say{Line: LineChanged}} })
 	row("a new inhibited outage ends an acknowledgement", "Mention.Reason=inhibited Known={0___[group_a]} -AckedBy -AckedID stale", func(c sketch) { c.acked(); c.a().AtSender = SenderInhibits })
 	row = sketchActs(t, sketch.told, (*move).mentionIfDue)
 	row("a repeat on time", call+sketchLearnt+"say.Reason=not_acknowledged", func(c sketch) { c.Called = at(-15 * m) })

@@ -69,7 +69,7 @@ func (h Hold) mutesMentions() bool {
 // ailing is one subject of a card that is in trouble.
 type ailing struct {
 	subject Subject
-	// standing is the measurement that covers it. Brokers, topics and connectors share the cluster's.
+	// statusOr is the measurement that covers it. Brokers, topics and connectors share the cluster's.
 	standing Standing
 	// name is the one by which people know its outage: see [Known].
 	name     string
@@ -83,16 +83,16 @@ func (a ailing) is(cluster string, sub Subject) bool {
 // decideOutages notes the decision on each subject that is in an outage.
 func (m *move) decideOutages() {
 	var outages []Outage
-	for _, a := range m.s.listAiling() {
+	for _, a := range m.state.listAiling() {
 		if a.isOutage || a.standing.ByBroker {
 			outages = append(outages, Outage{Cluster: a.standing.Cluster, Subject: a.subject, Hold: m.findHold(a)})
 		}
 	}
 
-	wasHeldByAlert := m.s.isHeldByFiringAlert()
-	m.s.Outages = outages
+	wasHeldByAlert := m.state.isHeldByFiringAlert()
+	m.state.Outages = outages
 
-	if m.s.isHeldByFiringAlert() && !wasHeldByAlert && m.p.Ask > 0 {
+	if m.state.isHeldByFiringAlert() && !wasHeldByAlert && m.policy.Ask > 0 {
 		m.askSender()
 	}
 }
@@ -116,7 +116,7 @@ func (s *State) listDecidingChecks() (moments []time.Time) {
 
 // findHold is the only place that says why a subject's trouble notifies nobody. The first reason that holds decides.
 func (m *move) findHold(a ailing) Hold {
-	s := &m.s
+	s := &m.state
 
 	if a.standing.ByBroker && !a.isOutage {
 		return Hold{Reason: HoldBrokers}
@@ -138,7 +138,7 @@ func (m *move) findHold(a ailing) Hold {
 		return Hold{Reason: HoldSilenced, By: s.silence().By, Until: s.silence().Until}
 	}
 
-	if m.p.Paging == PageNone {
+	if m.policy.Paging == PageNone {
 		return Hold{Reason: HoldPagingOff}
 	}
 	if alert, covers := m.findPagingAlert(a); covers {
@@ -156,7 +156,7 @@ func (a ailing) isNews(known Known) bool {
 // mayBeJob reports whether a group is empty and closed normally before the bot's first start, while no alert of the
 // user's own fires for it. Its next run doesn't change that.
 func (m *move) mayBeJob(a ailing) bool {
-	s := &m.s
+	s := &m.state
 	x := a.standing
 	if s.Overrun != nil {
 		return false
@@ -167,7 +167,7 @@ func (m *move) mayBeJob(a ailing) bool {
 		return true
 	}
 
-	closedBeforeStart := x.Traits.ClosedNormally && x.Sign.Kind == diagnose.SignUnread && x.Sign.Since.Before(m.p.FirstStart)
+	closedBeforeStart := x.Traits.ClosedNormally && x.Sign.Kind == diagnose.SignUnread && x.Sign.Since.Before(m.policy.FirstStart)
 	isAlerted := s.hasFiring(func(alert Alert) bool { return !alert.IsOwn() && s.isAlertOn(alert, a) })
 
 	return closedBeforeStart && x.Evicted.IsZero() && !isAlerted
@@ -176,14 +176,14 @@ func (m *move) mayBeJob(a ailing) bool {
 // isInhibited reports whether Alertmanager keeps quiet about the card's alerts. That holds for the outages that it
 // first met, and not for a further one.
 func (m *move) isInhibited(a ailing) bool {
-	isFirst := len(m.s.Known.Outages) == 0
-	return m.s.Inhibited() && (isFirst || !a.isNews(m.s.Known))
+	isFirst := len(m.state.Known.Outages) == 0
+	return m.state.Inhibited() && (isFirst || !a.isNews(m.state.Known))
 }
 
 // isSilenced reports whether a silence holds for a subject. One that was made for the card holds only for the outages
 // that people knew then. One that fits the watcher's report has matched its severity too.
 func (m *move) isSilenced(a ailing) bool {
-	s := &m.s
+	s := &m.state
 
 	isSilencedReport := func(alert Alert) bool {
 		return alert.Watcher && alert.AtSender == SenderSilences && s.isAlertOn(alert, a)
@@ -217,12 +217,12 @@ func (a Alert) findEndOfGrace() time.Time {
 
 // findPagingAlert returns an alert of the user's own that has paged for a subject, and still stands for its trouble.
 func (m *move) findPagingAlert(a ailing) (_ Alert, found bool) {
-	if m.p.Paging == PageAll {
+	if m.policy.Paging == PageAll {
 		return Alert{}, false
 	}
 
-	for _, alert := range m.s.Alerts {
-		isOfThisTrouble := m.s.isAlertOn(alert, a) && (alert.Firing || alert.Occurrence == m.s.Occurrence)
+	for _, alert := range m.state.Alerts {
+		isOfThisTrouble := m.state.isAlertOn(alert, a) && (alert.Firing || alert.Occurrence == m.state.Occurrence)
 		if !isOfThisTrouble || alert.leavesPagingToTheBot() {
 			continue
 		}
@@ -232,7 +232,7 @@ func (m *move) findPagingAlert(a ailing) (_ Alert, found bool) {
 		}
 
 		graceEnds := alert.findEndOfGrace()
-		isOutlasted := !graceEnds.IsZero() && m.s.showsNoProgressAfter(a, graceEnds)
+		isOutlasted := !graceEnds.IsZero() && m.state.showsNoProgressAfter(a, graceEnds)
 		if !alert.isMereWarning() && !isOutlasted {
 			return alert, true
 		}

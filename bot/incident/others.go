@@ -57,14 +57,14 @@ func (s *State) hasUnchecked() bool {
 
 // keepOrSplitOthers keeps the subjects that share the lead's trouble, and splits off the rest.
 func (m *move) keepOrSplitOthers(others []Standing) {
-	s, lead := &m.s, m.s.LeadStanding()
+	s, lead := &m.state, m.state.LeadStanding()
 	var apart []Subject
 	var relapsed Subject
-	isCrowd := s.countStoppedWithLead(others) >= beyondChance
+	isCrowd := s.countStoppedWithLead(others) >= minCrowd
 
 	for _, x := range others {
 		before := s.standingOf(x.Cluster, x.Subject)
-		x = m.attribute(x)
+		x = m.markConsequence(x)
 		switch relapses := s.hasRecovered() && x.showsTrouble(before); {
 		case x.Subject == s.Lead, !slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.Subject == x.Subject }):
 		case !s.Gathers() && !m.belongsOnCard(lead, before, x), !s.Gathers() && !isCrowd && s.stoppedByChance(lead, before, x):
@@ -88,7 +88,7 @@ func (m *move) keepOrSplitOthers(others []Standing) {
 // belongsOnCard reports whether another subject, measured as x and earlier as before, shares the lead's trouble and so stays
 // on the card.
 func (m *move) belongsOnCard(lead, before, x Standing) bool {
-	switch s := &m.s; {
+	switch s := &m.state; {
 	case s.IsAiling() && before.hasLongRecovered(m.now) && x.showsTrouble(before): // a new outage
 		return false
 	case x.State == "", x.ByBroker, x.Class == lead.Class && x.Cause == lead.Cause:
@@ -121,7 +121,7 @@ func (s *State) countStoppedWithLead(others []Standing) int {
 
 // passLead lets a group lead that is still unwell, once the lead is well or has left the card.
 func (m *move) passLead() {
-	s, lead, ailed := &m.s, m.s.LeadStanding(), m.s.listAiled()
+	s, lead, ailed := &m.state, m.state.LeadStanding(), m.state.listAiled()
 	i := slices.IndexFunc(ailed, func(x Standing) bool {
 		return lead.At.IsZero() || (lead.State == diagnose.Well && x.State == diagnose.Unwell)
 	})
@@ -138,18 +138,18 @@ func (m *move) passLead() {
 func (m *move) splitSubjects(apart []Subject, d *Dismissal) {
 	var moved []Alert
 	for _, sub := range apart {
-		own := slices.DeleteFunc(slices.Clone(m.s.Alerts), func(a Alert) bool { return a.Subject != sub })
+		own := slices.DeleteFunc(slices.Clone(m.state.Alerts), func(a Alert) bool { return a.Subject != sub })
 		firing := slices.DeleteFunc(slices.Clone(own), func(a Alert) bool { return !a.Firing })
 		if len(firing) == 0 {
-			firing = []Alert{m.s.makeWatcherAlert(append(own, m.s.firstAlert())[0], sub)}
+			firing = []Alert{m.state.makeWatcherAlert(append(own, m.state.firstAlert())[0], sub)}
 		}
 
 		moved = append(moved, firing...)
 	}
 
 	if len(moved) > 0 {
-		carried := m.s.listCarried(apart)
-		pages := m.s.takePages(func(p Page) bool { return slices.Contains(apart, p.Subject) })
+		carried := m.state.listCarried(apart)
+		pages := m.state.takePages(func(p Page) bool { return slices.Contains(apart, p.Subject) })
 		m.removeSubjects(apart...)
 		m.addEffect(Split{Alerts: moved, Dismissal: d, Carried: carried, Pages: pages})
 	}
@@ -157,7 +157,7 @@ func (m *move) splitSubjects(apart []Subject, d *Dismissal) {
 
 // removeSubjects takes groups off the card, with a fix of theirs unless the thread was told of it.
 func (m *move) removeSubjects(gone ...Subject) {
-	s, leaves := &m.s, func(sub Subject) bool { return slices.Contains(gone, sub) }
+	s, leaves := &m.state, func(sub Subject) bool { return slices.Contains(gone, sub) }
 	s.Alerts = slices.DeleteFunc(s.Alerts, func(a Alert) bool { return leaves(a.Subject) })
 	s.Standings = slices.DeleteFunc(s.Standings, func(x Standing) bool { return leaves(x.Subject) })
 	s.Subjects, s.Joined = slices.DeleteFunc(s.Subjects, leaves), slices.DeleteFunc(s.Joined, leaves)
@@ -167,7 +167,7 @@ func (m *move) removeSubjects(gone ...Subject) {
 	}
 
 	m.passLead()
-	m.reword()
+	m.requestEdit()
 }
 
 // makeWatcherAlert returns a watcher's alert on a group, routed like an alert that has ended or doesn't name the group.
@@ -182,9 +182,9 @@ func (s *State) makeWatcherAlert(a Alert, group Subject) Alert {
 // moveAlerts ends the firing alerts that fit, and gives them to another incident. With groups, that is about those too.
 func (m *move) moveAlerts(fits func(Alert) bool, groups ...Subject) {
 	var moved []Alert
-	for a := range m.s.firing() {
+	for a := range m.state.firing() {
 		if fits(*a) {
-			if moved = append(moved, *a); !m.s.Waking {
+			if moved = append(moved, *a); !m.state.Waking {
 				moved[len(moved)-1].StartsAt = m.now // until now it was about the other cause
 			}
 
@@ -200,18 +200,18 @@ func (m *move) moveAlerts(fits func(Alert) bool, groups ...Subject) {
 
 	for _, group := range groups {
 		if !slices.ContainsFunc(moved, func(a Alert) bool { return a.Subject == group }) {
-			moved = slices.Insert(moved, 0, m.s.makeWatcherAlert(moved[0], group))
+			moved = slices.Insert(moved, 0, m.state.makeWatcherAlert(moved[0], group))
 		}
 	}
 
-	m.rewordIf(!m.s.Waking)
+	m.requestEditIf(!m.state.Waking)
 	m.addEffect(Split{Alerts: moved})
 }
 
 // splitAlerts gives the firing alerts that an independent cause explains to another incident.
 // A new trouble of the lead takes all of them: this card must not stay green beside it.
 func (m *move) splitAlerts(f diagnose.Finding) {
-	s := &m.s
+	s := &m.state
 	all := s.Waking || (s.Lead.isGroup() && !s.Lead.isOtherGroupThan(f))
 	fits := func(a Alert) bool {
 		explained := !f.Unrelated && canExplain(f, a) && (f.Urgency != diagnose.NothingToDo || s.hasRecovered())
@@ -231,8 +231,8 @@ func (m *move) splitFailedRestart(d diagnose.Diagnosis) {
 	failed := func(f diagnose.Finding) bool {
 		return isOutage(f) && !isRestart(f) && f.Urgency.Exceeds(diagnose.UrgencyUnknown)
 	}
-	if m.s.cause().Class.Is(diagnose.FullCache) && slices.ContainsFunc(d.Findings, failed) {
-		m.moveAlerts(func(a Alert) bool { return a.Kind == KindBroker && a.Fingerprint != m.s.firstAlert().Fingerprint })
+	if m.state.cause().Class.Is(diagnose.FullCache) && slices.ContainsFunc(d.Findings, failed) {
+		m.moveAlerts(func(a Alert) bool { return a.Kind == KindBroker && a.Fingerprint != m.state.firstAlert().Fingerprint })
 	}
 }
 
@@ -249,5 +249,5 @@ func (s State) Common() []Standing {
 // or too many have stopped for chance.
 func (s *State) isCommonOutage(x Standing) bool {
 	all := s.Common()
-	return len(all) >= beyondChance || (len(all) > 0 && s.isTiedTo(x))
+	return len(all) >= minCrowd || (len(all) > 0 && s.isTiedTo(x))
 }

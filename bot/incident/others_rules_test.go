@@ -19,7 +19,7 @@ func joinTwoGroups() State {
 
 // joinSplitOff names the alerts that leave the card, and a watcher's by its group.
 func joinSplitOff(m *move) (names []string) {
-	for _, e := range m.out {
+	for _, e := range m.effects {
 		split, ok := e.(Split)
 		if ok && len(split.Alerts) == 0 {
 			names = append(names, "empty")
@@ -79,7 +79,7 @@ func TestWhichGroupsStayOnACard(t *testing.T) {
 	well := func() { x.State = diagnose.Well }
 	own := func() { well(); s.Alerts[0].Watcher, s.Alerts[1].Watcher = true, true }
 	runJoinRows(t, func() { s, before, x = joinTwoGroups(), Standing{}, joinStopped(joinBilling) }, func() any {
-		return (&move{s: s, now: start}).belongsOnCard(s.LeadStanding(), before, x)
+		return (&move{state: s, now: start}).belongsOnCard(s.LeadStanding(), before, x)
 	}, []joinRow{
 		{"it stopped with the lead", nil, true},
 		{"it stopped at another time", apart, false},
@@ -118,9 +118,9 @@ func TestWhatAnotherGroupsMeasurementDoesToACard(t *testing.T) {
 		return fmt.Sprintf(format, lead, again, occurrence, measured, split)
 	}
 	runJoinRows(t, func() { s, x = joinTwoGroups(), joinStopped(joinBilling) }, func() any {
-		m := &move{s: s, now: start}
+		m := &move{state: s, now: start}
 		m.keepOrSplitOthers([]Standing{x})
-		return want(m.s.Lead.Name, m.s.Again, m.s.Occurrence, len(m.s.Standings), joinSplitOff(m)...)
+		return want(m.state.Lead.Name, m.state.Again, m.state.Occurrence, len(m.state.Standings), joinSplitOff(m)...)
 	}, []joinRow{
 		{"it is kept", nil, want("orders", false, 1, 2)},
 		{"it is split off", func() { x.Sign.Since = at(time.Hour) }, want("orders", false, 1, 1, "x")},
@@ -146,9 +146,9 @@ func TestWhenAnotherGroupTakesTheLead(t *testing.T) {
 		s.Standings = append([]Standing{joinStopped(joinBilling)}, s.Standings...)
 		s.Standings[0].Urgency, s.Standings[1].State = diagnose.ActNow, diagnose.Well
 	}, func() any {
-		m := move{s: s}
+		m := move{state: s}
 		m.passLead()
-		return fmt.Sprintf("%s %t %s", m.s.Lead.Name, m.s.Again, m.s.cause().Urgency)
+		return fmt.Sprintf("%s %t %s", m.state.Lead.Name, m.state.Again, m.state.cause().Urgency)
 	}, []joinRow{
 		{"the lead is well", nil, passed},
 		{"the lead is unknown", func() { s.Standings[1].State = diagnose.HealthUnknown }, kept},
@@ -174,18 +174,18 @@ func TestGroupThatIsSplitOffTakesItsAlertsAlong(t *testing.T) {
 		return a
 	}
 	split := func(group Subject, want Alert) *move {
-		m := &move{s: s.clone()}
+		m := &move{state: s.clone()}
 		carried := map[Subject][]Carried{joinBilling: {{joinBilling, s.ID, start, 900}}, joinOrders: {{joinOrders, s.ID, start, 900}}}[group]
-		if m.splitSubjects([]Subject{group}, d); !reflect.DeepEqual(m.out, []Effect{Split{Alerts: []Alert{want}, Dismissal: d, Carried: carried}}) || !m.edit {
-			t.Errorf("%s: effects %+v, reworded %t", group, m.out, m.edit)
+		if m.splitSubjects([]Subject{group}, d); !reflect.DeepEqual(m.effects, []Effect{Split{Alerts: []Alert{want}, Dismissal: d, Carried: carried}}) || !m.needsEdit {
+			t.Errorf("%s: effects %+v, reworded %t", group, m.effects, m.needsEdit)
 		}
 		return m
 	}
-	left := split(joinBilling, s.Alerts[2]).s
+	left := split(joinBilling, s.Alerts[2]).state
 	if got := fmt.Sprint(left.Subjects, left.Joined, len(left.Alerts), len(left.Standings)); got != "[group orders] [group orders] 1 1" {
 		t.Errorf("the card keeps %s", got)
 	}
-	if lead := split(joinOrders, s.Alerts[0]).s.Lead; lead != joinBilling {
+	if lead := split(joinOrders, s.Alerts[0]).state.Lead; lead != joinBilling {
 		t.Errorf("%s leads", lead)
 	}
 	s.Alerts[2].Firing = false
@@ -195,16 +195,16 @@ func TestGroupThatIsSplitOffTakesItsAlertsAlong(t *testing.T) {
 
 func TestMovedAlertEndsHereAndBeginsThere(t *testing.T) {
 	for waking, begins := range map[bool]time.Time{false: at(time.Hour), true: start} {
-		m := &move{s: joinTwoGroups(), now: at(time.Hour)}
-		m.s.Waking = waking
-		moved, ended := m.s.Alerts[1], m.s.Alerts[1]
+		m := &move{state: joinTwoGroups(), now: at(time.Hour)}
+		m.state.Waking = waking
+		moved, ended := m.state.Alerts[1], m.state.Alerts[1]
 		moved.StartsAt, ended.Firing, ended.EndsAt, ended.Occurrence = begins, false, m.now, 0
 		m.moveAlerts(func(a Alert) bool { return a.Subject == joinBilling })
-		if !reflect.DeepEqual(m.out, []Effect{Split{Alerts: []Alert{moved}}}) || m.edit == waking {
-			t.Errorf("waking %t: effects %+v, reworded %t", waking, m.out, m.edit)
+		if !reflect.DeepEqual(m.effects, []Effect{Split{Alerts: []Alert{moved}}}) || m.needsEdit == waking {
+			t.Errorf("waking %t: effects %+v, reworded %t", waking, m.effects, m.needsEdit)
 		}
-		if !reflect.DeepEqual(m.s.Alerts, []Alert{joinAlert("a", joinOrders), ended}) {
-			t.Errorf("waking %t: the card keeps %+v", waking, m.s.Alerts)
+		if !reflect.DeepEqual(m.state.Alerts, []Alert{joinAlert("a", joinOrders), ended}) {
+			t.Errorf("waking %t: the card keeps %+v", waking, m.state.Alerts)
 		}
 	}
 }
@@ -216,7 +216,7 @@ func TestWhichAlertsAnIndependentCauseTakes(t *testing.T) {
 	runJoinRows(t, func() {
 		s, f = joinCard("a", Broker(1), diagnose.CacheThrash), joinFinding(diagnose.DiskFull, Broker(1))
 	}, func() any {
-		m := &move{s: s, now: start}
+		m := &move{state: s, now: start}
 		m.splitAlerts(f)
 		return joinSplitOff(m)
 	}, []joinRow{
@@ -242,7 +242,7 @@ func TestFailedRestartLeavesTheFullCachesCard(t *testing.T) {
 		s.Alerts = append(s.Alerts, joinAlert("x", Broker(2)), joinAlert("y", Broker(2)))
 		s.Alerts[0].Kind, s.Alerts[1].Kind = KindBroker, KindBroker
 	}, func() any {
-		m := &move{s: s, now: start}
+		m := &move{state: s, now: start}
 		m.splitFailedRestart(diagnose.Diagnosis{Findings: []diagnose.Finding{s.cause(), f}})
 		return joinSplitOff(m)
 	}, []joinRow{

@@ -72,7 +72,7 @@ func (s *State) isBrokerOutage() bool { return s.cause().Class.Is(diagnose.CutsO
 // the brokers are back, and it had stopped or lost members meanwhile for no cause of its own, and not while they are known to have served.
 func (m *move) followsOutage(x Standing) bool {
 	recent, began := m.now.Sub(m.outageAt) < reconnectWithin, later(x.Sign.Since, x.Evicted)
-	meanwhile := !began.IsZero() && !x.Sign.BrokersServed && began.Before(m.outageAt.Add(together)) && !x.beganBefore(m.outageFrom) && !x.beganApartFrom(m.outageFrom)
+	meanwhile := !began.IsZero() && !x.Sign.BrokersServed && began.Before(m.outageAt.Add(togetherWithin)) && !x.beganBefore(m.outageFrom) && !x.beganApartFrom(m.outageFrom)
 	afterwards := meanwhile && !x.BrokersDown && x.lacksOwnCause() && (recent || x.State == diagnose.Well)
 	blamesBrokers := x.Class.Is(diagnose.CutsOffClients) || x.Class == diagnose.CoordinatorTrouble
 	return x.Subject.isGroup() && ((recent && blamesBrokers) || afterwards)
@@ -98,9 +98,9 @@ func (s Standing) beganBefore(outage time.Time) bool {
 // adoptLoss makes a loss during an outage of brokers the trouble of a card that has no other and wasn't merged into theirs.
 // The card shows that loss, and only measured trouble keeps its cause through a remedy.
 func (m *move) adoptLoss(x Standing) Standing {
-	if i := m.s.findStanding(x.Cluster, x.Subject); i >= 0 && x.ByBroker && x.State == diagnose.Well && !m.s.Ailed() {
+	if i := m.state.findStanding(x.Cluster, x.Subject); i >= 0 && x.ByBroker && x.State == diagnose.Well && !m.state.Ailed() {
 		x.ByBroker = false
-		m.s.Standings[i].Evicted = time.Time{}
+		m.state.Standings[i].Evicted = time.Time{}
 	}
 	return x
 }
@@ -108,9 +108,9 @@ func (m *move) adoptLoss(x Standing) Standing {
 // leaveCardToBrokers gives the leading group a card of its own, where its card has become that of a broker's outage and
 // its trouble turns out to be no effect of that. It reports whether it has.
 func (m *move) leaveCardToBrokers(d diagnose.Diagnosis, x Standing) bool {
-	s, group, f := &m.s, m.s.Lead, d.Primary()
-	outage, goesOn := putFirst(d, s.cause())
-	isOwnTrouble := f.Subject == group.String() && blames(f) && !f.Class.Is(diagnose.CutsOffClients) && x.showsTrouble(Standing{})
+	s, group, f := &m.state, m.state.Lead, d.Primary()
+	outage, goesOn := leadWithCause(d, s.cause())
+	isOwnTrouble := f.Subject == group.String() && namesCause(f) && !f.Class.Is(diagnose.CutsOffClients) && x.showsTrouble(Standing{})
 	i := slices.IndexFunc(s.Alerts, func(a Alert) bool { return a.Firing && a.Kind == KindBroker })
 
 	if i < 0 || !group.isGroup() || !s.isBrokerOutage() || !goesOn || !isOwnTrouble {
@@ -122,7 +122,7 @@ func (m *move) leaveCardToBrokers(d diagnose.Diagnosis, x Standing) bool {
 	s.Lead = brokers
 	s.Kind = KindBroker
 	m.shown = true
-	m.lookNow = true
+	m.checkNow = true
 	m.recordStanding(Assess(outage, s.leadSubject(), x.Traits)) // the group's was the only measurement that kept the card open
 
 	for a := range s.firing() {

@@ -24,7 +24,7 @@ type GivenThread struct {
 }
 
 func (e GivenThread) apply(m *move) {
-	s := &m.s
+	s := &m.state
 	split := Split{NeedsThread: true}
 
 	for alert := range s.firing() {
@@ -54,15 +54,15 @@ type MentionCarried struct {
 }
 
 func (e MentionCarried) apply(m *move) {
-	m.s.Called = e.At
-	m.s.Calls = 1
-	m.s.Known = Known{At: e.At, Occurrence: m.s.Occurrence, Outages: []string{e.Subject.String()}}
+	m.state.Called = e.At
+	m.state.Calls = 1
+	m.state.Known = Known{At: e.At, Occurrence: m.state.Occurrence, Outages: []string{e.Subject.String()}}
 }
 
 // dropGathered removes the alerts and measurements of the subjects that fit.
 func (m *move) dropGathered(fits func(cluster string, sub Subject) bool) {
-	s := &m.s
+	s := &m.state
 	s.Alerts = slices.DeleteFunc(s.Alerts, func(a Alert) bool { return fits(a.Cluster, a.Subject) })
 	s.Standings = slices.DeleteFunc(s.Standings, func(x Standing) bool { return fits(x.Cluster, x.Subject) })
-	m.reword()
+	m.requestEdit()
 }

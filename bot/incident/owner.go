@@ -31,7 +31,7 @@ type Reassigned struct{ Owners []Owner }
 
 // apply hands the incident over. Where only some groups of a shared card have a new owner, those get a card of their own.
 func (e Reassigned) apply(m *move) {
-	s, was := &m.s, m.s.Owner()
+	s, was := &m.state, m.state.Owner()
 	home := e.chooseHome(s)
 	if s.isOver() && areKnownToDiffer(was.Channel, home.Channel) {
 		m.closeIncident() // a relapse begins in the new channel
@@ -41,7 +41,7 @@ func (e Reassigned) apply(m *move) {
 	var leaving []Subject
 	for i, a := range s.Alerts {
 		to, stays := e.Owners[i], e.Owners[i] == home || (s.Gathers() && e.Owners[i].Channel == home.Channel)
-		if !stays && !a.Subject.Wide() && !e.leadsTo(s, a.Subject, home) {
+		if !stays && !a.Subject.Wide() && !e.hasAlertOwnedBy(s, a.Subject, home) {
 			leaving = appendNew(leaving, a.Subject)
 		} else if !stays {
 			to = home
@@ -55,10 +55,10 @@ func (e Reassigned) apply(m *move) {
 		return
 	}
 
-	if m.reword(); !s.isOver() && !s.Hidden {
+	if m.requestEdit(); !s.isOver() && !s.Hidden {
 		s.Called = time.Time{}
 		s.Calls = 0
-		m.say(Say{Line: LineReassigned, Owner: home})
+		m.reply(Say{Line: LineReassigned, Owner: home})
 	}
 }
 
@@ -81,8 +81,8 @@ func (e Reassigned) chooseHome(s *State) Owner {
 	return home
 }
 
-// leadsTo reports whether any alert on a subject has this owner.
-func (e Reassigned) leadsTo(s *State, sub Subject, o Owner) bool {
+// hasAlertOwnedBy reports whether any alert on a subject has this owner.
+func (e Reassigned) hasAlertOwnedBy(s *State, sub Subject, o Owner) bool {
 	for i, a := range s.Alerts {
 		if a.Subject == sub && e.Owners[i] == o {
 			return true
@@ -97,30 +97,30 @@ func (m *move) handOverSubjects(leaving []Subject) {
 		return
 	}
 
-	s := &m.s
+	s := &m.state
 	m.splitSubjects(slices.DeleteFunc(slices.Clone(leaving), func(sub Subject) bool {
 		return s.isOver() || s.Kind == KindEarlier || s.HasReleased(sub) || (s.Gathers() && !s.hasFiring(func(a Alert) bool { return a.Subject == sub }))
 	}), nil)
 	m.removeSubjects(leaving...)
-	m.lookNow = !s.isOver() // the card may show the diagnosis of one that has left
+	m.checkNow = !s.isOver() // the card may show the diagnosis of one that has left
 }
 
 // OthersTold lists the channels that have been told that the incident holds up their groups, and not yet of its end.
 type OthersTold struct{ Channels []string }
 
-func (e OthersTold) apply(m *move) { m.s.ToldChannels = e.Channels }
+func (e OthersTold) apply(m *move) { m.state.ToldChannels = e.Channels }
 
 // ClusterRemoved says that the configuration no longer has a cluster, so that nothing can measure its trouble's end.
 type ClusterRemoved struct{ Cluster string }
 
 func (e ClusterRemoved) apply(m *move) {
-	if m.s.Gathers() {
+	if m.state.Gathers() {
 		m.dropGathered(func(cluster string, _ Subject) bool { return cluster == e.Cluster })
 		return
 	}
 
-	if !m.s.isOver() && !m.s.Hidden {
-		m.say(Say{Line: LineClusterRemoved})
+	if !m.state.isOver() && !m.state.Hidden {
+		m.reply(Say{Line: LineClusterRemoved})
 	}
 
 	m.closeIncident()

@@ -79,7 +79,7 @@ func (s State) IsHeldBack(outage Outage) bool {
 // followPages begins and ends pages, one for each subject. A warning goes on beside the critical page that follows it:
 // its end would read as a recovery.
 func (m *move) followPages() {
-	s := &m.s
+	s := &m.state
 	troubled := s.listAiling()
 
 	s.Pages = slices.DeleteFunc(slices.Clone(s.Pages), func(p Page) bool { return !p.IsDue(m.now) })
@@ -102,18 +102,18 @@ func (m *move) followPages() {
 
 // endsAllPages reports whether the whole card has no more reason to page.
 func (m *move) endsAllPages() bool {
-	s := &m.s
+	s := &m.state
 
 	isOnlyAnAlert := s.cause().Class == diagnose.UnexplainedAlert && !s.Ailed()
 	hasEnded := s.hasRecovered() || isOnlyAnAlert || s.Phase == Unknown
 	isMuted := s.Dismissal != nil || s.Plan != nil
-	return m.p.Paging == PageNone || hasEnded || isMuted
+	return m.policy.Paging == PageNone || hasEnded || isMuted
 }
 
 // endsPage reports whether a page's subject has recovered, has left the card, or is planned. No other hold ends a page:
 // the pager would say that the outage is over.
 func (m *move) endsPage(page Page, troubled []ailing) bool {
-	s := &m.s
+	s := &m.state
 	if m.endsAllPages() {
 		return true
 	}
@@ -160,7 +160,7 @@ func (m *move) chooseSeverity(a ailing) (_ PageSeverity, pages bool) {
 
 // beginPage adds a subject's page, unless it has one that is at least as severe.
 func (m *move) beginPage(a ailing, severity PageSeverity) {
-	s := &m.s
+	s := &m.state
 	labels := PageLabels{
 		Incident: s.ID,
 		Cluster:  cmp.Or(a.standing.Cluster, s.Cluster),
@@ -218,7 +218,7 @@ func (s *State) takePages(moves func(Page) bool) (taken []Page) {
 // PagesCarried gives an incident the pages of the subjects that were split off into it. They keep their labels.
 type PagesCarried struct{ Pages []Page }
 
-func (e PagesCarried) apply(m *move) { m.s.Pages = slices.Concat(m.s.Pages, e.Pages) }
+func (e PagesCarried) apply(m *move) { m.state.Pages = slices.Concat(m.state.Pages, e.Pages) }
 
 // OwnSeries begins the names of the bot's metrics.
 const OwnSeries = "kafka_oncall_"

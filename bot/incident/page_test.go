@@ -10,7 +10,7 @@ import (
 
 func TestSeverityOnlyRises(t *testing.T) {
 	group := Subject{SubjectGroup, "orders"}
-	x := &move{p: Policy{Paging: PageOwn}, now: start, s: State{
+	x := &move{policy: Policy{Paging: PageOwn}, now: start, state: State{
 		ID: "a", Phase: Firing, Occurrence: 1, Alerts: []Alert{{Subject: group, Watcher: true, Occurrence: 1}},
 	}}
 	for _, step := range []struct {
@@ -22,9 +22,9 @@ func TestSeverityOnlyRises(t *testing.T) {
 		{diagnose.ActNow, []PageSeverity{PageWarning, PageCritical}},
 		{diagnose.Today, []PageSeverity{PageWarning, PageCritical}},
 	} {
-		x.s.Diagnosis = &diagnose.Diagnosis{Findings: []diagnose.Finding{{Subject: group.String(), Urgency: step.urgency}}}
+		x.state.Diagnosis = &diagnose.Diagnosis{Findings: []diagnose.Finding{{Subject: group.String(), Urgency: step.urgency}}}
 		x.followPages()
-		if got := x.s.ListFiringPages(); !slices.EqualFunc(got, step.want, func(p Page, s PageSeverity) bool { return p.Severity == s }) {
+		if got := x.state.ListFiringPages(); !slices.EqualFunc(got, step.want, func(p Page, s PageSeverity) bool { return p.Severity == s }) {
 			t.Errorf("%s: the pages are %v, want %v", step.urgency, got, step.want)
 		}
 	}

@@ -20,16 +20,16 @@ type Replanned struct {
 }
 
 func (e Replanned) apply(m *move) {
-	m.s.Plans = e.Plans
-	if e.UndoneBy != "" && m.s.Plan != nil && m.s.findPlan(func(p ledger.Plan) bool { return p.Until.After(m.now) }) == nil {
-		m.say(Say{Line: LineUnmuted, By: e.UndoneBy})
+	m.state.Plans = e.Plans
+	if e.UndoneBy != "" && m.state.Plan != nil && m.state.findPlan(func(p ledger.Plan) bool { return p.Until.After(m.now) }) == nil {
+		m.reply(Say{Line: LineUnmuted, By: e.UndoneBy})
 	}
 }
 
 // followPlan notes which plan covers the card. Trouble that a plan no longer covers is news again.
 func (m *move) followPlan() {
-	s := &m.s
-	was := m.s.Plan
+	s := &m.state
+	was := m.state.Plan
 	lasts := func(p ledger.Plan) bool { return p.Until.After(m.now) }
 
 	switch plan := s.findPlan(lasts); {
@@ -41,7 +41,7 @@ func (m *move) followPlan() {
 		}
 
 		if (was == nil || was.ID != plan.ID) && !s.isOver() {
-			m.say(Say{Line: LinePlanned, Plan: plan, Late: true})
+			m.reply(Say{Line: LinePlanned, Plan: plan, Late: true})
 		}
 	case was == nil:
 		if m.checked && (s.FirstAt.Equal(m.now) || s.Since.Equal(m.now)) { // its alert may have waited for the plan's end
@@ -52,7 +52,7 @@ func (m *move) followPlan() {
 		s.Plan = nil
 		s.Known.Outages = nil
 		s.Called = time.Time{}
-		m.edit = true
+		m.needsEdit = true
 	case m.checked && !s.hasJustResumed(): // the next checks may end its outage
 		s.Plan = nil
 		s.Overrun = was
@@ -72,21 +72,21 @@ func (m *move) followPlan() {
 
 // forgetPlannedSubjects makes an outage news at the end of its plan, although its card has mentioned people for another.
 func (m *move) forgetPlannedSubjects() {
-	if m.s.Plan != nil || len(m.s.Plans) == 0 {
+	if m.state.Plan != nil || len(m.state.Plans) == 0 {
 		return
 	}
 
-	for _, a := range m.s.listAiling() {
+	for _, a := range m.state.listAiling() {
 		hasOwnStanding := a.subject == a.standing.Subject
 		if hasOwnStanding && m.findPlanOf(a) != nil {
-			m.s.Known.forget(a.standing)
+			m.state.Known.forget(a.standing)
 		}
 	}
 }
 
 // findPlanOf returns the plan that covers a subject's trouble for longest, nil if none does.
 func (m *move) findPlanOf(a ailing) (longest *ledger.Plan) {
-	s := &m.s
+	s := &m.state
 	if s.Plan != nil {
 		return s.Plan
 	}

@@ -102,7 +102,7 @@ func (s State) canMoveTo(into State) bool {
 // adoptJoined makes joined alerts the incident's own, and asks for their diagnosis, if they still fire after the
 // outage and its own alerts have ended: they have another cause.
 func (m *move) adoptJoined() {
-	s, f := &m.s, m.s.cause()
+	s, f := &m.state, m.state.cause()
 	own := s.IsAiling() || s.hasFiring(func(a Alert) bool { return !a.Joined })
 	if own || (f.Class.Decides() && (s.Gone.IsZero() || f.Family != diagnose.FamilyBasics)) {
 		return

@@ -113,9 +113,9 @@ func TestJoinedAlertsThatOutlastTheCauseAreDiagnosed(t *testing.T) {
 		s.Alerts[0].Firing, s.Alerts[1].Joined = false, true
 		joinAil(&s)
 	}, func() any {
-		m := move{s: s}
+		m := move{state: s}
 		m.adoptJoined()
-		return fmt.Sprintf("joined %t, again %t", m.s.Alerts[1].Joined, m.s.Again)
+		return fmt.Sprintf("joined %t, again %t", m.state.Alerts[1].Joined, m.state.Again)
 	}, []joinRow{
 		{"after the outage", nil, adopted},
 		{"not while its own alert fires", func() { s.Alerts[0].Firing = true }, left},

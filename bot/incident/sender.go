@@ -31,25 +31,25 @@ const (
 	SenderForgot   AtSender = "forgot"
 )
 
-// askTwice is when an alert is asked about again that the sender didn't know any more:
+// askAgainAfter is when an alert is asked about again that the sender didn't know any more:
 // after its own restart it knows none for a minute.
-const askTwice = 2 * time.Minute
+const askAgainAfter = 2 * time.Minute
 
 // askWhileHeld is how often the sender is asked about an alert that holds a page back. Its end may never be delivered.
 const askWhileHeld = time.Minute
 
 // scheduleSenderCheck sets when the sender is asked.
 func (m *move) scheduleSenderCheck() {
-	if !m.s.isAlerting() {
+	if !m.state.isAlerting() {
 		return
 	}
 
-	wait := m.p.News
-	if m.p.Ask > 0 {
-		wait = min(m.p.Ask, wait)
+	wait := m.policy.News
+	if m.policy.Ask > 0 {
+		wait = min(m.policy.Ask, wait)
 	}
 
-	if m.p.Ask > 0 && m.s.isHeldByFiringAlert() {
+	if m.policy.Ask > 0 && m.state.isHeldByFiringAlert() {
 		wait = min(askWhileHeld, wait)
 	}
 
@@ -58,12 +58,12 @@ func (m *move) scheduleSenderCheck() {
 
 // isRepeatOverdue reports whether Alertmanager should have repeated the alert by now.
 func (m *move) isRepeatOverdue() bool {
-	return m.p.Ask == 0 || !m.now.Before(m.s.LastNews.Add(m.p.News))
+	return m.policy.Ask == 0 || !m.now.Before(m.state.LastNews.Add(m.policy.News))
 }
 
 func (m *move) askSender() {
 	var fingerprints []string
-	for a := range m.s.firing() {
+	for a := range m.state.firing() {
 		if !a.Watcher {
 			fingerprints = append(fingerprints, a.Fingerprint)
 		}
@@ -72,9 +72,9 @@ func (m *move) askSender() {
 }
 
 func (m *move) askSenderIfDue() {
-	switch due := m.s.LastNews.Add(m.p.News); {
-	case !m.s.isAlerting():
-	case m.p.Ask == 0 && m.now.Before(due):
+	switch due := m.state.LastNews.Add(m.policy.News); {
+	case !m.state.isAlerting():
+	case m.policy.Ask == 0 && m.now.Before(due):
 		m.setTimer(TimerNews, due)
 	default:
 		m.askSender()
@@ -85,14 +85,14 @@ func (m *move) askSenderIfDue() {
 // those that are silenced or inhibited.
 func (m *move) askAboutRemainingAlerts(e Delivered) {
 	ended := !slices.ContainsFunc(e.Alerts, func(a Placed) bool { return a.Firing })
-	if m.p.Ask > 0 && ended && m.s.isAlerting() && !m.s.Gathers() {
+	if m.policy.Ask > 0 && ended && m.state.isAlerting() && !m.state.Gathers() {
 		m.askSender()
 	}
 }
 
 // apply takes in Alertmanager's answer to whether the alerts still fire.
 func (a Asked) apply(m *move) {
-	s := &m.s
+	s := &m.state
 	line := LineLoud
 	again := false
 
@@ -112,15 +112,15 @@ func (a Asked) apply(m *move) {
 		m.endSilence(line)
 	}
 	if m.scheduleSenderCheck(); again {
-		m.setTimer(TimerNews, m.now.Add(askTwice))
+		m.setTimer(TimerNews, m.now.Add(askAgainAfter))
 	}
 }
 
 // syncAlertsWithSender updates the firing alerts from Alertmanager's answer. One that it no longer lists ends at once, or else
 // when it is missing twice. It reports whether to ask again soon.
 func (m *move) syncAlertsWithSender(e Asked, atOnce bool) (again bool) {
-	c := changes{alerting: true}
-	for a := range m.s.firing() {
+	c := alertChanges{alerting: true}
+	for a := range m.state.firing() {
 		switch was := a.AtSender; {
 		case !a.IsAtAlertmanager():
 		case slices.Contains(e.Firing, a.Fingerprint):
@@ -129,7 +129,7 @@ func (m *move) syncAlertsWithSender(e Asked, atOnce bool) (again bool) {
 			a.Interval = ""
 
 			if i := slices.IndexFunc(e.Muted, func(x Muted) bool { return x.Fingerprint == a.Fingerprint }); i >= 0 {
-				a.AtSender = e.Muted[i].standing(SenderInhibits)
+				a.AtSender = e.Muted[i].statusOr(SenderInhibits)
 				a.Interval = e.Muted[i].Interval
 			}
 
@@ -146,15 +146,15 @@ func (m *move) syncAlertsWithSender(e Asked, atOnce bool) (again bool) {
 	}
 
 	if c.news || atOnce {
-		m.s.LastNews = m.now
+		m.state.LastNews = m.now
 	}
 
 	m.followAlerts(c)
 	return again
 }
 
-// standing is SenderSilences where a silence mutes the alert.
-func (x Muted) standing(otherwise AtSender) AtSender {
+// statusOr is SenderSilences where a silence mutes the alert.
+func (x Muted) statusOr(otherwise AtSender) AtSender {
 	if x.Until.IsZero() {
 		return otherwise
 	}
@@ -164,24 +164,24 @@ func (x Muted) standing(otherwise AtSender) AtSender {
 // syncSilence follows a silence that somebody created, changed or expired in Alertmanager itself.
 func (m *move) syncSilence(muted []Muted) {
 	last := slices.MaxFunc(append([]Muted{{}}, muted...), func(a, b Muted) int { return a.Until.Compare(b.Until) })
-	s := m.s.Silence
-	switch silenced := m.s.areAllAlerts(SenderSilences); {
+	s := m.state.Silence
+	switch silenced := m.state.areAllAlerts(SenderSilences); {
 	case silenced && s == nil:
 		m.beginSilence(Silence{By: last.By, Until: last.Until})
 	case s == nil:
 	case silenced && last.Until.Sub(s.Until).Abs() > time.Second && last.Until.After(m.now):
-		m.s.Silence = &Silence{By: last.By, Until: last.Until, Posted: s.Posted, Outgrown: s.Outgrown}
-		m.edit = true
+		m.state.Silence = &Silence{By: last.By, Until: last.Until, Posted: s.Posted, Outgrown: s.Outgrown}
+		m.needsEdit = true
 		m.setTimer(TimerSilence, last.Until)
-	case !s.Local && last.Until.IsZero() && m.s.hasFiring(func(a Alert) bool { return a.AtSender == SenderTells }):
+	case !s.Local && last.Until.IsZero() && m.state.hasFiring(func(a Alert) bool { return a.AtSender == SenderTells }):
 		m.endSilence(LineLoud)
 	}
 }
 
 // apply lets a silence in Alertmanager hold for what only the watcher reports.
 func (e WatcherMuted) apply(m *move) {
-	if i := m.findAlert(e.Fingerprint); i >= 0 && !m.s.isAlerting() {
-		m.s.Alerts[i].AtSender = e.standing(SenderTells)
+	if i := m.findAlert(e.Fingerprint); i >= 0 && !m.state.isAlerting() {
+		m.state.Alerts[i].AtSender = e.statusOr(SenderTells)
 		m.syncSilence([]Muted{e.Muted})
 	}
 }

@@ -40,15 +40,15 @@ func (e SilencePosted) apply(m *move) {
 }
 
 func (m *move) makeSilence(e Silenced) Silence {
-	return Silence{By: e.By, Until: e.Until, Local: m.p.Ask == 0 || !m.s.isAlerting(), Posted: m.s.silence().Posted}
+	return Silence{By: e.By, Until: e.Until, Local: m.policy.Ask == 0 || !m.state.isAlerting(), Posted: m.state.silence().Posted}
 }
 
 func (e SilenceExpired) apply(m *move) {
-	if m.s.Silence == nil {
+	if m.state.Silence == nil {
 		return
 	}
 
-	if m.s.Silence.Outgrown && e.By == "" {
+	if m.state.Silence.Outgrown && e.By == "" {
 		m.endSilence(LineOutgrown)
 		return
 	}
@@ -58,20 +58,20 @@ func (e SilenceExpired) apply(m *move) {
 		return
 	}
 
-	m.s.Silence = nil
-	m.s.Timers.Silence = 0
-	m.say(Say{Line: LineUnmuted, By: e.By})
+	m.state.Silence = nil
+	m.state.Timers.Silence = 0
+	m.reply(Say{Line: LineUnmuted, By: e.By})
 
-	if m.s.isAlerting() { // another silence may hold for them
+	if m.state.isAlerting() { // another silence may hold for them
 		m.askSender()
 	}
 }
 
 func (m *move) beginSilence(s Silence) {
-	if !m.s.isOver() && s.Until.After(m.now) {
-		m.s.Silence = &s
-		m.s.learnTrouble(m.now)
-		m.say(Say{Line: LineSilenced, Silence: &s})
+	if !m.state.isOver() && s.Until.After(m.now) {
+		m.state.Silence = &s
+		m.state.markTroubleKnown(m.now)
+		m.reply(Say{Line: LineSilenced, Silence: &s})
 		m.setTimer(TimerSilence, s.Until)
 	}
 }
@@ -79,8 +79,8 @@ func (m *move) beginSilence(s Silence) {
 // expireOutgrownSilence has the bot's own silences ended once they would keep a worse outage from the pager. It asks
 // again after each check until they are gone. A silence that was made in Alertmanager is left alone.
 func (m *move) expireOutgrownSilence() {
-	s, silence := &m.s, m.s.silence()
-	if m.p.Paging == PageNone || !silence.Posted || silence.Over {
+	s, silence := &m.state, m.state.silence()
+	if m.policy.Paging == PageNone || !silence.Posted || silence.Over {
 		return
 	}
 
@@ -97,10 +97,10 @@ func (m *move) expireOutgrownSilence() {
 // checkAfterSilence handles the end of a silence. If alerts fired, Alertmanager is asked whether they still do.
 func (m *move) checkAfterSilence() {
 	switch {
-	case m.s.Silence == nil:
-	case m.s.isAlerting():
-		m.s.Silence = new(*m.s.Silence)
-		m.s.Silence.Over = true
+	case m.state.Silence == nil:
+	case m.state.isAlerting():
+		m.state.Silence = new(*m.state.Silence)
+		m.state.Silence.Over = true
 		m.askSender()
 	default:
 		m.endSilence(LineLoud)
@@ -109,17 +109,17 @@ func (m *move) checkAfterSilence() {
 
 // endSilence says so if the trouble or its alerts go on.
 func (m *move) endSilence(line Line) {
-	s := m.s.Silence
-	if m.s.Silence, m.s.Timers.Silence, m.edit = nil, 0, true; m.s.isAlerting() || m.s.IsAiling() {
-		m.say(Say{Line: line, Silence: s})
+	s := m.state.Silence
+	if m.state.Silence, m.state.Timers.Silence, m.needsEdit = nil, 0, true; m.state.isAlerting() || m.state.IsAiling() {
+		m.reply(Say{Line: line, Silence: s})
 	}
 }
 
 func (e Retired) apply(m *move) {
-	if m.s.MayRetire() && m.s.RetiredBy == "" {
-		m.s.RetiredBy = e.By
-		m.s.learnTrouble(m.now)
-		m.say(Say{Line: LineRetired, By: e.By})
+	if m.state.MayRetire() && m.state.RetiredBy == "" {
+		m.state.RetiredBy = e.By
+		m.state.markTroubleKnown(m.now)
+		m.reply(Say{Line: LineRetired, By: e.By})
 	}
 }
 

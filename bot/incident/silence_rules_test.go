@@ -10,7 +10,7 @@ func TestSilenceBeginsAndEnds(t *testing.T) {
 	const begun = sketchLearnt + "Silence.By=bo Silence.Until=1h0m0s say:silenced +say.Silence silence@1h0m0s Timers.Silence=1 stale "
 	row := sketchActs(t, nil, Silenced{"bo", at(h)}.apply)
 	row("in Alertmanager", begun, nil)
-	row("without Alertmanager", begun+"Silence.Local=true", func(c sketch) { c.p.Ask = 0 })
+	row("without Alertmanager", begun+"Silence.Local=true", func(c sketch) { c.policy.Ask = 0 })
 	row("without an alert", begun+"Silence.Local=true", func(c sketch) { c.Alerts = nil })
 	row("over", "", func(c sketch) { c.Phase = Resolved })
 	row("its time is up", "", func(c sketch) { c.now = at(h) })

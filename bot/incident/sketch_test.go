@@ -25,8 +25,8 @@ func newSketch() sketch {
 	p, a, d := DefaultPolicy(), Subject{SubjectGroup, "a"}, diagnosis(diagnose.SlowBatch, diagnose.Likely, 0)
 	p.Call, p.CallAgain, p.Ask = true, 15*m, 5*m
 	d.Findings[0].Subject, d.Findings[0].Urgency = "group a", diagnose.ActNow
-	x := &move{p: p, now: start, s: State{Kind: KindLag, Phase: Firing, Occurrence: 1, Since: at(-10 * m), Lead: a, Subjects: []Subject{a}, Diagnosis: &d, LastNews: at(-m), LastLook: at(-m)}}
-	c := sketch{x, &x.s}
+	x := &move{policy: p, now: start, state: State{Kind: KindLag, Phase: Firing, Occurrence: 1, Since: at(-10 * m), Lead: a, Subjects: []Subject{a}, Diagnosis: &d, LastNews: at(-m), LastLook: at(-m)}}
+	c := sketch{x, &x.state}
 	c.addAlert("a")
 	c.addGroup("a")
 	return c
@@ -73,13 +73,13 @@ func sketchRows(t *testing.T, base func(sketch), run func(sketch) any) func(name
 		if result := run(c); result != nil {
 			got = fmt.Sprint(result)
 		}
-		got += " " + words(c.out) + sketchChanges("", reflect.ValueOf(before.s), reflect.ValueOf(c.s))
-		for _, e := range c.out {
+		got += " " + words(c.effects) + sketchChanges("", reflect.ValueOf(before.state), reflect.ValueOf(c.state))
+		for _, e := range c.effects {
 			if say, ok := e.(Say); ok {
 				got += sketchChanges("say", reflect.ValueOf(Say{Line: say.Line, Broadcast: say.Broadcast}), reflect.ValueOf(say))
 			}
 		}
-		got += strings.Repeat(" stale", countTrue(c.edit))
+		got += strings.Repeat(" stale", countTrue(c.needsEdit))
 		if !slices.Equal(sortWords(got), sortWords(want)) {
 			t.Errorf("%s:\n got %v\nwant %v", name, sortWords(got), sortWords(want))
 		}

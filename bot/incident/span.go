@@ -53,7 +53,7 @@ func (b *Index) FindLastRecovery(of State) (last time.Time) {
 		return last
 	}
 
-	for _, id := range b.bySubj[subjectKey{of.Cluster, of.Lead}] {
+	for _, id := range b.bySubject[subjectKey{of.Cluster, of.Lead}] {
 		s := b.byID[id]
 		if x := s.standingOf("", of.Lead); id != of.ID && x.Course.Ailed && x.HasRecovered() {
 			last = later(last, x.Course.WellSince)

@@ -74,34 +74,34 @@ func (s State) IsAiling() bool { return s.Ailed() && !s.hasRecovered() }
 
 // enter sets the phase, and the timer that closes a thread which nothing keeps open.
 func (m *move) enter(p Phase) {
-	m.s.Phase = p
-	m.s.Timers.Close = 0
+	m.state.Phase = p
+	m.state.Timers.Close = 0
 	if p == Resolved || p == Unknown {
-		m.setTimer(TimerClose, m.now.Add(m.p.Reopen))
+		m.setTimer(TimerClose, m.now.Add(m.policy.Reopen))
 	}
 }
 
-// settle follows every event: it takes the edge that leads out of the stage, if one is due.
-func (m *move) settle() {
-	switch m.s.Stage() {
+// settleStage follows every event: it takes the edge that leads out of the stage, if one is due.
+func (m *move) settleStage() {
+	switch m.state.Stage() {
 	case StageChecking:
 		m.postIfConfirmed()
 	case StageDismissed:
 		m.reinstateIfWorse()
 	case StageNoNews:
-		if m.s.IsAiling() { // measured trouble counts, even without news of the alert
+		if m.state.IsAiling() { // measured trouble counts, even without news of the alert
 			m.enter(Firing)
-			m.reword()
+			m.requestEdit()
 		}
 	case StageOver, StageClosed:
 		return
 	case StageOpen, StageSeemsOver:
 	}
 
-	switch firing, ended := m.s.Counts(); {
+	switch firing, ended := m.state.Counts(); {
 	case m.mayEnd():
 		m.resolveIncident()
-	case m.s.Phase == Unknown, m.s.Phase == Closed:
+	case m.state.Phase == Unknown, m.state.Phase == Closed:
 	case min(firing, ended) > 0:
 		m.enter(Partly)
 	default:
@@ -113,23 +113,23 @@ func (m *move) settle() {
 // diagnosis doesn't, the incident closes without a message.
 func (m *move) postIfConfirmed() {
 	switch {
-	case m.s.Ailed() && !m.s.seesOnlyRestart(), m.s.isAlerting(), m.s.Gathers():
-		m.s.Hidden = false
-		m.out = slices.Insert(m.out, 0, Effect(OpenRoot{}))
+	case m.state.Ailed() && !m.state.seesOnlyRestart(), m.state.isAlerting(), m.state.Gathers():
+		m.state.Hidden = false
+		m.effects = slices.Insert(m.effects, 0, Effect(OpenRoot{}))
 	case m.checked:
 		m.closeIncident()
-		m.edit = false
+		m.needsEdit = false
 		m.checked = false
-		m.out = slices.DeleteFunc(m.out, func(e Effect) bool { _, split := e.(Split); return !split })
+		m.effects = slices.DeleteFunc(m.effects, func(e Effect) bool { _, split := e.(Split); return !split })
 	}
 }
 
-// firstLookWithin is how long an alert's end waits for the first verdict.
-const firstLookWithin = time.Minute
+// firstCheckWithin is how long an alert's end waits for the first verdict.
+const firstCheckWithin = time.Minute
 
 // mayEnd reports whether nothing keeps the incident open: no alert, no trouble, no open question.
 func (m *move) mayEnd() bool {
-	s := &m.s
+	s := &m.state
 	switch {
 	case s.isAlerting(), s.Waking, s.Hidden, s.IsAiling(), s.hasUnchecked(), s.hasOwnAlertOnUnmeasured(), s.isCutOffFromGroup():
 		return false
@@ -137,7 +137,7 @@ func (m *move) mayEnd() bool {
 		return false
 	case s.Kind == KindEarlier:
 		return !s.hasFiring(func(Alert) bool { return true })
-	case s.Diagnosis == nil && s.Looking && m.now.Sub(s.Since) < firstLookWithin:
+	case s.Diagnosis == nil && s.Looking && m.now.Sub(s.Since) < firstCheckWithin:
 		return false
 	}
 
@@ -146,31 +146,31 @@ func (m *move) mayEnd() bool {
 
 // resolveIncident ends the incident. It may come back until its thread closes.
 func (m *move) resolveIncident() {
-	m.s.Ended = m.now
-	m.s.Timers.News = 0
+	m.state.Ended = m.now
+	m.state.Timers.News = 0
 	m.endWatcherAlerts()
 	m.replyOverIfInvolved()
-	m.s.ToldOver = true // an alert that comes late ends it again
+	m.state.ToldOver = true // an alert that comes late ends it again
 	m.enter(Resolved)
-	m.lookWithin(time.Minute)
-	m.reword()
+	m.checkWithin(time.Minute)
+	m.requestEdit()
 }
 
 // markUnknown marks an incident whose alerts were neither repeated nor resolved, and about which
 // Alertmanager can't be asked.
 func (m *move) markUnknown() {
-	if m.s.Phase != Unknown {
-		m.say(Say{Line: LineUnknown, Lasted: m.now.Sub(m.s.LastNews)})
+	if m.state.Phase != Unknown {
+		m.reply(Say{Line: LineUnknown, Lasted: m.now.Sub(m.state.LastNews)})
 		m.enter(Unknown)
 	}
 }
 
 func (m *move) closeIncident() {
 	m.enter(Closed)
-	m.s.ClosedAt = m.now
-	m.s.Looking = false
-	m.s.Again = false
-	m.s.NextLook = time.Time{}
-	m.s.Timers = Timers{Last: m.s.Timers.Last}
-	m.edit = true
+	m.state.ClosedAt = m.now
+	m.state.Looking = false
+	m.state.Again = false
+	m.state.NextLook = time.Time{}
+	m.state.Timers = Timers{Last: m.state.Timers.Last}
+	m.needsEdit = true
 }

@@ -29,7 +29,7 @@ func TestWhatKeepsAnIncidentOpen(t *testing.T) {
 }
 
 func TestStageFollowsEachEvent(t *testing.T) {
-	row := sketchRows(t, nil, func(c sketch) any { c.settle(); return c.Stage() })
+	row := sketchRows(t, nil, func(c sketch) any { c.settleStage(); return c.Stage() })
 	row("open", "open", nil)
 	row("partly resolved", "open Phase=partly_resolved", func(c sketch) { c.addAlert("b").Firing = false })
 	row("trouble outlasts its alerts", "open Phase=firing", func(c sketch) { c.Phase, c.a().Firing = Partly, false })
@@ -42,12 +42,12 @@ func TestStageFollowsEachEvent(t *testing.T) {
 	row("it ends", over+"-Timers.News -Alerts0.Firing Alerts0.EndsAt=0s", func(c sketch) { c.Gone, c.a().Watcher, c.Timers.News = start, true, 7 })
 	row("the end is told", over+"HasEndReply=true say:resolved +say.Now say.Lasted=10m0s say.Occurrence=1", func(c sketch) { c.told(); c.Gone, c.Alerts = start, nil })
 
-	row = sketchActs(t, func(c sketch) { c.Hidden, c.a().Watcher, c.g().Course.Ailed = true, true, false }, (*move).settle)
+	row = sketchActs(t, func(c sketch) { c.Hidden, c.a().Watcher, c.g().Course.Ailed = true, true, false }, (*move).settleStage)
 	row("checking", "", nil)
 	row("borne out", "root -Hidden", func(c sketch) { c.g().Course.Ailed = true })
 	row("an alert fires", "root -Hidden", func(c sketch) { c.a().Watcher = false })
 	row("gathered", "root -Hidden", func(c sketch) { c.Kind = KindEarlier })
-	row("not borne out", "Phase=closed ClosedAt=0s split:0", func(c sketch) { c.checked, c.out = true, []Effect{Say{}, Split{}} })
+	row("not borne out", "Phase=closed ClosedAt=0s split:0", func(c sketch) { c.checked, c.effects = true, []Effect{Say{}, Split{}} })
 
 	row = sketchActs(t, nil, (*move).markUnknown)
 	row("news is missed", "Phase=unknown say:unknown say.Lasted=1m0s close@12h0m0s Timers.Close=1 stale", nil)
@@ -56,7 +56,7 @@ func TestStageFollowsEachEvent(t *testing.T) {
 		"closing stops everything", "9 Phase=closed ClosedAt=0s -Looking -Again -NextLook -Timers.Look -Timers.News -Timers.Close -Timers.Silence stale", nil)
 	sketchRows(t, nil, func(c sketch) any {
 		c.resolveIncident()
-		*c.State, c.out = newSketch().s, nil
-		return c.lookBy[0].Sub(start)
+		*c.State, c.effects = newSketch().state, nil
+		return c.wantedChecks[0].Sub(start)
 	})("an end is checked within a minute", "1m0s stale", nil)
 }

@@ -190,18 +190,18 @@ func (s Standing) mayHaveStopped() bool {
 
 // keepsUp reports whether all of its partitions were read, and none has stopped or is behind.
 func (s Standing) keepsUp() bool {
-	return !s.Traits.Partial && !s.Traits.Overdue && s.Sign.Kind == "" && !s.Course.Halt.stands()
+	return !s.Traits.Partial && !s.Traits.Overdue && s.Sign.Kind == "" && !s.Course.Halt.isActive()
 }
 
-// isHidden reports whether missing evidence, or an outage of brokers, hides how it is doing and why.
-func (s Standing) isHidden() bool {
+// isObscured reports whether missing evidence, or an outage of brokers, hides how it is doing and why.
+func (s Standing) isObscured() bool {
 	return s.State == diagnose.HealthUnknown && (s.ByBroker || (!s.Pending && !s.Class.Decides()))
 }
 
 // IsUnconfirmed reports whether it was last measured healthy, and the latest check can't tell yet whether it still is.
 func (s Standing) IsUnconfirmed() bool {
 	wasWell := !s.Course.Improved.IsZero() && s.Course.UnwellSince.IsZero()
-	hasNoSign := s.Sign.Kind == "" && !s.Traits.Overdue && !s.Course.Halt.stands()
+	hasNoSign := s.Sign.Kind == "" && !s.Traits.Overdue && !s.Course.Halt.isActive()
 
 	return wasWell && hasNoSign && s.State == diagnose.HealthUnknown && s.Traits.Measured && !s.IsUrgent()
 }
@@ -217,7 +217,7 @@ const sameEviction = 30 * time.Second
 
 // showsTrouble reports whether it is unwell, or has an eviction of its own that was not known before.
 func (s Standing) showsTrouble(before Standing) bool {
-	return s.State == diagnose.Unwell || (s.hasEvictionSince(before) && !s.isEffect())
+	return s.State == diagnose.Unwell || (s.hasEvictionSince(before) && !s.isConsequence())
 }
 
 func (s Standing) hasEvictionSince(before Standing) bool {

@@ -30,18 +30,18 @@ func TestEventLeavesTheStoredIncidentAlone(t *testing.T) {
 	c.told()
 	c.Mention.Reason, c.Silence = MentionRepeat, &Silence{}
 	c.Joined, c.GroupKeys, c.History, c.Done, c.Corrections = []Subject{Broker(1)}, []string{"k"}, []Verdict{{At: start}}, []Done{{By: "ana"}}, []Correction{{By: "ana"}}
-	before, x := mustJSON(t, c.s), c.p.begin(c.s, start)
+	before, x := mustJSON(t, c.state), c.policy.begin(c.state, start)
 	x.checkAfterSilence()
-	clear(x.s.Subjects)
-	clear(x.s.Joined)
-	clear(x.s.GroupKeys)
-	clear(x.s.Alerts)
-	clear(x.s.History)
-	clear(x.s.Standings)
-	clear(x.s.Done)
-	clear(x.s.Corrections)
-	clear(x.s.Known.Outages)
-	if after := mustJSON(t, c.s); after != before {
+	clear(x.state.Subjects)
+	clear(x.state.Joined)
+	clear(x.state.GroupKeys)
+	clear(x.state.Alerts)
+	clear(x.state.History)
+	clear(x.state.Standings)
+	clear(x.state.Done)
+	clear(x.state.Corrections)
+	clear(x.state.Known.Outages)
+	if after := mustJSON(t, c.state); after != before {
 		t.Errorf("it was %s\nand is %s", before, after)
 	}
 }
@@ -50,10 +50,10 @@ func TestEarlierReleasesIncidentIsCompletedOnEveryWayIn(t *testing.T) {
 	c := newSketch()
 	c.Called = start
 	var read State
-	if err := json.Unmarshal([]byte(mustJSON(t, c.s)), &read); err != nil || read.Known.Occurrence != 1 {
+	if err := json.Unmarshal([]byte(mustJSON(t, c.state)), &read); err != nil || read.Known.Occurrence != 1 {
 		t.Errorf("read: %+v, %v", read.Known, err)
 	}
-	if known := c.p.begin(c.s, start).s.Known; known.Occurrence != 1 {
+	if known := c.policy.begin(c.state, start).state.Known; known.Occurrence != 1 {
 		t.Errorf("stepped: %+v", known)
 	}
 	if err := json.Unmarshal([]byte(`{"phase": 1}`), &read); err == nil {
@@ -76,12 +76,12 @@ func TestVerdictKeepsItsFinding(t *testing.T) {
 
 func TestFirstAndLastDeliveryOfAThread(t *testing.T) {
 	open := func(e Event) func(sketch) any {
-		return func(c sketch) any { c.s, c.out = c.p.Step(c.s, e, start); return nil }
+		return func(c sketch) any { c.state, c.effects = c.policy.Step(c.state, e, start); return nil }
 	}
 	b := fired("b", Broker(1), start)
 	sketchRows(t, func(c sketch) { c.Phase, c.Mention.Reason = Closed, QuietNotUrgent }, open(delivery(b)))("a closed thread takes no alert", "b:ignored/closed", nil)
-	sketchRows(t, func(c sketch) { c.s = State{} }, open(LookAsked{}))("nothing happens before an alert", "", nil)
-	sketchActs(t, func(c sketch) { c.s = State{} }, delivery(b).apply)("the first alert opens it",
+	sketchRows(t, func(c sketch) { c.state = State{} }, open(LookAsked{}))("nothing happens before an alert", "", nil)
+	sketchActs(t, func(c sketch) { c.state = State{} }, delivery(b).apply)("the first alert opens it",
 		"b:opened/new_subject Phase=firing Opened=0s Since=0s LastNews=0s Occurrence=1 Hidden=true Alerts#1 Subjects#1 GroupKeys#1 Peak=2 Again=true news@5m0s Timers.News=1 stale", nil)
 	row := sketchActs(t, func(c sketch) { c.Peak = 2 }, delivery(b).apply)
 	const joined = "b:joined/new_subject LastNews=0s Alerts#2 Subjects#2 GroupKeys#1 Again=true stale "
@@ -96,15 +96,15 @@ func TestLateAlertThatCannotBeDiagnosedIsARelapse(t *testing.T) {
 	c := newSketch()
 	c.Waking = true
 	LookFailed{1, "x"}.apply(c.move)
-	if got := words(c.out); c.Occurrence != 2 || got != "say:refired say:trouble" {
+	if got := words(c.effects); c.Occurrence != 2 || got != "say:refired say:trouble" {
 		t.Errorf("occurrence %d: %s", c.Occurrence, got)
 	}
 }
 
 func TestCardIsPostedBeforeItsReplies(t *testing.T) {
 	c := newSketch()
-	c.Hidden, c.out = true, []Effect{Say{Line: LineTrouble}}
-	if c.settle(); words(c.out) != "root say:trouble" {
-		t.Error(words(c.out))
+	c.Hidden, c.effects = true, []Effect{Say{Line: LineTrouble}}
+	if c.settleStage(); words(c.effects) != "root say:trouble" {
+		t.Error(words(c.effects))
 	}
 }

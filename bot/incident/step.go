@@ -16,7 +16,7 @@ func (p Policy) Step(s State, e Event, now time.Time) (State, []Effect) {
 	m := p.begin(s, now)
 	if s.Phase == Closed {
 		m.ignoreAlerts(e)
-		return m.s, m.out
+		return m.state, m.effects
 	}
 	e.apply(m)
 	return m.finish()
@@ -25,42 +25,42 @@ func (p Policy) Step(s State, e Event, now time.Time) (State, []Effect) {
 // move holds the state and the effects while one event is applied. An event only records what it
 // says; what follows from that is decided once, in finish.
 type move struct {
-	p   Policy
-	s   State
-	now time.Time
-	out []Effect
+	policy  Policy
+	state   State
+	now     time.Time
+	effects []Effect
 	// checked says that a diagnosis came in, shown that it is all on the card.
 	checked, shown bool
 	// isNamed says that it has become the incident's Diagnosis.
 	isNamed bool
-	// grew says that it found a group's outage greater than people know it.
-	grew bool
+	// outageGrew says that it found a group's outage greater than people know it.
+	outageGrew bool
 	// awaitsCheck says that it doesn't count until the next one agrees.
 	awaitsCheck bool
 	lastCheck   lastCheck
 	// outageAt and outageFrom are those of [Examined].
 	outageAt, outageFrom time.Time
-	// edit says that the card has changed.
-	edit bool
-	// lookNow asks for a diagnosis without the usual gap, and lookBy holds the wishes for a later one.
-	lookNow bool
-	lookBy  []time.Time
+	// needsEdit says that the card has changed.
+	needsEdit bool
+	// checkNow asks for a diagnosis without the usual gap, and wantedChecks holds the wishes for a later one.
+	checkNow     bool
+	wantedChecks []time.Time
 }
 
 func (p Policy) begin(s State, now time.Time) *move {
-	m := &move{p: p, s: s.clone(), now: now}
-	m.s.upgrade()
+	m := &move{policy: p, state: s.clone(), now: now}
+	m.state.upgrade()
 	return m
 }
 
 // finish derives the stage, the decision on each outage, the pages, the mention, the card and the next diagnosis, in this order.
 func (m *move) finish() (State, []Effect) {
-	if m.s.Phase == "" {
-		return m.s, m.out
+	if m.state.Phase == "" {
+		return m.state, m.effects
 	}
 
-	m.settle()
-	m.startLook()
+	m.settleStage()
+	m.startCheck()
 	m.reviewKnown()
 	m.followPlan()
 	m.expireOutgrownSilence()
@@ -68,30 +68,30 @@ func (m *move) finish() (State, []Effect) {
 	m.followPages()
 	m.mentionIfDue()
 	m.refreshCard()
-	m.planLook()
+	m.scheduleCheck()
 
-	return m.s, m.out
+	return m.state, m.effects
 }
 
-func (m *move) addEffect(e Effect) { m.out = append(m.out, e) }
+func (m *move) addEffect(e Effect) { m.effects = append(m.effects, e) }
 
-// ofTheDiagnosis are the replies that tell how the trouble goes. A closed card gets none of them.
-var ofTheDiagnosis = []Line{LineChanged, LineWorse, LineStep, LineFixed, LineResolved, LineRefired}
+// progressLines are the replies that tell how the trouble goes. A closed card gets none of them.
+var progressLines = []Line{LineChanged, LineWorse, LineStep, LineFixed, LineResolved, LineRefired}
 
-// say adds a reply. The card shows whatever one says.
-func (m *move) say(s Say) {
-	if m.edit = true; m.s.Dismissal == nil || !slices.Contains(ofTheDiagnosis, s.Line) {
+// reply adds a reply. The card shows whatever one says.
+func (m *move) reply(s Say) {
+	if m.needsEdit = true; m.state.Dismissal == nil || !slices.Contains(progressLines, s.Line) {
 		m.addEffect(s)
 	}
 }
 
-// reword notes that the words of the card have changed.
-func (m *move) reword() { m.edit = true }
+// requestEdit notes that the words of the card have changed.
+func (m *move) requestEdit() { m.needsEdit = true }
 
-// rewordIf is reword where something has changed.
-func (m *move) rewordIf(changed bool) {
+// requestEditIf is reword where something has changed.
+func (m *move) requestEditIf(changed bool) {
 	if changed {
-		m.reword()
+		m.requestEdit()
 	}
 }
 
@@ -101,21 +101,21 @@ const figuresEvery = time.Minute
 // refreshCard edits the card: at once if words changed, and once a minute for figures alone. The evidence
 // in the thread stays as it is until the conclusion changes.
 func (m *move) refreshCard() {
-	m.rewordIf(m.checked && !m.awaitsCheck && !m.s.isOver() && m.now.Sub(m.s.Edited) >= figuresEvery)
-	if !m.edit {
+	m.requestEditIf(m.checked && !m.awaitsCheck && !m.state.isOver() && m.now.Sub(m.state.Edited) >= figuresEvery)
+	if !m.needsEdit {
 		return
 	}
 
-	if m.s.Edited = m.now; m.s.concludeAnew() {
+	if m.state.Edited = m.now; m.state.updateConclusion() {
 		m.addEffect(ShowDetails{})
 	}
-	if !slices.Contains(m.out, Effect(OpenRoot{})) {
+	if !slices.Contains(m.effects, Effect(OpenRoot{})) {
 		m.addEffect(EditRoot{})
 	}
 }
 
-// of returns the place of a timer's number.
-func (t *Timers) of(k TimerKind) *int64 {
+// slotOf returns the place of a timer's number.
+func (t *Timers) slotOf(k TimerKind) *int64 {
 	switch k {
 	case TimerLook:
 		return &t.Look
@@ -131,20 +131,20 @@ func (t *Timers) of(k TimerKind) *int64 {
 }
 
 func (m *move) setTimer(k TimerKind, at time.Time) {
-	m.s.Timers.Last++
-	*m.s.Timers.of(k) = m.s.Timers.Last
-	m.addEffect(SetTimer{k, m.s.Timers.Last, at})
+	m.state.Timers.Last++
+	*m.state.Timers.slotOf(k) = m.state.Timers.Last
+	m.addEffect(SetTimer{k, m.state.Timers.Last, at})
 }
 
 var onTimer = map[TimerKind]func(*move){
-	TimerLook:    func(m *move) { m.s.NextLook, m.lookNow = time.Time{}, true },
+	TimerLook:    func(m *move) { m.state.NextLook, m.checkNow = time.Time{}, true },
 	TimerNews:    (*move).askSenderIfDue,
 	TimerClose:   (*move).closeIncident,
 	TimerSilence: (*move).checkAfterSilence,
 }
 
 func (e TimerDue) apply(m *move) {
-	if current := m.s.Timers.of(e.Timer); *current == e.Seq && e.Seq != 0 {
+	if current := m.state.Timers.slotOf(e.Timer); *current == e.Seq && e.Seq != 0 {
 		*current = 0
 		onTimer[e.Timer](m)
 	}

@@ -30,8 +30,10 @@ func causeOf(f diagnose.Finding) Cause {
 	return Cause{f.Class, f.Subject, Shift{rose.Text == "yes", fell.Text == "yes"}}
 }
 
-// blames reports whether a finding names a cause. A deploy is only what a diagnosis leads with while it finds no trouble.
-func blames(f diagnose.Finding) bool { return f.Class.Decides() && f.Class != diagnose.RollingDeploy }
+// namesCause reports whether a finding names a cause. A deploy is only what a diagnosis leads with while it finds no trouble.
+func namesCause(f diagnose.Finding) bool {
+	return f.Class.Decides() && f.Class != diagnose.RollingDeploy
+}
 
 // includes reports whether other is this cause, or a vaguer form of it.
 func (c Cause) includes(other Cause) bool {
@@ -59,28 +61,28 @@ type lastCheck struct {
 // needsSecondCheck reports whether a finding would replace a group's cause on the word of one check. An outage can't
 // wait: its mention must have its own cause.
 func (m *move) needsSecondCheck(f diagnose.Finding, x Standing) bool {
-	was := m.s.cause()
-	isRival := m.s.Lead.isGroup() && !m.s.Lead.isOtherGroupThan(was) && blames(was) && !causeOf(was).includes(causeOf(f))
-	beginsOutage := (x.IsUrgent() && urgencyOf(was) != diagnose.ActNow) || m.grew
+	was := m.state.cause()
+	isRival := m.state.Lead.isGroup() && !m.state.Lead.isOtherGroupThan(was) && namesCause(was) && !causeOf(was).includes(causeOf(f))
+	beginsOutage := (x.IsUrgent() && urgencyOf(was) != diagnose.ActNow) || m.outageGrew
 	return isRival && !beginsOutage && m.lastCheck.rival != causeOf(f)
 }
 
 // awaitSecondCheck leaves the card as it is until the next check, which comes soon. If that has yet another cause, the
 // card tells only what is measured.
 func (m *move) awaitSecondCheck(d diagnose.Diagnosis, x Standing) {
-	m.s.Rival = causeOf(d.Primary())
+	m.state.Rival = causeOf(d.Primary())
 	if m.lastCheck.rival == (Cause{}) {
 		m.awaitNextCheck(confirmWithin)
 		return
 	}
-	m.lookWithin(confirmWithin)
+	m.checkWithin(confirmWithin)
 	m.keepCause(d, x)
 }
 
 // keepCause keeps the card's cause. The latest diagnosis names it anew if it still finds it.
 func (m *move) keepCause(d diagnose.Diagnosis, x Standing) {
-	s, was, f := &m.s, m.s.cause(), d.Primary()
-	again, isFound := putFirst(d, was)
+	s, was, f := &m.state, m.state.cause(), d.Primary()
+	again, isFound := leadWithCause(d, was)
 
 	urgency := x.Urgency
 	if isFound && !isOfGroup(was) { // the brokers' outage goes on, whatever the group does
@@ -113,9 +115,9 @@ func countLosses(f diagnose.Finding) float64 {
 	return lost.Number
 }
 
-// putFirst returns a group's diagnosis led by its finding of the card's cause, if it has one. A loss must be no other
+// leadWithCause returns a group's diagnosis led by its finding of the card's cause, if it has one. A loss must be no other
 // than the card's: the restart that is to fix it may be one.
-func putFirst(d diagnose.Diagnosis, was diagnose.Finding) (diagnose.Diagnosis, bool) {
+func leadWithCause(d diagnose.Diagnosis, was diagnose.Finding) (diagnose.Diagnosis, bool) {
 	i := slices.IndexFunc(d.Findings, func(f diagnose.Finding) bool {
 		isSameLoss := was.Class.Is(diagnose.KillsMembers) || f.Dropout().At.Sub(was.Dropout().At).Abs() < sameEviction
 		return causeOf(was).includes(causeOf(f)) && f.Subject == was.Subject && !f.Aside && isSameLoss
@@ -147,9 +149,9 @@ type Conclusion struct {
 	Groups int `json:"groups,omitempty"`
 }
 
-// concludeAnew reports whether the card has come to another conclusion than its evidence has, and notes it.
+// updateConclusion reports whether the card has come to another conclusion than its evidence has, and notes it.
 // Another group's turn to lead, or less certainty as evidence ages out, is none.
-func (s *State) concludeAnew() bool {
+func (s *State) updateConclusion() bool {
 	f := s.cause()
 	was := s.Conclusion
 	now := Conclusion{causeOf(f), f.Confidence == diagnose.Confirmed, len(s.Common())}

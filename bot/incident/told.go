@@ -27,7 +27,7 @@ type Noted struct{ Note }
 
 func (e Noted) apply(m *move) {
 	e.At = m.now
-	m.s.Notes = keepLast(m.s.Notes, e.Note, maxNotes)
+	m.state.Notes = keepLast(m.state.Notes, e.Note, maxNotes)
 }
 
 // GivenLog is what is kept of a log that somebody gave as evidence.
@@ -51,21 +51,21 @@ type LogGiven struct {
 
 // apply changes only the cause. Health, and with it the colour, is left to the checks.
 func (e LogGiven) apply(m *move) {
-	s := &m.s
-	defer m.noteTurn(s.readFace(), e.EvidenceID)
+	s := &m.state
+	defer m.noteTurn(s.readAppearance(), e.EvidenceID)
 
 	if was, d := s.Diagnosis, e.Diagnosis; was != nil && d != nil && s.Lead.isGroup() && d.Primary().Subject == s.Lead.String() {
 		e.Log.Decided = d.Primary().Class
 		s.Rival = Cause{}
 		m.reviseVerdict(verdict{*d, s.cause().Urgency})
-		m.out = slices.DeleteFunc(m.out, func(f Effect) bool { say, _ := f.(Say); return say.Line == LineChanged })
-		m.say(Say{Line: LineLogDecided, By: e.Log.By, Was: was, Now: s.Diagnosis})
+		m.effects = slices.DeleteFunc(m.effects, func(f Effect) bool { say, _ := f.(Say); return say.Line == LineChanged })
+		m.reply(Say{Line: LineLogDecided, By: e.Log.By, Was: was, Now: s.Diagnosis})
 	}
 
 	s.Logs = keepLast(s.Logs, e.Log, maxLogs)
 
 	// Lines that decide no cause may still answer the card's question.
-	m.lookNow = e.Log.Decided == "" && !s.isOver()
+	m.checkNow = e.Log.Decided == "" && !s.isOver()
 }
 
 // ListGivenLines returns the lines that join each diagnosis of this occurrence.

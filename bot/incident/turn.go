@@ -2,30 +2,30 @@ package incident
 
 import "github.com/kafka-oncall/kafka-oncall/diagnose"
 
-// face is what decides a card's cause and colour.
-type face struct {
+// appearance is what decides a card's cause and colour.
+type appearance struct {
 	cause        Cause
 	urgency      diagnose.Urgency
 	looksBetter  bool
 	hasRecovered bool
 }
 
-func (s *State) readFace() face {
+func (s *State) readAppearance() appearance {
 	f := s.cause()
 	if s.hasRecovered() {
-		return face{cause: causeOf(f), hasRecovered: true}
+		return appearance{cause: causeOf(f), hasRecovered: true}
 	}
 
 	if s.Kept && s.LeadStanding().State == diagnose.Well {
-		return face{cause: causeOf(f), looksBetter: true}
+		return appearance{cause: causeOf(f), looksBetter: true}
 	}
 
-	return face{cause: causeOf(f), urgency: f.Urgency}
+	return appearance{cause: causeOf(f), urgency: f.Urgency}
 }
 
 // noteTurn remembers the evidence of a check that has changed the card's cause or colour, so that the store keeps it.
-func (m *move) noteTurn(before face, evidenceID string) {
-	if evidenceID != "" && m.s.readFace() != before {
-		m.s.Turns = keepLast(m.s.Turns, evidenceID, maxHistory)
+func (m *move) noteTurn(before appearance, evidenceID string) {
+	if evidenceID != "" && m.state.readAppearance() != before {
+		m.state.Turns = keepLast(m.state.Turns, evidenceID, maxHistory)
 	}
 }

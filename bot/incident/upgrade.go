@@ -43,7 +43,7 @@ func (s *State) upgrade() {
 
 	// What an acknowledgement was for wasn't stored. Without a mention before it, it may have been for less.
 	if !s.Called.IsZero() || s.Silence != nil || s.RetiredBy != "" {
-		s.learnTrouble(s.LastLook)
+		s.markTroubleKnown(s.LastLook)
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 
 func TestEarlierReleasesIncidentIsCompleted(t *testing.T) {
 	const began = " Standings0.Course.Began=-10m0s "
-	row := sketchActs(t, func(c sketch) { c.g().Sign.Kind = diagnose.SignBehind }, func(x *move) { x.s.upgrade() })
+	row := sketchActs(t, func(c sketch) { c.g().Sign.Kind = diagnose.SignBehind }, func(x *move) { x.state.upgrade() })
 	row("it began with the card", began, nil)
 	row("or when it stopped", "Standings0.Course.Began=-1h0m0s Standings0.Course.Halt.Kind="+string(diagnose.SignStalled)+" Standings0.Course.Halt.At=-1m0s", func(c sketch) { c.g().Course.Stopped, c.g().Sign.Kind = at(-h), diagnose.SignStalled })
 	row("of this release", "", func(c sketch) { c.Mention.Reason = QuietNobody })

@@ -23,7 +23,7 @@ func (v verdict) finding() diagnose.Finding {
 
 // reviseVerdict makes a new diagnosis the one that names the cause, and replies if its reader has to do something else.
 func (m *move) reviseVerdict(v verdict) {
-	s := &m.s
+	s := &m.state
 	was := s.cause()
 	f := v.finding()
 	m.replyToChange(was, f, &v.diagnosis)
@@ -45,18 +45,18 @@ func (m *move) reviseVerdict(v verdict) {
 // reviseUrgency changes the urgency of an incident that keeps its cause. Its history gets no entry, as no check has named
 // that cause again.
 func (m *move) reviseUrgency(u diagnose.Urgency) {
-	s := &m.s
+	s := &m.state
 	was := s.cause()
 	f := verdict{*s.Diagnosis, u}.finding()
 	m.replyToChange(was, f, s.Diagnosis)
 
-	m.rewordIf(was.Urgency != f.Urgency)
+	m.requestEditIf(was.Urgency != f.Urgency)
 	s.Urgency = f.Urgency
 }
 
 // replyToChange replies if the incident has become more urgent, or has a new cause. now is the diagnosis of f.
 func (m *move) replyToChange(was, f diagnose.Finding, now *diagnose.Diagnosis) {
-	s := &m.s
+	s := &m.state
 	isNewCause := namesTrouble(f) && !causeOf(was).includes(causeOf(f)) && !s.hasNamed(causeOf(f))
 	replacesCause := s.Ailed() && was.Class.Decides()
 	isOnlySymptom := f.Class.Is(diagnose.Symptom) && !f.Urgency.Exceeds(was.Urgency) && !replacesCause
@@ -65,36 +65,36 @@ func (m *move) replyToChange(was, f diagnose.Finding, now *diagnose.Diagnosis) {
 	case s.isOver(), s.Lead.isOtherGroupThan(was): // another group of the card leads
 	case s.LeadStanding().isLooping() && was.Class == f.Class && !s.Called.IsZero(): // the loop has had its mention
 	case isMoreUrgent(was, f) && !s.Flapping:
-		m.say(Say{Line: LineWorse, Was: s.Diagnosis, Now: now, Broadcast: true})
+		m.reply(Say{Line: LineWorse, Was: s.Diagnosis, Now: now, Broadcast: true})
 	case isRestart(was) && isRestart(f): // the next broker's turn
 	case was.Class.Is(diagnose.FullCache) && f.Class == diagnose.CacheNearLimit && was.Subject == f.Subject: // it refills
 	case isOfGroup(f) && was.Class.Decides() && was.Class != f.Class && mayBe(was, f.Class): // the card had named it as an alternative
 	case isNewCause && !isOnlySymptom:
-		m.say(Say{Line: LineChanged, Was: s.Diagnosis, Now: now})
+		m.reply(Say{Line: LineChanged, Was: s.Diagnosis, Now: now})
 	}
 }
 
 func (m *move) nameCause(v verdict) {
-	m.s.Diagnosis = &v.diagnosis
-	m.s.Urgency = v.finding().Urgency
-	m.s.Latest = nil
+	m.state.Diagnosis = &v.diagnosis
+	m.state.Urgency = v.finding().Urgency
+	m.state.Latest = nil
 	m.isNamed = true
 }
 
 // showVerdict puts a diagnosis on the card and into the history, which always keeps the first verdict.
 func (m *move) showVerdict(v verdict) {
 	m.nameCause(v)
-	m.reword()
+	m.requestEdit()
 
-	m.s.History = append(m.s.History, verdictOf(v.finding(), m.now))
-	if len(m.s.History) > maxHistory {
-		m.s.History = slices.Delete(m.s.History, 1, 2)
+	m.state.History = append(m.state.History, verdictOf(v.finding(), m.now))
+	if len(m.state.History) > maxHistory {
+		m.state.History = slices.Delete(m.state.History, 1, 2)
 	}
 }
 
 // noteLatest keeps a check that hasn't named the cause. One that saw nothing leaves the card its step and its last figures.
 func (m *move) noteLatest(d diagnose.Diagnosis) {
-	s := &m.s
+	s := &m.state
 
 	switch {
 	case s.Diagnosis == nil, m.isNamed, m.awaitsCheck, s.isAboutFormerLead(d):
