@@ -5,53 +5,60 @@ import (
 	"time"
 )
 
-// Absorbs reports whether everything that fires in another incident is
-// explained by this one. Symptoms of one cause often arrive within the same
-// second, before there is a verdict that could explain them; as long as the
-// other incident has not been shown to anybody it can still become part of this
-// one.
+// Absorbs reports whether this incident explains every firing alert of another one.
+//
+// Symptoms of one cause often arrive within the same second, before there is a verdict that could explain them. As
+// long as nobody has been shown the other incident, it can still become part of this one.
 func (s State) Absorbs(o State, p Policy, now time.Time) bool {
-	return s.canMerge(o) && !o.hasFiring(func(a Alert) bool { return !s.Explains(a, p, now) })
+	isUnexplained := func(a Alert) bool { return !s.Explains(a, p, now) }
+	return s.canMerge(o) && !o.hasFiring(isUnexplained)
 }
 
-// Absorb moves another incident's alerts into this one. The other one is closed;
-// its alerts were decided when they came, so there is no second decision. An incident
-// that is over is diagnosed again.
+// Absorb moves the alerts of incident o into s, and closes o. Those alerts were decided on when they arrived, so it
+// returns no second [Decided]. If s is over, it is diagnosed again.
 func (p Policy) Absorb(s, o State, now time.Time) (into, closed State, effects []Effect) {
-	m, c, common := p.begin(s, now), alertChanges{alerting: s.isAlerting(), text: true}, s.beganWith(o)
-	for _, a := range o.Alerts {
-		m.wakeForAlert(a)
+	m := p.begin(s, now)
+	changes := alertChanges{alerting: s.isAlerting(), text: true}
+	stoppedTogether := s.beganWith(o)
+
+	for _, alert := range o.Alerts {
+		m.wakeForAlert(alert)
+
 		why := WhyExplained
-		if common && a.Subject.isGroup() {
+		if stoppedTogether && alert.Subject.isGroup() {
 			why = WhyNew
 		}
 
-		m.applyAlert(Placed{a, why}, JoinedIt, &c)
+		m.applyAlert(Placed{alert, why}, JoinedIt, &changes)
 	}
 
-	for _, k := range o.GroupKeys {
-		m.addGroupKey(k)
+	for _, key := range o.GroupKeys {
+		m.addGroupKey(key)
 	}
 
 	m.state.LastNews = later(m.state.LastNews, o.LastNews)
-	m.state.Truncated = m.state.Truncated + c.dropped
-	if common {
-		m.state.Standings = append(slices.DeleteFunc(m.state.Standings, func(x Standing) bool { return o.findStanding(x.Cluster, x.Subject) >= 0 }), o.Standings...)
+	m.state.Truncated += changes.dropped
+
+	if stoppedTogether {
+		isReplaced := func(x Standing) bool { return o.findStanding(x.Cluster, x.Subject) >= 0 }
+		kept := slices.DeleteFunc(m.state.Standings, isReplaced)
+		m.state.Standings = append(kept, o.Standings...)
 	}
 
-	m.followAlerts(c)
+	m.followAlerts(changes)
 	if o.Diagnosis == nil || s.SharesCause(o) {
-		m.state.Again = s.Again // it is explained: no reason for another look
+		m.state.Again = s.Again // the new alerts are explained, so they need no further check
 	}
 
-	gone := p.begin(o, now)
-	gone.closeIncident()
-	gone.state.Into = s.ID
-	gone.state.Pages = nil
+	absorbed := p.begin(o, now)
+	absorbed.closeIncident()
+	absorbed.state.Into = s.ID
+	absorbed.state.Pages = nil
 
-	// A page that has gone out lasts as long as its trouble. One that began with this very verdict hasn't gone out.
-	m.state.Pages = slices.Concat(m.state.Pages, slices.DeleteFunc(slices.Clone(o.Pages), func(p Page) bool { return p.Began.Equal(now) }))
+	// A page that was sent lasts as long as its trouble. One that began with this very verdict hasn't been sent yet.
+	sentPages := slices.DeleteFunc(slices.Clone(o.Pages), func(page Page) bool { return page.Began.Equal(now) })
+	m.state.Pages = slices.Concat(m.state.Pages, sentPages)
+
 	into, effects = m.finish()
-
-	return into, gone.state, effects
+	return into, absorbed.state, effects
 }

@@ -18,33 +18,44 @@ func (s *State) listAiling() []ailing {
 	}
 
 	var all []ailing
-	for _, x := range s.Standings {
-		isHeldUp := x.ByBroker && x.State != diagnose.Well
-		if (!x.Course.Ailed && !isHeldUp) || s.hasRecoveredAlone(x) {
+	for _, standing := range s.Standings {
+		isHeldUp := standing.ByBroker && standing.State != diagnose.Well
+		wasInTrouble := standing.Course.Ailed || isHeldUp
+		if !wasInTrouble || s.hasRecoveredAlone(standing) {
 			continue
 		}
 
-		x.ByBroker = isHeldUp
-		for _, sub := range s.listSubjectsOf(x) {
-			all = append(all, ailing{subject: sub, standing: x, name: x.outageName(), isOutage: x.Course.Ailed && x.IsUrgent()})
+		standing.ByBroker = isHeldUp
+		for _, subject := range s.listSubjectsOf(standing) {
+			all = append(all, ailing{
+				subject:  subject,
+				standing: standing,
+				name:     standing.outageName(),
+				isOutage: standing.Course.Ailed && standing.IsUrgent(),
+			})
 		}
 	}
 
 	return all
 }
 
-// listUnmeasuredAiling returns what a card's cause is about, where no health was measured to be wrong.
+// listUnmeasuredAiling returns the subjects of the card's cause, for a card on which no health was measured to be bad.
 func (s *State) listUnmeasuredAiling() []ailing {
 	cause := s.cause()
 	if cause.Urgency != diagnose.ActNow && cause.Urgency != diagnose.Today {
 		return nil
 	}
 
-	x := Standing{Subject: s.leadSubject(), Class: cause.Class, Cause: cause.Subject}
+	standing := Standing{Subject: s.leadSubject(), Class: cause.Class, Cause: cause.Subject}
 
 	var all []ailing
-	for _, sub := range s.listSubjectsOf(x) {
-		all = append(all, ailing{subject: sub, standing: x, name: cause.Subject, isOutage: cause.Urgency == diagnose.ActNow})
+	for _, subject := range s.listSubjectsOf(standing) {
+		all = append(all, ailing{
+			subject:  subject,
+			standing: standing,
+			name:     cause.Subject,
+			isOutage: cause.Urgency == diagnose.ActNow,
+		})
 	}
 
 	return all
@@ -60,19 +71,20 @@ func (s *State) hasRecoveredAlone(x Standing) bool {
 	return s.Gathers() || slices.ContainsFunc(s.Standings, isAnotherUnwell)
 }
 
-// listSubjectsOf names what a measurement is about. Brokers, topics and connectors are measured together, as the cluster.
-func (s *State) listSubjectsOf(x Standing) []Subject {
-	if x.Subject.Kind != SubjectCluster || s.Gathers() {
-		return []Subject{x.Subject}
+// listSubjectsOf returns the subjects that a standing covers. Brokers, topics and connectors share the cluster's
+// standing, so they are taken from its cause, or else from the alerts.
+func (s *State) listSubjectsOf(standing Standing) []Subject {
+	if standing.Subject.Kind != SubjectCluster || s.Gathers() {
+		return []Subject{standing.Subject}
 	}
 
 	var all []Subject
-	if cause := subjects.Parse(x.Cause); cause.Kind == subjects.Broker {
+	if cause := subjects.Parse(standing.Cause); cause.Kind == subjects.Broker {
 		all = append(all, Subject{SubjectBroker, cause.Name})
 	}
 
-	if x.Class.Is(diagnose.CutsOffClients) {
-		for _, id := range x.Traits.Offline {
+	if standing.Class.Is(diagnose.CutsOffClients) {
+		for _, id := range standing.Traits.Offline {
 			all = appendNew(all, Broker(id))
 		}
 	}

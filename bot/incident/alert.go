@@ -40,7 +40,7 @@ const (
 	SubjectGroup    SubjectKind = "group"
 	SubjectTopic    SubjectKind = "topic"
 	SubjectCluster  SubjectKind = "cluster"
-	// SubjectConnector is one without a group, which only the watcher reports.
+	// SubjectConnector is a connector that has no group. Only the watcher reports those.
 	SubjectConnector SubjectKind = "connector"
 )
 
@@ -63,8 +63,8 @@ func (s Subject) String() string {
 	return string(s.Kind) + " " + s.Name
 }
 
-// Wide says that several such subjects are looked at together, as the whole
-// cluster. The cause of a group or a topic is in its own history.
+// Wide reports whether several such subjects are diagnosed together, as the whole cluster. Groups and topics are not:
+// the cause of their trouble is in their own history.
 func (s Subject) Wide() bool { return s.Kind != SubjectGroup && s.Kind != SubjectTopic }
 
 // Alert is one alert of an incident, and one member of a delivery.
@@ -84,16 +84,16 @@ type Alert struct {
 	Topic string `json:"topic,omitempty"`
 	// Fall is set where the watcher reports that a topic's writes fell.
 	Fall diagnose.FallenTopic `json:"fall,omitzero"`
-	// Summary is the newest text, First the one it fired with.
+	// Summary is the newest text, and First the one with which it fired.
 	Summary    string            `json:"summary,omitempty"`
 	First      string            `json:"first,omitempty"`
 	Labels     map[string]string `json:"labels,omitempty"`
 	RunbookURL string            `json:"runbook_url,omitempty"`
 	SourceURL  string            `json:"source_url,omitempty"`
-	// Expression is what the alert's link says that it measures.
+	// Expression is the query of the alert's rule, as far as its link shows it.
 	Expression string    `json:"expression,omitempty"`
 	LastSeen   time.Time `json:"last_seen,omitzero"`
-	// AtSender is how it stood when the sender was asked.
+	// AtSender is the alert's status when its sender was last asked.
 	AtSender AtSender `json:"at_sender,omitempty"`
 	// Missed is when its sender first failed to list it, while AtSender is SenderForgot.
 	Missed time.Time `json:"missed,omitzero"`
@@ -110,7 +110,7 @@ type Alert struct {
 	// ExplainedAt is when a finding last explained it. Unexplained says that the latest check had no answer for it.
 	ExplainedAt time.Time `json:"explained_at,omitzero"`
 	Unexplained bool      `json:"unexplained,omitempty"`
-	// Channel is where its route leads, "" in what an earlier release stored.
+	// Channel is where its route leads. It is empty in incidents that an earlier release stored.
 	Channel string `json:"channel,omitempty"`
 	// Team owns its subject, if any does.
 	Team string `json:"team,omitempty"`
@@ -121,7 +121,7 @@ type Alert struct {
 	ReadsBot bool `json:"reads_bot,omitempty"`
 	// Grafana sent it, so Alertmanager can neither silence it nor tell whether it fires.
 	Grafana bool `json:"grafana,omitempty"`
-	// Local says that the bot raises it and ends it, whatever a diagnosis finds. No sender knows it.
+	// Local says that the bot itself raises and ends it, whatever a diagnosis finds. No sender knows it.
 	Local bool `json:"local,omitempty"`
 	// Watcher says that no sender knows it: the bot's watcher reported the trouble, and health ends it.
 	Watcher bool `json:"watcher,omitempty"`
@@ -151,7 +151,7 @@ const WorstRank = 3
 // Rank orders alerts by severity; the highest is the worst.
 func (a Alert) Rank() int { return rankSeverity(a.Severity) }
 
-// LostMembers says that the alert is about a group that lost members.
+// LostMembers reports whether the alert is about a group that lost members.
 func (a Alert) LostMembers() bool {
 	return a.Kind == KindMembership && a.Subject.Kind == SubjectGroup
 }
@@ -161,6 +161,7 @@ func (a Alert) CountsFetchErrors() bool {
 	return a.Kind == KindFetch || a.ErrorName.IsAboutFetchSessions()
 }
 
+// findMeasure works out what the alert measures.
 func (a Alert) findMeasure() measure.Measure {
 	if a.ErrorName != "" {
 		return measure.OfError(string(a.ErrorName))
@@ -171,17 +172,19 @@ func (a Alert) findMeasure() measure.Measure {
 // rankSeverity orders the severities that rules use.
 func rankSeverity(severity string) int {
 	switch severity {
-	case "critical", "crit", "page", "pager", "paging", "emergency", "disaster", "fatal", "alert", "urgent", "blocker", "severe", "major", "high", "error",
+	case "critical", "crit", "page", "pager", "paging", "emergency", "disaster", "fatal", "alert", "urgent",
+		"blocker", "severe", "major", "high", "error",
 		"p0", "p1", "s0", "s1", "sev0", "sev1", "sev-0", "sev-1":
 		return WorstRank
-	case "info", "information", "informational", "none", "notice", "low", "task", "ticket", "debug", "p4", "p5", "s4", "s5", "sev4", "sev5", "sev-4", "sev-5":
+	case "info", "information", "informational", "none", "notice", "low", "task", "ticket", "debug",
+		"p4", "p5", "s4", "s5", "sev4", "sev5", "sev-4", "sev-5":
 		return 1
 	}
 
 	return 2
 }
 
-// firing yields the alerts that fire. They may be changed.
+// firing yields pointers to the alerts that fire, so that the caller may change them.
 func (s *State) firing() iter.Seq[*Alert] {
 	return func(yield func(*Alert) bool) {
 		for i := range s.Alerts {
@@ -192,7 +195,7 @@ func (s *State) firing() iter.Seq[*Alert] {
 	}
 }
 
-// hasFiring reports whether an alert fires that fits.
+// hasFiring reports whether any firing alert fits.
 func (s *State) hasFiring(fits func(Alert) bool) bool {
 	return slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.Firing && fits(a) })
 }
@@ -213,12 +216,12 @@ func (s *State) hasOnlyOwnAlerts() bool {
 // Counts returns how many alerts of the current occurrence fire and how many
 // were resolved.
 func (s State) Counts() (firing, resolved int) {
-	for _, a := range s.Alerts {
+	for _, alert := range s.Alerts {
 		switch {
-		case a.Watcher && !s.Gathers():
-		case a.Firing:
+		case alert.Watcher && !s.Gathers():
+		case alert.Firing:
 			firing++
-		case a.Occurrence == s.Occurrence:
+		case alert.Occurrence == s.Occurrence:
 			resolved++
 		}
 	}

@@ -13,11 +13,11 @@ import (
 // own card, cause and mention, and names the others.
 
 const (
-	// minCrowd is how many groups must stop alike for that alone to show one origin.
+	// minCrowd is how many groups must stop alike before that alone counts as a common origin.
 	minCrowd = 3
-	// sameMinute is how far apart troubles may begin and name each other.
+	// sameMinute is how far apart two troubles may begin for their cards to name each other.
 	sameMinute = time.Minute
-	// maxAlongside bounds those that an incident keeps.
+	// maxAlongside bounds [State.Alongside].
 	maxAlongside = 8
 )
 
@@ -28,63 +28,78 @@ type Beginning struct {
 	Stopped bool      `json:"stopped,omitempty"`
 }
 
-// findBeginning returns that of the card's group, while its trouble lasts.
+// findBeginning returns the Beginning of the card's group, while its trouble lasts.
 func (s *State) findBeginning() (Beginning, bool) {
-	x := s.LeadStanding()
-	f := s.cause()
-	switch slowed := journal.ReadTime(f, "rates_changed_at"); {
-	case !s.Lead.isGroup(), !s.IsAiling(), s.Hidden, x.ByBroker, x.State != diagnose.Unwell:
-	case x.HasStopped() && x.lacksOwnCause():
-		return Beginning{s.Lead.Name, x.Course.Began, true}, true
-	case causeOf(f).Shift.ReadsFell && !slowed.IsZero():
-		return Beginning{s.Lead.Name, slowed, false}, true
+	if !s.Lead.isGroup() || !s.IsAiling() || s.Hidden {
+		return Beginning{}, false
+	}
+
+	lead := s.LeadStanding()
+	if lead.ByBroker || lead.State != diagnose.Unwell {
+		return Beginning{}, false
+	}
+	if lead.HasStopped() && lead.lacksOwnCause() {
+		return Beginning{Group: s.Lead.Name, At: lead.Course.Began, Stopped: true}, true
+	}
+
+	cause := s.cause()
+	slowedAt := journal.ReadTime(cause, "rates_changed_at")
+	if causeOf(cause).Shift.ReadsFell && !slowedAt.IsZero() {
+		return Beginning{Group: s.Lead.Name, At: slowedAt}, true
 	}
 
 	return Beginning{}, false
 }
 
-// ListBeginnings returns those of the other incidents of a cluster, in whichever channel.
+// ListBeginnings returns the beginnings of the other incidents of an incident's cluster, in whichever channel.
 func (b *Index) ListBeginnings(of State) (all []Beginning) {
-	for _, s := range b.byID {
-		if x, found := s.findBeginning(); found && s.ID != of.ID && s.Cluster == of.Cluster {
-			all = append(all, x)
+	for _, other := range b.byID {
+		beginning, found := other.findBeginning()
+		if found && other.ID != of.ID && other.Cluster == of.Cluster {
+			all = append(all, beginning)
 		}
 	}
+
 	slices.SortFunc(all, func(x, y Beginning) int { return cmp.Compare(x.Group, y.Group) })
 	return all
 }
 
 // noteAlongside keeps the troubles of other cards that began in the same minute as this one's.
 func (m *move) noteAlongside(others []Beginning) {
-	s := &m.state
-	own, found := s.findBeginning()
-	isApart := func(x Beginning) bool {
-		return x.At.Sub(own.At).Abs() > sameMinute || s.About(Subject{SubjectGroup, x.Group})
-	}
-
+	state := &m.state
+	own, found := state.findBeginning()
 	if !found {
 		return
 	}
 
-	all := slices.DeleteFunc(slices.Clone(s.Alongside), isApart)
-	for _, x := range others {
-		if !isApart(x) && len(all) < maxAlongside && !slices.ContainsFunc(all, func(k Beginning) bool { return k.Group == x.Group }) {
-			all = append(all, x)
+	isLeftOut := func(other Beginning) bool {
+		return other.At.Sub(own.At).Abs() > sameMinute || state.About(Subject{SubjectGroup, other.Group})
+	}
+
+	alongside := slices.DeleteFunc(slices.Clone(state.Alongside), isLeftOut)
+	for _, other := range others {
+		isListed := slices.ContainsFunc(alongside, func(b Beginning) bool { return b.Group == other.Group })
+		if !isLeftOut(other) && len(alongside) < maxAlongside && !isListed {
+			alongside = append(alongside, other)
 		}
 	}
 
-	m.requestEditIf(len(all) != len(s.Alongside))
-	s.Alongside = all
+	m.requestEditIf(len(alongside) != len(state.Alongside))
+	state.Alongside = alongside
 }
 
-// sharesWith reports whether two groups have a topic, a host or a client id in common, or came after a like change.
-func (s Standing) sharesWith(o Standing) bool {
+// sharesWith reports whether two groups have a topic, a host or a client id in common, or followed a similar change.
+func (s Standing) sharesWith(other Standing) bool {
 	overlap := func(a, b []string) bool {
 		return slices.ContainsFunc(a, func(name string) bool { return slices.Contains(b, name) })
 	}
-	a := s.Traits
-	b := o.Traits
-	return overlap(a.Topics, b.Topics) || overlap(a.Hosts, b.Hosts) || overlap(a.Clients, b.Clients) || (s.After != 0 && s.After == o.After)
+
+	sharesTrait := overlap(s.Traits.Topics, other.Traits.Topics) ||
+		overlap(s.Traits.Hosts, other.Traits.Hosts) ||
+		overlap(s.Traits.Clients, other.Traits.Clients)
+	sharesChange := s.After != 0 && s.After == other.After
+
+	return sharesTrait || sharesChange
 }
 
 // isTiedTo reports whether a group shares something with another that has stopped on the card.
@@ -97,18 +112,18 @@ func (s *State) isTiedTo(x Standing) bool {
 // countStoppedAlike counts the groups of an incident's channel that have stopped like its own, that one included. Those
 // that were reported with it and wait for their first verdict count too.
 func (b *Index) countStoppedAlike(of State) int {
-	x := of.LeadStanding()
+	standing := of.LeadStanding()
 	alike := map[Subject]bool{of.Lead: true}
-	for _, s := range b.byID {
-		if !s.isWithinReach(of.Cluster, of.firstAlert()) || s.isOver() {
+	for _, state := range b.byID {
+		if !state.isWithinReach(of.Cluster, of.firstAlert()) || state.isOver() {
 			continue
 		}
-		if s.Diagnosis == nil && s.Lead.isGroup() && s.Opened.Sub(of.Opened).Abs() <= togetherWithin {
-			alike[s.Lead] = true
+		if state.Diagnosis == nil && state.Lead.isGroup() && state.Opened.Sub(of.Opened).Abs() <= togetherWithin {
+			alike[state.Lead] = true
 		}
 
-		for _, o := range s.Standings {
-			if o.Subject.isGroup() && o.stoppedWith(x) {
+		for _, o := range state.Standings {
+			if o.Subject.isGroup() && o.stoppedWith(standing) {
 				alike[o.Subject] = true
 			}
 		}
@@ -119,14 +134,23 @@ func (b *Index) countStoppedAlike(of State) int {
 
 // HasReleased reports whether a group has recovered on a card that stays open for other groups.
 func (s State) HasReleased(sub Subject) bool {
-	x := s.standingOf("", sub)
-	return s.IsAiling() && s.Lead.isGroup() && sub != s.Lead && x.Course.Ailed && x.HasRecovered() &&
-		slices.ContainsFunc(s.listAiled(), func(o Standing) bool {
-			return o.State != diagnose.Well || o.Course.WellSince.IsZero() || o.Course.WellSince.Sub(x.Course.WellSince) > calmAfterEviction
-		})
+	if !s.IsAiling() || !s.Lead.isGroup() || sub == s.Lead {
+		return false
+	}
+
+	standing := s.standingOf("", sub)
+	if !standing.Course.Ailed || !standing.HasRecovered() {
+		return false
+	}
+
+	keepsCardOpen := func(other Standing) bool {
+		isWell := other.State == diagnose.Well && !other.Course.WellSince.IsZero()
+		return !isWell || other.Course.WellSince.Sub(standing.Course.WellSince) > calmAfterEviction
+	}
+	return slices.ContainsFunc(s.listAiled(), keepsCardOpen)
 }
 
-// countRebalances returns how often a group has rebalanced, by the finding that says most of it.
+// countRebalances returns the highest number of rebalances that any finding on a group has counted.
 func countRebalances(d diagnose.Diagnosis, group string) (n int) {
 	for _, f := range d.Findings {
 		if count, _ := f.Fact("rebalances"); f.Subject == group {

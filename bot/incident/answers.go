@@ -10,136 +10,146 @@ import (
 
 // Every firing alert on a card gets its own answer. A diagnosis is told about one alert, but lists all that it found.
 
-// relateToAllAlerts returns a diagnosis in which trouble that explains any firing alert is not unrelated. Such
-// trouble leads, unless other trouble does.
-func (s *State) relateToAllAlerts(d diagnose.Diagnosis) diagnose.Diagnosis {
-	read, _ := s.findAlertToRead()
-	d.Findings = slices.Clone(d.Findings)
+// relateToAllAlerts returns a copy of a diagnosis in which trouble that explains any firing alert is no longer marked
+// Unrelated. Such trouble becomes the leading finding, unless other trouble leads already.
+func (s *State) relateToAllAlerts(diagnosis diagnose.Diagnosis) diagnose.Diagnosis {
+	trigger, _ := s.findAlertToRead()
+	diagnosis.Findings = slices.Clone(diagnosis.Findings)
 
-	for i, f := range d.Findings {
-		if !f.Unrelated || !namesTrouble(f) {
+	for i, finding := range diagnosis.Findings {
+		if !finding.Unrelated || !namesTrouble(finding) {
 			continue
 		}
 
-		// The rules have answered the alert that was read, and its like, from more than a finding tells.
-		isExplained := func(a Alert) bool {
-			return !a.IsOwn() && !a.Resembles(read) && isAboutSubjectOf(f, a) && f.Class.CanExplain(a.findMeasure())
+		isExplained := func(alert Alert) bool {
+			// The rules have answered the trigger, and alerts like it, from more evidence than a finding holds.
+			if alert.IsOwn() || alert.Resembles(trigger) {
+				return false
+			}
+			return isAboutSubjectOf(finding, alert) && finding.Class.CanExplain(alert.findMeasure())
 		}
-
 		if !s.hasFiring(isExplained) {
 			continue
 		}
 
-		d.Findings[i].Unrelated = false
-		if lead := d.Primary(); lead.Class == diagnose.UnexplainedAlert || lead.Urgency == diagnose.NothingToDo {
-			d = withFirst(d, i)
+		diagnosis.Findings[i].Unrelated = false
+
+		lead := diagnosis.Primary()
+		if lead.Class == diagnose.UnexplainedAlert || lead.Urgency == diagnose.NothingToDo {
+			diagnosis = withFirst(diagnosis, i)
 		}
 	}
 
-	return d
+	return diagnosis
 }
 
-// isAboutSubjectOf reports whether a finding is about what an alert names. One that names nothing is about all brokers.
+// isAboutSubjectOf reports whether a finding is about an alert's subject. An alert that names none is about all brokers.
 func isAboutSubjectOf(f diagnose.Finding, a Alert) bool {
 	namesNothing := a.Subject.Kind == SubjectCluster || a.Subject.Kind == SubjectInstance
 	return f.Subject == a.Subject.String() || (namesNothing && !isOfGroup(f))
 }
 
-// withFirst returns a diagnosis that is led by one of its findings.
+// withFirst returns a copy of a diagnosis in which finding i leads.
 func withFirst(d diagnose.Diagnosis, i int) diagnose.Diagnosis {
 	d.Findings = slices.Concat(d.Findings[i:i+1], d.Findings[:i], d.Findings[i+1:])
 	return d
 }
 
-// answerAlerts notes of each firing alert that a diagnosis covers whether anything explains it. An alert looks back
-// some minutes, so trouble that has just ended explains it too.
-func (m *move) answerAlerts(d diagnose.Diagnosis) {
-	s := &m.state
-	isCauseRecent := s.hasCause() && (s.Gone.IsZero() || m.now.Sub(s.Gone) < alertLingers)
+// answerAlerts notes for each firing alert that a diagnosis covers whether anything explains it. An alert's rule looks
+// back some minutes, so trouble that has just ended explains it too.
+func (m *move) answerAlerts(diagnosis diagnose.Diagnosis) {
+	state := &m.state
+	isCauseRecent := state.hasCause() && (state.Gone.IsZero() || m.now.Sub(state.Gone) < alertLingers)
 
-	for a := range s.firing() {
-		if a.IsOwn() || a.Local || !isCovered(a.Subject, d.Target) {
+	for alert := range state.firing() {
+		if alert.IsOwn() || alert.Local || !isCovered(alert.Subject, diagnosis.Target) {
 			continue
 		}
 
-		of := a.findMeasure()
-		if slices.ContainsFunc(d.Findings, func(f diagnose.Finding) bool { return mayExplain(f, *a, of) }) {
-			a.ExplainedAt = m.now
+		measured := alert.findMeasure()
+		explains := func(f diagnose.Finding) bool { return mayExplain(f, *alert, measured) }
+		if slices.ContainsFunc(diagnosis.Findings, explains) {
+			alert.ExplainedAt = m.now
 		}
 
-		isExplained := m.now.Sub(a.ExplainedAt) < alertLingers || (isCauseRecent && mayExplain(s.cause(), *a, of))
-		if !isExplained && s.Again { // it may have come while this diagnosis ran
+		isExplained := m.now.Sub(alert.ExplainedAt) < alertLingers || (isCauseRecent && explains(state.cause()))
+		if !isExplained && state.Again { // the alert may have arrived while this diagnosis ran
 			continue
 		}
 
-		m.requestEditIf(a.Unexplained == isExplained && s.Diagnosis != nil)
-		a.Unexplained = !isExplained
+		answerChanges := alert.Unexplained == isExplained
+		m.requestEditIf(answerChanges && state.Diagnosis != nil)
+		alert.Unexplained = !isExplained
 	}
 }
 
 // isCovered reports whether a diagnosis of a target has looked at a subject.
-func isCovered(sub Subject, t diagnose.Target) bool {
+func isCovered(subject Subject, target diagnose.Target) bool {
 	switch {
-	case sub.isGroup():
-		return sub.Name == t.Group
-	case t.Group != "":
+	case subject.isGroup():
+		return subject.Name == target.Group
+	case target.Group != "":
 		return false
-	case sub.Kind == SubjectTopic:
-		return sub.Name == t.Topic
-	case t.Broker != nil:
-		return sub == Broker(*t.Broker) || sub.Kind == SubjectInstance
+	case subject.Kind == SubjectTopic:
+		return subject.Name == target.Topic
+	case target.Broker != nil:
+		return subject == Broker(*target.Broker) || subject.Kind == SubjectInstance
 	}
 
-	return t.Topic == ""
+	return target.Topic == ""
 }
 
-// mayExplain reports whether a finding can be why an alert fires. The alert's measure is given, as it takes long to find.
-func mayExplain(f diagnose.Finding, a Alert, of measure.Measure) bool {
-	isOwn := f.Subject == a.Subject.String()
-	harmsItsSubject := isOwn && f.Urgency != diagnose.NothingToDo
+// mayExplain reports whether a finding can be why an alert fires. The caller passes the alert's measure, which is costly
+// to work out.
+func mayExplain(finding diagnose.Finding, alert Alert, measured measure.Measure) bool {
+	isOnSameSubject := finding.Subject == alert.Subject.String()
+	harmsItsSubject := isOnSameSubject && finding.Urgency != diagnose.NothingToDo
+	isOnOtherBroker := alert.Subject.Kind == SubjectBroker && isOfBroker(finding) && !isOnSameSubject
 
 	switch {
-	case f.Class == diagnose.Quiet, f.Class == diagnose.UnexplainedAlert:
+	case finding.Class == diagnose.Quiet, finding.Class == diagnose.UnexplainedAlert:
 		return false
-	case of == measure.Unknown && isAboutFetchSessions(f) && f.Class != diagnose.RestartBurst:
-		return a.CountsFetchErrors() // a cache moves little else
-	case of == measure.Unknown:
-		return a.Kind != KindOther || harmsItsSubject || f.Urgency == diagnose.ActNow
-	case !f.Class.Decides():
-		return isAboutSubjectOf(f, a)
-	case harmsItsSubject && isOfGroup(f) && of.Has(measure.Consumers|measure.Connect):
+	case measured == measure.Unknown && isAboutFetchSessions(finding) && finding.Class != diagnose.RestartBurst:
+		return alert.CountsFetchErrors() // a full cache shows in little else
+	case measured == measure.Unknown:
+		return alert.Kind != KindOther || harmsItsSubject || finding.Urgency == diagnose.ActNow
+	case !finding.Class.Decides():
+		return isAboutSubjectOf(finding, alert)
+	case harmsItsSubject && isOfGroup(finding) && measured.Has(measure.Consumers|measure.Connect):
 		return true
-	case of == measure.FetchSessions && a.Subject.Kind == SubjectBroker && isOfBroker(f) && !isOwn:
+	case measured == measure.FetchSessions && isOnOtherBroker:
 		return false // each broker has its own cache
 	}
 
-	return f.Class.CanExplain(of)
+	return finding.Class.CanExplain(measured)
 }
 
 func isOfBroker(f diagnose.Finding) bool { return subjects.Parse(f.Subject).Kind == subjects.Broker }
 
-// findsOnlyTheEnd reports whether a diagnosis found nothing wrong, and the alerts that fire only lag behind that.
-func (s *State) findsOnlyTheEnd(f diagnose.Finding) bool {
-	if f.Class == diagnose.UnexplainedAlert {
+// findsOnlyTheEnd reports whether a leading finding says that nothing is wrong, so that any alert which still fires is
+// merely late.
+func (s *State) findsOnlyTheEnd(finding diagnose.Finding) bool {
+	if finding.Class == diagnose.UnexplainedAlert {
 		return !s.hasFiring(func(a Alert) bool { return a.Unexplained })
 	}
-	return f.Class == diagnose.Quiet
+	return finding.Class == diagnose.Quiet
 }
 
-// ListUnexplainedAlerts returns the firing alerts that nothing explains, but for those that the card's headline is about.
+// ListUnexplainedAlerts returns the firing alerts that nothing explains, except those that the card's headline is about.
 func (s State) ListUnexplainedAlerts() []Alert {
 	if s.Diagnosis == nil {
 		return nil
 	}
 
-	read, _ := s.findAlertToRead()
-	var out []Alert
-	for a := range s.firing() {
-		isInHeadline := !s.hasCause() && a.Name == read.Name
-		if a.Unexplained && !isInHeadline {
-			out = append(out, *a)
+	trigger, _ := s.findAlertToRead()
+
+	var unexplained []Alert
+	for alert := range s.firing() {
+		isInHeadline := !s.hasCause() && alert.Name == trigger.Name
+		if alert.Unexplained && !isInHeadline {
+			unexplained = append(unexplained, *alert)
 		}
 	}
 
-	return out
+	return unexplained
 }

@@ -10,7 +10,7 @@ import (
 
 // How a card follows the fetch session caches of its brokers.
 
-// isAboutFetchSessions reports whether a finding tells how a broker's cache is doing. Its restart does.
+// isAboutFetchSessions reports whether a finding says how a broker's cache is doing. A broker's restart is one of those.
 func isAboutFetchSessions(f diagnose.Finding) bool {
 	isOfCache := f.Class.Decides() && f.Family != diagnose.FamilyBasics && f.Class.CanExplain(measure.FetchSessions)
 	return isOfBroker(f) && isOfCache
@@ -30,13 +30,17 @@ func overflows(c diagnose.Class) bool {
 	return c.Is(diagnose.FullCache) && c != diagnose.CacheNearLimit
 }
 
-// outgrowsRestart reports whether a finding is a cache that overflows beside the card's restart, and has no alert that
-// could open a card for it. It takes this card then, which must not stay green.
-func (s *State) outgrowsRestart(f diagnose.Finding) bool {
-	if !isRestart(s.cause()) || s.Lead.isGroup() || !isStillFullCache(f) || !overflows(f.Class) {
+// outgrowsRestart reports whether the card shows a restart, and a finding is an overflowing cache that has no alert to
+// open a card of its own. The cache then takes this card, which must not stay green.
+func (s *State) outgrowsRestart(finding diagnose.Finding) bool {
+	showsRestart := isRestart(s.cause()) && !s.Lead.isGroup()
+	isOverflowing := isStillFullCache(finding) && overflows(finding.Class)
+	if !showsRestart || !isOverflowing {
 		return false
 	}
-	return s.isAlerting() && !s.hasFiring(func(a Alert) bool { return canExplain(f, a) })
+
+	isExplained := func(a Alert) bool { return canExplain(finding, a) }
+	return s.isAlerting() && !s.hasFiring(isExplained)
 }
 
 func isGroupsFetchError(a Alert) bool { return a.Subject.isGroup() && a.CountsFetchErrors() }
@@ -47,8 +51,8 @@ func (s *State) onlyLogsFetchErrors() bool {
 	return !s.Ailed() && slices.ContainsFunc(s.Alerts, isGroupsFetchError) && !s.hasFiring(isOtherAlert)
 }
 
-// hasFetchErrorsOfSeveralGroups reports whether the card is about such errors of more than one group. They may fetch from
-// different brokers, and a diagnosis of one of them reads only its own.
+// hasFetchErrorsOfSeveralGroups reports whether the card is about the fetch session errors of more than one group. The
+// groups may fetch from different brokers, and a diagnosis of one group reads only that group's brokers.
 func (s *State) hasFetchErrorsOfSeveralGroups() bool {
 	var groups []Subject
 	for _, a := range s.Alerts {
@@ -59,50 +63,55 @@ func (s *State) hasFetchErrorsOfSeveralGroups() bool {
 	return len(groups) > 1 && s.Kind == KindFetch && s.onlyLogsFetchErrors()
 }
 
-// adoptBrokers gives the card to the brokers, where its groups only log the errors of a cache in trouble, or several
-// groups log them. A group's health shows neither that trouble nor its end. It reports whether it has.
+// adoptBrokers turns a card of groups into one of brokers, and reports whether it did. That happens if its groups only
+// log the errors of a cache in trouble, or if several groups log such errors: a group's health shows neither that
+// trouble nor its end.
 func (m *move) adoptBrokers(d diagnose.Diagnosis) bool {
-	s := &m.state
-	f := d.Primary()
-	ofSeveralGroups := s.hasFetchErrorsOfSeveralGroups()
-	ofCacheInTrouble := s.Lead.isGroup() && s.onlyLogsFetchErrors() && isFetchSessionTrouble(f)
+	state := &m.state
+	finding := d.Primary()
+	ofSeveralGroups := state.hasFetchErrorsOfSeveralGroups()
+	ofCacheInTrouble := state.Lead.isGroup() && state.onlyLogsFetchErrors() && isFetchSessionTrouble(finding)
 
 	if !ofSeveralGroups && !ofCacheInTrouble {
 		return false
 	}
 
-	about := Subject{SubjectBroker, subjects.Parse(f.Subject).Name}
-	if ofSeveralGroups || len(s.BrokerFindings) > 1 {
+	about := Subject{SubjectBroker, subjects.Parse(finding.Subject).Name}
+	if ofSeveralGroups || len(state.BrokerFindings) > 1 {
 		about = Subject{Kind: SubjectCluster}
 	}
 
-	for i, a := range s.Alerts {
+	for i, a := range state.Alerts {
 		if isGroupsFetchError(a) {
-			s.Joined = appendNew(s.Joined, a.Subject)
-			s.Alerts[i].Subject = about
+			state.Joined = appendNew(state.Joined, a.Subject)
+			state.Alerts[i].Subject = about
 		}
 	}
 
-	s.Subjects = appendNew(slices.DeleteFunc(s.Subjects, Subject.isGroup), about)
-	s.Lead = Subject{}
-	s.Standings = nil
-	s.Again = true // for the brokers' slots and restarts
+	state.Subjects = appendNew(slices.DeleteFunc(state.Subjects, Subject.isGroup), about)
+	state.Lead = Subject{}
+	state.Standings = nil
+	state.Again = true // for the brokers' slots and restarts
 
 	return true
 }
 
-// findFullCache returns the index of the full cache that a card of one shows next, -1 if none goes on. The card stays
-// with its broker, unless another one's trouble is worse, or its own is ending.
-func (s *State) findFullCache(d diagnose.Diagnosis) int {
-	first := slices.IndexFunc(d.Findings, isStillFullCache)
-	own := slices.IndexFunc(d.Findings, func(f diagnose.Finding) bool { return isStillFullCache(f) && f.Subject == s.cause().Subject })
-	if own < 0 || d.Findings[own].IsEnding() {
+// findFullCache returns the index of the finding that a full cache's card shows next, or -1 if no cache is still full.
+// The card stays with its broker, unless another broker's trouble is worse or its own is ending.
+func (s *State) findFullCache(diagnosis diagnose.Diagnosis) int {
+	findings := diagnosis.Findings
+	first := slices.IndexFunc(findings, isStillFullCache)
+	own := slices.IndexFunc(findings, func(f diagnose.Finding) bool {
+		return isStillFullCache(f) && f.Subject == s.cause().Subject
+	})
+
+	if own < 0 || findings[own].IsEnding() {
 		return first
 	}
 
 	// After a restart, a cache that overflowed is only near its limit until it evicts again.
-	hasOverflowed := overflows(d.Findings[own].Class) || s.hasShown(overflows)
-	if !hasOverflowed || d.Findings[first].Urgency.Exceeds(d.Findings[own].Urgency) {
+	hasOverflowed := overflows(findings[own].Class) || s.hasShown(overflows)
+	if !hasOverflowed || findings[first].Urgency.Exceeds(findings[own].Urgency) {
 		return first
 	}
 
@@ -111,27 +120,27 @@ func (s *State) findFullCache(d diagnose.Diagnosis) int {
 
 // awaitsBrokerOfCache reports whether a restart hides how the card's full cache is doing. A broker that is offline, or
 // leads no partition yet, has no clients: its cache seems fixed, and its neighbours' carry them meanwhile.
-func (s *State) awaitsBrokerOfCache(d diagnose.Diagnosis, t Traits) bool {
-	was := s.cause()
-	if !s.hasClusterCause() || !was.Class.Is(diagnose.FullCache) || !s.IsAiling() {
+func (s *State) awaitsBrokerOfCache(diagnosis diagnose.Diagnosis, traits Traits) bool {
+	cause := s.cause()
+	if !s.hasClusterCause() || !cause.Class.Is(diagnose.FullCache) || !s.IsAiling() {
 		return false
 	}
 
-	idle := listIdleBrokers(d, t)
-	if f := d.Primary(); isStillFullCache(f) {
-		return f.Subject != was.Subject && slices.Contains(idle, was.Subject)
+	idle := listIdleBrokers(diagnosis, traits)
+	if f := diagnosis.Primary(); isStillFullCache(f) {
+		return f.Subject != cause.Subject && slices.Contains(idle, cause.Subject)
 	}
 
 	return len(idle) > 0
 }
 
 // listIdleBrokers returns the brokers that are offline, or wait for their partitions after a restart.
-func listIdleBrokers(d diagnose.Diagnosis, t Traits) (idle []string) {
+func listIdleBrokers(diagnosis diagnose.Diagnosis, t Traits) (idle []string) {
 	for _, id := range t.Offline {
 		idle = append(idle, Broker(id).String())
 	}
 
-	for _, f := range d.Findings {
+	for _, f := range diagnosis.Findings {
 		if leads, _ := f.Fact("leadership_back"); f.Class == diagnose.RestartBurst && leads.Text == "no" {
 			idle = append(idle, f.Subject)
 		}
@@ -147,36 +156,43 @@ func (s State) IsRefillingCache() bool {
 
 // mayBeEmptiedByRestart reports whether a broker has restarted during the card's full cache, and no diagnosis has yet
 // measured that the trouble has ended.
-func (s *State) mayBeEmptiedByRestart(x Standing) bool {
-	was := s.cause()
+func (s *State) mayBeEmptiedByRestart(standing Standing) bool {
+	cause := s.cause()
 	hasEnded := slices.ContainsFunc(s.BrokerFindings, func(f diagnose.Finding) bool {
-		return f.Subject == was.Subject && f.Class.Is(diagnose.FullCache) && f.IsOver()
+		return f.Subject == cause.Subject && f.Class.Is(diagnose.FullCache) && f.IsOver()
 	})
-	return was.Class.Is(diagnose.FullCache) && x.Traits.LastStart.After(s.Since) && !hasEnded
+	return cause.Class.Is(diagnose.FullCache) && standing.Traits.LastStart.After(s.Since) && !hasEnded
 }
 
-// noteBrokerFindings keeps one finding for each broker that has restarted, or whose cache has or had trouble.
-func (m *move) noteBrokerFindings(d diagnose.Diagnosis) {
-	var all []diagnose.Finding
-	for _, f := range d.Findings {
-		if !isAboutFetchSessions(f) {
+// noteBrokerFindings keeps one brief finding for each broker that has restarted, or whose cache has or had trouble.
+func (m *move) noteBrokerFindings(diagnosis diagnose.Diagnosis) {
+	var briefs []diagnose.Finding
+	for _, finding := range diagnosis.Findings {
+		if !isAboutFetchSessions(finding) {
 			continue
 		}
 
 		brief := diagnose.Finding{
-			Class: f.Class, Subject: f.Subject, Headline: f.Headline, Urgency: f.Urgency,
-			Facts: []diagnose.Fact{diagnose.FactYes("over", f.IsOver())},
+			Class:    finding.Class,
+			Subject:  finding.Subject,
+			Headline: finding.Headline,
+			Urgency:  finding.Urgency,
+			Facts:    []diagnose.Fact{diagnose.FactYes("over", finding.IsOver())},
 		}
 
-		i := slices.IndexFunc(all, func(x diagnose.Finding) bool { return x.Subject == f.Subject })
-		if i < 0 {
-			all = append(all, brief)
-		} else if f.Urgency.Exceeds(all[i].Urgency) || (all[i].Class == diagnose.RestartBurst && f.Class.Is(diagnose.FullCache)) {
-			all[i] = brief
+		i := slices.IndexFunc(briefs, func(f diagnose.Finding) bool { return f.Subject == finding.Subject })
+		switch {
+		case i < 0:
+			briefs = append(briefs, brief)
+		case finding.Urgency.Exceeds(briefs[i].Urgency),
+			briefs[i].Class == diagnose.RestartBurst && finding.Class.Is(diagnose.FullCache):
+			briefs[i] = brief
 		}
 	}
 
 	isAlike := func(a, b diagnose.Finding) bool { return gistOf(a) == gistOf(b) }
-	m.requestEditIf(len(all) > 1 && !m.state.hasRecovered() && !slices.EqualFunc(all, m.state.BrokerFindings, isAlike))
-	m.state.BrokerFindings = all
+	hasChanged := !slices.EqualFunc(briefs, m.state.BrokerFindings, isAlike)
+
+	m.requestEditIf(len(briefs) > 1 && !m.state.hasRecovered() && hasChanged)
+	m.state.BrokerFindings = briefs
 }

@@ -6,37 +6,52 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// shortestColour is how long a card keeps a colour at least, unless the trouble gets worse.
+// shortestColour is the least time for which a card keeps a colour, unless the trouble gets worse.
 const shortestColour = 50 * time.Second
 
-// rankColour orders the colours that standings give the card of a trouble.
-func rankColour(x Standing) int {
+// rankColour ranks the colour that a standing gives its card: 0 if it is well, 2 if it is Act now, and 1 in between.
+func rankColour(standing Standing) int {
 	switch {
-	case x.State == diagnose.Well:
+	case standing.State == diagnose.Well:
 		return 0
-	case x.IsUrgent():
+	case standing.IsUrgent():
 		return 2
 	}
 	return 1
 }
 
-// findColourWait returns how long a measurement should wait for the next, so that no colour lasts only seconds: the
-// one before it has only just come, or its own would give way at once, to red or as a restart ends.
-func (s *State) findColourWait(x Standing, now time.Time) time.Duration {
+// findColourWait returns how long the card should wait for the next check before it shows a measurement, so that no
+// colour lasts only seconds. The result is zero or less if there is no need to wait.
+func (s *State) findColourWait(standing Standing, now time.Time) time.Duration {
 	before := s.LeadStanding()
-	x = x.continueCourse(before, now)
-	switch was, is := rankColour(before), rankColour(x); {
-	case !before.Course.Ailed || !s.Lead.isGroup():
-	case is < was:
+	if !before.Course.Ailed || !s.Lead.isGroup() {
+		return 0
+	}
+
+	standing = standing.continueCourse(before, now)
+	oldColour := rankColour(before)
+	newColour := rankColour(standing)
+
+	if newColour < oldColour { // the old colour may have only just come
 		return before.Course.ColouredAt.Add(shortestColour).Sub(now)
-	case was == 0 && is == 1 && x.Pending && (x.Sign.Due.Sub(now) < shortestColour || (x.Sign.Kind == diagnose.SignUnread && now.Sub(before.At) < restartAfter+confirmWithin)):
-		return min(x.Sign.Due.Sub(now), shortestColour)
+	}
+
+	becomesUncertain := oldColour == 0 && newColour == 1 && standing.Pending
+	if !becomesUncertain {
+		return 0
+	}
+
+	// The new colour would give way at once: to red, or as a restart ends.
+	untilVerdict := standing.Sign.Due.Sub(now)
+	mayBeRestarting := standing.Sign.Kind == diagnose.SignUnread && now.Sub(before.At) < restartAfter+confirmWithin
+	if untilVerdict < shortestColour || mayBeRestarting {
+		return min(untilVerdict, shortestColour)
 	}
 
 	return 0
 }
 
-// awaitNextCheck leaves the card as the last check left it.
+// awaitNextCheck leaves the card as the previous check left it, and asks for another check.
 func (m *move) awaitNextCheck(within time.Duration) {
 	m.checkWithin(within)
 	m.shown = !m.lastCheck.kept

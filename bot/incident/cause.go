@@ -15,12 +15,12 @@ func isGroup(subject string) bool { return subjects.Parse(subject).Kind == subje
 
 func isOfGroup(f diagnose.Finding) bool { return isGroup(f.Subject) }
 
-// isOtherGroupThan reports whether it is a group, and a finding is about another.
+// isOtherGroupThan reports whether the subject is a group, and a finding is about another group.
 func (s Subject) isOtherGroupThan(f diagnose.Finding) bool {
 	return s.isGroup() && isOfGroup(f) && groupOf(f) != s
 }
 
-// isOfUnknownGroup reports whether a finding is about a group that the incident isn't.
+// isOfUnknownGroup reports whether a finding is about a group that is not among the incident's subjects.
 func (s *State) isOfUnknownGroup(f diagnose.Finding) bool {
 	return isOfGroup(f) && !s.About(groupOf(f))
 }
@@ -30,7 +30,7 @@ func familyOf(c diagnose.Class) diagnose.Family {
 	return e.Family
 }
 
-// isRestart reports whether a finding is what any restart of a broker brings.
+// isRestart reports whether a finding is only what every restart of a broker brings.
 func isRestart(f diagnose.Finding) bool {
 	return f.Class == diagnose.RestartBurst || (f.Class.Is(diagnose.BrokerAway) && f.Urgency == diagnose.CanWait)
 }
@@ -44,7 +44,7 @@ func isOutage(f diagnose.Finding) bool {
 	return !isOfGroup(f) && (familyOf(f.Class) == diagnose.FamilyBasics || f.Class == diagnose.RestartBurst)
 }
 
-// areBoth reports whether two classes have a nature in common.
+// areBoth reports whether two classes both have a nature.
 func areBoth(a, b diagnose.Class, n diagnose.Nature) bool { return a.Is(n) && b.Is(n) }
 
 // isSameTrouble reports whether two findings can be one fault, seen at different times.
@@ -64,24 +64,28 @@ func isSameTrouble(a, b diagnose.Finding) bool {
 // togetherWithin is how far apart groups may stop and still have one origin.
 const togetherWithin = 90 * time.Second
 
-// stoppedWith reports whether two groups stopped at the same time, in the same way and after the same change, and
-// neither for a cause of its own.
-func (s Standing) stoppedWith(o Standing) bool {
-	if s.Course.Stopped.IsZero() || !o.HasStopped() || s.Course.Stopped.Sub(o.Sign.Since).Abs() > togetherWithin || s.differsInEvictions(o) || s.origin() != o.origin() {
+// stoppedWith reports whether two groups stopped at the same time, in the same way and after the same change. If either
+// has a cause of its own, both must have that class, and on the same topic.
+func (s Standing) stoppedWith(other Standing) bool {
+	switch {
+	case s.Course.Stopped.IsZero(), !other.HasStopped():
 		return false
-	}
-	if !s.lacksOwnCause() || !o.lacksOwnCause() {
-		return s.Class == o.Class && s.Sign.Partition.Topic == o.Sign.Partition.Topic
+	case s.Course.Stopped.Sub(other.Sign.Since).Abs() > togetherWithin:
+		return false
+	case s.differsInEvictions(other), s.origin() != other.origin():
+		return false
+	case !s.lacksOwnCause(), !other.lacksOwnCause():
+		return s.Class == other.Class && s.Sign.Partition.Topic == other.Sign.Partition.Topic
 	}
 
 	evicted := !s.Evicted.Before(s.Course.Stopped.Add(-togetherWithin))
-	otherEvicted := !o.Evicted.Before(o.Sign.Since.Add(-togetherWithin))
+	otherEvicted := !other.Evicted.Before(other.Sign.Since.Add(-togetherWithin))
 
-	return s.Sign.Kind == o.Sign.Kind && evicted == otherEvicted
+	return s.Sign.Kind == other.Sign.Kind && evicted == otherEvicted
 }
 
-// origin is what groups must agree in to have stopped alike. A reader that never joins stops otherwise than a member
-// does, and a standby has no consumer that could have stopped.
+// origin is what groups must have in common to have stopped alike. A reader that never joins its group stops in
+// another way than a member does, and a standby has no consumer that could have stopped.
 type origin struct {
 	after               uint32
 	neverJoins, standby bool
@@ -100,80 +104,88 @@ func (s Standing) lacksOwnCause() bool {
 // hasClusterCause reports whether the card is about brokers or topics, and has found a cause there.
 func (s *State) hasClusterCause() bool { return !s.Lead.isGroup() && s.hasCause() }
 
-// putShownCauseFirst puts first the finding that carries on what the card shows. A diagnosis of brokers
-// finds all that is wrong there, and the worst of it may be another incident's.
-func (s *State) putShownCauseFirst(d diagnose.Diagnosis) diagnose.Diagnosis {
-	if i := s.findContinuation(d); i > 0 {
-		d = withFirst(d, i)
-		d.Findings[0].Unrelated = false
+// putShownCauseFirst lets the finding lead that continues what the card shows. A diagnosis of brokers finds all that is
+// wrong there, and the worst of it may belong to another incident.
+func (s *State) putShownCauseFirst(diagnosis diagnose.Diagnosis) diagnose.Diagnosis {
+	if i := s.findContinuation(diagnosis); i > 0 {
+		diagnosis = withFirst(diagnosis, i)
+		diagnosis.Findings[0].Unrelated = false
 	}
-	return d
+	return diagnosis
 }
 
-// findContinuation returns the index of the finding that carries on a card of brokers or topics, -1 without one.
-func (s *State) findContinuation(d diagnose.Diagnosis) int {
+// findContinuation returns the index of the finding that continues a card of brokers or topics, or -1 without one.
+func (s *State) findContinuation(diagnosis diagnose.Diagnosis) int {
 	if !s.hasClusterCause() {
 		return -1
 	}
 
-	was := s.cause()
-	if i := s.findFullCache(d); i >= 0 && was.Class.Is(diagnose.FullCache) {
+	cause := s.cause()
+	lead := diagnosis.Primary()
+
+	if i := s.findFullCache(diagnosis); i >= 0 && cause.Class.Is(diagnose.FullCache) {
+		return i
+	}
+	if i := slices.IndexFunc(diagnosis.Findings, s.outgrowsRestart); i >= 0 && !lead.Urgency.Exceeds(diagnose.CanWait) {
 		return i
 	}
 
-	if i := slices.IndexFunc(d.Findings, s.outgrowsRestart); i >= 0 && !d.Primary().Urgency.Exceeds(diagnose.CanWait) {
-		return i
+	isCurrentCause := !lead.Unrelated && lead.Class.Decides() && !lead.IsOver()
+	if isRestart(cause) && !isOfGroup(lead) && isCurrentCause {
+		return 0 // the leading finding supersedes the restart
 	}
 
-	f := d.Primary()
-	if isRestart(was) && !isOfGroup(f) && !f.Unrelated && f.Class.Decides() && !f.IsOver() {
-		return 0 // it supersedes the restart
-	}
-
-	return slices.IndexFunc(d.Findings, func(x diagnose.Finding) bool { return isSameTrouble(was, x) && !x.Aside })
+	return slices.IndexFunc(diagnosis.Findings, func(f diagnose.Finding) bool {
+		return isSameTrouble(cause, f) && !f.Aside
+	})
 }
 
-// isIndependent reports whether a diagnosis leads with something that neither confirms,
-// sharpens nor contradicts what the card shows.
-func (s *State) isIndependent(f diagnose.Finding) bool {
-	was := s.cause()
+// isIndependent reports whether a leading finding neither confirms, sharpens nor contradicts what the card shows.
+func (s *State) isIndependent(finding diagnose.Finding) bool {
+	cause := s.cause()
+
 	switch {
-	case s.Lead.isOtherGroupThan(f):
+	case s.Lead.isOtherGroupThan(finding):
 		return true
-	case !was.Class.Decides():
-		return s.isOfUnknownGroup(f) && s.Ailed()
-	case s.Lead.isGroup() && !s.hasRecovered(): // one group's trouble, until it ends
+	case !cause.Class.Decides():
+		return s.isOfUnknownGroup(finding) && s.Ailed()
+	case s.Lead.isGroup() && !s.hasRecovered(): // a group has only one trouble until it recovers
 		return false
-	case isOfGroup(f) && !s.Lead.isGroup() && f.Subject != was.Subject, was.Class.Is(diagnose.FullCache) && isRestart(f):
+	case isOfGroup(finding) && !s.Lead.isGroup() && finding.Subject != cause.Subject:
 		return true
-	case !f.Class.Decides(), isSameTrouble(was, f), s.outgrowsRestart(f):
+	case cause.Class.Is(diagnose.FullCache) && isRestart(finding):
+		return true
+	case !finding.Class.Decides(), isSameTrouble(cause, finding), s.outgrowsRestart(finding):
 		return false
 	}
 
-	_, _, rolling := s.RollingRestart()
-	followsUp := s.isOver() && !s.Ailed() // only to confirm or contradict a provisional verdict
+	_, _, isRolling := s.RollingRestart()
+	isFollowUp := s.isOver() && !s.Ailed() // this check only confirms or contradicts a provisional verdict
 
-	return was.Confidence != diagnose.Provisional || rolling || (s.hasRecovered() && !followsUp)
+	return cause.Confidence != diagnose.Provisional || isRolling || (s.hasRecovered() && !isFollowUp)
 }
 
-// clearCause returns the standing of the card's cause after a diagnosis that no longer finds it: well if that
-// diagnosis could have seen it, else unknown.
-func (s *State) clearCause(d diagnose.Diagnosis, x Standing) Standing {
-	was := s.cause().Class
-	blind := slices.ContainsFunc(d.BlindSpots, func(b diagnose.BlindSpot) bool { return slices.Contains(b.LeavesOpen, was) })
+// clearCause corrects a standing after a diagnosis that no longer finds the card's cause. It is well if that diagnosis
+// could have seen the cause, and unknown otherwise.
+func (s *State) clearCause(diagnosis diagnose.Diagnosis, standing Standing) Standing {
+	class := s.cause().Class
+	isBlind := slices.ContainsFunc(diagnosis.BlindSpots, func(spot diagnose.BlindSpot) bool {
+		return slices.Contains(spot.LeavesOpen, class)
+	})
+
 	switch {
-	case x.State == "":
-	case blind, d.Primary().Class == diagnose.KafkaUnreachable:
-		x.State = diagnose.HealthUnknown
-	case x.State == diagnose.Unwell:
-		x.State = diagnose.Well
+	case standing.State == "": // the diagnosis measures no health
+	case isBlind, diagnosis.Primary().Class == diagnose.KafkaUnreachable:
+		standing.State = diagnose.HealthUnknown
+	case standing.State == diagnose.Unwell:
+		standing.State = diagnose.Well
 	}
 
-	return x
+	return standing
 }
 
-// RollingRestart counts the brokers that are back and all of them, where the card shows a
-// restart and more than one broker has had one.
+// RollingRestart returns how many brokers are back from a restart, and how many the cluster has. ok says that the card
+// shows a restart, and that more than one broker has had one.
 func (s State) RollingRestart() (back, all int, ok bool) {
 	return len(s.Restarted), s.LeadStanding().Traits.Brokers, s.countRolled() > 1
 }
@@ -186,11 +198,15 @@ func (s *State) countRolled() int {
 	return len(s.Restarted) + len(s.LeadStanding().Traits.Offline)
 }
 
-// countRestarts keeps the brokers that are back, also once their start is long ago.
-func (m *move) countRestarts(t Traits) {
-	all := slices.DeleteFunc(slices.Concat(m.state.Restarted, t.Restarted), func(id int32) bool { return slices.Contains(t.Offline, id) })
-	slices.Sort(all)
-	all = slices.Compact(all)
-	m.requestEditIf(len(all) != len(m.state.Restarted))
-	m.state.Restarted = all
+// countRestarts updates the brokers that are back from a restart. They stay listed when their start is no longer recent.
+func (m *move) countRestarts(traits Traits) {
+	isOffline := func(id int32) bool { return slices.Contains(traits.Offline, id) }
+
+	restarted := slices.Concat(m.state.Restarted, traits.Restarted)
+	restarted = slices.DeleteFunc(restarted, isOffline)
+	slices.Sort(restarted)
+	restarted = slices.Compact(restarted)
+
+	m.requestEditIf(len(restarted) != len(m.state.Restarted))
+	m.state.Restarted = restarted
 }

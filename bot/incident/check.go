@@ -22,29 +22,30 @@ type Done struct {
 	// ByID is the same person's id in Slack.
 	ByID string    `json:"by_id,omitempty"`
 	At   time.Time `json:"at"`
-	// Question is what the step asked, if it did. Found is the Answer as a clause. For Unknown, it is what couldn't be told.
+	// Question is what the step asked, if it asked anything. Found words the Answer as a clause; if the answer is Unknown,
+	// it says what couldn't be told.
 	Question string          `json:"question,omitempty"`
 	Answer   diagnose.Answer `json:"answer,omitzero"`
 	Found    string          `json:"found,omitempty"`
-	// WithdrawnBy took that answer back, so that the step is open again.
+	// WithdrawnBy is who took the answer back, which opens the step again.
 	WithdrawnBy string `json:"withdrawn_by,omitempty"`
-	// Occurrence, Subject and Urgency are, with Class, the trouble that it was for.
+	// Occurrence, Subject and Urgency, together with Class, describe the trouble that the step was for.
 	Occurrence int              `json:"occurrence,omitempty"`
 	Subject    Subject          `json:"subject,omitzero"`
 	Urgency    diagnose.Urgency `json:"urgency,omitempty"`
-	// Wait is how long it may take to show, 0 when nothing tells.
+	// Wait is how long its effect may take to show. It is 0 for a step that isn't judged.
 	Wait time.Duration `json:"wait,omitempty"`
-	// Restarts says that it only restarts something: that ends an outage, and keeps no fault away.
+	// Restarts says that the step only restarts something. That ends an outage, but doesn't keep a fault away.
 	Restarts bool `json:"restarts,omitempty"`
-	// Before and After are the measure that it should move, then and when it was judged.
+	// Before and After word the measure that the step should move: when it was done, and when it was judged.
 	Before string `json:"before,omitempty"`
 	After  string `json:"after,omitempty"`
-	// Judged is when that was, and Worked what came out.
+	// Judged is when the step was judged, and Worked is the result.
 	Judged time.Time `json:"judged,omitzero"`
 	Worked bool      `json:"worked,omitempty"`
-	// Uncredited says that the trouble ended after it, and that nothing shows this to be its doing.
+	// Uncredited says that the trouble ended after the step, but nothing shows that the step ended it.
 	Uncredited bool `json:"uncredited,omitempty"`
-	// Passed says that its own check passed although the trouble stands, and Saw what that check saw.
+	// Passed says that the step's own check passed although the trouble goes on. Saw is what that check saw.
 	Passed bool   `json:"passed,omitempty"`
 	Saw    string `json:"saw,omitempty"`
 	// Later is the last change between the step and its judgement: that may be what helped.
@@ -53,29 +54,30 @@ type Done struct {
 	LastStopped time.Time `json:"last_stopped,omitzero"`
 }
 
-// Pending says that it is not known yet whether the step has worked.
+// Pending reports whether it is still unknown if the step has worked.
 func (d Done) Pending() bool { return d.Wait > 0 && d.Judged.IsZero() }
 
 func (s *State) isOfOccurrence(d Done) bool { return d.Occurrence == s.Occurrence }
 
-// DoneSteps returns the ids of the steps that were done or skipped in this occurrence, of the playbook that the card shows.
+// DoneSteps returns the ids of the steps of the card's playbook that were done or skipped in this occurrence.
 func (s State) DoneSteps() []string {
-	var out []string
-	for _, d := range slices.Concat(s.Done, s.Skipped) {
-		if s.isDoneForCard(d) {
-			out = append(out, d.Step)
+	var ids []string
+	for _, step := range slices.Concat(s.Done, s.Skipped) {
+		if s.isDoneForCard(step) {
+			ids = append(ids, step.Step)
 		}
 	}
-	return out
+	return ids
 }
 
 // isDoneForCard reports whether a step is done for the playbook that the card shows.
-func (s *State) isDoneForCard(d Done) bool {
-	return s.isOfOccurrence(d) && d.Class == s.advisedClass() && !s.fellShort(d) && d.WithdrawnBy == ""
+func (s *State) isDoneForCard(step Done) bool {
+	isOfPlaybook := s.isOfOccurrence(step) && step.Class == s.advisedClass()
+	return isOfPlaybook && !s.fellShort(step) && step.WithdrawnBy == ""
 }
 
-// fellShort reports whether a step against a full cache was judged to have failed although the slots were raised. They
-// are still too few, so it is to be done again.
+// fellShort reports whether a step against a full cache was judged to have failed although the slots were raised. There
+// are still too few of them, so the step is to be done again.
 func (s *State) fellShort(d Done) bool {
 	hasFailed := !d.Judged.IsZero() && !d.Worked && !d.Uncredited
 	return hasFailed && d.Class.Is(diagnose.FullCache) && s.Fix.ChangesSetting()
@@ -83,40 +85,57 @@ func (s *State) fellShort(d Done) bool {
 
 // apply records the step, unless the button was for another verdict or was pressed twice.
 func (e StepDone) apply(m *move) {
-	s, x := &m.state, m.state.LeadStanding()
-	if s.Diagnosis == nil || s.advisedClass() != e.Class || len(s.DoneSteps()) != e.Count || len(s.Done) >= maxDone {
+	state := &m.state
+	if state.Diagnosis == nil || state.advisedClass() != e.Class {
+		return
+	}
+	if len(state.DoneSteps()) != e.Count || len(state.Done) >= maxDone {
 		return
 	}
 
+	step := Done{
+		Class:      e.Class,
+		Step:       e.Step,
+		Title:      e.Title,
+		By:         e.By,
+		ByID:       e.ByID,
+		At:         m.now,
+		Occurrence: state.Occurrence,
+	}
+
 	if e.Skipped {
-		s.Skipped = keepLast(s.Skipped, Done{Class: e.Class, Step: e.Step, Title: e.Title, By: e.By, ByID: e.ByID, At: m.now, Occurrence: s.Occurrence}, maxDone)
+		state.Skipped = keepLast(state.Skipped, step, maxDone)
 		m.requestEdit()
 		return
 	}
 
-	s.Done = append(s.Done, Done{
-		Class: e.Class, Step: e.Step, Title: e.Title, By: e.By, ByID: e.ByID, At: m.now, Wait: e.Wait, Restarts: e.Restarts,
-		Question: e.Question, Answer: e.Answer, Found: e.Found,
-		Occurrence: s.Occurrence, Subject: s.leadSubject(), Urgency: s.urgency(), Before: x.describeMeasure(*s.Advised(), e.Class),
-	})
+	step.Wait = e.Wait
+	step.Restarts = e.Restarts
+	step.Question = e.Question
+	step.Answer = e.Answer
+	step.Found = e.Found
+	step.Subject = state.leadSubject()
+	step.Urgency = state.urgency()
+	step.Before = state.LeadStanding().describeMeasure(*state.Advised(), e.Class)
+	state.Done = append(state.Done, step)
 
-	m.needsEdit = true
+	m.requestEdit()
 	m.checkWithin(time.Minute)
 }
 
 // describeMeasure words what a step should move: the lag where that is the trouble, else the strongest
 // observation of the class. It is empty where the diagnosis no longer has either.
-func (s Standing) describeMeasure(d diagnose.Diagnosis, c diagnose.Class) string {
+func (s Standing) describeMeasure(diagnosis diagnose.Diagnosis, class diagnose.Class) string {
 	if !s.Course.Stopped.IsZero() || s.Sign.Kind == diagnose.SignBehind {
 		return "lag " + say.Count(s.lag())
 	}
-	if i := slices.IndexFunc(d.Findings, func(f diagnose.Finding) bool { return f.Class == c }); i >= 0 {
-		return verdictOf(d.Findings[i], s.At).Observed
+	if i := slices.IndexFunc(diagnosis.Findings, func(f diagnose.Finding) bool { return f.Class == class }); i >= 0 {
+		return verdictOf(diagnosis.Findings[i], s.At).Observed
 	}
 	return ""
 }
 
-// describeMembers words what most checks of a group's steps read.
+// describeMembers words the group's size, which is what most checks of a group's steps read.
 func (s Standing) describeMembers() string {
 	if s.Traits.Members == 0 {
 		return ""
@@ -129,58 +148,80 @@ const restartShowsWithin = time.Minute
 
 // checkSteps judges the steps whose time has come.
 func (m *move) checkSteps(e Examined) {
-	s := &m.state
-	d := e.Diagnosis
-	for i := range s.Done {
-		step := &s.Done[i]
-		x := s.standingOf("", step.Subject)
-		waitOver := !m.now.Before(step.At.Add(step.Wait))
-		recovered := s.recoveredAt().After(step.At)
-
-		// After a change, an intermittent fault has to stay away for the whole wait.
-		due := waitOver || step.Class.Is(diagnose.Continuous) || (step.Restarts && recovered)
-		passes := slices.Contains(e.Worked, step.Step) && d.At.After(step.At)
-		isBetter := due && x.isBetterSince(step.At) && (passes || recovered)
-
-		switch {
-		case !step.Pending():
-		case !s.isOfOccurrence(*step), x.At.IsZero(): // its trouble is no longer the card's
-			step.Wait = 0
-		case isBetter, waitOver && !x.isUnsettledSince(step.At), x.loopsDespite(step.At):
-			isSeen := !slices.Contains(e.Unseen, step.Step)
-			step.Judged, step.After = m.now, x.describeMeasure(d, step.Class)
-			step.Later = journal.FindLastChange(d, step.At)
-			step.LastStopped = x.Course.LastStopped
-			step.Worked = isBetter && isSeen && step.Later == nil && step.LastStopped.Sub(step.At) < restartShowsWithin
-			step.Uncredited = isBetter && !step.Worked
-
-			if step.Passed = passes && isSeen && !isBetter; step.Passed {
-				step.Saw = cmp.Or(findRuledOut(d, step.Class), x.describeMembers())
-			}
-
-			// The end has its own reply, so only a step that wasn't enough gets one.
-			m.requestEdit()
-			if !isBetter || x.fallsBehind() {
-				m.reply(Say{Line: LineStep, Step: new(*step)})
-			}
+	for i := range m.state.Done {
+		if step := &m.state.Done[i]; step.Pending() {
+			m.judgeStepIfDue(step, e)
 		}
 	}
 }
 
-// isBetterSince reports whether it is measured well, or has read again since a moment. Where no health
-// was ever measured to be wrong, nothing speaks against it.
+// judgeStepIfDue judges a pending step once its subject is better, or once it is clear that the step wasn't enough.
+func (m *move) judgeStepIfDue(step *Done, e Examined) {
+	state := &m.state
+	diagnosis := e.Diagnosis
+
+	standing := state.standingOf("", step.Subject)
+	if !state.isOfOccurrence(*step) || standing.At.IsZero() { // its trouble is no longer the card's
+		step.Wait = 0
+		return
+	}
+
+	isWaitOver := !m.now.Before(step.At.Add(step.Wait))
+	hasRecovered := state.recoveredAt().After(step.At)
+	passesOwnCheck := slices.Contains(e.Worked, step.Step) && diagnosis.At.After(step.At)
+
+	// After a change, an intermittent fault has to stay away for the whole wait.
+	isDue := isWaitOver || step.Class.Is(diagnose.Continuous) || (step.Restarts && hasRecovered)
+	isBetter := isDue && standing.isBetterSince(step.At) && (passesOwnCheck || hasRecovered)
+	hasFailed := (isWaitOver && !standing.isUnsettledSince(step.At)) || standing.loopsDespite(step.At)
+	if !isBetter && !hasFailed {
+		return
+	}
+
+	step.Judged = m.now
+	step.After = standing.describeMeasure(diagnosis, step.Class)
+	step.Later = journal.FindLastChange(diagnosis, step.At)
+	step.LastStopped = standing.Course.LastStopped
+
+	isEffectSeen := !slices.Contains(e.Unseen, step.Step)
+	deservesCredit := isEffectSeen && step.Later == nil && step.LastStopped.Sub(step.At) < restartShowsWithin
+	step.Worked = isBetter && deservesCredit
+	step.Uncredited = isBetter && !deservesCredit
+
+	step.Passed = passesOwnCheck && isEffectSeen && !isBetter
+	if step.Passed {
+		step.Saw = cmp.Or(findRuledOut(diagnosis, step.Class), standing.describeMembers())
+	}
+
+	// The incident's end has its own reply, so only a step that wasn't enough gets one.
+	m.requestEdit()
+	if !isBetter || standing.fallsBehind() {
+		m.reply(Say{Line: LineStep, Step: new(*step)})
+	}
+}
+
+// isBetterSince reports whether the subject is measured to be well, or has read again since a moment.
 func (s Standing) isBetterSince(at time.Time) bool {
-	return !s.Course.Ailed || (!s.Course.Halt.isActive() && (s.State == diagnose.Well || (s.Course.Resumed.After(at) && !s.IsUrgent())))
+	switch {
+	case !s.Course.Ailed: // its health was never measured to be bad, so nothing speaks against it
+		return true
+	case s.Course.Halt.isActive():
+		return false
+	}
+
+	return s.State == diagnose.Well || (s.Course.Resumed.After(at) && !s.IsUrgent())
 }
 
 func (s Standing) fallsBehind() bool {
 	return s.State == diagnose.Unwell && s.Sign.Kind == diagnose.SignBehind && s.Sign.PerMinute > 0
 }
 
-// isUnsettledSince reports whether it is too early to say that trouble stands: health can't be measured, or
-// the next eviction of a loop has yet to come.
+// isUnsettledSince reports whether it is too early to say that the trouble goes on: health can't be measured, or the
+// next eviction of a loop has yet to come.
 func (s Standing) isUnsettledSince(at time.Time) bool {
-	return (s.Course.Ailed && s.State == diagnose.HealthUnknown) || (s.isLooping() && s.Evicted.Before(at))
+	isUnmeasured := s.Course.Ailed && s.State == diagnose.HealthUnknown
+	awaitsEviction := s.isLooping() && s.Evicted.Before(at)
+	return isUnmeasured || awaitsEviction
 }
 
 // CheckBy is when the next step has to be judged, zero without one.

@@ -2,9 +2,10 @@ package incident
 
 import "github.com/kafka-oncall/kafka-oncall/diagnose"
 
-// What somebody found in a check picks the playbook's branch. It is their word, so it never changes the urgency.
+// A step may ask a question, and the answer picks the playbook's branch. It is only somebody's word, so it never
+// changes the urgency.
 
-// Answers returns those that hold for the playbook that the card shows, by the id of the step that asked.
+// Answers returns the answers that hold for the card's playbook, by the id of the step that asked.
 func (s State) Answers() map[string]diagnose.Answer {
 	answers := map[string]diagnose.Answer{}
 	for _, d := range s.Done {
@@ -15,7 +16,7 @@ func (s State) Answers() map[string]diagnose.Answer {
 	return answers
 }
 
-// LastAnswer returns the newest of them.
+// LastAnswer returns the step with the newest of the [State.Answers].
 func (s State) LastAnswer() (_ Done, found bool) {
 	if i := s.findLastAnswer(); i >= 0 {
 		return s.Done[i], true

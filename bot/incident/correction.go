@@ -13,7 +13,7 @@ type Correction struct {
 	At time.Time `json:"at"`
 	// Shown is the verdict that was wrong.
 	Shown diagnose.Class `json:"shown"`
-	// Really is what it was instead, empty when no class says it.
+	// Really is the true cause. It is empty if no class describes that.
 	Really diagnose.Class `json:"really,omitempty"`
 	Words  string         `json:"words,omitempty"`
 }
@@ -24,8 +24,10 @@ func (e Corrected) apply(m *move) {
 	if len(m.state.Corrections) >= maxCorrections {
 		return
 	}
-	c := e.Correction
-	c.At = m.now
-	m.state.Corrections = append(m.state.Corrections, c)
-	m.addEffect(Say{Line: LineCorrected, Correction: &c})
+
+	correction := e.Correction
+	correction.At = m.now
+
+	m.state.Corrections = append(m.state.Corrections, correction)
+	m.addEffect(Say{Line: LineCorrected, Correction: &correction})
 }

@@ -10,42 +10,46 @@ import (
 
 // alertChanges is what a delivery changed.
 type alertChanges struct {
-	// began: an alert is new or fires again. ended: one was resolved. text: a summary changed.
+	// began says that an alert is new or fires again, ended that one was resolved, and text that a summary changed.
 	began, ended, text bool
-	// alerting: one fired before. news: somebody said that it still fires. repeat: the sender only reminds.
+	// alerting says that an alert fired before the delivery, news that the sender confirmed that one still fires, and
+	// repeat that the delivery is only a reminder.
 	alerting, news, repeat bool
 	// dropped counts the alerts for which the incident has no room.
 	dropped int
 }
 
 func (e Delivered) apply(m *move) {
-	c := alertChanges{repeat: e.Repeat, alerting: m.state.isAlerting(), news: true}
-	added := JoinedIt
-	if m.state.Phase == "" {
-		m.state.Opened = m.now
-		m.state.Since = m.now
-		m.state.Occurrence = 1
-		m.state.Hidden = true
-		added = Opened
+	state := &m.state
+	changes := alertChanges{repeat: e.Repeat, alerting: state.isAlerting(), news: true}
+
+	ifNew := JoinedIt
+	if state.Phase == "" {
+		state.Opened = m.now
+		state.Since = m.now
+		state.Occurrence = 1
+		state.Hidden = true
+		ifNew = Opened
 	}
 
-	for _, a := range e.Alerts {
-		m.wakeForAlert(a.Alert)
+	for _, placed := range e.Alerts {
+		m.wakeForAlert(placed.Alert)
 	}
 
-	for _, a := range e.Alerts {
-		decision, why := m.applyAlert(a, added, &c)
-		m.addEffect(Decided{a.Fingerprint, a.Name, decision, why})
+	for _, placed := range e.Alerts {
+		decision, why := m.applyAlert(placed, ifNew, &changes)
+		m.addEffect(Decided{placed.Fingerprint, placed.Name, decision, why})
 	}
 
 	m.addGroupKey(e.GroupKey)
-	if cut := cmp.Or(e.Truncated+c.dropped, m.state.Truncated); cut != m.state.Truncated {
-		m.state.Truncated = cut
-		c.text = true
+
+	if cut := e.Truncated + changes.dropped; cut != 0 && cut != state.Truncated {
+		state.Truncated = cut
+		changes.text = true
 	}
 
-	m.state.LastNews = m.now
-	m.followAlerts(c)
+	state.LastNews = m.now
+	m.followAlerts(changes)
 	m.askAboutRemainingAlerts(e)
 }
 
@@ -57,35 +61,41 @@ func (m *move) findAlert(fingerprint string) int {
 	return slices.IndexFunc(m.state.Alerts, func(a Alert) bool { return a.Fingerprint == fingerprint })
 }
 
-// applyAlert returns what became of an alert. added is the decision for a new one.
-func (m *move) applyAlert(a Placed, added Decision, c *alertChanges) (Decision, Reason) {
-	switch i := m.findAlert(a.Fingerprint); {
+// applyAlert adds an alert to the incident or updates it, and returns what became of it. ifNew is the decision for an
+// alert that is added.
+func (m *move) applyAlert(placed Placed, ifNew Decision, changes *alertChanges) (Decision, Reason) {
+	state := &m.state
+
+	switch i := m.findAlert(placed.Fingerprint); {
 	case i >= 0:
-		return m.updateAlert(i, a.Alert, c)
-	case !a.Firing:
+		return m.updateAlert(i, placed.Alert, changes)
+	case !placed.Firing:
 		return Ignored, WhyNeverFired
-	case len(m.state.Alerts) >= maxAlerts:
-		c.dropped++
+	case len(state.Alerts) >= maxAlerts:
+		changes.dropped++
 		return Dropped, WhyOverLimit
 	}
 
-	in := a.trimAt(len(m.state.Alerts))
-	in.First = in.Summary
-	in.LastSeen = m.now
-	in.Occurrence = m.state.Occurrence
-	in.EndsAt = time.Time{}
-	in.Unexplained = false // that was another card's answer
-	in.Joined = a.Why == WhyExplained || slices.Contains(m.state.Joined, in.Subject)
+	alert := placed.trimAt(len(state.Alerts))
+	alert.First = alert.Summary
+	alert.LastSeen = m.now
+	alert.Occurrence = state.Occurrence
+	alert.EndsAt = time.Time{}
+	alert.Unexplained = false // that was another card's answer
+	alert.Joined = placed.Why == WhyExplained || slices.Contains(state.Joined, alert.Subject)
 
-	switch m.state.Alerts, c.began = append(m.state.Alerts, in), true; {
-	case m.state.Gathers():
-	case in.Joined:
-		m.state.Joined = appendNew(m.state.Joined, in.Subject)
+	state.Alerts = append(state.Alerts, alert)
+	changes.began = true
+
+	switch {
+	case state.Gathers(): // its only subject is its channel
+	case alert.Joined:
+		state.Joined = appendNew(state.Joined, alert.Subject)
 	default:
-		m.state.Subjects = appendNew(m.state.Subjects, in.Subject)
+		state.Subjects = appendNew(state.Subjects, alert.Subject)
 	}
 
-	return added, a.Why
+	return ifNew, placed.Why
 }
 
 // trimAt drops the labels, texts and links of an alert whose place is beyond those that a card shows. The
@@ -103,105 +113,131 @@ func (a Alert) trimAt(place int) Alert {
 	return a
 }
 
-// resent: the same alert within this time is another replica, another route or
-// a retry; after it, a repeat.
+// resentWithin is the time in which the same alert counts as a duplicate, from another replica, another route or a
+// retry. After that it is a repeat.
 const resentWithin = 30 * time.Second
 
-// updateAlert updates an alert that the incident already holds. startsAt differs between Alertmanager's replicas and moves
-// with repeats, so it is compared only after an end.
-func (m *move) updateAlert(i int, a Alert, c *alertChanges) (Decision, Reason) {
-	k, a := &m.state.Alerts[i], a.trimAt(i)
+// updateAlert updates alert i of the incident from a delivered one. StartsAt differs between Alertmanager's replicas
+// and moves with repeats, so it is compared only with an end.
+func (m *move) updateAlert(i int, delivered Alert, changes *alertChanges) (Decision, Reason) {
+	known := &m.state.Alerts[i]
+	delivered = delivered.trimAt(i)
+
 	switch {
-	case a.Firing && k.Firing:
-		again := !c.repeat && m.now.Sub(k.LastSeen) < resentWithin
-		if k.LastSeen = m.now; k.Watcher {
-			k.Labels, k.Severity = a.Labels, a.Severity // routes go by them
-		}
-
-		if a.Summary != k.Summary {
-			k.Summary = a.Summary
-			c.text = true
-		}
-
-		if again {
-			return Duplicate, WhyResent
-		}
-
-		return Repeated, WhyKnown
-	case a.Firing && !a.StartsAt.After(k.EndsAt):
+	case delivered.Firing && known.Firing:
+		return m.repeatAlert(known, delivered, changes)
+	case delivered.Firing && !delivered.StartsAt.After(known.EndsAt):
 		return Ignored, WhyStaleFiring
-	case a.Firing:
-		k.Firing = true
-		k.StartsAt = a.StartsAt
-		k.EndsAt = time.Time{}
-		k.Summary, k.First, k.LastSeen, k.Occurrence = a.Summary, a.Summary, m.now, m.state.Occurrence
-		k.Severity = a.Severity
-		k.AtSender = ""
-		k.Interval = ""
-		k.Labels = a.Labels
-		k.Fall = a.Fall
-		k.ExplainedAt = time.Time{}
-		k.Unexplained = false
-
-		if a.Subject.isGroup() && k.Subject.Kind == SubjectBroker { // see adoptBrokers; it may be another broker now
-			k.Subject = Subject{Kind: SubjectCluster}
-		}
-
-		c.began = true
+	case delivered.Firing:
+		m.refireAlert(known, delivered)
+		changes.began = true
 		return Refired, WhyLater
-	case !k.Firing:
+	case !known.Firing:
 		return Duplicate, WhyResent
-	case !a.EndsAt.IsZero() && a.EndsAt.Before(k.StartsAt):
+	case !delivered.EndsAt.IsZero() && delivered.EndsAt.Before(known.StartsAt):
 		return Ignored, WhyStaleResolved
 	}
 
-	k.Firing = false
-	k.EndsAt = cmp.Or(a.EndsAt, m.now)
-	k.LastSeen = m.now
-	c.ended = true
+	known.Firing = false
+	known.EndsAt = cmp.Or(delivered.EndsAt, m.now)
+	known.LastSeen = m.now
+	changes.ended = true
 
 	return Ended, WhyKnown
 }
 
-// isWokenBy reports whether the incident is over, and an alert fires that is unknown here or began after its last end.
-func (s State) isWokenBy(a Alert) bool {
-	return s.isOver() && a.Firing && !slices.ContainsFunc(s.Alerts, func(k Alert) bool {
-		return k.Fingerprint == a.Fingerprint && !a.StartsAt.After(k.EndsAt)
-	})
+// repeatAlert updates a firing alert that was delivered as firing again.
+func (m *move) repeatAlert(known *Alert, delivered Alert, changes *alertChanges) (Decision, Reason) {
+	isDuplicate := !changes.repeat && m.now.Sub(known.LastSeen) < resentWithin
+	known.LastSeen = m.now
+
+	if known.Watcher { // routes match on these
+		known.Labels = delivered.Labels
+		known.Severity = delivered.Severity
+	}
+
+	if delivered.Summary != known.Summary {
+		known.Summary = delivered.Summary
+		changes.text = true
+	}
+
+	if isDuplicate {
+		return Duplicate, WhyResent
+	}
+	return Repeated, WhyKnown
+}
+
+// refireAlert makes a resolved alert fire again.
+func (m *move) refireAlert(known *Alert, delivered Alert) {
+	known.Firing = true
+	known.StartsAt = delivered.StartsAt
+	known.EndsAt = time.Time{}
+	known.LastSeen = m.now
+	known.Occurrence = m.state.Occurrence
+
+	known.Summary = delivered.Summary
+	known.First = delivered.Summary
+	known.Severity = delivered.Severity
+	known.Labels = delivered.Labels
+	known.Fall = delivered.Fall
+
+	known.AtSender = ""
+	known.Interval = ""
+	known.ExplainedAt = time.Time{}
+	known.Unexplained = false
+
+	// adoptBrokers has moved this group's alert to a broker. This time the errors may come from another one.
+	if delivered.Subject.isGroup() && known.Subject.Kind == SubjectBroker {
+		known.Subject = Subject{Kind: SubjectCluster}
+	}
+}
+
+// isWokenBy reports whether the incident is over, and an alert fires that is new to it or began after its last end.
+func (s State) isWokenBy(alert Alert) bool {
+	hasEndedSince := func(known Alert) bool {
+		return known.Fingerprint == alert.Fingerprint && !alert.StartsAt.After(known.EndsAt)
+	}
+	return s.isOver() && alert.Firing && !slices.ContainsFunc(s.Alerts, hasEndedSince)
 }
 
 // followAlerts asks for the replies, the edit and the diagnosis that follow from changed alerts.
-func (m *move) followAlerts(c alertChanges) {
-	s := &m.state
+func (m *move) followAlerts(changes alertChanges) {
+	state := &m.state
+
 	switch {
-	case s.Phase == "" && c.began:
+	case state.Phase == "" && changes.began:
 		m.enter(Firing)
-	case s.Phase == Unknown && c.news && s.isAlerting():
+	case state.Phase == Unknown && changes.news && state.isAlerting():
 		m.enter(Firing)
 		m.reply(Say{Line: LineNewsAgain})
-	case s.isOver():
+	case state.isOver():
 		return
 	}
 
-	top, severity := s.findPeakSeverity()
-	if s.Peak > 0 && top > s.Peak && !s.Waking {
+	rank, severity := state.findPeakSeverity()
+	if state.Peak > 0 && rank > state.Peak && !state.Waking {
 		m.reply(Say{Line: LineSeverity, Severity: severity, Broadcast: true})
 	}
+	state.Peak = max(state.Peak, rank)
 
-	s.Peak = max(s.Peak, top)
-	s.Again = s.Again || c.began || (c.ended && !s.isAlerting() && s.Ailed())
-	if c.began && !c.alerting {
+	hasLastAlertEnded := changes.ended && !state.isAlerting()
+	if changes.began || (hasLastAlertEnded && state.Ailed()) {
+		state.Again = true
+	}
+
+	if changes.began && !changes.alerting {
 		m.scheduleSenderCheck()
 	}
 
-	m.needsEdit = m.needsEdit || ((c.began || c.ended || c.text) && !s.Waking)
+	hasChanged := changes.began || changes.ended || changes.text
+	m.requestEditIf(hasChanged && !state.Waking)
 }
 
 func (s *State) findPeakSeverity() (top int, severity string) {
-	for a := range s.firing() {
-		if !a.Watcher && a.Rank() > top {
-			top = a.Rank()
-			severity = a.Severity
+	for alert := range s.firing() {
+		if !alert.Watcher && alert.Rank() > top {
+			top = alert.Rank()
+			severity = alert.Severity
 		}
 	}
 	return top, severity
@@ -209,7 +245,7 @@ func (s *State) findPeakSeverity() (top int, severity string) {
 
 func (e MovedOut) apply(m *move) {
 	m.state.Alerts = slices.DeleteFunc(m.state.Alerts, func(a Alert) bool { return a.Fingerprint == e.Fingerprint })
-	m.needsEdit = true
+	m.requestEdit()
 }
 
 // ignoreAlerts records that alerts for a closed incident were ignored.

@@ -27,9 +27,9 @@ type Dismissal struct {
 	Reason DismissReason `json:"reason"`
 	By     string        `json:"by"`
 	ByID   string        `json:"by_id,omitempty"`
-	// Group is the one that is a job, or is ignored.
+	// Group is the group that is declared a job, or is ignored.
 	Group string `json:"group,omitempty"`
-	// Topic is the one that is ignored, on a card that has no other.
+	// Topic is the topic that is ignored, on a card that has no other.
 	Topic string `json:"topic,omitempty"`
 	// Retired says that the group is ignored only until it reads again.
 	Retired bool `json:"retired,omitempty"`
@@ -42,65 +42,79 @@ type Dismissal struct {
 	Until time.Time `json:"until"`
 }
 
-// Dismissed says that somebody closed the card. On a card of several groups, one that names a group moves that to a closed card of its own.
+// Dismissed says that somebody closed the card. If the order names one of the card's several groups, that group moves
+// to a closed card of its own.
 type Dismissed struct{ Dismissal }
 
 // Unmuted says that somebody took back the card's dismissal, and any silence that only the bot keeps.
 type Unmuted struct{ By string }
 
 func (e Dismissed) apply(m *move) {
-	d := e.Dismissal
+	dismissal := e.Dismissal
 	group := Subject{SubjectGroup, e.Group}
-	d.At = m.now
-	d.Until = cmp.Or(d.Until, m.now.Add(DismissalHolds))
+	dismissal.At = m.now
+	dismissal.Until = cmp.Or(dismissal.Until, m.now.Add(DismissalHolds))
 
 	switch {
 	case m.state.isOver():
 		return
-	case d.Group != "" && m.state.Gathers():
+	case dismissal.Group != "" && m.state.Gathers():
 		m.removeSubjects(group)
-	case d.Group != "" && (m.state.hasOthersAiling(d) || m.state.Lead != group):
-		m.splitSubjects([]Subject{group}, &d)
+	case dismissal.Group != "" && (m.state.hasOthersAiling(dismissal) || m.state.Lead != group):
+		m.splitSubjects([]Subject{group}, &dismissal)
 		m.checkNow = true // the card may show that group's diagnosis
-	case m.state.goesBeyond(d): // the card stays, for the brokers
+	case m.state.goesBeyond(dismissal): // the card stays, for the brokers
 	default:
-		m.state.Dismissal = &d
+		m.state.Dismissal = &dismissal
 		m.state.Again = true
 		m.state.Flapping = false
 		m.state.markTroubleKnown(m.now)
 	}
 
-	m.reply(Say{Line: LineDismissed, Dismissal: &d})
+	m.reply(Say{Line: LineDismissed, Dismissal: &dismissal})
 }
 
-func (s *State) hasOthersAiling(d Dismissal) bool {
-	return slices.ContainsFunc(s.listAiled(), func(x Standing) bool { return x.Subject != Subject{SubjectGroup, d.Group} })
+// hasOthersAiling reports whether any subject but the order's group was unwell in this occurrence.
+func (s *State) hasOthersAiling(order Dismissal) bool {
+	group := Subject{SubjectGroup, order.Group}
+	return slices.ContainsFunc(s.listAiled(), func(x Standing) bool { return x.Subject != group })
 }
 
 // goesBeyond reports whether an order names a group, and the card has trouble that isn't that group's: another
 // group's, or a brokers' outage that has no other thread.
-func (s *State) goesBeyond(d Dismissal) bool {
+func (s *State) goesBeyond(order Dismissal) bool {
+	if order.Group == "" {
+		return false
+	}
+
 	lead := s.LeadStanding()
-	return d.Group != "" && (s.hasOthersAiling(d) || (s.isBrokerOutage() && lead.IsUrgent() && !lead.ByBroker))
+	isOnlyThreadOfOutage := s.isBrokerOutage() && lead.IsUrgent() && !lead.ByBroker
+
+	return s.hasOthersAiling(order) || isOnlyThreadOfOutage
 }
 
-// reinstateIfWorse opens a closed card again: if it goes beyond the order, if its trouble has got worse,
-// unless its group is ignored, or if it is Act now when the order's time is up.
+// reinstateIfWorse opens a closed card again in three cases: it has trouble that the order isn't about, its trouble has
+// got worse and isn't ignored, or it is still Act now when the order's time is up.
 func (m *move) reinstateIfWorse() {
-	s := &m.state
-	d := m.state.Dismissal
-	if d.Group != "" && s.Known.Urgency == "" { // it came from another card, where the order was for this trouble
-		m.state.markTroubleKnown(m.now)
+	state := &m.state
+	order := state.Dismissal
+
+	if order.Group != "" && state.Known.Urgency == "" { // the order was given on another card, for this same trouble
+		state.markTroubleKnown(m.now)
 	}
 
-	worse := m.outageGrew || s.hasNewOutage() || (s.urgency().Exceeds(s.Known.Urgency) && s.urgency().Exceeds(diagnose.UrgencyUnknown))
-	if s.goesBeyond(*d) || (worse && d.Reason != AsIgnored) || (m.checked && !m.now.Before(d.Until) && len(s.listOutages()) > 0) {
+	urgency := state.urgency()
+	isMoreUrgentNow := urgency.Exceeds(state.Known.Urgency) && urgency.Exceeds(diagnose.UrgencyUnknown)
+	isWorse := m.outageGrew || state.hasNewOutage() || isMoreUrgentNow
+	outlastsOrder := m.checked && !m.now.Before(order.Until) && len(state.listOutages()) > 0
+
+	if state.goesBeyond(*order) || (isWorse && order.Reason != AsIgnored) || outlastsOrder {
 		m.liftDismissal()
-		m.reply(Say{Line: LineReinstated, Dismissal: d})
+		m.reply(Say{Line: LineReinstated, Dismissal: order})
 	}
 }
 
-// liftDismissal makes a mention due, whoever had acknowledged the card before it was closed.
+// liftDismissal opens the card and makes a mention due, even if somebody had acknowledged it before it was closed.
 func (m *move) liftDismissal() {
 	m.state.Dismissal = nil
 	m.resetMentions()
@@ -108,25 +122,28 @@ func (m *move) liftDismissal() {
 }
 
 func (e Unmuted) apply(m *move) {
-	s := &m.state
-	d := m.state.Dismissal
-	local := s.silence().Local && !s.silence().Posted
+	state := &m.state
+	order := state.Dismissal
 
-	if local {
-		s.Silence = nil
-		s.Timers.Silence = 0
+	hasLocalSilence := state.silence().Local && !state.silence().Posted
+	if hasLocalSilence {
+		state.Silence = nil
+		state.Timers.Silence = 0
 	}
 
-	if d != nil && !s.isOver() { // without the order, a card that ended by it would claim a recovery
-		by := s.AckedBy
-		id := s.AckedID
+	if order != nil && !state.isOver() { // a card that ended under the order keeps it, or it would claim a recovery
+		ackedBy := state.AckedBy
+		ackedID := state.AckedID
 		m.liftDismissal()
-		s.AckedBy, s.AckedID = by, id // only the order is taken back
+
+		// Only the order is taken back, so the acknowledgement stays.
+		state.AckedBy = ackedBy
+		state.AckedID = ackedID
 	}
 
-	if local || d != nil || s.RetiredBy != "" {
-		s.RetiredBy = ""
-		s.Again = true
-		m.reply(Say{Line: LineUnmuted, By: e.By, Dismissal: d})
+	if hasLocalSilence || order != nil || state.RetiredBy != "" {
+		state.RetiredBy = ""
+		state.Again = true
+		m.reply(Say{Line: LineUnmuted, By: e.By, Dismissal: order})
 	}
 }

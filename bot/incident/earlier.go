@@ -7,8 +7,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Earlier returns what the incident's next check has to know of those before it. recovered is when its group's trouble
-// on another card was over: see [Index.FindLastRecovery].
+// Earlier returns what the incident's next check needs to know of the previous ones. recovered is when its group's
+// trouble on another card was over: see [Index.FindLastRecovery].
 func (s State) Earlier(recovered time.Time) *diagnose.Earlier {
 	earlier := &diagnose.Earlier{Recovered: later(s.EndedBefore, recovered)}
 
@@ -30,10 +30,10 @@ func (s State) Earlier(recovered time.Time) *diagnose.Earlier {
 	}
 
 	earlier.Rates = cause.EarlierRates()
-	for _, v := range s.History {
-		isOwn := v.Subject == cause.Subject && !v.At.Before(s.Since)
-		if isOwn && namesCause(diagnose.Finding{Class: v.Class}) {
-			earlier.Causes = append(earlier.Causes, diagnose.EarlierCause{Class: v.Class, At: v.At})
+	for _, entry := range s.History {
+		isOwn := entry.Subject == cause.Subject && !entry.At.Before(s.Since)
+		if isOwn && namesCause(diagnose.Finding{Class: entry.Class}) {
+			earlier.Causes = append(earlier.Causes, diagnose.EarlierCause{Class: entry.Class, At: entry.At})
 		}
 	}
 

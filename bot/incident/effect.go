@@ -7,8 +7,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// The cause is what explains the beginning. This file tells what merely follows: from the cause, from
-// the restart that is to fix it, or from an outage of the brokers.
+// A card's cause is what explains the beginning of its trouble. This file recognises findings that are only
+// consequences: of that cause, of the restart that is to fix it (the remedy), or of an outage of the brokers.
 
 // isConsequence reports whether the leading finding only follows from a restart, or from an outage of brokers.
 func (s Standing) isConsequence() bool { return s.Remedy || s.ByBroker }
@@ -16,107 +16,156 @@ func (s Standing) isConsequence() bool { return s.Remedy || s.ByBroker }
 // restartAfter is how soon after its trouble began somebody may restart a consumer.
 const restartAfter = time.Minute
 
-// isRemedy reports whether a group's diagnosis leads with a loss that a restart brings, of a consumer that
-// didn't fall silent as the trouble began. One that begins a new outage is a cause, and one like the cause is more of it.
-func (m *move) isRemedy(x Standing, c Course) bool {
+// isRemedy reports whether a group's leading finding is a loss that a restart brings, of a consumer that didn't fall
+// silent as the trouble began.
+func (m *move) isRemedy(standing Standing, course Course) bool {
+	class := standing.Class
 	cause := m.state.cause().Class
-	fits := x.Class.Is(diagnose.FollowsRestart) && !((x.Repeats || x.Class.Is(diagnose.Recurs)) && x.isLooping())
-	likeCause := x.Class == cause || areBoth(x.Class, cause, diagnose.ProcessDied)
-	apart := c.Ailed && !x.Lost.IsZero() && (x.Lost.Sub(c.Began)-x.Traits.sessionTimeout()).Abs() > restartAfter
-	return fits && !likeCause && apart && m.expectsRestart(x) && (!x.HasStopped() || c.Halt.isActive())
+
+	switch {
+	case !class.Is(diagnose.FollowsRestart):
+		return false
+	case standing.isLooping() && (standing.Repeats || class.Is(diagnose.Recurs)):
+		return false
+	case class == cause, areBoth(class, cause, diagnose.ProcessDied): // a loss like the cause is more of it
+		return false
+	case !course.Ailed, standing.Lost.IsZero():
+		return false
+	case standing.HasStopped() && !course.Halt.isActive(): // a loss that begins a new outage is a cause
+		return false
+	}
+
+	fellSilentAfter := standing.Lost.Sub(course.Began) - standing.Traits.sessionTimeout()
+	return fellSilentAfter.Abs() > restartAfter && m.expectsRestart(standing)
 }
 
-// expectsRestart reports whether somebody may still be deploying the fix. After the recovery that takes
-// somebody who has answered the card, or a successor for the lost consumer.
-func (m *move) expectsRestart(x Standing) bool {
-	since := m.now.Sub(cmp.Or(m.state.Gone, m.now))
-	return !m.state.hasRecovered() || (m.state.isInvolved() && since < relapseWithin) || (x.Class == diagnose.ProcessReplaced && since < alertLingers)
+// expectsRestart reports whether somebody may still be deploying the fix. After the recovery, that is believed only if
+// somebody is involved in the card, or if the lost consumer has a successor.
+func (m *move) expectsRestart(standing Standing) bool {
+	if !m.state.hasRecovered() {
+		return true
+	}
+
+	sinceRecovery := m.now.Sub(cmp.Or(m.state.Gone, m.now))
+	isBeingFixed := m.state.isInvolved() && sinceRecovery < relapseWithin
+	hasSuccessor := standing.Class == diagnose.ProcessReplaced && sinceRecovery < alertLingers
+
+	return isBeingFixed || hasSuccessor
 }
 
-// accountsForLoop reports whether what looks like a loop is only an outage and its remedy: Kafka shows the kill of a hung
-// consumer as one more eviction. A loop is real once the group has read between two evictions and a process survived.
-func (c Course) accountsForLoop(x Standing) bool {
-	duringOutage := c.Halt.isActive() || !x.Evicted.After(c.Resumed)
-	return x.isLooping() && duringOutage && !x.mayHaveStopped() && cmp.Or(c.Trigger, c.StoppedBy).Timeout() == x.Class.Trigger() &&
-		(x.Evicted.Sub(c.Rested) >= x.Period || c.StoppedBy.Is(diagnose.ProcessDied))
+// accountsForLoop reports whether what looks like a loop is only an outage and its remedy: Kafka shows the kill of a
+// hung consumer as one more eviction. A loop is real once the group has read between two evictions and a process
+// survived.
+func (c Course) accountsForLoop(standing Standing) bool {
+	if !standing.isLooping() || standing.mayHaveStopped() {
+		return false
+	}
+
+	wasEvictedInOutage := c.Halt.isActive() || !standing.Evicted.After(c.Resumed)
+	hasSameTimeout := cmp.Or(c.Trigger, c.StoppedBy).Timeout() == standing.Class.Trigger()
+	restedBetweenEvictions := standing.Evicted.Sub(c.Rested) >= standing.Period
+
+	return wasEvictedInOutage && hasSameTimeout && (restedBetweenEvictions || c.StoppedBy.Is(diagnose.ProcessDied))
 }
 
-// markConsequence marks a measurement whose leading finding is no trouble of the group's own, and leaves
-// its state to measured health.
-func (m *move) markConsequence(x Standing) Standing {
-	c := m.state.standingOf(x.Cluster, x.Subject).Course
-	x.Traits.Excused = x.Traits.Excused || (m.state.Dismissal != nil && m.state.Dismissal.Reason == AsJob)
-	x.ByBroker, x.Remedy = m.followsOutage(x), m.isRemedy(x, c)
+// markConsequence sets Remedy or ByBroker on a measurement whose leading finding is no trouble of the group's own. Its
+// state then follows measured health alone.
+func (m *move) markConsequence(standing Standing) Standing {
+	state := &m.state
+	course := state.standingOf(standing.Cluster, standing.Subject).Course
 
-	if c.accountsForLoop(x) {
-		x.Remedy = true
-		x.Period = 0
+	if state.Dismissal != nil && state.Dismissal.Reason == AsJob {
+		standing.Traits.Excused = true
+	}
+
+	standing.ByBroker = m.followsOutage(standing)
+	standing.Remedy = m.isRemedy(standing, course)
+
+	if course.accountsForLoop(standing) {
+		standing.Remedy = true
+		standing.Period = 0
 	}
 
 	// Losses that age out of sight can make a loop's period seem longer. Only a new eviction shows that it goes on.
-	if m.state.hasRecovered() && x.isLooping() && x.Sign.Kind == "" && !x.hasEvictionSince(m.state.recallAfterEnd(x.Cluster, x.Subject)) {
-		x.State = diagnose.Well
-		x.Period = 0
+	showsOnlyLoop := standing.isLooping() && standing.Sign.Kind == ""
+	if state.hasRecovered() && showsOnlyLoop {
+		known := state.recallAfterEnd(standing.Cluster, standing.Subject)
+		if !standing.hasEvictionSince(known) {
+			standing.State = diagnose.Well
+			standing.Period = 0
+		}
 	}
+
+	isWellGroup := standing.Subject.isGroup() && standing.State == diagnose.Well
+	isUnwellByRestart := standing.Remedy && standing.State == diagnose.Unwell
 
 	switch {
-	case x.Subject.isGroup() && x.State == diagnose.Well && x.BrokersDown && m.state.isBrokerOutage(): // one group's recovery doesn't end that
-		x.State = diagnose.HealthUnknown
-		x.Pending = true
-	case x.ByBroker && x.State != diagnose.Well:
-		x.State = diagnose.HealthUnknown
-		x.Pending = true
-		x.Urgency = diagnose.UrgencyUnknown
-		x.Sign = diagnose.Sign{}
-	case !x.Remedy, x.State != diagnose.Unwell, x.Sign.State == diagnose.Unwell, x.isLooping():
-	case x.Sign.State == diagnose.HealthUnknown:
-		x.State = diagnose.HealthUnknown
-		x.Pending = true
+	case isWellGroup && standing.BrokersDown && state.isBrokerOutage(): // one group's recovery doesn't end the outage
+		standing.markPending()
+	case standing.ByBroker && standing.State != diagnose.Well:
+		standing.markPending()
+		standing.Urgency = diagnose.UrgencyUnknown
+		standing.Sign = diagnose.Sign{}
+	case !isUnwellByRestart, standing.Sign.State == diagnose.Unwell, standing.isLooping(): // its state is right
+	case standing.Sign.State == diagnose.HealthUnknown:
+		standing.markPending()
 	default:
-		x.State = diagnose.Well
-		x.Urgency = diagnose.Today
+		standing.State = diagnose.Well
+		standing.Urgency = diagnose.Today
 	}
 
-	return x
+	return standing
 }
 
-// recallAfterEnd returns a subject's last standing, with every loss from before the recovery as known: an old one may only
-// now be taken for an eviction.
+// recallAfterEnd returns a subject's last standing, in which every loss from before the recovery counts as known. A
+// diagnosis may only now take an old loss for an eviction.
 func (s *State) recallAfterEnd(cluster string, sub Subject) Standing {
 	known := s.standingOf(cluster, sub)
 	known.Evicted = later(known.Evicted, s.recoveredAt().Add(-time.Minute))
 	return known
 }
 
-// explainsAsConsequence reports whether the card's cause stays, although the diagnosis of its unwell group leads with f.
-func (s *State) explainsAsConsequence(f diagnose.Finding, before, x Standing) bool {
-	was := s.cause()
+// explainsAsConsequence reports whether the card keeps its cause, although the diagnosis of its unwell group leads with
+// another finding. before is the group's standing at the previous check.
+func (s *State) explainsAsConsequence(finding diagnose.Finding, before, standing Standing) bool {
+	cause := s.cause()
+	isBehind := standing.Sign.Kind == diagnose.SignBehind
+	wasHarmless := !before.Course.Ailed && cause.Urgency == diagnose.CanWait
+	isOverdueLag := finding.Class == diagnose.LagStableGroup && isBehind && standing.Traits.Overdue
+
 	switch {
-	case x.Remedy:
+	case standing.Remedy:
 		return true
-	case !s.Lead.isGroup(), !namesCause(was), was.Class == f.Class:
+	case !s.Lead.isGroup(), !namesCause(cause), cause.Class == finding.Class:
 		return false
-	case f.Class.Is(diagnose.CutsOffClients):
-		return isOfGroup(was)
-	case s.Lead.isOtherGroupThan(was):
+	case finding.Class.Is(diagnose.CutsOffClients):
+		return isOfGroup(cause)
+	case s.Lead.isOtherGroupThan(cause):
 		return false
-	case !before.Course.Ailed && was.Urgency == diagnose.CanWait && was.Class.Is(diagnose.TellsLosses):
-		return false // a loss that did no harm explains none
-	case s.isAboutEarlierLosses(f, x), !f.Class.Decides() && x.Sign.Kind == diagnose.SignBehind && was.Class.Is(diagnose.Lags):
-		return true // not knowing takes nothing from the card
-	case f.Class.Decides() && s.beganAfterImprovement(x):
+	case wasHarmless && cause.Class.Is(diagnose.TellsLosses):
+		return false // a loss that did no harm doesn't explain later harm
+	case s.isAboutEarlierLosses(finding, standing):
+		return true
+	case !finding.Class.Decides() && isBehind && cause.Class.Is(diagnose.Lags):
+		return true // a check that can't tell why the group lags doesn't take the known reason away
+	case finding.Class.Decides() && s.beganAfterImprovement(standing):
 		return false
-	case f.Class == diagnose.LagStableGroup && was.Class.Is(diagnose.Hangs) && x.Sign.Kind == diagnose.SignBehind && x.Traits.Overdue:
+	case isOverdueLag && cause.Class.Is(diagnose.Hangs):
 		return false // what looked like a hang was a slow batch
-	case areBoth(was.Class, f.Class, diagnose.Hangs) && f.Class.Decides():
-		return false // more or fewer of a consumer's partitions stand
-	case f.Class.Is(diagnose.Symptom):
-		return was.Class.Empties() || (!before.Course.Stopped.IsZero() && !areBoth(was.Class, f.Class, diagnose.Lags)) || !f.Class.Decides()
+	case areBoth(cause.Class, finding.Class, diagnose.Hangs) && finding.Class.Decides():
+		return false // the hang now stops more or fewer of a consumer's partitions
+	case finding.Class.Is(diagnose.Symptom):
+		followsStop := !before.Course.Stopped.IsZero() && !areBoth(cause.Class, finding.Class, diagnose.Lags)
+		return cause.Class.Empties() || followsStop || !finding.Class.Decides()
 	}
 
-	// While the brokers are away, a diagnosis weighs a loss against their outage itself.
-	mayBeItsLoss := was.Class.Is(diagnose.KillsMembers) || (was.Class.Is(diagnose.CutsOffClients) && !x.BrokersDown)
-	return f.Class.Is(diagnose.TellsLosses) && f.Confidence != diagnose.Confirmed && mayBeItsLoss && !correctsGuess(was, f)
+	isUnconfirmedLoss := finding.Class.Is(diagnose.TellsLosses) && finding.Confidence != diagnose.Confirmed
+
+	// While the brokers are away, the diagnosis itself weighs a loss against their outage.
+	followsBrokers := cause.Class.Is(diagnose.CutsOffClients) && !standing.BrokersDown
+	mayCauseLoss := cause.Class.Is(diagnose.KillsMembers) || followsBrokers
+
+	return isUnconfirmedLoss && mayCauseLoss && !correctsGuess(cause, finding)
 }
 
 // correctsGuess reports whether consumers that seemed to crash have turned out to overrun their poll limit. A crash
@@ -128,27 +177,52 @@ func correctsGuess(was, f diagnose.Finding) bool {
 
 // beganAfterImprovement reports whether a group was measured healthy after the card's cause last showed, and has
 // stopped or begun to lose members only since.
-func (s *State) beganAfterImprovement(x Standing) bool {
-	was := s.cause()
-	improved := x.Course.Improved
-	began := x.Evicted
-	if x.HasStopped() {
-		began = x.Sign.Since
+func (s *State) beganAfterImprovement(standing Standing) bool {
+	var began time.Time
+	switch {
+	case standing.HasStopped():
+		began = standing.Sign.Since
+	case standing.isLooping():
+		began = standing.Evicted
+	default:
+		return false
 	}
-	return began.After(improved) && improved.After(later(s.findNamedAt(), later(was.At, was.Dropout().At))) && (x.HasStopped() || x.isLooping())
+
+	cause := s.cause()
+	causeLastShowed := later(s.findNamedAt(), later(cause.At, cause.Dropout().At))
+	improved := standing.Course.Improved
+
+	return improved.After(causeLastShowed) && began.After(improved)
 }
 
-// isAboutEarlierLosses reports whether a finding is about losses that came before the card's cause took over from them.
-func (s *State) isAboutEarlierLosses(f diagnose.Finding, x Standing) bool {
-	isLeftBehind := s.hasShown(func(c diagnose.Class) bool { return c.IsSameCause(f.Class) && c.Is(diagnose.TellsLosses) })
-	return f.Class.Is(diagnose.TellsLosses) && !s.cause().Class.Is(diagnose.TellsLosses) && isLeftBehind && x.Evicted.Before(s.findNamedAt())
+// isAboutEarlierLosses reports whether a finding is about losses that the card showed before its present cause.
+func (s *State) isAboutEarlierLosses(finding diagnose.Finding, standing Standing) bool {
+	if !finding.Class.Is(diagnose.TellsLosses) || s.cause().Class.Is(diagnose.TellsLosses) {
+		return false
+	}
+
+	isSameLoss := func(c diagnose.Class) bool { return c.IsSameCause(finding.Class) && c.Is(diagnose.TellsLosses) }
+	return s.hasShown(isSameLoss) && standing.Evicted.Before(s.findNamedAt())
 }
 
 // isOwnEviction reports whether the diagnosis of a group that is well names the eviction that its card is about, or
 // that its hang led to.
-func isOwnEviction(was, f diagnose.Finding, x Standing) bool {
-	same := (x.Course.Stopped.IsZero() && !was.Class.Is(diagnose.Lags)) || was.Class == f.Class || (was.Class == diagnose.SlowBatch && was.Class.IsSameCause(f.Class))
-	return f.Family == diagnose.FamilyEvictionTrigger && was.Subject == f.Subject && (same || correctsGuess(was, f)) && !x.isConsequence()
+func isOwnEviction(cause, finding diagnose.Finding, standing Standing) bool {
+	isEvictionOfGroup := finding.Family == diagnose.FamilyEvictionTrigger && cause.Subject == finding.Subject
+	if !isEvictionOfGroup || standing.isConsequence() {
+		return false
+	}
+
+	switch {
+	case standing.Course.Stopped.IsZero() && !cause.Class.Is(diagnose.Lags):
+		return true
+	case cause.Class == finding.Class:
+		return true
+	case cause.Class == diagnose.SlowBatch && cause.Class.IsSameCause(finding.Class):
+		return true
+	}
+
+	return correctsGuess(cause, finding)
 }
 
 // catchUpWindow is how long after a stop lag is still put down to that stop: rates are measured over this span.
@@ -156,31 +230,56 @@ const catchUpWindow = 5 * time.Minute
 
 // CatchUpBy is when the rates of a group that is behind will no longer include its stop. It is zero once they don't.
 func (s Standing) CatchUpBy() time.Time {
-	by := s.Course.LastStopped.Add(catchUpWindow)
-	if s.State != diagnose.Unwell || s.Sign.Kind != diagnose.SignBehind || s.isLooping() || !s.At.Before(by) {
+	isOnlyBehind := s.State == diagnose.Unwell && s.Sign.Kind == diagnose.SignBehind && !s.isLooping()
+	deadline := s.Course.LastStopped.Add(catchUpWindow)
+
+	if !isOnlyBehind || !s.At.Before(deadline) {
 		return time.Time{}
 	}
-	return by
+	return deadline
 }
 
-// needsOwnSteps reports whether an effect has become trouble that the cause's steps don't fix.
-func needsOwnSteps(was, f diagnose.Finding, x Standing) bool {
-	outdated := x.Course.Restarted || !was.Class.Empties() || f.Class.Is(diagnose.CutsOffClients) || x.hasOutlivedDeaths(was)
-	hadTimeToCatchUp := x.At.Sub(later(x.Course.LastStopped, x.Evicted)) >= catchUpWindow
-	lasts := (x.HasStopped() && outdated) || (hadTimeToCatchUp && (outdated || x.Sign.Kind == diagnose.SignBehind))
-	isOther := f.Class.Decides() && !was.Class.IsSameCause(f.Class) && (!f.Class.Is(diagnose.TellsLosses) || x.Remedy)
-	return x.State == diagnose.Unwell && !x.isLooping() && lasts && isOther && (!x.Remedy || x.Sign.Kind == diagnose.SignUnread)
+// needsOwnSteps reports whether a consequence has become trouble that the steps of the card's cause don't fix.
+func needsOwnSteps(cause, finding diagnose.Finding, standing Standing) bool {
+	switch {
+	case standing.State != diagnose.Unwell, standing.isLooping():
+		return false
+	case !finding.Class.Decides(), cause.Class.IsSameCause(finding.Class):
+		return false
+	case standing.Remedy && standing.Sign.Kind != diagnose.SignUnread: // a restart matters only if it left no consumer
+		return false
+	case !standing.Remedy && finding.Class.Is(diagnose.TellsLosses):
+		return false
+	}
+
+	areStepsOutdated := standing.Course.Restarted ||
+		!cause.Class.Empties() ||
+		finding.Class.Is(diagnose.CutsOffClients) ||
+		standing.hasOutlivedDeaths(cause)
+	if standing.HasStopped() && areStepsOutdated {
+		return true
+	}
+
+	lastSetback := later(standing.Course.LastStopped, standing.Evicted)
+	hadTimeToCatchUp := standing.At.Sub(lastSetback) >= catchUpWindow
+
+	return hadTimeToCatchUp && (areStepsOutdated || standing.Sign.Kind == diagnose.SignBehind)
 }
 
 // hasOutlivedDeaths reports whether a group whose processes died has stalled under consumers that stay alive.
-func (s Standing) hasOutlivedDeaths(was diagnose.Finding) bool {
-	haveDied := was.Class == diagnose.CrashLoop || was.Class.Is(diagnose.ProcessDied)
-	return haveDied && s.Sign.Kind == diagnose.SignStalled && s.At.Sub(later(s.Evicted, was.At)) >= calmAfterEviction+s.Traits.sessionTimeout()
+func (s Standing) hasOutlivedDeaths(cause diagnose.Finding) bool {
+	haveDied := cause.Class == diagnose.CrashLoop || cause.Class.Is(diagnose.ProcessDied)
+	lastDeath := later(s.Evicted, cause.At)
+	staysAlive := s.At.Sub(lastDeath) >= calmAfterEviction+s.Traits.sessionTimeout()
+
+	return haveDied && s.Sign.Kind == diagnose.SignStalled && staysAlive
 }
 
-// isOutlastedBy reports whether such trouble is a new cause. A restart is none, and neither is an outage of the brokers.
-func (s *State) isOutlastedBy(f diagnose.Finding, x Standing) bool {
-	return needsOwnSteps(s.cause(), f, x) && !x.isConsequence() && isOfGroup(f) && !f.Class.Is(diagnose.CutsOffClients)
+// isOutlastedBy reports whether a consequence that needs its own steps becomes the card's new cause. A restart never
+// does, and neither does an outage of the brokers.
+func (s *State) isOutlastedBy(finding diagnose.Finding, standing Standing) bool {
+	isGroupsOwn := !standing.isConsequence() && isOfGroup(finding) && !finding.Class.Is(diagnose.CutsOffClients)
+	return isGroupsOwn && needsOwnSteps(s.cause(), finding, standing)
 }
 
 // Advised is the diagnosis whose steps the card shows, nil before the first verdict.
@@ -190,26 +289,36 @@ func (s *State) advisedClass() diagnose.Class {
 	return cmp.Or(s.Advised(), &diagnose.Diagnosis{}).Primary().Class
 }
 
-// IsCatchingUp reports whether the group reads again after an outage, so that the steps to end that are
-// done with. Those against an eviction keep it from coming back.
+// IsCatchingUp reports whether the group reads again after an outage, so that the steps to end the outage are no longer
+// needed. It is false after an eviction, whose steps also keep it from coming back.
 func (s State) IsCatchingUp() bool {
-	c := s.LeadStanding().Course
-	return s.Kept && s.Present == nil && !c.Resumed.IsZero() && !c.Halt.isActive() && s.cause().Family != diagnose.FamilyEvictionTrigger
+	course := s.LeadStanding().Course
+	showsEarlierCause := s.Kept && s.Present == nil
+	readsAgain := !course.Resumed.IsZero() && !course.Halt.isActive()
+
+	return showsEarlierCause && readsAgain && s.cause().Family != diagnose.FamilyEvictionTrigger
 }
 
-// Knows reports whether the card has accounted for what a diagnosis of one of its groups leads with: the
-// remedy of its trouble, or a member that was lost before it was well again.
+// Knows reports whether the card already accounts for the leading finding in a diagnosis of one of its groups. That is
+// so for the remedy of its trouble, and for a member that was lost before the group was well again.
 func (s State) Knows(d diagnose.Diagnosis, now time.Time) bool {
-	m := move{state: s, now: now}
 	group := Subject{SubjectGroup, d.Target.Group}
 	known := s.standingOf("", group)
-	x := m.markConsequence(Assess(d, group, known.Traits))
-	return known.Course.Ailed && ((x.State == diagnose.Well && !x.showsTrouble(known)) || (x.Remedy && s.IsAiling()))
+
+	m := move{state: s, now: now}
+	standing := m.markConsequence(Assess(d, group, known.Traits))
+
+	showsNothingNew := standing.State == diagnose.Well && !standing.showsTrouble(known)
+	showsRemedy := standing.Remedy && s.IsAiling()
+
+	return known.Course.Ailed && (showsNothingNew || showsRemedy)
 }
 
-// HasEvidenceForChanges reports whether the latest diagnosis bears out the steps that change something. Those against
-// an eviction rest on that past event.
+// HasEvidenceForChanges reports whether the latest diagnosis supports the steps that change something. Steps against an
+// eviction need no such support, as they rest on that past event.
 func (s State) HasEvidenceForChanges() bool {
 	wasCurrentUntilBlind := s.IsBlind() && s.Latest == nil
-	return !s.Kept || s.Present != nil || wasCurrentUntilBlind || s.cause().Class.Is(diagnose.TellsLosses) || !s.Lead.isGroup()
+	isCurrent := !s.Kept || s.Present != nil || wasCurrentUntilBlind
+
+	return isCurrent || s.cause().Class.Is(diagnose.TellsLosses) || !s.Lead.isGroup()
 }

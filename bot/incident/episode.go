@@ -8,78 +8,98 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// An incident lasts as long as its trouble. This file ends and repeats it.
+// An incident lasts as long as its trouble. This file has the recovery, and the relapse that may follow it.
 
 const (
-	// relapseWithin is how soon trouble must be back to count towards flapping, and how long a flapping subject must stay well.
+	// relapseWithin is how soon trouble must be back to count towards flapping. It is also how long a flapping subject
+	// must stay well to recover.
 	relapseWithin = time.Hour
 	// ackHoldsFor is how long an acknowledgement holds after the recovery. Whoever fixed it may have gone home since.
 	ackHoldsFor = 10 * time.Minute
-	// relapsesToFlap is the relapse from which the incident stays open.
+	// relapsesToFlap is the number of quick relapses from which an incident is flapping, and stays open between them.
 	relapsesToFlap = 3
-	// flappingEndsAfter is how long unbroken trouble takes to be an outage again, with its mentions.
+	// flappingEndsAfter is how long unbroken trouble must last to count as an outage again, with its mentions.
 	flappingEndsAfter = 30 * time.Minute
 )
 
 // hasOwnAlertOnUnmeasured reports whether a shipped rule repeated the bot's own judgement of a group
 // that can't be measured now. Something was wrong with it, so the alert's end is no recovery.
 func (s *State) hasOwnAlertOnUnmeasured() bool {
-	return !s.hasRecovered() && slices.ContainsFunc(s.Alerts, func(a Alert) bool {
-		return a.IsOwn() && a.Occurrence == s.Occurrence && s.standingOf(a.Cluster, a.Subject).State == diagnose.HealthUnknown
-	})
+	isOnUnmeasured := func(alert Alert) bool {
+		if !alert.IsOwn() || alert.Occurrence != s.Occurrence {
+			return false
+		}
+		return s.standingOf(alert.Cluster, alert.Subject).State == diagnose.HealthUnknown
+	}
+
+	return !s.hasRecovered() && slices.ContainsFunc(s.Alerts, isOnUnmeasured)
 }
 
 // isCutOffFromGroup reports whether the card says that Kafka can't be reached, and its group hasn't been measured since.
 // An alert's end says nothing of either.
 func (s *State) isCutOffFromGroup() bool {
-	isUnmeasured := cmp.Or(s.LeadStanding().State, diagnose.HealthUnknown) == diagnose.HealthUnknown
-	return !s.hasRecovered() && s.cause().Class == diagnose.KafkaUnreachable && s.Lead.isGroup() && isUnmeasured
+	if s.hasRecovered() || s.cause().Class != diagnose.KafkaUnreachable || !s.Lead.isGroup() {
+		return false
+	}
+
+	health := s.LeadStanding().State
+	return health == "" || health == diagnose.HealthUnknown
 }
 
 // followHealth applies the latest measurements to the incident: it ends flapping, confirms a fix, and ends the
 // trouble once every subject that was unwell has recovered.
 func (m *move) followHealth(e Examined) {
-	s, lead := &m.state, m.state.LeadStanding()
-	if s.Flapping && m.now.Sub(cmp.Or(lead.Course.UnwellSince, m.now)) >= flappingEndsAfter {
-		s.Flapping = false
-		s.Relapses = 0
-		s.Calls = 0
+	state := &m.state
+	lead := state.LeadStanding()
 
-		if m.requestEdit(); s.AckedBy != "" { // no mention will come, so the channel has to see it
-			m.reply(Say{Line: LineRefired, Occurrence: s.Occurrence, Now: s.Diagnosis, Broadcast: true})
+	unwellFor := m.now.Sub(cmp.Or(lead.Course.UnwellSince, m.now))
+	if state.Flapping && unwellFor >= flappingEndsAfter {
+		state.Flapping = false
+		state.Relapses = 0
+		state.Calls = 0
+		m.requestEdit()
+
+		if state.AckedBy != "" { // no mention will come, so the channel has to see it
+			m.reply(Say{Line: LineRefired, Occurrence: state.Occurrence, Now: state.Diagnosis, Broadcast: true})
 		}
 	}
 
 	if lead.Sign.Kind != diagnose.SignUnread && lead.State != diagnose.HealthUnknown {
-		s.RetiredBy = "" // it has members again
+		state.RetiredBy = "" // the group has members again
 	}
 
-	recovers := s.IsAiling() && !slices.ContainsFunc(s.listAiled(), m.isStillUnwell) && !s.hasUnchecked()
+	recovers := state.IsAiling() && !slices.ContainsFunc(state.listAiled(), m.isStillUnwell) && !state.hasUnchecked()
 	if recovers {
-		s.Gone = m.now
-		s.Flapping = false
+		state.Gone = m.now
+		state.Flapping = false
 		m.endWatcherAlerts()
 		m.requestEdit()
 	}
 
-	if m.followFix(e); recovers {
+	// The reply about a confirmed fix stands for the one about the end, so it goes first.
+	m.followFix(e)
+	if recovers {
 		m.replyOverIfInvolved()
 	}
 }
 
 // isStillUnwell reports whether a subject that was unwell has not yet been well for long enough.
-func (m *move) isStillUnwell(x Standing) bool {
-	var calm time.Duration
+func (m *move) isStillUnwell(standing Standing) bool {
+	state := &m.state
+	cause := state.cause().Class
+	hasCrashedAgain := state.Relapses > 0 && cause.Is(diagnose.ProcessDied)
+
+	var needed time.Duration
 	switch {
-	case m.state.Flapping && !x.Retired:
-		calm = relapseWithin
-	case m.state.mayBeEmptiedByRestart(x), m.state.cause().Class.Is(diagnose.FullCache) && m.state.Fix.isPending():
-		calm = diagnose.CachePeriod // a restart empties the cache and its counters, and so looks like a fix
-	case m.state.Relapses > 0 && m.state.cause().Class.Is(diagnose.ProcessDied) && x.Course.Period == 0 && !x.Course.Urgent:
-		calm = diagnose.EvictionPeriod // only a third crash shows a loop
+	case state.Flapping && !standing.Retired:
+		needed = relapseWithin
+	case state.mayBeEmptiedByRestart(standing), cause.Is(diagnose.FullCache) && state.Fix.isPending():
+		needed = diagnose.CachePeriod // a restart empties the cache and its counters, and so looks like a fix
+	case hasCrashedAgain && standing.Course.Period == 0 && !standing.Course.Urgent:
+		needed = diagnose.EvictionPeriod // only a third crash shows a loop
 	}
 
-	return x.LacksHungMember() || !x.hasBeenWellFor(calm, m.now)
+	return standing.LacksHungMember() || !standing.hasBeenWellFor(needed, m.now)
 }
 
 // isBetweenFlaps reports whether only its flapping keeps the card open.
@@ -88,43 +108,48 @@ func (s *State) isBetweenFlaps() bool {
 }
 
 func (m *move) endWatcherAlerts() {
-	for a := range m.state.firing() {
-		if a.Watcher {
-			a.Firing = false
-			a.EndsAt = m.now
+	for alert := range m.state.firing() {
+		if alert.Watcher {
+			alert.Firing = false
+			alert.EndsAt = m.now
 		}
 	}
 }
 
-// replyOverIfInvolved replies once, and only to people who were mentioned or have acted.
+// replyOverIfInvolved replies once that the trouble is over, if people were mentioned or have acted.
 func (m *move) replyOverIfInvolved() {
-	if s := &m.state; !s.ToldOver && (s.isInvolved() || (s.Gathers() && s.Kind != KindEarlier)) {
-		s.ToldOver = true
-		s.HasEndReply = true
-		m.reply(Say{Line: LineResolved, Lasted: m.now.Sub(s.Since), Occurrence: s.Occurrence, Now: s.Diagnosis})
-	}
-}
-
-// wakeForAlert makes an ended incident fire again without posting: only a diagnosis tells a relapse from a late alert or
-// another cause.
-func (m *move) wakeForAlert(by Alert) {
-	s := &m.state
-	if !s.isWokenBy(by) {
+	state := &m.state
+	isAwaited := state.isInvolved() || (state.Gathers() && state.Kind != KindEarlier)
+	if state.ToldOver || !isAwaited {
 		return
 	}
 
-	if m.checkNow = true; s.Diagnosis == nil {
+	state.ToldOver = true
+	state.HasEndReply = true
+	m.reply(Say{Line: LineResolved, Lasted: m.now.Sub(state.Since), Occurrence: state.Occurrence, Now: state.Diagnosis})
+}
+
+// wakeForAlert makes an ended incident fire again, but posts nothing yet. Only a diagnosis can tell a relapse from a
+// late alert or from another cause.
+func (m *move) wakeForAlert(alert Alert) {
+	state := &m.state
+	if !state.isWokenBy(alert) {
+		return
+	}
+
+	m.checkNow = true
+	if state.Diagnosis == nil {
 		m.reopenUndiagnosed()
 		return
 	}
 
-	if by.Subject.isGroup() && slices.Contains(s.Subjects, by.Subject) {
-		s.Lead = by.Subject
+	if alert.Subject.isGroup() && slices.Contains(state.Subjects, alert.Subject) {
+		state.Lead = alert.Subject
 	}
 
-	s.Gone = cmp.Or(s.Gone, s.Ended)
-	s.Ended = time.Time{}
-	s.Waking = true
+	state.Gone = cmp.Or(state.Gone, state.Ended)
+	state.Ended = time.Time{}
+	state.Waking = true
 	m.enter(Firing)
 }
 
@@ -137,49 +162,72 @@ func (m *move) reopenUndiagnosed() {
 	m.reply(Say{Line: LineRefired, Occurrence: m.state.Occurrence, Broadcast: m.policy.BroadcastRefired})
 }
 
-// reopen is the one way back from a recovery. It begins a new occurrence, unless the end came before the
-// trouble was measured. Only an acknowledgement, a silence or flapping let people's knowledge outlast it.
-func (m *move) reopen(anew bool) {
-	s := &m.state
-	was := m.state
+// reopen is the only way back from a recovery. A relapse begins a new occurrence. Otherwise the incident had ended
+// before its trouble was measured, and the same occurrence goes on.
+//
+// What people know of the trouble is forgotten, unless an acknowledgement, a silence or flapping keeps it.
+func (m *move) reopen(isRelapse bool) {
+	state := &m.state
+	previous := m.state
+
 	m.enter(Firing)
 	m.requestEdit()
-	since := m.now.Sub(cmp.Or(was.Gone, was.Ended, m.now))
-	soon := since < relapseWithin
 
-	if !soon || ((was.AckedBy == "" || since >= ackHoldsFor) && !was.Flapping) {
+	sinceRecovery := m.now.Sub(cmp.Or(previous.Gone, previous.Ended, m.now))
+	isQuick := sinceRecovery < relapseWithin
+	isStillAcked := previous.AckedBy != "" && sinceRecovery < ackHoldsFor
+
+	switch {
+	case isQuick && previous.Flapping: // the mentions go on as they were
+	case isQuick && isStillAcked:
+		state.Called = time.Time{}
+		state.Calls = 0
+	default:
 		m.forgetKnown()
-	} else if !was.Flapping {
-		s.Called = time.Time{}
-		s.Calls = 0
 	}
 
-	if !anew {
-		s.Ended, s.Gone, s.Over, s.ToldOver, s.Known.Outages = time.Time{}, time.Time{}, false, was.ToldOver && !was.isOver(), nil
-		s.HasEndReply = s.HasEndReply && s.ToldOver
+	if isRelapse {
+		m.beginOccurrence(&previous, isQuick)
 		return
 	}
 
-	s.forget(oneOccurrence)
-	s.forget(oneCheck)
-	s.Occurrence, s.Since, s.EndedBefore = was.Occurrence+1, m.now, cmp.Or(was.Gone, was.Ended, was.LeadStanding().Course.WellSince)
+	state.Ended = time.Time{}
+	state.Gone = time.Time{}
+	state.Over = false
+	state.ToldOver = previous.ToldOver && !previous.isOver()
+	state.HasEndReply = state.HasEndReply && state.ToldOver
+	state.Known.Outages = nil
+}
 
-	if s.Peak, _ = s.findPeakSeverity(); was.Ailed() && soon && !s.Gathers() { // what gathers is back for other subjects
-		s.Relapses = was.Relapses + 1
+// beginOccurrence resets the fields that live for one occurrence, and carries over what the next needs of the previous.
+func (m *move) beginOccurrence(previous *State, isQuickRelapse bool) {
+	state := &m.state
+	state.forget(oneOccurrence)
+	state.forget(oneCheck)
+
+	state.Occurrence = previous.Occurrence + 1
+	state.Since = m.now
+	state.EndedBefore = cmp.Or(previous.Gone, previous.Ended, previous.LeadStanding().Course.WellSince)
+	state.Peak, _ = state.findPeakSeverity()
+
+	if previous.Ailed() && isQuickRelapse && !state.Gathers() { // a gathering incident comes back for other subjects
+		state.Relapses = previous.Relapses + 1
+	}
+	state.Flapping = state.Relapses >= relapsesToFlap
+
+	if m.checked { // these findings are from the diagnosis that found the relapse
+		state.BrokerFindings = previous.BrokerFindings
 	}
 
-	s.Flapping = s.Relapses >= relapsesToFlap
-	if m.checked { // they are of the diagnosis that found the relapse
-		s.BrokerFindings = was.BrokerFindings
-	}
-
-	for _, x := range was.Standings {
-		if !x.Evicted.IsZero() { // none of these counts as new
-			s.Standings = append(s.Standings, Standing{Cluster: x.Cluster, Subject: x.Subject, Evicted: x.Evicted})
+	// Earlier evictions are kept, so that none of them counts as new.
+	for _, old := range previous.Standings {
+		if !old.Evicted.IsZero() {
+			kept := Standing{Cluster: old.Cluster, Subject: old.Subject, Evicted: old.Evicted}
+			state.Standings = append(state.Standings, kept)
 		}
 	}
 
-	for a := range s.firing() {
-		a.Occurrence = s.Occurrence
+	for alert := range state.firing() {
+		alert.Occurrence = state.Occurrence
 	}
 }

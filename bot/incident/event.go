@@ -10,15 +10,14 @@ import (
 // Event is something that happened to an incident.
 type Event interface{ apply(*move) }
 
-// Delivered are the members of one delivery that belong to the incident. The
-// first one opens it.
+// Delivered holds the alerts of one delivery that belong to the incident. The first such event opens it.
 type Delivered struct {
 	Alerts []Placed
 	// GroupKey is the sender's group.
 	GroupKey string
-	// Truncated counts the members that were cut.
+	// Truncated counts the alerts that the sender left out.
 	Truncated int
-	// Repeat says that the sender only reminds.
+	// Repeat says that the delivery is only a reminder.
 	Repeat bool
 }
 
@@ -28,17 +27,17 @@ type Placed struct {
 	Why Reason
 }
 
-// Diagnosed is a diagnosis. Seq is that of the [Look] that asked for it.
+// Diagnosed is the result of a check. Seq is that of the [Look] that asked for it.
 type Diagnosed struct {
 	Seq       int64
 	Diagnosis diagnose.Diagnosis
-	// Worked are the done steps whose own check it passes.
+	// Worked are the ids of the done steps whose own check passes in this diagnosis.
 	Worked []string
 	// Skipped is the title of the step that was next and doesn't apply any more.
 	Skipped string
 }
 
-// Examined is a diagnosis with what the same look read besides: see [ReadTraits] and [State.Others].
+// Examined is a diagnosis, with what else the same check has read: see [ReadTraits] and [State.Others].
 type Examined struct {
 	Diagnosed
 	Traits Traits
@@ -51,26 +50,26 @@ type Examined struct {
 	EndedBefore time.Time
 	// Beginnings are those of the cluster's other incidents: see [Index.ListBeginnings].
 	Beginnings []Beginning
-	// EvidenceID is that of its stored evidence, empty if none was stored.
+	// EvidenceID is the id of the check's stored evidence, empty if none was stored.
 	EvidenceID string
-	// Unseen are the done steps whose own effect it doesn't show.
+	// Unseen are the ids of the done steps whose own effect the check didn't see.
 	Unseen []string
 }
 
-// Retired says that somebody silenced it until its group has members again.
+// Retired says that somebody silenced the incident until its group has members again.
 type Retired struct{ By string }
 
 // WatcherMuted says whether a silence in Alertmanager fits what the watcher reported. Until is
 // zero where none does.
 type WatcherMuted struct{ Muted }
 
-// LookFailed says that there is no diagnosis. Trouble is safe to show.
+// LookFailed says that a check gave no diagnosis. Trouble says why, and is safe to show.
 type LookFailed struct {
 	Seq     int64
 	Trouble string
 }
 
-// TimerDue is a timer. One that was superseded changes nothing.
+// TimerDue says that a timer has run out. One that was superseded changes nothing.
 type TimerDue struct {
 	Timer TimerKind
 	Seq   int64
@@ -78,7 +77,7 @@ type TimerDue struct {
 
 // Asked is what the sender's API said about the firing alerts.
 type Asked struct {
-	// Known is false when nobody could say.
+	// Known is false if the sender gave no answer.
 	Known bool `json:"known"`
 	// Firing are the fingerprints that still fire, Muted those of them that the sender
 	// sends nothing about.
@@ -86,13 +85,13 @@ type Asked struct {
 	Muted  []Muted  `json:"muted,omitempty"`
 }
 
-// Acknowledged says that somebody took it.
+// Acknowledged says that somebody has taken the incident on.
 type Acknowledged struct{ By, ByID string }
 
-// Released says that whoever was on it is no longer.
+// Released says that the acknowledgement was taken back.
 type Released struct{ By string }
 
-// Silenced says that somebody silenced its alerts.
+// Silenced says that somebody silenced the incident's alerts.
 type Silenced struct {
 	By    string
 	Until time.Time
@@ -101,35 +100,35 @@ type Silenced struct {
 // Corrected says that somebody knows the cause better.
 type Corrected struct{ Correction }
 
-// LookAsked says that somebody wants a new look.
+// LookAsked says that somebody wants a new check.
 type LookAsked struct{ By string }
 
-// StepDone says that somebody did the step that was shown. Count is the number of done
-// steps that the button was made for: the same button twice is one step.
+// StepDone says that somebody did the step that the card showed. Count is how many steps were done when the button was
+// made, so that two presses of one button count as one step.
 type StepDone struct {
 	Step, Title, By, ByID string
 	Class                 diagnose.Class
 	Count                 int
-	// Wait is how long it may take to show. Restarts is that of [Done].
+	// Wait and Restarts are those of [Done].
 	Wait     time.Duration
 	Restarts bool
 	// Question, Answer and Found are those of [Done].
 	Question, Found string
 	Answer          diagnose.Answer
-	// Skipped says that they passed over it instead.
+	// Skipped says that the step was skipped instead of done.
 	Skipped bool
 }
 
 // MovedOut says that a gathered alert gets a thread of its own.
 type MovedOut struct{ Fingerprint string }
 
-// Effect is something to do.
+// Effect is something that the caller of [Policy.Step] has to do.
 type Effect interface{ effect() }
 
-// OpenRoot posts the root. It comes once in an incident's life, first.
+// OpenRoot posts the card, which is the root of the thread. It comes once in an incident's life, as the first effect.
 type OpenRoot struct{}
 
-// EditRoot shows the state as it is now.
+// EditRoot edits the card, so that it shows the current state.
 type EditRoot struct{}
 
 // ShowDetails posts the evidence in the thread, or edits it.
@@ -139,12 +138,11 @@ type ShowDetails struct{}
 type Look struct {
 	Seq     int64
 	Request diagnose.Request
-	// First is true while there is no verdict: it goes before the others.
+	// First says that the card still waits for a verdict, so this check goes before the others.
 	First bool
 }
 
-// SetTimer sets a timer; the one of the same kind before it does not count any
-// more.
+// SetTimer sets a timer, which supersedes the previous one of its kind.
 type SetTimer struct {
 	Timer TimerKind
 	Seq   int64
@@ -163,8 +161,8 @@ type Split struct {
 	Carried []Carried
 	// Pages are those of the subjects that move: see [PagesCarried].
 	Pages []Page
-	// NeedsThread says that somebody has asked for the subject, so that the bounds on threads don't hold. If people were
-	// mentioned for its outage, Mentioned is when.
+	// NeedsThread says that somebody has asked for the subject's own thread, so the limits on threads don't apply.
+	// Mentioned is when people were mentioned for its outage, if they were.
 	NeedsThread bool
 	Mentioned   time.Time
 }
@@ -180,38 +178,37 @@ type Decided struct {
 	Reason      Reason
 }
 
-// Say adds a line to the thread.
+// Say adds a reply to the thread.
 type Say struct {
 	Line Line
-	// Was and Now are diagnoses, where the line is about them.
+	// Was and Now are the old and the new diagnosis, for replies about a verdict.
 	Was, Now *diagnose.Diagnosis
-	// Occurrence and Lasted are for lines about coming back and ending.
+	// Occurrence and Lasted are for replies about a relapse or an end.
 	Occurrence int
 	Lasted     time.Duration
-	// Broadcast also shows it in the channel: something got worse.
+	// Broadcast also shows the reply in the channel, because something got worse.
 	Broadcast bool
-	// Late is true when the line repeats what the root says if the root was not
-	// posted yet.
+	// Late says that the reply is needed only if the card was posted already. Otherwise it would repeat the card.
 	Late bool
 	// Severity is the new severity.
 	Severity string
-	// Trouble is why a look failed.
+	// Trouble is why a check failed.
 	Trouble string
-	// Step is one that was judged.
+	// Step is the step that was judged.
 	Step *Done
 	// Silence and Correction are for the lines about them.
 	Silence    *Silence
 	Correction *Correction
-	// Reason is that of a mention, and Outage the first subject that people didn't know of, as in [Known].
+	// Reason is why people are mentioned. Outage is the first subject that they didn't know of, named as in [Known].
 	Reason MentionReason
 	Outage string
-	// Dismissal is the order that was given, outgrown or taken back. By took it back, or had acknowledged
-	// less than a mention is for.
+	// Dismissal is the order that was given, outgrown or taken back. By is who took it back. In a mention, By is who had
+	// acknowledged a lesser trouble.
 	Dismissal *Dismissal
 	By        string
-	// Plan is the one that covers the card, or that its trouble has outlasted.
+	// Plan is the planned work that covers the card, or that its trouble has outlasted.
 	Plan *ledger.Plan
-	// Owner is the new one.
+	// Owner is the incident's new owner.
 	Owner Owner
 }
 
@@ -238,10 +235,10 @@ const (
 	TimerSilence TimerKind = "silence"
 )
 
-// Line is the kind of a line in the thread.
+// Line is the kind of a reply in the thread.
 type Line string
 
-// The lines. Step says none of LineConfirmed, LineGone, LineStill and LineSkipped: they ask nothing of a reader.
+// The lines. [Policy.Step] never gives LineConfirmed, LineGone, LineStill or LineSkipped: they ask nothing of a reader.
 const (
 	LineVerdict   Line = "verdict"
 	LineChanged   Line = "changed"
@@ -265,7 +262,8 @@ const (
 	LineCorrected Line = "corrected"
 	LineFixed     Line = "fixed"
 	LineRetired   Line = "retired"
-	// LineDismissed: somebody closed the card. LineReinstated: its trouble opened it again. LineUnmuted: somebody did.
+	// LineDismissed: somebody closed the card. LineReinstated: its trouble opened it again. LineUnmuted: somebody took
+	// back a mute.
 	LineDismissed  Line = "dismissed"
 	LineReinstated Line = "reinstated"
 	LineUnmuted    Line = "unmuted"
@@ -295,7 +293,7 @@ const (
 	Dropped   Decision = "dropped"
 )
 
-// Reason is why. The set is closed.
+// Reason is why an alert got its [Decision]. The set is closed.
 type Reason string
 
 // The reasons.

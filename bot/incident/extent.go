@@ -20,21 +20,21 @@ const (
 	ExtentEmpty
 )
 
-func extentOf(s diagnose.Sign) Extent {
+func extentOf(sign diagnose.Sign) Extent {
 	switch {
-	case s.Partial:
+	case sign.Partial:
 		return ExtentPart
-	case s.Kind == diagnose.SignUnread:
+	case sign.Kind == diagnose.SignUnread:
 		return ExtentEmpty
 	}
 	return ExtentAll
 }
 
-// restartWithin outlasts a restart of two minutes, which stops the consumers that still worked and lets one that
-// hangs take a record.
+// restartWithin is a little longer than a restart of two minutes. A restart changes the extent for a while: it stops
+// the consumers that still worked, and lets one that hangs take a record.
 const restartWithin = 150 * time.Second
 
-// followExtent takes in the sign of a group that has stopped. Another extent counts once it has outlasted a restart.
+// followExtent updates the extent from the sign of a stopped group. A new extent counts once it has outlasted a restart.
 func (c *Course) followExtent(s diagnose.Sign, now time.Time) {
 	seen := extentOf(s)
 	if seen != c.LastExtent {
@@ -56,25 +56,31 @@ func (s Standing) isChangingExtent() bool { return s.HasStopped() && !s.Course.E
 // shownWithin is how long a card takes to name the partitions that health first finds at rest.
 const shownWithin = time.Minute
 
-// noteGrowth holds an outage against the extent that people have answered or were told, which includes a change that the
-// card showed then. Growth from a part is a new outage. Who takes on a group that consumes nothing expects its eviction, so
-// that only opens a closed card.
-func (m *move) noteGrowth(before Course, x Standing) {
-	k, name, extent := &m.state.Known, x.outageName(), x.Course.Extent
-	known := cmp.Or(k.Extents[name], before.Extent, extent)
-	if known == 0 {
+// noteGrowth compares an outage's extent with the one that people know of. That includes a change which the card
+// showed when they answered it or were mentioned.
+//
+// Growth from a partial stop is a new outage. Other growth only reopens a closed card, because whoever takes on a group
+// that consumes nothing expects its consumers to be evicted.
+func (m *move) noteGrowth(before Course, standing Standing) {
+	known := &m.state.Known
+	name := standing.outageName()
+	extent := standing.Course.Extent
+
+	knownExtent := cmp.Or(known.Extents[name], before.Extent, extent)
+	if knownExtent == 0 {
 		return
 	}
 
-	if extent > known && k.At.Sub(x.Course.LastExtentSince) < shownWithin {
-		if m.outageGrew = true; known == ExtentPart {
-			k.forget(x)
+	wasShown := known.At.Sub(standing.Course.LastExtentSince) >= shownWithin
+	if extent > knownExtent && !wasShown {
+		m.outageGrew = true
+		if knownExtent == ExtentPart {
+			known.forget(standing)
 		}
 	}
 
-	if k.Extents == nil {
-		k.Extents = map[string]Extent{}
+	if known.Extents == nil {
+		known.Extents = map[string]Extent{}
 	}
-
-	k.Extents[name] = max(known, extent)
+	known.Extents[name] = max(knownExtent, extent)
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 )
 
-// Fix follows the change that the playbook of the shown cause advises.
+// Fix tracks whether the change that the card's playbook advises was made, and has worked.
 type Fix struct {
-	// Setting of the subject Of had the value Was during the trouble, and has Now.
+	// Setting is the advised setting, and Of the subject that has it. Was is its value during the trouble, Now its latest.
 	Of      string `json:"of,omitempty"`
 	Setting string `json:"setting,omitempty"`
 	Was     string `json:"was,omitempty"`
@@ -27,13 +27,14 @@ type Fix struct {
 	At time.Time `json:"at,omitzero"`
 }
 
-// ChangesSetting reports whether the advised setting was read to have been raised.
+// ChangesSetting reports whether the advised setting has been raised.
 func (f Fix) ChangesSetting() bool {
 	was, _ := strconv.Atoi(f.Was)
 	now, _ := strconv.Atoi(f.Now)
 	return f.Was != "" && now > was
 }
 
+// isPending reports whether a change was seen, and isn't confirmed yet to have worked.
 func (f Fix) isPending() bool { return (f.ChangesSetting() || !f.Mended.IsZero()) && f.At.IsZero() }
 
 // redeployShowsWithin is how soon after a loop's recovery its redeploy is seen. Checks that went on for longer could
@@ -46,58 +47,87 @@ func (s *State) awaitsFix() bool {
 	return s.Fix.isPending() || (looped && s.LastLook.Sub(s.Gone) < redeployShowsWithin)
 }
 
-// followFix keeps the advised setting as it was during the trouble and as it is now, and replies that a
-// change has worked once the fault has stayed away.
+// followFix records the advised change, and confirms it once the fault has stayed away.
 func (m *move) followFix(e Examined) {
-	s, d, f, traits := &m.state, e.Diagnosis, m.state.cause(), m.state.LeadStanding().Traits
-	if !s.Ailed() || !s.Fix.At.IsZero() {
+	state := &m.state
+	if !state.Ailed() || !state.Fix.At.IsZero() {
 		return
 	}
 
-	if setting := f.Class.Raise().Setting; s.Fix.Setting != setting || s.Fix.Was == "" {
-		s.Fix = Fix{Setting: setting, Of: f.Subject, Was: traits.findSetting(f.Subject, setting)}
-	}
+	m.noteAdvisedChange()
 
-	raised := s.Fix.ChangesSetting()
-	s.Fix.Mended, s.Fix.Now = s.findLastRedeploy(), cmp.Or(traits.findSetting(s.Fix.Of, s.Fix.Setting), s.Fix.Now) // a broker may be away
-	if m.requestEditIf(raised != s.Fix.ChangesSetting()); s.Fix.Now == s.Fix.Was && m.shown {
-		s.Fix.Before = verdictOf(f, m.now).Observed
+	if !state.Fix.isPending() || !state.hasRecovered() {
+		return
 	}
-
-	if !s.Fix.isPending() || !s.hasRecovered() || !s.hasFaultStayedAway(m.now) || !s.showsChange(d) {
+	if !state.hasFaultStayedAway(m.now) || !state.showsChange(e.Diagnosis) {
 		return
 	}
 
-	// Its trouble may be back, for a cause that has another card.
-	if now := Assess(d, s.leadSubject(), traits); now.HasStopped() || now.hasEvictionSince(s.LeadStanding()) {
+	// The trouble may be back, for a cause that has another card.
+	lead := state.LeadStanding()
+	current := Assess(e.Diagnosis, state.leadSubject(), lead.Traits)
+	if current.HasStopped() || current.hasEvictionSince(lead) {
 		return
 	}
 
-	for i, step := range s.Done {
-		if step.Pending() { // one reply says it for the steps too
+	m.confirmFix(e)
+}
+
+// noteAdvisedChange keeps the advised setting as it was during the trouble and as it is now, and the last redeploy.
+func (m *move) noteAdvisedChange() {
+	fix := &m.state.Fix
+	cause := m.state.cause()
+	traits := m.state.LeadStanding().Traits
+
+	if setting := cause.Class.Raise().Setting; fix.Setting != setting || fix.Was == "" {
+		*fix = Fix{Setting: setting, Of: cause.Subject, Was: traits.findSetting(cause.Subject, setting)}
+	}
+
+	wasRaised := fix.ChangesSetting()
+	fix.Mended = m.state.findLastRedeploy()
+	fix.Now = cmp.Or(traits.findSetting(fix.Of, fix.Setting), fix.Now) // a broker that is away can't be read
+	m.requestEditIf(wasRaised != fix.ChangesSetting())
+
+	if fix.Now == fix.Was && m.shown {
+		fix.Before = verdictOf(cause, m.now).Observed
+	}
+}
+
+// confirmFix records that the change has worked, and replies unless the incident's end has had a reply.
+func (m *move) confirmFix(e Examined) {
+	state := &m.state
+
+	for i := range state.Done {
+		if step := &state.Done[i]; step.Pending() { // the reply about the fix stands for the steps too
 			isUnseen := slices.Contains(e.Unseen, step.Step)
-			s.Done[i].Judged, s.Done[i].Worked, s.Done[i].Uncredited = m.now, !isUnseen, isUnseen
+			step.Judged = m.now
+			step.Worked = !isUnseen
+			step.Uncredited = isUnseen
 		}
 	}
 
-	s.Fix.At = m.now
-	s.Fix.After = findRuledOut(d, f.Class)
+	state.Fix.At = m.now
+	state.Fix.After = findRuledOut(e.Diagnosis, state.cause().Class)
 	m.requestEdit()
 
-	if !s.HasEndReply { // one reply ends an incident
-		s.ToldOver = true
-		s.HasEndReply = true
+	if !state.HasEndReply {
+		state.ToldOver = true
+		state.HasEndReply = true
 		m.reply(Say{Line: LineFixed})
 	}
 }
 
-// showsChange reports whether somebody has changed something: a setting is another, the consumers were deployed, or
-// a person says so. A consumer that merely left and came back may have been evicted, or scaled away.
-func (s *State) showsChange(d diagnose.Diagnosis) bool {
-	isChange := func(step Done) bool { return s.isOfOccurrence(step) && step.Wait > 0 }
-	isDeployed := slices.ContainsFunc(journal.ListChangesBetween(d, s.Since, d.At), journal.IsDeploy)
+// showsChange reports whether somebody has changed something: a setting was raised, the consumers were deployed, or a
+// person says so. A consumer that merely left and came back may have been evicted, or scaled away.
+func (s *State) showsChange(diagnosis diagnose.Diagnosis) bool {
+	if s.Fix.ChangesSetting() || diagnosis.Changes == nil { // without a change log, nothing speaks against it
+		return true
+	}
 
-	return s.Fix.ChangesSetting() || isDeployed || d.Changes == nil || slices.ContainsFunc(s.Done, isChange)
+	changes := journal.ListChangesBetween(diagnosis, s.Since, diagnosis.At)
+	isChange := func(step Done) bool { return s.isOfOccurrence(step) && step.Wait > 0 }
+
+	return slices.ContainsFunc(changes, journal.IsDeploy) || slices.ContainsFunc(s.Done, isChange)
 }
 
 // findRuledOut returns the observation by which a diagnosis rules a class out, if it does.
@@ -108,15 +138,28 @@ func findRuledOut(d diagnose.Diagnosis, c diagnose.Class) string {
 	return ""
 }
 
-// hasFaultStayedAway reports whether the fault would have come again by now. A mended loop counts from
-// the redeploy, for every group of the card. A changed setting counts from the recovery, and proves
-// nothing for a card of several groups.
+// hasFaultStayedAway reports whether the fault would have come again by now, in each of the card's subjects.
 func (s *State) hasFaultStayedAway(now time.Time) bool {
-	return !slices.ContainsFunc(s.listAiled(), func(x Standing) bool {
-		stayedAway := x.hasBeenWellFor(x.Course.outlastLoop(s.cause().Class.Raise().Period), now) && len(s.Common()) == 0
-		if !s.Fix.Mended.IsZero() {
-			stayedAway = x.HasRecovered() && now.Sub(later(s.Fix.Mended, x.Evicted)) >= x.Course.outlastLoop(diagnose.EvictionPeriod)
+	for _, standing := range s.listAiled() {
+		if !s.provesFix(standing, now) {
+			return false
 		}
-		return x.Retired || x.Sign.Kind == diagnose.SignBetweenRuns || !stayedAway
-	})
+	}
+	return true
+}
+
+// provesFix reports whether one subject has been well for long enough. After a loop, the time counts from the redeploy.
+// After a changed setting it counts from the recovery, and proves nothing on a card of several groups.
+func (s *State) provesFix(standing Standing, now time.Time) bool {
+	if standing.Retired || standing.Sign.Kind == diagnose.SignBetweenRuns {
+		return false
+	}
+
+	if !s.Fix.Mended.IsZero() {
+		calmFor := now.Sub(later(s.Fix.Mended, standing.Evicted))
+		return standing.HasRecovered() && calmFor >= standing.Course.outlastLoop(diagnose.EvictionPeriod)
+	}
+
+	needed := standing.Course.outlastLoop(s.cause().Class.Raise().Period)
+	return standing.hasBeenWellFor(needed, now) && len(s.Common()) == 0
 }

@@ -21,7 +21,7 @@ const (
 	KindTest Kind = "test"
 )
 
-// SubjectChannel is the channel that a gathering incident stands in.
+// SubjectChannel is the subject of a gathering incident: the channel in which it is posted.
 const SubjectChannel SubjectKind = "channel"
 
 // gatherFor is how long a gathering incident takes new alerts. Slack notifies
@@ -47,16 +47,16 @@ func (b *Index) Gathering(channel string, kind Kind, now time.Time) (State, bool
 	})
 }
 
-// Threads counts the incidents that have a thread of their own: all that are not
-// closed, and those opened after a moment.
+// Threads counts the incidents that have a thread of their own. open are all that aren't closed, and young are those of
+// them that were opened after a moment.
 func (b *Index) Threads(after time.Time) (open, young int) {
-	for _, s := range b.byID {
-		if s.Gathers() {
+	for _, state := range b.byID {
+		if state.Gathers() {
 			continue
 		}
 
 		open++
-		if s.Opened.After(after) {
+		if state.Opened.After(after) {
 			young++
 		}
 	}
@@ -70,5 +70,7 @@ func (b *Index) Ended() (State, bool) {
 	if len(over) == 0 {
 		return State{}, false
 	}
-	return slices.MinFunc(over, func(x, y State) int { return cmp.Or(x.Ended.Compare(y.Ended), cmp.Compare(x.ID, y.ID)) }), true
+
+	byEnd := func(x, y State) int { return cmp.Or(x.Ended.Compare(y.Ended), cmp.Compare(x.ID, y.ID)) }
+	return slices.MinFunc(over, byEnd), true
 }

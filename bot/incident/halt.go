@@ -6,18 +6,19 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Halt is where a group stopped consuming. It stands until progress is measured, whatever the signs say
-// meanwhile: after a single record, health finds a group merely behind, or well.
+// Halt records the offsets at which a group stopped consuming. It lasts until progress is measured, whatever the signs
+// say meanwhile: after a single record, health finds a group merely behind, or well.
 type Halt struct {
 	Kind diagnose.SignKind `json:"kind,omitempty"`
-	// At is when it was last seen stopped, and Offset the sum of where its worst partition and the Resting ones
-	// were then: a consumer may work off one of them for long before it turns to the next.
+	// At is when the group was last seen stopped. Offset sums the offsets that its worst partition and the Resting ones
+	// had then, because a consumer may work on one of them for long before it turns to the next.
 	At      time.Time                 `json:"at,omitzero"`
 	Offset  Offset                    `json:"offset,omitzero"`
 	Resting []diagnose.TopicPartition `json:"resting,omitempty"`
-	// Summed counts those partitions. A sum that lacks one, as while it has no leader, shows no move.
+	// Summed counts the partitions in Offset. A later sum that lacks one, as while it has no leader, shows no move.
 	Summed int64 `json:"summed,omitempty"`
-	// Moves counts the checks that found it more than one record a partition on, the last of them at Reached.
+	// Moves counts the checks that found the sum moved by more than one record per partition. Reached is the sum at the
+	// last of them.
 	Moves   int   `json:"moves,omitempty"`
 	Reached int64 `json:"reached,omitempty"`
 }
@@ -25,29 +26,56 @@ type Halt struct {
 func (h Halt) isActive() bool { return h.Kind != "" }
 
 // follow returns the halt after a measurement, and zero once the group has made progress.
-func (h Halt) follow(x Standing) Halt {
-	if x.HasStopped() {
-		o, read := x.Traits.sumOffsets(x.Sign.Partition, x.Traits.Resting)
-		return Halt{Kind: x.Sign.Kind, At: x.At, Offset: o, Resting: x.Traits.Resting, Summed: read, Reached: o.Committed}
-	}
+func (h Halt) follow(standing Standing) Halt {
+	traits := standing.Traits
 
-	var progress bool
-	if o, read := x.Traits.sumOffsets(h.Offset.TopicPartition, h.Resting); read < max(1, h.Summed) { // a stall would show again within catchUpWindow
-		hasNotRun := x.Sign.Kind == diagnose.SignBetweenRuns && x.Sign.Since.Before(h.At)
-		progress = (x.State == diagnose.Well && !hasNotRun) || (x.Sign.Kind == diagnose.SignBehind && x.At.Sub(h.At) >= catchUpWindow)
-	} else {
-		if max(o.Committed-h.Reached, h.Reached-o.Committed) > read {
-			h.Moves = h.Moves + 1
-			h.Reached = o.Committed
+	if standing.HasStopped() {
+		sum, summed := traits.sumOffsets(standing.Sign.Partition, traits.Resting)
+		return Halt{
+			Kind:    standing.Sign.Kind,
+			At:      standing.At,
+			Offset:  sum,
+			Resting: traits.Resting,
+			Summed:  summed,
+			Reached: sum.Committed,
 		}
-
-		// One batch may be all that a new consumer takes before it hangs. Half of what waited is more.
-		progress = o.Committed >= h.Offset.End || h.Moves > 1 || (h.Moves == 1 && 2*o.Committed >= h.Offset.Committed+h.Offset.End)
 	}
 
-	if progress && !x.mayHaveStopped() && !x.Retired {
+	var hasProgressed bool
+
+	sum, summed := traits.sumOffsets(h.Offset.TopicPartition, h.Resting)
+	if summed < max(1, h.Summed) { // the offsets can't be compared
+		hasProgressed = h.isEndedByHealth(standing)
+	} else {
+		moved := max(sum.Committed-h.Reached, h.Reached-sum.Committed)
+		if moved > summed {
+			h.Moves++
+			h.Reached = sum.Committed
+		}
+		hasProgressed = h.isEndedByOffset(sum.Committed)
+	}
+
+	if hasProgressed && !standing.mayHaveStopped() && !standing.Retired {
 		return Halt{}
 	}
 
 	return h
+}
+
+// isEndedByHealth reports whether a group's health alone shows progress. A stall would show again within catchUpWindow.
+func (h Halt) isEndedByHealth(standing Standing) bool {
+	hasNotRun := standing.Sign.Kind == diagnose.SignBetweenRuns && standing.Sign.Since.Before(h.At)
+	isWell := standing.State == diagnose.Well && !hasNotRun
+	staysOnlyBehind := standing.Sign.Kind == diagnose.SignBehind && standing.At.Sub(h.At) >= catchUpWindow
+
+	return isWell || staysOnlyBehind
+}
+
+// isEndedByOffset reports whether a sum of committed offsets shows progress. One batch may be all that a new consumer
+// takes before it hangs, so a single move must cover half of what waited.
+func (h Halt) isEndedByOffset(committed int64) bool {
+	hasReadAll := committed >= h.Offset.End
+	hasReadHalf := 2*committed >= h.Offset.Committed+h.Offset.End
+
+	return hasReadAll || h.Moves > 1 || (h.Moves == 1 && hasReadHalf)
 }

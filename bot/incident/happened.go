@@ -8,8 +8,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
 
-// What happened is told by comparing an incident before and after an event. So nothing
-// that decides has to remember to write it down.
+// The timeline's entries come from comparing an incident before and after an event. So the code that decides things
+// never has to remember to write them down.
 
 // Happening is what kind of thing happened. The set is closed.
 type Happening string
@@ -67,64 +67,66 @@ type Entry struct {
 	Dismissal  *Dismissal  `json:"dismissal,omitempty"`
 	// Plan covers the card, or has ended before the trouble that people were mentioned for.
 	Plan *ledger.Plan `json:"plan,omitempty"`
-	// Text is why a look failed or people were mentioned, what the channel was told, a note, or the new team.
+	// Text is why a check failed or people were mentioned, what the channel was told, a note, or the new team.
 	Text string `json:"text,omitempty"`
 }
 
 // maxListed is how many alerts that began, or ended, at once are listed one by one.
 const maxListed = 10
 
-// Happened tells what an event changed. e is nil where one incident took in another.
+// Happened returns the timeline's entries for one event. was and now are the incident before and after it. e is nil
+// where one incident absorbed another.
 func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
-	out := listChangedAlerts(was, now, at)
-	add := func(x Entry) {
-		x.At = cmp.Or(x.At, at)
-		out = append(out, x)
+	entries := listChangedAlerts(was, now, at)
+	add := func(entry Entry) {
+		entry.At = cmp.Or(entry.At, at)
+		entries = append(entries, entry)
 	}
 
 	if was.Phase != "" && now.Occurrence > was.Occurrence {
 		add(Entry{What: CameBack, More: now.Occurrence})
 	}
+
 	if taken, ok := e.(Acknowledged); ok && was.AckedBy == "" {
 		add(Entry{What: Taken, By: taken.By})
 	}
 	if released, ok := e.(Released); ok && was.AckedBy != "" {
 		add(Entry{What: GivenBack, By: cmp.Or(released.By, was.AckedBy)})
 	}
-
-	if entry, told := findInputEntry(was, now, e); told {
+	if entry, found := findInputEntry(was, now, e); found {
 		add(entry)
 	}
 
-	for i, d := range now.Done {
+	for i, step := range now.Done {
 		switch {
 		case i >= len(was.Done):
-			add(Entry{What: StepTaken, By: d.By, Step: &d})
-		case d.WithdrawnBy != was.Done[i].WithdrawnBy:
-			add(Entry{What: TakenBack, By: d.WithdrawnBy, Step: &d})
-		case !d.Judged.Equal(was.Done[i].Judged):
-			add(Entry{What: StepChecked, By: d.By, Step: &d})
+			add(Entry{What: StepTaken, By: step.By, Step: &step})
+		case step.WithdrawnBy != was.Done[i].WithdrawnBy:
+			add(Entry{What: TakenBack, By: step.WithdrawnBy, Step: &step})
+		case !step.Judged.Equal(was.Done[i].Judged):
+			add(Entry{What: StepChecked, By: step.By, Step: &step})
 		}
 	}
 
-	if v := now.lastVerdict(); v != was.lastVerdict() {
-		add(Entry{What: VerdictGiven, Verdict: &v})
+	if latest := now.lastVerdict(); latest != was.lastVerdict() {
+		add(Entry{What: VerdictGiven, Verdict: &latest})
 	}
 	if now.Trouble != "" && now.Trouble != was.Trouble {
 		add(Entry{What: LookMissed, Text: now.Trouble})
 	}
 
-	for _, f := range effects {
-		s, _ := f.(Say)
-		if entry, told := entryOfLine[s.Line]; told {
-			add(entry(s))
-		} else if s.Broadcast {
-			add(Entry{What: ChannelTold, Text: string(s.Line)})
+	for _, effect := range effects {
+		reply, _ := effect.(Say)
+		if makeEntry, found := entryOfLine[reply.Line]; found {
+			add(makeEntry(reply))
+		} else if reply.Broadcast {
+			add(Entry{What: ChannelTold, Text: string(reply.Line)})
 		}
 	}
 
 	switch {
-	case was.Phase == now.Phase, was.Waking && was.Occurrence == now.Occurrence:
+	case was.Phase == now.Phase:
+	case was.Waking && was.Occurrence == now.Occurrence: // the alert that woke it was no relapse
 	case now.Phase == Resolved:
 		add(Entry{What: WasOver})
 	case now.Phase == Unknown:
@@ -133,9 +135,10 @@ func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 		add(Entry{What: NewsAgain})
 	}
 
-	return out
+	return entries
 }
 
+// findInputEntry returns the entry for a person's note, log or skipped step, if the incident took it.
 func findInputEntry(was, now State, e Event) (Entry, bool) {
 	switch e := e.(type) {
 	case Noted:
@@ -151,7 +154,7 @@ func findInputEntry(was, now State, e Event) (Entry, bool) {
 	return Entry{}, false
 }
 
-// entryOfLine has the replies that the timeline tells.
+// entryOfLine makes the entries for those replies that the timeline lists.
 var entryOfLine = map[Line]func(Say) Entry{
 	LineCall:       func(s Say) Entry { return Entry{What: PeopleCalled, Text: string(s.Reason), Plan: s.Plan} },
 	LinePlanned:    func(s Say) Entry { return Entry{At: s.Plan.At, What: WorkPlanned, By: s.Plan.By, Plan: s.Plan} },
@@ -175,13 +178,13 @@ func listChangedAlerts(was, now State, at time.Time) []Entry {
 	}
 
 	var began, ended []Alert
-	for _, a := range now.Alerts {
+	for _, alert := range now.Alerts {
 		switch {
-		case a.Watcher, a.Firing == fired[a.Fingerprint]:
-		case a.Firing:
-			began = append(began, a)
+		case alert.Watcher, alert.Firing == fired[alert.Fingerprint]:
+		case alert.Firing:
+			began = append(began, alert)
 		default:
-			ended = append(ended, a)
+			ended = append(ended, alert)
 		}
 	}
 
@@ -189,16 +192,25 @@ func listChangedAlerts(was, now State, at time.Time) []Entry {
 	return append(out, listAlertEntries(AlertEnded, ended, func(a Alert) time.Time { return a.EndsAt }, at)...)
 }
 
+// listAlertEntries makes an entry for each of the maxListed most severe alerts. The last entry counts the rest.
 func listAlertEntries(what Happening, alerts []Alert, when func(Alert) time.Time, at time.Time) []Entry {
 	slices.SortStableFunc(alerts, func(a, b Alert) int { return b.Rank() - a.Rank() })
-	var out []Entry
-	for _, a := range alerts[:min(len(alerts), maxListed)] {
-		out = append(out, Entry{At: cmp.Or(when(a), at), What: what, Alert: a.Name, Severity: a.Severity, Subject: a.Subject.String(), Moved: a.Occurrence == 0})
+
+	var entries []Entry
+	for _, alert := range alerts[:min(len(alerts), maxListed)] {
+		entries = append(entries, Entry{
+			At:       cmp.Or(when(alert), at),
+			What:     what,
+			Alert:    alert.Name,
+			Severity: alert.Severity,
+			Subject:  alert.Subject.String(),
+			Moved:    alert.Occurrence == 0,
+		})
 	}
 
 	if more := len(alerts) - maxListed; more > 0 {
-		out[maxListed-1].More = more
+		entries[maxListed-1].More = more
 	}
 
-	return out
+	return entries
 }

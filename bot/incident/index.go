@@ -26,10 +26,15 @@ type subjectKey struct {
 
 // NewIndex returns an empty index.
 func NewIndex(p Policy) *Index {
-	return &Index{policy: p, byID: map[string]State{}, byFingerprint: map[string]string{}, bySubject: map[subjectKey][]string{}}
+	return &Index{
+		policy:        p,
+		byID:          map[string]State{},
+		byFingerprint: map[string]string{},
+		bySubject:     map[subjectKey][]string{},
+	}
 }
 
-// Put adds or replaces a state; a closed one is taken out.
+// Put adds or replaces an incident. A closed one is removed.
 func (b *Index) Put(s State) {
 	b.removeIncident(s.ID)
 	if s.Phase == Closed {
@@ -37,17 +42,21 @@ func (b *Index) Put(s State) {
 	}
 
 	b.byID[s.ID] = s
-	for _, a := range s.Alerts {
+
+	for _, alert := range s.Alerts {
 		// An alert may have moved on to another incident: it belongs where it fires.
-		other, held := b.byID[b.byFingerprint[a.Fingerprint]]
-		if !held || (a.Firing && !s.Gathers()) || (!other.Fires(a.Fingerprint) && !isPreferred(other, s)) {
-			b.byFingerprint[a.Fingerprint] = s.ID
+		holder, isHeld := b.byID[b.byFingerprint[alert.Fingerprint]]
+		switch {
+		case !isHeld,
+			alert.Firing && !s.Gathers(),
+			!holder.Fires(alert.Fingerprint) && !isPreferred(holder, s):
+			b.byFingerprint[alert.Fingerprint] = s.ID
 		}
 	}
 
-	for _, sub := range s.allSubjects() {
-		k := subjectKey{s.Cluster, sub}
-		b.bySubject[k] = append(b.bySubject[k], s.ID)
+	for _, subject := range s.allSubjects() {
+		key := subjectKey{s.Cluster, subject}
+		b.bySubject[key] = append(b.bySubject[key], s.ID)
 	}
 }
 
@@ -65,11 +74,11 @@ func (b *Index) removeIncident(id string) {
 	}
 
 	for _, sub := range old.allSubjects() {
-		k := subjectKey{old.Cluster, sub}
-		if rest := slices.DeleteFunc(b.bySubject[k], func(x string) bool { return x == id }); len(rest) > 0 {
-			b.bySubject[k] = rest
+		key := subjectKey{old.Cluster, sub}
+		if rest := slices.DeleteFunc(b.bySubject[key], func(x string) bool { return x == id }); len(rest) > 0 {
+			b.bySubject[key] = rest
 		} else {
-			delete(b.bySubject, k)
+			delete(b.bySubject, key)
 		}
 	}
 }
@@ -121,33 +130,42 @@ func (b *Index) findBest(ids iter.Seq[string], fits func(State) bool) (best Stat
 // isPreferred prefers an incident of its own to one that only gathers alerts, then one
 // that fires, then the newer one.
 func isPreferred(a, b State) bool {
-	return cmp.Or(countTrue(b.Gathers())-countTrue(a.Gathers()), countTrue(b.isOver())-countTrue(a.isOver()), a.Opened.Compare(b.Opened), cmp.Compare(a.ID, b.ID)) > 0
+	order := cmp.Or(
+		countTrue(b.Gathers())-countTrue(a.Gathers()),
+		countTrue(b.isOver())-countTrue(a.isOver()),
+		a.Opened.Compare(b.Opened),
+		cmp.Compare(a.ID, b.ID),
+	)
+	return order > 0
 }
 
-// Place finds the incident for an alert, and why. The sender's group key is no reason.
+// Place finds the incident that an alert belongs to, and says why. The sender's group key plays no part in that.
 func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id string, why Reason, ok bool) {
-	if s, ok := b.Known(a.Fingerprint); ok && s.keepsAlert(a) {
-		if s.isWokenBy(a) {
+	if holder, ok := b.Known(a.Fingerprint); ok && holder.keepsAlert(a) {
+		if holder.isWokenBy(a) {
 			if other, why, ok := b.findNewHome(cluster, a, now); ok {
 				return other.ID, why, true
 			}
 		}
 
-		return s.ID, WhyKnown, true
+		return holder.ID, WhyKnown, true
 	}
 
 	if !a.Firing {
 		return "", WhyNeverFired, false
 	}
 
-	// Brokers come back with an alert of the same kind only: a full disk
-	// hours after a restart burst is not the burst again.
-	fits := func(s State) bool {
-		mayComeBack := !s.isOver() || s.Kind == a.Kind || a.Subject.Kind == SubjectGroup
-		return mayComeBack && !s.isDoneWith(a) && s.sharesChannel(a) && s.answersAlert(a)
+	takesAlert := func(state State) bool {
+		// An ended incident of brokers comes back only for an alert of the same kind: a full disk hours after a
+		// restart burst is not the burst again.
+		mayComeBack := !state.isOver() || state.Kind == a.Kind || a.Subject.Kind == SubjectGroup
+		if !mayComeBack || state.isDoneWith(a) {
+			return false
+		}
+		return state.sharesChannel(a) && state.answersAlert(a)
 	}
 
-	if s, ok := b.findAbout(cluster, a.Subject, fits); ok {
+	if s, ok := b.findAbout(cluster, a.Subject, takesAlert); ok {
 		return s.ID, WhySubject, true
 	}
 	if s, ok := b.findExplaining(cluster, a, now); ok {
@@ -157,33 +175,41 @@ func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id stri
 	return "", "", false
 }
 
-// keepsAlert reports whether an incident takes an alert that it has had. One that comes back is placed anew if it
-// was only gathered, if a relapse has given the card other trouble, or if the card is done with it.
-func (s State) keepsAlert(a Alert) bool {
-	isBack := a.Firing && !s.Fires(a.Fingerprint)
-	return !isBack || (!s.Gathers() && !s.isDoneWith(a) && s.answersAlert(a))
+// keepsAlert reports whether an incident takes an alert that it has had before. One that fires again is placed like a
+// new one if it was only gathered, if the card is done with it, or if a relapse has given the card other trouble.
+func (s State) keepsAlert(alert Alert) bool {
+	firesAgain := alert.Firing && !s.Fires(alert.Fingerprint)
+	if !firesAgain {
+		return true
+	}
+
+	return !s.Gathers() && !s.isDoneWith(alert) && s.answersAlert(alert)
 }
 
-// isDoneWith reports whether a group's card is green, and an alert on a broker began afterwards. All its groups share a
-// broker's counters, so only a diagnosis shows whose alert it is. [Index.FindHome] brings it back if it is this group's.
-func (s State) isDoneWith(a Alert) bool {
-	if !s.hasRecovered() || !s.Lead.isGroup() || a.Subject.Kind != SubjectBroker {
+// isDoneWith reports whether a group's card is green, and an alert on a broker began afterwards. All groups on a broker
+// share its counters, so only a diagnosis shows whose alert it is. If it is this group's, [Index.FindHome] brings it
+// back.
+func (s State) isDoneWith(alert Alert) bool {
+	if !s.hasRecovered() || !s.Lead.isGroup() || alert.Subject.Kind != SubjectBroker {
 		return false
 	}
 
-	blamesThatBroker := s.cause().Subject == a.Subject.String()
-	return !blamesThatBroker && a.StartsAt.After(cmp.Or(s.Gone, s.Ended).Add(alertDelay))
+	blamesThatBroker := s.cause().Subject == alert.Subject.String()
+	return !blamesThatBroker && alert.StartsAt.After(cmp.Or(s.Gone, s.Ended).Add(alertDelay))
 }
 
-// findNewHome finds the open incident for an alert whose own has ended: a group has one card at a
-// time, and what a coordinator counts may come back for another group.
-func (b *Index) findNewHome(cluster string, a Alert, now time.Time) (State, Reason, bool) {
-	if a.countsAtCoordinator() {
-		s, ok := b.findExplaining(cluster, a, now)
-		return s, WhyExplained, ok
+// findNewHome finds the open incident for an alert whose own incident has ended. A group has one card at a time, and
+// an alert on a coordinator's counters may come back for another group.
+func (b *Index) findNewHome(cluster string, alert Alert, now time.Time) (State, Reason, bool) {
+	if alert.countsAtCoordinator() {
+		home, found := b.findExplaining(cluster, alert, now)
+		return home, WhyExplained, found
 	}
-	s, ok := b.findAbout(cluster, a.Subject, func(s State) bool { return s.Lead == a.Subject && !s.isOver() && s.sharesChannel(a) })
-	return s, WhySubject, ok
+
+	home, found := b.findAbout(cluster, alert.Subject, func(s State) bool {
+		return s.Lead == alert.Subject && !s.isOver() && s.sharesChannel(alert)
+	})
+	return home, WhySubject, found
 }
 
 // findExplaining finds the open incident whose diagnosis accounts for an alert on another subject.
@@ -193,66 +219,100 @@ func (b *Index) findExplaining(cluster string, a Alert, now time.Time) (State, b
 	})
 }
 
-// FindHome returns the incident that a newly diagnosed one belongs to: the oldest that has its cause, began
-// with it by more than chance or is the outage behind it, else the best that takes its restart or is about the group that its
-// verdict found.
+// FindHome returns the incident into which a newly diagnosed one should be merged.
+//
+// That is the oldest one that has its cause, began with it by more than chance, or is the outage of brokers behind it.
+// Failing that, it is the preferred one that takes its restart, or that is about the group which its verdict found.
 func (b *Index) FindHome(o State) (home State, found bool) {
-	// A closed card takes only what its order was about: its own group, or what its outage did to one.
-	isOfItsGroup := func(s State) bool { return o.firstAlert().Subject != o.Lead && s.About(o.Lead) }
-	mayTake := func(s State) bool {
-		return !s.Hidden && (s.Dismissal == nil || o.LeadStanding().ByBroker || isOfItsGroup(s)) && o.canMoveTo(s)
-	}
+	lead := o.LeadStanding()
 	isCrowd := b.countStoppedAlike(o) >= minCrowd
 
-	for _, s := range b.All() {
-		// Planned work explains its own groups, and no others.
-		hasOneOrigin := s.beganWith(o) && (isCrowd || s.isTiedTo(o.LeadStanding())) && (s.Plan == nil) == (o.Plan == nil)
-		ignored := s.Dismissal != nil && s.Dismissal.Reason == AsIgnored && isOfItsGroup(s) // it must join no other group's card
-		if mayTake(s) && (ignored || s.SharesCause(o) || hasOneOrigin || (o.LeadStanding().ByBroker && s.isBrokerOutage() && !s.isOver())) {
-			return s, true
+	isOfItsGroup := func(candidate State) bool {
+		return o.firstAlert().Subject != o.Lead && candidate.About(o.Lead)
+	}
+
+	mayTake := func(candidate State) bool {
+		// A closed card takes only what its order was about: its own group, or what its outage did to one.
+		fitsOrder := candidate.Dismissal == nil || lead.ByBroker || isOfItsGroup(candidate)
+		return !candidate.Hidden && fitsOrder && o.canMoveTo(candidate)
+	}
+
+	for _, candidate := range b.All() {
+		if !mayTake(candidate) {
+			continue
+		}
+
+		isIgnored := candidate.Dismissal != nil && candidate.Dismissal.Reason == AsIgnored
+		isPlannedAlike := (candidate.Plan == nil) == (o.Plan == nil) // planned work explains only its own groups
+
+		switch {
+		case isIgnored && isOfItsGroup(candidate), // an ignored group must join no other group's card
+			candidate.SharesCause(o),
+			isPlannedAlike && candidate.beganWith(o) && (isCrowd || candidate.isTiedTo(lead)),
+			lead.ByBroker && candidate.isBrokerOutage() && !candidate.isOver():
+			return candidate, true
 		}
 	}
 
-	return b.findBest(maps.Keys(b.byID), func(s State) bool {
-		return mayTake(s) && (isOfItsGroup(s) || s.takesRestart(o))
+	return b.findBest(maps.Keys(b.byID), func(candidate State) bool {
+		return mayTake(candidate) && (isOfItsGroup(candidate) || candidate.takesRestart(o))
 	})
 }
 
 // Covers reports whether an incident has, or had, the trouble that the watcher saw at a moment.
 // A thread in another channel counts unless the trouble is urgent.
 func (b *Index) Covers(cluster string, a Alert, seen time.Time) bool {
-	_, found := b.findBest(maps.Keys(b.byID), func(s State) bool {
-		fires := s.hasFiring(func(k Alert) bool { return cmp.Or(k.Cluster, s.Cluster) == cluster && k.Subject == a.Subject })
-		about := fires || (s.Cluster == cluster && (s.Lead == a.Subject || s.standingOf("", a.Subject).Course.Ailed))
-		if a.Subject.Kind == SubjectCluster {
-			about = s.Cluster == cluster && s.Ailed() && isOutage(s.cause())
-		}
+	_, found := b.findBest(maps.Keys(b.byID), func(state State) bool {
+		isOngoing := !state.hasRecovered() && (state.Ailed() || state.Looking)
+		coversMoment := isOngoing || seen.Before(state.recoveredAt())
+		coversChannel := state.sharesChannel(a) || a.Rank() < WorstRank
 
-		known := (!s.hasRecovered() && (s.Ailed() || s.Looking)) || seen.Before(s.recoveredAt())
-		return about && known && (s.sharesChannel(a) || a.Rank() < WorstRank)
+		return state.hasTroubleOf(cluster, a.Subject) && coversMoment && coversChannel
 	})
 
 	return found
 }
 
-// Explains reports whether an alert on another subject belongs to this
-// incident because its diagnosis accounts for it, within [Policy.Join] of the
-// incident's start or of its latest change of verdict. What the evidence does not
-// show to be touched is an incident of its own: nobody sees it otherwise. So is what the
-// bot has judged itself.
+// hasTroubleOf reports whether the incident is, or was, about the trouble of a subject.
+func (s *State) hasTroubleOf(cluster string, subject Subject) bool {
+	if subject.Kind == SubjectCluster {
+		return s.Cluster == cluster && s.Ailed() && isOutage(s.cause())
+	}
+
+	isOnSubject := func(a Alert) bool { return cmp.Or(a.Cluster, s.Cluster) == cluster && a.Subject == subject }
+	if s.hasFiring(isOnSubject) {
+		return true
+	}
+
+	return s.Cluster == cluster && (s.Lead == subject || s.standingOf("", subject).Course.Ailed)
+}
+
+// Explains reports whether an alert on another subject belongs to this incident, because its diagnosis accounts for it.
+// That holds for [Policy.Join] after the incident's start or its latest change of verdict.
+//
+// A subject that the evidence doesn't show to be affected gets an incident of its own, or nobody would see it. So does
+// trouble that the bot has judged itself.
 func (s State) Explains(a Alert, p Policy, now time.Time) bool {
-	if s.Diagnosis == nil || s.isDoneWith(a) || a.IsOwn() || now.Sub(later(s.Since, s.lastVerdict().At)) > p.Join || dismissesCritical(s.cause(), a) {
+	if s.Diagnosis == nil || s.isDoneWith(a) || a.IsOwn() {
 		return false
 	}
 
-	for i, f := range s.Diagnosis.Findings {
-		if f.Confidence == diagnose.Open || !f.Class.Decides() {
+	lastChange := later(s.Since, s.lastVerdict().At)
+	if now.Sub(lastChange) > p.Join || dismissesCritical(s.cause(), a) {
+		return false
+	}
+
+	for i, finding := range s.Diagnosis.Findings {
+		if finding.Confidence == diagnose.Open || !finding.Class.Decides() {
 			continue
 		}
 
 		// A basic fault that the card names in passing has no thread yet.
-		own := i == 0 || f.Family != diagnose.FamilyBasics
-		if ((own && f.Subject == a.Subject.String()) || affectsSubject(f, a) || s.sharesCoordinator(f, a)) && canExplain(f, a) {
+		isNamedInPassing := i > 0 && finding.Family == diagnose.FamilyBasics
+		isOnSubject := !isNamedInPassing && finding.Subject == a.Subject.String()
+		isLinked := isOnSubject || affectsSubject(finding, a) || s.sharesCoordinator(finding, a)
+
+		if isLinked && canExplain(finding, a) {
 			return true
 		}
 	}
@@ -260,19 +320,19 @@ func (s State) Explains(a Alert, p Policy, now time.Time) bool {
 	return false
 }
 
-// affectsSubject reports whether the finding's cause was seen to affect the alert's subject, in a way that fires such an
-// alert: a broker's replicas and leaders, a group's members, or its lag where the class explains that.
-func affectsSubject(f diagnose.Finding, a Alert) bool {
-	switch {
-	case a.Subject.Kind == SubjectBroker && a.Kind == KindBroker:
-	case a.LostMembers():
-	case a.Subject.Kind == SubjectGroup && a.Kind == KindLag && slices.Contains(f.Explains, diagnose.LagStableGroup):
-	default:
+// affectsSubject reports whether the finding's cause was seen to affect the alert's subject, in a way that fires such
+// an alert: a broker's replicas and leaders, a group's members, or its lag where the class explains that.
+func affectsSubject(finding diagnose.Finding, alert Alert) bool {
+	isOnBroker := alert.Subject.Kind == SubjectBroker && alert.Kind == KindBroker
+	isOnLag := alert.Subject.Kind == SubjectGroup && alert.Kind == KindLag
+	isOnExplainedLag := isOnLag && slices.Contains(finding.Explains, diagnose.LagStableGroup)
+
+	if !isOnBroker && !alert.LostMembers() && !isOnExplainedLag {
 		return false
 	}
 
-	return slices.ContainsFunc(f.Touched, func(t diagnose.Touched) bool {
-		return t.Subject == a.Subject.String() && !a.StartsAt.After(t.Until)
+	return slices.ContainsFunc(finding.Touched, func(t diagnose.Touched) bool {
+		return t.Subject == alert.Subject.String() && !alert.StartsAt.After(t.Until)
 	})
 }
 
@@ -280,11 +340,16 @@ func affectsSubject(f diagnose.Finding, a Alert) bool {
 // already saw: a scrape and the evaluation of its rule.
 const alertDelay = time.Minute
 
-// sharesCoordinator reports whether an alert on a coordinator's counters is about the eviction that a finding names. Those
-// counters name no group, so the link is the broker and the time.
-func (s State) sharesCoordinator(f diagnose.Finding, a Alert) bool {
-	if !a.countsAtCoordinator() || f.Family != diagnose.FamilyEvictionTrigger || !isOfGroup(f) {
+// sharesCoordinator reports whether an alert on a coordinator's counters is about the eviction that a finding names.
+// Those counters name no group, so the link is the broker and the time.
+func (s State) sharesCoordinator(finding diagnose.Finding, alert Alert) bool {
+	if !alert.countsAtCoordinator() || finding.Family != diagnose.FamilyEvictionTrigger || !isOfGroup(finding) {
 		return false
 	}
-	return !a.StartsAt.After(s.Diagnosis.At.Add(alertDelay)) && cmp.Or(f.Coordinator, findCitedBroker(f, a.Subject)) == a.Subject.String()
+	if alert.StartsAt.After(s.Diagnosis.At.Add(alertDelay)) {
+		return false
+	}
+
+	coordinator := cmp.Or(finding.Coordinator, findCitedBroker(finding, alert.Subject))
+	return coordinator == alert.Subject.String()
 }

@@ -1,7 +1,6 @@
 package incident
 
 import (
-	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -13,45 +12,58 @@ import (
 func (e Diagnosed) apply(m *move) { Examined{Diagnosed: e}.apply(m) }
 
 func (e Examined) apply(m *move) {
-	s := &m.state
-	d := e.Diagnosis
-	if (len(d.Findings) == 0 && !s.Gathers()) || !m.endCheck(e.Seq) {
+	state := &m.state
+	diagnosis := e.Diagnosis
+
+	if len(diagnosis.Findings) == 0 && !state.Gathers() {
 		return
 	}
-	defer m.noteTurn(s.readAppearance(), e.EvidenceID)
 
-	advised := s.advisedClass()
-	m.lastCheck = lastCheck{s.Kept, s.Present, s.Rival}
-	m.requestEditIf(s.Trouble != "")
-	s.forget(oneCheck)
+	isNew := m.endCheck(e.Seq)
+	if !isNew {
+		return
+	}
+
+	appearanceBefore := state.readAppearance()
+	defer m.noteTurn(appearanceBefore, e.EvidenceID)
+
+	advisedBefore := state.advisedClass()
+	m.lastCheck = lastCheck{kept: state.Kept, present: state.Present, rival: state.Rival}
+	m.requestEditIf(state.Trouble != "")
+	state.forget(oneCheck)
+
 	m.checked = true
 	m.outageAt = e.OutageAt
 	m.outageFrom = e.OutageFrom
-	s.EndedBefore = later(s.EndedBefore, e.EndedBefore)
-	m.checkWithin(time.Duration(d.NextLookSeconds) * time.Second)
+	state.EndedBefore = later(state.EndedBefore, e.EndedBefore)
+	m.checkWithin(time.Duration(diagnosis.NextLookSeconds) * time.Second)
 
-	if !s.Gathers() && !s.isAboutFormerLead(d) {
-		m.addBrokerOfInstance(d.Target.Broker)
-		m.answerAlerts(d)
-		m.noteBrokerFindings(d)
+	if !state.Gathers() && !state.isAboutFormerLead(diagnosis) {
+		m.addBrokerOfInstance(diagnosis.Target.Broker)
+		m.answerAlerts(diagnosis)
+		m.noteBrokerFindings(diagnosis)
 
-		related := s.relateToAllAlerts(d)
-		if m.adoptBrokers(related) {
-			e.Traits = Traits{} // they are the group's
+		related := state.relateToAllAlerts(diagnosis)
+		hasAdopted := m.adoptBrokers(related)
+		if hasAdopted {
+			e.Traits = Traits{} // they describe the group, and the card is now about brokers
 		}
 
-		m.judgeDiagnosis(s.putShownCauseFirst(related), e.Traits)
+		m.judgeDiagnosis(state.putShownCauseFirst(related), e.Traits)
 	}
 
 	m.keepOrSplitOthers(e.Others)
-	s.Kept = s.Ailed() && !m.shown
-	m.noteLatest(d)
+	state.Kept = state.Ailed() && !m.shown
+	m.noteLatest(diagnosis)
+
 	m.followHealth(e)
-	m.splitFailedRestart(d)
+	m.splitFailedRestart(diagnosis)
 	m.adoptJoined()
 	m.noteAlongside(e.Beginnings)
 	m.checkSteps(e)
-	m.requestEditIf(advised != s.advisedClass() || (e.Skipped != "" && m.shown)) // the card has another next step
+
+	hasOtherNextStep := advisedBefore != state.advisedClass() || (e.Skipped != "" && m.shown)
+	m.requestEditIf(hasOtherNextStep)
 }
 
 // isAboutFormerLead reports whether another group has become the lead while this diagnosis ran.
@@ -66,129 +78,152 @@ func (m *move) addBrokerOfInstance(id *int32) {
 	}
 }
 
-// judgeDiagnosis sets aside what belongs to another incident, and judges the rest by the stage.
-func (m *move) judgeDiagnosis(d diagnose.Diagnosis, t Traits) {
-	s, f := &m.state, d.Primary()
-	m.adoptGroup(f)
-	x := m.markConsequence(Assess(d, s.leadSubject(), t))
+// judgeDiagnosis splits off what belongs to another incident, and judges the rest by whether the trouble has ended.
+func (m *move) judgeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
+	state := &m.state
+	finding := diagnosis.Primary()
 
-	if s.Diagnosis == nil {
-		m.showFirstVerdict(d, x)
-		s.FirstAt = m.now
-		m.reply(Say{Line: LineVerdict, Now: s.Diagnosis, Late: true})
+	m.adoptGroup(finding)
+	standing := m.markConsequence(Assess(diagnosis, state.leadSubject(), traits))
+
+	if state.Diagnosis == nil {
+		m.showFirstVerdict(diagnosis, standing)
+		state.FirstAt = m.now
+		m.reply(Say{Line: LineVerdict, Now: state.Diagnosis, Late: true})
 		return
 	}
 
-	if m.leaveCardToBrokers(d, x) {
+	hasLeft := m.leaveCardToBrokers(diagnosis, standing)
+	if hasLeft {
 		return
 	}
 
-	ended := s.hasRecovered() || s.isBetweenFlaps()
-	independent := s.isIndependent(f) || (x.ByBroker && ended)
-	if s.hasClusterCause() && (independent || (!f.Class.Decides() && x.State != diagnose.Unwell)) {
-		x = s.clearCause(d, x)
+	hasEnded := state.hasRecovered() || state.isBetweenFlaps()
+	isIndependent := state.isIndependent(finding) || (standing.ByBroker && hasEnded)
+	findsNothing := !finding.Class.Decides() && standing.State != diagnose.Unwell
+
+	if state.hasClusterCause() && (isIndependent || findsNothing) {
+		standing = state.clearCause(diagnosis, standing)
+	}
+	if standing.State != "" && state.awaitsBrokerOfCache(diagnosis, traits) {
+		standing.markPending()
 	}
 
-	if x.State != "" && s.awaitsBrokerOfCache(d, t) {
-		x.State = diagnose.HealthUnknown
-		x.Pending = true
-	}
-
-	splits := independent && s.isNews(d, x)
+	splits := isIndependent && state.isNews(diagnosis, standing)
 	if splits {
-		m.splitAlerts(f)
+		m.splitAlerts(finding)
 	}
 
 	switch {
-	case independent && !s.Lead.isGroup():
-		m.recordStanding(x)
-		s.Waking = false
-		s.Over = ended
-	case splits || s.Lead.isOtherGroupThan(f):
-		m.requestEditIf(s.hasUndiagnosedAlert())
-		s.Waking = false
-	case ended:
-		m.judgeAfterEnd(d, x)
+	case isIndependent && !state.Lead.isGroup():
+		m.recordStanding(standing)
+		state.Waking = false
+		state.Over = hasEnded
+	case splits || state.Lead.isOtherGroupThan(finding):
+		m.requestEditIf(state.hasUndiagnosedAlert())
+		state.Waking = false
+	case hasEnded:
+		m.judgeAfterEnd(diagnosis, standing)
 	default:
-		m.judgeOpen(d, x)
+		m.judgeOpen(diagnosis, standing)
 	}
 }
 
 // showFirstVerdict puts the first verdict of an occurrence on the card.
-func (m *move) showFirstVerdict(d diagnose.Diagnosis, x Standing) {
-	if m.state.isOver() && x.showsTrouble(Standing{}) { // it came after the alert's end
+func (m *move) showFirstVerdict(diagnosis diagnose.Diagnosis, standing Standing) {
+	if m.state.isOver() && standing.showsTrouble(Standing{}) { // the verdict came after the alert's end
 		m.reopen(false)
 	}
-	m.showVerdict(verdict{d, m.recordStanding(x).Urgency})
+
+	standing = m.recordStanding(standing)
+	m.showVerdict(verdict{diagnosis, standing.Urgency})
 	m.shown = true
 }
 
 // isNews reports whether an independent finding deserves a message of its own: it is trouble
 // that the incident doesn't know, or answers an alert that has just fired.
-func (s *State) isNews(d diagnose.Diagnosis, x Standing) bool {
-	f := d.Primary()
+func (s *State) isNews(diagnosis diagnose.Diagnosis, standing Standing) bool {
+	finding := diagnosis.Primary()
 	known := s.LeadStanding()
-	late := s.hasOnlyLateAlerts(f)
+	areAlertsLate := s.hasOnlyLateAlerts(finding)
 
 	switch {
-	case isOfGroup(f) && f.Subject != s.Lead.String():
-		// A process that is gone sends no requests, so it moves no counter that an alert is on.
-		x = Assess(d, groupOf(f), Traits{Streams: true})
+	case isOfGroup(finding) && finding.Subject != s.Lead.String():
+		// A process that is gone sends no requests, so it moves no counter that an alert is on. Streams makes Assess
+		// pass over such a loss.
+		standing = Assess(diagnosis, groupOf(finding), Traits{Streams: true})
 		known = Standing{Evicted: later(s.Since, s.Gone)}
 	case !s.Lead.isGroup():
-		return !late
-	case isFetchSessionTrouble(f) && s.hasFiring(Alert.CountsFetchErrors): // the group's health doesn't show that
+		return !areAlertsLate
+	case isFetchSessionTrouble(finding) && s.hasFiring(Alert.CountsFetchErrors): // the group's health doesn't show that
 		return true
 	}
 
-	return x.showsTrouble(known) || (s.Waking && !late)
+	return standing.showsTrouble(known) || (s.Waking && !areAlertsLate)
 }
 
 func groupOf(f diagnose.Finding) Subject {
 	return Subject{SubjectGroup, subjects.Parse(f.Subject).Name}
 }
 
-// adoptGroup makes the incident about the group that its verdict found, where the alert is
-// about members or lag and names none. A card that shows a group without being about it can't measure it.
-func (m *move) adoptGroup(f diagnose.Finding) {
-	s := &m.state
-	open := !s.Ailed() && (!s.hasCause() || isOfGroup(s.cause()))
-	lacksGroup := !s.Lead.isGroup() && slices.Contains([]Kind{KindMembership, KindLag}, s.Kind)
+// adoptGroup makes the group that a verdict found the incident's lead, if the alert is about members or lag and names
+// no group. A card can measure only a group that it is about.
+func (m *move) adoptGroup(finding diagnose.Finding) {
+	state := &m.state
 
-	if open && lacksGroup && isOfGroup(f) && f.Urgency.Exceeds(diagnose.UrgencyUnknown) {
-		if s.Lead, s.Standings = groupOf(f), nil; !s.About(s.Lead) {
-			s.Subjects = append(s.Subjects, s.Lead)
-		}
+	isUndecided := !state.Ailed() && (!state.hasCause() || isOfGroup(state.cause()))
+	lacksGroup := !state.Lead.isGroup() && (state.Kind == KindMembership || state.Kind == KindLag)
+	isGroupsTrouble := isOfGroup(finding) && finding.Urgency.Exceeds(diagnose.UrgencyUnknown)
+	if !isUndecided || !lacksGroup || !isGroupsTrouble {
+		return
+	}
+
+	state.Lead = groupOf(finding)
+	state.Standings = nil
+
+	if !state.About(state.Lead) {
+		state.Subjects = append(state.Subjects, state.Lead)
 	}
 }
 
-// judgeOpen puts the latest diagnosis on the card, unless that shows only an effect of the card's cause, its remedy, its
-// recovery or a gap in the evidence. The urgency is always that of the lead's standing.
-func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
-	s, was, f, before := &m.state, m.state.cause(), d.Primary(), m.state.LeadStanding()
-	if wait := s.findColourWait(x, m.now); wait > 0 {
+// judgeOpen puts the latest diagnosis on an open card, unless it shows only a consequence of the card's cause, its
+// remedy, its recovery or a gap in the evidence. The urgency is always that of the lead's standing.
+func (m *move) judgeOpen(diagnosis diagnose.Diagnosis, standing Standing) {
+	state := &m.state
+	cause := state.cause()
+	finding := diagnosis.Primary()
+	before := state.LeadStanding()
+
+	if wait := state.findColourWait(standing, m.now); wait > 0 {
 		m.awaitNextCheck(wait)
 		return
 	}
 
-	x = m.recordStanding(m.adoptLoss(x))
-	leads := x.State == diagnose.Unwell && (!s.explainsAsConsequence(f, before, x) || s.isOutlastedBy(f, x))
+	standing = m.adoptLoss(standing)
+	standing = m.recordStanding(standing)
+
+	neverAiled := !standing.Course.Ailed
+	hasCause := cause.Class.Decides()
+	takesCard := standing.State == diagnose.Unwell &&
+		(!state.explainsAsConsequence(finding, before, standing) || state.isOutlastedBy(finding, standing))
+
 	switch {
-	case !x.Course.Ailed && was.Class.Decides() && s.findsOnlyTheEnd(f):
-		s.Gone = m.now
+	case neverAiled && hasCause && state.findsOnlyTheEnd(finding):
+		state.Gone = m.now
 		m.requestEdit()
-	case !x.Course.Ailed && isOfGroup(was) && was.Class.Decides() && x.isObscured(): // it was too early to tell, and now nothing tells
-	case !x.Course.Ailed, leads && !m.needsSecondCheck(f, x):
-		m.reviseVerdict(verdict{d, x.Urgency})
+	case neverAiled && hasCause && isOfGroup(cause) && standing.isObscured():
+		// It was too early to tell, and now the evidence is missing. The card stays as it is.
+	case neverAiled, takesCard && !m.needsSecondCheck(finding, standing):
+		m.reviseVerdict(verdict{diagnosis, standing.Urgency})
 		m.shown = true
-	case leads:
-		m.awaitSecondCheck(d, x)
-	case x.State != diagnose.Well:
-		m.keepCause(d, x)
-	case isOwnEviction(was, f, x) && !forgetsLoop(was, f): // it says that the member is back
-		m.reviseVerdict(verdict{d, x.Urgency})
-		m.shown = x.Course.Stopped.IsZero()
-	case x.LacksHungMember(): // the card stays open for that consumer, but the outage is over
+	case takesCard:
+		m.awaitSecondCheck(diagnosis, standing)
+	case standing.State != diagnose.Well:
+		m.keepCause(diagnosis, standing)
+	case isOwnEviction(cause, finding, standing) && !forgetsLoop(cause, finding): // it says that the member is back
+		m.reviseVerdict(verdict{diagnosis, standing.Urgency})
+		m.shown = standing.Course.Stopped.IsZero()
+	case standing.LacksHungMember(): // the card stays open for that consumer, but the outage is over
 		m.reviseUrgency(diagnose.Today)
 	}
 }
@@ -198,70 +233,105 @@ func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 const alertLingers = 15 * time.Minute
 
 // judgeAfterEnd tells a relapse from an alert that is late, or that has another cause.
-func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
-	s, was, f, known := &m.state, m.state.cause(), d.Primary(), m.state.recallAfterEnd("", m.state.leadSubject())
-	trouble := x.showsTrouble(known) || (x.State == "" && was.Subject == f.Subject && isMoreUrgent(was, f))
-	waking, flapping, undiagnosed := s.Waking, s.Flapping, s.hasUndiagnosedAlert()
-	unanswered := undiagnosed && !s.hasOnlyLateAlerts(f)
-	outlived := !s.hasOnlyOwnAlerts() && !flapping && m.now.Sub(s.Gone) >= alertLingers
+func (m *move) judgeAfterEnd(diagnosis diagnose.Diagnosis, standing Standing) {
+	state := &m.state
+	cause := state.cause()
+	finding := diagnosis.Primary()
 
-	switch s.Waking = false; {
-	case trouble && (s.Ailed() || waking), unanswered && !(s.Ailed() && x.State == diagnose.Well):
-		named := d
-		if x.Remedy && !x.HasStopped() { // the last remedy is no cause of new lag
-			named = *s.Diagnosis
+	known := state.recallAfterEnd("", state.leadSubject())
+	isWorseUnmeasured := standing.State == "" && cause.Subject == finding.Subject && isMoreUrgent(cause, finding)
+	hasTrouble := standing.showsTrouble(known) || isWorseUnmeasured
+	isMeasuredWell := state.Ailed() && standing.State == diagnose.Well
+
+	wasWoken := state.Waking
+	hasNewAlert := state.hasUndiagnosedAlert()
+	isAlertUnanswered := hasNewAlert && !state.hasOnlyLateAlerts(finding)
+	alertOutlivesCause := !state.hasOnlyOwnAlerts() && !state.Flapping && m.now.Sub(state.Gone) >= alertLingers
+
+	state.Waking = false
+
+	switch {
+	case hasTrouble && (state.Ailed() || wasWoken), isAlertUnanswered && !isMeasuredWell:
+		m.showRelapse(diagnosis, standing)
+
+	case state.Ailed(), standing.ByBroker: // the recovery holds
+		former := state.standingOf("", groupOf(cause))
+		standing = m.recordStanding(standing)
+		if !standing.Course.Ailed && former.Course.Ailed {
+			state.Lead = former.Subject // the other group led only to see whether it has relapsed
 		}
 
-		m.reopen(true)
-		m.showFirstVerdict(named, x)
-		if !named.At.Equal(d.At) {
-			m.shown = false
-			m.isNamed = false
-		}
-
-		if f.Urgency != diagnose.NothingToDo && !flapping {
-			m.reply(Say{Line: LineRefired, Occurrence: s.Occurrence, Now: s.Diagnosis, Broadcast: m.policy.BroadcastRefired})
-		}
-	case s.Ailed(), x.ByBroker:
-		if former := s.standingOf("", groupOf(was)); !m.recordStanding(x).Course.Ailed && former.Course.Ailed {
-			s.Lead = former.Subject // this group led only to see whether it has relapsed
-		}
-		if s.Over = !flapping; outlived || unanswered { // this card keeps its cause, and the alert gets its own
+		state.Over = !state.Flapping
+		if alertOutlivesCause || isAlertUnanswered { // this card keeps its cause, and the alert gets its own
 			m.moveAlerts(func(a Alert) bool { return !a.IsOwn() })
 		}
 
-		m.requestEditIf(undiagnosed)
-	case trouble, outlived, !s.isOver() && !s.findsOnlyTheEnd(f): // nothing had been measured that could recover
-		m.reopen(false)
+		m.requestEditIf(hasNewAlert)
+
+	case hasTrouble, alertOutlivesCause, !state.isOver() && !state.findsOnlyTheEnd(finding):
+		m.reopen(false) // no trouble had been measured, so the end was no recovery
 		fallthrough
-	case was.Class == f.Class:
-		m.recordStanding(x)
-		m.reviseVerdict(verdict{diagnosis: d})
+
+	case cause.Class == finding.Class:
+		m.recordStanding(standing)
+		m.reviseVerdict(verdict{diagnosis: diagnosis})
 		m.shown = true
+
 	default:
-		m.recordStanding(x)
-		s.Over = true
+		m.recordStanding(standing)
+		state.Over = true
+	}
+}
+
+// showRelapse begins a new occurrence with a diagnosis, and replies unless that is harmless or the card was flapping.
+func (m *move) showRelapse(diagnosis diagnose.Diagnosis, standing Standing) {
+	state := &m.state
+	wasFlapping := state.Flapping
+
+	named := diagnosis
+	if standing.Remedy && !standing.HasStopped() { // the last remedy is no cause of new lag
+		named = *state.Diagnosis
+	}
+
+	m.reopen(true)
+	m.showFirstVerdict(named, standing)
+
+	if !named.At.Equal(diagnosis.At) {
+		m.shown = false
+		m.isNamed = false
+	}
+
+	if diagnosis.Primary().Urgency != diagnose.NothingToDo && !wasFlapping {
+		m.reply(Say{
+			Line:       LineRefired,
+			Occurrence: state.Occurrence,
+			Now:        state.Diagnosis,
+			Broadcast:  m.policy.BroadcastRefired,
+		})
 	}
 }
 
 // hasOnlyLateAlerts reports whether the firing alerts only report the trouble that has just ended, or the restart that
 // fixed it.
-func (s *State) hasOnlyLateAlerts(f diagnose.Finding) bool {
-	was := s.cause()
-	justEnded := s.LastLook.Sub(s.Gone) < alertLingers
+func (s *State) hasOnlyLateAlerts(finding diagnose.Finding) bool {
+	cause := s.cause()
+	hasJustEnded := s.LastLook.Sub(s.Gone) < alertLingers
+
 	switch {
-	case isRestart(f) && (was.Class.Is(diagnose.FullCache) || s.countRolled() > 0):
-		return !s.hasRecovered() || justEnded
+	case isRestart(finding) && (cause.Class.Is(diagnose.FullCache) || s.countRolled() > 0):
+		return !s.hasRecovered() || hasJustEnded
 	case !s.Waking:
 		return false
 	case s.hasOnlyOwnAlerts() && s.Lead.isGroup():
 		return true
+	case !hasJustEnded, !s.Ailed():
+		return false
+	case namesTrouble(finding) && !isSameTrouble(cause, finding), s.isOfUnknownGroup(finding): // other trouble
+		return false
 	}
 
-	otherTrouble := namesTrouble(f) && !isSameTrouble(was, f)
-	needsOwnAnswer := func(a Alert) bool { return !a.IsOwn() && (!canExplain(was, a) || a.Rank() == WorstRank) }
-
-	return justEnded && s.Ailed() && !otherTrouble && !s.isOfUnknownGroup(f) && !s.hasFiring(needsOwnAnswer)
+	needsOwnAnswer := func(a Alert) bool { return !a.IsOwn() && (!canExplain(cause, a) || a.Rank() == WorstRank) }
+	return !s.hasFiring(needsOwnAnswer)
 }
 
 // namesTrouble reports whether a finding has a cause that isn't measured to be harmless.

@@ -7,11 +7,17 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// When the next diagnosis is made.
+// When the next check is made. Exported names and the configuration call a check a look.
 
-func (LookAsked) apply(m *move) { m.state.Edited, m.checkNow = time.Time{}, !m.state.Looking }
+func (LookAsked) apply(m *move) {
+	m.state.Edited = time.Time{} // so that the result edits the card, even if only figures change
+	m.checkNow = !m.state.Looking
+}
 
-func (m *move) checkWithin(d time.Duration) { m.wantedChecks = append(m.wantedChecks, m.now.Add(d)) }
+// checkWithin asks for the next check to come no later than this.
+func (m *move) checkWithin(wait time.Duration) {
+	m.wantedChecks = append(m.wantedChecks, m.now.Add(wait))
+}
 
 // isDiagnosed reports whether the incident gets diagnoses at all.
 func (s *State) isDiagnosed() bool { return s.Phase != Closed && (!s.Gathers() || s.Kind == KindRest) }
@@ -19,35 +25,42 @@ func (s *State) isDiagnosed() bool { return s.Phase != Closed && (!s.Gathers() |
 // awaitsVerdict reports whether the card is to show a diagnosis, and has none yet.
 func (s *State) awaitsVerdict() bool { return s.Diagnosis == nil && !s.Gathers() }
 
-// startCheck asks for a diagnosis if one is due. One that is under way goes first.
+// startCheck asks for a diagnosis if one is due, and none is under way.
 func (m *move) startCheck() {
-	s := &m.state
-	s.Again = (s.Again || m.checkNow) && s.isDiagnosed()
-	if !s.Again || s.Looking || (!m.checkNow && m.now.Sub(s.LastLook) < m.policy.MinGap) {
+	state := &m.state
+	state.Again = (state.Again || m.checkNow) && state.isDiagnosed()
+
+	isTooSoon := !m.checkNow && m.now.Sub(state.LastLook) < m.policy.MinGap
+	if !state.Again || state.Looking || isTooSoon {
 		return
 	}
 
-	s.Looking = true
-	s.Again = false
-	s.Timers.Look = 0
-	s.NextLook = time.Time{}
-	s.LookSeq++
-	t, scan := s.Target()
+	state.Looking = true
+	state.Again = false
+	state.Timers.Look = 0
+	state.NextLook = time.Time{}
+	state.LookSeq++
 
-	if t.Group != "" && !s.Gathers() {
-		s.Lead = Subject{SubjectGroup, t.Group}
-	} else if s.haveBrokersAiled() { // one of their groups may have led meanwhile
-		s.Lead = Subject{}
+	target, scan := state.Target()
+	if target.Group != "" && !state.Gathers() {
+		state.Lead = Subject{SubjectGroup, target.Group}
+	} else if state.haveBrokersAiled() { // one of their groups may have led meanwhile
+		state.Lead = Subject{}
 	}
 
 	m.addEffect(Look{
-		Seq:     s.LookSeq,
-		Request: diagnose.Request{Target: t, Trigger: s.pickTriggerAlert(), Scan: scan, Unresolved: s.findUnresolvedInstance()},
-		First:   s.awaitsVerdict() || s.Waking,
+		Seq: state.LookSeq,
+		Request: diagnose.Request{
+			Target:     target,
+			Trigger:    state.pickTriggerAlert(),
+			Scan:       scan,
+			Unresolved: state.findUnresolvedInstance(),
+		},
+		First: state.awaitsVerdict() || state.Waking,
 	})
 }
 
-// endCheck reports whether the result of a diagnosis is new.
+// endCheck notes that a check has ended. It returns false for a result that is no newer than the last one.
 func (m *move) endCheck(seq int64) bool {
 	if seq <= m.state.SeenSeq {
 		return false
@@ -61,49 +74,68 @@ func (m *move) endCheck(seq int64) bool {
 	return true
 }
 
-// scheduleCheck moves the timer for the next diagnosis forward to the earliest of the schedule, a step's
-// check, a mention, the next health check, and what the event wished for.
+// scheduleCheck moves the timer for the next check forward, to the earliest moment at which anything needs one.
 func (m *move) scheduleCheck() {
-	s := &m.state
-	if s.Looking || !s.isDiagnosed() {
+	state := &m.state
+	if state.Looking || !state.isDiagnosed() {
 		return
 	}
 
-	if s.isOver() && !s.Again && !m.needsFollowUp() {
-		s.Timers.Look = 0
-		s.NextLook = time.Time{}
+	if state.isOver() && !state.Again && !m.needsFollowUp() {
+		state.Timers.Look = 0
+		state.NextLook = time.Time{}
 		return
 	}
 
-	wishes := append([]time.Time{s.CheckBy(), s.Mention.At, s.LastLook.Add(s.healthInterval()), s.LeadStanding().findVerdictDue()}, m.wantedChecks...)
-	wishes = append(wishes, s.listDecidingChecks()...)
-	wishes = slices.DeleteFunc(wishes, func(at time.Time) bool { return !at.After(s.LastLook) })
-	at := later(earliest(append(wishes, m.policy.nextLook(s.Since, m.now))...), m.now.Add(m.policy.MinGap))
-
-	if s.Again {
-		at = later(m.now, s.LastLook.Add(m.policy.MinGap))
-		s.Again = false
+	at := later(m.findEarliestWantedCheck(), m.now.Add(m.policy.MinGap))
+	if state.Again {
+		at = later(m.now, state.LastLook.Add(m.policy.MinGap))
+		state.Again = false
 	}
 
-	if !earliest(s.NextLook, at).Equal(s.NextLook) {
-		s.NextLook = at
+	isSooner := !earliest(state.NextLook, at).Equal(state.NextLook)
+	if isSooner {
+		state.NextLook = at
 		m.setTimer(TimerLook, at)
 	}
 }
 
-// confirmWithin is how soon a check follows one that found something which it takes two to believe.
+// findEarliestWantedCheck returns the first moment at which a check is needed: for a step, a mention, health, a
+// verdict, the current event, a page that is held back, or the policy's schedule.
+func (m *move) findEarliestWantedCheck() time.Time {
+	state := &m.state
+
+	wanted := []time.Time{
+		state.CheckBy(),
+		state.Mention.At,
+		state.LastLook.Add(state.healthInterval()),
+		state.LeadStanding().findVerdictDue(),
+	}
+	wanted = append(wanted, m.wantedChecks...)
+	wanted = append(wanted, state.listDecidingChecks()...)
+	wanted = slices.DeleteFunc(wanted, func(at time.Time) bool { return !at.After(state.LastLook) })
+
+	wanted = append(wanted, m.policy.nextLook(state.Since, m.now))
+	return earliest(wanted...)
+}
+
+// confirmWithin is how soon the next check comes after one whose result needs a second check to confirm it.
 const confirmWithin = 20 * time.Second
 
 // healthInterval is how soon health has to be measured again, 0 where nothing depends on it.
 func (s *State) healthInterval() time.Duration {
-	const ailing = time.Minute
 	switch {
 	case s.hasUnchecked():
 		return time.Second
-	case (s.IsAiling() && slices.ContainsFunc(s.listAiled(), Standing.mayBeRecovering)) || slices.ContainsFunc(s.Standings, Standing.isChangingExtent):
+	case s.IsAiling() && slices.ContainsFunc(s.listAiled(), Standing.mayBeRecovering),
+		slices.ContainsFunc(s.Standings, Standing.isChangingExtent):
 		return confirmWithin
-	case s.Ailed() && !s.isOver(), s.awaitsFix(), s.LeadStanding().Pending, s.hasOwnAlertOnUnmeasured(), s.isCutOffFromGroup():
-		return ailing
+	case s.Ailed() && !s.isOver(),
+		s.awaitsFix(),
+		s.LeadStanding().Pending,
+		s.hasOwnAlertOnUnmeasured(),
+		s.isCutOffFromGroup():
+		return time.Minute
 	}
 
 	return 0
@@ -112,32 +144,52 @@ func (s *State) healthInterval() time.Duration {
 // needsFollowUp reports whether a resolved incident needs another diagnosis: to judge a step, to confirm
 // a fix or a provisional verdict, or to see whether the cause of its alert has gone too.
 func (m *move) needsFollowUp() bool {
-	s := &m.state
-	unseen := !s.Ailed() && !s.Over && s.Diagnosis != nil && (!s.LastLook.After(s.Ended) || s.cause().Confidence == diagnose.Provisional)
-	return !s.CheckBy().IsZero() || (m.now.Sub(s.Ended) < m.policy.Confirm && (s.awaitsFix() || unseen))
+	state := &m.state
+
+	switch {
+	case !state.CheckBy().IsZero():
+		return true
+	case m.now.Sub(state.Ended) >= m.policy.Confirm:
+		return false
+	case state.awaitsFix():
+		return true
+	case state.Ailed(), state.Over, state.Diagnosis == nil:
+		return false
+	}
+
+	isCheckedSinceEnd := state.LastLook.After(state.Ended)
+	return !isCheckedSinceEnd || state.cause().Confidence == diagnose.Provisional
 }
 
 func (e LookFailed) apply(m *move) {
-	if !m.endCheck(e.Seq) {
+	state := &m.state
+
+	isNew := m.endCheck(e.Seq)
+	if !isNew {
 		return
 	}
-	if m.state.hasUndiagnosedAlert() {
+
+	if state.hasUndiagnosedAlert() {
 		m.reopenUndiagnosed()
 	}
-	if m.state.awaitsVerdict() && m.state.Trouble == "" {
+	if state.awaitsVerdict() && state.Trouble == "" {
 		m.reply(Say{Line: LineTrouble, Trouble: e.Trouble, Late: true})
 	}
 
-	m.state.Trouble = e.Trouble
-	m.state.Waking = false
-	m.needsEdit = true
-	measured := m.state.Since
+	state.Trouble = e.Trouble
+	state.Waking = false
+	m.requestEdit()
 
-	for i, x := range m.state.Standings {
-		m.state.Standings[i].Course.Wells, m.state.Standings[i].Pending, measured = 0, false, later(measured, x.At)
+	lastMeasured := state.Since
+	for i := range state.Standings {
+		standing := &state.Standings[i]
+		standing.Course.Wells = 0
+		standing.Pending = false
+		lastMeasured = later(lastMeasured, standing.At)
 	}
 
-	if !m.state.isAlerting() && m.now.Sub(measured) > m.policy.Reopen { // such as a cluster that is no longer configured
+	// Checks may fail for good, as on a cluster that is no longer configured.
+	if !state.isAlerting() && m.now.Sub(lastMeasured) > m.policy.Reopen {
 		m.closeIncident()
 	}
 }

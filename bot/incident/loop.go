@@ -16,40 +16,45 @@ func (c Course) outlastLoop(atLeast time.Duration) time.Duration { return max(at
 
 // differsInEvictions reports whether another group's evictions need another first step than this one's:
 // another timer, full batches against a blocked call, or a process that returns against one that died.
-func (s Standing) differsInEvictions(o Standing) bool {
-	c := s.Course
-	otherTimeout := areKnownToDiffer(c.Trigger, o.Class.Trigger())
-	otherBacklog := areKnownToDiffer(c.Backlog, o.Backlog)
-	onlyOtherReturns := s.Class == diagnose.ProcessGone && c.Period == 0 && o.isLooping()
+func (s Standing) differsInEvictions(other Standing) bool {
+	course := s.Course
+	otherTimeout := areKnownToDiffer(course.Trigger, other.Class.Trigger())
+	otherBacklog := areKnownToDiffer(course.Backlog, other.Backlog)
+	onlyOtherReturns := s.Class == diagnose.ProcessGone && course.Period == 0 && other.isLooping()
 	return otherTimeout || otherBacklog || onlyOtherReturns
 }
 
-// areKnownToDiffer takes zero for unknown.
+// areKnownToDiffer reports whether two values differ, and neither is zero.
 func areKnownToDiffer[T comparable](a, b T) bool { return cmp.Or(a, b) != cmp.Or(b, a) }
 
 var backlogOf = map[diagnose.Batches]diagnose.Answer{diagnose.BatchesFull: diagnose.Yes, diagnose.BatchesSmall: diagnose.No}
 
 // readLoop takes from the group's findings the period of its evictions, whether its batches are full, and when it was
 // last redeployed.
-func (s *Standing) readLoop(d diagnose.Diagnosis) {
-	s.Repeats = s.Class.Is(diagnose.ProcessDied) && d.Primary().Dropout().Period > 0
-	for _, f := range d.Findings {
-		if f.Subject != s.Subject.String() {
+func (s *Standing) readLoop(diagnosis diagnose.Diagnosis) {
+	s.Repeats = s.Class.Is(diagnose.ProcessDied) && diagnosis.Primary().Dropout().Period > 0
+
+	for _, finding := range diagnosis.Findings {
+		if finding.Subject != s.Subject.String() {
 			continue
 		}
 
-		loss := f.Dropout()
-		if s.Backlog = cmp.Or(backlogOf[loss.Batches], s.Backlog); !s.Evicted.IsZero() {
+		loss := finding.Dropout()
+		s.Backlog = cmp.Or(backlogOf[loss.Batches], s.Backlog)
+		if !s.Evicted.IsZero() {
 			s.Period = max(s.Period, loss.Period)
 		}
 
-		if !s.Traits.ScaledIn && (f.Class == diagnose.RollingDeploy || (f.Class == diagnose.ProcessReplaced && !s.Repeats)) {
+		isReplacedOnce := finding.Class == diagnose.ProcessReplaced && !s.Repeats
+		isRedeploy := finding.Class == diagnose.RollingDeploy || isReplacedOnce
+		if isRedeploy && !s.Traits.ScaledIn {
 			s.Mended = later(s.Mended, loss.At)
 		}
 	}
 }
 
-// evictionGrace is how long after a deploy the old consumers may be evicted: at the end of their session, or of their batch.
+// evictionGrace is how long after a deploy the old consumers may still be evicted: at the end of their session, or of
+// their batch.
 func (c Course) evictionGrace() time.Duration {
 	const session = 90 * time.Second
 	if c.Trigger == diagnose.PollInterval {
@@ -58,26 +63,30 @@ func (c Course) evictionGrace() time.Duration {
 	return session
 }
 
-// loopsDespite reports whether the loop has evicted a consumer that a change, and any deploy after it, had reached.
+// loopsDespite reports whether the loop has evicted a consumer that already had a change, and any deploy after it.
 func (s Standing) loopsDespite(changed time.Time) bool {
 	return s.isLooping() && s.Evicted.After(later(changed, s.Mended).Add(s.Course.evictionGrace()))
 }
 
-// findLastRedeploy returns when the last of the groups in a loop of evictions was redeployed.
-// It is zero while one of them wasn't, or only after its next eviction had failed to come.
-func (s *State) findLastRedeploy() (at time.Time) {
-	for _, x := range s.Standings {
-		if x.Course.Period == 0 {
+// findLastRedeploy returns when the last of the groups in a loop of evictions was redeployed. It is zero if one of them
+// wasn't, or was only after its next eviction had already failed to come.
+func (s *State) findLastRedeploy() (last time.Time) {
+	for _, standing := range s.Standings {
+		course := standing.Course
+		if course.Period == 0 {
 			continue
 		}
 
-		isLate := !x.Evicted.IsZero() && x.Mended.Sub(x.Evicted) > x.Course.Period*3/2
-		if x.isLooping() || !x.Mended.After(later(s.Since, x.Evicted.Add(-x.Course.evictionGrace()))) || isLate {
+		notBefore := later(s.Since, standing.Evicted.Add(-course.evictionGrace()))
+		wasRedeployed := standing.Mended.After(notBefore)
+		isTooLate := !standing.Evicted.IsZero() && standing.Mended.Sub(standing.Evicted) > course.Period*3/2
+
+		if standing.isLooping() || !wasRedeployed || isTooLate {
 			return time.Time{}
 		}
 
-		at = later(at, later(x.Mended, x.Evicted))
+		last = later(last, later(standing.Mended, standing.Evicted))
 	}
 
-	return at
+	return last
 }

@@ -34,7 +34,7 @@ const (
 // Mention is the decision on an incident's next mention.
 type Mention struct {
 	Reason MentionReason `json:"reason,omitempty"`
-	// At is when it is due, or when what mutes it ends; zero where time changes nothing.
+	// At is when the mention is due, or when what mutes it ends. It is zero if time changes nothing.
 	At time.Time `json:"at,omitzero"`
 }
 
@@ -46,18 +46,19 @@ type Known struct {
 	Urgency    diagnose.Urgency `json:"urgency,omitempty"`
 	// Outages are the subjects that were Act now.
 	Outages []string `json:"outages,omitempty"`
-	// Extents are the greatest that groups have had since At, by the same names. They outlast an occurrence.
+	// Extents has the greatest extent that each group has had since At, by the names of Outages. They outlast an
+	// occurrence.
 	Extents map[string]Extent `json:"extents,omitempty"`
-	// At is when they last learnt of it.
+	// At is when people last learnt of the trouble.
 	At time.Time `json:"at,omitzero"`
 }
 
-// forget makes a subject's next outage news.
+// forget removes a subject's outage, so that its next one counts as new.
 func (k *Known) forget(x Standing) {
 	k.Outages = slices.DeleteFunc(k.Outages, func(name string) bool { return name == x.outageName() })
 }
 
-// mentionReadWithin is how long after a mention a group may join the card, and be seen by whoever follows it.
+// mentionReadWithin is how long people take to open the card after a mention. They also see a group that joins it by then.
 const mentionReadWithin = 8 * time.Second
 
 // maxCalls bounds the mentions of one outage while no alert fires.
@@ -65,7 +66,7 @@ const maxCalls = 3
 
 // decideMention says whether people are mentioned for the card. Only outages that nothing mutes count.
 func (m *move) decideMention() Mention {
-	s := &m.state
+	state := &m.state
 
 	outages := m.listMentionable()
 	if len(outages) == 0 {
@@ -75,53 +76,56 @@ func (m *move) decideMention() Mention {
 	isUnmuted := func(a ailing) bool { return !m.findHold(a).mutesMentions() }
 	if !slices.ContainsFunc(outages, isUnmuted) {
 		hold := m.findHold(outages[0])
-		return Mention{quietReasons[hold.Reason], hold.Until}
+		return Mention{Reason: quietReasons[hold.Reason], At: hold.Until}
 	}
 
 	switch {
 	case !m.policy.Call:
 		return Mention{Reason: QuietNobody}
 	case m.findUnmutedNews() != "":
-		return Mention{MentionNew, m.now}
-	case s.AckedBy != "":
+		return Mention{Reason: MentionNew, At: m.now}
+	case state.AckedBy != "":
 		return Mention{Reason: QuietAcknowledged}
-	case s.RetiredBy != "":
+	case state.RetiredBy != "":
 		return Mention{Reason: QuietSilenced}
-	case s.Called.IsZero():
-		return Mention{MentionNew, m.now}
-	case m.policy.CallAgain == 0, s.Calls >= maxCalls && !s.isAlerting():
+	case state.Called.IsZero():
+		return Mention{Reason: MentionNew, At: m.now}
+	case m.policy.CallAgain == 0, state.Calls >= maxCalls && !state.isAlerting():
 		return Mention{Reason: QuietUsedUp}
 	}
 
-	if s.readsBetweenEvictions() || s.hasJustResumed() { // nobody is woken again while no record waits, or as the outage ends
-		return Mention{MentionRepeat, later(s.Called.Add(m.policy.CallAgain), m.now.Add(time.Minute))}
+	due := state.Called.Add(m.policy.CallAgain)
+
+	// Nobody is woken again while no record waits, or just as the outage ends.
+	if state.readsBetweenEvictions() || state.hasJustResumed() {
+		due = later(due, m.now.Add(time.Minute))
 	}
 
-	return Mention{MentionRepeat, s.Called.Add(m.policy.CallAgain)}
+	return Mention{Reason: MentionRepeat, At: due}
 }
 
 // listMentionable returns the subjects for which people may be mentioned: those in an outage, or else the trouble that
 // has outlasted a plan.
 func (m *move) listMentionable() []ailing {
-	s := &m.state
+	state := &m.state
 
 	var outages, others []ailing
-	for _, a := range s.listAiling() {
-		if a.isOutage {
-			outages = append(outages, a)
-		} else if !a.standing.ByBroker {
-			others = append(others, a)
+	for _, troubled := range state.listAiling() {
+		if troubled.isOutage {
+			outages = append(outages, troubled)
+		} else if !troubled.standing.ByBroker {
+			others = append(others, troubled)
 		}
 	}
 
 	switch {
-	case len(outages) > 0, s.Overrun == nil:
+	case len(outages) > 0, state.Overrun == nil:
 		return outages
 	case len(others) > 0:
 		return others
 	}
 
-	return []ailing{{subject: s.leadSubject()}}
+	return []ailing{{subject: state.leadSubject()}}
 }
 
 // findUnmutedNews names an outage that people don't know of and that nothing mutes, "" if there is none.
@@ -134,49 +138,62 @@ func (m *move) findUnmutedNews() string {
 	return ""
 }
 
-// readsBetweenEvictions reports whether all that is urgent are groups in a loop, which were last measured to keep up.
+// readsBetweenEvictions reports whether every urgent subject is a group in a loop that was last measured to keep up.
 func (s *State) readsBetweenEvictions() bool {
-	return s.Ailed() && !slices.ContainsFunc(s.listAiled(), func(x Standing) bool { return x.IsUrgent() && (!x.isLooping() || !x.keepsUp()) })
+	isHarmedNow := func(x Standing) bool { return x.IsUrgent() && (!x.isLooping() || !x.keepsUp()) }
+	return s.Ailed() && !slices.ContainsFunc(s.listAiled(), isHarmedNow)
 }
 
-// mentionIfDue carries the decision out, unless a diagnosis is under way that may change it.
+// mentionIfDue decides on the mention and makes it, unless a check is under way that may change the decision.
 func (m *move) mentionIfDue() {
-	s := &m.state
-	switch s.Mention = m.decideMention(); s.Mention.Reason {
+	state := &m.state
+	state.Mention = m.decideMention()
+
+	switch state.Mention.Reason {
 	case MentionNew, MentionRepeat:
-		if !s.Looking && !s.Mention.At.After(m.now) {
+		if !state.Looking && !state.Mention.At.After(m.now) {
 			m.mentionPeople()
 		}
 	case QuietInhibited:
-		if s.hasNewOutage() {
+		if state.hasNewOutage() {
 			m.resetMentions()
 		}
-		s.Known.Outages = s.listOutages() // a further one is news
+		state.Known.Outages = state.listOutages() // so that only a further outage is new
 	case QuietUsedUp:
-	default: // whenever they resume, they do so in full
-		if !s.Flapping {
-			s.Calls = 0
+	default: // when mentions resume, their count starts again
+		if !state.Flapping {
+			state.Calls = 0
 		}
 	}
 }
 
-// mentionPeople mentions them in a reply, which stands for the others that would repeat the card.
-// An acknowledgement was for lesser trouble, and ends.
+// mentionPeople mentions people in a reply. That reply replaces this event's other replies that would repeat the card.
+// An acknowledgement ends, because it was for lesser trouble.
 func (m *move) mentionPeople() {
-	s := &m.state
-	say := Say{Line: LineCall, Now: s.Diagnosis, Reason: s.Mention.Reason, By: s.AckedBy, Outage: m.findUnmutedNews(), Plan: s.Overrun}
-	m.effects = slices.DeleteFunc(m.effects, func(e Effect) bool {
-		other, _ := e.(Say)
-		repeats := slices.Contains([]Line{LineWorse, LineChanged, LineRefired}, other.Line)
-		say.Broadcast = say.Broadcast || (repeats && other.Broadcast)
-		return repeats
-	})
+	state := &m.state
+	mention := Say{
+		Line:   LineCall,
+		Now:    state.Diagnosis,
+		Reason: state.Mention.Reason,
+		By:     state.AckedBy,
+		Outage: m.findUnmutedNews(),
+		Plan:   state.Overrun,
+	}
 
-	m.reply(say)
-	m.state.markTroubleKnown(m.now)
-	s.Called, s.Calls, s.AckedBy, s.AckedID = m.now, s.Calls+countTrue(!s.isAlerting()), "", ""
-	s.Overrun = nil
-	s.Mention = m.decideMention()
+	replaced := m.takeReplies(LineWorse, LineChanged, LineRefired)
+	mention.Broadcast = slices.ContainsFunc(replaced, func(reply Say) bool { return reply.Broadcast })
+	m.reply(mention)
+
+	state.markTroubleKnown(m.now)
+	state.Called = m.now
+	if !state.isAlerting() {
+		state.Calls++
+	}
+
+	state.AckedBy = ""
+	state.AckedID = ""
+	state.Overrun = nil
+	state.Mention = m.decideMention()
 }
 
 // listOutages names what is Act now, as far as was last measured.
@@ -189,8 +206,8 @@ func (s *State) listOutages() (names []string) {
 	return names
 }
 
-// outageName tells outages apart. All brokers share one standing, so there the cause names the subject, unless
-// that is a group: only its own standing measures it.
+// outageName is the name by which [Known] tells outages apart. All brokers share one standing, so for them it is the
+// subject of the cause, unless that is a group: only a group's own standing measures it.
 func (s Standing) outageName() string {
 	if s.Subject.Kind == SubjectCluster && !isGroup(s.Cause) {
 		return s.Cluster + s.Cause
@@ -202,7 +219,7 @@ func (s *State) hasNewOutage() bool {
 	return slices.ContainsFunc(s.listAiling(), func(a ailing) bool { return a.isNews(s.Known) })
 }
 
-// urgency is the highest of the card's subjects.
+// urgency is the highest urgency of the card's subjects.
 func (s *State) urgency() diagnose.Urgency {
 	all := []diagnose.Urgency{}
 	for _, x := range s.listAiled() {
@@ -218,13 +235,19 @@ func (s *State) urgency() diagnose.Urgency {
 
 // markTroubleKnown notes that people know the card as it is now.
 func (s *State) markTroubleKnown(now time.Time) {
-	s.Known = Known{At: now, Occurrence: s.Occurrence, Class: s.cause().Class, Urgency: s.urgency(), Outages: s.listOutages()}
+	s.Known = Known{
+		At:         now,
+		Occurrence: s.Occurrence,
+		Class:      s.cause().Class,
+		Urgency:    s.urgency(),
+		Outages:    s.listOutages(),
+	}
 }
 
-// isTakenOn reports whether somebody has said that they know.
+// isTakenOn reports whether somebody has acknowledged or silenced the card.
 func (s *State) isTakenOn() bool { return s.AckedBy != "" || s.Silence != nil }
 
-// AckedUntil is how long a relapse keeps the acknowledgement of a card that has recovered; zero without one.
+// AckedUntil is until when a relapse keeps the acknowledgement of a card that has recovered. It is zero without one.
 func (s State) AckedUntil() time.Time {
 	if s.AckedBy == "" {
 		return time.Time{}
@@ -237,61 +260,106 @@ func (s *State) isInvolved() bool {
 	return s.Known.Occurrence == s.Occurrence || slices.ContainsFunc(s.Done, s.isOfOccurrence)
 }
 
-// reviewKnown carries what people know over to a relapse, once its cause is known to be the same and its
-// urgency no higher. Within an occurrence it follows the cause, and takes in the groups that had stopped
-// when the last mention came.
+// reviewKnown updates what people know. It carries that over to a relapse, once the cause is known to be the same and
+// the urgency no higher. Within an occurrence it follows the cause, drops the outages that are over, and adds the groups
+// that had already stopped when the last mention came.
 func (m *move) reviewKnown() {
-	s, f := &m.state, m.state.cause()
+	state := &m.state
+	known := &state.Known
+	cause := state.cause()
+
+	isUndecidedRelapse := known.Occurrence < state.Occurrence &&
+		!cause.Class.Decides() &&
+		cause.Urgency != diagnose.ActNow
+
 	switch {
-	case s.Known.Occurrence == 0, s.Known.Occurrence < s.Occurrence && !f.Class.Decides() && f.Urgency != diagnose.ActNow:
-	case s.Known.Occurrence == s.Occurrence, s.Known.Class.IsSameCause(f.Class) && !f.Urgency.Exceeds(s.Known.Urgency):
-		s.Known.Occurrence = s.Occurrence
-		s.Known.Class = f.Class
+	case known.Occurrence == 0, isUndecidedRelapse: // there is nothing to compare yet
+	case known.Occurrence == state.Occurrence,
+		known.Class.IsSameCause(cause.Class) && !cause.Urgency.Exceeds(known.Urgency):
+		known.Occurrence = state.Occurrence
+		known.Class = cause.Class
 	default:
 		m.forgetKnown()
 	}
 
-	for _, x := range s.Standings {
+	for _, standing := range state.Standings {
 		switch {
-		case x.hasLongRecovered(m.now), !s.Flapping && ((x.HasRecovered() && !s.isTakenOn()) || (x.hasBeenWellFor(ackHoldsFor, m.now) && s.Silence == nil)):
-			s.Known.forget(x)
-		case x.HasStopped() && x.Sign.Since.Before(s.Called) && m.now.Sub(s.Called) <= 2*togetherWithin && !s.isTakenOn() && !s.Gathers() && (m.now.Sub(s.Called) <= mentionReadWithin || s.isCommonOutage(x)):
-			s.Known.Outages = appendNew(s.Known.Outages, x.outageName())
+		case m.wouldBeNewOutage(standing):
+			known.forget(standing)
+		case m.isCoveredByLastMention(standing):
+			known.Outages = appendNew(known.Outages, standing.outageName())
 		}
 	}
 }
 
-// forgetKnown ends an acknowledgement. A silence holds for its outages until its own end.
+// wouldBeNewOutage reports whether a subject has been well for so long that people no longer expect its outage.
+func (m *move) wouldBeNewOutage(standing Standing) bool {
+	state := &m.state
+
+	switch {
+	case standing.hasLongRecovered(m.now):
+		return true
+	case state.Flapping:
+		return false
+	case standing.HasRecovered() && !state.isTakenOn():
+		return true
+	}
+
+	return standing.hasBeenWellFor(ackHoldsFor, m.now) && state.Silence == nil
+}
+
+// isCoveredByLastMention reports whether a group had stopped before a recent, unanswered mention, so that it needs no
+// mention of its own.
+func (m *move) isCoveredByLastMention(standing Standing) bool {
+	state := &m.state
+	sinceMention := m.now.Sub(state.Called)
+
+	switch {
+	case !standing.HasStopped(), !standing.Sign.Since.Before(state.Called):
+		return false
+	case sinceMention > 2*togetherWithin, state.isTakenOn(), state.Gathers():
+		return false
+	}
+
+	return sinceMention <= mentionReadWithin || state.isCommonOutage(standing)
+}
+
+// forgetKnown ends an acknowledgement, and what people know. A silence holds for its outages until its own end.
 func (m *move) forgetKnown() {
 	m.resetMentions()
-	if m.state.Known.Occurrence = m.state.Occurrence; m.state.Silence == nil {
+
+	m.state.Known.Occurrence = m.state.Occurrence
+	if m.state.Silence == nil {
 		m.state.Known = Known{}
 	}
 }
 
-// resetMentions makes a mention due as soon as nothing mutes it, whoever had acknowledged the card.
+// resetMentions ends an acknowledgement, and makes a mention due as soon as nothing mutes it.
 func (m *move) resetMentions() {
 	m.state.AckedBy = ""
 	m.state.AckedID = ""
 	m.state.Called = time.Time{}
 	m.state.Calls = 0
-	m.needsEdit = true
+	m.requestEdit()
 }
 
 func (e Acknowledged) apply(m *move) {
 	if m.state.AckedBy == "" {
 		m.state.AckedBy = e.By
 		m.state.AckedID = e.ByID
-		m.needsEdit = true
+		m.requestEdit()
 		m.state.markTroubleKnown(m.now)
 	}
 }
 
 func (Released) apply(m *move) {
-	m.state.AckedBy, m.state.AckedID, m.needsEdit = "", "", m.state.AckedBy != ""
+	m.needsEdit = m.state.AckedBy != ""
+	m.state.AckedBy = ""
+	m.state.AckedID = ""
 }
 
-// hasJustResumed reports whether all that is urgent are groups that commit again, and whose outage the next checks may end.
+// hasJustResumed reports whether every urgent subject is a group that commits again, so that the next checks may end its
+// outage.
 func (s *State) hasJustResumed() bool {
 	isStillStopped := func(x Standing) bool { return x.IsUrgent() && !x.commitsAgain() }
 	return s.Ailed() && !slices.ContainsFunc(s.listAiled(), isStillStopped)

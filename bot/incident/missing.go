@@ -6,7 +6,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// A diagnosis forgets a lost member after its window. The incident misses it for as long as it stays away, whichever
+// A diagnosis forgets a lost member after its window. The incident remembers it for as long as it stays away, whichever
 // cause leads the card.
 
 // Missing is a consumer that was lost, and is neither back nor replaced.
@@ -19,7 +19,7 @@ type Missing struct {
 	MembersBefore int `json:"members_before"`
 }
 
-// findMissing returns the zero Missing unless a diagnosis has a lost consumer of a group that is still away.
+// findMissing returns a group's lost consumer that is still away by a diagnosis, or the zero Missing.
 func findMissing(d diagnose.Diagnosis, subject string) Missing {
 	for _, finding := range d.Findings {
 		_, isAway := finding.Fact("away_seconds")
@@ -60,10 +60,13 @@ func (s *Standing) followMissing(before Standing) {
 	}
 }
 
-// missesMemberOf reports whether a finding is about the missing consumer, and a restart would have brought that back by now.
-func (s Standing) missesMemberOf(f diagnose.Finding) bool {
+// missesMemberOf reports whether a finding is about the missing consumer, and a restart would have brought that back by
+// now.
+func (s Standing) missesMemberOf(finding diagnose.Finding) bool {
+	isAboutMissing := !s.Missing.At.IsZero() && finding.Dropout().At.Equal(s.Missing.At)
 	isOverdue := s.At.Sub(s.Missing.At) >= restartAfter
-	return !s.Missing.At.IsZero() && f.Dropout().At.Equal(s.Missing.At) && isOverdue && s.Traits.Members > 0
+
+	return isAboutMissing && isOverdue && s.Traits.Members > 0
 }
 
 // FindFurtherLoss returns when the leading group last lost a consumer, if that is recent and isn't how its cause began.
@@ -71,24 +74,24 @@ func (s Standing) missesMemberOf(f diagnose.Finding) bool {
 func (s State) FindFurtherLoss() time.Time {
 	const recent = 10 * time.Minute
 
-	x := s.LeadStanding()
-	isFurther := x.Evicted.After(s.findNamedAt()) || x.isLooping()
-	if !isFurther || x.ByBroker || x.At.Sub(x.Evicted) >= recent {
+	standing := s.LeadStanding()
+	isFurther := standing.Evicted.After(s.findNamedAt()) || standing.isLooping()
+	if !isFurther || standing.ByBroker || standing.At.Sub(standing.Evicted) >= recent {
 		return time.Time{}
 	}
 
-	return x.Evicted
+	return standing.Evicted
 }
 
-// countMembersBefore returns the size of a group before a finding's losses. The finding's own count may date from before a
-// scale-down.
-func countMembersBefore(f diagnose.Finding) int {
-	before, _ := f.Fact("baseline_members")
-	members, hasMembers := f.Fact("members")
+// countMembersBefore returns the size of a group before a finding's losses. The finding's own count may date from
+// before a scale-down.
+func countMembersBefore(finding diagnose.Finding) int {
+	before, _ := finding.Fact("baseline_members")
+	members, hasMembers := finding.Fact("members")
 
-	lost, isCounted := f.Fact("lost_consumers")
+	lost, isCounted := finding.Fact("lost_consumers")
 	if !isCounted {
-		lost, isCounted = f.Fact("lost_members")
+		lost, isCounted = finding.Fact("lost_members")
 	}
 
 	if !hasMembers || !isCounted {

@@ -76,6 +76,7 @@ type ailing struct {
 	isOutage bool
 }
 
+// is reports whether this is the given subject, in the given cluster.
 func (a ailing) is(cluster string, sub Subject) bool {
 	return a.standing.Cluster == cluster && a.subject == sub
 }
@@ -114,34 +115,34 @@ func (s *State) listDecidingChecks() (moments []time.Time) {
 	return moments
 }
 
-// findHold is the only place that says why a subject's trouble notifies nobody. The first reason that holds decides.
-func (m *move) findHold(a ailing) Hold {
-	s := &m.state
+// findHold is the only place that says why a subject's trouble notifies nobody. The first reason that applies decides.
+func (m *move) findHold(troubled ailing) Hold {
+	state := &m.state
 
-	if a.standing.ByBroker && !a.isOutage {
+	if troubled.standing.ByBroker && !troubled.isOutage {
 		return Hold{Reason: HoldBrokers}
 	}
-	if d := s.Dismissal; d != nil {
+	if d := state.Dismissal; d != nil {
 		return Hold{Reason: HoldClosed, By: d.By, Until: d.Until}
 	}
-	if plan := m.findPlanOf(a); plan != nil {
+	if plan := m.findPlanOf(troubled); plan != nil {
 		return Hold{Reason: HoldPlanned, By: plan.By, Until: plan.Until}
 	}
 
-	if m.mayBeJob(a) {
+	if m.mayBeJob(troubled) {
 		return Hold{Reason: HoldMayBeJob}
 	}
-	if m.isInhibited(a) {
+	if m.isInhibited(troubled) {
 		return Hold{Reason: HoldInhibited}
 	}
-	if m.isSilenced(a) {
-		return Hold{Reason: HoldSilenced, By: s.silence().By, Until: s.silence().Until}
+	if m.isSilenced(troubled) {
+		return Hold{Reason: HoldSilenced, By: state.silence().By, Until: state.silence().Until}
 	}
 
 	if m.policy.Paging == PageNone {
 		return Hold{Reason: HoldPagingOff}
 	}
-	if alert, covers := m.findPagingAlert(a); covers {
+	if alert, covers := m.findPagingAlert(troubled); covers {
 		return Hold{Reason: HoldOwnAlert, By: alert.Name, Until: alert.findEndOfGrace()}
 	}
 
@@ -155,56 +156,56 @@ func (a ailing) isNews(known Known) bool {
 
 // mayBeJob reports whether a group is empty and closed normally before the bot's first start, while no alert of the
 // user's own fires for it. Its next run doesn't change that.
-func (m *move) mayBeJob(a ailing) bool {
-	s := &m.state
-	x := a.standing
-	if s.Overrun != nil {
+func (m *move) mayBeJob(troubled ailing) bool {
+	state := &m.state
+	standing := troubled.standing
+	if state.Overrun != nil {
 		return false
 	}
 
-	wasSuspected := s.Mention.Reason == QuietMayBeJob || s.findOutage(x.Cluster, a.subject).Hold.Reason == HoldMayBeJob
-	if wasSuspected && x.commitsAgain() {
+	wasSuspected := state.Mention.Reason == QuietMayBeJob || state.findOutage(standing.Cluster, troubled.subject).Hold.Reason == HoldMayBeJob
+	if wasSuspected && standing.commitsAgain() {
 		return true
 	}
 
-	closedBeforeStart := x.Traits.ClosedNormally && x.Sign.Kind == diagnose.SignUnread && x.Sign.Since.Before(m.policy.FirstStart)
-	isAlerted := s.hasFiring(func(alert Alert) bool { return !alert.IsOwn() && s.isAlertOn(alert, a) })
+	closedBeforeStart := standing.Traits.ClosedNormally && standing.Sign.Kind == diagnose.SignUnread && standing.Sign.Since.Before(m.policy.FirstStart)
+	isAlerted := state.hasFiring(func(alert Alert) bool { return !alert.IsOwn() && state.isAlertOn(alert, troubled) })
 
-	return closedBeforeStart && x.Evicted.IsZero() && !isAlerted
+	return closedBeforeStart && standing.Evicted.IsZero() && !isAlerted
 }
 
-// isInhibited reports whether Alertmanager keeps quiet about the card's alerts. That holds for the outages that it
-// first met, and not for a further one.
+// isInhibited reports whether Alertmanager inhibits the card's alerts. That mutes the outages that the card had when the
+// inhibition was first seen, but no further one.
 func (m *move) isInhibited(a ailing) bool {
 	isFirst := len(m.state.Known.Outages) == 0
 	return m.state.Inhibited() && (isFirst || !a.isNews(m.state.Known))
 }
 
-// isSilenced reports whether a silence holds for a subject. One that was made for the card holds only for the outages
-// that people knew then. One that fits the watcher's report has matched its severity too.
-func (m *move) isSilenced(a ailing) bool {
-	s := &m.state
+// isSilenced reports whether a silence holds for a subject. A silence that was made for the card holds only for the
+// outages that people knew then. One that fits the watcher's report always holds, as it has matched its severity too.
+func (m *move) isSilenced(troubled ailing) bool {
+	state := &m.state
 
 	isSilencedReport := func(alert Alert) bool {
-		return alert.Watcher && alert.AtSender == SenderSilences && s.isAlertOn(alert, a)
+		return alert.Watcher && alert.AtSender == SenderSilences && state.isAlertOn(alert, troubled)
 	}
 	isOtherReport := func(alert Alert) bool {
-		return alert.Watcher && alert.AtSender != SenderSilences && s.isAlertOn(alert, a)
+		return alert.Watcher && alert.AtSender != SenderSilences && state.isAlertOn(alert, troubled)
 	}
 
-	if s.hasFiring(isSilencedReport) && !s.hasFiring(isOtherReport) && !s.isAlerting() {
+	if state.hasFiring(isSilencedReport) && !state.hasFiring(isOtherReport) && !state.isAlerting() {
 		return true
 	}
 
-	silence := s.silence()
-	return silence.Until.After(m.now) && !silence.Outgrown && !a.isNews(s.Known)
+	silence := state.silence()
+	return silence.Until.After(m.now) && !silence.Outgrown && !troubled.isNews(state.Known)
 }
 
 // alertEndGrace is how long after the end of the user's own alert its outage may take to end too.
 const alertEndGrace = 2 * time.Minute
 
-// findEndOfGrace returns zero while the alert fires. One whose end was never delivered counts from when Alertmanager
-// first failed to list it.
+// findEndOfGrace returns when alertEndGrace is over for an alert, and zero while it fires. If its end was never
+// delivered, the time counts from when Alertmanager first failed to list it.
 func (a Alert) findEndOfGrace() time.Time {
 	switch {
 	case a.AtSender == SenderForgot && !a.Missed.IsZero():
@@ -216,23 +217,23 @@ func (a Alert) findEndOfGrace() time.Time {
 }
 
 // findPagingAlert returns an alert of the user's own that has paged for a subject, and still stands for its trouble.
-func (m *move) findPagingAlert(a ailing) (_ Alert, found bool) {
+func (m *move) findPagingAlert(troubled ailing) (_ Alert, found bool) {
 	if m.policy.Paging == PageAll {
 		return Alert{}, false
 	}
 
 	for _, alert := range m.state.Alerts {
-		isOfThisTrouble := m.state.isAlertOn(alert, a) && (alert.Firing || alert.Occurrence == m.state.Occurrence)
+		isOfThisTrouble := m.state.isAlertOn(alert, troubled) && (alert.Firing || alert.Occurrence == m.state.Occurrence)
 		if !isOfThisTrouble || alert.leavesPagingToTheBot() {
 			continue
 		}
 
-		if !a.isOutage { // a warning of the bot's would only repeat it
+		if !troubled.isOutage { // a warning of the bot's would only repeat it
 			return alert, true
 		}
 
 		graceEnds := alert.findEndOfGrace()
-		isOutlasted := !graceEnds.IsZero() && m.state.showsNoProgressAfter(a, graceEnds)
+		isOutlasted := !graceEnds.IsZero() && m.state.showsNoProgressAfter(troubled, graceEnds)
 		if !alert.isMereWarning() && !isOutlasted {
 			return alert, true
 		}
@@ -242,29 +243,29 @@ func (m *move) findPagingAlert(a ailing) (_ Alert, found bool) {
 }
 
 // showsNoProgressAfter reports whether a check since a moment has found a subject's outage no better, or has failed.
-func (s *State) showsNoProgressAfter(a ailing, moment time.Time) bool {
+func (s *State) showsNoProgressAfter(troubled ailing, moment time.Time) bool {
 	if s.Trouble != "" {
 		return !s.LastLook.Before(moment)
 	}
 
-	checked := cmp.Or(a.standing.At, s.LastLook)
-	makesProgress := a.standing.commitsAgain() || a.standing.Sign.State == diagnose.Recovering
+	checked := cmp.Or(troubled.standing.At, s.LastLook)
+	makesProgress := troubled.standing.commitsAgain() || troubled.standing.Sign.State == diagnose.Recovering
 	return !checked.Before(moment) && !makesProgress
 }
 
 // isAlertOn reports whether an alert is about a subject of the card. One that names no group or topic is about what the
 // card has found for it.
-func (s *State) isAlertOn(alert Alert, a ailing) bool {
+func (s *State) isAlertOn(alert Alert, troubled ailing) bool {
 	switch {
-	case alert.Cluster != a.standing.Cluster:
+	case alert.Cluster != troubled.standing.Cluster:
 		return false
-	case alert.Subject == a.subject:
+	case alert.Subject == troubled.subject:
 		return true
 	case s.Gathers():
 		return false
-	case a.subject.isGroup():
-		return a.subject == s.Lead && !alert.Subject.isGroup()
-	case alert.Subject.Kind == a.subject.Kind: // another broker, topic or connector
+	case troubled.subject.isGroup():
+		return troubled.subject == s.Lead && !alert.Subject.isGroup()
+	case alert.Subject.Kind == troubled.subject.Kind: // another broker, topic or connector
 		return false
 	}
 

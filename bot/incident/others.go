@@ -7,40 +7,46 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// An incident may be about several groups. The card shows the diagnosis of one, the lead; each
-// look measures the others too, and those with a trouble of their own are split off.
+// An incident may be about several groups. The card shows the diagnosis of one, the lead. Each check measures the
+// others too, and those with a trouble of their own are split off.
 
-// Other is a subject that a look measures besides the lead.
+// Other is a subject that a check measures besides the lead.
 type Other struct {
 	// Cluster is set where the incident gathers alerts of several.
 	Cluster string  `json:"cluster,omitempty"`
 	Subject Subject `json:"subject"`
 }
 
-// Others lists what a look has to measure besides its request, the longest unmeasured first.
+// Others lists the subjects that a check has to measure besides its request, the longest unmeasured first.
 func (s State) Others() []Other {
 	if !s.isDiagnosed() {
 		return nil
 	}
 
-	measured := map[Other]Standing{}
+	standings := map[Other]Standing{}
 	for _, x := range s.Standings {
-		measured[Other{x.Cluster, x.Subject}] = x
+		standings[Other{x.Cluster, x.Subject}] = x
 	}
 
-	var out []Other
+	isWatched := !s.isOver() || s.awaitsFix()
 	listed := map[Other]bool{{Subject: s.Lead}: true}
-	for _, a := range s.Alerts {
-		o := Other{a.Cluster, a.Subject}
-		unsettled := (!s.isOver() || s.awaitsFix()) && (measured[o].Course.Ailed || measured[o].State == diagnose.HealthUnknown)
-		if !listed[o] && s.measuresApart(a.Subject) && (a.Firing || unsettled) {
-			out = append(out, o)
-			listed[o] = true
+
+	var others []Other
+	for _, alert := range s.Alerts {
+		other := Other{alert.Cluster, alert.Subject}
+		if listed[other] || !s.measuresApart(alert.Subject) {
+			continue
+		}
+
+		isUnsettled := standings[other].Course.Ailed || standings[other].State == diagnose.HealthUnknown
+		if alert.Firing || (isWatched && isUnsettled) {
+			others = append(others, other)
+			listed[other] = true
 		}
 	}
 
-	slices.SortStableFunc(out, func(a, b Other) int { return measured[a].At.Compare(measured[b].At) })
-	return out
+	slices.SortStableFunc(others, func(a, b Other) int { return standings[a].At.Compare(standings[b].At) })
+	return others
 }
 
 // measuresApart reports whether a subject gets a standing of its own.
@@ -48,7 +54,7 @@ func (s *State) measuresApart(sub Subject) bool {
 	return s.Kind == KindRest || (sub.isGroup() && !s.Gathers())
 }
 
-// hasUnchecked reports whether the watcher has reported a subject that no look has measured yet.
+// hasUnchecked reports whether the watcher has reported a subject that no check has measured yet.
 func (s *State) hasUnchecked() bool {
 	return s.hasFiring(func(a Alert) bool {
 		return s.measuresApart(a.Subject) && a.Watcher && s.standingOf(a.Cluster, a.Subject).At.IsZero()
@@ -57,141 +63,204 @@ func (s *State) hasUnchecked() bool {
 
 // keepOrSplitOthers keeps the subjects that share the lead's trouble, and splits off the rest.
 func (m *move) keepOrSplitOthers(others []Standing) {
-	s, lead := &m.state, m.state.LeadStanding()
-	var apart []Subject
+	state := &m.state
+	lead := state.LeadStanding()
+	isCrowd := state.countStoppedWithLead(others) >= minCrowd
+
+	var leaving []Subject
 	var relapsed Subject
-	isCrowd := s.countStoppedWithLead(others) >= minCrowd
 
-	for _, x := range others {
-		before := s.standingOf(x.Cluster, x.Subject)
-		x = m.markConsequence(x)
-		switch relapses := s.hasRecovered() && x.showsTrouble(before); {
-		case x.Subject == s.Lead, !slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.Subject == x.Subject }):
-		case !s.Gathers() && !m.belongsOnCard(lead, before, x), !s.Gathers() && !isCrowd && s.stoppedByChance(lead, before, x):
-			apart = append(apart, x.Subject)
-		case !relapses:
-			m.recordStanding(x)
-		case s.Gathers():
+	for _, standing := range others {
+		subject := standing.Subject
+		hasAlert := slices.ContainsFunc(state.Alerts, func(a Alert) bool { return a.Subject == subject })
+		if subject == state.Lead || !hasAlert {
+			continue
+		}
+
+		before := state.standingOf(standing.Cluster, subject)
+		standing = m.markConsequence(standing)
+		hasRelapsed := state.hasRecovered() && standing.showsTrouble(before)
+
+		switch {
+		case !state.Gathers() && !m.belongsOnCard(lead, before, standing),
+			!state.Gathers() && !isCrowd && state.stoppedByChance(lead, before, standing):
+			leaving = append(leaving, subject)
+		case !hasRelapsed:
+			m.recordStanding(standing)
+		case state.Gathers():
 			m.reopen(true)
-			m.recordStanding(x)
+			m.recordStanding(standing)
 		default:
-			relapsed = x.Subject
-			s.Again = true
+			relapsed = subject
+			state.Again = true
 		}
 	}
 
-	m.splitSubjects(apart, nil)
+	m.splitSubjects(leaving, nil)
 	m.passLead()
-	s.Lead = cmp.Or(relapsed, s.Lead) // its own diagnosis makes it a relapse
+
+	// A group that seems to have relapsed leads the next check: only its own diagnosis makes it a relapse.
+	state.Lead = cmp.Or(relapsed, state.Lead)
 }
 
-// belongsOnCard reports whether another subject, measured as x and earlier as before, shares the lead's trouble and so stays
-// on the card.
-func (m *move) belongsOnCard(lead, before, x Standing) bool {
-	switch s := &m.state; {
-	case s.IsAiling() && before.hasLongRecovered(m.now) && x.showsTrouble(before): // a new outage
+// belongsOnCard reports whether another subject shares the lead's trouble, and so stays on the card. before is its
+// standing at the previous check.
+func (m *move) belongsOnCard(lead, before, other Standing) bool {
+	state := &m.state
+
+	switch {
+	case state.IsAiling() && before.hasLongRecovered(m.now) && other.showsTrouble(before): // a new outage
 		return false
-	case x.State == "", x.ByBroker, x.Class == lead.Class && x.Cause == lead.Cause:
+	case other.State == "", other.ByBroker, other.Class == lead.Class && other.Cause == lead.Cause:
 		return true
-	case (x.isLooping() || x.Backlog != diagnose.Unknown) && lead.differsInEvictions(x):
+	case (other.isLooping() || other.Backlog != diagnose.Unknown) && lead.differsInEvictions(other):
 		return false
-	case before.Course.Ailed && s.Lead.isGroup():
-		return x.State != diagnose.Unwell || x.Class == before.Class || x.lacksOwnCause() || x.Class.Is(diagnose.Symptom|diagnose.CutsOffClients)
-	case x.showsTrouble(before):
-		return !s.hasRecovered() && lead.stoppedWith(x)
-	default:
-		return !lead.Course.Ailed || slices.Contains(s.Joined, x.Subject) || (s.hasOnlyOwnAlerts() && !s.Hidden)
+	case before.Course.Ailed && state.Lead.isGroup():
+		hasNewClass := other.State == diagnose.Unwell && other.Class != before.Class
+		return !hasNewClass || other.lacksOwnCause() || other.Class.Is(diagnose.Symptom|diagnose.CutsOffClients)
+	case other.showsTrouble(before):
+		return !state.hasRecovered() && lead.stoppedWith(other)
 	}
+
+	isOnlyBotsCard := state.hasOnlyOwnAlerts() && !state.Hidden
+	return !lead.Course.Ailed || slices.Contains(state.Joined, other.Subject) || isOnlyBotsCard
 }
 
-// stoppedByChance reports whether a group is first seen stopped, and nothing but the time ties it to those of the card.
-func (s *State) stoppedByChance(lead, before, x Standing) bool {
-	return s.Lead.isGroup() && !before.Course.Ailed && lead.stoppedWith(x) && !x.ByBroker && x.Cause != lead.Cause && !s.isTiedTo(x)
+// stoppedByChance reports whether a group is newly seen stopped, and only the time ties it to the card's groups.
+func (s *State) stoppedByChance(lead, before, other Standing) bool {
+	if !s.Lead.isGroup() || before.Course.Ailed || !lead.stoppedWith(other) {
+		return false
+	}
+
+	isLinked := other.ByBroker || other.Cause == lead.Cause || s.isTiedTo(other)
+	return !isLinked
 }
 
-// countStoppedWithLead counts the lead, the groups that have stopped on its card, and those of others that did with it.
+// countStoppedWithLead counts the lead, the groups that have stopped on its card, and those among others that have
+// newly stopped with it.
 func (s *State) countStoppedWithLead(others []Standing) int {
-	n := max(1, len(s.Common()))
 	lead := s.LeadStanding()
-	for _, x := range others {
-		n += countTrue(x.Subject != s.Lead && s.standingOf(x.Cluster, x.Subject).Course.Stopped.IsZero() && lead.stoppedWith(x))
-	}
-	return n
-}
+	count := max(1, len(s.Common()))
 
-// passLead lets a group lead that is still unwell, once the lead is well or has left the card.
-func (m *move) passLead() {
-	s, lead, ailed := &m.state, m.state.LeadStanding(), m.state.listAiled()
-	i := slices.IndexFunc(ailed, func(x Standing) bool {
-		return lead.At.IsZero() || (lead.State == diagnose.Well && x.State == diagnose.Unwell)
-	})
-
-	if i >= 0 && s.Lead.isGroup() && ailed[i].Subject.isGroup() && s.Diagnosis != nil {
-		s.Lead = ailed[i].Subject
-		s.Urgency = ailed[i].Urgency
-		s.Again = true
-	}
-}
-
-// splitSubjects moves groups to another incident. A group whose alerts have ended is still unwell, so it moves with
-// an alert of the watcher.
-func (m *move) splitSubjects(apart []Subject, d *Dismissal) {
-	var moved []Alert
-	for _, sub := range apart {
-		own := slices.DeleteFunc(slices.Clone(m.state.Alerts), func(a Alert) bool { return a.Subject != sub })
-		firing := slices.DeleteFunc(slices.Clone(own), func(a Alert) bool { return !a.Firing })
-		if len(firing) == 0 {
-			firing = []Alert{m.state.makeWatcherAlert(append(own, m.state.firstAlert())[0], sub)}
+	for _, other := range others {
+		isCounted := other.Subject == s.Lead || !s.standingOf(other.Cluster, other.Subject).Course.Stopped.IsZero()
+		if !isCounted && lead.stoppedWith(other) {
+			count++
 		}
-
-		moved = append(moved, firing...)
 	}
 
-	if len(moved) > 0 {
-		carried := m.state.listCarried(apart)
-		pages := m.state.takePages(func(p Page) bool { return slices.Contains(apart, p.Subject) })
-		m.removeSubjects(apart...)
-		m.addEffect(Split{Alerts: moved, Dismissal: d, Carried: carried, Pages: pages})
-	}
+	return count
 }
 
-// removeSubjects takes groups off the card, with a fix of theirs unless the thread was told of it.
-func (m *move) removeSubjects(gone ...Subject) {
-	s, leaves := &m.state, func(sub Subject) bool { return slices.Contains(gone, sub) }
-	s.Alerts = slices.DeleteFunc(s.Alerts, func(a Alert) bool { return leaves(a.Subject) })
-	s.Standings = slices.DeleteFunc(s.Standings, func(x Standing) bool { return leaves(x.Subject) })
-	s.Subjects, s.Joined = slices.DeleteFunc(s.Subjects, leaves), slices.DeleteFunc(s.Joined, leaves)
+// passLead makes a group that is still unwell the lead, once the lead is well or has left the card.
+func (m *move) passLead() {
+	state := &m.state
+	if !state.Lead.isGroup() || state.Diagnosis == nil {
+		return
+	}
 
-	if s.Fix.At.IsZero() && slices.ContainsFunc(gone, func(sub Subject) bool { return sub.String() == s.Fix.Of }) {
-		s.Fix = Fix{}
+	lead := state.LeadStanding()
+	hasLeadLeft := lead.At.IsZero()
+
+	ailed := state.listAiled()
+	i := slices.IndexFunc(ailed, func(x Standing) bool {
+		return hasLeadLeft || (lead.State == diagnose.Well && x.State == diagnose.Unwell)
+	})
+	if i < 0 || !ailed[i].Subject.isGroup() {
+		return
+	}
+
+	state.Lead = ailed[i].Subject
+	state.Urgency = ailed[i].Urgency
+	state.Again = true
+}
+
+// splitSubjects moves groups to another incident. With a dismissal, that incident's card is closed.
+func (m *move) splitSubjects(leaving []Subject, dismissal *Dismissal) {
+	state := &m.state
+
+	var moved []Alert
+	for _, subject := range leaving {
+		moved = append(moved, state.listAlertsToMove(subject)...)
+	}
+
+	if len(moved) == 0 {
+		return
+	}
+
+	carried := state.listCarried(leaving)
+	pages := state.takePages(func(p Page) bool { return slices.Contains(leaving, p.Subject) })
+
+	m.removeSubjects(leaving...)
+	m.addEffect(Split{Alerts: moved, Dismissal: dismissal, Carried: carried, Pages: pages})
+}
+
+// listAlertsToMove returns the firing alerts of a group that leaves the card. One whose alerts have ended is still
+// unwell, so it moves with an alert of the watcher.
+func (s *State) listAlertsToMove(group Subject) []Alert {
+	own := slices.DeleteFunc(slices.Clone(s.Alerts), func(a Alert) bool { return a.Subject != group })
+	firing := slices.DeleteFunc(slices.Clone(own), func(a Alert) bool { return !a.Firing })
+	if len(firing) > 0 {
+		return firing
+	}
+
+	model := s.firstAlert()
+	if len(own) > 0 {
+		model = own[0]
+	}
+
+	return []Alert{s.makeWatcherAlert(model, group)}
+}
+
+// removeSubjects takes groups off the card. A fix of theirs goes too, unless it is confirmed already.
+func (m *move) removeSubjects(leaving ...Subject) {
+	state := &m.state
+	leaves := func(subject Subject) bool { return slices.Contains(leaving, subject) }
+
+	state.Alerts = slices.DeleteFunc(state.Alerts, func(a Alert) bool { return leaves(a.Subject) })
+	state.Standings = slices.DeleteFunc(state.Standings, func(x Standing) bool { return leaves(x.Subject) })
+	state.Subjects = slices.DeleteFunc(state.Subjects, leaves)
+	state.Joined = slices.DeleteFunc(state.Joined, leaves)
+
+	ownsFix := func(subject Subject) bool { return subject.String() == state.Fix.Of }
+	if state.Fix.At.IsZero() && slices.ContainsFunc(leaving, ownsFix) {
+		state.Fix = Fix{}
 	}
 
 	m.passLead()
 	m.requestEdit()
 }
 
-// makeWatcherAlert returns a watcher's alert on a group, routed like an alert that has ended or doesn't name the group.
-func (s *State) makeWatcherAlert(a Alert, group Subject) Alert {
-	a.Fingerprint = WatcherFingerprint(s.Cluster, a.Channel, group)
-	a.Subject = group
-	a.Firing = true
-	a.Watcher = true
-	return a
+// makeWatcherAlert returns an alert of the watcher on a group. It is routed like the given alert, which has ended or
+// doesn't name the group.
+func (s *State) makeWatcherAlert(alert Alert, group Subject) Alert {
+	alert.Fingerprint = WatcherFingerprint(s.Cluster, alert.Channel, group)
+	alert.Subject = group
+	alert.Firing = true
+	alert.Watcher = true
+	return alert
 }
 
-// moveAlerts ends the firing alerts that fit, and gives them to another incident. With groups, that is about those too.
+// moveAlerts ends the firing alerts that fit, and gives them to another incident. That incident is also about the given
+// groups, even if none of the alerts names them.
 func (m *move) moveAlerts(fits func(Alert) bool, groups ...Subject) {
-	var moved []Alert
-	for a := range m.state.firing() {
-		if fits(*a) {
-			if moved = append(moved, *a); !m.state.Waking {
-				moved[len(moved)-1].StartsAt = m.now // until now it was about the other cause
-			}
+	state := &m.state
 
-			a.Firing = false
-			a.EndsAt = m.now
-			a.Occurrence = 0
+	var moved []Alert
+	for alert := range state.firing() {
+		if !fits(*alert) {
+			continue
 		}
+
+		copied := *alert
+		if !state.Waking {
+			copied.StartsAt = m.now // until now it was about this card's cause
+		}
+		moved = append(moved, copied)
+
+		alert.Firing = false
+		alert.EndsAt = m.now
+		alert.Occurrence = 0
 	}
 
 	if len(moved) == 0 {
@@ -200,40 +269,47 @@ func (m *move) moveAlerts(fits func(Alert) bool, groups ...Subject) {
 
 	for _, group := range groups {
 		if !slices.ContainsFunc(moved, func(a Alert) bool { return a.Subject == group }) {
-			moved = slices.Insert(moved, 0, m.state.makeWatcherAlert(moved[0], group))
+			moved = slices.Insert(moved, 0, state.makeWatcherAlert(moved[0], group))
 		}
 	}
 
-	m.requestEditIf(!m.state.Waking)
+	m.requestEditIf(!state.Waking)
 	m.addEffect(Split{Alerts: moved})
 }
 
 // splitAlerts gives the firing alerts that an independent cause explains to another incident.
 // A new trouble of the lead takes all of them: this card must not stay green beside it.
-func (m *move) splitAlerts(f diagnose.Finding) {
-	s := &m.state
-	all := s.Waking || (s.Lead.isGroup() && !s.Lead.isOtherGroupThan(f))
-	fits := func(a Alert) bool {
-		explained := !f.Unrelated && canExplain(f, a) && (f.Urgency != diagnose.NothingToDo || s.hasRecovered())
-		return !a.Subject.isOtherGroupThan(f) && (explained || all)
+func (m *move) splitAlerts(finding diagnose.Finding) {
+	state := &m.state
+	takesAll := state.Waking || (state.Lead.isGroup() && !state.Lead.isOtherGroupThan(finding))
+	mayTakeAny := !finding.Unrelated && (finding.Urgency != diagnose.NothingToDo || state.hasRecovered())
+
+	fits := func(alert Alert) bool {
+		if alert.Subject.isOtherGroupThan(finding) {
+			return false
+		}
+		return takesAll || (mayTakeAny && canExplain(finding, alert))
 	}
 
-	if f.Subject == s.Lead.String() {
-		m.moveAlerts(fits, s.Lead)
+	if finding.Subject == state.Lead.String() {
+		m.moveAlerts(fits, state.Lead)
 	} else {
 		m.moveAlerts(fits)
 	}
 }
 
-// splitFailedRestart gives back the alerts of a restart that was taken for the fix of a full
-// cache, once it has become an outage.
-func (m *move) splitFailedRestart(d diagnose.Diagnosis) {
-	failed := func(f diagnose.Finding) bool {
+// splitFailedRestart splits off the alerts of a restart that was taken for the fix of a full cache, once that restart
+// has become an outage.
+func (m *move) splitFailedRestart(diagnosis diagnose.Diagnosis) {
+	isFailure := func(f diagnose.Finding) bool {
 		return isOutage(f) && !isRestart(f) && f.Urgency.Exceeds(diagnose.UrgencyUnknown)
 	}
-	if m.state.cause().Class.Is(diagnose.FullCache) && slices.ContainsFunc(d.Findings, failed) {
-		m.moveAlerts(func(a Alert) bool { return a.Kind == KindBroker && a.Fingerprint != m.state.firstAlert().Fingerprint })
+	if !m.state.cause().Class.Is(diagnose.FullCache) || !slices.ContainsFunc(diagnosis.Findings, isFailure) {
+		return
 	}
+
+	first := m.state.firstAlert()
+	m.moveAlerts(func(a Alert) bool { return a.Kind == KindBroker && a.Fingerprint != first.Fingerprint })
 }
 
 // Common returns the groups of a common outage, and nil where fewer than two have stopped.
@@ -245,8 +321,8 @@ func (s State) Common() []Standing {
 	return all
 }
 
-// isCommonOutage reports whether a group's stop is surely part of the card's: it shares something with another group there,
-// or too many have stopped for chance.
+// isCommonOutage reports whether a group's stop is surely part of the card's outage: it shares something with another
+// group there, or too many have stopped for chance.
 func (s *State) isCommonOutage(x Standing) bool {
 	all := s.Common()
 	return len(all) >= minCrowd || (len(all) > 0 && s.isTiedTo(x))

@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
-// What a group's trouble owes to an outage of the brokers.
+// Whether an outage of the brokers accounts for a group's trouble.
 
 // reconnectWithin is how long groups may take to read again after an outage of brokers.
 const reconnectWithin = 3 * time.Minute
@@ -28,20 +28,27 @@ func (b *Index) FindOutageStart(of State) time.Time {
 	return s.findOutageStart()
 }
 
+// findLastOutage returns the incident of the latest outage of brokers in an incident's cluster and channel.
 func (b *Index) findLastOutage(of State) (last State) {
-	for _, s := range b.byID {
-		told := s.hasShown(func(c diagnose.Class) bool { return c.Is(diagnose.CutsOffClients) })
-		isLater := told && s.LeadStanding().Course.OutageAt.After(last.LeadStanding().Course.OutageAt)
-		if isLater && s.isWithinReach(of.Cluster, of.firstAlert()) && (s.ID != of.ID || !s.Lead.isGroup()) {
-			last = s
+	cutsOffClients := func(c diagnose.Class) bool { return c.Is(diagnose.CutsOffClients) }
+
+	for _, candidate := range b.byID {
+		isOwnCardOfGroup := candidate.ID == of.ID && candidate.Lead.isGroup()
+		if isOwnCardOfGroup || !candidate.hasShown(cutsOffClients) {
+			continue
+		}
+
+		isLater := candidate.LeadStanding().Course.OutageAt.After(last.LeadStanding().Course.OutageAt)
+		if isLater && candidate.isWithinReach(of.Cluster, of.firstAlert()) {
+			last = candidate
 		}
 	}
 
 	return last
 }
 
-// findOutageStart returns when the brokers left that the card's first outage of this occurrence was about. Its alerts
-// come minutes later.
+// findOutageStart returns when the brokers left, in the card's first outage of this occurrence. Its alerts come minutes
+// later.
 func (s *State) findOutageStart() time.Time {
 	for _, v := range s.History {
 		if !v.At.Before(s.Since) && !v.Left.IsZero() {
@@ -52,11 +59,11 @@ func (s *State) findOutageStart() time.Time {
 }
 
 // readDeparture returns when the brokers of an outage left, zero for any other finding.
-func readDeparture(f diagnose.Finding) time.Time {
-	if !f.Class.Is(diagnose.CutsOffClients) {
+func readDeparture(finding diagnose.Finding) time.Time {
+	if !finding.Class.Is(diagnose.CutsOffClients) {
 		return time.Time{}
 	}
-	return journal.ReadTime(f, "since")
+	return journal.ReadTime(finding, "since")
 }
 
 // seesOnlyRestart reports whether a group's verdict is a broker that may just be restarting. The watcher reports that
@@ -68,18 +75,43 @@ func (s *State) seesOnlyRestart() bool {
 
 func (s *State) isBrokerOutage() bool { return s.cause().Class.Is(diagnose.CutsOffClients) }
 
-// followsOutage reports whether the brokers' outage accounts for how a group stands: its diagnosis says so, or
-// the brokers are back, and it had stopped or lost members meanwhile for no cause of its own, and not while they are known to have served.
-func (m *move) followsOutage(x Standing) bool {
-	recent, began := m.now.Sub(m.outageAt) < reconnectWithin, later(x.Sign.Since, x.Evicted)
-	meanwhile := !began.IsZero() && !x.Sign.BrokersServed && began.Before(m.outageAt.Add(togetherWithin)) && !x.beganBefore(m.outageFrom) && !x.beganApartFrom(m.outageFrom)
-	afterwards := meanwhile && !x.BrokersDown && x.lacksOwnCause() && (recent || x.State == diagnose.Well)
-	blamesBrokers := x.Class.Is(diagnose.CutsOffClients) || x.Class == diagnose.CoordinatorTrouble
-	return x.Subject.isGroup() && ((recent && blamesBrokers) || afterwards)
+// followsOutage reports whether an outage of brokers accounts for a group's trouble. Either the group's diagnosis says
+// so, or the brokers are back, and the group had stopped or lost members meanwhile for no cause of its own.
+func (m *move) followsOutage(standing Standing) bool {
+	if !standing.Subject.isGroup() {
+		return false
+	}
+
+	isRecent := m.now.Sub(m.outageAt) < reconnectWithin
+	blamesBrokers := standing.Class.Is(diagnose.CutsOffClients) || standing.Class == diagnose.CoordinatorTrouble
+	if isRecent && blamesBrokers {
+		return true
+	}
+
+	if standing.BrokersDown || !standing.lacksOwnCause() || !m.beganDuringOutage(standing) {
+		return false
+	}
+
+	return isRecent || standing.State == diagnose.Well
+}
+
+// beganDuringOutage reports whether a group's trouble began during the brokers' outage, and not while they are known to
+// have served it.
+func (m *move) beganDuringOutage(standing Standing) bool {
+	began := later(standing.Sign.Since, standing.Evicted)
+
+	switch {
+	case began.IsZero(), standing.Sign.BrokersServed:
+		return false
+	case standing.beganBefore(m.outageFrom), standing.beganApartFrom(m.outageFrom):
+		return false
+	}
+
+	return began.Before(m.outageAt.Add(togetherWithin))
 }
 
 // beganApartFrom reports whether the brokers served a group all through an outage, and its trouble came minutes later.
-// What it writes to may have been hit, but that shows at once.
+// The outage may have hit what the group writes to, but that would show at once.
 func (s Standing) beganApartFrom(outage time.Time) bool {
 	served := s.Traits.ServedSince
 	return !served.IsZero() && served.Before(outage) && cmp.Or(s.Sign.Since, s.Evicted).Sub(outage) > reconnectWithin
@@ -95,38 +127,58 @@ func (s Standing) beganBefore(outage time.Time) bool {
 	return s.Sign.Since.Add(patience / 2).Before(outage)
 }
 
-// adoptLoss makes a loss during an outage of brokers the trouble of a card that has no other and wasn't merged into theirs.
-// The card shows that loss, and only measured trouble keeps its cause through a remedy.
-func (m *move) adoptLoss(x Standing) Standing {
-	if i := m.state.findStanding(x.Cluster, x.Subject); i >= 0 && x.ByBroker && x.State == diagnose.Well && !m.state.Ailed() {
-		x.ByBroker = false
+// adoptLoss makes a loss during an outage of brokers the card's own trouble, if the card has no other and wasn't merged
+// into the brokers' card. The card shows that loss, and only measured trouble keeps its cause through a remedy.
+func (m *move) adoptLoss(standing Standing) Standing {
+	isPastLoss := standing.ByBroker && standing.State == diagnose.Well
+	if !isPastLoss || m.state.Ailed() {
+		return standing
+	}
+
+	if i := m.state.findStanding(standing.Cluster, standing.Subject); i >= 0 {
+		standing.ByBroker = false
 		m.state.Standings[i].Evicted = time.Time{}
 	}
-	return x
+
+	return standing
 }
 
-// leaveCardToBrokers gives the leading group a card of its own, where its card has become that of a broker's outage and
-// its trouble turns out to be no effect of that. It reports whether it has.
-func (m *move) leaveCardToBrokers(d diagnose.Diagnosis, x Standing) bool {
-	s, group, f := &m.state, m.state.Lead, d.Primary()
-	outage, goesOn := leadWithCause(d, s.cause())
-	isOwnTrouble := f.Subject == group.String() && namesCause(f) && !f.Class.Is(diagnose.CutsOffClients) && x.showsTrouble(Standing{})
-	i := slices.IndexFunc(s.Alerts, func(a Alert) bool { return a.Firing && a.Kind == KindBroker })
-
-	if i < 0 || !group.isGroup() || !s.isBrokerOutage() || !goesOn || !isOwnTrouble {
+// leaveCardToBrokers moves the leading group to a card of its own, and reports whether it did. That happens if its card
+// has become that of a broker's outage, and its trouble turns out to be no consequence of that.
+func (m *move) leaveCardToBrokers(diagnosis diagnose.Diagnosis, standing Standing) bool {
+	state := &m.state
+	group := state.Lead
+	if !group.isGroup() || !state.isBrokerOutage() {
 		return false
 	}
 
-	brokers := s.Alerts[i].Subject
+	finding := diagnosis.Primary()
+	blamesGroup := finding.Subject == group.String() && namesCause(finding) && !finding.Class.Is(diagnose.CutsOffClients)
+	if !blamesGroup || !standing.showsTrouble(Standing{}) {
+		return false
+	}
+
+	outage, goesOn := leadWithCause(diagnosis, state.cause())
+	i := slices.IndexFunc(state.Alerts, func(a Alert) bool { return a.Firing && a.Kind == KindBroker })
+	if i < 0 || !goesOn {
+		return false
+	}
+
+	brokers := state.Alerts[i].Subject
 	m.splitSubjects([]Subject{group}, nil)
-	s.Lead = brokers
-	s.Kind = KindBroker
+
+	state.Lead = brokers
+	state.Kind = KindBroker
 	m.shown = true
 	m.checkNow = true
-	m.recordStanding(Assess(outage, s.leadSubject(), x.Traits)) // the group's was the only measurement that kept the card open
 
-	for a := range s.firing() {
-		a.Joined = a.Joined && a.Subject != brokers
+	// Only the group's standing had kept the card open, so the brokers need one now.
+	m.recordStanding(Assess(outage, state.leadSubject(), standing.Traits))
+
+	for alert := range state.firing() {
+		if alert.Subject == brokers {
+			alert.Joined = false
+		}
 	}
 
 	return true

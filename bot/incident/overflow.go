@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// A card that gathers alerts takes no order for itself. A subject leaves it first.
+// Nobody can close or mute a card that gathers alerts as a whole. An order is for one subject, which leaves the card first.
 
 // TakenOff takes a subject off a card that gathers alerts, and resolves its page.
 type TakenOff struct {
@@ -17,17 +17,17 @@ func (e TakenOff) apply(m *move) {
 	m.dropGathered(func(cluster string, sub Subject) bool { return cluster == e.Cluster && sub == e.Subject })
 }
 
-// GivenThread moves a subject from such a card to an incident of its own, with its page.
+// GivenThread moves a subject and its page from a card that gathers alerts to an incident of its own.
 type GivenThread struct {
 	Cluster string
 	Subject Subject
 }
 
 func (e GivenThread) apply(m *move) {
-	s := &m.state
+	state := &m.state
 	split := Split{NeedsThread: true}
 
-	for alert := range s.firing() {
+	for alert := range state.firing() {
 		if alert.Cluster == e.Cluster && alert.Subject == e.Subject {
 			split.Alerts = append(split.Alerts, *alert)
 		}
@@ -37,17 +37,17 @@ func (e GivenThread) apply(m *move) {
 		return
 	}
 
-	if slices.Contains(s.Known.Outages, s.standingOf(e.Cluster, e.Subject).outageName()) {
-		split.Mentioned = s.Called
+	if slices.Contains(state.Known.Outages, state.standingOf(e.Cluster, e.Subject).outageName()) {
+		split.Mentioned = state.Called
 	}
 
-	split.Pages = s.takePages(func(p Page) bool { return p.Cluster == e.Cluster && p.Subject == e.Subject })
+	split.Pages = state.takePages(func(p Page) bool { return p.Cluster == e.Cluster && p.Subject == e.Subject })
 
 	TakenOff(e).apply(m)
 	m.addEffect(split)
 }
 
-// MentionCarried tells such an incident that people were mentioned for its subject already.
+// MentionCarried tells the incident that [GivenThread] opened that people were mentioned for its subject already.
 type MentionCarried struct {
 	Subject Subject
 	At      time.Time

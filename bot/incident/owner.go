@@ -18,62 +18,78 @@ func (a Alert) Owner() Owner { return Owner{a.Channel, a.Team} }
 // Owner returns whose incident it is.
 func (s State) Owner() Owner { return s.firstAlert().Owner() }
 
-// RoutedTo returns the alert with an owner. The watcher's fingerprints name their channel.
+// RoutedTo returns the alert with another owner. A watcher's alert gets a new fingerprint, as that names its channel.
 func (a Alert) RoutedTo(cluster string, o Owner) Alert {
-	if a.Channel, a.Team = o.Channel, o.Team; a.Watcher {
+	a.Channel = o.Channel
+	a.Team = o.Team
+
+	if a.Watcher {
 		a.Fingerprint = WatcherFingerprint(cluster, a.Channel, a.Subject)
 	}
 	return a
 }
 
-// Reassigned says that the configuration routes the alerts anew. Owners has an entry for each of [State.Alerts].
+// Reassigned says that the configuration now routes the alerts differently. Owners has an entry for each of
+// [State.Alerts].
 type Reassigned struct{ Owners []Owner }
 
-// apply hands the incident over. Where only some groups of a shared card have a new owner, those get a card of their own.
+// apply hands the incident over. If only some groups of a shared card have a new owner, those get a card of their own.
 func (e Reassigned) apply(m *move) {
-	s, was := &m.state, m.state.Owner()
-	home := e.chooseHome(s)
-	if s.isOver() && areKnownToDiffer(was.Channel, home.Channel) {
+	state := &m.state
+	previous := state.Owner()
+	home := e.chooseHome(state)
+
+	if state.isOver() && areKnownToDiffer(previous.Channel, home.Channel) {
 		m.closeIncident() // a relapse begins in the new channel
 		return
 	}
 
 	var leaving []Subject
-	for i, a := range s.Alerts {
-		to, stays := e.Owners[i], e.Owners[i] == home || (s.Gathers() && e.Owners[i].Channel == home.Channel)
-		if !stays && !a.Subject.Wide() && !e.hasAlertOwnedBy(s, a.Subject, home) {
-			leaving = appendNew(leaving, a.Subject)
-		} else if !stays {
-			to = home
+	for i, alert := range state.Alerts {
+		owner := e.Owners[i]
+
+		switch {
+		case owner == home, state.Gathers() && owner.Channel == home.Channel: // the alert stays
+		case !alert.Subject.Wide() && !e.hasAlertOwnedBy(state, alert.Subject, home):
+			leaving = appendNew(leaving, alert.Subject)
+		default: // its subject stays, so the alert does too
+			owner = home
 		}
 
-		s.Alerts[i] = a.RoutedTo(cmp.Or(a.Cluster, s.Cluster), to)
+		state.Alerts[i] = alert.RoutedTo(cmp.Or(alert.Cluster, state.Cluster), owner)
 	}
 
 	m.handOverSubjects(leaving)
-	if s.Gathers() || home == was || (was.Channel == "" && home.Team == "") {
+
+	onlyLearnsChannel := previous.Channel == "" && home.Team == "" // earlier releases stored none
+	if state.Gathers() || home == previous || onlyLearnsChannel {
 		return
 	}
 
-	if m.requestEdit(); !s.isOver() && !s.Hidden {
-		s.Called = time.Time{}
-		s.Calls = 0
+	m.requestEdit()
+	if !state.isOver() && !state.Hidden {
+		state.Called = time.Time{}
+		state.Calls = 0
 		m.reply(Say{Line: LineReassigned, Owner: home})
 	}
 }
 
-// chooseHome keeps the card where it is while one of its subjects stays.
-func (e Reassigned) chooseHome(s *State) Owner {
-	if s.Gathers() {
-		return Owner{Channel: s.Subjects[0].Name}
+// chooseHome returns the card's owner from now on. That doesn't change while one of its main subjects stays.
+func (e Reassigned) chooseHome(state *State) Owner {
+	if state.Gathers() {
+		return Owner{Channel: state.Subjects[0].Name}
 	}
 
 	home := e.Owners[0]
-	for i, a := range s.Alerts {
-		switch isMain := a.Subject == s.Lead || (!a.Joined && !a.Subject.Wide() && !s.HasReleased(a.Subject)); {
-		case isMain && e.Owners[i] == s.Owner():
-			return s.Owner()
-		case a.Subject == s.Lead:
+	for i, alert := range state.Alerts {
+		isLead := alert.Subject == state.Lead
+		isOwnSubject := !alert.Joined && !alert.Subject.Wide()
+		isMain := isLead || (isOwnSubject && !state.HasReleased(alert.Subject))
+
+		if isMain && e.Owners[i] == state.Owner() {
+			return state.Owner()
+		}
+		if isLead {
 			home = e.Owners[i]
 		}
 	}
@@ -91,21 +107,28 @@ func (e Reassigned) hasAlertOwnedBy(s *State, sub Subject, o Owner) bool {
 	return false
 }
 
-// handOverSubjects takes subjects off the card. Those that are still in trouble get one of their own.
+// handOverSubjects takes subjects off the card. Those that are still in trouble get a card of their own.
 func (m *move) handOverSubjects(leaving []Subject) {
 	if len(leaving) == 0 {
 		return
 	}
 
-	s := &m.state
-	m.splitSubjects(slices.DeleteFunc(slices.Clone(leaving), func(sub Subject) bool {
-		return s.isOver() || s.Kind == KindEarlier || s.HasReleased(sub) || (s.Gathers() && !s.hasFiring(func(a Alert) bool { return a.Subject == sub }))
-	}), nil)
+	state := &m.state
+	needsNoCard := func(subject Subject) bool {
+		if state.isOver() || state.Kind == KindEarlier || state.HasReleased(subject) {
+			return true
+		}
+		return state.Gathers() && !state.hasFiring(func(a Alert) bool { return a.Subject == subject })
+	}
+
+	inTrouble := slices.DeleteFunc(slices.Clone(leaving), needsNoCard)
+	m.splitSubjects(inTrouble, nil)
 	m.removeSubjects(leaving...)
-	m.checkNow = !s.isOver() // the card may show the diagnosis of one that has left
+
+	m.checkNow = !state.isOver() // the card may show the diagnosis of a subject that has left
 }
 
-// OthersTold lists the channels that have been told that the incident holds up their groups, and not yet of its end.
+// OthersTold lists the other channels that were told that the incident holds up their groups, and not yet that it is over.
 type OthersTold struct{ Channels []string }
 
 func (e OthersTold) apply(m *move) { m.state.ToldChannels = e.Channels }

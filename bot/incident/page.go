@@ -58,10 +58,10 @@ func (s State) ListFiringPages() []Page {
 
 // FindCriticalPage returns the firing page of an outage.
 func (s State) FindCriticalPage(outage Outage) (_ Page, found bool) {
-	a := ailing{subject: outage.Subject, standing: Standing{Cluster: outage.Cluster}}
+	troubled := ailing{subject: outage.Subject, standing: Standing{Cluster: outage.Cluster}}
 
 	for _, page := range s.Pages {
-		if page.Ended.IsZero() && page.Severity == PageCritical && s.standsFor(page, a) {
+		if page.Ended.IsZero() && page.Severity == PageCritical && s.standsFor(page, troubled) {
 			return page, true
 		}
 	}
@@ -79,17 +79,17 @@ func (s State) IsHeldBack(outage Outage) bool {
 // followPages begins and ends pages, one for each subject. A warning goes on beside the critical page that follows it:
 // its end would read as a recovery.
 func (m *move) followPages() {
-	s := &m.state
-	troubled := s.listAiling()
+	state := &m.state
+	troubled := state.listAiling()
 
-	s.Pages = slices.DeleteFunc(slices.Clone(s.Pages), func(p Page) bool { return !p.IsDue(m.now) })
-	for i, page := range s.Pages {
+	state.Pages = slices.DeleteFunc(slices.Clone(state.Pages), func(p Page) bool { return !p.IsDue(m.now) })
+	for i, page := range state.Pages {
 		if page.Ended.IsZero() && m.endsPage(page, troubled) {
-			s.Pages[i].Ended = m.now
+			state.Pages[i].Ended = m.now
 		}
 	}
 
-	if m.endsAllPages() || s.Waking {
+	if m.endsAllPages() || state.Waking {
 		return
 	}
 
@@ -102,41 +102,42 @@ func (m *move) followPages() {
 
 // endsAllPages reports whether the whole card has no more reason to page.
 func (m *move) endsAllPages() bool {
-	s := &m.state
+	state := &m.state
 
-	isOnlyAnAlert := s.cause().Class == diagnose.UnexplainedAlert && !s.Ailed()
-	hasEnded := s.hasRecovered() || isOnlyAnAlert || s.Phase == Unknown
-	isMuted := s.Dismissal != nil || s.Plan != nil
+	isOnlyAnAlert := state.cause().Class == diagnose.UnexplainedAlert && !state.Ailed()
+	hasEnded := state.hasRecovered() || isOnlyAnAlert || state.Phase == Unknown
+	isMuted := state.Dismissal != nil || state.Plan != nil
 	return m.policy.Paging == PageNone || hasEnded || isMuted
 }
 
 // endsPage reports whether a page's subject has recovered, has left the card, or is planned. No other hold ends a page:
 // the pager would say that the outage is over.
 func (m *move) endsPage(page Page, troubled []ailing) bool {
-	s := &m.state
+	state := &m.state
 	if m.endsAllPages() {
 		return true
 	}
 
-	cluster := s.qualifyCluster(page.Cluster)
+	cluster := state.qualifyCluster(page.Cluster)
 	if i := slices.IndexFunc(troubled, func(a ailing) bool { return a.is(cluster, page.Subject) }); i >= 0 {
 		return m.findPlanOf(troubled[i]) != nil
 	}
 
-	hasAlert := slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.Cluster == cluster && a.Subject == page.Subject })
-	isOnCard := hasAlert || (page.Subject.isGroup() && s.About(page.Subject))
+	hasAlert := slices.ContainsFunc(state.Alerts, func(a Alert) bool { return a.Cluster == cluster && a.Subject == page.Subject })
+	isOnCard := hasAlert || (page.Subject.isGroup() && state.About(page.Subject))
 
-	switch x := s.standingOf(cluster, page.Subject); {
+	switch x := state.standingOf(cluster, page.Subject); {
 	case !x.At.IsZero():
-		return s.hasRecoveredAlone(x)
-	case s.Gathers(), !page.Subject.Wide(): // not measured here yet
+		return state.hasRecoveredAlone(x)
+	case state.Gathers(), !page.Subject.Wide(): // not measured here yet
 		return !isOnCard
 	}
 
 	return false // the brokers recover together
 }
 
-// qualifyCluster returns a cluster's name as the card's alerts and standings have it: only one that gathers names any.
+// qualifyCluster returns a cluster's name as the card's alerts and standings have it. Only those of a gathering card
+// name their cluster.
 func (s *State) qualifyCluster(cluster string) string {
 	if s.Gathers() {
 		return cluster
@@ -145,13 +146,13 @@ func (s *State) qualifyCluster(cluster string) string {
 }
 
 // chooseSeverity says whether a subject's trouble is posted, and how. What may be a job is only a warning.
-func (m *move) chooseSeverity(a ailing) (_ PageSeverity, pages bool) {
-	switch hold := m.findHold(a); {
+func (m *move) chooseSeverity(troubled ailing) (_ PageSeverity, pages bool) {
+	switch hold := m.findHold(troubled); {
 	case hold.Reason == HoldMayBeJob:
 		return PageWarning, true
 	case hold.Reason != "":
 		return "", false
-	case a.isOutage:
+	case troubled.isOutage:
 		return PageCritical, true
 	}
 
@@ -159,34 +160,34 @@ func (m *move) chooseSeverity(a ailing) (_ PageSeverity, pages bool) {
 }
 
 // beginPage adds a subject's page, unless it has one that is at least as severe.
-func (m *move) beginPage(a ailing, severity PageSeverity) {
-	s := &m.state
+func (m *move) beginPage(troubled ailing, severity PageSeverity) {
+	state := &m.state
 	labels := PageLabels{
-		Incident: s.ID,
-		Cluster:  cmp.Or(a.standing.Cluster, s.Cluster),
-		Subject:  a.subject,
-		Team:     s.findTeamOf(a),
+		Incident: state.ID,
+		Cluster:  cmp.Or(troubled.standing.Cluster, state.Cluster),
+		Subject:  troubled.subject,
+		Team:     state.findTeamOf(troubled),
 		Severity: severity,
 	}
 
-	for _, page := range s.Pages {
+	for _, page := range state.Pages {
 		isAsSevere := page.Severity == PageCritical || page.Severity == severity
-		if page.Ended.IsZero() && isAsSevere && s.standsFor(page, a) {
+		if page.Ended.IsZero() && isAsSevere && state.standsFor(page, troubled) {
 			return
 		}
 	}
 
-	s.Pages = slices.DeleteFunc(s.Pages, func(p Page) bool { return p.PageLabels == labels }) // its end would end this one
-	s.Pages = append(s.Pages, Page{PageLabels: labels, Began: m.now})
+	state.Pages = slices.DeleteFunc(state.Pages, func(p Page) bool { return p.PageLabels == labels }) // its end would end this one
+	state.Pages = append(state.Pages, Page{PageLabels: labels, Began: m.now})
 }
 
-// standsFor reports whether a page is that of a subject. Where the cause no longer names one broker, the page of any will do.
-func (s *State) standsFor(page Page, a ailing) bool {
-	if a.is(s.qualifyCluster(page.Cluster), page.Subject) {
+// standsFor reports whether a page is that of a subject. If the cause no longer names one broker, any broker's page is.
+func (s *State) standsFor(page Page, troubled ailing) bool {
+	if troubled.is(s.qualifyCluster(page.Cluster), page.Subject) {
 		return true
 	}
 
-	namesNothing := a.subject.Kind == SubjectCluster || a.subject.Kind == SubjectInstance
+	namesNothing := troubled.subject.Kind == SubjectCluster || troubled.subject.Kind == SubjectInstance
 	return namesNothing && !s.Gathers() && page.Subject.Wide()
 }
 

@@ -12,107 +12,130 @@ import (
 
 // Planned work mutes the subjects that it covers, for as long as it lasts. A card is planned if all of its trouble is.
 
-// Replanned tells the plans of the incident's cluster, with those that have just ended.
+// Replanned holds the current plans of the incident's cluster, and those that have just ended.
 type Replanned struct {
 	Plans []ledger.Plan
-	// UndoneBy has just taken one back.
+	// UndoneBy is who has just taken a plan back, if anybody has.
 	UndoneBy string
 }
 
 func (e Replanned) apply(m *move) {
 	m.state.Plans = e.Plans
-	if e.UndoneBy != "" && m.state.Plan != nil && m.state.findPlan(func(p ledger.Plan) bool { return p.Until.After(m.now) }) == nil {
+
+	if e.UndoneBy != "" && m.state.Plan != nil && m.state.findPlan(m.isPlanRunning) == nil {
 		m.reply(Say{Line: LineUnmuted, By: e.UndoneBy})
 	}
 }
 
-// followPlan notes which plan covers the card. Trouble that a plan no longer covers is news again.
-func (m *move) followPlan() {
-	s := &m.state
-	was := m.state.Plan
-	lasts := func(p ledger.Plan) bool { return p.Until.After(m.now) }
+// isPlanRunning reports whether a plan has yet to end.
+func (m *move) isPlanRunning(plan ledger.Plan) bool { return plan.Until.After(m.now) }
 
-	switch plan := s.findPlan(lasts); {
+// followPlan notes which plan covers the card. Trouble that a plan no longer covers counts as new again.
+func (m *move) followPlan() {
+	state := &m.state
+	previous := state.Plan
+	plan := state.findPlan(m.isPlanRunning)
+
+	switch {
 	case plan != nil:
-		s.Plan = plan
-		s.Overrun = nil
-		if !s.hasRecovered() {
-			s.Planned = plan
+		state.Plan = plan
+		state.Overrun = nil
+		if !state.hasRecovered() {
+			state.Planned = plan
 		}
 
-		if (was == nil || was.ID != plan.ID) && !s.isOver() {
+		isNew := previous == nil || previous.ID != plan.ID
+		if isNew && !state.isOver() {
 			m.reply(Say{Line: LinePlanned, Plan: plan, Late: true})
 		}
-	case was == nil:
-		if m.checked && (s.FirstAt.Equal(m.now) || s.Since.Equal(m.now)) { // its alert may have waited for the plan's end
-			began, _ := s.Span()
-			s.Overrun = s.findPlan(func(p ledger.Plan) bool { return began.Before(p.Until) })
+
+	case previous == nil:
+		// The trouble may have begun under a plan, with an alert that came only after the plan's end.
+		isFirstVerdict := m.checked && (state.FirstAt.Equal(m.now) || state.Since.Equal(m.now))
+		if isFirstVerdict {
+			began, _ := state.Span()
+			state.Overrun = state.findPlan(func(p ledger.Plan) bool { return began.Before(p.Until) })
 		}
-	case lasts(*was):
-		s.Plan = nil
-		s.Known.Outages = nil
-		s.Called = time.Time{}
-		m.needsEdit = true
-	case m.checked && !s.hasJustResumed(): // the next checks may end its outage
-		s.Plan = nil
-		s.Overrun = was
-		s.Known.Outages = nil
+
+	case m.isPlanRunning(*previous): // it was taken back, or the trouble goes beyond it
+		state.Plan = nil
+		state.Known.Outages = nil
+		state.Called = time.Time{}
+		m.requestEdit()
+
+	case m.checked && !state.hasJustResumed(): // it has ended; a group that has just resumed gets some more checks
+		state.Plan = nil
+		state.Overrun = previous
+		state.Known.Outages = nil
 		m.resetMentions()
 	}
 
-	if s.Overrun != nil && !s.isUnwell() {
-		s.Overrun = nil
+	if state.Overrun != nil && !state.isUnwell() {
+		state.Overrun = nil
 	}
-	if s.Plan == nil && s.isUnwell() {
-		s.Planned = nil
+	if state.Plan == nil && state.isUnwell() {
+		state.Planned = nil
 	}
 
 	m.forgetPlannedSubjects()
 }
 
-// forgetPlannedSubjects makes an outage news at the end of its plan, although its card has mentioned people for another.
+// forgetPlannedSubjects keeps planned outages out of [Known]. Each then gets a mention at the end of its plan, although
+// its card has mentioned people for another outage.
 func (m *move) forgetPlannedSubjects() {
 	if m.state.Plan != nil || len(m.state.Plans) == 0 {
 		return
 	}
 
-	for _, a := range m.state.listAiling() {
-		hasOwnStanding := a.subject == a.standing.Subject
-		if hasOwnStanding && m.findPlanOf(a) != nil {
-			m.state.Known.forget(a.standing)
+	for _, troubled := range m.state.listAiling() {
+		hasOwnStanding := troubled.subject == troubled.standing.Subject
+		if hasOwnStanding && m.findPlanOf(troubled) != nil {
+			m.state.Known.forget(troubled.standing)
 		}
 	}
 }
 
 // findPlanOf returns the plan that covers a subject's trouble for longest, nil if none does.
-func (m *move) findPlanOf(a ailing) (longest *ledger.Plan) {
-	s := &m.state
-	if s.Plan != nil {
-		return s.Plan
+func (m *move) findPlanOf(troubled ailing) (longest *ledger.Plan) {
+	state := &m.state
+	if state.Plan != nil {
+		return state.Plan
 	}
 
-	for _, p := range s.Plans {
-		covers := s.isCoveredBy(p, a.standing)
-		if a.subject.Kind == SubjectTopic || a.subject.Kind == SubjectConnector { // its standing may be that of others too
-			covers = s.mayBeCoveredBy(p, a.standing) && namesTopicOrConnector(p, a.subject)
+	// The standing of a topic or a connector may be that of others too.
+	sharesStanding := troubled.subject.Kind == SubjectTopic || troubled.subject.Kind == SubjectConnector
+
+	for _, plan := range state.Plans {
+		var covers bool
+		if sharesStanding {
+			covers = state.mayBeCoveredBy(plan, troubled.standing) && namesTopicOrConnector(plan, troubled.subject)
+		} else {
+			covers = state.isCoveredBy(plan, troubled.standing)
 		}
 
-		isLonger := longest == nil || p.Until.After(longest.Until)
-		if covers && isLonger && p.Until.After(m.now) {
-			longest = &p
+		isLonger := longest == nil || plan.Until.After(longest.Until)
+		if covers && isLonger && m.isPlanRunning(plan) {
+			longest = &plan
 		}
 	}
 
 	return longest
 }
 
+// isUnwell reports whether the card has an outage, or a subject that was last measured to be unwell.
 func (s *State) isUnwell() bool {
-	return len(s.listOutages()) > 0 || (!s.hasRecovered() && slices.ContainsFunc(s.listAiled(), func(x Standing) bool { return x.State == diagnose.Unwell }))
+	if len(s.listOutages()) > 0 {
+		return true
+	}
+
+	isUnwell := func(x Standing) bool { return x.State == diagnose.Unwell }
+	return !s.hasRecovered() && slices.ContainsFunc(s.listAiled(), isUnwell)
 }
 
-// findPlan returns the first to end of the plans that together cover the card's outages, or without any its other trouble.
+// findPlan looks for plans that together cover all of the card's outages, or all of its other trouble if it has no
+// outage. It returns the first of them to end, and nil if anything isn't covered.
 func (s *State) findPlan(counts func(ledger.Plan) bool) (first *ledger.Plan) {
-	if len(s.Plans) == 0 || (s.Diagnosis == nil && !s.Gathers()) {
+	if len(s.Plans) == 0 || s.awaitsVerdict() {
 		return nil
 	}
 
@@ -123,11 +146,12 @@ func (s *State) findPlan(counts func(ledger.Plan) bool) (first *ledger.Plan) {
 		troubles = []Standing{{Subject: s.leadSubject(), Class: s.cause().Class, Cause: s.cause().Subject}}
 	}
 
-	for _, x := range troubles {
+	for _, trouble := range troubles {
 		var longest *ledger.Plan
-		for _, p := range s.Plans {
-			if counts(p) && s.isCoveredBy(p, x) && (longest == nil || p.Until.After(longest.Until)) {
-				longest = &p
+		for _, plan := range s.Plans {
+			isLonger := longest == nil || plan.Until.After(longest.Until)
+			if counts(plan) && s.isCoveredBy(plan, trouble) && isLonger {
+				longest = &plan
 			}
 		}
 
@@ -142,46 +166,59 @@ func (s *State) findPlan(counts func(ledger.Plan) bool) (first *ledger.Plan) {
 	return first
 }
 
-// mayBeCoveredBy reports whether a plan is for a subject's cluster, and for trouble as bad as its.
+// mayBeCoveredBy reports whether a plan is for a subject's cluster, and allows for trouble as bad as the subject's.
 func (s *State) mayBeCoveredBy(p ledger.Plan, x Standing) bool {
 	isItsCluster := x.Cluster == "" || x.Cluster == p.Cluster
 	return isItsCluster && (p.CoversLoss || !s.showsLoss(x))
 }
 
-func (s *State) isCoveredBy(p ledger.Plan, x Standing) bool {
-	if !s.mayBeCoveredBy(p, x) {
+// isCoveredBy reports whether a plan covers a subject's trouble.
+func (s *State) isCoveredBy(plan ledger.Plan, standing Standing) bool {
+	if !s.mayBeCoveredBy(plan, standing) {
 		return false
 	}
 
-	switch of := subjects.Parse(x.Cause); {
-	case x.Subject.isGroup() && !x.Class.Is(diagnose.CutsOffClients):
-		return p.CoversGroup(x.Subject.Name)
-	case of.Kind == subjects.Group:
-		return p.CoversGroup(of.Name)
-	case of.Kind == subjects.Topic, of.Kind == subjects.Connector: // those that failed together share a card
-		kind := SubjectKind(of.Kind)
-		isLeftOut := func(other Subject) bool { return other.Kind == kind && !namesTopicOrConnector(p, other) }
-		return namesTopicOrConnector(p, Subject{kind, of.Name}) && !slices.ContainsFunc(s.Subjects, isLeftOut)
-	case of.Kind == subjects.Broker:
-		id, err := strconv.ParseInt(of.Name, 10, 32)
-		return err == nil && p.CoversBrokers(append(slices.Clip(x.Traits.Offline), int32(id))...)
+	cause := subjects.Parse(standing.Cause)
+
+	switch {
+	case standing.Subject.isGroup() && !standing.Class.Is(diagnose.CutsOffClients):
+		return plan.CoversGroup(standing.Subject.Name)
+	case cause.Kind == subjects.Group:
+		return plan.CoversGroup(cause.Name)
+	case cause.Kind == subjects.Topic, cause.Kind == subjects.Connector: // those that failed together share a card
+		kind := SubjectKind(cause.Kind)
+		isLeftOut := func(other Subject) bool { return other.Kind == kind && !namesTopicOrConnector(plan, other) }
+		return namesTopicOrConnector(plan, Subject{kind, cause.Name}) && !slices.ContainsFunc(s.Subjects, isLeftOut)
+	case cause.Kind == subjects.Broker:
+		id, err := strconv.ParseInt(cause.Name, 10, 32)
+		if err != nil {
+			return false
+		}
+
+		brokers := append(slices.Clip(standing.Traits.Offline), int32(id))
+		return plan.CoversBrokers(brokers...)
 	}
 
-	return p.CoversBrokers(x.Traits.Offline...)
+	return plan.CoversBrokers(standing.Traits.Offline...)
 }
 
-// namesTopicOrConnector takes a connector for the group that it would have as a sink, as teams do.
-func namesTopicOrConnector(p ledger.Plan, sub Subject) bool {
-	if sub.Kind == SubjectConnector {
-		return p.CoversGroup("connect-" + sub.Name)
+// namesTopicOrConnector reports whether a plan names a topic or a connector. As with teams, a connector goes by the
+// group that it would have as a sink.
+func namesTopicOrConnector(plan ledger.Plan, subject Subject) bool {
+	if subject.Kind == SubjectConnector {
+		return plan.CoversGroup("connect-" + subject.Name)
 	}
-	return p.CoversTopic(sub.Name)
+	return plan.CoversTopic(subject.Name)
 }
 
 // showsLoss reports whether a subject has leaderless partitions, rejected writes or lost data.
-func (s *State) showsLoss(x Standing) bool {
-	f := s.cause()
-	rejected, _ := f.Fact("rejected")
-	isOnCard := x.Subject == s.leadSubject() && (rejected.Text == "yes" || (f.Impact != nil && f.Impact.Offline+f.Impact.UnderMinISR > 0))
-	return isOnCard || ledger.IsLoss(x.Class, x.Sign.Kind)
+func (s *State) showsLoss(standing Standing) bool {
+	cause := s.cause()
+	rejected, _ := cause.Fact("rejected")
+
+	rejectsWrites := rejected.Text == "yes"
+	lacksPartitions := cause.Impact != nil && cause.Impact.Offline+cause.Impact.UnderMinISR > 0
+	isShownOnCard := standing.Subject == s.leadSubject() && (rejectsWrites || lacksPartitions)
+
+	return isShownOnCard || ledger.IsLoss(standing.Class, standing.Sign.Kind)
 }

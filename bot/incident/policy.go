@@ -2,14 +2,13 @@ package incident
 
 import "time"
 
-// Policy are the times of an incident's life.
+// Policy holds the times and choices that govern an incident's life.
 type Policy struct {
-	// Looks are when to look again, counted from the start of an occurrence;
-	// after the last one every Every while it fires.
+	// Looks are the times of the checks, counted from the start of an occurrence. After the last of them, Every is the
+	// time between two checks while the incident fires.
 	Looks []time.Duration `yaml:"looks"`
 	Every time.Duration   `yaml:"every"`
-	// MinGap is the least time between two looks that were not asked for by a
-	// person.
+	// MinGap is the least time between two checks that no person asked for.
 	MinGap time.Duration `yaml:"min_gap"`
 	// Confirm is how long after the end a provisional verdict is followed up: a
 	// restart burst is confirmed by two silent periods of 120 s and a scrape,
@@ -20,21 +19,21 @@ type Policy struct {
 	// News is how long an alert may fire without being sent again; it must be
 	// above Alertmanager's repeat_interval (4 h by default).
 	News time.Duration `yaml:"news"`
-	// Ask is how often the sender is asked whether it keeps quiet about an alert, 0 = only
-	// when news is overdue. The caller sets it.
+	// Ask is how often the sender is asked whether it mutes an alert. With 0, it is asked only when News is overdue.
+	// The caller sets it.
 	Ask time.Duration `yaml:"-"`
 	// Join is how long after its start, or its last verdict, an incident takes
 	// in alerts that it explains.
 	Join time.Duration `yaml:"join"`
-	// Call notifies people of what can't wait, and CallAgain does it again until somebody
-	// has acknowledged it, 0 = never. The caller sets both.
+	// Call says that people are mentioned for what can't wait. CallAgain is how often that is repeated until somebody
+	// acknowledges it, 0 for never. The caller sets both.
 	Call      bool          `yaml:"-"`
 	CallAgain time.Duration `yaml:"-"`
 	// Paging says which incidents get pages. The caller sets it.
 	Paging Paging `yaml:"-"`
 	// FirstStart is when the bot first ran with its database, zero if an earlier release did. The caller sets it.
 	FirstStart time.Time `yaml:"-"`
-	// BroadcastRefired also shows a line about coming back in the channel.
+	// BroadcastRefired also shows the reply about a relapse in the channel.
 	BroadcastRefired bool `yaml:"broadcast_refired"`
 }
 

@@ -17,7 +17,7 @@ func (a Alert) Resembles(o Alert) bool {
 	return a.Name == o.Name || (a.Measure != "" && a.Measure == o.Measure)
 }
 
-// firstAlert is the one that chose the channel.
+// firstAlert returns the alert that chose the channel, or the zero Alert.
 func (s *State) firstAlert() Alert {
 	if len(s.Alerts) == 0 {
 		return Alert{}
@@ -34,44 +34,60 @@ func (s *State) isWithinReach(cluster string, a Alert) bool {
 
 // answersAlert reports whether the incident's card answers another alert on its subject. An alert
 // that it doesn't answer is diagnosed apart, and merged if the cause is the same.
-func (s State) answersAlert(a Alert) bool {
-	hasLike := slices.ContainsFunc(s.Alerts, func(k Alert) bool { return a.Resembles(k) && (k.Occurrence == s.Occurrence || s.isOver()) })
-	if hasLike || a.IsOwn() {
+func (s State) answersAlert(alert Alert) bool {
+	hasSimilar := slices.ContainsFunc(s.Alerts, func(known Alert) bool {
+		return alert.Resembles(known) && (known.Occurrence == s.Occurrence || s.isOver())
+	})
+	if hasSimilar || alert.IsOwn() {
 		return true
 	}
 
 	// A group is diagnosed as a whole, its brokers' caches aside, so only a green card may have missed the point.
-	whole := (a.Subject.isGroup() && !a.ErrorName.IsAboutFetchSessions()) || (a.Measure == "" && !s.Lead.isGroup())
+	isOnWholeGroup := alert.Subject.isGroup() && !alert.ErrorName.IsAboutFetchSessions()
+	isUnspecific := alert.Measure == "" && !s.Lead.isGroup()
+	isCoveredByCheck := isOnWholeGroup || isUnspecific
+
 	if s.Diagnosis == nil {
-		return whole && a.Rank() < WorstRank
+		return isCoveredByCheck && alert.Rank() < WorstRank
 	}
 
-	f := s.cause()
-	return canExplain(f, a) || (whole && f.Urgency != diagnose.NothingToDo)
+	cause := s.cause()
+	return canExplain(cause, alert) || (isCoveredByCheck && cause.Urgency != diagnose.NothingToDo)
 }
 
 // canExplain reports whether a finding's class can move what an alert measures. A critical
 // alert is called harmless only by a diagnosis of its own.
-func canExplain(f diagnose.Finding, a Alert) bool {
-	m := a.findMeasure()
-	return !dismissesCritical(f, a) && (f.Class.CanExplain(m) || (m == measure.Unknown && a.Kind != KindOther))
+func canExplain(finding diagnose.Finding, alert Alert) bool {
+	if dismissesCritical(finding, alert) {
+		return false
+	}
+
+	measured := alert.findMeasure()
+	return finding.Class.CanExplain(measured) || (measured == measure.Unknown && alert.Kind != KindOther)
 }
 
+// dismissesCritical reports whether a finding would call a critical alert harmless.
 func dismissesCritical(f diagnose.Finding, a Alert) bool {
 	return f.Urgency == diagnose.NothingToDo && a.Rank() == WorstRank
 }
 
-// SharesCause reports whether two open incidents of one channel were diagnosed with the same
-// cause on the same subject, or with a full cache on any brokers. An episode that is over takes in none that goes on.
+// SharesCause reports whether two open incidents of one channel were diagnosed with the same cause on the same subject,
+// or with a full cache on any brokers. A cause that is over takes in none that goes on.
 func (s State) SharesCause(o State) bool {
-	a := s.cause()
-	b := o.cause()
-	if a.IsOver() && namesTrouble(b) {
+	own := s.cause()
+	other := o.cause()
+
+	switch {
+	case own.IsOver() && namesTrouble(other):
+		return false
+	case !s.canMerge(o), !s.Gone.IsZero():
+		return false
+	case !s.hasCause(), own.Confidence == diagnose.Open, s.Lead.isOtherGroupThan(own):
 		return false
 	}
 
-	same := (a.Class == b.Class && a.Subject == b.Subject && a.Urgency == b.Urgency) || areBoth(a.Class, b.Class, diagnose.FullCache)
-	return s.canMerge(o) && s.Gone.IsZero() && s.hasCause() && !s.Lead.isOtherGroupThan(a) && a.Confidence != diagnose.Open && same
+	isSame := own.Class == other.Class && own.Subject == other.Subject && own.Urgency == other.Urgency
+	return isSame || areBoth(own.Class, other.Class, diagnose.FullCache)
 }
 
 // beganWith reports whether the other incident's group stopped together with this one's.
@@ -79,11 +95,16 @@ func (s State) beganWith(o State) bool {
 	return s.IsAiling() && s.Lead != o.Lead && s.LeadStanding().stoppedWith(o.LeadStanding())
 }
 
-// takesRestart reports whether the other incident is a broker's restart that goes on with this
-// one's rolling restart, or may carry out its fix.
-func (s State) takesRestart(o State) bool {
-	longOver := s.hasRecovered() && o.Opened.Sub(later(s.Gone, s.Ended)) > recentRestart
-	return isRestart(o.cause()) && !longOver && (s.countRolled() > 0 || (s.cause().Class.Is(diagnose.FullCache) && s.Ailed()))
+// takesRestart reports whether the other incident is a broker's restart that continues this one's rolling restart, or
+// may carry out its fix.
+func (s State) takesRestart(other State) bool {
+	isLongOver := s.hasRecovered() && other.Opened.Sub(later(s.Gone, s.Ended)) > recentRestart
+	if !isRestart(other.cause()) || isLongOver {
+		return false
+	}
+
+	mayBeItsFix := s.cause().Class.Is(diagnose.FullCache) && s.Ailed()
+	return s.countRolled() > 0 || mayBeItsFix
 }
 
 // countsAtCoordinator reports whether the alert is about lost members, and names only their coordinator.
@@ -96,22 +117,36 @@ func (s State) canMerge(o State) bool { return !s.isOver() && o.canMoveTo(s) }
 // canMoveTo reports whether this incident may be merged into another of its cluster and channel: only during its
 // first occurrence, and before somebody has taken it on or closed it.
 func (s State) canMoveTo(into State) bool {
-	return s.ID != into.ID && into.isWithinReach(s.Cluster, s.firstAlert()) && !s.Gathers() && !s.isOver() && s.Occurrence <= 1 && s.AckedBy == "" && s.Dismissal == nil
+	if s.ID == into.ID || !into.isWithinReach(s.Cluster, s.firstAlert()) {
+		return false
+	}
+
+	isInFirstOccurrence := !s.isOver() && s.Occurrence <= 1
+	isUntouched := s.AckedBy == "" && s.Dismissal == nil
+
+	return !s.Gathers() && isInFirstOccurrence && isUntouched
 }
 
 // adoptJoined makes joined alerts the incident's own, and asks for their diagnosis, if they still fire after the
 // outage and its own alerts have ended: they have another cause.
 func (m *move) adoptJoined() {
-	s, f := &m.state, m.state.cause()
-	own := s.IsAiling() || s.hasFiring(func(a Alert) bool { return !a.Joined })
-	if own || (f.Class.Decides() && (s.Gone.IsZero() || f.Family != diagnose.FamilyBasics)) {
+	state := &m.state
+
+	hasOwnTrouble := state.IsAiling() || state.hasFiring(func(a Alert) bool { return !a.Joined })
+	if hasOwnTrouble {
 		return
 	}
 
-	for a := range s.firing() {
-		if !a.Subject.isGroup() || !s.Ailed() { // the groups of an outage are measured anyway
-			a.Joined = false
-			s.Again = true
+	cause := state.cause()
+	isPastOutage := !state.Gone.IsZero() && cause.Family == diagnose.FamilyBasics
+	if cause.Class.Decides() && !isPastOutage { // the cause still explains them
+		return
+	}
+
+	for alert := range state.firing() {
+		if !alert.Subject.isGroup() || !state.Ailed() { // the groups of an outage are measured anyway
+			alert.Joined = false
+			state.Again = true
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 // Alertmanager sends nothing about an alert that is silenced or inhibited, not even its
 // end. So its API is asked now and then.
 
-// Muted is an alert that fires and that its sender keeps quiet about.
+// Muted is an alert that fires, and that its sender sends nothing about.
 type Muted struct {
 	Fingerprint string `json:"fingerprint"`
 	// By and Until are those of the silence; empty where another alert inhibits this one.
@@ -19,11 +19,10 @@ type Muted struct {
 	Interval string `json:"interval,omitempty"`
 }
 
-// AtSender is how an alert stood when its sender was asked. The zero value was never
-// seen there.
+// AtSender is an alert's status when its sender was last asked. It is empty for an alert that was never seen there.
 type AtSender string
 
-// How alerts stand.
+// The statuses: the sender notifies of the alert, silences it, inhibits it, or no longer lists it.
 const (
 	SenderTells    AtSender = "tells"
 	SenderSilences AtSender = "silences"
@@ -31,8 +30,8 @@ const (
 	SenderForgot   AtSender = "forgot"
 )
 
-// askAgainAfter is when an alert is asked about again that the sender didn't know any more:
-// after its own restart it knows none for a minute.
+// askAgainAfter is how soon the sender is asked again about an alert that it no longer listed. After its own restart,
+// it lists none for a minute.
 const askAgainAfter = 2 * time.Minute
 
 // askWhileHeld is how often the sender is asked about an alert that holds a page back. Its end may never be delivered.
@@ -81,79 +80,90 @@ func (m *move) askSenderIfDue() {
 	}
 }
 
-// askAboutRemainingAlerts asks Alertmanager about alerts that still fire after a delivery held only ends: it sends nothing about
-// those that are silenced or inhibited.
+// askAboutRemainingAlerts asks Alertmanager about the alerts that still fire after a delivery that held only ends. It
+// sends nothing about those that are silenced or inhibited.
 func (m *move) askAboutRemainingAlerts(e Delivered) {
-	ended := !slices.ContainsFunc(e.Alerts, func(a Placed) bool { return a.Firing })
-	if m.policy.Ask > 0 && ended && m.state.isAlerting() && !m.state.Gathers() {
+	hasOnlyEnds := !slices.ContainsFunc(e.Alerts, func(a Placed) bool { return a.Firing })
+	mayAsk := m.policy.Ask > 0 && !m.state.Gathers()
+
+	if mayAsk && hasOnlyEnds && m.state.isAlerting() {
 		m.askSender()
 	}
 }
 
 // apply takes in Alertmanager's answer to whether the alerts still fire.
 func (a Asked) apply(m *move) {
-	s := &m.state
-	line := LineLoud
-	again := false
+	state := &m.state
+	silenceEndLine := LineLoud
+	asksAgain := false
 
 	switch {
-	case !s.isAlerting():
-	case a.Known && s.hasFiring(Alert.IsAtAlertmanager):
-		again = m.syncAlertsWithSender(a, s.silence().Over || m.isRepeatOverdue())
+	case !state.isAlerting():
+	case a.Known && state.hasFiring(Alert.IsAtAlertmanager):
+		endsAtOnce := state.silence().Over || m.isRepeatOverdue()
+		asksAgain = m.syncAlertsWithSender(a, endsAtOnce)
 		m.syncSilence(a.Muted)
-	case s.IsAiling():
-	case s.silence().Over:
-		line = LineBlind
+	case state.IsAiling(): // measured trouble needs no word from the sender
+	case state.silence().Over:
+		silenceEndLine = LineBlind
 	case m.isRepeatOverdue():
 		m.markUnknown()
 	}
 
-	if s.silence().Over {
-		m.endSilence(line)
+	if state.silence().Over {
+		m.endSilence(silenceEndLine)
 	}
-	if m.scheduleSenderCheck(); again {
+
+	m.scheduleSenderCheck()
+	if asksAgain {
 		m.setTimer(TimerNews, m.now.Add(askAgainAfter))
 	}
 }
 
-// syncAlertsWithSender updates the firing alerts from Alertmanager's answer. One that it no longer lists ends at once, or else
-// when it is missing twice. It reports whether to ask again soon.
-func (m *move) syncAlertsWithSender(e Asked, atOnce bool) (again bool) {
-	c := alertChanges{alerting: true}
-	for a := range m.state.firing() {
-		switch was := a.AtSender; {
-		case !a.IsAtAlertmanager():
-		case slices.Contains(e.Firing, a.Fingerprint):
-			c.news = true
-			a.AtSender = SenderTells
-			a.Interval = ""
+// syncAlertsWithSender updates the firing alerts from Alertmanager's answer, and reports whether to ask again soon. An
+// alert that is no longer listed ends when it is missing for the second time, or at once with endsAtOnce.
+func (m *move) syncAlertsWithSender(answer Asked, endsAtOnce bool) (asksAgain bool) {
+	changes := alertChanges{alerting: true}
 
-			if i := slices.IndexFunc(e.Muted, func(x Muted) bool { return x.Fingerprint == a.Fingerprint }); i >= 0 {
-				a.AtSender = e.Muted[i].statusOr(SenderInhibits)
-				a.Interval = e.Muted[i].Interval
+	for alert := range m.state.firing() {
+		previous := alert.AtSender
+
+		switch {
+		case !alert.IsAtAlertmanager():
+		case slices.Contains(answer.Firing, alert.Fingerprint):
+			changes.news = true
+			alert.AtSender = SenderTells
+			alert.Interval = ""
+
+			i := slices.IndexFunc(answer.Muted, func(x Muted) bool { return x.Fingerprint == alert.Fingerprint })
+			if i >= 0 {
+				alert.AtSender = answer.Muted[i].statusOr(SenderInhibits)
+				alert.Interval = answer.Muted[i].Interval
 			}
 
-			c.text = c.text || a.AtSender != cmp.Or(was, SenderTells)
-		case atOnce, was == SenderForgot:
-			a.Firing = false
-			a.EndsAt = m.now
-			c.ended = true
-		case was != "":
-			a.AtSender = SenderForgot
-			a.Missed = m.now
-			again = true
+			if alert.AtSender != cmp.Or(previous, SenderTells) {
+				changes.text = true
+			}
+		case endsAtOnce, previous == SenderForgot:
+			alert.Firing = false
+			alert.EndsAt = m.now
+			changes.ended = true
+		case previous != "":
+			alert.AtSender = SenderForgot
+			alert.Missed = m.now
+			asksAgain = true
 		}
 	}
 
-	if c.news || atOnce {
+	if changes.news || endsAtOnce {
 		m.state.LastNews = m.now
 	}
 
-	m.followAlerts(c)
-	return again
+	m.followAlerts(changes)
+	return asksAgain
 }
 
-// statusOr is SenderSilences where a silence mutes the alert.
+// statusOr returns SenderSilences if a silence mutes the alert, and else the given status.
 func (x Muted) statusOr(otherwise AtSender) AtSender {
 	if x.Until.IsZero() {
 		return otherwise
@@ -163,17 +173,32 @@ func (x Muted) statusOr(otherwise AtSender) AtSender {
 
 // syncSilence follows a silence that somebody created, changed or expired in Alertmanager itself.
 func (m *move) syncSilence(muted []Muted) {
-	last := slices.MaxFunc(append([]Muted{{}}, muted...), func(a, b Muted) int { return a.Until.Compare(b.Until) })
-	s := m.state.Silence
-	switch silenced := m.state.areAllAlerts(SenderSilences); {
-	case silenced && s == nil:
-		m.beginSilence(Silence{By: last.By, Until: last.Until})
-	case s == nil:
-	case silenced && last.Until.Sub(s.Until).Abs() > time.Second && last.Until.After(m.now):
-		m.state.Silence = &Silence{By: last.By, Until: last.Until, Posted: s.Posted, Outgrown: s.Outgrown}
-		m.needsEdit = true
-		m.setTimer(TimerSilence, last.Until)
-	case !s.Local && last.Until.IsZero() && m.state.hasFiring(func(a Alert) bool { return a.AtSender == SenderTells }):
+	var longest Muted
+	for _, mute := range muted {
+		if mute.Until.After(longest.Until) {
+			longest = mute
+		}
+	}
+
+	known := m.state.Silence
+	isSilenced := m.state.areAllAlerts(SenderSilences)
+
+	if known == nil {
+		if isSilenced {
+			m.beginSilence(Silence{By: longest.By, Until: longest.Until})
+		}
+		return
+	}
+
+	hasOtherEnd := longest.Until.Sub(known.Until).Abs() > time.Second && longest.Until.After(m.now)
+	isUnmuted := func(a Alert) bool { return a.AtSender == SenderTells }
+
+	switch {
+	case isSilenced && hasOtherEnd:
+		m.state.Silence = &Silence{By: longest.By, Until: longest.Until, Posted: known.Posted, Outgrown: known.Outgrown}
+		m.requestEdit()
+		m.setTimer(TimerSilence, longest.Until)
+	case !known.Local && longest.Until.IsZero() && m.state.hasFiring(isUnmuted):
 		m.endSilence(LineLoud)
 	}
 }
@@ -186,12 +211,15 @@ func (e WatcherMuted) apply(m *move) {
 	}
 }
 
-// areAllAlerts reports whether alerts fire and all have this status in Alertmanager. The watcher's alerts count only if no
-// others fire.
-func (s *State) areAllAlerts(at AtSender) bool {
-	alerting := s.isAlerting()
-	return s.hasFiring(func(a Alert) bool { return a.AtSender == at }) && !s.hasFiring(func(a Alert) bool { return a.AtSender != at && a.Watcher != alerting })
+// areAllAlerts reports whether alerts fire and all have this status in Alertmanager. The watcher's alerts count only if
+// no others fire.
+func (s *State) areAllAlerts(status AtSender) bool {
+	countsWatcher := !s.isAlerting()
+	hasStatus := func(a Alert) bool { return a.AtSender == status }
+	differs := func(a Alert) bool { return a.Watcher == countsWatcher && !hasStatus(a) }
+
+	return s.hasFiring(hasStatus) && !s.hasFiring(differs)
 }
 
-// Inhibited says that the sender keeps quiet because of another alert.
+// Inhibited reports whether the sender mutes all of the incident's alerts because of another alert.
 func (s State) Inhibited() bool { return s.areAllAlerts(SenderInhibits) }

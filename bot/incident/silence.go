@@ -7,8 +7,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Silence is one that somebody made from the thread. Meanwhile Alertmanager doesn't even
-// say that an alert has ended, so it is asked when the silence is over.
+// Silence mutes an incident until a time. Meanwhile Alertmanager doesn't even say that an alert has ended, so it is
+// asked when the silence is over.
 type Silence struct {
 	By    string    `json:"by"`
 	Until time.Time `json:"until"`
@@ -18,17 +18,18 @@ type Silence struct {
 	Local bool `json:"local,omitempty"`
 	// Posted says that the bot has made silences for it in Alertmanager. With Local, those are only for its pages.
 	Posted bool `json:"posted,omitempty"`
-	// Outgrown says that the outage has got worse than what was silenced, and that the bot is ending those.
+	// Outgrown says that the outage has got worse than what was silenced, so the bot is ending its posted silences.
 	Outgrown bool `json:"outgrown,omitempty"`
 }
 
-// silence is zero without one.
+// silence returns the incident's silence, or the zero Silence.
 func (s *State) silence() Silence { return *cmp.Or(s.Silence, &Silence{}) }
 
 // SilencePosted is [Silenced] where the bot has made the silences in Alertmanager.
 type SilencePosted Silenced
 
-// SilenceExpired says that somebody had the bot end those. Without By, they were ended in Alertmanager.
+// SilenceExpired says that the bot's silences in Alertmanager have ended. By is who had the bot end them, and is empty
+// if they were ended in Alertmanager.
 type SilenceExpired struct{ By string }
 
 func (e Silenced) apply(m *move) { m.beginSilence(m.makeSilence(e)) }
@@ -40,7 +41,12 @@ func (e SilencePosted) apply(m *move) {
 }
 
 func (m *move) makeSilence(e Silenced) Silence {
-	return Silence{By: e.By, Until: e.Until, Local: m.policy.Ask == 0 || !m.state.isAlerting(), Posted: m.state.silence().Posted}
+	return Silence{
+		By:     e.By,
+		Until:  e.Until,
+		Local:  m.policy.Ask == 0 || !m.state.isAlerting(),
+		Posted: m.state.silence().Posted,
+	}
 }
 
 func (e SilenceExpired) apply(m *move) {
@@ -67,19 +73,19 @@ func (e SilenceExpired) apply(m *move) {
 	}
 }
 
-func (m *move) beginSilence(s Silence) {
-	if !m.state.isOver() && s.Until.After(m.now) {
-		m.state.Silence = &s
+func (m *move) beginSilence(silence Silence) {
+	if !m.state.isOver() && silence.Until.After(m.now) {
+		m.state.Silence = &silence
 		m.state.markTroubleKnown(m.now)
-		m.reply(Say{Line: LineSilenced, Silence: &s})
-		m.setTimer(TimerSilence, s.Until)
+		m.reply(Say{Line: LineSilenced, Silence: &silence})
+		m.setTimer(TimerSilence, silence.Until)
 	}
 }
 
 // expireOutgrownSilence has the bot's own silences ended once they would keep a worse outage from the pager. It asks
 // again after each check until they are gone. A silence that was made in Alertmanager is left alone.
 func (m *move) expireOutgrownSilence() {
-	s, silence := &m.state, m.state.silence()
+	silence := m.state.silence()
 	if m.policy.Paging == PageNone || !silence.Posted || silence.Over {
 		return
 	}
@@ -87,7 +93,7 @@ func (m *move) expireOutgrownSilence() {
 	switch {
 	case !silence.Outgrown && m.findUnmutedNews() != "":
 		silence.Outgrown = true
-		s.Silence = &silence
+		m.state.Silence = &silence
 		m.addEffect(ExpireSilences{})
 	case silence.Outgrown && m.checked:
 		m.addEffect(ExpireSilences{})
@@ -107,11 +113,15 @@ func (m *move) checkAfterSilence() {
 	}
 }
 
-// endSilence says so if the trouble or its alerts go on.
+// endSilence ends the silence, with a reply if the trouble or its alerts go on.
 func (m *move) endSilence(line Line) {
-	s := m.state.Silence
-	if m.state.Silence, m.state.Timers.Silence, m.needsEdit = nil, 0, true; m.state.isAlerting() || m.state.IsAiling() {
-		m.reply(Say{Line: line, Silence: s})
+	ended := m.state.Silence
+	m.state.Silence = nil
+	m.state.Timers.Silence = 0
+	m.requestEdit()
+
+	if m.state.isAlerting() || m.state.IsAiling() {
+		m.reply(Say{Line: line, Silence: ended})
 	}
 }
 

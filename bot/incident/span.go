@@ -6,17 +6,21 @@ import (
 	"time"
 )
 
-// Span is when the alerts of this occurrence began and ended, by their sender's clock; to
-// is zero while one fires. The bot hears of both later: rules have a `for`, and the sender
-// waits to group. Trouble that was measured has its own beginning and end.
+// Span returns when this occurrence began and ended. to is zero until the incident has ended.
+//
+// Alerts are dated by their sender's clock. The bot hears of both moments later, because rules have a `for` and the
+// sender waits to group alerts. Trouble that was measured has its own beginning and end.
 func (s State) Span() (from, to time.Time) {
 	from = earliest(s.Since, s.findOutageStart())
-	for _, a := range s.Alerts {
-		if a.Occurrence != s.Occurrence || a.Joined {
+
+	for _, alert := range s.Alerts {
+		if alert.Occurrence != s.Occurrence || alert.Joined {
 			continue
 		}
-		if from = earliest(from, a.StartsAt); !a.EndsAt.After(s.Ended) {
-			to = later(to, a.EndsAt)
+
+		from = earliest(from, alert.StartsAt)
+		if !alert.EndsAt.After(s.Ended) {
+			to = later(to, alert.EndsAt)
 		}
 	}
 
@@ -36,7 +40,8 @@ func (s State) Span() (from, to time.Time) {
 	return from, to
 }
 
-// PeakLag is the highest lag that a check of this occurrence found in a group of the card, be that on another card.
+// PeakLag is the highest lag that a check of this occurrence found in a group of the card. That includes what the lead
+// had on the card that it was split off.
 func (s State) PeakLag() int64 {
 	lead := s.LeadStanding()
 	peak := max(lead.Course.PeakLag, s.CarriedBy(lead.Subject).PeakLag)
@@ -63,10 +68,10 @@ func (b *Index) FindLastRecovery(of State) (last time.Time) {
 	return last
 }
 
-// About says that the incident is about a subject, or has taken in alerts on it.
+// About reports whether the incident is about a subject, or has taken in alerts on it.
 func (s State) About(sub Subject) bool { return slices.Contains(s.allSubjects(), sub) }
 
-// Carried is a group's outage as another card saw it, before the group got its own.
+// Carried is a group's outage as another card saw it, before the group got a card of its own.
 type Carried struct {
 	Subject Subject `json:"subject"`
 	// From is the id of that incident.
@@ -75,18 +80,32 @@ type Carried struct {
 	PeakLag int64     `json:"peak_lag,omitempty"`
 }
 
-// CarriedBy is zero for a group that had not stopped on another card.
+// CarriedBy returns what a group brought from another card. It is zero for a group that had not stopped there.
 func (s State) CarriedBy(sub Subject) Carried {
-	return append(slices.DeleteFunc(slices.Clone(s.Carried), func(c Carried) bool { return c.Subject != sub }), Carried{})[0]
-}
-
-// listCarried lists what groups take along that leave the card. They may have brought it from yet another.
-func (s *State) listCarried(leaving []Subject) (all []Carried) {
-	for _, sub := range leaving {
-		c, brought := s.standingOf("", sub).Course, s.CarriedBy(sub)
-		if !earliest(c.Stopped, brought.Stopped).IsZero() {
-			all = append(all, Carried{sub, cmp.Or(brought.From, s.ID), earliest(cmp.Or(c.Began, c.Stopped), brought.Stopped), max(c.PeakLag, brought.PeakLag)})
+	for _, carried := range s.Carried {
+		if carried.Subject == sub {
+			return carried
 		}
 	}
+	return Carried{}
+}
+
+// listCarried returns what the groups that leave the card take along. They may have brought it from yet another card.
+func (s *State) listCarried(leaving []Subject) (all []Carried) {
+	for _, subject := range leaving {
+		course := s.standingOf("", subject).Course
+		brought := s.CarriedBy(subject)
+		if course.Stopped.IsZero() && brought.Stopped.IsZero() {
+			continue
+		}
+
+		all = append(all, Carried{
+			Subject: subject,
+			From:    cmp.Or(brought.From, s.ID),
+			Stopped: earliest(cmp.Or(course.Began, course.Stopped), brought.Stopped),
+			PeakLag: max(course.PeakLag, brought.PeakLag),
+		})
+	}
+
 	return all
 }

@@ -17,14 +17,14 @@ const (
 	Closed   Phase = "closed"
 )
 
-// Stage is a state of the picture in docs/slack.md. It is derived, and never stored.
+// Stage is one of the states in the diagram in docs/slack.md. It is derived, and never stored.
 type Stage string
 
 // The stages.
 const (
 	// StageChecking: only the watcher has reported it, and nothing is posted.
 	StageChecking Stage = "checking"
-	// StageOpen: the card has its urgency.
+	// StageOpen: the card is posted, and shows its urgency.
 	StageOpen Stage = "open"
 	// StageDismissed: somebody closed the card, and the trouble isn't known to be over.
 	StageDismissed Stage = "dismissed"
@@ -41,9 +41,11 @@ var stageOfPhase = map[Phase]Stage{Resolved: StageOver, Unknown: StageNoNews, Cl
 
 // Stage returns where the incident stands.
 func (s State) Stage() Stage {
-	switch stage, decided := stageOfPhase[s.Phase]; {
-	case decided:
+	if stage, found := stageOfPhase[s.Phase]; found {
 		return stage
+	}
+
+	switch {
 	case s.Hidden:
 		return StageChecking
 	case !s.Gone.IsZero():
@@ -73,15 +75,15 @@ func (s *State) recoveredAt() time.Time {
 func (s State) IsAiling() bool { return s.Ailed() && !s.hasRecovered() }
 
 // enter sets the phase, and the timer that closes a thread which nothing keeps open.
-func (m *move) enter(p Phase) {
-	m.state.Phase = p
+func (m *move) enter(phase Phase) {
+	m.state.Phase = phase
 	m.state.Timers.Close = 0
-	if p == Resolved || p == Unknown {
+	if phase == Resolved || phase == Unknown {
 		m.setTimer(TimerClose, m.now.Add(m.policy.Reopen))
 	}
 }
 
-// settleStage follows every event: it takes the edge that leads out of the stage, if one is due.
+// settleStage runs after every event, and moves the incident to its next stage if that is due.
 func (m *move) settleStage() {
 	switch m.state.Stage() {
 	case StageChecking:
@@ -112,15 +114,22 @@ func (m *move) settleStage() {
 // postIfConfirmed posts the card once an alert fires or a diagnosis confirms the trouble. If a
 // diagnosis doesn't, the incident closes without a message.
 func (m *move) postIfConfirmed() {
+	state := &m.state
+
 	switch {
-	case m.state.Ailed() && !m.state.seesOnlyRestart(), m.state.isAlerting(), m.state.Gathers():
-		m.state.Hidden = false
+	case state.Ailed() && !state.seesOnlyRestart(), state.isAlerting(), state.Gathers():
+		state.Hidden = false
 		m.effects = slices.Insert(m.effects, 0, Effect(OpenRoot{}))
 	case m.checked:
 		m.closeIncident()
+
+		// There is no card to edit or to reply to. Only what was split off lives on.
 		m.needsEdit = false
 		m.checked = false
-		m.effects = slices.DeleteFunc(m.effects, func(e Effect) bool { _, split := e.(Split); return !split })
+		m.effects = slices.DeleteFunc(m.effects, func(effect Effect) bool {
+			_, isSplit := effect.(Split)
+			return !isSplit
+		})
 	}
 }
 
@@ -129,19 +138,23 @@ const firstCheckWithin = time.Minute
 
 // mayEnd reports whether nothing keeps the incident open: no alert, no trouble, no open question.
 func (m *move) mayEnd() bool {
-	s := &m.state
+	state := &m.state
+
 	switch {
-	case s.isAlerting(), s.Waking, s.Hidden, s.IsAiling(), s.hasUnchecked(), s.hasOwnAlertOnUnmeasured(), s.isCutOffFromGroup():
+	case state.isAlerting(), state.Waking, state.Hidden, state.IsAiling():
 		return false
-	case s.Ailed() && (s.Again || s.Looking): // its health may be a minute old
+	case state.hasUnchecked(), state.hasOwnAlertOnUnmeasured(), state.isCutOffFromGroup():
 		return false
-	case s.Kind == KindEarlier:
-		return !s.hasFiring(func(Alert) bool { return true })
-	case s.Diagnosis == nil && s.Looking && m.now.Sub(s.Since) < firstCheckWithin:
+	case state.Ailed() && (state.Again || state.Looking): // its health may be a minute old
+		return false
+	case state.Kind == KindEarlier:
+		return !state.hasFiring(func(Alert) bool { return true })
+	case state.Diagnosis == nil && state.Looking && m.now.Sub(state.Since) < firstCheckWithin:
 		return false
 	}
 
-	return s.hasRecovered() || !slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Pending })
+	isPending := func(x Standing) bool { return x.Pending }
+	return state.hasRecovered() || !slices.ContainsFunc(state.Standings, isPending)
 }
 
 // resolveIncident ends the incident. It may come back until its thread closes.
@@ -172,5 +185,5 @@ func (m *move) closeIncident() {
 	m.state.Again = false
 	m.state.NextLook = time.Time{}
 	m.state.Timers = Timers{Last: m.state.Timers.Last}
-	m.needsEdit = true
+	m.requestEdit()
 }

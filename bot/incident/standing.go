@@ -17,9 +17,9 @@ type Standing struct {
 	At      time.Time `json:"at"`
 	// State is Unwell, Well or HealthUnknown, and empty where the diagnosis measures no health.
 	State diagnose.HealthState `json:"state,omitempty"`
-	// Pending says that it is unknown, and that time will tell.
+	// Pending says that State is unknown only for now: a later check will tell.
 	Pending bool `json:"pending,omitempty"`
-	// Settled says that it is well, and that its reporter has confirmed that already.
+	// Settled says that the subject is well, and that whoever reported it has confirmed that already.
 	Settled bool `json:"settled,omitempty"`
 	// Retired says that the group needs nobody although it doesn't read: it is abandoned, deleted or excused.
 	Retired bool `json:"retired,omitempty"`
@@ -30,7 +30,7 @@ type Standing struct {
 	Urgency  diagnose.Urgency `json:"urgency,omitempty"`
 	// FromLogs says that the leading finding rests on log text alone, which Headline may quote.
 	FromLogs bool `json:"from_logs,omitempty"`
-	// Sign is the worst one, lost members aside: those are past.
+	// Sign is the worst sign of its health, apart from lost members: those are in the past.
 	Sign diagnose.Sign `json:"sign,omitzero"`
 	// Whole says that the sign holds for most of the group's partitions.
 	Whole bool `json:"whole,omitempty"`
@@ -40,110 +40,136 @@ type Standing struct {
 	Onset time.Time `json:"onset,omitzero"`
 	// Evicted is when the group last lost a member that did not close normally.
 	Evicted time.Time `json:"evicted,omitzero"`
-	// Lost is when the member that the leading finding is about went, however it did.
+	// Lost is when the member that the leading finding is about left, for whatever reason.
 	Lost time.Time `json:"lost,omitzero"`
 	// BrokersDown says that the diagnosis found an outage of brokers, whether or not that touches the group.
 	BrokersDown bool `json:"brokers_down,omitempty"`
-	// Remedy and ByBroker say that the leading finding follows from a restart, or from an outage with a thread of its own.
+	// Remedy says that the leading finding follows from a restart that is to fix the trouble. ByBroker says that it
+	// follows from an outage of brokers that has a thread of its own.
 	Remedy   bool `json:"remedy,omitempty"`
 	ByBroker bool `json:"by_broker,omitempty"`
 	// Period is the time between two evictions, while the next one is to be expected.
 	Period time.Duration `json:"period,omitempty"`
 	// Repeats says that the leading finding is a loop of processes that die.
 	Repeats bool `json:"repeats,omitempty"`
-	// Backlog says whether a member that exceeded its poll limit had one.
+	// Backlog says whether a member that exceeded its poll limit had a backlog.
 	Backlog diagnose.Answer `json:"backlog,omitzero"`
 	// MembersBeforeHang is the group's former size, while a consumer that was evicted at its poll limit stays away.
 	MembersBeforeHang int `json:"members_before_hang,omitempty"`
 	// Missing is zero unless the group is short of a consumer that it has lost.
 	Missing Missing `json:"missing,omitzero"`
-	// Rebalances counts those of a group that keeps having them.
+	// Rebalances counts the rebalances of a group that keeps having them.
 	Rebalances int `json:"rebalances,omitempty"`
 	// Mended is when the group was last redeployed.
 	Mended time.Time `json:"mended,omitzero"`
-	// After tells apart the changes that came right before groups' troubles; it is 0 without any.
+	// After is a digest of the change that came right before the trouble, 0 without one. Groups that followed a similar
+	// change have the same.
 	After  uint32 `json:"after,omitempty"`
 	Traits Traits `json:"traits,omitzero"`
-	// Course is kept by the incident.
+	// Course is the subject's history in this occurrence. The incident keeps it, and [Assess] leaves it zero.
 	Course Course `json:"course,omitzero"`
 }
 
 // Assess reads from a diagnosis how a subject is doing. Any subject but a group stands for
 // whatever the leading finding is about.
 func Assess(d diagnose.Diagnosis, sub Subject, t Traits) Standing {
-	f := d.Primary()
-	s := Standing{Subject: sub, At: d.At, Class: f.Class, Cause: f.Subject, Headline: f.Headline, Urgency: f.Urgency, After: journal.DigestLastChange(d), Traits: t}
-	s.FromLogs = f.Basis == diagnose.BasisLogs
-
-	switch {
-	case t.Deleted && !f.Class.Decides():
-		s.State = diagnose.Well
-		s.Retired = true
-	case len(d.Health) == 0:
-	case sub.Kind == SubjectGroup:
-		s.assessGroup(d)
-	case len(d.Health[0].Signs) > 0 && d.Health[0].Signs[0].Kind == diagnose.SignNewLevel:
-		s.State = diagnose.Well
-		s.Retired = true
-		s.Sign = d.Health[0].Signs[0]
-	case isRestart(f) && f.Class != diagnose.RestartBurst:
-		s.State = diagnose.HealthUnknown
-		s.Pending = true
-	case !isOfGroup(f) && f.Urgency.Exceeds(diagnose.UrgencyUnknown):
-		s.State = diagnose.Unwell
-	case slices.ContainsFunc(d.Health, func(h diagnose.Health) bool { return h.State == diagnose.HealthUnknown && !isGroup(h.Subject) }):
-		s.State = diagnose.HealthUnknown
-	default:
-		s.State = diagnose.Well
+	finding := d.Primary()
+	standing := Standing{
+		Subject:  sub,
+		At:       d.At,
+		Class:    finding.Class,
+		Cause:    finding.Subject,
+		Headline: finding.Headline,
+		Urgency:  finding.Urgency,
+		FromLogs: finding.Basis == diagnose.BasisLogs,
+		After:    journal.DigestLastChange(d),
+		Traits:   t,
 	}
 
-	return s
+	isUnknownCluster := func(h diagnose.Health) bool { return h.State == diagnose.HealthUnknown && !isGroup(h.Subject) }
+
+	switch {
+	case t.Deleted && !finding.Class.Decides():
+		standing.State = diagnose.Well
+		standing.Retired = true
+	case len(d.Health) == 0: // State stays empty
+	case sub.Kind == SubjectGroup:
+		standing.assessGroup(d)
+	case len(d.Health[0].Signs) > 0 && d.Health[0].Signs[0].Kind == diagnose.SignNewLevel:
+		standing.State = diagnose.Well
+		standing.Retired = true
+		standing.Sign = d.Health[0].Signs[0]
+	case isRestart(finding) && finding.Class != diagnose.RestartBurst:
+		standing.markPending()
+	case !isOfGroup(finding) && finding.Urgency.Exceeds(diagnose.UrgencyUnknown):
+		standing.State = diagnose.Unwell
+	case slices.ContainsFunc(d.Health, isUnknownCluster):
+		standing.State = diagnose.HealthUnknown
+	default:
+		standing.State = diagnose.Well
+	}
+
+	return standing
 }
 
-// assessGroup sets the state from the group's measured health, and from the leading finding where offsets don't show
-// the harm.
-func (s *Standing) assessGroup(d diagnose.Diagnosis) {
+// assessGroup fills in a group's standing: its lost members, its signs, and the state that follows from them.
+func (s *Standing) assessGroup(diagnosis diagnose.Diagnosis) {
 	s.State = diagnose.HealthUnknown
-	i := slices.IndexFunc(d.Health, func(h diagnose.Health) bool { return h.Subject == s.Subject.String() })
+
+	i := slices.IndexFunc(diagnosis.Health, func(h diagnose.Health) bool { return h.Subject == s.Subject.String() })
 	if i < 0 {
 		return
 	}
 
-	h, f := d.Health[i], d.Primary()
-	s.Evicted = findEviction(d, h, s.Traits)
-	s.Lost = cmp.Or(f.Dropout().At, s.Evicted)
-	s.BrokersDown = slices.ContainsFunc(d.Findings, func(f diagnose.Finding) bool { return f.Class.Is(diagnose.CutsOffClients) })
-	s.readLoop(d)
-	s.Rebalances = countRebalances(d, h.Subject)
-	s.MembersBeforeHang = countMembersBeforeHang(d, h.Subject)
-	s.Missing = findMissing(d, h.Subject)
+	health := diagnosis.Health[i]
+	finding := diagnosis.Primary()
 
-	if i := slices.IndexFunc(h.Signs, func(x diagnose.Sign) bool { return x.Kind != diagnose.SignMembersLost }); i >= 0 {
-		s.Sign = h.Signs[i]
-		s.Whole = 2*s.Sign.Count > len(d.Partitions)
+	s.Evicted = findEviction(diagnosis, health, s.Traits)
+	s.Lost = cmp.Or(finding.Dropout().At, s.Evicted)
+	s.readLoop(diagnosis)
+	s.Rebalances = countRebalances(diagnosis, health.Subject)
+	s.MembersBeforeHang = countMembersBeforeHang(diagnosis, health.Subject)
+	s.Missing = findMissing(diagnosis, health.Subject)
+	s.BrokersDown = slices.ContainsFunc(diagnosis.Findings, func(f diagnose.Finding) bool {
+		return f.Class.Is(diagnose.CutsOffClients)
+	})
+
+	isCurrent := func(sign diagnose.Sign) bool { return sign.Kind != diagnose.SignMembersLost }
+	if i := slices.IndexFunc(health.Signs, isCurrent); i >= 0 {
+		s.Sign = health.Signs[i]
+		s.Whole = 2*s.Sign.Count > len(diagnosis.Partitions)
 	}
 
-	if stall, rests := h.Sign(diagnose.SignStalled); rests {
+	if stall, found := health.Sign(diagnose.SignStalled); found {
 		s.AtRest = extentOf(stall)
 	}
-	if f.Subject == h.Subject {
-		s.Onset = journal.FindOnset(d)
+	if finding.Subject == health.Subject {
+		s.Onset = journal.FindOnset(diagnosis)
 	}
 
-	own := f.Subject == h.Subject && f.Class.Decides()
-	urgent := own && f.Urgency == diagnose.ActNow
+	s.decideGroupState(health, finding)
+}
 
-	// Harm that offsets don't show, such as a failed Connect task.
-	hiddenHarm := own && h.State != diagnose.Recovering && !f.Class.Empties() && !f.Class.Is(diagnose.Lags) && f.Urgency.Exceeds(diagnose.CanWait)
+// decideGroupState sets the state from the group's measured health, and from the leading finding where offsets don't
+// show the harm. The state stays unknown unless a case says otherwise.
+func (s *Standing) decideGroupState(health diagnose.Health, finding diagnose.Finding) {
+	isOwnCause := finding.Subject == health.Subject && finding.Class.Decides()
+	isUrgent := isOwnCause && finding.Urgency == diagnose.ActNow
+
+	// Offsets don't show all harm, such as that of a failed Connect task.
+	isHarmful := isOwnCause && finding.Urgency.Exceeds(diagnose.CanWait)
+	showsInOffsets := finding.Class.Empties() || finding.Class.Is(diagnose.Lags)
+	hasHiddenHarm := isHarmful && !showsInOffsets && health.State != diagnose.Recovering
+
 	switch {
 	case s.Sign.State == diagnose.Unwell, s.isLooping():
 		s.State = diagnose.Unwell
-	case s.Sign.State == diagnose.HealthUnknown && urgent && !s.Evicted.IsZero():
+	case s.Sign.State == diagnose.HealthUnknown && isUrgent && !s.Evicted.IsZero():
 		s.State = diagnose.Unwell // its last consumer was evicted: that is no deploy to wait for
-	case s.Sign.State == diagnose.HealthUnknown, h.State == diagnose.HealthUnknown:
+	case s.Sign.State == diagnose.HealthUnknown, health.State == diagnose.HealthUnknown:
 		s.Pending = !s.Sign.Due.IsZero()
-	case (urgent || hiddenHarm) && f.Class != diagnose.RollingDeploy: // the card must not be green while its finding isn't
-		s.State = diagnose.Unwell
+	case (isUrgent || hasHiddenHarm) && finding.Class != diagnose.RollingDeploy:
+		s.State = diagnose.Unwell // the card must not be green while its finding isn't
 	case s.Traits.Partial && s.Sign.Kind == "": // a lost member is all that its health can say
 	default:
 		s.State = diagnose.Well
@@ -151,22 +177,31 @@ func (s *Standing) assessGroup(d diagnose.Diagnosis) {
 	}
 }
 
-// findEviction dates the last loss of a member that did not close normally. Kafka Streams
-// sends no LeaveGroup when it closes, so there a process that is gone is a deploy.
-func findEviction(d diagnose.Diagnosis, h diagnose.Health, t Traits) (at time.Time) {
-	silent, _ := h.Sign(diagnose.SignMembersLost)
-	for _, f := range d.Findings {
-		gone := mayBe(f, diagnose.ProcessReplaced) || mayBe(f, diagnose.ProcessGone)
-		mayBeDeploy := silent.Since.IsZero() && mayBe(f, diagnose.RollingDeploy) && f.Dropout().Period == 0 && f.Class != diagnose.JoinSyncRace
+// findEviction dates a group's last loss of a member that did not close normally.
+func findEviction(diagnosis diagnose.Diagnosis, health diagnose.Health, traits Traits) (at time.Time) {
+	lost, _ := health.Sign(diagnose.SignMembersLost)
+
+	for _, finding := range diagnosis.Findings {
+		if finding.Subject != health.Subject || finding.Urgency == diagnose.CanWait {
+			continue
+		}
+
+		mayBeGone := mayBe(finding, diagnose.ProcessReplaced) || mayBe(finding, diagnose.ProcessGone)
+		mayBeDeploy := mayBe(finding, diagnose.RollingDeploy) && finding.Class != diagnose.JoinSyncRace
+
 		switch {
-		case f.Subject != h.Subject, t.Streams && gone, mayBeDeploy, f.Urgency == diagnose.CanWait:
-		case f.Class == diagnose.ProcessReplaced && d.HistoryFrom.IsZero(): // in samples alone, any deploy whose pods overlap looks so
-		case f.Family == diagnose.FamilyEvictionTrigger:
-			at = later(at, later(f.Dropout().At, silent.Since))
-		case f.Class == diagnose.CrashLoop:
-			at = later(at, cmp.Or(silent.Since, f.At))
-		case f.Class.Empties(), f.Class == diagnose.Undecided && len(f.Alternatives) > 0:
-			at = later(at, silent.Since)
+		case traits.Streams && mayBeGone:
+			// Kafka Streams sends no LeaveGroup when it closes, so there a process that is gone is a deploy.
+		case mayBeDeploy && lost.Since.IsZero() && finding.Dropout().Period == 0:
+			// No member fell silent, and the loss doesn't repeat.
+		case finding.Class == diagnose.ProcessReplaced && diagnosis.HistoryFrom.IsZero():
+			// In samples alone, any deploy whose pods overlap looks like this.
+		case finding.Family == diagnose.FamilyEvictionTrigger:
+			at = later(at, later(finding.Dropout().At, lost.Since))
+		case finding.Class == diagnose.CrashLoop:
+			at = later(at, cmp.Or(lost.Since, finding.At))
+		case finding.Class.Empties(), finding.Class == diagnose.Undecided && len(finding.Alternatives) > 0:
+			at = later(at, lost.Since)
 		}
 	}
 
@@ -174,8 +209,9 @@ func findEviction(d diagnose.Diagnosis, h diagnose.Health, t Traits) (at time.Ti
 }
 
 // mayBe reports whether a finding has a class, or names it as an alternative.
-func mayBe(f diagnose.Finding, c diagnose.Class) bool {
-	return f.Class == c || slices.ContainsFunc(f.Alternatives, func(a diagnose.Alternative) bool { return a.Class == c })
+func mayBe(finding diagnose.Finding, class diagnose.Class) bool {
+	hasClass := func(a diagnose.Alternative) bool { return a.Class == class }
+	return finding.Class == class || slices.ContainsFunc(finding.Alternatives, hasClass)
 }
 
 // HasStopped reports whether the group was measured not to consume.
@@ -183,36 +219,43 @@ func (s Standing) HasStopped() bool {
 	return s.State == diagnose.Unwell && s.mayHaveStopped()
 }
 
-// mayHaveStopped includes the time in which it is too early to tell.
+// mayHaveStopped is like [Standing.HasStopped], but is also true while it is too early to tell.
 func (s Standing) mayHaveStopped() bool {
 	return s.Sign.Kind == diagnose.SignStalled || s.Sign.Kind == diagnose.SignUnread
 }
 
-// keepsUp reports whether all of its partitions were read, and none has stopped or is behind.
+// keepsUp reports whether all of the group's partitions were measured, and none has stopped or is behind.
 func (s Standing) keepsUp() bool {
-	return !s.Traits.Partial && !s.Traits.Overdue && s.Sign.Kind == "" && !s.Course.Halt.isActive()
+	return !s.Traits.Partial && s.hasNoSign()
 }
 
-// isObscured reports whether missing evidence, or an outage of brokers, hides how it is doing and why.
+// hasNoSign reports whether nothing that was measured speaks of a stop or of lag.
+func (s Standing) hasNoSign() bool {
+	return s.Sign.Kind == "" && !s.Traits.Overdue && !s.Course.Halt.isActive()
+}
+
+// isObscured reports whether missing evidence, or an outage of brokers, hides how the subject is doing and why.
 func (s Standing) isObscured() bool {
-	return s.State == diagnose.HealthUnknown && (s.ByBroker || (!s.Pending && !s.Class.Decides()))
+	lacksEvidence := !s.Pending && !s.Class.Decides()
+	return s.State == diagnose.HealthUnknown && (s.ByBroker || lacksEvidence)
 }
 
-// IsUnconfirmed reports whether it was last measured healthy, and the latest check can't tell yet whether it still is.
+// IsUnconfirmed reports whether the subject was last measured healthy, and the latest check can't tell yet whether it
+// still is.
 func (s Standing) IsUnconfirmed() bool {
 	wasWell := !s.Course.Improved.IsZero() && s.Course.UnwellSince.IsZero()
-	hasNoSign := s.Sign.Kind == "" && !s.Traits.Overdue && !s.Course.Halt.isActive()
+	isUndecided := s.State == diagnose.HealthUnknown && s.Traits.Measured && !s.IsUrgent()
 
-	return wasWell && hasNoSign && s.State == diagnose.HealthUnknown && s.Traits.Measured && !s.IsUrgent()
+	return wasWell && isUndecided && s.hasNoSign()
 }
 
-// lag is the group's, or its sign's where the offsets weren't read.
+// lag returns the group's lag, or that of its sign if the offsets weren't read.
 func (s Standing) lag() int64 { return max(s.Traits.Lag, s.Sign.Lag()) }
 
 // IsUrgent reports whether somebody has to act now, as far as was last measured.
 func (s Standing) IsUrgent() bool { return s.Urgency == diagnose.ActNow && s.State != diagnose.Well }
 
-// sameEviction is how far two datings of one eviction differ: the watcher's is by a sample.
+// sameEviction is how far two dates for one eviction may differ, as the watcher dates it by a sample.
 const sameEviction = 30 * time.Second
 
 // showsTrouble reports whether it is unwell, or has an eviction of its own that was not known before.
@@ -224,7 +267,7 @@ func (s Standing) hasEvictionSince(before Standing) bool {
 	return s.Evicted.After(before.Evicted.Add(sameEviction))
 }
 
-// HasRecovered reports whether it was measured healthy twice in a row, here or by its reporter.
+// HasRecovered reports whether the subject was measured healthy twice in a row, here or by whoever reported it.
 func (s Standing) HasRecovered() bool { return s.Course.Wells >= 2 || s.Settled }
 
 func (s Standing) hasBeenWellFor(d time.Duration, now time.Time) bool {
@@ -249,7 +292,7 @@ func (s *State) findStanding(cluster string, sub Subject) int {
 	return slices.IndexFunc(s.Standings, func(x Standing) bool { return x.Subject == sub && x.Cluster == cluster })
 }
 
-// LeadStanding is that of the subject whose diagnosis the card shows.
+// LeadStanding returns the standing of the subject whose diagnosis the card shows.
 func (s State) LeadStanding() Standing { return s.standingOf("", s.leadSubject()) }
 
 // leadSubject is the leading group. Brokers and topics are diagnosed together, as the cluster.

@@ -23,17 +23,17 @@ type State struct {
 	Opened   time.Time `json:"opened" life:"thread"`
 	ClosedAt time.Time `json:"closed_at,omitzero" life:"thread"`
 	Previous string    `json:"previous,omitempty" life:"thread"`
-	// Into is the incident that took this one in, at the latest when a verdict found its cause or its group.
+	// Into is the id of the incident that absorbed this one, at the latest when a verdict found its cause or its group.
 	Into string `json:"into,omitempty" life:"thread"`
-	// Hidden says that only the watcher reported it, and that no diagnosis has borne that out.
+	// Hidden says that nothing is posted yet: only the watcher has reported it, and no diagnosis has confirmed that.
 	Hidden     bool `json:"hidden,omitempty" life:"thread"`
 	Occurrence int  `json:"occurrence" life:"thread"`
-	// EndedBefore is when the occurrence before this one was over, be that on another card.
+	// EndedBefore is when the previous occurrence was over, on this card or on another.
 	EndedBefore time.Time `json:"ended_before,omitzero" life:"thread"`
-	// Edited is when the root was last written.
+	// Edited is when the card was last written.
 	Edited time.Time `json:"edited,omitzero" life:"thread"`
 
-	// Subjects are what it is about; Joined what it explains besides.
+	// Subjects are what the incident is about. Joined are further subjects, whose alerts it explains.
 	Subjects  []Subject `json:"subjects" life:"thread"`
 	Joined    []Subject `json:"joined,omitempty" life:"thread"`
 	GroupKeys []string  `json:"group_keys,omitempty" life:"thread"`
@@ -48,8 +48,8 @@ type State struct {
 	// Turns are the ids of the evidence of the newest checks that changed the card's cause or colour.
 	Turns []string `json:"turns,omitempty" life:"thread"`
 
-	// Looking is true while a diagnosis is under way, Again when another one
-	// is wanted right after it.
+	// Looking says that a check is under way, and Again that another one is wanted right after it. LookSeq numbers the
+	// last check that was asked for, and SeenSeq the last whose result came.
 	Looking  bool      `json:"looking,omitempty" life:"thread"`
 	Again    bool      `json:"again,omitempty" life:"thread"`
 	LookSeq  int64     `json:"look_seq,omitempty" life:"thread"`
@@ -65,7 +65,7 @@ type State struct {
 	AckedBy string `json:"acked_by,omitempty" life:"thread"`
 	// AckedID is the same person's id in Slack.
 	AckedID string `json:"acked_id,omitempty" life:"thread"`
-	// Called is when people were notified last.
+	// Called is when people were last mentioned.
 	Called time.Time `json:"called,omitzero" life:"thread"`
 	// Calls counts the mentions of one outage that came while no alert fired.
 	Calls int `json:"calls,omitempty" life:"thread"`
@@ -73,20 +73,20 @@ type State struct {
 	Mention Mention `json:"mention,omitzero" life:"thread"`
 	// Outages are its subjects that are Act now, each with the decision on it.
 	Outages []Outage `json:"outages,omitempty" life:"thread"`
-	// Done has the steps of all occurrences, for the postmortem. Each names its own.
+	// Done has the done steps of all occurrences, for the postmortem. Each names its occurrence.
 	Done []Done `json:"done,omitempty" life:"thread"`
 	// Skipped are the steps that somebody passed over.
 	Skipped []Done `json:"skipped,omitempty" life:"thread"`
-	// Notes are the newest ones.
+	// Notes are the newest remarks that people made in the thread.
 	Notes []Note `json:"notes,omitempty" life:"thread"`
-	// Plans are those of its cluster: see [Replanned].
+	// Plans are the planned work in its cluster: see [Replanned].
 	Plans []ledger.Plan `json:"plans,omitempty" life:"thread"`
-	// Silence is the newest one that was made here, until it ends.
+	// Silence is the newest silence of this incident, until it ends.
 	Silence     *Silence     `json:"silence,omitempty" life:"thread"`
 	Corrections []Correction `json:"corrections,omitempty" life:"thread"`
 	// Pages are its alerts in Alertmanager, with those that have just ended.
 	Pages []Page `json:"pages,omitempty" life:"thread"`
-	// ToldChannels are those of [OthersTold].
+	// ToldChannels are the other channels that wait to hear of its end: see [OthersTold].
 	ToldChannels []string `json:"told_channels,omitempty" life:"thread"`
 
 	// Since is when the current occurrence began; Ended when it was over.
@@ -94,11 +94,11 @@ type State struct {
 	Ended time.Time `json:"ended,omitzero" life:"occurrence"`
 	// Gone is since when the trouble is over, although alerts may still fire.
 	Gone time.Time `json:"gone,omitzero" life:"occurrence"`
-	// Over is true when a look after the end found nothing any more.
+	// Over says that a check after the end no longer found the cause.
 	Over bool `json:"over,omitempty" life:"occurrence"`
 	// ToldOver says that no further reply is due about the end of this occurrence.
 	ToldOver bool `json:"told_over,omitempty" life:"occurrence"`
-	// HasEndReply says that one was posted: an end that nobody waits for gets none.
+	// HasEndReply says that such a reply was posted. An end that nobody waits for gets none.
 	HasEndReply bool `json:"has_end_reply,omitempty" life:"occurrence"`
 	// Waking says that an alert came after the end, and has not been diagnosed yet.
 	Waking bool `json:"waking,omitempty" life:"occurrence"`
@@ -109,12 +109,13 @@ type State struct {
 	Peak int `json:"peak,omitempty" life:"occurrence"`
 	// Diagnosis is the verdict that is shown: the check that named the cause, as it came. It is nil until there is one.
 	Diagnosis *diagnose.Diagnosis `json:"diagnosis,omitempty" life:"occurrence"`
-	// Latest is the last check that measured something, where that is a later one. [State.LatestDiagnosis] has it in any case.
+	// Latest is the last check that measured something, if that is later than Diagnosis: see [State.LatestDiagnosis].
 	Latest *diagnose.Diagnosis `json:"latest,omitempty" life:"occurrence"`
 	// Urgency is the incident's own, which a diagnosis alone can't know. Where it is empty, that of Diagnosis holds.
 	Urgency diagnose.Urgency `json:"urgency,omitempty" life:"occurrence"`
-	Was     *Verdict         `json:"was,omitempty" life:"occurrence"`
-	// Conclusion is that of the evidence in the thread.
+	// Was is the verdict that the shown one replaced, if that had another class.
+	Was *Verdict `json:"was,omitempty" life:"occurrence"`
+	// Conclusion is what the evidence in the thread was posted for.
 	Conclusion Conclusion `json:"conclusion,omitzero" life:"occurrence"`
 	// Standings are the latest measurements of its subjects.
 	Standings []Standing `json:"standings,omitempty" life:"occurrence"`
@@ -127,11 +128,12 @@ type State struct {
 	Fix       Fix     `json:"fix,omitzero" life:"occurrence"`
 	// BrokerFindings say in brief how each broker's fetch session cache was doing at the latest check.
 	BrokerFindings []diagnose.Finding `json:"broker_findings,omitempty" life:"occurrence"`
-	// RetiredBy silenced it until its group has members again.
+	// RetiredBy is who silenced it until its group has members again.
 	RetiredBy string `json:"retired_by,omitempty" life:"occurrence"`
-	// Logs are the newest that people gave as evidence.
+	// Logs are the newest logs that people gave as evidence.
 	Logs []GivenLog `json:"logs,omitempty" life:"occurrence"`
-	// Plan covers its trouble. Overrun is one that has ended before that trouble, until people have heard of it.
+	// Plan is the planned work that covers its trouble. Overrun is a plan that the trouble has outlasted, until people
+	// were mentioned for that.
 	Plan    *ledger.Plan `json:"plan,omitempty" life:"occurrence"`
 	Overrun *ledger.Plan `json:"overrun,omitempty" life:"occurrence"`
 	// Planned is the plan that has covered all of its trouble so far. It stays when the plan is over.
@@ -139,9 +141,10 @@ type State struct {
 	// Dismissal is why somebody closed the card.
 	Dismissal *Dismissal `json:"dismissal,omitempty" life:"occurrence"`
 
-	// Kept says that the latest diagnosis showed another phase of the trouble, so only its cause is current.
+	// Kept says that the card has kept its cause although the latest diagnosis showed another phase of the trouble. Of
+	// Diagnosis, only the cause is then current.
 	Kept bool `json:"kept,omitempty" life:"check"`
-	// Present is that diagnosis, where the cause's steps no longer fit.
+	// Present is that latest diagnosis, if the card shows its steps because those of the cause no longer fit.
 	Present *diagnose.Diagnosis `json:"present,omitempty" life:"check"`
 	// Rival is the cause that takes the card if the next diagnosis agrees.
 	Rival Cause `json:"rival,omitzero" life:"check"`
@@ -175,7 +178,7 @@ func (s *State) forget(life lifetime) {
 	}
 }
 
-// Timers are the current timers, 0 = none. Last numbers them.
+// Timers holds the number of each kind's current timer, 0 for none. Last is the number that was given out last.
 type Timers struct {
 	Look    int64 `json:"look,omitempty"`
 	News    int64 `json:"news,omitempty"`
@@ -195,6 +198,7 @@ const (
 	maxShown = 50
 )
 
+// clone copies the slices and maps that a step changes in place.
 func (s State) clone() State {
 	s.Subjects = slices.Clone(s.Subjects)
 	s.Joined = slices.Clone(s.Joined)
@@ -204,7 +208,8 @@ func (s State) clone() State {
 	s.Standings = slices.Clone(s.Standings)
 	s.Done = slices.Clone(s.Done)
 	s.Corrections = slices.Clone(s.Corrections)
-	s.Known.Outages, s.Known.Extents = slices.Clone(s.Known.Outages), maps.Clone(s.Known.Extents)
+	s.Known.Outages = slices.Clone(s.Known.Outages)
+	s.Known.Extents = maps.Clone(s.Known.Extents)
 
 	return s
 }
@@ -222,7 +227,7 @@ func (s *State) cause() diagnose.Finding {
 // LatestDiagnosis is the last check that measured something, nil before the first verdict.
 func (s State) LatestDiagnosis() *diagnose.Diagnosis { return cmp.Or(s.Latest, s.Present, s.Diagnosis) }
 
-// hasCause reports whether the card names one.
+// hasCause reports whether the card names a cause.
 func (s *State) hasCause() bool { return s.Diagnosis != nil && s.cause().Class.Decides() }
 
 // Verdict is a diagnosis in one line.
@@ -232,19 +237,28 @@ type Verdict struct {
 	Headline   string              `json:"headline"`
 	Subject    string              `json:"subject,omitempty"`
 	Shift      Shift               `json:"shift,omitzero"`
-	// Left is when the brokers of an outage did.
+	// Left is when the brokers of an outage left.
 	Left time.Time `json:"left,omitzero"`
 	// Observed is the strongest observation, in words.
 	Observed string    `json:"observed,omitempty"`
 	At       time.Time `json:"at"`
 }
 
-func verdictOf(f diagnose.Finding, now time.Time) Verdict {
-	v := Verdict{Class: f.Class, Confidence: f.Confidence, Headline: f.Headline, Subject: f.Subject, Shift: causeOf(f).Shift, Left: readDeparture(f), At: now}
-	if len(f.Citations) > 0 {
-		v.Observed = f.Citations[0].Value
+func verdictOf(finding diagnose.Finding, now time.Time) Verdict {
+	entry := Verdict{
+		Class:      finding.Class,
+		Confidence: finding.Confidence,
+		Headline:   finding.Headline,
+		Subject:    finding.Subject,
+		Shift:      causeOf(finding).Shift,
+		Left:       readDeparture(finding),
+		At:         now,
 	}
-	return v
+
+	if len(finding.Citations) > 0 {
+		entry.Observed = finding.Citations[0].Value
+	}
+	return entry
 }
 
 func (s *State) lastVerdict() Verdict {

@@ -11,13 +11,14 @@ func New(id, cluster string, kind Kind) State {
 	return State{ID: id, Cluster: cluster, Kind: kind}
 }
 
-// Step applies one event. The state that went in is not changed.
+// Step applies one event, and returns the new state and what the caller has to do. The given state is not changed.
 func (p Policy) Step(s State, e Event, now time.Time) (State, []Effect) {
 	m := p.begin(s, now)
 	if s.Phase == Closed {
 		m.ignoreAlerts(e)
 		return m.state, m.effects
 	}
+
 	e.apply(m)
 	return m.finish()
 }
@@ -29,20 +30,20 @@ type move struct {
 	state   State
 	now     time.Time
 	effects []Effect
-	// checked says that a diagnosis came in, shown that it is all on the card.
+	// checked says that the event brought a diagnosis, and shown that the card shows all of that diagnosis.
 	checked, shown bool
-	// isNamed says that it has become the incident's Diagnosis.
+	// isNamed says that this diagnosis has become [State.Diagnosis].
 	isNamed bool
-	// outageGrew says that it found a group's outage greater than people know it.
+	// outageGrew says that it found a group's outage to be greater than people know.
 	outageGrew bool
-	// awaitsCheck says that it doesn't count until the next one agrees.
+	// awaitsCheck says that it doesn't count until the next check agrees.
 	awaitsCheck bool
 	lastCheck   lastCheck
 	// outageAt and outageFrom are those of [Examined].
 	outageAt, outageFrom time.Time
 	// needsEdit says that the card has changed.
 	needsEdit bool
-	// checkNow asks for a diagnosis without the usual gap, and wantedChecks holds the wishes for a later one.
+	// checkNow asks for a check without the usual gap. wantedChecks are the moments at which a later one is wanted.
 	checkNow     bool
 	wantedChecks []time.Time
 }
@@ -53,7 +54,8 @@ func (p Policy) begin(s State, now time.Time) *move {
 	return m
 }
 
-// finish derives the stage, the decision on each outage, the pages, the mention, the card and the next diagnosis, in this order.
+// finish derives all that follows from an event, in this order: the stage, the decision on each outage, the pages, the
+// mention, the card and the next check.
 func (m *move) finish() (State, []Effect) {
 	if m.state.Phase == "" {
 		return m.state, m.effects
@@ -75,20 +77,38 @@ func (m *move) finish() (State, []Effect) {
 
 func (m *move) addEffect(e Effect) { m.effects = append(m.effects, e) }
 
-// progressLines are the replies that tell how the trouble goes. A closed card gets none of them.
+// progressLines are the replies that tell how the trouble goes. A card that somebody closed gets none of them.
 var progressLines = []Line{LineChanged, LineWorse, LineStep, LineFixed, LineResolved, LineRefired}
 
-// reply adds a reply. The card shows whatever one says.
-func (m *move) reply(s Say) {
-	if m.needsEdit = true; m.state.Dismissal == nil || !slices.Contains(progressLines, s.Line) {
-		m.addEffect(s)
+// reply adds a reply to the thread. It also edits the card, which shows whatever a reply says.
+func (m *move) reply(say Say) {
+	m.requestEdit()
+
+	isMuted := m.state.Dismissal != nil && slices.Contains(progressLines, say.Line)
+	if !isMuted {
+		m.addEffect(say)
 	}
+}
+
+// takeReplies removes the replies of some kinds that this event has added so far, and returns them.
+func (m *move) takeReplies(lines ...Line) (taken []Say) {
+	m.effects = slices.DeleteFunc(m.effects, func(effect Effect) bool {
+		say, isReply := effect.(Say)
+		if !isReply || !slices.Contains(lines, say.Line) {
+			return false
+		}
+
+		taken = append(taken, say)
+		return true
+	})
+
+	return taken
 }
 
 // requestEdit notes that the words of the card have changed.
 func (m *move) requestEdit() { m.needsEdit = true }
 
-// requestEditIf is reword where something has changed.
+// requestEditIf calls requestEdit if something has changed.
 func (m *move) requestEditIf(changed bool) {
 	if changed {
 		m.requestEdit()
@@ -101,20 +121,28 @@ const figuresEvery = time.Minute
 // refreshCard edits the card: at once if words changed, and once a minute for figures alone. The evidence
 // in the thread stays as it is until the conclusion changes.
 func (m *move) refreshCard() {
-	m.requestEditIf(m.checked && !m.awaitsCheck && !m.state.isOver() && m.now.Sub(m.state.Edited) >= figuresEvery)
+	state := &m.state
+
+	hasNewFigures := m.checked && !m.awaitsCheck && !state.isOver()
+	m.requestEditIf(hasNewFigures && m.now.Sub(state.Edited) >= figuresEvery)
 	if !m.needsEdit {
 		return
 	}
 
-	if m.state.Edited = m.now; m.state.updateConclusion() {
+	state.Edited = m.now
+
+	hasNewConclusion := state.updateConclusion()
+	if hasNewConclusion {
 		m.addEffect(ShowDetails{})
 	}
-	if !slices.Contains(m.effects, Effect(OpenRoot{})) {
+
+	isBeingPosted := slices.Contains(m.effects, Effect(OpenRoot{}))
+	if !isBeingPosted {
 		m.addEffect(EditRoot{})
 	}
 }
 
-// slotOf returns the place of a timer's number.
+// slotOf returns the field that holds the number of a kind's current timer.
 func (t *Timers) slotOf(k TimerKind) *int64 {
 	switch k {
 	case TimerLook:
@@ -130,24 +158,33 @@ func (t *Timers) slotOf(k TimerKind) *int64 {
 	return new(int64)
 }
 
-func (m *move) setTimer(k TimerKind, at time.Time) {
+func (m *move) setTimer(kind TimerKind, at time.Time) {
 	m.state.Timers.Last++
-	*m.state.Timers.slotOf(k) = m.state.Timers.Last
-	m.addEffect(SetTimer{k, m.state.Timers.Last, at})
+	*m.state.Timers.slotOf(kind) = m.state.Timers.Last
+	m.addEffect(SetTimer{kind, m.state.Timers.Last, at})
 }
 
 var onTimer = map[TimerKind]func(*move){
-	TimerLook:    func(m *move) { m.state.NextLook, m.checkNow = time.Time{}, true },
+	TimerLook:    (*move).checkOnSchedule,
 	TimerNews:    (*move).askSenderIfDue,
 	TimerClose:   (*move).closeIncident,
 	TimerSilence: (*move).checkAfterSilence,
 }
 
 func (e TimerDue) apply(m *move) {
-	if current := m.state.Timers.slotOf(e.Timer); *current == e.Seq && e.Seq != 0 {
-		*current = 0
-		onTimer[e.Timer](m)
+	current := m.state.Timers.slotOf(e.Timer)
+	if e.Seq == 0 || *current != e.Seq {
+		return
 	}
+
+	*current = 0
+	onTimer[e.Timer](m)
+}
+
+// checkOnSchedule starts the check whose timer is due.
+func (m *move) checkOnSchedule() {
+	m.state.NextLook = time.Time{}
+	m.checkNow = true
 }
 
 func later(a, b time.Time) time.Time {

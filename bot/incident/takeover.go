@@ -9,7 +9,7 @@ import (
 
 // How one cause takes the card from another, and what the card shows while it keeps its own.
 
-// Cause is what a finding blames. Two that differ have other steps.
+// Cause is what a finding blames. Causes that differ have different steps.
 type Cause struct {
 	Class   diagnose.Class `json:"class"`
 	Subject string         `json:"subject,omitempty"`
@@ -24,13 +24,16 @@ type Shift struct {
 
 const factWritesRose, factReadsFell = "writes_rose", "reads_fell"
 
-func causeOf(f diagnose.Finding) Cause {
-	rose, _ := f.Fact(factWritesRose)
-	fell, _ := f.Fact(factReadsFell)
-	return Cause{f.Class, f.Subject, Shift{rose.Text == "yes", fell.Text == "yes"}}
+func causeOf(finding diagnose.Finding) Cause {
+	rose, _ := finding.Fact(factWritesRose)
+	fell, _ := finding.Fact(factReadsFell)
+	shift := Shift{WritesRose: rose.Text == "yes", ReadsFell: fell.Text == "yes"}
+
+	return Cause{Class: finding.Class, Subject: finding.Subject, Shift: shift}
 }
 
-// namesCause reports whether a finding names a cause. A deploy is only what a diagnosis leads with while it finds no trouble.
+// namesCause reports whether a finding names a cause. A deploy is none: a diagnosis leads with it only while it finds no
+// trouble.
 func namesCause(f diagnose.Finding) bool {
 	return f.Class.Decides() && f.Class != diagnose.RollingDeploy
 }
@@ -40,68 +43,80 @@ func (c Cause) includes(other Cause) bool {
 	return c.Class == other.Class && (c.Shift == other.Shift || other.Shift == Shift{})
 }
 
-// hasNamed reports whether the card has had a cause in this occurrence. Losses that follow an improvement are news again.
-func (s *State) hasNamed(c Cause) bool {
+// hasNamed reports whether the card has had a cause in this occurrence. Losses that follow an improvement count as new.
+func (s *State) hasNamed(cause Cause) bool {
+	lead := s.LeadStanding()
+	isNewLoss := cause.Class.Is(diagnose.TellsLosses) && lead.Evicted.After(lead.Course.Improved)
+
 	since := s.Since
-	if x := s.LeadStanding(); c.Class.Is(diagnose.TellsLosses) && x.Evicted.After(x.Course.Improved) && !s.cause().Class.IsSameCause(c.Class) {
-		since = later(since, x.Course.Improved)
+	if isNewLoss && !s.cause().Class.IsSameCause(cause.Class) {
+		since = later(since, lead.Course.Improved)
 	}
+
 	return slices.ContainsFunc(s.History, func(v Verdict) bool {
-		return Cause{Class: v.Class, Shift: v.Shift}.includes(c) && !v.At.Before(since)
+		named := Cause{Class: v.Class, Shift: v.Shift}
+		return named.includes(cause) && !v.At.Before(since)
 	})
 }
 
-// lastCheck is what the check before this one left.
+// lastCheck holds the values that the previous check left in [State.Kept], [State.Present] and [State.Rival].
 type lastCheck struct {
 	kept    bool
 	present *diagnose.Diagnosis
 	rival   Cause
 }
 
-// needsSecondCheck reports whether a finding would replace a group's cause on the word of one check. An outage can't
-// wait: its mention must have its own cause.
-func (m *move) needsSecondCheck(f diagnose.Finding, x Standing) bool {
-	was := m.state.cause()
-	isRival := m.state.Lead.isGroup() && !m.state.Lead.isOtherGroupThan(was) && namesCause(was) && !causeOf(was).includes(causeOf(f))
-	beginsOutage := (x.IsUrgent() && urgencyOf(was) != diagnose.ActNow) || m.outageGrew
-	return isRival && !beginsOutage && m.lastCheck.rival != causeOf(f)
+// needsSecondCheck reports whether a finding would replace a group's cause on the word of one check. A new outage can't
+// wait for the second, because its mention must name the right cause.
+func (m *move) needsSecondCheck(finding diagnose.Finding, standing Standing) bool {
+	lead := m.state.Lead
+	cause := m.state.cause()
+
+	showsLeadsCause := lead.isGroup() && !lead.isOtherGroupThan(cause) && namesCause(cause)
+	isRival := showsLeadsCause && !causeOf(cause).includes(causeOf(finding))
+	beginsOutage := (standing.IsUrgent() && urgencyOf(cause) != diagnose.ActNow) || m.outageGrew
+	isConfirmed := m.lastCheck.rival == causeOf(finding)
+
+	return isRival && !beginsOutage && !isConfirmed
 }
 
 // awaitSecondCheck leaves the card as it is until the next check, which comes soon. If that has yet another cause, the
 // card tells only what is measured.
-func (m *move) awaitSecondCheck(d diagnose.Diagnosis, x Standing) {
-	m.state.Rival = causeOf(d.Primary())
+func (m *move) awaitSecondCheck(diagnosis diagnose.Diagnosis, standing Standing) {
+	m.state.Rival = causeOf(diagnosis.Primary())
 	if m.lastCheck.rival == (Cause{}) {
 		m.awaitNextCheck(confirmWithin)
 		return
 	}
 	m.checkWithin(confirmWithin)
-	m.keepCause(d, x)
+	m.keepCause(diagnosis, standing)
 }
 
-// keepCause keeps the card's cause. The latest diagnosis names it anew if it still finds it.
-func (m *move) keepCause(d diagnose.Diagnosis, x Standing) {
-	s, was, f := &m.state, m.state.cause(), d.Primary()
-	again, isFound := leadWithCause(d, was)
+// keepCause keeps the card's cause. If the latest diagnosis still finds that cause, it becomes the card's diagnosis.
+func (m *move) keepCause(diagnosis diagnose.Diagnosis, standing Standing) {
+	cause := m.state.cause()
+	finding := diagnosis.Primary()
+	reordered, isFound := leadWithCause(diagnosis, cause)
 
-	urgency := x.Urgency
-	if isFound && !isOfGroup(was) { // the brokers' outage goes on, whatever the group does
-		urgency = slices.MinFunc([]diagnose.Urgency{urgency, again.Primary().Urgency}, diagnose.ByUrgency)
+	urgency := standing.Urgency
+	if isFound && !isOfGroup(cause) { // the brokers' outage goes on, whatever the group does
+		urgency = slices.MinFunc([]diagnose.Urgency{urgency, reordered.Primary().Urgency}, diagnose.ByUrgency)
 	}
 
-	if isFound && !forgetsLoop(was, again.Primary()) {
-		m.reviseVerdict(verdict{again, urgency})
+	if isFound && !forgetsLoop(cause, reordered.Primary()) {
+		m.reviseVerdict(verdict{reordered, urgency})
 	} else {
 		m.reviseUrgency(urgency)
 	}
 
-	if needsOwnSteps(was, f, x) || (x.missesMemberOf(f) && !was.Class.Is(diagnose.TellsLosses)) {
-		s.Present = &d
+	isCauseALoss := cause.Class.Is(diagnose.TellsLosses)
+	if needsOwnSteps(cause, finding, standing) || (standing.missesMemberOf(finding) && !isCauseALoss) {
+		m.state.Present = &diagnosis
 		return
 	}
 
-	isCurrent := x.State == diagnose.Unwell || !isOfGroup(was)
-	m.shown = isFound && isCurrent && !was.Class.Is(diagnose.TellsLosses)
+	isCurrent := standing.State == diagnose.Unwell || !isOfGroup(cause)
+	m.shown = isFound && isCurrent && !isCauseALoss
 }
 
 // forgetsLoop reports whether a finding tells of a loop's last loss alone, because the others have left its window.
@@ -115,52 +130,70 @@ func countLosses(f diagnose.Finding) float64 {
 	return lost.Number
 }
 
-// leadWithCause returns a group's diagnosis led by its finding of the card's cause, if it has one. A loss must be no other
-// than the card's: the restart that is to fix it may be one.
-func leadWithCause(d diagnose.Diagnosis, was diagnose.Finding) (diagnose.Diagnosis, bool) {
-	i := slices.IndexFunc(d.Findings, func(f diagnose.Finding) bool {
-		isSameLoss := was.Class.Is(diagnose.KillsMembers) || f.Dropout().At.Sub(was.Dropout().At).Abs() < sameEviction
-		return causeOf(was).includes(causeOf(f)) && f.Subject == was.Subject && !f.Aside && isSameLoss
-	})
-
-	if i < 0 || (!isOfGroup(was) && !was.Class.Is(diagnose.CutsOffClients)) || !was.Class.Decides() {
-		return d, false
+// leadWithCause returns a group's diagnosis led by its finding of the card's cause, and whether it has one. A loss must
+// be the very one that the card shows, because the restart that is to fix it may look like another.
+func leadWithCause(diagnosis diagnose.Diagnosis, cause diagnose.Finding) (diagnose.Diagnosis, bool) {
+	concernsGroup := isOfGroup(cause) || cause.Class.Is(diagnose.CutsOffClients)
+	if !concernsGroup || !cause.Class.Decides() {
+		return diagnosis, false
 	}
 
-	return withFirst(d, i), true
+	i := slices.IndexFunc(diagnosis.Findings, func(finding diagnose.Finding) bool {
+		isSameCause := causeOf(cause).includes(causeOf(finding)) && finding.Subject == cause.Subject
+		lossesApart := finding.Dropout().At.Sub(cause.Dropout().At).Abs()
+		isSameLoss := cause.Class.Is(diagnose.KillsMembers) || lossesApart < sameEviction
+
+		return isSameCause && isSameLoss && !finding.Aside
+	})
+	if i < 0 {
+		return diagnosis, false
+	}
+
+	return withFirst(diagnosis, i), true
 }
 
 // findNamedAt returns since when the card has had its cause.
 func (s *State) findNamedAt() (at time.Time) {
-	for _, v := range slices.Backward(s.History) {
-		if v.Class != s.cause().Class {
+	for _, entry := range slices.Backward(s.History) {
+		if entry.Class != s.cause().Class {
 			break
 		}
-		at = v.At
+		at = entry.At
 	}
 	return at
 }
 
-// Conclusion is what the evidence in the thread was given for.
+// Conclusion is what the evidence in the thread was posted for.
 type Conclusion struct {
 	Cause
 	IsConfirmed bool `json:"is_confirmed,omitempty"`
-	// Groups counts those that share the card.
+	// Groups counts the groups that share the card.
 	Groups int `json:"groups,omitempty"`
 }
 
-// updateConclusion reports whether the card has come to another conclusion than its evidence has, and notes it.
-// Another group's turn to lead, or less certainty as evidence ages out, is none.
+// updateConclusion notes the card's conclusion if it differs from that of the evidence in the thread, and reports whether
+// it did. It makes no difference if another group takes the lead, or if certainty falls as evidence ages out.
 func (s *State) updateConclusion() bool {
-	f := s.cause()
-	was := s.Conclusion
-	now := Conclusion{causeOf(f), f.Confidence == diagnose.Confirmed, len(s.Common())}
-	isSame := (was.includes(now.Cause) && was.Subject == now.Subject && (was.IsConfirmed || !now.IsConfirmed)) || was.Groups > 0
-
-	if s.Diagnosis == nil || (isSame && was.Groups == now.Groups) {
+	if s.Diagnosis == nil {
 		return false
 	}
 
-	s.Conclusion = now
+	cause := s.cause()
+	previous := s.Conclusion
+	current := Conclusion{
+		Cause:       causeOf(cause),
+		IsConfirmed: cause.Confidence == diagnose.Confirmed,
+		Groups:      len(s.Common()),
+	}
+
+	hasSameCause := previous.includes(current.Cause) && previous.Subject == current.Subject
+	isNewlyConfirmed := current.IsConfirmed && !previous.IsConfirmed
+	isSame := (hasSameCause && !isNewlyConfirmed) || previous.Groups > 0
+
+	if isSame && previous.Groups == current.Groups {
+		return false
+	}
+
+	s.Conclusion = current
 	return true
 }

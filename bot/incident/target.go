@@ -1,15 +1,15 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Target is what a diagnosis is to look at: the firing alerts' subject, or the
-// whole cluster when there are several brokers. scan asks for the groups that
-// lost members, because no alert names one.
+// Target returns what the next check diagnoses: the firing alerts' subject, or the whole cluster if there are several
+// brokers. scan asks for the groups that lost members, because no alert names one.
 func (s State) Target() (t diagnose.Target, scan bool) {
 	t.Cluster = s.Cluster
 	if s.hasFetchErrorsOfSeveralGroups() {
@@ -17,21 +17,30 @@ func (s State) Target() (t diagnose.Target, scan bool) {
 	}
 
 	subjects, topics := s.listAlertSubjects()
-	if !s.Lead.isGroup() && s.haveBrokersAiled() { // only a diagnosis of brokers sees their trouble end, or come back
+
+	// Only a diagnosis of brokers sees their trouble end, or come back.
+	if !s.Lead.isGroup() && s.haveBrokersAiled() {
 		subjects = slices.DeleteFunc(slices.Clone(subjects), Subject.isGroup)
 	}
 
-	first := append(subjects, Subject{})[0]
+	var first Subject
+	if len(subjects) > 0 {
+		first = subjects[0]
+	}
+
 	about := first
-	if _, _, rolling := s.RollingRestart(); s.Lead.Kind == SubjectGroup && !s.asksCoordinatorAgain(subjects) {
+	_, _, isRolling := s.RollingRestart()
+
+	if s.Lead.isGroup() && !s.asksCoordinatorAgain(subjects) {
 		about = s.Lead
-	} else if rolling || s.spansBrokers() {
+	} else if isRolling || s.spansBrokers() {
 		return t, false
 	}
 
 	switch {
 	case about.Kind == SubjectGroup:
-		if t.Group = about.Name; about == first && len(topics) == 1 {
+		t.Group = about.Name
+		if about == first && len(topics) == 1 {
 			t.Topic = topics[0]
 		}
 	case about.Kind == SubjectTopic:
@@ -43,10 +52,13 @@ func (s State) Target() (t diagnose.Target, scan bool) {
 	return t, about.Wide() && s.Kind == KindMembership
 }
 
-// asksCoordinatorAgain reports whether only alerts that name no group outlive the group's
-// trouble: by now they may be about another one. Unless one has just fired, a fix is confirmed first.
+// asksCoordinatorAgain reports whether the group has recovered, and only alerts that name no group still fire. By now
+// they may be about another group. A pending fix is confirmed first, unless an alert has just fired.
 func (s *State) asksCoordinatorAgain(subjects []Subject) bool {
-	return s.hasRecovered() && !s.hasOnlyOwnAlerts() && !slices.ContainsFunc(subjects, Subject.isGroup) && (s.Waking || !s.Fix.isPending())
+	if !s.hasRecovered() || s.hasOnlyOwnAlerts() || slices.ContainsFunc(subjects, Subject.isGroup) {
+		return false
+	}
+	return s.Waking || !s.Fix.isPending()
 }
 
 func (s Subject) isGroup() bool { return s.Kind == SubjectGroup }
@@ -65,30 +77,33 @@ func brokerID(name string) *int32 {
 	return new(int32(n))
 }
 
-// listAlertSubjects lists those of the firing alerts that opened the incident, in the
-// order in which they came, or all when none fires; and the first's topics.
-func (s *State) listAlertSubjects() (out []Subject, topics []string) {
-	for a := range s.firing() {
-		if a.Joined && (a.Subject.isGroup() || !s.Lead.isGroup()) {
+// listAlertSubjects returns the subjects of the incident's own firing alerts, in the order in which they came, and the
+// topics that the first subject's alerts name. If none fires, it returns all of [State.Subjects].
+func (s *State) listAlertSubjects() (subjects []Subject, topics []string) {
+	for alert := range s.firing() {
+		if alert.Joined && (alert.Subject.isGroup() || !s.Lead.isGroup()) {
 			continue
 		}
-		if out = appendNew(out, a.Subject); a.Subject == out[0] && a.Topic != "" && !a.Watcher {
-			topics = appendNew(topics, a.Topic)
+
+		subjects = appendNew(subjects, alert.Subject)
+		if alert.Subject == subjects[0] && alert.Topic != "" && !alert.Watcher {
+			topics = appendNew(topics, alert.Topic)
 		}
 	}
 
-	if len(out) == 0 {
+	if len(subjects) == 0 {
 		return slices.Clip(s.Subjects), nil
 	}
 
-	for i, sub := range out {
-		// A diagnosis may have found which broker an instance is.
-		if sub.Kind == SubjectInstance && len(s.Subjects) <= 2 && s.Diagnosis != nil && s.Diagnosis.Target.Broker != nil {
-			out[i] = Broker(*s.Diagnosis.Target.Broker)
+	// A diagnosis may have found which broker an instance is.
+	knowsBroker := len(s.Subjects) <= 2 && s.Diagnosis != nil && s.Diagnosis.Target.Broker != nil
+	for i, subject := range subjects {
+		if knowsBroker && subject.Kind == SubjectInstance {
+			subjects[i] = Broker(*s.Diagnosis.Target.Broker)
 		}
 	}
 
-	return out, topics
+	return subjects, topics
 }
 
 // appendNew appends what a list doesn't have yet.
@@ -111,7 +126,9 @@ func appendName(list []string, name string, room int) []string {
 // something else or the instance is known to be a broker.
 func (s *State) findUnresolvedInstance() string {
 	target, _ := s.Target()
-	if subjects, _ := s.listAlertSubjects(); len(subjects) > 0 && subjects[0].Kind == SubjectInstance && target.Group == "" {
+	subjects, _ := s.listAlertSubjects()
+
+	if len(subjects) > 0 && subjects[0].Kind == SubjectInstance && target.Group == "" {
 		return subjects[0].Name
 	}
 	return ""
@@ -120,42 +137,58 @@ func (s *State) findUnresolvedInstance() string {
 // pickTriggerAlert returns the alert that a diagnosis is told about, nil without one. It chooses what is read besides
 // the target. The other alerts get their answers from the same findings: see [State.relateToAllAlerts].
 func (s State) pickTriggerAlert() *diagnose.Trigger {
-	a, found := s.findAlertToRead()
+	alert, found := s.findAlertToRead()
 	if !found {
 		return nil
 	}
 
 	return &diagnose.Trigger{
-		AlertName: a.Name, Labels: a.Labels, StartsAt: a.StartsAt, EndsAt: a.EndsAt,
-		Severity: a.Severity, RunbookURL: a.RunbookURL, Expression: a.Expression, ErrorName: a.ErrorName,
+		AlertName:  alert.Name,
+		Labels:     alert.Labels,
+		StartsAt:   alert.StartsAt,
+		EndsAt:     alert.EndsAt,
+		Severity:   alert.Severity,
+		RunbookURL: alert.RunbookURL,
+		Expression: alert.Expression,
+		ErrorName:  alert.ErrorName,
 	}
 }
 
-// findAlertToRead prefers a firing alert to an ended one, the incident's own to one that joined, and then the most severe.
+// findAlertToRead picks the alert whose rule a diagnosis reads. It prefers a firing alert to an ended one, the
+// incident's own to one that joined, and then the most severe.
 func (s *State) findAlertToRead() (Alert, bool) {
 	subjects, _ := s.listAlertSubjects()
 	target, _ := s.Target()
-	alerts := slices.DeleteFunc(slices.Clone(s.Alerts), func(a Alert) bool {
-		// Of several groups or topics, the first is diagnosed.
-		elsewhere := a.Firing && !a.Joined && !a.Subject.Wide() && a.Subject != subjects[0]
-		if target.Group != "" {
-			elsewhere = a.Subject != Subject{SubjectGroup, target.Group}
-		}
-		return elsewhere || a.IsOwn() || (a.Joined && !a.Firing)
-	})
 
-	if len(alerts) == 0 {
+	isOffTarget := func(alert Alert) bool {
+		if target.Group != "" {
+			return alert.Subject != Subject{SubjectGroup, target.Group}
+		}
+
+		// Of several groups or topics, the first is diagnosed.
+		isOwnGroupOrTopic := alert.Firing && !alert.Joined && !alert.Subject.Wide()
+		return isOwnGroupOrTopic && alert.Subject != subjects[0]
+	}
+
+	candidates := slices.DeleteFunc(slices.Clone(s.Alerts), func(a Alert) bool {
+		return isOffTarget(a) || a.IsOwn() || (a.Joined && !a.Firing)
+	})
+	if len(candidates) == 0 {
 		return Alert{}, false
 	}
 
-	a := slices.MinFunc(alerts, func(a, b Alert) int {
-		return slices.Compare([]int{countTrue(!a.Firing), countTrue(a.Joined), -a.Rank()}, []int{countTrue(!b.Firing), countTrue(b.Joined), -b.Rank()})
+	best := slices.MinFunc(candidates, func(a, b Alert) int {
+		return cmp.Or(
+			countTrue(b.Firing)-countTrue(a.Firing),
+			countTrue(a.Joined)-countTrue(b.Joined),
+			b.Rank()-a.Rank(),
+		)
 	})
 
-	return a, true
+	return best, true
 }
 
-// countTrue sorts false first.
+// countTrue returns 1 for true and 0 for false.
 func countTrue(b bool) int {
 	if b {
 		return 1

@@ -14,7 +14,7 @@ const maxLogs, maxNotes = 3, 20
 
 // Note is what somebody said in the thread.
 type Note struct {
-	// Asked says that it is a question which the bot couldn't answer. Only earlier releases kept those.
+	// Asked says that the note is a question which the bot couldn't answer. Only earlier releases kept those.
 	Asked bool      `json:"asked,omitempty"`
 	By    string    `json:"by"`
 	ByID  string    `json:"by_id,omitempty"`
@@ -43,29 +43,36 @@ type GivenLog struct {
 // LogGiven says that a log joins the evidence.
 type LogGiven struct {
 	Log GivenLog
-	// Diagnosis is one whose cause the log has decided, else nil.
+	// Diagnosis is the diagnosis whose cause the log has decided. It is nil if the log decided none.
 	Diagnosis *diagnose.Diagnosis
-	// EvidenceID is that of its stored evidence.
+	// EvidenceID is the id of that diagnosis's stored evidence.
 	EvidenceID string
 }
 
 // apply changes only the cause. Health, and with it the colour, is left to the checks.
 func (e LogGiven) apply(m *move) {
-	s := &m.state
-	defer m.noteTurn(s.readAppearance(), e.EvidenceID)
+	state := &m.state
 
-	if was, d := s.Diagnosis, e.Diagnosis; was != nil && d != nil && s.Lead.isGroup() && d.Primary().Subject == s.Lead.String() {
-		e.Log.Decided = d.Primary().Class
-		s.Rival = Cause{}
-		m.reviseVerdict(verdict{*d, s.cause().Urgency})
-		m.effects = slices.DeleteFunc(m.effects, func(f Effect) bool { say, _ := f.(Say); return say.Line == LineChanged })
-		m.reply(Say{Line: LineLogDecided, By: e.Log.By, Was: was, Now: s.Diagnosis})
+	appearanceBefore := state.readAppearance()
+	defer m.noteTurn(appearanceBefore, e.EvidenceID)
+
+	previous := state.Diagnosis
+	decided := e.Diagnosis
+	decidesForLead := decided != nil && state.Lead.isGroup() && decided.Primary().Subject == state.Lead.String()
+
+	if previous != nil && decidesForLead {
+		e.Log.Decided = decided.Primary().Class
+		state.Rival = Cause{}
+		m.reviseVerdict(verdict{*decided, state.cause().Urgency})
+
+		m.takeReplies(LineChanged) // the reply about the log says that too
+		m.reply(Say{Line: LineLogDecided, By: e.Log.By, Was: previous, Now: state.Diagnosis})
 	}
 
-	s.Logs = keepLast(s.Logs, e.Log, maxLogs)
+	state.Logs = keepLast(state.Logs, e.Log, maxLogs)
 
 	// Lines that decide no cause may still answer the card's question.
-	m.checkNow = e.Log.Decided == "" && !s.isOver()
+	m.checkNow = e.Log.Decided == "" && !state.isOver()
 }
 
 // ListGivenLines returns the lines that join each diagnosis of this occurrence.

@@ -30,7 +30,7 @@ type Traits struct {
 	Spare bool `json:"spare,omitempty"`
 	// ScaledIn says that the member that went last was the newest, so that no deploy has replaced it.
 	ScaledIn bool `json:"scaled_in,omitempty"`
-	// LostAddedMember says that it had been added to a settled group, which doesn't miss it.
+	// LostAddedMember says that this member had been added to a settled group, which doesn't miss it.
 	LostAddedMember bool `json:"lost_added_member,omitempty"`
 	// Left are the ids of the members that went last.
 	Left []string `json:"left,omitempty"`
@@ -38,7 +38,7 @@ type Traits struct {
 	Members int      `json:"members,omitempty"`
 	Lag     int64    `json:"lag,omitempty"`
 	Offsets []Offset `json:"offsets,omitempty"`
-	// Resting are the partitions in which it stands still.
+	// Resting are the partitions in which the group stands still.
 	Resting []diagnose.TopicPartition `json:"resting,omitempty"`
 	// Measured says that its members and its lag were read.
 	Measured bool `json:"measured,omitempty"`
@@ -50,19 +50,19 @@ type Traits struct {
 	Wait time.Duration `json:"wait,omitempty"`
 	// RunEvery is the time between the starts of its last two runs, 0 unless both were seen to start and end.
 	RunEvery time.Duration `json:"run_every,omitempty"`
-	// Moved is when any of its offsets last did, zero where that is unknown.
+	// Moved is when any of its offsets last moved, zero if that is unknown.
 	Moved time.Time `json:"moved,omitzero"`
 	// Excused says that somebody has allowed its pauses. ClosedNormally says that it is empty, that its last consumer
 	// committed until it left, and that it has no habit as a job.
 	Excused        bool `json:"excused,omitempty"`
 	ClosedNormally bool `json:"closed_normally,omitempty"`
-	// ServedSince is since when the watcher has seen the brokers serve it, failovers aside; zero if it doesn't.
+	// ServedSince is since when the watcher has seen the brokers serve the group, failovers aside. It is zero if they don't.
 	ServedSince time.Time `json:"served_since,omitzero"`
-	// Brokers counts them all. Restarted are back from a recent restart, Offline are away.
+	// Brokers counts all of the cluster's brokers. Restarted are back from a recent restart, and Offline are away.
 	Brokers   int     `json:"brokers,omitempty"`
 	Restarted []int32 `json:"restarted,omitempty"`
 	Offline   []int32 `json:"offline,omitempty"`
-	// LastStart is that of the broker that was restarted last.
+	// LastStart is when the most recently restarted broker started.
 	LastStart time.Time `json:"last_start,omitzero"`
 	// Settings are those that playbooks advise to change, where they were read: a broker's own,
 	// and a group's if all its members agree.
@@ -79,20 +79,24 @@ type Offset struct {
 // sumOffsets adds up the offsets of some partitions under the name of the first, and counts those that were read.
 func (t Traits) sumOffsets(first diagnose.TopicPartition, others []diagnose.TopicPartition) (sum Offset, read int64) {
 	wanted := append([]diagnose.TopicPartition{first}, others...)
-	for _, o := range t.Offsets {
-		if slices.Contains(wanted, o.TopicPartition) {
-			sum = Offset{first, sum.Committed + o.Committed, sum.End + o.End}
-			read = read + 1
+
+	for _, offset := range t.Offsets {
+		if slices.Contains(wanted, offset.TopicPartition) {
+			sum.TopicPartition = first
+			sum.Committed += offset.Committed
+			sum.End += offset.End
+			read++
 		}
 	}
 
 	return sum, read
 }
 
-// sessionTimeout is the group's, or else Kafka's default.
+// sessionTimeout returns the group's session timeout, or else Kafka's default.
 func (t Traits) sessionTimeout() time.Duration {
-	for _, s := range t.Settings {
-		if ms, _ := strconv.Atoi(s.Value); s.Name == diagnose.SettingSessionTimeout {
+	for _, setting := range t.Settings {
+		if setting.Name == diagnose.SettingSessionTimeout {
+			ms, _ := strconv.Atoi(setting.Value)
 			return time.Duration(ms) * time.Millisecond
 		}
 	}
@@ -124,149 +128,178 @@ const (
 
 // ReadTraits reads the traits of the evidence's target.
 func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
-	var t Traits
+	var traits Traits
 	if e.Target.Group == "" {
-		t.readBrokers(facts.New(&e, l))
-		return t
+		traits.readBrokers(facts.New(&e, l))
+		return traits
 	}
 
-	t.Deleted = e.TargetReading.Status == diagnose.StatusEmpty
-	for _, g := range e.Groups {
-		if g.ID != e.Target.Group {
+	traits.Deleted = e.TargetReading.Status == diagnose.StatusEmpty
+
+	for _, group := range e.Groups {
+		if group.ID != e.Target.Group {
 			continue
 		}
 
-		of := timeline.Build(&g, e.At)
-		t.readGroup(g, of)
-		t.readTimeline(of)
-		t.ServedSince = of.FindServedSince(e.Watcher)
-		t.Partial = t.Partial || g.Progress.Status == diagnose.StatusPartial
+		past := timeline.Build(&group, e.At)
+		traits.readGroup(group, past)
+		traits.readTimeline(past)
+		traits.ServedSince = past.FindServedSince(e.Watcher)
+		traits.Partial = traits.Partial || group.Progress.Status == diagnose.StatusPartial
 
-		if len(e.Brokers) > 1 && g.Coordinator >= 0 {
-			t.Coordinator = strconv.Itoa(int(g.Coordinator))
+		if len(e.Brokers) > 1 && group.Coordinator >= 0 {
+			traits.Coordinator = strconv.Itoa(int(group.Coordinator))
 		}
 
-		t.ClosedNormally = g.Habit.RunPauseSeconds == 0 && slices.ContainsFunc(e.Basics.Unread, func(u diagnose.UnreadGroup) bool {
-			pausedBefore := time.Duration(u.EmptyBeforeSeconds)*time.Second >= u.Left.Sub(u.Joined)
+		closedNormally := func(unread diagnose.UnreadGroup) bool {
+			pausedBefore := time.Duration(unread.EmptyBeforeSeconds)*time.Second >= unread.Left.Sub(unread.Joined)
+
 			// An eviction comes a session timeout after the last commit, at the earliest.
-			return u.Group == g.ID && u.Left.Sub(u.LastCommit) < t.sessionTimeout()*2/3 && !pausedBefore
-		})
+			committedUntilLeaving := unread.Left.Sub(unread.LastCommit) < traits.sessionTimeout()*2/3
+
+			return unread.Group == group.ID && committedUntilLeaving && !pausedBefore
+		}
+		traits.ClosedNormally = group.Habit.RunPauseSeconds == 0 && slices.ContainsFunc(e.Basics.Unread, closedNormally)
 	}
 
-	return t
+	return traits
 }
 
-func (t *Traits) readTimeline(of *timeline.Timeline) {
-	t.Overdue, t.Partial, t.Wait = of.IsOverdue(), of.HasOfflinePartition(), of.MeasureWait()
-	if n := len(of.Runs); n > 1 && !of.Runs[n-2].From.IsZero() {
-		t.RunEvery = of.Runs[n-1].From.Sub(of.Runs[n-2].From)
+func (t *Traits) readTimeline(past *timeline.Timeline) {
+	t.Overdue = past.IsOverdue()
+	t.Partial = past.HasOfflinePartition()
+	t.Wait = past.MeasureWait()
+
+	if n := len(past.Runs); n > 1 && !past.Runs[n-2].From.IsZero() {
+		t.RunEvery = past.Runs[n-1].From.Sub(past.Runs[n-2].From)
 	}
 
-	for _, p := range of.Partitions {
-		if t.Moved = later(t.Moved, p.Still); p.Resting() || p.AwaitsTurn() {
-			t.Resting = append(t.Resting, p.TopicPartition)
+	for _, partition := range past.Partitions {
+		t.Moved = later(t.Moved, partition.Still)
+		if partition.Resting() || partition.AwaitsTurn() {
+			t.Resting = append(t.Resting, partition.TopicPartition)
 		}
 	}
 }
 
 func (t *Traits) readBrokers(f *facts.Facts) {
-	for _, a := range f.Evidence.Basics.Absent {
-		t.Offline = append(t.Offline, a.ID)
+	for _, absent := range f.Evidence.Basics.Absent {
+		t.Offline = append(t.Offline, absent.ID)
 	}
 
 	t.Brokers = len(t.Offline)
-	for _, b := range f.Brokers {
-		if slices.Contains(t.Offline, b.ID) {
+
+	for _, broker := range f.Brokers {
+		if slices.Contains(t.Offline, broker.ID) {
 			continue
 		}
 
 		t.Brokers++
-		if f.At().Sub(b.Start) < recentRestart && !b.Scrapes.Before(b.Start).IsZero() {
-			t.Restarted, t.LastStart = append(t.Restarted, b.ID), later(t.LastStart, b.Start)
-		} else if hasReturnedSinceLastScrape(f, b) {
-			t.Restarted = append(t.Restarted, b.ID)
+
+		startedRecently := f.At().Sub(broker.Start) < recentRestart
+		if startedRecently && !broker.Scrapes.Before(broker.Start).IsZero() {
+			t.Restarted = append(t.Restarted, broker.ID)
+			t.LastStart = later(t.LastStart, broker.Start)
+		} else if hasReturnedSinceLastScrape(f, broker) {
+			t.Restarted = append(t.Restarted, broker.ID)
 		}
 
-		t.addSetting(b.Subject(), diagnose.SettingCacheSlots, b.Slots.Value)
+		t.addSetting(broker.Subject(), diagnose.SettingCacheSlots, broker.Slots.Value)
 	}
 }
 
 // hasReturnedSinceLastScrape reports whether the watcher saw a broker come back, and its metrics can't show the start yet.
-func hasReturnedSinceLastScrape(f *facts.Facts, b *facts.Broker) bool {
-	lastScrape := b.Scrapes.Last()
+func hasReturnedSinceLastScrape(f *facts.Facts, broker *facts.Broker) bool {
+	lastScrape := broker.Scrapes.Last()
 	if lastScrape.IsZero() {
 		return false
 	}
 
 	isUnscraped := func(at time.Time) bool { return at.After(lastScrape) && f.At().Sub(at) < recentRestart }
 	return slices.ContainsFunc(f.Evidence.Basics.Returns, func(returns diagnose.BrokerReturns) bool {
-		return returns.Broker == b.ID && slices.ContainsFunc(returns.At, isUnscraped)
+		return returns.Broker == broker.ID && slices.ContainsFunc(returns.At, isUnscraped)
 	})
 }
 
-func (t *Traits) readGroup(g diagnose.Group, of *timeline.Timeline) {
-	state, isDescribed := facts.State(&g)
-	t.Measured = isDescribed && g.Progress.OK()
-	t.Streams = g.Protocol == "streams"
-	t.Members = len(state.Members)
-	t.Reader = readers.Recognise(&g).Kind
-	t.ScaledIn = of.Membership.WasScaledIn()
-	t.LostAddedMember = of.Membership.HasLostAddedMember()
-	t.Excused = g.MaxLagSeconds > 0
-	t.Lag, _ = of.CountLag()
+func (t *Traits) readGroup(group diagnose.Group, past *timeline.Timeline) {
+	described, isDescribed := facts.State(&group)
+	t.Measured = isDescribed && group.Progress.OK()
+	t.Streams = group.Protocol == "streams"
+	t.Members = len(described.Members)
+	t.Reader = readers.Recognise(&group).Kind
+	t.ScaledIn = past.Membership.WasScaledIn()
+	t.LostAddedMember = past.Membership.HasLostAddedMember()
+	t.Excused = group.MaxLagSeconds > 0
+	t.Lag, _ = past.CountLag()
 
 	// A snapshot of a rebalance shows no partitions, so only records tell whether a member was spare.
-	for _, departure := range slices.Backward(of.Membership.OnlyRecorded().ListDepartures()) {
+	departures := past.Membership.OnlyRecorded().ListDepartures()
+	for _, departure := range slices.Backward(departures) {
 		t.Left = addTrait(t.Left, departure.Member.ID)
 		t.Spare = t.Spare || len(departure.Member.Partitions) == 0
 	}
 
-	for _, m := range state.Members { // a KIP-848 member keeps its id when it rejoins
-		t.Left = slices.DeleteFunc(t.Left, func(id string) bool { return id == m.ID })
+	for _, member := range described.Members { // a KIP-848 member keeps its id when it rejoins
+		t.Left = slices.DeleteFunc(t.Left, func(id string) bool { return id == member.ID })
 	}
 
-	for _, p := range g.Progress.Partitions {
-		if timeline.FindTopic(&g, p.Topic).MovedTo != "" { // old offsets never move again
+	t.readOffsets(&group)
+	t.readClients(&group)
+	t.readTimeouts(&group)
+}
+
+// readOffsets reads a group's topics, and where it stands in their partitions.
+func (t *Traits) readOffsets(group *diagnose.Group) {
+	for _, partition := range group.Progress.Partitions {
+		if timeline.FindTopic(group, partition.Topic).MovedTo != "" { // old offsets never move again
 			continue
 		}
 
-		t.Topics = addTrait(t.Topics, p.Topic)
-		if p.End >= 0 {
-			t.Offsets = append(t.Offsets, Offset{p.TopicPartition, p.Committed, p.End})
+		t.Topics = addTrait(t.Topics, partition.Topic)
+		if partition.End >= 0 {
+			t.Offsets = append(t.Offsets, Offset{partition.TopicPartition, partition.Committed, partition.End})
 		}
 	}
+}
 
-	for _, m := range history.LastDescribedMembers(&g) {
-		t.Streams = t.Streams || strings.Contains(m.ClientID, "-StreamThread-")
+// readClients reads the hosts and client ids of a group's members.
+func (t *Traits) readClients(group *diagnose.Group) {
+	for _, member := range history.LastDescribedMembers(group) {
+		t.Streams = t.Streams || strings.Contains(member.ClientID, "-StreamThread-")
 
 		// A sidecar's loopback address and a library's default client id are no common ground.
-		host := diagnose.MemberAddress(m.Host)
+		host := diagnose.MemberAddress(member.Host)
 		if !strings.HasPrefix(host, "127.") && host != "::1" {
 			t.Hosts = addTrait(t.Hosts, host)
 		}
 
-		if diagnose.ClientIDLibrary(m.ClientID, g.ID) == "" {
-			t.Clients = addTrait(t.Clients, m.ClientID)
+		if diagnose.ClientIDLibrary(member.ClientID, group.ID) == "" {
+			t.Clients = addTrait(t.Clients, member.ClientID)
 		}
 	}
+}
 
+// readTimeouts reads the session timeout and the poll limit of a group's members.
+func (t *Traits) readTimeouts(group *diagnose.Group) {
 	var session, poll []string
-	for _, m := range history.LastRecordedMembers(&g) {
-		timeout := strconv.Itoa(int(m.SessionTimeoutMS))
-		if m.SessionTimeoutMS == 0 { // under KIP-848 it is the group's
-			timeout = g.Settings["consumer.session.timeout.ms"].Value
+	for _, member := range history.LastRecordedMembers(group) {
+		timeout := strconv.Itoa(int(member.SessionTimeoutMS))
+		if member.SessionTimeoutMS == 0 { // under KIP-848 it is a setting of the group
+			timeout = group.Settings["consumer.session.timeout.ms"].Value
 		}
 
 		session = append(session, timeout)
-		poll = append(poll, strconv.Itoa(int(m.RebalanceTimeoutMS)))
+		poll = append(poll, strconv.Itoa(int(member.RebalanceTimeoutMS)))
 	}
 
-	t.addSetting(facts.OfGroup(g.ID), diagnose.SettingSessionTimeout, session...)
-	t.addSetting(facts.OfGroup(g.ID), diagnose.SettingPollInterval, poll...)
+	t.addSetting(facts.OfGroup(group.ID), diagnose.SettingSessionTimeout, session...)
+	t.addSetting(facts.OfGroup(group.ID), diagnose.SettingPollInterval, poll...)
 }
 
+// addSetting keeps a setting if all of its values agree, and are neither empty nor 0.
 func (t *Traits) addSetting(of, name string, values ...string) {
-	if values = slices.Compact(values); len(values) == 1 && values[0] != "" && values[0] != "0" {
+	values = slices.Compact(values)
+	if len(values) == 1 && values[0] != "" && values[0] != "0" {
 		t.Settings = append(t.Settings, Setting{of, name, values[0]})
 	}
 }

@@ -11,16 +11,16 @@ type appearance struct {
 }
 
 func (s *State) readAppearance() appearance {
-	f := s.cause()
+	finding := s.cause()
 	if s.hasRecovered() {
-		return appearance{cause: causeOf(f), hasRecovered: true}
+		return appearance{cause: causeOf(finding), hasRecovered: true}
 	}
 
 	if s.Kept && s.LeadStanding().State == diagnose.Well {
-		return appearance{cause: causeOf(f), looksBetter: true}
+		return appearance{cause: causeOf(finding), looksBetter: true}
 	}
 
-	return appearance{cause: causeOf(f), urgency: f.Urgency}
+	return appearance{cause: causeOf(finding), urgency: finding.Urgency}
 }
 
 // noteTurn remembers the evidence of a check that has changed the card's cause or colour, so that the store keeps it.

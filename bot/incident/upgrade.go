@@ -3,7 +3,6 @@ package incident
 import (
 	"cmp"
 	"encoding/json"
-	"slices"
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -18,7 +17,8 @@ func (s *State) UnmarshalJSON(data []byte) error {
 	return err
 }
 
-// upgrade derives what earlier releases didn't store. Every step of this release leaves a Mention.
+// upgrade derives what earlier releases didn't store. It recognises their incidents by the empty Mention, which every
+// step of this release sets.
 func (s *State) upgrade() {
 	if s.Mention.Reason != "" || s.Phase == "" {
 		return
@@ -28,17 +28,26 @@ func (s *State) upgrade() {
 		if name := s.Diagnosis.Target.Group; name != "" {
 			s.Lead = Subject{SubjectGroup, name}
 		}
+
 		if !s.hasRecovered() {
-			s.Standings = []Standing{Assess(*s.Diagnosis, s.leadSubject(), Traits{}).continueCourse(Standing{}, s.LastLook)}
+			standing := Assess(*s.Diagnosis, s.leadSubject(), Traits{})
+			s.Standings = []Standing{standing.continueCourse(Standing{}, s.LastLook)}
 		}
 	}
 
-	for i, x := range s.Standings {
-		s.Standings[i].Course.Began, s.Standings[i].Course.Halt = cmp.Or(x.Course.Stopped, s.Since), Halt{}.follow(x)
+	for i, stored := range s.Standings {
+		course := &s.Standings[i].Course
+		course.Began = cmp.Or(stored.Course.Stopped, s.Since)
+		course.Halt = Halt{}.follow(stored)
 	}
 
-	for i, step := range s.Done {
-		s.Done[i].Occurrence, s.Done[i].Subject = s.Occurrence-countTrue(step.At.Before(s.Since)), s.leadSubject()
+	for i := range s.Done {
+		step := &s.Done[i]
+		step.Subject = s.leadSubject()
+		step.Occurrence = s.Occurrence
+		if step.At.Before(s.Since) {
+			step.Occurrence--
+		}
 	}
 
 	// What an acknowledgement was for wasn't stored. Without a mention before it, it may have been for less.
@@ -47,11 +56,14 @@ func (s *State) upgrade() {
 	}
 }
 
-// findCitedBroker returns a broker's name if a finding cites it. Those of earlier releases, and of programs written
+// findCitedBroker returns a broker's name if a finding cites it. Findings of earlier releases, and of programs written
 // against them, name their coordinator in no other way.
-func findCitedBroker(f diagnose.Finding, broker Subject) string {
-	if slices.ContainsFunc(f.Citations, func(c diagnose.Citation) bool { return strings.HasPrefix(c.Path, "brokers["+broker.Name+"].") }) {
-		return broker.String()
+func findCitedBroker(finding diagnose.Finding, broker Subject) string {
+	prefix := "brokers[" + broker.Name + "]."
+	for _, citation := range finding.Citations {
+		if strings.HasPrefix(citation.Path, prefix) {
+			return broker.String()
+		}
 	}
 	return ""
 }

@@ -7,7 +7,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// An incident never edits a diagnosis. It holds the one that named its cause and the latest one, and its own urgency beside them.
+// An incident never edits a diagnosis. It holds the one that named its cause and the latest one, and keeps its own
+// urgency beside them.
 
 // verdict is a diagnosis with the urgency that the incident gives it. Without one, the diagnosis's own holds.
 type verdict struct {
@@ -23,19 +24,19 @@ func (v verdict) finding() diagnose.Finding {
 
 // reviseVerdict makes a new diagnosis the one that names the cause, and replies if its reader has to do something else.
 func (m *move) reviseVerdict(v verdict) {
-	s := &m.state
-	was := s.cause()
-	f := v.finding()
-	m.replyToChange(was, f, &v.diagnosis)
+	state := &m.state
+	cause := state.cause()
+	finding := v.finding()
+	m.replyToChange(cause, finding, &v.diagnosis)
 
-	if was.Class != f.Class {
-		s.Was = new(verdictOf(was, s.LastLook))
-		if was.Subject != f.Subject && was.Class.Decides() && f.Class.Decides() {
-			s.Was = nil // the new one doesn't replace it
+	if cause.Class != finding.Class {
+		state.Was = new(verdictOf(cause, state.LastLook))
+		if cause.Subject != finding.Subject && cause.Class.Decides() && finding.Class.Decides() {
+			state.Was = nil // the new one doesn't replace it
 		}
 	}
 
-	if gistOf(was) == gistOf(f) {
+	if gistOf(cause) == gistOf(finding) {
 		m.nameCause(v)
 	} else {
 		m.showVerdict(v)
@@ -44,36 +45,45 @@ func (m *move) reviseVerdict(v verdict) {
 
 // reviseUrgency changes the urgency of an incident that keeps its cause. Its history gets no entry, as no check has named
 // that cause again.
-func (m *move) reviseUrgency(u diagnose.Urgency) {
-	s := &m.state
-	was := s.cause()
-	f := verdict{*s.Diagnosis, u}.finding()
-	m.replyToChange(was, f, s.Diagnosis)
+func (m *move) reviseUrgency(urgency diagnose.Urgency) {
+	state := &m.state
+	cause := state.cause()
+	finding := verdict{*state.Diagnosis, urgency}.finding()
+	m.replyToChange(cause, finding, state.Diagnosis)
 
-	m.requestEditIf(was.Urgency != f.Urgency)
-	s.Urgency = f.Urgency
+	m.requestEditIf(cause.Urgency != finding.Urgency)
+	state.Urgency = finding.Urgency
 }
 
-// replyToChange replies if the incident has become more urgent, or has a new cause. now is the diagnosis of f.
-func (m *move) replyToChange(was, f diagnose.Finding, now *diagnose.Diagnosis) {
-	s := &m.state
-	isNewCause := namesTrouble(f) && !causeOf(was).includes(causeOf(f)) && !s.hasNamed(causeOf(f))
-	replacesCause := s.Ailed() && was.Class.Decides()
-	isOnlySymptom := f.Class.Is(diagnose.Symptom) && !f.Urgency.Exceeds(was.Urgency) && !replacesCause
+// replyToChange replies if the incident has become more urgent, or has a new cause. cause is what the card has shown so
+// far, and finding leads the new diagnosis.
+func (m *move) replyToChange(cause, finding diagnose.Finding, diagnosis *diagnose.Diagnosis) {
+	state := &m.state
+
+	blamed := causeOf(finding)
+	isNewCause := namesTrouble(finding) && !causeOf(cause).includes(blamed) && !state.hasNamed(blamed)
+	replacesCause := state.Ailed() && cause.Class.Decides()
+	isOnlySymptom := finding.Class.Is(diagnose.Symptom) && !finding.Urgency.Exceeds(cause.Urgency) && !replacesCause
+
+	isSameClass := cause.Class == finding.Class
+	isSameCache := cause.Class.Is(diagnose.FullCache) && cause.Subject == finding.Subject
+	wasAlternative := cause.Class.Decides() && !isSameClass && mayBe(cause, finding.Class)
 
 	switch {
-	case s.isOver(), s.Lead.isOtherGroupThan(was): // another group of the card leads
-	case s.LeadStanding().isLooping() && was.Class == f.Class && !s.Called.IsZero(): // the loop has had its mention
-	case isMoreUrgent(was, f) && !s.Flapping:
-		m.reply(Say{Line: LineWorse, Was: s.Diagnosis, Now: now, Broadcast: true})
-	case isRestart(was) && isRestart(f): // the next broker's turn
-	case was.Class.Is(diagnose.FullCache) && f.Class == diagnose.CacheNearLimit && was.Subject == f.Subject: // it refills
-	case isOfGroup(f) && was.Class.Decides() && was.Class != f.Class && mayBe(was, f.Class): // the card had named it as an alternative
+	case state.isOver():
+	case state.Lead.isOtherGroupThan(cause): // another group of the card has taken the lead
+	case isSameClass && state.LeadStanding().isLooping() && !state.Called.IsZero(): // the loop has had its mention
+	case isMoreUrgent(cause, finding) && !state.Flapping:
+		m.reply(Say{Line: LineWorse, Was: state.Diagnosis, Now: diagnosis, Broadcast: true})
+	case isRestart(cause) && isRestart(finding): // it is the next broker's turn
+	case isSameCache && finding.Class == diagnose.CacheNearLimit: // the cache refills
+	case isOfGroup(finding) && wasAlternative: // the card had named it already
 	case isNewCause && !isOnlySymptom:
-		m.reply(Say{Line: LineChanged, Was: s.Diagnosis, Now: now})
+		m.reply(Say{Line: LineChanged, Was: state.Diagnosis, Now: diagnosis})
 	}
 }
 
+// nameCause makes a verdict's diagnosis the card's, without an entry in the history.
 func (m *move) nameCause(v verdict) {
 	m.state.Diagnosis = &v.diagnosis
 	m.state.Urgency = v.finding().Urgency
@@ -92,29 +102,33 @@ func (m *move) showVerdict(v verdict) {
 	}
 }
 
-// noteLatest keeps a check that hasn't named the cause. One that saw nothing leaves the card its step and its last figures.
-func (m *move) noteLatest(d diagnose.Diagnosis) {
-	s := &m.state
+// noteLatest keeps a diagnosis that hasn't become the card's. After one that saw nothing, the card keeps its step and
+// its last figures.
+func (m *move) noteLatest(diagnosis diagnose.Diagnosis) {
+	state := &m.state
 
 	switch {
-	case s.Diagnosis == nil, m.isNamed, m.awaitsCheck, s.isAboutFormerLead(d):
-	case s.IsBlind():
-		s.Present = m.lastCheck.present
+	case state.Diagnosis == nil, m.isNamed, m.awaitsCheck, state.isAboutFormerLead(diagnosis):
+	case state.IsBlind():
+		state.Present = m.lastCheck.present
 	default:
-		s.Latest = &d
+		state.Latest = &diagnosis
 	}
 }
 
 // IsBlind reports whether the last check of open trouble has failed, or has measured nothing.
 func (s State) IsBlind() bool {
 	lead := s.LeadStanding()
-	isUnmeasured := lead.State == diagnose.HealthUnknown && !lead.Pending && lead.Sign.Kind != diagnose.SignBehind && !lead.Traits.Measured
+	isUnknown := lead.State == diagnose.HealthUnknown && !lead.Pending
+	hasFigures := lead.Sign.Kind == diagnose.SignBehind || lead.Traits.Measured
 
-	// A diagnosis that is shown says by itself what it lacks.
-	return s.IsAiling() && (s.Trouble != "" || (isUnmeasured && s.Kept))
+	// Kept must be set, because a diagnosis that is shown says by itself what it lacks.
+	measuredNothing := isUnknown && !hasFigures && s.Kept
+
+	return s.IsAiling() && (s.Trouble != "" || measuredNothing)
 }
 
-// gist is what makes a verdict another one.
+// gist is the part of a finding whose change makes a new verdict.
 type gist struct {
 	Cause
 	confidence diagnose.Confidence
@@ -128,16 +142,20 @@ func (s *State) hasShown(fits func(diagnose.Class) bool) bool {
 	return slices.ContainsFunc(s.History, func(v Verdict) bool { return fits(v.Class) && !v.At.Before(s.Since) })
 }
 
-// isMoreUrgent reports whether a verdict is more urgent than the one before. After an unknown urgency only Act now is; a
-// broker's restart never is.
-func isMoreUrgent(was, now diagnose.Finding) bool {
-	before := urgencyOf(was)
-	after := urgencyOf(now)
-	bothKnown := !slices.Contains([]diagnose.Urgency{before, after}, diagnose.UrgencyUnknown)
-	return !isRestart(now) && after.Exceeds(before) && (bothKnown || after == diagnose.ActNow)
+// isMoreUrgent reports whether a finding is more urgent than the previous one. After an unknown urgency only Act now is,
+// and a broker's restart never is.
+func isMoreUrgent(previous, current diagnose.Finding) bool {
+	before := urgencyOf(previous)
+	after := urgencyOf(current)
+	if isRestart(current) || !after.Exceeds(before) {
+		return false
+	}
+
+	areBothKnown := before != diagnose.UrgencyUnknown && after != diagnose.UrgencyUnknown
+	return areBothKnown || after == diagnose.ActNow
 }
 
-// urgencyOf is the urgency that a card shows: that of the class, for a finding that was stored without one.
+// urgencyOf returns the urgency that a card shows for a finding. One that was stored without any has that of its class.
 func urgencyOf(f diagnose.Finding) diagnose.Urgency {
 	e, _ := diagnose.Lookup(f.Class)
 	return cmp.Or(f.Urgency, e.Urgency, diagnose.UrgencyUnknown)
