@@ -2,39 +2,78 @@
 //
 //	state, effects = policy.Step(state, event, now)
 //
-// Events are what happened: alerts were delivered, a diagnosis is there, a
-// timer is due, somebody pressed a button. Effects are what is to be done: post
-// the root, edit it, say a line in its thread, look again, set a timer. Nothing
-// here reads a clock, waits, or knows Slack, SQLite or Alertmanager.
+// An [Event] is what happened: alerts were delivered, a diagnosis is ready, a timer is due, somebody pressed a button.
+// An [Effect] is what the caller has to do: post the card, edit it, reply in its thread, run a check, set a timer.
+// Nothing here reads a clock, waits, or knows Slack, SQLite or Alertmanager.
 //
-// An event only records what it says. Four things are then derived, each in one place and after
-// every event: the [Stage], the [Mention], the card's edit and the next diagnosis. Each field of
-// [State] declares how long it lives. docs/slack.md has the promises that follow from this, and
-// the simulator (internal/rigs/sim) holds the server to them.
+// An event only records what it says. After every event the rest is derived, each part in one place: the [Stage], who
+// is notified, the pages, the [Mention], the card's edit and the next check. Begin reading at step.go, which has that
+// order. docs/slack.md has the promises that follow from it, and the simulator (internal/rigs/sim) holds the server to
+// them.
 //
-//	step.go       the order of it all
-//	stage.go      the stages, and the edges between them
-//	episode.go    the recovery, and the one way back from it
-//	mention.go    whether people are mentioned, and why
-//	extent.go     how much of a group has stopped, and when that is news
-//	look.go       when the next diagnosis is made
-//	delivery.go   what alerts do; sender.go and silence.go what Alertmanager says of them
-//	judge.go      what a diagnosis does to the card
-//	verdict.go    the diagnosis that named the cause, and the latest one; earlier.go what the next one is told of them
-//	answers.go    what explains each of its alerts
-//	caches.go     the fetch session caches of several brokers, through their restarts
-//	standing.go   how a subject is doing by one diagnosis; course.go and halt.go over time
-//	cause.go      which findings are one trouble; effect.go what only follows from it
-//	others.go     several groups on one card, and splitting them off
-//	alongside.go  groups whose troubles began together; outage.go what brokers did to them
-//	missing.go    a consumer that stays away, whichever cause leads
-//	check.go      whether a step has worked; fix.go whether the advised change has; check_answer.go what a check found
-//	dismissal.go  cards that somebody closed
-//	upgrade.go    incidents that an earlier release stored
+// The thread gets a reply only when its reader has to do something else. Slack notifies everybody in a thread of a
+// reply, and nobody of an edit.
 //
-// A line is added to the thread only when its reader has to do something else, because Slack
-// notifies everybody in a thread of a reply and nobody of an edit.
+// [Index] finds the incident that an alert belongs to: by fingerprint, then by subject, then by what an incident's
+// diagnosis explains.
 //
-// [Index] finds the incident that an alert belongs to: by fingerprint, then by
-// subject, then by what an incident's diagnosis explains.
+// # Terms
+//
+//   - The card is the incident's message in Slack, and the root of its thread.
+//   - A check is one run of a diagnosis for the incident. Exported names call it a [Look].
+//   - The cause is the finding that the card shows. A later finding that only follows from it is a consequence, and
+//     a restart that is to fix it is the remedy.
+//   - A [Subject] is a group, broker, topic or connector, or the cluster. The lead is the group whose diagnosis the card
+//     shows.
+//   - A [Standing] is how a subject is doing by one check, and its [Course] is what all checks have seen so far. A
+//     subject has ailed once it was measured to be in trouble.
+//   - An [Outage] is a subject whose urgency is Act now.
+//   - An occurrence lasts from the start of trouble to the recovery. A relapse begins the next one, in the same thread.
+//     Each field of [State] declares whether it lives for the thread, an occurrence or a check.
+//   - The sender is Alertmanager or Grafana. The watcher is the part of the bot that finds trouble without an alert.
+//
+// # Files
+//
+// The machine:
+//
+//	step.go         applies an event, and derives the rest
+//	state.go        what is stored; upgrade.go and masking.go read what earlier releases stored
+//	event.go        the events; effects.go has the effects, and decision.go what may become of an alert
+//	stage.go        the stages, and the ways between them
+//	episode.go      the recovery, and the relapse
+//	look.go         when the next check is made; target.go says what it diagnoses
+//	happened.go     the timeline's entries; span.go dates an occurrence
+//
+// Alerts:
+//
+//	delivery.go     what a delivery does
+//	sender.go       what Alertmanager says when it is asked; silence.go has the silences
+//	index.go        which incident takes an alert; related.go and absorb.go merge incidents
+//	gather.go       incidents that only list alerts; overflow.go takes a subject off one
+//	answers.go      what explains each alert of a card
+//
+// What a check measures:
+//
+//	standing.go     how a subject is doing; traits.go reads what the diagnosis doesn't tell
+//	course.go       the same over time; halt.go and extent.go follow a stop, and loop.go a loop of evictions
+//	missing.go      a consumer that stays away; hung.go one that may still hang
+//
+// What the card shows:
+//
+//	judge.go        what a diagnosis does to the card
+//	verdict.go      the diagnosis that named the cause, and the latest; earlier.go passes them to the next check
+//	cause.go        which findings are one trouble; consequence.go says which only follow from it
+//	takeover.go     how a new cause takes the card; colour.go keeps its colour steady
+//	others.go       several groups on one card; alongside.go groups whose troubles began together
+//	outage.go       what an outage of brokers did to groups
+//	caches.go       the fetch session caches of several brokers, through their restarts
+//
+// People:
+//
+//	notify.go       whether each outage notifies anybody, or why not
+//	mention.go      who is mentioned, and what they know; page.go has the pages
+//	done.go         whether a step has worked; done_answer.go has its answers, and fix.go the advised change
+//	dismissal.go    cards that somebody closed; plan.go has planned work
+//	notes.go        notes and logs that people give; correction.go what they say the cause was
+//	owner.go        handing an incident to another team
 package incident
