@@ -43,7 +43,8 @@ func (s *State) relateToAllAlerts(diagnosis diagnose.Diagnosis) diagnose.Diagnos
 	return diagnosis
 }
 
-// isAboutSubjectOf reports whether a finding is about an alert's subject. An alert that names none is about all brokers.
+// isAboutSubjectOf reports whether a finding is about an alert's subject. An alert that names none is about all
+// brokers.
 func isAboutSubjectOf(f diagnose.Finding, a Alert) bool {
 	namesNothing := a.Subject.Kind == SubjectCluster || a.Subject.Kind == SubjectInstance
 	return f.Subject == a.Subject.String() || (namesNothing && !isOfGroup(f))
@@ -99,8 +100,8 @@ func isCovered(subject Subject, target diagnose.Target) bool {
 	return target.Topic == ""
 }
 
-// mayExplain reports whether a finding can be why an alert fires. The caller passes the alert's measure, which is costly
-// to work out.
+// mayExplain reports whether a finding can be why an alert fires. The caller passes the alert's measure, which is
+// costly to work out.
 func mayExplain(finding diagnose.Finding, alert Alert, measured measure.Measure) bool {
 	isOnSameSubject := finding.Subject == alert.Subject.String()
 	harmsItsSubject := isOnSameSubject && finding.Urgency != diagnose.NothingToDo
@@ -135,7 +136,8 @@ func (s *State) findsOnlyTheEnd(finding diagnose.Finding) bool {
 	return finding.Class == diagnose.Quiet
 }
 
-// ListUnexplainedAlerts returns the firing alerts that nothing explains, except those that the card's headline is about.
+// ListUnexplainedAlerts returns the firing alerts that nothing explains, except those that the card's headline is
+// about.
 func (s State) ListUnexplainedAlerts() []Alert {
 	if s.Diagnosis == nil {
 		return nil

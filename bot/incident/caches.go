@@ -10,7 +10,8 @@ import (
 
 // How a card follows the fetch session caches of its brokers.
 
-// isAboutFetchSessions reports whether a finding says how a broker's cache is doing. A broker's restart is one of those.
+// isAboutFetchSessions reports whether a finding says how a broker's cache is doing. A broker's restart is one of
+// those.
 func isAboutFetchSessions(f diagnose.Finding) bool {
 	isOfCache := f.Class.Decides() && f.Family != diagnose.FamilyBasics && f.Class.CanExplain(measure.FetchSessions)
 	return isOfBroker(f) && isOfCache

@@ -198,7 +198,8 @@ func (s *State) countRolled() int {
 	return len(s.Restarted) + len(s.LeadStanding().Traits.Offline)
 }
 
-// countRestarts updates the brokers that are back from a restart. They stay listed when their start is no longer recent.
+// countRestarts updates the brokers that are back from a restart. They stay listed when their start is no longer
+// recent.
 func (m *move) countRestarts(traits Traits) {
 	isOffline := func(id int32) bool { return slices.Contains(traits.Offline, id) }
 

@@ -142,8 +142,8 @@ func TestCauseIsClearedOnlyWhereItCouldBeSeen(t *testing.T) {
 		return fmt.Sprint(x.State, " ", x.Pending)
 	}, []verdictRow{
 		{"it has gone", b(diagnose.CacheThrash, diagnose.DiskFull), "well false"},
-		{"nothing was measured", b(diagnose.CacheThrash, diagnose.KafkaUnreachable).state(""), " false"},
-		{"unknown stays so", b(diagnose.CacheThrash, diagnose.DiskFull).state(diagnose.HealthUnknown), "unknown false"},
+		{"nothing was measured", b(diagnose.CacheThrash, diagnose.KafkaUnreachable).standingState(""), " false"},
+		{"unknown stays so", b(diagnose.CacheThrash, diagnose.DiskFull).standingState(diagnose.HealthUnknown), "unknown false"},
 		{"a blind spot", b(diagnose.CacheThrash, diagnose.DiskFull).blindTo(diagnose.CacheThrash), "unknown false"},
 		{"one on another cause", b(diagnose.CacheThrash, diagnose.DiskFull).blindTo(diagnose.DiskFull), "well false"},
 		{"Kafka can't be reached", b(diagnose.CacheThrash, diagnose.KafkaUnreachable), "unknown false"},

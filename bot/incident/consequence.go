@@ -170,9 +170,9 @@ func (s *State) explainsAsConsequence(finding diagnose.Finding, before, standing
 
 // correctsGuess reports whether consumers that seemed to crash have turned out to overrun their poll limit. A crash
 // ends a session, but can't keep a member for that long.
-func correctsGuess(was, f diagnose.Finding) bool {
-	isGuess := was.Class == diagnose.CrashLoop && was.Confidence != diagnose.Confirmed
-	return isGuess && f.Class.Trigger() == diagnose.PollInterval && !mayBe(f, diagnose.CrashLoop)
+func correctsGuess(cause, finding diagnose.Finding) bool {
+	isGuess := cause.Class == diagnose.CrashLoop && cause.Confidence != diagnose.Confirmed
+	return isGuess && finding.Class.Trigger() == diagnose.PollInterval && !mayBe(finding, diagnose.CrashLoop)
 }
 
 // beganAfterImprovement reports whether a group was measured healthy after the card's cause last showed, and has

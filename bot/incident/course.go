@@ -29,7 +29,8 @@ type Course struct {
 	// Halt is set from the start of an outage until progress is measured. Resumed is when that progress was measured.
 	Halt    Halt      `json:"halt,omitzero"`
 	Resumed time.Time `json:"resumed,omitzero"`
-	// Extent is how much of the group its latest outage stopped. ExtentChanging is since when checks have measured another.
+	// Extent is how much of the group its latest outage stopped. ExtentChanging is since when checks have measured
+	// another.
 	Extent         Extent    `json:"extent,omitempty"`
 	ExtentChanging time.Time `json:"extent_changing,omitzero"`
 	// LastExtent is what checks have measured since LastExtentSince, whether or not it has become the Extent yet.
@@ -243,8 +244,8 @@ func (s Standing) hasLateBacklogGrown(before Standing) bool {
 	return isLate && isComparable && hasGrown
 }
 
-// goesOnCatchingUp reports whether a backlog still drains. A diagnosis may miss that, because the rates that it compares
-// can include the time in which the backlog built up.
+// goesOnCatchingUp reports whether a backlog still drains. A diagnosis may miss that, because the rates that it
+// compares can include the time in which the backlog built up.
 func (s Standing) goesOnCatchingUp(before Standing) bool {
 	wasCatchingUp := before.Course.Ailed && before.State == diagnose.Well && before.Sign.State == diagnose.Recovering
 	isOnlyBehind := s.Sign.Kind == diagnose.SignBehind && !s.IsUrgent() && !s.isLooping()

@@ -22,8 +22,8 @@ type Done struct {
 	// ByID is the same person's id in Slack.
 	ByID string    `json:"by_id,omitempty"`
 	At   time.Time `json:"at"`
-	// Question is what the step asked, if it asked anything. Found words the Answer as a clause; if the answer is Unknown,
-	// it says what couldn't be told.
+	// Question is what the step asked, if it asked anything. Found words the Answer as a clause; if the answer is
+	// Unknown, it says what couldn't be told.
 	Question string          `json:"question,omitempty"`
 	Answer   diagnose.Answer `json:"answer,omitzero"`
 	Found    string          `json:"found,omitempty"`

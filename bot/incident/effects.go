@@ -87,8 +87,8 @@ type Say struct {
 	// Reason is why people are mentioned. Outage is the first subject that they didn't know of, named as in [Known].
 	Reason MentionReason
 	Outage string
-	// Dismissal is the order that was given, outgrown or taken back. By is who took it back. In a mention, By is who had
-	// acknowledged a lesser trouble.
+	// Dismissal is the order that was given, outgrown or taken back. By is who took it back. In a mention, By is who
+	// had acknowledged a lesser trouble.
 	Dismissal *Dismissal
 	By        string
 	// Plan is the planned work that covers the card, or that its trouble has outlasted.

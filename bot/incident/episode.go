@@ -35,8 +35,8 @@ func (s *State) hasOwnAlertOnUnmeasured() bool {
 	return !s.hasRecovered() && slices.ContainsFunc(s.Alerts, isOnUnmeasured)
 }
 
-// isCutOffFromGroup reports whether the card says that Kafka can't be reached, and its group hasn't been measured since.
-// An alert's end says nothing of either.
+// isCutOffFromGroup reports whether the card says that Kafka can't be reached, and its group hasn't been measured
+// since. An alert's end says nothing of either.
 func (s *State) isCutOffFromGroup() bool {
 	if s.hasRecovered() || s.cause().Class != diagnose.KafkaUnreachable || !s.Lead.isGroup() {
 		return false

@@ -34,7 +34,8 @@ func extentOf(sign diagnose.Sign) Extent {
 // the consumers that still worked, and lets one that hangs take a record.
 const restartWithin = 150 * time.Second
 
-// followExtent updates the extent from the sign of a stopped group. A new extent counts once it has outlasted a restart.
+// followExtent updates the extent from the sign of a stopped group. A new extent counts once it has outlasted a
+// restart.
 func (c *Course) followExtent(s diagnose.Sign, now time.Time) {
 	seen := extentOf(s)
 	if seen != c.LastExtent {

@@ -12,7 +12,8 @@ import (
 
 // Fix tracks whether the change that the card's playbook advises was made, and has worked.
 type Fix struct {
-	// Setting is the advised setting, and Of the subject that has it. Was is its value during the trouble, Now its latest.
+	// Setting is the advised setting, and Of the subject that has it. Was is its value during the trouble, Now its
+	// latest.
 	Of      string `json:"of,omitempty"`
 	Setting string `json:"setting,omitempty"`
 	Was     string `json:"was,omitempty"`

@@ -109,16 +109,16 @@ func (c *verdictScene) provisional() *verdictScene {
 	c.was().Confidence = diagnose.Provisional
 	return c
 }
-func (c *verdictScene) likely() *verdictScene                      { c.f().Confidence = diagnose.Likely; return c }
-func (c *verdictScene) unrelated() *verdictScene                   { c.f().Unrelated = true; return c }
-func (c *verdictScene) state(v diagnose.HealthState) *verdictScene { c.x.State = v; return c }
-func (c *verdictScene) well() *verdictScene                        { return c.state(diagnose.Well) }
-func (c *verdictScene) sign(k diagnose.SignKind) *verdictScene     { c.x.Sign.Kind = k; return c }
-func (c *verdictScene) evicted(d time.Duration) *verdictScene      { c.x.Evicted = at(-d); return c }
-func (c *verdictScene) loops() *verdictScene                       { c.x.Period = 5 * m; return c }
-func (c *verdictScene) remedy() *verdictScene                      { c.x.Remedy = true; return c }
-func (c *verdictScene) neverAiled() *verdictScene                  { c.lead().Course.Ailed = false; return c }
-func (c *verdictScene) hadStopped() *verdictScene                  { c.lead().Course.Stopped = at(-h); return c }
+func (c *verdictScene) likely() *verdictScene                              { c.f().Confidence = diagnose.Likely; return c }
+func (c *verdictScene) unrelated() *verdictScene                           { c.f().Unrelated = true; return c }
+func (c *verdictScene) standingState(v diagnose.HealthState) *verdictScene { c.x.State = v; return c }
+func (c *verdictScene) well() *verdictScene                                { return c.standingState(diagnose.Well) }
+func (c *verdictScene) sign(k diagnose.SignKind) *verdictScene             { c.x.Sign.Kind = k; return c }
+func (c *verdictScene) evicted(d time.Duration) *verdictScene              { c.x.Evicted = at(-d); return c }
+func (c *verdictScene) loops() *verdictScene                               { c.x.Period = 5 * m; return c }
+func (c *verdictScene) remedy() *verdictScene                              { c.x.Remedy = true; return c }
+func (c *verdictScene) neverAiled() *verdictScene                          { c.lead().Course.Ailed = false; return c }
+func (c *verdictScene) hadStopped() *verdictScene                          { c.lead().Course.Stopped = at(-h); return c }
 func (c *verdictScene) halted() *verdictScene {
 	c.lead().Course.Halt.Kind = diagnose.SignStalled
 	return c
@@ -281,7 +281,7 @@ func TestOpenCardKeepsOrReplacesItsCause(t *testing.T) {
 		{"a better explanation", g(diagnose.SlowBatch, diagnose.PollInterval).with(urgent), "new shown urgency=act-now"},
 		{"an effect only gives its urgency", g(diagnose.PollInterval, diagnose.GroupWithoutMembers).with(urgent), "!new !shown urgency=act-now !present"},
 		{"an effect that needs its own steps", g(diagnose.CrashLoop, diagnose.BrokerDown), "!new present"},
-		{"a gap in the evidence", g(diagnose.SlowBatch, diagnose.PollInterval).state(diagnose.HealthUnknown), "!new !shown"},
+		{"a gap in the evidence", g(diagnose.SlowBatch, diagnose.PollInterval).standingState(diagnose.HealthUnknown), "!new !shown"},
 		{"the evicted member is back", g(diagnose.PollInterval, diagnose.PollInterval).well().with(func(c *verdictScene) { c.x.Urgency = diagnose.CanWait }), "new shown urgency=can-wait"},
 		{"after an outage that is only its cause", g(diagnose.PollInterval, diagnose.PollInterval).well().hadStopped(), "new !shown"},
 	})
@@ -315,12 +315,12 @@ func TestRelapseOrLateAlertAfterTheEnd(t *testing.T) {
 		{"a loss at the recovery", same().well().evicted(5*m + 29*s), "relapse"},
 		{"a loss that was known", same().well().evicted(m).with(func(c *verdictScene) { c.lead().Evicted = at(-m) }), "!relapse"},
 		{"an old loss is new to a harmless card", harmless(diagnose.Quiet).evicted(h).over(), "open !relapse new shown"},
-		{"unmeasured and more urgent", same().state("").urgency(diagnose.ActNow), "relapse"},
-		{"unmeasured and as urgent", same().state(""), "!relapse"},
-		{"more urgent on another subject", same().state("").urgency(diagnose.ActNow).about("broker 1"), "!relapse"},
+		{"unmeasured and more urgent", same().standingState("").urgency(diagnose.ActNow), "relapse"},
+		{"unmeasured and as urgent", same().standingState(""), "!relapse"},
+		{"more urgent on another subject", same().standingState("").urgency(diagnose.ActNow).about("broker 1"), "!relapse"},
 		{"more urgent and measured well", same().well().urgency(diagnose.ActNow), "!relapse"},
-		{"an alert brings trouble to a harmless card", harmless(diagnose.CrashLoop).state(diagnose.Unwell).waking(), "relapse"},
-		{"an alert that health can't answer", quiet().state(diagnose.HealthUnknown).waking().fires("critical"), "relapse"},
+		{"an alert brings trouble to a harmless card", harmless(diagnose.CrashLoop).standingState(diagnose.Unwell).waking(), "relapse"},
+		{"an alert that health can't answer", quiet().standingState(diagnose.HealthUnknown).waking().fires("critical"), "relapse"},
 		{"an alert on a harmless card", harmless(diagnose.Quiet).waking().fires("critical"), "relapse"},
 		{"an alert on a healthy group moves", quiet().waking().fires("critical"), "!relapse split over edit !waking"},
 		{"a late alert stays", quiet().waking().fires("warning"), "!relapse !split edit !waking"},

@@ -27,7 +27,11 @@ func (s Standing) differsInEvictions(other Standing) bool {
 // areKnownToDiffer reports whether two values differ, and neither is zero.
 func areKnownToDiffer[T comparable](a, b T) bool { return cmp.Or(a, b) != cmp.Or(b, a) }
 
-var backlogOf = map[diagnose.Batches]diagnose.Answer{diagnose.BatchesFull: diagnose.Yes, diagnose.BatchesSmall: diagnose.No}
+// backlogOf says whether a member had a backlog, by the size of its batches.
+var backlogOf = map[diagnose.Batches]diagnose.Answer{
+	diagnose.BatchesFull:  diagnose.Yes,
+	diagnose.BatchesSmall: diagnose.No,
+}
 
 // readLoop takes from the group's findings the period of its evictions, whether its batches are full, and when it was
 // last redeployed.

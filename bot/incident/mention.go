@@ -58,7 +58,8 @@ func (k *Known) forget(x Standing) {
 	k.Outages = slices.DeleteFunc(k.Outages, func(name string) bool { return name == x.outageName() })
 }
 
-// mentionReadWithin is how long people take to open the card after a mention. They also see a group that joins it by then.
+// mentionReadWithin is how long people take to open the card after a mention. They also see a group that joins it by
+// then.
 const mentionReadWithin = 8 * time.Second
 
 // maxCalls bounds the mentions of one outage while no alert fires.
@@ -261,8 +262,8 @@ func (s *State) isInvolved() bool {
 }
 
 // reviewKnown updates what people know. It carries that over to a relapse, once the cause is known to be the same and
-// the urgency no higher. Within an occurrence it follows the cause, drops the outages that are over, and adds the groups
-// that had already stopped when the last mention came.
+// the urgency no higher. Within an occurrence it follows the cause, drops the outages that are over, and adds the
+// groups that had already stopped when the last mention came.
 func (m *move) reviewKnown() {
 	state := &m.state
 	known := &state.Known
@@ -358,8 +359,8 @@ func (Released) apply(m *move) {
 	m.state.AckedID = ""
 }
 
-// hasJustResumed reports whether every urgent subject is a group that commits again, so that the next checks may end its
-// outage.
+// hasJustResumed reports whether every urgent subject is a group that commits again, so that the next checks may end
+// its outage.
 func (s *State) hasJustResumed() bool {
 	isStillStopped := func(x Standing) bool { return x.IsUrgent() && !x.commitsAgain() }
 	return s.Ailed() && !slices.ContainsFunc(s.listAiled(), isStillStopped)

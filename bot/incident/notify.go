@@ -163,19 +163,21 @@ func (m *move) mayBeJob(troubled ailing) bool {
 		return false
 	}
 
-	wasSuspected := state.Mention.Reason == QuietMayBeJob || state.findOutage(standing.Cluster, troubled.subject).Hold.Reason == HoldMayBeJob
+	lastHold := state.findOutage(standing.Cluster, troubled.subject).Hold
+	wasSuspected := state.Mention.Reason == QuietMayBeJob || lastHold.Reason == HoldMayBeJob
 	if wasSuspected && standing.commitsAgain() {
 		return true
 	}
 
-	closedBeforeStart := standing.Traits.ClosedNormally && standing.Sign.Kind == diagnose.SignUnread && standing.Sign.Since.Before(m.policy.FirstStart)
+	hasClosedNormally := standing.Traits.ClosedNormally && standing.Evicted.IsZero()
+	wasEmptyAtStart := standing.Sign.Kind == diagnose.SignUnread && standing.Sign.Since.Before(m.policy.FirstStart)
 	isAlerted := state.hasFiring(func(alert Alert) bool { return !alert.IsOwn() && state.isAlertOn(alert, troubled) })
 
-	return closedBeforeStart && standing.Evicted.IsZero() && !isAlerted
+	return hasClosedNormally && wasEmptyAtStart && !isAlerted
 }
 
-// isInhibited reports whether Alertmanager inhibits the card's alerts. That mutes the outages that the card had when the
-// inhibition was first seen, but no further one.
+// isInhibited reports whether Alertmanager inhibits the card's alerts. That mutes the outages that the card had when
+// the inhibition was first seen, but no further one.
 func (m *move) isInhibited(a ailing) bool {
 	isFirst := len(m.state.Known.Outages) == 0
 	return m.state.Inhibited() && (isFirst || !a.isNews(m.state.Known))

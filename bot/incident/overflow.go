@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Nobody can close or mute a card that gathers alerts as a whole. An order is for one subject, which leaves the card first.
+// Nobody can close or mute a gathering card as a whole. An order is for one subject, which leaves the card first.
 
 // TakenOff takes a subject off a card that gathers alerts, and resolves its page.
 type TakenOff struct {
@@ -61,8 +61,8 @@ func (e MentionCarried) apply(m *move) {
 
 // dropGathered removes the alerts and measurements of the subjects that fit.
 func (m *move) dropGathered(fits func(cluster string, sub Subject) bool) {
-	s := &m.state
-	s.Alerts = slices.DeleteFunc(s.Alerts, func(a Alert) bool { return fits(a.Cluster, a.Subject) })
-	s.Standings = slices.DeleteFunc(s.Standings, func(x Standing) bool { return fits(x.Cluster, x.Subject) })
+	state := &m.state
+	state.Alerts = slices.DeleteFunc(state.Alerts, func(a Alert) bool { return fits(a.Cluster, a.Subject) })
+	state.Standings = slices.DeleteFunc(state.Standings, func(x Standing) bool { return fits(x.Cluster, x.Subject) })
 	m.requestEdit()
 }

@@ -128,7 +128,8 @@ func (m *move) handOverSubjects(leaving []Subject) {
 	m.checkNow = !state.isOver() // the card may show the diagnosis of a subject that has left
 }
 
-// OthersTold lists the other channels that were told that the incident holds up their groups, and not yet that it is over.
+// OthersTold lists the other channels that were told that the incident holds up their groups, and not yet that it is
+// over.
 type OthersTold struct{ Channels []string }
 
 func (e OthersTold) apply(m *move) { m.state.ToldChannels = e.Channels }

@@ -123,12 +123,14 @@ func (m *move) endsPage(page Page, troubled []ailing) bool {
 		return m.findPlanOf(troubled[i]) != nil
 	}
 
-	hasAlert := slices.ContainsFunc(state.Alerts, func(a Alert) bool { return a.Cluster == cluster && a.Subject == page.Subject })
+	hasAlert := slices.ContainsFunc(state.Alerts, func(a Alert) bool {
+		return a.Cluster == cluster && a.Subject == page.Subject
+	})
 	isOnCard := hasAlert || (page.Subject.isGroup() && state.About(page.Subject))
 
-	switch x := state.standingOf(cluster, page.Subject); {
-	case !x.At.IsZero():
-		return state.hasRecoveredAlone(x)
+	switch standing := state.standingOf(cluster, page.Subject); {
+	case !standing.At.IsZero():
+		return state.hasRecoveredAlone(standing)
 	case state.Gathers(), !page.Subject.Wide(): // not measured here yet
 		return !isOnCard
 	}
@@ -177,7 +179,8 @@ func (m *move) beginPage(troubled ailing, severity PageSeverity) {
 		}
 	}
 
-	state.Pages = slices.DeleteFunc(state.Pages, func(p Page) bool { return p.PageLabels == labels }) // its end would end this one
+	// An ended page with the same labels has to go: repeating its end would end the new one.
+	state.Pages = slices.DeleteFunc(state.Pages, func(p Page) bool { return p.PageLabels == labels })
 	state.Pages = append(state.Pages, Page{PageLabels: labels, Began: m.now})
 }
 
@@ -227,8 +230,11 @@ const OwnSeries = "kafka_oncall_"
 // leavesPagingToTheBot reports whether the bot has raised an alert, by itself or through a rule on its metrics, or
 // whether it is a shipped warning, which pages nobody.
 func (a Alert) leavesPagingToTheBot() bool {
-	isRaisedByBot := a.Watcher || a.Local || a.ReadsBot || strings.Contains(a.Expression, OwnSeries)
-	return isRaisedByBot || (a.Shipped && a.Rank() < WorstRank)
+	readsBotsMetrics := a.ReadsBot || strings.Contains(a.Expression, OwnSeries)
+	isRaisedByBot := a.Watcher || a.Local || readsBotsMetrics
+	isShippedWarning := a.Shipped && a.Rank() < WorstRank
+
+	return isRaisedByBot || isShippedWarning
 }
 
 // isMereWarning reports whether an alert has a severity below the worst. One without any may well have paged.

@@ -32,8 +32,8 @@ func causeOf(finding diagnose.Finding) Cause {
 	return Cause{Class: finding.Class, Subject: finding.Subject, Shift: shift}
 }
 
-// namesCause reports whether a finding names a cause. A deploy is none: a diagnosis leads with it only while it finds no
-// trouble.
+// namesCause reports whether a finding names a cause. A deploy is none: a diagnosis leads with it only while it finds
+// no trouble.
 func namesCause(f diagnose.Finding) bool {
 	return f.Class.Decides() && f.Class != diagnose.RollingDeploy
 }
@@ -120,9 +120,9 @@ func (m *move) keepCause(diagnosis diagnose.Diagnosis, standing Standing) {
 }
 
 // forgetsLoop reports whether a finding tells of a loop's last loss alone, because the others have left its window.
-func forgetsLoop(was, f diagnose.Finding) bool {
-	isSameLoss := f.Dropout().At.Sub(was.Dropout().At).Abs() < sameEviction
-	return was.Class == f.Class && isSameLoss && countLosses(f) < countLosses(was)
+func forgetsLoop(cause, finding diagnose.Finding) bool {
+	isSameLoss := finding.Dropout().At.Sub(cause.Dropout().At).Abs() < sameEviction
+	return cause.Class == finding.Class && isSameLoss && countLosses(finding) < countLosses(cause)
 }
 
 func countLosses(f diagnose.Finding) float64 {
@@ -171,8 +171,8 @@ type Conclusion struct {
 	Groups int `json:"groups,omitempty"`
 }
 
-// updateConclusion notes the card's conclusion if it differs from that of the evidence in the thread, and reports whether
-// it did. It makes no difference if another group takes the lead, or if certainty falls as evidence ages out.
+// updateConclusion notes the card's conclusion if it differs from that of the evidence in the thread, and reports
+// whether it did. It makes no difference if another group takes the lead, or if certainty falls as evidence ages out.
 func (s *State) updateConclusion() bool {
 	if s.Diagnosis == nil {
 		return false

@@ -26,7 +26,8 @@ type Traits struct {
 	Deleted bool `json:"deleted,omitempty"`
 	// Reader is the kind of software behind the group.
 	Reader diagnose.ReaderKind `json:"reader,omitempty"`
-	// Spare says that a member without partitions has gone: it had nothing to commit, so it seems to have fallen silent.
+	// Spare says that a member without partitions has gone: it had nothing to commit, so it seems to have fallen
+	// silent.
 	Spare bool `json:"spare,omitempty"`
 	// ScaledIn says that the member that went last was the newest, so that no deploy has replaced it.
 	ScaledIn bool `json:"scaled_in,omitempty"`
@@ -56,7 +57,8 @@ type Traits struct {
 	// committed until it left, and that it has no habit as a job.
 	Excused        bool `json:"excused,omitempty"`
 	ClosedNormally bool `json:"closed_normally,omitempty"`
-	// ServedSince is since when the watcher has seen the brokers serve the group, failovers aside. It is zero if they don't.
+	// ServedSince is since when the watcher has seen the brokers serve the group, failovers aside. It is zero if they
+	// don't.
 	ServedSince time.Time `json:"served_since,omitzero"`
 	// Brokers counts all of the cluster's brokers. Restarted are back from a recent restart, and Offline are away.
 	Brokers   int     `json:"brokers,omitempty"`
@@ -208,7 +210,8 @@ func (t *Traits) readBrokers(f *facts.Facts) {
 	}
 }
 
-// hasReturnedSinceLastScrape reports whether the watcher saw a broker come back, and its metrics can't show the start yet.
+// hasReturnedSinceLastScrape reports whether the watcher saw a broker come back, and its metrics can't show the start
+// yet.
 func hasReturnedSinceLastScrape(f *facts.Facts, broker *facts.Broker) bool {
 	lastScrape := broker.Scrapes.Last()
 	if lastScrape.IsZero() {

@@ -43,8 +43,8 @@ func (m *move) reviseVerdict(v verdict) {
 	}
 }
 
-// reviseUrgency changes the urgency of an incident that keeps its cause. Its history gets no entry, as no check has named
-// that cause again.
+// reviseUrgency changes the urgency of an incident that keeps its cause. Its history gets no entry, as no check has
+// named that cause again.
 func (m *move) reviseUrgency(urgency diagnose.Urgency) {
 	state := &m.state
 	cause := state.cause()
@@ -142,8 +142,8 @@ func (s *State) hasShown(fits func(diagnose.Class) bool) bool {
 	return slices.ContainsFunc(s.History, func(v Verdict) bool { return fits(v.Class) && !v.At.Before(s.Since) })
 }
 
-// isMoreUrgent reports whether a finding is more urgent than the previous one. After an unknown urgency only Act now is,
-// and a broker's restart never is.
+// isMoreUrgent reports whether a finding is more urgent than the previous one. After an unknown urgency only Act now
+// is, and a broker's restart never is.
 func isMoreUrgent(previous, current diagnose.Finding) bool {
 	before := urgencyOf(previous)
 	after := urgencyOf(current)
