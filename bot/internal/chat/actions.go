@@ -82,7 +82,7 @@ func listActions() []action {
 		},
 		{
 			button: playbooks.ActionPasteLog, right: gate.ToCheck,
-			openForm: formOnCard((*Chat).layLogForm), submit: (*batch).takeLogForm,
+			openForm: formOnCard((*Chat).buildLogForm), submit: (*batch).takeLogForm,
 			underMore: card.PasteLogLabel, hint: card.PasteLogHint, shownIf: (*Chat).canTakeLog,
 		},
 		{
@@ -95,12 +95,12 @@ func listActions() []action {
 		},
 		{
 			button: playbooks.ActionWrongVerdict, right: gate.ToCorrect,
-			openForm: formOnCard((*Chat).layCorrectionForm), submit: (*batch).takeCorrectionForm,
+			openForm: formOnCard((*Chat).buildCorrectionForm), submit: (*batch).takeCorrectionForm,
 			underMore: "Wrong diagnosis…", hint: "Say what it really was", shownIf: (*Chat).canCorrect,
 		},
 		{
 			button: playbooks.ActionSilence, right: gate.ToMute,
-			openForm: formOnCard((*Chat).laySilenceForm), submit: (*batch).takeSilenceForm,
+			openForm: formOnCard((*Chat).buildSilenceForm), submit: (*batch).takeSilenceForm,
 			underMore: card.SilenceLabel, hint: card.SilenceHint, shownIf: (*Chat).canSilence,
 		},
 		{
@@ -131,7 +131,7 @@ func listActions() []action {
 		// Typed questions.
 		{verb: intent.Diagnose, answer: onSubject(orPeriod((*batch).startDiagnosis))},
 		{verb: intent.History, answer: onSubject(orPeriod((*batch).listHistory))},
-		{verb: intent.Changes, answer: onSubject((*batch).tellChanges)},
+		{verb: intent.Changes, answer: onSubject((*batch).showChanges)},
 		{verb: intent.Postmortem, answer: (*batch).choosePostmortem},
 		{verb: intent.Playbook, answer: (*batch).showPlaybook},
 		{verb: intent.List, answer: (*batch).showList},
@@ -204,12 +204,12 @@ func (a action) metricLabel() string {
 }
 
 // incidentOf returns the id of the incident that a click is about, if it names one.
-func (a action) incidentOf(c slack.Click) string {
+func (a action) incidentOf(click slack.Click) string {
 	const longestID = 64
 
-	id, _, _ := strings.Cut(c.Value, ".")
+	id, _, _ := strings.Cut(click.Value, ".")
 	if a.orderVerb == verbOffer {
-		_, id, _ = splitOrderValue(c.Value)
+		_, id, _ = splitOrderValue(click.Value)
 	}
 
 	if a.namesNoIncident || len(id) > longestID {
@@ -220,12 +220,12 @@ func (a action) incidentOf(c slack.Click) string {
 }
 
 // newButton returns the row's button under an incident's More.
-func (a action) newButton(st incident.State) playbooks.Button {
+func (a action) newButton(state incident.State) playbooks.Button {
 	if a.proposes != "" {
-		return newOrderButton(a.underMore, a.orderVerb, st.ID, string(a.proposes))
+		return newOrderButton(a.underMore, a.orderVerb, state.ID, string(a.proposes))
 	}
 	if a.button == playbooks.ActionWithdraw {
-		return card.NewWithdrawButton(st)
+		return card.NewWithdrawButton(state)
 	}
-	return playbooks.Button{Action: a.button, Label: a.underMore, Value: st.ID, Describe: a.hint}
+	return playbooks.Button{Action: a.button, Label: a.underMore, Value: state.ID, Describe: a.hint}
 }

@@ -15,19 +15,19 @@ import (
 )
 
 // reply answers a command or a mention.
-func (b *batch) reply(c slack.Command, m playbooks.Message) {
-	b.answer(c.ID, outbox.ReplyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, m))
+func (b *batch) reply(cmd slack.Command, message playbooks.Message) {
+	b.enqueueAnswer(cmd.ID, outbox.ReplyTo(cmd.ResponseURL, cmd.ChannelID, cmd.ThreadTS, message))
 }
 
 // tell answers a click with one sentence.
 func (b *batch) tell(id, url, text string) {
 	if url != "" {
-		b.answer(id, outbox.Outgoing{URL: url, Message: card.Sentence(text)})
+		b.enqueueAnswer(id, outbox.Outgoing{URL: url, Message: card.Sentence(text)})
 	}
 }
 
-// answer puts an answer to a person into the outbox.
-func (b *batch) answer(id string, out outbox.Outgoing) {
+// enqueueAnswer puts an answer to a person into the outbox.
+func (b *batch) enqueueAnswer(id string, out outbox.Outgoing) {
 	now := b.Now
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
 		body, err := outbox.Encode(out)
@@ -40,46 +40,46 @@ func (b *batch) answer(id string, out outbox.Outgoing) {
 	})
 }
 
-// silence is how long somebody waits for an answer without a word.
-const silence = time.Second
+// progressNoteDelay is how long somebody waits for an answer without a word.
+const progressNoteDelay = time.Second
 
-// lookingInto says that a question was heard, unless its answer comes first.
-func (b *batch) lookingInto(a worker.Ask) {
-	if a.URL == "" {
+// enqueueProgressNote says that a question was heard, unless its answer comes first.
+func (b *batch) enqueueProgressNote(ask worker.Ask) {
+	if ask.URL == "" {
 		return // a thread that everybody reads gets the answer only
 	}
 
-	now, what := b.Now, aloud(a.Target)
-	if a.Logs {
+	now, what := b.Now, describeTarget(ask.Target)
+	if ask.Logs {
 		what = "these logs"
 	}
 
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
-		body, err := outbox.Encode(outbox.Outgoing{URL: a.URL, Message: card.Sentence("I'm looking into " + what + ".")})
+		body, err := outbox.Encode(outbox.Outgoing{URL: ask.URL, Message: card.Sentence("I'm looking into " + what + ".")})
 		if err != nil {
 			return err
 		}
 
-		_, err = tx.Enqueue(ctx, store.Out{Lane: outbox.AnswerLane(a.ID), Thread: "looking " + a.ID, Kind: store.KindRespond, Body: body, Created: now, Due: now.Add(silence)})
+		_, err = tx.Enqueue(ctx, store.Out{Lane: outbox.AnswerLane(ask.ID), Thread: "looking " + ask.ID, Kind: store.KindRespond, Body: body, Created: now, Due: now.Add(progressNoteDelay)})
 		return err
 	})
 }
 
 // cancelProgressNote takes back what was not said yet.
-func (b *batch) cancelProgressNote(a worker.Ask) {
+func (b *batch) cancelProgressNote(ask worker.Ask) {
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
-		return tx.DropKind(ctx, "looking "+a.ID, store.KindRespond)
+		return tx.DropKind(ctx, "looking "+ask.ID, store.KindRespond)
 	})
 }
 
-func aloud(t diagnose.Target) string {
-	if name := inspect.NameTarget(t); name != "cluster" {
+func describeTarget(target diagnose.Target) string {
+	if name := inspect.NameTarget(target); name != "cluster" {
 		return name
 	}
 	return "the cluster"
 }
 
-func who(name, id string) string {
+func nameOrID(name, id string) string {
 	if name != "" {
 		return name
 	}

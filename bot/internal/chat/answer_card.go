@@ -15,139 +15,139 @@ import (
 // One diagnosis can't tell a restart's effect, or an eviction that is over. So an answer raises
 // no alarm over what a card has accounted for.
 
-// findCardThatKnows returns the incident that has accounted for what a diagnosis of a group leads with.
-func (b *batch) findCardThatKnows(t diagnose.Target, d diagnose.Diagnosis) (incident.State, bool) {
-	st, ok := b.FindAbout(t.Cluster, inspect.SubjectOf(t))
-	return st, ok && st.Dismissal == nil && d.Primary().Urgency.Exceeds(diagnose.UrgencyUnknown) && st.Knows(d, d.At)
+// findAccountingCard returns the incident that has accounted for what a diagnosis of a group leads with.
+func (b *batch) findAccountingCard(target diagnose.Target, diagnosis diagnose.Diagnosis) (incident.State, bool) {
+	state, ok := b.FindAbout(target.Cluster, inspect.SubjectOf(target))
+	return state, ok && state.Dismissal == nil && diagnosis.Primary().Urgency.Exceeds(diagnose.UrgencyUnknown) && state.Knows(diagnosis, diagnosis.At)
 }
 
 // measuresOnly reports whether an incident follows the trouble of a target's group, and of no other.
-func measuresOnly(st incident.State, t diagnose.Target) bool {
-	own, _ := st.Target()
-	return t.Group != "" && own.Group == t.Group && st.IsAiling() && st.Dismissal == nil && !st.Gathers() && len(st.Common()) == 0
+func measuresOnly(state incident.State, target diagnose.Target) bool {
+	own, _ := state.Target()
+	return target.Group != "" && own.Group == target.Group && state.IsAiling() && state.Dismissal == nil && !state.Gathers() && len(state.Common()) == 0
 }
 
 // findCardToAnswerWith returns the open incident whose card knows at least as much as an ask's diagnosis. So it is where both
 // have the same check of one group, where the card has accounted for what the ask's check leads with, and whenever the
 // card of the ask's thread is more urgent.
-func (b *batch) findCardToAnswerWith(a worker.Ask) (incident.State, bool) {
-	st, ok := b.Incident(a.Incident)
-	if ok && a.Look == "" && st.Diagnosis != nil && st.IsAiling() {
-		isMoreUrgent := b.chat.Cards.ReadUrgency(st).Exceeds(playbooks.Urgency(a.Diagnosis.Primary()))
-		if isMoreUrgent || measuresOnly(st, a.Target) {
-			return st, true
+func (b *batch) findCardToAnswerWith(ask worker.Ask) (incident.State, bool) {
+	state, ok := b.Incident(ask.Incident)
+	if ok && ask.Look == "" && state.Diagnosis != nil && state.IsAiling() {
+		isMoreUrgent := b.chat.Cards.ReadUrgency(state).Exceeds(playbooks.Urgency(ask.Diagnosis.Primary()))
+		if isMoreUrgent || measuresOnly(state, ask.Target) {
+			return state, true
 		}
 	}
 
-	return b.findCardThatKnows(a.Target, *a.Diagnosis)
+	return b.findAccountingCard(ask.Target, *ask.Diagnosis)
 }
 
 // viewThroughCard answers an ask about an incident's subject. While the trouble lasts, that is the card. Afterwards it is
 // the new check alone, and the incident is listed.
-func (b *batch) viewThroughCard(st incident.State, a worker.Ask) playbooks.View {
-	card := b.chat.Cards.View(st)
-	if st.IsAiling() && !st.HasReleased(inspect.SubjectOf(a.Target)) {
+func (b *batch) viewThroughCard(state incident.State, ask worker.Ask) playbooks.View {
+	card := b.chat.Cards.View(state)
+	if state.IsAiling() && !state.HasReleased(inspect.SubjectOf(ask.Target)) {
 		card.IncidentID = ""
-		card.AnswerID = a.ID
+		card.AnswerID = ask.ID
 		return card
 	}
 
 	listed := playbooks.NewOpenIncident(card)
-	listed.URL = b.LinkTo(b.chat.Loops.Context(), st.ID)
+	listed.URL = b.LinkTo(b.chat.Loops.Context(), state.ID)
 
-	v := playbooks.View{
-		Target:         a.Diagnosis.Target,
-		Diagnosis:      a.Diagnosis,
+	view := playbooks.View{
+		Target:         ask.Diagnosis.Target,
+		Diagnosis:      ask.Diagnosis,
 		IsSettled:      true,
 		EndedIncidents: []playbooks.OpenIncident{listed},
 		LastLook:       b.Now,
-		AnswerID:       a.ID,
+		AnswerID:       ask.ID,
 	}
 
-	if lacksOwnStep(st, a.Diagnosis.Primary()) {
-		return b.chat.Config().Playbooks.Fill(v, nil)
+	if lacksOwnStep(state, ask.Diagnosis.Primary()) {
+		return b.chat.Config().Playbooks.Fill(view, nil)
 	}
 
-	return v
+	return view
 }
 
 // lacksOwnStep reports whether a finding is the eviction of a group whose shared card has another group's step.
-func lacksOwnStep(st incident.State, f diagnose.Finding) bool {
-	return f.Subject != st.Cause().Subject && slices.ContainsFunc(st.Common(), func(x incident.Standing) bool {
-		return x.Subject.String() == f.Subject && x.Course.Trigger != "" && x.Course.Trigger == f.Class.Trigger()
+func lacksOwnStep(state incident.State, finding diagnose.Finding) bool {
+	return finding.Subject != state.Cause().Subject && slices.ContainsFunc(state.Common(), func(x incident.Standing) bool {
+		return x.Subject.String() == finding.Subject && x.Course.Trigger != "" && x.Course.Trigger == finding.Class.Trigger()
 	})
 }
 
-// yieldToCards takes those groups out of a survey's trouble whose cards are green, or look better.
-func (b *batch) yieldToCards(v *playbooks.View) {
-	d := *v.Diagnosis
-	d.Findings, d.Health = slices.Clone(d.Findings), slices.Clone(d.Health)
-	for i, h := range d.Health {
-		st, ok := b.findCalmCard(*v.Diagnosis, h)
+// dropTroubleOfCalmCards takes those groups out of a survey's trouble whose cards are green, or look better.
+func (b *batch) dropTroubleOfCalmCards(view *playbooks.View) {
+	diagnosis := *view.Diagnosis
+	diagnosis.Findings, diagnosis.Health = slices.Clone(diagnosis.Findings), slices.Clone(diagnosis.Health)
+	for i, health := range diagnosis.Health {
+		state, ok := b.findCalmCard(*view.Diagnosis, health)
 		if !ok {
 			continue
 		}
 
-		card := playbooks.NewOpenIncident(b.chat.Cards.View(st))
-		if card.Urgency == diagnose.NothingToDo && !slices.ContainsFunc(v.EndedIncidents, func(x playbooks.OpenIncident) bool { return x.ID == card.ID }) {
-			card.URL = b.LinkTo(b.chat.Loops.Context(), st.ID)
-			v.EndedIncidents = append(v.EndedIncidents, card)
+		card := playbooks.NewOpenIncident(b.chat.Cards.View(state))
+		if card.Urgency == diagnose.NothingToDo && !slices.ContainsFunc(view.EndedIncidents, func(x playbooks.OpenIncident) bool { return x.ID == card.ID }) {
+			card.URL = b.LinkTo(b.chat.Loops.Context(), state.ID)
+			view.EndedIncidents = append(view.EndedIncidents, card)
 		}
 
-		d.Health[i] = forgetLosses(h)
-		d.Findings = slices.DeleteFunc(d.Findings, func(f diagnose.Finding) bool { return f.Subject == h.Subject })
-		if len(d.Findings) == 0 {
-			d.Findings = []diagnose.Finding{{Class: diagnose.Quiet, Subject: h.Subject, Headline: card.Headline, Urgency: diagnose.NothingToDo}}
+		diagnosis.Health[i] = dropMemberLosses(health)
+		diagnosis.Findings = slices.DeleteFunc(diagnosis.Findings, func(finding diagnose.Finding) bool { return finding.Subject == health.Subject })
+		if len(diagnosis.Findings) == 0 {
+			diagnosis.Findings = []diagnose.Finding{{Class: diagnose.Quiet, Subject: health.Subject, Headline: card.Headline, Urgency: diagnose.NothingToDo}}
 		}
 	}
 
-	if d.Primary().Class != v.Diagnosis.Primary().Class || d.Primary().Subject != v.Diagnosis.Primary().Subject {
-		d.Chart, d.Partitions, d.RuledOut, d.Bearing = nil, nil, nil, nil // they were about the finding that led
+	if diagnosis.Primary().Class != view.Diagnosis.Primary().Class || diagnosis.Primary().Subject != view.Diagnosis.Primary().Subject {
+		diagnosis.Chart, diagnosis.Partitions, diagnosis.RuledOut, diagnosis.Bearing = nil, nil, nil, nil // they were about the finding that led
 	}
 
-	v.Diagnosis = &d
+	view.Diagnosis = &diagnosis
 }
 
 // listJustEnded returns a group's incident if it has ended within the hour. The group's diagnosis may show only the restart that
 // fixed it.
-func (b *batch) listJustEnded(t diagnose.Target) []playbooks.OpenIncident {
-	st, ok := b.FindAbout(t.Cluster, inspect.SubjectOf(t))
-	if !ok || t.Group == "" || st.Gathers() || st.Dismissal != nil || !st.Ailed() || !inspect.HasEnded(st) || b.Now.Sub(st.Ended) > time.Hour {
+func (b *batch) listJustEnded(target diagnose.Target) []playbooks.OpenIncident {
+	state, ok := b.FindAbout(target.Cluster, inspect.SubjectOf(target))
+	if !ok || target.Group == "" || state.Gathers() || state.Dismissal != nil || !state.Ailed() || !inspect.HasEnded(state) || b.Now.Sub(state.Ended) > time.Hour {
 		return nil
 	}
-	card := playbooks.NewOpenIncident(b.chat.Cards.View(st))
-	card.URL = b.LinkTo(b.chat.Loops.Context(), st.ID)
+	card := playbooks.NewOpenIncident(b.chat.Cards.View(state))
+	card.URL = b.LinkTo(b.chat.Loops.Context(), state.ID)
 	return []playbooks.OpenIncident{card}
 }
 
-// forgetLosses returns how a group is doing now: a loss of members is past.
-func forgetLosses(h diagnose.Health) diagnose.Health {
-	present := slices.DeleteFunc(slices.Clone(h.Signs), func(s diagnose.Sign) bool { return s.Kind == diagnose.SignMembersLost })
+// dropMemberLosses returns how a group is doing now: a loss of members is past.
+func dropMemberLosses(health diagnose.Health) diagnose.Health {
+	present := slices.DeleteFunc(slices.Clone(health.Signs), func(s diagnose.Sign) bool { return s.Kind == diagnose.SignMembersLost })
 	switch len(present) {
-	case len(h.Signs):
-		return h
+	case len(health.Signs):
+		return health
 	case 0:
-		return diagnose.Health{Subject: h.Subject, State: diagnose.Well, Urgency: diagnose.NothingToDo}
+		return diagnose.Health{Subject: health.Subject, State: diagnose.Well, Urgency: diagnose.NothingToDo}
 	}
 
-	return diagnose.Health{Subject: h.Subject, State: present[0].State, Urgency: present[0].Urgency, Signs: present}
+	return diagnose.Health{Subject: health.Subject, State: present[0].State, Urgency: present[0].Urgency, Signs: present}
 }
 
 // findCalmCard returns the incident that has accounted for what a survey found in a group, if its card asks for nobody.
-func (b *batch) findCalmCard(survey diagnose.Diagnosis, h diagnose.Health) (incident.State, bool) {
-	name, isGroup := subjects.GroupName(h.Subject)
-	if !isGroup || forgetLosses(h).State == diagnose.Unwell {
+func (b *batch) findCalmCard(survey diagnose.Diagnosis, health diagnose.Health) (incident.State, bool) {
+	name, isGroup := subjects.GroupName(health.Subject)
+	if !isGroup || dropMemberLosses(health).State == diagnose.Unwell {
 		return incident.State{}, false
 	}
 
-	own := diagnose.Diagnosis{At: survey.At, HistoryFrom: survey.HistoryFrom, Health: []diagnose.Health{h}}
+	own := diagnose.Diagnosis{At: survey.At, HistoryFrom: survey.HistoryFrom, Health: []diagnose.Health{health}}
 	own.Target = diagnose.Target{Cluster: survey.Target.Cluster, Group: name}
-	for _, f := range survey.Findings {
-		if f.Subject == h.Subject {
-			own.Findings = append(own.Findings, f)
+	for _, finding := range survey.Findings {
+		if finding.Subject == health.Subject {
+			own.Findings = append(own.Findings, finding)
 		}
 	}
 
-	st, ok := b.findCardThatKnows(own.Target, own)
-	return st, ok && !b.chat.Cards.ReadUrgency(st).Exceeds(diagnose.CanWait)
+	state, ok := b.findAccountingCard(own.Target, own)
+	return state, ok && !b.chat.Cards.ReadUrgency(state).Exceeds(diagnose.CanWait)
 }

@@ -16,23 +16,23 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-func (b *batch) newAsk(c typed) *worker.Ask {
+func (b *batch) newAsk(cmd typed) *worker.Ask {
 	return &worker.Ask{
-		ID: b.chat.NewID(), Key: c.ID, User: c.UserID, Channel: c.ChannelID, Thread: c.ThreadTS, URL: c.ResponseURL, Created: b.Now, Intent: c.Intent, Logged: c.Logged,
+		ID: b.chat.NewID(), Key: cmd.ID, User: cmd.UserID, Channel: cmd.ChannelID, Thread: cmd.ThreadTS, URL: cmd.ResponseURL, Created: b.Now, Intent: cmd.Intent, Logged: cmd.Logged,
 	}
 }
 
-// logLeads reports whether pasted lines have the headline: they do unless harm was measured,
+// logHasHeadline reports whether pasted lines have the headline: they do unless harm was measured,
 // since brokers don't see every client's trouble. They do count the errors that a question can name.
-func logLeads(a worker.Ask) bool {
-	if a.Logged == nil || a.Diagnosis == nil {
-		return a.Logged != nil
+func logHasHeadline(ask worker.Ask) bool {
+	if ask.Logged == nil || ask.Diagnosis == nil {
+		return ask.Logged != nil
 	}
 
-	logged := a.Logged.Primary()
-	measured := a.Diagnosis.Primary()
+	logged := ask.Logged.Primary()
+	measured := ask.Diagnosis.Primary()
 
-	switch name := a.Diagnosis.ErrorName; {
+	switch name := ask.Diagnosis.ErrorName; {
 	case playbooks.Urgency(measured).Exceeds(diagnose.UrgencyUnknown), playbooks.Urgency(logged) == diagnose.NothingToDo:
 		return false
 	case name == "":
@@ -45,157 +45,157 @@ func logLeads(a worker.Ask) bool {
 }
 
 // answerAsks answers those who waited for a diagnosis.
-func (b *batch) answerAsks(ctx context.Context, v check.Verdict) {
-	for _, a := range b.ListWaitingFor(v.Job) {
-		id := a.ID
-		a.Done = true
-		a.Diagnosis = v.Diagnosis
-		a.Trouble = v.Trouble
-		a.Near = v.Near
-		a.Started = v.Started
-		b.KeepAsk(&a)
+func (b *batch) answerAsks(ctx context.Context, verdict check.Verdict) {
+	for _, ask := range b.ListWaitingFor(verdict.Job) {
+		id := ask.ID
+		ask.Done = true
+		ask.Diagnosis = verdict.Diagnosis
+		ask.Trouble = verdict.Trouble
+		ask.Near = verdict.Near
+		ask.Started = verdict.Started
+		b.KeepAsk(&ask)
 
-		if a.Order != nil {
-			b.resumeOrder(ctx, a)
+		if ask.Order != nil {
+			b.resumeOrder(ctx, ask)
 			continue
 		}
 
-		b.cancelProgressNote(a)
-		if st, ok := b.Incident(a.Incident); ok && len(a.Questions) > 0 {
-			b.answer(id, outbox.ReplyTo(a.URL, a.Channel, a.Thread, b.answerQuestions(ctx, st, a.Questions)))
+		b.cancelProgressNote(ask)
+		if state, ok := b.Incident(ask.Incident); ok && len(ask.Questions) > 0 {
+			b.enqueueAnswer(id, outbox.ReplyTo(ask.URL, ask.Channel, ask.Thread, b.answerQuestions(ctx, state, ask.Questions)))
 			continue
 		}
 
-		out := outbox.ReplyTo(a.URL, a.Channel, a.Thread, b.answerMessage(a))
-		if a.Logs {
-			out = outbox.ReplyTo("", a.Channel, a.Thread, out.Message)
-			out.Instead = a.URL
-			if st, ok := b.threadOf(ctx, slack.Command{ID: id, ChannelID: a.Channel, ThreadTS: a.Thread}, slack.Query{}); ok && v.Diagnosis != nil && takesLogs(st, v.LogText) {
-				b.checkRefusal = a.CheckRefusal
-				b.takeLog(st, v.LogText, person{a.UserName, a.User}, addressee{id, out})
+		out := outbox.ReplyTo(ask.URL, ask.Channel, ask.Thread, b.answerMessage(ask))
+		if ask.Logs {
+			out = outbox.ReplyTo("", ask.Channel, ask.Thread, out.Message)
+			out.Instead = ask.URL
+			if state, ok := b.findThreadIncident(ctx, slack.Command{ID: id, ChannelID: ask.Channel, ThreadTS: ask.Thread}, slack.Query{}); ok && verdict.Diagnosis != nil && takesLogs(state, verdict.LogText) {
+				b.checkRefusal = ask.CheckRefusal
+				b.takeLog(state, verdict.LogText, person{ask.UserName, ask.User}, addressee{id, out})
 				continue
 			}
 		}
 
-		b.answer(id, out)
+		b.enqueueAnswer(id, out)
 	}
 }
 
 // answerView is what an answer shows.
-func (b *batch) answerView(a worker.Ask) playbooks.View {
-	target := a.Target
-	if a.Diagnosis != nil && a.Diagnosis.Target.Cluster != "" {
-		target = a.Diagnosis.Target
+func (b *batch) answerView(ask worker.Ask) playbooks.View {
+	target := ask.Target
+	if ask.Diagnosis != nil && ask.Diagnosis.Target.Cluster != "" {
+		target = ask.Diagnosis.Target
 	}
 
-	v := playbooks.View{Target: target, Diagnosis: a.Diagnosis, Trouble: a.Trouble, LastLook: b.Now, AnswerID: a.ID}
-	if logLeads(a) {
-		v.Diagnosis = a.Logged
-		v.Trouble = ""
+	view := playbooks.View{Target: target, Diagnosis: ask.Diagnosis, Trouble: ask.Trouble, LastLook: b.Now, AnswerID: ask.ID}
+	if logHasHeadline(ask) {
+		view.Diagnosis = ask.Logged
+		view.Trouble = ""
 	}
 
-	if d := a.Diagnosis; d != nil && a.Since == 0 && !logLeads(a) {
-		cardsAnswerIt := d.ErrorName == "" // a card's findings aren't ordered by the error
-		if st, ok := b.findCardToAnswerWith(a); ok && cardsAnswerIt && b.chat.Config().IsSpokenOf(st, a.Channel) {
-			return b.viewThroughCard(st, a)
+	if diagnosis := ask.Diagnosis; diagnosis != nil && ask.Since == 0 && !logHasHeadline(ask) {
+		cardsAnswerIt := diagnosis.ErrorName == "" // a card's findings aren't ordered by the error
+		if state, ok := b.findCardToAnswerWith(ask); ok && cardsAnswerIt && b.chat.Config().IsSpokenOf(state, ask.Channel) {
+			return b.viewThroughCard(state, ask)
 		}
 
-		if d.Survey.Groups > 0 && cardsAnswerIt {
-			b.yieldToCards(&v)
+		if diagnosis.Survey.Groups > 0 && cardsAnswerIt {
+			b.dropTroubleOfCalmCards(&view)
 		}
 
-		v.EndedIncidents = slices.DeleteFunc(append(v.EndedIncidents, b.listJustEnded(a.Target)...), func(x playbooks.OpenIncident) bool {
-			st, _ := b.Incident(x.ID)
-			return !b.chat.Config().IsSpokenOf(st, a.Channel)
+		view.EndedIncidents = slices.DeleteFunc(append(view.EndedIncidents, b.listJustEnded(ask.Target)...), func(x playbooks.OpenIncident) bool {
+			state, _ := b.Incident(x.ID)
+			return !b.chat.Config().IsSpokenOf(state, ask.Channel)
 		})
 	}
 
-	if !a.Logs && a.Look != "" {
-		v.OpenIncidents = b.chat.listOpenIncidents(context.Background(), b.listShownIn(a.Channel), target, a.Diagnosis)
+	if !ask.Logs && ask.Look != "" {
+		view.OpenIncidents = b.chat.listOpenIncidents(context.Background(), b.listShownIn(ask.Channel), target, ask.Diagnosis)
 	}
 
-	if d, hidden := b.chat.Config().HidePrivateLead(v.Diagnosis, a.Channel); hidden && !a.Logs && !logLeads(a) {
-		v.Diagnosis = &d
-		return v
+	if diagnosis, hidden := b.chat.Config().HidePrivateLead(view.Diagnosis, ask.Channel); hidden && !ask.Logs && !logHasHeadline(ask) {
+		view.Diagnosis = &diagnosis
+		return view
 	}
 
-	return b.chat.Config().Playbooks.Fill(v, nil)
+	return b.chat.Config().Playbooks.Fill(view, nil)
 }
 
 // answerMessage is the private answer, with its buttons.
-func (b *batch) answerMessage(a worker.Ask) playbooks.Message {
-	v := b.answerView(a)
-	m := playbooks.Answer(v)
-	if !logLeads(a) {
-		m = b.chat.Cards.AddCluster(m, v.Target.Cluster)
+func (b *batch) answerMessage(ask worker.Ask) playbooks.Message {
+	view := b.answerView(ask)
+	message := playbooks.Answer(view)
+	if !logHasHeadline(ask) {
+		message = b.chat.Cards.AddCluster(message, view.Target.Cluster)
 	}
 
-	if hasSecondOpinion(a) {
-		m.Details = slices.Insert(m.Details, 0, describeSecondOpinion(a))
+	if hasSecondOpinion(ask) {
+		message.Details = slices.Insert(message.Details, 0, describeSecondOpinion(ask))
 	}
 
-	if a.Intent != nil {
-		m = a.Intent.Frame(m, b.chat.Config().Playbooks)
-		if a.Intent.Restart && a.Diagnosis != nil {
-			m.Summary = slices.Concat(playbooks.T(a.Intent.DescribeRestart(a.Started, a.Created)+" "), m.Summary)
+	if ask.Intent != nil {
+		message = ask.Intent.Frame(message, b.chat.Config().Playbooks)
+		if ask.Intent.Restart && ask.Diagnosis != nil {
+			message.Summary = slices.Concat(playbooks.T(ask.Intent.DescribeRestart(ask.Started, ask.Created)+" "), message.Summary)
 		}
 	}
 
-	m = addChoices(a, m)
+	message = addChoices(ask, message)
 	lessons, _ := b.ReadLessons(b.chat.Loops.Context()) // the answer is right without them
-	if l, ok := lessons[routing.Ref{Cluster: v.Target.Cluster, Group: v.Target.Group}]; ok {
-		m.Footer = append(m.Footer, append(playbooks.T("This group:"), b.chat.describeTaught(l)...))
+	if override, ok := lessons[routing.Ref{Cluster: view.Target.Cluster, Group: view.Target.Group}]; ok {
+		message.Footer = append(message.Footer, append(playbooks.T("This group:"), b.chat.describeStoredOverride(override)...))
 	}
 
-	b.noteExpected(&m, v, lessons, a.Channel)
-	linked := (a.Diagnosis != nil && len(v.OpenIncidents) > 0) || v.IsSettled
-	if line := b.openIncident(a); line != nil && !linked {
-		m.Footer = append(m.Footer, line)
+	b.noteExpected(&message, view, lessons, ask.Channel)
+	linked := (ask.Diagnosis != nil && len(view.OpenIncidents) > 0) || view.IsSettled
+	if line := b.describeIncidentLink(ask); line != nil && !linked {
+		message.Footer = append(message.Footer, line)
 	}
 
-	return m
+	return message
 }
 
 // hasSecondOpinion reports whether both pasted lines and the cluster were judged. Lines that leave their error's
 // cause open add nothing once the brokers were asked about it.
-func hasSecondOpinion(a worker.Ask) bool {
-	if a.Logged == nil || a.Look == "" {
+func hasSecondOpinion(ask worker.Ask) bool {
+	if ask.Logged == nil || ask.Look == "" {
 		return false
 	}
 
-	lookedForError := a.Diagnosis != nil && a.Diagnosis.ErrorName != ""
-	return !lookedForError || logLeads(a) || a.Logged.Primary().Class.Decides()
+	lookedForError := ask.Diagnosis != nil && ask.Diagnosis.ErrorName != ""
+	return !lookedForError || logHasHeadline(ask) || ask.Logged.Primary().Class.Decides()
 }
 
 // describeSecondOpinion tells the one of log and cluster that doesn't have the headline.
-func describeSecondOpinion(a worker.Ask) playbooks.Detail {
+func describeSecondOpinion(ask worker.Ask) playbooks.Detail {
 	title := "The lines alone:"
-	v := playbooks.View{Diagnosis: a.Logged}
-	if logLeads(a) {
-		title = say.Upper(inspect.NameTarget(a.Target)) + " now:"
-		v = playbooks.View{Target: a.Target, Diagnosis: a.Diagnosis, Trouble: a.Trouble}
+	view := playbooks.View{Diagnosis: ask.Logged}
+	if logHasHeadline(ask) {
+		title = say.Upper(inspect.NameTarget(ask.Target)) + " now:"
+		view = playbooks.View{Target: ask.Target, Diagnosis: ask.Diagnosis, Trouble: ask.Trouble}
 	}
 
-	m := playbooks.Answer(v)
-	text := append(playbooks.T(say.Sentence(m.Headline().String())+" "), m.Summary...)
-	if v.Diagnosis != nil && v.Diagnosis.ErrorNote != "" {
-		text = slices.Concat(text, playbooks.T(" "), m.Also)
+	message := playbooks.Answer(view)
+	text := append(playbooks.T(say.Sentence(message.Headline().String())+" "), message.Summary...)
+	if view.Diagnosis != nil && view.Diagnosis.ErrorNote != "" {
+		text = slices.Concat(text, playbooks.T(" "), message.Also)
 	}
 
 	return playbooks.Detail{Title: title, Text: text}
 }
 
-// openIncident is the line that leads to the incident's thread, for those who did
+// describeIncidentLink is the line that leads to the incident's thread, for those who did
 // not ask there.
-func (b *batch) openIncident(a worker.Ask) playbooks.Rich {
-	if a.Incident == "" {
+func (b *batch) describeIncidentLink(ask worker.Ask) playbooks.Rich {
+	if ask.Incident == "" {
 		return nil
 	}
 
 	line := playbooks.Rich{{Text: "This belongs to an incident"}}
-	th, ok, err := b.chat.Store.Thread(context.Background(), a.Incident)
+	th, ok, err := b.chat.Store.Thread(context.Background(), ask.Incident)
 	if err == nil && ok {
-		if a.Thread != "" && a.Thread == th.RootTS {
+		if ask.Thread != "" && ask.Thread == th.RootTS {
 			return nil
 		}
 		if link := b.chat.Workspace.Permalink(th.Channel, th.RootTS); link != "" {
@@ -203,36 +203,36 @@ func (b *batch) openIncident(a worker.Ask) playbooks.Rich {
 		}
 	}
 
-	return append(line, playbooks.Span{Text: " (" + a.Incident + ")."})
+	return append(line, playbooks.Span{Text: " (" + ask.Incident + ")."})
 }
 
 // share shows an answer to everybody in the channel, once.
-func (b *batch) share(ctx context.Context, c pressed) string {
-	a, ok := b.findAskIn(ctx, c.Value, c.ChannelID)
+func (b *batch) share(ctx context.Context, click pressed) string {
+	ask, ok := b.findAskIn(ctx, click.Value, click.ChannelID)
 	switch {
 	case !ok:
-		b.tell(c.ID, c.ResponseURL, "That answer is not kept any more. Please ask again.")
+		b.tell(click.ID, click.ResponseURL, "That answer is not kept any more. Please ask again.")
 		return "unknown"
-	case a.Shared:
+	case ask.Shared:
 		return "repeated"
-	case !a.Done:
+	case !ask.Done:
 		return "ignored"
 	}
 
-	out := *a
+	out := *ask
 	out.Shared = true
 	b.KeepAsk(&out)
-	m := b.answerMessage(out)
-	m.Buttons = outbox.WithoutShare(m.Buttons)
-	m.Footer = append(m.Footer, playbooks.Rich{{Text: "asked and shared by "}, playbooks.Somebody(who(c.UserName, c.UserID), c.UserID)})
-	b.answer("share "+a.ID, outbox.Outgoing{URL: c.ResponseURL, Message: m, Options: slack.ResponseOptions{InChannel: true}, Channel: c.ChannelID})
+	message := b.answerMessage(out)
+	message.Buttons = outbox.WithoutShare(message.Buttons)
+	message.Footer = append(message.Footer, playbooks.Rich{{Text: "asked and shared by "}, playbooks.Somebody(nameOrID(click.UserName, click.UserID), click.UserID)})
+	b.enqueueAnswer("share "+ask.ID, outbox.Outgoing{URL: click.ResponseURL, Message: message, Options: slack.ResponseOptions{InChannel: true}, Channel: click.ChannelID})
 
 	return "ok"
 }
 
-// about is the open incident on a group, a broker or a topic. An answer about the cluster
+// findOpenIncident is the open incident on a group, a broker or a topic. An answer about the cluster
 // lists all of its incidents instead.
-func (b *batch) about(t diagnose.Target) (incident.State, bool) {
-	st, ok := b.FindAbout(t.Cluster, inspect.SubjectOf(t))
-	return st, ok && st.Phase != incident.Resolved && !t.IsCluster()
+func (b *batch) findOpenIncident(target diagnose.Target) (incident.State, bool) {
+	state, ok := b.FindAbout(target.Cluster, inspect.SubjectOf(target))
+	return state, ok && state.Phase != incident.Resolved && !target.IsCluster()
 }

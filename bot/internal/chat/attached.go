@@ -10,24 +10,24 @@ import (
 )
 
 // takeAttached has the files of a mention read, as if somebody had chosen "Diagnose these logs" on its message.
-func (ch *Chat) takeAttached(ctx context.Context, c slack.Command, hasPastedLines bool) error {
-	c = ch.addUserName(ctx, c)
+func (ch *Chat) takeAttached(ctx context.Context, cmd slack.Command, hasPastedLines bool) error {
+	cmd = ch.addUserName(ctx, cmd)
 	message := slack.Shortcut{
-		ID:        "files of " + c.ID,
+		ID:        "files of " + cmd.ID,
 		Name:      slack.ShortcutLogs,
-		ChannelID: c.ChannelID,
-		ThreadTS:  c.ThreadTS,
-		Files:     c.Attached.Files,
-		UserID:    c.UserID,
-		UserName:  c.UserName,
+		ChannelID: cmd.ChannelID,
+		ThreadTS:  cmd.ThreadTS,
+		Files:     cmd.Attached.Files,
+		UserID:    cmd.UserID,
+		UserName:  cmd.UserName,
 	}
 
 	// A person's own words would pass for a log line if they name an error.
 	if hasPastedLines {
-		message.Text = c.Plain()
+		message.Text = cmd.Plain()
 	}
 
-	return ch.keepShared(ctx, message)
+	return ch.storeShortcut(ctx, message)
 }
 
 func (c typed) hasPastedLines() bool { return c.Intent != nil && c.Intent.Pasted }

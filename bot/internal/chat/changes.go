@@ -12,44 +12,44 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// tellChanges answers "what changed?" about any subject and span. In a thread, without a name, that is the incident's subject.
-func (b *batch) tellChanges(ctx context.Context, asked typed, q slack.Query) string {
-	c := asked.Command
-	in := *asked.Intent
-	t, ok := b.resolveTarget(c, targetOf(q))
+// showChanges answers "what changed?" about any subject and span. In a thread, without a name, that is the incident's subject.
+func (b *batch) showChanges(ctx context.Context, asked typed, query slack.Query) string {
+	cmd := asked.Command
+	reading := *asked.Intent
+	target, ok := b.resolveTarget(cmd, targetOf(query))
 	if !ok {
 		return "cluster"
 	}
 
-	if in.Unknown != "" { // a topic that was deleted is the one name that the cluster lacks and the journal has
-		t = diagnose.Target{Cluster: t.Cluster, Topic: in.Unknown}
-	} else if here, inThread := b.threadOf(ctx, c, slack.Query{}); inThread && t.IsCluster() && here.Cluster == t.Cluster {
-		t, _ = here.Target()
+	if reading.Unknown != "" { // a topic that was deleted is the one name that the cluster lacks and the journal has
+		target = diagnose.Target{Cluster: target.Cluster, Topic: reading.Unknown}
+	} else if here, inThread := b.findThreadIncident(ctx, cmd, slack.Query{}); inThread && target.IsCluster() && here.Cluster == target.Cluster {
+		target, _ = here.Target()
 	}
 
 	var from, to time.Time
-	if in.Past != nil {
-		from = in.Past.From
-		to = in.Past.To
+	if reading.Past != nil {
+		from = reading.Past.From
+		to = reading.Past.To
 	}
 
-	report, err := b.chat.Journals.Search(ctx, t, from, to)
+	report, err := b.chat.Journals.Search(ctx, target, from, to)
 	if err != nil {
-		b.chat.Log.Error("the change log could not be read", "command_id", c.ID, "error", err)
-		b.reply(c, card.Sentence("I couldn't read my change log; my log has the reason."))
+		b.chat.Log.Error("the change log could not be read", "command_id", cmd.ID, "error", err)
+		b.reply(cmd, card.Sentence("I couldn't read my change log; my log has the reason."))
 		return "failed"
 	}
 
-	if in.Unknown != "" && !hasOwnChange(report) {
-		b.reply(c, b.addOffers(card.Sentence(in.NotFound()+"."), c, offerOthers(in, intent.Changes)...))
+	if reading.Unknown != "" && !hasOwnChange(report) {
+		b.reply(cmd, b.addOffers(card.Sentence(reading.NotFound()+"."), cmd, offerOthers(reading, intent.Changes)...))
 		return "choice"
 	}
 
-	m := playbooks.ChangesAnswer(aloud(t), report, b.Now)
-	in.Fits = []diagnose.Target{t}
-	in.Typed = ""
-	m.Subject = playbooks.T(in.Understood())
-	b.reply(c, b.addOffers(m, c, offerIntent(intent.Intent{Verb: intent.Diagnose, Fits: in.Fits})))
+	message := playbooks.ChangesAnswer(describeTarget(target), report, b.Now)
+	reading.Fits = []diagnose.Target{target}
+	reading.Typed = ""
+	message.Subject = playbooks.T(reading.Understood())
+	b.reply(cmd, b.addOffers(message, cmd, offerIntent(intent.Intent{Verb: intent.Diagnose, Fits: reading.Fits})))
 
 	return "ok"
 }

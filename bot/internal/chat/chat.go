@@ -62,14 +62,14 @@ type batch struct {
 }
 
 // AnswerVerdict answers whoever gave the diagnosis' log, or else those who waited for it.
-func (ch *Chat) AnswerVerdict(ctx context.Context, in *worker.Batch, v check.Verdict) {
+func (ch *Chat) AnswerVerdict(ctx context.Context, in *worker.Batch, verdict check.Verdict) {
 	b := &batch{Batch: in, chat: ch}
 
-	if v.Job.Log != nil {
-		b.takeWeighedLog(v)
+	if verdict.Job.Log != nil {
+		b.takeWeighedLog(verdict)
 		return
 	}
-	b.answerAsks(ctx, v)
+	b.answerAsks(ctx, verdict)
 }
 
 // TakeEvent works an event that a person has caused.
@@ -78,20 +78,20 @@ func (ch *Chat) TakeEvent(ctx context.Context, in *worker.Batch, it store.Item) 
 
 	switch it.Kind {
 	case inbox.Command:
-		return inbox.Decode(it.Body, func(c typed) { b.command(ctx, c) })
+		return inbox.Decode(it.Body, func(cmd typed) { b.takeCommand(ctx, cmd) })
 	case inbox.Orders:
-		return inbox.Decode(it.Body, func(c ordered) { b.takeOrders(ctx, c) })
+		return inbox.Decode(it.Body, func(cmd ordered) { b.takeOrders(ctx, cmd) })
 	case inbox.Expected:
-		return inbox.Decode(it.Body, func(e expectation) { b.takeExpectation(ctx, e) })
+		return inbox.Decode(it.Body, func(expected expectation) { b.takeExpectation(ctx, expected) })
 	case inbox.Click:
-		return inbox.Decode(it.Body, func(c pressed) { b.click(ctx, c) })
+		return inbox.Decode(it.Body, func(click pressed) { b.takeClick(ctx, click) })
 	case inbox.Form:
 		var err error
-		return errors.Join(inbox.Decode(it.Body, func(f slack.Submission) { err = b.form(ctx, f) }), err)
+		return errors.Join(inbox.Decode(it.Body, func(submission slack.Submission) { err = b.takeForm(ctx, submission) }), err)
 	case inbox.Shortcut:
-		return inbox.Decode(it.Body, func(c shared) { b.shortcut(ctx, c) })
+		return inbox.Decode(it.Body, func(shortcut shared) { b.takeShortcut(ctx, shortcut) })
 	case inbox.Silenced:
-		return inbox.Decode(it.Body, b.silenced)
+		return inbox.Decode(it.Body, b.takeSilenceResult)
 	case inbox.Expired:
 		return inbox.Decode(it.Body, b.takeExpiry)
 	}

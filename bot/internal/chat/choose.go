@@ -18,114 +18,114 @@ import (
 const maxChoices = diagnose.MaxNear - 1
 
 // listChoices lists what else a question may have meant.
-func listChoices(a worker.Ask) (all []diagnose.Target) {
-	for _, name := range a.Near {
-		t := diagnose.Target{Cluster: a.Target.Cluster, Topic: name}
-		if a.Target.Group != "" {
-			t.Group = name
-			t.Topic = ""
+func listChoices(ask worker.Ask) (all []diagnose.Target) {
+	for _, name := range ask.Near {
+		target := diagnose.Target{Cluster: ask.Target.Cluster, Topic: name}
+		if ask.Target.Group != "" {
+			target.Group = name
+			target.Topic = ""
 		}
 
-		all = append(all, t)
+		all = append(all, target)
 	}
 
-	switch in := a.Intent; {
-	case in == nil:
+	switch reading := ask.Intent; {
+	case reading == nil:
 		return all
-	case len(in.Fits) > 1 && (in.Named() || len(in.Others) == 0):
-		return in.Fits
+	case len(reading.Fits) > 1 && (reading.Named() || len(reading.Others) == 0):
+		return reading.Fits
 	default:
-		return append(all, slices.DeleteFunc(slices.Clone(in.Others), func(t diagnose.Target) bool { return slices.Contains(all, t) })...)
+		return append(all, slices.DeleteFunc(slices.Clone(reading.Others), func(target diagnose.Target) bool { return slices.Contains(all, target) })...)
 	}
 }
 
 // addChoices adds a button for each of them.
-func addChoices(a worker.Ask, m playbooks.Message) playbooks.Message {
-	all := listChoices(a)
+func addChoices(ask worker.Ask, message playbooks.Message) playbooks.Message {
+	all := listChoices(ask)
 	if len(all) > maxChoices {
-		m.Next = playbooks.T(fmt.Sprintf("type more of the name: over %d fit.", maxChoices))
-		return m
+		message.Next = playbooks.T(fmt.Sprintf("type more of the name: over %d fit.", maxChoices))
+		return message
 	}
 
-	if (len(a.Near) > 0 && !logLeads(a)) || (a.Intent != nil && len(a.Intent.Fits) > 1) {
-		m.Next = playbooks.T("choose the one that you meant.")
-		m.Command = ""
-		m.Avoid = nil
-		m.Buttons = nil
+	if (len(ask.Near) > 0 && !logHasHeadline(ask)) || (ask.Intent != nil && len(ask.Intent.Fits) > 1) {
+		message.Next = playbooks.T("choose the one that you meant.")
+		message.Command = ""
+		message.Avoid = nil
+		message.Buttons = nil
 	}
 
-	severalClusters := slices.ContainsFunc(all, func(t diagnose.Target) bool { return t.Cluster != all[0].Cluster })
-	for i, t := range all {
-		label := intent.Label(t)
-		if i < len(a.Near) {
-			label = a.Near[i]
-		} else if severalClusters && !t.IsCluster() {
-			label = t.Cluster + ": " + label // Slack may cut its end
+	severalClusters := slices.ContainsFunc(all, func(target diagnose.Target) bool { return target.Cluster != all[0].Cluster })
+	for i, target := range all {
+		label := intent.Label(target)
+		if i < len(ask.Near) {
+			label = ask.Near[i]
+		} else if severalClusters && !target.IsCluster() {
+			label = target.Cluster + ": " + label // Slack may cut its end
 		}
 
-		m.Buttons = append(m.Buttons, playbooks.Button{Action: playbooks.ActionChoose, Label: label, Value: a.ID + "." + strconv.Itoa(i), Describe: "Look into " + label})
+		message.Buttons = append(message.Buttons, playbooks.Button{Action: playbooks.ActionChoose, Label: label, Value: ask.ID + "." + strconv.Itoa(i), Describe: "Look into " + label})
 	}
 
-	return m
+	return message
 }
 
 // answerAtOnce answers what needs no look at a cluster: log lines that name nothing in it, and
 // words that fit several names.
-func (b *batch) answerAtOnce(c typed) string {
-	a := b.newAsk(c)
-	in := c.Intent
-	a.Done = true
-	b.KeepAsk(a)
+func (b *batch) answerAtOnce(cmd typed) string {
+	ask := b.newAsk(cmd)
+	reading := cmd.Intent
+	ask.Done = true
+	b.KeepAsk(ask)
 
-	if in.Pasted {
-		b.reply(c.Command, b.answerMessage(*a))
+	if reading.Pasted {
+		b.reply(cmd.Command, b.answerMessage(*ask))
 		return "logs"
 	}
 
-	b.reply(c.Command, addChoices(*a, in.Choice(b.chat.Config().Playbooks)))
+	b.reply(cmd.Command, addChoices(*ask, reading.Choice(b.chat.Config().Playbooks)))
 	return "choice"
 }
 
 const notKept = "That is not kept any more. Please ask again."
 
-// repeatBy is a command by whoever pressed a button, which is answered where the ask was.
-func repeatBy(a worker.Ask, c slack.Click) slack.Command {
-	again := slack.Command{ID: c.ID, ChannelID: a.Channel, ThreadTS: a.Thread, UserID: c.UserID, UserName: c.UserName}
-	if a.URL != "" {
-		again.ResponseURL = c.ResponseURL
+// newRepeatedCommand is a command by whoever pressed a button, which is answered where the ask was.
+func newRepeatedCommand(ask worker.Ask, click slack.Click) slack.Command {
+	again := slack.Command{ID: click.ID, ChannelID: ask.Channel, ThreadTS: ask.Thread, UserID: click.UserID, UserName: click.UserName}
+	if ask.URL != "" {
+		again.ResponseURL = click.ResponseURL
 	}
 	return again
 }
 
 // choose asks again about a name that stood to choose.
-func (b *batch) choose(ctx context.Context, c pressed) string {
-	id, number, _ := strings.Cut(c.Value, ".")
+func (b *batch) choose(ctx context.Context, click pressed) string {
+	id, number, _ := strings.Cut(click.Value, ".")
 	if number, ok := strings.CutPrefix(number, offerMark); ok {
-		return b.takeOffer(ctx, c.Click, id, number)
+		return b.takeOffer(ctx, click.Click, id, number)
 	}
 
-	a, ok := b.findAskIn(ctx, id, c.ChannelID)
+	ask, ok := b.findAskIn(ctx, id, click.ChannelID)
 	i, err := strconv.Atoi(number)
-	if !ok || err != nil || i < 0 || i >= len(listChoices(*a)) {
-		b.tell(c.ID, c.ResponseURL, notKept)
+	if !ok || err != nil || i < 0 || i >= len(listChoices(*ask)) {
+		b.tell(click.ID, click.ResponseURL, notKept)
 		return "unknown"
 	}
 
 	again := typed{
-		Command: repeatBy(*a, c.Click),
-		Intent:  &intent.Intent{Verb: intent.Diagnose, Fits: listChoices(*a)[i : i+1], Since: a.Since}, Logged: a.Logged,
+		Command: newRepeatedCommand(*ask, click.Click),
+		Intent:  &intent.Intent{Verb: intent.Diagnose, Fits: listChoices(*ask)[i : i+1], Since: ask.Since}, Logged: ask.Logged,
 	}
 
-	if in := a.Intent; in != nil {
-		again.Intent.Verb = in.Verb
-		again.Intent.Since = in.Since
-		again.Intent.Term = in.Term
-		again.Intent.Pasted = in.Pasted
-		again.Intent.Past = in.Past
-		again.Intent.ErrorName = in.ErrorName
-		again.Intent.AsksMeaning = in.AsksMeaning
+	if reading := ask.Intent; reading != nil {
+		again.Intent.Verb = reading.Verb
+		again.Intent.Since = reading.Since
+		again.Intent.Term = reading.Term
+		again.Intent.Pasted = reading.Pasted
+		again.Intent.Past = reading.Past
+		again.Intent.ErrorName = reading.ErrorName
+		again.Intent.AsksMeaning = reading.AsksMeaning
 	}
 
-	q, _ := again.query() // an intent has no error
-	return b.obey(ctx, again, q)
+	query, _ := again.query() // an intent has no error
+	return b.answerQuery(ctx, again, query)
 }

@@ -24,80 +24,80 @@ type pressed struct {
 
 // OnClick stores a click, or opens a form for it. When it cannot, the person is told at
 // once.
-func (ch *Chat) OnClick(ctx context.Context, c slack.Click) {
-	row := findButton(c.Action, c.Value)
+func (ch *Chat) OnClick(ctx context.Context, click slack.Click) {
+	row := findButton(click.Action, click.Value)
 	count := func(result string) { ch.Metrics.Clicks.WithLabelValues(row.metricLabel(), result).Inc() }
 
-	refusal := ch.refuse(ctx, gate.Request{User: c.UserID, Channel: c.ChannelID, Needs: row.right}, row.incidentOf(c))
+	refusal := ch.refuse(ctx, gate.Request{User: click.UserID, Channel: click.ChannelID, Needs: row.right}, row.incidentOf(click))
 
 	switch {
 	case refusal != "":
-		ch.Outbox.AnswerNow(ctx, c.ID, outbox.Outgoing{URL: c.ResponseURL, Message: card.Sentence(refusal)})
+		ch.Outbox.AnswerNow(ctx, click.ID, outbox.Outgoing{URL: click.ResponseURL, Message: card.Sentence(refusal)})
 		count("not_allowed")
 	case row.openForm != nil && ch.Forms != nil:
-		count(row.openForm(ch, ctx, c))
+		count(row.openForm(ch, ctx, click))
 	case row.pressAtOnce != nil:
-		count(row.pressAtOnce(ch, ctx, c))
+		count(row.pressAtOnce(ch, ctx, click))
 	default:
-		if err := ch.keepClick(ctx, c); err != nil {
-			ch.Log.Error("click not kept", "click_id", c.ID, "error", err)
+		if err := ch.storeClick(ctx, click); err != nil {
+			ch.Log.Error("click not kept", "click_id", click.ID, "error", err)
 			count("not_kept")
-			ch.Outbox.AnswerNow(ctx, c.ID, outbox.Outgoing{URL: c.ResponseURL, Message: card.Sentence(notStored)})
+			ch.Outbox.AnswerNow(ctx, click.ID, outbox.Outgoing{URL: click.ResponseURL, Message: card.Sentence(notStored)})
 		}
 	}
 }
 
-func (ch *Chat) keepClick(ctx context.Context, c slack.Click) error {
-	event := pressed{Click: c}
-	if c.Action == playbooks.ActionMore { // the worker can't ask Slack
-		event.May = ch.listAllowedUnderMore(ctx, c.UserID)
+func (ch *Chat) storeClick(ctx context.Context, click slack.Click) error {
+	event := pressed{Click: click}
+	if click.Action == playbooks.ActionMore { // the worker can't ask Slack
+		event.May = ch.listAllowedUnderMore(ctx, click.UserID)
 	}
 
 	return ch.Inbox.Append(ctx, inbox.Click, event)
 }
 
-// click works a pressed button, once.
-func (b *batch) click(ctx context.Context, c pressed) {
-	if !b.Once(ctx, "click "+c.ID) {
+// takeClick works a pressed button, once.
+func (b *batch) takeClick(ctx context.Context, click pressed) {
+	if !b.Once(ctx, "click "+click.ID) {
 		return
 	}
 
-	row := findButton(c.Action, c.Value)
+	row := findButton(click.Action, click.Value)
 	press := row.press
 	if press == nil {
 		press = onCard((*batch).ignoreUnknownCardButton)
 	}
 
-	result := press(b, ctx, c)
+	result := press(b, ctx, click)
 
 	b.AfterCommit(func() {
 		b.chat.Metrics.Clicks.WithLabelValues(row.metricLabel(), result).Inc()
-		b.chat.Log.Info("click taken", "click_id", c.ID, "action", row.metricLabel(), "result", result, "incident_id", row.incidentOf(c.Click))
+		b.chat.Log.Info("click taken", "click_id", click.ID, "action", row.metricLabel(), "result", result, "incident_id", row.incidentOf(click.Click))
 	})
 }
 
 // onCard gives a handler the incident whose id begins the button's value. It answers by itself if that is closed.
 func onCard(handle func(*batch, incident.State, slack.Click) string) func(*batch, context.Context, pressed) string {
-	return func(b *batch, ctx context.Context, c pressed) string {
-		id, _, _ := strings.Cut(c.Value, ".")
-		st, ok := b.Incident(id)
+	return func(b *batch, ctx context.Context, click pressed) string {
+		id, _, _ := strings.Cut(click.Value, ".")
+		state, ok := b.Incident(id)
 
-		if !ok && !b.known(ctx, id) {
-			b.tell(c.ID, c.ResponseURL, "I don't know this incident. If two of us use the same Slack app, the other one may have posted it: give each its own app.")
+		if !ok && !b.isKnownIncident(ctx, id) {
+			b.tell(click.ID, click.ResponseURL, "I don't know this incident. If two of us use the same Slack app, the other one may have posted it: give each its own app.")
 			return "unknown"
 		}
 
-		if !ok || st.Phase == incident.Closed {
-			b.tell(c.ID, c.ResponseURL, "That incident is closed.")
+		if !ok || state.Phase == incident.Closed {
+			b.tell(click.ID, click.ResponseURL, "That incident is closed.")
 			return "closed"
 		}
 
-		return handle(b, st, c.Click)
+		return handle(b, state, click.Click)
 	}
 }
 
-// known reports whether this server ever had an incident.
-func (b *batch) known(ctx context.Context, id string) bool {
+// isKnownIncident reports whether this server ever had an incident.
+func (b *batch) isKnownIncident(ctx context.Context, id string) bool {
 	_, ok, err := b.chat.Store.Thread(ctx, id)
 	return ok || err != nil
 }
@@ -106,36 +106,36 @@ func (b *batch) ignoreUnknownButton(context.Context, pressed) string { return "u
 
 func (b *batch) ignoreUnknownCardButton(incident.State, slack.Click) string { return "unknown" }
 
-func (b *batch) acknowledge(st incident.State, c slack.Click) string {
-	return b.setOwnerOnCard(st, c, order.Acknowledge)
+func (b *batch) acknowledge(state incident.State, click slack.Click) string {
+	return b.setOwnerOnCard(state, click, order.Acknowledge)
 }
 
-func (b *batch) release(st incident.State, c slack.Click) string {
-	return b.setOwnerOnCard(st, c, order.Release)
+func (b *batch) release(state incident.State, click slack.Click) string {
+	return b.setOwnerOnCard(state, click, order.Release)
 }
 
-func (b *batch) setOwnerOnCard(st incident.State, c slack.Click, kind order.Kind) string {
-	m, result := b.setOwner(st, kind, person{c.UserName, c.UserID})
-	if result != "ok" && c.ResponseURL != "" { // else the card shows it
-		b.send(privately(c.ID, c.ResponseURL), m)
+func (b *batch) setOwnerOnCard(state incident.State, click slack.Click, kind order.Kind) string {
+	message, result := b.setOwner(state, kind, person{click.UserName, click.UserID})
+	if result != "ok" && click.ResponseURL != "" { // else the card shows it
+		b.send(privately(click.ID, click.ResponseURL), message)
 	}
 	return result
 }
 
-func (b *batch) checkAgain(st incident.State, c slack.Click) string {
-	if st.Looking {
-		b.tell(c.ID, c.ResponseURL, "I am checking already.")
+func (b *batch) checkAgain(state incident.State, click slack.Click) string {
+	if state.Looking {
+		b.tell(click.ID, click.ResponseURL, "I am checking already.")
 		return "repeated"
 	}
 
-	b.Step(st, incident.LookAsked{By: who(c.UserName, c.UserID)})
+	b.Step(state, incident.LookAsked{By: nameOrID(click.UserName, click.UserID)})
 
-	if until := st.CheckBy(); !until.IsZero() && until.After(b.Now) {
-		m := playbooks.Remark(b.chat.Cards.View(st), "I'm checking, and the card will show what I find. The step may take until "+until.UTC().Format(time.RFC3339)+" to show.")
-		b.answer(c.ID, outbox.Outgoing{URL: c.ResponseURL, Message: m})
+	if until := state.CheckBy(); !until.IsZero() && until.After(b.Now) {
+		message := playbooks.Remark(b.chat.Cards.View(state), "I'm checking, and the card will show what I find. The step may take until "+until.UTC().Format(time.RFC3339)+" to show.")
+		b.enqueueAnswer(click.ID, outbox.Outgoing{URL: click.ResponseURL, Message: message})
 	}
 
 	return "ok"
 }
 
-func (*Chat) canCheck(st incident.State) bool { return st.Phase != incident.Closed }
+func (*Chat) canCheck(state incident.State) bool { return state.Phase != incident.Closed }

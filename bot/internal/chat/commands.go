@@ -16,75 +16,75 @@ import (
 )
 
 // OnCommand stores a command with what it was understood as. When it cannot, the person is told at once.
-func (ch *Chat) OnCommand(ctx context.Context, c slack.Command) {
-	c = ch.maskCommand(ctx, c)
+func (ch *Chat) OnCommand(ctx context.Context, cmd slack.Command) {
+	cmd = ch.maskCommand(ctx, cmd)
 
 	var err error
 	var understood typed
-	if a, ok := order.ReadMaintenance(c.Plain()); ok && !c.Question {
-		err = findOrder(order.Maintenance).announce(ch, ctx, c, a)
-	} else if orders, ok := ch.readOrders(ctx, c); ok {
+	if announcement, ok := order.ReadMaintenance(cmd.Plain()); ok && !cmd.Question {
+		err = findOrder(order.Maintenance).announce(ch, ctx, cmd, announcement)
+	} else if orders, ok := ch.readOrders(ctx, cmd); ok {
 		err = ch.Inbox.Append(ctx, inbox.Orders, orders)
 	} else {
-		understood = ch.understand(ctx, ch.addUserName(ctx, c))
-		understood.CheckRefusal = ch.refuseCheckInThread(ctx, c)
+		understood = ch.interpretCommand(ctx, ch.addUserName(ctx, cmd))
+		understood.CheckRefusal = ch.refuseCheckInThread(ctx, cmd)
 		err = ch.Inbox.Append(ctx, inbox.Command, understood)
 	}
 
-	if err == nil && c.Attached != nil {
-		err = ch.takeAttached(ctx, c, understood.hasPastedLines())
+	if err == nil && cmd.Attached != nil {
+		err = ch.takeAttached(ctx, cmd, understood.hasPastedLines())
 	}
 
 	if err != nil {
-		ch.Log.Error("command not kept", "command_id", c.ID, "error", err)
+		ch.Log.Error("command not kept", "command_id", cmd.ID, "error", err)
 		ch.Metrics.Commands.WithLabelValues("unknown", "not_kept").Inc()
-		ch.Outbox.AnswerNow(ctx, c.ID, outbox.ReplyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, card.Sentence(notStored)))
+		ch.Outbox.AnswerNow(ctx, cmd.ID, outbox.ReplyTo(cmd.ResponseURL, cmd.ChannelID, cmd.ThreadTS, card.Sentence(notStored)))
 	}
 }
 
-// command works a slash command or a mention, once.
-func (b *batch) command(ctx context.Context, c typed) {
-	if !b.Once(ctx, "command "+c.ID) {
+// takeCommand works a slash command or a mention, once.
+func (b *batch) takeCommand(ctx context.Context, cmd typed) {
+	if !b.Once(ctx, "command "+cmd.ID) {
 		return
 	}
 
-	b.checkRefusal = c.CheckRefusal
+	b.checkRefusal = cmd.CheckRefusal
 
-	q, err := c.query()
-	here, inThread := b.threadOf(ctx, c.Command, slack.Query{})
-	verb := string(q.Verb)
+	query, err := cmd.query()
+	here, inThread := b.findThreadIncident(ctx, cmd.Command, slack.Query{})
+	verb := string(query.Verb)
 	result := "usage"
 
 	switch {
-	case c.onlyIntroducesFiles():
+	case cmd.onlyIntroducesFiles():
 		verb = string(slack.VerbDiagnose)
 		result = "logs"
-		if inThread && c.isRemark() && !c.hasPastedLines() {
-			b.keepNote(here, person{c.UserName, c.UserID}, c.Plain())
+		if inThread && cmd.isRemark() && !cmd.hasPastedLines() {
+			b.keepNote(here, person{cmd.UserName, cmd.UserID}, cmd.Plain())
 		}
-	case inThread && c.LogText.Recognised > 0 && takesLogs(here, c.LogText):
-		result = b.takeLog(here, c.LogText, person{c.UserName, c.UserID}, addressee{c.ID, outbox.ReplyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, playbooks.Message{})})
-		if c.Intent.ErrorName.IsAboutFetchSessions() { // a group's incident reads no cache
-			b.diagnoseErrorInThread(ctx, c, here)
+	case inThread && cmd.LogText.Recognised > 0 && takesLogs(here, cmd.LogText):
+		result = b.takeLog(here, cmd.LogText, person{cmd.UserName, cmd.UserID}, addressee{cmd.ID, outbox.ReplyTo(cmd.ResponseURL, cmd.ChannelID, cmd.ThreadTS, playbooks.Message{})})
+		if cmd.Intent.ErrorName.IsAboutFetchSessions() { // a group's incident reads no cache
+			b.diagnoseErrorInThread(ctx, cmd, here)
 		}
-	case inThread && c.asksCauseOfError():
-		if c.saysMoreThanTheError() {
-			b.inThread(ctx, c.Command, here, c.listNamed()...)
+	case inThread && cmd.asksCauseOfError():
+		if cmd.saysMoreThanTheError() {
+			b.takeThreadMessage(ctx, cmd.Command, here, cmd.listNamed()...)
 		}
-		result = b.diagnoseErrorInThread(ctx, c, here)
-	case inThread && c.followsUp(here):
+		result = b.diagnoseErrorInThread(ctx, cmd, here)
+	case inThread && cmd.isFollowUp(here):
 		verb = "question"
-		result = string(b.inThread(ctx, c.Command, here, c.listNamed()...))
+		result = string(b.takeThreadMessage(ctx, cmd.Command, here, cmd.listNamed()...))
 	case err != nil:
 		verb = "unknown"
-		b.reply(c.Command, card.Sentence(err.Error()))
-	case !inThread && strings.TrimSpace(c.Text) == "" && len(b.listOwnIncidents(c.ChannelID)) > 0:
-		result = b.answerAboutOwnIncidents(ctx, c.Command)
+		b.reply(cmd.Command, card.Sentence(err.Error()))
+	case !inThread && strings.TrimSpace(cmd.Text) == "" && len(b.listOwnIncidents(cmd.ChannelID)) > 0:
+		result = b.answerAboutOwnIncidents(ctx, cmd.Command)
 	default:
-		result = b.obey(ctx, c, q)
+		result = b.answerQuery(ctx, cmd, query)
 	}
 
-	b.countCommand(c.ID, verb, result)
+	b.countCommand(cmd.ID, verb, result)
 }
 
 func (b *batch) countCommand(id, verb, result string) {
@@ -94,31 +94,31 @@ func (b *batch) countCommand(id, verb, result string) {
 	})
 }
 
-// threadOf finds the incident in whose thread somebody asks without saying about
+// findThreadIncident finds the incident in whose thread somebody asks without saying about
 // what.
-func (b *batch) threadOf(ctx context.Context, c slack.Command, q slack.Query) (incident.State, bool) {
-	if c.ThreadTS == "" || q.Group+q.Topic+q.Cluster != "" || q.Broker != nil {
+func (b *batch) findThreadIncident(ctx context.Context, cmd slack.Command, query slack.Query) (incident.State, bool) {
+	if cmd.ThreadTS == "" || query.Group+query.Topic+query.Cluster != "" || query.Broker != nil {
 		return incident.State{}, false
 	}
 
-	id, ok, err := b.chat.Store.ThreadAt(ctx, c.ChannelID, c.ThreadTS)
+	id, ok, err := b.chat.Store.ThreadAt(ctx, cmd.ChannelID, cmd.ThreadTS)
 	if err != nil {
-		b.chat.Log.Error("it could not be seen which thread a mention is in", "command_id", c.ID, "error", err)
+		b.chat.Log.Error("it could not be seen which thread a mention is in", "command_id", cmd.ID, "error", err)
 	}
 
 	if !ok {
 		return incident.State{}, false
 	}
 
-	st, there := b.Incident(id)
+	state, there := b.Incident(id)
 	if !there { // it is closed
-		st, there = b.ReadClosed(ctx, id)
+		state, there = b.ReadClosed(ctx, id)
 	}
 
-	return st, there && !st.Gathers()
+	return state, there && !state.Gathers()
 }
 
-func broker32(n *int) *int32 {
+func toBrokerID(n *int) *int32 {
 	if n == nil {
 		return nil
 	}

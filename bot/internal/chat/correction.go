@@ -22,21 +22,21 @@ const (
 	maxWords      = 500
 )
 
-// maxReally keeps the choice short enough for a phone; the rest is said in words.
-const maxReally = 10
+// maxCorrectionChoices keeps the choice short enough for a phone; the rest is said in words.
+const maxCorrectionChoices = 10
 
-func (ch *Chat) canCorrect(st incident.State) bool {
-	return ch.Forms != nil && !st.Gathers() && st.Diagnosis != nil
+func (ch *Chat) canCorrect(state incident.State) bool {
+	return ch.Forms != nil && !state.Gathers() && state.Diagnosis != nil
 }
 
-func (ch *Chat) layCorrectionForm(_ context.Context, st incident.State, _ string, state *formState) (slack.Form, string) {
-	if st.Diagnosis == nil {
+func (ch *Chat) buildCorrectionForm(_ context.Context, state incident.State, _ string, metadata *formState) (slack.Form, string) {
+	if state.Diagnosis == nil {
 		return slack.Form{}, "It fires again, and I have no new diagnosis yet."
 	}
 
-	shown := st.Diagnosis.Primary()
-	state.Verdict = shown.Class
-	return correctionForm(shown, st.Diagnosis.Findings), ""
+	shown := state.Diagnosis.Primary()
+	metadata.Verdict = shown.Class
+	return correctionForm(shown, state.Diagnosis.Findings), ""
 }
 
 // correctionForm asks what it really was. What looks most like the verdict comes first.
@@ -44,7 +44,7 @@ func correctionForm(shown diagnose.Finding, all []diagnose.Finding) slack.Form {
 	options := []slack.Option{{Value: somethingElse, Label: "Something else"}, {Value: nothingWrong, Label: "Nothing is wrong"}}
 	add := func(c diagnose.Class) {
 		e, ok := diagnose.Lookup(c)
-		if !ok || len(options) > maxReally || c == shown.Class || !c.Decides() || slices.ContainsFunc(options, func(o slack.Option) bool { return o.Value == string(c) }) {
+		if !ok || len(options) > maxCorrectionChoices || c == shown.Class || !c.Decides() || slices.ContainsFunc(options, func(o slack.Option) bool { return o.Value == string(c) }) {
 			return
 		}
 		options = append(options, slack.Option{Value: string(c), Label: e.Headline})
@@ -78,21 +78,21 @@ func correctionForm(shown diagnose.Finding, all []diagnose.Finding) slack.Form {
 	}
 }
 
-func (b *batch) takeCorrectionForm(st incident.State, f slack.Submission, state formState) {
-	c := incident.Correction{By: who(f.UserName, f.UserID), Shown: state.Verdict, Words: playbooks.Clean(f.Values[fieldWords], maxWords)}
-	if e, ok := diagnose.Lookup(diagnose.Class(f.Values[fieldReally])); ok {
+func (b *batch) takeCorrectionForm(state incident.State, submission slack.Submission, metadata formState) {
+	c := incident.Correction{By: nameOrID(submission.UserName, submission.UserID), Shown: metadata.Verdict, Words: playbooks.Clean(submission.Values[fieldWords], maxWords)}
+	if e, ok := diagnose.Lookup(diagnose.Class(submission.Values[fieldReally])); ok {
 		c.Really = e.Class
 	}
 
-	if f.Values[fieldReally] == nothingWrong {
+	if submission.Values[fieldReally] == nothingWrong {
 		c.Really = diagnose.Quiet
 	}
 
-	b.Step(st, incident.Corrected{Correction: c})
-	if c.Really == diagnose.Quiet && inspect.IsOpen(st) { // closing the card takes another right, and a button of its own
-		b.offerOnCard(privately(f.ID, state.URL), st.ID, order.NothingWrong)
+	b.Step(state, incident.Corrected{Correction: c})
+	if c.Really == diagnose.Quiet && inspect.IsOpen(state) { // closing the card takes another right, and a button of its own
+		b.proposeOnCard(privately(submission.ID, metadata.URL), state.ID, order.NothingWrong)
 		return
 	}
 
-	b.tell(f.ID, state.URL, "Thank you. I keep that with the incident's evidence.")
+	b.tell(submission.ID, metadata.URL, "Thank you. I keep that with the incident's evidence.")
 }

@@ -15,12 +15,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/question"
 )
 
-// obey does what a command asks for, and returns the result for the metric.
-func (b *batch) obey(ctx context.Context, c typed, q slack.Query) string {
-	if in := c.Intent; in != nil && in.Doubted && in.Refused == "" {
-		return b.offerVerbs(c)
+// answerQuery does what a command asks for, and returns the result for the metric.
+func (b *batch) answerQuery(ctx context.Context, cmd typed, query slack.Query) string {
+	if reading := cmd.Intent; reading != nil && reading.Doubted && reading.Refused == "" {
+		return b.offerVerbs(cmd)
 	}
-	return findVerb(q.Verb).answer(b, ctx, c, q)
+	return findVerb(query.Verb).answer(b, ctx, cmd, query)
 }
 
 // questionHandler answers a typed question.
@@ -28,125 +28,125 @@ type questionHandler = func(*batch, context.Context, typed, slack.Query) string
 
 // onSubject calls a handler only if the words fit exactly one subject.
 func onSubject(handle questionHandler) questionHandler {
-	return func(b *batch, ctx context.Context, c typed, q slack.Query) string {
-		if in := c.Intent; in != nil && len(in.Fits) != 1 && in.Refused == "" {
-			return b.answerAtOnce(c)
+	return func(b *batch, ctx context.Context, cmd typed, query slack.Query) string {
+		if reading := cmd.Intent; reading != nil && len(reading.Fits) != 1 && reading.Refused == "" {
+			return b.answerAtOnce(cmd)
 		}
-		return handle(b, ctx, c, q)
+		return handle(b, ctx, cmd, query)
 	}
 }
 
 // orPeriod tells what happened instead, if the words name a past span of time.
 func orPeriod(handle questionHandler) questionHandler {
-	return func(b *batch, ctx context.Context, c typed, q slack.Query) string {
-		if c.Intent != nil && c.Intent.Past != nil {
-			return b.tellPeriod(ctx, c, q)
+	return func(b *batch, ctx context.Context, cmd typed, query slack.Query) string {
+		if cmd.Intent != nil && cmd.Intent.Past != nil {
+			return b.showPeriod(ctx, cmd, query)
 		}
-		return handle(b, ctx, c, q)
+		return handle(b, ctx, cmd, query)
 	}
 }
 
 func (b *batch) answerNothing(context.Context, typed, slack.Query) string { return "ok" }
 
-func targetOf(q slack.Query) diagnose.Target {
-	return diagnose.Target{Cluster: q.Cluster, Group: q.Group, Topic: q.Topic, Broker: broker32(q.Broker)}
+func targetOf(query slack.Query) diagnose.Target {
+	return diagnose.Target{Cluster: query.Cluster, Group: query.Group, Topic: query.Topic, Broker: toBrokerID(query.Broker)}
 }
 
 // resolveTarget gives a target the cluster that a command may ask about. Where there is none, it answers why.
-func (b *batch) resolveTarget(c slack.Command, t diagnose.Target) (_ diagnose.Target, ok bool) {
+func (b *batch) resolveTarget(cmd slack.Command, target diagnose.Target) (_ diagnose.Target, ok bool) {
 	var problem string
-	t.Cluster, problem = b.chat.clusterFor(t.Cluster, c.ChannelID)
-	problem = cmp.Or(problem, b.refuseTarget(t, c.ChannelID))
+	target.Cluster, problem = b.chat.clusterFor(target.Cluster, cmd.ChannelID)
+	problem = cmp.Or(problem, b.refuseTarget(target, cmd.ChannelID))
 
 	if problem != "" {
-		b.reply(c, card.Sentence(problem))
+		b.reply(cmd, card.Sentence(problem))
 	}
 
-	return t, problem == ""
+	return target, problem == ""
 }
 
 // startDiagnosis has a subject looked into. A bare mention in an open thread waits for that incident's diagnosis.
-func (b *batch) startDiagnosis(ctx context.Context, asked typed, q slack.Query) string {
-	c := asked.Command
-	here, inThread := b.threadOf(ctx, c, q)
-	t := targetOf(q)
+func (b *batch) startDiagnosis(ctx context.Context, asked typed, query slack.Query) string {
+	cmd := asked.Command
+	here, inThread := b.findThreadIncident(ctx, cmd, query)
+	target := targetOf(query)
 
 	if inThread {
-		t.Cluster = here.Cluster
+		target.Cluster = here.Cluster
 	}
 
-	t, ok := b.resolveTarget(c, t)
+	target, ok := b.resolveTarget(cmd, target)
 	if !ok {
 		return "cluster"
 	}
 
-	a := b.newAsk(asked)
-	a.Since = q.Since
-	a.Target = t
+	ask := b.newAsk(asked)
+	ask.Since = query.Since
+	ask.Target = target
 
 	if inThread {
-		a.Target, _ = here.Target()
+		ask.Target, _ = here.Target()
 	}
 
-	a.Key = strings.Join([]string{c.UserID, c.ChannelID, c.ThreadTS, t.Cluster, inspect.NameTarget(a.Target), q.Since.String()}, "|")
-	if in := a.Intent; in != nil && (in.Pasted || in.Restart || in.Term != "" || in.Unknown != "") { // their answers differ for one target
-		a.Key += "|" + c.ID
+	ask.Key = strings.Join([]string{cmd.UserID, cmd.ChannelID, cmd.ThreadTS, target.Cluster, inspect.NameTarget(ask.Target), query.Since.String()}, "|")
+	if reading := ask.Intent; reading != nil && (reading.Pasted || reading.Restart || reading.Term != "" || reading.Unknown != "") { // their answers differ for one target
+		ask.Key += "|" + cmd.ID
 	}
 
-	if old, ok := b.FindRecentAsk(ctx, a.Key); ok {
-		b.rejoin(c, *old)
+	if old, ok := b.FindRecentAsk(ctx, ask.Key); ok {
+		b.answerRepeatedAsk(cmd, *old)
 		return "joined"
 	}
 
-	b.KeepAsk(a)
-	b.lookingInto(*a)
-	st, open := b.about(a.Target)
-	open = open && b.chat.Config().IsSpokenOf(st, c.ChannelID)
+	b.KeepAsk(ask)
+	b.enqueueProgressNote(*ask)
+	state, open := b.findOpenIncident(ask.Target)
+	open = open && b.chat.Config().IsSpokenOf(state, cmd.ChannelID)
 	inOpenThread := inThread && !inspect.HasEnded(here)
 
 	if inOpenThread {
-		st = here
+		state = here
 		open = true
 	}
 
 	if open {
-		a.Incident = st.ID
+		ask.Incident = state.ID
 	}
-	if open && q.Since == 0 { // so that the card doesn't lag behind the answer
-		b.Step(st, incident.LookAsked{By: who(c.UserName, c.UserID)})
+	if open && query.Since == 0 { // so that the card doesn't lag behind the answer
+		b.Step(state, incident.LookAsked{By: nameOrID(cmd.UserName, cmd.UserID)})
 	}
 
 	// An incident's diagnosis answers its alert, so it only stands in for "look again", and for a question
 	// about the one group whose trouble it measures: answer and card must agree.
-	asksTheSame := q.Since == 0 && findErrorName(*a) == ""
-	if asksTheSame && inOpenThread && here.Diagnosis != nil && isBareQuestion(*a) { // its readers have the card
-		a.Questions = []question.Question{{Kind: question.Status}}
+	asksTheSame := query.Since == 0 && findErrorName(*ask) == ""
+	if asksTheSame && inOpenThread && here.Diagnosis != nil && isBareQuestion(*ask) { // its readers have the card
+		ask.Questions = []question.Question{{Kind: question.Status}}
 	}
 
-	if asksTheSame && (inOpenThread || (open && a.Logged == nil && measuresOnly(st, a.Target))) {
+	if asksTheSame && (inOpenThread || (open && ask.Logged == nil && measuresOnly(state, ask.Target))) {
 		return "joined_incident"
 	}
 
-	request := diagnose.NewRequest(a.Target, q.Since)
-	request.ErrorName = findErrorName(*a)
+	request := diagnose.NewRequest(ask.Target, query.Since)
+	request.ErrorName = findErrorName(*ask)
 
-	a.Look = "ask " + a.ID
-	b.AddJob(check.Job{ID: a.Look, Purpose: check.PurposeCommand, Request: request})
+	ask.Look = "ask " + ask.ID
+	b.AddJob(check.Job{ID: ask.Look, Purpose: check.PurposeCommand, Request: request})
 
 	return "ok"
 }
 
 // rejoin: somebody typed the same command again within seconds.
-func (b *batch) rejoin(c slack.Command, old worker.Ask) {
+func (b *batch) answerRepeatedAsk(cmd slack.Command, old worker.Ask) {
 	if old.Done {
-		b.reply(c, b.answerMessage(old))
+		b.reply(cmd, b.answerMessage(old))
 		return
 	}
-	b.reply(c, card.Sentence("I am already checking that; the answer comes in a moment."))
+	b.reply(cmd, card.Sentence("I am already checking that; the answer comes in a moment."))
 }
 
 // isBareQuestion reports whether an ask wants to know how its subject is doing, and nothing besides.
-func isBareQuestion(a worker.Ask) bool {
-	in := a.Intent
-	return a.Logged == nil && (in == nil || (!in.Pasted && !in.Restart && in.Term == "" && in.Unknown == ""))
+func isBareQuestion(ask worker.Ask) bool {
+	reading := ask.Intent
+	return ask.Logged == nil && (reading == nil || (!reading.Pasted && !reading.Restart && reading.Term == "" && reading.Unknown == ""))
 }

@@ -47,68 +47,68 @@ var expectedLabels = map[expectedKind]string{
 }
 
 // openExpectedForm opens the form for a card, or for work that has none yet.
-func (ch *Chat) openExpectedForm(ctx context.Context, c slack.Click) string {
-	if c.Value != noIncident {
-		return formOnCard((*Chat).layExpectedFormOfCard)(ch, ctx, c)
+func (ch *Chat) openExpectedForm(ctx context.Context, click slack.Click) string {
+	if click.Value != noIncident {
+		return formOnCard((*Chat).buildExpectedFormOfCard)(ch, ctx, click)
 	}
 
-	f := ch.maintenanceForm(ctx, c.UserID, c.ChannelID, order.Announcement{})
-	return ch.showForm(ctx, c, f, formState{URL: c.ResponseURL, Channel: c.ChannelID})
+	form := ch.buildMaintenanceForm(ctx, click.UserID, click.ChannelID, order.Announcement{})
+	return ch.showForm(ctx, click, form, formState{URL: click.ResponseURL, Channel: click.ChannelID})
 }
 
-// layExpectedFormOfCard begins with what the card is about, and says if saving it resolves the card's page.
-func (ch *Chat) layExpectedFormOfCard(ctx context.Context, st incident.State, user string, state *formState) (slack.Form, string) {
+// buildExpectedFormOfCard begins with what the card is about, and says if saving it resolves the card's page.
+func (ch *Chat) buildExpectedFormOfCard(ctx context.Context, state incident.State, user string, metadata *formState) (slack.Form, string) {
 	kinds := []expectedKind{asPlanned, asFalseAlarm}
-	if len(ch.Config().ListGroups(st)) > 0 {
+	if len(ch.Config().ListGroups(state)) > 0 {
 		kinds = []expectedKind{asPlanned, asJob, asRetired, asFalseAlarm}
 	}
 
-	covers := writeCovers(st)
-	f := ch.layExpectedForm(ctx, user, kinds, covers, st.LeadStanding().Traits.RunEvery)
+	covers := writeCovers(state)
+	form := ch.buildExpectedForm(ctx, user, kinds, covers, state.LeadStanding().Traits.RunEvery)
 
 	if covers == "" {
-		f.Text = append(f.Text, playbooks.T("This card names no group, topic or broker that a plan could cover. "+
+		form.Text = append(form.Text, playbooks.T("This card names no group, topic or broker that a plan could cover. "+
 			"To mute only this card, use Silence… under More."))
-		field := slices.IndexFunc(f.Fields, func(field slack.Field) bool { return field.Name == fieldCovers })
-		f.Fields[field].Optional = true // a false alarm needs none
+		field := slices.IndexFunc(form.Fields, func(field slack.Field) bool { return field.Name == fieldCovers })
+		form.Fields[field].Optional = true // a false alarm needs none
 	}
 
-	state.WarnedOfPage = len(st.ListFiringPages()) > 0
-	if state.WarnedOfPage {
-		f.Text = append(f.Text, playbooks.T("This card has an open page. Marking its trouble as expected resolves that page."))
+	metadata.WarnedOfPage = len(state.ListFiringPages()) > 0
+	if metadata.WarnedOfPage {
+		form.Text = append(form.Text, playbooks.T("This card has an open page. Marking its trouble as expected resolves that page."))
 	}
 
-	return f, ""
+	return form, ""
 }
 
-// maintenanceForm begins with what was typed.
-func (ch *Chat) maintenanceForm(ctx context.Context, user, channel string, typed order.Announcement) slack.Form {
-	f := ch.layExpectedForm(ctx, user, []expectedKind{asPlanned, asJob, asRetired}, typed.Covers, 0)
+// buildMaintenanceForm begins with what was typed.
+func (ch *Chat) buildMaintenanceForm(ctx context.Context, user, channel string, typed order.Announcement) slack.Form {
+	form := ch.buildExpectedForm(ctx, user, []expectedKind{asPlanned, asJob, asRetired}, typed.Covers, 0)
 	choice := slack.Field{Name: fieldCluster, Label: "In which cluster?"}
 	first, _ := ch.clusterFor(typed.Cluster, channel)
 
-	for _, c := range ch.Config().Clusters {
-		if o := (slack.Option{Value: digest(c.Name), Label: c.Name}); c.Name == first {
+	for _, cluster := range ch.Config().Clusters {
+		if o := (slack.Option{Value: digest(cluster.Name), Label: cluster.Name}); cluster.Name == first {
 			choice.Options = slices.Insert(choice.Options, 0, o)
-		} else if ch.Config().SpokenOf(c.Name, channel) {
+		} else if ch.Config().SpokenOf(cluster.Name, channel) {
 			choice.Options = append(choice.Options, o)
 		}
 	}
 
 	if len(choice.Options) > 1 {
-		f.Fields = slices.Insert(f.Fields, 2, choice)
+		form.Fields = slices.Insert(form.Fields, 2, choice)
 	}
 
-	return f
+	return form
 }
 
-func (ch *Chat) layExpectedForm(ctx context.Context, user string, kinds []expectedKind, covers string, runsEvery time.Duration) slack.Form {
+func (ch *Chat) buildExpectedForm(ctx context.Context, user string, kinds []expectedKind, covers string, runsEvery time.Duration) slack.Form {
 	what := slack.Field{Name: fieldExpected, Label: "What is it?"}
 	for _, k := range kinds {
 		what.Options = append(what.Options, slack.Option{Value: string(k), Label: expectedLabels[k]})
 	}
 
-	periods := ch.periods(ctx, user)
+	periods := ch.listSilencePeriods(ctx, user)
 	morning := periods[len(periods)-1]
 	ends := slices.Concat(listLengths(say.Exactly, time.Hour, 10*time.Minute, 30*time.Minute, 2*time.Hour, 4*time.Hour, 8*time.Hour), []slack.Option{morning},
 		listLengths(say.Exactly, order.Daily, maxSilence))
@@ -151,7 +151,7 @@ func listJobPeriods(seen time.Duration) []slack.Option {
 }
 
 // writeCovers names a card's subjects as one would type them. It is empty where a plan can name none of them.
-func writeCovers(st incident.State) string {
+func writeCovers(state incident.State) string {
 	var names []string
 	add := func(name string) {
 		if !slices.Contains(names, name) && len(strings.Join(names, ", "))+len(name)+2 <= maxCovers {
@@ -159,16 +159,16 @@ func writeCovers(st incident.State) string {
 		}
 	}
 
-	for _, sub := range inspect.ListSubjects(st) {
-		if sub.Kind == incident.SubjectConnector {
-			sub = incident.Subject{Kind: incident.SubjectGroup, Name: "connect-" + sub.Name}
+	for _, subject := range inspect.ListSubjects(state) {
+		if subject.Kind == incident.SubjectConnector {
+			subject = incident.Subject{Kind: incident.SubjectGroup, Name: "connect-" + subject.Name}
 		}
-		if canPlanName(sub) {
-			add(string(sub.Kind) + " " + order.Quote(sub.Name))
+		if canPlanName(subject) {
+			add(string(subject.Kind) + " " + order.Quote(subject.Name))
 		}
 	}
 
-	for _, id := range st.LeadStanding().Traits.Offline {
+	for _, id := range state.LeadStanding().Traits.Offline {
 		add(incident.Broker(id).String())
 	}
 
@@ -177,17 +177,17 @@ func writeCovers(st incident.State) string {
 
 // canPlanName reports whether a plan can name a subject and nothing else. Clients choose their groups' ids, and one
 // with a star or a quote would be read as a pattern, or as several names.
-func canPlanName(sub incident.Subject) bool {
-	names, unread := order.ReadNames(string(sub.Kind) + " " + order.Quote(sub.Name))
+func canPlanName(subject incident.Subject) bool {
+	names, unread := order.ReadNames(string(subject.Kind) + " " + order.Quote(subject.Name))
 	if unread != "" || names.Whole || len(names.Bare) > 0 {
 		return false
 	}
 
-	switch sub.Kind {
+	switch subject.Kind {
 	case incident.SubjectGroup:
-		return slices.Equal(names.Groups, []string{sub.Name}) && !strings.Contains(sub.Name, "*")
+		return slices.Equal(names.Groups, []string{subject.Name}) && !strings.Contains(subject.Name, "*")
 	case incident.SubjectTopic:
-		return slices.Equal(names.Topics, []string{sub.Name})
+		return slices.Equal(names.Topics, []string{subject.Name})
 	case incident.SubjectBroker:
 		return len(names.Brokers) == 1
 	default:
@@ -195,7 +195,7 @@ func canPlanName(sub incident.Subject) bool {
 	}
 }
 
-func (ch *Chat) canExpect(st incident.State) bool {
-	hasRecovered := st.Ailed() && !st.IsAiling()
-	return ch.Forms != nil && st.Diagnosis != nil && st.Dismissal == nil && inspect.IsOpen(st) && !hasRecovered
+func (ch *Chat) canExpect(state incident.State) bool {
+	hasRecovered := state.Ailed() && !state.IsAiling()
+	return ch.Forms != nil && state.Diagnosis != nil && state.Dismissal == nil && inspect.IsOpen(state) && !hasRecovered
 }

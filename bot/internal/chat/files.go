@@ -20,16 +20,16 @@ import (
 )
 
 // canUpload reports whether More offers an incident's files.
-func (ch *Chat) canUpload(st incident.State) bool {
-	hasButtons := ch.Forms != nil || st.Phase == incident.Closed
-	return ch.Uploader != nil && hasButtons && !st.Gathers() && st.Diagnosis != nil
+func (ch *Chat) canUpload(state incident.State) bool {
+	hasButtons := ch.Forms != nil || state.Phase == incident.Closed
+	return ch.Uploader != nil && hasButtons && !state.Gathers() && state.Diagnosis != nil
 }
 
 // upload answers a click with files in the incident's thread: what a message has no room for.
-func (ch *Chat) upload(ctx context.Context, c slack.Click) string {
-	problem, result := ch.sendFiles(ctx, fileRequest{action: c.Action, incident: c.Value, user: c.UserID, channel: c.ChannelID})
+func (ch *Chat) upload(ctx context.Context, click slack.Click) string {
+	problem, result := ch.sendFiles(ctx, fileRequest{action: click.Action, incident: click.Value, user: click.UserID, channel: click.ChannelID})
 	if problem != "" {
-		ch.Outbox.AnswerNow(ctx, c.ID, outbox.Outgoing{URL: c.ResponseURL, Message: card.Sentence(problem)})
+		ch.Outbox.AnswerNow(ctx, click.ID, outbox.Outgoing{URL: click.ResponseURL, Message: card.Sentence(problem)})
 	}
 	return result
 }
@@ -43,16 +43,16 @@ type fileRequest struct {
 }
 
 // sendFiles returns what to tell the person where it fails, and the result for the metric.
-func (ch *Chat) sendFiles(ctx context.Context, r fileRequest) (problem, result string) {
-	st, ok := ch.ReadIncident(ctx, r.incident)
-	th, posted, err := ch.Store.Thread(ctx, r.incident)
-	if r.thread != "" {
-		th.Channel = r.channel
-		th.RootTS = r.thread
+func (ch *Chat) sendFiles(ctx context.Context, request fileRequest) (problem, result string) {
+	state, ok := ch.ReadIncident(ctx, request.incident)
+	th, posted, err := ch.Store.Thread(ctx, request.incident)
+	if request.thread != "" {
+		th.Channel = request.channel
+		th.RootTS = request.thread
 		posted = true
 	}
 
-	refusal := ch.Gate.Check(ctx, gate.Request{Channel: r.channel, Incident: &st})
+	refusal := ch.Gate.Check(ctx, gate.Request{Channel: request.channel, Incident: &state})
 
 	var files []slack.Upload
 	instead := ""
@@ -63,14 +63,14 @@ func (ch *Chat) sendFiles(ctx context.Context, r fileRequest) (problem, result s
 		return "That incident isn't kept any more.", "unknown"
 	case refusal.Text != "":
 		return refusal.Text, "not_allowed"
-	case r.action != playbooks.ActionPostmortem:
-		files, err = ch.files(ctx, st)
-	case !ch.Config().SpokenOf(st.Cluster, r.channel):
-		_, problem = ch.clusterFor(st.Cluster, r.channel)
+	case request.action != playbooks.ActionPostmortem:
+		files, err = ch.buildFiles(ctx, state)
+	case !ch.Config().SpokenOf(state.Cluster, request.channel):
+		_, problem = ch.clusterFor(state.Cluster, request.channel)
 		return problem, "not_allowed"
 	default:
-		files, err = ch.draftPostmortem(ctx, st.ID, r.user)
-		instead = " Until then, kafka-oncall incident export " + st.ID + " DIR writes the postmortem."
+		files, err = ch.draftPostmortem(ctx, state.ID, request.user)
+		instead = " Until then, kafka-oncall incident export " + state.ID + " DIR writes the postmortem."
 	}
 
 	if err == nil {
@@ -81,7 +81,7 @@ func (ch *Chat) sendFiles(ctx context.Context, r fileRequest) (problem, result s
 		}
 	}
 
-	ch.Log.Warn("files could not be uploaded", "incident_id", st.ID, "error", err)
+	ch.Log.Warn("files could not be uploaded", "incident_id", state.ID, "error", err)
 	switch slack.ErrorCode(err) {
 	case "file_uploads_disabled", "file_type_not_allowed":
 		return "This workspace doesn't allow these files, so trying again won't help." + strings.Replace(instead, " Until then,", "", 1), "refused"
@@ -96,41 +96,41 @@ func (ch *Chat) sendFiles(ctx context.Context, r fileRequest) (problem, result s
 	return "I couldn't upload the files. Please try again in a minute.", "refused"
 }
 
-// files are all lists as text, and the newest evidence as replay reads it.
-func (ch *Chat) files(ctx context.Context, st incident.State) ([]slack.Upload, error) {
-	kept, err := ch.Store.EvidenceOf(ctx, st.ID)
+// buildFiles are all lists as text, and the newest evidence as replay reads it.
+func (ch *Chat) buildFiles(ctx context.Context, state incident.State) ([]slack.Upload, error) {
+	kept, err := ch.Store.EvidenceOf(ctx, state.ID)
 	if err != nil {
 		return nil, err
 	}
 
-	var d diagnose.Diagnosis
-	if st.Diagnosis != nil {
-		d = *st.Diagnosis
+	var diagnosis diagnose.Diagnosis
+	if state.Diagnosis != nil {
+		diagnosis = *state.Diagnosis
 	}
 
-	out := []slack.Upload{{Name: "incident-" + st.ID + ".txt", Body: []byte(lists(playbooks.Full(ch.Cards.View(st)), d.Partitions))}}
+	out := []slack.Upload{{Name: "incident-" + state.ID + ".txt", Body: []byte(formatLists(playbooks.Full(ch.Cards.View(state)), diagnosis.Partitions))}}
 	if len(kept) > 0 {
 		last := kept[len(kept)-1]
 		if !json.Valid(last.Body) {
-			return nil, fmt.Errorf("reading the evidence of %s: it is damaged", st.ID)
+			return nil, fmt.Errorf("reading the evidence of %s: it is damaged", state.ID)
 		}
-		out = append(out, slack.Upload{Name: "evidence-" + st.ID + ".json", Body: last.Body})
+		out = append(out, slack.Upload{Name: "evidence-" + state.ID + ".json", Body: last.Body})
 	}
 
 	return out, nil
 }
 
-// lists writes a message's lists for a text file, and every partition.
-func lists(m playbooks.Message, partitions []diagnose.PartitionLine) string {
+// formatLists writes a message's lists for a text file, and every partition.
+func formatLists(message playbooks.Message, partitions []diagnose.PartitionLine) string {
 	var b strings.Builder
-	b.WriteString(m.Title.String() + "\n" + m.Subject.String() + "\n")
-	for _, d := range m.Details {
-		if d.Table != nil || d.Chart != nil {
+	b.WriteString(message.Title.String() + "\n" + message.Subject.String() + "\n")
+	for _, detail := range message.Details {
+		if detail.Table != nil || detail.Chart != nil {
 			continue // a table has some of the partitions
 		}
 
-		b.WriteString("\n" + strings.TrimSpace(d.Title+" "+d.Text.String()) + "\n")
-		for _, line := range d.Lines {
+		b.WriteString("\n" + strings.TrimSpace(detail.Title+" "+detail.Text.String()) + "\n")
+		for _, line := range detail.Lines {
 			b.WriteString("- " + line.String() + "\n")
 		}
 	}

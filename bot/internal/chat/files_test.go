@@ -14,7 +14,7 @@ func TestListsHaveEveryPartition(t *testing.T) {
 	for i := range 150 {
 		all = append(all, diagnose.PartitionLine{Partition: fmt.Sprintf("pay-%d", i), Consumer: "c\n1", Waiting: 7, BehindSeconds: 90})
 	}
-	got := lists(playbooks.Message{Title: playbooks.T("It stands still")}, all)
+	got := formatLists(playbooks.Message{Title: playbooks.T("It stands still")}, all)
 	if strings.Count(got, "\npay-") != 150 || !strings.Contains(got, "pay-149    7        1m30s   c 1\n") {
 		t.Error(got)
 	}

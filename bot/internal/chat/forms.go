@@ -31,44 +31,44 @@ type formState struct {
 	WarnedOfPage bool `json:"p,omitempty"`
 }
 
-// formLayout lays a form out for an incident, and notes in the state what it shows. With a problem there is no form.
-type formLayout func(s *Chat, ctx context.Context, st incident.State, user string, state *formState) (f slack.Form, problem string)
+// formBuilder lays a form out for an incident, and notes in the state what it shows. With a problem there is no form.
+type formBuilder func(s *Chat, ctx context.Context, st incident.State, user string, state *formState) (f slack.Form, problem string)
 
 // formOnCard answers a click with a form about its incident, at once: Slack gives three seconds.
-func formOnCard(lay formLayout) func(*Chat, context.Context, slack.Click) string {
-	return func(s *Chat, ctx context.Context, c slack.Click) string {
+func formOnCard(lay formBuilder) func(*Chat, context.Context, slack.Click) string {
+	return func(s *Chat, ctx context.Context, click slack.Click) string {
 		tell := func(text string) {
-			s.Outbox.AnswerNow(ctx, c.ID, outbox.Outgoing{URL: c.ResponseURL, Message: card.Sentence(text)})
+			s.Outbox.AnswerNow(ctx, click.ID, outbox.Outgoing{URL: click.ResponseURL, Message: card.Sentence(text)})
 		}
 
-		st, ok := s.ReadIncident(ctx, c.Value)
-		if !ok || st.Phase == incident.Closed {
+		state, ok := s.ReadIncident(ctx, click.Value)
+		if !ok || state.Phase == incident.Closed {
 			tell("That incident is closed.")
 			return "closed"
 		}
 
-		state := formState{Incident: st.ID, URL: c.ResponseURL, Channel: c.ChannelID}
-		f, problem := lay(s, ctx, st, c.UserID, &state)
+		metadata := formState{Incident: state.ID, URL: click.ResponseURL, Channel: click.ChannelID}
+		form, problem := lay(s, ctx, state, click.UserID, &metadata)
 		if problem != "" {
 			tell(problem)
 			return "repeated"
 		}
 
-		return s.showForm(ctx, c, f, state)
+		return s.showForm(ctx, click, form, metadata)
 	}
 }
 
-func (ch *Chat) showForm(ctx context.Context, c slack.Click, f slack.Form, state formState) string {
-	body, err := json.Marshal(state)
+func (ch *Chat) showForm(ctx context.Context, click slack.Click, form slack.Form, metadata formState) string {
+	body, err := json.Marshal(metadata)
 	if err == nil {
-		f.Name = string(c.Action)
-		f.State = string(body)
-		err = ch.Forms.Open(ctx, c.Trigger, f)
+		form.Name = string(click.Action)
+		form.State = string(body)
+		err = ch.Forms.Open(ctx, click.Trigger, form)
 	}
 
 	if err != nil {
-		ch.Log.Warn("a form could not be opened", "action", string(c.Action), "error", err)
-		ch.Outbox.AnswerNow(ctx, c.ID, outbox.Outgoing{URL: c.ResponseURL, Message: card.Sentence("Slack didn't open the form. Please try again.")})
+		ch.Log.Warn("a form could not be opened", "action", string(click.Action), "error", err)
+		ch.Outbox.AnswerNow(ctx, click.ID, outbox.Outgoing{URL: click.ResponseURL, Message: card.Sentence("Slack didn't open the form. Please try again.")})
 		return "refused"
 	}
 
@@ -76,65 +76,65 @@ func (ch *Chat) showForm(ctx context.Context, c slack.Click, f slack.Form, state
 }
 
 // OnSubmit stores a filled-in form. When it cannot, the person is told at once.
-func (ch *Chat) OnSubmit(ctx context.Context, f slack.Submission) {
-	var state formState
-	_ = json.Unmarshal([]byte(f.State), &state) // the worker says so if it is unreadable
-	row := findButton(playbooks.Action(f.Form), "")
+func (ch *Chat) OnSubmit(ctx context.Context, submission slack.Submission) {
+	var metadata formState
+	_ = json.Unmarshal([]byte(submission.State), &metadata) // the worker says so if it is unreadable
+	row := findButton(playbooks.Action(submission.Form), "")
 
-	refusal := ch.refuse(ctx, gate.Request{User: f.UserID, Channel: state.Channel, Needs: row.right}, state.Incident)
+	refusal := ch.refuse(ctx, gate.Request{User: submission.UserID, Channel: metadata.Channel, Needs: row.right}, metadata.Incident)
 	if refusal == "" {
-		err := ch.keepForm(ctx, row, ch.maskSubmission(ctx, f, state.Channel), state)
+		err := ch.storeForm(ctx, row, ch.maskSubmission(ctx, submission, metadata.Channel), metadata)
 		if err == nil {
 			return
 		}
 
-		ch.Log.Error("a form was not kept", "form_id", f.ID, "error", err)
+		ch.Log.Error("a form was not kept", "form_id", submission.ID, "error", err)
 		refusal = notStored
 	}
 
-	ch.Outbox.AnswerNow(ctx, f.ID, outbox.Outgoing{URL: state.URL, Message: card.Sentence(refusal)})
+	ch.Outbox.AnswerNow(ctx, submission.ID, outbox.Outgoing{URL: metadata.URL, Message: card.Sentence(refusal)})
 }
 
 // CheckForm finds the mistakes in a form that its author can mend before it closes.
-func (ch *Chat) CheckForm(ctx context.Context, f slack.Submission) slack.FieldErrors {
-	var state formState
-	row := findButton(playbooks.Action(f.Form), "")
-	if row.checkForm == nil || json.Unmarshal([]byte(f.State), &state) != nil {
+func (ch *Chat) CheckForm(ctx context.Context, submission slack.Submission) slack.FieldErrors {
+	var metadata formState
+	row := findButton(playbooks.Action(submission.Form), "")
+	if row.checkForm == nil || json.Unmarshal([]byte(submission.State), &metadata) != nil {
 		return nil
 	}
 
-	return row.checkForm(ch, ctx, ch.maskSubmission(ctx, f, state.Channel), state)
+	return row.checkForm(ch, ctx, ch.maskSubmission(ctx, submission, metadata.Channel), metadata)
 }
 
-func (ch *Chat) keepForm(ctx context.Context, row action, f slack.Submission, state formState) error {
+func (ch *Chat) storeForm(ctx context.Context, row action, submission slack.Submission, metadata formState) error {
 	if row.keepForm != nil {
-		return row.keepForm(ch, ctx, f, state)
+		return row.keepForm(ch, ctx, submission, metadata)
 	}
-	return ch.Inbox.Append(ctx, inbox.Form, f)
+	return ch.Inbox.Append(ctx, inbox.Form, submission)
 }
 
-// form works a filled-in form, once.
-func (b *batch) form(ctx context.Context, f slack.Submission) error {
-	if !b.Once(ctx, f.ID) {
+// takeForm works a filled-in form, once.
+func (b *batch) takeForm(ctx context.Context, submission slack.Submission) error {
+	if !b.Once(ctx, submission.ID) {
 		return nil
 	}
 
-	var state formState
-	if err := json.Unmarshal([]byte(f.State), &state); err != nil {
+	var metadata formState
+	if err := json.Unmarshal([]byte(submission.State), &metadata); err != nil {
 		return fmt.Errorf("reading what a form carried: %w", err)
 	}
 
-	st, ok := b.Incident(state.Incident)
-	if !ok || st.Phase == incident.Closed {
-		b.tell(f.ID, state.URL, "That incident is closed.")
+	state, ok := b.Incident(metadata.Incident)
+	if !ok || state.Phase == incident.Closed {
+		b.tell(submission.ID, metadata.URL, "That incident is closed.")
 		return nil
 	}
 
-	submit := findButton(playbooks.Action(f.Form), "").submit
+	submit := findButton(playbooks.Action(submission.Form), "").submit
 	if submit == nil {
 		return errors.New("nobody knows this form")
 	}
 
-	submit(b, st, f, state)
+	submit(b, state, submission, metadata)
 	return nil
 }

@@ -28,45 +28,45 @@ const (
 	lossMargin, logReach = 5 * time.Minute, time.Hour
 )
 
-func (ch *Chat) layLogForm(_ context.Context, st incident.State, _ string, _ *formState) (slack.Form, string) {
-	target, _ := st.Target()
-	f := slack.Form{Title: "Paste log", Submit: "Send", Fields: []slack.Field{{
+func (ch *Chat) buildLogForm(_ context.Context, state incident.State, _ string, _ *formState) (slack.Form, string) {
+	target, _ := state.Target()
+	form := slack.Form{Title: "Paste log", Submit: "Send", Fields: []slack.Field{{
 		Name: fieldLog, Label: "Log lines of group " + playbooks.Clean(target.Group, card.MaxName), Most: maxPasted,
 		Hint: "I keep the lines that I know, without secrets. For more, post a file in the thread and choose Diagnose these logs in its menu.",
 	}}}
 
-	if st.Diagnosis != nil && st.Diagnosis.Primary().Decides != "" {
-		f.Text = []playbooks.Rich{playbooks.Parted("What would decide: " + say.Sentence(say.Lower(playbooks.Clean(st.Diagnosis.Primary().Decides, card.MaxLine))))}
+	if state.Diagnosis != nil && state.Diagnosis.Primary().Decides != "" {
+		form.Text = []playbooks.Rich{playbooks.Parted("What would decide: " + say.Sentence(say.Lower(playbooks.Clean(state.Diagnosis.Primary().Decides, card.MaxLine))))}
 	}
 
-	return f, ""
+	return form, ""
 }
 
-func (b *batch) takeLogForm(st incident.State, f slack.Submission, state formState) {
-	text := intent.ReadLog(f.Values[fieldLog], logs.Options{Now: b.Now})
-	b.takeLog(st, text, person{f.UserName, f.UserID}, privately(f.ID, state.URL))
+func (b *batch) takeLogForm(state incident.State, submission slack.Submission, metadata formState) {
+	text := intent.ReadLog(submission.Values[fieldLog], logs.Options{Now: b.Now})
+	b.takeLog(state, text, person{submission.UserName, submission.UserID}, privately(submission.ID, metadata.URL))
 }
 
 // takesLogs reports whether lines in an incident's thread are taken to be about it. Others get a diagnosis of their own.
-func takesLogs(st incident.State, text diagnose.LogText) bool {
-	target, _ := st.Target()
+func takesLogs(state incident.State, text diagnose.LogText) bool {
+	target, _ := state.Target()
 	_, fit := givenlog.Select(text, target.Group, time.Time{}, text.To)
-	return target.Group != "" && st.Phase != incident.Closed && fit != givenlog.OtherGroup
+	return target.Group != "" && state.Phase != incident.Closed && fit != givenlog.OtherGroup
 }
 
 // takeLog has a log weighed, or answers why it can't be about the incident. It returns the result for the metric.
-func (b *batch) takeLog(st incident.State, text diagnose.LogText, by person, to addressee) string {
+func (b *batch) takeLog(state incident.State, text diagnose.LogText, by person, to addressee) string {
 	if b.checkRefusal != "" {
 		b.send(to, card.Sentence(b.checkRefusal+" So the card stays as it is."))
 		return "not_allowed"
 	}
 
-	target, scan := st.Target()
-	began, _ := st.Span()
+	target, scan := state.Target()
+	began, _ := state.Span()
 	lines, fit := givenlog.Select(text, target.Group, began, b.Now)
 	alone := b.chat.Classify(logs.Evidence(text, b.Now), b.chat.Limits).Primary()
 
-	if fit != givenlog.Fits || st.Phase == incident.Closed {
+	if fit != givenlog.Fits || state.Phase == incident.Closed {
 		b.send(to, answerUnusedLog(explainMisfit(fit, text, target), alone))
 		return "logs"
 	}
@@ -79,18 +79,18 @@ func (b *batch) takeLog(st incident.State, text diagnose.LogText, by person, to 
 	}
 
 	request := diagnose.Request{Target: target, Scan: scan}
-	if lost := st.LeadStanding().Evicted; !lost.IsZero() && b.Now.Sub(lost) > lossMargin {
+	if lost := state.LeadStanding().Evicted; !lost.IsZero() && b.Now.Sub(lost) > lossMargin {
 		request.Window = min(b.Now.Sub(lost)+lossMargin, logReach)
 	}
 
 	b.AddJob(check.Job{
-		ID:       st.ID + "/log/" + digest(to.id),
+		ID:       state.ID + "/log/" + digest(to.id),
 		Purpose:  check.PurposeLog,
-		Incident: st.ID,
+		Incident: state.ID,
 		Request:  request,
-		Earlier:  b.RecallEarlier(st),
-		Turns:    st.Turns,
-		Lines:    st.ListGivenLines(),
+		Earlier:  b.RecallEarlier(state),
+		Turns:    state.Turns,
+		Lines:    state.ListGivenLines(),
 		Log:      &log,
 	})
 
@@ -113,32 +113,32 @@ func explainMisfit(fit givenlog.Fit, text diagnose.LogText, target diagnose.Targ
 }
 
 // takeWeighedLog gives the incident a log. One that decides gets the incident's own reply.
-func (b *batch) takeWeighedLog(v check.Verdict) {
-	log := v.Job.Log
+func (b *batch) takeWeighedLog(verdict check.Verdict) {
+	log := verdict.Job.Log
 	to := addressee{log.ReplyID, log.Reply}
-	st, ok := b.Incident(v.Job.Incident)
+	state, ok := b.Incident(verdict.Job.Incident)
 
 	switch {
-	case !ok || st.Phase == incident.Closed:
+	case !ok || state.Phase == incident.Closed:
 		b.send(to, answerUnusedLog("This incident is closed.", log.Alone))
 		return
-	case v.SetAside: // kept, they would break each later check too
-		b.send(to, card.Sentence("I couldn't weigh these lines, and don't keep them. "+v.Trouble))
+	case verdict.SetAside: // kept, they would break each later check too
+		b.send(to, card.Sentence("I couldn't weigh these lines, and don't keep them. "+verdict.Trouble))
 		return
-	case v.LogEffect == givenlog.Calms:
+	case verdict.LogEffect == givenlog.Calms:
 		b.send(to, answerUnusedLog("These lines suggest less trouble than I measure.", log.Alone))
 		return
 	}
 
-	e, was := incident.LogGiven{Log: log.GivenLog, EvidenceID: v.Job.ID}, cmp.Or(st.Diagnosis, &diagnose.Diagnosis{}).Primary()
-	if v.LogEffect == givenlog.Decides {
-		e.Diagnosis = v.Diagnosis
+	e, was := incident.LogGiven{Log: log.GivenLog, EvidenceID: verdict.Job.ID}, cmp.Or(state.Diagnosis, &diagnose.Diagnosis{}).Primary()
+	if verdict.LogEffect == givenlog.Decides {
+		e.Diagnosis = verdict.Diagnosis
 	}
 
-	switch now := b.Step(st, e); {
+	switch now := b.Step(state, e); {
 	case now.Logs[len(now.Logs)-1].Decided != "":
-	case v.Diagnosis == nil:
-		b.send(to, card.Sentence("I keep these lines, and weigh them at the next check. "+v.Trouble))
+	case verdict.Diagnosis == nil:
+		b.send(to, card.Sentence("I keep these lines, and weigh them at the next check. "+verdict.Trouble))
 	case log.Alone.Class == was.Class && was.Class.Decides():
 		b.send(to, card.Sentence("These lines agree with the card. I keep them with the incident."))
 	case log.Alone.Class.Is(diagnose.TellsLosses) && was.Class.Is(diagnose.TellsLosses):
@@ -150,14 +150,14 @@ func (b *batch) takeWeighedLog(v check.Verdict) {
 
 // answerUnusedLog gives no step: the card's stands.
 func answerUnusedLog(why string, alone diagnose.Finding) playbooks.Message {
-	m := card.Sentence(why + " The card stays as it is.")
+	message := card.Sentence(why + " The card stays as it is.")
 	if alone.Class.Decides() || alone.Urgency.Exceeds(diagnose.UrgencyUnknown) {
-		m.Details = []playbooks.Detail{{Title: "The lines alone:", Text: playbooks.Parted(playbooks.Clean(say.Sentence(alone.Headline)+" "+alone.Summary, card.MaxText))}}
+		message.Details = []playbooks.Detail{{Title: "The lines alone:", Text: playbooks.Parted(playbooks.Clean(say.Sentence(alone.Headline)+" "+alone.Summary, card.MaxText))}}
 	}
-	return m
+	return message
 }
 
-func (ch *Chat) canTakeLog(st incident.State) bool {
-	target, _ := st.Target()
-	return ch.Forms != nil && st.Diagnosis != nil && target.Group != "" && st.Phase != incident.Closed
+func (ch *Chat) canTakeLog(state incident.State) bool {
+	target, _ := state.Target()
+	return ch.Forms != nil && state.Diagnosis != nil && target.Group != "" && state.Phase != incident.Closed
 }

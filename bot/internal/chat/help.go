@@ -7,8 +7,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-func (b *batch) showHelp(_ context.Context, c typed, _ slack.Query) string {
-	b.reply(c.Command, helpMessage(c.ResponseURL != ""))
+func (b *batch) showHelp(_ context.Context, cmd typed, _ slack.Query) string {
+	b.reply(cmd.Command, helpMessage(cmd.ResponseURL != ""))
 	return "ok"
 }
 
@@ -54,9 +54,9 @@ func helpMessage(private bool) playbooks.Message {
 }
 
 func listExamples(title string, lines [][2]string) playbooks.Detail {
-	d := playbooks.Detail{Title: title}
+	detail := playbooks.Detail{Title: title}
 	for _, l := range lines {
-		d.Lines = append(d.Lines, playbooks.Rich{{Text: l[0], Style: playbooks.Code}, {Text: " — " + l[1]}})
+		detail.Lines = append(detail.Lines, playbooks.Rich{{Text: l[0], Style: playbooks.Code}, {Text: " — " + l[1]}})
 	}
-	return d
+	return detail
 }

@@ -17,75 +17,75 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// historyMost bounds the answer: somebody reads it on a phone.
-const historyMost = 10
+// maxHistory bounds the answer: somebody reads it on a phone.
+const maxHistory = 10
 
 // listHistory lists the incidents that something has had, newest first. In an incident's
 // thread that is what the incident is about, and the incident itself is left out.
-func (b *batch) listHistory(ctx context.Context, asked typed, q slack.Query) string {
-	c := asked.Command
-	t := targetOf(q)
-	here, inThread := b.threadOf(ctx, c, q)
+func (b *batch) listHistory(ctx context.Context, asked typed, query slack.Query) string {
+	cmd := asked.Command
+	target := targetOf(query)
+	here, inThread := b.findThreadIncident(ctx, cmd, query)
 	noun := "incident"
 
 	if inThread {
-		t, _ = here.Target()
+		target, _ = here.Target()
 		noun = "other incident"
 	}
 
-	t, ok := b.resolveTarget(c, t)
+	target, ok := b.resolveTarget(cmd, target)
 	if !ok {
 		return "cluster"
 	}
 
-	ask := past.Query{Cluster: t.Cluster, Subject: inspect.SubjectOf(t), Most: historyMost + 1}
-	if q.Since > 0 {
-		ask.Since = b.Now.Add(-q.Since)
+	ask := past.Query{Cluster: target.Cluster, Subject: inspect.SubjectOf(target), Most: maxHistory + 1}
+	if query.Since > 0 {
+		ask.Since = b.Now.Add(-query.Since)
 	}
 
 	if ask.Subject.Kind == incident.SubjectCluster {
 		ask.Subject = incident.Subject{}
 	}
 
-	found, err := b.listPast(ctx, ask, c.ChannelID)
+	found, err := b.listPastIncidents(ctx, ask, cmd.ChannelID)
 	if err != nil {
-		return b.failHistory(c, err)
+		return b.failHistory(cmd, err)
 	}
 
-	episodes, err := b.chat.Episodes.ListOfTarget(ctx, t.Cluster, t, ask.Since)
+	episodes, err := b.chat.Episodes.ListOfTarget(ctx, target.Cluster, target, ask.Since)
 	if err != nil {
-		b.chat.Log.Error("what groups did could not be read", "command_id", c.ID, "error", err)
+		b.chat.Log.Error("what groups did could not be read", "command_id", cmd.ID, "error", err)
 	}
 
-	if episodes = b.chat.Config().DropHiddenEpisodes(episodes, c.ChannelID); inThread {
-		found = slices.DeleteFunc(found, func(x past.Summary) bool { return x.ID == here.ID })
+	if episodes = b.chat.Config().DropHiddenEpisodes(episodes, cmd.ChannelID); inThread {
+		found = slices.DeleteFunc(found, func(summary past.Summary) bool { return summary.ID == here.ID })
 		const alertDelay = 10 * time.Minute // an alert fires a while after what it is about
-		episodes = slices.DeleteFunc(episodes, func(x ledger.Episode) bool { return x.To.After(here.Since.Add(-alertDelay)) })
+		episodes = slices.DeleteFunc(episodes, func(episode ledger.Episode) bool { return episode.To.After(here.Since.Add(-alertDelay)) })
 	}
 
-	found = found[:min(len(found), historyMost)]
+	found = found[:min(len(found), maxHistory)]
 	dropCausesOfPlannedWork(episodes, found)
-	name := aloud(t)
+	name := describeTarget(target)
 
 	if len(found)+len(episodes) == 0 {
-		m := card.Sentence(fmt.Sprintf("I know of no %s about %s. I keep them for %s.", noun, name, say.Ago(b.chat.Config().Retention)))
-		m.Subject = asked.understood()
-		b.reply(c, m)
+		message := card.Sentence(fmt.Sprintf("I know of no %s about %s. I keep them for %s.", noun, name, say.Ago(b.chat.Config().Retention)))
+		message.Subject = asked.describeReading()
+		b.reply(cmd, message)
 		return "ok"
 	}
 
 	title := say.Upper(name) + ": " + playbooks.Count(len(found), noun)
-	if len(found) == historyMost {
-		title = fmt.Sprintf("%s: the last %d incidents", say.Upper(name), historyMost)
+	if len(found) == maxHistory {
+		title = fmt.Sprintf("%s: the last %d incidents", say.Upper(name), maxHistory)
 	}
 
-	m := playbooks.Message{Text: title, Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}, Subject: asked.understood()}
-	if h, ok := past.Habit(episodes, b.Now); ok && t.Group != "" {
-		m.Summary = playbooks.Parted(playbooks.Clean(h.String(), card.MaxName))
+	message := playbooks.Message{Text: title, Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}, Subject: asked.describeReading()}
+	if h, ok := past.Habit(episodes, b.Now); ok && target.Group != "" {
+		message.Summary = playbooks.Parted(playbooks.Clean(h.String(), card.MaxName))
 	}
 
-	m.Details = b.listDetails(ctx, t, found, episodes)
-	b.reply(c, b.chat.Cards.AddCluster(m, t.Cluster))
+	message.Details = b.listDetails(ctx, target, found, episodes)
+	b.reply(cmd, b.chat.Cards.AddCluster(message, target.Cluster))
 
 	return "ok"
 }
@@ -93,9 +93,9 @@ func (b *batch) listHistory(ctx context.Context, asked typed, q slack.Query) str
 // dropCausesOfPlannedWork leaves only what was counted of the episodes that planned work brought about.
 func dropCausesOfPlannedWork(episodes []ledger.Episode, incidents []past.Summary) {
 	for i, episode := range episodes {
-		isPlanned := slices.ContainsFunc(incidents, func(x past.Summary) bool {
-			overlaps := !episode.To.Before(x.Began) && (x.Ended.IsZero() || !episode.From.After(x.Ended))
-			return x.PlannedBy != "" && x.Subject == "group "+episode.Group && overlaps
+		isPlanned := slices.ContainsFunc(incidents, func(summary past.Summary) bool {
+			overlaps := !episode.To.Before(summary.Began) && (summary.Ended.IsZero() || !episode.From.After(summary.Ended))
+			return summary.PlannedBy != "" && summary.Subject == "group "+episode.Group && overlaps
 		})
 
 		if isPlanned {
@@ -104,29 +104,29 @@ func dropCausesOfPlannedWork(episodes []ledger.Episode, incidents []past.Summary
 	}
 }
 
-func (b *batch) failHistory(c slack.Command, err error) string {
-	b.chat.Log.Error("past incidents could not be read", "command_id", c.ID, "error", err)
-	b.reply(c, card.Sentence("I couldn't read my past incidents; my log has the reason."))
+func (b *batch) failHistory(cmd slack.Command, err error) string {
+	b.chat.Log.Error("past incidents could not be read", "command_id", cmd.ID, "error", err)
+	b.reply(cmd, card.Sentence("I couldn't read my past incidents; my log has the reason."))
 	return "failed"
 }
 
 // listDetails lists a target's incidents, and what its groups went through.
-func (b *batch) listDetails(ctx context.Context, t diagnose.Target, found []past.Summary, episodes []ledger.Episode) (out []playbooks.Detail) {
+func (b *batch) listDetails(ctx context.Context, target diagnose.Target, found []past.Summary, episodes []ledger.Episode) (out []playbooks.Detail) {
 	if len(found) > 0 {
-		d := playbooks.Detail{Title: "Newest first"}
-		for _, x := range found[:min(len(found), historyMost)] {
-			d.Lines = append(d.Lines, b.pastLine(ctx, x))
+		detail := playbooks.Detail{Title: "Newest first"}
+		for _, summary := range found[:min(len(found), maxHistory)] {
+			detail.Lines = append(detail.Lines, b.describePastIncident(ctx, summary))
 		}
 
-		if more := len(found) - historyMost; more > 0 {
-			d.Lines = append(d.Lines, playbooks.T(fmt.Sprintf("+%d more", more)))
+		if more := len(found) - maxHistory; more > 0 {
+			detail.Lines = append(detail.Lines, playbooks.T(fmt.Sprintf("+%d more", more)))
 		}
 
-		out = append(out, d)
+		out = append(out, detail)
 	}
 
 	if len(episodes) > 0 {
-		out = append(out, episodeDetail(past.Moments(episodes), t.Group == ""))
+		out = append(out, episodeDetail(past.Moments(episodes), target.Group == ""))
 	}
 
 	return out
@@ -134,8 +134,8 @@ func (b *batch) listDetails(ctx context.Context, t diagnose.Target, found []past
 
 // episodeDetail lists when groups were unsettled, with their names where they are several.
 func episodeDetail(moments []past.Moment, named bool) playbooks.Detail {
-	d := playbooks.Detail{Title: "Rebalances, consumers that left, stuck partitions"}
-	for _, x := range moments[:min(historyMost, len(moments))] {
+	detail := playbooks.Detail{Title: "Rebalances, consumers that left, stuck partitions"}
+	for _, x := range moments[:min(maxHistory, len(moments))] {
 		r := playbooks.Rich{card.Dated(x.From)}
 		if x.To.Sub(x.From) >= time.Minute {
 			r = append(r, playbooks.Span{Text: " to "}, playbooks.Span{Text: x.To.UTC().Format("15:04 UTC"), Time: x.To})
@@ -146,45 +146,45 @@ func episodeDetail(moments []past.Moment, named bool) playbooks.Detail {
 			r = append(r, playbooks.Span{Text: playbooks.Clean(say.Some(x.Groups, len(x.Groups)), card.MaxName), Style: playbooks.Bold}, playbooks.Span{Text: " · "})
 		}
 
-		d.Lines = append(d.Lines, append(r, playbooks.Span{Text: playbooks.Clean(x.Words, card.MaxName)}))
+		detail.Lines = append(detail.Lines, append(r, playbooks.Span{Text: playbooks.Clean(x.Words, card.MaxName)}))
 	}
 
-	if more := len(moments) - historyMost; more > 0 {
-		d.Lines = append(d.Lines, playbooks.T(fmt.Sprintf("+%d more", more)))
+	if more := len(moments) - maxHistory; more > 0 {
+		detail.Lines = append(detail.Lines, playbooks.T(fmt.Sprintf("+%d more", more)))
 	}
 
-	return d
+	return detail
 }
 
-// pastLine says when it was, what it was, and how it ended.
-func (b *batch) pastLine(ctx context.Context, x past.Summary) playbooks.Rich {
-	ended := x.StateWords()
-	if x.State == past.Over {
-		if ended = "over after " + say.Ago(x.Lasted()); x.Closed.Order != "" {
-			ended = "closed by " + playbooks.Clean(x.Closed.By, card.MaxName) + ", " + ended
+// describePastIncident says when it was, what it was, and how it ended.
+func (b *batch) describePastIncident(ctx context.Context, summary past.Summary) playbooks.Rich {
+	ended := summary.StateWords()
+	if summary.State == past.Over {
+		if ended = "over after " + say.Ago(summary.Lasted()); summary.Closed.Order != "" {
+			ended = "closed by " + playbooks.Clean(summary.Closed.By, card.MaxName) + ", " + ended
 		}
 	}
 
-	if x.PlannedBy != "" {
-		ended = "by " + playbooks.Clean(x.PlannedBy, card.MaxName) + ", " + ended
+	if summary.PlannedBy != "" {
+		ended = "by " + playbooks.Clean(summary.PlannedBy, card.MaxName) + ", " + ended
 	}
-	if x.Times > 1 {
-		ended += fmt.Sprintf(", fired %d times", x.Times)
+	if summary.Times > 1 {
+		ended += fmt.Sprintf(", fired %d times", summary.Times)
 	}
-	if first, known := diagnose.Lookup(x.FirstCause); known && x.FirstCause.Decides() {
+	if first, known := diagnose.Lookup(summary.FirstCause); known && summary.FirstCause.Decides() {
 		ended += " · the first time: " + say.Lower(first.Headline)
 	}
 
-	if x.OtherGroups != "" {
-		ended += " · on the same card: " + playbooks.Clean(x.OtherGroups, card.MaxName)
+	if summary.OtherGroups != "" {
+		ended += " · on the same card: " + playbooks.Clean(summary.OtherGroups, card.MaxName)
 	}
 
 	r := playbooks.Rich{
-		card.Dated(x.Began), {Text: " "},
-		{Text: playbooks.Clean(x.Headline, card.MaxName), Style: playbooks.Bold}, {Text: " · " + ended},
+		card.Dated(summary.Began), {Text: " "},
+		{Text: playbooks.Clean(summary.Headline, card.MaxName), Style: playbooks.Bold}, {Text: " · " + ended},
 	}
 
-	if link := b.LinkTo(ctx, x.ID); link != "" {
+	if link := b.LinkTo(ctx, summary.ID); link != "" {
 		r = append(r, playbooks.Span{Text: " · "}, playbooks.Span{Text: "thread", URL: link})
 	}
 

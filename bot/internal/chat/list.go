@@ -20,18 +20,18 @@ import (
 // PageSize is how many incidents a page holds, and as many of what is muted: with long names, Slack has no room for more.
 const PageSize = 8
 
-func (b *batch) showList(_ context.Context, c typed, _ slack.Query) string {
-	b.reply(c.Command, b.listMessage(c.ChannelID))
+func (b *batch) showList(_ context.Context, cmd typed, _ slack.Query) string {
+	b.reply(cmd.Command, b.listMessage(cmd.ChannelID))
 	return "ok"
 }
 
 // showPage works a button that leads to another page of the list.
-func (b *batch) showPage(ctx context.Context, c pressed) string {
-	verb, number, _ := splitOrderValue(c.Value)
+func (b *batch) showPage(ctx context.Context, click pressed) string {
+	verb, number, _ := splitOrderValue(click.Value)
 	page, _ := strconv.Atoi(number) // else the first
 
-	m := b.listPage(ctx, c.ChannelID, page, verbTurn)
-	b.answer(c.ID, outbox.Outgoing{URL: c.ResponseURL, Message: m, Options: slack.ResponseOptions{ReplaceOriginal: verb == verbTurn}})
+	message := b.listPage(ctx, click.ChannelID, page, verbTurn)
+	b.enqueueAnswer(click.ID, outbox.Outgoing{URL: click.ResponseURL, Message: message, Options: slack.ResponseOptions{ReplaceOriginal: verb == verbTurn}})
 	return "ok"
 }
 
@@ -55,9 +55,9 @@ func (b *batch) listPage(ctx context.Context, channel string, page int, turn ord
 		title = fmt.Sprintf("%s. Muted: %d", strings.TrimSuffix(title, "."), len(mutes))
 	}
 
-	m := playbooks.Message{Text: title, Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}}
+	message := playbooks.Message{Text: title, Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}}
 	if err != nil {
-		m.Summary = playbooks.T("I couldn't read the jobs and ignored groups from my database, so they are missing here.")
+		message.Summary = playbooks.T("I couldn't read the jobs and ignored groups from my database, so they are missing here.")
 	} else if len(open)+len(mutes)+len(unpaged) == 0 {
 		return card.Sentence(title)
 	}
@@ -74,7 +74,7 @@ func (b *batch) listPage(ctx context.Context, channel string, page int, turn ord
 
 	for i := page * PageSize; i < (page+1)*PageSize; i++ {
 		if i < len(open) {
-			incidents.Lines = append(incidents.Lines, b.listLine(ctx, open[i]))
+			incidents.Lines = append(incidents.Lines, b.describeOpenIncident(ctx, open[i]))
 		}
 		if i < len(unpaged) {
 			heldBack.Lines = append(heldBack.Lines, unpaged[i])
@@ -88,17 +88,17 @@ func (b *batch) listPage(ctx context.Context, channel string, page int, turn ord
 		muted.Lines = append(muted.Lines, slices.Concat(playbooks.Rich{{Text: number + ". " + say.Upper(x.name) + ":", Style: playbooks.Bold}}, x.how, b.linkThread(ctx, x.incident)))
 
 		if x.canUndo() {
-			m.Buttons = append(m.Buttons, newOrderButton("Undo "+number+": "+b.chat.Cards.TagCluster(x.cluster)+playbooks.Clean(strings.TrimSuffix(x.name, " in "+x.cluster), labelName), verbUndo, x.id()))
+			message.Buttons = append(message.Buttons, newOrderButton("Undo "+number+": "+b.chat.Cards.TagCluster(x.cluster)+playbooks.Clean(strings.TrimSuffix(x.name, " in "+x.cluster), maxLabelName), verbUndo, x.id()))
 		}
 	}
 
-	m.Details = slices.DeleteFunc([]playbooks.Detail{incidents, heldBack, muted}, func(d playbooks.Detail) bool { return len(d.Lines) == 0 })
+	message.Details = slices.DeleteFunc([]playbooks.Detail{incidents, heldBack, muted}, func(detail playbooks.Detail) bool { return len(detail.Lines) == 0 })
 	if last > 0 {
-		m.Footer = []playbooks.Rich{playbooks.T(fmt.Sprintf("Page %d of %d. Jobs and ignored groups are sorted by name.", page+1, last+1))}
-		m.Buttons = append(m.Buttons, listPageButtons(page, last, turn)...)
+		message.Footer = []playbooks.Rich{playbooks.T(fmt.Sprintf("Page %d of %d. Jobs and ignored groups are sorted by name.", page+1, last+1))}
+		message.Buttons = append(message.Buttons, listPageButtons(page, last, turn)...)
 	}
 
-	return m
+	return message
 }
 
 // listPageButtons reach any of a hundred pages in a few presses.
@@ -114,40 +114,40 @@ func listPageButtons(page, last int, turn orderVerb) (out []playbooks.Button) {
 // listByUrgency lists the open incidents, the most urgent first, and of those the oldest. Planned work comes last.
 // In a team's channel its own come before all others.
 func (b *batch) listByUrgency(channel string) []incident.State {
-	open := slices.DeleteFunc(b.ListOpen(), func(st incident.State) bool {
-		return !inspect.IsOpen(st) || st.Hidden || !b.chat.Config().IsSpokenOf(st, channel)
+	open := slices.DeleteFunc(b.ListOpen(), func(state incident.State) bool {
+		return !inspect.IsOpen(state) || state.Hidden || !b.chat.Config().IsSpokenOf(state, channel)
 	})
 	urgency := map[string]diagnose.Urgency{}
 
-	for _, st := range open {
-		if urgency[st.ID] = b.chat.Cards.ReadUrgency(st); st.Plan != nil {
-			urgency[st.ID] = diagnose.NothingToDo
+	for _, state := range open {
+		if urgency[state.ID] = b.chat.Cards.ReadUrgency(state); state.Plan != nil {
+			urgency[state.ID] = diagnose.NothingToDo
 		}
 	}
 
 	slices.SortStableFunc(open, func(x, y incident.State) int { return diagnose.ByUrgency(urgency[x.ID], urgency[y.ID]) })
 	if cfg := b.chat.Config(); cfg.IsTeamChannel(channel) {
-		isForeign := func(st incident.State) bool { return cfg.IsForeign(st, channel) }
+		isForeign := func(state incident.State) bool { return cfg.IsForeign(state, channel) }
 		own := slices.DeleteFunc(slices.Clone(open), isForeign)
-		return append(own, slices.DeleteFunc(open, func(st incident.State) bool { return !isForeign(st) })...)
+		return append(own, slices.DeleteFunc(open, func(state incident.State) bool { return !isForeign(state) })...)
 	}
 
 	return open
 }
 
-func (b *batch) listLine(ctx context.Context, st incident.State) playbooks.Rich {
+func (b *batch) describeOpenIncident(ctx context.Context, state incident.State) playbooks.Rich {
 	owner := playbooks.Span{Text: "nobody"}
-	if st.AckedBy != "" {
-		owner = playbooks.Somebody(st.AckedBy, st.AckedID)
+	if state.AckedBy != "" {
+		owner = playbooks.Somebody(state.AckedBy, state.AckedID)
 	}
 
-	began := b.chat.Cards.ReadBeginning(st)
+	began := b.chat.Cards.ReadBeginning(state)
 	since := card.Dated(began)
 	if b.Now.Sub(began).Hours() < 12 {
 		since.Text = began.UTC().Format("15:04 UTC")
 	}
 
-	return slices.Concat(b.chat.Cards.DescribeIncident(st), playbooks.Rich{{Text: " · "}, owner, {Text: " is on it · since "}, since}, b.linkThread(ctx, st.ID), describeLastNote(st))
+	return slices.Concat(b.chat.Cards.DescribeIncident(state), playbooks.Rich{{Text: " · "}, owner, {Text: " is on it · since "}, since}, b.linkThread(ctx, state.ID), describeLastNote(state))
 }
 
 // linkThread is empty where there is no thread to lead to.

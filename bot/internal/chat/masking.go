@@ -20,26 +20,26 @@ var (
 )
 
 // maskCommand leaves a command without secrets as it is, with Slack's markup.
-func (ch *Chat) maskCommand(ctx context.Context, c slack.Command) slack.Command {
-	plain := c.Plain()
-	masked := ch.maskAroundNames(ctx, plain, c.ChannelID)
+func (ch *Chat) maskCommand(ctx context.Context, cmd slack.Command) slack.Command {
+	plain := cmd.Plain()
+	masked := ch.maskAroundNames(ctx, plain, cmd.ChannelID)
 
 	// The markup may hold more than Plain shows, such as the address behind a link's label.
-	markupHasSecret := secret.Mask(c.Text) != c.Text
+	markupHasSecret := secret.Mask(cmd.Text) != cmd.Text
 	if masked != plain || markupHasSecret {
-		c.Text = slackEscaper.Replace(masked)
+		cmd.Text = slackEscaper.Replace(masked)
 	}
 
-	return c
+	return cmd
 }
 
 // maskSubmission masks all fields of a form. The values of its choices are the bot's own, and look like no secret.
-func (ch *Chat) maskSubmission(ctx context.Context, f slack.Submission, channel string) slack.Submission {
-	f.Values = maps.Clone(f.Values)
-	for field, value := range f.Values {
-		f.Values[field] = ch.maskAroundNames(ctx, value, channel)
+func (ch *Chat) maskSubmission(ctx context.Context, submission slack.Submission, channel string) slack.Submission {
+	submission.Values = maps.Clone(submission.Values)
+	for field, value := range submission.Values {
+		submission.Values[field] = ch.maskAroundNames(ctx, value, channel)
 	}
-	return f
+	return submission
 }
 
 // maskAroundNames spares the names of groups and topics that only look like a secret, such as auth-token:v2.

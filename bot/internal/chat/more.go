@@ -15,38 +15,38 @@ import (
 const Everything = ".all"
 
 // showMore tells more about an incident, or about an answer, to whoever asks.
-func (b *batch) showMore(ctx context.Context, c pressed) string {
-	incidentID, _, _ := strings.Cut(c.Value, ".")
-	st, open := b.Incident(incidentID)
-	id, all := strings.CutSuffix(c.Value, Everything)
+func (b *batch) showMore(ctx context.Context, click pressed) string {
+	incidentID, _, _ := strings.Cut(click.Value, ".")
+	state, open := b.Incident(incidentID)
+	id, all := strings.CutSuffix(click.Value, Everything)
 
-	var v playbooks.View
+	var view playbooks.View
 	var buttons []playbooks.Button
-	if a, ok := b.findAskIn(ctx, id, c.ChannelID); open {
-		v = b.chat.Cards.View(st)
-		buttons = b.chat.listButtonsUnderMore(st, c.May)
-	} else if ok && a.Done {
-		v = b.answerView(*a)
+	if ask, ok := b.findAskIn(ctx, id, click.ChannelID); open {
+		view = b.chat.Cards.View(state)
+		buttons = b.chat.listButtonsUnderMore(state, click.May)
+	} else if ok && ask.Done {
+		view = b.answerView(*ask)
 	} else if closed, kept := b.ReadClosed(ctx, id); kept && !closed.Gathers() {
-		v = b.chat.Cards.View(closed)
+		view = b.chat.Cards.View(closed)
 		buttons = b.chat.listButtonsUnderMore(closed, nil)
 	} else {
-		b.tell(c.ID, c.ResponseURL, notKept)
+		b.tell(click.ID, click.ResponseURL, notKept)
 		return "unknown"
 	}
 
-	m := playbooks.Full(v)
+	message := playbooks.Full(view)
 	if !all {
 		showAll := playbooks.Button{
 			Action: playbooks.ActionMore, Label: "Show everything", Value: id + Everything,
 			Describe: "Show me all evidence, all steps and all that was ruled out",
 		}
 
-		m = playbooks.More(v)
-		m.Buttons = append([]playbooks.Button{showAll}, buttons...)
+		message = playbooks.More(view)
+		message.Buttons = append([]playbooks.Button{showAll}, buttons...)
 	}
 
-	b.answer(c.ID, outbox.Outgoing{URL: c.ResponseURL, Message: m})
+	b.enqueueAnswer(click.ID, outbox.Outgoing{URL: click.ResponseURL, Message: message})
 	return "ok"
 }
 
@@ -69,7 +69,7 @@ func (ch *Chat) listAllowedUnderMore(ctx context.Context, user string) (allowed 
 
 // listButtonsUnderMore returns those that one person may press: nobody else sees them. Those that mute get a row of
 // their own.
-func (ch *Chat) listButtonsUnderMore(st incident.State, allowed []playbooks.Action) []playbooks.Button {
+func (ch *Chat) listButtonsUnderMore(state incident.State, allowed []playbooks.Action) []playbooks.Button {
 	rights := []gate.Right{gate.Everybody}
 	for _, button := range allowed {
 		rights = append(rights, findButton(button, "").right)
@@ -78,14 +78,14 @@ func (ch *Chat) listButtonsUnderMore(st incident.State, allowed []playbooks.Acti
 	var reading, muting []playbooks.Button
 	for _, row := range listActions() {
 		mayPress := row.underMore != "" && slices.Contains(rights, row.right)
-		if !mayPress || (row.shownIf != nil && !row.shownIf(ch, st)) {
+		if !mayPress || (row.shownIf != nil && !row.shownIf(ch, state)) {
 			continue
 		}
 
 		if row.right == gate.ToMute {
-			muting = append(muting, row.newButton(st))
+			muting = append(muting, row.newButton(state))
 		} else {
-			reading = append(reading, row.newButton(st))
+			reading = append(reading, row.newButton(state))
 		}
 	}
 

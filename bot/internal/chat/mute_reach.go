@@ -21,18 +21,18 @@ type mutedCard struct {
 }
 
 // listMutedCards tries a plan or an override on the open cards that its channel may hear of.
-func (b *batch) listMutedCards(d directive) []mutedCard {
+func (b *batch) listMutedCards(wanted directive) []mutedCard {
 	var muted []mutedCard
-	for _, card := range b.listShownIn(d.From) {
+	for _, card := range b.listShownIn(wanted.From) {
 		if !inspect.IsOpen(card) || card.Hidden {
 			continue
 		}
 
 		var after incident.State
-		if d.Plan != nil {
-			after = b.tryPlan(card, *d.Plan)
+		if wanted.Plan != nil {
+			after = b.tryPlan(card, *wanted.Plan)
 		} else {
-			after = b.tryLesson(card, d)
+			after = b.tryOverride(card, wanted)
 		}
 
 		isNewlyPlanned := card.Plan == nil && after.Plan != nil
@@ -68,9 +68,9 @@ func (b *batch) tryPlan(card incident.State, plan ledger.Plan) incident.State {
 	return planned
 }
 
-// tryLesson returns a card as it would be with a directive's groups or topics ignored, or marked as jobs.
-func (b *batch) tryLesson(card incident.State, d directive) incident.State {
-	for _, ref := range d.listGroups() {
+// tryOverride returns a card as it would be with a directive's groups or topics ignored, or marked as jobs.
+func (b *batch) tryOverride(card incident.State, wanted directive) incident.State {
+	for _, ref := range wanted.listRefs() {
 		if off, isThere := b.chat.Config().FindOnOverflow(card, ref); isThere {
 			card, _ = b.chat.Config().Incident.Step(card, off, b.Now)
 			continue
@@ -82,8 +82,8 @@ func (b *batch) tryLesson(card incident.State, d directive) incident.State {
 		}
 
 		dismissal := incident.Dismissal{Reason: incident.AsIgnored, Group: ref.Group, Topic: ref.Topic, Until: b.Now.Add(maxIgnore)}
-		if d.Kind == order.Job {
-			dismissal = incident.Dismissal{Reason: incident.AsJob, Group: ref.Group, Period: d.Period}
+		if wanted.Kind == order.Job {
+			dismissal = incident.Dismissal{Reason: incident.AsJob, Group: ref.Group, Period: wanted.Period}
 		}
 
 		card, _ = b.chat.Config().Incident.Step(card, incident.Dismissed{Dismissal: dismissal}, b.Now)
@@ -94,9 +94,9 @@ func (b *batch) tryLesson(card incident.State, d directive) incident.State {
 
 // warnOfResolvedPages names the open pages that a plan or an override would resolve: their trouble may have nothing
 // to do with it.
-func (b *batch) warnOfResolvedPages(d directive) string {
+func (b *batch) warnOfResolvedPages(wanted directive) string {
 	var names []string
-	for _, muted := range b.listMutedCards(d) {
+	for _, muted := range b.listMutedCards(wanted) {
 		for _, subject := range muted.resolved {
 			names = append(names, b.chat.Cards.NameInCluster(subject.String(), muted.card.Cluster))
 		}
@@ -107,7 +107,7 @@ func (b *batch) warnOfResolvedPages(d directive) string {
 	}
 
 	subject := "That"
-	if d.Plan != nil {
+	if wanted.Plan != nil {
 		subject = "The plan"
 	}
 
@@ -117,18 +117,18 @@ func (b *batch) warnOfResolvedPages(d directive) string {
 
 // reachesBeyondForm reports whether a filled-in form would do more than it showed: act for another team, mute another
 // card than its own, or resolve a page without having said so.
-func (b *batch) reachesBeyondForm(e expectation, d directive) bool {
-	if len(b.listOtherTeams(d, e.Channel)) > 0 {
+func (b *batch) reachesBeyondForm(expected expectation, wanted directive) bool {
+	if len(b.listOtherTeams(wanted, expected.Channel)) > 0 {
 		return true
 	}
 
-	if card, closesCard := b.Incident(d.Incident); closesCard {
-		return len(card.ListFiringPages()) > 0 && !e.WarnedOfPage
+	if card, closesCard := b.Incident(wanted.Incident); closesCard {
+		return len(card.ListFiringPages()) > 0 && !expected.WarnedOfPage
 	}
 
-	for _, muted := range b.listMutedCards(d) {
-		isAnotherCard := e.Incident != "" && muted.card.ID != e.Incident
-		if isAnotherCard || (len(muted.resolved) > 0 && !e.WarnedOfPage) {
+	for _, muted := range b.listMutedCards(wanted) {
+		isAnotherCard := expected.Incident != "" && muted.card.ID != expected.Incident
+		if isAnotherCard || (len(muted.resolved) > 0 && !expected.WarnedOfPage) {
 			return true
 		}
 	}

@@ -43,46 +43,46 @@ func (m mute) id() string {
 	return digest(text)
 }
 
-const expireThere = " It is in Alertmanager: expire it there."
+const expireInAlertmanager = " It is in Alertmanager: expire it there."
 
 // listMutes lists all that is muted in the clusters that a channel may ask about: incidents, and then lessons by name.
 func (b *batch) listMutes(ctx context.Context, channel string) (all []mute, err error) {
 	lessons, err := b.ReadLessons(ctx)
-	for _, st := range b.ListOpen() {
-		if st.Hidden || st.Phase == incident.Closed || !b.chat.Config().IsSpokenOf(st, channel) {
+	for _, state := range b.ListOpen() {
+		if state.Hidden || state.Phase == incident.Closed || !b.chat.Config().IsSpokenOf(state, channel) {
 			continue
 		}
 
-		name := b.chat.Cards.NameSubjects(st)
-		if how := b.chat.describeOwnMutes(st, lessons); len(how) > 0 {
-			all = append(all, mute{name: name, how: how, cluster: st.Cluster, incident: st.ID, undo: func(by string) { b.Step(st, incident.Unmuted{By: by}) }})
+		name := b.chat.Cards.NameSubjects(state)
+		if how := b.chat.describeOwnMutes(state, lessons); len(how) > 0 {
+			all = append(all, mute{name: name, how: how, cluster: state.Cluster, incident: state.ID, undo: func(by string) { b.Step(state, incident.Unmuted{By: by}) }})
 		}
 
-		if b.chat.canExpire(st.Silence) {
-			all = append(all, mute{name: name, how: describeSilencer(st.Silence.By, st.Silence.Until), cluster: st.Cluster, incident: st.ID, isInAlertmanager: true})
-		} else if how := describeSendersMutes(st); len(how) > 0 {
-			all = append(all, mute{name: name, how: how, incident: st.ID})
+		if b.chat.canExpire(state.Silence) {
+			all = append(all, mute{name: name, how: describeSilencer(state.Silence.By, state.Silence.Until), cluster: state.Cluster, incident: state.ID, isInAlertmanager: true})
+		} else if how := describeAlertmanagerMutes(state); len(how) > 0 {
+			all = append(all, mute{name: name, how: how, incident: state.ID})
 		}
 	}
 
 	var rest []mute
 	for t, m := range b.ListSilencedTroubles() {
 		if m.Until.After(b.Now) && b.chat.Config().SpokenOf(t.Cluster, channel) && !b.chat.Config().HidesSubject(t.Cluster, t.Subject, channel) {
-			how := append(describeSilencer(m.By, m.Until), playbooks.Span{Text: " It is in trouble, and has no thread." + expireThere})
+			how := append(describeSilencer(m.By, m.Until), playbooks.Span{Text: " It is in trouble, and has no thread." + expireInAlertmanager})
 			rest = append(rest, mute{name: b.chat.Cards.NameInCluster(t.Subject.String(), t.Cluster), how: how})
 		}
 	}
 
-	for _, l := range lessons {
-		if b.chat.Config().SpokenOf(l.Cluster, channel) {
-			taught := directive{Order: order.Order{Kind: order.Ignore}, Group: l.Ref()}
-			rest = append(rest, mute{name: b.chat.Cards.NameGroup(l.Ref()), how: b.chat.describeTaught(l), cluster: l.Cluster, order: taught, undo: func(by string) { b.UndoLesson(l, by) }})
+	for _, override := range lessons {
+		if b.chat.Config().SpokenOf(override.Cluster, channel) {
+			taught := directive{Order: order.Order{Kind: order.Ignore}, Group: override.Ref()}
+			rest = append(rest, mute{name: b.chat.Cards.NameGroup(override.Ref()), how: b.chat.describeStoredOverride(override), cluster: override.Cluster, order: taught, undo: func(by string) { b.UndoLesson(override, by) }})
 		}
 	}
 
-	for _, p := range b.ListPlans() {
-		if p.Until.After(b.Now) && b.chat.Config().SpokenOf(p.Cluster, channel) {
-			rest = append(rest, mute{name: b.chat.Cards.NamePlanned(p), how: describePlanned(p), cluster: p.Cluster, order: directive{Plan: &p}, undo: func(by string) { b.UndoPlan(p, by) }})
+	for _, plan := range b.ListPlans() {
+		if plan.Until.After(b.Now) && b.chat.Config().SpokenOf(plan.Cluster, channel) {
+			rest = append(rest, mute{name: b.chat.Cards.NamePlanned(plan), how: describePlanned(plan), cluster: plan.Cluster, order: directive{Plan: &plan}, undo: func(by string) { b.UndoPlan(plan, by) }})
 		}
 	}
 
@@ -97,8 +97,8 @@ func describeSilencer(by string, until time.Time) playbooks.Rich {
 }
 
 // describeOwnMutes words all that [incident.Unmuted] would take back. A card that a lesson closed is listed with that.
-func (ch *Chat) describeOwnMutes(st incident.State, lessons map[routing.Ref]memory.Lesson) (how playbooks.Rich) {
-	if d := st.Dismissal; d != nil && !d.ByRule && !inspect.HasEnded(st) && lessons[ch.Config().RefOfDismissal(st)].At.IsZero() {
+func (ch *Chat) describeOwnMutes(state incident.State, lessons map[routing.Ref]memory.Lesson) (how playbooks.Rich) {
+	if d := state.Dismissal; d != nil && !d.ByRule && !inspect.HasEnded(state) && lessons[ch.Config().RefOfDismissal(state)].At.IsZero() {
 		reason := map[incident.DismissReason]string{
 			incident.AsResolved: "as resolved", incident.AsNothingWrong: "as “nothing is wrong”", incident.AsJob: "as a job", incident.AsIgnored: "as ignored",
 		}[d.Reason]
@@ -106,30 +106,30 @@ func (ch *Chat) describeOwnMutes(st incident.State, lessons map[routing.Ref]memo
 			{Text: ", until it gets worse or is Act now after "}, card.Dated(d.Until), {Text: "."}}
 	}
 
-	if st.Silence != nil && st.Silence.Local && !st.Silence.Posted { // it holds for a relapse too
-		how = append(how, describeSilencer(st.Silence.By, st.Silence.Until)...)
+	if state.Silence != nil && state.Silence.Local && !state.Silence.Posted { // it holds for a relapse too
+		how = append(how, describeSilencer(state.Silence.By, state.Silence.Until)...)
 	}
-	if !inspect.HasEnded(st) && st.RetiredBy != "" {
-		how = append(how, playbooks.Span{Text: " Silenced by " + playbooks.Clean(st.RetiredBy, card.MaxName) + " until the group has members again."})
+	if !inspect.HasEnded(state) && state.RetiredBy != "" {
+		how = append(how, playbooks.Span{Text: " Silenced by " + playbooks.Clean(state.RetiredBy, card.MaxName) + " until the group has members again."})
 	}
 
 	return how
 }
 
-// describeSendersMutes words how Alertmanager keeps an incident's alerts quiet.
-func describeSendersMutes(st incident.State) (how playbooks.Rich) {
+// describeAlertmanagerMutes words how Alertmanager keeps an incident's alerts quiet.
+func describeAlertmanagerMutes(state incident.State) (how playbooks.Rich) {
 	count := map[incident.AtSender]int{}
-	for _, a := range st.Alerts {
-		if a.Firing {
-			count[a.AtSender]++
+	for _, alert := range state.Alerts {
+		if alert.Firing {
+			count[alert.AtSender]++
 		}
 	}
 
 	switch n := count[incident.SenderSilences]; {
-	case st.Silence != nil && !st.Silence.Over && (!st.Silence.Local || st.Silence.Posted):
-		how = append(describeSilencer(st.Silence.By, st.Silence.Until), playbooks.Span{Text: expireThere})
+	case state.Silence != nil && !state.Silence.Over && (!state.Silence.Local || state.Silence.Posted):
+		how = append(describeSilencer(state.Silence.By, state.Silence.Until), playbooks.Span{Text: expireInAlertmanager})
 	case n > 0:
-		how = playbooks.T(" A silence covers " + playbooks.Count(n, "alert") + " of it." + expireThere)
+		how = playbooks.T(" A silence covers " + playbooks.Count(n, "alert") + " of it." + expireInAlertmanager)
 	}
 
 	if n := count[incident.SenderInhibits]; n > 0 {
@@ -139,51 +139,51 @@ func describeSendersMutes(st incident.State) (how playbooks.Rich) {
 	return how
 }
 
-// describeTaught words a lesson, with who taught it and when.
-func (ch *Chat) describeTaught(l memory.Lesson) playbooks.Rich {
-	how := playbooks.Rich{{Text: " Ignored until "}, card.Dated(l.Until)}
-	if l.IsJob() {
-		how = playbooks.T(" " + say.Upper(say.Job(l.Period)) + " until that is undone")
+// describeStoredOverride words a lesson, with who taught it and when.
+func (ch *Chat) describeStoredOverride(override memory.Lesson) playbooks.Rich {
+	how := playbooks.Rich{{Text: " Ignored until "}, card.Dated(override.Until)}
+	if override.IsJob() {
+		how = playbooks.T(" " + say.Upper(say.Job(override.Period)) + " until that is undone")
 	}
 
-	if l.Retired {
-		how = playbooks.Rich{{Text: " Retired until it reads again, or until "}, card.Dated(l.Until)}
+	if override.Retired {
+		how = playbooks.Rich{{Text: " Retired until it reads again, or until "}, card.Dated(override.Until)}
 	}
 
-	how = append(how, playbooks.Span{Text: ", said "}, playbooks.Somebody(l.By, l.ByID), playbooks.Span{Text: " at "}, card.Dated(l.At), playbooks.Span{Text: "."})
-	if ch.Overrides.IsConfigured(l.Ref()) {
-		how = append(how, playbooks.Span{Text: " That has no effect: " + l.Ref().ConfigKey() + " has a rule for it."})
+	how = append(how, playbooks.Span{Text: ", said "}, playbooks.Somebody(override.By, override.ByID), playbooks.Span{Text: " at "}, card.Dated(override.At), playbooks.Span{Text: "."})
+	if ch.Overrides.IsConfigured(override.Ref()) {
+		how = append(how, playbooks.Span{Text: " That has no effect: " + override.Ref().ConfigKey() + " has a rule for it."})
 	}
 
 	return how
 }
 
 // undo takes back an entry of the list, if it still is what the list showed.
-func (b *batch) undo(ctx context.Context, c pressed) string {
-	_, id, _ := splitOrderValue(c.Value)
-	all, err := b.listMutes(ctx, c.ChannelID)
+func (b *batch) undo(ctx context.Context, click pressed) string {
+	_, id, _ := splitOrderValue(click.Value)
+	all, err := b.listMutes(ctx, click.ChannelID)
 	if err != nil {
-		b.tell(c.ID, c.ResponseURL, "I couldn't read my database, so I undid nothing. Please try again in a minute.")
+		b.tell(click.ID, click.ResponseURL, "I couldn't read my database, so I undid nothing. Please try again in a minute.")
 		return "not_kept"
 	}
 
 	i := slices.IndexFunc(all, func(m mute) bool { return m.canUndo() && m.id() == id })
 	if i < 0 {
-		b.tell(c.ID, c.ResponseURL, "That has ended or changed since, so I undid nothing. Ask for the list again.")
+		b.tell(click.ID, click.ResponseURL, "That has ended or changed since, so I undid nothing. Ask for the list again.")
 		return "repeated"
 	}
 
 	if all[i].isInAlertmanager {
-		b.orderExpiry(all[i].incident, c.Click)
+		b.orderExpiry(all[i].incident, click.Click)
 		return "ok"
 	}
 
-	b.actForTeams(all[i].order, c.ChannelID, func() (playbooks.Message, string) {
-		by := person{c.UserName, c.UserID}
+	b.actForTeams(all[i].order, click.ChannelID, func() (playbooks.Message, string) {
+		by := person{click.UserName, click.UserID}
 		all[i].undo(by.String())
-		return by.says("undid what muted " + all[i].name + "."), "ok"
+		return by.announce("undid what muted " + all[i].name + "."), "ok"
 	})
 
-	b.tell(c.ID, c.ResponseURL, "Undone for "+all[i].name+".")
+	b.tell(click.ID, click.ResponseURL, "Undone for "+all[i].name+".")
 	return "ok"
 }

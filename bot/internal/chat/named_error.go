@@ -12,17 +12,17 @@ import (
 )
 
 // findErrorName is the error whose cause a question asks for, if any.
-func findErrorName(a worker.Ask) diagnose.ErrorName {
-	if a.Intent == nil {
+func findErrorName(ask worker.Ask) diagnose.ErrorName {
+	if ask.Intent == nil {
 		return ""
 	}
-	return a.Intent.ErrorName
+	return ask.Intent.ErrorName
 }
 
 // asksCauseOfError reports whether a command names an error, and doesn't just ask what it means.
 func (c typed) asksCauseOfError() bool {
-	in := c.Intent
-	return in != nil && in.ErrorName != "" && !in.AsksMeaning && in.Verb == intent.Diagnose && in.Refused == ""
+	reading := c.Intent
+	return reading != nil && reading.ErrorName != "" && !reading.AsksMeaning && reading.Verb == intent.Diagnose && reading.Refused == ""
 }
 
 // saysMoreThanTheError reports whether a mention also holds something for its thread's incident: a remark for the
@@ -46,21 +46,21 @@ func (c typed) saysMoreThanTheError() bool {
 }
 
 // diagnoseErrorInThread looks for a named error in the subject that the words name, or else in the incident's own.
-func (b *batch) diagnoseErrorInThread(ctx context.Context, c typed, here incident.State) string {
-	in := *c.Intent
-	in.Doubted = false
-	in.Past = nil
+func (b *batch) diagnoseErrorInThread(ctx context.Context, cmd typed, here incident.State) string {
+	reading := *cmd.Intent
+	reading.Doubted = false
+	reading.Past = nil
 
-	if !in.Named() || in.Guessed {
+	if !reading.Named() || reading.Guessed {
 		own, _ := here.Target()
-		in.Fits = []diagnose.Target{own}
-		in.Others = nil
-		in.Typed = ""
-		in.Unknown = ""
+		reading.Fits = []diagnose.Target{own}
+		reading.Others = nil
+		reading.Typed = ""
+		reading.Unknown = ""
 	}
 
-	c.Intent = &in
-	query, _ := c.query() // an intent has no error
+	cmd.Intent = &reading
+	query, _ := cmd.query() // an intent has no error
 
-	return b.obey(ctx, c, query)
+	return b.answerQuery(ctx, cmd, query)
 }

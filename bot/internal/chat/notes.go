@@ -14,13 +14,13 @@ import (
 )
 
 // keepNote keeps what somebody said in a thread, and returns the sentence that says so.
-func (b *batch) keepNote(st incident.State, by person, text string) string {
-	if st.Phase == incident.Closed {
+func (b *batch) keepNote(state incident.State, by person, text string) string {
+	if state.Phase == incident.Closed {
 		return "This incident is closed, so I keep no note of that."
 	}
 
 	text = secret.Mask(strings.Join(strings.Fields(text), " ")) // an earlier release may have left it in the inbox
-	b.Step(st, incident.Noted{Note: incident.Note{By: by.String(), ByID: by.id, Text: playbooks.Clean(text, card.MaxNote)}})
+	b.Step(state, incident.Noted{Note: incident.Note{By: by.String(), ByID: by.id, Text: playbooks.Clean(text, card.MaxNote)}})
 	if utf8.RuneCountInString(text) > card.MaxNote {
 		return "I noted the first 2,000 characters for the timeline, the handover and the postmortem."
 	}
@@ -29,27 +29,27 @@ func (b *batch) keepNote(st incident.State, by person, text string) string {
 }
 
 // answerRemark keeps a statement as a note. A question that wasn't understood is none.
-func (b *batch) answerRemark(c slack.Command, st incident.State, read question.Reading) {
-	text := c.Plain()
+func (b *batch) answerRemark(cmd slack.Command, state incident.State, read question.Reading) {
+	text := cmd.Plain()
 
-	switch isAsked := c.Question || question.IsAsked(text); {
+	switch isAsked := cmd.Question || question.IsAsked(text); {
 	case isAsked && len(read.Nearest) > 0:
-		b.offerQuestions(c, read.Nearest)
+		b.offerQuestions(cmd, read.Nearest)
 	case isAsked:
-		b.reply(c, playbooks.Replies(b.chat.Cards.View(st), playbooks.Background{}, []question.Question{{Kind: question.Unknown}}))
+		b.reply(cmd, playbooks.Replies(b.chat.Cards.View(state), playbooks.Background{}, []question.Question{{Kind: question.Unknown}}))
 	default:
-		words := b.keepNote(st, person{c.UserName, c.UserID}, text)
-		if st.Mention.Reason == incident.MentionRepeat {
+		words := b.keepNote(state, person{cmd.UserName, cmd.UserID}, text)
+		if state.Mention.Reason == incident.MentionRepeat {
 			words += " A note doesn't stop the mentions: Acknowledge does."
 		}
-		b.reply(c, card.Sentence(words))
+		b.reply(cmd, card.Sentence(words))
 	}
 }
 
 // describeLastNote continues an incident's line in the handover.
-func describeLastNote(st incident.State) playbooks.Rich {
+func describeLastNote(state incident.State) playbooks.Rich {
 	// Earlier releases kept the questions that they didn't understand.
-	notes := slices.DeleteFunc(slices.Clone(st.Notes), func(note incident.Note) bool { return note.Asked })
+	notes := slices.DeleteFunc(slices.Clone(state.Notes), func(note incident.Note) bool { return note.Asked })
 	n := len(notes)
 	if n == 0 {
 		return nil

@@ -36,11 +36,11 @@ type offered struct {
 const offerMark = "q"
 
 // addOffers adds a button for each offer, and keeps them for the click.
-func (b *batch) addOffers(m playbooks.Message, c slack.Command, offers ...offer) playbooks.Message {
-	kept := offered{Ask: *b.newAsk(typed{Command: c}), Offers: offers}
+func (b *batch) addOffers(message playbooks.Message, cmd slack.Command, offers ...offer) playbooks.Message {
+	kept := offered{Ask: *b.newAsk(typed{Command: cmd}), Offers: offers}
 	kept.Done = true
 	for i, o := range offers {
-		m.Buttons = append(m.Buttons, playbooks.Button{Action: playbooks.ActionChoose, Label: o.Label, Value: kept.ID + "." + offerMark + strconv.Itoa(i)})
+		message.Buttons = append(message.Buttons, playbooks.Button{Action: playbooks.ActionChoose, Label: o.Label, Value: kept.ID + "." + offerMark + strconv.Itoa(i)})
 	}
 
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
@@ -51,36 +51,36 @@ func (b *batch) addOffers(m playbooks.Message, c slack.Command, offers ...offer)
 		return tx.SaveAsk(ctx, store.Ask{ID: kept.ID, Key: kept.Key, Created: kept.Created, Body: body})
 	})
 
-	return m
+	return message
 }
 
 // takeOffer answers the question of a pressed button, where the doubted one was asked.
-func (b *batch) takeOffer(ctx context.Context, c slack.Click, id, number string) string {
+func (b *batch) takeOffer(ctx context.Context, click slack.Click, id, number string) string {
 	var kept offered
 	row, ok, err := b.chat.Store.AskByID(ctx, id)
 	i, notNumber := strconv.Atoi(number)
 	if err != nil || !ok || notNumber != nil || json.Unmarshal(row.Body, &kept) != nil || i < 0 || i >= len(kept.Offers) {
-		b.tell(c.ID, c.ResponseURL, notKept)
+		b.tell(click.ID, click.ResponseURL, notKept)
 		return "unknown"
 	}
 
-	o, again := kept.Offers[i], repeatBy(kept.Ask, c)
+	o, again := kept.Offers[i], newRepeatedCommand(kept.Ask, click)
 	switch {
 	case o.Postmortem != "":
 		return b.givePostmortem(ctx, again, o.Postmortem)
 	case o.Intent != nil:
 		asked := typed{Command: again, Intent: o.Intent}
-		q, _ := asked.query() // an intent has no error
-		return b.obey(ctx, asked, q)
+		query, _ := asked.query() // an intent has no error
+		return b.answerQuery(ctx, asked, query)
 	}
 
-	st, ok := b.threadOf(ctx, again, slack.Query{})
+	state, ok := b.findThreadIncident(ctx, again, slack.Query{})
 	if !ok || o.Question == nil {
-		b.tell(c.ID, c.ResponseURL, notKept)
+		b.tell(click.ID, click.ResponseURL, notKept)
 		return "unknown"
 	}
 
-	b.answerInThread(ctx, again, st, []question.Question{*o.Question})
+	b.answerInThread(ctx, again, state, []question.Question{*o.Question})
 	return "ok"
 }
 
@@ -93,36 +93,36 @@ func askWhich(unread string) playbooks.Message {
 }
 
 // offerQuestions answers a doubted question in a thread with the nearest ones.
-func (b *batch) offerQuestions(c slack.Command, nearest []question.Question) {
+func (b *batch) offerQuestions(cmd slack.Command, nearest []question.Question) {
 	var offers []offer
 	for _, q := range nearest {
 		offers = append(offers, offer{Label: q.Label(), Question: &q})
 	}
-	b.reply(c, b.addOffers(askWhich(""), c, offers...))
+	b.reply(cmd, b.addOffers(askWhich(""), cmd, offers...))
 }
 
 // offerVerbs answers a doubted command with how it was read, and with what else can be asked of its subject.
-func (b *batch) offerVerbs(c typed) string {
+func (b *batch) offerVerbs(cmd typed) string {
 	verbs := []intent.Verb{intent.Diagnose, intent.List, intent.Help}
-	if c.Intent.Named() {
+	if cmd.Intent.Named() {
 		verbs = []intent.Verb{intent.Diagnose, intent.History, intent.Help}
 	}
 
-	offers := []offer{offerIntent(*c.Intent)}
+	offers := []offer{offerIntent(*cmd.Intent)}
 	for _, v := range slices.DeleteFunc(verbs, func(v intent.Verb) bool {
-		return v == c.Intent.Verb || (v == intent.Diagnose && len(c.Intent.Fits) == 0)
+		return v == cmd.Intent.Verb || (v == intent.Diagnose && len(cmd.Intent.Fits) == 0)
 	}) {
-		in := *c.Intent
-		in.Verb = v
-		in.Past = nil
-		offers = append(offers, offerIntent(in))
+		reading := *cmd.Intent
+		reading.Verb = v
+		reading.Past = nil
+		offers = append(offers, offerIntent(reading))
 	}
 
-	b.reply(c.Command, b.addOffers(askWhich(c.Intent.Unread), c.Command, offers...))
+	b.reply(cmd.Command, b.addOffers(askWhich(cmd.Intent.Unread), cmd.Command, offers...))
 	return "choice"
 }
 
-func offerIntent(in intent.Intent) offer {
-	in.Doubted = false
-	return offer{Label: in.Caption(), Intent: &in}
+func offerIntent(reading intent.Intent) offer {
+	reading.Doubted = false
+	return offer{Label: reading.Caption(), Intent: &reading}
 }

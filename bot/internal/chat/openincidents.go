@@ -15,24 +15,24 @@ import (
 
 // listOpenIncidents returns the open incidents on a target whose cards aren't green, worst first. With the
 // target's diagnosis, which may be nil, they include those on the topics that it reads.
-func (ch *Chat) listOpenIncidents(ctx context.Context, all []incident.State, t diagnose.Target, d *diagnose.Diagnosis) (open []playbooks.OpenIncident) {
-	for _, st := range all {
-		matters := concerns(st, t) || (st.Cluster == t.Cluster && (worker.Starves(st, d) || worker.IsFedBy(st, t)))
-		if !matters || st.Gathers() || st.Hidden || !inspect.IsOpen(st) {
+func (ch *Chat) listOpenIncidents(ctx context.Context, all []incident.State, target diagnose.Target, diagnosis *diagnose.Diagnosis) (open []playbooks.OpenIncident) {
+	for _, state := range all {
+		matters := concerns(state, target) || (state.Cluster == target.Cluster && (worker.Starves(state, diagnosis) || worker.IsFedBy(state, target)))
+		if !matters || state.Gathers() || state.Hidden || !inspect.IsOpen(state) {
 			continue
 		}
 
-		x := playbooks.NewOpenIncident(ch.Cards.View(st))
+		x := playbooks.NewOpenIncident(ch.Cards.View(state))
 		if x.Urgency == diagnose.NothingToDo {
 			continue
 		}
 
-		thread, _, err := ch.Store.Thread(ctx, st.ID)
+		thread, _, err := ch.Store.Thread(ctx, state.ID)
 		if err != nil {
-			ch.Log.Warn("an answer can't link an incident's thread", "incident_id", st.ID, "error", err)
+			ch.Log.Warn("an answer can't link an incident's thread", "incident_id", state.ID, "error", err)
 		}
 
-		if st.Diagnosis == nil && thread.RootTS == "" {
+		if state.Diagnosis == nil && thread.RootTS == "" {
 			continue // nobody has seen it, and its first verdict may drop it
 		}
 
@@ -45,12 +45,12 @@ func (ch *Chat) listOpenIncidents(ctx context.Context, all []incident.State, t d
 }
 
 // concerns reports whether an incident is about a target, or explains its trouble.
-func concerns(st incident.State, t diagnose.Target) bool {
-	return st.Cluster == t.Cluster && (t.IsCluster() || (st.About(inspect.SubjectOf(t)) && !st.HasReleased(inspect.SubjectOf(t))))
+func concerns(state incident.State, target diagnose.Target) bool {
+	return state.Cluster == target.Cluster && (target.IsCluster() || (state.About(inspect.SubjectOf(target)) && !state.HasReleased(inspect.SubjectOf(target))))
 }
 
 // ReadOpenIncidents is listOpenIncidents for callers outside the worker, which owns the index.
-func (ch *Chat) ReadOpenIncidents(ctx context.Context, t diagnose.Target, d *diagnose.Diagnosis) ([]playbooks.OpenIncident, error) {
+func (ch *Chat) ReadOpenIncidents(ctx context.Context, target diagnose.Target, diagnosis *diagnose.Diagnosis) ([]playbooks.OpenIncident, error) {
 	rows, err := ch.Store.Incidents(ctx, string(incident.Closed))
 	if err != nil {
 		return nil, err
@@ -63,5 +63,5 @@ func (ch *Chat) ReadOpenIncidents(ctx context.Context, t diagnose.Target, d *dia
 		}
 	}
 
-	return ch.listOpenIncidents(ctx, all, t, d), nil
+	return ch.listOpenIncidents(ctx, all, target, diagnosis), nil
 }

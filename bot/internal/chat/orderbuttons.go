@@ -48,25 +48,25 @@ func splitOrderValue(value string) (verb orderVerb, id, detail string) {
 
 func privately(id, url string) addressee { return addressee{id, outbox.Outgoing{URL: url}} }
 
-func (ch *Chat) canClose(st incident.State) bool {
-	return inspect.IsOpen(st) && !st.Gathers()
+func (ch *Chat) canClose(state incident.State) bool {
+	return inspect.IsOpen(state) && !state.Gathers()
 }
 
-func (ch *Chat) canOverrideGroup(st incident.State) bool {
-	return ch.canClose(st) && len(ch.Config().ListGroups(st)) > 0
+func (ch *Chat) canOverrideGroup(state incident.State) bool {
+	return ch.canClose(state) && len(ch.Config().ListGroups(state)) > 0
 }
 
-func (ch *Chat) canOverrideTopic(st incident.State) bool {
-	return ch.canClose(st) && !ch.canOverrideGroup(st) && len(ch.Config().ListTopics(st)) > 0
+func (ch *Chat) canOverrideTopic(state incident.State) bool {
+	return ch.canClose(state) && !ch.canOverrideGroup(state) && len(ch.Config().ListTopics(state)) > 0
 }
 
-func (b *batch) proposeJob(st incident.State, c slack.Click) string {
-	return b.offerOnCard(privately(c.ID, c.ResponseURL), st.ID, order.Job)
+func (b *batch) proposeJob(state incident.State, click slack.Click) string {
+	return b.proposeOnCard(privately(click.ID, click.ResponseURL), state.ID, order.Job)
 }
 
 // proposeClosing answers with what an order that closes the card would do.
-func (b *batch) proposeClosing(_ context.Context, c pressed) string {
-	_, id, detail := splitOrderValue(c.Value)
+func (b *batch) proposeClosing(_ context.Context, click pressed) string {
+	_, id, detail := splitOrderValue(click.Value)
 
 	kind := order.Kind(detail)
 	_, isOffered := findAction(func(row action) bool { return kind != "" && row.proposes == kind })
@@ -74,15 +74,15 @@ func (b *batch) proposeClosing(_ context.Context, c pressed) string {
 		return "unknown"
 	}
 
-	return b.offerOnCard(privately(c.ID, c.ResponseURL), id, kind)
+	return b.proposeOnCard(privately(click.ID, click.ResponseURL), id, kind)
 }
 
-// offerOnCard proposes an order for an incident, or for one of its groups.
-func (b *batch) offerOnCard(to addressee, id string, kind order.Kind) string {
-	o := order.Order{Kind: kind}
-	st, ok := b.Incident(id)
+// proposeOnCard proposes an order for an incident, or for one of its groups.
+func (b *batch) proposeOnCard(to addressee, id string, kind order.Kind) string {
+	given := order.Order{Kind: kind}
+	state, ok := b.Incident(id)
 	if ok && kind.IsLesson() {
-		return b.offer(to, o, b.chat.aimAtGroups(typedOrder{Order: o}, []incident.State{st}))
+		return b.offerChoices(to, given, b.chat.listOverrideChoices(typedOrder{Order: given}, []incident.State{state}))
 	}
 
 	if !ok {
@@ -90,12 +90,12 @@ func (b *batch) offerOnCard(to addressee, id string, kind order.Kind) string {
 		return "closed"
 	}
 
-	return b.propose(to, directive{Order: o, Incident: id})
+	return b.propose(to, directive{Order: given, Incident: id})
 }
 
 // pressProposal works a button of a proposal, whose message then gives way to what followed.
-func (b *batch) pressProposal(ctx context.Context, c pressed) string {
-	verb, id, number := splitOrderValue(c.Value)
+func (b *batch) pressProposal(ctx context.Context, click pressed) string {
+	verb, id, number := splitOrderValue(click.Value)
 	body, ok, err := b.chat.Store.Proposal(ctx, id, b.Now.Add(-proposalLife))
 	var p proposal
 
@@ -103,104 +103,104 @@ func (b *batch) pressProposal(ctx context.Context, c pressed) string {
 		err = json.Unmarshal(body, &p)
 	}
 	if err != nil {
-		b.chat.Log.Error("a proposed command could not be read", "click_id", c.ID, "error", err)
+		b.chat.Log.Error("a proposed command could not be read", "click_id", click.ID, "error", err)
 	}
 
 	i, err := strconv.Atoi(number)
 	if err != nil || i < 0 || i >= len(p.Choices) || (verb == verbTake && p.Choices[i].Kind.Mutes()) {
-		b.tell(c.ID, c.ResponseURL, "That button has expired, so I did nothing. Please repeat the command.")
+		b.tell(click.ID, click.ResponseURL, "That button has expired, so I did nothing. Please repeat the command.")
 		return "expired"
 	}
 
-	if refusal := b.refusePrivate(p.Choices[i], c.ChannelID); refusal != "" {
-		b.tell(c.ID, c.ResponseURL, refusal)
+	if refusal := b.refusePrivate(p.Choices[i], click.ChannelID); refusal != "" {
+		b.tell(click.ID, click.ResponseURL, refusal)
 		return "not_allowed"
 	}
 
 	if !b.Once(ctx, "proposal "+id) {
-		b.tell(c.ID, c.ResponseURL, "That was pressed already, so I did nothing more.")
+		b.tell(click.ID, click.ResponseURL, "That was pressed already, so I did nothing more.")
 		return "repeated"
 	}
 
-	to := addressee{c.ID, outbox.Outgoing{URL: c.ResponseURL, Options: slack.ResponseOptions{ReplaceOriginal: true, InChannel: p.Public}}}
+	to := addressee{click.ID, outbox.Outgoing{URL: click.ResponseURL, Options: slack.ResponseOptions{ReplaceOriginal: true, InChannel: p.Public}}}
 	if verb == verbPick {
 		return b.propose(to, p.Choices[i])
 	}
 
 	before := b.CountReplies(ctx, p.Thread)
-	m, result := b.actForTeams(p.Choices[i], c.ChannelID, func() (playbooks.Message, string) { return b.carryOut(c.Click, p.Choices[i]) })
+	message, result := b.actForTeams(p.Choices[i], click.ChannelID, func() (playbooks.Message, string) { return b.carryOut(click.Click, p.Choices[i]) })
 	if b.CountReplies(ctx, p.Thread) > before { // the incident confirms it right below
 		to.envelope.Options = slack.ResponseOptions{DeleteOriginal: true}
 	}
 
-	b.send(to, m)
+	b.send(to, message)
 	return result
 }
 
 // carryOut does what a button said, unless that has come to mean something else.
-func (b *batch) carryOut(c slack.Click, d directive) (playbooks.Message, string) {
-	by := person{c.UserName, c.UserID}
-	if d.Kind.IsLesson() {
-		return b.carryOutLesson(d, by)
+func (b *batch) carryOut(click slack.Click, wanted directive) (playbooks.Message, string) {
+	by := person{click.UserName, click.UserID}
+	if wanted.Kind.IsLesson() {
+		return b.carryOutOverride(wanted, by)
 	}
 
-	if d.Plan != nil {
-		return b.beginPlan(*d.Plan, by, b.Now.Add(d.For))
+	if wanted.Plan != nil {
+		return b.beginPlan(*wanted.Plan, by, b.Now.Add(wanted.For))
 	}
 
-	st, ok := b.Incident(d.Incident)
+	state, ok := b.Incident(wanted.Incident)
 	switch {
-	case !ok || !inspect.IsOpen(st) || (d.Kind == order.Silence && len(d.Silences) == 0 && !st.IsAiling()):
+	case !ok || !inspect.IsOpen(state) || (wanted.Kind == order.Silence && len(wanted.Silences) == 0 && !state.IsAiling()):
 		return card.Sentence("That incident is over or closed by now, so I did nothing."), "closed"
-	case !d.Seen.covers(b.chat.readScene(st)), d.Kind == order.Silence && len(d.Silences) == 0 && !b.chat.Cards.SilencesLocally(st):
+	case !wanted.Seen.covers(b.chat.readScene(state)), wanted.Kind == order.Silence && len(wanted.Silences) == 0 && !b.chat.Cards.SilencesLocally(state):
 		return card.Sentence("The incident has changed since, so I did nothing. Read its card, and repeat the command if it still holds."), "stale"
-	case !d.Kind.Mutes():
-		return b.setOwner(st, d.Kind, by)
-	case d.Kind == order.Silence:
-		end := b.Now.Add(d.For)
-		b.orderSilence(st, silenceRequest{id: c.ID, url: c.ResponseURL, by: by.String(), end: end, sets: d.Silences})
-		if len(d.Silences) > 0 {
-			return by.says("asked Alertmanager for a silence until " + say.Clock(end) + ". The incident's thread says when it holds."), "ok"
+	case !wanted.Kind.Mutes():
+		return b.setOwner(state, wanted.Kind, by)
+	case wanted.Kind == order.Silence:
+		end := b.Now.Add(wanted.For)
+		b.orderSilence(state, silenceRequest{id: click.ID, url: click.ResponseURL, by: by.String(), end: end, sets: wanted.Silences})
+		if len(wanted.Silences) > 0 {
+			return by.announce("asked Alertmanager for a silence until " + say.Clock(end) + ". The incident's thread says when it holds."), "ok"
 		}
 
-		return by.says("silenced " + b.chat.Cards.NameIncident(st) + " for " + say.Exactly(d.For) + "."), "ok"
+		return by.announce("silenced " + b.chat.Cards.NameIncident(state) + " for " + say.Exactly(wanted.For) + "."), "ok"
 	}
 
 	reason := incident.AsResolved
-	if d.Kind == order.NothingWrong {
+	if wanted.Kind == order.NothingWrong {
 		reason = incident.AsNothingWrong
 	}
 
-	b.Step(st, incident.Dismissed{Dismissal: incident.Dismissal{Reason: reason, By: by.String(), ByID: by.id}})
-	return by.says("closed " + b.chat.Cards.NameIncident(st) + "."), "ok"
+	b.Step(state, incident.Dismissed{Dismissal: incident.Dismissal{Reason: reason, By: by.String(), ByID: by.id}})
+	return by.announce("closed " + b.chat.Cards.NameIncident(state) + "."), "ok"
 }
 
-func (b *batch) carryOutLesson(d directive, by person) (playbooks.Message, string) {
-	if _, problem := b.chat.describeLesson(&d); problem != "" { // the configuration may be another by now
+func (b *batch) carryOutOverride(wanted directive, by person) (playbooks.Message, string) {
+	if _, problem := b.chat.describeOverride(&wanted); problem != "" { // the configuration may be another by now
 		return card.Sentence(problem), "refused"
 	}
 
-	l := ledger.Lesson{Period: d.Period, Retired: d.Retired, By: by.String(), ByID: by.id, At: b.Now}
-	names := b.chat.Cards.NameGroups(d.listGroups())
-	done := "marked " + names + " as " + say.Job(d.Period) + "."
+	override := ledger.Lesson{Period: wanted.Period, Retired: wanted.Retired, By: by.String(), ByID: by.id, At: b.Now}
+	names := b.chat.Cards.NameGroups(wanted.listRefs())
+	done := "marked " + names + " as " + say.Job(wanted.Period) + "."
 
-	if d.Kind == order.Ignore {
-		l.Until, done = b.Now.Add(d.For), "has me ignore "+names+" for "+say.Exactly(d.For)+"."
+	if wanted.Kind == order.Ignore {
+		override.Until, done = b.Now.Add(wanted.For), "has me ignore "+names+" for "+say.Exactly(wanted.For)+"."
 	}
-	if d.Retired {
+	if wanted.Retired {
 		done = "marked " + names + " as retired. I watch it again if it reads after " + say.Clock(b.Now.Add(memory.RetirementGrace)) + "."
 	}
 
-	for _, g := range d.listGroups() {
-		l.Cluster = g.Cluster
-		l.Group = g.Group
-		l.Topic = g.Topic
+	for _, ref := range wanted.listRefs() {
+		override.Cluster = ref.Cluster
+		override.Group = ref.Group
+		override.Topic = ref.Topic
 
-		if err := b.Teach(l); err != nil {
+		if err := b.Teach(override); err != nil {
 			b.chat.Log.Error("an override was not saved", "error", err)
 			return card.Sentence(notStored), "not_kept"
 		}
 	}
 
-	return by.says(done + " /kafka-diagnose list can undo that."), "ok"
+	return by.announce(done + " /kafka-diagnose list can undo that."), "ok"
 }

@@ -36,22 +36,22 @@ type typedOrder struct {
 	More []routing.Ref `json:"more,omitempty"`
 }
 
-func (ch *Chat) addUserName(ctx context.Context, c slack.Command) slack.Command {
-	if people, can := ch.People.(userNamer); can && c.UserName == "" {
-		c.UserName = people.UserName(ctx, c.UserID)
+func (ch *Chat) addUserName(ctx context.Context, cmd slack.Command) slack.Command {
+	if people, can := ch.People.(userNamer); can && cmd.UserName == "" {
+		cmd.UserName = people.UserName(ctx, cmd.UserID)
 	}
-	return c
+	return cmd
 }
 
 // readOrders finds the orders in a command; ok is false for a question.
-func (ch *Chat) readOrders(ctx context.Context, c slack.Command) (out ordered, ok bool) {
-	orders := order.Read(c.Plain())
+func (ch *Chat) readOrders(ctx context.Context, cmd slack.Command) (out ordered, ok bool) {
+	orders := order.Read(cmd.Plain())
 	if len(orders) == 0 {
 		return out, false
 	}
 
 	var groups, topics []routing.Ref
-	for _, k := range ch.listKnown(ctx, c.ChannelID).Clusters {
+	for _, k := range ch.listKnown(ctx, cmd.ChannelID).Clusters {
 		for _, id := range k.Groups {
 			groups = append(groups, routing.Ref{Cluster: k.Name, Group: id})
 		}
@@ -61,31 +61,31 @@ func (ch *Chat) readOrders(ctx context.Context, c slack.Command) (out ordered, o
 		}
 	}
 
-	out.Command = ch.addUserName(ctx, c)
-	out.CheckRefusal = ch.refuseCheckInThread(ctx, c)
-	for _, o := range orders {
+	out.Command = ch.addUserName(ctx, cmd)
+	out.CheckRefusal = ch.refuseCheckInThread(ctx, cmd)
+	for _, given := range orders {
 		// "Can you ack?" may be a request, to the bot or to a colleague.
-		o.Asked = o.Asked || c.ToOthers || (c.Question && !slices.Contains(order.Read(c.Plain()+"?"), o))
-		fits := findFits(o, groups, topics)
-		typed := typedOrder{Order: o, Refusal: ch.refuseCommand(ctx, c, findOrder(o.Kind).right), Groups: fits[:min(len(fits), maxOffered+1)]}
+		given.Asked = given.Asked || cmd.ToOthers || (cmd.Question && !slices.Contains(order.Read(cmd.Plain()+"?"), given))
+		fits := findFits(given, groups, topics)
+		typed := typedOrder{Order: given, Refusal: ch.refuseCommand(ctx, cmd, findOrder(given.Kind).right), Groups: fits[:min(len(fits), maxOffered+1)]}
 		typed.resolveMoreNames(groups, topics)
 		out.Orders = append(out.Orders, typed)
 	}
 
 	// "ack" and "ignore lag" ask about a group of that name, unless they have something else to act on.
-	words := strings.Fields(c.Plain())
+	words := strings.Fields(cmd.Plain())
 	first := out.Orders[0]
-	if len(words) <= 2 && slices.ContainsFunc(groups, func(g routing.Ref) bool { return g.Group == words[0] }) {
-		return out, (first.Name == "" && ch.threadCluster(ctx, c) != "") || (first.Name != "" && len(first.Groups) > 0)
+	if len(words) <= 2 && slices.ContainsFunc(groups, func(ref routing.Ref) bool { return ref.Group == words[0] }) {
+		return out, (first.Name == "" && ch.threadCluster(ctx, cmd) != "") || (first.Name != "" && len(first.Groups) > 0)
 	}
 
 	return out, true
 }
 
-func findFits(o order.Order, groups, topics []routing.Ref) []routing.Ref {
-	fits := findNamed(groups, o, routing.Ref.Describe)
-	if o.Kind == order.Ignore && (o.OfTopic || len(fits) == 0) {
-		return findNamed(topics, o, routing.Ref.Describe)
+func findFits(given order.Order, groups, topics []routing.Ref) []routing.Ref {
+	fits := findNamed(groups, given, routing.Ref.Describe)
+	if given.Kind == order.Ignore && (given.OfTopic || len(fits) == 0) {
+		return findNamed(topics, given, routing.Ref.Describe)
 	}
 	return fits
 }
@@ -112,13 +112,13 @@ func (t *typedOrder) resolveMoreNames(groups, topics []routing.Ref) {
 
 // findNamed returns what has the order's name, or else what has it as a part. Without a name, everything in the
 // order's cluster fits.
-func findNamed[T any](all []T, o order.Order, describe func(T) (cluster string, names []string)) []T {
+func findNamed[T any](all []T, given order.Order, describe func(T) (cluster string, names []string)) []T {
 	var whole, part []T
-	wanted := strings.ToLower(o.Name)
+	wanted := strings.ToLower(given.Name)
 	for _, x := range all {
 		switch cluster, names := describe(x); {
-		case o.Cluster != "" && !strings.EqualFold(o.Cluster, cluster):
-		case o.Name == "" || slices.Contains(names, o.Name):
+		case given.Cluster != "" && !strings.EqualFold(given.Cluster, cluster):
+		case given.Name == "" || slices.Contains(names, given.Name):
 			whole = append(whole, x)
 		case slices.ContainsFunc(names, func(n string) bool { return strings.Contains(strings.ToLower(n), wanted) }):
 			part = append(part, x)
@@ -133,145 +133,145 @@ func findNamed[T any](all []T, o order.Order, describe func(T) (cluster string, 
 }
 
 // takeOrders works the orders of a command, once.
-func (b *batch) takeOrders(ctx context.Context, c ordered) {
-	if !b.Once(ctx, "command "+c.ID) {
+func (b *batch) takeOrders(ctx context.Context, cmd ordered) {
+	if !b.Once(ctx, "command "+cmd.ID) {
 		return
 	}
 
-	b.checkRefusal = c.CheckRefusal
+	b.checkRefusal = cmd.CheckRefusal
 
-	for _, o := range c.Orders {
-		if c.MessageTS != "" && !o.Kind.Mutes() && !b.Once(ctx, "order "+c.ChannelID+" "+c.MessageTS+" "+string(o.Kind)) {
+	for _, given := range cmd.Orders {
+		if cmd.MessageTS != "" && !given.Kind.Mutes() && !b.Once(ctx, "order "+cmd.ChannelID+" "+cmd.MessageTS+" "+string(given.Kind)) {
 			continue // its message was edited
 		}
-		to := addressee{id: c.ID + " " + string(o.Kind), envelope: outbox.ReplyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, playbooks.Message{})}
-		b.countCommand(c.ID, string(o.Kind), b.takeOrder(ctx, c.Command, o, to))
+		to := addressee{id: cmd.ID + " " + string(given.Kind), envelope: outbox.ReplyTo(cmd.ResponseURL, cmd.ChannelID, cmd.ThreadTS, playbooks.Message{})}
+		b.countCommand(cmd.ID, string(given.Kind), b.takeOrder(ctx, cmd.Command, given, to))
 	}
 
-	askedBesides := c.Question && !slices.ContainsFunc(c.Orders, func(o typedOrder) bool { return o.Asked || o.Kind.Mutes() })
-	if here, inThread := b.threadOf(ctx, c.Command, slack.Query{}); inThread && askedBesides {
-		b.inThread(ctx, c.Command, here)
+	askedBesides := cmd.Question && !slices.ContainsFunc(cmd.Orders, func(given typedOrder) bool { return given.Asked || given.Kind.Mutes() })
+	if here, inThread := b.findThreadIncident(ctx, cmd.Command, slack.Query{}); inThread && askedBesides {
+		b.takeThreadMessage(ctx, cmd.Command, here)
 	}
 }
 
 // offerToAcknowledge answers a remark that asks nothing while mentions repeat: its author may think that it has stopped them.
-func (b *batch) offerToAcknowledge(c slack.Command, st incident.State) {
-	if st.Mention.Reason == incident.MentionRepeat {
-		to := addressee{id: c.ID, envelope: outbox.ReplyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, playbooks.Message{})}
-		b.propose(to, directive{Order: order.Order{Kind: order.Acknowledge}, Incident: st.ID})
+func (b *batch) offerToAcknowledge(cmd slack.Command, state incident.State) {
+	if state.Mention.Reason == incident.MentionRepeat {
+		to := addressee{id: cmd.ID, envelope: outbox.ReplyTo(cmd.ResponseURL, cmd.ChannelID, cmd.ThreadTS, playbooks.Message{})}
+		b.propose(to, directive{Order: order.Order{Kind: order.Acknowledge}, Incident: state.ID})
 	}
 }
 
-func (b *batch) takeOrder(ctx context.Context, c slack.Command, o typedOrder, to addressee) string {
-	if o.Refusal != "" {
-		b.send(to, card.Sentence(o.Refusal))
+func (b *batch) takeOrder(ctx context.Context, cmd slack.Command, given typedOrder, to addressee) string {
+	if given.Refusal != "" {
+		b.send(to, card.Sentence(given.Refusal))
 		return "not_allowed"
 	}
-	return findOrder(o.Kind).takeOrder(b, ctx, c, o, to)
+	return findOrder(given.Kind).takeOrder(b, ctx, cmd, given, to)
 }
 
 // takeUndoOrder shows the list, whose buttons say what each would undo.
-func (b *batch) takeUndoOrder(_ context.Context, c slack.Command, _ typedOrder, to addressee) string {
-	m := b.listMessage(c.ChannelID)
-	m.Summary = playbooks.T(strings.TrimSpace("I undid nothing yet. What I have muted is listed below, with its Undo. " + m.Summary.String()))
-	b.send(to, m)
+func (b *batch) takeUndoOrder(_ context.Context, cmd slack.Command, _ typedOrder, to addressee) string {
+	message := b.listMessage(cmd.ChannelID)
+	message.Summary = playbooks.T(strings.TrimSpace("I undid nothing yet. What I have muted is listed below, with its Undo. " + message.Summary.String()))
+	b.send(to, message)
 	return "ok"
 }
 
 // takeGroupOrder proposes an override for a group or a topic.
-func (b *batch) takeGroupOrder(ctx context.Context, c slack.Command, o typedOrder, to addressee) string {
-	incidents := b.listAddressed(ctx, c, o.Order)
-	return b.offer(to, o.Order, givenIn(c.ChannelID, b.chat.aimAtGroups(o, incidents)))
+func (b *batch) takeGroupOrder(ctx context.Context, cmd slack.Command, given typedOrder, to addressee) string {
+	incidents := b.listAddressedIncidents(ctx, cmd, given.Order)
+	return b.offerChoices(to, given.Order, setChannel(cmd.ChannelID, b.chat.listOverrideChoices(given, incidents)))
 }
 
 // takeIncidentOrder acknowledges or releases at once where no doubt is left, and proposes all else.
-func (b *batch) takeIncidentOrder(ctx context.Context, c slack.Command, o typedOrder, to addressee) string {
-	if b.giveThreadFirst(c, o, to) {
+func (b *batch) takeIncidentOrder(ctx context.Context, cmd slack.Command, given typedOrder, to addressee) string {
+	if b.splitFromOverflow(cmd, given, to) {
 		return "waits"
 	}
-	return b.takeOrderForCard(ctx, c, o, to)
+	return b.takeOrderForCard(ctx, cmd, given, to)
 }
 
 // takeOrderForCard is takeIncidentOrder once its subject has a card.
-func (b *batch) takeOrderForCard(ctx context.Context, c slack.Command, o typedOrder, to addressee) string {
-	incidents := b.listAddressed(ctx, c, o.Order)
-	incidents = findNamed(incidents, o.Order, func(st incident.State) (string, []string) {
-		return b.chat.Config().RefIn(st, "").Cluster, listNames(st)
+func (b *batch) takeOrderForCard(ctx context.Context, cmd slack.Command, given typedOrder, to addressee) string {
+	incidents := b.listAddressedIncidents(ctx, cmd, given.Order)
+	incidents = findNamed(incidents, given.Order, func(state incident.State) (string, []string) {
+		return b.chat.Config().RefIn(state, "").Cluster, listNames(state)
 	})
 
-	if len(incidents) == 0 && o.Name == "" && b.chat.Config().IsTeamChannel(c.ChannelID) {
+	if len(incidents) == 0 && given.Name == "" && b.chat.Config().IsTeamChannel(cmd.ChannelID) {
 		b.send(to, card.Sentence("There is no open incident here, so I did nothing. To act on another team's, name its group."))
 		return "no_fit"
 	}
 
-	if len(incidents) == 1 && !b.chat.Config().IsForeign(incidents[0], c.ChannelID) && !o.Kind.Mutes() && !o.Asked && (o.Name == "" || slices.Contains(listNames(incidents[0]), o.Name)) {
-		m, result := b.setOwner(incidents[0], o.Kind, person{c.UserName, c.UserID})
-		b.send(to, m)
+	if len(incidents) == 1 && !b.chat.Config().IsForeign(incidents[0], cmd.ChannelID) && !given.Kind.Mutes() && !given.Asked && (given.Name == "" || slices.Contains(listNames(incidents[0]), given.Name)) {
+		message, result := b.setOwner(incidents[0], given.Kind, person{cmd.UserName, cmd.UserID})
+		b.send(to, message)
 		return result
 	}
 
 	var choices []directive
-	for _, st := range incidents {
-		choices = append(choices, directive{Order: o.Order, Incident: st.ID})
+	for _, state := range incidents {
+		choices = append(choices, directive{Order: given.Order, Incident: state.ID})
 	}
 
-	return b.offer(to, o.Order, givenIn(c.ChannelID, choices))
+	return b.offerChoices(to, given.Order, setChannel(cmd.ChannelID, choices))
 }
 
-func givenIn(channel string, choices []directive) []directive {
+func setChannel(channel string, choices []directive) []directive {
 	for i := range choices {
 		choices[i].From = channel
 	}
 	return choices
 }
 
-// listAddressed lists the incidents that an order may be meant for: the thread's, unless it names something else.
-func (b *batch) listAddressed(ctx context.Context, c slack.Command, o order.Order) []incident.State {
-	id, inThread, err := b.chat.Store.ThreadAt(ctx, c.ChannelID, c.ThreadTS)
+// listAddressedIncidents lists the incidents that an order may be meant for: the thread's, unless it names something else.
+func (b *batch) listAddressedIncidents(ctx context.Context, cmd slack.Command, given order.Order) []incident.State {
+	id, inThread, err := b.chat.Store.ThreadAt(ctx, cmd.ChannelID, cmd.ThreadTS)
 	if err != nil {
-		b.chat.Log.Error("it could not be seen which thread a command is in", "command_id", c.ID, "error", err)
+		b.chat.Log.Error("it could not be seen which thread a command is in", "command_id", cmd.ID, "error", err)
 		return nil
 	}
 
-	if inThread && c.ThreadTS != "" {
+	if inThread && cmd.ThreadTS != "" {
 		here, ok := b.Incident(id)
 		if !ok {
 			here, ok = b.ReadClosed(ctx, id)
 		}
 
-		if !ok && o.Name == "" && len(b.chat.Config().Teams) > 0 { // the thread of one that has moved away
+		if !ok && given.Name == "" && len(b.chat.Config().Teams) > 0 { // the thread of one that has moved away
 			return nil
 		}
-		if ok && (o.Name == "" || slices.Contains(listNames(here), o.Name)) {
+		if ok && (given.Name == "" || slices.Contains(listNames(here), given.Name)) {
 			return []incident.State{here}
 		}
 	}
 
-	return slices.DeleteFunc(b.ListOpen(), func(st incident.State) bool {
-		needsItsName := o.Name == "" && b.chat.Config().IsTeamChannel(c.ChannelID) && b.chat.Config().IsForeign(st, c.ChannelID)
-		return needsItsName || !inspect.IsOpen(st) || st.Hidden || st.Gathers() || !b.chat.Config().IsSpokenOf(st, c.ChannelID)
+	return slices.DeleteFunc(b.ListOpen(), func(state incident.State) bool {
+		needsItsName := given.Name == "" && b.chat.Config().IsTeamChannel(cmd.ChannelID) && b.chat.Config().IsForeign(state, cmd.ChannelID)
+		return needsItsName || !inspect.IsOpen(state) || state.Hidden || state.Gathers() || !b.chat.Config().IsSpokenOf(state, cmd.ChannelID)
 	})
 }
 
-// aimAtGroups lists the groups and topics that a lesson may be meant for.
-func (ch *Chat) aimAtGroups(o typedOrder, incidents []incident.State) (choices []directive) {
+// listOverrideChoices lists the groups and topics that a lesson may be meant for.
+func (ch *Chat) listOverrideChoices(given typedOrder, incidents []incident.State) (choices []directive) {
 	var groups []routing.Ref
-	for _, st := range incidents {
-		if !o.OfTopic {
-			groups = append(groups, ch.Config().ListGroups(st)...)
+	for _, state := range incidents {
+		if !given.OfTopic {
+			groups = append(groups, ch.Config().ListGroups(state)...)
 		}
-		if o.Kind == order.Ignore {
-			groups = append(groups, ch.Config().ListTopics(st)...)
+		if given.Kind == order.Ignore {
+			groups = append(groups, ch.Config().ListTopics(state)...)
 		}
 	}
 
-	if o.Name != "" {
-		groups = append(groups, o.Groups...)
+	if given.Name != "" {
+		groups = append(groups, given.Groups...)
 	}
 
-	for _, g := range findNamed(groups, o.Order, routing.Ref.Describe) {
-		if d := (directive{Order: o.Order, Group: g, More: o.More}); !slices.ContainsFunc(choices, func(x directive) bool { return x.Group == g }) {
-			choices = append(choices, d)
+	for _, ref := range findNamed(groups, given.Order, routing.Ref.Describe) {
+		if wanted := (directive{Order: given.Order, Group: ref, More: given.More}); !slices.ContainsFunc(choices, func(x directive) bool { return x.Group == ref }) {
+			choices = append(choices, wanted)
 		}
 	}
 
@@ -279,40 +279,40 @@ func (ch *Chat) aimAtGroups(o typedOrder, incidents []incident.State) (choices [
 }
 
 // listNames lists the names by which an order may address an incident.
-func listNames(st incident.State) (names []string) {
-	for _, sub := range inspect.ListSubjects(st) {
-		names = append(names, nameInOrders(sub))
+func listNames(state incident.State) (names []string) {
+	for _, subject := range inspect.ListSubjects(state) {
+		names = append(names, nameInOrders(subject))
 	}
 	return names
 }
 
 // nameInOrders is "orders" for a group, and "broker 3" for a broker.
-func nameInOrders(sub incident.Subject) string {
-	if sub.Kind == incident.SubjectBroker {
-		return sub.String()
+func nameInOrders(subject incident.Subject) string {
+	if subject.Kind == incident.SubjectBroker {
+		return subject.String()
 	}
-	return sub.Name
+	return subject.Name
 }
 
 // explainNoFit says why an order has nothing to act on.
-func explainNoFit(o order.Order) string {
+func explainNoFit(given order.Order) string {
 	what := "open incident"
-	if o.OfTopic {
+	if given.OfTopic {
 		what = "topic"
-	} else if o.Kind.IsLesson() {
+	} else if given.Kind.IsLesson() {
 		what = "consumer group"
 	}
 
 	switch {
-	case o.Name != "":
-		named := playbooks.Clean(o.Name, card.MaxName)
-		if o.Cluster != "" {
-			named += "” in “" + playbooks.Clean(o.Cluster, card.MaxName)
+	case given.Name != "":
+		named := playbooks.Clean(given.Name, card.MaxName)
+		if given.Cluster != "" {
+			named += "” in “" + playbooks.Clean(given.Cluster, card.MaxName)
 		}
 		return fmt.Sprintf("I know no %s that fits “%s”, so I did nothing. /kafka-diagnose list shows what is open.", what, named)
-	case o.OfTopic:
+	case given.OfTopic:
 		return "Which topic? Name it, for example: ignore topic payments for 2 days."
-	case o.Kind.IsLesson():
+	case given.Kind.IsLesson():
 		return "Which group? Name it, for example: ignore orders for 2 days, or: orders is a nightly job."
 	}
 
@@ -322,32 +322,32 @@ func explainNoFit(o order.Order) string {
 // person is somebody in Slack. Their name may be unknown.
 type person struct{ name, id string }
 
-func (p person) String() string { return who(p.name, p.id) }
+func (p person) String() string { return nameOrID(p.name, p.id) }
 
-// says is a sentence that begins with the person.
-func (p person) says(rest string) playbooks.Message {
+// announce is a sentence that begins with the person.
+func (p person) announce(rest string) playbooks.Message {
 	line := append(playbooks.Rich{playbooks.Somebody(p.String(), p.id)}, playbooks.Parted(" "+rest)...)
 	return playbooks.Message{Text: cmp.Or(p.name, "Somebody") + " " + rest, Summary: line}
 }
 
 // setOwner acknowledges or releases an incident, and returns the answer with the result for the metric.
-func (b *batch) setOwner(st incident.State, kind order.Kind, p person) (playbooks.Message, string) {
+func (b *batch) setOwner(state incident.State, kind order.Kind, p person) (playbooks.Message, string) {
 	switch {
-	case st.Phase == incident.Closed:
+	case state.Phase == incident.Closed:
 		return card.Sentence("That incident is closed."), "closed"
-	case kind != order.Release && inspect.HasEnded(st):
+	case kind != order.Release && inspect.HasEnded(state):
 		return card.Sentence("That incident is over, so there is nothing to acknowledge."), "closed"
-	case kind == order.Release && st.AckedBy == "":
+	case kind == order.Release && state.AckedBy == "":
 		return card.Sentence("Nobody was on it any more."), "repeated"
 	case kind == order.Release:
-		b.Step(st, incident.Released{By: p.String()})
-		return p.says("released " + b.chat.Cards.NameIncident(st) + "."), "ok"
-	case st.AckedBy != "":
-		m := card.Sentence("Already acknowledged by " + st.AckedBy + ".")
-		m.Summary = playbooks.Rich{{Text: "Already acknowledged by "}, playbooks.Somebody(st.AckedBy, st.AckedID), {Text: "."}}
-		return m, "repeated"
+		b.Step(state, incident.Released{By: p.String()})
+		return p.announce("released " + b.chat.Cards.NameIncident(state) + "."), "ok"
+	case state.AckedBy != "":
+		message := card.Sentence("Already acknowledged by " + state.AckedBy + ".")
+		message.Summary = playbooks.Rich{{Text: "Already acknowledged by "}, playbooks.Somebody(state.AckedBy, state.AckedID), {Text: "."}}
+		return message, "repeated"
 	}
 
-	b.Step(st, incident.Acknowledged{By: p.String(), ByID: p.id})
-	return p.says("acknowledged " + b.chat.Cards.NameIncident(st) + "."), "ok"
+	b.Step(state, incident.Acknowledged{By: p.String(), ByID: p.id})
+	return p.announce("acknowledged " + b.chat.Cards.NameIncident(state) + "."), "ok"
 }

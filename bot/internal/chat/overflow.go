@@ -23,41 +23,41 @@ type waitingOrder struct {
 	ReplyID string        `json:"reply_id"`
 }
 
-// giveThreadFirst does that if an order names a subject on such a card, and reports whether it has.
-func (b *batch) giveThreadFirst(c slack.Command, o typedOrder, to addressee) bool {
-	overflow, alert, found := b.findOnOverflow(c.ChannelID, o)
+// splitFromOverflow does that if an order names a subject on such a card, and reports whether it has.
+func (b *batch) splitFromOverflow(cmd slack.Command, given typedOrder, to addressee) bool {
+	overflow, alert, found := b.findOnOverflow(cmd.ChannelID, given)
 	if !found {
 		return false
 	}
 
-	body, err := json.Marshal(waitingOrder{Command: c, Order: o, ReplyID: to.id})
+	body, err := json.Marshal(waitingOrder{Command: cmd, Order: given, ReplyID: to.id})
 	if err != nil {
-		b.chat.Log.Error("an order could not be kept", "command_id", c.ID, "error", err)
+		b.chat.Log.Error("an order could not be kept", "command_id", cmd.ID, "error", err)
 		return false
 	}
 
 	b.Step(overflow, incident.GivenThread{Cluster: alert.Cluster, Subject: alert.Subject})
 	own, opened := b.FindAbout(alert.Cluster, alert.Subject)
 	if opened {
-		b.KeepAsk(&worker.Ask{ID: b.chat.NewID(), Key: to.id, Channel: c.ChannelID, Created: b.Now, Incident: own.ID, Order: body})
+		b.KeepAsk(&worker.Ask{ID: b.chat.NewID(), Key: to.id, Channel: cmd.ChannelID, Created: b.Now, Incident: own.ID, Order: body})
 	}
 
 	return opened
 }
 
 // findOnOverflow returns the card that gathers what an order names, and its alert there.
-func (b *batch) findOnOverflow(channel string, o typedOrder) (_ incident.State, _ incident.Alert, found bool) {
+func (b *batch) findOnOverflow(channel string, given typedOrder) (_ incident.State, _ incident.Alert, found bool) {
 	cfg := b.chat.Config()
 
-	isNamed := func(a incident.Alert) bool {
-		cluster := cfg.NameCluster(a.Cluster)
-		isInCluster := o.Cluster == "" || strings.EqualFold(o.Cluster, cluster)
-		return a.Firing && o.Name != "" && o.Name == nameInOrders(a.Subject) && isInCluster && cfg.SpokenOf(cluster, channel)
+	isNamed := func(alert incident.Alert) bool {
+		cluster := cfg.NameCluster(alert.Cluster)
+		isInCluster := given.Cluster == "" || strings.EqualFold(given.Cluster, cluster)
+		return alert.Firing && given.Name != "" && given.Name == nameInOrders(alert.Subject) && isInCluster && cfg.SpokenOf(cluster, channel)
 	}
 
-	for _, st := range b.listShownIn(channel) {
-		if i := slices.IndexFunc(st.Alerts, isNamed); i >= 0 && st.Kind == incident.KindRest {
-			return st, st.Alerts[i], true
+	for _, state := range b.listShownIn(channel) {
+		if i := slices.IndexFunc(state.Alerts, isNamed); i >= 0 && state.Kind == incident.KindRest {
+			return state, state.Alerts[i], true
 		}
 	}
 
@@ -65,14 +65,14 @@ func (b *batch) findOnOverflow(channel string, o typedOrder) (_ incident.State, 
 }
 
 // resumeOrder works an order that has waited for its subject's card.
-func (b *batch) resumeOrder(ctx context.Context, a worker.Ask) {
+func (b *batch) resumeOrder(ctx context.Context, ask worker.Ask) {
 	var waiting waitingOrder
-	if err := json.Unmarshal(a.Order, &waiting); err != nil {
-		b.chat.Log.Error("a waiting order could not be read", "incident_id", a.Incident, "error", err)
+	if err := json.Unmarshal(ask.Order, &waiting); err != nil {
+		b.chat.Log.Error("a waiting order could not be read", "incident_id", ask.Incident, "error", err)
 		return
 	}
 
-	c := waiting.Command
-	to := addressee{id: waiting.ReplyID, envelope: outbox.ReplyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, playbooks.Message{})}
-	b.takeOrderForCard(ctx, c, waiting.Order, to)
+	cmd := waiting.Command
+	to := addressee{id: waiting.ReplyID, envelope: outbox.ReplyTo(cmd.ResponseURL, cmd.ChannelID, cmd.ThreadTS, playbooks.Message{})}
+	b.takeOrderForCard(ctx, cmd, waiting.Order, to)
 }

@@ -17,82 +17,84 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// tellPeriod tells the incidents of a past span, and what groups went through in it.
-func (b *batch) tellPeriod(ctx context.Context, asked typed, q slack.Query) string {
-	c := asked.Command
-	in := *asked.Intent
-	t, ok := b.resolveTarget(c, targetOf(q))
+// showPeriod tells the incidents of a past span, and what groups went through in it.
+func (b *batch) showPeriod(ctx context.Context, asked typed, query slack.Query) string {
+	cmd := asked.Command
+	reading := *asked.Intent
+	target, ok := b.resolveTarget(cmd, targetOf(query))
 	if !ok {
 		return "cluster"
 	}
 
-	found, err := b.listIncidents(ctx, t, in.Past, c.ChannelID)
+	found, err := b.listIncidents(ctx, target, reading.Past, cmd.ChannelID)
 	if err != nil {
-		return b.failHistory(c, err)
+		return b.failHistory(cmd, err)
 	}
 
-	episodes, err := b.chat.Episodes.ListOfTarget(ctx, t.Cluster, t, in.Past.From)
+	episodes, err := b.chat.Episodes.ListOfTarget(ctx, target.Cluster, target, reading.Past.From)
 	if err != nil {
-		b.chat.Log.Error("what groups did could not be read", "command_id", c.ID, "error", err)
+		b.chat.Log.Error("what groups did could not be read", "command_id", cmd.ID, "error", err)
 	}
 
-	episodes = slices.DeleteFunc(b.chat.Config().DropHiddenEpisodes(episodes, c.ChannelID), func(x ledger.Episode) bool { return x.From.After(in.Past.To) })
-	title := say.Upper(aloud(t)) + ": " + playbooks.Count(len(found), "incident")
+	episodes = slices.DeleteFunc(b.chat.Config().DropHiddenEpisodes(episodes, cmd.ChannelID), func(episode ledger.Episode) bool { return episode.From.After(reading.Past.To) })
+	title := say.Upper(describeTarget(target)) + ": " + playbooks.Count(len(found), "incident")
 	var offers []offer
 
 	switch {
-	case in.Unknown != "" && len(found)+len(episodes) == 0:
-		title = in.NotFound()
-		offers = offerOthers(in, intent.History)
+	case reading.Unknown != "" && len(found)+len(episodes) == 0:
+		title = reading.NotFound()
+		offers = offerOthers(reading, intent.History)
 	case len(found) == 0:
-		title = say.Upper(aloud(t)) + ": no incident on record"
+		title = say.Upper(describeTarget(target)) + ": no incident on record"
 	}
 
-	if in.Unknown != "" {
-		in.Fits = []diagnose.Target{t}
-	} else if in.Since > 0 && in.Since <= diagnose.MaxWindow {
-		diagnosis := intent.Intent{Verb: intent.Diagnose, Fits: in.Fits, Since: in.Since, ErrorName: in.ErrorName}
+	if reading.Unknown != "" {
+		reading.Fits = []diagnose.Target{target}
+	} else if reading.Since > 0 && reading.Since <= diagnose.MaxWindow {
+		diagnosis := intent.Intent{Verb: intent.Diagnose, Fits: reading.Fits, Since: reading.Since, ErrorName: reading.ErrorName}
 		offers = append(offers, offerIntent(diagnosis))
 	}
 
-	m := playbooks.Message{
-		Text: playbooks.Clean(title, card.MaxName) + ", " + in.Past.Words, Title: playbooks.Rich{{Text: playbooks.Clean(title, card.MaxName), Style: playbooks.Bold}},
-		Subject: playbooks.T(in.Understood()), Summary: b.describeGap(*in.Past), Details: b.listDetails(ctx, t, found, episodes),
+	message := playbooks.Message{
+		Text: playbooks.Clean(title, card.MaxName) + ", " + reading.Past.Words, Title: playbooks.Rich{{Text: playbooks.Clean(title, card.MaxName), Style: playbooks.Bold}},
+		Subject: playbooks.T(reading.Understood()), Summary: b.describeGap(*reading.Past), Details: b.listDetails(ctx, target, found, episodes),
 	}
 
-	b.reply(c, b.addOffers(b.chat.Cards.AddCluster(m, t.Cluster), c, offers...))
+	b.reply(cmd, b.addOffers(b.chat.Cards.AddCluster(message, target.Cluster), cmd, offers...))
 	return "ok"
 }
 
 // offerOthers offers the same question about what an unknown name may have meant.
-func offerOthers(in intent.Intent, verb intent.Verb) (offers []offer) {
-	for _, other := range slices.Concat(in.Others, in.Fits) {
-		offers = append(offers, offerIntent(intent.Intent{Verb: verb, Fits: []diagnose.Target{other}, Past: in.Past}))
+func offerOthers(reading intent.Intent, verb intent.Verb) (offers []offer) {
+	for _, other := range slices.Concat(reading.Others, reading.Fits) {
+		offers = append(offers, offerIntent(intent.Intent{Verb: verb, Fits: []diagnose.Target{other}, Past: reading.Past}))
 	}
 	return offers
 }
 
 // listIncidents lists those of a target, newest first: all, or those that reach into a period.
-func (b *batch) listIncidents(ctx context.Context, t diagnose.Target, p *intent.Period, channel string) ([]past.Summary, error) {
-	q := past.Query{Cluster: t.Cluster}
-	if !t.IsCluster() {
-		q.Subject = inspect.SubjectOf(t)
+func (b *batch) listIncidents(ctx context.Context, target diagnose.Target, p *intent.Period, channel string) ([]past.Summary, error) {
+	q := past.Query{Cluster: target.Cluster}
+	if !target.IsCluster() {
+		q.Subject = inspect.SubjectOf(target)
 	}
 
 	if p == nil {
-		q.Most = historyMost
-		return b.listPast(ctx, q, channel)
+		q.Most = maxHistory
+		return b.listPastIncidents(ctx, q, channel)
 	}
 
 	q.Since = p.From
-	for _, st := range b.ListOpen() { // the store finds by the last change, and an open incident may have had none since
-		if st.Phase != incident.Resolved && st.Since.Before(q.Since) {
-			q.Since = st.Since
+	for _, state := range b.ListOpen() { // the store finds by the last change, and an open incident may have had none since
+		if state.Phase != incident.Resolved && state.Since.Before(q.Since) {
+			q.Since = state.Since
 		}
 	}
 
-	found, err := b.listPast(ctx, q, channel)
-	return slices.DeleteFunc(found, func(x past.Summary) bool { return x.Began.After(p.To) || (!x.Ended.IsZero() && x.Ended.Before(p.From)) }), err
+	found, err := b.listPastIncidents(ctx, q, channel)
+	return slices.DeleteFunc(found, func(summary past.Summary) bool {
+		return summary.Began.After(p.To) || (!summary.Ended.IsZero() && summary.Ended.Before(p.From))
+	}), err
 }
 
 // describeGap says for which part of a period the record may be incomplete.

@@ -15,63 +15,63 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// inThread answers the questions about the incident in whose thread they stand, and returns
+// takeThreadMessage answers the questions about the incident in whose thread they stand, and returns
 // the kind of the first. named are subjects that the text is known to name.
-func (b *batch) inThread(ctx context.Context, c slack.Command, st incident.State, named ...incident.Subject) question.Kind {
-	known := b.readBackground(ctx, st)
-	read := question.Read(c.Text, describeThread(b.chat.Cards.View(st), known, named))
+func (b *batch) takeThreadMessage(ctx context.Context, cmd slack.Command, state incident.State, named ...incident.Subject) question.Kind {
+	known := b.readBackground(ctx, state)
+	read := question.Read(cmd.Text, describeThread(b.chat.Cards.View(state), known, named))
 	kind := question.Kind("none")
 
 	switch {
 	case len(read.Sure) > 0:
 		kind = read.Sure[0].Kind
-		b.answerInThread(ctx, c, st, read.Sure)
+		b.answerInThread(ctx, cmd, state, read.Sure)
 	case len(read.Nearest) > 0:
 		kind = question.Unknown
 	default:
-		b.offerToAcknowledge(c, st)
+		b.offerToAcknowledge(cmd, state)
 	}
 
-	if now, open := b.Incident(st.ID); read.TellsMore && open { // an answer may have changed it
-		b.answerRemark(c, now, read)
+	if now, open := b.Incident(state.ID); read.TellsMore && open { // an answer may have changed it
+		b.answerRemark(cmd, now, read)
 	} else if read.TellsMore {
-		b.answerRemark(c, st, read)
+		b.answerRemark(cmd, state, read)
 	} else if len(read.Nearest) > 0 {
-		b.offerQuestions(c, read.Nearest)
+		b.offerQuestions(cmd, read.Nearest)
 	}
 
 	return kind
 }
 
-// currentFor is how long a check answers questions.
-const currentFor = time.Minute
+// checkFreshFor is how long a check answers questions.
+const checkFreshFor = time.Minute
 
 // answerInThread answers from the incident's card, after a new check unless the last one is current.
-func (b *batch) answerInThread(ctx context.Context, c slack.Command, st incident.State, asked []question.Question) {
+func (b *batch) answerInThread(ctx context.Context, cmd slack.Command, state incident.State, asked []question.Question) {
 	has := func(kind question.Kind) bool {
 		return slices.ContainsFunc(asked, func(q question.Question) bool { return q.Kind == kind })
 	}
 
 	if has(question.LookAgain) && b.checkRefusal != "" {
-		b.reply(c, card.Sentence(b.checkRefusal))
+		b.reply(cmd, card.Sentence(b.checkRefusal))
 		return
 	}
 
-	canCheck := st.Phase != incident.Closed && !st.Gathers() && st.Diagnosis != nil
+	canCheck := state.Phase != incident.Closed && !state.Gathers() && state.Diagnosis != nil
 	wantsCheck := has(question.LookAgain) || has(question.Did)
-	isOutdated := b.Now.Sub(st.LastLook) >= currentFor && slices.ContainsFunc(asked, isAboutThePresent)
+	isOutdated := b.Now.Sub(state.LastLook) >= checkFreshFor && slices.ContainsFunc(asked, isAboutThePresent)
 
 	if canCheck && (wantsCheck || isOutdated) {
-		b.answerAfterCheck(c, st, asked)
-	} else if m := b.answerQuestions(ctx, st, asked); m.Text != "" {
-		b.reply(c, m)
+		b.answerAfterCheck(cmd, state, asked)
+	} else if message := b.answerQuestions(ctx, state, asked); message.Text != "" {
+		b.reply(cmd, message)
 	}
 
 	if has(question.Before) {
-		b.listHistory(ctx, typed{Command: c}, slack.Query{})
+		b.listHistory(ctx, typed{Command: cmd}, slack.Query{})
 	}
 	if wantsCheck && !canCheck {
-		b.startDiagnosis(ctx, typed{Command: c}, slack.Query{})
+		b.startDiagnosis(ctx, typed{Command: cmd}, slack.Query{})
 	}
 }
 
@@ -84,50 +84,50 @@ func isAboutThePresent(q question.Question) bool {
 }
 
 // answerAfterCheck lets questions wait for the incident's next check, which it asks for.
-func (b *batch) answerAfterCheck(c slack.Command, st incident.State, asked []question.Question) {
-	a := b.newAsk(typed{Command: c})
-	a.Target, _ = st.Target()
-	a.Incident = st.ID
+func (b *batch) answerAfterCheck(cmd slack.Command, state incident.State, asked []question.Question) {
+	ask := b.newAsk(typed{Command: cmd})
+	ask.Target, _ = state.Target()
+	ask.Incident = state.ID
 
 	for _, q := range asked {
 		if q.Kind == question.LookAgain {
 			q.Kind = question.Status
 		}
-		a.Questions = append(a.Questions, q)
+		ask.Questions = append(ask.Questions, q)
 	}
 
-	b.KeepAsk(a)
-	b.Step(st, incident.LookAsked{By: who(c.UserName, c.UserID)})
+	b.KeepAsk(ask)
+	b.Step(state, incident.LookAsked{By: nameOrID(cmd.UserName, cmd.UserID)})
 }
 
-func (b *batch) answerQuestions(ctx context.Context, st incident.State, asked []question.Question) playbooks.Message {
-	known := b.readBackground(ctx, st)
+func (b *batch) answerQuestions(ctx context.Context, state incident.State, asked []question.Question) playbooks.Message {
+	known := b.readBackground(ctx, state)
 	if slices.ContainsFunc(asked, func(q question.Question) bool { return q.Kind == question.Changed }) {
-		known.Changes = b.chat.Journals.RecallChanges(st, b.Now)
+		known.Changes = b.chat.Journals.RecallChanges(state, b.Now)
 	}
 
-	return playbooks.Replies(b.chat.Cards.View(st), known, asked)
+	return playbooks.Replies(b.chat.Cards.View(state), known, asked)
 }
 
 // readBackground gathers what an incident holds beyond its card.
-func (b *batch) readBackground(ctx context.Context, st incident.State) playbooks.Background {
+func (b *batch) readBackground(ctx context.Context, state incident.State) playbooks.Background {
 	known := playbooks.Background{
-		Timeline: b.happened(ctx, st), Latest: st.LeadStanding().Sign, Others: map[string]playbooks.OpenIncident{},
-		Mentions: len(b.chat.Config().ListCalled(st)) > 0, CanSilence: b.chat.Cards.CanSilence(st),
+		Timeline: b.readTimeline(ctx, state), Latest: state.LeadStanding().Sign, Others: map[string]playbooks.OpenIncident{},
+		Mentions: len(b.chat.Config().ListCalled(state)) > 0, CanSilence: b.chat.Cards.CanSilence(state),
 	}
 
-	for _, x := range slices.Concat(st.Subjects, st.Joined) {
-		known.Explained = append(known.Explained, x.String())
+	for _, subject := range slices.Concat(state.Subjects, state.Joined) {
+		known.Explained = append(known.Explained, subject.String())
 	}
 
-	for _, verdict := range st.History {
+	for _, verdict := range state.History {
 		known.Earlier = append(known.Earlier, verdict.Class)
 	}
 
-	for _, open := range b.chat.listOpenIncidents(ctx, b.listShownIn(b.chat.Config().ChannelOf(st)), diagnose.Target{Cluster: st.Cluster}, nil) {
-		if other, ok := b.Incident(open.ID); ok && open.ID != st.ID {
-			for _, x := range slices.Concat(other.Subjects, other.Joined) {
-				known.Others[x.String()] = open
+	for _, open := range b.chat.listOpenIncidents(ctx, b.listShownIn(b.chat.Config().ChannelOf(state)), diagnose.Target{Cluster: state.Cluster}, nil) {
+		if other, ok := b.Incident(open.ID); ok && open.ID != state.ID {
+			for _, subject := range slices.Concat(other.Subjects, other.Joined) {
+				known.Others[subject.String()] = open
 			}
 		}
 	}
@@ -136,29 +136,29 @@ func (b *batch) readBackground(ctx context.Context, st incident.State) playbooks
 }
 
 // describeThread lists the names that a question may hold, the incident's own first.
-func describeThread(v playbooks.View, known playbooks.Background, named []incident.Subject) question.Thread {
+func describeThread(view playbooks.View, known playbooks.Background, named []incident.Subject) question.Thread {
 	all := slices.Clone(known.Explained)
-	if d := v.Diagnosis; d != nil {
-		f := d.Primary()
-		all = slices.Insert(all, 0, f.Subject)
-		for _, h := range d.Health {
-			all = append(all, h.Subject)
+	if diagnosis := view.Diagnosis; diagnosis != nil {
+		finding := diagnosis.Primary()
+		all = slices.Insert(all, 0, finding.Subject)
+		for _, health := range diagnosis.Health {
+			all = append(all, health.Subject)
 		}
 
-		for _, t := range f.Touched {
+		for _, t := range finding.Touched {
 			all = append(all, t.Subject)
 		}
 
-		for _, group := range d.Blast.Groups {
+		for _, group := range diagnosis.Blast.Groups {
 			all = append(all, "group "+group)
 		}
 
-		for _, topic := range d.Blast.Topics {
+		for _, topic := range diagnosis.Blast.Topics {
 			all = append(all, "topic "+topic)
 		}
 
 		for _, name := range []string{"who", "client", "pod"} {
-			if consumer, ok := f.Fact(name); ok {
+			if consumer, ok := finding.Fact(name); ok {
 				all = append(all, "instance "+consumer.Text)
 			}
 		}
@@ -186,11 +186,11 @@ func describeThread(v playbooks.View, known playbooks.Background, named []incide
 	return t
 }
 
-// happened is the incident's timeline in lines, each with its time.
-func (b *batch) happened(ctx context.Context, st incident.State) []playbooks.Rich {
-	timeline, err := past.Timeline(ctx, b.chat.Store, st.ID)
+// readTimeline is the incident's timeline in lines, each with its time.
+func (b *batch) readTimeline(ctx context.Context, state incident.State) []playbooks.Rich {
+	timeline, err := past.Timeline(ctx, b.chat.Store, state.ID)
 	if err != nil {
-		b.chat.Log.Error("what has happened could not be read", "incident_id", st.ID, "error", err)
+		b.chat.Log.Error("what has happened could not be read", "incident_id", state.ID, "error", err)
 	}
 
 	var out []playbooks.Rich

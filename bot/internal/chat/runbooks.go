@@ -15,18 +15,18 @@ import (
 
 // showPlaybook answers with the runbook that the words lead to, or with a choice of several. In an
 // incident's thread it is that incident's, unless the words ask for another.
-func (b *batch) showPlaybook(ctx context.Context, asked typed, q slack.Query) string {
-	c := asked.Command
-	words := q.Class
+func (b *batch) showPlaybook(ctx context.Context, asked typed, query slack.Query) string {
+	cmd := asked.Command
+	words := query.Class
 
 	set := b.chat.Config().Playbooks
 	found := intent.FindPlaybooks(words, set)
-	st, inThread := b.threadOf(ctx, c, slack.Query{})
+	state, inThread := b.findThreadIncident(ctx, cmd, slack.Query{})
 
 	if inThread {
-		own, ok := set.IncidentRunbook(b.chat.Cards.View(st), st.DoneSteps())
+		own, ok := set.IncidentRunbook(b.chat.Cards.View(state), state.DoneSteps())
 		if ok && (words == "" || slices.Contains(found.Classes, own.Class)) {
-			b.reply(c, own.Message(b.Now))
+			b.reply(cmd, own.Message(b.Now))
 			return "ok"
 		}
 	}
@@ -34,16 +34,16 @@ func (b *batch) showPlaybook(ctx context.Context, asked typed, q slack.Query) st
 	switch {
 	case len(found.Classes) == 1:
 		r, _ := set.Runbook(found.Classes[0])
-		m := r.Message(b.Now)
+		message := r.Message(b.Now)
 		if meaning := found.Introduce(set); len(meaning) > 0 {
-			m.Summary, m.Before = slices.Concat(playbooks.T(playbooks.Clean(found.Term, card.MaxName)+": "), meaning), m.Summary
+			message.Summary, message.Before = slices.Concat(playbooks.T(playbooks.Clean(found.Term, card.MaxName)+": "), meaning), message.Summary
 		}
 
-		b.reply(c, m)
+		b.reply(cmd, message)
 	case found.Term != "":
-		b.reply(c, b.offerPlaybooks(intent.Explain(found.Term, set), c, found.Classes))
+		b.reply(cmd, b.offerPlaybooks(intent.Explain(found.Term, set), cmd, found.Classes))
 	default:
-		b.askWhichPlaybook(c, words, inThread)
+		b.askWhichPlaybook(cmd, words, inThread)
 		return "unknown_class"
 	}
 
@@ -51,7 +51,7 @@ func (b *batch) showPlaybook(ctx context.Context, asked typed, q slack.Query) st
 }
 
 // askWhichPlaybook says how playbooks are found, and offers those of the main causes.
-func (b *batch) askWhichPlaybook(c slack.Command, words string, inThread bool) {
+func (b *batch) askWhichPlaybook(cmd slack.Command, words string, inThread bool) {
 	title := "Which playbook?"
 	problem := ""
 	if words != "" {
@@ -67,9 +67,9 @@ func (b *batch) askWhichPlaybook(c slack.Command, words string, inThread bool) {
 		classes = append(classes, cause.Classes...)
 	}
 
-	m := card.Sentence(problem + "Say what you see: an error code, an alert's name or a setting. The main causes are " + say.List(names) + ".")
-	m.Text = say.Sentence(title) + " " + m.Text
-	m.Title = playbooks.Rich{{Text: title, Style: playbooks.Bold}}
+	message := card.Sentence(problem + "Say what you see: an error code, an alert's name or a setting. The main causes are " + say.List(names) + ".")
+	message.Text = say.Sentence(title) + " " + message.Text
+	message.Title = playbooks.Rich{{Text: title, Style: playbooks.Bold}}
 	var codes []string
 
 	for _, p := range b.chat.Config().Playbooks.List() {
@@ -81,17 +81,17 @@ func (b *batch) askWhichPlaybook(c slack.Command, words string, inThread bool) {
 		all.Lines = append(all.Lines, playbooks.T(strings.Join(some, ", ")))
 	}
 
-	m.Details = []playbooks.Detail{all}
-	b.reply(c, b.offerPlaybooks(m, c, classes))
+	message.Details = []playbooks.Detail{all}
+	b.reply(cmd, b.offerPlaybooks(message, cmd, classes))
 }
 
 // codesInLine keeps a line within what Slack's renderer takes.
 const codesInLine = 22
 
-func (b *batch) offerPlaybooks(m playbooks.Message, c slack.Command, classes []diagnose.Class) playbooks.Message {
+func (b *batch) offerPlaybooks(message playbooks.Message, cmd slack.Command, classes []diagnose.Class) playbooks.Message {
 	var offers []offer
 	for _, class := range classes {
 		offers = append(offers, offer{Label: string(class), Intent: &intent.Intent{Verb: intent.Playbook, Class: class}})
 	}
-	return b.addOffers(m, c, offers...)
+	return b.addOffers(message, cmd, offers...)
 }

@@ -19,37 +19,37 @@ type shared struct {
 	CheckRefusal string `json:"check_refusal,omitempty"`
 }
 
-// keepShared stores such a message.
-func (ch *Chat) keepShared(ctx context.Context, c slack.Shortcut) error {
-	from := slack.Command{UserID: c.UserID, ChannelID: c.ChannelID, ThreadTS: c.ThreadTS}
-	return ch.Inbox.Append(ctx, inbox.Shortcut, shared{c, ch.refuseCheckInThread(ctx, from)})
+// storeShortcut stores such a message.
+func (ch *Chat) storeShortcut(ctx context.Context, shortcut slack.Shortcut) error {
+	from := slack.Command{UserID: shortcut.UserID, ChannelID: shortcut.ChannelID, ThreadTS: shortcut.ThreadTS}
+	return ch.Inbox.Append(ctx, inbox.Shortcut, shared{shortcut, ch.refuseCheckInThread(ctx, from)})
 }
 
 // OnShortcut stores the wish to have a message's log lines judged. When it cannot, the
 // person is told at once.
-func (ch *Chat) OnShortcut(ctx context.Context, c slack.Shortcut) {
-	c.Text = secret.Mask(c.Text)
+func (ch *Chat) OnShortcut(ctx context.Context, shortcut slack.Shortcut) {
+	shortcut.Text = secret.Mask(shortcut.Text)
 
-	if err := ch.keepShared(ctx, c); err != nil {
-		ch.Log.Error("shortcut not kept", "shortcut_id", c.ID, "error", err)
-		ch.Outbox.AnswerNow(ctx, c.ID, outbox.Outgoing{URL: c.ResponseURL, Message: card.Sentence(notStored)})
+	if err := ch.storeShortcut(ctx, shortcut); err != nil {
+		ch.Log.Error("shortcut not kept", "shortcut_id", shortcut.ID, "error", err)
+		ch.Outbox.AnswerNow(ctx, shortcut.ID, outbox.Outgoing{URL: shortcut.ResponseURL, Message: card.Sentence(notStored)})
 	}
 }
 
-// shortcut has the log lines of a message judged, once.
-func (b *batch) shortcut(ctx context.Context, c shared) {
-	if !b.Once(ctx, c.ID) {
+// takeShortcut has the log lines of a message judged, once.
+func (b *batch) takeShortcut(ctx context.Context, shortcut shared) {
+	if !b.Once(ctx, shortcut.ID) {
 		return
 	}
 
-	a := &worker.Ask{
-		ID: b.chat.NewID(), User: c.UserID, UserName: c.UserName, Channel: c.ChannelID, Thread: c.ThreadTS, URL: c.ResponseURL, Created: b.Now, Logs: true,
-		CheckRefusal: c.CheckRefusal,
+	ask := &worker.Ask{
+		ID: b.chat.NewID(), User: shortcut.UserID, UserName: shortcut.UserName, Channel: shortcut.ChannelID, Thread: shortcut.ThreadTS, URL: shortcut.ResponseURL, Created: b.Now, Logs: true,
+		CheckRefusal: shortcut.CheckRefusal,
 	}
 
-	a.Key = c.ID
-	a.Look = "ask " + a.ID
-	b.KeepAsk(a)
-	b.lookingInto(*a)
-	b.AddJob(check.Job{ID: a.Look, Purpose: check.PurposeCommand, Logs: &c.Shortcut})
+	ask.Key = shortcut.ID
+	ask.Look = "ask " + ask.ID
+	b.KeepAsk(ask)
+	b.enqueueProgressNote(*ask)
+	b.AddJob(check.Job{ID: ask.Look, Purpose: check.PurposeCommand, Logs: &shortcut.Shortcut})
 }

@@ -26,18 +26,18 @@ const (
 // untilMembers is the choice of a silence that lasts until the group has members again.
 const untilMembers = "members"
 
-func (ch *Chat) canSilence(st incident.State) bool { return ch.Cards.CanSilence(st) }
+func (ch *Chat) canSilence(state incident.State) bool { return ch.Cards.CanSilence(state) }
 
-func (ch *Chat) laySilenceForm(ctx context.Context, st incident.State, user string, state *formState) (slack.Form, string) {
-	periods := ch.periods(ctx, user)
-	if st.MayRetire() {
+func (ch *Chat) buildSilenceForm(ctx context.Context, state incident.State, user string, metadata *formState) (slack.Form, string) {
+	periods := ch.listSilencePeriods(ctx, user)
+	if state.MayRetire() {
 		periods = append(periods, slack.Option{Value: untilMembers, Label: "Until the group has members again (only my mentions)"})
 	}
 
 	period := slack.Field{Name: fieldPeriod, Label: "For how long?", Options: periods}
 
-	text, sets := ch.planSilence(st)
-	state.Silences = sets
+	text, sets := ch.planSilence(state)
+	metadata.Silences = sets
 
 	switch {
 	case len(text) == 0:
@@ -57,12 +57,12 @@ func (ch *Chat) laySilenceForm(ctx context.Context, st incident.State, user stri
 
 // planSilence words what a silence of an incident would do, and returns its matchers, none if only the bot keeps it.
 // There are no words where there is nothing to silence.
-func (ch *Chat) planSilence(st incident.State) ([]playbooks.Rich, []card.Matchers) {
-	if ch.Cards.SilencesLocally(st) {
+func (ch *Chat) planSilence(state incident.State) ([]playbooks.Rich, []card.Matchers) {
+	if ch.Cards.SilencesLocally(state) {
 		return []playbooks.Rich{playbooks.T("I will mention nobody about this incident, unless there is a new outage. The card stays up to date.")}, nil
 	}
 
-	sets, left := ch.Cards.ListMatchers(st)
+	sets, left := ch.Cards.ListMatchers(state)
 	if len(sets) == 0 || ch.Silencer == nil {
 		return nil, nil
 	}
@@ -87,11 +87,11 @@ func (ch *Chat) planSilence(st incident.State) ([]playbooks.Rich, []card.Matcher
 	return text, sets
 }
 
-// morning is when a silence for the night ends.
-const morning = 9
+// morningHour is when a silence for the night ends.
+const morningHour = 9
 
-// periods are the choices; the last one ends on a morning where the person lives.
-func (ch *Chat) periods(ctx context.Context, user string) []slack.Option {
+// listSilencePeriods are the choices; the last one ends on a morning where the person lives.
+func (ch *Chat) listSilencePeriods(ctx context.Context, user string) []slack.Option {
 	zone := time.UTC
 	name := " UTC"
 	if z, ok := ch.People.(Zoned); ok {
@@ -102,19 +102,19 @@ func (ch *Chat) periods(ctx context.Context, user string) []slack.Option {
 	}
 
 	now := ch.Now().In(zone)
-	end := time.Date(now.Year(), now.Month(), now.Day(), morning, 0, 0, 0, zone)
-	for end.Sub(now) < longest {
+	end := time.Date(now.Year(), now.Month(), now.Day(), morningHour, 0, 0, 0, zone)
+	for end.Sub(now) < longestFixedSilence {
 		end = end.AddDate(0, 0, 1)
 	}
 
 	return []slack.Option{
-		{Value: "30m", Label: "30 minutes"}, {Value: "1h", Label: "1 hour"}, {Value: longest.String(), Label: "4 hours"},
+		{Value: "30m", Label: "30 minutes"}, {Value: "1h", Label: "1 hour"}, {Value: longestFixedSilence.String(), Label: "4 hours"},
 		{Value: strconv.FormatInt(end.Unix(), 10), Label: "Until " + end.Format("Monday 15:04") + name},
 	}
 }
 
-// longest is the longest choice that isn't a time of day.
-const longest = 4 * time.Hour
+// longestFixedSilence is the longest choice that isn't a time of day.
+const longestFixedSilence = 4 * time.Hour
 
 // maxSilence is the longest silence that the bot makes.
 const maxSilence = 48 * time.Hour
@@ -136,25 +136,25 @@ func silenceEnd(choice string, now time.Time) (time.Time, error) {
 }
 
 // takeSilenceForm has the silences made that a form showed.
-func (b *batch) takeSilenceForm(st incident.State, f slack.Submission, state formState) {
-	if len(state.Silences) == 0 && !st.IsAiling() {
-		b.tell(f.ID, state.URL, "It is over by now, so I silenced nothing.")
+func (b *batch) takeSilenceForm(state incident.State, submission slack.Submission, metadata formState) {
+	if len(metadata.Silences) == 0 && !state.IsAiling() {
+		b.tell(submission.ID, metadata.URL, "It is over by now, so I silenced nothing.")
 		return
 	}
 
-	if f.Values[fieldPeriod] == untilMembers {
-		b.Step(st, incident.Retired{By: who(f.UserName, f.UserID)})
+	if submission.Values[fieldPeriod] == untilMembers {
+		b.Step(state, incident.Retired{By: nameOrID(submission.UserName, submission.UserID)})
 		return
 	}
 
-	end, err := silenceEnd(f.Values[fieldPeriod], b.Now)
+	end, err := silenceEnd(submission.Values[fieldPeriod], b.Now)
 	if err != nil {
-		b.tell(f.ID, state.URL, "That time is over. Please press Silence again.")
+		b.tell(submission.ID, metadata.URL, "That time is over. Please press Silence again.")
 		return
 	}
 
-	b.orderSilence(st, silenceRequest{
-		id: f.ID, url: state.URL, by: who(f.UserName, f.UserID), comment: playbooks.Clean(f.Values[fieldComment], maxComment), end: end, sets: state.Silences,
+	b.orderSilence(state, silenceRequest{
+		id: submission.ID, url: metadata.URL, by: nameOrID(submission.UserName, submission.UserID), comment: playbooks.Clean(submission.Values[fieldComment], maxComment), end: end, sets: metadata.Silences,
 	})
 }
 
@@ -169,28 +169,28 @@ type silenceRequest struct {
 }
 
 // orderSilence begins a silence of the bot's own, or has Alertmanager asked for one.
-func (b *batch) orderSilence(st incident.State, r silenceRequest) {
-	if len(r.sets) == 0 {
-		b.Step(st, incident.Silenced{By: r.by, Until: r.end})
+func (b *batch) orderSilence(state incident.State, request silenceRequest) {
+	if len(request.sets) == 0 {
+		b.Step(state, incident.Silenced{By: request.by, Until: request.end})
 		return
 	}
 
-	order := check.SilenceOrder{Form: r.id, URL: r.url}
-	for _, set := range r.sets {
+	order := check.SilenceOrder{Form: request.id, URL: request.url}
+	for _, set := range request.sets {
 		order.Silences = append(order.Silences, alertmanager.Silence{
-			Matchers: set, Ends: r.end, By: r.by, Comment: cmp.Or(r.comment, "Silenced from Slack") + " " + alertmanager.MarkSilence(st.ID),
+			Matchers: set, Ends: request.end, By: request.by, Comment: cmp.Or(request.comment, "Silenced from Slack") + " " + alertmanager.MarkSilence(state.ID),
 		})
 	}
 
-	b.AddJob(check.Job{ID: "silence " + r.id, Purpose: check.PurposeSilence, Incident: st.ID, Silence: &order})
+	b.AddJob(check.Job{ID: "silence " + request.id, Purpose: check.PurposeSilence, Incident: state.ID, Silence: &order})
 }
 
-// silenced takes in what became of silences.
-func (b *batch) silenced(e check.Silenced) {
+// takeSilenceResult takes in what became of silences.
+func (b *batch) takeSilenceResult(e check.Silenced) {
 	all := e.Order.Silences
-	st, ok := b.Incident(e.Incident)
+	state, ok := b.Incident(e.Incident)
 	if ok && e.Made > 0 {
-		b.Step(st, incident.SilencePosted{By: all[0].By, Until: all[0].Ends})
+		b.Step(state, incident.SilencePosted{By: all[0].By, Until: all[0].Ends})
 	}
 
 	if e.Trouble == "" {

@@ -18,7 +18,7 @@ func TestPeriodsEndInTheMorning(t *testing.T) {
 			t.Fatal(err)
 		}
 		ch := &Chat{Env: env.Env{Now: func() time.Time { return now }}}
-		last := ch.periods(t.Context(), "U1")[3]
+		last := ch.listSilencePeriods(t.Context(), "U1")[3]
 		end, err := silenceEnd(last.Value, now)
 		if last.Label != c.want || err != nil || end.Hour() != 9 {
 			t.Errorf("at %s: %q, %s, %v", c.now, last.Label, end, err)

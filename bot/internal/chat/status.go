@@ -10,8 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-func (b *batch) showStatus(_ context.Context, c typed, _ slack.Query) string {
-	b.reply(c.Command, b.statusMessage(c.ChannelID))
+func (b *batch) showStatus(_ context.Context, cmd typed, _ slack.Query) string {
+	b.reply(cmd.Command, b.statusMessage(cmd.ChannelID))
 	return "ok"
 }
 

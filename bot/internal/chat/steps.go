@@ -12,43 +12,43 @@ import (
 )
 
 // markStep marks the step that the button was made for as done, skipped or answered.
-func (b *batch) markStep(st incident.State, c slack.Click) string {
-	_, made, _ := strings.Cut(c.Value, ".")
+func (b *batch) markStep(state incident.State, click slack.Click) string {
+	_, made, _ := strings.Cut(click.Value, ".")
 	made, shown, _ := strings.Cut(made, ".") // cards of earlier releases name no step
 
-	done := st.DoneSteps()
+	done := state.DoneSteps()
 	count, err := strconv.Atoi(made)
-	if err != nil || count != len(done) || st.Diagnosis == nil {
-		b.tell(c.ID, c.ResponseURL, "That step was marked already; the card shows the next one.")
+	if err != nil || count != len(done) || state.Diagnosis == nil {
+		b.tell(click.ID, click.ResponseURL, "That step was marked already; the card shows the next one.")
 		return "repeated"
 	}
 
-	open := slices.DeleteFunc(b.chat.Cards.View(st).Steps, func(step playbooks.Step) bool { return slices.Contains(done, step.ID) })
+	open := slices.DeleteFunc(b.chat.Cards.View(state).Steps, func(step playbooks.Step) bool { return slices.Contains(done, step.ID) })
 	if len(open) == 0 {
-		b.tell(c.ID, c.ResponseURL, "All steps are done.")
+		b.tell(click.ID, click.ResponseURL, "All steps are done.")
 		return "repeated"
 	}
 
 	i := slices.IndexFunc(open, func(step playbooks.Step) bool { return shown == "" || step.ID == shown })
 	if i < 0 {
-		b.tell(c.ID, c.ResponseURL, "That step no longer applies, so I marked nothing. I'm checking again, and the card will show the next one.")
-		b.Step(st, incident.LookAsked{By: who(c.UserName, c.UserID)})
+		b.tell(click.ID, click.ResponseURL, "That step no longer applies, so I marked nothing. I'm checking again, and the card will show the next one.")
+		b.Step(state, incident.LookAsked{By: nameOrID(click.UserName, click.UserID)})
 		return "repeated"
 	}
 
-	b.Step(st, newStepDone(st, open[i], c))
+	b.Step(state, newStepDone(state, open[i], click))
 	return "ok"
 }
 
-func newStepDone(st incident.State, step playbooks.Step, c slack.Click) incident.StepDone {
+func newStepDone(state incident.State, step playbooks.Step, click slack.Click) incident.StepDone {
 	done := incident.StepDone{
 		Step:    step.ID,
 		Title:   step.Title,
-		By:      who(c.UserName, c.UserID),
-		ByID:    c.UserID,
-		Class:   st.Advised().Primary().Class,
-		Count:   len(st.DoneSteps()),
-		Skipped: c.Action == playbooks.ActionSkip,
+		By:      nameOrID(click.UserName, click.UserID),
+		ByID:    click.UserID,
+		Class:   state.Advised().Primary().Class,
+		Count:   len(state.DoneSteps()),
+		Skipped: click.Action == playbooks.ActionSkip,
 	}
 
 	if step.MayFix() {
@@ -61,7 +61,7 @@ func newStepDone(st incident.State, step playbooks.Step, c slack.Click) incident
 	}
 
 	done.Question = step.Question.Text
-	switch c.Action {
+	switch click.Action {
 	case playbooks.ActionYes:
 		done.Answer = diagnose.Yes
 		done.Found = step.Question.Yes
@@ -76,18 +76,18 @@ func newStepDone(st incident.State, step playbooks.Step, c slack.Click) incident
 }
 
 // withdrawAnswer opens the check again whose answer the button was made for.
-func (b *batch) withdrawAnswer(st incident.State, c slack.Click) string {
-	_, step, _ := strings.Cut(c.Value, ".")
-	if last, found := st.LastAnswer(); !found || last.Step != step {
-		b.tell(c.ID, c.ResponseURL, "That is no longer the last answer, so I took nothing back.")
+func (b *batch) withdrawAnswer(state incident.State, click slack.Click) string {
+	_, step, _ := strings.Cut(click.Value, ".")
+	if last, found := state.LastAnswer(); !found || last.Step != step {
+		b.tell(click.ID, click.ResponseURL, "That is no longer the last answer, so I took nothing back.")
 		return "repeated"
 	}
 
-	b.Step(st, incident.AnswerWithdrawn{Step: step, By: who(c.UserName, c.UserID)})
+	b.Step(state, incident.AnswerWithdrawn{Step: step, By: nameOrID(click.UserName, click.UserID)})
 	return "ok"
 }
 
-func (*Chat) canWithdraw(st incident.State) bool {
-	_, hasAnswer := st.LastAnswer()
-	return hasAnswer && st.Phase != incident.Closed
+func (*Chat) canWithdraw(state incident.State) bool {
+	_, hasAnswer := state.LastAnswer()
+	return hasAnswer && state.Phase != incident.Closed
 }

@@ -33,48 +33,48 @@ type typed struct {
 	CheckRefusal string `json:"check_refusal,omitempty"`
 }
 
-// understand reads what the grammar doesn't, and names that the cluster lacks. It may ask
+// interpretCommand reads what the grammar doesn't, and names that the cluster lacks. It may ask
 // Kafka, so it runs before the command is stored and not in the worker.
-func (ch *Chat) understand(ctx context.Context, c slack.Command) typed {
-	q, err := slack.ParseCommand(c.Text)
-	ofThread := ch.threadCluster(ctx, c)
-	cluster, problem := ch.clusterFor(q.Cluster, c.ChannelID)
-	_, hasPlaybook := ch.Config().Playbooks.Show(diagnose.Class(q.Class))
-	hasName := q.Group+q.Topic != ""
+func (ch *Chat) interpretCommand(ctx context.Context, cmd slack.Command) typed {
+	query, err := slack.ParseCommand(cmd.Text)
+	ofThread := ch.threadCluster(ctx, cmd)
+	cluster, problem := ch.clusterFor(query.Cluster, cmd.ChannelID)
+	_, hasPlaybook := ch.Config().Playbooks.Show(diagnose.Class(query.Class))
+	hasName := query.Group+query.Topic != ""
 
 	switch {
-	case err != nil && slices.Contains([]string{"group", "topic"}, strings.TrimSpace(c.Text)):
-		return typed{Command: c}
-	case err != nil, hasName, q.Verb == slack.VerbPlaybook && !hasPlaybook:
-	case problem == "", q.Verb != slack.VerbDiagnose && q.Verb != slack.VerbHistory, ofThread != "" && q.Cluster == "" && q.Broker == nil:
-		return typed{Command: c}
+	case err != nil && slices.Contains([]string{"group", "topic"}, strings.TrimSpace(cmd.Text)):
+		return typed{Command: cmd}
+	case err != nil, hasName, query.Verb == slack.VerbPlaybook && !hasPlaybook:
+	case problem == "", query.Verb != slack.VerbDiagnose && query.Verb != slack.VerbHistory, ofThread != "" && query.Cluster == "" && query.Broker == nil:
+		return typed{Command: cmd}
 	}
 
-	known := ch.listKnown(ctx, c.ChannelID)
-	known.Home, _ = ch.clusterFor(ofThread, c.ChannelID)
+	known := ch.listKnown(ctx, cmd.ChannelID)
+	known.Home, _ = ch.clusterFor(ofThread, cmd.ChannelID)
 	if len(known.Clusters) == 0 {
-		return typed{Command: c, Intent: &intent.Intent{Verb: intent.Diagnose, Refused: known.Closed[0]}}
+		return typed{Command: cmd, Intent: &intent.Intent{Verb: intent.Diagnose, Refused: known.Closed[0]}}
 	}
 
-	in := intent.Read(c.Plain(), known)
-	if in.Since > 0 && err != nil { // only then is Slack asked for the zone
-		known.Now = known.Now.In(ch.findZone(ctx, c.UserID))
-		in = intent.Read(c.Plain(), known)
+	reading := intent.Read(cmd.Plain(), known)
+	if reading.Since > 0 && err != nil { // only then is Slack asked for the zone
+		known.Now = known.Now.In(ch.findZone(ctx, cmd.UserID))
+		reading = intent.Read(cmd.Plain(), known)
 	}
 
-	if err == nil && ((in.Verb == intent.Playbook && in.Class == "" && in.Term == "") || (hasName && problem == "" && keepsName(q, cluster, known, &in))) {
-		return typed{Command: c}
+	if err == nil && ((reading.Verb == intent.Playbook && reading.Class == "" && reading.Term == "") || (hasName && problem == "" && keepsName(query, cluster, known, &reading))) {
+		return typed{Command: cmd}
 	}
 
-	in.Fits = in.Fits[:min(len(in.Fits), maxChoices+1)]
-	in.Others = in.Others[:min(len(in.Others), maxChoices)]
-	out := typed{Command: c, Intent: &in}
+	reading.Fits = reading.Fits[:min(len(reading.Fits), maxChoices+1)]
+	reading.Others = reading.Others[:min(len(reading.Others), maxChoices)]
+	out := typed{Command: cmd, Intent: &reading}
 
-	if in.Pasted {
-		e := logs.Evidence(intent.ReadLog(c.Plain(), logs.Options{Now: known.Now}), known.Now)
+	if reading.Pasted {
+		e := logs.Evidence(intent.ReadLog(cmd.Plain(), logs.Options{Now: known.Now}), known.Now)
 		e.Logs.Source = "log text: a message in Slack"
-		d := ch.Classify(e, ch.Limits)
-		out.Logged = &d
+		diagnosis := ch.Classify(e, ch.Limits)
+		out.Logged = &diagnosis
 		out.LogText = e.LogText
 	}
 
@@ -103,39 +103,39 @@ func (ch *Chat) findZone(ctx context.Context, user string) *time.Location {
 
 // keepsName reports whether "group G" or "topic T" is answered as it stands. A fit of another
 // kind is only offered: a group that is gone must not be answered with its topic.
-func keepsName(q slack.Query, cluster string, known intent.Known, in *intent.Intent) bool {
+func keepsName(query slack.Query, cluster string, known intent.Known, reading *intent.Intent) bool {
 	names := known.Clusters[slices.IndexFunc(known.Clusters, func(c intent.Cluster) bool { return c.Name == cluster })]
-	asked := diagnose.Target{Cluster: cluster, Group: q.Group, Topic: q.Topic}
-	if _, hasTopic := names.Topics[q.Topic]; names.Topics == nil || hasTopic || slices.Contains(names.Groups, q.Group) ||
-		!in.Named() || in.Pasted || in.Fits[0] == asked || (q.Verb != slack.VerbDiagnose && in.Loose) {
+	asked := diagnose.Target{Cluster: cluster, Group: query.Group, Topic: query.Topic}
+	if _, hasTopic := names.Topics[query.Topic]; names.Topics == nil || hasTopic || slices.Contains(names.Groups, query.Group) ||
+		!reading.Named() || reading.Pasted || reading.Fits[0] == asked || (query.Verb != slack.VerbDiagnose && reading.Loose) {
 		return true
 	}
 
-	if fit := in.Fits[0]; (q.Group != "" && fit.Group == "") || (q.Topic != "" && fit.Topic == "") {
-		in.Fits, in.Others, in.Typed = []diagnose.Target{asked}, in.Fits, ""
+	if fit := reading.Fits[0]; (query.Group != "" && fit.Group == "") || (query.Topic != "" && fit.Topic == "") {
+		reading.Fits, reading.Others, reading.Typed = []diagnose.Target{asked}, reading.Fits, ""
 	}
 
 	return false
 }
 
 // threadCluster is the cluster of the incident in whose thread a command stands, else empty.
-func (ch *Chat) threadCluster(ctx context.Context, c slack.Command) string {
-	if c.ThreadTS == "" {
+func (ch *Chat) threadCluster(ctx context.Context, cmd slack.Command) string {
+	if cmd.ThreadTS == "" {
 		return ""
 	}
-	id, _, _ := ch.Store.ThreadAt(ctx, c.ChannelID, c.ThreadTS) // the worker reads it again, and logs an error
-	st, _ := ch.ReadIncident(ctx, id)
-	return st.Cluster
+	id, _, _ := ch.Store.ThreadAt(ctx, cmd.ChannelID, cmd.ThreadTS) // the worker reads it again, and logs an error
+	state, _ := ch.ReadIncident(ctx, id)
+	return state.Cluster
 }
 
 // listKnown gathers the names of the clusters that a channel may ask about.
 func (ch *Chat) listKnown(ctx context.Context, channel string) intent.Known {
 	known := intent.Known{Terms: intent.ListTerms(ch.Config().Playbooks), Playbooks: ch.Config().Playbooks, Now: ch.Now().UTC()}
-	for _, c := range ch.Config().Clusters {
-		if ch.Config().SpokenOf(c.Name, channel) {
-			known.Clusters = append(known.Clusters, intent.Cluster{Name: c.Name})
+	for _, cluster := range ch.Config().Clusters {
+		if ch.Config().SpokenOf(cluster.Name, channel) {
+			known.Clusters = append(known.Clusters, intent.Cluster{Name: cluster.Name})
 		} else {
-			known.Closed = append(known.Closed, c.Name)
+			known.Closed = append(known.Closed, cluster.Name)
 		}
 	}
 
@@ -160,49 +160,49 @@ func (ch *Chat) listKnown(ctx context.Context, channel string) intent.Known {
 
 // query is the command in the grammar's terms, about its first fit.
 func (c typed) query() (slack.Query, error) {
-	in := c.Intent
-	if in == nil {
+	reading := c.Intent
+	if reading == nil {
 		return slack.ParseCommand(c.Text)
 	}
 
-	q := slack.Query{Verb: slack.Verb(in.Verb), Class: string(in.Class), Since: in.Window(), Cluster: in.Refused}
-	if in.Verb == intent.Playbook {
-		q.Class = cmp.Or(q.Class, in.Term)
+	query := slack.Query{Verb: slack.Verb(reading.Verb), Class: string(reading.Class), Since: reading.Window(), Cluster: reading.Refused}
+	if reading.Verb == intent.Playbook {
+		query.Class = cmp.Or(query.Class, reading.Term)
 	}
 
-	if len(in.Fits) > 0 {
-		t := in.Fits[0]
-		q.Cluster = cmp.Or(in.Refused, t.Cluster)
-		q.Group = t.Group
-		q.Topic = t.Topic
+	if len(reading.Fits) > 0 {
+		target := reading.Fits[0]
+		query.Cluster = cmp.Or(reading.Refused, target.Cluster)
+		query.Group = target.Group
+		query.Topic = target.Topic
 
-		if t.Broker != nil {
-			q.Broker = new(int(*t.Broker))
+		if target.Broker != nil {
+			query.Broker = new(int(*target.Broker))
 		}
 	}
 
-	if in.Verb == intent.History || in.Verb == intent.Postmortem || in.Past != nil {
-		q.Since = in.Since
-		if !in.Named() {
-			q.Group = in.Unknown // it may be gone
+	if reading.Verb == intent.History || reading.Verb == intent.Postmortem || reading.Past != nil {
+		query.Since = reading.Since
+		if !reading.Named() {
+			query.Group = reading.Unknown // it may be gone
 		}
 	}
 
-	return q, nil
+	return query, nil
 }
 
 // listNamed lists the known subjects whose whole names a command holds.
 func (c typed) listNamed() (named []incident.Subject) {
-	if in := c.Intent; in != nil && in.Named() && !in.Loose && !in.Guessed {
-		for _, t := range in.Fits {
-			named = append(named, inspect.SubjectOf(t))
+	if reading := c.Intent; reading != nil && reading.Named() && !reading.Loose && !reading.Guessed {
+		for _, target := range reading.Fits {
+			named = append(named, inspect.SubjectOf(target))
 		}
 	}
 	return named
 }
 
-// understood is the line that says how free words were read; nil for the grammar's.
-func (c typed) understood() playbooks.Rich {
+// describeReading is the line that says how free words were read; nil for the grammar's.
+func (c typed) describeReading() playbooks.Rich {
 	if c.Intent == nil || c.Intent.Unknown != "" {
 		return nil
 	}
@@ -230,28 +230,28 @@ func (c typed) isRemark() bool {
 	return !c.Question && len(strings.Fields(c.Plain())) >= sentence && !turnsTo.MatchString(c.Plain()) && !question.IsAsked(c.Plain())
 }
 
-// followsUp reports whether a mention in an incident's thread asks about that incident, and
+// isFollowUp reports whether a mention in an incident's thread asks about that incident, and
 // not for a diagnosis of something else.
-func (c typed) followsUp(here incident.State) bool {
-	q, err := slack.ParseCommand(c.Text)
-	in := c.Intent
-	isOwn := func(t diagnose.Target) bool {
-		return t.Cluster == here.Cluster && slices.Contains(here.Subjects, inspect.SubjectOf(t))
+func (c typed) isFollowUp(here incident.State) bool {
+	query, err := slack.ParseCommand(c.Text)
+	reading := c.Intent
+	isOwn := func(target diagnose.Target) bool {
+		return target.Cluster == here.Cluster && slices.Contains(here.Subjects, inspect.SubjectOf(target))
 	}
 
 	switch {
 	case err == nil:
-		return q.Verb == slack.VerbStatus || q.Verb == slack.VerbHelp
-	case in == nil:
+		return query.Verb == slack.VerbStatus || query.Verb == slack.VerbHelp
+	case reading == nil:
 		return true
-	case in.Verb == intent.Changes:
-		return in.Past == nil && (!in.Named() || in.Guessed || in.Loose || slices.ContainsFunc(in.Fits, isOwn))
-	case in.Past != nil && !in.Doubted && !c.isRemark() && !asksMoreThanWhatHappened(c.Text), in.Verb == intent.Postmortem:
+	case reading.Verb == intent.Changes:
+		return reading.Past == nil && (!reading.Named() || reading.Guessed || reading.Loose || slices.ContainsFunc(reading.Fits, isOwn))
+	case reading.Past != nil && !reading.Doubted && !c.isRemark() && !asksMoreThanWhatHappened(c.Text), reading.Verb == intent.Postmortem:
 		return false
-	case in.Pasted || in.Restart || (in.Verb == intent.Playbook && strings.Contains(strings.ToLower(c.Text), "book")):
+	case reading.Pasted || reading.Restart || (reading.Verb == intent.Playbook && strings.Contains(strings.ToLower(c.Text), "book")):
 		return false
 	}
 
-	return c.isRemark() || !in.Named() || in.Guessed || slices.ContainsFunc(slices.Concat(in.Fits, in.Others), isOwn) ||
-		aboutThisIncident.MatchString(strings.Replace(c.Plain(), in.Typed, "", 1)) || (in.Loose && !turnsTo.MatchString(c.Plain()))
+	return c.isRemark() || !reading.Named() || reading.Guessed || slices.ContainsFunc(slices.Concat(reading.Fits, reading.Others), isOwn) ||
+		aboutThisIncident.MatchString(strings.Replace(c.Plain(), reading.Typed, "", 1)) || (reading.Loose && !turnsTo.MatchString(c.Plain()))
 }

@@ -17,14 +17,14 @@ func (b *batch) listUnpaged(channel string) (lines []playbooks.Rich) {
 		return nil
 	}
 
-	for _, st := range b.ListOpen() {
-		if !cfg.IsSpokenOf(st, channel) {
+	for _, state := range b.ListOpen() {
+		if !cfg.IsSpokenOf(state, channel) {
 			continue
 		}
 
-		for _, outage := range st.Outages {
-			if st.IsHeldBack(outage) {
-				name := b.chat.Cards.NameInCluster(outage.Subject.String(), cmp.Or(outage.Cluster, st.Cluster))
+		for _, outage := range state.Outages {
+			if state.IsHeldBack(outage) {
+				name := b.chat.Cards.NameInCluster(outage.Subject.String(), cmp.Or(outage.Cluster, state.Cluster))
 				title := playbooks.Span{Text: say.Upper(name) + ":", Style: playbooks.Bold}
 				lines = append(lines, append(playbooks.Rich{title}, describeHold(outage.Hold)...))
 			}

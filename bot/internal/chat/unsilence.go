@@ -11,14 +11,14 @@ func (ch *Chat) canExpire(silence *incident.Silence) bool {
 	return can && silence != nil && silence.Posted && !silence.Over
 }
 
-func (b *batch) orderExpiry(incidentID string, c slack.Click) {
-	expiry := &check.ExpiryOrder{Click: c.ID, URL: c.ResponseURL, By: who(c.UserName, c.UserID)}
-	b.AddJob(check.Job{ID: "expiry " + c.ID, Purpose: check.PurposeSilence, Incident: incidentID, Expiry: expiry})
+func (b *batch) orderExpiry(incidentID string, click slack.Click) {
+	expiry := &check.ExpiryOrder{Click: click.ID, URL: click.ResponseURL, By: nameOrID(click.UserName, click.UserID)}
+	b.AddJob(check.Job{ID: "expiry " + click.ID, Purpose: check.PurposeSilence, Incident: incidentID, Expiry: expiry})
 }
 
 func (b *batch) takeExpiry(e check.Expired) {
-	if st, ok := b.Incident(e.Incident); ok && e.Trouble == "" {
-		b.Step(st, incident.SilenceExpired{By: e.Order.By})
+	if state, ok := b.Incident(e.Incident); ok && e.Trouble == "" {
+		b.Step(state, incident.SilenceExpired{By: e.Order.By})
 	}
 
 	switch {
