@@ -29,8 +29,8 @@ type action struct {
 	// right says who may do it. The zero value lets everybody.
 	right gate.Right
 
-	// underMore is the button's text under More, where it stands in the order of the rows. hint describes it for
-	// screen readers. With shownIf it is there only for some incidents.
+	// underMore is the button's label under More, which lists buttons in the order of the rows. hint describes the
+	// button for screen readers. shownIf, if set, picks the incidents that get the button.
 	underMore string
 	hint      string
 	shownIf   func(*Chat, incident.State) bool
@@ -170,7 +170,8 @@ func findAction(fits func(action) bool) (action, bool) {
 	return action{}, false
 }
 
-// findButton returns the row of a button with this value, or of its form. An unknown one gets the zero row.
+// findButton returns the row of a button with this value. A form is found by its button's name.
+// An unknown button gets the zero row.
 func findButton(button playbooks.Action, value string) action {
 	verb, _, _ := splitOrderValue(value)
 	row, _ := findAction(func(row action) bool {
@@ -180,7 +181,7 @@ func findButton(button playbooks.Action, value string) action {
 	return row
 }
 
-// findVerb returns the row of a typed question. What has no row asks for a diagnosis.
+// findVerb returns the row of a typed question. A verb without a row is taken as a request for a diagnosis.
 func findVerb(verb slack.Verb) action {
 	row, found := findAction(func(row action) bool { return verb != "" && row.verb == intent.Verb(verb) })
 	if !found {
@@ -189,7 +190,7 @@ func findVerb(verb slack.Verb) action {
 	return row
 }
 
-// findOrder returns the row of a typed order. A stored one of a kind that has no row needs the strictest right.
+// findOrder returns the row of a typed order. A stored order of an unknown kind gets a row with the strictest right.
 func findOrder(kind order.Kind) action {
 	row, found := findAction(func(row action) bool { return kind != "" && row.order == kind })
 	if !found {
@@ -198,7 +199,7 @@ func findOrder(kind order.Kind) action {
 	return row
 }
 
-// metricLabel names a button in the metrics, which must hold no words from outside.
+// metricLabel names a button in the metrics. It comes from the table, because a label must hold no outside input.
 func (a action) metricLabel() string {
 	return cmp.Or(string(a.button), "unknown")
 }

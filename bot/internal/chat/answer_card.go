@@ -12,27 +12,42 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// One diagnosis can't tell a restart's effect, or an eviction that is over. So an answer raises
-// no alarm over what a card has accounted for.
+// A single diagnosis can't recognise the effect of a restart, or an eviction that is over. An incident can, because it
+// has followed the trouble. So an answer raises no alarm over what a card has accounted for.
 
-// findAccountingCard returns the incident that has accounted for what a diagnosis of a group leads with.
+// findAccountingCard returns the incident that has accounted for the leading finding of a group's diagnosis.
 func (b *batch) findAccountingCard(target diagnose.Target, diagnosis diagnose.Diagnosis) (incident.State, bool) {
 	state, ok := b.FindAbout(target.Cluster, inspect.SubjectOf(target))
-	return state, ok && state.Dismissal == nil && diagnosis.Primary().Urgency.Exceeds(diagnose.UrgencyUnknown) && state.Knows(diagnosis, diagnosis.At)
+	if !ok || state.Dismissal != nil {
+		return state, false
+	}
+
+	showsTrouble := diagnosis.Primary().Urgency.Exceeds(diagnose.UrgencyUnknown)
+	return state, showsTrouble && state.Knows(diagnosis, diagnosis.At)
 }
 
 // measuresOnly reports whether an incident follows the trouble of a target's group, and of no other.
 func measuresOnly(state incident.State, target diagnose.Target) bool {
 	own, _ := state.Target()
-	return target.Group != "" && own.Group == target.Group && state.IsAiling() && state.Dismissal == nil && !state.Gathers() && len(state.Common()) == 0
+	if target.Group == "" || own.Group != target.Group {
+		return false
+	}
+	if !state.IsAiling() || state.Dismissal != nil {
+		return false
+	}
+
+	return !state.Gathers() && len(state.Common()) == 0
 }
 
-// findCardToAnswerWith returns the open incident whose card knows at least as much as an ask's diagnosis. So it is where both
-// have the same check of one group, where the card has accounted for what the ask's check leads with, and whenever the
-// card of the ask's thread is more urgent.
+// findCardToAnswerWith returns the open incident whose card knows at least as much as an ask's diagnosis. That is so if:
+//   - both come from the same check of one group,
+//   - the card of the ask's thread is more urgent, or
+//   - the card has accounted for the leading finding of the ask's check.
 func (b *batch) findCardToAnswerWith(ask worker.Ask) (incident.State, bool) {
 	state, ok := b.Incident(ask.Incident)
-	if ok && ask.Look == "" && state.Diagnosis != nil && state.IsAiling() {
+	sharesCheck := ok && ask.Look == ""
+
+	if sharesCheck && state.Diagnosis != nil && state.IsAiling() {
 		isMoreUrgent := b.chat.Cards.ReadUrgency(state).Exceeds(playbooks.Urgency(ask.Diagnosis.Primary()))
 		if isMoreUrgent || measuresOnly(state, ask.Target) {
 			return state, true
@@ -45,14 +60,14 @@ func (b *batch) findCardToAnswerWith(ask worker.Ask) (incident.State, bool) {
 // viewThroughCard answers an ask about an incident's subject. While the trouble lasts, that is the card. Afterwards it is
 // the new check alone, and the incident is listed.
 func (b *batch) viewThroughCard(state incident.State, ask worker.Ask) playbooks.View {
-	card := b.chat.Cards.View(state)
+	cardView := b.chat.Cards.View(state)
 	if state.IsAiling() && !state.HasReleased(inspect.SubjectOf(ask.Target)) {
-		card.IncidentID = ""
-		card.AnswerID = ask.ID
-		return card
+		cardView.IncidentID = ""
+		cardView.AnswerID = ask.ID
+		return cardView
 	}
 
-	listed := playbooks.NewOpenIncident(card)
+	listed := playbooks.NewOpenIncident(cardView)
 	listed.URL = b.LinkTo(b.chat.Loops.Context(), state.ID)
 
 	view := playbooks.View{
@@ -73,56 +88,82 @@ func (b *batch) viewThroughCard(state incident.State, ask worker.Ask) playbooks.
 
 // lacksOwnStep reports whether a finding is the eviction of a group whose shared card has another group's step.
 func lacksOwnStep(state incident.State, finding diagnose.Finding) bool {
-	return finding.Subject != state.Cause().Subject && slices.ContainsFunc(state.Common(), func(x incident.Standing) bool {
-		return x.Subject.String() == finding.Subject && x.Course.Trigger != "" && x.Course.Trigger == finding.Class.Trigger()
+	if finding.Subject == state.Cause().Subject {
+		return false
+	}
+
+	return slices.ContainsFunc(state.Common(), func(standing incident.Standing) bool {
+		trigger := standing.Course.Trigger
+		return standing.Subject.String() == finding.Subject && trigger != "" && trigger == finding.Class.Trigger()
 	})
 }
 
-// dropTroubleOfCalmCards takes those groups out of a survey's trouble whose cards are green, or look better.
+// dropTroubleOfCalmCards removes from a cluster's survey the trouble of groups whose cards are green, or look better.
 func (b *batch) dropTroubleOfCalmCards(view *playbooks.View) {
-	diagnosis := *view.Diagnosis
-	diagnosis.Findings, diagnosis.Health = slices.Clone(diagnosis.Findings), slices.Clone(diagnosis.Health)
-	for i, health := range diagnosis.Health {
+	survey := *view.Diagnosis
+	survey.Findings = slices.Clone(survey.Findings)
+	survey.Health = slices.Clone(survey.Health)
+
+	for i, health := range survey.Health {
 		state, ok := b.findCalmCard(*view.Diagnosis, health)
 		if !ok {
 			continue
 		}
 
-		card := playbooks.NewOpenIncident(b.chat.Cards.View(state))
-		if card.Urgency == diagnose.NothingToDo && !slices.ContainsFunc(view.EndedIncidents, func(x playbooks.OpenIncident) bool { return x.ID == card.ID }) {
-			card.URL = b.LinkTo(b.chat.Loops.Context(), state.ID)
-			view.EndedIncidents = append(view.EndedIncidents, card)
+		calm := playbooks.NewOpenIncident(b.chat.Cards.View(state))
+		isSame := func(listed playbooks.OpenIncident) bool { return listed.ID == calm.ID }
+		if calm.Urgency == diagnose.NothingToDo && !slices.ContainsFunc(view.EndedIncidents, isSame) {
+			calm.URL = b.LinkTo(b.chat.Loops.Context(), state.ID)
+			view.EndedIncidents = append(view.EndedIncidents, calm)
 		}
 
-		diagnosis.Health[i] = dropMemberLosses(health)
-		diagnosis.Findings = slices.DeleteFunc(diagnosis.Findings, func(finding diagnose.Finding) bool { return finding.Subject == health.Subject })
-		if len(diagnosis.Findings) == 0 {
-			diagnosis.Findings = []diagnose.Finding{{Class: diagnose.Quiet, Subject: health.Subject, Headline: card.Headline, Urgency: diagnose.NothingToDo}}
+		survey.Health[i] = dropMemberLosses(health)
+		survey.Findings = slices.DeleteFunc(survey.Findings, func(finding diagnose.Finding) bool {
+			return finding.Subject == health.Subject
+		})
+		if len(survey.Findings) == 0 {
+			survey.Findings = []diagnose.Finding{
+				{Class: diagnose.Quiet, Subject: health.Subject, Headline: calm.Headline, Urgency: diagnose.NothingToDo},
+			}
 		}
 	}
 
-	if diagnosis.Primary().Class != view.Diagnosis.Primary().Class || diagnosis.Primary().Subject != view.Diagnosis.Primary().Subject {
-		diagnosis.Chart, diagnosis.Partitions, diagnosis.RuledOut, diagnosis.Bearing = nil, nil, nil, nil // they were about the finding that led
+	lead := survey.Primary()
+	previousLead := view.Diagnosis.Primary()
+	if lead.Class != previousLead.Class || lead.Subject != previousLead.Subject {
+		// These were about the previous lead.
+		survey.Chart = nil
+		survey.Partitions = nil
+		survey.RuledOut = nil
+		survey.Bearing = nil
 	}
 
-	view.Diagnosis = &diagnosis
+	view.Diagnosis = &survey
 }
 
-// listJustEnded returns a group's incident if it has ended within the hour. The group's diagnosis may show only the restart that
-// fixed it.
+// listJustEnded returns a group's incident if it has ended within the hour. The group's diagnosis may show only the
+// restart that fixed it.
 func (b *batch) listJustEnded(target diagnose.Target) []playbooks.OpenIncident {
 	state, ok := b.FindAbout(target.Cluster, inspect.SubjectOf(target))
-	if !ok || target.Group == "" || state.Gathers() || state.Dismissal != nil || !state.Ailed() || !inspect.HasEnded(state) || b.Now.Sub(state.Ended) > time.Hour {
+	if !ok || target.Group == "" || state.Gathers() {
 		return nil
 	}
-	card := playbooks.NewOpenIncident(b.chat.Cards.View(state))
-	card.URL = b.LinkTo(b.chat.Loops.Context(), state.ID)
-	return []playbooks.OpenIncident{card}
+
+	hasRecovered := state.Dismissal == nil && state.Ailed() && inspect.HasEnded(state)
+	if !hasRecovered || b.Now.Sub(state.Ended) > time.Hour {
+		return nil
+	}
+
+	ended := playbooks.NewOpenIncident(b.chat.Cards.View(state))
+	ended.URL = b.LinkTo(b.chat.Loops.Context(), state.ID)
+	return []playbooks.OpenIncident{ended}
 }
 
-// dropMemberLosses returns how a group is doing now: a loss of members is past.
+// dropMemberLosses returns how a group is doing now. A loss of members is in the past, so its sign is left out.
 func dropMemberLosses(health diagnose.Health) diagnose.Health {
-	present := slices.DeleteFunc(slices.Clone(health.Signs), func(s diagnose.Sign) bool { return s.Kind == diagnose.SignMembersLost })
+	present := slices.DeleteFunc(slices.Clone(health.Signs), func(sign diagnose.Sign) bool {
+		return sign.Kind == diagnose.SignMembersLost
+	})
 	switch len(present) {
 	case len(health.Signs):
 		return health
@@ -133,7 +174,8 @@ func dropMemberLosses(health diagnose.Health) diagnose.Health {
 	return diagnose.Health{Subject: health.Subject, State: present[0].State, Urgency: present[0].Urgency, Signs: present}
 }
 
-// findCalmCard returns the incident that has accounted for what a survey found in a group, if its card asks for nobody.
+// findCalmCard returns the incident that has accounted for what a survey found in a group, if its card is at most
+// "can wait".
 func (b *batch) findCalmCard(survey diagnose.Diagnosis, health diagnose.Health) (incident.State, bool) {
 	name, isGroup := subjects.GroupName(health.Subject)
 	if !isGroup || dropMemberLosses(health).State == diagnose.Unwell {

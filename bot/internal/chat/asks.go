@@ -16,28 +16,44 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
+// newAsk returns the record of a command's question, which is kept for its answer and the answer's buttons.
 func (b *batch) newAsk(cmd typed) *worker.Ask {
 	return &worker.Ask{
-		ID: b.chat.NewID(), Key: cmd.ID, User: cmd.UserID, Channel: cmd.ChannelID, Thread: cmd.ThreadTS, URL: cmd.ResponseURL, Created: b.Now, Intent: cmd.Intent, Logged: cmd.Logged,
+		ID:      b.chat.NewID(),
+		Key:     cmd.ID,
+		User:    cmd.UserID,
+		Channel: cmd.ChannelID,
+		Thread:  cmd.ThreadTS,
+		URL:     cmd.ResponseURL,
+		Created: b.Now,
+		Intent:  cmd.Intent,
+		Logged:  cmd.Logged,
 	}
 }
 
-// logHasHeadline reports whether pasted lines have the headline: they do unless harm was measured,
-// since brokers don't see every client's trouble. They do count the errors that a question can name.
+// logHasHeadline reports whether an answer leads with the pasted lines rather than with the cluster's diagnosis.
+// The lines lead unless harm was measured, since brokers don't see every client's trouble. But brokers do count the
+// errors that a question can name, so for those the lines must say more.
 func logHasHeadline(ask worker.Ask) bool {
-	if ask.Logged == nil || ask.Diagnosis == nil {
-		return ask.Logged != nil
+	if ask.Logged == nil {
+		return false
+	}
+	if ask.Diagnosis == nil {
+		return true
 	}
 
 	logged := ask.Logged.Primary()
 	measured := ask.Diagnosis.Primary()
+	errorName := ask.Diagnosis.ErrorName
 
-	switch name := ask.Diagnosis.ErrorName; {
-	case playbooks.Urgency(measured).Exceeds(diagnose.UrgencyUnknown), playbooks.Urgency(logged) == diagnose.NothingToDo:
+	switch {
+	case playbooks.Urgency(measured).Exceeds(diagnose.UrgencyUnknown):
 		return false
-	case name == "":
+	case playbooks.Urgency(logged) == diagnose.NothingToDo:
+		return false
+	case errorName == "":
 		return true
-	case name.CanComeFrom(measured.Class), !logged.Class.Decides():
+	case errorName.CanComeFrom(measured.Class), !logged.Class.Decides():
 		return false
 	}
 
@@ -47,7 +63,6 @@ func logHasHeadline(ask worker.Ask) bool {
 // answerAsks answers those who waited for a diagnosis.
 func (b *batch) answerAsks(ctx context.Context, verdict check.Verdict) {
 	for _, ask := range b.ListWaitingFor(verdict.Job) {
-		id := ask.ID
 		ask.Done = true
 		ask.Diagnosis = verdict.Diagnosis
 		ask.Trouble = verdict.Trouble
@@ -61,24 +76,37 @@ func (b *batch) answerAsks(ctx context.Context, verdict check.Verdict) {
 		}
 
 		b.cancelProgressNote(ask)
-		if state, ok := b.Incident(ask.Incident); ok && len(ask.Questions) > 0 {
-			b.enqueueAnswer(id, outbox.ReplyTo(ask.URL, ask.Channel, ask.Thread, b.answerQuestions(ctx, state, ask.Questions)))
-			continue
-		}
-
-		out := outbox.ReplyTo(ask.URL, ask.Channel, ask.Thread, b.answerMessage(ask))
-		if ask.Logs {
-			out = outbox.ReplyTo("", ask.Channel, ask.Thread, out.Message)
-			out.Instead = ask.URL
-			if state, ok := b.findThreadIncident(ctx, slack.Command{ID: id, ChannelID: ask.Channel, ThreadTS: ask.Thread}, slack.Query{}); ok && verdict.Diagnosis != nil && takesLogs(state, verdict.LogText) {
-				b.checkRefusal = ask.CheckRefusal
-				b.takeLog(state, verdict.LogText, person{ask.UserName, ask.User}, addressee{id, out})
-				continue
-			}
-		}
-
-		b.enqueueAnswer(id, out)
+		b.answerAsk(ctx, ask, verdict)
 	}
+}
+
+// answerAsk answers one ask whose diagnosis has arrived.
+func (b *batch) answerAsk(ctx context.Context, ask worker.Ask, verdict check.Verdict) {
+	if state, ok := b.Incident(ask.Incident); ok && len(ask.Questions) > 0 {
+		message := b.answerQuestions(ctx, state, ask.Questions)
+		b.enqueueAnswer(ask.ID, outbox.ReplyTo(ask.URL, ask.Channel, ask.Thread, message))
+		return
+	}
+
+	out := outbox.ReplyTo(ask.URL, ask.Channel, ask.Thread, b.answerMessage(ask))
+	if !ask.Logs {
+		b.enqueueAnswer(ask.ID, out)
+		return
+	}
+
+	// The answer about a message's logs goes into that message's thread.
+	out = outbox.ReplyTo("", ask.Channel, ask.Thread, out.Message)
+	out.Instead = ask.URL
+
+	origin := slack.Command{ID: ask.ID, ChannelID: ask.Channel, ThreadTS: ask.Thread}
+	state, inThread := b.findThreadIncident(ctx, origin, slack.Query{})
+	if inThread && verdict.Diagnosis != nil && takesLogs(state, verdict.LogText) {
+		b.checkRefusal = ask.CheckRefusal
+		b.takeLog(state, verdict.LogText, person{ask.UserName, ask.User}, addressee{ask.ID, out})
+		return
+	}
+
+	b.enqueueAnswer(ask.ID, out)
 }
 
 // answerView is what an answer shows.
@@ -89,33 +117,40 @@ func (b *batch) answerView(ask worker.Ask) playbooks.View {
 	}
 
 	view := playbooks.View{Target: target, Diagnosis: ask.Diagnosis, Trouble: ask.Trouble, LastLook: b.Now, AnswerID: ask.ID}
-	if logHasHeadline(ask) {
+	logLeads := logHasHeadline(ask)
+	if logLeads {
 		view.Diagnosis = ask.Logged
 		view.Trouble = ""
 	}
 
-	if diagnosis := ask.Diagnosis; diagnosis != nil && ask.Since == 0 && !logHasHeadline(ask) {
-		cardsAnswerIt := diagnosis.ErrorName == "" // a card's findings aren't ordered by the error
-		if state, ok := b.findCardToAnswerWith(ask); ok && cardsAnswerIt && b.chat.Config().IsSpokenOf(state, ask.Channel) {
+	if ask.Diagnosis != nil && ask.Since == 0 && !logLeads {
+		// A card can't answer a question about an error: its findings aren't ranked by that error.
+		cardsCanAnswer := ask.Diagnosis.ErrorName == ""
+
+		state, hasCard := b.findCardToAnswerWith(ask)
+		if hasCard && cardsCanAnswer && b.chat.Config().IsSpokenOf(state, ask.Channel) {
 			return b.viewThroughCard(state, ask)
 		}
 
-		if diagnosis.Survey.Groups > 0 && cardsAnswerIt {
+		if ask.Diagnosis.Survey.Groups > 0 && cardsCanAnswer {
 			b.dropTroubleOfCalmCards(&view)
 		}
 
-		view.EndedIncidents = slices.DeleteFunc(append(view.EndedIncidents, b.listJustEnded(ask.Target)...), func(x playbooks.OpenIncident) bool {
-			state, _ := b.Incident(x.ID)
-			return !b.chat.Config().IsSpokenOf(state, ask.Channel)
+		view.EndedIncidents = append(view.EndedIncidents, b.listJustEnded(ask.Target)...)
+		view.EndedIncidents = slices.DeleteFunc(view.EndedIncidents, func(listed playbooks.OpenIncident) bool {
+			ended, _ := b.Incident(listed.ID)
+			return !b.chat.Config().IsSpokenOf(ended, ask.Channel)
 		})
 	}
 
 	if !ask.Logs && ask.Look != "" {
-		view.OpenIncidents = b.chat.listOpenIncidents(context.Background(), b.listShownIn(ask.Channel), target, ask.Diagnosis)
+		shown := b.listShownIn(ask.Channel)
+		view.OpenIncidents = b.chat.listOpenIncidents(context.Background(), shown, target, ask.Diagnosis)
 	}
 
-	if diagnosis, hidden := b.chat.Config().HidePrivateLead(view.Diagnosis, ask.Channel); hidden && !ask.Logs && !logHasHeadline(ask) {
-		view.Diagnosis = &diagnosis
+	redacted, isPrivate := b.chat.Config().HidePrivateLead(view.Diagnosis, ask.Channel)
+	if isPrivate && !ask.Logs && !logLeads {
+		view.Diagnosis = &redacted
 		return view
 	}
 
@@ -137,19 +172,23 @@ func (b *batch) answerMessage(ask worker.Ask) playbooks.Message {
 	if ask.Intent != nil {
 		message = ask.Intent.Frame(message, b.chat.Config().Playbooks)
 		if ask.Intent.Restart && ask.Diagnosis != nil {
-			message.Summary = slices.Concat(playbooks.T(ask.Intent.DescribeRestart(ask.Started, ask.Created)+" "), message.Summary)
+			restart := ask.Intent.DescribeRestart(ask.Started, ask.Created)
+			message.Summary = slices.Concat(playbooks.T(restart+" "), message.Summary)
 		}
 	}
 
 	message = addChoices(ask, message)
-	lessons, _ := b.ReadLessons(b.chat.Loops.Context()) // the answer is right without them
-	if override, ok := lessons[routing.Ref{Cluster: view.Target.Cluster, Group: view.Target.Group}]; ok {
-		message.Footer = append(message.Footer, append(playbooks.T("This group:"), b.chat.describeStoredOverride(override)...))
-	}
 
-	b.noteExpected(&message, view, lessons, ask.Channel)
-	linked := (ask.Diagnosis != nil && len(view.OpenIncidents) > 0) || view.IsSettled
-	if line := b.describeIncidentLink(ask); line != nil && !linked {
+	overrides, _ := b.ReadLessons(b.chat.Loops.Context()) // the answer is right without them
+	if override, ok := overrides[routing.Ref{Cluster: view.Target.Cluster, Group: view.Target.Group}]; ok {
+		line := append(playbooks.T("This group:"), b.chat.describeStoredOverride(override)...)
+		message.Footer = append(message.Footer, line)
+	}
+	b.noteExpected(&message, view, overrides, ask.Channel)
+
+	listsOpenIncidents := ask.Diagnosis != nil && len(view.OpenIncidents) > 0
+	isLinked := listsOpenIncidents || view.IsSettled
+	if line := b.describeIncidentLink(ask); line != nil && !isLinked {
 		message.Footer = append(message.Footer, line)
 	}
 
@@ -167,7 +206,7 @@ func hasSecondOpinion(ask worker.Ask) bool {
 	return !lookedForError || logHasHeadline(ask) || ask.Logged.Primary().Class.Decides()
 }
 
-// describeSecondOpinion tells the one of log and cluster that doesn't have the headline.
+// describeSecondOpinion words the verdict that doesn't have the headline: that of the pasted lines, or the cluster's.
 func describeSecondOpinion(ask worker.Ask) playbooks.Detail {
 	title := "The lines alone:"
 	view := playbooks.View{Diagnosis: ask.Logged}
@@ -185,20 +224,20 @@ func describeSecondOpinion(ask worker.Ask) playbooks.Detail {
 	return playbooks.Detail{Title: title, Text: text}
 }
 
-// describeIncidentLink is the line that leads to the incident's thread, for those who did
-// not ask there.
+// describeIncidentLink returns the line that leads to the thread of an ask's incident. It is nil if there is no
+// incident, or if the question was asked in that thread.
 func (b *batch) describeIncidentLink(ask worker.Ask) playbooks.Rich {
 	if ask.Incident == "" {
 		return nil
 	}
 
 	line := playbooks.Rich{{Text: "This belongs to an incident"}}
-	th, ok, err := b.chat.Store.Thread(context.Background(), ask.Incident)
+	thread, ok, err := b.chat.Store.Thread(context.Background(), ask.Incident)
 	if err == nil && ok {
-		if ask.Thread != "" && ask.Thread == th.RootTS {
+		if ask.Thread != "" && ask.Thread == thread.RootTS {
 			return nil
 		}
-		if link := b.chat.Workspace.Permalink(th.Channel, th.RootTS); link != "" {
+		if link := b.chat.Workspace.Permalink(thread.Channel, thread.RootTS); link != "" {
 			return append(line, playbooks.Span{Text: ": "}, playbooks.Span{Text: "its thread", URL: link})
 		}
 	}
@@ -219,19 +258,26 @@ func (b *batch) share(ctx context.Context, click pressed) string {
 		return "ignored"
 	}
 
-	out := *ask
-	out.Shared = true
-	b.KeepAsk(&out)
-	message := b.answerMessage(out)
-	message.Buttons = outbox.WithoutShare(message.Buttons)
-	message.Footer = append(message.Footer, playbooks.Rich{{Text: "asked and shared by "}, playbooks.Somebody(nameOrID(click.UserName, click.UserID), click.UserID)})
-	b.enqueueAnswer("share "+ask.ID, outbox.Outgoing{URL: click.ResponseURL, Message: message, Options: slack.ResponseOptions{InChannel: true}, Channel: click.ChannelID})
+	sharedAsk := *ask
+	sharedAsk.Shared = true
+	b.KeepAsk(&sharedAsk)
 
+	message := b.answerMessage(sharedAsk)
+	message.Buttons = outbox.WithoutShare(message.Buttons)
+	sharer := playbooks.Somebody(nameOrID(click.UserName, click.UserID), click.UserID)
+	message.Footer = append(message.Footer, playbooks.Rich{{Text: "asked and shared by "}, sharer})
+
+	b.enqueueAnswer("share "+ask.ID, outbox.Outgoing{
+		URL:     click.ResponseURL,
+		Message: message,
+		Options: slack.ResponseOptions{InChannel: true},
+		Channel: click.ChannelID,
+	})
 	return "ok"
 }
 
-// findOpenIncident is the open incident on a group, a broker or a topic. An answer about the cluster
-// lists all of its incidents instead.
+// findOpenIncident returns the open incident on a group, a broker or a topic. It finds none for the cluster, whose
+// answer lists all incidents instead.
 func (b *batch) findOpenIncident(target diagnose.Target) (incident.State, bool) {
 	state, ok := b.FindAbout(target.Cluster, inspect.SubjectOf(target))
 	return state, ok && state.Phase != incident.Resolved && !target.IsCluster()

@@ -41,14 +41,16 @@ func (c typed) onlyIntroducesFiles() bool {
 		return true
 	}
 
-	if c.Intent == nil { // the grammar has read it
+	if c.Intent == nil { // the text is a plain command, and needed no interpreting
 		words := strings.ToLower(strings.TrimSpace(c.Text))
 		return words == "" || words == string(slack.VerbDiagnose)
 	}
 
 	asksAboutSubject := len(c.listNamed()) > 0 && !c.isRemark()
 	questions := question.Read(c.Text, question.Thread{}).Sure
-	asksMoreThanWhy := slices.ContainsFunc(questions, func(q question.Question) bool { return q.Kind != question.Why })
+	asksMoreThanWhy := slices.ContainsFunc(questions, func(q question.Question) bool {
+		return q.Kind != question.Why
+	})
 
 	return !asksAboutSubject && !asksMoreThanWhy
 }

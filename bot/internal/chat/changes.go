@@ -12,19 +12,25 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// showChanges answers "what changed?" about any subject and span. In a thread, without a name, that is the incident's subject.
+// showChanges answers "what changed?" about any subject and span. In a thread, a question without a name is about the
+// incident's subject.
 func (b *batch) showChanges(ctx context.Context, asked typed, query slack.Query) string {
 	cmd := asked.Command
 	reading := *asked.Intent
+
 	target, ok := b.resolveTarget(cmd, targetOf(query))
 	if !ok {
 		return "cluster"
 	}
 
-	if reading.Unknown != "" { // a topic that was deleted is the one name that the cluster lacks and the journal has
+	if reading.Unknown != "" {
+		// A name that the cluster lacks can be in the change log only as a deleted topic.
 		target = diagnose.Target{Cluster: target.Cluster, Topic: reading.Unknown}
-	} else if here, inThread := b.findThreadIncident(ctx, cmd, slack.Query{}); inThread && target.IsCluster() && here.Cluster == target.Cluster {
-		target, _ = here.Target()
+	} else {
+		here, inThread := b.findThreadIncident(ctx, cmd, slack.Query{})
+		if inThread && target.IsCluster() && here.Cluster == target.Cluster {
+			target, _ = here.Target()
+		}
 	}
 
 	var from, to time.Time
@@ -41,7 +47,8 @@ func (b *batch) showChanges(ctx context.Context, asked typed, query slack.Query)
 	}
 
 	if reading.Unknown != "" && !hasOwnChange(report) {
-		b.reply(cmd, b.addOffers(card.Sentence(reading.NotFound()+"."), cmd, offerOthers(reading, intent.Changes)...))
+		notFound := card.Sentence(reading.NotFound() + ".")
+		b.reply(cmd, b.addOffers(notFound, cmd, offerOthers(reading, intent.Changes)...))
 		return "choice"
 	}
 
@@ -49,11 +56,13 @@ func (b *batch) showChanges(ctx context.Context, asked typed, query slack.Query)
 	reading.Fits = []diagnose.Target{target}
 	reading.Typed = ""
 	message.Subject = playbooks.T(reading.Understood())
-	b.reply(cmd, b.addOffers(message, cmd, offerIntent(intent.Intent{Verb: intent.Diagnose, Fits: reading.Fits})))
 
+	diagnosis := offerIntent(intent.Intent{Verb: intent.Diagnose, Fits: reading.Fits})
+	b.reply(cmd, b.addOffers(message, cmd, diagnosis))
 	return "ok"
 }
 
+// hasOwnChange reports whether a report has a change of its own subject, and not only of things around it.
 func hasOwnChange(r diagnose.ChangeReport) bool {
 	return slices.ContainsFunc(r.List, func(c diagnose.Change) bool { return c.Of == r.Around.Subject })
 }

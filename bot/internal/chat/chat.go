@@ -56,14 +56,14 @@ type Chat struct {
 type batch struct {
 	*worker.Batch
 	chat *Chat
-	// checkRefusal is why the event's author may not have an incident checked, "" if they may. Only the worker finds out
-	// whether free words or a log ask for that.
+	// checkRefusal is why the event's author may not have an incident checked, "" if they may. It is looked up in
+	// advance, because only the worker finds out whether free words or a log ask for a check.
 	checkRefusal string
 }
 
-// AnswerVerdict answers whoever gave the diagnosis' log, or else those who waited for it.
-func (ch *Chat) AnswerVerdict(ctx context.Context, in *worker.Batch, verdict check.Verdict) {
-	b := &batch{Batch: in, chat: ch}
+// AnswerVerdict answers the person whose log a diagnosis has weighed, or else those who waited for the diagnosis.
+func (ch *Chat) AnswerVerdict(ctx context.Context, current *worker.Batch, verdict check.Verdict) {
+	b := &batch{Batch: current, chat: ch}
 
 	if verdict.Job.Log != nil {
 		b.takeWeighedLog(verdict)
@@ -72,29 +72,30 @@ func (ch *Chat) AnswerVerdict(ctx context.Context, in *worker.Batch, verdict che
 	b.answerAsks(ctx, verdict)
 }
 
-// TakeEvent works an event that a person has caused.
-func (ch *Chat) TakeEvent(ctx context.Context, in *worker.Batch, it store.Item) error {
-	b := &batch{Batch: in, chat: ch}
+// TakeEvent handles an event that a person has caused.
+func (ch *Chat) TakeEvent(ctx context.Context, current *worker.Batch, item store.Item) error {
+	b := &batch{Batch: current, chat: ch}
 
-	switch it.Kind {
+	switch item.Kind {
 	case inbox.Command:
-		return inbox.Decode(it.Body, func(cmd typed) { b.takeCommand(ctx, cmd) })
+		return inbox.Decode(item.Body, func(cmd typed) { b.takeCommand(ctx, cmd) })
 	case inbox.Orders:
-		return inbox.Decode(it.Body, func(cmd ordered) { b.takeOrders(ctx, cmd) })
+		return inbox.Decode(item.Body, func(cmd ordered) { b.takeOrders(ctx, cmd) })
 	case inbox.Expected:
-		return inbox.Decode(it.Body, func(expected expectation) { b.takeExpectation(ctx, expected) })
+		return inbox.Decode(item.Body, func(expected expectation) { b.takeExpectation(ctx, expected) })
 	case inbox.Click:
-		return inbox.Decode(it.Body, func(click pressed) { b.takeClick(ctx, click) })
+		return inbox.Decode(item.Body, func(click pressed) { b.takeClick(ctx, click) })
 	case inbox.Form:
-		var err error
-		return errors.Join(inbox.Decode(it.Body, func(submission slack.Submission) { err = b.takeForm(ctx, submission) }), err)
+		var formErr error
+		decodeErr := inbox.Decode(item.Body, func(submission slack.Submission) { formErr = b.takeForm(ctx, submission) })
+		return errors.Join(decodeErr, formErr)
 	case inbox.Shortcut:
-		return inbox.Decode(it.Body, func(shortcut shared) { b.takeShortcut(ctx, shortcut) })
+		return inbox.Decode(item.Body, func(shortcut shared) { b.takeShortcut(ctx, shortcut) })
 	case inbox.Silenced:
-		return inbox.Decode(it.Body, b.takeSilenceResult)
+		return inbox.Decode(item.Body, b.takeSilenceResult)
 	case inbox.Expired:
-		return inbox.Decode(it.Body, b.takeExpiry)
+		return inbox.Decode(item.Body, b.takeExpiry)
 	}
 
-	return fmt.Errorf("nobody knows events of kind %q", it.Kind)
+	return fmt.Errorf("nobody knows events of kind %q", item.Kind)
 }

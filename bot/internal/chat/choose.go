@@ -18,52 +18,63 @@ import (
 const maxChoices = diagnose.MaxNear - 1
 
 // listChoices lists what else a question may have meant.
-func listChoices(ask worker.Ask) (all []diagnose.Target) {
+func listChoices(ask worker.Ask) (choices []diagnose.Target) {
 	for _, name := range ask.Near {
-		target := diagnose.Target{Cluster: ask.Target.Cluster, Topic: name}
 		if ask.Target.Group != "" {
-			target.Group = name
-			target.Topic = ""
+			choices = append(choices, diagnose.Target{Cluster: ask.Target.Cluster, Group: name})
+		} else {
+			choices = append(choices, diagnose.Target{Cluster: ask.Target.Cluster, Topic: name})
 		}
-
-		all = append(all, target)
 	}
 
-	switch reading := ask.Intent; {
-	case reading == nil:
-		return all
-	case len(reading.Fits) > 1 && (reading.Named() || len(reading.Others) == 0):
+	reading := ask.Intent
+	if reading == nil {
+		return choices
+	}
+	if len(reading.Fits) > 1 && (reading.Named() || len(reading.Others) == 0) {
 		return reading.Fits
-	default:
-		return append(all, slices.DeleteFunc(slices.Clone(reading.Others), func(target diagnose.Target) bool { return slices.Contains(all, target) })...)
 	}
+
+	isListed := func(target diagnose.Target) bool { return slices.Contains(choices, target) }
+	others := slices.DeleteFunc(slices.Clone(reading.Others), isListed)
+	return append(choices, others...)
 }
 
-// addChoices adds a button for each of them.
+// addChoices adds a button for each target that a question may have meant.
 func addChoices(ask worker.Ask, message playbooks.Message) playbooks.Message {
-	all := listChoices(ask)
-	if len(all) > maxChoices {
+	choices := listChoices(ask)
+	if len(choices) > maxChoices {
 		message.Next = playbooks.T(fmt.Sprintf("type more of the name: over %d fit.", maxChoices))
 		return message
 	}
 
-	if (len(ask.Near) > 0 && !logHasHeadline(ask)) || (ask.Intent != nil && len(ask.Intent.Fits) > 1) {
+	hasNearNames := len(ask.Near) > 0 && !logHasHeadline(ask)
+	isAmbiguous := ask.Intent != nil && len(ask.Intent.Fits) > 1
+	if hasNearNames || isAmbiguous {
 		message.Next = playbooks.T("choose the one that you meant.")
 		message.Command = ""
 		message.Avoid = nil
 		message.Buttons = nil
 	}
 
-	severalClusters := slices.ContainsFunc(all, func(target diagnose.Target) bool { return target.Cluster != all[0].Cluster })
-	for i, target := range all {
+	severalClusters := slices.ContainsFunc(choices, func(target diagnose.Target) bool {
+		return target.Cluster != choices[0].Cluster
+	})
+
+	for i, target := range choices {
 		label := intent.Label(target)
 		if i < len(ask.Near) {
 			label = ask.Near[i]
 		} else if severalClusters && !target.IsCluster() {
-			label = target.Cluster + ": " + label // Slack may cut its end
+			label = target.Cluster + ": " + label // the cluster comes first, as Slack may cut a label's end
 		}
 
-		message.Buttons = append(message.Buttons, playbooks.Button{Action: playbooks.ActionChoose, Label: label, Value: ask.ID + "." + strconv.Itoa(i), Describe: "Look into " + label})
+		message.Buttons = append(message.Buttons, playbooks.Button{
+			Action:   playbooks.ActionChoose,
+			Label:    label,
+			Value:    ask.ID + "." + strconv.Itoa(i),
+			Describe: "Look into " + label,
+		})
 	}
 
 	return message
@@ -88,7 +99,7 @@ func (b *batch) answerAtOnce(cmd typed) string {
 
 const notKept = "That is not kept any more. Please ask again."
 
-// newRepeatedCommand is a command by whoever pressed a button, which is answered where the ask was.
+// newRepeatedCommand returns a command by whoever pressed a button. It is answered where the original ask was.
 func newRepeatedCommand(ask worker.Ask, click slack.Click) slack.Command {
 	again := slack.Command{ID: click.ID, ChannelID: ask.Channel, ThreadTS: ask.Thread, UserID: click.UserID, UserName: click.UserName}
 	if ask.URL != "" {
@@ -97,35 +108,47 @@ func newRepeatedCommand(ask worker.Ask, click slack.Click) slack.Command {
 	return again
 }
 
-// choose asks again about a name that stood to choose.
+// choose repeats a question for the target whose button was pressed. The button's value is ASK.NUMBER.
 func (b *batch) choose(ctx context.Context, click pressed) string {
 	id, number, _ := strings.Cut(click.Value, ".")
-	if number, ok := strings.CutPrefix(number, offerMark); ok {
-		return b.takeOffer(ctx, click.Click, id, number)
+	if offerNumber, isOffer := strings.CutPrefix(number, offerMark); isOffer {
+		return b.takeOffer(ctx, click.Click, id, offerNumber)
 	}
 
-	ask, ok := b.findAskIn(ctx, id, click.ChannelID)
-	i, err := strconv.Atoi(number)
-	if !ok || err != nil || i < 0 || i >= len(listChoices(*ask)) {
+	var choices []diagnose.Target
+	ask, found := b.findAskIn(ctx, id, click.ChannelID)
+	if found {
+		choices = listChoices(*ask)
+	}
+
+	i, ok := parseIndex(number, len(choices))
+	if !ok {
 		b.tell(click.ID, click.ResponseURL, notKept)
 		return "unknown"
 	}
 
 	again := typed{
 		Command: newRepeatedCommand(*ask, click.Click),
-		Intent:  &intent.Intent{Verb: intent.Diagnose, Fits: listChoices(*ask)[i : i+1], Since: ask.Since}, Logged: ask.Logged,
+		Intent:  &intent.Intent{Verb: intent.Diagnose, Fits: choices[i : i+1], Since: ask.Since},
+		Logged:  ask.Logged,
 	}
 
-	if reading := ask.Intent; reading != nil {
-		again.Intent.Verb = reading.Verb
-		again.Intent.Since = reading.Since
-		again.Intent.Term = reading.Term
-		again.Intent.Pasted = reading.Pasted
-		again.Intent.Past = reading.Past
-		again.Intent.ErrorName = reading.ErrorName
-		again.Intent.AsksMeaning = reading.AsksMeaning
+	if original := ask.Intent; original != nil {
+		again.Intent.Verb = original.Verb
+		again.Intent.Since = original.Since
+		again.Intent.Term = original.Term
+		again.Intent.Pasted = original.Pasted
+		again.Intent.Past = original.Past
+		again.Intent.ErrorName = original.ErrorName
+		again.Intent.AsksMeaning = original.AsksMeaning
 	}
 
-	query, _ := again.query() // an intent has no error
+	query, _ := again.query() // it can't fail for a command with an intent
 	return b.answerQuery(ctx, again, query)
+}
+
+// parseIndex reads the number in a button's value as an index into a list of the given length.
+func parseIndex(number string, length int) (index int, ok bool) {
+	index, err := strconv.Atoi(number)
+	return index, err == nil && index >= 0 && index < length
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/gate"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
@@ -18,21 +17,21 @@ import (
 // pressed is a click as it waits in the inbox.
 type pressed struct {
 	slack.Click
-	// May has a button of More for each right that this person has.
+	// May lists this person's rights. Each is stored as a button under More that needs it.
 	May []playbooks.Action `json:"may,omitempty"`
 }
 
-// OnClick stores a click, or opens a form for it. When it cannot, the person is told at
-// once.
+// OnClick stores a click, or opens a form for it. When it cannot, the person is told at once.
 func (ch *Chat) OnClick(ctx context.Context, click slack.Click) {
 	row := findButton(click.Action, click.Value)
 	count := func(result string) { ch.Metrics.Clicks.WithLabelValues(row.metricLabel(), result).Inc() }
 
-	refusal := ch.refuse(ctx, gate.Request{User: click.UserID, Channel: click.ChannelID, Needs: row.right}, row.incidentOf(click))
+	request := gate.Request{User: click.UserID, Channel: click.ChannelID, Needs: row.right}
+	refusal := ch.refuse(ctx, request, row.incidentOf(click))
 
 	switch {
 	case refusal != "":
-		ch.Outbox.AnswerNow(ctx, click.ID, outbox.Outgoing{URL: click.ResponseURL, Message: card.Sentence(refusal)})
+		ch.tellNow(ctx, click.ID, click.ResponseURL, refusal)
 		count("not_allowed")
 	case row.openForm != nil && ch.Forms != nil:
 		count(row.openForm(ch, ctx, click))
@@ -42,7 +41,7 @@ func (ch *Chat) OnClick(ctx context.Context, click slack.Click) {
 		if err := ch.storeClick(ctx, click); err != nil {
 			ch.Log.Error("click not kept", "click_id", click.ID, "error", err)
 			count("not_kept")
-			ch.Outbox.AnswerNow(ctx, click.ID, outbox.Outgoing{URL: click.ResponseURL, Message: card.Sentence(notStored)})
+			ch.tellNow(ctx, click.ID, click.ResponseURL, notStored)
 		}
 	}
 }
@@ -56,7 +55,7 @@ func (ch *Chat) storeClick(ctx context.Context, click slack.Click) error {
 	return ch.Inbox.Append(ctx, inbox.Click, event)
 }
 
-// takeClick works a pressed button, once.
+// takeClick handles a pressed button, once.
 func (b *batch) takeClick(ctx context.Context, click pressed) {
 	if !b.Once(ctx, "click "+click.ID) {
 		return
@@ -76,7 +75,8 @@ func (b *batch) takeClick(ctx context.Context, click pressed) {
 	})
 }
 
-// onCard gives a handler the incident whose id begins the button's value. It answers by itself if that is closed.
+// onCard gives a handler the incident whose id begins the button's value. If that incident is closed or unknown, it
+// tells the person instead.
 func onCard(handle func(*batch, incident.State, slack.Click) string) func(*batch, context.Context, pressed) string {
 	return func(b *batch, ctx context.Context, click pressed) string {
 		id, _, _ := strings.Cut(click.Value, ".")
@@ -96,7 +96,7 @@ func onCard(handle func(*batch, incident.State, slack.Click) string) func(*batch
 	}
 }
 
-// isKnownIncident reports whether this server ever had an incident.
+// isKnownIncident reports whether this server ever had an incident. If the store can't be read, it assumes so.
 func (b *batch) isKnownIncident(ctx context.Context, id string) bool {
 	_, ok, err := b.chat.Store.Thread(ctx, id)
 	return ok || err != nil
@@ -131,7 +131,9 @@ func (b *batch) checkAgain(state incident.State, click slack.Click) string {
 	b.Step(state, incident.LookAsked{By: nameOrID(click.UserName, click.UserID)})
 
 	if until := state.CheckBy(); !until.IsZero() && until.After(b.Now) {
-		message := playbooks.Remark(b.chat.Cards.View(state), "I'm checking, and the card will show what I find. The step may take until "+until.UTC().Format(time.RFC3339)+" to show.")
+		text := "I'm checking, and the card will show what I find. " +
+			"The step may take until " + until.UTC().Format(time.RFC3339) + " to show."
+		message := playbooks.Remark(b.chat.Cards.View(state), text)
 		b.enqueueAnswer(click.ID, outbox.Outgoing{URL: click.ResponseURL, Message: message})
 	}
 

@@ -12,25 +12,13 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/internal/order"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // OnCommand stores a command with what it was understood as. When it cannot, the person is told at once.
 func (ch *Chat) OnCommand(ctx context.Context, cmd slack.Command) {
 	cmd = ch.maskCommand(ctx, cmd)
 
-	var err error
-	var understood typed
-	if announcement, ok := order.ReadMaintenance(cmd.Plain()); ok && !cmd.Question {
-		err = findOrder(order.Maintenance).announce(ch, ctx, cmd, announcement)
-	} else if orders, ok := ch.readOrders(ctx, cmd); ok {
-		err = ch.Inbox.Append(ctx, inbox.Orders, orders)
-	} else {
-		understood = ch.interpretCommand(ctx, ch.addUserName(ctx, cmd))
-		understood.CheckRefusal = ch.refuseCheckInThread(ctx, cmd)
-		err = ch.Inbox.Append(ctx, inbox.Command, understood)
-	}
-
+	understood, err := ch.storeCommand(ctx, cmd)
 	if err == nil && cmd.Attached != nil {
 		err = ch.takeAttached(ctx, cmd, understood.hasPastedLines())
 	}
@@ -38,11 +26,29 @@ func (ch *Chat) OnCommand(ctx context.Context, cmd slack.Command) {
 	if err != nil {
 		ch.Log.Error("command not kept", "command_id", cmd.ID, "error", err)
 		ch.Metrics.Commands.WithLabelValues("unknown", "not_kept").Inc()
-		ch.Outbox.AnswerNow(ctx, cmd.ID, outbox.ReplyTo(cmd.ResponseURL, cmd.ChannelID, cmd.ThreadTS, card.Sentence(notStored)))
+
+		reply := outbox.ReplyTo(cmd.ResponseURL, cmd.ChannelID, cmd.ThreadTS, card.Sentence(notStored))
+		ch.Outbox.AnswerNow(ctx, cmd.ID, reply)
 	}
 }
 
-// takeCommand works a slash command or a mention, once.
+// storeCommand puts a command into the inbox as planned work, as orders, or as a question. Only for a question does it
+// return how that was understood.
+func (ch *Chat) storeCommand(ctx context.Context, cmd slack.Command) (typed, error) {
+	if announcement, ok := order.ReadMaintenance(cmd.Plain()); ok && !cmd.Question {
+		return typed{}, findOrder(order.Maintenance).announce(ch, ctx, cmd, announcement)
+	}
+
+	if orders, ok := ch.readOrders(ctx, cmd); ok {
+		return typed{}, ch.Inbox.Append(ctx, inbox.Orders, orders)
+	}
+
+	understood := ch.interpretCommand(ctx, ch.addUserName(ctx, cmd))
+	understood.CheckRefusal = ch.refuseCheckInThread(ctx, cmd)
+	return understood, ch.Inbox.Append(ctx, inbox.Command, understood)
+}
+
+// takeCommand handles a slash command or a mention, once.
 func (b *batch) takeCommand(ctx context.Context, cmd typed) {
 	if !b.Once(ctx, "command "+cmd.ID) {
 		return
@@ -50,36 +56,45 @@ func (b *batch) takeCommand(ctx context.Context, cmd typed) {
 
 	b.checkRefusal = cmd.CheckRefusal
 
-	query, err := cmd.query()
+	query, parseErr := cmd.query()
 	here, inThread := b.findThreadIncident(ctx, cmd.Command, slack.Query{})
+	author := person{cmd.UserName, cmd.UserID}
+
+	// These two label the command in the metrics.
 	verb := string(query.Verb)
 	result := "usage"
 
 	switch {
-	case cmd.onlyIntroducesFiles():
+	case cmd.onlyIntroducesFiles(): // the files are answered as an event of their own
 		verb = string(slack.VerbDiagnose)
 		result = "logs"
 		if inThread && cmd.isRemark() && !cmd.hasPastedLines() {
-			b.keepNote(here, person{cmd.UserName, cmd.UserID}, cmd.Plain())
+			b.keepNote(here, author, cmd.Plain())
 		}
+
 	case inThread && cmd.LogText.Recognised > 0 && takesLogs(here, cmd.LogText):
-		result = b.takeLog(here, cmd.LogText, person{cmd.UserName, cmd.UserID}, addressee{cmd.ID, outbox.ReplyTo(cmd.ResponseURL, cmd.ChannelID, cmd.ThreadTS, playbooks.Message{})})
-		if cmd.Intent.ErrorName.IsAboutFetchSessions() { // a group's incident reads no cache
+		result = b.takeLog(here, cmd.LogText, author, addressee{cmd.ID, envelopeFor(cmd.Command)})
+		if cmd.Intent.ErrorName.IsAboutFetchSessions() { // a group's check doesn't read the fetch session cache
 			b.diagnoseErrorInThread(ctx, cmd, here)
 		}
+
 	case inThread && cmd.asksCauseOfError():
 		if cmd.saysMoreThanTheError() {
 			b.takeThreadMessage(ctx, cmd.Command, here, cmd.listNamed()...)
 		}
 		result = b.diagnoseErrorInThread(ctx, cmd, here)
+
 	case inThread && cmd.isFollowUp(here):
 		verb = "question"
 		result = string(b.takeThreadMessage(ctx, cmd.Command, here, cmd.listNamed()...))
-	case err != nil:
+
+	case parseErr != nil:
 		verb = "unknown"
-		b.reply(cmd.Command, card.Sentence(err.Error()))
+		b.reply(cmd.Command, card.Sentence(parseErr.Error()))
+
 	case !inThread && strings.TrimSpace(cmd.Text) == "" && len(b.listOwnIncidents(cmd.ChannelID)) > 0:
 		result = b.answerAboutOwnIncidents(ctx, cmd.Command)
+
 	default:
 		result = b.answerQuery(ctx, cmd, query)
 	}
@@ -94,10 +109,11 @@ func (b *batch) countCommand(id, verb, result string) {
 	})
 }
 
-// findThreadIncident finds the incident in whose thread somebody asks without saying about
-// what.
+// findThreadIncident returns the incident in whose thread a command was typed. It finds none if the query names a
+// subject of its own, so an empty query asks for the thread's incident whatever the command says.
 func (b *batch) findThreadIncident(ctx context.Context, cmd slack.Command, query slack.Query) (incident.State, bool) {
-	if cmd.ThreadTS == "" || query.Group+query.Topic+query.Cluster != "" || query.Broker != nil {
+	namesSubject := query.Group+query.Topic+query.Cluster != "" || query.Broker != nil
+	if cmd.ThreadTS == "" || namesSubject {
 		return incident.State{}, false
 	}
 
@@ -105,17 +121,16 @@ func (b *batch) findThreadIncident(ctx context.Context, cmd slack.Command, query
 	if err != nil {
 		b.chat.Log.Error("it could not be seen which thread a mention is in", "command_id", cmd.ID, "error", err)
 	}
-
 	if !ok {
 		return incident.State{}, false
 	}
 
-	state, there := b.Incident(id)
-	if !there { // it is closed
-		state, there = b.ReadClosed(ctx, id)
+	state, found := b.Incident(id)
+	if !found {
+		state, found = b.ReadClosed(ctx, id)
 	}
 
-	return state, there && !state.Gathers()
+	return state, found && !state.Gathers()
 }
 
 func toBrokerID(n *int) *int32 {
@@ -126,8 +141,8 @@ func toBrokerID(n *int) *int32 {
 	return &id
 }
 
-// clusterFor finds the cluster that a command is about. A channel may stand for
-// a cluster, and a cluster may be spoken about in its channels only.
+// clusterFor returns the cluster that a command is about, or else why there is none. A channel may imply a cluster,
+// and a cluster that has channels may be asked about only there.
 func (ch *Chat) clusterFor(named, channel string) (cluster, problem string) {
 	if len(ch.Config().Clusters) == 0 {
 		if named == "" {
@@ -136,30 +151,30 @@ func (ch *Chat) clusterFor(named, channel string) (cluster, problem string) {
 		return named, ""
 	}
 
-	var names, here []string
-	for _, c := range ch.Config().Clusters {
-		if ch.Config().SpokenOf(c.Name, channel) {
-			names = append(names, c.Name)
+	var allowed, ofChannel []string
+	for _, candidate := range ch.Config().Clusters {
+		if ch.Config().SpokenOf(candidate.Name, channel) {
+			allowed = append(allowed, candidate.Name)
 		}
-		if slices.Contains(c.Channels, channel) {
-			here = append(here, c.Name)
+		if slices.Contains(candidate.Channels, channel) {
+			ofChannel = append(ofChannel, candidate.Name)
 		}
 	}
 
 	switch {
-	case named == "" && len(here) == 1:
-		return here[0], ""
-	case named == "" && len(names) == 1:
-		return names[0], ""
-	case slices.Contains(names, named):
+	case named == "" && len(ofChannel) == 1:
+		return ofChannel[0], ""
+	case named == "" && len(allowed) == 1:
+		return allowed[0], ""
+	case slices.Contains(allowed, named):
 		return named, ""
 	case !ch.Config().SpokenOf(named, channel):
 		return "", fmt.Sprintf("Questions about cluster “%s” are answered in its own channel only.", named)
-	case len(names) == 0:
+	case len(allowed) == 0:
 		return "", "Questions about a cluster are answered in its own channel only."
 	case named == "":
-		return "", "Which cluster? Add: cluster " + strings.Join(names, " | ")
+		return "", "Which cluster? Add: cluster " + strings.Join(allowed, " | ")
 	}
 
-	return "", fmt.Sprintf("I do not know cluster “%s”. I know: %s.", playbooks.Clean(named, card.MaxName), strings.Join(names, ", "))
+	return "", fmt.Sprintf("I do not know cluster “%s”. I know: %s.", cleanName(named), strings.Join(allowed, ", "))
 }

@@ -16,13 +16,13 @@ import (
 const (
 	fieldReally = "really"
 	fieldWords  = "words"
-	// somethingElse is the choice for what no class says.
+	// somethingElse is the choice for a cause that no class describes.
 	somethingElse = "else"
 	nothingWrong  = "nothing"
 	maxWords      = 500
 )
 
-// maxCorrectionChoices keeps the choice short enough for a phone; the rest is said in words.
+// maxCorrectionChoices keeps the list short enough for a phone. Other causes can be given in words.
 const maxCorrectionChoices = 10
 
 func (ch *Chat) canCorrect(state incident.State) bool {
@@ -39,57 +39,69 @@ func (ch *Chat) buildCorrectionForm(_ context.Context, state incident.State, _ s
 	return correctionForm(shown, state.Diagnosis.Findings), ""
 }
 
-// correctionForm asks what it really was. What looks most like the verdict comes first.
-func correctionForm(shown diagnose.Finding, all []diagnose.Finding) slack.Form {
-	options := []slack.Option{{Value: somethingElse, Label: "Something else"}, {Value: nothingWrong, Label: "Nothing is wrong"}}
-	add := func(c diagnose.Class) {
-		e, ok := diagnose.Lookup(c)
-		if !ok || len(options) > maxCorrectionChoices || c == shown.Class || !c.Decides() || slices.ContainsFunc(options, func(o slack.Option) bool { return o.Value == string(c) }) {
+// correctionForm asks what the cause really was. The classes that look most like the shown finding come first.
+func correctionForm(shown diagnose.Finding, findings []diagnose.Finding) slack.Form {
+	options := []slack.Option{
+		{Value: somethingElse, Label: "Something else"},
+		{Value: nothingWrong, Label: "Nothing is wrong"},
+	}
+
+	add := func(class diagnose.Class) {
+		entry, ok := diagnose.Lookup(class)
+		if !ok || class == shown.Class || !class.Decides() {
 			return
 		}
-		options = append(options, slack.Option{Value: string(c), Label: e.Headline})
-	}
 
-	for _, a := range diagnose.LookAlikes(shown.Class) {
-		add(a.Class)
-	}
-
-	for _, a := range shown.Alternatives {
-		add(a.Class)
-	}
-
-	for _, other := range all {
-		add(other.Class)
-	}
-
-	for _, e := range diagnose.Catalogue() {
-		if e.Family == shown.Family {
-			add(e.Class)
+		isListed := slices.ContainsFunc(options, func(option slack.Option) bool { return option.Value == string(class) })
+		if !isListed && len(options) <= maxCorrectionChoices {
+			options = append(options, slack.Option{Value: string(class), Label: entry.Headline})
 		}
 	}
 
+	for _, lookAlike := range diagnose.LookAlikes(shown.Class) {
+		add(lookAlike.Class)
+	}
+	for _, alternative := range shown.Alternatives {
+		add(alternative.Class)
+	}
+	for _, other := range findings {
+		add(other.Class)
+	}
+	for _, entry := range diagnose.Catalogue() {
+		if entry.Family == shown.Family {
+			add(entry.Class)
+		}
+	}
+
+	headline := playbooks.Span{Text: playbooks.Clean(shown.Headline, 200), Style: playbooks.Bold}
 	return slack.Form{
-		Title: "Wrong diagnosis", Submit: "Send",
-		Text: []playbooks.Rich{append(playbooks.T("I said: "), playbooks.Span{Text: playbooks.Clean(shown.Headline, 200), Style: playbooks.Bold})},
+		Title:  "Wrong diagnosis",
+		Submit: "Send",
+		Text:   []playbooks.Rich{append(playbooks.T("I said: "), headline)},
 		Fields: []slack.Field{
 			{Name: fieldReally, Label: "What was it really?", Options: options},
-			{Name: fieldWords, Label: "How do you know?", Optional: true, Most: maxWords, Hint: "Everybody in the thread can read this."},
+			{
+				Name: fieldWords, Label: "How do you know?", Optional: true, Most: maxWords,
+				Hint: "Everybody in the thread can read this.",
+			},
 		},
 	}
 }
 
 func (b *batch) takeCorrectionForm(state incident.State, submission slack.Submission, metadata formState) {
-	c := incident.Correction{By: nameOrID(submission.UserName, submission.UserID), Shown: metadata.Verdict, Words: playbooks.Clean(submission.Values[fieldWords], maxWords)}
-	if e, ok := diagnose.Lookup(diagnose.Class(submission.Values[fieldReally])); ok {
-		c.Really = e.Class
+	correction := incident.Correction{By: nameOrID(submission.UserName, submission.UserID), Shown: metadata.Verdict, Words: playbooks.Clean(submission.Values[fieldWords], maxWords)}
+	if entry, ok := diagnose.Lookup(diagnose.Class(submission.Values[fieldReally])); ok {
+		correction.Really = entry.Class
 	}
 
 	if submission.Values[fieldReally] == nothingWrong {
-		c.Really = diagnose.Quiet
+		correction.Really = diagnose.Quiet
 	}
 
-	b.Step(state, incident.Corrected{Correction: c})
-	if c.Really == diagnose.Quiet && inspect.IsOpen(state) { // closing the card takes another right, and a button of its own
+	b.Step(state, incident.Corrected{Correction: correction})
+
+	// Closing the card takes another right, so it gets a button of its own.
+	if correction.Really == diagnose.Quiet && inspect.IsOpen(state) {
 		b.proposeOnCard(privately(submission.ID, metadata.URL), state.ID, order.NothingWrong)
 		return
 	}

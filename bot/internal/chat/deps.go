@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 )
 
-// Uploader is what a Poster may also be: it puts files into a thread.
+// Uploader puts files into a thread. A Poster may implement it.
 type Uploader interface {
 	Upload(ctx context.Context, channel, thread string, files []slack.Upload) error
 }
@@ -18,15 +18,16 @@ type Forms interface {
 	Open(ctx context.Context, trigger string, f slack.Form) error
 }
 
-// userNamer is what People may also be: it knows somebody's name, which a mention doesn't tell. That is empty where Slack can't say.
+// userNamer looks up somebody's name, which a mention doesn't carry. The name is empty if Slack can't say.
+// People may implement it.
 type userNamer interface {
 	UserName(ctx context.Context, user string) string
 }
 
-// People is who knows the people of the workspace.
+// People knows who is in the workspace's user groups.
 type People = gate.People
 
-// Zoned is what People may also be: it knows in which time zone somebody lives.
+// Zoned looks up somebody's time zone. People may implement it.
 type Zoned interface {
 	Zone(ctx context.Context, user string) (*time.Location, error)
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/question"
 )
 
-// answerQuery does what a command asks for, and returns the result for the metric.
+// answerQuery hands a typed question to its handler, and returns the result for the metric.
 func (b *batch) answerQuery(ctx context.Context, cmd typed, query slack.Query) string {
 	if reading := cmd.Intent; reading != nil && reading.Doubted && reading.Refused == "" {
 		return b.offerVerbs(cmd)
@@ -36,7 +36,7 @@ func onSubject(handle questionHandler) questionHandler {
 	}
 }
 
-// orPeriod tells what happened instead, if the words name a past span of time.
+// orPeriod calls a handler unless the words name a past span of time. Then it tells what happened in that span.
 func orPeriod(handle questionHandler) questionHandler {
 	return func(b *batch, ctx context.Context, cmd typed, query slack.Query) string {
 		if cmd.Intent != nil && cmd.Intent.Past != nil {
@@ -52,7 +52,7 @@ func targetOf(query slack.Query) diagnose.Target {
 	return diagnose.Target{Cluster: query.Cluster, Group: query.Group, Topic: query.Topic, Broker: toBrokerID(query.Broker)}
 }
 
-// resolveTarget gives a target the cluster that a command may ask about. Where there is none, it answers why.
+// resolveTarget fills in a target's cluster. If there is none that the command may ask about, it replies with why.
 func (b *batch) resolveTarget(cmd slack.Command, target diagnose.Target) (_ diagnose.Target, ok bool) {
 	var problem string
 	target.Cluster, problem = b.chat.clusterFor(target.Cluster, cmd.ChannelID)
@@ -65,12 +65,12 @@ func (b *batch) resolveTarget(cmd slack.Command, target diagnose.Target) (_ diag
 	return target, problem == ""
 }
 
-// startDiagnosis has a subject looked into. A bare mention in an open thread waits for that incident's diagnosis.
+// startDiagnosis has a subject diagnosed. A bare mention in an open thread waits for that incident's diagnosis.
 func (b *batch) startDiagnosis(ctx context.Context, asked typed, query slack.Query) string {
 	cmd := asked.Command
 	here, inThread := b.findThreadIncident(ctx, cmd, query)
-	target := targetOf(query)
 
+	target := targetOf(query)
 	if inThread {
 		target.Cluster = here.Cluster
 	}
@@ -83,48 +83,54 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, query slack.Que
 	ask := b.newAsk(asked)
 	ask.Since = query.Since
 	ask.Target = target
-
 	if inThread {
 		ask.Target, _ = here.Target()
 	}
 
-	ask.Key = strings.Join([]string{cmd.UserID, cmd.ChannelID, cmd.ThreadTS, target.Cluster, inspect.NameTarget(ask.Target), query.Since.String()}, "|")
-	if reading := ask.Intent; reading != nil && (reading.Pasted || reading.Restart || reading.Term != "" || reading.Unknown != "") { // their answers differ for one target
+	// The key recognises a repeated question.
+	ask.Key = strings.Join([]string{
+		cmd.UserID, cmd.ChannelID, cmd.ThreadTS, target.Cluster, inspect.NameTarget(ask.Target), query.Since.String(),
+	}, "|")
+	if wordsShapeAnswer(*ask) {
 		ask.Key += "|" + cmd.ID
 	}
 
-	if old, ok := b.FindRecentAsk(ctx, ask.Key); ok {
-		b.answerRepeatedAsk(cmd, *old)
+	if earlier, ok := b.FindRecentAsk(ctx, ask.Key); ok {
+		b.answerRepeatedAsk(cmd, *earlier)
 		return "joined"
 	}
 
 	b.KeepAsk(ask)
 	b.enqueueProgressNote(*ask)
-	state, open := b.findOpenIncident(ask.Target)
-	open = open && b.chat.Config().IsSpokenOf(state, cmd.ChannelID)
-	inOpenThread := inThread && !inspect.HasEnded(here)
 
+	state, hasIncident := b.findOpenIncident(ask.Target)
+	hasIncident = hasIncident && b.chat.Config().IsSpokenOf(state, cmd.ChannelID)
+	inOpenThread := inThread && !inspect.HasEnded(here)
 	if inOpenThread {
 		state = here
-		open = true
+		hasIncident = true
 	}
 
-	if open {
+	if hasIncident {
 		ask.Incident = state.ID
-	}
-	if open && query.Since == 0 { // so that the card doesn't lag behind the answer
-		b.Step(state, incident.LookAsked{By: nameOrID(cmd.UserName, cmd.UserID)})
-	}
-
-	// An incident's diagnosis answers its alert, so it only stands in for "look again", and for a question
-	// about the one group whose trouble it measures: answer and card must agree.
-	asksTheSame := query.Since == 0 && findErrorName(*ask) == ""
-	if asksTheSame && inOpenThread && here.Diagnosis != nil && isBareQuestion(*ask) { // its readers have the card
-		ask.Questions = []question.Question{{Kind: question.Status}}
+		if query.Since == 0 { // so that the card doesn't lag behind the answer
+			b.Step(state, incident.LookAsked{By: nameOrID(cmd.UserName, cmd.UserID)})
+		}
 	}
 
-	if asksTheSame && (inOpenThread || (open && ask.Logged == nil && measuresOnly(state, ask.Target))) {
-		return "joined_incident"
+	// An incident's diagnosis is made for its alert. So it stands in only for "check again" in its thread, and for a
+	// question about the one group whose trouble it measures, where answer and card must agree.
+	if query.Since == 0 && findErrorName(*ask) == "" {
+		if inOpenThread {
+			if here.Diagnosis != nil && isBareQuestion(*ask) { // the thread has the card, so the status is enough
+				ask.Questions = []question.Question{{Kind: question.Status}}
+			}
+			return "joined_incident"
+		}
+
+		if hasIncident && ask.Logged == nil && measuresOnly(state, ask.Target) {
+			return "joined_incident"
+		}
 	}
 
 	request := diagnose.NewRequest(ask.Target, query.Since)
@@ -136,7 +142,7 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, query slack.Que
 	return "ok"
 }
 
-// rejoin: somebody typed the same command again within seconds.
+// answerRepeatedAsk answers somebody who typed the same command again within seconds.
 func (b *batch) answerRepeatedAsk(cmd slack.Command, old worker.Ask) {
 	if old.Done {
 		b.reply(cmd, b.answerMessage(old))
@@ -147,6 +153,16 @@ func (b *batch) answerRepeatedAsk(cmd slack.Command, old worker.Ask) {
 
 // isBareQuestion reports whether an ask wants to know how its subject is doing, and nothing besides.
 func isBareQuestion(ask worker.Ask) bool {
+	return ask.Logged == nil && !wordsShapeAnswer(ask)
+}
+
+// wordsShapeAnswer reports whether an ask's answer depends on more of its words than the target's name.
+func wordsShapeAnswer(ask worker.Ask) bool {
 	reading := ask.Intent
-	return ask.Logged == nil && (reading == nil || (!reading.Pasted && !reading.Restart && reading.Term == "" && reading.Unknown == ""))
+	if reading == nil {
+		return false
+	}
+
+	hasOtherWords := reading.Term != "" || reading.Unknown != ""
+	return reading.Pasted || reading.Restart || hasOtherWords
 }

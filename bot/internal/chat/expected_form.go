@@ -15,7 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// One form takes all that is expected, on a card and before there is one.
+// The form "Expected" takes planned work, jobs, retired groups and false alarms. It opens from a card, or without one.
 
 const (
 	fieldExpected = "expected"
@@ -56,7 +56,7 @@ func (ch *Chat) openExpectedForm(ctx context.Context, click slack.Click) string 
 	return ch.showForm(ctx, click, form, formState{URL: click.ResponseURL, Channel: click.ChannelID})
 }
 
-// buildExpectedFormOfCard begins with what the card is about, and says if saving it resolves the card's page.
+// buildExpectedFormOfCard fills in the card's subjects, and warns if saving the form resolves the card's page.
 func (ch *Chat) buildExpectedFormOfCard(ctx context.Context, state incident.State, user string, metadata *formState) (slack.Form, string) {
 	kinds := []expectedKind{asPlanned, asFalseAlarm}
 	if len(ch.Config().ListGroups(state)) > 0 {
@@ -81,22 +81,23 @@ func (ch *Chat) buildExpectedFormOfCard(ctx context.Context, state incident.Stat
 	return form, ""
 }
 
-// buildMaintenanceForm begins with what was typed.
-func (ch *Chat) buildMaintenanceForm(ctx context.Context, user, channel string, typed order.Announcement) slack.Form {
-	form := ch.buildExpectedForm(ctx, user, []expectedKind{asPlanned, asJob, asRetired}, typed.Covers, 0)
-	choice := slack.Field{Name: fieldCluster, Label: "In which cluster?"}
-	first, _ := ch.clusterFor(typed.Cluster, channel)
+// buildMaintenanceForm builds the form for work that has no card, and fills in what was typed.
+func (ch *Chat) buildMaintenanceForm(ctx context.Context, user, channel string, announcement order.Announcement) slack.Form {
+	form := ch.buildExpectedForm(ctx, user, []expectedKind{asPlanned, asJob, asRetired}, announcement.Covers, 0)
 
+	choice := slack.Field{Name: fieldCluster, Label: "In which cluster?"}
+	first, _ := ch.clusterFor(announcement.Cluster, channel)
 	for _, cluster := range ch.Config().Clusters {
-		if o := (slack.Option{Value: digest(cluster.Name), Label: cluster.Name}); cluster.Name == first {
-			choice.Options = slices.Insert(choice.Options, 0, o)
+		option := slack.Option{Value: digest(cluster.Name), Label: cluster.Name}
+		if cluster.Name == first {
+			choice.Options = slices.Insert(choice.Options, 0, option)
 		} else if ch.Config().SpokenOf(cluster.Name, channel) {
-			choice.Options = append(choice.Options, o)
+			choice.Options = append(choice.Options, option)
 		}
 	}
 
 	if len(choice.Options) > 1 {
-		form.Fields = slices.Insert(form.Fields, 2, choice)
+		form.Fields = slices.Insert(form.Fields, 2, choice) // after "What does it cover?"
 	}
 
 	return form
@@ -104,28 +105,46 @@ func (ch *Chat) buildMaintenanceForm(ctx context.Context, user, channel string, 
 
 func (ch *Chat) buildExpectedForm(ctx context.Context, user string, kinds []expectedKind, covers string, runsEvery time.Duration) slack.Form {
 	what := slack.Field{Name: fieldExpected, Label: "What is it?"}
-	for _, k := range kinds {
-		what.Options = append(what.Options, slack.Option{Value: string(k), Label: expectedLabels[k]})
+	for _, kind := range kinds {
+		what.Options = append(what.Options, slack.Option{Value: string(kind), Label: expectedLabels[kind]})
 	}
 
 	periods := ch.listSilencePeriods(ctx, user)
-	morning := periods[len(periods)-1]
-	ends := slices.Concat(listLengths(say.Exactly, time.Hour, 10*time.Minute, 30*time.Minute, 2*time.Hour, 4*time.Hour, 8*time.Hour), []slack.Option{morning},
-		listLengths(say.Exactly, order.Daily, maxSilence))
+	untilMorning := periods[len(periods)-1]
+	ends := slices.Concat(
+		listLengths(say.Exactly, time.Hour, 10*time.Minute, 30*time.Minute, 2*time.Hour, 4*time.Hour, 8*time.Hour),
+		[]slack.Option{untilMorning},
+		listLengths(say.Exactly, order.Daily, maxSilence),
+	)
+
 	fields := []slack.Field{
 		what,
-		{Name: fieldCovers, Label: "What does it cover?", Initial: covers, OneLine: true, Most: maxCovers, Hint: "For example: orders, billing-*, topic clicks, broker 3. Or: cluster."},
-		{Name: fieldUntil, Label: "If planned work: for how long?", Options: ends, Hint: "It begins now. If it isn't healthy by its end, I mention on-call."},
-		{Name: fieldLoss, Label: "If planned work: leaderless partitions, rejected writes and lost data", Options: []slack.Option{
-			{Value: "mention", Label: "Still mention for those"}, {Value: coversLoss, Label: "Those are planned too"},
-		}},
+		{
+			Name: fieldCovers, Label: "What does it cover?", Initial: covers, OneLine: true, Most: maxCovers,
+			Hint: "For example: orders, billing-*, topic clicks, broker 3. Or: cluster.",
+		},
+		{
+			Name: fieldUntil, Label: "If planned work: for how long?", Options: ends,
+			Hint: "It begins now. If it isn't healthy by its end, I mention on-call.",
+		},
+		{
+			Name: fieldLoss, Label: "If planned work: leaderless partitions, rejected writes and lost data",
+			Options: []slack.Option{
+				{Value: "mention", Label: "Still mention for those"},
+				{Value: coversLoss, Label: "Those are planned too"},
+			},
+		},
 	}
 
 	if slices.Contains(kinds, asJob) {
-		fields = append(fields, slack.Field{Name: fieldEvery, Label: "If a job: how often does it run?", Options: listJobPeriods(runsEvery)})
+		every := slack.Field{Name: fieldEvery, Label: "If a job: how often does it run?", Options: listJobPeriods(runsEvery)}
+		fields = append(fields, every)
 	}
 
-	words := slack.Field{Name: fieldWords, Label: "What is going on?", Optional: true, Most: maxWords, Hint: "Everybody in the channel can read this."}
+	words := slack.Field{
+		Name: fieldWords, Label: "What is going on?", Optional: true, Most: maxWords,
+		Hint: "Everybody in the channel can read this.",
+	}
 	return slack.Form{Title: "Expected", Submit: "Save", Fields: append(fields, words)}
 }
 
@@ -136,14 +155,20 @@ func listLengths(word func(time.Duration) string, lengths ...time.Duration) (opt
 	return options
 }
 
-// listJobPeriods begins with the period that was seen, or else with a day.
+// listJobPeriods lists how often a job may run. The period that was seen comes first, or else a day.
 func listJobPeriods(seen time.Duration) []slack.Option {
-	const m, h = time.Minute, time.Hour
-	first := cmp.Or(seen.Round(m), order.Daily)
-	usual := slices.DeleteFunc([]time.Duration{5 * m, 10 * m, 15 * m, 30 * m, h, 2 * h, 6 * h, 12 * h, order.Daily, order.Weekly}, func(d time.Duration) bool { return d == first })
-	options := listLengths(say.Period, append([]time.Duration{first}, usual...)...)
+	usual := []time.Duration{
+		5 * time.Minute, 10 * time.Minute, 15 * time.Minute, 30 * time.Minute,
+		time.Hour, 2 * time.Hour, 6 * time.Hour, 12 * time.Hour,
+		order.Daily, order.Weekly,
+	}
 
-	if seen >= m {
+	first := cmp.Or(seen.Round(time.Minute), order.Daily)
+	others := slices.DeleteFunc(usual, func(period time.Duration) bool { return period == first })
+	periods := append([]time.Duration{first}, others...)
+
+	options := listLengths(say.Period, periods...)
+	if seen >= time.Minute {
 		options[0].Label += ", as I saw it"
 	}
 
@@ -154,7 +179,8 @@ func listJobPeriods(seen time.Duration) []slack.Option {
 func writeCovers(state incident.State) string {
 	var names []string
 	add := func(name string) {
-		if !slices.Contains(names, name) && len(strings.Join(names, ", "))+len(name)+2 <= maxCovers {
+		length := len(strings.Join(names, ", ")) + len(", ") + len(name)
+		if !slices.Contains(names, name) && length <= maxCovers {
 			names = append(names, name)
 		}
 	}
@@ -196,6 +222,10 @@ func canPlanName(subject incident.Subject) bool {
 }
 
 func (ch *Chat) canExpect(state incident.State) bool {
+	if ch.Forms == nil || state.Diagnosis == nil {
+		return false
+	}
+
 	hasRecovered := state.Ailed() && !state.IsAiling()
-	return ch.Forms != nil && state.Diagnosis != nil && state.Dismissal == nil && inspect.IsOpen(state) && !hasRecovered
+	return state.Dismissal == nil && inspect.IsOpen(state) && !hasRecovered
 }

@@ -10,9 +10,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/gate"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/workspace"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -22,14 +20,20 @@ import (
 // canUpload reports whether More offers an incident's files.
 func (ch *Chat) canUpload(state incident.State) bool {
 	hasButtons := ch.Forms != nil || state.Phase == incident.Closed
-	return ch.Uploader != nil && hasButtons && !state.Gathers() && state.Diagnosis != nil
+	if ch.Uploader == nil || !hasButtons {
+		return false
+	}
+
+	return !state.Gathers() && state.Diagnosis != nil
 }
 
 // upload answers a click with files in the incident's thread: what a message has no room for.
 func (ch *Chat) upload(ctx context.Context, click slack.Click) string {
-	problem, result := ch.sendFiles(ctx, fileRequest{action: click.Action, incident: click.Value, user: click.UserID, channel: click.ChannelID})
+	request := fileRequest{action: click.Action, incident: click.Value, user: click.UserID, channel: click.ChannelID}
+
+	problem, result := ch.sendFiles(ctx, request)
 	if problem != "" {
-		ch.Outbox.AnswerNow(ctx, click.ID, outbox.Outgoing{URL: click.ResponseURL, Message: card.Sentence(problem)})
+		ch.tellNow(ctx, click.ID, click.ResponseURL, problem)
 	}
 	return result
 }
@@ -42,24 +46,26 @@ type fileRequest struct {
 	thread string
 }
 
-// sendFiles returns what to tell the person where it fails, and the result for the metric.
+// sendFiles uploads the requested files. It returns what to tell the person if that fails, and the metric's result.
 func (ch *Chat) sendFiles(ctx context.Context, request fileRequest) (problem, result string) {
 	state, ok := ch.ReadIncident(ctx, request.incident)
-	th, posted, err := ch.Store.Thread(ctx, request.incident)
+	thread, posted, err := ch.Store.Thread(ctx, request.incident)
 	if request.thread != "" {
-		th.Channel = request.channel
-		th.RootTS = request.thread
+		thread.Channel = request.channel
+		thread.RootTS = request.thread
 		posted = true
 	}
 
+	hasThread := posted && err == nil && thread.RootTS != ""
 	refusal := ch.Gate.Check(ctx, gate.Request{Channel: request.channel, Incident: &state})
 
 	var files []slack.Upload
-	instead := ""
+	var workaround string
+
 	switch {
 	case ch.Uploader == nil:
 		return "I can't upload files here.", "unknown"
-	case !ok || !posted || err != nil || th.RootTS == "":
+	case !ok || !hasThread:
 		return "That incident isn't kept any more.", "unknown"
 	case refusal.Text != "":
 		return refusal.Text, "not_allowed"
@@ -70,33 +76,43 @@ func (ch *Chat) sendFiles(ctx context.Context, request fileRequest) (problem, re
 		return problem, "not_allowed"
 	default:
 		files, err = ch.draftPostmortem(ctx, state.ID, request.user)
-		instead = " Until then, kafka-oncall incident export " + state.ID + " DIR writes the postmortem."
+		workaround = " Until then, kafka-oncall incident export " + state.ID + " DIR writes the postmortem."
 	}
 
 	if err == nil {
-		call, cancel := context.WithTimeout(ctx, workspace.CallTimeout)
+		callCtx, cancel := context.WithTimeout(ctx, workspace.CallTimeout)
 		defer cancel()
-		if err = ch.Uploader.Upload(call, th.Channel, th.RootTS, files); err == nil {
-			return "", "ok"
-		}
+
+		err = ch.Uploader.Upload(callCtx, thread.Channel, thread.RootTS, files)
 	}
 
-	ch.Log.Warn("files could not be uploaded", "incident_id", state.ID, "error", err)
+	if err != nil {
+		ch.Log.Warn("files could not be uploaded", "incident_id", state.ID, "error", err)
+		return explainFailedUpload(err, workaround), "refused"
+	}
+
+	return "", "ok"
+}
+
+// explainFailedUpload says why an upload failed. It adds the workaround where trying again won't help.
+func explainFailedUpload(err error, workaround string) string {
 	switch slack.ErrorCode(err) {
 	case "file_uploads_disabled", "file_type_not_allowed":
-		return "This workspace doesn't allow these files, so trying again won't help." + strings.Replace(instead, " Until then,", "", 1), "refused"
+		return "This workspace doesn't allow these files, so trying again won't help." +
+			strings.Replace(workaround, " Until then,", "", 1)
 	case "accesslimited":
-		return "This workspace doesn't take calls from my network. A Slack admin can allow it." + instead, "refused"
+		return "This workspace doesn't take calls from my network. A Slack admin can allow it." + workaround
 	}
 
 	if errors.Is(err, slack.ErrAuth) {
-		return "Slack doesn't let me upload files. Whoever runs me can add the scope files:write to the app and install it again." + instead, "refused"
+		return "Slack doesn't let me upload files. " +
+			"Whoever runs me can add the scope files:write to the app and install it again." + workaround
 	}
 
-	return "I couldn't upload the files. Please try again in a minute.", "refused"
+	return "I couldn't upload the files. Please try again in a minute."
 }
 
-// buildFiles are all lists as text, and the newest evidence as replay reads it.
+// buildFiles returns an incident's lists as text, and its newest evidence in the form that replay reads.
 func (ch *Chat) buildFiles(ctx context.Context, state incident.State) ([]slack.Upload, error) {
 	kept, err := ch.Store.EvidenceOf(ctx, state.ID)
 	if err != nil {
@@ -108,45 +124,52 @@ func (ch *Chat) buildFiles(ctx context.Context, state incident.State) ([]slack.U
 		diagnosis = *state.Diagnosis
 	}
 
-	out := []slack.Upload{{Name: "incident-" + state.ID + ".txt", Body: []byte(formatLists(playbooks.Full(ch.Cards.View(state)), diagnosis.Partitions))}}
+	full := playbooks.Full(ch.Cards.View(state))
+	text := formatLists(full, diagnosis.Partitions)
+	files := []slack.Upload{{Name: "incident-" + state.ID + ".txt", Body: []byte(text)}}
 	if len(kept) > 0 {
 		last := kept[len(kept)-1]
 		if !json.Valid(last.Body) {
 			return nil, fmt.Errorf("reading the evidence of %s: it is damaged", state.ID)
 		}
-		out = append(out, slack.Upload{Name: "evidence-" + state.ID + ".json", Body: last.Body})
+		files = append(files, slack.Upload{Name: "evidence-" + state.ID + ".json", Body: last.Body})
 	}
 
-	return out, nil
+	return files, nil
 }
 
-// formatLists writes a message's lists for a text file, and every partition.
+// formatLists returns a message's lists as plain text, followed by a table of all partitions.
 func formatLists(message playbooks.Message, partitions []diagnose.PartitionLine) string {
-	var b strings.Builder
-	b.WriteString(message.Title.String() + "\n" + message.Subject.String() + "\n")
+	var text strings.Builder
+	text.WriteString(message.Title.String() + "\n" + message.Subject.String() + "\n")
 	for _, detail := range message.Details {
 		if detail.Table != nil || detail.Chart != nil {
-			continue // a table has some of the partitions
+			continue // a message's table has only some of the partitions
 		}
 
-		b.WriteString("\n" + strings.TrimSpace(detail.Title+" "+detail.Text.String()) + "\n")
+		text.WriteString("\n" + strings.TrimSpace(detail.Title+" "+detail.Text.String()) + "\n")
 		for _, line := range detail.Lines {
-			b.WriteString("- " + line.String() + "\n")
+			text.WriteString("- " + line.String() + "\n")
 		}
 	}
 
 	if len(partitions) == 0 {
-		return b.String()
+		return text.String()
 	}
 
-	b.WriteString("\nPartitions\n")
-	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	_, _ = fmt.Fprintln(w, "partition\twaiting\tbehind\tconsumer") // a strings.Builder takes everything
+	text.WriteString("\nPartitions\n")
+	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
+	_, _ = fmt.Fprintln(table, "partition\twaiting\tbehind\tconsumer") // a strings.Builder takes everything
 
-	for _, p := range partitions {
-		_, _ = fmt.Fprintf(w, "%s\t%d\t%s\t%s\n", playbooks.Clean(p.Partition, 300), p.Waiting, time.Duration(p.BehindSeconds)*time.Second, playbooks.Clean(p.Consumer, 300))
+	for _, partition := range partitions {
+		_, _ = fmt.Fprintf(table, "%s\t%d\t%s\t%s\n",
+			playbooks.Clean(partition.Partition, 300),
+			partition.Waiting,
+			time.Duration(partition.BehindSeconds)*time.Second,
+			playbooks.Clean(partition.Consumer, 300),
+		)
 	}
 
-	_ = w.Flush()
-	return b.String()
+	_ = table.Flush()
+	return text.String()
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/gate"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -23,38 +22,34 @@ type formState struct {
 	URL string `json:"u,omitempty"`
 	// Silences are those that the form shows.
 	Silences []card.Matchers `json:"s,omitempty"`
-	// Verdict is the one that the form is about: it may change meanwhile.
+	// Verdict is the class that the form showed. The incident's may change while the form is open.
 	Verdict diagnose.Class `json:"v,omitempty"`
 	// Channel is where the form was asked for.
 	Channel string `json:"c,omitempty"`
-	// WarnedOfPage says that the form tells that saving it resolves its card's page.
+	// WarnedOfPage says that the form has warned that saving it resolves its card's page.
 	WarnedOfPage bool `json:"p,omitempty"`
 }
 
-// formBuilder lays a form out for an incident, and notes in the state what it shows. With a problem there is no form.
-type formBuilder func(s *Chat, ctx context.Context, st incident.State, user string, state *formState) (f slack.Form, problem string)
+// formBuilder builds a form for an incident, and notes in metadata what it shows. With a problem there is no form.
+type formBuilder func(ch *Chat, ctx context.Context, state incident.State, user string, metadata *formState) (form slack.Form, problem string)
 
 // formOnCard answers a click with a form about its incident, at once: Slack gives three seconds.
-func formOnCard(lay formBuilder) func(*Chat, context.Context, slack.Click) string {
-	return func(s *Chat, ctx context.Context, click slack.Click) string {
-		tell := func(text string) {
-			s.Outbox.AnswerNow(ctx, click.ID, outbox.Outgoing{URL: click.ResponseURL, Message: card.Sentence(text)})
-		}
-
-		state, ok := s.ReadIncident(ctx, click.Value)
+func formOnCard(build formBuilder) func(*Chat, context.Context, slack.Click) string {
+	return func(ch *Chat, ctx context.Context, click slack.Click) string {
+		state, ok := ch.ReadIncident(ctx, click.Value)
 		if !ok || state.Phase == incident.Closed {
-			tell("That incident is closed.")
+			ch.tellNow(ctx, click.ID, click.ResponseURL, "That incident is closed.")
 			return "closed"
 		}
 
 		metadata := formState{Incident: state.ID, URL: click.ResponseURL, Channel: click.ChannelID}
-		form, problem := lay(s, ctx, state, click.UserID, &metadata)
+		form, problem := build(ch, ctx, state, click.UserID, &metadata)
 		if problem != "" {
-			tell(problem)
+			ch.tellNow(ctx, click.ID, click.ResponseURL, problem)
 			return "repeated"
 		}
 
-		return s.showForm(ctx, click, form, metadata)
+		return ch.showForm(ctx, click, form, metadata)
 	}
 }
 
@@ -68,7 +63,7 @@ func (ch *Chat) showForm(ctx context.Context, click slack.Click, form slack.Form
 
 	if err != nil {
 		ch.Log.Warn("a form could not be opened", "action", string(click.Action), "error", err)
-		ch.Outbox.AnswerNow(ctx, click.ID, outbox.Outgoing{URL: click.ResponseURL, Message: card.Sentence("Slack didn't open the form. Please try again.")})
+		ch.tellNow(ctx, click.ID, click.ResponseURL, "Slack didn't open the form. Please try again.")
 		return "refused"
 	}
 
@@ -78,32 +73,36 @@ func (ch *Chat) showForm(ctx context.Context, click slack.Click, form slack.Form
 // OnSubmit stores a filled-in form. When it cannot, the person is told at once.
 func (ch *Chat) OnSubmit(ctx context.Context, submission slack.Submission) {
 	var metadata formState
-	_ = json.Unmarshal([]byte(submission.State), &metadata) // the worker says so if it is unreadable
+	_ = json.Unmarshal([]byte(submission.State), &metadata) // the worker reports it if it is unreadable
 	row := findButton(playbooks.Action(submission.Form), "")
 
-	refusal := ch.refuse(ctx, gate.Request{User: submission.UserID, Channel: metadata.Channel, Needs: row.right}, metadata.Incident)
-	if refusal == "" {
-		err := ch.storeForm(ctx, row, ch.maskSubmission(ctx, submission, metadata.Channel), metadata)
-		if err == nil {
-			return
-		}
-
-		ch.Log.Error("a form was not kept", "form_id", submission.ID, "error", err)
-		refusal = notStored
+	request := gate.Request{User: submission.UserID, Channel: metadata.Channel, Needs: row.right}
+	if refusal := ch.refuse(ctx, request, metadata.Incident); refusal != "" {
+		ch.tellNow(ctx, submission.ID, metadata.URL, refusal)
+		return
 	}
 
-	ch.Outbox.AnswerNow(ctx, submission.ID, outbox.Outgoing{URL: metadata.URL, Message: card.Sentence(refusal)})
+	masked := ch.maskSubmission(ctx, submission, metadata.Channel)
+	if err := ch.storeForm(ctx, row, masked, metadata); err != nil {
+		ch.Log.Error("a form was not kept", "form_id", submission.ID, "error", err)
+		ch.tellNow(ctx, submission.ID, metadata.URL, notStored)
+	}
 }
 
 // CheckForm finds the mistakes in a form that its author can mend before it closes.
 func (ch *Chat) CheckForm(ctx context.Context, submission slack.Submission) slack.FieldErrors {
-	var metadata formState
 	row := findButton(playbooks.Action(submission.Form), "")
-	if row.checkForm == nil || json.Unmarshal([]byte(submission.State), &metadata) != nil {
+	if row.checkForm == nil {
 		return nil
 	}
 
-	return row.checkForm(ch, ctx, ch.maskSubmission(ctx, submission, metadata.Channel), metadata)
+	var metadata formState
+	if err := json.Unmarshal([]byte(submission.State), &metadata); err != nil {
+		return nil
+	}
+
+	masked := ch.maskSubmission(ctx, submission, metadata.Channel)
+	return row.checkForm(ch, ctx, masked, metadata)
 }
 
 func (ch *Chat) storeForm(ctx context.Context, row action, submission slack.Submission, metadata formState) error {
@@ -113,7 +112,7 @@ func (ch *Chat) storeForm(ctx context.Context, row action, submission slack.Subm
 	return ch.Inbox.Append(ctx, inbox.Form, submission)
 }
 
-// takeForm works a filled-in form, once.
+// takeForm handles a filled-in form, once.
 func (b *batch) takeForm(ctx context.Context, submission slack.Submission) error {
 	if !b.Once(ctx, submission.ID) {
 		return nil

@@ -24,19 +24,25 @@ const (
 	fieldLog = "log"
 	// maxPasted is what a form's field takes.
 	maxPasted = 3000
-	// That diagnosis looks back to lossMargin before the loss that the card is about, and logReach at most.
-	lossMargin, logReach = 5 * time.Minute, time.Hour
+	// The diagnosis that weighs a log looks back to lossMargin before the card's loss of members, and logReach at most.
+	lossMargin = 5 * time.Minute
+	logReach   = time.Hour
 )
 
 func (ch *Chat) buildLogForm(_ context.Context, state incident.State, _ string, _ *formState) (slack.Form, string) {
 	target, _ := state.Target()
-	form := slack.Form{Title: "Paste log", Submit: "Send", Fields: []slack.Field{{
-		Name: fieldLog, Label: "Log lines of group " + playbooks.Clean(target.Group, card.MaxName), Most: maxPasted,
-		Hint: "I keep the lines that I know, without secrets. For more, post a file in the thread and choose Diagnose these logs in its menu.",
-	}}}
+	field := slack.Field{
+		Name:  fieldLog,
+		Label: "Log lines of group " + cleanName(target.Group),
+		Most:  maxPasted,
+		Hint: "I keep the lines that I know, without secrets. " +
+			"For more, post a file in the thread and choose Diagnose these logs in its menu.",
+	}
+	form := slack.Form{Title: "Paste log", Submit: "Send", Fields: []slack.Field{field}}
 
 	if state.Diagnosis != nil && state.Diagnosis.Primary().Decides != "" {
-		form.Text = []playbooks.Rich{playbooks.Parted("What would decide: " + say.Sentence(say.Lower(playbooks.Clean(state.Diagnosis.Primary().Decides, card.MaxLine))))}
+		decides := playbooks.Clean(state.Diagnosis.Primary().Decides, card.MaxLine)
+		form.Text = []playbooks.Rich{playbooks.Parted("What would decide: " + say.Sentence(say.Lower(decides)))}
 	}
 
 	return form, ""
@@ -103,7 +109,7 @@ func explainMisfit(fit givenlog.Fit, text diagnose.LogText, target diagnose.Targ
 		return "I know none of these lines."
 	case givenlog.OtherGroup:
 		i := slices.IndexFunc(text.Findings, func(f diagnose.LogFinding) bool { return f.Group != "" })
-		return "These lines are about group " + playbooks.Clean(text.Findings[i].Group, card.MaxName) + ", not " + playbooks.Clean(target.Group, card.MaxName) + "."
+		return "These lines are about group " + cleanName(text.Findings[i].Group) + ", not " + cleanName(target.Group) + "."
 	case givenlog.OtherTime:
 		return "These lines end at " + text.To.UTC().Format("2006-01-02 15:04") + ", which isn't the time of this trouble."
 	case givenlog.Fits:
@@ -112,7 +118,7 @@ func explainMisfit(fit givenlog.Fit, text diagnose.LogText, target diagnose.Targ
 	return "This incident is closed."
 }
 
-// takeWeighedLog gives the incident a log. One that decides gets the incident's own reply.
+// takeWeighedLog adds a log to its incident once a diagnosis has weighed it, and tells the sender what came of it.
 func (b *batch) takeWeighedLog(verdict check.Verdict) {
 	log := verdict.Job.Log
 	to := addressee{log.ReplyID, log.Reply}
@@ -122,7 +128,7 @@ func (b *batch) takeWeighedLog(verdict check.Verdict) {
 	case !ok || state.Phase == incident.Closed:
 		b.send(to, answerUnusedLog("This incident is closed.", log.Alone))
 		return
-	case verdict.SetAside: // kept, they would break each later check too
+	case verdict.SetAside: // if the lines were kept, they would break each later check too
 		b.send(to, card.Sentence("I couldn't weigh these lines, and don't keep them. "+verdict.Trouble))
 		return
 	case verdict.LogEffect == givenlog.Calms:
@@ -130,34 +136,46 @@ func (b *batch) takeWeighedLog(verdict check.Verdict) {
 		return
 	}
 
-	e, was := incident.LogGiven{Log: log.GivenLog, EvidenceID: verdict.Job.ID}, cmp.Or(state.Diagnosis, &diagnose.Diagnosis{}).Primary()
+	previous := cmp.Or(state.Diagnosis, &diagnose.Diagnosis{}).Primary()
+
+	event := incident.LogGiven{Log: log.GivenLog, EvidenceID: verdict.Job.ID}
 	if verdict.LogEffect == givenlog.Decides {
-		e.Diagnosis = verdict.Diagnosis
+		event.Diagnosis = verdict.Diagnosis
 	}
 
-	switch now := b.Step(state, e); {
-	case now.Logs[len(now.Logs)-1].Decided != "":
+	state = b.Step(state, event)
+	if state.Logs[len(state.Logs)-1].Decided != "" {
+		return // the incident itself replies to a log that decides its cause
+	}
+
+	switch {
 	case verdict.Diagnosis == nil:
 		b.send(to, card.Sentence("I keep these lines, and weigh them at the next check. "+verdict.Trouble))
-	case log.Alone.Class == was.Class && was.Class.Decides():
+	case log.Alone.Class == previous.Class && previous.Class.Decides():
 		b.send(to, card.Sentence("These lines agree with the card. I keep them with the incident."))
-	case log.Alone.Class.Is(diagnose.TellsLosses) && was.Class.Is(diagnose.TellsLosses):
-		b.send(to, answerUnusedLog("These lines don't fit the loss that Kafka shows: they may be another consumer's, or from another time.", log.Alone))
+	case log.Alone.Class.Is(diagnose.TellsLosses) && previous.Class.Is(diagnose.TellsLosses):
+		why := "These lines don't fit the loss that Kafka shows: they may be another consumer's, or from another time."
+		b.send(to, answerUnusedLog(why, log.Alone))
 	default:
 		b.send(to, answerUnusedLog("I keep these lines with the incident, but they don't decide its cause.", log.Alone))
 	}
 }
 
-// answerUnusedLog gives no step: the card's stands.
+// answerUnusedLog says why a log leaves the card as it is. It advises no step, because the card's step still applies.
 func answerUnusedLog(why string, alone diagnose.Finding) playbooks.Message {
 	message := card.Sentence(why + " The card stays as it is.")
 	if alone.Class.Decides() || alone.Urgency.Exceeds(diagnose.UrgencyUnknown) {
-		message.Details = []playbooks.Detail{{Title: "The lines alone:", Text: playbooks.Parted(playbooks.Clean(say.Sentence(alone.Headline)+" "+alone.Summary, card.MaxText))}}
+		text := playbooks.Clean(say.Sentence(alone.Headline)+" "+alone.Summary, card.MaxText)
+		message.Details = []playbooks.Detail{{Title: "The lines alone:", Text: playbooks.Parted(text)}}
 	}
 	return message
 }
 
 func (ch *Chat) canTakeLog(state incident.State) bool {
+	if ch.Forms == nil || state.Diagnosis == nil {
+		return false
+	}
+
 	target, _ := state.Target()
-	return ch.Forms != nil && state.Diagnosis != nil && target.Group != "" && state.Phase != incident.Closed
+	return target.Group != "" && state.Phase != incident.Closed
 }

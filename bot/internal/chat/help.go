@@ -12,7 +12,7 @@ func (b *batch) showHelp(_ context.Context, cmd typed, _ slack.Query) string {
 	return "ok"
 }
 
-// helpMessage is private for the slash command, and not for a mention.
+// helpMessage lists what the bot can do. private is true for the slash command, whose answer only its author sees.
 func helpMessage(private bool) playbooks.Message {
 	lines := [][2]string{
 		{"/kafka-diagnose", "what is wrong in the cluster"},
@@ -48,15 +48,15 @@ func helpMessage(private bool) playbooks.Message {
 
 	sentence := "Ask in your own words. I look at Kafka and its metrics, and say what is wrong and what to do next. " + seenBy
 	return playbooks.Message{
-		Text: "What I can do: diagnose a group, a broker or a topic; list, playbook, status.", Title: playbooks.Rich{{Text: "What I can do", Style: playbooks.Bold}},
+		Text: "What I can do: diagnose a group, a broker or a topic; list, playbook, status.", Title: boldText("What I can do"),
 		Summary: playbooks.T(sentence), Details: []playbooks.Detail{listExamples("Commands", lines), listExamples("Incident commands (in a thread, leave out the name)", orders)},
 	}
 }
 
 func listExamples(title string, lines [][2]string) playbooks.Detail {
 	detail := playbooks.Detail{Title: title}
-	for _, l := range lines {
-		detail.Lines = append(detail.Lines, playbooks.Rich{{Text: l[0], Style: playbooks.Code}, {Text: " — " + l[1]}})
+	for _, line := range lines {
+		detail.Lines = append(detail.Lines, playbooks.Rich{{Text: line[0], Style: playbooks.Code}, {Text: " — " + line[1]}})
 	}
 	return detail
 }

@@ -17,11 +17,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// maxHistory bounds the answer: somebody reads it on a phone.
+// maxHistory limits the entries of an answer, because somebody reads it on a phone.
 const maxHistory = 10
 
-// listHistory lists the incidents that something has had, newest first. In an incident's
-// thread that is what the incident is about, and the incident itself is left out.
+// listHistory lists a subject's incidents, newest first. In an incident's thread the subject is that incident's, and
+// the incident itself is left out.
 func (b *batch) listHistory(ctx context.Context, asked typed, query slack.Query) string {
 	cmd := asked.Command
 	target := targetOf(query)
@@ -38,27 +38,30 @@ func (b *batch) listHistory(ctx context.Context, asked typed, query slack.Query)
 		return "cluster"
 	}
 
-	ask := past.Query{Cluster: target.Cluster, Subject: inspect.SubjectOf(target), Most: maxHistory + 1}
+	search := past.Query{Cluster: target.Cluster, Subject: inspect.SubjectOf(target), Most: maxHistory + 1}
 	if query.Since > 0 {
-		ask.Since = b.Now.Add(-query.Since)
+		search.Since = b.Now.Add(-query.Since)
 	}
 
-	if ask.Subject.Kind == incident.SubjectCluster {
-		ask.Subject = incident.Subject{}
+	if search.Subject.Kind == incident.SubjectCluster {
+		search.Subject = incident.Subject{}
 	}
 
-	found, err := b.listPastIncidents(ctx, ask, cmd.ChannelID)
+	found, err := b.listPastIncidents(ctx, search, cmd.ChannelID)
 	if err != nil {
 		return b.failHistory(cmd, err)
 	}
 
-	episodes, err := b.chat.Episodes.ListOfTarget(ctx, target.Cluster, target, ask.Since)
+	episodes, err := b.chat.Episodes.ListOfTarget(ctx, target.Cluster, target, search.Since)
 	if err != nil {
 		b.chat.Log.Error("what groups did could not be read", "command_id", cmd.ID, "error", err)
 	}
 
-	if episodes = b.chat.Config().DropHiddenEpisodes(episodes, cmd.ChannelID); inThread {
+	episodes = b.chat.Config().DropHiddenEpisodes(episodes, cmd.ChannelID)
+
+	if inThread {
 		found = slices.DeleteFunc(found, func(summary past.Summary) bool { return summary.ID == here.ID })
+
 		const alertDelay = 10 * time.Minute // an alert fires a while after what it is about
 		episodes = slices.DeleteFunc(episodes, func(episode ledger.Episode) bool { return episode.To.After(here.Since.Add(-alertDelay)) })
 	}
@@ -68,7 +71,8 @@ func (b *batch) listHistory(ctx context.Context, asked typed, query slack.Query)
 	name := describeTarget(target)
 
 	if len(found)+len(episodes) == 0 {
-		message := card.Sentence(fmt.Sprintf("I know of no %s about %s. I keep them for %s.", noun, name, say.Ago(b.chat.Config().Retention)))
+		retention := say.Ago(b.chat.Config().Retention)
+		message := card.Sentence(fmt.Sprintf("I know of no %s about %s. I keep them for %s.", noun, name, retention))
 		message.Subject = asked.describeReading()
 		b.reply(cmd, message)
 		return "ok"
@@ -79,9 +83,9 @@ func (b *batch) listHistory(ctx context.Context, asked typed, query slack.Query)
 		title = fmt.Sprintf("%s: the last %d incidents", say.Upper(name), maxHistory)
 	}
 
-	message := playbooks.Message{Text: title, Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}, Subject: asked.describeReading()}
-	if h, ok := past.Habit(episodes, b.Now); ok && target.Group != "" {
-		message.Summary = playbooks.Parted(playbooks.Clean(h.String(), card.MaxName))
+	message := playbooks.Message{Text: title, Title: boldText(title), Subject: asked.describeReading()}
+	if habit, ok := past.Habit(episodes, b.Now); ok && target.Group != "" {
+		message.Summary = playbooks.Parted(cleanName(habit.String()))
 	}
 
 	message.Details = b.listDetails(ctx, target, found, episodes)
@@ -90,7 +94,7 @@ func (b *batch) listHistory(ctx context.Context, asked typed, query slack.Query)
 	return "ok"
 }
 
-// dropCausesOfPlannedWork leaves only what was counted of the episodes that planned work brought about.
+// dropCausesOfPlannedWork clears the cause of each episode that planned work brought about. Its counts stay.
 func dropCausesOfPlannedWork(episodes []ledger.Episode, incidents []past.Summary) {
 	for i, episode := range episodes {
 		isPlanned := slices.ContainsFunc(incidents, func(summary past.Summary) bool {
@@ -111,7 +115,7 @@ func (b *batch) failHistory(cmd slack.Command, err error) string {
 }
 
 // listDetails lists a target's incidents, and what its groups went through.
-func (b *batch) listDetails(ctx context.Context, target diagnose.Target, found []past.Summary, episodes []ledger.Episode) (out []playbooks.Detail) {
+func (b *batch) listDetails(ctx context.Context, target diagnose.Target, found []past.Summary, episodes []ledger.Episode) (details []playbooks.Detail) {
 	if len(found) > 0 {
 		detail := playbooks.Detail{Title: "Newest first"}
 		for _, summary := range found[:min(len(found), maxHistory)] {
@@ -122,31 +126,35 @@ func (b *batch) listDetails(ctx context.Context, target diagnose.Target, found [
 			detail.Lines = append(detail.Lines, playbooks.T(fmt.Sprintf("+%d more", more)))
 		}
 
-		out = append(out, detail)
+		details = append(details, detail)
 	}
 
 	if len(episodes) > 0 {
-		out = append(out, episodeDetail(past.Moments(episodes), target.Group == ""))
+		details = append(details, episodeDetail(past.Moments(episodes), target.Group == ""))
 	}
 
-	return out
+	return details
 }
 
-// episodeDetail lists when groups were unsettled, with their names where they are several.
-func episodeDetail(moments []past.Moment, named bool) playbooks.Detail {
+// episodeDetail lists when groups were unsettled. withNames is for an answer that is about more than one group.
+func episodeDetail(moments []past.Moment, withNames bool) playbooks.Detail {
 	detail := playbooks.Detail{Title: "Rebalances, consumers that left, stuck partitions"}
-	for _, x := range moments[:min(maxHistory, len(moments))] {
-		r := playbooks.Rich{card.Dated(x.From)}
-		if x.To.Sub(x.From) >= time.Minute {
-			r = append(r, playbooks.Span{Text: " to "}, playbooks.Span{Text: x.To.UTC().Format("15:04 UTC"), Time: x.To})
+
+	for _, moment := range moments[:min(maxHistory, len(moments))] {
+		line := playbooks.Rich{card.Dated(moment.From)}
+		if moment.To.Sub(moment.From) >= time.Minute {
+			end := playbooks.Span{Text: moment.To.UTC().Format("15:04 UTC"), Time: moment.To}
+			line = append(line, playbooks.Span{Text: " to "}, end)
+		}
+		line = append(line, playbooks.Span{Text: " "})
+
+		if withNames {
+			groups := cleanName(say.Some(moment.Groups, len(moment.Groups)))
+			line = append(line, playbooks.Span{Text: groups, Style: playbooks.Bold}, playbooks.Span{Text: " · "})
 		}
 
-		r = append(r, playbooks.Span{Text: " "})
-		if named {
-			r = append(r, playbooks.Span{Text: playbooks.Clean(say.Some(x.Groups, len(x.Groups)), card.MaxName), Style: playbooks.Bold}, playbooks.Span{Text: " · "})
-		}
-
-		detail.Lines = append(detail.Lines, append(r, playbooks.Span{Text: playbooks.Clean(x.Words, card.MaxName)}))
+		line = append(line, playbooks.Span{Text: cleanName(moment.Words)})
+		detail.Lines = append(detail.Lines, line)
 	}
 
 	if more := len(moments) - maxHistory; more > 0 {
@@ -156,17 +164,18 @@ func episodeDetail(moments []past.Moment, named bool) playbooks.Detail {
 	return detail
 }
 
-// describePastIncident says when it was, what it was, and how it ended.
+// describePastIncident returns an incident's line in the history: when it began, what it was, and how it ended.
 func (b *batch) describePastIncident(ctx context.Context, summary past.Summary) playbooks.Rich {
 	ended := summary.StateWords()
 	if summary.State == past.Over {
-		if ended = "over after " + say.Ago(summary.Lasted()); summary.Closed.Order != "" {
-			ended = "closed by " + playbooks.Clean(summary.Closed.By, card.MaxName) + ", " + ended
+		ended = "over after " + say.Ago(summary.Lasted())
+		if summary.Closed.Order != "" {
+			ended = "closed by " + cleanName(summary.Closed.By) + ", " + ended
 		}
 	}
 
 	if summary.PlannedBy != "" {
-		ended = "by " + playbooks.Clean(summary.PlannedBy, card.MaxName) + ", " + ended
+		ended = "by " + cleanName(summary.PlannedBy) + ", " + ended
 	}
 	if summary.Times > 1 {
 		ended += fmt.Sprintf(", fired %d times", summary.Times)
@@ -176,17 +185,17 @@ func (b *batch) describePastIncident(ctx context.Context, summary past.Summary) 
 	}
 
 	if summary.OtherGroups != "" {
-		ended += " · on the same card: " + playbooks.Clean(summary.OtherGroups, card.MaxName)
+		ended += " · on the same card: " + cleanName(summary.OtherGroups)
 	}
 
-	r := playbooks.Rich{
+	line := playbooks.Rich{
 		card.Dated(summary.Began), {Text: " "},
-		{Text: playbooks.Clean(summary.Headline, card.MaxName), Style: playbooks.Bold}, {Text: " · " + ended},
+		{Text: cleanName(summary.Headline), Style: playbooks.Bold}, {Text: " · " + ended},
 	}
 
 	if link := b.LinkTo(ctx, summary.ID); link != "" {
-		r = append(r, playbooks.Span{Text: " · "}, playbooks.Span{Text: "thread", URL: link})
+		line = append(line, playbooks.Span{Text: " · "}, playbooks.Span{Text: "thread", URL: link})
 	}
 
-	return r
+	return line
 }

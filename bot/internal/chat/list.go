@@ -17,7 +17,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// PageSize is how many incidents a page holds, and as many of what is muted: with long names, Slack has no room for more.
+// PageSize is how many incidents a page of the list holds, and also how many mutes. With long names, a Slack message
+// has no room for more.
 const PageSize = 8
 
 func (b *batch) showList(_ context.Context, cmd typed, _ slack.Query) string {
@@ -25,10 +26,10 @@ func (b *batch) showList(_ context.Context, cmd typed, _ slack.Query) string {
 	return "ok"
 }
 
-// showPage works a button that leads to another page of the list.
+// showPage handles a button that leads to another page of the list.
 func (b *batch) showPage(ctx context.Context, click pressed) string {
 	verb, number, _ := splitOrderValue(click.Value)
-	page, _ := strconv.Atoi(number) // else the first
+	page, _ := strconv.Atoi(number) // an unreadable number leads to the first page
 
 	message := b.listPage(ctx, click.ChannelID, page, verbTurn)
 	b.enqueueAnswer(click.ID, outbox.Outgoing{URL: click.ResponseURL, Message: message, Options: slack.ResponseOptions{ReplaceOriginal: verb == verbTurn}})
@@ -40,7 +41,7 @@ func (b *batch) listMessage(channel string) playbooks.Message {
 	return b.listPage(b.chat.Loops.Context(), channel, 0, verbPage)
 }
 
-// listPage is one page of the list, counted from 0. Its buttons lead to the others by turn.
+// listPage returns one page of the list, counted from 0. turn is the verb of the buttons that lead to other pages.
 func (b *batch) listPage(ctx context.Context, channel string, page int, turn orderVerb) playbooks.Message {
 	open := b.listByUrgency(channel)
 	mutes, err := b.listMutes(ctx, channel)
@@ -50,27 +51,26 @@ func (b *batch) listPage(ctx context.Context, channel string, page int, turn ord
 	if len(open) == 0 {
 		title = "No open incident."
 	}
-
 	if len(mutes) > 0 {
 		title = fmt.Sprintf("%s. Muted: %d", strings.TrimSuffix(title, "."), len(mutes))
 	}
 
-	message := playbooks.Message{Text: title, Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}}
+	message := playbooks.Message{Text: title, Title: boldText(title)}
 	if err != nil {
 		message.Summary = playbooks.T("I couldn't read the jobs and ignored groups from my database, so they are missing here.")
 	} else if len(open)+len(mutes)+len(unpaged) == 0 {
 		return card.Sentence(title)
 	}
 
-	last := max(0, len(open)-1, len(mutes)-1, len(unpaged)-1) / PageSize
-	page = min(max(page, 0), last)
-	incidents := playbooks.Detail{Title: "Most urgent first"}
-	muted := playbooks.Detail{Title: "Muted"}
-	heldBack := playbooks.Detail{Title: "Outages without a page"}
+	lastPage := max(0, len(open)-1, len(mutes)-1, len(unpaged)-1) / PageSize
+	page = min(max(page, 0), lastPage)
 
+	incidents := playbooks.Detail{Title: "Most urgent first"}
 	if b.chat.Config().IsTeamChannel(channel) {
 		incidents.Title = "This channel's first, then by urgency"
 	}
+	muted := playbooks.Detail{Title: "Muted"}
+	heldBack := playbooks.Detail{Title: "Outages without a page"}
 
 	for i := page * PageSize; i < (page+1)*PageSize; i++ {
 		if i < len(open) {
@@ -83,32 +83,46 @@ func (b *batch) listPage(ctx context.Context, channel string, page int, turn ord
 			continue
 		}
 
-		x := mutes[i]
+		entry := mutes[i]
 		number := strconv.Itoa(i + 1)
-		muted.Lines = append(muted.Lines, slices.Concat(playbooks.Rich{{Text: number + ". " + say.Upper(x.name) + ":", Style: playbooks.Bold}}, x.how, b.linkThread(ctx, x.incident)))
+		heading := boldText(number + ". " + say.Upper(entry.name) + ":")
+		muted.Lines = append(muted.Lines, slices.Concat(heading, entry.how, b.linkThread(ctx, entry.incident)))
 
-		if x.canUndo() {
-			message.Buttons = append(message.Buttons, newOrderButton("Undo "+number+": "+b.chat.Cards.TagCluster(x.cluster)+playbooks.Clean(strings.TrimSuffix(x.name, " in "+x.cluster), maxLabelName), verbUndo, x.id()))
+		if entry.canUndo() {
+			message.Buttons = append(message.Buttons, b.newUndoButton(entry, number))
 		}
 	}
 
-	message.Details = slices.DeleteFunc([]playbooks.Detail{incidents, heldBack, muted}, func(detail playbooks.Detail) bool { return len(detail.Lines) == 0 })
-	if last > 0 {
-		message.Footer = []playbooks.Rich{playbooks.T(fmt.Sprintf("Page %d of %d. Jobs and ignored groups are sorted by name.", page+1, last+1))}
-		message.Buttons = append(message.Buttons, listPageButtons(page, last, turn)...)
+	isEmpty := func(detail playbooks.Detail) bool { return len(detail.Lines) == 0 }
+	message.Details = slices.DeleteFunc([]playbooks.Detail{incidents, heldBack, muted}, isEmpty)
+
+	if lastPage > 0 {
+		footer := fmt.Sprintf("Page %d of %d. Jobs and ignored groups are sorted by name.", page+1, lastPage+1)
+		message.Footer = []playbooks.Rich{playbooks.T(footer)}
+		message.Buttons = append(message.Buttons, listPageButtons(page, lastPage, turn)...)
 	}
 
 	return message
 }
 
-// listPageButtons reach any of a hundred pages in a few presses.
-func listPageButtons(page, last int, turn orderVerb) (out []playbooks.Button) {
-	for _, to := range slices.Compact(slices.Sorted(slices.Values([]int{0, page - 20, page - 5, page - 1, page + 1, page + 5, page + 20, last}))) {
-		if to != page && to >= 0 && to <= last {
-			out = append(out, newOrderButton("Page "+strconv.Itoa(to+1), turn, strconv.Itoa(to)))
+// newUndoButton returns the button that ends a mute. Its label has the cluster before the name, which may be cut.
+func (b *batch) newUndoButton(entry mute, number string) playbooks.Button {
+	name := strings.TrimSuffix(entry.name, " in "+entry.cluster)
+	label := "Undo " + number + ": " + b.chat.Cards.TagCluster(entry.cluster) + playbooks.Clean(name, maxLabelName)
+	return newOrderButton(label, verbUndo, entry.id())
+}
+
+// listPageButtons returns the buttons to other pages. Their jumps reach any of a hundred pages in a few presses.
+func listPageButtons(page, lastPage int, turn orderVerb) (buttons []playbooks.Button) {
+	jumps := []int{0, page - 20, page - 5, page - 1, page + 1, page + 5, page + 20, lastPage}
+	slices.Sort(jumps)
+
+	for _, to := range slices.Compact(jumps) {
+		if to != page && to >= 0 && to <= lastPage {
+			buttons = append(buttons, newOrderButton("Page "+strconv.Itoa(to+1), turn, strconv.Itoa(to)))
 		}
 	}
-	return out
+	return buttons
 }
 
 // listByUrgency lists the open incidents, the most urgent first, and of those the oldest. Planned work comes last.
@@ -117,22 +131,25 @@ func (b *batch) listByUrgency(channel string) []incident.State {
 	open := slices.DeleteFunc(b.ListOpen(), func(state incident.State) bool {
 		return !inspect.IsOpen(state) || state.Hidden || !b.chat.Config().IsSpokenOf(state, channel)
 	})
-	urgency := map[string]diagnose.Urgency{}
 
+	urgency := map[string]diagnose.Urgency{}
 	for _, state := range open {
-		if urgency[state.ID] = b.chat.Cards.ReadUrgency(state); state.Plan != nil {
+		urgency[state.ID] = b.chat.Cards.ReadUrgency(state)
+		if state.Plan != nil {
 			urgency[state.ID] = diagnose.NothingToDo
 		}
 	}
-
 	slices.SortStableFunc(open, func(x, y incident.State) int { return diagnose.ByUrgency(urgency[x.ID], urgency[y.ID]) })
-	if cfg := b.chat.Config(); cfg.IsTeamChannel(channel) {
-		isForeign := func(state incident.State) bool { return cfg.IsForeign(state, channel) }
-		own := slices.DeleteFunc(slices.Clone(open), isForeign)
-		return append(own, slices.DeleteFunc(open, func(state incident.State) bool { return !isForeign(state) })...)
+
+	cfg := b.chat.Config()
+	if !cfg.IsTeamChannel(channel) {
+		return open
 	}
 
-	return open
+	isForeign := func(state incident.State) bool { return cfg.IsForeign(state, channel) }
+	own := slices.DeleteFunc(slices.Clone(open), isForeign)
+	foreign := slices.DeleteFunc(open, func(state incident.State) bool { return !isForeign(state) })
+	return append(own, foreign...)
 }
 
 func (b *batch) describeOpenIncident(ctx context.Context, state incident.State) playbooks.Rich {
@@ -147,10 +164,15 @@ func (b *batch) describeOpenIncident(ctx context.Context, state incident.State) 
 		since.Text = began.UTC().Format("15:04 UTC")
 	}
 
-	return slices.Concat(b.chat.Cards.DescribeIncident(state), playbooks.Rich{{Text: " · "}, owner, {Text: " is on it · since "}, since}, b.linkThread(ctx, state.ID), describeLastNote(state))
+	return slices.Concat(
+		b.chat.Cards.DescribeIncident(state),
+		playbooks.Rich{{Text: " · "}, owner, {Text: " is on it · since "}, since},
+		b.linkThread(ctx, state.ID),
+		describeLastNote(state),
+	)
 }
 
-// linkThread is empty where there is no thread to lead to.
+// linkThread returns a link to an incident's thread, or nil if it has none.
 func (b *batch) linkThread(ctx context.Context, id string) playbooks.Rich {
 	if link := b.LinkTo(ctx, id); link != "" {
 		return playbooks.Rich{{Text: " "}, {Text: "thread", URL: link}}

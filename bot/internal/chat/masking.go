@@ -19,7 +19,7 @@ var (
 	typedName = regexp.MustCompile("[^\\s,?\"“”'`]+")
 )
 
-// maskCommand leaves a command without secrets as it is, with Slack's markup.
+// maskCommand masks the secrets in a command's text. A text without any keeps Slack's markup.
 func (ch *Chat) maskCommand(ctx context.Context, cmd slack.Command) slack.Command {
 	plain := cmd.Plain()
 	masked := ch.maskAroundNames(ctx, plain, cmd.ChannelID)
@@ -42,7 +42,7 @@ func (ch *Chat) maskSubmission(ctx context.Context, submission slack.Submission,
 	return submission
 }
 
-// maskAroundNames spares the names of groups and topics that only look like a secret, such as auth-token:v2.
+// maskAroundNames masks a text, but spares known groups and topics whose names look like a secret, such as auth-token:v2.
 func (ch *Chat) maskAroundNames(ctx context.Context, text, channel string) string {
 	if secret.Mask(text) == text {
 		return text
@@ -61,10 +61,13 @@ func (ch *Chat) maskAroundNames(ctx context.Context, text, channel string) strin
 
 	var out strings.Builder
 	written := 0
-	for _, at := range typedName.FindAllStringIndex(text, -1) {
-		if word := text[at[0]:at[1]]; secret.Mask(word) != word && isKnown(word) {
-			out.WriteString(secret.Mask(text[written:at[0]]) + word)
-			written = at[1]
+	for _, match := range typedName.FindAllStringIndex(text, -1) {
+		start := match[0]
+		end := match[1]
+
+		if word := text[start:end]; secret.Mask(word) != word && isKnown(word) {
+			out.WriteString(secret.Mask(text[written:start]) + word)
+			written = end
 		}
 	}
 

@@ -16,29 +16,38 @@ const Everything = ".all"
 
 // showMore tells more about an incident, or about an answer, to whoever asks.
 func (b *batch) showMore(ctx context.Context, click pressed) string {
+	// The value holds the id of an incident or of an ask.
 	incidentID, _, _ := strings.Cut(click.Value, ".")
-	state, open := b.Incident(incidentID)
-	id, all := strings.CutSuffix(click.Value, Everything)
+	state, isOpen := b.Incident(incidentID)
+	id, wantsEverything := strings.CutSuffix(click.Value, Everything)
+	ask, isAsk := b.findAskIn(ctx, id, click.ChannelID)
 
 	var view playbooks.View
 	var buttons []playbooks.Button
-	if ask, ok := b.findAskIn(ctx, id, click.ChannelID); open {
+
+	switch {
+	case isOpen:
 		view = b.chat.Cards.View(state)
 		buttons = b.chat.listButtonsUnderMore(state, click.May)
-	} else if ok && ask.Done {
+	case isAsk && ask.Done:
 		view = b.answerView(*ask)
-	} else if closed, kept := b.ReadClosed(ctx, id); kept && !closed.Gathers() {
+	default:
+		closed, isKept := b.ReadClosed(ctx, id)
+		if !isKept || closed.Gathers() {
+			b.tell(click.ID, click.ResponseURL, notKept)
+			return "unknown"
+		}
+
 		view = b.chat.Cards.View(closed)
 		buttons = b.chat.listButtonsUnderMore(closed, nil)
-	} else {
-		b.tell(click.ID, click.ResponseURL, notKept)
-		return "unknown"
 	}
 
 	message := playbooks.Full(view)
-	if !all {
+	if !wantsEverything {
 		showAll := playbooks.Button{
-			Action: playbooks.ActionMore, Label: "Show everything", Value: id + Everything,
+			Action:   playbooks.ActionMore,
+			Label:    "Show everything",
+			Value:    id + Everything,
 			Describe: "Show me all evidence, all steps and all that was ruled out",
 		}
 
@@ -50,16 +59,16 @@ func (b *batch) showMore(ctx context.Context, click pressed) string {
 	return "ok"
 }
 
-// listAllowedUnderMore returns a button of More for each right that somebody has. Where Slack can't say, the
-// button is there: it says so when it is pressed.
+// listAllowedUnderMore returns somebody's rights, each as a button under More that needs it. A right that Slack can't
+// confirm is included: the gate checks it again when the button is pressed.
 func (ch *Chat) listAllowedUnderMore(ctx context.Context, user string) (allowed []playbooks.Action) {
-	for _, r := range gate.SlackRights {
-		row, isNeeded := findAction(func(row action) bool { return row.underMore != "" && row.right == r })
+	for _, right := range gate.SlackRights {
+		row, isNeeded := findAction(func(row action) bool { return row.underMore != "" && row.right == right })
 		if !isNeeded {
 			continue
 		}
 
-		if ok, known := ch.Gate.May(ctx, user, r); ok || !known {
+		if ok, known := ch.Gate.May(ctx, user, right); ok || !known {
 			allowed = append(allowed, row.button)
 		}
 	}
@@ -67,8 +76,8 @@ func (ch *Chat) listAllowedUnderMore(ctx context.Context, user string) (allowed 
 	return allowed
 }
 
-// listButtonsUnderMore returns those that one person may press: nobody else sees them. Those that mute get a row of
-// their own.
+// listButtonsUnderMore returns the buttons that one person may press; nobody else sees the answer. Buttons that mute
+// get a row of their own.
 func (ch *Chat) listButtonsUnderMore(state incident.State, allowed []playbooks.Action) []playbooks.Button {
 	rights := []gate.Right{gate.Everybody}
 	for _, button := range allowed {

@@ -20,25 +20,25 @@ type mutedCard struct {
 	resolved []incident.Subject
 }
 
-// listMutedCards tries a plan or an override on the open cards that its channel may hear of.
+// listMutedCards returns the open cards that a plan or an override would mute, of those that its channel may see.
 func (b *batch) listMutedCards(wanted directive) []mutedCard {
 	var muted []mutedCard
-	for _, card := range b.listShownIn(wanted.From) {
-		if !inspect.IsOpen(card) || card.Hidden {
+	for _, state := range b.listShownIn(wanted.From) {
+		if !inspect.IsOpen(state) || state.Hidden {
 			continue
 		}
 
 		var after incident.State
 		if wanted.Plan != nil {
-			after = b.tryPlan(card, *wanted.Plan)
+			after = b.tryPlan(state, *wanted.Plan)
 		} else {
-			after = b.tryOverride(card, wanted)
+			after = b.tryOverride(state, wanted)
 		}
 
-		isNewlyPlanned := card.Plan == nil && after.Plan != nil
-		resolved := listResolved(card, after)
+		isNewlyPlanned := state.Plan == nil && after.Plan != nil
+		resolved := listResolved(state, after)
 		if isNewlyPlanned || after.Dismissal != nil || len(resolved) > 0 {
-			muted = append(muted, mutedCard{card, resolved})
+			muted = append(muted, mutedCard{state, resolved})
 		}
 	}
 
@@ -56,28 +56,29 @@ func listResolved(before, after incident.State) (resolved []incident.Subject) {
 }
 
 // tryPlan returns a card as it would be with one more plan. Several plans may cover a card only together.
-func (b *batch) tryPlan(card incident.State, plan ledger.Plan) incident.State {
-	if cluster := b.chat.Config().RefIn(card, "").Cluster; cluster != "" && cluster != plan.Cluster {
-		return card
+func (b *batch) tryPlan(state incident.State, plan ledger.Plan) incident.State {
+	if cluster := b.chat.Config().RefIn(state, "").Cluster; cluster != "" && cluster != plan.Cluster {
+		return state
 	}
 
 	plan.Until = b.Now.Add(maxSilence)
-	plans := append(slices.Clone(card.Plans), plan)
-	planned, _ := b.chat.Config().Incident.Step(card, incident.Replanned{Plans: plans}, b.Now)
+	plans := append(slices.Clone(state.Plans), plan)
+	planned, _ := b.chat.Config().Incident.Step(state, incident.Replanned{Plans: plans}, b.Now)
 
 	return planned
 }
 
 // tryOverride returns a card as it would be with a directive's groups or topics ignored, or marked as jobs.
-func (b *batch) tryOverride(card incident.State, wanted directive) incident.State {
+func (b *batch) tryOverride(state incident.State, wanted directive) incident.State {
 	for _, ref := range wanted.listRefs() {
-		if off, isThere := b.chat.Config().FindOnOverflow(card, ref); isThere {
-			card, _ = b.chat.Config().Incident.Step(card, off, b.Now)
+		if removal, isThere := b.chat.Config().FindOnOverflow(state, ref); isThere {
+			state, _ = b.chat.Config().Incident.Step(state, removal, b.Now)
 			continue
 		}
 
-		closesTopic := slices.Contains(b.chat.Config().ListTopics(card), ref) && worker.IsOnlyAboutTopic(card, ref.Topic)
-		if !closesTopic && !slices.Contains(b.chat.Config().ListGroups(card), ref) {
+		closesTopic := slices.Contains(b.chat.Config().ListTopics(state), ref) && worker.IsOnlyAboutTopic(state, ref.Topic)
+		hasGroup := slices.Contains(b.chat.Config().ListGroups(state), ref)
+		if !closesTopic && !hasGroup {
 			continue
 		}
 
@@ -86,10 +87,10 @@ func (b *batch) tryOverride(card incident.State, wanted directive) incident.Stat
 			dismissal = incident.Dismissal{Reason: incident.AsJob, Group: ref.Group, Period: wanted.Period}
 		}
 
-		card, _ = b.chat.Config().Incident.Step(card, incident.Dismissed{Dismissal: dismissal}, b.Now)
+		state, _ = b.chat.Config().Incident.Step(state, incident.Dismissed{Dismissal: dismissal}, b.Now)
 	}
 
-	return card
+	return state
 }
 
 // warnOfResolvedPages names the open pages that a plan or an override would resolve: their trouble may have nothing
@@ -122,8 +123,8 @@ func (b *batch) reachesBeyondForm(expected expectation, wanted directive) bool {
 		return true
 	}
 
-	if card, closesCard := b.Incident(wanted.Incident); closesCard {
-		return len(card.ListFiringPages()) > 0 && !expected.WarnedOfPage
+	if state, closesCard := b.Incident(wanted.Incident); closesCard {
+		return len(state.ListFiringPages()) > 0 && !expected.WarnedOfPage
 	}
 
 	for _, muted := range b.listMutedCards(wanted) {

@@ -19,16 +19,18 @@ import (
 
 // mute is one entry of the list of what is muted.
 type mute struct {
-	// name is what is muted, how says by whom and until when.
-	name, cluster string
-	how           playbooks.Rich
-	// incident is its thread's id, if it has one.
+	// name is what is muted.
+	name    string
+	cluster string
+	// how says by whom and until when.
+	how playbooks.Rich
+	// incident is the id of the muted incident, if there is one.
 	incident string
 	// undo is nil for what only Alertmanager can end.
 	undo func(by string)
-	// isInAlertmanager says that Undo has to ask there.
+	// isInAlertmanager says that Undo has to ask Alertmanager.
 	isInAlertmanager bool
-	// order is what it stands for, as far as that tells whose it is.
+	// order holds enough of the order behind the mute to tell which teams it concerns.
 	order directive
 }
 
@@ -45,72 +47,127 @@ func (m mute) id() string {
 
 const expireInAlertmanager = " It is in Alertmanager: expire it there."
 
-// listMutes lists all that is muted in the clusters that a channel may ask about: incidents, and then lessons by name.
-func (b *batch) listMutes(ctx context.Context, channel string) (all []mute, err error) {
-	lessons, err := b.ReadLessons(ctx)
+// listMutes lists all that is muted in the clusters that a channel may ask about: incidents first, then the rest by
+// name. With an error, the list lacks the overrides.
+func (b *batch) listMutes(ctx context.Context, channel string) ([]mute, error) {
+	overrides, err := b.ReadLessons(ctx)
+
+	mutes := b.listIncidentMutes(overrides, channel)
+	mutes = append(mutes, b.listSubjectMutes(overrides, channel)...)
+
+	return mutes, err
+}
+
+// listIncidentMutes lists the mutes of incidents. An incident may have two: the bot's own, and Alertmanager's.
+func (b *batch) listIncidentMutes(overrides map[routing.Ref]memory.Lesson, channel string) (mutes []mute) {
 	for _, state := range b.ListOpen() {
 		if state.Hidden || state.Phase == incident.Closed || !b.chat.Config().IsSpokenOf(state, channel) {
 			continue
 		}
 
 		name := b.chat.Cards.NameSubjects(state)
-		if how := b.chat.describeOwnMutes(state, lessons); len(how) > 0 {
-			all = append(all, mute{name: name, how: how, cluster: state.Cluster, incident: state.ID, undo: func(by string) { b.Step(state, incident.Unmuted{By: by}) }})
+		if how := b.chat.describeOwnMutes(state, overrides); len(how) > 0 {
+			mutes = append(mutes, mute{
+				name:     name,
+				how:      how,
+				cluster:  state.Cluster,
+				incident: state.ID,
+				undo:     func(by string) { b.Step(state, incident.Unmuted{By: by}) },
+			})
 		}
 
 		if b.chat.canExpire(state.Silence) {
-			all = append(all, mute{name: name, how: describeSilencer(state.Silence.By, state.Silence.Until), cluster: state.Cluster, incident: state.ID, isInAlertmanager: true})
+			mutes = append(mutes, mute{
+				name:             name,
+				how:              describeSilencer(state.Silence.By, state.Silence.Until),
+				cluster:          state.Cluster,
+				incident:         state.ID,
+				isInAlertmanager: true,
+			})
 		} else if how := describeAlertmanagerMutes(state); len(how) > 0 {
-			all = append(all, mute{name: name, how: how, incident: state.ID})
+			mutes = append(mutes, mute{name: name, how: how, incident: state.ID})
 		}
 	}
 
-	var rest []mute
-	for t, m := range b.ListSilencedTroubles() {
-		if m.Until.After(b.Now) && b.chat.Config().SpokenOf(t.Cluster, channel) && !b.chat.Config().HidesSubject(t.Cluster, t.Subject, channel) {
-			how := append(describeSilencer(m.By, m.Until), playbooks.Span{Text: " It is in trouble, and has no thread." + expireInAlertmanager})
-			rest = append(rest, mute{name: b.chat.Cards.NameInCluster(t.Subject.String(), t.Cluster), how: how})
+	return mutes
+}
+
+// listSubjectMutes lists the mutes that belong to no incident, by name: silenced trouble, overrides and plans.
+func (b *batch) listSubjectMutes(overrides map[routing.Ref]memory.Lesson, channel string) (mutes []mute) {
+	for trouble, silence := range b.ListSilencedTroubles() {
+		isShown := b.chat.Config().SpokenOf(trouble.Cluster, channel) &&
+			!b.chat.Config().HidesSubject(trouble.Cluster, trouble.Subject, channel)
+
+		if silence.Until.After(b.Now) && isShown {
+			note := playbooks.Span{Text: " It is in trouble, and has no thread." + expireInAlertmanager}
+			mutes = append(mutes, mute{
+				name: b.chat.Cards.NameInCluster(trouble.Subject.String(), trouble.Cluster),
+				how:  append(describeSilencer(silence.By, silence.Until), note),
+			})
 		}
 	}
 
-	for _, override := range lessons {
+	for _, override := range overrides {
 		if b.chat.Config().SpokenOf(override.Cluster, channel) {
-			taught := directive{Order: order.Order{Kind: order.Ignore}, Group: override.Ref()}
-			rest = append(rest, mute{name: b.chat.Cards.NameGroup(override.Ref()), how: b.chat.describeStoredOverride(override), cluster: override.Cluster, order: taught, undo: func(by string) { b.UndoLesson(override, by) }})
+			mutes = append(mutes, mute{
+				name:    b.chat.Cards.NameGroup(override.Ref()),
+				how:     b.chat.describeStoredOverride(override),
+				cluster: override.Cluster,
+				order:   directive{Order: order.Order{Kind: order.Ignore}, Group: override.Ref()},
+				undo:    func(by string) { b.UndoLesson(override, by) },
+			})
 		}
 	}
 
 	for _, plan := range b.ListPlans() {
 		if plan.Until.After(b.Now) && b.chat.Config().SpokenOf(plan.Cluster, channel) {
-			rest = append(rest, mute{name: b.chat.Cards.NamePlanned(plan), how: describePlanned(plan), cluster: plan.Cluster, order: directive{Plan: &plan}, undo: func(by string) { b.UndoPlan(plan, by) }})
+			mutes = append(mutes, mute{
+				name:    b.chat.Cards.NamePlanned(plan),
+				how:     describePlanned(plan),
+				cluster: plan.Cluster,
+				order:   directive{Plan: &plan},
+				undo:    func(by string) { b.UndoPlan(plan, by) },
+			})
 		}
 	}
 
-	rest = slices.DeleteFunc(rest, func(m mute) bool { return b.refusePrivate(m.order, channel) != "" })
-	slices.SortFunc(rest, func(x, y mute) int { return cmp.Or(cmp.Compare(x.name, y.name), cmp.Compare(x.id(), y.id())) })
+	mutes = slices.DeleteFunc(mutes, func(entry mute) bool { return b.refusePrivate(entry.order, channel) != "" })
+	slices.SortFunc(mutes, func(x, y mute) int { return cmp.Or(cmp.Compare(x.name, y.name), cmp.Compare(x.id(), y.id())) })
 
-	return append(all, rest...), err
+	return mutes
 }
 
 func describeSilencer(by string, until time.Time) playbooks.Rich {
-	return playbooks.Rich{{Text: " Silenced by " + playbooks.Clean(by, card.MaxName) + " until "}, card.Dated(until), {Text: "."}}
+	return playbooks.Rich{{Text: " Silenced by " + cleanName(by) + " until "}, card.Dated(until), {Text: "."}}
 }
 
-// describeOwnMutes words all that [incident.Unmuted] would take back. A card that a lesson closed is listed with that.
-func (ch *Chat) describeOwnMutes(state incident.State, lessons map[routing.Ref]memory.Lesson) (how playbooks.Rich) {
-	if d := state.Dismissal; d != nil && !d.ByRule && !inspect.HasEnded(state) && lessons[ch.Config().RefOfDismissal(state)].At.IsZero() {
-		reason := map[incident.DismissReason]string{
-			incident.AsResolved: "as resolved", incident.AsNothingWrong: "as “nothing is wrong”", incident.AsJob: "as a job", incident.AsIgnored: "as ignored",
-		}[d.Reason]
-		how = playbooks.Rich{{Text: " Closed " + reason + " by "}, playbooks.Somebody(d.By, d.ByID),
-			{Text: ", until it gets worse or is Act now after "}, card.Dated(d.Until), {Text: "."}}
+// describeOwnMutes words all that [incident.Unmuted] would take back. A card that an override closed is left out:
+// the override has its own entry.
+func (ch *Chat) describeOwnMutes(state incident.State, overrides map[routing.Ref]memory.Lesson) (how playbooks.Rich) {
+	dismissal := state.Dismissal
+	isClosedByHand := dismissal != nil && !dismissal.ByRule && !inspect.HasEnded(state)
+
+	if isClosedByHand && overrides[ch.Config().RefOfDismissal(state)].At.IsZero() {
+		reasons := map[incident.DismissReason]string{
+			incident.AsResolved:     "as resolved",
+			incident.AsNothingWrong: "as “nothing is wrong”",
+			incident.AsJob:          "as a job",
+			incident.AsIgnored:      "as ignored",
+		}
+		how = playbooks.Rich{
+			{Text: " Closed " + reasons[dismissal.Reason] + " by "}, playbooks.Somebody(dismissal.By, dismissal.ByID),
+			{Text: ", until it gets worse or is Act now after "}, card.Dated(dismissal.Until), {Text: "."},
+		}
 	}
 
-	if state.Silence != nil && state.Silence.Local && !state.Silence.Posted { // it holds for a relapse too
-		how = append(how, describeSilencer(state.Silence.By, state.Silence.Until)...)
+	// The bot's own silence is listed even after the incident has ended, because it holds for a relapse too.
+	if silence := state.Silence; silence != nil && silence.Local && !silence.Posted {
+		how = append(how, describeSilencer(silence.By, silence.Until)...)
 	}
+
 	if !inspect.HasEnded(state) && state.RetiredBy != "" {
-		how = append(how, playbooks.Span{Text: " Silenced by " + playbooks.Clean(state.RetiredBy, card.MaxName) + " until the group has members again."})
+		text := " Silenced by " + cleanName(state.RetiredBy) + " until the group has members again."
+		how = append(how, playbooks.Span{Text: text})
 	}
 
 	return how
@@ -118,28 +175,31 @@ func (ch *Chat) describeOwnMutes(state incident.State, lessons map[routing.Ref]m
 
 // describeAlertmanagerMutes words how Alertmanager keeps an incident's alerts quiet.
 func describeAlertmanagerMutes(state incident.State) (how playbooks.Rich) {
-	count := map[incident.AtSender]int{}
+	firing := map[incident.AtSender]int{}
 	for _, alert := range state.Alerts {
 		if alert.Firing {
-			count[alert.AtSender]++
+			firing[alert.AtSender]++
 		}
 	}
 
-	switch n := count[incident.SenderSilences]; {
-	case state.Silence != nil && !state.Silence.Over && (!state.Silence.Local || state.Silence.Posted):
-		how = append(describeSilencer(state.Silence.By, state.Silence.Until), playbooks.Span{Text: expireInAlertmanager})
-	case n > 0:
-		how = playbooks.T(" A silence covers " + playbooks.Count(n, "alert") + " of it." + expireInAlertmanager)
+	silence := state.Silence
+	isInForce := silence != nil && !silence.Over
+	if isInForce && (!silence.Local || silence.Posted) {
+		how = append(describeSilencer(silence.By, silence.Until), playbooks.Span{Text: expireInAlertmanager})
+	} else if silenced := firing[incident.SenderSilences]; silenced > 0 {
+		how = playbooks.T(" A silence covers " + playbooks.Count(silenced, "alert") + " of it." + expireInAlertmanager)
 	}
 
-	if n := count[incident.SenderInhibits]; n > 0 {
-		how = append(how, playbooks.Span{Text: " Alertmanager mutes " + playbooks.Count(n, "alert") + " of it while an inhibiting alert fires or a time interval lasts."})
+	if inhibited := firing[incident.SenderInhibits]; inhibited > 0 {
+		text := " Alertmanager mutes " + playbooks.Count(inhibited, "alert") +
+			" of it while an inhibiting alert fires or a time interval lasts."
+		how = append(how, playbooks.Span{Text: text})
 	}
 
 	return how
 }
 
-// describeStoredOverride words a lesson, with who taught it and when.
+// describeStoredOverride words an override, with who set it and when.
 func (ch *Chat) describeStoredOverride(override memory.Lesson) playbooks.Rich {
 	how := playbooks.Rich{{Text: " Ignored until "}, card.Dated(override.Until)}
 	if override.IsJob() {
@@ -150,7 +210,10 @@ func (ch *Chat) describeStoredOverride(override memory.Lesson) playbooks.Rich {
 		how = playbooks.Rich{{Text: " Retired until it reads again, or until "}, card.Dated(override.Until)}
 	}
 
-	how = append(how, playbooks.Span{Text: ", said "}, playbooks.Somebody(override.By, override.ByID), playbooks.Span{Text: " at "}, card.Dated(override.At), playbooks.Span{Text: "."})
+	how = append(how,
+		playbooks.Span{Text: ", said "}, playbooks.Somebody(override.By, override.ByID),
+		playbooks.Span{Text: " at "}, card.Dated(override.At), playbooks.Span{Text: "."},
+	)
 	if ch.Overrides.IsConfigured(override.Ref()) {
 		how = append(how, playbooks.Span{Text: " That has no effect: " + override.Ref().ConfigKey() + " has a rule for it."})
 	}
@@ -161,29 +224,29 @@ func (ch *Chat) describeStoredOverride(override memory.Lesson) playbooks.Rich {
 // undo takes back an entry of the list, if it still is what the list showed.
 func (b *batch) undo(ctx context.Context, click pressed) string {
 	_, id, _ := splitOrderValue(click.Value)
-	all, err := b.listMutes(ctx, click.ChannelID)
+	mutes, err := b.listMutes(ctx, click.ChannelID)
 	if err != nil {
 		b.tell(click.ID, click.ResponseURL, "I couldn't read my database, so I undid nothing. Please try again in a minute.")
 		return "not_kept"
 	}
 
-	i := slices.IndexFunc(all, func(m mute) bool { return m.canUndo() && m.id() == id })
+	i := slices.IndexFunc(mutes, func(m mute) bool { return m.canUndo() && m.id() == id })
 	if i < 0 {
 		b.tell(click.ID, click.ResponseURL, "That has ended or changed since, so I undid nothing. Ask for the list again.")
 		return "repeated"
 	}
 
-	if all[i].isInAlertmanager {
-		b.orderExpiry(all[i].incident, click.Click)
+	if mutes[i].isInAlertmanager {
+		b.orderExpiry(mutes[i].incident, click.Click)
 		return "ok"
 	}
 
-	b.actForTeams(all[i].order, click.ChannelID, func() (playbooks.Message, string) {
+	b.actForTeams(mutes[i].order, click.ChannelID, func() (playbooks.Message, string) {
 		by := person{click.UserName, click.UserID}
-		all[i].undo(by.String())
-		return by.announce("undid what muted " + all[i].name + "."), "ok"
+		mutes[i].undo(by.String())
+		return by.announce("undid what muted " + mutes[i].name + "."), "ok"
 	})
 
-	b.tell(click.ID, click.ResponseURL, "Undone for "+all[i].name+".")
+	b.tell(click.ID, click.ResponseURL, "Undone for "+mutes[i].name+".")
 	return "ok"
 }

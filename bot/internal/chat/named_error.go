@@ -2,7 +2,6 @@ package chat
 
 import (
 	"context"
-	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
@@ -22,7 +21,11 @@ func findErrorName(ask worker.Ask) diagnose.ErrorName {
 // asksCauseOfError reports whether a command names an error, and doesn't just ask what it means.
 func (c typed) asksCauseOfError() bool {
 	reading := c.Intent
-	return reading != nil && reading.ErrorName != "" && !reading.AsksMeaning && reading.Verb == intent.Diagnose && reading.Refused == ""
+	if reading == nil || reading.ErrorName == "" {
+		return false
+	}
+
+	return !reading.AsksMeaning && reading.Verb == intent.Diagnose && reading.Refused == ""
 }
 
 // saysMoreThanTheError reports whether a mention also holds something for its thread's incident: a remark for the
@@ -40,9 +43,7 @@ func (c typed) saysMoreThanTheError() bool {
 		question.Else, question.Brokers, question.Next, question.LookAgain, question.Unknown,
 	}
 
-	return slices.ContainsFunc(question.Read(c.Text, question.Thread{}).Sure, func(q question.Question) bool {
-		return !slices.Contains(answeredByDiagnosis, q.Kind)
-	})
+	return asksOtherThan(c.Text, answeredByDiagnosis)
 }
 
 // diagnoseErrorInThread looks for a named error in the subject that the words name, or else in the incident's own.
@@ -60,7 +61,7 @@ func (b *batch) diagnoseErrorInThread(ctx context.Context, cmd typed, here incid
 	}
 
 	cmd.Intent = &reading
-	query, _ := cmd.query() // an intent has no error
+	query, _ := cmd.query() // it can't fail for a command with an intent
 
 	return b.answerQuery(ctx, cmd, query)
 }

@@ -19,8 +19,11 @@ func (b *batch) keepNote(state incident.State, by person, text string) string {
 		return "This incident is closed, so I keep no note of that."
 	}
 
-	text = secret.Mask(strings.Join(strings.Fields(text), " ")) // an earlier release may have left it in the inbox
-	b.Step(state, incident.Noted{Note: incident.Note{By: by.String(), ByID: by.id, Text: playbooks.Clean(text, card.MaxNote)}})
+	oneLine := strings.Join(strings.Fields(text), " ")
+	text = secret.Mask(oneLine) // an earlier release may have left it unmasked in the inbox
+
+	note := incident.Note{By: by.String(), ByID: by.id, Text: playbooks.Clean(text, card.MaxNote)}
+	b.Step(state, incident.Noted{Note: note})
 	if utf8.RuneCountInString(text) > card.MaxNote {
 		return "I noted the first 2,000 characters for the timeline, the handover and the postmortem."
 	}
@@ -28,15 +31,18 @@ func (b *batch) keepNote(state incident.State, by person, text string) string {
 	return "I noted that for the timeline, the handover and the postmortem."
 }
 
-// answerRemark keeps a statement as a note. A question that wasn't understood is none.
+// answerRemark keeps a statement as a note. A question that wasn't understood is not kept, and gets suggestions.
 func (b *batch) answerRemark(cmd slack.Command, state incident.State, read question.Reading) {
 	text := cmd.Plain()
 
-	switch isAsked := cmd.Question || question.IsAsked(text); {
+	isAsked := cmd.Question || question.IsAsked(text)
+
+	switch {
 	case isAsked && len(read.Nearest) > 0:
 		b.offerQuestions(cmd, read.Nearest)
 	case isAsked:
-		b.reply(cmd, playbooks.Replies(b.chat.Cards.View(state), playbooks.Background{}, []question.Question{{Kind: question.Unknown}}))
+		unknown := []question.Question{{Kind: question.Unknown}}
+		b.reply(cmd, playbooks.Replies(b.chat.Cards.View(state), playbooks.Background{}, unknown))
 	default:
 		words := b.keepNote(state, person{cmd.UserName, cmd.UserID}, text)
 		if state.Mention.Reason == incident.MentionRepeat {
@@ -50,15 +56,15 @@ func (b *batch) answerRemark(cmd slack.Command, state incident.State, read quest
 func describeLastNote(state incident.State) playbooks.Rich {
 	// Earlier releases kept the questions that they didn't understand.
 	notes := slices.DeleteFunc(slices.Clone(state.Notes), func(note incident.Note) bool { return note.Asked })
-	n := len(notes)
-	if n == 0 {
+	count := len(notes)
+	if count == 0 {
 		return nil
 	}
 
-	note := notes[n-1]
-	words := " · " + playbooks.Clean(note.By, card.MaxName) + " noted: “" + playbooks.Clean(note.Text, card.MaxListedNote) + "”"
-	if n > 1 {
-		words += " (" + playbooks.Count(n-1, "other note") + ")"
+	note := notes[count-1]
+	words := " · " + cleanName(note.By) + " noted: “" + playbooks.Clean(note.Text, card.MaxListedNote) + "”"
+	if count > 1 {
+		words += " (" + playbooks.Count(count-1, "other note") + ")"
 	}
 
 	return playbooks.Rich{{Text: words}}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strconv"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
@@ -26,13 +25,13 @@ type offer struct {
 	Postmortem string `json:"postmortem,omitempty"`
 }
 
-// offered is kept among the asks, as one that is done.
+// offered holds the offers under one answer. It is stored among the asks, as an ask that is done.
 type offered struct {
 	worker.Ask
 	Offers []offer `json:"offers"`
 }
 
-// offerMark stands before an offer's number in a button's value; a name's number has none.
+// offerMark precedes an offer's number in a button's value. That tells it from the number of a target to choose.
 const offerMark = "q"
 
 // addOffers adds a button for each offer, and keeps them for the click.
@@ -54,34 +53,46 @@ func (b *batch) addOffers(message playbooks.Message, cmd slack.Command, offers .
 	return message
 }
 
-// takeOffer answers the question of a pressed button, where the doubted one was asked.
+// takeOffer answers the question of a pressed button, in the place where the original question was asked.
 func (b *batch) takeOffer(ctx context.Context, click slack.Click, id, number string) string {
-	var kept offered
-	row, ok, err := b.chat.Store.AskByID(ctx, id)
-	i, notNumber := strconv.Atoi(number)
-	if err != nil || !ok || notNumber != nil || json.Unmarshal(row.Body, &kept) != nil || i < 0 || i >= len(kept.Offers) {
+	kept, found := b.readOffered(ctx, id)
+	i, ok := parseIndex(number, len(kept.Offers))
+	if !found || !ok {
 		b.tell(click.ID, click.ResponseURL, notKept)
 		return "unknown"
 	}
 
-	o, again := kept.Offers[i], newRepeatedCommand(kept.Ask, click)
+	chosen := kept.Offers[i]
+	again := newRepeatedCommand(kept.Ask, click)
+
 	switch {
-	case o.Postmortem != "":
-		return b.givePostmortem(ctx, again, o.Postmortem)
-	case o.Intent != nil:
-		asked := typed{Command: again, Intent: o.Intent}
-		query, _ := asked.query() // an intent has no error
+	case chosen.Postmortem != "":
+		return b.givePostmortem(ctx, again, chosen.Postmortem)
+	case chosen.Intent != nil:
+		asked := typed{Command: again, Intent: chosen.Intent}
+		query, _ := asked.query() // it can't fail for a command with an intent
 		return b.answerQuery(ctx, asked, query)
 	}
 
 	state, ok := b.findThreadIncident(ctx, again, slack.Query{})
-	if !ok || o.Question == nil {
+	if !ok || chosen.Question == nil {
 		b.tell(click.ID, click.ResponseURL, notKept)
 		return "unknown"
 	}
 
-	b.answerInThread(ctx, again, state, []question.Question{*o.Question})
+	b.answerInThread(ctx, again, state, []question.Question{*chosen.Question})
 	return "ok"
+}
+
+// readOffered reads what addOffers has stored. found is false if that is gone or unreadable.
+func (b *batch) readOffered(ctx context.Context, id string) (kept offered, found bool) {
+	row, ok, err := b.chat.Store.AskByID(ctx, id)
+	if err != nil || !ok {
+		return kept, false
+	}
+
+	err = json.Unmarshal(row.Body, &kept)
+	return kept, err == nil
 }
 
 // askWhich says that something wasn't understood. unread is the word at fault, if one is known.
@@ -89,7 +100,7 @@ func askWhich(unread string) playbooks.Message {
 	if unread == "" {
 		return card.Sentence("I'm not sure what you ask. Is it one of these?")
 	}
-	return card.Sentence("I'm not sure what you mean by “" + playbooks.Clean(unread, card.MaxName) + "”. Is it one of these?")
+	return card.Sentence("I'm not sure what you mean by “" + cleanName(unread) + "”. Is it one of these?")
 }
 
 // offerQuestions answers a doubted question in a thread with the nearest ones.
@@ -101,7 +112,7 @@ func (b *batch) offerQuestions(cmd slack.Command, nearest []question.Question) {
 	b.reply(cmd, b.addOffers(askWhich(""), cmd, offers...))
 }
 
-// offerVerbs answers a doubted command with how it was read, and with what else can be asked of its subject.
+// offerVerbs answers an unclear command with how it was read, and with what else can be asked about its subject.
 func (b *batch) offerVerbs(cmd typed) string {
 	verbs := []intent.Verb{intent.Diagnose, intent.List, intent.Help}
 	if cmd.Intent.Named() {
@@ -109,13 +120,16 @@ func (b *batch) offerVerbs(cmd typed) string {
 	}
 
 	offers := []offer{offerIntent(*cmd.Intent)}
-	for _, v := range slices.DeleteFunc(verbs, func(v intent.Verb) bool {
-		return v == cmd.Intent.Verb || (v == intent.Diagnose && len(cmd.Intent.Fits) == 0)
-	}) {
-		reading := *cmd.Intent
-		reading.Verb = v
-		reading.Past = nil
-		offers = append(offers, offerIntent(reading))
+	for _, verb := range verbs {
+		lacksSubject := verb == intent.Diagnose && len(cmd.Intent.Fits) == 0
+		if verb == cmd.Intent.Verb || lacksSubject {
+			continue
+		}
+
+		alternative := *cmd.Intent
+		alternative.Verb = verb
+		alternative.Past = nil
+		offers = append(offers, offerIntent(alternative))
 	}
 
 	b.reply(cmd.Command, b.addOffers(askWhich(cmd.Intent.Unread), cmd.Command, offers...))

@@ -17,13 +17,15 @@ import (
 // target's diagnosis, which may be nil, they include those on the topics that it reads.
 func (ch *Chat) listOpenIncidents(ctx context.Context, all []incident.State, target diagnose.Target, diagnosis *diagnose.Diagnosis) (open []playbooks.OpenIncident) {
 	for _, state := range all {
-		matters := concerns(state, target) || (state.Cluster == target.Cluster && (worker.Starves(state, diagnosis) || worker.IsFedBy(state, target)))
-		if !matters || state.Gathers() || state.Hidden || !inspect.IsOpen(state) {
+		if !concerns(state, target, diagnosis) {
+			continue
+		}
+		if state.Gathers() || state.Hidden || !inspect.IsOpen(state) {
 			continue
 		}
 
-		x := playbooks.NewOpenIncident(ch.Cards.View(state))
-		if x.Urgency == diagnose.NothingToDo {
+		listed := playbooks.NewOpenIncident(ch.Cards.View(state))
+		if listed.Urgency == diagnose.NothingToDo {
 			continue
 		}
 
@@ -36,20 +38,33 @@ func (ch *Chat) listOpenIncidents(ctx context.Context, all []incident.State, tar
 			continue // nobody has seen it, and its first verdict may drop it
 		}
 
-		x.URL = ch.Workspace.Permalink(thread.Channel, thread.RootTS)
-		open = append(open, x)
+		listed.URL = ch.Workspace.Permalink(thread.Channel, thread.RootTS)
+		open = append(open, listed)
 	}
 
 	slices.SortStableFunc(open, func(a, b playbooks.OpenIncident) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
 	return open
 }
 
-// concerns reports whether an incident is about a target, or explains its trouble.
-func concerns(state incident.State, target diagnose.Target) bool {
-	return state.Cluster == target.Cluster && (target.IsCluster() || (state.About(inspect.SubjectOf(target)) && !state.HasReleased(inspect.SubjectOf(target))))
+// concerns reports whether an incident is about a target, or is tied to it by a topic that one of them reads.
+func concerns(state incident.State, target diagnose.Target, diagnosis *diagnose.Diagnosis) bool {
+	if state.Cluster != target.Cluster {
+		return false
+	}
+	if target.IsCluster() {
+		return true
+	}
+
+	subject := inspect.SubjectOf(target)
+	if state.About(subject) && !state.HasReleased(subject) {
+		return true
+	}
+
+	return worker.Starves(state, diagnosis) || worker.IsFedBy(state, target)
 }
 
-// ReadOpenIncidents is listOpenIncidents for callers outside the worker, which owns the index.
+// ReadOpenIncidents is listOpenIncidents for callers outside the worker. It reads the store, because only the worker
+// may use the index of incidents.
 func (ch *Chat) ReadOpenIncidents(ctx context.Context, target diagnose.Target, diagnosis *diagnose.Diagnosis) ([]playbooks.OpenIncident, error) {
 	rows, err := ch.Store.Incidents(ctx, string(incident.Closed))
 	if err != nil {

@@ -3,7 +3,6 @@ package chat
 import (
 	"context"
 	"encoding/json"
-	"strconv"
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
@@ -24,8 +23,8 @@ type orderVerb string
 const (
 	// verbOffer proposes an order: an incident and the order's kind follow.
 	verbOffer orderVerb = "offer"
-	// A proposal and the number of a choice follow these. verbPick proposes it, verbConfirm carries it out, and verbTake
-	// does so if it mutes nothing.
+	// A proposal's id and the number of a choice follow these three. verbPick proposes that choice, verbConfirm carries
+	// it out, and verbTake carries it out only if it mutes nothing.
 	verbPick    orderVerb = "pick"
 	verbConfirm orderVerb = "confirm"
 	verbTake    orderVerb = "take"
@@ -45,8 +44,6 @@ func splitOrderValue(value string) (verb orderVerb, id, detail string) {
 	id, detail, _ = strings.Cut(rest, ".")
 	return orderVerb(first), id, detail
 }
-
-func privately(id, url string) addressee { return addressee{id, outbox.Outgoing{URL: url}} }
 
 func (ch *Chat) canClose(state incident.State) bool {
 	return inspect.IsOpen(state) && !state.Gathers()
@@ -79,40 +76,43 @@ func (b *batch) proposeClosing(_ context.Context, click pressed) string {
 
 // proposeOnCard proposes an order for an incident, or for one of its groups.
 func (b *batch) proposeOnCard(to addressee, id string, kind order.Kind) string {
-	given := order.Order{Kind: kind}
 	state, ok := b.Incident(id)
-	if ok && kind.IsLesson() {
-		return b.offerChoices(to, given, b.chat.listOverrideChoices(typedOrder{Order: given}, []incident.State{state}))
-	}
-
 	if !ok {
 		b.send(to, card.Sentence("That incident is closed."))
 		return "closed"
 	}
 
+	given := order.Order{Kind: kind}
+	if kind.IsLesson() {
+		choices := b.chat.listOverrideChoices(typedOrder{Order: given}, []incident.State{state})
+		return b.offerChoices(to, given, choices)
+	}
+
 	return b.propose(to, directive{Order: given, Incident: id})
 }
 
-// pressProposal works a button of a proposal, whose message then gives way to what followed.
+// pressProposal handles a button of a proposal, and replaces the proposal's message with the outcome.
 func (b *batch) pressProposal(ctx context.Context, click pressed) string {
 	verb, id, number := splitOrderValue(click.Value)
-	body, ok, err := b.chat.Store.Proposal(ctx, id, b.Now.Add(-proposalLife))
-	var p proposal
 
-	if ok {
-		err = json.Unmarshal(body, &p)
+	var stored proposal
+	body, found, err := b.chat.Store.Proposal(ctx, id, b.Now.Add(-proposalLife))
+	if found {
+		err = json.Unmarshal(body, &stored)
 	}
 	if err != nil {
 		b.chat.Log.Error("a proposed command could not be read", "click_id", click.ID, "error", err)
 	}
 
-	i, err := strconv.Atoi(number)
-	if err != nil || i < 0 || i >= len(p.Choices) || (verb == verbTake && p.Choices[i].Kind.Mutes()) {
+	// verbTake needs only the right to acknowledge, so it must not carry out what mutes.
+	i, ok := parseIndex(number, len(stored.Choices))
+	if !ok || (verb == verbTake && stored.Choices[i].Kind.Mutes()) {
 		b.tell(click.ID, click.ResponseURL, "That button has expired, so I did nothing. Please repeat the command.")
 		return "expired"
 	}
 
-	if refusal := b.refusePrivate(p.Choices[i], click.ChannelID); refusal != "" {
+	chosen := stored.Choices[i]
+	if refusal := b.refusePrivate(chosen, click.ChannelID); refusal != "" {
 		b.tell(click.ID, click.ResponseURL, refusal)
 		return "not_allowed"
 	}
@@ -122,14 +122,17 @@ func (b *batch) pressProposal(ctx context.Context, click pressed) string {
 		return "repeated"
 	}
 
-	to := addressee{click.ID, outbox.Outgoing{URL: click.ResponseURL, Options: slack.ResponseOptions{ReplaceOriginal: true, InChannel: p.Public}}}
+	replace := slack.ResponseOptions{ReplaceOriginal: true, InChannel: stored.Public}
+	to := addressee{click.ID, outbox.Outgoing{URL: click.ResponseURL, Options: replace}}
 	if verb == verbPick {
-		return b.propose(to, p.Choices[i])
+		return b.propose(to, chosen)
 	}
 
-	before := b.CountReplies(ctx, p.Thread)
-	message, result := b.actForTeams(p.Choices[i], click.ChannelID, func() (playbooks.Message, string) { return b.carryOut(click.Click, p.Choices[i]) })
-	if b.CountReplies(ctx, p.Thread) > before { // the incident confirms it right below
+	repliesBefore := b.CountReplies(ctx, stored.Thread)
+	message, result := b.actForTeams(chosen, click.ChannelID, func() (playbooks.Message, string) {
+		return b.carryOut(click.Click, chosen)
+	})
+	if b.CountReplies(ctx, stored.Thread) > repliesBefore { // the incident's own reply confirms it right below
 		to.envelope.Options = slack.ResponseOptions{DeleteOriginal: true}
 	}
 
@@ -137,33 +140,41 @@ func (b *batch) pressProposal(ctx context.Context, click pressed) string {
 	return result
 }
 
-// carryOut does what a button said, unless that has come to mean something else.
+// carryOut does what a button said, unless the incident has changed so that the order would mean something else.
 func (b *batch) carryOut(click slack.Click, wanted directive) (playbooks.Message, string) {
 	by := person{click.UserName, click.UserID}
 	if wanted.Kind.IsLesson() {
 		return b.carryOutOverride(wanted, by)
 	}
-
 	if wanted.Plan != nil {
 		return b.beginPlan(*wanted.Plan, by, b.Now.Add(wanted.For))
 	}
 
 	state, ok := b.Incident(wanted.Incident)
+	isOpen := ok && inspect.IsOpen(state)
+	isLocalSilence := wanted.Kind == order.Silence && len(wanted.Silences) == 0
+
 	switch {
-	case !ok || !inspect.IsOpen(state) || (wanted.Kind == order.Silence && len(wanted.Silences) == 0 && !state.IsAiling()):
+	case !isOpen, isLocalSilence && !state.IsAiling():
 		return card.Sentence("That incident is over or closed by now, so I did nothing."), "closed"
-	case !wanted.Seen.covers(b.chat.readScene(state)), wanted.Kind == order.Silence && len(wanted.Silences) == 0 && !b.chat.Cards.SilencesLocally(state):
-		return card.Sentence("The incident has changed since, so I did nothing. Read its card, and repeat the command if it still holds."), "stale"
+
+	case !wanted.Seen.covers(b.chat.readScene(state)), isLocalSilence && !b.chat.Cards.SilencesLocally(state):
+		return card.Sentence("The incident has changed since, so I did nothing. " +
+			"Read its card, and repeat the command if it still holds."), "stale"
+
 	case !wanted.Kind.Mutes():
 		return b.setOwner(state, wanted.Kind, by)
+
 	case wanted.Kind == order.Silence:
 		end := b.Now.Add(wanted.For)
-		b.orderSilence(state, silenceRequest{id: click.ID, url: click.ResponseURL, by: by.String(), end: end, sets: wanted.Silences})
-		if len(wanted.Silences) > 0 {
-			return by.announce("asked Alertmanager for a silence until " + say.Clock(end) + ". The incident's thread says when it holds."), "ok"
-		}
+		request := silenceRequest{id: click.ID, url: click.ResponseURL, by: by.String(), end: end, sets: wanted.Silences}
+		b.orderSilence(state, request)
 
-		return by.announce("silenced " + b.chat.Cards.NameIncident(state) + " for " + say.Exactly(wanted.For) + "."), "ok"
+		if isLocalSilence {
+			return by.announce("silenced " + b.chat.Cards.NameIncident(state) + " for " + say.Exactly(wanted.For) + "."), "ok"
+		}
+		return by.announce("asked Alertmanager for a silence until " + say.Clock(end) +
+			". The incident's thread says when it holds."), "ok"
 	}
 
 	reason := incident.AsResolved
@@ -175,8 +186,9 @@ func (b *batch) carryOut(click slack.Click, wanted directive) (playbooks.Message
 	return by.announce("closed " + b.chat.Cards.NameIncident(state) + "."), "ok"
 }
 
+// carryOutOverride stores an override for each of a directive's groups or topics.
 func (b *batch) carryOutOverride(wanted directive, by person) (playbooks.Message, string) {
-	if _, problem := b.chat.describeOverride(&wanted); problem != "" { // the configuration may be another by now
+	if _, problem := b.chat.describeOverride(&wanted); problem != "" { // the configuration may have changed since
 		return card.Sentence(problem), "refused"
 	}
 
@@ -185,7 +197,8 @@ func (b *batch) carryOutOverride(wanted directive, by person) (playbooks.Message
 	done := "marked " + names + " as " + say.Job(wanted.Period) + "."
 
 	if wanted.Kind == order.Ignore {
-		override.Until, done = b.Now.Add(wanted.For), "has me ignore "+names+" for "+say.Exactly(wanted.For)+"."
+		override.Until = b.Now.Add(wanted.For)
+		done = "has me ignore " + names + " for " + say.Exactly(wanted.For) + "."
 	}
 	if wanted.Retired {
 		done = "marked " + names + " as retired. I watch it again if it reads after " + say.Clock(b.Now.Add(memory.RetirementGrace)) + "."

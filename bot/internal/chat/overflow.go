@@ -7,23 +7,22 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // In a storm, subjects beyond the bounds on threads share one card. An order for one of them must not reach the others,
 // so that subject gets its own card, and the order waits for its first check.
 
-// waitingOrder is such an order, as its question stores it.
+// waitingOrder is an order that waits for its subject's first check. It is stored in an ask.
 type waitingOrder struct {
 	Command slack.Command `json:"command"`
 	Order   typedOrder    `json:"order"`
 	ReplyID string        `json:"reply_id"`
 }
 
-// splitFromOverflow does that if an order names a subject on such a card, and reports whether it has.
+// splitFromOverflow gives the subject that an order names its own card, if it is on the shared one. It reports whether
+// the order now waits for that card.
 func (b *batch) splitFromOverflow(cmd slack.Command, given typedOrder, to addressee) bool {
 	overflow, alert, found := b.findOnOverflow(cmd.ChannelID, given)
 	if !found {
@@ -52,7 +51,12 @@ func (b *batch) findOnOverflow(channel string, given typedOrder) (_ incident.Sta
 	isNamed := func(alert incident.Alert) bool {
 		cluster := cfg.NameCluster(alert.Cluster)
 		isInCluster := given.Cluster == "" || strings.EqualFold(given.Cluster, cluster)
-		return alert.Firing && given.Name != "" && given.Name == nameInOrders(alert.Subject) && isInCluster && cfg.SpokenOf(cluster, channel)
+		hasName := given.Name != "" && given.Name == nameInOrders(alert.Subject)
+		if !alert.Firing || !hasName {
+			return false
+		}
+
+		return isInCluster && cfg.SpokenOf(cluster, channel)
 	}
 
 	for _, state := range b.listShownIn(channel) {
@@ -64,7 +68,7 @@ func (b *batch) findOnOverflow(channel string, given typedOrder) (_ incident.Sta
 	return incident.State{}, incident.Alert{}, false
 }
 
-// resumeOrder works an order that has waited for its subject's card.
+// resumeOrder handles an order that has waited for its subject's card.
 func (b *batch) resumeOrder(ctx context.Context, ask worker.Ask) {
 	var waiting waitingOrder
 	if err := json.Unmarshal(ask.Order, &waiting); err != nil {
@@ -73,6 +77,6 @@ func (b *batch) resumeOrder(ctx context.Context, ask worker.Ask) {
 	}
 
 	cmd := waiting.Command
-	to := addressee{id: waiting.ReplyID, envelope: outbox.ReplyTo(cmd.ResponseURL, cmd.ChannelID, cmd.ThreadTS, playbooks.Message{})}
+	to := addressee{id: waiting.ReplyID, envelope: envelopeFor(cmd)}
 	b.takeOrderForCard(ctx, cmd, waiting.Order, to)
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// showPeriod tells the incidents of a past span, and what groups went through in it.
+// showPeriod lists the incidents of a past span, and what groups went through in it.
 func (b *batch) showPeriod(ctx context.Context, asked typed, query slack.Query) string {
 	cmd := asked.Command
 	reading := *asked.Intent
@@ -36,7 +36,8 @@ func (b *batch) showPeriod(ctx context.Context, asked typed, query slack.Query) 
 		b.chat.Log.Error("what groups did could not be read", "command_id", cmd.ID, "error", err)
 	}
 
-	episodes = slices.DeleteFunc(b.chat.Config().DropHiddenEpisodes(episodes, cmd.ChannelID), func(episode ledger.Episode) bool { return episode.From.After(reading.Past.To) })
+	episodes = b.chat.Config().DropHiddenEpisodes(episodes, cmd.ChannelID)
+	episodes = slices.DeleteFunc(episodes, func(episode ledger.Episode) bool { return episode.From.After(reading.Past.To) })
 	title := say.Upper(describeTarget(target)) + ": " + playbooks.Count(len(found), "incident")
 	var offers []offer
 
@@ -56,7 +57,7 @@ func (b *batch) showPeriod(ctx context.Context, asked typed, query slack.Query) 
 	}
 
 	message := playbooks.Message{
-		Text: playbooks.Clean(title, card.MaxName) + ", " + reading.Past.Words, Title: playbooks.Rich{{Text: playbooks.Clean(title, card.MaxName), Style: playbooks.Bold}},
+		Text: cleanName(title) + ", " + reading.Past.Words, Title: boldText(cleanName(title)),
 		Subject: playbooks.T(reading.Understood()), Summary: b.describeGap(*reading.Past), Details: b.listDetails(ctx, target, found, episodes),
 	}
 
@@ -72,41 +73,52 @@ func offerOthers(reading intent.Intent, verb intent.Verb) (offers []offer) {
 	return offers
 }
 
-// listIncidents lists those of a target, newest first: all, or those that reach into a period.
-func (b *batch) listIncidents(ctx context.Context, target diagnose.Target, p *intent.Period, channel string) ([]past.Summary, error) {
-	q := past.Query{Cluster: target.Cluster}
+// listIncidents lists a target's incidents, newest first: those that reach into a period, or without one the latest.
+func (b *batch) listIncidents(ctx context.Context, target diagnose.Target, period *intent.Period, channel string) ([]past.Summary, error) {
+	search := past.Query{Cluster: target.Cluster}
 	if !target.IsCluster() {
-		q.Subject = inspect.SubjectOf(target)
+		search.Subject = inspect.SubjectOf(target)
 	}
 
-	if p == nil {
-		q.Most = maxHistory
-		return b.listPastIncidents(ctx, q, channel)
+	if period == nil {
+		search.Most = maxHistory
+		return b.listPastIncidents(ctx, search, channel)
 	}
 
-	q.Since = p.From
-	for _, state := range b.ListOpen() { // the store finds by the last change, and an open incident may have had none since
-		if state.Phase != incident.Resolved && state.Since.Before(q.Since) {
-			q.Since = state.Since
+	// The store finds incidents by their last change, and an open one may have had none since the period began.
+	search.Since = period.From
+	for _, state := range b.ListOpen() {
+		if state.Phase != incident.Resolved && state.Since.Before(search.Since) {
+			search.Since = state.Since
 		}
 	}
 
-	found, err := b.listPastIncidents(ctx, q, channel)
-	return slices.DeleteFunc(found, func(summary past.Summary) bool {
-		return summary.Began.After(p.To) || (!summary.Ended.IsZero() && summary.Ended.Before(p.From))
-	}), err
+	found, err := b.listPastIncidents(ctx, search, channel)
+	found = slices.DeleteFunc(found, func(summary past.Summary) bool {
+		endedBefore := !summary.Ended.IsZero() && summary.Ended.Before(period.From)
+		return summary.Began.After(period.To) || endedBefore
+	})
+
+	return found, err
 }
 
 // describeGap says for which part of a period the record may be incomplete.
-func (b *batch) describeGap(p intent.Period) playbooks.Rich {
-	var r playbooks.Rich
-	if oldest := b.Now.Add(-b.chat.Config().Retention); p.From.Before(oldest) {
-		r = playbooks.Rich{{Text: fmt.Sprintf("I keep incidents for %s, so I can't say what happened before ", say.Ago(b.chat.Config().Retention))}, card.Dated(oldest), {Text: ". "}}
+func (b *batch) describeGap(period intent.Period) playbooks.Rich {
+	var gap playbooks.Rich
+
+	retention := b.chat.Config().Retention
+	if oldest := b.Now.Add(-retention); period.From.Before(oldest) {
+		text := fmt.Sprintf("I keep incidents for %s, so I can't say what happened before ", say.Ago(retention))
+		gap = playbooks.Rich{{Text: text}, card.Dated(oldest), {Text: ". "}}
 	}
 
-	if p.From.Before(b.chat.Started) {
-		r = append(r, playbooks.Span{Text: "I was last started at "}, card.Dated(b.chat.Started), playbooks.Span{Text: ", and know nothing of times when I wasn't running."})
+	if period.From.Before(b.chat.Started) {
+		gap = append(gap,
+			playbooks.Span{Text: "I was last started at "},
+			card.Dated(b.chat.Started),
+			playbooks.Span{Text: ", and know nothing of times when I wasn't running."},
+		)
 	}
 
-	return r
+	return gap
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// maxPlans bounds those of all clusters: each open incident holds its cluster's.
+// maxPlans limits the plans of all clusters together, because each open incident holds a copy of its cluster's.
 const maxPlans = 50
 
 // beginPlan stores a plan, and returns the answer with the result for the metric.
@@ -26,7 +26,11 @@ func (b *batch) beginPlan(plan ledger.Plan, by person, until time.Time) (playboo
 		return card.Sentence(fmt.Sprintf("I keep %d plans at most, so I did nothing. Undo one in /kafka-diagnose list, or use a pattern such as billing-*.", maxPlans)), "refused"
 	}
 
-	plan.ID, plan.By, plan.ByID, plan.At, plan.Until = b.chat.NewID(), by.String(), by.id, b.Now, until
+	plan.ID = b.chat.NewID()
+	plan.By = by.String()
+	plan.ByID = by.id
+	plan.At = b.Now
+	plan.Until = until
 	pages := b.warnOfResolvedPages(directive{Plan: &plan, From: plan.Channel})
 
 	if err := b.AddPlan(plan); err != nil {
@@ -46,24 +50,54 @@ func describePlanned(plan ledger.Plan) playbooks.Rich {
 	return playbooks.Rich{{Text: words + " until "}, card.Dated(plan.Until), {Text: ", said "}, playbooks.Somebody(plan.By, plan.ByID), {Text: " at "}, card.Dated(plan.At), {Text: "."}}
 }
 
-// noteExpected says in an answer that its leading trouble is planned or retired, so that nobody undoes a colleague's work.
-func (b *batch) noteExpected(message *playbooks.Message, view playbooks.View, lessons map[routing.Ref]memory.Lesson, channel string) {
-	if view.Diagnosis == nil || !view.PlannedUntil.IsZero() || len(message.Next) == 0 || !playbooks.Urgency(view.Diagnosis.Primary()).Exceeds(diagnose.UrgencyUnknown) {
+// noteExpected adds to an answer that its leading trouble is planned or retired, so that nobody undoes a colleague's work.
+func (b *batch) noteExpected(message *playbooks.Message, view playbooks.View, overrides map[routing.Ref]memory.Lesson, channel string) {
+	if view.Diagnosis == nil || !view.PlannedUntil.IsZero() || len(message.Next) == 0 {
 		return
 	}
 
-	of := subjects.Parse(view.Diagnosis.Primary().Subject)
-	if override := lessons[routing.Ref{Cluster: view.Target.Cluster, Group: of.Name}]; override.Retired && of.Kind == subjects.Group && !b.chat.Config().HidesSubject(override.Cluster, override.Ref().Subject(), channel) {
-		message.Summary = slices.Concat(message.Summary, playbooks.T(" "+playbooks.Clean(override.By, card.MaxName)+" has marked "+b.chat.Cards.NameGroup(override.Ref())+" as retired: ask before you start it."))
+	lead := view.Diagnosis.Primary()
+	if !playbooks.Urgency(lead).Exceeds(diagnose.UrgencyUnknown) {
+		return
+	}
+
+	subject := subjects.Parse(lead.Subject)
+	override := overrides[routing.Ref{Cluster: view.Target.Cluster, Group: subject.Name}]
+	isRetired := override.Retired && subject.Kind == subjects.Group
+
+	if isRetired && !b.chat.Config().HidesSubject(override.Cluster, override.Ref().Subject(), channel) {
+		note := " " + cleanName(override.By) + " has marked " + b.chat.Cards.NameGroup(override.Ref()) +
+			" as retired: ask before you start it."
+		message.Summary = slices.Concat(message.Summary, playbooks.T(note))
 		return
 	}
 
 	for _, plan := range b.ListPlans() {
-		isOfBroker := plan.Whole || slices.ContainsFunc(plan.Brokers, func(id int32) bool { return incident.Broker(id).Name == of.Name })
-		covers := (of.Kind == subjects.Group && plan.CoversGroup(of.Name)) || (of.Kind == subjects.Topic && plan.CoversTopic(of.Name)) || (of.Kind == subjects.Broker && isOfBroker)
-		if covers && plan.Cluster == view.Target.Cluster && plan.Until.After(b.Now) && b.refusePrivate(directive{Plan: &plan}, channel) == "" {
-			message.Summary = slices.Concat(message.Summary, playbooks.Rich{{Text: " " + playbooks.Clean(plan.By, card.MaxName) + " has planned work on " + b.chat.Cards.NamePlanned(plan) + " until "}, card.Dated(plan.Until), {Text: ": ask before you change that."}})
-			return
+		applies := planCovers(plan, subject) && plan.Cluster == view.Target.Cluster && plan.Until.After(b.Now)
+		if !applies || b.refusePrivate(directive{Plan: &plan}, channel) != "" {
+			continue
 		}
+
+		message.Summary = slices.Concat(message.Summary, playbooks.Rich{
+			{Text: " " + cleanName(plan.By) + " has planned work on " + b.chat.Cards.NamePlanned(plan) + " until "},
+			card.Dated(plan.Until),
+			{Text: ": ask before you change that."},
+		})
+		return
+	}
+}
+
+// planCovers reports whether a plan covers a group, a topic or a broker.
+func planCovers(plan ledger.Plan, subject subjects.Subject) bool {
+	switch subject.Kind {
+	case subjects.Group:
+		return plan.CoversGroup(subject.Name)
+	case subjects.Topic:
+		return plan.CoversTopic(subject.Name)
+	case subjects.Broker:
+		isSubject := func(id int32) bool { return incident.Broker(id).Name == subject.Name }
+		return plan.Whole || slices.ContainsFunc(plan.Brokers, isSubject)
+	default:
+		return false
 	}
 }

@@ -18,10 +18,12 @@ import (
 
 // findNamedIncident returns the id of a kept incident that stands among a command's first words, else "".
 func (b *batch) findNamedIncident(ctx context.Context, cmd slack.Command) string {
-	const most = 10
+	const wordsTried = 10
+
 	words := strings.Fields(strings.ToLower(cmd.Plain()))
-	for _, w := range words[:min(len(words), most)] {
-		if state, ok := b.chat.ReadIncident(ctx, strings.Trim(w, "`\"“”.,?!")); ok && b.chat.Config().IsSpokenOf(state, cmd.ChannelID) {
+	for _, word := range words[:min(len(words), wordsTried)] {
+		id := strings.Trim(word, "`\"“”.,?!")
+		if state, ok := b.chat.ReadIncident(ctx, id); ok && b.chat.Config().IsSpokenOf(state, cmd.ChannelID) {
 			return state.ID
 		}
 	}
@@ -29,8 +31,8 @@ func (b *batch) findNamedIncident(ctx context.Context, cmd slack.Command) string
 	return ""
 }
 
-// choosePostmortem gives that of the incident that is named, of the thread's, or of a subject's
-// newest. Of a whole cluster the person chooses.
+// choosePostmortem gives the postmortem of the incident that is named, of the thread's incident, or of a subject's
+// newest. For a whole cluster, the person gets a choice of incidents.
 func (b *batch) choosePostmortem(ctx context.Context, asked typed, query slack.Query) string {
 	cmd := asked.Command
 	reading := asked.Intent
@@ -43,7 +45,8 @@ func (b *batch) choosePostmortem(ctx context.Context, asked typed, query slack.Q
 	}
 
 	target := diagnose.Target{Group: query.Group, Topic: query.Topic, Broker: toBrokerID(query.Broker)}
-	if here, ok := b.findThreadIncident(ctx, cmd, slack.Query{}); ok && target.IsCluster() && reading.Past == nil && reading.Refused == "" {
+	namesNothing := target.IsCluster() && reading.Past == nil && reading.Refused == ""
+	if here, inThread := b.findThreadIncident(ctx, cmd, slack.Query{}); inThread && namesNothing {
 		return b.givePostmortem(ctx, cmd, here.ID)
 	}
 
@@ -70,7 +73,8 @@ func (b *batch) choosePostmortem(ctx context.Context, asked typed, query slack.Q
 			what = "“" + reading.Unknown + "”, and of none about a group of that name"
 		}
 
-		message := card.Sentence(fmt.Sprintf("I know of no incident %s. I keep them for %s.", playbooks.Clean(what, card.MaxName), say.Ago(b.chat.Config().Retention)))
+		retention := say.Ago(b.chat.Config().Retention)
+		message := card.Sentence(fmt.Sprintf("I know of no incident %s. I keep them for %s.", cleanName(what), retention))
 		message.Subject = asked.describeReading()
 		b.reply(cmd, message)
 
@@ -81,7 +85,8 @@ func (b *batch) choosePostmortem(ctx context.Context, asked typed, query slack.Q
 
 	var offers []offer
 	for _, summary := range found[:min(len(found), maxChoices)] {
-		offers = append(offers, offer{Label: summary.Began.UTC().Format("2 Jan 15:04 UTC") + " " + summary.Subject, Postmortem: summary.ID})
+		label := summary.Began.UTC().Format("2 Jan 15:04 UTC") + " " + summary.Subject
+		offers = append(offers, offer{Label: label, Postmortem: summary.ID})
 	}
 
 	b.reply(cmd, b.addOffers(card.Sentence("Of which incident? These are the newest."), cmd, offers...))
@@ -93,53 +98,67 @@ func (b *batch) choosePostmortem(ctx context.Context, asked typed, query slack.Q
 func (b *batch) findOnlyIncident(ctx context.Context, reading intent.Intent, channel string) (id string, ok bool) {
 	for _, target := range reading.Fits {
 		found, err := b.listIncidents(ctx, target, reading.Past, channel)
-		switch {
-		case err != nil, target.IsCluster(), len(found) > 0 && id != "" && found[0].ID != id:
+		if err != nil || target.IsCluster() {
 			return "", false
-		case len(found) > 0:
-			id = found[0].ID
 		}
+		if len(found) == 0 {
+			continue
+		}
+
+		newest := found[0].ID
+		if id != "" && newest != id {
+			return "", false
+		}
+		id = newest
 	}
 
 	return id, id != ""
 }
 
-// givePostmortem has it uploaded beside the worker, which must not wait for Slack. A mention gets it
-// in its own thread. A file can't be private, so the command gets a link to the incident's thread.
+// givePostmortem has a postmortem uploaded outside the worker, which must not wait for Slack. A mention gets the file
+// in its own thread. A file can't be private, so for a slash command it goes into the incident's thread, and the
+// answer links to that.
 func (b *batch) givePostmortem(ctx context.Context, cmd slack.Command, id string) string {
-	s, link := b.chat, b.LinkTo(ctx, id)
-	asked := fileRequest{action: playbooks.ActionPostmortem, incident: id, user: cmd.UserID, channel: cmd.ChannelID}
+	ch := b.chat
+	link := b.LinkTo(ctx, id)
+
+	request := fileRequest{action: playbooks.ActionPostmortem, incident: id, user: cmd.UserID, channel: cmd.ChannelID}
 	if cmd.ResponseURL == "" {
-		asked.thread = cmd.ThreadTS
+		request.thread = cmd.ThreadTS
 	}
 
 	b.AfterCommit(func() {
-		s.Loops.Go(func(ctx context.Context) {
-			problem := s.refuseCommand(ctx, cmd, findButton(asked.action, "").right)
-			if problem == "" {
-				problem, _ = s.sendFiles(ctx, asked)
-			}
-
-			message := card.Sentence(problem)
-			switch {
-			case problem != "":
-			case asked.thread != "":
-				return
-			default:
-				message = card.Sentence("The postmortem of incident " + id + " is in its thread.")
-				message.Summary = playbooks.Rich{{Text: "The postmortem of incident " + id + " is in "}, {Text: "its thread", URL: link}, {Text: "."}}
-			}
-
-			s.Outbox.AnswerNow(ctx, cmd.ID, outbox.ReplyTo(cmd.ResponseURL, cmd.ChannelID, cmd.ThreadTS, message))
-		})
+		ch.Loops.Go(func(ctx context.Context) { ch.uploadPostmortem(ctx, cmd, request, link) })
 	})
 
 	return "ok"
 }
 
-// draftPostmortem writes the export's postmortem.md by somebody's clock.
+// uploadPostmortem uploads the file, and tells the person where it is or why that failed.
+func (ch *Chat) uploadPostmortem(ctx context.Context, cmd slack.Command, request fileRequest, threadLink string) {
+	problem := ch.refuseCommand(ctx, cmd, findButton(request.action, "").right)
+	if problem == "" {
+		problem, _ = ch.sendFiles(ctx, request)
+	}
+
+	var message playbooks.Message
+	switch {
+	case problem != "":
+		message = card.Sentence(problem)
+	case request.thread != "":
+		return // the file itself is the answer
+	default:
+		opening := "The postmortem of incident " + request.incident + " is in "
+		message = card.Sentence(opening + "its thread.")
+		message.Summary = playbooks.Rich{{Text: opening}, {Text: "its thread", URL: threadLink}, {Text: "."}}
+	}
+
+	ch.Outbox.AnswerNow(ctx, cmd.ID, outbox.ReplyTo(cmd.ResponseURL, cmd.ChannelID, cmd.ThreadTS, message))
+}
+
+// draftPostmortem returns the same draft as the export's postmortem.md, with times in the user's time zone.
 func (ch *Chat) draftPostmortem(ctx context.Context, id, user string) ([]slack.Upload, error) {
-	r, ok, err := past.Read(ctx, ch.Store, id, ch.Now())
+	record, ok, err := past.Read(ctx, ch.Store, id, ch.Now())
 	if err != nil {
 		return nil, err
 	}
@@ -148,5 +167,6 @@ func (ch *Chat) draftPostmortem(ctx context.Context, id, user string) ([]slack.U
 		return nil, fmt.Errorf("reading incident %s: it isn't kept", id)
 	}
 
-	return []slack.Upload{{Name: "postmortem-" + id + ".md", Body: postmortem.Draft(r, ch.Config().Playbooks, ch.findZone(ctx, user))}}, nil
+	draft := postmortem.Draft(record, ch.Config().Playbooks, ch.findZone(ctx, user))
+	return []slack.Upload{{Name: "postmortem-" + id + ".md", Body: draft}}, nil
 }

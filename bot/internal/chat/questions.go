@@ -15,13 +15,14 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// takeThreadMessage answers the questions about the incident in whose thread they stand, and returns
-// the kind of the first. named are subjects that the text is known to name.
+// takeThreadMessage answers the questions in a message in an incident's thread, and keeps what else it says as a note.
+// It returns the kind of the first question. named are subjects that the text is known to name.
 func (b *batch) takeThreadMessage(ctx context.Context, cmd slack.Command, state incident.State, named ...incident.Subject) question.Kind {
 	known := b.readBackground(ctx, state)
-	read := question.Read(cmd.Text, describeThread(b.chat.Cards.View(state), known, named))
-	kind := question.Kind("none")
+	thread := describeThread(b.chat.Cards.View(state), known, named)
+	read := question.Read(cmd.Text, thread)
 
+	kind := question.Kind("none")
 	switch {
 	case len(read.Sure) > 0:
 		kind = read.Sure[0].Kind
@@ -32,9 +33,11 @@ func (b *batch) takeThreadMessage(ctx context.Context, cmd slack.Command, state 
 		b.offerToAcknowledge(cmd, state)
 	}
 
-	if now, open := b.Incident(state.ID); read.TellsMore && open { // an answer may have changed it
-		b.answerRemark(cmd, now, read)
-	} else if read.TellsMore {
+	if current, open := b.Incident(state.ID); open { // an answer may have changed the incident
+		state = current
+	}
+
+	if read.TellsMore {
 		b.answerRemark(cmd, state, read)
 	} else if len(read.Nearest) > 0 {
 		b.offerQuestions(cmd, read.Nearest)
@@ -43,7 +46,7 @@ func (b *batch) takeThreadMessage(ctx context.Context, cmd slack.Command, state 
 	return kind
 }
 
-// checkFreshFor is how long a check answers questions.
+// checkFreshFor is how long a check is recent enough to answer questions from.
 const checkFreshFor = time.Minute
 
 // answerInThread answers from the incident's card, after a new check unless the last one is current.
@@ -124,7 +127,8 @@ func (b *batch) readBackground(ctx context.Context, state incident.State) playbo
 		known.Earlier = append(known.Earlier, verdict.Class)
 	}
 
-	for _, open := range b.chat.listOpenIncidents(ctx, b.listShownIn(b.chat.Config().ChannelOf(state)), diagnose.Target{Cluster: state.Cluster}, nil) {
+	shown := b.listShownIn(b.chat.Config().ChannelOf(state))
+	for _, open := range b.chat.listOpenIncidents(ctx, shown, diagnose.Target{Cluster: state.Cluster}, nil) {
 		if other, ok := b.Incident(open.ID); ok && open.ID != state.ID {
 			for _, subject := range slices.Concat(other.Subjects, other.Joined) {
 				known.Others[subject.String()] = open
@@ -135,72 +139,72 @@ func (b *batch) readBackground(ctx context.Context, state incident.State) playbo
 	return known
 }
 
-// describeThread lists the names that a question may hold, the incident's own first.
+// describeThread lists the names that a question in a thread may hold, the incident's own first.
 func describeThread(view playbooks.View, known playbooks.Background, named []incident.Subject) question.Thread {
-	all := slices.Clone(known.Explained)
+	names := slices.Clone(known.Explained)
 	if diagnosis := view.Diagnosis; diagnosis != nil {
 		finding := diagnosis.Primary()
-		all = slices.Insert(all, 0, finding.Subject)
+		names = slices.Insert(names, 0, finding.Subject)
 		for _, health := range diagnosis.Health {
-			all = append(all, health.Subject)
+			names = append(names, health.Subject)
 		}
 
-		for _, t := range finding.Touched {
-			all = append(all, t.Subject)
+		for _, touched := range finding.Touched {
+			names = append(names, touched.Subject)
 		}
 
 		for _, group := range diagnosis.Blast.Groups {
-			all = append(all, "group "+group)
+			names = append(names, "group "+group)
 		}
 
 		for _, topic := range diagnosis.Blast.Topics {
-			all = append(all, "topic "+topic)
+			names = append(names, "topic "+topic)
 		}
 
 		for _, name := range []string{"who", "client", "pod"} {
 			if consumer, ok := finding.Fact(name); ok {
-				all = append(all, "instance "+consumer.Text)
+				names = append(names, "instance "+consumer.Text)
 			}
 		}
 	}
 
 	for subject := range known.Others {
-		all = append(all, subject)
+		names = append(names, subject)
 	}
 
 	for _, x := range named {
-		all = append(all, x.String())
+		names = append(names, x.String())
 	}
 
-	var t question.Thread
-	for _, subject := range all {
-		if s := subjects.Parse(subject); s.Kind != subjects.Cluster && s.Name != "" {
-			t.Names = append(t.Names, s)
+	var thread question.Thread
+	for _, subject := range names {
+		if parsed := subjects.Parse(subject); parsed.Kind != subjects.Cluster && parsed.Name != "" {
+			thread.Names = append(thread.Names, parsed)
 		}
 	}
 
-	if len(all) > 0 {
-		t.About = subjects.Parse(all[0])
+	if len(names) > 0 {
+		thread.About = subjects.Parse(names[0])
 	}
 
-	return t
+	return thread
 }
 
-// readTimeline is the incident's timeline in lines, each with its time.
+// readTimeline returns an incident's timeline in lines, each with its time.
 func (b *batch) readTimeline(ctx context.Context, state incident.State) []playbooks.Rich {
 	timeline, err := past.Timeline(ctx, b.chat.Store, state.ID)
 	if err != nil {
 		b.chat.Log.Error("what has happened could not be read", "incident_id", state.ID, "error", err)
 	}
 
-	var out []playbooks.Rich
-	for _, l := range (past.Record{Story: timeline}).Lines() {
-		words := playbooks.Clean(l.Words, card.MaxLine)
-		if l.Who != "" {
-			words = playbooks.Clean(l.Who, card.MaxName) + ": " + words
+	var lines []playbooks.Rich
+	for _, entry := range (past.Record{Story: timeline}).Lines() {
+		words := playbooks.Clean(entry.Words, card.MaxLine)
+		if entry.Who != "" {
+			words = cleanName(entry.Who) + ": " + words
 		}
-		out = append(out, playbooks.Rich{{Time: l.At}, {Text: " " + words}})
+		lines = append(lines, playbooks.Rich{{Time: entry.At}, {Text: " " + words}})
 	}
 
-	return out
+	return lines
 }

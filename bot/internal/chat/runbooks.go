@@ -33,10 +33,11 @@ func (b *batch) showPlaybook(ctx context.Context, asked typed, query slack.Query
 
 	switch {
 	case len(found.Classes) == 1:
-		r, _ := set.Runbook(found.Classes[0])
-		message := r.Message(b.Now)
+		runbook, _ := set.Runbook(found.Classes[0])
+		message := runbook.Message(b.Now)
 		if meaning := found.Introduce(set); len(meaning) > 0 {
-			message.Summary, message.Before = slices.Concat(playbooks.T(playbooks.Clean(found.Term, card.MaxName)+": "), meaning), message.Summary
+			message.Before = message.Summary
+			message.Summary = slices.Concat(playbooks.T(cleanName(found.Term)+": "), meaning)
 		}
 
 		b.reply(cmd, message)
@@ -55,7 +56,7 @@ func (b *batch) askWhichPlaybook(cmd slack.Command, words string, inThread bool)
 	title := "Which playbook?"
 	problem := ""
 	if words != "" {
-		title = "There is no playbook for “" + playbooks.Clean(words, card.MaxName) + "”"
+		title = "There is no playbook for “" + cleanName(words) + "”"
 	} else if inThread {
 		problem = "This incident has no steps yet. "
 	}
@@ -69,11 +70,11 @@ func (b *batch) askWhichPlaybook(cmd slack.Command, words string, inThread bool)
 
 	message := card.Sentence(problem + "Say what you see: an error code, an alert's name or a setting. The main causes are " + say.List(names) + ".")
 	message.Text = say.Sentence(title) + " " + message.Text
-	message.Title = playbooks.Rich{{Text: title, Style: playbooks.Bold}}
-	var codes []string
+	message.Title = boldText(title)
 
-	for _, p := range b.chat.Config().Playbooks.List() {
-		codes = append(codes, string(p.Class))
+	var codes []string
+	for _, playbook := range b.chat.Config().Playbooks.List() {
+		codes = append(codes, string(playbook.Class))
 	}
 
 	all := playbooks.Detail{Title: "All playbooks"}

@@ -3,10 +3,8 @@ package chat
 import (
 	"context"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/check"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/internal/secret"
@@ -15,24 +13,23 @@ import (
 // shared is a message whose log lines are to be judged, as it waits in the inbox.
 type shared struct {
 	slack.Shortcut
-	// CheckRefusal is that of [batch].
+	// CheckRefusal is why the author may not have an incident checked; see [batch].
 	CheckRefusal string `json:"check_refusal,omitempty"`
 }
 
-// storeShortcut stores such a message.
+// storeShortcut puts a message whose log lines are to be judged into the inbox.
 func (ch *Chat) storeShortcut(ctx context.Context, shortcut slack.Shortcut) error {
 	from := slack.Command{UserID: shortcut.UserID, ChannelID: shortcut.ChannelID, ThreadTS: shortcut.ThreadTS}
 	return ch.Inbox.Append(ctx, inbox.Shortcut, shared{shortcut, ch.refuseCheckInThread(ctx, from)})
 }
 
-// OnShortcut stores the wish to have a message's log lines judged. When it cannot, the
-// person is told at once.
+// OnShortcut stores a request to judge a message's log lines. When it cannot, the person is told at once.
 func (ch *Chat) OnShortcut(ctx context.Context, shortcut slack.Shortcut) {
 	shortcut.Text = secret.Mask(shortcut.Text)
 
 	if err := ch.storeShortcut(ctx, shortcut); err != nil {
 		ch.Log.Error("shortcut not kept", "shortcut_id", shortcut.ID, "error", err)
-		ch.Outbox.AnswerNow(ctx, shortcut.ID, outbox.Outgoing{URL: shortcut.ResponseURL, Message: card.Sentence(notStored)})
+		ch.tellNow(ctx, shortcut.ID, shortcut.ResponseURL, notStored)
 	}
 }
 

@@ -55,8 +55,8 @@ func (ch *Chat) buildSilenceForm(ctx context.Context, state incident.State, user
 	}, ""
 }
 
-// planSilence words what a silence of an incident would do, and returns its matchers, none if only the bot keeps it.
-// There are no words where there is nothing to silence.
+// planSilence words what a silence of an incident would do, and returns its matchers. There are no matchers if only
+// the bot keeps the silence, and no words if there is nothing to silence.
 func (ch *Chat) planSilence(state incident.State) ([]playbooks.Rich, []card.Matchers) {
 	if ch.Cards.SilencesLocally(state) {
 		return []playbooks.Rich{playbooks.T("I will mention nobody about this incident, unless there is a new outage. The card stays up to date.")}, nil
@@ -70,11 +70,11 @@ func (ch *Chat) planSilence(state incident.State) ([]playbooks.Rich, []card.Matc
 	text := []playbooks.Rich{playbooks.T("Alertmanager will keep quiet about alerts with these labels, and about no others:")}
 	for _, set := range sets {
 		var line playbooks.Rich
-		for i, m := range set {
+		for i, matcher := range set {
 			if i > 0 {
 				line = append(line, playbooks.Span{Text: " "})
 			}
-			line = append(line, playbooks.Span{Text: m.String(), Style: playbooks.Code})
+			line = append(line, playbooks.Span{Text: matcher.String(), Style: playbooks.Code})
 		}
 
 		text = append(text, line)
@@ -90,14 +90,14 @@ func (ch *Chat) planSilence(state incident.State) ([]playbooks.Rich, []card.Matc
 // morningHour is when a silence for the night ends.
 const morningHour = 9
 
-// listSilencePeriods are the choices; the last one ends on a morning where the person lives.
+// listSilencePeriods lists the lengths of a silence. The last one ends on a morning in the user's time zone.
 func (ch *Chat) listSilencePeriods(ctx context.Context, user string) []slack.Option {
 	zone := time.UTC
-	name := " UTC"
-	if z, ok := ch.People.(Zoned); ok {
-		if there, err := z.Zone(ctx, user); err == nil {
-			zone = there
-			name = ""
+	zoneSuffix := " UTC"
+	if people, ok := ch.People.(Zoned); ok {
+		if userZone, err := people.Zone(ctx, user); err == nil {
+			zone = userZone
+			zoneSuffix = ""
 		}
 	}
 
@@ -109,7 +109,7 @@ func (ch *Chat) listSilencePeriods(ctx context.Context, user string) []slack.Opt
 
 	return []slack.Option{
 		{Value: "30m", Label: "30 minutes"}, {Value: "1h", Label: "1 hour"}, {Value: longestFixedSilence.String(), Label: "4 hours"},
-		{Value: strconv.FormatInt(end.Unix(), 10), Label: "Until " + end.Format("Monday 15:04") + name},
+		{Value: strconv.FormatInt(end.Unix(), 10), Label: "Until " + end.Format("Monday 15:04") + zoneSuffix},
 	}
 }
 
@@ -119,16 +119,16 @@ const longestFixedSilence = 4 * time.Hour
 // maxSilence is the longest silence that the bot makes.
 const maxSilence = 48 * time.Hour
 
-// silenceEnd reads a choice.
+// silenceEnd returns when a chosen period ends. The choice is a duration, or a Unix time.
 func silenceEnd(choice string, now time.Time) (time.Time, error) {
 	end := now
-	if d, err := time.ParseDuration(choice); err == nil {
-		end = now.Add(d)
+	if length, err := time.ParseDuration(choice); err == nil {
+		end = now.Add(length)
 	} else if at, err := strconv.ParseInt(choice, 10, 64); err == nil {
 		end = time.Unix(at, 0).UTC()
 	}
 
-	if d := end.Sub(now); d <= 0 || d > maxSilence {
+	if length := end.Sub(now); length <= 0 || length > maxSilence {
 		return end, errors.New("a silence has to end within two days from now")
 	}
 
@@ -175,32 +175,32 @@ func (b *batch) orderSilence(state incident.State, request silenceRequest) {
 		return
 	}
 
-	order := check.SilenceOrder{Form: request.id, URL: request.url}
+	silenceOrder := check.SilenceOrder{Form: request.id, URL: request.url}
 	for _, set := range request.sets {
-		order.Silences = append(order.Silences, alertmanager.Silence{
+		silenceOrder.Silences = append(silenceOrder.Silences, alertmanager.Silence{
 			Matchers: set, Ends: request.end, By: request.by, Comment: cmp.Or(request.comment, "Silenced from Slack") + " " + alertmanager.MarkSilence(state.ID),
 		})
 	}
 
-	b.AddJob(check.Job{ID: "silence " + request.id, Purpose: check.PurposeSilence, Incident: state.ID, Silence: &order})
+	b.AddJob(check.Job{ID: "silence " + request.id, Purpose: check.PurposeSilence, Incident: state.ID, Silence: &silenceOrder})
 }
 
-// takeSilenceResult takes in what became of silences.
-func (b *batch) takeSilenceResult(e check.Silenced) {
-	all := e.Order.Silences
-	state, ok := b.Incident(e.Incident)
-	if ok && e.Made > 0 {
-		b.Step(state, incident.SilencePosted{By: all[0].By, Until: all[0].Ends})
+// takeSilenceResult records the silences that Alertmanager has made, and tells the person if any failed.
+func (b *batch) takeSilenceResult(result check.Silenced) {
+	silences := result.Order.Silences
+	state, ok := b.Incident(result.Incident)
+	if ok && result.Made > 0 {
+		b.Step(state, incident.SilencePosted{By: silences[0].By, Until: silences[0].Ends})
 	}
 
-	if e.Trouble == "" {
+	if result.Trouble == "" {
 		return
 	}
 
-	text := "Nothing was silenced. " + e.Trouble
-	if e.Made > 0 {
-		text = fmt.Sprintf("Only %d of %d silences were made. %s", e.Made, len(all), e.Trouble)
+	text := "Nothing was silenced. " + result.Trouble
+	if result.Made > 0 {
+		text = fmt.Sprintf("Only %d of %d silences were made. %s", result.Made, len(silences), result.Trouble)
 	}
 
-	b.tell(e.Order.Form+" trouble", e.Order.URL, text)
+	b.tell(result.Order.Form+" trouble", result.Order.URL, text)
 }

@@ -19,7 +19,7 @@ func (b *batch) statusMessage(channel string) playbooks.Message {
 	lines := []playbooks.Rich{
 		playbooks.T(fmt.Sprintf("up for %s", b.Now.Sub(b.chat.Started).Round(time.Second))),
 		playbooks.T(fmt.Sprintf("open incidents: %d", len(b.listByUrgency(channel)))),
-		// This question is one of those that wait.
+		// The status command is itself still in the inbox, and isn't counted.
 		playbooks.T(fmt.Sprintf("events waiting: %d", max(0, b.chat.Store.Waiting()-1))),
 	}
 
@@ -27,7 +27,8 @@ func (b *batch) statusMessage(channel string) playbooks.Message {
 		lines = append(lines, playbooks.T(fmt.Sprintf("messages waiting: %d", out.Rows)))
 	}
 
-	for _, line := range b.chat.Relay.DescribeCoverage(func(r relay.Report) bool { return b.chat.Config().SpokenOf(r.Cluster, channel) }) {
+	isShown := func(report relay.Report) bool { return b.chat.Config().SpokenOf(report.Cluster, channel) }
+	for _, line := range b.chat.Relay.DescribeCoverage(isShown) {
 		lines = append(lines, playbooks.T(line))
 	}
 
@@ -35,5 +36,5 @@ func (b *batch) statusMessage(channel string) playbooks.Message {
 		lines = append(lines, playbooks.T("commands and buttons: not connected"))
 	}
 
-	return playbooks.Message{Text: "I am up.", Title: playbooks.Rich{{Text: "I am up", Style: playbooks.Bold}}, Details: []playbooks.Detail{{Title: "Status", Lines: lines}}}
+	return playbooks.Message{Text: "I am up.", Title: boldText("I am up"), Details: []playbooks.Detail{{Title: "Status", Lines: lines}}}
 }

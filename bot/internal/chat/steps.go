@@ -13,11 +13,13 @@ import (
 
 // markStep marks the step that the button was made for as done, skipped or answered.
 func (b *batch) markStep(state incident.State, click slack.Click) string {
-	_, made, _ := strings.Cut(click.Value, ".")
-	made, shown, _ := strings.Cut(made, ".") // cards of earlier releases name no step
+	// The value is INCIDENT.COUNT.STEP. COUNT is how many steps were done when the button was made. Cards of earlier
+	// releases name no step.
+	_, rest, _ := strings.Cut(click.Value, ".")
+	number, shown, _ := strings.Cut(rest, ".")
 
 	done := state.DoneSteps()
-	count, err := strconv.Atoi(made)
+	count, err := strconv.Atoi(number)
 	if err != nil || count != len(done) || state.Diagnosis == nil {
 		b.tell(click.ID, click.ResponseURL, "That step was marked already; the card shows the next one.")
 		return "repeated"
@@ -75,7 +77,7 @@ func newStepDone(state incident.State, step playbooks.Step, click slack.Click) i
 	return done
 }
 
-// withdrawAnswer opens the check again whose answer the button was made for.
+// withdrawAnswer takes back the last answer to a step's question, if the button was made for that step.
 func (b *batch) withdrawAnswer(state incident.State, click slack.Click) string {
 	_, step, _ := strings.Cut(click.Value, ".")
 	if last, found := state.LastAnswer(); !found || last.Step != step {

@@ -19,8 +19,8 @@ import (
 
 // What somebody may see and do in one channel about another team's groups and incidents.
 
-// refuse asks the gate as an action arrives. incidentID may be empty. The incident may have changed hands since its
-// button was posted.
+// refuse asks the gate as an action arrives, and returns why it is refused, or "". incidentID may be empty. The
+// incident is read again, because it may have moved to another team since its button was posted.
 func (ch *Chat) refuse(ctx context.Context, request gate.Request, incidentID string) string {
 	if incidentID != "" && len(ch.Config().Teams) > 0 {
 		if state, ok := ch.ReadIncident(ctx, incidentID); ok {
@@ -66,12 +66,12 @@ func (b *batch) refuseTarget(target diagnose.Target, channel string) string {
 	return b.refuse(gate.Request{Channel: channel, Cluster: target.Cluster, Subjects: []incident.Subject{subject}})
 }
 
-// listShownIn returns the open and lately ended incidents that a channel may hear of.
+// listShownIn returns the open and lately ended incidents that a channel may see.
 func (b *batch) listShownIn(channel string) []incident.State {
 	return slices.DeleteFunc(b.ListOpen(), func(state incident.State) bool { return b.chat.Config().FindTeamOf(state).IsHiddenFrom(channel) })
 }
 
-// describeToGate says what an order concerns.
+// describeToGate returns the gate's request for an order: the incident, subjects and teams that it concerns.
 func (b *batch) describeToGate(wanted directive, channel string) gate.Request {
 	request := gate.Request{Channel: channel}
 
@@ -114,35 +114,40 @@ func (b *batch) warnOfOtherTeams(message playbooks.Message, wanted directive) pl
 
 	if len(names) > 0 {
 		warning := "This concerns " + say.Fitting(len(names), "team ", "teams ") + say.List(names) + ", and I will tell them. "
-		message.Text, message.Summary = warning+message.Text, append(playbooks.T(warning), message.Summary...)
+		message.Text = warning + message.Text
+		message.Summary = append(playbooks.T(warning), message.Summary...)
 	}
 
 	return message
 }
 
 // actForTeams carries an order out, unless it concerns a private team elsewhere. Other teams that it concerns are told
-// in the incident's thread, or in their channel where no thread tells of it.
+// in the incident's thread, or in their channel if the order causes no reply there.
 func (b *batch) actForTeams(wanted directive, channel string, act func() (playbooks.Message, string)) (playbooks.Message, string) {
 	if refusal := b.refusePrivate(wanted, channel); refusal != "" {
 		return card.Sentence(refusal), "not_allowed"
 	}
 
-	teams := b.listOtherTeams(wanted, channel)
-	before := b.CountRepliesByChannel()
-	message, result := act()
+	otherTeams := b.listOtherTeams(wanted, channel)
+	repliesBefore := b.CountRepliesByChannel()
 
+	message, result := act()
 	if result != "ok" {
 		return message, result
 	}
-	if state, ok := b.Incident(wanted.Incident); ok && !wanted.Kind.Mutes() && b.chat.Config().IsForeign(state, channel) { // an order that mutes has a reply anyway
+
+	// An order that mutes gets a reply in the thread anyway.
+	state, ok := b.Incident(wanted.Incident)
+	if ok && !wanted.Kind.Mutes() && b.chat.Config().IsForeign(state, channel) {
 		b.SayInThread(state.ID, message)
 	}
 
-	after := b.CountRepliesByChannel()
-	for _, team := range teams {
-		if to := b.chat.Config().FindTeamChannel(team); wanted.Incident == "" && after[to] == before[to] {
-			b.PostToChannel(to, message)
-			after[to]++
+	repliesAfter := b.CountRepliesByChannel()
+	for _, team := range otherTeams {
+		teamChannel := b.chat.Config().FindTeamChannel(team)
+		if wanted.Incident == "" && repliesAfter[teamChannel] == repliesBefore[teamChannel] {
+			b.PostToChannel(teamChannel, message)
+			repliesAfter[teamChannel]++ // teams may share a channel
 		}
 	}
 
@@ -153,24 +158,28 @@ func (b *batch) actForTeams(wanted directive, channel string, act func() (playbo
 // A team that takes the rest looks after the whole cluster.
 func (b *batch) listOwnIncidents(channel string) []incident.State {
 	cfg := b.chat.Config()
-	if cfg.FindTeam(func(team routing.Team) bool { return team.Channel == channel }).TakesTheRest() {
+	owner := cfg.FindTeam(func(team routing.Team) bool { return team.Channel == channel })
+	if owner.TakesTheRest() {
 		return nil
 	}
 	return slices.DeleteFunc(b.listByUrgency(channel), func(state incident.State) bool { return state.Gathers() || cfg.IsForeign(state, channel) })
 }
 
-// answerAboutOwnIncidents answers a bare command in a team's channel: with a diagnosis of its one open incident, or the list of several.
+// answerAboutOwnIncidents answers a bare command in a team's channel: with a diagnosis of its one open incident, or
+// with the list if it has several.
 func (b *batch) answerAboutOwnIncidents(ctx context.Context, cmd slack.Command) string {
 	own := b.listOwnIncidents(cmd.ChannelID)
 	if len(own) > 1 {
 		b.reply(cmd, b.listMessage(cmd.ChannelID))
 		return "ok"
 	}
+
 	target, _ := own[0].Target()
-	return b.startDiagnosis(ctx, typed{Command: cmd}, slack.Query{Verb: slack.VerbDiagnose, Cluster: target.Cluster, Group: target.Group, Topic: target.Topic})
+	query := slack.Query{Verb: slack.VerbDiagnose, Cluster: target.Cluster, Group: target.Group, Topic: target.Topic}
+	return b.startDiagnosis(ctx, typed{Command: cmd}, query)
 }
 
-// listPastIncidents returns the past incidents that a channel may hear of, newest first.
+// listPastIncidents returns the past incidents that a channel may see, newest first.
 func (b *batch) listPastIncidents(ctx context.Context, q past.Query, channel string) ([]past.Summary, error) {
 	return past.ListFitting(ctx, b.chat.Store, q, b.Now, func(state incident.State) bool { return !b.chat.Config().FindTeamOf(state).IsHiddenFrom(channel) })
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// listUnpaged returns a line for each outage that a channel may hear of and that pages nobody, with the reason.
+// listUnpaged returns a line for each outage that a channel may see and that pages nobody, with the reason.
 // Where the bot pages for nothing at all, there are none.
 func (b *batch) listUnpaged(channel string) (lines []playbooks.Rich) {
 	cfg := b.chat.Config()
@@ -36,7 +36,7 @@ func (b *batch) listUnpaged(channel string) (lines []playbooks.Rich) {
 
 // describeHold continues an outage's line with its reason.
 func describeHold(hold incident.Hold) playbooks.Rich {
-	by := playbooks.Clean(hold.By, card.MaxName)
+	by := cleanName(hold.By)
 
 	var words string
 	switch hold.Reason {

@@ -6,9 +6,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 )
 
+// canExpire reports whether the bot can end a silence in Alertmanager.
 func (ch *Chat) canExpire(silence *incident.Silence) bool {
-	_, can := ch.Silencer.(check.SilenceExpirer)
-	return can && silence != nil && silence.Posted && !silence.Over
+	if _, can := ch.Silencer.(check.SilenceExpirer); !can {
+		return false
+	}
+	return silence != nil && silence.Posted && !silence.Over
 }
 
 func (b *batch) orderExpiry(incidentID string, click slack.Click) {
@@ -16,16 +19,17 @@ func (b *batch) orderExpiry(incidentID string, click slack.Click) {
 	b.AddJob(check.Job{ID: "expiry " + click.ID, Purpose: check.PurposeSilence, Incident: incidentID, Expiry: expiry})
 }
 
-func (b *batch) takeExpiry(e check.Expired) {
-	if state, ok := b.Incident(e.Incident); ok && e.Trouble == "" {
-		b.Step(state, incident.SilenceExpired{By: e.Order.By})
+// takeExpiry records that a silence in Alertmanager was ended, and answers whoever pressed Undo.
+func (b *batch) takeExpiry(result check.Expired) {
+	if state, ok := b.Incident(result.Incident); ok && result.Trouble == "" {
+		b.Step(state, incident.SilenceExpired{By: result.Order.By})
 	}
 
 	switch {
-	case e.Order.Click == "": // the incident has asked for it, and asks again after a failure
-	case e.Trouble != "":
-		b.tell(e.Order.Click, e.Order.URL, "The silence may still hold. "+e.Trouble+" Please press Undo again.")
+	case result.Order.Click == "": // nobody pressed Undo: the incident asked for it, and asks again after a failure
+	case result.Trouble != "":
+		b.tell(result.Order.Click, result.Order.URL, "The silence may still hold. "+result.Trouble+" Please press Undo again.")
 	default:
-		b.tell(e.Order.Click, e.Order.URL, "I ended the silence in Alertmanager.")
+		b.tell(result.Order.Click, result.Order.URL, "I ended the silence in Alertmanager.")
 	}
 }

@@ -13,11 +13,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/settings"
 )
 
-// Gate holds requests against the settings in force.
+// Gate checks requests against the current settings.
 type Gate struct {
 	Settings *settings.Current
 	Log      *slog.Logger
-	// People is nil where nobody knows who is in a user group.
+	// People is nil if the members of user groups can't be looked up.
 	People People
 }
 
@@ -28,10 +28,10 @@ type Request struct {
 	Channel string
 	HTTP    *http.Request
 
-	// Needs is the right that it takes. Only a right may need a call to Slack, so the worker leaves this zero.
+	// Needs is the required right. Checking a right may call Slack, so the worker leaves this zero.
 	Needs Right
 
-	// Incident, Subjects and Teams are what it would show or change. Subjects are in Cluster.
+	// Incident, Subjects and Teams are what the request would show or change. Subjects are in Cluster.
 	Incident *incident.State
 	Cluster  string
 	Subjects []incident.Subject
@@ -42,27 +42,27 @@ type Request struct {
 type Refusal struct {
 	// Text is for whoever asked.
 	Text string
-	// Status is set for a script.
+	// Status is the HTTP status. It is set only for a script.
 	Status int
 }
 
-// Check holds a request against the privacy of the teams that it concerns, and then against its right.
-func (g *Gate) Check(ctx context.Context, r Request) Refusal {
-	if r.HTTP != nil { // a token is the operator's, and reads about all teams
-		return g.checkToken(r.HTTP, r.Needs)
+// Check refuses a request that concerns a team which is hidden from its channel, or whose author lacks the right.
+func (g *Gate) Check(ctx context.Context, request Request) Refusal {
+	if request.HTTP != nil { // a token belongs to the operator, who may read about all teams
+		return g.checkToken(request.HTTP, request.Needs)
 	}
 
-	for _, team := range g.ListOwners(r) {
-		if team.IsHiddenFrom(r.Channel) {
+	for _, team := range g.ListOwners(request) {
+		if team.IsHiddenFrom(request.Channel) {
 			return Refusal{Text: routing.ExplainPrivate(team)}
 		}
 	}
 
-	return Refusal{Text: g.checkRight(ctx, r.User, r.Needs)}
+	return Refusal{Text: g.checkRight(ctx, request.User, request.Needs)}
 }
 
 // ListOwners returns the teams that a request concerns, each once.
-func (g *Gate) ListOwners(r Request) (owners []routing.Team) {
+func (g *Gate) ListOwners(request Request) (owners []routing.Team) {
 	cfg := g.Settings.Load()
 
 	add := func(team routing.Team) {
@@ -72,15 +72,15 @@ func (g *Gate) ListOwners(r Request) (owners []routing.Team) {
 		}
 	}
 
-	if r.Incident != nil {
-		add(cfg.FindTeamOf(*r.Incident))
+	if request.Incident != nil {
+		add(cfg.FindTeamOf(*request.Incident))
 	}
 
-	for _, subject := range r.Subjects {
-		add(cfg.FindOwningTeam(r.Cluster, subject))
+	for _, subject := range request.Subjects {
+		add(cfg.FindOwningTeam(request.Cluster, subject))
 	}
 
-	for _, team := range r.Teams {
+	for _, team := range request.Teams {
 		add(team)
 	}
 

@@ -23,9 +23,9 @@ const (
 	ToMute
 	ToCorrect
 
-	// ToUseAPI takes a token of the API, and nobody has it while there is none.
+	// ToUseAPI needs an API token. While no token is configured, nobody has this right.
 	ToUseAPI
-	// ToReload takes such a token if there is any.
+	// ToReload needs an API token only if one is configured.
 	ToReload
 )
 
@@ -41,16 +41,16 @@ type People interface {
 // grant says who has a right.
 type grant struct {
 	groups []string
-	// does is what the right allows, after "can".
+	// does is what the right allows, worded to follow "can".
 	does string
-	// risky is refused when nobody can say who may.
+	// risky says that the right is refused if Slack can't tell who is in the groups. Other rights are then granted.
 	risky bool
 }
 
-func (g *Gate) findGrant(r Right) grant {
+func (g *Gate) findGrant(right Right) grant {
 	rights := g.Settings.Load().Rights
 
-	switch r {
+	switch right {
 	case ToAcknowledge:
 		return grant{groups: rights.Acknowledge, does: "acknowledge alerts"}
 	case ToMarkSteps:
@@ -67,15 +67,15 @@ func (g *Gate) findGrant(r Right) grant {
 	return grant{}
 }
 
-// rightsWait bounds the question whether somebody may: they wait for their button.
+// rightsWait limits the lookup of a right, because the person is waiting for their button's answer.
 const rightsWait = 1500 * time.Millisecond
 
-// errNobodyKnows stands for a server without People.
+// errNobodyKnows is the result of every lookup on a server without People.
 var errNobodyKnows = errors.New("nobody knows who is in a user group")
 
-// May says whether somebody in Slack has a right; known is false when nobody could say.
-func (g *Gate) May(ctx context.Context, user string, r Right) (ok, known bool) {
-	groups := g.findGrant(r).groups
+// May reports whether somebody in Slack has a right. known is false if a failed lookup leaves that open.
+func (g *Gate) May(ctx context.Context, user string, right Right) (ok, known bool) {
+	groups := g.findGrant(right).groups
 	if len(groups) == 0 {
 		return true, true
 	}
@@ -109,7 +109,10 @@ func (g *Gate) checkRight(ctx context.Context, user string, needed Right) string
 	grant := g.findGrant(needed)
 
 	ok, known := g.May(ctx, user, needed)
-	if ok || (!known && !grant.risky) {
+	if ok {
+		return ""
+	}
+	if !known && !grant.risky {
 		return ""
 	}
 
@@ -124,13 +127,14 @@ func (g *Gate) checkRight(ctx context.Context, user string, needed Right) string
 
 	who := strings.Join(names, " and ")
 	if !known {
-		return fmt.Sprintf("Only %s can %s, and Slack doesn't tell me who that is. Please try again in a minute.", who, grant.does)
+		return fmt.Sprintf("Only %s can %s, and Slack doesn't tell me who that is. Please try again in a minute.",
+			who, grant.does)
 	}
 
 	return fmt.Sprintf("Only %s can %s here.", who, grant.does)
 }
 
-// checkToken holds a script's bearer token against a right.
+// checkToken refuses a script whose bearer token doesn't give it a right.
 func (g *Gate) checkToken(r *http.Request, needed Right) Refusal {
 	if needed == Everybody {
 		return Refusal{}
@@ -147,9 +151,15 @@ func (g *Gate) checkToken(r *http.Request, needed Right) Refusal {
 	case !tokens.Required() && needed == ToReload:
 		return Refusal{}
 	case !tokens.Required():
-		return Refusal{"The API is off. To turn it on, name a token file in api.bearer_token_files of the bot's configuration.", http.StatusNotFound}
+		return Refusal{
+			Text:   "The API is off. To turn it on, name a token file in api.bearer_token_files of the bot's configuration.",
+			Status: http.StatusNotFound,
+		}
 	case !tokens.Allow(r):
-		return Refusal{"The bearer token is missing or wrong: send Authorization: Bearer TOKEN, with a token of api.bearer_token_files.", http.StatusUnauthorized}
+		return Refusal{
+			Text:   "The bearer token is missing or wrong: send Authorization: Bearer TOKEN, with a token of api.bearer_token_files.",
+			Status: http.StatusUnauthorized,
+		}
 	}
 
 	return Refusal{}
