@@ -87,11 +87,13 @@ func listActions() []action {
 		},
 		{
 			button: playbooks.ActionFiles, pressAtOnce: (*Chat).upload,
-			underMore: "Full lists", hint: "Put all lists and the evidence into the thread, as files", shownIf: (*Chat).canUpload,
+			underMore: "Full lists", hint: "Put all lists and the evidence into the thread, as files",
+			shownIf: (*Chat).canUpload,
 		},
 		{
 			button: playbooks.ActionPostmortem, pressAtOnce: (*Chat).upload,
-			underMore: "Postmortem", hint: "Put the draft of a postmortem into the thread, as a file", shownIf: (*Chat).canUpload,
+			underMore: "Postmortem", hint: "Put the draft of a postmortem into the thread, as a file",
+			shownIf: (*Chat).canUpload,
 		},
 		{
 			button: playbooks.ActionWrongVerdict, right: gate.ToCorrect,

@@ -101,7 +101,13 @@ const notKept = "That is not kept any more. Please ask again."
 
 // newRepeatedCommand returns a command by whoever pressed a button. It is answered where the original ask was.
 func newRepeatedCommand(ask worker.Ask, click slack.Click) slack.Command {
-	again := slack.Command{ID: click.ID, ChannelID: ask.Channel, ThreadTS: ask.Thread, UserID: click.UserID, UserName: click.UserName}
+	again := slack.Command{
+		ID:        click.ID,
+		ChannelID: ask.Channel,
+		ThreadTS:  ask.Thread,
+		UserID:    click.UserID,
+		UserName:  click.UserName,
+	}
 	if ask.URL != "" {
 		again.ResponseURL = click.ResponseURL
 	}

@@ -71,7 +71,9 @@ func (b *batch) takeClick(ctx context.Context, click pressed) {
 
 	b.AfterCommit(func() {
 		b.chat.Metrics.Clicks.WithLabelValues(row.metricLabel(), result).Inc()
-		b.chat.Log.Info("click taken", "click_id", click.ID, "action", row.metricLabel(), "result", result, "incident_id", row.incidentOf(click.Click))
+		b.chat.Log.Info("click taken",
+			"click_id", click.ID, "action", row.metricLabel(), "result", result,
+			"incident_id", row.incidentOf(click.Click))
 	})
 }
 
@@ -83,7 +85,8 @@ func onCard(handle func(*batch, incident.State, slack.Click) string) func(*batch
 		state, ok := b.Incident(id)
 
 		if !ok && !b.isKnownIncident(ctx, id) {
-			b.tell(click.ID, click.ResponseURL, "I don't know this incident. If two of us use the same Slack app, the other one may have posted it: give each its own app.")
+			b.tell(click.ID, click.ResponseURL, "I don't know this incident. "+
+				"If two of us use the same Slack app, the other one may have posted it: give each its own app.")
 			return "unknown"
 		}
 

@@ -89,7 +89,11 @@ func correctionForm(shown diagnose.Finding, findings []diagnose.Finding) slack.F
 }
 
 func (b *batch) takeCorrectionForm(state incident.State, submission slack.Submission, metadata formState) {
-	correction := incident.Correction{By: nameOrID(submission.UserName, submission.UserID), Shown: metadata.Verdict, Words: playbooks.Clean(submission.Values[fieldWords], maxWords)}
+	correction := incident.Correction{
+		By:    nameOrID(submission.UserName, submission.UserID),
+		Shown: metadata.Verdict,
+		Words: playbooks.Clean(submission.Values[fieldWords], maxWords),
+	}
 	if entry, ok := diagnose.Lookup(diagnose.Class(submission.Values[fieldReally])); ok {
 		correction.Really = entry.Class
 	}

@@ -28,7 +28,11 @@ func (b *batch) takeExpectation(ctx context.Context, expected expectation) {
 	case expected.Problem != "":
 		b.send(to, b.chat.explainUnreadExpectation(expected))
 	case expected.For > 0:
-		wanted := directive{Order: order.Order{Kind: order.Maintenance, For: expected.For}, Plan: &expected.Plan, From: expected.Channel}
+		wanted := directive{
+			Order: order.Order{Kind: order.Maintenance, For: expected.For},
+			Plan:  &expected.Plan,
+			From:  expected.Channel,
+		}
 		b.countCommand(expected.ID, string(order.Maintenance), b.propose(to, wanted))
 	case expected.Kind == asPlanned:
 		b.takePlanForm(to, expected)

@@ -43,7 +43,10 @@ const (
 )
 
 var expectedLabels = map[expectedKind]string{
-	asPlanned: "Planned work, or a backfill", asJob: "It is a job", asRetired: "It is retired or renamed", asFalseAlarm: "It is a false alarm",
+	asPlanned:    "Planned work, or a backfill",
+	asJob:        "It is a job",
+	asRetired:    "It is retired or renamed",
+	asFalseAlarm: "It is a false alarm",
 }
 
 // openExpectedForm opens the form for a card, or for work that has none yet.
@@ -57,7 +60,9 @@ func (ch *Chat) openExpectedForm(ctx context.Context, click slack.Click) string 
 }
 
 // buildExpectedFormOfCard fills in the card's subjects, and warns if saving the form resolves the card's page.
-func (ch *Chat) buildExpectedFormOfCard(ctx context.Context, state incident.State, user string, metadata *formState) (slack.Form, string) {
+func (ch *Chat) buildExpectedFormOfCard(
+	ctx context.Context, state incident.State, user string, metadata *formState,
+) (slack.Form, string) {
 	kinds := []expectedKind{asPlanned, asFalseAlarm}
 	if len(ch.Config().ListGroups(state)) > 0 {
 		kinds = []expectedKind{asPlanned, asJob, asRetired, asFalseAlarm}
@@ -103,7 +108,9 @@ func (ch *Chat) buildMaintenanceForm(ctx context.Context, user, channel string, 
 	return form
 }
 
-func (ch *Chat) buildExpectedForm(ctx context.Context, user string, kinds []expectedKind, covers string, runsEvery time.Duration) slack.Form {
+func (ch *Chat) buildExpectedForm(
+	ctx context.Context, user string, kinds []expectedKind, covers string, runsEvery time.Duration,
+) slack.Form {
 	what := slack.Field{Name: fieldExpected, Label: "What is it?"}
 	for _, kind := range kinds {
 		what.Options = append(what.Options, slack.Option{Value: string(kind), Label: expectedLabels[kind]})

@@ -153,7 +153,8 @@ func (ch *Chat) resolveCovers(ctx context.Context, text, cluster, channel string
 
 	names, unread := order.ReadNames(text)
 	if unread != "" {
-		return plan, "I can't read “" + cleanName(unread) + "” there. Write names such as: orders, billing-*, topic clicks, broker 3."
+		return plan, "I can't read “" + cleanName(unread) + "” there. " +
+			"Write names such as: orders, billing-*, topic clicks, broker 3."
 	}
 
 	var known diagnose.Names
@@ -188,7 +189,8 @@ func (ch *Chat) resolveCovers(ctx context.Context, text, cluster, channel string
 
 	switch named := len(plan.Groups) + len(plan.Topics) + len(plan.Brokers); {
 	case names.Whole && named > 0:
-		return plan, "Name either the whole cluster or some of its parts. To say which cluster they are in, add: in " + cleanName(plan.Cluster) + "."
+		return plan, "Name either the whole cluster or some of its parts. " +
+			"To say which cluster they are in, add: in " + cleanName(plan.Cluster) + "."
 	case !names.Whole && named == 0:
 		return plan, "Say what it covers, for example: orders, billing-*, topic clicks, broker 3."
 	}

@@ -31,7 +31,9 @@ type formState struct {
 }
 
 // formBuilder builds a form for an incident, and notes in metadata what it shows. With a problem there is no form.
-type formBuilder func(ch *Chat, ctx context.Context, state incident.State, user string, metadata *formState) (form slack.Form, problem string)
+type formBuilder func(
+	ch *Chat, ctx context.Context, state incident.State, user string, metadata *formState,
+) (form slack.Form, problem string)
 
 // formOnCard answers a click with a form about its incident, at once: Slack gives three seconds.
 func formOnCard(build formBuilder) func(*Chat, context.Context, slack.Click) string {

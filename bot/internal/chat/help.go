@@ -48,8 +48,13 @@ func helpMessage(private bool) playbooks.Message {
 
 	sentence := "Ask in your own words. I look at Kafka and its metrics, and say what is wrong and what to do next. " + seenBy
 	return playbooks.Message{
-		Text: "What I can do: diagnose a group, a broker or a topic; list, playbook, status.", Title: boldText("What I can do"),
-		Summary: playbooks.T(sentence), Details: []playbooks.Detail{listExamples("Commands", lines), listExamples("Incident commands (in a thread, leave out the name)", orders)},
+		Text:    "What I can do: diagnose a group, a broker or a topic; list, playbook, status.",
+		Title:   boldText("What I can do"),
+		Summary: playbooks.T(sentence),
+		Details: []playbooks.Detail{
+			listExamples("Commands", lines),
+			listExamples("Incident commands (in a thread, leave out the name)", orders),
+		},
 	}
 }
 

@@ -63,7 +63,9 @@ func (b *batch) listHistory(ctx context.Context, asked typed, query slack.Query)
 		found = slices.DeleteFunc(found, func(summary past.Summary) bool { return summary.ID == here.ID })
 
 		const alertDelay = 10 * time.Minute // an alert fires a while after what it is about
-		episodes = slices.DeleteFunc(episodes, func(episode ledger.Episode) bool { return episode.To.After(here.Since.Add(-alertDelay)) })
+		episodes = slices.DeleteFunc(episodes, func(episode ledger.Episode) bool {
+			return episode.To.After(here.Since.Add(-alertDelay))
+		})
 	}
 
 	found = found[:min(len(found), maxHistory)]
@@ -115,7 +117,9 @@ func (b *batch) failHistory(cmd slack.Command, err error) string {
 }
 
 // listDetails lists a target's incidents, and what its groups went through.
-func (b *batch) listDetails(ctx context.Context, target diagnose.Target, found []past.Summary, episodes []ledger.Episode) (details []playbooks.Detail) {
+func (b *batch) listDetails(
+	ctx context.Context, target diagnose.Target, found []past.Summary, episodes []ledger.Episode,
+) (details []playbooks.Detail) {
 	if len(found) > 0 {
 		detail := playbooks.Detail{Title: "Newest first"}
 		for _, summary := range found[:min(len(found), maxHistory)] {

@@ -181,7 +181,12 @@ func (c typed) query() (slack.Query, error) {
 		return slack.ParseCommand(c.Text)
 	}
 
-	query := slack.Query{Verb: slack.Verb(reading.Verb), Class: string(reading.Class), Since: reading.Window(), Cluster: reading.Refused}
+	query := slack.Query{
+		Verb:    slack.Verb(reading.Verb),
+		Class:   string(reading.Class),
+		Since:   reading.Window(),
+		Cluster: reading.Refused,
+	}
 	if reading.Verb == intent.Playbook {
 		query.Class = cmp.Or(query.Class, reading.Term)
 	}

@@ -32,7 +32,11 @@ func (b *batch) showPage(ctx context.Context, click pressed) string {
 	page, _ := strconv.Atoi(number) // an unreadable number leads to the first page
 
 	message := b.listPage(ctx, click.ChannelID, page, verbTurn)
-	b.enqueueAnswer(click.ID, outbox.Outgoing{URL: click.ResponseURL, Message: message, Options: slack.ResponseOptions{ReplaceOriginal: verb == verbTurn}})
+	b.enqueueAnswer(click.ID, outbox.Outgoing{
+		URL:     click.ResponseURL,
+		Message: message,
+		Options: slack.ResponseOptions{ReplaceOriginal: verb == verbTurn},
+	})
 	return "ok"
 }
 

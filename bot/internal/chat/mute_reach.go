@@ -82,7 +82,12 @@ func (b *batch) tryOverride(state incident.State, wanted directive) incident.Sta
 			continue
 		}
 
-		dismissal := incident.Dismissal{Reason: incident.AsIgnored, Group: ref.Group, Topic: ref.Topic, Until: b.Now.Add(maxIgnore)}
+		dismissal := incident.Dismissal{
+			Reason: incident.AsIgnored,
+			Group:  ref.Group,
+			Topic:  ref.Topic,
+			Until:  b.Now.Add(maxIgnore),
+		}
 		if wanted.Kind == order.Job {
 			dismissal = incident.Dismissal{Reason: incident.AsJob, Group: ref.Group, Period: wanted.Period}
 		}
@@ -113,7 +118,8 @@ func (b *batch) warnOfResolvedPages(wanted directive) string {
 	}
 
 	pages := say.Fitting(len(names), "page", "pages")
-	return " " + subject + " resolves the open " + pages + " of " + say.Some(names, len(names)) + ", although that trouble goes on."
+	return " " + subject + " resolves the open " + pages + " of " + say.Some(names, len(names)) +
+		", although that trouble goes on."
 }
 
 // reachesBeyondForm reports whether a filled-in form would do more than it showed: act for another team, mute another

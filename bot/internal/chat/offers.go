@@ -39,7 +39,11 @@ func (b *batch) addOffers(message playbooks.Message, cmd slack.Command, offers .
 	kept := offered{Ask: *b.newAsk(typed{Command: cmd}), Offers: offers}
 	kept.Done = true
 	for i, o := range offers {
-		message.Buttons = append(message.Buttons, playbooks.Button{Action: playbooks.ActionChoose, Label: o.Label, Value: kept.ID + "." + offerMark + strconv.Itoa(i)})
+		message.Buttons = append(message.Buttons, playbooks.Button{
+			Action: playbooks.ActionChoose,
+			Label:  o.Label,
+			Value:  kept.ID + "." + offerMark + strconv.Itoa(i),
+		})
 	}
 
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {

@@ -15,7 +15,9 @@ import (
 
 // listOpenIncidents returns the open incidents on a target whose cards aren't green, worst first. With the
 // target's diagnosis, which may be nil, they include those on the topics that it reads.
-func (ch *Chat) listOpenIncidents(ctx context.Context, all []incident.State, target diagnose.Target, diagnosis *diagnose.Diagnosis) (open []playbooks.OpenIncident) {
+func (ch *Chat) listOpenIncidents(
+	ctx context.Context, all []incident.State, target diagnose.Target, diagnosis *diagnose.Diagnosis,
+) (open []playbooks.OpenIncident) {
 	for _, state := range all {
 		if !concerns(state, target, diagnosis) {
 			continue
@@ -65,7 +67,9 @@ func concerns(state incident.State, target diagnose.Target, diagnosis *diagnose.
 
 // ReadOpenIncidents is listOpenIncidents for callers outside the worker. It reads the store, because only the worker
 // may use the index of incidents.
-func (ch *Chat) ReadOpenIncidents(ctx context.Context, target diagnose.Target, diagnosis *diagnose.Diagnosis) ([]playbooks.OpenIncident, error) {
+func (ch *Chat) ReadOpenIncidents(
+	ctx context.Context, target diagnose.Target, diagnosis *diagnose.Diagnosis,
+) ([]playbooks.OpenIncident, error) {
 	rows, err := ch.Store.Incidents(ctx, string(incident.Closed))
 	if err != nil {
 		return nil, err

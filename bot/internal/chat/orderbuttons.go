@@ -201,7 +201,8 @@ func (b *batch) carryOutOverride(wanted directive, by person) (playbooks.Message
 		done = "has me ignore " + names + " for " + say.Exactly(wanted.For) + "."
 	}
 	if wanted.Retired {
-		done = "marked " + names + " as retired. I watch it again if it reads after " + say.Clock(b.Now.Add(memory.RetirementGrace)) + "."
+		graceEnd := b.Now.Add(memory.RetirementGrace)
+		done = "marked " + names + " as retired. I watch it again if it reads after " + say.Clock(graceEnd) + "."
 	}
 
 	for _, ref := range wanted.listRefs() {

@@ -253,7 +253,11 @@ func (b *batch) setOwner(state incident.State, kind order.Kind, by person) (play
 		return by.announce("released " + b.chat.Cards.NameIncident(state) + "."), "ok"
 	case state.AckedBy != "":
 		message := card.Sentence("Already acknowledged by " + state.AckedBy + ".")
-		message.Summary = playbooks.Rich{{Text: "Already acknowledged by "}, playbooks.Somebody(state.AckedBy, state.AckedID), {Text: "."}}
+		message.Summary = playbooks.Rich{
+			{Text: "Already acknowledged by "},
+			playbooks.Somebody(state.AckedBy, state.AckedID),
+			{Text: "."},
+		}
 		return message, "repeated"
 	}
 

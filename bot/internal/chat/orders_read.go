@@ -107,7 +107,8 @@ func (t *typedOrder) resolveMoreNames(groups, topics []routing.Ref) {
 		case len(fits) == 0:
 			t.Refusal = explainNoFit(one)
 		case len(fits) > 1:
-			t.Refusal = "Several names fit “" + cleanName(name) + "”, so I did nothing. Give the whole name, and the cluster if there are several."
+			t.Refusal = "Several names fit “" + cleanName(name) + "”, so I did nothing. " +
+				"Give the whole name, and the cluster if there are several."
 		case i > 0:
 			t.More = append(t.More, fits[0])
 		}

@@ -38,7 +38,14 @@ func (b *batch) splitFromOverflow(cmd slack.Command, given typedOrder, to addres
 	b.Step(overflow, incident.GivenThread{Cluster: alert.Cluster, Subject: alert.Subject})
 	own, opened := b.FindAbout(alert.Cluster, alert.Subject)
 	if opened {
-		b.KeepAsk(&worker.Ask{ID: b.chat.NewID(), Key: to.id, Channel: cmd.ChannelID, Created: b.Now, Incident: own.ID, Order: body})
+		b.KeepAsk(&worker.Ask{
+			ID:       b.chat.NewID(),
+			Key:      to.id,
+			Channel:  cmd.ChannelID,
+			Created:  b.Now,
+			Incident: own.ID,
+			Order:    body,
+		})
 	}
 
 	return opened

@@ -52,13 +52,21 @@ func (b *batch) showPeriod(ctx context.Context, asked typed, query slack.Query) 
 	if reading.Unknown != "" {
 		reading.Fits = []diagnose.Target{target}
 	} else if reading.Since > 0 && reading.Since <= diagnose.MaxWindow {
-		diagnosis := intent.Intent{Verb: intent.Diagnose, Fits: reading.Fits, Since: reading.Since, ErrorName: reading.ErrorName}
+		diagnosis := intent.Intent{
+			Verb:      intent.Diagnose,
+			Fits:      reading.Fits,
+			Since:     reading.Since,
+			ErrorName: reading.ErrorName,
+		}
 		offers = append(offers, offerIntent(diagnosis))
 	}
 
 	message := playbooks.Message{
-		Text: cleanName(title) + ", " + reading.Past.Words, Title: boldText(cleanName(title)),
-		Subject: playbooks.T(reading.Understood()), Summary: b.describeGap(*reading.Past), Details: b.listDetails(ctx, target, found, episodes),
+		Text:    cleanName(title) + ", " + reading.Past.Words,
+		Title:   boldText(cleanName(title)),
+		Subject: playbooks.T(reading.Understood()),
+		Summary: b.describeGap(*reading.Past),
+		Details: b.listDetails(ctx, target, found, episodes),
 	}
 
 	b.reply(cmd, b.addOffers(b.chat.Cards.AddCluster(message, target.Cluster), cmd, offers...))
@@ -74,7 +82,9 @@ func offerOthers(reading intent.Intent, verb intent.Verb) (offers []offer) {
 }
 
 // listIncidents lists a target's incidents, newest first: those that reach into a period, or without one the latest.
-func (b *batch) listIncidents(ctx context.Context, target diagnose.Target, period *intent.Period, channel string) ([]past.Summary, error) {
+func (b *batch) listIncidents(
+	ctx context.Context, target diagnose.Target, period *intent.Period, channel string,
+) ([]past.Summary, error) {
 	search := past.Query{Cluster: target.Cluster}
 	if !target.IsCluster() {
 		search.Subject = inspect.SubjectOf(target)

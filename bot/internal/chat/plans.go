@@ -23,7 +23,9 @@ const maxPlans = 50
 // beginPlan stores a plan, and returns the answer with the result for the metric.
 func (b *batch) beginPlan(plan ledger.Plan, by person, until time.Time) (playbooks.Message, string) {
 	if len(b.ListPlans()) >= maxPlans {
-		return card.Sentence(fmt.Sprintf("I keep %d plans at most, so I did nothing. Undo one in /kafka-diagnose list, or use a pattern such as billing-*.", maxPlans)), "refused"
+		text := fmt.Sprintf("I keep %d plans at most, so I did nothing. "+
+			"Undo one in /kafka-diagnose list, or use a pattern such as billing-*.", maxPlans)
+		return card.Sentence(text), "refused"
 	}
 
 	plan.ID = b.chat.NewID()
@@ -38,7 +40,8 @@ func (b *batch) beginPlan(plan ledger.Plan, by person, until time.Time) (playboo
 		return card.Sentence(notStored), "not_kept"
 	}
 
-	return by.announce("has planned work on " + b.chat.Cards.NamePlanned(plan) + " until " + say.Clock(until) + ". " + card.DescribePlanEffect(plan) + pages + " /kafka-diagnose list can undo that."), "ok"
+	what := "has planned work on " + b.chat.Cards.NamePlanned(plan) + " until " + say.Clock(until) + ". "
+	return by.announce(what + card.DescribePlanEffect(plan) + pages + " /kafka-diagnose list can undo that."), "ok"
 }
 
 // describePlanned is a plan's line in the list.
@@ -47,11 +50,18 @@ func describePlanned(plan ledger.Plan) playbooks.Rich {
 	if plan.CoversLoss {
 		words += ", with leaderless partitions, rejected writes and lost data,"
 	}
-	return playbooks.Rich{{Text: words + " until "}, card.Dated(plan.Until), {Text: ", said "}, playbooks.Somebody(plan.By, plan.ByID), {Text: " at "}, card.Dated(plan.At), {Text: "."}}
+
+	return playbooks.Rich{
+		{Text: words + " until "}, card.Dated(plan.Until),
+		{Text: ", said "}, playbooks.Somebody(plan.By, plan.ByID),
+		{Text: " at "}, card.Dated(plan.At), {Text: "."},
+	}
 }
 
 // noteExpected adds to an answer that its leading trouble is planned or retired, so that nobody undoes a colleague's work.
-func (b *batch) noteExpected(message *playbooks.Message, view playbooks.View, overrides map[routing.Ref]memory.Lesson, channel string) {
+func (b *batch) noteExpected(
+	message *playbooks.Message, view playbooks.View, overrides map[routing.Ref]memory.Lesson, channel string,
+) {
 	if view.Diagnosis == nil || !view.PlannedUntil.IsZero() || len(message.Next) == 0 {
 		return
 	}

@@ -179,7 +179,11 @@ func (b *batch) propose(to addressee, wanted directive) string {
 
 // sendProposal stores the choices behind a message's buttons, and sends the message.
 func (b *batch) sendProposal(to addressee, message playbooks.Message, choices []directive) {
-	stored := proposal{Choices: choices, Public: to.envelope.URL == "" || to.envelope.Options.InChannel, Thread: to.envelope.ThreadTS}
+	stored := proposal{
+		Choices: choices,
+		Public:  to.envelope.URL == "" || to.envelope.Options.InChannel,
+		Thread:  to.envelope.ThreadTS,
+	}
 	now := b.Now
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
 		body, err := json.Marshal(stored)

@@ -20,7 +20,8 @@ import (
 func (b *batch) describeDirective(wanted *directive) (message playbooks.Message, problem string) {
 	switch {
 	case wanted.UnreadTime != "":
-		problem = "I can't read the time in “" + cleanName(wanted.UnreadTime) + "”, so I did nothing. End the command with a length of time, such as for 4h or for 2 days."
+		problem = "I can't read the time in “" + cleanName(wanted.UnreadTime) + "”, so I did nothing. " +
+			"End the command with a length of time, such as for 4h or for 2 days."
 		if wanted.Kind == order.Ignore {
 			problem += " " + explainIgnoringForGood(wanted.Group)
 		}
@@ -68,7 +69,8 @@ func (b *batch) describeDirective(wanted *directive) (message playbooks.Message,
 
 		return card.Sentence(text + " If it gets worse, or is still Act now in an hour, the card opens again."), ""
 	case order.Acknowledge:
-		return card.Sentence("This puts your name on " + b.chat.Cards.NameIncident(state) + ", and stops its repeated mentions."), ""
+		return card.Sentence("This puts your name on " + b.chat.Cards.NameIncident(state) +
+			", and stops its repeated mentions."), ""
 	case order.Release, order.Job, order.Ignore, order.Undo, order.Maintenance:
 	}
 
@@ -79,13 +81,15 @@ func (b *batch) describeDirective(wanted *directive) (message playbooks.Message,
 func (ch *Chat) describeOverride(wanted *directive) (message playbooks.Message, problem string) {
 	for _, ref := range wanted.listRefs() {
 		if ch.Overrides.IsConfigured(ref) {
-			return message, "The configuration has a rule for " + ch.Cards.NameGroup(ref) + ", and that wins over what I am told here. Change it in " + ref.ConfigKey() + "."
+			return message, "The configuration has a rule for " + ch.Cards.NameGroup(ref) +
+				", and that wins over what I am told here. Change it in " + ref.ConfigKey() + "."
 		}
 	}
 
 	group := ch.Cards.NameGroups(wanted.listRefs())
 	if wanted.Kind == order.Job {
-		text := "This makes the pauses of " + group + " normal, and closes its card. It is an outage again when a run hangs, or is half a period overdue."
+		text := "This makes the pauses of " + group + " normal, and closes its card. " +
+			"It is an outage again when a run hangs, or is half a period overdue."
 		if wanted.Period == 0 {
 			text += " How often does it run?"
 		}
@@ -102,11 +106,13 @@ func (ch *Chat) describeOverride(wanted *directive) (message playbooks.Message, 
 	}
 
 	if wanted.Group.Topic != "" {
-		return card.Sentence(note + "This ignores " + group + " for " + say.Exactly(wanted.For) + ": the watcher doesn't report its silence. " +
+		return card.Sentence(note + "This ignores " + group + " for " + say.Exactly(wanted.For) +
+			": the watcher doesn't report its silence. " +
 			"Its readers are still watched, and you can still ask about it by name."), ""
 	}
 
-	return card.Sentence(note + "This ignores " + group + " for " + say.Exactly(wanted.For) + ", even if it stops: its card closes, and it is left out of " +
+	return card.Sentence(note + "This ignores " + group + " for " + say.Exactly(wanted.For) +
+		", even if it stops: its card closes, and it is left out of " +
 		"the watcher, the shipped rules and answers about the cluster. You can still ask about it by name."), ""
 }
 
@@ -165,7 +171,8 @@ func (b *batch) labelDirective(wanted directive) string {
 	case order.Silence, order.Ignore:
 		return say.Upper(string(wanted.Kind)) + " for " + say.Exactly(wanted.For) + ": " + name
 	case order.Maintenance:
-		return "Plan " + say.Exactly(wanted.For) + ": " + b.tagClusterOf(wanted) + strings.Join(card.ListPlanned(*wanted.Plan), ", ")
+		covered := strings.Join(card.ListPlanned(*wanted.Plan), ", ")
+		return "Plan " + say.Exactly(wanted.For) + ": " + b.tagClusterOf(wanted) + covered
 	case order.Acknowledge, order.Release, order.Resolve, order.Undo:
 	}
 

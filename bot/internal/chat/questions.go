@@ -17,7 +17,9 @@ import (
 
 // takeThreadMessage answers the questions in a message in an incident's thread, and keeps what else it says as a note.
 // It returns the kind of the first question. named are subjects that the text is known to name.
-func (b *batch) takeThreadMessage(ctx context.Context, cmd slack.Command, state incident.State, named ...incident.Subject) question.Kind {
+func (b *batch) takeThreadMessage(
+	ctx context.Context, cmd slack.Command, state incident.State, named ...incident.Subject,
+) question.Kind {
 	known := b.readBackground(ctx, state)
 	thread := describeThread(b.chat.Cards.View(state), known, named)
 	read := question.Read(cmd.Text, thread)

@@ -68,7 +68,8 @@ func (b *batch) askWhichPlaybook(cmd slack.Command, words string, inThread bool)
 		classes = append(classes, cause.Classes...)
 	}
 
-	message := card.Sentence(problem + "Say what you see: an error code, an alert's name or a setting. The main causes are " + say.List(names) + ".")
+	message := card.Sentence(problem + "Say what you see: an error code, an alert's name or a setting. " +
+		"The main causes are " + say.List(names) + ".")
 	message.Text = say.Sentence(title) + " " + message.Text
 	message.Title = boldText(title)
 

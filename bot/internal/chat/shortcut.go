@@ -40,7 +40,14 @@ func (b *batch) takeShortcut(ctx context.Context, shortcut shared) {
 	}
 
 	ask := &worker.Ask{
-		ID: b.chat.NewID(), User: shortcut.UserID, UserName: shortcut.UserName, Channel: shortcut.ChannelID, Thread: shortcut.ThreadTS, URL: shortcut.ResponseURL, Created: b.Now, Logs: true,
+		ID:           b.chat.NewID(),
+		User:         shortcut.UserID,
+		UserName:     shortcut.UserName,
+		Channel:      shortcut.ChannelID,
+		Thread:       shortcut.ThreadTS,
+		URL:          shortcut.ResponseURL,
+		Created:      b.Now,
+		Logs:         true,
 		CheckRefusal: shortcut.CheckRefusal,
 	}
 

@@ -31,7 +31,10 @@ func (ch *Chat) canSilence(state incident.State) bool { return ch.Cards.CanSilen
 func (ch *Chat) buildSilenceForm(ctx context.Context, state incident.State, user string, metadata *formState) (slack.Form, string) {
 	periods := ch.listSilencePeriods(ctx, user)
 	if state.MayRetire() {
-		periods = append(periods, slack.Option{Value: untilMembers, Label: "Until the group has members again (only my mentions)"})
+		periods = append(periods, slack.Option{
+			Value: untilMembers,
+			Label: "Until the group has members again (only my mentions)",
+		})
 	}
 
 	period := slack.Field{Name: fieldPeriod, Label: "For how long?", Options: periods}
@@ -50,7 +53,10 @@ func (ch *Chat) buildSilenceForm(ctx context.Context, state incident.State, user
 		Title: "Silence alerts", Submit: "Silence", Text: text,
 		Fields: []slack.Field{
 			period,
-			{Name: fieldComment, Label: "Why?", Optional: true, Most: maxComment, Hint: "Shown as the silence's comment in Alertmanager."},
+			{
+				Name: fieldComment, Label: "Why?", Optional: true, Most: maxComment,
+				Hint: "Shown as the silence's comment in Alertmanager.",
+			},
 		},
 	}, ""
 }
@@ -59,7 +65,8 @@ func (ch *Chat) buildSilenceForm(ctx context.Context, state incident.State, user
 // the bot keeps the silence, and no words if there is nothing to silence.
 func (ch *Chat) planSilence(state incident.State) ([]playbooks.Rich, []card.Matchers) {
 	if ch.Cards.SilencesLocally(state) {
-		return []playbooks.Rich{playbooks.T("I will mention nobody about this incident, unless there is a new outage. The card stays up to date.")}, nil
+		text := "I will mention nobody about this incident, unless there is a new outage. The card stays up to date."
+		return []playbooks.Rich{playbooks.T(text)}, nil
 	}
 
 	sets, left := ch.Cards.ListMatchers(state)
@@ -81,7 +88,8 @@ func (ch *Chat) planSilence(state incident.State) ([]playbooks.Rich, []card.Matc
 	}
 
 	if left > 0 {
-		text = append(text, playbooks.T(fmt.Sprintf("%s of this incident won't be silenced.", playbooks.Count(left, "more alert"))))
+		rest := fmt.Sprintf("%s of this incident won't be silenced.", playbooks.Count(left, "more alert"))
+		text = append(text, playbooks.T(rest))
 	}
 
 	return text, sets
@@ -108,7 +116,9 @@ func (ch *Chat) listSilencePeriods(ctx context.Context, user string) []slack.Opt
 	}
 
 	return []slack.Option{
-		{Value: "30m", Label: "30 minutes"}, {Value: "1h", Label: "1 hour"}, {Value: longestFixedSilence.String(), Label: "4 hours"},
+		{Value: "30m", Label: "30 minutes"},
+		{Value: "1h", Label: "1 hour"},
+		{Value: longestFixedSilence.String(), Label: "4 hours"},
 		{Value: strconv.FormatInt(end.Unix(), 10), Label: "Until " + end.Format("Monday 15:04") + zoneSuffix},
 	}
 }
@@ -154,7 +164,12 @@ func (b *batch) takeSilenceForm(state incident.State, submission slack.Submissio
 	}
 
 	b.orderSilence(state, silenceRequest{
-		id: submission.ID, url: metadata.URL, by: nameOrID(submission.UserName, submission.UserID), comment: playbooks.Clean(submission.Values[fieldComment], maxComment), end: end, sets: metadata.Silences,
+		id:      submission.ID,
+		url:     metadata.URL,
+		by:      nameOrID(submission.UserName, submission.UserID),
+		comment: playbooks.Clean(submission.Values[fieldComment], maxComment),
+		end:     end,
+		sets:    metadata.Silences,
 	})
 }
 
@@ -178,7 +193,10 @@ func (b *batch) orderSilence(state incident.State, request silenceRequest) {
 	silenceOrder := check.SilenceOrder{Form: request.id, URL: request.url}
 	for _, set := range request.sets {
 		silenceOrder.Silences = append(silenceOrder.Silences, alertmanager.Silence{
-			Matchers: set, Ends: request.end, By: request.by, Comment: cmp.Or(request.comment, "Silenced from Slack") + " " + alertmanager.MarkSilence(state.ID),
+			Matchers: set,
+			Ends:     request.end,
+			By:       request.by,
+			Comment:  cmp.Or(request.comment, "Silenced from Slack") + " " + alertmanager.MarkSilence(state.ID),
 		})
 	}
 

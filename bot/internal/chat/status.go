@@ -36,5 +36,9 @@ func (b *batch) statusMessage(channel string) playbooks.Message {
 		lines = append(lines, playbooks.T("commands and buttons: not connected"))
 	}
 
-	return playbooks.Message{Text: "I am up.", Title: boldText("I am up"), Details: []playbooks.Detail{{Title: "Status", Lines: lines}}}
+	return playbooks.Message{
+		Text:    "I am up.",
+		Title:   boldText("I am up"),
+		Details: []playbooks.Detail{{Title: "Status", Lines: lines}},
+	}
 }

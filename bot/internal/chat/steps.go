@@ -25,7 +25,8 @@ func (b *batch) markStep(state incident.State, click slack.Click) string {
 		return "repeated"
 	}
 
-	open := slices.DeleteFunc(b.chat.Cards.View(state).Steps, func(step playbooks.Step) bool { return slices.Contains(done, step.ID) })
+	isDone := func(step playbooks.Step) bool { return slices.Contains(done, step.ID) }
+	open := slices.DeleteFunc(b.chat.Cards.View(state).Steps, isDone)
 	if len(open) == 0 {
 		b.tell(click.ID, click.ResponseURL, "All steps are done.")
 		return "repeated"
@@ -33,7 +34,8 @@ func (b *batch) markStep(state incident.State, click slack.Click) string {
 
 	i := slices.IndexFunc(open, func(step playbooks.Step) bool { return shown == "" || step.ID == shown })
 	if i < 0 {
-		b.tell(click.ID, click.ResponseURL, "That step no longer applies, so I marked nothing. I'm checking again, and the card will show the next one.")
+		b.tell(click.ID, click.ResponseURL, "That step no longer applies, so I marked nothing. "+
+			"I'm checking again, and the card will show the next one.")
 		b.Step(state, incident.LookAsked{By: nameOrID(click.UserName, click.UserID)})
 		return "repeated"
 	}

@@ -68,7 +68,9 @@ func (b *batch) refuseTarget(target diagnose.Target, channel string) string {
 
 // listShownIn returns the open and lately ended incidents that a channel may see.
 func (b *batch) listShownIn(channel string) []incident.State {
-	return slices.DeleteFunc(b.ListOpen(), func(state incident.State) bool { return b.chat.Config().FindTeamOf(state).IsHiddenFrom(channel) })
+	return slices.DeleteFunc(b.ListOpen(), func(state incident.State) bool {
+		return b.chat.Config().FindTeamOf(state).IsHiddenFrom(channel)
+	})
 }
 
 // describeToGate returns the gate's request for an order: the incident, subjects and teams that it concerns.
@@ -123,7 +125,9 @@ func (b *batch) warnOfOtherTeams(message playbooks.Message, wanted directive) pl
 
 // actForTeams carries an order out, unless it concerns a private team elsewhere. Other teams that it concerns are told
 // in the incident's thread, or in their channel if the order causes no reply there.
-func (b *batch) actForTeams(wanted directive, channel string, act func() (playbooks.Message, string)) (playbooks.Message, string) {
+func (b *batch) actForTeams(
+	wanted directive, channel string, act func() (playbooks.Message, string),
+) (playbooks.Message, string) {
 	if refusal := b.refusePrivate(wanted, channel); refusal != "" {
 		return card.Sentence(refusal), "not_allowed"
 	}
@@ -162,7 +166,9 @@ func (b *batch) listOwnIncidents(channel string) []incident.State {
 	if owner.TakesTheRest() {
 		return nil
 	}
-	return slices.DeleteFunc(b.listByUrgency(channel), func(state incident.State) bool { return state.Gathers() || cfg.IsForeign(state, channel) })
+	return slices.DeleteFunc(b.listByUrgency(channel), func(state incident.State) bool {
+		return state.Gathers() || cfg.IsForeign(state, channel)
+	})
 }
 
 // answerAboutOwnIncidents answers a bare command in a team's channel: with a diagnosis of its one open incident, or
@@ -181,5 +187,7 @@ func (b *batch) answerAboutOwnIncidents(ctx context.Context, cmd slack.Command) 
 
 // listPastIncidents returns the past incidents that a channel may see, newest first.
 func (b *batch) listPastIncidents(ctx context.Context, q past.Query, channel string) ([]past.Summary, error) {
-	return past.ListFitting(ctx, b.chat.Store, q, b.Now, func(state incident.State) bool { return !b.chat.Config().FindTeamOf(state).IsHiddenFrom(channel) })
+	return past.ListFitting(ctx, b.chat.Store, q, b.Now, func(state incident.State) bool {
+		return !b.chat.Config().FindTeamOf(state).IsHiddenFrom(channel)
+	})
 }

@@ -57,7 +57,9 @@ func describeHold(hold incident.Hold) playbooks.Rich {
 	case incident.HoldOwnAlert:
 		if !hold.Until.IsZero() {
 			return playbooks.Rich{
-				{Text: " your alert " + by + " has resolved. I page if a check after "}, card.Dated(hold.Until), {Text: " shows no progress."},
+				{Text: " your alert " + by + " has resolved. I page if a check after "},
+				card.Dated(hold.Until),
+				{Text: " shows no progress."},
 			}
 		}
 
