@@ -225,7 +225,7 @@ func (c typed) listNamed() (named []incident.Subject) {
 	return named
 }
 
-// hasExactName reports whether words hold a subject's whole name, rather than a part of it or a guess.
+// hasExactName reports whether words surely name a subject: the match is neither loose nor a guess.
 func hasExactName(reading *intent.Intent) bool {
 	return reading.Named() && !reading.Loose && !reading.Guessed
 }
@@ -290,7 +290,7 @@ func (c typed) isFollowUp(here incident.State) bool {
 		return target.Cluster == here.Cluster && slices.Contains(here.Subjects, inspect.SubjectOf(target))
 	}
 
-	// Some requests have an answer of their own, whatever they name.
+	// Some kinds of request have an answer of their own.
 	namesPeriod := reading.Past != nil && !reading.Doubted
 	switch {
 	case reading.Verb == intent.Changes:

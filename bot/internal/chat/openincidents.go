@@ -48,7 +48,7 @@ func (ch *Chat) listOpenIncidents(
 	return open
 }
 
-// concerns reports whether an incident is about a target, or is tied to it by a topic that one of them reads.
+// concerns reports whether an incident is about a target, or may explain its trouble by a topic or a connector.
 func concerns(state incident.State, target diagnose.Target, diagnosis *diagnose.Diagnosis) bool {
 	if state.Cluster != target.Cluster {
 		return false
