@@ -29,8 +29,8 @@ type action struct {
 	// right says who may do it. The zero value lets everybody.
 	right gate.Right
 
-	// underMore is the button's text under More, where it stands in the order of the rows. hint describes it for
-	// screen readers. With shownIf it is there only for some incidents.
+	// underMore is the button's label under More, which lists buttons in the order of the rows. hint describes the
+	// button for screen readers. shownIf, if set, picks the incidents that get the button.
 	underMore string
 	hint      string
 	shownIf   func(*Chat, incident.State) bool
@@ -82,25 +82,27 @@ func listActions() []action {
 		},
 		{
 			button: playbooks.ActionPasteLog, right: gate.ToCheck,
-			openForm: formOnCard((*Chat).layLogForm), submit: (*batch).takeLogForm,
+			openForm: formOnCard((*Chat).buildLogForm), submit: (*batch).takeLogForm,
 			underMore: card.PasteLogLabel, hint: card.PasteLogHint, shownIf: (*Chat).canTakeLog,
 		},
 		{
 			button: playbooks.ActionFiles, pressAtOnce: (*Chat).upload,
-			underMore: "Full lists", hint: "Put all lists and the evidence into the thread, as files", shownIf: (*Chat).canUpload,
+			underMore: "Full lists", hint: "Put all lists and the evidence into the thread, as files",
+			shownIf: (*Chat).canUpload,
 		},
 		{
 			button: playbooks.ActionPostmortem, pressAtOnce: (*Chat).upload,
-			underMore: "Postmortem", hint: "Put the draft of a postmortem into the thread, as a file", shownIf: (*Chat).canUpload,
+			underMore: "Postmortem", hint: "Put the draft of a postmortem into the thread, as a file",
+			shownIf: (*Chat).canUpload,
 		},
 		{
 			button: playbooks.ActionWrongVerdict, right: gate.ToCorrect,
-			openForm: formOnCard((*Chat).layCorrectionForm), submit: (*batch).takeCorrectionForm,
+			openForm: formOnCard((*Chat).buildCorrectionForm), submit: (*batch).takeCorrectionForm,
 			underMore: "Wrong diagnosis…", hint: "Say what it really was", shownIf: (*Chat).canCorrect,
 		},
 		{
 			button: playbooks.ActionSilence, right: gate.ToMute,
-			openForm: formOnCard((*Chat).laySilenceForm), submit: (*batch).takeSilenceForm,
+			openForm: formOnCard((*Chat).buildSilenceForm), submit: (*batch).takeSilenceForm,
 			underMore: card.SilenceLabel, hint: card.SilenceHint, shownIf: (*Chat).canSilence,
 		},
 		{
@@ -131,7 +133,7 @@ func listActions() []action {
 		// Typed questions.
 		{verb: intent.Diagnose, answer: onSubject(orPeriod((*batch).startDiagnosis))},
 		{verb: intent.History, answer: onSubject(orPeriod((*batch).listHistory))},
-		{verb: intent.Changes, answer: onSubject((*batch).tellChanges)},
+		{verb: intent.Changes, answer: onSubject((*batch).showChanges)},
 		{verb: intent.Postmortem, answer: (*batch).choosePostmortem},
 		{verb: intent.Playbook, answer: (*batch).showPlaybook},
 		{verb: intent.List, answer: (*batch).showList},
@@ -170,7 +172,8 @@ func findAction(fits func(action) bool) (action, bool) {
 	return action{}, false
 }
 
-// findButton returns the row of a button with this value, or of its form. An unknown one gets the zero row.
+// findButton returns the row of a button with this value. A form is found by its button's name.
+// An unknown button gets the zero row.
 func findButton(button playbooks.Action, value string) action {
 	verb, _, _ := splitOrderValue(value)
 	row, _ := findAction(func(row action) bool {
@@ -180,7 +183,7 @@ func findButton(button playbooks.Action, value string) action {
 	return row
 }
 
-// findVerb returns the row of a typed question. What has no row asks for a diagnosis.
+// findVerb returns the row of a typed question. A verb without a row is taken as a request for a diagnosis.
 func findVerb(verb slack.Verb) action {
 	row, found := findAction(func(row action) bool { return verb != "" && row.verb == intent.Verb(verb) })
 	if !found {
@@ -189,7 +192,7 @@ func findVerb(verb slack.Verb) action {
 	return row
 }
 
-// findOrder returns the row of a typed order. A stored one of a kind that has no row needs the strictest right.
+// findOrder returns the row of a typed order. A stored order of an unknown kind gets a row with the strictest right.
 func findOrder(kind order.Kind) action {
 	row, found := findAction(func(row action) bool { return kind != "" && row.order == kind })
 	if !found {
@@ -198,18 +201,18 @@ func findOrder(kind order.Kind) action {
 	return row
 }
 
-// metricLabel names a button in the metrics, which must hold no words from outside.
+// metricLabel names a button in the metrics. It comes from the table, because a label must hold no outside input.
 func (a action) metricLabel() string {
 	return cmp.Or(string(a.button), "unknown")
 }
 
 // incidentOf returns the id of the incident that a click is about, if it names one.
-func (a action) incidentOf(c slack.Click) string {
+func (a action) incidentOf(click slack.Click) string {
 	const longestID = 64
 
-	id, _, _ := strings.Cut(c.Value, ".")
+	id, _, _ := strings.Cut(click.Value, ".")
 	if a.orderVerb == verbOffer {
-		_, id, _ = splitOrderValue(c.Value)
+		_, id, _ = splitOrderValue(click.Value)
 	}
 
 	if a.namesNoIncident || len(id) > longestID {
@@ -220,12 +223,12 @@ func (a action) incidentOf(c slack.Click) string {
 }
 
 // newButton returns the row's button under an incident's More.
-func (a action) newButton(st incident.State) playbooks.Button {
+func (a action) newButton(state incident.State) playbooks.Button {
 	if a.proposes != "" {
-		return newOrderButton(a.underMore, a.orderVerb, st.ID, string(a.proposes))
+		return newOrderButton(a.underMore, a.orderVerb, state.ID, string(a.proposes))
 	}
 	if a.button == playbooks.ActionWithdraw {
-		return card.NewWithdrawButton(st)
+		return card.NewWithdrawButton(state)
 	}
-	return playbooks.Button{Action: a.button, Label: a.underMore, Value: st.ID, Describe: a.hint}
+	return playbooks.Button{Action: a.button, Label: a.underMore, Value: state.ID, Describe: a.hint}
 }

@@ -12,142 +12,184 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// One diagnosis can't tell a restart's effect, or an eviction that is over. So an answer raises
-// no alarm over what a card has accounted for.
+// A single diagnosis can't recognise the effect of a restart, or an eviction that is over. An incident can, because it
+// has followed the trouble. So an answer raises no alarm over what a card has accounted for.
 
-// findCardThatKnows returns the incident that has accounted for what a diagnosis of a group leads with.
-func (b *batch) findCardThatKnows(t diagnose.Target, d diagnose.Diagnosis) (incident.State, bool) {
-	st, ok := b.FindAbout(t.Cluster, inspect.SubjectOf(t))
-	return st, ok && st.Dismissal == nil && d.Primary().Urgency.Exceeds(diagnose.UrgencyUnknown) && st.Knows(d, d.At)
+// findAccountingCard returns the incident that has accounted for the leading finding of a group's diagnosis.
+func (b *batch) findAccountingCard(target diagnose.Target, diagnosis diagnose.Diagnosis) (incident.State, bool) {
+	state, ok := b.FindAbout(target.Cluster, inspect.SubjectOf(target))
+	if !ok || state.Dismissal != nil {
+		return state, false
+	}
+
+	showsTrouble := diagnosis.Primary().Urgency.Exceeds(diagnose.UrgencyUnknown)
+	return state, showsTrouble && state.Knows(diagnosis, diagnosis.At)
 }
 
 // measuresOnly reports whether an incident follows the trouble of a target's group, and of no other.
-func measuresOnly(st incident.State, t diagnose.Target) bool {
-	own, _ := st.Target()
-	return t.Group != "" && own.Group == t.Group && st.IsAiling() && st.Dismissal == nil && !st.Gathers() && len(st.Common()) == 0
+func measuresOnly(state incident.State, target diagnose.Target) bool {
+	own, _ := state.Target()
+	if target.Group == "" || own.Group != target.Group {
+		return false
+	}
+	if !state.IsAiling() || state.Dismissal != nil {
+		return false
+	}
+
+	return !state.Gathers() && len(state.Common()) == 0
 }
 
-// findCardToAnswerWith returns the open incident whose card knows at least as much as an ask's diagnosis. So it is where both
-// have the same check of one group, where the card has accounted for what the ask's check leads with, and whenever the
-// card of the ask's thread is more urgent.
-func (b *batch) findCardToAnswerWith(a worker.Ask) (incident.State, bool) {
-	st, ok := b.Incident(a.Incident)
-	if ok && a.Look == "" && st.Diagnosis != nil && st.IsAiling() {
-		isMoreUrgent := b.chat.Cards.ReadUrgency(st).Exceeds(playbooks.Urgency(a.Diagnosis.Primary()))
-		if isMoreUrgent || measuresOnly(st, a.Target) {
-			return st, true
+// findCardToAnswerWith returns the open incident whose card knows at least as much as an ask's diagnosis. That is so if:
+//   - both come from the same check of one group,
+//   - the card of the ask's thread is more urgent, or
+//   - the card has accounted for the leading finding of the ask's check.
+func (b *batch) findCardToAnswerWith(ask worker.Ask) (incident.State, bool) {
+	state, ok := b.Incident(ask.Incident)
+	sharesCheck := ok && ask.Look == ""
+
+	if sharesCheck && state.Diagnosis != nil && state.IsAiling() {
+		isMoreUrgent := b.chat.Cards.ReadUrgency(state).Exceeds(playbooks.Urgency(ask.Diagnosis.Primary()))
+		if isMoreUrgent || measuresOnly(state, ask.Target) {
+			return state, true
 		}
 	}
 
-	return b.findCardThatKnows(a.Target, *a.Diagnosis)
+	return b.findAccountingCard(ask.Target, *ask.Diagnosis)
 }
 
 // viewThroughCard answers an ask about an incident's subject. While the trouble lasts, that is the card. Afterwards it is
 // the new check alone, and the incident is listed.
-func (b *batch) viewThroughCard(st incident.State, a worker.Ask) playbooks.View {
-	card := b.chat.Cards.View(st)
-	if st.IsAiling() && !st.HasReleased(inspect.SubjectOf(a.Target)) {
-		card.IncidentID = ""
-		card.AnswerID = a.ID
-		return card
+func (b *batch) viewThroughCard(state incident.State, ask worker.Ask) playbooks.View {
+	cardView := b.chat.Cards.View(state)
+	if state.IsAiling() && !state.HasReleased(inspect.SubjectOf(ask.Target)) {
+		cardView.IncidentID = ""
+		cardView.AnswerID = ask.ID
+		return cardView
 	}
 
-	listed := playbooks.NewOpenIncident(card)
-	listed.URL = b.LinkTo(b.chat.Loops.Context(), st.ID)
+	listed := playbooks.NewOpenIncident(cardView)
+	listed.URL = b.LinkTo(b.chat.Loops.Context(), state.ID)
 
-	v := playbooks.View{
-		Target:         a.Diagnosis.Target,
-		Diagnosis:      a.Diagnosis,
+	view := playbooks.View{
+		Target:         ask.Diagnosis.Target,
+		Diagnosis:      ask.Diagnosis,
 		IsSettled:      true,
 		EndedIncidents: []playbooks.OpenIncident{listed},
 		LastLook:       b.Now,
-		AnswerID:       a.ID,
+		AnswerID:       ask.ID,
 	}
 
-	if lacksOwnStep(st, a.Diagnosis.Primary()) {
-		return b.chat.Config().Playbooks.Fill(v, nil)
+	if lacksOwnStep(state, ask.Diagnosis.Primary()) {
+		return b.chat.Config().Playbooks.Fill(view, nil)
 	}
 
-	return v
+	return view
 }
 
 // lacksOwnStep reports whether a finding is the eviction of a group whose shared card has another group's step.
-func lacksOwnStep(st incident.State, f diagnose.Finding) bool {
-	return f.Subject != st.Cause().Subject && slices.ContainsFunc(st.Common(), func(x incident.Standing) bool {
-		return x.Subject.String() == f.Subject && x.Course.Trigger != "" && x.Course.Trigger == f.Class.Trigger()
+func lacksOwnStep(state incident.State, finding diagnose.Finding) bool {
+	if finding.Subject == state.Cause().Subject {
+		return false
+	}
+
+	return slices.ContainsFunc(state.Common(), func(standing incident.Standing) bool {
+		trigger := standing.Course.Trigger
+		return standing.Subject.String() == finding.Subject && trigger != "" && trigger == finding.Class.Trigger()
 	})
 }
 
-// yieldToCards takes those groups out of a survey's trouble whose cards are green, or look better.
-func (b *batch) yieldToCards(v *playbooks.View) {
-	d := *v.Diagnosis
-	d.Findings, d.Health = slices.Clone(d.Findings), slices.Clone(d.Health)
-	for i, h := range d.Health {
-		st, ok := b.findCalmCard(*v.Diagnosis, h)
+// dropTroubleOfCalmCards removes from a cluster's survey the trouble of groups whose cards are green, or look better.
+func (b *batch) dropTroubleOfCalmCards(view *playbooks.View) {
+	survey := *view.Diagnosis
+	survey.Findings = slices.Clone(survey.Findings)
+	survey.Health = slices.Clone(survey.Health)
+
+	for i, health := range survey.Health {
+		state, ok := b.findCalmCard(*view.Diagnosis, health)
 		if !ok {
 			continue
 		}
 
-		card := playbooks.NewOpenIncident(b.chat.Cards.View(st))
-		if card.Urgency == diagnose.NothingToDo && !slices.ContainsFunc(v.EndedIncidents, func(x playbooks.OpenIncident) bool { return x.ID == card.ID }) {
-			card.URL = b.LinkTo(b.chat.Loops.Context(), st.ID)
-			v.EndedIncidents = append(v.EndedIncidents, card)
+		calm := playbooks.NewOpenIncident(b.chat.Cards.View(state))
+		isSame := func(listed playbooks.OpenIncident) bool { return listed.ID == calm.ID }
+		if calm.Urgency == diagnose.NothingToDo && !slices.ContainsFunc(view.EndedIncidents, isSame) {
+			calm.URL = b.LinkTo(b.chat.Loops.Context(), state.ID)
+			view.EndedIncidents = append(view.EndedIncidents, calm)
 		}
 
-		d.Health[i] = forgetLosses(h)
-		d.Findings = slices.DeleteFunc(d.Findings, func(f diagnose.Finding) bool { return f.Subject == h.Subject })
-		if len(d.Findings) == 0 {
-			d.Findings = []diagnose.Finding{{Class: diagnose.Quiet, Subject: h.Subject, Headline: card.Headline, Urgency: diagnose.NothingToDo}}
+		survey.Health[i] = dropMemberLosses(health)
+		survey.Findings = slices.DeleteFunc(survey.Findings, func(finding diagnose.Finding) bool {
+			return finding.Subject == health.Subject
+		})
+		if len(survey.Findings) == 0 {
+			survey.Findings = []diagnose.Finding{
+				{Class: diagnose.Quiet, Subject: health.Subject, Headline: calm.Headline, Urgency: diagnose.NothingToDo},
+			}
 		}
 	}
 
-	if d.Primary().Class != v.Diagnosis.Primary().Class || d.Primary().Subject != v.Diagnosis.Primary().Subject {
-		d.Chart, d.Partitions, d.RuledOut, d.Bearing = nil, nil, nil, nil // they were about the finding that led
+	lead := survey.Primary()
+	previousLead := view.Diagnosis.Primary()
+	if lead.Class != previousLead.Class || lead.Subject != previousLead.Subject {
+		// These were about the previous lead.
+		survey.Chart = nil
+		survey.Partitions = nil
+		survey.RuledOut = nil
+		survey.Bearing = nil
 	}
 
-	v.Diagnosis = &d
+	view.Diagnosis = &survey
 }
 
-// listJustEnded returns a group's incident if it has ended within the hour. The group's diagnosis may show only the restart that
-// fixed it.
-func (b *batch) listJustEnded(t diagnose.Target) []playbooks.OpenIncident {
-	st, ok := b.FindAbout(t.Cluster, inspect.SubjectOf(t))
-	if !ok || t.Group == "" || st.Gathers() || st.Dismissal != nil || !st.Ailed() || !inspect.HasEnded(st) || b.Now.Sub(st.Ended) > time.Hour {
+// listJustEnded returns a group's incident if it has ended within the hour. The group's diagnosis may show only the
+// restart that fixed it.
+func (b *batch) listJustEnded(target diagnose.Target) []playbooks.OpenIncident {
+	state, ok := b.FindAbout(target.Cluster, inspect.SubjectOf(target))
+	if !ok || target.Group == "" || state.Gathers() {
 		return nil
 	}
-	card := playbooks.NewOpenIncident(b.chat.Cards.View(st))
-	card.URL = b.LinkTo(b.chat.Loops.Context(), st.ID)
-	return []playbooks.OpenIncident{card}
-}
 
-// forgetLosses returns how a group is doing now: a loss of members is past.
-func forgetLosses(h diagnose.Health) diagnose.Health {
-	present := slices.DeleteFunc(slices.Clone(h.Signs), func(s diagnose.Sign) bool { return s.Kind == diagnose.SignMembersLost })
-	switch len(present) {
-	case len(h.Signs):
-		return h
-	case 0:
-		return diagnose.Health{Subject: h.Subject, State: diagnose.Well, Urgency: diagnose.NothingToDo}
+	hasRecovered := state.Dismissal == nil && state.Ailed() && inspect.HasEnded(state)
+	if !hasRecovered || b.Now.Sub(state.Ended) > time.Hour {
+		return nil
 	}
 
-	return diagnose.Health{Subject: h.Subject, State: present[0].State, Urgency: present[0].Urgency, Signs: present}
+	ended := playbooks.NewOpenIncident(b.chat.Cards.View(state))
+	ended.URL = b.LinkTo(b.chat.Loops.Context(), state.ID)
+	return []playbooks.OpenIncident{ended}
 }
 
-// findCalmCard returns the incident that has accounted for what a survey found in a group, if its card asks for nobody.
-func (b *batch) findCalmCard(survey diagnose.Diagnosis, h diagnose.Health) (incident.State, bool) {
-	name, isGroup := subjects.GroupName(h.Subject)
-	if !isGroup || forgetLosses(h).State == diagnose.Unwell {
+// dropMemberLosses returns how a group is doing now. A loss of members is in the past, so its sign is left out.
+func dropMemberLosses(health diagnose.Health) diagnose.Health {
+	present := slices.DeleteFunc(slices.Clone(health.Signs), func(sign diagnose.Sign) bool {
+		return sign.Kind == diagnose.SignMembersLost
+	})
+	switch len(present) {
+	case len(health.Signs):
+		return health
+	case 0:
+		return diagnose.Health{Subject: health.Subject, State: diagnose.Well, Urgency: diagnose.NothingToDo}
+	}
+
+	return diagnose.Health{Subject: health.Subject, State: present[0].State, Urgency: present[0].Urgency, Signs: present}
+}
+
+// findCalmCard returns the incident that has accounted for what a survey found in a group, if its card is at most
+// "can wait".
+func (b *batch) findCalmCard(survey diagnose.Diagnosis, health diagnose.Health) (incident.State, bool) {
+	name, isGroup := subjects.GroupName(health.Subject)
+	if !isGroup || dropMemberLosses(health).State == diagnose.Unwell {
 		return incident.State{}, false
 	}
 
-	own := diagnose.Diagnosis{At: survey.At, HistoryFrom: survey.HistoryFrom, Health: []diagnose.Health{h}}
+	own := diagnose.Diagnosis{At: survey.At, HistoryFrom: survey.HistoryFrom, Health: []diagnose.Health{health}}
 	own.Target = diagnose.Target{Cluster: survey.Target.Cluster, Group: name}
-	for _, f := range survey.Findings {
-		if f.Subject == h.Subject {
-			own.Findings = append(own.Findings, f)
+	for _, finding := range survey.Findings {
+		if finding.Subject == health.Subject {
+			own.Findings = append(own.Findings, finding)
 		}
 	}
 
-	st, ok := b.findCardThatKnows(own.Target, own)
-	return st, ok && !b.chat.Cards.ReadUrgency(st).Exceeds(diagnose.CanWait)
+	state, ok := b.findAccountingCard(own.Target, own)
+	return state, ok && !b.chat.Cards.ReadUrgency(state).Exceeds(diagnose.CanWait)
 }

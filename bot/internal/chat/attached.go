@@ -10,24 +10,24 @@ import (
 )
 
 // takeAttached has the files of a mention read, as if somebody had chosen "Diagnose these logs" on its message.
-func (ch *Chat) takeAttached(ctx context.Context, c slack.Command, hasPastedLines bool) error {
-	c = ch.addUserName(ctx, c)
+func (ch *Chat) takeAttached(ctx context.Context, cmd slack.Command, hasPastedLines bool) error {
+	cmd = ch.addUserName(ctx, cmd)
 	message := slack.Shortcut{
-		ID:        "files of " + c.ID,
+		ID:        "files of " + cmd.ID,
 		Name:      slack.ShortcutLogs,
-		ChannelID: c.ChannelID,
-		ThreadTS:  c.ThreadTS,
-		Files:     c.Attached.Files,
-		UserID:    c.UserID,
-		UserName:  c.UserName,
+		ChannelID: cmd.ChannelID,
+		ThreadTS:  cmd.ThreadTS,
+		Files:     cmd.Attached.Files,
+		UserID:    cmd.UserID,
+		UserName:  cmd.UserName,
 	}
 
 	// A person's own words would pass for a log line if they name an error.
 	if hasPastedLines {
-		message.Text = c.Plain()
+		message.Text = cmd.Plain()
 	}
 
-	return ch.keepShared(ctx, message)
+	return ch.storeShortcut(ctx, message)
 }
 
 func (c typed) hasPastedLines() bool { return c.Intent != nil && c.Intent.Pasted }
@@ -41,14 +41,16 @@ func (c typed) onlyIntroducesFiles() bool {
 		return true
 	}
 
-	if c.Intent == nil { // the grammar has read it
+	if c.Intent == nil { // the text is a plain command, and needed no interpreting
 		words := strings.ToLower(strings.TrimSpace(c.Text))
 		return words == "" || words == string(slack.VerbDiagnose)
 	}
 
 	asksAboutSubject := len(c.listNamed()) > 0 && !c.isRemark()
 	questions := question.Read(c.Text, question.Thread{}).Sure
-	asksMoreThanWhy := slices.ContainsFunc(questions, func(q question.Question) bool { return q.Kind != question.Why })
+	asksMoreThanWhy := slices.ContainsFunc(questions, func(q question.Question) bool {
+		return q.Kind != question.Why
+	})
 
 	return !asksAboutSubject && !asksMoreThanWhy
 }

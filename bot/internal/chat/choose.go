@@ -18,114 +18,143 @@ import (
 const maxChoices = diagnose.MaxNear - 1
 
 // listChoices lists what else a question may have meant.
-func listChoices(a worker.Ask) (all []diagnose.Target) {
-	for _, name := range a.Near {
-		t := diagnose.Target{Cluster: a.Target.Cluster, Topic: name}
-		if a.Target.Group != "" {
-			t.Group = name
-			t.Topic = ""
+func listChoices(ask worker.Ask) (choices []diagnose.Target) {
+	for _, name := range ask.Near {
+		if ask.Target.Group != "" {
+			choices = append(choices, diagnose.Target{Cluster: ask.Target.Cluster, Group: name})
+		} else {
+			choices = append(choices, diagnose.Target{Cluster: ask.Target.Cluster, Topic: name})
 		}
-
-		all = append(all, t)
 	}
 
-	switch in := a.Intent; {
-	case in == nil:
-		return all
-	case len(in.Fits) > 1 && (in.Named() || len(in.Others) == 0):
-		return in.Fits
-	default:
-		return append(all, slices.DeleteFunc(slices.Clone(in.Others), func(t diagnose.Target) bool { return slices.Contains(all, t) })...)
+	reading := ask.Intent
+	if reading == nil {
+		return choices
 	}
+	if len(reading.Fits) > 1 && (reading.Named() || len(reading.Others) == 0) {
+		return reading.Fits
+	}
+
+	isListed := func(target diagnose.Target) bool { return slices.Contains(choices, target) }
+	others := slices.DeleteFunc(slices.Clone(reading.Others), isListed)
+	return append(choices, others...)
 }
 
-// addChoices adds a button for each of them.
-func addChoices(a worker.Ask, m playbooks.Message) playbooks.Message {
-	all := listChoices(a)
-	if len(all) > maxChoices {
-		m.Next = playbooks.T(fmt.Sprintf("type more of the name: over %d fit.", maxChoices))
-		return m
+// addChoices adds a button for each target that a question may have meant.
+func addChoices(ask worker.Ask, message playbooks.Message) playbooks.Message {
+	choices := listChoices(ask)
+	if len(choices) > maxChoices {
+		message.Next = playbooks.T(fmt.Sprintf("type more of the name: over %d fit.", maxChoices))
+		return message
 	}
 
-	if (len(a.Near) > 0 && !logLeads(a)) || (a.Intent != nil && len(a.Intent.Fits) > 1) {
-		m.Next = playbooks.T("choose the one that you meant.")
-		m.Command = ""
-		m.Avoid = nil
-		m.Buttons = nil
+	hasNearNames := len(ask.Near) > 0 && !logHasHeadline(ask)
+	isAmbiguous := ask.Intent != nil && len(ask.Intent.Fits) > 1
+	if hasNearNames || isAmbiguous {
+		message.Next = playbooks.T("choose the one that you meant.")
+		message.Command = ""
+		message.Avoid = nil
+		message.Buttons = nil
 	}
 
-	severalClusters := slices.ContainsFunc(all, func(t diagnose.Target) bool { return t.Cluster != all[0].Cluster })
-	for i, t := range all {
-		label := intent.Label(t)
-		if i < len(a.Near) {
-			label = a.Near[i]
-		} else if severalClusters && !t.IsCluster() {
-			label = t.Cluster + ": " + label // Slack may cut its end
+	severalClusters := slices.ContainsFunc(choices, func(target diagnose.Target) bool {
+		return target.Cluster != choices[0].Cluster
+	})
+
+	for i, target := range choices {
+		label := intent.Label(target)
+		if i < len(ask.Near) {
+			label = ask.Near[i]
+		} else if severalClusters && !target.IsCluster() {
+			label = target.Cluster + ": " + label // the cluster comes first, as Slack may cut a label's end
 		}
 
-		m.Buttons = append(m.Buttons, playbooks.Button{Action: playbooks.ActionChoose, Label: label, Value: a.ID + "." + strconv.Itoa(i), Describe: "Look into " + label})
+		message.Buttons = append(message.Buttons, playbooks.Button{
+			Action:   playbooks.ActionChoose,
+			Label:    label,
+			Value:    ask.ID + "." + strconv.Itoa(i),
+			Describe: "Look into " + label,
+		})
 	}
 
-	return m
+	return message
 }
 
 // answerAtOnce answers what needs no look at a cluster: log lines that name nothing in it, and
 // words that fit several names.
-func (b *batch) answerAtOnce(c typed) string {
-	a := b.newAsk(c)
-	in := c.Intent
-	a.Done = true
-	b.KeepAsk(a)
+func (b *batch) answerAtOnce(cmd typed) string {
+	ask := b.newAsk(cmd)
+	reading := cmd.Intent
+	ask.Done = true
+	b.KeepAsk(ask)
 
-	if in.Pasted {
-		b.reply(c.Command, b.answerMessage(*a))
+	if reading.Pasted {
+		b.reply(cmd.Command, b.answerMessage(*ask))
 		return "logs"
 	}
 
-	b.reply(c.Command, addChoices(*a, in.Choice(b.chat.Config().Playbooks)))
+	b.reply(cmd.Command, addChoices(*ask, reading.Choice(b.chat.Config().Playbooks)))
 	return "choice"
 }
 
 const notKept = "That is not kept any more. Please ask again."
 
-// repeatBy is a command by whoever pressed a button, which is answered where the ask was.
-func repeatBy(a worker.Ask, c slack.Click) slack.Command {
-	again := slack.Command{ID: c.ID, ChannelID: a.Channel, ThreadTS: a.Thread, UserID: c.UserID, UserName: c.UserName}
-	if a.URL != "" {
-		again.ResponseURL = c.ResponseURL
+// newRepeatedCommand returns a command by whoever pressed a button. It is answered where the original ask was.
+func newRepeatedCommand(ask worker.Ask, click slack.Click) slack.Command {
+	again := slack.Command{
+		ID:        click.ID,
+		ChannelID: ask.Channel,
+		ThreadTS:  ask.Thread,
+		UserID:    click.UserID,
+		UserName:  click.UserName,
+	}
+	if ask.URL != "" {
+		again.ResponseURL = click.ResponseURL
 	}
 	return again
 }
 
-// choose asks again about a name that stood to choose.
-func (b *batch) choose(ctx context.Context, c pressed) string {
-	id, number, _ := strings.Cut(c.Value, ".")
-	if number, ok := strings.CutPrefix(number, offerMark); ok {
-		return b.takeOffer(ctx, c.Click, id, number)
+// choose repeats a question for the target whose button was pressed. The button's value is ASK.NUMBER.
+func (b *batch) choose(ctx context.Context, click pressed) string {
+	id, number, _ := strings.Cut(click.Value, ".")
+	if offerNumber, isOffer := strings.CutPrefix(number, offerMark); isOffer {
+		return b.takeOffer(ctx, click.Click, id, offerNumber)
 	}
 
-	a, ok := b.findAskIn(ctx, id, c.ChannelID)
-	i, err := strconv.Atoi(number)
-	if !ok || err != nil || i < 0 || i >= len(listChoices(*a)) {
-		b.tell(c.ID, c.ResponseURL, notKept)
+	var choices []diagnose.Target
+	ask, found := b.findAskIn(ctx, id, click.ChannelID)
+	if found {
+		choices = listChoices(*ask)
+	}
+
+	i, ok := parseIndex(number, len(choices))
+	if !ok {
+		b.tell(click.ID, click.ResponseURL, notKept)
 		return "unknown"
 	}
 
 	again := typed{
-		Command: repeatBy(*a, c.Click),
-		Intent:  &intent.Intent{Verb: intent.Diagnose, Fits: listChoices(*a)[i : i+1], Since: a.Since}, Logged: a.Logged,
+		Command: newRepeatedCommand(*ask, click.Click),
+		Intent:  &intent.Intent{Verb: intent.Diagnose, Fits: choices[i : i+1], Since: ask.Since},
+		Logged:  ask.Logged,
 	}
 
-	if in := a.Intent; in != nil {
-		again.Intent.Verb = in.Verb
-		again.Intent.Since = in.Since
-		again.Intent.Term = in.Term
-		again.Intent.Pasted = in.Pasted
-		again.Intent.Past = in.Past
-		again.Intent.ErrorName = in.ErrorName
-		again.Intent.AsksMeaning = in.AsksMeaning
+	if original := ask.Intent; original != nil {
+		again.Intent.Verb = original.Verb
+		again.Intent.Since = original.Since
+		again.Intent.Term = original.Term
+		again.Intent.Pasted = original.Pasted
+		again.Intent.Past = original.Past
+		again.Intent.ErrorName = original.ErrorName
+		again.Intent.AsksMeaning = original.AsksMeaning
 	}
 
-	q, _ := again.query() // an intent has no error
-	return b.obey(ctx, again, q)
+	query, _ := again.query() // it can't fail for a command with an intent
+	return b.answerQuery(ctx, again, query)
+}
+
+// parseIndex reads the number in a button's value as an index into a list of the given length.
+func parseIndex(number string, length int) (index int, ok bool) {
+	index, err := strconv.Atoi(number)
+	return index, err == nil && index >= 0 && index < length
 }

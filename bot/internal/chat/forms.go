@@ -10,7 +10,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/gate"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -23,52 +22,50 @@ type formState struct {
 	URL string `json:"u,omitempty"`
 	// Silences are those that the form shows.
 	Silences []card.Matchers `json:"s,omitempty"`
-	// Verdict is the one that the form is about: it may change meanwhile.
+	// Verdict is the class that the form showed. The incident's may change while the form is open.
 	Verdict diagnose.Class `json:"v,omitempty"`
 	// Channel is where the form was asked for.
 	Channel string `json:"c,omitempty"`
-	// WarnedOfPage says that the form tells that saving it resolves its card's page.
+	// WarnedOfPage says that the form has warned that saving it resolves its card's page.
 	WarnedOfPage bool `json:"p,omitempty"`
 }
 
-// formLayout lays a form out for an incident, and notes in the state what it shows. With a problem there is no form.
-type formLayout func(s *Chat, ctx context.Context, st incident.State, user string, state *formState) (f slack.Form, problem string)
+// formBuilder builds a form for an incident, and notes in metadata what it shows. With a problem there is no form.
+type formBuilder func(
+	ch *Chat, ctx context.Context, state incident.State, user string, metadata *formState,
+) (form slack.Form, problem string)
 
 // formOnCard answers a click with a form about its incident, at once: Slack gives three seconds.
-func formOnCard(lay formLayout) func(*Chat, context.Context, slack.Click) string {
-	return func(s *Chat, ctx context.Context, c slack.Click) string {
-		tell := func(text string) {
-			s.Outbox.AnswerNow(ctx, c.ID, outbox.Outgoing{URL: c.ResponseURL, Message: card.Sentence(text)})
-		}
-
-		st, ok := s.ReadIncident(ctx, c.Value)
-		if !ok || st.Phase == incident.Closed {
-			tell("That incident is closed.")
+func formOnCard(build formBuilder) func(*Chat, context.Context, slack.Click) string {
+	return func(ch *Chat, ctx context.Context, click slack.Click) string {
+		state, ok := ch.ReadIncident(ctx, click.Value)
+		if !ok || state.Phase == incident.Closed {
+			ch.tellNow(ctx, click.ID, click.ResponseURL, "That incident is closed.")
 			return "closed"
 		}
 
-		state := formState{Incident: st.ID, URL: c.ResponseURL, Channel: c.ChannelID}
-		f, problem := lay(s, ctx, st, c.UserID, &state)
+		metadata := formState{Incident: state.ID, URL: click.ResponseURL, Channel: click.ChannelID}
+		form, problem := build(ch, ctx, state, click.UserID, &metadata)
 		if problem != "" {
-			tell(problem)
+			ch.tellNow(ctx, click.ID, click.ResponseURL, problem)
 			return "repeated"
 		}
 
-		return s.showForm(ctx, c, f, state)
+		return ch.showForm(ctx, click, form, metadata)
 	}
 }
 
-func (ch *Chat) showForm(ctx context.Context, c slack.Click, f slack.Form, state formState) string {
-	body, err := json.Marshal(state)
+func (ch *Chat) showForm(ctx context.Context, click slack.Click, form slack.Form, metadata formState) string {
+	body, err := json.Marshal(metadata)
 	if err == nil {
-		f.Name = string(c.Action)
-		f.State = string(body)
-		err = ch.Forms.Open(ctx, c.Trigger, f)
+		form.Name = string(click.Action)
+		form.State = string(body)
+		err = ch.Forms.Open(ctx, click.Trigger, form)
 	}
 
 	if err != nil {
-		ch.Log.Warn("a form could not be opened", "action", string(c.Action), "error", err)
-		ch.Outbox.AnswerNow(ctx, c.ID, outbox.Outgoing{URL: c.ResponseURL, Message: card.Sentence("Slack didn't open the form. Please try again.")})
+		ch.Log.Warn("a form could not be opened", "action", string(click.Action), "error", err)
+		ch.tellNow(ctx, click.ID, click.ResponseURL, "Slack didn't open the form. Please try again.")
 		return "refused"
 	}
 
@@ -76,65 +73,69 @@ func (ch *Chat) showForm(ctx context.Context, c slack.Click, f slack.Form, state
 }
 
 // OnSubmit stores a filled-in form. When it cannot, the person is told at once.
-func (ch *Chat) OnSubmit(ctx context.Context, f slack.Submission) {
-	var state formState
-	_ = json.Unmarshal([]byte(f.State), &state) // the worker says so if it is unreadable
-	row := findButton(playbooks.Action(f.Form), "")
+func (ch *Chat) OnSubmit(ctx context.Context, submission slack.Submission) {
+	var metadata formState
+	_ = json.Unmarshal([]byte(submission.State), &metadata) // the worker reports it if it is unreadable
+	row := findButton(playbooks.Action(submission.Form), "")
 
-	refusal := ch.refuse(ctx, gate.Request{User: f.UserID, Channel: state.Channel, Needs: row.right}, state.Incident)
-	if refusal == "" {
-		err := ch.keepForm(ctx, row, ch.maskSubmission(ctx, f, state.Channel), state)
-		if err == nil {
-			return
-		}
-
-		ch.Log.Error("a form was not kept", "form_id", f.ID, "error", err)
-		refusal = notStored
+	request := gate.Request{User: submission.UserID, Channel: metadata.Channel, Needs: row.right}
+	if refusal := ch.refuse(ctx, request, metadata.Incident); refusal != "" {
+		ch.tellNow(ctx, submission.ID, metadata.URL, refusal)
+		return
 	}
 
-	ch.Outbox.AnswerNow(ctx, f.ID, outbox.Outgoing{URL: state.URL, Message: card.Sentence(refusal)})
+	masked := ch.maskSubmission(ctx, submission, metadata.Channel)
+	if err := ch.storeForm(ctx, row, masked, metadata); err != nil {
+		ch.Log.Error("a form was not kept", "form_id", submission.ID, "error", err)
+		ch.tellNow(ctx, submission.ID, metadata.URL, notStored)
+	}
 }
 
 // CheckForm finds the mistakes in a form that its author can mend before it closes.
-func (ch *Chat) CheckForm(ctx context.Context, f slack.Submission) slack.FieldErrors {
-	var state formState
-	row := findButton(playbooks.Action(f.Form), "")
-	if row.checkForm == nil || json.Unmarshal([]byte(f.State), &state) != nil {
+func (ch *Chat) CheckForm(ctx context.Context, submission slack.Submission) slack.FieldErrors {
+	row := findButton(playbooks.Action(submission.Form), "")
+	if row.checkForm == nil {
 		return nil
 	}
 
-	return row.checkForm(ch, ctx, ch.maskSubmission(ctx, f, state.Channel), state)
+	var metadata formState
+	if err := json.Unmarshal([]byte(submission.State), &metadata); err != nil {
+		return nil
+	}
+
+	masked := ch.maskSubmission(ctx, submission, metadata.Channel)
+	return row.checkForm(ch, ctx, masked, metadata)
 }
 
-func (ch *Chat) keepForm(ctx context.Context, row action, f slack.Submission, state formState) error {
+func (ch *Chat) storeForm(ctx context.Context, row action, submission slack.Submission, metadata formState) error {
 	if row.keepForm != nil {
-		return row.keepForm(ch, ctx, f, state)
+		return row.keepForm(ch, ctx, submission, metadata)
 	}
-	return ch.Inbox.Append(ctx, inbox.Form, f)
+	return ch.Inbox.Append(ctx, inbox.Form, submission)
 }
 
-// form works a filled-in form, once.
-func (b *batch) form(ctx context.Context, f slack.Submission) error {
-	if !b.Once(ctx, f.ID) {
+// takeForm handles a filled-in form, once.
+func (b *batch) takeForm(ctx context.Context, submission slack.Submission) error {
+	if !b.Once(ctx, submission.ID) {
 		return nil
 	}
 
-	var state formState
-	if err := json.Unmarshal([]byte(f.State), &state); err != nil {
+	var metadata formState
+	if err := json.Unmarshal([]byte(submission.State), &metadata); err != nil {
 		return fmt.Errorf("reading what a form carried: %w", err)
 	}
 
-	st, ok := b.Incident(state.Incident)
-	if !ok || st.Phase == incident.Closed {
-		b.tell(f.ID, state.URL, "That incident is closed.")
+	state, ok := b.Incident(metadata.Incident)
+	if !ok || state.Phase == incident.Closed {
+		b.tell(submission.ID, metadata.URL, "That incident is closed.")
 		return nil
 	}
 
-	submit := findButton(playbooks.Action(f.Form), "").submit
+	submit := findButton(playbooks.Action(submission.Form), "").submit
 	if submit == nil {
 		return errors.New("nobody knows this form")
 	}
 
-	submit(b, st, f, state)
+	submit(b, state, submission, metadata)
 	return nil
 }

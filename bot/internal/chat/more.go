@@ -15,51 +15,60 @@ import (
 const Everything = ".all"
 
 // showMore tells more about an incident, or about an answer, to whoever asks.
-func (b *batch) showMore(ctx context.Context, c pressed) string {
-	incidentID, _, _ := strings.Cut(c.Value, ".")
-	st, open := b.Incident(incidentID)
-	id, all := strings.CutSuffix(c.Value, Everything)
+func (b *batch) showMore(ctx context.Context, click pressed) string {
+	// The value holds the id of an incident or of an ask.
+	incidentID, _, _ := strings.Cut(click.Value, ".")
+	state, isOpen := b.Incident(incidentID)
+	id, wantsEverything := strings.CutSuffix(click.Value, Everything)
+	ask, isAsk := b.findAskIn(ctx, id, click.ChannelID)
 
-	var v playbooks.View
+	var view playbooks.View
 	var buttons []playbooks.Button
-	if a, ok := b.findAskIn(ctx, id, c.ChannelID); open {
-		v = b.chat.Cards.View(st)
-		buttons = b.chat.listButtonsUnderMore(st, c.May)
-	} else if ok && a.Done {
-		v = b.answerView(*a)
-	} else if closed, kept := b.ReadClosed(ctx, id); kept && !closed.Gathers() {
-		v = b.chat.Cards.View(closed)
+
+	switch {
+	case isOpen:
+		view = b.chat.Cards.View(state)
+		buttons = b.chat.listButtonsUnderMore(state, click.May)
+	case isAsk && ask.Done:
+		view = b.answerView(*ask)
+	default:
+		closed, isKept := b.ReadClosed(ctx, id)
+		if !isKept || closed.Gathers() {
+			b.tell(click.ID, click.ResponseURL, notKept)
+			return "unknown"
+		}
+
+		view = b.chat.Cards.View(closed)
 		buttons = b.chat.listButtonsUnderMore(closed, nil)
-	} else {
-		b.tell(c.ID, c.ResponseURL, notKept)
-		return "unknown"
 	}
 
-	m := playbooks.Full(v)
-	if !all {
+	message := playbooks.Full(view)
+	if !wantsEverything {
 		showAll := playbooks.Button{
-			Action: playbooks.ActionMore, Label: "Show everything", Value: id + Everything,
+			Action:   playbooks.ActionMore,
+			Label:    "Show everything",
+			Value:    id + Everything,
 			Describe: "Show me all evidence, all steps and all that was ruled out",
 		}
 
-		m = playbooks.More(v)
-		m.Buttons = append([]playbooks.Button{showAll}, buttons...)
+		message = playbooks.More(view)
+		message.Buttons = append([]playbooks.Button{showAll}, buttons...)
 	}
 
-	b.answer(c.ID, outbox.Outgoing{URL: c.ResponseURL, Message: m})
+	b.enqueueAnswer(click.ID, outbox.Outgoing{URL: click.ResponseURL, Message: message})
 	return "ok"
 }
 
-// listAllowedUnderMore returns a button of More for each right that somebody has. Where Slack can't say, the
-// button is there: it says so when it is pressed.
+// listAllowedUnderMore returns somebody's rights, each as a button under More that needs it. A right that Slack can't
+// confirm is included: the gate checks it again when the button is pressed.
 func (ch *Chat) listAllowedUnderMore(ctx context.Context, user string) (allowed []playbooks.Action) {
-	for _, r := range gate.SlackRights {
-		row, isNeeded := findAction(func(row action) bool { return row.underMore != "" && row.right == r })
+	for _, right := range gate.SlackRights {
+		row, isNeeded := findAction(func(row action) bool { return row.underMore != "" && row.right == right })
 		if !isNeeded {
 			continue
 		}
 
-		if ok, known := ch.Gate.May(ctx, user, r); ok || !known {
+		if ok, known := ch.Gate.May(ctx, user, right); ok || !known {
 			allowed = append(allowed, row.button)
 		}
 	}
@@ -67,9 +76,9 @@ func (ch *Chat) listAllowedUnderMore(ctx context.Context, user string) (allowed 
 	return allowed
 }
 
-// listButtonsUnderMore returns those that one person may press: nobody else sees them. Those that mute get a row of
-// their own.
-func (ch *Chat) listButtonsUnderMore(st incident.State, allowed []playbooks.Action) []playbooks.Button {
+// listButtonsUnderMore returns the buttons that one person may press; nobody else sees the answer. Buttons that mute
+// get a row of their own.
+func (ch *Chat) listButtonsUnderMore(state incident.State, allowed []playbooks.Action) []playbooks.Button {
 	rights := []gate.Right{gate.Everybody}
 	for _, button := range allowed {
 		rights = append(rights, findButton(button, "").right)
@@ -78,14 +87,14 @@ func (ch *Chat) listButtonsUnderMore(st incident.State, allowed []playbooks.Acti
 	var reading, muting []playbooks.Button
 	for _, row := range listActions() {
 		mayPress := row.underMore != "" && slices.Contains(rights, row.right)
-		if !mayPress || (row.shownIf != nil && !row.shownIf(ch, st)) {
+		if !mayPress || (row.shownIf != nil && !row.shownIf(ch, state)) {
 			continue
 		}
 
 		if row.right == gate.ToMute {
-			muting = append(muting, row.newButton(st))
+			muting = append(muting, row.newButton(state))
 		} else {
-			reading = append(reading, row.newButton(st))
+			reading = append(reading, row.newButton(state))
 		}
 	}
 

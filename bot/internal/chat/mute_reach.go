@@ -20,25 +20,25 @@ type mutedCard struct {
 	resolved []incident.Subject
 }
 
-// listMutedCards tries a plan or an override on the open cards that its channel may hear of.
-func (b *batch) listMutedCards(d directive) []mutedCard {
+// listMutedCards returns the open cards that a plan or an override would mute, of those that its channel may see.
+func (b *batch) listMutedCards(wanted directive) []mutedCard {
 	var muted []mutedCard
-	for _, card := range b.listShownIn(d.From) {
-		if !inspect.IsOpen(card) || card.Hidden {
+	for _, state := range b.listShownIn(wanted.From) {
+		if !inspect.IsOpen(state) || state.Hidden {
 			continue
 		}
 
 		var after incident.State
-		if d.Plan != nil {
-			after = b.tryPlan(card, *d.Plan)
+		if wanted.Plan != nil {
+			after = b.tryPlan(state, *wanted.Plan)
 		} else {
-			after = b.tryLesson(card, d)
+			after = b.tryOverride(state, wanted)
 		}
 
-		isNewlyPlanned := card.Plan == nil && after.Plan != nil
-		resolved := listResolved(card, after)
+		isNewlyPlanned := state.Plan == nil && after.Plan != nil
+		resolved := listResolved(state, after)
 		if isNewlyPlanned || after.Dismissal != nil || len(resolved) > 0 {
-			muted = append(muted, mutedCard{card, resolved})
+			muted = append(muted, mutedCard{state, resolved})
 		}
 	}
 
@@ -56,47 +56,53 @@ func listResolved(before, after incident.State) (resolved []incident.Subject) {
 }
 
 // tryPlan returns a card as it would be with one more plan. Several plans may cover a card only together.
-func (b *batch) tryPlan(card incident.State, plan ledger.Plan) incident.State {
-	if cluster := b.chat.Config().RefIn(card, "").Cluster; cluster != "" && cluster != plan.Cluster {
-		return card
+func (b *batch) tryPlan(state incident.State, plan ledger.Plan) incident.State {
+	if cluster := b.chat.Config().RefIn(state, "").Cluster; cluster != "" && cluster != plan.Cluster {
+		return state
 	}
 
 	plan.Until = b.Now.Add(maxSilence)
-	plans := append(slices.Clone(card.Plans), plan)
-	planned, _ := b.chat.Config().Incident.Step(card, incident.Replanned{Plans: plans}, b.Now)
+	plans := append(slices.Clone(state.Plans), plan)
+	planned, _ := b.chat.Config().Incident.Step(state, incident.Replanned{Plans: plans}, b.Now)
 
 	return planned
 }
 
-// tryLesson returns a card as it would be with a directive's groups or topics ignored, or marked as jobs.
-func (b *batch) tryLesson(card incident.State, d directive) incident.State {
-	for _, ref := range d.listGroups() {
-		if off, isThere := b.chat.Config().FindOnOverflow(card, ref); isThere {
-			card, _ = b.chat.Config().Incident.Step(card, off, b.Now)
+// tryOverride returns a card as it would be with a directive's groups or topics ignored, or marked as jobs.
+func (b *batch) tryOverride(state incident.State, wanted directive) incident.State {
+	for _, ref := range wanted.listRefs() {
+		if removal, isThere := b.chat.Config().FindOnOverflow(state, ref); isThere {
+			state, _ = b.chat.Config().Incident.Step(state, removal, b.Now)
 			continue
 		}
 
-		closesTopic := slices.Contains(b.chat.Config().ListTopics(card), ref) && worker.IsOnlyAboutTopic(card, ref.Topic)
-		if !closesTopic && !slices.Contains(b.chat.Config().ListGroups(card), ref) {
+		closesTopic := slices.Contains(b.chat.Config().ListTopics(state), ref) && worker.IsOnlyAboutTopic(state, ref.Topic)
+		hasGroup := slices.Contains(b.chat.Config().ListGroups(state), ref)
+		if !closesTopic && !hasGroup {
 			continue
 		}
 
-		dismissal := incident.Dismissal{Reason: incident.AsIgnored, Group: ref.Group, Topic: ref.Topic, Until: b.Now.Add(maxIgnore)}
-		if d.Kind == order.Job {
-			dismissal = incident.Dismissal{Reason: incident.AsJob, Group: ref.Group, Period: d.Period}
+		dismissal := incident.Dismissal{
+			Reason: incident.AsIgnored,
+			Group:  ref.Group,
+			Topic:  ref.Topic,
+			Until:  b.Now.Add(maxIgnore),
+		}
+		if wanted.Kind == order.Job {
+			dismissal = incident.Dismissal{Reason: incident.AsJob, Group: ref.Group, Period: wanted.Period}
 		}
 
-		card, _ = b.chat.Config().Incident.Step(card, incident.Dismissed{Dismissal: dismissal}, b.Now)
+		state, _ = b.chat.Config().Incident.Step(state, incident.Dismissed{Dismissal: dismissal}, b.Now)
 	}
 
-	return card
+	return state
 }
 
 // warnOfResolvedPages names the open pages that a plan or an override would resolve: their trouble may have nothing
 // to do with it.
-func (b *batch) warnOfResolvedPages(d directive) string {
+func (b *batch) warnOfResolvedPages(wanted directive) string {
 	var names []string
-	for _, muted := range b.listMutedCards(d) {
+	for _, muted := range b.listMutedCards(wanted) {
 		for _, subject := range muted.resolved {
 			names = append(names, b.chat.Cards.NameInCluster(subject.String(), muted.card.Cluster))
 		}
@@ -107,28 +113,29 @@ func (b *batch) warnOfResolvedPages(d directive) string {
 	}
 
 	subject := "That"
-	if d.Plan != nil {
+	if wanted.Plan != nil {
 		subject = "The plan"
 	}
 
 	pages := say.Fitting(len(names), "page", "pages")
-	return " " + subject + " resolves the open " + pages + " of " + say.Some(names, len(names)) + ", although that trouble goes on."
+	return " " + subject + " resolves the open " + pages + " of " + say.Some(names, len(names)) +
+		", although that trouble goes on."
 }
 
 // reachesBeyondForm reports whether a filled-in form would do more than it showed: act for another team, mute another
 // card than its own, or resolve a page without having said so.
-func (b *batch) reachesBeyondForm(e expectation, d directive) bool {
-	if len(b.listOtherTeams(d, e.Channel)) > 0 {
+func (b *batch) reachesBeyondForm(expected expectation, wanted directive) bool {
+	if len(b.listOtherTeams(wanted, expected.Channel)) > 0 {
 		return true
 	}
 
-	if card, closesCard := b.Incident(d.Incident); closesCard {
-		return len(card.ListFiringPages()) > 0 && !e.WarnedOfPage
+	if state, closesCard := b.Incident(wanted.Incident); closesCard {
+		return len(state.ListFiringPages()) > 0 && !expected.WarnedOfPage
 	}
 
-	for _, muted := range b.listMutedCards(d) {
-		isAnotherCard := e.Incident != "" && muted.card.ID != e.Incident
-		if isAnotherCard || (len(muted.resolved) > 0 && !e.WarnedOfPage) {
+	for _, muted := range b.listMutedCards(wanted) {
+		isAnotherCard := expected.Incident != "" && muted.card.ID != expected.Incident
+		if isAnotherCard || (len(muted.resolved) > 0 && !expected.WarnedOfPage) {
 			return true
 		}
 	}

@@ -19,16 +19,18 @@ import (
 
 // mute is one entry of the list of what is muted.
 type mute struct {
-	// name is what is muted, how says by whom and until when.
-	name, cluster string
-	how           playbooks.Rich
-	// incident is its thread's id, if it has one.
+	// name is what is muted.
+	name    string
+	cluster string
+	// how says by whom and until when.
+	how playbooks.Rich
+	// incident is the id of the muted incident, if there is one.
 	incident string
 	// undo is nil for what only Alertmanager can end.
 	undo func(by string)
-	// isInAlertmanager says that Undo has to ask there.
+	// isInAlertmanager says that Undo has to ask Alertmanager.
 	isInAlertmanager bool
-	// order is what it stands for, as far as that tells whose it is.
+	// order holds enough of the order behind the mute to tell which teams it concerns.
 	order directive
 }
 
@@ -43,147 +45,208 @@ func (m mute) id() string {
 	return digest(text)
 }
 
-const expireThere = " It is in Alertmanager: expire it there."
+const expireInAlertmanager = " It is in Alertmanager: expire it there."
 
-// listMutes lists all that is muted in the clusters that a channel may ask about: incidents, and then lessons by name.
-func (b *batch) listMutes(ctx context.Context, channel string) (all []mute, err error) {
-	lessons, err := b.ReadLessons(ctx)
-	for _, st := range b.ListOpen() {
-		if st.Hidden || st.Phase == incident.Closed || !b.chat.Config().IsSpokenOf(st, channel) {
+// listMutes lists all that is muted in the clusters that a channel may ask about: incidents first, then the rest by
+// name. With an error, the list lacks the overrides.
+func (b *batch) listMutes(ctx context.Context, channel string) ([]mute, error) {
+	overrides, err := b.ReadLessons(ctx)
+
+	mutes := b.listIncidentMutes(overrides, channel)
+	mutes = append(mutes, b.listSubjectMutes(overrides, channel)...)
+
+	return mutes, err
+}
+
+// listIncidentMutes lists the mutes of incidents. An incident may have two: the bot's own, and Alertmanager's.
+func (b *batch) listIncidentMutes(overrides map[routing.Ref]memory.Lesson, channel string) (mutes []mute) {
+	for _, state := range b.ListOpen() {
+		if state.Hidden || state.Phase == incident.Closed || !b.chat.Config().IsSpokenOf(state, channel) {
 			continue
 		}
 
-		name := b.chat.Cards.NameSubjects(st)
-		if how := b.chat.describeOwnMutes(st, lessons); len(how) > 0 {
-			all = append(all, mute{name: name, how: how, cluster: st.Cluster, incident: st.ID, undo: func(by string) { b.Step(st, incident.Unmuted{By: by}) }})
+		name := b.chat.Cards.NameSubjects(state)
+		if how := b.chat.describeOwnMutes(state, overrides); len(how) > 0 {
+			mutes = append(mutes, mute{
+				name:     name,
+				how:      how,
+				cluster:  state.Cluster,
+				incident: state.ID,
+				undo:     func(by string) { b.Step(state, incident.Unmuted{By: by}) },
+			})
 		}
 
-		if b.chat.canExpire(st.Silence) {
-			all = append(all, mute{name: name, how: describeSilencer(st.Silence.By, st.Silence.Until), cluster: st.Cluster, incident: st.ID, isInAlertmanager: true})
-		} else if how := describeSendersMutes(st); len(how) > 0 {
-			all = append(all, mute{name: name, how: how, incident: st.ID})
-		}
-	}
-
-	var rest []mute
-	for t, m := range b.ListSilencedTroubles() {
-		if m.Until.After(b.Now) && b.chat.Config().SpokenOf(t.Cluster, channel) && !b.chat.Config().HidesSubject(t.Cluster, t.Subject, channel) {
-			how := append(describeSilencer(m.By, m.Until), playbooks.Span{Text: " It is in trouble, and has no thread." + expireThere})
-			rest = append(rest, mute{name: b.chat.Cards.NameInCluster(t.Subject.String(), t.Cluster), how: how})
-		}
-	}
-
-	for _, l := range lessons {
-		if b.chat.Config().SpokenOf(l.Cluster, channel) {
-			taught := directive{Order: order.Order{Kind: order.Ignore}, Group: l.Ref()}
-			rest = append(rest, mute{name: b.chat.Cards.NameGroup(l.Ref()), how: b.chat.describeTaught(l), cluster: l.Cluster, order: taught, undo: func(by string) { b.UndoLesson(l, by) }})
+		if b.chat.canExpire(state.Silence) {
+			mutes = append(mutes, mute{
+				name:             name,
+				how:              describeSilencer(state.Silence.By, state.Silence.Until),
+				cluster:          state.Cluster,
+				incident:         state.ID,
+				isInAlertmanager: true,
+			})
+		} else if how := describeAlertmanagerMutes(state); len(how) > 0 {
+			mutes = append(mutes, mute{name: name, how: how, incident: state.ID})
 		}
 	}
 
-	for _, p := range b.ListPlans() {
-		if p.Until.After(b.Now) && b.chat.Config().SpokenOf(p.Cluster, channel) {
-			rest = append(rest, mute{name: b.chat.Cards.NamePlanned(p), how: describePlanned(p), cluster: p.Cluster, order: directive{Plan: &p}, undo: func(by string) { b.UndoPlan(p, by) }})
+	return mutes
+}
+
+// listSubjectMutes lists the mutes that belong to no incident, by name: silenced trouble, overrides and plans.
+func (b *batch) listSubjectMutes(overrides map[routing.Ref]memory.Lesson, channel string) (mutes []mute) {
+	for trouble, silence := range b.ListSilencedTroubles() {
+		isShown := b.chat.Config().SpokenOf(trouble.Cluster, channel) &&
+			!b.chat.Config().HidesSubject(trouble.Cluster, trouble.Subject, channel)
+
+		if silence.Until.After(b.Now) && isShown {
+			note := playbooks.Span{Text: " It is in trouble, and has no thread." + expireInAlertmanager}
+			mutes = append(mutes, mute{
+				name: b.chat.Cards.NameInCluster(trouble.Subject.String(), trouble.Cluster),
+				how:  append(describeSilencer(silence.By, silence.Until), note),
+			})
 		}
 	}
 
-	rest = slices.DeleteFunc(rest, func(m mute) bool { return b.refusePrivate(m.order, channel) != "" })
-	slices.SortFunc(rest, func(x, y mute) int { return cmp.Or(cmp.Compare(x.name, y.name), cmp.Compare(x.id(), y.id())) })
+	for _, override := range overrides {
+		if b.chat.Config().SpokenOf(override.Cluster, channel) {
+			mutes = append(mutes, mute{
+				name:    b.chat.Cards.NameGroup(override.Ref()),
+				how:     b.chat.describeStoredOverride(override),
+				cluster: override.Cluster,
+				order:   directive{Order: order.Order{Kind: order.Ignore}, Group: override.Ref()},
+				undo:    func(by string) { b.UndoLesson(override, by) },
+			})
+		}
+	}
 
-	return append(all, rest...), err
+	for _, plan := range b.ListPlans() {
+		if plan.Until.After(b.Now) && b.chat.Config().SpokenOf(plan.Cluster, channel) {
+			mutes = append(mutes, mute{
+				name:    b.chat.Cards.NamePlanned(plan),
+				how:     describePlanned(plan),
+				cluster: plan.Cluster,
+				order:   directive{Plan: &plan},
+				undo:    func(by string) { b.UndoPlan(plan, by) },
+			})
+		}
+	}
+
+	mutes = slices.DeleteFunc(mutes, func(entry mute) bool { return b.refusePrivate(entry.order, channel) != "" })
+	slices.SortFunc(mutes, func(x, y mute) int { return cmp.Or(cmp.Compare(x.name, y.name), cmp.Compare(x.id(), y.id())) })
+
+	return mutes
 }
 
 func describeSilencer(by string, until time.Time) playbooks.Rich {
-	return playbooks.Rich{{Text: " Silenced by " + playbooks.Clean(by, card.MaxName) + " until "}, card.Dated(until), {Text: "."}}
+	return playbooks.Rich{{Text: " Silenced by " + cleanName(by) + " until "}, card.Dated(until), {Text: "."}}
 }
 
-// describeOwnMutes words all that [incident.Unmuted] would take back. A card that a lesson closed is listed with that.
-func (ch *Chat) describeOwnMutes(st incident.State, lessons map[routing.Ref]memory.Lesson) (how playbooks.Rich) {
-	if d := st.Dismissal; d != nil && !d.ByRule && !inspect.HasEnded(st) && lessons[ch.Config().RefOfDismissal(st)].At.IsZero() {
-		reason := map[incident.DismissReason]string{
-			incident.AsResolved: "as resolved", incident.AsNothingWrong: "as “nothing is wrong”", incident.AsJob: "as a job", incident.AsIgnored: "as ignored",
-		}[d.Reason]
-		how = playbooks.Rich{{Text: " Closed " + reason + " by "}, playbooks.Somebody(d.By, d.ByID),
-			{Text: ", until it gets worse or is Act now after "}, card.Dated(d.Until), {Text: "."}}
-	}
+// describeOwnMutes words all that [incident.Unmuted] would take back. A card that an override closed is left out:
+// the override has its own entry.
+func (ch *Chat) describeOwnMutes(state incident.State, overrides map[routing.Ref]memory.Lesson) (how playbooks.Rich) {
+	dismissal := state.Dismissal
+	isClosedByHand := dismissal != nil && !dismissal.ByRule && !inspect.HasEnded(state)
 
-	if st.Silence != nil && st.Silence.Local && !st.Silence.Posted { // it holds for a relapse too
-		how = append(how, describeSilencer(st.Silence.By, st.Silence.Until)...)
-	}
-	if !inspect.HasEnded(st) && st.RetiredBy != "" {
-		how = append(how, playbooks.Span{Text: " Silenced by " + playbooks.Clean(st.RetiredBy, card.MaxName) + " until the group has members again."})
-	}
-
-	return how
-}
-
-// describeSendersMutes words how Alertmanager keeps an incident's alerts quiet.
-func describeSendersMutes(st incident.State) (how playbooks.Rich) {
-	count := map[incident.AtSender]int{}
-	for _, a := range st.Alerts {
-		if a.Firing {
-			count[a.AtSender]++
+	if isClosedByHand && overrides[ch.Config().RefOfDismissal(state)].At.IsZero() {
+		reasons := map[incident.DismissReason]string{
+			incident.AsResolved:     "as resolved",
+			incident.AsNothingWrong: "as “nothing is wrong”",
+			incident.AsJob:          "as a job",
+			incident.AsIgnored:      "as ignored",
+		}
+		how = playbooks.Rich{
+			{Text: " Closed " + reasons[dismissal.Reason] + " by "}, playbooks.Somebody(dismissal.By, dismissal.ByID),
+			{Text: ", until it gets worse or is Act now after "}, card.Dated(dismissal.Until), {Text: "."},
 		}
 	}
 
-	switch n := count[incident.SenderSilences]; {
-	case st.Silence != nil && !st.Silence.Over && (!st.Silence.Local || st.Silence.Posted):
-		how = append(describeSilencer(st.Silence.By, st.Silence.Until), playbooks.Span{Text: expireThere})
-	case n > 0:
-		how = playbooks.T(" A silence covers " + playbooks.Count(n, "alert") + " of it." + expireThere)
+	// The bot's own silence is listed even after the incident has ended, because it holds for a relapse too.
+	if silence := state.Silence; silence != nil && silence.Local && !silence.Posted {
+		how = append(how, describeSilencer(silence.By, silence.Until)...)
 	}
 
-	if n := count[incident.SenderInhibits]; n > 0 {
-		how = append(how, playbooks.Span{Text: " Alertmanager mutes " + playbooks.Count(n, "alert") + " of it while an inhibiting alert fires or a time interval lasts."})
+	if !inspect.HasEnded(state) && state.RetiredBy != "" {
+		text := " Silenced by " + cleanName(state.RetiredBy) + " until the group has members again."
+		how = append(how, playbooks.Span{Text: text})
 	}
 
 	return how
 }
 
-// describeTaught words a lesson, with who taught it and when.
-func (ch *Chat) describeTaught(l memory.Lesson) playbooks.Rich {
-	how := playbooks.Rich{{Text: " Ignored until "}, card.Dated(l.Until)}
-	if l.IsJob() {
-		how = playbooks.T(" " + say.Upper(say.Job(l.Period)) + " until that is undone")
+// describeAlertmanagerMutes words how Alertmanager keeps an incident's alerts quiet.
+func describeAlertmanagerMutes(state incident.State) (how playbooks.Rich) {
+	firing := map[incident.AtSender]int{}
+	for _, alert := range state.Alerts {
+		if alert.Firing {
+			firing[alert.AtSender]++
+		}
 	}
 
-	if l.Retired {
-		how = playbooks.Rich{{Text: " Retired until it reads again, or until "}, card.Dated(l.Until)}
+	silence := state.Silence
+	isInForce := silence != nil && !silence.Over
+	if isInForce && (!silence.Local || silence.Posted) {
+		how = append(describeSilencer(silence.By, silence.Until), playbooks.Span{Text: expireInAlertmanager})
+	} else if silenced := firing[incident.SenderSilences]; silenced > 0 {
+		how = playbooks.T(" A silence covers " + playbooks.Count(silenced, "alert") + " of it." + expireInAlertmanager)
 	}
 
-	how = append(how, playbooks.Span{Text: ", said "}, playbooks.Somebody(l.By, l.ByID), playbooks.Span{Text: " at "}, card.Dated(l.At), playbooks.Span{Text: "."})
-	if ch.Overrides.IsConfigured(l.Ref()) {
-		how = append(how, playbooks.Span{Text: " That has no effect: " + l.Ref().ConfigKey() + " has a rule for it."})
+	if inhibited := firing[incident.SenderInhibits]; inhibited > 0 {
+		text := " Alertmanager mutes " + playbooks.Count(inhibited, "alert") +
+			" of it while an inhibiting alert fires or a time interval lasts."
+		how = append(how, playbooks.Span{Text: text})
+	}
+
+	return how
+}
+
+// describeStoredOverride words an override, with who set it and when.
+func (ch *Chat) describeStoredOverride(override memory.Lesson) playbooks.Rich {
+	how := playbooks.Rich{{Text: " Ignored until "}, card.Dated(override.Until)}
+	if override.IsJob() {
+		how = playbooks.T(" " + say.Upper(say.Job(override.Period)) + " until that is undone")
+	}
+
+	if override.Retired {
+		how = playbooks.Rich{{Text: " Retired until it reads again, or until "}, card.Dated(override.Until)}
+	}
+
+	how = append(how,
+		playbooks.Span{Text: ", said "}, playbooks.Somebody(override.By, override.ByID),
+		playbooks.Span{Text: " at "}, card.Dated(override.At), playbooks.Span{Text: "."},
+	)
+	if ch.Overrides.IsConfigured(override.Ref()) {
+		how = append(how, playbooks.Span{Text: " That has no effect: " + override.Ref().ConfigKey() + " has a rule for it."})
 	}
 
 	return how
 }
 
 // undo takes back an entry of the list, if it still is what the list showed.
-func (b *batch) undo(ctx context.Context, c pressed) string {
-	_, id, _ := splitOrderValue(c.Value)
-	all, err := b.listMutes(ctx, c.ChannelID)
+func (b *batch) undo(ctx context.Context, click pressed) string {
+	_, id, _ := splitOrderValue(click.Value)
+	mutes, err := b.listMutes(ctx, click.ChannelID)
 	if err != nil {
-		b.tell(c.ID, c.ResponseURL, "I couldn't read my database, so I undid nothing. Please try again in a minute.")
+		b.tell(click.ID, click.ResponseURL, "I couldn't read my database, so I undid nothing. Please try again in a minute.")
 		return "not_kept"
 	}
 
-	i := slices.IndexFunc(all, func(m mute) bool { return m.canUndo() && m.id() == id })
+	i := slices.IndexFunc(mutes, func(m mute) bool { return m.canUndo() && m.id() == id })
 	if i < 0 {
-		b.tell(c.ID, c.ResponseURL, "That has ended or changed since, so I undid nothing. Ask for the list again.")
+		b.tell(click.ID, click.ResponseURL, "That has ended or changed since, so I undid nothing. Ask for the list again.")
 		return "repeated"
 	}
 
-	if all[i].isInAlertmanager {
-		b.orderExpiry(all[i].incident, c.Click)
+	if mutes[i].isInAlertmanager {
+		b.orderExpiry(mutes[i].incident, click.Click)
 		return "ok"
 	}
 
-	b.actForTeams(all[i].order, c.ChannelID, func() (playbooks.Message, string) {
-		by := person{c.UserName, c.UserID}
-		all[i].undo(by.String())
-		return by.says("undid what muted " + all[i].name + "."), "ok"
+	b.actForTeams(mutes[i].order, click.ChannelID, func() (playbooks.Message, string) {
+		by := person{click.UserName, click.UserID}
+		mutes[i].undo(by.String())
+		return by.announce("undid what muted " + mutes[i].name + "."), "ok"
 	})
 
-	b.tell(c.ID, c.ResponseURL, "Undone for "+all[i].name+".")
+	b.tell(click.ID, click.ResponseURL, "Undone for "+mutes[i].name+".")
 	return "ok"
 }

@@ -15,42 +15,61 @@ import (
 
 // listOpenIncidents returns the open incidents on a target whose cards aren't green, worst first. With the
 // target's diagnosis, which may be nil, they include those on the topics that it reads.
-func (ch *Chat) listOpenIncidents(ctx context.Context, all []incident.State, t diagnose.Target, d *diagnose.Diagnosis) (open []playbooks.OpenIncident) {
-	for _, st := range all {
-		matters := concerns(st, t) || (st.Cluster == t.Cluster && (worker.Starves(st, d) || worker.IsFedBy(st, t)))
-		if !matters || st.Gathers() || st.Hidden || !inspect.IsOpen(st) {
+func (ch *Chat) listOpenIncidents(
+	ctx context.Context, all []incident.State, target diagnose.Target, diagnosis *diagnose.Diagnosis,
+) (open []playbooks.OpenIncident) {
+	for _, state := range all {
+		if !concerns(state, target, diagnosis) {
+			continue
+		}
+		if state.Gathers() || state.Hidden || !inspect.IsOpen(state) {
 			continue
 		}
 
-		x := playbooks.NewOpenIncident(ch.Cards.View(st))
-		if x.Urgency == diagnose.NothingToDo {
+		listed := playbooks.NewOpenIncident(ch.Cards.View(state))
+		if listed.Urgency == diagnose.NothingToDo {
 			continue
 		}
 
-		thread, _, err := ch.Store.Thread(ctx, st.ID)
+		thread, _, err := ch.Store.Thread(ctx, state.ID)
 		if err != nil {
-			ch.Log.Warn("an answer can't link an incident's thread", "incident_id", st.ID, "error", err)
+			ch.Log.Warn("an answer can't link an incident's thread", "incident_id", state.ID, "error", err)
 		}
 
-		if st.Diagnosis == nil && thread.RootTS == "" {
+		if state.Diagnosis == nil && thread.RootTS == "" {
 			continue // nobody has seen it, and its first verdict may drop it
 		}
 
-		x.URL = ch.Workspace.Permalink(thread.Channel, thread.RootTS)
-		open = append(open, x)
+		listed.URL = ch.Workspace.Permalink(thread.Channel, thread.RootTS)
+		open = append(open, listed)
 	}
 
 	slices.SortStableFunc(open, func(a, b playbooks.OpenIncident) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
 	return open
 }
 
-// concerns reports whether an incident is about a target, or explains its trouble.
-func concerns(st incident.State, t diagnose.Target) bool {
-	return st.Cluster == t.Cluster && (t.IsCluster() || (st.About(inspect.SubjectOf(t)) && !st.HasReleased(inspect.SubjectOf(t))))
+// concerns reports whether an incident is about a target, or may explain its trouble by a topic or a connector.
+func concerns(state incident.State, target diagnose.Target, diagnosis *diagnose.Diagnosis) bool {
+	if state.Cluster != target.Cluster {
+		return false
+	}
+	if target.IsCluster() {
+		return true
+	}
+
+	subject := inspect.SubjectOf(target)
+	if state.About(subject) && !state.HasReleased(subject) {
+		return true
+	}
+
+	return worker.Starves(state, diagnosis) || worker.IsFedBy(state, target)
 }
 
-// ReadOpenIncidents is listOpenIncidents for callers outside the worker, which owns the index.
-func (ch *Chat) ReadOpenIncidents(ctx context.Context, t diagnose.Target, d *diagnose.Diagnosis) ([]playbooks.OpenIncident, error) {
+// ReadOpenIncidents is listOpenIncidents for callers outside the worker. It reads the store, because only the worker
+// may use the index of incidents.
+func (ch *Chat) ReadOpenIncidents(
+	ctx context.Context, target diagnose.Target, diagnosis *diagnose.Diagnosis,
+) ([]playbooks.OpenIncident, error) {
 	rows, err := ch.Store.Incidents(ctx, string(incident.Closed))
 	if err != nil {
 		return nil, err
@@ -63,5 +82,5 @@ func (ch *Chat) ReadOpenIncidents(ctx context.Context, t diagnose.Target, d *dia
 		}
 	}
 
-	return ch.listOpenIncidents(ctx, all, t, d), nil
+	return ch.listOpenIncidents(ctx, all, target, diagnosis), nil
 }

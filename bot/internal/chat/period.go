@@ -17,94 +17,118 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// tellPeriod tells the incidents of a past span, and what groups went through in it.
-func (b *batch) tellPeriod(ctx context.Context, asked typed, q slack.Query) string {
-	c := asked.Command
-	in := *asked.Intent
-	t, ok := b.resolveTarget(c, targetOf(q))
+// showPeriod lists the incidents of a past span, and what groups went through in it.
+func (b *batch) showPeriod(ctx context.Context, asked typed, query slack.Query) string {
+	cmd := asked.Command
+	reading := *asked.Intent
+	target, ok := b.resolveTarget(cmd, targetOf(query))
 	if !ok {
 		return "cluster"
 	}
 
-	found, err := b.listIncidents(ctx, t, in.Past, c.ChannelID)
+	found, err := b.listIncidents(ctx, target, reading.Past, cmd.ChannelID)
 	if err != nil {
-		return b.failHistory(c, err)
+		return b.failHistory(cmd, err)
 	}
 
-	episodes, err := b.chat.Episodes.ListOfTarget(ctx, t.Cluster, t, in.Past.From)
+	episodes, err := b.chat.Episodes.ListOfTarget(ctx, target.Cluster, target, reading.Past.From)
 	if err != nil {
-		b.chat.Log.Error("what groups did could not be read", "command_id", c.ID, "error", err)
+		b.chat.Log.Error("what groups did could not be read", "command_id", cmd.ID, "error", err)
 	}
 
-	episodes = slices.DeleteFunc(b.chat.Config().DropHiddenEpisodes(episodes, c.ChannelID), func(x ledger.Episode) bool { return x.From.After(in.Past.To) })
-	title := say.Upper(aloud(t)) + ": " + playbooks.Count(len(found), "incident")
+	episodes = b.chat.Config().DropHiddenEpisodes(episodes, cmd.ChannelID)
+	episodes = slices.DeleteFunc(episodes, func(episode ledger.Episode) bool { return episode.From.After(reading.Past.To) })
+	title := say.Upper(describeTarget(target)) + ": " + playbooks.Count(len(found), "incident")
 	var offers []offer
 
 	switch {
-	case in.Unknown != "" && len(found)+len(episodes) == 0:
-		title = in.NotFound()
-		offers = offerOthers(in, intent.History)
+	case reading.Unknown != "" && len(found)+len(episodes) == 0:
+		title = reading.NotFound()
+		offers = offerOthers(reading, intent.History)
 	case len(found) == 0:
-		title = say.Upper(aloud(t)) + ": no incident on record"
+		title = say.Upper(describeTarget(target)) + ": no incident on record"
 	}
 
-	if in.Unknown != "" {
-		in.Fits = []diagnose.Target{t}
-	} else if in.Since > 0 && in.Since <= diagnose.MaxWindow {
-		diagnosis := intent.Intent{Verb: intent.Diagnose, Fits: in.Fits, Since: in.Since, ErrorName: in.ErrorName}
+	if reading.Unknown != "" {
+		reading.Fits = []diagnose.Target{target}
+	} else if reading.Since > 0 && reading.Since <= diagnose.MaxWindow {
+		diagnosis := intent.Intent{
+			Verb:      intent.Diagnose,
+			Fits:      reading.Fits,
+			Since:     reading.Since,
+			ErrorName: reading.ErrorName,
+		}
 		offers = append(offers, offerIntent(diagnosis))
 	}
 
-	m := playbooks.Message{
-		Text: playbooks.Clean(title, card.MaxName) + ", " + in.Past.Words, Title: playbooks.Rich{{Text: playbooks.Clean(title, card.MaxName), Style: playbooks.Bold}},
-		Subject: playbooks.T(in.Understood()), Summary: b.describeGap(*in.Past), Details: b.listDetails(ctx, t, found, episodes),
+	message := playbooks.Message{
+		Text:    cleanName(title) + ", " + reading.Past.Words,
+		Title:   boldText(cleanName(title)),
+		Subject: playbooks.T(reading.Understood()),
+		Summary: b.describeGap(*reading.Past),
+		Details: b.listDetails(ctx, target, found, episodes),
 	}
 
-	b.reply(c, b.addOffers(b.chat.Cards.AddCluster(m, t.Cluster), c, offers...))
+	b.reply(cmd, b.addOffers(b.chat.Cards.AddCluster(message, target.Cluster), cmd, offers...))
 	return "ok"
 }
 
 // offerOthers offers the same question about what an unknown name may have meant.
-func offerOthers(in intent.Intent, verb intent.Verb) (offers []offer) {
-	for _, other := range slices.Concat(in.Others, in.Fits) {
-		offers = append(offers, offerIntent(intent.Intent{Verb: verb, Fits: []diagnose.Target{other}, Past: in.Past}))
+func offerOthers(reading intent.Intent, verb intent.Verb) (offers []offer) {
+	for _, other := range slices.Concat(reading.Others, reading.Fits) {
+		offers = append(offers, offerIntent(intent.Intent{Verb: verb, Fits: []diagnose.Target{other}, Past: reading.Past}))
 	}
 	return offers
 }
 
-// listIncidents lists those of a target, newest first: all, or those that reach into a period.
-func (b *batch) listIncidents(ctx context.Context, t diagnose.Target, p *intent.Period, channel string) ([]past.Summary, error) {
-	q := past.Query{Cluster: t.Cluster}
-	if !t.IsCluster() {
-		q.Subject = inspect.SubjectOf(t)
+// listIncidents lists a target's incidents, newest first: those that reach into a period, or without one the latest.
+func (b *batch) listIncidents(
+	ctx context.Context, target diagnose.Target, period *intent.Period, channel string,
+) ([]past.Summary, error) {
+	search := past.Query{Cluster: target.Cluster}
+	if !target.IsCluster() {
+		search.Subject = inspect.SubjectOf(target)
 	}
 
-	if p == nil {
-		q.Most = historyMost
-		return b.listPast(ctx, q, channel)
+	if period == nil {
+		search.Most = maxHistory
+		return b.listPastIncidents(ctx, search, channel)
 	}
 
-	q.Since = p.From
-	for _, st := range b.ListOpen() { // the store finds by the last change, and an open incident may have had none since
-		if st.Phase != incident.Resolved && st.Since.Before(q.Since) {
-			q.Since = st.Since
+	// The store finds incidents by their last change, and an open one may have had none since the period began.
+	search.Since = period.From
+	for _, state := range b.ListOpen() {
+		if state.Phase != incident.Resolved && state.Since.Before(search.Since) {
+			search.Since = state.Since
 		}
 	}
 
-	found, err := b.listPast(ctx, q, channel)
-	return slices.DeleteFunc(found, func(x past.Summary) bool { return x.Began.After(p.To) || (!x.Ended.IsZero() && x.Ended.Before(p.From)) }), err
+	found, err := b.listPastIncidents(ctx, search, channel)
+	found = slices.DeleteFunc(found, func(summary past.Summary) bool {
+		endedBefore := !summary.Ended.IsZero() && summary.Ended.Before(period.From)
+		return summary.Began.After(period.To) || endedBefore
+	})
+
+	return found, err
 }
 
 // describeGap says for which part of a period the record may be incomplete.
-func (b *batch) describeGap(p intent.Period) playbooks.Rich {
-	var r playbooks.Rich
-	if oldest := b.Now.Add(-b.chat.Config().Retention); p.From.Before(oldest) {
-		r = playbooks.Rich{{Text: fmt.Sprintf("I keep incidents for %s, so I can't say what happened before ", say.Ago(b.chat.Config().Retention))}, card.Dated(oldest), {Text: ". "}}
+func (b *batch) describeGap(period intent.Period) playbooks.Rich {
+	var gap playbooks.Rich
+
+	retention := b.chat.Config().Retention
+	if oldest := b.Now.Add(-retention); period.From.Before(oldest) {
+		text := fmt.Sprintf("I keep incidents for %s, so I can't say what happened before ", say.Ago(retention))
+		gap = playbooks.Rich{{Text: text}, card.Dated(oldest), {Text: ". "}}
 	}
 
-	if p.From.Before(b.chat.Started) {
-		r = append(r, playbooks.Span{Text: "I was last started at "}, card.Dated(b.chat.Started), playbooks.Span{Text: ", and know nothing of times when I wasn't running."})
+	if period.From.Before(b.chat.Started) {
+		gap = append(gap,
+			playbooks.Span{Text: "I was last started at "},
+			card.Dated(b.chat.Started),
+			playbooks.Span{Text: ", and know nothing of times when I wasn't running."},
+		)
 	}
 
-	return r
+	return gap
 }

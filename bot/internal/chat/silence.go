@@ -26,18 +26,21 @@ const (
 // untilMembers is the choice of a silence that lasts until the group has members again.
 const untilMembers = "members"
 
-func (ch *Chat) canSilence(st incident.State) bool { return ch.Cards.CanSilence(st) }
+func (ch *Chat) canSilence(state incident.State) bool { return ch.Cards.CanSilence(state) }
 
-func (ch *Chat) laySilenceForm(ctx context.Context, st incident.State, user string, state *formState) (slack.Form, string) {
-	periods := ch.periods(ctx, user)
-	if st.MayRetire() {
-		periods = append(periods, slack.Option{Value: untilMembers, Label: "Until the group has members again (only my mentions)"})
+func (ch *Chat) buildSilenceForm(ctx context.Context, state incident.State, user string, metadata *formState) (slack.Form, string) {
+	periods := ch.listSilencePeriods(ctx, user)
+	if state.MayRetire() {
+		periods = append(periods, slack.Option{
+			Value: untilMembers,
+			Label: "Until the group has members again (only my mentions)",
+		})
 	}
 
 	period := slack.Field{Name: fieldPeriod, Label: "For how long?", Options: periods}
 
-	text, sets := ch.planSilence(st)
-	state.Silences = sets
+	text, sets := ch.planSilence(state)
+	metadata.Silences = sets
 
 	switch {
 	case len(text) == 0:
@@ -50,19 +53,23 @@ func (ch *Chat) laySilenceForm(ctx context.Context, st incident.State, user stri
 		Title: "Silence alerts", Submit: "Silence", Text: text,
 		Fields: []slack.Field{
 			period,
-			{Name: fieldComment, Label: "Why?", Optional: true, Most: maxComment, Hint: "Shown as the silence's comment in Alertmanager."},
+			{
+				Name: fieldComment, Label: "Why?", Optional: true, Most: maxComment,
+				Hint: "Shown as the silence's comment in Alertmanager.",
+			},
 		},
 	}, ""
 }
 
-// planSilence words what a silence of an incident would do, and returns its matchers, none if only the bot keeps it.
-// There are no words where there is nothing to silence.
-func (ch *Chat) planSilence(st incident.State) ([]playbooks.Rich, []card.Matchers) {
-	if ch.Cards.SilencesLocally(st) {
-		return []playbooks.Rich{playbooks.T("I will mention nobody about this incident, unless there is a new outage. The card stays up to date.")}, nil
+// planSilence words what a silence of an incident would do, and returns its matchers. There are no matchers if only
+// the bot keeps the silence, and no words if there is nothing to silence.
+func (ch *Chat) planSilence(state incident.State) ([]playbooks.Rich, []card.Matchers) {
+	if ch.Cards.SilencesLocally(state) {
+		text := "I will mention nobody about this incident, unless there is a new outage. The card stays up to date."
+		return []playbooks.Rich{playbooks.T(text)}, nil
 	}
 
-	sets, left := ch.Cards.ListMatchers(st)
+	sets, left := ch.Cards.ListMatchers(state)
 	if len(sets) == 0 || ch.Silencer == nil {
 		return nil, nil
 	}
@@ -70,65 +77,68 @@ func (ch *Chat) planSilence(st incident.State) ([]playbooks.Rich, []card.Matcher
 	text := []playbooks.Rich{playbooks.T("Alertmanager will keep quiet about alerts with these labels, and about no others:")}
 	for _, set := range sets {
 		var line playbooks.Rich
-		for i, m := range set {
+		for i, matcher := range set {
 			if i > 0 {
 				line = append(line, playbooks.Span{Text: " "})
 			}
-			line = append(line, playbooks.Span{Text: m.String(), Style: playbooks.Code})
+			line = append(line, playbooks.Span{Text: matcher.String(), Style: playbooks.Code})
 		}
 
 		text = append(text, line)
 	}
 
 	if left > 0 {
-		text = append(text, playbooks.T(fmt.Sprintf("%s of this incident won't be silenced.", playbooks.Count(left, "more alert"))))
+		rest := fmt.Sprintf("%s of this incident won't be silenced.", playbooks.Count(left, "more alert"))
+		text = append(text, playbooks.T(rest))
 	}
 
 	return text, sets
 }
 
-// morning is when a silence for the night ends.
-const morning = 9
+// morningHour is when a silence for the night ends.
+const morningHour = 9
 
-// periods are the choices; the last one ends on a morning where the person lives.
-func (ch *Chat) periods(ctx context.Context, user string) []slack.Option {
+// listSilencePeriods lists the lengths of a silence. The last one ends on a morning in the user's time zone.
+func (ch *Chat) listSilencePeriods(ctx context.Context, user string) []slack.Option {
 	zone := time.UTC
-	name := " UTC"
-	if z, ok := ch.People.(Zoned); ok {
-		if there, err := z.Zone(ctx, user); err == nil {
-			zone = there
-			name = ""
+	zoneSuffix := " UTC"
+	if people, ok := ch.People.(Zoned); ok {
+		if userZone, err := people.Zone(ctx, user); err == nil {
+			zone = userZone
+			zoneSuffix = ""
 		}
 	}
 
 	now := ch.Now().In(zone)
-	end := time.Date(now.Year(), now.Month(), now.Day(), morning, 0, 0, 0, zone)
-	for end.Sub(now) < longest {
+	end := time.Date(now.Year(), now.Month(), now.Day(), morningHour, 0, 0, 0, zone)
+	for end.Sub(now) < longestFixedSilence {
 		end = end.AddDate(0, 0, 1)
 	}
 
 	return []slack.Option{
-		{Value: "30m", Label: "30 minutes"}, {Value: "1h", Label: "1 hour"}, {Value: longest.String(), Label: "4 hours"},
-		{Value: strconv.FormatInt(end.Unix(), 10), Label: "Until " + end.Format("Monday 15:04") + name},
+		{Value: "30m", Label: "30 minutes"},
+		{Value: "1h", Label: "1 hour"},
+		{Value: longestFixedSilence.String(), Label: "4 hours"},
+		{Value: strconv.FormatInt(end.Unix(), 10), Label: "Until " + end.Format("Monday 15:04") + zoneSuffix},
 	}
 }
 
-// longest is the longest choice that isn't a time of day.
-const longest = 4 * time.Hour
+// longestFixedSilence is the longest choice that isn't a time of day.
+const longestFixedSilence = 4 * time.Hour
 
 // maxSilence is the longest silence that the bot makes.
 const maxSilence = 48 * time.Hour
 
-// silenceEnd reads a choice.
+// silenceEnd returns when a chosen period ends. The choice is a duration, or a Unix time.
 func silenceEnd(choice string, now time.Time) (time.Time, error) {
 	end := now
-	if d, err := time.ParseDuration(choice); err == nil {
-		end = now.Add(d)
+	if length, err := time.ParseDuration(choice); err == nil {
+		end = now.Add(length)
 	} else if at, err := strconv.ParseInt(choice, 10, 64); err == nil {
 		end = time.Unix(at, 0).UTC()
 	}
 
-	if d := end.Sub(now); d <= 0 || d > maxSilence {
+	if length := end.Sub(now); length <= 0 || length > maxSilence {
 		return end, errors.New("a silence has to end within two days from now")
 	}
 
@@ -136,25 +146,30 @@ func silenceEnd(choice string, now time.Time) (time.Time, error) {
 }
 
 // takeSilenceForm has the silences made that a form showed.
-func (b *batch) takeSilenceForm(st incident.State, f slack.Submission, state formState) {
-	if len(state.Silences) == 0 && !st.IsAiling() {
-		b.tell(f.ID, state.URL, "It is over by now, so I silenced nothing.")
+func (b *batch) takeSilenceForm(state incident.State, submission slack.Submission, metadata formState) {
+	if len(metadata.Silences) == 0 && !state.IsAiling() {
+		b.tell(submission.ID, metadata.URL, "It is over by now, so I silenced nothing.")
 		return
 	}
 
-	if f.Values[fieldPeriod] == untilMembers {
-		b.Step(st, incident.Retired{By: who(f.UserName, f.UserID)})
+	if submission.Values[fieldPeriod] == untilMembers {
+		b.Step(state, incident.Retired{By: nameOrID(submission.UserName, submission.UserID)})
 		return
 	}
 
-	end, err := silenceEnd(f.Values[fieldPeriod], b.Now)
+	end, err := silenceEnd(submission.Values[fieldPeriod], b.Now)
 	if err != nil {
-		b.tell(f.ID, state.URL, "That time is over. Please press Silence again.")
+		b.tell(submission.ID, metadata.URL, "That time is over. Please press Silence again.")
 		return
 	}
 
-	b.orderSilence(st, silenceRequest{
-		id: f.ID, url: state.URL, by: who(f.UserName, f.UserID), comment: playbooks.Clean(f.Values[fieldComment], maxComment), end: end, sets: state.Silences,
+	b.orderSilence(state, silenceRequest{
+		id:      submission.ID,
+		url:     metadata.URL,
+		by:      nameOrID(submission.UserName, submission.UserID),
+		comment: playbooks.Clean(submission.Values[fieldComment], maxComment),
+		end:     end,
+		sets:    metadata.Silences,
 	})
 }
 
@@ -169,38 +184,41 @@ type silenceRequest struct {
 }
 
 // orderSilence begins a silence of the bot's own, or has Alertmanager asked for one.
-func (b *batch) orderSilence(st incident.State, r silenceRequest) {
-	if len(r.sets) == 0 {
-		b.Step(st, incident.Silenced{By: r.by, Until: r.end})
+func (b *batch) orderSilence(state incident.State, request silenceRequest) {
+	if len(request.sets) == 0 {
+		b.Step(state, incident.Silenced{By: request.by, Until: request.end})
 		return
 	}
 
-	order := check.SilenceOrder{Form: r.id, URL: r.url}
-	for _, set := range r.sets {
-		order.Silences = append(order.Silences, alertmanager.Silence{
-			Matchers: set, Ends: r.end, By: r.by, Comment: cmp.Or(r.comment, "Silenced from Slack") + " " + alertmanager.MarkSilence(st.ID),
+	silenceOrder := check.SilenceOrder{Form: request.id, URL: request.url}
+	for _, set := range request.sets {
+		silenceOrder.Silences = append(silenceOrder.Silences, alertmanager.Silence{
+			Matchers: set,
+			Ends:     request.end,
+			By:       request.by,
+			Comment:  cmp.Or(request.comment, "Silenced from Slack") + " " + alertmanager.MarkSilence(state.ID),
 		})
 	}
 
-	b.AddJob(check.Job{ID: "silence " + r.id, Purpose: check.PurposeSilence, Incident: st.ID, Silence: &order})
+	b.AddJob(check.Job{ID: "silence " + request.id, Purpose: check.PurposeSilence, Incident: state.ID, Silence: &silenceOrder})
 }
 
-// silenced takes in what became of silences.
-func (b *batch) silenced(e check.Silenced) {
-	all := e.Order.Silences
-	st, ok := b.Incident(e.Incident)
-	if ok && e.Made > 0 {
-		b.Step(st, incident.SilencePosted{By: all[0].By, Until: all[0].Ends})
+// takeSilenceResult records the silences that Alertmanager has made, and tells the person if any failed.
+func (b *batch) takeSilenceResult(result check.Silenced) {
+	silences := result.Order.Silences
+	state, ok := b.Incident(result.Incident)
+	if ok && result.Made > 0 {
+		b.Step(state, incident.SilencePosted{By: silences[0].By, Until: silences[0].Ends})
 	}
 
-	if e.Trouble == "" {
+	if result.Trouble == "" {
 		return
 	}
 
-	text := "Nothing was silenced. " + e.Trouble
-	if e.Made > 0 {
-		text = fmt.Sprintf("Only %d of %d silences were made. %s", e.Made, len(all), e.Trouble)
+	text := "Nothing was silenced. " + result.Trouble
+	if result.Made > 0 {
+		text = fmt.Sprintf("Only %d of %d silences were made. %s", result.Made, len(silences), result.Trouble)
 	}
 
-	b.tell(e.Order.Form+" trouble", e.Order.URL, text)
+	b.tell(result.Order.Form+" trouble", result.Order.URL, text)
 }

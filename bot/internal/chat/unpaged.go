@@ -9,7 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// listUnpaged returns a line for each outage that a channel may hear of and that pages nobody, with the reason.
+// listUnpaged returns a line for each outage that a channel may see and that pages nobody, with the reason.
 // Where the bot pages for nothing at all, there are none.
 func (b *batch) listUnpaged(channel string) (lines []playbooks.Rich) {
 	cfg := b.chat.Config()
@@ -17,14 +17,14 @@ func (b *batch) listUnpaged(channel string) (lines []playbooks.Rich) {
 		return nil
 	}
 
-	for _, st := range b.ListOpen() {
-		if !cfg.IsSpokenOf(st, channel) {
+	for _, state := range b.ListOpen() {
+		if !cfg.IsSpokenOf(state, channel) {
 			continue
 		}
 
-		for _, outage := range st.Outages {
-			if st.IsHeldBack(outage) {
-				name := b.chat.Cards.NameInCluster(outage.Subject.String(), cmp.Or(outage.Cluster, st.Cluster))
+		for _, outage := range state.Outages {
+			if state.IsHeldBack(outage) {
+				name := b.chat.Cards.NameInCluster(outage.Subject.String(), cmp.Or(outage.Cluster, state.Cluster))
 				title := playbooks.Span{Text: say.Upper(name) + ":", Style: playbooks.Bold}
 				lines = append(lines, append(playbooks.Rich{title}, describeHold(outage.Hold)...))
 			}
@@ -36,7 +36,7 @@ func (b *batch) listUnpaged(channel string) (lines []playbooks.Rich) {
 
 // describeHold continues an outage's line with its reason.
 func describeHold(hold incident.Hold) playbooks.Rich {
-	by := playbooks.Clean(hold.By, card.MaxName)
+	by := cleanName(hold.By)
 
 	var words string
 	switch hold.Reason {
@@ -57,7 +57,9 @@ func describeHold(hold incident.Hold) playbooks.Rich {
 	case incident.HoldOwnAlert:
 		if !hold.Until.IsZero() {
 			return playbooks.Rich{
-				{Text: " your alert " + by + " has resolved. I page if a check after "}, card.Dated(hold.Until), {Text: " shows no progress."},
+				{Text: " your alert " + by + " has resolved. I page if a check after "},
+				card.Dated(hold.Until),
+				{Text: " shows no progress."},
 			}
 		}
 
