@@ -4,20 +4,21 @@ import (
 	"context"
 	"errors"
 
-	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 )
 
-func (s *Scheduler) askSender(ctx context.Context, j Job) {
-	e := Asked{Incident: j.Incident}
+// askSender asks Alertmanager which of an incident's alerts still fire. Without an answer the result is empty.
+func (s *Scheduler) askSender(ctx context.Context, job Job) {
+	result := Asked{Incident: job.Incident}
 	if s.Asker != nil {
-		ask, cancel := context.WithTimeout(ctx, s.Config().LookTimeout)
+		callCtx, cancel := context.WithTimeout(ctx, s.Config().LookTimeout)
 		defer cancel()
 
-		var err error
-		if e.Asked, err = s.Asker.StillFiring(ask, j.Ask); err != nil {
-			s.Log.Warn("nobody could say whether it still fires", "incident_id", j.Incident, "error", err)
-			e.Asked = incident.Asked{}
+		answer, err := s.Asker.StillFiring(callCtx, job.Ask)
+		if err != nil {
+			s.Log.Warn("nobody could say whether it still fires", "incident_id", job.Incident, "error", err)
+		} else {
+			result.Asked = answer
 		}
 	}
 
@@ -25,17 +26,17 @@ func (s *Scheduler) askSender(ctx context.Context, j Job) {
 		return
 	}
 
-	finishJob(ctx, s, j, inbox.Asked, e)
+	finishJob(ctx, s, job, inbox.Asked, result)
 }
 
-// makeSilences talks to Alertmanager. Where a crash comes between its answer and the
-// store, the same silences are made again: they end with the first ones.
-func (s *Scheduler) makeSilences(ctx context.Context, j Job) {
-	e := Silenced{Incident: j.Incident, Order: *j.Silence}
-	for _, order := range j.Silence.Silences {
+// makeSilences posts a job's silences to Alertmanager, until one fails. After a crash between Alertmanager's answer and
+// the commit the same silences are made again, which is harmless: they end with the first ones.
+func (s *Scheduler) makeSilences(ctx context.Context, job Job) {
+	result := Silenced{Incident: job.Incident, Order: *job.Silence}
+	for _, silence := range job.Silence.Silences {
 		err := errors.New("no Alertmanager is configured")
 		if s.Silencer != nil {
-			err = s.Silencer.Silence(ctx, order, s.Now())
+			err = s.Silencer.Silence(ctx, silence, s.Now())
 		}
 
 		if ctx.Err() != nil {
@@ -43,15 +44,15 @@ func (s *Scheduler) makeSilences(ctx context.Context, j Job) {
 		}
 
 		if err != nil {
-			s.Log.Error("no silence was made", "incident_id", j.Incident, "error", err)
-			e.Trouble = describeAlertmanagerError(err)
+			s.Log.Error("no silence was made", "incident_id", job.Incident, "error", err)
+			result.Trouble = describeAlertmanagerError(err)
 			break
 		}
 
-		e.Made++
+		result.Made++
 	}
 
-	finishJob(ctx, s, j, inbox.Silenced, e)
+	finishJob(ctx, s, job, inbox.Silenced, result)
 }
 
 func describeAlertmanagerError(err error) string {
@@ -62,10 +63,13 @@ func describeAlertmanagerError(err error) string {
 	return "I couldn't reach Alertmanager."
 }
 
-func (s *Scheduler) expireSilences(ctx context.Context, j Job) {
-	e, err := Expired{Incident: j.Incident, Order: *j.Expiry}, errors.New("no Alertmanager is configured")
-	if expirer, can := s.Silencer.(SilenceExpirer); can {
-		err = expirer.ExpireSilences(ctx, j.Incident)
+// expireSilences ends the silences that were made in Slack for a job's incident.
+func (s *Scheduler) expireSilences(ctx context.Context, job Job) {
+	result := Expired{Incident: job.Incident, Order: *job.Expiry}
+
+	err := errors.New("no Alertmanager is configured")
+	if expirer, ok := s.Silencer.(SilenceExpirer); ok {
+		err = expirer.ExpireSilences(ctx, job.Incident)
 	}
 
 	if ctx.Err() != nil {
@@ -73,18 +77,21 @@ func (s *Scheduler) expireSilences(ctx context.Context, j Job) {
 	}
 
 	if err != nil {
-		s.Log.Error("a silence was not ended", "incident_id", j.Incident, "error", err)
-		e.Trouble = describeAlertmanagerError(err)
+		s.Log.Error("a silence was not ended", "incident_id", job.Incident, "error", err)
+		result.Trouble = describeAlertmanagerError(err)
 	}
 
-	finishJob(ctx, s, j, inbox.Expired, e)
+	finishJob(ctx, s, job, inbox.Expired, result)
 }
 
-func (s *Scheduler) isSilenceGone(ctx context.Context, j Job) bool {
-	lister, can := s.Asker.(SilenceLister)
-	if !can || j.SilencedUntil.IsZero() {
+// isSilenceGone reports whether the silence on an incident's pages has been expired in Alertmanager. It is false where
+// that can't be told.
+func (s *Scheduler) isSilenceGone(ctx context.Context, job Job) bool {
+	lister, ok := s.Asker.(SilenceLister)
+	if !ok || job.SilencedUntil.IsZero() {
 		return false
 	}
-	all, err := lister.Silences(ctx)
-	return err == nil && !all.HasMadeFor(j.Incident)
+
+	silences, err := lister.Silences(ctx)
+	return err == nil && !silences.HasMadeFor(job.Incident)
 }

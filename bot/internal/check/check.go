@@ -36,7 +36,11 @@ type Scheduler struct {
 // New returns a Scheduler that doesn't run yet.
 func New(deps Deps) *Scheduler {
 	cfg := deps.Config()
-	return &Scheduler{Deps: deps, wake: loop.NewSignal(), pace: pace.New(cfg.Parallel, cfg.LookTimeout/3)}
+	return &Scheduler{
+		Deps: deps,
+		wake: loop.NewSignal(),
+		pace: pace.New(cfg.Parallel, cfg.LookTimeout/3),
+	}
 }
 
 // Wake says that there may be new jobs.

@@ -22,17 +22,18 @@ type Files interface {
 	Fetch(ctx context.Context, f slack.File) (io.ReadCloser, error)
 }
 
-// Silencer keeps alerts quiet.
+// Silencer makes silences in Alertmanager.
 type Silencer interface {
 	Silence(ctx context.Context, s alertmanager.Silence, now time.Time) error
 }
 
-// SilenceExpirer is what a Silencer may also be: it ends the silences that were made in Slack for an incident.
+// SilenceExpirer is an optional interface of a Silencer. It ends the silences that were made in Slack for an
+// incident.
 type SilenceExpirer interface {
 	ExpireSilences(ctx context.Context, incidentID string) error
 }
 
-// SilenceLister is what an Asker may also be: it knows the silences in force.
+// SilenceLister is an optional interface of an Asker. It knows the silences in force.
 type SilenceLister interface {
 	Silences(ctx context.Context) (alertmanager.Silences, error)
 }

@@ -17,146 +17,165 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/givenlog"
 )
 
-func (s *Scheduler) runDiagnosis(ctx context.Context, j Job) {
+// runDiagnosis makes a job's diagnosis, and stores its verdict and evidence.
+func (s *Scheduler) runDiagnosis(ctx context.Context, job Job) {
 	start := time.Now()
-	call, cancel := context.WithTimeout(ctx, s.Config().LookTimeout)
+	callCtx, cancel := context.WithTimeout(ctx, s.Config().LookTimeout)
 	defer cancel()
 
-	evidence, d, err := s.Diagnose(call, j)
-	v := Verdict{Job: j, Unsilenced: s.isSilenceGone(call, j)}
+	evidence, diagnosis, err := s.Diagnose(callCtx, job)
+	verdict := Verdict{Job: job, Unsilenced: s.isSilenceGone(callCtx, job)}
+
 	switch {
-	case err != nil:
-	case j.Log != nil:
-		evidence, d, v.LogEffect = s.weighLog(evidence, d, *j.Log)
-	case j.Logs != nil:
-		v.LogText = evidence.LogText
-	case j.Incident != "":
-		v.Traits, v.Others = incident.ReadTraits(evidence, s.Limits), s.measureOthers(ctx, j)
-		v.Traits.Deleted = v.Traits.Deleted || areAllDeleted(evidence)
-		if held := evidence.Basics.HeldUp; held != nil {
-			v.HeldUp = held.Names
+	case err != nil: // there is nothing to add
+	case job.Log != nil:
+		evidence, diagnosis, verdict.LogEffect = s.weighLog(evidence, diagnosis, *job.Log)
+	case job.Logs != nil:
+		verdict.LogText = evidence.LogText
+	case job.Incident != "":
+		verdict.Traits = incident.ReadTraits(evidence, s.Limits)
+		verdict.Others = s.measureOthers(ctx, job)
+		verdict.Traits.Deleted = verdict.Traits.Deleted || areAllDeleted(evidence)
+		if heldUp := evidence.Basics.HeldUp; heldUp != nil {
+			verdict.HeldUp = heldUp.Names
 		}
 	}
 
 	if ctx.Err() != nil {
-		return // stopping: the row stays, the next start looks again
+		return // the server is stopping: the job stays stored, and the next start runs it again
 	}
 
 	var packed store.Packed
 	if err == nil {
-		packed, err = s.pack(j, evidence, d)
+		packed, err = s.packEvidence(job, evidence, diagnosis)
 	}
 
-	v.Job.Logs, v.Job.Others, v.Job.Lines, v.Job.Earlier = nil, nil, nil, nil // they are long
+	// The verdict is stored with its job, but without the job's long inputs.
+	verdict.Job.Logs = nil
+	verdict.Job.Others = nil
+	verdict.Job.Lines = nil
+	verdict.Job.Earlier = nil
+
 	if err != nil {
-		v.Trouble = ExplainFailure(err, s.Config().LookTimeout)
+		verdict.Trouble = ExplainFailure(err, s.Config().LookTimeout)
 	} else {
-		v.Diagnosis = &d
-		s.Episodes.NoteCause(d)
-		if evidence.Mistyped() {
-			v.Near = evidence.Near
-		}
+		verdict.Diagnosis = &diagnosis
+		s.Episodes.NoteCause(diagnosis)
 
-		if j.Purpose == PurposeCommand {
-			v.Started = findBrokerStart(evidence, s.Limits)
+		if evidence.Mistyped() {
+			verdict.Near = evidence.Near
+		}
+		if job.Purpose == PurposeCommand {
+			verdict.Started = findBrokerStart(evidence, s.Limits)
 		}
 	}
 
-	s.RecordDiagnosis(j, start, d, err)
-	s.finish(ctx, func(tx *store.Tx) error { return s.storeVerdict(ctx, tx, v, packed) })
+	s.RecordDiagnosis(job, start, diagnosis, err)
+	s.commitResult(ctx, func(tx *store.Tx) error { return s.storeVerdict(ctx, tx, verdict, packed) })
 }
 
 // RecordDiagnosis counts and logs a diagnosis.
-func (s *Scheduler) RecordDiagnosis(j Job, start time.Time, d diagnose.Diagnosis, err error) {
-	took, result, cluster := time.Since(start), "ok", s.Config().NameCluster(j.Request.Target.Cluster)
+func (s *Scheduler) RecordDiagnosis(job Job, start time.Time, diagnosis diagnose.Diagnosis, err error) {
+	took := time.Since(start)
+	cluster := s.Config().NameCluster(job.Request.Target.Cluster)
+
+	result := "ok"
 	if err != nil {
 		result = "failed"
-		s.Log.Error("no diagnosis", "cluster", cluster, "incident_id", j.Incident, "purpose", j.Purpose, "error", err, "took_ms", took.Milliseconds())
+		s.Log.Error("no diagnosis", "cluster", cluster, "incident_id", job.Incident, "purpose", job.Purpose,
+			"error", err, "took_ms", took.Milliseconds())
 	} else {
-		f := d.Primary()
-		s.Metrics.Verdicts.WithLabelValues(string(f.Class), string(f.Confidence)).Inc()
-		s.Log.Info("diagnosed", "cluster", cluster, "incident_id", j.Incident, "purpose", j.Purpose, "class", string(f.Class),
-			"confidence", string(f.Confidence), "subject", f.Subject, "took_ms", took.Milliseconds())
+		finding := diagnosis.Primary()
+		s.Metrics.Verdicts.WithLabelValues(string(finding.Class), string(finding.Confidence)).Inc()
+		s.Log.Info("diagnosed", "cluster", cluster, "incident_id", job.Incident, "purpose", job.Purpose,
+			"class", string(finding.Class), "confidence", string(finding.Confidence), "subject", finding.Subject,
+			"took_ms", took.Milliseconds())
 	}
 
 	s.Metrics.LookSeconds.Observe(took.Seconds())
-	s.Metrics.Looks.WithLabelValues(j.Purpose, result).Inc()
+	s.Metrics.Looks.WithLabelValues(job.Purpose, result).Inc()
 }
 
-// Diagnose turns a panic in a rule or collector into an error.
-func (s *Scheduler) Diagnose(ctx context.Context, j Job) (e diagnose.Evidence, d diagnose.Diagnosis, err error) {
+// Diagnose collects a job's evidence and classifies it. A panic in a rule or a collector becomes an error.
+func (s *Scheduler) Diagnose(
+	ctx context.Context, job Job,
+) (evidence diagnose.Evidence, diagnosis diagnose.Diagnosis, err error) {
 	defer func() {
-		if r := recover(); r != nil {
-			s.Log.Error("a diagnosis broke", "incident_id", j.Incident, "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
+		if cause := recover(); cause != nil {
+			s.Log.Error("a diagnosis broke",
+				"incident_id", job.Incident, "panic", fmt.Sprint(cause), "stack", string(debug.Stack()))
 			err = errors.New("the diagnosis broke")
 		}
 	}()
 
 	switch {
-	case j.Logs != nil:
-		e, err = s.readLogs(ctx, *j.Logs)
+	case job.Logs != nil:
+		evidence, err = s.readLogs(ctx, *job.Logs)
 	case s.Diagnoser != nil:
-		return s.askDiagnoser(ctx, j.Request)
+		return s.askDiagnoser(ctx, job.Request)
 	default:
-		e, err = s.collect(ctx, j)
-		e = givenlog.Attach(e, j.Lines)
-		e.Earlier = j.Earlier
+		evidence, err = s.collect(ctx, job)
+		evidence = givenlog.Attach(evidence, job.Lines)
+		evidence.Earlier = job.Earlier
 	}
-
 	if err != nil {
-		return e, d, err
+		return evidence, diagnosis, err
 	}
 
-	if d = s.Classify(e, s.Limits); len(d.Findings) == 0 {
-		err = errors.New("the diagnosis has no finding")
-	} else {
-		d.Chart = rules.Chart(e, d, s.Limits)
+	diagnosis = s.Classify(evidence, s.Limits)
+	if len(diagnosis.Findings) == 0 {
+		return evidence, diagnosis, errors.New("the diagnosis has no finding")
 	}
 
-	return e, d, err
+	diagnosis.Chart = rules.Chart(evidence, diagnosis, s.Limits)
+	return evidence, diagnosis, nil
 }
 
-// pack writes evidence down. It is done before the transaction: nobody else can
-// write while that is open, not even the webhook.
-func (s *Scheduler) pack(j Job, e diagnose.Evidence, d diagnose.Diagnosis) (store.Packed, error) {
-	body, err := json.Marshal(e)
+// packEvidence encodes evidence for the store. That is done before the transaction, because nobody else can write while
+// one is open, not even the webhook.
+func (s *Scheduler) packEvidence(job Job, evidence diagnose.Evidence, diagnosis diagnose.Diagnosis) (store.Packed, error) {
+	body, err := json.Marshal(evidence)
 	if err != nil {
 		return store.Packed{}, fmt.Errorf("encoding evidence: %w", err)
 	}
 
-	verdict, err := json.Marshal(d)
+	verdict, err := json.Marshal(diagnosis)
 	if err != nil {
 		return store.Packed{}, fmt.Errorf("encoding a diagnosis: %w", err)
 	}
 
-	owner := j.Incident
+	owner := job.Incident
 	if owner == "" {
-		owner = j.ID
+		owner = job.ID
 	}
 
-	return store.Pack(store.Evidence{ID: j.ID, Incident: owner, Taken: s.Now(), Diagnosis: verdict, Body: body})
+	return store.Pack(store.Evidence{ID: job.ID, Incident: owner, Taken: s.Now(), Diagnosis: verdict, Body: body})
 }
 
-// storeVerdict: evidence, and the event, and no more row, at once.
-func (s *Scheduler) storeVerdict(ctx context.Context, tx *store.Tx, v Verdict, evidence store.Packed) error {
-	there, err := tx.DropLook(ctx, v.Job.ID)
-	if err != nil || !there {
+// storeVerdict replaces a job by its verdict in the inbox, and keeps the evidence. It does nothing if the job is gone.
+func (s *Scheduler) storeVerdict(ctx context.Context, tx *store.Tx, verdict Verdict, evidence store.Packed) error {
+	wasStored, err := tx.DropLook(ctx, verdict.Job.ID)
+	if err != nil || !wasStored {
 		return err
 	}
 
-	it, err := s.Inbox.NewItem(inbox.Verdict, v)
+	item, err := s.Inbox.NewItem(inbox.Verdict, verdict)
 	if err != nil {
 		return err
 	}
 
-	if err := tx.Put(ctx, it); err != nil || v.Diagnosis == nil {
+	if err := tx.Put(ctx, item); err != nil {
 		return err
 	}
 
-	return tx.AddEvidenceKeeping(ctx, evidence, s.Config().KeepEvidence, v.Job.Turns)
+	if verdict.Diagnosis == nil {
+		return nil
+	}
+
+	return tx.AddEvidenceKeeping(ctx, evidence, s.Config().KeepEvidence, verdict.Job.Turns)
 }
 
-// ExplainFailure is a sentence that may be shown.
+// ExplainFailure says why a diagnosis has failed, in a sentence that may be shown to people.
 func ExplainFailure(err error, budget time.Duration) string {
 	var safe interface{ Safe() string }
 	switch {
@@ -169,32 +188,42 @@ func ExplainFailure(err error, budget time.Duration) string {
 	return "The diagnosis could not be made; the bot's log has the reason."
 }
 
-// findBrokerStart is zero unless the target is a broker whose current metrics tell its start.
-func findBrokerStart(e diagnose.Evidence, l diagnose.Limits) time.Time {
-	const stale = 5 * time.Minute
-	if e.Target.Broker == nil {
+// findBrokerStart returns when the diagnosed broker last started. It is zero unless the target is a broker whose
+// current metrics tell its start.
+func findBrokerStart(evidence diagnose.Evidence, limits diagnose.Limits) time.Time {
+	const staleAfter = 5 * time.Minute
+
+	if evidence.Target.Broker == nil {
 		return time.Time{}
 	}
 
-	e = e.Sorted()
-	b := facts.New(&e, l).Broker(*e.Target.Broker)
-	if b == nil || b.Start.IsZero() || b.Estimated || e.At.Sub(b.Scrapes.Last()) > stale {
+	evidence = evidence.Sorted()
+	broker := facts.New(&evidence, limits).Broker(*evidence.Target.Broker)
+	if broker == nil || broker.Start.IsZero() || broker.Estimated {
+		return time.Time{}
+	}
+	if evidence.At.Sub(broker.Scrapes.Last()) > staleAfter {
 		return time.Time{}
 	}
 
-	return b.Start
+	return broker.Start
 }
 
 func (s *Scheduler) askDiagnoser(ctx context.Context, r diagnose.Request) (diagnose.Evidence, diagnose.Diagnosis, error) {
-	e, d, err := s.Diagnoser.Diagnose(ctx, r)
-	if err == nil && len(d.Findings) == 0 {
+	evidence, diagnosis, err := s.Diagnoser.Diagnose(ctx, r)
+	if err == nil && len(diagnosis.Findings) == 0 {
 		err = errors.New("the diagnosis has no finding")
 	}
-	return e, d, err
+	return evidence, diagnosis, err
 }
 
 // areAllDeleted reports whether none of the topics that a diagnosis was asked about exists any more.
-func areAllDeleted(e diagnose.Evidence) bool {
-	s := e.Silence
-	return s != nil && len(s.Silent)+len(s.Unread)+len(s.Written)+len(s.Fallen)+len(s.Settled) == 0 && e.TargetReading.Status == diagnose.StatusEmpty
+func areAllDeleted(evidence diagnose.Evidence) bool {
+	topics := evidence.Silence
+	if topics == nil {
+		return false
+	}
+
+	found := len(topics.Silent) + len(topics.Unread) + len(topics.Written) + len(topics.Fallen) + len(topics.Settled)
+	return found == 0 && evidence.TargetReading.Status == diagnose.StatusEmpty
 }

@@ -11,27 +11,27 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/givenlog"
 )
 
-// Job is a diagnosis to make, or a question to the sender's API. It is
-// stored until its result is in the inbox, so a crash repeats it.
+// Job is a diagnosis to make, or a request to Alertmanager. It is stored until its result is in the inbox, so a crash
+// repeats it.
 type Job struct {
 	ID       string           `json:"id"`
 	Purpose  string           `json:"purpose"`
 	Incident string           `json:"incident,omitempty"`
 	Seq      int64            `json:"seq,omitempty"`
 	Request  diagnose.Request `json:"request"`
-	// Others are measured besides, and with OnlyOthers instead of, the request.
+	// Others are the incident's further subjects. They are measured besides Request, or with OnlyOthers in its place.
 	Others     []incident.Other `json:"others,omitempty"`
 	OnlyOthers bool             `json:"only_others,omitempty"`
-	// Ask are the fingerprints of a question.
+	// Ask has the fingerprints of the alerts of which Alertmanager is asked whether they still fire.
 	Ask []string `json:"ask,omitempty"`
-	// Silence is set where Alertmanager has to be told something.
+	// Silence is set where Alertmanager has to make silences, and Expiry where it has to end them.
 	Silence *SilenceOrder `json:"silence,omitempty"`
 	Expiry  *ExpiryOrder  `json:"expiry,omitempty"`
-	// SilencedUntil is the end of a silence on its pages, which somebody may have expired in Alertmanager.
+	// SilencedUntil is the end of a silence on the incident's pages, which somebody may have expired in Alertmanager.
 	SilencedUntil time.Time `json:"silenced_until,omitzero"`
 	// Logs is the message to read instead of a cluster.
 	Logs *slack.Shortcut `json:"logs,omitempty"`
-	// Earlier joins the evidence of an incident's check.
+	// Earlier is what the incident's earlier checks have found. It is added to the evidence.
 	Earlier *diagnose.Earlier `json:"earlier,omitempty"`
 	// Turns are the ids of the incident's evidence that should outlast this job's.
 	Turns []string `json:"turns,omitempty"`
@@ -51,7 +51,7 @@ const (
 	PurposeLog     = "log"
 )
 
-// Purpose returns that of an incident's first diagnosis, or of a later one.
+// Purpose returns the purpose of an incident's first diagnosis, or of a later one.
 func Purpose(first bool) string {
 	if first {
 		return purposeFirst
@@ -61,12 +61,18 @@ func Purpose(first bool) string {
 
 // Priority orders jobs by their purposes. The lowest runs first.
 func Priority(purpose string) int {
-	for i, p := range []string{purposeFirst, PurposeCommand, PurposeSilence, PurposeAsk} {
-		if p == purpose || (p == PurposeCommand && purpose == PurposeLog) {
-			return i
-		}
+	switch purpose {
+	case purposeFirst:
+		return 0
+	case PurposeCommand, PurposeLog:
+		return 1
+	case PurposeSilence:
+		return 2
+	case PurposeAsk:
+		return 3
+	default:
+		return 4
 	}
-	return 4
 }
 
 // Verdict is the result of a Job, as it stands in the inbox.
@@ -82,7 +88,7 @@ type Verdict struct {
 	Unsilenced bool `json:"unsilenced,omitempty"`
 	// HeldUp are the groups that the brokers don't serve.
 	HeldUp []string `json:"held_up,omitempty"`
-	// Near are the names that a question may have meant, where there is none such.
+	// Near are the names that a question may have meant, where nothing has the name that it gave.
 	Near []string `json:"near,omitempty"`
 	// Started is when the broker that a question is about last started.
 	Started time.Time `json:"started,omitzero"`
@@ -97,14 +103,14 @@ type Asked struct {
 	incident.Asked
 }
 
-// SilenceOrder are silences to make.
+// SilenceOrder holds the silences to make.
 type SilenceOrder struct {
 	Form     string                 `json:"form"`
 	URL      string                 `json:"url,omitempty"`
 	Silences []alertmanager.Silence `json:"silences"`
 }
 
-// Silenced is what became of them.
+// Silenced is the result of a SilenceOrder.
 type Silenced struct {
 	Incident string       `json:"incident"`
 	Order    SilenceOrder `json:"order"`
@@ -112,14 +118,15 @@ type Silenced struct {
 	Trouble  string       `json:"trouble,omitempty"`
 }
 
-// ExpiryOrder is somebody's press on Undo for a silence that Alertmanager holds. It is zero where the outage has outgrown that.
+// ExpiryOrder is somebody's press on Undo for a silence that Alertmanager holds. It is zero where nobody has
+// pressed, and the silence ends because the outage has outgrown it.
 type ExpiryOrder struct {
 	Click string `json:"click"`
 	URL   string `json:"url,omitempty"`
 	By    string `json:"by"`
 }
 
-// Expired is what became of it.
+// Expired is the result of an ExpiryOrder.
 type Expired struct {
 	Incident string      `json:"incident"`
 	Order    ExpiryOrder `json:"order"`
@@ -131,7 +138,7 @@ type OfferedLog struct {
 	incident.GivenLog
 	// Alone is the verdict on its lines alone.
 	Alone diagnose.Finding `json:"alone"`
-	// Reply is where the answer goes, by the id of what brought the log.
+	// Reply is where the answer goes, and ReplyID is the id of what brought the log.
 	ReplyID string          `json:"reply_id"`
 	Reply   outbox.Outgoing `json:"reply"`
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// Bounds of the log that one message holds: its files together, and what one may unfold to.
+// The limits on one message's log: the size of its files together, and the size of each once it is unzipped.
 const (
 	MaxLogBytes    = 20 << 20
 	maxLogUnzipped = 100 << 20
@@ -30,48 +30,54 @@ func (e shownError) Error() string { return string(e) }
 func (e shownError) Safe() string { return string(e) }
 
 // readLogs makes evidence of a message's text and files.
-func (s *Scheduler) readLogs(ctx context.Context, c slack.Shortcut) (diagnose.Evidence, error) {
-	now := s.Now()
-	r := logs.NewReader(logs.Options{Now: now})
-	const pasted = "```" // around what people paste
+func (s *Scheduler) readLogs(ctx context.Context, message slack.Shortcut) (diagnose.Evidence, error) {
+	const codeFence = "```" // people put it around what they paste
 
-	if err := r.Add(strings.NewReader(strings.ReplaceAll(c.Text, pasted, "\n"))); err != nil {
+	now := s.Now()
+	reader := logs.NewReader(logs.Options{Now: now})
+
+	pasted := strings.ReplaceAll(message.Text, codeFence, "\n")
+	if err := reader.Add(strings.NewReader(pasted)); err != nil {
 		return diagnose.Evidence{}, fmt.Errorf("reading a message as a log: %w", err)
 	}
 
-	left := int64(MaxLogBytes)
-	binary := ""
-	origins := nameOrigins(c.Files)
+	bytesLeft := int64(MaxLogBytes)
+	binaryName := ""
+	origins := nameOrigins(message.Files)
 
-	for i, f := range c.Files {
-		if left -= f.Size; left < 0 {
-			return diagnose.Evidence{}, shownError(fmt.Sprintf("That is too much for me: I read %d MB at once. kafka-oncall diagnose --logs reads more, on your own machine.", MaxLogBytes>>20))
+	for i, file := range message.Files {
+		bytesLeft -= file.Size
+		if bytesLeft < 0 {
+			return diagnose.Evidence{}, shownError(fmt.Sprintf(
+				"That is too much for me: I read %d MB at once. kafka-oncall diagnose --logs reads more, on your own machine.",
+				MaxLogBytes>>20))
 		}
 
-		isText, err := s.readFile(ctx, r, f, origins[i])
+		isText, err := s.readFile(ctx, reader, file, origins[i])
 		if err != nil {
 			return diagnose.Evidence{}, err
 		}
 
 		if !isText {
-			binary = f.Name
+			binaryName = file.Name
 		}
 	}
 
-	text := r.Text()
+	text := reader.Text()
 	switch {
-	case binary != "" && text.Recognised == 0:
-		return diagnose.Evidence{}, shownError(playbooks.Clean(binary, 80) + " is no text. I read log lines, as they are or as .gz.")
-	case text.Lines == 0 && len(c.Files) > 0:
-		return diagnose.Evidence{}, shownError(playbooks.Clean(c.Files[0].Name, 80) + " is empty.")
+	case binaryName != "" && text.Recognised == 0:
+		name := playbooks.Clean(binaryName, 80)
+		return diagnose.Evidence{}, shownError(name + " is no text. I read log lines, as they are or as .gz.")
+	case text.Lines == 0 && len(message.Files) > 0:
+		return diagnose.Evidence{}, shownError(playbooks.Clean(message.Files[0].Name, 80) + " is empty.")
 	case text.Lines == 0:
 		return diagnose.Evidence{}, shownError("There is no text in this message.")
 	}
 
-	e := logs.Evidence(text, now)
-	e.Logs.Source = "log text: a message in Slack"
+	evidence := logs.Evidence(text, now)
+	evidence.Logs.Source = "log text: a message in Slack"
 
-	return e, nil
+	return evidence, nil
 }
 
 // nameOrigins gives each of several files a path of its own, since the logs of two pods often have the same name.
@@ -82,61 +88,68 @@ func nameOrigins(files []slack.File) []string {
 
 	origins := make([]string, len(files))
 	seen := map[string]int{}
-	for i, f := range files {
-		origins[i] = fmt.Sprintf("%d/%s", seen[f.Name], f.Name)
-		seen[f.Name]++
+	for i, file := range files {
+		origins[i] = fmt.Sprintf("%d/%s", seen[file.Name], file.Name)
+		seen[file.Name]++
 	}
 
 	return origins
 }
 
-// readFile also says whether the file begins like text.
-func (s *Scheduler) readFile(ctx context.Context, r *logs.Reader, f slack.File, origin string) (isText bool, err error) {
+// readFile adds an attached file to the reader, and reports whether the file begins like text.
+func (s *Scheduler) readFile(ctx context.Context, reader *logs.Reader, file slack.File, origin string) (isText bool, err error) {
 	if s.Files == nil {
 		return false, shownError("I can't read files here. Paste the lines instead.")
 	}
 
-	in, err := s.Files.Fetch(ctx, f)
+	content, err := s.Files.Fetch(ctx, file)
 	if errors.Is(err, slack.ErrFile) {
 		s.Log.Warn("a file was not read", "error", err)
 		return false, shownError("Slack doesn't let me read this file. Invite me to the channel, or paste the lines.")
 	}
-
 	if err != nil {
 		return false, err
 	}
-	defer in.Close()
+	defer content.Close()
 
-	text, err := logs.Unzipped(io.LimitReader(in, MaxLogBytes), maxLogUnzipped)
+	text, err := logs.Unzipped(io.LimitReader(content, MaxLogBytes), maxLogUnzipped)
 	if err != nil {
 		return false, shownError("This file is broken: it can't be unzipped.")
 	}
 
 	head, _ := text.Peek(512)
 	isText = strings.HasPrefix(http.DetectContentType(head), "text/")
-	if err := r.AddFrom(origin, text); errors.Is(err, logs.ErrTooLarge) {
-		return false, shownError(fmt.Sprintf("This file unpacks to too much: I read up to %d MB. kafka-oncall diagnose --logs reads more, on your own machine.", maxLogUnzipped>>20))
-	} else if err != nil {
+
+	err = reader.AddFrom(origin, text)
+	if errors.Is(err, logs.ErrTooLarge) {
+		return false, shownError(fmt.Sprintf(
+			"This file unpacks to too much: I read up to %d MB. kafka-oncall diagnose --logs reads more, on your own machine.",
+			maxLogUnzipped>>20))
+	}
+	if err != nil {
 		return false, fmt.Errorf("reading a file as a log: %w", err)
 	}
 
 	return isText, nil
 }
 
-// weighLog classifies evidence with an offered log, and says what that does to the diagnosis without it.
-func (s *Scheduler) weighLog(e diagnose.Evidence, without diagnose.Diagnosis, log OfferedLog) (diagnose.Evidence, diagnose.Diagnosis, givenlog.Effect) {
+// weighLog classifies evidence with an offered log, and says what that does to the diagnosis without it. A log that
+// would calm the diagnosis is left out.
+func (s *Scheduler) weighLog(
+	evidence diagnose.Evidence, without diagnose.Diagnosis, log OfferedLog,
+) (diagnose.Evidence, diagnose.Diagnosis, givenlog.Effect) {
 	if s.Diagnoser != nil {
-		return e, without, givenlog.None
+		return evidence, without, givenlog.None
 	}
 
-	with := givenlog.Attach(e, log.Lines)
-	d := s.Classify(with, s.Limits)
-	effect := givenlog.Compare(without.Primary(), d.Primary())
+	withLog := givenlog.Attach(evidence, log.Lines)
+	diagnosis := s.Classify(withLog, s.Limits)
+	effect := givenlog.Compare(without.Primary(), diagnosis.Primary())
 
 	if effect == givenlog.Calms {
-		return e, without, effect
+		return evidence, without, effect
 	}
 
-	d.Chart = without.Chart
-	return with, d, effect
+	diagnosis.Chart = without.Chart
+	return withLog, diagnosis, effect
 }

@@ -13,68 +13,84 @@ import (
 )
 
 const (
-	// OthersBudget is how long a look goes on to further subjects. The next look begins with
-	// those that it left out.
-	OthersBudget   = 3 * time.Second
+	// OthersBudget is how long a check goes on starting diagnoses of further subjects. The next check begins with those
+	// that it left out.
+	OthersBudget = 3 * time.Second
+	// othersParallel is how many further subjects are diagnosed at once while diagnoses are quick.
 	othersParallel = 4
 )
 
 // measureOthers diagnoses the subjects of an incident besides its lead. Only how they stand is kept.
-func (s *Scheduler) measureOthers(ctx context.Context, j Job) (out []incident.Standing) {
+func (s *Scheduler) measureOthers(ctx context.Context, job Job) (standings []incident.Standing) {
 	start := time.Now()
-	found := make([]*incident.Standing, len(j.Others))
-	var g errgroup.Group
+	measured := make([]*incident.Standing, len(job.Others)) // nil where one is left out
 	parallel := s.limitOthers()
-	g.SetLimit(parallel)
 
-	for i, o := range j.Others {
-		if (i >= parallel && time.Since(start) > OthersBudget) || ctx.Err() != nil {
+	var diagnoses errgroup.Group
+	diagnoses.SetLimit(parallel)
+
+	for i, other := range job.Others {
+		isOverBudget := i >= parallel && time.Since(start) > OthersBudget
+		if isOverBudget || ctx.Err() != nil {
 			break
 		}
 
-		g.Go(func() error {
-			call, cancel := context.WithTimeout(ctx, s.Config().LookTimeout)
-			defer cancel()
-
-			x := incident.Standing{Subject: o.Subject, State: diagnose.HealthUnknown}
-			if e, d, err := s.Diagnose(call, Job{Incident: j.Incident, Request: requestOther(j.Request.Target.Cluster, o)}); err == nil {
-				safely.Do(s.Log, "assessing "+o.Subject.String(), func() { x = incident.Assess(d, o.Subject, incident.ReadTraits(e, s.Limits)) })
-			}
-
-			x.Cluster, found[i] = o.Cluster, &x
+		diagnoses.Go(func() error {
+			standing := s.measureOther(ctx, job, other)
+			measured[i] = &standing
 			return nil
 		})
 	}
+	_ = diagnoses.Wait() // none returns an error
 
-	_ = g.Wait() // none fails
-	for _, x := range found {
-		if x != nil {
-			out = append(out, *x)
+	for _, standing := range measured {
+		if standing != nil {
+			standings = append(standings, *standing)
 		}
 	}
 
-	return out
+	return standings
 }
 
-func requestOther(cluster string, o incident.Other) diagnose.Request {
-	t := diagnose.Target{Cluster: cluster}
-	if o.Cluster != "" {
-		t.Cluster = o.Cluster
+// measureOther diagnoses one further subject. If that fails, its health is unknown.
+func (s *Scheduler) measureOther(ctx context.Context, job Job, other incident.Other) incident.Standing {
+	ctx, cancel := context.WithTimeout(ctx, s.Config().LookTimeout)
+	defer cancel()
+
+	request := makeRequestFor(job.Request.Target.Cluster, other)
+	evidence, diagnosis, err := s.Diagnose(ctx, Job{Incident: job.Incident, Request: request})
+
+	standing := incident.Standing{Subject: other.Subject, State: diagnose.HealthUnknown}
+	if err == nil {
+		safely.Do(s.Log, "assessing "+other.Subject.String(), func() {
+			standing = incident.Assess(diagnosis, other.Subject, incident.ReadTraits(evidence, s.Limits))
+		})
 	}
 
-	switch o.Subject.Kind {
+	standing.Cluster = other.Cluster
+	return standing
+}
+
+// makeRequestFor returns the request that diagnoses a further subject: in its own cluster, or else in the given one.
+func makeRequestFor(cluster string, other incident.Other) diagnose.Request {
+	target := diagnose.Target{Cluster: cluster}
+	if other.Cluster != "" {
+		target.Cluster = other.Cluster
+	}
+
+	switch other.Subject.Kind {
 	case incident.SubjectGroup:
-		t.Group = o.Subject.Name
+		target.Group = other.Subject.Name
 	case incident.SubjectTopic:
-		t.Topic = o.Subject.Name
+		target.Topic = other.Subject.Name
 	case incident.SubjectBroker:
-		if id, err := strconv.ParseInt(o.Subject.Name, 10, 32); err == nil {
-			t.Broker = new(int32(id))
+		if id, err := strconv.ParseInt(other.Subject.Name, 10, 32); err == nil {
+			target.Broker = new(int32(id))
 		}
 	case incident.SubjectConnector:
-		return diagnose.Request{Target: t, Connectors: &diagnose.Connectors{Names: []string{o.Subject.Name}}}
+		return diagnose.Request{Target: target, Connectors: &diagnose.Connectors{Names: []string{other.Subject.Name}}}
 	case incident.SubjectInstance, incident.SubjectCluster, incident.SubjectChannel:
 	}
 
-	return diagnose.Request{Target: t}
+	return diagnose.Request{Target: target}
 }

@@ -27,7 +27,7 @@ func (s *Scheduler) Run(ctx context.Context) {
 		}
 
 		if s.Loops.Stopping(ctx) {
-			for range running {
+			for range running { // wait for each job under way
 				<-ended
 			}
 			return
@@ -35,13 +35,13 @@ func (s *Scheduler) Run(ctx context.Context) {
 	}
 }
 
-// startJobs fills the free places. What runs is still in the store, so as many
-// rows as may run, plus those that run, hold every candidate.
+// startJobs starts stored jobs until Settings.Parallel of them run.
 func (s *Scheduler) startJobs(ctx context.Context, running map[string]bool, ended chan<- string) {
 	if len(running) >= s.Config().Parallel || s.Loops.Stopping(ctx) {
 		return
 	}
 
+	// The running jobs are still in the store, so that many more rows are read.
 	rows, err := s.Store.Looks(ctx, s.Config().Parallel+len(running))
 	if err != nil {
 		s.Metrics.CountStoreError(err)
@@ -49,80 +49,89 @@ func (s *Scheduler) startJobs(ctx context.Context, running map[string]bool, ende
 		return
 	}
 
-	for _, r := range rows {
-		if running[r.ID] || len(running) >= s.Config().Parallel || s.holdsBack(r, len(running)) {
+	for _, row := range rows {
+		if running[row.ID] || len(running) >= s.Config().Parallel || s.mustWait(row, len(running)) {
 			continue
 		}
 
-		running[r.ID] = true
+		running[row.ID] = true
 		go func() {
-			defer func() { ended <- r.ID }()
-			s.runJob(ctx, r)
+			defer func() { ended <- row.ID }()
+			s.runJob(ctx, row)
 		}()
 	}
 }
 
-func (s *Scheduler) runJob(ctx context.Context, r store.Look) {
-	var j Job
-	if err := json.Unmarshal(r.Body, &j); err != nil {
+// runJob decodes a stored job and does it. One that panics is tried again, and at last set aside.
+func (s *Scheduler) runJob(ctx context.Context, row store.Look) {
+	var job Job
+	if err := json.Unmarshal(row.Body, &job); err != nil {
 		s.Log.Error("a diagnosis to make could not be read and was dropped", "error", err)
-		s.finish(ctx, func(tx *store.Tx) error { _, err := tx.DropLook(ctx, r.ID); return err })
+		s.commitResult(ctx, func(tx *store.Tx) error {
+			_, err := tx.DropLook(ctx, row.ID)
+			return err
+		})
 		return
 	}
 
 	for range maxTries {
-		if safely.Do(s.Log, "running job "+j.ID, func() { s.doJob(ctx, j) }) || s.Loops.Stopping(ctx) {
+		finished := safely.Do(s.Log, "running job "+job.ID, func() { s.doJob(ctx, job) })
+		if finished || s.Loops.Stopping(ctx) {
 			return
 		}
+
 		s.Loops.Sleep(ctx, time.Second, nil)
 	}
 
-	s.setAside(ctx, j)
+	s.setAside(ctx, job)
 }
 
 // maxTries is how often a job that panics is begun.
 const maxTries = 3
 
 // setAside ends a job that keeps panicking as one that has failed, so that nobody waits for it.
-func (s *Scheduler) setAside(ctx context.Context, j Job) {
+func (s *Scheduler) setAside(ctx context.Context, job Job) {
 	const trouble = "That broke in the bot itself; its log has the reason."
-	s.Log.Error("a job kept panicking, and was set aside", "incident_id", j.Incident, "purpose", j.Purpose, "tries", maxTries)
+
+	s.Log.Error("a job kept panicking, and was set aside",
+		"incident_id", job.Incident, "purpose", job.Purpose, "tries", maxTries)
 
 	switch {
-	case j.Purpose == PurposeAsk:
-		finishJob(ctx, s, j, inbox.Asked, Asked{Incident: j.Incident})
-	case j.Silence != nil:
-		finishJob(ctx, s, j, inbox.Silenced, Silenced{Incident: j.Incident, Order: *j.Silence, Trouble: trouble})
-	case j.Expiry != nil:
-		finishJob(ctx, s, j, inbox.Expired, Expired{Incident: j.Incident, Order: *j.Expiry, Trouble: trouble})
+	case job.Purpose == PurposeAsk:
+		finishJob(ctx, s, job, inbox.Asked, Asked{Incident: job.Incident})
+	case job.Silence != nil:
+		finishJob(ctx, s, job, inbox.Silenced, Silenced{Incident: job.Incident, Order: *job.Silence, Trouble: trouble})
+	case job.Expiry != nil:
+		finishJob(ctx, s, job, inbox.Expired, Expired{Incident: job.Incident, Order: *job.Expiry, Trouble: trouble})
 	default:
-		s.Metrics.Looks.WithLabelValues(j.Purpose, "failed").Inc()
-		failed := Verdict{Job: j, Trouble: trouble, SetAside: true}
-		s.finish(ctx, func(tx *store.Tx) error { return s.storeVerdict(ctx, tx, failed, store.Packed{}) })
+		s.Metrics.Looks.WithLabelValues(job.Purpose, "failed").Inc()
+		failed := Verdict{Job: job, Trouble: trouble, SetAside: true}
+		s.commitResult(ctx, func(tx *store.Tx) error { return s.storeVerdict(ctx, tx, failed, store.Packed{}) })
 	}
 }
 
-func (s *Scheduler) doJob(ctx context.Context, j Job) {
+func (s *Scheduler) doJob(ctx context.Context, job Job) {
 	switch {
-	case j.Purpose == PurposeAsk:
-		s.askSender(ctx, j)
-	case j.Silence != nil:
-		s.makeSilences(ctx, j)
-	case j.Expiry != nil:
-		s.expireSilences(ctx, j)
-	case j.OnlyOthers:
-		if v := (Verdict{Job: j, Others: s.measureOthers(ctx, j)}); ctx.Err() == nil {
-			s.finish(ctx, func(tx *store.Tx) error { return s.storeVerdict(ctx, tx, v, store.Packed{}) })
+	case job.Purpose == PurposeAsk:
+		s.askSender(ctx, job)
+	case job.Silence != nil:
+		s.makeSilences(ctx, job)
+	case job.Expiry != nil:
+		s.expireSilences(ctx, job)
+	case job.OnlyOthers:
+		verdict := Verdict{Job: job, Others: s.measureOthers(ctx, job)}
+		if ctx.Err() == nil {
+			s.commitResult(ctx, func(tx *store.Tx) error { return s.storeVerdict(ctx, tx, verdict, store.Packed{}) })
 		}
 	default:
-		s.runDiagnosis(ctx, j)
+		s.runDiagnosis(ctx, job)
 	}
 }
 
-// finish commits a result, however long it takes: the work was done.
-func (s *Scheduler) finish(ctx context.Context, do func(*store.Tx) error) {
+// commitResult stores a job's result. It tries until that succeeds or the server stops, so that the work isn't lost.
+func (s *Scheduler) commitResult(ctx context.Context, write func(*store.Tx) error) {
 	for {
-		err := s.Store.Update(ctx, "storing a result", do)
+		err := s.Store.Update(ctx, "storing a result", write)
 		if err == nil || s.Loops.Stopping(ctx) {
 			return
 		}
@@ -134,18 +143,18 @@ func (s *Scheduler) finish(ctx context.Context, do func(*store.Tx) error) {
 }
 
 // finishJob replaces a job by the event that tells what became of it.
-func finishJob[E Asked | Silenced | Expired](ctx context.Context, s *Scheduler, j Job, kind string, e E) {
-	s.finish(ctx, func(tx *store.Tx) error {
-		there, err := tx.DropLook(ctx, j.ID)
-		if err != nil || !there {
+func finishJob[E Asked | Silenced | Expired](ctx context.Context, s *Scheduler, job Job, kind string, event E) {
+	s.commitResult(ctx, func(tx *store.Tx) error {
+		wasStored, err := tx.DropLook(ctx, job.ID)
+		if err != nil || !wasStored {
 			return err
 		}
 
-		it, err := s.Inbox.NewItem(kind, e)
+		item, err := s.Inbox.NewItem(kind, event)
 		if err != nil {
 			return err
 		}
 
-		return tx.Put(ctx, it)
+		return tx.Put(ctx, item)
 	})
 }
