@@ -11,17 +11,14 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/check"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/env"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/memory"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/paging"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/settings"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // Service passes the watcher's reports on. What it remembers of them lasts for one Run.
@@ -46,10 +43,10 @@ type Reporter interface {
 // Report is the trouble in one cluster.
 type Report struct {
 	Cluster string
-	// Began is when the watch did. Complete says that all that was in trouble then has been found.
+	// Began is when the watch began. Complete says that all that was in trouble then has been found.
 	Began    time.Time
 	Complete bool
-	// Completed is since when.
+	// Completed is when the report became complete.
 	Completed time.Time
 	Troubles  []Trouble
 	// Coverage says what the troubles rest on, and what is unseen.
@@ -69,8 +66,8 @@ type Trouble struct {
 const (
 	// ReportEvery is how often the watcher's troubles are taken over.
 	ReportEvery = 2 * time.Second
-	// inUse is how lately a group must have committed for its outage to be news at a start.
-	inUse = time.Hour
+	// recentWithin is how lately a group must have committed for its outage to be news when the watch begins.
+	recentWithin = time.Hour
 	// firstRounds is how long the watcher takes at least to find what was there at its start.
 	firstRounds = 4 * time.Minute
 )
@@ -79,7 +76,7 @@ const (
 type Event struct {
 	Cluster string   `json:"cluster"`
 	Notices []Notice `json:"notices,omitempty"`
-	// Ended are the subjects that are no longer in trouble. With All set, only those in Notices are.
+	// Ended are the subjects that are no longer in trouble. With All set, Notices has all that still are.
 	Ended         []incident.Subject `json:"ended,omitempty"`
 	All           bool               `json:"all,omitempty"`
 	Unseen        *UnseenNotice      `json:"unseen,omitempty"`
@@ -88,7 +85,8 @@ type Event struct {
 
 // ListUnseen returns the event's notices of what the watcher can't see.
 func (e Event) ListUnseen() []*UnseenNotice {
-	return slices.DeleteFunc([]*UnseenNotice{e.Unseen, e.UnseenConnect}, func(n *UnseenNotice) bool { return n == nil })
+	notices := []*UnseenNotice{e.Unseen, e.UnseenConnect}
+	return slices.DeleteFunc(notices, func(n *UnseenNotice) bool { return n == nil })
 }
 
 // Notice is one trouble, as an alert of the bot's own.
@@ -116,9 +114,9 @@ type reportRelay struct {
 // Run puts the watcher's troubles into the inbox, for clusters that ask for it.
 func (s *Service) Run(ctx context.Context) {
 	relays := map[string]reportRelay{}
-	for _, c := range s.Config().Clusters {
-		if c.OpenThreads && s.Reporter != nil {
-			relays[c.Name] = reportRelay{}
+	for _, cluster := range s.Config().Clusters {
+		if cluster.OpenThreads && s.Reporter != nil {
+			relays[cluster.Name] = reportRelay{}
 		}
 	}
 
@@ -126,9 +124,9 @@ func (s *Service) Run(ctx context.Context) {
 
 	silences := newSilenceCache(s)
 	for len(relays) > 0 && !s.Loops.Stopping(ctx) {
-		for _, r := range s.Reporter.Reports() {
-			if relay, wanted := relays[r.Cluster]; wanted {
-				relays[r.Cluster] = s.passOn(ctx, r, relay, silences)
+		for _, report := range s.Reporter.Reports() {
+			if relay, wanted := relays[report.Cluster]; wanted {
+				relays[report.Cluster] = s.passOn(ctx, report, relay, silences)
 			}
 		}
 
@@ -145,27 +143,38 @@ func (s *Service) recordWatched(ctx context.Context, clusters []string) {
 	s.watchedSince.Store(&since)
 }
 
-// passOn puts what is new in a report into the inbox, and returns what has then been passed on.
-func (s *Service) passOn(ctx context.Context, r Report, relay reportRelay, silences *silenceCache) reportRelay {
-	findSilence := func(a incident.Alert) incident.Muted {
-		if muted := silences.find(ctx, a); muted.Until.After(s.Now()) {
+// passOn puts what is new in a report into the inbox, and returns what has then been passed on. If the inbox fails,
+// that is unchanged, so that the next report tries again.
+func (s *Service) passOn(ctx context.Context, report Report, relay reportRelay, silences *silenceCache) reportRelay {
+	findSilence := func(alert incident.Alert) incident.Muted {
+		muted := silences.find(ctx, alert)
+		if muted.Until.After(s.Now()) {
 			return muted
 		}
 		return incident.Muted{}
 	}
 
-	// The begin or end of a silence is news without a new diagnosis.
-	recheck := len(r.Troubles) > 0 && silences.isNewFor(ctx, r.Cluster)
+	// The beginning or the end of a silence is news even without a new diagnosis.
+	hasNewSilences := len(report.Troubles) > 0 && silences.isNewFor(ctx, report.Cluster)
 
-	e, next := relay.diff(s.Config(), r, reportContext{s.findWatchedSince(r.Cluster), findSilence, recheck})
-	for _, n := range e.ListUnseen() {
-		if n.Alert.Firing {
-			n.Muted = findSilence(n.Alert)
+	event, next := relay.diff(s.Config(), report, reportContext{
+		watchedSince:   s.findWatchedSince(report.Cluster),
+		findSilence:    findSilence,
+		hasNewSilences: hasNewSilences,
+	})
+
+	for _, notice := range event.ListUnseen() {
+		if notice.Alert.Firing {
+			notice.Muted = findSilence(notice.Alert)
 		}
 	}
 
-	hasNews := len(e.Notices)+len(e.Ended)+len(e.ListUnseen()) > 0 || e.All
-	if hasNews && s.Inbox.Append(ctx, inbox.Notice, e) != nil {
+	hasNews := len(event.Notices)+len(event.Ended)+len(event.ListUnseen()) > 0 || event.All
+	if !hasNews {
+		return next
+	}
+
+	if err := s.Inbox.Append(ctx, inbox.Notice, event); err != nil {
 		return relay
 	}
 
@@ -187,126 +196,69 @@ type reportContext struct {
 	hasNewSilences bool
 }
 
-// diff returns what is new in a report. Earlier trouble waits until all of it is known.
-func (relay reportRelay) diff(cfg *settings.Settings, r Report, in reportContext) (Event, reportRelay) {
-	e := Event{Cluster: r.Cluster, All: r.Complete && !relay.complete}
-	next := reportRelay{sent: map[incident.Subject]time.Time{}, muted: map[incident.Subject]incident.Muted{}, complete: r.Complete}
+// diff returns what is new in a report, and the relay that has passed that on. Trouble that is older than the watch
+// waits until the report is complete, so that it is listed all at once.
+func (relay reportRelay) diff(cfg *settings.Settings, report Report, in reportContext) (Event, reportRelay) {
+	event := Event{Cluster: report.Cluster, All: report.Complete && !relay.complete}
+	next := reportRelay{
+		sent:     map[incident.Subject]time.Time{},
+		muted:    map[incident.Subject]incident.Muted{},
+		complete: report.Complete,
+	}
 
-	for _, t := range r.Troubles {
-		earlier := t.isOldNews(r, cfg.Incident.FirstStart, in.watchedSince)
-		if !t.Urgency.Exceeds(diagnose.CanWait) || (earlier && !r.Complete) {
+	for _, trouble := range report.Troubles {
+		isOld := trouble.isOldNews(report, cfg.Incident.FirstStart, in.watchedSince)
+		if !trouble.Urgency.Exceeds(diagnose.CanWait) || (isOld && !report.Complete) {
 			continue
 		}
 
-		next.sent[t.Subject] = t.At
-		next.muted[t.Subject] = relay.muted[t.Subject]
+		subject := trouble.Subject
+		next.sent[subject] = trouble.At
+		next.muted[subject] = relay.muted[subject]
 
-		isNew := e.All || !relay.sent[t.Subject].Equal(t.At)
+		isNew := event.All || !relay.sent[subject].Equal(trouble.At)
 		if !isNew && !in.hasNewSilences {
 			continue
 		}
 
-		alert := t.asAlert(cfg.Config, r.Cluster)
+		alert := trouble.asAlert(cfg.Config, report.Cluster)
 		muted := in.findSilence(alert)
-		next.muted[t.Subject] = muted
+		next.muted[subject] = muted
 
-		if isNew || !muted.Until.Equal(relay.muted[t.Subject].Until) {
-			e.Notices = append(e.Notices, Notice{
-				Alert: alert, At: t.At, Evicted: t.Evicted, Unwell: t.State == diagnose.Unwell, Earlier: earlier, Muted: muted,
+		hasOtherSilence := !muted.Until.Equal(relay.muted[subject].Until)
+		if isNew || hasOtherSilence {
+			event.Notices = append(event.Notices, Notice{
+				Alert:   alert,
+				At:      trouble.At,
+				Evicted: trouble.Evicted,
+				Unwell:  trouble.State == diagnose.Unwell,
+				Earlier: isOld,
+				Muted:   muted,
 			})
 		}
 	}
 
-	for _, n := range listNeverSeen(cfg.Config, r) {
-		if _, listed := relay.sent[n.Alert.Subject]; e.All || listed { // only the first start's list tells of it
-			next.sent[n.Alert.Subject] = n.At
+	// Groups that have never been in view are told of only once, in the list of earlier trouble.
+	for _, notice := range listNeverSeen(cfg.Config, report) {
+		_, wasListed := relay.sent[notice.Alert.Subject]
+		if event.All || wasListed {
+			next.sent[notice.Alert.Subject] = notice.At
 		}
 
-		if e.All {
-			n.Muted = in.findSilence(n.Alert)
-			e.Notices = append(e.Notices, n)
-		}
-	}
-
-	e.Unseen, next.unseen = relay.unseen.diff(cfg.Config, r)
-	e.UnseenConnect, next.connect = relay.connect.diff(cfg.Config, r)
-
-	for sub := range relay.sent {
-		if _, still := next.sent[sub]; !still {
-			e.Ended = append(e.Ended, sub)
+		if event.All {
+			notice.Muted = in.findSilence(notice.Alert)
+			event.Notices = append(event.Notices, notice)
 		}
 	}
 
-	return e, next
-}
+	event.Unseen, next.unseen = relay.unseen.diff(cfg.Config, report)
+	event.UnseenConnect, next.connect = relay.connect.diff(cfg.Config, report)
 
-// isOldNews reports whether trouble is only listed as older than the watch. An outage that began while this database was
-// in use for its cluster never is: a silence or a stop of the bot has kept it from its thread.
-func (t Trouble) isOldNews(r Report, firstStart, watchedSince time.Time) bool {
-	wasMissed := t.Urgency == diagnose.ActNow && !watchedSince.IsZero() && t.Sign.Since.After(watchedSince)
-	return t.isEarlier(r) && !t.beganLatelyAfter(firstStart) && !wasMissed
-}
-
-// isEarlier reports whether trouble was there when the watch began. An outage still is news
-// while its group has committed lately.
-func (t Trouble) isEarlier(r Report) bool {
-	atStart := !r.Complete || t.Found.Sub(r.Began) < firstRounds || !t.Found.After(r.Completed)
-	switch {
-	case !atStart || t.Evicted.After(r.Began):
-		return false
-	case t.Subject.Kind != incident.SubjectGroup: // nothing dates it but the first diagnosis
-		return t.Urgency != diagnose.ActNow && t.Found.Sub(r.Began) < time.Minute
-	case t.Urgency == diagnose.ActNow:
-		return t.HasStopped() && (t.Whole || t.Sign.Kind == diagnose.SignUnread) && t.Sign.Since.Before(r.Began.Add(-inUse))
-	}
-
-	return t.estimateBeginning().Before(r.Began)
-}
-
-// beganLatelyAfter tells a group's trouble that a restart has kept from getting its thread. It is news still.
-func (t Trouble) beganLatelyAfter(firstStart time.Time) bool {
-	began := t.estimateBeginning()
-	return t.Subject.Kind == incident.SubjectGroup && began.After(firstStart) && t.At.Sub(began) < inUse
-}
-
-// estimateBeginning dates growing lag, which has no date of its own, by its pace.
-func (t Trouble) estimateBeginning() time.Time {
-	if s := t.Sign; s.Since.IsZero() && s.PerMinute >= 1 {
-		return t.At.Add(-time.Duration(min(float64(s.Records)/s.PerMinute, inUse.Minutes()) * float64(time.Minute)))
-	}
-	return t.Sign.Since
-}
-
-func (t Trouble) asAlert(cfg routing.Config, cluster string) incident.Alert {
-	a := incident.Alert{
-		Name: routing.WatcherAlert, Kind: incident.KindBroker, Firing: true, Watcher: true, StartsAt: t.At, Severity: "warning",
-		Subject: t.Subject, Topic: t.Sign.Partition.Topic, Summary: playbooks.Clean(t.Headline, card.MaxText),
-	}
-
-	if t.Urgency == diagnose.ActNow {
-		a.Severity = "critical"
-	}
-
-	a.Labels = map[string]string{"alertname": a.Name, "cluster": cluster, "severity": a.Severity}
-	if t.Subject.Kind == incident.SubjectGroup {
-		if a.Topic == "" && len(t.Traits.Topics) > 0 {
-			a.Topic = t.Traits.Topics[0]
+	for subject := range relay.sent {
+		if _, lasts := next.sent[subject]; !lasts {
+			event.Ended = append(event.Ended, subject)
 		}
-		a.Kind, a.Labels["group"], a.Labels["topic"] = incident.KindLag, t.Subject.Name, a.Topic
 	}
 
-	if t.Subject.Kind == incident.SubjectTopic {
-		a.Kind = incident.KindOther
-		a.StartsAt = t.Sign.Since
-		a.Topic = t.Subject.Name
-		a.Labels["topic"] = t.Subject.Name
-		a.Fall = t.Fall
-	}
-
-	if t.Subject.Kind == incident.SubjectConnector {
-		a.Kind = incident.KindOther
-		a.Labels["connector"] = t.Subject.Name
-	}
-
-	return cfg.Route(cluster, a)
+	return event, next
 }

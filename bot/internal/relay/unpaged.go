@@ -34,10 +34,10 @@ type outage struct {
 // MeasureUnpaged is the value of the metric outages_unpaged.
 func (s *Service) MeasureUnpaged() float64 { return float64(s.unpaged.Load()) }
 
-// CountUnpaged keeps that metric up to date, and logs each outage that it counts.
+// CountUnpaged keeps the metric outages_unpaged up to date, and logs each outage that it counts.
 func (s *Service) CountUnpaged(ctx context.Context) {
 	silences := newSilenceCache(s)
-	since := map[outage]time.Time{}
+	unpagedSince := map[outage]time.Time{}
 	logged := map[outage]bool{}
 
 	for len(s.Pages.Pagers) > 0 && !s.Loops.Stopping(ctx) {
@@ -45,20 +45,21 @@ func (s *Service) CountUnpaged(ctx context.Context) {
 		lasting := map[outage]time.Time{}
 		overdue := map[outage]bool{}
 
-		for _, o := range s.listUnpaged(ctx, silences) {
-			lasting[o] = cmp.Or(since[o], now)
-			if now.Sub(lasting[o]) < unpagedAfter {
+		for _, unpaged := range s.listUnpaged(ctx, silences) {
+			lasting[unpaged] = cmp.Or(unpagedSince[unpaged], now)
+			if now.Sub(lasting[unpaged]) < unpagedAfter {
 				continue
 			}
 
-			if !logged[o] && !overdue[o] {
-				s.Log.Error("an outage has neither a page nor a reason for none", "cluster", o.cluster, "subject", o.subject.String())
+			if !logged[unpaged] && !overdue[unpaged] {
+				s.Log.Error("an outage has neither a page nor a reason for none",
+					"cluster", unpaged.cluster, "subject", unpaged.subject.String())
 			}
 
-			overdue[o] = true
+			overdue[unpaged] = true
 		}
 
-		since = lasting
+		unpagedSince = lasting
 		logged = overdue
 		s.unpaged.Store(int64(len(overdue)))
 		s.Loops.Sleep(ctx, unpagedEvery, nil)
@@ -83,14 +84,17 @@ func (s *Service) listUnpaged(ctx context.Context, silences *silenceCache) (unpa
 		return unpaged
 	}
 
-	for _, r := range s.Reporter.Reports() {
-		if !s.expectsIncidents(r.Cluster) {
+	for _, report := range s.Reporter.Reports() {
+		if !s.expectsIncidents(report.Cluster) {
 			continue
 		}
 
-		for _, t := range r.Troubles {
-			if t.IsUrgent() && !s.isDecided(r.Cluster, t, decided) && !s.isMutedWithoutIncident(ctx, r, t, silences) {
-				unpaged = append(unpaged, outage{r.Cluster, t.Subject})
+		for _, trouble := range report.Troubles {
+			if !trouble.IsUrgent() || s.isDecided(report.Cluster, trouble, decided) {
+				continue
+			}
+			if !s.isMutedWithoutIncident(ctx, report, trouble, silences) {
+				unpaged = append(unpaged, outage{report.Cluster, trouble.Subject})
 			}
 		}
 	}
@@ -101,36 +105,45 @@ func (s *Service) listUnpaged(ctx context.Context, silences *silenceCache) (unpa
 // expectsIncidents reports whether each outage of a cluster should have an incident. Without open_threads that is up to
 // the user's alerts, unless none of them could be stored.
 func (s *Service) expectsIncidents(cluster string) bool {
-	opensThreads := slices.ContainsFunc(s.Config().Clusters, func(c routing.Cluster) bool { return c.Name == cluster && c.OpenThreads })
+	opensThreads := slices.ContainsFunc(s.Config().Clusters, func(c routing.Cluster) bool {
+		return c.Name == cluster && c.OpenThreads
+	})
 	return opensThreads || s.StoreHealth.MeasureFailing() > 0
 }
 
 // isDecided reports whether an incident has decided on a trouble, or has lately measured that it is no outage.
-func (s *Service) isDecided(cluster string, t Trouble, decided []paging.Subject) bool {
-	isOfBrokers := t.Subject.Kind != incident.SubjectGroup || t.Class.Is(diagnose.CutsOffClients)
+func (s *Service) isDecided(cluster string, trouble Trouble, decided []paging.Subject) bool {
+	isOfBrokers := trouble.Subject.Kind != incident.SubjectGroup || trouble.Class.Is(diagnose.CutsOffClients)
 
 	return slices.ContainsFunc(decided, func(known paging.Subject) bool {
-		isItsSubject := known.Subject == t.Subject || (isOfBrokers && known.Wide())
+		isItsSubject := known.Subject == trouble.Subject || (isOfBrokers && known.Wide())
 		isCurrent := known.InOutage || s.Now().Sub(known.Measured) < measuredFor
 		return known.Cluster == cluster && isItsSubject && isCurrent
 	})
 }
 
 // isMutedWithoutIncident reports whether a trouble needs no incident: it is older than the watch, planned, or silenced.
-func (s *Service) isMutedWithoutIncident(ctx context.Context, r Report, t Trouble, silences *silenceCache) bool {
-	if t.isOldNews(r, s.Config().Incident.FirstStart, s.findWatchedSince(r.Cluster)) {
+func (s *Service) isMutedWithoutIncident(
+	ctx context.Context, report Report, trouble Trouble, silences *silenceCache,
+) bool {
+	if trouble.isOldNews(report, s.Config().Incident.FirstStart, s.findWatchedSince(report.Cluster)) {
 		return true
 	}
 
-	coversIt := func(p ledger.Plan) bool {
-		lasts := p.Cluster == r.Cluster && p.Until.After(s.Now())
-		mayCover := p.CoversLoss || !ledger.IsLoss(t.Class, t.Sign.Kind)
-		return lasts && mayCover && t.Subject.Kind == incident.SubjectGroup && p.CoversGroup(t.Subject.Name)
+	coversIt := func(plan ledger.Plan) bool {
+		lasts := plan.Cluster == report.Cluster && plan.Until.After(s.Now())
+		mayCover := plan.CoversLoss || !ledger.IsLoss(trouble.Class, trouble.Sign.Kind)
+		if !lasts || !mayCover {
+			return false
+		}
+		return trouble.Subject.Kind == incident.SubjectGroup && plan.CoversGroup(trouble.Subject.Name)
 	}
 
 	if slices.ContainsFunc(s.Overrides.ListSparingPlans(), coversIt) {
 		return true
 	}
 
-	return silences.find(ctx, t.asAlert(s.Config().Config, r.Cluster)).Until.After(s.Now())
+	alert := trouble.asAlert(s.Config().Config, report.Cluster)
+	muted := silences.find(ctx, alert)
+	return muted.Until.After(s.Now())
 }

@@ -14,13 +14,14 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// People take the watcher's silence for health, so it says where it has gone blind: on one card for each cluster, of the
-// kind that alerts about the bot get.
+// People assume that all is well while the watcher reports nothing, so it has to say what it can no longer see. That
+// goes on one card for each cluster, of the kind that alerts about the bot get.
 
 const (
 	// unseenEvery is how often the card's text is renewed. That also lets its mention be repeated.
 	unseenEvery = time.Minute
-	// unseenConfirmed is how long a loss must have been in sight. After a pause of the whole process, all is overdue until the next round.
+	// unseenConfirmed is how long a loss must have been foreseen before it is reported. After a pause of the whole
+	// process, every group looks overdue until the watcher's next round.
 	unseenConfirmed = 20 * time.Second
 	// unseenNamed is how many groups are named for one reason.
 	unseenNamed = 10
@@ -40,62 +41,97 @@ type UnseenNotice struct {
 type unseenRelay struct {
 	// next is when the next notice of a loss is due, zero without a loss.
 	next time.Time
+	// firing says that the last notice named lost groups.
+	firing bool
 	// settled says that any card of an earlier process has been ended or taken over.
-	firing, settled bool
+	settled bool
 }
 
-// diff returns the notice that is due, if one is.
-func (relay unseenRelay) diff(cfg routing.Config, r Report) (*UnseenNotice, unseenRelay) {
-	lost := r.Coverage.ListLost()
+// diff returns the notice that is due, if one is, and the relay that has passed it on.
+func (relay unseenRelay) diff(cfg routing.Config, report Report) (*UnseenNotice, unseenRelay) {
+	lost := report.Coverage.ListLost()
+	hasLoss := len(lost) > 0
 
-	// A new process doesn't know which groups its predecessor had judged.
-	ends := relay.firing || (!relay.settled && r.Complete && !r.Coverage.HasPassingGaps())
-	soon := r.Coverage
+	// A new process doesn't know which groups its predecessor had judged. So it ends a card that may be left only once
+	// it has seen all that it can.
+	mayEndCard := relay.firing || (!relay.settled && report.Complete && !report.Coverage.HasPassingGaps())
+
+	// The wait for the first notice begins when a loss is foreseen, and is called off if that doesn't come.
+	soon := report.Coverage
 	soon.At = soon.At.Add(unseenConfirmed)
-
-	if relay.next = cmp.Or(relay.next, soon.At); len(lost) == 0 && (ends || len(soon.ListLost()) == 0) {
+	relay.next = cmp.Or(relay.next, soon.At)
+	if !hasLoss && (mayEndCard || len(soon.ListLost()) == 0) {
 		relay.next = time.Time{}
 	}
-	if (len(lost) == 0 && !ends) || r.Coverage.At.Before(relay.next) {
+
+	hasNews := hasLoss || mayEndCard
+	if !hasNews || report.Coverage.At.Before(relay.next) {
 		return nil, relay
 	}
-	if relay.firing, relay.settled = len(lost) > 0, true; relay.firing {
-		relay.next = r.Coverage.At.Add(unseenEvery)
+
+	relay.firing = hasLoss
+	relay.settled = true
+	if hasLoss {
+		relay.next = report.Coverage.At.Add(unseenEvery)
 	}
 
-	n := UnseenNotice{Explained: r.Coverage.CountUnexplained() == 0}
-	a := incident.Alert{Name: card.UnseenAlert, Kind: incident.KindOther, Subject: card.UnseenGroups, Cluster: r.Cluster, Firing: len(lost) > 0, Severity: "warning", Local: true}
-	if r.Coverage.IsMostlyLost() {
-		a.Severity = "critical"
+	return makeUnseenNotice(cfg, report, lost), relay
+}
+
+// makeUnseenNotice words the notice of a cluster's lost groups. Without any, its alert doesn't fire.
+func makeUnseenNotice(cfg routing.Config, report Report, lost []coverage.Gap) *UnseenNotice {
+	alert := incident.Alert{Name: card.UnseenAlert, Subject: card.UnseenGroups, Firing: len(lost) > 0, Severity: "warning"}
+	if report.Coverage.IsMostlyLost() {
+		alert.Severity = "critical"
 	}
 
-	a.Labels = map[string]string{"alertname": a.Name, "cluster": r.Cluster, "severity": a.Severity}
-	a.Fingerprint = incident.WatcherFingerprint(r.Cluster, "", a.Subject)
-	a = cfg.Route(r.Cluster, a)
+	alert = routeUnseenAlert(cfg, report.Cluster, alert)
+	alert.Summary = describeLost(report.Coverage, lost)
+
+	groups := report.Coverage.Groups
+	allGroups := say.Plural(groups.Judged+len(groups.Unseen), "group", "groups")
+	headline := "I can't see " + say.Count(len(lost)) + " of " + allGroups + " in " + report.Cluster
+	if len(filterGaps(lost, coverage.Login)) > 0 {
+		headline += ": my login is refused"
+	}
+
+	return &UnseenNotice{Alert: alert, Headline: headline, Explained: report.Coverage.CountUnexplained() == 0}
+}
+
+// routeUnseenAlert fills in what all alerts about unseen things share, and routes the alert to its owner.
+func routeUnseenAlert(cfg routing.Config, cluster string, alert incident.Alert) incident.Alert {
+	alert.Kind = incident.KindOther
+	alert.Cluster = cluster
+	alert.Local = true
+	alert.Labels = map[string]string{"alertname": alert.Name, "cluster": cluster, "severity": alert.Severity}
+	alert.Fingerprint = incident.WatcherFingerprint(cluster, "", alert.Subject)
+
+	return cfg.Route(cluster, alert)
+}
+
+// describeLost has a line for each reason why groups are lost from view.
+func describeLost(cluster coverage.Cluster, lost []coverage.Gap) string {
 	var lines []string
 
 	// One silent broker hides groups for several reasons, none of which names it.
-	if silent := describeSilent(r.Coverage); silent != "" && len(lost) > 0 {
+	if silent := describeSilent(cluster); silent != "" && len(lost) > 0 {
 		lines = append(lines, silent)
 	}
-	if refusing := describeRefusing(r.Coverage); refusing != "" && len(lost) > 0 {
+	if refusing := describeRefusing(cluster); refusing != "" && len(lost) > 0 {
 		lines = append(lines, refusing)
 	}
 
 	for _, reason := range coverage.Reasons {
-		if gaps := filterGaps(lost, reason); len(gaps) > 0 {
-			since := slices.MinFunc(gaps, func(a, b coverage.Gap) int { return a.Since.Compare(b.Since) }).Since
-			lines = append(lines, nameGaps(gaps)+", since "+say.Clock(since)+": "+reason.Why()+". "+reason.Remedy())
+		gaps := filterGaps(lost, reason)
+		if len(gaps) == 0 {
+			continue
 		}
+
+		oldest := slices.MinFunc(gaps, func(a, b coverage.Gap) int { return a.Since.Compare(b.Since) })
+		lines = append(lines, nameGaps(gaps)+", since "+say.Clock(oldest.Since)+": "+reason.Why()+". "+reason.Remedy())
 	}
 
-	a.Summary = strings.Join(lines, "\n")
-	n.Alert, n.Headline = a, "I can't see "+say.Count(len(lost))+" of "+say.Plural(r.Coverage.Groups.Judged+len(r.Coverage.Groups.Unseen), "group", "groups")+" in "+r.Cluster
-	if len(filterGaps(lost, coverage.Login)) > 0 {
-		n.Headline += ": my login is refused"
-	}
-
-	return &n, relay
+	return strings.Join(lines, "\n")
 }
 
 // connectRelay remembers what was passed on about a cluster's Connect.
@@ -106,35 +142,40 @@ type connectRelay struct {
 	next time.Time
 }
 
-// diff returns the notice that is due, if one is.
-func (relay connectRelay) diff(cfg routing.Config, r Report) (*UnseenNotice, connectRelay) {
-	gap, lost := r.Coverage.Connect, r.Coverage.HasLostConnect()
-	ends := gap.Reason == "" && (!relay.next.IsZero() || (!relay.settled && r.Complete))
-	if !ends && (!lost || r.Coverage.At.Before(relay.next)) {
+// diff returns the notice that is due, if one is, and the relay that has passed it on.
+func (relay connectRelay) diff(cfg routing.Config, report Report) (*UnseenNotice, connectRelay) {
+	gap := report.Coverage.Connect
+	isLost := report.Coverage.HasLostConnect()
+
+	mayHaveCard := !relay.next.IsZero() || (!relay.settled && report.Complete)
+	endsCard := gap.Reason == "" && mayHaveCard
+	isLossDue := isLost && !report.Coverage.At.Before(relay.next)
+	if !endsCard && !isLossDue {
 		return nil, relay
 	}
 
-	a := incident.Alert{Name: card.UnseenConnectAlert, Kind: incident.KindOther, Subject: card.UnseenConnect, Cluster: r.Cluster, Firing: lost, Severity: "warning", Local: true}
-	a.Labels = map[string]string{"alertname": a.Name, "cluster": r.Cluster, "severity": a.Severity}
-	a.Fingerprint = incident.WatcherFingerprint(r.Cluster, "", a.Subject)
-	a = cfg.Route(r.Cluster, a)
+	alert := incident.Alert{Name: card.UnseenConnectAlert, Subject: card.UnseenConnect, Firing: isLost, Severity: "warning"}
+	alert = routeUnseenAlert(cfg, report.Cluster, alert)
 
-	if relay = (connectRelay{settled: true}); lost {
-		relay.next = r.Coverage.At.Add(unseenEvery)
-		a.Summary = "Since " + say.Clock(gap.Since) + ": " + gap.Reason.WhyOfConnect() + ". Check that the worker at connect.url runs; kafka-oncall check says more."
+	relay = connectRelay{settled: true}
+	if isLost {
+		relay.next = report.Coverage.At.Add(unseenEvery)
+		alert.Summary = "Since " + say.Clock(gap.Since) + ": " + gap.Reason.WhyOfConnect() +
+			". Check that the worker at connect.url runs; kafka-oncall check says more."
 	}
 
-	return &UnseenNotice{Alert: a, Headline: card.UnseenWords[card.UnseenConnect].Headline + r.Cluster}, relay
+	headline := card.UnseenWords[card.UnseenConnect].Headline + report.Cluster
+	return &UnseenNotice{Alert: alert, Headline: headline}, relay
 }
 
 // describeSilent names the brokers that don't answer the bot; "" if all do.
-func describeSilent(c coverage.Cluster) string {
+func describeSilent(cluster coverage.Cluster) string {
 	var ids []string
 	servesOthers := true
-	for _, g := range c.Brokers.Unseen {
-		if g.Name != "" && (g.Reason == coverage.Unreachable || g.Reason == coverage.Timeout) {
-			ids = append(ids, g.Name)
-			servesOthers = servesOthers && g.ServesOthers
+	for _, gap := range cluster.Brokers.Unseen {
+		if gap.Name != "" && (gap.Reason == coverage.Unreachable || gap.Reason == coverage.Timeout) {
+			ids = append(ids, gap.Name)
+			servesOthers = servesOthers && gap.ServesOthers
 		}
 	}
 
@@ -152,10 +193,10 @@ func describeSilent(c coverage.Cluster) string {
 }
 
 // describeRefusing names the brokers that refuse the bot's login; "" if none does.
-func describeRefusing(c coverage.Cluster) string {
+func describeRefusing(cluster coverage.Cluster) string {
 	var ids []string
-	for _, g := range filterGaps(c.Brokers.Unseen, coverage.Login) {
-		ids = append(ids, g.Name)
+	for _, gap := range filterGaps(cluster.Brokers.Unseen, coverage.Login) {
+		ids = append(ids, gap.Name)
 	}
 
 	if len(ids) == 0 {
@@ -163,8 +204,9 @@ func describeRefusing(c coverage.Cluster) string {
 	}
 
 	slices.Sort(ids)
-	text := say.Fitting(len(ids), "Broker ", "Brokers ") + say.List(ids) + say.Fitting(len(ids), " refuses", " refuse") + " my login."
-	if c.Brokers.Judged > 0 {
+	text := say.Fitting(len(ids), "Broker ", "Brokers ") + say.List(ids) +
+		say.Fitting(len(ids), " refuses", " refuse") + " my login."
+	if cluster.Brokers.Judged > 0 {
 		text += " The others may answer only because my connections to them are older."
 	}
 
@@ -175,15 +217,15 @@ func filterGaps(all []coverage.Gap, reason coverage.Reason) []coverage.Gap {
 	return slices.DeleteFunc(slices.Clone(all), func(g coverage.Gap) bool { return g.Reason != reason })
 }
 
-// nameGaps is "Groups a, b and 3 more".
+// nameGaps names the groups of some gaps, as in "Groups a, b and 3 more". It only counts groups without names.
 func nameGaps(gaps []coverage.Gap) string {
 	if gaps[0].Name == "" {
 		return say.Plural(len(gaps), "group", "groups")
 	}
 
 	var names []string
-	for _, g := range gaps[:min(len(gaps), unseenNamed)] {
-		names = append(names, playbooks.Clean(g.Name, card.MaxName))
+	for _, gap := range gaps[:min(len(gaps), unseenNamed)] {
+		names = append(names, playbooks.Clean(gap.Name, card.MaxName))
 	}
 
 	if more := len(gaps) - len(names); more > 0 {
@@ -193,29 +235,38 @@ func nameGaps(gaps []coverage.Gap) string {
 	return say.Fitting(len(gaps), "Group ", "Groups ") + say.List(names)
 }
 
-// listNeverSeen has a line for the first start's list for each reason that has hidden groups from the beginning.
-func listNeverSeen(cfg routing.Config, r Report) (all []Notice) {
+// listNeverSeen returns a notice for each lasting reason that has hidden groups from the beginning. They go into the
+// list of earlier trouble.
+func listNeverSeen(cfg routing.Config, report Report) (notices []Notice) {
+	wasOnceSeen := func(gap coverage.Gap) bool { return !gap.Since.IsZero() }
+
 	for _, reason := range coverage.Reasons {
-		gaps := slices.DeleteFunc(filterGaps(r.Coverage.Groups.Unseen, reason), func(g coverage.Gap) bool { return !g.Since.IsZero() })
+		gaps := filterGaps(report.Coverage.Groups.Unseen, reason)
+		gaps = slices.DeleteFunc(gaps, wasOnceSeen)
 		if len(gaps) == 0 || !reason.IsPermanent() {
 			continue
 		}
 
-		t := Trouble{Standing: incident.Standing{Subject: incident.Subject{Kind: card.SubjectUnseen, Name: string(reason)}, At: r.Completed}}
-		t.Headline = nameGaps(gaps) + " can't be watched: " + reason.Why()
-		all = append(all, Notice{Alert: t.asAlert(cfg, r.Cluster), At: t.At, Earlier: true})
+		trouble := Trouble{Standing: incident.Standing{
+			Subject:  incident.Subject{Kind: card.SubjectUnseen, Name: string(reason)},
+			At:       report.Completed,
+			Headline: nameGaps(gaps) + " can't be watched: " + reason.Why(),
+		}}
+		notices = append(notices, Notice{Alert: trouble.asAlert(cfg, report.Cluster), At: trouble.At, Earlier: true})
 	}
 
-	return all
+	return notices
 }
 
-// DescribeCoverage has a line for each cluster whose report fits.
+// DescribeCoverage returns a line for each cluster whose report fits.
 func (s *Service) DescribeCoverage(fits func(Report) bool) (lines []string) {
-	if s.Reporter != nil {
-		for _, r := range s.Reporter.Reports() {
-			if fits(r) {
-				lines = append(lines, "cluster "+r.Cluster+": "+r.Coverage.Describe())
-			}
+	if s.Reporter == nil {
+		return nil
+	}
+
+	for _, report := range s.Reporter.Reports() {
+		if fits(report) {
+			lines = append(lines, "cluster "+report.Cluster+": "+report.Coverage.Describe())
 		}
 	}
 
