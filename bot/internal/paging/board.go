@@ -41,30 +41,30 @@ func newPageBoard(pagers int) *pageBoard {
 	return b
 }
 
-// put replaces what is known of an incident. New figures alone wait for the next post.
-func (b *pageBoard) put(id string, pages []Alert, subjects []Subject) (was []Alert) {
+// put replaces what is known of an incident, and returns its previous pages. It wakes the pagers only if a page or its
+// cause has changed: new figures alone wait for the next post.
+func (b *pageBoard) put(id string, pages []Alert, subjects []Subject) (previous []Alert) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
-	was = b.byIncident[id]
+	previous = b.byIncident[id]
 	b.byIncident[id] = pages
-
 	b.subjects[id] = subjects
 	if len(subjects) == 0 {
 		delete(b.subjects, id)
 	}
 
-	isSame := func(x, y Alert) bool {
-		return x.Page == y.Page && x.annotations[annotationCause] == y.annotations[annotationCause]
-	}
-
-	if !slices.EqualFunc(was, pages, isSame) {
-		for _, c := range b.changed {
-			c.Wake()
+	if !slices.EqualFunc(previous, pages, isSamePage) {
+		for _, signal := range b.changed {
+			signal.Wake()
 		}
 	}
 
-	return was
+	return previous
+}
+
+func isSamePage(a, b Alert) bool {
+	return a.Page == b.Page && a.annotations[annotationCause] == b.annotations[annotationCause]
 }
 
 // listDue returns the pages to post, and forgets the others.
@@ -85,7 +85,7 @@ func (b *pageBoard) listDue(now time.Time) (due []Alert) {
 	return due
 }
 
-// keepOnly forgets all other incidents.
+// keepOnly forgets the incidents whose ids aren't given.
 func (b *pageBoard) keepOnly(ids map[string]bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -106,11 +106,13 @@ func (b *pageBoard) noteDelivered(pages []incident.Page, now time.Time) {
 		}
 	}
 
-	maps.DeleteFunc(b.delivered, func(_ incident.PageLabels, at time.Time) bool { return now.Sub(at) >= incident.PageLife })
+	maps.DeleteFunc(b.delivered, func(_ incident.PageLabels, at time.Time) bool {
+		return now.Sub(at) >= incident.PageLife
+	})
 }
 
-// listSubjects returns the subjects of all incidents. Those of an incident whose critical page Alertmanager holds for
-// them are marked as paged.
+// listSubjects returns the subjects of all incidents. A subject is marked as paged while Alertmanager holds its critical
+// page.
 func (b *pageBoard) listSubjects(now time.Time) (all []Subject) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -26,6 +26,7 @@ type Pager interface {
 const (
 	// pageEvery is how often pages are posted again, as Prometheus does with its alerts.
 	pageEvery = time.Minute
+	// pageRetry is how soon a post that has failed is tried again.
 	pageRetry = 10 * time.Second
 	// pageAwaitsThread is how long a new page waits for the link to its thread. Most pagers show only the first post.
 	pageAwaitsThread = 10 * time.Second
@@ -36,48 +37,54 @@ const (
 // Alert is a page with the words that Alertmanager gets.
 type Alert struct {
 	incident.Page
-	// Thread is the id of the incident that has it now, which may have taken in the one that it began with.
+	// Thread is the id of the incident that has the page now. It may have absorbed the one that the page began in.
 	Thread              string
 	Labels, annotations map[string]string
 }
 
-// Publish takes an incident as it was committed.
-func (s *Service) Publish(st incident.State) {
+// Publish hands an incident's pages to the goroutines that post them. Call it once the incident's state is committed.
+func (s *Service) Publish(state incident.State) {
 	if len(s.Pagers) == 0 {
 		return
 	}
 
-	was := s.board.put(st.ID, s.wordPagesSafely(st), s.listSubjectsOf(st))
+	pages := s.wordPagesSafely(state)
+	subjects := s.listSubjectsOf(state)
+	previous := s.board.put(state.ID, pages, subjects)
 
-	for _, p := range st.Pages {
-		isKnown := slices.ContainsFunc(was, func(o Alert) bool { return o.PageLabels == p.PageLabels && o.Ended.Equal(p.Ended) })
-		if p.IsDue(s.Now()) && !isKnown {
-			s.Log.Info("alert for Alertmanager", "incident_id", st.ID, "firing", p.Ended.IsZero(),
-				"severity", string(p.Severity), "subject", p.Subject.String(), "team", p.Team)
+	for _, page := range state.Pages {
+		isKnown := slices.ContainsFunc(previous, func(old Alert) bool {
+			return old.PageLabels == page.PageLabels && old.Ended.Equal(page.Ended)
+		})
+		if page.IsDue(s.Now()) && !isKnown {
+			s.Log.Info("alert for Alertmanager", "incident_id", state.ID, "firing", page.Ended.IsZero(),
+				"severity", string(page.Severity), "subject", page.Subject.String(), "team", page.Team)
 		}
 	}
 }
 
-// wordPagesSafely falls back on the subjects' names if the card can't be written: a page with few words is better than none.
-func (s *Service) wordPagesSafely(st incident.State) (all []Alert) {
-	if len(st.Pages) == 0 {
+// wordPagesSafely falls back on the subjects' names if writing the card panics: a page with few words is better than
+// none.
+func (s *Service) wordPagesSafely(state incident.State) (alerts []Alert) {
+	if len(state.Pages) == 0 {
 		return nil
 	}
 
-	if safely.Do(s.Log, "wording the pages of incident "+st.ID, func() { all = s.wordPages(st) }) {
-		return all
+	finished := safely.Do(s.Log, "wording the pages of incident "+state.ID, func() { alerts = s.wordPages(state) })
+	if finished {
+		return alerts
 	}
 
-	for _, p := range st.Pages {
-		all = append(all, Alert{
-			Page:        p,
-			Thread:      st.ID,
-			Labels:      s.Config().ListPageLabels(p.PageLabels),
-			annotations: map[string]string{"summary": say.Upper(p.Subject.String()) + " needs attention"},
+	for _, page := range state.Pages {
+		alerts = append(alerts, Alert{
+			Page:        page,
+			Thread:      state.ID,
+			Labels:      s.Config().ListPageLabels(page.PageLabels),
+			annotations: map[string]string{"summary": say.Upper(page.Subject.String()) + " needs attention"},
 		})
 	}
 
-	return all
+	return alerts
 }
 
 // Load takes over the stored pages, with the ends that an earlier process may not have posted. From then on this
@@ -88,10 +95,15 @@ func (s *Service) Load(ctx context.Context, open []incident.State) error {
 	}
 
 	stored := slices.Clone(open)
-	err := s.Store.EachIncident(ctx, s.Now().Add(-incident.PageLife), nil, func(row store.Incident) error {
-		var st incident.State
-		if row.Phase == string(incident.Closed) && json.Unmarshal(row.Body, &st) == nil {
-			stored = append(stored, st)
+	since := s.Now().Add(-incident.PageLife)
+	err := s.Store.EachIncident(ctx, since, nil, func(row store.Incident) error {
+		if row.Phase != string(incident.Closed) {
+			return nil
+		}
+
+		var state incident.State
+		if err := json.Unmarshal(row.Body, &state); err == nil {
+			stored = append(stored, state)
 		}
 		return nil
 	})
@@ -101,9 +113,9 @@ func (s *Service) Load(ctx context.Context, open []incident.State) error {
 	}
 
 	ids := map[string]bool{}
-	for _, st := range stored {
-		ids[st.ID] = true
-		s.Publish(st)
+	for _, state := range stored {
+		ids[state.ID] = true
+		s.Publish(state)
 	}
 
 	s.board.keepOnly(ids)
@@ -113,17 +125,18 @@ func (s *Service) Load(ctx context.Context, open []incident.State) error {
 }
 
 // renewPages posts all pages to one Alertmanager, when one changes and every minute. It ends no page when the server
-// stops: the next one goes on with them.
-func (s *Service) renewPages(ctx context.Context, to Pager, changed loop.Signal) {
-	failing := false
-	setFailing := func(now bool) {
-		if now && !failing {
+// stops: the next process goes on with them.
+func (s *Service) renewPages(ctx context.Context, pager Pager, changed loop.Signal) {
+	// setFailing keeps this pager's share in the board's count of failing pagers.
+	wasFailing := false
+	setFailing := func(isFailing bool) {
+		switch {
+		case isFailing && !wasFailing:
 			s.board.failing.Add(1)
-		} else if failing && !now {
+		case wasFailing && !isFailing:
 			s.board.failing.Add(-1)
 		}
-
-		failing = now
+		wasFailing = isFailing
 	}
 	defer setFailing(false)
 
@@ -140,19 +153,21 @@ func (s *Service) renewPages(ctx context.Context, to Pager, changed loop.Signal)
 			continue
 		}
 
-		switch err := to.PostAlerts(ctx, post.alerts); {
+		err := pager.PostAlerts(ctx, post.alerts)
+		switch {
 		case err == nil:
 			s.Metrics.PagePosts.WithLabelValues("ok").Inc()
 			s.board.noteDelivered(post.pages, s.Now())
-			if failing {
-				s.Log.Info("Alertmanager takes incidents again", "alertmanager", to.String())
+			if wasFailing {
+				s.Log.Info("Alertmanager takes incidents again", "alertmanager", pager.String())
 			}
 
 			setFailing(false)
 		case !s.Loops.Stopping(ctx):
 			s.Metrics.PagePosts.WithLabelValues("error").Inc()
-			if !failing {
-				s.Log.Error("incidents can't be posted to Alertmanager, trying again", "alertmanager", to.String(), "error", err)
+			if !wasFailing {
+				s.Log.Error("incidents can't be posted to Alertmanager, trying again",
+					"alertmanager", pager.String(), "error", err)
 			}
 
 			setFailing(true)
@@ -197,14 +212,14 @@ type post struct {
 // preparePost turns pages into alerts. A new one waits a moment for the link to its thread.
 func (s *Service) preparePost(due []Alert, links threadLinks) post {
 	now := s.Now()
-	out := post{next: pageEvery}
+	prepared := post{next: pageEvery}
 
 	for _, page := range due {
 		link := links[page.Thread]
 
 		isYoung := min(now.Sub(page.Began), now.Sub(s.Started)) < pageAwaitsThread
 		if link == "" && isYoung && !s.Config().WithoutSlack {
-			out.next = time.Second
+			prepared.next = time.Second
 			continue
 		}
 
@@ -220,17 +235,21 @@ func (s *Service) preparePost(due []Alert, links threadLinks) post {
 			alert.Annotations["thread_url"] = link
 		}
 
-		out.pages = append(out.pages, page.Page)
-		out.alerts = append(out.alerts, alert)
+		prepared.pages = append(prepared.pages, page.Page)
+		prepared.alerts = append(prepared.alerts, alert)
 	}
 
-	return out
+	return prepared
 }
 
-// DescribeUnpaged is the line for /-/ready while posts fail.
+// DescribeUnpaged returns the line for /-/ready while posts fail.
 func (s *Service) DescribeUnpaged() []string {
-	if n := s.board.failing.Load(); n > 0 {
-		return []string{fmt.Sprintf("incidents don't reach Alertmanager (%d of %d instances); the log has the error", n, len(s.Pagers))}
+	failing := s.board.failing.Load()
+	if failing <= 0 {
+		return nil
 	}
-	return nil
+
+	line := fmt.Sprintf("incidents don't reach Alertmanager (%d of %d instances); the log has the error",
+		failing, len(s.Pagers))
+	return []string{line}
 }

@@ -65,13 +65,13 @@ func CheckRunbookURL(address string) error {
 		return nil
 	}
 
-	u, err := url.Parse(address)
-	isWebAddress := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != ""
+	parsed, err := url.Parse(address)
+	isHTTP := err == nil && (parsed.Scheme == "http" || parsed.Scheme == "https")
 
 	switch {
-	case !isWebAddress:
+	case !isHTTP || parsed.Host == "":
 		return errors.New("must start with http:// or https:// and name a host")
-	case u.User != nil:
+	case parsed.User != nil:
 		return errors.New("must not contain a user or password, because every page shows it")
 	case strings.ContainsAny(address, "?#{} "):
 		return errors.New("must be a folder's address, without ?, #, braces or spaces: I append a file name such as poll-interval.md")

@@ -26,16 +26,17 @@ type Subject struct {
 // ListSubjects returns the subjects of the incidents, as they were last stored.
 func (s *Service) ListSubjects() []Subject { return s.board.listSubjects(s.Now()) }
 
-func (s *Service) listSubjectsOf(st incident.State) (all []Subject) {
-	if st.Phase == incident.Closed {
+func (s *Service) listSubjectsOf(state incident.State) (subjects []Subject) {
+	if state.Phase == incident.Closed {
 		return nil
 	}
 
-	nameCluster := func(gathered string) string { return s.Config().NameCluster(cmp.Or(gathered, st.Cluster)) }
+	// On a card that gathers alerts, each subject has a cluster of its own.
+	nameCluster := func(own string) string { return s.Config().NameCluster(cmp.Or(own, state.Cluster)) }
 
-	for _, outage := range st.Outages {
-		page, _ := st.FindCriticalPage(outage)
-		all = append(all, Subject{
+	for _, outage := range state.Outages {
+		page, _ := state.FindCriticalPage(outage)
+		subjects = append(subjects, Subject{
 			Cluster:   nameCluster(outage.Cluster),
 			Subject:   outage.Subject,
 			InOutage:  true,
@@ -44,11 +45,15 @@ func (s *Service) listSubjectsOf(st incident.State) (all []Subject) {
 		})
 	}
 
-	for _, x := range st.Standings {
-		if !x.IsUrgent() {
-			all = append(all, Subject{Cluster: nameCluster(x.Cluster), Subject: x.Subject, Measured: x.At})
+	for _, standing := range state.Standings {
+		if !standing.IsUrgent() {
+			subjects = append(subjects, Subject{
+				Cluster:  nameCluster(standing.Cluster),
+				Subject:  standing.Subject,
+				Measured: standing.At,
+			})
 		}
 	}
 
-	return all
+	return subjects
 }

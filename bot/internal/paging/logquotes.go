@@ -12,41 +12,41 @@ import (
 // A page travels on to pagers, phones and mail, and masking can't know every secret. So a page quotes no log line.
 
 // dropLogQuotes returns an incident whose card names the causes that a log has shown, without the log's words.
-func dropLogQuotes(st incident.State) incident.State {
-	st.Diagnosis = rewordLoggedFindings(st.Diagnosis)
-	st.Latest = rewordLoggedFindings(st.Latest)
-	st.Present = rewordLoggedFindings(st.Present)
+func dropLogQuotes(state incident.State) incident.State {
+	state.Diagnosis = rewordLoggedFindings(state.Diagnosis)
+	state.Latest = rewordLoggedFindings(state.Latest)
+	state.Present = rewordLoggedFindings(state.Present)
 
-	st.Standings = slices.Clone(st.Standings)
-	for i, standing := range st.Standings {
+	state.Standings = slices.Clone(state.Standings)
+	for i, standing := range state.Standings {
 		if standing.FromLogs {
-			st.Standings[i].Headline = nameLoggedCause(standing.Class, standing.Subject.String())
+			state.Standings[i].Headline = nameLoggedCause(standing.Class, standing.Subject.String())
 		}
 	}
 
-	return st
+	return state
 }
 
 // rewordLoggedFindings gives each finding that rests on log text its class's headline, and what was measured.
-func rewordLoggedFindings(d *diagnose.Diagnosis) *diagnose.Diagnosis {
-	if d == nil {
+func rewordLoggedFindings(diagnosis *diagnose.Diagnosis) *diagnose.Diagnosis {
+	if diagnosis == nil {
 		return nil
 	}
 
-	reworded := *d
-	reworded.Findings = slices.Clone(d.Findings)
-	for i, logged := range d.Findings {
+	reworded := *diagnosis
+	reworded.Findings = slices.Clone(diagnosis.Findings)
+	for i, logged := range diagnosis.Findings {
 		if logged.Basis != diagnose.BasisLogs {
 			continue
 		}
 
 		summary := "The cause comes from a log, which this page doesn't quote."
-		measured := slices.IndexFunc(d.Findings, func(f diagnose.Finding) bool {
+		measured := slices.IndexFunc(diagnosis.Findings, func(f diagnose.Finding) bool {
 			return f.Basis != diagnose.BasisLogs && f.Subject == logged.Subject
 		})
 
 		if measured >= 0 {
-			summary = say.Sentence(d.Findings[measured].Headline) + " " + summary
+			summary = say.Sentence(diagnosis.Findings[measured].Headline) + " " + summary
 		}
 
 		reworded.Findings[i].Headline = nameLoggedCause(logged.Class, logged.Subject)
