@@ -21,7 +21,7 @@ const (
 	TestLabel = worker.TestLabel
 )
 
-// TestIncident is the id of the incident that a test becomes: by it the message is found.
+// TestIncident returns the id of the incident that a test alert becomes. The test finds its message by that id.
 func TestIncident(test string) string { return worker.TestIncident(test) }
 
 // IsSelfAlert reports whether an alert is a shipped one about the bot itself, and so about no cluster.

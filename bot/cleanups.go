@@ -8,8 +8,8 @@ import (
 	"sync"
 )
 
-// cleanups are undone last in, first out. A server that failed half-way to its
-// start stops the same way as one that ran.
+// cleanups is a stack of what has to be undone when the server stops, last in, first out. So a server whose start
+// failed half-way stops the same way as one that ran.
 type cleanups struct {
 	mu    sync.Mutex
 	stack []cleanup
@@ -24,6 +24,7 @@ type cleanup struct {
 func (c *cleanups) add(name string, do func(context.Context) error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	c.stack = append(c.stack, cleanup{name, do})
 }
 
@@ -34,6 +35,7 @@ func (c *cleanups) run(ctx context.Context) error {
 	stack := c.stack
 	c.stack = nil
 	c.mu.Unlock()
+
 	var errs []error
 
 	for i := len(stack) - 1; i >= 0; i-- {

@@ -25,7 +25,7 @@ type Config struct {
 	WebConfigFile string `yaml:"web_config_file"`
 	// Store is the database file, or the address of a PostgreSQL database.
 	Store string `yaml:"store"`
-	// StorePassword is PostgreSQL's.
+	// StorePassword is the password for PostgreSQL.
 	StorePassword slack.Secret `yaml:"-"`
 	// Channel gets what no route names; Fallback gets what its channel refuses.
 	Channel  string `yaml:"channel"`
@@ -41,14 +41,13 @@ type Config struct {
 	Clusters []Cluster `yaml:"-"`
 	// WorkspaceURL makes links to messages, for example https://acme.slack.com. "" asks Slack.
 	WorkspaceURL string `yaml:"workspace_url"`
-	// Card is somebody's own layout of an incident's card; see playbooks.ParseLayout.
+	// Card is the user's own layout of an incident's card; see playbooks.ParseLayout.
 	Card string `yaml:"card"`
 	// Links rewrites the beginning of links in alerts: Prometheus often gives
 	// itself a name that only its own host knows.
 	Links map[string]string `yaml:"links"`
-	// LinkHosts are the hosts that links in alerts may lead to, with all below
-	// them; where Links leads is allowed anyway. A link in the bot's message looks
-	// like the bot's own, and anybody may have written it.
+	// LinkHosts are the hosts that links in alerts may lead to, with their subdomains. The hosts that Links leads to
+	// are allowed anyway. Anybody may have written an alert's link, and in the bot's message it looks like the bot's own.
 	LinkHosts []string `yaml:"link_hosts"`
 	// RunbookURL is the address of the user's copy of docs/classes. Pages link to it, and so do the cards of
 	// shipped alerts.
@@ -66,13 +65,12 @@ type Config struct {
 	Rights Rights `yaml:"rights"`
 	// Incident holds the times of an incident's life.
 	Incident incident.Policy `yaml:"incident"`
-	// FirstVerdict is how long a root waits for the first verdict.
+	// FirstVerdict is how long a new card waits for the first verdict before it is posted.
 	FirstVerdict time.Duration `yaml:"first_verdict"`
 	// LookTimeout bounds one diagnosis; Parallel is how many run at once.
 	LookTimeout time.Duration `yaml:"look_timeout"`
 	Parallel    int           `yaml:"parallel"`
-	// JoinCommands is how long the same command of the same person joins the
-	// one under way.
+	// JoinCommands is the time within which a person's repeated command joins the one under way.
 	JoinCommands time.Duration `yaml:"join_commands"`
 	// KeepEvidence is the number of evidence files kept per incident; Retention
 	// is how long closed incidents are kept.
@@ -94,8 +92,8 @@ type Config struct {
 	StopTimeout time.Duration `yaml:"stop_timeout"`
 }
 
-// Call says who is notified of what can't wait, and how soon again if nobody has pressed
-// Acknowledge, 0 = once. All else is there to be read, and wakes nobody.
+// Call says who is notified of what can't wait, and how soon again if nobody has pressed Acknowledge, 0 = only once.
+// Less urgent incidents are posted without notifying anybody.
 type Call struct {
 	Who   []string      `yaml:"who"`
 	Again time.Duration `yaml:"again"`
@@ -113,13 +111,24 @@ type Cluster struct {
 // DefaultConfig returns the documented defaults.
 func DefaultConfig() Config {
 	return Config{
-		Listen: ":8080", Store: "kafka-oncall.db",
-		Bounds: alertmanager.DefaultBounds(), Labels: alertmanager.DefaultMapping(),
-		Incident: incident.DefaultPolicy(), FirstVerdict: 5 * time.Second, Call: Call{Again: 15 * time.Minute},
-		LookTimeout: 15 * time.Second, Parallel: 4, JoinCommands: 15 * time.Second,
-		KeepEvidence: 20, Retention: 30 * 24 * time.Hour,
-		MaxNewThreads: 20, MaxOpenIncidents: 500, MaxInbox: 50_000, MaxStoreBytes: 4 << 30,
-		LateAfter: 30 * time.Second, StopTimeout: 10 * time.Second,
+		Listen:           ":8080",
+		Store:            "kafka-oncall.db",
+		Bounds:           alertmanager.DefaultBounds(),
+		Labels:           alertmanager.DefaultMapping(),
+		Incident:         incident.DefaultPolicy(),
+		FirstVerdict:     5 * time.Second,
+		Call:             Call{Again: 15 * time.Minute},
+		LookTimeout:      15 * time.Second,
+		Parallel:         4,
+		JoinCommands:     15 * time.Second,
+		KeepEvidence:     20,
+		Retention:        30 * 24 * time.Hour,
+		MaxNewThreads:    20,
+		MaxOpenIncidents: 500,
+		MaxInbox:         50_000,
+		MaxStoreBytes:    4 << 30,
+		LateAfter:        30 * time.Second,
+		StopTimeout:      10 * time.Second,
 	}
 }
 
@@ -136,10 +145,10 @@ func (c Config) Validate() error {
 	if err := store.CheckAddress(c.Store); err != nil {
 		errs = append(errs, fmt.Errorf("store: %w", err))
 	}
+
 	if c.Parallel < 1 {
 		errs = append(errs, fmt.Errorf("parallel: %d diagnoses at once is not enough, use at least 1", c.Parallel))
 	}
-
 	if c.LookTimeout <= 0 {
 		errs = append(errs, errors.New("look_timeout: must be above 0, for example 15s"))
 	}
@@ -150,17 +159,17 @@ func (c Config) Validate() error {
 		errs = append(errs, errors.New("max_open_incidents: must be at least 1, or no alert gets a thread"))
 	}
 
-	for i, r := range c.Routes {
-		errs = append(errs, r.validate(fmt.Sprintf("routes[%d]", i))...)
+	for i, route := range c.Routes {
+		errs = append(errs, route.validate(fmt.Sprintf("routes[%d]", i))...)
 	}
 
 	errs = append(errs, validateCall("call.who", c.Call.Who)...)
 	errs = append(errs, c.validateTeams()...)
 	errs = append(errs, c.Rights.validate()...)
 
-	for i, h := range c.LinkHosts {
-		if h == "" || strings.ContainsAny(h, "/:* ") {
-			errs = append(errs, fmt.Errorf("link_hosts[%d]: %q is not a host's name, for example wiki.example.com", i, h))
+	for i, host := range c.LinkHosts {
+		if host == "" || strings.ContainsAny(host, "/:* ") {
+			errs = append(errs, fmt.Errorf("link_hosts[%d]: %q is not a host's name, for example wiki.example.com", i, host))
 		}
 	}
 
@@ -168,8 +177,8 @@ func (c Config) Validate() error {
 		errs = append(errs, fmt.Errorf("runbook_url: %w", err))
 	}
 
-	for i, cl := range c.Clusters {
-		if cl.Name == "" {
+	for i, cluster := range c.Clusters {
+		if cluster.Name == "" {
 			errs = append(errs, fmt.Errorf("clusters[%d]: needs a name", i))
 		}
 	}
@@ -183,7 +192,9 @@ func (c Config) Validate() error {
 
 // newID makes an incident id: 50 random bits in ten lower-case characters.
 func newID() string {
-	var b [7]byte
-	_, _ = rand.Read(b[:])
-	return strings.ToLower(base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(b[:]))[:10]
+	var random [7]byte
+	_, _ = rand.Read(random[:])
+
+	encoded := base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(random[:])
+	return strings.ToLower(encoded)[:10]
 }

@@ -68,8 +68,8 @@ func (c reportConverter) Reports() []relay.Report {
 
 func convertEach[From, To any](all []From, convert func(From) To) []To {
 	converted := make([]To, len(all))
-	for i, x := range all {
-		converted[i] = convert(x)
+	for i, item := range all {
+		converted[i] = convert(item)
 	}
 	return converted
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// Collector looks at a cluster. An error with a method Safe() string has text
-// that may be shown; all others are only logged.
+// Collector reads the evidence for a diagnosis from a cluster. If its error has a method Safe() string, that text may
+// be shown to people; all other errors are only logged.
 type Collector interface {
 	Collect(ctx context.Context, r diagnose.Request) (diagnose.Evidence, error)
 }
@@ -28,7 +28,7 @@ type Poster interface {
 	Find(ctx context.Context, p slack.Post, since time.Time) (slack.Posted, bool, error)
 }
 
-// Deleter is what a Poster may also be: it removes a message of the bot.
+// Deleter is an optional interface of a Poster. It removes a message of the bot.
 type Deleter interface {
 	Delete(ctx context.Context, channel, ts string) error
 }
@@ -57,12 +57,12 @@ type Check struct {
 // must be there. With Config.WithoutSlack, Pagers replace Poster and Responder.
 type Deps struct {
 	Collector Collector
-	// Limits are what the cause is judged by.
+	// Limits are the thresholds by which evidence is judged.
 	Limits    diagnose.Limits
 	Poster    Poster
 	Responder Responder
 	Playbooks *playbooks.Set
-	// Asker may be nil: then silence ends in "unknown".
+	// Asker may be nil: then an incident whose alerts are no longer heard of ends as "unknown".
 	Asker Asker
 	// Silencer, Forms and People may be nil: then nothing is silenced, no form opened, and
 	// nobody known to be in a user group.
@@ -106,14 +106,14 @@ type Deps struct {
 }
 
 func (d Deps) validate(cfg Config) error {
-	pages := len(d.Pagers) > 0 && cfg.Incident.Paging != incident.PageNone
-	if cfg.WithoutSlack && !pages {
+	canPage := len(d.Pagers) > 0 && cfg.Incident.Paging != incident.PageNone
+	if cfg.WithoutSlack && !canPage {
 		return errors.New("without Slack, incidents must be posted to Alertmanager")
 	}
 
-	diagnoses := d.Collector != nil || d.Diagnoser != nil
-	posts := cfg.WithoutSlack || (d.Poster != nil && d.Responder != nil)
-	if !diagnoses || !posts || d.Playbooks == nil {
+	canDiagnose := d.Collector != nil || d.Diagnoser != nil
+	canPost := cfg.WithoutSlack || (d.Poster != nil && d.Responder != nil)
+	if !canDiagnose || !canPost || d.Playbooks == nil {
 		return errors.New("a collector, a poster, a responder and playbooks are needed")
 	}
 
@@ -130,7 +130,6 @@ func (d Deps) withDefaults() Deps {
 	if d.Now == nil {
 		d.Now = func() time.Time { return time.Now().UTC() }
 	}
-
 	if d.NewID == nil {
 		d.NewID = newID
 	}
@@ -140,7 +139,6 @@ func (d Deps) withDefaults() Deps {
 	if d.Real == nil {
 		d.Real = func(wait time.Duration) time.Duration { return wait }
 	}
-
 	if d.Connected == nil {
 		d.Connected = func() bool { return true }
 	}

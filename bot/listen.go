@@ -11,45 +11,51 @@ import (
 	"github.com/prometheus/exporter-toolkit/web"
 )
 
-// listen binds the address; without one there is only Handler.
+// listen binds Config.Listen. Without an address it returns nil, and requests come only through Handler.
 func (s *Server) listen(ctx context.Context) (net.Listener, error) {
-	if s.config.Load().Listen == "" {
+	address := s.config.Load().Listen
+	if address == "" {
 		return nil, nil
 	}
 
-	var lc net.ListenConfig
-	ln, err := lc.Listen(ctx, "tcp", s.config.Load().Listen)
+	var config net.ListenConfig
+	listener, err := config.Listen(ctx, "tcp", address)
 	if err != nil {
-		var op *net.OpError
-		if errors.As(err, &op) {
-			err = op.Err // it would name the address again
+		var opErr *net.OpError
+		if errors.As(err, &opErr) {
+			err = opErr.Err // the outer error would name the address a second time
 		}
-		return nil, fmt.Errorf("listening on %s: %w", s.config.Load().Listen, err)
+		return nil, fmt.Errorf("listening on %s: %w", address, err)
 	}
 
-	s.cleanups.add("listener", func(context.Context) error { return ignoreClosed(ln.Close()) })
-	if a, ok := ln.Addr().(*net.TCPAddr); ok {
-		s.addr.Store(a)
+	s.cleanups.add("listener", func(context.Context) error { return ignoreClosed(listener.Close()) })
+	if bound, ok := listener.Addr().(*net.TCPAddr); ok {
+		s.addr.Store(bound)
 	}
 
-	return ln, nil
+	return listener, nil
 }
 
-func (s *Server) serve(ln net.Listener) {
-	srv := &http.Server{
-		Handler: s.Handler(), ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 30 * time.Second,
-		WriteTimeout: 30 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 64 << 10,
+// serve answers HTTP requests in the background, until the server stops.
+func (s *Server) serve(listener net.Listener) {
+	httpServer := &http.Server{
+		Handler:           s.Handler(),
+		ReadHeaderTimeout: 5 * time.Second,
+		ReadTimeout:       30 * time.Second,
+		WriteTimeout:      30 * time.Second,
+		IdleTimeout:       2 * time.Minute,
+		MaxHeaderBytes:    64 << 10,
 	}
 
 	s.env.Loops.Go(func(context.Context) {
-		serve := srv.Serve
+		var err error
 		if file := s.config.Load().WebConfigFile; file != "" {
-			serve = func(ln net.Listener) error {
-				return web.Serve(ln, srv, &web.FlagConfig{WebConfigFile: &file}, s.env.Log)
-			}
+			err = web.Serve(listener, httpServer, &web.FlagConfig{WebConfigFile: &file}, s.env.Log)
+		} else {
+			err = httpServer.Serve(listener)
 		}
 
-		if err := serve(ln); err != nil && !errors.Is(err, http.ErrServerClosed) {
+		if err != nil && !errors.Is(err, http.ErrServerClosed) {
 			s.env.Log.Error("the HTTP server ended", "error", err)
 		}
 	})
@@ -57,14 +63,15 @@ func (s *Server) serve(ln net.Listener) {
 	s.cleanups.add("http", func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, s.config.Load().StopTimeout/3)
 		defer cancel()
-		return errors.Join(srv.Shutdown(ctx), srv.Close())
+
+		return errors.Join(httpServer.Shutdown(ctx), httpServer.Close())
 	})
 }
 
 // Addr is where the server listens, nil before Start.
 func (s *Server) Addr() *net.TCPAddr { return s.addr.Load() }
 
-// Handler is the HTTP side, for tests without a network.
+// Handler serves the webhook and the API, for callers that have their own HTTP server or none, such as tests.
 func (s *Server) Handler() http.Handler {
 	return http.HandlerFunc(s.api.ServeHTTP)
 }

@@ -15,15 +15,16 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/collectorapi"
 )
 
-// The interfaces here are for neighbours that Deps may lack, and for what a neighbour may also be.
+// This file has the interfaces of neighbours that Deps may lack, and the optional interfaces that the server finds on a
+// neighbour by a type assertion.
 
-// DuplicateFinder is what a Poster may also be: it finds all messages that one post became.
+// DuplicateFinder is an optional interface of a Poster. It finds all messages that one post became.
 type DuplicateFinder interface {
 	Copies(ctx context.Context, p slack.Post, since time.Time) ([]slack.Posted, error)
 	Deleter
 }
 
-// Uploader is what a Poster may also be: it puts files into a thread.
+// Uploader is an optional interface of a Poster. It puts files into a thread.
 type Uploader interface {
 	Upload(ctx context.Context, channel, thread string, files []slack.Upload) error
 }
@@ -33,14 +34,14 @@ type Forms interface {
 	Open(ctx context.Context, trigger string, f slack.Form) error
 }
 
-// HabitLearner is what a Collector may also be: it learns the groups' habits, and the server
+// HabitLearner is an optional interface of a Collector. It learns the groups' habits, and the server
 // keeps them across restarts.
 type HabitLearner interface {
 	TakeHabits() []ledger.Habit
 	RestoreHabits([]ledger.Habit)
 }
 
-// Remembering is what a Collector may also be: it hands over what has unsettled consumer
+// Remembering is an optional interface of a Collector. It hands over what has unsettled consumer
 // groups since the last call.
 type Remembering interface {
 	Spells() []ledger.Episode
@@ -58,40 +59,42 @@ type Pager interface {
 	fmt.Stringer
 }
 
-// People is who knows the people of the workspace.
+// People looks up the workspace's user groups and their members.
 type People interface {
 	InGroup(ctx context.Context, user, group string) (bool, error)
 	GroupName(ctx context.Context, group string) string
 }
 
-// Silencer keeps alerts quiet.
+// Silencer makes silences in Alertmanager.
 type Silencer interface {
 	Silence(ctx context.Context, s alertmanager.Silence, now time.Time) error
 }
 
-// Zoned is what People may also be: it knows in which time zone somebody lives.
+// Zoned is an optional interface of People. It knows in which time zone somebody lives.
 type Zoned interface {
 	Zone(ctx context.Context, user string) (*time.Location, error)
 }
 
-// SilenceExpirer is what a Silencer may also be: it ends the silences that were made in Slack for an incident.
+// SilenceExpirer is an optional interface of a Silencer. It ends the silences that were made in Slack for an
+// incident.
 type SilenceExpirer interface {
 	ExpireSilences(ctx context.Context, incidentID string) error
 }
 
-// SilenceLister is what an Asker may also be: it knows the silences in force.
+// SilenceLister is an optional interface of an Asker. It knows the silences in force.
 type SilenceLister interface {
 	Silences(ctx context.Context) (alertmanager.Silences, error)
 }
 
-// Identified is what a Poster may also be: it asks Slack whether the token still works, and
+// Identified is an optional interface of a Poster. It asks Slack whether the token still works, and
 // whether messages can go to a channel.
 type Identified interface {
 	Check(ctx context.Context) (slack.Identity, error)
 	Reach(ctx context.Context, channel string) error
 }
 
-// The parts declare their own copies of these. One that is only found by a type assertion could drift apart unnoticed.
+// The parts declare their own copies of these interfaces. They are found only by type assertions, so without these
+// checks a copy could drift from its original unnoticed.
 var (
 	_ collectorapi.HabitLearner = HabitLearner(nil)
 	_ collectorapi.Remembering  = Remembering(nil)

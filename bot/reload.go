@@ -48,10 +48,12 @@ func (c Config) Reloaded(from Config) Config {
 	c.WebhookTokens = from.WebhookTokens
 	c.APITokens = from.APITokens
 	c.StorePassword = from.StorePassword
-	c.Clusters = slices.Clone(c.Clusters)
 
-	for i, k := range c.Clusters {
-		if j := slices.IndexFunc(from.Clusters, func(o Cluster) bool { return o.Name == k.Name }); j >= 0 {
+	// Of a cluster only the channels can change.
+	c.Clusters = slices.Clone(c.Clusters)
+	for i, cluster := range c.Clusters {
+		j := slices.IndexFunc(from.Clusters, func(other Cluster) bool { return other.Name == cluster.Name })
+		if j >= 0 {
 			c.Clusters[i].Channels = from.Clusters[j].Channels
 		}
 	}
@@ -65,12 +67,14 @@ func (s *Server) Reload(cfg Config, words *playbooks.Set) error {
 	s.reloading.Lock()
 	defer s.reloading.Unlock()
 
-	switch was := s.config.Load(); {
+	current := s.config.Load()
+	switch {
 	case words == nil:
 		return errors.New("playbooks are needed")
-	case cfg.WithoutSlack != was.WithoutSlack:
+	case cfg.WithoutSlack != current.WithoutSlack:
 		return errors.New("slack: turning it on or off needs a restart")
-	case len(cfg.WebhookTokens) == 0 && len(was.WebhookTokens) > 0: // what is to guard the webhook instead may need one too
+	case len(cfg.WebhookTokens) == 0 && len(current.WebhookTokens) > 0:
+		// Whatever is to guard the webhook instead may only take effect with a restart.
 		return errors.New("webhook.bearer_token_files: removing the last token needs a restart")
 	}
 
@@ -78,7 +82,7 @@ func (s *Server) Reload(cfg Config, words *playbooks.Set) error {
 		return err
 	}
 
-	s.setConfig(s.config.Load().Reloaded(cfg), words, s.env.Config().Mapping)
+	s.setConfig(current.Reloaded(cfg), words, s.env.Config().Mapping)
 	s.api.ApplySettings()
 	s.env.Store.SetPassword(cfg.StorePassword.Reveal())
 
@@ -88,5 +92,5 @@ func (s *Server) Reload(cfg Config, words *playbooks.Set) error {
 	return nil
 }
 
-// Playbooks returns those in use.
+// Playbooks returns the playbooks in use.
 func (s *Server) Playbooks() *playbooks.Set { return s.env.Config().Playbooks }

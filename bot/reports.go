@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
 )
 
-// Reporter is what a Collector may also be: it watches its clusters and tells what is in trouble.
+// Reporter is an optional interface of a Collector. It watches its clusters and tells what is in trouble.
 type Reporter interface {
 	Reports() []Report
 }
@@ -16,10 +16,10 @@ type Reporter interface {
 // Report is the trouble in one cluster.
 type Report struct {
 	Cluster string
-	// Began is when the watch did. Complete says that all that was in trouble then has been found.
+	// Began is when the watch began. Complete says that all that was in trouble then has been found.
 	Began    time.Time
 	Complete bool
-	// Completed is since when.
+	// Completed is when the report became complete.
 	Completed time.Time
 	Troubles  []Trouble
 	// Coverage says what the troubles rest on, and what is unseen.

@@ -17,14 +17,25 @@ type Rights struct {
 }
 
 func (r Rights) validate() []error {
-	var errs []error
-	for _, x := range []struct {
+	rights := []struct {
 		key    string
 		groups []string
-	}{{"acknowledge", r.Acknowledge}, {"done", r.Done}, {"look", r.Look}, {"silence", r.Silence}, {"wrong_verdict", r.WrongVerdict}} {
-		for i, id := range x.groups {
-			if !slack.Callable(id) || id[0] != 'S' {
-				errs = append(errs, fmt.Errorf("rights.%s[%d]: %q is not the id of a user group, for example S0123ABCD (in Slack: the group's menu, Copy group ID)", x.key, i, id))
+	}{
+		{"acknowledge", r.Acknowledge},
+		{"done", r.Done},
+		{"look", r.Look},
+		{"silence", r.Silence},
+		{"wrong_verdict", r.WrongVerdict},
+	}
+
+	var errs []error
+	for _, right := range rights {
+		for i, id := range right.groups {
+			isUserGroup := slack.Callable(id) && id[0] == 'S'
+			if !isUserGroup {
+				errs = append(errs, fmt.Errorf(
+					"rights.%s[%d]: %q is not the id of a user group, for example S0123ABCD (in Slack: the group's menu, Copy group ID)",
+					right.key, i, id))
 			}
 		}
 	}

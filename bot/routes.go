@@ -29,7 +29,8 @@ func (r Route) validate(key string) []error {
 
 	for _, label := range slices.Sorted(maps.Keys(r.MatchRE)) {
 		if _, err := regexp.Compile(r.MatchRE[label]); err != nil {
-			errs = append(errs, fmt.Errorf("%s.match_re.%s: write a regular expression such as payments-.*: %w", key, label, err))
+			errs = append(errs, fmt.Errorf(
+				"%s.match_re.%s: write a regular expression such as payments-.*: %w", key, label, err))
 		}
 	}
 
@@ -39,13 +40,15 @@ func (r Route) validate(key string) []error {
 func validateCall(key string, who []string) (errs []error) {
 	for i, id := range who {
 		if !slack.Callable(id) {
-			errs = append(errs, fmt.Errorf("%s[%d]: %q is not the id of a person or a user group, for example S0123ABCD (in Slack: the group's menu, Copy group ID)", key, i, id))
+			errs = append(errs, fmt.Errorf(
+				"%s[%d]: %q is not the id of a person or a user group, for example S0123ABCD (in Slack: the group's menu, Copy group ID)",
+				key, i, id))
 		}
 	}
 	return errs
 }
 
-// Channels are those that alerts may go to.
+// Channels returns the channels that alerts may go to.
 func (c Config) Channels() []string { return c.toRouting().Channels() }
 
 // Audiences says who is mentioned in which channel. The fallback channel may get any thread.

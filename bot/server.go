@@ -82,11 +82,18 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		return nil, fmt.Errorf("checking labels.broker_pod: %w", err)
 	}
 
-	mapping = mapping.WithClusters(cfg.toRouting().ListClusterNames(), deps.Inventory)
+	clusterNames := cfg.toRouting().ListClusterNames()
+	mapping = mapping.WithClusters(clusterNames, deps.Inventory)
 
 	log, clusters := clusterlog.New(deps.Log)
 	s := &Server{
-		env:      env.Env{Log: log, Started: deps.Now(), NewID: deps.NewID, Settings: &settings.Current{}, Loops: loop.NewGroup()},
+		env: env.Env{
+			Log:      log,
+			Started:  deps.Now(),
+			NewID:    deps.NewID,
+			Settings: &settings.Current{},
+			Loops:    loop.NewGroup(),
+		},
 		clusters: clusters,
 		cleanups: &cleanups{log: log},
 	}
@@ -110,7 +117,6 @@ func (s *Server) open(cfg Config, deps Deps, mapping alertmanager.Mapping) error
 		MaxPages: cfg.MaxStoreBytes / store.PageBytes,
 		Log:      s.env.Log,
 	})
-
 	if err != nil {
 		return fmt.Errorf("opening the store %s: %w", cfg.Store, err)
 	}
@@ -133,16 +139,19 @@ func (s *Server) open(cfg Config, deps Deps, mapping alertmanager.Mapping) error
 
 // Start begins to listen and to work. The context only bounds the start.
 func (s *Server) Start(ctx context.Context) error {
-	open := s.worker.CountIncidents() // the worker's from here on
+	// Once the worker runs, only its goroutine may read the incidents.
+	openIncidents := s.worker.CountIncidents()
+
 	if err := s.start(ctx); err != nil {
 		return errors.Join(err, s.Stop(ctx))
 	}
-	s.env.Log.Info("started", "listen", s.Addr(), "open_incidents", open, "inbox", s.env.Store.Waiting())
+
+	s.env.Log.Info("started", "listen", s.Addr(), "open_incidents", openIncidents, "inbox", s.env.Store.Waiting())
 	return nil
 }
 
 func (s *Server) start(ctx context.Context) error {
-	ln, err := s.listen(ctx)
+	listener, err := s.listen(ctx)
 	if err != nil {
 		return err
 	}
@@ -155,8 +164,8 @@ func (s *Server) start(ctx context.Context) error {
 	s.env.StoreHealth.CheckRoom(ctx) // a full database must not look ready until the first outage
 	s.startLoops()
 
-	if ln != nil {
-		s.serve(ln)
+	if listener != nil {
+		s.serve(listener)
 	}
 
 	return nil
@@ -176,6 +185,7 @@ func (s *Server) Stop(ctx context.Context) error {
 	s.stopOnce.Do(func() {
 		ctx, cancel := context.WithTimeout(ctx, s.config.Load().StopTimeout)
 		defer cancel()
+
 		s.stopErr = s.cleanups.run(ctx)
 		s.env.Loops.Cancel()
 		s.env.Log.Info("stopped", "error", s.stopErr)
@@ -184,7 +194,7 @@ func (s *Server) Stop(ctx context.Context) error {
 	return s.stopErr
 }
 
-// OnAlerts stores a delivery.
+// OnAlerts stores a delivery of alerts in the inbox.
 func (s *Server) OnAlerts(ctx context.Context, d alertmanager.Delivery) error {
 	return s.api.OnAlerts(ctx, d)
 }
@@ -203,5 +213,5 @@ func (s *Server) CheckForm(ctx context.Context, f slack.Submission) slack.FieldE
 	return s.chat.CheckForm(ctx, f)
 }
 
-// OnShortcut stores the wish to have a message's log lines judged. When it cannot, the person is told at once.
+// OnShortcut stores a request to diagnose a message's log lines. When it cannot, the person is told at once.
 func (s *Server) OnShortcut(ctx context.Context, c slack.Shortcut) { s.chat.OnShortcut(ctx, c) }

@@ -25,51 +25,60 @@ var (
 const maxTeamLinks = 5
 
 func (c Config) validateTeams() (errs []error) {
-	for i, t := range c.Teams {
+	for i, team := range c.Teams {
 		key := fmt.Sprintf("teams[%d]", i)
-		fail := func(field, problem string) { errs = append(errs, errors.New(key+field+": "+problem)) }
-		if !teamName.MatchString(t.Name) {
-			fail(".name", "wants 1 to 60 letters, digits, spaces and . _ -, for example payments")
-		} else if slices.ContainsFunc(c.Teams[:i], func(o Team) bool { return o.Name == t.Name }) {
-			fail(".name", strconv.Quote(t.Name)+" is used twice: give all of its patterns in one entry")
-		}
+		errs = append(errs, c.validateTeam(key, team, c.Teams[:i])...)
+	}
+	return errs
+}
 
-		if t.Private && t.Channel == "" && !c.WithoutSlack {
-			fail(".private", "needs a channel of the team's own")
-		}
+// validateTeam checks one team. Each error begins with key, and earlier are the teams that are listed before it.
+func (c Config) validateTeam(key string, team Team, earlier []Team) (errs []error) {
+	fail := func(field, problem string) { errs = append(errs, errors.New(key+field+": "+problem)) }
 
-		for field, patterns := range map[string][]string{"groups": t.Groups, "topics": t.Topics} {
-			for j, p := range patterns {
-				if !glob.IsValid(p) {
-					fail(fmt.Sprintf(".%s[%d]", field, j), strconv.Quote(p)+" is not a name or a pattern such as payments-*")
-				}
-			}
-		}
-
-		if t.TakesTheRest() && (t.Groups != nil || t.Topics != nil) {
-			fail("", "has no pattern left: remove the team, or leave out groups and topics if it is to get all that nobody owns")
-		}
-
-		for j, name := range t.Clusters {
-			if known := c.toRouting().ListClusterNames(); !slices.Contains(known, name) {
-				fail(fmt.Sprintf(".clusters[%d]", j), fmt.Sprintf("there is no cluster %q%s; there are: %s", name, nearest.DidYouMean(name, known), strings.Join(known, ", ")))
-			}
-		}
-
-		if len(t.Links) > maxTeamLinks {
-			fail(".links", fmt.Sprintf("a card has room for %d links", maxTeamLinks))
-		}
-
-		for _, name := range slices.Sorted(maps.Keys(t.Links)) {
-			if problem := checkTeamLink(name, t.Links[name]); problem != "" {
-				fail(".links", strconv.Quote(name)+" "+problem)
-			}
-		}
-
-		errs = append(errs, validateCall(key+".call", t.Call)...)
+	hasSameName := func(other Team) bool { return other.Name == team.Name }
+	switch {
+	case !teamName.MatchString(team.Name):
+		fail(".name", "wants 1 to 60 letters, digits, spaces and . _ -, for example payments")
+	case slices.ContainsFunc(earlier, hasSameName):
+		fail(".name", strconv.Quote(team.Name)+" is used twice: give all of its patterns in one entry")
 	}
 
-	return errs
+	if team.Private && team.Channel == "" && !c.WithoutSlack {
+		fail(".private", "needs a channel of the team's own")
+	}
+
+	for field, patterns := range map[string][]string{"groups": team.Groups, "topics": team.Topics} {
+		for i, pattern := range patterns {
+			if !glob.IsValid(pattern) {
+				fail(fmt.Sprintf(".%s[%d]", field, i), strconv.Quote(pattern)+" is not a name or a pattern such as payments-*")
+			}
+		}
+	}
+
+	if team.TakesTheRest() && (team.Groups != nil || team.Topics != nil) {
+		fail("", "has no pattern left: remove the team, or leave out groups and topics if it is to get all that nobody owns")
+	}
+
+	for i, name := range team.Clusters {
+		known := c.toRouting().ListClusterNames()
+		if !slices.Contains(known, name) {
+			hint := nearest.DidYouMean(name, known)
+			problem := fmt.Sprintf("there is no cluster %q%s; there are: %s", name, hint, strings.Join(known, ", "))
+			fail(fmt.Sprintf(".clusters[%d]", i), problem)
+		}
+	}
+
+	if len(team.Links) > maxTeamLinks {
+		fail(".links", fmt.Sprintf("a card has room for %d links", maxTeamLinks))
+	}
+	for _, name := range slices.Sorted(maps.Keys(team.Links)) {
+		if problem := checkTeamLink(name, team.Links[name]); problem != "" {
+			fail(".links", strconv.Quote(name)+" "+problem)
+		}
+	}
+
+	return append(errs, validateCall(key+".call", team.Call)...)
 }
 
 func checkTeamLink(name, link string) (problem string) {
@@ -77,14 +86,19 @@ func checkTeamLink(name, link string) (problem string) {
 		return "is not a name of lower-case letters, digits and _, such as runbook or dashboard"
 	}
 
-	for _, p := range routing.LinkPlaceholder.FindAllString(link, -1) {
-		if !slices.Contains([]string{"{cluster}", "{group}", "{topic}", "{broker}"}, p) || strings.Contains(link, "{"+p) {
+	for _, placeholder := range routing.LinkPlaceholder.FindAllString(link, -1) {
+		isKnown := slices.Contains([]string{"{cluster}", "{group}", "{topic}", "{broker}"}, placeholder)
+		hasDoubleBraces := strings.Contains(link, "{"+placeholder)
+		if !isKnown || hasDoubleBraces {
 			return "has braces that I can't fill in: use {cluster}, {group}, {topic} or {broker}, and write other braces as %7B and %7D"
 		}
 	}
 
-	// Braces in a host don't parse, so that no client can choose where a link leads.
-	if u, err := url.Parse(strings.ReplaceAll(link, "{cluster}", "cluster")); err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" {
+	// Any other placeholder in the host fails to parse. So no Kafka client can choose where a link leads by the name of
+	// its group or topic.
+	parsed, err := url.Parse(strings.ReplaceAll(link, "{cluster}", "cluster"))
+	isHTTP := err == nil && (parsed.Scheme == "http" || parsed.Scheme == "https")
+	if !isHTTP || parsed.Host == "" {
 		return "must start with http:// or https:// and name a host, in which only {cluster} can be filled in"
 	}
 

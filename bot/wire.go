@@ -23,7 +23,7 @@ import (
 
 // lead runs what only one replica may do, until ctx ends or the server stops.
 //
-// Its numbers are the way from an alert to its card. The parts hand work on through the database, so an alert survives
+// The numbered comments follow an alert to its card. The parts hand work on through the database, so an alert survives
 // a crash at any point.
 func (s *Server) lead(ctx context.Context) {
 	if s.env.IsShared() {
@@ -57,7 +57,7 @@ func (s *Server) lead(ctx context.Context) {
 	run(s.episodes.Run)
 	run(s.journals.Run)
 	run(s.overrides.WatchRetired)
-	run(s.tidy)
+	run(s.enforceRetention)
 
 	loops.Wait()
 	s.env.Metrics.Open.Reset()
@@ -87,24 +87,49 @@ func (s *Server) startLoops() {
 func (s *Server) wire(deps Deps) {
 	s.completeEnv(deps)
 
-	cards := &card.Writer{Settings: s.env.Settings, Now: s.env.Now, HasForms: deps.Forms != nil, HasSilencer: deps.Silencer != nil}
+	cards := &card.Writer{
+		Settings:    s.env.Settings,
+		Now:         s.env.Now,
+		HasForms:    deps.Forms != nil,
+		HasSilencer: deps.Silencer != nil,
+	}
+	access := &gate.Gate{Settings: s.env.Settings, Log: s.env.Log, People: deps.People}
+
 	s.wireDelivery(deps, cards)
 	s.wireDiagnosis(deps)
-	access := &gate.Gate{Settings: s.env.Settings, Log: s.env.Log, People: deps.People}
 	s.wireChat(deps, cards, access)
 
 	s.worker = worker.New(worker.Deps{
-		Env: s.env, Clusters: s.clusters, Chat: s.chat,
-		Cards: cards, Workspace: s.workspace, Outbox: s.outbox, Pages: s.pages,
-		Checks: s.checks, Episodes: s.episodes, Overrides: s.overrides,
-		Real: deps.Real, After: deps.After,
+		Env:       s.env,
+		Clusters:  s.clusters,
+		Chat:      s.chat,
+		Cards:     cards,
+		Workspace: s.workspace,
+		Outbox:    s.outbox,
+		Pages:     s.pages,
+		Checks:    s.checks,
+		Episodes:  s.episodes,
+		Overrides: s.overrides,
+		Real:      deps.Real,
+		After:     deps.After,
 	})
 
 	s.api = httpapi.New(httpapi.Deps{
-		Env: s.env, Gate: access, Workspace: s.workspace, Outbox: s.outbox, Pages: s.pages,
-		Checks: s.checks, Relay: s.relay, Journals: s.journals, Chat: s.chat,
-		Registry: deps.Registry, Requests: deps.Requests, MCP: deps.MCP, Reload: deps.Reload, Connected: deps.Connected,
-		Ready: convertEach(deps.Ready, func(c Check) httpapi.Check { return httpapi.Check(c) }),
+		Env:       s.env,
+		Gate:      access,
+		Workspace: s.workspace,
+		Outbox:    s.outbox,
+		Pages:     s.pages,
+		Checks:    s.checks,
+		Relay:     s.relay,
+		Journals:  s.journals,
+		Chat:      s.chat,
+		Registry:  deps.Registry,
+		Requests:  deps.Requests,
+		MCP:       deps.MCP,
+		Reload:    deps.Reload,
+		Connected: deps.Connected,
+		Ready:     convertEach(deps.Ready, func(c Check) httpapi.Check { return httpapi.Check(c) }),
 	})
 
 	s.elector = &leader.Elector{Env: s.env, Workspace: s.workspace, OnStandby: s.pages.Forget}
@@ -115,7 +140,11 @@ func (s *Server) wire(deps Deps) {
 func (s *Server) completeEnv(deps Deps) {
 	s.env.Metrics = metrics.New(deps.Registry, len(deps.Pagers) > 0)
 	s.env.StoreHealth = storehealth.New(storehealth.Deps{
-		Log: s.env.Log, Metrics: s.env.Metrics, Loops: s.env.Loops, Store: s.env.Store, IsShared: s.env.IsShared(),
+		Log:      s.env.Log,
+		Metrics:  s.env.Metrics,
+		Loops:    s.env.Loops,
+		Store:    s.env.Store,
+		IsShared: s.env.IsShared(),
 	})
 	s.env.Inbox = inbox.New(s.env.Store, s.env.StoreHealth, s.env.Now)
 }
@@ -126,7 +155,13 @@ func (s *Server) wireDelivery(deps Deps, cards *card.Writer) {
 	audiences, _ := deps.Poster.(workspace.AudienceChecker)
 	s.workspace = workspace.New(workspace.Deps{Env: s.env, Slack: identified, Audiences: audiences})
 
-	s.outbox = outbox.New(outbox.Deps{Env: s.env, Cards: cards, Workspace: s.workspace, Poster: deps.Poster, Responder: deps.Responder})
+	s.outbox = outbox.New(outbox.Deps{
+		Env:       s.env,
+		Cards:     cards,
+		Workspace: s.workspace,
+		Poster:    deps.Poster,
+		Responder: deps.Responder,
+	})
 
 	pagers := convertEach(deps.Pagers, func(p Pager) paging.Pager { return p })
 	s.pages = paging.New(paging.Deps{Env: s.env, Cards: cards, Workspace: s.workspace, Pagers: pagers})
@@ -134,15 +169,21 @@ func (s *Server) wireDelivery(deps Deps, cards *card.Writer) {
 
 // wireDiagnosis builds the parts that talk to the collector.
 func (s *Server) wireDiagnosis(deps Deps) {
-	remembering := memory.Deps{Env: s.env, Collector: deps.Collector}
-	s.episodes = memory.NewEpisodes(remembering)
-	s.journals = &memory.Journals{Deps: remembering}
-	s.overrides = &memory.Overrides{Deps: remembering}
+	memoryDeps := memory.Deps{Env: s.env, Collector: deps.Collector}
+	s.episodes = memory.NewEpisodes(memoryDeps)
+	s.journals = &memory.Journals{Deps: memoryDeps}
+	s.overrides = &memory.Overrides{Deps: memoryDeps}
 
 	s.checks = check.New(check.Deps{
-		Env: s.env, Episodes: s.episodes,
-		Collector: deps.Collector, Classify: deps.Classify, Limits: deps.Limits, Diagnoser: deps.Diagnoser,
-		Asker: deps.Asker, Silencer: deps.Silencer, Files: deps.Files,
+		Env:       s.env,
+		Episodes:  s.episodes,
+		Collector: deps.Collector,
+		Classify:  deps.Classify,
+		Limits:    deps.Limits,
+		Diagnoser: deps.Diagnoser,
+		Asker:     deps.Asker,
+		Silencer:  deps.Silencer,
+		Files:     deps.Files,
 	})
 
 	silences, _ := deps.Asker.(SilenceLister)
@@ -156,9 +197,22 @@ func (s *Server) wireChat(deps Deps, cards *card.Writer, access *gate.Gate) {
 	uploader, _ := deps.Poster.(Uploader)
 
 	s.chat = &chat.Chat{
-		Env: s.env, Gate: access, Cards: cards, Workspace: s.workspace, Outbox: s.outbox, Relay: s.relay,
-		Episodes: s.episodes, Journals: s.journals, Overrides: s.overrides,
-		Collector: deps.Collector, Classify: deps.Classify, Limits: deps.Limits, Silencer: deps.Silencer,
-		Forms: deps.Forms, People: deps.People, Connected: deps.Connected, Uploader: uploader,
+		Env:       s.env,
+		Gate:      access,
+		Cards:     cards,
+		Workspace: s.workspace,
+		Outbox:    s.outbox,
+		Relay:     s.relay,
+		Episodes:  s.episodes,
+		Journals:  s.journals,
+		Overrides: s.overrides,
+		Collector: deps.Collector,
+		Classify:  deps.Classify,
+		Limits:    deps.Limits,
+		Silencer:  deps.Silencer,
+		Forms:     deps.Forms,
+		People:    deps.People,
+		Connected: deps.Connected,
+		Uploader:  uploader,
 	}
 }
