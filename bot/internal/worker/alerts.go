@@ -17,32 +17,32 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// group are the members of a delivery that go to one incident.
-type group struct {
-	st     incident.State
+// placement are the members of a delivery that go to one incident.
+type placement struct {
+	state  incident.State
 	placed []incident.Placed
-	fresh  bool
+	isNew  bool
 }
 
-// alerts places the members of a delivery. Those that no incident takes open one together if
+// takeAlerts places the members of a delivery. Those that no incident takes open one together if
 // they are of one cluster, channel and measure. Its first diagnosis splits off the groups that
 // have a trouble of their own.
-func (b *Batch) alerts(d alertmanager.Delivery) {
-	var groups []*group
+func (b *Batch) takeAlerts(d alertmanager.Delivery) {
+	var groups []*placement
 	for _, a := range d.Alerts {
 		if routing.IsPage(a.Labels) { // it would keep its own incident open
-			b.decided(incident.State{Cluster: a.Labels["cluster"]}, incident.Decided{Fingerprint: a.Fingerprint, Name: routing.PageAlert, Decision: incident.Ignored, Reason: incident.WhyOwnPage})
+			b.logDecision(incident.State{Cluster: a.Labels["cluster"]}, incident.Decided{Fingerprint: a.Fingerprint, Name: routing.PageAlert, Decision: incident.Ignored, Reason: incident.WhyOwnPage})
 			continue
 		}
 
 		m := b.w.Config().Mapping.Map(a)
-		in := b.w.applied.Route(m.Cluster, b.w.alert(a, m))
+		in := b.w.applied.Route(m.Cluster, b.w.convertAlert(a, m))
 		in.Grafana = d.Grafana
 
 		// An end in the future would make each later start look old.
 		in.StartsAt, in.EndsAt = inspect.Earlier(in.StartsAt, b.Now), inspect.Earlier(in.EndsAt, b.Now)
 		if m.Ignored {
-			b.decided(incident.State{Cluster: m.Cluster}, incident.Decided{Fingerprint: in.Fingerprint, Name: in.Name, Decision: incident.Ignored, Reason: incident.WhyConfigured})
+			b.logDecision(incident.State{Cluster: m.Cluster}, incident.Decided{Fingerprint: in.Fingerprint, Name: in.Name, Decision: incident.Ignored, Reason: incident.WhyConfigured})
 			continue
 		}
 
@@ -51,21 +51,21 @@ func (b *Batch) alerts(d alertmanager.Delivery) {
 		}
 
 		if _, known := b.w.index.Known(in.Fingerprint); !known && in.Firing && testID(a.Labels) != "" {
-			groups = b.test(groups, m.Cluster, testID(a.Labels), in)
+			groups = b.placeTestAlert(groups, m.Cluster, testID(a.Labels), in)
 			continue
 		}
 
-		groups = b.place(groups, m.Cluster, in)
+		groups = b.placeAlert(groups, m.Cluster, in)
 	}
 
 	for _, g := range groups {
 		b.deliver(g, d)
 	}
 
-	b.cutMembers(d.Cut)
+	b.countCutAlerts(d.Cut)
 }
 
-func (b *Batch) place(groups []*group, cluster string, in incident.Alert) []*group {
+func (b *Batch) placeAlert(groups []*placement, cluster string, in incident.Alert) []*placement {
 	id, why, ok := b.w.index.Place(cluster, in, "", b.Now)
 	switch {
 	case ok:
@@ -73,18 +73,18 @@ func (b *Batch) place(groups []*group, cluster string, in incident.Alert) []*gro
 		if isClosedForOtherTopic(st, in) {
 			break
 		}
-		return add(groups, st, in, why, false)
+		return addPlacement(groups, st, in, why, false)
 	case why != "":
-		b.decided(incident.State{Cluster: cluster}, incident.Decided{Fingerprint: in.Fingerprint, Name: in.Name, Decision: incident.Ignored, Reason: why})
+		b.logDecision(incident.State{Cluster: cluster}, incident.Decided{Fingerprint: in.Fingerprint, Name: in.Name, Decision: incident.Ignored, Reason: why})
 		return groups
 	}
 
-	return b.open(groups, cluster, in)
+	return b.openIncident(groups, cluster, in)
 }
 
-// split opens an incident for alerts that have another cause than the one they were in.
-func (b *Batch) split(cluster string, f incident.Split) {
-	var groups []*group
+// splitOff opens an incident for alerts that have another cause than the one they were in.
+func (b *Batch) splitOff(cluster string, f incident.Split) {
+	var groups []*placement
 	for _, a := range f.Alerts {
 		of := cmp.Or(a.Cluster, cluster)
 		a.Cluster = "" // only a card that gathers has it
@@ -93,31 +93,31 @@ func (b *Batch) split(cluster string, f incident.Split) {
 
 	pages := f.Pages
 	for _, g := range groups {
-		g.st.Carried = slices.DeleteFunc(slices.Clone(f.Carried), func(c incident.Carried) bool { return !g.has(c.Subject) })
+		g.state.Carried = slices.DeleteFunc(slices.Clone(f.Carried), func(c incident.Carried) bool { return !g.hasSubject(c.Subject) })
 		b.deliver(g, alertmanager.Delivery{})
 
-		t := b.state[g.st.ID]
-		t.split = true
+		t := b.touched[g.state.ID]
+		t.isSplit = true
 		pages = b.carryPages(g, pages)
 
 		if !f.Mentioned.IsZero() {
-			b.Step(t.st, incident.MentionCarried{Subject: g.placed[0].Subject, At: f.Mentioned})
+			b.Step(t.state, incident.MentionCarried{Subject: g.placed[0].Subject, At: f.Mentioned})
 		}
 		if f.Dismissal != nil {
-			b.Step(t.st, incident.Dismissed{Dismissal: *f.Dismissal})
+			b.Step(t.state, incident.Dismissed{Dismissal: *f.Dismissal})
 		}
 	}
 }
 
-func (g *group) has(sub incident.Subject) bool {
+func (g *placement) hasSubject(sub incident.Subject) bool {
 	return slices.ContainsFunc(g.placed, func(p incident.Placed) bool { return p.Subject == sub })
 }
 
 // carryPages gives an incident the pages of its subjects, and returns the others.
-func (b *Batch) carryPages(to *group, pages []incident.Page) (others []incident.Page) {
+func (b *Batch) carryPages(to *placement, pages []incident.Page) (others []incident.Page) {
 	var own []incident.Page
 	for _, page := range pages {
-		if to.has(page.Subject) {
+		if to.hasSubject(page.Subject) {
 			own = append(own, page)
 		} else {
 			others = append(others, page)
@@ -125,19 +125,19 @@ func (b *Batch) carryPages(to *group, pages []incident.Page) (others []incident.
 	}
 
 	if len(own) > 0 {
-		b.Step(b.state[to.st.ID].st, incident.PagesCarried{Pages: own})
+		b.Step(b.touched[to.state.ID].state, incident.PagesCarried{Pages: own})
 	}
 
 	return others
 }
 
-// open puts an alert that no incident takes into a new one.
-func (b *Batch) open(groups []*group, cluster string, in incident.Alert) []*group {
+// openIncident puts an alert that no incident takes into a new one.
+func (b *Batch) openIncident(groups []*placement, cluster string, in incident.Alert) []*placement {
 	return b.openWithin(groups, cluster, in, true)
 }
 
 // openWithin is open where the bounds on threads may not hold.
-func (b *Batch) openWithin(groups []*group, cluster string, in incident.Alert, isBounded bool) []*group {
+func (b *Batch) openWithin(groups []*placement, cluster string, in incident.Alert, isBounded bool) []*placement {
 	if _, own := card.SelfAlerts[in.Name]; own {
 		return b.gather(groups, incident.KindSelf, cluster, in)
 	}
@@ -145,12 +145,12 @@ func (b *Batch) openWithin(groups []*group, cluster string, in incident.Alert, i
 		return b.gather(groups, incident.KindUnknownCluster, cluster, in)
 	}
 
-	if g := sharing(groups, cluster, in); g != nil {
+	if g := findSharedPlacement(groups, cluster, in); g != nil {
 		g.placed = append(g.placed, incident.Placed{Alert: in, Why: incident.WhyNew})
 		return groups
 	}
 
-	if isBounded && !b.room(groups, in) {
+	if isBounded && !b.makeRoomForThread(groups, in) {
 		return b.gather(groups, incident.KindRest, cluster, in)
 	}
 
@@ -159,14 +159,14 @@ func (b *Batch) openWithin(groups []*group, cluster string, in incident.Alert, i
 		st.Previous = prev.ID
 	}
 
-	return add(groups, st, in, incident.WhyNew, true)
+	return addPlacement(groups, st, in, incident.WhyNew, true)
 }
 
-// sharing finds the fresh incident that takes an alert of the same delivery.
-func sharing(groups []*group, cluster string, in incident.Alert) *group {
-	var last *group
+// findSharedPlacement finds the fresh incident that takes an alert of the same delivery.
+func findSharedPlacement(groups []*placement, cluster string, in incident.Alert) *placement {
+	var last *placement
 	for _, g := range groups {
-		if !g.fresh || g.st.Gathers() || g.st.Cluster != cluster || !g.placed[0].SharesChannel(in) {
+		if !g.isNew || g.state.Gathers() || g.state.Cluster != cluster || !g.placed[0].SharesChannel(in) {
 			continue
 		}
 
@@ -178,7 +178,7 @@ func sharing(groups []*group, cluster string, in incident.Alert) *group {
 			}
 		}
 
-		if g.st.Kind == in.Kind && g.placed[0].Measure == in.Measure && isOfConnector(g.placed[0].Alert) == isOfConnector(in) {
+		if g.state.Kind == in.Kind && g.placed[0].Measure == in.Measure && isOfConnector(g.placed[0].Alert) == isOfConnector(in) {
 			last = g
 		}
 	}
@@ -186,37 +186,37 @@ func sharing(groups []*group, cluster string, in incident.Alert) *group {
 	return last
 }
 
-func add(groups []*group, st incident.State, in incident.Alert, why incident.Reason, fresh bool) []*group {
+func addPlacement(groups []*placement, st incident.State, in incident.Alert, why incident.Reason, fresh bool) []*placement {
 	p := incident.Placed{Alert: in, Why: why}
 	for _, g := range groups {
-		if g.st.ID == st.ID {
+		if g.state.ID == st.ID {
 			g.placed = append(g.placed, p)
 			return groups
 		}
 	}
 
-	return append(groups, &group{st: st, placed: []incident.Placed{p}, fresh: fresh})
+	return append(groups, &placement{state: st, placed: []incident.Placed{p}, isNew: fresh})
 }
 
-func (b *Batch) deliver(g *group, d alertmanager.Delivery) {
+func (b *Batch) deliver(g *placement, d alertmanager.Delivery) {
 	// Placing other alerts may have changed it. If it was closed to make room, it
 	// goes on as it was.
-	if now, ok := b.Incident(g.st.ID); ok && now.Phase != incident.Closed {
-		g.st = now
+	if now, ok := b.Incident(g.state.ID); ok && now.Phase != incident.Closed {
+		g.state = now
 	}
 
-	joining := incident.State{Cluster: g.st.Cluster}
+	joining := incident.State{Cluster: g.state.Cluster}
 	for _, p := range g.placed {
-		if p.Firing && p.Why != incident.WhyKnown && !g.st.Gathers() {
+		if p.Firing && p.Why != incident.WhyKnown && !g.state.Gathers() {
 			joining.Alerts = append(joining.Alerts, p.Alert)
 		}
 	}
 
-	b.Step(b.w.Config().CallAnew(g.st, joining), incident.Delivered{Alerts: g.placed, GroupKey: d.GroupKey, Truncated: d.Truncated + d.Cut.Members(), Repeat: d.Repeat()})
+	b.Step(b.w.Config().CallAnew(g.state, joining), incident.Delivered{Alerts: g.placed, GroupKey: d.GroupKey, Truncated: d.Truncated + d.Cut.Members(), Repeat: d.Repeat()})
 }
 
-// cutMembers accounts for members beyond the bound: none goes without a word.
-func (b *Batch) cutMembers(c alertmanager.Cut) {
+// countCutAlerts accounts for members beyond the bound: none goes without a word.
+func (b *Batch) countCutAlerts(c alertmanager.Cut) {
 	if c.Members() == 0 {
 		return
 	}
@@ -228,17 +228,17 @@ func (b *Batch) cutMembers(c alertmanager.Cut) {
 	})
 }
 
-// alert turns a member into what the incident keeps of it.
-func (w *Worker) alert(a alertmanager.Alert, m alertmanager.Mapped) incident.Alert {
+// convertAlert turns a member into what the incident keeps of it.
+func (w *Worker) convertAlert(a alertmanager.Alert, m alertmanager.Mapped) incident.Alert {
 	return incident.Alert{
 		Fingerprint: a.Fingerprint, Name: a.Name(), Kind: m.Kind, Firing: a.Firing,
 		StartsAt: a.StartsAt, EndsAt: a.EndsAt, Severity: m.Severity,
-		Subject: m.Subject(), Topic: m.Topic, Labels: w.shownLabels(a.Labels),
-		Summary:    playbooks.Clean(text(a.Annotations, "summary", "message", "description"), card.MaxText),
-		RunbookURL: w.link(text(a.Annotations, "runbook_url", "runbook")),
+		Subject: m.Subject(), Topic: m.Topic, Labels: w.limitLabels(a.Labels),
+		Summary:    playbooks.Clean(firstAnnotation(a.Annotations, "summary", "message", "description"), card.MaxText),
+		RunbookURL: w.rewriteLink(firstAnnotation(a.Annotations, "runbook_url", "runbook")),
 		Shipped:    isShipped(a),
 		ReadsBot:   a.Labels[shippedrule.Label] == shippedrule.ReadsBot,
-		SourceURL:  w.link(a.GeneratorURL),
+		SourceURL:  w.rewriteLink(a.GeneratorURL),
 		Expression: m.Expression, Measure: m.Measure, ClusterAdvice: playbooks.Clean(m.ClusterAdvice, card.MaxText),
 		ErrorName: m.ErrorName,
 	}
@@ -249,14 +249,14 @@ func isShipped(a alertmanager.Alert) bool {
 	return a.Labels[shippedrule.Label] != "" || strings.HasPrefix(a.Annotations[paging.AnnotationRunbook], paging.ClassPages)
 }
 
-// labelsShown is how many bytes an incident keeps of an alert's labels: more than a card shows, and too little to fill
+// maxLabelBytes is how many bytes an incident keeps of an alert's labels: more than a card shows, and too little to fill
 // memory.
-const labelsShown = 2048
+const maxLabelBytes = 2048
 
-// shownLabels keeps the labels that the bot reads, then others by name.
-func (w *Worker) shownLabels(labels map[string]string) map[string]string {
+// limitLabels keeps the labels that the bot reads, then others by name.
+func (w *Worker) limitLabels(labels map[string]string) map[string]string {
 	out := map[string]string{}
-	room := labelsShown
+	room := maxLabelBytes
 	keep := func(name string) {
 		value, there := labels[name]
 		if _, kept := out[name]; there && !kept && len(name)+len(value) <= room {
@@ -275,7 +275,7 @@ func (w *Worker) shownLabels(labels map[string]string) map[string]string {
 	return out
 }
 
-func text(m map[string]string, keys ...string) string {
+func firstAnnotation(m map[string]string, keys ...string) string {
 	for _, k := range keys {
 		if v := strings.TrimSpace(m[k]); v != "" {
 			return v
@@ -284,9 +284,9 @@ func text(m map[string]string, keys ...string) string {
 	return ""
 }
 
-// link rewrites a URL as configured and drops one that leads anywhere else than
+// rewriteLink rewrites a URL as configured and drops one that leads anywhere else than
 // the configuration says.
-func (w *Worker) link(raw string) string {
+func (w *Worker) rewriteLink(raw string) string {
 	best := ""
 	for from := range w.Config().Links {
 		if strings.HasPrefix(raw, from) && len(from) > len(best) {

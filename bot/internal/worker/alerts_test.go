@@ -26,7 +26,7 @@ func TestRouteLabelsAreKept(t *testing.T) {
 	for i := range 100 {
 		labels[fmt.Sprint("a", i)] = strings.Repeat("v", 100)
 	}
-	if got := cfg.ChannelFor("c", incident.Alert{Labels: w.shownLabels(labels)}); got != "#west" {
+	if got := cfg.ChannelFor("c", incident.Alert{Labels: w.limitLabels(labels)}); got != "#west" {
 		t.Errorf("routed to %s", got)
 	}
 }
@@ -50,7 +50,7 @@ func TestLinksLeadWhereTheConfigurationSays(t *testing.T) {
 		"javascript:alert(1)//wiki.acme.example": "",
 		"":                                       "",
 	} {
-		if got := w.link(raw); got != want {
+		if got := w.rewriteLink(raw); got != want {
 			t.Errorf("%q became %q, want %q", raw, got, want)
 		}
 	}

@@ -58,8 +58,8 @@ type Ask struct {
 	Logged *diagnose.Diagnosis `json:"logged,omitempty"`
 }
 
-// waiting holds the questions without an answer, by id.
-type waiting map[string]*Ask
+// asksByID holds the questions without an answer, by id.
+type asksByID map[string]*Ask
 
 // loadAsks reads the questions that still wait, after a restart.
 func (w *Worker) loadAsks(ctx context.Context) error {
@@ -68,7 +68,7 @@ func (w *Worker) loadAsks(ctx context.Context) error {
 		return err
 	}
 
-	w.asking = waiting{}
+	w.waitingAsks = asksByID{}
 	for _, r := range rows {
 		var a Ask
 		if err := json.Unmarshal(r.Body, &a); err != nil {
@@ -76,7 +76,7 @@ func (w *Worker) loadAsks(ctx context.Context) error {
 		}
 
 		if !a.Done {
-			w.asking[a.ID] = &a
+			w.waitingAsks[a.ID] = &a
 		}
 	}
 
@@ -128,16 +128,16 @@ func (b *Batch) KeepAsk(a *Ask) {
 	b.asks[a.ID] = a
 
 	if a.Done {
-		delete(b.w.asking, a.ID)
+		delete(b.w.waitingAsks, a.ID)
 	} else {
-		b.w.asking[a.ID] = a
+		b.w.waitingAsks[a.ID] = a
 	}
 }
 
 // ListWaitingFor returns the questions that a job's diagnosis answers, by id.
 func (b *Batch) ListWaitingFor(job check.Job) (asks []Ask) {
-	for _, id := range slices.Sorted(maps.Keys(b.w.asking)) {
-		a := b.w.asking[id]
+	for _, id := range slices.Sorted(maps.Keys(b.w.waitingAsks)) {
+		a := b.w.waitingAsks[id]
 		own := a.Look == job.ID
 		joined := a.Look == "" && a.Incident != "" && a.Incident == job.Incident
 

@@ -23,62 +23,62 @@ import (
 // be written. Nothing is written before write, nothing is said before
 // committed.
 type Batch struct {
-	w     *Worker
-	Now   time.Time
-	ids   []int64
-	rang  []store.Timer
-	state map[string]*touched
-	order []string
+	w            *Worker
+	Now          time.Time
+	eventIDs     []int64
+	firedTimers  []store.Timer
+	touched      map[string]*touchedIncident
+	touchedOrder []string
 	// ended are the occurrences that a relapse has followed.
 	ended []endedOccurrence
-	// first are writes that do not depend on incidents' messages.
-	first []func(context.Context, *store.Tx) error
-	after []func()
-	seen  map[string]bool
-	asks  map[string]*Ask
+	// writes are writes that do not depend on incidents' messages.
+	writes      []func(context.Context, *store.Tx) error
+	afterCommit []func()
+	seenIDs     map[string]bool
+	asks        map[string]*Ask
 	// lessons are those that the batch changed; zero where one was undone.
 	lessons map[routing.Ref]memory.Lesson
 	// plans are all of them once the batch has changed any, and nil until then.
 	plans *[]ledger.Plan
 }
 
-// touched is an incident that the batch changed.
-type touched struct {
-	st incident.State
+// touchedIncident is an incident that the batch changed.
+type touchedIncident struct {
+	state incident.State
 	// open, edit and details say which messages have to show the new state.
-	open, edit, details bool
+	needsRoot, needsEdit, needsDetails bool
 	// repost: the messages have to be posted anew.
-	repost bool
+	needsRepost bool
 	// moved: its new owner has another channel.
-	moved bool
+	isMoved bool
 	// absorbed: it became part of another incident and is not shown.
-	absorbed bool
+	isAbsorbed bool
 	// split: it was split off another incident in this batch.
-	split    bool
-	says     []saying
+	isSplit  bool
+	replies  []reply
 	happened []incident.Entry
 }
 
 func newBatch(w *Worker) *Batch {
-	return &Batch{w: w, state: map[string]*touched{}, seen: map[string]bool{}, asks: map[string]*Ask{}, lessons: map[routing.Ref]memory.Lesson{}}
+	return &Batch{w: w, touched: map[string]*touchedIncident{}, seenIDs: map[string]bool{}, asks: map[string]*Ask{}, lessons: map[routing.Ref]memory.Lesson{}}
 }
 
-// take works one event. One that cannot be worked is logged and dropped: it
+// takeEvent works one event. One that cannot be worked is logged and dropped: it
 // must not stop those behind it.
-func (b *Batch) take(ctx context.Context, it store.Item) {
-	b.ids = append(b.ids, it.ID)
+func (b *Batch) takeEvent(ctx context.Context, it store.Item) {
+	b.eventIDs = append(b.eventIDs, it.ID)
 	b.Now = it.Received
-	defer b.survive(it.Kind)
+	defer b.recoverPanic(it.Kind)
 	if err := b.dispatch(ctx, it); err != nil {
 		b.w.Log.Error("an event was dropped", "kind", it.Kind, "error", err)
 	}
 }
 
-// ring works a timer that is due. One that does not count any more changes nothing.
-func (b *Batch) ring(t store.Timer) {
-	b.rang = append(b.rang, t)
+// fireTimer works a timer that is due. One that does not count any more changes nothing.
+func (b *Batch) fireTimer(t store.Timer) {
+	b.firedTimers = append(b.firedTimers, t)
 	b.Now = b.w.Now().Truncate(time.Millisecond) // as the store keeps times
-	defer b.survive("timer")
+	defer b.recoverPanic("timer")
 	if st, ok := b.Incident(t.Incident); ok {
 		b.Step(st, incident.TimerDue{Timer: incident.TimerKind(t.Kind), Seq: t.Seq})
 	}
@@ -89,7 +89,7 @@ func (b *Batch) ring(t store.Timer) {
 func (b *Batch) closeExpired(timers []store.Timer, received time.Time) (rest []store.Timer) {
 	for _, t := range timers {
 		if incident.TimerKind(t.Kind) == incident.TimerClose && t.Due.Before(received) {
-			b.ring(t)
+			b.fireTimer(t)
 		} else {
 			rest = append(rest, t)
 		}
@@ -98,7 +98,7 @@ func (b *Batch) closeExpired(timers []store.Timer, received time.Time) (rest []s
 	return rest
 }
 
-func (b *Batch) survive(kind string) {
+func (b *Batch) recoverPanic(kind string) {
 	if r := recover(); r != nil {
 		b.w.Log.Error("an event broke the worker and was dropped", "kind", kind, "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
 	}
@@ -107,21 +107,21 @@ func (b *Batch) survive(kind string) {
 func (b *Batch) dispatch(ctx context.Context, it store.Item) error {
 	switch it.Kind {
 	case inbox.Alerts:
-		return inbox.Decode(it.Body, b.alerts)
+		return inbox.Decode(it.Body, b.takeAlerts)
 	case inbox.Notice:
-		return inbox.Decode(it.Body, b.notices)
+		return inbox.Decode(it.Body, b.takeNotices)
 	case inbox.Verdict:
-		return inbox.Decode(it.Body, func(v check.Verdict) { b.verdict(ctx, v) })
+		return inbox.Decode(it.Body, func(v check.Verdict) { b.takeVerdict(ctx, v) })
 	case inbox.Asked:
-		return inbox.Decode(it.Body, b.asked)
+		return inbox.Decode(it.Body, b.takeSenderAnswer)
 	case inbox.Resumed:
 		return inbox.Decode(it.Body, func(g routing.Ref) { b.endRetirement(ctx, g) })
 	case inbox.Overtaken:
-		return inbox.Decode(it.Body, b.overtaken)
+		return inbox.Decode(it.Body, b.scheduleDuplicateSearch)
 	case inbox.Refresh:
-		return inbox.Decode(it.Body, func(r outbox.RepostEvent) { b.refresh(ctx, r) })
+		return inbox.Decode(it.Body, func(r outbox.RepostEvent) { b.refreshMessages(ctx, r) })
 	case inbox.Repost:
-		return inbox.Decode(it.Body, b.repost)
+		return inbox.Decode(it.Body, b.repostMessages)
 	}
 
 	return b.w.Chat.TakeEvent(ctx, b, it)
@@ -129,26 +129,26 @@ func (b *Batch) dispatch(ctx context.Context, it store.Item) error {
 
 // write is the transaction: events out of the inbox, everything that follows in.
 func (b *Batch) write(ctx context.Context, tx *store.Tx) error {
-	if err := tx.Take(ctx, b.ids...); err != nil {
+	if err := tx.Take(ctx, b.eventIDs...); err != nil {
 		return err
 	}
 
-	for _, t := range b.rang {
+	for _, t := range b.firedTimers {
 		if err := tx.DropTimer(ctx, t); err != nil {
 			return err
 		}
 	}
 
-	for _, w := range b.first {
+	for _, w := range b.writes {
 		if err := w(ctx, tx); err != nil {
 			return err
 		}
 	}
 
 	// Roots go out in this order: those that only count alerts come last.
-	slices.SortStableFunc(b.order, func(x, y string) int { return gathers(b.state[x].st) - gathers(b.state[y].st) })
-	for _, id := range b.order {
-		if err := b.save(ctx, tx, b.state[id]); err != nil {
+	slices.SortStableFunc(b.touchedOrder, func(x, y string) int { return rootOrder(b.touched[x].state) - rootOrder(b.touched[y].state) })
+	for _, id := range b.touchedOrder {
+		if err := b.saveIncident(ctx, tx, b.touched[id]); err != nil {
 			return fmt.Errorf("incident %s: %w", id, err)
 		}
 	}
@@ -165,51 +165,51 @@ func (b *Batch) write(ctx context.Context, tx *store.Tx) error {
 	return b.saveAsks(ctx, tx)
 }
 
-func (b *Batch) save(ctx context.Context, tx *store.Tx, t *touched) error {
-	body, err := json.Marshal(t.st)
+func (b *Batch) saveIncident(ctx context.Context, tx *store.Tx, t *touchedIncident) error {
+	body, err := json.Marshal(t.state)
 	if err != nil {
 		return fmt.Errorf("encoding the state: %w", err)
 	}
 
 	err = tx.SaveIncident(ctx, store.Incident{
-		ID: t.st.ID, Cluster: t.st.Cluster, Phase: string(t.st.Phase), Opened: t.st.Opened, Changed: b.Now, Body: body,
+		ID: t.state.ID, Cluster: t.state.Cluster, Phase: string(t.state.Phase), Opened: t.state.Opened, Changed: b.Now, Body: body,
 	})
 	if err != nil {
 		return err
 	}
 
-	o := store.Occurrence{Incident: t.st.ID, Number: t.st.Occurrence}
-	o.Started, o.Ended = t.st.Span()
-	if t.st.Diagnosis != nil {
-		o.Class = string(t.st.Diagnosis.Primary().Class)
+	o := store.Occurrence{Incident: t.state.ID, Number: t.state.Occurrence}
+	o.Started, o.Ended = t.state.Span()
+	if t.state.Diagnosis != nil {
+		o.Class = string(t.state.Diagnosis.Primary().Class)
 	}
 
-	if t.st.Hidden {
+	if t.state.Hidden {
 		return nil // nobody has seen it
 	}
 	if err := tx.SaveOccurrence(ctx, o); err != nil {
 		return err
 	}
-	if err := b.saveHappened(ctx, tx, t); err != nil || b.w.Config().WithoutSlack {
+	if err := b.saveTimeline(ctx, tx, t); err != nil || b.w.Config().WithoutSlack {
 		return err
 	}
 
 	// The state is kept without its messages if these can't be written: the event must not come back.
-	safely.Do(b.w.Log, "writing the messages of incident "+t.st.ID, func() { err = b.messages(ctx, tx, t) })
+	safely.Do(b.w.Log, "writing the messages of incident "+t.state.ID, func() { err = b.enqueueMessages(ctx, tx, t) })
 	return err
 }
 
-// committed says and counts what has happened.
-func (b *Batch) committed() {
-	for _, f := range b.after {
+// announceCommit says and counts what has happened.
+func (b *Batch) announceCommit() {
+	for _, f := range b.afterCommit {
 		f()
 	}
 
-	for _, id := range b.order {
-		b.w.Pages.Publish(b.state[id].st)
+	for _, id := range b.touchedOrder {
+		b.w.Pages.Publish(b.touched[id].state)
 	}
 
-	if len(b.order) > 0 {
+	if len(b.touchedOrder) > 0 {
 		b.w.Metrics.SetIncidents(b.w.index)
 	}
 
@@ -219,12 +219,12 @@ func (b *Batch) committed() {
 
 // InTransaction has something written with the batch, before the incidents and their messages.
 func (b *Batch) InTransaction(write func(context.Context, *store.Tx) error) {
-	b.first = append(b.first, write)
+	b.writes = append(b.writes, write)
 }
 
 // AfterCommit has something done once the batch is stored, and not if that fails.
 func (b *Batch) AfterCommit(do func()) {
-	b.after = append(b.after, do)
+	b.afterCommit = append(b.afterCommit, do)
 }
 
 // ListOpen returns the incidents that aren't closed, as the batch left them.
@@ -244,11 +244,11 @@ func (b *Batch) Once(ctx context.Context, id string) bool {
 		b.w.Log.Error("it could not be seen whether this was taken before", "id", id, "error", err)
 	}
 
-	if known || b.seen[id] {
+	if known || b.seenIDs[id] {
 		return false
 	}
 
-	b.seen[id] = true
+	b.seenIDs[id] = true
 	now := b.Now
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
 		_, err := tx.Seen(ctx, id, now)
@@ -272,17 +272,17 @@ func (b *Batch) ReadClosed(ctx context.Context, id string) (st incident.State, o
 	return st, ok && err == nil
 }
 
-func gathers(st incident.State) int {
+func rootOrder(st incident.State) int {
 	if st.Gathers() {
 		return 1
 	}
 	return 0
 }
 
-// saveHappened writes down what the batch did to an incident. What only gathers alerts has
+// saveTimeline writes down what the batch did to an incident. What only gathers alerts has
 // no timeline.
-func (b *Batch) saveHappened(ctx context.Context, tx *store.Tx, t *touched) error {
-	if t.st.Gathers() {
+func (b *Batch) saveTimeline(ctx context.Context, tx *store.Tx, t *touchedIncident) error {
+	if t.state.Gathers() {
 		return nil
 	}
 
@@ -292,7 +292,7 @@ func (b *Batch) saveHappened(ctx context.Context, tx *store.Tx, t *touched) erro
 			return fmt.Errorf("encoding what happened: %w", err)
 		}
 
-		if err := tx.AddHappened(ctx, store.Happened{Incident: t.st.ID, At: e.At, Body: body}); err != nil {
+		if err := tx.AddHappened(ctx, store.Happened{Incident: t.state.ID, At: e.At, Body: body}); err != nil {
 			return err
 		}
 	}

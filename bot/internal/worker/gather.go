@@ -44,10 +44,10 @@ func (w *Worker) RetakeUnknownClusters(ctx context.Context) error {
 	return nil
 }
 
-// room reports whether an alert may open a thread of its own. A quarter of the threads
+// makeRoomForThread reports whether an alert may open a thread of its own. A quarter of the threads
 // is kept for the worst alerts, which may come last. What has been over for longest makes
 // room.
-func (b *Batch) room(groups []*group, in incident.Alert) bool {
+func (b *Batch) makeRoomForThread(groups []*placement, in incident.Alert) bool {
 	most := b.w.Config().MaxNewThreads
 	if in.Rank() < incident.WorstRank && !in.IsOwn() {
 		most -= most / 4
@@ -55,7 +55,7 @@ func (b *Batch) room(groups []*group, in incident.Alert) bool {
 
 	fresh := 0
 	for _, g := range groups {
-		if g.fresh && !g.st.Gathers() {
+		if g.isNew && !g.state.Gathers() {
 			fresh++
 		}
 	}
@@ -79,7 +79,7 @@ func (b *Batch) room(groups []*group, in incident.Alert) bool {
 
 // gather puts an alert into the one thread of its channel that counts those
 // without a thread of their own.
-func (b *Batch) gather(groups []*group, kind incident.Kind, cluster string, in incident.Alert) []*group {
+func (b *Batch) gather(groups []*placement, kind incident.Kind, cluster string, in incident.Alert) []*placement {
 	channel := b.w.Config().ChannelFor(cluster, in)
 	why := incident.WhyNoThread
 	switch kind {
@@ -97,7 +97,7 @@ func (b *Batch) gather(groups []*group, kind incident.Kind, cluster string, in i
 	}
 
 	for _, g := range groups {
-		if g.st.Kind == kind && g.st.Subjects[0].Name == channel {
+		if g.state.Kind == kind && g.state.Subjects[0].Name == channel {
 			g.placed = append(g.placed, incident.Placed{Alert: in, Why: why})
 			return groups
 		}
@@ -108,5 +108,5 @@ func (b *Batch) gather(groups []*group, kind incident.Kind, cluster string, in i
 		st = incident.NewGathering(b.w.NewID(), channel, kind)
 	}
 
-	return add(groups, st, in, why, !there)
+	return addPlacement(groups, st, in, why, !there)
 }

@@ -82,6 +82,6 @@ func (b *Batch) PostToChannel(channel string, m playbooks.Message) {
 		if err != nil {
 			return err
 		}
-		return errors.Join(tx.SaveThread(ctx, th), b.post(ctx, tx, th, store.KindRoot, body, 1))
+		return errors.Join(tx.SaveThread(ctx, th), b.enqueue(ctx, tx, th, store.KindRoot, body, 1))
 	})
 }

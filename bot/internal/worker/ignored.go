@@ -14,33 +14,33 @@ const theConfiguration = "the configuration"
 
 // followIgnoreRules closes the card of a group or topic that the configuration has come to ignore, and opens it again when
 // that rule has gone. A user's own alert keeps its card, as it would get a new one.
-func (b *Batch) followIgnoreRules(t *touched) {
-	isAlerted := slices.ContainsFunc(t.st.Alerts, func(a incident.Alert) bool { return a.Firing && !a.IsOwn() })
-	switch d := t.st.Dismissal; {
-	case inspect.HasEnded(t.st), t.st.Hidden:
-	case t.st.Kind == incident.KindRest:
+func (b *Batch) followIgnoreRules(t *touchedIncident) {
+	isAlerted := slices.ContainsFunc(t.state.Alerts, func(a incident.Alert) bool { return a.Firing && !a.IsOwn() })
+	switch d := t.state.Dismissal; {
+	case inspect.HasEnded(t.state), t.state.Hidden:
+	case t.state.Kind == incident.KindRest:
 		b.takeIgnoredOffOverflow(t)
 	case d != nil && d.ByRule:
-		if isAlerted || !b.w.Overrides.IsIgnoredByRule(b.w.Config().RefOfDismissal(t.st)) {
-			b.Step(t.st, incident.Unmuted{By: say.Upper(theConfiguration)})
+		if isAlerted || !b.w.Overrides.IsIgnoredByRule(b.w.Config().RefOfDismissal(t.state)) {
+			b.Step(t.state, incident.Unmuted{By: say.Upper(theConfiguration)})
 		}
-	case d == nil && !isAlerted && !t.st.LeadStanding().BrokersDown:
-		for _, g := range slices.Concat(b.w.Config().ListGroups(t.st), b.w.Config().ListTopics(t.st)) {
+	case d == nil && !isAlerted && !t.state.LeadStanding().BrokersDown:
+		for _, g := range slices.Concat(b.w.Config().ListGroups(t.state), b.w.Config().ListTopics(t.state)) {
 			closure := incident.Dismissal{Reason: incident.AsIgnored, By: theConfiguration, ByRule: true, Group: g.Group, Topic: g.Topic, Until: b.Now.AddDate(100, 0, 0)}
 			switch {
 			case !b.w.Overrides.IsIgnoredByRule(g):
 			case g.Topic != "":
-				b.dismissTopic(t.st, closure)
+				b.dismissTopic(t.state, closure)
 			default:
-				b.Step(t.st, incident.Dismissed{Dismissal: closure})
+				b.Step(t.state, incident.Dismissed{Dismissal: closure})
 			}
 		}
 	}
 }
 
 // takeIgnoredOffOverflow does the same for the watcher's reports on the card for alerts without a thread.
-func (b *Batch) takeIgnoredOffOverflow(t *touched) {
-	for _, a := range t.st.Alerts {
+func (b *Batch) takeIgnoredOffOverflow(t *touchedIncident) {
+	for _, a := range t.state.Alerts {
 		ref := routing.Ref{Cluster: b.w.Config().NameCluster(a.Cluster), Group: a.Subject.Name}
 		if a.Subject.Kind == incident.SubjectTopic {
 			ref.Group = ""
@@ -48,7 +48,7 @@ func (b *Batch) takeIgnoredOffOverflow(t *touched) {
 		}
 
 		if a.Firing && a.IsOwn() && !a.Subject.Wide() && b.w.Overrides.IsIgnoredByRule(ref) {
-			b.Step(t.st, incident.TakenOff{Cluster: a.Cluster, Subject: a.Subject})
+			b.Step(t.state, incident.TakenOff{Cluster: a.Cluster, Subject: a.Subject})
 		}
 	}
 }

@@ -12,49 +12,49 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// saying is a line for the thread.
-type saying struct {
+// reply is a line for the thread.
+type reply struct {
 	message   playbooks.Message
 	broadcast bool
 	// late: only if the root was posted already.
-	late bool
+	needsPostedRoot bool
 	// over: the incident has ended.
-	over bool
+	isEnding bool
 	// isHandover: it has a new owner.
 	isHandover bool
 }
 
-// messages puts an incident's messages into the outbox. A root that was not
+// enqueueMessages puts an incident's messages into the outbox. A root that was not
 // sent yet is changed instead of edited.
-func (b *Batch) messages(ctx context.Context, tx *store.Tx, t *touched) error {
-	if t.absorbed {
-		return tx.Forget(ctx, t.st.ID)
+func (b *Batch) enqueueMessages(ctx context.Context, tx *store.Tx, t *touchedIncident) error {
+	if t.isAbsorbed {
+		return tx.Forget(ctx, t.state.ID)
 	}
 
-	if t.open {
-		if err := tx.SaveThread(ctx, store.Thread{ID: t.st.ID, Lane: b.w.Config().ChannelOf(t.st)}); err != nil {
+	if t.needsRoot {
+		if err := tx.SaveThread(ctx, store.Thread{ID: t.state.ID, Lane: b.w.Config().ChannelOf(t.state)}); err != nil {
 			return err
 		}
 	}
 
-	th, ok, err := tx.Thread(ctx, t.st.ID)
+	th, ok, err := tx.Thread(ctx, t.state.ID)
 	if err != nil || !ok {
 		return err
 	}
 
-	if t.moved {
+	if t.isMoved {
 		if th, err = b.handOverThread(ctx, tx, t, th); err != nil {
 			return err
 		}
 	}
 
-	waiting, err := b.root(ctx, tx, t, th)
+	waiting, err := b.enqueueCard(ctx, tx, t, th)
 	if err != nil {
 		return err
 	}
 
-	for _, s := range t.says {
-		if (s.late && waiting) || s.message.Text == "" {
+	for _, s := range t.replies {
+		if (s.needsPostedRoot && waiting) || s.message.Text == "" {
 			continue
 		}
 
@@ -63,52 +63,52 @@ func (b *Batch) messages(ctx context.Context, tx *store.Tx, t *touched) error {
 			return err
 		}
 
-		if err := b.post(ctx, tx, th, store.KindReply, body, outbox.Rank(t.st)); err != nil {
+		if err := b.enqueue(ctx, tx, th, store.KindReply, body, outbox.Rank(t.state)); err != nil {
 			return err
 		}
 
-		if s.over {
-			if err := b.listOver(ctx, tx, th.Lane, t.st); err != nil {
+		if s.isEnding {
+			if err := b.addToEndedList(ctx, tx, th.Lane, t.state); err != nil {
 				return err
 			}
 		}
 	}
 
-	if t.details {
-		return b.details(ctx, tx, t, th)
+	if t.needsDetails {
+		return b.enqueueDetails(ctx, tx, t, th)
 	}
 
 	return nil
 }
 
-// root shows the state in the root; waiting is true when the root was not
+// enqueueCard shows the state in the root; waiting is true when the root was not
 // attempted yet.
-func (b *Batch) root(ctx context.Context, tx *store.Tx, t *touched, th store.Thread) (waiting bool, err error) {
-	fresh := t.open || (t.repost && th.RootTS == "") // a repost may be asked for twice
-	if !fresh && !t.edit && th.RootTS != "" {
+func (b *Batch) enqueueCard(ctx context.Context, tx *store.Tx, t *touchedIncident, th store.Thread) (waiting bool, err error) {
+	fresh := t.needsRoot || (t.needsRepost && th.RootTS == "") // a repost may be asked for twice
+	if !fresh && !t.needsEdit && th.RootTS != "" {
 		return false, nil // it is posted, and nothing in it has changed
 	}
 
-	card := b.w.Outbox.RenderCard(t.st)
-	card.Received = t.st.Opened
+	card := b.w.Outbox.RenderCard(t.state)
+	card.Received = t.state.Opened
 	body, err := outbox.Encode(card)
 	if err != nil {
 		return false, err
 	}
 
 	if th.RootTS == "" {
-		there, err := tx.Merge(ctx, t.st.ID, store.KindRoot, body, outbox.Rank(t.st))
+		there, err := tx.Merge(ctx, t.state.ID, store.KindRoot, body, outbox.Rank(t.state))
 		if err != nil {
 			return false, err
 		}
 
 		if there {
-			return true, tx.Hasten(ctx, t.st.ID, b.rootDue(t, th))
+			return true, tx.Hasten(ctx, t.state.ID, b.rootDue(t, th))
 		}
 	}
 
 	if fresh {
-		under, err := tx.Has(ctx, t.st.ID, store.KindRoot)
+		under, err := tx.Has(ctx, t.state.ID, store.KindRoot)
 		if err != nil {
 			return false, err
 		}
@@ -118,47 +118,47 @@ func (b *Batch) root(ctx context.Context, tx *store.Tx, t *touched, th store.Thr
 		}
 	}
 
-	if !t.edit {
+	if !t.needsEdit {
 		return false, nil
 	}
 
-	return false, b.merge(ctx, tx, th, store.KindEdit, body, outbox.Rank(t.st))
+	return false, b.mergeOrEnqueue(ctx, tx, th, store.KindEdit, body, outbox.Rank(t.state))
 }
 
-func (b *Batch) enqueueRoot(ctx context.Context, tx *store.Tx, t *touched, th store.Thread, body []byte) error {
+func (b *Batch) enqueueRoot(ctx context.Context, tx *store.Tx, t *touchedIncident, th store.Thread, body []byte) error {
 	// An edit that has waited for a root would put an older state over this one.
 	if err := tx.DropKind(ctx, th.ID, store.KindEdit); err != nil {
 		return err
 	}
 
 	_, err := tx.Enqueue(ctx, store.Out{
-		Lane: outbox.PostLane(th.Lane), Thread: th.ID, Kind: store.KindRoot, Body: body, Rank: outbox.Rank(t.st), Created: b.Now, Due: b.rootDue(t, th),
+		Lane: outbox.PostLane(th.Lane), Thread: th.ID, Kind: store.KindRoot, Body: body, Rank: outbox.Rank(t.state), Created: b.Now, Due: b.rootDue(t, th),
 	})
 
 	return err
 }
 
 // rootDue: a root waits for the first verdict, but not for long.
-func (b *Batch) rootDue(t *touched, th store.Thread) time.Time {
-	if t.repost && th.Roots == 0 {
-		return t.st.Opened // nobody has seen it yet, so it is late by all that time
+func (b *Batch) rootDue(t *touchedIncident, th store.Thread) time.Time {
+	if t.needsRepost && th.Roots == 0 {
+		return t.state.Opened // nobody has seen it yet, so it is late by all that time
 	}
-	if t.repost || t.st.Diagnosis != nil || t.st.Trouble != "" || t.st.Phase != incident.Firing || t.st.Kind == incident.KindTest {
+	if t.needsRepost || t.state.Diagnosis != nil || t.state.Trouble != "" || t.state.Phase != incident.Firing || t.state.Kind == incident.KindTest {
 		return b.Now
 	}
 
-	if !t.st.Gathers() && !slices.ContainsFunc(t.st.Alerts, func(a incident.Alert) bool { return !a.IsOwn() }) {
+	if !t.state.Gathers() && !slices.ContainsFunc(t.state.Alerts, func(a incident.Alert) bool { return !a.IsOwn() }) {
 		// Such an alert says nothing that its verdict won't, and may belong on another card.
-		return t.st.Opened.Add(max(b.w.Config().FirstVerdict, b.w.Config().LookTimeout+check.OthersBudget))
+		return t.state.Opened.Add(max(b.w.Config().FirstVerdict, b.w.Config().LookTimeout+check.OthersBudget))
 	}
 
-	return t.st.Opened.Add(b.w.Config().FirstVerdict)
+	return t.state.Opened.Add(b.w.Config().FirstVerdict)
 }
 
-// details posts the evidence once and edits it from then on: a line nobody
+// enqueueDetails posts the evidence once and edits it from then on: a line nobody
 // asked for must not notify everybody in the thread.
-func (b *Batch) details(ctx context.Context, tx *store.Tx, t *touched, th store.Thread) error {
-	m := b.w.Cards.Details(t.st)
+func (b *Batch) enqueueDetails(ctx context.Context, tx *store.Tx, t *touchedIncident, th store.Thread) error {
+	m := b.w.Cards.Details(t.state)
 	if m.Text == "" {
 		return nil // it would only repeat the card
 	}
@@ -169,45 +169,45 @@ func (b *Batch) details(ctx context.Context, tx *store.Tx, t *touched, th store.
 	}
 
 	if th.DetailsTS == "" {
-		there, err := tx.Merge(ctx, t.st.ID, store.KindDetails, body, outbox.Rank(t.st))
+		there, err := tx.Merge(ctx, t.state.ID, store.KindDetails, body, outbox.Rank(t.state))
 		if err != nil || there {
 			return err
 		}
 
-		under, err := tx.Has(ctx, t.st.ID, store.KindDetails)
+		under, err := tx.Has(ctx, t.state.ID, store.KindDetails)
 		if err != nil {
 			return err
 		}
 
 		if !under {
-			return b.post(ctx, tx, th, store.KindDetails, body, outbox.Rank(t.st))
+			return b.enqueue(ctx, tx, th, store.KindDetails, body, outbox.Rank(t.state))
 		}
 	}
 
-	return b.merge(ctx, tx, th, store.KindEditDetails, body, outbox.RankLast)
+	return b.mergeOrEnqueue(ctx, tx, th, store.KindEditDetails, body, outbox.RankLast)
 }
 
-// merge changes the row of this kind that waits, or puts a new one.
-func (b *Batch) merge(ctx context.Context, tx *store.Tx, th store.Thread, kind string, body []byte, rank int) error {
+// mergeOrEnqueue changes the row of this kind that waits, or puts a new one.
+func (b *Batch) mergeOrEnqueue(ctx context.Context, tx *store.Tx, th store.Thread, kind string, body []byte, rank int) error {
 	there, err := tx.Merge(ctx, th.ID, kind, body, rank)
 	if err != nil || there {
 		return err
 	}
-	return b.post(ctx, tx, th, kind, body, rank)
+	return b.enqueue(ctx, tx, th, kind, body, rank)
 }
 
-func (b *Batch) post(ctx context.Context, tx *store.Tx, th store.Thread, kind string, body []byte, rank int) error {
+func (b *Batch) enqueue(ctx context.Context, tx *store.Tx, th store.Thread, kind string, body []byte, rank int) error {
 	_, err := tx.Enqueue(ctx, store.Out{
 		Lane: outbox.KindLane(kind, th.Lane), Thread: th.ID, Kind: kind, Body: body, Rank: rank, Created: b.Now, Due: b.Now,
 	})
 	return err
 }
 
-// line words what an incident says in its thread: one short line each.
-func (w *Worker) line(st incident.State, f incident.Say) saying {
-	return saying{
-		message: w.Cards.AddCluster(w.Cards.Reply(st, f), st.Cluster), broadcast: f.Broadcast, late: f.Late,
-		over: f.Line == incident.LineResolved, isHandover: f.Line == incident.LineReassigned,
+// wordReply words what an incident says in its thread: one short line each.
+func (w *Worker) wordReply(st incident.State, f incident.Say) reply {
+	return reply{
+		message: w.Cards.AddCluster(w.Cards.Reply(st, f), st.Cluster), broadcast: f.Broadcast, needsPostedRoot: f.Late,
+		isEnding: f.Line == incident.LineResolved, isHandover: f.Line == incident.LineReassigned,
 	}
 }
 
@@ -220,15 +220,15 @@ func (b *Batch) LinkTo(ctx context.Context, id string) string {
 	return b.w.Workspace.Permalink(th.Channel, th.RootTS)
 }
 
-func (b *Batch) overtaken(o outbox.Overtaken) {
+func (b *Batch) scheduleDuplicateSearch(o outbox.Overtaken) {
 	now := b.Now
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
 		return outbox.ScheduleDuplicateSearch(ctx, tx, o.Thread, o.Search, now)
 	})
 }
 
-// refresh writes an incident's messages again, as they should be.
-func (b *Batch) refresh(ctx context.Context, r outbox.RepostEvent) {
+// refreshMessages writes an incident's messages again, as they should be.
+func (b *Batch) refreshMessages(ctx context.Context, r outbox.RepostEvent) {
 	st, ok := b.Incident(r.Incident)
 	if !ok { // it is closed
 		st, ok = b.ReadClosed(ctx, r.Incident)
@@ -250,7 +250,7 @@ func (b *Batch) refresh(ctx context.Context, r outbox.RepostEvent) {
 			return err
 		}
 
-		if err := b.merge(ctx, tx, th, store.KindEdit, root, outbox.RankLast); err != nil || th.DetailsTS == "" {
+		if err := b.mergeOrEnqueue(ctx, tx, th, store.KindEdit, root, outbox.RankLast); err != nil || th.DetailsTS == "" {
 			return err
 		}
 
@@ -259,7 +259,7 @@ func (b *Batch) refresh(ctx context.Context, r outbox.RepostEvent) {
 			return err
 		}
 
-		return b.merge(ctx, tx, th, store.KindEditDetails, details, outbox.RankLast)
+		return b.mergeOrEnqueue(ctx, tx, th, store.KindEditDetails, details, outbox.RankLast)
 	})
 }
 
@@ -269,17 +269,17 @@ func (b *Batch) CountReplies(ctx context.Context, rootTS string) int {
 		return 0
 	}
 
-	for id, t := range b.state {
+	for id, t := range b.touched {
 		if th, ok, err := b.w.Store.Thread(ctx, id); err == nil && ok && th.RootTS == rootTS {
-			return len(t.says)
+			return len(t.replies)
 		}
 	}
 
 	return 0
 }
 
-// repost shows an incident again after its messages were lost.
-func (b *Batch) repost(r outbox.RepostEvent) {
+// repostMessages shows an incident again after its messages were lost.
+func (b *Batch) repostMessages(r outbox.RepostEvent) {
 	st, ok := b.Incident(r.Incident)
 	if !ok {
 		b.w.Log.Warn("a closed incident's message is gone and stays so", "incident_id", r.Incident)
@@ -287,16 +287,16 @@ func (b *Batch) repost(r outbox.RepostEvent) {
 	}
 
 	t := b.touch(st)
-	t.repost = true
-	t.edit = true
-	t.details = st.Diagnosis != nil
+	t.needsRepost = true
+	t.needsEdit = true
+	t.needsDetails = st.Diagnosis != nil
 }
 
 // CountRepliesByChannel counts the replies that this batch has for the threads of each channel.
 func (b *Batch) CountRepliesByChannel() map[string]int {
 	n := map[string]int{}
-	for _, t := range b.state {
-		n[b.w.Config().ChannelOf(t.st)] += len(t.says)
+	for _, t := range b.touched {
+		n[b.w.Config().ChannelOf(t.state)] += len(t.replies)
 	}
 	return n
 }

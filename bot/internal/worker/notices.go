@@ -19,9 +19,9 @@ type SilencedTrouble struct {
 	Subject incident.Subject
 }
 
-// notices takes in the troubles that no incident covers yet.
-func (b *Batch) notices(e relay.Event) {
-	var groups []*group
+// takeNotices takes in the troubles that no incident covers yet.
+func (b *Batch) takeNotices(e relay.Event) {
+	var groups []*placement
 	for _, n := range e.Notices {
 		n.Alert = b.w.applied.Route(e.Cluster, n.Alert) // it may have waited through a reload
 		a := n.Alert
@@ -50,7 +50,7 @@ func (b *Batch) notices(e relay.Event) {
 		case n.Earlier:
 			groups = b.gather(groups, incident.KindEarlier, e.Cluster, a)
 		default:
-			groups = b.place(groups, e.Cluster, a)
+			groups = b.placeAlert(groups, e.Cluster, a)
 		}
 	}
 

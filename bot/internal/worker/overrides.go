@@ -58,7 +58,7 @@ func (b *Batch) Teach(taught ledger.Lesson) error {
 
 	b.lessons[l.Ref()] = l
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.SaveLesson(ctx, l.Row) })
-	b.announceLesson(func() { b.w.Log.Info("lesson taught", l.LogAttrs()...) })
+	b.announceOverride(func() { b.w.Log.Info("lesson taught", l.LogAttrs()...) })
 
 	for _, st := range b.w.index.All() {
 		switch {
@@ -81,7 +81,7 @@ func (b *Batch) Teach(taught ledger.Lesson) error {
 func (b *Batch) UndoLesson(l memory.Lesson, by string) {
 	b.lessons[l.Ref()] = memory.Lesson{}
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.DropLesson(ctx, l.Row) })
-	b.announceLesson(func() { b.w.Log.Info("lesson undone", append(l.LogAttrs(), "undone_by", by)...) })
+	b.announceOverride(func() { b.w.Log.Info("lesson undone", append(l.LogAttrs(), "undone_by", by)...) })
 
 	for _, st := range b.w.index.All() {
 		if st.Dismissal != nil && b.w.Config().RefOfDismissal(st) == l.Ref() {
@@ -90,8 +90,8 @@ func (b *Batch) UndoLesson(l memory.Lesson, by string) {
 	}
 }
 
-// announceLesson tells the Collector and the log of a change, once it is committed.
-func (b *Batch) announceLesson(log func()) {
+// announceOverride tells the Collector and the log of a change, once it is committed.
+func (b *Batch) announceOverride(log func()) {
 	b.AfterCommit(func() {
 		b.w.Overrides.Apply(b.w.Loops.Context())
 		log()

@@ -26,8 +26,8 @@ func (b *Batch) ListPlans() []ledger.Plan {
 	return b.w.Overrides.ListPlans()
 }
 
-// tellPlans gives an incident the plans of its cluster, if it has others.
-func (b *Batch) tellPlans(st incident.State, undoneBy string) incident.State {
+// syncPlans gives an incident the plans of its cluster, if it has others.
+func (b *Batch) syncPlans(st incident.State, undoneBy string) incident.State {
 	cluster := b.w.Config().RefIn(st, "").Cluster
 	owner := b.w.Config().FindTeamOf(st)
 
@@ -59,10 +59,10 @@ func (b *Batch) AddPlan(p ledger.Plan) error {
 
 func (b *Batch) setPlans(all []ledger.Plan, undoneBy string, log func()) {
 	b.plans = &all
-	b.announceLesson(log)
+	b.announceOverride(log)
 	for _, st := range b.w.index.All() {
 		if !inspect.HasEnded(st) {
-			b.tellPlans(st, undoneBy)
+			b.syncPlans(st, undoneBy)
 		}
 	}
 }

@@ -31,12 +31,12 @@ func (w *Worker) applySettings(ctx context.Context) error {
 		}
 	}
 
-	if len(b.order) > 0 {
+	if len(b.touchedOrder) > 0 {
 		if err := w.Store.Update(ctx, "applying the configuration", func(tx *store.Tx) error { return b.write(ctx, tx) }); err != nil {
 			w.dirty = true
 			return err
 		}
-		b.committed()
+		b.announceCommit()
 	}
 
 	if err := w.Pages.Load(ctx, w.index.All()); err != nil {
@@ -49,7 +49,7 @@ func (w *Worker) applySettings(ctx context.Context) error {
 
 // reassign gives an incident to its owner of now.
 func (b *Batch) reassign(ctx context.Context, st incident.State) {
-	defer b.survive("reload")
+	defer b.recoverPanic("reload")
 
 	st = b.dropRemovedClusters(st)
 	if st.Phase == incident.Closed || len(st.Alerts) == 0 {
@@ -62,8 +62,8 @@ func (b *Batch) reassign(ctx context.Context, st incident.State) {
 
 	if differ && (!st.Gathers() || st.Kind == incident.KindRest || st.Kind == incident.KindEarlier) {
 		t := b.stepAndTouch(st, incident.Reassigned{Owners: owners})
-		if st = t.st; st.Owner() != was && !st.Gathers() {
-			t.moved = st.Owner().Channel != was.Channel && !inspect.HasEnded(st)
+		if st = t.state; st.Owner() != was && !st.Gathers() {
+			t.isMoved = st.Owner().Channel != was.Channel && !inspect.HasEnded(st)
 			b.AfterCommit(func() {
 				b.w.Log.Info("incident reassigned", "incident_id", st.ID, "team", st.Owner().Team, "channel", st.Owner().Channel)
 			})
@@ -76,10 +76,10 @@ func (b *Batch) reassign(ctx context.Context, st incident.State) {
 
 	if _, posted, err := b.w.Store.Thread(ctx, st.ID); err == nil && !posted && !st.Gathers() { // it began without Slack
 		t := b.touch(st)
-		t.open = true
-		t.details = st.Diagnosis != nil
+		t.needsRoot = true
+		t.needsDetails = st.Diagnosis != nil
 	} else if b.w.applied != nil {
-		b.touch(st).edit = true // its playbook, layout or links may be others
+		b.touch(st).needsEdit = true // its playbook, layout or links may be others
 	}
 }
 
@@ -106,30 +106,30 @@ func (b *Batch) dropRemovedClusters(st incident.State) incident.State {
 }
 
 // handOverThread leaves a note in place of the card, and has the incident posted anew in its owner's channel.
-func (b *Batch) handOverThread(ctx context.Context, tx *store.Tx, t *touched, old store.Thread) (store.Thread, error) {
-	th := store.Thread{ID: old.ID, Lane: b.w.Config().ChannelOf(t.st), Roots: max(old.Roots, 1)}
+func (b *Batch) handOverThread(ctx context.Context, tx *store.Tx, t *touchedIncident, old store.Thread) (store.Thread, error) {
+	th := store.Thread{ID: old.ID, Lane: b.w.Config().ChannelOf(t.state), Roots: max(old.Roots, 1)}
 	if th.Lane == old.Lane {
 		return old, nil
 	}
 
 	if old.RootTS == "" { // nobody has seen it
-		t.says = slices.DeleteFunc(t.says, func(s saying) bool { return s.isHandover })
+		t.replies = slices.DeleteFunc(t.replies, func(s reply) bool { return s.isHandover })
 		th.Roots = old.Roots
 	}
 
-	t.repost = true
-	t.edit = true
-	t.details = t.st.Diagnosis != nil
+	t.needsRepost = true
+	t.needsEdit = true
+	t.needsDetails = t.state.Diagnosis != nil
 
 	if err := errors.Join(tx.Forget(ctx, old.ID), tx.SaveThread(ctx, th)); err != nil || old.RootTS == "" {
 		return th, err
 	}
 
 	old.ID = outbox.MovedThread + b.w.NewID()
-	body, err := outbox.Encode(outbox.Outgoing{Message: card.Sentence(say.Upper(b.w.Cards.NameIncident(t.st)) + " has moved to " + past.NameOwner(t.st.Owner()) + ", and goes on there.")})
+	body, err := outbox.Encode(outbox.Outgoing{Message: card.Sentence(say.Upper(b.w.Cards.NameIncident(t.state)) + " has moved to " + past.NameOwner(t.state.Owner()) + ", and goes on there.")})
 	if err != nil {
 		return th, err
 	}
 
-	return th, errors.Join(tx.SaveThread(ctx, old), b.post(ctx, tx, old, store.KindEdit, body, 1), b.post(ctx, tx, old, store.KindReply, body, 1))
+	return th, errors.Join(tx.SaveThread(ctx, old), b.enqueue(ctx, tx, old, store.KindEdit, body, 1), b.enqueue(ctx, tx, old, store.KindReply, body, 1))
 }

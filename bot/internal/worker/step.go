@@ -16,13 +16,13 @@ import (
 
 // Step applies an event to an incident, and returns its new state.
 func (b *Batch) Step(st incident.State, e incident.Event) incident.State {
-	return b.stepAndTouch(st, e).st
+	return b.stepAndTouch(st, e).state
 }
 
 // stepAndTouch is step for callers that go on to change what is shown of it.
-func (b *Batch) stepAndTouch(st incident.State, e incident.Event) *touched {
+func (b *Batch) stepAndTouch(st incident.State, e incident.Event) *touchedIncident {
 	if _, tellsPlans := e.(incident.Replanned); !tellsPlans && st.Phase != "" {
-		st = b.tellPlans(st, "")
+		st = b.syncPlans(st, "")
 	}
 	policy := b.w.Config().Incident
 	policy.Call = len(b.w.Config().ListCalled(st)) > 0
@@ -31,7 +31,7 @@ func (b *Batch) stepAndTouch(st incident.State, e incident.Event) *touched {
 }
 
 // takeStep keeps an incident's new state and does what its step asks for.
-func (b *Batch) takeStep(st, next incident.State, e incident.Event, effects []incident.Effect) *touched {
+func (b *Batch) takeStep(st, next incident.State, e incident.Event, effects []incident.Effect) *touchedIncident {
 	t := b.touch(next)
 	happened := incident.Happened(st, next, e, effects, b.Now)
 	t.happened = append(t.happened, happened...)
@@ -44,7 +44,7 @@ func (b *Batch) takeStep(st, next incident.State, e incident.Event, effects []in
 
 	b.w.index.Put(next)
 	for _, f := range effects {
-		b.effect(t, f)
+		b.applyEffect(t, f)
 	}
 
 	return t
@@ -66,15 +66,15 @@ func (b *Batch) endOccurrence(st incident.State) {
 	b.ended = append(b.ended, endedOccurrence{o, past.ListAilingGroups(st)})
 }
 
-func (b *Batch) touch(st incident.State) *touched {
-	t, ok := b.state[st.ID]
+func (b *Batch) touch(st incident.State) *touchedIncident {
+	t, ok := b.touched[st.ID]
 	if !ok {
-		t = &touched{}
-		b.state[st.ID] = t
-		b.order = append(b.order, st.ID)
+		t = &touchedIncident{}
+		b.touched[st.ID] = t
+		b.touchedOrder = append(b.touchedOrder, st.ID)
 	}
 
-	t.st = st
+	t.state = st
 	b.w.noteCluster(st)
 
 	return t
@@ -82,45 +82,45 @@ func (b *Batch) touch(st incident.State) *touched {
 
 // Incident returns an incident as the batch left it.
 func (b *Batch) Incident(id string) (incident.State, bool) {
-	if t, ok := b.state[id]; ok {
-		return t.st, true
+	if t, ok := b.touched[id]; ok {
+		return t.state, true
 	}
 	return b.w.index.Get(id)
 }
 
-func (b *Batch) effect(t *touched, f incident.Effect) {
+func (b *Batch) applyEffect(t *touchedIncident, f incident.Effect) {
 	switch f := f.(type) {
 	case incident.OpenRoot:
-		t.open = true
+		t.needsRoot = true
 	case incident.EditRoot:
-		t.edit = true
+		t.needsEdit = true
 	case incident.ShowDetails:
-		t.details = true
+		t.needsDetails = true
 	case incident.Say:
-		t.says = append(t.says, b.w.line(t.st, f))
+		t.replies = append(t.replies, b.w.wordReply(t.state, f))
 	case incident.Look:
 		b.AddJob(check.Job{
-			ID: fmt.Sprintf("%s/%d", t.st.ID, f.Seq), Incident: t.st.ID, Seq: f.Seq, Request: askAboutConnectors(askAboutSilence(f.Request, t.st), t.st), Purpose: check.Purpose(f.First),
-			Others: t.st.Others(), OnlyOthers: t.st.Gathers(), Lines: t.st.ListGivenLines(), SilencedUntil: findPageSilenceEnd(t.st),
-			Earlier: b.RecallEarlier(t.st), Turns: t.st.Turns,
+			ID: fmt.Sprintf("%s/%d", t.state.ID, f.Seq), Incident: t.state.ID, Seq: f.Seq, Request: askAboutConnectors(askAboutSilence(f.Request, t.state), t.state), Purpose: check.Purpose(f.First),
+			Others: t.state.Others(), OnlyOthers: t.state.Gathers(), Lines: t.state.ListGivenLines(), SilencedUntil: findPageSilenceEnd(t.state),
+			Earlier: b.RecallEarlier(t.state), Turns: t.state.Turns,
 		})
 	case incident.Split:
-		b.split(t.st.Cluster, f)
+		b.splitOff(t.state.Cluster, f)
 	case incident.ExpireSilences:
-		b.AddJob(check.Job{ID: fmt.Sprintf("%s/expiry/%d", t.st.ID, b.Now.UnixMilli()), Incident: t.st.ID, Expiry: &check.ExpiryOrder{}, Purpose: check.PurposeSilence})
+		b.AddJob(check.Job{ID: fmt.Sprintf("%s/expiry/%d", t.state.ID, b.Now.UnixMilli()), Incident: t.state.ID, Expiry: &check.ExpiryOrder{}, Purpose: check.PurposeSilence})
 	case incident.AskSender:
-		b.AddJob(check.Job{ID: fmt.Sprintf("%s/ask/%d", t.st.ID, b.Now.UnixMilli()), Incident: t.st.ID, Ask: f.Fingerprints, Purpose: check.PurposeAsk})
+		b.AddJob(check.Job{ID: fmt.Sprintf("%s/ask/%d", t.state.ID, b.Now.UnixMilli()), Incident: t.state.ID, Ask: f.Fingerprints, Purpose: check.PurposeAsk})
 	case incident.SetTimer:
 		b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
-			return tx.SetTimer(ctx, store.Timer{Incident: t.st.ID, Kind: string(f.Timer), Seq: f.Seq, Due: f.At})
+			return tx.SetTimer(ctx, store.Timer{Incident: t.state.ID, Kind: string(f.Timer), Seq: f.Seq, Due: f.At})
 		})
 	case incident.Decided:
-		b.decided(t.st, f)
+		b.logDecision(t.state, f)
 	}
 }
 
-// decided is the one line that says what became of an alert.
-func (b *Batch) decided(st incident.State, d incident.Decided) {
+// logDecision is the one line that says what became of an alert.
+func (b *Batch) logDecision(st incident.State, d incident.Decided) {
 	cluster := st.Cluster
 	id := st.ID
 	b.AfterCommit(func() {
@@ -132,8 +132,8 @@ func (b *Batch) decided(st incident.State, d incident.Decided) {
 
 // SayInThread adds a reply to the thread of an incident that the batch has changed.
 func (b *Batch) SayInThread(id string, m playbooks.Message) {
-	if t, ok := b.state[id]; ok {
-		t.says = append(t.says, saying{message: m})
+	if t, ok := b.touched[id]; ok {
+		t.replies = append(t.replies, reply{message: m})
 	}
 }
 

@@ -27,8 +27,8 @@ func testID(labels map[string]string) string {
 // post tests.
 const TestsWithin = 5
 
-// test opens a thread that says what it is: no diagnosis, and nobody is called.
-func (b *Batch) test(groups []*group, cluster, id string, in incident.Alert) []*group {
+// placeTestAlert opens a thread that says what it is: no diagnosis, and nobody is called.
+func (b *Batch) placeTestAlert(groups []*placement, cluster, id string, in incident.Alert) []*placement {
 	young := 0
 	for _, st := range b.w.index.All() {
 		if st.Kind == incident.KindTest && b.Now.Sub(st.Opened) < threadsWithin {
@@ -37,10 +37,10 @@ func (b *Batch) test(groups []*group, cluster, id string, in incident.Alert) []*
 	}
 
 	if young >= TestsWithin {
-		b.decided(incident.State{Cluster: cluster}, incident.Decided{Fingerprint: in.Fingerprint, Name: in.Name, Decision: incident.Ignored, Reason: incident.WhyNoThread})
+		b.logDecision(incident.State{Cluster: cluster}, incident.Decided{Fingerprint: in.Fingerprint, Name: in.Name, Decision: incident.Ignored, Reason: incident.WhyNoThread})
 		return groups
 	}
 
 	st := incident.NewGathering(TestIncident(id), b.w.Config().ChannelFor(cluster, in), incident.KindTest)
-	return add(groups, st, in, incident.WhyTest, true)
+	return addPlacement(groups, st, in, incident.WhyTest, true)
 }

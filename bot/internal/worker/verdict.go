@@ -15,8 +15,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// verdict takes a result in: for the incident, and for those who asked.
-func (b *Batch) verdict(ctx context.Context, v check.Verdict) {
+// takeVerdict takes a result in: for the incident, and for those who asked.
+func (b *Batch) takeVerdict(ctx context.Context, v check.Verdict) {
 	weighsLog := v.Job.Log != nil // chat decides what that does to the incident
 	if st, ok := b.Incident(v.Job.Incident); ok && !weighsLog {
 		b.applyVerdict(ctx, st, v)
@@ -35,7 +35,7 @@ func (b *Batch) applyVerdict(ctx context.Context, st incident.State, v check.Ver
 	switch {
 	case v.Diagnosis != nil:
 		d := *v.Diagnosis
-		found := incident.Diagnosed{Seq: v.Job.Seq, Diagnosis: d, Worked: b.w.worked(st, d), Skipped: b.w.skipped(st, d)}
+		found := incident.Diagnosed{Seq: v.Job.Seq, Diagnosis: d, Worked: b.w.listWorkedSteps(st, d), Skipped: b.w.findSkippedStep(st, d)}
 		e = incident.Examined{Diagnosed: found, Unseen: b.w.listUnseenSteps(st, d), Traits: v.Traits, Others: v.Others,
 			OutageAt: b.w.index.FindOutage(st), OutageFrom: b.w.index.FindOutageStart(st), Beginnings: b.w.listBeginnings(st),
 			EndedBefore: b.w.index.FindLastRecovery(st), EvidenceID: v.Job.ID}
@@ -44,23 +44,23 @@ func (b *Batch) applyVerdict(ctx context.Context, st incident.State, v check.Ver
 	}
 
 	t := b.stepAndTouch(st, e)
-	if first && !t.st.FirstAt.IsZero() && !t.st.Hidden {
-		took := t.st.FirstAt.Sub(t.st.Opened)
+	if first && !t.state.FirstAt.IsZero() && !t.state.Hidden {
+		took := t.state.FirstAt.Sub(t.state.Opened)
 		b.AfterCommit(func() { b.w.Metrics.VerdictSeconds.Observe(took.Seconds()) })
 		if !b.mergeByCause(ctx, t) {
-			b.sameAgain(ctx, t)
+			b.noteRecurrence(ctx, t)
 		}
-	} else if st.Lead == (incident.Subject{}) && t.st.Lead != st.Lead { // the group that it has found may have a card
+	} else if st.Lead == (incident.Subject{}) && t.state.Lead != st.Lead { // the group that it has found may have a card
 		b.mergeByCause(ctx, t)
 	}
 
-	b.absorb(ctx, t.st)
+	b.absorbExplained(ctx, t.state)
 	b.followIgnoreRules(t)
-	b.tellHeldUpOwners(ctx, t.st, v.HeldUp)
+	b.tellHeldUpOwners(ctx, t.state, v.HeldUp)
 }
 
-// worked lists the done steps of which a diagnosis shows that they worked.
-func (w *Worker) worked(st incident.State, fresh diagnose.Diagnosis) []string {
+// listWorkedSteps lists the done steps of which a diagnosis shows that they worked.
+func (w *Worker) listWorkedSteps(st incident.State, fresh diagnose.Diagnosis) []string {
 	var out []string
 	for _, d := range st.Done {
 		if !d.Pending() {
@@ -101,9 +101,9 @@ func (w *Worker) listUnseenSteps(st incident.State, fresh diagnose.Diagnosis) (u
 	return unseen
 }
 
-// skipped is the title of the step that was shown, if it doesn't apply any more although the
+// findSkippedStep is the title of the step that was shown, if it doesn't apply any more although the
 // cause is the same. It is empty for the others.
-func (w *Worker) skipped(st incident.State, fresh diagnose.Diagnosis) string {
+func (w *Worker) findSkippedStep(st incident.State, fresh diagnose.Diagnosis) string {
 	if st.Diagnosis == nil || st.Advised().Primary().Class != fresh.Primary().Class {
 		return ""
 	}
@@ -116,7 +116,7 @@ func (w *Worker) skipped(st incident.State, fresh diagnose.Diagnosis) string {
 	return shown.Title
 }
 
-func (b *Batch) asked(e check.Asked) {
+func (b *Batch) takeSenderAnswer(e check.Asked) {
 	if st, ok := b.Incident(e.Incident); ok {
 		b.Step(st, e.Asked)
 	}

@@ -56,8 +56,8 @@ type Worker struct {
 	Deps
 	wake loop.Signal
 
-	index  *incident.Index
-	asking waiting
+	index       *incident.Index
+	waitingAsks asksByID
 	// dirty says that memory may differ from the database: a commit has failed, or another replica has worked.
 	dirty bool
 	// applied are the settings by which the incidents are routed.
@@ -104,7 +104,7 @@ func (w *Worker) Run(ctx context.Context) {
 	for {
 		start := time.Now()
 		w.Loops.Beat()
-		n, err := w.workOnce(ctx)
+		n, err := w.workBatch(ctx)
 
 		switch {
 		case w.Loops.Stopping(ctx):
@@ -121,9 +121,9 @@ func (w *Worker) Run(ctx context.Context) {
 	}
 }
 
-// workOnce works one batch. When the commit fails nothing has happened: memory
+// workBatch works one batch. When the commit fails nothing has happened: memory
 // is read back from the file.
-func (w *Worker) workOnce(ctx context.Context) (int, error) {
+func (w *Worker) workBatch(ctx context.Context) (int, error) {
 	if w.dirty {
 		if err := w.Load(ctx); err != nil {
 			return 0, err
@@ -140,7 +140,7 @@ func (w *Worker) workOnce(ctx context.Context) (int, error) {
 		return 0, err
 	}
 
-	timers, err := w.dueTimers(ctx, batchRows-len(items))
+	timers, err := w.listDueTimers(ctx, batchRows-len(items))
 	n := len(items) + len(timers)
 	if err != nil || n == 0 {
 		return 0, err
@@ -150,11 +150,11 @@ func (w *Worker) workOnce(ctx context.Context) (int, error) {
 	b := newBatch(w)
 	for _, it := range items {
 		timers = b.closeExpired(timers, it.Received)
-		b.take(ctx, it)
+		b.takeEvent(ctx, it)
 	}
 
 	for _, t := range timers {
-		b.ring(t)
+		b.fireTimer(t)
 	}
 
 	if err := w.Store.Update(ctx, "working events", func(tx *store.Tx) error { return b.write(ctx, tx) }); err != nil {
@@ -162,15 +162,15 @@ func (w *Worker) workOnce(ctx context.Context) (int, error) {
 		return 0, err
 	}
 
-	b.committed()
+	b.announceCommit()
 	w.Metrics.Batches.Observe(time.Since(start).Seconds())
 
 	return n, nil
 }
 
-// dueTimers returns n timers at most. What came in before them goes first: it may
+// listDueTimers returns n timers at most. What came in before them goes first: it may
 // be the news that a timer waits for.
-func (w *Worker) dueTimers(ctx context.Context, n int) ([]store.Timer, error) {
+func (w *Worker) listDueTimers(ctx context.Context, n int) ([]store.Timer, error) {
 	timers, err := w.Store.Timers(ctx, n)
 	now := w.Now()
 	later := slices.IndexFunc(timers, func(t store.Timer) bool { return t.Due.After(now) })
@@ -180,18 +180,18 @@ func (w *Worker) dueTimers(ctx context.Context, n int) ([]store.Timer, error) {
 	return timers, err
 }
 
-// untilTimer is how long no timer is due, at most a beat.
-func (w *Worker) untilTimer(ctx context.Context) time.Duration {
+// untilNextTimer is how long no timer is due, at most a beat.
+func (w *Worker) untilNextTimer(ctx context.Context) time.Duration {
 	next, err := w.Store.Timers(ctx, 1)
 	if err != nil || len(next) == 0 {
-		return beat
+		return heartbeatEvery
 	}
-	return min(max(w.Real(next[0].Due.Sub(w.Now())), time.Millisecond), beat)
+	return min(max(w.Real(next[0].Due.Sub(w.Now())), time.Millisecond), heartbeatEvery)
 }
 
 // awaitWork waits for an event or the next timer. Deps.After may end the wait sooner.
 func (w *Worker) awaitWork(ctx context.Context) {
-	wait := w.untilTimer(ctx)
+	wait := w.untilNextTimer(ctx)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
@@ -208,8 +208,8 @@ func (w *Worker) awaitWork(ctx context.Context) {
 	}
 }
 
-// beat is how often an idle worker shows that it lives.
-const beat = 15 * time.Second
+// heartbeatEvery is how often an idle worker shows that it lives.
+const heartbeatEvery = 15 * time.Second
 
 // Load fills the index from the store: at the start, and after a batch failed
 // half-way.

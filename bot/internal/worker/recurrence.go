@@ -12,22 +12,22 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// sameAgain says under a first verdict what comes back: the same consumer time and again, or
+// noteRecurrence says under a first verdict what comes back: the same consumer time and again, or
 // the same cause. It wants another cure than the first time.
-func (b *Batch) sameAgain(ctx context.Context, t *touched) {
-	f := t.st.Diagnosis.Primary()
-	if !f.Class.Decides() || playbooks.Urgency(f) == diagnose.NothingToDo || len(t.st.Subjects) == 0 {
+func (b *Batch) noteRecurrence(ctx context.Context, t *touchedIncident) {
+	f := t.state.Diagnosis.Primary()
+	if !f.Class.Decides() || playbooks.Urgency(f) == diagnose.NothingToDo || len(t.state.Subjects) == 0 {
 		return
 	}
 
-	found, err := past.List(ctx, b.w.Store, past.Query{Since: b.Now.Add(-past.Lately), Cluster: t.st.Cluster, Subject: t.st.Subjects[0]}, b.Now)
+	found, err := past.List(ctx, b.w.Store, past.Query{Since: b.Now.Add(-past.Lately), Cluster: t.state.Cluster, Subject: t.state.Subjects[0]}, b.Now)
 	if err != nil {
-		b.w.Log.Warn("whether it happened before can't be told", "incident_id", t.st.ID, "error", err)
+		b.w.Log.Warn("whether it happened before can't be told", "incident_id", t.state.ID, "error", err)
 		return
 	}
 
-	found = slices.DeleteFunc(found, func(x past.Summary) bool { return x.ID == t.st.ID || x.Class != f.Class })
-	words := b.habit(ctx, t.st, f.Class)
+	found = slices.DeleteFunc(found, func(x past.Summary) bool { return x.ID == t.state.ID || x.Class != f.Class })
+	words := b.describeHabit(ctx, t.state, f.Class)
 	last := "Last time"
 
 	if words == "" && len(found) > 0 {
@@ -44,18 +44,18 @@ func (b *Batch) sameAgain(ctx context.Context, t *touched) {
 		return
 	}
 
-	m := playbooks.Remark(b.w.Cards.View(t.st), words)
+	m := playbooks.Remark(b.w.Cards.View(t.state), words)
 	if len(found) > 0 {
 		if link := b.LinkTo(ctx, found[0].ID); link != "" {
 			m.Summary = append(m.Summary, playbooks.Span{Text: " "}, playbooks.Span{Text: last, URL: link})
 		}
 	}
 
-	t.says = append(t.says, saying{message: m})
+	t.replies = append(t.replies, reply{message: m})
 }
 
-// habit says that it is always the same consumer that a group loses, if it just did.
-func (b *Batch) habit(ctx context.Context, st incident.State, class diagnose.Class) string {
+// describeHabit says that it is always the same consumer that a group loses, if it just did.
+func (b *Batch) describeHabit(ctx context.Context, st incident.State, class diagnose.Class) string {
 	if st.Subjects[0].Kind != incident.SubjectGroup || !class.Empties() {
 		return ""
 	}

@@ -16,18 +16,18 @@ import (
 // that something fires which is long over. So one message lists all that has ended,
 // ahead of everything else, and the threads follow.
 const (
-	// overWaiting is how many messages wait when endings begin to be listed.
-	overWaiting = 10
-	// overGathers is how long a list waits for more.
-	overGathers = 15 * time.Second
-	// overListed is how many a list names; it counts the others.
-	overListed = 200
+	// endedListBacklog is how many messages wait when endings begin to be listed.
+	endedListBacklog = 10
+	// endedListDelay is how long a list waits for more.
+	endedListDelay = 15 * time.Second
+	// endedListNames is how many a list names; it counts the others.
+	endedListNames = 200
 )
 
-// listOver adds an incident to the channel's list if its own reply will come late.
-func (b *Batch) listOver(ctx context.Context, tx *store.Tx, lane string, st incident.State) error {
+// addToEndedList adds an incident to the channel's list if its own reply will come late.
+func (b *Batch) addToEndedList(ctx context.Context, tx *store.Tx, lane string, st incident.State) error {
 	waiting, err := tx.Waiting(ctx, outbox.PostLane(lane), b.Now)
-	if err != nil || waiting < overWaiting {
+	if err != nil || waiting < endedListBacklog {
 		return err
 	}
 
@@ -42,7 +42,7 @@ func (b *Batch) listOver(ctx context.Context, tx *store.Tx, lane string, st inci
 	}
 
 	list.Over = append(list.Over, b.w.Cards.NameInList(st))
-	list.Message = over(list.Over)
+	list.Message = wordEndedList(list.Over)
 	body, err := outbox.Encode(list)
 	if err != nil {
 		return err
@@ -57,11 +57,11 @@ func (b *Batch) listOver(ctx context.Context, tx *store.Tx, lane string, st inci
 		return err
 	}
 
-	_, err = tx.Enqueue(ctx, store.Out{Lane: outbox.PostLane(lane), Thread: id, Kind: store.KindRoot, Body: body, Rank: first, Created: b.Now, Due: b.Now.Add(overGathers)})
+	_, err = tx.Enqueue(ctx, store.Out{Lane: outbox.PostLane(lane), Thread: id, Kind: store.KindRoot, Body: body, Rank: first, Created: b.Now, Due: b.Now.Add(endedListDelay)})
 	return err
 }
 
-func over(names []string) playbooks.Message {
+func wordEndedList(names []string) playbooks.Message {
 	title := "1 incident is over"
 	if len(names) > 1 {
 		title = playbooks.Count(len(names), "incident") + " are over"
@@ -74,11 +74,11 @@ func over(names []string) playbooks.Message {
 	}
 
 	var lines []playbooks.Rich
-	for _, name := range names[:min(len(names), overListed)] {
+	for _, name := range names[:min(len(names), endedListNames)] {
 		lines = append(lines, playbooks.T(name))
 	}
 
-	if more := len(names) - overListed; more > 0 {
+	if more := len(names) - endedListNames; more > 0 {
 		lines = append(lines, playbooks.T(fmt.Sprintf("+%d more", more)))
 	}
 
