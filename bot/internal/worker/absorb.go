@@ -7,90 +7,113 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 )
 
-// withholdRootFor is how long a root stays back while its incident is being absorbed.
-// It only matters when the commit that absorbs it never happens.
+// withholdRootFor is how long a root is kept from being posted while its incident is being absorbed. It only matters if
+// the commit that absorbs the incident never happens.
 const withholdRootFor = 30 * time.Second
 
-// absorbExplained takes incidents in that a fresh verdict explains and that nobody has
-// seen: their root still waits for its own verdict. The root is withheld first,
-// so that it cannot go out meanwhile.
-func (b *Batch) absorbExplained(ctx context.Context, st incident.State) {
-	for _, o := range b.w.index.All() {
-		if now, ok := b.Incident(o.ID); ok {
-			o = now
+// absorbExplained moves other incidents into one whose fresh verdict explains them. That is only done while nobody has
+// seen them, because their roots still wait for their own verdicts.
+func (b *Batch) absorbExplained(ctx context.Context, into incident.State) {
+	for _, other := range b.w.index.All() {
+		if current, ok := b.Incident(other.ID); ok {
+			other = current
 		}
 
-		young := b.Now.Sub(o.Opened) <= 2*b.w.Config().FirstVerdict
-		if t, ok := b.touched[o.ID]; ok && t.isSplit {
+		if !b.mayAbsorb(into, other) {
 			continue
 		}
 
-		if !young || st.Hidden || st.Phase == incident.Closed || (o.Diagnosis != nil && o.Ailed()) || !st.Absorbs(o, b.w.Config().Incident, b.Now) {
+		// An incident that is hidden, or was opened in this very batch, has no root to withhold yet.
+		touched, isTouched := b.touched[other.ID]
+		if (isTouched && touched.needsRoot) || other.Hidden {
+			into = b.absorbInto(into, other)
 			continue
 		}
 
-		if t, ok := b.touched[o.ID]; (ok && t.needsRoot) || o.Hidden {
-			// Hidden, or opened in this very batch: there is no root to withhold yet.
-			st = b.absorbInto(st, o)
-			continue
-		}
-
-		held, err := b.w.Store.Withhold(ctx, o.ID, b.Now.Add(withholdRootFor))
+		// The root is withheld first, so that it can't go out before the commit.
+		isWithheld, err := b.w.Store.Withhold(ctx, other.ID, b.Now.Add(withholdRootFor))
 		if err != nil {
-			b.w.Log.Warn("an incident could not be absorbed", "incident_id", o.ID, "into", st.ID, "error", err)
+			b.w.Log.Warn("an incident could not be absorbed", "incident_id", other.ID, "into", into.ID, "error", err)
 		}
 
-		if held {
-			st = b.absorbInto(st, o)
+		if isWithheld {
+			into = b.absorbInto(into, other)
 		}
 	}
 }
 
-// mergeByCause moves an incident into one that has the cause of its first verdict, or the group that it has found.
-// If a slow verdict let its root go out, that root says where the alerts went.
-func (b *Batch) mergeByCause(ctx context.Context, t *touchedIncident) bool {
-	st, found := b.w.index.FindHome(t.state)
+// mayAbsorb reports whether an incident explains another that is young and has no trouble of its own.
+func (b *Batch) mayAbsorb(into, other incident.State) bool {
+	touched, isTouched := b.touched[other.ID]
+	isYoung := b.Now.Sub(other.Opened) <= 2*b.w.Config().FirstVerdict
+
+	switch {
+	case isTouched && touched.isSplit:
+		return false
+	case !isYoung:
+		return false
+	case into.Hidden || into.Phase == incident.Closed:
+		return false
+	case other.Diagnosis != nil && other.Ailed():
+		return false
+	default:
+		return into.Absorbs(other, b.w.Config().Incident, b.Now)
+	}
+}
+
+// mergeByCause moves an incident into one that has the cause of its first verdict, or the group that this has found.
+// It reports whether it did.
+func (b *Batch) mergeByCause(ctx context.Context, touched *touchedIncident) bool {
+	home, found := b.w.index.FindHome(touched.state)
 	if !found {
 		return false
 	}
 
-	held, err := b.w.Store.Withhold(ctx, t.state.ID, b.Now.Add(withholdRootFor))
+	isWithheld, err := b.w.Store.Withhold(ctx, touched.state.ID, b.Now.Add(withholdRootFor))
 	if err != nil {
-		b.w.Log.Warn("an incident could not be absorbed", "incident_id", t.state.ID, "into", st.ID, "error", err)
+		b.w.Log.Warn("an incident could not be absorbed", "incident_id", touched.state.ID, "into", home.ID, "error", err)
 		return false
 	}
 
-	held = held || t.needsRoot
-	b.absorbInto(st, t.state)
-	t.isAbsorbed = held
-	t.needsEdit = !held
+	isUnseen := isWithheld || touched.needsRoot
+	b.absorbInto(home, touched.state)
+
+	// If a slow verdict has let the root go out, that root is edited to say where the alerts went.
+	touched.isAbsorbed = isUnseen
+	touched.needsEdit = !isUnseen
 
 	return true
 }
 
-func (b *Batch) absorbInto(st, o incident.State) incident.State {
-	policy, called, calledToo := b.w.Config().Incident, b.w.Config().ListCalled(st), b.w.Config().ListCalled(o)
-	policy.Call = len(called)+len(calledToo) > 0
-	into, closed, effects := policy.Absorb(b.w.Config().CallAnew(st, o), o, b.Now)
+// absorbInto closes an incident without showing it, and gives its alerts and waiting questions to home. It returns the
+// new state of home.
+func (b *Batch) absorbInto(home, other incident.State) incident.State {
+	policy := b.w.Config().Incident
+	policy.Call = len(b.w.Config().ListCalled(home))+len(b.w.Config().ListCalled(other)) > 0
+
+	joined := b.w.Config().CallAnew(home, other)
+	merged, closed, effects := policy.Absorb(joined, other, b.Now)
 	b.w.index.Put(closed)
-	b.takeStep(st, into, nil, effects)
-	gone := b.touch(closed)
-	gone.needsRoot = false
-	gone.needsEdit = false
-	gone.needsDetails = false
-	gone.replies = nil
-	gone.isAbsorbed = true
+	b.takeStep(home, merged, nil, effects)
+
+	absorbed := b.touch(closed)
+	absorbed.needsRoot = false
+	absorbed.needsEdit = false
+	absorbed.needsDetails = false
+	absorbed.replies = nil
+	absorbed.isAbsorbed = true
+
 	b.AfterCommit(func() {
-		b.w.Log.Info("incident absorbed", "incident_id", closed.ID, "into", into.ID)
+		b.w.Log.Info("incident absorbed", "incident_id", closed.ID, "into", merged.ID)
 	})
 
-	for _, a := range b.w.waitingAsks {
-		if a.Incident == closed.ID {
-			moved := *a
-			moved.Incident = into.ID
+	for _, ask := range b.w.waitingAsks {
+		if ask.Incident == closed.ID {
+			moved := *ask
+			moved.Incident = merged.ID
 			b.KeepAsk(&moved)
 		}
 	}
 
-	return into
+	return merged
 }

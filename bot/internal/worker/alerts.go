@@ -2,122 +2,125 @@ package worker
 
 import (
 	"cmp"
-	"maps"
-	"net/url"
 	"slices"
-	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/paging"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
-	"github.com/kafka-oncall/kafka-oncall/internal/shippedrule"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// placement are the members of a delivery that go to one incident.
+// placement holds the alerts of one delivery that go to one incident.
 type placement struct {
 	state  incident.State
 	placed []incident.Placed
-	isNew  bool
+	// isNew says that this delivery opens the incident.
+	isNew bool
 }
 
-// takeAlerts places the members of a delivery. Those that no incident takes open one together if
-// they are of one cluster, channel and measure. Its first diagnosis splits off the groups that
+// takeAlerts finds an incident for each alert of a delivery, and then steps those incidents. Alerts that no incident
+// takes open one together if they are of one cluster, channel and measure. Its first diagnosis splits off the groups that
 // have a trouble of their own.
-func (b *Batch) takeAlerts(d alertmanager.Delivery) {
-	var groups []*placement
-	for _, a := range d.Alerts {
-		if routing.IsPage(a.Labels) { // it would keep its own incident open
-			b.logDecision(incident.State{Cluster: a.Labels["cluster"]}, incident.Decided{Fingerprint: a.Fingerprint, Name: routing.PageAlert, Decision: incident.Ignored, Reason: incident.WhyOwnPage})
+func (b *Batch) takeAlerts(delivery alertmanager.Delivery) {
+	var placements []*placement
+	for _, received := range delivery.Alerts {
+		if routing.IsPage(received.Labels) { // the bot's own page would keep its incident open
+			page := incident.Alert{Fingerprint: received.Fingerprint, Name: routing.PageAlert}
+			b.logIgnored(received.Labels["cluster"], page, incident.WhyOwnPage)
 			continue
 		}
 
-		m := b.w.Config().Mapping.Map(a)
-		in := b.w.applied.Route(m.Cluster, b.w.convertAlert(a, m))
-		in.Grafana = d.Grafana
+		mapped := b.w.Config().Mapping.Map(received)
+		alert := b.w.applied.Route(mapped.Cluster, b.w.convertAlert(received, mapped))
+		alert.Grafana = delivery.Grafana
 
-		// An end in the future would make each later start look old.
-		in.StartsAt, in.EndsAt = inspect.Earlier(in.StartsAt, b.Now), inspect.Earlier(in.EndsAt, b.Now)
-		if m.Ignored {
-			b.logDecision(incident.State{Cluster: m.Cluster}, incident.Decided{Fingerprint: in.Fingerprint, Name: in.Name, Decision: incident.Ignored, Reason: incident.WhyConfigured})
+		// Neither time may be in the future. Such an end would make each later start look old.
+		alert.StartsAt = inspect.Earlier(alert.StartsAt, b.Now)
+		alert.EndsAt = inspect.Earlier(alert.EndsAt, b.Now)
+
+		if mapped.Ignored {
+			b.logIgnored(mapped.Cluster, alert, incident.WhyConfigured)
 			continue
 		}
 
-		if st, ok := b.w.index.Known(in.Fingerprint); ok && st.Kind == incident.KindUnknownCluster && b.w.Config().Knows(m.Cluster) {
-			b.Step(st, incident.MovedOut{Fingerprint: in.Fingerprint})
+		// An alert leaves the card for unknown clusters once its cluster is configured.
+		holder, isKnown := b.w.index.Known(alert.Fingerprint)
+		if isKnown && holder.Kind == incident.KindUnknownCluster && b.w.Config().Knows(mapped.Cluster) {
+			b.Step(holder, incident.MovedOut{Fingerprint: alert.Fingerprint})
 		}
 
-		if _, known := b.w.index.Known(in.Fingerprint); !known && in.Firing && testID(a.Labels) != "" {
-			groups = b.placeTestAlert(groups, m.Cluster, testID(a.Labels), in)
+		_, isStillKnown := b.w.index.Known(alert.Fingerprint)
+		test := testID(received.Labels)
+		if test != "" && alert.Firing && !isStillKnown {
+			placements = b.placeTestAlert(placements, mapped.Cluster, test, alert)
 			continue
 		}
 
-		groups = b.placeAlert(groups, m.Cluster, in)
+		placements = b.placeAlert(placements, mapped.Cluster, alert)
 	}
 
-	for _, g := range groups {
-		b.deliver(g, d)
+	for _, target := range placements {
+		b.deliver(target, delivery)
 	}
 
-	b.countCutAlerts(d.Cut)
+	b.countCutAlerts(delivery.Cut)
 }
 
-func (b *Batch) placeAlert(groups []*placement, cluster string, in incident.Alert) []*placement {
-	id, why, ok := b.w.index.Place(cluster, in, "", b.Now)
+// placeAlert adds an alert to the incident that takes it, or to a new one, unless the index says to ignore it.
+func (b *Batch) placeAlert(placements []*placement, cluster string, alert incident.Alert) []*placement {
+	id, why, isTaken := b.w.index.Place(cluster, alert, "", b.Now)
 	switch {
-	case ok:
-		st, _ := b.Incident(id)
-		if isClosedForOtherTopic(st, in) {
-			break
+	case isTaken:
+		state, _ := b.Incident(id)
+		if !isClosedForOtherTopic(state, alert) {
+			return addPlacement(placements, state, alert, why, false)
 		}
-		return addPlacement(groups, st, in, why, false)
 	case why != "":
-		b.logDecision(incident.State{Cluster: cluster}, incident.Decided{Fingerprint: in.Fingerprint, Name: in.Name, Decision: incident.Ignored, Reason: why})
-		return groups
+		b.logIgnored(cluster, alert, why)
+		return placements
 	}
 
-	return b.openIncident(groups, cluster, in)
+	return b.openIncident(placements, cluster, alert, true)
 }
 
-// splitOff opens an incident for alerts that have another cause than the one they were in.
-func (b *Batch) splitOff(cluster string, f incident.Split) {
-	var groups []*placement
-	for _, a := range f.Alerts {
-		of := cmp.Or(a.Cluster, cluster)
-		a.Cluster = "" // only a card that gathers has it
-		groups = b.openWithin(groups, of, a, !f.NeedsThread)
+// splitOff opens incidents for alerts that have another cause than the incident that they were in.
+func (b *Batch) splitOff(cluster string, split incident.Split) {
+	var placements []*placement
+	for _, alert := range split.Alerts {
+		alertCluster := cmp.Or(alert.Cluster, cluster)
+		alert.Cluster = "" // it is only set on a card that gathers alerts
+		placements = b.openIncident(placements, alertCluster, alert, !split.NeedsThread)
 	}
 
-	pages := f.Pages
-	for _, g := range groups {
-		g.state.Carried = slices.DeleteFunc(slices.Clone(f.Carried), func(c incident.Carried) bool { return !g.hasSubject(c.Subject) })
-		b.deliver(g, alertmanager.Delivery{})
+	pagesLeft := split.Pages
+	for _, target := range placements {
+		isOfOtherSubject := func(carried incident.Carried) bool { return !target.hasSubject(carried.Subject) }
+		target.state.Carried = slices.DeleteFunc(slices.Clone(split.Carried), isOfOtherSubject)
+		b.deliver(target, alertmanager.Delivery{})
 
-		t := b.touched[g.state.ID]
-		t.isSplit = true
-		pages = b.carryPages(g, pages)
+		touched := b.touched[target.state.ID]
+		touched.isSplit = true
+		pagesLeft = b.carryPages(target, pagesLeft)
 
-		if !f.Mentioned.IsZero() {
-			b.Step(t.state, incident.MentionCarried{Subject: g.placed[0].Subject, At: f.Mentioned})
+		if !split.Mentioned.IsZero() {
+			b.Step(touched.state, incident.MentionCarried{Subject: target.placed[0].Subject, At: split.Mentioned})
 		}
-		if f.Dismissal != nil {
-			b.Step(t.state, incident.Dismissed{Dismissal: *f.Dismissal})
+		if split.Dismissal != nil {
+			b.Step(touched.state, incident.Dismissed{Dismissal: *split.Dismissal})
 		}
 	}
 }
 
-func (g *placement) hasSubject(sub incident.Subject) bool {
-	return slices.ContainsFunc(g.placed, func(p incident.Placed) bool { return p.Subject == sub })
+func (p *placement) hasSubject(subject incident.Subject) bool {
+	return slices.ContainsFunc(p.placed, func(alert incident.Placed) bool { return alert.Subject == subject })
 }
 
 // carryPages gives an incident the pages of its subjects, and returns the others.
-func (b *Batch) carryPages(to *placement, pages []incident.Page) (others []incident.Page) {
+func (b *Batch) carryPages(target *placement, pages []incident.Page) (others []incident.Page) {
 	var own []incident.Page
 	for _, page := range pages {
-		if to.hasSubject(page.Subject) {
+		if target.hasSubject(page.Subject) {
 			own = append(own, page)
 		} else {
 			others = append(others, page)
@@ -125,185 +128,133 @@ func (b *Batch) carryPages(to *placement, pages []incident.Page) (others []incid
 	}
 
 	if len(own) > 0 {
-		b.Step(b.touched[to.state.ID].state, incident.PagesCarried{Pages: own})
+		b.Step(b.touched[target.state.ID].state, incident.PagesCarried{Pages: own})
 	}
 
 	return others
 }
 
-// openIncident puts an alert that no incident takes into a new one.
-func (b *Batch) openIncident(groups []*placement, cluster string, in incident.Alert) []*placement {
-	return b.openWithin(groups, cluster, in, true)
-}
-
-// openWithin is open where the bounds on threads may not hold.
-func (b *Batch) openWithin(groups []*placement, cluster string, in incident.Alert, isBounded bool) []*placement {
-	if _, own := card.SelfAlerts[in.Name]; own {
-		return b.gather(groups, incident.KindSelf, cluster, in)
+// openIncident puts an alert that no incident takes into a new one, or onto a card that gathers such alerts. Unless
+// isBounded is set, the limits on threads don't apply.
+func (b *Batch) openIncident(placements []*placement, cluster string, alert incident.Alert, isBounded bool) []*placement {
+	if _, isAboutBot := card.SelfAlerts[alert.Name]; isAboutBot {
+		return b.gather(placements, incident.KindSelf, cluster, alert)
 	}
 	if !b.w.Config().Knows(cluster) {
-		return b.gather(groups, incident.KindUnknownCluster, cluster, in)
+		return b.gather(placements, incident.KindUnknownCluster, cluster, alert)
 	}
 
-	if g := findSharedPlacement(groups, cluster, in); g != nil {
-		g.placed = append(g.placed, incident.Placed{Alert: in, Why: incident.WhyNew})
-		return groups
+	if shared := findSharedPlacement(placements, cluster, alert); shared != nil {
+		shared.placed = append(shared.placed, incident.Placed{Alert: alert, Why: incident.WhyNew})
+		return placements
 	}
 
-	if isBounded && !b.makeRoomForThread(groups, in) {
-		return b.gather(groups, incident.KindRest, cluster, in)
+	if isBounded {
+		hasRoom := b.makeRoomForThread(placements, alert)
+		if !hasRoom {
+			return b.gather(placements, incident.KindRest, cluster, alert)
+		}
 	}
 
-	st := incident.New(b.w.NewID(), cluster, in.Kind)
-	if prev, ok := b.w.index.About(cluster, in.Subject); ok {
-		st.Previous = prev.ID
+	state := incident.New(b.w.NewID(), cluster, alert.Kind)
+	if previous, ok := b.w.index.About(cluster, alert.Subject); ok {
+		state.Previous = previous.ID
 	}
 
-	return addPlacement(groups, st, in, incident.WhyNew, true)
+	return addPlacement(placements, state, alert, incident.WhyNew, true)
 }
 
-// findSharedPlacement finds the fresh incident that takes an alert of the same delivery.
-func findSharedPlacement(groups []*placement, cluster string, in incident.Alert) *placement {
-	var last *placement
-	for _, g := range groups {
-		if !g.isNew || g.state.Gathers() || g.state.Cluster != cluster || !g.placed[0].SharesChannel(in) {
+// findSharedPlacement finds the new incident that also takes another alert of the same delivery, or nil. One that has
+// the alert's subject wins over the last that only has alerts of its sort.
+func findSharedPlacement(placements []*placement, cluster string, alert incident.Alert) *placement {
+	var lastOfSort *placement
+	for _, candidate := range placements {
+		if !candidate.isNew || candidate.state.Gathers() || candidate.state.Cluster != cluster {
 			continue
 		}
 
-		for _, p := range g.placed {
-			// One diagnosis of a group answers all alerts but those on its brokers' caches.
-			isOfSameGroup := in.Subject.Kind == incident.SubjectGroup && p.CountsFetchErrors() == in.CountsFetchErrors()
-			if p.Subject == in.Subject && (p.Resembles(in) || isOfSameGroup) {
-				return g
+		first := candidate.placed[0]
+		if !first.SharesChannel(alert) {
+			continue
+		}
+
+		for _, placed := range candidate.placed {
+			if sharesDiagnosis(placed.Alert, alert) {
+				return candidate
 			}
 		}
 
-		if g.state.Kind == in.Kind && g.placed[0].Measure == in.Measure && isOfConnector(g.placed[0].Alert) == isOfConnector(in) {
-			last = g
+		hasSameMeasure := candidate.state.Kind == alert.Kind && first.Measure == alert.Measure
+		if hasSameMeasure && isOfConnector(first.Alert) == isOfConnector(alert) {
+			lastOfSort = candidate
 		}
 	}
 
-	return last
+	return lastOfSort
 }
 
-func addPlacement(groups []*placement, st incident.State, in incident.Alert, why incident.Reason, fresh bool) []*placement {
-	p := incident.Placed{Alert: in, Why: why}
-	for _, g := range groups {
-		if g.state.ID == st.ID {
-			g.placed = append(g.placed, p)
-			return groups
+// sharesDiagnosis reports whether two alerts have the same subject, and one diagnosis answers both.
+func sharesDiagnosis(placed, alert incident.Alert) bool {
+	if placed.Subject != alert.Subject {
+		return false
+	}
+
+	// One diagnosis of a group answers all its alerts, except those on its brokers' fetch session caches.
+	isGroup := alert.Subject.Kind == incident.SubjectGroup
+	return placed.Resembles(alert) || (isGroup && placed.CountsFetchErrors() == alert.CountsFetchErrors())
+}
+
+// addPlacement adds an alert to an incident's placement, which it makes if there is none yet.
+func addPlacement(
+	placements []*placement, state incident.State, alert incident.Alert, why incident.Reason, isNew bool,
+) []*placement {
+	placed := incident.Placed{Alert: alert, Why: why}
+	for _, existing := range placements {
+		if existing.state.ID == state.ID {
+			existing.placed = append(existing.placed, placed)
+			return placements
 		}
 	}
 
-	return append(groups, &placement{state: st, placed: []incident.Placed{p}, isNew: fresh})
+	return append(placements, &placement{state: state, placed: []incident.Placed{placed}, isNew: isNew})
 }
 
-func (b *Batch) deliver(g *placement, d alertmanager.Delivery) {
-	// Placing other alerts may have changed it. If it was closed to make room, it
-	// goes on as it was.
-	if now, ok := b.Incident(g.state.ID); ok && now.Phase != incident.Closed {
-		g.state = now
+// deliver steps an incident with the alerts that were placed in it.
+func (b *Batch) deliver(target *placement, delivery alertmanager.Delivery) {
+	// Placing other alerts may have changed the incident. If it was closed to make room, it goes on as it was before.
+	if current, ok := b.Incident(target.state.ID); ok && current.Phase != incident.Closed {
+		target.state = current
 	}
 
-	joining := incident.State{Cluster: g.state.Cluster}
-	for _, p := range g.placed {
-		if p.Firing && p.Why != incident.WhyKnown && !g.state.Gathers() {
-			joining.Alerts = append(joining.Alerts, p.Alert)
+	// Alerts that join may be routed to people who haven't heard of the card, and are due a mention.
+	joining := incident.State{Cluster: target.state.Cluster}
+	for _, placed := range target.placed {
+		if placed.Firing && placed.Why != incident.WhyKnown && !target.state.Gathers() {
+			joining.Alerts = append(joining.Alerts, placed.Alert)
 		}
 	}
+	state := b.w.Config().CallAnew(target.state, joining)
 
-	b.Step(b.w.Config().CallAnew(g.state, joining), incident.Delivered{Alerts: g.placed, GroupKey: d.GroupKey, Truncated: d.Truncated + d.Cut.Members(), Repeat: d.Repeat()})
-}
-
-// countCutAlerts accounts for members beyond the bound: none goes without a word.
-func (b *Batch) countCutAlerts(c alertmanager.Cut) {
-	if c.Members() == 0 {
-		return
-	}
-
-	n := c.Members()
-	b.AfterCommit(func() {
-		b.w.Metrics.Alerts.WithLabelValues(string(incident.Dropped), string(incident.WhyOverLimit)).Add(float64(n))
-		b.w.Log.Warn("alerts decided", "decision", string(incident.Dropped), "reason", string(incident.WhyOverLimit), "alerts", n)
+	b.Step(state, incident.Delivered{
+		Alerts:    target.placed,
+		GroupKey:  delivery.GroupKey,
+		Truncated: delivery.Truncated + delivery.Cut.Members(),
+		Repeat:    delivery.Repeat(),
 	})
 }
 
-// convertAlert turns a member into what the incident keeps of it.
-func (w *Worker) convertAlert(a alertmanager.Alert, m alertmanager.Mapped) incident.Alert {
-	return incident.Alert{
-		Fingerprint: a.Fingerprint, Name: a.Name(), Kind: m.Kind, Firing: a.Firing,
-		StartsAt: a.StartsAt, EndsAt: a.EndsAt, Severity: m.Severity,
-		Subject: m.Subject(), Topic: m.Topic, Labels: w.limitLabels(a.Labels),
-		Summary:    playbooks.Clean(firstAnnotation(a.Annotations, "summary", "message", "description"), card.MaxText),
-		RunbookURL: w.rewriteLink(firstAnnotation(a.Annotations, "runbook_url", "runbook")),
-		Shipped:    isShipped(a),
-		ReadsBot:   a.Labels[shippedrule.Label] == shippedrule.ReadsBot,
-		SourceURL:  w.rewriteLink(a.GeneratorURL),
-		Expression: m.Expression, Measure: m.Measure, ClusterAdvice: playbooks.Clean(m.ClusterAdvice, card.MaxText),
-		ErrorName: m.ErrorName,
-	}
-}
-
-// isShipped also knows the rules of earlier releases, which have no label.
-func isShipped(a alertmanager.Alert) bool {
-	return a.Labels[shippedrule.Label] != "" || strings.HasPrefix(a.Annotations[paging.AnnotationRunbook], paging.ClassPages)
-}
-
-// maxLabelBytes is how many bytes an incident keeps of an alert's labels: more than a card shows, and too little to fill
-// memory.
-const maxLabelBytes = 2048
-
-// limitLabels keeps the labels that the bot reads, then others by name.
-func (w *Worker) limitLabels(labels map[string]string) map[string]string {
-	out := map[string]string{}
-	room := maxLabelBytes
-	keep := func(name string) {
-		value, there := labels[name]
-		if _, kept := out[name]; there && !kept && len(name)+len(value) <= room {
-			out[name], room = value, room-len(name)-len(value)
-		}
+// countCutAlerts logs and counts the alerts that were cut off a delivery that was too large, so that none is dropped
+// unnoticed.
+func (b *Batch) countCutAlerts(cut alertmanager.Cut) {
+	count := cut.Members()
+	if count == 0 {
+		return
 	}
 
-	for _, name := range w.Config().LabelsRead() {
-		keep(name)
-	}
-
-	for _, name := range slices.Sorted(maps.Keys(labels)) {
-		keep(name)
-	}
-
-	return out
-}
-
-func firstAnnotation(m map[string]string, keys ...string) string {
-	for _, k := range keys {
-		if v := strings.TrimSpace(m[k]); v != "" {
-			return v
-		}
-	}
-	return ""
-}
-
-// rewriteLink rewrites a URL as configured and drops one that leads anywhere else than
-// the configuration says.
-func (w *Worker) rewriteLink(raw string) string {
-	best := ""
-	for from := range w.Config().Links {
-		if strings.HasPrefix(raw, from) && len(from) > len(best) {
-			best = from
-		}
-	}
-
-	raw = w.Config().Links[best] + strings.TrimPrefix(raw, best)
-	u, err := url.Parse(raw)
-	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || len(raw) > 2048 || u.User != nil {
-		return ""
-	}
-
-	if !w.Config().LinksTo(u.Hostname()) {
-		w.Log.Debug("a link was left out; link_hosts can allow its host", "host", u.Hostname())
-		return ""
-	}
-
-	return u.String()
+	decision := string(incident.Dropped)
+	reason := string(incident.WhyOverLimit)
+	b.AfterCommit(func() {
+		b.w.Metrics.Alerts.WithLabelValues(decision, reason).Add(float64(count))
+		b.w.Log.Warn("alerts decided", "decision", decision, "reason", reason, "alerts", count)
+	})
 }

@@ -16,8 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/question"
 )
 
-// Ask is a question from Slack. It is kept so that the answer survives a
-// restart, and for Share.
+// Ask is a question from Slack. It is stored so that it is answered after a restart too, and for the button Share.
 type Ask struct {
 	ID       string          `json:"id"`
 	Key      string          `json:"key"`
@@ -27,17 +26,16 @@ type Ask struct {
 	Channel  string          `json:"channel"`
 	// URL answers in private; a mention has none, and is answered in its Thread.
 	URL string `json:"url"`
-	// Logs: it is about a message, in whose Thread the answer goes; in private, where the
-	// bot isn't in the channel.
+	// Logs says that it is about a message's log lines. The answer goes into that message's Thread, or in private where
+	// the bot isn't in the channel.
 	Logs    bool      `json:"logs,omitempty"`
 	Thread  string    `json:"thread,omitempty"`
 	Created time.Time `json:"created"`
 	// Incident is the open incident on the same subject, "" if there is none.
 	Incident string `json:"incident,omitempty"`
-	// Look is the id of the own diagnosis; empty when it waits for that of the
-	// incident.
+	// Look is the id of the job that makes its own diagnosis; "" when it waits for the incident's.
 	Look string `json:"look,omitempty"`
-	// Done: the answer is out. Diagnosis and Trouble are what it said.
+	// Done says that the answer is out. Diagnosis and Trouble are what it said.
 	Done      bool                `json:"done,omitempty"`
 	Diagnosis *diagnose.Diagnosis `json:"diagnosis,omitempty"`
 	Trouble   string              `json:"trouble,omitempty"`
@@ -45,20 +43,21 @@ type Ask struct {
 	// Near are the names to choose from, where nothing has the one that was asked about.
 	Near  []string      `json:"near,omitempty"`
 	Since time.Duration `json:"since,omitempty"`
-	// Started is that of [Verdict].
+	// Started is when the broker that it is about last started; see [check.Verdict].
 	Started time.Time `json:"started,omitzero"`
 	// Questions were asked in the incident's own thread, and get short answers from its card.
 	Questions []question.Question `json:"questions,omitempty"`
 	// CheckRefusal is why its author may not add those logs to an incident, "" if they may.
 	CheckRefusal string `json:"check_refusal,omitempty"`
-	// Order waits for the first check of an incident that it has got its own thread. Only package chat reads it.
+	// Order is an order that has given an incident a thread of its own, and waits for that incident's first check. Only
+	// package chat reads it.
 	Order json.RawMessage `json:"order,omitempty"`
 	// Intent and Logged are those of the command that asked.
 	Intent *intent.Intent      `json:"intent,omitempty"`
 	Logged *diagnose.Diagnosis `json:"logged,omitempty"`
 }
 
-// asksByID holds the questions without an answer, by id.
+// asksByID holds the questions that have no answer yet.
 type asksByID map[string]*Ask
 
 // loadAsks reads the questions that still wait, after a restart.
@@ -69,14 +68,14 @@ func (w *Worker) loadAsks(ctx context.Context) error {
 	}
 
 	w.waitingAsks = asksByID{}
-	for _, r := range rows {
-		var a Ask
-		if err := json.Unmarshal(r.Body, &a); err != nil {
-			return fmt.Errorf("reading question %s: %w", r.ID, err)
+	for _, row := range rows {
+		var ask Ask
+		if err := json.Unmarshal(row.Body, &ask); err != nil {
+			return fmt.Errorf("reading question %s: %w", row.ID, err)
 		}
 
-		if !a.Done {
-			w.waitingAsks[a.ID] = &a
+		if !ask.Done {
+			w.waitingAsks[ask.ID] = &ask
 		}
 	}
 
@@ -85,8 +84,8 @@ func (w *Worker) loadAsks(ctx context.Context) error {
 
 // FindAsk returns a question as the batch left it.
 func (b *Batch) FindAsk(ctx context.Context, id string) (*Ask, bool) {
-	if a, ok := b.asks[id]; ok {
-		return a, true
+	if ask, ok := b.asks[id]; ok {
+		return ask, true
 	}
 
 	row, ok, err := b.w.Store.AskByID(ctx, id)
@@ -98,20 +97,20 @@ func (b *Batch) FindAsk(ctx context.Context, id string) (*Ask, bool) {
 }
 
 func decodeAsk(row store.Ask) (*Ask, bool) {
-	var a Ask
-	if json.Unmarshal(row.Body, &a) != nil {
+	var ask Ask
+	if err := json.Unmarshal(row.Body, &ask); err != nil {
 		return nil, false
 	}
-	return &a, true
+	return &ask, true
 }
 
 // FindRecentAsk returns the same question of the same person within
 // Settings.JoinCommands.
 func (b *Batch) FindRecentAsk(ctx context.Context, key string) (*Ask, bool) {
 	since := b.Now.Add(-b.w.Config().JoinCommands)
-	for _, a := range b.asks {
-		if a.Key == key && !a.Created.Before(since) {
-			return a, true
+	for _, ask := range b.asks {
+		if ask.Key == key && !ask.Created.Before(since) {
+			return ask, true
 		}
 	}
 
@@ -124,25 +123,25 @@ func (b *Batch) FindRecentAsk(ctx context.Context, key string) (*Ask, bool) {
 }
 
 // KeepAsk stores a question with the batch. It waits for a diagnosis unless it is done.
-func (b *Batch) KeepAsk(a *Ask) {
-	b.asks[a.ID] = a
+func (b *Batch) KeepAsk(ask *Ask) {
+	b.asks[ask.ID] = ask
 
-	if a.Done {
-		delete(b.w.waitingAsks, a.ID)
+	if ask.Done {
+		delete(b.w.waitingAsks, ask.ID)
 	} else {
-		b.w.waitingAsks[a.ID] = a
+		b.w.waitingAsks[ask.ID] = ask
 	}
 }
 
 // ListWaitingFor returns the questions that a job's diagnosis answers, by id.
 func (b *Batch) ListWaitingFor(job check.Job) (asks []Ask) {
 	for _, id := range slices.Sorted(maps.Keys(b.w.waitingAsks)) {
-		a := b.w.waitingAsks[id]
-		own := a.Look == job.ID
-		joined := a.Look == "" && a.Incident != "" && a.Incident == job.Incident
+		ask := b.w.waitingAsks[id]
+		isOwnJob := ask.Look == job.ID
+		isIncidentsJob := ask.Look == "" && ask.Incident != "" && ask.Incident == job.Incident
 
-		if own || joined {
-			asks = append(asks, *a)
+		if isOwnJob || isIncidentsJob {
+			asks = append(asks, *ask)
 		}
 	}
 
@@ -150,13 +149,14 @@ func (b *Batch) ListWaitingFor(job check.Job) (asks []Ask) {
 }
 
 func (b *Batch) saveAsks(ctx context.Context, tx *store.Tx) error {
-	for id, a := range b.asks {
-		body, err := json.Marshal(a)
+	for id, ask := range b.asks {
+		body, err := json.Marshal(ask)
 		if err != nil {
 			return fmt.Errorf("encoding a question: %w", err)
 		}
 
-		if err := tx.SaveAsk(ctx, store.Ask{ID: id, Key: a.Key, Created: a.Created, Body: body}); err != nil {
+		row := store.Ask{ID: id, Key: ask.Key, Created: ask.Created, Body: body}
+		if err := tx.SaveAsk(ctx, row); err != nil {
 			return err
 		}
 	}

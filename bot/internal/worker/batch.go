@@ -19,145 +19,173 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/safely"
 )
 
-// Batch works some events: it steps incidents in memory and collects what is to
-// be written. Nothing is written before write, nothing is said before
-// committed.
+// Batch works some events: it steps incidents in memory, and collects what is to be written. Nothing is stored before
+// its method write, and nothing is announced before announceCommit.
 type Batch struct {
-	w            *Worker
-	Now          time.Time
-	eventIDs     []int64
-	firedTimers  []store.Timer
+	w *Worker
+	// Now is the time of the event or timer that is being worked.
+	Now time.Time
+
+	// eventIDs and firedTimers have been worked, and leave the store with the commit.
+	eventIDs    []int64
+	firedTimers []store.Timer
+
+	// touched has the incidents that the batch changed, by id. touchedOrder has those ids in the order of writing.
 	touched      map[string]*touchedIncident
 	touchedOrder []string
 	// ended are the occurrences that a relapse has followed.
 	ended []endedOccurrence
-	// writes are writes that do not depend on incidents' messages.
+
+	// writes don't depend on incidents' messages, and are made before them.
 	writes      []func(context.Context, *store.Tx) error
 	afterCommit []func()
-	seenIDs     map[string]bool
-	asks        map[string]*Ask
-	// lessons are those that the batch changed; zero where one was undone.
+
+	// seenIDs are the ids of the batch's commands and clicks; see [Batch.Once].
+	seenIDs map[string]bool
+	// asks are the questions that the batch changed, by id.
+	asks map[string]*Ask
+	// lessons are the overrides that the batch changed; zero where one was undone.
 	lessons map[routing.Ref]memory.Lesson
-	// plans are all of them once the batch has changed any, and nil until then.
+	// plans are all plans once the batch has changed any, and nil until then.
 	plans *[]ledger.Plan
 }
 
-// touchedIncident is an incident that the batch changed.
+// touchedIncident is an incident that the batch changed, with what that means for its messages. Each further step of
+// the incident replaces state.
 type touchedIncident struct {
 	state incident.State
-	// open, edit and details say which messages have to show the new state.
-	needsRoot, needsEdit, needsDetails bool
-	// repost: the messages have to be posted anew.
+
+	// needsRoot says that a new thread has to be opened with the card as its root.
+	needsRoot bool
+	// needsEdit and needsDetails say that the card, and the reply with the evidence, have to show the new state.
+	needsEdit    bool
+	needsDetails bool
+	// needsRepost says that its messages have to be posted again.
 	needsRepost bool
-	// moved: its new owner has another channel.
+
+	// isMoved says that its new owner has another channel.
 	isMoved bool
-	// absorbed: it became part of another incident and is not shown.
+	// isAbsorbed says that it became part of another incident, and is not shown.
 	isAbsorbed bool
-	// split: it was split off another incident in this batch.
-	isSplit  bool
-	replies  []reply
+	// isSplit says that it was split off another incident in this batch.
+	isSplit bool
+
+	replies []reply
+	// happened are the new entries of its timeline.
 	happened []incident.Entry
 }
 
 func newBatch(w *Worker) *Batch {
-	return &Batch{w: w, touched: map[string]*touchedIncident{}, seenIDs: map[string]bool{}, asks: map[string]*Ask{}, lessons: map[routing.Ref]memory.Lesson{}}
-}
-
-// takeEvent works one event. One that cannot be worked is logged and dropped: it
-// must not stop those behind it.
-func (b *Batch) takeEvent(ctx context.Context, it store.Item) {
-	b.eventIDs = append(b.eventIDs, it.ID)
-	b.Now = it.Received
-	defer b.recoverPanic(it.Kind)
-	if err := b.dispatch(ctx, it); err != nil {
-		b.w.Log.Error("an event was dropped", "kind", it.Kind, "error", err)
+	return &Batch{
+		w:       w,
+		touched: map[string]*touchedIncident{},
+		seenIDs: map[string]bool{},
+		asks:    map[string]*Ask{},
+		lessons: map[routing.Ref]memory.Lesson{},
 	}
 }
 
-// fireTimer works a timer that is due. One that does not count any more changes nothing.
-func (b *Batch) fireTimer(t store.Timer) {
-	b.firedTimers = append(b.firedTimers, t)
+// takeEvent works one event. One that can't be worked is logged and dropped, so that it doesn't stop those behind it.
+func (b *Batch) takeEvent(ctx context.Context, event store.Item) {
+	b.eventIDs = append(b.eventIDs, event.ID)
+	b.Now = event.Received
+	defer b.recoverPanic(event.Kind)
+
+	if err := b.dispatch(ctx, event); err != nil {
+		b.w.Log.Error("an event was dropped", "kind", event.Kind, "error", err)
+	}
+}
+
+// fireTimer works a timer that is due. One that its incident no longer waits for changes nothing.
+func (b *Batch) fireTimer(timer store.Timer) {
+	b.firedTimers = append(b.firedTimers, timer)
 	b.Now = b.w.Now().Truncate(time.Millisecond) // as the store keeps times
 	defer b.recoverPanic("timer")
-	if st, ok := b.Incident(t.Incident); ok {
-		b.Step(st, incident.TimerDue{Timer: incident.TimerKind(t.Kind), Seq: t.Seq})
+
+	if state, ok := b.Incident(timer.Incident); ok {
+		b.Step(state, incident.TimerDue{Timer: incident.TimerKind(timer.Kind), Seq: timer.Seq})
 	}
 }
 
-// closeExpired rings the close timers that were due before an event came, and returns the
+// closeExpired fires the close timers that were due before an event came, and returns the
 // other timers. After downtime an alert would otherwise reopen a thread past its window.
 func (b *Batch) closeExpired(timers []store.Timer, received time.Time) (rest []store.Timer) {
-	for _, t := range timers {
-		if incident.TimerKind(t.Kind) == incident.TimerClose && t.Due.Before(received) {
-			b.fireTimer(t)
+	for _, timer := range timers {
+		if incident.TimerKind(timer.Kind) == incident.TimerClose && timer.Due.Before(received) {
+			b.fireTimer(timer)
 		} else {
-			rest = append(rest, t)
+			rest = append(rest, timer)
 		}
 	}
 
 	return rest
 }
 
+// recoverPanic logs a panic and lets the batch go on. It must be deferred.
 func (b *Batch) recoverPanic(kind string) {
-	if r := recover(); r != nil {
-		b.w.Log.Error("an event broke the worker and was dropped", "kind", kind, "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
+	if cause := recover(); cause != nil {
+		b.w.Log.Error("an event broke the worker and was dropped",
+			"kind", kind, "panic", fmt.Sprint(cause), "stack", string(debug.Stack()))
 	}
 }
 
-func (b *Batch) dispatch(ctx context.Context, it store.Item) error {
-	switch it.Kind {
+// dispatch decodes an event, and hands it to the method for its kind.
+func (b *Batch) dispatch(ctx context.Context, event store.Item) error {
+	switch event.Kind {
 	case inbox.Alerts:
-		return inbox.Decode(it.Body, b.takeAlerts)
+		return inbox.Decode(event.Body, b.takeAlerts)
 	case inbox.Notice:
-		return inbox.Decode(it.Body, b.takeNotices)
+		return inbox.Decode(event.Body, b.takeNotices)
 	case inbox.Verdict:
-		return inbox.Decode(it.Body, func(v check.Verdict) { b.takeVerdict(ctx, v) })
+		return inbox.Decode(event.Body, func(verdict check.Verdict) { b.takeVerdict(ctx, verdict) })
 	case inbox.Asked:
-		return inbox.Decode(it.Body, b.takeSenderAnswer)
+		return inbox.Decode(event.Body, b.takeSenderAnswer)
 	case inbox.Resumed:
-		return inbox.Decode(it.Body, func(g routing.Ref) { b.endRetirement(ctx, g) })
+		return inbox.Decode(event.Body, func(group routing.Ref) { b.endRetirement(ctx, group) })
 	case inbox.Overtaken:
-		return inbox.Decode(it.Body, b.scheduleDuplicateSearch)
+		return inbox.Decode(event.Body, b.scheduleDuplicateSearch)
 	case inbox.Refresh:
-		return inbox.Decode(it.Body, func(r outbox.RepostEvent) { b.refreshMessages(ctx, r) })
+		return inbox.Decode(event.Body, func(repost outbox.RepostEvent) { b.refreshMessages(ctx, repost) })
 	case inbox.Repost:
-		return inbox.Decode(it.Body, b.repostMessages)
+		return inbox.Decode(event.Body, b.repostMessages)
 	}
 
-	return b.w.Chat.TakeEvent(ctx, b, it)
+	return b.w.Chat.TakeEvent(ctx, b, event)
 }
 
-// write is the transaction: events out of the inbox, everything that follows in.
+// write is the batch's transaction: it takes the events out of the inbox, and stores all that follows from them.
 func (b *Batch) write(ctx context.Context, tx *store.Tx) error {
 	if err := tx.Take(ctx, b.eventIDs...); err != nil {
 		return err
 	}
 
-	for _, t := range b.firedTimers {
-		if err := tx.DropTimer(ctx, t); err != nil {
+	for _, timer := range b.firedTimers {
+		if err := tx.DropTimer(ctx, timer); err != nil {
 			return err
 		}
 	}
 
-	for _, w := range b.writes {
-		if err := w(ctx, tx); err != nil {
+	for _, write := range b.writes {
+		if err := write(ctx, tx); err != nil {
 			return err
 		}
 	}
 
-	// Roots go out in this order: those that only count alerts come last.
-	slices.SortStableFunc(b.touchedOrder, func(x, y string) int { return rootOrder(b.touched[x].state) - rootOrder(b.touched[y].state) })
+	// Roots go out in the order in which they are written.
+	slices.SortStableFunc(b.touchedOrder, func(x, y string) int {
+		return rootOrder(b.touched[x].state) - rootOrder(b.touched[y].state)
+	})
 	for _, id := range b.touchedOrder {
 		if err := b.saveIncident(ctx, tx, b.touched[id]); err != nil {
 			return fmt.Errorf("incident %s: %w", id, err)
 		}
 	}
 
-	for _, o := range b.ended {
-		if err := tx.SaveOccurrence(ctx, o.Occurrence); err != nil {
+	for _, occurrence := range b.ended {
+		if err := tx.SaveOccurrence(ctx, occurrence.Occurrence); err != nil {
 			return err
 		}
-		if err := tx.SetOccurrenceGroups(ctx, o.Occurrence, o.groups); err != nil {
+		if err := tx.SetOccurrenceGroups(ctx, occurrence.Occurrence, occurrence.groups); err != nil {
 			return err
 		}
 	}
@@ -165,44 +193,63 @@ func (b *Batch) write(ctx context.Context, tx *store.Tx) error {
 	return b.saveAsks(ctx, tx)
 }
 
-func (b *Batch) saveIncident(ctx context.Context, tx *store.Tx, t *touchedIncident) error {
-	body, err := json.Marshal(t.state)
+// saveIncident stores an incident's state, its occurrence and its timeline, and puts its messages into the outbox.
+func (b *Batch) saveIncident(ctx context.Context, tx *store.Tx, touched *touchedIncident) error {
+	state := touched.state
+
+	body, err := json.Marshal(state)
 	if err != nil {
 		return fmt.Errorf("encoding the state: %w", err)
 	}
 
-	err = tx.SaveIncident(ctx, store.Incident{
-		ID: t.state.ID, Cluster: t.state.Cluster, Phase: string(t.state.Phase), Opened: t.state.Opened, Changed: b.Now, Body: body,
-	})
-	if err != nil {
+	row := store.Incident{
+		ID:      state.ID,
+		Cluster: state.Cluster,
+		Phase:   string(state.Phase),
+		Opened:  state.Opened,
+		Changed: b.Now,
+		Body:    body,
+	}
+	if err := tx.SaveIncident(ctx, row); err != nil {
 		return err
 	}
 
-	o := store.Occurrence{Incident: t.state.ID, Number: t.state.Occurrence}
-	o.Started, o.Ended = t.state.Span()
-	if t.state.Diagnosis != nil {
-		o.Class = string(t.state.Diagnosis.Primary().Class)
-	}
-
-	if t.state.Hidden {
+	occurrence := makeOccurrence(state)
+	if state.Hidden {
 		return nil // nobody has seen it
 	}
-	if err := tx.SaveOccurrence(ctx, o); err != nil {
+
+	if err := tx.SaveOccurrence(ctx, occurrence); err != nil {
 		return err
 	}
-	if err := b.saveTimeline(ctx, tx, t); err != nil || b.w.Config().WithoutSlack {
+	if err := b.saveTimeline(ctx, tx, touched); err != nil {
 		return err
 	}
 
-	// The state is kept without its messages if these can't be written: the event must not come back.
-	safely.Do(b.w.Log, "writing the messages of incident "+t.state.ID, func() { err = b.enqueueMessages(ctx, tx, t) })
+	if b.w.Config().WithoutSlack {
+		return nil
+	}
+
+	// If writing the messages panics, the state is kept without them. Otherwise the event would come back for ever.
+	safely.Do(b.w.Log, "writing the messages of incident "+state.ID, func() { err = b.enqueueMessages(ctx, tx, touched) })
 	return err
 }
 
-// announceCommit says and counts what has happened.
+// makeOccurrence returns the row for an incident's current occurrence.
+func makeOccurrence(state incident.State) store.Occurrence {
+	occurrence := store.Occurrence{Incident: state.ID, Number: state.Occurrence}
+	occurrence.Started, occurrence.Ended = state.Span()
+	if state.Diagnosis != nil {
+		occurrence.Class = string(state.Diagnosis.Primary().Class)
+	}
+
+	return occurrence
+}
+
+// announceCommit logs and counts what the batch has done, and tells the parts that go on with it.
 func (b *Batch) announceCommit() {
-	for _, f := range b.afterCommit {
-		f()
+	for _, do := range b.afterCommit {
+		do()
 	}
 
 	for _, id := range b.touchedOrder {
@@ -217,12 +264,12 @@ func (b *Batch) announceCommit() {
 	b.w.Checks.Wake()
 }
 
-// InTransaction has something written with the batch, before the incidents and their messages.
+// InTransaction adds a write to the batch's transaction. It is made before the incidents and their messages are stored.
 func (b *Batch) InTransaction(write func(context.Context, *store.Tx) error) {
 	b.writes = append(b.writes, write)
 }
 
-// AfterCommit has something done once the batch is stored, and not if that fails.
+// AfterCommit adds a function that is called once the batch is stored, and not at all if that fails.
 func (b *Batch) AfterCommit(do func()) {
 	b.afterCommit = append(b.afterCommit, do)
 }
@@ -259,40 +306,41 @@ func (b *Batch) Once(ctx context.Context, id string) bool {
 }
 
 // ReadClosed reads an incident that isn't open any more.
-func (b *Batch) ReadClosed(ctx context.Context, id string) (st incident.State, ok bool) {
+func (b *Batch) ReadClosed(ctx context.Context, id string) (state incident.State, ok bool) {
 	row, ok, err := b.w.Store.Incident(ctx, id)
 	if err == nil && ok {
-		err = json.Unmarshal(row.Body, &st)
+		err = json.Unmarshal(row.Body, &state)
 	}
 
 	if err != nil {
 		b.w.Log.Error("a past incident could not be read", "incident_id", id, "error", err)
 	}
 
-	return st, ok && err == nil
+	return state, ok && err == nil
 }
 
-func rootOrder(st incident.State) int {
-	if st.Gathers() {
+// rootOrder sorts the cards that only count alerts behind all others.
+func rootOrder(state incident.State) int {
+	if state.Gathers() {
 		return 1
 	}
 	return 0
 }
 
-// saveTimeline writes down what the batch did to an incident. What only gathers alerts has
-// no timeline.
-func (b *Batch) saveTimeline(ctx context.Context, tx *store.Tx, t *touchedIncident) error {
-	if t.state.Gathers() {
+// saveTimeline stores what the batch did to an incident. A card that only gathers alerts has no timeline.
+func (b *Batch) saveTimeline(ctx context.Context, tx *store.Tx, touched *touchedIncident) error {
+	if touched.state.Gathers() {
 		return nil
 	}
 
-	for _, e := range t.happened {
-		body, err := json.Marshal(e)
+	for _, entry := range touched.happened {
+		body, err := json.Marshal(entry)
 		if err != nil {
 			return fmt.Errorf("encoding what happened: %w", err)
 		}
 
-		if err := tx.AddHappened(ctx, store.Happened{Incident: t.state.ID, At: e.At, Body: body}); err != nil {
+		row := store.Happened{Incident: touched.state.ID, At: entry.At, Body: body}
+		if err := tx.AddHappened(ctx, row); err != nil {
 			return err
 		}
 	}

@@ -7,30 +7,40 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// A connector without a group is a subject of its own, so that one which has long been down hides neither the next nor a
-// broker's outage. Those that the watcher reports together share a card.
+// A connector without a group is a subject of its own, so that one which has long been down hides neither another
+// connector's failure nor a broker's outage.
+// Those that the watcher reports together share a card.
 
 func isOfConnector(a incident.Alert) bool { return a.Subject.Kind == incident.SubjectConnector }
 
 // askAboutConnectors narrows an incident's request to its connectors, unless a sender's alert wants a full diagnosis.
-func askAboutConnectors(r diagnose.Request, st incident.State) diagnose.Request {
+func askAboutConnectors(request diagnose.Request, state incident.State) diagnose.Request {
 	var names []string
-	for _, a := range st.Alerts {
-		if isOfConnector(a) {
-			names = append(names, a.Subject.Name)
+	for _, alert := range state.Alerts {
+		if isOfConnector(alert) {
+			names = append(names, alert.Subject.Name)
 		}
 	}
 
-	if len(names) > 0 && !r.Trigger.Fires() && r.Target.IsCluster() && !st.Gathers() {
-		r.Trigger = nil
-		r.Connectors = &diagnose.Connectors{Names: names}
+	if len(names) == 0 || state.Gathers() {
+		return request
+	}
+	if request.Trigger.Fires() || !request.Target.IsCluster() {
+		return request
 	}
 
-	return r
+	request.Trigger = nil
+	request.Connectors = &diagnose.Connectors{Names: names}
+
+	return request
 }
 
 // IsFedBy reports whether a card is about a source connector that a group or a topic depends on.
-func IsFedBy(st incident.State, t diagnose.Target) bool {
-	d := st.Diagnosis
-	return d != nil && slices.ContainsFunc(st.Alerts, isOfConnector) && (slices.Contains(d.Blast.Groups, t.Group) || slices.Contains(d.Blast.Topics, t.Topic))
+func IsFedBy(state incident.State, target diagnose.Target) bool {
+	if state.Diagnosis == nil || !slices.ContainsFunc(state.Alerts, isOfConnector) {
+		return false
+	}
+
+	affected := state.Diagnosis.Blast
+	return slices.Contains(affected.Groups, target.Group) || slices.Contains(affected.Topics, target.Topic)
 }

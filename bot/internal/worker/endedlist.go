@@ -12,52 +12,64 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// Slack takes one message a second. Where many wait, people would read for minutes
-// that something fires which is long over. So one message lists all that has ended,
-// ahead of everything else, and the threads follow.
+// Slack takes one message a second. Where many wait, cards would say for minutes that something fires which is long
+// over. So one message lists all incidents that have ended, ahead of everything else, and their threads follow.
 const (
-	// endedListBacklog is how many messages wait when endings begin to be listed.
+	// endedListBacklog is how many messages have to wait before endings are listed.
 	endedListBacklog = 10
-	// endedListDelay is how long a list waits for more.
+	// endedListDelay is how long a list waits for more endings.
 	endedListDelay = 15 * time.Second
-	// endedListNames is how many a list names; it counts the others.
+	// endedListNames is how many incidents a list names; it counts the others.
 	endedListNames = 200
 )
 
-// addToEndedList adds an incident to the channel's list if its own reply will come late.
-func (b *Batch) addToEndedList(ctx context.Context, tx *store.Tx, lane string, st incident.State) error {
+// addToEndedList adds an incident to its channel's list of ended incidents, if its own reply will come late.
+func (b *Batch) addToEndedList(ctx context.Context, tx *store.Tx, lane string, state incident.State) error {
+	const firstRank = -1 // ahead of all that outbox.Rank returns
+
 	waiting, err := tx.Waiting(ctx, outbox.PostLane(lane), b.Now)
 	if err != nil || waiting < endedListBacklog {
 		return err
 	}
 
-	id := "over " + lane
-	var list outbox.Outgoing
-	if body, ok, err := tx.Unsent(ctx, id, store.KindRoot); err != nil {
+	threadID := "over " + lane
+	unsent, isUnsent, err := tx.Unsent(ctx, threadID, store.KindRoot)
+	if err != nil {
 		return err
-	} else if ok {
-		if err := json.Unmarshal(body, &list); err != nil {
+	}
+
+	var list outbox.Outgoing
+	if isUnsent {
+		if err := json.Unmarshal(unsent, &list); err != nil {
 			return fmt.Errorf("reading what is over: %w", err)
 		}
 	}
 
-	list.Over = append(list.Over, b.w.Cards.NameInList(st))
+	list.Over = append(list.Over, b.w.Cards.NameInList(state))
 	list.Message = wordEndedList(list.Over)
 	body, err := outbox.Encode(list)
 	if err != nil {
 		return err
 	}
 
-	const first = -1 // of all ranks
-	if there, err := tx.Merge(ctx, id, store.KindRoot, body, first); err != nil || there {
+	isMerged, err := tx.Merge(ctx, threadID, store.KindRoot, body, firstRank)
+	if err != nil || isMerged {
 		return err
 	}
 
-	if err := tx.SaveThread(ctx, store.Thread{ID: id, Lane: lane}); err != nil {
+	if err := tx.SaveThread(ctx, store.Thread{ID: threadID, Lane: lane}); err != nil {
 		return err
 	}
 
-	_, err = tx.Enqueue(ctx, store.Out{Lane: outbox.PostLane(lane), Thread: id, Kind: store.KindRoot, Body: body, Rank: first, Created: b.Now, Due: b.Now.Add(endedListDelay)})
+	_, err = tx.Enqueue(ctx, store.Out{
+		Lane:    outbox.PostLane(lane),
+		Thread:  threadID,
+		Kind:    store.KindRoot,
+		Body:    body,
+		Rank:    firstRank,
+		Created: b.Now,
+		Due:     b.Now.Add(endedListDelay),
+	})
 	return err
 }
 
@@ -67,7 +79,7 @@ func wordEndedList(names []string) playbooks.Message {
 		title = playbooks.Count(len(names), "incident") + " are over"
 	}
 
-	m := playbooks.Message{
+	message := playbooks.Message{
 		Text:    title + ". First: " + names[0] + ".",
 		Title:   playbooks.Rich{{Text: "🟢 "}, {Text: title, Style: playbooks.Bold}},
 		Summary: playbooks.T("The threads follow: Slack takes one message a second."),
@@ -82,6 +94,6 @@ func wordEndedList(names []string) playbooks.Message {
 		lines = append(lines, playbooks.T(fmt.Sprintf("+%d more", more)))
 	}
 
-	m.Details = []playbooks.Detail{{Lines: lines}}
-	return m
+	message.Details = []playbooks.Detail{{Lines: lines}}
+	return message
 }

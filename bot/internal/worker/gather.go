@@ -12,31 +12,24 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// threadsWithin is the time in which Settings.MaxNewThreads may be opened. Slack
-// takes one message a second and channel: a real alert must not wait behind
-// hundreds.
+// threadsWithin is the time in which Settings.MaxNewThreads may be opened. Slack takes one message a second in each
+// channel, and an alert that matters must not wait behind hundreds of others.
 const threadsWithin = 10 * time.Minute
 
-// RetakeUnknownClusters hands over again what fires in clusters that were unknown before the
-// restart: somebody has configured them since.
+// RetakeUnknownClusters puts firing alerts into the inbox again if their cluster was unknown before the restart, and
+// has been configured since.
 func (w *Worker) RetakeUnknownClusters(ctx context.Context) error {
-	for _, st := range w.index.All() {
-		var d alertmanager.Delivery
-		for _, a := range st.Alerts {
-			again := alertmanager.Alert{
-				Fingerprint: a.Fingerprint, Firing: true, Labels: a.Labels, StartsAt: a.StartsAt,
-				Annotations: map[string]string{"summary": a.Summary, "runbook_url": a.RunbookURL}, GeneratorURL: a.SourceURL,
-			}
-
-			if st.Kind == incident.KindUnknownCluster && a.Firing && a.Labels != nil && w.Config().Knows(w.Config().Mapping.Map(again).Cluster) {
-				d.Alerts = append(d.Alerts, again)
-			}
-		}
-
-		if len(d.Alerts) == 0 {
+	for _, state := range w.index.All() {
+		if state.Kind != incident.KindUnknownCluster {
 			continue
 		}
-		if err := w.Inbox.Append(ctx, inbox.Alerts, d); err != nil {
+
+		alerts := w.listAlertsToRetake(state)
+		if len(alerts) == 0 {
+			continue
+		}
+
+		if err := w.Inbox.Append(ctx, inbox.Alerts, alertmanager.Delivery{Alerts: alerts}); err != nil {
 			return fmt.Errorf("taking alerts up again: %w", err)
 		}
 	}
@@ -44,69 +37,100 @@ func (w *Worker) RetakeUnknownClusters(ctx context.Context) error {
 	return nil
 }
 
-// makeRoomForThread reports whether an alert may open a thread of its own. A quarter of the threads
-// is kept for the worst alerts, which may come last. What has been over for longest makes
-// room.
-func (b *Batch) makeRoomForThread(groups []*placement, in incident.Alert) bool {
-	most := b.w.Config().MaxNewThreads
-	if in.Rank() < incident.WorstRank && !in.IsOwn() {
-		most -= most / 4
+// listAlertsToRetake returns an incident's firing alerts whose cluster is known now, as Alertmanager would send them.
+func (w *Worker) listAlertsToRetake(state incident.State) (alerts []alertmanager.Alert) {
+	for _, kept := range state.Alerts {
+		if !kept.Firing || kept.Labels == nil {
+			continue
+		}
+
+		alert := alertmanager.Alert{
+			Fingerprint:  kept.Fingerprint,
+			Firing:       true,
+			Labels:       kept.Labels,
+			StartsAt:     kept.StartsAt,
+			Annotations:  map[string]string{"summary": kept.Summary, "runbook_url": kept.RunbookURL},
+			GeneratorURL: kept.SourceURL,
+		}
+
+		cluster := w.Config().Mapping.Map(alert).Cluster
+		if w.Config().Knows(cluster) {
+			alerts = append(alerts, alert)
+		}
 	}
 
-	fresh := 0
-	for _, g := range groups {
-		if g.isNew && !g.state.Gathers() {
-			fresh++
+	return alerts
+}
+
+// makeRoomForThread reports whether an alert may open a thread of its own. If too many incidents are open, it closes
+// the one that has been over for longest.
+func (b *Batch) makeRoomForThread(placements []*placement, alert incident.Alert) bool {
+	// A quarter of the new threads is kept for critical alerts and the bot's own, which may come last.
+	maxNew := b.w.Config().MaxNewThreads
+	if alert.Rank() < incident.WorstRank && !alert.IsOwn() {
+		maxNew -= maxNew / 4
+	}
+
+	// The incidents that this delivery opens aren't in the index yet.
+	opening := 0
+	for _, target := range placements {
+		if target.isNew && !target.state.Gathers() {
+			opening++
 		}
 	}
 
 	open, young := b.w.index.Threads(b.Now.Add(-threadsWithin))
-	if young+fresh >= most {
+	if young+opening >= maxNew {
 		return false
 	}
-
-	if open+fresh < b.w.Config().MaxOpenIncidents {
+	if open+opening < b.w.Config().MaxOpenIncidents {
 		return true
 	}
 
-	old, ok := b.w.index.Ended()
-	if ok {
-		b.Step(old, incident.TimerDue{Timer: incident.TimerClose, Seq: old.Timers.Close})
+	ended, found := b.w.index.Ended()
+	if !found {
+		return false
 	}
 
-	return ok
+	b.Step(ended, incident.TimerDue{Timer: incident.TimerClose, Seq: ended.Timers.Close})
+	return true
 }
 
-// gather puts an alert into the one thread of its channel that counts those
-// without a thread of their own.
-func (b *Batch) gather(groups []*placement, kind incident.Kind, cluster string, in incident.Alert) []*placement {
-	channel := b.w.Config().ChannelFor(cluster, in)
-	why := incident.WhyNoThread
+// gather puts an alert that gets no thread of its own onto the card that counts such alerts. Each channel has one card
+// of each kind.
+func (b *Batch) gather(placements []*placement, kind incident.Kind, cluster string, alert incident.Alert) []*placement {
+	channel := b.w.Config().ChannelFor(cluster, alert)
+
+	var why incident.Reason
 	switch kind {
 	case incident.KindUnknownCluster:
 		why = incident.WhyUnknown
 	case incident.KindEarlier:
 		why = incident.WhyEarlier
 	default:
+		why = incident.WhyNoThread
 	}
 
-	// Only a card reads these any more.
-	in.Cluster, in.Name, in.Severity, in.Topic = playbooks.Clean(cluster, card.MaxName), playbooks.Clean(in.Name, card.MaxName), playbooks.Clean(in.Severity, card.MaxName), ""
+	// From here on these fields are only shown on the card, so they are cut to fit it.
+	alert.Cluster = playbooks.Clean(cluster, card.MaxName)
+	alert.Name = playbooks.Clean(alert.Name, card.MaxName)
+	alert.Severity = playbooks.Clean(alert.Severity, card.MaxName)
+	alert.Topic = ""
 	if kind == incident.KindUnknownCluster {
-		in.Subject.Name = playbooks.Clean(in.Subject.Name, card.MaxName)
+		alert.Subject.Name = playbooks.Clean(alert.Subject.Name, card.MaxName)
 	}
 
-	for _, g := range groups {
-		if g.state.Kind == kind && g.state.Subjects[0].Name == channel {
-			g.placed = append(g.placed, incident.Placed{Alert: in, Why: why})
-			return groups
+	for _, target := range placements {
+		if target.state.Kind == kind && target.state.Subjects[0].Name == channel {
+			target.placed = append(target.placed, incident.Placed{Alert: alert, Why: why})
+			return placements
 		}
 	}
 
-	st, there := b.w.index.Gathering(channel, kind, b.Now)
-	if !there {
-		st = incident.NewGathering(b.w.NewID(), channel, kind)
+	state, exists := b.w.index.Gathering(channel, kind, b.Now)
+	if !exists {
+		state = incident.NewGathering(b.w.NewID(), channel, kind)
 	}
 
-	return addPlacement(groups, st, in, why, !there)
+	return addPlacement(placements, state, alert, why, !exists)
 }

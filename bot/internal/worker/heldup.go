@@ -18,70 +18,101 @@ import (
 
 // tellHeldUpOwners tells the owners of the groups that an outage of brokers holds up, once, and again at its end. It
 // mentions nobody: they can't fix it, and whoever can has the card.
-func (b *Batch) tellHeldUpOwners(ctx context.Context, st incident.State, groups []string) {
+func (b *Batch) tellHeldUpOwners(ctx context.Context, state incident.State, groups []string) {
 	cfg := b.w.Config()
-	if len(st.ToldChannels) > 0 && !st.IsAiling() {
-		for _, channel := range st.ToldChannels {
-			b.PostToChannel(channel, b.describeForOthers(ctx, st, channel, "The outage that held up your groups is over",
-				"I go on watching them. One that doesn't resume is an incident of its own."))
+
+	if len(state.ToldChannels) > 0 && !state.IsAiling() {
+		for _, channel := range state.ToldChannels {
+			message := b.describeForOthers(ctx, state, channel, "The outage that held up your groups is over",
+				"I go on watching them. One that doesn't resume is an incident of its own.")
+			b.PostToChannel(channel, message)
 		}
-		b.Step(st, incident.OthersTold{})
+		b.Step(state, incident.OthersTold{})
 	}
 
-	if len(groups) == 0 || !st.IsAiling() || st.Hidden || st.Lead.Kind == incident.SubjectGroup || st.Diagnosis == nil || b.w.Cards.ReadUrgency(st) != diagnose.ActNow {
-		return
-	}
-	if f := st.Diagnosis.Primary(); !f.Class.Is(diagnose.CutsOffClients) || f.Class == diagnose.KafkaUnreachable { // perhaps only the bot is cut off
+	if len(groups) == 0 || !b.isBrokerOutage(state) {
 		return
 	}
 
-	byChannel := map[string][]string{}
+	groupsByChannel := map[string][]string{}
 	for _, name := range groups {
-		sub := routing.Ref{Group: name}.Subject()
-		channel := cfg.FindOwner(st.Cluster, sub).Channel
-		if channel != cfg.ChannelOf(st) && !slices.Contains(st.ToldChannels, channel) {
-			byChannel[channel] = append(byChannel[channel], playbooks.Clean(name, card.MaxName))
+		subject := routing.Ref{Group: name}.Subject()
+		channel := cfg.FindOwner(state.Cluster, subject).Channel
+
+		isTold := channel == cfg.ChannelOf(state) || slices.Contains(state.ToldChannels, channel)
+		if !isTold {
+			groupsByChannel[channel] = append(groupsByChannel[channel], playbooks.Clean(name, card.MaxName))
 		}
 	}
 
-	channels := slices.Sorted(maps.Keys(byChannel))
+	channels := slices.Sorted(maps.Keys(groupsByChannel))
 	for _, channel := range channels {
-		names := byChannel[channel]
-		title := "An outage of the brokers holds up " + say.Fitting(len(names), "group ", "groups ") + say.Some(names, len(names))
-		b.PostToChannel(channel, b.describeForOthers(ctx, st, channel, title,
-			"A partition's leader or the group's coordinator is offline, so restarting the consumers won't help. I will say here when it is over."))
+		names := groupsByChannel[channel]
+		title := "An outage of the brokers holds up " +
+			say.Fitting(len(names), "group ", "groups ") + say.Some(names, len(names))
+		message := b.describeForOthers(ctx, state, channel, title,
+			"A partition's leader or the group's coordinator is offline, so restarting the consumers won't help. I will say here when it is over.")
+		b.PostToChannel(channel, message)
 	}
 
 	if len(channels) > 0 {
-		b.Step(st, incident.OthersTold{Channels: slices.Concat(st.ToldChannels, channels)})
+		b.Step(state, incident.OthersTold{Channels: slices.Concat(state.ToldChannels, channels)})
 	}
 }
 
-func (b *Batch) describeForOthers(ctx context.Context, st incident.State, channel, title, text string) playbooks.Message {
-	m := playbooks.Message{Text: title + ". " + text, Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}, Summary: playbooks.T(text)}
-	if b.w.Config().IsSpokenOf(st, channel) {
-		headline := playbooks.Span{Text: playbooks.Root(b.w.Cards.View(st)).Headline().String(), URL: b.LinkTo(ctx, st.ID)}
-		m.Subject = playbooks.Rich{headline}
-		if team := st.Owner().Team; team != "" {
-			m.Subject = append(m.Subject, playbooks.Span{Text: " · team " + team})
+// isBrokerOutage reports whether an incident's card shows an urgent outage of brokers that cuts clients off.
+func (b *Batch) isBrokerOutage(state incident.State) bool {
+	switch {
+	case !state.IsAiling() || state.Hidden:
+		return false
+	case state.Lead.Kind == incident.SubjectGroup || state.Diagnosis == nil:
+		return false
+	case b.w.Cards.ReadUrgency(state) != diagnose.ActNow:
+		return false
+	}
+
+	// Where Kafka is unreachable, perhaps only the bot is cut off.
+	class := state.Diagnosis.Primary().Class
+	return class.Is(diagnose.CutsOffClients) && class != diagnose.KafkaUnreachable
+}
+
+// describeForOthers words a notice of an incident for another channel. It links the incident if that channel may hear
+// of it.
+func (b *Batch) describeForOthers(
+	ctx context.Context, state incident.State, channel, title, text string,
+) playbooks.Message {
+	message := playbooks.Message{
+		Text:    title + ". " + text,
+		Title:   playbooks.Rich{{Text: title, Style: playbooks.Bold}},
+		Summary: playbooks.T(text),
+	}
+
+	if b.w.Config().IsSpokenOf(state, channel) {
+		root := playbooks.Root(b.w.Cards.View(state))
+		message.Subject = playbooks.Rich{{Text: root.Headline().String(), URL: b.LinkTo(ctx, state.ID)}}
+		if team := state.Owner().Team; team != "" {
+			message.Subject = append(message.Subject, playbooks.Span{Text: " · team " + team})
 		}
 	}
 
-	return b.w.Cards.AddCluster(m, st.Cluster)
+	return b.w.Cards.AddCluster(message, state.Cluster)
 }
 
 // PostToChannel posts a message that belongs to no thread.
-func (b *Batch) PostToChannel(channel string, m playbooks.Message) {
+func (b *Batch) PostToChannel(channel string, message playbooks.Message) {
 	if b.w.Config().WithoutSlack {
 		return
 	}
 
-	th := store.Thread{ID: "notice " + b.w.NewID(), Lane: channel}
+	thread := store.Thread{ID: "notice " + b.w.NewID(), Lane: channel}
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
-		body, err := outbox.Encode(outbox.Outgoing{Message: m})
+		body, err := outbox.Encode(outbox.Outgoing{Message: message})
 		if err != nil {
 			return err
 		}
-		return errors.Join(tx.SaveThread(ctx, th), b.enqueue(ctx, tx, th, store.KindRoot, body, 1))
+
+		saveErr := tx.SaveThread(ctx, thread)
+		enqueueErr := b.enqueue(ctx, tx, thread, store.KindRoot, body, 1)
+		return errors.Join(saveErr, enqueueErr)
 	})
 }

@@ -12,43 +12,68 @@ import (
 // theConfiguration stands where a card names who closed it.
 const theConfiguration = "the configuration"
 
-// followIgnoreRules closes the card of a group or topic that the configuration has come to ignore, and opens it again when
-// that rule has gone. A user's own alert keeps its card, as it would get a new one.
-func (b *Batch) followIgnoreRules(t *touchedIncident) {
-	isAlerted := slices.ContainsFunc(t.state.Alerts, func(a incident.Alert) bool { return a.Firing && !a.IsOwn() })
-	switch d := t.state.Dismissal; {
-	case inspect.HasEnded(t.state), t.state.Hidden:
-	case t.state.Kind == incident.KindRest:
-		b.takeIgnoredOffOverflow(t)
-	case d != nil && d.ByRule:
-		if isAlerted || !b.w.Overrides.IsIgnoredByRule(b.w.Config().RefOfDismissal(t.state)) {
-			b.Step(t.state, incident.Unmuted{By: say.Upper(theConfiguration)})
+// followIgnoreRules closes the card of a group or topic that the configuration has come to ignore, and opens it again
+// when that rule has gone. A user's own alert keeps its card open, as it would only get a new one.
+func (b *Batch) followIgnoreRules(touched *touchedIncident) {
+	state := touched.state
+	hasUsersAlert := slices.ContainsFunc(state.Alerts, func(alert incident.Alert) bool {
+		return alert.Firing && !alert.IsOwn()
+	})
+
+	switch {
+	case inspect.HasEnded(state), state.Hidden: // there is no open card
+	case state.Kind == incident.KindRest:
+		b.takeIgnoredOffOverflow(touched)
+	case state.Dismissal != nil && state.Dismissal.ByRule:
+		dismissed := b.w.Config().RefOfDismissal(state)
+		if hasUsersAlert || !b.w.Overrides.IsIgnoredByRule(dismissed) {
+			b.Step(state, incident.Unmuted{By: say.Upper(theConfiguration)})
 		}
-	case d == nil && !isAlerted && !t.state.LeadStanding().BrokersDown:
-		for _, g := range slices.Concat(b.w.Config().ListGroups(t.state), b.w.Config().ListTopics(t.state)) {
-			closure := incident.Dismissal{Reason: incident.AsIgnored, By: theConfiguration, ByRule: true, Group: g.Group, Topic: g.Topic, Until: b.Now.AddDate(100, 0, 0)}
-			switch {
-			case !b.w.Overrides.IsIgnoredByRule(g):
-			case g.Topic != "":
-				b.dismissTopic(t.state, closure)
-			default:
-				b.Step(t.state, incident.Dismissed{Dismissal: closure})
-			}
+	case state.Dismissal == nil && !hasUsersAlert && !state.LeadStanding().BrokersDown:
+		b.dismissIgnored(touched)
+	}
+}
+
+// dismissIgnored dismisses each of a card's groups and topics that the configuration ignores.
+func (b *Batch) dismissIgnored(touched *touchedIncident) {
+	groups := b.w.Config().ListGroups(touched.state)
+	topics := b.w.Config().ListTopics(touched.state)
+
+	for _, ref := range slices.Concat(groups, topics) {
+		if !b.w.Overrides.IsIgnoredByRule(ref) {
+			continue
+		}
+
+		dismissal := incident.Dismissal{
+			Reason: incident.AsIgnored,
+			By:     theConfiguration,
+			ByRule: true,
+			Group:  ref.Group,
+			Topic:  ref.Topic,
+			Until:  b.Now.AddDate(100, 0, 0), // for as long as the rule is there
+		}
+
+		if ref.Topic != "" {
+			b.dismissTopic(touched.state, dismissal)
+		} else {
+			b.Step(touched.state, incident.Dismissed{Dismissal: dismissal})
 		}
 	}
 }
 
-// takeIgnoredOffOverflow does the same for the watcher's reports on the card for alerts without a thread.
-func (b *Batch) takeIgnoredOffOverflow(t *touchedIncident) {
-	for _, a := range t.state.Alerts {
-		ref := routing.Ref{Cluster: b.w.Config().NameCluster(a.Cluster), Group: a.Subject.Name}
-		if a.Subject.Kind == incident.SubjectTopic {
+// takeIgnoredOffOverflow takes the watcher's reports on ignored groups and topics off the card for alerts without a
+// thread.
+func (b *Batch) takeIgnoredOffOverflow(touched *touchedIncident) {
+	for _, alert := range touched.state.Alerts {
+		ref := routing.Ref{Cluster: b.w.Config().NameCluster(alert.Cluster), Group: alert.Subject.Name}
+		if alert.Subject.Kind == incident.SubjectTopic {
 			ref.Group = ""
-			ref.Topic = a.Subject.Name
+			ref.Topic = alert.Subject.Name
 		}
 
-		if a.Firing && a.IsOwn() && !a.Subject.Wide() && b.w.Overrides.IsIgnoredByRule(ref) {
-			b.Step(t.state, incident.TakenOff{Cluster: a.Cluster, Subject: a.Subject})
+		isWatchersReport := alert.Firing && alert.IsOwn()
+		if isWatchersReport && !alert.Subject.Wide() && b.w.Overrides.IsIgnoredByRule(ref) {
+			b.Step(touched.state, incident.TakenOff{Cluster: alert.Cluster, Subject: alert.Subject})
 		}
 	}
 }

@@ -12,226 +12,258 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// reply is a line for the thread.
+// reply is a message for an incident's thread.
 type reply struct {
-	message   playbooks.Message
+	message playbooks.Message
+	// broadcast also shows it in the channel.
 	broadcast bool
-	// late: only if the root was posted already.
+	// needsPostedRoot drops it while the root isn't posted, since the root will say the same.
 	needsPostedRoot bool
-	// over: the incident has ended.
-	isEnding bool
-	// isHandover: it has a new owner.
+	// isEnding says that the incident has ended, and isHandover that it has a new owner.
+	isEnding   bool
 	isHandover bool
 }
 
-// enqueueMessages puts an incident's messages into the outbox. A root that was not
-// sent yet is changed instead of edited.
-func (b *Batch) enqueueMessages(ctx context.Context, tx *store.Tx, t *touchedIncident) error {
-	if t.isAbsorbed {
-		return tx.Forget(ctx, t.state.ID)
+// enqueueMessages puts an incident's card, replies and details into the outbox.
+func (b *Batch) enqueueMessages(ctx context.Context, tx *store.Tx, touched *touchedIncident) error {
+	state := touched.state
+	if touched.isAbsorbed {
+		return tx.Forget(ctx, state.ID)
 	}
 
-	if t.needsRoot {
-		if err := tx.SaveThread(ctx, store.Thread{ID: t.state.ID, Lane: b.w.Config().ChannelOf(t.state)}); err != nil {
+	if touched.needsRoot {
+		thread := store.Thread{ID: state.ID, Lane: b.w.Config().ChannelOf(state)}
+		if err := tx.SaveThread(ctx, thread); err != nil {
 			return err
 		}
 	}
 
-	th, ok, err := tx.Thread(ctx, t.state.ID)
-	if err != nil || !ok {
+	thread, hasThread, err := tx.Thread(ctx, state.ID)
+	if err != nil || !hasThread {
 		return err
 	}
 
-	if t.isMoved {
-		if th, err = b.handOverThread(ctx, tx, t, th); err != nil {
+	if touched.isMoved {
+		thread, err = b.handOverThread(ctx, tx, touched, thread)
+		if err != nil {
 			return err
 		}
 	}
 
-	waiting, err := b.enqueueCard(ctx, tx, t, th)
+	isRootWaiting, err := b.enqueueCard(ctx, tx, touched, thread)
 	if err != nil {
 		return err
 	}
 
-	for _, s := range t.replies {
-		if (s.needsPostedRoot && waiting) || s.message.Text == "" {
+	for _, reply := range touched.replies {
+		repeatsRoot := reply.needsPostedRoot && isRootWaiting
+		if repeatsRoot || reply.message.Text == "" {
 			continue
 		}
 
-		body, err := outbox.Encode(outbox.Outgoing{Message: s.message, Broadcast: s.broadcast})
+		body, err := outbox.Encode(outbox.Outgoing{Message: reply.message, Broadcast: reply.broadcast})
 		if err != nil {
 			return err
 		}
-
-		if err := b.enqueue(ctx, tx, th, store.KindReply, body, outbox.Rank(t.state)); err != nil {
+		if err := b.enqueue(ctx, tx, thread, store.KindReply, body, outbox.Rank(state)); err != nil {
 			return err
 		}
 
-		if s.isEnding {
-			if err := b.addToEndedList(ctx, tx, th.Lane, t.state); err != nil {
+		if reply.isEnding {
+			if err := b.addToEndedList(ctx, tx, thread.Lane, state); err != nil {
 				return err
 			}
 		}
 	}
 
-	if t.needsDetails {
-		return b.enqueueDetails(ctx, tx, t, th)
+	if touched.needsDetails {
+		return b.enqueueDetails(ctx, tx, touched, thread)
 	}
 
 	return nil
 }
 
-// enqueueCard shows the state in the root; waiting is true when the root was not
-// attempted yet.
-func (b *Batch) enqueueCard(ctx context.Context, tx *store.Tx, t *touchedIncident, th store.Thread) (waiting bool, err error) {
-	fresh := t.needsRoot || (t.needsRepost && th.RootTS == "") // a repost may be asked for twice
-	if !fresh && !t.needsEdit && th.RootTS != "" {
-		return false, nil // it is posted, and nothing in it has changed
+// enqueueCard shows an incident's state in the root of its thread: as a new root, in place of a root that still waits,
+// or as an edit. isRootWaiting says that no attempt was made yet to post the root.
+func (b *Batch) enqueueCard(
+	ctx context.Context, tx *store.Tx, touched *touchedIncident, thread store.Thread,
+) (isRootWaiting bool, err error) {
+	state := touched.state
+	isPosted := thread.RootTS != ""
+
+	needsRoot := touched.needsRoot || (touched.needsRepost && !isPosted) // a repost may be asked for twice
+	if isPosted && !needsRoot && !touched.needsEdit {
+		return false, nil
 	}
 
-	card := b.w.Outbox.RenderCard(t.state)
-	card.Received = t.state.Opened
+	card := b.w.Outbox.RenderCard(state)
+	card.Received = state.Opened
 	body, err := outbox.Encode(card)
 	if err != nil {
 		return false, err
 	}
 
-	if th.RootTS == "" {
-		there, err := tx.Merge(ctx, t.state.ID, store.KindRoot, body, outbox.Rank(t.state))
+	if !isPosted {
+		isMerged, err := tx.Merge(ctx, state.ID, store.KindRoot, body, outbox.Rank(state))
 		if err != nil {
 			return false, err
 		}
-
-		if there {
-			return true, tx.Hasten(ctx, t.state.ID, b.rootDue(t, th))
+		if isMerged {
+			return true, tx.Hasten(ctx, state.ID, b.rootDue(touched, thread))
 		}
 	}
 
-	if fresh {
-		under, err := tx.Has(ctx, t.state.ID, store.KindRoot)
+	if needsRoot {
+		isUnderWay, err := tx.Has(ctx, state.ID, store.KindRoot)
 		if err != nil {
 			return false, err
 		}
-
-		if !under {
-			return true, b.enqueueRoot(ctx, tx, t, th, body)
+		if !isUnderWay {
+			return true, b.enqueueRoot(ctx, tx, touched, thread, body)
 		}
 	}
 
-	if !t.needsEdit {
+	if !touched.needsEdit {
 		return false, nil
 	}
 
-	return false, b.mergeOrEnqueue(ctx, tx, th, store.KindEdit, body, outbox.Rank(t.state))
+	return false, b.mergeOrEnqueue(ctx, tx, thread, store.KindEdit, body, outbox.Rank(state))
 }
 
-func (b *Batch) enqueueRoot(ctx context.Context, tx *store.Tx, t *touchedIncident, th store.Thread, body []byte) error {
+func (b *Batch) enqueueRoot(
+	ctx context.Context, tx *store.Tx, touched *touchedIncident, thread store.Thread, body []byte,
+) error {
 	// An edit that has waited for a root would put an older state over this one.
-	if err := tx.DropKind(ctx, th.ID, store.KindEdit); err != nil {
+	if err := tx.DropKind(ctx, thread.ID, store.KindEdit); err != nil {
 		return err
 	}
 
 	_, err := tx.Enqueue(ctx, store.Out{
-		Lane: outbox.PostLane(th.Lane), Thread: th.ID, Kind: store.KindRoot, Body: body, Rank: outbox.Rank(t.state), Created: b.Now, Due: b.rootDue(t, th),
+		Lane:    outbox.PostLane(thread.Lane),
+		Thread:  thread.ID,
+		Kind:    store.KindRoot,
+		Body:    body,
+		Rank:    outbox.Rank(touched.state),
+		Created: b.Now,
+		Due:     b.rootDue(touched, thread),
 	})
-
 	return err
 }
 
-// rootDue: a root waits for the first verdict, but not for long.
-func (b *Batch) rootDue(t *touchedIncident, th store.Thread) time.Time {
-	if t.needsRepost && th.Roots == 0 {
-		return t.state.Opened // nobody has seen it yet, so it is late by all that time
-	}
-	if t.needsRepost || t.state.Diagnosis != nil || t.state.Trouble != "" || t.state.Phase != incident.Firing || t.state.Kind == incident.KindTest {
+// rootDue returns when a root is to be posted. It waits for the first verdict, but not for long.
+func (b *Batch) rootDue(touched *touchedIncident, thread store.Thread) time.Time {
+	state := touched.state
+	cfg := b.w.Config()
+
+	hasVerdict := state.Diagnosis != nil || state.Trouble != ""
+	expectsVerdict := state.Phase == incident.Firing && state.Kind != incident.KindTest
+	isUsersAlert := func(alert incident.Alert) bool { return !alert.IsOwn() }
+
+	switch {
+	case touched.needsRepost && thread.Roots == 0:
+		return state.Opened // nobody has seen it yet, so it is late by all that time
+	case touched.needsRepost || hasVerdict || !expectsVerdict:
 		return b.Now
+	case !state.Gathers() && !slices.ContainsFunc(state.Alerts, isUsersAlert):
+		// The bot's own alert says nothing that its verdict won't, and may belong on another card.
+		return state.Opened.Add(max(cfg.FirstVerdict, cfg.LookTimeout+check.OthersBudget))
+	default:
+		return state.Opened.Add(cfg.FirstVerdict)
 	}
-
-	if !t.state.Gathers() && !slices.ContainsFunc(t.state.Alerts, func(a incident.Alert) bool { return !a.IsOwn() }) {
-		// Such an alert says nothing that its verdict won't, and may belong on another card.
-		return t.state.Opened.Add(max(b.w.Config().FirstVerdict, b.w.Config().LookTimeout+check.OthersBudget))
-	}
-
-	return t.state.Opened.Add(b.w.Config().FirstVerdict)
 }
 
-// enqueueDetails posts the evidence once and edits it from then on: a line nobody
-// asked for must not notify everybody in the thread.
-func (b *Batch) enqueueDetails(ctx context.Context, tx *store.Tx, t *touchedIncident, th store.Thread) error {
-	m := b.w.Cards.Details(t.state)
-	if m.Text == "" {
+// enqueueDetails posts the reply with the evidence once, and edits it from then on: a reply that nobody asked for must
+// not notify everybody in the thread.
+func (b *Batch) enqueueDetails(ctx context.Context, tx *store.Tx, touched *touchedIncident, thread store.Thread) error {
+	message := b.w.Cards.Details(touched.state)
+	if message.Text == "" {
 		return nil // it would only repeat the card
 	}
 
-	body, err := outbox.Encode(outbox.Outgoing{Message: m})
+	body, err := outbox.Encode(outbox.Outgoing{Message: message})
 	if err != nil {
 		return err
 	}
 
-	if th.DetailsTS == "" {
-		there, err := tx.Merge(ctx, t.state.ID, store.KindDetails, body, outbox.Rank(t.state))
-		if err != nil || there {
+	if thread.DetailsTS == "" {
+		isMerged, err := tx.Merge(ctx, touched.state.ID, store.KindDetails, body, outbox.Rank(touched.state))
+		if err != nil || isMerged {
 			return err
 		}
 
-		under, err := tx.Has(ctx, t.state.ID, store.KindDetails)
+		isUnderWay, err := tx.Has(ctx, touched.state.ID, store.KindDetails)
 		if err != nil {
 			return err
 		}
 
-		if !under {
-			return b.enqueue(ctx, tx, th, store.KindDetails, body, outbox.Rank(t.state))
+		if !isUnderWay {
+			return b.enqueue(ctx, tx, thread, store.KindDetails, body, outbox.Rank(touched.state))
 		}
 	}
 
-	return b.mergeOrEnqueue(ctx, tx, th, store.KindEditDetails, body, outbox.RankLast)
+	return b.mergeOrEnqueue(ctx, tx, thread, store.KindEditDetails, body, outbox.RankLast)
 }
 
-// mergeOrEnqueue changes the row of this kind that waits, or puts a new one.
-func (b *Batch) mergeOrEnqueue(ctx context.Context, tx *store.Tx, th store.Thread, kind string, body []byte, rank int) error {
-	there, err := tx.Merge(ctx, th.ID, kind, body, rank)
-	if err != nil || there {
+// mergeOrEnqueue replaces a thread's waiting message of this kind, or adds one if there is none.
+func (b *Batch) mergeOrEnqueue(
+	ctx context.Context, tx *store.Tx, thread store.Thread, kind string, body []byte, rank int,
+) error {
+	isMerged, err := tx.Merge(ctx, thread.ID, kind, body, rank)
+	if err != nil || isMerged {
 		return err
 	}
-	return b.enqueue(ctx, tx, th, kind, body, rank)
+	return b.enqueue(ctx, tx, thread, kind, body, rank)
 }
 
-func (b *Batch) enqueue(ctx context.Context, tx *store.Tx, th store.Thread, kind string, body []byte, rank int) error {
+// enqueue adds a message to the outbox that is due at once.
+func (b *Batch) enqueue(ctx context.Context, tx *store.Tx, thread store.Thread, kind string, body []byte, rank int) error {
 	_, err := tx.Enqueue(ctx, store.Out{
-		Lane: outbox.KindLane(kind, th.Lane), Thread: th.ID, Kind: kind, Body: body, Rank: rank, Created: b.Now, Due: b.Now,
+		Lane:    outbox.KindLane(kind, thread.Lane),
+		Thread:  thread.ID,
+		Kind:    kind,
+		Body:    body,
+		Rank:    rank,
+		Created: b.Now,
+		Due:     b.Now,
 	})
 	return err
 }
 
-// wordReply words what an incident says in its thread: one short line each.
-func (w *Worker) wordReply(st incident.State, f incident.Say) reply {
+// wordReply writes the short reply that an incident's step asks for.
+func (w *Worker) wordReply(state incident.State, effect incident.Say) reply {
+	message := w.Cards.Reply(state, effect)
+
 	return reply{
-		message: w.Cards.AddCluster(w.Cards.Reply(st, f), st.Cluster), broadcast: f.Broadcast, needsPostedRoot: f.Late,
-		isEnding: f.Line == incident.LineResolved, isHandover: f.Line == incident.LineReassigned,
+		message:         w.Cards.AddCluster(message, state.Cluster),
+		broadcast:       effect.Broadcast,
+		needsPostedRoot: effect.Late,
+		isEnding:        effect.Line == incident.LineResolved,
+		isHandover:      effect.Line == incident.LineReassigned,
 	}
 }
 
-// LinkTo leads to an incident's thread, "" where there is none.
+// LinkTo returns the link to an incident's thread, "" where there is none.
 func (b *Batch) LinkTo(ctx context.Context, id string) string {
-	th, ok, err := b.w.Store.Thread(ctx, id)
+	thread, ok, err := b.w.Store.Thread(ctx, id)
 	if err != nil || !ok {
 		return ""
 	}
-	return b.w.Workspace.Permalink(th.Channel, th.RootTS)
+	return b.w.Workspace.Permalink(thread.Channel, thread.RootTS)
 }
 
-func (b *Batch) scheduleDuplicateSearch(o outbox.Overtaken) {
+// scheduleDuplicateSearch has the outbox look for copies of a message that was under way while another replica took over.
+func (b *Batch) scheduleDuplicateSearch(overtaken outbox.Overtaken) {
 	now := b.Now
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
-		return outbox.ScheduleDuplicateSearch(ctx, tx, o.Thread, o.Search, now)
+		return outbox.ScheduleDuplicateSearch(ctx, tx, overtaken.Thread, overtaken.Search, now)
 	})
 }
 
-// refreshMessages writes an incident's messages again, as they should be.
-func (b *Batch) refreshMessages(ctx context.Context, r outbox.RepostEvent) {
-	st, ok := b.Incident(r.Incident)
+// refreshMessages edits an incident's card and details, so that they show its state again.
+func (b *Batch) refreshMessages(ctx context.Context, event outbox.RepostEvent) {
+	state, ok := b.Incident(event.Incident)
 	if !ok { // it is closed
-		st, ok = b.ReadClosed(ctx, r.Incident)
+		state, ok = b.ReadClosed(ctx, event.Incident)
 	}
 
 	if !ok {
@@ -240,26 +272,30 @@ func (b *Batch) refreshMessages(ctx context.Context, r outbox.RepostEvent) {
 
 	b.w.Outbox.ForgetShown()
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
-		th, ok, err := tx.Thread(ctx, st.ID)
-		if err != nil || !ok || th.RootTS == "" {
+		thread, ok, err := tx.Thread(ctx, state.ID)
+		if err != nil || !ok || thread.RootTS == "" {
 			return err
 		}
 
-		root, err := outbox.Encode(b.w.Outbox.RenderCard(st))
+		root, err := outbox.Encode(b.w.Outbox.RenderCard(state))
 		if err != nil {
 			return err
 		}
 
-		if err := b.mergeOrEnqueue(ctx, tx, th, store.KindEdit, root, outbox.RankLast); err != nil || th.DetailsTS == "" {
+		if err := b.mergeOrEnqueue(ctx, tx, thread, store.KindEdit, root, outbox.RankLast); err != nil {
 			return err
 		}
 
-		details, err := outbox.Encode(outbox.Outgoing{Message: b.w.Cards.Details(st)})
+		if thread.DetailsTS == "" {
+			return nil
+		}
+
+		details, err := outbox.Encode(outbox.Outgoing{Message: b.w.Cards.Details(state)})
 		if err != nil {
 			return err
 		}
 
-		return b.mergeOrEnqueue(ctx, tx, th, store.KindEditDetails, details, outbox.RankLast)
+		return b.mergeOrEnqueue(ctx, tx, thread, store.KindEditDetails, details, outbox.RankLast)
 	})
 }
 
@@ -269,34 +305,35 @@ func (b *Batch) CountReplies(ctx context.Context, rootTS string) int {
 		return 0
 	}
 
-	for id, t := range b.touched {
-		if th, ok, err := b.w.Store.Thread(ctx, id); err == nil && ok && th.RootTS == rootTS {
-			return len(t.replies)
+	for id, touched := range b.touched {
+		thread, ok, err := b.w.Store.Thread(ctx, id)
+		if err == nil && ok && thread.RootTS == rootTS {
+			return len(touched.replies)
 		}
 	}
 
 	return 0
 }
 
-// repostMessages shows an incident again after its messages were lost.
-func (b *Batch) repostMessages(r outbox.RepostEvent) {
-	st, ok := b.Incident(r.Incident)
+// repostMessages posts an incident again after its messages were lost.
+func (b *Batch) repostMessages(event outbox.RepostEvent) {
+	state, ok := b.Incident(event.Incident)
 	if !ok {
-		b.w.Log.Warn("a closed incident's message is gone and stays so", "incident_id", r.Incident)
+		b.w.Log.Warn("a closed incident's message is gone and stays so", "incident_id", event.Incident)
 		return
 	}
 
-	t := b.touch(st)
-	t.needsRepost = true
-	t.needsEdit = true
-	t.needsDetails = st.Diagnosis != nil
+	touched := b.touch(state)
+	touched.needsRepost = true
+	touched.needsEdit = true
+	touched.needsDetails = state.Diagnosis != nil
 }
 
 // CountRepliesByChannel counts the replies that this batch has for the threads of each channel.
 func (b *Batch) CountRepliesByChannel() map[string]int {
-	n := map[string]int{}
-	for _, t := range b.touched {
-		n[b.w.Config().ChannelOf(t.state)] += len(t.replies)
+	counts := map[string]int{}
+	for _, touched := range b.touched {
+		counts[b.w.Config().ChannelOf(touched.state)] += len(touched.replies)
 	}
-	return n
+	return counts
 }

@@ -19,97 +19,130 @@ type SilencedTrouble struct {
 	Subject incident.Subject
 }
 
-// takeNotices takes in the troubles that no incident covers yet.
-func (b *Batch) takeNotices(e relay.Event) {
-	var groups []*placement
-	for _, n := range e.Notices {
-		n.Alert = b.w.applied.Route(e.Cluster, n.Alert) // it may have waited through a reload
-		a := n.Alert
-		muted := n.Muted.Until.After(b.Now)
-		holder, held := b.w.index.Known(a.Fingerprint)
-
-		if held && a.Fall.Topic != "" { // it may have begun as a silence, whose card has ended since
-			a.StartsAt = n.At
-		}
-
-		if held = held && holder.Fires(a.Fingerprint); held && holder.Kind == incident.KindEarlier && !n.Earlier {
-			b.Step(holder, incident.MovedOut{Fingerprint: a.Fingerprint})
-			held = false
-		}
-
-		if t := (SilencedTrouble{e.Cluster, a.Subject}); muted && !held {
-			b.w.silencedTroubles[t] = n.Muted
-		} else {
-			delete(b.w.silencedTroubles, t)
-		}
-
-		switch {
-		case held && (!holder.Gathers() || holder.Kind == incident.KindRest):
-			b.updateNotice(holder, n)
-		case held, muted, b.w.index.Covers(e.Cluster, a, cmp.Or(unwellAt(n), n.Evicted)):
-		case n.Earlier:
-			groups = b.gather(groups, incident.KindEarlier, e.Cluster, a)
-		default:
-			groups = b.placeAlert(groups, e.Cluster, a)
-		}
+// takeNotices takes in what the watcher has found in a cluster: its troubles, their ends, and what it can't see.
+func (b *Batch) takeNotices(event relay.Event) {
+	var placements []*placement
+	for _, notice := range event.Notices {
+		placements = b.placeNotice(placements, event.Cluster, notice)
+	}
+	for _, target := range placements {
+		b.deliver(target, alertmanager.Delivery{})
 	}
 
-	for _, g := range groups {
-		b.deliver(g, alertmanager.Delivery{})
+	for _, subject := range event.Ended {
+		delete(b.w.silencedTroubles, SilencedTrouble{event.Cluster, subject})
 	}
+	b.endEarlier(event)
 
-	for _, sub := range e.Ended {
-		delete(b.w.silencedTroubles, SilencedTrouble{e.Cluster, sub})
-	}
-
-	b.endEarlier(e)
-	for _, n := range e.ListUnseen() {
-		b.followUnseen(e.Cluster, *n)
+	for _, notice := range event.ListUnseen() {
+		b.followUnseen(event.Cluster, *notice)
 	}
 }
 
-func unwellAt(n relay.Notice) time.Time {
-	if n.Unwell {
-		return n.At
+// placeNotice updates the incident that has a trouble already, or places the trouble if no incident covers it yet.
+func (b *Batch) placeNotice(placements []*placement, cluster string, notice relay.Notice) []*placement {
+	notice.Alert = b.w.applied.Route(cluster, notice.Alert) // the notice may have waited through a reload
+	alert := notice.Alert
+	isMuted := notice.Muted.Until.After(b.Now)
+
+	// A fall in a topic's writes may have begun as a silent topic, whose card has ended since.
+	holder, isKnown := b.w.index.Known(alert.Fingerprint)
+	if isKnown && alert.Fall.Topic != "" {
+		alert.StartsAt = notice.At
 	}
-	return time.Time{}
+
+	// Trouble that has become news leaves the list of earlier trouble.
+	isHeld := isKnown && holder.Fires(alert.Fingerprint)
+	if isHeld && holder.Kind == incident.KindEarlier && !notice.Earlier {
+		b.Step(holder, incident.MovedOut{Fingerprint: alert.Fingerprint})
+		isHeld = false
+	}
+
+	trouble := SilencedTrouble{cluster, alert.Subject}
+	if isMuted && !isHeld {
+		b.w.silencedTroubles[trouble] = notice.Muted
+	} else {
+		delete(b.w.silencedTroubles, trouble)
+	}
+
+	switch {
+	case isHeld && (!holder.Gathers() || holder.Kind == incident.KindRest):
+		b.updateNotice(holder, notice)
+		return placements
+	case isHeld || isMuted:
+		return placements
+	case b.w.index.Covers(cluster, alert, findTroubleTime(notice)):
+		return placements
+	case notice.Earlier:
+		return b.gather(placements, incident.KindEarlier, cluster, alert)
+	default:
+		return b.placeAlert(placements, cluster, alert)
+	}
 }
 
-// updateNotice passes on a new severity, and a silence that began or ended.
-func (b *Batch) updateNotice(st incident.State, n relay.Notice) {
-	a := st.Alerts[slices.IndexFunc(st.Alerts, func(a incident.Alert) bool { return a.Fingerprint == n.Alert.Fingerprint })]
-	if a.Severity != n.Alert.Severity {
-		st = b.Step(st, incident.Delivered{Alerts: []incident.Placed{{Alert: n.Alert, Why: incident.WhyKnown}}})
-		st = b.Step(st, incident.LookAsked{})
+// findTroubleTime returns when the watcher saw a subject unwell, or else when it last had a member evicted.
+func findTroubleTime(notice relay.Notice) time.Time {
+	if notice.Unwell {
+		return cmp.Or(notice.At, notice.Evicted)
+	}
+	return notice.Evicted
+}
+
+// updateNotice tells the incident that holds a notice's alert of a new severity, and of a silence that began or ended.
+func (b *Batch) updateNotice(state incident.State, notice relay.Notice) {
+	i := slices.IndexFunc(state.Alerts, func(alert incident.Alert) bool {
+		return alert.Fingerprint == notice.Alert.Fingerprint
+	})
+	held := state.Alerts[i]
+
+	if held.Severity != notice.Alert.Severity {
+		placed := incident.Placed{Alert: notice.Alert, Why: incident.WhyKnown}
+		state = b.Step(state, incident.Delivered{Alerts: []incident.Placed{placed}})
+		state = b.Step(state, incident.LookAsked{})
 	}
 
-	if muted := n.Muted.Until.After(b.Now); muted || a.AtSender == incident.SenderSilences {
-		n.Muted.Fingerprint = a.Fingerprint
-		b.Step(st, incident.WatcherMuted{Muted: n.Muted})
+	isMuted := notice.Muted.Until.After(b.Now)
+	wasMuted := held.AtSender == incident.SenderSilences
+	if isMuted || wasMuted {
+		notice.Muted.Fingerprint = held.Fingerprint
+		b.Step(state, incident.WatcherMuted{Muted: notice.Muted})
 	}
 }
 
-// endEarlier takes what has recovered off the lists of earlier trouble. Nothing diagnoses those.
-func (b *Batch) endEarlier(e relay.Event) {
-	if len(e.Ended) == 0 && !e.All {
+// endEarlier takes what has recovered off the lists of earlier trouble. No check would, as those aren't diagnosed.
+func (b *Batch) endEarlier(event relay.Event) {
+	if len(event.Ended) == 0 && !event.All {
 		return
 	}
 
-	for _, st := range b.w.index.All() {
+	for _, state := range b.w.index.All() {
+		if state.Kind != incident.KindEarlier {
+			continue
+		}
+
 		var ended []incident.Placed
-		for _, a := range st.Alerts {
-			over := slices.Contains(e.Ended, a.Subject) || (e.All && !slices.ContainsFunc(e.Notices, func(n relay.Notice) bool { return n.Alert.Subject == a.Subject }))
-			if st.Kind == incident.KindEarlier && a.Firing && a.Cluster == e.Cluster && over {
-				a.Firing = false
-				a.EndsAt = b.Now
-				ended = append(ended, incident.Placed{Alert: a, Why: incident.WhyKnown})
+		for _, alert := range state.Alerts {
+			if alert.Firing && alert.Cluster == event.Cluster && hasRecovered(event, alert.Subject) {
+				alert.Firing = false
+				alert.EndsAt = b.Now
+				ended = append(ended, incident.Placed{Alert: alert, Why: incident.WhyKnown})
 			}
 		}
 
 		if len(ended) > 0 {
-			b.Step(st, incident.Delivered{Alerts: ended})
+			b.Step(state, incident.Delivered{Alerts: ended})
 		}
 	}
+}
+
+// hasRecovered reports whether an event names a subject as ended, or lists all trouble and leaves the subject out.
+func hasRecovered(event relay.Event, subject incident.Subject) bool {
+	if slices.Contains(event.Ended, subject) {
+		return true
+	}
+
+	isAboutIt := func(notice relay.Notice) bool { return notice.Alert.Subject == subject }
+	return event.All && !slices.ContainsFunc(event.Notices, isAboutIt)
 }
 
 // ListSilencedTroubles yields what the watcher found and a silence keeps from getting a thread.
@@ -117,40 +150,53 @@ func (b *Batch) ListSilencedTroubles() iter.Seq2[SilencedTrouble, incident.Muted
 	return maps.All(b.w.silencedTroubles)
 }
 
-// followUnseen opens, renews or ends the card. What is lost counts as measured trouble, so that the usual rules decide on mentions.
-func (b *Batch) followUnseen(cluster string, n relay.UnseenNotice) {
-	a := n.Alert
-	muted := n.Muted.Until.After(b.Now)
-	st, known := b.w.index.Known(a.Fingerprint)
-	open := known && st.Fires(a.Fingerprint)
+// followUnseen opens, renews or ends the card about what the watcher can't see.
+func (b *Batch) followUnseen(cluster string, notice relay.UnseenNotice) {
+	alert := notice.Alert
+	isMuted := notice.Muted.Until.After(b.Now)
+	deservesCard := alert.Firing && !notice.Explained
 
-	if t := (SilencedTrouble{cluster, a.Subject}); muted && a.Firing && !n.Explained {
-		b.w.silencedTroubles[t] = n.Muted
+	state, isKnown := b.w.index.Known(alert.Fingerprint)
+	hasOpenCard := isKnown && state.Fires(alert.Fingerprint)
+
+	trouble := SilencedTrouble{cluster, alert.Subject}
+	if deservesCard && isMuted {
+		b.w.silencedTroubles[trouble] = notice.Muted
 	} else {
-		delete(b.w.silencedTroubles, t)
+		delete(b.w.silencedTroubles, trouble)
 	}
 
-	if !open && (!a.Firing || n.Explained || muted) {
+	if !hasOpenCard && (!deservesCard || isMuted) {
 		return
 	}
 
 	why := incident.WhyKnown
-	if !known {
-		st = incident.NewGathering(b.w.NewID(), a.Channel, incident.KindSelf)
+	if !isKnown {
+		state = incident.NewGathering(b.w.NewID(), alert.Channel, incident.KindSelf)
 		why = incident.WhyNew
 	}
 
-	x := incident.Standing{Cluster: cluster, Subject: a.Subject, State: diagnose.Unwell, Urgency: diagnose.Today, Headline: n.Headline}
-	if a.Rank() == incident.WorstRank && !muted {
-		x.Urgency = diagnose.ActNow
+	// What is lost from view counts as measured trouble, so that the usual rules decide on mentions.
+	standing := incident.Standing{
+		Cluster:  cluster,
+		Subject:  alert.Subject,
+		State:    diagnose.Unwell,
+		Urgency:  diagnose.Today,
+		Headline: notice.Headline,
+	}
+	switch {
+	case !alert.Firing:
+		standing.State = diagnose.Well
+		standing.Urgency = diagnose.NothingToDo
+		standing.Settled = true
+	case alert.Rank() == incident.WorstRank && !isMuted:
+		standing.Urgency = diagnose.ActNow
 	}
 
-	if a.StartsAt = b.Now; !a.Firing {
-		x.State = diagnose.Well
-		x.Urgency = diagnose.NothingToDo
-		x.Settled = true
-	}
-
-	st = b.Step(st, incident.Delivered{Alerts: []incident.Placed{{Alert: a, Why: why}}})
-	b.Step(st, incident.Examined{Diagnosed: incident.Diagnosed{Seq: st.SeenSeq + 1}, Others: []incident.Standing{x}})
+	alert.StartsAt = b.Now
+	state = b.Step(state, incident.Delivered{Alerts: []incident.Placed{{Alert: alert, Why: why}}})
+	b.Step(state, incident.Examined{
+		Diagnosed: incident.Diagnosed{Seq: state.SeenSeq + 1},
+		Others:    []incident.Standing{standing},
+	})
 }

@@ -15,82 +15,99 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
 
-// ReadLessons returns the lessons that hold, as the batch left them.
+// ReadLessons returns the overrides that hold, as the batch left them. The types call an override a lesson.
 func (b *Batch) ReadLessons(ctx context.Context) (map[routing.Ref]memory.Lesson, error) {
-	holding, _, err := b.w.Overrides.ReadLessons(ctx)
+	stored, _, err := b.w.Overrides.ReadLessons(ctx)
 	if err != nil {
 		b.w.Log.Error("the overrides for groups could not be read", "error", err)
 		return nil, err
 	}
 
-	all := map[routing.Ref]memory.Lesson{}
-	for _, l := range holding {
-		all[l.Ref()] = l
+	lessons := map[routing.Ref]memory.Lesson{}
+	for _, lesson := range stored {
+		lessons[lesson.Ref()] = lesson
 	}
 
-	for g, l := range b.lessons {
-		if all[g] = l; l.At.IsZero() {
-			delete(all, g)
+	for ref, lesson := range b.lessons {
+		if lesson.At.IsZero() { // the batch has undone it
+			delete(lessons, ref)
+		} else {
+			lessons[ref] = lesson
 		}
 	}
 
-	return all, nil
+	return lessons, nil
 }
 
-// Teach stores a lesson in place of the group's last, and closes the group's cards.
+// Teach stores an override in place of the last one for its group or topic, and closes the cards of that.
 func (b *Batch) Teach(taught ledger.Lesson) error {
+	lesson := memory.Lesson{Lesson: taught}
+
 	body, err := json.Marshal(taught)
 	if err != nil {
-		return fmt.Errorf("encoding the override for %s: %w", memory.Lesson{Lesson: taught}.Ref().Subject(), err)
+		return fmt.Errorf("encoding the override for %s: %w", lesson.Ref().Subject(), err)
 	}
 
-	// Quoted, as a group id may hold bytes that PostgreSQL's text can't.
-	l := memory.Lesson{Lesson: taught, Row: store.Lesson{Cluster: taught.Cluster, Group: strconv.Quote(taught.Group), Expires: taught.Until, Body: body}}
-	d := incident.Dismissal{Reason: incident.AsIgnored, By: l.By, ByID: l.ByID, Group: l.Group, Topic: l.Topic, Period: l.Period, Retired: l.Retired, Until: l.Until}
-	if l.Topic != "" {
-		l.Row.Group = "topic " + strconv.Quote(l.Topic) // no group's key begins so
+	// The name is quoted, as a group id may hold bytes that PostgreSQL's text can't.
+	lesson.Row = store.Lesson{Cluster: taught.Cluster, Group: strconv.Quote(taught.Group), Expires: taught.Until, Body: body}
+	if lesson.Topic != "" {
+		lesson.Row.Group = "topic " + strconv.Quote(lesson.Topic) // no group's key begins so
 	}
 
-	if l.IsJob() {
-		l.Row.Expires = l.At.Add(memory.JobKept)
-		d.Reason = incident.AsJob
+	dismissal := incident.Dismissal{
+		Reason:  incident.AsIgnored,
+		By:      lesson.By,
+		ByID:    lesson.ByID,
+		Group:   lesson.Group,
+		Topic:   lesson.Topic,
+		Period:  lesson.Period,
+		Retired: lesson.Retired,
+		Until:   lesson.Until,
+	}
+	if lesson.IsJob() {
+		lesson.Row.Expires = lesson.At.Add(memory.JobKept)
+		dismissal.Reason = incident.AsJob
 	}
 
-	b.lessons[l.Ref()] = l
-	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.SaveLesson(ctx, l.Row) })
-	b.announceOverride(func() { b.w.Log.Info("lesson taught", l.LogAttrs()...) })
+	b.lessons[lesson.Ref()] = lesson
+	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.SaveLesson(ctx, lesson.Row) })
+	b.announceOverride(func() { b.w.Log.Info("lesson taught", lesson.LogAttrs()...) })
 
-	for _, st := range b.w.index.All() {
-		switch {
-		case inspect.HasEnded(st):
-		case st.Kind == incident.KindRest:
-			if off, holds := b.w.Config().FindOnOverflow(st, l.Ref()); holds {
-				b.Step(st, off)
-			}
-		case slices.Contains(b.w.Config().ListGroups(st), l.Ref()):
-			b.Step(st, incident.Dismissed{Dismissal: d})
-		case slices.Contains(b.w.Config().ListTopics(st), l.Ref()):
-			b.dismissTopic(st, d)
-		}
-	}
-
+	b.dismissCards(lesson.Ref(), dismissal)
 	return nil
 }
 
-// UndoLesson removes a lesson, and takes back what it did to cards.
-func (b *Batch) UndoLesson(l memory.Lesson, by string) {
-	b.lessons[l.Ref()] = memory.Lesson{}
-	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.DropLesson(ctx, l.Row) })
-	b.announceOverride(func() { b.w.Log.Info("lesson undone", append(l.LogAttrs(), "undone_by", by)...) })
-
-	for _, st := range b.w.index.All() {
-		if st.Dismissal != nil && b.w.Config().RefOfDismissal(st) == l.Ref() {
-			b.Step(st, incident.Unmuted{By: by})
+// dismissCards closes the open cards of a group or a topic, and takes it off the card for alerts without a thread.
+func (b *Batch) dismissCards(ref routing.Ref, dismissal incident.Dismissal) {
+	for _, state := range b.w.index.All() {
+		switch {
+		case inspect.HasEnded(state): // there is nothing to close
+		case state.Kind == incident.KindRest:
+			if takenOff, isListed := b.w.Config().FindOnOverflow(state, ref); isListed {
+				b.Step(state, takenOff)
+			}
+		case slices.Contains(b.w.Config().ListGroups(state), ref):
+			b.Step(state, incident.Dismissed{Dismissal: dismissal})
+		case slices.Contains(b.w.Config().ListTopics(state), ref):
+			b.dismissTopic(state, dismissal)
 		}
 	}
 }
 
-// announceOverride tells the Collector and the log of a change, once it is committed.
+// UndoLesson removes an override, and takes back what it did to cards.
+func (b *Batch) UndoLesson(lesson memory.Lesson, by string) {
+	b.lessons[lesson.Ref()] = memory.Lesson{}
+	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.DropLesson(ctx, lesson.Row) })
+	b.announceOverride(func() { b.w.Log.Info("lesson undone", append(lesson.LogAttrs(), "undone_by", by)...) })
+
+	for _, state := range b.w.index.All() {
+		if state.Dismissal != nil && b.w.Config().RefOfDismissal(state) == lesson.Ref() {
+			b.Step(state, incident.Unmuted{By: by})
+		}
+	}
+}
+
+// announceOverride tells the Collector and the log of a changed override or plan, once that is committed.
 func (b *Batch) announceOverride(log func()) {
 	b.AfterCommit(func() {
 		b.w.Overrides.Apply(b.w.Loops.Context())
@@ -98,9 +115,10 @@ func (b *Batch) announceOverride(log func()) {
 	})
 }
 
-func (b *Batch) endRetirement(ctx context.Context, g routing.Ref) {
-	lessons, _ := b.ReadLessons(ctx) // it logs an error, and the group is told again
-	if l := lessons[g]; l.Retired {
-		b.UndoLesson(l, "The return of "+b.w.Cards.NameGroup(g))
+// endRetirement undoes the override that has retired a group, because the group is back.
+func (b *Batch) endRetirement(ctx context.Context, group routing.Ref) {
+	lessons, _ := b.ReadLessons(ctx) // an error is logged there, and the group's return will be reported again
+	if lesson := lessons[group]; lesson.Retired {
+		b.UndoLesson(lesson, "The return of "+b.w.Cards.NameGroup(group))
 	}
 }

@@ -26,55 +26,66 @@ func (b *Batch) ListPlans() []ledger.Plan {
 	return b.w.Overrides.ListPlans()
 }
 
-// syncPlans gives an incident the plans of its cluster, if it has others.
-func (b *Batch) syncPlans(st incident.State, undoneBy string) incident.State {
-	cluster := b.w.Config().RefIn(st, "").Cluster
-	owner := b.w.Config().FindTeamOf(st)
+// syncPlans gives an incident the plans that apply to its cluster and team, unless it has just those.
+func (b *Batch) syncPlans(state incident.State, undoneBy string) incident.State {
+	cluster := b.w.Config().RefIn(state, "").Cluster
+	owner := b.w.Config().FindTeamOf(state)
 
-	plans := slices.DeleteFunc(b.ListPlans(), func(p ledger.Plan) bool {
-		isElsewhere := cluster != "" && p.Cluster != cluster
-		return isElsewhere || routing.Spares(p, owner)
+	plans := slices.DeleteFunc(b.ListPlans(), func(plan ledger.Plan) bool {
+		isElsewhere := cluster != "" && plan.Cluster != cluster
+		return isElsewhere || routing.Spares(plan, owner)
 	})
 
-	if st.Phase == incident.Closed || slices.EqualFunc(st.Plans, plans, func(a, b ledger.Plan) bool { return a.ID == b.ID }) {
-		return st
+	isCurrent := slices.EqualFunc(state.Plans, plans, func(x, y ledger.Plan) bool { return x.ID == y.ID })
+	if state.Phase == incident.Closed || isCurrent {
+		return state
 	}
 
-	return b.Step(st, incident.Replanned{Plans: plans, UndoneBy: undoneBy})
+	return b.Step(state, incident.Replanned{Plans: plans, UndoneBy: undoneBy})
 }
 
 // AddPlan stores a plan, and tells the open incidents.
-func (b *Batch) AddPlan(p ledger.Plan) error {
-	body, err := json.Marshal(p)
+func (b *Batch) AddPlan(plan ledger.Plan) error {
+	body, err := json.Marshal(plan)
 	if err != nil {
 		return fmt.Errorf("encoding a plan: %w", err)
 	}
 
-	row := store.Plan{ID: p.ID, Expires: p.Until.Add(planKept), Body: body}
+	row := store.Plan{ID: plan.ID, Expires: plan.Until.Add(planKept), Body: body}
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.SavePlan(ctx, row) })
 
-	b.setPlans(append(b.ListPlans(), p), "", func() { b.w.Log.Info("work planned", listPlanAttrs(p)...) })
+	plans := append(b.ListPlans(), plan)
+	b.setPlans(plans, "", func() { b.w.Log.Info("work planned", listPlanAttrs(plan)...) })
 	return nil
 }
 
-func (b *Batch) setPlans(all []ledger.Plan, undoneBy string, log func()) {
-	b.plans = &all
+// setPlans replaces all plans, and tells the open incidents. It calls log once that is committed.
+func (b *Batch) setPlans(plans []ledger.Plan, undoneBy string, log func()) {
+	b.plans = &plans
 	b.announceOverride(log)
-	for _, st := range b.w.index.All() {
-		if !inspect.HasEnded(st) {
-			b.syncPlans(st, undoneBy)
+	for _, state := range b.w.index.All() {
+		if !inspect.HasEnded(state) {
+			b.syncPlans(state, undoneBy)
 		}
 	}
 }
 
 // UndoPlan removes a plan, and tells the open incidents.
-func (b *Batch) UndoPlan(p ledger.Plan, by string) {
-	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.DropPlan(ctx, p.ID) })
+func (b *Batch) UndoPlan(plan ledger.Plan, by string) {
+	b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.DropPlan(ctx, plan.ID) })
 
-	rest := slices.DeleteFunc(b.ListPlans(), func(x ledger.Plan) bool { return x.ID == p.ID })
-	b.setPlans(rest, by, func() { b.w.Log.Info("planned work undone", append(listPlanAttrs(p), "undone_by", by)...) })
+	rest := slices.DeleteFunc(b.ListPlans(), func(other ledger.Plan) bool { return other.ID == plan.ID })
+	b.setPlans(rest, by, func() {
+		b.w.Log.Info("planned work undone", append(listPlanAttrs(plan), "undone_by", by)...)
+	})
 }
 
-func listPlanAttrs(p ledger.Plan) []any {
-	return []any{"cluster", p.Cluster, "covers", card.ListPlanned(p), "covers_loss", p.CoversLoss, "by", p.By, "until", p.Until}
+func listPlanAttrs(plan ledger.Plan) []any {
+	return []any{
+		"cluster", plan.Cluster,
+		"covers", card.ListPlanned(plan),
+		"covers_loss", plan.CoversLoss,
+		"by", plan.By,
+		"until", plan.Until,
+	}
 }

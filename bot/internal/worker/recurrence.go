@@ -12,64 +12,71 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// noteRecurrence says under a first verdict what comes back: the same consumer time and again, or
-// the same cause. It wants another cure than the first time.
-func (b *Batch) noteRecurrence(ctx context.Context, t *touchedIncident) {
-	f := t.state.Diagnosis.Primary()
-	if !f.Class.Decides() || playbooks.Urgency(f) == diagnose.NothingToDo || len(t.state.Subjects) == 0 {
+// noteRecurrence replies to a first verdict if the trouble keeps coming back: the group loses the same consumer time and
+// again, or the subject has had the same cause before. That calls for another remedy than a first time does.
+func (b *Batch) noteRecurrence(ctx context.Context, touched *touchedIncident) {
+	state := touched.state
+	finding := state.Diagnosis.Primary()
+	if !finding.Class.Decides() || playbooks.Urgency(finding) == diagnose.NothingToDo || len(state.Subjects) == 0 {
 		return
 	}
 
-	found, err := past.List(ctx, b.w.Store, past.Query{Since: b.Now.Add(-past.Lately), Cluster: t.state.Cluster, Subject: t.state.Subjects[0]}, b.Now)
+	query := past.Query{Since: b.Now.Add(-past.Lately), Cluster: state.Cluster, Subject: state.Subjects[0]}
+	earlier, err := past.List(ctx, b.w.Store, query, b.Now)
 	if err != nil {
-		b.w.Log.Warn("whether it happened before can't be told", "incident_id", t.state.ID, "error", err)
+		b.w.Log.Warn("whether it happened before can't be told", "incident_id", state.ID, "error", err)
 		return
 	}
 
-	found = slices.DeleteFunc(found, func(x past.Summary) bool { return x.ID == t.state.ID || x.Class != f.Class })
-	words := b.describeHabit(ctx, t.state, f.Class)
-	last := "Last time"
+	earlier = slices.DeleteFunc(earlier, func(summary past.Summary) bool {
+		return summary.ID == state.ID || summary.Class != finding.Class
+	})
 
-	if words == "" && len(found) > 0 {
-		words = "The same happened at " + say.Clock(found[0].Began)
-		last = "Its thread"
-		if more := len(found) - 1; more > 0 {
-			words += " and " + playbooks.Count(more, "more time") + " in the last 7 days"
-		}
-
-		words += "."
+	text := b.describeHabit(ctx, state, finding.Class)
+	linkText := "Last time"
+	if text == "" && len(earlier) > 0 {
+		text = describeEarlier(earlier)
+		linkText = "Its thread"
 	}
-
-	if words == "" {
+	if text == "" {
 		return
 	}
 
-	m := playbooks.Remark(b.w.Cards.View(t.state), words)
-	if len(found) > 0 {
-		if link := b.LinkTo(ctx, found[0].ID); link != "" {
-			m.Summary = append(m.Summary, playbooks.Span{Text: " "}, playbooks.Span{Text: last, URL: link})
+	message := playbooks.Remark(b.w.Cards.View(state), text)
+	if len(earlier) > 0 {
+		if link := b.LinkTo(ctx, earlier[0].ID); link != "" {
+			message.Summary = append(message.Summary, playbooks.Span{Text: " "}, playbooks.Span{Text: linkText, URL: link})
 		}
 	}
 
-	t.replies = append(t.replies, reply{message: m})
+	touched.replies = append(touched.replies, reply{message: message})
 }
 
-// describeHabit says that it is always the same consumer that a group loses, if it just did.
-func (b *Batch) describeHabit(ctx context.Context, st incident.State, class diagnose.Class) string {
-	if st.Subjects[0].Kind != incident.SubjectGroup || !class.Empties() {
+// describeEarlier says when the first of some earlier incidents began, and counts the others.
+func describeEarlier(earlier []past.Summary) string {
+	text := "The same happened at " + say.Clock(earlier[0].Began)
+	if more := len(earlier) - 1; more > 0 {
+		text += " and " + playbooks.Count(more, "more time") + " in the last 7 days"
+	}
+	return text + "."
+}
+
+// describeHabit says that a group always loses the same consumer, if it has just done so again. Otherwise it is "".
+func (b *Batch) describeHabit(ctx context.Context, state incident.State, class diagnose.Class) string {
+	if state.Subjects[0].Kind != incident.SubjectGroup || !class.Empties() {
 		return ""
 	}
 
-	episodes, err := b.w.Episodes.ListOfGroup(ctx, st.Cluster, st.Subjects[0].Name, b.Now.Add(-past.Lately))
+	episodes, err := b.w.Episodes.ListOfGroup(ctx, state.Cluster, state.Subjects[0].Name, b.Now.Add(-past.Lately))
 	if err != nil {
-		b.w.Log.Warn("what the group did before can't be told", "incident_id", st.ID, "error", err)
+		b.w.Log.Warn("what the group did before can't be told", "incident_id", state.ID, "error", err)
 		return ""
 	}
 
-	h, ok := past.Habit(episodes, b.Now)
+	habit, ok := past.Habit(episodes, b.Now)
 	if !ok || b.Now.Sub(episodes[0].To) > time.Hour {
 		return ""
 	}
 
-	return h.String()
+	return habit.String()
 }

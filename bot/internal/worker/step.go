@@ -15,146 +15,197 @@ import (
 )
 
 // Step applies an event to an incident, and returns its new state.
-func (b *Batch) Step(st incident.State, e incident.Event) incident.State {
-	return b.stepAndTouch(st, e).state
+func (b *Batch) Step(state incident.State, event incident.Event) incident.State {
+	return b.stepAndTouch(state, event).state
 }
 
-// stepAndTouch is step for callers that go on to change what is shown of it.
-func (b *Batch) stepAndTouch(st incident.State, e incident.Event) *touchedIncident {
-	if _, tellsPlans := e.(incident.Replanned); !tellsPlans && st.Phase != "" {
-		st = b.syncPlans(st, "")
+// stepAndTouch is Step for callers that go on to change what is shown of the incident.
+func (b *Batch) stepAndTouch(state incident.State, event incident.Event) *touchedIncident {
+	// An incident gets the current plans before any other event, unless that is the one that opens it.
+	_, isReplanned := event.(incident.Replanned)
+	isOpened := state.Phase != ""
+	if isOpened && !isReplanned {
+		state = b.syncPlans(state, "")
 	}
+
 	policy := b.w.Config().Incident
-	policy.Call = len(b.w.Config().ListCalled(st)) > 0
-	next, effects := policy.Step(st, e, b.Now)
-	return b.takeStep(st, next, e, effects)
+	policy.Call = len(b.w.Config().ListCalled(state)) > 0
+
+	next, effects := policy.Step(state, event, b.Now)
+	return b.takeStep(state, next, event, effects)
 }
 
-// takeStep keeps an incident's new state and does what its step asks for.
-func (b *Batch) takeStep(st, next incident.State, e incident.Event, effects []incident.Effect) *touchedIncident {
-	t := b.touch(next)
-	happened := incident.Happened(st, next, e, effects, b.Now)
-	t.happened = append(t.happened, happened...)
-	b.logMentions(st, next, happened)
-	b.logOutages(st, next)
+// takeStep keeps an incident's new state, and carries out the effects of its step.
+func (b *Batch) takeStep(previous, next incident.State, event incident.Event, effects []incident.Effect) *touchedIncident {
+	touched := b.touch(next)
 
-	if next.Occurrence > st.Occurrence && st.Occurrence > 0 {
-		b.endOccurrence(st)
+	happened := incident.Happened(previous, next, event, effects, b.Now)
+	touched.happened = append(touched.happened, happened...)
+	b.logMentions(previous, next, happened)
+	b.logOutages(previous, next)
+
+	isRelapse := next.Occurrence > previous.Occurrence && previous.Occurrence > 0
+	if isRelapse {
+		b.endOccurrence(previous)
 	}
 
 	b.w.index.Put(next)
-	for _, f := range effects {
-		b.applyEffect(t, f)
+	for _, effect := range effects {
+		b.applyEffect(touched, effect)
 	}
 
-	return t
+	return touched
 }
 
-// endedOccurrence has the groups too, which the incident forgets with its relapse.
+// endedOccurrence is an occurrence that a relapse has followed, with its groups, which the incident then forgets.
 type endedOccurrence struct {
 	store.Occurrence
 	groups []string
 }
 
 // endOccurrence stores the end of an occurrence that a relapse follows, as its alerts may never have ended.
-func (b *Batch) endOccurrence(st incident.State) {
-	o := store.Occurrence{Incident: st.ID, Number: st.Occurrence}
-	st.Ended = cmp.Or(st.Ended, st.Gone, st.LeadStanding().Course.WellSince, b.Now)
-	if o.Started, o.Ended = st.Span(); st.Diagnosis != nil {
-		o.Class = string(st.Diagnosis.Primary().Class)
-	}
-	b.ended = append(b.ended, endedOccurrence{o, past.ListAilingGroups(st)})
+func (b *Batch) endOccurrence(state incident.State) {
+	state.Ended = cmp.Or(state.Ended, state.Gone, state.LeadStanding().Course.WellSince, b.Now)
+	b.ended = append(b.ended, endedOccurrence{makeOccurrence(state), past.ListAilingGroups(state)})
 }
 
-func (b *Batch) touch(st incident.State) *touchedIncident {
-	t, ok := b.touched[st.ID]
+// touch records an incident's state in the batch, so that it is stored with the commit.
+func (b *Batch) touch(state incident.State) *touchedIncident {
+	touched, ok := b.touched[state.ID]
 	if !ok {
-		t = &touchedIncident{}
-		b.touched[st.ID] = t
-		b.touchedOrder = append(b.touchedOrder, st.ID)
+		touched = &touchedIncident{}
+		b.touched[state.ID] = touched
+		b.touchedOrder = append(b.touchedOrder, state.ID)
 	}
 
-	t.state = st
-	b.w.noteCluster(st)
+	touched.state = state
+	b.w.noteCluster(state)
 
-	return t
+	return touched
 }
 
 // Incident returns an incident as the batch left it.
 func (b *Batch) Incident(id string) (incident.State, bool) {
-	if t, ok := b.touched[id]; ok {
-		return t.state, true
+	if touched, ok := b.touched[id]; ok {
+		return touched.state, true
 	}
 	return b.w.index.Get(id)
 }
 
-func (b *Batch) applyEffect(t *touchedIncident, f incident.Effect) {
-	switch f := f.(type) {
+// applyEffect does what an incident's step asks for, or notes it for the commit.
+func (b *Batch) applyEffect(touched *touchedIncident, effect incident.Effect) {
+	state := touched.state
+
+	switch effect := effect.(type) {
 	case incident.OpenRoot:
-		t.needsRoot = true
+		touched.needsRoot = true
 	case incident.EditRoot:
-		t.needsEdit = true
+		touched.needsEdit = true
 	case incident.ShowDetails:
-		t.needsDetails = true
+		touched.needsDetails = true
 	case incident.Say:
-		t.replies = append(t.replies, b.w.wordReply(t.state, f))
+		touched.replies = append(touched.replies, b.w.wordReply(state, effect))
 	case incident.Look:
-		b.AddJob(check.Job{
-			ID: fmt.Sprintf("%s/%d", t.state.ID, f.Seq), Incident: t.state.ID, Seq: f.Seq, Request: askAboutConnectors(askAboutSilence(f.Request, t.state), t.state), Purpose: check.Purpose(f.First),
-			Others: t.state.Others(), OnlyOthers: t.state.Gathers(), Lines: t.state.ListGivenLines(), SilencedUntil: findPageSilenceEnd(t.state),
-			Earlier: b.RecallEarlier(t.state), Turns: t.state.Turns,
-		})
+		b.AddJob(b.makeCheckJob(state, effect))
 	case incident.Split:
-		b.splitOff(t.state.Cluster, f)
+		b.splitOff(state.Cluster, effect)
 	case incident.ExpireSilences:
-		b.AddJob(check.Job{ID: fmt.Sprintf("%s/expiry/%d", t.state.ID, b.Now.UnixMilli()), Incident: t.state.ID, Expiry: &check.ExpiryOrder{}, Purpose: check.PurposeSilence})
-	case incident.AskSender:
-		b.AddJob(check.Job{ID: fmt.Sprintf("%s/ask/%d", t.state.ID, b.Now.UnixMilli()), Incident: t.state.ID, Ask: f.Fingerprints, Purpose: check.PurposeAsk})
-	case incident.SetTimer:
-		b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
-			return tx.SetTimer(ctx, store.Timer{Incident: t.state.ID, Kind: string(f.Timer), Seq: f.Seq, Due: f.At})
+		b.AddJob(check.Job{
+			ID:       fmt.Sprintf("%s/expiry/%d", state.ID, b.Now.UnixMilli()),
+			Incident: state.ID,
+			Expiry:   &check.ExpiryOrder{},
+			Purpose:  check.PurposeSilence,
 		})
+	case incident.AskSender:
+		b.AddJob(check.Job{
+			ID:       fmt.Sprintf("%s/ask/%d", state.ID, b.Now.UnixMilli()),
+			Incident: state.ID,
+			Ask:      effect.Fingerprints,
+			Purpose:  check.PurposeAsk,
+		})
+	case incident.SetTimer:
+		timer := store.Timer{Incident: state.ID, Kind: string(effect.Timer), Seq: effect.Seq, Due: effect.At}
+		b.InTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.SetTimer(ctx, timer) })
 	case incident.Decided:
-		b.logDecision(t.state, f)
+		b.logDecision(state, effect)
 	}
 }
 
-// logDecision is the one line that says what became of an alert.
-func (b *Batch) logDecision(st incident.State, d incident.Decided) {
-	cluster := st.Cluster
-	id := st.ID
+// makeCheckJob returns the job for an incident's next check.
+func (b *Batch) makeCheckJob(state incident.State, look incident.Look) check.Job {
+	request := askAboutSilence(look.Request, state)
+	request = askAboutConnectors(request, state)
+
+	return check.Job{
+		ID:            fmt.Sprintf("%s/%d", state.ID, look.Seq),
+		Incident:      state.ID,
+		Seq:           look.Seq,
+		Request:       request,
+		Purpose:       check.Purpose(look.First),
+		Others:        state.Others(),
+		OnlyOthers:    state.Gathers(),
+		Lines:         state.ListGivenLines(),
+		SilencedUntil: findPageSilenceEnd(state),
+		Earlier:       b.RecallEarlier(state),
+		Turns:         state.Turns,
+	}
+}
+
+// logDecision counts what became of an alert, and writes the one log line that says so.
+func (b *Batch) logDecision(state incident.State, decided incident.Decided) {
+	cluster := state.Cluster
+	id := state.ID
+
 	b.AfterCommit(func() {
-		b.w.Metrics.Alerts.WithLabelValues(string(d.Decision), string(d.Reason)).Inc()
-		b.w.Log.Info("alert decided", "decision", string(d.Decision), "reason", string(d.Reason),
-			"alert", d.Name, "fingerprint", d.Fingerprint, "cluster", cluster, "incident_id", id)
+		b.w.Metrics.Alerts.WithLabelValues(string(decided.Decision), string(decided.Reason)).Inc()
+		b.w.Log.Info("alert decided", "decision", string(decided.Decision), "reason", string(decided.Reason),
+			"alert", decided.Name, "fingerprint", decided.Fingerprint, "cluster", cluster, "incident_id", id)
+	})
+}
+
+// logIgnored is logDecision for an alert that goes into no incident.
+func (b *Batch) logIgnored(cluster string, alert incident.Alert, why incident.Reason) {
+	b.logDecision(incident.State{Cluster: cluster}, incident.Decided{
+		Fingerprint: alert.Fingerprint,
+		Name:        alert.Name,
+		Decision:    incident.Ignored,
+		Reason:      why,
 	})
 }
 
 // SayInThread adds a reply to the thread of an incident that the batch has changed.
-func (b *Batch) SayInThread(id string, m playbooks.Message) {
-	if t, ok := b.touched[id]; ok {
-		t.replies = append(t.replies, reply{message: m})
+func (b *Batch) SayInThread(id string, message playbooks.Message) {
+	if touched, ok := b.touched[id]; ok {
+		touched.replies = append(touched.replies, reply{message: message})
 	}
 }
 
 // logMentions logs each mention, each change of the reason for or against one, and each order that mutes.
-func (b *Batch) logMentions(was, st incident.State, happened []incident.Entry) {
-	log, m, by := b.w.Log.With("incident_id", st.ID), st.Mention, card.FindMuter(st)
-	if m.Reason != was.Mention.Reason && (m.Reason != incident.QuietNotUrgent || was.Mention.Reason != "") {
-		b.AfterCommit(func() { log.Info("next mention decided", "reason", string(m.Reason), "by", by, "at", m.At) })
+func (b *Batch) logMentions(previous, state incident.State, happened []incident.Entry) {
+	log := b.w.Log.With("incident_id", state.ID)
+	mention := state.Mention
+	mutedBy := card.FindMuter(state)
+
+	// That an incident begins as not urgent is no news.
+	beginsQuietly := mention.Reason == incident.QuietNotUrgent && previous.Mention.Reason == ""
+	if mention.Reason != previous.Mention.Reason && !beginsQuietly {
+		b.AfterCommit(func() {
+			log.Info("next mention decided", "reason", string(mention.Reason), "by", mutedBy, "at", mention.At)
+		})
 	}
 
-	for _, e := range happened {
+	for _, entry := range happened {
 		b.AfterCommit(func() {
-			switch e.What {
+			switch entry.What {
 			case incident.PeopleCalled:
-				log.Info("people mentioned", "reason", e.Text)
+				log.Info("people mentioned", "reason", entry.Text)
 			case incident.MadeSilent:
-				log.Info("incident muted", "reason", string(e.What), "by", e.By, "until", e.Silence.Until)
+				log.Info("incident muted", "reason", string(entry.What), "by", entry.By, "until", entry.Silence.Until)
 			case incident.WasDismissed:
-				log.Info("incident muted", "reason", string(e.Dismissal.Reason), "by", e.By, "until", e.Dismissal.Until)
+				log.Info("incident muted",
+					"reason", string(entry.Dismissal.Reason), "by", entry.By, "until", entry.Dismissal.Until)
 			case incident.WasUnmuted:
-				log.Info("incident unmuted", "by", e.By)
+				log.Info("incident unmuted", "by", entry.By)
 			default:
 			}
 		})
@@ -162,14 +213,14 @@ func (b *Batch) logMentions(was, st incident.State, happened []incident.Entry) {
 }
 
 // logOutages logs each new decision on an outage.
-func (b *Batch) logOutages(was, st incident.State) {
-	for _, outage := range st.Outages {
-		if slices.Contains(was.Outages, outage) {
+func (b *Batch) logOutages(previous, state incident.State) {
+	for _, outage := range state.Outages {
+		if slices.Contains(previous.Outages, outage) {
 			continue
 		}
 
 		b.AfterCommit(func() {
-			b.w.Log.Info("outage decided", "incident_id", st.ID, "subject", outage.Subject.String(),
+			b.w.Log.Info("outage decided", "incident_id", state.ID, "subject", outage.Subject.String(),
 				"pages", outage.Hold.Reason == "", "reason", string(outage.Hold.Reason), "by", outage.Hold.By)
 		})
 	}

@@ -10,12 +10,12 @@ import (
 // test.
 const TestLabel = "kafka_oncall_test"
 
-// TestIncident is the id of the incident that a test becomes: by it the message is found.
+// TestIncident returns the id of the incident that a test alert becomes. The test finds its message by that id.
 func TestIncident(test string) string { return "test-" + test }
 
 var testName = regexp.MustCompile(`^[a-z0-9]{4,20}$`)
 
-// testID names the test that an alert is, "" for a real one.
+// testID returns the name of the test that an alert belongs to, "" for a real alert.
 func testID(labels map[string]string) string {
 	if id := labels[TestLabel]; testName.MatchString(id) {
 		return id
@@ -23,24 +23,26 @@ func testID(labels map[string]string) string {
 	return ""
 }
 
-// TestsWithin is how many tests get a thread in ten minutes: whoever can post alerts can
-// post tests.
+// TestsWithin is how many tests get a thread in ten minutes. It is a limit because whoever can post alerts can post
+// tests.
 const TestsWithin = 5
 
-// placeTestAlert opens a thread that says what it is: no diagnosis, and nobody is called.
-func (b *Batch) placeTestAlert(groups []*placement, cluster, id string, in incident.Alert) []*placement {
-	young := 0
-	for _, st := range b.w.index.All() {
-		if st.Kind == incident.KindTest && b.Now.Sub(st.Opened) < threadsWithin {
-			young++
+// placeTestAlert opens a thread that only says that the test has arrived: there is no diagnosis, and nobody is
+// mentioned.
+func (b *Batch) placeTestAlert(placements []*placement, cluster, test string, alert incident.Alert) []*placement {
+	recentTests := 0
+	for _, state := range b.w.index.All() {
+		if state.Kind == incident.KindTest && b.Now.Sub(state.Opened) < threadsWithin {
+			recentTests++
 		}
 	}
 
-	if young >= TestsWithin {
-		b.logDecision(incident.State{Cluster: cluster}, incident.Decided{Fingerprint: in.Fingerprint, Name: in.Name, Decision: incident.Ignored, Reason: incident.WhyNoThread})
-		return groups
+	if recentTests >= TestsWithin {
+		b.logIgnored(cluster, alert, incident.WhyNoThread)
+		return placements
 	}
 
-	st := incident.NewGathering(TestIncident(id), b.w.Config().ChannelFor(cluster, in), incident.KindTest)
-	return addPlacement(groups, st, in, incident.WhyTest, true)
+	channel := b.w.Config().ChannelFor(cluster, alert)
+	state := incident.NewGathering(TestIncident(test), channel, incident.KindTest)
+	return addPlacement(placements, state, alert, incident.WhyTest, true)
 }

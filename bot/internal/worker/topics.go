@@ -11,63 +11,76 @@ import (
 // waits for their writes also after a restart, when the watcher has forgotten them.
 
 // listSilentTopics returns the watcher's firing alerts on topics.
-func listSilentTopics(st incident.State) []incident.Alert {
-	return slices.DeleteFunc(slices.Clone(st.Alerts), func(a incident.Alert) bool {
-		return !a.Firing || !a.Watcher || a.Subject.Kind != incident.SubjectTopic
+func listSilentTopics(state incident.State) []incident.Alert {
+	return slices.DeleteFunc(slices.Clone(state.Alerts), func(alert incident.Alert) bool {
+		return !alert.Firing || !alert.Watcher || alert.Subject.Kind != incident.SubjectTopic
 	})
 }
 
-// Starves reports whether a card is about a silent topic that a diagnosis's group reads. It keeps up with it, and gets nothing.
-func Starves(st incident.State, d *diagnose.Diagnosis) bool {
-	return d != nil && d.Target.Group != "" && d.Changes != nil &&
-		slices.ContainsFunc(listSilentTopics(st), func(a incident.Alert) bool { return slices.Contains(d.Changes.Around.Topics, a.Subject.Name) })
-}
-
-// askAboutSilence narrows an incident's request to its silent and fallen topics, unless a sender's alert wants a full diagnosis.
-func askAboutSilence(r diagnose.Request, st incident.State) diagnose.Request {
-	alerts := listSilentTopics(st)
-	if len(alerts) == 0 || r.Trigger.Fires() || r.Target.Topic == "" || r.Target.Group != "" {
-		return r
+// Starves reports whether a card is about a silent topic that a diagnosis's group reads. Such a group has no lag, and
+// yet gets no records.
+func Starves(state incident.State, diagnosis *diagnose.Diagnosis) bool {
+	if diagnosis == nil || diagnosis.Target.Group == "" || diagnosis.Changes == nil {
+		return false
 	}
 
-	r.Trigger = nil
-	r.Silence = &diagnose.Silence{}
-	for _, a := range alerts {
-		if a.Fall.Topic != "" {
-			r.Silence.Fallen = append(r.Silence.Fallen, a.Fall)
+	topicsRead := diagnosis.Changes.Around.Topics
+	return slices.ContainsFunc(listSilentTopics(state), func(alert incident.Alert) bool {
+		return slices.Contains(topicsRead, alert.Subject.Name)
+	})
+}
+
+// askAboutSilence narrows an incident's request to its silent topics and those whose writes fell, unless a sender's
+// alert wants a full diagnosis.
+func askAboutSilence(request diagnose.Request, state incident.State) diagnose.Request {
+	alerts := listSilentTopics(state)
+	isAboutTopic := request.Target.Topic != "" && request.Target.Group == ""
+	if len(alerts) == 0 || request.Trigger.Fires() || !isAboutTopic {
+		return request
+	}
+
+	request.Trigger = nil
+	request.Silence = &diagnose.Silence{}
+	for _, alert := range alerts {
+		if alert.Fall.Topic != "" {
+			request.Silence.Fallen = append(request.Silence.Fallen, alert.Fall)
 		} else {
-			r.Silence.Silent = append(r.Silence.Silent, diagnose.SilentTopic{Topic: a.Subject.Name, Since: a.StartsAt})
+			silent := diagnose.SilentTopic{Topic: alert.Subject.Name, Since: alert.StartsAt}
+			request.Silence.Silent = append(request.Silence.Silent, silent)
 		}
 	}
 
-	return r
+	return request
 }
 
 // dismissTopic closes a card for a topic that is ignored. A card that has other subjects only loses that topic.
-func (b *Batch) dismissTopic(st incident.State, d incident.Dismissal) {
-	topic := incident.Subject{Kind: incident.SubjectTopic, Name: d.Topic}
-	if IsOnlyAboutTopic(st, d.Topic) {
-		b.Step(st, incident.Dismissed{Dismissal: d})
+func (b *Batch) dismissTopic(state incident.State, dismissal incident.Dismissal) {
+	topic := incident.Subject{Kind: incident.SubjectTopic, Name: dismissal.Topic}
+	if IsOnlyAboutTopic(state, dismissal.Topic) {
+		b.Step(state, incident.Dismissed{Dismissal: dismissal})
 		return
 	}
 
-	for _, a := range listSilentTopics(st) {
-		if a.Subject == topic {
-			st = b.Step(st, incident.MovedOut{Fingerprint: a.Fingerprint})
-			b.Step(st, incident.LookAsked{})
+	for _, alert := range listSilentTopics(state) {
+		if alert.Subject == topic {
+			state = b.Step(state, incident.MovedOut{Fingerprint: alert.Fingerprint})
+			b.Step(state, incident.LookAsked{})
 		}
 	}
 }
 
 // IsOnlyAboutTopic reports whether nothing but one topic's alerts fires on a card.
-func IsOnlyAboutTopic(st incident.State, name string) bool {
+func IsOnlyAboutTopic(state incident.State, name string) bool {
 	topic := incident.Subject{Kind: incident.SubjectTopic, Name: name}
-	isAnotherAlert := func(a incident.Alert) bool { return a.Firing && a.Subject != topic }
-	return !st.Gathers() && !slices.ContainsFunc(st.Alerts, isAnotherAlert)
+	isAnotherAlert := func(alert incident.Alert) bool { return alert.Firing && alert.Subject != topic }
+	return !state.Gathers() && !slices.ContainsFunc(state.Alerts, isAnotherAlert)
 }
 
-// isClosedForOtherTopic reports whether a card that an alert's topic has left was then closed for another, and would hide it.
-func isClosedForOtherTopic(st incident.State, a incident.Alert) bool {
-	d := st.Dismissal
-	return d != nil && d.Topic != "" && a.Subject.Kind == incident.SubjectTopic && a.Subject.Name != d.Topic
+// isClosedForOtherTopic reports whether a card was closed for another topic than the alert's. That happens after the
+// alert's topic has left the card, which would now hide the alert.
+func isClosedForOtherTopic(state incident.State, alert incident.Alert) bool {
+	if state.Dismissal == nil || state.Dismissal.Topic == "" {
+		return false
+	}
+	return alert.Subject.Kind == incident.SubjectTopic && alert.Subject.Name != state.Dismissal.Topic
 }

@@ -15,141 +15,181 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// takeVerdict takes a result in: for the incident, and for those who asked.
-func (b *Batch) takeVerdict(ctx context.Context, v check.Verdict) {
-	weighsLog := v.Job.Log != nil // chat decides what that does to the incident
-	if st, ok := b.Incident(v.Job.Incident); ok && !weighsLog {
-		b.applyVerdict(ctx, st, v)
+// takeVerdict gives a job's result to its incident, and then to the people who wait for it.
+func (b *Batch) takeVerdict(ctx context.Context, verdict check.Verdict) {
+	weighsLog := verdict.Job.Log != nil // chat decides what that does to the incident
+	if state, ok := b.Incident(verdict.Job.Incident); ok && !weighsLog {
+		b.applyVerdict(ctx, state, verdict)
 	}
 
-	b.w.Chat.AnswerVerdict(ctx, b, v)
+	b.w.Chat.AnswerVerdict(ctx, b, verdict)
 }
 
-func (b *Batch) applyVerdict(ctx context.Context, st incident.State, v check.Verdict) {
-	if v.Unsilenced && findPageSilenceEnd(st).Equal(v.Job.SilencedUntil) {
-		st = b.Step(st, incident.SilenceExpired{})
+// applyVerdict steps an incident with the result of its check, and does what follows for other incidents and teams.
+func (b *Batch) applyVerdict(ctx context.Context, state incident.State, verdict check.Verdict) {
+	if verdict.Unsilenced && findPageSilenceEnd(state).Equal(verdict.Job.SilencedUntil) {
+		state = b.Step(state, incident.SilenceExpired{})
 	}
 
-	first := st.FirstAt.IsZero()
-	var e incident.Event = incident.LookFailed{Seq: v.Job.Seq, Trouble: v.Trouble}
+	touched := b.stepAndTouch(state, b.w.makeVerdictEvent(state, verdict))
+
+	isFirstVerdict := state.FirstAt.IsZero() && !touched.state.FirstAt.IsZero()
+	hasFoundLead := state.Lead == (incident.Subject{}) && touched.state.Lead != state.Lead
+
 	switch {
-	case v.Diagnosis != nil:
-		d := *v.Diagnosis
-		found := incident.Diagnosed{Seq: v.Job.Seq, Diagnosis: d, Worked: b.w.listWorkedSteps(st, d), Skipped: b.w.findSkippedStep(st, d)}
-		e = incident.Examined{Diagnosed: found, Unseen: b.w.listUnseenSteps(st, d), Traits: v.Traits, Others: v.Others,
-			OutageAt: b.w.index.FindOutage(st), OutageFrom: b.w.index.FindOutageStart(st), Beginnings: b.w.listBeginnings(st),
-			EndedBefore: b.w.index.FindLastRecovery(st), EvidenceID: v.Job.ID}
-	case v.Job.OnlyOthers:
-		e = incident.Examined{Diagnosed: incident.Diagnosed{Seq: v.Job.Seq}, Others: v.Others}
-	}
-
-	t := b.stepAndTouch(st, e)
-	if first && !t.state.FirstAt.IsZero() && !t.state.Hidden {
-		took := t.state.FirstAt.Sub(t.state.Opened)
+	case isFirstVerdict && !touched.state.Hidden:
+		took := touched.state.FirstAt.Sub(touched.state.Opened)
 		b.AfterCommit(func() { b.w.Metrics.VerdictSeconds.Observe(took.Seconds()) })
-		if !b.mergeByCause(ctx, t) {
-			b.noteRecurrence(ctx, t)
+
+		isMerged := b.mergeByCause(ctx, touched)
+		if !isMerged {
+			b.noteRecurrence(ctx, touched)
 		}
-	} else if st.Lead == (incident.Subject{}) && t.state.Lead != st.Lead { // the group that it has found may have a card
-		b.mergeByCause(ctx, t)
+	case hasFoundLead: // the group that the check has found may have a card already
+		b.mergeByCause(ctx, touched)
 	}
 
-	b.absorbExplained(ctx, t.state)
-	b.followIgnoreRules(t)
-	b.tellHeldUpOwners(ctx, t.state, v.HeldUp)
+	b.absorbExplained(ctx, touched.state)
+	b.followIgnoreRules(touched)
+	b.tellHeldUpOwners(ctx, touched.state, verdict.HeldUp)
 }
 
-// listWorkedSteps lists the done steps of which a diagnosis shows that they worked.
-func (w *Worker) listWorkedSteps(st incident.State, fresh diagnose.Diagnosis) []string {
-	var out []string
-	for _, d := range st.Done {
-		if !d.Pending() {
+// makeVerdictEvent turns a check's result into an event. It adds what the incident can't know by itself: what the
+// playbooks make of the diagnosis, and what other incidents have seen.
+func (w *Worker) makeVerdictEvent(state incident.State, verdict check.Verdict) incident.Event {
+	job := verdict.Job
+
+	switch {
+	case verdict.Diagnosis != nil:
+		diagnosis := *verdict.Diagnosis
+		return incident.Examined{
+			Diagnosed: incident.Diagnosed{
+				Seq:       job.Seq,
+				Diagnosis: diagnosis,
+				Worked:    w.listWorkedSteps(state, diagnosis),
+				Skipped:   w.findSkippedStep(state, diagnosis),
+			},
+			Unseen:      w.listUnseenSteps(state, diagnosis),
+			Traits:      verdict.Traits,
+			Others:      verdict.Others,
+			OutageAt:    w.index.FindOutage(state),
+			OutageFrom:  w.index.FindOutageStart(state),
+			Beginnings:  w.listBeginnings(state),
+			EndedBefore: w.index.FindLastRecovery(state),
+			EvidenceID:  job.ID,
+		}
+	case job.OnlyOthers:
+		return incident.Examined{Diagnosed: incident.Diagnosed{Seq: job.Seq}, Others: verdict.Others}
+	default:
+		return incident.LookFailed{Seq: job.Seq, Trouble: verdict.Trouble}
+	}
+}
+
+// listWorkedSteps lists the done steps that a fresh diagnosis shows to have worked.
+func (w *Worker) listWorkedSteps(state incident.State, fresh diagnose.Diagnosis) []string {
+	var worked []string
+	for _, done := range state.Done {
+		if !done.Pending() {
 			continue
 		}
 
-		ok, err := w.Config().Playbooks.Worked(d.Class, d.Step, fresh)
+		hasWorked, err := w.Config().Playbooks.Worked(done.Class, done.Step, fresh)
 		if err != nil {
-			w.Log.Warn("whether a step has worked can't be told", "incident_id", st.ID, "step", d.Step, "error", err)
+			w.Log.Warn("whether a step has worked can't be told",
+				"incident_id", state.ID, "step", done.Step, "error", err)
 		}
 
-		if ok {
-			out = append(out, d.Step)
+		if hasWorked {
+			worked = append(worked, done.Step)
 		}
 	}
 
-	return out
+	return worked
 }
 
 // stepToButton is how long before pressing Done somebody may have carried a step out.
 const stepToButton = 10 * time.Minute
 
-// listUnseenSteps lists the done steps whose own effect a diagnosis doesn't show. An effect is a step's only if it came
-// after the trouble had a card, and after the step before.
-func (w *Worker) listUnseenSteps(st incident.State, fresh diagnose.Diagnosis) (unseen []string) {
-	after := st.Since
-	for _, d := range st.Done {
-		from := slices.MaxFunc([]time.Time{st.Since, after, d.At.Add(-stepToButton)}, time.Time.Compare)
-		if d.Pending() && !w.Config().Playbooks.ShowsEffect(d.Class, d.Step, fresh, from, d.At) {
-			unseen = append(unseen, d.Step)
+// listUnseenSteps lists the done steps whose own effect a fresh diagnosis doesn't show. An effect is a step's only if it
+// came after the trouble had a card, and after the step before.
+func (w *Worker) listUnseenSteps(state incident.State, fresh diagnose.Diagnosis) (unseen []string) {
+	previousStepAt := state.Since
+	for _, done := range state.Done {
+		bounds := []time.Time{state.Since, previousStepAt, done.At.Add(-stepToButton)}
+		from := slices.MaxFunc(bounds, time.Time.Compare)
+		if done.Pending() && !w.Config().Playbooks.ShowsEffect(done.Class, done.Step, fresh, from, done.At) {
+			unseen = append(unseen, done.Step)
 		}
 
-		if d.Wait > 0 {
-			after = d.At
+		if done.Wait > 0 {
+			previousStepAt = done.At
 		}
 	}
 
 	return unseen
 }
 
-// findSkippedStep is the title of the step that was shown, if it doesn't apply any more although the
-// cause is the same. It is empty for the others.
-func (w *Worker) findSkippedStep(st incident.State, fresh diagnose.Diagnosis) string {
-	if st.Diagnosis == nil || st.Advised().Primary().Class != fresh.Primary().Class {
+// findSkippedStep returns the title of the step that the card showed, if that no longer applies although the cause is
+// the same. Otherwise it returns "".
+func (w *Worker) findSkippedStep(state incident.State, fresh diagnose.Diagnosis) string {
+	if state.Diagnosis == nil || state.Advised().Primary().Class != fresh.Primary().Class {
 		return ""
 	}
 
-	shown, ok := w.Config().Playbooks.Next(*st.Advised(), st.DoneSteps())
-	if !ok || slices.ContainsFunc(w.Config().Playbooks.Steps(fresh), func(x playbooks.Step) bool { return x.ID == shown.ID }) {
+	shown, ok := w.Config().Playbooks.Next(*state.Advised(), state.DoneSteps())
+	if !ok {
+		return ""
+	}
+
+	freshSteps := w.Config().Playbooks.Steps(fresh)
+	stillApplies := slices.ContainsFunc(freshSteps, func(step playbooks.Step) bool { return step.ID == shown.ID })
+	if stillApplies {
 		return ""
 	}
 
 	return shown.Title
 }
 
-func (b *Batch) takeSenderAnswer(e check.Asked) {
-	if st, ok := b.Incident(e.Incident); ok {
-		b.Step(st, e.Asked)
+// takeSenderAnswer tells an incident what Alertmanager has said about its alerts.
+func (b *Batch) takeSenderAnswer(answer check.Asked) {
+	if state, ok := b.Incident(answer.Incident); ok {
+		b.Step(state, answer.Asked)
 	}
 }
 
-// listBeginnings returns the troubles of other cards that an incident's card may name.
-func (w *Worker) listBeginnings(st incident.State) []incident.Beginning {
-	return slices.DeleteFunc(w.index.ListBeginnings(st), func(x incident.Beginning) bool {
-		return w.Config().HidesSubject(st.Cluster, routing.Ref{Group: x.Group}.Subject(), st.Owner().Channel)
+// listBeginnings returns the troubles of other cards that an incident's card may name. It leaves out those of private
+// teams in other channels.
+func (w *Worker) listBeginnings(state incident.State) []incident.Beginning {
+	return slices.DeleteFunc(w.index.ListBeginnings(state), func(beginning incident.Beginning) bool {
+		subject := routing.Ref{Group: beginning.Group}.Subject()
+		return w.Config().HidesSubject(state.Cluster, subject, state.Owner().Channel)
 	})
 }
 
-// findPageSilenceEnd is zero unless Alertmanager holds a silence only for an incident's pages. Nothing else asks about that one.
-func findPageSilenceEnd(st incident.State) time.Time {
-	if s := st.Silence; s != nil && s.Posted && s.Local {
-		return s.Until
+// findPageSilenceEnd returns the end of the silence that Alertmanager holds only for an incident's pages, zero without
+// one. Checks ask whether that silence is still there, because nothing else does.
+func findPageSilenceEnd(state incident.State) time.Time {
+	if silence := state.Silence; silence != nil && silence.Posted && silence.Local {
+		return silence.Until
 	}
 	return time.Time{}
 }
 
 // AddJob stores a job with the batch, for package check to run.
-func (b *Batch) AddJob(j check.Job) {
+func (b *Batch) AddJob(job check.Job) {
 	now := b.Now
 	b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
-		body, err := json.Marshal(j)
+		body, err := json.Marshal(job)
 		if err != nil {
 			return fmt.Errorf("encoding a diagnosis to make: %w", err)
 		}
-		return tx.AddLook(ctx, store.Look{ID: j.ID, Priority: check.Priority(j.Purpose), Due: now, Body: body})
+
+		row := store.Look{ID: job.ID, Priority: check.Priority(job.Purpose), Due: now, Body: body}
+		return tx.AddLook(ctx, row)
 	})
 }
 
 // RecallEarlier returns what a check of an incident has to know of the past.
-func (b *Batch) RecallEarlier(st incident.State) *diagnose.Earlier {
-	return st.Earlier(b.w.index.FindLastRecovery(st))
+func (b *Batch) RecallEarlier(state incident.State) *diagnose.Earlier {
+	return state.Earlier(b.w.index.FindLastRecovery(state))
 }

@@ -24,9 +24,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 )
 
-// Chat works what people have sent, inside the worker's batch. Package chat imports this one, so bot hands it in.
+// Chat handles what people have sent, inside the worker's batch. Package chat imports this one, so bot hands it in.
 type Chat interface {
-	// TakeEvent works an event that the worker doesn't know.
+	// TakeEvent handles an event of a kind that the worker doesn't know.
 	TakeEvent(ctx context.Context, b *Batch, it store.Item) error
 	// AnswerVerdict answers those who waited for a diagnosis, after their incident has taken it in.
 	AnswerVerdict(ctx context.Context, b *Batch, v check.Verdict)
@@ -60,7 +60,7 @@ type Worker struct {
 	waitingAsks asksByID
 	// dirty says that memory may differ from the database: a commit has failed, or another replica has worked.
 	dirty bool
-	// applied are the settings by which the incidents are routed.
+	// applied are the settings by which the incidents are routed. They are nil until the first batch of a lead.
 	applied *settings.Settings
 
 	silencedTroubles map[SilencedTrouble]incident.Muted
@@ -71,21 +71,22 @@ func New(deps Deps) *Worker {
 	return &Worker{Deps: deps, wake: loop.NewSignal(), silencedTroubles: map[SilencedTrouble]incident.Muted{}}
 }
 
-// Wake has new settings applied at once.
+// Wake makes the worker apply new settings at once.
 func (w *Worker) Wake() { w.wake.Wake() }
 
-// Forget has everything read from the database again. It must not be called during Run.
+// Forget makes the worker read everything from the database again. It must not be called during Run.
 func (w *Worker) Forget() {
 	w.dirty = true
 	w.applied = nil
 	clear(w.silencedTroubles)
 }
 
-// CountIncidents counts those that aren't closed. It must not be called during Run.
+// CountIncidents counts the incidents that aren't closed. It must not be called during Run.
 func (w *Worker) CountIncidents() int { return len(w.index.All()) }
 
-func (w *Worker) noteCluster(st incident.State) {
-	w.Clusters.Put(st.ID, w.Config().NameCluster(st.Cluster), st.Phase == incident.Closed)
+// noteCluster lets each log line about an incident name its cluster.
+func (w *Worker) noteCluster(state incident.State) {
+	w.Clusters.Put(state.ID, w.Config().NameCluster(state.Cluster), state.Phase == incident.Closed)
 }
 
 // batchRows bounds what one transaction works: enough for a storm, short enough
@@ -104,7 +105,7 @@ func (w *Worker) Run(ctx context.Context) {
 	for {
 		start := time.Now()
 		w.Loops.Beat()
-		n, err := w.workBatch(ctx)
+		worked, err := w.workBatch(ctx)
 
 		switch {
 		case w.Loops.Stopping(ctx):
@@ -113,16 +114,16 @@ func (w *Worker) Run(ctx context.Context) {
 			w.StoreHealth.NoteFailedWrite(err)
 			w.Log.Error("a batch was not kept, trying again", "reason", metrics.StoreReason(err), "error", err)
 			w.Loops.Sleep(ctx, time.Second, nil)
-		case n == 0:
+		case worked == 0:
 			w.awaitWork(ctx)
-		case n < batchRows:
+		case worked < batchRows:
 			w.Loops.Sleep(ctx, batchPace-time.Since(start), nil)
 		}
 	}
 }
 
-// workBatch works one batch. When the commit fails nothing has happened: memory
-// is read back from the file.
+// workBatch works one batch, and returns how many events and timers it had. If the commit fails nothing has happened:
+// the next call reads the incidents from the database again.
 func (w *Worker) workBatch(ctx context.Context) (int, error) {
 	if w.dirty {
 		if err := w.Load(ctx); err != nil {
@@ -135,58 +136,75 @@ func (w *Worker) workBatch(ctx context.Context) (int, error) {
 		return 0, err
 	}
 
-	items, err := w.Store.Inbox(ctx, batchRows)
+	events, err := w.Store.Inbox(ctx, batchRows)
 	if err != nil {
 		return 0, err
 	}
 
-	timers, err := w.listDueTimers(ctx, batchRows-len(items))
-	n := len(items) + len(timers)
-	if err != nil || n == 0 {
+	timers, err := w.listDueTimers(ctx, batchRows-len(events))
+	if err != nil {
 		return 0, err
+	}
+
+	count := len(events) + len(timers)
+	if count == 0 {
+		return 0, nil
 	}
 
 	start := time.Now()
-	b := newBatch(w)
-	for _, it := range items {
-		timers = b.closeExpired(timers, it.Received)
-		b.takeEvent(ctx, it)
+	batch := newBatch(w)
+
+	// Events go before timers, because one may be the news that a timer waits for.
+	for _, event := range events {
+		timers = batch.closeExpired(timers, event.Received)
+		batch.takeEvent(ctx, event)
+	}
+	for _, timer := range timers {
+		batch.fireTimer(timer)
 	}
 
-	for _, t := range timers {
-		b.fireTimer(t)
-	}
-
-	if err := w.Store.Update(ctx, "working events", func(tx *store.Tx) error { return b.write(ctx, tx) }); err != nil {
-		w.dirty = true
+	if err := w.commit(ctx, "working events", batch); err != nil {
 		return 0, err
 	}
 
-	b.announceCommit()
 	w.Metrics.Batches.Observe(time.Since(start).Seconds())
-
-	return n, nil
+	return count, nil
 }
 
-// listDueTimers returns n timers at most. What came in before them goes first: it may
-// be the news that a timer waits for.
-func (w *Worker) listDueTimers(ctx context.Context, n int) ([]store.Timer, error) {
-	timers, err := w.Store.Timers(ctx, n)
-	now := w.Now()
-	later := slices.IndexFunc(timers, func(t store.Timer) bool { return t.Due.After(now) })
-	if later >= 0 {
-		timers = timers[:later]
+// commit writes a batch in one transaction, and then does what had to wait for that.
+func (w *Worker) commit(ctx context.Context, doing string, batch *Batch) error {
+	err := w.Store.Update(ctx, doing, func(tx *store.Tx) error { return batch.write(ctx, tx) })
+	if err != nil {
+		w.dirty = true
+		return err
 	}
+
+	batch.announceCommit()
+	return nil
+}
+
+// listDueTimers returns the timers that are due, up to a limit.
+func (w *Worker) listDueTimers(ctx context.Context, limit int) ([]store.Timer, error) {
+	timers, err := w.Store.Timers(ctx, limit)
+
+	now := w.Now()
+	firstNotDue := slices.IndexFunc(timers, func(timer store.Timer) bool { return timer.Due.After(now) })
+	if firstNotDue >= 0 {
+		timers = timers[:firstNotDue]
+	}
+
 	return timers, err
 }
 
-// untilNextTimer is how long no timer is due, at most a beat.
+// untilNextTimer returns how long the worker may sleep: until the next timer is due, and heartbeatEvery at most.
 func (w *Worker) untilNextTimer(ctx context.Context) time.Duration {
 	next, err := w.Store.Timers(ctx, 1)
 	if err != nil || len(next) == 0 {
 		return heartbeatEvery
 	}
-	return min(max(w.Real(next[0].Due.Sub(w.Now())), time.Millisecond), heartbeatEvery)
+
+	wait := w.Real(next[0].Due.Sub(w.Now()))
+	return min(max(wait, time.Millisecond), heartbeatEvery)
 }
 
 // awaitWork waits for an event or the next timer. Deps.After may end the wait sooner.
@@ -208,7 +226,7 @@ func (w *Worker) awaitWork(ctx context.Context) {
 	}
 }
 
-// heartbeatEvery is how often an idle worker shows that it lives.
+// heartbeatEvery is how often an idle worker shows that it is alive.
 const heartbeatEvery = 15 * time.Second
 
 // Load fills the index from the store: at the start, and after a batch failed
@@ -220,14 +238,14 @@ func (w *Worker) Load(ctx context.Context) error {
 	}
 
 	index := incident.NewIndex(w.Config().Incident)
-	for _, r := range rows {
-		var st incident.State
-		if err := json.Unmarshal(r.Body, &st); err != nil {
-			return fmt.Errorf("reading incident %s: %w", r.ID, err)
+	for _, row := range rows {
+		var state incident.State
+		if err := json.Unmarshal(row.Body, &state); err != nil {
+			return fmt.Errorf("reading incident %s: %w", row.ID, err)
 		}
 
-		index.Put(st)
-		w.noteCluster(st)
+		index.Put(state)
+		w.noteCluster(state)
 	}
 
 	w.index = index
