@@ -8,8 +8,7 @@ import (
 )
 
 // A connector without a group is a subject of its own, so that one which has long been down hides neither another
-// connector's failure nor a broker's outage.
-// Those that the watcher reports together share a card.
+// connector's failure nor a broker's outage. Those that the watcher reports together share a card.
 
 func isOfConnector(a incident.Alert) bool { return a.Subject.Kind == incident.SubjectConnector }
 
