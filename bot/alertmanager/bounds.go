@@ -1,10 +1,12 @@
 package alertmanager
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"maps"
 	"net/url"
-	"sort"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -32,8 +34,13 @@ type Bounds struct {
 // is about 800 bytes, so 16 MiB hold 20,000 of them.
 func DefaultBounds() Bounds {
 	return Bounds{
-		BodyBytes: 16 << 20, Members: 1000, Labels: 64, Annotations: 16,
-		NameBytes: 128, LabelBytes: 512, AnnotationBytes: 1024,
+		BodyBytes:       16 << 20,
+		Members:         1000,
+		Labels:          64,
+		Annotations:     16,
+		NameBytes:       128,
+		LabelBytes:      512,
+		AnnotationBytes: 1024,
 	}
 }
 
@@ -51,107 +58,132 @@ type Cut struct {
 // Members is the number of members that were cut.
 func (c Cut) Members() int { return c.MembersFiring + c.MembersResolved }
 
-const urlBytes = 2048
+// maxURLBytes bounds an alert's link. A longer one is dropped.
+const maxURLBytes = 2048
 
-// moment drops a time that is none in UTC: JSON knows the years 0 to 9999 only, so
-// it could not be stored.
-func moment(t time.Time) time.Time {
-	if t = t.UTC(); t.Year() < 0 || t.Year() > 9999 {
-		return time.Time{}
+// cutAlert returns a member of a webhook within the bounds, and counts in cut what that took away.
+func (b Bounds) cutAlert(wire wireAlert, cut *Cut) Alert {
+	alert := Alert{
+		Fingerprint: wire.Fingerprint,
+		Firing:      wire.Status == "firing",
+		StartsAt:    toStorableUTC(wire.StartsAt),
 	}
-	return t
+
+	// While an alert fires, endsAt is 0001-01-01T00:00:00Z or the moment at which Alertmanager would give it up.
+	// Neither is an end.
+	if !alert.Firing {
+		alert.EndsAt = toStorableUTC(wire.EndsAt)
+	}
+	if !isPlainID(alert.Fingerprint) {
+		alert.Fingerprint = computeFingerprint(wire.Labels)
+	}
+
+	alert.Labels = b.cutPairs(wire.Labels, b.Labels, b.LabelBytes, &cut.Labels, cut)
+	alert.Annotations = b.cutPairs(wire.Annotations, b.Annotations, b.AnnotationBytes, &cut.Annotations, cut)
+
+	if len(wire.GeneratorURL) <= maxURLBytes && isWebURL(wire.GeneratorURL) {
+		alert.GeneratorURL = wire.GeneratorURL
+	}
+
+	return alert
 }
 
-// pairs keeps at most n pairs: the alert's name and the Keep labels first, the
-// others by name, so that the same alert is always cut the same way.
-func (b Bounds) pairs(m map[string]string, n, limit int, dropped *int, c *Cut) map[string]string {
-	if len(m) == 0 {
+// toStorableUTC returns a time in UTC, or the zero time if it couldn't be stored: JSON knows only the years 0 to 9999.
+func toStorableUTC(t time.Time) time.Time {
+	utc := t.UTC()
+	if utc.Year() < 0 || utc.Year() > 9999 {
+		return time.Time{}
+	}
+	return utc
+}
+
+// cutPairs keeps at most maxCount labels or annotations, with values of at most valueBytes. It counts those that it
+// leaves out in dropped, and the texts that it shortens in cut.
+func (b Bounds) cutPairs(pairs map[string]string, maxCount, valueBytes int, dropped *int, cut *Cut) map[string]string {
+	if len(pairs) == 0 {
 		return nil
 	}
 
-	out := make(map[string]string, min(len(m), n))
-	for _, k := range b.order(m) {
-		if len(out) >= n {
+	kept := make(map[string]string, min(len(pairs), maxCount))
+	for _, name := range b.sortNames(pairs) {
+		if len(kept) >= maxCount {
 			*dropped++
 			continue
 		}
-		out[b.cutTo(k, b.NameBytes, c)] = b.cutTo(m[k], limit, c)
+
+		keptName := b.cutText(name, b.NameBytes, cut)
+		kept[keptName] = b.cutText(pairs[name], valueBytes, cut)
 	}
 
-	return out
+	return kept
 }
 
-func (b Bounds) order(m map[string]string) []string {
+// sortNames returns the names of labels or annotations in the order in which they are kept: the alert's name and the
+// Keep labels first, the others by name. So the same alert is always cut the same way.
+func (b Bounds) sortNames(pairs map[string]string) []string {
 	rank := map[string]int{"alertname": -2, "summary": -1, "runbook_url": -1, shippedrule.Label: -1}
-	for _, k := range b.Keep {
-		rank[k] = -1
+	for _, name := range b.Keep {
+		rank[name] = -1
 	}
 
-	keys := make([]string, 0, len(m))
-	for k := range m {
-		keys = append(keys, k)
-	}
-
-	sort.Slice(keys, func(i, j int) bool {
-		if rank[keys[i]] != rank[keys[j]] {
-			return rank[keys[i]] < rank[keys[j]]
-		}
-		return keys[i] < keys[j]
+	return slices.SortedFunc(maps.Keys(pairs), func(x, y string) int {
+		return cmp.Or(cmp.Compare(rank[x], rank[y]), strings.Compare(x, y))
 	})
-
-	return keys
 }
 
 // cutMark ends a text that was shortened.
 const cutMark = "…"
 
-// cutTo shortens a text to limit bytes at a rune's border and counts it.
-func (b Bounds) cutTo(s string, limit int, c *Cut) string {
-	if len(s) <= limit {
-		return s
+// cutText shortens a text to limit bytes at a rune's border, and counts that in cut.
+func (b Bounds) cutText(text string, limit int, cut *Cut) string {
+	if len(text) <= limit {
+		return text
 	}
 
-	c.Texts++
-	end := limit - len(cutMark)
-	if end < 0 {
-		end = 0
-	}
+	cut.Texts++
 
-	for end > 0 && !utf8.RuneStart(s[end]) {
+	end := max(0, limit-len(cutMark))
+	for end > 0 && !utf8.RuneStart(text[end]) {
 		end--
 	}
 
-	return s[:end] + cutMark
+	return text[:end] + cutMark
 }
 
-// plainID reports whether a fingerprint may be used as a key as it is.
-func plainID(s string) bool {
-	if s == "" || len(s) > 64 {
+// isPlainID reports whether a fingerprint may be used as a key as it is: it has 1 to 64 ASCII letters and digits.
+func isPlainID(id string) bool {
+	if id == "" || len(id) > 64 {
 		return false
 	}
-	return strings.IndexFunc(s, func(r rune) bool {
-		return (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && (r < '0' || r > '9')
-	}) < 0
-}
 
-// fingerprint stands in where the sender gave none: the same labels give the
-// same value.
-func fingerprint(labels map[string]string) string {
-	keys := make([]string, 0, len(labels))
-	for k := range labels {
-		keys = append(keys, k)
+	for _, r := range id {
+		isLower := 'a' <= r && r <= 'z'
+		isUpper := 'A' <= r && r <= 'Z'
+		isDigit := '0' <= r && r <= '9'
+		if !isLower && !isUpper && !isDigit {
+			return false
+		}
 	}
 
-	sort.Strings(keys)
-	h := sha256.New()
-	for _, k := range keys {
-		h.Write([]byte(k + "\x00" + labels[k] + "\x00"))
-	}
-
-	return hex.EncodeToString(h.Sum(nil)[:8])
+	return true
 }
 
-func webURL(s string) bool {
-	u, err := url.Parse(s)
-	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != ""
+// computeFingerprint stands in where the sender gave no usable one. The same labels give the same value.
+func computeFingerprint(labels map[string]string) string {
+	hash := sha256.New()
+	for _, name := range slices.Sorted(maps.Keys(labels)) {
+		hash.Write([]byte(name + "\x00" + labels[name] + "\x00"))
+	}
+
+	return hex.EncodeToString(hash.Sum(nil)[:8])
+}
+
+func isWebURL(link string) bool {
+	parsed, err := url.Parse(link)
+	if err != nil {
+		return false
+	}
+
+	isHTTP := parsed.Scheme == "http" || parsed.Scheme == "https"
+	return isHTTP && parsed.Host != ""
 }

@@ -11,47 +11,47 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 )
 
-// findBroker returns the id of the broker that an alert names, or else its name for it.
-func (m Mapping) findBroker(a parsedAlert, c candidate) (id *int32, hint string) {
-	if a.source == fromController {
+// findBroker returns the id of the broker that an alert names. If the id can't be found, hint is what the alert calls
+// the broker.
+func (m Mapping) findBroker(alert parsedAlert, cluster candidate) (id *int32, hint string) {
+	if alert.source == fromController {
 		return nil, "" // it reports on the whole cluster
 	}
 
-	named := First(a.labels, m.Broker)
-	if id, ok := brokerID(named); ok {
+	brokerLabel := First(alert.labels, m.Broker)
+	if id, ok := parseBrokerID(brokerLabel); ok {
 		return &id, ""
 	}
 
-	if a.source == fromExporter || a.source == fromClient {
+	if alert.source == fromExporter || alert.source == fromClient {
 		return nil, "" // pod and instance are its own, even on a broker's host
 	}
 
-	names := m.listBrokerNames(a)
+	names := m.listBrokerNames(alert)
 	for _, name := range names {
 		if id, ok := m.Brokers[name]; ok {
 			return &id, ""
 		}
 	}
 
-	if id, ok := m.lookUpBroker(a, c); ok {
+	if id, ok := m.lookUpBroker(alert, cluster); ok {
 		return &id, ""
 	}
 
-	instance := First(a.labels, m.Instance)
-	volume := First(a.labels, m.Volume)
+	instance := First(alert.labels, m.Instance)
 	for _, name := range names {
-		if id, ok := m.readOrdinal(name, c); ok && name != instance {
+		if id, ok := m.readOrdinal(name, cluster); ok && name != instance {
 			return &id, ""
 		}
 	}
 
-	if id, ok := brokerID(instance); ok {
+	if id, ok := parseBrokerID(instance); ok {
 		return &id, ""
 	}
 
-	hint = cmp.Or(named, volume, First(a.labels, m.Pod), instance)
-	if a.measure.Has(measure.BrokerUp) && servesCluster.MatchString(a.labels["job"]+" "+hint) {
-		return nil, ""
+	hint = cmp.Or(brokerLabel, First(alert.labels, m.Volume), First(alert.labels, m.Pod), instance)
+	if alert.measure.Has(measure.BrokerUp) && servesCluster.MatchString(alert.labels["job"]+" "+hint) {
+		return nil, "" // the target that is down is no broker
 	}
 
 	return nil, hint
@@ -62,94 +62,112 @@ var servesCluster = regexp.MustCompile(`(?i)(kafka|lag).?exporter|kminion|burrow
 
 // listBrokerNames returns what may name a broker, most exact first. Beside a volume, pod and
 // instance are those of the kubelet.
-func (m Mapping) listBrokerNames(a parsedAlert) []string {
-	if volume := First(a.labels, m.Volume); volume != "" {
+func (m Mapping) listBrokerNames(alert parsedAlert) []string {
+	if volume := First(alert.labels, m.Volume); volume != "" {
 		return []string{volume}
 	}
 
-	var out []string
+	var names []string
 	for _, label := range slices.Concat(m.Broker, m.Pod, m.Instance) {
-		if value := a.labels[label]; value != "" {
-			out = append(out, value)
+		if value := alert.labels[label]; value != "" {
+			names = append(names, value)
 		}
 	}
 
-	return out
+	return names
 }
 
 // lookUpBroker compares the alert's names with those that the cluster's brokers were seen to have.
-func (m Mapping) lookUpBroker(a parsedAlert, c candidate) (int32, bool) {
-	if volume := First(a.labels, m.Volume); volume != "" {
-		return c.findOnlyBroker(func(known string) bool { return containsWords(volume, dropPodSuffix(shortenHost(known))) })
+func (m Mapping) lookUpBroker(alert parsedAlert, cluster candidate) (int32, bool) {
+	if volume := First(alert.labels, m.Volume); volume != "" {
+		return cluster.findOnlyBroker(func(known string) bool {
+			podName := dropPodSuffix(shortenHost(known))
+			return containsWords(volume, podName)
+		})
 	}
 
 	// Another pod on a broker's node is not that broker, unless it reports on the node.
-	byHost := First(a.labels, m.Pod) == "" || a.source == fromNode
-	for _, name := range m.listBrokerNames(a) {
+	instance := First(alert.labels, m.Instance)
+	instanceNamesBroker := First(alert.labels, m.Pod) == "" || alert.source == fromNode
+
+	for _, name := range m.listBrokerNames(alert) {
 		if m.brokerOf != nil {
-			if id, ok := m.brokerOf(c.name, name); ok {
+			if id, ok := m.brokerOf(cluster.name, name); ok {
 				return id, true
 			}
 		}
 
-		if id, ok := c.findOnlyBroker(func(known string) bool { return known == name }); ok {
-			return id, true
-		}
-		if id, ok := c.findOnlyBroker(func(known string) bool { return dropPodSuffix(known) == dropPodSuffix(name) }); ok {
+		hasSameName := func(known string) bool { return known == name }
+		if id, ok := cluster.findOnlyBroker(hasSameName); ok {
 			return id, true
 		}
 
-		if byHost || name != First(a.labels, m.Instance) {
-			if id, ok := c.findOnlyBroker(func(known string) bool { return isSameHost(known, name) }); ok {
-				return id, true
-			}
+		hasSamePod := func(known string) bool { return dropPodSuffix(known) == dropPodSuffix(name) }
+		if id, ok := cluster.findOnlyBroker(hasSamePod); ok {
+			return id, true
+		}
+
+		if name == instance && !instanceNamesBroker {
+			continue
+		}
+
+		hasSameHost := func(known string) bool { return isSameHost(known, name) }
+		if id, ok := cluster.findOnlyBroker(hasSameHost); ok {
+			return id, true
 		}
 	}
 
 	return 0, false
 }
 
+// findOnlyBroker returns the broker that has a name which fits. ok is false unless there is exactly one.
 func (c candidate) findOnlyBroker(fits func(name string) bool) (found int32, ok bool) {
-	n := 0
+	matches := 0
 	for id, names := range c.Brokers {
 		if slices.ContainsFunc(names, fits) {
 			found = id
-			n = n + 1
+			matches++
 		}
 	}
 
-	return found, n == 1
+	return found, matches == 1
 }
 
-// readOrdinal takes the id out of a pod's or volume's name, which may go on after it
-// (kafka-1-x7k2p). An id that the cluster doesn't have is a controller's, or no id.
-func (m Mapping) readOrdinal(name string, c candidate) (int32, bool) {
-	name = strings.ReplaceAll(name, "/", "-") // a Juju unit
+// readOrdinal takes a broker's id out of a pod's or volume's name, which may go on after it (kafka-1-x7k2p). A number
+// that the cluster has no broker for is a controller's id, or no id at all.
+func (m Mapping) readOrdinal(name string, cluster candidate) (int32, bool) {
+	name = strings.ReplaceAll(name, "/", "-") // a Juju unit, such as kafka/1
+
+	// Try the whole name, and then drop one word after the other from its end.
 	for end := len(name); end > 0; end = strings.LastIndexByte(name[:end], '-') {
-		if sub := m.pod.FindStringSubmatch(name[:end]); len(sub) == 2 {
-			id, ok := brokerID(sub[1])
-			_, known := c.Brokers[id]
-			return id, ok && (known || len(c.Brokers) == 0)
+		match := m.pod.FindStringSubmatch(name[:end])
+		if len(match) != 2 {
+			continue
 		}
+
+		id, isID := parseBrokerID(match[1])
+		_, isKnown := cluster.Brokers[id]
+		return id, isID && (isKnown || len(cluster.Brokers) == 0)
 	}
 
 	return 0, false
 }
 
-// podSuffix is what Kubernetes appends to a numbered name, anew for each pod. It has no vowels.
+// podSuffix matches the random text that Kubernetes appends to a numbered name for each new pod. It has no vowels.
 var podSuffix = regexp.MustCompile(`(-\d{1,4})(-[2-9bcdf]{6,10})?-[2-9b-df-hj-np-tv-xz]{5}$`)
 
 func dropPodSuffix(name string) string { return podSuffix.ReplaceAllString(name, "$1") }
 
-func brokerID(s string) (int32, bool) {
-	n, err := strconv.ParseInt(s, 10, 32)
-	return int32(n), err == nil && n >= 0
+func parseBrokerID(text string) (int32, bool) {
+	id, err := strconv.ParseInt(text, 10, 32)
+	return int32(id), err == nil && id >= 0
 }
 
-// isSameHost ignores ports, and a domain that only one side has.
+// isSameHost compares two addresses. It ignores ports, and a domain that only one of them has.
 func isSameHost(a, b string) bool {
-	a, b = dropPort(a)+".", dropPort(b)+"."
-	return strings.HasPrefix(a, b) || strings.HasPrefix(b, a)
+	hostA := dropPort(a) + "."
+	hostB := dropPort(b) + "."
+	return strings.HasPrefix(hostA, hostB) || strings.HasPrefix(hostB, hostA)
 }
 
 func dropPort(address string) string {
@@ -159,6 +177,7 @@ func dropPort(address string) string {
 	return strings.ToLower(address)
 }
 
+// shortenHost returns an address without its port and domain. An IP address stays whole.
 func shortenHost(address string) string {
 	host := dropPort(address)
 	if net.ParseIP(host) == nil {

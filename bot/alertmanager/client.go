@@ -45,8 +45,8 @@ type Active struct {
 	tellsIntervals bool
 }
 
-// alertsBytes bounds the answer: 20,000 alerts of about 800 bytes.
-const alertsBytes = 16 << 20
+// maxListBytes bounds the answer: 20,000 alerts of about 800 bytes.
+const maxListBytes = 16 << 20
 
 // Alerts lists the alerts that Alertmanager holds as firing, silenced and
 // inhibited ones included: those send no webhook and are not resolved.
@@ -64,18 +64,21 @@ func (c *Client) Alerts(ctx context.Context) ([]Active, error) {
 		return nil, err
 	}
 
-	out := make([]Active, 0, len(wire))
-	for _, w := range wire {
-		out = append(out, Active{
-			Fingerprint: w.Fingerprint, SilencedBy: w.Status.SilencedBy, Inhibited: len(w.Status.InhibitedBy) > 0, Silenced: len(w.Status.SilencedBy) > 0,
-			tellsIntervals: w.Status.MutedBy != nil,
+	active := make([]Active, 0, len(wire))
+	for _, alert := range wire {
+		active = append(active, Active{
+			Fingerprint:    alert.Fingerprint,
+			SilencedBy:     alert.Status.SilencedBy,
+			Inhibited:      len(alert.Status.InhibitedBy) > 0,
+			Silenced:       len(alert.Status.SilencedBy) > 0,
+			tellsIntervals: alert.Status.MutedBy != nil,
 		})
 	}
 
-	return out, nil
+	return active, nil
 }
 
-// made is a silence that Alertmanager has.
+// made is what StillFiring reads of a silence: who made it, and until when.
 type made struct {
 	ID   string    `json:"id"`
 	Ends time.Time `json:"endsAt"`
@@ -95,22 +98,24 @@ func (c *Client) list(ctx context.Context, what string, into any) error {
 
 	resp, err := c.http.Do(req)
 	if err != nil {
-		return fmt.Errorf("%s: %w", doing, plain(err))
+		return fmt.Errorf("%s: %w", doing, explainRequestError(err))
 	}
 	defer resp.Body.Close()
 
 	if resp.StatusCode != http.StatusOK {
 		return fmt.Errorf("%s: it answered %d", doing, resp.StatusCode)
 	}
-	if err := json.NewDecoder(io.LimitReader(resp.Body, alertsBytes)).Decode(into); err != nil {
+
+	decoder := json.NewDecoder(io.LimitReader(resp.Body, maxListBytes))
+	if err := decoder.Decode(into); err != nil {
 		return fmt.Errorf("%s: the answer is not a list of %s: %w", doing, what, err)
 	}
 
 	return nil
 }
 
-// plain names why a request failed, without the URL that net/http puts around an error.
-func plain(err error) error {
+// explainRequestError names why a request failed, without the URL that net/http puts around an error.
+func explainRequestError(err error) error {
 	var (
 		credentials *awsauth.CredentialsError
 		dns         *net.DNSError
@@ -148,47 +153,57 @@ func (c *Client) StillFiring(ctx context.Context, fingerprints []string) (incide
 		return incident.Asked{}, err
 	}
 
-	out := incident.Asked{Known: true}
+	// Silences and groups are read only once an alert needs them. Groups that can't be read mute nothing: better a
+	// mention too many, and silences still count.
 	var silences []made
-
-	// Groups that can't be read mute nothing: better a mention too many, and silences still count.
 	listGroups := sync.OnceValue(func() (groups []alertGroup) {
-		if c.list(ctx, "alerts/groups", &groups) != nil {
+		if err := c.list(ctx, "alerts/groups", &groups); err != nil {
 			return nil
 		}
 		return groups
 	})
 
-	for _, a := range active {
-		if !slices.Contains(fingerprints, a.Fingerprint) {
+	asked := incident.Asked{Known: true}
+	for _, alert := range active {
+		if !slices.Contains(fingerprints, alert.Fingerprint) {
 			continue
 		}
 
-		out.Firing = append(out.Firing, a.Fingerprint)
-		if len(a.SilencedBy) > 0 && silences == nil {
+		asked.Firing = append(asked.Firing, alert.Fingerprint)
+
+		if len(alert.SilencedBy) > 0 && silences == nil {
 			if err := c.list(ctx, "silences", &silences); err != nil {
 				return incident.Asked{}, err
 			}
 		}
 
-		m := incident.Muted{Fingerprint: a.Fingerprint}
-		for _, s := range silences {
-			if slices.Contains(a.SilencedBy, s.ID) && s.Ends.After(m.Until) {
-				m.By = playbooks.Clean(s.By, maxBy)
-				m.Until = s.Ends
-			}
-		}
+		muted := findLongestSilence(alert, silences)
+		isSilencedOrInhibited := alert.Inhibited || !muted.Until.IsZero()
 
-		if a.tellsIntervals && !a.Inhibited && m.Until.IsZero() {
-			m.Interval = playbooks.Clean(findMutingInterval(listGroups(), a.Fingerprint), maxBy)
+		if alert.tellsIntervals && !isSilencedOrInhibited {
+			interval := findMutingInterval(listGroups(), alert.Fingerprint)
+			muted.Interval = playbooks.Clean(interval, maxNameLength)
 		}
-		if a.Inhibited || !m.Until.IsZero() || m.Interval != "" {
-			out.Muted = append(out.Muted, m)
+		if isSilencedOrInhibited || muted.Interval != "" {
+			asked.Muted = append(asked.Muted, muted)
 		}
 	}
 
-	return out, nil
+	return asked, nil
 }
 
-// maxBy bounds the name of whoever made a silence, and of a time interval.
-const maxBy = 80
+// findLongestSilence returns until when, and by whom, an alert is silenced. Until is zero if it isn't.
+func findLongestSilence(alert Active, silences []made) incident.Muted {
+	muted := incident.Muted{Fingerprint: alert.Fingerprint}
+	for _, silence := range silences {
+		if slices.Contains(alert.SilencedBy, silence.ID) && silence.Ends.After(muted.Until) {
+			muted.By = playbooks.Clean(silence.By, maxNameLength)
+			muted.Until = silence.Ends
+		}
+	}
+
+	return muted
+}
+
+// maxNameLength bounds the name of whoever made a silence, and of a time interval.
+const maxNameLength = 80

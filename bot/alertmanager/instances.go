@@ -11,20 +11,23 @@ import (
 // Instances are the members of one Alertmanager cluster. They share their silences, so the first that answers is enough.
 type Instances []*Client
 
-func (all Instances) tryInTurn(do func(*Client) error) error {
+// tryInTurn makes a request of one instance after the other until it succeeds. Otherwise it returns the last error.
+func (all Instances) tryInTurn(request func(*Client) error) error {
 	err := errors.New("no Alertmanager is configured")
-	for _, c := range all {
-		if err = do(c); err == nil {
-			break
+	for _, client := range all {
+		err = request(client)
+		if err == nil {
+			return nil
 		}
 	}
+
 	return err
 }
 
 // StillFiring is [Client.StillFiring].
 func (all Instances) StillFiring(ctx context.Context, fingerprints []string) (asked incident.Asked, err error) {
-	err = all.tryInTurn(func(c *Client) (err error) {
-		asked, err = c.StillFiring(ctx, fingerprints)
+	err = all.tryInTurn(func(client *Client) (err error) {
+		asked, err = client.StillFiring(ctx, fingerprints)
 		return err
 	})
 	return asked, err
@@ -32,8 +35,8 @@ func (all Instances) StillFiring(ctx context.Context, fingerprints []string) (as
 
 // Silences is [Client.Silences].
 func (all Instances) Silences(ctx context.Context) (silences Silences, err error) {
-	err = all.tryInTurn(func(c *Client) (err error) {
-		silences, err = c.Silences(ctx)
+	err = all.tryInTurn(func(client *Client) (err error) {
+		silences, err = client.Silences(ctx)
 		return err
 	})
 	return silences, err
@@ -41,10 +44,10 @@ func (all Instances) Silences(ctx context.Context) (silences Silences, err error
 
 // Silence is [Client.Silence].
 func (all Instances) Silence(ctx context.Context, s Silence, now time.Time) error {
-	return all.tryInTurn(func(c *Client) error { return c.Silence(ctx, s, now) })
+	return all.tryInTurn(func(client *Client) error { return client.Silence(ctx, s, now) })
 }
 
 // ExpireSilences is [Client.ExpireSilences].
 func (all Instances) ExpireSilences(ctx context.Context, incidentID string) error {
-	return all.tryInTurn(func(c *Client) error { return c.ExpireSilences(ctx, incidentID) })
+	return all.tryInTurn(func(client *Client) error { return client.ExpireSilences(ctx, incidentID) })
 }

@@ -23,31 +23,32 @@ type alertGroup struct {
 // findMutingInterval names a time interval that keeps an alert from the bot, "" if a route still
 // delivers it. Where no receiver has the bot's name, any route may be the bot's.
 func findMutingInterval(groups []alertGroup, fingerprint string) string {
-	var own, all []string // an interval for each route, "" where it delivers
-	for _, g := range groups {
-		for _, a := range g.Alerts {
-			if a.Fingerprint != fingerprint {
+	// These hold an interval for each route of the alert, "" where it delivers.
+	var botRoutes, allRoutes []string
+	for _, group := range groups {
+		for _, alert := range group.Alerts {
+			if alert.Fingerprint != fingerprint {
 				continue
 			}
 
 			interval := ""
-			if len(a.Status.MutedBy) > 0 {
-				interval = a.Status.MutedBy[0]
+			if len(alert.Status.MutedBy) > 0 {
+				interval = alert.Status.MutedBy[0]
 			}
 
-			all = append(all, interval)
-			if receivername.IsBot(g.Receiver.Name) {
-				own = append(own, interval)
+			allRoutes = append(allRoutes, interval)
+			if receivername.IsBot(group.Receiver.Name) {
+				botRoutes = append(botRoutes, interval)
 			}
 		}
 	}
 
-	if len(own) == 0 {
-		own = all
+	if len(botRoutes) == 0 {
+		botRoutes = allRoutes
 	}
-	if len(own) == 0 || slices.Contains(own, "") {
+	if len(botRoutes) == 0 || slices.Contains(botRoutes, "") {
 		return ""
 	}
 
-	return own[0]
+	return botRoutes[0]
 }

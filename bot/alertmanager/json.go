@@ -27,8 +27,8 @@ const maxPairs = 1000
 
 // UnmarshalJSON reads an object of strings.
 func (p *wirePairs) UnmarshalJSON(data []byte) error {
-	d := json.NewDecoder(bytes.NewReader(data))
-	open, err := d.Token()
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	open, err := decoder.Token()
 	if err != nil || open == nil {
 		return err
 	}
@@ -38,14 +38,14 @@ func (p *wirePairs) UnmarshalJSON(data []byte) error {
 	}
 
 	*p = wirePairs{}
-	for n := 0; n < maxPairs && d.More(); n++ {
-		name, err := d.Token()
+	for pairs := 0; pairs < maxPairs && decoder.More(); pairs++ {
+		name, err := decoder.Token()
 		if err != nil {
 			return err
 		}
 
 		var value string
-		if err := d.Decode(&value); err != nil {
+		if err := decoder.Decode(&value); err != nil {
 			return err
 		}
 
@@ -55,30 +55,33 @@ func (p *wirePairs) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-func (d *decoding) text(name string, into *string, limit int) error {
-	if err := d.value(name, "a string", into); err != nil {
+// readText reads a field's string, and cuts it to limit bytes.
+func (d *webhookDecoder) readText(name string, into *string, limit int) error {
+	if err := d.readValue(name, "a string", into); err != nil {
 		return err
 	}
-	*into = d.bounds.cutTo(*into, limit, &d.out.Cut)
+	*into = d.bounds.cutText(*into, limit, &d.delivery.Cut)
 	return nil
 }
 
-func (d *decoding) value(name, want string, into any) error {
-	err := d.dec.Decode(into)
-	var typ *json.UnmarshalTypeError
-	if errors.As(err, &typ) {
+// readValue reads a field's value. want names its type, for the error.
+func (d *webhookDecoder) readValue(name, want string, into any) error {
+	err := d.stream.Decode(into)
+	var typeErr *json.UnmarshalTypeError
+	if errors.As(err, &typeErr) {
 		return &ShapeError{fmt.Sprintf("field %q is not %s", name, want)}
 	}
 	return err
 }
 
-func (d *decoding) delim(want json.Delim, problem string) error {
-	t, err := d.dec.Token()
+// expectDelim reads an opening bracket. Anything else is a ShapeError with that problem.
+func (d *webhookDecoder) expectDelim(want json.Delim, problem string) error {
+	token, err := d.stream.Token()
 	if err != nil {
 		return err
 	}
 
-	if got, ok := t.(json.Delim); !ok || got != want {
+	if got, ok := token.(json.Delim); !ok || got != want {
 		return &ShapeError{problem}
 	}
 
@@ -89,17 +92,18 @@ func (d *decoding) delim(want json.Delim, problem string) error {
 // open bracket.
 const maxDepth = 100
 
-// skip passes over one value without holding it.
-func (d *decoding) skip() error {
+// skipValue passes over one value without holding it.
+func (d *webhookDecoder) skipValue() error {
 	for depth := 0; ; {
-		t, err := d.dec.Token()
+		token, err := d.stream.Token()
 		if err != nil {
 			return err
 		}
 
-		switch t {
+		switch token {
 		case json.Delim('{'), json.Delim('['):
-			if depth++; depth > maxDepth {
+			depth++
+			if depth > maxDepth {
 				return &ShapeError{fmt.Sprintf("a value is nested more than %d deep", maxDepth)}
 			}
 		case json.Delim('}'), json.Delim(']'):
@@ -112,22 +116,22 @@ func (d *decoding) skip() error {
 	}
 }
 
-// memberError keeps transport errors as they are and words the others.
-func (d *decoding) memberError(n int, err error) error {
-	var typ *json.UnmarshalTypeError
-	var at *time.ParseError
+// explainMemberError turns an error in decoding a member into a ShapeError. The reader's errors stay as they are.
+func (d *webhookDecoder) explainMemberError(index int, err error) error {
+	var typeErr *json.UnmarshalTypeError
+	var timeErr *time.ParseError
 	switch {
-	case errors.As(err, &typ):
-		return &ShapeError{fmt.Sprintf("alerts[%d].%s is not of the expected type", n, typ.Field)}
-	case errors.As(err, &at):
-		return &ShapeError{fmt.Sprintf("alerts[%d] has a time that is not RFC 3339", n)}
+	case errors.As(err, &typeErr):
+		return &ShapeError{fmt.Sprintf("alerts[%d].%s is not of the expected type", index, typeErr.Field)}
+	case errors.As(err, &timeErr):
+		return &ShapeError{fmt.Sprintf("alerts[%d] has a time that is not RFC 3339", index)}
 	}
 
 	return err
 }
 
-// explain words the decoder's own errors; what the reader returned stays.
-func (d *decoding) explain(err error) error {
+// explainSyntaxError turns an error of the JSON decoder into a ShapeError. The reader's errors stay as they are.
+func (d *webhookDecoder) explainSyntaxError(err error) error {
 	var syntax *json.SyntaxError
 	switch {
 	case errors.As(err, &syntax):

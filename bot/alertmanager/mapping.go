@@ -52,12 +52,18 @@ type Mapping struct {
 // first; env and job are last resorts.
 func DefaultMapping() Mapping {
 	return Mapping{
-		Cluster:   []string{"kafka_cluster", "strimzi_io_cluster", "kafka_cr", "exported_cluster", "cluster", "cluster_name", "dimension_Cluster_Name", "clusterArn", "env", "job", "juju_application", "app"},
-		Broker:    []string{"broker_id", "brokerId", "node_id", "dimension_Broker_ID", "broker", "coordinator"},
-		Pod:       []string{"kubernetes_pod_name", "pod", "pod_name", "k8s_pod_name", "juju_unit", "strimzi_io_name"},
-		Volume:    []string{"persistentvolumeclaim"},
-		Instance:  []string{"instance", "host", "hostname"},
-		Group:     []string{"consumergroup", "consumer_group", "group", "group_id", "groupId", "consumer_group_id", "dimension_Consumer_Group", "redpanda_group"},
+		Cluster: []string{
+			"kafka_cluster", "strimzi_io_cluster", "kafka_cr", "exported_cluster", "cluster", "cluster_name",
+			"dimension_Cluster_Name", "clusterArn", "env", "job", "juju_application", "app",
+		},
+		Broker:   []string{"broker_id", "brokerId", "node_id", "dimension_Broker_ID", "broker", "coordinator"},
+		Pod:      []string{"kubernetes_pod_name", "pod", "pod_name", "k8s_pod_name", "juju_unit", "strimzi_io_name"},
+		Volume:   []string{"persistentvolumeclaim"},
+		Instance: []string{"instance", "host", "hostname"},
+		Group: []string{
+			"consumergroup", "consumer_group", "group", "group_id", "groupId", "consumer_group_id",
+			"dimension_Consumer_Group", "redpanda_group",
+		},
 		Topic:     []string{"topic", "topic_name", "dimension_Topic", "redpanda_topic"},
 		Severity:  []string{"severity", "priority", "level"},
 		BrokerPod: `^(?:.*-)?(?:kafka|brokers?|controllers?|dual-role|pool(?:-[a-z0-9]+)?)-(\d{1,9})$`,
@@ -78,18 +84,16 @@ func (m Mapping) Compile(brokerOf func(cluster, instance string) (int32, bool)) 
 	if err != nil {
 		return Mapping{}, err
 	}
+
 	m.pod = pod
 	m.brokerOf = brokerOf
+
 	return m, nil
 }
 
 // Labels lists every label the mapping may read, for [Bounds.Keep].
 func (m Mapping) Labels() []string {
-	var out []string
-	for _, l := range [][]string{m.Cluster, m.Broker, m.Pod, m.Volume, m.Instance, m.Group, m.Topic, m.Severity} {
-		out = append(out, l...)
-	}
-	return out
+	return slices.Concat(m.Cluster, m.Broker, m.Pod, m.Volume, m.Instance, m.Group, m.Topic, m.Severity)
 }
 
 // Mapped is what an alert is about.
@@ -118,93 +122,104 @@ type Mapped struct {
 // Explainable reports whether any class of causes can move what the alert measures.
 func (m Mapped) Explainable() bool {
 	// Unreachable Kafka is the answer to every alert.
-	return slices.ContainsFunc(diagnose.Catalogue(), func(e diagnose.Entry) bool {
-		return e.Class != diagnose.KafkaUnreachable && e.Measures.Has(m.measure)
+	return slices.ContainsFunc(diagnose.Catalogue(), func(entry diagnose.Entry) bool {
+		return entry.Class != diagnose.KafkaUnreachable && entry.Measures.Has(m.measure)
 	})
 }
 
 // Map finds what an alert is about: by its expression, then its labels, then its name.
 func (m Mapping) Map(alert Alert) Mapped {
-	name := normal(alert.Name())
-	clusters := m.listCandidates()
-	a := parseAlert(alert, clusters)
-	cluster, advice := m.findCluster(a, clusters)
-	out := Mapped{
-		Cluster: cluster.name, ClusterAdvice: advice, Expression: a.expression, measure: a.measure,
-		Group:    m.findGroup(a, cluster),
-		Topic:    First(a.labels, m.Topic),
-		Severity: strings.ToLower(First(alert.Labels, m.Severity)),
-		Kind:     m.findKind(name, a.measure),
-		Ignored:  slices.ContainsFunc(m.Ignore, func(n string) bool { return normal(n) == name }),
+	name := normalizeName(alert.Name())
+	candidates := m.listCandidates()
+	parsed := parseAlert(alert, candidates)
+	cluster, advice := m.findCluster(parsed, candidates)
+
+	mapped := Mapped{
+		Cluster:       cluster.name,
+		ClusterAdvice: advice,
+		Group:         m.findGroup(parsed, cluster),
+		Topic:         First(parsed.labels, m.Topic),
+		Severity:      strings.ToLower(First(alert.Labels, m.Severity)),
+		Kind:          m.findKind(name, parsed.measure),
+		Ignored:       slices.ContainsFunc(m.Ignore, func(ignored string) bool { return normalizeName(ignored) == name }),
+		Expression:    parsed.expression,
+		ErrorName:     parsed.errorName,
+		measure:       parsed.measure,
+	}
+	mapped.Broker, mapped.BrokerHint = m.findBroker(parsed, cluster)
+
+	if parsed.measure != measure.Unknown {
+		mapped.Measure = parsed.measure.String()
 	}
 
-	if a.measure != measure.Unknown {
-		out.Measure = a.measure.String()
+	if parsed.errorName != "" {
+		// An instance that is no known broker is the client or its log shipper, and none of these errors is a topic's.
+		mapped.BrokerHint = ""
+		mapped.Topic = ""
 	}
 
-	out.Broker, out.BrokerHint = m.findBroker(a, cluster)
-
-	out.ErrorName = a.errorName
-	if a.errorName != "" {
-		// An instance that is no known broker is the client or its log shipper, and neither error is a topic's.
-		out.BrokerHint = ""
-		out.Topic = ""
-	}
-
-	return out
+	return mapped
 }
 
 // defaultClientID is what a Java consumer calls itself unless it is told otherwise.
 var defaultClientID = regexp.MustCompile(`^consumer-(.+)-\d+$`)
 
-func (m Mapping) findGroup(a parsedAlert, c candidate) string {
-	group := First(a.labels, m.Group)
+// findGroup returns the consumer group that an alert is about, or "".
+func (m Mapping) findGroup(alert parsedAlert, cluster candidate) string {
+	group := First(alert.labels, m.Group)
+	isAboutGroup := alert.measure.Has(measure.OfGroup) || alert.errorName != ""
 
-	// Sites also call a set of scrape targets or of rules a group.
-	measuresNoGroup := a.measure != measure.Unknown && !a.measure.Has(measure.OfGroup) && a.errorName == ""
-	if group == a.labels["group"] && measuresNoGroup && a.expression != "" {
+	// Sites also use the label "group" for a set of scrape targets or of rules.
+	measuresSomethingElse := alert.measure != measure.Unknown && !isAboutGroup
+	if group == alert.labels["group"] && measuresSomethingElse && alert.expression != "" {
 		return ""
 	}
 
-	// These are guesses, so the cluster has to have such a group.
-	var guesses []string
-	if sub := defaultClientID.FindStringSubmatch(a.labels["client_id"]); sub != nil {
-		guesses = sub[1:]
+	if isAboutGroup {
+		group = cmp.Or(group, First(alert.conditions, m.Group))
+	}
+	if group != "" || cluster.HasGroup == nil {
+		return group
 	}
 
-	if a.measure.Has(measure.OfGroup) || a.errorName != "" {
-		group = cmp.Or(group, First(a.conditions, m.Group))
-		guesses = append(guesses, a.labels["name"])
+	// The rest are guesses, so the cluster has to have such a group.
+	var guesses []string
+	if match := defaultClientID.FindStringSubmatch(alert.labels["client_id"]); match != nil {
+		guesses = append(guesses, match[1])
+	}
+	if isAboutGroup {
+		guesses = append(guesses, alert.labels["name"])
 	}
 
 	for _, guess := range guesses {
-		if group == "" && guess != "" && c.HasGroup != nil && c.HasGroup(guess) {
+		if guess != "" && cluster.HasGroup(guess) {
 			return guess
 		}
 	}
 
-	return group
+	return ""
 }
 
-func (m Mapping) findKind(normalName string, of measure.Measure) incident.Kind {
-	for _, r := range m.Kinds {
-		for _, w := range r.Contains {
-			if w != "" && strings.Contains(normalName, normal(w)) {
-				return r.Kind
+// findKind returns an alert's kind: by the first configured rule that fits its name, or else by what it measures.
+func (m Mapping) findKind(normalName string, measured measure.Measure) incident.Kind {
+	for _, rule := range m.Kinds {
+		for _, word := range rule.Contains {
+			if word != "" && strings.Contains(normalName, normalizeName(word)) {
+				return rule.Kind
 			}
 		}
 	}
 
 	switch {
-	case of.Has(measure.Connect):
+	case measured.Has(measure.Connect):
 		return incident.KindOther
-	case of.Has(measure.FetchSessions):
+	case measured.Has(measure.FetchSessions):
 		return incident.KindFetch
-	case of.Has(measure.Lag | measure.Rewind):
+	case measured.Has(measure.Lag | measure.Rewind):
 		return incident.KindLag
-	case of.Has(measure.Membership):
+	case measured.Has(measure.Membership):
 		return incident.KindMembership
-	case of.Has(measure.OfBroker | measure.OfCluster | measure.Load):
+	case measured.Has(measure.OfBroker | measure.OfCluster | measure.Load):
 		return incident.KindBroker
 	}
 
@@ -217,8 +232,8 @@ func (m Mapped) Subject() incident.Subject {
 	group := incident.Subject{Kind: incident.SubjectGroup, Name: m.Group}
 	topic := incident.Subject{Kind: incident.SubjectTopic, Name: m.Topic}
 	instance := incident.Subject{Kind: incident.SubjectInstance, Name: m.BrokerHint}
-	broker := incident.Subject{}
 
+	var broker incident.Subject
 	if m.Broker != nil {
 		broker = incident.Broker(*m.Broker)
 	}
@@ -231,7 +246,9 @@ func (m Mapped) Subject() incident.Subject {
 		order = []incident.Subject{group, broker, instance}
 	case incident.KindOther:
 		order = []incident.Subject{group, topic, broker, instance}
-	case incident.KindFetch, incident.KindBroker, incident.KindUnknownCluster, incident.KindRest, incident.KindEarlier, incident.KindSelf, incident.KindTest:
+	case incident.KindFetch, incident.KindBroker, incident.KindUnknownCluster, incident.KindRest,
+		incident.KindEarlier, incident.KindSelf, incident.KindTest:
+		// These keep the order above.
 	}
 
 	i := slices.IndexFunc(order, func(s incident.Subject) bool { return s.Name != "" })
@@ -244,22 +261,22 @@ func (m Mapped) Subject() incident.Subject {
 
 // First returns the first of the named labels that is there and not empty.
 func First(labels map[string]string, names []string) string {
-	for _, n := range names {
-		if v := strings.TrimSpace(labels[n]); v != "" {
-			return v
+	for _, name := range names {
+		if value := strings.TrimSpace(labels[name]); value != "" {
+			return value
 		}
 	}
 	return ""
 }
 
-// normal lower-cases a name and keeps its letters, so that
+// normalizeName lower-cases a name and keeps its letters, so that
 // "UnderReplicatedPartitions > 0" and "under_replicated_partitions" are one.
-func normal(name string) string {
-	var b strings.Builder
+func normalizeName(name string) string {
+	var letters strings.Builder
 	for _, r := range strings.ToLower(name) {
 		if r >= 'a' && r <= 'z' {
-			b.WriteRune(r)
+			letters.WriteRune(r)
 		}
 	}
-	return b.String()
+	return letters.String()
 }

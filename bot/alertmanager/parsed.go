@@ -50,76 +50,83 @@ var sources = []struct {
 	{fromNode, regexp.MustCompile(`(^|:)node_`)},
 }
 
-func parseAlert(a Alert, clusters []candidate) parsedAlert {
-	out := parsedAlert{expression: a.Expression(), labels: map[string]string{}}
-	certain := out.expression != ""
-	if !certain {
-		out.expression, certain = findExpression(a.Name(), clusters)
+// parseAlert reads an alert's expression, and works out what it measures and which program reports it.
+func parseAlert(alert Alert, clusters []candidate) parsedAlert {
+	expression := alert.Expression()
+	isCertain := expression != ""
+	if !isCertain {
+		expression, isCertain = findExpression(alert.Name(), clusters)
 	}
 
-	expr := alertexpr.Parse(out.expression)
-	if certain {
-		maps.Copy(out.labels, expr.Pinned)
-		out.conditions = expr.Conditions
+	// An expression that may be another rule's tells only what is measured.
+	expr := alertexpr.Parse(expression)
+	parsed := parsedAlert{labels: map[string]string{}}
+	if isCertain {
+		parsed.expression = expression
+		parsed.conditions = expr.Conditions
+		maps.Copy(parsed.labels, expr.Pinned)
 	}
 
-	for name, value := range a.Labels {
-		// Where a sum has dropped a pinned cluster label, an external label takes its place.
-		if out.labels[name] == "" || !slices.Contains(siteLabels, name) {
-			out.labels[name] = value
+	for name, value := range alert.Labels {
+		// A pinned site label wins: where a sum has dropped it, the alert has an external label of that name instead.
+		isPinnedSite := parsed.labels[name] != "" && slices.Contains(siteLabels, name)
+		if !isPinnedSite {
+			parsed.labels[name] = value
 		}
 	}
 
-	out.measure = measure.Of(out.expression, a.Labels, a.Name())
-	if name := findErrorName(a.Annotations); name != "" && !measure.IsKafkaSignal(out.expression, a.Labels, a.Name()) {
-		out.errorName = name
-		out.measure = measure.OfError(string(name))
+	parsed.measure = measure.Of(expression, alert.Labels, alert.Name())
+
+	errorName := findErrorName(alert.Annotations)
+	if errorName != "" && !measure.IsKafkaSignal(expression, alert.Labels, alert.Name()) {
+		parsed.errorName = errorName
+		parsed.measure = measure.OfError(string(errorName))
 	}
 
-	out.metric = append(expr.Metrics, a.Labels["__name__"])[0]
-	out.source = findSource(out.metric, out.measure)
-	if !certain {
-		out.expression = ""
+	parsed.metric = alert.Labels["__name__"]
+	if len(expr.Metrics) > 0 {
+		parsed.metric = expr.Metrics[0]
 	}
+	parsed.source = findSource(parsed.metric, parsed.measure)
 
-	return out
+	return parsed
 }
 
 // findExpression looks a rule up by name: vmalert's link has no expression, and a long link
 // is dropped. Of several rules with one name, the first tells the measure but not the subject.
 func findExpression(name string, clusters []candidate) (expression string, certain bool) {
-	var all []string
-	for _, c := range clusters {
-		all = append(all, c.Rules[name]...)
+	var expressions []string
+	for _, cluster := range clusters {
+		expressions = append(expressions, cluster.Rules[name]...)
 	}
 
-	if len(all) == 0 {
+	if len(expressions) == 0 {
 		return "", false
 	}
 
-	return all[0], len(slices.Compact(all)) == 1
+	return expressions[0], len(slices.Compact(expressions)) == 1
 }
 
 // brokerView matches what one broker reports of its own link to the controller or to ZooKeeper.
 var brokerView = regexp.MustCompile(`(?i)kafka_server_(broker_?metadata|sessionexpire|zookeeper)`)
 
-func findSource(metric string, m measure.Measure) source {
+func findSource(metric string, measured measure.Measure) source {
 	switch {
-	case m.Has(measure.Connect):
+	case measured.Has(measure.Connect):
 		return fromClient
-	case m == measure.Controller && brokerView.MatchString(metric):
+	case measured == measure.Controller && brokerView.MatchString(metric):
 		return fromBroker
-	case m.Has(measure.Controller | measure.BrokerCount):
+	case measured.Has(measure.Controller | measure.BrokerCount):
 		return fromController
 	}
 
-	for _, s := range sources {
-		if s.metric.MatchString(strings.ToLower(metric)) {
-			return s.source
+	for _, known := range sources {
+		if known.metric.MatchString(strings.ToLower(metric)) {
+			return known.source
 		}
 	}
 
-	if m.Has(measure.OfflinePartitions | measure.UncleanElection) {
+	if measured.Has(measure.OfflinePartitions | measure.UncleanElection) {
 		return fromController
 	}
 

@@ -42,12 +42,12 @@ func (c *Client) send(ctx context.Context, doing, method, path string, body []by
 	req.Header.Set("Content-Type", "application/json")
 	resp, err := c.http.Do(req)
 	if err != nil {
-		return fmt.Errorf("%s: %w", doing, plain(err))
+		return fmt.Errorf("%s: %w", doing, explainRequestError(err))
 	}
 	defer resp.Body.Close()
 
 	if resp.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s: %w", doing, refusal(resp))
+		return fmt.Errorf("%s: %w", doing, readRefusal(resp))
 	}
 
 	return nil
@@ -55,8 +55,8 @@ func (c *Client) send(ctx context.Context, doing, method, path string, body []by
 
 // String names the instance by its host, which holds no password.
 func (c *Client) String() string {
-	if u, err := url.Parse(c.base); err == nil {
-		return u.Host
+	if parsed, err := url.Parse(c.base); err == nil {
+		return parsed.Host
 	}
 	return ""
 }

@@ -5,15 +5,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"maps"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
-
-	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/internal/shippedrule"
 )
 
 // Matcher is a label that has to have this value.
@@ -52,7 +47,7 @@ func (c *Client) Silence(ctx context.Context, s Silence, now time.Time) error {
 	}{Starts: now, Ends: s.Ends, By: s.By, Comment: s.Comment}
 
 	for _, m := range s.Matchers {
-		wire.Matchers = append(wire.Matchers, matcher{m, false, true})
+		wire.Matchers = append(wire.Matchers, matcher{Matcher: m, Regex: false, Equal: true})
 	}
 
 	body, err := json.Marshal(wire)
@@ -63,100 +58,58 @@ func (c *Client) Silence(ctx context.Context, s Silence, now time.Time) error {
 	return c.send(ctx, doing, http.MethodPost, "silences", body)
 }
 
-// MarkSilence is how the comment of a silence ends that the bot makes for an incident. Silences have no labels of their own.
+// MarkSilence returns how the comment of a silence ends that the bot makes for an incident. Silences have no labels of
+// their own to mark them with.
 func MarkSilence(incidentID string) string { return "(kafka-oncall, incident " + incidentID + ")" }
 
 // ExpireSilences ends the silences that bear an incident's mark.
 func (c *Client) ExpireSilences(ctx context.Context, incidentID string) error {
 	silences, err := c.Silences(ctx)
-	for _, s := range silences.active {
-		if err == nil && s.isMadeFor(incidentID) {
-			err = c.send(ctx, "ending a silence in Alertmanager", http.MethodDelete, "silence/"+url.PathEscape(s.ID), nil)
+	if err != nil {
+		return err
+	}
+
+	for _, silence := range silences.active {
+		if !silence.isMadeFor(incidentID) {
+			continue
+		}
+
+		path := "silence/" + url.PathEscape(silence.ID)
+		if err := c.send(ctx, "ending a silence in Alertmanager", http.MethodDelete, path, nil); err != nil {
+			return err
 		}
 	}
-	return err
+
+	return nil
 }
 
-// refused is Alertmanager's own reason.
-type refused struct {
+// refusedError is a request that Alertmanager has refused, with its own reason.
+type refusedError struct {
 	code int
 	why  string
 }
 
-func (e *refused) Error() string {
+func (e *refusedError) Error() string {
 	return fmt.Sprintf("it answered %d: %s", e.code, e.why)
 }
 
-// Safe is for the person who asked.
-func (e *refused) Safe() string {
+// Safe words the error for the person who asked.
+func (e *refusedError) Safe() string {
 	if e.code == http.StatusBadRequest && e.why != "" {
 		return "Alertmanager refused it: " + strings.TrimSuffix(e.why, ".") + "."
 	}
 	return fmt.Sprintf("Alertmanager refused it with status %d.", e.code)
 }
 
-func refusal(resp *http.Response) error {
-	const most = 300
-	text, _ := io.ReadAll(io.LimitReader(resp.Body, most))
+// readRefusal returns the error for an answer other than 200, with the reason that its body gives.
+func readRefusal(resp *http.Response) error {
+	const maxReasonBytes = 300
+	body, _ := io.ReadAll(io.LimitReader(resp.Body, maxReasonBytes))
+
 	var why string
-	if json.Unmarshal(text, &why) != nil {
+	if err := json.Unmarshal(body, &why); err != nil {
 		why = "" // a page of some proxy
 	}
-	return &refused{code: resp.StatusCode, why: why}
-}
 
-// Identify returns what tells an alert from those about anything else: its name, its
-// cluster, and what it is about. It is empty where that can't be told; then a silence
-// would keep others quiet, too.
-func (m Mapping) Identify(a incident.Alert) []Matcher {
-	// The cluster may have been found by any label of a selector, and the group by a client.
-	about := slices.Concat(m.Cluster, m.Group, []string{"connector"})
-	if !slices.Contains(m.configured, First(a.Labels, m.Cluster)) {
-		for _, c := range m.listCandidates() {
-			for _, selector := range c.Selectors {
-				about = slices.AppendSeq(about, maps.Keys(selector))
-			}
-		}
-	}
-
-	if First(a.Labels, m.Group) == "" {
-		about = append(about, "client_id")
-	}
-
-	switch a.Subject.Kind {
-	case incident.SubjectTopic:
-		about = append(about, m.Topic...)
-	case incident.SubjectBroker, incident.SubjectInstance:
-		for _, names := range [][]string{m.Broker, m.Volume, m.Pod, m.Instance} {
-			if First(a.Labels, names) != "" {
-				about = append(about, names...)
-				break
-			}
-		}
-	case incident.SubjectGroup, incident.SubjectCluster, incident.SubjectChannel, incident.SubjectConnector:
-	}
-
-	var out []Matcher
-	for _, name := range about {
-		if v := a.Labels[name]; v != "" {
-			out = append(out, Matcher{name, v})
-		}
-	}
-
-	if len(out) == 0 {
-		// Nothing says what it is about, so only this very alert is meant.
-		for name, v := range a.Labels {
-			if name != "alertname" && name != shippedrule.Label && v != "" {
-				out = append(out, Matcher{name, v})
-			}
-		}
-	}
-
-	slices.SortFunc(out, func(x, y Matcher) int { return strings.Compare(x.Name, y.Name) })
-	out = slices.Compact(append([]Matcher{{"alertname", a.Labels["alertname"]}}, out...))
-	if !a.IsAtAlertmanager() || out[0].Value == "" || slices.ContainsFunc(out, func(x Matcher) bool { return strings.HasSuffix(x.Value, cutMark) }) {
-		return nil
-	}
-
-	return out
+	return &refusedError{code: resp.StatusCode, why: why}
 }
