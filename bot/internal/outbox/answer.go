@@ -16,26 +16,27 @@ import (
 const AnswerLife = 30 * time.Minute
 
 // AnswerNow answers a person without the outbox: for refusals, and when nothing can be stored. It tries once.
-func (s *Sender) AnswerNow(ctx context.Context, id string, out Outgoing) {
+func (s *Sender) AnswerNow(ctx context.Context, id string, answer Outgoing) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 	defer cancel()
-	if err := s.sendAnswer(ctx, "answer "+id, 0, out); err != nil {
+
+	if err := s.sendAnswer(ctx, "answer "+id, 0, answer); err != nil {
 		s.Log.Warn("nor could the person be told", "error", err)
 	}
 }
 
-// respond answers a person. A URL that is used up is replaced by a message in
-// the channel where the body names one.
-func (s *Sender) respond(ctx context.Context, o store.Out) error {
+// respond sends a row that answers a person. If its response URL is used up and the body names a channel, the answer
+// is posted there instead.
+func (s *Sender) respond(ctx context.Context, row store.Out) error {
 	var body Outgoing
-	if err := json.Unmarshal(o.Body, &body); err != nil {
-		return s.drop(ctx, o, "unreadable", err)
+	if err := json.Unmarshal(row.Body, &body); err != nil {
+		return s.drop(ctx, row, "unreadable", err)
 	}
 
-	call, cancel := context.WithTimeout(ctx, workspace.CallTimeout)
+	callCtx, cancel := context.WithTimeout(ctx, workspace.CallTimeout)
 	defer cancel()
 
-	err := s.sendAnswer(call, o.Thread, o.Seq, body)
+	err := s.sendAnswer(callCtx, row.Thread, row.Seq, body)
 	if ctx.Err() != nil && err != nil {
 		return nil
 	}
@@ -43,58 +44,73 @@ func (s *Sender) respond(ctx context.Context, o store.Out) error {
 	var retry *slack.RetryError
 	switch {
 	case err == nil:
-		s.count(o, "ok")
-		return s.Store.Update(ctx, "booking an answer", func(tx *store.Tx) error { return tx.Sent(ctx, o) })
-	case errors.As(err, &retry) && s.Now().Sub(o.Created) < AnswerLife:
-		s.count(o, "retry")
-		return s.later(ctx, o, max(retry.After, pause(o.Attempt)), retry.Ambiguous)
+		s.countAttempt(row, "ok")
+		return s.Store.Update(ctx, "booking an answer", func(tx *store.Tx) error { return tx.Sent(ctx, row) })
+	case errors.As(err, &retry) && s.Now().Sub(row.Created) < AnswerLife:
+		s.countAttempt(row, "retry")
+		return s.postpone(ctx, row, max(retry.After, backoff(row.Attempt)), retry.Ambiguous)
 	case body.Channel != "" && body.URL != "":
-		s.count(o, "rerouted")
-		return s.intoChannel(ctx, o, body)
+		s.countAttempt(row, "rerouted")
+		return s.postAnswerInChannel(ctx, row, body)
 	}
 
-	return s.drop(ctx, o, "answer_url", err)
+	return s.drop(ctx, row, "answer_url", err)
 }
 
-// sendAnswer sends an answer. seq names it, so that Slack's copy can be told from others.
-func (s *Sender) sendAnswer(ctx context.Context, id string, seq int64, out Outgoing) error {
-	if out.URL != "" || out.ThreadTS == "" {
-		return s.Responder.Respond(ctx, out.URL, out.Message, out.Options)
+// sendAnswer sends an answer to its response URL, or else into its thread. id and seq mark the message, so that it
+// can be told from others in Slack.
+func (s *Sender) sendAnswer(ctx context.Context, id string, seq int64, answer Outgoing) error {
+	if answer.URL != "" || answer.ThreadTS == "" {
+		return s.Responder.Respond(ctx, answer.URL, answer.Message, answer.Options)
 	}
 
-	p := slack.Post{Channel: out.Channel, ThreadTS: out.ThreadTS, Message: out.Message, IncidentID: id, Seq: seq, Outside: out.Instead != ""}
-	_, err := s.Poster.Send(ctx, p)
-	if out.Instead != "" && errors.Is(err, slack.ErrChannel) {
-		return s.Responder.Respond(ctx, out.Instead, out.Message, out.Options)
+	post := slack.Post{
+		Channel:    answer.Channel,
+		ThreadTS:   answer.ThreadTS,
+		Message:    answer.Message,
+		IncidentID: id,
+		Seq:        seq,
+		Outside:    answer.Instead != "",
+	}
+
+	_, err := s.Poster.Send(ctx, post)
+	if answer.Instead != "" && errors.Is(err, slack.ErrChannel) {
+		return s.Responder.Respond(ctx, answer.Instead, answer.Message, answer.Options)
 	}
 
 	if errors.Is(err, slack.ErrNoThreads) {
-		p.ThreadTS = ""
-		_, err = s.Poster.Send(ctx, p)
+		post.ThreadTS = ""
+		_, err = s.Poster.Send(ctx, post)
 	}
 
 	return err
 }
 
-// intoChannel posts an answer that was meant for everybody as a message.
-func (s *Sender) intoChannel(ctx context.Context, o store.Out, body Outgoing) error {
-	raw, err := Encode(Outgoing{Message: body.Message})
+// postAnswerInChannel replaces an answer that was meant for everybody with a row that posts it as a message.
+func (s *Sender) postAnswerInChannel(ctx context.Context, row store.Out, answer Outgoing) error {
+	body, err := Encode(Outgoing{Message: answer.Message})
 	if err != nil {
 		return err
 	}
 
 	return s.Store.Update(ctx, "posting an answer", func(tx *store.Tx) error {
-		id := fmt.Sprintf("answer-%d", o.Seq)
-		if err := tx.SaveThread(ctx, store.Thread{ID: id, Lane: body.Channel}); err != nil {
+		threadID := fmt.Sprintf("answer-%d", row.Seq)
+		if err := tx.SaveThread(ctx, store.Thread{ID: threadID, Lane: answer.Channel}); err != nil {
 			return err
 		}
 
-		if _, err := tx.Enqueue(ctx, store.Out{
-			Lane: PostLane(body.Channel), Thread: id, Kind: store.KindRoot, Body: raw, Created: s.Now(), Due: s.Now(),
-		}); err != nil {
+		root := store.Out{
+			Lane:    PostLane(answer.Channel),
+			Thread:  threadID,
+			Kind:    store.KindRoot,
+			Body:    body,
+			Created: s.Now(),
+			Due:     s.Now(),
+		}
+		if _, err := tx.Enqueue(ctx, root); err != nil {
 			return err
 		}
 
-		return tx.Drop(ctx, o.Seq)
+		return tx.Drop(ctx, row.Seq)
 	})
 }

@@ -16,9 +16,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 )
 
-// A message whose answer was lost, and that is not to be found, is sent again. Slack may
-// have been slow all the same: then there are two of it. One of them would stay as it is
-// for ever, so it is taken away.
+// If Slack's answer to a post is lost and the message can't be found, it is sent again. Slack may only have been
+// slow, and then it shows two copies. One of them would never be edited, so it is searched for and deleted.
 
 const (
 	// duplicateSearchDelay is when a second copy is looked for.
@@ -37,100 +36,127 @@ type DuplicateSearch struct {
 	InChannel bool `json:"in_channel,omitempty"`
 }
 
-// expectDuplicate notes, before a message is sent again, that there may be two of it.
-func (s *Sender) expectDuplicate(ctx context.Context, o store.Out) error {
-	if _, can := s.Poster.(DuplicateFinder); !can || o.Kind == store.KindRespond {
+// expectDuplicate schedules a search for copies of a message that is about to be sent again.
+func (s *Sender) expectDuplicate(ctx context.Context, row store.Out) error {
+	_, canFind := s.Poster.(DuplicateFinder)
+	if !canFind || row.Kind == store.KindRespond {
 		return nil
 	}
 
-	th, ok, err := s.Store.Thread(ctx, o.Thread)
+	thread, ok, err := s.Store.Thread(ctx, row.Thread)
 	if err != nil || !ok {
 		return err
 	}
 
 	now := s.Now()
 	return s.Store.Update(ctx, "noting that a message may be there twice", func(tx *store.Tx) error {
-		return ScheduleDuplicateSearch(ctx, tx, o.Thread, newDuplicateSearch(o, th), now)
+		return ScheduleDuplicateSearch(ctx, tx, row.Thread, newDuplicateSearch(row, thread), now)
 	})
 }
 
 // newDuplicateSearch says what copies of a message look like.
-func newDuplicateSearch(o store.Out, th store.Thread) DuplicateSearch {
-	return DuplicateSearch{Channel: cmp.Or(th.Channel, th.Lane), Seq: o.Seq, Kind: o.Kind, Since: findSearchStart(o), InChannel: o.Kind == store.KindReply && !isThreaded(o)}
+func newDuplicateSearch(row store.Out, thread store.Thread) DuplicateSearch {
+	return DuplicateSearch{
+		Channel:   cmp.Or(thread.Channel, thread.Lane),
+		Seq:       row.Seq,
+		Kind:      row.Kind,
+		Since:     findSearchStart(row),
+		InChannel: row.Kind == store.KindReply && !isThreaded(row),
+	}
 }
 
-// ScheduleDuplicateSearch has copies looked for after a while.
-func ScheduleDuplicateSearch(ctx context.Context, tx *store.Tx, thread string, w DuplicateSearch, now time.Time) error {
-	body, err := json.Marshal(w)
+// ScheduleDuplicateSearch enqueues a search for copies, which is due after duplicateSearchDelay.
+func ScheduleDuplicateSearch(ctx context.Context, tx *store.Tx, thread string, search DuplicateSearch, now time.Time) error {
+	body, err := json.Marshal(search)
 	if err != nil {
 		return fmt.Errorf("encoding a search for duplicates: %w", err)
 	}
-	_, err = tx.Enqueue(ctx, store.Out{Lane: "twin " + w.Channel, Thread: thread, Kind: store.KindDuplicateSearch, Body: body, Created: now, Due: now.Add(duplicateSearchDelay)})
+
+	_, err = tx.Enqueue(ctx, store.Out{
+		Lane:    "twin " + search.Channel,
+		Thread:  thread,
+		Kind:    store.KindDuplicateSearch,
+		Body:    body,
+		Created: now,
+		Due:     now.Add(duplicateSearchDelay),
+	})
 	return err
 }
 
-// removeDuplicates leaves the copy that the thread hangs on, and of a reply the first one.
-func (s *Sender) removeDuplicates(ctx context.Context, o store.Out) error {
-	var w DuplicateSearch
-	slackHas, can := s.Poster.(DuplicateFinder)
-	th, ok, err := s.Store.Thread(ctx, o.Thread)
+// removeDuplicates works a row that searches for copies of a message, and deletes all but one. Of a root or of the
+// details it keeps the copy that the thread uses, and of a reply the first.
+func (s *Sender) removeDuplicates(ctx context.Context, row store.Out) error {
+	thread, hasThread, err := s.Store.Thread(ctx, row.Thread)
 	if err != nil {
 		return err
 	}
 
-	if !can || !ok || json.Unmarshal(o.Body, &w) != nil {
-		return s.drop(ctx, o, "no_thread", nil)
+	var search DuplicateSearch
+	decodeErr := json.Unmarshal(row.Body, &search)
+	finder, canFind := s.Poster.(DuplicateFinder)
+	if !canFind || !hasThread || decodeErr != nil {
+		return s.drop(ctx, row, "no_thread", nil)
 	}
 
-	if w.Kind == store.KindEdit || w.Kind == store.KindEditDetails {
+	// An edit leaves no copy, but may have brought back older content.
+	if isEdit(search.Kind) {
 		return s.Store.Update(ctx, "having a message written again", func(tx *store.Tx) error {
-			it, err := s.Inbox.NewItem(inbox.Refresh, RepostEvent{o.Thread})
-			return errors.Join(err, tx.Put(ctx, it), tx.Drop(ctx, o.Seq))
+			item, err := s.Inbox.NewItem(inbox.Refresh, RepostEvent{row.Thread})
+			return errors.Join(err, tx.Put(ctx, item), tx.Drop(ctx, row.Seq))
 		})
 	}
 
-	p := slack.Post{Channel: w.Channel, IncidentID: o.Thread, Seq: w.Seq}
-	if w.Kind != store.KindRoot && !w.InChannel {
-		p.ThreadTS = th.RootTS
+	post := slack.Post{Channel: search.Channel, IncidentID: row.Thread, Seq: search.Seq}
+	if search.Kind != store.KindRoot && !search.InChannel {
+		post.ThreadTS = thread.RootTS
 	}
 
-	call, cancel := context.WithTimeout(ctx, workspace.CallTimeout)
+	callCtx, cancel := context.WithTimeout(ctx, workspace.CallTimeout)
 	defer cancel()
 
-	copies, err := slackHas.Copies(call, p, w.Since)
+	copies, err := finder.Copies(callCtx, post, search.Since)
+
 	var retry *slack.RetryError
 	if errors.As(err, &retry) {
-		if s.Now().Sub(o.Created) < duplicateSearchFor {
-			return s.later(ctx, o, max(retry.After, duplicateSearchDelay), false)
+		if s.Now().Sub(row.Created) < duplicateSearchFor {
+			return s.postpone(ctx, row, max(retry.After, duplicateSearchDelay), false)
 		}
-		s.Log.Warn("a message may be there twice, and the search for it is given up", "incident_id", o.Thread, "kind", w.Kind, "error", err)
+		s.Log.Warn("a message may be there twice, and the search for it is given up",
+			"incident_id", row.Thread, "kind", search.Kind, "error", err)
+	}
+
+	// An edit gives a message a new sequence number, so the copy in use may not be among those found.
+	var keepTS string
+	switch search.Kind {
+	case store.KindRoot:
+		keepTS = thread.RootTS
+	case store.KindDetails:
+		keepTS = thread.DetailsTS
 	}
 
 	slices.SortFunc(copies, func(a, b slack.Posted) int { return strings.Compare(a.TS, b.TS) })
-
-	// An edit gives a message a new number, so the one in use may not be among them.
-	keep := map[string]string{store.KindRoot: th.RootTS, store.KindDetails: th.DetailsTS}[w.Kind]
-	for _, c := range copies {
-		if keep == "" {
-			keep = c.TS
+	for _, posted := range copies {
+		if keepTS == "" {
+			keepTS = posted.TS
 		}
-		if c.TS == keep {
+		if posted.TS == keepTS {
 			continue
 		}
 		if !s.Store.Leads() {
 			return nil // another replica knows which one is in use
 		}
 
-		if err := slackHas.Delete(call, c.Channel, c.TS); err != nil && !errors.Is(err, slack.ErrGone) {
-			s.Log.Warn("a message is there twice and could not be removed", "incident_id", o.Thread, "error", err)
+		err := finder.Delete(callCtx, posted.Channel, posted.TS)
+		if err != nil && !errors.Is(err, slack.ErrGone) {
+			s.Log.Warn("a message is there twice and could not be removed", "incident_id", row.Thread, "error", err)
 			continue
 		}
 
-		s.count(o, "removed")
-		s.Log.Info("a message was there twice, and one is removed", "incident_id", o.Thread, "kind", w.Kind)
+		s.countAttempt(row, "removed")
+		s.Log.Info("a message was there twice, and one is removed", "incident_id", row.Thread, "kind", search.Kind)
 	}
 
-	return s.Store.Update(ctx, "ending a search for duplicates", func(tx *store.Tx) error { return tx.Drop(ctx, o.Seq) })
+	return s.Store.Update(ctx, "ending a search for duplicates", func(tx *store.Tx) error { return tx.Drop(ctx, row.Seq) })
 }
 
 // Overtaken is a message that was under way while another replica took over.
@@ -139,18 +165,25 @@ type Overtaken struct {
 	Search DuplicateSearch `json:"twin"`
 }
 
-// tellOvertaken says that a message may reach Slack although another replica works: that
-// one may send it too, and an edit may bring back what was there before.
-func (s *Sender) tellOvertaken(o store.Out, th store.Thread, err error) {
-	var retry *slack.RetryError
-	if !s.IsShared() || errors.Is(err, slack.ErrLate) || (errors.As(err, &retry) && !retry.Ambiguous) {
-		return // nobody took over, or it was not sent
+// reportOvertaken tells the replica that has taken over that a message of this one may still reach Slack. The new
+// leader may send it too, and a late edit may bring back older content.
+func (s *Sender) reportOvertaken(row store.Out, thread store.Thread, sendErr error) {
+	if !s.IsShared() {
+		return // there is no other replica
 	}
 
-	s.Log.Warn("a message was under way while another replica took over", "incident_id", o.Thread, "seq", o.Seq, "kind", o.Kind)
+	var retry *slack.RetryError
+	wasNotSent := errors.Is(sendErr, slack.ErrLate) || (errors.As(sendErr, &retry) && !retry.Ambiguous)
+	if wasNotSent {
+		return
+	}
+
+	s.Log.Warn("a message was under way while another replica took over",
+		"incident_id", row.Thread, "seq", row.Seq, "kind", row.Kind)
+
 	for !s.Loops.Stopping(s.Loops.Context()) {
 		ctx, cancel := context.WithTimeout(s.Loops.Context(), 10*time.Second)
-		err := s.Inbox.Append(ctx, inbox.Overtaken, Overtaken{o.Thread, newDuplicateSearch(o, th)})
+		err := s.Inbox.Append(ctx, inbox.Overtaken, Overtaken{row.Thread, newDuplicateSearch(row, thread)})
 		cancel()
 
 		if err == nil {

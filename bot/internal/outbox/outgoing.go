@@ -56,45 +56,53 @@ func editLane(channel string) string { return "edit " + channel }
 func AnswerLane(person string) string { return "answer " + person }
 
 // KindLane is the lane in which a row of this kind waits for a channel.
-func KindLane(kind, ch string) string {
-	if kind == store.KindEdit || kind == store.KindEditDetails {
-		return editLane(ch)
+func KindLane(kind, channel string) string {
+	if isEdit(kind) {
+		return editLane(channel)
 	}
-	return PostLane(ch)
+	return PostLane(channel)
 }
+
+// isEdit reports whether a row of this kind changes a message that Slack already has.
+func isEdit(kind string) bool { return kind == store.KindEdit || kind == store.KindEditDetails }
+
+// isCard reports whether a row of this kind posts or edits a thread's root.
+func isCard(kind string) bool { return kind == store.KindRoot || kind == store.KindEdit }
 
 // ReplyTo addresses an answer: to the person alone, or, since a mention has no
 // response URL, into its thread.
-func ReplyTo(url, channel, thread string, m playbooks.Message) Outgoing {
+func ReplyTo(url, channel, thread string, message playbooks.Message) Outgoing {
 	if url != "" {
-		return Outgoing{URL: url, Message: m}
+		return Outgoing{URL: url, Message: message}
 	}
-	m.Buttons = WithoutShare(m.Buttons)
-	return Outgoing{Channel: channel, ThreadTS: thread, Message: m}
+	message.Buttons = WithoutShare(message.Buttons)
+	return Outgoing{Channel: channel, ThreadTS: thread, Message: message}
 }
 
-// WithoutShare leaves the buttons that an answer has which everybody sees already.
+// WithoutShare returns the buttons for an answer that everybody sees already: all but Share.
 func WithoutShare(buttons []playbooks.Button) []playbooks.Button {
-	return slices.DeleteFunc(slices.Clone(buttons), func(b playbooks.Button) bool { return b.Action == playbooks.ActionShare })
+	isShare := func(button playbooks.Button) bool { return button.Action == playbooks.ActionShare }
+	return slices.DeleteFunc(slices.Clone(buttons), isShare)
 }
 
 // RankLast is for what can wait until nothing else does.
 const RankLast = 3
 
-// Rank puts what waits for Slack in order: endings and the worst first.
-func Rank(st incident.State) int {
-	if st.Phase != incident.Firing && st.Phase != incident.Partly {
+// Rank orders the messages that wait for Slack, lowest first: endings and the worst incidents go ahead.
+func Rank(state incident.State) int {
+	if state.Phase != incident.Firing && state.Phase != incident.Partly {
 		return 0
 	}
 
-	by := 1
-	if len(st.Alerts) > 0 {
-		by = 3 - inspect.WorstFirst(st.Alerts)[0].Rank()
+	rank := 1
+	if len(state.Alerts) > 0 {
+		worst := inspect.WorstFirst(state.Alerts)[0]
+		rank = 3 - worst.Rank()
 	}
 
-	if st.Cause().Urgency == diagnose.ActNow {
-		by = 0
+	if state.Cause().Urgency == diagnose.ActNow {
+		rank = 0
 	}
 
-	return by
+	return rank
 }

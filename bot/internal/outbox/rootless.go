@@ -12,14 +12,17 @@ import (
 // rootsEvery is how often incidents without a root are looked for.
 const rootsEvery = time.Minute
 
-// WatchRoots gives every open incident a root, however it lost its own: Slack refused it
-// with a word that we don't know, or an earlier release gave it up.
+// WatchRoots has a root posted for every open incident that lacks one. Slack may have refused it with an error that
+// we don't know, or an earlier release may have given it up.
 func (s *Sender) WatchRoots(ctx context.Context) {
 	for !s.Loops.Stopping(ctx) {
-		if err := s.restoreRoots(ctx); err != nil && !s.Loops.Stopping(ctx) {
+		err := s.restoreRoots(ctx)
+		if err != nil && !s.Loops.Stopping(ctx) {
 			s.Metrics.CountStoreError(err)
-			s.Log.Error("missing roots could not be restored, trying again in a minute", "reason", metrics.StoreReason(err), "error", err)
+			s.Log.Error("missing roots could not be restored, trying again in a minute",
+				"reason", metrics.StoreReason(err), "error", err)
 		}
+
 		s.Loops.Sleep(ctx, rootsEvery, nil)
 	}
 }

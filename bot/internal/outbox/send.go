@@ -1,10 +1,12 @@
 package outbox
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/metrics"
@@ -23,18 +25,22 @@ const (
 	shortenFrom = 4
 )
 
-// Run sends what is due: one goroutine per lane that has something, so that a
-// channel that Slack holds up holds up nobody else.
+// Run sends what is due. Each lane with rows has its own goroutine, so a channel that Slack holds up delays no other.
 func (s *Sender) Run(ctx context.Context) {
 	busy := map[string]bool{}
 	ended := make(chan string)
+
 	for {
-		for _, lane := range s.dueLanes(ctx) {
+		for _, lane := range s.listDueLanes(ctx) {
 			if busy[lane] {
 				continue
 			}
+
 			busy[lane] = true
-			go func() { s.sendLane(ctx, lane); ended <- lane }()
+			go func() {
+				s.sendLane(ctx, lane)
+				ended <- lane
+			}()
 		}
 
 		select {
@@ -55,7 +61,7 @@ func (s *Sender) Run(ctx context.Context) {
 	}
 }
 
-func (s *Sender) dueLanes(ctx context.Context) []string {
+func (s *Sender) listDueLanes(ctx context.Context) []string {
 	lanes, err := s.Store.Lanes(ctx, s.Now())
 	if err != nil {
 		s.Metrics.CountStoreError(err)
@@ -74,9 +80,10 @@ func (s *Sender) untilDue(ctx context.Context) time.Duration {
 	return min(max(due.Sub(now), time.Millisecond), time.Second)
 }
 
+// sendLane sends a lane's rows in order, until none is due.
 func (s *Sender) sendLane(ctx context.Context, lane string) {
 	for !s.Loops.Stopping(ctx) {
-		o, ok, err := s.Store.Next(ctx, lane, s.Now())
+		row, ok, err := s.Store.Next(ctx, lane, s.Now())
 		if err != nil {
 			s.Metrics.CountStoreError(err)
 			s.Log.Error("the outbox could not be read", "error", err)
@@ -87,246 +94,275 @@ func (s *Sender) sendLane(ctx context.Context, lane string) {
 			return
 		}
 
-		if err := s.sendRow(ctx, o); err != nil {
+		if err := s.sendRow(ctx, row); err != nil {
 			s.StoreHealth.NoteFailedWrite(err)
-			s.Log.Error("a message could not be booked", "seq", o.Seq, "reason", metrics.StoreReason(err), "error", err)
+			s.Log.Error("a message could not be booked", "seq", row.Seq, "reason", metrics.StoreReason(err), "error", err)
 			s.Loops.Sleep(ctx, time.Second, nil)
 			return
 		}
 	}
 }
 
-// sendRow sends one row. The error is the store's only: what Slack says is
-// booked in the row.
-func (s *Sender) sendRow(ctx context.Context, o store.Out) error {
-	if o.Kind == store.KindDuplicateSearch {
-		return s.removeDuplicates(ctx, o)
+// sendRow sends one row. It returns only the store's errors: what Slack says is recorded in the row.
+func (s *Sender) sendRow(ctx context.Context, row store.Out) error {
+	if row.Kind == store.KindDuplicateSearch {
+		return s.removeDuplicates(ctx, row)
 	}
 
-	if o.Maybe && o.Kind != store.KindEdit && o.Kind != store.KindEditDetails {
-		done, err := s.lookForLost(ctx, o)
+	mayHaveBeenPosted := row.Maybe && !isEdit(row.Kind)
+	if mayHaveBeenPosted {
+		done, err := s.searchBeforeResend(ctx, row)
 		if err != nil || done {
 			return err
 		}
 
-		if err := s.expectDuplicate(ctx, o); err != nil {
+		if err := s.expectDuplicate(ctx, row); err != nil {
 			return err
 		}
 	}
 
-	out, ok, err := s.intend(ctx, o)
+	intended, ok, err := s.recordIntent(ctx, row)
 	if err != nil || !ok {
 		return err
 	}
 
-	if out.Kind == store.KindRespond {
-		return s.respond(ctx, out)
+	if intended.Kind == store.KindRespond {
+		return s.respond(ctx, intended)
 	}
 
-	return s.sendMessage(ctx, out)
+	return s.sendMessage(ctx, intended)
 }
 
-// intend writes down that a row is about to be sent. After that commit, and
+// recordIntent writes down that a row is about to be sent. After that commit, and
 // before the answer, a crash leaves a row that may have arrived.
-func (s *Sender) intend(ctx context.Context, o store.Out) (out store.Out, ok bool, err error) {
+func (s *Sender) recordIntent(ctx context.Context, row store.Out) (intended store.Out, ok bool, err error) {
 	err = s.Store.Update(ctx, "writing an intent", func(tx *store.Tx) (err error) {
-		out, ok, err = tx.Intend(ctx, o.Seq, s.Now())
+		intended, ok, err = tx.Intend(ctx, row.Seq, s.Now())
 		return err
 	})
-	return out, ok, err
+	return intended, ok, err
 }
 
-func (s *Sender) sendMessage(ctx context.Context, o store.Out) error {
-	p, th, ok, err := s.compose(ctx, o)
+// sendMessage posts or edits the message of a row whose intent is recorded.
+func (s *Sender) sendMessage(ctx context.Context, row store.Out) error {
+	post, thread, ok, err := s.composePost(ctx, row)
 	if err != nil {
 		return err
 	}
-
 	if !ok {
-		return s.drop(ctx, o, "no_thread", nil)
+		return s.drop(ctx, row, "no_thread", nil)
 	}
 
-	if uprooted(o.Kind, th) {
-		// Another lane found the message gone since this row was picked. Sent now, it would
-		// stand in the channel by itself; it waits for what is posted anew.
-		return s.later(ctx, o, 0, false)
+	if isTargetMissing(row.Kind, thread) {
+		// Another lane has found the message deleted since this row was picked. Sent now, the row would stand in the
+		// channel by itself, so it waits for the repost.
+		return s.postpone(ctx, row, 0, false)
 	}
 
-	if s.shown.same(p) {
-		s.count(o, "same")
-		return s.sent(ctx, o, th, slack.Posted{Channel: p.Channel, TS: p.UpdateTS})
+	if s.shown.isUnchanged(post) {
+		s.countAttempt(row, "same")
+		return s.recordSent(ctx, row, thread, slack.Posted{Channel: post.Channel, TS: post.UpdateTS})
 	}
 
-	call, cancel := context.WithTimeout(ctx, workspace.CallTimeout)
+	callCtx, cancel := context.WithTimeout(ctx, workspace.CallTimeout)
 	defer cancel()
 
-	posted, err := s.Poster.Send(call, p)
-	if errors.Is(err, slack.ErrIntercepted) && o.Attempt >= shortenFrom {
-		p, posted, err = s.sendShortened(call, p)
+	posted, err := s.Poster.Send(callCtx, post)
+	if errors.Is(err, slack.ErrIntercepted) && row.Attempt >= shortenFrom {
+		post, posted, err = s.sendShortened(callCtx, post)
 	}
 
 	if !s.Store.Leads() || (ctx.Err() != nil && err != nil) {
-		s.tellOvertaken(o, th, err)
-		return nil // the intent stands, the next one searches
+		s.reportOvertaken(row, thread, err)
+		return nil // the intent stays, so whoever leads next searches for the message
 	}
 
-	s.noteAttempt(th.Lane, err)
-	if err == nil {
-		s.Workspace.SetTokenRefused(false)
-		s.count(o, "ok")
-		s.shown.put(p)
-		s.Metrics.PostDelay.WithLabelValues(o.Kind).Observe(max(0, s.Now().Sub(o.Wanted).Seconds()))
-		return s.sent(ctx, o, th, posted)
+	s.noteAttempt(thread.Lane, err)
+	if err != nil {
+		return s.handleSendError(ctx, row, thread, err)
 	}
 
-	return s.refused(ctx, o, th, err)
+	s.Workspace.SetTokenRefused(false)
+	s.countAttempt(row, "ok")
+	s.shown.remember(post)
+
+	delay := s.Now().Sub(row.Wanted)
+	s.Metrics.PostDelay.WithLabelValues(row.Kind).Observe(max(0, delay.Seconds()))
+
+	return s.recordSent(ctx, row, thread, posted)
 }
 
-// uprooted says that what a row changes or stands under isn't there.
-func uprooted(kind string, th store.Thread) bool {
-	return (kind != store.KindRoot && th.RootTS == "") || (kind == store.KindEditDetails && th.DetailsTS == "")
+// isTargetMissing reports whether the thread lacks the message that a row of this kind edits or replies to.
+func isTargetMissing(kind string, thread store.Thread) bool {
+	lacksRoot := kind != store.KindRoot && thread.RootTS == ""
+	lacksDetails := kind == store.KindEditDetails && thread.DetailsTS == ""
+	return lacksRoot || lacksDetails
 }
 
-// compose builds what is sent; ok is false when the row has nowhere to go any more.
-func (s *Sender) compose(ctx context.Context, o store.Out) (p slack.Post, th store.Thread, ok bool, err error) {
+// composePost builds what is sent; ok is false when the row has nowhere to go any more.
+func (s *Sender) composePost(ctx context.Context, row store.Out) (post slack.Post, thread store.Thread, ok bool, err error) {
 	var body Outgoing
-	if err := json.Unmarshal(o.Body, &body); err != nil {
-		s.Log.Error("a message could not be read and was dropped", "seq", o.Seq, "error", err)
-		return p, th, false, nil
+	if err := json.Unmarshal(row.Body, &body); err != nil {
+		s.Log.Error("a message could not be read and was dropped", "seq", row.Seq, "error", err)
+		return post, thread, false, nil
 	}
 
-	th, ok, err = s.Store.Thread(ctx, o.Thread)
+	thread, ok, err = s.Store.Thread(ctx, row.Thread)
 	if err != nil || !ok {
-		return p, th, false, err
+		return post, thread, false, err
 	}
 
-	p = slack.Post{Channel: th.Channel, Message: body.Message, IncidentID: o.Thread, Seq: o.Seq, Broadcast: body.Broadcast, May: s.Store.Leads}
-	if p.Channel == "" {
-		p.Channel = th.Lane
+	post = slack.Post{
+		Channel:    cmp.Or(thread.Channel, thread.Lane),
+		Message:    body.Message,
+		IncidentID: row.Thread,
+		Seq:        row.Seq,
+		Broadcast:  body.Broadcast,
+		May:        s.Store.Leads,
 	}
 
-	switch o.Kind {
+	switch row.Kind {
 	case store.KindReply, store.KindDetails:
 		if !body.Unthreaded {
-			p.ThreadTS = th.RootTS
+			post.ThreadTS = thread.RootTS
 		}
 	case store.KindEdit:
-		p.UpdateTS = th.RootTS
+		post.UpdateTS = thread.RootTS
 	case store.KindEditDetails:
-		p.ThreadTS = th.RootTS
-		p.UpdateTS = th.DetailsTS
+		post.ThreadTS = thread.RootTS
+		post.UpdateTS = thread.DetailsTS
 	}
 
-	if o.Kind == store.KindRoot || o.Kind == store.KindEdit {
-		p.Message = s.decorate(p.Message, th, s.late(o))
+	if isCard(row.Kind) {
+		post.Message = s.addDeliveryNotes(post.Message, thread, s.measureDelay(row))
 	}
 
-	return p, th, true, nil
+	return post, thread, true, nil
 }
 
-// late is how long a root has been due; edits are not news.
-func (s *Sender) late(o store.Out) time.Duration {
-	if o.Kind != store.KindRoot {
+// measureDelay returns how long a root has been due. It is 0 for other rows: a late edit isn't worth a note.
+func (s *Sender) measureDelay(row store.Out) time.Duration {
+	if row.Kind != store.KindRoot {
 		return 0
 	}
-	return s.Now().Sub(o.Wanted)
+	return s.Now().Sub(row.Wanted)
 }
 
-// sent books a message that arrived.
-func (s *Sender) sent(ctx context.Context, o store.Out, th store.Thread, posted slack.Posted) error {
-	if !posted.Threaded && isThreaded(o) {
-		return s.stray(ctx, o, th, posted)
+// recordSent records that a row's message has arrived, and what its thread has to know of it.
+func (s *Sender) recordSent(ctx context.Context, row store.Out, thread store.Thread, posted slack.Posted) error {
+	if !posted.Threaded && isThreaded(row) {
+		return s.handleReplyInChannel(ctx, row, thread, posted)
 	}
 
 	var body Outgoing
-	if o.Kind == store.KindRoot || o.Kind == store.KindEdit {
-		_ = json.Unmarshal(o.Body, &body) // what can't be read has no gist
+	if isCard(row.Kind) {
+		_ = json.Unmarshal(row.Body, &body) // what can't be read has no gist
 	}
 
 	return s.Store.Update(ctx, "booking a message", func(tx *store.Tx) error {
-		now, ok, err := tx.Thread(ctx, th.ID)
+		current, ok, err := tx.Thread(ctx, thread.ID)
 		if err != nil {
 			return err
 		}
 
-		if ok && now.RootTS == th.RootTS && now.Lane == th.Lane { // else it has moved meanwhile
-			switch o.Kind {
-			case store.KindRoot:
-				now.RootTS = posted.TS
-				now.Channel = posted.Channel
-				now.Roots = now.Roots + 1
-				now.Gist = body.Gist.Encode()
-				now.Replaced = time.Time{}
-
-				if late := s.late(o); late >= s.Config().LateAfter {
-					now.Late = late
-				}
-				if now.Reason != "" && now.Previous == "" {
-					s.Metrics.Fallbacks.Inc()
-				}
-			case store.KindEdit:
-				if now.Replaced.IsZero() { // else the root isn't the newest card
-					now.Gist = body.Gist.Encode()
-				}
-			case store.KindDetails:
-				now.DetailsTS = posted.TS
-			}
-
-			if err := tx.SaveThread(ctx, now); err != nil {
+		hasMoved := current.RootTS != thread.RootTS || current.Lane != thread.Lane
+		if ok && !hasMoved {
+			s.noteInThread(&current, row, body, posted)
+			if err := tx.SaveThread(ctx, current); err != nil {
 				return err
 			}
 		}
 
-		s.rooted(o, body)
-		return tx.Sent(ctx, o)
+		s.observeRootDelay(row, body)
+		return tx.Sent(ctx, row)
 	})
 }
 
-// rooted measures webhook → root.
-func (s *Sender) rooted(o store.Out, body Outgoing) {
-	if o.Kind == store.KindRoot && !body.Received.IsZero() {
+// noteInThread updates a thread with a message that has arrived.
+func (s *Sender) noteInThread(thread *store.Thread, row store.Out, body Outgoing, posted slack.Posted) {
+	switch row.Kind {
+	case store.KindRoot:
+		thread.RootTS = posted.TS
+		thread.Channel = posted.Channel
+		thread.Roots++
+		thread.Gist = body.Gist.Encode()
+		thread.Replaced = time.Time{}
+
+		if delay := s.measureDelay(row); delay >= s.Config().LateAfter {
+			thread.Late = delay
+		}
+		if thread.Reason != "" && thread.Previous == "" {
+			s.Metrics.Fallbacks.Inc()
+		}
+	case store.KindEdit:
+		if thread.Replaced.IsZero() { // else the root isn't the newest card
+			thread.Gist = body.Gist.Encode()
+		}
+	case store.KindDetails:
+		thread.DetailsTS = posted.TS
+	}
+}
+
+// observeRootDelay measures the time from a webhook to its posted root.
+func (s *Sender) observeRootDelay(row store.Out, body Outgoing) {
+	if row.Kind == store.KindRoot && !body.Received.IsZero() {
 		s.Metrics.RootSeconds.Observe(s.Now().Sub(body.Received).Seconds())
-		s.Log.Info("root posted", "incident_id", o.Thread, "after_ms", s.Now().Sub(body.Received).Milliseconds())
+		s.Log.Info("root posted", "incident_id", row.Thread, "after_ms", s.Now().Sub(body.Received).Milliseconds())
 	}
 }
 
-func (s *Sender) drop(ctx context.Context, o store.Out, why string, err error) error {
-	s.count(o, "dropped")
-	s.Log.Error("a message was dropped", "incident_id", o.Thread, "seq", o.Seq, "kind", o.Kind, "reason", why, "error", err)
-	return s.Store.Update(ctx, "dropping a message", func(tx *store.Tx) error { return tx.Drop(ctx, o.Seq) })
+// drop gives a row up, and logs why.
+func (s *Sender) drop(ctx context.Context, row store.Out, reason string, err error) error {
+	s.countAttempt(row, "dropped")
+	s.Log.Error("a message was dropped",
+		"incident_id", row.Thread, "seq", row.Seq, "kind", row.Kind, "reason", reason, "error", err)
+
+	return s.Store.Update(ctx, "dropping a message", func(tx *store.Tx) error { return tx.Drop(ctx, row.Seq) })
 }
 
-func (s *Sender) later(ctx context.Context, o store.Out, wait time.Duration, maybe bool) error {
+// postpone has a row tried again after a wait. If it may have arrived, Slack is searched for it first.
+func (s *Sender) postpone(ctx context.Context, row store.Out, wait time.Duration, mayHaveArrived bool) error {
 	due := s.Now().Add(max(wait, minPause))
-	return s.Store.Update(ctx, "putting a message off", func(tx *store.Tx) error { return tx.Later(ctx, o.Seq, due, maybe) })
+	return s.Store.Update(ctx, "putting a message off", func(tx *store.Tx) error {
+		return tx.Later(ctx, row.Seq, due, mayHaveArrived)
+	})
 }
 
-// pause doubles with each attempt.
-func pause(attempt int) time.Duration {
-	return min(maxPause, minPause<<min(max(attempt-1, 0), 10))
+// backoff returns the wait after an attempt. It doubles with each, up to maxPause.
+func backoff(attempt int) time.Duration {
+	doublings := min(max(attempt-1, 0), 10)
+	return min(maxPause, minPause<<doublings)
 }
 
-func (s *Sender) count(o store.Out, result string) {
-	s.Metrics.Posts.WithLabelValues(o.Kind, result).Inc()
+func (s *Sender) countAttempt(row store.Out, result string) {
+	s.Metrics.Posts.WithLabelValues(row.Kind, result).Inc()
 }
 
-// decorate adds what only the outbox knows: why it is in this channel, that it
-// stands for a deleted message, and that it is late.
-func (s *Sender) decorate(m playbooks.Message, th store.Thread, late time.Duration) playbooks.Message {
+// addDeliveryNotes adds to a card's footer what only the outbox knows: why it is in this channel, that it replaces a
+// deleted message, and that it is late.
+func (s *Sender) addDeliveryNotes(message playbooks.Message, thread store.Thread, delay time.Duration) playbooks.Message {
 	var notes []playbooks.Rich
-	if th.Reason != "" {
-		notes = append(notes, playbooks.T(th.Reason))
+	if thread.Reason != "" {
+		notes = append(notes, playbooks.T(thread.Reason))
 	}
 
-	if th.Previous != "" {
-		notes = append(notes, playbooks.Rich{{Text: "Posted again, because the "}, {Text: "first message", URL: s.Workspace.Permalink(th.Channel, th.Previous)}, {Text: " was deleted."}})
+	if thread.Previous != "" {
+		notes = append(notes, playbooks.Rich{
+			{Text: "Posted again, because the "},
+			{Text: "first message", URL: s.Workspace.Permalink(thread.Channel, thread.Previous)},
+			{Text: " was deleted."},
+		})
 	}
-	if late = max(late, th.Late); late >= s.Config().LateAfter {
-		notes = append(notes, playbooks.T(fmt.Sprintf("This message came %s late: Slack did not take it sooner.", late.Round(time.Second))))
+
+	delay = max(delay, thread.Late)
+	if delay >= s.Config().LateAfter {
+		note := fmt.Sprintf("This message came %s late: Slack did not take it sooner.", delay.Round(time.Second))
+		notes = append(notes, playbooks.T(note))
 	}
+
 	if len(notes) > 0 {
-		m.Footer = append(append([]playbooks.Rich{}, m.Footer...), notes...)
+		message.Footer = slices.Concat(message.Footer, notes)
 	}
 
-	return m
+	return message
 }

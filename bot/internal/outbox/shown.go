@@ -10,9 +10,8 @@ import (
 )
 
 // shown remembers what was last written into each message, as a hash, so that an
-// edit that changes nothing is not sent: edits are few in Slack (about 50 a
-// minute for a workspace). After a restart each message may be edited once for
-// nothing.
+// edit that changes nothing is not sent: Slack allows a workspace only about
+// 50 edits a minute. After a restart each message may be edited once for nothing.
 type shown struct {
 	mu   sync.Mutex
 	last map[string][sha256.Size]byte
@@ -22,25 +21,29 @@ func newShown() *shown {
 	return &shown{last: map[string][sha256.Size]byte{}}
 }
 
-// same reports whether an edit would change nothing.
-func (m *shown) same(p slack.Post) bool {
-	if p.UpdateTS == "" {
+// isUnchanged reports whether an edit would change nothing.
+func (m *shown) isUnchanged(post slack.Post) bool {
+	if post.UpdateTS == "" {
 		return false
 	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	last, known := m.last[p.Channel+" "+p.UpdateTS]
-	return known && last == hashed(p.Message)
+
+	last, known := m.last[post.Channel+" "+post.UpdateTS]
+	return known && last == hashMessage(post.Message)
 }
 
-// put remembers an edit that Slack has taken.
-func (m *shown) put(p slack.Post) {
-	if p.UpdateTS == "" {
+// remember notes an edit that Slack has taken.
+func (m *shown) remember(post slack.Post) {
+	if post.UpdateTS == "" {
 		return
 	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.last[p.Channel+" "+p.UpdateTS] = hashed(p.Message)
+
+	m.last[post.Channel+" "+post.UpdateTS] = hashMessage(post.Message)
 }
 
 // forget is called now and then, so that the memory does not grow for ever.
@@ -50,10 +53,10 @@ func (m *shown) forget() {
 	clear(m.last)
 }
 
-func hashed(m playbooks.Message) [sha256.Size]byte {
-	all, err := json.Marshal(m)
+func hashMessage(message playbooks.Message) [sha256.Size]byte {
+	encoded, err := json.Marshal(message)
 	if err != nil {
 		return [sha256.Size]byte{}
 	}
-	return sha256.Sum256(all)
+	return sha256.Sum256(encoded)
 }

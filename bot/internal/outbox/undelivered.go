@@ -43,6 +43,7 @@ func (s *Sender) noteAttempt(channel string, err error) {
 	s.failures.why[channel] = why
 }
 
+// explainFailure words why a message didn't get through, with the fix where one is known.
 func explainFailure(err error) string {
 	var retry *slack.RetryError
 	if errors.As(err, &retry) && retry.Err != nil {
@@ -67,7 +68,7 @@ func (s *Sender) readUndelivered(ctx context.Context) ([]store.Undelivered, erro
 	return channels, err
 }
 
-// CountUndelivered is NaN, not 0, when the store doesn't answer.
+// CountUndelivered counts the incidents whose messages are overdue. It is NaN, not 0, when the store doesn't answer.
 func (s *Sender) CountUndelivered() float64 {
 	ctx, cancel := context.WithTimeout(s.Loops.Context(), 2*time.Second)
 	defer cancel()
@@ -77,12 +78,12 @@ func (s *Sender) CountUndelivered() float64 {
 		return math.NaN()
 	}
 
-	n := 0
-	for _, c := range channels {
-		n += c.Incidents
+	incidents := 0
+	for _, waiting := range channels {
+		incidents += waiting.Incidents
 	}
 
-	return float64(n)
+	return float64(incidents)
 }
 
 // DescribeUndelivered has one line for each channel that incidents wait for.
@@ -96,9 +97,10 @@ func (s *Sender) DescribeUndelivered(ctx context.Context) []string {
 	defer s.failures.mu.Unlock()
 
 	var lines []string
-	for _, c := range channels {
-		line := fmt.Sprintf("messages of %s have not reached channel %s", playbooks.Count(c.Incidents, "incident"), c.Channel)
-		if why := s.failures.why[c.Channel]; why != "" {
+	for _, waiting := range channels {
+		incidents := playbooks.Count(waiting.Incidents, "incident")
+		line := fmt.Sprintf("messages of %s have not reached channel %s", incidents, waiting.Channel)
+		if why := s.failures.why[waiting.Channel]; why != "" {
 			line += ": " + why
 		}
 		lines = append(lines, line)

@@ -19,67 +19,87 @@ import (
 const CardEvery = 5 * time.Minute
 
 // ReadGist returns what a thread's newest card says. The zero gist is an unknown one, and equal to no card's.
-func ReadGist(th store.Thread) (g card.Gist) {
-	if json.Unmarshal([]byte(th.Gist), &g) != nil {
+func ReadGist(thread store.Thread) (gist card.Gist) {
+	if err := json.Unmarshal([]byte(thread.Gist), &gist); err != nil {
 		return card.Gist{}
 	}
-	return g
+	return gist
 }
 
 // RenderCard returns an incident's card with its gist, which is booked once Slack has taken the card.
-func (s *Sender) RenderCard(st incident.State) Outgoing {
-	m := s.Cards.Root(st)
-	return Outgoing{Message: m, Gist: card.FindGist(st, m)}
+func (s *Sender) RenderCard(state incident.State) Outgoing {
+	message := s.Cards.Root(state)
+	return Outgoing{Message: message, Gist: card.FindGist(state, message)}
 }
 
-// replyInsteadOfEditing deals with an edit that came too late. Evidence stays as it is: More has the newest.
-func (s *Sender) replyInsteadOfEditing(ctx context.Context, o store.Out) error {
+// replyInsteadOfEditing deals with an edit that Slack no longer allows. A card whose gist has changed is posted into
+// its thread. The details stay as they are, since More shows the newest evidence.
+func (s *Sender) replyInsteadOfEditing(ctx context.Context, row store.Out) error {
 	const doing = "replying instead of editing"
-	st, ok := s.ReadIncident(ctx, o.Thread)
-	if !ok || o.Kind != store.KindEdit {
-		return s.Store.Update(ctx, doing, func(tx *store.Tx) error { return tx.Sent(ctx, o) })
+
+	state, ok := s.ReadIncident(ctx, row.Thread)
+	if !ok || row.Kind != store.KindEdit {
+		return s.Store.Update(ctx, doing, func(tx *store.Tx) error { return tx.Sent(ctx, row) })
 	}
 
-	card := s.RenderCard(st)
+	newCard := s.RenderCard(state)
 	now := s.Now()
 
 	return s.Store.Update(ctx, doing, func(tx *store.Tx) error {
-		th, ok, err := tx.Thread(ctx, o.Thread)
+		thread, hasThread, err := tx.Thread(ctx, row.Thread)
 		if err != nil {
 			return err
 		}
 
-		was := ReadGist(th)
-		is := card.Gist
-		pressed := is.AckedBy != was.AckedBy || is.StepsDone != was.StepsDone
+		oldGist := ReadGist(thread)
+		newGist := newCard.Gist
+		buttonPressed := newGist.AckedBy != oldGist.AckedBy || newGist.StepsDone != oldGist.StepsDone
+		canWait := !buttonPressed && state.Phase != incident.Closed
+		nextCardAt := thread.Replaced.Add(CardEvery)
 
-		switch due := th.Replaced.Add(CardEvery); {
-		case !ok, is == was:
-		case due.After(now) && !pressed && st.Phase != incident.Closed:
-			err = scheduleRefresh(ctx, tx, th, due)
+		switch {
+		case !hasThread, newGist == oldGist: // nothing to post
+		case canWait && nextCardAt.After(now):
+			err = scheduleRefresh(ctx, tx, thread, nextCardAt)
 		default:
-			s.Log.Info("slack doesn't let a card be edited any more; it is posted in its thread", "incident_id", th.ID)
-			card.Broadcast = is.Colour != was.Colour // the channel would show only the old colour
-			th.Gist = is.Encode()
-			th.Replaced = now
-			err = errors.Join(enqueueCard(ctx, tx, th, st, card, now), tx.SaveThread(ctx, th))
+			s.Log.Info("slack doesn't let a card be edited any more; it is posted in its thread", "incident_id", thread.ID)
+			newCard.Broadcast = newGist.Colour != oldGist.Colour // the channel would show only the old colour
+			thread.Gist = newGist.Encode()
+			thread.Replaced = now
+			err = errors.Join(enqueueCard(ctx, tx, thread, state, newCard, now), tx.SaveThread(ctx, thread))
 		}
 
-		return errors.Join(err, tx.Sent(ctx, o))
+		return errors.Join(err, tx.Sent(ctx, row))
 	})
 }
 
-// scheduleRefresh has the worker edit the card again. An edit that waited instead would hold up the next one.
-func scheduleRefresh(ctx context.Context, tx *store.Tx, th store.Thread, due time.Time) error {
-	return ScheduleDuplicateSearch(ctx, tx, th.ID, DuplicateSearch{Channel: th.Channel, Kind: store.KindEdit}, due.Add(-duplicateSearchDelay))
+// scheduleRefresh has the worker edit the card again at due, which is what a search for duplicates of an edit does.
+// An edit that waited in its lane instead would hold up the next one.
+func scheduleRefresh(ctx context.Context, tx *store.Tx, thread store.Thread, due time.Time) error {
+	search := DuplicateSearch{Channel: thread.Channel, Kind: store.KindEdit}
+	return ScheduleDuplicateSearch(ctx, tx, thread.ID, search, due.Add(-duplicateSearchDelay))
 }
 
-func enqueueCard(ctx context.Context, tx *store.Tx, th store.Thread, st incident.State, card Outgoing, now time.Time) error {
-	card.Message.Footer = append(card.Message.Footer, playbooks.T("Slack doesn't let me edit the first card any more. This one replaces it."))
-	body, err := Encode(card)
+// enqueueCard enqueues a card as a reply in its thread.
+func enqueueCard(
+	ctx context.Context, tx *store.Tx, thread store.Thread, state incident.State, newCard Outgoing, now time.Time,
+) error {
+	note := playbooks.T("Slack doesn't let me edit the first card any more. This one replaces it.")
+	newCard.Message.Footer = append(newCard.Message.Footer, note)
+
+	body, err := Encode(newCard)
 	if err != nil {
 		return err
 	}
-	_, err = tx.Enqueue(ctx, store.Out{Lane: PostLane(th.Lane), Thread: th.ID, Kind: store.KindReply, Body: body, Rank: Rank(st), Created: now, Due: now})
+
+	_, err = tx.Enqueue(ctx, store.Out{
+		Lane:    PostLane(thread.Lane),
+		Thread:  thread.ID,
+		Kind:    store.KindReply,
+		Body:    body,
+		Rank:    Rank(state),
+		Created: now,
+		Due:     now,
+	})
 	return err
 }
