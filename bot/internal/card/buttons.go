@@ -14,92 +14,121 @@ import (
 // buttonsInRow is how many buttons Slack shows side by side. More has all that find no room.
 const buttonsInRow = 5
 
-// listCardButtons returns one row: the owner's button, the step's, as many others as fit, and More.
-func (w *Writer) listCardButtons(st incident.State, v playbooks.View, own []playbooks.Button) []playbooks.Button {
+// listCardButtons returns one row: the owner's button, the step's, as many others as fit, and More. offered are the
+// buttons that the playbooks gave the card.
+func (w *Writer) listCardButtons(state incident.State, view playbooks.View, offered []playbooks.Button) []playbooks.Button {
 	var row, spare, more []playbooks.Button
-	for _, b := range own {
+	for _, button := range offered {
 		// A step's buttons carry its number and id: a card may be a minute behind its diagnosis.
-		b.Value = st.ID + "." + strconv.Itoa(len(st.DoneSteps()))
-		isStep := b.Action == playbooks.ActionDone || b.Action == playbooks.ActionYes || b.Action == playbooks.ActionNo
-		if isStep {
-			b.Value += "." + v.Step.ID
+		button.Value = state.ID + "." + strconv.Itoa(len(state.DoneSteps()))
+		if isStepAction(button) {
+			button.Value += "." + view.Step.ID
 		}
 
 		switch {
-		case b.Action == playbooks.ActionMore:
-			more = append(more, b)
-		case b.Action == playbooks.ActionLookAgain:
-			spare = append(spare, b)
-		case b.Action == playbooks.ActionDone && v.Step.Question == nil:
-			skip := playbooks.Button{Action: playbooks.ActionSkip, Label: "Skip", Value: b.Value, Describe: "Pass over this step, and show the next one"}
-			row = append(row, b, skip)
+		case button.Action == playbooks.ActionMore:
+			more = append(more, button)
+		case button.Action == playbooks.ActionLookAgain:
+			spare = append(spare, button)
+		case button.Action == playbooks.ActionDone && view.Step.Question == nil:
+			skip := playbooks.Button{
+				Action:   playbooks.ActionSkip,
+				Label:    "Skip",
+				Value:    button.Value,
+				Describe: "Pass over this step, and show the next one",
+			}
+			row = append(row, button, skip)
 		default:
-			row = append(row, b)
+			row = append(row, button)
 		}
 	}
 
-	spare = append(w.listSpareButtons(st), spare...)
+	spare = append(w.listSpareButtons(state), spare...)
 	room := max(0, buttonsInRow-len(row)-len(more))
 
 	return slices.Concat(row, spare[:min(room, len(spare))], more)
 }
 
-// listSpareButtons returns those that stand on the card if it has room, the most useful first.
-func (w *Writer) listSpareButtons(st incident.State) (spare []playbooks.Button) {
-	if st.Diagnosis == nil || st.Dismissal != nil || !inspect.IsOpen(st) {
+// isStepAction reports whether a button marks the card's step as done, or answers its question.
+func isStepAction(button playbooks.Button) bool {
+	return button.Action == playbooks.ActionDone ||
+		button.Action == playbooks.ActionYes ||
+		button.Action == playbooks.ActionNo
+}
+
+// listSpareButtons returns the buttons that stand on the card if it has room, the most useful first.
+func (w *Writer) listSpareButtons(state incident.State) (spare []playbooks.Button) {
+	if state.Diagnosis == nil || state.Dismissal != nil || !inspect.IsOpen(state) {
 		return nil
 	}
 
-	if _, hasAnswer := st.LastAnswer(); hasAnswer && st.Done[len(st.Done)-1].Question != "" {
-		spare = append(spare, NewWithdrawButton(st))
+	_, hasAnswer := state.LastAnswer()
+	if hasAnswer && state.Done[len(state.Done)-1].Question != "" {
+		spare = append(spare, NewWithdrawButton(state))
 	}
 	if !w.HasForms {
 		return spare
 	}
 
-	canMute := !st.Ailed() || st.IsAiling()
-	isEmpty := st.Cause().Class == diagnose.GroupWithoutMembers // that is more often planned than a log is needed
+	// A group without members is more often planned than a case for a log.
+	isEmptyGroup := state.Cause().Class == diagnose.GroupWithoutMembers
+	if wantsLog(state) && !isEmptyGroup {
+		spare = append(spare, playbooks.Button{
+			Action: playbooks.ActionPasteLog, Label: PasteLogLabel, Value: state.ID, Describe: PasteLogHint,
+		})
+	}
 
-	if wantsLog(st) && !isEmpty {
-		spare = append(spare, playbooks.Button{Action: playbooks.ActionPasteLog, Label: PasteLogLabel, Value: st.ID, Describe: PasteLogHint})
-	}
+	canMute := !state.Ailed() || state.IsAiling()
 	if canMute {
-		spare = append(spare, NewExpectedButton(st.ID))
+		spare = append(spare, NewExpectedButton(state.ID))
 	}
-	if canMute && w.CanSilence(st) {
-		spare = append(spare, playbooks.Button{Action: playbooks.ActionSilence, Label: SilenceLabel, Value: st.ID, Describe: SilenceHint})
+	if canMute && w.CanSilence(state) {
+		spare = append(spare, playbooks.Button{
+			Action: playbooks.ActionSilence, Label: SilenceLabel, Value: state.ID, Describe: SilenceHint,
+		})
 	}
 
 	return spare
 }
 
 // wantsLog reports whether a consumer's or a coordinator's log could decide what a group's card leaves open.
-func wantsLog(st incident.State) bool {
-	f := st.Cause()
-	isOpenCause := (f.Class.Is(diagnose.TellsLosses) && f.Confidence != diagnose.Confirmed) || f.Class == diagnose.GroupWithoutMembers || !f.Class.Decides()
-	target, _ := st.Target()
-	group, isOfGroup := subjects.GroupName(f.Subject)
-	return isOfGroup && group == target.Group && isOpenCause
+func wantsLog(state incident.State) bool {
+	cause := state.Cause()
+	target, _ := state.Target()
+
+	group, isOfGroup := subjects.GroupName(cause.Subject)
+	if !isOfGroup || group != target.Group {
+		return false
+	}
+
+	isUnconfirmedLoss := cause.Class.Is(diagnose.TellsLosses) && cause.Confidence != diagnose.Confirmed
+	return isUnconfirmedLoss || cause.Class == diagnose.GroupWithoutMembers || !cause.Class.Decides()
 }
 
-// describeWhatPeopleTold returns the card's small print on a log and planned work.
-func describeWhatPeopleTold(st incident.State, v playbooks.View) (line playbooks.Rich) {
-	add := func(r ...playbooks.Span) {
+// describeLogAndPlan returns the card's small print on what people have told the bot: a pasted log, and planned work.
+func describeLogAndPlan(state incident.State, view playbooks.View) (line playbooks.Rich) {
+	addPart := func(spans ...playbooks.Span) {
 		if len(line) > 0 {
 			line = append(line, playbooks.Span{Text: " · "})
 		}
-		line = append(line, r...)
+		line = append(line, spans...)
 	}
 
-	if l, found := st.FindDecidingLog(); found {
-		add(playbooks.Span{Text: "the cause rests on the log that "}, playbooks.Somebody(l.By, l.ByID), playbooks.Span{Text: " gave"})
+	if pasted, found := state.FindDecidingLog(); found {
+		addPart(
+			playbooks.Span{Text: "the cause rests on the log that "},
+			playbooks.Somebody(pasted.By, pasted.ByID),
+			playbooks.Span{Text: " gave"},
+		)
 	}
 
-	if p := st.Plan; !v.PlannedUntil.IsZero() && inspect.IsOpen(st) {
-		// A new card that named them as Slack does would notify them.
-		add(playbooks.Span{Text: playbooks.Clean(p.By, MaxName) + " has planned this until "}, Dated(p.Until))
-		if p.Words != "" {
-			line = append(line, playbooks.Span{Text: ": “" + playbooks.Clean(p.Words, MaxListedNote) + "”"})
+	if !view.PlannedUntil.IsZero() && inspect.IsOpen(state) {
+		plan := state.Plan
+
+		// The planner's name is plain text: as a Slack mention, it would notify them with each new card.
+		addPart(playbooks.Span{Text: playbooks.Clean(plan.By, MaxName) + " has planned this until "}, Dated(plan.Until))
+		if plan.Words != "" {
+			line = append(line, playbooks.Span{Text: ": “" + playbooks.Clean(plan.Words, MaxListedNote) + "”"})
 		}
 	}
 
@@ -111,10 +140,15 @@ func NewExpectedButton(id string) playbooks.Button {
 	return playbooks.Button{Action: playbooks.ActionExpected, Label: ExpectedLabel, Value: id, Describe: ExpectedHint}
 }
 
-// NewWithdrawButton takes back an incident's last answer, and no later one.
-func NewWithdrawButton(st incident.State) playbooks.Button {
-	last, _ := st.LastAnswer()
-	return playbooks.Button{Action: playbooks.ActionWithdraw, Label: WithdrawLabel, Value: st.ID + "." + last.Step, Describe: WithdrawHint}
+// NewWithdrawButton returns the button that takes back an incident's last answer, and no later one.
+func NewWithdrawButton(state incident.State) playbooks.Button {
+	last, _ := state.LastAnswer()
+	return playbooks.Button{
+		Action:   playbooks.ActionWithdraw,
+		Label:    WithdrawLabel,
+		Value:    state.ID + "." + last.Step,
+		Describe: WithdrawHint,
+	}
 }
 
 // The words of the buttons that stand on the card or under More.

@@ -7,48 +7,58 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// Root is the card.
-func (w *Writer) Root(st incident.State) playbooks.Message {
-	if st.Gathers() {
-		return w.gathered(st)
+// Root returns an incident's card, which is the root message of its thread.
+func (w *Writer) Root(state incident.State) playbooks.Message {
+	if state.Gathers() {
+		return w.renderGatheringCard(state)
 	}
 
-	v := w.View(st)
-	if st.Into != "" && st.Diagnosis != nil {
-		return playbooks.Note(v, "Same cause as another thread", "Its alerts moved to incident "+st.Into+" in this channel: "+st.Diagnosis.Primary().Headline+".")
+	view := w.View(state)
+	if state.Into != "" && state.Diagnosis != nil {
+		headline := state.Diagnosis.Primary().Headline
+		text := "Its alerts moved to incident " + state.Into + " in this channel: " + headline + "."
+		return playbooks.Note(view, "Same cause as another thread", text)
 	}
 
-	m := w.config().Layout.Lay(w.AddCluster(playbooks.Root(v), st.Cluster), v)
-	if line := w.config().DescribeTeam(st); line != nil {
-		m.Footer = slices.Insert(m.Footer, 0, line)
+	message := w.AddCluster(playbooks.Root(view), state.Cluster)
+	message = w.config().Layout.Lay(message, view)
+
+	if line := w.config().DescribeTeam(state); line != nil {
+		message.Footer = slices.Insert(message.Footer, 0, line)
 	}
 
-	if m.Buttons = w.listCardButtons(st, v, m.Buttons); st.Phase == incident.Closed {
-		m.Buttons = nil
-	}
-	if line := describeWhatPeopleTold(st, v); len(line) > 0 {
-		m.Footer = append(m.Footer, line)
+	message.Buttons = w.listCardButtons(state, view, message.Buttons)
+	if state.Phase == incident.Closed {
+		message.Buttons = nil
 	}
 
-	return m
+	if line := describeLogAndPlan(state, view); len(line) > 0 {
+		message.Footer = append(message.Footer, line)
+	}
+
+	return message
 }
 
-// Details is the evidence that stands first in the card's thread.
-func (w *Writer) Details(st incident.State) playbooks.Message {
-	m := playbooks.Thread(w.View(st))
-	if common := st.Common(); len(common) > 0 {
+// Details returns the evidence that stands first in the card's thread.
+func (w *Writer) Details(state incident.State) playbooks.Message {
+	message := playbooks.Thread(w.View(state))
+
+	if common := state.Common(); len(common) > 0 {
 		var lines []playbooks.Rich
-		for _, x := range common[:min(len(common), groupsShown)] {
-			lines = append(lines, playbooks.Parted(playbooks.Clean(describeStanding(x), MaxText)))
+		for _, standing := range common[:min(len(common), groupsShown)] {
+			text := playbooks.Clean(describeStanding(standing), MaxText)
+			lines = append(lines, playbooks.Parted(text))
 		}
-		m.Details = append(m.Details, playbooks.Detail{Title: "Group by group", Lines: lines})
+		message.Details = append(message.Details, playbooks.Detail{Title: "Group by group", Lines: lines})
 	}
 
-	if m.Text == "" && len(m.Details) > 0 {
-		m.Text = m.Details[0].Title + ": " + m.Details[0].Lines[len(m.Details[0].Lines)-1].String()
+	if message.Text == "" && len(message.Details) > 0 {
+		first := message.Details[0]
+		lastLine := first.Lines[len(first.Lines)-1]
+		message.Text = first.Title + ": " + lastLine.String()
 	}
 
-	return m
+	return message
 }
 
 // groupsShown bounds the list of a shared card's groups in the thread.

@@ -17,13 +17,22 @@ func (w *Writer) TagCluster(cluster string) string {
 	return "[" + playbooks.Clean(cluster, MaxName) + "] "
 }
 
-// AddCluster puts that tag before a message's headline, and before the text that notifications show.
-func (w *Writer) AddCluster(m playbooks.Message, cluster string) playbooks.Message {
+// AddCluster puts the cluster's tag before a message's headline, and before the text that notifications show.
+func (w *Writer) AddCluster(message playbooks.Message, cluster string) playbooks.Message {
 	tag := w.TagCluster(cluster)
-	if i := slices.IndexFunc(m.Title, func(x playbooks.Span) bool { return x.Style == playbooks.Bold }); i >= 0 && tag != "" && !strings.HasPrefix(m.Title[i].Text, "Cluster "+cluster+" ") {
-		m.Title = slices.Clone(m.Title)
-		m.Title[i].Text = tag + m.Title[i].Text
-		m.Text = tag + m.Text
+	headline := slices.IndexFunc(message.Title, func(span playbooks.Span) bool { return span.Style == playbooks.Bold })
+	if tag == "" || headline < 0 {
+		return message
 	}
-	return m
+
+	namesCluster := strings.HasPrefix(message.Title[headline].Text, "Cluster "+cluster+" ")
+	if namesCluster {
+		return message
+	}
+
+	message.Title = slices.Clone(message.Title)
+	message.Title[headline].Text = tag + message.Title[headline].Text
+	message.Text = tag + message.Text
+
+	return message
 }

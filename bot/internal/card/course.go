@@ -9,168 +9,175 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// describeCompany adds to a course what went with its trouble, and returns the groups of common that the card is still about.
-// Where one is left, the card is that group's own.
-func describeCompany(c *playbooks.Course, st incident.State, common []incident.Standing) []incident.Standing {
-	if st.Kept && len(common) == 0 { // the diagnosis that tells of them isn't shown
-		c.Company.Rebalances = st.LeadStanding().Rebalances
+// describeCourse returns what a card shows of an incident beyond its diagnosis.
+func describeCourse(state incident.State) playbooks.Course {
+	lead := state.LeadStanding()
+	course := playbooks.Course{
+		Ailed:          state.Ailed(),
+		Flapping:       state.Flapping && state.IsAiling(),
+		RetiredBy:      state.RetiredBy,
+		Stopped:        lead.Course.Stopped,
+		PeakLag:        state.PeakLag(),
+		BrokersOffline: lead.Traits.Offline,
+		BrokerFindings: state.BrokerFindings,
+		Fix:            describeFix(state),
 	}
 
-	for _, x := range st.Alongside {
-		if x.Stopped {
-			c.Company.Stopped = append(c.Company.Stopped, x.Group)
-		} else {
-			c.Company.Slowed = append(c.Company.Slowed, x.Group)
-		}
+	if carried := state.CarriedBy(lead.Subject); !carried.Stopped.IsZero() {
+		course.Stopped = inspect.Earlier(carried.Stopped, cmp.Or(course.Stopped, carried.Stopped))
 	}
 
-	common = slices.DeleteFunc(slices.Clone(common), func(x incident.Standing) bool {
-		isReleased := st.HasReleased(x.Subject)
-		if isReleased {
-			c.Company.Recovered = append(c.Company.Recovered, x.Subject.Name)
-		}
-		return isReleased
-	})
+	course.Empty = lead.Sign.Kind == diagnose.SignUnread
+	course.MayBeJob = course.Empty && state.Mention.Reason == incident.QuietMayBeJob
 
-	if len(common) < 2 {
-		return nil
+	isUnretired := func(standing incident.Standing) bool { return standing.Course.Ailed && !standing.Retired }
+	course.Retired = course.Ailed && !slices.ContainsFunc(state.Standings, isUnretired)
+	course.Excused = course.Retired && lead.Sign.Kind == diagnose.SignBetweenRuns
+	course.NewLevel = course.Retired && lead.Sign.Kind == diagnose.SignNewLevel
+
+	switch {
+	case state.IsAiling():
+		fillOngoingTrouble(&course, state, lead)
+	case course.Ailed:
+		fillRecovery(&course, state, lead)
 	}
 
-	return common
+	if state.Dismissal != nil {
+		course.Closure = past.DescribeClosure(*state.Dismissal)
+	}
+
+	if back, all, ok := state.RollingRestart(); ok {
+		course.BrokersBack = back
+		course.Brokers = all
+	}
+
+	for _, alert := range state.ListUnexplainedAlerts() {
+		course.UnexplainedAlerts = append(course.UnexplainedAlerts, alert.Name)
+	}
+
+	sharing := fillCompany(&course, state)
+	for _, group := range sharing {
+		course.Groups = append(course.Groups, describeStoppedGroup(group, lead))
+	}
+
+	switch {
+	case len(sharing) > 0:
+		course.Shared = describeShared(sharing)
+	case len(course.Company.Recovered) > 0:
+		course.OwnSince = journal.Earliest(course.Stopped, lead.Course.Onset)
+	}
+
+	return course
 }
 
-// describeShared returns what the groups of one card have in common.
-func describeShared(common []incident.Standing) playbooks.Shared {
-	return playbooks.Shared{
-		Topic:       findShared(common, func(t incident.Traits) []string { return t.Topics }),
-		Host:        findShared(common, func(t incident.Traits) []string { return t.Hosts }),
-		Client:      findShared(common, func(t incident.Traits) []string { return t.Clients }),
-		Coordinator: findShared(common, func(t incident.Traits) []string { return []string{t.Coordinator} }),
+// fillRecovery adds to a course when its trouble ended, and what is left of it.
+func fillRecovery(course *playbooks.Course, state incident.State, lead incident.Standing) {
+	course.Recovered = state.Gone
+	course.Resumed = lead.Course.Resumed
+	course.AckedUntil = state.AckedUntil()
+
+	if members := lead.Traits.Members; members > 0 && len(state.Common()) == 0 {
+		course.Missing = max(0, lead.Course.HungWith-members)
+	}
+
+	if lead.Sign.Kind == diagnose.SignBehind && lead.Sign.State == diagnose.Recovering {
+		course.Backlog = lead.Sign.Records
 	}
 }
 
-// describeCourse is what a card shows of an incident beyond its diagnosis.
-func describeCourse(st incident.State) playbooks.Course {
-	lead := st.LeadStanding()
-	c := playbooks.Course{Ailed: st.Ailed(), Flapping: st.Flapping && st.IsAiling(), RetiredBy: st.RetiredBy, Stopped: lead.Course.Stopped, PeakLag: st.PeakLag()}
-	if was := st.CarriedBy(lead.Subject); !was.Stopped.IsZero() {
-		c.Stopped = inspect.Earlier(was.Stopped, cmp.Or(c.Stopped, was.Stopped))
+// fillOngoingTrouble adds to a course how trouble stands that isn't over.
+func fillOngoingTrouble(course *playbooks.Course, state incident.State, lead incident.Standing) {
+	course.Blind = state.IsBlind()
+	course.LastMeasured = playbooks.Figures(lead.Course.LastMeasured)
+	course.Losses = describeLosses(state)
+
+	course.BehindBrokers = lead.ByBroker && lead.Pending
+	course.BrokersReturned = course.BehindBrokers && !lead.BrokersDown
+
+	isNotWellYet := func(standing incident.Standing) bool {
+		return standing.Course.Ailed && standing.State != diagnose.Well
+	}
+	allAreWell := !slices.ContainsFunc(state.Standings, isNotWellYet)
+	course.StillHangs = allAreWell && lead.LacksHungMember()
+	course.Well = allAreWell && !state.IsRefillingCache() && !course.StillHangs
+
+	if halt := lead.Course.Halt; halt.Kind != "" {
+		course.Halted = cmp.Or(lead.Course.Rested, lead.Course.Began)
+		course.Moving = halt.Moves > 0 || lead.Course.LastExtent == incident.ExtentPart
 	}
 
-	c.Empty = lead.Sign.Kind == diagnose.SignUnread
-	c.MayBeJob = c.Empty && st.Mention.Reason == incident.QuietMayBeJob
-	c.Retired = c.Ailed && !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && !x.Retired })
-	c.Excused = c.Retired && lead.Sign.Kind == diagnose.SignBetweenRuns
-	c.NewLevel = c.Retired && lead.Sign.Kind == diagnose.SignNewLevel
-
-	if c.Ailed && !st.IsAiling() {
-		c.Recovered, c.Resumed, c.AckedUntil = st.Gone, lead.Course.Resumed, st.AckedUntil()
-		if n := lead.Traits.Members; n > 0 && len(st.Common()) == 0 {
-			c.Missing = max(0, lead.Course.HungWith-n)
-		}
-
-		if lead.Sign.Kind == diagnose.SignBehind && lead.Sign.State == diagnose.Recovering {
-			c.Backlog = lead.Sign.Records
-		}
+	if state.Kept {
+		fillPresent(course, state, lead)
 	}
+}
 
-	if st.Dismissal != nil {
-		c.Closure = past.DescribeClosure(*st.Dismissal)
-	}
+// fillPresent adds the lead's latest measurements to the course of a card that keeps an earlier diagnosis.
+func fillPresent(course *playbooks.Course, state incident.State, lead incident.Standing) {
+	course.Kept = true
+	course.Lead = lead.Subject.Name
+	course.Sign = findPresentSign(lead)
 
-	if st.IsAiling() {
-		c.Blind = st.IsBlind()
-		c.LastMeasured = playbooks.Figures(lead.Course.LastMeasured)
-		c.Losses = describeLosses(st)
-		c.BehindBrokers = lead.ByBroker && lead.Pending
-		c.BrokersReturned = c.BehindBrokers && !lead.BrokersDown
-		c.Well = !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && x.State != diagnose.Well })
-		c.StillHangs = c.Well && lead.LacksHungMember()
-		c.Well = c.Well && !st.IsRefillingCache() && !c.StillHangs
+	course.Lag = lead.Traits.Lag
+	course.Wait = lead.Traits.Wait
+	course.Members = lead.Traits.Members
+	course.Measured = lead.Traits.Measured
+	course.Partial = lead.Traits.Partial
 
-		if halt := lead.Course.Halt; halt.Kind != "" {
-			c.Halted = cmp.Or(lead.Course.Rested, lead.Course.Began)
-			c.Moving = halt.Moves > 0 || lead.Course.LastExtent == incident.ExtentPart
-		}
+	course.Unconfirmed = lead.IsUnconfirmed() && len(state.Common()) == 0
+	course.Looped = lead.Course.Period > 0
+	course.CatchUpBy = lead.CatchUpBy()
+	course.Outlasted = state.Present != nil
+	course.Relapsed = state.Diagnosis != nil && lead.Course.Relapsed.After(state.Diagnosis.At)
+	course.Restarted = (lead.Course.Restarted && state.Present == nil) || hasLeftSince(state.Advised(), lead.Traits)
+}
 
-		if st.Kept {
-			c.Kept, c.Sign, c.Lead, c.Lag = true, findPresentSign(lead), lead.Subject.Name, lead.Traits.Lag
-			c.Wait = lead.Traits.Wait
-			c.Members = lead.Traits.Members
-			c.Measured = lead.Traits.Measured
-			c.Partial = lead.Traits.Partial
-			c.Unconfirmed = lead.IsUnconfirmed() && len(st.Common()) == 0
-			c.Looped = lead.Course.Period > 0
-			c.CatchUpBy = lead.CatchUpBy()
-			c.Outlasted = st.Present != nil
-			c.Relapsed = st.Diagnosis != nil && lead.Course.Relapsed.After(st.Diagnosis.At)
-			c.Restarted = (lead.Course.Restarted && st.Present == nil) || hasLeftSince(st.Advised(), lead.Traits)
-		}
-	}
+// describeFix returns what has fixed an incident's trouble, and since when. A shared card names no setting.
+func describeFix(state incident.State) playbooks.Fix {
+	fix := playbooks.Fix{Mended: state.Fix.Mended, Confirmed: !state.Fix.At.IsZero()}
 
-	if back, all, ok := st.RollingRestart(); ok {
-		c.BrokersBack = back
-		c.Brokers = all
-	}
+	if state.Fix.ChangesSetting() && len(state.Common()) == 0 {
+		fix.Setting = state.Fix.Setting
+		fix.Was = state.Fix.Was
+		fix.Now = state.Fix.Now
+		fix.Before = state.Fix.Before
+		fix.After = state.Fix.After
 
-	c.BrokersOffline = lead.Traits.Offline
-	c.BrokerFindings = st.BrokerFindings
-	for _, a := range st.ListUnexplainedAlerts() {
-		c.UnexplainedAlerts = append(c.UnexplainedAlerts, a.Name)
-	}
-
-	common := st.Common()
-	if f := st.Fix; f.ChangesSetting() && len(common) == 0 {
-		c.Fix = playbooks.Fix{Setting: f.Setting, Was: f.Was, Now: f.Now, Before: f.Before, After: f.After}
-		protocol, _ := cmp.Or(st.Diagnosis, &diagnose.Diagnosis{}).Primary().Fact("protocol")
-		if f.Setting == diagnose.SettingSessionTimeout && protocol.Text == "consumer" { // under KIP-848 it is the group's
-			c.Fix.Setting = "consumer." + f.Setting
+		// Under KIP-848 the session timeout is a setting of the group, and has another name.
+		diagnosis := cmp.Or(state.Diagnosis, &diagnose.Diagnosis{})
+		protocol, _ := diagnosis.Primary().Fact("protocol")
+		if fix.Setting == diagnose.SettingSessionTimeout && protocol.Text == "consumer" {
+			fix.Setting = "consumer." + fix.Setting
 		}
 	}
 
-	c.Fix.Mended = st.Fix.Mended
-	c.Fix.Confirmed = !st.Fix.At.IsZero()
-	if well := st.LeadStanding().Course.WellSince; !c.Fix.Mended.IsZero() && st.Diagnosis != nil && st.Diagnosis.Primary().Class.Is(diagnose.KillsMembers) && well.After(c.Fix.Mended) {
-		c.Fix.Mended = well // the loss of a member that never committed isn't dated
+	if fix.Mended.IsZero() || state.Diagnosis == nil {
+		return fix
 	}
 
-	common = describeCompany(&c, st, common)
-	if len(common) == 0 && len(c.Company.Recovered) > 0 {
-		c.OwnSince = journal.Earliest(c.Stopped, lead.Course.Onset)
+	// The loss of a member that never committed has no date, so members may have been lost until the group was well.
+	wellSince := state.LeadStanding().Course.WellSince
+	if state.Diagnosis.Primary().Class.Is(diagnose.KillsMembers) && wellSince.After(fix.Mended) {
+		fix.Mended = wellSince
 	}
 
-	for _, x := range common {
-		c.Groups = append(c.Groups, playbooks.StoppedGroup{
-			Name: x.Subject.Name, Since: x.Course.Stopped, Well: x.State == diagnose.Well, Urgent: x.IsUrgent(),
-			Unsettled: x.State != diagnose.Well && !x.HasStopped(), Class: x.Class, Trigger: x.Course.Trigger, FollowUp: needsFollowUp(x),
-			Reader: x.Traits.Reader, Resumed: x.Course.Resumed,
-			Together: x.Class == diagnose.SlowBatch && x.Traits.Members > 1 && !x.Sign.Partial, AfterLikeChange: x.After != 0 && x.After == st.LeadStanding().After,
-		})
-	}
-
-	if len(common) > 0 {
-		c.Shared = describeShared(common)
-	}
-
-	return c
+	return fix
 }
 
 // describeLosses returns what was measured of a group's members since its trouble began.
-func describeLosses(st incident.State) playbooks.Losses {
-	losses := playbooks.Losses{Last: st.FindFurtherLoss()}
+func describeLosses(state incident.State) playbooks.Losses {
+	losses := playbooks.Losses{Last: state.FindFurtherLoss()}
 
-	x := st.LeadStanding()
-	if !x.Missing.At.IsZero() && x.Traits.Measured {
+	lead := state.LeadStanding()
+	if !lead.Missing.At.IsZero() && lead.Traits.Measured {
 		losses.Away = playbooks.AwayConsumer{
-			Name:          x.Missing.Consumer,
-			Host:          x.Missing.Host,
-			Since:         x.Missing.At,
-			Members:       x.Traits.Members,
-			MembersBefore: x.Missing.MembersBefore,
+			Name:          lead.Missing.Consumer,
+			Host:          lead.Missing.Host,
+			Since:         lead.Missing.At,
+			Members:       lead.Traits.Members,
+			MembersBefore: lead.Missing.MembersBefore,
 		}
 	}
 
@@ -179,53 +186,40 @@ func describeLosses(st incident.State) playbooks.Losses {
 
 // findPresentSign returns what a card tells of a group whose diagnosis it doesn't show. An outage stands until progress
 // is measured, also while that diagnosis has no sign of it.
-func findPresentSign(x incident.Standing) diagnose.Sign {
-	s := x.Sign
-	halt := x.Course.Halt
-	switch {
-	case s.Kind != "" || halt.Kind == "" || x.Traits.Lag == 0:
-	case halt.Moves > 0 || x.Traits.Moved.After(halt.At):
-		s = diagnose.Sign{Kind: diagnose.SignBehind, Records: x.Traits.Lag}
-	case x.Traits.Members > 0 && !x.Traits.Moved.IsZero():
-		s = diagnose.Sign{Kind: diagnose.SignStalled, Records: x.Traits.Lag, Since: x.Course.Rested}
-	}
+func findPresentSign(standing incident.Standing) diagnose.Sign {
+	sign := standing.Sign
+	halt := standing.Course.Halt
+	traits := standing.Traits
 
-	if s.Kind == diagnose.SignStalled && !s.Partial && x.Traits.Moved.After(s.Since) {
-		s.Since = x.Traits.Moved // the sign dates the partition that stopped first
-	}
-
-	return s
-}
-
-// hasLeftSince reports whether a consumer that a diagnosis says hangs is no member any more. A thread that gathers alerts has none.
-func hasLeftSince(d *diagnose.Diagnosis, t incident.Traits) bool {
-	if d == nil {
-		return false
-	}
-	f := d.Primary()
-	return f.Class.Is(diagnose.Hangs) && f.Class.Decides() && slices.ContainsFunc(f.Scope.Members, func(m diagnose.ScopeMember) bool { return slices.Contains(t.Left, m.ID) })
-}
-
-// describeStanding is how one group of a card is doing. The headline of one that is well would still tell its trouble.
-func describeStanding(x incident.Standing) string {
-	if x.State != diagnose.Well || x.Retired || x.Course.Resumed.IsZero() {
-		return x.Headline
-	}
-	return "Group " + x.Subject.Name + " was reading again by " + say.Clock(x.Course.Resumed)
-}
-
-// needsFollowUp reports whether a card of this group alone would keep a step after its recovery.
-func needsFollowUp(x incident.Standing) bool {
-	entry, _ := diagnose.Lookup(x.Class)
-	return entry.Family == diagnose.FamilyEvictionTrigger && x.Cause == x.Subject.String() && x.Urgency != diagnose.ActNow && !x.Remedy && !x.ByBroker
-}
-
-// findShared returns a value that all groups have, "" without one.
-func findShared(all []incident.Standing, values func(incident.Traits) []string) string {
-	for _, v := range values(all[0].Traits) {
-		if !slices.ContainsFunc(all, func(x incident.Standing) bool { return !slices.Contains(values(x.Traits), v) }) {
-			return v
+	isOutageWithoutSign := sign.Kind == "" && halt.Kind != "" && traits.Lag != 0
+	if isOutageWithoutSign {
+		switch {
+		case halt.Moves > 0 || traits.Moved.After(halt.At):
+			sign = diagnose.Sign{Kind: diagnose.SignBehind, Records: traits.Lag}
+		case traits.Members > 0 && !traits.Moved.IsZero():
+			sign = diagnose.Sign{Kind: diagnose.SignStalled, Records: traits.Lag, Since: standing.Course.Rested}
 		}
 	}
-	return ""
+
+	if sign.Kind == diagnose.SignStalled && !sign.Partial && traits.Moved.After(sign.Since) {
+		sign.Since = traits.Moved // the sign dates the partition that stopped first
+	}
+
+	return sign
+}
+
+// hasLeftSince reports whether a consumer that hangs according to a diagnosis has left its group since. The diagnosis
+// is nil in a thread that gathers alerts.
+func hasLeftSince(diagnosis *diagnose.Diagnosis, traits incident.Traits) bool {
+	if diagnosis == nil {
+		return false
+	}
+
+	finding := diagnosis.Primary()
+	if !finding.Class.Is(diagnose.Hangs) || !finding.Class.Decides() {
+		return false
+	}
+
+	hasLeft := func(member diagnose.ScopeMember) bool { return slices.Contains(traits.Left, member.ID) }
+	return slices.ContainsFunc(finding.Scope.Members, hasLeft)
 }

@@ -22,23 +22,28 @@ type Gist struct {
 }
 
 // FindGist returns the gist of an incident's card.
-func FindGist(st incident.State, card playbooks.Message) Gist {
-	g := Gist{Phase: phase(st), Silenced: st.Silence != nil, AckedBy: st.AckedBy, StepsDone: len(st.DoneSteps())}
-	if g.Phase == playbooks.PhasePartly {
-		g.Phase = playbooks.PhaseFiring // a count of alerts is a figure
+func FindGist(state incident.State, card playbooks.Message) Gist {
+	gist := Gist{
+		Phase:     findPhase(state),
+		Silenced:  state.Silence != nil,
+		AckedBy:   state.AckedBy,
+		StepsDone: len(state.DoneSteps()),
+	}
+	if gist.Phase == playbooks.PhasePartly {
+		gist.Phase = playbooks.PhaseFiring // a count of alerts is a figure
 	}
 
 	if len(card.Title) > 1 { // a list of alerts has no symbol before its headline
-		g.Colour = card.Title[0].Text
+		gist.Colour = card.Title[0].Text
 	}
 
-	if st.Diagnosis != nil {
-		f := st.Diagnosis.Primary()
-		g.Class = f.Class
-		g.Subject = f.Subject
+	if state.Diagnosis != nil {
+		finding := state.Diagnosis.Primary()
+		gist.Class = finding.Class
+		gist.Subject = finding.Subject
 	}
 
-	return g
+	return gist
 }
 
 // Encode returns the gist as a thread's row stores it.

@@ -10,63 +10,67 @@ import (
 )
 
 // describeMention says why people are mentioned next, or aren't.
-func describeMention(st incident.State) string {
-	switch m := st.Mention; m.Reason {
+func describeMention(state incident.State) string {
+	switch mention := state.Mention; mention.Reason {
 	case incident.MentionNew:
 		return "due now: nobody knows of this outage."
 	case incident.MentionRepeat:
-		return "again at " + say.Clock(m.At) + ", unless somebody acknowledges it."
+		return "again at " + say.Clock(mention.At) + ", unless somebody acknowledges it."
 	case incident.QuietNotUrgent:
 		return "none while it isn't Act now."
 	case incident.QuietNobody:
 		return "none, because my configuration names nobody (call.who)."
 	case incident.QuietDismissed:
-		return "none until " + say.Clock(m.At) + ": " + FindMuter(st) + " closed it."
+		return "none until " + say.Clock(mention.At) + ": " + FindMuter(state) + " closed it."
 	case incident.QuietMayBeJob:
 		return "none, because it may be a job. It closed normally before I first started."
 	case incident.QuietInhibited:
 		return "none while Alertmanager mutes or inhibits its alerts."
 	case incident.QuietSilenced:
-		return "none while " + cmp.Or(FindMuter(st), "somebody") + "'s silence lasts, unless there is a new outage."
+		return "none while " + cmp.Or(FindMuter(state), "somebody") + "'s silence lasts, unless there is a new outage."
 	case incident.QuietAcknowledged:
-		return "none, because " + FindMuter(st) + " has acknowledged this outage. A new one would mention."
+		return "none, because " + FindMuter(state) + " has acknowledged this outage. A new one would mention."
 	case incident.QuietPlanned:
-		return "none until " + say.Clock(m.At) + ", when the planned work ends."
+		return "none until " + say.Clock(mention.At) + ", when the planned work ends."
 	case incident.QuietUsedUp:
-		return "no more: the last was at " + say.Clock(st.Called) + ", and nobody has acknowledged it."
+		return "no more: the last was at " + say.Clock(state.Called) + ", and nobody has acknowledged it."
 	}
 
 	return ""
 }
 
 // describeOutage continues a sentence with how much of a group has stopped. It is empty for any other outage.
-func describeOutage(st incident.State, name string) string {
-	i := slices.IndexFunc(st.Standings, func(x incident.Standing) bool { return x.Subject.String() == name && x.HasStopped() })
+func describeOutage(state incident.State, subject string) string {
+	i := slices.IndexFunc(state.Standings, func(standing incident.Standing) bool {
+		return standing.Subject.String() == subject && standing.HasStopped()
+	})
 	if i < 0 {
 		return ""
 	}
 
-	group := playbooks.Clean(name, MaxName)
-	return map[incident.Extent]string{
+	group := playbooks.Clean(subject, MaxName)
+	byExtent := map[incident.Extent]string{
 		incident.ExtentPart:  ": a part of " + group + " has stopped",
 		incident.ExtentAll:   ": no consumer of " + group + " commits now",
 		incident.ExtentEmpty: ": " + group + " has no consumer now",
-	}[st.Standings[i].Course.Extent]
+	}
+
+	return byExtent[state.Standings[i].Course.Extent]
 }
 
 // FindMuter names who keeps an incident from mentioning people, if anybody does.
-func FindMuter(st incident.State) string {
-	by := cmp.Or(st.AckedBy, st.RetiredBy)
-	if st.Silence != nil && st.Mention.Reason == incident.QuietSilenced {
-		by = st.Silence.By
+func FindMuter(state incident.State) string {
+	var muter string
+	switch {
+	case state.Dismissal != nil:
+		muter = state.Dismissal.By
+	case state.Plan != nil:
+		muter = state.Plan.By
+	case state.Silence != nil && state.Mention.Reason == incident.QuietSilenced:
+		muter = state.Silence.By
+	default:
+		muter = cmp.Or(state.AckedBy, state.RetiredBy)
 	}
 
-	if st.Plan != nil {
-		by = st.Plan.By
-	}
-	if st.Dismissal != nil {
-		by = st.Dismissal.By
-	}
-
-	return playbooks.Clean(by, MaxName)
+	return playbooks.Clean(muter, MaxName)
 }

@@ -14,15 +14,15 @@ import (
 )
 
 // ReadUrgency returns the urgency that an incident's card shows.
-func (w *Writer) ReadUrgency(st incident.State) diagnose.Urgency {
-	if !st.Gathers() {
-		return playbooks.NewOpenIncident(w.View(st)).Urgency
+func (w *Writer) ReadUrgency(state incident.State) diagnose.Urgency {
+	if !state.Gathers() {
+		return playbooks.NewOpenIncident(w.View(state)).Urgency
 	}
 
 	worst := diagnose.UrgencyUnknown
-	for _, x := range st.Standings {
-		if x.State == diagnose.Unwell && x.Urgency.Exceeds(worst) {
-			worst = x.Urgency
+	for _, standing := range state.Standings {
+		if standing.State == diagnose.Unwell && standing.Urgency.Exceeds(worst) {
+			worst = standing.Urgency
 		}
 	}
 
@@ -30,30 +30,31 @@ func (w *Writer) ReadUrgency(st incident.State) diagnose.Urgency {
 }
 
 // DescribeIncident is the card's title, and what it is about.
-func (w *Writer) DescribeIncident(st incident.State) playbooks.Rich {
+func (w *Writer) DescribeIncident(state incident.State) playbooks.Rich {
 	var card playbooks.Message
-	if st.Gathers() {
-		card = w.gathered(st)
+	if state.Gathers() {
+		card = w.renderGatheringCard(state)
 	} else {
-		card = playbooks.Root(w.View(st))
+		card = playbooks.Root(w.View(state))
 	}
 
-	about := " · " + w.NameSubjects(st)
-	if team := st.Owner().Team; team != "" && !st.Gathers() {
+	about := " · " + w.NameSubjects(state)
+	if team := state.Owner().Team; team != "" && !state.Gathers() {
 		about += " · team " + team
 	}
 
-	return playbooks.Rich{{Text: w.AddCluster(card, st.Cluster).Title.String(), Style: playbooks.Bold}, {Text: about}}
+	title := w.AddCluster(card, state.Cluster).Title.String()
+	return playbooks.Rich{{Text: title, Style: playbooks.Bold}, {Text: about}}
 }
 
 // NameSubjects is "group orders and 2 more".
-func (w *Writer) NameSubjects(st incident.State) string {
-	subjects := inspect.ListSubjects(st)
-	if st.Gathers() || len(subjects) == 0 {
+func (w *Writer) NameSubjects(state incident.State) string {
+	subjects := inspect.ListSubjects(state)
+	if state.Gathers() || len(subjects) == 0 {
 		return "alerts without threads of their own"
 	}
 
-	name := w.NameInCluster(subjects[0].String(), w.config().RefIn(st, "").Cluster)
+	name := w.NameInCluster(subjects[0].String(), w.config().NameCluster(state.Cluster))
 	if len(subjects) > 1 {
 		name += fmt.Sprintf(" and %d more", len(subjects)-1)
 	}
@@ -71,35 +72,55 @@ func (w *Writer) NameInCluster(subject, cluster string) string {
 }
 
 // NameIncident is "the incident of group orders".
-func (w *Writer) NameIncident(st incident.State) string {
-	return "the incident of " + w.NameSubjects(st)
+func (w *Writer) NameIncident(state incident.State) string {
+	return "the incident of " + w.NameSubjects(state)
 }
 
 // NameInList is an incident as one line of a list.
-func (w *Writer) NameInList(st incident.State) string {
-	if st.Gathers() {
-		return w.gathered(st).Title.String()
+func (w *Writer) NameInList(state incident.State) string {
+	if state.Gathers() {
+		return w.renderGatheringCard(state).Title.String()
 	}
-	worst := inspect.WorstFirst(st.Alerts)[0]
-	return place(st.Cluster, worst.Subject) + " · " + alertWords(worst)
+	worst := inspect.WorstFirst(state.Alerts)[0]
+	return nameLocation(state.Cluster, worst.Subject) + " · " + nameAlert(worst)
 }
 
 // NameGroup names a group or a topic, with its cluster where there are several.
-func (w *Writer) NameGroup(g routing.Ref) string {
-	return w.NameInCluster(g.Subject().String(), g.Cluster)
+func (w *Writer) NameGroup(ref routing.Ref) string {
+	return w.NameInCluster(ref.Subject().String(), ref.Cluster)
 }
 
-// NameGroups lists them so in a sentence.
-func (w *Writer) NameGroups(all []routing.Ref) string {
+// NameGroups lists groups or topics for a sentence, each as NameGroup names it.
+func (w *Writer) NameGroups(refs []routing.Ref) string {
 	var names []string
-	for _, g := range all {
-		names = append(names, w.NameGroup(g))
+	for _, ref := range refs {
+		names = append(names, w.NameGroup(ref))
 	}
 	return say.List(names)
 }
 
 // ReadBeginning returns the time that an incident's card gives after "since".
-func (w *Writer) ReadBeginning(st incident.State) time.Time {
-	began, _ := st.Span()
-	return cmp.Or(describeCourse(st).OwnSince, began)
+func (w *Writer) ReadBeginning(state incident.State) time.Time {
+	began, _ := state.Span()
+	return cmp.Or(describeCourse(state).OwnSince, began)
+}
+
+// nameAlert names an alert with its severity.
+func nameAlert(alert incident.Alert) string {
+	name := cmp.Or(alert.Name, "An alert without a name")
+	if alert.Severity == "" {
+		return name
+	}
+	return name + " (" + alert.Severity + ")"
+}
+
+// nameLocation names a cluster and a subject in it: "prod, group orders".
+func nameLocation(cluster string, subject incident.Subject) string {
+	switch {
+	case cluster == "":
+		return playbooks.Clean(subject.String(), MaxName)
+	case subject.Kind == incident.SubjectCluster:
+		return cluster
+	}
+	return cluster + ", " + playbooks.Clean(subject.String(), MaxName)
 }

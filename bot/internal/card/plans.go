@@ -10,20 +10,20 @@ import (
 )
 
 // ListPlanned names all that a plan covers.
-func ListPlanned(p ledger.Plan) (names []string) {
-	if p.Whole {
+func ListPlanned(plan ledger.Plan) (names []string) {
+	if plan.Whole {
 		return []string{"the whole cluster"}
 	}
 
-	for _, g := range p.Groups {
-		names = append(names, "group "+playbooks.Clean(g, MaxName))
+	for _, group := range plan.Groups {
+		names = append(names, "group "+playbooks.Clean(group, MaxName))
 	}
 
-	for _, t := range p.Topics {
-		names = append(names, "topic "+playbooks.Clean(t, MaxName))
+	for _, topic := range plan.Topics {
+		names = append(names, "topic "+playbooks.Clean(topic, MaxName))
 	}
 
-	for _, id := range p.Brokers {
+	for _, id := range plan.Brokers {
 		names = append(names, incident.Broker(id).String())
 	}
 
@@ -31,25 +31,29 @@ func ListPlanned(p ledger.Plan) (names []string) {
 }
 
 // NamePlanned names all that a plan covers, with its cluster where there are several.
-func (w *Writer) NamePlanned(p ledger.Plan) string {
-	names := say.List(ListPlanned(p))
+func (w *Writer) NamePlanned(plan ledger.Plan) string {
+	names := say.List(ListPlanned(plan))
 	if len(w.config().Clusters) > 1 {
-		names += " in " + playbooks.Clean(p.Cluster, MaxName)
+		names += " in " + playbooks.Clean(plan.Cluster, MaxName)
 	}
 	return names
 }
 
 // DescribePlanEffect says what a plan keeps quiet, and what it doesn't.
-func DescribePlanEffect(p ledger.Plan) string {
+func DescribePlanEffect(plan ledger.Plan) string {
 	except := ", except for leaderless partitions, rejected writes and lost data"
-	if p.CoversLoss {
+	if plan.CoversLoss {
 		except = ", not even for leaderless partitions, rejected writes or lost data"
 	}
 
+	sparesSome := len(plan.SparedGroups)+len(plan.SparedTopics) > 0
+	hasPattern := strings.Contains(strings.Join(plan.Groups, ""), "*")
+
 	spared := ""
-	if len(p.SparedGroups)+len(p.SparedTopics) > 0 && (p.Whole || strings.Contains(strings.Join(p.Groups, ""), "*")) {
+	if sparesSome && (plan.Whole || hasPattern) {
 		spared = " The plan doesn't cover what private teams own."
 	}
 
-	return "Until then I mention nobody for it" + except + ". If it isn't healthy by then, I do. Alert rules of your own still reach your pager." + spared
+	return "Until then I mention nobody for it" + except +
+		". If it isn't healthy by then, I do. Alert rules of your own still reach your pager." + spared
 }

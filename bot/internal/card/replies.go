@@ -15,122 +15,177 @@ import (
 )
 
 // Reply words what an incident says in its thread. It has no text where the card says enough.
-func (w *Writer) Reply(st incident.State, f incident.Say) playbooks.Message {
-	if st.Gathers() && !slices.Contains([]incident.Line{incident.LineDismissed, incident.LineUnmuted, incident.LineSilenced, incident.LineLoud, incident.LineOutgrown, incident.LinePlanned}, f.Line) {
-		return w.gatheredLine(st, f)
+func (w *Writer) Reply(state incident.State, reply incident.Say) playbooks.Message {
+	if state.Gathers() && !slices.Contains(mutingLines, reply.Line) {
+		return w.renderGatheringReply(state, reply)
 	}
 
-	switch f.Line {
+	remark := func(text string) playbooks.Message { return playbooks.Remark(w.View(state), text) }
+	note := func(title, text string) playbooks.Message { return playbooks.Note(w.View(state), title, text) }
+
+	switch reply.Line {
 	case incident.LineVerdict:
-		return short(playbooks.Root(w.View(st)))
+		return dropEvidenceAndButtons(playbooks.Root(w.View(state)))
 	case incident.LineChanged, incident.LineWorse, incident.LineConfirmed:
-		return playbooks.ChangeReply(w.View(st), *f.Was, *f.Now)
+		return playbooks.ChangeReply(w.View(state), *reply.Was, *reply.Now)
 	case incident.LineResolved, incident.LineUnknown:
-		return playbooks.EndReply(w.View(st))
+		return playbooks.EndReply(w.View(state))
 	case incident.LineGone, incident.LineStill, incident.LineSkipped:
 		return playbooks.Message{} // the card shows it
 	case incident.LineFixed:
-		return playbooks.FixedReply(w.View(st))
+		return playbooks.FixedReply(w.View(state))
 	case incident.LineRetired:
-		return playbooks.Remark(w.View(st), playbooks.Clean(st.RetiredBy, MaxName)+" silenced this until the group has members again.")
+		return remark(playbooks.Clean(state.RetiredBy, MaxName) + " silenced this until the group has members again.")
 	case incident.LineRefired:
-		if f.Now != nil {
-			return playbooks.BackReply(w.View(st))
+		if reply.Now != nil {
+			return playbooks.BackReply(w.View(state))
 		}
-		return playbooks.Note(w.View(st), "Firing again", fmt.Sprintf("Occurrence %d of this incident. I'm diagnosing it again.", f.Occurrence))
+		return note("Firing again", fmt.Sprintf("Occurrence %d of this incident. I'm diagnosing it again.", reply.Occurrence))
 	case incident.LineSeverity:
-		alerts, _ := current(st)
-		return playbooks.Note(w.View(st), "Got worse", alertWords(alerts[0])+" fires now.")
+		alerts, _ := listCurrentAlerts(state)
+		return note("Got worse", nameAlert(alerts[0])+" fires now.")
 	case incident.LineNewsAgain:
-		return playbooks.Note(w.View(st), "Still firing", "Alertmanager reports it again.")
+		return note("Still firing", "Alertmanager reports it again.")
 	case incident.LineStep:
-		d := f.Step
-		return playbooks.StepReply(w.View(st), playbooks.StepResult{
-			Title: d.Title, Worked: d.Worked, Uncredited: d.Uncredited, Passed: d.Passed, Saw: d.Saw, Before: d.Before, After: d.After, Later: d.Later,
-			StillStopped: d.LastStopped.Sub(d.At),
-		})
+		return w.renderStepReply(state, reply)
 	case incident.LineCall:
-		m := playbooks.CallReply(w.View(st))
-		if f.Plan != nil {
-			m = playbooks.OverrunReply(w.View(st))
-			m.Footer = []playbooks.Rich{describeOverrun(*f.Plan)}
-		}
-
-		if m.Calls = w.config().ListCalled(st); f.By != "" {
-			m.Footer = slices.Insert(m.Footer, 0, playbooks.T("This is more than "+playbooks.Clean(f.By, MaxName)+" had acknowledged"+describeOutage(st, f.Outage)+"."))
-		}
-
-		return m
+		return w.renderMention(state, reply)
 	case incident.LineLogDecided:
-		return playbooks.LogReply(w.View(st), f.By, *f.Was)
+		return playbooks.LogReply(w.View(state), reply.By, *reply.Was)
 	case incident.LineReassigned:
-		return playbooks.Remark(w.View(st), describeHandover(st))
+		return remark(describeHandover(state))
 	case incident.LinePlanned:
-		return announcePlan(*f.Plan)
+		return announcePlan(*reply.Plan)
 	case incident.LineDismissed:
-		return playbooks.ClosedReply(w.View(st), past.DescribeClosure(*f.Dismissal))
+		return playbooks.ClosedReply(w.View(state), past.DescribeClosure(*reply.Dismissal))
 	case incident.LineReinstated:
-		return playbooks.Remark(w.View(st), reinstatedWords(*f.Dismissal, st.LastLook))
+		return remark(describeReopening(*reply.Dismissal, state.LastLook))
 	case incident.LineUnmuted:
-		return playbooks.Remark(w.View(st), playbooks.Clean(f.By, MaxName)+" undid what muted this. I treat it as any other incident again.")
+		return remark(playbooks.Clean(reply.By, MaxName) + " undid what muted this. I treat it as any other incident again.")
 	case incident.LineSilenced, incident.LineLoud, incident.LineBlind:
-		if f.Line == incident.LineLoud && st.IsAiling() {
-			return playbooks.Remark(w.View(st), strings.TrimSpace(f.Silence.By)+"'s silence is over, and the trouble isn't.")
+		if reply.Line == incident.LineLoud && state.IsAiling() {
+			return remark(strings.TrimSpace(reply.Silence.By) + "'s silence is over, and the trouble isn't.")
 		}
-		return playbooks.Remark(w.View(st), silenceWords(f.Line, *f.Silence))
+		return remark(describeSilence(reply.Line, *reply.Silence))
 	case incident.LineOutgrown:
-		return playbooks.Remark(w.View(st), "I ended "+strings.TrimSpace(f.Silence.By)+"'s silence in Alertmanager, because the outage has got worse. It pages again.")
+		return remark("I ended " + strings.TrimSpace(reply.Silence.By) +
+			"'s silence in Alertmanager, because the outage has got worse. It pages again.")
 	case incident.LineClusterRemoved:
-		return Sentence("The configuration no longer has cluster " + playbooks.Clean(st.Cluster, MaxName) + ", so I can't check this any more, and have closed it. I don't know whether it is over.")
+		return Sentence("The configuration no longer has cluster " + playbooks.Clean(state.Cluster, MaxName) +
+			", so I can't check this any more, and have closed it. I don't know whether it is over.")
 	case incident.LineCorrected:
-		return playbooks.Remark(w.View(st), correctionWords(*f.Correction))
+		return remark(describeCorrection(*reply.Correction))
 	case incident.LineTrouble:
-		return playbooks.Note(w.View(st), "No diagnosis", f.Trouble+" I'll retry at the next check.")
+		return note("No diagnosis", reply.Trouble+" I'll retry at the next check.")
 	}
 
-	return playbooks.Note(w.View(st), string(f.Line), "")
+	return note(string(reply.Line), "")
 }
 
-func reinstatedWords(d incident.Dismissal, now time.Time) string {
+// mutingLines tell that an incident was muted, or isn't any more. A gathering incident words them as any other does.
+var mutingLines = []incident.Line{
+	incident.LineDismissed, incident.LineUnmuted, incident.LineSilenced,
+	incident.LineLoud, incident.LineOutgrown, incident.LinePlanned,
+}
+
+// renderStepReply returns the reply that says what came of a step.
+func (w *Writer) renderStepReply(state incident.State, reply incident.Say) playbooks.Message {
+	step := reply.Step
+
+	return playbooks.StepReply(w.View(state), playbooks.StepResult{
+		Title:        step.Title,
+		Worked:       step.Worked,
+		Uncredited:   step.Uncredited,
+		Passed:       step.Passed,
+		Saw:          step.Saw,
+		Before:       step.Before,
+		After:        step.After,
+		Later:        step.Later,
+		StillStopped: step.LastStopped.Sub(step.At),
+	})
+}
+
+// renderMention returns the reply that mentions people. It says so if a plan has overrun, or if the outage is more
+// than somebody had acknowledged.
+func (w *Writer) renderMention(state incident.State, reply incident.Say) playbooks.Message {
+	message := playbooks.CallReply(w.View(state))
+	if reply.Plan != nil {
+		message = playbooks.OverrunReply(w.View(state))
+		message.Footer = []playbooks.Rich{describeOverrun(*reply.Plan)}
+	}
+
+	message.Calls = w.config().ListCalled(state)
+
+	if reply.By != "" {
+		acknowledger := playbooks.Clean(reply.By, MaxName)
+		text := "This is more than " + acknowledger + " had acknowledged" + describeOutage(state, reply.Outage) + "."
+		message.Footer = slices.Insert(message.Footer, 0, playbooks.T(text))
+	}
+
+	return message
+}
+
+// describeReopening says why an incident that somebody had closed is open again.
+func describeReopening(dismissal incident.Dismissal, now time.Time) string {
 	why := "it has got worse"
-	if !now.Before(d.Until) {
+	if !now.Before(dismissal.Until) {
 		why = "it is still Act now"
 	}
-	return "I opened this again: " + playbooks.Clean(d.By, MaxName) + " closed it at " + say.Clock(d.At) + ", and " + why + "."
+
+	closer := playbooks.Clean(dismissal.By, MaxName)
+	return "I opened this again: " + closer + " closed it at " + say.Clock(dismissal.At) + ", and " + why + "."
 }
 
-// short is a message without evidence and buttons.
-func short(m playbooks.Message) playbooks.Message {
-	return playbooks.Message{Text: m.Text, Title: m.Title, Subject: m.Subject, Summary: m.Summary, Before: m.Before, Also: m.Also, Next: m.Next, Command: m.Command, Avoid: m.Avoid}
+// dropEvidenceAndButtons shortens a card to a reply.
+func dropEvidenceAndButtons(card playbooks.Message) playbooks.Message {
+	return playbooks.Message{
+		Text:    card.Text,
+		Title:   card.Title,
+		Subject: card.Subject,
+		Summary: card.Summary,
+		Before:  card.Before,
+		Also:    card.Also,
+		Next:    card.Next,
+		Command: card.Command,
+		Avoid:   card.Avoid,
+	}
 }
 
 // announcePlan is the reply in the thread of a card that a plan has come to cover.
-func announcePlan(p ledger.Plan) playbooks.Message {
-	line := playbooks.Rich{{Text: playbooks.Clean(p.By, MaxName) + " says that this is " + past.NamePlan(p) + ", until "}, Dated(p.Until), {Text: ". " + DescribePlanEffect(p)}}
+func announcePlan(plan ledger.Plan) playbooks.Message {
+	line := playbooks.Rich{
+		{Text: playbooks.Clean(plan.By, MaxName) + " says that this is " + past.NamePlan(plan) + ", until "},
+		Dated(plan.Until),
+		{Text: ". " + DescribePlanEffect(plan)},
+	}
 	return playbooks.Message{Text: line.String(), Summary: line}
 }
 
-func describeOverrun(p ledger.Plan) playbooks.Rich {
-	return playbooks.Rich{{Text: playbooks.Clean(p.By, MaxName) + "'s " + past.NamePlan(p) + " was to end at "}, Dated(p.Until), {Text: ", and this isn't healthy yet."}}
+func describeOverrun(plan ledger.Plan) playbooks.Rich {
+	return playbooks.Rich{
+		{Text: playbooks.Clean(plan.By, MaxName) + "'s " + past.NamePlan(plan) + " was to end at "},
+		Dated(plan.Until),
+		{Text: ", and this isn't healthy yet."},
+	}
 }
 
 // describeHandover is what an incident's new owner reads.
-func describeHandover(st incident.State) string {
+func describeHandover(state incident.State) string {
 	text := "The configuration has changed, and this incident now belongs to this channel."
-	if team := st.Owner().Team; team != "" {
+	if team := state.Owner().Team; team != "" {
 		text = "The configuration has changed, and this incident now belongs to team " + team + "."
 	}
 
-	if pages := st.ListFiringPages(); len(pages) > 0 && pages[0].Team != st.Owner().Team {
+	if pages := state.ListFiringPages(); len(pages) > 0 && pages[0].Team != state.Owner().Team {
 		text += " Its alert in Alertmanager stays with the former owner until this trouble is over."
 	}
 
 	return text
 }
 
-// silenceWords are the lines about a silence.
-func silenceWords(line incident.Line, s incident.Silence) string {
-	by := strings.TrimSpace(s.By)
+// describeSilence says that a silence has begun or ended.
+func describeSilence(line incident.Line, silence incident.Silence) string {
+	by := strings.TrimSpace(silence.By)
 	switch line { //nolint:exhaustive // only these are about silences
 	case incident.LineLoud:
 		return by + "'s silence is over, and the alert still fires."
@@ -138,23 +193,25 @@ func silenceWords(line incident.Line, s incident.Silence) string {
 		return by + "'s silence is over. I couldn't ask Alertmanager whether the alert still fires."
 	}
 
-	return by + " silenced this until " + s.Until.UTC().Format(time.RFC3339) + "."
+	return by + " silenced this until " + silence.Until.UTC().Format(time.RFC3339) + "."
 }
 
-// correctionWords is the line about it in the thread.
-func correctionWords(c incident.Correction) string {
-	var b strings.Builder
-	b.WriteString(c.By + " disagrees with this diagnosis")
-	if e, ok := diagnose.Lookup(c.Really); c.Really == diagnose.Quiet {
-		b.WriteString(": nothing was wrong")
-	} else if ok {
-		b.WriteString(": it was “" + e.Headline + "”")
+// describeCorrection says that somebody disagrees with the diagnosis, and what they say it was.
+func describeCorrection(correction incident.Correction) string {
+	text := correction.By + " disagrees with this diagnosis"
+
+	entry, isKnownClass := diagnose.Lookup(correction.Really)
+	switch {
+	case correction.Really == diagnose.Quiet:
+		text += ": nothing was wrong"
+	case isKnownClass:
+		text += ": it was “" + entry.Headline + "”"
 	}
 
-	b.WriteString(".")
-	if c.Words != "" {
-		b.WriteString(" “" + c.Words + "”")
+	text += "."
+	if correction.Words != "" {
+		text += " “" + correction.Words + "”"
 	}
 
-	return b.String()
+	return text
 }

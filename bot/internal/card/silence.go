@@ -12,23 +12,27 @@ import (
 )
 
 // CanSilence reports whether there is anything to silence, and a form for it.
-func (w *Writer) CanSilence(st incident.State) bool {
-	sets, _ := w.ListMatchers(st)
-	return w.HasForms && !st.Gathers() && ((w.HasSilencer && len(sets) > 0) || w.SilencesLocally(st))
+func (w *Writer) CanSilence(state incident.State) bool {
+	if !w.HasForms || state.Gathers() {
+		return false
+	}
+
+	sets, _ := w.ListMatchers(state)
+	return (w.HasSilencer && len(sets) > 0) || w.SilencesLocally(state)
 }
 
 // listPageMatchers returns what silences an incident's pages. They name the severity, so that worse trouble still pages.
 // They also name the subject, because a page keeps its label incident when its subject moves to another card. Only a
 // card with too many pages for that silences its own as a whole.
-func (w *Writer) listPageMatchers(st incident.State) (sets []Matchers) {
+func (w *Writer) listPageMatchers(state incident.State) (sets []Matchers) {
 	const mostBySubject = MaxSilences - 2 // which leaves room for the alerts
 
-	pages := st.ListFiringPages()
+	pages := state.ListFiringPages()
 	for _, page := range pages {
 		labels := w.config().ListPageLabels(page.PageLabels)
 		names := []string{"alertname", routing.PageLabel, "severity"}
 
-		isCarried := page.Incident != st.ID
+		isCarried := page.Incident != state.ID
 		if isCarried && page.Subject.Kind != incident.SubjectCluster {
 			names = append(names, "cluster")
 		}
@@ -53,36 +57,39 @@ func (w *Writer) listPageMatchers(st incident.State) (sets []Matchers) {
 // Matchers are those of one silence.
 type Matchers []alertmanager.Matcher
 
-// MaxSilences is how many silences one form makes, and silenceRoom what a form may
-// carry of them: what is silenced is what was shown, to the letter.
 const (
+	// MaxSilences is how many silences one form makes.
 	MaxSilences = 10
+	// silenceRoom is how many bytes of matchers a form may carry. It carries them so that what is silenced is exactly
+	// what was shown.
 	silenceRoom = slack.MaxFormState - 500
 )
 
-// ListMatchers are what would keep an incident's alerts quiet, and nothing else; left counts
-// the firing alerts that they leave out.
-func (w *Writer) ListMatchers(st incident.State) (sets []Matchers, left int) {
-	wanted := w.listPageMatchers(st)
-	for _, a := range inspect.WorstFirst(st.Alerts) {
-		if a.Firing && !a.Watcher {
-			wanted = append(wanted, w.config().Mapping.Identify(a))
+// ListMatchers returns the silences that would keep an incident's alerts quiet, and nothing else. left counts the
+// firing alerts that they leave out.
+func (w *Writer) ListMatchers(state incident.State) (sets []Matchers, left int) {
+	wanted := w.listPageMatchers(state)
+	for _, alert := range inspect.WorstFirst(state.Alerts) {
+		if alert.Firing && !alert.Watcher {
+			wanted = append(wanted, w.config().Mapping.Identify(alert))
 		}
 	}
 
-	used := 0
+	usedBytes := 0
 	for _, set := range wanted {
-		if slices.ContainsFunc(sets, func(m Matchers) bool { return slices.Equal(m, set) }) {
+		isListed := slices.ContainsFunc(sets, func(listed Matchers) bool { return slices.Equal(listed, set) })
+		if isListed {
 			continue
 		}
 
 		body, err := json.Marshal(set)
-		if err != nil || len(set) == 0 || len(sets) >= MaxSilences || used+len(body) > silenceRoom {
+		fitsInForm := len(sets) < MaxSilences && usedBytes+len(body) <= silenceRoom
+		if err != nil || len(set) == 0 || !fitsInForm {
 			left++
 			continue
 		}
 
-		used += len(body) + 1
+		usedBytes += len(body) + 1
 		sets = append(sets, set)
 	}
 
@@ -91,7 +98,7 @@ func (w *Writer) ListMatchers(st incident.State) (sets []Matchers, left int) {
 
 // SilencesLocally reports whether the bot has to keep quiet by itself: there is no
 // Alertmanager, or no alert of it to silence.
-func (w *Writer) SilencesLocally(st incident.State) bool {
-	firing, _ := st.Counts()
-	return st.IsAiling() && (!w.HasSilencer || firing+len(st.ListFiringPages()) == 0)
+func (w *Writer) SilencesLocally(state incident.State) bool {
+	firing, _ := state.Counts()
+	return state.IsAiling() && (!w.HasSilencer || firing+len(state.ListFiringPages()) == 0)
 }

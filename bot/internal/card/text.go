@@ -22,7 +22,11 @@ func Sentence(text string) playbooks.Message {
 	return playbooks.Message{Text: text, Summary: playbooks.T(text)}
 }
 
-// Dated is a moment with its day: what is muted outlasts a shift.
+// Dated shows a moment with its day, because what is muted may outlast a shift.
 func Dated(t time.Time) playbooks.Span {
 	return playbooks.Span{Text: t.UTC().Format("2006-01-02 15:04 UTC"), Time: t}
+}
+
+func boldTitle(text string) playbooks.Rich {
+	return playbooks.Rich{{Text: text, Style: playbooks.Bold}}
 }

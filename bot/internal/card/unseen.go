@@ -11,7 +11,8 @@ import (
 )
 
 const (
-	// UnseenAlert is the alertname of the card on groups that the watcher can't see, and of the shipped rule that says the same.
+	// UnseenAlert is the alertname of the card on groups that the watcher can't see, and of the shipped rule that
+	// says the same.
 	UnseenAlert = "KafkaOncallGroupsUnseen"
 	// UnseenConnectAlert is that of the card on Kafka Connect.
 	UnseenConnectAlert = "KafkaOncallConnectUnseen"
@@ -29,52 +30,68 @@ var (
 // UnseenWords are a card's texts while something is unseen, and afterwards. The cluster's name ends each headline.
 var UnseenWords = map[incident.Subject]struct{ Headline, summary, over, afterwards string }{
 	UnseenGroups: {
-		"I can't see some groups in ", "They may be fine or not. I may notice their trouble late, or not at all.",
-		"I no longer miss any group in ", "If one has stopped meanwhile, it gets a card of its own.",
+		Headline:   "I can't see some groups in ",
+		summary:    "They may be fine or not. I may notice their trouble late, or not at all.",
+		over:       "I no longer miss any group in ",
+		afterwards: "If one has stopped meanwhile, it gets a card of its own.",
 	},
 	UnseenConnect: {
-		"I can't see Kafka Connect in ", "Its connectors may run or not. I won't notice a failed source, and a failed sink only by its lag.",
-		"I no longer miss Kafka Connect in ", "If a connector has failed meanwhile, it gets a card of its own.",
+		Headline:   "I can't see Kafka Connect in ",
+		summary:    "Its connectors may run or not. I won't notice a failed source, and a failed sink only by its lag.",
+		over:       "I no longer miss Kafka Connect in ",
+		afterwards: "If a connector has failed meanwhile, it gets a card of its own.",
 	},
 }
 
-// WordUnseen makes the card of alerts about the bot tell of what is unseen, unless other alerts outlast that.
-func WordUnseen(m *playbooks.Message, st incident.State) {
-	i := slices.IndexFunc(st.Alerts, func(a incident.Alert) bool { return a.Subject == UnseenGroups || a.Subject == UnseenConnect })
-	others := slices.DeleteFunc(slices.Clone(st.Alerts), func(a incident.Alert) bool {
-		return !a.Firing || a.Name == UnseenAlert || a.Name == "KafkaOncallSeesNothing" || a.Name == UnseenConnectAlert
+// WordUnseen rewrites the card of alerts about the bot to tell what the watcher can't see. It leaves the card alone if
+// there is no such alert, or if that has ended while others still fire.
+func WordUnseen(message *playbooks.Message, state incident.State) {
+	i := slices.IndexFunc(state.Alerts, func(alert incident.Alert) bool {
+		return alert.Subject == UnseenGroups || alert.Subject == UnseenConnect
 	})
-
-	if i < 0 || (!st.Alerts[i].Firing && len(others) > 0) {
+	if i < 0 {
 		return
 	}
 
-	a := st.Alerts[i]
-	words := UnseenWords[a.Subject]
-	x := incident.Standing{Urgency: diagnose.Today, Headline: words.Headline + a.Cluster}
-
-	if n := slices.IndexFunc(st.Standings, func(x incident.Standing) bool { return x.Subject == a.Subject }); n >= 0 {
-		x = st.Standings[n]
+	unseen := state.Alerts[i]
+	others := slices.DeleteFunc(slices.Clone(state.Alerts), func(alert incident.Alert) bool {
+		return !alert.Firing || isAboutUnseen(alert)
+	})
+	if !unseen.Firing && len(others) > 0 {
+		return
 	}
 
-	lines := playbooks.Detail{Title: "Not visible"}
-	for line := range strings.SplitSeq(a.Summary, "\n") {
-		lines.Lines = append(lines.Lines, playbooks.Parted(line))
+	words := UnseenWords[unseen.Subject]
+	if !unseen.Firing {
+		headline := words.over + unseen.Cluster
+		message.Text = headline + "."
+		message.Title = playbooks.Marked(diagnose.NothingToDo, headline)
+		message.Summary = playbooks.T(words.afterwards)
+		message.Details = nil
+		return
 	}
 
-	for _, o := range others {
-		lines.Lines = append(lines.Lines, playbooks.T(alertWords(o)+": "+SelfAlerts[o.Name]))
+	standing := incident.Standing{Headline: words.Headline + unseen.Cluster}
+	isSameSubject := func(other incident.Standing) bool { return other.Subject == unseen.Subject }
+	if n := slices.IndexFunc(state.Standings, isSameSubject); n >= 0 {
+		standing = state.Standings[n]
 	}
 
-	m.Summary = playbooks.T(words.summary)
-	m.Details = []playbooks.Detail{lines}
-	if !a.Firing {
-		x.Urgency = diagnose.NothingToDo
-		x.Headline = words.over + a.Cluster
-		m.Summary = playbooks.T(words.afterwards)
-		m.Details = nil
+	detail := playbooks.Detail{Title: "Not visible"}
+	for line := range strings.SplitSeq(unseen.Summary, "\n") {
+		detail.Lines = append(detail.Lines, playbooks.Parted(line))
+	}
+	for _, other := range others {
+		detail.Lines = append(detail.Lines, playbooks.T(nameAlert(other)+": "+SelfAlerts[other.Name]))
 	}
 
-	m.Title = playbooks.Marked(cmp.Or(x.Urgency, diagnose.Today), x.Headline)
-	m.Text = x.Headline + "."
+	message.Text = standing.Headline + "."
+	message.Title = playbooks.Marked(cmp.Or(standing.Urgency, diagnose.Today), standing.Headline)
+	message.Summary = playbooks.T(words.summary)
+	message.Details = []playbooks.Detail{detail}
+}
+
+// isAboutUnseen reports whether an alert says that the bot can't see groups or connectors.
+func isAboutUnseen(alert incident.Alert) bool {
+	return alert.Name == UnseenAlert || alert.Name == "KafkaOncallSeesNothing" || alert.Name == UnseenConnectAlert
 }

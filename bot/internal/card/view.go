@@ -17,103 +17,125 @@ import (
 )
 
 // View is what a card shows of an incident.
-func (w *Writer) View(st incident.State) playbooks.View {
-	return View(st, w.config().Playbooks, w.Now())
+func (w *Writer) View(state incident.State) playbooks.View {
+	return View(state, w.config().Playbooks, w.Now())
 }
 
 // View is what a card shows of an incident at a moment.
-func View(st incident.State, words *playbooks.Set, now time.Time) playbooks.View {
-	target, _ := st.Target()
-	firing, resolved := st.Counts()
-	began, ended := st.Span()
-	v := playbooks.View{
-		IncidentID: st.ID, Target: target, Phase: phase(st), Diagnosis: st.Diagnosis, Trouble: st.Trouble,
-		Since: began, LastLook: st.LastLook, Watched: st.Looking || !st.NextLook.IsZero(), EndedAt: ended, Occurrence: st.Occurrence,
-		Firing: firing, Resolved: resolved, Truncated: st.Truncated, Alerts: alertLines(st), AckedBy: st.AckedBy, AckedID: st.AckedID,
+func View(state incident.State, words *playbooks.Set, now time.Time) playbooks.View {
+	target, _ := state.Target()
+	firing, resolved := state.Counts()
+	began, ended := state.Span()
+
+	view := playbooks.View{
+		IncidentID: state.ID,
+		Target:     target,
+		Phase:      findPhase(state),
+		Occurrence: state.Occurrence,
+		Since:      began,
+		EndedAt:    ended,
+
+		Diagnosis: state.Diagnosis,
+		Latest:    state.Latest,
+		Trouble:   state.Trouble,
+		Urgency:   state.Urgency,
+		Gone:      !state.Gone.IsZero(),
+		Course:    describeCourse(state),
+
+		LastLook: state.LastLook,
+		Watched:  state.Looking || !state.NextLook.IsZero(),
+		Checking: awaitsAdvisedStep(state),
+		CheckBy:  state.CheckBy(),
+
+		Alerts:     listAlertLines(state),
+		FirstAlert: nameFirstAlert(state),
+		Firing:     firing,
+		Resolved:   resolved,
+		Truncated:  state.Truncated,
+
+		AckedBy:     state.AckedBy,
+		AckedID:     state.AckedID,
+		Inhibited:   state.Inhibited(),
+		NextMention: describeMention(state),
 	}
 
-	v.Latest, v.Urgency, v.FirstAlert = st.Latest, st.Urgency, nameFirstAlert(st)
-	v.Checking, v.CheckBy = awaitsAdvisedStep(st), st.CheckBy()
-	v.Inhibited, v.NextMention = st.Inhibited(), describeMention(st)
-
-	for _, a := range st.Alerts {
-		if a.Firing && a.Interval != "" {
-			v.MuteInterval = a.Interval
+	for _, alert := range state.Alerts {
+		if alert.Firing && alert.Interval != "" {
+			view.MuteInterval = alert.Interval
 		}
 	}
 
-	v.Gone, v.Course = !st.Gone.IsZero(), describeCourse(st)
-	if st.Silence != nil {
-		v.SilencedUntil = st.Silence.Until
+	if state.Silence != nil {
+		view.SilencedUntil = state.Silence.Until
+	}
+	if state.Plan != nil && state.Plan.Until.After(now) {
+		view.PlannedUntil = state.Plan.Until
 	}
 
-	if st.Plan != nil && st.Plan.Until.After(now) {
-		v.PlannedUntil = st.Plan.Until
-	}
-
-	for _, d := range st.Done {
-		if d.Occurrence == st.Occurrence && d.WithdrawnBy == "" {
-			v.StepsDone = append(v.StepsDone, stepWords(d))
+	for _, done := range state.Done {
+		if done.Occurrence == state.Occurrence && done.WithdrawnBy == "" {
+			view.StepsDone = append(view.StepsDone, describeDoneStep(done))
 		}
 	}
 
-	if answer, found := st.LastAnswer(); found && answer.Answer != diagnose.Unknown {
-		v.LastAnswer = answerWords(answer)
+	if answer, found := state.LastAnswer(); found && answer.Answer != diagnose.Unknown {
+		view.LastAnswer = describeAnswer(answer)
 	}
 
-	return advice.Fill(v, st, words)
+	return advice.Fill(view, state, words)
 }
 
-func nameFirstAlert(st incident.State) string {
-	for _, a := range st.Alerts {
-		if !a.Watcher && a.Occurrence == st.Occurrence {
-			return a.Name
+func nameFirstAlert(state incident.State) string {
+	for _, alert := range state.Alerts {
+		if !alert.Watcher && alert.Occurrence == state.Occurrence {
+			return alert.Name
 		}
 	}
 	return ""
 }
 
-// awaitsAdvisedStep reports whether a step that was done may still work. One against the cause doesn't hold up those
-// against trouble that has outlasted it.
-func awaitsAdvisedStep(st incident.State) bool {
-	return slices.ContainsFunc(st.Done, func(d incident.Done) bool {
-		return d.Pending() && (st.Present == nil || d.Class == st.Present.Primary().Class)
+// awaitsAdvisedStep reports whether a step that was done may still take effect. Once other trouble has outlasted the
+// cause, only steps against that trouble count.
+func awaitsAdvisedStep(state incident.State) bool {
+	return slices.ContainsFunc(state.Done, func(done incident.Done) bool {
+		return done.Pending() && (state.Present == nil || done.Class == state.Present.Primary().Class)
 	})
 }
 
-// stepWords says who did a step, and what is still open about it.
-func stepWords(d incident.Done) playbooks.Rich {
-	if d.Question != "" {
-		return answerWords(d)
+// describeDoneStep says who did a step, and what is still open about it.
+func describeDoneStep(done incident.Done) playbooks.Rich {
+	if done.Question != "" {
+		return describeAnswer(done)
 	}
 
-	r := playbooks.Rich{playbooks.Somebody(d.By, d.ByID), {Text: " did: “" + d.Title + "”"}}
+	line := playbooks.Rich{playbooks.Somebody(done.By, done.ByID), {Text: " did: “" + done.Title + "”"}}
 	switch {
-	case d.Worked, d.Uncredited:
-		return r
-	case d.Passed:
-		return append(r, playbooks.Span{Text: " (not fixed yet)"})
-	case !d.Judged.IsZero():
-		return append(r, playbooks.Span{Text: " (no change seen)"})
+	case done.Worked, done.Uncredited:
+		return line
+	case done.Passed:
+		return append(line, playbooks.Span{Text: " (not fixed yet)"})
+	case !done.Judged.IsZero():
+		return append(line, playbooks.Span{Text: " (no change seen)"})
 	}
 
-	return r
+	return line
 }
 
-// answerWords gives what a check found as that person's word.
-func answerWords(d incident.Done) playbooks.Rich {
-	return playbooks.Rich{playbooks.Somebody(d.By, d.ByID), {Text: " " + say.Lower(past.DescribeAnswer(d))}}
+// describeAnswer gives the answer to a step's question as the word of the person who gave it.
+func describeAnswer(done incident.Done) playbooks.Rich {
+	return playbooks.Rich{playbooks.Somebody(done.By, done.ByID), {Text: " " + say.Lower(past.DescribeAnswer(done))}}
 }
 
-func phase(st incident.State) playbooks.Phase {
+// findPhase returns the phase that an incident's card shows.
+func findPhase(state incident.State) playbooks.Phase {
 	switch {
-	case st.Phase == incident.Resolved, st.Phase == incident.Closed && !st.Ended.IsZero():
+	case state.Phase == incident.Resolved, state.Phase == incident.Closed && !state.Ended.IsZero():
 		return playbooks.PhaseResolved
-	case st.Phase == incident.Unknown, st.Phase == incident.Closed:
+	case state.Phase == incident.Unknown, state.Phase == incident.Closed:
 		return playbooks.PhaseUnknown
-	case st.Diagnosis == nil:
+	case state.Diagnosis == nil:
 		return playbooks.PhaseLooking
-	case st.Phase == incident.Partly:
+	case state.Phase == incident.Partly:
 		return playbooks.PhasePartly
 	}
 
@@ -123,63 +145,72 @@ func phase(st incident.State) playbooks.Phase {
 // alertsShown bounds the alerts that a card is given; it counts the others.
 const alertsShown = 50
 
-// alertLines lists firing alerts first, then those that ended in this occurrence,
-// each with the worst first: the card names the first one.
-func alertLines(st incident.State) []playbooks.AlertLine {
-	var out []playbooks.AlertLine
-	alerts := inspect.WorstFirst(st.Alerts)
+// listAlertLines lists this occurrence's firing alerts, then those that have ended. Each part has the worst first,
+// because the card names the first one.
+func listAlertLines(state incident.State) []playbooks.AlertLine {
+	var lines []playbooks.AlertLine
+	alerts := inspect.WorstFirst(state.Alerts)
+
 	for _, firing := range []bool{true, false} {
-		for _, a := range alerts {
-			if a.Watcher || a.Firing != firing || a.Occurrence != st.Occurrence || len(out) >= alertsShown {
+		for _, alert := range alerts {
+			isShown := !alert.Watcher && alert.Occurrence == state.Occurrence
+			if !isShown || alert.Firing != firing || len(lines) >= alertsShown {
 				continue
 			}
 
-			out = append(out, playbooks.AlertLine{
-				Name: a.Name, Firing: a.Firing, Severity: a.Severity, Summary: values(a), Labels: labelText(a.Labels),
-				RunbookURL: a.RunbookURL, SourceURL: a.SourceURL, Quiet: quiet(a),
+			lines = append(lines, playbooks.AlertLine{
+				Name:       alert.Name,
+				Firing:     alert.Firing,
+				Severity:   alert.Severity,
+				Summary:    summarizeAlert(alert),
+				Labels:     formatLabels(alert.Labels),
+				RunbookURL: alert.RunbookURL,
+				SourceURL:  alert.SourceURL,
+				Quiet:      explainQuiet(alert),
 			})
 		}
 	}
 
-	return out
+	return lines
 }
 
-func quiet(a incident.Alert) string {
+// explainQuiet says why Alertmanager keeps a firing alert quiet, or "" if it doesn't.
+func explainQuiet(alert incident.Alert) string {
 	switch {
-	case a.Firing && a.AtSender == incident.SenderSilences:
+	case alert.Firing && alert.AtSender == incident.SenderSilences:
 		return "silenced"
-	case a.Firing && a.Interval != "":
-		return "muted by the time interval " + playbooks.Clean(a.Interval, MaxName)
-	case a.Firing && a.AtSender == incident.SenderInhibits:
+	case alert.Firing && alert.Interval != "":
+		return "muted by the time interval " + playbooks.Clean(alert.Interval, MaxName)
+	case alert.Firing && alert.AtSender == incident.SenderInhibits:
 		return "inhibited by another alert"
 	}
 
 	return ""
 }
 
-// values keeps what the alert fired with beside what it says now.
-func values(a incident.Alert) string {
-	if a.IsOwn() { // it repeats an earlier check of the bot's, and the card has the latest
+// summarizeAlert returns what an alert says now, with what it said when it fired if that was different.
+func summarizeAlert(alert incident.Alert) string {
+	if alert.IsOwn() { // it repeats an earlier check of the bot's, and the card has the latest
 		return ""
 	}
-	if a.First == "" || a.First == a.Summary {
-		return a.Summary
+	if alert.First == "" || alert.First == alert.Summary {
+		return alert.Summary
 	}
-	return a.Summary + " (at first: " + a.First + ")"
+	return alert.Summary + " (at first: " + alert.First + ")"
 }
 
 // hiddenLabels stand elsewhere on a card, or say nothing about the trouble.
 var hiddenLabels = []string{"alertname", "severity", shippedrule.Label}
 
-// labelText is sorted k=v text without what the card shows anyway.
-func labelText(labels map[string]string) string {
-	var out []string
-	for k, v := range labels {
-		if !slices.Contains(hiddenLabels, k) {
-			out = append(out, k+"="+v)
+// formatLabels returns the labels as sorted name=value pairs, without those that the card shows anyway.
+func formatLabels(labels map[string]string) string {
+	var pairs []string
+	for name, value := range labels {
+		if !slices.Contains(hiddenLabels, name) {
+			pairs = append(pairs, name+"="+value)
 		}
 	}
 
-	sort.Strings(out)
-	return strings.Join(out, " ")
+	sort.Strings(pairs)
+	return strings.Join(pairs, " ")
 }
