@@ -17,31 +17,31 @@ import (
 // Episodes writes down what groups went through, and reads it back with what isn't written yet.
 type Episodes struct {
 	Deps
-	notes episodeBuffer
+	buffer episodeBuffer
 }
 
-// NewEpisodes returns one with nothing to write.
+// NewEpisodes returns an Episodes with nothing to write yet.
 func NewEpisodes(deps Deps) *Episodes {
-	return &Episodes{Deps: deps, notes: episodeBuffer{mu: make(storeLock, 1)}}
+	return &Episodes{Deps: deps, buffer: episodeBuffer{mu: make(storeLock, 1)}}
 }
 
 const (
-	// ledgerEvery is how often what groups did is written down.
-	ledgerEvery = time.Minute
-	// ledgerRows bounds one transaction: alerts wait for it.
-	ledgerRows = 100
-	// ledgerWaits is how many episodes wait where they can't be written. Beyond it they stay
-	// with the Collector, which sums them up.
-	ledgerWaits = 10_000
+	// flushEvery is how often episodes and habits are written down.
+	flushEvery = time.Minute
+	// rowsPerTransaction bounds one transaction, because alerts wait for it.
+	rowsPerTransaction = 100
+	// maxUnwritten is how many episodes are buffered while they can't be written. Further ones stay with the
+	// Collector, which sums them up.
+	maxUnwritten = 10_000
 )
 
-// episodesRead bounds what is read of a whole cluster for a list of ten.
-const episodesRead = 1000
+// maxEpisodesRead bounds what is read of a whole cluster for a list of ten.
+const maxEpisodesRead = 1000
 
 // episodeBuffer holds what is not written yet.
 type episodeBuffer struct {
-	mu    storeLock
-	fresh []ledger.Episode
+	mu        storeLock
+	unwritten []ledger.Episode
 }
 
 // storeLock is a mutex that is held while the store may sleep for its file lock. Under synctest, time
@@ -52,16 +52,16 @@ func (l storeLock) Lock() { l <- struct{}{} }
 
 func (l storeLock) Unlock() { <-l }
 
-// Run writes down every minute what has unsettled the groups.
+// Run writes down the groups' episodes and habits every minute.
 func (m *Episodes) Run(ctx context.Context) {
 	if m.IsShared() {
-		m.notes.forget(m.Collector) // the replica that worked until now has written it
+		m.buffer.discard(m.Collector) // the replica that worked until now has written them
 	}
 
 	habits := habitSync{Deps: m.Deps}
 	habits.run(ctx)
 	for {
-		m.Loops.Sleep(ctx, ledgerEvery, nil)
+		m.Loops.Sleep(ctx, flushEvery, nil)
 		if ctx.Err() != nil {
 			return
 		}
@@ -69,7 +69,8 @@ func (m *Episodes) Run(ctx context.Context) {
 		habits.run(ctx)
 		if err := m.Flush(ctx); err != nil {
 			m.StoreHealth.NoteFailedWrite(err)
-			m.Log.Warn("what groups did was not written down, trying again in a minute", "reason", metrics.StoreReason(err), "error", err)
+			m.Log.Warn("what groups did was not written down, trying again in a minute",
+				"reason", metrics.StoreReason(err), "error", err)
 		}
 
 		if m.Loops.Stopping(ctx) {
@@ -78,44 +79,48 @@ func (m *Episodes) Run(ctx context.Context) {
 	}
 }
 
-func (n *episodeBuffer) forget(c collectorapi.Collector) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.fetch(c)
-	n.fresh = nil
+// discard drops all episodes that wait, here and in the Collector.
+func (b *episodeBuffer) discard(collector collectorapi.Collector) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	b.takeFrom(collector)
+	b.unwritten = nil
 }
 
-// fetch takes over what the Collector has; causes come behind what they explain. The
-// buffer is locked.
-func (n *episodeBuffer) fetch(c collectorapi.Collector) {
-	if from, ok := c.(collectorapi.Remembering); ok && len(n.fresh) < ledgerWaits {
-		n.fresh = append(from.Spells(), n.fresh...)
+// takeFrom moves the Collector's episodes to the front of the buffer, so that a noted cause comes after the episode
+// that it explains. The caller holds the lock.
+func (b *episodeBuffer) takeFrom(collector collectorapi.Collector) {
+	source, ok := collector.(collectorapi.Remembering)
+	if ok && len(b.unwritten) < maxUnwritten {
+		b.unwritten = append(source.Spells(), b.unwritten...)
 	}
 }
 
 // Flush writes all episodes that wait.
 func (m *Episodes) Flush(ctx context.Context) error {
 	for {
-		if more, err := m.writeEpisodes(ctx); err != nil || !more {
+		more, err := m.writeEpisodes(ctx)
+		if err != nil || !more {
 			return err
 		}
 	}
 }
 
-// writeEpisodes writes as many as one transaction may hold.
+// writeEpisodes writes as many episodes as one transaction may hold, and reports whether more wait.
 func (m *Episodes) writeEpisodes(ctx context.Context) (more bool, err error) {
-	m.notes.mu.Lock()
-	defer m.notes.mu.Unlock()
+	m.buffer.mu.Lock()
+	defer m.buffer.mu.Unlock()
 
-	m.notes.fetch(m.Collector)
-	some := m.notes.fresh[:min(ledgerRows, len(m.notes.fresh))]
-	if len(some) == 0 {
+	m.buffer.takeFrom(m.Collector)
+	batch := m.buffer.unwritten[:min(rowsPerTransaction, len(m.buffer.unwritten))]
+	if len(batch) == 0 {
 		return false, nil
 	}
 
 	err = m.Store.Update(ctx, "writing down what groups did", func(tx *store.Tx) error {
-		for _, x := range some {
-			if err := writeEpisode(ctx, tx, x); err != nil {
+		for _, episode := range batch {
+			if err := writeEpisode(ctx, tx, episode); err != nil {
 				return err
 			}
 		}
@@ -124,36 +129,37 @@ func (m *Episodes) writeEpisodes(ctx context.Context) (more bool, err error) {
 	})
 
 	if err == nil {
-		m.notes.fresh = slices.Clone(m.notes.fresh[len(some):])
+		m.buffer.unwritten = slices.Clone(m.buffer.unwritten[len(batch):])
 	}
 
-	return len(m.notes.fresh) > 0, err
+	return len(m.buffer.unwritten) > 0, err
 }
 
 // writeEpisode continues a group's last episode, or begins another.
-func writeEpisode(ctx context.Context, tx *store.Tx, x ledger.Episode) error {
-	row, ok, err := tx.EpisodeBefore(ctx, x.Cluster, x.Group, x.To.Add(ledger.Pause))
+func writeEpisode(ctx context.Context, tx *store.Tx, episode ledger.Episode) error {
+	stored, isStored, err := tx.EpisodeBefore(ctx, episode.Cluster, episode.Group, episode.To.Add(ledger.Pause))
 	if err != nil {
 		return err
 	}
 
-	var known []ledger.Episode
-	if ok {
-		before, err := past.Unpack(row)
+	var episodes []ledger.Episode
+	if isStored {
+		previous, err := past.Unpack(stored)
 		if err != nil {
 			return err
 		}
-		known = []ledger.Episode{before}
+		episodes = []ledger.Episode{previous}
 	}
 
-	known = ledger.Add(known, x)
-	if len(known) == 0 {
+	episodes = ledger.Add(episodes, episode)
+	if len(episodes) == 0 {
 		return nil
 	}
 
-	last := known[len(known)-1]
-	if ok && last.From.Before(row.From) {
-		if err := tx.DropEpisodes(ctx, row.Cluster, row.Group, row.From, row.From); err != nil {
+	// A row is known by its beginning, so one whose episode now begins earlier has to go.
+	last := episodes[len(episodes)-1]
+	if isStored && last.From.Before(stored.From) {
+		if err := tx.DropEpisodes(ctx, stored.Cluster, stored.Group, stored.From, stored.From); err != nil {
 			return err
 		}
 	}
@@ -161,8 +167,8 @@ func writeEpisode(ctx context.Context, tx *store.Tx, x ledger.Episode) error {
 	return saveEpisode(ctx, tx, last)
 }
 
-func saveEpisode(ctx context.Context, tx *store.Tx, x ledger.Episode) error {
-	row, err := past.Pack(x)
+func saveEpisode(ctx context.Context, tx *store.Tx, episode ledger.Episode) error {
+	row, err := past.Pack(episode)
 	if err != nil {
 		return err
 	}
@@ -176,8 +182,9 @@ func (m *Episodes) Condense(ctx context.Context) error {
 		return err
 	}
 
-	for _, g := range groups {
-		if err := m.condenseGroup(ctx, store.EpisodeQuery{Cluster: g[0], Group: g[1]}); err != nil {
+	for _, group := range groups {
+		query := store.EpisodeQuery{Cluster: group[0], Group: group[1]}
+		if err := m.condenseGroup(ctx, query); err != nil {
 			return err
 		}
 	}
@@ -186,8 +193,8 @@ func (m *Episodes) Condense(ctx context.Context) error {
 }
 
 func (m *Episodes) condenseGroup(ctx context.Context, group store.EpisodeQuery) error {
-	m.notes.mu.Lock() // nobody else writes episodes meanwhile
-	defer m.notes.mu.Unlock()
+	m.buffer.mu.Lock() // nobody else writes episodes meanwhile
+	defer m.buffer.mu.Unlock()
 
 	episodes, err := past.Episodes(ctx, m.Store, group)
 	if err != nil || len(episodes) == 0 {
@@ -196,15 +203,18 @@ func (m *Episodes) condenseGroup(ctx context.Context, group store.EpisodeQuery) 
 
 	slices.Reverse(episodes) // the oldest first
 
-	// A few less than allowed, so that this isn't done for each new one.
-	fewer := ledger.Condense(episodes, ledger.MostOfGroup*9/10)
+	// Leave a few less than allowed, so that this isn't done again for each new episode.
+	condensed := ledger.Condense(episodes, ledger.MostOfGroup*9/10)
+	oldest := episodes[0]
+	newest := episodes[len(episodes)-1]
+
 	return m.Store.Update(ctx, "joining what a group did", func(tx *store.Tx) error {
-		if err := tx.DropEpisodes(ctx, group.Cluster, group.Group, episodes[0].From, episodes[len(episodes)-1].From); err != nil {
+		if err := tx.DropEpisodes(ctx, group.Cluster, group.Group, oldest.From, newest.From); err != nil {
 			return err
 		}
 
-		for _, x := range fewer {
-			if err := saveEpisode(ctx, tx, x); err != nil {
+		for _, episode := range condensed {
+			if err := saveEpisode(ctx, tx, episode); err != nil {
 				return err
 			}
 		}
@@ -213,54 +223,67 @@ func (m *Episodes) condenseGroup(ctx context.Context, group store.EpisodeQuery) 
 	})
 }
 
-// NoteCause writes down that a look has named the cause of what a group did.
-func (m *Episodes) NoteCause(d diagnose.Diagnosis) {
-	f := d.Primary()
-	group, ok := subjects.GroupName(f.Subject)
-	if !ok || !f.Class.Decides() {
+// NoteCause notes that a check has named the cause of what a group did.
+func (m *Episodes) NoteCause(diagnosis diagnose.Diagnosis) {
+	finding := diagnosis.Primary()
+	group, ok := subjects.GroupName(finding.Subject)
+	if !ok || !finding.Class.Decides() {
 		return
 	}
 
-	at := f.At
+	at := finding.At
 	if at.IsZero() {
 		at = m.Now()
 	}
 
-	m.notes.mu.Lock()
-	defer m.notes.mu.Unlock()
+	m.buffer.mu.Lock()
+	defer m.buffer.mu.Unlock()
 
-	m.notes.fresh = append(m.notes.fresh, ledger.Episode{
-		Cluster: d.Target.Cluster, Group: group, From: at, To: at, Events: ledger.Events{Class: f.Class},
+	m.buffer.unwritten = append(m.buffer.unwritten, ledger.Episode{
+		Cluster: diagnosis.Target.Cluster,
+		Group:   group,
+		From:    at,
+		To:      at,
+		Events:  ledger.Events{Class: finding.Class},
 	})
 }
 
 // ListOfGroup is what a group did since a moment, the newest first, with what isn't written yet.
 func (m *Episodes) ListOfGroup(ctx context.Context, cluster, group string, since time.Time) ([]ledger.Episode, error) {
-	m.notes.mu.Lock()
-	defer m.notes.mu.Unlock()
+	m.buffer.mu.Lock()
+	defer m.buffer.mu.Unlock()
 
-	m.notes.fetch(m.Collector)
-	out, err := past.Episodes(ctx, m.Store, store.EpisodeQuery{Cluster: cluster, Group: group, Since: since})
+	m.buffer.takeFrom(m.Collector)
+	episodes, err := past.Episodes(ctx, m.Store, store.EpisodeQuery{Cluster: cluster, Group: group, Since: since})
 	if err != nil {
 		return nil, err
 	}
 
-	slices.Reverse(out)
-	for _, x := range m.notes.fresh {
-		if x.Cluster == cluster && x.Group == group {
-			out = ledger.Add(out, x)
+	slices.Reverse(episodes)
+	for _, episode := range m.buffer.unwritten {
+		if episode.Cluster == cluster && episode.Group == group {
+			episodes = ledger.Add(episodes, episode)
 		}
 	}
 
-	slices.Reverse(out)
-	return out, nil
+	slices.Reverse(episodes)
+	return episodes, nil
 }
 
-// ListOfTarget is what groups did since a moment, the newest first: one, those that a broker
-// coordinates, those that stood still on a topic, or all.
-func (m *Episodes) ListOfTarget(ctx context.Context, cluster string, t diagnose.Target, since time.Time) ([]ledger.Episode, error) {
-	if t.Group != "" {
-		return m.ListOfGroup(ctx, cluster, t.Group, since)
+// ListOfTarget returns what groups did since a moment, the newest first. By the target, these are one group, the groups
+// that a broker coordinates, those that stood still on a topic, or all.
+func (m *Episodes) ListOfTarget(
+	ctx context.Context, cluster string, target diagnose.Target, since time.Time,
+) ([]ledger.Episode, error) {
+	if target.Group != "" {
+		return m.ListOfGroup(ctx, cluster, target.Group, since)
 	}
-	return past.Episodes(ctx, m.Store, store.EpisodeQuery{Cluster: cluster, Topic: t.Topic, Broker: t.Broker, Since: since, Most: episodesRead})
+
+	return past.Episodes(ctx, m.Store, store.EpisodeQuery{
+		Cluster: cluster,
+		Topic:   target.Topic,
+		Broker:  target.Broker,
+		Since:   since,
+		Most:    maxEpisodesRead,
+	})
 }

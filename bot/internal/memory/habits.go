@@ -21,19 +21,21 @@ type habitSync struct {
 	unsaved map[[2]string]ledger.Habit
 }
 
-// run restores until that has worked once, and saves from then on.
+// run restores the stored habits until that has worked once. From then on it saves the new ones.
 func (h *habitSync) run(ctx context.Context) {
 	learner, ok := h.Collector.(collectorapi.HabitLearner)
 	if !ok {
 		return
 	}
 
-	step := h.save
-	if !h.restored {
-		step = h.restore
+	var err error
+	if h.restored {
+		err = h.save(ctx, learner)
+	} else {
+		err = h.restore(ctx, learner)
 	}
 
-	if err := step(ctx, learner); err != nil && ctx.Err() == nil {
+	if err != nil && ctx.Err() == nil {
 		h.Metrics.CountStoreError(err)
 		h.Log.Warn("the groups' learned schedules were not synced with the database, trying again in a minute", "error", err)
 	}
@@ -47,13 +49,13 @@ func (h *habitSync) restore(ctx context.Context, learner collectorapi.HabitLearn
 
 	var habits []ledger.Habit
 	for _, body := range bodies {
-		var one ledger.Habit
-		if err := json.Unmarshal(body, &one); err != nil {
+		var habit ledger.Habit
+		if err := json.Unmarshal(body, &habit); err != nil {
 			h.Log.Warn("a stored schedule is damaged and will be learned again", "error", err)
 			continue
 		}
 
-		habits = append(habits, one)
+		habits = append(habits, habit)
 	}
 
 	learner.RestoreHabits(habits)
@@ -64,31 +66,36 @@ func (h *habitSync) restore(ctx context.Context, learner collectorapi.HabitLearn
 }
 
 func (h *habitSync) save(ctx context.Context, learner collectorapi.HabitLearner) error {
-	for _, x := range learner.TakeHabits() {
-		h.unsaved[[2]string{x.Cluster, x.Group}] = x
+	for _, habit := range learner.TakeHabits() {
+		h.unsaved[[2]string{habit.Cluster, habit.Group}] = habit
 	}
 
-	for some := range slices.Chunk(slices.Collect(maps.Values(h.unsaved)), ledgerRows) {
+	habits := slices.Collect(maps.Values(h.unsaved))
+	for batch := range slices.Chunk(habits, rowsPerTransaction) {
 		err := h.Store.Update(ctx, "saving the groups' learned schedules", func(tx *store.Tx) error {
-			for _, x := range some {
-				body, err := json.Marshal(x)
-				if err == nil { // quoted, as a group id may hold bytes that PostgreSQL's text can't
-					err = tx.SaveHabit(ctx, x.Cluster, strconv.Quote(x.Group), time.Now(), body)
-				}
-
-				if err != nil {
-					return err
-				}
-			}
-
-			return nil
+			return saveHabits(ctx, tx, batch)
 		})
-
 		if err != nil {
 			return err
 		}
 	}
 
 	clear(h.unsaved)
+	return nil
+}
+
+func saveHabits(ctx context.Context, tx *store.Tx, habits []ledger.Habit) error {
+	for _, habit := range habits {
+		body, err := json.Marshal(habit)
+		if err != nil {
+			return err
+		}
+
+		// The group id is quoted, as it may hold bytes that PostgreSQL's text can't.
+		if err := tx.SaveHabit(ctx, habit.Cluster, strconv.Quote(habit.Group), time.Now(), body); err != nil {
+			return err
+		}
+	}
+
 	return nil
 }

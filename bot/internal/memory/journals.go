@@ -33,32 +33,38 @@ func (m *Journals) listJournals() map[string]*journal.Journal {
 	return nil
 }
 
-// Run holds the journals open while this replica works. Each goes on from what is stored, whoever stored it.
+// Run holds the journals open while this replica leads. Each goes on from what is stored, whoever stored it.
 func (m *Journals) Run(ctx context.Context) {
 	journals := m.listJournals()
-	saved := map[string]time.Time{}
-	for _, j := range journals {
-		defer j.Close()
+	for _, changeLog := range journals {
+		defer changeLog.Close()
 	}
 
+	savedAt := map[string]time.Time{}
 	for ctx.Err() == nil {
-		isLast := m.Loops.Stopping(ctx)
-		for cluster, j := range journals {
+		isLastRound := m.Loops.Stopping(ctx)
+
+		for cluster, changeLog := range journals {
+			now := m.Now()
+
 			var err error
-			switch now := m.Now(); {
-			case !j.IsOpen():
-				saved[cluster], err = time.Time{}, m.openJournal(ctx, cluster, j)
-			case isLast || j.HasUnsaved() || now.Sub(saved[cluster]) >= journalIdle:
-				saved[cluster], err = now, m.saveJournal(ctx, cluster, j)
+			switch {
+			case !changeLog.IsOpen():
+				err = m.openJournal(ctx, cluster, changeLog)
+				savedAt[cluster] = time.Time{}
+			case isLastRound || changeLog.HasUnsaved() || now.Sub(savedAt[cluster]) >= journalIdle:
+				err = m.saveJournal(ctx, cluster, changeLog)
+				savedAt[cluster] = now
 			}
 
 			if err != nil && ctx.Err() == nil {
 				m.StoreHealth.NoteFailedWrite(err)
-				m.Log.Warn("the change log was not synced with the database, trying again", "cluster", cluster, "reason", metrics.StoreReason(err), "error", err)
+				m.Log.Warn("the change log was not synced with the database, trying again",
+					"cluster", cluster, "reason", metrics.StoreReason(err), "error", err)
 			}
 		}
 
-		if isLast {
+		if isLastRound {
 			return
 		}
 
@@ -66,7 +72,7 @@ func (m *Journals) Run(ctx context.Context) {
 	}
 }
 
-func (m *Journals) openJournal(ctx context.Context, cluster string, j *journal.Journal) error {
+func (m *Journals) openJournal(ctx context.Context, cluster string, changeLog *journal.Journal) error {
 	now := m.Now()
 	readings, pages, err := m.Store.Journal(ctx, cluster, now.Add(-journal.Memory))
 	if err != nil {
@@ -75,54 +81,63 @@ func (m *Journals) openJournal(ctx context.Context, cluster string, j *journal.J
 
 	var changes []diagnose.Change
 	for _, page := range pages {
-		var some []diagnose.Change
-		if err := json.Unmarshal(page, &some); err != nil {
+		var pageChanges []diagnose.Change
+		if err := json.Unmarshal(page, &pageChanges); err != nil {
 			m.Log.Warn("stored changes are damaged; the change log starts over", "cluster", cluster, "error", err)
-			readings = nil // with them it would claim to have compared that time
+			readings = nil // or the journal would claim to know the changes of that time
 		}
 
-		changes = append(changes, some...)
+		changes = append(changes, pageChanges...)
 	}
 
-	if err := j.Open(readings, changes, now); err != nil {
+	if err := changeLog.Open(readings, changes, now); err != nil {
 		m.Log.Warn("the stored readings are damaged; the change log starts over", "cluster", cluster, "error", err)
 	}
 
 	return nil
 }
 
-func (m *Journals) saveJournal(ctx context.Context, cluster string, j *journal.Journal) error {
-	c, err := j.Checkpoint()
+func (m *Journals) saveJournal(ctx context.Context, cluster string, changeLog *journal.Journal) error {
+	checkpoint, err := changeLog.Checkpoint()
 	if err != nil {
 		return err
 	}
 
 	var page []byte
-	if len(c.Changes) > 0 {
-		if page, err = json.Marshal(c.Changes); err != nil {
+	if len(checkpoint.Changes) > 0 {
+		page, err = json.Marshal(checkpoint.Changes)
+		if err != nil {
 			return fmt.Errorf("encoding changes: %w", err)
 		}
 	}
 
-	if err := m.Store.SaveJournal(ctx, cluster, m.Now(), c.Readings, page); err != nil {
+	if err := m.Store.SaveJournal(ctx, cluster, m.Now(), checkpoint.Readings, page); err != nil {
 		return err
 	}
 
-	j.MarkSaved(c)
+	changeLog.MarkSaved(checkpoint)
 	return nil
 }
 
 // RecallChanges brings the changes of an incident's diagnosis up to date. It is nil if that has none.
-func (m *Journals) RecallChanges(st incident.State, now time.Time) *diagnose.ChangeReport {
-	j := m.listJournals()[m.Config().RefIn(st, "").Cluster]
-	if j == nil || st.Diagnosis == nil || st.Diagnosis.Changes == nil {
+func (m *Journals) RecallChanges(state incident.State, now time.Time) *diagnose.ChangeReport {
+	cluster := m.Config().NameCluster(state.Cluster)
+	changeLog := m.listJournals()[cluster]
+	if changeLog == nil || state.Diagnosis == nil || state.Diagnosis.Changes == nil {
 		return nil
 	}
-	return j.Update(*st.Diagnosis.Changes, st.Diagnosis.Primary(), st.Since, now)
+
+	return changeLog.Update(*state.Diagnosis.Changes, state.Diagnosis.Primary(), state.Since, now)
 }
 
 // Search answers "what changed?" about a target. Zero moments mean the last day.
-func (m *Journals) Search(ctx context.Context, t diagnose.Target, from, to time.Time) (diagnose.ChangeReport, error) {
-	q := past.ChangeQuery{Target: t, From: from, To: to, Retention: m.Config().Retention, Live: m.listJournals()[t.Cluster]}
-	return past.Changes(ctx, m.Store, q, m.Now())
+func (m *Journals) Search(ctx context.Context, target diagnose.Target, from, to time.Time) (diagnose.ChangeReport, error) {
+	query := past.ChangeQuery{
+		Target:    target,
+		From:      from,
+		To:        to,
+		Retention: m.Config().Retention,
+		Live:      m.listJournals()[target.Cluster],
+	}
+	return past.Changes(ctx, m.Store, query, m.Now())
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/collectorapi"
 )
 
-// Deps are the neighbours of each of them.
+// Deps are the neighbours of Episodes, Journals and Overrides.
 type Deps struct {
 	env.Env
 	Collector collectorapi.Collector

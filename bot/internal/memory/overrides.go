@@ -40,8 +40,8 @@ func (l Lesson) Ref() routing.Ref {
 
 // LogAttrs say who taught what, and until when.
 func (l Lesson) LogAttrs() []any {
-	sub := l.Ref().Subject()
-	attrs := []any{"cluster", l.Cluster, string(sub.Kind), sub.Name, "by", l.By}
+	subject := l.Ref().Subject()
+	attrs := []any{"cluster", l.Cluster, string(subject.Kind), subject.Name, "by", l.By}
 	if l.IsJob() {
 		return append(attrs, "lesson", "job", "period", l.Period.String())
 	}
@@ -49,24 +49,27 @@ func (l Lesson) LogAttrs() []any {
 }
 
 // IsConfigured reports whether the configuration has a rule for a group or topic. That wins over a lesson.
-func (m *Overrides) IsConfigured(g routing.Ref) bool {
-	if g.Topic != "" {
+func (m *Overrides) IsConfigured(ref routing.Ref) bool {
+	if ref.Topic != "" {
 		ruler, ok := m.Collector.(collectorapi.TopicRuler)
-		return ok && ruler.IsTopicConfigured(g.Cluster, g.Topic)
+		return ok && ruler.IsTopicConfigured(ref.Cluster, ref.Topic)
 	}
+
 	taker, ok := m.Collector.(collectorapi.LessonTaker)
-	return ok && taker.IsConfigured(g.Cluster, g.Group)
+	return ok && taker.IsConfigured(ref.Cluster, ref.Group)
 }
 
-// ReadLessons returns the lessons that hold, and those that have expired.
+// ReadLessons returns the lessons that hold, and those that have expired or can't be read.
 func (m *Overrides) ReadLessons(ctx context.Context) (holding, expired []Lesson, err error) {
 	rows, err := m.Store.Lessons(ctx)
 	for _, row := range rows {
-		l := Lesson{Row: row}
-		if json.Unmarshal(row.Body, &l.Lesson) == nil && row.Expires.After(m.Now()) {
-			holding = append(holding, l)
+		lesson := Lesson{Row: row}
+		decodeErr := json.Unmarshal(row.Body, &lesson.Lesson)
+
+		if decodeErr == nil && row.Expires.After(m.Now()) {
+			holding = append(holding, lesson)
 		} else {
-			expired = append(expired, l)
+			expired = append(expired, lesson)
 		}
 	}
 
@@ -79,6 +82,7 @@ func (m *Overrides) Apply(ctx context.Context) {
 	defer m.applying.Unlock()
 
 	m.applyPlans(ctx)
+
 	taker, ok := m.Collector.(collectorapi.LessonTaker)
 	if !ok {
 		return
@@ -91,21 +95,28 @@ func (m *Overrides) Apply(ctx context.Context) {
 		return
 	}
 
-	all := make([]ledger.Lesson, len(holding))
-	for i, l := range holding {
-		all[i] = l.Lesson
+	lessons := make([]ledger.Lesson, len(holding))
+	for i, lesson := range holding {
+		lessons[i] = lesson.Lesson
 	}
 
-	taker.SetLessons(all)
+	taker.SetLessons(lessons)
 }
 
-// Follow runs on every replica: one that stands by serves the metrics of the shipped rules, too.
+// Follow applies the overrides again and again. It runs on every replica, since one that stands by also serves the
+// metrics of the shipped rules.
 func (m *Overrides) Follow(ctx context.Context) {
 	every := time.Minute
 	if m.IsShared() {
 		every = 5 * time.Second
 	}
-	for m.Loops.Sleep(ctx, every, nil); !m.Loops.Stopping(ctx); m.Loops.Sleep(ctx, every, nil) {
+
+	for {
+		m.Loops.Sleep(ctx, every, nil)
+		if m.Loops.Stopping(ctx) {
+			return
+		}
+
 		m.Apply(ctx)
 	}
 }
@@ -117,48 +128,60 @@ func (m *Overrides) Tidy(ctx context.Context) error {
 		return err
 	}
 
-	renewed := m.Now().Add(JobKept)
-	groups := map[string][]string{}
-	jobs := slices.DeleteFunc(holding, func(l Lesson) bool {
-		if !l.IsJob() || renewed.Sub(l.Row.Expires) < 24*time.Hour {
-			return true
-		}
-		if _, listed := groups[l.Cluster]; !listed {
-			groups[l.Cluster] = m.listGroupNames(ctx, l.Cluster)
-		}
-
-		return !slices.Contains(groups[l.Cluster], l.Group)
-	})
-
+	newExpiry := m.Now().Add(JobKept)
+	jobs := m.listJobsToRenew(ctx, holding, newExpiry)
 	if len(jobs)+len(expired) == 0 {
 		return nil
 	}
 
 	err = m.Store.Update(ctx, "renewing and removing overrides", func(tx *store.Tx) error {
-		for _, l := range jobs {
-			if err := tx.RenewLesson(ctx, l.Row, renewed); err != nil {
+		for _, lesson := range jobs {
+			if err := tx.RenewLesson(ctx, lesson.Row, newExpiry); err != nil {
 				return err
 			}
 		}
 
-		for _, l := range expired {
-			if err := tx.DropLesson(ctx, l.Row); err != nil {
+		for _, lesson := range expired {
+			if err := tx.DropLesson(ctx, lesson.Row); err != nil {
 				return err
 			}
 		}
 
 		return nil
 	})
-
 	if err != nil {
 		return err
 	}
 
-	for _, l := range expired {
-		m.Log.Info("lesson expired", l.LogAttrs()...)
+	for _, lesson := range expired {
+		m.Log.Info("lesson expired", lesson.LogAttrs()...)
 	}
 
 	return nil
+}
+
+// listJobsToRenew returns the lessons of jobs whose groups exist, and to which newExpiry adds at least a day.
+func (m *Overrides) listJobsToRenew(ctx context.Context, lessons []Lesson, newExpiry time.Time) []Lesson {
+	var jobs []Lesson
+	groupsByCluster := map[string][]string{}
+
+	for _, lesson := range lessons {
+		if !lesson.IsJob() || newExpiry.Sub(lesson.Row.Expires) < 24*time.Hour {
+			continue
+		}
+
+		groups, isListed := groupsByCluster[lesson.Cluster]
+		if !isListed {
+			groups = m.listGroupNames(ctx, lesson.Cluster)
+			groupsByCluster[lesson.Cluster] = groups
+		}
+
+		if slices.Contains(groups, lesson.Group) {
+			jobs = append(jobs, lesson)
+		}
+	}
+
+	return jobs
 }
 
 func (m *Overrides) listGroupNames(ctx context.Context, cluster string) []string {
@@ -166,13 +189,22 @@ func (m *Overrides) listGroupNames(ctx context.Context, cluster string) []string
 	if !ok {
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, collectorapi.NamesWait)
 	defer cancel()
+
 	return lister.Names(ctx, cluster).Groups
 }
 
-// IsIgnoredByRule reports whether that rule ignores it.
-func (m *Overrides) IsIgnoredByRule(g routing.Ref) bool {
-	ruler, ok := m.Collector.(collectorapi.Ignorer)
-	return m.IsConfigured(g) && (g.Topic != "" || (ok && ruler.IsIgnored(g.Cluster, g.Group))) // a topic's rule can only ignore it
+// IsIgnoredByRule reports whether a rule of the configuration ignores a group or topic.
+func (m *Overrides) IsIgnoredByRule(ref routing.Ref) bool {
+	if !m.IsConfigured(ref) {
+		return false
+	}
+	if ref.Topic != "" {
+		return true // a topic's rule can only ignore it
+	}
+
+	ignorer, ok := m.Collector.(collectorapi.Ignorer)
+	return ok && ignorer.IsIgnored(ref.Cluster, ref.Group)
 }

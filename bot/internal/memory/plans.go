@@ -20,16 +20,18 @@ func (m *Overrides) applyPlans(ctx context.Context) {
 		return
 	}
 
-	var all []ledger.Plan
+	var plans []ledger.Plan
 	for _, row := range rows {
-		var p ledger.Plan
-		if json.Unmarshal(row.Body, &p) == nil {
-			p.Words = secret.Mask(p.Words) // an earlier release stored them as they were typed
-			all = append(all, p)
+		var plan ledger.Plan
+		if err := json.Unmarshal(row.Body, &plan); err != nil {
+			continue
 		}
+
+		plan.Words = secret.Mask(plan.Words) // an earlier release stored them as they were typed
+		plans = append(plans, plan)
 	}
 
-	m.plans.Store(&all)
+	m.plans.Store(&plans)
 	if taker, ok := m.Collector.(collectorapi.PlanTaker); ok {
 		taker.SetPlans(m.ListSparingPlans())
 	}
@@ -37,19 +39,20 @@ func (m *Overrides) applyPlans(ctx context.Context) {
 
 // ListPlans returns a copy of the plans that were last read from the store.
 func (m *Overrides) ListPlans() []ledger.Plan {
-	if all := m.plans.Load(); all != nil {
-		return slices.Clone(*all)
+	if plans := m.plans.Load(); plans != nil {
+		return slices.Clone(*plans)
 	}
 	return nil
 }
 
-// ListSparingPlans is ListPlans for those who know groups only by name. Each plan spares those of private teams elsewhere.
+// ListSparingPlans is ListPlans for callers that know groups only by name. Each plan can tell them which groups it
+// spares: those of private teams in other channels.
 func (m *Overrides) ListSparingPlans() []ledger.Plan {
 	plans := m.ListPlans()
-	for i, p := range plans {
+	for i, plan := range plans {
 		plans[i].SparesGroup = func(id string) bool {
-			owner := m.Config().FindOwningTeam(p.Cluster, routing.Ref{Group: id}.Subject())
-			return routing.Spares(p, owner)
+			owner := m.Config().FindOwningTeam(plan.Cluster, routing.Ref{Group: id}.Subject())
+			return routing.Spares(plan, owner)
 		}
 	}
 

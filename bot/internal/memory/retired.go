@@ -18,15 +18,31 @@ func (m *Overrides) WatchRetired(ctx context.Context) {
 		return
 	}
 
-	for m.Loops.Sleep(ctx, time.Minute, nil); !m.Loops.Stopping(ctx); m.Loops.Sleep(ctx, time.Minute, nil) {
-		holding, _, _ := m.ReadLessons(ctx) // Apply logs an error
-		for _, l := range holding {
-			if !l.Retired || !watcher.LastRead(l.Cluster, l.Group).After(l.At.Add(RetirementGrace)) {
-				continue
-			}
-			if err := m.Inbox.Append(ctx, inbox.Resumed, l.Ref()); err != nil {
-				m.Log.Warn("a retired group reads again, and that was not kept; trying again in a minute", "error", err)
-			}
+	for {
+		m.Loops.Sleep(ctx, time.Minute, nil)
+		if m.Loops.Stopping(ctx) {
+			return
+		}
+
+		m.reportResumed(ctx, watcher)
+	}
+}
+
+// reportResumed appends an event for each retired group that has read since its grace ended.
+func (m *Overrides) reportResumed(ctx context.Context, watcher collectorapi.ReaderWatcher) {
+	holding, _, _ := m.ReadLessons(ctx) // Apply logs an error
+	for _, lesson := range holding {
+		if !lesson.Retired {
+			continue
+		}
+
+		graceEnd := lesson.At.Add(RetirementGrace)
+		if !watcher.LastRead(lesson.Cluster, lesson.Group).After(graceEnd) {
+			continue
+		}
+
+		if err := m.Inbox.Append(ctx, inbox.Resumed, lesson.Ref()); err != nil {
+			m.Log.Warn("a retired group reads again, and that was not kept; trying again in a minute", "error", err)
 		}
 	}
 }
