@@ -9,31 +9,34 @@ import (
 
 // Audiences says who is mentioned in which channel. The fallback channel may get any thread.
 func (c Config) Audiences() []slack.Audience {
-	all := []slack.Audience{{Channel: c.Channel, Who: c.Call.Who, Key: "call.who"}}
-	add := func(a slack.Audience) {
-		if a.Who == nil {
-			a.Who = all[0].Who
-			a.Key = all[0].Key
+	usual := slack.Audience{Channel: c.Channel, Who: c.Call.Who, Key: "call.who"}
+	audiences := []slack.Audience{usual}
+
+	add := func(channel string, who []string, key string) {
+		if who == nil {
+			who = usual.Who
+			key = usual.Key
 		}
-		all = append(all, a)
+		audiences = append(audiences, slack.Audience{Channel: channel, Who: who, Key: key})
 	}
 
-	for i, r := range c.Routes {
-		add(slack.Audience{Channel: r.Channel, Who: r.Call, Key: fmt.Sprintf("routes[%d].call", i)})
+	for i, route := range c.Routes {
+		add(route.Channel, route.Call, fmt.Sprintf("routes[%d].call", i))
+	}
+	for i, team := range c.Teams {
+		add(c.FindTeamChannel(team), team.Call, fmt.Sprintf("teams[%d].call", i))
 	}
 
-	for i, t := range c.Teams {
-		add(slack.Audience{Channel: c.FindTeamChannel(t), Who: t.Call, Key: fmt.Sprintf("teams[%d].call", i)})
-	}
+	audiences = slices.DeleteFunc(audiences, func(audience slack.Audience) bool { return len(audience.Who) == 0 })
 
-	all = slices.DeleteFunc(all, func(a slack.Audience) bool { return len(a.Who) == 0 })
-	for _, a := range slices.Clone(all) {
-		if c.FindFallback(a.Channel) != "" && a.Channel != c.Fallback {
-			a.Channel = c.Fallback
-			a.Fallback = true
-			all = append(all, a)
+	var inFallback []slack.Audience
+	for _, audience := range audiences {
+		if c.FindFallback(audience.Channel) != "" && audience.Channel != c.Fallback {
+			audience.Channel = c.Fallback
+			audience.Fallback = true
+			inFallback = append(inFallback, audience)
 		}
 	}
 
-	return all
+	return append(audiences, inFallback...)
 }

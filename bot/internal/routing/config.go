@@ -23,10 +23,10 @@ type Config struct {
 	Labels   alertmanager.Mapping
 }
 
-// Call says who is notified of what can't wait, and how soon again if nobody has pressed
-// Acknowledge, 0 = once. All else is there to be read, and wakes nobody.
+// Call says who is mentioned for what can't wait. All else is there to be read, and wakes nobody.
 type Call struct {
-	Who   []string
+	Who []string
+	// Again is how soon the mention is repeated if nobody has pressed Acknowledge. With 0 it isn't.
 	Again time.Duration
 }
 
@@ -41,62 +41,74 @@ type Cluster struct {
 
 // SpokenOf reports whether a channel may hear of a cluster.
 func (c Config) SpokenOf(cluster, channel string) bool {
-	i := slices.IndexFunc(c.Clusters, func(k Cluster) bool { return k.Name == cluster })
-	return i < 0 || len(c.Clusters[i].Channels) == 0 || slices.Contains(c.Clusters[i].Channels, channel)
+	configured, found := c.findCluster(cluster)
+	return !found || len(configured.Channels) == 0 || slices.Contains(configured.Channels, channel)
+}
+
+func (c Config) findCluster(name string) (_ Cluster, found bool) {
+	for _, cluster := range c.Clusters {
+		if cluster.Name == name {
+			return cluster, true
+		}
+	}
+	return Cluster{}, false
 }
 
 // ListClusterNames lists the configured clusters.
 func (c Config) ListClusterNames() (names []string) {
-	for _, k := range c.Clusters {
-		names = append(names, k.Name)
+	for _, cluster := range c.Clusters {
+		names = append(names, cluster.Name)
 	}
 	return names
 }
 
 // Channels are those that alerts may go to.
 func (c Config) Channels() []string {
-	out := []string{c.Channel}
+	channels := []string{c.Channel}
 	if c.Fallback != "" {
-		out = append(out, c.Fallback)
+		channels = append(channels, c.Fallback)
 	}
 
-	for _, r := range c.Routes {
-		out = append(out, r.Channel)
+	for _, route := range c.Routes {
+		channels = append(channels, route.Channel)
 	}
 
-	for _, t := range c.Teams {
-		out = append(out, c.FindTeamChannel(t))
+	for _, team := range c.Teams {
+		channels = append(channels, c.FindTeamChannel(team))
 	}
 
-	slices.Sort(out)
-	return slices.Compact(out)
+	slices.Sort(channels)
+	return slices.Compact(channels)
 }
 
-// LabelsRead are the labels that decide something; they are cut last.
+// LabelsRead lists the labels that decide something. The webhook's bounds cut them last.
 func (c Config) LabelsRead() []string {
-	out := []string{"alertname", shippedrule.Label}
-	for _, r := range c.Routes {
-		out = slices.Concat(out, slices.Sorted(maps.Keys(r.Match)), slices.Sorted(maps.Keys(r.MatchRE)))
+	labels := []string{"alertname", shippedrule.Label}
+	for _, route := range c.Routes {
+		labels = append(labels, slices.Sorted(maps.Keys(route.Match))...)
+		labels = append(labels, slices.Sorted(maps.Keys(route.MatchRE))...)
 	}
-	return append(out, c.Labels.Labels()...)
+
+	return append(labels, c.Labels.Labels()...)
 }
 
 // Knows reports whether a cluster can be diagnosed. Alerts that name none are
 // about the only one.
 func (c Config) Knows(cluster string) bool {
-	return len(c.Clusters) == 0 || (cluster == "" && len(c.Clusters) == 1) ||
-		slices.ContainsFunc(c.Clusters, func(k Cluster) bool { return k.Name == cluster })
+	_, found := c.findCluster(c.NameCluster(cluster))
+	return found || len(c.Clusters) == 0
 }
 
 // FindFallback returns the channel that gets what another refuses. A private team's threads wait for their own.
 func (c Config) FindFallback(channel string) string {
-	if slices.ContainsFunc(c.Teams, func(t Team) bool { return t.Private && t.Channel == channel }) {
+	isPrivate := slices.ContainsFunc(c.Teams, func(team Team) bool { return team.Private && team.Channel == channel })
+	if isPrivate {
 		return ""
 	}
 	return c.Fallback
 }
 
-// NameCluster takes an alert that names no cluster to be about the only one.
+// NameCluster returns the cluster that an alert is about. One that names none is about the only one.
 func (c Config) NameCluster(cluster string) string {
 	if cluster == "" && len(c.Clusters) == 1 {
 		return c.Clusters[0].Name

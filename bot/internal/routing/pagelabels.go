@@ -19,10 +19,19 @@ func IsPage(labels map[string]string) bool {
 }
 
 // ListPageLabels returns the labels by which Alertmanager routes a page.
-func (c Config) ListPageLabels(p incident.PageLabels) map[string]string {
-	labels := map[string]string{"alertname": PageAlert, PageLabel: p.Incident, "severity": string(p.Severity), "team": p.Team}
-	// A client chooses its group's id, and Alertmanager refuses a label that isn't UTF-8. The store replaces the same bytes.
-	labels[string(p.Subject.Kind)], labels["cluster"] = string([]rune(p.Subject.Name)), c.NameCluster(p.Cluster)
+func (c Config) ListPageLabels(page incident.PageLabels) map[string]string {
+	labels := map[string]string{
+		"alertname": PageAlert,
+		PageLabel:   page.Incident,
+		"severity":  string(page.Severity),
+		"team":      page.Team,
+	}
+
+	// A client chooses its group's id, and Alertmanager refuses a label that isn't UTF-8. Going through runes replaces
+	// the invalid bytes, as the store does.
+	labels[string(page.Subject.Kind)] = string([]rune(page.Subject.Name))
+	labels["cluster"] = c.NameCluster(page.Cluster) // last, as the subject's kind may be "cluster" too
+
 	return DropEmpty(labels)
 }
 

@@ -11,49 +11,43 @@ import (
 // A plan's patterns are never compared with a team's. Whose a plan is follows from the subjects that it covers.
 
 // ScopePlan notes in which channel a plan is made, and who owns what it covers. groups are those that its cluster has.
-func (c Config) ScopePlan(p ledger.Plan, groups []string, channel string) ledger.Plan {
-	p.Channel = channel
+func (c Config) ScopePlan(plan ledger.Plan, groups []string, channel string) ledger.Plan {
+	plan.Channel = channel
 	if len(c.Teams) == 0 {
-		return p
+		return plan
 	}
 
-	covered := ListNamedInPlan(p)
-	for _, pattern := range p.Groups {
-		alone := ledger.Plan{Groups: []string{pattern}}
-		fitting := slices.DeleteFunc(slices.Clone(groups), func(id string) bool { return !alone.CoversGroup(id) })
-		if len(fitting) == 0 { // of groups that are yet to come, its own text is the best guess
-			fitting = []string{pattern}
-		}
-
-		for _, id := range fitting {
+	covered := ListNamedInPlan(plan)
+	for _, pattern := range plan.Groups {
+		for _, id := range expandPattern(pattern, groups) {
 			covered = append(covered, Ref{Group: id}.Subject())
 		}
 	}
 
 	for _, subject := range covered {
-		p.Teams = append(p.Teams, c.FindOwner(p.Cluster, subject).Team)
+		plan.Teams = append(plan.Teams, c.FindOwner(plan.Cluster, subject).Team)
 	}
 
-	slices.Sort(p.Teams)
-	p.Teams = slices.Compact(p.Teams)
+	slices.Sort(plan.Teams)
+	plan.Teams = slices.Compact(plan.Teams)
 
-	return p
+	return plan
 }
 
 // ListNamedInPlan returns the subjects that a plan names one by one.
-func ListNamedInPlan(p ledger.Plan) (named []incident.Subject) {
-	for _, group := range p.Groups {
+func ListNamedInPlan(plan ledger.Plan) (named []incident.Subject) {
+	for _, group := range plan.Groups {
 		isPattern := strings.Contains(group, "*")
-		if !isPattern || p.Channel == "" { // an earlier release has noted no owners
+		if !isPattern || plan.Channel == "" { // a plan of an earlier release has no channel, and no owners noted
 			named = append(named, Ref{Group: group}.Subject())
 		}
 	}
 
-	for _, topic := range p.Topics {
+	for _, topic := range plan.Topics {
 		named = append(named, Ref{Topic: topic}.Subject())
 	}
 
-	for _, id := range p.Brokers {
+	for _, id := range plan.Brokers {
 		named = append(named, incident.Broker(id))
 	}
 
@@ -62,30 +56,43 @@ func ListNamedInPlan(p ledger.Plan) (named []incident.Subject) {
 
 // ListTeamsOfPlan returns the teams that a plan concerns, as a channel may know them. It has private teams of other
 // channels only if the plan concerns nobody else, so that it is theirs.
-func (c Config) ListTeamsOfPlan(p ledger.Plan, channel string) []Team {
-	var all []Team
-	for _, name := range p.Teams {
-		all = append(all, c.FindTeamNamed(name))
+func (c Config) ListTeamsOfPlan(plan ledger.Plan, channel string) []Team {
+	var teams []Team
+	for _, name := range plan.Teams {
+		teams = append(teams, c.FindTeamNamed(name))
 	}
 
-	if p.Whole {
-		all = slices.DeleteFunc(slices.Clone(c.Teams), func(t Team) bool { return !t.WorksIn(p.Cluster) })
-		all = append(all, Team{}) // for what nobody owns
+	if plan.Whole {
+		teams = slices.DeleteFunc(slices.Clone(c.Teams), func(team Team) bool { return !team.WorksIn(plan.Cluster) })
+		teams = append(teams, Team{}) // for what nobody owns
 	}
 
 	// A pattern that also fits others' groups just spares a private team's.
-	isSpared := func(t Team) bool { return Spares(p, t) }
-	if covered := slices.DeleteFunc(slices.Clone(all), isSpared); len(covered) > 0 {
-		all = covered
+	isSpared := func(team Team) bool { return Spares(plan, team) }
+	if covered := slices.DeleteFunc(slices.Clone(teams), isSpared); len(covered) > 0 {
+		teams = covered
 	}
 
-	isHidden := func(t Team) bool { return t.IsHiddenFrom(channel) }
-	if shown := slices.DeleteFunc(slices.Clone(all), isHidden); len(shown) > 0 {
+	isHidden := func(team Team) bool { return team.IsHiddenFrom(channel) }
+	if shown := slices.DeleteFunc(slices.Clone(teams), isHidden); len(shown) > 0 {
 		return shown
 	}
 
-	return all
+	return teams
 }
 
 // Spares reports whether a plan leaves a team's trouble alone: that team is private, and the plan was made elsewhere.
-func Spares(p ledger.Plan, owner Team) bool { return p.Channel != "" && owner.IsHiddenFrom(p.Channel) }
+func Spares(plan ledger.Plan, owner Team) bool {
+	return plan.Channel != "" && owner.IsHiddenFrom(plan.Channel)
+}
+
+// expandPattern returns the groups that a plan's pattern fits. If it fits none, they may be yet to come, and the
+// pattern's own text is the best guess at their names.
+func expandPattern(pattern string, groups []string) []string {
+	plan := ledger.Plan{Groups: []string{pattern}}
+	fitting := slices.DeleteFunc(slices.Clone(groups), func(id string) bool { return !plan.CoversGroup(id) })
+	if len(fitting) == 0 {
+		return []string{pattern}
+	}
+	return fitting
+}

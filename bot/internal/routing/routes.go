@@ -30,7 +30,8 @@ func (r Route) matches(labels map[string]string) bool {
 	}
 
 	for label, pattern := range r.MatchRE {
-		if fits, err := regexp.MatchString("^(?:"+pattern+")$", labels[label]); err != nil || !fits {
+		fits, err := regexp.MatchString("^(?:"+pattern+")$", labels[label])
+		if err != nil || !fits {
 			return false
 		}
 	}
@@ -47,46 +48,56 @@ type destination struct {
 }
 
 // findRoute tries the teams' patterns, then the routes, then a team that takes the rest.
-func (c Config) findRoute(cluster string, a incident.Alert) destination {
-	t := c.findNamingTeam(cluster, a.Subject)
-	if t.Name == "" {
-		if r := c.matchRoutes(cluster, a); r.Channel != "" {
-			t = Team{Channel: r.Channel, Call: r.Call}
-		} else {
-			t = c.FindTeam(func(t Team) bool { return t.TakesTheRest() && t.WorksIn(c.NameCluster(cluster)) })
-		}
+func (c Config) findRoute(cluster string, alert incident.Alert) destination {
+	if team := c.findNamingTeam(cluster, alert.Subject); team.Name != "" {
+		return c.newDestination(team)
 	}
 
-	return destination{incident.Owner{Channel: c.FindTeamChannel(t), Team: t.Name}, c.listCalledOf(t), !t.TakesTheRest()}
+	if route := c.matchRoutes(cluster, alert); route.Channel != "" {
+		return c.newDestination(Team{Channel: route.Channel, Call: route.Call})
+	}
+
+	catchAll := c.FindTeam(func(team Team) bool { return team.TakesTheRest() && team.WorksIn(c.NameCluster(cluster)) })
+	return c.newDestination(catchAll)
 }
 
-func (c Config) listCalledOf(t Team) []string {
-	if t.Call == nil {
+// newDestination returns where a team's alerts go. For the zero Team that is the default channel.
+func (c Config) newDestination(team Team) destination {
+	return destination{
+		Owner:   incident.Owner{Channel: c.FindTeamChannel(team), Team: team.Name},
+		call:    c.listCalledOf(team),
+		isNamed: !team.TakesTheRest(),
+	}
+}
+
+// listCalledOf returns who is mentioned for a team's incidents.
+func (c Config) listCalledOf(team Team) []string {
+	if team.Call == nil {
 		return c.Call.Who
 	}
-	return t.Call
+	return team.Call
 }
 
 // Route returns an alert with its owner.
-func (c Config) Route(cluster string, a incident.Alert) incident.Alert {
-	return a.RoutedTo(cluster, c.findRoute(cluster, a).Owner)
+func (c Config) Route(cluster string, alert incident.Alert) incident.Alert {
+	return alert.RoutedTo(cluster, c.findRoute(cluster, alert).Owner)
 }
 
 // WatcherAlert is the alertname of what the watcher reports.
 const WatcherAlert = "KafkaWatcherTrouble"
 
 // FindOwner returns who gets an outage that the watcher finds.
-func (c Config) FindOwner(cluster string, sub incident.Subject) incident.Owner {
+func (c Config) FindOwner(cluster string, subject incident.Subject) incident.Owner {
 	outage := incident.Alert{
-		Subject: sub,
+		Subject: subject,
 		Labels:  map[string]string{"alertname": WatcherAlert, "cluster": cluster, "severity": "critical"},
 	}
 
-	switch sub.Kind {
+	switch subject.Kind {
 	case incident.SubjectTopic:
-		outage.Topic = sub.Name
+		outage.Topic = subject.Name
 	case incident.SubjectConnector:
-		outage.Labels["connector"] = sub.Name
+		outage.Labels["connector"] = subject.Name
 	default:
 	}
 
@@ -94,24 +105,24 @@ func (c Config) FindOwner(cluster string, sub incident.Subject) incident.Owner {
 }
 
 // matchRoutes returns the first route that fits, or the zero Route.
-func (c Config) matchRoutes(cluster string, a incident.Alert) Route {
+func (c Config) matchRoutes(cluster string, alert incident.Alert) Route {
 	if len(c.Routes) == 0 {
 		return Route{}
 	}
 
 	labels := map[string]string{}
-	maps.Copy(labels, a.Labels)
+	maps.Copy(labels, alert.Labels)
 	labels["cluster"] = cluster
-	labels["group"] = alertmanager.First(a.Labels, c.Labels.Group)
-	labels["topic"] = cmp.Or(a.Topic, alertmanager.First(a.Labels, c.Labels.Topic))
+	labels["group"] = alertmanager.First(alert.Labels, c.Labels.Group)
+	labels["topic"] = cmp.Or(alert.Topic, alertmanager.First(alert.Labels, c.Labels.Topic))
 
-	if a.Subject.Kind == incident.SubjectGroup {
-		labels["group"] = a.Subject.Name
+	if alert.Subject.Kind == incident.SubjectGroup {
+		labels["group"] = alert.Subject.Name
 	}
 
-	for _, r := range c.Routes {
-		if r.matches(labels) {
-			return r
+	for _, route := range c.Routes {
+		if route.matches(labels) {
+			return route
 		}
 	}
 
@@ -119,41 +130,43 @@ func (c Config) matchRoutes(cluster string, a incident.Alert) Route {
 }
 
 // ChannelFor returns the channel that an alert is routed to.
-func (c Config) ChannelFor(cluster string, a incident.Alert) string {
-	return c.findRoute(cluster, a).Channel
+func (c Config) ChannelFor(cluster string, alert incident.Alert) string {
+	return c.findRoute(cluster, alert).Channel
 }
 
 // ChannelOf is where a new incident's root goes.
-func (c Config) ChannelOf(st incident.State) string {
+func (c Config) ChannelOf(state incident.State) string {
 	switch {
-	case st.Gathers():
-		return st.Subjects[0].Name
-	case len(st.Alerts) > 0:
-		return cmp.Or(st.Alerts[0].Channel, c.ChannelFor(st.Cluster, st.Alerts[0]))
+	case state.Gathers():
+		return state.Subjects[0].Name
+	case len(state.Alerts) > 0:
+		return cmp.Or(state.Alerts[0].Channel, c.ChannelFor(state.Cluster, state.Alerts[0]))
 	}
 	return c.Channel
 }
 
 // ListCalled returns whom the routes of an incident's alerts mention.
-func (c Config) ListCalled(st incident.State) (who []string) {
+func (c Config) ListCalled(state incident.State) (who []string) {
 	if c.WithoutSlack {
 		return nil
 	}
-	if len(c.Teams) == 0 && !slices.ContainsFunc(c.Routes, func(r Route) bool { return r.Call != nil }) {
+
+	routesHaveOwnCall := slices.ContainsFunc(c.Routes, func(route Route) bool { return route.Call != nil })
+	if len(c.Teams) == 0 && !routesHaveOwnCall {
 		return c.Call.Who
 	}
 
-	for i, a := range st.Alerts {
-		if a.Labels == nil && i > 0 {
-			continue // only the first alerts keep theirs
+	for i, alert := range state.Alerts {
+		if alert.Labels == nil && i > 0 {
+			continue // only the first alerts keep the labels that routes read
 		}
 
-		ids := c.findRoute(cmp.Or(a.Cluster, st.Cluster), a).call
-		if a.Team != "" { // an alert may have moved with its card
-			ids = c.listCalledOf(c.FindTeamNamed(a.Team))
+		called := c.findRoute(cmp.Or(alert.Cluster, state.Cluster), alert).call
+		if alert.Team != "" { // an alert may have moved with its card
+			called = c.listCalledOf(c.FindTeamNamed(alert.Team))
 		}
 
-		who = append(who, ids...)
+		who = append(who, called...)
 	}
 
 	slices.Sort(who)
@@ -162,22 +175,36 @@ func (c Config) ListCalled(st incident.State) (who []string) {
 
 // CallAnew makes a mention due if the alerts that join an incident are routed to people who
 // haven't heard of its card.
-func (c Config) CallAnew(st, joining incident.State) incident.State {
-	called := c.ListCalled(st)
-	if st.Silence == nil && slices.ContainsFunc(c.ListCalled(joining), func(id string) bool { return !slices.Contains(called, id) }) {
-		st.Called = time.Time{}
+func (c Config) CallAnew(state, joining incident.State) incident.State {
+	called := c.ListCalled(state)
+	isNew := func(id string) bool { return !slices.Contains(called, id) }
+
+	if state.Silence == nil && slices.ContainsFunc(c.ListCalled(joining), isNew) {
+		state.Called = time.Time{}
 	}
-	return st
+
+	return state
 }
 
-// ListOwners routes each of an incident's alerts anew, and reports whether any has another owner.
-func (c Config) ListOwners(st incident.State) (owners []incident.Owner, differ bool) {
-	for i, a := range st.Alerts {
-		to := c.findRoute(cmp.Or(a.Cluster, st.Cluster), a)
-		if a.Labels == nil && i > 0 && !to.isNamed { // only the first alerts keep the labels that routes read
-			to.Owner = owners[0]
+// ListOwners routes each of an incident's alerts again, and reports whether any has another owner.
+func (c Config) ListOwners(state incident.State) (owners []incident.Owner, differ bool) {
+	for i, alert := range state.Alerts {
+		route := c.findRoute(cmp.Or(alert.Cluster, state.Cluster), alert)
+		owner := route.Owner
+
+		// Only the first alerts keep the labels that routes read. The others follow the very first.
+		lostLabels := alert.Labels == nil && i > 0
+		if lostLabels && !route.isNamed {
+			owner = owners[0]
 		}
-		owners, differ = append(owners, to.Owner), differ || (to.Owner != a.Owner() && a.Channel+to.Team != "")
+
+		owners = append(owners, owner)
+
+		// An alert without a channel differs only if it now belongs to a team.
+		isComparable := alert.Channel != "" || owner.Team != ""
+		if isComparable && owner != alert.Owner() {
+			differ = true
+		}
 	}
 
 	return owners, differ

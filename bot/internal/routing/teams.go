@@ -39,14 +39,14 @@ func (t Team) WorksIn(cluster string) bool {
 	return len(t.Clusters) == 0 || slices.Contains(t.Clusters, cluster)
 }
 
-func (t Team) owns(sub incident.Subject) bool {
-	switch sub.Kind {
+func (t Team) owns(subject incident.Subject) bool {
+	switch subject.Kind {
 	case incident.SubjectGroup:
-		return glob.MatchAny(t.Groups, sub.Name)
+		return glob.MatchAny(t.Groups, subject.Name)
 	case incident.SubjectTopic:
-		return glob.MatchAny(t.Topics, sub.Name)
+		return glob.MatchAny(t.Topics, subject.Name)
 	case incident.SubjectConnector:
-		return glob.MatchAny(t.Groups, "connect-"+sub.Name) // the group that it would have as a sink
+		return glob.MatchAny(t.Groups, "connect-"+subject.Name) // the group that it would have as a sink
 	default:
 		return false
 	}
@@ -65,39 +65,39 @@ func (c Config) FindTeam(fits func(Team) bool) Team {
 
 // FindTeamNamed returns the zero Team for an unknown name.
 func (c Config) FindTeamNamed(name string) Team {
-	return c.FindTeam(func(t Team) bool { return t.Name == name })
+	return c.FindTeam(func(team Team) bool { return team.Name == name })
 }
 
 // findNamingTeam returns the first team whose patterns name a subject.
-func (c Config) findNamingTeam(cluster string, sub incident.Subject) Team {
-	return c.FindTeam(func(t Team) bool { return t.WorksIn(c.NameCluster(cluster)) && t.owns(sub) })
+func (c Config) findNamingTeam(cluster string, subject incident.Subject) Team {
+	return c.FindTeam(func(team Team) bool { return team.WorksIn(c.NameCluster(cluster)) && team.owns(subject) })
 }
 
 // FindOwningTeam returns the team that gets a subject's outages, zero if none does. Routing, privacy and plans all go by it.
-func (c Config) FindOwningTeam(cluster string, sub incident.Subject) Team {
-	return c.FindTeamNamed(c.FindOwner(cluster, sub).Team)
+func (c Config) FindOwningTeam(cluster string, subject incident.Subject) Team {
+	return c.FindTeamNamed(c.FindOwner(cluster, subject).Team)
 }
 
 // FindTeamOf returns an incident's team. A closed one from before that team existed follows its subject.
-func (c Config) FindTeamOf(st incident.State) Team {
-	t := c.FindTeamNamed(st.Owner().Team)
-	if t.Name == "" && st.Phase == incident.Closed && len(st.Alerts) > 0 {
-		return c.FindOwningTeam(st.Cluster, st.Alerts[0].Subject)
+func (c Config) FindTeamOf(state incident.State) Team {
+	team := c.FindTeamNamed(state.Owner().Team)
+	if team.Name == "" && state.Phase == incident.Closed && len(state.Alerts) > 0 {
+		return c.FindOwningTeam(state.Cluster, state.Alerts[0].Subject)
 	}
-	return t
+	return team
 }
 
 // FindTeamChannel returns a team's channel, or the default one.
-func (c Config) FindTeamChannel(t Team) string { return cmp.Or(t.Channel, c.Channel) }
+func (c Config) FindTeamChannel(team Team) string { return cmp.Or(team.Channel, c.Channel) }
 
 // IsTeamChannel reports whether a channel is a team's.
 func (c Config) IsTeamChannel(channel string) bool {
-	return slices.ContainsFunc(c.Teams, func(t Team) bool { return c.FindTeamChannel(t) == channel })
+	return slices.ContainsFunc(c.Teams, func(team Team) bool { return c.FindTeamChannel(team) == channel })
 }
 
-// IsForeign reports whether somebody in a channel would act for others on an incident.
-func (c Config) IsForeign(st incident.State, channel string) bool {
-	return len(c.Teams) > 0 && c.ChannelOf(st) != channel
+// IsForeign reports whether an incident belongs to another channel, so that somebody in this one would act for others.
+func (c Config) IsForeign(state incident.State, channel string) bool {
+	return len(c.Teams) > 0 && c.ChannelOf(state) != channel
 }
 
 // TeamLink is one of a team's links, filled in.
@@ -107,44 +107,59 @@ type TeamLink struct{ Name, URL string }
 var LinkPlaceholder = regexp.MustCompile(`\{[^{}]*\}`)
 
 // FillLinks returns the links by name, without those that need a value which the subject lacks.
-func (t Team) FillLinks(cluster string, sub incident.Subject, topic string) (links []TeamLink) {
+func (t Team) FillLinks(cluster string, subject incident.Subject, topic string) (links []TeamLink) {
+	// The order matters, as the subject's kind may be "topic" or "cluster" too.
 	values := map[string]string{"{topic}": topic}
-	values["{"+string(sub.Kind)+"}"], values["{cluster}"] = sub.Name, cluster
-	for _, name := range slices.Sorted(maps.Keys(t.Links)) {
-		isWhole := true
-		filled := LinkPlaceholder.ReplaceAllStringFunc(t.Links[name], func(placeholder string) string {
-			isWhole = isWhole && values[placeholder] != ""
-			return strings.ReplaceAll(url.QueryEscape(values[placeholder]), "+", "%20") // safe in a path too
-		})
+	values["{"+string(subject.Kind)+"}"] = subject.Name
+	values["{cluster}"] = cluster
 
-		if isWhole {
-			links = append(links, TeamLink{name, filled})
+	for _, name := range slices.Sorted(maps.Keys(t.Links)) {
+		if filled, isComplete := fillLink(t.Links[name], values); isComplete {
+			links = append(links, TeamLink{Name: name, URL: filled})
 		}
 	}
 
 	return links
 }
 
+// fillLink replaces a link's placeholders, and reports whether each had a value.
+func fillLink(link string, values map[string]string) (filled string, isComplete bool) {
+	isComplete = true
+	filled = LinkPlaceholder.ReplaceAllStringFunc(link, func(placeholder string) string {
+		value := values[placeholder]
+		if value == "" {
+			isComplete = false
+		}
+		return strings.ReplaceAll(url.QueryEscape(value), "+", "%20") // safe in a path too
+	})
+
+	return filled, isComplete
+}
+
 // ListTeamLinks returns the links of an incident's team, for what leads its card.
-func (c Config) ListTeamLinks(st incident.State) []TeamLink {
-	own := inspect.ListSubjects(st)
-	if len(own) == 0 || len(st.Alerts) == 0 {
+func (c Config) ListTeamLinks(state incident.State) []TeamLink {
+	cardSubjects := inspect.ListSubjects(state)
+	if len(cardSubjects) == 0 || len(state.Alerts) == 0 {
 		return nil
 	}
-	topic := cmp.Or(st.LeadStanding().Sign.Partition.Topic, st.Alerts[0].Topic, cmp.Or(st.LeadStanding().Traits.Topics...))
-	return c.FindTeamNamed(st.Owner().Team).FillLinks(c.NameCluster(st.Cluster), own[0], topic)
+
+	lead := state.LeadStanding()
+	topic := cmp.Or(lead.Sign.Partition.Topic, state.Alerts[0].Topic, cmp.Or(lead.Traits.Topics...))
+	team := c.FindTeamNamed(state.Owner().Team)
+
+	return team.FillLinks(c.NameCluster(state.Cluster), cardSubjects[0], topic)
 }
 
 // DescribeTeam is the card's line on its team, with the links.
-func (c Config) DescribeTeam(st incident.State) playbooks.Rich {
-	name := st.Owner().Team
+func (c Config) DescribeTeam(state incident.State) playbooks.Rich {
+	name := state.Owner().Team
 	if name == "" {
 		return nil
 	}
 
 	line := playbooks.T("team " + name)
-	for _, l := range c.ListTeamLinks(st) {
-		line = append(line, playbooks.Span{Text: " · "}, playbooks.Span{Text: l.Name, URL: l.URL})
+	for _, link := range c.ListTeamLinks(state) {
+		line = append(line, playbooks.Span{Text: " · "}, playbooks.Span{Text: link.Name, URL: link.URL})
 	}
 
 	return line
