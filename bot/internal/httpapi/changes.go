@@ -5,9 +5,9 @@ import (
 	"net/http"
 )
 
-// changes answers GET /api/v1/changes.
-func (a *api) changes(_ http.ResponseWriter, r *http.Request) (any, error) {
-	t, since, err := a.readFilter(r.URL.Query(), "until")
+// listChanges answers GET /api/v1/changes.
+func (a *api) listChanges(_ http.ResponseWriter, r *http.Request) (any, error) {
+	target, since, err := a.readFilter(r.URL.Query(), "until")
 	if err != nil {
 		return nil, err
 	}
@@ -18,13 +18,13 @@ func (a *api) changes(_ http.ResponseWriter, r *http.Request) (any, error) {
 	}
 
 	if !until.IsZero() && !since.Before(until) {
-		return nil, refused{http.StatusBadRequest, "since must lie further back than until, as in since=4d&until=2d."}
+		return nil, clientError{http.StatusBadRequest, "since must lie further back than until, as in since=4d&until=2d."}
 	}
-	if t.Cluster == "" && len(a.s.Config().Clusters) > 1 {
-		return nil, a.askWhichCluster()
+	if err := a.requireCluster(target); err != nil {
+		return nil, err
 	}
 
-	report, err := a.s.Journals.Search(r.Context(), t, since, until)
+	report, err := a.server.Journals.Search(r.Context(), target, since, until)
 	if err != nil {
 		return nil, fmt.Errorf("searching the change log: %w", err)
 	}

@@ -22,83 +22,94 @@ type Check struct {
 // stuckAfter is how long the worker may be silent before the process counts as unhealthy.
 const stuckAfter = time.Minute
 
-// healthy: the process works. A restart would help when it does not.
-func (s *Server) healthy(w http.ResponseWriter, _ *http.Request) {
-	last := s.Loops.LastBeat()
-	if !last.IsZero() && time.Since(last) > stuckAfter {
+// serveHealth answers /-/healthy, which says whether the process works. A restart would help when it does not.
+func (s *Server) serveHealth(w http.ResponseWriter, _ *http.Request) {
+	lastBeat := s.Loops.LastBeat()
+	if !lastBeat.IsZero() && time.Since(lastBeat) > stuckAfter {
 		http.Error(w, "the worker is stuck", http.StatusServiceUnavailable)
 		return
 	}
+
 	_, _ = fmt.Fprintln(w, "healthy")
 }
 
-// readiness is the last answer. It costs a write to the disk and anybody may ask,
-// so it holds for a second.
+// readiness caches the last answer for a second, because finding it costs a write to the disk and anybody may ask.
 type readiness struct {
-	mu sync.Mutex
-	at time.Time
-	// bad makes the server unready; warnings don't.
-	bad, warnings []string
+	mu        sync.Mutex
+	checkedAt time.Time
+	last      readinessReport
+}
+
+// readinessReport is what is wrong, one line each.
+type readinessReport struct {
+	// failures make the server unready; warnings don't.
+	failures []string
+	warnings []string
 	// unseen has the coverage of the clusters that the watcher doesn't see whole.
 	unseen []string
 }
 
-// ready: alerts can be stored and messages can go out.
-func (s *Server) ready(w http.ResponseWriter, r *http.Request) {
-	bad, warnings, unseen := s.unready(r.Context())
-	switch {
-	case len(bad) > 0:
-		http.Error(w, strings.Join(slices.Concat(bad, warnings), "\n"), http.StatusServiceUnavailable)
+// serveReadiness answers /-/ready, which says whether alerts can be stored and messages can go out.
+func (s *Server) serveReadiness(w http.ResponseWriter, r *http.Request) {
+	report := s.checkReadiness(r.Context())
+	if len(report.failures) > 0 {
+		lines := slices.Concat(report.failures, report.warnings)
+		http.Error(w, strings.Join(lines, "\n"), http.StatusServiceUnavailable)
 		return
-	case !s.Store.Leads():
-		_, _ = fmt.Fprintln(w, "ready, standing by: another replica works")
-	default:
+	}
+
+	if s.Store.Leads() {
 		_, _ = fmt.Fprintln(w, "ready")
+	} else {
+		_, _ = fmt.Fprintln(w, "ready, standing by: another replica works")
 	}
 
-	// A wrong channel is no reason to keep alerts out: they are stored, and posted elsewhere
-	// or later.
-	for _, what := range warnings {
-		_, _ = fmt.Fprintln(w, "but: "+what)
+	// A wrong channel is no reason to keep alerts out: they are stored, and posted elsewhere or later.
+	for _, line := range report.warnings {
+		_, _ = fmt.Fprintln(w, "but: "+line)
 	}
-
-	for _, what := range unseen {
-		_, _ = fmt.Fprintln(w, "unseen: "+what)
+	for _, line := range report.unseen {
+		_, _ = fmt.Fprintln(w, "unseen: "+line)
 	}
-
-	for _, what := range s.Workspace.ListUnreached() {
-		_, _ = fmt.Fprintln(w, "mentions: "+what)
+	for _, line := range s.Workspace.ListUnreached() {
+		_, _ = fmt.Fprintln(w, "mentions: "+line)
 	}
 }
 
-// unready says what is wrong.
-func (s *Server) unready(ctx context.Context) (bad, warnings, unseen []string) {
+// checkReadiness runs the checks, unless they have run within the last second.
+func (s *Server) checkReadiness(ctx context.Context) readinessReport {
 	s.readiness.mu.Lock()
 	defer s.readiness.mu.Unlock()
 
-	if time.Since(s.readiness.at) < time.Second {
-		return s.readiness.bad, s.readiness.warnings, s.readiness.unseen
+	if time.Since(s.readiness.checkedAt) < time.Second {
+		return s.readiness.last
 	}
 
-	// Others read the answer too: it must not end with whoever asked first.
+	// Other requests get this report too, so the checks must not end with the one that asked first.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 	defer cancel()
 
-	s.readiness.bad = nil
-	for _, c := range append(s.ownChecks(), s.Ready...) {
-		if err := c.Do(ctx); err != nil {
-			s.readiness.bad = append(s.readiness.bad, c.Name+": "+err.Error())
+	var report readinessReport
+	for _, condition := range append(s.listOwnChecks(), s.Ready...) {
+		if err := condition.Do(ctx); err != nil {
+			report.failures = append(report.failures, condition.Name+": "+err.Error())
 		}
 	}
 
-	s.readiness.warnings = slices.Concat(s.Workspace.ListClosedChannels(), s.Outbox.DescribeUndelivered(ctx), s.Pages.DescribeUnpaged())
-	s.readiness.unseen = s.Relay.DescribeCoverage(func(r relay.Report) bool { return !r.Coverage.IsWhole() })
-	s.readiness.at = time.Now()
+	report.warnings = slices.Concat(
+		s.Workspace.ListClosedChannels(),
+		s.Outbox.DescribeUndelivered(ctx),
+		s.Pages.DescribeUnpaged(),
+	)
+	report.unseen = s.Relay.DescribeCoverage(func(r relay.Report) bool { return !r.Coverage.IsWhole() })
 
-	return s.readiness.bad, s.readiness.warnings, s.readiness.unseen
+	s.readiness.last = report
+	s.readiness.checkedAt = time.Now()
+
+	return report
 }
 
-func (s *Server) ownChecks() []Check {
+func (s *Server) listOwnChecks() []Check {
 	return []Check{
 		{"worker", func(context.Context) error {
 			if s.Loops.LastBeat().IsZero() {

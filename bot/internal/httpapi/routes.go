@@ -74,8 +74,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	(*s.handler.Load()).ServeHTTP(w, r)
 }
 
-// webhooksRead is how many webhooks are read at once.
-const webhooksRead = 8
+// parallelWebhooks is how many webhooks are read at once.
+const parallelWebhooks = 8
 
 // Route is a row of the table of all that the bot serves.
 type Route struct {
@@ -95,19 +95,19 @@ func (s *Server) ListRoutes() []Route {
 		{"/webhook/alertmanager", gate.Everybody, s.newWebhook(s.Config())},
 		{slack.RequestPath, gate.Everybody, s.Requests},
 
-		{"POST /api/v1/diagnose", gate.ToUseAPI, api.answer(api.diagnose)},
-		{"GET /api/v1/incidents", gate.ToUseAPI, api.answer(api.incidents)},
-		{"GET /api/v1/incidents/{id}", gate.ToUseAPI, api.answer(api.incident)},
-		{"GET /api/v1/changes", gate.ToUseAPI, api.answer(api.changes)},
-		{"/api/", gate.ToUseAPI, api.answer(api.explainRoutes)},
+		{"POST /api/v1/diagnose", gate.ToUseAPI, api.serveJSON(api.serveDiagnosis)},
+		{"GET /api/v1/incidents", gate.ToUseAPI, api.serveJSON(api.listIncidents)},
+		{"GET /api/v1/incidents/{id}", gate.ToUseAPI, api.serveJSON(api.showIncident)},
+		{"GET /api/v1/changes", gate.ToUseAPI, api.serveJSON(api.listChanges)},
+		{"/api/", gate.ToUseAPI, api.serveJSON(api.explainRoutes)},
 		{"/mcp", gate.ToUseAPI, s.MCP},
 
-		{"POST /-/reload", gate.ToReload, http.HandlerFunc(s.reload)},
-		{"PUT /-/reload", gate.ToReload, http.HandlerFunc(s.reload)},
+		{"POST /-/reload", gate.ToReload, http.HandlerFunc(s.serveReload)},
+		{"PUT /-/reload", gate.ToReload, http.HandlerFunc(s.serveReload)},
 
 		{"GET /metrics", gate.Everybody, promhttp.HandlerFor(s.Registry, promhttp.HandlerOpts{})},
-		{"GET /-/healthy", gate.Everybody, http.HandlerFunc(s.healthy)},
-		{"GET /-/ready", gate.Everybody, http.HandlerFunc(s.ready)},
+		{"GET /-/healthy", gate.Everybody, http.HandlerFunc(s.serveHealth)},
+		{"GET /-/ready", gate.Everybody, http.HandlerFunc(s.serveReadiness)},
 	}
 }
 
@@ -119,11 +119,11 @@ func (s *Server) newMux() http.Handler {
 		}
 	}
 
-	// A page in an engineer's browser may post here without asking first.
+	// Without this, any page in an engineer's browser could post here.
 	return http.NewCrossOriginProtection().Handler(mux)
 }
 
-// guard lets only those through whom the gate admits.
+// guard wraps a route's handler, which then gets only the requests that the gate admits.
 func (s *Server) guard(route Route) http.Handler {
 	writeError := http.Error
 	if strings.Contains(route.Pattern, "/api/") {
@@ -150,13 +150,16 @@ func (s *Server) newWebhook(cfg *settings.Settings) http.Handler {
 	bounds.Keep = cfg.LabelsRead()
 
 	var tokens []string
-	for _, t := range cfg.WebhookTokens {
-		tokens = append(tokens, t.Reveal())
+	for _, token := range cfg.WebhookTokens {
+		tokens = append(tokens, token.Reveal())
 	}
 
 	return &alertmanager.Handler{
-		Sink: s, Tokens: alertmanager.NewTokens(tokens), Bounds: bounds, Log: s.Log,
-		Reading: make(chan struct{}, webhooksRead),
+		Sink:    s,
+		Tokens:  alertmanager.NewTokens(tokens),
+		Bounds:  bounds,
+		Log:     s.Log,
+		Reading: make(chan struct{}, parallelWebhooks),
 		Answered: func(code int, took time.Duration) {
 			s.Metrics.Webhooks.WithLabelValues(strconv.Itoa(code)).Inc()
 			s.Metrics.WebhookSeconds.Observe(took.Seconds())
@@ -164,20 +167,25 @@ func (s *Server) newWebhook(cfg *settings.Settings) http.Handler {
 	}
 }
 
-// reload leaves the reasons of a failure to the log: they quote the configuration.
-func (s *Server) reload(w http.ResponseWriter, _ *http.Request) {
-	switch {
-	case s.Reload == nil:
-		http.Error(w, "This is off. Set reload.http to true in the configuration and restart, or send SIGHUP.", http.StatusForbidden)
-	case s.Reload() != nil:
-		http.Error(w, "The configuration was not reloaded, and the old one still holds. The bot's log says what is wrong.", http.StatusInternalServerError)
-	default:
-		_, _ = fmt.Fprintln(w, "reloaded")
+// serveReload reloads the configuration. It leaves the reasons of a failure to the log, as they quote the configuration.
+func (s *Server) serveReload(w http.ResponseWriter, _ *http.Request) {
+	if s.Reload == nil {
+		const text = "This is off. Set reload.http to true in the configuration and restart, or send SIGHUP."
+		http.Error(w, text, http.StatusForbidden)
+		return
 	}
+
+	if err := s.Reload(); err != nil {
+		const text = "The configuration was not reloaded, and the old one still holds. The bot's log says what is wrong."
+		http.Error(w, text, http.StatusInternalServerError)
+		return
+	}
+
+	_, _ = fmt.Fprintln(w, "reloaded")
 }
 
 // OnAlerts stores a delivery.
-func (s *Server) OnAlerts(ctx context.Context, d alertmanager.Delivery) error {
-	s.Metrics.CountCut(d.Cut)
-	return s.Inbox.Append(ctx, inbox.Alerts, d)
+func (s *Server) OnAlerts(ctx context.Context, delivery alertmanager.Delivery) error {
+	s.Metrics.CountCut(delivery.Cut)
+	return s.Inbox.Append(ctx, inbox.Alerts, delivery)
 }

@@ -1,0 +1,65 @@
+package httpapi
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
+	"github.com/kafka-oncall/kafka-oncall/bot/past"
+	"github.com/kafka-oncall/kafka-oncall/internal/advice"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// listIncidents answers GET /api/v1/incidents, newest first.
+func (a *api) listIncidents(_ http.ResponseWriter, r *http.Request) (any, error) {
+	query, err := a.readIncidentQuery(r.URL.Query())
+	if err != nil {
+		return nil, err
+	}
+
+	incidents, err := past.List(r.Context(), a.server.Store, query, a.server.Now())
+	if err != nil {
+		return nil, err
+	}
+
+	return incidents, nil
+}
+
+// readIncidentQuery reads the parameters of a list of incidents.
+func (a *api) readIncidentQuery(params url.Values) (past.Query, error) {
+	target, since, err := a.readFilter(params)
+
+	query := past.Query{Cluster: params.Get("cluster"), Since: since, Most: maxIncidentsListed}
+	if !target.IsCluster() {
+		query.Subject = inspect.SubjectOf(target)
+	}
+
+	return query, err
+}
+
+// apiIncident is one incident with its timeline and the verdict that stands.
+type apiIncident struct {
+	past.Told
+	Diagnosis *playbooks.Report `json:"diagnosis"`
+}
+
+// showIncident answers GET /api/v1/incidents/{id}.
+func (a *api) showIncident(_ http.ResponseWriter, r *http.Request) (any, error) {
+	id := r.PathValue("id")
+	record, found, err := past.Read(r.Context(), a.server.Store, id, a.server.Now())
+
+	switch {
+	case err != nil:
+		return nil, err
+	case !found:
+		text := fmt.Sprintf("There is no incident %s. GET /api/v1/incidents lists those that are kept.", cleanInput(id))
+		return nil, clientError{http.StatusNotFound, text}
+	case record.Incident.Into != "":
+		text := fmt.Sprintf("Incident %s was part of another one from the start: ask for %s.",
+			cleanInput(id), record.Incident.Into)
+		return nil, clientError{http.StatusNotFound, text}
+	}
+
+	return apiIncident{Told: record.Told(), Diagnosis: advice.Report(record.Incident, a.server.Config().Playbooks)}, nil
+}
