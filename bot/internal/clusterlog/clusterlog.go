@@ -21,7 +21,7 @@ type incidentCluster struct {
 	closed bool
 }
 
-// New returns a log that names the clusters which it is told of.
+// New wraps a log, and returns with it the Clusters from which it learns each incident's cluster.
 func New(log *slog.Logger) (*slog.Logger, *Clusters) {
 	clusters := &Clusters{byID: map[string]incidentCluster{}}
 	return slog.New(handler{log.Handler(), clusters}), clusters
@@ -40,11 +40,11 @@ func (c *Clusters) get(id string) string {
 	return c.byID[id].name
 }
 
-// ForgetClosed keeps the memory from growing.
+// ForgetClosed forgets the closed incidents, so that the map doesn't grow for ever.
 func (c *Clusters) ForgetClosed() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	maps.DeleteFunc(c.byID, func(_ string, k incidentCluster) bool { return k.closed })
+	maps.DeleteFunc(c.byID, func(_ string, entry incidentCluster) bool { return entry.closed })
 }
 
 // handler adds the cluster to each log line about an incident. The outbox knows an incident only by its id.
@@ -53,14 +53,14 @@ type handler struct {
 	clusters *Clusters
 }
 
-// findCluster returns the attribute that a line lacks, if any.
-func (l handler) findCluster(attrs iter.Seq[slog.Attr]) (lacking []slog.Attr) {
-	for a := range attrs {
-		switch a.Key {
+// findCluster returns the cluster attribute for a line that names a known incident but no cluster, and otherwise nil.
+func (h handler) findCluster(attrs iter.Seq[slog.Attr]) (lacking []slog.Attr) {
+	for attr := range attrs {
+		switch attr.Key {
 		case "cluster":
 			return nil
 		case "incident_id":
-			if name := l.clusters.get(a.Value.String()); name != "" {
+			if name := h.clusters.get(attr.Value.String()); name != "" {
 				lacking = []slog.Attr{slog.String("cluster", name)}
 			}
 		}
@@ -70,13 +70,14 @@ func (l handler) findCluster(attrs iter.Seq[slog.Attr]) (lacking []slog.Attr) {
 }
 
 // Handle implements slog.Handler.
-func (l handler) Handle(ctx context.Context, r slog.Record) error {
-	r = r.Clone()
-	r.AddAttrs(l.findCluster(r.Attrs)...)
-	return l.Handler.Handle(ctx, r)
+func (h handler) Handle(ctx context.Context, record slog.Record) error {
+	record = record.Clone()
+	record.AddAttrs(h.findCluster(record.Attrs)...)
+	return h.Handler.Handle(ctx, record)
 }
 
 // WithAttrs implements slog.Handler.
-func (l handler) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return handler{l.Handler.WithAttrs(slices.Concat(attrs, l.findCluster(slices.Values(attrs)))), l.clusters}
+func (h handler) WithAttrs(attrs []slog.Attr) slog.Handler {
+	lacking := h.findCluster(slices.Values(attrs))
+	return handler{Handler: h.Handler.WithAttrs(slices.Concat(attrs, lacking)), clusters: h.clusters}
 }

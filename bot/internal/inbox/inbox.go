@@ -19,12 +19,12 @@ const (
 	Verdict = "verdict"
 	Asked   = "asked"
 	Repost  = "repost"
-	// Form is a filled-in form, Silenced what Alertmanager said of one.
+	// Form is a filled-in form, and Silenced Alertmanager's answer to the silences of one.
 	Form     = "form"
 	Silenced = "silenced"
 	Expired  = "expired"
 	Shortcut = "shortcut"
-	// Overtaken is from a replica that doesn't work any more.
+	// Overtaken is a message that a replica had under way when it lost the lead.
 	Overtaken = "overtaken"
 	Refresh   = "refresh"
 	// Notice is trouble that the watcher found.
@@ -49,13 +49,13 @@ func New(db *store.Store, health *storehealth.Monitor, now func() time.Time) *In
 }
 
 // Append stores an event. Once it has returned nil, the event survives a crash.
-func (in *Inbox) Append(ctx context.Context, kind string, v any) error {
-	it, err := in.NewItem(kind, v)
+func (in *Inbox) Append(ctx context.Context, kind string, event any) error {
+	item, err := in.NewItem(kind, event)
 	if err != nil {
 		return err
 	}
 
-	if err := in.store.Append(ctx, it); err != nil {
+	if err := in.store.Append(ctx, item); err != nil {
 		in.health.NoteFailedWrite(err)
 		return err
 	}
@@ -64,20 +64,20 @@ func (in *Inbox) Append(ctx context.Context, kind string, v any) error {
 }
 
 // NewItem makes the row of an event, for callers that store it in a transaction of their own.
-func (in *Inbox) NewItem(kind string, v any) (store.Item, error) {
-	body, err := json.Marshal(v)
+func (in *Inbox) NewItem(kind string, event any) (store.Item, error) {
+	body, err := json.Marshal(event)
 	if err != nil {
 		return store.Item{}, fmt.Errorf("encoding a row for the inbox: %w", err)
 	}
 	return store.Item{Kind: kind, Body: body, Received: in.now()}, nil
 }
 
-// Decode calls do with the event that a row's body holds.
-func Decode[T any](body []byte, do func(T)) error {
-	var v T
-	if err := json.Unmarshal(body, &v); err != nil {
+// Decode calls handle with the event that a row's body holds.
+func Decode[T any](body []byte, handle func(T)) error {
+	var event T
+	if err := json.Unmarshal(body, &event); err != nil {
 		return fmt.Errorf("decoding an event: %w", err)
 	}
-	do(v)
+	handle(event)
 	return nil
 }

@@ -19,28 +19,28 @@ func Earlier(a, b time.Time) time.Time {
 }
 
 // SubjectOf returns a target as an incident's subject.
-func SubjectOf(t diagnose.Target) incident.Subject {
+func SubjectOf(target diagnose.Target) incident.Subject {
 	switch {
-	case t.Group != "":
-		return incident.Subject{Kind: incident.SubjectGroup, Name: t.Group}
-	case t.Broker != nil:
-		return incident.Broker(*t.Broker)
-	case t.Topic != "":
-		return incident.Subject{Kind: incident.SubjectTopic, Name: t.Topic}
+	case target.Group != "":
+		return incident.Subject{Kind: incident.SubjectGroup, Name: target.Group}
+	case target.Broker != nil:
+		return incident.Broker(*target.Broker)
+	case target.Topic != "":
+		return incident.Subject{Kind: incident.SubjectTopic, Name: target.Topic}
 	}
 
 	return incident.Subject{Kind: incident.SubjectCluster}
 }
 
 // NameTarget is "group orders", "broker 3", "topic payments" or "cluster".
-func NameTarget(t diagnose.Target) string {
+func NameTarget(target diagnose.Target) string {
 	switch {
-	case t.Group != "":
-		return "group " + t.Group
-	case t.Broker != nil:
-		return incident.Broker(*t.Broker).String()
-	case t.Topic != "":
-		return "topic " + t.Topic
+	case target.Group != "":
+		return "group " + target.Group
+	case target.Broker != nil:
+		return incident.Broker(*target.Broker).String()
+	case target.Topic != "":
+		return "topic " + target.Topic
 	}
 
 	return "cluster"
@@ -55,33 +55,33 @@ func WorstFirst(all []incident.Alert) []incident.Alert {
 }
 
 // ListSubjects lists what a card is about, the leading group first.
-func ListSubjects(st incident.State) (subjects []incident.Subject) {
-	add := func(sub incident.Subject) {
-		if !slices.Contains(subjects, sub) {
-			subjects = append(subjects, sub)
+func ListSubjects(state incident.State) (subjects []incident.Subject) {
+	add := func(subject incident.Subject) {
+		if !slices.Contains(subjects, subject) {
+			subjects = append(subjects, subject)
 		}
 	}
 
-	if st.Lead.Kind == incident.SubjectGroup {
-		add(st.Lead)
-		for _, x := range st.Standings {
-			if x.Course.Ailed {
-				add(x.Subject)
+	if state.Lead.Kind == incident.SubjectGroup {
+		add(state.Lead)
+		for _, standing := range state.Standings {
+			if standing.Course.Ailed {
+				add(standing.Subject)
 			}
 		}
 	}
 
-	for _, sub := range st.Subjects {
-		add(sub)
+	for _, subject := range state.Subjects {
+		add(subject)
 	}
 
 	return subjects
 }
 
 // HasEnded reports whether an incident is over, or closed for good.
-func HasEnded(st incident.State) bool {
-	return st.Stage() == incident.StageOver || st.Stage() == incident.StageClosed
+func HasEnded(state incident.State) bool {
+	return state.Stage() == incident.StageOver || state.Stage() == incident.StageClosed
 }
 
 // IsOpen reports whether an incident has neither ended nor been closed by somebody.
-func IsOpen(st incident.State) bool { return !HasEnded(st) && st.Dismissal == nil }
+func IsOpen(state incident.State) bool { return !HasEnded(state) && state.Dismissal == nil }

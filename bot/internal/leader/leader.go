@@ -25,61 +25,72 @@ type Elector struct {
 
 // Run calls work for as long as this replica leads, and stands by while another does. work ends with its context.
 func (e *Elector) Run(ctx context.Context, work func(context.Context)) {
-	quiet := false // what lasts is said once
+	hasLogged := false // standing by, or an error, is logged once until this replica has led again
+
 	for !e.Loops.Stopping(ctx) {
 		e.Loops.Beat()
-		leading, ok, err := e.Store.Lead(ctx)
+
+		leadCtx, isLeader, err := e.Store.Lead(ctx)
 		switch {
-		case ok:
-			e.lead(leading, work)
-			quiet = false
+		case isLeader:
+			e.lead(leadCtx, work)
 			if e.Loops.Stopping(ctx) {
 				return
 			}
 
-			if err := e.Store.Resign(ctx); err != nil {
-				e.Metrics.CountStoreError(err)
-			}
-			if !e.Workspace.IsHeard() {
-				e.Loops.Sleep(ctx, 5*standbyPause, nil) // the other one goes first
-			}
-
+			e.resign(ctx)
+			hasLogged = false
 			continue
 		case err != nil:
 			e.Metrics.CountStoreError(err)
-			if !quiet && !e.Loops.Stopping(ctx) {
+			if !hasLogged && !e.Loops.Stopping(ctx) {
 				e.Log.Error("it can't be seen who works, trying again", "reason", metrics.StoreReason(err), "error", err)
 			}
-		case !quiet:
-			e.Log.Info("standing by: another replica works")
-		}
-
-		quiet = true
-
-		if err == nil {
-			e.OnStandby()
-		}
-
-		if err == nil && e.Workspace.IsHeard() {
-			if err := e.Store.Offer(ctx); err != nil {
-				e.Metrics.CountStoreError(err)
+		default:
+			if !hasLogged {
+				e.Log.Info("standing by: another replica works")
 			}
+			e.standBy(ctx)
 		}
 
+		hasLogged = true
 		e.Loops.Sleep(ctx, standbyPause, nil)
+	}
+}
+
+// resign frees the lead. A replica that can't reach Slack then waits, so that the other one takes it first.
+func (e *Elector) resign(ctx context.Context) {
+	if err := e.Store.Resign(ctx); err != nil {
+		e.Metrics.CountStoreError(err)
+	}
+
+	if !e.Workspace.IsHeard() {
+		e.Loops.Sleep(ctx, 5*standbyPause, nil)
+	}
+}
+
+// standBy reports that another replica leads, and offers to take over if this one reaches Slack.
+func (e *Elector) standBy(ctx context.Context) {
+	e.OnStandby()
+
+	if !e.Workspace.IsHeard() {
+		return
+	}
+	if err := e.Store.Offer(ctx); err != nil {
+		e.Metrics.CountStoreError(err)
 	}
 }
 
 // lead works until ctx ends, the server stops, or another replica can do it better.
 func (e *Elector) lead(ctx context.Context, work func(context.Context)) {
-	ctx, leave := context.WithCancel(ctx)
-	defer leave()
+	ctx, stopWork := context.WithCancel(ctx)
+	defer stopWork()
 
 	var watching sync.WaitGroup
 	if e.IsShared() {
 		e.Log.Info("this replica works")
 		defer e.Log.Info("this replica doesn't work any more")
-		watching.Go(func() { e.giveWay(ctx, leave) })
+		watching.Go(func() { e.giveWay(ctx, stopWork) })
 	}
 
 	work(ctx)
@@ -87,16 +98,17 @@ func (e *Elector) lead(ctx context.Context, work func(context.Context)) {
 }
 
 // giveWay ends the work of a replica that can't reach Slack while another one can.
-func (e *Elector) giveWay(ctx context.Context, leave func()) {
+func (e *Elector) giveWay(ctx context.Context, stopWork func()) {
 	for !e.Loops.Stopping(ctx) {
 		e.Loops.Sleep(ctx, standbyPause, nil)
 		if e.Workspace.IsHeard() {
 			continue
 		}
 
-		if better, err := e.Store.Offered(ctx); err == nil && better {
+		otherReachesSlack, err := e.Store.Offered(ctx)
+		if err == nil && otherReachesSlack {
 			e.Log.Warn("Slack can't be reached from here: another replica takes over")
-			leave()
+			stopWork()
 		}
 	}
 }

@@ -11,12 +11,12 @@ import (
 // Group is the loops of one server.
 type Group struct {
 	running sync.WaitGroup
-	// quit asks them to finish what they do, and the end of ctx cuts that off.
+	// Closing quit asks the loops to finish what they do. The end of ctx cuts that off.
 	quit   chan struct{}
 	ctx    context.Context
 	cancel context.CancelFunc
-	// beat is in Unix milliseconds.
-	beat atomic.Int64
+	// lastBeat is in Unix milliseconds.
+	lastBeat atomic.Int64
 }
 
 // NewGroup returns a group in which nothing runs yet.
@@ -48,14 +48,14 @@ func (g *Group) Stopping(ctx context.Context) bool {
 	}
 }
 
-// Sleep waits for d, unless the loop is woken early or has to end.
-func (g *Group) Sleep(ctx context.Context, d time.Duration, early <-chan struct{}) {
-	t := time.NewTimer(d)
-	defer t.Stop()
+// Sleep waits for a duration, unless the loop is woken or has to end. wake may be nil.
+func (g *Group) Sleep(ctx context.Context, duration time.Duration, wake <-chan struct{}) {
+	timer := time.NewTimer(duration)
+	defer timer.Stop()
 
 	select {
-	case <-t.C:
-	case <-early:
+	case <-timer.C:
+	case <-wake:
 	case <-g.quit:
 	case <-ctx.Done():
 	}
@@ -84,11 +84,11 @@ func (g *Group) Stop(grace context.Context) {
 func (g *Group) Cancel() { g.cancel() }
 
 // Beat shows that the worker runs, or on a standby the loop that waits to take over.
-func (g *Group) Beat() { g.beat.Store(time.Now().UnixMilli()) }
+func (g *Group) Beat() { g.lastBeat.Store(time.Now().UnixMilli()) }
 
-// LastBeat is zero before the first one.
+// LastBeat returns when Beat was last called, or the zero time if it never was.
 func (g *Group) LastBeat() time.Time {
-	if last := g.beat.Load(); last != 0 {
+	if last := g.lastBeat.Load(); last != 0 {
 		return time.UnixMilli(last)
 	}
 	return time.Time{}
@@ -97,10 +97,10 @@ func (g *Group) LastBeat() time.Time {
 // Signal wakes a loop that sleeps on it. A loop that is busy wakes once, however often it was signalled.
 type Signal chan struct{}
 
-// NewSignal returns one that wakes nobody yet.
+// NewSignal returns a Signal that is not set.
 func NewSignal() Signal { return make(Signal, 1) }
 
-// Wake never blocks.
+// Wake sets the signal. It never blocks.
 func (s Signal) Wake() {
 	select {
 	case s <- struct{}{}:

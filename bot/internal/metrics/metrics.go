@@ -40,44 +40,66 @@ type Metrics struct {
 // Namespace begins each metric's name.
 const Namespace = "kafka_oncall"
 
-func counters(name, help string, labels ...string) *prometheus.CounterVec {
+func newCounterVec(name, help string, labels ...string) *prometheus.CounterVec {
 	return prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: Namespace, Name: name, Help: help}, labels)
 }
 
-func counter(name, help string) prometheus.Counter {
+func newCounter(name, help string) prometheus.Counter {
 	return prometheus.NewCounter(prometheus.CounterOpts{Namespace: Namespace, Name: name, Help: help})
 }
 
-func seconds(name, help string, buckets ...float64) prometheus.HistogramOpts {
+func newHistogram(name, help string, buckets ...float64) prometheus.Histogram {
+	return prometheus.NewHistogram(newHistogramOpts(name, help, buckets...))
+}
+
+func newHistogramOpts(name, help string, buckets ...float64) prometheus.HistogramOpts {
 	return prometheus.HistogramOpts{Namespace: Namespace, Name: name, Help: help, Buckets: buckets}
 }
 
 // New registers the metrics, with those of the process.
 func New(reg *prometheus.Registry, hasPagers bool) *Metrics {
 	m := &Metrics{
-		Alerts:         counters("alerts_total", "Alerts received, by result and reason.", "decision", "reason"),
-		Webhooks:       counters("webhook_requests_total", "Webhook requests by HTTP code.", "code"),
-		WebhookSeconds: prometheus.NewHistogram(seconds("webhook_seconds", "Time to answer a webhook: until it is on disk.", .001, .002, .005, .01, .025, .05, .1, .5, 1, 5)),
-		cuts:           counters("webhook_cut_total", "Parts of webhooks that exceeded a size limit.", "what"),
-		storeErrors:    counters("store_errors_total", "Failed reads and writes of the database.", "reason"),
-		Batches:        prometheus.NewHistogram(seconds("batch_seconds", "Time to process and commit a batch of events.", .001, .002, .005, .01, .025, .05, .1, .5, 1, 5)),
-		Open:           prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: Namespace, Name: "incidents", Help: "Incidents that are not closed, by phase."}, []string{"phase"}),
-		Verdicts:       counters("verdicts_total", "Verdicts by class and confidence.", "class", "confidence"),
-		Looks:          counters("looks_total", "Diagnoses by purpose and result.", "purpose", "result"),
-		LookSeconds:    prometheus.NewHistogram(seconds("look_seconds", "Time a diagnosis took.", .1, .25, .5, 1, 2, 3, 5, 10, 15, 30)),
-		Posts:          counters("posts_total", "Attempts to send a message, by kind and result.", "kind", "result"),
-		PostDelay:      prometheus.NewHistogramVec(seconds("post_delay_seconds", "How long a message waited after it was due.", .1, .5, 1, 2, 5, 10, 30, 60, 300, 900), []string{"kind"}),
-		RootSeconds:    prometheus.NewHistogram(seconds("root_seconds", "From the webhook to the posted root.", .5, 1, 2, 3, 4, 5, 6, 8, 10, 30, 60, 300)),
-		VerdictSeconds: prometheus.NewHistogram(seconds("verdict_seconds", "From the webhook to the first verdict.", .25, .5, 1, 2, 3, 5, 10, 20, 30, 60)),
-		Duplicates:     counter("possible_duplicates_total", "Messages sent again because their delivery could not be confirmed."),
-		Fallbacks:      counter("fallback_total", "Threads that went to the fallback channel."),
-		Recreated:      counter("roots_recreated_total", "Root messages reposted after they were deleted."),
-		Commands:       counters("commands_total", "Slash commands and mentions by verb and result.", "verb", "result"),
-		PagePosts:      counters("alertmanager_posts_total", "Posts of incidents to instances of Alertmanager, by result.", "result"),
-		Clicks:         counters("clicks_total", "Pressed buttons by action and result.", "action", "result"),
+		Alerts:   newCounterVec("alerts_total", "Alerts received, by result and reason.", "decision", "reason"),
+		Webhooks: newCounterVec("webhook_requests_total", "Webhook requests by HTTP code.", "code"),
+		cuts:     newCounterVec("webhook_cut_total", "Parts of webhooks that exceeded a size limit.", "what"),
+		WebhookSeconds: newHistogram("webhook_seconds", "Time to answer a webhook: until it is on disk.",
+			.001, .002, .005, .01, .025, .05, .1, .5, 1, 5),
+
+		storeErrors: newCounterVec("store_errors_total", "Failed reads and writes of the database.", "reason"),
+		Batches: newHistogram("batch_seconds", "Time to process and commit a batch of events.",
+			.001, .002, .005, .01, .025, .05, .1, .5, 1, 5),
+		Open: prometheus.NewGaugeVec(
+			prometheus.GaugeOpts{Namespace: Namespace, Name: "incidents", Help: "Incidents that are not closed, by phase."},
+			[]string{"phase"},
+		),
+
+		Verdicts: newCounterVec("verdicts_total", "Verdicts by class and confidence.", "class", "confidence"),
+		Looks:    newCounterVec("looks_total", "Diagnoses by purpose and result.", "purpose", "result"),
+		LookSeconds: newHistogram("look_seconds", "Time a diagnosis took.",
+			.1, .25, .5, 1, 2, 3, 5, 10, 15, 30),
+		VerdictSeconds: newHistogram("verdict_seconds", "From the webhook to the first verdict.",
+			.25, .5, 1, 2, 3, 5, 10, 20, 30, 60),
+
+		Posts: newCounterVec("posts_total", "Attempts to send a message, by kind and result.", "kind", "result"),
+		PostDelay: prometheus.NewHistogramVec(
+			newHistogramOpts("post_delay_seconds", "How long a message waited after it was due.",
+				.1, .5, 1, 2, 5, 10, 30, 60, 300, 900),
+			[]string{"kind"},
+		),
+		RootSeconds: newHistogram("root_seconds", "From the webhook to the posted root.",
+			.5, 1, 2, 3, 4, 5, 6, 8, 10, 30, 60, 300),
+		Duplicates: newCounter("possible_duplicates_total",
+			"Messages sent again because their delivery could not be confirmed."),
+		Fallbacks: newCounter("fallback_total", "Threads that went to the fallback channel."),
+		Recreated: newCounter("roots_recreated_total", "Root messages reposted after they were deleted."),
+
+		Commands: newCounterVec("commands_total", "Slash commands and mentions by verb and result.", "verb", "result"),
+		Clicks:   newCounterVec("clicks_total", "Pressed buttons by action and result.", "action", "result"),
+		PagePosts: newCounterVec("alertmanager_posts_total",
+			"Posts of incidents to instances of Alertmanager, by result.", "result"),
 	}
 
-	if hasPagers { // so that a rule sees the first error
+	if hasPagers { // the series start at 0, so that a rule sees the first error
 		m.PagePosts.WithLabelValues("ok")
 		m.PagePosts.WithLabelValues("error")
 	}
@@ -91,27 +113,39 @@ func New(reg *prometheus.Registry, hasPagers bool) *Metrics {
 // All lists the metrics that are counted here.
 func (m *Metrics) All() []prometheus.Collector {
 	return []prometheus.Collector{
-		m.Alerts, m.Webhooks, m.WebhookSeconds, m.cuts, m.storeErrors, m.Batches, m.Open, m.Verdicts, m.Looks, m.LookSeconds,
-		m.Posts, m.PostDelay, m.RootSeconds, m.VerdictSeconds, m.Duplicates, m.Fallbacks, m.Recreated, m.Commands, m.Clicks, m.PagePosts,
+		m.Alerts, m.Webhooks, m.WebhookSeconds, m.cuts,
+		m.storeErrors, m.Batches, m.Open,
+		m.Verdicts, m.Looks, m.LookSeconds,
+		m.Posts, m.PostDelay, m.RootSeconds, m.VerdictSeconds, m.Duplicates, m.Fallbacks, m.Recreated,
+		m.Commands, m.Clicks, m.PagePosts,
 	}
 }
 
 // CountCut counts what was cut off a webhook.
-func (m *Metrics) CountCut(c alertmanager.Cut) {
-	for what, n := range map[string]int{"members": c.Members(), "labels": c.Labels, "annotations": c.Annotations, "texts": c.Texts} {
-		if n > 0 {
-			m.cuts.WithLabelValues(what).Add(float64(n))
+func (m *Metrics) CountCut(cut alertmanager.Cut) {
+	counts := map[string]int{
+		"members":     cut.Members(),
+		"labels":      cut.Labels,
+		"annotations": cut.Annotations,
+		"texts":       cut.Texts,
+	}
+
+	for what, count := range counts {
+		if count > 0 {
+			m.cuts.WithLabelValues(what).Add(float64(count))
 		}
 	}
 }
 
 // SetIncidents sets the gauge of open incidents.
 func (m *Metrics) SetIncidents(index *incident.Index) {
-	n := map[incident.Phase]int{incident.Firing: 0, incident.Partly: 0, incident.Resolved: 0, incident.Unknown: 0}
-	for _, s := range index.All() {
-		n[s.Phase]++
+	// A phase without incidents has to be set too, or it would keep its last value.
+	counts := map[incident.Phase]int{incident.Firing: 0, incident.Partly: 0, incident.Resolved: 0, incident.Unknown: 0}
+	for _, state := range index.All() {
+		counts[state.Phase]++
 	}
-	for phase, count := range n {
+
+	for phase, count := range counts {
 		m.Open.WithLabelValues(string(phase)).Set(float64(count))
 	}
 }
@@ -119,7 +153,7 @@ func (m *Metrics) SetIncidents(index *incident.Index) {
 // CountStoreError counts a failed read or write by its reason.
 func (m *Metrics) CountStoreError(err error) { m.storeErrors.WithLabelValues(StoreReason(err)).Inc() }
 
-// StoreReason is a safe word for what is wrong with the store.
+// StoreReason returns a word for what is wrong with the store. Unlike the error, it is safe to show and to use as a label.
 func StoreReason(err error) string {
 	switch {
 	case errors.Is(err, store.ErrFull):

@@ -65,17 +65,21 @@ type Rights struct {
 	WrongVerdict []string
 }
 
-// LinksTo reports whether a link in an alert may lead to a host.
+// LinksTo reports whether a link in an alert may lead to a host: that of one of Links, or one in a domain of LinkHosts.
 func (s *Settings) LinksTo(host string) bool {
-	for _, to := range s.Links {
-		if u, err := url.Parse(to); err == nil && u.Hostname() != "" && strings.EqualFold(u.Hostname(), host) {
+	for _, link := range s.Links {
+		parsed, err := url.Parse(link)
+		if err != nil || parsed.Hostname() == "" {
+			continue
+		}
+		if strings.EqualFold(parsed.Hostname(), host) {
 			return true
 		}
 	}
 
-	return slices.ContainsFunc(s.LinkHosts, func(h string) bool {
-		h = strings.ToLower(h)
-		host := strings.ToLower(host)
-		return host == h || strings.HasSuffix(host, "."+h)
+	host = strings.ToLower(host)
+	return slices.ContainsFunc(s.LinkHosts, func(domain string) bool {
+		domain = strings.ToLower(domain)
+		return host == domain || strings.HasSuffix(host, "."+domain)
 	})
 }

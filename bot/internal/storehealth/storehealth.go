@@ -30,43 +30,43 @@ type failures struct {
 	failedAt time.Time
 }
 
-// fail records a failure, and reports whether its reason is new.
-func (h *failures) fail(err error) (isNew bool) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
+// record remembers a failure, and reports whether its reason is new.
+func (f *failures) record(err error) (isNew bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 
-	isNew = h.failure == nil || metrics.StoreReason(h.failure) != metrics.StoreReason(err)
-	h.failure = err
-	h.failedAt = time.Now()
+	isNew = f.failure == nil || metrics.StoreReason(f.failure) != metrics.StoreReason(err)
+	f.failure = err
+	f.failedAt = time.Now()
 	return isNew
 }
 
 // lastFailure returns nil while the database works.
-func (h *failures) lastFailure() error {
-	h.mu.Lock()
-	defer h.mu.Unlock()
+func (f *failures) lastFailure() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 
-	return h.failure
+	return f.failure
 }
 
 // mayHaveRecovered reports whether writes have failed, but not lately.
-func (h *failures) mayHaveRecovered() bool {
-	h.mu.Lock()
-	defer h.mu.Unlock()
+func (f *failures) mayHaveRecovered() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 
-	return h.failure != nil && time.Since(h.failedAt) >= storeQuietFor
+	return f.failure != nil && time.Since(f.failedAt) >= storeQuietFor
 }
 
 // clearIfQuiet forgets the failure unless another has come meanwhile, and reports whether it did.
-func (h *failures) clearIfQuiet() bool {
-	h.mu.Lock()
-	defer h.mu.Unlock()
+func (f *failures) clearIfQuiet() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 
-	if time.Since(h.failedAt) < storeQuietFor {
+	if time.Since(f.failedAt) < storeQuietFor {
 		return false
 	}
 
-	h.failure = nil
+	f.failure = nil
 	return true
 }
 
@@ -98,7 +98,8 @@ func (m *Monitor) NoteFailedWrite(err error) {
 		return
 	}
 
-	if m.failures.fail(err) {
+	isNew := m.failures.record(err)
+	if isNew {
 		m.Log.Error("the database can't be written, so no new incident is posted or paged",
 			"reason", metrics.StoreReason(err), "fix", m.advise(err), "error", err)
 	}
@@ -120,10 +121,25 @@ func (m *Monitor) CheckRoom(ctx context.Context) bool {
 // Run makes the server ready again once the database works, even if there is nothing to write.
 func (m *Monitor) Run(ctx context.Context) {
 	for !m.Loops.Stopping(ctx) {
-		if m.failures.mayHaveRecovered() && m.CheckRoom(ctx) && m.failures.clearIfQuiet() {
-			m.Log.Info("the database can be written again")
-		}
+		m.checkRecovery(ctx)
 		m.Loops.Sleep(ctx, storeQuietFor/2, nil)
+	}
+}
+
+// checkRecovery forgets a failure once no write has failed for a while and the database has room.
+func (m *Monitor) checkRecovery(ctx context.Context) {
+	if !m.failures.mayHaveRecovered() {
+		return
+	}
+
+	hasRoom := m.CheckRoom(ctx)
+	if !hasRoom {
+		return
+	}
+
+	cleared := m.failures.clearIfQuiet()
+	if cleared {
+		m.Log.Info("the database can be written again")
 	}
 }
 

@@ -32,8 +32,8 @@ type Monitor struct {
 	// closed says what is wrong with channels, and unreached whom a mention would not notify.
 	closed    atomic.Pointer[[]string]
 	unreached atomic.Pointer[[]string]
-	// heard is when Slack last answered.
-	heard atomic.Pointer[time.Time]
+	// lastAnswered is when Slack last answered.
+	lastAnswered atomic.Pointer[time.Time]
 }
 
 // New returns a Monitor that has not asked yet.
@@ -50,8 +50,8 @@ func (m *Monitor) IsTokenRefused() bool { return m.tokenRefused.Load() }
 // SetTokenRefused passes on what a post has shown.
 func (m *Monitor) SetTokenRefused(refused bool) { m.tokenRefused.Store(refused) }
 
-// Identified is what a Poster may also be: it asks Slack whether the token still works, and
-// whether messages can go to a channel.
+// Identified is an optional interface of the bot's Poster. It asks Slack whether the token still works, and whether
+// messages can go to a channel.
 type Identified interface {
 	Check(ctx context.Context) (slack.Identity, error)
 	Reach(ctx context.Context, channel string) error
@@ -60,58 +60,63 @@ type Identified interface {
 // WatchEvery is how often Slack is asked about the token and the channels.
 const WatchEvery = 5 * time.Minute
 
-// Watch finds out before an alert does that the token is refused, a channel closed or
-// on-call not in it, and where links to messages lead.
+// Watch finds out, before an alert comes, whether the token is refused, a channel is closed, or those on call aren't in
+// it. It also learns the workspace's URL, for links to messages.
 func (m *Monitor) Watch(ctx context.Context) {
-	known := map[string]error{}
-	unchecked := ""
+	channelErrors := map[string]error{}
+	audienceFailure := ""
+
 	for m.Slack != nil && !m.Loops.Stopping(ctx) {
-		if m.checkToken(ctx) {
-			m.checkChannels(ctx, known)
-			unchecked = m.checkAudiences(ctx, unchecked)
+		tokenWorks := m.checkToken(ctx)
+		if tokenWorks {
+			m.checkChannels(ctx, channelErrors)
+			audienceFailure = m.checkAudiences(ctx, audienceFailure)
 		}
+
 		m.Loops.Sleep(ctx, WatchEvery, m.wake)
 	}
 }
 
 // checkToken says whether Slack takes the token.
 func (m *Monitor) checkToken(ctx context.Context) bool {
-	call, cancel := context.WithTimeout(ctx, CallTimeout)
+	callCtx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
 
-	id, err := m.Slack.Check(call)
+	identity, err := m.Slack.Check(callCtx)
 	if err == nil {
-		m.url.Store(&id.URL)
+		m.url.Store(&identity.URL)
 	}
 
-	bad := errors.Is(err, slack.ErrAuth)
-	if bad && !m.tokenRefused.Load() {
-		m.Log.Error("slack refuses the token: nothing can be posted", "fix", "put a new one into slack.bot_token_file, and reload with SIGHUP", "error", err)
+	isRefused := errors.Is(err, slack.ErrAuth)
+	if isRefused && !m.tokenRefused.Load() {
+		m.Log.Error("slack refuses the token: nothing can be posted",
+			"fix", "put a new one into slack.bot_token_file, and reload with SIGHUP", "error", err)
 	}
 
-	if err == nil || bad {
-		m.tokenRefused.Store(bad)
+	if err == nil || isRefused {
+		m.tokenRefused.Store(isRefused)
 	}
 
 	return err == nil
 }
 
-// checkChannels asks about every channel that alerts may go to. known is what was found
-// the last time; it is logged once, and holds while Slack doesn't answer.
-func (m *Monitor) checkChannels(ctx context.Context, known map[string]error) {
+// checkChannels asks about every channel that alerts may go to. channelErrors has what was found the last time, and is
+// updated. An error is logged once, and holds while Slack doesn't answer.
+func (m *Monitor) checkChannels(ctx context.Context, channelErrors map[string]error) {
 	var closed []string
 	for _, channel := range m.Config().Channels() {
-		call, cancel := context.WithTimeout(ctx, CallTimeout)
-		err := m.Slack.Reach(call, channel)
+		callCtx, cancel := context.WithTimeout(ctx, CallTimeout)
+		err := m.Slack.Reach(callCtx, channel)
 		cancel()
-		was := known[channel]
-		var retry *slack.RetryError
 
+		previous := channelErrors[channel]
+
+		var retry *slack.RetryError
 		if errors.As(err, &retry) {
-			err = was
+			err = previous
 		}
 
-		isNew := err != nil && (was == nil || was.Error() != err.Error())
+		isNew := err != nil && (previous == nil || previous.Error() != err.Error())
 		switch {
 		case errors.Is(err, slack.ErrChannel):
 			closed = append(closed, err.Error())
@@ -123,7 +128,7 @@ func (m *Monitor) checkChannels(ctx context.Context, known map[string]error) {
 				"channel", channel, "error", err)
 		}
 
-		known[channel] = err
+		channelErrors[channel] = err
 	}
 
 	m.closed.Store(&closed)
@@ -140,8 +145,8 @@ func (m *Monitor) ListClosedChannels() []string {
 // Permalink leads to a message, "" while the workspace's URL is not known.
 func (m *Monitor) Permalink(channel, ts string) string {
 	workspace := m.Config().WorkspaceURL
-	if told := m.url.Load(); workspace == "" && told != nil {
-		workspace = *told
+	if reported := m.url.Load(); workspace == "" && reported != nil {
+		workspace = *reported
 	}
 
 	if workspace == "" || channel == "" || ts == "" {
