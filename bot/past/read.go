@@ -106,8 +106,13 @@ func ListFitting(ctx context.Context, s *store.Store, q Query, now time.Time, fi
 			return fmt.Errorf("reading incident %s: %w", i.ID, err)
 		}
 
-		asked := (q.Cluster == "" || st.Cluster == q.Cluster) && (q.Subject == incident.Subject{} || st.About(q.Subject))
-		if asked && fits(st) && !st.Gathers() && st.Into == "" && !st.Hidden && (st.Ended.IsZero() || !st.Ended.Before(q.Since)) {
+		inCluster := q.Cluster == "" || st.Cluster == q.Cluster
+		isAsked := inCluster && (q.Subject == incident.Subject{} || st.About(q.Subject))
+		isOwnIncident := !st.Gathers() && st.Into == "" && !st.Hidden
+		isRecent := st.Ended.IsZero() || !st.Ended.Before(q.Since)
+		isListed := isOwnIncident && isRecent
+
+		if isAsked && fits(st) && isListed {
 			found = append(found, st)
 		}
 

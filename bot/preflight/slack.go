@@ -187,27 +187,38 @@ const socketOpens = "the socket for commands and buttons opens"
 func (s Setup) checkClicks(ctx context.Context, f *findings) {
 	switch {
 	case s.Slack.AppToken != "":
-		others, err := slack.TrySocket(ctx, s.Slack)
-		switch {
-		case errors.Is(err, slack.ErrSocketOff):
-			f.add(Fault, "Socket Mode is off, so that commands and buttons don't work", "Turn it on under Socket Mode in "+settings+".")
-		case err != nil:
-			f.refused(err, "app token", "Make an app-level token with connections:write under Basic Information in "+settings+", and store it in slack.app_token_file.")
-		case others > 0 && s.running(ctx) == nil:
-			// Seen from a pipeline, that is the bot itself.
-			f.fine(socketOpens + "; a bot runs elsewhere with this app token: if that is yours, fine, else give each its own Slack app")
-		default:
-			f.fine(socketOpens)
-		}
+		s.checkSocket(ctx, f)
 	case s.Slack.SigningSecret == "":
 		f.add(Warning, "Commands and buttons don't work: there is no app token", "Set slack.app_token_file to a file with an app-level token (xapp-…).")
 	case s.ExternalURL == "":
 		f.add(Warning, "I can't see whether Slack reaches me: external_url isn't set", "Set it to the address that Slack's settings have. Or press a button in a thread.")
 	default:
-		if err := slack.TryRequests(ctx, s.Slack, s.ExternalURL); err != nil {
-			f.add(Fault, fmt.Sprintf("Slack's commands and clicks won't arrive at %s: %s", s.ExternalURL, err), "Start the bot, and lead /slack/ of that address to it.")
-			return
-		}
-		f.fine("/slack/ leads to me, as far as I can see from here")
+		s.checkRequestURL(ctx, f)
 	}
+}
+
+// checkSocket tries to open the connection of Socket Mode.
+func (s Setup) checkSocket(ctx context.Context, f *findings) {
+	others, err := slack.TrySocket(ctx, s.Slack)
+	switch {
+	case errors.Is(err, slack.ErrSocketOff):
+		f.add(Fault, "Socket Mode is off, so that commands and buttons don't work", "Turn it on under Socket Mode in "+settings+".")
+	case err != nil:
+		f.refused(err, "app token", "Make an app-level token with connections:write under Basic Information in "+settings+", and store it in slack.app_token_file.")
+	case others > 0 && s.running(ctx) == nil:
+		// Seen from a pipeline, that is the bot itself.
+		f.fine(socketOpens + "; a bot runs elsewhere with this app token: if that is yours, fine, else give each its own Slack app")
+	default:
+		f.fine(socketOpens)
+	}
+}
+
+// checkRequestURL tries whether the address to which Slack sends its requests leads to the bot.
+func (s Setup) checkRequestURL(ctx context.Context, f *findings) {
+	if err := slack.TryRequests(ctx, s.Slack, s.ExternalURL); err != nil {
+		f.add(Fault, fmt.Sprintf("Slack's commands and clicks won't arrive at %s: %s", s.ExternalURL, err), "Start the bot, and lead /slack/ of that address to it.")
+		return
+	}
+
+	f.fine("/slack/ leads to me, as far as I can see from here")
 }

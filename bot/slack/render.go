@@ -380,7 +380,12 @@ func buttons(list []playbooks.Button) []*slackapi.ButtonBlockElement {
 			id += numbered + strconv.Itoa(len(out))
 		}
 
-		if id == "" || seen[id] || len(id) > MaxActionID || len(b.Value) > MaxButtonValue || !opaque.MatchString(id) || !opaque.MatchString(b.Value) {
+		if id == "" || seen[id] {
+			continue
+		}
+
+		isTooLong := len(id) > MaxActionID || len(b.Value) > MaxButtonValue
+		if isTooLong || !opaque.MatchString(id) || !opaque.MatchString(b.Value) {
 			continue
 		}
 
