@@ -213,8 +213,11 @@ func TestALookAlikeExcusesOnlyACardThatNamesIt(t *testing.T) {
 }
 
 func TestThePlainAlertIsSureAndLate(t *testing.T) {
-	run := truth.Run{Groups: []truth.Group{newGroup("orders01", draw.AllDead, stopped), newGroup("nightly02", draw.JobRun, stopped), newGroup("orders03", "", healthy)}}
-	if got, want := listFailedBars(JudgePlainAlert(run)), []Bar{FalseMentions, FalseThreads, StopsInTime, RightCauses}; !slices.Equal(got, want) {
+	job := newGroup("nightly02", draw.JobRun, stopped)
+	job.IsJob = true
+
+	run := truth.Run{Groups: []truth.Group{newGroup("orders01", draw.AllDead, stopped), job, newGroup("orders03", "", healthy)}}
+	if got, want := listFailedBars(JudgePlainAlert(run)), []Bar{StopsInTime, RightCauses}; !slices.Equal(got, want) {
 		t.Errorf("failed %q, want %q", got, want)
 	}
 }

@@ -10,9 +10,14 @@ import (
 
 // JudgePlainAlert scores the yardstick: an alert that mentions on-call once a group's oldest unread record is
 // 5 minutes old, and resolves when it no longer is. It sees committed offsets, every 15 s, and names no cause.
+// It leaves out scheduled jobs, as its operator would.
 func JudgePlainAlert(run truth.Run) Verdict {
 	var transcript []Message
 	for _, g := range run.Groups {
+		if g.IsJob {
+			continue
+		}
+
 		thread := "" // while it fires
 		for at := draw.LeadIn; at <= draw.End; at += 15 * time.Second {
 			var age time.Duration
