@@ -31,7 +31,7 @@ func TestSendersAnswerChangesAlerts(t *testing.T) {
 	row("first seen there", next+"LastNews=0s Alerts0.AtSender=tells", func(c sketch) { e, c.a().AtSender = held("a"), "" })
 	row("no longer muted", next+"LastNews=0s Alerts0.AtSender=tells -Alerts0.Interval stale", func(c sketch) { e, c.a().AtSender, c.a().Interval = held("a"), SenderInhibits, "night" })
 	row("muted at night", next+"LastNews=0s Alerts0.AtSender=inhibits Alerts0.Interval=night stale", func(sketch) { e.Firing, e.Muted = []string{"a"}, []Muted{{Fingerprint: "a", Interval: "night"}} })
-	row("missing once", "news@5m0s news@2m0s Timers.News=2 Alerts0.AtSender=forgot", nil)
+	row("missing once", "news@5m0s news@2m0s Timers.News=2 Alerts0.AtSender=forgot Alerts0.Missed=0s", nil)
 	row("missing twice", ended, func(c sketch) { c.a().AtSender = SenderForgot })
 	row("never seen there", next, func(c sketch) { c.a().AtSender = "" })
 	row("missing and overdue", ended+"LastNews=0s", func(c sketch) { c.p.News = m })
