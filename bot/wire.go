@@ -199,6 +199,7 @@ func (s *Server) wireChat(deps Deps, cards *card.Writer, access *gate.Gate) {
 	s.chat = &chat.Chat{
 		Env:       s.env,
 		Gate:      access,
+		Pages:     s.pages,
 		Cards:     cards,
 		Workspace: s.workspace,
 		Outbox:    s.outbox,

@@ -36,6 +36,8 @@ type PageLabels struct {
 	Subject  Subject      `json:"subject"`
 	Team     string       `json:"team,omitempty"`
 	Severity PageSeverity `json:"severity"`
+	// Escalation counts how often the outage has outgrown a silence before this page.
+	Escalation int `json:"escalation,omitempty"`
 }
 
 // Page is an alert by which the bot tells Alertmanager of one subject of an incident.
@@ -182,6 +184,32 @@ func (m *move) beginPage(troubled ailing, severity PageSeverity) {
 	// An ended page with the same labels has to go: repeating its end would end the new one.
 	state.Pages = slices.DeleteFunc(state.Pages, func(p Page) bool { return p.PageLabels == labels })
 	state.Pages = append(state.Pages, Page{PageLabels: labels, Began: m.now})
+}
+
+// escalatePages adds a page for each outage that has got worse. Alertmanager doesn't notify again of an alert that it
+// has notified of before a silence. The earlier page goes on: its end would read as a recovery.
+func (m *move) escalatePages() {
+	state := &m.state
+
+	for _, troubled := range state.listAiling() {
+		if !troubled.isNews(state.Known) || m.findHold(troubled).mutesMentions() {
+			continue
+		}
+
+		var latest Page
+		for _, page := range state.ListFiringPages() {
+			if page.Severity == PageCritical && state.standsFor(page, troubled) {
+				latest = page
+			}
+		}
+		if latest.Began.IsZero() { // its first page is news enough
+			continue
+		}
+
+		labels := latest.PageLabels
+		labels.Escalation++
+		state.Pages = append(slices.Clone(state.Pages), Page{PageLabels: labels, Began: m.now})
+	}
 }
 
 // standsFor reports whether a page is that of a subject. If the cause no longer names one broker, any broker's page is.

@@ -95,6 +95,7 @@ func (m *move) expireOutgrownSilence() {
 		silence.Outgrown = true
 		m.state.Silence = &silence
 		m.addEffect(ExpireSilences{})
+		m.escalatePages()
 	case silence.Outgrown && m.checked:
 		m.addEffect(ExpireSilences{})
 	}

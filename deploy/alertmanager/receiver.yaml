@@ -12,7 +12,7 @@ route:
     # One page for each incident, and a new one when a warning becomes critical.
     - matchers: ['alertname="KafkaIncident"']
       receiver: default
-      group_by: [incident, team, severity]
+      group_by: [incident, team, severity, escalation]
       group_wait: 5s
       group_interval: 1m
       # In a storm several pages share a notification, and .CommonAnnotations has no summary:

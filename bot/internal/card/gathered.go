@@ -77,8 +77,8 @@ func (w *Writer) describeGathering(state incident.State, alerts []incident.Alert
 		summary = SelfAlerts[alerts[0].Name]
 	default:
 		title = fmt.Sprintf("%s from %s", playbooks.Count(total, "more alert"), origin)
-		summary = fmt.Sprintf("I open %d threads in ten minutes at most, and these came on top. "+
-			"I name those that are urgent; about the others ask me with /kafka-diagnose.", w.config().MaxNewThreads)
+		summary = fmt.Sprintf("I open %s in ten minutes at most, and these came on top. "+
+			"I name those that are urgent; about the others ask me with /kafka-diagnose.", playbooks.Count(w.config().MaxNewThreads, "thread"))
 	}
 
 	switch {

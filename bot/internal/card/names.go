@@ -39,12 +39,30 @@ func (w *Writer) DescribeIncident(state incident.State) playbooks.Rich {
 	}
 
 	about := " · " + w.NameSubjects(state)
+	if state.Gathers() && len(state.Outages) > 0 {
+		about = " · " + w.nameGatheredOutages(state)
+	}
 	if team := state.Owner().Team; team != "" && !state.Gathers() {
 		about += " · team " + team
 	}
 
 	title := w.AddCluster(card, state.Cluster).Title.String()
 	return playbooks.Rich{{Text: title, Style: playbooks.Bold}, {Text: about}}
+}
+
+// nameGatheredOutages names the first few subjects in an outage on the card that a storm shares.
+func (w *Writer) nameGatheredOutages(state incident.State) string {
+	const most = 5
+
+	var names []string
+	for _, outage := range state.Outages[:min(most, len(state.Outages))] {
+		names = append(names, w.NameInCluster(outage.Subject.String(), w.config().NameCluster(outage.Cluster)))
+	}
+	if more := len(state.Outages) - len(names); more > 0 {
+		names = append(names, fmt.Sprintf("%d more", more))
+	}
+
+	return say.List(names)
 }
 
 // NameSubjects is "group orders and 2 more".

@@ -18,6 +18,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/memory"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/paging"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/relay"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/workspace"
@@ -31,6 +32,7 @@ import (
 type Chat struct {
 	env.Env
 	Gate      *gate.Gate
+	Pages     *paging.Service
 	Cards     *card.Writer
 	Workspace *workspace.Monitor
 	Outbox    *outbox.Sender

@@ -23,11 +23,21 @@ func (b *batch) listUnpaged(channel string) (lines []playbooks.Rich) {
 		}
 
 		for _, outage := range state.Outages {
-			if state.IsHeldBack(outage) {
-				name := b.chat.Cards.NameInCluster(outage.Subject.String(), cmp.Or(outage.Cluster, state.Cluster))
-				title := playbooks.Span{Text: say.Upper(name) + ":", Style: playbooks.Bold}
-				lines = append(lines, append(playbooks.Rich{title}, describeHold(outage.Hold)...))
+			page, hasPage := state.FindCriticalPage(outage)
+
+			var reason playbooks.Rich
+			switch {
+			case state.IsHeldBack(outage):
+				reason = describeHold(outage.Hold)
+			case hasPage && !b.chat.Pages.IsDelivered(page):
+				reason = playbooks.T(" its page hasn't reached Alertmanager yet. I keep trying.")
+			default:
+				continue
 			}
+
+			name := b.chat.Cards.NameInCluster(outage.Subject.String(), cmp.Or(outage.Cluster, state.Cluster))
+			title := playbooks.Span{Text: say.Upper(name) + ":", Style: playbooks.Bold}
+			lines = append(lines, append(playbooks.Rich{title}, reason...))
 		}
 	}
 

@@ -129,3 +129,10 @@ func (b *pageBoard) listSubjects(now time.Time) (all []Subject) {
 
 	return all
 }
+
+func (b *pageBoard) isDelivered(page incident.Page, now time.Time) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	return now.Sub(b.delivered[page.PageLabels]) < incident.PageLife
+}

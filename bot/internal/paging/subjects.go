@@ -26,6 +26,9 @@ type Subject struct {
 // ListSubjects returns the subjects of the incidents, as they were last stored.
 func (s *Service) ListSubjects() []Subject { return s.board.listSubjects(s.Now()) }
 
+// IsDelivered reports whether an Alertmanager holds a firing page.
+func (s *Service) IsDelivered(page incident.Page) bool { return s.board.isDelivered(page, s.Now()) }
+
 func (s *Service) listSubjectsOf(state incident.State) (subjects []Subject) {
 	if state.Phase == incident.Closed {
 		return nil

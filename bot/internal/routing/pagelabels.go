@@ -2,6 +2,7 @@ package routing
 
 import (
 	"maps"
+	"strconv"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 )
@@ -31,6 +32,10 @@ func (c Config) ListPageLabels(page incident.PageLabels) map[string]string {
 	// the invalid bytes, as the store does.
 	labels[string(page.Subject.Kind)] = string([]rune(page.Subject.Name))
 	labels["cluster"] = c.NameCluster(page.Cluster) // last, as the subject's kind may be "cluster" too
+
+	if page.Escalation > 0 {
+		labels["escalation"] = strconv.Itoa(page.Escalation)
+	}
 
 	return DropEmpty(labels)
 }

@@ -43,10 +43,10 @@ func (c *company) submitAs(user, channel string, values map[string]string) *slac
 }
 
 func TestSavingExpectedUnchangedMutesNoOtherCard(t *testing.T) {
-	for _, subject := range []struct{ label, value, problem string }{
-		{"connector", "s3", "connect-s3"},
-		{"group", "*", "Say what it covers"},
-		{"group", `x" group "orders`, "Say what it covers"},
+	for _, subject := range []struct{ label, value string }{
+		{"connector", "s3"},
+		{"group", "*"},
+		{"group", `x" group "orders`},
 	} {
 		t.Run(subject.label+" "+subject.value, func(t *testing.T) {
 			inCompany(t, withSlack, func(t *testing.T, c *company) {
@@ -56,8 +56,8 @@ func TestSavingExpectedUnchangedMutesNoOtherCard(t *testing.T) {
 				c.pressOnCardOrUnderMore(card, "Expected…")
 				c.settle(c.slack.Submit(anna, nil))
 
-				if covers := c.slack.Modal(anna).Inputs[1]; !strings.Contains(covers.Error, subject.problem) {
-					t.Errorf("the form should stay open and say %q: %+v", subject.problem, covers)
+				if covers := c.slack.Modal(anna).Inputs[1]; !strings.Contains(covers.Error, "Say what it covers") {
+					t.Errorf("the form should stay open and ask what it covers: %+v", covers)
 				}
 				c.wantPages("shop orders firing")
 			})

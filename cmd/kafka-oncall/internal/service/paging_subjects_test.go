@@ -213,11 +213,20 @@ func TestTheBotExpiresOnlyItsOwnSilenceWhenAnOutageGetsWorse(t *testing.T) {
 
 		c.orders.Leave(2)
 		time.Sleep(5 * time.Minute)
-		c.wantRinging("orders")
+
+		// Alertmanager has notified of the first page already, so only other labels reach the pager.
+		c.wantRinging("orders", "orders")
+		if page := c.wantPages("shop orders firing", "shop orders firing"); page.Labels["escalation"] != "1" {
+			t.Errorf("the worse outage pages as %v", page.Labels)
+		}
 
 		if held := c.pager.listHolding(); len(held) != 1 || held[0].CreatedBy != "dora" {
 			t.Errorf("Alertmanager holds %v, want only dora's silence", held)
 		}
+
+		c.orders.Join(2)
+		time.Sleep(10 * time.Minute)
+		c.wantPages("shop orders resolved", "shop orders resolved")
 	})
 }
 
@@ -324,6 +333,7 @@ func TestAnOrderReachesItsSubjectOnTheOverflowCard(t *testing.T) {
 				time.Sleep(4 * time.Minute)
 				c.wantRinging("billing", "orders", "orders-mailer")
 				c.wantText(c.lastIn(ordersChannel, 1), "without a thread")
+				c.wantText(c.ask(ben, ordersChannel, "list"), "group orders-mailer")
 
 				answer := c.ask(ben, ordersChannel, order.text)
 				c.wantText(answer, order.answer)
@@ -369,6 +379,7 @@ func TestAnOutageThatAlertmanagerNeverGotIsCounted(t *testing.T) {
 		c.orders.Hang(2)
 		time.Sleep(7 * time.Minute)
 		c.wantMetric("outages_unpaged 1")
+		c.wantText(c.ask(ben, ordersChannel, "list"), "Group orders: its page hasn't reached Alertmanager")
 
 		c.pager.SetAway(false)
 		time.Sleep(90 * time.Second)
