@@ -25,6 +25,7 @@ import (
 //
 // The numbered comments follow an alert to its card. The parts hand work on through the database, so an alert survives
 // a crash at any point.
+// The steps are those of "One alert's way" in docs/maintainers/architecture.md.
 func (s *Server) lead(ctx context.Context) {
 	if s.env.IsShared() {
 		s.forgetEarlierLead(ctx)
@@ -35,23 +36,23 @@ func (s *Server) lead(ctx context.Context) {
 		loops.Go(func() { part(ctx) })
 	}
 
-	// 1. The alert is put into the inbox: a webhook by OnAlerts, on any replica, and what the watcher finds by the relay.
+	// Step 1: the alert is put into the inbox: a webhook by OnAlerts, on any replica, and what the watcher finds by the relay.
 	run(s.relay.Run)
 
-	// 2. The worker finds or opens its incident. incident.Step asks for a diagnosis, which is stored as a job.
+	// Steps 2, 3, 5 and 6: the worker finds or opens its incident, which asks for a diagnosis, which is stored as a job.
 	run(s.worker.Run)
 
-	// 3. The job collects evidence and classifies it. Its verdict goes into the inbox, and so back to the worker.
+	// Step 4: the job collects evidence and classifies it. Its verdict goes into the inbox, and so back to the worker.
 	// That steps the incident again, and puts the card that card.Writer.Root has written into the outbox.
 	run(s.checks.Run)
 
-	// 4. The outbox posts the card, and later its edits and replies.
+	// Step 7: the outbox posts the card, and later its edits and replies.
 	if !s.env.Config().WithoutSlack {
 		run(s.outbox.Run)
 		run(s.outbox.WatchRoots)
 	}
 
-	// 5. An outage that pages is posted to Alertmanager. That loop outlasts the lead, so startLoops runs it.
+	// An outage that pages is posted to Alertmanager. That loop outlasts the lead, so startLoops runs it.
 
 	// Beside all that, what the collector has learned is stored, and what is old is removed.
 	run(s.episodes.Run)

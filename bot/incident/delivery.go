@@ -28,7 +28,7 @@ func (e Delivered) apply(m *move) {
 		state.Opened = m.now
 		state.Since = m.now
 		state.Occurrence = 1
-		state.Hidden = true
+		state.Hidden = true // for a sender's alert, postIfConfirmed opens the card in this same step
 		ifNew = Opened
 	}
 

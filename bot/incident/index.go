@@ -139,7 +139,8 @@ func isPreferred(a, b State) bool {
 	return order > 0
 }
 
-// Place finds the incident that an alert belongs to, and says why. The sender's group key plays no part in that.
+// Place finds the incident that an alert belongs to, and says why. If ok is false, a reason means that the alert is to
+// be ignored, and none that it needs a new incident. The third argument, the sender's group key, is unused.
 func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id string, why Reason, ok bool) {
 	if holder, ok := b.Known(a.Fingerprint); ok && holder.keepsAlert(a) {
 		if holder.isWokenBy(a) {

@@ -11,6 +11,8 @@ import (
 
 func (e Diagnosed) apply(m *move) { Examined{Diagnosed: e}.apply(m) }
 
+// apply takes a check's result. judgeDiagnosis decides what the card shows, and the first diagnosis always goes onto it.
+// The calls after that follow health, other subjects and the steps that were done.
 func (e Examined) apply(m *move) {
 	state := &m.state
 	diagnosis := e.Diagnosis
@@ -89,7 +91,7 @@ func (m *move) judgeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
 	if state.Diagnosis == nil {
 		m.showFirstVerdict(diagnosis, standing)
 		state.FirstAt = m.now
-		m.reply(Say{Line: LineVerdict, Now: state.Diagnosis, Late: true})
+		m.reply(Say{Line: LineVerdict, Now: state.Diagnosis, Late: true}) // dropped if the card still waits in the outbox
 		return
 	}
 

@@ -25,7 +25,8 @@ type State struct {
 	Previous string    `json:"previous,omitempty" life:"thread"`
 	// Into is the id of the incident that absorbed this one, at the latest when a verdict found its cause or its group.
 	Into string `json:"into,omitempty" life:"thread"`
-	// Hidden says that nothing is posted yet: only the watcher has reported it, and no diagnosis has confirmed that.
+	// Hidden says that nothing is posted yet. It lasts only while the watcher alone has reported the trouble, and no
+	// diagnosis has confirmed that.
 	Hidden     bool `json:"hidden,omitempty" life:"thread"`
 	Occurrence int  `json:"occurrence" life:"thread"`
 	// EndedBefore is when the previous occurrence was over, on this card or on another.
@@ -48,8 +49,8 @@ type State struct {
 	// Turns are the ids of the evidence of the newest checks that changed the card's cause or colour.
 	Turns []string `json:"turns,omitempty" life:"thread"`
 
-	// Looking says that a check is under way, and Again that another one is wanted right after it. LookSeq numbers the
-	// last check that was asked for, and SeenSeq the last whose result came.
+	// Looking says that a check is under way, and Again that one is wanted, the first one too: it becomes a [Look] once
+	// none is under way. LookSeq numbers the last check that was asked for, and SeenSeq the last whose result came.
 	Looking  bool      `json:"looking,omitempty" life:"thread"`
 	Again    bool      `json:"again,omitempty" life:"thread"`
 	LookSeq  int64     `json:"look_seq,omitempty" life:"thread"`

@@ -54,8 +54,8 @@ func (p Policy) begin(s State, now time.Time) *move {
 	return m
 }
 
-// finish derives all that follows from an event, in this order: the stage, the decision on each outage, the pages, the
-// mention, the card and the next check.
+// finish runs after every event. It derives, in this order: the stage, a check that is due now, what people know, planned
+// work, an outgrown silence, the decision on each outage, the pages, the mention, the card's edit and the next check's timer.
 func (m *move) finish() (State, []Effect) {
 	if m.state.Phase == "" {
 		return m.state, m.effects

@@ -103,7 +103,8 @@ func (s *Sender) Send(ctx context.Context, p Post) (Posted, error) {
 	return s.sendJoining(ctx, p, rendered{text: textOnly(p.Message)})
 }
 
-func (p Post) late() bool { return p.May != nil && !p.May() }
+// isWithdrawn reports whether the post may no longer be sent, as when this replica has lost the lead.
+func (p Post) isWithdrawn() bool { return p.May != nil && !p.May() }
 
 func (s *Sender) sendJoining(ctx context.Context, p Post, r rendered) (Posted, error) {
 	posted, err := s.send(ctx, p, r)
@@ -154,7 +155,7 @@ func (s *Sender) post(ctx context.Context, p Post, r rendered) (Posted, error) {
 
 	// Slack limits posts by channel: one that is full holds up no other.
 	err = s.limited(ctx, methodPost, methodPost+" "+p.Channel, "posting to Slack", func() error {
-		if p.late() {
+		if p.isWithdrawn() {
 			return ErrLate
 		}
 
@@ -189,7 +190,7 @@ func (s *Sender) update(ctx context.Context, p Post, r rendered) (Posted, error)
 	}
 
 	err := s.call(ctx, methodUpdate, "editing a message in Slack", func() error {
-		if p.late() {
+		if p.isWithdrawn() {
 			return ErrLate
 		}
 		_, _, _, err := s.api.get().UpdateMessageContext(ctx, p.Channel, p.UpdateTS, options(p, r)...)

@@ -165,7 +165,7 @@ func (t *Tx) Take(ctx context.Context, ids ...int64) error {
 	return nil
 }
 
-// Look is a diagnosis that is to be made.
+// Look is a stored job of any kind: a diagnosis, or a request to Alertmanager.
 type Look struct {
 	ID string
 	// Priority: lower goes first.
@@ -174,7 +174,7 @@ type Look struct {
 	Body     []byte
 }
 
-// AddLook stores a diagnosis to make. The same id twice is one.
+// AddLook stores a job. The same id twice is one.
 func (t *Tx) AddLook(ctx context.Context, l Look) error {
 	_, err := t.exec(ctx, "INSERT INTO look (id, priority, due, body) VALUES (?, ?, ?, ?) ON CONFLICT (id) DO NOTHING",
 		l.ID, l.Priority, l.Due.UnixMilli(), l.Body)

@@ -10,7 +10,8 @@ import (
 // Thread is where an incident's messages are.
 type Thread struct {
 	ID string
-	// Lane is the channel as configured; Channel is what Slack calls it.
+	// Lane is the channel as configured, from which the outbox names its queues, the lanes of [Out]. Channel is what
+	// Slack calls it.
 	Lane      string
 	Channel   string
 	RootTS    string
@@ -102,7 +103,7 @@ WHERE thread = ? AND kind = ? AND (attempt = 0 OR kind IN ('edit', 'edit_details
 	return n > 0, err
 }
 
-// Hasten moves a waiting root that was not attempted forward.
+// Hasten makes a thread's waiting root due earlier, unless an attempt was made to post it. It never postpones one.
 func (t *Tx) Hasten(ctx context.Context, thread string, due time.Time) error {
 	_, err := t.exec(ctx, "UPDATE outbox SET due = ?, wanted = ? WHERE thread = ? AND kind = 'root' AND attempt = 0 AND due > ?",
 		due.UnixMilli(), due.UnixMilli(), thread, due.UnixMilli())

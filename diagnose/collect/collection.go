@@ -81,11 +81,13 @@ type clientsResult struct {
 // metrics, settings, groups and the log of the target group beside each other;
 // then what depends on the groups.
 func (c *collection) run(outer context.Context) {
+	// Sources read with ctx, which ends a little before outer, so that wait(outer) gets their own error.
 	ctx, cancel := c.r.inner(outer)
 	defer cancel()
 
 	c.watcher = c.memory()
-	if c.sweepOnSharedTopology(ctx); c.topo == nil {
+	c.sweepOnSharedTopology(ctx)
+	if c.topo == nil {
 		c.readTopology(ctx)
 	}
 
@@ -95,6 +97,7 @@ func (c *collection) run(outer context.Context) {
 
 	c.history = c.newHistoryReader()
 
+	// These need only the topology, and run beside each other.
 	prom := c.beginPrometheus(ctx)
 	alert := c.beginAlert(ctx)
 	logs := c.beginLogs(ctx)
@@ -104,6 +107,7 @@ func (c *collection) run(outer context.Context) {
 	target := c.beginHistories(ctx, targetGroup(c.q))
 	scan := c.beginScan(ctx)
 
+	// These need the list of groups.
 	c.sweep = groups.wait(outer)
 	reread := c.beginRereading(ctx)
 	unread := c.beginUnread(ctx)
@@ -116,7 +120,8 @@ func (c *collection) run(outer context.Context) {
 		all := c.listSurveyed()
 		c.ends = c.beginProgress(ctx, c.withOffsets(slices.Clone(all))).wait(outer)
 		c.scan = scan.wait(outer)
-		chosen, ends = c.chooseSuspects(all), never(c.ends)
+		chosen = c.chooseSuspects(all)
+		ends = never(c.ends)
 	} else {
 		c.scan = scan.wait(outer)
 		chosen = c.choose()
@@ -132,17 +137,25 @@ func (c *collection) run(outer context.Context) {
 		if c.q.past {
 			return c.buildPastGroups(ctx, chosen, histories)
 		}
-		return c.addRelatedTopics(ctx, c.dateCommitGaps(ctx, c.addArrivals(ctx, c.markCaughtUp(ctx, c.buildGroups(ctx, chosen, histories)))))
+
+		built := c.buildGroups(ctx, chosen, histories)
+		built = c.markCaughtUp(ctx, built)
+		built = c.addArrivals(ctx, built)
+		built = c.dateCommitGaps(ctx, built)
+		return c.addRelatedTopics(ctx, built)
 	}).wait(outer)
 
+	// These need the chosen groups.
 	c.keepWorst()
 	departures := c.beginDepartures(ctx)
 	clients := c.beginClients(ctx)
 	exported := c.beginExported(ctx)
 	locks := c.beginLocks(ctx)
 	pods := c.beginPods(ctx)
+
 	c.connect = c.beginConnect(ctx).wait(outer)
-	c.clients, c.exported = clients.wait(outer), exported.wait(outer)
+	c.clients = clients.wait(outer)
+	c.exported = exported.wait(outer)
 	c.addLocks(locks.wait(outer))
 	c.pods = pods.wait(outer)
 	c.facts = facts.wait(outer)

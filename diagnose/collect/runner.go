@@ -122,10 +122,11 @@ func (r *Runner) Collect(ctx context.Context, req diagnose.Request) diagnose.Evi
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.Budget)
 	defer cancel()
 
-	var silence *diagnose.Silence
+	// Silence here means topics that get no writes. Checking them also sets the target's topic.
+	var silentTopics *diagnose.Silence
 	if w := r.watcher; w != nil && req.Silence != nil && len(req.Silence.Silent)+len(req.Silence.Fallen) > 0 {
 		ctx, cancel := context.WithTimeout(ctx, r.cfg.Budget/4)
-		silence, req.Target.Topic = w.CheckSilence(ctx, *req.Silence)
+		silentTopics, req.Target.Topic = w.CheckSilence(ctx, *req.Silence)
 		cancel()
 	}
 
@@ -133,7 +134,8 @@ func (r *Runner) Collect(ctx context.Context, req diagnose.Request) diagnose.Evi
 	c.run(ctx)
 	e := c.evidence()
 
-	if e.Silence = silence; req.Connectors != nil {
+	e.Silence = silentTopics
+	if req.Connectors != nil {
 		e.Connect.Asked = req.Connectors.Names
 	}
 

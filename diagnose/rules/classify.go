@@ -31,7 +31,7 @@ func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 		return classifyLogs(e)
 	}
 
-	f := groups.NewMembership(facts.New(&e, l))
+	f := groups.NewMembership(facts.New(&e, l)) // this also measures health
 	diagnosis := classifyWith(f, allRules(f))
 	noteLogGaps(&diagnosis.Findings[0], e.LogText.Gaps)
 

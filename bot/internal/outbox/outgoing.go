@@ -106,3 +106,9 @@ func Rank(state incident.State) int {
 
 	return rank
 }
+
+// RenderCard returns an incident's card with its gist, which is booked once Slack has taken the card.
+func (s *Sender) RenderCard(state incident.State) Outgoing {
+	message := s.Cards.Root(state)
+	return Outgoing{Message: message, Gist: card.FindGist(state, message)}
+}

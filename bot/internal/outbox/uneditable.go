@@ -26,12 +26,6 @@ func ReadGist(thread store.Thread) (gist card.Gist) {
 	return gist
 }
 
-// RenderCard returns an incident's card with its gist, which is booked once Slack has taken the card.
-func (s *Sender) RenderCard(state incident.State) Outgoing {
-	message := s.Cards.Root(state)
-	return Outgoing{Message: message, Gist: card.FindGist(state, message)}
-}
-
 // replyInsteadOfEditing deals with an edit that Slack no longer allows. A card whose gist has changed is posted into
 // its thread. The details stay as they are, since More shows the newest evidence.
 func (s *Sender) replyInsteadOfEditing(ctx context.Context, row store.Out) error {

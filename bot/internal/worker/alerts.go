@@ -32,7 +32,10 @@ func (b *Batch) takeAlerts(delivery alertmanager.Delivery) {
 		}
 
 		mapped := b.w.Config().Mapping.Map(received)
-		alert := b.w.applied.Route(mapped.Cluster, b.w.convertAlert(received, mapped))
+		alert := b.w.convertAlert(received, mapped)
+
+		// The open incidents were routed by these settings. Config may have been reloaded since.
+		alert = b.w.applied.Route(mapped.Cluster, alert)
 		alert.Grafana = delivery.Grafana
 
 		// Neither time may be in the future. Such an end would make each later start look old.

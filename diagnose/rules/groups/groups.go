@@ -11,7 +11,7 @@ import (
 )
 
 // NewMembership works out the membership facts of all groups in the evidence;
-// the rules look at those in scope.
+// the rules look at those in scope. It also completes f with the past, the groups' errors and all health, the brokers' included.
 func NewMembership(f *facts.Facts) *Membership {
 	m := &Membership{Facts: f}
 	for i := range f.Evidence.Groups {
