@@ -101,3 +101,15 @@ func TestAPlanMutesOnlyItsOwnCluster(t *testing.T) {
 		})
 	}
 }
+
+func TestACommandMayNameAnyClusterWhereNoneIsConfigured(t *testing.T) {
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t).Start()
+		defer r.Stop()
+
+		r.AnswerTo("group orders cluster other")
+		if asked := r.Oracle.Requests(); len(asked) != 1 || asked[0].Target.Cluster != "other" {
+			t.Errorf("it has diagnosed %+v", asked)
+		}
+	})
+}

@@ -217,7 +217,9 @@ func (c Course) describeGroups() string {
 func extendStep(card *Message, view View, needsStep func(StoppedGroup) bool) {
 	course := view.Course
 	if len(card.Next) == 0 {
-		card.Next = referToCommand(course.selectGroups(needsStep))
+		if waiting := course.selectGroups(needsStep); len(waiting) > 0 {
+			card.Next = referToCommand(waiting)
+		}
 		card.Command = ""
 		card.Avoid = nil
 		return

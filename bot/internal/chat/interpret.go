@@ -105,6 +105,10 @@ func (ch *Chat) interpretCommand(ctx context.Context, cmd slack.Command) typed {
 // keepsName reports whether "group G" or "topic T" is answered as it stands, and not as the free words were read.
 func keepsName(verb slack.Verb, asked diagnose.Target, known intent.Known, reading intent.Intent) bool {
 	i := slices.IndexFunc(known.Clusters, func(cluster intent.Cluster) bool { return cluster.Name == asked.Cluster })
+	if i < 0 { // without configured clusters, a command may name any
+		return true
+	}
+
 	names := known.Clusters[i]
 	_, hasTopic := names.Topics[asked.Topic]
 
