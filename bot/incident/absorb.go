@@ -41,8 +41,8 @@ func (p Policy) Absorb(s, o State, now time.Time) (into, closed State, effects [
 
 	if stoppedTogether {
 		isReplaced := func(x Standing) bool { return o.findStanding(x.Cluster, x.Subject) >= 0 }
-		kept := slices.DeleteFunc(m.state.Standings, isReplaced)
-		m.state.Standings = append(kept, o.Standings...)
+		m.state.Standings = slices.DeleteFunc(m.state.Standings, isReplaced)
+		m.state.Standings = append(m.state.Standings, o.Standings...)
 	}
 
 	m.followAlerts(changes)

@@ -202,8 +202,8 @@ func manyAtOnce(episodes []ledger.Episode, groups []string) Moment {
 			m.To = x.To
 		}
 
-		rebalances = rebalances + x.Rebalances
-		losses = losses + x.Losses
+		rebalances += x.Rebalances
+		losses += x.Losses
 		wasStuck = wasStuck || x.Still != nil
 	}
 

@@ -99,7 +99,7 @@ func (s *Store) Episodes(ctx context.Context, q EpisodeQuery) ([]Episode, error)
 
 	query += " ORDER BY ended DESC, cluster, group_id"
 	if q.Most > 0 {
-		query = query + " LIMIT ?"
+		query += " LIMIT ?"
 		args = append(args, q.Most)
 	}
 

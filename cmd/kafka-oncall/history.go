@@ -213,8 +213,8 @@ func sums(h history) string {
 	rebalances := 0
 	losses := 0
 	for _, x := range h.Unsettled {
-		rebalances = rebalances + x.Rebalances
-		losses = losses + x.Losses
+		rebalances += x.Rebalances
+		losses += x.Losses
 	}
 
 	var parts []string

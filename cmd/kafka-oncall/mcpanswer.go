@@ -83,7 +83,7 @@ func (a *answer) fit() string {
 		p := &a.parts[slices.Index(sizes, slices.Max(sizes))]
 		cut := max(1, len(p.list)*(all-mostSaid)/all/2)
 		p.list = p.list[:len(p.list)-cut]
-		p.left = p.left + cut
+		p.left += cut
 	}
 }
 

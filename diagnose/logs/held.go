@@ -385,7 +385,7 @@ func (r *Reader) oneRecord(all []string) bool {
 			return false
 		}
 
-		known = known + 1
+		known++
 		previous = h.pattern
 		if i > 0 && (known > 1 || !hasClock([]byte(all[0]))) && strings.ContainsAny(s[:1], "ABCDEFGHIJKLMNOPQRSTUVWXYZ[") && strings.ContainsAny(all[i-1][len(all[i-1])-1:], ".)") {
 			return false

@@ -142,7 +142,7 @@ func (d *Decoder) add(r Record) Kind {
 	}
 
 	if kind != KindCommit {
-		g.added = g.added + 1
+		g.added++
 		g.addedBytes = g.addedBytes + entryBytes + 2*len(r.Value)
 	}
 

@@ -59,7 +59,7 @@ func checkAllClear(e *diagnose.Evidence, m measure.Measure, c diagnose.Finding, 
 	switch p := e.Basics.Partitions; {
 	case subjects.Parse(c.Subject).Kind == subjects.Group && e.Target.Group == "" && !readsAlertSeries(e.Alert):
 		c.Urgency = diagnose.UrgencyUnknown
-		c.Summary = c.Summary + " The alert names no group, so it may be about another."
+		c.Summary += " The alert names no group, so it may be about another."
 	case !outage && (m == measure.FetchSessions || m == measure.Membership):
 	case !outage && m.Has(measure.Replication) && p.OK() && p.Total > 0 && p.UnderReplicated+p.Leaderless == 0:
 		c.Summary = "All replicas are in sync again. " + c.Summary

@@ -113,8 +113,8 @@ func Attach(e diagnose.Evidence, lines []diagnose.LogFinding) diagnose.Evidence 
 
 	text.Findings = slices.Concat(text.Findings, lines)
 	for _, f := range lines {
-		text.Lines = text.Lines + int64(f.Count)
-		text.Recognised = text.Recognised + int64(f.Count)
+		text.Lines += int64(f.Count)
+		text.Recognised += int64(f.Count)
 	}
 
 	logs.Attach(&e, text, from)

@@ -70,8 +70,8 @@ func (r *reader) takeSpan() {
 						r.length = 0
 					}
 
-					r.Since = r.Since + time.Hour
-					r.length = r.length + time.Hour
+					r.Since += time.Hour
+					r.length += time.Hour
 					r.Notes = append(r.Notes, "I begin an hour before that.")
 				}
 

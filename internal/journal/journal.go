@@ -195,8 +195,8 @@ func (s *state) add(c diagnose.Change, stayers ...uint32) {
 	if follows && !isSequel && !isAfterRestarts {
 		names := slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Names, c.Names))))
 		r.After = c.After
-		r.Joined = r.Joined + c.Joined
-		r.Left = r.Left + c.Left
+		r.Joined += c.Joined
+		r.Left += c.Left
 		r.Names = names[:min(len(names), maxNames)]
 		r.stayers = intersect(r.stayers, stayers)
 		r.Stayed = len(r.stayers)

@@ -156,7 +156,7 @@ func (s *state) coverEntities(a diagnose.Aspect, kind diagnose.EntityKind, about
 		e := b.entries[of]
 		parent := listing.entries[of]
 		if failure, failed := b.failed[of]; failed || e == nil || e.First.IsZero() {
-			unread = unread + 1
+			unread++
 			why = cmp.Or(why, failure)
 			continue
 		}
@@ -232,8 +232,8 @@ func boundBy(c diagnose.Changes, most int, weigh func(diagnose.Change) weight) d
 				return false
 			}
 
-			over = over - 1
-			c.Omitted = c.Omitted + 1
+			over--
+			c.Omitted++
 
 			return true
 		})

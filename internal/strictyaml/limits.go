@@ -87,7 +87,7 @@ func checkTokens(tokens token.Tokens) *Problem {
 		switch t.Type {
 		case token.DocumentHeaderType, token.DocumentEndType:
 			open = open[:1]
-			documents = documents + 1
+			documents++
 		case token.SequenceStartType, token.MappingStartType:
 			open = append(open, level{flow: true, pathBytes: open.top().pathBytes})
 		case token.SequenceEndType, token.MappingEndType:
@@ -95,7 +95,7 @@ func checkTokens(tokens token.Tokens) *Problem {
 		case token.SequenceEntryType, token.MappingKeyType:
 			// Half a column deeper: a list may have the indent of its key.
 			open = open.enter(2*t.Position.Column + 1)
-			values = values + 1
+			values++
 		case token.MappingValueType:
 			open = open.addKey(tokens[max(0, i-1)])
 		case token.CollectEntryType:

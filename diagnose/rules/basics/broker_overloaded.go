@@ -123,7 +123,7 @@ func describeOverload(f *facts.Facts, b *facts.Broker, strains []strain) diagnos
 
 	if !worst.mild && worst.at != atFollowers && isSwamped(f, b) {
 		o.Urgency = diagnose.ActNow
-		o.Summary = o.Summary + " My own requests time out."
+		o.Summary += " My own requests time out."
 	}
 
 	for _, s := range strains {
@@ -205,8 +205,8 @@ func compareLeaders(f *facts.Facts, b *facts.Broker) (words string, skewed bool)
 	led := 0
 	for _, p := range f.Brokers {
 		if p != b && p.Leading != nil {
-			peers = peers + 1
-			led = led + *p.Leading
+			peers++
+			led += *p.Leading
 		}
 	}
 

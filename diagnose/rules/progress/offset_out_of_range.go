@@ -127,7 +127,7 @@ func describeReset(rows []row, from time.Time) []diagnose.Fact {
 		}
 
 		numbers = append(numbers, fmt.Sprint(r.Partition))
-		records = records + max(0, r.End-offset)
+		records += max(0, r.End-offset)
 	}
 
 	return []diagnose.Fact{diagnose.FactText("numbers", strings.Join(numbers, ",")), diagnose.FactCount("to_read", float64(records))}

@@ -87,7 +87,7 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 	}
 
 	t.capUrgency(&o)
-	o.Summary = o.Summary + rival
+	o.Summary += rival
 	o.NamesOpen = true
 
 	if at := c.leavesAt(); !at.IsZero() {

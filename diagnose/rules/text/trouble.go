@@ -103,7 +103,7 @@ func (s *Log) listTroubles() []*errorLines {
 			said[id], all = l, append(all, l)
 		}
 
-		l.count = l.count + f.Count
+		l.count += f.Count
 		l.at = append(l.at, i)
 		l.severe = l.severe || f.Level == "ERROR" || f.Level == "FATAL"
 		l.fatal = l.fatal || f.Fatal

@@ -113,7 +113,7 @@ func (l *lookout) measureCoverage(now time.Time) coverage.Cluster {
 			out.Brokers.Judged, out.Brokers.Unseen = 0, append(out.Brokers.Unseen, slices.Repeat([]coverage.Gap{gap}, out.Brokers.Judged)...)
 		case !unsampled[sub.Name] && out.Groups.Judged > 0:
 			gap.Name = sub.Name
-			out.Groups.Judged = out.Groups.Judged - 1
+			out.Groups.Judged--
 			out.Groups.Unseen = append(out.Groups.Unseen, gap)
 		}
 	}

@@ -255,7 +255,7 @@ func (f *Follower) trim(partitions int, now time.Time) {
 		if total > f.MaxMemory && t.bytes > 0 && t.tryAcquire() {
 			f.log.Warn("the groups' history exceeds its memory: one partition is dropped, and read again when needed", "partition", t.partition, "bytes", t.bytes)
 			t.tailState = tailState{}
-			total = total - t.bytes
+			total -= t.bytes
 			t.release()
 		}
 	}

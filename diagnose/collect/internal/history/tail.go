@@ -279,7 +279,7 @@ func (c *cursor) readPiece(ctx context.Context, floor int64) error {
 
 		piece = append(piece, f)
 		pos = f.Next
-		bytes = bytes + f.Bytes
+		bytes += f.Bytes
 
 		// Where compaction left little, the steps grow.
 		c.perOffset = max(c.perOffset/4, float64(bytes)/float64(pos-lo))

@@ -106,7 +106,7 @@ func race[R any](ctx context.Context, key kmsg.Key, most int, within time.Durati
 				return r.resp, nil
 			}
 
-			done = done + 1
+			done++
 			last = r.err
 			if asked < most {
 				timer.Reset(0) // no need to wait for the next

@@ -10,11 +10,11 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/amdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/judge"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/truth"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/amdouble"
 )
 
 const (

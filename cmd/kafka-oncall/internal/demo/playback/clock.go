@@ -41,7 +41,7 @@ func (c *Clock) Skip(d time.Duration) {
 	defer c.mu.Unlock()
 	d = min(d, c.reserve)
 	c.start = c.start.Add(d)
-	c.reserve = c.reserve - d
+	c.reserve -= d
 }
 
 // Now returns its time.
