@@ -1,0 +1,131 @@
+package groups
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+)
+
+// listFacts returns the values that lossSpecs declares.
+func (lost lossScope) listFacts() []diagnose.Fact {
+	l := lost[0]
+	var values facts.Values
+	values.Text("group", l.history.group.ID)
+	values.Text("protocol", l.protocol())
+	values.Text("member", l.member.ID)
+	values.Text("who", l.shortName())
+	values.Text("client_id", l.member.ClientID)
+	values.Text("host", hostOf(l.member))
+	values.Text("instance_id", l.member.InstanceID)
+	values.Library(l.findLibrary())
+	values.Text("framework", l.findFramework())
+	values.Time("dropped_at", l.droppedBy)
+	l.addTimingFacts(&values)
+	lost.addPollLimit(&values)
+	l.addRejoinFacts(&values)
+
+	if longest := longestSilence(lost); longest > 0 {
+		values.Seconds("longest_silence_seconds", longest)
+	}
+
+	l.addPodFacts(&values)
+	values.Count("lost_members", len(lost))
+	if consumers := len(lost.keepLatest()); consumers < len(lost) {
+		values.Count("lost_consumers", consumers)
+	}
+
+	values.Count("members", max(0, l.history.countMembers()))
+	values.Count("baseline_members", max(0, l.history.countMembersBefore()))
+
+	return values
+}
+
+// addTimingFacts adds the member's timeouts, its silence and its time per record.
+func (l *loss) addTimingFacts(values *facts.Values) {
+	if l.silence.known {
+		values.Seconds("delta_seconds", l.silence.longest)
+	}
+	if l.sessionTimeout() > 0 && !l.sessionChanged { // a playbook's steps print it as today's value, and to undo a change
+		values.Seconds("session_timeout_seconds", l.sessionTimeout())
+	}
+
+	values.Seconds("session_max_seconds", l.longestSession())
+	if l.sessionTimeout() > 0 {
+		interval, source := l.longestHeartbeat()
+		values.Seconds("heartbeat_interval_seconds", interval)
+		values.Text("heartbeat_interval_by", source)
+	}
+
+	limit := l.rebalanceTimeout()
+	if cause := l.decision.lossCause; cause != nil && cause.causedByBatch {
+		limit = l.pollLimit() // the playbooks of these causes compute with that
+	}
+
+	if limit > 0 {
+		values.Seconds("rebalance_timeout_seconds", limit)
+	}
+
+	if l.client.known && l.client.longestStall() > 0 {
+		values.Seconds("stall_seconds", l.client.longestStall())
+		if l.metricsCoverSilence() {
+			values.Text("metrics_cover_drop", "yes")
+		}
+	}
+
+	speed := l.measureTimePerRecord()
+	if speed.perRecord > 0 {
+		values.Seconds("per_record_seconds", speed.perRecord)
+		values.Text("per_record_by", "its commits while the group had a backlog")
+	}
+
+	if speed.atMost > 0 {
+		values.Seconds("per_record_at_most_seconds", speed.atMost)
+	}
+
+	values.Text("per_record_missing", speed.missing)
+}
+
+// longestSession is the longest session timeout that broker and client accept. A classic member has the classic
+// limit in a KIP-848 group too.
+func (l *loss) longestSession() time.Duration {
+	if l.history.isClassic() || l.protocol() == "classic" {
+		return min(l.history.longestClassicSession(), longestClientSession())
+	}
+
+	return l.history.longestSession()
+}
+
+// addPollLimit adds the max.poll.interval.ms that all lost members share. One value for members that differ would
+// lower the limit of some.
+func (lost lossScope) addPollLimit(values *facts.Values) {
+	limit := lost[0].pollLimit()
+	differs := func(l *loss) bool { return l.lacksPollLimit() || l.pollLimit() != limit || l.mayHaveOtherPollLimit() }
+
+	if limit > 0 && !slices.ContainsFunc(lost, differs) {
+		values.Seconds("poll_limit_seconds", limit)
+	}
+}
+
+// longestSilence is the longest time without heartbeats of those who came back; 0 if none did.
+func longestSilence(losses []*loss) (longest time.Duration) {
+	for _, l := range losses {
+		if l.rejoin != nil && l.sessionTimeout() > 0 {
+			longest = max(longest, l.sessionTimeout()+max(0, l.rejoin.at.Sub(l.droppedBy)))
+		}
+	}
+	return longest
+}
+
+// addRejoinFacts adds how long the member was, or has been, gone.
+func (l *loss) addRejoinFacts(values *facts.Values) {
+	switch {
+	case l.rejoin != nil:
+		values.Seconds("return_seconds", max(0, l.rejoin.at.Sub(l.droppedBy)))
+	case l.wasReplaced(): // its successor was there already, whatever has become of that one
+		values.Seconds("return_seconds", 0)
+	default:
+		values.Seconds("away_seconds", l.timeSinceDrop())
+	}
+}
