@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -212,3 +213,8 @@ func (l *loss) lacksPollLimit() bool {
 
 // isWorker reports whether the member is a Connect worker. Workers consume and commit nothing in their own group.
 func (l *loss) isWorker() bool { return l.history.group.ProtocolType == "connect" }
+
+// rebalancesIncrementally reports whether a rebalance pauses only the partitions that move.
+func (s *groupHistory) rebalancesIncrementally() bool {
+	return !s.isClassic() || strings.Contains(s.lastAssignor(), "cooperative")
+}

@@ -2,7 +2,6 @@ package groups
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -223,11 +222,6 @@ func (s *groupHistory) buildStormOutcome(rebalances storm) diagnose.Outcome {
 	}
 
 	return outcome
-}
-
-// rebalancesIncrementally reports whether a rebalance pauses only the partitions that move.
-func (s *groupHistory) rebalancesIncrementally() bool {
-	return !s.isClassic() || strings.Contains(s.lastAssignor(), "cooperative")
 }
 
 // noteStormUnknowns adds what couldn't be seen, and the other classes that this leaves open. The last gap that

@@ -42,39 +42,6 @@ var rollingDeploy = lossCause{
 	missing:       noteLeaveUnknown,
 }
 
-// wasSilentBeforeLeaving reports whether the member was silent for too long for a normal close. One that may
-// have left by itself must have passed max.poll.interval.ms too, since a client may be closed at the end of a
-// long batch.
-func (l *loss) wasSilentBeforeLeaving() bool {
-	isLong := l.silence.known && l.sessionTimeout() > 0 && l.silence.shortest >= l.minSilenceToExpire()
-
-	switch {
-	case l.sentLeave(), l.mayHaveBeenClosed():
-		if !isLong {
-			return false
-		}
-		return !l.tooSoonForPollLimit() && !l.gotRecordsTooLateForPollLimit() && !l.lacksPollLimit()
-	case l.history.isClassic():
-		return !l.leave.unreadable && (isLong || l.matchesSession())
-	default:
-		return l.missedCommits()
-	}
-}
-
-// isRestartedWorker reports whether a Connect worker came back with a new id, in a group that lost no more members
-// than it had. A worker has no last commit, which tells a consumer's close from its eviction.
-func (l *loss) isRestartedWorker() bool {
-	isBackWithNewID := l.rejoin != nil && !l.rejoin.sameID
-
-	return l.isWorker() && isBackWithNewID && len(l.history.losses) <= l.history.countMembersBefore()
-}
-
-// mayHaveBeenClosed reports whether the member outlived its session timeout, and other groups' requests hide
-// whether it sent LeaveGroup.
-func (l *loss) mayHaveBeenClosed() bool {
-	return l.history.noisyLeaves && l.leave.answer == diagnose.Unknown && l.outlivedSession()
-}
-
 // keepDeployAsAlternative adds a deploy as the last alternative if only a LeaveGroup request would tell it from
 // the decided cause, and other groups' requests hide that one.
 func (l *loss) keepDeployAsAlternative() {
