@@ -35,13 +35,24 @@ func (b *batch) listUnpaged(channel string) (lines []playbooks.Rich) {
 				continue
 			}
 
-			name := b.chat.Cards.NameInCluster(outage.Subject.String(), cmp.Or(outage.Cluster, state.Cluster))
-			title := playbooks.Span{Text: say.Upper(name) + ":", Style: playbooks.Bold}
-			lines = append(lines, append(playbooks.Rich{title}, reason...))
+			lines = append(lines, b.describeUnpaged(cmp.Or(outage.Cluster, state.Cluster), outage.Subject, reason))
+		}
+	}
+
+	for _, outage := range b.chat.Relay.ListUnalerted() {
+		if cfg.SpokenOf(outage.Cluster, channel) && !cfg.HidesSubject(outage.Cluster, outage.Subject, channel) {
+			reason := playbooks.T(" paging is off until an alert reports it, because watch.open_threads isn't set.")
+			lines = append(lines, b.describeUnpaged(outage.Cluster, outage.Subject, reason))
 		}
 	}
 
 	return lines
+}
+
+func (b *batch) describeUnpaged(cluster string, subject incident.Subject, reason playbooks.Rich) playbooks.Rich {
+	name := b.chat.Cards.NameInCluster(subject.String(), cluster)
+	title := playbooks.Span{Text: say.Upper(name) + ":", Style: playbooks.Bold}
+	return append(playbooks.Rich{title}, reason...)
 }
 
 // describeHold continues an outage's line with its reason.

@@ -102,6 +102,35 @@ func (s *Service) listUnpaged(ctx context.Context, silences *silenceCache) (unpa
 	return unpaged
 }
 
+// Unalerted is an outage that the watcher has found in a cluster without open_threads, and that no alert has reported.
+type Unalerted struct {
+	Cluster string
+	Subject incident.Subject
+}
+
+// ListUnalerted returns those outages. They have no incident, and so no page.
+func (s *Service) ListUnalerted() (all []Unalerted) {
+	if s.Reporter == nil {
+		return nil
+	}
+
+	decided := s.Pages.ListSubjects()
+	for _, report := range s.Reporter.Reports() {
+		if s.expectsIncidents(report.Cluster) {
+			continue
+		}
+
+		for _, trouble := range report.Troubles {
+			lacksIncident := trouble.IsUrgent() && !s.isDecided(report.Cluster, trouble, decided)
+			if lacksIncident && !s.isOldOrPlanned(report, trouble) {
+				all = append(all, Unalerted{report.Cluster, trouble.Subject})
+			}
+		}
+	}
+
+	return all
+}
+
 // expectsIncidents reports whether each outage of a cluster should have an incident. Without open_threads that is up to
 // the user's alerts, unless none of them could be stored.
 func (s *Service) expectsIncidents(cluster string) bool {
@@ -126,6 +155,16 @@ func (s *Service) isDecided(cluster string, trouble Trouble, decided []paging.Su
 func (s *Service) isMutedWithoutIncident(
 	ctx context.Context, report Report, trouble Trouble, silences *silenceCache,
 ) bool {
+	if s.isOldOrPlanned(report, trouble) {
+		return true
+	}
+
+	alert := trouble.asAlert(s.Config().Config, report.Cluster)
+	muted := silences.find(ctx, alert)
+	return muted.Until.After(s.Now())
+}
+
+func (s *Service) isOldOrPlanned(report Report, trouble Trouble) bool {
 	if trouble.isOldNews(report, s.Config().Incident.FirstStart, s.findWatchedSince(report.Cluster)) {
 		return true
 	}
@@ -139,11 +178,5 @@ func (s *Service) isMutedWithoutIncident(
 		return trouble.Subject.Kind == incident.SubjectGroup && plan.CoversGroup(trouble.Subject.Name)
 	}
 
-	if slices.ContainsFunc(s.Overrides.ListSparingPlans(), coversIt) {
-		return true
-	}
-
-	alert := trouble.asAlert(s.Config().Config, report.Cluster)
-	muted := silences.find(ctx, alert)
-	return muted.Until.After(s.Now())
+	return slices.ContainsFunc(s.Overrides.ListSparingPlans(), coversIt)
 }

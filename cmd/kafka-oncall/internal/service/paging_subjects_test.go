@@ -409,3 +409,26 @@ func TestAnOutagePagesAlthoughTheEndOfTheUsersAlertIsLost(t *testing.T) {
 		c.wantRinging("orders")
 	})
 }
+
+func TestAnOutageThatWaitsForAnAlertIsListed(t *testing.T) {
+	inCompany(t, withSlack, func(t *testing.T, c *company) {
+		config, err := os.ReadFile(filepath.Join(c.dir, "config.yaml"))
+		check(t, err)
+		c.write("config.yaml", strings.Replace(string(config), "open_threads: true", "open_threads: false", 1))
+		c.restartAfter(0)
+
+		c.orders.Hang(2)
+		c.billing.Hang(2)
+		time.Sleep(5 * time.Minute)
+		c.wantRinging()
+
+		list := c.ask(ben, ordersChannel, "list")
+		c.wantText(list, "Group orders: paging is off until an alert reports it")
+		c.wantNotIn(list, "billing")
+
+		c.fireLagAlert("warning")
+		time.Sleep(time.Minute)
+		c.wantRinging("orders")
+		c.wantNotIn(c.ask(ben, ordersChannel, "list"), "paging is off")
+	})
+}

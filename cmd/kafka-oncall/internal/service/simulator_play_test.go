@@ -71,6 +71,7 @@ func simulate(t *testing.T, scenario draw.Scenario, by opener) (run truth.Run, m
 
 		run.AddActions(actions...)
 		run.Paging = paging
+		run.Paging.AwaitsAlerts = by == byAlerts
 		messages = responder.ReadTranscript(slack.Double, start)
 	})
 	return run, messages

@@ -60,9 +60,16 @@ func (p paging) isTrue(r reason, at time.Duration) bool {
 		return isGroup && g.IsJob
 	case brokersExplainIt:
 		return p.isExplainedByBroker(r.subject, at)
-	default: // the site pages, and has no inhibition
+	case pagingIsOff:
+		return p.Paging.AwaitsAlerts && !p.hasRedCard(r.subject, at)
+	default: // the site has no inhibition
 		return false
 	}
+}
+
+func (p paging) hasRedCard(s Subject, at time.Duration) bool {
+	showsIt := func(c card) bool { return c.At <= at && at < c.until && slices.Contains(c.listRedSubjects(), s) }
+	return slices.ContainsFunc(p.threads, func(t *thread) bool { return slices.ContainsFunc(t.cards, showsIt) })
 }
 
 func (p paging) findGroup(s Subject) (g *truth.Group, isGroup bool) {

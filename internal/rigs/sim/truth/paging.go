@@ -4,6 +4,9 @@ import "time"
 
 // Paging is what an observer saw of the bot outside the channel.
 type Paging struct {
+	// AwaitsAlerts says that the bot opens no incident by itself.
+	AwaitsAlerts bool
+
 	Alerts []Alert
 	// Scrapes and Lists are in order of time.
 	Scrapes []Scrape
