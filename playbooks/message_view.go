@@ -104,7 +104,7 @@ type View struct {
 	// Checking says that it isn't known yet whether a done step has worked. CheckBy is when it will be.
 	Checking bool
 	CheckBy  time.Time
-	// StepsDone names who did which step, oldest first, in words.
+	// StepsDone names who did which step, oldest first, and then who skipped which, in words.
 	StepsDone []Rich
 	// LastAnswer is what somebody found in the last check that asked, in words. It has picked the step.
 	LastAnswer Rich

@@ -84,7 +84,10 @@ func (m *move) noteAlongside(others []Beginning) {
 		}
 	}
 
-	m.requestEditIf(len(alongside) != len(state.Alongside))
+	if len(alongside) != len(state.Alongside) {
+		m.requestEdit()
+		m.addEffect(ShowDetails{}) // the first reply names them
+	}
 	state.Alongside = alongside
 }
 

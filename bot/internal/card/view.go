@@ -77,6 +77,11 @@ func View(state incident.State, words *playbooks.Set, now time.Time) playbooks.V
 			view.StepsDone = append(view.StepsDone, describeDoneStep(done))
 		}
 	}
+	for _, skipped := range state.Skipped {
+		if skipped.Occurrence == state.Occurrence && skipped.WithdrawnBy == "" {
+			view.StepsDone = append(view.StepsDone, describeSkippedStep(skipped))
+		}
+	}
 
 	if answer, found := state.LastAnswer(); found && answer.Answer != diagnose.Unknown {
 		view.LastAnswer = describeAnswer(answer)
@@ -100,6 +105,14 @@ func awaitsAdvisedStep(state incident.State) bool {
 	return slices.ContainsFunc(state.Done, func(done incident.Done) bool {
 		return done.Pending() && (state.Present == nil || done.Class == state.Present.Primary().Class)
 	})
+}
+
+// describeSkippedStep says who skipped a step, or couldn't answer its check.
+func describeSkippedStep(skipped incident.Done) playbooks.Rich {
+	if skipped.Question != "" {
+		return describeAnswer(skipped)
+	}
+	return playbooks.Rich{playbooks.Somebody(skipped.By, skipped.ByID), {Text: " skipped: “" + skipped.Title + "”"}}
 }
 
 // describeDoneStep says who did a step, and what is still open about it.

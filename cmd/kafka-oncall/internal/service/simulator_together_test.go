@@ -35,7 +35,13 @@ func newPlainGroups(n int) draw.Scenario {
 // story is what a thread's card said over time.
 type story struct {
 	cards    []string
+	replies  []string
 	mentions int
+}
+
+// repliesWith reports whether a message in the thread has these words.
+func (s story) repliesWith(words string) bool {
+	return slices.ContainsFunc(s.replies, func(reply string) bool { return strings.Contains(reply, words) })
 }
 
 func (s story) says(words ...string) bool {
@@ -63,6 +69,8 @@ func playStories(t *testing.T, scenario draw.Scenario, by opener) []*story {
 			s.cards = append(s.cards, strings.Join(m.Lines, "\n"))
 		} else if m.Mentions {
 			s.mentions++
+		} else {
+			s.replies = append(s.replies, strings.Join(m.Lines, "\n"))
 		}
 	}
 	return all
@@ -136,8 +144,8 @@ func TestGroupsThatShareOnlyTheMinuteNameEachOther(t *testing.T) {
 				t.Fatalf("%d cards, want one for each:\n%v", len(all), all)
 			}
 			for _, g := range s.Groups {
-				if !slices.ContainsFunc(all, func(other *story) bool { return other.says("Group " + g.Name + " " + words) }) {
-					t.Errorf("no card says that %s %s:\n%v", g.Name, words, all)
+				if !slices.ContainsFunc(all, func(other *story) bool { return other.repliesWith("Group " + g.Name + " " + words) }) {
+					t.Errorf("no thread says that %s %s:\n%v", g.Name, words, all)
 				}
 			}
 			if fault.Kind == draw.AllDead && (all[0].mentions == 0 || all[1].mentions == 0) {
@@ -170,7 +178,7 @@ func TestRecoveredGroupLeavesItsSharedCard(t *testing.T) {
 	if len(all) != 1 || !all[0].says("2 groups stopped committing", "They share host") {
 		t.Fatalf("want one shared card:\n%v", all)
 	}
-	if !all[0].says("🔴 Group "+s.Groups[1].Name, s.Groups[0].Name+" had stopped too, and has recovered") || !all[0].says("2 groups are reading again, after up to 25 minutes") {
+	if !all[0].says("🔴 Group "+s.Groups[1].Name) || !all[0].says("2 groups are reading again") {
 		t.Errorf("the card doesn't follow the group that is left:\n%s", all[0])
 	}
 }

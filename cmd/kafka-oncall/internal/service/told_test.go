@@ -27,11 +27,12 @@ func TestNotesAndSkippedStepsReachTheHandoverAndThePostmortem(t *testing.T) {
 		time.Sleep(4 * time.Minute)
 		card := o.card("orders")
 		for _, remark := range []string{"heads up, billing is doing a backfill on the same database", "going home, [ask ben](http://x.example) <b>now</b>"} {
-			o.wantText(o.say(card, remark), "I noted that", "Expected…")
+			o.wantText(o.say(card, remark), "I noted that", "A note doesn't stop the mentions")
 		}
 		o.wantText(o.say(card, "oom killed, started it again"), "I noted that")
 		o.press(o.card("orders"), "Skip")
-		o.wantText(o.card("orders"), "skipped: “Check the database")
+		o.press(o.card("orders"), "More")
+		o.wantText(o.lastAnswer(), "skipped: “Check the database")
 		o.restart()
 		o.wantText(o.command("list"), "anna noted: “oom killed, started it again” (2 other notes)")
 		text := o.readPostmortem(card)

@@ -119,6 +119,7 @@ func (p promises) checkMuteEnds(m mute) {
 		return
 	}
 	switch {
+	case m.Kind == draw.Silence && p.wasOutgrown(m, m.To): // it has ended earlier, with a mention
 	case m.Kind == draw.Silence && isRed(p.findCardAt(m.Thread, m.To)) && len(p.listReplies(m.Thread, after)) == 0:
 		p.fail(outageIsMentioned, []string{m.Group}, m.To, "a silence ends during the outage, and no reply says so")
 	case (m.Kind == draw.Resolve || m.Kind == draw.Ignore) && len(p.listCards(after, isRed)) == 0:

@@ -55,6 +55,8 @@ func (s statement) hasMembersNow() bool { return s.hasMembers(int(s.number(1)), 
 
 // hasMembers is true where the truth has no count, as in a run on real brokers.
 func (s statement) hasMembers(said int, when truth.Span) bool {
+	when.To += time.Second // members are counted once a second, and the bot may read between two counts
+
 	return holdsOnce(when, func(at time.Duration) bool {
 		n, isKnown := s.group.MemberCounts.At(at)
 		return !isKnown || n == said
