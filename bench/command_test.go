@@ -72,7 +72,7 @@ func stormAck(b *testing.B, p *process, groups int) (took []time.Duration) {
 			time.Sleep(50 * time.Millisecond)
 		}
 	})
-	const button = "Check again"
+	const button = "More"
 	var root *slackdouble.Message
 	await(b, "a card with a button", func() bool {
 		for _, m := range p.slack.Messages(slackdouble.DefaultChannel) {
