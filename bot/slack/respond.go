@@ -77,8 +77,11 @@ func (r *Responder) Respond(ctx context.Context, to string, m playbooks.Message,
 		return err
 	}
 
+	changesOriginal := o.ReplaceOriginal || o.DeleteOriginal
+	isSharedWithChannel := at.channelToo && o.InChannel
+
 	switch {
-	case at.thread == "" || o.ReplaceOriginal || o.DeleteOriginal || (at.channelToo && o.InChannel):
+	case at.thread == "", changesOriginal, isSharedWithChannel:
 		return r.respondIn(ctx, to, "", m, o)
 	case at.channelToo:
 		err := r.respondIn(ctx, to, "", m, o)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -375,7 +374,10 @@ func (a *app) asked(f diagnoseFlags) (config.Config, error) {
 
 // direct says that the sources are named by flags alone.
 func (f diagnoseFlags) direct() bool {
-	return (f.given() && f.config == "") || f.prometheus != "" || f.selector != "" || f.connect != ""
+	namesKafkaWithoutConfig := f.given() && f.config == ""
+	namesOtherSource := f.prometheus != "" || f.selector != "" || f.connect != ""
+
+	return namesKafkaWithoutConfig || namesOtherSource
 }
 
 // direct is the one-line first try, without a file.
@@ -420,9 +422,8 @@ func direct(f diagnoseFlags) (config.Cluster, error) {
 
 // checkAddress says what is wrong with --prometheus in the words of the flag.
 func checkAddress(prometheus string) error {
-	u, err := url.Parse(prometheus)
 	switch {
-	case prometheus == "" || (err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != ""):
+	case prometheus == "", config.IsWebAddress(prometheus):
 		return nil
 	case !strings.Contains(prometheus, "://"):
 		return usage("--prometheus %s: wants a URL; did you mean http://%s?", prometheus, prometheus)

@@ -85,6 +85,9 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 	in := intent.Read(f.words, known)
 	in.ErrorName = cmp.Or(r.ErrorName, in.ErrorName)
 
+	fitsSeveralClusters := !in.Named() && len(in.Fits) > 1
+	lacksOneTarget := nowhere || fitsSeveralClusters
+
 	switch {
 	case in.Pasted:
 		a.stdin = strings.NewReader(f.words)
@@ -94,7 +97,7 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 		}
 	case in.Verb == intent.Playbook && (in.Class != "" || in.Term != ""):
 		return a.explain(cmp.Or(string(in.Class), in.Term), set)
-	case in.Term != "" && len(f.logs) == 0 && (nowhere || (!in.Named() && len(in.Fits) > 1)):
+	case in.Term != "" && len(f.logs) == 0 && lacksOneTarget:
 		if !nowhere && !in.OnlyExplains() {
 			_, _ = fmt.Fprintln(a.stderr, "To look for this error in a cluster, add --cluster NAME.")
 		}

@@ -119,9 +119,18 @@ func hasDeniedClients(b *diagnose.Broker) bool {
 
 	return slices.ContainsFunc(b.Signals[diagnose.SignalFailedLogins].Series, rose) ||
 		slices.ContainsFunc(b.Signals[diagnose.SignalRequestErrors].Series, func(s diagnose.Series) bool {
+			request := s.Labels["request"]
+			errorName := s.Labels["error"]
+
 			n := len(s.Samples)
-			mayLast := health.HasExcuse(s.Labels["request"], s.Labels["error"]) && s.Labels["request"] != "Metadata" && n > 2 && s.Samples[n-1].V > s.Samples[n-3].V
-			return mayLast || strings.HasSuffix(s.Labels["error"], "_AUTHORIZATION_FAILED") || (s.Labels["request"] == "Fetch" && !health.IsRoutineError(s.Labels["error"]) && rose(s))
+			roseLately := n > 2 && s.Samples[n-1].V > s.Samples[n-3].V
+			mayLast := health.HasExcuse(request, errorName) && request != "Metadata" && roseLately
+			if mayLast || strings.HasSuffix(errorName, "_AUTHORIZATION_FAILED") {
+				return true
+			}
+
+			isFailedFetch := request == "Fetch" && !health.IsRoutineError(errorName)
+			return isFailedFetch && rose(s)
 		})
 }
 

@@ -120,7 +120,7 @@ func (b *pageBoard) listSubjects(now time.Time) (all []Subject) {
 	for id, subjects := range b.subjects {
 		for _, subject := range subjects {
 			subject.IsPaged = slices.ContainsFunc(b.byIncident[id], func(page Alert) bool {
-				isHeld := page.Ended.IsZero() && now.Sub(b.delivered[page.PageLabels]) < incident.PageLife
+				isHeld := page.Ended.IsZero() && b.wasTakenLately(page.Page, now)
 				return isHeld && page.PageLabels == subject.page
 			})
 			all = append(all, subject)
@@ -134,5 +134,10 @@ func (b *pageBoard) isDelivered(page incident.Page, now time.Time) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
+	return b.wasTakenLately(page, now)
+}
+
+// wasTakenLately reports whether Alertmanager still holds the page's last post. The caller has the lock.
+func (b *pageBoard) wasTakenLately(page incident.Page, now time.Time) bool {
 	return now.Sub(b.delivered[page.PageLabels]) < incident.PageLife
 }

@@ -25,10 +25,10 @@ const (
 	measuredFor = 3 * time.Minute
 )
 
-// outage names a subject in its cluster.
-type outage struct {
-	cluster string
-	subject incident.Subject
+// Outage names a subject in its cluster.
+type Outage struct {
+	Cluster string
+	Subject incident.Subject
 }
 
 // MeasureUnpaged is the value of the metric outages_unpaged.
@@ -37,13 +37,13 @@ func (s *Service) MeasureUnpaged() float64 { return float64(s.unpaged.Load()) }
 // CountUnpaged keeps the metric outages_unpaged up to date, and logs each outage that it counts.
 func (s *Service) CountUnpaged(ctx context.Context) {
 	silences := newSilenceCache(s)
-	unpagedSince := map[outage]time.Time{}
-	logged := map[outage]bool{}
+	unpagedSince := map[Outage]time.Time{}
+	logged := map[Outage]bool{}
 
 	for len(s.Pages.Pagers) > 0 && !s.Loops.Stopping(ctx) {
 		now := s.Now()
-		lasting := map[outage]time.Time{}
-		overdue := map[outage]bool{}
+		lasting := map[Outage]time.Time{}
+		overdue := map[Outage]bool{}
 
 		for _, unpaged := range s.listUnpaged(ctx, silences) {
 			lasting[unpaged] = cmp.Or(unpagedSince[unpaged], now)
@@ -53,7 +53,7 @@ func (s *Service) CountUnpaged(ctx context.Context) {
 
 			if !logged[unpaged] && !overdue[unpaged] {
 				s.Log.Error("an outage has neither a page nor a reason for none",
-					"cluster", unpaged.cluster, "subject", unpaged.subject.String())
+					"cluster", unpaged.Cluster, "subject", unpaged.Subject.String())
 			}
 
 			overdue[unpaged] = true
@@ -68,7 +68,7 @@ func (s *Service) CountUnpaged(ctx context.Context) {
 
 // listUnpaged returns the outages whose page hasn't reached Alertmanager, and those of the watcher that no incident has
 // decided on.
-func (s *Service) listUnpaged(ctx context.Context, silences *silenceCache) (unpaged []outage) {
+func (s *Service) listUnpaged(ctx context.Context, silences *silenceCache) (unpaged []Outage) {
 	if s.Config().Incident.Paging == incident.PageNone || !s.Pages.IsResponsible() {
 		return nil
 	}
@@ -76,7 +76,7 @@ func (s *Service) listUnpaged(ctx context.Context, silences *silenceCache) (unpa
 	decided := s.Pages.ListSubjects()
 	for _, known := range decided {
 		if known.InOutage && !known.IsPaged && !known.HasReason {
-			unpaged = append(unpaged, outage{known.Cluster, known.Subject})
+			unpaged = append(unpaged, Outage{known.Cluster, known.Subject})
 		}
 	}
 
@@ -94,7 +94,7 @@ func (s *Service) listUnpaged(ctx context.Context, silences *silenceCache) (unpa
 				continue
 			}
 			if !s.isMutedWithoutIncident(ctx, report, trouble, silences) {
-				unpaged = append(unpaged, outage{report.Cluster, trouble.Subject})
+				unpaged = append(unpaged, Outage{report.Cluster, trouble.Subject})
 			}
 		}
 	}
@@ -102,14 +102,9 @@ func (s *Service) listUnpaged(ctx context.Context, silences *silenceCache) (unpa
 	return unpaged
 }
 
-// Unalerted is an outage that the watcher has found in a cluster without open_threads, and that no alert has reported.
-type Unalerted struct {
-	Cluster string
-	Subject incident.Subject
-}
-
-// ListUnalerted returns those outages. They have no incident, and so no page.
-func (s *Service) ListUnalerted() (all []Unalerted) {
+// ListUnalerted returns the outages that the watcher has found in a cluster without open_threads, and that no alert has
+// reported. They have no incident, and so no page.
+func (s *Service) ListUnalerted() (all []Outage) {
 	if s.Reporter == nil {
 		return nil
 	}
@@ -123,7 +118,7 @@ func (s *Service) ListUnalerted() (all []Unalerted) {
 		for _, trouble := range report.Troubles {
 			lacksIncident := trouble.IsUrgent() && !s.isDecided(report.Cluster, trouble, decided)
 			if lacksIncident && !s.isOldOrPlanned(report, trouble) {
-				all = append(all, Unalerted{report.Cluster, trouble.Subject})
+				all = append(all, Outage{report.Cluster, trouble.Subject})
 			}
 		}
 	}

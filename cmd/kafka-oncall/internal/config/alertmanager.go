@@ -63,7 +63,7 @@ func (k *checker) checkAlertmanager(c alertmanagerConfig) {
 		switch u, err := url.Parse(address); {
 		case err == nil && u.User != nil:
 			k.add(field, "must not contain a user or password; use http_client.basic_auth")
-		case mustWork && (err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == ""):
+		case mustWork && !IsWebAddress(address):
 			k.add(field, "must start with http:// or https:// and name a host")
 		}
 	}

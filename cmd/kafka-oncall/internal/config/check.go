@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"net/url"
 	"os"
 	"regexp"
 	"slices"
@@ -241,7 +240,7 @@ func (c Config) CheckServe(getenv func(string) string) []playbooks.Problem {
 
 	k.channels(c)
 	k.checkAlertmanager(c.Alertmanager)
-	if u, err := url.Parse(c.ExternalURL); c.ExternalURL != "" && (err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "") {
+	if c.ExternalURL != "" && !IsWebAddress(c.ExternalURL) {
 		k.add("external_url", "must start with http:// or https:// and name a host")
 	}
 

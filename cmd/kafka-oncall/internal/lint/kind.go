@@ -240,7 +240,10 @@ func tellEntries(entries []properties.Entry) (Kind, error) {
 			score[k] += n
 		}
 
-		ofKafka = ofKafka || (knownAnywhere(e.Key) && (strings.Contains(e.Key, ".") || settingWord(e.Key) || e.Key == "listeners"))
+		if !ofKafka && knownAnywhere(e.Key) {
+			isDotted := strings.Contains(e.Key, ".")
+			ofKafka = isDotted || settingWord(e.Key) || e.Key == "listeners"
+		}
 	}
 
 	if hasKey(entries, "bootstrap.servers", "group.id") && !identifiesBroker(entries) {

@@ -81,7 +81,10 @@ func (f brokerFault) hides(reason coverage.Reason) bool {
 	}
 
 	isSilence := f.class == diagnose.KafkaUnreachable || f.isSilentBroker()
-	return reason == coverage.Failed || reason == coverage.Partitions || (isSilence && (reason == coverage.Unreachable || reason == coverage.Timeout))
+	isVague := reason == coverage.Failed || reason == coverage.Partitions
+	gotNoAnswer := reason == coverage.Unreachable || reason == coverage.Timeout
+
+	return isVague || (isSilence && gotNoAnswer)
 }
 
 // explains reports whether a gap began with an outage that goes on, or after which the samples have yet to follow. An old

@@ -392,7 +392,10 @@ func (c *suspectCase) listSigns(now time.Time) (signs []diagnose.SignKind) {
 	x := c.standing
 
 	// Without its commits, a group that has just hung shows only as growing lag.
-	passing := (x.Sign.Kind == diagnose.SignBehind && x.Sign.Urgency != diagnose.ActNow && !c.ratesChanged) || (x.Sign.Kind == "" && x.Class == diagnose.LagStableGroup)
+	isMildLag := x.Sign.Kind == diagnose.SignBehind && x.Sign.Urgency != diagnose.ActNow && !c.ratesChanged
+	isLagWithoutSign := x.Sign.Kind == "" && x.Class == diagnose.LagStableGroup
+	passing := isMildLag || isLagWithoutSign
+
 	if !c.unwell.IsZero() && (!passing || x.At.Sub(c.unwell) >= lasting) && (x.Sign.State == diagnose.Unwell || x.Evicted.IsZero()) {
 		signs = slices.Compact(slices.Sorted(slices.Values(append([]diagnose.SignKind{cmp.Or(x.Sign.Kind, "other")}, c.signs...))))
 	}
