@@ -41,9 +41,9 @@ func TestADiagnosisAgreesWithItself(t *testing.T) {
 func openElsewhere(e diagnose.Evidence, found []diagnose.Finding, class diagnose.Class) bool {
 	e = e.Sorted()
 	f := groups.NewMembership(facts.New(&e, diagnose.DefaultLimits()))
-	return slices.ContainsFunc(judgeAll(f, allRules(f)), func(v verdict) bool {
-		stands := v.Answer != diagnose.Yes || slices.ContainsFunc(found, func(f diagnose.Finding) bool { return f.Class == v.rule.Class && f.Subject == v.Subject })
-		at := slices.ContainsFunc(found, func(f diagnose.Finding) bool { return f.Class == class && f.Subject == v.Subject })
-		return stands && !at && slices.Contains(v.listOpenClasses(), class)
+	return slices.ContainsFunc(judgeAll(f, allRules(f)), func(answer ruleAnswer) bool {
+		stands := answer.Answer != diagnose.Yes || slices.ContainsFunc(found, func(f diagnose.Finding) bool { return f.Class == answer.rule.Class && f.Subject == answer.Subject })
+		at := slices.ContainsFunc(found, func(f diagnose.Finding) bool { return f.Class == class && f.Subject == answer.Subject })
+		return stands && !at && slices.Contains(answer.listOpenClasses(), class)
 	})
 }

@@ -70,15 +70,15 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 		return classifyUnknownSubject(f, outcome)
 	}
 
-	verdicts := judgeAll(f, rules)
+	answers := judgeAll(f, rules)
 
 	// Step 1: effects are removed, and what no finding explains becomes an open question.
-	findings := dropExplained(f, rules, verdicts.listFindings())
+	findings := dropExplained(f, rules, answers.listFindings())
 	findings = calmStandbys(f.Facts, findings)
 	findings = rankFindings(findings) // so that a sign goes to the first cause that can produce it
 
 	unexplained := keepUnexplained(listSymptoms(f), findings)
-	findings = append(findings, describeUnexplained(f, unexplained, verdicts)...)
+	findings = append(findings, describeUnexplained(f, unexplained, answers)...)
 
 	stalls := listRepeatedStalls(f.Facts)
 	falls := listFalls(f.Facts)
@@ -93,12 +93,12 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	foundNothing := len(findings) == 0
 	nextLook := 0
 	if foundNothing && !e.Trigger.Fires() {
-		findings, nextLook = judgeWithoutFindings(f, verdicts)
+		findings, nextLook = judgeWithoutFindings(f, answers)
 	}
 
 	// Steps 3 to 7.
 	if len(findings) > 0 {
-		findings = orderFindings(f, rules, verdicts, findings)
+		findings = orderFindings(f, rules, answers, findings)
 	}
 
 	// Step 8: a log may show what the cluster doesn't.
@@ -112,7 +112,7 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	findings = addAnomalies(f.Facts, findings, anomalies)
 
 	// Steps 10 and 11: the finding that explains a firing alert or a named error comes first.
-	findings = answerAlert(f, verdicts, findings)
+	findings = answerAlert(f, answers, findings)
 	findings, errorNote := answerError(f, findings)
 
 	// The order is final. What follows only adds detail.
@@ -133,14 +133,14 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 		Health:          f.Health,
 		Survey:          e.Survey,
 		Findings:        findings,
-		RuledOut:        verdicts.listRuledOut(findings),
-		BlindSpots:      verdicts.listBlindSpots(f, findings),
+		RuledOut:        answers.listRuledOut(findings),
+		BlindSpots:      answers.listBlindSpots(f, findings),
 		NotJudged:       []diagnose.Class{},
 		Blast:           measureBlast(f, findings[0]),
 		Partitions:      progress.Lines(f.Facts, findings[0]),
 		Observations:    observations,
 		Topic:           summariseTopic(f.Facts),
-		NextLookSeconds: cmp.Or(nextLook, secondsToNextLook(findings, verdicts)),
+		NextLookSeconds: cmp.Or(nextLook, secondsToNextLook(findings, answers)),
 		Connection:      e.Cluster.Connection(),
 	}
 }
@@ -164,12 +164,12 @@ func classifyUnknownSubject(f *groups.Membership, outcome diagnose.Outcome) diag
 }
 
 // orderFindings takes steps 3 to 7 of the ranking. It needs at least one finding.
-func orderFindings(f *groups.Membership, rules []facts.Rule, verdicts tally, findings []diagnose.Finding) []diagnose.Finding {
+func orderFindings(f *groups.Membership, rules []facts.Rule, answers tally, findings []diagnose.Finding) []diagnose.Finding {
 	// Steps 3 to 5: some findings yield, and all are sorted.
 	findings = applySettleRules(findings)
 	findings = rankFindings(findings)
 	findings = requireHarm(f.Facts, findings)
-	noteHealthyTarget(f, verdicts, findings)
+	noteHealthyTarget(f, answers, findings)
 
 	// Step 6: the first finding must be as urgent as the health.
 	findings = leadByHealth(f.Facts, findings)
@@ -177,7 +177,7 @@ func orderFindings(f *groups.Membership, rules []facts.Rule, verdicts tally, fin
 	// Step 7: competing causes aren't confirmed.
 	findings = doubtRivals(f.Facts, rules, findings)
 
-	return leadByTopic(f, verdicts, findings)
+	return leadByTopic(f, answers, findings)
 }
 
 // weighLog lets the errors of a log lead. Lines that somebody gave for an incident may explain a measured
@@ -206,14 +206,14 @@ func addCoordinators(f *facts.Facts, findings []diagnose.Finding) {
 	}
 }
 
-// verdict is one rule's answer for one subject.
-type verdict struct {
+// ruleAnswer is one rule's answer for one subject.
+type ruleAnswer struct {
 	rule *facts.Rule
 	diagnose.Outcome
 }
 
 // tally is every answer, in the order of the rules and their subjects.
-type tally []verdict
+type tally []ruleAnswer
 
 // judgeAll runs every rule.
 func judgeAll(f *groups.Membership, rules []facts.Rule) tally {
@@ -229,7 +229,7 @@ func judgeAll(f *groups.Membership, rules []facts.Rule) tally {
 	t := make(tally, 0, n)
 	for i := range rules {
 		for _, o := range outcomes[i] {
-			t = append(t, verdict{&rules[i], o})
+			t = append(t, ruleAnswer{&rules[i], o})
 		}
 	}
 
@@ -239,9 +239,9 @@ func judgeAll(f *groups.Membership, rules []facts.Rule) tally {
 // listFindings turns the answers that are Yes into findings.
 func (t tally) listFindings() []diagnose.Finding {
 	var out []diagnose.Finding
-	for _, v := range t {
-		if v.Answer == diagnose.Yes {
-			out = append(out, diagnose.NewFinding(v.rule.Class, v.Outcome, v.rule.Explains))
+	for _, answer := range t {
+		if answer.Answer == diagnose.Yes {
+			out = append(out, diagnose.NewFinding(answer.rule.Class, answer.Outcome, answer.rule.Explains))
 		}
 	}
 	return out
@@ -302,9 +302,10 @@ func secondsToNextLook(findings []diagnose.Finding, t tally) int {
 	}
 
 	next := diagnose.DefaultNextLook
-	for _, v := range t {
-		if v.Answer == diagnose.Yes && v.NextLookSeconds > 0 && v.rule.Class == findings[0].Class && v.Subject == findings[0].Subject {
-			next = v.NextLookSeconds
+	for _, answer := range t {
+		isLeading := answer.rule.Class == findings[0].Class && answer.Subject == findings[0].Subject
+		if isLeading && answer.Answer == diagnose.Yes && answer.NextLookSeconds > 0 {
+			next = answer.NextLookSeconds
 		}
 	}
 
@@ -386,9 +387,9 @@ func mayBe(f diagnose.Finding, c diagnose.Class) bool {
 // listClasses lists the classes that answered, in the order of the rules.
 func (t tally) listClasses() []diagnose.Class {
 	var out []diagnose.Class
-	for _, v := range t {
-		if !slices.Contains(out, v.rule.Class) {
-			out = append(out, v.rule.Class)
+	for _, answer := range t {
+		if !slices.Contains(out, answer.rule.Class) {
+			out = append(out, answer.rule.Class)
 		}
 	}
 	return out
@@ -398,22 +399,22 @@ func (t tally) listClasses() []diagnose.Class {
 func (t tally) explainExclusion(c diagnose.Class, leading string) (diagnose.RuledOut, bool) {
 	var subjects, reasons []string
 	for i := range t {
-		v := &t[i] // a verdict is large, and each class goes through all
-		if v.rule.Class != c {
+		answer := &t[i] // an answer is large, and each class goes through all
+		if answer.rule.Class != c {
 			continue
 		}
 
-		if v.Answer != diagnose.No {
+		if answer.Answer != diagnose.No {
 			return diagnose.RuledOut{}, false
 		}
 
 		at := len(subjects)
-		if v.Subject == leading {
+		if answer.Subject == leading {
 			at = 0
 		}
 
-		subjects = slices.Insert(subjects, at, v.Subject)
-		reasons = slices.Insert(reasons, at, v.Because)
+		subjects = slices.Insert(subjects, at, answer.Subject)
+		reasons = slices.Insert(reasons, at, answer.Because)
 	}
 
 	if len(reasons) == 1 {
@@ -553,19 +554,19 @@ func describeOtherGroups(f *groups.Membership, primary diagnose.Finding) string 
 // were found anyway, and findings that were dropped as effects, leave nothing open.
 func (t tally) listBlindSpots(f *groups.Membership, found []diagnose.Finding) []diagnose.BlindSpot {
 	out := []diagnose.BlindSpot{}
-	for _, v := range t {
-		if v.Answer == diagnose.Yes && !isFound(found, v.rule.Class, v.Subject) {
+	for _, answer := range t {
+		if answer.Answer == diagnose.Yes && !isFound(found, answer.rule.Class, answer.Subject) {
 			continue
 		}
 
-		open := slices.DeleteFunc(v.listOpenClasses(), func(c diagnose.Class) bool { return isFound(found, c, v.Subject) })
+		open := slices.DeleteFunc(answer.listOpenClasses(), func(c diagnose.Class) bool { return isFound(found, c, answer.Subject) })
 		if len(open) == 0 {
 			continue
 		}
 
-		for _, n := range v.Blind {
-			if !asksForAbsentMembers(f.Facts, v.Subject, n) {
-				out = addBlindSpot(out, n, findBlindReading(f, n, v.Outcome), open)
+		for _, n := range answer.Blind {
+			if !asksForAbsentMembers(f.Facts, answer.Subject, n) {
+				out = addBlindSpot(out, n, findBlindReading(f, n, answer.Outcome), open)
 			}
 		}
 	}
@@ -584,13 +585,13 @@ func isFound(found []diagnose.Finding, c diagnose.Class, subject string) bool {
 }
 
 // listOpenClasses returns the classes that this answer can't decide for want of a source.
-func (v verdict) listOpenClasses() []diagnose.Class {
-	switch v.Answer {
+func (answer ruleAnswer) listOpenClasses() []diagnose.Class {
+	switch answer.Answer {
 	case diagnose.Unknown:
-		return []diagnose.Class{v.rule.Class}
+		return []diagnose.Class{answer.rule.Class}
 	case diagnose.Yes:
 		var out []diagnose.Class
-		for _, a := range v.Alternatives {
+		for _, a := range answer.Alternatives {
 			out = append(out, a.Class)
 		}
 		return out

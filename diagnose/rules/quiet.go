@@ -116,36 +116,36 @@ func judgeQuiet(f *groups.Membership, t tally) diagnose.Outcome {
 
 // collectDoubts adds to o.Missing what undecided rules could not see. settled says that a quiet answer may stand:
 // each of them has a caveat, lacks only an optional source, or is about a subject that was measured healthy.
-func collectDoubts(f *groups.Membership, t tally, o *diagnose.Outcome) (caveats []verdict, settled bool) {
-	for _, v := range t {
-		ofGroup := f.SubjectGroup(v.Subject) != nil
-		if v.Answer != diagnose.Unknown || (ofGroup && f.Evidence.Survey.Groups > 0) { // the list of groups says how it is
+func collectDoubts(f *groups.Membership, t tally, o *diagnose.Outcome) (caveats []ruleAnswer, settled bool) {
+	for _, answer := range t {
+		ofGroup := f.SubjectGroup(answer.Subject) != nil
+		if answer.Answer != diagnose.Unknown || (ofGroup && f.Evidence.Survey.Groups > 0) { // the list of groups says how it is
 			continue
 		}
 
 		caveat := diagnose.Outcome{}
 		applies := false
-		if v.rule.Caveat != nil {
-			caveat, applies = v.rule.Caveat(v.Subject)
+		if answer.rule.Caveat != nil {
+			caveat, applies = answer.rule.Caveat(answer.Subject)
 		}
 
-		switch e, _ := diagnose.Lookup(v.rule.Class); {
+		switch e, _ := diagnose.Lookup(answer.rule.Class); {
 		case applies:
-			caveat.Subject = v.Subject
-			caveats = append(caveats, verdict{v.rule, caveat})
-		case f.OutOfScope(v.Subject):
-			v.Because = v.Subject + ": it was not checked"
-		case ofGroup && len(v.Citations) > 0: // it saw something that health doesn't measure
+			caveat.Subject = answer.Subject
+			caveats = append(caveats, ruleAnswer{answer.rule, caveat})
+		case f.OutOfScope(answer.Subject):
+			answer.Because = answer.Subject + ": it was not checked"
+		case ofGroup && len(answer.Citations) > 0: // it saw something that health doesn't measure
 			return nil, false
-		case !ofGroup && restsOnKafkaAlone(f) && slices.Contains(v.Blind, diagnose.NeedBrokerMetrics):
+		case !ofGroup && restsOnKafkaAlone(f) && slices.Contains(answer.Blind, diagnose.NeedBrokerMetrics):
 			continue
-		case !f.MeasuredHealthy(v.Subject) && (e.Family != diagnose.FamilyBasics || ofGroup):
+		case !f.MeasuredHealthy(answer.Subject) && (e.Family != diagnose.FamilyBasics || ofGroup):
 			return nil, false
-		case ofGroup && slices.Contains(v.rule.Signs, diagnose.SignMembersLost):
-			v.Because = "whether a member was evicted or removed: " + v.Because
+		case ofGroup && slices.Contains(answer.rule.Signs, diagnose.SignMembersLost):
+			answer.Because = "whether a member was evicted or removed: " + answer.Because
 		}
 
-		o.Missing = append(o.Missing, v.Because)
+		o.Missing = append(o.Missing, answer.Because)
 	}
 
 	return caveats, len(t) > 0

@@ -106,8 +106,8 @@ func addCandidates(to []diagnose.Alternative, s facts.Symptom, t tally) []diagno
 
 // hasAnswer reports whether a class's rule gave this answer for a subject.
 func (t tally) hasAnswer(c diagnose.Class, subject string, a diagnose.Answer) bool {
-	return slices.ContainsFunc(t, func(v verdict) bool {
-		return v.rule.Class == c && v.Subject == subject && v.Answer == a
+	return slices.ContainsFunc(t, func(answer ruleAnswer) bool {
+		return answer.rule.Class == c && answer.Subject == subject && answer.Answer == a
 	})
 }
 
@@ -200,9 +200,10 @@ func describeBlindAnswer(f *groups.Membership, t tally, notQuiet diagnose.Outcom
 	}
 
 	blind := t.listGaps(f, notQuiet)
-	for _, v := range t {
-		if v.Answer == diagnose.Unknown && len(o.Alternatives) < maxOpen && !slices.ContainsFunc(o.Alternatives, func(a diagnose.Alternative) bool { return a.Class == v.rule.Class }) {
-			o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: v.rule.Class, Because: v.Because})
+	for _, answer := range t {
+		isListed := slices.ContainsFunc(o.Alternatives, func(a diagnose.Alternative) bool { return a.Class == answer.rule.Class })
+		if answer.Answer == diagnose.Unknown && !isListed && len(o.Alternatives) < maxOpen {
+			o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: answer.rule.Class, Because: answer.Because})
 		}
 	}
 
@@ -237,9 +238,9 @@ func describeBlindAnswer(f *groups.Membership, t tally, notQuiet diagnose.Outcom
 // listGaps lists the sources that the quiet check and the undecided rules lacked.
 func (t tally) listGaps(f *groups.Membership, looked diagnose.Outcome) []gap {
 	out := listGapsOf(f, looked)
-	for _, v := range t {
-		if v.Answer == diagnose.Unknown {
-			out = append(out, listGapsOf(f, v.Outcome)...)
+	for _, answer := range t {
+		if answer.Answer == diagnose.Unknown {
+			out = append(out, listGapsOf(f, answer.Outcome)...)
 		}
 	}
 	return out

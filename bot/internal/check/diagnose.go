@@ -139,7 +139,7 @@ func (s *Scheduler) packEvidence(job Job, evidence diagnose.Evidence, diagnosis 
 		return store.Packed{}, fmt.Errorf("encoding evidence: %w", err)
 	}
 
-	verdict, err := json.Marshal(diagnosis)
+	encodedDiagnosis, err := json.Marshal(diagnosis)
 	if err != nil {
 		return store.Packed{}, fmt.Errorf("encoding a diagnosis: %w", err)
 	}
@@ -149,7 +149,7 @@ func (s *Scheduler) packEvidence(job Job, evidence diagnose.Evidence, diagnosis 
 		owner = job.ID
 	}
 
-	return store.Pack(store.Evidence{ID: job.ID, Incident: owner, Taken: s.Now(), Diagnosis: verdict, Body: body})
+	return store.Pack(store.Evidence{ID: job.ID, Incident: owner, Taken: s.Now(), Diagnosis: encodedDiagnosis, Body: body})
 }
 
 // storeVerdict replaces a job by its verdict in the inbox, and keeps the evidence. It does nothing if the job is gone.
