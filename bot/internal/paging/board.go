@@ -41,20 +41,37 @@ func newPageBoard(pagers int) *pageBoard {
 	return b
 }
 
-// put replaces what is known of an incident, and returns its previous pages. It wakes the pagers only if a page or its
-// cause has changed: new figures alone wait for the next post.
-func (b *pageBoard) put(id string, pages []Alert, subjects []Subject) (previous []Alert) {
+// boardEntry is what the board holds of one incident.
+type boardEntry struct {
+	incident string
+	pages    []Alert
+	subjects []Subject
+}
+
+// put replaces what is known of some incidents, and returns their previous pages. It wakes the pagers only if a page or
+// its cause has changed: new figures alone wait for the next post.
+func (b *pageBoard) put(entries []boardEntry) (previous map[string][]Alert) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
-	previous = b.byIncident[id]
-	b.byIncident[id] = pages
-	b.subjects[id] = subjects
-	if len(subjects) == 0 {
-		delete(b.subjects, id)
+	previous = map[string][]Alert{}
+	hasChanged := false
+
+	for _, entry := range entries {
+		id := entry.incident
+		previous[id] = b.byIncident[id]
+		if !slices.EqualFunc(previous[id], entry.pages, isSamePage) {
+			hasChanged = true
+		}
+
+		b.byIncident[id] = entry.pages
+		b.subjects[id] = entry.subjects
+		if len(entry.subjects) == 0 {
+			delete(b.subjects, id)
+		}
 	}
 
-	if !slices.EqualFunc(previous, pages, isSamePage) {
+	if hasChanged {
 		for _, signal := range b.changed {
 			signal.Wake()
 		}

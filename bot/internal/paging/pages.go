@@ -42,16 +42,27 @@ type Alert struct {
 	Labels, annotations map[string]string
 }
 
-// Publish hands an incident's pages to the goroutines that post them. Call it once the incident's state is committed.
-func (s *Service) Publish(state incident.State) {
+// Publish hands the pages of some incidents to the goroutines that post them. Call it once their states are committed.
+// They are handed over together, so that no post lacks a page that has moved from one incident to another.
+func (s *Service) Publish(states []incident.State) {
 	if len(s.Pagers) == 0 {
 		return
 	}
 
-	pages := s.wordPagesSafely(state)
-	subjects := s.listSubjectsOf(state)
-	previous := s.board.put(state.ID, pages, subjects)
+	entries := make([]boardEntry, len(states))
+	for i, state := range states {
+		entries[i] = boardEntry{incident: state.ID, pages: s.wordPagesSafely(state), subjects: s.listSubjectsOf(state)}
+	}
 
+	previous := s.board.put(entries)
+
+	for _, state := range states {
+		s.logChangedPages(state, previous[state.ID])
+	}
+}
+
+// logChangedPages logs each of an incident's pages that has begun or ended.
+func (s *Service) logChangedPages(state incident.State, previous []Alert) {
 	for _, page := range state.Pages {
 		isKnown := slices.ContainsFunc(previous, func(old Alert) bool {
 			return old.PageLabels == page.PageLabels && old.Ended.Equal(page.Ended)
@@ -115,9 +126,9 @@ func (s *Service) Load(ctx context.Context, open []incident.State) error {
 	ids := map[string]bool{}
 	for _, state := range stored {
 		ids[state.ID] = true
-		s.Publish(state)
 	}
 
+	s.Publish(stored)
 	s.board.keepOnly(ids)
 	s.hasLed.Store(true)
 

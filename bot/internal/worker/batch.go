@@ -252,9 +252,11 @@ func (b *Batch) announceCommit() {
 		do()
 	}
 
+	var states []incident.State
 	for _, id := range b.touchedOrder {
-		b.w.Pages.Publish(b.touched[id].state)
+		states = append(states, b.touched[id].state)
 	}
+	b.w.Pages.Publish(states)
 
 	if len(b.touchedOrder) > 0 {
 		b.w.Metrics.SetIncidents(b.w.index)
