@@ -79,7 +79,11 @@ func newChangeStep(c diagnose.Change, d diagnose.Diagnosis) Step {
 
 	view.Title = view.Do.String()
 	view.Text = joinSentences(joinSentences(view.Tells, view.Note), append(facts, Span{Text: doubt}))
-	st.Safety, st.Title, st.Text, st.View = view.Safety, view.Title, view.Text.String(), view
+
+	st.Safety = view.Safety
+	st.Title = view.Title
+	st.Text = view.Text.String()
+	st.View = view
 
 	return st
 }
@@ -87,33 +91,59 @@ func newChangeStep(c diagnose.Change, d diagnose.Diagnosis) Step {
 // askAboutChange words what to find out, and what follows from it without a command.
 func askAboutChange(c diagnose.Change) (do, then Rich) {
 	of := nameEntity(c.Of)
-	isMeant := func(what Rich) Rich { return slices.Concat(T("Ask whether "), what, of, T(" is meant")) }
+	askIfMeant := func(what Rich) Rich { return slices.Concat(T("Ask whether "), what, of, T(" is meant")) }
+
 	switch {
 	case journal.IsDeploy(c):
-		return T("If this was a release, roll it back"), T("The trouble began as the new consumers came, at about " + say.Clock(c.To) + ".")
+		do = T("If this was a release, roll it back")
+		then = T("The trouble began as the new consumers came, at about " + say.Clock(c.To) + ".")
+
 	case c.Kind == diagnose.ChangeSubscription && c.After == "":
-		return fill("Find out whether topic %s was deleted", c.Item), T("No new consumer joined when the group stopped reading it.")
+		do = fill("Find out whether topic %s was deleted", c.Item)
+		then = T("No new consumer joined when the group stopped reading it.")
+
 	case c.Kind == diagnose.ChangeSubscription:
-		return slices.Concat(T("Check whether "), of, fill(" is meant to read topic %s", c.Item)), T("No new consumer joined then, so it probably matches their pattern.")
+		do = slices.Concat(T("Check whether "), of, fill(" is meant to read topic %s", c.Item))
+		then = T("No new consumer joined then, so it probably matches their pattern.")
+
 	case c.Kind == diagnose.ChangeSetting && c.Before == "":
-		return isMeant(fill("the new %s of ", c.Key)), T("If not, have it removed.")
+		do = askIfMeant(fill("the new %s of ", c.Key))
+		then = T("If not, have it removed.")
+
 	case c.Kind == diagnose.ChangeSetting:
-		return isMeant(fill("the change to %s of ", c.Key)), fill("If not, have it set back to %s.", c.Before)
+		do = askIfMeant(fill("the change to %s of ", c.Key))
+		then = fill("If not, have it set back to %s.", c.Before)
+
 	case c.Aspect == diagnose.AspectACLs:
-		return slices.Concat(T("Ask who manages ACLs whether the change on "), of, T(" is meant")), T("Authorization errors in the clients' log confirm that it hit them.")
+		do = slices.Concat(T("Ask who manages ACLs whether the change on "), of, T(" is meant"))
+		then = T("Authorization errors in the clients' log confirm that it hit them.")
+
 	case c.Kind == diagnose.ChangePartitions:
-		return slices.Concat(T("Check that the clients of "), of, T(" handle its new partitions")), T("Keys now go to other partitions. Added partitions can't be removed.")
+		do = slices.Concat(T("Check that the clients of "), of, T(" handle its new partitions"))
+		then = T("Keys now go to other partitions. Added partitions can't be removed.")
+
 	case c.Kind == diagnose.ChangeReplicas:
-		return slices.Concat(T("Ask whether the reassignment of "), of, T(" still runs")), T("Without a throttle it competes with clients.")
+		do = slices.Concat(T("Ask whether the reassignment of "), of, T(" still runs"))
+		then = T("Without a throttle it competes with clients.")
+
 	case c.Aspect == diagnose.AspectRecordSizes:
-		return slices.Concat(T("Find out which producer now writes larger records to "), of), T("If that is meant, the consumers must be made to cope with them.")
+		do = slices.Concat(T("Find out which producer now writes larger records to "), of)
+		then = T("If that is meant, the consumers must be made to cope with them.")
+
 	case c.Kind == diagnose.ChangeRate:
-		return slices.Concat(T("Find out which producer raised the writes to "), of), T("If that is meant, the consumers must be made to cope with it.")
+		do = slices.Concat(T("Find out which producer raised the writes to "), of)
+		then = T("If that is meant, the consumers must be made to cope with it.")
+
 	case c.Kind == diagnose.ChangeOffsets:
-		return isMeant(T("the offset reset of ")), fill("If not, stop it and reset %s to %s.", c.Item, c.Before)
+		do = askIfMeant(T("the offset reset of "))
+		then = fill("If not, stop it and reset %s to %s.", c.Item, c.Before)
+
+	default:
+		do = askIfMeant(T("the deletion of "))
+		then = T("Its records can't be brought back.")
 	}
 
-	return isMeant(T("the deletion of ")), T("Its records can't be brought back.")
+	return do, then
 }
 
 // describeUndo words the effect of the command that undoes a setting, and the way back from that.

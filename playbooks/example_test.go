@@ -3,12 +3,16 @@ package playbooks_test
 import (
 	"fmt"
 	"log"
+	"strings"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// stoppedGroup is a diagnosis as package rules returns it, cut down to what the examples need.
+// stoppedGroup is a diagnosis as package rules returns it, cut down to what the example needs.
 var stoppedGroup = diagnose.Diagnosis{
 	Target: diagnose.Target{Cluster: "prod", Group: "orders"},
 	Findings: []diagnose.Finding{{
@@ -43,26 +47,38 @@ func Example() {
 	// Next: check whether the service behind group orders is stopped, scaled to 0 or crashing. Read its last error, then restart it.
 }
 
-// Next walks through a playbook: the caller keeps the ids of the steps that are done.
+// Next walks through a playbook, here the one for a consumer's log line. The caller keeps the ids of the steps
+// that are done.
 func ExampleSet_Next() {
 	set, err := playbooks.Default()
 	if err != nil {
 		log.Fatal(err)
 	}
 
+	const line = "2026-03-02 12:00:00,000 WARN [Consumer clientId=consumer-orders-1, groupId=orders] " +
+		"consumer poll timeout has expired. This means the time between subsequent calls to poll() was longer " +
+		"than the configured max.poll.interval.ms"
+
+	now := time.Date(2026, time.March, 2, 12, 1, 0, 0, time.UTC)
+	text, err := logs.Read(strings.NewReader(line), logs.Options{Now: now})
+	if err != nil {
+		log.Fatal(err)
+	}
+	diagnosis := rules.Classify(logs.Evidence(text, now), diagnose.DefaultLimits())
+
 	var done []string
 	for {
-		step, ok := set.Next(stoppedGroup, done)
+		step, ok := set.Next(diagnosis, done)
 		if !ok {
 			break
 		}
 
 		fmt.Printf("%s (%s)\n", step.Title, step.Safety.Words())
-		fmt.Println(step.View.Verify)
 		done = append(done, step.ID)
 	}
 
 	// Output:
-	// Check whether the service behind group orders is stopped, scaled to 0 or crashing (read-only)
-	// The members of the group: a consumer reads again. Give it 2 min.
+	// If no call blocks, set max.poll.records=10 (default 500) (changes the client)
+	// If Spring retries a failing record, keep the back-off under half of max.poll.interval.ms (changes the client)
+	// Turn off auto-commit, then move slow work off the thread that polls (changes the client)
 }

@@ -246,7 +246,7 @@ func (t *longerTimeout) explainOldRequestTimeout(neededMS float64) {
 // addMaxLag says how to tell the bot that pauses of the new length are normal. It would report each as an outage otherwise.
 func (t *longerTimeout) addMaxLag() {
 	group, isNamed := t.facts["group"]
-	if !isNamed || !exceeds(t.ms, timeline.MinPatience) {
+	if !isNamed || !exceeds(t.ms, timeline.MinStallTimeout) {
 		return
 	}
 

@@ -350,7 +350,7 @@ func (s *Standing) hasOutlastedOutage() bool {
 	}
 
 	needed := calmAfterEviction
-	if !s.Traits.Measured || s.Traits.Wait >= timeline.MinPatience {
+	if !s.Traits.Measured || s.Traits.Wait >= timeline.MinStallTimeout {
 		lastOutage := s.Course.Resumed.Sub(s.Course.Began)
 		needed = max(needed, lastOutage)
 	}

@@ -31,6 +31,14 @@
 //   - An occurrence lasts from the start of trouble to the recovery. A relapse begins the next one, in the same thread.
 //     Each field of [State] declares whether it lives for the thread, an occurrence or a check.
 //   - The sender is Alertmanager or Grafana. The watcher is the part of the bot that finds trouble without an alert.
+//   - An alert is the bot's if it only repeats the bot's judgement ([Alert.IsOwn]), and otherwise the user's.
+//     [HoldOwnAlert] is named from the user's side, as in the manual's "your own alert".
+//   - [Retired] is the silence that lasts until a group has members again. What the manual calls a retired group is a
+//     [Dismissal].
+//   - The card keeps its cause through a later phase of the same trouble ([State.Kept]), and may then show the steps of
+//     the present diagnosis. Another cause is its rival, until a second check agrees and it takes the card.
+//   - After its end, an incident is over once a check no longer finds the cause, and waking while a new alert awaits
+//     its diagnosis.
 //
 // # Files
 //

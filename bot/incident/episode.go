@@ -22,9 +22,9 @@ const (
 	flappingEndsAfter = 30 * time.Minute
 )
 
-// hasOwnAlertOnUnmeasured reports whether a shipped rule repeated the bot's own judgement of a group
+// hasBotAlertOnUnmeasured reports whether a shipped rule repeated the bot's own judgement of a group
 // that can't be measured now. Something was wrong with it, so the alert's end is no recovery.
-func (s *State) hasOwnAlertOnUnmeasured() bool {
+func (s *State) hasBotAlertOnUnmeasured() bool {
 	isOnUnmeasured := func(alert Alert) bool {
 		if !alert.IsOwn() || alert.Occurrence != s.Occurrence {
 			return false

@@ -12,7 +12,7 @@ func TestEndOfOwnAlertOnUnmeasuredGroupIsNoRecovery(t *testing.T) {
 	row := varyInput(t, func() State {
 		return State{Occurrence: 2, Alerts: []Alert{{Watcher: true, Occurrence: 2, Cluster: "x", Subject: measuredGroup}},
 			Standings: []Standing{{Cluster: "x", Subject: measuredGroup, State: diagnose.HealthUnknown}}}
-	}, func(st State) bool { return st.hasOwnAlertOnUnmeasured() })
+	}, func(st State) bool { return st.hasBotAlertOnUnmeasured() })
 	row("unmeasured", true, nil)
 	row("recovered", false, func(st *State) { st.Gone = start })
 	row("somebody's own rule", false, func(st *State) { st.Alerts[0].Watcher = false })

@@ -151,8 +151,8 @@ func (s *State) isNews(diagnosis diagnose.Diagnosis, standing Standing) bool {
 
 	switch {
 	case isOfGroup(finding) && finding.Subject != s.Lead.String():
-		// A process that is gone sends no requests, so it moves no counter that an alert is on. Streams makes Assess
-		// pass over such a loss.
+		// A process that is gone sends no requests, so its loss can't be what an alert on errors has counted. Assess
+		// ignores such a loss in a Streams application, so the group is assessed as if it were one.
 		standing = Assess(diagnosis, groupOf(finding), Traits{Streams: true})
 		known = Standing{Evicted: later(s.Since, s.Gone)}
 	case !s.Lead.isGroup():

@@ -133,7 +133,7 @@ func (s *State) healthInterval() time.Duration {
 	case s.Ailed() && !s.isOver(),
 		s.awaitsFix(),
 		s.LeadStanding().Pending,
-		s.hasOwnAlertOnUnmeasured(),
+		s.hasBotAlertOnUnmeasured(),
 		s.isCutOffFromGroup():
 		return time.Minute
 	}

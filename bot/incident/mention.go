@@ -87,7 +87,7 @@ func (m *move) decideMention() Mention {
 		return Mention{Reason: MentionNew, At: m.now}
 	case state.AckedBy != "":
 		return Mention{Reason: QuietAcknowledged}
-	case state.RetiredBy != "":
+	case state.RetiredBy != "": // silenced until the group has members again
 		return Mention{Reason: QuietSilenced}
 	case state.Called.IsZero():
 		return Mention{Reason: MentionNew, At: m.now}

@@ -69,7 +69,7 @@ func (h Hold) mutesMentions() bool {
 // ailing is one subject of a card that is in trouble.
 type ailing struct {
 	subject Subject
-	// statusOr is the measurement that covers it. Brokers, topics and connectors share the cluster's.
+	// standing is the measurement that covers it. Brokers, topics and connectors share the cluster's.
 	standing Standing
 	// name is the one by which people know its outage: see [Known].
 	name     string
@@ -154,8 +154,8 @@ func (a ailing) isNews(known Known) bool {
 	return a.isOutage && !slices.Contains(known.Outages, a.name)
 }
 
-// mayBeJob reports whether a group is empty and closed normally before the bot's first start, while no alert of the
-// user's own fires for it. Its next run doesn't change that.
+// mayBeJob reports whether a group is empty and closed normally before the bot's first start, while none of the
+// user's alerts fires for it. Its next run doesn't change that.
 func (m *move) mayBeJob(troubled ailing) bool {
 	state := &m.state
 	standing := troubled.standing

@@ -118,13 +118,13 @@ func (s Standing) beganApartFrom(outage time.Time) bool {
 }
 
 // beganBefore reports whether a group's trouble is older than an outage. A stall is dated by the last commit, which
-// precedes any outage by up to half of the group's patience.
+// precedes any outage by up to half of the group's stall timeout.
 func (s Standing) beganBefore(outage time.Time) bool {
 	if (s.Sign.Kind == diagnose.SignUnread && !s.Evicted.IsZero()) || s.Sign.Since.IsZero() {
 		return s.Evicted.Before(outage)
 	}
-	patience := timeline.Partition{Pause: time.Duration(s.Sign.HabitSeconds) * time.Second}.Patience()
-	return s.Sign.Since.Add(patience / 2).Before(outage)
+	stallTimeout := timeline.Partition{Pause: time.Duration(s.Sign.HabitSeconds) * time.Second}.StallTimeout()
+	return s.Sign.Since.Add(stallTimeout / 2).Before(outage)
 }
 
 // adoptLoss makes a loss during an outage of brokers the card's own trouble, if the card has no other and wasn't merged

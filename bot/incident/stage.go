@@ -143,7 +143,7 @@ func (m *move) mayEnd() bool {
 	switch {
 	case state.isAlerting(), state.Waking, state.Hidden, state.IsAiling():
 		return false
-	case state.hasUnchecked(), state.hasOwnAlertOnUnmeasured(), state.isCutOffFromGroup():
+	case state.hasUnchecked(), state.hasBotAlertOnUnmeasured(), state.isCutOffFromGroup():
 		return false
 	case state.Ailed() && (state.Again || state.Looking): // its health may be a minute old
 		return false

@@ -136,7 +136,7 @@ func markLongBatches(partitions []Partition, now time.Time) {
 	waitingByOwner := map[string]float64{}
 	usualByOwner := map[string]float64{}
 	for _, partition := range partitions {
-		if !partition.Rests.IsZero() && partition.Owner != "" {
+		if !partition.RestingSince.IsZero() && partition.Owner != "" {
 			waitingByOwner[partition.Owner] += float64(partition.Lag)
 			usualByOwner[partition.Owner] += partition.estimateUsualReads(now)
 		}
@@ -160,10 +160,10 @@ func markLongBatches(partitions []Partition, now time.Time) {
 // partition has waited. Without such a pace it returns the lag, as nothing shows that the lag is more than usual.
 func (p Partition) estimateUsualReads(now time.Time) float64 {
 	for _, earlier := range p.Commits {
-		span := p.Waits.Sub(earlier.T)
+		span := p.WaitingSince.Sub(earlier.T)
 		if span >= shortestRate {
 			read := float64(p.Committed) - earlier.V
-			return read * now.Sub(p.Waits).Seconds() / span.Seconds()
+			return read * now.Sub(p.WaitingSince).Seconds() / span.Seconds()
 		}
 	}
 
@@ -173,16 +173,16 @@ func (p Partition) estimateUsualReads(now time.Time) float64 {
 // awaitFirstBatch restarts the clock of a partition that waited behind slow batches until its group grew. Its first
 // batch begins then, and takes as long as those of its topic. Members that only replace lost ones restart nothing.
 func (p *Partition) awaitFirstBatch(records []diagnose.GroupRecord, topicBatch time.Duration) {
-	if topicBatch == 0 || p.Rests.IsZero() || p.Owner == "" {
+	if topicBatch == 0 || p.RestingSince.IsZero() || p.Owner == "" {
 		return
 	}
 
 	largestSize := 0
 	for _, record := range records {
 		hasGrown := largestSize > 0 && len(record.Members) > largestSize
-		if hasGrown && record.At.After(p.Rests) {
-			p.Waits = record.At
-			p.Rests = record.At
+		if hasGrown && record.At.After(p.RestingSince) {
+			p.WaitingSince = record.At
+			p.RestingSince = record.At
 			p.Pause = max(p.Pause, topicBatch)
 			p.lastBatch = max(p.lastBatch, topicBatch)
 		}

@@ -45,9 +45,9 @@ func TestOnlyAGroupThatGrowsRestartsAPartitionsClock(t *testing.T) {
 		for i, n := range tc.members {
 			records = append(records, diagnose.GroupRecord{At: ago(900 - 300*i), Members: make([]diagnose.RecordMember, n)})
 		}
-		p := Partition{PartitionProgress: diagnose.PartitionProgress{Owner: "a"}, Rests: ago(800)}
-		if p.awaitFirstBatch(records, tc.batch); !p.Rests.Equal(ago(tc.want)) {
-			t.Errorf("%s: it rests since %v, want %v", tc.name, p.Rests, ago(tc.want))
+		p := Partition{PartitionProgress: diagnose.PartitionProgress{Owner: "a"}, RestingSince: ago(800)}
+		if p.awaitFirstBatch(records, tc.batch); !p.RestingSince.Equal(ago(tc.want)) {
+			t.Errorf("%s: it rests since %v, want %v", tc.name, p.RestingSince, ago(tc.want))
 		}
 	}
 }

@@ -83,7 +83,7 @@ func sumUpMembers(group *diagnose.Group, membership Membership, now time.Time) M
 		at := listing.At()
 		isOldest := i == 0
 
-		if isOldest && now.Sub(at) >= MinPatience {
+		if isOldest && now.Sub(at) >= MinStallTimeout {
 			summary.knowsEarlierMembers = true
 		}
 
@@ -99,7 +99,7 @@ func sumUpMembers(group *diagnose.Group, membership Membership, now time.Time) M
 		}
 
 		// The oldest listing counts as one that lasted, since its beginning is unknown.
-		previousLasted := at.Sub(previousAt) >= MinPatience
+		previousLasted := at.Sub(previousAt) >= MinStallTimeout
 		if previousLasted || i == 1 {
 			fullSize = max(fullSize, len(previous))
 		}
@@ -165,7 +165,7 @@ func (r *runTracker) endRun(at time.Time) {
 
 	// A restart only interrupts a service, so the run before it adds to this one's length.
 	r.lastLength = at.Sub(r.summary.Started)
-	followedRestart := r.current.PauseBefore < min(MinPatience, r.current.runBefore)
+	followedRestart := r.current.PauseBefore < min(MinStallTimeout, r.current.runBefore)
 	if followedRestart {
 		r.lastLength += r.current.runBefore + r.current.PauseBefore
 	}
@@ -182,7 +182,7 @@ func (m *Members) noteSize(listing Listing, previousSize, fullSize int) {
 	switch {
 	case size >= max(1, fullSize):
 		m.Shrank = Span{}
-	case size < previousSize && at.Sub(m.Shrank.To) > MinPatience:
+	case size < previousSize && at.Sub(m.Shrank.To) > MinStallTimeout:
 		// Members that leave minutes apart leave for reasons of their own, so the span begins again.
 		m.Shrank = Span{From: at, To: at}
 	case size < previousSize:
@@ -270,7 +270,7 @@ func (m Members) wasDownBriefly() bool {
 	}
 
 	lastRun := m.Runs[len(m.Runs)-1]
-	return m.Started.Sub(lastRun.To) <= MinPatience
+	return m.Started.Sub(lastRun.To) <= MinStallTimeout
 }
 
 // hasDroppedTopic reports whether the group went on without a topic and is no smaller for it, as after a new version.

@@ -65,14 +65,14 @@ func outlastsFailover(outage diagnose.GroupOutage) bool {
 }
 
 // FindOutageBehind returns the outage that accounts for a standstill since a moment. A standstill is dated by the last
-// commit, which precedes an outage by up to half of the group's patience.
-func (t *Timeline) FindOutageBehind(since time.Time, patience time.Duration) (diagnose.GroupOutage, bool) {
+// commit, which precedes an outage by up to half of the group's stall timeout.
+func (t *Timeline) FindOutageBehind(since time.Time, stallTimeout time.Duration) (diagnose.GroupOutage, bool) {
 	for _, outage := range t.ListOutages() {
-		explained := Span{From: outage.From.Add(-patience / 2), To: outage.To}
+		explained := Span{From: outage.From.Add(-stallTimeout / 2), To: outage.To}
 
 		// While one leader was away the group's other partitions were served, so the standstill must have begun with it.
 		if outage.Of == diagnose.OutageOfLeader {
-			explained.To = outage.From.Add(patience / 2)
+			explained.To = outage.From.Add(stallTimeout / 2)
 		}
 
 		if outlastsFailover(outage) && explained.Holds(since) {
@@ -86,7 +86,7 @@ func (t *Timeline) FindOutageBehind(since time.Time, patience time.Duration) (di
 // FindReconnection returns the outage after which the group still has time to reconnect.
 func (t *Timeline) FindReconnection() (diagnose.GroupOutage, bool) {
 	for _, outage := range t.ListOutages() {
-		if outlastsFailover(outage) && t.now.Sub(outage.To) < MinPatience {
+		if outlastsFailover(outage) && t.now.Sub(outage.To) < MinStallTimeout {
 			return outage, true
 		}
 	}

@@ -9,9 +9,9 @@ import (
 )
 
 const (
-	// MinPatience is how long any group may leave records unread: a deploy, a session timeout and a pause on purpose
+	// MinStallTimeout is how long any group may leave records unread: a deploy, a session timeout and a pause on purpose
 	// are each over within it.
-	MinPatience = 2 * time.Minute
+	MinStallTimeout = 2 * time.Minute
 	// UsualPauses is how many of its usual pauses a group may take: sinks commit with each file or checkpoint.
 	UsualPauses = 3
 	// FewRecords is the lag below which rates over two minutes are noise.
@@ -37,9 +37,10 @@ type Partition struct {
 
 	// Arrived is when the oldest unread record came, at the latest; zero when unknown.
 	Arrived time.Time
-	// Waits is since when the offset has not moved although there is lag; zero without lag or when unknown. Rests is
-	// the same under the present owner.
-	Waits, Rests time.Time
+	// WaitingSince is when records began to wait at an unchanged offset; zero without lag or when unknown.
+	WaitingSince time.Time
+	// RestingSince is the same under the present owner.
+	RestingSince time.Time
 
 	// MayBeInBatch says that the owner has enough in hand for a long batch.
 	MayBeInBatch bool
@@ -237,8 +238,8 @@ func (p *Partition) dateLag(groupStarted, now time.Time) {
 	}
 
 	if !lastMove.IsZero() {
-		p.Rests = latest(lastMove, p.Arrived)
-		p.Waits = p.Rests
+		p.RestingSince = latest(lastMove, p.Arrived)
+		p.WaitingSince = p.RestingSince
 	}
 }
 

@@ -22,8 +22,8 @@ func TestLagIsDatedByItsFirstRecordThatIsNoOldMarker(t *testing.T) {
 			Committed: 100, End: 400, Still: ago(175), Oldest: ago(tc.oldest), EndsObserved: true,
 			Ends: []diagnose.Sample{{T: ago(180), V: 100}, {T: ago(120), V: 100 + tc.waiting}, {T: ago(60), V: 250}},
 		}}
-		if p.dateLag(ago(3600), ago(0)); !p.Rests.Equal(ago(tc.want)) {
-			t.Errorf("%s: it has rested for %v, want %d s", tc.name, ago(0).Sub(p.Rests), tc.want)
+		if p.dateLag(ago(3600), ago(0)); !p.RestingSince.Equal(ago(tc.want)) {
+			t.Errorf("%s: it has rested for %v, want %d s", tc.name, ago(0).Sub(p.RestingSince), tc.want)
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// A partition's usual pause between commits gives it more patience. But a pause may only mean that the topic was idle,
+// A partition's usual pause between commits lengthens its stall timeout. But a pause may only mean that the topic was idle,
 // and then says nothing about the consumer. This file finds the pause, and takes it away again in those cases.
 
 // sampleInterval is how far apart the watcher samples a group's lag by default.
@@ -41,8 +41,8 @@ func limitPausesByWait(partitions []Partition, group *diagnose.Group, now time.T
 	// Only the time before the first partition came to rest shows what is usual.
 	usualUntil := now
 	for _, partition := range partitions {
-		if !partition.Waits.IsZero() {
-			usualUntil = earliest(usualUntil, partition.Waits)
+		if !partition.WaitingSince.IsZero() {
+			usualUntil = earliest(usualUntil, partition.WaitingSince)
 		}
 	}
 
@@ -118,7 +118,7 @@ func dropTopicPauses(partitions []Partition, habit diagnose.Habit) {
 		}
 
 		ownerFinishedAnother := slices.ContainsFunc(partitions, func(other Partition) bool {
-			return other.Owner == partition.Owner && other.Lag == 0 && other.Still.Sub(partition.Rests) > SmoothPause
+			return other.Owner == partition.Owner && other.Lag == 0 && other.Still.Sub(partition.RestingSince) > SmoothPause
 		})
 		if ownerFinishedAnother {
 			partitions[i].Pause = 0

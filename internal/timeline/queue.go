@@ -19,9 +19,9 @@ func markQueued(partitions []Partition, group *diagnose.Group, now time.Time) {
 
 	for i, partition := range partitions {
 		// A partition's turn can't have come before its owner first fetched. This changes only the loop's copy.
-		if !partition.Rests.IsZero() {
+		if !partition.RestingSince.IsZero() {
 			joined, _ := history.FindJoin(group, partition.Owner)
-			partition.Rests = latest(partition.Rests, joined)
+			partition.RestingSince = latest(partition.RestingSince, joined)
 		}
 
 		ownerIsOccupied := isBusy[partition.Owner] || partition.ownerWorksElsewhere(partitions, now)
@@ -35,9 +35,9 @@ func findBusyOwners(partitions []Partition, now time.Time) map[string]bool {
 
 	for _, partition := range partitions {
 		// An owner that was far behind at its last commit polls full batches, which take longer.
-		lately := partition.Patience() / 2
+		lately := partition.StallTimeout() / 2
 		if !partition.Arrived.IsZero() && partition.Still.Sub(partition.Arrived) >= lately {
-			lately = partition.Patience()
+			lately = partition.StallTimeout()
 		}
 
 		if partition.Owner == "" || now.Sub(partition.Still) >= lately {
@@ -62,17 +62,17 @@ func findBusyOwners(partitions []Partition, now time.Time) map[string]bool {
 // came to rest.
 func (p Partition) hasOwnerMoved(other Partition, after time.Duration) bool {
 	hasSameOwner := p.Owner != "" && other.Owner == p.Owner
-	return hasSameOwner && !p.Rests.IsZero() && other.Still.Sub(p.Rests) > after
+	return hasSameOwner && !p.RestingSince.IsZero() && other.Still.Sub(p.RestingSince) > after
 }
 
 // ownerWorksElsewhere reports whether the owner has lately moved another offset, and has or just had a backlog there.
 func (p Partition) ownerWorksElsewhere(partitions []Partition, now time.Time) bool {
-	if now.Sub(p.Rests) <= MinPatience/2 || p.ownerKeepsUp(partitions, now) {
+	if now.Sub(p.RestingSince) <= MinStallTimeout/2 || p.ownerKeepsUp(partitions, now) {
 		return false
 	}
 
 	return slices.ContainsFunc(partitions, func(other Partition) bool {
-		return p.hasOwnerMoved(other, SmoothPause) && now.Sub(other.Still) < other.Patience()
+		return p.hasOwnerMoved(other, SmoothPause) && now.Sub(other.Still) < other.StallTimeout()
 	})
 }
 
@@ -84,7 +84,7 @@ func (p Partition) ownerKeepsUp(partitions []Partition, now time.Time) bool {
 	lagByTime := map[time.Time]float64{}
 
 	for _, other := range partitions {
-		if !p.hasOwnerMoved(other, MinPatience/2) {
+		if !p.hasOwnerMoved(other, MinStallTimeout/2) {
 			continue
 		}
 
@@ -106,7 +106,7 @@ func (p Partition) ownerKeepsUp(partitions []Partition, now time.Time) bool {
 
 // isRecentLag reports whether the lag at a sample of the log's end says how the owner is doing now.
 func (p Partition) isRecentLag(end diagnose.Sample, now time.Time) bool {
-	if p.EndsObserved && now.Sub(end.T) <= MinPatience {
+	if p.EndsObserved && now.Sub(end.T) <= MinStallTimeout {
 		return true
 	}
 
@@ -116,7 +116,7 @@ func (p Partition) isRecentLag(end diagnose.Sample, now time.Time) bool {
 	hasReadNothingNewer := !p.isMisdated() && float64(p.Committed) <= end.V && end.T.Before(p.Still)
 	hasLongBatches := p.Pause > SmoothPause
 
-	return hasReadNothingNewer && hasLongBatches && now.Sub(p.Still) <= MinPatience
+	return hasReadNothingNewer && hasLongBatches && now.Sub(p.Still) <= MinStallTimeout
 }
 
 // findUsualArrival returns the records that come a minute, and at most as many as are read. Where the records'
@@ -136,19 +136,19 @@ func (p Partition) findUsualArrival() float64 {
 // Three moves show that: a sibling on the same leader was read beyond where it ended when this partition came to rest,
 // then a third partition was read, and then the sibling again.
 func (p Partition) missedItsTurn(partitions []Partition, commits []diagnose.Commit, now time.Time) bool {
-	if p.Rests.IsZero() || now.Sub(p.Rests) < MinPatience/2 {
+	if p.RestingSince.IsZero() || now.Sub(p.RestingSince) < MinStallTimeout/2 {
 		return false
 	}
 
 	for _, sibling := range partitions {
 		isFetchedTogether := sibling.Owner == p.Owner && sibling.Leader == p.Leader
-		if !isFetchedTogether || !sibling.Still.After(p.Rests) {
+		if !isFetchedTogether || !sibling.Still.After(p.RestingSince) {
 			continue
 		}
 
-		endAtRest := sibling.findHighestEnd(p.Rests.Add(SmoothPause), now)
+		endAtRest := sibling.findHighestEnd(p.RestingSince.Add(SmoothPause), now)
 		beyondEnd := slices.IndexFunc(commits, func(commit diagnose.Commit) bool {
-			return commit.TopicPartition == sibling.TopicPartition && commit.Offset > endAtRest && commit.At.After(p.Rests)
+			return commit.TopicPartition == sibling.TopicPartition && commit.Offset > endAtRest && commit.At.After(p.RestingSince)
 		})
 		if beyondEnd < 0 {
 			continue
@@ -224,18 +224,18 @@ func (t *Timeline) HasDoubtfulQueue() bool {
 	return queuedLag > 0 && (isMostOfLag || !t.CatchesUp())
 }
 
-// isLongQueued reports whether the partition has waited for its turn for as long as its patience.
+// isLongQueued reports whether the partition has waited for its turn for as long as its stall timeout.
 func (p Partition) isLongQueued(now time.Time) bool {
-	return p.Queued && !p.Rests.IsZero() && now.Sub(p.Rests) >= p.Patience()
+	return p.Queued && !p.RestingSince.IsZero() && now.Sub(p.RestingSince) >= p.StallTimeout()
 }
 
 // FindStop returns when a resting partition's owner stopped. That may be after the partition came to rest: it only
 // waited for its turn while the owner worked on an older backlog in another partition, which now rests too.
 func (t *Timeline) FindStop(partition Partition) time.Time {
-	stopped := partition.Rests
+	stopped := partition.RestingSince
 
 	for _, other := range t.Partitions {
-		hadBacklog := !other.Arrived.IsZero() && other.Arrived.Sub(partition.Rests) < SmoothPause
+		hadBacklog := !other.Arrived.IsZero() && other.Arrived.Sub(partition.RestingSince) < SmoothPause
 		if partition.hasOwnerMoved(other, SmoothPause) && hadBacklog && other.Resting() {
 			stopped = latest(stopped, other.Still)
 		}

@@ -16,7 +16,7 @@ func (p Partition) KeepsUp() bool {
 	now := p.timeline.now
 
 	isRead := !p.Dropped && p.Out.PerMinute != 0 && !p.Still.IsZero()
-	if !isRead || p.Stalled() || now.Sub(p.Still) >= p.Patience() {
+	if !isRead || p.Stalled() || now.Sub(p.Still) >= p.StallTimeout() {
 		return false
 	}
 
@@ -50,7 +50,7 @@ func (p Partition) hadRecentLagAbove(lag float64) bool {
 
 // IsBehind reports whether more waits in the partition, and for longer, than between two commits.
 func (p Partition) IsBehind() bool {
-	isOld := p.Arrived.IsZero() || p.timeline.now.Sub(p.Arrived) >= p.Patience()/2
+	isOld := p.Arrived.IsZero() || p.timeline.now.Sub(p.Arrived) >= p.StallTimeout()/2
 	return p.Lag >= FewRecords && isOld && !p.KeepsUp()
 }
 

@@ -10,24 +10,27 @@ import (
 // This file is the only one that says when a partition has stalled. An offset that stands still while records wait
 // goes through three stages:
 //
-//   - It is resting from half of its patience. It is no longer known to be well.
-//   - It has stalled after its patience, which the manual calls the stall timeout. That has a cause.
+//   - It is resting from half of its stall timeout. It is no longer known to be well.
+//   - It has stalled after its stall timeout. The rules then name a cause.
 //   - It is an outage once neither a long batch nor a restart explains the wait.
 
 const (
-	// firstCommitWait is how long a group without a habit may take for a commit: checkpoints of 10 minutes are common.
+	// firstCommitWait is how long a group may take for a commit while its pace is unknown: checkpoints of 10 minutes are
+	// common.
 	firstCommitWait = 12 * time.Minute
 	// newPartitionWait is how long consumers may take to see a new partition (metadata.max.age.ms).
 	newPartitionWait = 5 * time.Minute
-	// LongestBatch is how long a consumer with much in hand may go without a commit. One that hangs is evicted after
-	// OutageWait, and people should hear of it before then.
+	// LongestBatch is how long a consumer that has fetched many records may go without a commit. One that hangs is
+	// evicted after OutageWait, and people should hear of it before then.
 	LongestBatch = 3*time.Minute + 30*time.Second
 )
 
-// Patience is how long the partition may rest, given its delay and its usual pause.
-func (p Partition) Patience() time.Duration { return max(p.Delay+MinPatience, UsualPauses*p.Pause) }
+// StallTimeout is how long the partition may rest, given its delay and its usual pause.
+func (p Partition) StallTimeout() time.Duration {
+	return max(p.Delay+MinStallTimeout, UsualPauses*p.Pause)
+}
 
-// LongestPause is how long the partition's owner may go without a commit there, whatever it has in hand and however
+// LongestPause is how long the partition's owner may go without a commit there, whatever it has fetched and however
 // often it is replaced.
 func (p Partition) LongestPause() time.Duration {
 	if p.commitsWithin > 0 && !p.HiddenDelay {
@@ -38,34 +41,34 @@ func (p Partition) LongestPause() time.Duration {
 }
 
 // isWaiting reports whether records wait at an unchanged offset, and not just for their turn.
-func (p Partition) isWaiting() bool { return !p.Rests.IsZero() && !p.Queued }
+func (p Partition) isWaiting() bool { return !p.RestingSince.IsZero() && !p.Queued }
 
 // hasRestedFor reports whether records have waited at an unchanged offset for at least some time.
 func (p Partition) hasRestedFor(least time.Duration) bool {
-	return !p.Rests.IsZero() && p.timeline.now.Sub(p.Rests) >= least
+	return !p.RestingSince.IsZero() && p.timeline.now.Sub(p.RestingSince) >= least
 }
 
-// Resting reports whether the partition has rested for half of its patience, or is in an outage. It is then no longer
+// Resting reports whether the partition has rested for half of its stall timeout, or is in an outage. It is then no longer
 // known to be well, and Out is the pace of an earlier time.
 func (p Partition) Resting() bool {
 	// The delay doesn't count here: it is known only by the topic's name, which proves no health.
-	patience := max(MinPatience, UsualPauses*p.Pause)
+	stallTimeout := max(MinStallTimeout, UsualPauses*p.Pause)
 
-	// Only a consumer that was seen to let records wait earns more than the least patience.
+	// Only a consumer that was seen to let records wait earns more than the shortest stall timeout.
 	if p.mayPauseForRecords() && p.timeline.group.Habit.CommitPauseSeconds == 0 {
-		patience = MinPatience
+		stallTimeout = MinStallTimeout
 	}
 
-	return (p.isWaiting() && p.hasRestedFor(max(patience/2, p.timeline.MaxLag))) || p.IsOutage()
+	return (p.isWaiting() && p.hasRestedFor(max(stallTimeout/2, p.timeline.MaxLag))) || p.IsOutage()
 }
 
 // AwaitsTurn reports whether the partition would be resting, if its owner didn't work off another backlog.
-func (p Partition) AwaitsTurn() bool { return p.Queued && p.hasRestedFor(MinPatience/2) }
+func (p Partition) AwaitsTurn() bool { return p.Queued && p.hasRestedFor(MinStallTimeout/2) }
 
-// Stalled reports whether records have waited at an unchanged offset for the partition's patience, or it is in an
+// Stalled reports whether records have waited at an unchanged offset for the partition's stall timeout, or it is in an
 // outage.
 func (p Partition) Stalled() bool {
-	return (p.isWaiting() && p.hasRestedFor(p.Patience())) || p.IsOutage()
+	return (p.isWaiting() && p.hasRestedFor(p.StallTimeout())) || p.IsOutage()
 }
 
 // IsOutage reports whether records have waited for longer than a full batch or a restart would explain.
@@ -75,7 +78,7 @@ func (p Partition) IsOutage() bool { return p.isWaiting() && !p.OutageAt().After
 func (p Partition) OutageAt() time.Time {
 	due := p.findUsualOutage()
 	if p.DeclaredBatch > 0 && p.timeline.MaxLag == 0 {
-		return latest(due, p.Waits.Add(p.DeclaredBatch))
+		return latest(due, p.WaitingSince.Add(p.DeclaredBatch))
 	}
 	return due
 }
@@ -86,11 +89,11 @@ func (p Partition) findUsualOutage() time.Time {
 
 	switch {
 	case t.MaxLag > 0:
-		return p.Rests.Add(t.MaxLag)
+		return p.RestingSince.Add(t.MaxLag)
 	case p.Committed < 0 && p.Owner == "":
-		return p.Rests.Add(newPartitionWait)
-	case p.Untracked && !t.HasRestartedSince(p.Rests):
-		return p.Rests.Add(firstCommitWait)
+		return p.RestingSince.Add(newPartitionWait)
+	case p.Untracked && !t.HasRestartedSince(p.RestingSince):
+		return p.RestingSince.Add(firstCommitWait)
 	}
 
 	// No excuse reaches beyond the deadline.
@@ -99,21 +102,21 @@ func (p Partition) findUsualOutage() time.Time {
 
 	// A deploy makes no record younger, so the records' own wait still counts once the new owner has had a chance.
 	if isDeploy {
-		recordsOverdue := p.Waits.Add(max(p.Delay+warningWait, p.LongestPause()))
-		newOwnerHadChance := start.Add(MinPatience/2 + p.Pause)
+		recordsOverdue := p.WaitingSince.Add(max(p.Delay+warningWait, p.LongestPause()))
+		newOwnerHadChance := start.Add(MinStallTimeout/2 + p.Pause)
 		deadline = earliest(deadline, latest(recordsOverdue, newOwnerHadChance))
 	}
 
 	// A rebalance waits for each member that was stopped without a LeaveGroup, one after the other.
-	awaitsStoppedMembers := t.Rebalancing && t.lastLeft.After(p.Rests)
+	awaitsStoppedMembers := t.Rebalancing && t.lastLeft.After(p.RestingSince)
 	if p.MayBeInBatch || p.Lag == 1 || awaitsStoppedMembers {
 		return deadline
 	}
 
-	due := latest(p.Rests, start).Add(p.AllowWait())
+	due := latest(p.RestingSince, start).Add(p.AllowWait())
 
 	if p.mayHavePassedOnUnread() {
-		due = latest(due, t.lastLeft.Add(MinPatience/2))
+		due = latest(due, t.lastLeft.Add(MinStallTimeout/2))
 	}
 
 	// The owner's first commit after a slow call covers only what it had in hand.
@@ -128,11 +131,11 @@ func (p Partition) findUsualOutage() time.Time {
 // A scale-down may hand it from one stopped member to the next, and after a deploy its new owner may begin elsewhere.
 func (p Partition) mayHavePassedOnUnread() bool {
 	t := p.timeline
-	if !t.lastLeft.After(p.Rests) {
+	if !t.lastLeft.After(p.RestingSince) {
 		return false
 	}
 
-	isScaleDown := !t.lastJoined.After(p.Rests) && t.hasMovedSince(p.Rests.Add(SmoothPause))
+	isScaleDown := !t.lastJoined.After(p.RestingSince) && t.hasMovedSince(p.RestingSince.Add(SmoothPause))
 	readsSinceLastLeft := !t.lastJoined.After(t.lastLeft) && t.hasMovedSince(t.lastLeft)
 
 	return isScaleDown || readsSinceLastLeft
@@ -150,7 +153,7 @@ func (p Partition) findOwnersNextCommit() time.Time {
 	}
 
 	commits := p.timeline.group.History.Commits
-	first, _ := slices.BinarySearchFunc(commits, p.Rests, func(commit diagnose.Commit, at time.Time) int {
+	first, _ := slices.BinarySearchFunc(commits, p.RestingSince, func(commit diagnose.Commit, at time.Time) int {
 		return commit.At.Compare(at)
 	})
 
@@ -163,13 +166,13 @@ func (p Partition) findOwnersNextCommit() time.Time {
 	return time.Time{}
 }
 
-// findFreshStart returns when the partition's patience began: when it came to rest, when the group came back after
+// findFreshStart returns when the partition's stall timeout began: when it came to rest, when the group came back after
 // that, or when its first new owner came after either. It also reports whether that was as soon as in a deploy.
 func (p Partition) findFreshStart() (start time.Time, isDeploy bool) {
 	t := p.timeline
-	start = t.AfterFreshStart(p.Waits)
+	start = t.AfterFreshStart(p.WaitingSince)
 
-	groupCameBack := start.After(p.Waits)
+	groupCameBack := start.After(p.WaitingSince)
 	cameBackQuickly := groupCameBack && t.wasDownBriefly()
 
 	if p.handedOver.After(start) && p.handedOver.Sub(start) < p.LongestPause() {
@@ -183,11 +186,11 @@ func (p Partition) findFreshStart() (start time.Time, isDeploy bool) {
 // deploy needn't empty the group, and its consumers get one fresh start too. So do those that join a group which is
 // just back: under KIP-848 the first member keeps every partition until its batch is done.
 func (p Partition) findHandover() time.Time {
-	if p.Owner == "" || !p.hasRestedFor(MinPatience/2) {
+	if p.Owner == "" || !p.hasRestedFor(MinStallTimeout/2) {
 		return time.Time{}
 	}
 
-	since := p.timeline.AfterFreshStart(p.Rests)
+	since := p.timeline.AfterFreshStart(p.RestingSince)
 
 	var previousOwner string
 	var lastHandover time.Time
@@ -214,7 +217,7 @@ func (p Partition) findHandover() time.Time {
 	return lastHandover
 }
 
-// StandsAtRecord reports whether the offset has stood before one record for its patience, whoever has owned the
+// StandsAtRecord reports whether the offset has stood before one record for its stall timeout, whoever has owned the
 // partition meanwhile. Unlike Stalled it counts a lag that may be a marker: the last record may be one that crashes
 // its readers.
 func (p Partition) StandsAtRecord() bool {
@@ -227,14 +230,14 @@ func (p Partition) StandsAtRecord() bool {
 		return false
 	}
 
-	stood := p.timeline.now.Sub(latest(p.Still, p.Waits))
-	return stood >= min(p.Patience(), p.LongestPause())
+	stood := p.timeline.now.Sub(latest(p.Still, p.WaitingSince))
+	return stood >= min(p.StallTimeout(), p.LongestPause())
 }
 
 // Since returns the partition as a member sees it that got it at a moment: it has rested since then at most.
 func (p Partition) Since(at time.Time) Partition {
-	p.Rests = latest(p.Rests, at)
-	p.Waits = latest(p.Waits, at)
+	p.RestingSince = latest(p.RestingSince, at)
+	p.WaitingSince = latest(p.WaitingSince, at)
 	return p
 }
 

@@ -63,7 +63,7 @@ func (t *Timeline) hasRecordWaited(partition Partition, wait time.Duration) bool
 // owner has long since committed other partitions, and passes this one over.
 func (t *Timeline) allowRecordWait(partition Partition, wait time.Duration) time.Duration {
 	isPassedOver := !partition.HiddenDelay && slices.ContainsFunc(t.Partitions, func(other Partition) bool {
-		return partition.hasOwnerMoved(other, MinPatience)
+		return partition.hasOwnerMoved(other, MinStallTimeout)
 	})
 	if isPassedOver {
 		return partition.Delay + wait
@@ -80,7 +80,7 @@ func (t *Timeline) hasQueuedTooLong(partition Partition, allowed time.Duration) 
 		return false
 	}
 
-	waited := t.now.Sub(partition.Waits)
+	waited := t.now.Sub(partition.WaitingSince)
 	switch {
 	case waited < allowed:
 		return false
@@ -107,7 +107,7 @@ func (t *Timeline) isPartitionOverdue(partition Partition) bool {
 		return !since.IsZero() && t.now.Sub(since) >= t.allowRecordWait(partition, wait)
 	}
 
-	unreadSince := earliest(partition.Waits, latest(partition.Still, partition.Arrived))
+	unreadSince := earliest(partition.WaitingSince, latest(partition.Still, partition.Arrived))
 	if hasWaited(unreadSince, warningWait) && !partition.LagMayBeMarkers() {
 		return true
 	}

@@ -49,7 +49,7 @@ func (g *group) allowForDelay(signs []diagnose.Sign) []diagnose.Sign {
 
 		switch {
 		case !g.alerted() && !slices.ContainsFunc(g.parts, g.outlastsDelay):
-			signs[i] = g.deferSign(sign, g.now.Add(timeline.MinPatience))
+			signs[i] = g.deferSign(sign, g.now.Add(timeline.MinStallTimeout))
 		case sign.Urgency == diagnose.ActNow && haveHiddenDelays(behind):
 			signs[i] = withUrgency(sign, diagnose.Today)
 		}

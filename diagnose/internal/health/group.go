@@ -223,13 +223,13 @@ func findLastMoved(parts []timeline.Partition) timeline.Partition {
 
 // newSign sums up partitions, and names the one that has rested longest.
 func (g *group) newSign(kind diagnose.SignKind, urgency diagnose.Urgency, parts []timeline.Partition) diagnose.Sign {
-	worst := slices.MinFunc(parts, func(a, b timeline.Partition) int { return a.Rests.Compare(b.Rests) })
+	worst := slices.MinFunc(parts, func(a, b timeline.Partition) int { return a.RestingSince.Compare(b.RestingSince) })
 
 	sign := diagnose.Sign{
 		Kind:         kind,
 		Count:        len(parts),
 		Partition:    worst.TopicPartition,
-		Since:        worst.Rests,
+		Since:        worst.RestingSince,
 		HabitSeconds: int(worst.Pause.Seconds()),
 	}
 

@@ -227,7 +227,7 @@ func (ep episode) matchErrors(g *diagnose.Group, broker *facts.Broker, errs Requ
 	}
 
 	// A routine error is over within seconds.
-	hasLasted := goesOn && errs.Counter.Last.Sub(onset.From) >= timeline.MinPatience
+	hasLasted := goesOn && errs.Counter.Last.Sub(onset.From) >= timeline.MinStallTimeout
 	if !hasLasted && isRoutine(broker.Facts, errs.Request, errs.Error) {
 		return nil
 	}

@@ -2,8 +2,7 @@
 // knows no cause: rules explain its signs, and can't make them go away.
 //
 // [Group] shows the order in which a group's signs are found, and [Cluster] does so for brokers and the cluster. A sign
-// that is left open has an unknown urgency, and its Due says when that can be decided. A partition's patience is the
-// basis of what the manual calls the stall timeout.
+// that is left open has an unknown urgency, and its Due says when that can be decided.
 package health
 
 import (

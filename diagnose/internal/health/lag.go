@@ -81,18 +81,18 @@ type backlog struct {
 	hasRates bool
 	// age is that of the oldest unread record in the worst partition.
 	age time.Duration
-	// patience is how far behind the consumer may be.
-	patience time.Duration
+	// allowedAge is how far behind the consumer may be.
+	allowedAge time.Duration
 }
 
 func (g *group) measureBacklog(parts []timeline.Partition) backlog {
 	worst := slices.MaxFunc(parts, func(a, b timeline.Partition) int { return cmp.Compare(a.Lag, b.Lag) })
 
 	waiting := backlog{
-		worst:    worst,
-		hasRates: true,
-		age:      g.now.Sub(worst.Arrived),
-		patience: cmp.Or(g.MaxLag, g.allowLag(worst)),
+		worst:      worst,
+		hasRates:   true,
+		age:        g.now.Sub(worst.Arrived),
+		allowedAge: cmp.Or(g.MaxLag, g.allowLag(worst)),
 	}
 
 	for _, p := range timeline.AlignRates(parts, g.now) {
@@ -130,8 +130,8 @@ func (b backlog) isArrivalSeen() bool {
 
 // isFreshBurst reports whether the backlog has only just come: it was small a stall timeout ago.
 func (b backlog) isFreshBurst() bool {
-	earlierLag := float64(b.records) - (b.in-b.out)*timeline.MinPatience.Minutes()
-	return b.age < b.patience && earlierLag < b.out/2
+	earlierLag := float64(b.records) - (b.in-b.out)*timeline.MinStallTimeout.Minutes()
+	return b.age < b.allowedAge && earlierLag < b.out/2
 }
 
 // findBacklog judges the partitions of one consumer, and reports whether it is behind.
@@ -147,14 +147,14 @@ func (g *group) findBacklog(parts []timeline.Partition) (_ diagnose.Sign, isBehi
 		Count:        waiting.partitions,
 	}
 
-	isYoung := waiting.age < waiting.patience/2 && !awaitsPace
+	isYoung := waiting.age < waiting.allowedAge/2 && !awaitsPace
 	if waiting.records < timeline.FewRecords || isYoung {
 		return sign, false
 	}
 
 	if waiting.out == 0 { // the consumer is too young for a pace
-		sign.Due = g.now.Add(timeline.MinPatience)
-		isBehind = (waiting.age >= waiting.patience || awaitsPace) && !g.role.IsJob()
+		sign.Due = g.now.Add(timeline.MinStallTimeout)
+		isBehind = (waiting.age >= waiting.allowedAge || awaitsPace) && !g.role.IsJob()
 
 		return withUrgency(sign, diagnose.UrgencyUnknown), isBehind
 	}
@@ -175,13 +175,13 @@ func (g *group) judgeByPace(sign diagnose.Sign, waiting backlog) (_ diagnose.Sig
 	readsFaster := out > sameRate*in
 	shrinks := readsFaster && waiting.isArrivalSeen()
 	isSteady := in < sameRate*out && timeToRead < timeline.FarBehind
-	isJustBack := len(g.Runs) == 1 && g.now.Sub(g.Started) < timeline.MinPatience/2
+	isJustBack := len(g.Runs) == 1 && g.now.Sub(g.Started) < timeline.MinStallTimeout/2
 
-	// A backlog that shrinks stays a sign until a quarter of the patience is left, unless max_lag sets the limit.
-	isCatchingUp := shrinks && timeToRead >= waiting.patience/4 && g.MaxLag <= 0
+	// A backlog that shrinks stays a sign until a quarter of the allowed age is left, unless max_lag sets the limit.
+	isCatchingUp := shrinks && timeToRead >= waiting.allowedAge/4 && g.MaxLag <= 0
 
 	switch {
-	case timeToRead < waiting.patience && !isCatchingUp:
+	case timeToRead < waiting.allowedAge && !isCatchingUp:
 		return sign, false
 
 	case g.MaxLag > 0, shrinks && g.alerted():
@@ -193,7 +193,7 @@ func (g *group) judgeByPace(sign diagnose.Sign, waiting backlog) (_ diagnose.Sig
 
 	case !waiting.hasRates || !waiting.isArrivalSeen():
 		sign.PerMinute = 0
-		sign.Due = g.now.Add(timeline.MinPatience)
+		sign.Due = g.now.Add(timeline.MinStallTimeout)
 
 		if !waiting.worst.Out.Known() {
 			sign.BehindSeconds = 0 // the pace leaves out the partition that the consumer works on
@@ -220,7 +220,7 @@ func (g *group) judgeByPace(sign diagnose.Sign, waiting backlog) (_ diagnose.Sig
 
 	case isJustBack && !g.alerted():
 		// The pace is still that of the consumers' predecessors.
-		return g.deferSign(sign, g.Started.Add(timeline.MinPatience/2)), true
+		return g.deferSign(sign, g.Started.Add(timeline.MinStallTimeout/2)), true
 
 	default:
 		sign = withUrgency(sign, diagnose.Today)
@@ -241,7 +241,7 @@ func (g *group) allowLag(p timeline.Partition) time.Duration {
 		p.Pause = min(p.Pause, seconds(habit))
 	}
 
-	return p.Patience()
+	return p.StallTimeout()
 }
 
 // judgeByWait lets the age of the oldest unread record decide what rates alone can't. A backlog is an outage where next

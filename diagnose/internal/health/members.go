@@ -18,7 +18,7 @@ func (g *group) findChurn() []diagnose.Sign {
 		return nil
 	}
 
-	isOver := g.now.Sub(departures[len(departures)-1]) > timeline.MinPatience
+	isOver := g.now.Sub(departures[len(departures)-1]) > timeline.MinStallTimeout
 	if isOver {
 		return nil
 	}

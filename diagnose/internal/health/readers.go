@@ -22,7 +22,7 @@ func (g *group) findEndedSync() []diagnose.Sign {
 	}
 
 	last := findLastMoved(dated)
-	if g.now.Sub(last.Still) < max(last.Patience(), g.MaxLag) {
+	if g.now.Sub(last.Still) < max(last.StallTimeout(), g.MaxLag) {
 		return nil
 	}
 

@@ -46,7 +46,7 @@ func (g *group) hasJustBegunRun() bool {
 
 	lastRun := g.Runs[len(g.Runs)-1]
 
-	return g.now.Sub(g.Started) < timeline.MinPatience/2 && !g.failedIn(lastRun)
+	return g.now.Sub(g.Started) < timeline.MinStallTimeout/2 && !g.failedIn(lastRun)
 }
 
 // newStallSign sums up those of some resting partitions that have stalled. Until the first has, the sign is left open.
@@ -101,7 +101,7 @@ func (g *group) stillConsumes() bool {
 			return true
 		}
 
-		movedLately := g.now.Sub(p.Still) < p.Patience()/2
+		movedLately := g.now.Sub(p.Still) < p.StallTimeout()/2
 		hasOnlyRate := p.Still.IsZero() && p.Out.PerMinute > 0
 
 		if (movedLately || hasOnlyRate) && !p.Resting() {

@@ -56,7 +56,7 @@ func (g *group) wasCutShort(p timeline.Partition) bool {
 // findUnmeasuredLag finds lag that is old or large, and of which nothing shows whether it moves.
 func (g *group) findUnmeasuredLag() []diagnose.Sign {
 	parts := g.filter(func(p timeline.Partition) bool {
-		return p.Lag > timeline.MarkerLag && p.Rests.IsZero() && g.now.Sub(p.Arrived) >= timeline.MinPatience
+		return p.Lag > timeline.MarkerLag && p.RestingSince.IsZero() && g.now.Sub(p.Arrived) >= timeline.MinStallTimeout
 	})
 
 	first, samples := history.FirstLag(g.Group)
@@ -76,7 +76,7 @@ func (g *group) findUnmeasuredLag() []diagnose.Sign {
 	sign := g.newSign(diagnose.SignBehind, diagnose.UrgencyUnknown, parts)
 	sign.PerMinute = 0
 	sign.BehindSeconds = 0
-	sign.Due = g.now.Add(timeline.MinPatience)
+	sign.Due = g.now.Add(timeline.MinStallTimeout)
 
 	for _, p := range parts {
 		if !p.Arrived.IsZero() {
@@ -123,5 +123,5 @@ func (g *group) wasDroppedUnseen(p timeline.Partition) bool {
 
 	mayBeMissed := !p.Oldest.IsZero() && g.now.Sub(p.Oldest) < unmissedAfter
 
-	return mayBeMissed && g.now.Sub(p.Still) >= p.Patience()
+	return mayBeMissed && g.now.Sub(p.Still) >= p.StallTimeout()
 }

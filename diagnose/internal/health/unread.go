@@ -112,7 +112,7 @@ func (g *group) judgeUnread(sign diagnose.Sign, stopped stop) diagnose.Sign {
 	case g.alerted():
 		// The alert may have fired before a restart began.
 		waitsSince := cmp.Or(stopped.firstWait, stopped.since)
-		return g.deferSign(sign, facts.Earliest(due, waitsSince.Add(timeline.MinPatience)))
+		return g.deferSign(sign, facts.Earliest(due, waitsSince.Add(timeline.MinStallTimeout)))
 
 	case g.MaxLag > 0, isBetweenRuns:
 		sign.Kind = diagnose.SignBetweenRuns
@@ -145,7 +145,7 @@ func (g *group) judgeUnread(sign diagnose.Sign, stopped stop) diagnose.Sign {
 
 // findOutageTime returns the moment from which a stop is an outage.
 func (g *group) findOutageTime(sign diagnose.Sign, stopped stop) time.Time {
-	due := stopped.since.Add(timeline.MinPatience)
+	due := stopped.since.Add(timeline.MinStallTimeout)
 	if stopped.firstWait.IsZero() {
 		return due
 	}
@@ -153,7 +153,7 @@ func (g *group) findOutageTime(sign diagnose.Sign, stopped stop) time.Time {
 	// While no record waited, nobody was missed. The total lag, which has no topic, doesn't show that.
 	if sign.Partition.Topic != "" {
 		membersGone := stopped.since.Add(-g.measureLastSilence())
-		due = facts.Latest(stopped.firstWait, membersGone).Add(timeline.MinPatience)
+		due = facts.Latest(stopped.firstWait, membersGone).Add(timeline.MinStallTimeout)
 	}
 
 	// The group may have stopped reading long before it emptied.
@@ -200,7 +200,7 @@ func (g *group) hadOnlyTrialRun(stopped stop, idle time.Duration) bool {
 	wasFirstRun := g.FromBirth || g.emptiedOnce()
 	wasBrief := stopped.lastRun.To.Sub(stopped.lastRun.From) < trialRun
 
-	return wasFirstRun && wasBrief && idle >= timeline.MinPatience
+	return wasFirstRun && wasBrief && idle >= timeline.MinStallTimeout
 }
 
 // hasClosedOnQuietTopics reports whether the consumers closed normally, and no record has arrived since.
@@ -251,7 +251,7 @@ func (g *group) failedIn(run timeline.Run) bool {
 	committedAny := slices.ContainsFunc(g.parts, func(p timeline.Partition) bool { return p.Still.After(run.From) })
 
 	for _, p := range g.parts {
-		if !p.Rests.Before(run.From) {
+		if !p.RestingSince.Before(run.From) {
 			continue
 		}
 
@@ -259,7 +259,7 @@ func (g *group) failedIn(run timeline.Run) bool {
 			return true
 		}
 
-		if !committedAny && !p.Rests.IsZero() && !p.LagMayBeMarkers() {
+		if !committedAny && !p.RestingSince.IsZero() && !p.LagMayBeMarkers() {
 			return true
 		}
 	}

@@ -213,10 +213,10 @@ func describeUnreadGroup(f *facts.Facts, u diagnose.UnreadGroup, how, path strin
 	}
 
 	o.Summary += "."
-	if gone := f.At().Sub(u.Left); !u.Left.IsZero() && gone < timeline.MinPatience {
-		o.Provisional, o.Summary = true, o.Summary+" If it is a restart, expect a consumer by "+say.Clock(u.Left.Add(timeline.MinPatience))+"."
-		o.Decides = "whether a consumer is back by " + say.Clock(u.Left.Add(timeline.MinPatience))
-		o.NextLookSeconds = max(15, int((timeline.MinPatience-gone)/time.Second)+1)
+	if gone := f.At().Sub(u.Left); !u.Left.IsZero() && gone < timeline.MinStallTimeout {
+		o.Provisional, o.Summary = true, o.Summary+" If it is a restart, expect a consumer by "+say.Clock(u.Left.Add(timeline.MinStallTimeout))+"."
+		o.Decides = "whether a consumer is back by " + say.Clock(u.Left.Add(timeline.MinStallTimeout))
+		o.NextLookSeconds = max(15, int((timeline.MinStallTimeout-gone)/time.Second)+1)
 	}
 
 	return o

@@ -155,7 +155,7 @@ func (l *loss) findEndOfOutage(outage diagnose.GroupOutage) time.Time {
 
 // hadHungBy reports whether, by a moment, the member had left records waiting for longer than a pause explains.
 func (l *loss) hadHungBy(at time.Time) bool {
-	longestPause := max(timeline.MinPatience/2, timeline.UsualPauses*l.history.usualCommitInterval)
+	longestPause := max(timeline.MinStallTimeout/2, timeline.UsualPauses*l.history.usualCommitInterval)
 	return l.silence.known && !l.silence.idle && at.Sub(l.lastActive()) > longestPause
 }
 

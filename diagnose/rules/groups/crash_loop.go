@@ -146,7 +146,7 @@ func (s *groupHistory) findCrashesOn(partition timeline.Partition) []*loss {
 	}
 
 	var crashes []*loss
-	hungAfter := min(partition.Patience(), timeline.LongestBatch)
+	hungAfter := min(partition.StallTimeout(), timeline.LongestBatch)
 	rejoined := 0
 	logShowsSurvivor := false
 
@@ -211,7 +211,7 @@ func (s *groupHistory) hasOutlivedCrashes(partition timeline.Partition, crashes 
 	if !joined.After(last.droppedBy) {
 		isBeingRead := partition.Owner != "" && !partition.Queued
 
-		return isBeingRead && last.timeSinceDrop() >= timeline.MinPatience+last.sessionTimeout()
+		return isBeingRead && last.timeSinceDrop() >= timeline.MinStallTimeout+last.sessionTimeout()
 	}
 
 	ownerAge := s.facts.At().Sub(joined)

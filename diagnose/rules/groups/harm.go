@@ -50,7 +50,7 @@ func (l *loss) wasStoppedWithoutLeave() bool {
 	mayHaveStopped := isUndecided || l.decision.class().Is(diagnose.FollowsRestart) || mayBeStoppedLeader
 
 	// A shorter silence may be a rebalance that waited for another member.
-	hung := l.outlivedSession() && l.silence.shortest >= timeline.MinPatience
+	hung := l.outlivedSession() && l.silence.shortest >= timeline.MinStallTimeout
 
 	if !mayHaveStopped || hung {
 		return false
@@ -195,7 +195,7 @@ func (l *loss) endedWithJobRun() bool {
 
 	// A short pause between runs may be a consumer that keeps failing.
 	role := past.findRole()
-	if !role.IsHabit && role.Pause < timeline.MinPatience {
+	if !role.IsHabit && role.Pause < timeline.MinStallTimeout {
 		return false
 	}
 

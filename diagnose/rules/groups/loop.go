@@ -97,12 +97,12 @@ func (s *groupHistory) findLoop(cause *lossCause) loop {
 
 // isStuck reports whether an evicted member held the partition, which hasn't moved since before that eviction.
 func (p loop) isStuck(partition timeline.Partition) bool {
-	if partition.Rests.IsZero() || p.isQueued(partition) {
+	if partition.RestingSince.IsZero() || p.isQueued(partition) {
 		return false
 	}
 
 	return slices.ContainsFunc(p.losses, func(l *loss) bool {
-		return l.heldPartition(partition.TopicPartition) && partition.Rests.Before(l.droppedBy)
+		return l.heldPartition(partition.TopicPartition) && partition.RestingSince.Before(l.droppedBy)
 	})
 }
 

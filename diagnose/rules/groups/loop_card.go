@@ -214,7 +214,7 @@ func (p loop) describeCommits() (words string, named diagnose.TopicPartition) {
 	case stalled && stall.Partition.Topic != "":
 		words = "Commits have stopped again, on " + stall.Partition.Name() + " for " + say.Ago(now.Sub(stall.Since))
 		return words, stall.Partition
-	case lag > 0 && sinceLastMove >= timeline.MinPatience:
+	case lag > 0 && sinceLastMove >= timeline.MinStallTimeout:
 		return "Nothing was committed for " + say.Ago(sinceLastMove), named
 	default:
 		return "The group still commits", named

@@ -94,16 +94,21 @@ func weighClues(matched []int) decision {
 	return decided
 }
 
-// rivals reports whether another class is as good as the best one, and too different to be its alternative. That is
-// one of another family, or one with another timer while no clue points to just one of the two.
+// rivals reports whether another class fits as well as the best one, but needs so different a step that the best one
+// must not be named.
 func (best assessment) rivals(other assessment) bool {
-	if other.fit != best.fit {
+	switch {
+	case other.fit != best.fit:
+		return false
+	case other.family() != best.family():
+		return true
+	case other.timer == best.timer:
 		return false
 	}
 
-	isTie := best.fit < fits || best.because == other.because
-
-	return other.family() != best.family() || (isTie && other.timer != best.timer)
+	// They name different timers, and only a clue of its own puts the best one ahead.
+	hasOwnClue := best.fit >= fits && best.because != other.because
+	return !hasOwnClue
 }
 
 // clueSummary holds, for one class, the first matching clue of each kind.

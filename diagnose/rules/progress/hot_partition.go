@@ -46,7 +46,7 @@ func judgeHot(t *table) diagnose.Outcome {
 
 	var hot []row
 	for _, r := range t.rows {
-		rests := !r.Still.IsZero() && t.f.At().Sub(r.Still) >= r.measured.Patience()
+		rests := !r.Still.IsZero() && t.f.At().Sub(r.Still) >= r.measured.StallTimeout()
 		if r.Owner == "" || r.out == 0 || rests || !r.isFallingBehind(t.lagThreshold()) {
 			continue
 		}

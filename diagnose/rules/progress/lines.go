@@ -47,7 +47,7 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 			l.BehindSeconds = int(f.At().Sub(at).Seconds())
 		}
 		if !r.stands.IsZero() {
-			l.StillSince = cmp.Or(r.measured.Rests, r.stands)
+			l.StillSince = cmp.Or(r.measured.RestingSince, r.stands)
 		}
 
 		if !r.stands.IsZero() || r.measured.Resting() { // in a crash loop, it stands under no consumer for long
@@ -100,9 +100,9 @@ func Resting(f *facts.Facts) (partition string, rests, left time.Duration) {
 	}
 
 	for _, r := range t.rows {
-		span := f.At().Sub(r.measured.Rests)
+		span := f.At().Sub(r.measured.RestingSince)
 		usual := max(30*time.Second, pauses*time.Duration(r.PauseSeconds)*time.Second)
-		if !r.measured.Rests.IsZero() && span > usual && span > rests {
+		if !r.measured.RestingSince.IsZero() && span > usual && span > rests {
 			partition = r.Name()
 			rests = span
 			left = max(standsAfter-span, 0)

@@ -66,7 +66,7 @@ func (t *table) listStuckReaders() []reader {
 				c.moves = append(c.moves, r)
 			}
 
-			c.repeats = c.repeats || (!r.stands.IsZero() && r.CommitAt.Sub(r.stands) > together && t.f.At().Sub(r.CommitAt) < r.measured.Patience())
+			c.repeats = c.repeats || (!r.stands.IsZero() && r.CommitAt.Sub(r.stands) > together && t.f.At().Sub(r.CommitAt) < r.measured.StallTimeout())
 		}
 
 		c.limit, c.library = t.findPollLimit(c.Member)
@@ -77,7 +77,7 @@ func (t *table) listStuckReaders() []reader {
 
 		c.isUntried = !c.joined.IsZero() && !c.committed.After(c.joined) && len(c.moves) == 0 && !t.hasInheritedStall(*c) && !t.hasCommittingPeer(*c)
 		c.polled = facts.Latest(c.committed, c.joined)
-		c.mayHavePolled = facts.Latest(c.polled, since).Add(min(c.stands[0].measured.Pause, timeline.MinPatience))
+		c.mayHavePolled = facts.Latest(c.polled, since).Add(min(c.stands[0].measured.Pause, timeline.MinStallTimeout))
 		keepsUpElsewhere := slices.ContainsFunc(c.moves, func(r row) bool { return !r.isFallingBehind(t.lagThreshold()) })
 
 		if keepsUpElsewhere || !t.isStarvedByQuota(c.ClientID) {
@@ -100,12 +100,12 @@ func (t *table) findStop(c reader) time.Time {
 // hasInheritedStall reports whether earlier members had already stalled where a consumer stands.
 func (t *table) hasInheritedStall(c reader) bool {
 	of := timeline.Of(t.f, t.g)
-	since := c.stands[0].measured.Waits
+	since := c.stands[0].measured.WaitingSince
 	held := max(0, c.joined.Sub(facts.Latest(since, of.Started)))
 	for _, r := range of.Runs {
 		held += max(0, r.To.Sub(facts.Latest(since, r.From)))
 	}
-	return !since.IsZero() && held >= timeline.MinPatience
+	return !since.IsZero() && held >= timeline.MinStallTimeout
 }
 
 // hasCommittingPeer reports whether a member that joined with a consumer, or after it, has moved an offset since.

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	standsAfter = timeline.MinPatience
+	standsAfter = timeline.MinStallTimeout
 	// pauses is how many of its usual pauses a partition may take: sinks commit with each
 	// file or checkpoint.
 	pauses = 3
@@ -101,11 +101,11 @@ func (t *table) newRow(index int, p timeline.Partition) row {
 // findStallStart returns since when a partition has stalled under its present consumer, or zero if it hasn't.
 func (t *table) findStallStart(r row) time.Time {
 	p := r.measured
-	if r.held && p.Rests.IsZero() {
-		p.Rests = p.Arrived // a read_committed consumer has been blocked since then
+	if r.held && p.RestingSince.IsZero() {
+		p.RestingSince = p.Arrived // a read_committed consumer has been blocked since then
 	}
 
-	if p.Rests.IsZero() || t.health.Healthy() {
+	if p.RestingSince.IsZero() || t.health.Healthy() {
 		return time.Time{}
 	}
 
@@ -116,13 +116,13 @@ func (t *table) findStallStart(r row) time.Time {
 	}
 
 	// A consumer is not to blame for the time before it got the partition, or in which the brokers were away.
-	outage, _ := timeline.Of(t.f, t.g).FindOutageBehind(p.Rests, p.Patience())
+	outage, _ := timeline.Of(t.f, t.g).FindOutageBehind(p.RestingSince, p.StallTimeout())
 	p = p.Since(facts.Latest(t.assignedAt(r), outage.To))
 	if !p.Stalled() {
 		return time.Time{}
 	}
 
-	return p.Rests
+	return p.RestingSince
 }
 
 func (t *table) assignedAt(r row) time.Time {

@@ -63,5 +63,5 @@ func findLoop(steps []offsets.Step) (since time.Time, loops bool) {
 		}
 	}
 
-	return highest.At, len(back) >= laps && steps[len(steps)-1].At.Sub(back[len(back)-laps]) < timeline.MinPatience
+	return highest.At, len(back) >= laps && steps[len(steps)-1].At.Sub(back[len(back)-laps]) < timeline.MinStallTimeout
 }

@@ -26,7 +26,7 @@ func fellBehindInGap(sample *sweep.Group, previous lagSample, interval time.Dura
 	}
 
 	arrivedPerPartition := float64(sample.Lag.EndTotal-previous.end) / float64(max(1, len(sample.Commits)))
-	usualLag := max(1, int64(arrivedPerPartition*(timeline.MinPatience/2).Seconds()/gap.Seconds()))
+	usualLag := max(1, int64(arrivedPerPartition*(timeline.MinStallTimeout/2).Seconds()/gap.Seconds()))
 
 	if len(sample.Commits) == 0 { // a share group has only its sum
 		return sample.Lag.Total > usualLag

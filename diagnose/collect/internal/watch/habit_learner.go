@@ -154,7 +154,7 @@ func (l *habitLearner) endRun(sample habitSample) {
 }
 
 func (l *habitLearner) noteRunLength(lasted time.Duration) {
-	wasOnlyRestart := l.pauseBefore > 0 && l.pauseBefore < min(timeline.MinPatience, l.lastRun)
+	wasOnlyRestart := l.pauseBefore > 0 && l.pauseBefore < min(timeline.MinStallTimeout, l.lastRun)
 
 	switch {
 	case l.startUnseen: // the run began earlier, so a pause that is barely longer proves nothing
@@ -188,7 +188,7 @@ func (l *habitLearner) learnCommits(sample habitSample) {
 // noteCommit judges the pause that a commit has ended.
 func (l *habitLearner) noteCommit(sample habitSample) {
 	pause := sample.at.Sub(l.waitingSince)
-	wasQuick := l.waitingSince.IsZero() || pause < timeline.MinPatience
+	wasQuick := l.waitingSince.IsZero() || pause < timeline.MinStallTimeout
 	fellShort := sample.committed < l.last.due
 
 	switch {

@@ -97,7 +97,7 @@ func (g *watchedGroup) wasService() bool {
 		isEarlierPause := len(snapshot.Members) == 0 && i < len(g.snapshots)-1
 
 		// How long the oldest snapshot had lasted before is unknown.
-		mayBeLong := i == 0 || snapshot.Until.Sub(snapshot.At) >= timeline.MinPatience
+		mayBeLong := i == 0 || snapshot.Until.Sub(snapshot.At) >= timeline.MinStallTimeout
 
 		if isEarlierPause && mayBeLong {
 			return false
@@ -140,7 +140,7 @@ func (g *watchedGroup) hasStoppedMember() bool {
 	stopped := map[string]bool{}
 	for _, rest := range g.rests {
 		owner := owners[rest.TopicPartition]
-		restsLong := sampledAt.Sub(rest.since()) >= timeline.MinPatience/2
+		restsLong := sampledAt.Sub(rest.since()) >= timeline.MinStallTimeout/2
 
 		stoppedOnOthers, hasOthers := stopped[owner]
 		stopped[owner] = restsLong && (stoppedOnOthers || !hasOthers)
