@@ -194,3 +194,33 @@ func TestThrashingDoesNotMoveToTheCardOfAnEndedEpisode(t *testing.T) {
 		t.Error("the ended episode keeps a card of its own")
 	}
 }
+
+// A roll left replicas behind for a moment, and its restarts were still among the findings when thrashing began.
+func TestHarmlessRemainsOfARecoveredCardHideNoNewTrouble(t *testing.T) {
+	underReplicated := newFinding(diagnose.UnderReplicated, "cluster prod", diagnose.Today)
+	epochMismatch := newFinding(diagnose.EpochMismatch, "broker 3", diagnose.CanWait)
+
+	for name, c := range map[string]struct{ cause, remains, next diagnose.Finding }{
+		"the restart that left replicas behind": {underReplicated, restarted("broker 1", true), thrashing("broker 3")},
+		"thrashing that is over":                {thrashing("broker 3"), thrashed("broker 3"), epochMismatch},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, KindFetch)
+			w.setFindings(c.cause)
+			w.step(delivery(fired("a", Broker(3), start)))
+			w.pass(2 * m)
+
+			w.setFindings(c.remains)
+			w.pass(6 * m)
+			if !w.s.hasRecovered() || len(w.split) > 0 {
+				t.Fatalf("recovered %v, split off %v; want a green card that keeps its alert", w.s.hasRecovered(), w.split)
+			}
+
+			w.setFindings(c.next, c.remains)
+			w.pass(2 * m)
+			if len(w.split) == 0 {
+				t.Errorf("the alert stays on the green card of %s, although %s explains it", w.s.cause().Class, c.next.Class)
+			}
+		})
+	}
+}

@@ -135,9 +135,18 @@ func (s *State) findContinuation(diagnosis diagnose.Diagnosis) int {
 		return 0 // the leading finding supersedes the restart
 	}
 
-	return slices.IndexFunc(diagnosis.Findings, func(f diagnose.Finding) bool {
+	same := slices.IndexFunc(diagnosis.Findings, func(f diagnose.Finding) bool {
 		return isSameTrouble(cause, f) && !f.Aside
 	})
+
+	// What is left of a recovered card's trouble must not keep its alerts from the trouble that explains them now.
+	isOnlyRemains := same >= 0 && s.hasRecovered() && !namesTrouble(diagnosis.Findings[same])
+	isNewTrouble := isCurrentCause && !isOfGroup(lead) && namesTrouble(lead)
+	if isOnlyRemains && isNewTrouble {
+		return 0
+	}
+
+	return same
 }
 
 // isIndependent reports whether a leading finding neither confirms, sharpens nor contradicts what the card shows.
