@@ -130,19 +130,16 @@ func (s *State) findContinuation(diagnosis diagnose.Diagnosis) int {
 		return i
 	}
 
-	isCurrentCause := !lead.Unrelated && lead.Class.Decides() && !lead.IsOver()
-	if isRestart(cause) && !isOfGroup(lead) && isCurrentCause {
-		return 0 // the leading finding supersedes the restart
-	}
-
 	same := slices.IndexFunc(diagnosis.Findings, func(f diagnose.Finding) bool {
 		return isSameTrouble(cause, f) && !f.Aside
 	})
 
-	// What is left of a recovered card's trouble must not keep its alerts from the trouble that explains them now.
+	// A current cause supersedes what is harmless: a restart, or what is left of trouble that has recovered. The card
+	// would otherwise stay green, and keep the alerts that this cause explains.
+	isCurrentCause := !isOfGroup(lead) && !lead.Unrelated && lead.Class.Decides() && !lead.IsOver()
 	isOnlyRemains := same >= 0 && s.hasRecovered() && !namesTrouble(diagnosis.Findings[same])
-	isNewTrouble := isCurrentCause && !isOfGroup(lead) && namesTrouble(lead)
-	if isOnlyRemains && isNewTrouble {
+	isSuperseded := isRestart(cause) || (isOnlyRemains && namesTrouble(lead))
+	if isCurrentCause && isSuperseded {
 		return 0
 	}
 
