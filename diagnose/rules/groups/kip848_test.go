@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
 )
 
@@ -228,5 +229,25 @@ func TestFirstEpochIsNoBaseline(t *testing.T) {
 	synthetic.NoWatcher(&e)
 	if historyOf(e).baselineKnown() {
 		t.Error("the membership before the window is claimed to be known")
+	}
+}
+
+// The watcher was cut off for minutes, and the member left early in that time.
+func TestALeaveThatTheWatcherSawLateCountsOnce(t *testing.T) {
+	left := synthetic.Ago(3 * time.Minute)
+	e := epochTale{
+		after:   []diagnose.GroupRecord{epochRecord(left, 8, inEpoch("b", 7, 1), inEpoch("c", 7, 2))},
+		quiet:   left,
+		session: "6000",
+	}.evidence()
+
+	group := &e.Groups[0]
+	e.Watcher.Losses = []diagnose.Loss{{
+		Group: group.ID, Coordinator: group.Coordinator, MemberID: "a", After: left.Add(-20 * time.Second), By: synthetic.Ago(5 * time.Second),
+	}}
+
+	losses := NewMembership(facts.New(&e, diagnose.DefaultLimits())).History(group).losses
+	if len(losses) != 1 || !losses[0].decision.is(diagnose.RollingDeploy) {
+		t.Errorf("%d losses, want one normal close", len(losses))
 	}
 }

@@ -222,7 +222,7 @@ func (s *groupHistory) addWatcherLosses() {
 			continue
 		}
 
-		if known := s.findLossOf(seen.MemberID, seen.By); known != nil {
+		if known := s.findLossOf(seen); known != nil {
 			known.narrowByWatcher(i, seen)
 			continue
 		}
@@ -265,15 +265,28 @@ func (l *loss) narrowByWatcher(i int, seen diagnose.Loss) {
 	l.droppedBy = facts.Earliest(l.droppedBy, by)
 }
 
-// findLossOf returns the loss of a member id, nil without one.
-func (s *groupHistory) findLossOf(id string, near time.Time) *loss {
+// findLossOf returns the known loss that the watcher saw too, nil without one. A KIP-848 member may be lost twice under
+// one id, so there it is the nearest to the watcher's interval, which is as long as the watcher was cut off.
+func (s *groupHistory) findLossOf(seen diagnose.Loss) *loss {
+	var nearest *loss
+	shortest := time.Minute
+
 	for _, l := range s.losses {
-		// A KIP-848 member may be lost twice under one id.
-		if l.member.ID == id && (s.isClassic() || near.Sub(l.droppedBy).Abs() < time.Minute) {
+		if l.member.ID != seen.MemberID {
+			continue
+		}
+		if s.isClassic() {
 			return l
 		}
+
+		distance := max(0, seen.After.Sub(l.droppedBy), l.droppedAfter.Sub(seen.By))
+		if distance < shortest {
+			nearest = l
+			shortest = distance
+		}
 	}
-	return nil
+
+	return nearest
 }
 
 // listedAfter reports whether a listing after a moment has the member.
