@@ -75,7 +75,10 @@ func buildAnswerFooter(view View, cardFooter []Rich) []Rich {
 
 	finding := diagnosis.Primary()
 	mayChange := finding.Confidence == diagnose.Provisional || !finding.Class.Decides()
-	if mayChange && diagnosis.NextLookSeconds > 0 && !view.Course.Ailed {
+	lacks, _ := finding.Fact("lacks")
+	waitingHelps := mayChange && lacks.Text != "watcher"
+
+	if waitingHelps && diagnosis.NextLookSeconds > 0 && !view.Course.Ailed {
 		wait := time.Duration(diagnosis.NextLookSeconds) * time.Second
 		line.addTime("ask again at ", at.Add(wait))
 	}

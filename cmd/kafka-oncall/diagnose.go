@@ -221,6 +221,14 @@ func (a *app) answer(ctx context.Context, f diagnoseFlags, request diagnose.Requ
 	ctx, stop := stoppable(ctx)
 	defer stop()
 
+	if reader, isLive := col.(*clusterReader); isLive && f.watch > 0 {
+		stopWatching, err := reader.startWatching(ctx)
+		if err != nil {
+			return failed("%w", err)
+		}
+		defer stopWatching()
+	}
+
 	d, err := keepLooking(ctx, f.watch, look, write)
 	if err != nil {
 		var e *exitError

@@ -15,7 +15,7 @@ const (
 
 // keepLooking looks once, and goes on for the given span, at the pace that the
 // diagnosis asks for. It prints the first verdict and every change of class,
-// confidence or subject, and returns the last one. Ctrl-C ends it early with
+// confidence, urgency or subject, and returns the last one. Ctrl-C ends it early with
 // what is known by then.
 func keepLooking(ctx context.Context, length time.Duration, look func() (diagnose.Diagnosis, error), write func(diagnose.Diagnosis) error) (diagnose.Diagnosis, error) {
 	end := time.Now().Add(length)
@@ -67,5 +67,7 @@ func keepLooking(ctx context.Context, length time.Duration, look func() (diagnos
 func changed(a, b diagnose.Diagnosis) bool {
 	x := a.Primary()
 	y := b.Primary()
-	return x.Class != y.Class || x.Confidence != y.Confidence || x.Subject != y.Subject
+	isSameCause := x.Class == y.Class && x.Subject == y.Subject
+
+	return !isSameCause || x.Confidence != y.Confidence || x.Urgency != y.Urgency
 }

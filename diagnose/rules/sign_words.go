@@ -57,7 +57,11 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 		o.Decides = w.Check
 	}
 
-	if s.State == diagnose.HealthUnknown && !s.Due.IsZero() {
+	switch isPending := s.State == diagnose.HealthUnknown && !s.Due.IsZero(); {
+	case isPending && needsWatching(f, subject, s):
+		o.Summary = w.Detail + " Without its past commits, only watching it can tell whether that is a problem."
+		o.Facts = append(undecidedFacts(true), diagnose.FactText("lacks", "watcher"))
+	case isPending:
 		o.Summary = w.Detail + " I'll know by " + say.Clock(s.Due.Add(time.Minute-1).Truncate(time.Minute)) + " whether that is a problem."
 		o.NextLookSeconds = max(15, int(s.Due.Sub(f.At())/time.Second)+1)
 		o.Facts = append(undecidedFacts(true), diagnose.FactText("lacks", "time"))
@@ -65,6 +69,17 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 
 	describeForReader(f, s, w, &o)
 	return o
+}
+
+// needsWatching reports whether a later diagnosis would begin the same wait again. Nothing remembers this one's offsets,
+// and __consumer_offsets doesn't tell since when they have stood.
+func needsWatching(f *facts.Facts, subject string, sign diagnose.Sign) bool {
+	group := f.SubjectGroup(subject)
+	if group == nil || sign.Kind == diagnose.SignUnread { // its oldest record dates an empty group
+		return false
+	}
+
+	return f.Evidence.Watcher.Known() == diagnose.StatusSkipped && group.Progress.Since.IsZero()
 }
 
 func citePartition(g *diagnose.Group, index int) diagnose.Citation {

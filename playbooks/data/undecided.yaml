@@ -40,13 +40,13 @@ steps:
       condition: not holds("undecided")
       wait: 3m
   - id: watch-it
-    title: Ask again with `--watch 10m` if you want to be sure
+    title: Run `kafka-oncall diagnose` with the same options and `--watch 10m`
     safety: look
     if: only watching for a while could tell more
     when: lacks == "watcher"
-    text: I only see members join and leave while I watch.
+    text: A single diagnosis remembers nothing. While I watch, I see offsets move, and members join and leave.
     general:
-      text: The bot sees members join and leave only while it watches.
+      text: A single diagnosis remembers nothing. While the bot watches, it sees offsets move, and members join and leave.
     verify: *readable
   - id: add-the-logs
     title: Ask again with `--logs` and the logs of that time

@@ -55,11 +55,17 @@ func (g *group) wasCutShort(p timeline.Partition) bool {
 
 // findUnmeasuredLag finds lag that is old or large, and of which nothing shows whether it moves.
 func (g *group) findUnmeasuredLag() []diagnose.Sign {
+	first, samples := history.FirstLag(g.Group)
+
+	// A watch that has just begun dates every offset to its first sample.
+	isNewWatch := g.Progress.Since.IsZero() && g.now.Sub(first.At) < timeline.MinStallTimeout
+
 	parts := g.filter(func(p timeline.Partition) bool {
-		return p.Lag > timeline.MarkerLag && p.RestingSince.IsZero() && g.now.Sub(p.Arrived) >= timeline.MinStallTimeout
+		isUndated := p.RestingSince.IsZero() || (isNewWatch && !p.Still.After(first.At))
+
+		return p.Lag > timeline.MarkerLag && isUndated && g.now.Sub(p.Arrived) >= timeline.MinStallTimeout
 	})
 
-	first, samples := history.FirstLag(g.Group)
 	hasNoPast := samples == 1 && g.Progress.Since.IsZero()
 
 	limit := g.f.Limits.LagGrowthRecords
