@@ -260,6 +260,8 @@ type UnreadGroup struct {
 	Left   time.Time `json:"left,omitzero"`
 	// EmptyBeforeSeconds is how long nobody was there before them, 0 when unknown.
 	EmptyBeforeSeconds int `json:"empty_before_seconds,omitempty"`
+	// MostMembers is the group's largest size between Joined and Left, 0 when unknown.
+	MostMembers int `json:"most_members,omitempty"`
 	// LastClient and LastHost say who left last.
 	LastClient string `json:"last_client,omitempty"`
 	LastHost   string `json:"last_host,omitempty"`

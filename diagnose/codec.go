@@ -256,7 +256,9 @@ func (e Evidence) Sorted() Evidence {
 	e.Clients = mapped(Ordered(e.Clients, compareClients), sortedClient)
 	e.Watcher.Losses = Ordered(e.Watcher.Losses, compareLosses)
 	e.Departures.Losses = Ordered(e.Departures.Losses, compareLosses)
-	e.Watcher.StableGroups = Ordered(e.Watcher.StableGroups, func(a, b CoordinatorGroups) int { return cmp.Compare(a.Broker, b.Broker) })
+	byBroker := func(a, b CoordinatorGroups) int { return cmp.Compare(a.Broker, b.Broker) }
+	e.Departures.StableGroups = Ordered(e.Departures.StableGroups, byBroker)
+	e.Watcher.StableGroups = Ordered(e.Watcher.StableGroups, byBroker)
 	e.PodList = mapped(Ordered(e.PodList, comparePods), sortedPod)
 	e.Exported = sortedExported(e.Exported)
 	e.LogText = sortedLogText(e.LogText)

@@ -519,6 +519,8 @@ type Departures struct {
 	// Losses are oldest first, from a minute before the window. By is the record that no longer
 	// lists the member, After the earliest moment at which it can have gone.
 	Losses []Loss `json:"losses,omitempty"`
+	// StableGroups stands in for the watcher's where none has seen the whole window. It is set only if Losses lacks nobody.
+	StableGroups []CoordinatorGroups `json:"stable_groups,omitempty"`
 }
 
 // CoordinatorGroups counts the groups of one coordinator.

@@ -140,6 +140,7 @@ func (u *unreadGroup) take(s history.Stay) {
 	if !s.Left.IsZero() {
 		u.Joined = s.Joined
 		u.Left = s.Left
+		u.MostMembers = max(u.MostMembers, s.MostMembers)
 		u.LastClient = cmp.Or(s.Client, u.LastClient)
 		u.LastHost = cmp.Or(s.Host, u.LastHost)
 		u.EmptyBeforeSeconds = max(u.EmptyBeforeSeconds, int(s.EmptyBefore.Seconds()))

@@ -85,6 +85,11 @@ func (c *collection) run(outer context.Context) {
 	ctx, cancel := c.r.inner(outer)
 	defer cancel()
 
+	alert := c.beginAlert(ctx)
+	if c.alertsOnRejections() {
+		c.reachBackToOnset(ctx, alert)
+	}
+
 	c.watcher = c.memory()
 	c.sweepOnSharedTopology(ctx)
 	if c.topo == nil {
@@ -99,7 +104,6 @@ func (c *collection) run(outer context.Context) {
 
 	// These need only the topology, and run beside each other.
 	prom := c.beginPrometheus(ctx)
-	alert := c.beginAlert(ctx)
 	logs := c.beginLogs(ctx)
 	facts := c.beginFacts(ctx)
 	basics := c.beginBasics(ctx)
@@ -271,7 +275,9 @@ func (c *collection) beginAlert(ctx context.Context) section[diagnose.Alert] {
 		return diagnose.Alert{Reading: f.Reading("prometheus: rules", c.now())}
 	}
 
-	return begin(c.r, "alert", fail, func() diagnose.Alert { return p.Alert(ctx, c.q.At, c.q.metricsRange, *t) })
+	asked := c.q // a copy, since the window may be widened meanwhile
+
+	return begin(c.r, "alert", fail, func() diagnose.Alert { return p.Alert(ctx, asked.At, asked.metricsRange, *t) })
 }
 
 func (c *collection) beginLogs(ctx context.Context) section[loki.Result] {

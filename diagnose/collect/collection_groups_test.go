@@ -2,6 +2,7 @@ package collect
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -115,7 +116,7 @@ func TestDeniedGroupHidesNoOther(t *testing.T) {
 	})
 }
 
-func TestAGroupQuestionListsNoGroups(t *testing.T) {
+func TestAGroupQuestionListsGroupsOnlyAfterALoss(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(2, "t"))
 		log := f.CreateOffsetsLog(2)
@@ -123,12 +124,49 @@ func TestAGroupQuestionListsNoGroups(t *testing.T) {
 			log.Record(g, time.Now(), 1, "a", "b")
 			log.Record(g, time.Now(), 2, "a")
 		}
-		f.Member("orders", "t")
-		f.WaitStable("orders", 1)
+
+		for _, g := range []string{"orders", "steady"} {
+			f.Member(g, "t")
+			f.WaitStable(g, 1)
+		}
+
 		f.Calls.Reset()
-		e := f.runner(nil, nil).Collect(f.Ctx(), diagnose.Request{Target: diagnose.Target{Group: "orders"}})
-		if n := f.Calls.To(0, kmsg.ListGroups); n > 0 || !e.Groups[0].OK() || len(e.Departures.Losses) != 2 {
-			t.Errorf("%d ListGroups requests, group %+v, departures %+v", n, e.Groups[0].Reading, e.Departures)
+		e := f.runner(nil, nil).Collect(f.Ctx(), diagnose.Request{Target: diagnose.Target{Group: "steady"}})
+		if n := f.Calls.To(0, kmsg.ListGroups); n > 0 || !e.Groups[0].OK() {
+			t.Errorf("without a loss: %d ListGroups requests, group %+v", n, e.Groups[0].Reading)
+		}
+
+		e = f.runner(nil, nil).Collect(f.Ctx(), diagnose.Request{Target: diagnose.Target{Group: "orders"}})
+		if n := f.Calls.To(0, kmsg.ListGroups); n != 1 || len(e.Departures.Losses) != 2 {
+			t.Errorf("after a loss: %d ListGroups requests, departures %+v", n, e.Departures)
+		}
+
+		want := []diagnose.CoordinatorGroups{{Broker: 0, Stable: 1, Hurt: 2}}
+		if got := e.Departures.StableGroups; !slices.Equal(got, want) {
+			t.Errorf("counted %+v, want %+v", got, want)
+		}
+	})
+}
+
+func TestAnAlertOnRejectionsReachesBackToItsEviction(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake(t, 1, kfake.SeedTopics(2, "t"))
+
+		for _, tc := range []struct {
+			alert       string
+			age, window time.Duration
+		}{
+			{"KafkaUnknownMember", time.Minute, 10 * time.Minute},
+			{"KafkaUnknownMember", 15 * time.Minute, 20 * time.Minute},
+			{"KafkaUnknownMember", 3 * time.Hour, 10 * time.Minute},
+			{"KafkaDiskFull", 15 * time.Minute, 10 * time.Minute},
+		} {
+			trigger := &diagnose.Trigger{AlertName: tc.alert, StartsAt: time.Now().Add(-tc.age)}
+
+			e := f.runner(nil, nil).Collect(f.Ctx(), diagnose.Request{Trigger: trigger})
+			if got := time.Duration(e.WindowSeconds) * time.Second; got != tc.window {
+				t.Errorf("%s, firing for %s: the window is %s, want %s", tc.alert, tc.age, got, tc.window)
+			}
 		}
 	})
 }

@@ -66,8 +66,42 @@ func (c *collection) beginDepartures(ctx context.Context) section[diagnose.Depar
 			out.Error = "the earliest departures of some groups are missing"
 		}
 
+		hasWatchedWindow := c.watcher.Usable() && !c.watcher.Since.After(c.q.sp.From)
+		if out.OK() && !hasWatchedWindow && !c.q.past {
+			out.StableGroups = c.countStableGroups(ctx, brokers, out.Losses)
+		}
+
 		return out
 	})
+}
+
+// countStableGroups counts each coordinator's groups as the watcher does: those that lost a member in the window, and
+// those with members that did not.
+func (c *collection) countStableGroups(ctx context.Context, brokers []int32, losses []diagnose.Loss) []diagnose.CoordinatorGroups {
+	var counts []diagnose.CoordinatorGroups
+
+	for _, broker := range slices.Compact(slices.Sorted(slices.Values(brokers))) {
+		hurt := map[string]bool{}
+		for _, loss := range losses {
+			if loss.Coordinator == broker && loss.By.After(c.q.sp.From) {
+				hurt[loss.Group] = true
+			}
+		}
+
+		if len(hurt) == 0 {
+			continue
+		}
+
+		populated, known := c.r.cfg.Kafka.sweeper.ListGroupsWithMembers(ctx, broker)
+		if !known {
+			continue
+		}
+
+		stable := slices.DeleteFunc(populated, func(id string) bool { return hurt[id] })
+		counts = append(counts, diagnose.CoordinatorGroups{Broker: broker, Stable: len(stable), Hurt: len(hurt)})
+	}
+
+	return counts
 }
 
 // isFirstJoin says that nobody can have left: only the last record has members.

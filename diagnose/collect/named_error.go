@@ -1,11 +1,15 @@
 package collect
 
 import (
+	"cmp"
+	"context"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/cluster"
+	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 )
 
 // scopeToError returns the request with the error that it or its alert names, and with the scan that this error needs.
@@ -24,6 +28,37 @@ func scopeToError(req diagnose.Request) diagnose.Request {
 	}
 
 	return req
+}
+
+const (
+	// evictionLead is how long before its errors a client may have been evicted: a frozen one errs only on waking.
+	evictionLead = 5 * time.Minute
+	// maxAlertWindow bounds what an alert makes the bot read. One that has held for longer is kept up by newer errors.
+	maxAlertWindow = 30 * time.Minute
+)
+
+// alertsOnRejections reports whether an alert fires on UNKNOWN_MEMBER_ID, and leaves the group to be found.
+func (c *collection) alertsOnRejections() bool {
+	trigger := c.q.Trigger
+	if !trigger.Fires() || c.q.Target.Group != "" {
+		return false
+	}
+
+	return measure.CountsUnknownMembers(trigger.Expression, trigger.Labels, trigger.AlertName)
+}
+
+// reachBackToOnset widens the window to the eviction that set the alert off. By its rule's range and `for`, that may be
+// older than the usual window.
+func (c *collection) reachBackToOnset(ctx context.Context, alert section[diagnose.Alert]) {
+	ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/5) // Kafka must still be read if Prometheus hangs
+	defer cancel()
+
+	onset := cmp.Or(alert.peek(ctx).ActiveAt, c.q.Trigger.StartsAt, c.q.At)
+
+	window := c.q.At.Sub(onset.Add(-evictionLead)).Round(time.Minute)
+	if window > c.q.Window && window <= maxAlertWindow {
+		c.q.setWindow(window)
+	}
 }
 
 // countFetchedPartitions fills [diagnose.Evidence.FetchedFrom].

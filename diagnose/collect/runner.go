@@ -152,6 +152,13 @@ type question struct {
 	metricsRange time.Duration
 }
 
+// setWindow sets the span that is judged, which ends at q.At.
+func (q *question) setWindow(window time.Duration) {
+	q.Window = window
+	q.sp = history.Span{From: q.At.Add(-window), To: q.At}
+	q.metricsRange = window + metricsMargin
+}
+
 func (r *Runner) newCollection(req diagnose.Request) *collection {
 	now := r.cfg.Now()
 	q := question{Request: scopeToError(req)}
@@ -161,15 +168,13 @@ func (r *Runner) newCollection(req diagnose.Request) *collection {
 		q.Window = r.cfg.Window
 	}
 
-	q.Window = max(q.Window, minWindow)
 	if q.At.IsZero() || q.At.After(now) {
 		q.At = now
 	}
 
 	q.At = q.At.UTC().Truncate(time.Millisecond)
 	q.past = now.Sub(q.At) > history.PastAfter
-	q.sp = history.Span{From: q.At.Add(-q.Window), To: q.At}
-	q.metricsRange = q.Window + metricsMargin
+	q.setWindow(max(q.Window, minWindow))
 
 	if q.Target.Cluster == "" {
 		q.Target.Cluster = r.cfg.Cluster
@@ -258,6 +263,17 @@ func (s section[T]) wait(ctx context.Context) T {
 	default:
 		return s.fail(outcome.Failure{Status: diagnose.StatusTimeout, Text: errOverBudget.Error()})
 	}
+}
+
+// peek returns the section if it comes in time, and else the zero value. It can still be waited for.
+func (s section[T]) peek(ctx context.Context) (value T) {
+	select {
+	case value = <-s.ch:
+		s.ch <- value
+	case <-ctx.Done():
+	}
+
+	return value
 }
 
 // reserve is the part of the budget that is kept back from the sources, so that

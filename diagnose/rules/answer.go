@@ -22,7 +22,8 @@ func answerAlert(f *groups.Membership, t tally, all []diagnose.Finding) []diagno
 	m := f.AlertMeasure()
 	var causes, others []diagnose.Finding
 	for _, c := range all {
-		if c.Unrelated = !explainsAlert(f.Facts, m, c); c.Unrelated {
+		c.Unrelated = !explainsAlert(f.Facts, m, c) || cannotExplainRejections(f, c)
+		if c.Unrelated {
 			others = append(others, c)
 		} else {
 			causes = append(causes, c)
@@ -32,6 +33,10 @@ func answerAlert(f *groups.Membership, t tally, all []diagnose.Finding) []diagno
 	slices.SortStableFunc(others, func(a, b diagnose.Finding) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
 	if len(causes) == 0 {
 		causes = append(causes, diagnose.NewFinding(diagnose.UnexplainedAlert, describeAlert(f, t, m, others), nil))
+	}
+
+	if alertsOnRejections(f.Evidence) {
+		causes = leadWithRejectedGroup(f, causes)
 	}
 
 	// A harmless cause doesn't clear an alert that a harmful one explains as well.

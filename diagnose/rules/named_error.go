@@ -25,7 +25,7 @@ func answerError(f *groups.Membership, all []diagnose.Finding) (_ []diagnose.Fin
 			finding.Summary = tie + " " + finding.Summary
 		}
 
-		if isCauseOfError(f.Facts, finding) {
+		if isCauseOfError(f.Facts, finding) && !cannotExplainRejections(f, finding) {
 			finding.Unrelated = false
 			causes = append(causes, finding)
 		} else {
@@ -35,6 +35,10 @@ func answerError(f *groups.Membership, all []diagnose.Finding) (_ []diagnose.Fin
 
 	if len(causes) == 0 {
 		return answerWithoutCause(f, others)
+	}
+
+	if f.Evidence.ErrorName == diagnose.UnknownMemberID && causes[0].Urgency != diagnose.ActNow {
+		causes = leadWithRejectedGroup(f, causes)
 	}
 
 	return leadWithCauses(f.Facts, causes, others)

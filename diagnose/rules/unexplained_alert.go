@@ -50,7 +50,7 @@ func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []di
 		}
 	}
 
-	onset := cmp.Or(a.ActiveAt, trigger.StartsAt, f.At())
+	onset := findOnset(f.Evidence)
 	outlier, peers := comparePeers(f.Facts)
 	own := citeOwnReading(f.Facts, m)
 	seen := slices.Concat(peers, own)

@@ -32,6 +32,8 @@ var (
 		"JoinGroup", "SyncGroup", "ConsumerGroupHeartbeat", "ShareGroupHeartbeat", "StreamsGroupHeartbeat",
 	}
 	commitRequests = []string{"OffsetCommit", "TxnOffsetCommit", "OffsetFetch"}
+	// coordinatorStartErrors greet a new cluster's first consumer, and any after a restart. Clients retry them.
+	coordinatorStartErrors = []string{"COORDINATOR_NOT_AVAILABLE", "COORDINATOR_LOAD_IN_PROGRESS"}
 )
 
 // FindOnset returns the first step of a counter that came with one of the events, which are in order,
@@ -228,7 +230,9 @@ func (ep episode) matchErrors(g *diagnose.Group, broker *facts.Broker, errs Requ
 
 	// A routine error is over within seconds.
 	hasLasted := goesOn && errs.Counter.Last.Sub(onset.From) >= timeline.MinStallTimeout
-	if !hasLasted && isRoutine(broker.Facts, errs.Request, errs.Error) {
+	passesByItself := isRoutine(broker.Facts, errs.Request, errs.Error) || slices.Contains(coordinatorStartErrors, errs.Error)
+
+	if passesByItself && !hasLasted {
 		return nil
 	}
 

@@ -15,8 +15,10 @@ const (
 	// abandonedAfter outlasts a long weekend, and is less than the 7 days for which Kafka
 	// keeps the offsets of an empty group.
 	abandonedAfter = 5 * 24 * time.Hour
-	// trialRun is too short a life to show that anybody depends on a group.
-	trialRun = 30 * time.Second
+	// BriefLife is too short for anybody to depend on a lone consumer.
+	BriefLife = 5 * time.Minute
+	// commitDue is how long a working consumer leaves a record uncommitted: auto.commit.interval.ms, and a poll.
+	commitDue = 6 * time.Second
 )
 
 // stop is how a group without members came to leave records unread.
@@ -99,6 +101,8 @@ func (g *group) judgeUnread(sign diagnose.Sign, stopped stop) diagnose.Sign {
 	// With three pauses, a weekly job is overdue before it is abandoned.
 	isAbandoned := idle >= max(abandonedAfter, 3*g.role.Pause) && !stopped.failed
 
+	wasBrief := g.wasBrief(stopped)
+
 	switch {
 	case exceedsMaxLag, g.hasBrokenItsPace(stopped, idle):
 		return sign
@@ -132,8 +136,12 @@ func (g *group) judgeUnread(sign diagnose.Sign, stopped stop) diagnose.Sign {
 		// Without a membership, a finished job looks the same.
 		return withUrgency(sign, diagnose.Today)
 
-	case g.kind.ByHand && !stopped.failed, g.Habit.Brief, g.hadOnlyTrialRun(stopped, idle):
-		// It was a console consumer, or a new service that failed.
+	case wasBrief && !g.kind.ByHand && g.endedInFailure(stopped):
+		// That is trouble, but nothing shows that anybody depends on the group yet.
+		return g.deferSign(withUrgency(sign, diagnose.Today), due)
+
+	case wasBrief, g.kind.ByHand && !stopped.failed:
+		// It was a console consumer, or a new service that gave up.
 		return withUrgency(sign, diagnose.UrgencyUnknown)
 
 	case g.hasClosedOnQuietTopics(stopped):
@@ -191,16 +199,41 @@ func (g *group) hasBrokenItsPace(stopped stop, idle time.Duration) bool {
 	return g.MaxLag == 0 && idle < abandonedAfter && slices.ContainsFunc(stopped.parts, g.BrokeItsPace)
 }
 
-// hadOnlyTrialRun reports whether the group has run once in its life, very briefly, and hasn't come back.
-func (g *group) hadOnlyTrialRun(stopped stop, idle time.Duration) bool {
-	if g.role.IsHabit || len(stopped.runs) != 1 {
+// wasBrief reports whether the group has run once in its life, with one consumer and for a few minutes. A watcher that
+// saw it begin decides, because it also knows whether the group took over from another.
+func (g *group) wasBrief(stopped stop) bool {
+	watcher := g.f.Evidence.Watcher
+	sawItBegin := watcher.Usable() && watcher.Since.Before(stopped.lastRun.From)
+	if g.Habit.Brief || sawItBegin {
+		return g.Habit.Brief
+	}
+
+	ranOnce := len(stopped.runs) == 1 && (g.FromBirth || g.emptiedOnce())
+	if g.role.IsHabit || !ranOnce {
 		return false
 	}
 
-	wasFirstRun := g.FromBirth || g.emptiedOnce()
-	wasBrief := stopped.lastRun.To.Sub(stopped.lastRun.From) < trialRun
+	mostMembers := g.unreadEntry().MostMembers
+	for _, listing := range g.Membership.Listings {
+		mostMembers = max(mostMembers, len(listing.IDs))
+	}
 
-	return wasFirstRun && wasBrief && idle >= timeline.MinStallTimeout
+	return mostMembers <= 1 && stopped.lastRun.To.Sub(stopped.lastRun.From) < BriefLife
+}
+
+// endedInFailure reports whether the last consumer was evicted, or left records that it should have read. An eviction
+// from before the window shows in records that had waited without a commit: a consumer that is closed commits first.
+func (g *group) endedInFailure(stopped stop) bool {
+	if stopped.failed || len(g.findLosses()) > 0 {
+		return true
+	}
+
+	entry := g.unreadEntry()
+	if entry.Left.After(g.f.From()) || entry.Oldest.IsZero() || entry.LastCommit.IsZero() {
+		return false
+	}
+
+	return entry.Left.Sub(facts.Latest(entry.Oldest, entry.LastCommit)) > commitDue
 }
 
 // hasClosedOnQuietTopics reports whether the consumers closed normally, and no record has arrived since.

@@ -31,7 +31,12 @@ func groupWithoutMembersRule() facts.Rule {
 		Provides: []diagnose.FactSpec{
 			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
 		},
-	}, Judge: judgeGroupWithoutMembers, Settle: yieldToEmptyingCause, Absorbs: facts.AbsorbOwn, Signs: []diagnose.SignKind{diagnose.SignUnread}}
+	}, Judge: judgeGroupWithoutMembers, Settle: yieldToEmptyingCause, Absorbs: absorbVagueSymptom, Signs: []diagnose.SignKind{diagnose.SignUnread}}
+}
+
+// absorbVagueSymptom accounts for the group's symptoms, except one that is sure enough to have a headline.
+func absorbVagueSymptom(cause diagnose.Finding, symptom facts.Symptom) bool {
+	return facts.AbsorbOwn(cause, symptom) && symptom.Headline == ""
 }
 
 const (
@@ -124,12 +129,10 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 	if o.Urgency = sign.Urgency; sign.State == diagnose.HealthUnknown && sign.Due.IsZero() {
 		switch {
 		case !readers.KindOf(g).ByHand:
-			o.Summary += " It ran only once, and briefly."
+			o.Summary += " It ran only once, and briefly, so I can't tell whether anybody depends on it."
 		case !o.Provisional:
 			o.Summary += " It was a console consumer."
 		}
-
-		o.Missing = append(o.Missing, "whether anybody depends on it")
 	}
 
 	if _, job := h.Sign(diagnose.SignBetweenRuns); job && sign.Kind == "" { // the read of its habit timed out

@@ -13,6 +13,11 @@ var rebalanceClues = []clue{
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
+		says: "it never committed, and went one max.poll.interval.ms ({limit}) after it got its partitions",
+		seen: (*loss).leftInFirstBatch,
+		fits: []diagnose.Class{diagnose.PollInterval},
+	},
+	{
 		says: "it never committed, didn't leave, and was evicted one rebalance timeout after it joined ({joined})",
 		seen: func(l *loss) bool { return l.expiredAtRebalanceTimeout() && !l.sentLeave() },
 		fits: []diagnose.Class{diagnose.JoinSyncRace},

@@ -92,6 +92,13 @@ var timingClues = []clue{
 		fits: []diagnose.Class{diagnose.SessionTimeout},
 	},
 	{
+		says:     "it was silent for its session timeout ({silence}), and hadn't left at its shorter max.poll.interval.ms ({limit})",
+		seen:     (*loss).stayedPastShortPollLimit,
+		assumes:  leavesAtPollTimeout,
+		fits:     []diagnose.Class{diagnose.SessionTimeout},
+		unlikely: []diagnose.Class{diagnose.PollInterval, diagnose.RollingDeploy},
+	},
+	{
 		says: "it was silent for far longer than its session timeout ({silence}), so its heartbeats went on",
 		seen: func(l *loss) bool { return l.outlivedSession() && (!l.history.noisyLeaves || !l.blockedRebalance()) },
 		fits: []diagnose.Class{diagnose.PollInterval},

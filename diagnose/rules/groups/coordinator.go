@@ -64,13 +64,12 @@ func newCoordinatorView(l *loss) coordinatorView {
 		return coordinatorView{why: why}
 	}
 
-	stableGroups, _, _ := countGroupsAt(l.history.facts.Facts, group.Coordinator)
-	if stableGroups > 0 && l.peers.spared > len(l.peers.hit) {
+	neighbours := l.history.facts.countGroupsAt(group.Coordinator)
+	if neighbours.Stable > 0 && l.peers.spared > len(l.peers.hit) {
 		onBroker := fmt.Sprintf(" on broker %d kept ", group.Coordinator)
 		why := say.Plural(l.peers.spared, "other group"+onBroker+"its", "other groups"+onBroker+"their") + " members then"
-		cite := facts.Cite("watcher.stable_groups", why, l.history.facts.Evidence.Watcher.Reading)
 
-		return coordinatorView{healthy: diagnose.Yes, why: why, cite: cite}
+		return coordinatorView{healthy: diagnose.Yes, why: why, cite: neighbours.cite(why)}
 	}
 
 	return coordinatorView{why: "no other group or member shows whether the coordinator was well"}
@@ -164,6 +163,9 @@ func (l *loss) findCoordinatorRestart(broker *facts.Broker) (coordinatorView, bo
 	if broker.Start.IsZero() || !broker.Start.After(l.lastActive()) || broker.Start.After(l.droppedBy) {
 		return coordinatorView{}, false
 	}
+	if l.keptSessionAfter(broker.Start) {
+		return coordinatorView{}, false
+	}
 
 	hitOthers := l.survivors == 0 || len(l.peers.hitAtOnce) > 0
 	why := fmt.Sprintf("broker %d, the coordinator, started at %s, %s before the eviction",
@@ -186,6 +188,12 @@ func (l *loss) expiredOneSessionAfterLoad(started time.Time) bool {
 	return l.sessionTimeout() > 0 && elapsed >= l.minSilenceToExpire() && elapsed <= l.sessionTimeout()+groupLoadTime
 }
 
+// keptSessionAfter reports whether a member without commits stayed for so long after its coordinator was back that its
+// heartbeats must have arrived. Its silence reaches back to its join, and would take in any restart since.
+func (l *loss) keptSessionAfter(back time.Time) bool {
+	return !l.hasBusySilence() && l.sessionTimeout() > 0 && l.droppedAfter.Sub(back) > l.sessionTimeout()+groupLoadTime
+}
+
 // groupLoadTime is how long a broker may take from its start until it has loaded its groups.
 const groupLoadTime = time.Minute
 
@@ -196,7 +204,7 @@ func (l *loss) findCoordinatorFreeze(broker *facts.Broker) (coordinatorView, boo
 	minFreeze := minScrapeGap(broker, l.minSilenceToExpire())
 
 	for _, gap := range findScrapeGaps(broker, minFreeze) {
-		if !gap.to.After(silentSince) || !gap.from.Before(l.droppedBy) {
+		if !gap.to.After(silentSince) || !gap.from.Before(l.droppedBy) || l.keptSessionAfter(gap.to) {
 			continue
 		}
 

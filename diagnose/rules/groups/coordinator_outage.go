@@ -159,11 +159,11 @@ func (l *loss) hadHungBy(at time.Time) bool {
 	return l.silence.known && !l.silence.idle && at.Sub(l.lastActive()) > longestPause
 }
 
-// hungWhileCoordinatorAnswered reports whether the member had hung before any freeze that the watcher could have missed.
-// It is only asked where the watcher saw no outage that the member fell silent with.
+// hungWhileCoordinatorAnswered reports whether the member had hung before any freeze that could have gone unnoticed.
+// It is only asked where no outage was seen that the member fell silent with.
 func (l *loss) hungWhileCoordinatorAnswered() bool {
 	session := cmp.Or(l.sessionTimeout(), defaultSession)
-	return l.history.facts.Evidence.Watcher.Usable() && l.hadHungBy(l.droppedAfter.Add(-session))
+	return l.history.seesNeighbours() && l.hadHungBy(l.droppedAfter.Add(-session))
 }
 
 // wasLostInOutage reports whether the member was lost in an outage of its coordinator or of the cluster.

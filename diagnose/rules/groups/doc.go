@@ -10,7 +10,8 @@
 // history_loss.go, and what each source saw of that member in history_views.go. Other files
 // fill that in from their source (timeline.go, signals.go, client.go, coordinator.go, pods.go,
 // log_statements.go). finding.go makes findings of it, and finding_card.go words them. A
-// finding's members and partitions all come from one scope (scope.go).
+// finding's members and partitions all come from one scope (scope.go). rejections.go tells whose
+// errors an alert counts.
 //
 // A class is one value in a file of its own (poll_interval.go): what it needs, the words
 // of its card, and where one can read that it was this and nothing else.

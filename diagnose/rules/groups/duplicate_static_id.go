@@ -177,9 +177,9 @@ func (s *groupHistory) judgeUnreleased() diagnose.Outcome {
 // mayShareCoordinatorCounters reports whether the broker may coordinate other groups too. Its error counters don't
 // tell its groups apart.
 func (s *groupHistory) mayShareCoordinatorCounters(broker int32) bool {
-	stable, withLosses, known := countGroupsAt(s.facts.Facts, broker)
+	groups := s.facts.countGroupsAt(broker)
 
-	return !known || stable+withLosses > 1
+	return !groups.known || groups.Stable+groups.Hurt > 1
 }
 
 // toInstanceScope is the scope of a finding about the member's group.instance.id.

@@ -302,7 +302,7 @@ func (l *loss) listMissingEvidence(cause *lossCause) []string {
 		missing = append(missing, missingLogPrefix+"whether its process outlived the eviction is open, as "+l.oldIDUse.why)
 	}
 
-	if l.sentLeave() && !l.history.facts.Evidence.Watcher.Usable() {
+	if l.sentLeave() && !l.history.seesNeighbours() {
 		missing = append(missing, "who sent the LeaveGroup request: I wasn't watching the other groups")
 	}
 

@@ -230,6 +230,10 @@ func (s *groupHistory) describeStateWithoutMembers(outcome *diagnose.Outcome, lo
 		outcome.Urgency = diagnose.Today
 
 		return "The group has no members now, and no lag."
+	case s.group.LagReading.Status == diagnose.StatusEmpty:
+		outcome.Urgency = diagnose.Today
+
+		return "The group has no members now. It has committed no offset, so its lag is unknown."
 	}
 
 	outcome.Urgency = diagnose.ActNow

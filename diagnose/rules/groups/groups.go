@@ -146,7 +146,7 @@ func (s *groupHistory) toGroupPast() facts.GroupPast {
 	}
 
 	for _, l := range s.losses {
-		looksEvicted := l.fellSilent() || l.letRecordsWait() || l.isRepeatedEviction()
+		looksEvicted := l.fellSilent() || l.letRecordsWait() || l.exceededTimeoutWithRecords() || l.isRepeatedEviction()
 		if !looksEvicted {
 			continue
 		}

@@ -17,8 +17,24 @@ func (l *loss) didNoHarm() bool {
 	}
 
 	delayedNothing := l.keptRecordsWaiting() == diagnose.No && !l.heldUpOthers()
+	if delayedNothing && !l.resumedAfterExpiry() {
+		return true
+	}
 
-	return delayedNothing || l.endedWithJobRun() || l.wasStoppedWithoutLeave()
+	return l.endedWithJobRun() || l.wasStoppedWithoutLeave()
+}
+
+// resumedAfterExpiry reports whether the member's session ran out, and it was back on its host soon after, as a
+// process is after a pause. A deploy starts the successor within the session, or on another host.
+func (l *loss) resumedAfterExpiry() bool {
+	if !l.decision.is(diagnose.SessionTimeout) || !l.matchesSession() {
+		return false
+	}
+	if !l.isBackOnItsHost() || l.rejoin.sameRecord {
+		return false
+	}
+
+	return l.rejoin.at.Sub(l.droppedBy) <= 2*l.sessionTimeout()
 }
 
 // showsEviction reports whether anything suggests that the member's process didn't just finish.
@@ -251,12 +267,35 @@ func (l *loss) keptRecordsWaiting() diagnose.Answer {
 		return l.silence.waited
 	}
 
-	session := cmp.Or(l.sessionTimeout(), defaultSession)
-	if l.droppedBy.Sub(l.silence.waitedSince) < session*2/3 {
+	if l.droppedBy.Sub(l.silence.waitedSince) < l.shortestTimeToEviction()*2/3 {
 		return diagnose.No
 	}
 
 	return diagnose.Yes
+}
+
+// shortestTimeToEviction is the session timeout, or the timeout of the decided trigger if that is shorter.
+func (l *loss) shortestTimeToEviction() time.Duration {
+	session := cmp.Or(l.sessionTimeout(), defaultSession)
+	if l.hasOwnTimeout() && l.rebalanceTimeout() > 0 {
+		return min(session, l.rebalanceTimeout())
+	}
+
+	return session
+}
+
+// exceededTimeoutWithRecords reports whether the loss was decided for another timer than the session's, and records
+// waited. Such a member may leave by itself, and sooner than a session ends.
+func (l *loss) exceededTimeoutWithRecords() bool {
+	// Without a committed offset no lag shows the records of a first batch.
+	return l.hasOwnTimeout() && (l.keptRecordsWaiting() == diagnose.Yes || l.leftInFirstBatch())
+}
+
+// hasOwnTimeout reports whether the loss was decided for a timer that runs while the member sends heartbeats.
+func (l *loss) hasOwnTimeout() bool {
+	cause := l.decision.lossCause
+
+	return cause != nil && cause.timer != noTimer && cause.timer != sessionTimer
 }
 
 // fellSilent reports whether the member stopped committing for about a session timeout before it went, and

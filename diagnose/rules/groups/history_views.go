@@ -136,7 +136,7 @@ type coordinatorView struct {
 type peers struct {
 	// hit are the groups that lost members too; hitAtOnce are those of them whose moment is known to seconds.
 	hit, hitAtOnce []string
-	// spared is how many groups lost nobody, as far as the watcher counted.
+	// spared is how many groups lost nobody, as far as they were counted.
 	spared int
 }
 

@@ -16,7 +16,7 @@ import (
 const backgroundMoments = 3
 
 // listLosses returns the window's losses by coordinator. Those of a group in the evidence come from its history,
-// and the others from the watcher.
+// and the others from listSeenLosses.
 func (f *Membership) listLosses() map[int32][]diagnose.Loss {
 	byCoordinator := map[int32][]diagnose.Loss{}
 
@@ -29,13 +29,34 @@ func (f *Membership) listLosses() map[int32][]diagnose.Loss {
 		byCoordinator[past.group.Coordinator] = losses
 	}
 
-	for _, seen := range f.Evidence.Watcher.Losses {
-		if f.Evidence.Watcher.Usable() && seen.By.After(f.From()) && f.Group(seen.Group) == nil {
+	for _, seen := range f.listSeenLosses() {
+		if seen.By.After(f.From()) && f.Group(seen.Group) == nil {
 			byCoordinator[seen.Coordinator] = append(byCoordinator[seen.Coordinator], seen)
 		}
 	}
 
 	return byCoordinator
+}
+
+// listSeenLosses returns the losses of all groups, each from the source that has counted its coordinator's groups.
+func (f *Membership) listSeenLosses() []diagnose.Loss {
+	var losses []diagnose.Loss
+
+	for _, seen := range f.Evidence.Watcher.Losses {
+		if f.Evidence.Watcher.Usable() && !f.countRecordedGroupsAt(seen.Coordinator).known {
+			losses = append(losses, seen)
+		}
+	}
+
+	for _, recorded := range f.Evidence.Departures.Losses {
+		if f.countRecordedGroupsAt(recorded.Coordinator).known {
+			// After allows for a whole rebalance timeout, within which all losses would seem to come together.
+			recorded.After = facts.Latest(recorded.After, recorded.By.Add(-defaultHeartbeat))
+			losses = append(losses, recorded)
+		}
+	}
+
+	return losses
 }
 
 // listLossMoments returns, by group, the separate moments at which it lost members.
@@ -171,18 +192,58 @@ func (l *loss) findPeers() peers {
 	found.hit = facts.Unique(found.hit)
 	found.hitAtOnce = facts.Unique(found.hitAtOnce)
 
-	kept, _, _ := countGroupsAt(past.facts.Facts, past.group.Coordinator)
+	kept := past.facts.countGroupsAt(past.group.Coordinator).Stable
 	found.spared = kept + len(lostAtAnyTime) - len(found.hit)
 
 	return found
 }
 
-// countGroupsAt returns the watcher's count of the groups at a coordinator that kept their members, and that lost some.
-func countGroupsAt(f *facts.Facts, broker int32) (kept, hurt int, known bool) {
-	for _, count := range f.Evidence.Watcher.StableGroups {
-		if count.Broker == broker && f.Evidence.Watcher.Usable() {
-			return count.Stable, count.Hurt, true
+// groupCount is how many groups at a coordinator kept their members, and how many lost some.
+type groupCount struct {
+	diagnose.CoordinatorGroups
+	known bool
+
+	path    string
+	reading diagnose.Reading
+}
+
+func (c groupCount) cite(words string) diagnose.Citation { return facts.Cite(c.path, words, c.reading) }
+
+// countGroupsAt returns the count that was read with the departures, or else the watcher's.
+func (f *Membership) countGroupsAt(broker int32) groupCount {
+	if recorded := f.countRecordedGroupsAt(broker); recorded.known {
+		return recorded
+	}
+
+	watcher := f.Evidence.Watcher
+
+	return findGroupCount(broker, watcher.StableGroups, "watcher.stable_groups", watcher.Reading)
+}
+
+// countRecordedGroupsAt returns the count that stands in for a watcher's, where none has seen the whole window.
+func (f *Membership) countRecordedGroupsAt(broker int32) groupCount {
+	departures := f.Evidence.Departures
+
+	return findGroupCount(broker, departures.StableGroups, "departures.stable_groups", departures.Reading)
+}
+
+func findGroupCount(broker int32, counts []diagnose.CoordinatorGroups, path string, reading diagnose.Reading) groupCount {
+	for _, count := range counts {
+		if count.Broker == broker && reading.Usable() {
+			return groupCount{CoordinatorGroups: count, known: true, path: path, reading: reading}
 		}
 	}
-	return 0, 0, false
+
+	return groupCount{}
+}
+
+// seesNeighbours reports whether any source lists the losses of the coordinator's other groups.
+func (s *groupHistory) seesNeighbours() bool {
+	return s.facts.Evidence.Watcher.Usable() || s.facts.countRecordedGroupsAt(s.group.Coordinator).known
+}
+
+// knowsNeighboursSince reports whether the losses of the coordinator's other groups are known from a moment of the
+// window on.
+func (s *groupHistory) knowsNeighboursSince(from time.Time) bool {
+	return s.facts.watchedSince(from) || s.facts.countRecordedGroupsAt(s.group.Coordinator).known
 }

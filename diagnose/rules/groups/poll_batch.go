@@ -6,7 +6,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // Kafka doesn't see a poll, and a commit doesn't prove one: any client may commit in the middle of a batch, by hand
@@ -20,6 +22,8 @@ const (
 	largestBatch = 500
 	// joinDuration is how long before the end of its first rebalance a client may have polled last.
 	joinDuration = 5 * time.Second
+	// autoCommitInterval is the default of auto.commit.interval.ms.
+	autoCommitInterval = 5 * time.Second
 )
 
 // declaredPollLimit is the member's max.poll.interval.ms as its record gives it, or 0. aiokafka sends its session
@@ -111,6 +115,46 @@ func (l *loss) outlastedShortPollLimit() bool {
 	}
 
 	return l.silence.longest >= limit && l.silence.longest <= limit+l.detectionDelay()
+}
+
+// leftInFirstBatch reports whether the member never committed, and went one max.poll.interval.ms after it had got its
+// partitions. Its records may have come a little later, but before its first automatic commit.
+func (l *loss) leftInFirstBatch() bool {
+	limit := l.declaredPollLimit()
+	if limit == 0 || !l.leavesAtPollLimit() || !l.neverCommitted() {
+		return false
+	}
+	if l.sentNoLeave() || l.silence.waited == diagnose.No {
+		return false
+	}
+
+	hadSynced := l.sentLeave() || history.HasLed(l.history.group, l.member.ID)
+	if !hadSynced || len(l.member.Partitions) == 0 {
+		return false
+	}
+
+	// A tool that commits nothing may well be run for just the default limit. It sets no short one, and doesn't return.
+	cameBack := l.isBackOnItsHost() && l.profile().IsKnown() && !readers.KindOf(l.history.group).ByHand
+	if !l.wentWithinSession() && !cameBack {
+		return false
+	}
+
+	pastLimit := l.droppedBy.Sub(l.assignedAt()) - limit
+
+	return pastLimit >= -pollSlack && pastLimit <= autoCommitInterval+defaultHeartbeat
+}
+
+// neverCommitted reports whether the log is complete since the member joined, and has no commit of it.
+func (l *loss) neverCommitted() bool {
+	joined := l.joined
+	if joined.IsZero() && l.history.hasFirstRecord() { // it founded the group
+		joined = l.history.firstRecordAt()
+	}
+
+	completeFrom := l.history.group.History.CompleteFrom
+	isCompleteSinceJoin := !completeFrom.IsZero() && !completeFrom.After(joined)
+
+	return isCompleteSinceJoin && l.history.hasRecords() && l.silence.commit < 0
 }
 
 // mayHaveCommittedInBatch reports whether the member's last commits can have come from within one long batch. Through

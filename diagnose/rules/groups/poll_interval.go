@@ -250,7 +250,7 @@ func (l *loss) commitAfterPoll() time.Duration {
 	case l.mayBeAiokafka():
 		return l.rebalanceTimeout() // it repeats unchanged offsets until it leaves
 	case l.mayCommitByTimer():
-		return pollSlack + cmp.Or(l.silence.commitInterval, 5*time.Second)
+		return pollSlack + cmp.Or(l.silence.commitInterval, autoCommitInterval)
 	}
 	return pollSlack
 }

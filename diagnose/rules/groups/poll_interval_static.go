@@ -49,8 +49,13 @@ func (l *loss) staticExceededPollLimit() bool {
 		lastSignOfLife := facts.Latest(l.silence.lastCommit, l.joined)
 		waited := l.droppedBy.Sub(facts.Latest(l.silence.waitedSince, lastSignOfLife))
 
-		matchesBothTimeouts := (waited - l.rebalanceTimeout() - l.sessionTimeout()).Abs() <= exactWithin
-		if matchesBothTimeouts && l.sessionTimeout() > 2*exactWithin {
+		pastSession := waited - l.sessionTimeout()
+		matchesBothTimeouts := (pastSession - l.rebalanceTimeout()).Abs() <= exactWithin
+
+		// A short limit vanishes in that tolerance, so that a process which froze would match too.
+		matchesSessionAlone := pastSession <= max(l.rebalanceTimeout()/2, defaultHeartbeat+clockSkew)
+
+		if matchesBothTimeouts && !matchesSessionAlone && l.sessionTimeout() > 2*exactWithin {
 			return true
 		}
 	}

@@ -135,3 +135,14 @@ func (l *loss) matchesSession() bool { return l.hasReliableSilence() && l.wasSil
 func (l *loss) onlySessionFits() bool {
 	return l.matchesSession() && (l.tooSoonForPollLimit() || l.lacksPollLimit())
 }
+
+// stayedPastShortPollLimit reports whether the member was dropped as its session expired, well after its
+// max.poll.interval.ms had run out. A running client would have left by then, so its heartbeat thread stood still too.
+func (l *loss) stayedPastShortPollLimit() bool {
+	wouldHaveLeft := l.declaredPollLimit() > 0 && l.leavesAtPollLimit()
+	if !wouldHaveLeft || l.sentLeave() || !l.matchesSession() {
+		return false
+	}
+
+	return l.silence.shortest > l.longestSilenceAtPollLimit()
+}

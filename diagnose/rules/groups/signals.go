@@ -56,13 +56,16 @@ func (l *loss) attributeLeaveRequests(coordinator *facts.Broker, leaves facts.Co
 	unknownSenderFitsBetter := l.onlySessionFits() && past.hasUnexplainedLeaves(leaves)
 	hasSpareRequests := int(view.n) > view.rivals
 	mayHaveExpired := l.matchesSession() && !past.facts.Evidence.Departures.OK()
-	mayBeUnseenNeighbour := !past.facts.watchedSince(from) && (hasSpareRequests || mayHaveExpired)
+	mayBeUnseenNeighbour := !past.knowsNeighboursSince(from) && (hasSpareRequests || mayHaveExpired)
 
 	requests := say.Plural(view.n, "LeaveGroup request", "LeaveGroup requests")
 	at := say.Clock(l.droppedBy)
 	cite := func(words string) diagnose.Citation { return coordinator.Cite(diagnose.SignalLeaveRequests, words) }
 
 	switch {
+	case view.n == 0 && restartedBeforeNextScrape(coordinator, l.droppedBy):
+		view.why = fmt.Sprintf("broker %d restarted before its next scrape", coordinator.ID)
+		view.unreadable = true
 	case view.n == 0:
 		view.answer = diagnose.No
 		view.cite = cite(fmt.Sprintf("it didn't leave by itself: no LeaveGroup request at broker %d", coordinator.ID))
@@ -86,6 +89,18 @@ func (l *loss) attributeLeaveRequests(coordinator *facts.Broker, leaves facts.Co
 	}
 
 	return view
+}
+
+// restartedBeforeNextScrape reports whether what the broker counted at a moment was lost with its process.
+func restartedBeforeNextScrape(broker *facts.Broker, at time.Time) bool {
+	next := slices.IndexFunc(broker.Scrapes.Times, at.Before)
+	if next < 0 {
+		return false
+	}
+
+	_, restarted := broker.Scrapes.StartIn(at, broker.Scrapes.Times[next])
+
+	return restarted
 }
 
 // leaveWithin is how well the moment of the drop must be known to call a
@@ -208,7 +223,7 @@ func (l *loss) errorsMayBeNeighbours() bool {
 	}
 
 	// A member that leaves at its poll limit forgets its id, so an unwatched group is as likely a source.
-	return !l.history.facts.watchedSince(l.droppedAfter) && l.sentLeave() && l.matchesPollLimit()
+	return !l.history.knowsNeighboursSince(l.droppedAfter) && l.sentLeave() && l.matchesPollLimit()
 }
 
 // countOwnErrors sums the steps of a broker-wide error counter that can be this member's. A rejected client

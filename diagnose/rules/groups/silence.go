@@ -40,7 +40,7 @@ func (l *loss) measureSilence() {
 		l.silence.longest = max(0, l.droppedBy.Sub(l.silence.lastCommit))
 	}
 
-	l.silence.idle = l.hadNoRecordsToCommit()
+	l.silence.idle = l.hadNoRecordsToCommit() && !l.commitsRegardless()
 	l.discountIdleTime()
 
 	l.findSurvivorCommits()

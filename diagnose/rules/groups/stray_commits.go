@@ -139,8 +139,8 @@ func unknownWithoutLogs(because string) diagnose.Outcome {
 
 // hasSingleGroup says that a coordinator is known to have a single group.
 func (f *Membership) hasSingleGroup(broker int32) bool {
-	kept, hurt, _ := countGroupsAt(f.Facts, broker)
-	return kept+hurt == 1
+	groups := f.countGroupsAt(broker)
+	return groups.Stable+groups.Hurt == 1
 }
 
 // describeLockout reports a reader that committed without joining until the group got members.
@@ -330,9 +330,9 @@ func (f *Membership) buildStrayOutcome(broker *facts.Broker, steps []facts.Step)
 		},
 	}
 
-	if _, _, known := countGroupsAt(f.Facts, broker.ID); known {
+	if groups := f.countGroupsAt(broker.ID); groups.known {
 		noLoss := fmt.Sprintf("no group of broker %d lost a member", broker.ID)
-		outcome.Citations = append(outcome.Citations, facts.Cite("watcher.stable_groups", noLoss, f.Evidence.Watcher.Reading))
+		outcome.Citations = append(outcome.Citations, groups.cite(noLoss))
 	}
 
 	if !f.hasSingleGroup(broker.ID) {

@@ -78,7 +78,7 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	whom := say.Fitting(len(lost.keepLatest()), "a consumer", "consumers")
 	oldest := lost[len(lost)-1]
 
-	return []facts.Symptom{{
+	symptom := facts.Symptom{
 		Subject:    facts.OfGroup(s.group.ID),
 		Odd:        s.title() + " lost " + whom + "; I can't tell why",
 		Urgency:    outcome.Urgency,
@@ -88,7 +88,16 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 		Candidates: described.listCandidates(),
 		Decides:    described.decision.describeCheck(described),
 		Facts:      append(described.listPollCheckFacts(), diagnose.FactTime("first_at", oldest.droppedBy)),
-	}}
+	}
+
+	// That the group is empty now doesn't explain an eviction, so its candidates keep a finding of their own.
+	evicted, wasEvicted := s.findSign(diagnose.SignMembersLost)
+	if wasEvicted && s.countMembers() == 0 && evicted.Since.Equal(described.droppedBy) {
+		symptom.Headline = symptom.Odd
+		symptom.Urgency = evicted.Urgency
+	}
+
+	return []facts.Symptom{symptom}
 }
 
 // listCandidates is listAlternatives for an undecided loss. A card names only the first two, so the rebalance timeout

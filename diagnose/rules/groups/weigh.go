@@ -100,6 +100,8 @@ func (best assessment) rivals(other assessment) bool {
 	switch {
 	case other.fit != best.fit:
 		return false
+	case best.timer == sessionTimer && other.isUnmeasuredCoordinatorTrouble():
+		return false // the session ran out either way, and only the reason is open
 	case other.family() != best.family():
 		return true
 	case other.timer == best.timer:
@@ -109,6 +111,11 @@ func (best assessment) rivals(other assessment) bool {
 	// They name different timers, and only a clue of its own puts the best one ahead.
 	hasOwnClue := best.fit >= fits && best.because != other.because
 	return !hasOwnClue
+}
+
+// isUnmeasuredCoordinatorTrouble reports whether the coordinator is a candidate only because nothing has cleared it.
+func (a assessment) isUnmeasuredCoordinatorTrouble() bool {
+	return a.Class == diagnose.CoordinatorTrouble && a.fit == possible
 }
 
 // clueSummary holds, for one class, the first matching clue of each kind.

@@ -16,6 +16,7 @@ const stayBytes = 4 << 20
 type Stay struct {
 	Joined, Left, Commit time.Time
 	EmptyBefore          time.Duration
+	MostMembers          int
 	Client, Host         string
 }
 
@@ -116,6 +117,8 @@ func lastStayOf(ps []presence) Stay {
 	s.Host = who.host
 
 	for ; i >= 0 && len(ps[i].members) > 0; i-- {
+		s.MostMembers = max(s.MostMembers, len(ps[i].members))
+
 		if i > 0 || ps[i].first {
 			s.Joined = ps[i].at
 		} else {

@@ -162,3 +162,24 @@ func (sw *Sweeper) ListGroupIDs(ctx context.Context, topo *cluster.Topology) (id
 
 	return ids
 }
+
+// ListGroupsWithMembers asks one coordinator. known is false if it fails, or lists no states, as before Kafka 2.6.
+func (sw *Sweeper) ListGroupsWithMembers(ctx context.Context, broker int32) (ids []string, known bool) {
+	resp, err := sw.client.ListGroups(ctx, broker)
+	if err != nil || resp.ErrorCode != 0 {
+		return nil, false
+	}
+
+	for _, group := range resp.Groups {
+		state := groupstate.State(group.GroupState)
+		if state == "" {
+			return nil, false
+		}
+
+		if state != groupstate.Empty && state != groupstate.Dead {
+			ids = append(ids, group.Group)
+		}
+	}
+
+	return ids, true
+}

@@ -6,13 +6,12 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 )
 
 // A group may be empty on purpose: it was brief, as a console consumer's is, or a deploy has replaced it by a new one.
 
 const (
-	// briefLife is too short for anybody to depend on a lone consumer.
-	briefLife = 5 * time.Minute
 	// successorLead is how long before a pod's end its successor may start.
 	successorLead = 5 * time.Minute
 	// successorDelay is how long after that end the successor may start, once a failed deploy is fixed.
@@ -98,7 +97,7 @@ func (g *watchedGroup) wasBrief() bool {
 		ended = empty.At
 	}
 
-	return ended.Sub(g.createdAt) < briefLife
+	return ended.Sub(g.createdAt) < health.BriefLife
 }
 
 // commitsWithoutJoining reports whether a reader runs that never is a member. A tool would have set the offsets once.

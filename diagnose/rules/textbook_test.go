@@ -1,0 +1,137 @@
+package rules
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// These recordings are of one Java consumer in a new group, on Kafka 3.9. It sleeps 15 s under a poll limit of 10 s, or
+// is stopped for 60 s.
+
+func dropPrometheus(e *diagnose.Evidence) {
+	skipped := diagnose.Reading{Status: diagnose.StatusSkipped}
+
+	e.Metrics = diagnose.MetricsSource{Reading: skipped}
+	e.Alert = diagnose.Alert{Reading: skipped}
+	e.ClientsReading = skipped
+	e.Clients = nil
+
+	for i := range e.Brokers {
+		e.Brokers[i].Signals = nil
+	}
+}
+
+func hasLostMembers(d diagnose.Diagnosis) bool {
+	return slices.ContainsFunc(d.Health, func(h diagnose.Health) bool {
+		_, found := h.Sign(diagnose.SignMembersLost)
+		return found
+	})
+}
+
+func TestTextbookEvictionsAreNamedAndAreTrouble(t *testing.T) {
+	sources := map[string]func(*diagnose.Evidence){"with Prometheus": asRecorded, "without": dropPrometheus}
+
+	for name, want := range map[string]diagnose.Class{
+		"sleep-in-new-group":        diagnose.PollInterval,
+		"sleep-before-first-commit": diagnose.PollInterval,
+		"stopped-busy":              diagnose.SessionTimeout,
+		"stopped-idle":              diagnose.SessionTimeout,
+		"stopped-beside-neighbours": diagnose.SessionTimeout,
+	} {
+		for source, change := range sources {
+			d := classifyRecording(t, name, change)
+
+			if f := d.Primary(); f.Class != want || f.Urgency != diagnose.Today {
+				t.Errorf("%s, %s: %s (%s), want %s today", name, source, f.Class, f.Urgency, want)
+			}
+			if !hasLostMembers(d) {
+				t.Errorf("%s, %s: its health shows no eviction, so it gets no card", name, source)
+			}
+		}
+	}
+}
+
+func TestOnlyMissedHeartbeatsAreASessionTimeout(t *testing.T) {
+	// Without commits no timing points anywhere. The counters leave the process, its network and the coordinator.
+	f := classifyRecording(t, "stopped-idle", func(e *diagnose.Evidence) { e.Groups[0].History.Commits = nil }).Primary()
+
+	if f.Class != diagnose.SessionTimeout || !mayBe(f, diagnose.CoordinatorTrouble) {
+		t.Errorf("%s, or else %v", f.Class, f.Alternatives)
+	}
+}
+
+func TestAStoppedStaticMemberGetsItsCandidates(t *testing.T) {
+	f := classifyRecording(t, "stopped-static", asRecorded).Primary()
+
+	listsBoth := mayBe(f, diagnose.SessionTimeout) && mayBe(f, diagnose.PollIntervalStatic)
+	if f.Class != diagnose.Undecided || !listsBoth {
+		t.Errorf("%s, or else %v", f.Class, f.Alternatives)
+	}
+}
+
+func TestOtherGroupsJudgeTheCoordinatorWithoutAWatcher(t *testing.T) {
+	if f := classifyRecording(t, "stopped-beside-neighbours", dropPrometheus).Primary(); mayBe(f, diagnose.CoordinatorTrouble) {
+		t.Errorf("other groups kept their members, and it may still be the coordinator: %v", f.Alternatives)
+	}
+
+	allAtOnce := func(e *diagnose.Evidence) {
+		dropPrometheus(e)
+
+		losses := e.Departures.Losses
+		for i := range losses {
+			losses[i].By = losses[len(losses)-1].By
+		}
+	}
+
+	if f := classifyRecording(t, "stopped-beside-neighbours", allAtOnce).Primary(); f.Class != diagnose.CoordinatorTrouble {
+		t.Errorf("most groups lost members at once, and it is %s", f.Class)
+	}
+}
+
+func TestANewGroupStaysInTroubleWhenItsEvictionLeavesTheWindow(t *testing.T) {
+	f := classifyRecording(t, "sleep-in-new-group", func(e *diagnose.Evidence) { e.WindowSeconds = 60 }).Primary()
+
+	if f.Urgency != diagnose.Today {
+		t.Errorf("%s: %s %s", f.Urgency, f.Headline, f.Summary)
+	}
+}
+
+func TestConsoleConsumersThatClosedBeforeARestartStayQuiet(t *testing.T) {
+	d := classifyRecording(t, "closed-before-restart", asRecorded)
+
+	for _, f := range d.Findings {
+		if f.Class == diagnose.Undecided || f.Family == diagnose.FamilyEvictionTrigger {
+			t.Errorf("%s: %s", f.Class, f.Headline)
+		}
+	}
+}
+
+// Group tumilosa left at its poll limit, which causes no error. Five minutes later group riboz woke from its pause.
+func TestAnAlertOnRejectionsNamesTheGroupThatGotThem(t *testing.T) {
+	for name, change := range map[string]func(*diagnose.Evidence){
+		"as recorded":                         asRecorded,
+		"without Prometheus":                  dropPrometheus,
+		"a rule that Prometheus doesn't show": func(e *diagnose.Evidence) { e.Alert = diagnose.Alert{} },
+		"a question": func(e *diagnose.Evidence) {
+			e.Trigger = nil
+			e.ErrorName = diagnose.UnknownMemberID
+		},
+	} {
+		f := classifyRecording(t, "alert-of-another-group", change).Primary()
+		if f.Subject != "group riboz" || f.Class != diagnose.SessionTimeout {
+			t.Errorf("%s: %s", name, f.Headline)
+		}
+	}
+}
+
+func TestAnAlertOnRejectionsBlamesNoGroupThatGotNone(t *testing.T) {
+	d := classifyRecording(t, "alert-of-another-group", func(e *diagnose.Evidence) {
+		e.Groups = slices.DeleteFunc(e.Groups, func(g diagnose.Group) bool { return g.ID == "riboz" })
+	})
+
+	if f := d.Primary(); f.Class != diagnose.UnexplainedAlert {
+		t.Errorf("%s: %s", f.Class, f.Headline)
+	}
+}
