@@ -135,3 +135,15 @@ func TestAnAlertOnRejectionsBlamesNoGroupThatGotNone(t *testing.T) {
 		t.Errorf("%s: %s", f.Class, f.Headline)
 	}
 }
+
+// The broker was restarted by hand for the third time in 11 minutes, and six consumers got one error each.
+func TestABurstIsNamedBesideARestartLoop(t *testing.T) {
+	if f := classifyRecording(t, "burst-after-third-restart", asRecorded).Primary(); !f.IsRestartLoop() {
+		t.Errorf("about the cluster: %s", f.Headline)
+	}
+
+	f := classifyRecording(t, "burst-after-third-restart", func(e *diagnose.Evidence) { e.ErrorName = diagnose.FetchSessionIDNotFound }).Primary()
+	if f.Class != diagnose.RestartBurst || f.Urgency == diagnose.NothingToDo {
+		t.Errorf("about the error: %s (%s)", f.Headline, f.Urgency)
+	}
+}

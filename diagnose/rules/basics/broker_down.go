@@ -33,7 +33,7 @@ func brokerDownRule() facts.Rule {
 			{Name: "back_by", Unit: diagnose.UnitTime, Meaning: "when a restart should be over", Optional: true},
 			{Name: "restarts", Unit: diagnose.UnitCount, Meaning: "how often it has restarted or come back within 15 min, if it keeps doing so", Optional: true},
 		},
-	}, Judge: judgeBrokerDown, Spares: spareAfterFailover, Settle: dropHarmlessRestarts, Signs: []diagnose.SignKind{diagnose.SignUnreachable, diagnose.SignLeaderless, diagnose.SignUnderReplicated, diagnose.SignNoCoordinator}}
+	}, Judge: judgeBrokerDown, Spares: spareAfterFailover, Settle: doubtHarmlessRestarts, Signs: []diagnose.SignKind{diagnose.SignUnreachable, diagnose.SignLeaderless, diagnose.SignUnderReplicated, diagnose.SignNoCoordinator}}
 }
 
 func judgeBrokerDown(f *facts.Facts) []diagnose.Outcome {

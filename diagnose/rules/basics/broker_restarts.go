@@ -68,9 +68,25 @@ func describeRunningLoop(f *facts.Facts, l health.RestartLoop, aside bool) diagn
 	return o
 }
 
-// dropHarmlessRestarts leaves no finding that calls the last restart of a loop harmless.
-func dropHarmlessRestarts(all []diagnose.Finding) []diagnose.Finding {
-	return slices.DeleteFunc(slices.Clone(all), func(burst diagnose.Finding) bool {
-		return burst.Class == diagnose.RestartBurst && slices.ContainsFunc(all, func(f diagnose.Finding) bool { return f.Subject == burst.Subject && f.IsRestartLoop() })
-	})
+// doubtHarmlessRestarts leaves no finding that calls the last restart of a loop harmless. A burst with errors stays,
+// because nothing else explains them, but it gives no all-clear.
+func doubtHarmlessRestarts(all []diagnose.Finding) []diagnose.Finding {
+	var kept []diagnose.Finding
+
+	for _, finding := range all {
+		isItsLoop := func(f diagnose.Finding) bool { return f.Subject == finding.Subject && f.IsRestartLoop() }
+
+		if finding.Class == diagnose.RestartBurst && slices.ContainsFunc(all, isItsLoop) {
+			if errors, _ := finding.Fact("errors"); errors.Number == 0 {
+				continue
+			}
+
+			finding.Urgency = diagnose.UrgencyUnknown
+			finding.Summary += " But the broker keeps restarting, and each start brings another burst."
+		}
+
+		kept = append(kept, finding)
+	}
+
+	return kept
 }
