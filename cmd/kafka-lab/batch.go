@@ -133,7 +133,7 @@ one that rules were tuned on, for good.`,
 				return err
 			}
 			if asJSON {
-				return printJSON(total)
+				return printJSON(cmd, total)
 			}
 			return writeTotal(cmd.OutOrStdout(), total)
 		},

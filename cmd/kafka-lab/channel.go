@@ -32,7 +32,7 @@ func (c *channelFlags) play(cmd *cobra.Command, plan mixed.Plan, o mixed.Options
 		}
 		o.Setups = append(o.Setups, setup)
 	}
-	if err := mixed.CheckSetups(o.Setups); err != nil {
+	if err := mixed.CheckSetups(plan.Scenario, o.Setups); err != nil {
 		return usage(err)
 	}
 	run, err := mixed.PlayChannel(cmd.Context(), plan, o)

@@ -44,7 +44,7 @@ func upCommand() *cobra.Command {
 				return err
 			}
 			defer c.Close()
-			return printJSON(c.Info())
+			return printJSON(cmd, c.Info())
 		},
 	}
 	f := cmd.Flags()
@@ -264,7 +264,7 @@ func listCommand() *cobra.Command {
 		Use:   "list",
 		Short: "List the labs that run, as JSON",
 		Args:  cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error {
+		RunE: func(cmd *cobra.Command, _ []string) error {
 			names, err := lab.Names(dir)
 			if err != nil {
 				return err
@@ -278,18 +278,18 @@ func listCommand() *cobra.Command {
 				infos = append(infos, c.Info())
 				c.Close()
 			}
-			return printJSON(infos)
+			return printJSON(cmd, infos)
 		},
 	}
 	cmd.Flags().StringVar(&dir, "dir", ".klab", "folder of run state and logs")
 	return cmd
 }
 
-func printJSON(v any) error {
+func printJSON(cmd *cobra.Command, v any) error {
 	b, err := json.MarshalIndent(v, "", " ")
 	if err != nil {
 		return fmt.Errorf("writing JSON: %w", err)
 	}
-	_, err = fmt.Println(string(b))
+	_, err = fmt.Fprintln(cmd.OutOrStdout(), string(b))
 	return err
 }

@@ -42,7 +42,8 @@ func playFetchCache(cmd *cobra.Command, o mixed.CacheOptions) error {
 	if o.Scale <= 0 {
 		return usage(fmt.Errorf("--scale %v: want more than 0", o.Scale))
 	}
-	if err := mixed.CheckSetups([]mixed.Setup{{Name: mixed.Alerts, Release: o.Release}}); err != nil {
+	setup := mixed.Setup{Name: mixed.Alerts, Release: o.Release}
+	if err := setup.Check(); err != nil {
 		return usage(err)
 	}
 	o.Record = cmp.Or(o.Record, filepath.Join(o.Lab.Dir, "fetch-cache", o.Lab.Version))

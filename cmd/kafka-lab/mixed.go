@@ -37,7 +37,7 @@ line for each miss, then the figures. The exit code is 0 whatever the score.`,
 				return usage(err)
 			}
 			if list {
-				return printJSON(plan)
+				return printJSON(cmd, plan)
 			}
 			o.Record = cmp.Or(o.Record, fmt.Sprintf("%s/draws/%d", o.Lab.Dir, spec.Seed))
 			if spec.Scenario.ReadsChannel() {
@@ -61,7 +61,7 @@ line for each miss, then the figures. The exit code is 0 whatever the score.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar((*string)(&spec.Scenario), "scenario", string(mixed.Health), "what to measure: health, triggers, matrix, reports, restart, thrash, channel or channel-loops; sets the defaults of the numbers")
+	f.StringVar((*string)(&spec.Scenario), "scenario", string(mixed.Health), "what to measure: health, triggers, matrix, reports, restart, thrash, channel, channel-brokers or channel-loops; sets the defaults of the numbers")
 	f.IntVar(&spec.CommitRate, "commit-rate", 0, "commit records a second of neighbour groups, whose members also keep leaving (default 1000, for health none)")
 	f.Uint64Var(&spec.Seed, "seed", 1, "draws forms, clients, rates and moments")
 	f.IntVar(&spec.Groups, "groups", 75, "number of groups, the sick ones included")

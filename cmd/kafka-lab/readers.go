@@ -42,7 +42,7 @@ A lab can run each reader once. mirror starts a second lab, NAME-dc1, as its sou
 				return usage(err)
 			}
 			if list {
-				return printJSON(readers)
+				return printJSON(cmd, readers)
 			}
 			c, err := lab.Open(dir, name, progress)
 			if err != nil {

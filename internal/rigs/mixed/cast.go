@@ -18,7 +18,7 @@ const databaseGroups = 3
 
 // ReadsChannel says whether the scenario is for PlayChannel.
 func (s Scenario) ReadsChannel() bool {
-	return s == Channel || s == ChannelLoops
+	return s == Channel || s == ChannelBrokers || s == ChannelLoops
 }
 
 // mostlyFranz keeps a hundred groups within two cores.
@@ -83,6 +83,13 @@ func (p *Plan) drawCast(r *rand.Rand, s Spec, numbers []int) error {
 		g.Rate, g.Timestamps, g.Period = max(g.Rate, 0.5), "", between(r, f.period*2/3, f.period)
 		p.Groups = append(p.Groups, g)
 		return &p.Groups[len(p.Groups)-1]
+	}
+	if s.Scenario == ChannelBrokers {
+		if err := p.checkBrokersScript(s); err != nil {
+			return err
+		}
+		add(shortFreeze()).schedule(shortFreeze(), evictionAt, shortFreeze().lasts)
+		healthy = listBystanderForms()
 	}
 	if p.roomForFaults() < 2*leastPatience {
 		return fmt.Errorf("no outage fits into %s after a warm-up of %s: allow more time", s.Length, s.WarmUp)

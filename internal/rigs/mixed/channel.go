@@ -9,7 +9,10 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 )
 
 const channelFile = "channel.json"
@@ -17,9 +20,11 @@ const channelFile = "channel.json"
 // ChannelRun is a plan that was played, as far as it has come, and what each Slack showed.
 type ChannelRun struct {
 	Plan
-	Kafka    string                  `json:"kafka"`
-	Start    time.Time               `json:"start"`
-	Until    Seconds                 `json:"until"`
+	Kafka string    `json:"kafka"`
+	Start time.Time `json:"start"`
+	Until Seconds   `json:"until"`
+	// FixedAt is when the last broker was back with a larger fetch session cache.
+	FixedAt  Seconds                 `json:"fixed_at,omitempty"`
 	Offsets  map[string][]sample     `json:"offsets"`
 	Channels map[SetupName][]version `json:"channels"`
 	// Losses are the moments at which the broker logged that a group lost a member.
@@ -60,22 +65,30 @@ func (s *stage) runChannel(ctx context.Context, o Options) (run ChannelRun, err 
 	run.Groups, run.Deeds, run.Private = slices.Clone(run.Groups), map[SetupName][]deed{}, map[SetupName][]version{}
 	responders := s.startResponders(ctx, servers, &background)
 
-	err = s.sampleAndSave(ctx, run.Offsets, func() error {
-		run.Until = s.now()
-		for name, srv := range servers {
-			run.Deeds[name] = responders[name].listDeeds()
-			run.Channels[name], run.Private[name] = srv.listVersions(s.start)
-		}
-		for i, a := range apps {
-			if doubt := context.Cause(a.ctx); doubt != nil {
-				run.Groups[i].Doubt = doubt.Error()
+	var fixedAt atomic.Int64
+	scripts, playing := errgroup.WithContext(ctx)
+	if s.plan.Scenario == ChannelBrokers {
+		scripts.Go(func() error { return s.playBrokers(playing, &fixedAt) })
+	}
+	scripts.Go(func() error {
+		return s.sampleAndSave(playing, run.Offsets, func() error {
+			run.Until = s.now()
+			run.FixedAt = Seconds(fixedAt.Load())
+			for name, srv := range servers {
+				run.Deeds[name] = responders[name].listDeeds()
+				run.Channels[name], run.Private[name] = srv.listVersions(s.start)
 			}
-		}
-		losses, err := readLosses(s.cluster.Info().Dir, s.start)
-		run.Losses = losses
-		return errors.Join(err, run.save(o.Record))
+			for i, a := range apps {
+				if doubt := context.Cause(a.ctx); doubt != nil {
+					run.Groups[i].Doubt = doubt.Error()
+				}
+			}
+			losses, err := readLosses(s.cluster.Info().Dir, s.start)
+			run.Losses = losses
+			return errors.Join(err, run.save(o.Record))
+		})
 	})
-	if err != nil || !s.plan.hasResponder() {
+	if err := scripts.Wait(); err != nil || !s.plan.hasResponder() {
 		return run, err
 	}
 	run.Postmortems = map[SetupName][]postmortem{}

@@ -65,6 +65,9 @@ func (r ChannelRun) Score(name SetupName) []*Bar {
 	if r.Scenario == ChannelLoops {
 		return slices.Concat(c.scoreLoops(), c.scoreOutages(), c.scoreNoise(), []*Bar{c.scoreMessages(), c.scoreThreadsPerFault()})
 	}
+	if r.Scenario == ChannelBrokers {
+		return append(c.scoreBrokers(), c.scoreDetection(detection), c.scoreReset(), c.scoreMessages())
+	}
 	bars := slices.Concat(c.scoreOutages(), c.scoreNoise(), []*Bar{c.scoreDetection(detection), c.scoreReset(), c.scoreMessages(), c.scoreThreadsPerFault()})
 	if r.hasResponder() {
 		bars = append(bars, c.scoreResponder()...)
@@ -89,7 +92,7 @@ func (r ChannelRun) findDoubt(g Group) string {
 	if g.Doubt != "" || len(o.samples) == 0 {
 		return cmp.Or(g.Doubt, "the lab couldn't read its offsets")
 	}
-	if g.Sick || len(o.form.proofs) > 0 {
+	if (g.Sick || len(o.form.proofs) > 0) && r.Scenario != ChannelBrokers {
 		if err := keepsUp(o); err != nil {
 			return err.Error()
 		}

@@ -95,8 +95,9 @@ const (
 	Restart  Scenario = "restart"  // a rolling restart of three brokers
 	Thrash   Scenario = "thrash"   // the same while a fetch session cache thrashes
 
-	Channel      Scenario = "channel"       // what Slack shows of faults that come and go
-	ChannelLoops Scenario = "channel-loops" // the same of evictions that repeat until their fix
+	Channel        Scenario = "channel"         // what Slack shows of faults that come and go
+	ChannelBrokers Scenario = "channel-brokers" // the same of a restart, an eviction, thrashing and its fix
+	ChannelLoops   Scenario = "channel-loops"   // the same of evictions that repeat until their fix
 )
 
 // Plan is everything that the seed decides.
@@ -203,12 +204,14 @@ func DefaultSpec(s Scenario) (Spec, error) {
 		return Spec{Scenario: s, Groups: 20, WarmUp: 2 * time.Minute, Length: 8 * time.Minute, CommitRate: 1000}, nil
 	case Channel:
 		return Spec{Scenario: s, Groups: 100, Sick: 25, WarmUp: 6 * time.Minute, Length: 23 * time.Minute, Responder: true}, nil
+	case ChannelBrokers:
+		return Spec{Scenario: s, Groups: 6, Sick: 1, WarmUp: time.Minute, Length: 25 * time.Minute}, nil
 	case ChannelLoops:
 		return Spec{Scenario: s, Groups: 52, Sick: 40, WarmUp: 90 * time.Second, Length: 27 * time.Minute}, nil
 	case Thrash: // sessions can be evicted from an age of 2 minutes
 		return Spec{Scenario: s, Groups: 12, WarmUp: 3 * time.Minute, Length: 10 * time.Minute, CommitRate: 1000}, nil
 	}
-	return Spec{}, fmt.Errorf("scenario %q: want health, triggers, matrix, reports, restart, thrash, channel or channel-loops", s)
+	return Spec{}, fmt.Errorf("scenario %q: want health, triggers, matrix, reports, restart, thrash, channel, channel-brokers or channel-loops", s)
 }
 
 func (s Spec) check() error {

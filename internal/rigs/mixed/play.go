@@ -87,6 +87,9 @@ func onStage[T any](ctx context.Context, p Plan, o Options, run func(*stage, con
 	if p.Scenario == ChannelLoops { // as a popular article reproduces thrashing; it only turns fetch sessions off
 		o.Lab.Set = append(o.Lab.Set, cacheSlots(1))
 	}
+	if p.Scenario == ChannelBrokers {
+		o.Lab = withThreeBrokers(o.Lab, true)
+	}
 	if p.Scenario == Triggers {
 		// With one partition, every group's records lie among all of the neighbours' commits.
 		o.Lab.OffsetsPartitions = 1

@@ -43,20 +43,30 @@ type Setup struct {
 }
 
 // CheckSetups finds mistakes before a cluster is started for them.
-func CheckSetups(setups []Setup) error {
+func CheckSetups(scenario Scenario, setups []Setup) error {
 	for i, u := range setups {
 		switch {
 		case !slices.Contains(SetupNames(), u.Name):
 			return fmt.Errorf("set-up %q: the lab knows %v", u.Name, SetupNames())
 		case slices.ContainsFunc(setups[:i], func(other Setup) bool { return other.Name == u.Name }):
 			return fmt.Errorf("set-up %s is named twice", u.Name)
+		case scenario == ChannelBrokers && u.Name != Alerts && u.Name != Baseline:
+			return fmt.Errorf("set-up %s: %s is played with %s and %s only", u.Name, scenario, Alerts, Baseline)
 		}
-		if _, err := exec.LookPath(u.Oncall); err != nil {
-			return fmt.Errorf("the binary of set-up %s: %w", u.Name, err)
+		if err := u.Check(); err != nil {
+			return err
 		}
-		if _, err := os.Stat(filepath.Join(u.Deploy, routingFile)); err != nil && !u.Name.watches() {
-			return fmt.Errorf("the deploy folder of set-up %s: %w", u.Name, err)
-		}
+	}
+	return nil
+}
+
+// Check looks for the set-up's binary and its deploy folder.
+func (u Setup) Check() error {
+	if _, err := exec.LookPath(u.Oncall); err != nil {
+		return fmt.Errorf("the binary of set-up %s: %w", u.Name, err)
+	}
+	if _, err := os.Stat(filepath.Join(u.Deploy, routingFile)); err != nil && !u.Name.watches() {
+		return fmt.Errorf("the deploy folder of set-up %s: %w", u.Name, err)
 	}
 	return nil
 }

@@ -73,6 +73,9 @@ func formatSpread(values []int) string {
 func (r ChannelRun) Transcript(name SetupName) string {
 	var out strings.Builder
 	fmt.Fprintf(&out, "# %s, in seconds since %s, up to %d. A card stands here whenever its headline, claim or step changed.\n\n", name, r.Start.UTC().Format("15:04:05 UTC"), r.Until)
+	if r.Scenario == ChannelBrokers {
+		fmt.Fprintf(&out, "rolling restart from %d; too many fetch sessions from %d; rolling restart with %d slots from %d, done at %d\n", r.WarmUp+15, thrashAt, fixedSlots, fixAt, r.FixedAt)
+	}
 	for _, g := range slices.SortedStableFunc(slices.Values(r.Groups), func(a, b Group) int { return cmp.Compare(b.FaultAt, a.FaultAt) }) {
 		fmt.Fprintf(&out, "%s: %s\n", g.label(), r.describeTruth(g))
 	}
