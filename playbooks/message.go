@@ -126,7 +126,7 @@ type StepView struct {
 type Detail struct {
 	Title string `json:"title"`
 	Text  Rich   `json:"text,omitempty"`
-	Lines []Rich `json:"lines,omitempty"`
+	Lines []Rich `json:"lines"`
 	// Table and Chart say the same as Lines or Text, for whoever can show them.
 	Table *Table          `json:"table,omitempty"`
 	Chart *diagnose.Chart `json:"chart,omitempty"`

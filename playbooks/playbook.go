@@ -193,7 +193,7 @@ type Check struct {
 	Shows string `yaml:"shows" json:"shows"`
 	// Condition says when a step has worked although its class isn't ruled out: a question
 	// like When, or holds("class"), ruled_out("class"), can_tell("class").
-	Condition string `yaml:"condition" json:"condition,omitempty"`
+	Condition string `yaml:"condition" json:"condition"`
 	// Wait is how long after the step it can be seen.
 	Wait time.Duration `yaml:"wait" json:"wait"`
 }
