@@ -23,7 +23,7 @@ const (
 	shopNote     = "that was my release, dev is rolling it back"
 )
 
-// shopTeam is what pagedOutage adds to a site: a team with its channel and its Alertmanager, and two more groups.
+// shopTeam is what an outage with pages adds to a site: a team with its channel and its Alertmanager, and two more groups.
 type shopTeam struct {
 	// checkout belongs to the team, and hangs when the outage begins.
 	checkout *scriptedkafka.Group

@@ -19,7 +19,7 @@ func (u *upgrade) continuePaged() {
 
 	// By now Alertmanager has dropped a page that nobody renewed.
 	time.Sleep(17 * time.Minute)
-	u.expectTimelines()
+	u.expectTimelines(2)
 	u.expectPagesRenewed()
 	u.expectLogToBackCard()
 	u.expectPlanToMute()
@@ -33,10 +33,28 @@ func (u *upgrade) continuePaged() {
 	u.expectPlanToEnd()
 }
 
+// continueEscalated shows that a release's escalated page goes on beside the first one, and that neither rings anew.
+func (u *upgrade) continueEscalated() {
+	u.expect(slices.ContainsFunc(u.recorded.Pages, isEscalatedPage), "a fixture with an escalated page")
+
+	time.Sleep(20 * time.Minute)
+	u.expectTimelines(1)
+	u.expectPagesRenewed()
+	u.expect(len(u.shop.pager.listHolding()) == 0, "the expired silence to stay away")
+
+	u.shop.checkout.Join(2)
+	time.Sleep(10 * time.Minute)
+	u.expectPagesResolved()
+}
+
+func isEscalatedPage(page alertmanager.Postable) bool {
+	return isCriticalShopPage(page) && page.Labels["escalation"] == "1"
+}
+
 // expectTimelines wants every entry that the release had in an incident's timeline.
-func (u *upgrade) expectTimelines() {
+func (u *upgrade) expectTimelines(incidents int) {
 	u.t.Helper()
-	u.expect(len(u.recorded.Incidents) == 2, "a fixture with the incidents of billing and checkout")
+	u.expect(len(u.recorded.Incidents) == incidents, fmt.Sprintf("a fixture with %d incidents", incidents))
 
 	for _, old := range u.recorded.Incidents {
 		timeline := u.readIncident(u.service.Server.Handler(), old.ID).Timeline

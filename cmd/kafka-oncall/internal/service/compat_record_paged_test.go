@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
@@ -64,6 +65,22 @@ func (s *outageSite) playPaged(server http.Handler) []incidentAccount {
 		return strings.Contains(string(s.askAPI(server, "/api/v1/incidents/"+id)), shopNote)
 	})
 	return s.listIncidents(server)
+}
+
+// playEscalated silences the page of a partly stopped group, and then stops the group altogether.
+func (s *outageSite) playEscalated() (worsened time.Time) {
+	time.Sleep(time.Until(s.began.Add(hangAfter)))
+	s.await("the team's page", func() bool { return slices.ContainsFunc(s.shop.pager.list(), isCriticalShopPage) })
+
+	s.typeCommand("silence checkout 4h")
+	s.await("the offer of a silence", func() bool { return s.pressInAnswer("Silence for") })
+	s.await("the silence", func() bool { return len(s.shop.pager.listHolding()) > 0 })
+
+	worsened = time.Now().UTC()
+	s.shop.checkout.Leave(2)
+	s.await("the escalated page", func() bool { return slices.ContainsFunc(s.shop.pager.list(), isEscalatedPage) })
+	s.await("the end of the silence", func() bool { return len(s.shop.pager.listHolding()) == 0 })
+	return worsened
 }
 
 func (s *outageSite) pageNamesCauseInLog() bool {

@@ -11,6 +11,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"os"
@@ -23,12 +24,14 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 var releaseDir = flag.String("release", "", "folder with a release's binary kafka-oncall, named like the release")
 
 func TestRecordReleaseOutages(t *testing.T) {
-	for _, kind := range []outageKind{acknowledgedOutage, watcherOutage, taughtOutage, pagedOutage} {
+	kinds := []outageKind{acknowledgedOutage, watcherOutage, taughtOutage, pagedOutage, answeredOutage, escalatedOutage}
+	for _, kind := range kinds {
 		t.Run(string(kind)+"/sqlite", func(t *testing.T) {
 			t.Parallel()
 			file := filepath.Join(t.TempDir(), "bot.db")
@@ -78,6 +81,12 @@ func recordOutage(t *testing.T, kind outageKind, store database, name string) re
 		recorded.Changes = s.playTaught(server)
 	case pagedOutage:
 		recorded.Incidents = s.playPaged(server)
+	case answeredOutage:
+		s.playAnswered(server)
+		recorded.Incidents = s.listIncidents(server)
+	case escalatedOutage:
+		recorded.Worsened = s.playEscalated()
+		recorded.Incidents = s.listIncidents(server)
 	}
 	s.await("an empty outbox", func() bool {
 		page, _ := fetchPage("http://" + addr + "/metrics")
@@ -87,7 +96,7 @@ func recordOutage(t *testing.T, kind outageKind, store database, name string) re
 
 	recorded.Stopped = time.Now().UTC()
 	recorded.Messages = s.listWorkspace()
-	if kind == pagedOutage {
+	if s.shop != nil {
 		recorded.Pages = s.shop.pager.list()
 	}
 	data, err := json.Marshal(recorded)
@@ -124,9 +133,19 @@ func (s *outageSite) playTaught(server http.Handler) (changes []json.RawMessage)
 	return changes
 }
 
+func (s *outageSite) playAnswered(server http.Handler) {
+	// The alert comes once there are enough commits to compare the rates.
+	time.Sleep(time.Until(s.began.Add(surgeAfter + 3*time.Minute)))
+	server.ServeHTTP(httptest.NewRecorder(), s.newAlertRequest("127.0.0.1", time.Time{}))
+	s.await("the question", func() bool { return s.cardOffers(string(playbooks.ActionNo)) })
+
+	s.press(string(playbooks.ActionNo))
+	s.await("the answer on the card", func() bool { return s.cardOffers(string(playbooks.ActionWithdraw)) })
+}
+
 // startRelease returns once the release's server listens.
 func (s *outageSite) startRelease(store database, kafkaPort int) (addr string, stop func()) {
-	if s.kind == pagedOutage {
+	if s.shop != nil {
 		s.serveAlertmanager()
 	}
 
@@ -171,6 +190,7 @@ func (s *outageSite) await(what string, done func() bool) {
 	defer cancel()
 	for tick := time.Tick(250 * time.Millisecond); !done(); <-tick {
 		if ctx.Err() != nil {
+			s.logWorkspace()
 			s.t.Fatalf("waited in vain for %s", what)
 		}
 	}

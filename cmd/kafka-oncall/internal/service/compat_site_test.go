@@ -24,6 +24,12 @@ const (
 	webhookToken = "0123456789abcdef0123456789abcdef"
 )
 
+// The faults of answeredOutage and escalatedOutage wait until the release has seen what is usual.
+const (
+	surgeAfter = 200 * time.Second
+	hangAfter  = 5 * time.Minute
+)
+
 // outageKind is how a recorded outage got its thread. It begins the names of its fixtures.
 type outageKind string
 
@@ -36,21 +42,27 @@ const (
 	taughtOutage outageKind = "taught"
 	// pagedOutage is planned work. Beside it, a team's group has an outage with a page, a pasted log and a note.
 	pagedOutage outageKind = "paged"
+	// answeredOutage is lag from a surge of writes. Somebody has answered the check on its card.
+	answeredOutage outageKind = "answered"
+	// escalatedOutage is an outage of a team's group that got worse during a silence, and so has a second page.
+	escalatedOutage outageKind = "escalated"
 )
 
 // recordedOutage is what Slack held when a release's database was copied.
 type recordedOutage struct {
-	// Began is when the group lost its members, Stopped when the release had exited.
+	// Began is when the script began, Stopped when the release had exited.
 	Began, Stopped time.Time
 	Messages       []*slackdouble.Message
 	// Changes is the release's own list of its journal, for taughtOutage.
 	Changes []json.RawMessage `json:",omitempty"`
-	// Pages is what Alertmanager held, and Incidents the release's own account of its incidents, for pagedOutage.
+	// Worsened is when the group of escalatedOutage stopped altogether.
+	Worsened time.Time `json:",omitzero"`
+	// Pages is what a team's Alertmanager held, and Incidents the release's own account of its incidents.
 	Pages     []alertmanager.Postable `json:",omitempty"`
 	Incidents []incidentAccount       `json:",omitempty"`
 }
 
-// outageSite is a Kafka whose group billing has lost all members, and a Slack, for any version of the bot.
+// outageSite is a Kafka with a group in trouble, and a Slack, for any version of the bot.
 type outageSite struct {
 	t     *testing.T
 	kind  outageKind
@@ -58,25 +70,31 @@ type outageSite struct {
 	kafka *scriptedkafka.Cluster
 	group *scriptedkafka.Group
 	slack *slackdouble.Server
-	// shop is nil but for pagedOutage.
+	// shop is nil but for pagedOutage and escalatedOutage.
 	shop *shopTeam
 }
 
-// beginOutage stops the group now. Recorded databases hold its offsets, so the script never changes.
+// beginOutage starts the trouble now. Recorded databases hold its offsets, so the script never changes.
 func beginOutage(t *testing.T, kind outageKind, kafkaPort int, startSlack func(slackdouble.Options) (*slackdouble.Server, error)) *outageSite {
 	s := &outageSite{t: t, kind: kind, began: time.Now().UTC(), kafka: scriptedkafka.New("127.0.0.1", kafkaPort, 4)}
 	s.kafka.CreateTopic("orders", 2, 50)
 	if kind == taughtOutage {
 		s.kafka.CreateTopic("audit", 1, 0)
 	}
-	s.group = s.kafka.AddGroup("billing", "orders", 2, 100, s.began.Add(-2*time.Hour))
+
+	speed := int64(100)
+	if kind == answeredOutage {
+		speed = 2
+	}
+	s.group = s.kafka.AddGroup("billing", "orders", 2, speed, s.began.Add(-2*time.Hour))
+
 	var workspace slackdouble.Options
-	if kind == pagedOutage {
+	if kind == pagedOutage || kind == escalatedOutage {
 		s.shop = addShopTeam(s.kafka, s.began)
 		workspace = slackdouble.NewCompany()
 	}
-	s.group.Hang(2)
-	s.group.Leave(2)
+
+	s.startFault()
 	runUntilCleanup(t, s.kafka)
 
 	limits := slackdouble.DefaultLimits()
@@ -90,6 +108,21 @@ func beginOutage(t *testing.T, kind outageKind, kafkaPort int, startSlack func(s
 	check(t, err)
 	t.Cleanup(s.slack.Close)
 	return s
+}
+
+func (s *outageSite) startFault() {
+	s.group.Hang(0) // its first commit must not wait for the interval
+
+	switch s.kind {
+	case answeredOutage:
+		s.kafka.ScaleWrites("orders", s.began.Add(surgeAfter), s.began.Add(24*time.Hour), 10)
+	case escalatedOutage:
+		s.shop.checkout.Hang(0)
+		time.AfterFunc(hangAfter, func() { s.shop.checkout.Hang(1) })
+	default:
+		s.group.Hang(2)
+		s.group.Leave(2)
+	}
 }
 
 // changeTopics makes the changes that the journal of taughtOutage holds.
@@ -221,6 +254,12 @@ func (s *outageSite) listWorkspace() []*slackdouble.Message {
 
 	slices.SortFunc(all, func(a, b *slackdouble.Message) int { return strings.Compare(a.TS, b.TS) })
 	return all
+}
+
+func (s *outageSite) logWorkspace() {
+	for _, m := range s.listWorkspace() {
+		s.t.Logf("%s\n%s", m.TS, m.Terminal())
+	}
 }
 
 func (s *outageSite) cardOffers(action string) bool {

@@ -41,6 +41,8 @@ func continueOutages(t *testing.T, engine, extension string, mostReleases int, r
 		watcherOutage:      (*upgrade).continueWatched,
 		taughtOutage:       (*upgrade).continueTaught,
 		pagedOutage:        (*upgrade).continuePaged,
+		answeredOutage:     (*upgrade).continueAnswered,
+		escalatedOutage:    (*upgrade).continueEscalated,
 	} {
 		files, err := filepath.Glob(filepath.Join(releasesDir, "*", string(kind)+"."+engine+extension))
 		if err != nil || len(files) == 0 {
@@ -83,9 +85,17 @@ func startUpgrade(t *testing.T, kind outageKind, recorded recordedOutage, store 
 	u := &upgrade{outageSite: beginOutage(t, kind, kafkaPort, slackdouble.StartInMemory), recorded: recorded}
 	u.restoreMessages(recorded.Messages)
 	u.mentions = u.countMentions()
-	var neighbours []func(*bot.Deps)
+
 	if kind == pagedOutage {
 		u.shop.evictConsumers(u.began)
+	}
+	if kind == escalatedOutage {
+		time.Sleep(time.Until(recorded.Worsened))
+		u.shop.checkout.Leave(2)
+	}
+
+	var neighbours []func(*bot.Deps)
+	if u.shop != nil {
 		check(t, u.shop.pager.newClient().PostAlerts(t.Context(), recorded.Pages))
 		neighbours = append(neighbours, u.shop.connectInMemory)
 	}
@@ -270,8 +280,6 @@ func (u *upgrade) expect(holds bool, what string) {
 	if holds {
 		return
 	}
-	for _, m := range u.listWorkspace() {
-		u.t.Logf("%s\n%s", m.TS, m.Terminal())
-	}
+	u.logWorkspace()
 	u.t.Fatalf("%v into the outage, want %s", time.Since(u.began).Round(time.Second), what)
 }
