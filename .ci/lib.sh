@@ -1,27 +1,63 @@
 # shellcheck shell=bash
-# Sourced by the scripts here, from the repository's root, with a scratch folder in $out.
+# Sourced by the scripts here, from the repository's root. It gives them a scratch folder in $out.
 
-# run_tests NAME go-test-arguments…: runs, prints failures, counts, and fails on
-# a failed or skipped test, except what -short leaves out. The linters run go vet's analyzers.
+out=$(mktemp -d)
+trap 'rm -rf "$out"' EXIT
+
+fail() {
+  echo "$1" >&2
+  exit 1
+}
+
+# run_stages ALL [NAME…]: calls stage_NAME for each name, or else for each word of ALL. The first failure ends the script.
+run_stages() {
+  local all=$1 names name began
+  shift
+  read -ra names <<<"${*:-$all}"
+  for name in "${names[@]}"; do
+    [[ " $all " == *" $name "* ]] || fail "$0 has no stage $name; choose from: $all"
+  done
+
+  export CI=true NO_COLOR=1 KAFKA_LAB_CACHE=${KAFKA_LAB_CACHE:-$PWD/.klab}
+  # The release's flags, so that it shares what is compiled with the tests, the linters, and clones in other folders.
+  export CGO_ENABLED=0 GOFLAGS=-trimpath
+
+  for name in "${names[@]}"; do
+    printf '\n== %s\n' "$name"
+    began=$SECONDS
+    "stage_$name"
+    echo "== $name passed in $((SECONDS - began)) s"
+  done
+  printf '\n%s: all green in %s s (%s)\n' "$0" "$SECONDS" "${names[*]}"
+}
+
+# run_tests ARGUMENT…: go test with a summary. A skipped test is a failure. The stage lint runs go vet.
 run_tests() {
-  local name=$1 rc=0; shift
-  go test -json -vet=off "$@" >"$out/$name.json" 2>"$out/$name.err" || rc=$?
-  local passed failed skipped
-  passed=$(grep '"Action":"pass"' "$out/$name.json" | grep -c '"Test":' || true)
-  failed=$(grep '"Action":"fail"' "$out/$name.json" | grep -c '"Test":' || true)
-  skipped=$(grep '"Action":"skip"' "$out/$name.json" | grep -c '"Test":' || true)
-  if [[ " $* " == *" -short "* ]]; then
-    # The sample package ends its reasons so. The run without -short has these tests.
-    skipped=$((skipped - $(grep -cF '; run it without -short\n"' "$out/$name.json" || true)))
+  local events=$out/tests.json skipped excused=0
+  CGO_ENABLED=0 go -C tools/gotestsum build -o "$out/gotestsum" gotest.tools/gotestsum
+
+  echo "go test $*"
+  # Only the compiler and the linker get this GOGC, because tests set their own.
+  "$out/gotestsum" --format standard-quiet --jsonfile "$events" -- -count=1 -vet=off -toolexec 'env GOGC=400' "$@"
+
+  skipped=$(grep -c '"Action":"skip".*"Test":' "$events" || true)
+  if [[ " $* " == *" -race "* ]]; then
+    # The sample package ends its reasons so. The stage long has run these tests.
+    excused=$(grep -cF '; run it without -short\n"' "$events" || true)
   fi
-  if ((rc != 0 || skipped != 0)); then
-    cat "$out/$name.err"
-    # The output of what failed or was skipped, readable.
-    python3 .ci/failures.py "$out/$name.json" || true
+  ((skipped == excused)) || fail "FAIL: a skipped test is a failure here"
+}
+
+# run_e2e PATTERN [FLAG…]
+run_e2e() { run_tests -tags e2e -timeout 25m -run "$@" ./e2e; }
+
+# in_memory COMMAND…: runs it with its temporary files in memory, if there is room. Each commit of SQLite syncs the disk.
+in_memory() {
+  if [ -w /dev/shm ] && (($(df --output=avail /dev/shm | tail -1) > 4000000)) && [[ $(findmnt -no OPTIONS /dev/shm) != *noexec* ]]; then
+    TMPDIR=/dev/shm "$@"
+  else
+    "$@"
   fi
-  printf '%s passed, %s failed, %s skipped\n' "$passed" "$failed" "$skipped"
-  if ((skipped != 0)); then echo "a skipped test is a failure here"; exit 1; fi
-  if ((rc != 0)); then exit "$rc"; fi
 }
 
 have() { command -v "$1" >/dev/null 2>&1; }
@@ -40,7 +76,6 @@ install_packages() {
   have bwrap                            || packages+=(bubblewrap)
   have busybox                          || packages+=(busybox-static)
   have systemd-analyze                  || packages+=(systemd)
-  have xz                               || packages+=(xz-utils)
   have strace                           || packages+=(strace)
   have git                              || packages+=(git)
   have make                             || packages+=(make)

@@ -43,7 +43,7 @@ jobs:
         env:
           NAME: ${{ matrix.name }}
 
-  # .ci/run leaves the simulator out of its race detection.
+  # .ci/full leaves the simulator out of its race detection.
   race:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
@@ -53,3 +53,15 @@ jobs:
       - uses: actions/setup-go@v6
         with: {go-version-file: go.mod}
       - run: go test -tags long -race -short -timeout 50m -run TestSimulator ./cmd/kafka-oncall/internal/service
+
+  # Weekly, because an advisory comes without any change of ours.
+  vulnerabilities:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v6
+        with: {persist-credentials: false}
+      - uses: actions/setup-go@v6
+        # The same Go as a release gets.
+        with: {go-version: "1.26", check-latest: true}
+      - run: go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 ./...
