@@ -116,7 +116,6 @@ func both(t *testing.T, version string) {
 		}
 	})
 	wg.Wait()
-	t.Log("all faults are played") // .ci/run gives the cores to other work from here on
 	w.endings.Wait()
 	w.sane()
 	close(w.groupDone)

@@ -10,7 +10,7 @@ import (
 // Episode is a time in which a consumer group was unsettled. Body is JSON.
 type Episode = Spell
 
-// Spell remains the defined type: apidiff cannot follow a rename across packages.
+// Spell remains the defined type, under its released name.
 //
 // Deprecated: use [Episode].
 type Spell struct {
@@ -58,7 +58,7 @@ func (t *Tx) DropEpisodes(ctx context.Context, cluster, group string, from, to t
 // EpisodeQuery says which episodes are wanted. What isn't said doesn't matter.
 type EpisodeQuery = SpellQuery
 
-// SpellQuery remains the defined type: apidiff cannot follow a rename across packages.
+// SpellQuery remains the defined type, under its released name.
 //
 // Deprecated: use [EpisodeQuery].
 type SpellQuery struct {

@@ -26,7 +26,7 @@ const (
 // Episode is a time in which a group was unsettled.
 type Episode = Spell
 
-// Spell remains the defined type: apidiff cannot follow a rename across packages.
+// Spell remains the defined type, under its released name.
 //
 // Deprecated: use [Episode].
 type Spell struct {
