@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -77,14 +78,29 @@ func (m *basicsMetrics) Describe(ch chan<- *prometheus.Desc) {
 }
 
 // gaugeSink takes the gauges of one scrape.
-type gaugeSink chan<- prometheus.Metric
+type gaugeSink struct {
+	metrics chan<- prometheus.Metric
+	served  map[seriesID]bool
+}
 
+type seriesID struct {
+	desc   *prometheus.Desc
+	labels string
+}
+
+// add serves a series once. Two names that aren't UTF-8 can share a label, and a repeat would fail the whole scrape.
 func (s gaugeSink) add(desc *prometheus.Desc, value float64, labels ...string) {
 	for i := range labels {
 		labels[i] = toLabel(labels[i])
 	}
 
-	s <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)
+	id := seriesID{desc, strings.Join(labels, "\xff")} // no label has that byte
+	if s.served[id] {
+		return
+	}
+
+	s.served[id] = true
+	s.metrics <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)
 }
 
 // Collect implements prometheus.Collector.
@@ -97,7 +113,7 @@ func (m *basicsMetrics) Collect(ch chan<- prometheus.Metric) {
 		return
 	}
 
-	gauges := gaugeSink(ch)
+	gauges := gaugeSink{metrics: ch, served: map[seriesID]bool{}}
 
 	gauges.add(m.reachable, boolToFloat(basics.reachable))
 	if !basics.reachable {
@@ -188,7 +204,7 @@ func (m *basicsMetrics) collectLargest(
 	var all []series
 	for id, group := range m.w.groups.byID {
 		if value, hasSeries := measure(group); hasSeries {
-			all = append(all, series{group: toLabel(id), value: value})
+			all = append(all, series{group: id, value: value})
 		}
 	}
 
@@ -196,14 +212,8 @@ func (m *basicsMetrics) collectLargest(
 		return cmp.Or(cmp.Compare(b.value, a.value), cmp.Compare(a.group, b.group))
 	})
 
-	// Two ids that aren't UTF-8 can share a label, which would fail the scrape.
-	served := map[string]bool{}
-
 	for _, largest := range all[:min(limit, len(all))] {
-		if !served[largest.group] {
-			served[largest.group] = true
-			gauges.add(desc, largest.value, largest.group)
-		}
+		gauges.add(desc, largest.value, largest.group)
 	}
 }
 
