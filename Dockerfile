@@ -16,6 +16,7 @@ COPY --from=build /out/kafka-oncall /kafka-oncall
 # be read-only.
 COPY --from=build --chown=65532:65532 /out/data /data
 USER 65532:65532
+ENV TMPDIR=/data
 WORKDIR /data
 VOLUME /data
 EXPOSE 8080
