@@ -73,9 +73,9 @@ func (f *findings) followPage(to routing, hooks []botWebhook, cluster, team stri
 		if len(dropBot([]string{r.Receiver}, hooks)) == 0 {
 			continue
 		}
-		if receivers = append(receivers, r.Receiver); !slices.Contains(r.GroupBy, bot.PageLabel) && !slices.Contains(r.GroupBy, "...") {
-			f.add(Warning, say.Upper(whose)+" can merge into one page: their route's group_by lacks "+bot.PageLabel, fix)
-		}
+
+		receivers = append(receivers, r.Receiver)
+		f.checkPageGrouping(r.GroupBy, whose)
 	}
 
 	receivers = unique(receivers)
@@ -96,6 +96,23 @@ func (f *findings) followPage(to routing, hooks []botWebhook, cluster, team stri
 	}
 
 	return notifying
+}
+
+// checkPageGrouping warns of a group_by that puts a new page into a notification which somebody has acknowledged.
+func (f *findings) checkPageGrouping(groupBy []string, whose string) {
+	needed := []string{bot.PageLabel, "severity", "escalation"}
+	missing := slices.DeleteFunc(needed, func(label string) bool { return slices.Contains(groupBy, label) })
+	if len(missing) == 0 || slices.Contains(groupBy, "...") {
+		return
+	}
+
+	risk := " may not ring again when they get worse or come back"
+	if slices.Contains(missing, bot.PageLabel) {
+		risk = " can merge into one page"
+	}
+
+	f.add(Warning, say.Upper(whose)+risk+": their route's group_by lacks "+say.List(missing),
+		"Give "+bot.PageAlert+" a route with group_by: [incident, team, severity, escalation], as in deploy/alertmanager/receiver.yaml.")
 }
 
 // reportDoublePages names the rules on the bot's own judgement that reach a receiver of its incidents.

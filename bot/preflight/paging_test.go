@@ -11,7 +11,7 @@ import (
 
 func TestPagesAreFollowedThroughTheRoutes(t *testing.T) {
 	to := routing{Route: &route{Receiver: "kafka-oncall", GroupBy: []string{"alertname"}, Routes: []*route{
-		{Matchers: []string{`team="shop"`}, GroupBy: []string{"incident"}, Routes: []*route{{Receiver: "shop-pager"}}},
+		{Matchers: []string{`team="shop"`}, GroupBy: []string{"incident", "severity", "escalation"}, Routes: []*route{{Receiver: "shop-pager"}}},
 		{Matchers: []string{`team="search"`}, Receiver: "search-pager"},
 	}}}
 	to.Receivers = []receiver{{Name: "shop-pager"}, {Name: "search-pager"}}
@@ -42,12 +42,32 @@ func TestOwnersAndIdlePatternsAreReported(t *testing.T) {
 
 // Some versions of Mimir show only the receivers' names.
 func TestHiddenIntegrationsAreOnlyAWarning(t *testing.T) {
-	to := readRouting(t, "route: {receiver: pager, group_by: [incident]}\nreceivers: [{name: pager}, {name: other}]")
+	to := readRouting(t, "route: {receiver: pager, group_by: [incident, team, severity, escalation]}\nreceivers: [{name: pager}, {name: other}]")
 
 	f := &findings{}
 	f.followPage(to, nil, "prod", "shop")
 
 	if len(f.all) != 1 || f.all[0].State != Warning || !strings.Contains(f.all[0].What, "may page nobody") {
 		t.Errorf("got %v, want one warning", f.all)
+	}
+}
+
+func TestAnOlderPageRouteIsOnlyAWarning(t *testing.T) {
+	for groupBy, lacks := range map[string]string{
+		"incident":                             "severity and escalation",
+		"incident, severity":                   "escalation",
+		"incident, team, severity, escalation": "",
+		"'...'":                                "",
+	} {
+		const receivers = "receivers: [{name: pager, pagerduty_configs: [{routing_key: key}]}]"
+		to := readRouting(t, "route: {receiver: pager, group_by: ["+groupBy+"]}\n"+receivers)
+
+		f := &findings{}
+		f.followPage(to, nil, "prod", "shop")
+
+		_, named, _ := strings.Cut(f.all[0].What, "group_by lacks ")
+		if named != lacks || (f.all[0].State == Warning) != (lacks != "") {
+			t.Errorf("group_by [%s] gets %v, want it to lack %q", groupBy, f.all, lacks)
+		}
 	}
 }

@@ -14,7 +14,7 @@ const pagedRouting = `
 route:
   receiver: pager
   routes:
-    - {matchers: ['alertname="KafkaIncident"'], group_by: [incident]}
+    - {matchers: ['alertname="KafkaIncident"'], group_by: [incident, team, severity, escalation]}
     - {receiver: kafka-oncall, continue: true}
     - {receiver: pager}
 receivers:
