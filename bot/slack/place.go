@@ -43,6 +43,14 @@ func (p place) appendTo(url string) string {
 	return url + "#" + inThread + p.thread
 }
 
+// ThreadTS returns the thread in which the button was pressed, and "" if its message shows in the channel.
+func (c Click) ThreadTS() string {
+	if _, at := cutPlace(c.ResponseURL); !at.channelToo {
+		return at.thread
+	}
+	return ""
+}
+
 // cutPlace undoes appendTo.
 func cutPlace(placed string) (url string, p place) {
 	url, fragment, _ := strings.Cut(placed, "#")

@@ -22,3 +22,12 @@ func TestPlaceTravelsWithTheURL(t *testing.T) {
 		}
 	}
 }
+
+func TestAClickNamesOnlyAThreadThatItSurelyCameFrom(t *testing.T) {
+	for at, want := range map[place]string{{}: "", {thread: "1.1"}: "1.1", {thread: "1.1", channelToo: true}: ""} {
+		click := Click{ResponseURL: at.appendTo("url")}
+		if got := click.ThreadTS(); got != want {
+			t.Errorf("a click at %+v is in thread %q, want %q", at, got, want)
+		}
+	}
+}

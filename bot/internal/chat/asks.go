@@ -267,11 +267,13 @@ func (b *batch) share(ctx context.Context, click pressed) string {
 	sharer := playbooks.Somebody(nameOrID(click.UserName, click.UserID), click.UserID)
 	message.Footer = append(message.Footer, playbooks.Rich{{Text: "asked and shared by "}, sharer})
 
+	// Slack doesn't promise that a private message's response URL can post in public, so that is the second choice.
 	b.enqueueAnswer("share "+ask.ID, outbox.Outgoing{
-		URL:     click.ResponseURL,
-		Message: message,
-		Options: slack.ResponseOptions{InChannel: true},
-		Channel: click.ChannelID,
+		Message:  message,
+		Channel:  click.ChannelID,
+		ThreadTS: click.ThreadTS(),
+		Instead:  click.ResponseURL,
+		Options:  slack.ResponseOptions{InChannel: true},
 	})
 	return "ok"
 }

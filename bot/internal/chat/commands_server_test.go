@@ -30,6 +30,8 @@ func TestCommandIsAnsweredInPrivateAndShared(t *testing.T) {
 		if len(buttons) != 2 || buttons[0].Action != playbooks.ActionShare || buttons[1].Action != playbooks.ActionMore {
 			t.Fatalf("%+v", buttons)
 		}
+		r.WantThread("")
+
 		// A button works after a restart.
 		r.Stop()
 		r.Start()
@@ -37,12 +39,10 @@ func TestCommandIsAnsweredInPrivateAndShared(t *testing.T) {
 		r.Click("k1", playbooks.ActionShare, buttons[0].Value)
 		r.Click("k2", playbooks.ActionShare, buttons[0].Value)
 		bottest.Pass(time.Second)
-		r.WantAnswers("url-c1: 🟢 A broker's restart — Nothing to do\nin channel url-k1: 🟢 A broker's restart — Nothing to do\n")
-		if b := r.Slack.Answers[1].Message; len(b.Buttons) != 1 || !strings.Contains(smallPrint(b), "shared by ana") {
+		r.WantAnswers("url-c1: 🟢 A broker's restart — Nothing to do\n")
+		r.WantThread("🟢 A broker's restart — Nothing to do\n")
+		if b := r.Slack.Messages[0].Post.Message; len(b.Buttons) != 1 || !strings.Contains(smallPrint(b), "shared by ana") {
 			t.Errorf("%+v", b)
-		}
-		if r.Slack.Thread() != "" {
-			t.Errorf("a question alone posted into a channel:\n%s", r.Slack.Thread())
 		}
 	})
 }
@@ -264,18 +264,41 @@ func TestMoreTellsEverything(t *testing.T) {
 	})
 }
 
-// Share works after its URL is used up, as a message.
-func TestShareWithUsedURL(t *testing.T) {
-	bottest.InFakeTime(t, func(t *testing.T) {
-		r := bottest.NewRig(t).Start()
-		defer r.Stop()
-		r.Command("c1", "broker 3")
-		bottest.Pass(time.Second)
-		value := r.Slack.Answers[0].Message.Buttons[0].Value
-		r.Server.OnClick(t.Context(), slack.Click{ID: "k", Action: playbooks.ActionShare, Value: value, ChannelID: "C1", UserName: "ana", ResponseURL: "used"})
-		bottest.Pass(2 * time.Second)
-		r.WantThread("🟢 A broker's restart — Nothing to do\n")
-	})
+func TestShareFindsAWayIntoTheChannel(t *testing.T) {
+	const answer = "🟢 A broker's restart — Nothing to do\n"
+
+	for name, c := range map[string]struct {
+		isMember           bool
+		url                string
+		posted, throughURL string
+	}{
+		"a member posts":                 {isMember: true, url: "url", posted: answer},
+		"an outsider uses the URL":       {url: "url", throughURL: "in channel url: " + answer},
+		"it joins if the URL is used up": {url: "used", posted: answer},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bottest.InFakeTime(t, func(t *testing.T) {
+				r := bottest.NewRig(t)
+				r.Slack.Before = func(post slack.Post) error {
+					if post.Outside && !c.isMember {
+						return slack.ErrChannel
+					}
+					return nil
+				}
+				r.Start()
+				defer r.Stop()
+
+				r.Command("c1", "broker 3")
+				value := r.LastAnswer().Buttons[0].Value
+				click := slack.Click{ID: "k", Action: playbooks.ActionShare, Value: value, ChannelID: "C1", ResponseURL: c.url}
+				r.Server.OnClick(t.Context(), click)
+				bottest.Pass(2 * time.Second)
+
+				r.WantThread(c.posted)
+				r.WantAnswers("url-c1: " + answer + c.throughURL)
+			})
+		})
+	}
 }
 
 // Every metric has the product's prefix, help, and closed labels.

@@ -49,7 +49,7 @@ func (s *Sender) respond(ctx context.Context, row store.Out) error {
 	case errors.As(err, &retry) && s.Now().Sub(row.Created) < AnswerLife:
 		s.countAttempt(row, "retry")
 		return s.postpone(ctx, row, max(retry.After, backoff(row.Attempt)), retry.Ambiguous)
-	case body.Channel != "" && body.URL != "":
+	case body.Channel != "" && (body.URL != "" || body.Options.InChannel):
 		s.countAttempt(row, "rerouted")
 		return s.postAnswerInChannel(ctx, row, body)
 	}
@@ -57,10 +57,11 @@ func (s *Sender) respond(ctx context.Context, row store.Out) error {
 	return s.drop(ctx, row, "answer_url", err)
 }
 
-// sendAnswer sends an answer to its response URL, or else into its thread. id and seq mark the message, so that it
-// can be told from others in Slack.
+// sendAnswer sends an answer to its response URL, or else into its thread or channel. id and seq mark the message,
+// so that it can be told from others in Slack.
 func (s *Sender) sendAnswer(ctx context.Context, id string, seq int64, answer Outgoing) error {
-	if answer.URL != "" || answer.ThreadTS == "" {
+	isForEverybody := answer.ThreadTS != "" || answer.Options.InChannel
+	if answer.URL != "" || !isForEverybody {
 		return s.Responder.Respond(ctx, answer.URL, answer.Message, answer.Options)
 	}
 

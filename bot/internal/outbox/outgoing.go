@@ -25,10 +25,10 @@ type Outgoing struct {
 	URL     string                `json:"url,omitempty"`
 	Options slack.ResponseOptions `json:"options,omitzero"`
 	// Channel is where an answer goes when its URL is used up, "" = nowhere. Without
-	// a URL it goes into the channel's thread ThreadTS.
+	// a URL it goes into the channel's thread ThreadTS, or with Options.InChannel into the channel.
 	Channel  string `json:"channel,omitempty"`
 	ThreadTS string `json:"thread_ts,omitempty"`
-	// Instead is the URL for a private answer where the bot isn't in the channel.
+	// Instead is the URL for the answer where the bot isn't in the channel.
 	Instead string `json:"instead,omitempty"`
 	// Over names what has ended, in a message that lists it.
 	Over []string `json:"over,omitempty"`
