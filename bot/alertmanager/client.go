@@ -2,12 +2,10 @@ package alertmanager
 
 import (
 	"context"
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"slices"
 	"strings"
@@ -16,6 +14,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
+	"github.com/kafka-oncall/kafka-oncall/internal/neterror"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -116,33 +115,14 @@ func (c *Client) list(ctx context.Context, what string, into any) error {
 
 // explainRequestError names why a request failed, without the URL that net/http puts around an error.
 func explainRequestError(err error) error {
-	var (
-		credentials *awsauth.CredentialsError
-		dns         *net.DNSError
-		certificate *tls.CertificateVerificationError
-		header      tls.RecordHeaderError
-		operation   *net.OpError
-		timeout     interface{ Timeout() bool }
-	)
-
-	switch {
-	case errors.Is(err, context.Canceled):
+	if errors.Is(err, context.Canceled) {
 		return context.Canceled
-	case errors.As(err, &credentials):
+	}
+	if credentials, ok := errors.AsType[*awsauth.CredentialsError](err); ok {
 		return fmt.Errorf("the request can't be signed: %w", credentials)
-	case errors.As(err, &dns):
-		return errors.New("its host name can't be resolved")
-	case errors.As(err, &certificate):
-		return fmt.Errorf("its TLS certificate was not accepted: %w", certificate.Err)
-	case errors.As(err, &header), errors.Is(err, http.ErrSchemeMismatch):
-		return errors.New("it speaks http, not https")
-	case errors.As(err, &operation) && operation.Op == "remote error": // crypto/tls has no type for a peer's alert
-		return fmt.Errorf("it refused the TLS connection: %w", operation.Err)
-	case errors.As(err, &timeout) && timeout.Timeout():
-		return errors.New("no answer in time")
 	}
 
-	return errors.New("no connection")
+	return neterror.Explain(err)
 }
 
 // StillFiring tells which of the fingerprints Alertmanager still holds, and which of them

@@ -3,20 +3,17 @@ package preflight
 import (
 	"bytes"
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/url"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
+	"github.com/kafka-oncall/kafka-oncall/internal/neterror"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -118,27 +115,24 @@ func (a API) shown() string {
 
 // unreached words an error below HTTP.
 func (a API) unreached(err error) *trouble {
-	var dns *net.DNSError
-	var cert *tls.CertificateVerificationError
-	var roots x509.UnknownAuthorityError
-	var header tls.RecordHeaderError
-	var timeout net.Error
 	u, _ := url.Parse(a.URL) // it was dialled
 	at := a.Key + ".url"
 	var aws *awsauth.CredentialsError
 
-	switch {
+	switch kind := neterror.Classify(err); {
 	case errors.As(err, &aws):
 		return &trouble{"Requests to " + a.Name + " can't be signed: " + aws.Error(), say.Upper(awsauth.Hint) + "."}
-	case errors.As(err, &dns):
+	case kind == neterror.UnknownHost:
 		return &trouble{fmt.Sprintf("%s can't be reached: there is no host %s", a.Name, u.Hostname()), "Check the name in " + at + ", and the DNS of this machine."}
-	case errors.Is(err, syscall.ECONNREFUSED):
+	case kind == neterror.Refused:
 		return &trouble{fmt.Sprintf("%s can't be reached: nothing listens at %s", a.Name, u.Host), "Check the port in " + at + ", and that " + a.Name + " runs."}
-	case errors.As(err, &header), errors.Is(err, http.ErrSchemeMismatch):
+	case kind == neterror.NotTLS:
 		return &trouble{a.Name + " speaks http there, not https", fmt.Sprintf("Set %s to http://%s%s.", at, u.Host, u.Path)}
-	case errors.As(err, &cert), errors.As(err, &roots):
+	case kind == neterror.Certificate:
 		return &trouble{a.Name + "'s certificate isn't trusted", "Set " + a.Key + ".http_client.tls_config.ca_file to the authority that signed it, and check the host's name."}
-	case errors.As(err, &timeout) && timeout.Timeout(), errors.Is(err, context.DeadlineExceeded):
+	case kind == neterror.ProxyRefused, kind == neterror.TLSRefused:
+		return &trouble{a.Name + " can't be reached: " + neterror.Explain(err).Error(), "Check " + a.Key + ".http_client."}
+	case kind == neterror.Timeout:
 		return &trouble{a.Name + " doesn't answer at " + a.shown(), "A firewall may drop the connection. Check " + at + " and the network."}
 	}
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/deploy"
+	"github.com/kafka-oncall/kafka-oncall/internal/neterror"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -55,8 +56,12 @@ func (f *findings) refused(err error, token, fix string) {
 
 	var retry *slack.RetryError
 	switch code := slack.ErrorCode(err); {
+	case errors.Is(err, neterror.Certificate):
+		f.add(Fault, "Slack can't be reached from here: "+neterror.Certificate.Error(),
+			neterror.TrustAdvice+". Otherwise check this machine's clock and CA certificates.")
 	case errors.As(err, &retry):
-		f.add(Fault, "Slack can't be reached from here", "Let this machine reach https://slack.com and wss://*.slack.com, or set HTTPS_PROXY.")
+		f.add(Fault, fmt.Sprintf("Slack can't be reached from here (%v)", retry.Err),
+			"Let this machine reach https://slack.com and wss://*.slack.com, or set HTTPS_PROXY.")
 	case code == "token_revoked", code == "account_inactive", code == "token_expired":
 		f.add(Fault, "Slack has revoked the "+token, "Install the app again in "+settings+", and store its new token.")
 	case code == "missing_scope":

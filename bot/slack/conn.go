@@ -5,14 +5,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"sync"
 	"time"
 
 	"github.com/gorilla/websocket"
-
 	slackapi "github.com/slack-go/slack"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/neterror"
 )
 
 const (
@@ -75,22 +75,18 @@ func dial(ctx context.Context, cfg Config, url string) (*conn, error) {
 		_ = resp.Body.Close()
 	}
 
-	if err != nil {
-		// The URL holds a ticket, so the error must not hold the URL.
-		return nil, classifyNetwork("connecting to Slack's socket", scrub(err))
+	// The URL holds a ticket, so the error must not hold the URL.
+	const doing = "connecting to Slack's socket"
+	switch {
+	case err != nil && resp != nil:
+		refusal := fmt.Errorf("%s: the WebSocket was refused with HTTP %d", doing, resp.StatusCode)
+		return nil, &RetryError{After: passingRetryAfter, Err: refusal}
+	case err != nil:
+		return nil, classifyNetwork(doing, err)
 	}
 
 	ws.SetReadLimit(maxFrame)
 	return &conn{ws: ws, hello: make(chan struct{}), leaving: make(chan struct{}), closed: make(chan struct{})}, nil
-}
-
-// scrub keeps the kind of a network error and drops its words.
-func scrub(err error) error {
-	var timeout net.Error
-	if errors.As(err, &timeout) && timeout.Timeout() {
-		return context.DeadlineExceeded
-	}
-	return errors.New("the connection broke")
 }
 
 // frames are what reading reports.
@@ -127,7 +123,7 @@ func (c *conn) read(f frames) {
 	for {
 		_, data, err := c.ws.ReadMessage()
 		if err != nil {
-			c.broke = fmt.Errorf("slack socket: %w", scrub(err))
+			c.broke = fmt.Errorf("slack socket: %w", neterror.Explain(err))
 			return
 		}
 
@@ -187,7 +183,7 @@ func (c *conn) ack(id string, answer *slackapi.ViewSubmissionResponse) error {
 
 	_ = c.ws.SetWriteDeadline(time.Now().Add(ackTimeout))
 	if err := c.ws.WriteMessage(websocket.TextMessage, data); err != nil {
-		return fmt.Errorf("acknowledging: %w", scrub(err))
+		return fmt.Errorf("acknowledging: %w", neterror.Explain(err))
 	}
 
 	return nil

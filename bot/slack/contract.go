@@ -46,7 +46,7 @@ type RetryError struct {
 }
 
 func (e *RetryError) Error() string {
-	return fmt.Sprintf("slack asks to try again in %s: %v", e.After, e.Err)
+	return fmt.Sprintf("slack can be tried again in %s: %v", e.After, e.Err)
 }
 
 // Unwrap returns the cause.

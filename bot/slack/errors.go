@@ -5,13 +5,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"strings"
-	"syscall"
 	"time"
 
 	slackapi "github.com/slack-go/slack"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/neterror"
 )
 
 // words sorts Slack's error words. What is not here is ErrRefused: a word that
@@ -124,12 +124,17 @@ func clamp(d time.Duration) time.Duration {
 	return min(max(d, time.Second), 10*time.Minute)
 }
 
+// statusError is an HTTP status that stands for trouble on Slack's side.
+type statusError int
+
+func (e statusError) Error() string { return fmt.Sprintf("Slack answered with status %d", int(e)) }
+
 func classifyStatus(doing string, code int) error {
 	switch {
 	case code == 429:
 		return &RetryError{After: defaultRetryAfter, Err: fmt.Errorf("%s: %w", doing, errLimited)}
 	case code >= 500 || code == 408:
-		return &RetryError{After: passingRetryAfter, Ambiguous: true, Err: fmt.Errorf("%s: Slack answered with status %d", doing, code)}
+		return &RetryError{After: passingRetryAfter, Ambiguous: true, Err: fmt.Errorf("%s: %w", doing, statusError(code))}
 	}
 
 	// The Web API refuses a message with status 200 and an error word.
@@ -171,22 +176,16 @@ func classifyNetwork(doing string, err error) error {
 		return fmt.Errorf("%s: %w", doing, &RetryError{Ambiguous: true, Err: context.Canceled})
 	}
 
-	var op *net.OpError
-	var dns *net.DNSError
-	if errors.Is(err, syscall.ECONNREFUSED) || errors.As(err, &dns) || (errors.As(err, &op) && op.Op == "dial") {
-		return &RetryError{After: passingRetryAfter, Err: fmt.Errorf("%s: %w", doing, ErrUnreachable)}
+	why := neterror.Explain(err)
+	if errors.Is(why, neterror.Certificate) {
+		why = fmt.Errorf("%w. %s", why, neterror.TrustAdvice)
 	}
 
-	return &RetryError{After: passingRetryAfter, Ambiguous: true, Err: fmt.Errorf("%s: %s", doing, networkWord(err))}
-}
-
-// networkWord keeps host names and addresses out of the error.
-func networkWord(err error) string {
-	var timeout interface{ Timeout() bool }
-	if errors.As(err, &timeout) && timeout.Timeout() {
-		return "no answer in time"
+	if neterror.IsUnsent(err) {
+		return &RetryError{After: passingRetryAfter, Err: fmt.Errorf("%s: %w: %w", doing, ErrUnreachable, why)}
 	}
-	return "the connection broke"
+
+	return &RetryError{After: passingRetryAfter, Ambiguous: true, Err: fmt.Errorf("%s: %w", doing, why)}
 }
 
 // wordError is an error word of Slack with what it means for us.

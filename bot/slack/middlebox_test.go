@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
@@ -47,6 +48,22 @@ func TestMiddleboxAnswersAreRetried(t *testing.T) {
 					}
 				}
 			})
+		}
+	}
+}
+
+func TestASocketThatDoesNotOpenSaysWhy(t *testing.T) {
+	forbid := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) })
+
+	for want, proxy := range map[string]*httptest.Server{
+		"HTTP 403":      httptest.NewServer(forbid),
+		"SSL_CERT_FILE": httptest.NewTLSServer(forbid),
+	} {
+		t.Cleanup(proxy.Close)
+
+		_, err := dial(t.Context(), Config{}, strings.Replace(proxy.URL, "http", "ws", 1)+"/?ticket=secret")
+		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "secret") {
+			t.Errorf("got %v, want %q without the ticket", err, want)
 		}
 	}
 }

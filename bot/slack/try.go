@@ -13,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/neterror"
 )
 
 // TrySocket opens a connection, waits for Slack's hello and leaves. It returns how many other
@@ -53,7 +55,7 @@ func TryRequests(ctx context.Context, cfg Config, base string) error {
 	req.Header.Set("X-Slack-Signature", "v0="+hex.EncodeToString(mac.Sum(nil)))
 	resp, err := cfg.httpClient().Do(req)
 	if err != nil {
-		return errors.New("nothing answers there")
+		return fmt.Errorf("nothing answers there: %w", neterror.Explain(err))
 	}
 	defer resp.Body.Close()
 

@@ -17,6 +17,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/internal/neterror"
 )
 
 // Source names Connect in a reading.
@@ -211,7 +212,10 @@ func explainError(err error) diagnose.Reading {
 		r.Error = errNotConnect.Error()
 	default:
 		r.Status = diagnose.StatusUnreachable
-		r.Error = "Connect can't be reached"
+		r.Error = "Connect can't be reached: " + neterror.Classify(err).Error()
+		if neterror.Classify(err) == neterror.Certificate {
+			r.Hint = "check connect.http_client.tls_config"
+		}
 	}
 
 	return r

@@ -22,6 +22,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/internal/neterror"
 )
 
 // Config is collect.LokiConfig, which documents the fields.
@@ -381,7 +382,7 @@ func explainError(err error) diagnose.Reading {
 		return failure(diagnose.StatusSkipped, "stopped before it was read", "")
 	}
 
-	return failure(diagnose.StatusUnreachable, "Loki cannot be reached", "check loki.url and http_client")
+	return failure(diagnose.StatusUnreachable, "Loki cannot be reached: "+neterror.Classify(err).Error(), "check loki.url and http_client")
 }
 
 func explainStatus(e *statusError) diagnose.Reading {

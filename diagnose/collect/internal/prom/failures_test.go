@@ -125,7 +125,7 @@ func TestUnreachable(t *testing.T) {
 func TestUnknownHostName(t *testing.T) {
 	// Built by hand: a test asks no name server.
 	err := &url.Error{Op: "Post", URL: "http://prom.corp.example:9090", Err: &net.OpError{Op: "dial", Err: &net.DNSError{Err: "no such host", Name: "prom.corp.example"}}}
-	if s, text, _ := explain(err, 0); s != diagnose.StatusUnreachable || !strings.Contains(text, "cannot be resolved") || strings.Contains(text, "corp") {
+	if s, text, _ := explain(err, 0); s != diagnose.StatusUnreachable || !strings.Contains(text, "can't be resolved") || strings.Contains(text, "corp") {
 		t.Errorf("%s %q", s, text)
 	}
 }

@@ -2,8 +2,6 @@ package prom
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"net"
@@ -20,6 +18,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
+	"github.com/kafka-oncall/kafka-oncall/internal/neterror"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -126,21 +125,18 @@ func explainAPI(e *v1.Error, status int) (diagnose.Status, string, string) {
 }
 
 func explainTransport(err error) (diagnose.Status, string, string) {
-	var cert *tls.CertificateVerificationError
-	var unknown x509.UnknownAuthorityError
-	var dns *net.DNSError
-	var op *net.OpError
+	const unreached = "No connection to Prometheus"
 
-	switch {
-	case errors.As(err, &cert), errors.As(err, &unknown):
-		return diagnose.StatusUnreachable, "The TLS certificate of Prometheus was not accepted", "Check prometheus.http_client.tls_config."
-	case errors.As(err, &dns):
-		return diagnose.StatusUnreachable, "The host name in prometheus.url cannot be resolved", ""
-	case errors.As(err, &op):
-		return diagnose.StatusUnreachable, "No connection to Prometheus", ""
+	switch kind := neterror.Classify(err); kind {
+	case neterror.Refused, neterror.NoConnection:
+		return diagnose.StatusUnreachable, unreached, ""
+	case neterror.Certificate, neterror.TLSRefused:
+		return diagnose.StatusUnreachable, unreached + ": " + kind.Error(), "Check prometheus.http_client.tls_config."
+	case neterror.Broken:
+		return diagnose.StatusUnreachable, "The request to Prometheus failed", "The log has the details."
+	default:
+		return diagnose.StatusUnreachable, unreached + ": " + kind.Error(), "Check prometheus.url."
 	}
-
-	return diagnose.StatusUnreachable, "The request to Prometheus failed", "The log has the details."
 }
 
 // link opens the selector in Prometheus' own page, as a graph that ends at `at`
