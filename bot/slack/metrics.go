@@ -27,7 +27,7 @@ func NewMetrics(reg prometheus.Registerer) *Metrics {
 		rateLimited: counter("rate_limited_total", "Answers 429 from Slack.", "method"),
 		waited:      counter("wait_seconds_total", "Seconds that messages waited for Slack's rate limits.", "method"),
 		degraded: prometheus.NewCounter(prometheus.CounterOpts{Namespace: "kafka_oncall", Subsystem: "slack", Name: "degraded_total",
-			Help: "Messages sent as plain text, or not in your own layout, because Slack refused their blocks."}),
+			Help: "Messages sent as plain text, without tables and charts, or not in your own layout, because Slack refused their blocks."}),
 		connections: prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "kafka_oncall", Subsystem: "slack", Name: "socket_connections",
 			Help: "Socket Mode connections that said hello and are alive."}),
 		envelopes: counter("envelopes_total", "Socket Mode envelopes by type and what became of them.", "type", "outcome"),

@@ -1,7 +1,6 @@
 package slack
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"slices"
@@ -9,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
@@ -68,26 +69,69 @@ func TestTablesAndChartsFallBackToLines(t *testing.T) {
 	})
 }
 
-func TestAnswersFallBackToLines(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		r := newRig(t, slackdouble.Options{})
-		b := &inbox{}
-		_, stop := r.listen(t, b)
-		url := r.ask(t, b)
-		r.Inject(slackdouble.Fault{Method: "response_url", Word: "invalid_blocks"})
-		answer, again := NewResponder(r.cfg, r.log, nil), &RetryError{}
-		if err := answer.Respond(context.Background(), url, course(), ResponseOptions{}); !errors.As(err, &again) {
-			t.Fatalf("refused: %v, want to be asked again", err)
+func TestAnswersFallBackStepByStep(t *testing.T) {
+	const native, lines, plain = "data_visualization context data_table", "section section", ""
+
+	for name, c := range map[string]struct {
+		fault    slackdouble.Fault
+		want     []string // this answer, and the next
+		late     time.Duration
+		degraded float64
+	}{
+		"charts refused":     {slackdouble.Fault{Word: "invalid_blocks"}, []string{lines, lines}, time.Second, 1},
+		"charts get a 500":   {slackdouble.Fault{Status: 500}, []string{lines, lines}, time.Second, 1},
+		"all blocks refused": {slackdouble.Fault{Word: "invalid_blocks", Times: 2}, []string{plain, native}, 2 * time.Second, 1},
+		"all blocks get 500": {slackdouble.Fault{Status: 500, Times: 2}, []string{plain, native}, 6 * time.Second, 1},
+		"a bad gateway":      {slackdouble.Fault{Status: 502}, []string{native, native}, 5 * time.Second, 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			r := newRig(t, slackdouble.Options{})
+			commands := &inbox{}
+			_, stop := r.listen(t, commands)
+			defer stop()
+
+			c.fault.Method = "response_url"
+			r.Inject(c.fault)
+
+			responder := NewResponder(r.cfg, r.log, nil)
+			late := respondUntilTaken(t, responder, r.ask(t, commands))
+			respondUntilTaken(t, responder, r.ask(t, commands))
+
+			var got []string
+			for _, answer := range r.PrivateTo(anna, channel) {
+				if len(answer.Blocks) == 0 {
+					got = append(got, plain)
+				} else {
+					got = append(got, kinds(answer))
+				}
+			}
+
+			degraded := testutil.ToFloat64(responder.metrics.degraded)
+			if !slices.Equal(got, c.want) || late != c.late || degraded != c.degraded {
+				t.Errorf("%s: answered as %q, %s late, with %v counted", name, got, late, degraded)
+			}
+		})
+	}
+}
+
+// respondUntilTaken retries as the outbox does, and returns how long it was asked to wait.
+func respondUntilTaken(t *testing.T, responder *Responder, url string) (waited time.Duration) {
+	t.Helper()
+
+	for {
+		err := responder.Respond(t.Context(), url, course(), ResponseOptions{})
+		if err == nil {
+			return waited
 		}
-		time.Sleep(again.After)
-		if err := answer.Respond(context.Background(), url, course(), ResponseOptions{}); err != nil {
+
+		retry, canRetry := errors.AsType[*RetryError](err)
+		if !canRetry {
 			t.Fatal(err)
 		}
-		if got := r.PrivateTo(anna, channel); len(got) != 1 || kinds(got[0]) != "section section" {
-			t.Errorf("answered with %+v", got)
-		}
-		_ = stop()
-	})
+
+		time.Sleep(retry.After)
+		waited += retry.After
+	}
 }
 
 func TestChartMarksARestartAsASpike(t *testing.T) {

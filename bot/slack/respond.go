@@ -44,6 +44,7 @@ type ResponseOptions struct {
 type Responder struct {
 	client  *http.Client
 	host    string
+	log     *slog.Logger
 	metrics *Metrics
 	natives natives
 
@@ -55,17 +56,23 @@ type Responder struct {
 type responseURL struct {
 	// failures counts the tries in a row that failed on Slack's side.
 	failures int
+	// layout is that of the next try.
+	layout answerLayout
 	*gate
 	uses  int
 	first time.Time
 }
 
-// NewResponder makes a responder; metrics may be nil.
-func NewResponder(cfg Config, _ *slog.Logger, metrics *Metrics) *Responder {
+// NewResponder makes a responder; log and metrics may be nil.
+func NewResponder(cfg Config, log *slog.Logger, metrics *Metrics) *Responder {
 	if metrics == nil {
 		metrics = NewMetrics(nil)
 	}
-	return &Responder{client: cfg.httpClient(), host: ownHost(cfg), metrics: metrics, urls: map[string]*responseURL{}}
+	if log == nil {
+		log = slog.New(slog.DiscardHandler)
+	}
+
+	return &Responder{client: cfg.httpClient(), host: ownHost(cfg), log: log, metrics: metrics, urls: map[string]*responseURL{}}
 }
 
 // Respond sends m to the URL. ErrGone says that the URL is used up (five uses,
@@ -99,9 +106,6 @@ func (r *Responder) Respond(ctx context.Context, to string, m playbooks.Message,
 	return err
 }
 
-// blockTries is how often an answer is tried with its blocks, of the five uses that a URL has.
-const blockTries = 2
-
 // respondIn uses the URL once, for a thread or, without one, for the channel.
 func (r *Responder) respondIn(ctx context.Context, to, thread string, m playbooks.Message, o ResponseOptions) error {
 	state := r.state(to)
@@ -120,22 +124,14 @@ func (r *Responder) respondIn(ctx context.Context, to, thread string, m playbook
 		m = inText(m)
 	}
 
-	b := body(render(m), o)
-	if b.Thread = thread; state.failures >= blockTries { // Slack has been seen to answer blocks that it won't take with status 500
-		b.Text = textOnly(m)
-		b.Blocks = nil
-	}
+	answer := body(state.layout.render(m), o)
+	answer.Thread = thread
 
-	err = r.send(ctx, to, b)
-	if errors.Is(err, ErrRefused) && hasNatives(m) {
-		r.natives.refused()
-		err = &RetryError{After: responseEvery, Err: err} // then in text
-	}
-
-	if retry, ok := errors.AsType[*RetryError](err); ok && retry.Ambiguous {
-		state.failures++
-	} else if err == nil {
-		state.failures = 0
+	err = r.send(ctx, to, answer)
+	if err == nil {
+		r.noteTaken(ctx, state, m)
+	} else {
+		err = state.simplifyAfter(err, m, thread)
 	}
 
 	state.free = time.Now().Add(responseEvery)
@@ -244,7 +240,7 @@ func (r *Responder) answer(resp *http.Response, text string) error {
 	case resp.StatusCode == http.StatusOK:
 		return classifyWord(doing, slackapi.SlackErrorResponse{Err: word})
 	case resp.StatusCode < http.StatusInternalServerError && resp.StatusCode != http.StatusRequestTimeout:
-		return fmt.Errorf("%s: %s: %w", doing, clip(sanitize(word), 60), ErrRefused)
+		return &wordError{doing: doing, word: clip(sanitize(word), 60), kind: ErrRefused}
 	}
 
 	return classifyStatus(doing, resp.StatusCode)

@@ -90,6 +90,7 @@ func (s *Sender) Send(ctx context.Context, p Post) (Posted, error) {
 		posted, err = s.sendJoining(ctx, p, render(inText(m)))
 		if err == nil {
 			s.natives.refused()
+			s.metrics.degraded.Inc()
 		}
 	}
 
