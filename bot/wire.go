@@ -38,6 +38,7 @@ func (s *Server) lead(ctx context.Context) {
 
 	// Step 1: the alert is put into the inbox: a webhook by OnAlerts, on any replica, and what the watcher finds by the relay.
 	run(s.relay.Run)
+	run(s.relay.FollowPageSilences)
 
 	// Steps 2, 3, 5 and 6: the worker finds or opens its incident, which asks for a diagnosis, which is stored as a job.
 	run(s.worker.Run)

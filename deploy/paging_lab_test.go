@@ -6,16 +6,14 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"net"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/realalertmanager"
 )
 
 // TestStormReachesPagerDuty posts five pages of one incident to a real Alertmanager with the paging page's routes.
@@ -36,7 +34,7 @@ func TestStormReachesPagerDuty(t *testing.T) {
 
 	// No receiver may lead off this machine.
 	routes := strings.ReplaceAll(readPagingRoutes(t), "https://pager.example.com", pagerDuty.URL)
-	alertmanager := startAlertmanager(t, fmt.Sprintf("global: {pagerduty_url: %q}\n%s", pagerDuty.URL, routes))
+	alertmanager := realalertmanager.Start(t, fmt.Sprintf("global: {pagerduty_url: %q}\n%s", pagerDuty.URL, routes))
 
 	var pages []map[string]map[string]string
 	for n := range 5 {
@@ -100,7 +98,7 @@ func newPostedPage(incident, severity string) map[string]map[string]string {
 func TestPagerDutyGetsTitleSeverityAndThread(t *testing.T) {
 	pager, next := startPager(t)
 	routes := strings.ReplaceAll(readPagingRoutes(t), "https://pager.example.com", pager)
-	alertmanager := startAlertmanager(t, fmt.Sprintf("global: {pagerduty_url: %q}\n%s", pager, routes))
+	alertmanager := realalertmanager.Start(t, fmt.Sprintf("global: {pagerduty_url: %q}\n%s", pager, routes))
 
 	postAlerts(t, alertmanager, []map[string]map[string]string{newPostedPage("i1", "critical")})
 
@@ -117,7 +115,7 @@ func TestOpsgenieGetsTitlePriorityAndThread(t *testing.T) {
 	// Debian's Alertmanager is too old for the Teams receiver.
 	receivers, _, _ := strings.Cut(readPagingExample(t, "receivers"), "  - name: shop-teams")
 	const route = "route: {receiver: shop-opsgenie, group_wait: 1s}"
-	alertmanager := startAlertmanager(t, fmt.Sprintf("global: {opsgenie_api_url: %q}\n%s\n%s", pager, route, receivers))
+	alertmanager := realalertmanager.Start(t, fmt.Sprintf("global: {opsgenie_api_url: %q}\n%s\n%s", pager, route, receivers))
 
 	postAlerts(t, alertmanager, []map[string]map[string]string{newPostedPage("i1", "critical")})
 
@@ -133,7 +131,7 @@ func TestDocumentedInhibitionStaysWithinAnIncident(t *testing.T) {
 	stackDefault := strings.Replace(documented, ", incident]", "]", 1)
 
 	for rules, want := range map[string][]string{documented: {"i1"}, stackDefault: {"i1", "i2"}} {
-		alertmanager := startAlertmanager(t, nowhere+rules)
+		alertmanager := realalertmanager.Start(t, nowhere+rules)
 		postAlerts(t, alertmanager, []map[string]map[string]string{
 			newPostedPage("i1", "critical"), newPostedPage("i1", "warning"), newPostedPage("i2", "warning"),
 		})
@@ -172,35 +170,6 @@ func awaitInhibited(t *testing.T, alertmanager string) (incidents []string) {
 	return incidents
 }
 
-// startAlertmanager returns the URL of an Alertmanager on loopback that runs until the test ends.
-func startAlertmanager(t *testing.T, config string) string {
-	t.Helper()
-
-	dir := t.TempDir()
-	file := filepath.Join(dir, "alertmanager.yml")
-	if err := os.WriteFile(file, []byte(config), 0o600); err != nil {
-		t.Fatal(err)
-	}
-
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	address := listener.Addr().String()
-	listener.Close()
-
-	server := exec.CommandContext(t.Context(), "prometheus-alertmanager",
-		"--config.file="+file, "--storage.path="+dir, "--web.listen-address="+address, "--cluster.listen-address=")
-	server.Stderr = t.Output()
-	if err := server.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = server.Wait() })
-
-	return "http://" + address
-}
-
-// postAlerts posts as soon as Alertmanager listens.
 func postAlerts(t *testing.T, alertmanager string, alerts []map[string]map[string]string) {
 	t.Helper()
 
@@ -209,20 +178,13 @@ func postAlerts(t *testing.T, alertmanager string, alerts []map[string]map[strin
 		t.Fatal(err)
 	}
 
-	for deadline := time.Now().Add(2 * time.Minute); time.Now().Before(deadline); time.Sleep(100 * time.Millisecond) {
-		var response *http.Response
-		response, err = http.Post(alertmanager+"/api/v2/alerts", "application/json", bytes.NewReader(body))
-		if err != nil {
-			continue
-		}
-
-		response.Body.Close()
-		if response.StatusCode != http.StatusOK {
-			t.Fatalf("Alertmanager answers %s", response.Status)
-		}
-
-		return
+	response, err := http.Post(alertmanager+"/api/v2/alerts", "application/json", bytes.NewReader(body))
+	if err != nil {
+		t.Fatal(err)
 	}
+	defer response.Body.Close()
 
-	t.Fatalf("Alertmanager doesn't listen: %v", err)
+	if response.StatusCode != http.StatusOK {
+		t.Fatalf("Alertmanager answers %s", response.Status)
+	}
 }

@@ -82,6 +82,17 @@ func (s Silences) FindForPage(incidentID string, labels map[string]string) incid
 	return others.Find("", labels)
 }
 
+// FindEnd returns until when Alertmanager silences an alert that has exactly these labels, zero if it doesn't.
+func (s Silences) FindEnd(labels map[string]string) (end time.Time) {
+	for _, silence := range s.active {
+		if silence.Ends.After(end) && silence.fits(labels) {
+			end = silence.Ends
+		}
+	}
+
+	return end
+}
+
 // WithoutThoseSparing leaves out the silences that exclude an alertname, as alertname!="KafkaIncident" does.
 func (s Silences) WithoutThoseSparing(alertname string) Silences {
 	excludesIt := func(matcher silenceMatcher) bool {

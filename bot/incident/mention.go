@@ -314,11 +314,12 @@ func (m *move) wouldBeNewOutage(standing Standing) bool {
 func (m *move) isCoveredByLastMention(standing Standing) bool {
 	state := &m.state
 	sinceMention := m.now.Sub(state.Called)
+	wasAnswered := state.isTakenOn() || state.Known.At.After(state.Called) // a silence may have ended since
 
 	switch {
 	case !standing.HasStopped(), !standing.Sign.Since.Before(state.Called):
 		return false
-	case sinceMention > 2*togetherWithin, state.isTakenOn(), state.Gathers():
+	case sinceMention > 2*togetherWithin, wasAnswered, state.Gathers():
 		return false
 	}
 

@@ -36,7 +36,7 @@ type PageLabels struct {
 	Subject  Subject      `json:"subject"`
 	Team     string       `json:"team,omitempty"`
 	Severity PageSeverity `json:"severity"`
-	// Escalation counts how often the outage has outgrown a silence before this page.
+	// Escalation sets the page apart from those before a silence: see [State.Escalation].
 	Escalation int `json:"escalation,omitempty"`
 }
 
@@ -45,13 +45,26 @@ type Page struct {
 	PageLabels
 	Began time.Time `json:"began"`
 	Ended time.Time `json:"ended,omitzero"`
+	// SilencedUntil is the end of the last silence that is known to have covered it in Alertmanager.
+	SilencedUntil time.Time `json:"silenced_until,omitzero"`
 }
 
 // PageLife is how long Alertmanager keeps a page that isn't posted again. An end is repeated for as long.
 const PageLife = 15 * time.Minute
 
-// IsDue reports whether Alertmanager still has to be told of the page, or of its end.
-func (p Page) IsDue(now time.Time) bool { return p.Ended.IsZero() || now.Sub(p.Ended) < PageLife }
+// SilencedEndLife bounds how long a page's end waits for a silence to be over. No silence of the bot's is longer.
+const SilencedEndLife = 48 * time.Hour
+
+// IsDue reports whether Alertmanager still has to be told of the page, or of its end. Alertmanager drops a silenced end,
+// so that is repeated beyond the silence.
+func (p Page) IsDue(now time.Time) bool {
+	if p.Ended.IsZero() {
+		return true
+	}
+
+	unsilenced := earliest(later(p.Ended, p.SilencedUntil), p.Ended.Add(SilencedEndLife))
+	return now.Sub(unsilenced) < PageLife
+}
 
 // ListFiringPages returns the pages that haven't ended.
 func (s State) ListFiringPages() []Page {
@@ -84,12 +97,14 @@ func (m *move) followPages() {
 	state := &m.state
 	troubled := state.listAiling()
 
-	state.Pages = slices.DeleteFunc(slices.Clone(state.Pages), func(p Page) bool { return !p.IsDue(m.now) })
 	for i, page := range state.Pages {
 		if page.Ended.IsZero() && m.endsPage(page, troubled) {
-			state.Pages[i].Ended = m.now
+			m.endPage(&state.Pages[i])
 		}
 	}
+
+	state.escalatePastSilencedEnds()
+	state.Pages = slices.DeleteFunc(state.Pages, func(p Page) bool { return !p.IsDue(m.now) })
 
 	if m.endsAllPages() || state.Waking {
 		return
@@ -99,6 +114,15 @@ func (m *move) followPages() {
 		if severity, pages := m.chooseSeverity(a); pages {
 			m.beginPage(a, severity)
 		}
+	}
+}
+
+// endPage ends a page. The bot's own silence counts even if no [PageSilenced] has confirmed it yet.
+func (m *move) endPage(page *Page) {
+	page.Ended = m.now
+
+	if silence := m.state.silence(); silence.Posted {
+		page.SilencedUntil = later(page.SilencedUntil, silence.Until)
 	}
 }
 
@@ -167,11 +191,12 @@ func (m *move) chooseSeverity(troubled ailing) (_ PageSeverity, pages bool) {
 func (m *move) beginPage(troubled ailing, severity PageSeverity) {
 	state := &m.state
 	labels := PageLabels{
-		Incident: state.ID,
-		Cluster:  cmp.Or(troubled.standing.Cluster, state.Cluster),
-		Subject:  troubled.subject,
-		Team:     state.findTeamOf(troubled),
-		Severity: severity,
+		Incident:   state.ID,
+		Cluster:    cmp.Or(troubled.standing.Cluster, state.Cluster),
+		Subject:    troubled.subject,
+		Team:       state.findTeamOf(troubled),
+		Severity:   severity,
+		Escalation: state.Escalation,
 	}
 
 	for _, page := range state.Pages {
@@ -184,32 +209,6 @@ func (m *move) beginPage(troubled ailing, severity PageSeverity) {
 	// An ended page with the same labels has to go: repeating its end would end the new one.
 	state.Pages = slices.DeleteFunc(state.Pages, func(p Page) bool { return p.PageLabels == labels })
 	state.Pages = append(state.Pages, Page{PageLabels: labels, Began: m.now})
-}
-
-// escalatePages adds a page for each outage that has got worse. Alertmanager doesn't notify again of an alert that it
-// has notified of before a silence. The earlier page goes on: its end would read as a recovery.
-func (m *move) escalatePages() {
-	state := &m.state
-
-	for _, troubled := range state.listAiling() {
-		if !troubled.isNews(state.Known) || m.findHold(troubled).mutesMentions() {
-			continue
-		}
-
-		var latest Page
-		for _, page := range state.ListFiringPages() {
-			if page.Severity == PageCritical && state.standsFor(page, troubled) {
-				latest = page
-			}
-		}
-		if latest.Began.IsZero() { // its first page is news enough
-			continue
-		}
-
-		labels := latest.PageLabels
-		labels.Escalation++
-		state.Pages = append(slices.Clone(state.Pages), Page{PageLabels: labels, Began: m.now})
-	}
 }
 
 // standsFor reports whether a page is that of a subject. If the cause no longer names one broker, any broker's page is.

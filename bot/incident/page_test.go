@@ -39,3 +39,34 @@ func TestAMergeKeepsOnlyPagesThatHaveGoneOut(t *testing.T) {
 		t.Errorf("the pages are %v, and %v of the closed one", into.Pages, closed.Pages)
 	}
 }
+
+func TestAnEndIsRepeatedBeyondItsSilence(t *testing.T) {
+	for silenceLeft, want := range map[time.Duration]time.Duration{
+		-h:       PageLife,
+		h:        h + PageLife,
+		1000 * h: SilencedEndLife + PageLife,
+	} {
+		page := Page{Ended: start, SilencedUntil: at(silenceLeft)}
+		if !page.IsDue(at(want-s)) || page.IsDue(at(want)) {
+			t.Errorf("with %s of silence left, the end isn't repeated for %s", silenceLeft, want)
+		}
+	}
+}
+
+func TestOnlyASilencedEndGivesARelapseNewLabels(t *testing.T) {
+	for silencedFor, want := range map[time.Duration]int{0: 0, 30 * m: 1} {
+		w := newWorld(t, KindLag)
+		w.p.Paging = PageOwn
+		w.stop(diagnose.SlowBatch, diagnose.SignStalled)
+		w.step(PageSilenced{Page: w.s.Pages[0].PageLabels, Until: w.now.Add(silencedFor)})
+
+		for relapse := range 2 {
+			w.mend(h)
+			w.stop(diagnose.SlowBatch, diagnose.SignStalled)
+
+			if pages := w.s.ListFiringPages(); len(pages) != 1 || pages[0].Escalation != want {
+				t.Errorf("silenced for %s, relapse %d pages as %+v, want escalation %d", silencedFor, relapse, pages, want)
+			}
+		}
+	}
+}

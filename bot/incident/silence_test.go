@@ -41,3 +41,25 @@ func TestASilenceKeepsPeopleFromBeingCalledAgain(t *testing.T) {
 		s = next
 	}
 }
+
+func TestTheMentionForAnOutgrownSilenceOutlastsThatSilence(t *testing.T) {
+	card := newSketch()
+	card.policy.Paging = PageAll
+	card.told()
+	card.Called = at(-5 * s)
+	SilencePosted{By: "ana", Until: at(h)}.apply(card.move)
+
+	card.addAlert("b")
+	card.addGroup("b")
+	card.Looking = true // the mention waits for this check
+
+	outgrown, _ := card.finish()
+	if !outgrown.Silence.Outgrown || outgrown.Mention.Reason != MentionNew {
+		t.Fatalf("with a second group the silence is %+v, and the mention %+v", outgrown.Silence, outgrown.Mention)
+	}
+
+	expired, _ := card.policy.Step(outgrown, SilenceExpired{}, at(s))
+	if expired.Mention.Reason != MentionNew {
+		t.Errorf("after the silence the mention is %+v, want it still due", expired.Mention)
+	}
+}

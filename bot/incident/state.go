@@ -87,6 +87,9 @@ type State struct {
 	Corrections []Correction `json:"corrections,omitempty" life:"thread"`
 	// Pages are its alerts in Alertmanager, with those that have just ended.
 	Pages []Page `json:"pages,omitempty" life:"thread"`
+	// Escalation is that of the pages that begin from now on. It rises when an outage outgrows a silence, and when a
+	// page ends while it is silenced.
+	Escalation int `json:"escalation,omitempty" life:"thread"`
 	// ToldChannels are the other channels that wait to hear of its end: see [OthersTold].
 	ToldChannels []string `json:"told_channels,omitempty" life:"thread"`
 
@@ -207,6 +210,7 @@ func (s State) clone() State {
 	s.Alerts = slices.Clone(s.Alerts)
 	s.History = slices.Clone(s.History)
 	s.Standings = slices.Clone(s.Standings)
+	s.Pages = slices.Clone(s.Pages)
 	s.Done = slices.Clone(s.Done)
 	s.Corrections = slices.Clone(s.Corrections)
 	s.Known.Outages = slices.Clone(s.Known.Outages)

@@ -9,7 +9,8 @@ route:
   receiver: default
   group_by: [alertname, cluster]
   routes:
-    # One page for each incident, and a new one when a warning becomes critical.
+    # One page for each incident, and a new one when a warning becomes critical,
+    # or when a silenced outage gets worse or comes back.
     - matchers: ['alertname="KafkaIncident"']
       receiver: default
       group_by: [incident, team, severity, escalation]

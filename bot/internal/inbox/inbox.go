@@ -29,6 +29,8 @@ const (
 	Refresh   = "refresh"
 	// Notice is trouble that the watcher found.
 	Notice = "notice"
+	// PageSilence is a change in the silences on a page.
+	PageSilence = "page_silence"
 	// Orders is a command that holds orders.
 	Orders = "orders"
 	// Expected is what somebody says is expected, and Resumed a retired group that reads again.

@@ -99,7 +99,20 @@ func (b *pageBoard) listDue(now time.Time) (due []Alert) {
 		}
 	}
 
-	return due
+	return dropOvertakenEnds(due)
+}
+
+// dropOvertakenEnds leaves out the ends whose labels fire again, because they would end the new page. That happens if
+// a page has ended on another card than the one that it began on.
+func dropOvertakenEnds(pages []Alert) []Alert {
+	fires := map[incident.PageLabels]bool{}
+	for _, page := range pages {
+		if page.Ended.IsZero() {
+			fires[page.PageLabels] = true
+		}
+	}
+
+	return slices.DeleteFunc(pages, func(page Alert) bool { return !page.Ended.IsZero() && fires[page.PageLabels] })
 }
 
 // keepOnly forgets the incidents whose ids aren't given.

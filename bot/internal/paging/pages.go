@@ -106,8 +106,9 @@ func (s *Service) Load(ctx context.Context, open []incident.State) error {
 	}
 
 	stored := slices.Clone(open)
-	since := s.Now().Add(-incident.PageLife)
-	err := s.Store.EachIncident(ctx, since, nil, func(row store.Incident) error {
+	since := s.Now().Add(-incident.SilencedEndLife - incident.PageLife)
+	withPages := []string{`"pages":`}
+	err := s.Store.EachIncident(ctx, since, withPages, func(row store.Incident) error {
 		if row.Phase != string(incident.Closed) {
 			return nil
 		}

@@ -136,6 +136,8 @@ func (b *Batch) dispatch(ctx context.Context, event store.Item) error {
 		return inbox.Decode(event.Body, b.takeAlerts)
 	case inbox.Notice:
 		return inbox.Decode(event.Body, b.takeNotices)
+	case inbox.PageSilence:
+		return inbox.Decode(event.Body, b.takePageSilence)
 	case inbox.Verdict:
 		return inbox.Decode(event.Body, func(verdict check.Verdict) { b.takeVerdict(ctx, verdict) })
 	case inbox.Asked:

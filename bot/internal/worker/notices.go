@@ -109,6 +109,13 @@ func (b *Batch) updateNotice(state incident.State, notice relay.Notice) {
 	}
 }
 
+// takePageSilence tells an incident until when one of its pages is silenced.
+func (b *Batch) takePageSilence(silence relay.PageSilence) {
+	if state, ok := b.Incident(silence.Incident); ok {
+		b.Step(state, silence.PageSilenced)
+	}
+}
+
 // endEarlier takes what has recovered off the lists of earlier trouble. No check would, as those aren't diagnosed.
 func (b *Batch) endEarlier(event relay.Event) {
 	if len(event.Ended) == 0 && !event.All {

@@ -48,6 +48,20 @@ func (p *Pager) ListAlerts() []Alert {
 	return slices.Clone(p.alerts)
 }
 
+// Post has the labels and times of the alerts that one request brought.
+type Post struct {
+	At     time.Time
+	Alerts []Alert
+}
+
+// ListPosts returns all posts of alerts, in order.
+func (p *Pager) ListPosts() []Post {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	return slices.Clone(p.posts)
+}
+
 // postAlerts takes the valid alerts even if it refuses others.
 func (p *Pager) postAlerts(w http.ResponseWriter, r *http.Request) {
 	var posted []Alert
@@ -56,6 +70,7 @@ func (p *Pager) postAlerts(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
+	post := Post{At: time.Now()}
 	var refusal error
 	for _, a := range posted {
 		if a.EndsAt.IsZero() {
@@ -70,8 +85,10 @@ func (p *Pager) postAlerts(w http.ResponseWriter, r *http.Request) {
 			refusal = errors.New("start time must be before end time")
 		default:
 			p.keep(a)
+			post.Alerts = append(post.Alerts, Alert{Labels: a.Labels, StartsAt: a.StartsAt, EndsAt: a.EndsAt})
 		}
 	}
+	p.posts = append(p.posts, post)
 
 	if refusal != nil {
 		refuse(w, refusal)
@@ -119,7 +136,8 @@ func (p *Pager) getAlerts(w http.ResponseWriter, _ *http.Request) {
 	writeJSON(w, http.StatusOK, listed)
 }
 
-// Spell is a time in which an alert fires and no silence covers it, so that its receivers know of it.
+// Spell is a time in which an alert fires and no silence covers it. Its receiver may not have been told: see
+// [Pager.ListNotifications].
 type Spell struct {
 	Labels Labels
 	// Until lies ahead if the spell still lasts.

@@ -1,5 +1,6 @@
 // Package amdouble stands in for Alertmanager where time is fake. It serves the API for alerts and silences, and keeps
-// every alert that has ever fired. It imports nothing of the bot, and has no inhibitions or time intervals.
+// every alert that has ever fired. It works out what a receiver is sent. It imports nothing of the bot, and has
+// no inhibitions or time intervals.
 package amdouble
 
 import (
@@ -18,6 +19,7 @@ type Pager struct {
 
 	mu       sync.Mutex
 	alerts   []Alert
+	posts    []Post
 	silences []Silence
 }
 

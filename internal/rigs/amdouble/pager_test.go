@@ -176,3 +176,32 @@ func TestARouteWithholdsWhatIsSilenced(t *testing.T) {
 		}
 	})
 }
+
+func TestASilencedEndHidesARelapseUntilTheRepeatInterval(t *testing.T) {
+	atDesk(t, func(d desk) {
+		d.post("orders", 5*time.Minute)
+		d.post("billing", 5*time.Minute)
+		time.Sleep(time.Minute)
+		d.silence(onOrders, 10*time.Minute)
+
+		time.Sleep(19 * time.Minute)
+		d.post("orders", time.Hour)
+		d.post("billing", time.Hour)
+		time.Sleep(50 * time.Minute)
+
+		got := map[string][]string{}
+		for _, sent := range d.ListNotifications(Grouping{By: []string{"group"}, Interval: time.Minute, Repeat: time.Hour}) {
+			group := sent.GroupLabels["group"]
+			got[group] = append(got[group], fmt.Sprintf("%d firing at %g", len(sent.Firing), sent.At.Sub(d.start).Minutes()))
+		}
+
+		for group, want := range map[string][]string{
+			"billing": {"1 firing at 0", "0 firing at 5", "1 firing at 20"},
+			"orders":  {"1 firing at 0", "1 firing at 61"},
+		} {
+			if !slices.Equal(got[group], want) {
+				t.Errorf("of %s the receiver got %q, want %q", group, got[group], want)
+			}
+		}
+	})
+}

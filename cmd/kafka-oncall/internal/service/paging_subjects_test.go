@@ -3,9 +3,7 @@
 package service
 
 import (
-	"encoding/json"
-	"net/http"
-	"net/http/httptest"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,44 +14,18 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/amdouble"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
 
 // Each subject in an outage has a page, or a reason for none, whatever card it is on.
 
-// addMailer adds a second group of team shop, which reads the topic of orders.
-func (c *company) addMailer() *scriptedkafka.Group {
-	mailer := c.kafka.AddGroup("orders-mailer", "purchases", 2, 100_000, time.Now())
-	time.Sleep(6 * time.Minute)
-	return mailer
-}
-
-// silenceInAlertmanager makes a silence as a person would there.
-func (c *company) silenceInAlertmanager(length time.Duration, matchers ...amdouble.Matcher) {
-	c.t.Helper()
-
-	body, err := json.Marshal(amdouble.Silence{
-		Matchers: matchers, StartsAt: time.Now(), EndsAt: time.Now().Add(length), CreatedBy: "dora", Comment: "work",
-	})
-	check(c.t, err)
-
-	answer, err := c.pager.RoundTrip(httptest.NewRequest(http.MethodPost, "/api/v2/silences", strings.NewReader(string(body))))
-	check(c.t, err)
-	defer answer.Body.Close()
-
-	if answer.StatusCode != http.StatusOK {
-		c.t.Fatalf("the silence gets %s", answer.Status)
-	}
-}
-
-// wantRinging compares the groups whose critical page fires now, and isn't silenced.
+// wantRinging compares the groups whose critical page fires now, isn't silenced, and has been sent to the pager.
 func (c *company) wantRinging(want ...string) {
 	c.t.Helper()
 
 	var got []string
 	for _, spell := range c.pager.ListSpells() {
 		isPage := spell.Labels["alertname"] == bot.PageAlert && spell.Labels["severity"] == "critical"
-		if isPage && spell.Until.After(time.Now()) {
+		if isPage && spell.Until.After(time.Now()) && c.pager.hasNotifiedOf(spell.Labels) {
 			got = append(got, spell.Labels["group"])
 		}
 	}
@@ -63,36 +35,38 @@ func (c *company) wantRinging(want ...string) {
 	}
 }
 
-// usersAlert is an alert of the user's own on the lag of orders.
-type usersAlert struct {
-	Status      string            `json:"status"`
-	Labels      map[string]string `json:"labels"`
-	Fingerprint string            `json:"fingerprint,omitempty"`
-	StartsAt    time.Time         `json:"startsAt"`
-	EndsAt      time.Time         `json:"endsAt,omitzero"`
+// hasNotifiedOf reports whether a notification has named an alert since it last began to fire.
+func (p pager) hasNotifiedOf(labels amdouble.Labels) bool {
+	var fired time.Time
+	for _, alert := range p.ListAlerts() {
+		if maps.Equal(alert.Labels, labels) {
+			fired = alert.Fired
+		}
+	}
+
+	return slices.ContainsFunc(p.ListNotifications(pageRoute), func(sent amdouble.Notification) bool {
+		return sent.Fires(labels) && !sent.At.Before(fired)
+	})
 }
 
-func (c *company) fireLagAlert(severity string) usersAlert {
-	labels := map[string]string{"alertname": "OrdersLag", "severity": severity, "cluster": "prod", "group": "orders"}
-	alert := usersAlert{Status: "firing", Labels: labels, StartsAt: time.Now()}
-	c.deliver(alert)
-	return alert
-}
+func TestWhatThePagerReceives(t *testing.T) {
+	for _, story := range pagerStories {
+		t.Run(story.name, func(t *testing.T) {
+			inCompany(t, withSlack, func(t *testing.T, c *company) {
+				story.play(c)
 
-func (c *company) resolveAlert(alert usersAlert) {
-	alert.Status = "resolved"
-	alert.EndsAt = time.Now()
-	c.deliver(alert)
-}
+				var got pagerLog
+				for _, sent := range c.pager.ListNotifications(pageRoute) {
+					if sent.GroupLabels["severity"] == "critical" {
+						got.add(sent.GroupKey, len(sent.Firing) > 0)
+					}
+				}
 
-func (c *company) deliver(alert usersAlert) {
-	c.t.Helper()
-
-	body, err := json.Marshal(map[string]any{"version": "4", "status": alert.Status, "alerts": []usersAlert{alert}})
-	check(c.t, err)
-
-	if answer := c.request(http.MethodPost, "/webhook/alertmanager", "", string(body)); answer.Code >= 300 {
-		c.t.Fatalf("the webhook gets %d %s", answer.Code, answer.Body)
+				if !slices.Equal(got.list(), story.want) {
+					t.Errorf("the pager got %q, want %q", got.list(), story.want)
+				}
+			})
+		})
 	}
 }
 
@@ -156,6 +130,9 @@ func TestTheUsersOwnAlertHoldsBackOnlyItsSubjectWhileItFires(t *testing.T) {
 		c.wantRinging("orders-mailer")
 
 		time.Sleep(30 * time.Second)
+		c.wantPages("shop orders-mailer firing", "shop orders firing")
+
+		time.Sleep(pageRoute.Interval) // it joins the other page's notification
 		c.wantRinging("orders", "orders-mailer")
 	})
 }
