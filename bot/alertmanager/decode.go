@@ -9,7 +9,8 @@ import (
 )
 
 // Decode reads one webhook. Errors are a *ShapeError, or what the reader
-// returned (for example *http.MaxBytesError).
+// returned (for example *http.MaxBytesError). Only alerts and their labels are required, so that a webhook can be
+// written by hand.
 func Decode(r io.Reader, b Bounds) (Delivery, error) {
 	decoder := webhookDecoder{stream: json.NewDecoder(r), bounds: b}
 	if err := decoder.readWebhook(); err != nil {
@@ -20,6 +21,7 @@ func Decode(r io.Reader, b Bounds) (Delivery, error) {
 		return Delivery{}, err
 	}
 
+	decoder.inheritStatus()
 	decoder.delivery.Grafana = decoder.version == grafanaVersion
 	return decoder.delivery, nil
 }
@@ -29,11 +31,13 @@ const grafanaVersion = "1"
 
 // webhookDecoder reads a webhook field by field, so that it never holds more members than the bounds allow.
 type webhookDecoder struct {
-	stream    *json.Decoder
-	bounds    Bounds
-	delivery  Delivery
-	version   string
-	sawAlerts bool
+	stream   *json.Decoder
+	bounds   Bounds
+	delivery Delivery
+	version  string
+	status   string
+	// withoutStatus lists the kept alerts that take the webhook's status, which may stand after them.
+	withoutStatus []int
 }
 
 // readWebhook reads the body, which has to be exactly one JSON object.
@@ -67,6 +71,8 @@ func (d *webhookDecoder) readField(name string) error {
 	switch name {
 	case "version":
 		return d.readText(name, &d.version, 16)
+	case "status":
+		return d.readStatus()
 	case "receiver":
 		return d.readText(name, &d.delivery.Receiver, 256)
 	case "groupKey":
@@ -84,8 +90,23 @@ func (d *webhookDecoder) readField(name string) error {
 	}
 }
 
+// readStatus passes over a status that is no string, since alerts with their own don't need it.
+func (d *webhookDecoder) readStatus() error {
+	err := d.stream.Decode(&d.status)
+	if _, isOtherType := errors.AsType[*json.UnmarshalTypeError](err); isOtherType {
+		return nil
+	}
+	return err
+}
+
+// inheritStatus ends the alerts without a status if the whole webhook is resolved.
+func (d *webhookDecoder) inheritStatus() {
+	for _, index := range d.withoutStatus {
+		d.delivery.Alerts[index].Firing = d.status != "resolved"
+	}
+}
+
 func (d *webhookDecoder) readAlerts() error {
-	d.sawAlerts = true
 	if err := d.expectDelim('[', `field "alerts" is not a list`); err != nil {
 		return err
 	}
@@ -107,6 +128,11 @@ func (d *webhookDecoder) readAlerts() error {
 
 // addMember checks a member of the webhook and keeps it. Beyond the bound, it only counts it.
 func (d *webhookDecoder) addMember(index int, wire wireAlert) error {
+	inheritsStatus := wire.Status == ""
+	if inheritsStatus {
+		wire.Status = "firing"
+	}
+
 	if wire.Status != "firing" && wire.Status != "resolved" {
 		return &ShapeError{fmt.Sprintf("alerts[%d].status is neither firing nor resolved", index)}
 	}
@@ -117,6 +143,9 @@ func (d *webhookDecoder) addMember(index int, wire wireAlert) error {
 	firing := wire.Status == "firing"
 	switch {
 	case len(d.delivery.Alerts) < d.bounds.Members:
+		if inheritsStatus {
+			d.withoutStatus = append(d.withoutStatus, len(d.delivery.Alerts))
+		}
 		d.delivery.Alerts = append(d.delivery.Alerts, d.bounds.cutAlert(wire, &d.delivery.Cut))
 	case firing:
 		d.delivery.Cut.MembersFiring++
@@ -130,9 +159,7 @@ func (d *webhookDecoder) addMember(index int, wire wireAlert) error {
 // validate checks what can be checked only once all fields are read.
 func (d *webhookDecoder) validate() error {
 	switch {
-	case d.version == "" && !d.sawAlerts:
-		return &ShapeError{`fields "version" and "alerts" are missing`}
-	case d.version != "4" && d.version != grafanaVersion:
+	case d.version != "" && d.version != "4" && d.version != grafanaVersion:
 		return &ShapeError{fmt.Sprintf(`field "version" is %q, not "4" (or Grafana's "1")`, d.version)}
 	case len(d.delivery.Alerts) == 0:
 		return &ShapeError{`field "alerts" is missing or empty`}

@@ -16,7 +16,8 @@ type ShapeError struct{ Problem string }
 
 func (e *ShapeError) Error() string {
 	return "this is not an Alertmanager webhook of version 4: " + e.Problem +
-		". Use webhook_configs, or Grafana's webhook contact point, without a custom payload"
+		". Use webhook_configs, or Grafana's webhook contact point, without a custom payload. By hand, this is enough: " +
+		`{"alerts":[{"labels":{"alertname":"KafkaConsumerLag","group":"orders"}}]}`
 }
 
 // wirePairs are labels or annotations. Only the first maxPairs are read: a body has

@@ -69,12 +69,23 @@ func (h *Handler) serve(w http.ResponseWriter, r *http.Request) (int, string) {
 		return h.refuse(err)
 	}
 
+	fillInStarts(delivery.Alerts, time.Now().UTC())
 	if err := h.Sink.OnAlerts(r.Context(), delivery); err != nil {
 		h.Log.Error("webhook not kept", "error", err, "code", http.StatusServiceUnavailable, "alerts", len(delivery.Alerts))
 		return http.StatusServiceUnavailable, "not stored, send it again"
 	}
 
 	return http.StatusOK, ""
+}
+
+// fillInStarts has alerts without a start begin on arrival. They would otherwise look older than any end, and
+// could never fire a second time.
+func fillInStarts(alerts []Alert, arrived time.Time) {
+	for i, alert := range alerts {
+		if alert.Firing && alert.StartsAt.IsZero() {
+			alerts[i].StartsAt = arrived
+		}
+	}
 }
 
 var errBusy = errors.New("too many webhooks are read at once")
