@@ -11,7 +11,7 @@ import (
 // "/kafka-diagnose group orders". It fails for a command that the app does not
 // have, as Slack does.
 func (d *Double) Command(user, channel, line string) (*Delivery, error) {
-	name, text, _ := strings.Cut(strings.TrimSpace(line), " ")
+	name, text := cutCommand(line)
 	d.mu.Lock()
 	if !slices.Contains(d.app.commands, name) {
 		d.mu.Unlock()
@@ -35,6 +35,16 @@ func (d *Double) Command(user, channel, line string) (*Delivery, error) {
 	})
 	d.dispatch(v)
 	return v, nil
+}
+
+// cutCommand splits a line at the first white space, which is a line break before a pasted log.
+func cutCommand(line string) (name, text string) {
+	line = strings.TrimSpace(line)
+	end := strings.IndexAny(line, " \t\r\n")
+	if end < 0 {
+		return line, ""
+	}
+	return line[:end], line[end+1:]
 }
 
 // escapeTyped is what Slack does to typed text on the way to an app.

@@ -158,14 +158,15 @@ func tableHTML(b *strings.Builder, block object) {
 	fmt.Fprintf(b, `<div class="data"><table><caption>%s</caption>`, html.EscapeString(caption))
 	all := rows(block)
 	for y, row := range all {
-		if y > page {
-			break
-		}
 		tag := "td"
 		if y == 0 {
 			tag = "th"
 		}
-		b.WriteString("<tr>")
+		if y > page {
+			b.WriteString(`<tr class="later">`)
+		} else {
+			b.WriteString("<tr>")
+		}
 		for _, text := range row {
 			fmt.Fprintf(b, "<%s>%s</%s>", tag, html.EscapeString(text), tag)
 		}
@@ -173,7 +174,7 @@ func tableHTML(b *strings.Builder, block object) {
 	}
 	b.WriteString("</table>")
 	if n := len(all) - 1; n > page {
-		fmt.Fprintf(b, `<p class="context">1–%d of %d</p>`, page, n)
+		fmt.Fprintf(b, `<details class="context"><summary>All %d rows</summary></details>`, n)
 	}
 	b.WriteString("</div>")
 }

@@ -92,7 +92,7 @@ func TestTablesAndCharts(t *testing.T) {
 func TestTablesAndChartsAreDrawn(t *testing.T) {
 	m := &Message{Blocks: []object{aTable(7, 2, "<b>x</b>"), with(aChart(2, 5, 1, 1), "title", "<i>Lag</i>")}}
 	got := string(messageHTML(m))
-	for _, want := range []string{"<td>&lt;b&gt;x&lt;/b&gt;</td>", "1–5 of 7", "&lt;i&gt;Lag&lt;/i&gt;", `<polyline class="line1"`} {
+	for _, want := range []string{"<td>&lt;b&gt;x&lt;/b&gt;</td>", "All 7 rows", `<tr class="later">`, "&lt;i&gt;Lag&lt;/i&gt;", `<polyline class="line1"`} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q is missing in %s", want, got)
 		}

@@ -1,4 +1,4 @@
-// Package slackdouble stands in for Slack in tests and in the demo: Web API,
+// Package slackdouble stands in for Slack in tests, the demo and `serve --local`: Web API,
 // response URLs and Socket Mode, with state in memory. It is strict: what Slack
 // refuses, limits or punishes, it refuses, limits or punishes, and what Slack
 // lets pass although a user would suffer from it goes into [Double.Audit].

@@ -42,13 +42,22 @@ type Entry struct {
 
 // note adds to the journal and wakes who waits. d.mu is held.
 func (d *Double) note(e Entry) {
+	if d.opts.MaxMessages > 0 {
+		d.trimAfter(e)
+	} else {
+		d.appendToJournal(e)
+	}
+
+	close(d.changed)
+	d.changed = make(chan struct{})
+}
+
+func (d *Double) appendToJournal(e Entry) {
 	e.Seq, e.At = len(d.journal)+1, d.opts.Stamp()
 	if e.Message != nil {
 		e.Message = e.Message.clone()
 	}
 	d.journal = append(d.journal, e)
-	close(d.changed)
-	d.changed = make(chan struct{})
 }
 
 // Journal returns everything after the entry with number since; 0 is all.

@@ -25,6 +25,9 @@ type Message struct {
 	Files []File
 	// Deleted is set in the journal's last word on a message.
 	Deleted bool
+
+	// lastUse orders messages by their latest post, edit or reply, under Options.MaxMessages.
+	lastUse int
 }
 
 func (m *Message) clone() *Message {

@@ -3,9 +3,11 @@ package slackdouble
 import (
 	"embed"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"html/template"
 	"io/fs"
+	"mime"
 	"net"
 	"net/http"
 	"strings"
@@ -26,6 +28,8 @@ type Front struct {
 	OpensThread bool
 	// Commands are offered below the channel, Mentions of the bot below the thread: a click sends one.
 	Commands, Mentions []string
+	// Live is set if the page shows a real cluster, and no demo.
+	Live *Live
 }
 
 // Link leads to another page.
@@ -59,27 +63,45 @@ func (d *Double) Page(front Front) http.Handler {
 	mux.HandleFunc("GET /fragment", d.serveFragment)
 	mux.HandleFunc("GET /form", d.serveForm)
 	mux.HandleFunc("GET /events", d.serveEvents)
-	mux.HandleFunc("POST /do", d.serveDo)
+	mux.HandleFunc("GET /download/{id}", d.serveDownload)
+	mux.HandleFunc("POST /do", func(w http.ResponseWriter, r *http.Request) { d.serveDo(w, r, front) })
+	if front.Live != nil {
+		mux.HandleFunc("GET /checks", front.Live.serveChecks)
+	}
 	return guard(mux)
 }
 
 // guard keeps other sites from reading the page or pressing its buttons: no
-// foreign host name, no foreign script, and a header that forms cannot send.
+// foreign host name or origin, no foreign script, and a header that forms cannot send.
 func guard(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !loopback(r.Host) {
 			http.Error(w, "only for this machine", http.StatusForbidden)
 			return
 		}
-		if r.Method == http.MethodPost && r.Header.Get("X-Slack-Double") == "" {
+		mayBeForm := r.Method == http.MethodPost && r.Header.Get("X-Slack-Double") == ""
+		if mayBeForm || isFromOtherOrigin(r) {
 			http.Error(w, "only from the page itself", http.StatusForbidden)
 			return
 		}
 		w.Header().Set("Content-Security-Policy", "default-src 'self'; frame-ancestors 'none'")
 		w.Header().Set("X-Content-Type-Options", "nosniff")
+		w.Header().Set("Referrer-Policy", "same-origin") // the address may hold a secret
 		w.Header().Set("Cache-Control", "no-store")
 		next.ServeHTTP(w, r)
 	})
+}
+
+// isFromOtherOrigin reports whether another page has made the request. One may still link to this page, as
+// a terminal in a browser does.
+func isFromOtherOrigin(r *http.Request) bool {
+	if origin := r.Header.Get("Origin"); origin != "" {
+		return origin != "http://"+r.Host
+	}
+
+	site := r.Header.Get("Sec-Fetch-Site")
+	followsLink := r.Header.Get("Sec-Fetch-Dest") == "document"
+	return (site == "cross-site" || site == "same-site") && !followsLink
 }
 
 func loopback(host string) bool {
@@ -114,17 +136,21 @@ func (d *Double) serveEvents(w http.ResponseWriter, r *http.Request) {
 }
 
 // serveDo does what a person does: a command, a mention, a click, a form, a shortcut.
-func (d *Double) serveDo(w http.ResponseWriter, r *http.Request) {
+func (d *Double) serveDo(w http.ResponseWriter, r *http.Request, front Front) {
 	var do struct {
 		Kind, Channel, TS, Text, Button string
 		Values                          map[string]string
 	}
-	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 1<<16)).Decode(&do); err != nil {
+	err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxPasteMB<<20)).Decode(&do)
+	if _, isTooLarge := errors.AsType[*http.MaxBytesError](err); isTooLarge {
+		http.Error(w, fmt.Sprintf("That is over %d MB. Paste only the lines around the incident.", maxPasteMB), http.StatusRequestEntityTooLarge)
+		return
+	}
+	if err != nil {
 		http.Error(w, "not understood", http.StatusBadRequest)
 		return
 	}
 	user := d.findSeat(r).user
-	var err error
 	var v *Delivery
 	switch {
 	case do.Kind == "click":
@@ -135,12 +161,8 @@ func (d *Double) serveDo(w http.ResponseWriter, r *http.Request) {
 		d.Dismiss(user)
 	case do.Kind == "shortcut":
 		v, err = d.Shortcut(user, do.Channel, do.TS, do.Button)
-	case strings.HasPrefix(do.Text, "/"):
-		v, err = d.Command(user, do.Channel, do.Text)
-	case strings.HasPrefix(do.Text, "@"+botName):
-		v, err = d.Mention(user, do.Channel, do.TS, strings.TrimSpace(strings.TrimPrefix(do.Text, "@"+botName)))
 	default:
-		_, err = d.Write(user, do.Channel, do.TS, do.Text)
+		v, err = d.sendTyped(seat{user, do.Channel}, do.TS, do.Text, front)
 	}
 	if err != nil {
 		http.Error(w, strings.TrimPrefix(err.Error(), "slackdouble: "), http.StatusConflict)
@@ -173,6 +195,19 @@ func (d *Double) serveForm(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// serveDownload gives a message's file, which the browser must save and never show.
+func (d *Double) serveDownload(w http.ResponseWriter, r *http.Request) {
+	file, found := d.findFile(r.PathValue("id"))
+	if !found {
+		http.NotFound(w, r)
+		return
+	}
+
+	w.Header().Set("Content-Type", "application/octet-stream")
+	w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": file.Name}))
+	_, _ = w.Write(file.Content)
+}
+
 func show(w http.ResponseWriter, t *template.Template, what any) {
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	if err := t.Execute(w, what); err != nil {
@@ -187,7 +222,7 @@ var form = template.Must(template.New("form").Parse(`<form data-id="{{.ID}}"><he
 <div class="fields">{{.Body}}
 {{- range .Inputs}}<label>{{.Label}}{{if .Optional}} <span>(optional)</span>{{end}}
 {{- if .Options}}<select name="{{.Label}}">{{$value := .Value}}{{range .Options}}<option value="{{index . 0}}"{{if eq $value (index . 0)}} selected{{end}}>{{index . 1}}</option>{{end}}</select>
-{{- else}}<textarea name="{{.Label}}" rows="2"{{if .MaxLength}} maxlength="{{.MaxLength}}"{{end}}{{if not .Optional}} required{{end}}>{{.Value}}</textarea>{{end}}
+{{- else}}<textarea name="{{.Label}}" rows="{{if .Multiline}}5{{else}}2{{end}}"{{if not .Optional}} required{{end}}>{{.Value}}</textarea>{{end}}
 {{- if .Error}}<p class="problem">{{.Error}}</p>{{end}}
 {{- if .Hint}}<span>{{.Hint}}</span>{{end}}</label>{{end}}<p class="problem" role="alert"></p></div>
 <div class="actions"><button type="button" data-dismiss>{{if .Submit}}Cancel{{else}}Close{{end}}</button>{{if .Submit}}<button class="primary">{{.Submit}}</button>{{end}}</div></form>`))
@@ -202,6 +237,6 @@ var fragment = template.Must(template.New("fragment").Parse(`
 {{- if and .Replies (not .Side)}}<button class="folded" data-thread="{{.TS}}"><img class="avatar" src="icon.svg" alt="">{{template "replies" .}} <span>Last reply at <time datetime="{{.Last}}"></time></span></button>{{end}}</div></article>{{end}}
 {{- define "replies"}}{{.Replies}} {{if eq .Replies 1}}reply{{else}}replies{{end}}{{end}}
 <div id="shown" data-channel="{{.Channel}}" data-name="{{.Name}}">
-{{- range .Messages}}{{template "message" .}}{{else}}<p class="nothing">No alert yet. Everything is quiet.</p>{{end}}</div>
+{{- range .Messages}}{{template "message" .}}{{else}}<p class="nothing">No messages yet.</p>{{end}}</div>
 <div id="side">{{range $i, $m := .Thread}}{{template "message" .}}
 {{- if and (eq $i 0) $m.Replies}}<p class="count" id="count">{{template "replies" $m}}</p>{{end}}{{end}}</div>`))

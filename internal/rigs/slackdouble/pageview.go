@@ -53,14 +53,20 @@ func (d *Double) pageView(at seat, thread string) pageView {
 		if m.OnlyFor != "" && m.OnlyFor != at.user {
 			continue
 		}
+		isInChannel := m.ThreadTS == "" || m.Broadcast
+		isAtSide := thread != "" && (m.TS == thread || m.ThreadTS == thread)
+		if !isInChannel && !isAtSide {
+			continue
+		}
+
 		p := d.pageMessage(m)
 		if all := replies[m.TS]; len(all) > 0 {
 			p.Replies, p.Last = len(all), all[len(all)-1].at().Format(time.RFC3339)
 		}
-		if m.ThreadTS == "" || m.Broadcast {
+		if isInChannel {
 			v.Messages = append(v.Messages, p)
 		}
-		if thread != "" && (m.TS == thread || m.ThreadTS == thread) {
+		if isAtSide {
 			p.ID, p.Side = "side-"+p.ID, true
 			v.Thread = append(v.Thread, p)
 		}
@@ -74,7 +80,7 @@ func (d *Double) pageMessage(m *Message) pageMessage {
 		Broadcast: m.Broadcast, Edited: m.Edits > 0, HTML: d.named(messageHTML(m)), Channel: m.Channel, TS: m.TS,
 	}
 	if u, known := d.users[m.User]; known && !m.Bot {
-		p.Name, p.Initial = u.Name, strings.ToUpper(u.Name[:1])
+		p.Name, p.Initial = u.Name, strings.ToUpper(string([]rune(u.Name)[0]))
 		p.Shortcuts = slices.Sorted(maps.Values(d.app.shortcuts))
 	}
 	return p
@@ -100,6 +106,9 @@ var circles = strings.NewReplacer(
 	"🔴", circle("red"), "🟠", circle("orange"), "🟡", circle("yellow"), "🟢", circle("green"), "⚪", circle("white"), "⚫", circle("black"),
 )
 
+// betweenTags leaves out attributes, where a circle in a group's name would end the tag.
+var betweenTags = regexp.MustCompile(`>[^<]+`)
+
 func circle(colour string) string {
 	return `<span class="circle ` + colour + `" role="img" aria-label="` + colour + `"></span>`
 }
@@ -114,9 +123,9 @@ func messageHTML(m *Message) template.HTML {
 		blockHTML(&b, m, block)
 	}
 	for _, f := range m.Files {
-		b.WriteString(`<p class="context">File: ` + html.EscapeString(f.Name) + "</p>")
+		fmt.Fprintf(&b, `<p class="context">File: <a href="download/%s" download>%s</a></p>`, html.EscapeString(f.ID), html.EscapeString(f.Name))
 	}
-	return template.HTML(circles.Replace(b.String())) //nolint:gosec // every part is escaped by mrkdwnHTML and html.EscapeString
+	return template.HTML(betweenTags.ReplaceAllStringFunc(b.String(), circles.Replace)) //nolint:gosec // every part is escaped by mrkdwnHTML and html.EscapeString
 }
 
 func blockHTML(b *strings.Builder, m *Message, block object) {

@@ -115,22 +115,35 @@ func describeFiles(attached []File, host string) []any {
 // to log in, as Slack does.
 func (d *Double) serveFile(w http.ResponseWriter, r *http.Request) {
 	d.mu.Lock()
-	defer d.mu.Unlock()
-	if r.Header.Get("Authorization") != "Bearer "+d.opts.BotToken || !d.app.has("files:read") {
+	mayRead := r.Header.Get("Authorization") == "Bearer "+d.opts.BotToken && d.app.has("files:read")
+	d.mu.Unlock()
+	if !mayRead {
 		http.Redirect(w, r, "/login", http.StatusFound)
 		return
 	}
+
+	file, found := d.findFile(r.PathValue("id"))
+	if !found {
+		http.NotFound(w, r)
+		return
+	}
+	file.serve(w, r)
+}
+
+// findFile looks in the channels that the bot is in.
+func (d *Double) findFile(id string) (File, bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
 	for _, ch := range d.channels {
 		for _, m := range ch.messages {
 			for _, f := range m.Files {
-				if f.ID == r.PathValue("id") && !ch.BotAbsent {
-					f.serve(w, r)
-					return
+				if f.ID == id && !ch.BotAbsent {
+					return f, true
 				}
 			}
 		}
 	}
-	http.NotFound(w, r)
+	return File{}, false
 }
 
 func (f File) serve(w http.ResponseWriter, r *http.Request) {

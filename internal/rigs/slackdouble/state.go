@@ -46,6 +46,9 @@ type Options struct {
 	SigningSecret string
 	// PingEvery is how often sockets are pinged; 5 s if zero.
 	PingEvery time.Duration
+	// MaxMessages bounds the memory of a double that runs for days: a channel keeps that many
+	// messages, and there is no journal and no audit. With 0 everything is kept.
+	MaxMessages int
 }
 
 // Channel is a conversation.
@@ -213,7 +216,9 @@ func (d *Double) id(prefix string) string {
 // violation notes something that Slack lets pass and a user would suffer from,
 // or that Slack would have punished.
 func (d *Double) violation(format string, args ...any) {
-	d.audit[fmt.Sprintf(format, args...)] = true
+	if d.opts.MaxMessages == 0 {
+		d.audit[fmt.Sprintf(format, args...)] = true
+	}
 }
 
 // Audit returns what was wrong so far, sorted; a test that ends with none was

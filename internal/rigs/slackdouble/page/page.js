@@ -7,6 +7,8 @@ const user = address.get("user") || "";
 let channel = address.get("channel") || "";
 let open = ""; // the root of the thread at the side
 let answers = 0; // until when news are the answer to what the reader did
+const stopped = "kafka-oncall has stopped";
+let awaitsReply = false; // the bot answers a message in its thread, which then opens
 let loading = false;
 let again = false;
 const narrow = matchMedia("(max-width: 800px)"); // there a thread covers the channel
@@ -16,6 +18,7 @@ let opensThread = "opensThread" in document.body.dataset && !narrow.matches;
 async function refresh() {
   if (loading) { again = true; return; }
   loading = true;
+  const opensReply = awaitsReply; // news that were asked for earlier lack the reader's message
   try {
     const news = document.createElement("template");
     news.innerHTML = await (await fetch("fragment?" + new URLSearchParams({ user, channel, thread: open }))).text();
@@ -26,6 +29,8 @@ async function refresh() {
     update($("#replies"), $("#side", news.content));
     const folded = $(".folded");
     if (opensThread && folded) showThread(folded.dataset.thread);
+    const answer = opensReply && $("#messages .message:last-child:not(:has(.app)) .folded");
+    if (answer) showThread(answer.dataset.thread);
     await refreshForm();
   } finally {
     loading = false;
@@ -78,11 +83,11 @@ function refocus(id, was) {
 // refreshForm shows the form that is open. What somebody has typed into it stays.
 async function refreshForm() {
   const text = await (await fetch("form" + location.search)).text();
-  const id = (text.match(/data-id="([^"]*)"/) || [])[1];
-  if (!id) { dialog.close(); dialog.replaceChildren(); return; }
+  if (!text) { dialog.close(); dialog.replaceChildren(); return; }
   const now = $("form", dialog);
-  if (now && now.dataset.id === id) return;
+  if (now && now.source === text) return;
   dialog.innerHTML = text;
+  $("form", dialog).source = text; // it comes back changed if the bot refuses a field
   localTimes(dialog);
   if (!dialog.open) dialog.showModal();
 }
@@ -101,15 +106,17 @@ function localTimes(within) {
 
 async function act(body, where) {
   answers = Date.now() + 5000;
-  const problem = $(".problem", where);
+  const problem = $(".problem[role=alert]", where);
   if (problem) problem.textContent = "";
-  const answer = await fetch("do" + location.search, { method: "POST", headers: { "X-Slack-Double": "1" }, body: JSON.stringify(body) });
+  const answer = await fetch("do" + location.search, { method: "POST", headers: { "X-Slack-Double": "1" }, body: JSON.stringify(body) })
+    .catch(() => new Response(stopped, { status: 503 }));
   if (!answer.ok && problem) problem.textContent = await answer.text();
   return answer.ok;
 }
 
 async function showThread(ts) {
   opensThread = false;
+  awaitsReply = false;
   open = ts;
   $("#replies").replaceChildren();
   thread.hidden = false;
@@ -165,13 +172,23 @@ document.addEventListener("submit", async (e) => {
   if (await say(text.value.trim(), e.target)) text.value = "";
 });
 
-function say(Text, where) {
-  return act({ Kind: "say", Channel: channel, TS: thread.contains(where) ? open : "", Text }, where);
+async function say(Text, where) {
+  const inThread = thread.contains(where);
+  const sent = await act({ Kind: "say", Channel: channel, TS: inThread ? open : "", Text }, where);
+  awaitsReply = sent && !inThread && !Text.startsWith("/");
+  if (awaitsReply) refresh();
+  return sent;
 }
 
+async function showChecks(list) {
+  list.innerHTML = await (await fetch("checks")).text();
+  localTimes(list);
+}
+
+if ($("#checks")) showChecks($("#checks"));
 if (address.has("thread")) showThread(address.get("thread"));
 
 const events = new EventSource("events");
 events.onmessage = refresh;
 events.onopen = () => { $("#state").textContent = ""; };
-events.onerror = () => { $("#state").textContent = "the demo has ended"; };
+events.onerror = () => { $("#state").textContent = stopped; };
