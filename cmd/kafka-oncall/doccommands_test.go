@@ -175,6 +175,9 @@ func (s *docSite) run(t *testing.T, args []string) result {
 	case "restore":
 		cli(t, nil, nil, "backup", args[len(args)-1])
 	case "serve":
+		if slices.Contains(args, "--local") {
+			args = append(args, "--listen", s.listen)
+		}
 		go s.stopWhenReady(ctx, stop)
 	}
 	code := a.run(ctx, args)

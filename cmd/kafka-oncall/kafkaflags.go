@@ -62,19 +62,22 @@ func (f kafkaFlags) apply(k collect.KafkaConfig) (collect.KafkaConfig, error) {
 
 // loadConfig reads a configuration file, with the flags over the named or only cluster.
 func (a *app) loadConfig(file, cluster string, f kafkaFlags) (config.Config, error) {
-	return config.LoadEdited(file, a.getenv, func(cfg *config.Config) (err error) {
-		if !f.given() {
-			return nil
-		}
+	return config.LoadEdited(file, a.getenv, func(cfg *config.Config) error { return f.applyToCluster(cfg, cluster) })
+}
 
-		i := slices.IndexFunc(cfg.Clusters, func(c config.Cluster) bool { return c.Name == cluster || len(cfg.Clusters) == 1 })
-		if i < 0 {
-			return usage("--bootstrap-server and --command-config are for one cluster, and %s has %d: set kafka.bootstrap_servers and kafka.command_config there", file, len(cfg.Clusters))
-		}
+// applyToCluster puts the flags over the named or only cluster of a file.
+func (f kafkaFlags) applyToCluster(cfg *config.Config, cluster string) (err error) {
+	if !f.given() {
+		return nil
+	}
 
-		cfg.Clusters[i].Kafka, err = f.apply(cfg.Clusters[i].Kafka)
-		return err
-	})
+	i := slices.IndexFunc(cfg.Clusters, func(c config.Cluster) bool { return c.Name == cluster || len(cfg.Clusters) == 1 })
+	if i < 0 {
+		return usage("--bootstrap-server and --command-config are for one cluster, and %s has %d: set kafka.bootstrap_servers and kafka.command_config there", cfg.File, len(cfg.Clusters))
+	}
+
+	cfg.Clusters[i].Kafka, err = f.apply(cfg.Clusters[i].Kafka)
+	return err
 }
 
 func (a *app) warnOfUnusedKeys(c config.Cluster) {

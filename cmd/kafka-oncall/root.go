@@ -126,6 +126,7 @@ Exit codes of diagnose and replay: 0 no problem found, 10 a cause was named,
 20 cannot tell yet. lint: 0 fine, 1 something to fix. All others: 1 could not
 run, 2 bad usage or configuration.`,
 		Example: `  kafka-oncall demo
+  kafka-oncall serve --local --bootstrap-server localhost:9092
   kafka-oncall serve -c config.yaml
   kafka-oncall diagnose --bootstrap-server localhost:9092
   kafka-oncall explain UNKNOWN_MEMBER_ID`,

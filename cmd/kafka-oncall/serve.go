@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"os"
 	"os/signal"
 	"runtime/debug"
@@ -17,6 +18,7 @@ import (
 func (a *app) serveCommand() *cobra.Command {
 	var file, profiles string
 	var kafka kafkaFlags
+	var local localFlags
 	c := &cobra.Command{
 		Use:   "serve",
 		Short: "Run the bot: take alerts and /kafka-diagnose, answer in Slack",
@@ -28,10 +30,28 @@ Slack is optional.
 Incidents are stored, so they survive a restart. SIGHUP reloads the configuration.
 SIGINT and SIGTERM stop within seconds. /-/healthy, /-/ready and /metrics are
 served on the same address. So are /api/v1/ for scripts and /mcp for assistants,
-once api.bearer_token_files names a token.`,
-		Example: "  kafka-oncall serve --config /etc/kafka-oncall/config.yaml",
-		Args:    noArgs("config"),
+once api.bearer_token_files names a token.
+
+With --local, a page on this machine stands in for Slack. It needs no file and no
+token, and its threads end with the process. With --config it takes that file's
+clusters, alert mappings and playbooks, and never touches its Slack, database,
+listen address, pages or silences.`,
+		Example: `  kafka-oncall serve --local --bootstrap-server localhost:9092 --prometheus http://localhost:9090
+  kafka-oncall serve --config /etc/kafka-oncall/config.yaml`,
+		Args: noArgs("config"),
 		RunE: func(c *cobra.Command, _ []string) error {
+			if local.enabled {
+				local.sources.kafkaFlags = kafka
+				if c.Flags().Changed("config") || !kafka.given() { // as in diagnose, flags win over the variable
+					local.sources.config = file
+				}
+				return a.serveLocally(c.Context(), local, profiles)
+			}
+
+			if err := refuseLocalFlags(c.Flags()); err != nil && file != "" {
+				return err
+			}
+
 			hangups := make(chan os.Signal, 1)
 			signal.Notify(hangups, syscall.SIGHUP)
 			defer signal.Stop(hangups)
@@ -45,17 +65,8 @@ once api.bearer_token_files names a token.`,
 			ctx, stop := stoppable(c.Context())
 			defer stop()
 
-			if a.getenv("GOGC") == "" {
-				go tuneCollector(ctx)
-			}
-			if limit := findMemoryLimit(os.DirFS("/")); limit > 0 && a.getenv("GOMEMLIMIT") == "" {
-				debug.SetMemoryLimit(int64(heapShare * float64(limit)))
-			}
-
-			if profiles != "" {
-				if _, err := servePprof(ctx, profiles); err != nil {
-					return err
-				}
+			if err := a.prepareRuntime(ctx, profiles); err != nil {
+				return err
 			}
 
 			return asFailure(service.Serve(ctx, cfg, a.stderr, a.now, service.Options{LoadConfig: load, Hangups: hangups, NewMCP: a.newMCPHandler}))
@@ -65,14 +76,33 @@ once api.bearer_token_files names a token.`,
 	c.Flags().StringVarP(&file, "config", "c", a.getenv(config.EnvConfig), "configuration file")
 	c.Flags().StringVar(&profiles, "pprof", "", "serve Go's profiles on this loopback address, such as 127.0.0.1:6060")
 	kafka.register(c.Flags())
+	local.register(c.Flags())
 
 	return c
+}
+
+// prepareRuntime sets Go's runtime up for a long run, and serves its profiles if they have an address.
+func (a *app) prepareRuntime(ctx context.Context, profiles string) error {
+	if a.getenv("GOGC") == "" {
+		go tuneCollector(ctx)
+	}
+	if limit := findMemoryLimit(os.DirFS("/")); limit > 0 && a.getenv("GOMEMLIMIT") == "" {
+		debug.SetMemoryLimit(int64(heapShare * float64(limit)))
+	}
+
+	if profiles != "" {
+		if _, err := servePprof(ctx, profiles); err != nil {
+			return err
+		}
+	}
+
+	return nil
 }
 
 // serveConfig loads the file and checks what only the server needs.
 func (a *app) serveConfig(file string, kafka kafkaFlags) (config.Config, error) {
 	if file == "" {
-		return config.Config{}, usage("name the configuration with --config FILE; `kafka-oncall demo` needs none")
+		return config.Config{}, usage("name the configuration with --config FILE. To try the bot on your cluster without a file or Slack, add --local:\n\n    %s", suggestLocal(kafka))
 	}
 
 	cfg, err := a.loadConfig(file, "", kafka)

@@ -28,6 +28,8 @@ type Options struct {
 	Hangups    <-chan os.Signal
 	// NewMCP makes the handler of /mcp.
 	NewMCP func(config.Config, *Clusters, func() *playbooks.Set) http.Handler
+	// Started, if set, gets the server once it runs.
+	Started func(*bot.Server)
 }
 
 // Serve runs until the context ends.
@@ -169,6 +171,10 @@ func (s *Service) Run(ctx context.Context) error {
 	if err := s.Server.Start(gctx); err != nil {
 		cancel()
 		return errors.Join(fmt.Errorf("start: %w", err), g.Wait())
+	}
+
+	if s.Started != nil {
+		s.Started(s.Server)
 	}
 
 	g.Go(func() error {
