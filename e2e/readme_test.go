@@ -23,7 +23,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
-// TestReadme follows docs/quick-start.md as it stands: to a first thread with Kafka and Slack, then with
+// TestReadme follows docs/quick-start.md as it stands: to a first thread on the local page, then with Slack, then with
 // Prometheus, then with Alertmanager. The program is built in this clone; the rest is typed where
 // there is only busybox and the system's libraries.
 func TestReadme(t *testing.T) {
@@ -43,16 +43,20 @@ func TestReadme(t *testing.T) {
 		"xoxb-…", slackdouble.DefaultBotToken, "xapp-…", slackdouble.DefaultAppToken, "C0123ABCD", slackdouble.DefaultChannel, "U0123ABCD", slackdouble.DefaultUser,
 		"127.0.0.1:8080", b.addr, `":8080"`, b.addr, "localhost:9092", c.Info().Bootstrap, "kafka-prod", c.Info().Name,
 		"http://localhost:9090", c.Info().Prometheus, "http://localhost:9093", c.Info().Alertmanager,
+		"serve --local", "serve --local --listen "+freeAddr(t),
 		"-o bin/", "-o "+root+"/root/bin/", "slack: {", "slack: {api_url: "+slack.URL+"/api/, ",
 	)
 	begun := time.Now()
-	first, typed, _ := strings.Cut(readCommands(t, "With Kafka and Slack only", own), "\n")
+	first, typed, _ := strings.Cut(readCommands(t, "On your own cluster, without Slack", own), "\n")
 	build := exec.CommandContext(ctx, "sh", "-c", first)
 	build.Dir = ".."
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%s: %v\n%s", first, err, out)
 	}
-	screen, shell := typeIn(t, root, typed)
+	tryLocalPage(ctx, t, root, typed)
+
+	const setPath = "export PATH=\"$PWD/bin:$PATH\"\n"
+	screen, shell := typeIn(t, root, setPath+readCommands(t, "With Kafka and Slack only", own))
 	if err := errors.Join(c.ScrapeBot(b.addr), b.waitReady(ctx)); err != nil {
 		t.Fatalf("the bot did not become ready: %v\n%s", err, screen)
 	}
@@ -84,7 +88,7 @@ func TestReadme(t *testing.T) {
 		t.Errorf("%v, cards: %s\n%s", err, texts(cards), screen)
 	}
 
-	const again = "export PATH=\"$PWD/bin:$PATH\"\ncd ~/kafka-oncall-config\n"
+	const again = setPath + "cd ~/kafka-oncall-config\n"
 	wantNoWarning(t, typeToEnd(t, root, again+readCommands(t, "Add Prometheus", own)))
 
 	files, checks, _ := strings.Cut(readCommands(t, "Add Alertmanager", own), "kafka-oncall check")
@@ -101,6 +105,35 @@ func TestReadme(t *testing.T) {
 	if err := <-ended; err != nil {
 		t.Error(err)
 	}
+}
+
+// tryLocalPage starts `serve --local`, pastes the curl line that it prints, and reads the alert's card on the page.
+func tryLocalPage(ctx context.Context, t *testing.T, root, typed string) {
+	t.Helper()
+	screen, shell := typeIn(t, root, typed)
+	defer shell.Process.Kill() // the bot goes with it
+
+	await := func(words string, read func() string) {
+		for !strings.Contains(read(), words) {
+			select {
+			case <-time.After(200 * time.Millisecond):
+			case <-ctx.Done():
+				t.Fatalf("%q never came:\n%s", words, screen)
+			}
+		}
+	}
+	paste := func(command string) string {
+		out, err := exec.CommandContext(ctx, "sh", "-c", command).CombinedOutput()
+		if err != nil {
+			t.Fatalf("%s: %v\n%s\n%s", command, err, out, screen)
+		}
+		return string(out)
+	}
+
+	await("Ctrl-C", screen.String)
+	page := regexp.MustCompile(`(?m)http://\S+/$`).FindString(screen.String())
+	paste(regexp.MustCompile(`curl .*`).FindString(screen.String()))
+	await("MyFirstAlert", func() string { return paste("curl -sf --noproxy '*' " + page + "fragment") })
 }
 
 func wantNoWarning(t *testing.T, s *screen) {
@@ -157,7 +190,7 @@ func readFile(t *testing.T, path string) string {
 func cleanRoot(t *testing.T) string {
 	t.Helper()
 	root := t.TempDir()
-	script := `mkdir -p "$1/bin" "$1/etc" "$1/root" && cp "$(command -v busybox)" "$1/bin" && cp /etc/hosts "$1/etc" &&
+	script := `mkdir -p "$1/bin" "$1/etc" "$1/root" "$1/tmp" && cp "$(command -v busybox)" "$1/bin" && cp /etc/hosts "$1/etc" &&
 		for tool in $(busybox --list); do [ "$tool" = busybox ] || ln -s busybox "$1/bin/$tool"; done`
 	if out, err := exec.Command("sh", "-c", script, "sh", root).CombinedOutput(); err != nil {
 		t.Fatalf("making a clean root: %v\n%s", err, out)
