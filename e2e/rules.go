@@ -19,6 +19,8 @@ func shortRules(dir string, basics bool) (string, error) {
 		"[5m]", "[45s]", "offset 5m", "offset 45s",
 		"[10m]", "[45s]", "offset 10m", "offset 45s",
 		"offset 7m", "offset 50s", "offset 12m", "offset 50s",
+		"[20m:30s]", "[20m:2s]",
+		"time() - kafka_oncall:broker_start:seconds < 900", "time() - kafka_oncall:broker_start:seconds < 90",
 		"time() - kafka_oncall:broker_start:seconds < 600", "time() - kafka_oncall:broker_start:seconds < 60",
 		"for: 5m", "for: 1s", "for: 2m", "for: 1s", "for: 3m", "for: 1s", "for: 10m", "for: 1s", "for: 15m", "for: 1s",
 		// The lab's cache has 64 slots.

@@ -558,3 +558,107 @@ tests:
               summary: "UNKNOWN_MEMBER_ID on b3:9404"
               description: "A consumer used a member id that the coordinator no longer knows."
               runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/session-timeout.md
+  # Each of the next tests has one new error, and counts the minutes that its alerts fire.
+  # An alert that resolves in between has too few, and one that returns has too many.
+  - name: an alert keeps firing when its offset meets a restart's gap
+    interval: 30s
+    input_series:
+      - series: 'process_start_time_seconds{cluster="c1",instance="b3:9404"}'
+        values: '-9000x39 stale _x2 1230x80'
+      - series: 'kafka_server_replicamanager_leadercount{cluster="c1",instance="b3:9404"}'
+        values: '5x39 stale _x2 5x80'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Fetch",error="FETCH_SESSION_ID_NOT_FOUND",cluster="c1",instance="b3:9404"}'
+        values: '1x39 stale _x15 1x70'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Heartbeat",error="UNKNOWN_MEMBER_ID",cluster="c1",instance="b3:9404"}'
+        values: '1x39 stale _x15 1x70'
+    promql_expr_test:
+      - expr: sum by (alertname) (count_over_time(ALERTS[1h])) / 2
+        eval_time: 1h
+        exp_samples:
+          - {labels: '{alertname="KafkaFetchSessionErrors"}', value: 5}
+          - {labels: '{alertname="KafkaGroupUnknownMember"}', value: 10}
+  - name: an alert keeps firing when its offset meets the last scrape before a restart
+    interval: 30s
+    input_series:
+      - series: 'process_start_time_seconds{cluster="c1",instance="b3:9404"}'
+        values: '-9000x40 1190x80'
+      - series: 'kafka_server_replicamanager_leadercount{cluster="c1",instance="b3:9404"}'
+        values: '5x120'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Fetch",error="FETCH_SESSION_ID_NOT_FOUND",cluster="c1",instance="b3:9404"}'
+        values: '1x40 stale _x14 1x70'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Heartbeat",error="UNKNOWN_MEMBER_ID",cluster="c1",instance="b3:9404"}'
+        values: '1x40 stale _x14 1x70'
+    promql_expr_test:
+      - expr: sum by (alertname) (count_over_time(ALERTS[1h])) / 2
+        eval_time: 1h
+        exp_samples:
+          - {labels: '{alertname="KafkaFetchSessionErrors"}', value: 5}
+          - {labels: '{alertname="KafkaGroupUnknownMember"}', value: 10}
+  - name: an alert keeps firing when its offset meets the time before a broker's first scrape
+    interval: 30s
+    input_series:
+      - series: 'process_start_time_seconds{cluster="c1",instance="b3:9404"}'
+        values: '_x43 1200x80'
+      - series: 'kafka_server_replicamanager_leadercount{cluster="c1",instance="b3:9404"}'
+        values: '_x43 5x80'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Fetch",error="FETCH_SESSION_ID_NOT_FOUND",cluster="c1",instance="b3:9404"}'
+        values: '_x56 1x70'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Heartbeat",error="UNKNOWN_MEMBER_ID",cluster="c1",instance="b3:9404"}'
+        values: '_x56 1x70'
+    promql_expr_test:
+      - expr: sum by (alertname) (count_over_time(ALERTS[1h])) / 2
+        eval_time: 1h
+        exp_samples:
+          - {labels: '{alertname="KafkaFetchSessionErrors"}', value: 5}
+          - {labels: '{alertname="KafkaGroupUnknownMember"}', value: 10}
+  - name: an alert keeps firing when its offset meets failed scrapes
+    interval: 30s
+    input_series:
+      - series: 'process_start_time_seconds{cluster="c1",instance="b3:9404"}'
+        values: '-9000x49 stale _ -9000x70'
+      - series: 'kafka_server_replicamanager_leadercount{cluster="c1",instance="b3:9404"}'
+        values: '5x49 stale _ 5x70'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Fetch",error="FETCH_SESSION_ID_NOT_FOUND",cluster="c1",instance="b3:9404"}'
+        values: '_x56 1x70'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Heartbeat",error="UNKNOWN_MEMBER_ID",cluster="c1",instance="b3:9404"}'
+        values: '_x56 1x70'
+    promql_expr_test:
+      - expr: sum by (alertname) (count_over_time(ALERTS[1h])) / 2
+        eval_time: 1h
+        exp_samples:
+          - {labels: '{alertname="KafkaFetchSessionErrors"}', value: 5}
+          - {labels: '{alertname="KafkaGroupUnknownMember"}', value: 10}
+  - name: failed scrapes soon after a restart don't bring an alert back
+    interval: 30s
+    input_series:
+      - series: 'process_start_time_seconds{cluster="c1",instance="b3:9404"}'
+        values: '-9000x39 1200x22 stale _ 1200x60'
+      - series: 'kafka_server_replicamanager_leadercount{cluster="c1",instance="b3:9404"}'
+        values: '5x62 stale _ 5x60'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Fetch",error="FETCH_SESSION_ID_NOT_FOUND",cluster="c1",instance="b3:9404"}'
+        values: '_x41 1x21 stale _ 1x60'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Heartbeat",error="UNKNOWN_MEMBER_ID",cluster="c1",instance="b3:9404"}'
+        values: '_x41 1x21 stale _ 1x60'
+    promql_expr_test:
+      - expr: sum by (alertname) (count_over_time(ALERTS[1h])) / 2
+        eval_time: 1h
+        exp_samples:
+          - {labels: '{alertname="KafkaFetchSessionErrors"}', value: 9.5}
+          - {labels: '{alertname="KafkaGroupUnknownMember"}', value: 10}
+  - name: a counter that misses scrapes soon after a restart doesn't bring an alert back
+    interval: 30s
+    input_series:
+      - series: 'process_start_time_seconds{cluster="c1",instance="b3:9404"}'
+        values: '-9000x39 1200x80'
+      - series: 'kafka_server_replicamanager_leadercount{cluster="c1",instance="b3:9404"}'
+        values: '5x120'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Fetch",error="FETCH_SESSION_ID_NOT_FOUND",cluster="c1",instance="b3:9404"}'
+        values: '_x41 1x21 stale _ 1x60'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Heartbeat",error="UNKNOWN_MEMBER_ID",cluster="c1",instance="b3:9404"}'
+        values: '_x41 1x21 stale _ 1x60'
+    promql_expr_test:
+      - expr: sum by (alertname) (count_over_time(ALERTS[1h])) / 2
+        eval_time: 1h
+        exp_samples:
+          - {labels: '{alertname="KafkaFetchSessionErrors"}', value: 9.5}
+          - {labels: '{alertname="KafkaGroupUnknownMember"}', value: 10}

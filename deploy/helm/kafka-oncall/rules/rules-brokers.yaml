@@ -15,7 +15,11 @@
 # scrape late there, so the broker must have been seen for 2 min longer.
 #
 # A series that only missed some scrapes is not new: it was seen in the 15 min
-# before them, and the broker hasn't started since.
+# before them, and the broker hasn't started since. To tell that, a subquery finds
+# the start time that the broker had when the series was last seen.
+#
+# Every offset reads a range. A single instant may fall into a gap in the scrapes,
+# and the alert would then resolve and fire again without a new error.
 #
 # Every alert needs a `cluster` label (add it to the scrape configuration) and
 # carries the target's labels; kafka-oncall finds the broker from `instance`, a pod
@@ -96,13 +100,15 @@ groups:
         expr: |
           increase(kafka_oncall:fetch_session_errors:total[5m]) > 0
           or ((
-              kafka_oncall:fetch_session_errors:total > 0
-              or (kafka_oncall:fetch_session_errors:total and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 7m)
+              (kafka_oncall:fetch_session_errors:total > 0
+                and on (cluster, job, instance) last_over_time(kafka_oncall:broker_start:seconds[15m] offset 5m))
+              or (kafka_oncall:fetch_session_errors:total
+                and on (cluster, job, instance) last_over_time(kafka_oncall:broker_start:seconds[13m] offset 7m))
             )
-            and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 5m
-            unless kafka_oncall:fetch_session_errors:total offset 5m
             unless (last_over_time(kafka_oncall:fetch_session_errors:total[15m] offset 5m)
-              unless on (cluster, job, instance) time() - kafka_oncall:broker_start:seconds < 1200))
+              unless on (cluster, job, instance) kafka_oncall:broker_start:seconds > last_over_time((
+                kafka_oncall:broker_start:seconds and on (cluster, job, instance) kafka_oncall:fetch_session_errors:total
+              )[20m:30s] offset 5m)))
           or (kafka_oncall:fetch_session_errors:total and on (cluster, job, instance) time() - kafka_oncall:broker_start:seconds < 600)
         labels: {severity: warning, kafka_oncall_rule: kafka}
         annotations:
@@ -174,21 +180,26 @@ groups:
         # A coordinator's counter: no group label. kafka-oncall looks for the group.
         # Each request's series is judged by itself: in their sum, one that misses
         # a scrape looks like a reset, and one that is new at 0 doesn't show.
+        # A broker under 15 min old counts as seen, as its first scrape may have been late.
         expr: |
           sum without (request) (
             increase(kafka_oncall:unknown_member_errors_by_request:total[10m]) > 0
             or ((
                 (kafka_oncall:unknown_member_errors_by_request:total > 0
-                  and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 10m)
+                  and on (cluster, job, instance) last_over_time(kafka_oncall:broker_start:seconds[15m] offset 10m))
                 or (kafka_oncall:unknown_member_errors_by_request:total
-                  and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 10m
-                  and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 12m)
+                  and on (cluster, job, instance) last_over_time(kafka_oncall:broker_start:seconds[13m] offset 12m))
                 or (kafka_oncall:unknown_member_errors_by_request:total
-                  and ignoring (request) kafka_oncall:unknown_member_errors:total offset 10m)
+                  and on (cluster, job, instance) time() - kafka_oncall:broker_start:seconds < 900)
+                or (kafka_oncall:unknown_member_errors_by_request:total
+                  and ignoring (request) last_over_time(kafka_oncall:unknown_member_errors:total[15m] offset 10m))
               )
-              unless kafka_oncall:unknown_member_errors_by_request:total offset 10m
               unless (last_over_time(kafka_oncall:unknown_member_errors_by_request:total[15m] offset 10m)
-                unless on (cluster, job, instance) time() - kafka_oncall:broker_start:seconds < 1500))
+                unless last_over_time((
+                  kafka_oncall:unknown_member_errors_by_request:total * 0
+                    + on (cluster, job, instance) group_left () max by (cluster, job, instance) (kafka_oncall:broker_start:seconds)
+                )[20m:30s] offset 10m)
+                  < on (cluster, job, instance) group_left () max by (cluster, job, instance) (kafka_oncall:broker_start:seconds)))
           )
           or (kafka_oncall:unknown_member_errors:total and on (cluster, job, instance) time() - kafka_oncall:broker_start:seconds < 600)
         labels: {severity: warning, kafka_oncall_rule: kafka}
