@@ -93,8 +93,12 @@ func (l *linter) warn(field, format string, args ...any) {
 func (l *linter) lintPlaybook() {
 	l.length(".meaning", l.playbook.Meaning, maxMeaning)
 	l.length(".impact", l.playbook.Impact, maxImpact)
-	if len(l.playbook.steps) == 0 || len(l.playbook.steps) > maxSteps {
-		l.add(".steps", "a playbook has 1 to %d steps", maxSteps)
+
+	switch steps := len(l.playbook.steps); {
+	case steps == 0:
+		l.add(".steps", "a playbook needs at least one step")
+	case steps > maxSteps:
+		l.warn(".steps", "has %d steps; with more than %d, Slack may leave out the end of the runbook", steps, maxSteps)
 	}
 
 	l.lintQuestions()

@@ -90,7 +90,7 @@ func TestLintFindsFaults(t *testing.T) {
 		{"a library without texts", "    verify: {", "    libraries: [{for: [sarama]}]\n    verify: {", "libraries[0]: says nothing of its own"},
 		{"unknown fact for a library", "    verify: {", "    libraries: [{for: [sarama], text: \"It is {recrods}.\"}]\n    verify: {", "libraries[0].text: the class poll-interval has no fact recrods"},
 		{"unknown setting for a library", "    verify: {", "    libraries: [{for: [sarama], text: Set `max.poll.recods` too.}]\n    verify: {", "max.poll.recods is not a Kafka setting"},
-		{"no steps", good[strings.Index(good, "steps:"):], "steps: []\n", "a playbook has 1 to 20 steps"},
+		{"no steps", good[strings.Index(good, "steps:"):], "steps: []\n", "a playbook needs at least one step"},
 		{"name taken", "name: records", "name: members", "the name members is taken"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
