@@ -51,3 +51,28 @@ func TestOnlyAGroupThatGrowsRestartsAPartitionsClock(t *testing.T) {
 		}
 	}
 }
+
+func TestARebalanceKeepsThePaceOfAnOwnersLastBatch(t *testing.T) {
+	committed := diagnose.TopicPartition{Topic: "orders", Partition: 0}
+	waiting := diagnose.TopicPartition{Topic: "orders", Partition: 1}
+	owner := diagnose.RecordMember{ID: "a", RebalanceTimeoutMS: 300_000, Partitions: []diagnose.TopicPartition{committed, waiting}}
+
+	group := newRecordedGroup(diagnose.GroupRecord{At: ago(3600), Generation: 5, Members: []diagnose.RecordMember{owner}})
+	group.Snapshots = []diagnose.GroupSnapshot{newSnapshot(0, "PreparingRebalance", "a")}
+	group.History.Commits = []diagnose.Commit{
+		{TopicPartition: committed, At: ago(305), Offset: 250},
+		{TopicPartition: committed, At: ago(130), Offset: 500},
+	}
+	group.Progress.Status = diagnose.StatusOK
+	group.Progress.Partitions = []diagnose.PartitionProgress{
+		{TopicPartition: committed, End: 1000, Committed: 500, Still: ago(130), Oldest: ago(900)},
+		{TopicPartition: waiting, End: 1000, Committed: 100, Still: ago(800), Oldest: ago(900)},
+	}
+
+	if got := Build(group, askedAt).Partitions[1].Pause; got != 175*time.Second {
+		t.Errorf("the waiting partition's usual pause is %v, want its owner's last batch of 175 s", got)
+	}
+	if group.Progress.Partitions[1].Owner != "" {
+		t.Error("the evidence was changed")
+	}
+}

@@ -88,12 +88,13 @@ func (t *Timeline) measurePartitions() []Partition {
 		return nil
 	}
 
-	batches := measureLastBatches(group, t.now)
+	assigned := t.fillInOwners()
+	batches := measureLastBatches(assigned, t.now)
 	isUntracked := !hasOffsets(group)
 
 	partitions := make([]Partition, len(group.Progress.Partitions))
-	for i, progress := range group.Progress.Partitions {
-		partitions[i] = t.measurePartition(progress, batches, isUntracked)
+	for i, progress := range assigned.Progress.Partitions {
+		partitions[i] = t.measurePartition(assigned, progress, batches, isUntracked)
 	}
 
 	// Each of these uses what those before it have set.
@@ -107,21 +108,37 @@ func (t *Timeline) measurePartitions() []Partition {
 	return partitions
 }
 
-// measurePartition works out one partition's owner, usual pause, rates and lag.
-func (t *Timeline) measurePartition(progress diagnose.PartitionProgress, batches lastBatches, isUntracked bool) Partition {
+// fillInOwners returns the group with its partitions' owners. DescribeGroups shows no assignment during a rebalance, so
+// the last known owners stand in, in a copy.
+func (t *Timeline) fillInOwners() *diagnose.Group {
+	if !t.Rebalancing {
+		return t.group
+	}
+
+	assigned := *t.group
+	assigned.Progress.Partitions = slices.Clone(assigned.Progress.Partitions)
+
+	for i, partition := range assigned.Progress.Partitions {
+		if partition.Owner == "" {
+			assigned.Progress.Partitions[i].Owner = t.owners[partition.TopicPartition]
+		}
+	}
+
+	return &assigned
+}
+
+// measurePartition works out one partition's usual pause, rates and lag. assigned is the group with its owners filled in.
+func (t *Timeline) measurePartition(
+	assigned *diagnose.Group, progress diagnose.PartitionProgress, batches lastBatches, isUntracked bool,
+) Partition {
 	group := t.group
 	topicBatch := batches.byTopic[progress.Topic]
 
 	partition := Partition{PartitionProgress: progress, Untracked: isUntracked, timeline: t}
 	_, partition.Held = t.sizeByTopic[progress.Topic]
-
-	// DescribeGroups shows no assignment during a rebalance, so the last known owner stands in.
-	if partition.Owner == "" && t.Rebalancing {
-		partition.Owner = t.owners[progress.TopicPartition]
-	}
 	hasOwner := partition.Owner != ""
 
-	partition.lastBatch = max(measureLastBatch(group, progress), batches.byOwner[progress.Owner])
+	partition.lastBatch = max(measureLastBatch(assigned, progress), batches.byOwner[progress.Owner])
 	partition.Pause = max(t.findUsualPause(progress), partition.lastBatch)
 
 	if hasOwner && group.Kind != diagnose.ReaderConsumer {
@@ -136,7 +153,7 @@ func (t *Timeline) measurePartition(progress diagnose.PartitionProgress, batches
 
 	partition.measureRates(t.now)
 	if topicBatch > 0 {
-		partition.measureRatesSinceRebalance(group, t.now)
+		partition.measureRatesSinceRebalance(assigned, t.now)
 	}
 
 	var isMeantToBeRead bool
