@@ -21,7 +21,7 @@ var otherSettings = []string{
 // constant of 120 s inside the broker (KIP-227 lists it under constants; class
 // FetchSessionCache), and Kafka ignores keys it does not know: the advice would
 // look applied and do nothing.
-const inventedSetting = "min.incremental.fetch.session.eviction.ms"
+const inventedSetting = kafkakeys.Invented
 
 var (
 	settingWord = regexp.MustCompile(`\b[a-z]+(?:\.[a-z]+){1,7}\b`)

@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/internal/intent"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafkakeys"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -57,7 +58,7 @@ func (a *app) explain(words string, set *playbooks.Set) error {
 	switch {
 	case len(found.Classes) == 0 && found.Term == "":
 		return noPlaybook(words)
-	case len(found.Classes) != 1:
+	case len(found.Classes) != 1, found.Term == kafkakeys.Invented: // a runbook would bury that it doesn't exist
 		return a.printChoice(found, set)
 	}
 

@@ -29,3 +29,14 @@ func TestExplain(t *testing.T) {
 		t.Error("replay shows the clues without -v")
 	}
 }
+
+func TestExplainBeginsWithThatASettingDoesNotExist(t *testing.T) {
+	for _, typed := range []string{"min.incremental.fetch.session.eviction.ms", "MIN_INCREMENTAL_FETCH_SESSION_EVICTION_MS"} {
+		got := cli(t, nil, nil, "explain", typed).stdout
+
+		before, _, found := strings.Cut(got, "There is no such setting.")
+		if !found || strings.Count(before, "\n") > 2 || strings.Count(got, "\n") > 15 {
+			t.Errorf("%s:\n%s", typed, got)
+		}
+	}
+}

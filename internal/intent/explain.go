@@ -42,6 +42,8 @@ func Explain(term string, set *playbooks.Set) playbooks.Message {
 
 	summary := DescribeTerm(term)
 	switch {
+	case term == kafkakeys.Invented:
+		causes.Title = "Playbooks that warn of it"
 	case kafkakeys.Has(term):
 		causes.Title, avoid.Lines = "Causes in which it matters", listWarnings(term, set)
 	case slices.ContainsFunc(ListMainCauses(set), func(f Found) bool { return f.Term == term }):
@@ -98,6 +100,10 @@ func DescribeTerm(term string) playbooks.Rich {
 			{Text: "This alert is about the bot itself, not about Kafka. Its /-/ready says what is wrong, and kafka-oncall check what helps: "},
 			{Text: ownAlertsPage, URL: ownAlertsPage},
 		}
+	}
+
+	if term == kafkakeys.Invented {
+		return playbooks.T(kafkakeys.Meaning(term))
 	}
 
 	var meaning string

@@ -55,6 +55,10 @@ func FindPlaybooks(typed string, set *playbooks.Set) Found {
 		return Found{Term: ownAlerts[i]}
 	}
 
+	if flat == spell(kafkakeys.Invented).flat {
+		return findMentions(kafkakeys.Invented, Found{Term: kafkakeys.Invented}, set)
+	}
+
 	found := Found{Term: kafkaTerms()[flat]}
 	isTyped := func(term string) bool {
 		own := spell(term).flat

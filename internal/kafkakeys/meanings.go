@@ -1,5 +1,8 @@
 package kafkakeys
 
+// Invented looks like a setting and is widely cited as one, but Kafka has never had it.
+const Invented = "min.incremental.fetch.session.eviction.ms"
+
 // meanings has the settings that playbooks turn on most. The key table holds no descriptions.
 var meanings = map[string]string{
 	"acks":                  "It says how many replicas must have a record before its write succeeds: none, the leader, or all in sync.",
@@ -15,6 +18,9 @@ var meanings = map[string]string{
 	"max.incremental.fetch.session.cache.slots": "It limits the fetch sessions that a broker keeps. A client without one sends full fetch requests.",
 	"replica.lag.time.max.ms":                   "A follower that hasn't caught up for this long is removed from the ISR.",
 	"unclean.leader.election.enable":            "It lets a replica that isn't in sync become leader, which loses the records that it lacks.",
+
+	Invented: "There is no such setting. It is a constant of 120 s in the broker, and Kafka ignores the key. " +
+		"The setting that sizes the fetch session cache is max.incremental.fetch.session.cache.slots.",
 }
 
 // Meaning says what a setting does; it is empty for most.
