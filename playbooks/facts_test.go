@@ -15,6 +15,7 @@ var readElsewhere = map[string]string{
 	"look_alike":                "the card of a kept cause",
 	"poll_limit_seconds":        "the steps that raise a session (see [step.completeLongerTimeout])",
 	"poll_timeout_open":         "the check for a poll timeout (see [playbook.findPollCheck])",
+	"first_joined_at":           "the trouble's onset",
 	"certain":                   "the order of findings",
 	"produce_before_per_second": "the next check (see [diagnose.Finding.EarlierRates])", "consume_before_per_second": "the same",
 	"protocol":    "the words of a step (see [step.in])",

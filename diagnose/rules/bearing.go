@@ -57,12 +57,27 @@ func citeErrorsSince(f *facts.Facts, onset time.Time, found []diagnose.Finding) 
 		for _, e := range health.ListErrorsBeginning(broker, onset) {
 			if !told[e.Error] && !(isOfReaders && strings.Contains(e.Request, "Produce")) {
 				told[e.Error] = true
-				out = append(out, broker.Cite(e.Signal, fmt.Sprintf("broker %d has rejected somebody's %s requests with %s since %s", b.ID, e.Request, e.Error, say.Clock(e.Since))))
+				out = append(out, broker.Cite(e.Signal, describeRejections(broker, e)))
 			}
 		}
 	}
 
 	return out
+}
+
+// describeRejections says when a broker's samples show an error. It says "since" only if the last scrape showed more.
+func describeRejections(broker *facts.Broker, failure health.RequestFailure) string {
+	rejected := fmt.Sprintf("rejected somebody's %s requests with %s", failure.Request, failure.Error)
+	began := say.Clock(failure.Since)
+
+	switch {
+	case !failure.LastRise.Before(broker.Scrapes.Last()):
+		return fmt.Sprintf("%s has %s since %s", broker.Subject(), rejected, began)
+	case failure.LastRise.Sub(failure.Since) < time.Minute:
+		return fmt.Sprintf("%s %s around %s", broker.Subject(), rejected, began)
+	default:
+		return fmt.Sprintf("%s %s from %s to %s", broker.Subject(), rejected, began, say.Clock(failure.LastRise))
+	}
 }
 
 // citeQuotas cites the quotas of a group's client ids, and the defaults. Whether a named user's applies can't be seen.

@@ -15,6 +15,8 @@ import (
 type gap struct {
 	need    diagnose.Need
 	reading diagnose.Reading
+	// source is the need in words, or the part of it that is missing.
+	source string
 	// words are "broker metrics (no answer in time)", or a sentence.
 	words    string
 	sentence bool
@@ -27,8 +29,11 @@ func listGapsOf(f *groups.Membership, o diagnose.Outcome) []gap {
 			n = diagnose.NeedWatcher // without records, only the watcher knows a group's past
 		}
 
-		g := gap{need: n, reading: f.NeedReading(n, o.Subject)}
+		g := gap{need: n, reading: f.NeedReading(n, o.Subject), source: n.Words()}
 		switch {
+		case n == diagnose.NeedBrokerMetrics && exportsCacheWithoutErrors(findMeteredBroker(f.Facts, o.Subject)):
+			g.source = "the brokers' request errors"
+			g.words = unexportedErrors
 		case g.reading.OK() && o.Because != "":
 			g.words = o.Because
 			g.sentence = true
@@ -42,6 +47,14 @@ func listGapsOf(f *groups.Membership, o diagnose.Outcome) []gap {
 	}
 
 	return out
+}
+
+// findMeteredBroker returns the broker whose metrics tell of a subject: that broker, or a group's coordinator.
+func findMeteredBroker(f *facts.Facts, subject string) *facts.Broker {
+	if group := f.SubjectGroup(subject); group != nil {
+		return f.Broker(group.Coordinator)
+	}
+	return f.SubjectBroker(subject)
 }
 
 func nameGaps(gaps []gap) []string {
@@ -96,7 +109,7 @@ func listGapFacts(f *groups.Membership, gaps []gap) []diagnose.Fact {
 	}
 
 	g := gaps[max(i, 0)]
-	out := []diagnose.Fact{diagnose.FactText("unread", g.need.Words())}
+	out := []diagnose.Fact{diagnose.FactText("unread", g.source)}
 	if g.reading.Hint != "" {
 		out = append(out, diagnose.FactText("hint", strings.TrimSuffix(g.reading.Hint, ".")))
 	}

@@ -184,17 +184,28 @@ func (s errorSearch) describeBlind(f *groups.Membership) diagnose.Outcome {
 		why = "without Prometheus, " + why
 	}
 
-	said := []string{why, describeSenders(f.Facts)}
+	if exportsCacheWithoutErrors(f.SubjectBroker(blind.Subject)) {
+		why += ": " + errorsMetric + " isn't exported"
+	}
+
+	var cache string
+	var citations []diagnose.Citation
+	if name.IsAboutFetchSessions() {
+		cache, citations = describeCacheWithoutErrors(f.Facts)
+	}
+
+	said := []string{why, describeSenders(f.Facts), cache}
 	if len(s.clean) > 0 {
 		said = append(said, fmt.Sprintf("%s sent none in the last %s", nameBrokers(s.clean), sayShortestSpan(s.clean...)))
 	}
 
 	return diagnose.Outcome{
-		Answer:   diagnose.Unknown,
-		Headline: fmt.Sprintf("I can't see whether %s sent %s", where, name),
-		Summary:  joinSentences(append(said, describeMembership(f))),
-		Decides:  "the error counters of " + where,
-		Facts:    append(undecidedFacts(true), listGapFacts(f, listGapsOf(f, blind))...),
+		Answer:    diagnose.Unknown,
+		Headline:  fmt.Sprintf("I can't see whether %s sent %s", where, name),
+		Summary:   joinSentences(append(said, describeMembership(f))),
+		Citations: citations,
+		Decides:   "the error counters of " + where,
+		Facts:     append(undecidedFacts(true), listGapFacts(f, listGapsOf(f, blind))...),
 	}
 }
 

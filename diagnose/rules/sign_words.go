@@ -112,8 +112,9 @@ func citeGroup(f *facts.Facts, g *diagnose.Group) []diagnose.Citation {
 			lag = "lag " + measured
 		}
 
-		if slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Committed < 0 }) {
-			lag += " in the partitions that have a committed offset"
+		hasOffset := func(p diagnose.PartitionProgress) bool { return p.Committed >= 0 }
+		if uncommitted := slices.DeleteFunc(slices.Clone(g.Progress.Partitions), hasOffset); len(uncommitted) > 0 {
+			lag += "; " + say.Plural(len(uncommitted), "partition has", "partitions have") + " no committed offset"
 		}
 
 		cites = append(cites, facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), lag, g.LagReading))

@@ -232,7 +232,7 @@ func describeBlindAnswer(f *groups.Membership, t tally, notQuiet diagnose.Outcom
 	}
 
 	o.Summary = strings.TrimSpace(o.Summary + " " + describeGaps(blind))
-	return o
+	return tellCacheWithoutErrors(f.Facts, o, blind)
 }
 
 // listGaps lists the sources that the quiet check and the undecided rules lacked.

@@ -35,7 +35,7 @@ func isReturnOfBroker(c diagnose.Change) bool {
 }
 
 // findSilenceOnset returns when the member of a finding's first loss fell silent: it is evicted a timeout later.
-// It is zero for other findings.
+// It can't have been silent before it joined. The result is zero for other findings.
 func findSilenceOnset(f diagnose.Finding) time.Time {
 	dropped := Earliest(ReadTime(f, "first_at"), ReadTime(f, "dropped_at"))
 	timeout, _ := f.Fact("session_timeout_seconds")
@@ -47,7 +47,12 @@ func findSilenceOnset(f diagnose.Finding) time.Time {
 		return dropped
 	}
 
-	return dropped.Add(-time.Duration(timeout.Number) * time.Second)
+	onset := dropped.Add(-time.Duration(timeout.Number) * time.Second)
+	if joined := ReadTime(f, "first_joined_at"); joined.After(onset) {
+		return Earliest(joined, dropped)
+	}
+
+	return onset
 }
 
 func cameJustBefore(c diagnose.Change, onset time.Time, f diagnose.Finding) bool {

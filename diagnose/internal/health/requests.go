@@ -69,6 +69,8 @@ type RequestErrors struct {
 type RequestFailure struct {
 	diagnose.Sign
 	Signal diagnose.Signal
+	// LastRise is the last scrape that showed new errors. Only [ListErrorsBeginning] sets it.
+	LastRise time.Time
 }
 
 // listErrorCounters returns a broker's failed logins, and one counter for each pair of request and error.
@@ -235,7 +237,7 @@ func ListErrorsBeginning(broker *facts.Broker, at time.Time) (out []RequestFailu
 
 		if wasQuietSeen && beganThen {
 			sign := diagnose.Sign{Request: errs.Request, Error: errs.Error, Since: steps[0].At, Count: int(facts.Total(steps))}
-			out = append(out, RequestFailure{Sign: sign, Signal: errs.Signal})
+			out = append(out, RequestFailure{Sign: sign, Signal: errs.Signal, LastRise: steps[len(steps)-1].At})
 		}
 	}
 

@@ -68,7 +68,7 @@ func judgeUncleanElection(f *facts.Facts) []diagnose.Outcome {
 	case len(u.Counter.Series) == 0:
 		o = diagnose.Blind(diagnose.NeedBrokerMetrics, "no controller's UncleanLeaderElectionsPerSec matches prometheus.selector; KRaft has none before Kafka 3.9")
 	default:
-		o = diagnose.Excluded("the controllers counted none in the last %s", say.Span(f.Window()))
+		o = diagnose.Excluded("the controllers counted none in the last %s", say.Span(measureSampledWindow(f, u.Counter)))
 	}
 
 	if o.Aside && f.Evidence.Target.Group != "" {
@@ -77,6 +77,16 @@ func judgeUncleanElection(f *facts.Facts) []diagnose.Outcome {
 
 	o.Subject = SubjectCluster(f)
 	return []diagnose.Outcome{o}
+}
+
+// measureSampledWindow returns how far back in the window a metric has samples.
+func measureSampledWindow(f *facts.Facts, metric diagnose.Metric) time.Duration {
+	var sampled time.Duration
+	for _, samples := range facts.Chains(metric) {
+		sampled = max(sampled, f.At().Sub(samples[0].T))
+	}
+
+	return min(sampled, f.Window())
 }
 
 // isDisallowed reports whether no topic allows an unclean election and no ISR was seen replaced, so that the counter

@@ -75,13 +75,14 @@ func judgeCoordinators(f *Membership) []diagnose.Outcome {
 		}
 
 		outcome := past.judgeCause(diagnose.CoordinatorTrouble)
-		outcome.Subject = facts.OfGroup(group.ID)
-
 		freeze := past.judgeFreezeWithoutLoss()
 		nothingElseShows := outcome.Answer == diagnose.No && len(past.losses) == 0
 
 		if freeze.Answer == diagnose.Yes || (freeze.Answer == diagnose.Unknown && nothingElseShows) {
 			outcome = freeze
+		}
+		if freeze.Answer != diagnose.Yes { // only a freeze that was found is about the broker
+			outcome.Subject = facts.OfGroup(group.ID)
 		}
 
 		// A broker gets one answer. The one from the groups that lost members to it comes first.

@@ -201,13 +201,19 @@ func (w *lossCause) listRecurrenceFacts(l *loss, evictionLoop loop) []diagnose.F
 		recurrence = append(recurrence, diagnose.Fact{Name: "loop_seconds", Unit: diagnose.UnitSeconds, Number: period.Seconds()})
 	}
 
-	if repeats {
-		return append(recurrence, diagnose.FactTime("first_at", evictionLoop.losses[0].droppedBy))
+	first := l
+	switch previous := l.findPreviousLoss(); {
+	case repeats:
+		first = evictionLoop.losses[0]
+	case w.endsProcess && previous != nil && previous.decision.is(w.Class):
+		first = previous
 	}
 
-	previous := l.findPreviousLoss()
-	if w.endsProcess && previous != nil && previous.decision.is(w.Class) {
-		recurrence = append(recurrence, diagnose.FactTime("first_at", previous.droppedBy))
+	if repeats || first != l {
+		recurrence = append(recurrence, diagnose.FactTime("first_at", first.droppedBy))
+	}
+	if joined := first.findEarliestJoin(); !joined.IsZero() {
+		recurrence = append(recurrence, diagnose.FactTime("first_joined_at", joined))
 	}
 
 	return recurrence

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // listFacts returns the values that lossSpecs declares.
@@ -128,4 +129,14 @@ func (l *loss) addRejoinFacts(values *facts.Values) {
 	default:
 		values.Seconds("away_seconds", l.timeSinceDrop())
 	}
+}
+
+// findEarliestJoin returns when the member joined, or else when its group began. It is zero if the records show neither.
+func (l *loss) findEarliestJoin() time.Time {
+	past := l.history
+	if l.joined.IsZero() && timeline.Of(past.facts, past.group).FromBirth {
+		return past.listings[0].From
+	}
+
+	return l.joined
 }

@@ -21,6 +21,7 @@ func lossSpecs() []diagnose.FactSpec {
 		{Name: "framework", Unit: diagnose.UnitText, Meaning: "spring, where its log shows that", Optional: true},
 		{Name: "dropped_at", Unit: diagnose.UnitTime, Meaning: "when it was evicted, at the latest"},
 		{Name: "first_at", Unit: diagnose.UnitTime, Meaning: "when the first member of a loop was evicted", Optional: true},
+		{Name: "first_joined_at", Unit: diagnose.UnitTime, Meaning: "when it joined, at the earliest; in a loop, when the first evicted member did", Optional: true},
 		{Name: "delta_seconds", Unit: diagnose.UnitSeconds, Meaning: "last commit to drop, at most", Optional: true},
 		{Name: "session_timeout_seconds", Unit: diagnose.UnitSeconds, Meaning: "its session timeout: session.timeout.ms from the group's own record; of a KIP-848 group consumer.session.timeout.ms of the group, else group.consumer.session.timeout.ms of the broker", Optional: true},
 		{Name: "heartbeat_interval_seconds", Unit: diagnose.UnitSeconds, Meaning: "its heartbeat interval where a setting shows it (KIP-848), else the longest to reckon with", Optional: true},

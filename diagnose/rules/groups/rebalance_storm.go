@@ -201,13 +201,13 @@ func (s *groupHistory) buildStormOutcome(rebalances storm) diagnose.Outcome {
 		Answer:    diagnose.Yes,
 		Headline:  s.title() + " keeps rebalancing" + stormHeadlineEndings[changed.kind],
 		Past:      s.title() + " rebalanced " + times + " in " + say.Ago(max(time.Second, span)),
-		Summary:   "All its consumers stop reading for a moment each time.",
+		Summary:   "All its consumers stop reading during each rebalance.",
 		Citations: append([]diagnose.Citation{rebalances.cite}, changed.cites...),
 		Facts:     values,
 	}
 
 	if s.rebalancesIncrementally() {
-		outcome.Summary = "Only the partitions that move pause for a moment each time."
+		outcome.Summary = "Only the partitions that move pause during each rebalance."
 	}
 	if _, churns := s.findSign(diagnose.SignChurn); changed.kind == "scaling" && !churns {
 		outcome.Urgency = diagnose.CanWait

@@ -25,7 +25,11 @@ var rebalanceTimeout = lossCause{
 	recurs:        true,
 	defaultReason: "whether the group waited for it isn't visible",
 	describeWait: func(l *loss) (wait, takeover string) {
-		waited := " waited up to " + say.Ago(l.rebalanceTimeout()) + " for it"
+		waited := " waited for it"
+		if timeout := l.rebalanceTimeout(); timeout > 0 {
+			waited = " waited up to " + say.Ago(timeout) + " for it"
+		}
+
 		if l.history.rebalancesIncrementally() {
 			return "The partitions that had to move" + waited, ". Then the others were assigned its partitions"
 		}

@@ -269,7 +269,7 @@ func (s *groupHistory) judgeStaticRestart() diagnose.Outcome {
 	}
 
 	coordinator := s.coordinator()
-	noneFenced := fmt.Sprintf("no FENCED_INSTANCE_ID at broker %d since %s", coordinator.ID, say.Clock(s.facts.From()))
+	noneFenced := describeNoErrors(coordinator, "FENCED_INSTANCE_ID", s.facts.From(), fencedSignals...)
 	headline := say.Upper(restarted.formatCount()) + " of group " + s.group.ID + " restarted without a rebalance"
 
 	outcome := diagnose.Outcome{

@@ -32,7 +32,13 @@ var sickLeader = lossCause{
 		if wait == 0 {
 			wait = max(l.sessionTimeout(), l.silence.longest)
 		}
-		return "The others waited " + say.Ago(wait) + " for it", ", then were assigned its partitions"
+
+		waited := "The others waited for it"
+		if wait > 0 {
+			waited = "The others waited " + say.Ago(wait) + " for it"
+		}
+
+		return waited, ", then were assigned its partitions"
 	},
 	cause: says("it", "they", "sent no assignment as group leader"),
 	describeCheck: func(l *loss) string {

@@ -175,8 +175,6 @@ func (l *loss) checkOldIDUse() signalView {
 		return signalView{why: "the coordinator has not been scraped since the eviction"}
 	}
 
-	since := say.Clock(l.droppedAfter)
-
 	if view.n == 0 {
 		// A member that was silent is rejected only when it wakes up, right before it rejoins. One that was removed is
 		// rejected at its next heartbeat.
@@ -185,12 +183,12 @@ func (l *loss) checkOldIDUse() signalView {
 			return signalView{why: "the coordinator has not been scraped since its return"}
 		}
 
-		view.cite.Value = fmt.Sprintf("no UNKNOWN_MEMBER_ID at broker %d since %s", coordinator.ID, since)
+		view.cite.Value = describeNoErrors(coordinator, "UNKNOWN_MEMBER_ID", l.droppedAfter, oldIDSignals...)
 		return view
 	}
 
 	count := say.Plural(view.n, "UNKNOWN_MEMBER_ID", "UNKNOWN_MEMBER_ID")
-	view.cite.Value = fmt.Sprintf("%s at broker %d since %s", count, coordinator.ID, since)
+	view.cite.Value = fmt.Sprintf("%s at broker %d since %s", count, coordinator.ID, say.Clock(l.droppedAfter))
 	view.answer = diagnose.Yes
 
 	if l.errorsMayBeNeighbours() {
@@ -199,6 +197,31 @@ func (l *loss) checkOldIDUse() signalView {
 	}
 
 	return view
+}
+
+// describeNoErrors says that a member got no error with a code after a moment, for as long as the counters' samples show
+// that. The errors that they do show are known to be another's.
+func describeNoErrors(coordinator *facts.Broker, code string, from time.Time, signals ...diagnose.Signal) string {
+	none := fmt.Sprintf("no %s at broker %d", code, coordinator.ID)
+	var firstKnown, lastScrape time.Time
+
+	for _, signal := range signals {
+		counter := coordinator.Counter(signal)
+		if !counter.Known {
+			continue
+		}
+		if lastStepTime(counter.Steps).After(from) {
+			return none + " that can be tied to it"
+		}
+
+		if firstKnown.IsZero() || counter.Since.Before(firstKnown) {
+			firstKnown = counter.Since
+		}
+		lastScrape = facts.Latest(lastScrape, counter.Last)
+	}
+
+	from = facts.Latest(from, firstKnown)
+	return none + " in the " + say.Span(lastScrape.Sub(from)) + " after " + say.Clock(from)
 }
 
 // errorsMayBeNeighbours reports whether the coordinator's UNKNOWN_MEMBER_ID errors can be another group's.

@@ -19,6 +19,9 @@ type fencing struct {
 	known bool
 }
 
+// fencedSignals count FENCED_INSTANCE_ID.
+var fencedSignals = []diagnose.Signal{diagnose.SignalBeatFenced, diagnose.SignalCommitFenced}
+
 // measureFencing counts the coordinator's FENCED_INSTANCE_ID errors on heartbeats and commits, split by whether
 // they began with this group's takeovers. That nobody was fenced is known only once both were scraped after the
 // old holder's next heartbeat.
@@ -40,7 +43,7 @@ func (s *groupHistory) measureFencing() fencing {
 	}
 
 	var fenced fencing
-	for _, signal := range []diagnose.Signal{diagnose.SignalBeatFenced, diagnose.SignalCommitFenced} {
+	for _, signal := range fencedSignals {
 		counter := coordinator.Counter(signal)
 
 		onset, began := health.FindOnset(s.facts.Facts, counter, takeovers...)

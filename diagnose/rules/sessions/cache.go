@@ -13,6 +13,8 @@ import (
 // it, and what it evicted.
 type cacheState struct {
 	from, to time.Time
+	// sampled is the part of the span for which errors and evictions were counted.
+	sampled time.Duration
 
 	// capacity is the number of sessions that it can hold, -1 when unknown.
 	capacity float64
@@ -70,6 +72,7 @@ func measureSpan(broker *facts.Broker, from, to time.Time) cacheState {
 	cache := cacheState{
 		from:           from,
 		to:             to,
+		sampled:        measureSampledSpan(broker, from, to, diagnose.SignalErrors70, diagnose.SignalEvictions),
 		capacity:       float64(broker.Capacity),
 		sessions:       findPeakSessions(broker, processFrom, to),
 		demand:         boundDemand(broker),
@@ -117,13 +120,13 @@ func findPeakSessions(broker *facts.Broker, from, to time.Time) float64 {
 	return peak
 }
 
-// describeSpan puts the length of the span into words.
-func (c cacheState) describeSpan() string { return say.Span(c.to.Sub(c.from)) }
+// describeSpan says for how long errors and evictions were counted.
+func (c cacheState) describeSpan() string { return say.Span(c.sampled) }
 
 // describeWatchedSpan words the part of the span for which a counter's course is known.
 func (c cacheState) describeWatchedSpan(broker *facts.Broker, signal diagnose.Signal) string {
 	if c.from.After(facts.Latest(broker.Facts.CacheFrom(), broker.Start)) {
-		return "the " + c.describeSpan() + " since " + say.Clock(c.from)
+		return "the " + c.describeSpan() + " since " + say.Clock(c.to.Add(-c.sampled))
 	}
 	return broker.SeenFor(signal)
 }

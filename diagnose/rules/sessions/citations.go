@@ -23,12 +23,27 @@ func describeSlotsInUse(broker *facts.Broker, sessions float64) string {
 	switch {
 	case broker.SlotCount < 0:
 		return say.Plural(sessions, "session", "sessions") + " in the cache"
+	case mayPredateSlots(broker, sessions):
+		return fmt.Sprintf("%s in the cache earlier; it has %s now",
+			say.Plural(sessions, "session", "sessions"), say.Plural(broker.SlotCount, "slot", "slots"))
 	case broker.Capacity >= 0 && broker.Capacity != broker.SlotCount:
 		return fmt.Sprintf("%s of %s sessions in the cache (%s slots in 8 shards)",
 			say.Count(sessions), say.Count(broker.Capacity), say.Count(broker.SlotCount))
 	default:
 		return fmt.Sprintf("%s of %s session slots in use", say.Count(sessions), say.Count(broker.SlotCount))
 	}
+}
+
+// mayPredateSlots reports whether a number of sessions is from before a restart, which may have changed the slots. The
+// setting is read from the running broker, but the sample can be a scrape old.
+func mayPredateSlots(broker *facts.Broker, sessions float64) bool {
+	limit := broker.Capacity
+	if limit < 0 {
+		limit = broker.SlotCount
+	}
+
+	_, isSampledSinceStart := broker.Peak(diagnose.SignalSessions, broker.Start)
+	return sessions > float64(limit) || (sessions > 0 && !isSampledSinceStart)
 }
 
 // CiteFullCaches says in one citation which brokers' caches are full, for an alert that no rule explains yet.

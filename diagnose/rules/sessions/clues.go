@@ -207,7 +207,7 @@ func listMissingSources(broker *facts.Broker, cache cacheState) []cacheClue {
 			"evictions are not visible",
 			append(evicting, saturated)...),
 		leavesOpen(len(cache.evictions) == 0 && !evictions.Covers(cache.from), diagnose.NeedBrokerMetrics,
-			"evictions are not visible for "+cache.describeSpan(),
+			"evictions are not visible for "+say.Span(cache.to.Sub(cache.from)),
 			evicting...),
 
 		// The cache's size and fill.

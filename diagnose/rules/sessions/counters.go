@@ -33,6 +33,29 @@ func countInWindow(broker *facts.Broker, signal diagnose.Signal) float64 {
 	return facts.Total(listStepsInWindow(broker, signal))
 }
 
+// measureSampledSpan returns the length of (from, to], without the time before all of these counters were known.
+func measureSampledSpan(broker *facts.Broker, from, to time.Time, signals ...diagnose.Signal) time.Duration {
+	for _, signal := range signals {
+		counter := broker.Counter(signal)
+		if !counter.Known || len(broker.Scrapes.Times) == 0 {
+			continue
+		}
+
+		// The scrapes reach further back than the counter if they saw an earlier process.
+		knownSince := facts.Earliest(counter.Since, broker.Scrapes.Times[0])
+		if knownSince.Sub(from) > broker.Scrapes.Every && knownSince.Before(to) {
+			from = knownSince
+		}
+	}
+
+	return to.Sub(from)
+}
+
+// measureSampledWindow returns the time in which [countInWindow] can have counted anything.
+func measureSampledWindow(broker *facts.Broker, signal diagnose.Signal) time.Duration {
+	return measureSampledSpan(broker, broker.Facts.CacheFrom(), broker.Facts.At(), signal)
+}
+
 // sumByWave sums steps by 120 s period, counted from the first step. Periods without one are left out.
 func sumByWave(broker *facts.Broker, steps []facts.Step) map[time.Duration]float64 {
 	sums := map[time.Duration]float64{}

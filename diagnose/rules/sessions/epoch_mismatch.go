@@ -82,7 +82,7 @@ func judgeEpochs(broker *facts.Broker) diagnose.Outcome {
 
 // describeEpochErrors words recurring INVALID_FETCH_SESSION_EPOCH errors among a number of consumer fetches.
 func describeEpochErrors(broker *facts.Broker, errors, fetches float64) diagnose.Outcome {
-	window := broker.Facts.CacheWindow()
+	window := measureSampledWindow(broker, diagnose.SignalErrors71)
 	counted := fmt.Sprintf("%s in %s, and they keep coming", say.Plural(errors, wrongEpoch, wrongEpoch), say.Span(window))
 
 	outcome := diagnose.Outcome{
@@ -110,7 +110,8 @@ func describeEpochErrors(broker *facts.Broker, errors, fetches float64) diagnose
 	}
 
 	if fetches > 0 {
-		words := say.Plural(fetches, "consumer fetch", "consumer fetches") + " in " + say.Span(window)
+		sampled := measureSampledWindow(broker, diagnose.SignalFetchRequests)
+		words := say.Plural(fetches, "consumer fetch", "consumer fetches") + " in " + say.Span(sampled)
 		outcome.Citations = append(outcome.Citations, broker.Cite(diagnose.SignalFetchRequests, words))
 	} else {
 		outcome.Missing = append(outcome.Missing, "the number of consumer fetches")

@@ -90,7 +90,7 @@ func judgeFollowerChurn(broker *facts.Broker, cache cacheState) diagnose.Outcome
 	}
 	outcome.Facts = append(outcome.Facts,
 		diagnose.FactCount("restarts", float64(len(restarts))),
-		diagnose.FactSeconds("window_seconds", cache.to.Sub(cache.from)),
+		diagnose.FactSeconds("window_seconds", cache.sampled),
 	)
 
 	if hasOverrun {

@@ -83,8 +83,7 @@ func describeDisabledSessions(broker *facts.Broker, exportsSessions bool) diagno
 	}
 
 	if exportsSessions {
-		words := "0 sessions in the cache for " + say.Span(broker.Facts.CacheWindow())
-		outcome.Citations = append(outcome.Citations, broker.Cite(diagnose.SignalSessions, words))
+		outcome.Citations = append(outcome.Citations, citeEmptyCache(broker))
 	} else {
 		outcome.Missing = append(outcome.Missing, "the number of sessions")
 		outcome.Blind = append(outcome.Blind, diagnose.NeedBrokerMetrics)
@@ -103,4 +102,17 @@ func describeDisabledSessions(broker *facts.Broker, exportsSessions bool) diagno
 	}
 
 	return outcome
+}
+
+// citeEmptyCache cites for how long the samples show no session. There must be a sample in the window.
+func citeEmptyCache(broker *facts.Broker) diagnose.Citation {
+	samples := broker.Gauge(diagnose.SignalSessions)
+	from := facts.Latest(facts.Latest(samples[0].T, broker.Start), broker.Facts.CacheFrom())
+
+	words := "0 sessions in the cache"
+	if sampled := samples[len(samples)-1].T.Sub(from); sampled > 0 {
+		words += " for " + say.Span(sampled)
+	}
+
+	return broker.Cite(diagnose.SignalSessions, words)
 }

@@ -97,17 +97,18 @@ func newEvictionSymptom(broker *facts.Broker, cache cacheState) facts.Symptom {
 // listOtherErrorSymptoms lists the broker's epoch errors (71) and topic id errors (106).
 func listOtherErrorSymptoms(broker *facts.Broker) []facts.Symptom {
 	var symptoms []facts.Symptom
-	inWindow := " in " + say.Span(broker.Facts.CacheWindow())
+	inWindow := func(signal diagnose.Signal) string { return " in " + say.Span(measureSampledWindow(broker, signal)) }
 
 	epochErrors := listStepsInWindow(broker, diagnose.SignalErrors71)
 	if len(epochErrors) > 0 && judgeEpochs(broker).Answer != diagnose.No {
-		symptom := newSymptom(broker, diagnose.SignalErrors71, countInWords(epochErrors, wrongEpoch)+inWindow)
+		words := countInWords(epochErrors, wrongEpoch) + inWindow(diagnose.SignalErrors71)
+		symptom := newSymptom(broker, diagnose.SignalErrors71, words)
 		symptom.Decides = "whether the errors go on, and the client library behind them"
 		symptoms = append(symptoms, withCandidates(symptom, diagnose.EpochMismatch))
 	}
 
 	if topicIDErrors := countTopicIDErrors(broker); topicIDErrors > 0 {
-		words := say.Count(topicIDErrors) + " FETCH_SESSION_TOPIC_ID_ERROR" + inWindow
+		words := say.Count(topicIDErrors) + " FETCH_SESSION_TOPIC_ID_ERROR" + inWindow(diagnose.SignalErrors106)
 		symptom := newSymptom(broker, diagnose.SignalErrors106, words)
 		symptom.Decides = "whether several brokers advertise one address"
 		symptom.By = []diagnose.Class{thrash}

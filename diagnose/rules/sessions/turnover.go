@@ -202,6 +202,6 @@ func turnoverFactValues(broker *facts.Broker, cache cacheState, turnover turnove
 
 	return append(values,
 		diagnose.FactYes("refused", turnover.atMaxRate),
-		diagnose.FactSeconds("window_seconds", cache.to.Sub(cache.from)),
+		diagnose.FactSeconds("window_seconds", cache.sampled),
 	)
 }
