@@ -137,14 +137,14 @@ func Replies(v View, b Background, questions []question.Question) Message {
 	var message Message
 	var leads details
 
-	for _, q := range questions {
+	for _, q := range mergeSuspects(questions, asked.finding.Class) {
 		asked.Question = q
 		label, answer := asked.answer()
 
 		isRepeat := slices.ContainsFunc(leads, func(d Detail) bool { return d.Text.String() == answer.lead.String() })
 		if !isRepeat {
 			leads.addLine(label+":", answer.lead)
-			message.Details = append(message.Details, answer.details...)
+			message.Details = appendNewDetails(message.Details, answer.details)
 		}
 
 		if answer.withNext && asked.hasStep {
@@ -157,6 +157,22 @@ func Replies(v View, b Background, questions []question.Question) Message {
 	}
 
 	return addLeads(message, leads).withTimes(v.now())
+}
+
+// appendNewDetails leaves out what an earlier answer in the same message has said under the same title.
+func appendNewDetails(told, added []Detail) []Detail {
+	for _, detail := range added {
+		i := slices.IndexFunc(told, func(d Detail) bool { return d.Title == detail.Title && d.Text.String() == detail.Text.String() })
+		if i < 0 {
+			told = append(told, detail)
+			continue
+		}
+
+		fresh := without(detail.Lines, func(line Rich) bool { return containsLine(told[i].Lines, line) })
+		told[i].Lines = slices.Concat(told[i].Lines, fresh)
+	}
+
+	return told
 }
 
 // addLeads puts the direct answers into a message that has their step and their details. A single one is the summary;
@@ -264,8 +280,13 @@ func (answerer) answerHelp() reply {
 	return replyWith("Ask me about this incident:", questionExamples, orderExamples)
 }
 
-func (answerer) answerUnknown() reply {
-	return replyWith("I don't know how to answer that. Try:", questionExamples)
+// answerUnknown answers a question that wasn't understood. Most of those ask about the cause or the step.
+func (a answerer) answerUnknown() reply {
+	if !a.hasDiagnosis() {
+		return replyWith("I don't know how to answer that. Try:", questionExamples)
+	}
+
+	return a.explainCause("I'm not sure what you ask. What I found:", a.stateCause())
 }
 
 // confirm opens a sentence with yes or no, unless the question is an open one. holds is the answer to the question's
@@ -316,7 +337,7 @@ func (a answerer) subject() string {
 // headline returns the card's headline as a sentence.
 func (a answerer) headline() string { return asSentence(a.card.Headline) }
 
-// Reasons answers "why?": what carries the verdict, and what speaks against the others.
+// Reasons answers "why?": what carries the verdict, what speaks against the others, and the step.
 func Reasons(v View) Message {
 	return Replies(v, Background{}, []question.Question{{Kind: question.Why}})
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/kafkakeys"
+	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -24,16 +25,7 @@ func (a answerer) listEvidence(limit int) []Rich {
 	return first(limit, citationLines(a.finding.Citations))
 }
 
-func (a answerer) answerWhy() reply {
-	answer := replyWith(a.describeCause())
-	if !a.finding.Class.Decides() {
-		answer = replyWith("I don't know the cause.", a.describeCause())
-	}
-
-	answer.details.addList(TitleWhy, a.listEvidence(maxAnswered))
-	answer.details.addList(alternativesLabel(a.finding), first(maxReasons, alternativeLines(a.finding)))
-	return answer
-}
+func (a answerer) answerWhy() reply { return a.explainCause(a.stateCause()) }
 
 var sureWords = map[diagnose.Confidence]string{
 	diagnose.Confirmed:   "It is confirmed: I read all that it takes, and no other cause is left.",
@@ -51,10 +43,9 @@ func (a answerer) answerSure() reply {
 		answer = replyWith("I'm not sure of any cause.")
 	}
 
-	lookAlikes := listExcludedLookAlikes(diagnosis, finding)
 	answer.details.addList(TitleWhy, a.listEvidence(maxReasons))
 	answer.details.addList(alternativesLabel(finding), first(maxReasons, alternativeLines(finding)))
-	answer.details.addList(titleWhyNot, plainLines(first(maxReasons, lookAlikes)))
+	answer.details.addList(a.titleRuledOut(), a.listRuledOut())
 	answer.details.addLine(titleUnseen, describeUnseen(diagnosis, finding))
 
 	return answer
@@ -84,15 +75,14 @@ func (a answerer) answerSuspect() reply {
 	case isSuspected(diagnose.RollingDeploy) && !deployed.IsZero():
 		return replyWith("It may be:", a.subject(), "was deployed at", say.Clock(deployed)+".", cause)
 	case isSuspected(finding.Class) && len(a.Classes) == 1:
-		return replyWith("That is what I found.", cause, sureWords[finding.Confidence]).andNext()
+		return a.explainCause("That is what I found.", cause, sureWords[finding.Confidence])
 	case isSuspected(finding.Class):
 		return replyWith("It may be: that fits what I found.", cause).andNext()
 	case alternative >= 0:
 		line := alternativeLines(finding)[alternative]
 		return replyWith("It could be; I can't exclude it.", cause).andList(alternativesLabel(finding), []Rich{line})
 	case other >= 0:
-		found := asSentence(nameFinding(diagnosis.Findings[other]))
-		return replyWith("I found that too:", found, "It may not be the cause.")
+		return a.explainCause("I found that too, but this comes first:", cause)
 	case isSuspected(diagnose.SlowBatch):
 		return replyWith("I don't know: I can't see what the consumers call.", cause)
 	}
@@ -103,8 +93,7 @@ func (a answerer) answerSuspect() reply {
 		return replyWith("I don't know: nothing that I read shows that, or rules it out.", cause)
 	}
 
-	reasons := ruledOutLines(first(maxWhyNot, ruledOut))
-	return replyWith("I see no sign of that. What I found:", cause).andList(titleWhyNot, reasons)
+	return a.explainCause("I see no sign of that. What I found:", cause)
 }
 
 // side is whose part a cause lies in.
@@ -280,16 +269,26 @@ var settingFacts = map[string]string{
 	"max.incremental.fetch.session.cache.slots": "slots",
 }
 
-// answerValue says what a setting does, and its value if the diagnosis has read that.
+// answerValue says what a setting does, and its value if the diagnosis has read that. It adds the card's step if
+// that changes the setting.
 func (a answerer) answerValue() reply {
 	diagnosis := *a.view.Diagnosis
 	setting := a.Remedy.Setting
 	meaning := cmp.Or(kafkakeys.Meaning(setting), "I don't know what it does.")
 
-	fact, isKnown := factsOf(diagnosis)[settingFacts[setting]]
-	if !isKnown {
-		return replyWith(setting+":", meaning, "I can't see its value here.")
+	if setting == kafkakeys.Invented {
+		return replyWith(setting+":", meaning)
 	}
 
-	return replyWith(setting, "was", fact.human(false), "when I read it at", say.Clock(diagnosis.At)+".", meaning)
+	answer := replyWith(setting+":", meaning, "I can't see its value here.")
+	if fact, isKnown := factsOf(diagnosis)[settingFacts[setting]]; isKnown {
+		answer = replyWith(setting, "was", fact.human(false), "when I read it at", say.Clock(diagnosis.At)+".", meaning)
+	}
+
+	changesSetting := func(r remedy.Remedy) bool { return r.Setting == setting }
+	if a.step() != nil && slices.ContainsFunc(a.view.Step.does, changesSetting) {
+		return a.addCalculatedStep(answer)
+	}
+
+	return answer
 }

@@ -219,18 +219,6 @@ func nameAlternatives(finding diagnose.Finding) Rich {
 	return T(strings.Join(first(maxReasons, names), ", "))
 }
 
-// listExcludedLookAlikes says of each cause that looks like the finding's what rules it out.
-func listExcludedLookAlikes(diagnosis diagnose.Diagnosis, finding diagnose.Finding) []string {
-	var lines []string
-	for _, alike := range diagnose.LookAlikes(finding.Class) {
-		if because, ok := findExclusion(diagnosis, alike.Class); ok {
-			lines = append(lines, say.Lower(headline(alike.Class))+": "+because)
-		}
-	}
-
-	return lines
-}
-
 // describeUnseen says what would have made the finding certain: the evidence that it lacks, or else the sources that
 // told nothing. Why they didn't is under More.
 func describeUnseen(diagnosis diagnose.Diagnosis, finding diagnose.Finding) Rich {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
 	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
@@ -32,7 +33,9 @@ type clause struct {
 	words []string
 	// asked says that its sentence ends with a question mark.
 	asked bool
-	about subjects.Subject
+	// followsOr says that it is the alternative to the clause before.
+	followsOr bool
+	about     subjects.Subject
 }
 
 // Read finds the questions in a message. It finds none in "thanks".
@@ -41,10 +44,18 @@ func Read(text string, in Thread) Reading {
 	var asked, remarked Reading
 	var unread bool
 
-	for _, c := range splitClauses(text) {
+	clauses := splitClauses(text)
+	offersChoice := slices.ContainsFunc(clauses, func(c clause) bool { return c.followsOr })
+
+	for _, c := range clauses {
 		c = c.replaceNames(in.Names)
 		said := c.spell()
 		mended := c.mendTypos().spell()
+
+		if suspect, found := c.readListedSuspect(said, asked.Sure); offersChoice && found {
+			asked.Sure = append(asked.Sure, suspect)
+			continue
+		}
 
 		if (!c.asked || len(asked.Sure) > 0) && acknowledges().MatchString(mended) && !slices.Equal(c.words, []string{"help"}) {
 			continue
@@ -123,6 +134,7 @@ func splitClauses(text string) []clause {
 	text = brokerName.ReplaceAllString(strings.NewReplacer("'", "", "’", "", "off and on", "off", "restart burst", "burst", "restart-burst", "burst").Replace(text), "broker $1")
 	var out []clause
 	var words []string
+	var followsOr bool
 
 	for _, w := range append(token.FindAllString(text, -1), ".") {
 		w = cmp.Or(slang[w], w)
@@ -132,10 +144,11 @@ func splitClauses(text string) []clause {
 		}
 
 		if len(words) > 0 {
-			out = append(out, clause{words: words, asked: w == "?" || w == "or"})
+			out = append(out, clause{words: words, asked: w == "?" || w == "or", followsOr: followsOr})
 		}
 
 		words = nil
+		followsOr = w == "or"
 	}
 
 	return out
@@ -315,10 +328,8 @@ func (c clause) readVague(text string) []Question {
 		return []Question{{Kind: Should, About: c.about}}
 	}
 
-	for _, s := range suspects {
-		if s.pattern().MatchString(text) {
-			return []Question{{Kind: Suspect, About: c.about, Cause: s.pattern().FindString(text), Classes: s.classes}}
-		}
+	if suspect, found := c.readSuspect(text); found {
+		return []Question{suspect}
 	}
 
 	questions := askFirstMatch(lastVague)
@@ -333,6 +344,36 @@ func (c clause) readVague(text string) []Question {
 	}
 
 	return questions
+}
+
+// readSuspect finds the cause that a clause names.
+func (c clause) readSuspect(text string) (Question, bool) {
+	for _, s := range suspects {
+		if s.pattern().MatchString(text) {
+			return Question{Kind: Suspect, About: c.about, Cause: s.pattern().FindString(text), Classes: s.classes}, true
+		}
+	}
+
+	return Question{}, false
+}
+
+// readListedSuspect reads a cause that stands alone in a choice, as in "was it a deploy or a poll timeout?". Elsewhere
+// those words would be a remark, or a setting to change.
+func (c clause) readListedSuspect(text string, before []Question) (Question, bool) {
+	suspect, found := c.readSuspect(text)
+	rest := strings.Fields(strings.Replace(text, suspect.Cause, "", 1))
+	saysMore := slices.ContainsFunc(rest, func(word string) bool { return !isAmong(word, frameWords) })
+	if !found || saysMore {
+		return Question{}, false
+	}
+
+	// A word such as "restart" may also be a remedy, so only a trigger's name counts without an "or" before it.
+	namesTrigger := !slices.ContainsFunc(suspect.Classes, func(class diagnose.Class) bool { return class.Trigger() == "" })
+	if len(before) == 0 {
+		return suspect, namesTrigger
+	}
+
+	return suspect, before[len(before)-1].Kind == Suspect && (c.followsOr || namesTrigger)
 }
 
 // readRemedy finds what somebody proposes in the rest of a clause.

@@ -31,25 +31,20 @@ func (b *batch) keepNote(state incident.State, by person, text string) string {
 	return "I noted that for the timeline, the handover and the postmortem."
 }
 
-// answerRemark keeps a statement as a note. A question that wasn't understood is not kept, and gets suggestions.
+// answerRemark keeps a statement as a note. A question that wasn't understood is answered, and not kept.
 func (b *batch) answerRemark(cmd slack.Command, state incident.State, read question.Reading) {
 	text := cmd.Plain()
 
-	isAsked := cmd.Question || question.IsAsked(text)
-
-	switch {
-	case isAsked && len(read.Nearest) > 0:
-		b.offerQuestions(cmd, read.Nearest)
-	case isAsked:
-		unknown := []question.Question{{Kind: question.Unknown}}
-		b.reply(cmd, playbooks.Replies(b.chat.Cards.View(state), playbooks.Background{}, unknown))
-	default:
-		words := b.keepNote(state, person{cmd.UserName, cmd.UserID}, text)
-		if state.Mention.Reason == incident.MentionRepeat {
-			words += " A note doesn't stop the mentions: Acknowledge does."
-		}
-		b.reply(cmd, card.Sentence(words))
+	if cmd.Question || question.IsAsked(text) {
+		b.answerUnclear(cmd, state, read)
+		return
 	}
+
+	words := b.keepNote(state, person{cmd.UserName, cmd.UserID}, text)
+	if state.Mention.Reason == incident.MentionRepeat {
+		words += " A note doesn't stop the mentions: Acknowledge does."
+	}
+	b.reply(cmd, card.Sentence(words))
 }
 
 // describeLastNote continues an incident's line in the handover.

@@ -4,8 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
@@ -107,13 +109,32 @@ func askWhich(unread string) playbooks.Message {
 	return card.Sentence("I'm not sure what you mean by “" + cleanName(unread) + "”. Is it one of these?")
 }
 
-// offerQuestions answers a doubted question in a thread with the nearest ones.
-func (b *batch) offerQuestions(cmd slack.Command, nearest []question.Question) {
+// answerUnclear answers a question in a thread that wasn't understood. It explains the cause, unless the rest of the
+// message has asked for that, and offers the nearest questions.
+func (b *batch) answerUnclear(cmd slack.Command, state incident.State, read question.Reading) {
+	isExplained := slices.ContainsFunc(read.Sure, func(q question.Question) bool {
+		return q.Kind == question.Why || q.Kind == question.Suspect || q.Kind == question.Unknown
+	})
+
+	message := askWhich("")
+	if !isExplained {
+		unknown := []question.Question{{Kind: question.Unknown}}
+		message = playbooks.Replies(b.chat.Cards.View(state), playbooks.Background{}, unknown)
+	}
+
 	var offers []offer
-	for _, q := range nearest {
+	for _, q := range read.Nearest {
 		offers = append(offers, offer{Label: q.Label(), Question: &q})
 	}
-	b.reply(cmd, b.addOffers(askWhich(""), cmd, offers...))
+
+	switch {
+	case len(offers) > 0:
+		b.reply(cmd, b.addOffers(message, cmd, offers...))
+	case isExplained:
+		b.reply(cmd, card.Sentence("I didn't understand the rest of your message."))
+	default:
+		b.reply(cmd, message)
+	}
 }
 
 // offerVerbs answers an unclear command with how it was read, and with what else can be asked about its subject.

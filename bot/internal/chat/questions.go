@@ -42,7 +42,7 @@ func (b *batch) takeThreadMessage(
 	if read.TellsMore {
 		b.answerRemark(cmd, state, read)
 	} else if len(read.Nearest) > 0 {
-		b.offerQuestions(cmd, read.Nearest)
+		b.answerUnclear(cmd, state, read)
 	}
 
 	return kind
