@@ -254,7 +254,10 @@ func surveyDetail(diagnosis diagnose.Diagnosis, limit int) []Detail {
 
 // keepsUpAfterLoss reports whether lost members are all that is wrong with a finding's group.
 func keepsUpAfterLoss(diagnosis diagnose.Diagnosis, finding diagnose.Finding) bool {
-	if finding.Urgency == diagnose.ActNow {
+	members, isCounted := finding.Fact("members")
+	isEmpty := isCounted && members.Number == 0
+
+	if isEmpty || finding.Urgency == diagnose.ActNow {
 		return false
 	}
 

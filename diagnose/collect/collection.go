@@ -122,6 +122,7 @@ func (c *collection) run(outer context.Context) {
 
 	if c.surveys() {
 		all := c.listSurveyed()
+		c.scan = scan.peek(ctx, c.r.cfg.Budget/10) // a slow scan must leave time to read the lag
 		c.ends = c.beginProgress(ctx, c.withOffsets(slices.Clone(all))).wait(outer)
 		c.scan = scan.wait(outer)
 		chosen = c.chooseSuspects(all)

@@ -348,9 +348,14 @@ func (c *collection) beginProgress(ctx context.Context, ids []string) section[*p
 		return never[*probe.LogEnds](nil)
 	}
 
+	var withLosses []string
+	for _, suspect := range c.scan.Suspects {
+		withLosses = append(withLosses, suspect.Group)
+	}
+
 	none := func(outcome.Failure) *probe.LogEnds { return nil }
 	return begin(c.r, "partitions of the groups", none, func() *probe.LogEnds {
-		return c.r.cfg.Kafka.prober.ReadEnds(ctx, c.topo.Without(c.deaf()), groups, c.r.watcher.EndHistory(), c.now())
+		return c.r.cfg.Kafka.prober.ReadEnds(ctx, c.topo.Without(c.deaf()), groups, c.r.watcher.EndHistory(), c.now(), withLosses...)
 	})
 }
 

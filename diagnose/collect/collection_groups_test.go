@@ -170,3 +170,22 @@ func TestAnAlertOnRejectionsReachesBackToItsEviction(t *testing.T) {
 		}
 	})
 }
+
+func TestASurveyDatesTheLoneRecordsOfAGroupThatLostAMember(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake(t, 1, kfake.SeedTopics(3, "t"))
+		log := f.CreateOffsetsLog(2)
+		log.Record("one-short", time.Now(), 1, "a")
+		log.Record("one-short", time.Now(), 2)
+
+		f.Produce("t", 3, 2)
+		f.Commit("one-short", "t", 3, 1)
+		f.Commit("done", "t", 3, 2)
+		time.Sleep(time.Minute)
+
+		e := f.runner(nil, nil).Collect(f.Ctx(), diagnose.Request{Scan: true})
+		if len(e.Groups) != 1 || e.Groups[0].Progress.Partitions[0].Oldest.IsZero() {
+			t.Errorf("want group one-short, with the age of its records: %+v", e.Groups)
+		}
+	})
+}

@@ -50,10 +50,8 @@ func (c *collection) alertsOnRejections() bool {
 // reachBackToOnset widens the window to the eviction that set the alert off. By its rule's range and `for`, that may be
 // older than the usual window.
 func (c *collection) reachBackToOnset(ctx context.Context, alert section[diagnose.Alert]) {
-	ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/5) // Kafka must still be read if Prometheus hangs
-	defer cancel()
-
-	onset := cmp.Or(alert.peek(ctx).ActiveAt, c.q.Trigger.StartsAt, c.q.At)
+	rule := alert.peek(ctx, c.r.cfg.Budget/5) // Kafka must still be read if Prometheus hangs
+	onset := cmp.Or(rule.ActiveAt, c.q.Trigger.StartsAt, c.q.At)
 
 	window := c.q.At.Sub(onset.Add(-evictionLead)).Round(time.Minute)
 	if window > c.q.Window && window <= maxAlertWindow {

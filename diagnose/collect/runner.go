@@ -266,7 +266,10 @@ func (s section[T]) wait(ctx context.Context) T {
 }
 
 // peek returns the section if it comes in time, and else the zero value. It can still be waited for.
-func (s section[T]) peek(ctx context.Context) (value T) {
+func (s section[T]) peek(ctx context.Context, timeout time.Duration) (value T) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+
 	select {
 	case value = <-s.ch:
 		s.ch <- value

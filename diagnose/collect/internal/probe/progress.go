@@ -64,7 +64,10 @@ type LogEnds struct {
 
 // ReadEnds asks the leaders about every partition of at least one group, and of late groups also what may hold them.
 // watched are the watcher's earlier samples, nil without one.
-func (pr *Prober) ReadEnds(ctx context.Context, topo *cluster.Topology, groups []*sweep.Group, watched EndHistory, now time.Time) *LogEnds {
+// withLosses are those of the groups that are known to have lost members.
+func (pr *Prober) ReadEnds(
+	ctx context.Context, topo *cluster.Topology, groups []*sweep.Group, watched EndHistory, now time.Time, withLosses ...string,
+) *LogEnds {
 	e := &LogEnds{
 		Late: map[string]bool{}, watched: watched, rechecks: map[diagnose.TopicPartition]diagnose.Recheck{}, readAt: time.Now().Add(-now.Sub(groups[0].Lag.At)),
 		Asked: map[string]bool{}, failed: map[int32]outcome.Failure{}, oldest: map[sweep.GroupPartition]time.Time{}, at: now,
@@ -114,7 +117,7 @@ func (pr *Prober) ReadEnds(ctx context.Context, topo *cluster.Topology, groups [
 	}
 
 	e.firsts = pr.client.MarksAt(ctx, cluster.ByLeader(topo, e.listOvershot(groups)), time.UnixMilli(0))
-	groups = slices.DeleteFunc(slices.Clone(groups), func(g *sweep.Group) bool { return !e.isLate(topo, g) && !e.mayHaveLoneRecord(g) })
+	groups = slices.DeleteFunc(slices.Clone(groups), func(g *sweep.Group) bool { return !e.isLate(topo, g) && !e.mayHaveLoneRecord(g, withLosses) })
 	all = nil
 
 	for _, g := range groups {
@@ -187,9 +190,14 @@ func (e *LogEnds) isLate(topo *cluster.Topology, g *sweep.Group) bool {
 	})
 }
 
-// mayHaveLoneRecord reports whether the only group of a question has a lag of one somewhere. Its age tells a record from a marker.
-func (e *LogEnds) mayHaveLoneRecord(g *sweep.Group) bool {
-	return len(e.Asked) == 1 && slices.ContainsFunc(g.Commits, func(c sweep.Commit) bool { return known(e.end, c.TopicPartition)-c.Offset == 1 })
+// mayHaveLoneRecord reports whether a group has a lag of one somewhere, whose age tells a record from a marker. Among
+// many groups, that is asked only of those that have lost members.
+func (e *LogEnds) mayHaveLoneRecord(g *sweep.Group, withLosses []string) bool {
+	if len(e.Asked) > 1 && !slices.Contains(withLosses, g.ID) {
+		return false
+	}
+
+	return slices.ContainsFunc(g.Commits, func(c sweep.Commit) bool { return known(e.end, c.TopicPartition)-c.Offset == 1 })
 }
 
 // readReasons finds out how late a group is, and what may hold it.

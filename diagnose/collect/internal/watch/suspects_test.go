@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/kafkatest"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
@@ -135,9 +136,9 @@ func TestPartitionsThatNobodyHoldsMakeASuspect(t *testing.T) {
 
 func TestALifeIsBriefByWhenItWasSeenToEnd(t *testing.T) {
 	born := time.Date(2026, 12, 18, 12, 0, 0, 0, time.UTC)
-	for emptyAfter, want := range map[time.Duration]bool{briefLife - 10*time.Second: true, briefLife + 30*time.Second: false} {
+	for emptyAfter, want := range map[time.Duration]bool{health.BriefLife - 10*time.Second: true, briefLife + 30*time.Second: false} {
 		r := &watchedGroup{createdAt: born}
-		r.addSnapshot(diagnose.GroupSnapshot{At: born.Add(briefLife - 20*time.Second), State: "Stable", Members: []diagnose.Member{{ID: "m"}}})
+		r.addSnapshot(diagnose.GroupSnapshot{At: born.Add(health.BriefLife - 20*time.Second), State: "Stable", Members: []diagnose.Member{{ID: "m"}}})
 		r.addSnapshot(diagnose.GroupSnapshot{At: born.Add(emptyAfter), State: "Empty"})
 		if r.wasBrief() != want {
 			t.Errorf("empty after %s: brief is %t", emptyAfter, !want)
