@@ -45,8 +45,15 @@ type site struct {
 // builtIn is the folder of the binary, "" before it is built.
 var builtIn string
 
-// build makes the binary, once for all tests.
+// build makes the binary, once for all tests, unless KAFKA_ONCALL_BINARY has the absolute path of one.
 var build = sync.OnceValues(func() (string, error) {
+	if prebuilt := os.Getenv("KAFKA_ONCALL_BINARY"); prebuilt != "" {
+		if !filepath.IsAbs(prebuilt) {
+			return "", fmt.Errorf("KAFKA_ONCALL_BINARY is %q: give an absolute path, because tests run in their own folder", prebuilt)
+		}
+		return exec.LookPath(prebuilt)
+	}
+
 	dir, err := os.MkdirTemp("", "e2e")
 	if err != nil {
 		return "", err
@@ -247,4 +254,18 @@ func labCache() string {
 		return cache
 	}
 	return filepath.Join("..", ".klab")
+}
+
+// formatChannel tells all that has happened in Slack, as text.
+func formatChannel(slack *slackdouble.Server) string {
+	var channel strings.Builder
+	teller := slack.Teller(160)
+
+	for _, entry := range slack.Journal(0) {
+		if text := teller.Tell(entry); text != "" {
+			channel.WriteString(text + "\n")
+		}
+	}
+
+	return channel.String()
 }

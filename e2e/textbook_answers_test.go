@@ -1,0 +1,168 @@
+//go:build e2e && lab
+
+package e2e
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+)
+
+// answer is what a terminal, a command or a card has said about one group, or about the broker.
+type answer struct {
+	at time.Time
+	// class is empty if it names no cause for that subject.
+	class diagnose.Class
+	title string
+}
+
+// terminalFinding is a finding in the JSON of `diagnose`.
+type terminalFinding struct {
+	Class             diagnose.Class
+	Urgency           diagnose.Urgency
+	Subject, Headline string
+}
+
+// runDiagnose asks about a group, or without one about the cluster. It keeps the answer and its evidence.
+func (d *desk) runDiagnose(t *testing.T, group string) []terminalFinding {
+	name := path.Base(t.Name()) + time.Now().Format("-150405-")
+	args := slices.Concat([]string{"diagnose", "-o", "json"}, d.sources)
+	if group == "" {
+		name += "cluster"
+	} else {
+		name += "group"
+		args = append(args, "--group", group)
+	}
+
+	file := filepath.Join(filepath.Dir(d.config), name)
+	var problems strings.Builder
+	command := exec.CommandContext(t.Context(), d.binary, append(args, "--record", file+".json.gz")...)
+	command.Stderr = &problems
+	output, exit := command.Output() // it also exits with an error if it names a cause
+
+	var report struct{ Findings []terminalFinding }
+	if err := json.Unmarshal(output, &report); err != nil {
+		t.Errorf("%s: %q gave no diagnosis: %v\n%s%s", d.name, args, exit, output, &problems)
+		return nil
+	}
+
+	text, _ := exec.CommandContext(t.Context(), d.binary, "replay", file+".json.gz").CombinedOutput()
+	if err := os.WriteFile(file+".txt", slices.Concat(text, []byte("\n"), output), 0o600); err != nil {
+		t.Error(err)
+	}
+
+	return report.Findings
+}
+
+// askTerminal returns the leading finding on the fault's subject. The cluster's may follow those of earlier recipes.
+func (d *desk) askTerminal(t *testing.T, f fault, group string) answer {
+	asked := time.Now()
+	findings := d.runDiagnose(t, group)
+
+	for _, finding := range findings {
+		if group != "" || namesSubject(finding.Subject, f.group) {
+			return answer{asked, finding.Class, fmt.Sprintf("%s (%s)", finding.Headline, finding.Urgency)}
+		}
+	}
+
+	return answer{at: asked}
+}
+
+// typeCommand returns the text of the answer to /kafka-diagnose.
+func (d *desk) typeCommand(t *testing.T, words string) string {
+	journal := d.slack.Journal(0)
+	before := journal[len(journal)-1].Seq
+	if _, err := d.slack.Command(slackdouble.DefaultUser, slackdouble.DefaultChannel, "/kafka-diagnose "+words); err != nil {
+		t.Error(err)
+		return ""
+	}
+
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+
+	var text string
+	err := d.slack.Wait(ctx, "the answer to /kafka-diagnose "+words, func() bool {
+		for _, entry := range d.slack.Journal(before) {
+			isPrivate := entry.Message != nil && entry.Message.OnlyFor != ""
+			if isPrivate && !strings.HasPrefix(entry.Message.Text, "I'm looking into") {
+				text = entry.Message.Terminal()
+			}
+		}
+		return text != ""
+	})
+	if err != nil {
+		t.Errorf("%s: %v", d.name, err)
+	}
+
+	return text
+}
+
+func (d *desk) askSlack(t *testing.T, f fault) answer {
+	words := sessionNotFound
+	if f.group != "" {
+		words = "group " + f.group
+	}
+
+	asked := time.Now()
+	return parseMessage(asked, d.typeCommand(t, words), f.group)
+}
+
+// listCards returns each version of each card that everybody sees.
+func (d *desk) listCards() []card {
+	public := d.slack.Messages(slackdouble.DefaultChannel)
+	cards, _ := d.read()
+
+	return slices.DeleteFunc(cards, func(c card) bool {
+		return !slices.ContainsFunc(public, func(root *slackdouble.Message) bool { return root.TS == c.thread })
+	})
+}
+
+// readCards returns what the cards have said about a group, or without one about the broker.
+func (d *desk) readCards(group string) []answer {
+	var answers []answer
+	for _, card := range d.listCards() {
+		if namesSubject(cutHeading(card.whole), group) {
+			answers = append(answers, parseMessage(card.at, card.whole, group))
+		}
+	}
+	return answers
+}
+
+var playbookInFooter = regexp.MustCompile(`playbook: ([a-z ]+) · `)
+
+func parseMessage(at time.Time, text, group string) answer {
+	title, _, _ := strings.Cut(text, "\n")
+	parsed := answer{at: at, title: title}
+
+	if footer := playbookInFooter.FindStringSubmatch(text); footer != nil && namesSubject(cutHeading(text), group) {
+		parsed.class = diagnose.Class(strings.ReplaceAll(footer[1], " ", "-"))
+	}
+
+	return parsed
+}
+
+// cutHeading returns a message's title and the line below it.
+func cutHeading(text string) string {
+	lines := strings.SplitN(text, "\n", 3)
+	return strings.Join(lines[:min(2, len(lines))], "\n")
+}
+
+// namesSubject reports whether a text names the group, or without one the broker.
+func namesSubject(text, group string) bool {
+	if group == "" {
+		return regexp.MustCompile(`(?i)\bbroker.1\b`).MatchString(text)
+	}
+	return regexp.MustCompile(`\b` + group + `\b`).MatchString(text)
+}
