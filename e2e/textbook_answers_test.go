@@ -28,6 +28,9 @@ type answer struct {
 	title string
 }
 
+// keepsRestarting is true of the broker by the time of the burst, and may stand beside the cause of its errors.
+const keepsRestarting = diagnose.BrokerDown
+
 // terminalFinding is a finding in the JSON of `diagnose`.
 type terminalFinding struct {
 	Class             diagnose.Class
@@ -72,7 +75,8 @@ func (d *desk) askTerminal(t *testing.T, f fault, group string) answer {
 	findings := d.runDiagnose(t, group)
 
 	for _, finding := range findings {
-		if group != "" || namesSubject(finding.Subject, f.group) {
+		isOnSubject := namesSubject(finding.Subject, f.group) && finding.Class != keepsRestarting
+		if group != "" || isOnSubject {
 			return answer{asked, finding.Class, fmt.Sprintf("%s (%s)", finding.Headline, finding.Urgency)}
 		}
 	}
@@ -119,6 +123,30 @@ func (d *desk) askSlack(t *testing.T, f fault) answer {
 	return parseMessage(asked, d.typeCommand(t, words), f.group)
 }
 
+// triggersInHeadlines are needed where an answer lists several groups, because its footer is only about the first.
+var triggersInHeadlines = map[diagnose.Class]*regexp.Regexp{
+	diagnose.PollInterval:   regexp.MustCompile(`max\.poll\.interval\.ms|poll timeout`),
+	diagnose.SessionTimeout: regexp.MustCompile(`session.timeout`),
+	diagnose.JoinSyncRace:   regexp.MustCompile(`JoinGroup and SyncGroup`),
+}
+
+// askSlackAboutCluster returns what a bare /kafka-diagnose says in its first headline about the group.
+func (d *desk) askSlackAboutCluster(t *testing.T, group string) answer {
+	said := answer{at: time.Now()}
+	headline := regexp.MustCompile(`(?m)([Gg]roup ` + group + `\b.*?)(\. | — | \(https|$)`)
+	if found := headline.FindStringSubmatch(d.typeCommand(t, "")); found != nil {
+		said.title = found[1]
+	}
+
+	for trigger, words := range triggersInHeadlines {
+		if words.MatchString(said.title) {
+			said.class = trigger
+		}
+	}
+
+	return said
+}
+
 // listCards returns each version of each card that everybody sees.
 func (d *desk) listCards() []card {
 	public := d.slack.Messages(slackdouble.DefaultChannel)
@@ -133,8 +161,9 @@ func (d *desk) listCards() []card {
 func (d *desk) readCards(group string) []answer {
 	var answers []answer
 	for _, card := range d.listCards() {
-		if namesSubject(cutHeading(card.whole), group) {
-			answers = append(answers, parseMessage(card.at, card.whole, group))
+		said := parseMessage(card.at, card.whole, group)
+		if namesSubject(cutHeading(card.whole), group) && said.class != keepsRestarting {
+			answers = append(answers, said)
 		}
 	}
 	return answers
@@ -153,10 +182,10 @@ func parseMessage(at time.Time, text, group string) answer {
 	return parsed
 }
 
-// cutHeading returns a message's title and the line below it.
+// cutHeading returns a message's title, its underline and the line below that.
 func cutHeading(text string) string {
-	lines := strings.SplitN(text, "\n", 3)
-	return strings.Join(lines[:min(2, len(lines))], "\n")
+	lines := strings.SplitN(text, "\n", 4)
+	return strings.Join(lines[:min(3, len(lines))], "\n")
 }
 
 // namesSubject reports whether a text names the group, or without one the broker.

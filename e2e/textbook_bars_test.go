@@ -42,7 +42,8 @@ func (f fault) deadline() time.Time {
 	return f.at.Add(time.Minute)
 }
 
-func (f fault) isNamedBy(a answer) bool { return a.class == f.class }
+// isNamedBy allows any reason for the right trigger: a frozen process looks gone, and may die when it wakes.
+func (f fault) isNamedBy(a answer) bool { return cmp.Or(a.class.Trigger(), a.class) == f.class }
 
 // rivalCauses are the explanations of the two errors. Other classes, such as a group without members, describe effects.
 var rivalCauses = []diagnose.Class{
@@ -53,9 +54,8 @@ var rivalCauses = []diagnose.Class{
 	diagnose.GroupMetadataLost, diagnose.StrayCommits, diagnose.DuplicateStaticID,
 }
 
-// isMistakenBy allows another reason for the right timeout: a frozen process looks gone until it wakes.
 func (f fault) isMistakenBy(a answer) bool {
-	return cmp.Or(a.class.Trigger(), a.class) != f.class && slices.Contains(rivalCauses, a.class)
+	return !f.isNamedBy(a) && slices.Contains(rivalCauses, a.class)
 }
 
 // wantNamed asks in all places at once.
@@ -87,7 +87,8 @@ func (d *desk) askTerminalRepeatedly(t *testing.T, f fault, group string) []answ
 
 // wantNamedInSlack waits for the card before it asks, because a question has the bot refresh the card.
 func (b *textbook) wantNamedInSlack(t *testing.T, f fault, desk *desk) {
-	ctx, cancel := context.WithDeadline(t.Context(), f.deadline().Add(-time.Second))
+	const forCommands = 3 * time.Second
+	ctx, cancel := context.WithDeadline(t.Context(), f.deadline().Add(-forCommands))
 	defer cancel()
 
 	if b.mustName(f, desk) {
@@ -103,9 +104,17 @@ func (b *textbook) wantNamedInSlack(t *testing.T, f fault, desk *desk) {
 		cards = cards[1:]
 	}
 
+	if f.class == diagnose.CacheThrash { // the thread of the burst before it may end just now
+		cards = slices.DeleteFunc(cards, func(a answer) bool {
+			return a.class == diagnose.RestartBurst && strings.HasSuffix(a.title, "Over")
+		})
+	}
+
 	b.judge(t, f, desk, "card", cards)
-	b.judge(t, f, desk, "/kafka-diagnose", []answer{desk.askSlack(t, f)})
-	desk.typeCommand(t, "")
+	b.judge(t, f, desk, "/kafka-diagnose NAME", []answer{desk.askSlack(t, f)})
+	if f.group != "" {
+		b.judge(t, f, desk, "/kafka-diagnose", []answer{desk.askSlackAboutCluster(t, f.group)})
+	}
 }
 
 func (b *textbook) mustName(f fault, desk *desk) bool {
@@ -236,6 +245,18 @@ func (b *textbook) wantNoWrongTriggerOnCards(t *testing.T) {
 			if i := slices.IndexFunc(cards, fault{class: trigger}.isMistakenBy); i >= 0 {
 				t.Errorf("%s: at %s a card names %s for group %s: %s", desk.name, cards[i].at.Format(time.TimeOnly), cards[i].class, group, cards[i].title)
 				b.addRow(t, desk.name, "card", "WRONG", "", string(cards[i].class), cards[i].title)
+			}
+		}
+	}
+}
+
+// wantNoCardAbout fails for a card about a group whose consumers were only closed.
+func (b *textbook) wantNoCardAbout(t *testing.T, groups ...string) {
+	for _, desk := range b.desks() {
+		for _, group := range groups {
+			if cards := desk.readCards(group); len(cards) > 0 {
+				t.Errorf("%s: a card about the healthy group %s: %s", desk.name, group, cards[0].title)
+				b.addRow(t, desk.name, "card", "WRONG", "", string(cards[0].class), cards[0].title)
 			}
 		}
 	}

@@ -28,7 +28,8 @@ func TestTextbook(t *testing.T) {
 
 	book.play(t, "one-slot", oneSlot, book.playOneSlot)
 	book.play(t, "lone-restart", ampleSlots, book.playLoneRestart)
-	book.play(t, "sleep", ampleSlots, book.playSleep)
+	book.play(t, "sleep", ampleSlots, func(t *testing.T) { book.playSleep(t, "orders", readersPause) })
+	book.play(t, "sleep-at-once", ampleSlots, func(t *testing.T) { book.playSleep(t, "refunds", 0) })
 	book.play(t, "stop-idle", ampleSlots, book.playIdleStop)
 	book.play(t, "stop-busy", ampleSlots, book.playBusyStop)
 	book.play(t, "zero-poll", ampleSlots, book.playZeroPoll)
@@ -38,6 +39,7 @@ func TestTextbook(t *testing.T) {
 	book.play(t, "thrashing", scarceSlots, book.playThrashing)
 
 	book.wantNoWrongTriggerOnCards(t)
+	book.wantNoCardAbout(t, "g1", "g2", "g3", "search")
 	t.Log("\n" + book.formatTable())
 }
 
@@ -63,11 +65,12 @@ func (b *textbook) playLoneRestart(t *testing.T) {
 	b.wantCalm(t, began, console)
 }
 
-func (b *textbook) playSleep(t *testing.T) {
-	const group = "orders"
+// playSleep writes the records after a pause. Without one they come before the group's first commit.
+func (b *textbook) playSleep(t *testing.T, group string, pause time.Duration) {
 	b.createTopic(t, group, 3)
 	app := b.startApp(t, group, append([]string{"app.work.ms=15000"}, impatient...)...)
 	app.awaitLog(t, hasPosition, 3)
+	time.Sleep(pause)
 	b.produce(t, group, 3)
 
 	app.awaitLog(t, "consumer poll timeout has expired", 1)
