@@ -126,7 +126,8 @@ func chart(c *diagnose.Chart) slackapi.Block {
 		series = append(series, slackapi.NewDataVisualizationDataSeries("alert threshold", limit...))
 	}
 
-	addSpike := func(name string, step *int) {
+	// A spike as high as the peak would cover a burst in the same step.
+	addSpike := func(name string, step *int, shareOfPeak float64) {
 		if step == nil {
 			return
 		}
@@ -135,7 +136,7 @@ func chart(c *diagnose.Chart) slackapi.Block {
 		for i, label := range at {
 			height := 0.0
 			if i+len(c.Values)-len(at) == *step {
-				height = slices.Max(c.Values)
+				height = shareOfPeak * slices.Max(c.Values)
 			}
 			points = append(points, slackapi.NewDataVisualizationDataPoint(label, height))
 		}
@@ -143,8 +144,8 @@ func chart(c *diagnose.Chart) slackapi.Block {
 		series = append(series, slackapi.NewDataVisualizationDataSeries(name, points...))
 	}
 
-	addSpike("broker restart", c.Restart)
-	addSpike("change", c.Change)
+	addSpike("broker restart", c.Restart, 0.25)
+	addSpike("change", c.Change, 0.125)
 	axes := slackapi.NewDataVisualizationAxisConfig(at...).WithXLabel("minutes before the last check")
 
 	return slackapi.NewDataVisualizationBlock(something(c.Title, maxChartTitle), slackapi.NewDataVisualizationLineChart(axes, series...))

@@ -90,9 +90,9 @@ func TestAnswersFallBackToLines(t *testing.T) {
 	})
 }
 
-func TestChartMarksARestartAsASpike(t *testing.T) {
-	body, err := json.Marshal(chart(&diagnose.Chart{Title: "Errors", Unit: "errors", Step: 1, Values: []float64{0, 0, 20, 3}, Restart: new(1)}))
-	want := `"name":"broker restart","data":[{"label":"3","value":0},{"label":"2","value":20},{"label":"1","value":0},{"label":"0","value":0}]`
+func TestChartMarksARestartBelowItsBurst(t *testing.T) {
+	body, err := json.Marshal(chart(&diagnose.Chart{Title: "Errors", Unit: "errors", Step: 1, Values: []float64{0, 0, 20, 3}, Restart: new(2)}))
+	want := `"name":"broker restart","data":[{"label":"3","value":0},{"label":"2","value":0},{"label":"1","value":5},{"label":"0","value":0}]`
 	if err != nil || !strings.Contains(string(body), want) {
 		t.Errorf("%s, %v", body, err)
 	}
