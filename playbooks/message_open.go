@@ -76,6 +76,8 @@ func addOpenIncidents(answer *Message, view View) {
 	switch {
 	case isAboutTarget && incidentLeads, hasSameVerdict && worst.Urgency == answerMark.urgency():
 		repeatIncident(answer, worst, incidentLeads, hasSameVerdict)
+	case incidentLeads && view.Diagnosis.ErrorName != "" && finding.Class == diagnose.Quiet:
+		leadWithAbsentError(answer, open)
 	case incidentLeads:
 		leadWithIncidents(answer, view)
 	default:
@@ -118,6 +120,17 @@ func leadWithIncidents(answer *Message, view View) {
 	answer.Title = makeTitle(open[0].findMark(), target+" has "+countIncidents(open))
 	answer.Subject = nil
 	answer.Summary = slices.Concat(listIncidents(open), T(" This diagnosis alone: "+asSentence(ownHeadline)))
+	pointToThreads(answer, open)
+}
+
+// leadWithAbsentError first says that the error which was asked about wasn't found. The urgency is the incidents'.
+func leadWithAbsentError(answer *Message, open []OpenIncident) {
+	answer.Title = makeTitle(open[0].findMark(), answer.Headline().String()+", but "+countIncidents(open))
+	answer.Summary = joinSentences(answer.Summary, slices.Concat(T("Still open: "), listIncidents(open)))
+	pointToThreads(answer, open)
+}
+
+func pointToThreads(answer *Message, open []OpenIncident) {
 	answer.Next = T("read " + say.Fitting(len(open), "its thread.", "their threads, worst first."))
 	answer.Command = ""
 	answer.Avoid = nil

@@ -54,3 +54,20 @@ func TestARecoveryNamesTheSettingThatWasRaised(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAbsentErrorComesBeforeAnotherIncident(t *testing.T) {
+	outage := sentences(diagnose.SlowBatch, "group a", "Group a hangs", "", StepView{Do: T("Read its log")})
+	outage.Diagnosis.Findings[0].Urgency = diagnose.ActNow
+
+	asked := sentences(diagnose.Quiet, "cluster prod", "No FETCH_SESSION_ID_NOT_FOUND on broker 1", "", StepView{})
+	asked.Target = diagnose.Target{Cluster: "prod"}
+	asked.Diagnosis.ErrorName = diagnose.FetchSessionIDNotFound
+	asked.Diagnosis.Findings[0].Urgency = diagnose.NothingToDo
+	asked.OpenIncidents = []OpenIncident{NewOpenIncident(outage)}
+
+	answer := Answer(asked)
+	const title = "🔴 No FETCH_SESSION_ID_NOT_FOUND on broker 1, but 1 open incident — Act now"
+	if answer.Title.String() != title || !strings.Contains(answer.Summary.String(), "Group a hangs") {
+		t.Error(show(answer))
+	}
+}

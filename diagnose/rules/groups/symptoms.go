@@ -287,6 +287,8 @@ func (f *Membership) findErrorSubject(broker *facts.Broker) (string, bool) {
 		group := f.Group(target.Group)
 		// Members of share groups send requests of other kinds.
 		return facts.OfGroup(target.Group), group != nil && group.Coordinator == broker.ID && group.Protocol != "share"
+	case f.Evidence.ErrorName.IsAboutFetchSessions() && f.Evidence.Trigger == nil:
+		return broker.Subject(), false // no group's history is read for that question
 	case target.Broker != nil:
 		return broker.Subject(), *target.Broker == broker.ID
 	default:
