@@ -20,6 +20,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/service"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // AnyPort is a free port on loopback.
@@ -87,6 +88,9 @@ type demo struct {
 
 func (d *demo) printf(format string, args ...any) { _, _ = fmt.Fprintf(d.out, format, args...) }
 
+// readingTime is how long the page takes for an incident that waits for no button.
+const readingTime = 3 * time.Minute
+
 // startStack returns the one that plays p, on the page.
 func (d *demo) startStack(p Scenario) (*stack, error) {
 	d.mu.Lock()
@@ -102,6 +106,10 @@ func (d *demo) startStack(p Scenario) (*stack, error) {
 		return nil, err
 	}
 
+	if p.passes {
+		t.clock.SlowDown(readingTime)
+	}
+
 	d.open[p.Name] = t
 	d.group.Go(func() error { return t.run(d.ctx) })
 
@@ -113,6 +121,11 @@ func (d *demo) newStack(p Scenario) (*stack, error) {
 	if err != nil {
 		return nil, fmt.Errorf("play %s: %w", p.Name, err)
 	}
+
+	if p.expect.Trigger() != "" { // an eviction that is moved would pass for a new one
+		t.player.KeepTimes()
+	}
+
 	return t, nil
 }
 
@@ -196,7 +209,14 @@ func (d *demo) playOnce(ctx context.Context, p Scenario) error {
 
 	var printing sync.WaitGroup
 	printing.Go(func() { printer.follow(ctx) })
-	err = t.verifyThread(ctx)
+
+	if p.asks {
+		err = t.answerYes(ctx)
+	}
+	if err == nil {
+		err = t.verifyThread(ctx)
+	}
+
 	cancel()
 	printing.Wait()
 
@@ -205,4 +225,18 @@ func (d *demo) playOnce(ctx context.Context, p Scenario) error {
 	}
 
 	return err
+}
+
+// answerYes answers the card's question, and waits for the step that follows from that.
+func (t *stack) answerYes(ctx context.Context) error {
+	if err := t.awaitWords(ctx, playbooks.TitleWhy); err != nil {
+		return fmt.Errorf("the thread should say why: %w", err)
+	}
+
+	root := t.slack.Messages(slackdouble.DefaultChannel)[0]
+	if _, err := t.slack.Click(slackdouble.DefaultUser, root.Channel, root.TS, "Yes"); err != nil {
+		return fmt.Errorf("press Yes: %w", err)
+	}
+
+	return t.awaitWords(ctx, "[ Done")
 }

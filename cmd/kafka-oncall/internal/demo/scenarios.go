@@ -30,6 +30,8 @@ type Scenario struct {
 	expect diagnose.Class
 	// Alert is the name of the alert that begins it.
 	Alert string
+	// asks says that its first step is a question, whose true answer is Yes.
+	asks bool
 	// passes says that it ends without anybody's help.
 	passes bool
 	// showsFix says that Kafka shows the repair, so that it ends as Fixed and not only as Over.
@@ -56,7 +58,7 @@ func Scenarios() []Scenario {
 		{
 			Name: "restart-burst", Title: "Fetch errors after a restart", cause: "restart burst",
 			story:    "Consumers log FETCH_SESSION_ID_NOT_FOUND after a broker's restart.",
-			hint:     "This one ends by itself; its minutes pass in seconds here.",
+			hint:     "This one ends by itself, after about two minutes here.",
 			question: "what happened to broker 3?",
 			expect:   diagnose.RestartBurst, Alert: "KafkaFetchSessionErrors", passes: true, heals: 7 * time.Minute,
 		},
@@ -67,6 +69,22 @@ func Scenarios() []Scenario {
 			hint:     "Press Done as if you had changed the setting and restarted the brokers.",
 			question: "is broker 1 ok?",
 			expect:   diagnose.CacheThrash, Alert: "KafkaFetchSessionLiveEvictions", showsFix: true, repairTakes: 14 * time.Minute, heals: 6 * time.Minute,
+		},
+
+		{
+			Name: "session-timeout", Title: "A consumer freezes", cause: "session timeout",
+			story:    "A consumer of group checkout freezes for a minute at a time, and then logs UNKNOWN_MEMBER_ID.",
+			hint:     "Answer Yes, and press Done as if you had ended the pauses.",
+			question: "checkout logs UNKNOWN_MEMBER_ID",
+			expect:   diagnose.SessionTimeout, Alert: "KafkaGroupMemberLost", asks: true, lingers: 2 * time.Minute, heals: 11 * time.Minute,
+		},
+
+		{
+			Name: "join-sync-race", Title: "A consumer can't join", cause: "join/sync race",
+			story:    "A new consumer of group shipping blocks while it joins, and its SyncGroup is rejected.",
+			hint:     "Answer Yes, and press Done as if you had deployed the fix.",
+			question: "why is shipping rebalancing?",
+			expect:   diagnose.JoinSyncRace, Alert: "KafkaGroupMemberLost", asks: true, lingers: 2 * time.Minute, heals: 11 * time.Minute,
 		},
 
 		{

@@ -1,7 +1,9 @@
 package demo
 
 import (
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/demo/playback"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -34,5 +36,33 @@ func TestThrashingEndsAfterItsRepair(t *testing.T) {
 	up, ok := rules.Classify(fixed, diagnose.DefaultLimits()).Primary().Fact("up_seconds")
 	if !ok || up.Number > p.repairTakes.Seconds() {
 		t.Errorf("the repaired broker has been up for %.0f s, but only %s pass after Done", up.Number, p.repairTakes)
+	}
+}
+
+func TestEachScenarioAnswersAboutANamedError(t *testing.T) {
+	for _, scenario := range Scenarios() {
+		recording, err := playback.Load(scenario.Name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		player := playback.NewPlayer(recording, time.Now)
+
+		for _, name := range []diagnose.ErrorName{diagnose.FetchSessionIDNotFound, diagnose.UnknownMemberID} {
+			evidence, err := player.Collect(t.Context(), diagnose.Request{Target: diagnose.Target{Cluster: Cluster}, ErrorName: name})
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			diagnosis := rules.Classify(evidence, diagnose.DefaultLimits())
+			lead := diagnosis.Primary()
+			said := lead.Headline
+			if scenario.expect.Trigger() == "" { // only an eviction must never come before the answer
+				said += diagnosis.ErrorNote
+			}
+
+			if !name.CanComeFrom(lead.Class) && !strings.Contains(said, string(name)) {
+				t.Errorf("%s, asked about %s: %s", scenario.Name, name, said)
+			}
+		}
 	}
 }

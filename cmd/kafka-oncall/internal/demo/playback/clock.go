@@ -15,6 +15,8 @@ type Clock struct {
 	speed float64
 	// reserve is how far it stays behind until that is spent.
 	reserve time.Duration
+	// shortestSpend is the least time that spending the reserve takes.
+	shortestSpend time.Duration
 }
 
 // NewClock returns one that has made up for ago after took. It stays behind by reserve, for
@@ -22,6 +24,13 @@ type Clock struct {
 func NewClock(ago, took, reserve time.Duration) *Clock {
 	now := time.Now()
 	return &Clock{start: now.Add(-ago - reserve), began: now, speed: 1 + ago.Seconds()/took.Seconds(), reserve: reserve}
+}
+
+// SlowDown makes a later [Clock.Spend] take at least d.
+func (c *Clock) SlowDown(d time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.shortestSpend = d
 }
 
 // Spend has it catch up with the time of day within took.
@@ -32,7 +41,7 @@ func (c *Clock) Spend(took time.Duration) {
 	c.start = c.read(now)
 	c.began = now
 	c.reserve = 0
-	c.speed = 1 + now.Sub(c.start).Seconds()/took.Seconds()
+	c.speed = 1 + now.Sub(c.start).Seconds()/max(took, c.shortestSpend).Seconds()
 }
 
 // Skip leaves out d of its reserve at once.

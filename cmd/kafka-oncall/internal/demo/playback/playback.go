@@ -111,6 +111,13 @@ func (p *Player) showDue() {
 	}
 }
 
+// KeepTimes has the effect of [Recording.KeepsTimes].
+func (p *Player) KeepTimes() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.keepsTimes = true
+}
+
 // Fix goes on with what was seen after the repair, if that was recorded. It is moved to the present,
 // unless the recording keeps its times.
 func (p *Player) Fix() {
@@ -137,7 +144,20 @@ func (p *Player) Collect(_ context.Context, r diagnose.Request) (diagnose.Eviden
 	if !about(p.shown.Target, r.Target) {
 		return diagnose.Evidence{}, notRecorded{p.shown.Target}
 	}
-	return p.shown, nil
+	return scopeToError(p.shown, r), nil
+}
+
+// scopeToError returns what the collectors would have read for a question that names an error.
+func scopeToError(look diagnose.Evidence, r diagnose.Request) diagnose.Evidence {
+	look.ErrorName = r.ErrorName
+
+	// They read a group's history for an error of fetch sessions only if the question names the group.
+	if r.ErrorName.IsAboutFetchSessions() && r.Target.Group != look.Target.Group {
+		look.Target = r.Target
+		look.Groups = nil
+	}
+
+	return look
 }
 
 // Names lists what the recording holds, to match what people type against.

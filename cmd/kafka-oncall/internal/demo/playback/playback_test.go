@@ -151,3 +151,15 @@ func TestClockSkipsNoMoreThanItsReserve(t *testing.T) {
 		}
 	})
 }
+
+func TestSlowedClockLeavesTimeToRead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := NewClock(0, time.Second, 9*time.Minute)
+		c.SlowDown(3 * time.Minute)
+		c.Spend(6 * time.Second)
+
+		if takes := c.Real(4 * time.Minute); takes != time.Minute {
+			t.Errorf("four minutes take %s, want one", takes)
+		}
+	})
+}
