@@ -147,3 +147,11 @@ func TestABurstIsNamedBesideARestartLoop(t *testing.T) {
 		t.Errorf("about the error: %s (%s)", f.Headline, f.Urgency)
 	}
 }
+
+func TestARestartLoopExplainsNoGroupThatEmptiedBetweenRestarts(t *testing.T) {
+	f := classifyRecording(t, "burst-after-third-restart", func(e *diagnose.Evidence) { e.Target.Group = "shipping" }).Primary()
+
+	if f.Subject != "group shipping" {
+		t.Errorf("%s leads: %s", f.Subject, f.Headline)
+	}
+}

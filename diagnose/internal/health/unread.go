@@ -209,7 +209,9 @@ func (g *group) wasBrief(stopped stop) bool {
 	}
 
 	ranOnce := len(stopped.runs) == 1 && (g.FromBirth || g.emptiedOnce())
-	if g.role.IsHabit || !ranOnce {
+	isKnownSoftware := g.kind.ID != "" && g.kind.ID != diagnose.ReaderConsumer && !g.kind.ByHand
+
+	if g.role.IsHabit || isKnownSoftware || !ranOnce {
 		return false
 	}
 

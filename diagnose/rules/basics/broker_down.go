@@ -45,7 +45,8 @@ func judgeBrokerDown(f *facts.Facts) []diagnose.Outcome {
 
 		for _, id := range slices.Sorted(maps.Keys(loops)) {
 			if !slices.ContainsFunc(offline, func(a diagnose.AbsentBroker) bool { return a.ID == id }) {
-				out = append(out, describeRunningLoop(f, loops[id], !asksForBroker(f, id)))
+				isAside := !asksForBroker(f, id) || emptiedWhileBrokerRan(f, loops[id])
+				out = append(out, describeRunningLoop(f, loops[id], isAside))
 			}
 		}
 

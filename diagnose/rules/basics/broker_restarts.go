@@ -3,11 +3,13 @@ package basics
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // A broker that keeps restarting is broker-down also in the moments when it runs.
@@ -66,6 +68,18 @@ func describeRunningLoop(f *facts.Facts, l health.RestartLoop, aside bool) diagn
 
 	addLoop(&o, l)
 	return o
+}
+
+// emptiedWhileBrokerRan reports whether the group that was asked about lost its last member between two restarts. The
+// broker's log then says nothing about that group.
+func emptiedWhileBrokerRan(f *facts.Facts, loop health.RestartLoop) bool {
+	// A consumer may give up while the broker is still away, or lose its session once it is back.
+	const before, after = 2 * time.Minute, time.Minute
+
+	left := timeline.FindUnread(f.Evidence, f.Evidence.Target.Group).Left
+	cameWithIt := func(start time.Time) bool { return left.After(start.Add(-before)) && left.Before(start.Add(after)) }
+
+	return !left.IsZero() && !slices.ContainsFunc(loop.Restarts, cameWithIt)
 }
 
 // doubtHarmlessRestarts leaves no finding that calls the last restart of a loop harmless. A burst with errors stays,
