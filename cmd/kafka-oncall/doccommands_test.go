@@ -102,7 +102,7 @@ func newDocSite(t *testing.T) *docSite {
 	w.write("config.yaml", regexp.MustCompile("store: .*\n").ReplaceAllString(string(readFixture(t, filepath.Join(w.dir, "config.yaml"))), ""))
 	kafka := w.startKafka()
 	s.values = map[string]string{
-		"--config": "config.yaml", "-c": "config.yaml", "--db": "kafka-oncall.db", "--pprof": "127.0.0.1:0",
+		"--config": "config.yaml", "-c": "config.yaml", "--db": "kafka-oncall.db", "--pprof": "127.0.0.1:0", "--watch": "1s",
 		"--bootstrap": kafka, "--bootstrap-server": kafka, "--prometheus": w.serve(w.prometheus), "--connect": w.serve(http.NotFoundHandler()),
 	}
 	w.writeNamedFiles()

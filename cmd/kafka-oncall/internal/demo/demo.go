@@ -122,10 +122,6 @@ func (d *demo) newStack(p Scenario) (*stack, error) {
 		return nil, fmt.Errorf("play %s: %w", p.Name, err)
 	}
 
-	if p.expect.Trigger() != "" { // an eviction that is moved would pass for a new one
-		t.player.KeepTimes()
-	}
-
 	return t, nil
 }
 

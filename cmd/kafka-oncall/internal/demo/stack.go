@@ -51,7 +51,7 @@ func newStack(p Scenario, listen, dir string, log *slog.Logger) (*stack, error) 
 	}
 
 	// Moved to the moment of the repair, the evictions that later looks remember would pass for new ones.
-	rec.KeepsTimes = p.expect == diagnose.PollInterval
+	rec.KeepsTimes = p.expect.Trigger() != ""
 	t := &stack{scenario: p, about: rec.Snapshots[0].Target, clock: playback.NewClock(beginsAgo, catchesUpWithin, p.repairTakes+p.heals+confirmsWithin)}
 	t.onAlert = func(time.Time, string) {}
 	t.player = playback.NewPlayer(rec, t.clock.Now)

@@ -194,7 +194,7 @@ test("the menu leads to the other incidents", async () => {
     await page.waitForURL(await menu.nth(i).evaluate((a) => a.href), { waitUntil: "domcontentloaded" });
     headlines.add(await card().locator("h3").textContent());
   }
-  assert.equal(headlines.size, 5);
+  assert.equal(headlines.size, 7);
 });
 
 test("nothing went wrong, and nobody else was asked", () => assert.deepEqual(wrong, []));

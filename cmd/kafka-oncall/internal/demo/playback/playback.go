@@ -111,13 +111,6 @@ func (p *Player) showDue() {
 	}
 }
 
-// KeepTimes has the effect of [Recording.KeepsTimes].
-func (p *Player) KeepTimes() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.keepsTimes = true
-}
-
 // Fix goes on with what was seen after the repair, if that was recorded. It is moved to the present,
 // unless the recording keeps its times.
 func (p *Player) Fix() {
