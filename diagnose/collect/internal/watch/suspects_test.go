@@ -136,7 +136,7 @@ func TestPartitionsThatNobodyHoldsMakeASuspect(t *testing.T) {
 
 func TestALifeIsBriefByWhenItWasSeenToEnd(t *testing.T) {
 	born := time.Date(2026, 12, 18, 12, 0, 0, 0, time.UTC)
-	for emptyAfter, want := range map[time.Duration]bool{health.BriefLife - 10*time.Second: true, briefLife + 30*time.Second: false} {
+	for emptyAfter, want := range map[time.Duration]bool{health.BriefLife - 10*time.Second: true, health.BriefLife + 30*time.Second: false} {
 		r := &watchedGroup{createdAt: born}
 		r.addSnapshot(diagnose.GroupSnapshot{At: born.Add(health.BriefLife - 20*time.Second), State: "Stable", Members: []diagnose.Member{{ID: "m"}}})
 		r.addSnapshot(diagnose.GroupSnapshot{At: born.Add(emptyAfter), State: "Empty"})
