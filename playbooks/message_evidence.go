@@ -121,15 +121,6 @@ func sentenceLines(texts []string) []Rich {
 	return lines
 }
 
-// plainLines gives each text a line and a capital letter.
-func plainLines(texts []string) []Rich {
-	var lines []Rich
-	for _, text := range texts {
-		lines = append(lines, T(say.Upper(text)))
-	}
-	return lines
-}
-
 // blindSpotLines says of each source that told nothing why, and which causes that leaves open.
 func blindSpotLines(diagnosis diagnose.Diagnosis) []Rich {
 	var lines []Rich

@@ -97,10 +97,12 @@ func weighClues(matched []int) decision {
 // rivals reports whether another class fits as well as the best one, but needs so different a step that the best one
 // must not be named.
 func (best assessment) rivals(other assessment) bool {
+	isUnmeasuredCoordinator := other.Class == diagnose.CoordinatorTrouble && other.fit == possible
+
 	switch {
 	case other.fit != best.fit:
 		return false
-	case best.timer == sessionTimer && other.isUnmeasuredCoordinatorTrouble():
+	case best.timer == sessionTimer && isUnmeasuredCoordinator:
 		return false // the session ran out either way, and only the reason is open
 	case other.family() != best.family():
 		return true
@@ -111,11 +113,6 @@ func (best assessment) rivals(other assessment) bool {
 	// They name different timers, and only a clue of its own puts the best one ahead.
 	hasOwnClue := best.fit >= fits && best.because != other.because
 	return !hasOwnClue
-}
-
-// isUnmeasuredCoordinatorTrouble reports whether the coordinator is a candidate only because nothing has cleared it.
-func (a assessment) isUnmeasuredCoordinatorTrouble() bool {
-	return a.Class == diagnose.CoordinatorTrouble && a.fit == possible
 }
 
 // clueSummary holds, for one class, the first matching clue of each kind.
