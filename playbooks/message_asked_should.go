@@ -210,7 +210,7 @@ func (a answerer) answerUnadvised() reply {
 			"I saw no deploy just before this began, but Kafka doesn't show every release.").andNext()
 	}
 
-	return replyWith("I can't judge", asked.Words()+": nothing that I found speaks for it, and no step warns of it.",
+	return replyWith("I can't judge", asked.Words()+": none of my steps for this case advises it, or warns of it.",
 		asked.Cost()).andNext()
 }
 

@@ -6,6 +6,7 @@ import (
 	"math"
 	"regexp"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -220,4 +221,13 @@ func anyLostLeaders(f *facts.Facts, at time.Time) bool {
 	}
 
 	return false
+}
+
+// formatValue writes a value of unknown unit: 18,400 or 0.931.
+func formatValue(v float64) string {
+	const whole = 1e15 // beyond it a float has no ones any more
+	if a := math.Abs(v); a < whole && (a >= 1000 || v == math.Trunc(v)) {
+		return say.Count(math.Round(v))
+	}
+	return strconv.FormatFloat(v, 'g', 4, 64)
 }

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -93,7 +94,7 @@ func TestOtherGroupsJudgeTheCoordinatorWithoutAWatcher(t *testing.T) {
 func TestANewGroupStaysInTroubleWhenItsEvictionLeavesTheWindow(t *testing.T) {
 	f := classifyRecording(t, "sleep-in-new-group", func(e *diagnose.Evidence) { e.WindowSeconds = 60 }).Primary()
 
-	if f.Urgency != diagnose.Today {
+	if f.Urgency != diagnose.Today || !strings.Contains(f.Summary, "I wake nobody") {
 		t.Errorf("%s: %s %s", f.Urgency, f.Headline, f.Summary)
 	}
 }
@@ -153,5 +154,21 @@ func TestARestartLoopExplainsNoGroupThatEmptiedBetweenRestarts(t *testing.T) {
 
 	if f.Subject != "group shipping" {
 		t.Errorf("%s leads: %s", f.Subject, f.Headline)
+	}
+}
+
+func TestAnAlertOnRejectionsGetsTheirCount(t *testing.T) {
+	f := classifyRecording(t, "alert-of-another-group", asRecorded).Primary()
+
+	countsThem := func(c diagnose.Citation) bool { return strings.Contains(c.Value, "UNKNOWN_MEMBER_ID at broker 1") }
+	if !slices.ContainsFunc(f.Citations, countsThem) {
+		t.Errorf("it cites %v", f.Citations)
+	}
+}
+
+// The topic is two minutes old, and gets a record a second. Its consumer was stopped 26 s ago.
+func TestLagOnANewTopicIsDatedByItsRecentWrites(t *testing.T) {
+	if f := classifyRecording(t, "stopped-on-new-topic", asRecorded).Primary(); !strings.Contains(f.Summary, "oldest record: 26 s") {
+		t.Error(f.Summary)
 	}
 }

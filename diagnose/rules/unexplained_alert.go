@@ -2,9 +2,7 @@ package rules
 
 import (
 	"cmp"
-	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -212,13 +210,4 @@ func describeUnread(missing []string) string {
 	}
 
 	return "I found no cause, but I couldn't read everything: " + say.List(named)
-}
-
-// formatValue writes a value of unknown unit: 18,400 or 0.931.
-func formatValue(v float64) string {
-	const whole = 1e15 // beyond it a float has no ones any more
-	if a := math.Abs(v); a < whole && (a >= 1000 || v == math.Trunc(v)) {
-		return say.Count(math.Round(v))
-	}
-	return strconv.FormatFloat(v, 'g', 4, 64)
 }

@@ -34,7 +34,7 @@ func (t *Timeline) MeasureWait() (age time.Duration) {
 
 	var writtenPerMinute float64
 	for _, partition := range t.Partitions {
-		writtenPerMinute += partition.In.PerMinute
+		writtenPerMinute += partition.measureWritesSinceStart(t.now)
 		if partition.hasDatedLag() {
 			age = max(age, t.now.Sub(partition.Arrived))
 		}
@@ -135,4 +135,14 @@ func hasOffsets(group *diagnose.Group) bool {
 	sumsOffsets := func(sample diagnose.LagPoint) bool { return sample.CommittedTotal > 0 }
 
 	return slices.ContainsFunc(group.Progress.Partitions, hasOffset) || slices.ContainsFunc(group.Lag, sumsOffsets)
+}
+
+// measureWritesSinceStart returns the records written a minute. The time in which a new topic was still empty would
+// thin that out, so there only the last minutes count.
+func (p Partition) measureWritesSinceStart(now time.Time) float64 {
+	if len(p.Ends) == 0 || p.Ends[0].V > 0 {
+		return p.In.PerMinute
+	}
+
+	return max(p.In.PerMinute, p.RecentArrival(now).PerMinute)
 }

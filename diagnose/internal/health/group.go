@@ -47,6 +47,15 @@ type group struct {
 	kind  readers.Kind
 }
 
+func newGroup(f *facts.Facts, of *diagnose.Group) *group {
+	g := &group{Group: of, Timeline: timeline.Of(f, of), f: f, now: f.At()}
+	g.kind = readers.KindOf(of)
+	g.role = g.FindRole(g.unreadEntry())
+	g.parts = slices.Clone(g.Partitions)
+
+	return g
+}
+
 // Group measures a group from its own commits, end offsets and membership.
 func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 	subject := facts.OfGroup(of.ID)
@@ -54,10 +63,7 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 		return FromSigns(subject, nil, false)
 	}
 
-	g := &group{Group: of, Timeline: timeline.Of(f, of), f: f, now: f.At()}
-	g.kind = readers.KindOf(of)
-	g.role = g.FindRole(g.unreadEntry())
-	g.parts = slices.Clone(g.Partitions)
+	g := newGroup(f, of)
 
 	// Rates are judged by partition where commits have a history. Elsewhere the samples of the total lag stand in.
 	rated := g.parts

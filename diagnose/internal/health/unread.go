@@ -223,6 +223,22 @@ func (g *group) wasBrief(stopped stop) bool {
 	return mostMembers <= 1 && stopped.lastRun.To.Sub(stopped.lastRun.From) < BriefLife
 }
 
+// DescribeBriefLife says why an empty group whose records wait is no outage, if its short life is the reason. The
+// sentence begins with a space.
+func DescribeBriefLife(f *facts.Facts, of *diagnose.Group) string {
+	sign, _ := f.HealthOf(facts.OfGroup(of.ID)).Sign(diagnose.SignUnread)
+	if sign.Urgency != diagnose.Today {
+		return ""
+	}
+
+	g := newGroup(f, of)
+	if !g.wasBrief(g.describeStop(nil, time.Time{})) {
+		return ""
+	}
+
+	return " It had only run for minutes, so I wake nobody; act now if it is in use."
+}
+
 // endedInFailure reports whether the last consumer was evicted, or left records that it should have read. An eviction
 // from before the window shows in records that had waited without a commit: a consumer that is closed commits first.
 func (g *group) endedInFailure(stopped stop) bool {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
@@ -120,6 +121,8 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 		o.Past = "Group " + g.ID + " missed a run"
 		o.Summary = "It is a job that runs about every " + say.Ago(period) + ", and has no consumers. " + o.Summary
 	}
+
+	o.Summary += health.DescribeBriefLife(f, g)
 
 	earlierRunsUnknown := !g.History.OK() && g.Habit.RunPauseSeconds == 0 && u.EmptyBeforeSeconds == 0
 	if earlierRunsUnknown && len(o.Missing) == 0 && !o.Provisional {

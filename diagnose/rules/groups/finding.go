@@ -267,6 +267,8 @@ func (lost lossScope) listCitations(cause *lossCause) []diagnose.Citation {
 		}
 	}
 
+	cites = append(cites, l.citeSharedRejections())
+
 	if l.rejoin != nil {
 		cites = append(cites, l.citeRejoin())
 	}

@@ -240,7 +240,7 @@ func (s *groupHistory) describeStateWithoutMembers(outcome *diagnose.Outcome, lo
 
 	lag, isKnown := health.FormatLag(timeline.Of(s.facts, s.group))
 	if isKnown && s.group.Progress.Usable() {
-		return "The group has no members now; lag is " + lag + "."
+		return "The group has no members now; lag is " + lag + "." + health.DescribeBriefLife(s.facts.Facts, s.group)
 	}
 
 	return "The group has no members now, so its lag grows."

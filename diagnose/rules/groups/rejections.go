@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 )
 
 // A coordinator's count of UNKNOWN_MEMBER_ID names no group, and rises later than the eviction: a frozen client sends
@@ -68,6 +69,26 @@ func (s *groupHistory) listRejections() []facts.Step {
 	slices.SortStableFunc(steps, func(a, b facts.Step) int { return a.At.Compare(b.At) })
 
 	return steps
+}
+
+// citeSharedRejections cites errors that may also be a neighbour's. They prove nothing, so they are shown only to whoever
+// asks about them.
+func (l *loss) citeSharedRejections() diagnose.Citation {
+	evidence := l.history.facts.Evidence
+
+	isAskedAbout := evidence.ErrorName == diagnose.UnknownMemberID
+	if trigger := evidence.Trigger; trigger != nil && !isAskedAbout {
+		isAskedAbout = measure.CountsUnknownMembers(trigger.Expression, trigger.Labels, trigger.AlertName)
+	}
+
+	if !isAskedAbout || !l.history.noisyErrors || l.oldIDUse.n == 0 {
+		return diagnose.Citation{}
+	}
+
+	cite := l.oldIDUse.cite
+	cite.Value += " (a broker-wide count)"
+
+	return cite
 }
 
 // unreadRise is how long before an alert a counter is taken to have risen, where it wasn't read.
