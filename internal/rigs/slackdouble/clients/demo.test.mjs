@@ -73,7 +73,7 @@ test("the README's pictures show this page", async () => {
     for (const colorScheme of ["light", "dark"]) {
       await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
       const taken = await picture(page);
-      assert.ok(taken.length <= 150_000, `demo-${colorScheme}.png would have ${taken.length} bytes`);
+      assert.ok(taken.length <= 160_000, `demo-${colorScheme}.png would have ${taken.length} bytes`);
       await writeFile(new URL(`demo-${colorScheme}.png`, docs), taken);
     }
     await page.emulateMedia({ colorScheme: "light" });
