@@ -70,6 +70,7 @@ func (a answerer) answerSuspect() reply {
 	deployed := a.readTime("deployed_at")
 	alternative := slices.IndexFunc(finding.Alternatives, func(x diagnose.Alternative) bool { return isSuspected(x.Class) })
 	other := slices.IndexFunc(diagnosis.Findings, func(f diagnose.Finding) bool { return isSuspected(f.Class) })
+	suspectsOnlyCache := len(a.Classes) > 0 && len(without(a.Classes, isBurstOrThrashing)) == 0
 
 	switch {
 	case isSuspected(diagnose.RollingDeploy) && !deployed.IsZero():
@@ -85,6 +86,8 @@ func (a answerer) answerSuspect() reply {
 		return a.explainCause("I found that too, but this comes first:", cause)
 	case isSuspected(diagnose.SlowBatch):
 		return replyWith("I don't know: I can't see what the consumers call.", cause)
+	case finding.Family == diagnose.FamilyEvictionTrigger && suspectsOnlyCache:
+		return a.explainCause("That isn't the cause: a lost fetch session evicts no consumer from its group.", cause)
 	}
 
 	// A class that is ruled out doesn't clear all that people mean by "the network", least of all for a broker.
@@ -94,6 +97,10 @@ func (a answerer) answerSuspect() reply {
 	}
 
 	return a.explainCause("I see no sign of that. What I found:", cause)
+}
+
+func isBurstOrThrashing(class diagnose.Class) bool {
+	return class == diagnose.RestartBurst || class.Is(diagnose.FullCache)
 }
 
 // side is whose part a cause lies in.

@@ -105,9 +105,15 @@ func OverrunReply(v View) Message {
 
 // LogReply says that somebody's log has changed or confirmed the cause.
 func LogReply(v View, by string, was diagnose.Diagnosis) Message {
-	effect := "'s log confirms it"
-	if was.Primary().Class != primary(v).Class {
+	var effect string
+
+	switch finding := primary(v); {
+	case was.Primary().Class != finding.Class:
 		effect = "'s log shows another cause"
+	case len(finding.Alternatives) > 0:
+		effect = "'s log fits, but doesn't decide it"
+	default:
+		effect = "'s log confirms it"
 	}
 
 	occasion := Clean(by, maxLabel) + effect

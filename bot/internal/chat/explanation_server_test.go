@@ -64,6 +64,7 @@ func TestQuestionsOnAnEvictionGetItsTrigger(t *testing.T) {
 	wantAnswers(t, diagnoseCase(t, "session-timeout/live-3.9.2"), map[string][]string{
 		"poll timeout, session timeout or sync race?": want,
 		"which trigger was it?":                       want,
+		"is this a restart burst or thrashing?":       append(want, "a lost fetch session evicts no consumer"),
 		"was it a session timeout or a poll timeout?": append(want, "\nGroup payments-b9lp lost a consumer"),
 	})
 }
