@@ -32,7 +32,7 @@ func hasLostMembers(d diagnose.Diagnosis) bool {
 }
 
 func TestTextbookEvictionsAreNamedAndAreTrouble(t *testing.T) {
-	sources := map[string]func(*diagnose.Evidence){"with Prometheus": asRecorded, "without": dropPrometheus}
+	sources := map[string]func(*diagnose.Evidence){"as recorded": asRecorded, "without Prometheus": dropPrometheus}
 
 	for name, want := range map[string]diagnose.Class{
 		"sleep-in-new-group":        diagnose.PollInterval,
@@ -40,6 +40,7 @@ func TestTextbookEvictionsAreNamedAndAreTrouble(t *testing.T) {
 		"stopped-busy":              diagnose.SessionTimeout,
 		"stopped-idle":              diagnose.SessionTimeout,
 		"stopped-beside-neighbours": diagnose.SessionTimeout,
+		"stopped-without-metrics":   diagnose.SessionTimeout,
 	} {
 		for source, change := range sources {
 			d := classifyRecording(t, name, change)
