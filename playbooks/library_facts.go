@@ -1,6 +1,7 @@
 package playbooks
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -43,7 +44,7 @@ func (v values) addLibrary() {
 		v["heartbeats"] = literal(place)
 	}
 
-	if records := profile.Defaults.BatchRecords; records > 0 {
+	if records := cmp.Or(v.readerKind().BatchRecords, profile.Defaults.BatchRecords); records > 0 {
 		v["batch_default"] = number(diagnose.UnitCount, float64(records))
 	}
 }

@@ -130,7 +130,7 @@ func (b *playbook) fillSteps(diagnosis diagnose.Diagnosis, situation Situation) 
 		// Word the step for this client's library, protocol and kind of reader.
 		worded := b.markLost(candidate.in(library, facts.kip848()))
 		worded, stepFacts := worded.completeLongerTimeout(facts)
-		worded, fitsReader := b.fitToReader(worded, finding.Reader)
+		worded, fitsReader := b.fitToReader(worded, findReader(finding))
 		if !fitsReader {
 			continue
 		}

@@ -62,6 +62,10 @@ func CommonFacts() []diagnose.FactSpec {
 		{Name: "consumer", Unit: diagnose.UnitText, Meaning: "the finding's first consumer, as the thread's tables name it", Optional: true},
 		{Name: "same_for_others", Unit: diagnose.UnitText, Meaning: "a space and a sentence that names the finding's other consumers; may be empty"},
 		{Name: "batch_default", Unit: diagnose.UnitCount, Meaning: "records that a poll returns at most in the client's library, unless it is set; Java's where the library is not known", Optional: true},
+		{Name: "reader", Unit: diagnose.UnitText, Meaning: "the software behind the group: consumer, streams, connect-sink, connect-source, mirror, job, retry or console"},
+		{Name: "poll_loop", Unit: diagnose.UnitText, Meaning: "framework where Streams or Connect polls and commits, else own"},
+		{Name: "connector_path", Unit: diagnose.UnitText, Meaning: "the connector's name, as part of a URL", Optional: true},
+		{Name: "connector_task", Unit: diagnose.UnitText, Meaning: "the number of the sink task whose consumer was lost", Optional: true},
 		{Name: "alternatives", Unit: diagnose.UnitText, Meaning: "the other causes that could be it, as a list", Optional: true},
 	}
 }
@@ -103,6 +107,7 @@ func factsOf(d diagnose.Diagnosis) values {
 		v[x.Name] = value{unit: unit(x.Unit), number: x.Number, exact: x.Number, text: Clean(x.Text, most), original: x.Text}
 	}
 
+	v.addReader(findReader(f))
 	v.addLibrary()
 	v.addConsumers(f.Scope.Members)
 

@@ -48,6 +48,32 @@ func Recognise(g *diagnose.Group) diagnose.Reader {
 	return diagnose.Reader{Kind: g.Kind, Sure: g.Kind != ""}
 }
 
+// RecogniseClient tells the software behind one client id, which is all that a log shows.
+func RecogniseClient(id string) diagnose.Reader {
+	for _, kind := range table {
+		for _, s := range kind.signs {
+			if s.client == nil {
+				continue
+			}
+			if name, found := capture(s.client, id); found {
+				return diagnose.Reader{Kind: kind.ID, Name: name, Sure: s.sure}
+			}
+		}
+	}
+
+	return diagnose.Reader{}
+}
+
+// FindSinkTask returns the number of the connector's task that a client id belongs to.
+func FindSinkTask(clientID string) (task string, found bool) {
+	match := sinkClientID.FindStringSubmatch(clientID)
+	if match == nil {
+		return "", false
+	}
+
+	return match[2], true
+}
+
 // KindOf returns the row of the software behind a group.
 func KindOf(g *diagnose.Group) Kind { return Of(Recognise(g).Kind) }
 

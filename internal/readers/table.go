@@ -34,6 +34,13 @@ type Kind struct {
 	First Look
 	// SettingPrefix stands before a consumer's settings.
 	SettingPrefix string
+	// SpringPrefix stands before them in Spring Boot, where that doesn't configure it as a plain consumer.
+	SpringPrefix string
+	// Library is the client that it is built on, and BatchRecords its own default of max.poll.records.
+	Library      diagnose.Library
+	BatchRecords int
+	// RunsPollLoop says that it polls and commits by itself, so that its owner has no loop or listener to change.
+	RunsPollLoop bool
 	// Offsets says how its offsets are changed, where Kafka's tools are not the way.
 	Offsets string
 	// Never are the remedies that must not be advised.
@@ -70,17 +77,22 @@ var askConnect = Look{
 	Avoid:   "Don't restart the worker.", Why: "That interrupts its other connectors.", WarnsOf: []remedy.Action{remedy.RestartWorker},
 }
 
+// sinkClientID has a connector's name and its task's number (Worker).
+var sinkClientID = regexp.MustCompile(`^connector-consumer-(.+)-(\d+)$`)
+
 // table is tried in order, sure signs before conventions. A comment on a sign says where its software makes it.
 var table = []Kind{
 	{ID: diagnose.ReaderConsumer},
 	{
 		ID: diagnose.ReaderSink, Noun: "connector", LooksLike: "a sink connector's group",
 		signs: []sign{
-			{sure: true, anyClient: true, client: regexp.MustCompile(`^connector-consumer-(.+)-\d+$`)}, // Worker
+			{sure: true, anyClient: true, client: sinkClientID},
 			{group: regexp.MustCompile("^" + NameSinkGroup("(.+)$"))},
 		},
 		First:         askConnect,
 		SettingPrefix: "consumer.override.",
+		Library:       diagnose.LibraryJava,
+		RunsPollLoop:  true,
 		Offsets:       "Use Connect's API (3.6 or newer): stop the connector, note its offsets, PATCH them, and resume it.",
 		Never:         []remedy.Action{remedy.RestartConsumer, remedy.RestartGroup},
 	},
@@ -92,7 +104,11 @@ var table = []Kind{
 			{sure: true, shows: hasStreamsAssignor},
 			{sure: true, client: regexp.MustCompile(`-StreamThread-\d+-consumer$`)}, // ClientUtils.consumerClientId
 		},
-		LeavesSilently: true, // StreamsConfig sets internal.leave.group.on.close=false
+		LeavesSilently: true,                               // StreamsConfig sets internal.leave.group.on.close=false
+		SpringPrefix:   "spring.kafka.streams.properties.", // KafkaProperties.buildStreamsProperties
+		Library:        diagnose.LibraryJava,
+		BatchRecords:   1000, // StreamsConfig.CONSUMER_DEFAULT_OVERRIDES
+		RunsPollLoop:   true,
 		First: Look{
 			ID: lookID, Title: "Read the application's last exception", Tells: "If there is none, check that it runs.",
 			Text:  "By default an exception in a stream thread shuts the whole instance down, while its process may live on.",

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
 )
 
@@ -53,69 +52,6 @@ var pollInterval = lossCause{
 
 		return append(missing, noteRejoinUnknown(l)...)
 	},
-}
-
-// batchSpecs are the facts of a cause that evicts for a slow batch.
-func batchSpecs() []diagnose.FactSpec {
-	return append(lossSpecs(),
-		diagnose.FactSpec{Name: "batches", Unit: diagnose.UnitText, Optional: true,
-			Meaning: "full where it was behind when it stopped, small where it had kept up until then, finishing where restarted consumers work off the backlog"},
-		diagnose.FactSpec{Name: "slowest_batch_seconds", Unit: diagnose.UnitSeconds, Optional: true,
-			Meaning: "the longest time from an evicted member's last poll to its return; while none is back from a full batch, a quarter more than the limit"},
-		diagnose.FactSpec{Name: "backlog_records", Unit: diagnose.UnitCount, Optional: true, Meaning: "about how many records were unread when it stopped, the fewest of its evictions, where batches is full"},
-		diagnose.FactSpec{Name: "polled_at", Unit: diagnose.UnitTime, Optional: true, Meaning: "about when it last polled"},
-		diagnose.FactSpec{Name: "next_owner", Unit: diagnose.UnitText, Optional: true, Meaning: "the name of a member that holds its records now, and doesn't commit them either"},
-		diagnose.FactSpec{Name: "next_owner_host", Unit: diagnose.UnitText, Optional: true, Meaning: "the host of that member"},
-	)
-}
-
-// batchFacts are the values that batchSpecs adds.
-func (p loop) batchFacts() []diagnose.Fact {
-	var values facts.Values
-	backlog := p.findBacklog()
-	switch {
-	case p.batchesFinish():
-		values.Text("batches", string(diagnose.BatchesFinishing))
-	case backlog == diagnose.Yes:
-		values.Text("batches", string(diagnose.BatchesFull))
-	case backlog == diagnose.No:
-		values.Text("batches", string(diagnose.BatchesSmall))
-	}
-
-	var slowest time.Duration
-	var backlogs []float64
-	for _, l := range p.losses {
-		if unread, behind := l.measureBacklog(); behind == diagnose.Yes {
-			backlogs = append(backlogs, unread)
-		}
-		if l.rejoin != nil && (l.silence.known || l.commitsVisible()) {
-			slowest = max(slowest, l.rejoin.at.Sub(l.lastActive()))
-		}
-		if l.rejoin != nil && l.mayHaveCommittedInBatch() { // its last commit came long after its last poll
-			slowest = max(slowest, l.rejoin.at.Sub(l.polledAt()))
-		}
-	}
-
-	if slowest == 0 && (backlog == diagnose.Yes || p.restartsBatch()) {
-		slowest = p.lastLoss().pollLimit() * 5 / 4
-	}
-	if slowest > 0 {
-		values.Seconds("slowest_batch_seconds", slowest)
-	}
-	if backlog == diagnose.Yes && len(backlogs) > 0 { // the backlog grows with each eviction, and already the least was too much
-		values.Count("backlog_records", int(slices.Min(backlogs)))
-	}
-
-	if len(p.losses) > 0 && p.lastLoss().pollLimit() > 0 {
-		values.Time("polled_at", p.lastLoss().polledAt())
-	}
-
-	if owner, found := p.findNextOwner(); found && !owner.isNew {
-		values.Text("next_owner", p.lastLoss().nameNextOwner(owner.RecordMember))
-		values.Text("next_owner_host", hostOf(owner.RecordMember))
-	}
-
-	return values
 }
 
 // polledAt estimates the member's last poll: one max.poll.interval.ms before it left, or stopped its heartbeats.

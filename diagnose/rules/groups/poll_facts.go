@@ -1,0 +1,115 @@
+package groups
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
+)
+
+// batchSpecs are the facts of a cause that evicts for a slow batch.
+func batchSpecs() []diagnose.FactSpec {
+	return append(lossSpecs(),
+		diagnose.FactSpec{Name: "batches", Unit: diagnose.UnitText, Optional: true,
+			Meaning: "full where it was behind when it stopped, small where it had kept up until then, finishing where restarted consumers work off the backlog"},
+		diagnose.FactSpec{Name: "slowest_batch_seconds", Unit: diagnose.UnitSeconds, Optional: true,
+			Meaning: "the longest time from an evicted member's last poll to its return; while none is back from a full batch, a quarter more than the limit"},
+		diagnose.FactSpec{Name: "backlog_records", Unit: diagnose.UnitCount, Optional: true, Meaning: "about how many records were unread when it stopped, the fewest of its evictions, where batches is full"},
+		diagnose.FactSpec{Name: "longest_poll_seconds", Unit: diagnose.UnitSeconds, Optional: true,
+			Meaning: "the longest time between two polls that both happened, by its own metrics, where that exceeds the limit"},
+		diagnose.FactSpec{Name: "raised_poll_limit_seconds", Unit: diagnose.UnitSeconds, Optional: true,
+			Meaning: "max.poll.interval.ms of the present members, where that has been raised since the eviction"},
+		diagnose.FactSpec{Name: "polled_at", Unit: diagnose.UnitTime, Optional: true, Meaning: "about when it last polled"},
+		diagnose.FactSpec{Name: "next_owner", Unit: diagnose.UnitText, Optional: true, Meaning: "the name of a member that holds its records now, and doesn't commit them either"},
+		diagnose.FactSpec{Name: "next_owner_host", Unit: diagnose.UnitText, Optional: true, Meaning: "the host of that member"},
+	)
+}
+
+// batchFacts are the values that batchSpecs adds.
+func (p loop) batchFacts() []diagnose.Fact {
+	var values facts.Values
+	backlog := p.findBacklog()
+	switch {
+	case p.batchesFinish():
+		values.Text("batches", string(diagnose.BatchesFinishing))
+	case backlog == diagnose.Yes:
+		values.Text("batches", string(diagnose.BatchesFull))
+	case backlog == diagnose.No:
+		values.Text("batches", string(diagnose.BatchesSmall))
+	}
+
+	var slowest time.Duration
+	var backlogs []float64
+	for _, l := range p.losses {
+		if unread, behind := l.measureBacklog(); behind == diagnose.Yes {
+			backlogs = append(backlogs, unread)
+		}
+		if l.rejoin != nil && (l.silence.known || l.commitsVisible()) {
+			slowest = max(slowest, l.rejoin.at.Sub(l.lastActive()))
+		}
+		if l.rejoin != nil && l.mayHaveCommittedInBatch() { // its last commit came long after its last poll
+			slowest = max(slowest, l.rejoin.at.Sub(l.polledAt()))
+		}
+	}
+
+	if slowest == 0 && (backlog == diagnose.Yes || p.restartsBatch()) {
+		slowest = p.lastLoss().pollLimit() * 5 / 4
+	}
+	if slowest > 0 {
+		values.Seconds("slowest_batch_seconds", slowest)
+	}
+	if backlog == diagnose.Yes && len(backlogs) > 0 { // the backlog grows with each eviction, and already the least was too much
+		values.Count("backlog_records", int(slices.Min(backlogs)))
+	}
+
+	if len(p.losses) > 0 {
+		p.lastLoss().addPollTimes(&values)
+	}
+
+	if owner, found := p.findNextOwner(); found && !owner.isNew {
+		values.Text("next_owner", p.lastLoss().nameNextOwner(owner.RecordMember))
+		values.Text("next_owner_host", hostOf(owner.RecordMember))
+	}
+
+	return values
+}
+
+// addPollTimes adds what is known of the member's late poll, and of the limit that has applied since.
+func (l *loss) addPollTimes(values *facts.Values) {
+	if l.client.longestPoll > l.pollLimit() {
+		values.Seconds("longest_poll_seconds", l.client.longestPoll)
+	}
+
+	if l.pollLimit() == 0 {
+		return
+	}
+
+	values.Time("polled_at", l.polledAt())
+
+	if raised := l.findRaisedPollLimit(); raised > 0 {
+		values.Seconds("raised_poll_limit_seconds", raised)
+	}
+}
+
+// findRaisedPollLimit returns the longer max.poll.interval.ms that the member has come back with, 0 without one.
+func (l *loss) findRaisedPollLimit() time.Duration {
+	record, found := history.LastRecord(l.history.group)
+	isBack := l.rejoin != nil || l.wasReplaced()
+
+	if !found || !isBack || len(record.Members) == 0 || l.mayBeAiokafka() {
+		return 0
+	}
+
+	shortest := record.Members[0].RebalanceTimeoutMS
+	for _, member := range record.Members {
+		shortest = min(shortest, member.RebalanceTimeoutMS)
+	}
+
+	if millis(shortest) <= l.pollLimit() {
+		return 0
+	}
+
+	return millis(shortest)
+}

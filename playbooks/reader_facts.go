@@ -1,0 +1,45 @@
+package playbooks
+
+import (
+	"cmp"
+	"net/url"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
+)
+
+// findReader returns the software behind a finding's consumers. A log shows no group, so there the client id tells.
+func findReader(finding diagnose.Finding) diagnose.Reader {
+	if finding.Basis != diagnose.BasisLogs {
+		return finding.Reader
+	}
+
+	clientID, _ := finding.Fact("client_id")
+
+	return cmp.Or(readers.RecogniseClient(clientID.Text), finding.Reader)
+}
+
+// addReader puts in the facts that follow from the software behind the group.
+func (v values) addReader(reader diagnose.Reader) {
+	kind := readers.Of(reader.Kind)
+	v["reader"] = literal(string(kind.ID))
+
+	v["poll_loop"] = literal("own")
+	if kind.RunsPollLoop {
+		v["poll_loop"] = literal("framework")
+	}
+
+	if reader.Sure && kind.Library != "" {
+		v["library"] = literal(string(kind.Library))
+	}
+
+	if reader.Name != "" {
+		v["connector_path"] = literal(url.PathEscape(reader.Name))
+	}
+
+	if task, found := readers.FindSinkTask(v["client_id"].original); found && kind.ID == diagnose.ReaderSink {
+		v["connector_task"] = literal(task)
+	}
+}
+
+func (v values) readerKind() readers.Kind { return readers.Of(diagnose.ReaderKind(v["reader"].text)) }
