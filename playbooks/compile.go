@@ -207,6 +207,12 @@ func compileStep(d *StepDef, report func(field string, err error)) step {
 	s.title, s.tells = text(".title", d.Title), text(".tells", d.Tells)
 	s.text, s.command = text(".text", d.Text), text(".command", d.Command)
 
+	s.diff, err = parseDiff(d.Diff)
+	try(".diff")
+	if d.Command == "" {
+		s.command = s.diff.joinAddedSettings()
+	}
+
 	if d.Avoid != nil {
 		s.avoid, s.why = text(".avoid.text", d.Avoid.Text), text(".avoid.why", d.Avoid.Why)
 		s.happened = d.Avoid.Happened
@@ -270,11 +276,23 @@ func (st step) compileVariant(d *Variant, report func(string, error)) variant {
 	text(".text", d.Text, &v.text)
 	text(".command", d.Command, &v.command)
 
+	var err error
+	if v.diff, err = parseDiff(d.Diff); err != nil {
+		report(".diff", err)
+	}
+
+	// A KIP-848 group has settings of its own, so only a library inherits the diff.
+	if d.Diff == "" && len(d.For) > 0 {
+		v.diff = st.diff
+	}
+	if d.Command == "" {
+		v.command = v.diff.joinAddedSettings()
+	}
+
 	if d.Avoid != nil {
 		text(".avoid.text", d.Avoid.Text, &v.avoid)
 		text(".avoid.why", d.Avoid.Why, &v.why)
 		v.happened = d.Avoid.Happened
-		var err error
 
 		if v.warnsOf, err = parseRemedies(d.Avoid.Remedy); err != nil {
 			report(".avoid.remedy", err)

@@ -26,9 +26,7 @@ func mayPassByItself(c diagnose.Class) bool {
 func (s *Set) ShowsEffect(c diagnose.Class, id string, fresh diagnose.Diagnosis, from, done time.Time) bool {
 	var st step
 	if b, ok := s.byClass[c]; ok {
-		if i := slices.IndexFunc(b.steps, func(x step) bool { return x.def.ID == id }); i >= 0 {
-			st = b.steps[i]
-		}
+		st, _ = b.findStep(id)
 	}
 
 	changesSetting := id == changeStepID || (st.safety == ChangeBroker && slices.ContainsFunc(st.does, func(r remedy.Remedy) bool { return r.Setting != "" }))

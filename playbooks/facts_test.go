@@ -54,6 +54,7 @@ func (b *playbook) names() map[string]bool {
 	for _, st := range b.steps {
 		add(identifiers(st.def.When))
 		add(identifiers(st.def.Unless))
+		add(st.tells.names())
 		if asks := st.def.Asks; asks != nil {
 			add(identifiers(asks.YesWhen))
 			add(identifiers(asks.NoWhen))

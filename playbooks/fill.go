@@ -40,6 +40,7 @@ func (st step) fill(facts values, book *playbook, conn diagnose.Connection) (Ste
 		ID:       st.def.ID,
 		Safety:   st.safety,
 		View:     StepView{Safety: st.safety, Arithmetic: arithmetic},
+		was:      book.listFormerIDs(st.def),
 		does:     st.does,
 		warnsOf:  st.warnsOf,
 		branch:   st.def.Branch(),
@@ -51,6 +52,9 @@ func (st step) fill(facts values, book *playbook, conn diagnose.Connection) (Ste
 	err := st.fillCommand(&filled.View, facts, conn, risk, book.overlay)
 	if err == nil {
 		err = st.fillTexts(&filled, facts)
+	}
+	if err == nil {
+		err = st.fillDiff(&filled, facts)
 	}
 
 	return filled, err == nil

@@ -137,6 +137,7 @@ func (st step) in(lib diagnose.Library, kip848 bool) step {
 		st.title = v.title
 		st.text = v.text
 		st.command = v.command
+		st.diff = v.diff
 		st.avoid = v.avoid
 		st.why = v.why
 		st.happened = v.happened
@@ -158,6 +159,8 @@ func (st step) inGroup() step {
 	}
 
 	st.command = v.command
+	st.diff = v.diff
+
 	if v.def.Safety != "" {
 		st.safety = v.def.Safety
 	}
@@ -193,6 +196,8 @@ func (st step) said(w wording) step {
 	for _, t := range []*template{&st.asks.text, &st.asks.yes, &st.asks.no} {
 		*t = w.in(*t)
 	}
+
+	st.diff = st.diff.said(w)
 
 	st.compute = append([]computed(nil), st.compute...)
 	for i := range st.compute {

@@ -97,17 +97,20 @@ func (l *linter) lintPlaybook() {
 	switch steps := len(l.playbook.steps); {
 	case steps == 0:
 		l.add(".steps", "a playbook needs at least one step")
-	case steps > maxSteps:
+	case steps > maxSteps && len(l.playbook.Branches) == 0:
 		l.warn(".steps", "has %d steps; with more than %d, Slack may leave out the end of the runbook", steps, maxSteps)
 	}
 
+	l.addTypedFacts()
 	l.lintQuestions()
+	l.lintBranches()
+	l.lintExample()
 	l.lintConditions()
 	l.lintRunbook()
 	seen := map[string]bool{}
 
-	for i, st := range l.playbook.steps {
-		at := fmt.Sprintf(".steps[%d]", i)
+	for _, st := range l.playbook.steps {
+		at := st.def.place
 		if !stepID.MatchString(st.def.ID) {
 			l.add(at+".id", "an id is 2 to 40 small letters, digits and dashes")
 		}
@@ -143,6 +146,8 @@ func (l *linter) lintStep(at string, st step) {
 
 	l.lintFacts(at, st)
 	l.lintBranch(at, d)
+	l.lintFormerIDs(d)
+	l.lintDiff(at+".diff", d.Diff)
 	l.lintAdvice(at, textsOf(d))
 
 	for i, v := range d.Libraries {
@@ -176,7 +181,9 @@ func (l *linter) lintVariant(at string, v Variant) {
 	}
 
 	l.lintTells(at, v.Tells)
-	if v.Title+v.Tells+v.Text == "" && v.Avoid == nil {
+	l.lintDiff(at+".diff", v.Diff)
+
+	if v.Title+v.Tells+v.Text+v.Diff == "" && v.Avoid == nil {
 		l.warn(at, "says nothing of its own")
 	}
 

@@ -92,6 +92,13 @@ func (l *linter) lintFacts(at string, st step) {
 		l.question(at+".asks.when", st.def.Asks.When, env)
 	}
 
+	// Earlier releases didn't check tells, so a mistake there mustn't keep a user's file from loading.
+	for _, name := range st.tells.names() {
+		if env[name] == nil {
+			l.warn(at+".tells", "the class %s has no fact %s, so the step is never offered", l.playbook.Class, name)
+		}
+	}
+
 	l.arithmetic(at, st)
 	for _, x := range st.texts() {
 		l.names(at+x.field, x.template, env)
@@ -151,7 +158,7 @@ type field struct {
 
 func (st step) texts() []field {
 	return []field{
-		{".title", st.title}, {".text", st.text}, {".command", st.command},
+		{".title", st.title}, {".text", st.text}, {".command", st.command}, {".diff", st.diff.joinLines()},
 		{".avoid.text", st.avoid}, {".avoid.why", st.why}, {".verify.read", st.read}, {".verify.shows", st.shows},
 		{".asks.question", st.asks.text}, {".asks.yes", st.asks.yes}, {".asks.no", st.asks.no},
 	}
@@ -167,7 +174,7 @@ func (st step) allVariants() []variant {
 
 func (v variant) texts() []field {
 	return []field{
-		{".title", v.title}, {".tells", v.tells}, {".text", v.text}, {".command", v.command},
+		{".title", v.title}, {".tells", v.tells}, {".text", v.text}, {".command", v.command}, {".diff", v.diff.joinLines()},
 		{".avoid.text", v.avoid}, {".avoid.why", v.why},
 	}
 }
@@ -275,12 +282,12 @@ func (l *linter) arithmetic(at string, st step) {
 		conditional[c.def.Name] = c.def.When != ""
 	}
 
-	for _, t := range []template{st.title, st.text, st.command} {
+	for _, t := range []template{st.title, st.text, st.command, st.diff.joinLines()} {
 		used = append(used, t.names()...)
 	}
 
 	for _, v := range st.allVariants() {
-		for _, t := range []template{v.title, v.text, v.command} {
+		for _, t := range []template{v.title, v.text, v.command, v.diff.joinLines()} {
 			used = append(used, t.names()...)
 		}
 	}

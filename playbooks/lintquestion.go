@@ -1,7 +1,6 @@
 package playbooks
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -23,10 +22,13 @@ const (
 func (l *linter) lintQuestions() {
 	var asked []string
 
-	for i, st := range l.playbook.steps {
-		at := fmt.Sprintf(".steps[%d]", i)
-		l.lintAskedBefore(at+".when", st.def.When, asked)
-		l.lintAskedBefore(at+".unless", st.def.Unless, asked)
+	for _, st := range l.playbook.steps {
+		at := st.def.place
+
+		// Branches aren't taken in the file's order, so another one may have asked.
+		answered := slices.Concat(asked, l.playbook.listAnswersOfOtherBranches(st.def.branchID))
+		l.lintAskedBefore(at+".when", st.def.When, answered)
+		l.lintAskedBefore(at+".unless", st.def.Unless, answered)
 
 		if st.def.Asks != nil {
 			l.lintAnswerName(at+".asks.name", st.def.Asks.Name)
@@ -38,6 +40,18 @@ func (l *linter) lintQuestions() {
 	for _, name := range asked {
 		l.facts[name] = diagnose.FactSpec{Name: name, Unit: diagnose.UnitText}
 	}
+}
+
+func (b *playbook) listAnswersOfOtherBranches(branchID string) []string {
+	var names []string
+
+	for _, def := range b.Steps {
+		if def.Asks != nil && def.branchID != branchID {
+			names = append(names, def.Asks.Name)
+		}
+	}
+
+	return names
 }
 
 func (l *linter) lintAskedBefore(at, source string, asked []string) {
@@ -53,7 +67,10 @@ func (l *linter) lintAnswerName(at, name string) {
 	_, isFact := l.facts[name]
 
 	goesByIt := func(def StepDef) bool {
-		return slices.Contains(l.playbook.listAnswersIn(def.When), name) ||
+		leavesBranch := def.Asks != nil && def.Asks.Name == name && def.Asks.IfYes+def.Asks.IfNo != ""
+
+		return leavesBranch ||
+			slices.Contains(l.playbook.listAnswersIn(def.When), name) ||
 			slices.Contains(l.playbook.listAnswersIn(def.Unless), name)
 	}
 
@@ -94,7 +111,7 @@ func (l *linter) lintAnswerClause(at, clause string) {
 	l.length(at, clause, maxAnswer)
 }
 
-// lintComparedAnswers reports an answer that is compared with a word which it never is.
+// lintComparedAnswers reports an answer or a typed fact that is compared with a word which it never is.
 func (l *linter) lintComparedAnswers(at, source string) {
 	tree, err := parser.Parse(source)
 	if err != nil {
@@ -108,6 +125,13 @@ func (l *linter) lintComparedAnswers(at, source string) {
 	for _, compared := range found {
 		if slices.Contains(l.playbook.listAnswerNames(), compared.name) && !slices.Contains(words, compared.word) {
 			l.add(at, `the answer %s is never %q: write "yes", "no" or "unknown"`, compared.name, compared.word)
+		}
+
+		typed, _ := findTypedFact(l.playbook.Class, compared.name)
+		hasWords := len(typed.words) > 0 && !l.playbook.definesName(compared.name)
+
+		if hasWords && !slices.Contains(typed.words, compared.word) {
+			l.warn(at, "%s is never %q: it is one of %s", compared.name, compared.word, strings.Join(typed.words, ", "))
 		}
 	}
 }

@@ -75,7 +75,7 @@ func (st step) findLongerTimeout(setting, presentFact string, facts values) (*lo
 		t.profile = anyLibrary // a group's setting is written in no library's syntax
 	}
 
-	name, found := t.findAssignedValue(slices.Concat(st.title, st.command, st.text), t.setting)
+	name, found := t.findAssignedValue(slices.Concat(st.title, st.diff.joinAddedSettings(), st.command, st.text), t.setting)
 	if !found {
 		return nil, false
 	}
@@ -107,7 +107,7 @@ func (t *longerTimeout) findAssignedValue(text template, setting string) (name s
 
 // sets reports whether the step gives a setting a value.
 func (t *longerTimeout) sets(setting string) bool {
-	_, found := t.findAssignedValue(slices.Concat(t.step.title, t.step.command, t.step.text), setting)
+	_, found := t.findAssignedValue(slices.Concat(t.step.title, t.step.diff.joinAddedSettings(), t.step.command, t.step.text), setting)
 
 	return found
 }
@@ -118,18 +118,64 @@ func (t *longerTimeout) isInTitle() bool {
 	return found
 }
 
-// addSetting puts another setting wherever the step sets its timeout. present says its value today, as in "now 6 s".
-func (t *longerTimeout) addSetting(setting, fact string, ms float64, present string) {
-	t.facts[fact] = number(diagnose.UnitMillis, math.Round(ms))
-	assignment := t.profile.Words.Assign(setting, "{"+fact+"}")
+func (t *longerTimeout) isInDiff() bool {
+	_, found := t.findAssignedValue(t.step.diff.joinAddedSettings(), t.setting)
 
-	if t.isInTitle() {
-		t.step.title = extend(t.step.title, " and `"+assignment+"` ("+present+")")
-	} else {
-		t.explain("Also set `" + assignment + "` (" + present + ").")
+	return found
+}
+
+// isOnCard reports whether the longer timeout is the step's own advice, and no remark in its text.
+func (t *longerTimeout) isOnCard() bool { return t.isInTitle() || t.isInDiff() }
+
+// priorTimeout is what a setting is before the step.
+type priorTimeout struct {
+	seconds   float64
+	isDefault bool
+}
+
+func (p priorTimeout) String() string {
+	if p.isDefault {
+		return "default " + seconds(p.seconds)
 	}
 
-	if strings.HasPrefix(t.step.command.skeleton(), t.profile.Words.BeginAssignment(t.setting)) {
+	return "now " + seconds(p.seconds)
+}
+
+// addToDiff appends the change of another setting, whose new value is in a fact.
+func (t *longerTimeout) addToDiff(setting, fact string, present priorTimeout) {
+	words := t.profile.Words
+	assign := func(sign diffSign, amount segment) diffLine {
+		amount.style = Code
+		code := template{{text: words.BeginAssignment(setting)}, amount, {text: words.After}}
+
+		return diffLine{sign: sign, code: code, isSetting: true}
+	}
+
+	t.step.diff = slices.Clone(t.step.diff)
+	if !present.isDefault { // the client may have set another value, or have no such line
+		t.step.diff = append(t.step.diff, assign(lineRemoved, segment{text: formatWhole(present.seconds * 1000)}))
+	}
+
+	t.step.diff = append(t.step.diff, assign(lineAdded, segment{name: fact}))
+}
+
+// addSetting puts another setting wherever the step sets its timeout.
+func (t *longerTimeout) addSetting(setting, fact string, ms float64, present priorTimeout) {
+	t.facts[fact] = number(diagnose.UnitMillis, math.Round(ms))
+	assignment := t.profile.Words.Assign(setting, "{"+fact+"}")
+	isCommandOfDiff := t.isInDiff() && t.step.command.skeleton() == t.step.diff.joinAddedSettings().skeleton()
+
+	if t.isInDiff() {
+		t.addToDiff(setting, fact, present)
+	}
+
+	if t.isInTitle() {
+		t.step.title = extend(t.step.title, " and `"+assignment+"` ("+present.String()+")")
+	} else if !t.isInDiff() {
+		t.explain("Also set `" + assignment + "` (" + present.String() + ").")
+	}
+
+	if isCommandOfDiff || strings.HasPrefix(t.step.command.skeleton(), t.profile.Words.BeginAssignment(t.setting)) {
 		t.step.command = extend(t.step.command, "\n"+assignment)
 	}
 }
@@ -149,7 +195,7 @@ func (t *longerTimeout) addPollLimit() {
 
 	if !isKnown && mayRefuse {
 		const warning = " If `max.poll.interval.ms` is lower, raise it too, or librdkafka won't start."
-		if t.isInTitle() { // the card shows tells, and not the text
+		if t.isOnCard() { // the card shows tells, and not the text
 			t.step.tells = extend(t.step.tells, warning)
 		} else {
 			t.step.text = extend(t.step.text, warning)
@@ -160,7 +206,7 @@ func (t *longerTimeout) addPollLimit() {
 		return
 	}
 
-	t.addSetting(setting, "raised_poll_limit_ms", t.ms+limit.number*1000, "now {poll_limit_seconds}")
+	t.addSetting(setting, "raised_poll_limit_ms", t.ms+limit.number*1000, priorTimeout{seconds: limit.number})
 	t.explain("The new `" + setting + "` is the session plus today's {poll_limit_seconds} for a batch.")
 
 	if mayRefuse {
@@ -185,7 +231,7 @@ func (t *longerTimeout) addRebalanceTimeout() {
 		present.number == t.facts["session_timeout_seconds"].number
 
 	if isKnown && present.number*1000 < t.ms && !followsSession {
-		t.addSetting(setting, "raised_rebalance_timeout_ms", t.ms, "now {rebalance_timeout_seconds}")
+		t.addSetting(setting, "raised_rebalance_timeout_ms", t.ms, priorTimeout{seconds: present.number})
 		t.explain("Without `" + setting + "`, the next rebalance would evict a busy member all the same.")
 	}
 }
@@ -203,7 +249,7 @@ func (t *longerTimeout) addRequestTimeout() {
 	case limits.OldVersions != "":
 		t.explainOldRequestTimeout(neededMS)
 	case exceeds(neededMS, t.profile.Defaults.Request):
-		t.addSetting(setting, "raised_request_timeout_ms", neededMS, "default "+seconds(t.profile.Defaults.Request.Seconds()))
+		t.addSetting(setting, "raised_request_timeout_ms", neededMS, priorTimeout{seconds: t.profile.Defaults.Request.Seconds(), isDefault: true})
 		t.explain("With a shorter `" + setting + "`, healthy members give up on a rebalance that waits for this one. Keep a longer one.")
 	}
 }
@@ -221,7 +267,7 @@ func (t *longerTimeout) explainRequestTimeoutOfAll(neededMS float64) {
 		t.explain("If it is " + other.Name + ", also set `" + assignment + "` or more, or healthy members fail to join.")
 	}
 
-	if len(names) > 0 && t.isInTitle() { // the card shows tells, and not the text
+	if len(names) > 0 && t.isOnCard() { // the card shows tells, and not the text
 		needs := say.Fitting(len(names), " needs", " need")
 		t.step.tells = extend(t.step.tells, " "+say.List(names)+needs+" a longer request timeout too.")
 	}
@@ -261,7 +307,7 @@ func (t *longerTimeout) addMaxLag() {
 // putUnderPollCheck makes a longer session depend on the answer of [playbook.findPollCheck].
 func (t *longerTimeout) putUnderPollCheck() {
 	title := slices.Clone(t.step.title)
-	if !t.facts.isPollTimeoutOpen() || !t.isInTitle() || title[0].name != "" || title[0].style != Plain {
+	if !t.facts.isPollTimeoutOpen() || !t.isOnCard() || title[0].name != "" || title[0].style != Plain {
 		return
 	}
 

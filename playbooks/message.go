@@ -110,6 +110,8 @@ type StepView struct {
 	Arithmetic Rich `json:"arithmetic,omitempty"`
 	// Command is something to copy, empty if none.
 	Command string `json:"command,omitempty"`
+	// Diff is the change in the client's own words, in lines that begin with "- " or "+ ". It is empty if there is none.
+	Diff string `json:"diff,omitempty"`
 	// Note is the end of Text that the card needs: how to undo the command, or why it is withheld.
 	Note Rich `json:"note,omitempty"`
 	// Avoid says what not to do, Why the reason.
@@ -222,6 +224,8 @@ type Step struct {
 	// Question is set where the next step depends on what this one finds.
 	Question *Question `json:"-"`
 
+	// was are the ids that the step had in earlier releases.
+	was []string
 	// does are the remedies that the step has people do, and warnsOf those that its Don't is about.
 	does, warnsOf []remedy.Remedy
 	// branches is the step's question with the step that each answer leads to, for where there are no buttons.

@@ -18,7 +18,7 @@ func (s *Set) Next(d diagnose.Diagnosis, done []string) (*Step, bool) {
 
 func findFirstOpen(steps []Step, done []string) (*Step, bool) {
 	for _, step := range steps {
-		if !slices.Contains(done, step.ID) {
+		if !step.IsDone(done) {
 			return &step, true
 		}
 	}
@@ -113,6 +113,7 @@ func (b *playbook) fillSteps(diagnosis diagnose.Diagnosis, situation Situation) 
 	facts := factsOf(diagnosis)
 	facts.takePresent(situation.Now)
 	facts.takePollCheckAnswer(situation.Answers[pollCheckID])
+	facts.deriveTyped(b.Class, diagnosis)
 
 	settled := b.settleQuestions(facts, situation.Answers)
 	b.addAnswers(facts, settled)
@@ -122,7 +123,7 @@ func (b *playbook) fillSteps(diagnosis diagnose.Diagnosis, situation Situation) 
 	library := libraryOf(facts)
 
 	var steps []Step
-	for _, candidate := range b.steps {
+	for _, candidate := range b.followPath(facts, settled) {
 		if settled.makeNeedless(candidate.def) {
 			continue
 		}

@@ -29,7 +29,14 @@ type Playbook struct {
 	// Conditions are what steps ask for that takes more than one comparison, by the name
 	// of what it means.
 	Conditions map[string]string `yaml:"conditions" json:"conditions,omitempty"`
-	Steps      []StepDef         `yaml:"steps" json:"steps"`
+	// Avoid and Verify are those of every step that has none of its own.
+	Avoid  *Avoid `yaml:"avoid" json:"-"`
+	Verify *Check `yaml:"verify" json:"-"`
+	// Steps has all steps: those that a file puts before its branches, and then each branch's.
+	Steps []StepDef `yaml:"steps" json:"steps"`
+	// DecideBy names the fact whose value is the id of the branch to begin with. Without one, that is the first.
+	DecideBy string      `yaml:"decide_by" json:"decide_by,omitempty"`
+	Branches []BranchDef `yaml:"branches" json:"branches,omitempty"`
 }
 
 // Symptoms are the exact strings by which a class shows up.
@@ -54,6 +61,8 @@ type RunbookDef struct {
 	// Prevent says how to keep the trouble away, and Spring what that takes with Spring Boot.
 	Prevent []string `yaml:"prevent"`
 	Spring  []string `yaml:"spring"`
+	// Example has values of facts, which fill the diffs without an incident.
+	Example map[string]string `yaml:"example"`
 }
 
 // General is a step in words that hold without an incident. What it leaves out is the step's own.
@@ -68,6 +77,8 @@ type StepDef struct {
 	ID     string `yaml:"id" json:"id"`
 	Title  string `yaml:"title" json:"title"`
 	Safety Safety `yaml:"safety" json:"safety"`
+	// Was has the ids that the step had in earlier releases, under which incidents may have stored it.
+	Was []string `yaml:"was" json:"was,omitempty"`
 	// Remedy names what the step has people do, for those who ask "should I …?" in a thread:
 	// "restart-consumer, raise session.timeout.ms".
 	Remedy string `yaml:"remedy" json:"-"`
@@ -94,6 +105,8 @@ type StepDef struct {
 	Command string `yaml:"command" json:"command,omitempty"`
 	Avoid   *Avoid `yaml:"avoid" json:"avoid,omitempty"`
 	Verify  *Check `yaml:"verify" json:"verify"`
+	// Diff is the change, in lines that begin with "- " or "+ ". Without a Command, its added settings are the command.
+	Diff string `yaml:"diff" json:"diff,omitempty"`
 	// Libraries are the texts for clients of a library in which the step goes
 	// another way; names of settings alone are said in its words anyway.
 	Libraries []Variant `yaml:"libraries" json:"libraries,omitempty"`
@@ -101,6 +114,9 @@ type StepDef struct {
 	// where the step goes another way there. They stand before those of a library; what
 	// they leave out is the library's, but the command.
 	KIP848 *Variant `yaml:"kip848" json:"kip848,omitempty"`
+
+	// branchID is empty for a step before the branches. place is its path in the file, such as ".steps[2]".
+	branchID, place string
 }
 
 // Variant is what a step says where the client is known to be of one of the named
@@ -113,6 +129,8 @@ type Variant struct {
 	Text    string             `yaml:"text" json:"text,omitempty"`
 	Command string             `yaml:"command" json:"command,omitempty"`
 	Avoid   *Avoid             `yaml:"avoid" json:"avoid,omitempty"`
+	// Diff replaces the step's, and "none" removes it. The texts for KIP-848 have their own or none.
+	Diff string `yaml:"diff" json:"diff,omitempty"`
 	// Safety is what it touches where that is something else than with the step.
 	Safety Safety `yaml:"safety" json:"safety,omitempty"`
 }
@@ -218,6 +236,7 @@ type step struct {
 	when, unless, verify                                 *vm.Program
 	compute                                              []computed
 	title, tells, text, command, avoid, why, read, shows template
+	diff                                                 diff
 	happened                                             bool // see [Avoid]
 	does, warnsOf                                        []remedy.Remedy
 	variants                                             []variant
@@ -228,6 +247,7 @@ type step struct {
 type variant struct {
 	def                                     *Variant
 	title, tells, text, command, avoid, why template
+	diff                                    diff
 	happened                                bool
 	warnsOf                                 []remedy.Remedy
 }

@@ -24,6 +24,9 @@ type QuestionDef struct {
 	// and the facts outrank what a person has answered.
 	YesWhen string `yaml:"yes_when" json:"yes_when,omitempty"`
 	NoWhen  string `yaml:"no_when" json:"no_when,omitempty"`
+	// IfYes and IfNo name the branch for which that answer leaves. Without one, the next step follows.
+	IfYes string `yaml:"if_yes" json:"if_yes,omitempty"`
+	IfNo  string `yaml:"if_no" json:"if_no,omitempty"`
 }
 
 // answerWords are the values that an answer has in an expression.
@@ -114,14 +117,15 @@ func (b *playbook) settleQuestions(facts values, given map[string]diagnose.Answe
 
 		name := st.def.Asks.Name
 		_, isSettled := settled[name]
+		answer := findAnswer(given, st.def.ID, b.listFormerIDs(st.def))
 
 		switch {
 		case isMet(st.asks.yesWhen, facts):
 			settled[name] = settledAnswer{answer: diagnose.Yes}
 		case isMet(st.asks.noWhen, facts):
 			settled[name] = settledAnswer{answer: diagnose.No}
-		case !isSettled && given[st.def.ID] != diagnose.Unknown:
-			settled[name] = settledAnswer{answer: given[st.def.ID], stepID: st.def.ID}
+		case !isSettled && answer != diagnose.Unknown:
+			settled[name] = settledAnswer{answer: answer, stepID: st.def.ID}
 		}
 	}
 

@@ -32,7 +32,7 @@ func (s *Set) IncidentRunbook(v View, done []string) (r Runbook, ok bool) {
 	for _, st := range v.Steps {
 		item := describeFilledStep(st, facts)
 		item.Question = s.describeQuestion(st, v, done)
-		if slices.Contains(done, st.ID) {
+		if st.IsDone(done) {
 			item.State = stateDone
 		} else if v.Step != nil && v.Step.ID == st.ID && len(buildCard(v).Next) > 0 {
 			item.State = stateNext
@@ -60,7 +60,7 @@ func (s *Set) describeQuestion(st Step, v View, done []string) Rich {
 
 	question := bold(st.Question.Text)
 
-	switch v.Situation.Answers[st.ID] {
+	switch findAnswer(v.Situation.Answers, st.ID, st.was) {
 	case diagnose.Yes:
 		return joinSentences(question, T("Yes: "+st.Question.Yes+"."))
 	case diagnose.No:

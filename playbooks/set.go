@@ -159,13 +159,14 @@ func readPlaybook(fsys fs.FS, name string) (*playbook, Problems) {
 		b.conditions[name] = c
 	}
 
+	b.flatten()
 	for i := range b.Steps {
 		if err := b.Steps[i].share(); err != nil {
-			problems = append(problems, doc.At(fmt.Sprintf("$.steps[%d].uses", i), err.Error()))
+			problems = append(problems, doc.At("$"+b.Steps[i].place+".uses", err.Error()))
 		}
 
 		b.steps = append(b.steps, compileStep(&b.Steps[i], func(field string, err error) {
-			problems = append(problems, doc.At(fmt.Sprintf("$.steps[%d]%s", i, field), err.Error()))
+			problems = append(problems, doc.At("$"+b.Steps[i].place+field, err.Error()))
 		}))
 	}
 

@@ -77,9 +77,9 @@ func knownSetting(name string) bool {
 func (p Playbook) Settings() []string {
 	texts := []string{p.Meaning}
 	for _, s := range p.Steps {
-		texts = append(texts, s.Title, s.General.Title, s.Command)
+		texts = append(texts, s.Title, s.General.Title, s.Command, s.Diff)
 		for _, v := range s.Variants() {
-			texts = append(texts, v.Command)
+			texts = append(texts, v.Command, v.Diff)
 		}
 	}
 

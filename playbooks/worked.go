@@ -16,8 +16,7 @@ func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (boo
 		return false, fmt.Errorf("no playbook for %s", c)
 	}
 
-	index := slices.IndexFunc(book.steps, func(st step) bool { return st.def.ID == id })
-	isInPlaybook := index >= 0
+	found, isInPlaybook := book.findStep(id)
 
 	// The steps that listSteps inserts have no verify condition. A user's playbook may hold one of them itself.
 	isInserted := !isInPlaybook && (isPollCheckStep(id) || readers.IsFirstStep(id))
@@ -32,7 +31,7 @@ func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (boo
 		return true, nil
 	}
 
-	return book.isVerified(book.steps[index], c, fresh), nil
+	return book.isVerified(found, c, fresh), nil
 }
 
 // isVerified reports whether a step has a verify condition that holds in a fresh diagnosis. The condition sees the
@@ -46,6 +45,10 @@ func (b *playbook) isVerified(st step, class diagnose.Class, fresh diagnose.Diag
 	ofClass.Findings = without(fresh.Findings, func(f diagnose.Finding) bool { return f.Class != class })
 
 	facts := factsOf(ofClass)
+	if len(ofClass.Findings) > 0 {
+		facts.deriveTyped(class, ofClass)
+	}
+
 	b.addAnswers(facts, b.settleQuestions(facts, nil))
 
 	env := b.withConditions(facts).env()

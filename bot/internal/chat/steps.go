@@ -25,7 +25,7 @@ func (b *batch) markStep(state incident.State, click slack.Click) string {
 		return "repeated"
 	}
 
-	isDone := func(step playbooks.Step) bool { return slices.Contains(done, step.ID) }
+	isDone := func(step playbooks.Step) bool { return step.IsDone(done) }
 	open := slices.DeleteFunc(b.chat.Cards.View(state).Steps, isDone)
 	if len(open) == 0 {
 		b.tell(click.ID, click.ResponseURL, "All steps are done.")
