@@ -49,7 +49,7 @@ func (st step) fill(facts values, book *playbook, conn diagnose.Connection) (Ste
 		filled.Wait = st.def.Verify.Wait
 	}
 
-	err := st.fillCommand(&filled.View, facts, conn, risk, book.overlay)
+	err := st.fillCommand(&filled.View, facts, conn, risk, st.isOwn)
 	if err == nil {
 		err = st.fillTexts(&filled, facts)
 	}

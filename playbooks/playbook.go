@@ -222,6 +222,8 @@ type playbook struct {
 	doc     *strictyaml.Document
 	source  []byte
 	overlay bool // a user's file
+	// replaces says that a user's whole file has taken the built-in one's place.
+	replaces bool
 	// predatesIf says that it is a user's file in which no step has its condition in words.
 	predatesIf bool
 	conditions map[string]*vm.Program
@@ -241,6 +243,9 @@ type step struct {
 	does, warnsOf                                        []remedy.Remedy
 	variants                                             []variant
 	kip848                                               *variant
+
+	// isOwn says that a user wrote or changed it.
+	isOwn bool
 }
 
 // variant is a Variant with its texts parsed and what it leaves out filled in.

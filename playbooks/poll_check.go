@@ -32,7 +32,7 @@ func (b *playbook) findPollCheck(d diagnose.Diagnosis) (Step, bool) {
 	hasOwnCheck := b.Class == diagnose.PollInterval || b.Class == diagnose.PollIntervalStatic
 	isHarmless := Urgency(d.Primary()) == diagnose.NothingToDo
 
-	if !facts.isPollTimeoutOpen() || hasOwnCheck || isHarmless || b.overlay {
+	if !facts.isPollTimeoutOpen() || hasOwnCheck || isHarmless || !b.takesSharedStep(pollCheckID) {
 		return Step{}, false
 	}
 

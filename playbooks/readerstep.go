@@ -34,7 +34,7 @@ func (b *playbook) findReaderStep(d diagnose.Diagnosis) (Step, bool) {
 
 	_, isShared := v["shared"]
 	keepsUpElsewhere := kind.NeverJoins && isShared
-	if kind.First.Title == "" || b.overlay || keepsUpElsewhere {
+	if kind.First.Title == "" || !b.takesSharedStep(kind.First.ID) || keepsUpElsewhere {
 		return Step{}, false
 	}
 
@@ -69,7 +69,7 @@ var streamsTool = strings.NewReplacer("kafka-consumer-groups", "kafka-streams-gr
 
 // fitToReader says a step in a reader's terms. fits is false for one that must not be advised there.
 func (b *playbook) fitToReader(st step, r diagnose.Reader) (_ step, fits bool) {
-	if r.Kind == "" || b.overlay {
+	if r.Kind == "" || b.keepsAsWritten(st) {
 		return st, true
 	}
 

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"path"
 	"slices"
 	"sort"
 	"strings"
@@ -17,21 +16,25 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
-	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
 )
 
 //go:embed data/*.yaml
 var embedded embed.FS
 
-// maxFile bounds a playbook file.
-const maxFile = 256 << 10
-
 // Set is a collection of playbooks, at most one a class. It does not change
 // after loading and may be used from several goroutines.
 type Set struct {
 	byClass map[diagnose.Class]*playbook
+	// byTeam has the teams that some file names.
+	byTeam map[string]teamPlaybooks
+}
+
+// teamPlaybooks are all playbooks as one team gets them.
+type teamPlaybooks struct {
+	byClass map[diagnose.Class]*playbook
+	// namedAt is where a file first names the team.
+	namedAt *strictyaml.Node
 }
 
 // Problems is an error that holds every mistake found while loading.
@@ -74,8 +77,8 @@ func compileBuiltIn() (*Set, error) {
 	return s, nil
 }
 
-// Load returns the built-in playbooks with those of overlay put over them, one
-// file a class: a class that overlay has is replaced whole, a new one is added.
+// Load returns the built-in playbooks with the files of overlay put over them. A file
+// with `extends` changes a playbook, and any other replaces that of its class.
 // A nil overlay gives [Default]. The error is [Problems] when files are faulty.
 func Load(overlay fs.FS) (*Set, error) {
 	s, err := Default()
@@ -90,56 +93,13 @@ func Load(overlay fs.FS) (*Set, error) {
 	return s, nil
 }
 
-// add reads every .yaml and .yml file at the top of fsys. Two files for one
-// class are a mistake.
-func (s *Set) add(fsys fs.FS, overlay bool) Problems {
-	entries, err := fs.ReadDir(fsys, ".")
-	if err != nil {
-		return Problems{{Message: "the folder of playbooks cannot be read: " + say.FileError(err)}}
+// readPlaybook compiles a whole playbook.
+func readPlaybook(doc *strictyaml.Document, source []byte) (*playbook, Problems) {
+	b := &playbook{doc: doc, source: source}
+	if problems := doc.Decode(&b.Playbook); len(problems) > 0 {
+		return nil, problems
 	}
 
-	var ps Problems
-	from := map[diagnose.Class]string{}
-	for _, e := range entries {
-		if ext := path.Ext(e.Name()); e.IsDir() || (ext != ".yaml" && ext != ".yml") {
-			continue
-		}
-
-		b, problems := readPlaybook(fsys, e.Name())
-		ps = append(ps, problems...)
-		if len(problems) > 0 {
-			continue
-		}
-
-		if other, twice := from[b.Class]; twice {
-			ps = append(ps, b.doc.At("$.class", fmt.Sprintf("the class %s has a playbook in %s already", b.Class, other)))
-			continue
-		}
-
-		from[b.Class] = e.Name()
-		if b.overlay = overlay; overlay {
-			b.borrowWords(s.byClass[b.Class])
-		}
-
-		s.byClass[b.Class] = b
-	}
-
-	return ps
-}
-
-func readPlaybook(fsys fs.FS, name string) (*playbook, Problems) {
-	data, err := textfile.ReadRawFS(fsys, name, maxFile)
-	if err != nil {
-		return nil, Problems{{File: name, Message: "the file cannot be read: " + say.FileError(err)}}
-	}
-
-	b := &playbook{source: textfile.Decode(data)}
-	doc, ps := strictyaml.Decode(name, data, &b.Playbook)
-	if len(ps) > 0 {
-		return nil, ps
-	}
-
-	b.doc = doc
 	var problems Problems
 	if _, known := diagnose.Lookup(b.Class); !known {
 		problems = append(problems, doc.At("$.class", fmt.Sprintf("%q is not a class%s; `playbooks list` shows them", b.Class, nearClass(b.Class))))
@@ -183,7 +143,7 @@ func (s *Set) Show(c diagnose.Class) (Playbook, bool) {
 	return b.Playbook, true
 }
 
-// Source returns the file of a class's playbook, for somebody who wants to change it.
+// Source returns a class's playbook as one whole file, with its extensions merged.
 func (s *Set) Source(c diagnose.Class) []byte {
 	if b, ok := s.byClass[c]; ok {
 		return slices.Clone(b.source)

@@ -79,7 +79,10 @@ func Sort(ps []Problem) {
 type Document struct {
 	file  string
 	root  ast.Node
+	lines []string
 	slips []Problem
+	// merged is set where it was written from the values of other files.
+	merged *Node
 }
 
 // Parse reads YAML or JSON in the encodings of package textfile, within the limits of
@@ -114,6 +117,16 @@ func Parse(data []byte) (file *ast.File, problem *Problem) {
 // already holds are kept where the document is silent, so defaults go in
 // first. With problems v is left as it was.
 func Decode(file string, data []byte, v any) (*Document, []Problem) {
+	doc, problems := Open(file, data)
+	if len(problems) > 0 {
+		return doc, problems
+	}
+
+	return doc, doc.Decode(v)
+}
+
+// Open parses a file of one document, for a caller whose type depends on what it holds.
+func Open(file string, data []byte) (*Document, []Problem) {
 	doc := &Document{file: file}
 	parsed, p := Parse(data)
 	if p != nil {
@@ -130,30 +143,47 @@ func Decode(file string, data []byte, v any) (*Document, []Problem) {
 		}
 	}
 
-	if doc.root == nil {
-		return doc, nil
-	}
-
-	c := checker{doc: doc, lines: strings.Split(string(textfile.Decode(data)), "\n")}
-	c.check(doc.root, reflect.TypeOf(v).Elem(), "")
-	if len(c.problems) > 0 {
-		Sort(c.problems)
-		return doc, c.problems
-	}
-
-	if err := yaml.NodeToValue(doc.root, v, yaml.Strict()); err != nil {
-		if c.checkAliased(); len(c.problems) > 0 {
-			return doc, c.problems
-		}
-		return doc, []Problem{doc.at(doc.root, "", plain(err))}
-	}
-
+	doc.lines = strings.Split(string(textfile.Decode(data)), "\n")
 	return doc, nil
+}
+
+// Check reports the keys and values that don't fit a type.
+func (d *Document) Check(t reflect.Type) []Problem { return d.runChecker(t).problems }
+
+func (d *Document) runChecker(t reflect.Type) checker {
+	c := checker{doc: d, lines: d.lines}
+	if d.root != nil {
+		c.check(d.root, t, "")
+	}
+
+	Sort(c.problems)
+	return c
+}
+
+// Decode fills v as the function [Decode] does.
+func (d *Document) Decode(v any) []Problem {
+	c := d.runChecker(reflect.TypeOf(v).Elem())
+	if d.root == nil || len(c.problems) > 0 {
+		return c.problems
+	}
+
+	if err := yaml.NodeToValue(d.root, v, yaml.Strict()); err != nil {
+		if c.checkAliased(); len(c.problems) > 0 {
+			return c.problems
+		}
+		return []Problem{d.at(d.root, "", plain(err))}
+	}
+
+	return nil
 }
 
 // At makes a problem at a field given as $.steps[2].when, or at the nearest
 // parent that the file has.
 func (d *Document) At(field, message string) Problem {
+	if d.merged != nil {
+		return d.merged.locate(strings.TrimPrefix(field, "$"), message)
+	}
+
 	path := field
 	for d.root != nil {
 		if n := d.find(path); n != nil {
@@ -193,6 +223,10 @@ func (d *Document) find(path string) ast.Node {
 }
 
 func (d *Document) at(n ast.Node, field, message string) Problem {
+	if d.merged != nil {
+		return d.At(join("$", field), message)
+	}
+
 	p := Problem{File: d.file, Field: field, Message: message}
 	if m, ok := n.(*ast.MappingNode); ok && len(m.Values) > 0 {
 		n = m.Values[0].Key

@@ -1,0 +1,260 @@
+package playbooks
+
+import (
+	"cmp"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path"
+	"reflect"
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/internal/textfile"
+)
+
+// maxFile bounds a playbook file.
+const maxFile = 256 << 10
+
+// extension is a file with `extends`.
+type extension struct {
+	changes *strictyaml.Node
+	// base is the class that it extends, and class the one that the result is for.
+	base, class diagnose.Class
+	teams       []string
+}
+
+// loader reads one folder into a set.
+type loader struct {
+	set *Set
+	// builtIn has the playbooks that a user's folder is put over. It is nil while they are read themselves.
+	builtIn map[diagnose.Class]*playbook
+	// fileOf names the file that has given each class its playbook.
+	fileOf map[diagnose.Class]string
+	// derivations make one class's playbook from another's, and extensions change a class's own.
+	derivations, extensions []extension
+	problems                Problems
+}
+
+// add reads every .yaml and .yml file at the top of fsys. Whole playbooks apply first, then the extensions for
+// everybody, and then those for teams, each in the order of their files' names.
+func (s *Set) add(fsys fs.FS, overlay bool) Problems {
+	entries, err := fs.ReadDir(fsys, ".")
+	if err != nil {
+		return Problems{{Message: "the folder of playbooks cannot be read: " + say.FileError(err)}}
+	}
+
+	l := loader{set: s, fileOf: map[diagnose.Class]string{}}
+	if overlay {
+		l.builtIn = maps.Clone(s.byClass)
+	}
+
+	for _, entry := range entries {
+		if ext := path.Ext(entry.Name()); !entry.IsDir() && (ext == ".yaml" || ext == ".yml") {
+			l.readFile(fsys, entry.Name())
+		}
+	}
+
+	l.deriveClasses()
+	l.applyExtensions()
+
+	return sortDistinct(l.problems)
+}
+
+// sortDistinct has each problem once, although its file may serve several playbooks.
+func sortDistinct(problems []Problem) (distinct []Problem) {
+	for _, problem := range problems {
+		if !slices.Contains(distinct, problem) {
+			distinct = append(distinct, problem)
+		}
+	}
+
+	strictyaml.Sort(distinct)
+	return distinct
+}
+
+// report notes problems, and says whether there were any.
+func (l *loader) report(problems ...Problem) bool {
+	l.problems = append(l.problems, problems...)
+	return len(problems) > 0
+}
+
+func (l *loader) readFile(fsys fs.FS, name string) {
+	data, err := textfile.ReadRawFS(fsys, name, maxFile)
+	if err != nil {
+		l.report(Problem{File: name, Message: "the file cannot be read: " + say.FileError(err)})
+		return
+	}
+
+	doc, problems := strictyaml.Open(name, data)
+
+	switch {
+	case l.report(problems...):
+	case doc.Has("$.extends"):
+		l.readExtension(doc)
+	case !doc.Has("$.class") && l.report(doc.Check(reflect.TypeFor[extensionKeys]())...): // `extends` may be misspelt
+	case doc.Has("$.teams"):
+		l.report(doc.At("$.teams", "a whole playbook holds for all teams: begin the file with `extends` in place of `class`"))
+	default:
+		book, problems := readPlaybook(doc, textfile.Decode(data))
+		if !l.report(problems...) {
+			l.putWhole(book)
+		}
+	}
+}
+
+func (l *loader) readExtension(doc *strictyaml.Document) {
+	if l.report(doc.Check(reflect.TypeFor[extensionKeys]())...) {
+		return
+	}
+
+	changes, problems := doc.Tree()
+	if l.report(problems...) {
+		return
+	}
+
+	file := extension{changes: changes, base: diagnose.Class(changes.Get("extends").Text())}
+	file.class = cmp.Or(diagnose.Class(changes.Get("class").Text()), file.base)
+
+	teams := changes.Get("teams")
+	for _, team := range teams.Items() {
+		file.teams = append(file.teams, team.Text())
+	}
+
+	lacksName := len(file.teams) == 0 || slices.Contains(file.teams, "")
+
+	switch {
+	case teams != nil && lacksName:
+		l.report(teams.Problem("wants the names of teams; without this key the file holds for all"))
+	case file.class == file.base:
+		l.extensions = append(l.extensions, file)
+	case teams != nil:
+		l.report(teams.Problem("a file with another class replaces that playbook for all teams: remove `class` or `teams`"))
+	default:
+		l.derivations = append(l.derivations, file)
+	}
+}
+
+// putWhole makes a playbook that of its class. Two for one class are a mistake.
+func (l *loader) putWhole(book *playbook) {
+	if other, isTaken := l.fileOf[book.Class]; isTaken {
+		l.report(book.doc.At("$.class", fmt.Sprintf("the class %s has a playbook in %s already", book.Class, other)))
+		return
+	}
+
+	if l.builtIn != nil {
+		book.replaces = true
+		book.compareWith(l.builtIn[book.Class])
+	}
+
+	l.fileOf[book.Class] = book.doc.At("$.class", "").File
+	l.set.byClass[book.Class] = book
+}
+
+// deriveClasses makes the playbooks that extend another class's, each after its base.
+func (l *loader) deriveClasses() {
+	pending := l.derivations
+	isReady := func(file extension) bool {
+		return !slices.ContainsFunc(pending, func(other extension) bool { return other.class == file.base })
+	}
+
+	for len(pending) > 0 {
+		i := slices.IndexFunc(pending, isReady)
+		if i < 0 {
+			l.report(pending[0].changes.Get("extends").Problem("the files extend each other in a circle: make one a whole playbook"))
+			return
+		}
+
+		if book, ok := l.extend(l.set.byClass[pending[i].base], pending[i], nil); ok {
+			l.putWhole(book)
+		}
+
+		pending = slices.Delete(pending, i, i+1)
+	}
+}
+
+func (l *loader) applyExtensions() {
+	for _, file := range l.extensions {
+		if len(file.teams) == 0 {
+			l.applyExtension(file, l.set.byClass)
+		}
+	}
+
+	l.set.byTeam = map[string]teamPlaybooks{}
+	for _, file := range l.extensions {
+		for _, team := range file.changes.Get("teams").Items() {
+			if _, isKnown := l.set.byTeam[team.Text()]; !isKnown {
+				l.set.byTeam[team.Text()] = teamPlaybooks{byClass: maps.Clone(l.set.byClass), namedAt: team}
+			}
+
+			l.applyExtension(file, l.set.byTeam[team.Text()].byClass)
+		}
+	}
+}
+
+// applyExtension changes a playbook among books. A change to the poll timeout's also holds for static members.
+func (l *loader) applyExtension(file extension, books map[diagnose.Class]*playbook) {
+	original := books[file.class]
+
+	apply := func(base, writtenFor *playbook) bool {
+		book, ok := l.extend(base, file, writtenFor)
+		if ok {
+			book.replaces = base.replaces
+			book.compareWith(l.builtIn[book.Class])
+			books[book.Class] = book
+		}
+
+		return ok
+	}
+
+	if apply(original, nil) && file.class == diagnose.PollInterval {
+		if twin := books[diagnose.PollIntervalStatic]; twin.replaces == original.replaces {
+			apply(twin, original)
+		}
+	}
+}
+
+// extend returns a playbook with a file's changes. writtenFor is set where the file names the playbook's twin.
+func (l *loader) extend(base *playbook, file extension, writtenFor *playbook) (*playbook, bool) {
+	extends := file.changes.Get("extends")
+	if base == nil {
+		l.report(extends.Problem("%q has no playbook to extend%s; `playbooks list` shows them", file.base, nearClass(file.base)))
+		return nil, false
+	}
+
+	values, problems := base.doc.Tree()
+	if l.report(problems...) {
+		return nil, false
+	}
+
+	merge := merger{book: values, byUser: l.builtIn != nil}
+	if writtenFor != nil {
+		merge.original, _ = writtenFor.doc.Tree() // it has just been extended itself
+	}
+
+	if base.overlay {
+		values.PassOn(extends)
+	} else if merge.byUser {
+		values.PassTo(extends)
+	}
+
+	if file.class != file.base {
+		merge.byUser = false // a copy of a built-in file must merge as that does
+		values.Delete("symptoms")
+	}
+
+	merge.mergeFile(file.changes)
+	if l.report(merge.problems...) {
+		return nil, false
+	}
+
+	source, doc, problems := values.Write()
+	if l.report(problems...) {
+		return nil, false
+	}
+
+	book, problems := readPlaybook(doc, source)
+	return book, !l.report(problems...)
+}
