@@ -193,3 +193,19 @@ func TestLintOfBranchesAndDiffs(t *testing.T) {
 		}
 	}
 }
+
+func TestTheCardNamesASettingOnlyInItsDiff(t *testing.T) {
+	view := View{Diagnosis: diagnoseLostSession(diagnose.Confirmed, txt("library", "java")), Phase: PhaseFiring}
+	view = loadBranched(t).Fill(view, []string{"end-the-pause"})
+
+	for _, message := range []Message{Root(view), StepReply(view, StepResult{Title: "End the pause"})} {
+		text := show(message)
+		if strings.Count(text, "session.timeout.ms") != 1 || !strings.Contains(text, "+ session.timeout.ms=60000") {
+			t.Error(text)
+		}
+	}
+
+	if snippets := Standing(view).Snippets(); len(snippets) > 0 {
+		t.Errorf("a message without a step has %v", snippets)
+	}
+}

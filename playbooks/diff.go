@@ -53,15 +53,21 @@ func parseDiff(source string) (diff, error) {
 	return parsed, nil
 }
 
+func findDiffSign(line string) (diffSign, bool) {
+	sign := diffSign(line[:min(len(line), len(lineAdded))])
+
+	return sign, sign == lineAdded || sign == lineRemoved || sign == lineKept
+}
+
 func parseDiffLine(text string) (diffLine, error) {
-	line := diffLine{sign: diffSign(text[:min(len(text), len(lineAdded))])}
-	if !slices.Contains([]diffSign{lineAdded, lineRemoved, lineKept}, line.sign) {
+	sign, hasSign := findDiffSign(text)
+	if !hasSign {
 		return diffLine{}, errors.New(`begin it with "+ ", with "- ", or with two spaces if it doesn't change`)
 	}
 
-	code, comment, hasComment := strings.Cut(text[len(line.sign):], commentMark)
+	code, comment, hasComment := strings.Cut(text[len(sign):], commentMark)
 	code = strings.TrimRight(code, " ")
-	line.isSetting = assignment.MatchString(code)
+	line := diffLine{sign: sign, isSetting: assignment.MatchString(code)}
 
 	var err error
 	if line.code, err = parseCode(code); err == nil && hasComment {

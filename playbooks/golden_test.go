@@ -47,8 +47,13 @@ func show(m Message) string {
 	line(m.Summary, "")
 	line(m.Also, "")
 	line(m.Next, "NEXT ")
-	if m.Command != "" {
-		fmt.Fprintf(&b, "     $ %s\n", m.Command)
+	for _, snippet := range m.Snippets() {
+		if diff, isDiff := snippet.Diff(); isDiff {
+			fmt.Fprintf(&b, "     %s\n", strings.ReplaceAll(diff, "\n", "\n     "))
+			continue
+		}
+
+		fmt.Fprintf(&b, "     $ %s\n", snippet)
 	}
 	line(m.Avoid, "! ")
 	for _, d := range m.Details {

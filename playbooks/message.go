@@ -78,10 +78,12 @@ type Message struct {
 	// where the sentence can't hold it.
 	Next    Rich   `json:"next,omitempty"`
 	Command string `json:"command,omitempty"`
+	// Diff is the change that Next asks for. Command repeats its added settings, so show [Message.Snippets].
+	Diff string `json:"diff,omitempty"`
 	// Avoid is the popular wrong fix.
 	Avoid Rich `json:"avoid,omitempty"`
 
-	// Own are the lines of a user's own [Layout]. They replace all of the above but Command;
+	// Own are the lines of a user's own [Layout]. They replace all of the above but Command and Diff;
 	// a renderer that can't show them shows the usual card.
 	Own []Rich `json:"own,omitempty"`
 	// Details are titled lists for the thread and the terminal.

@@ -115,6 +115,7 @@ func buildSettledAnswer(view View) Message {
 	if view.Step != nil { // no card has this group's step
 		answer.Summary = joinSentences(answer.Summary, markTerms(describePast(finding)))
 		answer.Next, answer.Command = describeStep(view.Step.View)
+		answer.Diff = view.Step.View.Diff
 		answer.Next = prefixStep("in working hours, ", answer.Next)
 	}
 

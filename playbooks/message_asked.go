@@ -150,6 +150,7 @@ func Replies(v View, b Background, questions []question.Question) Message {
 		if answer.withNext && asked.hasStep {
 			message.Next = card.Next
 			message.Command = card.Command
+			message.Diff = card.Diff
 		}
 		if len(answer.avoid) > 0 {
 			message.Avoid = answer.avoid
@@ -197,7 +198,9 @@ func addLeads(message Message, leads details) Message {
 
 	// Renderers show a step above all details. It belongs below the answers, so it becomes a detail too.
 	leads.addLine("Next:", message.Next)
-	if message.Command != "" {
+	if message.Diff != "" {
+		leads.addList("The change", message.Snippets())
+	} else if message.Command != "" {
 		leads.addLine("Command:", Rich{{Text: message.Command, Style: Code}})
 	}
 	leads.addLine("Careful:", message.Avoid)
@@ -358,6 +361,7 @@ func Standing(v View) Message {
 	card := Root(v)
 	card.Next = nil
 	card.Command = ""
+	card.Diff = ""
 	card.Avoid = nil
 	card.Buttons = nil
 

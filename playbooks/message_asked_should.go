@@ -170,7 +170,9 @@ func (ds *details) addLaterStep(match remedyMatch) {
 	}
 
 	ds.addLine(label, step.Text)
-	if step.Command != "" {
+	if step.Diff != "" {
+		ds.addList("The change", listSnippets(step.Diff, step.Command))
+	} else if step.Command != "" {
 		ds.addList("Its command", []Rich{{{Text: step.Command, Style: Code}}})
 	}
 }

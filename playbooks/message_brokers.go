@@ -48,6 +48,7 @@ func tellRollingRestart(card *Message, view View) {
 	card.Also = nil
 	card.Next = nil
 	card.Command = ""
+	card.Diff = ""
 }
 
 // describeRoll counts the brokers that have restarted. The others may be up and wait for their turn.

@@ -100,6 +100,7 @@ func tellClosure(card *Message, view View, who string) {
 	card.Also = nil
 	card.Next = nil
 	card.Command = ""
+	card.Diff = ""
 	card.Avoid = nil
 }
 

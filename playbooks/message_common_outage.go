@@ -221,6 +221,7 @@ func extendStep(card *Message, view View, needsStep func(StoppedGroup) bool) {
 			card.Next = referToCommand(waiting)
 		}
 		card.Command = ""
+		card.Diff = ""
 		card.Avoid = nil
 		return
 	}

@@ -133,10 +133,8 @@ func stepLines(view View, allInFull bool) []Rich {
 		line = append(line, Span{Text: " — " + step.Safety.Words() + ". "})
 		line = append(line, step.View.Text...)
 		lines = append(lines, line)
+		lines = append(lines, listSnippets(step.View.Diff, step.View.Command)...)
 
-		if step.View.Command != "" {
-			lines = append(lines, Rich{{Text: step.View.Command, Style: Code}})
-		}
 		if isNext {
 			lines = append(lines, stepBackgroundLines(step.View)...)
 		}

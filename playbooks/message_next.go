@@ -49,7 +49,12 @@ func shownStep(view View) *StepView {
 func describeStep(step StepView) (line Rich, command string) {
 	line = step.cloneTitle()
 	line[0].Text = say.Lower(line[0].Text)
-	line, command = placeCommand(withPeriod(line), step.Command)
+	line = withPeriod(line)
+
+	command = step.Command
+	if step.Diff == "" || !containsEveryLine(step.Diff, command) {
+		line, command = placeCommand(line, command)
+	}
 
 	switch {
 	case step.hasPreconditions():

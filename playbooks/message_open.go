@@ -97,6 +97,7 @@ func repeatIncident(answer *Message, incident OpenIncident, leads, hasSameVerdic
 
 	answer.Next = card.Next
 	answer.Command = card.Command
+	answer.Diff = card.Diff
 	answer.Avoid = card.Avoid
 	if leads {
 		answer.Title = card.Title
@@ -133,6 +134,7 @@ func leadWithAbsentError(answer *Message, open []OpenIncident) {
 func pointToThreads(answer *Message, open []OpenIncident) {
 	answer.Next = T("read " + say.Fitting(len(open), "its thread.", "their threads, worst first."))
 	answer.Command = ""
+	answer.Diff = ""
 	answer.Avoid = nil
 }
 

@@ -22,6 +22,7 @@ func repeatCard(view View, occasion string) Message {
 		Summary: card.Summary,
 		Next:    card.Next,
 		Command: card.Command,
+		Diff:    card.Diff,
 		Avoid:   card.Avoid,
 	}
 }

@@ -46,6 +46,7 @@ func buildCard(view View) Message {
 
 	if step := shownStep(view); step != nil {
 		card.Next, card.Command = describeStep(*step)
+		card.Diff = step.Diff
 		card.Next = joinSentences(card.Next, askQuestion(view))
 	}
 

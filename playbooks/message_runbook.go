@@ -34,7 +34,7 @@ func (r Runbook) Message(now time.Time) Message {
 	return message.withTimes(now)
 }
 
-// listLines returns the item in one line if it is short and has no command. Otherwise its command and its warning get
+// listLines returns the item in one line if it is short and has nothing to copy. Otherwise its snippets and its warning get
 // lines of their own.
 func (it RunbookItem) listLines() []Rich {
 	text := it.Line()
@@ -43,14 +43,11 @@ func (it RunbookItem) listLines() []Rich {
 	}
 
 	joined := joinSentences(text, it.Avoid)
-	if it.Command == "" && len(joined.withAddresses()) <= maxText {
+	if len(it.Snippets()) == 0 && len(joined.withAddresses()) <= maxText {
 		return []Rich{joined}
 	}
 
-	lines := []Rich{text}
-	if it.Command != "" {
-		lines = append(lines, Rich{{Text: it.Command, Style: Code}})
-	}
+	lines := append([]Rich{text}, it.Snippets()...)
 	if len(it.Avoid) > 0 {
 		lines = append(lines, it.Avoid)
 	}

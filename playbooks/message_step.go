@@ -53,6 +53,7 @@ func StepReply(v View, r StepResult) Message {
 	message.Title = urgency.putAfter(headline)
 	message.Next = card.Next
 	message.Command = card.Command
+	message.Diff = card.Diff
 
 	return finishReply(message, v)
 }

@@ -37,6 +37,8 @@ type RunbookItem struct {
 	Touches, State string
 	Text           Rich
 	Command        string
+	// Diff is the change. Without an incident it has example values.
+	Diff string
 	// Question is what a check asks. In an incident's runbook, the answer follows it, or else where each answer leads.
 	Question Rich
 	// Avoid is its Don't, with the reason.

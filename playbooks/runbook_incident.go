@@ -99,6 +99,8 @@ func (s *Set) findStepAfter(asking Step, answer diagnose.Answer, v View, done []
 
 func describeFilledStep(st Step, facts values) RunbookItem {
 	item := RunbookItem{ID: st.ID, Number: st.View.Number, Title: st.View.cloneTitle(), Touches: describeTouches(st.Safety), Text: st.View.Text, Command: st.View.Command}
+	item.Diff = st.View.Diff
+
 	if len(st.View.Avoid) > 0 {
 		item.Avoid = describeDont(st)
 	}

@@ -224,12 +224,26 @@ func command(c string) string {
 	return "```\n" + escape(c) + "\n```"
 }
 
+// snippets sets the diff and the command of a message's step.
+func snippets(m playbooks.Message) string {
+	text := ""
+	for _, snippet := range m.Snippets() {
+		text = joinLines(text, command(snippet.String()))
+	}
+
+	return text
+}
+
 func unprintable(r rune) bool {
 	return r != '\n' && (!unicode.IsPrint(r) || invisible(r) || r == unicode.ReplacementChar)
 }
 
 // listItem sets one line of a list. A command that a code span would change gets a block.
 func listItem(line playbooks.Rich, limit int) string {
+	if diff, ok := line.Diff(); ok {
+		return command(diff)
+	}
+
 	item := rich(line, limit)
 	if c, ok := line.Command(); ok && item != "`"+escape(c)+"`" {
 		return command(c)

@@ -193,7 +193,11 @@ func bullets(lines []playbooks.Rich, perLine, limit int) (text string, left int)
 			continue
 		}
 
-		item = "• " + item + "\n"
+		if _, isDiff := line.Diff(); !isDiff { // a diff belongs to the item above it
+			item = "• " + item
+		}
+
+		item += "\n"
 		if used+size(item)+omission > limit {
 			return strings.TrimSpace(b.String()), len(lines) - i
 		}
@@ -213,7 +217,7 @@ func nextTexts(m playbooks.Message) []string {
 		next = "*Next:* " + next
 	}
 
-	for _, text := range []string{next, command(m.Command), italic(avoid(m.Avoid))} {
+	for _, text := range []string{next, snippets(m), italic(avoid(m.Avoid))} {
 		if text != "" {
 			out = append(out, text)
 		}

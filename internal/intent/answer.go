@@ -208,6 +208,7 @@ func demote(m playbooks.Message, headline string, lead playbooks.Rich) playbooks
 		m.Summary = nil
 		m.Next = nil
 		m.Command = ""
+		m.Diff = ""
 		m.Avoid = nil
 		m.Details = nil
 	}

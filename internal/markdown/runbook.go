@@ -49,8 +49,8 @@ func writeItem(b *strings.Builder, item playbooks.RunbookItem, inList bool) {
 	}
 
 	paragraphs := []string{strings.TrimSpace(text)}
-	if item.Command != "" {
-		paragraphs = append(paragraphs, CodeBlock(item.Command))
+	for _, snippet := range item.Snippets() {
+		paragraphs = append(paragraphs, Snippet(snippet))
 	}
 
 	if len(item.Avoid) > 0 {
@@ -65,6 +65,16 @@ func writeItem(b *strings.Builder, item playbooks.RunbookItem, inList bool) {
 		b.WriteString(line)
 		prefix = strings.Repeat(" ", len(prefix))
 	}
+}
+
+// Snippet writes a command or a diff as a block.
+func Snippet(snippet playbooks.Rich) string {
+	block := CodeBlock(snippet.String())
+	if _, isDiff := snippet.Diff(); isDiff {
+		return strings.Replace(block, "\n", "diff\n", 1)
+	}
+
+	return block
 }
 
 func unbold(r playbooks.Rich) (plain playbooks.Rich) {

@@ -147,6 +147,7 @@ func dropEvidenceAndButtons(card playbooks.Message) playbooks.Message {
 		Also:    card.Also,
 		Next:    card.Next,
 		Command: card.Command,
+		Diff:    card.Diff,
 		Avoid:   card.Avoid,
 	}
 }

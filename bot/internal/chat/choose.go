@@ -53,6 +53,7 @@ func addChoices(ask worker.Ask, message playbooks.Message) playbooks.Message {
 	if hasNearNames || isAmbiguous {
 		message.Next = playbooks.T("choose the one that you meant.")
 		message.Command = ""
+		message.Diff = ""
 		message.Avoid = nil
 		message.Buttons = nil
 	}

@@ -87,6 +87,7 @@ func shortenMessage(message playbooks.Message) playbooks.Message {
 	message.Also = nil
 	message.Next = nil
 	message.Command = ""
+	message.Diff = ""
 	message.Avoid = nil
 	message.Own = nil
 	message.Details = nil

@@ -35,8 +35,8 @@ func (s *Service) wordPages(state incident.State) (alerts []Alert) {
 		addRunbook(annotations, s.Config(), class)
 
 		// A command is never shown apart from its step, which has the preconditions.
-		if message.Command != "" {
-			annotations["next_step"] += "\n" + message.Command
+		for _, snippet := range message.Snippets() {
+			annotations["next_step"] += "\n" + snippet.String()
 		}
 
 		for _, link := range links {
@@ -112,7 +112,10 @@ func describeInPlainText(message playbooks.Message) string {
 	add("", message.Summary.String())
 	add("", message.Before.String())
 	add("Next: ", spellLinks(message.Next))
-	add("", message.Command)
+	for _, snippet := range message.Snippets() {
+		add("", snippet.String())
+	}
+
 	add("", message.Avoid.String())
 
 	for _, detail := range message.Details {

@@ -146,8 +146,8 @@ func (p *page) writeCard(v playbooks.View) {
 	if len(card.Next) > 0 {
 		parts = append(parts, "**Next:** "+inline(card.Next))
 	}
-	if card.Command != "" {
-		parts = append(parts, markdown.CodeBlock(rename(card.Command)))
+	for _, snippet := range card.Snippets() {
+		parts = append(parts, rename(markdown.Snippet(snippet)))
 	}
 	parts = append(parts, inline(card.Avoid))
 	quote := "> " + strings.ReplaceAll(strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), "\n\n"), "\n", "\n> ")

@@ -49,9 +49,8 @@ func Card(out io.Writer, env []string, zone *time.Location, d diagnose.Diagnosis
 	if len(m.Next) > 0 {
 		p.Wrapped("", Bold("Next:")+" "+w.Text(m.Next))
 	}
-	if m.Command != "" {
-		p.Line("  $ %s", m.Command)
-	}
+
+	p.printSnippets("  ", m.Snippets()...)
 
 	p.Wrapped("", w.Text(m.Avoid))
 	for i, x := range m.Details {
@@ -66,8 +65,8 @@ func Card(out io.Writer, env []string, zone *time.Location, d diagnose.Diagnosis
 
 		p.Line("%s", Bold(x.Title))
 		for _, l := range x.Lines {
-			if command, ok := l.Command(); ok { // in one piece, to be copied
-				p.Line("    $ %s", command)
+			if _, ok := l.Command(); ok { // in one piece, to be copied
+				p.printSnippets("    ", l)
 				continue
 			}
 			p.Wrapped("  • ", w.Text(l))

@@ -23,8 +23,8 @@ func Markdown(w io.Writer, m playbooks.Message) error {
 	if len(m.Next) > 0 {
 		p.Line("\n**Next:** %s", markdown.Inline(m.Next))
 	}
-	if m.Command != "" {
-		p.Line("\n%s", markdown.CodeBlock(m.Command))
+	for _, snippet := range m.Snippets() {
+		p.Line("\n%s", markdown.Snippet(snippet))
 	}
 
 	if len(m.Avoid) > 0 {
@@ -40,7 +40,7 @@ func Markdown(w io.Writer, m playbooks.Message) error {
 		p.Line("\n### %s\n", d.Title)
 		for _, l := range d.Lines {
 			if c, ok := l.Command(); ok && strings.Contains(c, "\n") { // a code span would join its lines
-				p.Line("\n%s\n", markdown.CodeBlock(c))
+				p.Line("\n%s\n", markdown.Snippet(l))
 				continue
 			}
 			p.Line("- %s", markdown.Inline(l))

@@ -29,10 +29,7 @@ func Runbook(out io.Writer, env []string, r playbooks.Runbook) error {
 
 			indent := strings.Repeat(" ", len([]rune(prefix)))
 			p.Wrapped(prefix, w.Text(item.Line()))
-			if item.Command != "" {
-				p.Line("%s$ %s", indent, item.Command)
-			}
-
+			p.printSnippets(indent, item.Snippets()...)
 			p.Wrapped(indent, w.Text(item.Avoid))
 		}
 	}

@@ -1,0 +1,39 @@
+package playbooks
+
+import "strings"
+
+// Snippets returns what to copy for Next: its diff, and its command unless the diff has all of that.
+// [Rich.Diff] tells them apart.
+func (m Message) Snippets() []Rich { return listSnippets(m.Diff, m.Command) }
+
+// Snippets is like [Message.Snippets].
+func (it RunbookItem) Snippets() []Rich { return listSnippets(it.Diff, it.Command) }
+
+func listSnippets(diff, command string) []Rich {
+	var snippets []Rich
+
+	if diff != "" {
+		snippets = append(snippets, Rich{{Text: diff, Style: Code}})
+	}
+	if !containsEveryLine(diff, command) {
+		snippets = append(snippets, Rich{{Text: command, Style: Code}})
+	}
+
+	return snippets
+}
+
+// Diff returns the diff that a line consists of. A renderer shows it as a block, without a shell's prompt.
+func (r Rich) Diff() (string, bool) {
+	text, isCode := r.Command()
+	if !isCode {
+		return "", false
+	}
+
+	for line := range strings.Lines(text) {
+		if _, hasSign := findDiffSign(line); !hasSign {
+			return "", false
+		}
+	}
+
+	return text, true
+}
