@@ -153,6 +153,11 @@ func (st step) fillTexts(filled *Step, facts values) error {
 		return err
 	}
 
+	filled.expected, err = st.shows.fill(facts)
+	if err != nil {
+		return err
+	}
+
 	view.Verify, err = st.fillVerify(facts)
 	return err
 }

@@ -55,6 +55,9 @@ func show(m Message) string {
 
 		fmt.Fprintf(&b, "     $ %s\n", snippet)
 	}
+	for _, outcome := range m.Outcomes {
+		line(outcome, "     - ")
+	}
 	line(m.Avoid, "! ")
 	for _, d := range m.Details {
 		fmt.Fprintf(&b, "%s\n", strings.TrimSpace(d.Title+" "+marked(d.Text)))

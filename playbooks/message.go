@@ -82,6 +82,8 @@ type Message struct {
 	Diff string `json:"diff,omitempty"`
 	// Avoid is the popular wrong fix.
 	Avoid Rich `json:"avoid,omitempty"`
+	// Outcomes say what to do after each answer to the question in Next, where no buttons take the answer.
+	Outcomes []Rich `json:"outcomes,omitempty"`
 
 	// Own are the lines of a user's own [Layout]. They replace all of the above but Command and Diff;
 	// a renderer that can't show them shows the usual card.
@@ -230,8 +232,10 @@ type Step struct {
 	was []string
 	// does are the remedies that the step has people do, and warnsOf those that its Don't is about.
 	does, warnsOf []remedy.Remedy
-	// branches is the step's question with the step that each answer leads to, for where there are no buttons.
-	branches Rich
+	// outcomes say what to do after each answer to the step's question.
+	outcomes []Rich
+	// expected is what shows that the step has worked.
+	expected Rich
 	// branch is the step's condition in words; empty without one.
 	branch string
 }

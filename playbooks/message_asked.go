@@ -130,6 +130,7 @@ var answersByKind = map[question.Kind]answerMethod{
 
 // Replies answers the questions of one message in a thread, each in a line of its own.
 func Replies(v View, b Background, questions []question.Question) Message {
+	v.isAskedForStep = slices.ContainsFunc(questions, asksForStep)
 	card := buildCard(v)
 	asked := answerer{Background: b, view: v, finding: primary(v), card: NewOpenIncident(v), hasStep: len(card.Next) > 0}
 	asked.stage = asked.findStage()
@@ -148,6 +149,7 @@ func Replies(v View, b Background, questions []question.Question) Message {
 		}
 
 		if answer.withNext && asked.hasStep {
+			message.Outcomes = card.Outcomes
 			message.Next = card.Next
 			message.Command = card.Command
 			message.Diff = card.Diff
@@ -203,6 +205,7 @@ func addLeads(message Message, leads details) Message {
 	} else if message.Command != "" {
 		leads.addLine("Command:", Rich{{Text: message.Command, Style: Code}})
 	}
+	leads.addList("Then", message.Outcomes)
 	leads.addLine("Careful:", message.Avoid)
 
 	return Message{Text: message.Text, Details: append(leads, message.Details...)}
@@ -326,7 +329,7 @@ func (a answerer) hasDiagnosis() bool { return a.finding.Class != "" }
 
 // step returns the playbook's step on the card, nil if the card has none.
 func (a answerer) step() *StepView {
-	if !a.hasStep {
+	if !a.hasStep || a.view.withholdsStep() {
 		return nil
 	}
 	return shownStep(a.view)
@@ -363,6 +366,7 @@ func Standing(v View) Message {
 	card.Command = ""
 	card.Diff = ""
 	card.Avoid = nil
+	card.Outcomes = nil
 	card.Buttons = nil
 
 	card.Text = buildNotification(v, card)

@@ -2,9 +2,21 @@ package playbooks
 
 import (
 	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/question"
 )
 
 // The answers on what to do, and what not to.
+
+// asksForStep reports whether a question is about what else to do.
+func asksForStep(q question.Question) bool {
+	switch q.Kind {
+	case question.Next, question.Steps, question.Should, question.Rights, question.Risk:
+		return true
+	default:
+		return false
+	}
+}
 
 // listRemaining returns the steps from the next one on.
 func (a answerer) listRemaining() []Step {
@@ -23,7 +35,7 @@ func (a answerer) listRemaining() []Step {
 
 // awaitsConfirmation reports whether the trouble looks over or a fix was made, so that only time can tell more.
 func (a answerer) awaitsConfirmation() bool {
-	return a.stage == stageBetter || a.view.Course.Fix.wasMade()
+	return a.stage == stageBetter || a.view.Course.Fix.wasMade() || a.view.isCheckingFix()
 }
 
 func (a answerer) answerNext() reply {

@@ -46,6 +46,7 @@ func tellRollingRestart(card *Message, view View) {
 	card.Title = makeTitle(urgency, "Rolling restart: "+view.Course.describeRoll())
 	card.Summary = markTerms(summary)
 	card.Also = nil
+	card.Outcomes = nil
 	card.Next = nil
 	card.Command = ""
 	card.Diff = ""

@@ -65,11 +65,11 @@ func listStepButtons(view View) []Button {
 	const longestHint = 75
 
 	step := shownStep(view)
-	if step == nil {
+	if step == nil || view.withholdsStep() {
 		return nil
 	}
 
-	if asked := findQuestion(view); asked != nil {
+	if asked := view.Step.Question; asked != nil {
 		return []Button{
 			{Action: ActionYes, Label: "Yes", Describe: Clean("Say that "+asked.Yes, longestHint)},
 			{Action: ActionNo, Label: "No", Describe: Clean("Say that "+asked.No, longestHint)},
@@ -84,22 +84,4 @@ func listStepButtons(view View) []Button {
 		Primary:  !view.awaitsOwner(),
 		Describe: Clean(hint, longestHint),
 	}}
-}
-
-// askQuestion returns the question that ends a step, if the step has one. Without buttons to answer it, the question
-// comes with where each answer leads.
-func askQuestion(view View) Rich {
-	if asked := findQuestion(view); asked != nil {
-		return bold(asked.Text)
-	}
-	return view.Step.branches
-}
-
-// findQuestion returns what the step of an incident's card asks, nil if it asks nothing. It is also nil for a private
-// answer, which has no buttons for that.
-func findQuestion(view View) *Question {
-	if view.IncidentID == "" || shownStep(view) == nil {
-		return nil
-	}
-	return view.Step.Question
 }

@@ -102,6 +102,7 @@ func tellClosure(card *Message, view View, who string) {
 	card.Command = ""
 	card.Diff = ""
 	card.Avoid = nil
+	card.Outcomes = nil
 }
 
 // describeReopening says what is still measured under a closed card, and what would open it again.

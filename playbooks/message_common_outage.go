@@ -223,6 +223,7 @@ func extendStep(card *Message, view View, needsStep func(StoppedGroup) bool) {
 		card.Command = ""
 		card.Diff = ""
 		card.Avoid = nil
+		card.Outcomes = nil
 		return
 	}
 

@@ -126,15 +126,6 @@ func TestAStepAfterTheEndSaysWhenToDoIt(t *testing.T) {
 	}
 }
 
-func TestAStepWaitsForTheOneThatIsChecked(t *testing.T) {
-	v := sentences(diagnose.PollInterval, "group a", "Group a lost a consumer", "", StepView{Do: T("Lower max.poll.records")})
-	for checking, want := range map[bool]string{false: "lower max.poll.records.", true: "if your last step doesn't help, lower max.poll.records."} {
-		if v.Checking = checking; Root(v).Next.String() != want {
-			t.Errorf("checking %t: %s", checking, show(Root(v)))
-		}
-	}
-}
-
 func TestALongHeadlineLeavesRoomForTheUrgency(t *testing.T) {
 	title := makeTitle(marks[diagnose.Today], "Group a — b "+strings.Repeat("x", 200))
 	if headline, m := splitTitle(title); m != marks[diagnose.Today] || !strings.HasPrefix(headline.String(), "Group a — b") || len([]rune(title.String())) > 150 {

@@ -14,11 +14,20 @@ func needsLastResort(view View, card Message) bool {
 	return isIncident && urgency.urgency() == diagnose.ActNow && len(card.Next) == 0
 }
 
-// describeLastResort is the step of a red card that has no other: to bring in the owner, with the facts to pass on.
+// describeLastResort is the step of a red card that has no other: to wait while a fix may be working, and else to bring
+// in the owner, with the facts to pass on.
 func describeLastResort(view View, finding diagnose.Finding) Rich {
 	owner := nameOwner(view, finding)
 	if catchUpBy := view.Course.CatchUpBy; catchUpBy.After(view.now()) {
 		return T("let it catch up. If lag isn't falling at " + say.Clock(catchUpBy) + ", bring in " + owner + ".")
+	}
+
+	switch course := view.Course; {
+	case course.Blind: // waiting would show nothing
+	case view.isCheckingFix():
+		return describeWait(view)
+	case course.Kept && course.isFixHolding():
+		return T("wait. If the trouble comes back, bring in " + owner + ".")
 	}
 
 	cause := "the cause is unknown"
@@ -27,8 +36,8 @@ func describeLastResort(view View, finding diagnose.Finding) Rich {
 	}
 
 	facts := []string{cause}
-	if done := len(view.StepsDone); done > 0 {
-		facts = append(facts, say.Plural(done, "step hasn't", "steps haven't")+" ended it")
+	if view.FailedFixes > 0 {
+		facts = append(facts, say.Plural(view.FailedFixes, "fix hasn't", "fixes haven't")+" ended it")
 	}
 
 	return T("bring in " + owner + ". Send them this thread, and say that " + say.List(facts) + ".")

@@ -24,7 +24,7 @@ func More(v View) Message {
 	sections.addList(titleSteps, stepLines(v, false))
 
 	if !v.isCauseEarlier() { // these lines are in the present tense, and an earlier check's would be out of date
-		ruledOut := sortNearestFirst(diagnosis.RuledOut, finding.Class)
+		ruledOut := sortNearestFirst(listExcluded(diagnosis), finding.Class)
 		decides := sentenceLines(listIfSet(finding.Decides))
 
 		sections.addList(titleWhyNot, first(maxRuledOut, ruledOutLines(ruledOut)))
@@ -92,7 +92,7 @@ func listAllDetails(view View) []Detail {
 
 	sections.addList(TitleWhy, sourcedCitationLines(finding.Citations))
 	sections.addList(titleBearing, sourcedCitationLines(diagnosis.Bearing))
-	sections.addList(titleWhyNot, ruledOutLines(diagnosis.RuledOut))
+	sections.addList(titleWhyNot, ruledOutLines(listExcluded(diagnosis)))
 	sections.addList(titleUnseen, append(sentenceLines(finding.Missing), blindSpotLines(diagnosis)...))
 	sections.addList("What it means", meaningLines(view, finding))
 	sections.addList("Also found", otherFindingLines(diagnosis))

@@ -145,17 +145,47 @@ func describeTiming(view View) string {
 		return "in working hours, "
 	}
 
-	// On a card of several groups, the last step may have been for another group.
-	if !view.Checking || view.Course.isCommonOutage() {
+	if !view.isCheckingFix() {
 		return ""
 	}
 
-	// Only a read-only step can be done in the meantime: a second change would hide what the first one did.
-	if view.awaitsLastStep() && view.Step != nil && view.Step.Safety == Look {
+	if view.awaitsLastStep() && view.Step != nil && !view.Step.MayFix() {
 		return "meanwhile, "
 	}
 
 	return "if your last step doesn't help, "
+}
+
+// isCheckingFix reports whether somebody has made a change whose result is still open. On a card of several groups, it
+// may have been for another group than the next step is.
+func (v View) isCheckingFix() bool {
+	return v.Checking && !v.Course.hasRecovered() && !v.Course.isCommonOutage()
+}
+
+// withholdsStep reports whether the next step is a second change, which would hide what the first one did.
+func (v View) withholdsStep() bool {
+	if v.isAskedForStep || shownStep(v) == nil {
+		return false
+	}
+	return v.isCheckingFix() && v.Step.MayFix()
+}
+
+// describeWait says what the card waits for after a change.
+func describeWait(view View) Rich {
+	line := T("wait for your last step to take effect.")
+
+	awaited := slices.IndexFunc(view.Steps, func(st Step) bool { return st.IsDone([]string{view.AwaitedStep}) })
+	if awaited >= 0 && len(view.Steps[awaited].expected) > 0 {
+		expected := slices.Clone(view.Steps[awaited].expected)
+		expected[0].Text = say.Lower(expected[0].Text)
+		line = slices.Concat(line, T(" Expected: "), withPeriod(expected))
+	}
+
+	if view.withholdsStep() {
+		line = joinSentences(line, T("If you can't wait, More has the next step."))
+	}
+
+	return line
 }
 
 // prefixStep puts the timing before a step. Two conditions become one clause: "if A and B, do C".
@@ -200,6 +230,8 @@ func showsAvoidLine(view View, finding diagnose.Finding) bool {
 	case view.Step == nil || len(view.Step.View.Avoid) == 0:
 		return false
 	case view.isPlanned() || hasEnded || looksBetter:
+		return false
+	case view.withholdsStep():
 		return false
 	case finding.Reader.Kind != "" && Urgency(finding) == diagnose.NothingToDo:
 		return false // the class is a fault elsewhere, but normal for this kind of reader

@@ -35,7 +35,7 @@ type openCard struct {
 // NewOpenIncident reads an incident off its card, so that the two can't disagree.
 func NewOpenIncident(v View) OpenIncident {
 	finding := primary(v)
-	card := openCard{Message: Root(v), subject: finding.Subject, class: finding.Class}
+	card := openCard{Message: buildCard(v).withTimes(v.now()), subject: finding.Subject, class: finding.Class}
 
 	headline, shown := splitTitle(card.Title)
 	urgency := shown.urgency()
@@ -99,6 +99,7 @@ func repeatIncident(answer *Message, incident OpenIncident, leads, hasSameVerdic
 	answer.Command = card.Command
 	answer.Diff = card.Diff
 	answer.Avoid = card.Avoid
+	answer.Outcomes = card.Outcomes
 	if leads {
 		answer.Title = card.Title
 		answer.Summary = card.Summary
@@ -136,6 +137,7 @@ func pointToThreads(answer *Message, open []OpenIncident) {
 	answer.Command = ""
 	answer.Diff = ""
 	answer.Avoid = nil
+	answer.Outcomes = nil
 }
 
 func countIncidents(open []OpenIncident) string {

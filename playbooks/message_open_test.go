@@ -40,7 +40,7 @@ func TestACardSaysUntilWhenItChecksAStep(t *testing.T) {
 		t.Error(show(m))
 	}
 	v.Step.Safety = Restart
-	if got := Root(v).Next.String(); !strings.HasPrefix(got, "if your last step doesn't help") {
+	if got := Root(v).Next.String(); !strings.HasPrefix(got, "wait for your last step") {
 		t.Errorf("a second change is asked for at once: %q", got)
 	}
 }

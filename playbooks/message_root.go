@@ -13,7 +13,14 @@ import (
 // Root builds the card of an incident for somebody who was just woken up: what is
 // true, whether to get up, what it means, and the one thing to do. The reasons are in the
 // thread. Without a diagnosis it says that the bot is looking, or why it can't.
-func Root(v View) Message { return buildCard(v).withTimes(v.now()) }
+func Root(v View) Message {
+	card := buildCard(v)
+	if v.IncidentID != "" { // its buttons take the answer
+		card.Outcomes = nil
+	}
+
+	return card.withTimes(v.now())
+}
 
 // buildCard is [Root] with its times still inside the sentences, for the messages that are made from a card.
 func buildCard(view View) Message {
@@ -44,10 +51,11 @@ func buildCard(view View) Message {
 		card.Summary = view.Course.harmOf(finding).worst()
 	}
 
-	if step := shownStep(view); step != nil {
+	if step := shownStep(view); step != nil && !view.withholdsStep() {
 		card.Next, card.Command = describeStep(*step)
 		card.Diff = step.Diff
-		card.Next = joinSentences(card.Next, askQuestion(view))
+		card.Next = joinSentences(card.Next, describeQuestion(*view.Step, view.Situation))
+		card.Outcomes = view.Step.outcomes
 	}
 
 	card.Avoid = buildAvoidLine(view, finding)
@@ -64,6 +72,9 @@ func buildCard(view View) Message {
 	if promisesStepResult(view, finding) {
 		promise := "I'll know by " + say.Clock(view.CheckBy) + " whether it is better after your last step."
 		card.Summary = joinSentences(card.Summary, T(promise))
+	}
+	if view.withholdsStep() {
+		card.Next = describeWait(view)
 	}
 	if needsLastResort(view, card) {
 		card.Next = describeLastResort(view, finding)

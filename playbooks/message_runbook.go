@@ -26,6 +26,7 @@ func (r Runbook) Message(now time.Time) Message {
 
 		for _, item := range section.Items {
 			detail.Lines = append(detail.Lines, item.listLines()...)
+			detail.Lines = append(detail.Lines, item.Outcomes...)
 		}
 
 		message.Details = append(message.Details, detail)

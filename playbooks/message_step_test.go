@@ -42,7 +42,7 @@ func TestStepWithAConditionFollowsAnotherInOneClause(t *testing.T) {
 		d := diag(diagnose.BrokerDown, diagnose.Confirmed, "broker 3")
 		v := defaultSet(t).Fill(View{Diagnosis: &d, Phase: PhaseFiring, Checking: true}, nil)
 		v.Step = &Step{View: StepView{Title: title}}
-		if got := Root(v).Next.String(); got != want {
+		if got := Now(v).Next.String(); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}

@@ -104,6 +104,10 @@ type View struct {
 	// Checking says that it isn't known yet whether a done step has worked. CheckBy is when it will be.
 	Checking bool
 	CheckBy  time.Time
+	// AwaitedStep is the id of the last such step.
+	AwaitedStep string
+	// FailedFixes counts the changes that were made, and were judged not to have ended the trouble.
+	FailedFixes int
 	// StepsDone names who did which step, oldest first, and then who skipped which, in words.
 	StepsDone []Rich
 	// LastAnswer is what somebody found in the last check that asked, in words. It has picked the step.
@@ -128,6 +132,8 @@ type View struct {
 	// prevent is how the playbook says to keep the trouble away. spring is what it says of Spring Boot, for a client
 	// that is known to be Spring.
 	prevent, spring []string
+	// isAskedForStep says that somebody wants to know the next step, even while the last one is being checked.
+	isAskedForStep bool
 }
 
 // primary returns the finding that names the cause, at the incident's urgency. It is zero without a diagnosis.

@@ -31,6 +31,7 @@ func (m Message) formatTimes(now time.Time, listsToMinute bool) Message {
 		*line = markTimes(*line, now, true)
 	}
 
+	m.Outcomes = markTimesInLines(m.Outcomes, now, true)
 	m.Footer = markTimesInLines(m.Footer, now, true)
 
 	if len(m.Details) > 0 {

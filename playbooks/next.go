@@ -47,7 +47,7 @@ func (s *Set) Fill(v View, done []string) View {
 	v.Steps = s.listSteps(*v.Diagnosis, v.Situation)
 	v.Step, _ = findFirstOpen(v.Steps, done)
 	if v.Step != nil {
-		v.Step.branches = s.describeQuestion(*v.Step, v, done)
+		v.Step.outcomes = s.listOutcomes(*v.Step, v, done)
 	}
 
 	if book, ok := s.byClass[v.Diagnosis.Primary().Class]; ok {

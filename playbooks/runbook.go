@@ -39,8 +39,10 @@ type RunbookItem struct {
 	Command        string
 	// Diff is the change. Without an incident it has example values.
 	Diff string
-	// Question is what a check asks. In an incident's runbook, the answer follows it, or else where each answer leads.
+	// Question is what a check asks. In an incident's runbook, the answer follows it. Until there is one, Outcomes
+	// say what to do after each.
 	Question Rich
+	Outcomes []Rich
 	// Avoid is its Don't, with the reason.
 	Avoid Rich
 }

@@ -1,11 +1,7 @@
 package playbooks
 
 import (
-	"maps"
 	"slices"
-
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // The states of a step. The card calls its own step "Next" too.
@@ -31,7 +27,9 @@ func (s *Set) IncidentRunbook(v View, done []string) (r Runbook, ok bool) {
 	var verify Rich
 	for _, st := range v.Steps {
 		item := describeFilledStep(st, facts)
-		item.Question = s.describeQuestion(st, v, done)
+		item.Question = describeQuestion(st, v.Situation)
+		item.Outcomes = s.listOutcomes(st, v, done)
+
 		if st.IsDone(done) {
 			item.State = stateDone
 		} else if v.Step != nil && v.Step.ID == st.ID && len(buildCard(v).Next) > 0 {
@@ -50,51 +48,6 @@ func (s *Set) IncidentRunbook(v View, done []string) (r Runbook, ok bool) {
 
 	r.Note = Rich{{Text: "These are the steps that fit this incident. "}, {Text: "/kafka-diagnose playbook " + string(b.Class), Style: Code}, {Text: " has all."}}
 	return r, true
-}
-
-// describeQuestion words a step's question with its answer, or else with the step that each answer leads to.
-func (s *Set) describeQuestion(st Step, v View, done []string) Rich {
-	if st.Question == nil {
-		return nil
-	}
-
-	question := bold(st.Question.Text)
-
-	switch findAnswer(v.Situation.Answers, st.ID, st.was) {
-	case diagnose.Yes:
-		return joinSentences(question, T("Yes: "+st.Question.Yes+"."))
-	case diagnose.No:
-		return joinSentences(question, T("No: "+st.Question.No+"."))
-	default:
-	}
-
-	for _, answer := range []diagnose.Answer{diagnose.Yes, diagnose.No} {
-		if following, found := s.findStepAfter(st, answer, v, done); found {
-			title := following.View.cloneTitle()
-			title[0].Text = say.Lower(title[0].Text)
-			question = slices.Concat(question, T(" If "+answerWords[answer]+": "), withPeriod(title))
-		}
-	}
-
-	return question
-}
-
-// findStepAfter returns the step that the card would offer after an answer, with the steps before the question done.
-func (s *Set) findStepAfter(asking Step, answer diagnose.Answer, v View, done []string) (*Step, bool) {
-	situation := v.Situation
-	situation.Answers = map[string]diagnose.Answer{}
-	maps.Copy(situation.Answers, v.Situation.Answers)
-	situation.Answers[asking.ID] = answer
-
-	passed := slices.Clone(done)
-	for _, st := range v.Steps {
-		passed = append(passed, st.ID)
-		if st.ID == asking.ID {
-			break
-		}
-	}
-
-	return findFirstOpen(s.listSteps(*v.Diagnosis, situation), passed)
 }
 
 func describeFilledStep(st Step, facts values) RunbookItem {

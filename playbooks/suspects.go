@@ -51,10 +51,29 @@ func ruleOutSuspects(d diagnose.Diagnosis, f diagnose.Finding) []exclusion {
 
 // findExclusion returns the observation that rules a class out.
 func findExclusion(d diagnose.Diagnosis, c diagnose.Class) (string, bool) {
-	i := slices.IndexFunc(d.RuledOut, func(r diagnose.RuledOut) bool { return r.Class == c })
+	excluded := listExcluded(d)
+	i := slices.IndexFunc(excluded, func(r diagnose.RuledOut) bool { return r.Class == c })
 	if i < 0 {
 		return "", false
 	}
-	because := cmp.Or(d.RuledOut[i].Foremost, d.RuledOut[i].Because) // one broker of several is enough
+
+	because := cmp.Or(excluded[i].Foremost, excluded[i].Because) // one broker of several is enough
 	return Clean(strings.TrimSuffix(because, "."), maxLine), true
+}
+
+// listExcluded returns the causes that a message may call ruled out. The class that stands for a trigger isn't among
+// them while another class of that trigger is possible: a static member's poll timeout is a poll timeout too.
+func listExcluded(d diagnose.Diagnosis) []diagnose.RuledOut {
+	finding := d.Primary()
+
+	possible := []diagnose.Class{finding.Class.Trigger()}
+	for _, alternative := range finding.Alternatives {
+		possible = append(possible, alternative.Class, alternative.Class.Trigger())
+	}
+
+	if open, _ := finding.Fact("poll_timeout_open"); open.Text == "yes" {
+		possible = append(possible, diagnose.PollInterval)
+	}
+
+	return without(d.RuledOut, func(r diagnose.RuledOut) bool { return slices.Contains(possible, r.Class) })
 }

@@ -217,13 +217,25 @@ func nextTexts(m playbooks.Message) []string {
 		next = "*Next:* " + next
 	}
 
-	for _, text := range []string{next, snippets(m), italic(avoid(m.Avoid))} {
+	for _, text := range []string{next, snippets(m), listOutcomes(m.Outcomes), italic(avoid(m.Avoid))} {
 		if text != "" {
 			out = append(out, text)
 		}
 	}
 
 	return out
+}
+
+// listOutcomes sets each answer to the step's question in a line of its own. Together they have the room of one step.
+func listOutcomes(outcomes []playbooks.Rich) string {
+	const mostAnswers = 2
+
+	var text string
+	for _, outcome := range outcomes[:min(len(outcomes), mostAnswers)] {
+		text = joinLines(text, "• "+rich(outcome, maxNext/mostAnswers))
+	}
+
+	return text
 }
 
 // details sets the titled lists until the room is used up.

@@ -210,6 +210,7 @@ func demote(m playbooks.Message, headline string, lead playbooks.Rich) playbooks
 		m.Command = ""
 		m.Diff = ""
 		m.Avoid = nil
+		m.Outcomes = nil
 		m.Details = nil
 	}
 

@@ -44,7 +44,6 @@ func View(state incident.State, words *playbooks.Set, now time.Time) playbooks.V
 
 		LastLook: state.LastLook,
 		Watched:  state.Looking || !state.NextLook.IsZero(),
-		Checking: awaitsAdvisedStep(state),
 		CheckBy:  state.CheckBy(),
 
 		Alerts:     listAlertLines(state),
@@ -71,6 +70,9 @@ func View(state incident.State, words *playbooks.Set, now time.Time) playbooks.V
 	if state.Plan != nil && state.Plan.Until.After(now) {
 		view.PlannedUntil = state.Plan.Until
 	}
+
+	view.AwaitedStep, view.Checking = findAwaitedStep(state)
+	view.FailedFixes = countFailedFixes(state)
 
 	for _, done := range state.Done {
 		if done.Occurrence == state.Occurrence && done.WithdrawnBy == "" {
@@ -99,12 +101,29 @@ func nameFirstAlert(state incident.State) string {
 	return ""
 }
 
-// awaitsAdvisedStep reports whether a step that was done may still take effect. Once other trouble has outlasted the
+// findAwaitedStep returns the last step that was done and may still take effect. Once other trouble has outlasted the
 // cause, only steps against that trouble count.
-func awaitsAdvisedStep(state incident.State) bool {
-	return slices.ContainsFunc(state.Done, func(done incident.Done) bool {
-		return done.Pending() && (state.Present == nil || done.Class == state.Present.Primary().Class)
-	})
+func findAwaitedStep(state incident.State) (id string, found bool) {
+	for _, done := range slices.Backward(state.Done) {
+		if done.Pending() && (state.Present == nil || done.Class == state.Present.Primary().Class) {
+			return done.Step, true
+		}
+	}
+
+	return "", false
+}
+
+// countFailedFixes counts this occurrence's changes that didn't end the trouble. Checks and skipped steps are never judged.
+func countFailedFixes(state incident.State) int {
+	count := 0
+	for _, done := range state.Done {
+		hasFailed := !done.Judged.IsZero() && !done.Worked && !done.Uncredited
+		if hasFailed && done.Occurrence == state.Occurrence {
+			count++
+		}
+	}
+
+	return count
 }
 
 // describeSkippedStep says who skipped a step, or couldn't answer its check.

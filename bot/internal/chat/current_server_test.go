@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/postmortem"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // slowDown gives orders a red card on which reads fell, so that its first step asks about the dependency.
@@ -87,7 +89,43 @@ func TestARedCardWithNoStepLeftBringsInTheOwner(t *testing.T) {
 		d.Press(bottest.DeskAnna, d.Card(), "Yes")
 		d.Press(bottest.DeskAnna, d.Card(), "Done → next")
 
-		d.WantText(d.Card(), "🔴", "Next", "bring in the team that owns group orders", "slow consumers", "2 steps haven't ended it")
+		d.WantText(d.Card(), "🔴", "Next", "bring in the team that owns group orders", "slow consumers")
+		if text := playbooks.Root(viewCard(d)).Next.String(); strings.Contains(text, "ended it") {
+			t.Errorf("a question or a check counts as a try: %s", text)
+		}
+	})
+}
+
+func viewCard(d *bottest.Desk) playbooks.View {
+	return card.View(d.State(), d.Server.Playbooks(), time.Now())
+}
+
+func TestOnlyAFixThatWasJudgedCountsAsATry(t *testing.T) {
+	bottest.AtDesk(t, nil, nil, func(t *testing.T, d *bottest.Desk) {
+		slowDown(d)
+		d.Press(bottest.DeskAnna, d.Card(), "No")
+		d.Press(bottest.DeskAnna, d.Card(), "Done → next")
+		d.WantText(d.Card(), "🔴", "wait for your last step to take effect", "Expected: ", "I'll know by")
+
+		bottest.Pass(time.Until(d.State().CheckBy()) + 5*time.Minute)
+		for viewCard(d).Step != nil {
+			d.Press(bottest.DeskAnna, d.Card(), "Skip")
+		}
+
+		d.WantText(d.Card(), "bring in the team", "1 fix hasn't ended it")
+	})
+}
+
+func TestASkippedFixIsNoTry(t *testing.T) {
+	bottest.AtDesk(t, nil, nil, func(t *testing.T, d *bottest.Desk) {
+		slowDown(d)
+		d.Press(bottest.DeskAnna, d.Card(), "No")
+		d.Press(bottest.DeskAnna, d.Card(), "Skip")
+		bottest.Pass(time.Hour)
+
+		if view := viewCard(d); view.FailedFixes != 0 || view.Checking {
+			t.Errorf("%d fixes have failed, and %q is awaited", view.FailedFixes, view.AwaitedStep)
+		}
 	})
 }
 

@@ -89,6 +89,7 @@ func shortenMessage(message playbooks.Message) playbooks.Message {
 	message.Command = ""
 	message.Diff = ""
 	message.Avoid = nil
+	message.Outcomes = nil
 	message.Own = nil
 	message.Details = nil
 

@@ -149,6 +149,9 @@ func (p *page) writeCard(v playbooks.View) {
 	for _, snippet := range card.Snippets() {
 		parts = append(parts, rename(markdown.Snippet(snippet)))
 	}
+	for _, outcome := range card.Outcomes {
+		parts = append(parts, "- "+inline(outcome))
+	}
 	parts = append(parts, inline(card.Avoid))
 	quote := "> " + strings.ReplaceAll(strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), "\n\n"), "\n", "\n> ")
 	p.writeParagraph(strings.ReplaceAll(quote, "> \n", ">\n"))

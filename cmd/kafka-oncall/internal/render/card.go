@@ -52,6 +52,10 @@ func Card(out io.Writer, env []string, zone *time.Location, d diagnose.Diagnosis
 
 	p.printSnippets("  ", m.Snippets()...)
 
+	for _, outcome := range m.Outcomes {
+		p.Wrapped("  • ", w.Text(outcome))
+	}
+
 	p.Wrapped("", w.Text(m.Avoid))
 	for i, x := range m.Details {
 		if i == 0 || len(x.Text) == 0 || len(m.Details[i-1].Text) == 0 { // one-liners stand together

@@ -27,6 +27,10 @@ func Markdown(w io.Writer, m playbooks.Message) error {
 		p.Line("\n%s", markdown.Snippet(snippet))
 	}
 
+	for _, outcome := range m.Outcomes {
+		p.Line("\n- %s", markdown.Inline(outcome))
+	}
+
 	if len(m.Avoid) > 0 {
 		p.Line("\n%s", markdown.Inline(m.Avoid))
 	}

@@ -1,0 +1,163 @@
+package playbooks
+
+import (
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+)
+
+// causesAskedAbout has the cause that a Yes would show, by the name of the question or the id of its step.
+var causesAskedAbout = map[string]diagnose.Class{
+	pollCheckID:         diagnose.PollInterval,
+	"logs_poll_timeout": diagnose.PollInterval,
+}
+
+func TestNoAnswerContradictsItself(t *testing.T) {
+	set := defaultSet(t)
+	diagnoses := diagnoseStoredMatrix(t)
+	maps.Copy(diagnoses, corpus(t))
+
+	cases := map[string][]string{} // by contradiction
+	cards := 0
+
+	for name, d := range diagnoses {
+		walkAnswers(set, View{Diagnosis: &d}, nil, func(v View, done []string) {
+			cards++
+
+			for _, found := range slices.Concat(listExcludedQuestions(set, v), listForbiddenAdvice(set, v, done)) {
+				found = fmt.Sprintf("%s/%s %s", v.Step.Playbook, v.Step.ID, found)
+				cases[found] = append(cases[found], fmt.Sprint(name, " ", v.Situation.Answers))
+			}
+		})
+	}
+
+	for _, found := range slices.Sorted(maps.Keys(cases)) {
+		t.Errorf("%s: %d cards, such as %s", found, len(cases[found]), slices.Min(cases[found]))
+	}
+
+	t.Logf("%d cards of %d diagnoses", cards, len(diagnoses))
+}
+
+// diagnoseStoredMatrix classifies a sample of the matrix's recordings, without and with the client's log.
+func diagnoseStoredMatrix(t *testing.T) map[string]diagnose.Diagnosis {
+	t.Helper()
+
+	logs, err := filepath.Glob(filepath.Join(matrixPlay, "..", "*", "*", "client.log.gz"))
+	if err != nil || len(logs) == 0 {
+		t.Fatalf("no matrix: %v", err)
+	}
+
+	diagnoses := map[string]diagnose.Diagnosis{}
+	for _, log := range logs {
+		for _, access := range []string{"full", "restricted"} {
+			evidence := filepath.Join(filepath.Dir(log), access)
+			_, name, _ := strings.Cut(filepath.ToSlash(evidence), "testdata/")
+
+			if sample.Has(name, 16) {
+				diagnoses[name] = recordedEviction{evidence: evidence}.diagnose(t)
+				diagnoses[name+" with its log"] = recordedEviction{evidence: evidence, log: log}.diagnose(t)
+			}
+		}
+	}
+
+	return diagnoses
+}
+
+// walkAnswers visits each card that some series of Done, Yes, No and Can't tell leads to.
+func walkAnswers(set *Set, v View, done []string, visit func(v View, done []string)) {
+	v = set.Fill(v, done)
+	if v.Step == nil {
+		return
+	}
+
+	visit(v, done)
+
+	done = append(slices.Clone(done), v.Step.ID)
+	walkAnswers(set, v, done, visit)
+
+	if v.Step.Question == nil {
+		return
+	}
+
+	for _, answer := range []diagnose.Answer{diagnose.Yes, diagnose.No} {
+		answered := v
+		answered.Situation.Answers = answers{v.Step.ID: answer}
+		maps.Copy(answered.Situation.Answers, v.Situation.Answers)
+
+		walkAnswers(set, answered, done, visit)
+	}
+}
+
+// listExcludedQuestions names the causes that an answer rules out, although it asks about them or calls them possible.
+func listExcludedQuestions(set *Set, v View) []string {
+	finding := v.Diagnosis.Primary()
+
+	open := []diagnose.Class{causesAskedAbout[v.Step.ID]}
+	for _, def := range set.byClass[v.Step.Playbook].Steps {
+		if def.ID == v.Step.ID && def.Asks != nil {
+			open = append(open, causesAskedAbout[def.Asks.Name])
+		}
+	}
+	for _, alternative := range finding.Alternatives {
+		open = append(open, alternative.Class, alternative.Class.Trigger())
+	}
+
+	var found []string
+	for _, class := range open {
+		if _, isExcluded := findExclusion(*v.Diagnosis, class); isExcluded {
+			found = append(found, fmt.Sprintf("asks about %s, which is ruled out", class))
+		}
+	}
+
+	return found
+}
+
+// listForbiddenAdvice names what the Don't of an answer forbids, and the same answer advises: as its step, after a Yes or
+// a No, or further down in its list of steps.
+func listForbiddenAdvice(set *Set, v View, done []string) []string {
+	var found []string
+	check := func(where string, steps []Step) {
+		for _, step := range steps {
+			for _, advised := range listAdvisedRemedies(step) {
+				if slices.ContainsFunc(v.Step.warnsOf, func(r remedy.Remedy) bool { return r.Includes(advised) }) {
+					found = append(found, fmt.Sprintf("forbids %s, which %s advises %s [%s]", advised.Words(), step.ID, where, v.Step.View.Avoid))
+				}
+			}
+		}
+	}
+
+	check("on the card", []Step{*v.Step})
+	check("later", set.listStepsAfter(*v.Step, diagnose.Unknown, v, done))
+
+	if v.Step.Question != nil {
+		check("after Yes", first(1, set.listStepsAfter(*v.Step, diagnose.Yes, v, done)))
+		check("after No", first(1, set.listStepsAfter(*v.Step, diagnose.No, v, done)))
+	}
+
+	return found
+}
+
+// listAdvisedRemedies returns a step's remedies, and a change of each other setting that it prints.
+func listAdvisedRemedies(step Step) []remedy.Remedy {
+	remedies := slices.Clone(step.does)
+
+	for line := range strings.SplitSeq(step.View.Command, "\n") {
+		match := assignment.FindStringSubmatch(line)
+		if match == nil {
+			continue
+		}
+
+		if change := (remedy.Remedy{Action: remedy.Change, Setting: match[1]}); !slices.ContainsFunc(step.does, change.Includes) {
+			remedies = append(remedies, change)
+		}
+	}
+
+	return remedies
+}

@@ -1,0 +1,71 @@
+package playbooks
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func TestASecondChangeIsAdvisedOnlyOnRequest(t *testing.T) {
+	v := view(t, thrash(), "raise-slots")
+	v.Checking = true
+	v.CheckBy = v.now().Add(time.Minute)
+	v.AwaitedStep = "raise-slots"
+
+	card := Root(v)
+	if !strings.HasPrefix(card.Next.String(), "wait for your last step to take effect. Expected: no eviction") {
+		t.Errorf("the card doesn't say what it waits for:\n%s", show(card))
+	}
+
+	hasDone := slices.ContainsFunc(card.Buttons, func(b Button) bool { return b.Action == ActionDone })
+	if hasDone || card.Command != "" || len(card.Avoid) > 0 {
+		t.Errorf("the card has a part of the next step:\n%s", show(card))
+	}
+
+	for asked, wantsStep := range map[string]bool{"what now?": true, "why?": false, "did the fix work?": false} {
+		if answer := askAbout(v, asked); strings.Contains(answer.Next.String(), v.Step.Title[1:]) != wantsStep {
+			t.Errorf("%s\n%s", asked, show(answer))
+		}
+	}
+}
+
+func TestWithoutButtonsEachAnswerHasItsLine(t *testing.T) {
+	v := view(t, withRates("no", "yes", "yes"))
+	if card := Root(v); len(card.Outcomes) > 0 {
+		t.Errorf("a card with buttons:\n%s", show(card))
+	}
+
+	answer := Answer(v)
+	if !strings.HasSuffix(answer.Next.String(), "Is the database or service slow?") || len(answer.Outcomes) != 2 {
+		t.Fatal(show(answer))
+	}
+
+	for i, want := range []string{"Yes: Call the owner", "No: Scale group mail up to 4"} {
+		if got := answer.Outcomes[i].String(); !strings.HasPrefix(got, want) {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+func TestAnAnswersLineHasTheSettingsAndTheirCost(t *testing.T) {
+	step := StepView{Title: "Allow more time", Command: "max.poll.interval.ms=60000\nmax.poll.records=1", Tells: T("A hang lasts longer.")}
+
+	const want = "Allow more time: max.poll.interval.ms=60000 and max.poll.records=1. A hang lasts longer."
+	if got := summarizeStep(step).String(); got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+func TestAStaticMembersPollTimeoutKeepsTheTriggerOpen(t *testing.T) {
+	d := diagnosisOf(t, "poll-interval-static/near-322s")
+	if !slices.ContainsFunc(d.RuledOut, func(r diagnose.RuledOut) bool { return r.Class == diagnose.PollInterval }) {
+		t.Fatal("the case no longer rules out a dynamic member's poll timeout")
+	}
+
+	if because, isExcluded := findExclusion(d, diagnose.PollInterval); isExcluded {
+		t.Errorf("not a poll timeout: %s", because)
+	}
+}

@@ -1,0 +1,109 @@
+package playbooks
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// A step's question for a reader who has no buttons to answer it.
+
+// describeQuestion words a step's question, with its answer if somebody has given one.
+func describeQuestion(st Step, situation Situation) Rich {
+	if st.Question == nil {
+		return nil
+	}
+
+	question := bold(st.Question.Text)
+
+	switch findAnswer(situation.Answers, st.ID, st.was) {
+	case diagnose.Yes:
+		return joinSentences(question, T("Yes: "+st.Question.Yes+"."))
+	case diagnose.No:
+		return joinSentences(question, T("No: "+st.Question.No+"."))
+	default:
+		return question
+	}
+}
+
+// listOutcomes says what to do after each answer to an open question, in a line each.
+func (s *Set) listOutcomes(asking Step, v View, done []string) []Rich {
+	if asking.Question == nil || findAnswer(v.Situation.Answers, asking.ID, asking.was) != diagnose.Unknown {
+		return nil
+	}
+
+	afterYes := s.listStepsAfter(asking, diagnose.Yes, v, done)
+	afterNo := s.listStepsAfter(asking, diagnose.No, v, done)
+
+	yes := describeOutcome(afterYes, afterNo)
+	no := describeOutcome(afterNo, afterYes)
+	if yes.String() == no.String() {
+		return []Rich{joinSentences(bold("Either way:"), yes)}
+	}
+
+	return []Rich{joinSentences(bold("Yes:"), yes), joinSentences(bold("No:"), no)}
+}
+
+// describeOutcome words the first of the steps that an answer leads to. If that only looks, the change to the client
+// that follows it is added, provided that the other answer doesn't lead there too.
+func describeOutcome(steps, afterOtherAnswer []Step) Rich {
+	if len(steps) == 0 {
+		return T("I have no further step for that.")
+	}
+
+	line := summarizeStep(steps[0].View)
+	if steps[0].MayFix() || steps[0].Question != nil || len(steps) == 1 {
+		return line
+	}
+
+	fix := steps[1]
+	isShared := slices.ContainsFunc(afterOtherAnswer, func(st Step) bool { return st.ID == fix.ID })
+	if fix.Safety != ChangeClient || isShared {
+		return line
+	}
+
+	return joinSentences(line, summarizeStep(fix.View))
+}
+
+// summarizeStep returns a step's title, its settings and what it tells. A shell command is left out, since it must not
+// stand without the step's whole text.
+func summarizeStep(step StepView) Rich {
+	line := withPeriod(step.cloneTitle())
+	settings := strings.Split(step.Command, "\n")
+
+	if assignment.MatchString(settings[0]) && !containsEveryLine(line.String(), step.Command) {
+		replacePeriodWithColon(line)
+
+		for _, setting := range settings {
+			line = append(line, Span{Text: setting, Style: Code}, Span{Text: " and "})
+		}
+
+		line[len(line)-1].Text = "."
+	}
+
+	if len(step.Tells) == 0 && isBrief(step.Text) {
+		return joinSentences(line, step.Text)
+	}
+	return joinSentences(line, step.Tells)
+}
+
+// listStepsAfter returns the steps that the card would offer after an answer, with the steps before the question done.
+func (s *Set) listStepsAfter(asking Step, answer diagnose.Answer, v View, done []string) []Step {
+	situation := v.Situation
+	situation.Answers = map[string]diagnose.Answer{}
+	maps.Copy(situation.Answers, v.Situation.Answers)
+	situation.Answers[asking.ID] = answer
+
+	passed := slices.Clone(done)
+	for _, st := range v.Steps {
+		passed = append(passed, st.ID)
+		if st.ID == asking.ID {
+			break
+		}
+	}
+
+	isPassed := func(st Step) bool { return st.IsDone(passed) }
+	return slices.DeleteFunc(s.listSteps(*v.Diagnosis, situation), isPassed)
+}
