@@ -19,6 +19,11 @@ var causesAskedAbout = map[string]diagnose.Class{
 	"logs_poll_timeout": diagnose.PollInterval,
 }
 
+// postponedBy has what a step's Don't forbids only until that step is done, by the step's id.
+var postponedBy = map[string][]remedy.Remedy{
+	pollCheckID: {{Action: remedy.Raise, Setting: diagnose.SettingSessionTimeout}},
+}
+
 func TestNoAnswerContradictsItself(t *testing.T) {
 	set := defaultSet(t)
 	diagnoses := diagnoseStoredMatrix(t)
@@ -123,23 +128,34 @@ func listExcludedQuestions(set *Set, v View) []string {
 // a No, or further down in its list of steps.
 func listForbiddenAdvice(set *Set, v View, done []string) []string {
 	var found []string
-	check := func(where string, steps []Step) {
+	check := func(where string, steps []Step, allowed []remedy.Remedy) {
 		for _, step := range steps {
 			for _, advised := range listAdvisedRemedies(step) {
-				if slices.ContainsFunc(v.Step.warnsOf, func(r remedy.Remedy) bool { return r.Includes(advised) }) {
-					found = append(found, fmt.Sprintf("forbids %s, which %s advises %s [%s]", advised.Words(), step.ID, where, v.Step.View.Avoid))
+				includes := func(r remedy.Remedy) bool { return r.Includes(advised) }
+
+				if slices.ContainsFunc(v.Step.warnsOf, includes) && !slices.ContainsFunc(allowed, includes) {
+					found = append(found, fmt.Sprintf("says %q, and %s advises %s %s", v.Step.View.Avoid, step.ID, advised.Words(), where))
 				}
 			}
 		}
 	}
 
-	check("on the card", []Step{*v.Step})
-	check("later", set.listStepsAfter(*v.Step, diagnose.Unknown, v, done))
-
-	if v.Step.Question != nil {
-		check("after Yes", first(1, set.listStepsAfter(*v.Step, diagnose.Yes, v, done)))
-		check("after No", first(1, set.listStepsAfter(*v.Step, diagnose.No, v, done)))
+	// The Don't on ACLs is about wildcards only, and that of a thread dump is about a restart before it.
+	qualified := []remedy.Remedy{{Action: remedy.AddACL}}
+	if slices.Contains(v.Step.does, remedy.Remedy{Action: remedy.DumpThreads}) {
+		qualified = append(qualified, remedy.Remedy{Action: remedy.RestartConsumer})
 	}
+
+	check("on the card", []Step{*v.Step}, qualified)
+	if v.Step.Question != nil {
+		afterYes := set.listStepsAfter(*v.Step, diagnose.Yes, v, done)
+		afterNo := set.listStepsAfter(*v.Step, diagnose.No, v, done)
+
+		check("after Yes", pickOutcomeSteps(afterYes, afterNo), qualified)
+		check("after No", pickOutcomeSteps(afterNo, afterYes), qualified)
+	}
+
+	check("later", set.listStepsAfter(*v.Step, diagnose.Unknown, v, done), append(qualified, postponedBy[v.Step.ID]...))
 
 	return found
 }

@@ -43,7 +43,7 @@ func TestWithoutButtonsEachAnswerHasItsLine(t *testing.T) {
 		t.Fatal(show(answer))
 	}
 
-	for i, want := range []string{"Yes: Call the owner", "No: Scale group mail up to 4"} {
+	for i, want := range []string{"If yes: Call the owner", "If no: Scale group mail up to 4"} {
 		if got := answer.Outcomes[i].String(); !strings.HasPrefix(got, want) {
 			t.Errorf("%q, want %q", got, want)
 		}

@@ -37,34 +37,42 @@ func (s *Set) listOutcomes(asking Step, v View, done []string) []Rich {
 	afterYes := s.listStepsAfter(asking, diagnose.Yes, v, done)
 	afterNo := s.listStepsAfter(asking, diagnose.No, v, done)
 
-	yes := describeOutcome(afterYes, afterNo)
-	no := describeOutcome(afterNo, afterYes)
+	yes := describeOutcome(pickOutcomeSteps(afterYes, afterNo))
+	no := describeOutcome(pickOutcomeSteps(afterNo, afterYes))
 	if yes.String() == no.String() {
 		return []Rich{joinSentences(bold("Either way:"), yes)}
 	}
 
-	return []Rich{joinSentences(bold("Yes:"), yes), joinSentences(bold("No:"), no)}
+	return []Rich{joinSentences(bold("If yes:"), yes), joinSentences(bold("If no:"), no)}
 }
 
-// describeOutcome words the first of the steps that an answer leads to. If that only looks, the change to the client
+// pickOutcomeSteps returns the first of the steps that an answer leads to. If that only looks, the change to the client
 // that follows it is added, provided that the other answer doesn't lead there too.
-func describeOutcome(steps, afterOtherAnswer []Step) Rich {
-	if len(steps) == 0 {
-		return T("I have no further step for that.")
-	}
-
-	line := summarizeStep(steps[0].View)
-	if steps[0].MayFix() || steps[0].Question != nil || len(steps) == 1 {
-		return line
+func pickOutcomeSteps(steps, afterOtherAnswer []Step) []Step {
+	if len(steps) < 2 || steps[0].MayFix() || steps[0].Question != nil {
+		return first(1, steps)
 	}
 
 	fix := steps[1]
 	isShared := slices.ContainsFunc(afterOtherAnswer, func(st Step) bool { return st.ID == fix.ID })
 	if fix.Safety != ChangeClient || isShared {
-		return line
+		return steps[:1]
 	}
 
-	return joinSentences(line, summarizeStep(fix.View))
+	return steps[:2]
+}
+
+func describeOutcome(steps []Step) Rich {
+	if len(steps) == 0 {
+		return T("I have no further step for that.")
+	}
+
+	var line Rich
+	for _, st := range steps {
+		line = joinSentences(line, summarizeStep(st.View))
+	}
+
+	return line
 }
 
 // summarizeStep returns a step's title, its settings and what it tells. A shell command is left out, since it must not

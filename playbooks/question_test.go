@@ -364,7 +364,7 @@ func TestRunbooksShowTheBranches(t *testing.T) {
 
 	for text, wanted := range map[string][]string{
 		show(general.Message(at)):  {"Is the database or service slow?", "If the database or service is slow", "you can't tell whether"},
-		showIncidentRunbook(t, d):  {"Is the database or service slow?", "*Yes:* Call the owner", "*No:* Scale group `mail` up to 4"},
+		showIncidentRunbook(t, d):  {"Is the database or service slow?", "*If yes:* Call the owner", "*If no:* Scale group `mail` up to 4"},
 		show(answered.Message(at)): {"Yes: the database or service is slow.", "Call the owner"},
 	} {
 		for _, want := range wanted {

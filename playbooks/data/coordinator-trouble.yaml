@@ -24,8 +24,8 @@ steps:
       Members were evicted when the broker resumed after its pause. A frozen virtual machine, or CPU throttling
       of the broker's container, can cause such a pause too.
     avoid: &notclients
-      remedy: restart-consumer, restart-group, change timeouts
-      text: Don't tune or restart the consumers.
+      remedy: restart-consumer, restart-group
+      text: Don't restart the consumers.
       why: The fault was the broker's.
       happened: true
     general:
@@ -96,16 +96,13 @@ steps:
     text: >-
       {returned_members} of {lost_members} are back. If one is still missing after a few minutes, read that
       application's log.
-    avoid:
-      remedy: raise session.timeout.ms
-      text: Don't make a long `session.timeout.ms` the fix.
-      why: It hides broker pauses, and delays every real failover.
     general:
       text: If one is still missing after a few minutes, read that application's log.
     verify: *well
   - id: longer-session
     remedy: raise session.timeout.ms
     title: As a stopgap, set `session.timeout.ms={session_ms}` (now {session_timeout_seconds})
+    tells: That only hides the broker's pauses, and delays every real failover.
     safety: change-client
     if: the group's session timeout is below 45 s, and the brokers allow a longer one
     when: session_could_be_longer
