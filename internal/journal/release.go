@@ -162,17 +162,28 @@ func (a *arrival) describeNewcomers() (_ diagnose.Change, found bool) {
 	return newcomers, len(newcomers.Names) > 0
 }
 
-// failsAlone reports whether newcomers have a finding's trouble, and no other consumer has. One that left for good has
-// only made room for them.
+// endedProcesses are the classes whose lost members may include those that a deploy has stopped.
+var endedProcesses = []diagnose.Class{
+	diagnose.CrashLoop, diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.RollingDeploy, diagnose.Undecided,
+}
+
+// failsAlone reports whether newcomers have a finding's trouble, and no other consumer has. One whose process ended
+// may only have made room for them, but one that a timer evicted had the trouble too.
 func (a *arrival) failsAlone(finding diagnose.Finding) bool {
+	// A stall at startup hits whichever consumer starts, so it says nothing about that one's version.
+	if finding.Class == diagnose.JoinSyncRace {
+		return false
+	}
+
 	isOfLosses := finding.Class.Is(diagnose.TellsLosses)
+	namesEvicted := isOfLosses && len(finding.Scope.Members) > 0 && !slices.Contains(endedProcesses, finding.Class)
 	isConcerned := func(stay history.Stay) bool {
 		isThis := func(member diagnose.ScopeMember) bool { return member.ID == stay.ID }
 		return len(finding.Scope.Members) == 0 || slices.ContainsFunc(finding.Scope.Members, isThis)
 	}
 
 	for _, stay := range a.earlier {
-		if stay.IsPresent && isConcerned(stay) {
+		if (stay.IsPresent || namesEvicted) && isConcerned(stay) {
 			return false
 		}
 	}

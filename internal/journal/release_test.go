@@ -93,3 +93,31 @@ func TestAReleaseIsSuspectedIfOnlyItsConsumersFail(t *testing.T) {
 		})
 	}
 }
+
+func TestANewPodIsNoSuspectForAFaultThatIsNotItsOwn(t *testing.T) {
+	group := groupWithMembers("old/app/A", "old/app/A new/app/B", "new/app/B", "again/app/B")
+	change := diagnose.Change{
+		Of: Group("g"), Kind: diagnose.ChangeMembers, Joined: 1, Names: []string{"B"}, From: minutes(10), To: minutes(10),
+	}
+
+	for name, c := range map[string]struct {
+		class    diagnose.Class
+		evicted  string
+		releases int
+	}{
+		"only the new pod was evicted":  {diagnose.PollInterval, "new", 1},
+		"the older pod was evicted too": {diagnose.PollInterval, "old new", 0},
+		"both lost their session":       {diagnose.SessionTimeout, "old new", 0},
+		"the older pod was stopped":     {diagnose.ProcessGone, "old new", 1},
+		"the new pod stalls at startup": {diagnose.JoinSyncRace, "new", 0},
+	} {
+		finding := diagnose.Finding{Class: c.class}
+		for id := range strings.FieldsSeq(c.evicted) {
+			finding.Scope.Members = append(finding.Scope.Members, diagnose.ScopeMember{ID: id})
+		}
+
+		if got := findReleases([]diagnose.Change{change}, group, finding); len(got) != c.releases {
+			t.Errorf("%s: got %d releases, want %d", name, len(got), c.releases)
+		}
+	}
+}
