@@ -33,6 +33,7 @@ type Profile struct {
 
 	Defaults    Defaults
 	Constraints Constraints
+	Cooperative Cooperative
 	Words       Words
 	Log         Log
 }
@@ -121,6 +122,16 @@ type Constraints struct {
 	// MaxSession and MaxPollLimit are the longest values that it accepts. Zero means Kafka's own limit.
 	MaxSession   time.Duration
 	MaxPollLimit time.Duration
+}
+
+// Cooperative says how a classic group moves to a library's cooperative assignor. It is zero if there is none.
+type Cooperative struct {
+	Assignor string
+	// Rolls says that a member may list it beside an eager assignor, so that two rolling restarts make the switch.
+	// Otherwise all members must stop first.
+	Rolls bool
+	// Prepare is what the application must change first, as a sentence.
+	Prepare string
 }
 
 // Log is what a library writes when a timer runs out.

@@ -39,6 +39,10 @@ var unknown = Profile{
 		MaxSession:               librdkafka.Constraints.MaxSession,
 		MaxPollLimit:             librdkafka.Constraints.MaxPollLimit,
 	},
+	Cooperative: Cooperative{
+		Assignor: "a cooperative assignor",
+		Prepare:  "First adapt the rebalance callbacks: in librdkafka, assign() must become incremental_assign().",
+	},
 	Words: Words{
 		RebalanceTimeout: "max.poll.interval.ms in Java and librdkafka",
 		AutoCommitOff:    "enable.auto.commit=false",
@@ -69,6 +73,11 @@ var java = Profile{
 		BatchRecords: 500,
 	},
 	Constraints: Constraints{HeartbeatBelowSession: true},
+	Cooperative: Cooperative{
+		Assignor: "CooperativeStickyAssignor",
+		Rolls:    true,
+		Prepare:  prepareCallbacks,
+	},
 	Words: Words{
 		RebalanceTimeout: string(PollLimit),
 		AutoCommitOff:    "enable.auto.commit=false",
@@ -103,6 +112,10 @@ var librdkafka = Profile{
 		SessionWithinPollLimit: true,
 		MaxSession:             time.Hour,
 		MaxPollLimit:           24 * time.Hour,
+	},
+	Cooperative: Cooperative{
+		Assignor: "cooperative-sticky",
+		Prepare:  "First make rebalance callbacks call incremental_assign() and incremental_unassign(), because assign() then fails.",
 	},
 	Words: Words{
 		Terms: map[Term]string{
@@ -139,6 +152,11 @@ var franzGo = Profile{
 		Request:   10 * time.Second,
 	},
 	Constraints: Constraints{HeartbeatBelowSession: true},
+	Cooperative: Cooperative{
+		Assignor: "kgo.CooperativeStickyBalancer()",
+		Rolls:    true,
+		Prepare:  prepareCallbacks,
+	},
 	Words: Words{
 		Terms: map[Term]string{
 			SessionTimeout:    "kgo.SessionTimeout",
@@ -179,6 +197,11 @@ var sarama = Profile{
 		Request:   30 * time.Second,
 	},
 	Constraints: Constraints{HeartbeatBelowSession: true, JoinWithinRequestTimeout: true},
+	Cooperative: Cooperative{
+		Assignor: "NewBalanceStrategyCooperativeSticky() (as of Sarama 1.62)",
+		Rolls:    true,
+		Prepare:  "First set Version to 2.4 or newer, and flush when a claim's channel closes: Cleanup() no longer runs at rebalances.",
+	},
 	Words: Words{
 		Terms: map[Term]string{
 			SessionTimeout:    "Consumer.Group.Session.Timeout",
@@ -257,6 +280,11 @@ var kafkaPython = Profile{
 		OldVersions:              "before 3.0",
 		OldRequestTimeout:        305 * time.Second,
 	},
+	Cooperative: Cooperative{
+		Assignor: "CooperativeStickyAssignor (from 3.0 on)",
+		Rolls:    true,
+		Prepare:  prepareCallbacks,
+	},
 	Words: Words{
 		Terms:            pythonTerms(map[Term]string{CooperativeSticky: "CooperativeStickyAssignor (from 3.0 on)"}),
 		RebalanceTimeout: "max_poll_interval_ms",
@@ -270,6 +298,8 @@ var kafkaPython = Profile{
 			`\bkafka\.(?:errors\b|conn\b|coordinator(?:\.heartbeat|\.consumer)?:)|\[Error \d+\] \w+Error|KafkaTimeoutError|NoBrokersAvailable`),
 	},
 }
+
+const prepareCallbacks = "First check the rebalance callbacks, which then get only the partitions that move."
 
 // pythonLogging is what kafka-python needs, since it gives its logger a handler that discards everything.
 const pythonLogging = "logging.basicConfig()"

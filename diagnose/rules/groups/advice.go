@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
 )
 
 // listAdviceFacts returns the facts by which a playbook chooses its branch.
@@ -19,11 +20,19 @@ func (l *loss) listAdviceFacts(alternatives []diagnose.Alternative) []diagnose.F
 		values.Text("behind_commits", "yes")
 	}
 
-	if includesPollTimeout(alternatives) {
+	if includesPollTimeout(alternatives) && !l.makesPollCheckNeedless() {
 		values.Text("poll_timeout_open", "yes")
 	}
 
 	return values
+}
+
+// makesPollCheckNeedless reports whether a search for a poll timeout would only mislead. A process that froze past its
+// poll limit may log one when it resumes, and the log of one that moved to another host is gone.
+func (l *loss) makesPollCheckNeedless() bool {
+	wouldHaveLeft := l.reactionToPollTimeout() == clientlib.PollTimerLeaves && l.stayedPastShortPollLimit()
+
+	return wouldHaveLeft || l.restartOutlastedSession()
 }
 
 func includesPollTimeout(alternatives []diagnose.Alternative) bool {

@@ -46,6 +46,7 @@ const (
 	heartbeatsAfterSync       assumption = "it sends heartbeats only after its SyncGroup"
 	rebalancesHaveACause      assumption = "only a member that joins or leaves starts a rebalance"
 	triesItsOldID             assumption = "it tries its old id before it takes a new one"
+	keepsItsAddress           assumption = "a running process keeps its address"
 )
 
 // states reports whether the clue is a log's statement of a class.

@@ -68,12 +68,21 @@ var departureClues = []clue{
 	{
 		says: "it came back as a new process: its old member id wasn't used again",
 		seen: func(l *loss) bool {
-			return l.rejoin != nil && l.oldIDUse.answer == diagnose.No && !l.mayHaveLeftAtPollLimit()
+			isNewProcess := l.rejoin != nil && l.oldIDUse.answer == diagnose.No
+
+			return isNewProcess && !l.mayHaveLeftAtPollLimit() && !l.restartOutlastedSession()
 		},
 		assumes:  triesItsOldID,
 		unlikely: []diagnose.Class{diagnose.ClientUnreachable},
 		fits:     []diagnose.Class{diagnose.ProcessGone},
 		doubts:   []diagnose.Class{diagnose.SessionTimeout},
+	},
+	{
+		says:     "it came back on another host with its group.instance.id, as after a restart",
+		seen:     (*loss).restartOutlastedSession,
+		assumes:  keepsItsAddress,
+		fits:     []diagnose.Class{diagnose.SessionTimeout},
+		unlikely: []diagnose.Class{diagnose.ClientUnreachable},
 	},
 	{
 		says:     "it came back with its old member id, so it's the same process",

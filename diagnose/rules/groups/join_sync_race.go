@@ -61,6 +61,10 @@ func describeUnfinishedJoinWait(l *loss) (wait, takeover string) {
 }
 
 func listUnfinishedJoinFacts(l *loss) []diagnose.Fact {
+	if l.joined.IsZero() {
+		return nil
+	}
+
 	var values facts.Values
 	values.Time("joined_at", l.joined)
 	values.Seconds("pending_seconds", l.timeAsMember())

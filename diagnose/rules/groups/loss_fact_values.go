@@ -26,6 +26,7 @@ func (lost lossScope) listFacts() []diagnose.Fact {
 	l.addTimingFacts(&values)
 	lost.addPollLimit(&values)
 	l.addRejoinFacts(&values)
+	values.Text("same_process", lost.describeSameProcess())
 
 	if longest := longestSilence(lost); longest > 0 {
 		values.Seconds("longest_silence_seconds", longest)

@@ -29,6 +29,7 @@ func lossSpecs() []diagnose.FactSpec {
 		{Name: "session_max_seconds", Unit: diagnose.UnitSeconds, Meaning: "the longest session timeout that the broker takes, its default where the setting was not read", Optional: true},
 		pollLimitSpec(),
 		reasonSpec(),
+		sameProcessSpec(),
 		pollTimeoutOpenSpec(),
 		{Name: "behind_commits", Unit: diagnose.UnitText, Meaning: "yes where librdkafka logs that a heartbeat timed out behind a commit, unless its commits are known to be rare", Optional: true},
 		{Name: "rebalance_timeout_seconds", Unit: diagnose.UnitSeconds, Meaning: "its rebalance timeout = max.poll.interval.ms for Java and librdkafka, from the group's own record", Optional: true},
@@ -77,7 +78,7 @@ func reasonSpec() diagnose.FactSpec {
 	return diagnose.FactSpec{
 		Name:     "reason",
 		Unit:     diagnose.UnitText,
-		Meaning:  "why its heartbeats stopped, where evidence shows that: froze, gc, throttled, blocked, network or crash",
+		Meaning:  "why its heartbeats stopped, where evidence shows that: froze, gc, throttled, restart, blocked, network or crash",
 		Optional: true,
 	}
 }
@@ -86,7 +87,7 @@ func pollTimeoutOpenSpec() diagnose.FactSpec {
 	return diagnose.FactSpec{
 		Name:     "poll_timeout_open",
 		Unit:     diagnose.UnitText,
-		Meaning:  "yes while a poll timeout is among the other causes that are left",
+		Meaning:  "yes while a poll timeout is among the other causes that are left, and worth a search of the log",
 		Optional: true,
 	}
 }

@@ -13,6 +13,7 @@ const (
 	reasonFroze     silenceReason = "froze"
 	reasonGC        silenceReason = "gc"
 	reasonThrottled silenceReason = "throttled"
+	reasonRestart   silenceReason = "restart"
 )
 
 // findSilenceReason returns the reason for a session's end that the member's metrics or its log show.
@@ -26,6 +27,8 @@ func (l *loss) findSilenceReason() silenceReason {
 		return reasonThrottled
 	case l.processFroze() == diagnose.Yes, l.logShowsProcessRan() == diagnose.No:
 		return reasonFroze
+	case l.restartOutlastedSession():
+		return reasonRestart
 	default:
 		return reasonUnknown
 	}
@@ -61,6 +64,8 @@ func (l *loss) findPauseReason(n int) (_ clause, found bool) {
 		return clause{"the CPU limit", "is too low"}, true
 	case reason == reasonFroze:
 		return clause{nameProcesses(n), "froze"}, true
+	case reason == reasonRestart:
+		return clause{itOrThey(n), "restarted too slowly"}, true
 	case l.rejoinedOnExpiry() && !l.handlerBlocksHeartbeats():
 		return clause{"heartbeats", "come too late"}, true
 	default:

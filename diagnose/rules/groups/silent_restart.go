@@ -43,6 +43,11 @@ func (l *loss) mayHaveBeenRestarted() bool {
 		return false
 	}
 
+	// A static member is meant to restart within its session. One that came back later has a setting to fix.
+	if l.isStatic() && l.rejoin != nil && !l.rejoin.sameRecord {
+		return false
+	}
+
 	if l.decision.is(diagnose.ProcessReplaced) || l.decision.is(diagnose.ProcessGone) {
 		return true
 	}

@@ -1,0 +1,53 @@
+package groups
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// A longer timeout helps a process that lives through its silence, and prolongs the outage of one that crashes. Both
+// come back under a new member id, so a return alone doesn't tell them apart.
+
+func sameProcessSpec() diagnose.FactSpec {
+	return diagnose.FactSpec{
+		Name:     "same_process",
+		Unit:     diagnose.UnitText,
+		Meaning:  "yes where Kafka or metrics show that a lost member's process outlived its eviction, no where they show that one ended",
+		Optional: true,
+	}
+}
+
+// describeSameProcess returns the value of [sameProcessSpec]. One process that ended outweighs those that lived.
+func (lost lossScope) describeSameProcess() string {
+	switch {
+	case slices.ContainsFunc(lost, (*loss).processEnded):
+		return "no"
+	case slices.ContainsFunc(lost, (*loss).processLived):
+		return "yes"
+	default:
+		return ""
+	}
+}
+
+func (l *loss) processLived() bool {
+	keptItsID := l.rejoin != nil && l.rejoin.sameID
+
+	return keptItsID || l.usedOldID() || l.client.ranOn
+}
+
+func (l *loss) processEnded() bool {
+	return l.restartedElsewhere() || (l.pod.ended == diagnose.Yes && !l.processLived())
+}
+
+// restartedElsewhere reports whether a static member came back on another host, and its old process showed no life.
+func (l *loss) restartedElsewhere() bool {
+	isBackElsewhere := l.isStatic() && l.rejoin != nil && l.rejoin.elsewhere
+
+	return isBackElsewhere && !l.processLived() && !l.hasSessionTimeoutLine()
+}
+
+// restartOutlastedSession reports whether a static member was evicted while it restarted, and not for a hang before that.
+func (l *loss) restartOutlastedSession() bool {
+	return l.restartedElsewhere() && !l.staticExceededPollLimit() && !l.outlivedSession()
+}
