@@ -25,7 +25,7 @@ func (p *Playbook) flatten() {
 		for i, def := range steps {
 			def.branchID = branchID
 			def.place = fmt.Sprintf("%s.steps[%d]", place, i)
-			flat = append(flat, p.addDefaults(def))
+			flat = append(flat, p.addDefaults(def.withGroupStep()))
 		}
 	}
 

@@ -42,6 +42,10 @@ func addChangeStep(steps []Step, d diagnose.Diagnosis, hasReaderStep bool) []Ste
 		return own.Safety != Look && slices.Equal(own.does, step.does)
 	})
 
+	if firstFix := slices.IndexFunc(steps, Step.MayFix); firstFix >= 0 && namesExpiredTimer(d.Primary()) {
+		return slices.Insert(steps, firstFix+1, step)
+	}
+
 	if hasReaderStep || d.Primary().Family == diagnose.FamilyEvictionTrigger {
 		return slices.Insert(steps, min(1, len(steps)), step)
 	}
@@ -229,4 +233,11 @@ func writeUndo(c diagnose.Change, conn diagnose.Connection) string {
 
 	command, _, _ := t.fillCommand(values{"user": literal(c.Of.User), "name": literal(c.Of.Name)}, conn) // both facts are there
 	return command
+}
+
+// namesExpiredTimer reports whether a finding is an eviction with a fix of its own. A process that ended has none.
+func namesExpiredTimer(finding diagnose.Finding) bool {
+	hasEnded := finding.Class == diagnose.ProcessGone || finding.Class == diagnose.ProcessReplaced
+
+	return finding.Family == diagnose.FamilyEvictionTrigger && !hasEnded
 }

@@ -112,6 +112,7 @@ func (s *Set) listSteps(diagnosis diagnose.Diagnosis, situation Situation) []Ste
 func (b *playbook) fillSteps(diagnosis diagnose.Diagnosis, situation Situation) []Step {
 	facts := factsOf(diagnosis)
 	facts.takePresent(situation.Now)
+	facts.takeRecovery(situation.Recovered)
 	facts.takePollCheckAnswer(situation.Answers[pollCheckID])
 	facts.deriveTyped(b.Class, diagnosis)
 

@@ -95,7 +95,7 @@ type StepDef struct {
 	// General is needed where the step's words make no sense without their values.
 	General General `yaml:"general" json:"-"`
 	// Uses names a calculation that several playbooks share, instead of Compute, where
-	// loading puts its values.
+	// loading puts its values. Or it names a shared step, which gives this one the keys that it lacks.
 	Uses    string    `yaml:"uses" json:"uses,omitempty"`
 	Compute []Compute `yaml:"compute" json:"compute,omitempty"`
 	// Tells is what the reader learns from a look, or does next, where the title leaves that

@@ -11,6 +11,8 @@ type Situation struct {
 	Answers map[string]diagnose.Answer
 	// Now is set where that diagnosis is an earlier one.
 	Now *Present
+	// Recovered says that the trouble is over, so that a stopgap comes too late.
+	Recovered bool
 }
 
 // Present is what the latest check measured.
@@ -38,5 +40,14 @@ func (v values) takePresent(now *Present) {
 	v["urgency"] = literal(string(now.Urgency))
 	if now.Measured {
 		v["members"] = number(diagnose.UnitCount, float64(now.Members))
+	}
+}
+
+// recoveredFact hands [Situation.Recovered] to the typed facts. No playbook can name it.
+const recoveredFact = "has recovered"
+
+func (v values) takeRecovery(hasRecovered bool) {
+	if hasRecovered {
+		v[recoveredFact] = truth(true)
 	}
 }

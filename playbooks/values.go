@@ -114,6 +114,12 @@ func factsOf(d diagnose.Diagnosis) values {
 	return v
 }
 
+func (v values) has(name string) bool {
+	_, isKnown := v[name]
+
+	return isKnown
+}
+
 func literal(s string) value { return value{unit: unit(diagnose.UnitText), text: s, original: s} }
 
 // condition is the unit of what holds or not; texts don't show it.

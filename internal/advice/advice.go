@@ -28,6 +28,7 @@ func findBasis(st incident.State) (*diagnose.Diagnosis, playbooks.Situation) {
 	advised := st.Advised()
 	latest := st.LatestDiagnosis()
 	situation := playbooks.Situation{Answers: st.Answers()}
+	situation.Recovered = st.Stage() == incident.StageSeemsOver || st.Stage() == incident.StageOver
 
 	if advised == nil || !latest.At.After(advised.At) {
 		return advised, situation

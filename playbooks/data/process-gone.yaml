@@ -10,11 +10,19 @@ symptoms:
   logs: ["has failed, removing it from the group", "on heartbeat expiration"]
   alerts: [KafkaGroupMemberLost, KafkaGroupMembersMissing]
 runbook:
-  order: [find-why-it-died, find-why-it-died-on-host]
+  example:
+    session_now_ms: 45000
+    session_needed_ms: 90000
+    session_needed_by: Take 1.5 times the silence.
 conditions:
   ended_otherwise: has(ended) and not (has(end_reason) and end_reason == "OOMKilled")
-  nobody_knows_where: not has(host) and not has(ended)
 steps:
+  - id: outlast-the-restart
+    uses: longer-session
+    when: has(instance_id)
+    if: a static member's restart takes longer than its session
+    title: Give static members a session that outlasts their restart
+    text: A member that returns in time with its `group.instance.id` causes no rebalance. If it crashed, fix that instead.
   - id: killed-for-memory
     remedy: add-memory
     title: Raise its container's memory limit, or take a heap dump to find a leak
@@ -53,27 +61,7 @@ steps:
       shows: No further member is lost.
       wait: 15m
   - id: find-why-it-died
-    title: Check whether `{who}`{on_host} is running
-    tells: If not, look for an OOM kill.
-    safety: look
-    if: always
-    when: nobody_knows_where
-    text: >-
-      Member `{member}` has sent no request since its heartbeats stopped. Check for OOMKilled, an exit code, or a node
-      lost before {dropped_at}. If it still runs, take {stack_dump}: a process that froze, or a handler that blocks the
-      heartbeats, looks the same to Kafka.
-    command: kubectl get events --all-namespaces --sort-by=.lastTimestamp
-    avoid: *nolonger
-    general:
-      title: Check whether the consumer's process is running
-      text: >-
-        If it isn't, find out how it ended: its exit code, an OOM kill, or a lost node. If it runs, it froze, or in kafkajs
-        and aiokafka a handler blocks its heartbeats.
-    verify:
-      read: The members of the group.
-      shows: No further member is lost.
-      wait: 15m
-  - id: find-why-it-died-on-host
+    was: [find-why-it-died-on-host]
     title: Check whether `{who}`{on_host} is running
     tells: If not, check its exit code and restart it.
     safety: look
@@ -83,11 +71,13 @@ steps:
       Member `{member}` has sent no request since its heartbeats stopped. Check whether its process was OOMKilled, or its
       node was lost, before {dropped_at}. If it still runs, take {stack_dump}: a process that froze, or a handler that blocks the
       heartbeats, looks the same to Kafka.
-    command: kubectl get pods --all-namespaces --output wide --field-selector status.podIP={host}
+    command: kubectl get pods --all-namespaces --output wide
     avoid: *nolonger
     general:
       title: Check whether the consumer's process is running
-      text: If it isn't, check its exit code and restart it.
+      text: >-
+        If it isn't, find out how it ended, and restart it. If it runs, it froze, or in kafkajs and aiokafka a handler blocks
+        its heartbeats.
     verify:
       read: The members of the group.
       shows: No further member is lost.

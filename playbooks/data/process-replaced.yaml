@@ -8,9 +8,20 @@ impact: >-
 symptoms:
   logs: ["has failed, removing it from the group", "exit code 137"]
   alerts: [KafkaGroupMemberLost]
+runbook:
+  example:
+    session_now_ms: 45000
+    session_needed_ms: 90000
+    session_needed_by: Take 1.5 times the silence.
 conditions:
   may_be_streams: not has(instance_id) and (not has(library) or library == "java")
 steps:
+  - id: outlast-the-restart
+    uses: longer-session
+    when: has(instance_id)
+    if: a static member's restart takes longer than its session
+    title: Give static members a session that outlasts their restart
+    text: A member that returns in time with its `group.instance.id` causes no rebalance. If it crashed, fix that instead.
   - id: ask-the-platform
     title: Check whether `{who}`{on_host} crashed or was killed
     safety: look

@@ -9,11 +9,15 @@ symptoms:
   logs: ["Preparing to rebalance group", "Attempt to heartbeat failed since group is rebalancing"]
   alerts: [KafkaGroupRebalanceStorm, KafkaGroupUnwell]
 runbook:
-  order: [read-the-reasons, read-the-reasons-first]
+  order: [read-the-reasons]
+  example:
+    assignor: range
+    cooperative_assignor: a cooperative assignor
+    cooperative_switch: >-
+      In Java, add it in one rolling restart, and remove the old one in a second. In librdkafka, make rebalance callbacks
+      call incremental_assign(), stop all consumers, and start them with it.
 conditions:
-  rebalances_could_be_cheaper: >-
-    (not has(library) or library not in ["kafka-go", "kafkajs"])
-    and (has(protocol) and protocol == "consumer" or assignor in ["range", "roundrobin", "sticky"])
+  can_be_static: not has(library) or library not in ["kafka-go", "kafkajs"]
 steps:
   - id: find-short-lived-members
     title: Find what starts short-lived consumers with `group.id={group}`
@@ -81,64 +85,22 @@ steps:
     tells: Each such line gives the reason.
     safety: look
     if: always
-    when: changed == "unknown"
-    text: >-
-      {rebalances} rebalances in {span_seconds}, with {members} members and nothing else changed. The coordinator writes
-      "Preparing to rebalance group … (reason: …)" for each: the reason names the member and what it asked for.
-    avoid: *nottimeouts
-    general:
-      text: The coordinator writes such a line for each rebalance. Its reason names the member and what it asked for.
-    verify: *calm
-  - id: read-the-reasons-first
-    title: Search the brokers' logs for "Preparing to rebalance group"
-    tells: Each such line gives the reason.
-    safety: look
-    if: always
-    when: not has(changed)
-    text: >-
-      The coordinator writes "Preparing to rebalance group … (reason: …)" for each. The reason names the member and what
-      it asked for.
+    was: [read-the-reasons-first]
+    unless: changed != "unknown"
+    text: The coordinator writes such a line for each rebalance. Its reason names the member and what it asked for.
     avoid: *nottimeouts
     verify: *calm
   - id: gentler-rebalances
-    remedy: change partition.assignment.strategy, change group.instance.id
-    title: Use a cooperative assignor (the group has `{assignor}`)
+    uses: cooperative-assignor
+  - id: static-members
+    remedy: change group.instance.id
+    title: Give each instance a fixed `group.instance.id`
+    tells: That helps only if instances restart often.
     safety: change-client
-    if: the rebalances can't be avoided, and should cost less
-    when: rebalances_could_be_cheaper
-    text: >-
-      A cooperative assignor (Java's CooperativeStickyAssignor, `cooperative-sticky` in librdkafka and franz-go) moves only
-      the partitions that have to move, and the other partitions are still read. If instances restart often, give each a
-      fixed `group.instance.id`, so that a restart needs no rebalance.
-    kip848:
-      title: Save the rebalance of a restart
-      text: >-
-        A KIP-848 group moves only what has to move already; there is no assignor to choose in the clients. If instances
-        restart often, give each a fixed `group.instance.id`, so that a restart needs no rebalance.
-      avoid:
-        text: Don't give one id to two processes.
-        why: The second one is rejected until the first has left.
-    libraries:
-      - for: [java, librdkafka, franz-go, kafka-python]
-        text: >-
-          CooperativeStickyAssignor moves only the partitions that have to move, and the other partitions are still read. If
-          instances restart often, give each a fixed `group.instance.id`, so that a restart needs no rebalance.
-      - for: [sarama, aiokafka]
-        title: Save the rebalance of a restart
-        text: >-
-          If instances restart often, give each a fixed `group.instance.id`, so that a restart needs no rebalance. A
-          cooperative assignor, which moves only what has to move, isn't in this library.
-        avoid:
-          text: Don't give one id to two processes.
-          why: They fence each other.
+    if: instances restart often
+    when: can_be_static
+    text: A restart within the session timeout then needs no rebalance.
     avoid:
-      text: Don't switch assignors in a single rolling restart.
-      why: Members with no assignor in common can't form a group. Switch in two stages, or stop all members first.
-    general:
-      title: Use a cooperative assignor, or static members
-      text: >-
-        A cooperative assignor moves only the partitions that have to move, as a KIP-848 group does anyway. In Java the
-        switch takes two rolling restarts: first add `CooperativeStickyAssignor` to `partition.assignment.strategy`, then
-        remove the old assignor. With librdkafka, stop all consumers, and start them with `cooperative-sticky`. With a
-        fixed `group.instance.id`, a restart needs no rebalance.
+      text: Don't give one id to two processes.
+      why: Only one of them can be a member.
     verify: *calm

@@ -8,19 +8,29 @@ symptoms:
   errors: [REBALANCE_IN_PROGRESS, DisconnectException]
   logs: ["rebalance failed due to", "removed dynamic members who haven't joined"]
   alerts: [KafkaGroupNotStable]
+runbook:
+  example:
+    session_now_ms: 45000
+    session_needed_ms: 90000
+    session_needed_by: Take 1.5 times the silence.
 conditions:
-  session_ended_it: not (has(protocol) and protocol == "consumer")
+  fate_decides: process_fate == "unknown" and has(session_needed_ms)
+  process_lived: process_fate == "lived" or restarted == "no"
 steps:
   - id: look-at-the-leader
-    remedy: dump-threads
-    title: Take {stack_dump} of `{who}`{on_host}
-    tells: Look for a blocked assignor.
+    was: [look-at-the-leader-on-host]
+    title: Read the log of `{who}`{on_host} for a gap after JoinGroup
+    tells: A gap points to a blocked assignor.
     safety: look
-    if: always
-    when: not has(host)
-    text: &leader >-
-      This consumer was the group leader. The usual causes are a custom assignor, metadata of very many partitions, or a
-      poll thread stuck between JoinGroup and SyncGroup.
+    asks:
+      name: restarted
+      question: Has it restarted or exited since?
+      yes: the consumer's process has restarted or exited
+      no: the consumer's process lived through its eviction
+      when: fate_decides
+    text: >-
+      The usual causes are a custom assignor, metadata of very many partitions, or a poll thread stuck between JoinGroup and
+      SyncGroup. If it still hangs, take {stack_dump}.
     avoid: &notfollowers
       remedy: restart-group
       text: Don't restart the other consumers.
@@ -34,17 +44,14 @@ steps:
       read: The group's state and its membership.
       shows: The group leaves CompletingRebalance within seconds.
       wait: 10m
-  - id: look-at-the-leader-on-host
-    title: Read the log of `{who}`{on_host} for a gap after JoinGroup
-    tells: A gap points to a blocked assignor.
-    safety: look
-    if: always
-    when: has(host)
-    text: *leader
-    avoid: *notfollowers
-    general:
-      title: Take a thread dump of the group leader, or read its log for a gap after JoinGroup
-    verify: *assigned
+  - id: outlast-the-stall
+    uses: longer-session
+    when: process_lived
+    if: the stall ends by itself, but outlasts the session
+    text: >-
+      A member sends no heartbeats between JoinGroup and SyncGroup. Set it on every consumer, within the rebalance timeout
+      and the brokers' `group.max.session.timeout.ms`. Each rebalance still waits for the stall. If the leader stalls for
+      over 30 s, raise the other members' request timeouts too.
   - id: restart-the-leader
     remedy: restart-consumer
     title: Restart only the group leader
@@ -76,34 +83,4 @@ steps:
       remedy: lower max.poll.interval.ms
       text: Don't lower the rebalance timeout ({rebalance_setting}) to cut the wait short.
       why: In Java and librdkafka it also limits the time between polls, so a slow batch would then get its consumer evicted.
-    verify: *assigned
-  - id: outlast-the-stall
-    remedy: raise session.timeout.ms
-    title: If the stall can't be shortened, set `session.timeout.ms={session_ms}` (now {session_timeout_seconds})
-    safety: change-client
-    if: the stall can't be shortened, and lasts longer than the session timeout
-    when: session_ms > stall_ms
-    compute:
-      - name: stall_ms
-        when: session_ended_it
-        expr: max(session_timeout_seconds, longest_silence_seconds) * 1000
-        unit: ms
-      - name: longest # the rebalance timeout also limits the wait for a SyncGroup
-        expr: 'min(300, rebalance_timeout_seconds, has(session_max_seconds) ? session_max_seconds : 300.0)'
-        unit: s
-      - name: session_ms
-        expr: min(longest * 1000, max(45000, ceil(stall_ms * 1.5 / 5000) * 5000))
-        unit: ms
-        show: "longest stall {stall_ms} × 1.5, rounded up, at least the default of 45 s, at most {longest} → `{session_ms}` ms"
-    text: >-
-      A member sends no heartbeats between JoinGroup and SyncGroup. Set it on every consumer, because any can lead. That
-      only hides the stall: each rebalance still waits for it. If the leader stalls for over 30 s, raise the other members'
-      request timeouts too.
-    command: session.timeout.ms={session_ms}
-    general:
-      title: Raise `session.timeout.ms` to 1.5 times the stall, on every consumer
-      text: >-
-        That only hides the stall, because each rebalance still waits for it. Stay within the rebalance timeout, which is
-        `max.poll.interval.ms` in Java and librdkafka, and within the brokers' `group.max.session.timeout.ms`. Keep the
-        clients' request timeouts above the stall. A KIP-848 group has no such phase.
     verify: *assigned

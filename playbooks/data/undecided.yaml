@@ -5,7 +5,13 @@ runbook:
   first: >-
     Read what the card says that the bot couldn't see, or what would tell the causes apart. If a poll timeout is among
     them, search the consumer's log for it before you change any timeout.
+  example:
+    session_now_ms: 10000
+    session_needed_ms: 60000
+    session_needed_by: Take 1.5 times the silence.
 conditions:
+  fate_decides: process_fate == "unknown" and has(session_needed_ms)
+  process_lived: process_fate == "lived" or restarted == "no"
   set_apart: shared == "leader" or shared == "host" or shared == "client"
   causes_are_left: not has(absent) and not has(sign) and (not has(blind) or blind == "no")
   more_could_be_read: not has(absent) and (not has(blind) or blind == "no") and basis != "logs" and (not has(sign) or sign != "paused")
@@ -128,6 +134,14 @@ steps:
       read: The group's committed offsets.
       shows: All of them move again.
       wait: 5m
+  - id: ask-about-a-restart
+    uses: ask-about-a-restart
+    if: &one-timeout an evicted consumer's session is also its rebalance timeout, as in aiokafka
+    when: fate_decides
+  - id: longer-session
+    uses: longer-session
+    if: *one-timeout
+    when: process_lived
   - id: follow-the-sign
     title: Check {decides}
     safety: look

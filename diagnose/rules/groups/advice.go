@@ -41,9 +41,13 @@ func includesPollTimeout(alternatives []diagnose.Alternative) bool {
 	})
 }
 
-// PollCheckSpecs are the facts of an undecided finding whose lost member may have had a poll timeout.
+// PollCheckSpecs are the facts of an undecided finding whose lost member may have had a poll timeout, or has one
+// timeout for its session and its rebalances.
 func PollCheckSpecs() []diagnose.FactSpec {
-	names := []string{"poll_timeout_open", "poll_timeout_logged", "member", "who", "host", "library"}
+	names := []string{
+		"poll_timeout_open", "poll_timeout_logged", "member", "who", "host", "library",
+		"session_timeout_seconds", "session_max_seconds", "longest_silence_seconds", "same_process",
+	}
 	specs := slices.DeleteFunc(lossSpecs(), func(spec diagnose.FactSpec) bool {
 		return !slices.Contains(names, spec.Name)
 	})
@@ -57,22 +61,45 @@ func PollCheckSpecs() []diagnose.FactSpec {
 
 // listPollCheckFacts returns the values of [PollCheckSpecs], which say whose log to search and for which words.
 func (l *loss) listPollCheckFacts() []diagnose.Fact {
-	if !includesPollTimeout(l.listAlternatives()) {
+	isPollTimeoutOpen := includesPollTimeout(l.listAlternatives())
+	if !isPollTimeoutOpen && !l.outlastedItsOnlyTimeout() {
 		return nil
 	}
 
 	library, _ := l.findLibrary()
 
 	var values facts.Values
-	values.Text("poll_timeout_open", "yes")
+	if isPollTimeoutOpen {
+		values.Text("poll_timeout_open", "yes")
+	}
+
 	values.Text("member", l.member.ID)
 	values.Text("who", l.shortName())
 	values.Text("host", hostOf(l.member))
 	values.Text("library", string(library))
+
+	if l.outlastedItsOnlyTimeout() {
+		lost := lossScope{l}
+		values.Seconds("session_timeout_seconds", l.sessionTimeout())
+		values.Seconds("session_max_seconds", l.longestSession())
+		values.Seconds("longest_silence_seconds", longestSilence(lost))
+		values.Text("same_process", lost.describeSameProcess())
+	}
 
 	if l.hasPollTimeoutLine() {
 		values.Text("poll_timeout_logged", "yes")
 	}
 
 	return values
+}
+
+// outlastedItsOnlyTimeout reports whether a member came back whose session is also its rebalance timeout, as aiokafka's
+// is by default. Kafka can't show which of the two ran out, but one setting lengthens both.
+func (l *loss) outlastedItsOnlyTimeout() bool {
+	profile := l.profile()
+	mayTieThem := !profile.IsKnown() || profile.RebalanceTimeout == clientlib.RebalanceTimeoutSession
+	areEqual := l.history.isClassic() && l.sessionTimeout() > 0 && l.sessionTimeout() == l.rebalanceTimeout()
+	mayBeEither := l.mayBeCausedBy(diagnose.SessionTimeout) && l.mayBeCausedBy(diagnose.RebalanceTimeout)
+
+	return mayTieThem && areEqual && mayBeEither && l.isBackOnItsHost() && !l.hasPollTimeoutLine()
 }

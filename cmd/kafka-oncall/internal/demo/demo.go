@@ -20,7 +20,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/service"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // AnyPort is a free port on loopback.
@@ -206,12 +205,7 @@ func (d *demo) playOnce(ctx context.Context, p Scenario) error {
 	var printing sync.WaitGroup
 	printing.Go(func() { printer.follow(ctx) })
 
-	if p.asks {
-		err = t.answerYes(ctx)
-	}
-	if err == nil {
-		err = t.verifyThread(ctx)
-	}
+	err = t.verifyThread(ctx)
 
 	cancel()
 	printing.Wait()
@@ -221,18 +215,4 @@ func (d *demo) playOnce(ctx context.Context, p Scenario) error {
 	}
 
 	return err
-}
-
-// answerYes answers the card's question, and waits for the step that follows from that.
-func (t *stack) answerYes(ctx context.Context) error {
-	if err := t.awaitWords(ctx, playbooks.TitleWhy); err != nil {
-		return fmt.Errorf("the thread should say why: %w", err)
-	}
-
-	root := t.slack.Messages(slackdouble.DefaultChannel)[0]
-	if _, err := t.slack.Click(slackdouble.DefaultUser, root.Channel, root.TS, "Yes"); err != nil {
-		return fmt.Errorf("press Yes: %w", err)
-	}
-
-	return t.awaitWords(ctx, "[ Done")
 }

@@ -30,8 +30,6 @@ type Scenario struct {
 	expect diagnose.Class
 	// Alert is the name of the alert that begins it.
 	Alert string
-	// asks says that its first step is a question, whose true answer is Yes.
-	asks bool
 	// passes says that it ends without anybody's help.
 	passes bool
 	// showsFix says that Kafka shows the repair, so that it ends as Fixed and not only as Over.
@@ -74,17 +72,17 @@ func Scenarios() []Scenario {
 		{
 			Name: "session-timeout", Title: "A consumer freezes", cause: "session timeout",
 			story:    "A consumer of group checkout freezes for a minute at a time, and then logs UNKNOWN_MEMBER_ID.",
-			hint:     "Answer Yes, and press Done as if you had ended the pauses.",
+			hint:     "Press Done as if you had ended the pauses.",
 			question: "checkout logs UNKNOWN_MEMBER_ID",
-			expect:   diagnose.SessionTimeout, Alert: "KafkaGroupMemberLost", asks: true, lingers: 2 * time.Minute, heals: 11 * time.Minute,
+			expect:   diagnose.SessionTimeout, Alert: "KafkaGroupMemberLost", lingers: 2 * time.Minute, heals: 11 * time.Minute,
 		},
 
 		{
 			Name: "join-sync-race", Title: "A consumer can't join", cause: "join/sync race",
 			story:    "A new consumer of group shipping blocks while it joins, and its SyncGroup is rejected.",
-			hint:     "Answer Yes, and press Done as if you had deployed the fix.",
+			hint:     "Press Done as if you had deployed the fix.",
 			question: "why is shipping rebalancing?",
-			expect:   diagnose.JoinSyncRace, Alert: "KafkaGroupMemberLost", asks: true, lingers: 2 * time.Minute, heals: 11 * time.Minute,
+			expect:   diagnose.JoinSyncRace, Alert: "KafkaGroupMemberLost", lingers: 2 * time.Minute, heals: 11 * time.Minute,
 		},
 
 		{

@@ -1,0 +1,247 @@
+package playbooks
+
+import (
+	"cmp"
+	"math"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/internal/sizing"
+)
+
+// The typed facts about a member whose session ran out.
+
+// The bounds of an advised session, in seconds.
+const (
+	defaultSession = 45.0
+	// shortestJoinSession is longer, because a client that gives up on its SyncGroup is back before the stall has ended.
+	shortestJoinSession = 60.0
+	longestSession      = 300.0
+)
+
+// The values of process_fate.
+const (
+	fateLived   = "lived"
+	fateEnded   = "ended"
+	fateUnknown = "unknown"
+)
+
+// The values of silence_cause.
+const (
+	silencePaused    = "paused"
+	silenceHandler   = "blocked-handler"
+	silenceNetwork   = "network"
+	silenceRestarted = "restarted"
+)
+
+func listSessionFacts() []typedFact {
+	silent := []diagnose.Class{
+		diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced,
+		diagnose.JoinSyncRace, diagnose.SickLeader, diagnose.RebalanceTimeout, diagnose.Undecided,
+	}
+
+	return []typedFact{
+		{
+			name:    "process_fate",
+			words:   []string{fateLived, fateEnded, fateUnknown},
+			meaning: "Whether the evicted consumer's process lived through its eviction.",
+			classes: silent,
+			derive:  deriveWord(findProcessFate),
+		},
+		{
+			name:    "silence_cause",
+			words:   []string{silencePaused, silenceHandler, silenceNetwork, silenceRestarted},
+			meaning: "Why the heartbeats stopped. Without evidence, it is the usual reason in the client's library.",
+			classes: []diagnose.Class{diagnose.SessionTimeout},
+			derive:  deriveWord(findSilenceCause),
+		},
+		{
+			name:    "evictions_go_on",
+			words:   yesAndNo,
+			meaning: "Whether the evictions repeat, and the next one is to be expected.",
+			classes: silent,
+			derive: func(facts values, _ diagnose.Diagnosis) (value, bool) {
+				return yesOrNo(facts.has("loop_seconds") && !facts.has(recoveredFact)), true
+			},
+		},
+		{
+			name:    "session_now_ms",
+			unit:    diagnose.UnitMillis,
+			meaning: "The session timeout, from the group's records or the consumer's log.",
+			classes: silent,
+			derive:  deriveTimeout(findPresentSession),
+		},
+		{
+			name:    "session_needed_ms",
+			unit:    diagnose.UnitMillis,
+			meaning: "A session timeout that outlasts the silence. It is missing where none would help, or be accepted.",
+			classes: silent,
+			derive: func(facts values, diagnosis diagnose.Diagnosis) (value, bool) {
+				return toTimeout(adviseSession(facts, diagnosis.Primary().Class))
+			},
+		},
+		{
+			name:    "session_needed_by",
+			unit:    diagnose.UnitText,
+			meaning: "The reason for that timeout, as a sentence.",
+			classes: silent,
+			derive:  deriveWord(explainSession),
+		},
+	}
+}
+
+// deriveWord makes a fact of a text, which is empty where it is unknown.
+func deriveWord(find func(values) string) func(values, diagnose.Diagnosis) (value, bool) {
+	return func(facts values, _ diagnose.Diagnosis) (value, bool) {
+		word := find(facts)
+
+		return literal(word), word != ""
+	}
+}
+
+// deriveTimeout makes a fact in milliseconds of seconds, which are zero where they are unknown.
+func deriveTimeout(find func(values) float64) func(values, diagnose.Diagnosis) (value, bool) {
+	return func(facts values, _ diagnose.Diagnosis) (value, bool) { return toTimeout(find(facts)) }
+}
+
+func toTimeout(inSeconds float64) (value, bool) {
+	return number(diagnose.UnitMillis, math.Round(inSeconds*1000)), inSeconds > 0
+}
+
+func roundUpToTen(n float64) float64 { return math.Ceil(n/10) * 10 }
+
+// findProcessFate lets an end outrank a sign of life: a JVM that runs out of memory often pauses before it dies.
+func findProcessFate(facts values) string {
+	inLog := facts["process_log"].text
+	isSameProcess := facts["same_process"].text
+
+	switch {
+	case inLog == "ended", inLog == "restarted", isSameProcess == "no", facts["reason"].text == "crash":
+		return fateEnded
+	case inLog == "lived", isSameProcess == "yes", facts.has("session_timeout_logged"), facts.has("process_in_log"):
+		return fateLived
+	default:
+		return fateUnknown
+	}
+}
+
+func findSilenceCause(facts values) string {
+	switch facts["reason"].text {
+	case "froze", "gc", "throttled":
+		return silencePaused
+	case "blocked":
+		return silenceHandler
+	case "network":
+		return silenceNetwork
+	}
+
+	profile := clientlib.Lookup(libraryOf(facts))
+	keptPolling := facts.has("metrics_cover_drop") && facts["stall_seconds"].number < findShortestEvictingPause(facts)
+
+	switch {
+	case facts["process_fate"].text == fateEnded && !facts.has("session_timeout_logged"):
+		return silenceRestarted
+	case profile.IsKnown() && profile.HandlerCanBlockHeartbeats():
+		return silenceHandler
+	case keptPolling, facts["process_in_log"].text == "ran":
+		return silenceNetwork
+	default:
+		return silencePaused
+	}
+}
+
+func findPresentSession(facts values) float64 {
+	if facts.kip848() { // its client logs a session timeout that it doesn't use
+		return facts["session_timeout_seconds"].number
+	}
+
+	return cmp.Or(facts["session_timeout_seconds"].number, facts["logged_session_seconds"].number)
+}
+
+func findShortestEvictingPause(facts values) float64 {
+	return sizing.PauseNeeded(findPresentSession(facts), facts["heartbeat_interval_seconds"].number)
+}
+
+// measureSilence returns the longest time without a heartbeat, or zero if no silence was seen to end. The client's own
+// metrics come first, since the time until its return may include a restart.
+func measureSilence(facts values) float64 {
+	session := findPresentSession(facts)
+	stall := facts["stall_seconds"].number
+
+	switch {
+	case session > 0 && stall > 0 && stall >= findShortestEvictingPause(facts):
+		return max(session, stall)
+	case facts.has("longest_silence_seconds"):
+		return max(session, facts["longest_silence_seconds"].number)
+	case facts.has("return_seconds"):
+		return cmp.Or(session, defaultSession) + facts["return_seconds"].number
+	default:
+		return 0
+	}
+}
+
+// adviseSession returns 1.5 times the silence within the bounds, or zero where a longer session is no advice.
+func adviseSession(facts values, class diagnose.Class) float64 {
+	hasNoWayBack := facts.kip848() && findPresentSession(facts) == 0
+	if hasNoWayBack || wouldOnlyDelayFailover(facts) {
+		return 0
+	}
+
+	shortest := defaultSession
+	longest := min(longestSession, cmp.Or(facts["session_max_seconds"].number, longestSession))
+
+	isInJoin := class == diagnose.JoinSyncRace || class == diagnose.SickLeader
+	if isInJoin {
+		shortest = shortestJoinSession
+	}
+
+	// The rebalance timeout ends the wait for a SyncGroup too.
+	if isInJoin || isBoundByPollLimit(facts) {
+		longest = min(longest, cmp.Or(facts["rebalance_timeout_seconds"].number, longest))
+	}
+
+	silence := measureSilence(facts)
+	needed := min(longest, max(shortest, roundUpToTen(1.5*silence)))
+	if silence == 0 || needed <= silence {
+		return 0
+	}
+
+	// Kafka's default is worth having anyway, and a static member will restart again.
+	isStopgap := needed > defaultSession && facts["process_fate"].text != fateEnded
+	if isStopgap && facts.has(recoveredFact) {
+		return 0
+	}
+
+	return needed
+}
+
+// wouldOnlyDelayFailover reports whether the process ended, other than in a static member's orderly restart.
+func wouldOnlyDelayFailover(facts values) bool {
+	podFailed := facts.has("end_reason") && facts["end_reason"].text != "Completed"
+	hasCrashed := podFailed || facts["process_log"].text == "ended"
+
+	return facts["process_fate"].text == fateEnded && (hasCrashed || !facts.has("instance_id"))
+}
+
+// isBoundByPollLimit reports whether the client leaves after a pause beyond its poll limit, and the step can't raise
+// that limit along with the session.
+func isBoundByPollLimit(facts values) bool {
+	library := libraryOf(facts)
+	leavesAfterPause := library == diagnose.LibraryJava || library == diagnose.LibraryKafkaPython
+
+	return leavesAfterPause && (facts.kip848() || !facts.has("poll_limit_seconds"))
+}
+
+// firstTry explains a timeout that rests on a default.
+const firstTry = "That is a first try; keep yours if it is longer."
+
+func explainSession(facts values) string {
+	switch {
+	case !facts.has("session_needed_ms"):
+		return ""
+	case !facts.has("session_now_ms"):
+		return firstTry
+	default:
+		return "It was silent for " + seconds(math.Round(measureSilence(facts))) + "."
+	}
+}

@@ -1,0 +1,204 @@
+package playbooks
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
+)
+
+const restartQuestion = "ask-about-a-restart"
+
+// pressOnToFix answers No to each question, and returns the first step that changes something.
+func pressOnToFix(t *testing.T, d diagnose.Diagnosis) (fix Step, presses int) {
+	t.Helper()
+
+	view := View{Diagnosis: &d, Situation: Situation{Answers: map[string]diagnose.Answer{}}}
+	var done []string
+
+	for {
+		step := defaultSet(t).Fill(view, done).Step
+		if step == nil {
+			t.Fatalf("no fix follows %v", done)
+		}
+		if step.MayFix() {
+			return *step, len(done)
+		}
+
+		done = append(done, step.ID)
+		if step.Question != nil {
+			view.Situation.Answers[step.ID] = diagnose.No
+		}
+	}
+}
+
+func lengthensSession(step Step) bool { return advisedSession.MatchString(step.View.Command) }
+
+func answerRestart(answer diagnose.Answer) Situation {
+	return Situation{Answers: map[string]diagnose.Answer{restartQuestion: answer}}
+}
+
+// The consumer dies of OutOfMemoryError, and is restarted.
+func TestAProcessThatRestartsKeepsItsSession(t *testing.T) {
+	crashed := recordedEviction{evidence: recordings + "crashed-and-restarted"}.diagnose(t)
+	set := defaultSet(t)
+
+	steps := set.listSteps(crashed, answerRestart(diagnose.Yes))
+	if len(steps) != 2 || steps[0].ID != restartQuestion || steps[1].ID != "end-the-crashes" {
+		t.Errorf("after Yes, the steps are %v", steps)
+	}
+
+	if slices.ContainsFunc(set.listSteps(crashed, answerRestart(diagnose.Unknown)), lengthensSession) {
+		t.Error("a longer session is advised without evidence")
+	}
+
+	logged := withFacts(crashed, txt("process_log", "restarted"))
+	if steps := set.listSteps(logged, answerRestart(diagnose.No)); len(steps) != 1 || steps[0].ID != "end-the-crashes" {
+		t.Errorf("with a log of the restart, the steps are %v", steps)
+	}
+}
+
+// The session is 45 s, and the restart takes a minute.
+func TestAStaticMemberGetsASessionThatOutlastsItsRestart(t *testing.T) {
+	for name, c := range map[string]struct {
+		clientID string
+		change   func(*diagnose.Evidence)
+	}{
+		"with broker metrics": {clientID: "app"},
+		"without them":        {clientID: "app", change: synthetic.NoBrokerMetrics},
+		"Streams":             {clientID: "app-StreamThread-1-consumer"},
+	} {
+		before, after, other := synthetic.Alice, synthetic.AliceAgain, synthetic.Bob
+		before.Instance, after.Instance, other.Instance = "a", "a", "b"
+		before.Client, after.Client, other.Client = c.clientID, c.clientID, c.clientID
+		after.Host = "/10.2.9.9"
+
+		tale := synthetic.Stalled()
+		tale.Turns[0] = synthetic.Settled(before, other)
+		tale.Turns[1].Members = []synthetic.Who{other}
+		tale.Turns[2].Members = []synthetic.Who{after, other}
+		tale.Events = nil
+		tale.Change = c.change
+
+		d := rules.Classify(tale.Evidence(), diagnose.DefaultLimits())
+		if lead := d.Primary(); !strings.Contains(lead.Headline+lead.Summary, "restarted too slowly") {
+			t.Errorf("%s: %s. %s", name, lead.Headline, lead.Summary)
+		}
+
+		fix, presses := pressOnToFix(t, d)
+		if presses != 0 || fix.ID != "outlast-the-restart" || findAdvisedSeconds(advisedSession, fix.View.Command, 0) < 90 {
+			t.Errorf("%s: after %d presses: %s", name, presses, fix.Title)
+		}
+
+		if killed := withFacts(d, txt("end_reason", "OOMKilled")); slices.ContainsFunc(defaultSet(t).Steps(killed), lengthensSession) {
+			t.Errorf("%s: a crash gets a longer session", name)
+		}
+	}
+}
+
+func TestTheFirstFixOutlastsARecordedStall(t *testing.T) {
+	for pair, want := range map[string]string{
+		"aiokafka-blocked-loop":      "session_timeout_ms=60000",              // it lasted 36 s
+		"aiokafka-late-in-callback":  "session.timeout.ms=60000",              // 37 s
+		"franz-go-late-in-handler":   "kgo.RebalanceTimeout(190000",           // 91 s
+		"java-frozen-long":           "session.timeout.ms=150000\nmax.poll",   // 92 s, past its poll limit too
+		"java-leader-stalls":         "session.timeout.ms=70000",              // 42 s
+		"kafka-go-late-in-handler":   "ReaderConfig.RebalanceTimeout: 100000", // 40 s
+		"kafkajs-blocked-loop":       "sessionTimeout: 70000",                 // 37 s
+		"librdkafka-follower-stalls": "session.timeout.ms=53000",              // 34 s
+	} {
+		fix, presses := pressOnToFix(t, recordedEviction{evidence: matrixPlay + pair + "/full"}.diagnose(t))
+		if presses > 2 || !strings.HasPrefix(fix.View.Command, want) {
+			t.Errorf("%s: got %q after %d presses, want %q", pair, fix.View.Command, presses, want)
+		}
+	}
+}
+
+func TestAStoppedProcessIsNotSearchedForAPollTimeout(t *testing.T) {
+	stopped := recordedEviction{evidence: recordings + "stopped-and-resumed"}.diagnose(t)
+
+	steps := defaultSet(t).listSteps(stopped, answerRestart(diagnose.No))
+	if steps[0].ID != restartQuestion || steps[1].ID != "find-the-pause" {
+		t.Errorf("the steps begin with %s and %s", steps[0].ID, steps[1].ID)
+	}
+}
+
+func TestNoStopgapFollowsARecovery(t *testing.T) {
+	paused := withFacts(sessionDoubt(), txt("same_process", "yes"), secondsFact("longest_silence_seconds", 60))
+
+	for _, recovered := range []bool{false, true} {
+		steps := defaultSet(t).listSteps(paused, Situation{Recovered: recovered})
+		if slices.ContainsFunc(steps, lengthensSession) == recovered {
+			t.Errorf("recovered is %t, and the steps are %v", recovered, steps)
+		}
+	}
+}
+
+func lateMember(facts ...diagnose.Fact) diagnose.Diagnosis {
+	late := withFacts(withFacts(sessionDoubt(), txt("same_process", "yes"), txt("assignor", "range")), facts...)
+	late.Findings[0].Class = diagnose.RebalanceTimeout
+
+	return late
+}
+
+func TestOnlyWorkThatEndsGetsMoreTimeToRejoin(t *testing.T) {
+	for name, c := range map[string]struct {
+		fact diagnose.Fact
+		want bool
+	}{
+		"slow":      {secondsFact("return_seconds", 20), true},
+		"hung":      {secondsFact("return_seconds", 400), false},
+		"restarted": {txt("process_log", "restarted"), false},
+	} {
+		if ids := listStepIDs(t, lateMember(c.fact)); slices.Contains(ids, "more-time-to-rejoin") != c.want {
+			t.Errorf("%s: the steps are %v", name, ids)
+		}
+	}
+}
+
+func TestTheCooperativeAssignorFitsTheLibrary(t *testing.T) {
+	stepIDs := map[diagnose.Class]string{diagnose.RebalanceTimeout: "cooperative", diagnose.RebalanceStorm: "gentler-rebalances"}
+
+	for class, id := range stepIDs {
+		d := lateMember()
+		d.Findings[0].Class = class
+
+		for library, wanted := range map[diagnose.Library][]string{
+			"":                         {"incremental_assign()", "Stop all consumers"},
+			diagnose.LibraryLibrdkafka: {"cooperative-sticky", "incremental_assign()", "Stop all consumers"},
+			diagnose.LibraryJava:       {"CooperativeStickyAssignor", "remove that in a second"},
+			diagnose.LibrarySarama:     {"NewBalanceStrategyCooperativeSticky()", "remove that in a second"},
+		} {
+			card, _ := describeStep(requireStep(t, withLibrary(d, library), id).View)
+
+			for _, want := range wanted {
+				if !strings.Contains(card.String(), want) {
+					t.Errorf("%s, %q: the card lacks %q: %s", class, library, want, card)
+				}
+			}
+		}
+
+		for _, unfit := range []diagnose.Diagnosis{withLibrary(d, diagnose.LibraryKafkaJS), withFacts(d, txt("assignor", "stream"))} {
+			if slices.Contains(listStepIDs(t, unfit), id) {
+				t.Errorf("%s advises an assignor that the client can't take", class)
+			}
+		}
+	}
+}
+
+func TestStreamsAndConnectAreToldOfNoCodeThatTheyLack(t *testing.T) {
+	for _, kind := range []diagnose.ReaderKind{diagnose.ReaderStreams, diagnose.ReaderSink} {
+		for class, unfit := range map[diagnose.Class]string{diagnose.JoinSyncRace: "warm-up-first", diagnose.RebalanceTimeout: "short-callback"} {
+			d := lateMember()
+			d.Findings[0].Class = class
+			d.Findings[0].Reader = diagnose.Reader{Kind: kind, Sure: true}
+
+			if ids := listStepIDs(t, d); len(ids) == 0 || slices.Contains(ids, unfit) {
+				t.Errorf("%s, %s: the steps are %v", kind, class, ids)
+			}
+		}
+	}
+}
