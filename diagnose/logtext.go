@@ -29,6 +29,9 @@ type LogText struct {
 	To   time.Time `json:"to,omitzero"`
 	// Findings are ordered by time, then by line.
 	Findings []LogFinding `json:"findings,omitempty"`
+	// Outline is what consumers' logs show as a whole: starts, settings, ends, silences and the time that they cover.
+	// Its entries are no trouble by themselves, and each stands for one event.
+	Outline []LogFinding `json:"outline,omitempty"`
 }
 
 // LogGaps is what a reader had to leave out or guess.
@@ -129,6 +132,8 @@ type LogFinding struct {
 	// Min and Max are the brokers' limits for that number, where the log has them.
 	Min int64 `json:"min,omitempty"`
 	Max int64 `json:"max,omitempty"`
+	// Settings are those of a LogConsumerSettings.
+	Settings *LogSettings `json:"settings,omitempty"`
 	// Line is the number of the earliest line, from 1; Source its file and line in
 	// the program that wrote it, or of an error the frame that threw it, where the log says so.
 	Line   int64  `json:"line,omitempty"`
@@ -290,6 +295,7 @@ func (k LogKind) Trouble() bool {
 
 func sortedLogText(t LogText) LogText {
 	t.Findings = Ordered(t.Findings, compareLogFindings)
+	t.Outline = Ordered(t.Outline, compareLogFindings)
 	return t
 }
 
@@ -314,6 +320,9 @@ func (t LogText) validate(bad func(string, ...any)) {
 	if len(t.Findings) > maxLogFindings {
 		bad("field logs.findings: %d are more than %d", len(t.Findings), maxLogFindings)
 	}
+	if len(t.Outline) > maxLogFindings {
+		bad("field logs.outline: %d entries are more than %d", len(t.Outline), maxLogFindings)
+	}
 
 	if i := slices.IndexFunc(t.Findings, func(f LogFinding) bool {
 		return f.Kind == "" || f.Count < 1 || strings.ContainsAny(f.Sample, "\x1b\r\n")
@@ -327,6 +336,9 @@ type LogEpisode struct {
 	First time.Time `json:"first"`
 	Last  time.Time `json:"last"`
 	Count int       `json:"count"`
+	// Repeats counts the lines whose client had written one before. Only a finding that sums up the clients for which
+	// there was no room has it.
+	Repeats int `json:"repeats,omitempty"`
 	// Low and High are those of [LogFinding], for these lines.
 	Low  int64 `json:"low,omitempty"`
 	High int64 `json:"high,omitempty"`

@@ -3,6 +3,7 @@ package playbooks
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
@@ -104,14 +105,23 @@ func OverrunReply(v View) Message {
 	return finishReply(repeatCard(v, "The planned work is over"), v)
 }
 
-// LogReply says that somebody's log has changed or confirmed the cause.
+// LogReply says what somebody's log has done to the cause. It gets no credit for a cause that doesn't rest on it.
 func LogReply(v View, by string, was diagnose.Diagnosis) Message {
+	finding := primary(v)
+	citesLog := slices.ContainsFunc(finding.Citations, func(c diagnose.Citation) bool { return strings.HasPrefix(c.Path, "logs.") })
+	hasChanged := was.Primary().Class != finding.Class
+	isOpen := len(finding.Alternatives) > 0
+
 	var effect string
 
-	switch finding := primary(v); {
-	case was.Primary().Class != finding.Class:
+	switch {
+	case !citesLog:
+		effect = "'s log doesn't decide it"
+	case hasChanged && isOpen:
+		effect = "'s log suggests another cause, but doesn't decide it"
+	case hasChanged:
 		effect = "'s log shows another cause"
-	case len(finding.Alternatives) > 0:
+	case isOpen:
 		effect = "'s log fits, but doesn't decide it"
 	default:
 		effect = "'s log confirms it"

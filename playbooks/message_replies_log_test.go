@@ -7,17 +7,27 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-func TestALogConfirmsOnlyTheLastCauseLeft(t *testing.T) {
-	for want, alternatives := range map[string][]diagnose.Alternative{
-		"confirms it":       nil,
-		"doesn't decide it": {{Class: diagnose.ProcessGone}},
-	} {
-		finding := diagnose.Finding{Class: diagnose.SessionTimeout, Headline: "Group orders lost a consumer", Alternatives: alternatives}
-		diagnosis := diagnose.Diagnosis{Findings: []diagnose.Finding{finding}}
+func TestALogIsCreditedOnlyWithWhatItShows(t *testing.T) {
+	was := diagnose.Diagnosis{Findings: []diagnose.Finding{{Class: diagnose.SessionTimeout}}}
+	logged := []diagnose.Citation{{Path: "logs.findings[0]"}}
+	open := []diagnose.Alternative{{Class: diagnose.ProcessGone}}
 
-		title := LogReply(View{Diagnosis: &diagnosis}, "anna", diagnosis).Title.String()
-		if !strings.Contains(title, want) {
-			t.Errorf("%q lacks %q", title, want)
+	for _, test := range []struct {
+		want    string
+		finding diagnose.Finding
+	}{
+		{"log confirms it", diagnose.Finding{Class: diagnose.SessionTimeout, Citations: logged}},
+		{"log fits, but", diagnose.Finding{Class: diagnose.SessionTimeout, Citations: logged, Alternatives: open}},
+		{"log shows another cause", diagnose.Finding{Class: diagnose.PollInterval, Citations: logged}},
+		{"log suggests another cause", diagnose.Finding{Class: diagnose.PollInterval, Citations: logged, Alternatives: open}},
+		{"log doesn't decide it", diagnose.Finding{Class: diagnose.SessionTimeout}},
+		{"log doesn't decide it", diagnose.Finding{Class: diagnose.PollInterval}},
+	} {
+		test.finding.Headline = "Group orders lost a consumer"
+		diagnosis := diagnose.Diagnosis{Findings: []diagnose.Finding{test.finding}}
+
+		if title := LogReply(View{Diagnosis: &diagnosis}, "anna", was).Title.String(); !strings.Contains(title, test.want) {
+			t.Errorf("%q lacks %q", title, test.want)
 		}
 	}
 }

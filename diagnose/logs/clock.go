@@ -111,7 +111,7 @@ func (c *clockOf) followHours(raw []byte) {
 }
 
 // endToday moves the findings of a log without dates back by the midnights that would put its end after today.
-func (c *clockOf) endToday(findings []diagnose.LogFinding) {
+func (c *clockOf) endToday(findings, outline []diagnose.LogFinding) {
 	if c.sawDay || c.now.IsZero() {
 		return
 	}
@@ -127,6 +127,10 @@ func (c *clockOf) endToday(findings []diagnose.LogFinding) {
 				*t = t.Add(-excess)
 			}
 		}
+	}
+
+	for i := range outline {
+		moveBack(&outline[i].First, &outline[i].Last)
 	}
 
 	for i := range findings {

@@ -14,6 +14,7 @@
 // (match.go), which drops nearly all lines → cleaned and, for JSON, flattened (clean.go,
 // flatten.go) → its event or error (patterns.go, causes.go) → who and when (fields.go,
 // origin.go, stamp.go, clock.go) → weighed against its stack trace (trace.go) → counted (keep.go).
+// Beside that, every line counts for the outline of its log (outline.go, listing.go, coverage.go).
 //
 // Memory is bounded whatever the input: one line, a fixed number of findings,
 // cut samples. Nothing secret is kept: values of passwords, tokens and user

@@ -38,7 +38,7 @@ func Attach(e *diagnose.Evidence, t diagnose.LogText, source string) {
 	e.LogText = t
 	e.Logs = diagnose.Reading{Status: diagnose.StatusOK, AsOf: e.At, Source: source}
 	switch {
-	case t.Recognised == 0:
+	case t.Recognised == 0 && (len(t.Outline) == 0 || !e.Cluster.Usable()): // an outline only adds to what Kafka shows
 		e.Logs.Status = diagnose.StatusEmpty
 	case t.Dropped > 0:
 		e.Logs.Status = diagnose.StatusPartial

@@ -70,7 +70,7 @@ func compile() compiled {
 		c.patterns[i].index, c.patterns[i].cause = i, logcause.Find(diagnose.LogFinding{Kind: p.kind, Cause: p.id})
 	}
 
-	words = append(words, troubleWords...)
+	words = slices.Concat(words, troubleWords, listOutlineWords())
 	c.matcher = newMatcher(words)
 
 	return c
@@ -107,6 +107,7 @@ type Reader struct {
 	groups        groups
 	idleLeave     idleLeave
 	settings      settings
+	outline       outline
 	trace         trace
 	export        export
 	csv           csvTable
@@ -217,9 +218,10 @@ func (r *Reader) Text() diagnose.LogText {
 	roomLeft := max(0, r.o.MaxFindings-len(recognised))
 	t.Findings = slices.Concat(recognised, r.others.pickWorst(min(keptOthers, roomLeft)))
 	t.Dropped = r.kept.dropped
+	t.Outline = r.outline.list(r.o)
 
 	if r.o.From.IsZero() && r.o.To.IsZero() {
-		r.clock.endToday(t.Findings)
+		r.clock.endToday(t.Findings, t.Outline)
 	}
 
 	setSpan(&t)
@@ -261,6 +263,7 @@ func (r *Reader) whole(raw []byte, number int64) {
 	r.noteFrame(raw)
 	r.origins.noteHeading(raw)
 	r.settings.note(raw)
+	r.outlineLine(raw)
 	r.idleLeave.noteUnsubscribe(raw, number)
 
 	if bytes.Contains(raw, []byte("groupId=")) {
@@ -320,6 +323,8 @@ func (r *Reader) record(rec record, shown string) {
 
 	rec.text = nameCodes(rec.text)
 	best, ended := r.match(rec.text)
+	r.outlineRecord(rec, best, ended)
+
 	isKnown := best.pattern != nil
 	isException := isThrown(rec.text) || (r.pythonThrower != "" && strings.Contains(rec.text, "Error: "))
 
@@ -354,6 +359,10 @@ func (r *Reader) record(rec record, shown string) {
 	found.shown = shown
 	found.finding.Level = level
 	r.trace.add(&found)
+
+	if isKnown {
+		r.outlineFinding(found.finding)
+	}
 
 	// The same text may also say that something has ended.
 	if ended.pattern != nil {

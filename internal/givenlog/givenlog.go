@@ -2,6 +2,7 @@
 package givenlog
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,6 +15,8 @@ import (
 const (
 	// maxLines bounds the kinds of lines that are kept of one log: they are stored with their incident.
 	maxLines = 30
+	// maxOutlined bounds the entries of each kind that are kept of its outline.
+	maxOutlined = 8
 	// lead is how long before a trouble its first lines may have been written.
 	lead = 15 * time.Minute
 	// A stamp without a zone is off by the greatest offset from UTC at most, and one without a day by a day more.
@@ -39,11 +42,17 @@ var (
 	datedStamp = regexp.MustCompile(`\b20\d\d[-/.]\d\d[-/.]\d\d`)
 )
 
-// Select returns the lines that can be about a trouble of a group, or of anything else if group is empty.
+// Select returns the lines that can be about a trouble of a group, or of anything else if group is empty. The
+// entries of the log's outline follow them.
 func Select(text diagnose.LogText, group string, began, now time.Time) ([]diagnose.LogFinding, Fit) {
 	lines := slices.Clone(text.Findings)
-	if len(lines) == 0 {
+	outline := selectOutline(text, group, now)
+
+	switch {
+	case len(lines) == 0 && len(outline) == 0:
 		return nil, Unrecognised
+	case len(lines) == 0:
+		return outline, Fits
 	}
 
 	isOthers := func(f diagnose.LogFinding) bool { return f.Group != "" && group != "" && f.Group != group }
@@ -65,7 +74,36 @@ func Select(text diagnose.LogText, group string, began, now time.Time) ([]diagno
 		return nil, OtherTime
 	}
 
-	return keepTelling(lines), Fits
+	return append(keepTelling(lines), outline...), Fits
+}
+
+// selectOutline returns the group's latest entries, however old: a consumer logs its settings only when it starts.
+func selectOutline(text diagnose.LogText, group string, now time.Time) []diagnose.LogFinding {
+	uncertainHours := dayHours
+	for _, line := range text.Findings {
+		if !line.First.IsZero() {
+			uncertainHours = min(uncertainHours, measureUncertainty(line))
+		}
+	}
+
+	var outline []diagnose.LogFinding
+	kept := map[diagnose.LogKind]int{}
+
+	for _, entry := range slices.Backward(text.Outline) {
+		isOthers := entry.Group != "" && entry.Group != group
+		isIncomplete := entry.Kind == diagnose.LogUnfiltered && text.Dropped > 0
+		if isOthers || isIncomplete || kept[entry.Kind] == maxOutlined {
+			continue
+		}
+
+		entry.GivenAt = now
+		entry.UncertainHours = uncertainHours
+		outline = append(outline, entry)
+		kept[entry.Kind]++
+	}
+
+	slices.Reverse(outline)
+	return outline
 }
 
 func measureUncertainty(f diagnose.LogFinding) (hours int) {
@@ -84,18 +122,26 @@ var routine = []diagnose.LogKind{
 	diagnose.LogHeartbeatOK, diagnose.LogHeartbeatRebal, diagnose.LogCoordinatorFound, diagnose.LogClientReady, diagnose.LogSoftwareVersion,
 }
 
-// keepTelling drops what is too much: routine first, and then the oldest.
+// keepTelling drops what is too much: routine first, and then the oldest of the most numerous kind, so that the one line
+// which names the cause outlasts its many effects.
 func keepTelling(lines []diagnose.LogFinding) []diagnose.LogFinding {
-	over := len(lines) - maxLines
-	lines = slices.DeleteFunc(lines, func(f diagnose.LogFinding) bool {
-		drops := over > 0 && slices.Contains(routine, f.Kind)
-		if drops {
-			over--
-		}
-		return drops
-	})
+	counts := map[diagnose.LogKind]int{}
+	for _, line := range lines {
+		counts[line.Kind]++
+	}
 
-	return lines[max(0, over):]
+	for len(lines) > maxLines {
+		i := slices.IndexFunc(lines, func(line diagnose.LogFinding) bool { return slices.Contains(routine, line.Kind) })
+		if i < 0 {
+			most := slices.Max(slices.Collect(maps.Values(counts)))
+			i = slices.IndexFunc(lines, func(line diagnose.LogFinding) bool { return counts[line.Kind] == most })
+		}
+
+		counts[lines[i].Kind]--
+		lines = slices.Delete(lines, i, i+1)
+	}
+
+	return lines
 }
 
 // Attach adds given lines to evidence, beside any log that it has. Without an answer from Kafka there is nothing to
@@ -111,8 +157,16 @@ func Attach(e diagnose.Evidence, lines []diagnose.LogFinding) diagnose.Evidence 
 		from = e.Logs.Source + ", and " + source
 	}
 
-	text.Findings = slices.Concat(text.Findings, lines)
+	text.Findings = slices.Clone(text.Findings)
+	text.Outline = slices.Clone(text.Outline)
+
 	for _, f := range lines {
+		if f.Kind.IsOutline() {
+			text.Outline = append(text.Outline, f)
+			continue
+		}
+
+		text.Findings = append(text.Findings, f)
 		text.Lines += int64(f.Count)
 		text.Recognised += int64(f.Count)
 	}

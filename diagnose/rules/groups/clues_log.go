@@ -158,6 +158,16 @@ var logClues = []clue{
 		only: []diagnose.Class{diagnose.ProcessGone},
 	},
 	{
+		says: "its own log shows that its process crashed",
+		seen: (*loss).logsCrash,
+		only: []diagnose.Class{diagnose.ProcessGone},
+	},
+	{
+		says:     "its own log covers that time, and has no poll timeout",
+		seen:     (*loss).logLacksPollTimeout,
+		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic},
+	},
+	{
 		says:   "a new member of the same client had joined before it was evicted",
 		seen:   func(l *loss) bool { return l.isFromLogOnly() && l.successor != "" },
 		fits:   []diagnose.Class{diagnose.ProcessReplaced},

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -19,6 +20,8 @@ func (lost lossScope) listLogFacts() []diagnose.Fact {
 
 	if slices.ContainsFunc(lost, (*loss).hasPollTimeoutLine) {
 		values.Text("poll_timeout_logged", "yes")
+	} else if slices.ContainsFunc(lost, (*loss).logLacksPollTimeout) {
+		values.Text("poll_timeout_not_logged", "yes")
 	}
 
 	if slices.ContainsFunc(lost, (*loss).hasSessionTimeoutLine) {
@@ -26,6 +29,57 @@ func (lost lossScope) listLogFacts() []diagnose.Fact {
 	}
 
 	values.Text("process_in_log", lost.describeProcessInLog())
+
+	newestFirst := slices.Clone(lost)
+	slices.SortStableFunc(newestFirst, func(a, b *loss) int { return compareLossesByDroppedBy(b, a) })
+
+	return slices.Concat(values, newestFirst.listProcessFacts(), newestFirst.listLoggedSettings())
+}
+
+// listProcessFacts returns what became of the process of the first member whose log shows that.
+func (lost lossScope) listProcessFacts() facts.Values {
+	var values facts.Values
+
+	for _, l := range lost {
+		fate := l.readProcessLog()
+		if fate == fateUnknown {
+			continue
+		}
+
+		values.Text("process_log", string(fate))
+		if silence := l.measureLogSilence(); fate == fateLived && silence > 0 {
+			values.Seconds("log_gap_seconds", silence)
+		}
+
+		break
+	}
+
+	return values
+}
+
+// listLoggedSettings returns the settings of the first member that has logged any. They are outdated if a member with
+// other timeouts was lost after that log was given.
+func (lost lossScope) listLoggedSettings() facts.Values {
+	i := slices.IndexFunc(lost, func(l *loss) bool { return l.findLoggedSettings() != diagnose.LogSettings{} })
+	if i < 0 {
+		return nil
+	}
+
+	settings := lost[i].findLoggedSettings()
+	if i > 0 && lost[0].contradictsSettings(settings) {
+		return nil
+	}
+
+	var values facts.Values
+	if settings.MaxPollRecords > 0 {
+		values.Count("logged_batch_records", int(settings.MaxPollRecords))
+	}
+	if settings.MaxPollIntervalMS > 0 {
+		values.Seconds("logged_poll_limit_seconds", time.Duration(settings.MaxPollIntervalMS)*time.Millisecond)
+	}
+	if settings.SessionTimeoutMS > 0 {
+		values.Seconds("logged_session_seconds", time.Duration(settings.SessionTimeoutMS)*time.Millisecond)
+	}
 
 	return values
 }

@@ -26,19 +26,65 @@ func (l *loss) matchesGivenLine(line diagnose.LogFinding) bool {
 	}
 
 	from, to := l.spanOfItsLogLines()
+	if !line.MayBeWithin(from, to) {
+		return false
+	}
 
 	isInSpan := !line.First.IsZero() && !line.Last.Before(from) && !line.First.After(to)
-	if isInSpan {
-		isNearerLoss := func(other *loss) bool { return other.mayHaveWritten(line) && other.fitsTimeBetter(l, line) }
+	ownIDs := l.history.listMemberIDsGivenWith(line)
+	isNamed := slices.Contains(ownIDs, l.member.ID)
 
-		return !slices.ContainsFunc(l.history.losses, isNearerLoss)
+	fitsBetter := func(other *loss) bool {
+		if !other.mayHaveWritten(line) {
+			return false
+		}
+
+		// Of two consumers, the log is that of the one whose member id it has.
+		isOtherNamed := slices.Contains(ownIDs, other.member.ID)
+		if isNamed != isOtherNamed && !l.rejoinedAs(other) && !other.rejoinedAs(l) {
+			return isOtherNamed && line.MayBeWithin(other.spanOfItsLogLines())
+		}
+
+		if isInSpan {
+			return other.fitsTimeBetter(l, line)
+		}
+
+		return other.droppedBy.Sub(l.droppedBy) > exactWithin
 	}
 
-	isLaterLoss := func(other *loss) bool {
-		return other.droppedBy.Sub(l.droppedBy) > exactWithin && other.mayHaveWritten(line)
+	return !slices.ContainsFunc(l.history.losses, fitsBetter)
+}
+
+// listMemberIDsGivenWith returns the member ids that the client which wrote a given line has logged as its own.
+func (s *groupHistory) listMemberIDsGivenWith(line diagnose.LogFinding) []string {
+	if line.By == "broker" {
+		return nil
 	}
 
-	return !slices.ContainsFunc(l.history.losses, isLaterLoss) && line.MayBeWithin(from, to)
+	log := s.facts.Evidence.LogText
+
+	var ids []string
+	for _, lines := range [][]diagnose.LogFinding{log.Findings, log.Outline} {
+		for _, other := range lines {
+			isOfSameLog := other.By != "broker" && other.GivenAt.Equal(line.GivenAt) && !other.IsFromOtherProcess(line)
+			if isOfSameLog && lineNamesMemberID(other) {
+				ids = append(ids, other.Member)
+			}
+		}
+	}
+
+	return ids
+}
+
+// rejoinedUpon reports whether a line tells of an eviction while the member was out, and the member was back right after.
+func (l *loss) rejoinedUpon(line diagnose.LogFinding) bool {
+	if l.rejoin == nil || !slices.Contains(evictionLines, line.Kind) {
+		return false
+	}
+
+	untilRejoin := l.rejoin.at.Sub(line.Last)
+
+	return line.First.After(l.droppedAfter) && untilRejoin >= 0 && untilRejoin <= wakeUpSpan
 }
 
 // spanOfItsLogLines is the time in which the member's client may have logged this loss.
@@ -87,6 +133,14 @@ func (l *loss) distanceFromLastSession(line diagnose.LogFinding) time.Duration {
 // consumers all have the same client id. Clocks may differ by a minute, but a line from within one member's last session
 // shows that they don't.
 func (l *loss) fitsTimeBetter(other *loss, line diagnose.LogFinding) bool {
+	// A client that learns of its eviction rejoins. An id that never came back may be that of an abandoned JoinGroup.
+	switch {
+	case l.rejoinedUpon(line) && other.rejoin == nil:
+		return true
+	case other.rejoinedUpon(line) && l.rejoin == nil:
+		return false
+	}
+
 	distance := l.distanceFromLastSession(line)
 	otherDistance := other.distanceFromLastSession(line)
 

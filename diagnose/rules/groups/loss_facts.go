@@ -107,6 +107,42 @@ func lossLogSpecs() []diagnose.FactSpec {
 			Optional: true,
 		},
 		{
+			Name:     "poll_timeout_not_logged",
+			Unit:     diagnose.UnitText,
+			Meaning:  "yes where the log of one of them covers its loss, would have a poll timeout's line, and has none",
+			Optional: true,
+		},
+		{
+			Name:     "process_log",
+			Unit:     diagnose.UnitText,
+			Meaning:  "what its log shows of its process: ended (a fatal error or exit, and no start since), restarted or lived",
+			Optional: true,
+		},
+		{
+			Name:     "log_gap_seconds",
+			Unit:     diagnose.UnitSeconds,
+			Meaning:  "how long its otherwise steady log was silent before it learnt of its loss, where its process lived",
+			Optional: true,
+		},
+		{
+			Name:     "logged_batch_records",
+			Unit:     diagnose.UnitCount,
+			Meaning:  "max.poll.records, as the consumer last logged it",
+			Optional: true,
+		},
+		{
+			Name:     "logged_poll_limit_seconds",
+			Unit:     diagnose.UnitSeconds,
+			Meaning:  "max.poll.interval.ms, as the consumer last logged it",
+			Optional: true,
+		},
+		{
+			Name:     "logged_session_seconds",
+			Unit:     diagnose.UnitSeconds,
+			Meaning:  "session.timeout.ms, as the consumer last logged it",
+			Optional: true,
+		},
+		{
 			Name:     "process_in_log",
 			Unit:     diagnose.UnitText,
 			Meaning:  "ran or froze, where the log of one of them shows what its process did while it was silent",

@@ -241,6 +241,8 @@ func (l *Client) Read(ctx context.Context, q diagnose.Request, now func() time.T
 	}
 
 	out := Result{Text: rd.Text(), Reading: stamp(diagnose.Reading{Status: diagnose.StatusOK})}
+	out.Text.Outline = nil // the queries filter the lines, so these show no log as a whole
+
 	switch {
 	case len(failed) > 0:
 		// The others' lines still count.
