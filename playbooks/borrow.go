@@ -1,14 +1,66 @@
 package playbooks
 
 import (
+	"crypto/sha256"
+	_ "embed"
+	"encoding/hex"
 	"slices"
 	"strings"
+	"sync"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
 )
 
-// borrowWords gives a user's playbook, which may be a copy from before these words existed, those
-// of the built-in one for whatever it has left unchanged.
+// A user's playbook may be a copy from before steps had words for the runbook. It borrows those for whatever it has left
+// unchanged. They come from a frozen file, because the built-in steps have changed since.
+
+//go:embed shared/frozen-words.yaml
+var frozenFile []byte
+
+// frozenPlaybook has the runbook's words of one class, as they were before playbooks had branches.
+type frozenPlaybook struct {
+	Class diagnose.Class `yaml:"class"`
+	Order []string       `yaml:"order"`
+	Steps []frozenStep   `yaml:"steps"`
+}
+
+type frozenStep struct {
+	ID string `yaml:"id"`
+	// Condition is the fingerprint of what If describes, and Words that of what General does.
+	Condition string  `yaml:"condition"`
+	If        string  `yaml:"if"`
+	Words     string  `yaml:"words"`
+	General   General `yaml:"general"`
+	// Optional marks a step that a copy from before checks had answers lacks.
+	Optional bool `yaml:"optional"`
+}
+
+var readFrozenPlaybooks = sync.OnceValue(func() []frozenPlaybook {
+	var file struct {
+		Playbooks []frozenPlaybook `yaml:"playbooks"`
+	}
+
+	if _, problems := strictyaml.Decode("shared/frozen-words.yaml", frozenFile, &file); len(problems) > 0 {
+		panic(Problems(problems)) // the file is embedded, and never changes
+	}
+
+	return file.Playbooks
+})
+
+// fingerprint identifies texts, however their lines are wrapped.
+func fingerprint(texts ...string) string {
+	words := strings.Fields(strings.Join(texts, " | "))
+	sum := sha256.Sum256([]byte(strings.Join(words, " ")))
+
+	return hex.EncodeToString(sum[:4])
+}
+
+// borrowWords gives a user's playbook the symptoms and the runbook's words that it lacks.
 func (b *playbook) borrowWords(builtIn *playbook) {
-	b.predatesIf = !slices.ContainsFunc(b.Steps, func(def StepDef) bool { return def.If != "" })
+	isFlat := len(b.Branches) == 0
+	b.predatesIf = isFlat && !slices.ContainsFunc(b.Steps, func(def StepDef) bool { return def.If != "" })
+
 	if builtIn == nil {
 		return
 	}
@@ -19,39 +71,43 @@ func (b *playbook) borrowWords(builtIn *playbook) {
 		b.Symptoms.Names = builtIn.Symptoms.Names
 	}
 
-	same := func(x, y string) bool { return slices.Equal(strings.Fields(x), strings.Fields(y)) }
-	for i := range b.Steps {
-		own := &b.Steps[i]
-		j := slices.IndexFunc(builtIn.Steps, func(def StepDef) bool { return def.ID == own.ID })
-		if j < 0 {
+	if !isFlat {
+		return
+	}
+
+	for _, frozen := range readFrozenPlaybooks() {
+		if frozen.Class == b.Class {
+			b.borrowFrozenWords(frozen)
+		}
+	}
+}
+
+func (b *playbook) borrowFrozenWords(frozen frozenPlaybook) {
+	for _, theirs := range frozen.Steps {
+		index := slices.IndexFunc(b.Steps, func(def StepDef) bool { return def.ID == theirs.ID })
+		if index < 0 {
 			continue
 		}
 
-		theirs := builtIn.Steps[j]
-		if own.If == "" && same(own.When, theirs.When) && same(b.Conditions[own.When], builtIn.Conditions[own.When]) {
+		own := &b.Steps[index]
+		if own.If == "" && fingerprint(own.When, b.Conditions[own.When]) == theirs.Condition {
 			own.If = theirs.If
 		}
-
-		if own.General == (General{}) && same(own.Title, theirs.Title) && same(own.Words(), theirs.Words()) {
+		if own.General == (General{}) && fingerprint(own.Title, own.Words()) == theirs.Words {
 			own.General = theirs.General
 		}
 	}
 
-	if b.Runbook.Order == nil && b.hasStepsOf(builtIn) {
-		b.Runbook.Order = slices.DeleteFunc(slices.Clone(builtIn.Runbook.Order), b.lacksStep)
+	if b.Runbook.Order == nil && b.hasStepsOf(frozen) {
+		b.Runbook.Order = without(frozen.Order, b.lacksStep)
 	}
 }
 
-// hasStepsOf reports whether a user's playbook has the built-in one's steps, in their order. A copy from before checks
-// had answers lacks the steps that came with them.
-func (b *playbook) hasStepsOf(builtIn *playbook) bool {
-	expected := slices.DeleteFunc(slices.Clone(builtIn.Steps), func(def StepDef) bool {
-		cameWithAnswers := def.Asks != nil || len(builtIn.listAnswersIn(def.When)) > 0
+// hasStepsOf reports whether a user's playbook has the frozen one's steps, in their order.
+func (b *playbook) hasStepsOf(frozen frozenPlaybook) bool {
+	expected := without(frozen.Steps, func(theirs frozenStep) bool { return theirs.Optional && b.lacksStep(theirs.ID) })
 
-		return cameWithAnswers && b.lacksStep(def.ID)
-	})
-
-	return slices.EqualFunc(b.Steps, expected, func(own, theirs StepDef) bool { return own.ID == theirs.ID })
+	return slices.EqualFunc(b.Steps, expected, func(own StepDef, theirs frozenStep) bool { return own.ID == theirs.ID })
 }
 
 func (b *playbook) lacksStep(id string) bool {

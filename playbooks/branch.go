@@ -1,6 +1,7 @@
 package playbooks
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -141,4 +142,11 @@ func (st step) wouldAsk(facts values) bool {
 	env := facts.env()
 
 	return holds(st.when, env) && holds(st.asks.when, env) && !isMet(st.unless, facts)
+}
+
+// describeCondition returns a step's condition in words, or else that of its branch.
+func (p Playbook) describeCondition(def StepDef) string {
+	branch, _ := p.findBranch(def.branchID)
+
+	return cmp.Or(def.Branch(), StepDef{If: branch.If}.Branch())
 }

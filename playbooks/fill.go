@@ -43,7 +43,7 @@ func (st step) fill(facts values, book *playbook, conn diagnose.Connection) (Ste
 		was:      book.listFormerIDs(st.def),
 		does:     st.does,
 		warnsOf:  st.warnsOf,
-		branch:   st.def.Branch(),
+		branch:   book.describeCondition(*st.def),
 	}
 	if st.def.Verify != nil {
 		filled.Wait = st.def.Verify.Wait

@@ -15,6 +15,9 @@ func (l *linter) lintRunbook() {
 	}
 
 	l.lintGeneral(".runbook.first", def.First)
+	l.lintGeneral(".runbook.sign", l.playbook.newExampleClient("").word(def.Sign))
+	l.lintGeneral(".runbook.fix", l.playbook.newExampleClient("").word(def.Fix))
+
 	if changingCommand.MatchString(def.Command) {
 		l.warn(".runbook.command", "changes something, and is shown without an incident: make it a step")
 	}

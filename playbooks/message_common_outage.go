@@ -73,6 +73,7 @@ func tellGroupsStopped(card *Message, view View) {
 	unwell := course.selectGroups(StoppedGroup.isUnwell)
 	if !slices.Contains(unwell, nameLead(view)) {
 		card.Next = nil
+		card.Diff = ""
 	}
 
 	if len(card.Next) > 0 && !course.Kept {

@@ -21,7 +21,8 @@ func (r Runbook) Message(now time.Time) Message {
 		heading := section.Heading.String()
 		detail := Detail{Title: heading}
 		if len(heading) > maxName { // a title would be cut, and a condition must be read whole
-			detail = Detail{Title: "If", Text: T(strings.TrimPrefix(heading, "If "))}
+			opening, rest, _ := strings.Cut(heading, " ")
+			detail = Detail{Title: opening, Text: T(rest)}
 		}
 
 		for _, item := range section.Items {

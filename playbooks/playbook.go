@@ -61,6 +61,9 @@ type RunbookDef struct {
 	// Prevent says how to keep the trouble away, and Spring what that takes with Spring Boot.
 	Prevent []string `yaml:"prevent"`
 	Spring  []string `yaml:"spring"`
+	// Sign says how to tell this cause from others with the same error, and Fix what cures it, in a sentence or two each.
+	Sign string `yaml:"sign"`
+	Fix  string `yaml:"fix"`
 	// Example has values of facts, which fill the diffs without an incident.
 	Example map[string]string `yaml:"example"`
 }

@@ -19,6 +19,8 @@ type Runbook struct {
 	Sections        []RunbookSection
 	// Note says how to read its steps and commands.
 	Note Rich
+	// Shortened says that [RunbookOptions.Short] has left something out.
+	Shortened bool
 }
 
 // RunbookSection is a branch, such as "If the group had a backlog", or a part of the frame.
@@ -84,39 +86,99 @@ func (s StepDef) Branch() string {
 	}
 }
 
-// Runbook returns the runbook of a class as it holds without an incident.
-func (s *Set) Runbook(c diagnose.Class) (Runbook, bool) {
-	b, ok := s.byClass[c]
+// RunbookOptions choose how a runbook is written. The zero value gives all of it, in Java's words.
+type RunbookOptions struct {
+	// Short leaves out the special cases and the explanations of a playbook with branches.
+	Short bool
+	// Library is the client whose settings and steps are shown.
+	Library diagnose.Library
+}
+
+// Runbook returns the whole runbook of a class as it holds without an incident.
+func (s *Set) Runbook(c diagnose.Class) (Runbook, bool) { return s.RunbookWith(c, RunbookOptions{}) }
+
+// RunbookWith is [Set.Runbook] with options.
+func (s *Set) RunbookWith(c diagnose.Class, options RunbookOptions) (Runbook, bool) {
+	book, ok := s.byClass[c]
 	if !ok {
 		return Runbook{}, false
 	}
 
-	r := b.beginRunbook()
-	if first := readProse(generaliseText(b.Runbook.First)); len(first) > 0 {
-		r.Sections = []RunbookSection{{Heading: T(headingFirst), Items: []RunbookItem{{Text: first, Command: generaliseCommand(b.Runbook.Command)}}}}
+	client := book.newExampleClient(options.Library)
+	runbook := book.beginRunbook()
+	runbook.Meaning = readProse(client.word(book.Meaning))
+
+	if mismatch := client.describeMismatch(); len(mismatch) > 0 {
+		runbook.Note = mismatch
+		return runbook, true
 	}
 
-	for i, def := range b.orderSteps() {
+	if len(book.Branches) > 0 {
+		newBranchWriter(client, options.Short).write(&runbook)
+	} else {
+		book.addFlatSteps(&runbook, client)
+		book.addAftercare(&runbook, client)
+	}
+
+	runbook.Note = runbook.describeVariables()
+
+	return runbook, true
+}
+
+// addFlatSteps adds the steps of a playbook without branches, each under its own condition.
+func (b *playbook) addFlatSteps(runbook *Runbook, client exampleClient) {
+	runbook.addSection(T(headingFirst), b.describeFirstLook(client))
+
+	for _, st := range b.orderSteps() {
+		def, fits := client.wordStep(st)
+		if !fits {
+			continue
+		}
+
 		branch := def.Branch()
 		item := b.describeStep(def)
+
 		switch {
-		case i == 0 && len(r.Sections) == 0 && branch == "" && def.Safety == Look:
-			r.Sections = []RunbookSection{{Heading: T(headingFirst), Items: []RunbookItem{item}}}
-		case !r.repeats(branch, item):
-			r.addStep(branch, item)
+		case len(runbook.Sections) == 0 && branch == "" && def.Safety == Look:
+			runbook.addSection(T(headingFirst), []RunbookItem{item})
+		case !runbook.repeats(branch, item):
+			runbook.addStep(branch, item)
 		}
 	}
 
-	r.numberSteps()
-	if c.Decides() {
-		r.addParagraphs(headingVerify, b.describeOutcome())
+	runbook.numberSteps()
+}
+
+func (b *playbook) describeFirstLook(client exampleClient) []RunbookItem {
+	first := readProse(generaliseText(client.word(b.Runbook.First)))
+	if len(first) == 0 {
+		return nil
 	}
 
-	r.addParagraphs(headingPrevent, readParagraphs(b.Runbook.Prevent)...)
-	r.addParagraphs(headingSpring, readParagraphs(b.Runbook.Spring)...)
-	r.Note = r.describeVariables()
+	return []RunbookItem{{Text: first, Command: generaliseCommand(b.Runbook.Command)}}
+}
 
-	return r, true
+// addAftercare adds how to verify the fix, and how to prevent the trouble.
+func (b *playbook) addAftercare(runbook *Runbook, client exampleClient) {
+	if b.Class.Decides() {
+		runbook.addParagraphs(headingVerify, b.describeOutcome())
+	}
+
+	var precautions []string
+	for _, text := range b.Runbook.Prevent {
+		precautions = append(precautions, client.word(text))
+	}
+
+	runbook.addParagraphs(headingPrevent, readParagraphs(precautions)...)
+	if client.facts.mayBeSpring() {
+		runbook.addParagraphs(headingSpring, readParagraphs(b.Runbook.Spring)...)
+	}
+}
+
+func (r *Runbook) addSection(heading Rich, items []RunbookItem) {
+	if len(items) > 0 {
+		r.Sections = append(r.Sections, RunbookSection{Heading: heading, Items: items})
+	}
 }
 
 // The headings of the sections that are no branches.
@@ -147,23 +209,23 @@ func (b *playbook) findOwnName() string {
 }
 
 // orderSteps puts the steps in the order for reading.
-func (b *playbook) orderSteps() []StepDef {
-	place := func(def StepDef) int {
-		if i := slices.Index(b.Runbook.Order, def.ID); i >= 0 {
+func (b *playbook) orderSteps() []step {
+	place := func(st step) int {
+		if i := slices.Index(b.Runbook.Order, st.def.ID); i >= 0 {
 			return i
 		}
 		return len(b.Runbook.Order)
 	}
-	return slices.SortedStableFunc(slices.Values(b.Steps), func(x, y StepDef) int { return place(x) - place(y) })
+	return slices.SortedStableFunc(slices.Values(b.steps), func(x, y step) int { return place(x) - place(y) })
 }
 
 // assignment is a command that is a line for a configuration file.
 var assignment = regexp.MustCompile(`^([a-z][\w.]*)=(\S+)$`)
 
-// describeStep says a step without an incident. A command that changes a setting or data is left
+// describeStep says a step from [exampleClient.wordStep]. A command that changes a setting or data is left
 // to the card, which has the evidence for it.
 func (b *playbook) describeStep(def StepDef) RunbookItem {
-	item := RunbookItem{ID: def.ID, Touches: describeTouches(def.Safety), Avoid: def.AvoidInGeneral()}
+	item := RunbookItem{ID: def.ID, Touches: describeTouches(def.Safety), Diff: def.Diff, Avoid: def.AvoidInGeneral()}
 	item.Title, item.Text = def.InGeneral()
 	if def.Asks != nil {
 		item.Question = bold(generaliseTitle(def.Asks.Question))
@@ -266,9 +328,9 @@ func readParagraphs(texts []string) (paragraphs []Rich) {
 	return paragraphs
 }
 
-// describeOutcome says how one sees that the trouble has ended: by the check that most steps
+// findCommonCheck says how one sees that the trouble has ended: by the check that most steps
 // share. One that only looks has a check of its own more often, and counts less.
-func (b *playbook) describeOutcome() Rich {
+func (b *playbook) findCommonCheck() Check {
 	votes := map[Check]int{}
 	best := Check{}
 	for _, def := range b.Steps {
@@ -289,6 +351,11 @@ func (b *playbook) describeOutcome() Rich {
 		}
 	}
 
+	return best
+}
+
+func (b *playbook) describeOutcome() Rich {
+	best := b.findCommonCheck()
 	if best.Read == "" {
 		return nil
 	}
@@ -306,8 +373,12 @@ var shellVariable = regexp.MustCompile(`\$\{?([A-Z][A-Z_]+)`)
 // describeVariables names what to set before pasting a command.
 func (r *Runbook) describeVariables() Rich {
 	var names []string
+	hasDiff := false
+
 	for _, s := range r.Sections {
 		for _, item := range s.Items {
+			hasDiff = hasDiff || item.Diff != ""
+
 			for _, m := range shellVariable.FindAllStringSubmatch(item.Command, -1) {
 				if name := "`" + m[1] + "`"; !slices.Contains(names, name) {
 					names = append(names, name)
@@ -317,6 +388,9 @@ func (r *Runbook) describeVariables() Rich {
 	}
 
 	text := "An incident's card has the step that fits, with its values and commands."
+	if hasDiff {
+		text = "The values are examples. An incident's card has the step that fits, with your own values."
+	}
 	if len(names) > 0 {
 		text += " For the commands here, set " + say.List(names) + " in your shell."
 	}

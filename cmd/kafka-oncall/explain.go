@@ -21,16 +21,20 @@ import (
 
 func (a *app) explainCommand() *cobra.Command {
 	var dir string
+	var flags runbookFlags
+
 	c := &cobra.Command{
 		Use:   "explain WHAT",
 		Short: "Find the runbook for an error code, an alert, a setting or a cause",
 		Long: `Say what something means, and what to do about it. Name what you see: an error
 code, an alert, a setting, a cause, or one of "restart burst", "sustained
-thrashing" and "eviction trigger". Where several causes fit, they are listed.
+thrashing" and "eviction trigger". Where several causes fit, the main ones come
+first, each with its sign and its fix.
 
-A cause's runbook is followed by how the bot recognises it. 'kafka-oncall replay
--v FILE' shows which of that was seen in recorded evidence.`,
-		Example: "  kafka-oncall explain UNKNOWN_MEMBER_ID\n  kafka-oncall explain restart burst\n  kafka-oncall explain session-timeout",
+A main cause's runbook begins with its usual fix. With -v it also has the special
+cases, and how the bot recognises the cause. 'kafka-oncall replay -v FILE' shows
+which of that was seen in recorded evidence.`,
+		Example: "  kafka-oncall explain UNKNOWN_MEMBER_ID\n  kafka-oncall explain restart burst\n  kafka-oncall explain session-timeout --library sarama -v",
 		Args:    someWords("WHAT"),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return classes(), cobra.ShellCompDirectiveNoFileComp
@@ -40,11 +44,13 @@ A cause's runbook is followed by how the bot recognises it. 'kafka-oncall replay
 			if err != nil {
 				return asUsage(err)
 			}
-			return a.explain(strings.Join(args, " "), set)
+			return a.explain(strings.Join(args, " "), set, flags)
 		},
 	}
 
 	a.addPlaybookFlags(c, &dir)
+	flags.register(c)
+
 	return c
 }
 
@@ -53,13 +59,13 @@ func someWords(name string) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error { return oneArg(name)(c, args[:min(1, len(args))]) }
 }
 
-func (a *app) explain(words string, set *playbooks.Set) error {
+func (a *app) explain(words string, set *playbooks.Set, flags runbookFlags) error {
 	found := intent.FindPlaybooks(words, set)
 	switch {
 	case len(found.Classes) == 0 && found.Term == "":
 		return noPlaybook(words)
 	case len(found.Classes) != 1, found.Term == kafkakeys.Invented: // a runbook would bury that it doesn't exist
-		return a.printChoice(found, set)
+		return a.printChoice(found, set, flags)
 	}
 
 	if meaning := found.Introduce(set); len(meaning) > 0 {
@@ -68,8 +74,8 @@ func (a *app) explain(words string, set *playbooks.Set) error {
 		p.Line("")
 	}
 
-	r, _ := set.Runbook(found.Classes[0])
-	if err := render.Runbook(a.stdout, a.env, r); err != nil {
+	r, _ := set.RunbookWith(found.Classes[0], flags.options())
+	if err := render.Runbook(a.stdout, a.env, r); err != nil || r.Shortened {
 		return err
 	}
 

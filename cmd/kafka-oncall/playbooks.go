@@ -75,6 +75,8 @@ func (a *app) addPlaybookFlags(c *cobra.Command, dir *string) {
 
 func (a *app) showPlaybookCommand(dir *string) *cobra.Command {
 	var output string
+	var flags runbookFlags
+
 	c := &cobra.Command{
 		Use:   "show CLASS",
 		Short: "Show a playbook as a runbook, or as the file to change",
@@ -88,11 +90,13 @@ you can name what you see: an error code, an alert, a setting, or one of
 			return classes(), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(_ *cobra.Command, args []string) error {
-			return a.showPlaybook(*dir, strings.Join(args, " "), output)
+			return a.showPlaybook(*dir, strings.Join(args, " "), output, flags)
 		},
 	}
 
 	c.Flags().StringVarP(&output, "output", "o", "text", "text, markdown, or yaml: the file to change")
+	flags.register(c)
+
 	return c
 }
 
@@ -154,7 +158,7 @@ func asUsage(err error) error {
 	return &exitError{exitUsage, err}
 }
 
-func (a *app) showPlaybook(dir, words, output string) error {
+func (a *app) showPlaybook(dir, words, output string, flags runbookFlags) error {
 	if !slices.Contains([]string{"text", "markdown", "yaml"}, output) {
 		return usage("-o %s: wants text, markdown or yaml", output)
 	}
@@ -169,7 +173,7 @@ func (a *app) showPlaybook(dir, words, output string) error {
 	case len(found.Classes) == 0:
 		return noPlaybook(words)
 	case len(found.Classes) > 1 && output == "text":
-		return a.printChoice(found, set)
+		return a.printChoice(found, set, flags)
 	case len(found.Classes) > 1:
 		return usage("%s leads to several playbooks; name one of %s", found.Term, found.Classes)
 	case output == "yaml":
@@ -177,7 +181,9 @@ func (a *app) showPlaybook(dir, words, output string) error {
 		return err
 	}
 
-	r, _ := set.Runbook(found.Classes[0])
+	flags.verbose = flags.verbose || output == "markdown" // a page has no -v to offer
+
+	r, _ := set.RunbookWith(found.Classes[0], flags.options())
 	if output == "text" {
 		return render.Runbook(a.stdout, a.env, r)
 	}
@@ -192,8 +198,9 @@ func noPlaybook(words string) error {
 }
 
 // printChoice says what a term means, and lists the playbooks that it leads to.
-func (a *app) printChoice(found intent.Found, set *playbooks.Set) error {
-	if err := render.Choice(a.stdout, a.env, intent.Explain(found.Term, set)); err != nil || len(found.Classes) == 0 {
+func (a *app) printChoice(found intent.Found, set *playbooks.Set, flags runbookFlags) error {
+	choice := intent.ExplainFor(found.Term, set, flags.options().Library)
+	if err := render.Choice(a.stdout, a.env, choice); err != nil || len(found.Classes) == 0 {
 		return err
 	}
 	_, err := fmt.Fprintf(a.stdout, "\nFor a cause's steps: kafka-oncall explain %s\n", found.Classes[0])

@@ -96,12 +96,12 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 			return a.diagnoseLogs(f, r)
 		}
 	case in.Verb == intent.Playbook && (in.Class != "" || in.Term != ""):
-		return a.explain(cmp.Or(string(in.Class), in.Term), set)
+		return a.explain(cmp.Or(string(in.Class), in.Term), set, runbookFlags{})
 	case in.Term != "" && len(f.logs) == 0 && lacksOneTarget:
 		if !nowhere && !in.OnlyExplains() {
 			_, _ = fmt.Fprintln(a.stderr, "To look for this error in a cluster, add --cluster NAME.")
 		}
-		return a.printChoice(intent.Found{Term: in.Term, Classes: intent.FindPlaybooks(in.Term, set).Classes}, set)
+		return a.printChoice(intent.Found{Term: in.Term, Classes: intent.FindPlaybooks(in.Term, set).Classes}, set, runbookFlags{})
 	case nowhere && len(f.logs) == 0:
 		return usage("%q is no file. To ask about a name, say where Kafka is: --config FILE, or --bootstrap-server HOST:PORT", playbooks.Clean(f.words, 200))
 	}

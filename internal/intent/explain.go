@@ -29,7 +29,10 @@ func ListTerms(set *playbooks.Set) []string {
 }
 
 // Explain says what a term means, and with which causes it comes.
-func Explain(term string, set *playbooks.Set) playbooks.Message {
+func Explain(term string, set *playbooks.Set) playbooks.Message { return ExplainFor(term, set, "") }
+
+// ExplainFor is [Explain] in the words of a client library.
+func ExplainFor(term string, set *playbooks.Set, library diagnose.Library) playbooks.Message {
 	found := FindPlaybooks(term, set)
 	causes := playbooks.Detail{Title: "Causes that show it"}
 	avoid := playbooks.Detail{Title: "What not to do"}
@@ -63,8 +66,42 @@ func Explain(term string, set *playbooks.Set) playbooks.Message {
 		Details: slices.DeleteFunc([]playbooks.Detail{causes, avoid}, func(d playbooks.Detail) bool { return len(d.Lines) == 0 }),
 	}
 
+	if mainCauses := summariseMainCauses(found, set, library); len(mainCauses) > 0 {
+		m.Details = mainCauses
+	}
+
 	m.Text = playbooks.Clean(m.Title.String()+": "+m.Summary.String(), maxText)
 	return m
+}
+
+// summariseMainCauses gives the sign and the fix of each main cause of a symptom, and then names the others. It is
+// empty where there are no main causes to tell apart.
+func summariseMainCauses(found Found, set *playbooks.Set, library diagnose.Library) []playbooks.Detail {
+	var summaries []playbooks.Detail
+	others := playbooks.Detail{Title: "Other causes"}
+
+	for _, class := range found.Classes {
+		book, _ := set.Show(class)
+		isSymptom := slices.Contains(slices.Concat(book.Symptoms.Names, book.Symptoms.Errors, book.Symptoms.Alerts), found.Term)
+		isMain := len(book.Symptoms.Names) > 0
+
+		if summary, ok := set.Summarise(class, library); ok && isSymptom && isMain {
+			summaries = append(summaries, summary)
+			continue
+		}
+
+		entry, _ := diagnose.Lookup(class)
+		others.Lines = append(others.Lines, slices.Concat(nameClass(class), playbooks.T(": "+entry.Headline)))
+	}
+
+	if len(summaries) < 2 {
+		return nil
+	}
+	if len(others.Lines) > 0 {
+		summaries = append(summaries, others)
+	}
+
+	return summaries
 }
 
 // listWarnings lists Don'ts about a setting, each with its cause and its condition.
@@ -79,7 +116,7 @@ func listWarnings(setting string, set *playbooks.Set) (lines []playbooks.Rich) {
 		}
 
 		condition := ": "
-		if branch := p.Steps[i].Branch(); branch != "" {
+		if branch := describeWarningsCase(p, p.Steps[i]); branch != "" {
 			condition = ", if " + strings.ReplaceAll(branch, "`", "") + ": "
 		}
 
@@ -87,6 +124,21 @@ func listWarnings(setting string, set *playbooks.Set) (lines []playbooks.Rich) {
 	}
 
 	return lines
+}
+
+// describeWarningsCase says when a step's Don't holds. It is empty for one that holds for the whole playbook.
+func describeWarningsCase(book playbooks.Playbook, step playbooks.StepDef) string {
+	if step.Avoid == book.Avoid {
+		return ""
+	}
+
+	for _, branch := range book.Branches {
+		if slices.ContainsFunc(branch.Steps, func(other playbooks.StepDef) bool { return other.ID == step.ID }) {
+			return cmp.Or(step.Branch(), branch.If)
+		}
+	}
+
+	return step.Branch()
 }
 
 func nameClass(c diagnose.Class) playbooks.Rich {

@@ -77,6 +77,8 @@ type Intent struct {
 	// Term is an error code, exception, setting, alert or class.
 	Term  string         `json:"term,omitempty"`
 	Class diagnose.Class `json:"class,omitempty"`
+	// AllSteps asks for the whole runbook of Class, with its special cases.
+	AllSteps bool `json:"all_steps,omitempty"`
 	// ErrorName is the error whose cause is asked for, typed or in the pasted lines. AsksMeaning says that the
 	// words ask what it means.
 	ErrorName   diagnose.ErrorName `json:"error_name,omitempty"`

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -42,6 +43,7 @@ func FindPlaybooks(typed string, set *playbooks.Set) Found {
 		return Found{Classes: []diagnose.Class{code}}
 	}
 
+	typed = cmp.Or(nameErrorNumber(typed), typed)
 	if thrown := exception.FindString(typed); thrown != "" && !strings.Contains(typed, " ") {
 		typed = thrown // without its package
 	}
@@ -99,6 +101,24 @@ func FindPlaybooks(typed string, set *playbooks.Set) Found {
 	}
 
 	return found
+}
+
+var errorNumber = regexp.MustCompile(`(?i)^(?:error)?[ _]?(?:code)?[ =:]*(\d+)$`)
+
+// nameErrorNumber returns the name of "error 70", or of a bare number. It is empty for other words.
+func nameErrorNumber(typed string) string {
+	match := errorNumber.FindStringSubmatch(typed)
+	if match == nil {
+		return ""
+	}
+
+	for _, known := range listErrors() {
+		if strconv.Itoa(int(known.Code)) == match[1] {
+			return known.Message
+		}
+	}
+
+	return ""
 }
 
 // maxNear is the most playbooks that words may lead to. Words that more of them have say nothing.

@@ -22,8 +22,9 @@ func (b *batch) showPlaybook(ctx context.Context, asked typed, query slack.Query
 	set := b.chat.Config().Playbooks
 	found := intent.FindPlaybooks(words, set)
 	state, inThread := b.findThreadIncident(ctx, cmd, slack.Query{})
+	wantsAll := asked.Intent != nil && asked.Intent.AllSteps
 
-	if inThread {
+	if inThread && !wantsAll {
 		own, ok := set.IncidentRunbook(b.chat.Cards.View(state), state.DoneSteps())
 		if ok && (words == "" || slices.Contains(found.Classes, own.Class)) {
 			b.reply(cmd, own.Message(b.Now))
@@ -33,11 +34,16 @@ func (b *batch) showPlaybook(ctx context.Context, asked typed, query slack.Query
 
 	switch {
 	case len(found.Classes) == 1:
-		runbook, _ := set.Runbook(found.Classes[0])
+		runbook, _ := set.RunbookWith(found.Classes[0], playbooks.RunbookOptions{Short: !wantsAll})
 		message := runbook.Message(b.Now)
 		if meaning := found.Introduce(set); len(meaning) > 0 {
 			message.Before = message.Summary
 			message.Summary = slices.Concat(playbooks.T(cleanName(found.Term)+": "), meaning)
+		}
+
+		if runbook.Shortened {
+			all := &intent.Intent{Verb: intent.Playbook, Class: runbook.Class, AllSteps: true}
+			message = b.addOffers(message, cmd, offer{Label: "More", Intent: all})
 		}
 
 		b.reply(cmd, message)

@@ -70,15 +70,27 @@ func (p *page) failf(format string, args ...any) {
 func (p *page) write() {
 	r, _ := p.set.Runbook(p.rule.Class)
 	p.printf("# %s\n", r.Title)
-	p.writeSiblings()
 	p.writeParagraph(markdown.Inline(r.Meaning))
+
+	short, _ := p.set.RunbookWith(r.Class, playbooks.RunbookOptions{Short: true})
+	if short.Shortened {
+		p.writeShortRunbook(short)
+		p.writeParagraph("## Is it this cause?")
+	}
+
+	p.writeSiblings()
 	if r.Class != diagnose.Quiet {
 		p.writeParagraph("**Impact:** " + markdown.Inline(r.Impact))
 	}
 	writeSymptoms(&p.text, p.book.Symptoms, p.set)
+
+	if short.Shortened {
+		p.writeParagraph("## All steps")
+	}
+
 	p.writeParagraph(markdown.Inline(r.Note))
 	for _, s := range r.Sections {
-		p.printf("%s", strings.ReplaceAll(markdown.RunbookSection(s), "]("+docsURL, "](../"))
+		p.writeRunbookSection(s, short.Shortened && s.Items[0].ID != "")
 		if s.Heading.String() == "To verify" {
 			p.writeParagraph(gauges[r.Class])
 		}
@@ -99,7 +111,26 @@ func (p *page) write() {
 	p.checkLegend()
 }
 
-// writeSiblings opens the page of a cause that shares its name with others, since one alert links to it for all of them.
+// writeShortRunbook puts the main fixes on a page's first screen.
+func (p *page) writeShortRunbook(short playbooks.Runbook) {
+	p.writeParagraph("## The fix")
+	p.writeParagraph("Values are examples. Further down: [is it this cause?](#is-it-this-cause) and [all steps](#all-steps).")
+
+	for _, section := range short.Sections {
+		p.writeRunbookSection(section, true)
+	}
+}
+
+func (p *page) writeRunbookSection(section playbooks.RunbookSection, isSubsection bool) {
+	text := strings.ReplaceAll(markdown.RunbookSection(section), "]("+docsURL, "](../")
+	if isSubsection {
+		text = strings.Replace(text, "## ", "### ", 1)
+	}
+
+	p.printf("%s", text)
+}
+
+// writeSiblings is for a cause that shares its name with others, since one alert links to it for all of them.
 func (p *page) writeSiblings() {
 	for _, cause := range intent.ListMainCauses(p.set) {
 		var others []string

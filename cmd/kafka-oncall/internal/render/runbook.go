@@ -36,6 +36,9 @@ func Runbook(out io.Writer, env []string, r playbooks.Runbook) error {
 
 	p.Line("")
 	p.Wrapped("", w.Text(r.Note))
+	if r.Shortened {
+		p.Line("Special cases and prevention: -v. Another client: --library.")
+	}
 
 	return p.Err
 }

@@ -1,0 +1,256 @@
+package playbooks
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// headingExceptions is for the conditional steps before the branches. They are printed last, so that the main fix leads.
+const headingExceptions = "Exceptions that come before all of these"
+
+// branchWriter writes the runbook of a playbook with branches.
+type branchWriter struct {
+	book   *playbook
+	client exampleClient
+	short  bool
+	// branches are those to print, in the order of their letters.
+	branches []BranchDef
+	// warned has the Don'ts that needn't be said again.
+	warned []string
+}
+
+func newBranchWriter(client exampleClient, short bool) *branchWriter {
+	writer := &branchWriter{book: client.book, client: client, short: short}
+	all := client.book.Branches
+
+	// The main branches come first, so that they have the same letters in the short and the whole runbook.
+	writer.branches = without(all, func(branch BranchDef) bool { return !writer.isMain(branch) })
+	if !short {
+		writer.branches = append(writer.branches, without(all, writer.isMain)...)
+	}
+
+	return writer
+}
+
+func (w *branchWriter) write(runbook *Runbook) {
+	runbook.Shortened = w.short
+
+	commonDont := w.client.wordAvoid(w.book.Avoid)
+	if commonDont != nil {
+		w.warned = []string{commonDont.Text}
+	}
+
+	opening := w.listSteps("")
+	runbook.addSection(T(headingFirst), w.describeSteps(without(opening, isSpecialCase)))
+
+	for _, branch := range w.branches {
+		heading := w.findLetter(branch.ID) + ". If " + w.client.word(StepDef{If: branch.If}.Branch())
+		runbook.addSection(readProse(heading), w.describeBranch(branch))
+	}
+
+	if !w.short {
+		runbook.addSection(T(headingExceptions), w.describeSteps(without(opening, isMainStep)))
+	}
+
+	runbook.numberSteps()
+	w.addFrame(runbook, StepDef{Avoid: commonDont}.AvoidInGeneral())
+}
+
+// addFrame adds what holds for all branches.
+func (w *branchWriter) addFrame(runbook *Runbook, commonDont Rich) {
+	if !w.short {
+		runbook.addParagraphs(headingAnyCase, commonDont)
+		runbook.addSection(T("To tell the cases apart"), w.book.describeFirstLook(w.client))
+		w.book.addAftercare(runbook, w.client)
+
+		return
+	}
+
+	runbook.Impact = nil
+
+	var outcome Rich
+	if check := w.book.findCommonCheck(); check.Shows != "" {
+		outcome = readProse("To verify: " + say.Lower(check.Shows) + " Give it " + seconds(check.Wait.Seconds()) + ".")
+	}
+
+	runbook.addParagraphs(headingAnyCase, commonDont, outcome)
+}
+
+func isMainStep(def StepDef) bool    { return def.Branch() == "" }
+func isSpecialCase(def StepDef) bool { return !isMainStep(def) }
+
+// listSteps returns the steps of a branch that fit the client, in its words.
+func (w *branchWriter) listSteps(branchID string) []StepDef {
+	var steps []StepDef
+
+	for _, st := range w.book.listBranchSteps(branchID) {
+		if def, fits := w.client.wordStep(st); fits {
+			steps = append(steps, def)
+		}
+	}
+
+	return steps
+}
+
+// isMain reports whether the short runbook has a branch. It leaves out those that only a special case leads to.
+func (w *branchWriter) isMain(branch BranchDef) bool {
+	var followsMainStep, followsSpecialCase bool
+
+	for _, def := range w.book.Steps {
+		if def.Asks != nil && (def.Asks.IfYes == branch.ID || def.Asks.IfNo == branch.ID) {
+			followsMainStep = followsMainStep || isMainStep(def)
+			followsSpecialCase = followsSpecialCase || isSpecialCase(def)
+		}
+	}
+
+	if followsMainStep || branch.ID == w.book.Branches[0].ID {
+		return true
+	}
+
+	isForSpecialCase := followsSpecialCase && !w.book.isReachedWithoutAnswer(branch.ID)
+
+	return !isForSpecialCase && slices.ContainsFunc(w.listSteps(branch.ID), isMainStep)
+}
+
+func (b *playbook) isReachedWithoutAnswer(branchID string) bool {
+	deciding, _ := findTypedFact(b.Class, b.DecideBy)
+	leadsThere := func(other BranchDef) bool { return other.Then == branchID }
+
+	return slices.Contains(deciding.words, branchID) || slices.ContainsFunc(b.Branches, leadsThere)
+}
+
+// findLetter returns how the runbook refers to a branch. It is empty for one that isn't printed.
+func (w *branchWriter) findLetter(branchID string) string {
+	const letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+
+	switch index := slices.IndexFunc(w.branches, func(branch BranchDef) bool { return branch.ID == branchID }); {
+	case index < 0:
+		return ""
+	case index < len(letters):
+		return letters[index : index+1]
+	default:
+		return strconv.Itoa(index + 1)
+	}
+}
+
+func (w *branchWriter) describeBranch(branch BranchDef) []RunbookItem {
+	steps := w.listSteps(branch.ID)
+	if w.short && slices.ContainsFunc(steps, isMainStep) {
+		steps = keepMainSteps(steps)
+	}
+
+	items := w.describeSteps(steps)
+	following := w.findLetter(branch.Then)
+
+	switch {
+	case len(items) == 0 && following != "":
+		return []RunbookItem{{Text: T("Go to " + following + ".")}}
+	case len(items) == 0:
+		return []RunbookItem{{Text: T("No step of this case fits the library.")}}
+	case following == "":
+		return items
+	}
+
+	last := &items[len(items)-1]
+	if asks := steps[len(steps)-1].Asks; asks == nil {
+		last.Text = joinSentences(last.Text, T("Not enough? Go to "+following+"."))
+	} else if asks.IfYes != "" && asks.IfNo != "" {
+		last.Question = joinSentences(last.Question, T("Can't tell: "+following+"."))
+	} else {
+		last.Question = joinSentences(last.Question, T("Otherwise: "+following+"."))
+	}
+
+	return items
+}
+
+// keepMainSteps keeps the steps without a condition, and those that their answers lead to.
+func keepMainSteps(steps []StepDef) []StepDef {
+	var kept []StepDef
+	asked := map[string]bool{}
+
+	for _, def := range steps {
+		followsAnswer := slices.ContainsFunc(identifiers(def.When), func(name string) bool { return asked[name] })
+		if !isMainStep(def) && !followsAnswer {
+			continue
+		}
+
+		kept = append(kept, def)
+		if def.Asks != nil {
+			asked[def.Asks.Name] = true
+		}
+	}
+
+	return kept
+}
+
+// describeSteps leaves out a step that only words an earlier one for other facts.
+func (w *branchWriter) describeSteps(steps []StepDef) []RunbookItem {
+	var items []RunbookItem
+	warned := slices.Clone(w.warned)
+
+	for i, def := range steps {
+		if def.Avoid != nil && slices.Contains(warned, def.Avoid.Text) {
+			def.Avoid = nil
+		}
+
+		item := w.describeStep(def)
+		if slices.ContainsFunc(items, func(earlier RunbookItem) bool { return slices.Equal(earlier.Title, item.Title) }) {
+			continue
+		}
+
+		if def.Asks != nil {
+			item.Question = joinSentences(item.Question, w.describeExits(*def.Asks, i == len(steps)-1))
+		}
+		if def.Avoid != nil {
+			warned = append(warned, def.Avoid.Text)
+		}
+
+		items = append(items, item)
+	}
+
+	return items
+}
+
+func (w *branchWriter) describeStep(def StepDef) RunbookItem {
+	if w.short {
+		def.Text = ""
+		def.General.Text = ""
+	}
+
+	item := w.book.describeStep(def)
+	if w.short && def.Safety == ChangeClient {
+		item.Touches = ""
+	}
+
+	if isSpecialCase(def) && len(item.Title) > 0 {
+		item.Title[0].Text = say.Lower(item.Title[0].Text)
+		item.Title = slices.Concat(headBranch(def.Branch()), T(", "), item.Title)
+	}
+
+	return item
+}
+
+// describeExits says where each answer leads. After a branch's last step, its `then` says the rest.
+func (w *branchWriter) describeExits(asks QuestionDef, isLast bool) Rich {
+	if asks.IfYes+asks.IfNo == "" {
+		return nil // the steps that follow have the answer in their conditions
+	}
+
+	onward := "go on"
+	if isLast {
+		onward = ""
+	}
+
+	var exits Rich
+	if target := cmp.Or(w.findLetter(asks.IfYes), onward); target != "" {
+		exits = T("Yes: " + target + ".")
+	}
+	if target := cmp.Or(w.findLetter(asks.IfNo), onward); target != "" {
+		exits = joinSentences(exits, T("No: "+target+"."))
+	}
+
+	return exits
+}
