@@ -96,7 +96,7 @@ func TestSlotsAreNotSizedByHiddenGroups(t *testing.T) {
 	d := thrash()
 	set(&d, "demand_consumers", diagnose.UnitCount, 0)
 	set(&d, "connections", diagnose.UnitCount, 4000)
-	if st, _ := defaultSet(t).Next(d, nil); st.ID != "raise-slots-by-connections" || !strings.Contains(st.Text, "4,000 client connections") {
+	if st, _ := defaultSet(t).Next(d, nil); st.ID != "raise-slots" || !strings.Contains(st.Text, "4,000 client connections") {
 		t.Errorf("%s: %s", st.ID, st.Text)
 	}
 }

@@ -8,6 +8,9 @@ import (
 
 // readElsewhere are the facts that code reads by name and no playbook does.
 var readElsewhere = map[string]string{
+	"connections": "slots_needed", "demand_followers": "slots_needed", "new_connections_per_second": "slots_needed",
+	"partitions_per_session": "its calculation", "leaders_left": "cache_state",
+
 	"severity": "the card",
 	"held":     "the abort step", "unread": "the step that deletes offsets", "offsets": "its way back",
 	"lost_consumers":            "on_host",

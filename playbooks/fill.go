@@ -15,7 +15,7 @@ import (
 func (st step) fill(facts values, book *playbook, conn diagnose.Connection) (Step, bool) {
 	facts = maps.Clone(facts) // computed values belong to this step alone
 
-	var arithmetic Rich
+	arithmetic := facts.describeCalculations(st.command)
 	for _, calculation := range st.compute {
 		shown, err := calculation.evaluate(facts)
 		if err != nil {

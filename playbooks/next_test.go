@@ -70,15 +70,17 @@ func TestComputedSlots(t *testing.T) {
 		consumers, followers, have float64
 		steps, want                string
 	}{
-		{1284, 26, 1000, "raise-slots", slots + "2072"}, // (1605 + 52) × 1.25 = 2071.25
+		{1284, 26, 1000, "raise-slots", slots + "3000"}, // (1605 + 52) × 1.25 = 2071.25
+		{1200, 0, 1000, "raise-slots", slots + "2000"},  // the runbook's example
 		{64, 2, 64, "raise-slots", slots + "1000"},      // 126 → the default
-		{64, 2, 1000, "biggest-group", ""},              // as set already
-		{4000, 0, 1000, "raise-slots", slots + "6256"},  // 6250 → a multiple of 8
+		{64, 2, 1000, "raise-slots", slots + "2000"},    // they weren't all counted, so the full cache is the count
+		{4000, 0, 1000, "raise-slots", slots + "7000"},
 		{6400, 0, 1000, "raise-slots", slots + "10000"},
-		{10000, 30, 1000, "ask-the-platform raise-slots", slots + "15704"},
-		{0, 0, 64, "biggest-group", ""},                                          // they weren't all counted
-		{1e12, 1e12, 1000, "ask-the-platform raise-slots", slots + "2147483640"}, // no more than Kafka's int
-		{-5, -5, 64, "biggest-group", ""},
+		{10000, 30, 1000, "ask-the-platform raise-slots", slots + "16000"},
+		{13000, 30, 12000, "raise-slots", slots + "21000"},                       // this platform has no such limit
+		{1e12, 1e12, 1000, "ask-the-platform raise-slots", slots + "2147483000"}, // no more than Kafka's int
+		{1e12, 1e12, 2147483640, "biggest-group", ""},
+		{-5, -5, 64, "raise-slots", slots + "1000"},
 	} {
 		d := thrash()
 		set(&d, "demand_consumers", diagnose.UnitCount, c.consumers)
@@ -101,9 +103,8 @@ func TestComputedSlots(t *testing.T) {
 // The arithmetic on a card says what the functions do.
 func TestShownSumIsTheSumThatIsDone(t *testing.T) {
 	s, _ := defaultSet(t).Next(thrash(), nil)
-	want := "1,284 consumers × 1.25 for deploys + 2 × 26 followers = 1,657; 1,657 × 1.25 as the 8 shards fill unevenly = 2,071; " +
-		"not included: 120 slots (614 kB) if a short-lived client starts every second; " +
-		"the total, rounded up to a multiple of 8 and to at least the default of 1,000 → 2,072"
+	want := "1,284 consumers × 1.25 for deploys + 2 × 26 followers = 1,657; × 1.25 as the 8 shards fill unevenly = 2,071; " +
+		"short-lived clients aren't counted; rounded up to a thousand → 3,000; about 15.4 MB of heap"
 	if got := s.View.Arithmetic.String(); !strings.HasPrefix(got, want) {
 		t.Errorf("%q", got)
 	}
@@ -115,13 +116,13 @@ func TestShownSumIsTheSumThatIsDone(t *testing.T) {
 // Short-lived clients leave a dead session for 120 s each: known arrivals are in
 // the sum with their slots and their memory.
 func TestShortLivedClientsAreInTheSum(t *testing.T) {
-	const total = "; the total, rounded up to a multiple of 8 and to at least the default of 1,000 → "
+	const total = "; rounded up to a thousand → "
 	for rate, want := range map[float64]struct{ sum, command string }{
-		0:    {"120 s × 0 new connections a second, at most so many short-lived clients = 0 slots more (0 bytes)" + total + "2,072", "2072"},
-		0.01: {"120 s × 0.01 new connections a second, at most so many short-lived clients = 2 slots more (10.2 kB)" + total + "2,080", "2080"},
-		2.5:  {"120 s × 2.5 new connections a second, at most so many short-lived clients = 300 slots more (1.54 MB)" + total + "2,376", "2376"},
-		1e9:  {"2,147,483,640", "2147483640"},
-		-3:   {"= 0 slots more", "2072"},
+		0:   {"= 2,071" + total + "3,000", "3000"},
+		2.5: {"+ 120 s × 2.5 new connections a second" + total + "3,000", "3000"},
+		10:  {"+ 120 s × 10 new connections a second" + total + "4,000", "4000"},
+		1e9: {"2,147,483,000", "2147483000"},
+		-3:  {"= 2,071" + total, "3000"},
 	} {
 		d := thrash()
 		set(&d, "new_connections_per_second", diagnose.UnitCount, rate)

@@ -143,10 +143,10 @@ func listBranchings() []branching {
 		{evicted(diagnose.RebalanceTimeout, likely), "dump-its-threads-on-host", "shorten-the-batch", "short-callback", "short-callback"},
 		{hostless(evicted(diagnose.RebalanceTimeout, likely)), "dump-its-threads", "shorten-the-batch", "short-callback", "short-callback"},
 
-		{fromLogAlone(diagnose.CacheThrash), "compare-with-the-slots", "count-the-consumers", "look-beyond-the-cache", "short-lived-clients"},
-		{crowded(diagnose.CacheThrash, likely, 900), "tell-them-apart", "fix-the-other-cause", "raise-slots", "raise-slots"},
+		{fromLogAlone(diagnose.CacheThrash), "compare-with-the-slots", "who-needs-sessions", "fix-the-other-cause", "who-needs-sessions"},
+		{crowded(diagnose.CacheThrash, diagnose.Open, 900), "tell-them-apart", "fix-the-other-cause", "raise-slots", "raise-slots"},
 		{crowded(diagnose.CacheThrash, confirmed, 9000), "ask-the-platform", "raise-slots", "spread-the-sessions", "raise-slots"},
-		{fromLogAlone(diagnose.CacheSaturated), "compare-with-the-slots", "count-the-consumers", "compare-the-other-brokers", ""},
+		{fromLogAlone(diagnose.CacheSaturated), "compare-with-the-slots", "who-needs-sessions", "compare-the-other-brokers", "who-needs-sessions"},
 		{crowded(diagnose.CacheSaturated, confirmed, 9000), "ask-the-platform", "raise-slots", "spread-the-sessions", "raise-slots"},
 	}
 }

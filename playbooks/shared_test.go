@@ -1,36 +1,38 @@
 package playbooks
 
 import (
-	"slices"
-	"strings"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// TestSharedCalculations: every card works slots out with the same lines.
-func TestSharedCalculations(t *testing.T) {
-	set, err := Default()
-	if err != nil {
-		t.Fatal(err)
+func TestAUsersCalculationIsNotRoundedToAThousand(t *testing.T) {
+	set := loadOverlay(t, `class: cache-thrash
+meaning: m
+impact: i
+steps:
+  - id: own
+    title: Add slots
+    safety: change-broker
+    uses: slots-for-demand
+    text: Take {slots_new}.`+ownVerify)
+
+	if step, _ := set.Next(thrash(), nil); step.Text != "Take 2,072." {
+		t.Error(step.Text)
 	}
-	used := map[string]bool{}
-	for _, b := range set.List() {
-		for _, s := range b.Steps {
-			own := func(c Compute) bool {
-				return c.Name == "planned" && strings.Contains(c.Expr, "sessions_planned(demand_consumers") || c.Name == "planned" && strings.Contains(c.Expr, "sessions_planned(connections")
-			}
-			if s.Uses == "" && slices.ContainsFunc(s.Compute, own) {
-				t.Errorf("%s/%s works slots out by itself: use a calculation of shared/slots.yaml", b.Class, s.ID)
-			}
-			if s.Uses != "" {
-				used[string(b.Class)+" "+s.Uses] = true
-			}
-		}
-	}
-	for _, want := range []string{"cache-thrash slots-for-demand", "follower-churn slots-for-demand", "cache-thrash slots-for-connections"} {
-		if !used[want] {
-			t.Errorf("missing: %s", want)
+}
+
+func TestMoreSlotsLeadWhereThrashingIsLikely(t *testing.T) {
+	const setting = diagnose.SettingCacheSlots
+	oneSlot := diag(diagnose.SessionsDisabled, diagnose.Likely, "broker 1", countFact("slots", 1))
+
+	for want, d := range map[string]diagnose.Diagnosis{
+		"- " + setting + "=1000\n+ " + setting + "=2000": crowded(diagnose.CacheThrash, diagnose.Likely, 900),
+		"- " + setting + "=1\n+ " + setting + "=1000":    oneSlot,
+		"+ " + setting + "=10000":                        fromLogAlone(diagnose.CacheThrash),
+	} {
+		if step, _ := defaultSet(t).Next(d, nil); step.View.Diff != want {
+			t.Errorf("%s has %q, want %q", step.ID, step.View.Diff, want)
 		}
 	}
 }
@@ -62,7 +64,7 @@ func TestFollowerChurnSizesLikeThrash(t *testing.T) {
 	f.Facts = append(f.Facts, txt("once", "no"), num("restarts", diagnose.UnitCount, 3), txt("follower", "broker 2"))
 	done := []string{"stop-the-restarts"}
 	step, ok := set.Next(d, done)
-	if !ok || step.View.Command != "max.incremental.fetch.session.cache.slots=2072" {
+	if !ok || step.View.Command != "max.incremental.fetch.session.cache.slots=3000" {
 		t.Errorf("%v %+v", ok, step)
 	}
 	for i, x := range f.Facts {

@@ -27,7 +27,7 @@ func yesOrNo(holds bool) value { return chooseText(holds, "yes", "no") }
 
 // listTypedFacts returns the typed facts of a class.
 func listTypedFacts(class diagnose.Class) []typedFact {
-	all := slices.Concat(listSessionFacts(), listRebalanceFacts())
+	all := slices.Concat(listSessionFacts(), listRebalanceFacts(), listCacheFacts())
 
 	return slices.DeleteFunc(all, func(fact typedFact) bool { return !slices.Contains(fact.classes, class) })
 }
@@ -58,4 +58,16 @@ func (f typedFact) spec() diagnose.FactSpec {
 	}
 
 	return spec
+}
+
+// describeCalculations says how the typed facts in a command came about.
+func (v values) describeCalculations(command template) Rich {
+	var line Rich
+	for _, name := range command.names() {
+		if calculation := v[name].calculation; calculation != "" {
+			line = slices.Concat(line, arithmeticSeparator(line, T(calculation)), T(calculation))
+		}
+	}
+
+	return line
 }

@@ -31,6 +31,8 @@ type value struct {
 	exact float64
 	// text is cleaned for display; commands need the original.
 	text, original string
+	// calculation is the arithmetic behind a typed fact, if it has any.
+	calculation string
 }
 
 // values are the facts of one finding by name.

@@ -155,6 +155,8 @@ func wrongWay(set *playbooks.Set, d diagnose.Diagnosis, j score.Judgement) strin
 		return "which is not named"
 	case sessions.IsTooSmall(d.Primary()):
 		return "" // the count of clients is the evidence for more slots, whoever evicted the sessions
+	case ok && step.Playbook == diagnose.CacheThrash && step.ID == "raise-slots":
+		return "" // more slots at a planned restart do no harm
 	case ok && step.Safety != playbooks.Look:
 		return fmt.Sprintf("and step %q changes something", step.ID)
 	}
@@ -162,7 +164,7 @@ func wrongWay(set *playbooks.Set, d diagnose.Diagnosis, j score.Judgement) strin
 }
 
 // A source less makes no verdict that somebody acts on in vain: where the first
-// finding is wrong, the true cause stands beside it and the first step only looks.
+// finding is wrong, the true cause stands beside it and the first step is harmless.
 func TestDegradationNeverEndsInAWrongStep(t *testing.T) {
 	wholeScore(t)
 	for _, m := range misled {
@@ -191,7 +193,8 @@ func TestWrongWay(t *testing.T) {
 		{"a doubt", finding(diagnose.Undecided, diagnose.Open), score.Judgement{Found: diagnose.Undecided}, ""},
 		{"confirmed", finding(diagnose.CacheThrash, diagnose.Confirmed), score.Judgement{Found: diagnose.CacheThrash, Confidence: diagnose.Confirmed, Named: true}, "without a doubt"},
 		{"not named", finding(diagnose.CacheThrash, diagnose.Likely), score.Judgement{Found: diagnose.CacheThrash}, "not named"},
-		{"a roll for nothing", finding(diagnose.CacheThrash, diagnose.Likely), score.Judgement{Found: diagnose.CacheThrash, Named: true}, "raise-slots"},
+		{"slots against likely thrashing", finding(diagnose.CacheThrash, diagnose.Likely), score.Judgement{Found: diagnose.CacheThrash, Named: true}, ""},
+		{"a roll for nothing", finding(diagnose.CacheSaturated, diagnose.Likely), score.Judgement{Found: diagnose.CacheSaturated, Named: true}, "raise-slots"},
 		{"a look first", finding(diagnose.CacheThrash, diagnose.Provisional), score.Judgement{Found: diagnose.CacheThrash, Named: true}, ""},
 	} {
 		if got := wrongWay(set, x.d, x.j); (got == "") != (x.want == "") || !strings.Contains(got, x.want) {

@@ -11,7 +11,6 @@ runbook:
     leader election took place meanwhile.
 conditions:
   stays_down: restarting == "no" and not has(restarts)
-  nobody_knows_its_host: restarting == "no" and not has(restarts) and not has(host)
 steps:
   - id: save-the-log
     remedy: restart-broker
@@ -57,23 +56,13 @@ steps:
       read: The brokers of the cluster.
       shows: The broker stays listed for 5 minutes.
       wait: 6m
-  - id: start-it-on-host
+  - id: start-it
+    was: [start-it-on-host]
     remedy: restart-broker
-    title: Read the end of `server.log` on {host}, then start broker {broker}
+    title: Read the end of `server.log`{on_host}, then start broker {broker}
     safety: restart
     if: the broker stays down
     when: stays_down
-    text: The log says why the broker stopped. If the log ends without a shutdown message, check `dmesg` for the OOM killer.
-    avoid: *others
-    general:
-      title: Read the end of the broker's `server.log`, then start it
-    verify: *back
-  - id: start-it
-    remedy: restart-broker
-    title: Read the end of `server.log` on broker {broker}, then start it
-    safety: restart
-    if: the broker stays down
-    when: nobody_knows_its_host
     text: The log says why the broker stopped. If the log ends without a shutdown message, check `dmesg` for the OOM killer.
     avoid: *others
     general:

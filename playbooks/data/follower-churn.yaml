@@ -10,6 +10,7 @@ symptoms:
   alerts: [KafkaFetchSessionFollowerChurn, IsrShrinksPerSec]
 runbook:
   first: Check whether another broker restarted or left the ISR whenever the evictions came.
+  example: {slots: 1000, slots_needed: 2000}
 conditions:
   one_harmless_restart: restarts == 1 and not has(too_small) and not has(over)
   nobody_was_seen_to_go: restarts == 0 and not has(losses)
@@ -95,23 +96,19 @@ steps:
     verify: *silent
   - id: room-for-rolls
     remedy: raise max.incremental.fetch.session.cache.slots
-    title: Set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots}) with the next planned restart
+    title: Add cache slots on all brokers, with the next planned restart
+    tells: That protects the consumers' sessions, but doesn't fix replication.
     safety: change-broker
     if: the cache has fewer slots than its consumers and followers need
-    when: slots_new > slots
-    uses: slots-for-demand
+    when: has(slots_needed)
     text: >-
-      {demand_consumers} consumers and {demand_followers} replica fetchers compete for this broker's {slots} slots.
-      Followers count twice, because after a restart their old sessions hold slots for another 120 s. A broker reads the
-      setting only at startup, so wait for a restart that is due anyway.
-    command: max.incremental.fetch.session.cache.slots={slots_new}
+      Followers count twice, because after a restart their old sessions hold slots for another 120 s. To go back, restore
+      the old value and restart again.
+    diff: |-
+      - max.incremental.fetch.session.cache.slots={slots}
+      + max.incremental.fetch.session.cache.slots={slots_needed}
     avoid:
       remedy: restart-broker, restart-other-brokers
       text: Don't roll the brokers for this alone.
       why: Each restart makes the followers reconnect, which causes these evictions.
-    general:
-      title: Raise `max.incremental.fetch.session.cache.slots` with the next planned restart
-      text: >-
-        More slots protect the consumers' sessions, but don't fix replication. Followers count twice, because after a
-        restart their old sessions hold slots for another 120 s. A broker reads the setting only at startup.
     verify: *silent

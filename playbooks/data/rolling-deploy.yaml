@@ -10,9 +10,9 @@ symptoms:
 runbook:
   first: Check that the group has as many members as before the deploy.
   command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
-  order: [nothing-to-do, nothing-to-do-static, wait-for-members, finish-the-deploy, see-them-return]
+  order: [nothing-to-do, wait-for-members, finish-the-deploy, see-them-return]
 conditions:
-  all_came_back: missing_members <= 0 and not has(static_restarts) and not has(stalled_at)
+  all_came_back: missing_members <= 0 and (has(static_restarts) or not has(stalled_at))
   static_ids_would_help: >-
     missing_members <= 0 and not has(instance_id) and not (has(library) and library in ["kafka-go", "kafkajs"])
     and (not has(session_max_seconds) or return_seconds < session_max_seconds)
@@ -30,28 +30,14 @@ steps:
       shows: No further member stalls.
       wait: 30m
   - id: nothing-to-do
+    was: [nothing-to-do-static]
     title: Nothing to do
     safety: look
     if: all consumers are back
     when: all_came_back
-    text: "{lost_members} members left cleanly since {first_leave_at}. The group is back at {members}."
+    text: The members left cleanly, or restarted as static members. That began at {first_leave_at}, and the group is back at {members}.
     general:
       text: They left cleanly, or restarted as static members.
-    verify:
-      read: The members of the group, and its lag.
-      shows: The number of members stays the same, and lag falls.
-      condition: not holds("lag-stable-group")
-      wait: 10m
-  - id: nothing-to-do-static
-    title: Nothing to do
-    safety: look
-    if: all consumers are back
-    when: missing_members <= 0
-    text: >-
-      Static members that restarted and took over their ids since {first_leave_at}: {static_restarts}. Members of the
-      group now: {members}. Nobody left, and the group didn't rebalance.
-    general:
-      text: They restarted as static members.
     verify:
       read: The members of the group, and its lag.
       shows: The number of members stays the same, and lag falls.

@@ -8,7 +8,7 @@ symptoms:
   logs: ["Seek to current after exception"]
   alerts: [KafkaGroupStandsStill]
 runbook:
-  order: [read-the-log, read-the-log-there, restart-one-client, read-the-record, skip-the-record]
+  order: [read-the-log, restart-one-client, read-the-record, skip-the-record]
 conditions:
   set_apart: shared == "leader" or shared == "host" or shared == "client"
   record_exists: offset >= 0 and not has(log_start)
@@ -71,12 +71,13 @@ steps:
       read: The group's committed offsets.
       shows: All of them move again.
       wait: 5m
-  - id: read-the-log-there
+  - id: read-the-log
+    was: [read-the-log-there]
     title: Search the log of `{consumer}` for errors from {since} on
     tells: With errors, call the application's owner. Otherwise restart the consumer.
     safety: look
     text: >-
-      The consumer runs on {host}. Start at the first error. Java retries a record that it can't deserialize. With
+      Start at the consumer's first error{on_host}. Java retries a record that it can't deserialize. With
       librdkafka, the application may log the error only once, and read on without committing.
     avoid: &alone
       remedy: add-consumers
@@ -84,27 +85,10 @@ steps:
       why: They can't share a partition.
     general:
       title: Search the consumer's log for errors from the time that the partition stopped
-      text: Start at the first error.
     verify: &moves
       read: The group's committed offset in {partition}.
       shows: It moves again.
       wait: 5m
-  - id: read-the-log
-    title: Search the log of `{consumer}` for errors from {since} on
-    tells: If there are none, restart it.
-    safety: look
-    if: always
-    when: not has(host)
-    text: >-
-      Start at the first error. Java retries a record that it can't deserialize. With librdkafka, the application may log
-      the error only once, and read on without committing.
-    avoid: *alone
-    general:
-      title: Search the consumer's log for errors from the time that the partition stopped
-      text: >-
-        Start at the first error, and call the application's owner. Java retries a record that it can't deserialize. With
-        librdkafka, the application may log the error only once, and read on without committing.
-    verify: *moves
   - id: check-fetch-min-bytes
     title: Check `fetch.min.bytes` and `fetch.max.wait.ms` of `{client}`
     safety: look

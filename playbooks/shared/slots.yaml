@@ -1,4 +1,4 @@
-# Calculations that several playbooks share: a step names one in `uses`. The formulas
+# Calculations for users' playbooks: a step names one in `uses`. The formulas
 # are those of internal/sizing.
 
 # Slots for the consumers and replica fetchers that need a session.

@@ -16,7 +16,7 @@ const (
 )
 
 // enlargeStep matches the step that enlarges the cache, and its number if it has one.
-var enlargeStep = regexp.MustCompile(`(?i)(?:set|raise)\W+` + regexp.QuoteMeta(slotsSetting) + `(?:=(\d[\d,]*))?`)
+var enlargeStep = regexp.MustCompile(`(?i)(?:(?:set|raise)\W+|\+ )` + regexp.QuoteMeta(slotsSetting) + `(?:=(\d[\d,]*))?`)
 
 func (v version) text() string { return strings.Join(v.Lines, "\n") }
 

@@ -81,6 +81,9 @@ func readCard(m Message, names map[string]string) card {
 		if step, ok := strings.CutPrefix(line, "Next: "); ok {
 			c.step = step
 		}
+		if added, isOfDiff := strings.CutPrefix(strings.TrimSpace(line), "+ "); isOfDiff {
+			c.step += " " + added
+		}
 		c.isUnsure = c.isUnsure || ownsToDoubt.MatchString(line)
 		if found := playbookName.FindStringSubmatch(line); found != nil && strings.HasPrefix(line, smallPrint) {
 			c.class = readClass(strings.ToLower(found[1]))

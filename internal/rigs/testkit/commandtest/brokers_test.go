@@ -19,7 +19,7 @@ func TestStepsHelpThreeBrokers(t *testing.T) {
 	startSite(t, lab.Options{Brokers: 3, HeapMB: 384, Set: []lab.Setting{{Broker: 2, Key: "num.io.threads", Value: "1"}}}, time.Second).playInTurn(t, []trial{
 		{step: "broker-overloaded/add-handlers", fault: playOverload("queue"), alike: playOverload("disk"), carryOut: pasteCommand, gauge: writeRate, stays: true, alikeFirst: true},
 		{step: "broker-down/wait-for-the-restart", fault: playKilled(3), alike: playFrozenBriefly, carryOut: replaceBroker(3), gauge: missingReplicas},
-		{step: "broker-down/start-it-on-host", fault: playKilled(2), alike: playKilled(2), carryOut: replaceBroker(2), gauge: missingReplicas},
+		{step: "broker-down/start-it", fault: playKilled(2), alike: playKilled(2), carryOut: replaceBroker(2), gauge: missingReplicas},
 	}...)
 }
 

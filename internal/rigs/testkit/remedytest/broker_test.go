@@ -57,11 +57,11 @@ const thrashedSlots = 32
 var brokerFaults = []brokerFault{
 	{
 		name: "thrashing", slots: thrashedSlots, begin: thrash, harm: countWave, figure: "FETCH_SESSION_ID_NOT_FOUND",
-		cures: []cure{{"cache-thrash/raise-slots", "cache-thrash/raise-slots-by-connections", restartAsPrinted, afterRestart}},
+		cures: []cure{{"cache-thrash/raise-slots", "cache-thrash/raise-slots", restartAsPrinted, afterRestart}},
 	},
 	{
 		name: "saturated", slots: 32, begin: func(s *site) { s.startReaders(48) }, harm: countSessionless, figure: "consumers without a session",
-		cures: []cure{{"cache-saturated/raise-slots", "cache-saturated/raise-slots-by-connections", restartAsPrinted, "stale-sessions"}},
+		cures: []cure{{"cache-saturated/raise-slots", "cache-saturated/raise-slots", restartAsPrinted, "stale-sessions"}},
 	},
 	{name: "stale-sessions", slots: 32, harm: countSessionless, begin: func(s *site) {
 		s.startReaders(8)
