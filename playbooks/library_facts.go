@@ -69,17 +69,20 @@ func describeLineNeeds(line clientlib.Line) string {
 
 // describePollFix says in a few words what shortens the time between two polls.
 func describePollFix(profile clientlib.Profile, batches diagnose.Batches) string {
-	_, renamesBatchSetting := profile.Words.Terms[clientlib.BatchRecords]
-	hasBatchSetting := renamesBatchSetting || profile.Defaults.BatchRecords > 0
-
 	switch {
 	case batches == diagnose.BatchesSmall:
 		return "give the blocking call a timeout"
-	case profile.IsKnown() && hasBatchSetting:
+	case profile.IsKnown() && hasBatchSetting(profile):
 		return "lower " + profile.Words.Name(clientlib.BatchRecords)
 	default:
 		return "do less between polls"
 	}
+}
+
+func hasBatchSetting(profile clientlib.Profile) bool {
+	_, isRenamed := profile.Words.Terms[clientlib.BatchRecords]
+
+	return isRenamed || profile.Defaults.BatchRecords > 0
 }
 
 // listProfiles returns the profiles of the libraries for which a condition holds, the commonest first.

@@ -143,7 +143,7 @@ func TestSpringIsToldBothTimeouts(t *testing.T) {
 	const want = "With Spring Boot: spring.kafka.consumer.properties.session.timeout.ms=45000 and " +
 		"spring.kafka.consumer.properties.max.poll.interval.ms=57000."
 
-	if got := describeSpringProperty("session.timeout.ms=45000\nmax.poll.interval.ms=57000").String(); got != want {
+	if got := (values{}).describeSpringProperty("session.timeout.ms=45000\nmax.poll.interval.ms=57000").String(); got != want {
 		t.Errorf("got %q", got)
 	}
 }

@@ -53,7 +53,7 @@ func (s *Set) Fill(v View, done []string) View {
 	if book, ok := s.byClass[v.Diagnosis.Primary().Class]; ok {
 		v.Impact = book.Impact
 		v.prevent = book.Runbook.Prevent
-		if len(book.Runbook.Spring) > 0 && factsOf(*v.Diagnosis).isSpring() {
+		if facts := factsOf(*v.Diagnosis); facts.isSpring() && facts.mayBeSpring() {
 			v.spring = book.Runbook.Spring
 		}
 	}
@@ -114,6 +114,9 @@ func (b *playbook) fillSteps(diagnosis diagnose.Diagnosis, situation Situation) 
 	facts.takePresent(situation.Now)
 	facts.takeRecovery(situation.Recovered)
 	facts.takePollCheckAnswer(situation.Answers[pollCheckID])
+
+	// Typed facts go by people's answers, and may answer further questions themselves.
+	b.addAnswers(facts, b.settleQuestions(facts, situation.Answers))
 	facts.deriveTyped(b.Class, diagnosis)
 
 	settled := b.settleQuestions(facts, situation.Answers)
@@ -137,7 +140,7 @@ func (b *playbook) fillSteps(diagnosis diagnose.Diagnosis, situation Situation) 
 			continue
 		}
 
-		filled, applies := worded.fill(stepFacts, b, diagnosis.Connection)
+		filled, applies := worded.fitToSpring(stepFacts).fill(stepFacts, b, diagnosis.Connection)
 		if !applies {
 			continue
 		}

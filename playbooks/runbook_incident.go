@@ -59,7 +59,7 @@ func describeFilledStep(st Step, facts values) RunbookItem {
 	}
 
 	if facts.mayBeSpring() && !facts.isSpring() { // a known one has it in the text
-		item.Text = joinSentences(item.Text, describeSpringProperty(st.View.Command))
+		item.Text = joinSentences(item.Text, facts.describeSpringProperty(st.View.Command))
 	}
 	if slices.ContainsFunc(item.Title, func(s Span) bool { return s.Style == Code && s.Text == item.Command }) {
 		item.Command = ""

@@ -1,39 +1,70 @@
 package playbooks
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// springProperties are Spring Boot's names for the settings that steps give a value. The forms with
+// listSpringProperties returns Spring Boot's names for the settings that steps give a value. The forms with
 // "properties" work in every version.
-var springProperties = map[string]string{
-	"max.poll.records":     "spring.kafka.consumer.max-poll-records",
-	"max.poll.interval.ms": "spring.kafka.consumer.properties.max.poll.interval.ms",
-	"session.timeout.ms":   "spring.kafka.consumer.properties.session.timeout.ms",
+func (v values) listSpringProperties() map[string]string {
+	ownPrefix := v.readerKind().SpringPrefix
+	properties := map[string]string{}
+
+	for _, setting := range consumerSettings {
+		properties[setting] = cmp.Or(ownPrefix, "spring.kafka.consumer.properties.") + setting
+	}
+
+	if ownPrefix == "" {
+		properties["max.poll.records"] = "spring.kafka.consumer.max-poll-records"
+	}
+
+	return properties
+}
+
+// fitToSpring says a step's diff in Spring Boot's properties, for a client that is known to be Spring.
+func (st step) fitToSpring(facts values) step {
+	if !facts.isSpring() || len(st.diff) == 0 {
+		return st
+	}
+
+	words := wording{terms: facts.listSpringProperties(), always: true}
+	isCommandFromDiff := st.command.skeleton() == st.diff.joinAddedSettings().skeleton()
+
+	st.diff = st.diff.said(words)
+	if isCommandFromDiff {
+		st.command = st.diff.joinAddedSettings()
+	}
+
+	return st
 }
 
 func (v values) isSpring() bool { return v["framework"].text == "spring" }
 
-// mayBeSpring holds for any Java client: to a broker, Spring's consumer is Java's own.
+// mayBeSpring holds for any Java client with a poll loop of its own: to a broker, Spring's consumer is Java's.
 func (v values) mayBeSpring() bool {
 	lib := libraryOf(v)
-	return lib == "" || lib == diagnose.LibraryJava
+	mayBeJava := lib == "" || lib == diagnose.LibraryJava
+
+	return mayBeJava && !v.readerKind().RunsPollLoop
 }
 
 // describeSpringProperty says the lines of a consumer's configuration for Spring Boot. It is empty for any other command.
-func describeSpringProperty(command string) Rich {
+func (v values) describeSpringProperty(command string) Rich {
+	properties := v.listSpringProperties()
+
 	var sentence Rich
 	before := "With Spring Boot: "
 
 	for line := range strings.SplitSeq(command, "\n") {
 		m := assignment.FindStringSubmatch(line)
-		if m == nil || springProperties[m[1]] == "" {
+		if m == nil || properties[m[1]] == "" {
 			return nil
 		}
 
-		sentence = append(sentence, Span{Text: before}, Span{Text: springProperties[m[1]] + "=" + m[2], Style: Code})
+		sentence = append(sentence, Span{Text: before}, Span{Text: properties[m[1]] + "=" + m[2], Style: Code})
 		before = " and "
 	}
 
@@ -42,7 +73,7 @@ func describeSpringProperty(command string) Rich {
 
 // noteSpringProperty adds the property to a step for a client that is known to be Spring, so that the card has it.
 func (s *Step) noteSpringProperty(v values) {
-	if property := describeSpringProperty(s.View.Command); v.isSpring() && len(property) > 0 {
+	if property := v.describeSpringProperty(s.View.Command); v.isSpring() && len(property) > 0 {
 		s.View.Note, s.View.Text = joinSentences(s.View.Note, property), joinSentences(s.View.Text, property)
 		s.Text = s.View.Text.withAddresses()
 	}
@@ -50,7 +81,7 @@ func (s *Step) noteSpringProperty(v values) {
 
 // springDetail is what an answer tells a client that is known to be Spring, unless its step has the property.
 func springDetail(v View) (out details) {
-	if v.Step != nil && len(describeSpringProperty(v.Step.View.Command)) == 0 {
+	if v.Step != nil && v.Step.View.Diff == "" && !assignment.MatchString(v.Step.View.Command) {
 		out.addList(headingSpring, readParagraphs(v.spring))
 	}
 	return out

@@ -1,0 +1,149 @@
+package playbooks
+
+import (
+	"math"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
+)
+
+// listPollFacts returns the typed facts of a poll timeout. [latePoll] has the reasoning.
+func listPollFacts() []typedFact {
+	facts := []typedFact{
+		{
+			name: "poll_delay",
+			words: []string{
+				string(delayTooMuchWork), string(delaySlowCall), string(delayBlockedCall),
+				string(delayAnotherCause), string(delayChanged), string(delayOver),
+			},
+			meaning: "why the poll was late, or that the consumers have been changed since",
+			derive:  derivePollText(func(p latePoll) string { return string(p.findDelay()) }),
+		},
+		{
+			name:    "consumer_hangs",
+			words:   yesAndNo,
+			meaning: "whether the evicted consumer is still away, and not worth waiting for",
+			derive:  derivePollText(func(p latePoll) string { return yesOrNo(p.hangs()).text }),
+		},
+		{
+			name:    "records_per_poll",
+			unit:    diagnose.UnitCount,
+			meaning: "the batch size to advise; missing where smaller batches wouldn't help",
+			derive:  derivePollNumber(diagnose.UnitCount, latePoll.adviseBatch),
+		},
+		{
+			name:    "records_per_poll_by",
+			unit:    diagnose.UnitText,
+			meaning: "a sentence that says whether that size is measured or a first try",
+			derive:  derivePollText(latePoll.explainBatch),
+		},
+		{
+			name:    "records_per_poll_now",
+			unit:    diagnose.UnitCount,
+			meaning: "max.poll.records as the client has logged it, or else its default",
+			derive:  derivePollNumber(diagnose.UnitCount, latePoll.batchSetting),
+		},
+		{
+			name:    "records_per_poll_now_by",
+			unit:    diagnose.UnitText,
+			meaning: "a remark that this is only the default; missing where it was logged",
+			derive:  derivePollText(latePoll.explainBatchSetting),
+		},
+		{
+			name:    "poll_limit_now_ms",
+			unit:    diagnose.UnitMillis,
+			meaning: "the max.poll.interval.ms that was exceeded",
+			derive:  derivePollNumber(diagnose.UnitMillis, func(p latePoll) float64 { return p.limit * 1000 }),
+		},
+		{
+			name:    "poll_limit_needed_ms",
+			unit:    diagnose.UnitMillis,
+			meaning: "the max.poll.interval.ms to advise",
+			derive:  derivePollNumber(diagnose.UnitMillis, func(p latePoll) float64 { return p.adviseLimit() * 1000 }),
+		},
+		{
+			name:    "poll_limit_needed_by",
+			unit:    diagnose.UnitText,
+			meaning: "a sentence that says whether that limit is measured or a first try",
+			derive:  derivePollText(latePoll.explainLimit),
+		},
+		{
+			name:    "and_start_it",
+			unit:    diagnose.UnitText,
+			meaning: "a clause that says to start the consumer, where it has exited or the group is empty; may be empty",
+			derive: func(facts values, _ diagnose.Diagnosis) (value, bool) {
+				return literal(readLatePoll(facts).describeStart()), true
+			},
+		},
+	}
+
+	for i := range facts {
+		facts[i].classes = []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic}
+	}
+
+	return facts
+}
+
+// derivePollNumber makes a fact that is missing where it would be 0.
+func derivePollNumber(unit diagnose.Unit, read func(latePoll) float64) func(values, diagnose.Diagnosis) (value, bool) {
+	return func(facts values, _ diagnose.Diagnosis) (value, bool) {
+		amount := math.Round(read(readLatePoll(facts)))
+
+		return number(unit, amount), amount > 0
+	}
+}
+
+// derivePollText makes a fact that is missing where it would be empty.
+func derivePollText(read func(latePoll) string) func(values, diagnose.Diagnosis) (value, bool) {
+	return func(facts values, _ diagnose.Diagnosis) (value, bool) {
+		text := read(readLatePoll(facts))
+
+		return literal(text), text != ""
+	}
+}
+
+func (p latePoll) explainBatch() string {
+	reason := "That is a first try."
+	if p.isBatchMeasured() {
+		reason = "One record takes about " + seconds(p.perRecord) + "."
+	}
+
+	if !p.profile.IsKnown() {
+		lacking := listProfiles(func(other clientlib.Profile) bool { return other.MayHavePollTimer() && !hasBatchSetting(other) })
+		for _, other := range lacking {
+			reason += " With " + other.Name + ", do it in your code."
+		}
+	}
+
+	return reason
+}
+
+func (p latePoll) explainBatchSetting() string {
+	if p.loggedBatch > 0 {
+		return ""
+	}
+
+	return "the default; keep a lower one"
+}
+
+func (p latePoll) explainLimit() string {
+	switch {
+	case p.perRecord > 0 && p.isOneRecordTooSlow():
+		return "One record takes about " + seconds(math.Round(p.perRecord)) + "."
+	case p.measured > 0:
+		return "The late poll took about " + seconds(math.Round(p.measured)) + "."
+	default:
+		return "That is a first try."
+	}
+}
+
+func (p latePoll) describeStart() string {
+	switch {
+	case p.ended && !p.cameBack:
+		return ", and start the consumer again"
+	case p.isEmpty:
+		return ", and restart the consumer"
+	default:
+		return ""
+	}
+}
