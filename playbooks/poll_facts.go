@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // listPollFacts returns the typed facts of a poll timeout. [latePoll] has the reasoning.
@@ -36,6 +37,12 @@ func listPollFacts() []typedFact {
 			unit:    diagnose.UnitText,
 			meaning: "a sentence that says whether that size is measured or a first try",
 			derive:  derivePollText(latePoll.explainBatch),
+		},
+		{
+			name:    "records_per_poll_caveat",
+			unit:    diagnose.UnitText,
+			meaning: "a remark on the libraries without max.poll.records; missing where the library is known",
+			derive:  derivePollText(latePoll.warnOfBatchSetting),
 		},
 		{
 			name:    "records_per_poll_now",
@@ -103,19 +110,27 @@ func derivePollText(read func(latePoll) string) func(values, diagnose.Diagnosis)
 }
 
 func (p latePoll) explainBatch() string {
-	reason := "That is a first try."
 	if p.isBatchMeasured() {
-		reason = "One record takes about " + seconds(p.perRecord) + "."
+		return "One record takes about " + seconds(p.perRecord) + "."
 	}
 
-	if !p.profile.IsKnown() {
-		lacking := listProfiles(func(other clientlib.Profile) bool { return other.MayHavePollTimer() && !hasBatchSetting(other) })
-		for _, other := range lacking {
-			reason += " With " + other.Name + ", do it in your code."
+	return "That is a first try."
+}
+
+// warnOfBatchSetting names the libraries that wouldn't start with max.poll.records, if the client may be one of them.
+func (p latePoll) warnOfBatchSetting() string {
+	if p.profile.IsKnown() {
+		return ""
+	}
+
+	var names []string
+	for _, other := range listProfiles(clientlib.Profile.MayHavePollTimer) {
+		if !hasBatchSetting(other) {
+			names = append(names, other.Name)
 		}
 	}
 
-	return reason
+	return "not for " + say.List(names) + ": take fewer in your code"
 }
 
 func (p latePoll) explainBatchSetting() string {

@@ -65,7 +65,7 @@ branches:
           gets faster, so add consumers if lag still grows.
         diff: |-
           - max.poll.records={records_per_poll_now}  # {records_per_poll_now_by}
-          + max.poll.records={records_per_poll}
+          + max.poll.records={records_per_poll}  # {records_per_poll_caveat}
         libraries:
           - for: [librdkafka]
             title: Handle at most {records_per_poll} messages between two polls{and_start_it}
@@ -88,7 +88,7 @@ branches:
         was: [more-time-by-polls]
         unless: needs_smaller_batches_too
         title: Allow more time between polls{and_start_it}
-        tells: &cost "{poll_limit_needed_by} A consumer that hangs then holds its partitions that long."
+        tells: &cost "{poll_limit_needed_by} A hung consumer then holds its partitions that long."
         text: &no-faster No record gets faster, so find what is slow, and add consumers if lag still grows.
         diff: &longer |-
           - max.poll.interval.ms={poll_limit_now_ms}
@@ -106,7 +106,7 @@ branches:
           - max.poll.interval.ms={poll_limit_now_ms}
           + max.poll.interval.ms={poll_limit_needed_ms}
           - max.poll.records={records_per_poll_now}  # {records_per_poll_now_by}
-          + max.poll.records={records_per_poll}
+          + max.poll.records={records_per_poll}  # {records_per_poll_caveat}
         libraries:
           - for: [librdkafka]
             title: Allow more time, and handle at most {records_per_poll} messages between two polls{and_start_it}
@@ -119,7 +119,7 @@ branches:
         when: not has(poll_limit_now_ms)
         if: the bot can't see today's limit
         title: Double `max.poll.interval.ms`, to a minute at least{and_start_it}
-        tells: That is a first try. A consumer that hangs then holds its partitions that long.
+        tells: That is a first try. A hung consumer then stalls that long.
         text: *no-faster
         safety: change-client
         remedy: raise max.poll.interval.ms
