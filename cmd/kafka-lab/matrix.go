@@ -26,12 +26,34 @@ func playCures(cmd *cobra.Command, plan mixed.Plan, o mixed.Options) error {
 		return err
 	}
 
+	if err := printCures(cmd, cures); err != nil {
+		return err
+	}
+
+	_, err = fmt.Fprint(cmd.OutOrStdout(), "\n", mixed.ReportCures(cures))
+	return err
+}
+
+func printCures(cmd *cobra.Command, cures []mixed.Cure) error {
 	for _, cure := range cures {
 		if _, err := fmt.Fprint(cmd.OutOrStdout(), cure); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func followCards(cmd *cobra.Command, dir string, pasteLog bool) error {
+	run, err := mixed.LoadMatrix(dir)
+	if err != nil {
+		return err
+	}
+
+	cures, err := run.FollowCards(pasteLog)
+	if err != nil {
+		return err
+	}
+	return printCures(cmd, cures)
 }
 
 func scoreMatrix(cmd *cobra.Command, dir, binary string) error {

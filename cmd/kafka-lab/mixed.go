@@ -14,6 +14,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
+const pasteLogUsage = "with --cure: give the bot the client's log first"
+
 func mixedCommand() *cobra.Command {
 	var spec mixed.Spec
 	var list bool
@@ -70,7 +72,8 @@ line for each miss, then the figures. The exit code is 0 whatever the score.`,
 	f.DurationVar(&spec.Length, "length", 13*time.Minute, "time until the last question; forms that need longer are left out")
 	f.StringSliceVar(&spec.Forms, "forms", nil, "play only these pairs of the matrix, or these of: "+strings.Join(mixed.FormNames(), ", "))
 	f.BoolVar(&spec.Responder, "responder", false, "channel: somebody answers five of the outages (default true there)")
-	f.BoolVar(&spec.Cure, "cure", false, "matrix: apply the settings that the cards advise, for one pair of each library")
+	f.BoolVar(&spec.Cure, "cure", false, "matrix: follow each card, apply its first changing step, and play the fault again")
+	f.BoolVar(&spec.PasteLog, "paste-log", false, pasteLogUsage)
 	f.StringSliceVar(&o.Rules, "rules", []string{"deploy/prometheus/rules-brokers.yaml", "deploy/prometheus/rules-groups.yaml", "deploy/prometheus/rules-bot.yaml"}, "alert rules for restart and thrash")
 	f.BoolVar(&list, "list", false, "print the plan as JSON, and start nothing")
 	f.StringVar(&o.Oncall, "oncall", "kafka-oncall", "the kafka-oncall binary to ask")
@@ -115,6 +118,7 @@ func fillDefaults(spec *mixed.Spec, changed func(flag string) bool) error {
 
 func mixedScoreCommand() *cobra.Command {
 	var binary string
+	var cure, pasteLog bool
 	cmd := &cobra.Command{
 		Use:     "score DIR",
 		Short:   "Score a recorded draw again, offline",
@@ -122,6 +126,12 @@ func mixedScoreCommand() *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) != 1 {
 				return usage(errors.New("mixed score wants one DIR, the --record folder of a draw"))
+			}
+			if pasteLog && !cure {
+				return usage(errors.New("--paste-log needs --cure"))
+			}
+			if cure {
+				return followCards(cmd, args[0], pasteLog)
 			}
 			if mixed.HoldsChannel(args[0]) {
 				return scoreChannel(cmd, args[0], binary)
@@ -146,6 +156,9 @@ func mixedScoreCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&binary, "oncall", "", "replay the recordings of 'diagnose' with this binary (default: score the answers given live)")
+	cmd.Flags().BoolVar(&cure, "cure", false, "matrix: follow each card, and print what would be pressed and applied")
+	cmd.Flags().BoolVar(&pasteLog, "paste-log", false, pasteLogUsage)
+	cmd.MarkFlagsMutuallyExclusive("oncall", "cure")
 	return cmd
 }
 

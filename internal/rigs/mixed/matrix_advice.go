@@ -8,52 +8,114 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// assignment matches a setting with a number, in the syntax of each library: name=5, name: 5,
-// Name = 5 * time.Second and kgo.Name(5 * time.Millisecond).
-var assignment = regexp.MustCompile(`^([A-Za-z][\w.-]*) ?[=:(] ?(\d+)(?: ?\* ?time\.(Millisecond|Second|Minute))?[),]?$`)
-
-var durationUnits = map[string]string{"Millisecond": "ms", "Second": "s", "Minute": "m"}
-
-// usualHeartbeat is every member's, so a step that only asks for it doesn't apply.
-var usualHeartbeat = regexp.MustCompile(`(?i)^heartbeat[\w.]*=3000(ms)?$`)
-
-// findAdvice returns the first step that changes a setting, with its settings as a member's arguments.
-func findAdvice(steps []playbooks.Step) (playbooks.Step, []string) {
-	for _, step := range steps {
-		if len(slices.DeleteFunc(readSettings(step.View.Do), usualHeartbeat.MatchString)) > 0 {
-			return step, readSettings(slices.Concat(step.View.Do, step.View.Text))
-		}
-	}
-	return playbooks.Step{}, nil
+// Change is what the lab does for a step.
+type Change struct {
+	// Settings are a member's arguments, and Code is its environment.
+	Settings []string `json:"settings"`
+	Code     []string `json:"code,omitempty"`
+	// Command is run by a shell.
+	Command  string `json:"command,omitempty"`
+	Restarts bool   `json:"restarts,omitempty"`
+	// Translated says that the settings were printed in names that the client doesn't have.
+	Translated bool `json:"translated,omitempty"`
 }
 
-// readSettings keeps the first value of each setting, since a later one is the way back.
-func readSettings(text playbooks.Rich) []string {
-	var settings []string
-	seen := map[string]bool{}
+func (c Change) isEmpty() bool { return c.Command == "" && !c.Restarts }
 
-	for _, span := range text {
-		match := assignment.FindStringSubmatch(span.Text)
-		if span.Style != playbooks.Code || match == nil {
-			continue
-		}
+func (c Change) describe() string {
+	parts := slices.Clone(c.Settings)
+	for _, edit := range c.Code {
+		parts = append(parts, "a change to the code ("+edit+")")
+	}
 
-		name := trimSettingName(match[1])
-		if !seen[name] {
-			seen[name] = true
-			settings = append(settings, name+"="+match[2]+durationUnits[match[3]])
+	switch {
+	case c.Translated:
+		return strings.Join(parts, ", ") + " (TRANSLATED from Java's names)"
+	case len(parts) > 0:
+		return strings.Join(parts, ", ")
+	case c.Command != "":
+		return c.Command
+	case c.Restarts:
+		return "a restart"
+	}
+	return "nothing"
+}
+
+var (
+	// labCommand matches the commands that change only one group of the lab, or its connector.
+	labCommand = regexp.MustCompile(`^kafka-configs\.sh --bootstrap-server "\$BOOTSTRAP" --alter --entity-type groups |` +
+		`^curl -sS -X POST "\$CONNECT"/connectors/`)
+	saysRestart = regexp.MustCompile(`(?i)\b(re)?start\b|^Bring .* back`)
+)
+
+// readChange takes only what the card shows of a step. It is empty for one that leaves the work to its reader.
+func readChange(step playbooks.StepView, kind PairKind) Change {
+	if labCommand.MatchString(step.Command) {
+		return Change{Command: step.Command}
+	}
+
+	lines := listAddedLines(step.Diff)
+	if step.Diff == "" {
+		lines = strings.Split(step.Command, "\n")
+	}
+
+	printed := readSettings(lines)
+	change := Change{Settings: translateSettings(printed, kind.Library), Code: readCode(step, kind)}
+	change.Translated = !slices.Equal(printed, change.Settings)
+
+	isRestart := step.Safety == playbooks.Restart && saysRestart.MatchString(step.Title)
+	change.Restarts = isRestart || len(change.Settings) > 0 || len(change.Code) > 0
+	return change
+}
+
+// translateSettings does what a reader must do with a card that doesn't know the library. It adds no setting.
+func translateSettings(printed []string, library Library) []string {
+	javas, own := findSpelling(java), findSpelling(library)
+	names := map[string]string{javas.session: own.session, javas.limit: own.limit, "heartbeat.interval.ms": own.heartbeat}
+
+	settings := slices.Clone(printed)
+	for i, setting := range printed {
+		name, value, _ := strings.Cut(setting, "=")
+
+		switch {
+		case library == kafkaPython, library == aiokafka:
+			settings[i] = strings.ReplaceAll(name, ".", "_") + "=" + value
+		case library.runsOnJVM(), names[name] == "":
+		case own.takesDurations:
+			settings[i] = names[name] + "=" + value + "ms"
+		default:
+			settings[i] = names[name] + "=" + value
 		}
 	}
 	return settings
 }
 
-// trimSettingName drops what only says where a setting goes. It corrects nothing: a member ends on a wrong name.
-func trimSettingName(name string) string {
-	for _, place := range []string{"kgo.", "ReaderConfig.", "spring.kafka.consumer.properties."} {
-		name = strings.TrimPrefix(name, place)
+var trailingComment = regexp.MustCompile(`\s+(#|//) .*`)
+
+func listAddedLines(diff string) []string {
+	var added []string
+	for line := range strings.SplitSeq(diff, "\n") {
+		if text, isAdded := strings.CutPrefix(line, "+ "); isAdded {
+			added = append(added, trailingComment.ReplaceAllString(text, ""))
+		}
 	}
-	if property, isSprings := strings.CutPrefix(name, "spring.kafka.consumer."); isSprings {
-		return strings.ReplaceAll(property, "-", ".")
+	return added
+}
+
+// assignment matches a setting in the syntax of each library: name=value, name: 5,
+// Name = 5 * time.Second and kgo.Name(5 * time.Millisecond).
+var assignment = regexp.MustCompile(`^(?:([\w.-]+) ?[=:] ?|kgo\.(\w+)\()([\w.-]+)(?: ?\* ?time\.(\w+))?\)?,?$`)
+
+var durationUnits = map[string]string{"Millisecond": "ms", "Second": "s", "Minute": "m"}
+
+// readSettings corrects nothing: a member ends on a wrong name.
+func readSettings(lines []string) []string {
+	var settings []string
+	for _, line := range lines {
+		if match := assignment.FindStringSubmatch(line); match != nil {
+			name := strings.TrimPrefix(match[1]+match[2], "ReaderConfig.")
+			settings = append(settings, name+"="+match[3]+durationUnits[match[4]])
+		}
 	}
-	return name
+	return settings
 }

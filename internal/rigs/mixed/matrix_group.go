@@ -5,8 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -27,8 +28,8 @@ type pairGroup struct {
 	members []*member
 	// everStarted also has those that were added for a rebalance.
 	everStarted []*member
-	// advised are settings for the members that start from now on. They win over the pair's own.
-	advised []string
+	// advised is for the members that start from now on. Its settings win over the pair's own.
+	advised Change
 
 	// victim is the member whose log a person would paste: the last one that the fault hit.
 	victim atomic.Pointer[member]
@@ -61,10 +62,12 @@ func (g *pairGroup) startMembers() {
 	}
 }
 
+func (g *pairGroup) nameMember(number int) string { return fmt.Sprintf("%s-%d", g.Group, number) }
+
 func (g *pairGroup) newMember(proxied bool) *member {
 	number := byte(len(g.everStarted) + 1)
 	m := &member{
-		name:    fmt.Sprintf("%s-%d", g.Group, number),
+		name:    g.nameMember(int(number)),
 		address: net.IPv4(127, 1, g.subnet, number),
 		dir:     g.play.cluster.Info().Dir,
 	}
@@ -94,11 +97,18 @@ func (g *pairGroup) launch(m *member) {
 	}
 
 	program := g.play.programs[g.Library].With(string(g.Style), m.reportsPath(), bootstrap, g.Group, g.topic())
-	program = program.With(g.listSettings(m.name)...).With(g.advised...)
-	program.Env = slices.Concat(program.Env, []string{
+	program = program.With(g.listSettings(m.name)...).With(g.advised.Settings...)
+	program.Env = slices.Concat(program.Env, g.advised.Code, []string{
 		"CONSUMER_HOST=" + m.address.String(),
 		fmt.Sprint("BACK_OFF_MS=", 1000*g.Lasts),
 	})
+
+	if g.Library == connect {
+		addr, err := lab.FreeAddr()
+		g.check("finding a port", err)
+		m.restURL = "http://" + addr
+		program.Env = append(program.Env, "CONNECT="+m.restURL)
+	}
 
 	proc, stdin, err := g.play.cluster.StartProgram("client-"+m.name, program)
 	g.check("starting a consumer", err)
@@ -109,18 +119,33 @@ func (g *pairGroup) launch(m *member) {
 	}
 }
 
+var errorLine = regexp.MustCompile(`(?m)^.*(Error|Exception|unknown setting|invalid).*$`)
+
+func findLastError(log string) string {
+	lines := errorLine.FindAllString(log, -1)
+	if len(lines) == 0 {
+		lines = strings.Split(strings.TrimSpace(log), "\n")
+	}
+	return lines[len(lines)-1]
+}
+
 // waitForMembers waits until the group has just its first members.
 func (g *pairGroup) waitForMembers(want int) {
 	const patience = 5 * time.Minute
 
+	consumers := want
+	if g.Library == connect {
+		consumers *= sinkTasks
+	}
+
 	for begin := time.Now(); g.sleep(3); {
 		state, members, err := g.describe()
-		if (state == "Stable" || state == "Empty") && members == want {
+		if (state == "Stable" || state == "Empty") && members == consumers {
 			return
 		}
 		for _, m := range g.members[:want] {
 			if !m.proc.Alive() {
-				g.check("starting "+m.name, fmt.Errorf("it has ended, see %s", filepath.Base(m.logPath())))
+				g.check("starting "+m.name, fmt.Errorf("it has ended: %s", findLastError(m.readLog())))
 			}
 		}
 		if time.Since(begin) > patience {
@@ -141,7 +166,7 @@ func (g *pairGroup) describe() (state string, members int, err error) {
 }
 
 func (g *pairGroup) tell(m *member, o order, first, second time.Duration) {
-	if g.ctx.Err() == nil {
+	if g.ctx.Err() == nil && m.proc.Alive() {
 		g.check("telling "+m.name+" to "+string(o), m.tell(o, first, second))
 	}
 }
@@ -184,6 +209,13 @@ func (g *pairGroup) playEpisode() {
 		g.crashAndRestart(victim, g.Lasts)
 	case crashForGood:
 		g.signal(victim, syscall.SIGKILL)
+	case outOfMemory:
+		g.inject(victim, orderLeak, lasts)
+		g.launch(victim)
+	case slowRestart:
+		g.inject(victim, orderClose, 0)
+		victim.address = net.IPv4(127, 1, g.subnet, victim.address.To4()[3]+10)
+		g.launch(victim)
 
 	case lateInHandler, lateInCallback, leaderStalls, followerStalls:
 		g.stallRebalance(victim)

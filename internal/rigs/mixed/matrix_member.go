@@ -33,6 +33,7 @@ const (
 	orderFail   order = "fail"   // the next record fails for this long; in Spring it fails once
 	orderRevoke order = "revoke" // the next revoke callback takes this long
 	orderAssign order = "assign" // the next assignment takes this long
+	orderLeak   order = "leak"   // the next record exhausts the heap
 	orderClose  order = "close"
 )
 
@@ -43,6 +44,12 @@ var (
 	plainMemberSource []byte
 	//go:embed apps/matrix/Spring.java
 	springMemberSource []byte
+	//go:embed apps/matrix/spring.pom.xml
+	springPom []byte
+	//go:embed apps/matrix/Streams.java
+	streamsMemberSource []byte
+	//go:embed apps/matrix/Sink.java
+	sinkMemberSource []byte
 	//go:embed apps/matrix/consumer.py
 	pythonMemberSource []byte
 	//go:embed apps/matrix/consumer.js
@@ -66,8 +73,14 @@ func buildMemberProgram(ctx context.Context, c *lab.Cluster, library Library) (l
 		program, err = c.BuildJava(ctx, plainPom, slices.Concat(plainMemberSource, ordersSource))
 		program = program.With(smallJVM...).With("Plain")
 	case spring:
-		program, err = c.BuildJava(ctx, pom, slices.Concat(springMemberSource, ordersSource))
+		program, err = c.BuildJava(ctx, springPom, slices.Concat(springMemberSource, ordersSource))
 		program = program.With(smallJVM...).With("Spring")
+	case streams:
+		program, err = c.BuildJava(ctx, pom, slices.Concat(streamsMemberSource, ordersSource))
+		program = program.With(smallJVM...).With("Streams")
+	case connect:
+		program, err = c.BuildJava(ctx, pom, slices.Concat(sinkMemberSource, ordersSource))
+		program = program.With("Sink")
 	case librdkafka:
 		program, err = c.BuildPython(ctx, pythonMemberSource)
 	case kafkaPython, aiokafka:
@@ -82,24 +95,27 @@ func buildMemberProgram(ctx context.Context, c *lab.Cluster, library Library) (l
 	return program, err
 }
 
-// spelling is a library's names for the settings that the matrix draws.
+// spelling is a library's names for the settings that the matrix draws or translates.
 type spelling struct {
-	clientID, session, limit string
-	takesDurations           bool // and not milliseconds
+	clientID, session, limit, heartbeat string
+	takesDurations                      bool // and not milliseconds
 }
 
 func findSpelling(library Library) spelling {
 	switch library {
 	case kafkaPython, aiokafka:
-		return spelling{"client_id", "session_timeout_ms", "max_poll_interval_ms", false}
+		return spelling{"client_id", "session_timeout_ms", "max_poll_interval_ms", "heartbeat_interval_ms", false}
+	case connect:
+		const override = "consumer.override."
+		return spelling{override + "client.id", override + "session.timeout.ms", override + "max.poll.interval.ms", "", false}
 	case kafkajs:
-		return spelling{"clientId", "sessionTimeout", "rebalanceTimeout", false}
+		return spelling{"clientId", "sessionTimeout", "rebalanceTimeout", "heartbeatInterval", false}
 	case sarama:
-		return spelling{"ClientID", "Consumer.Group.Session.Timeout", "Consumer.Group.Rebalance.Timeout", true}
+		return spelling{"ClientID", "Consumer.Group.Session.Timeout", "Consumer.Group.Rebalance.Timeout", "Consumer.Group.Heartbeat.Interval", true}
 	case franz, kafkaGo:
-		return spelling{"ClientID", "SessionTimeout", "RebalanceTimeout", true}
+		return spelling{"ClientID", "SessionTimeout", "RebalanceTimeout", "HeartbeatInterval", true}
 	default:
-		return spelling{"client.id", "session.timeout.ms", "max.poll.interval.ms", false}
+		return spelling{"client.id", "session.timeout.ms", "max.poll.interval.ms", "heartbeat.interval.ms", false}
 	}
 }
 
@@ -133,19 +149,23 @@ func (p Pair) listSettings(memberName string) []string {
 	return append(all, names.formatTimeout(names.limit, p.Limit))
 }
 
-// member is a consumer's place in its group. A restart keeps its address, its log and its reports.
+// member is a consumer's place in its group. A restart keeps its log and its reports.
 type member struct {
 	name    string
 	address net.IP
 	proxy   *lab.Proxy
 	dir     string
+	// restURL is that of a Connect worker.
+	restURL string
 
 	proc  lab.Proc
 	stdin io.WriteCloser
 }
 
+const reportsSuffix = ".reports"
+
 func (m *member) logPath() string     { return filepath.Join(m.dir, "client-"+m.name+".log") }
-func (m *member) reportsPath() string { return filepath.Join(m.dir, m.name+".reports") }
+func (m *member) reportsPath() string { return filepath.Join(m.dir, m.name+reportsSuffix) }
 
 func (m *member) tell(o order, first, second time.Duration) error {
 	_, err := fmt.Fprintln(m.stdin, o, first.Milliseconds(), second.Milliseconds())
@@ -155,6 +175,11 @@ func (m *member) tell(o order, first, second time.Duration) error {
 // readReports is empty before the member has started.
 func (m *member) readReports() string {
 	text, _ := os.ReadFile(m.reportsPath())
+	return string(text)
+}
+
+func (m *member) readLog() string {
+	text, _ := os.ReadFile(m.logPath())
 	return string(text)
 }
 

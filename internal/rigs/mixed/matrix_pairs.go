@@ -21,6 +21,8 @@ const (
 	crashRestart      Behaviour = "crash-restart"      // SIGKILL, and a restart within the session
 	crashBackOff      Behaviour = "crash-back-off"     // SIGKILL, and a restart after the session
 	crashForGood      Behaviour = "crash-for-good"     // SIGKILL
+	outOfMemory       Behaviour = "out-of-memory"      // it dies of an OutOfMemoryError, and is restarted after the session
+	slowRestart       Behaviour = "slow-restart"       // a clean close, and a start on another host after the session
 	lateInHandler     Behaviour = "late-in-handler"    // a member joins while another is busy with a record
 	lateInCallback    Behaviour = "late-in-callback"   // a member joins, and another's revoke callback is slow
 	leaderStalls      Behaviour = "leader-stalls"      // the assignor takes longer than the session
@@ -56,6 +58,7 @@ type Reason string
 
 const (
 	byCrash          Reason = "crash"
+	byRestart        Reason = "restart"
 	byFreeze         Reason = "freeze"
 	byBlockedHandler Reason = "blocked handler"
 	byNetwork        Reason = "network"
@@ -105,9 +108,25 @@ func listPairs() []PairKind {
 	return all
 }
 
-func listPairNames() []string {
+// listAddedPairs are played for their cures, or when they are named. So a seed's matrix stays what it was without them.
+func listAddedPairs() []PairKind {
+	return []PairKind{
+		{Library: java, Behaviour: outOfMemory, Style: usualLoop, Trigger: sessionTimeout, Reason: byCrash},
+		{Library: java, Behaviour: slowRestart, Style: usualLoop, Membership: static, Trigger: sessionTimeout, Reason: byRestart},
+		{Library: streams, Behaviour: slowRecord, Style: usualLoop, Trigger: pollInterval, Reason: bySlowProcessing},
+		{Library: connect, Behaviour: slowBatch, Style: usualLoop, Trigger: pollInterval, Reason: bySlowProcessing},
+		{Library: connect, Behaviour: hangsForGood, Style: usualLoop, Trigger: pollInterval, Reason: byBlockedHandler},
+	}
+}
+
+func listAllPairs() []PairKind { return slices.Concat(listPairs(), listAddedPairs()) }
+
+// endsProcess reports whether the member is lost because its process has ended.
+func (k PairKind) endsProcess() bool { return k.Reason == byCrash || k.Reason == byRestart }
+
+func listPairNames(kinds []PairKind) []string {
 	var names []string
-	for _, kind := range listPairs() {
+	for _, kind := range kinds {
 		names = append(names, kind.Name())
 	}
 	return names

@@ -24,6 +24,9 @@ type Pair struct {
 	Lasts    Seconds   `json:"lasts"`
 	LookAt   Seconds   `json:"look_at"`
 
+	// Mechanism is set in a plan of cures.
+	Mechanism Mechanism `json:"mechanism,omitempty"`
+
 	// Failure says what the lab couldn't do. It is set by the play.
 	Failure string `json:"failure,omitempty"`
 }
@@ -40,31 +43,41 @@ const (
 )
 
 func (p *Plan) drawMatrix(r *rand.Rand, s Spec) error {
-	if !s.Cure {
-		return p.drawPairs(r, s.Forms)
+	wanted := s.Forms
+	switch {
+	case len(wanted) > 0:
+	case s.Cure:
+		wanted = listPairNames(slices.DeleteFunc(listAllPairs(), PairKind.hasNoCureToTry))
+	default:
+		wanted = listPairNames(listPairs())
 	}
 
-	wanted := s.Forms
-	if len(wanted) == 0 {
-		wanted = curedPairs
-	}
-	if err := p.drawPairs(r, wanted); err != nil {
+	if err := p.drawPairs(r, listPairs(), 1, wanted); err != nil {
 		return err
 	}
-	return p.planCures()
+	if err := p.drawPairs(r, listAddedPairs(), 1+len(listPairs()), wanted); err != nil {
+		return err
+	}
+
+	if s.Cure {
+		p.PasteLog = s.PasteLog
+		return p.planCures()
+	}
+	return nil
 }
 
 // drawPairs draws all pairs before it drops those that aren't wanted, so that a pair's timings depend on the seed only.
-func (p *Plan) drawPairs(r *rand.Rand, wanted []string) error {
-	kinds := listPairs()
+func (p *Plan) drawPairs(r *rand.Rand, kinds []PairKind, firstNumber int, wanted []string) error {
 	numbers := r.Perm(len(kinds))
 	customIDs := r.Perm(len(kinds))
 	freezeLasts := between(r, 60, 85)
 
 	for i, kind := range kinds {
 		service := pick(r, services...)
-		pair := Pair{PairKind: kind, Group: fmt.Sprintf("%s-%03d", service, numbers[i]+1)}
-		if customIDs[i]%2 == 0 {
+		pair := Pair{PairKind: kind, Group: fmt.Sprintf("%s-%03d", service, firstNumber+numbers[i])}
+		if kind.Library == connect { // Connect names both the group and the clients
+			pair.Group = connectPrefix + pair.Group
+		} else if customIDs[i]%2 == 0 {
 			pair.ClientID = service + pick(r, "-worker", "-service", "-app")
 		}
 
@@ -81,7 +94,7 @@ func (p *Plan) drawPairs(r *rand.Rand, wanted []string) error {
 			fits = pair.drawMoments(r, p.WarmUp, p.Length-freezePhase-10)
 		}
 
-		if len(wanted) > 0 && !slices.Contains(wanted, kind.Name()) {
+		if !slices.Contains(wanted, kind.Name()) {
 			continue
 		}
 		if !fits {
@@ -116,7 +129,7 @@ func (p *Pair) drawSize(r *rand.Rand) {
 	p.Members = pick(r, 1, 2, 2, 3)
 	p.Partitions = pick(r, 3, 4, 6)
 
-	if p.Library == java || p.Library == spring {
+	if p.Library.runsOnJVM() {
 		p.Members = min(p.Members, 2) // spares the machine
 	}
 	if p.happensOnce() || p.EveryMember {
@@ -130,7 +143,18 @@ func (p *Pair) drawSize(r *rand.Rand) {
 		p.Members = 2
 		p.Partitions = 6
 	}
+	if p.Behaviour == slowRestart || p.Behaviour == outOfMemory {
+		p.Members = 2
+	}
+	if p.Library == connect {
+		p.Members = 1 // a worker, with sinkTasks
+	}
 }
+
+// sinkTasks is tasks.max in Sink.java.
+const sinkTasks = 2
+
+func (l Library) runsOnJVM() bool { return l == java || l == spring || l == streams || l == connect }
 
 func (p *Pair) drawTimeouts(r *rand.Rand) {
 	p.Session = between(r, 15, 30)

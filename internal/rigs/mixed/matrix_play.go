@@ -113,6 +113,9 @@ func (m *matrixPlay) prepareGroups(ctx context.Context) error {
 }
 
 func (m *matrixPlay) createTopic(ctx context.Context, g *pairGroup) error {
+	if m.plan.Cure {
+		return m.cluster.CreateTopic(ctx, g.topic(), g.Partitions, 1)
+	}
 	if g.needsEveryBroker() {
 		return m.cluster.CreateTopic(ctx, g.topic(), g.Partitions, 2)
 	}

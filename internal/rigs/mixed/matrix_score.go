@@ -62,7 +62,7 @@ func findStatedTrigger(f diagnose.Finding) Trigger {
 // IsWrong reports whether the leading finding states another trigger, or a crash that didn't happen.
 func (v Verdict) IsWrong() bool {
 	lead := v.Diagnosis.Primary()
-	if statesCrash(lead) && v.Pair.Reason != byCrash {
+	if statesCrash(lead) && !v.Pair.endsProcess() {
 		return true
 	}
 	if lead.Class == diagnose.CoordinatorTrouble && v.Pair.Reason == byCoordinator {

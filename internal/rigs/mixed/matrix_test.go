@@ -11,7 +11,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // loadKeptPlays returns the recorded plays of the matrix.
@@ -165,7 +164,7 @@ func TestCuresCoverEveryLibrary(t *testing.T) {
 		cured[pair.Library] = true
 	}
 
-	for _, kind := range listPairs() {
+	for _, kind := range listAllPairs() {
 		if !cured[kind.Library] {
 			t.Errorf("no cure is tried for %s", kind.Library)
 		}
@@ -198,27 +197,6 @@ func TestMatrixGrades(t *testing.T) {
 		v := Verdict{Pair: Pair{PairKind: c.truth}, Diagnosis: diagnose.Diagnosis{Findings: []diagnose.Finding{c.lead}}}
 		if got := v.grade(); got != c.want {
 			t.Errorf("%s for %s by %s: got %s, want %s", c.lead.Class, c.truth.Trigger, c.truth.Reason, got, c.want)
-		}
-	}
-}
-
-func TestAdviceIsReadAsPrinted(t *testing.T) {
-	code := func(text string) playbooks.Rich { return playbooks.Rich{{Text: text, Style: playbooks.Code}} }
-	look := playbooks.Step{View: playbooks.StepView{Do: code("max.poll.records"), Text: code("max.poll.records=500")}}
-
-	for printed, want := range map[string]string{
-		"max_poll_interval_ms=90000":                            "max_poll_interval_ms=90000",
-		"sessionTimeout: 90000":                                 "sessionTimeout=90000",
-		"kgo.RebalanceTimeout(90000 * time.Millisecond)":        "RebalanceTimeout=90000ms",
-		"Net.ReadTimeout = 90 * time.Second":                    "Net.ReadTimeout=90s",
-		"ReaderConfig.SessionTimeout: 90000 * time.Millisecond": "SessionTimeout=90000ms",
-		"spring.kafka.consumer.max-poll-records=20":             "max.poll.records=20",
-	} {
-		wayBack := code(strings.NewReplacer("90", "45", "20", "500").Replace(printed))
-		change := playbooks.Step{View: playbooks.StepView{Do: code(printed), Text: wayBack}}
-
-		if _, got := findAdvice([]playbooks.Step{look, change}); !slices.Equal(got, []string{want}) {
-			t.Errorf("%s: got %v, want %s", printed, got, want)
 		}
 	}
 }

@@ -161,7 +161,7 @@ func (p Pair) checkClientLog(log string) error {
 		if statesPoll {
 			return errors.New("a poll timeout")
 		}
-	case p.Reason == byCrash, p.Behaviour == hangsForGood: // it logs nothing more
+	case p.endsProcess(), p.Behaviour == hangsForGood: // it logs nothing more
 	case p.Library == librdkafka && p.Membership == kip848: // it logs being fenced only with debug=cgrp
 	case !containsAny(log, rejoinPhrases):
 		return errors.New("no lost membership")

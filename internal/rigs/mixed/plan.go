@@ -8,6 +8,7 @@
 package mixed
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -109,6 +110,8 @@ type Plan struct {
 	Length     Seconds  `json:"length"`
 	Groups     []Group  `json:"groups"`
 	Pairs      []Pair   `json:"pairs,omitempty"` // of the scenario Matrix, which has no Groups
+	Cure       bool     `json:"cure,omitempty"`
+	PasteLog   bool     `json:"paste_log,omitempty"`
 }
 
 // Spec says what to draw.
@@ -125,6 +128,8 @@ type Spec struct {
 	Responder bool
 	// Cure plans the scenario Matrix for PlayCures.
 	Cure bool
+	// PasteLog gives the bot the client's log before a card is followed.
+	PasteLog bool
 }
 
 const (
@@ -224,6 +229,8 @@ func (s Spec) check() error {
 		return fmt.Errorf("scenario %s has no responder: leave --responder out", s.Scenario)
 	case s.Cure && s.Scenario != Matrix:
 		return fmt.Errorf("scenario %s tries no cures: leave --cure out", s.Scenario)
+	case s.PasteLog && !s.Cure:
+		return errors.New("a log is pasted only for a cure: add --cure, or leave --paste-log out")
 	case s.Groups < 1 || s.Groups > 999:
 		return fmt.Errorf("groups %d: want 1 to 999", s.Groups)
 	case s.Sick < 0 || s.Sick > s.Groups:
@@ -239,7 +246,7 @@ func (s Spec) check() error {
 		known = reportFormNames()
 	}
 	if s.Scenario == Matrix {
-		known = listPairNames()
+		known = listPairNames(listAllPairs())
 	}
 	for _, name := range s.Forms {
 		if !slices.Contains(known, name) {

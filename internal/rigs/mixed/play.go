@@ -94,7 +94,7 @@ func onStage[T any](ctx context.Context, p Plan, o Options, run func(*stage, con
 		// With one partition, every group's records lie among all of the neighbours' commits.
 		o.Lab.OffsetsPartitions = 1
 	}
-	if p.Scenario == Matrix { // broker 1 is the controller, and another one freezes
+	if p.Scenario == Matrix && !p.Cure { // broker 1 is the controller, and another one freezes
 		o.Lab.Brokers = 3
 		o.Lab.OffsetsPartitions = 12
 		o.Lab.Set = append(o.Lab.Set, lab.Setting{Key: "offsets.topic.replication.factor", Value: "2"})

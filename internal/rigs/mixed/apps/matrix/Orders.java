@@ -17,12 +17,24 @@ class Orders {
         config.put("group.id", args[3]);
         for (int i = 5; i < args.length; i++) {
             String[] setting = args[i].split("=", 2);
-            if (!org.apache.kafka.clients.consumer.ConsumerConfig.configNames().contains(setting[0])) {
-                throw new IllegalArgumentException("unknown setting: " + setting[0]);
-            }
             config.put(setting[0], setting[1]);
         }
         return config;
+    }
+
+    /** The consumer ignores a setting that it doesn't know, which would hide a wrong name. */
+    static void rejectUnknownSettings(java.util.Map<String, Object> config) {
+        for (String name : config.keySet()) {
+            if (!org.apache.kafka.clients.consumer.ConsumerConfig.configNames().contains(name)) {
+                throw new IllegalArgumentException("unknown setting: " + name);
+            }
+        }
+    }
+
+    static void awaitClose() {
+        while (!closing) {
+            sleep(500);
+        }
     }
 
     static void listen() {
@@ -56,7 +68,29 @@ class Orders {
         }
     }
 
-    static void handle(org.apache.kafka.clients.consumer.ConsumerRecord<?, ?> record) {
+    /** Ends the process as an uncaught error would, with no close() of its consumer. */
+    static void exhaustHeap() {
+        var cache = new java.util.ArrayList<byte[]>();
+        try {
+            while (true) {
+                cache.add(new byte[16 << 20]);
+            }
+        } catch (OutOfMemoryError e) {
+            var thread = Thread.currentThread();
+            thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
+            Runtime.getRuntime().halt(1);
+        }
+    }
+
+    static long limitCall(long ms) {
+        String timeout = System.getenv("CALL_TIMEOUT_MS");
+        return timeout == null ? ms : Math.min(ms, Long.parseLong(timeout));
+    }
+
+    static void handle(int partition, long offset) {
+        if (take("leak") > 0) {
+            exhaustHeap();
+        }
         if (take("fail") > 0) {
             throw new IllegalStateException("the downstream service answered 503");
         }
@@ -64,7 +98,7 @@ class Orders {
             reports.println("fault slow");
             sleep(armed.get("slow"));
         }
-        sleep(take("stall"));
-        reports.println("record " + record.partition() + " " + record.offset());
+        sleep(limitCall(take("stall")));
+        reports.println("record " + partition + " " + offset);
     }
 }

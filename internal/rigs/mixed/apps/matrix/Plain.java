@@ -36,6 +36,7 @@ class Plain {
     public static void main(String[] args) throws Exception {
         String style = args[0];
         var config = Orders.start(args);
+        Orders.rejectUnknownSettings(config);
         if (style.equals("commit-batch") || style.equals("commit-record")) {
             config.put("enable.auto.commit", "false");
         }
@@ -58,7 +59,7 @@ class Plain {
 
     static void process(KafkaConsumer<String, String> consumer, ConsumerRecords<String, String> records, String style) {
         for (var record : records) {
-            Orders.handle(record);
+            Orders.handle(record.partition(), record.offset());
             if (style.equals("commit-record")) {
                 var partition = new TopicPartition(record.topic(), record.partition());
                 consumer.commitSync(Map.of(partition, new OffsetAndMetadata(record.offset() + 1)));

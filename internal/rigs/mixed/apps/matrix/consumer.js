@@ -20,6 +20,9 @@ const report = (line) => appendFileSync(reports, `${line}\n`)
 const armed = new Map()
 let slowUntil = 0
 
+// A change to the code: see matrix_code.go.
+const { HEARTBEAT_TIMER_MS } = process.env
+
 function take(verb) {
   const ms = armed.get(verb) ?? 0
   armed.delete(verb)
@@ -69,15 +72,20 @@ if (style === 'own-assignor') options.partitionAssigners = [slowAssigner]
 const { clientId, requestTimeout } = options
 const consumer = new Kafka({ brokers: bootstrap.split(','), clientId, requestTimeout }).consumer(options)
 
-async function eachBatch({ batch }) {
-  for (const message of batch.messages) await handle(batch.partition, message)
+async function eachMessage({ partition, message, heartbeat }) {
+  const timer = HEARTBEAT_TIMER_MS && setInterval(() => heartbeat().catch(console.warn), HEARTBEAT_TIMER_MS)
+  await handle(partition, message).finally(() => clearInterval(timer))
+}
+
+async function eachBatch({ batch, heartbeat }) {
+  for (const message of batch.messages) await eachMessage({ partition: batch.partition, message, heartbeat })
 }
 
 async function main() {
   await consumer.connect()
   await consumer.subscribe({ topic })
   if (style === 'each-batch') await consumer.run({ eachBatch })
-  else await consumer.run({ eachMessage: ({ partition, message }) => handle(partition, message) })
+  else await consumer.run({ eachMessage })
 }
 
 createInterface({ input: process.stdin })

@@ -9,6 +9,11 @@ import time
 
 STYLE, REPORTS, BOOTSTRAP, GROUP, TOPIC, *SETTINGS = sys.argv[1:]
 
+# Changes to the code: see matrix_code.go.
+BATCH = int(os.environ.get("BATCH", 0))
+CALL_TIMEOUT = float(os.environ.get("CALL_TIMEOUT_MS", "inf")) / 1000
+CALL_IN_THREAD = "CALL_IN_THREAD" in os.environ
+
 log = logging.getLogger("worker")
 reports = open(REPORTS, "a", buffering=1)
 armed: dict[str, float] = {}
@@ -37,7 +42,7 @@ def take_work() -> float:
     if time.time() < armed.get("slow until", 0):
         print("fault slow", file=reports)
         return armed["slow"]
-    return take("stall")
+    return min(take("stall"), CALL_TIMEOUT)
 
 
 def handle(partition: int, offset: int) -> None:
@@ -68,7 +73,7 @@ def run_librdkafka() -> None:
     consumer.subscribe([TOPIC])
 
     while not closing.is_set():
-        messages = consumer.consume(500, 1.0) if stores else [consumer.poll(1.0)]
+        messages = consumer.consume(BATCH or 500, 1.0) if stores else [consumer.poll(1.0)]
         try:
             for message in messages:
                 if message is None:
@@ -133,16 +138,22 @@ async def run_aiokafka() -> None:
         async def on_partitions_assigned(self, assigned):
             pass
 
-    consumer = AIOKafkaConsumer(bootstrap_servers=BOOTSTRAP.split(","), group_id=GROUP, **read_settings())
+    config = {"enable_auto_commit": not CALL_IN_THREAD, **read_settings()}
+    consumer = AIOKafkaConsumer(bootstrap_servers=BOOTSTRAP.split(","), group_id=GROUP, **config)
     consumer.subscribe([TOPIC], listener=Flusher())
     async with consumer:
         while not closing.is_set():
-            batches = await consumer.getmany(timeout_ms=1000)
+            batches = await consumer.getmany(timeout_ms=1000, max_records=BATCH or None)
             for messages in batches.values():
                 for message in messages:
-                    time.sleep(take("block"))
+                    if CALL_IN_THREAD:
+                        await asyncio.to_thread(time.sleep, take("block"))
+                    else:
+                        time.sleep(take("block"))
                     await asyncio.sleep(take_work())
                     print("record", message.partition, message.offset, file=reports)
+            if CALL_IN_THREAD and batches:
+                await consumer.commit()
 
 
 def main() -> None:

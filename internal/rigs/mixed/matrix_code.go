@@ -1,0 +1,52 @@
+package mixed
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// codeEdit is a change to the code that the members of apps/matrix have ready, behind a variable of their environment.
+type codeEdit struct {
+	// said finds it in a step's title or added lines. The lab picks no number that the step leaves open.
+	said     *regexp.Regexp
+	variable string
+	fits     func(PairKind) bool
+}
+
+var codeEdits = []codeEdit{
+	{
+		said:     regexp.MustCompile(`(?:at most (\d+) messages between|(?:num_messages|max_records)=(\d+))`),
+		variable: "BATCH=$1$2",
+		fits:     func(k PairKind) bool { return k.Style == storeOffsets || k.Library == aiokafka },
+	},
+	{
+		// The call that stalls gives up, and its second try succeeds, as it does after an eviction.
+		said:     regexp.MustCompile(`\.get\((\d+), TimeUnit\.SECONDS\)|requests\.\w+\(.*timeout=(\d+)\)`),
+		variable: "CALL_TIMEOUT_MS=${1}${2}000",
+		fits:     func(k PairKind) bool { return k.Library == java || k.Library == streams || k.Library == kafkaPython },
+	},
+	{
+		said:     regexp.MustCompile(`setInterval\(.*heartbeat\(\).*, (\d+)\)`),
+		variable: "HEARTBEAT_TIMER_MS=$1",
+		fits:     func(k PairKind) bool { return k.Library == kafkajs },
+	},
+	{
+		said:     regexp.MustCompile(`await asyncio\.to_thread\(`),
+		variable: "CALL_IN_THREAD=yes",
+		fits:     func(k PairKind) bool { return k.Library == aiokafka },
+	},
+}
+
+func readCode(step playbooks.StepView, kind PairKind) []string {
+	text := step.Title + "\n" + strings.Join(listAddedLines(step.Diff), "\n")
+
+	var variables []string
+	for _, edit := range codeEdits {
+		if match := edit.said.FindStringSubmatchIndex(text); match != nil && edit.fits(kind) {
+			variables = append(variables, string(edit.said.ExpandString(nil, edit.variable, text, match)))
+		}
+	}
+	return variables
+}
