@@ -191,7 +191,7 @@ func planSlotsForClients(facts values, clients float64, noun string, followers f
 
 	return slotsPlan{
 		wanted: sizing.SlotsWanted(sessions, arrivals.number),
-		reason: "That fits " + counted + ".",
+		reason: "That is enough for " + counted + ".",
 		sum:    sum,
 	}
 }

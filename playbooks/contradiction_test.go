@@ -21,7 +21,18 @@ var causesAskedAbout = map[string]diagnose.Class{
 
 // postponedBy has what a step's Don't forbids only until that step is done, by the step's id.
 var postponedBy = map[string][]remedy.Remedy{
-	pollCheckID: {{Action: remedy.Raise, Setting: diagnose.SettingSessionTimeout}},
+	pollCheckID:            {{Action: remedy.Raise, Setting: diagnose.SettingSessionTimeout}},
+	"find-the-slow-call":   {{Action: remedy.AddConsumers}},
+	"stuck-consumers":      {{Action: remedy.RestartGroup}},
+	"look-at-the-reader":   {{Action: remedy.RestartGroup}},
+	"raise-the-size-limit": {{Action: remedy.RestartTask}},
+}
+
+// qualifiedIn has the remedies of which a playbook's Don't forbids only one way.
+var qualifiedIn = map[diagnose.Class][]remedy.Remedy{
+	diagnose.AccessDenied:    {{Action: remedy.AddACL}},          // with a wildcard
+	diagnose.SlowBatch:       {{Action: remedy.RestartConsumer}}, // before the thread dump
+	diagnose.UncleanElection: {{Action: remedy.RestartBroker}},   // before its log is saved
 }
 
 func TestNoAnswerContradictsItself(t *testing.T) {
@@ -140,14 +151,15 @@ func listForbiddenAdvice(set *Set, v View, done []string) []string {
 		}
 	}
 
-	// The Don't on ACLs is about wildcards only, and that of a thread dump is about a restart before it.
-	qualified := []remedy.Remedy{{Action: remedy.AddACL}}
-	if slices.Contains(v.Step.does, remedy.Remedy{Action: remedy.DumpThreads}) {
+	qualified := slices.Clone(qualifiedIn[v.Step.Playbook])
+	if slices.Contains(v.Step.does, remedy.Remedy{Action: remedy.DumpThreads}) { // "Don't restart before the dump"
 		qualified = append(qualified, remedy.Remedy{Action: remedy.RestartConsumer})
 	}
 
 	check("on the card", []Step{*v.Step}, qualified)
-	if v.Step.Question != nil {
+
+	isLifted := len(postponedBy[v.Step.ID]) > 0 && len(Answer(v).Avoid) == 0
+	if v.Step.Question != nil && !isLifted {
 		afterYes := set.listStepsAfter(*v.Step, diagnose.Yes, v, done)
 		afterNo := set.listStepsAfter(*v.Step, diagnose.No, v, done)
 
@@ -155,7 +167,7 @@ func listForbiddenAdvice(set *Set, v View, done []string) []string {
 		check("after No", pickOutcomeSteps(afterNo, afterYes), qualified)
 	}
 
-	check("later", set.listStepsAfter(*v.Step, diagnose.Unknown, v, done), append(qualified, postponedBy[v.Step.ID]...))
+	check("later", set.listStepsAfter(*v.Step, diagnose.Unknown, v, done), slices.Concat(qualified, postponedBy[v.Step.ID]))
 
 	return found
 }

@@ -233,7 +233,7 @@ type Step struct {
 	// does are the remedies that the step has people do, and warnsOf those that its Don't is about.
 	does, warnsOf []remedy.Remedy
 	// outcomes say what to do after each answer to the step's question.
-	outcomes []Rich
+	outcomes outcomes
 	// expected is what shows that the step has worked.
 	expected Rich
 	// branch is the step's condition in words; empty without one.

@@ -14,6 +14,7 @@ func Answer(v View) Message { return buildAnswer(v).withTimes(v.now()) }
 
 func buildAnswer(view View) Message {
 	view.Watched = false // a question gets no further checks
+	view.lacksButtons = true
 	answer := buildCard(view)
 	answer.Buttons = nil
 

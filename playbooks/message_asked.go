@@ -131,6 +131,8 @@ var answersByKind = map[question.Kind]answerMethod{
 // Replies answers the questions of one message in a thread, each in a line of its own.
 func Replies(v View, b Background, questions []question.Question) Message {
 	v.isAskedForStep = slices.ContainsFunc(questions, asksForStep)
+	v.lacksButtons = true
+
 	card := buildCard(v)
 	asked := answerer{Background: b, view: v, finding: primary(v), card: NewOpenIncident(v), hasStep: len(card.Next) > 0}
 	asked.stage = asked.findStage()

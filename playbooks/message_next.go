@@ -231,7 +231,7 @@ func showsAvoidLine(view View, finding diagnose.Finding) bool {
 		return false
 	case view.isPlanned() || hasEnded || looksBetter:
 		return false
-	case view.withholdsStep():
+	case view.withholdsStep() || view.shownOutcomes().liftWarning:
 		return false
 	case finding.Reader.Kind != "" && Urgency(finding) == diagnose.NothingToDo:
 		return false // the class is a fault elsewhere, but normal for this kind of reader

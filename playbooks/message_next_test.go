@@ -69,3 +69,14 @@ func TestAStaticMembersPollTimeoutKeepsTheTriggerOpen(t *testing.T) {
 		t.Errorf("not a poll timeout: %s", because)
 	}
 }
+
+func TestAnAnswersLineReplacesTheWarningThatItLifts(t *testing.T) {
+	v := view(t, withRates("no", "yes", "yes"))
+
+	if card := Root(v); !strings.HasPrefix(card.Avoid.String(), "Don't add consumers yet") {
+		t.Errorf("the card doesn't warn:\n%s", show(card))
+	}
+	if answer := Answer(v); len(answer.Avoid) > 0 {
+		t.Errorf("the answer warns of its own advice:\n%s", show(answer))
+	}
+}

@@ -34,8 +34,9 @@ type openCard struct {
 
 // NewOpenIncident reads an incident off its card, so that the two can't disagree.
 func NewOpenIncident(v View) OpenIncident {
+	v.lacksButtons = true
 	finding := primary(v)
-	card := openCard{Message: buildCard(v).withTimes(v.now()), subject: finding.Subject, class: finding.Class}
+	card := openCard{Message: Root(v), subject: finding.Subject, class: finding.Class}
 
 	headline, shown := splitTitle(card.Title)
 	urgency := shown.urgency()

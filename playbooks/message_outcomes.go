@@ -28,22 +28,50 @@ func describeQuestion(st Step, situation Situation) Rich {
 	}
 }
 
-// listOutcomes says what to do after each answer to an open question, in a line each.
-func (s *Set) listOutcomes(asking Step, v View, done []string) []Rich {
+// outcomes say what to do after each answer to an open question, in a line each.
+type outcomes struct {
+	lines []Rich
+	// liftWarning says that an answer leads to what the step's Don't postpones. The lines then take its place.
+	liftWarning bool
+}
+
+// shownOutcomes returns those of the next step, unless buttons take its answer.
+func (v View) shownOutcomes() outcomes {
+	if v.IncidentID != "" && !v.lacksButtons {
+		return outcomes{}
+	}
+	return v.Step.outcomes
+}
+
+func (s *Set) listOutcomes(asking Step, v View, done []string) outcomes {
 	if asking.Question == nil || findAnswer(v.Situation.Answers, asking.ID, asking.was) != diagnose.Unknown {
-		return nil
+		return outcomes{}
 	}
 
 	afterYes := s.listStepsAfter(asking, diagnose.Yes, v, done)
 	afterNo := s.listStepsAfter(asking, diagnose.No, v, done)
+	ifYes := pickOutcomeSteps(afterYes, afterNo)
+	ifNo := pickOutcomeSteps(afterNo, afterYes)
 
-	yes := describeOutcome(pickOutcomeSteps(afterYes, afterNo))
-	no := describeOutcome(pickOutcomeSteps(afterNo, afterYes))
+	yes := describeOutcome(ifYes)
+	no := describeOutcome(ifNo)
+
+	lines := []Rich{joinSentences(bold("If yes:"), yes), joinSentences(bold("If no:"), no)}
 	if yes.String() == no.String() {
-		return []Rich{joinSentences(bold("Either way:"), yes)}
+		lines = []Rich{joinSentences(bold("Either way:"), yes)}
 	}
 
-	return []Rich{joinSentences(bold("If yes:"), yes), joinSentences(bold("If no:"), no)}
+	return outcomes{lines: lines, liftWarning: slices.ContainsFunc(slices.Concat(ifYes, ifNo), asking.warnsOfStep)}
+}
+
+func (s Step) warnsOfStep(other Step) bool {
+	for _, forbidden := range s.warnsOf {
+		if slices.ContainsFunc(other.does, forbidden.Includes) {
+			return true
+		}
+	}
+
+	return false
 }
 
 // pickOutcomeSteps returns the first of the steps that an answer leads to. If that only looks, the change to the client
@@ -67,9 +95,9 @@ func describeOutcome(steps []Step) Rich {
 		return T("I have no further step for that.")
 	}
 
-	var line Rich
-	for _, st := range steps {
-		line = joinSentences(line, summarizeStep(st.View))
+	line := summarizeStep(steps[0].View)
+	for _, fix := range steps[1:] {
+		line = slices.Concat(line, T(" "), bold("Fix:"), T(" "), summarizeStep(fix.View))
 	}
 
 	return line

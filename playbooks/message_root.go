@@ -13,14 +13,7 @@ import (
 // Root builds the card of an incident for somebody who was just woken up: what is
 // true, whether to get up, what it means, and the one thing to do. The reasons are in the
 // thread. Without a diagnosis it says that the bot is looking, or why it can't.
-func Root(v View) Message {
-	card := buildCard(v)
-	if v.IncidentID != "" { // its buttons take the answer
-		card.Outcomes = nil
-	}
-
-	return card.withTimes(v.now())
-}
+func Root(v View) Message { return buildCard(v).withTimes(v.now()) }
 
 // buildCard is [Root] with its times still inside the sentences, for the messages that are made from a card.
 func buildCard(view View) Message {
@@ -55,7 +48,7 @@ func buildCard(view View) Message {
 		card.Next, card.Command = describeStep(*step)
 		card.Diff = step.Diff
 		card.Next = joinSentences(card.Next, describeQuestion(*view.Step, view.Situation))
-		card.Outcomes = view.Step.outcomes
+		card.Outcomes = view.shownOutcomes().lines
 	}
 
 	card.Avoid = buildAvoidLine(view, finding)

@@ -134,6 +134,8 @@ type View struct {
 	prevent, spring []string
 	// isAskedForStep says that somebody wants to know the next step, even while the last one is being checked.
 	isAskedForStep bool
+	// lacksButtons says that an incident's step is shown elsewhere than on its card.
+	lacksButtons bool
 }
 
 // primary returns the finding that names the cause, at the incident's urgency. It is zero without a diagnosis.

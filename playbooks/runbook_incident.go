@@ -28,7 +28,7 @@ func (s *Set) IncidentRunbook(v View, done []string) (r Runbook, ok bool) {
 	for _, st := range v.Steps {
 		item := describeFilledStep(st, facts)
 		item.Question = describeQuestion(st, v.Situation)
-		item.Outcomes = s.listOutcomes(st, v, done)
+		item.Outcomes = s.listOutcomes(st, v, done).lines
 
 		if st.IsDone(done) {
 			item.State = stateDone

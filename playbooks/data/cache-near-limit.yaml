@@ -12,7 +12,7 @@ runbook:
     slots: 1000
     slots_needed: 2000
     slots_needed_by: >-
-      That fits 1,200 consumers on a broker. Take 1.25 × (1.25 × consumers + 2 × followers), add 120 for each client
+      That is enough for 1,200 consumers on a broker. Take 1.25 × (1.25 × consumers + 2 × followers), add 120 for each client
       that starts in a second, and round up to a thousand.
 
 verify: {read: Demand for sessions on this broker., shows: Clients need less than 80 % of the slots., wait: 15m}

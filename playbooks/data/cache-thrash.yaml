@@ -15,7 +15,7 @@ runbook:
     slots: 1000
     slots_needed: 2000
     slots_needed_by: >-
-      That fits 1,200 consumers on a broker. Take 1.25 × (1.25 × consumers + 2 × followers), add 120 for each client
+      That is enough for 1,200 consumers on a broker. Take 1.25 × (1.25 × consumers + 2 × followers), add 120 for each client
       that starts in a second, and round up to a thousand.
   prevent:
     - Count the slots again whenever a group grows. Alert on evictions that come with errors, since a full cache alone is normal.

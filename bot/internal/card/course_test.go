@@ -52,8 +52,9 @@ func TestLagThatOutlastsAnEvictionTakesTheCard(t *testing.T) {
 	for _, present := range []*diagnose.Diagnosis{nil, found(diagnose.LagStableGroup)} {
 		st.Present = present
 		title := playbooks.Root(playbooks.View{Phase: playbooks.PhaseFiring, Diagnosis: st.Diagnosis, Course: describeCourse(st)}).Title.String()
-		if outlasts := present != nil; strings.Contains(title, "still behind") != outlasts || awaitsAdvisedStep(st) == outlasts {
-			t.Errorf("outlasts it: %v; the title is %q, and the last step is awaited: %v", outlasts, title, awaitsAdvisedStep(st))
+		_, isAwaited := findAwaitedStep(st)
+		if outlasts := present != nil; strings.Contains(title, "still behind") != outlasts || isAwaited == outlasts {
+			t.Errorf("outlasts it: %v; the title is %q, and the last step is awaited: %v", outlasts, title, isAwaited)
 		}
 	}
 }
