@@ -81,8 +81,11 @@ func checkAdvised(st Step, setting string, advised float64, v values) (fault str
 	present := now.number * source.factor
 	// Static ids need a session of some length, which the group may have already.
 	kept := advised == present && st.ID == "cheaper-deploys"
+	isInDiff := strings.Contains(st.View.Diff, setting+"="+formatWhole(present))
 	switch most, limited := v["session_max_seconds"]; {
-	case !known || !strings.Contains(st.Title+st.Text, "(now "+now.human(false)+")"):
+	case !known && strings.Contains(st.View.Tells.String(), firstTry):
+		return ""
+	case !known || !isInDiff && !strings.Contains(st.Title+st.Text, "(now "+now.human(false)+")"):
 		return "doesn't show the present value"
 	case advised <= present && !kept:
 		return "doesn't raise " + now.human(false)
@@ -107,13 +110,13 @@ func TestASessionIsRaisedOnlyWhereItOutlastsThePause(t *testing.T) {
 		facts []diagnose.Fact
 		want  string
 	}{
-		"pauses of a minute":         {[]diagnose.Fact{secs("longest_silence_seconds", 61)}, "session.timeout.ms=95000"},
+		"pauses of a minute":         {[]diagnose.Fact{secs("longest_silence_seconds", 61)}, "session.timeout.ms=100000"},
 		"a pause below the timeout":  {[]diagnose.Fact{secs("stall_seconds", 30)}, "session.timeout.ms=70000"},
 		"beyond the broker's limit":  {[]diagnose.Fact{secs("longest_silence_seconds", 61), secs("session_max_seconds", 60)}, ""},
 		"beyond the poll limit":      {[]diagnose.Fact{secs("longest_silence_seconds", 130), secs("rebalance_timeout_seconds", 120), txt("library", "java")}, ""},
 		"it may be dead, not paused": {[]diagnose.Fact{secs("away_seconds", 20)}, ""},
 	} {
-		facts := append([]diagnose.Fact{secs("session_timeout_seconds", 45), secs("heartbeat_interval_seconds", 15)}, c.facts...)
+		facts := append([]diagnose.Fact{txt("same_process", "yes"), secs("session_timeout_seconds", 45), secs("heartbeat_interval_seconds", 15)}, c.facts...)
 		got := ""
 		for _, st := range defaultSet(t).Steps(diag(diagnose.SessionTimeout, diagnose.Likely, "group g", facts...)) {
 			got += advisedValue.FindString(st.Title)

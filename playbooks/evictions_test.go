@@ -47,14 +47,13 @@ func listStepIDs(t *testing.T, d diagnose.Diagnosis) []string {
 
 func TestASessionTimeoutBeginsWithTheLibrarysUsualReason(t *testing.T) {
 	for library, want := range map[diagnose.Library]string{
-		"":                       "Read the consumer's log on 10.2.9.4",
-		diagnose.LibraryJava:     "for session timed out",
-		diagnose.LibrarySarama:   "heartbeat loop stopped (needs sarama.Logger)",
-		diagnose.LibraryKafkaGo:  "Unknown Member ID (needs ReaderConfig.ErrorLogger)",
-		diagnose.LibraryKafkaJS:  "as long as sessionTimeout, call heartbeat()",
-		diagnose.LibraryAiokafka: "asyncio.to_thread()",
+		"":                       "Find and end the pause",
+		diagnose.LibraryJava:     "Find and end the pause",
+		diagnose.LibrarySarama:   "Find and end the pause",
+		diagnose.LibraryKafkaJS:  "outlast the slowest handler",
+		diagnose.LibraryAiokafka: "outlast the slowest handler",
 	} {
-		step, _ := defaultSet(t).Next(withLibrary(sessionDoubt(), library), nil)
+		step, _ := defaultSet(t).Next(withLibrary(livedThroughPause(), library), nil)
 		if !strings.Contains(step.Title, want) {
 			t.Errorf("%q: got %q, want %q", library, step.Title, want)
 		}
@@ -63,9 +62,9 @@ func TestASessionTimeoutBeginsWithTheLibrarysUsualReason(t *testing.T) {
 
 func TestAKnownReasonChoosesTheFirstStep(t *testing.T) {
 	for reason, want := range map[string]string{
-		"froze": "find-the-freeze", "blocked": "unblock-the-heartbeats", "network": "look-at-the-network", "crash": "read-the-client-log",
+		"froze": "find-the-pause", "blocked": "outlast-the-handler", "network": "look-at-the-network", "crash": "end-the-crashes",
 	} {
-		d := withFacts(withLibrary(sessionDoubt(), diagnose.LibraryKafkaJS), txt("reason", reason))
+		d := withFacts(withLibrary(livedThroughPause(), diagnose.LibraryKafkaJS), txt("reason", reason))
 		if ids := listStepIDs(t, d); ids[0] != want {
 			t.Errorf("%s: the steps are %v, want %s first", reason, ids, want)
 		}
@@ -99,7 +98,7 @@ func TestAnOpenPollTimeoutIsCheckedFirst(t *testing.T) {
 
 	for library, line := range lines {
 		for _, class := range classes {
-			d := withFacts(withLibrary(sessionDoubt(), library), txt("poll_timeout_open", "yes"), secondsFact("longest_silence_seconds", 60))
+			d := withFacts(withLibrary(livedThroughPause(), library), txt("poll_timeout_open", "yes"), secondsFact("longest_silence_seconds", 60))
 			d.Findings[0].Class = class
 
 			steps := defaultSet(t).Steps(d)
@@ -146,7 +145,7 @@ func TestALongerSessionTakesTheOtherTimeoutsAlong(t *testing.T) {
 		diagnose.LibraryAiokafka: "session_timeout_ms=90000\nrequest_timeout_ms=95000",
 		diagnose.LibraryKafkaJS:  "sessionTimeout: 90000\nrebalanceTimeout: 90000",
 	} {
-		d := withFacts(withLibrary(sessionDoubt(), library), secondsFact("longest_silence_seconds", 60))
+		d := withFacts(withLibrary(livedThroughPause(), library), txt("reason", "froze"), secondsFact("longest_silence_seconds", 60))
 		if library != diagnose.LibraryJava {
 			d = withFacts(d, secondsFact("rebalance_timeout_seconds", 45))
 		}
@@ -158,7 +157,7 @@ func TestALongerSessionTakesTheOtherTimeoutsAlong(t *testing.T) {
 }
 
 func TestALongerSessionIsSafeForAnUnknownLibrary(t *testing.T) {
-	d := withFacts(sessionDoubt(), secondsFact("longest_silence_seconds", 60), secondsFact("poll_limit_seconds", 60))
+	d := withFacts(livedThroughPause(), secondsFact("longest_silence_seconds", 60), secondsFact("poll_limit_seconds", 60))
 	step := requireStep(t, d, "longer-session")
 
 	for _, want := range []string{
@@ -214,10 +213,10 @@ func TestSpringsBackOffIsOfferedToJavaClients(t *testing.T) {
 }
 
 func TestALateRejoinGetsItsLibrarysSettings(t *testing.T) {
-	late := withFacts(sessionDoubt(), secondsFact("rebalance_timeout_seconds", 30), secondsFact("session_timeout_seconds", 95))
+	late := withFacts(livedThroughPause(), secondsFact("rebalance_timeout_seconds", 30), secondsFact("session_timeout_seconds", 95))
 	late.Findings[0].Class = diagnose.RebalanceTimeout
 
-	first, _ := defaultSet(t).Next(withLibrary(late, diagnose.LibraryKafkaGo), nil)
+	first := answerStep(t, defaultSet(t), withLibrary(late, diagnose.LibraryKafkaGo), "read-the-heartbeat-interval", diagnose.Yes).Step
 	if want := "ReaderConfig.HeartbeatInterval: 3000 * time.Millisecond"; first.View.Command != want {
 		t.Errorf("got %q, want %q", first.View.Command, want)
 	}

@@ -23,6 +23,12 @@ var readElsewhere = map[string]string{
 	"produce_before_per_second": "the next check (see [diagnose.Finding.EarlierRates])", "consume_before_per_second": "the same",
 	"protocol":    "the words of a step (see [step.in])",
 	"hurt_groups": "users' playbooks of earlier releases",
+
+	"same_process":               "process_fate",
+	"metrics_cover_drop":         "silence_cause",
+	"heartbeat_interval_seconds": "silence_cause",
+	"heartbeat_interval_by":      "users' playbooks of earlier releases",
+	"pending_seconds":            "users' playbooks of earlier releases",
 }
 
 // A fact is there for a step to say or to ask about. One that no playbook reads, of all

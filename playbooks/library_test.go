@@ -220,7 +220,7 @@ func TestSessionIsSetByProtocol(t *testing.T) {
 		{"consumer", 20, `kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type groups --entity-name payments --add-config consumer.session.timeout.ms=20000`},
 		{"consumer", 5, ""}, // the broker takes no longer one
 	} {
-		d := sessionDoubt()
+		d := livedThroughPause()
 		f := &d.Findings[0]
 		for i := range f.Facts {
 			if f.Facts[i].Name == "session_timeout_seconds" {
@@ -233,7 +233,7 @@ func TestSessionIsSetByProtocol(t *testing.T) {
 		}
 		got := ""
 		for _, s := range defaultSet(t).Steps(d) {
-			if s.ID == "default-session" {
+			if s.ID == "longer-session" {
 				got = s.View.Command
 			}
 		}

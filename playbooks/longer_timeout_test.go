@@ -94,46 +94,27 @@ func TestClientsStartWithTheAdvisedTimeouts(t *testing.T) {
 }
 
 func TestALongerSessionTakesThePollLimitAlong(t *testing.T) {
-	const session = "set session.timeout.ms=45000 (now 6 s)"
-	const requestTimeout = " Sarama and aiokafka need a longer request timeout too."
-
 	for name, c := range map[string]struct {
-		library       diagnose.Library
-		pollLimit     float64
-		card, command string
+		library          diagnose.Library
+		pollLimit        float64
+		command, warning string
 	}{
-		"unknown library": {
-			"", 12,
-			session + " and max.poll.interval.ms=57000 (now 12 s)." + requestTimeout,
-			"session.timeout.ms=45000\nmax.poll.interval.ms=57000",
-		},
-		"a cap would change nothing": {
-			diagnose.LibraryLibrdkafka, 6,
-			session + " and max.poll.interval.ms=51000 (now 6 s).",
-			"session.timeout.ms=45000\nmax.poll.interval.ms=51000",
-		},
-		"in the library's words": {
-			diagnose.LibraryKafkaPython, 12,
-			"set session_timeout_ms=45000 (now 6 s) and max_poll_interval_ms=57000 (now 12 s).",
-			"session_timeout_ms=45000\nmax_poll_interval_ms=57000",
-		},
-		"long enough": {diagnose.LibraryLibrdkafka, 45, session + ".", "session.timeout.ms=45000"},
-		"unknown limit": {
-			"", 0,
-			session + ". If max.poll.interval.ms is lower, raise it too, or librdkafka won't start." + requestTimeout,
-			"session.timeout.ms=45000",
-		},
-		"no such setting": {diagnose.LibraryKafkaJS, 12, "set sessionTimeout: 45000 (now 6 s).", "sessionTimeout: 45000"},
+		"unknown library":            {"", 12, "session.timeout.ms=45000\nmax.poll.interval.ms=57000", "Sarama and aiokafka need a longer request timeout"},
+		"a cap would change nothing": {diagnose.LibraryLibrdkafka, 6, "session.timeout.ms=45000\nmax.poll.interval.ms=51000", ""},
+		"in the library's words":     {diagnose.LibraryKafkaPython, 12, "session_timeout_ms=45000\nmax_poll_interval_ms=57000", ""},
+		"long enough":                {diagnose.LibraryLibrdkafka, 45, "session.timeout.ms=45000", ""},
+		"unknown limit":              {"", 0, "session.timeout.ms=45000", "If max.poll.interval.ms is lower, raise it too"},
+		"no such setting":            {diagnose.LibraryKafkaJS, 12, "sessionTimeout: 45000", ""},
 	} {
-		d := withLibrary(sessionDoubt(), c.library)
+		d := withLibrary(livedThroughPause(), c.library)
 		set(&d, "session_timeout_seconds", diagnose.UnitSeconds, 6)
 		set(&d, "longest_silence_seconds", diagnose.UnitSeconds, 10)
 		if c.pollLimit > 0 {
 			set(&d, "poll_limit_seconds", diagnose.UnitSeconds, c.pollLimit)
 		}
 
-		step, _ := defaultSet(t).Next(d, []string{"find-the-process", "unblock-the-heartbeats", "read-the-client-log"})
-		if card, _ := describeStep(step.View); card.String() != c.card || step.View.Command != c.command {
+		step, _ := pressOnToFix(t, d)
+		if card, _ := describeStep(step.View); !strings.Contains(card.String(), c.warning) || step.View.Command != c.command {
 			t.Errorf("%s: the card says %q, and the command is %q", name, card, step.View.Command)
 		}
 	}

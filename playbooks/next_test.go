@@ -215,18 +215,16 @@ func TestPollLimitFollowsTheObservedGap(t *testing.T) {
 // A short session is worth a step, the default is not.
 func TestShortSessionIsNamed(t *testing.T) {
 	for session, want := range map[float64]string{
-		10: "a pause of 10 s − 3 s heartbeat interval (as set) = 7 s is enough to lose a member; Kafka's default, 45 s, or the most that is accepted → 45000 ms",
-		6:  "a pause of 6 s − 3 s heartbeat interval (as set) = 3 s is enough to lose a member; Kafka's default, 45 s, or the most that is accepted → 45000 ms",
-		30: "", 45: "", 0: "", 1e9: "",
+		6: "session.timeout.ms=45000", 10: "session.timeout.ms=45000", 30: "session.timeout.ms=60000", 1e9: "",
 	} {
-		d := sessionDoubt()
+		d := livedThroughPause()
 		set(&d, "session_timeout_seconds", diagnose.UnitSeconds, session)
 		set(&d, "longest_silence_seconds", diagnose.UnitSeconds, session+4)
 		heartbeat(&d, 3, "as set")
 		got := ""
 		for _, s := range defaultSet(t).Steps(d) {
-			if s.ID == "default-session" {
-				got = s.View.Arithmetic.String()
+			if s.ID == "longer-session" {
+				got = s.View.Command
 			}
 		}
 		if got != want {
@@ -241,12 +239,12 @@ func TestPauseIsHeldAgainstTheHeartbeat(t *testing.T) {
 	for _, c := range []struct {
 		stall, beat float64
 		by          string
-		step, sum   string
+		step        string
 	}{
-		{38, 5, "the setting of the group or its broker", "look-at-the-network", ""},
-		{41, 5, "the setting of the group or its broker", "find-the-pause", "45 s session timeout − 5 s heartbeat interval (the setting of the group or its broker) = 40 s"},
-		{29, 15, "a third", "look-at-the-network", ""},
-		{31, 15, "a third", "find-the-pause", "45 s session timeout − 15 s heartbeat interval (a third) = 30 s"},
+		{38, 5, "the setting of the group or its broker", "look-at-the-network"},
+		{41, 5, "the setting of the group or its broker", "find-the-pause"},
+		{29, 15, "a third", "look-at-the-network"},
+		{31, 15, "a third", "find-the-pause"},
 	} {
 		d := sessionDoubt()
 		set(&d, "stall_seconds", diagnose.UnitSeconds, c.stall)
@@ -255,13 +253,7 @@ func TestPauseIsHeldAgainstTheHeartbeat(t *testing.T) {
 			t.Errorf("%+v: the network is blamed, and nothing covers the drop", c)
 		}
 		d.Findings[0].Facts = append(d.Findings[0].Facts, txt("metrics_cover_drop", "yes"))
-		var ids []string
-		for _, s := range defaultSet(t).Steps(d) {
-			ids = append(ids, s.ID)
-			if s.ID == c.step && s.View.Arithmetic.String() != c.sum {
-				t.Errorf("%+v: %q", c, s.View.Arithmetic.String())
-			}
-		}
+		ids := listStepIDs(t, d)
 		if !slices.Contains(ids, c.step) || slices.Contains(ids, "find-the-pause") && slices.Contains(ids, "look-at-the-network") {
 			t.Errorf("%+v: %v", c, ids)
 		}

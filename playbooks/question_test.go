@@ -83,10 +83,10 @@ func listBranchings() []branching {
 	stopped := evicted(diagnose.PollInterval, diagnose.Confirmed, txt("batches", "small"))
 	stopped.Findings[0].Urgency = diagnose.ActNow
 
-	hostless := func(d diagnose.Diagnosis) diagnose.Diagnosis {
-		d.Findings[0].Facts = slices.DeleteFunc(d.Findings[0].Facts, func(f diagnose.Fact) bool { return f.Name == "host" })
+	returned := func(class diagnose.Class, facts ...diagnose.Fact) diagnose.Diagnosis {
+		d := evicted(class, diagnose.Likely, secondsFact("session_timeout_seconds", 45), secondsFact("longest_silence_seconds", 60))
 
-		return d
+		return withFacts(d, facts...)
 	}
 
 	const confirmed, likely = diagnose.Confirmed, diagnose.Likely
@@ -122,7 +122,7 @@ func listBranchings() []branching {
 
 		{
 			evicted(diagnose.SessionTimeout, likely, txt("poll_timeout_open", "yes")),
-			pollCheckID, shorterPollsID, "read-the-client-log", "read-the-client-log",
+			pollCheckID, shorterPollsID, restartQuestion, restartQuestion,
 		},
 		{
 			evicted(diagnose.SessionTimeout, likely, txt("poll_timeout_open", "yes"), secondsFact("away_seconds", 90)),
@@ -130,18 +130,29 @@ func listBranchings() []branching {
 		},
 		{
 			evicted(diagnose.SessionTimeout, likely, secondsFact("away_seconds", 90)),
-			"find-the-process", "dump-the-process", "start-the-process", "read-the-client-log",
+			"find-the-process", "dump-the-process", "start-the-process", "find-the-pause",
 		},
-		{evicted(diagnose.SessionTimeout, likely), "read-the-client-log", "explain-the-gap", "check-the-way", "unblock-an-unknown-client"},
+		{returned(diagnose.SessionTimeout), restartQuestion, "end-the-crashes", "find-the-pause", "find-the-pause"},
+		{returned(diagnose.SessionTimeout, txt("instance_id", "a")), restartQuestion, "outlast-the-restart", "find-the-pause", "find-the-pause"},
 		{
-			evicted(diagnose.SessionTimeout, likely, txt("session_timeout_logged", "yes"), txt("library", "java")),
-			"read-before-the-line", "explain-the-gap", "check-the-way", "export-poll-metrics",
+			returned(diagnose.SessionTimeout, txt("library", "kafkajs")),
+			restartQuestion, "end-the-crashes", "outlast-the-handler", "unblock-the-heartbeats",
 		},
+		{withLibrary(pausesAgainAndAgain(), diagnose.LibraryJava), "read-the-client-log", "end-the-pauses", "look-at-the-network", ""},
+		{returned(diagnose.Undecided), restartQuestion, "make-it-visible", "longer-session", "make-it-visible"},
 
-		{evicted(diagnose.JoinSyncRace, likely), "look-at-the-newcomer-on-host", "warm-up-first", "look-for-a-pause", "warm-up-first"},
-		{hostless(evicted(diagnose.JoinSyncRace, likely)), "look-at-the-newcomer", "warm-up-first", "look-for-a-pause", "warm-up-first"},
-		{evicted(diagnose.RebalanceTimeout, likely), "dump-its-threads-on-host", "shorten-the-batch", "short-callback", "short-callback"},
-		{hostless(evicted(diagnose.RebalanceTimeout, likely)), "dump-its-threads", "shorten-the-batch", "short-callback", "short-callback"},
+		{
+			diag(diagnose.JoinSyncRace, likely, "group mail", txt("who", "mail-0")),
+			"look-at-the-newcomer", "warm-up-first", "look-for-a-pause", "warm-up-first",
+		},
+		{returned(diagnose.JoinSyncRace), restartQuestion, "end-the-crashes", "look-for-a-pause", "look-for-a-pause"},
+		{returned(diagnose.SickLeader), "look-at-the-leader", "cheaper-assignment", "outlast-the-stall", "cheaper-assignment"},
+		{returned(diagnose.RebalanceTimeout), restartQuestion, "dump-its-threads", "more-time-to-rejoin", "dump-its-threads"},
+		{
+			returned(diagnose.RebalanceTimeout, secondsFact("rebalance_timeout_seconds", 30)),
+			"read-the-heartbeat-interval", "hear-of-it-sooner", restartQuestion, restartQuestion,
+		},
+		{evicted(diagnose.RebalanceTimeout, likely), "dump-its-threads", "shorten-the-batch", "short-callback", "short-callback"},
 
 		{fromLogAlone(diagnose.CacheThrash), "compare-with-the-slots", "who-needs-sessions", "fix-the-other-cause", "who-needs-sessions"},
 		{crowded(diagnose.CacheThrash, diagnose.Open, 900), "tell-them-apart", "fix-the-other-cause", "raise-slots", "raise-slots"},
@@ -226,7 +237,7 @@ func TestAnAnswerJustifiesNoSkip(t *testing.T) {
 }
 
 func TestThePollChecksAnswerDecidesOnALongerSession(t *testing.T) {
-	d := withFacts(withLibrary(sessionDoubt(), diagnose.LibraryJava), txt("poll_timeout_open", "yes"), secondsFact("longest_silence_seconds", 60))
+	d := withFacts(withLibrary(livedThroughPause(), diagnose.LibraryJava), txt("poll_timeout_open", "yes"), secondsFact("longest_silence_seconds", 60))
 
 	for answer, want := range map[diagnose.Answer]string{diagnose.Yes: "", diagnose.No: "As a stopgap", diagnose.Unknown: "If it wasn't a poll timeout"} {
 		got := ""
@@ -252,12 +263,12 @@ func TestVariantsAskToo(t *testing.T) {
 	for _, library := range diagnose.Libraries() {
 		for _, protocol := range []string{"classic", "consumer"} {
 			d := evicted(diagnose.SessionTimeout, diagnose.Likely, txt("library", string(library)), txt("protocol", protocol))
-			answerStep(t, set, d, "read-the-client-log", diagnose.Yes)
+			answerStep(t, set, d, restartQuestion, diagnose.Yes)
 		}
 	}
 
 	inBackground := evicted(diagnose.RebalanceTimeout, diagnose.Likely, txt("library", "franz-go"))
-	if step, _ := set.Next(inBackground, nil); step.ID != "dump-its-threads-on-host" || step.Question != nil {
+	if step, _ := set.Next(inBackground, nil); step.ID != "dump-its-threads" || step.Question != nil {
 		t.Errorf("%s asks %v", step.ID, step.Question)
 	}
 }
@@ -315,7 +326,7 @@ func readZipped(t *testing.T, file string) string {
 }
 
 func TestALogShowsWhetherTheProcessRan(t *testing.T) {
-	for shown, want := range map[string]string{"froze": "explain-the-gap", "ran": "check-the-way"} {
+	for shown, want := range map[string]string{"froze": "find-the-pause", "ran": "look-at-the-network"} {
 		d := evicted(diagnose.SessionTimeout, diagnose.Likely, txt("session_timeout_logged", "yes"), txt("process_in_log", shown))
 
 		if step, _ := defaultSet(t).Next(d, nil); step.ID != want {

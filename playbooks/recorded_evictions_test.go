@@ -64,7 +64,7 @@ var recordedEvictions = []recordedEviction{
 		evidence: recordings + "slow-assignor",
 		class:    diagnose.SickLeader,
 		headline: "probably sent no assignment",
-		cure:     "look-at-the-leader-on-host",
+		cure:     "look-at-the-leader",
 	},
 	{
 		name:     "the same, with its log",
@@ -72,14 +72,14 @@ var recordedEvictions = []recordedEviction{
 		log:      recordings + "slow-assignor.log",
 		class:    diagnose.SickLeader,
 		headline: "they sent no assignment",
-		first:    "look-at-the-leader-on-host",
+		first:    "look-at-the-leader",
 	},
 	{
 		name:     "kafka-go hears of rebalances too late",
 		evidence: recordings + "late-rejoin",
 		class:    diagnose.RebalanceTimeout,
 		headline: "didn't rejoin within the rebalance timeout",
-		first:    "hear-of-it-sooner",
+		first:    "read-the-heartbeat-interval",
 	},
 	{
 		name:     "librdkafka gives up on a frozen coordinator",
@@ -137,7 +137,7 @@ var recordedEvictions = []recordedEviction{
 		log:      matrixPlay + "librdkafka-slow-link/client.log.gz",
 		class:    diagnose.ClientUnreachable,
 		headline: "their network failed",
-		first:    "look-at-the-network-of-host",
+		first:    "look-at-the-network",
 	},
 	{
 		name:     "the same, where its commits aren't visible",
@@ -146,7 +146,7 @@ var recordedEvictions = []recordedEviction{
 		class:    diagnose.ClientUnreachable,
 		headline: "heartbeats timed out behind commits",
 		first:    "commit-less-often",
-		cure:     "look-at-the-network-of-host",
+		cure:     "look-at-the-network",
 	},
 }
 

@@ -35,6 +35,14 @@ func pressOnToFix(t *testing.T, d diagnose.Diagnosis) (fix Step, presses int) {
 	}
 }
 
+func livedThroughPause() diagnose.Diagnosis {
+	return withFacts(sessionDoubt(), txt("same_process", "yes"))
+}
+
+func pausesAgainAndAgain() diagnose.Diagnosis {
+	return withFacts(livedThroughPause(), secondsFact("loop_seconds", 120))
+}
+
 func lengthensSession(step Step) bool { return advisedSession.MatchString(step.View.Command) }
 
 func answerRestart(answer diagnose.Answer) Situation {
@@ -99,10 +107,19 @@ func TestAStaticMemberGetsASessionThatOutlastsItsRestart(t *testing.T) {
 	}
 }
 
+// Java closes, and starts on a new host. Its session is 22 s, and it is silent for 46 s.
+func TestARecordedSlowRestartLeadsWithItsSession(t *testing.T) {
+	fix, presses := pressOnToFix(t, recordedEviction{evidence: recordings + "static-slow-restart"}.diagnose(t))
+
+	if want := "- session.timeout.ms=22000\n+ session.timeout.ms=70000"; presses != 0 || fix.View.Diff != want {
+		t.Errorf("got %q after %d presses, want %q", fix.View.Diff, presses, want)
+	}
+}
+
 func TestTheFirstFixOutlastsARecordedStall(t *testing.T) {
 	for pair, want := range map[string]string{
 		"aiokafka-blocked-loop":      "session_timeout_ms=60000",              // it lasted 36 s
-		"aiokafka-late-in-callback":  "session.timeout.ms=60000",              // 37 s
+		"aiokafka-late-in-callback":  "session.timeout.ms=70000",              // 37 s
 		"franz-go-late-in-handler":   "kgo.RebalanceTimeout(190000",           // 91 s
 		"java-frozen-long":           "session.timeout.ms=150000\nmax.poll",   // 92 s, past its poll limit too
 		"java-leader-stalls":         "session.timeout.ms=70000",              // 42 s
@@ -118,7 +135,7 @@ func TestTheFirstFixOutlastsARecordedStall(t *testing.T) {
 }
 
 func TestAStoppedProcessIsNotSearchedForAPollTimeout(t *testing.T) {
-	stopped := recordedEviction{evidence: recordings + "stopped-and-resumed"}.diagnose(t)
+	stopped := recordedEviction{evidence: recordings + "stopped-without-metrics"}.diagnose(t)
 
 	steps := defaultSet(t).listSteps(stopped, answerRestart(diagnose.No))
 	if steps[0].ID != restartQuestion || steps[1].ID != "find-the-pause" {
@@ -127,7 +144,7 @@ func TestAStoppedProcessIsNotSearchedForAPollTimeout(t *testing.T) {
 }
 
 func TestNoStopgapFollowsARecovery(t *testing.T) {
-	paused := withFacts(sessionDoubt(), txt("same_process", "yes"), secondsFact("longest_silence_seconds", 60))
+	paused := withFacts(livedThroughPause(), secondsFact("longest_silence_seconds", 60))
 
 	for _, recovered := range []bool{false, true} {
 		steps := defaultSet(t).listSteps(paused, Situation{Recovered: recovered})
@@ -138,7 +155,7 @@ func TestNoStopgapFollowsARecovery(t *testing.T) {
 }
 
 func lateMember(facts ...diagnose.Fact) diagnose.Diagnosis {
-	late := withFacts(withFacts(sessionDoubt(), txt("same_process", "yes"), txt("assignor", "range")), facts...)
+	late := withFacts(withFacts(livedThroughPause(), txt("assignor", "range")), facts...)
 	late.Findings[0].Class = diagnose.RebalanceTimeout
 
 	return late

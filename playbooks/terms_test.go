@@ -76,8 +76,8 @@ func TestMarkTerms(t *testing.T) {
 
 func TestStepsNameTheLibrarysLogLine(t *testing.T) {
 	for lib, want := range map[diagnose.Library]string{diagnose.LibraryJava: "session timed out", diagnose.LibraryLibrdkafka: "SESSTMOUT"} {
-		s, ok := defaultSet(t).Next(withLibrary(sessionDoubt(), lib), []string{"find-the-process"})
-		if !ok || !strings.Contains(s.Title, want) {
+		s := requireStep(t, withLibrary(pausesAgainAndAgain(), lib), "read-the-client-log")
+		if !strings.Contains(s.Title, want) {
 			t.Errorf("%s: %+v", lib, s)
 		}
 	}

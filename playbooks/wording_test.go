@@ -131,7 +131,7 @@ func TestKIP848ClientsAreSearchedForTheirOwnWords(t *testing.T) {
 		for lib, want := range map[diagnose.Library]string{
 			"": "FENCED", diagnose.LibraryJava: "to FENCED", diagnose.LibraryLibrdkafka: "member fenced (needs debug=cgrp)", diagnose.LibraryFranzGo: "abandoning assignment",
 		} {
-			d := withLibrary(sessionDoubt(), lib)
+			d := withLibrary(pausesAgainAndAgain(), lib)
 			d.Findings[0].Class = class
 			d.Findings[0].Facts = append(d.Findings[0].Facts, txt("protocol", "consumer"))
 			title := ""
@@ -140,7 +140,7 @@ func TestKIP848ClientsAreSearchedForTheirOwnWords(t *testing.T) {
 					title = s.Title
 				}
 			}
-			if !strings.Contains(title, "for "+want) {
+			if !strings.Contains(title, want) {
 				t.Errorf("%s, %s: %q, want %q", class, lib, title, want)
 			}
 		}

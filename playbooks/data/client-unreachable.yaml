@@ -8,6 +8,7 @@ symptoms:
   logs: ["session timed out without receiving a heartbeat response", SESSTMOUT]
   alerts: [KafkaGroupMemberLost, KafkaConsumerHeartbeatStale]
 runbook:
+  order: [look-at-the-network, read-the-client-log]
   example:
     session_now_ms: 45000
     session_needed_ms: 90000

@@ -25,6 +25,7 @@ verify: {read: The group's members and commits., shows: "The member joins, stays
 
 conditions:
   fate_decides: process_fate == "unknown" and has(session_needed_ms)
+  process_ended: process_fate == "ended" or restarted == "yes"
   process_lived: process_fate == "lived" or restarted == "no"
 
 decide_by: join_delay
@@ -83,6 +84,10 @@ branches:
       - id: ask-about-a-restart
         uses: ask-about-a-restart
         when: fate_decides
+      - id: end-the-crashes
+        uses: end-the-crashes
+        when: process_ended
+        if: its process has ended
       - id: look-for-a-pause
         title: Check GC logs, CPU throttling and the network{on_host} during the rebalance
         tells: If it crashed, its last lines say why.

@@ -10,6 +10,7 @@ symptoms:
   logs: ["has failed, removing it from the group", "on heartbeat expiration"]
   alerts: [KafkaGroupMemberLost, KafkaGroupMembersMissing]
 runbook:
+  order: [find-why-it-died]
   example:
     session_now_ms: 45000
     session_needed_ms: 90000
@@ -17,12 +18,6 @@ runbook:
 conditions:
   ended_otherwise: has(ended) and not (has(end_reason) and end_reason == "OOMKilled")
 steps:
-  - id: outlast-the-restart
-    uses: longer-session
-    when: has(instance_id)
-    if: a static member's restart takes longer than its session
-    title: Give static members a session that outlasts their restart
-    text: A member that returns in time with its `group.instance.id` causes no rebalance. If it crashed, fix that instead.
   - id: killed-for-memory
     remedy: add-memory
     title: Raise its container's memory limit, or take a heap dump to find a leak
@@ -82,6 +77,12 @@ steps:
       read: The members of the group.
       shows: No further member is lost.
       wait: 15m
+  - id: outlast-the-restart
+    uses: longer-session
+    when: has(instance_id)
+    if: a static member's restart takes longer than its session
+    title: Give static members a session that outlasts their restart
+    text: A member that returns in time with its `group.instance.id` causes no rebalance. If it crashed, fix that instead.
   - id: bring-members-back
     remedy: restart-consumer, add-consumers
     title: Bring the group back to {baseline_members} consumers

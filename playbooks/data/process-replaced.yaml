@@ -16,12 +16,6 @@ runbook:
 conditions:
   may_be_streams: not has(instance_id) and (not has(library) or library == "java")
 steps:
-  - id: outlast-the-restart
-    uses: longer-session
-    when: has(instance_id)
-    if: a static member's restart takes longer than its session
-    title: Give static members a session that outlasts their restart
-    text: A member that returns in time with its `group.instance.id` causes no rebalance. If it crashed, fix that instead.
   - id: ask-the-platform
     title: Check whether `{who}`{on_host} crashed or was killed
     safety: look
@@ -57,6 +51,12 @@ steps:
         Look for an exception in the last log lines of the previous process. A log that simply stops suggests a kill, so
         check the memory limit and the liveness probe.
     verify: *quieter
+  - id: outlast-the-restart
+    uses: longer-session
+    when: has(instance_id)
+    if: a static member's restart takes longer than its session
+    title: Give static members a session that outlasts their restart
+    text: A member that returns in time with its `group.instance.id` causes no rebalance. If it crashed, fix that instead.
   - id: close-in-time
     title: Close the consumer within the termination grace period
     safety: change-client

@@ -148,7 +148,7 @@ branches:
         title: Keep the revoke callback short
         tells: First set `{auto_commit_off}` and commit only what was processed, or records are skipped.
         text: >-
-          In onPartitionsRevoked, stop the workers with a time limit, commit what is done, and return. Do long flushes earlier,
+          In onPartitionsRevoked, give the work in hand a time limit, commit what is done, and return. Do long flushes earlier,
           or split them.
         libraries:
           - for: [franz-go]

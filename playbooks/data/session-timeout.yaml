@@ -33,6 +33,7 @@ conditions:
   may_have_restarted: >-
     process_fate == "unknown" and (not has(away_seconds) or has(longest_silence_seconds) or has(loop_seconds))
   process_lived: process_fate == "lived" or restarted == "no"
+  fix_is_known: is_running == "no" or reason in ["gc", "throttled"]
   runs_outside_the_group: is_running == "yes" and has(away_seconds)
   nothing_shows_a_pause: is_running == "no" and not has(reason) and not has(session_timeout_logged)
   pause_is_unproven: evictions_go_on == "yes" and not has(reason)
@@ -81,7 +82,7 @@ steps:
   - id: ask-about-a-restart
     uses: ask-about-a-restart
     when: may_have_restarted
-    unless: is_running == "no"
+    unless: fix_is_known
     asks:
       name: restarted
       question: Has it restarted or exited since?
@@ -173,16 +174,7 @@ branches:
         title: Give static members a session that outlasts their restart
         text: A member that returns in time with its `group.instance.id` causes no rebalance. If it crashed, fix that instead.
       - id: end-the-crashes
-        title: Fix what ended the process, by its exit code and last log lines
-        tells: "`OutOfMemoryError` or exit code 137 calls for more memory, or smaller fetches."
-        text: >-
-          On Kubernetes, use `kubectl logs --previous`. If it died of a rejected commit, it had paused before, so check GC and
-          CPU throttling. If it was stopped on purpose, let it close its consumer, and make it start faster.
-        safety: change-client
-        avoid:
-          remedy: raise session.timeout.ms
-          text: Don't raise `session.timeout.ms` for a crash.
-          why: Each one would stop the group for longer.
+        uses: end-the-crashes
 
   - id: blocked-handler
     if: a slow handler blocks the heartbeats (kafkajs and aiokafka)

@@ -35,6 +35,19 @@ steps:
     remedy: raise session.timeout.ms
     verify: {read: The group's membership., shows: No member is evicted., wait: 30m}
 
+  - id: end-the-crashes
+    title: Fix what ended the process, by its exit code and last log lines
+    tells: "`OutOfMemoryError` or exit code 137 calls for more memory, or smaller fetches."
+    text: >-
+      On Kubernetes, use `kubectl logs --previous`. If it died of a rejected commit, it had paused before, so check GC and
+      CPU throttling. If it was stopped on purpose, let it close its consumer, and make it start faster.
+    safety: change-client
+    avoid:
+      remedy: raise session.timeout.ms
+      text: Don't raise `session.timeout.ms` for a crash.
+      why: Each one would stop the group for longer.
+    verify: {read: The group's membership., shows: No further member is lost., wait: 30m}
+
   - id: commit-less-often
     when: has(behind_commits)
     if: librdkafka logs that a heartbeat was "possibly held back" by a commit

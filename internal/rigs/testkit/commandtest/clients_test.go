@@ -41,7 +41,7 @@ var revokedACL = trial{step: "access-denied/restore-the-acl", fault: playRevoked
 var clientLanes = [][]trial{{
 	{step: "session-timeout/longer-session", fault: playLoss("session-timeout"), alike: playLoss("client-unreachable"), carryOut: lengthenSession("session-timeout"), gauge: evictions, remembered: true},
 	{step: "client-unreachable/ride-out-short-gaps", fault: playLoss("client-unreachable"), alike: playLoss("process-gone"), carryOut: lengthenSession("client-unreachable"), gauge: evictions, remembered: true},
-	{step: "session-timeout/default-session", fault: playUnmeteredPause, alike: playLoss("poll-interval"), carryOut: lengthenSession("session-timeout"), gauge: evictions, remembered: true},
+	{step: "session-timeout/longer-session", fault: playUnmeteredPause, alike: playLoss("poll-interval"), carryOut: lengthenSession("session-timeout"), gauge: evictions, remembered: true},
 }, {
 	{step: "throttled-client/raise-it-where-it-is-set", fault: playUserQuota, alike: playOwnQuotaForMinutes, gauge: commitRate(40 * time.Second), carryOut: func(s *stage) {
 		s.setQuota("user", lab.SASLUser, 10*userQuota)

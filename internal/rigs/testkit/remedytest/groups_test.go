@@ -35,7 +35,7 @@ var remedies = []remedy{
 	{"poll-interval-static/scale-the-batch", fullBatches.withStaticIDs(), setAsPrinted, evictions, blockedCall.withStaticIDs()},
 	{"poll-interval-static/cap-the-batch", growingBatches.withStaticIDs(), setAsPrinted, evictions, blockedCall.withStaticIDs()},
 	{"poll-interval-static/move-work-off", fullBatches.withStaticIDs(), set("app.offload", "1"), evictions, pauses.withStaticIDs()},
-	{"session-timeout/default-session", pauses, setAsPrinted, evictions, killedForGood},
+	{"session-timeout/longer-session", pauses, setAsPrinted, evictions, killedForGood},
 	{"session-timeout/longer-session", pauses.withMetrics(), setAsPrinted, evictions, blockedCall.withMetrics()},
 	{"session-timeout/longer-session", longPauses, setAsPrinted, evictions, killedForGood},
 	{"session-timeout/end-the-pauses", pauses, dropOwnSettings, evictions, killedForGood},

@@ -142,7 +142,11 @@ func (s *stage) askWith(t *testing.T, runner *collect.Runner, name string, targe
 	set, err := playbooks.Default()
 	check(t, err)
 	d := rules.Classify(e, diagnose.DefaultLimits())
-	return advice{d.Primary().Class, set.Steps(d)}
+	// These are the true answers for a paused consumer. A look-alike must not be harmed by them either.
+	answers := map[string]diagnose.Answer{"ask-about-a-restart": diagnose.No, "read-the-client-log": diagnose.Yes}
+	view := set.Fill(playbooks.View{Diagnosis: &d, Situation: playbooks.Situation{Answers: answers}}, nil)
+
+	return advice{d.Primary().Class, view.Steps}
 }
 
 func (a advice) String() string {
