@@ -27,7 +27,7 @@ const (
 )
 
 const (
-	// ordinaryCallSeconds is what a healthy call with its retries may take. To exceed a shorter limit is no sign of a hang.
+	// ordinaryCallSeconds is what a healthy call with its retries may take. To exceed half of it is no sign of a hang.
 	ordinaryCallSeconds = 60
 	// guessedBatch costs little throughput: where 500 records exceed 5 minutes, ten take 6 s between two commits.
 	guessedBatch = 10
@@ -55,10 +55,11 @@ type latePoll struct {
 	finished, hung bool
 
 	cameBack, repeats, urgent, isEmpty bool
-	redeployed, ruledOut, fromLogOnly  bool
+	workedBefore, redeployed           bool
+	ruledOut, fromLogOnly              bool
 }
 
-func readLatePoll(facts values) latePoll {
+func readLatePoll(facts values, diagnosis diagnose.Diagnosis) latePoll {
 	has := func(name string) bool { _, found := facts[name]; return found }
 	process := facts["process_log"].text
 
@@ -80,14 +81,15 @@ func readLatePoll(facts values) latePoll {
 		repeats:         has("loop_seconds") || has("lost_consumers"),
 		urgent:          facts["urgency"].text == string(diagnose.ActNow),
 		isEmpty:         has("members") && facts["members"].number == 0,
+		workedBefore:    has("worked_before"),
 		redeployed:      has("deployed_at") && !has("loop_seconds"),
 		ruledOut:        has("poll_timeout_not_logged"),
 		fromLogOnly:     facts["basis"].text == diagnose.BasisLogs,
 	}
 
 	poll.limit = cmp.Or(facts["poll_limit_seconds"].number, facts["logged_poll_limit_seconds"].number)
-	if has("polled_at") { // only a poll timeout's own finding has the poll limit as its rebalance timeout
-		poll.limit = facts["rebalance_timeout_seconds"].number
+	if diagnosis.Primary().Class.Timeout() == diagnose.PollInterval { // only a poll timeout's own finding has the poll limit as its rebalance timeout
+		poll.limit = cmp.Or(facts["rebalance_timeout_seconds"].number, poll.limit)
 	}
 
 	switch {
@@ -165,9 +167,10 @@ func (p latePoll) needsMoreTime() bool {
 	}
 }
 
-// hangs reports whether the member is still away, and not worth waiting for.
+// hangs reports whether the member is still away, and not worth waiting for. Under a short limit it is likelier to have
+// exited at its rejected commit.
 func (p latePoll) hangs() bool {
-	if p.away == 0 || p.cameBack || p.finished {
+	if p.away == 0 || p.cameBack || p.finished || p.hasShortLimit() {
 		return false
 	}
 
@@ -176,10 +179,12 @@ func (p latePoll) hangs() bool {
 	return isOverdue || (p.urgent && p.isEmpty)
 }
 
-func (p latePoll) hasShortLimit() bool { return p.limit > 0 && p.limit < ordinaryCallSeconds }
+func (p latePoll) hasShortLimit() bool { return p.limit > 0 && p.limit <= ordinaryCallSeconds/2 }
 
 // hasWorkedInTime reports whether the member's commits have shown records that fit the limit.
-func (p latePoll) hasWorkedInTime() bool { return p.countRecordsThatFit() >= 1 }
+func (p latePoll) hasWorkedInTime() bool {
+	return p.countRecordsThatFit() >= 1 || (p.workedBefore && !p.isOneRecordTooSlow())
+}
 
 // countRecordsThatFit goes by the pace of the member's commits. It is 0 without one.
 func (p latePoll) countRecordsThatFit() float64 {
@@ -192,7 +197,7 @@ func (p latePoll) countRecordsThatFit() float64 {
 }
 
 func (p latePoll) isOneRecordTooSlow() bool {
-	return p.limit > 0 && cmp.Or(p.perRecord, p.perRecordAtMost) > 0 && !p.hasWorkedInTime()
+	return p.limit > 0 && cmp.Or(p.perRecord, p.perRecordAtMost) > 0 && p.countRecordsThatFit() < 1
 }
 
 func (p latePoll) batchSetting() float64 { return cmp.Or(p.loggedBatch, p.defaultBatch) }

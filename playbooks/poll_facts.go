@@ -30,7 +30,7 @@ func listPollFacts() []typedFact {
 			name:    "records_per_poll",
 			unit:    diagnose.UnitCount,
 			meaning: "the batch size to advise; missing where smaller batches wouldn't help",
-			derive:  derivePollNumber(diagnose.UnitCount, latePoll.adviseBatch),
+			derive:  deriveBatch,
 		},
 		{
 			name:    "records_per_poll_by",
@@ -78,8 +78,8 @@ func listPollFacts() []typedFact {
 			name:    "and_start_it",
 			unit:    diagnose.UnitText,
 			meaning: "a clause that says to start the consumer, where it has exited or the group is empty; may be empty",
-			derive: func(facts values, _ diagnose.Diagnosis) (value, bool) {
-				return literal(readLatePoll(facts).describeStart()), true
+			derive: func(facts values, diagnosis diagnose.Diagnosis) (value, bool) {
+				return literal(readLatePoll(facts, diagnosis).describeStart()), true
 			},
 		},
 	}
@@ -91,10 +91,21 @@ func listPollFacts() []typedFact {
 	return facts
 }
 
+func deriveBatch(facts values, diagnosis diagnose.Diagnosis) (value, bool) {
+	poll := readLatePoll(facts, diagnosis)
+	batch := number(diagnose.UnitCount, poll.adviseBatch())
+
+	if poll.isBatchMeasured() && !poll.isOneRecordTooSlow() {
+		batch.calculation = "half of " + seconds(poll.limit) + " ÷ " + seconds(poll.perRecord) + " a record, rounded down → " + batch.raw()
+	}
+
+	return batch, batch.number > 0
+}
+
 // derivePollNumber makes a fact that is missing where it would be 0.
 func derivePollNumber(unit diagnose.Unit, read func(latePoll) float64) func(values, diagnose.Diagnosis) (value, bool) {
-	return func(facts values, _ diagnose.Diagnosis) (value, bool) {
-		amount := math.Round(read(readLatePoll(facts)))
+	return func(facts values, diagnosis diagnose.Diagnosis) (value, bool) {
+		amount := math.Round(read(readLatePoll(facts, diagnosis)))
 
 		return number(unit, amount), amount > 0
 	}
@@ -102,8 +113,8 @@ func derivePollNumber(unit diagnose.Unit, read func(latePoll) float64) func(valu
 
 // derivePollText makes a fact that is missing where it would be empty.
 func derivePollText(read func(latePoll) string) func(values, diagnose.Diagnosis) (value, bool) {
-	return func(facts values, _ diagnose.Diagnosis) (value, bool) {
-		text := read(readLatePoll(facts))
+	return func(facts values, diagnosis diagnose.Diagnosis) (value, bool) {
+		text := read(readLatePoll(facts, diagnosis))
 
 		return literal(text), text != ""
 	}

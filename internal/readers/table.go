@@ -5,6 +5,7 @@ package readers
 import (
 	"regexp"
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
@@ -41,6 +42,8 @@ type Kind struct {
 	BatchRecords int
 	// RunsPollLoop says that it polls and commits by itself, so that its owner has no loop or listener to change.
 	RunsPollLoop bool
+	// CommitInterval is how often it commits by default, where that is rarer than a plain consumer does.
+	CommitInterval time.Duration
 	// Offsets says how its offsets are changed, where Kafka's tools are not the way.
 	Offsets string
 	// Never are the remedies that must not be advised.
@@ -89,12 +92,13 @@ var table = []Kind{
 			{sure: true, anyClient: true, client: sinkClientID},
 			{group: regexp.MustCompile("^" + NameSinkGroup("(.+)$"))},
 		},
-		First:         askConnect,
-		SettingPrefix: "consumer.override.",
-		Library:       diagnose.LibraryJava,
-		RunsPollLoop:  true,
-		Offsets:       "Use Connect's API (3.6 or newer): stop the connector, note its offsets, PATCH them, and resume it.",
-		Never:         []remedy.Action{remedy.RestartConsumer, remedy.RestartGroup},
+		First:          askConnect,
+		SettingPrefix:  "consumer.override.",
+		Library:        diagnose.LibraryJava,
+		RunsPollLoop:   true,
+		CommitInterval: time.Minute, // offset.flush.interval.ms
+		Offsets:        "Use Connect's API (3.6 or newer): stop the connector, note its offsets, PATCH them, and resume it.",
+		Never:          []remedy.Action{remedy.RestartConsumer, remedy.RestartGroup},
 	},
 	{ID: diagnose.ReaderSource, Noun: "connector", First: askConnect},
 	{
@@ -109,6 +113,7 @@ var table = []Kind{
 		Library:        diagnose.LibraryJava,
 		BatchRecords:   1000, // StreamsConfig.CONSUMER_DEFAULT_OVERRIDES
 		RunsPollLoop:   true,
+		CommitInterval: 30 * time.Second, // commit.interval.ms
 		First: Look{
 			ID: lookID, Title: "Read the application's last exception", Tells: "If there is none, check that it runs.",
 			Text:  "By default an exception in a stream thread shuts the whole instance down, while its process may live on.",

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
@@ -37,6 +38,9 @@ func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
 	// The member's longest pause between commits may be a slow batch already, so the median caps it.
 	medianPause := facts.MedianGap(l.listCommitTimes(l.member.ID))
 	usualPause := min(l.silence.commitInterval, medianPause)
+	if usualPause == 0 {
+		usualPause = readers.KindOf(l.history.group).CommitInterval
+	}
 
 	usualUnread := float64(smallBatch)
 	measuredPartitions := 0

@@ -21,6 +21,8 @@ func batchSpecs() []diagnose.FactSpec {
 			Meaning: "the longest time between two polls that both happened, by its own metrics, where that exceeds the limit"},
 		diagnose.FactSpec{Name: "raised_poll_limit_seconds", Unit: diagnose.UnitSeconds, Optional: true,
 			Meaning: "max.poll.interval.ms of the present members, where that has been raised since the eviction"},
+		diagnose.FactSpec{Name: "worked_before", Unit: diagnose.UnitText, Optional: true,
+			Meaning: "yes where it had committed new records before its late poll"},
 		diagnose.FactSpec{Name: "polled_at", Unit: diagnose.UnitTime, Optional: true, Meaning: "about when it last polled"},
 		diagnose.FactSpec{Name: "next_owner", Unit: diagnose.UnitText, Optional: true, Meaning: "the name of a member that holds its records now, and doesn't commit them either"},
 		diagnose.FactSpec{Name: "next_owner_host", Unit: diagnose.UnitText, Optional: true, Meaning: "the host of that member"},
@@ -87,6 +89,10 @@ func (l *loss) addPollTimes(values *facts.Values) {
 	}
 
 	values.Time("polled_at", l.polledAt())
+
+	if l.history.commits.CountRecords(l.member.ID, time.Time{}, l.polledAt().Add(pollSlack)) > 0 {
+		values.Text("worked_before", "yes")
+	}
 
 	if raised := l.findRaisedPollLimit(); raised > 0 {
 		values.Seconds("raised_poll_limit_seconds", raised)
