@@ -34,9 +34,35 @@
 //     # reason tells what happened
 //     verify: {read: …, shows: …, wait: 6m}
 //
-// `if` says the step's condition in words, for the runbook: "the group had a backlog". Steps that
-// follow each other with the same `if` are one branch. Write `if: always` where `when` only
-// chooses between wordings of one step; a branch shows each title once. Without an incident,
+// A step that changes a setting or code shows that as a diff. Lines of the form name=value are
+// settings: they are said in the client's words, and the added ones are the step's command. A
+// removed line whose fact is missing is left out.
+//
+//	diff: |-
+//	  - max.poll.records={records_per_poll_now}
+//	  + max.poll.records={records_per_poll}
+//
+// A playbook with several cases has branches, which card and runbook share. The card offers `steps`,
+// then the branch that a fact names, and then that branch's `then`:
+//
+//	decide_by: poll_delay        # without it, or if it names no branch, the first branch
+//	branches:
+//	  - id: too-much-work        # the runbook keeps this order, so put the main fix first
+//	    if: a poll brings too much work
+//	    then: slow-call
+//	    steps: […]
+//
+// The short runbook (see [RunbookOptions]) has the title, `tells` and diff of each step without an `if`.
+// `avoid` and `verify` at the top of a file hold for every step without its own. `avoid: {}` refuses
+// that warning, and a step whose `remedy` it forbids doesn't get it.
+//
+// A step that was renamed or merged lists its earlier ids in `was`, so that open incidents keep
+// their done steps and answers.
+//
+// `if` says the step's condition in words, for the runbook: "the group had a backlog". In a file without
+// branches, steps that follow each other with the same `if` share a heading.
+// Write `if: always` where `when` only
+// chooses between wordings of one step; a heading shows each title once. Without an incident,
 // {group} reads "the group", and a sentence that needs another value is left out. Where that
 // doesn't do, give the step words of its own:
 //
@@ -50,6 +76,9 @@
 //	  first: …                   # what to look at before choosing a branch
 //	  command: …                 # a command for that, which only reads
 //	  order: [raise-slots]       # the steps to read first; the card goes by the file's order
+//	  example: {slots: 1000}     # values of facts, for diffs and texts
+//	  sign: …                    # how to tell it from other causes of the same error
+//	  fix: …                     # its main fix, to stand beside that
 //	  prevent: […]
 //	  spring: […]                # what that takes with Spring Boot
 //
@@ -79,6 +108,7 @@
 //	  no: the database is quick
 //	  when: …                    # optional: ask only there
 //	  yes_when: …                # optional: facts that answer in a person's place; no_when likewise
+//	  if_yes: blocked-call       # optional: leave for that branch; if_no likewise
 //
 // A step has worked once its class is ruled out. Where that shows earlier, or elsewhere,
 // `verify` has a condition as well: a question like `when`, or holds("class"),
@@ -104,8 +134,8 @@
 // Where a library works another way, a step has texts for it:
 //
 //	libraries:
-//	  - for: [librdkafka]        # title, tells, text, command, avoid; what is left out
-//	    text: …                  # is the step's own, but the command
+//	  - for: [librdkafka]        # title, tells, text, command, diff, avoid; what is left out
+//	    text: …                  # is the step's own, but the command; `diff: none` has no diff
 //
 // Where the group is one of KIP-848 (fact protocol), its session and heartbeats are
 // settings of the group, and its clients refuse theirs: session.timeout.ms is said as
@@ -113,7 +143,7 @@
 // those of a library:
 //
 //	kip848:
-//	  title: …                   # title, text, command, avoid, as above
+//	  title: …                   # as above, but it inherits no diff
 //
 // A step that raises session.timeout.ms={value} above the client's poll limit (fact
 // poll_limit_seconds) gets a max.poll.interval.ms to go with it, unless it sets one itself.
@@ -131,6 +161,7 @@
 // rebalance_setting what sets the rebalance timeout.
 //
 // Facts are what the class's rule provides (diagnose.Rule.Provides) plus those
-// of [CommonFacts]. Inside a code span numbers are written plain, as one copies
+// of [CommonFacts], and the decisions and advised values that this package derives from
+// them, such as poll_delay. Inside a code span numbers are written plain, as one copies
 // them: 2072; elsewhere for reading: 2,072.
 package playbooks

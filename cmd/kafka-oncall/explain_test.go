@@ -9,7 +9,7 @@ import (
 // What tells a class is one table: explain prints its column, replay -v the rows that
 // were seen.
 func TestExplain(t *testing.T) {
-	r := cli(t, nil, nil, "explain", "session-timeout")
+	r := cli(t, nil, nil, "explain", "session-timeout", "-v")
 	if r.code != exitQuiet {
 		t.Fatalf("exit code %d: %s", r.code, r.stderr)
 	}
@@ -37,6 +37,60 @@ func TestExplainBeginsWithThatASettingDoesNotExist(t *testing.T) {
 		before, _, found := strings.Cut(got, "There is no such setting.")
 		if !found || strings.Count(before, "\n") > 2 || strings.Count(got, "\n") > 15 {
 			t.Errorf("%s:\n%s", typed, got)
+		}
+	}
+}
+
+func TestExplainBeginsAnErrorWithItsMainCauses(t *testing.T) {
+	triggers := []string{"session-timeout", "poll-interval", "join-sync-race"}
+	cacheCauses := []string{"restart-burst", "cache-thrash"}
+
+	for typed, causes := range map[string][]string{
+		"UNKNOWN_MEMBER_ID":          triggers,
+		"eviction trigger":           triggers,
+		"FETCH_SESSION_ID_NOT_FOUND": cacheCauses,
+		"error 70":                   cacheCauses,
+		"70":                         cacheCauses,
+	} {
+		got := cli(t, nil, nil, "explain", typed).stdout
+		paragraphs := strings.Split(got, "\n\n")[1:]
+		if len(paragraphs) < len(causes) {
+			t.Fatalf("%s:\n%s", typed, got)
+		}
+
+		for i, cause := range causes {
+			if !strings.Contains(paragraphs[i], "("+cause+")\n  • Sign: ") || !strings.Contains(paragraphs[i], "• Fix: ") {
+				t.Errorf("%s lacks the sign and the fix of %s:\n%s", typed, cause, got)
+			}
+		}
+	}
+}
+
+func TestRunbooksWithBranchesFitAScreen(t *testing.T) {
+	const maxLines = 45
+
+	for _, book := range builtInPlaybooks(t).List() {
+		if len(book.Branches) == 0 {
+			continue
+		}
+
+		got := cli(t, nil, nil, "explain", string(book.Class)).stdout
+		if lines := strings.Count(got, "\n"); lines > maxLines || !strings.Contains(got, "\nA. If ") {
+			t.Errorf("%s has %d lines:\n%s", book.Class, lines, got)
+		}
+	}
+}
+
+func TestExplainSpeaksALibrarysWords(t *testing.T) {
+	for _, test := range []struct{ cause, library, want string }{
+		{"session-timeout", "sarama", "+ Consumer.Group.Session.Timeout = "},
+		{"poll-interval", "kafka-python", "+ max_poll_records="},
+		{"poll-interval", "franz-go", "franz-go has no poll timeout"},
+		{"poll-interval", "spring", "wants one of java, "},
+	} {
+		result := cli(t, nil, nil, "explain", test.cause, "--library", test.library)
+		if got := result.stdout + result.stderr; !strings.Contains(got, test.want) {
+			t.Errorf("%s for %s:\n%s", test.cause, test.library, got)
 		}
 	}
 }

@@ -37,9 +37,9 @@ func TestEveryRenderingIsTheSameRunbook(t *testing.T) {
 		class := string(p.Class)
 		runbook, _ := set.Runbook(p.Class)
 		for name, text := range map[string]string{
-			"show":     cli(t, nil, nil, "playbooks", "show", class).stdout,
+			"show":     cli(t, nil, nil, "playbooks", "show", class, "-v").stdout,
 			"markdown": cli(t, nil, nil, "playbooks", "show", class, "-o", "markdown").stdout,
-			"explain":  cli(t, nil, nil, "explain", class).stdout,
+			"explain":  cli(t, nil, nil, "explain", class, "-v").stdout,
 			"page":     readClassPage(t, p.Class),
 		} {
 			if found := templateSyntax.FindString(text); found != "" {
@@ -49,7 +49,7 @@ func TestEveryRenderingIsTheSameRunbook(t *testing.T) {
 			for _, s := range runbook.Sections {
 				parts := []string{s.Heading.String()}
 				for _, item := range s.Items {
-					parts = append(parts, item.Title.String(), item.Command, item.Avoid.String())
+					parts = append(parts, item.Title.String(), item.Diff, item.Command, item.Avoid.String())
 				}
 				for _, part := range parts {
 					var found bool
@@ -65,7 +65,7 @@ func TestEveryRenderingIsTheSameRunbook(t *testing.T) {
 func TestTheTerminalFindsAPlaybookByWhatItLists(t *testing.T) {
 	sample.SkipLong(t)
 	for _, p := range builtInPlaybooks(t).List() {
-		leads := regexp.MustCompile("· " + string(p.Class) + "\n|• `" + string(p.Class) + "`: ")
+		leads := regexp.MustCompile("· " + string(p.Class) + "\n|• `" + string(p.Class) + "`: |\\(" + string(p.Class) + "\\)\n")
 		for _, term := range slices.Concat(p.Symptoms.Errors, p.Symptoms.Alerts, p.Symptoms.Names, p.Settings()) {
 			if !sample.Has(term, 6) {
 				continue

@@ -18,6 +18,7 @@ conditions:
     and (not has(session_max_seconds) or return_seconds < session_max_seconds)
 steps:
   - id: find-why-it-stalled
+    was: [see-whether-it-commits]
     title: Read the log of `{who}`{on_host} from {stalled_at}
     tells: Look for a call that blocked.
     safety: look

@@ -171,6 +171,7 @@ steps:
       condition: not holds("undecided")
       wait: 3m
   - id: make-it-visible
+    was: [read-what-is-missing]
     title: Run `kafka-oncall check`, and fix what I couldn't read
     safety: look
     if: the bot read the cluster, and that didn't decide it

@@ -39,7 +39,16 @@ func TestSlackShowsEveryRunbookWhole(t *testing.T) {
 		bottest.Pass(time.Second)
 		set := r.Server.Playbooks()
 		for _, p := range set.List() {
-			blocks := bottest.BlocksText(typeCommand(r, "playbook "+string(p.Class)))
+			answer := typeCommand(r, "playbook "+string(p.Class))
+			if len(p.Branches) > 0 {
+				if _, err := r.Double.Click(slackdouble.DefaultUser, answer.Channel, answer.TS, "More"); err != nil {
+					t.Fatalf("%s: %v", p.Class, err)
+				}
+
+				answer = lastPrivate(r)
+			}
+
+			blocks := bottest.BlocksText(answer)
 			if found := playbookSyntax.FindString(blocks); found != "" || strings.Contains(blocks, "left out") || strings.Contains(blocks, "…") {
 				t.Errorf("%s has %q, or is cut:\n%s", p.Class, found, blocks)
 			}
@@ -48,7 +57,7 @@ func TestSlackShowsEveryRunbookWhole(t *testing.T) {
 			for _, s := range runbook.Sections {
 				parts := []string{s.Heading.String()}
 				for _, item := range s.Items {
-					parts = append(parts, item.Title.String(), item.Avoid.String())
+					parts = append(parts, item.Title.String(), item.Diff, item.Avoid.String())
 				}
 				for _, part := range parts {
 					var found bool
@@ -81,7 +90,10 @@ func TestSlackFindsAPlaybookByWhatItLists(t *testing.T) {
 						answers[typed] = bottest.AllWords(r.AnswerTo(typed))
 					}
 					got := answers[typed]
-					if !strings.Contains(got, "playbook "+string(p.Class)) && !strings.Contains(got, "\n"+string(p.Class)+": ") {
+					class := string(p.Class)
+					isListed := strings.Contains(got, "\n"+class+": ") || strings.Contains(got, "("+class+")")
+
+					if !strings.Contains(got, "playbook "+class) && !isListed {
 						t.Errorf("%q doesn't lead to %s:\n%s", typed, p.Class, got)
 					}
 				}
@@ -130,7 +142,7 @@ func TestInAThreadThePlaybookIsTheIncidents(t *testing.T) {
 				t.Errorf("%q is answered with\n%s", text, got)
 			}
 		}
-		if got := r.Ask("other", root, "playbook restart burst"); !strings.Contains(got, "Look first") {
+		if got := r.Ask("other", root, "playbook restart burst"); !strings.Contains(got, "A. If ") {
 			t.Errorf("another cause's playbook:\n%s", got)
 		}
 	})

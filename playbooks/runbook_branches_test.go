@@ -1,0 +1,69 @@
+package playbooks
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func TestTheShortRunbookSaysWhereEachAnswerLeads(t *testing.T) {
+	set := loadBranched(t)
+	short, _ := set.RunbookWith(diagnose.SessionTimeout, RunbookOptions{Short: true})
+	whole, _ := set.Runbook(diagnose.SessionTimeout)
+	shortText, wholeText := show(short.Message(at)), show(whole.Message(at))
+
+	for _, part := range []string{"A. If it paused", "Go to C.", "Yes: A. No: go on.", "+ session.timeout.ms=60000", "Don't raise"} {
+		if strings.Count(shortText, part) != 1 || !strings.Contains(wholeText, part) {
+			t.Errorf("%q isn't in both of:\n%s\n%s", part, shortText, wholeText)
+		}
+	}
+
+	for _, part := range []string{"If it swaps, add memory", "Read the GC log."} {
+		if strings.Contains(shortText, part) || !strings.Contains(wholeText, part) {
+			t.Errorf("%q isn't in the second alone:\n%s\n%s", part, shortText, wholeText)
+		}
+	}
+}
+
+func TestExamplesFillEveryDiffForEveryLibrary(t *testing.T) {
+	for class, book := range defaultSet(t).byClass {
+		for _, library := range diagnose.Libraries() {
+			client := book.newExampleClient(library)
+
+			for _, st := range book.steps {
+				if len(st.in(library, false).diff) > 0 && client.fillDiff(st) == "" {
+					t.Errorf("%s: runbook.example lacks a value for the diff of %s, with %s", class, st.def.ID, library)
+				}
+			}
+		}
+	}
+}
+
+func TestAWholeRunbookHasEveryStepAndWarningOfItsBranches(t *testing.T) {
+	set := defaultSet(t)
+
+	for class, book := range set.byClass {
+		runbook, _ := set.Runbook(class)
+
+		var lines []Rich
+		for _, section := range runbook.Sections {
+			for _, item := range section.Items {
+				lines = append(lines, item.Line(), item.Avoid)
+			}
+		}
+
+		text := strings.ToLower(slices.Concat(lines...).String())
+		for _, st := range book.steps {
+			def, _ := book.newExampleClient("").wordStep(st)
+			title, _ := def.InGeneral()
+
+			for _, part := range []Rich{title, firstSentence(def.AvoidInGeneral())} {
+				if !strings.Contains(text, strings.ToLower(part.String())) {
+					t.Errorf("%s lacks %q of %s", class, part, def.ID)
+				}
+			}
+		}
+	}
+}
