@@ -89,8 +89,10 @@ func generaliseText(text string) string {
 // InGeneral says a step as it holds without an incident: in its general words, or else with
 // nouns for its values and without the sentences that need them.
 func (s StepDef) InGeneral() (title, text Rich) {
-	return readProse(generaliseTitle(cmp.Or(s.General.Title, s.Title))), readProse(generaliseText(cmp.Or(s.General.Text, s.Words())))
+	return readProse(s.titleInGeneral()), readProse(generaliseText(cmp.Or(s.General.Text, s.Words())))
 }
+
+func (s StepDef) titleInGeneral() string { return generaliseTitle(cmp.Or(s.General.Title, s.Title)) }
 
 // AvoidInGeneral is what not to do, as far as it holds without an incident.
 func (s StepDef) AvoidInGeneral() Rich {

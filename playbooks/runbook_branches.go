@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -61,8 +62,9 @@ func (w *branchWriter) write(runbook *Runbook) {
 
 // addFrame adds what holds for all branches.
 func (w *branchWriter) addFrame(runbook *Runbook, commonDont Rich) {
+	runbook.addParagraphs(headingAnyCase, commonDont)
+
 	if !w.short {
-		runbook.addParagraphs(headingAnyCase, commonDont)
 		runbook.addSection(T("To tell the cases apart"), w.book.describeFirstLook(w.client))
 		w.book.addAftercare(runbook, w.client)
 
@@ -71,23 +73,27 @@ func (w *branchWriter) addFrame(runbook *Runbook, commonDont Rich) {
 
 	runbook.Impact = nil
 
-	var outcome Rich
 	if check := w.book.findCommonCheck(); check.Shows != "" {
-		outcome = readProse("To verify: " + say.Lower(check.Shows) + " Give it " + seconds(check.Wait.Seconds()) + ".")
+		outcome := readProse(check.Shows + " Give it " + seconds(check.Wait.Seconds()) + ".")
+		runbook.addParagraphs(headingVerify, outcome)
 	}
-
-	runbook.addParagraphs(headingAnyCase, commonDont, outcome)
 }
 
 func isMainStep(def StepDef) bool    { return def.Branch() == "" }
 func isSpecialCase(def StepDef) bool { return !isMainStep(def) }
 
-// listSteps returns the steps of a branch that fit the client, in its words.
+// listSteps returns the steps of a branch that fit the client, in its words. It leaves out a step that only
+// words an earlier one for other facts.
 func (w *branchWriter) listSteps(branchID string) []StepDef {
 	var steps []StepDef
 
 	for _, st := range w.book.listBranchSteps(branchID) {
-		if def, fits := w.client.wordStep(st); fits {
+		def, fits := w.client.wordStep(st)
+		readsTheSame := func(earlier StepDef) bool {
+			return earlier.Branch() == def.Branch() && earlier.titleInGeneral() == def.titleInGeneral()
+		}
+
+		if fits && !slices.ContainsFunc(steps, readsTheSame) {
 			steps = append(steps, def)
 		}
 	}
@@ -156,7 +162,7 @@ func (w *branchWriter) describeBranch(branch BranchDef) []RunbookItem {
 
 	last := &items[len(items)-1]
 	if asks := steps[len(steps)-1].Asks; asks == nil {
-		last.Text = joinSentences(last.Text, T("Not enough? Go to "+following+"."))
+		last.Text = joinSentences(last.Text, T("If the trouble goes on: "+following+"."))
 	} else if asks.IfYes != "" && asks.IfNo != "" {
 		last.Question = joinSentences(last.Question, T("Can't tell: "+following+"."))
 	} else {
@@ -186,7 +192,7 @@ func keepMainSteps(steps []StepDef) []StepDef {
 	return kept
 }
 
-// describeSteps leaves out a step that only words an earlier one for other facts.
+// describeSteps says each Don't once in a section.
 func (w *branchWriter) describeSteps(steps []StepDef) []RunbookItem {
 	var items []RunbookItem
 	warned := slices.Clone(w.warned)
@@ -197,12 +203,8 @@ func (w *branchWriter) describeSteps(steps []StepDef) []RunbookItem {
 		}
 
 		item := w.describeStep(def)
-		if slices.ContainsFunc(items, func(earlier RunbookItem) bool { return slices.Equal(earlier.Title, item.Title) }) {
-			continue
-		}
-
 		if def.Asks != nil {
-			item.Question = joinSentences(item.Question, w.describeExits(*def.Asks, i == len(steps)-1))
+			item.Question = joinSentences(item.Question, w.describeExits(steps, i))
 		}
 		if def.Avoid != nil {
 			warned = append(warned, def.Avoid.Text)
@@ -233,24 +235,41 @@ func (w *branchWriter) describeStep(def StepDef) RunbookItem {
 	return item
 }
 
-// describeExits says where each answer leads. After a branch's last step, its `then` says the rest.
-func (w *branchWriter) describeExits(asks QuestionDef, isLast bool) Rich {
-	if asks.IfYes+asks.IfNo == "" {
-		return nil // the steps that follow have the answer in their conditions
+// describeExits says where each answer to the question of steps[asking] leads. It is empty where both lead to the
+// same step: a later one then has the answer in its condition.
+func (w *branchWriter) describeExits(steps []StepDef, asking int) Rich {
+	asks := steps[asking].Asks
+	afterYes := cmp.Or(w.findLetter(asks.IfYes), nameStepAfter(steps, asking, diagnose.Yes))
+	afterNo := cmp.Or(w.findLetter(asks.IfNo), nameStepAfter(steps, asking, diagnose.No))
+
+	switch {
+	case afterYes == afterNo:
+		return nil
+	case afterYes == "":
+		return T("No: " + afterNo + ".")
+	case afterNo == "":
+		return T("Yes: " + afterYes + ".")
+	default:
+		return T("Yes: " + afterYes + ". No: " + afterNo + ".")
+	}
+}
+
+// nameStepAfter names the first later step that an answer alone doesn't rule out. It is empty if there is none.
+func nameStepAfter(steps []StepDef, asking int, answer diagnose.Answer) string {
+	name := steps[asking].Asks.Name
+	facts := values{name: literal(answerWords[answer])}
+
+	isDecidedAs := func(source string, result bool) bool {
+		condition, err := program(source)
+
+		return err == nil && slices.Equal(identifiers(source), []string{name}) && isMet(condition, facts) == result
 	}
 
-	onward := "go on"
-	if isLast {
-		onward = ""
+	for i := asking + 1; i < len(steps); i++ {
+		if !isDecidedAs(steps[i].When, false) && !isDecidedAs(steps[i].Unless, true) {
+			return "step " + strconv.Itoa(i+1)
+		}
 	}
 
-	var exits Rich
-	if target := cmp.Or(w.findLetter(asks.IfYes), onward); target != "" {
-		exits = T("Yes: " + target + ".")
-	}
-	if target := cmp.Or(w.findLetter(asks.IfNo), onward); target != "" {
-		exits = joinSentences(exits, T("No: "+target+"."))
-	}
-
-	return exits
+	return ""
 }

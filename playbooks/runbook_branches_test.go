@@ -14,7 +14,7 @@ func TestTheShortRunbookSaysWhereEachAnswerLeads(t *testing.T) {
 	whole, _ := set.Runbook(diagnose.SessionTimeout)
 	shortText, wholeText := show(short.Message(at)), show(whole.Message(at))
 
-	for _, part := range []string{"A. If it paused", "Go to C.", "Yes: A. No: go on.", "+ session.timeout.ms=60000", "Don't raise"} {
+	for _, part := range []string{"A. If it paused", "goes on: C.", "Yes: A. No: step 2.", "+ session.timeout.ms=60000", "Don't raise"} {
 		if strings.Count(shortText, part) != 1 || !strings.Contains(wholeText, part) {
 			t.Errorf("%q isn't in both of:\n%s\n%s", part, shortText, wholeText)
 		}

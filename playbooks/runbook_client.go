@@ -64,6 +64,7 @@ func (c exampleClient) wordStep(st step) (def StepDef, fits bool) {
 		*text = c.word(*text)
 	}
 
+	def.Title = c.putValues(def.Title, Plain, c.facts)
 	def.Avoid = c.wordAvoid(def.Avoid)
 	def.Diff = c.fillDiff(st)
 
@@ -140,15 +141,21 @@ func (c exampleClient) word(text string) string {
 		text = term.ReplaceAllStringFunc(text, func(name string) string { return cmp.Or(names[name], name) })
 	}
 
-	text = codeSpan.ReplaceAllStringFunc(text, func(code string) string { return c.putValues(code, Code) })
+	text = codeSpan.ReplaceAllStringFunc(text, func(code string) string { return c.putValues(code, Code, c.facts) })
 
-	return c.putValues(text, Plain)
+	// In a sentence, a made-up number would read as a measurement.
+	words := maps.Clone(c.facts)
+	maps.DeleteFunc(words, func(name string, fact value) bool {
+		return c.book.Runbook.Example[name] != "" && !fact.unit.isText()
+	})
+
+	return c.putValues(text, Plain, words)
 }
 
-func (c exampleClient) putValues(text string, style Style) string {
+func (c exampleClient) putValues(text string, style Style, facts values) string {
 	return anyValue.ReplaceAllStringFunc(text, func(placeholder string) string {
 		name := nameValue(placeholder)
-		example, isKnown := c.facts[name]
+		example, isKnown := facts[name]
 
 		// "The consumer" reads better than a made-up name.
 		_, isMadeUp := c.book.Runbook.Example[name]

@@ -31,7 +31,9 @@ func TestEveryStepStandsUnderItsCondition(t *testing.T) {
 		if got := r.Sections[0].Heading.String(); got != headingFirst {
 			t.Errorf("%s begins with %q", p.Class, got)
 		}
-		for _, def := range p.Steps {
+		book := set.byClass[p.Class]
+		for _, st := range book.steps {
+			def, _ := book.newExampleClient("").wordStep(st)
 			if def.When != "" && def.If == "" {
 				t.Errorf("%s: %s has no if", p.Class, def.ID)
 			}
@@ -66,8 +68,11 @@ func TestBuiltInRunbooksLeaveNoSentenceOut(t *testing.T) {
 			if def.General.Text == "" {
 				texts = append(texts, def.Words())
 			}
-			if left := anyValue.FindString(generalise(strings.Join(texts, " "))); left != "" {
-				t.Errorf("%s: %s needs general words for %s", p.Class, def.ID, left)
+			for _, left := range anyValue.FindAllString(generalise(strings.Join(texts, " ")), -1) {
+				// A sentence with a number from the example reports a measurement, which only a card has.
+				if p.Runbook.Example[nameValue(left)] == "" {
+					t.Errorf("%s: %s needs general words for %s", p.Class, def.ID, left)
+				}
 			}
 		}
 	}

@@ -11,6 +11,11 @@ symptoms:
   logs: ["was unable to process the fetch request", "no such session ID found"]
   alerts: [KafkaFetchSessionErrors, KafkaFetchSessionErrorsSustained, KafkaFetchSessionLiveEvictions, KafkaFetchSessionEvictionsSustained, IncrementalFetchSessionEvictionsPerSec]
 runbook:
+  sign: >-
+    The errors come again every 120 s, and the broker's `IncrementalFetchSessionEvictionsPerSec` rises with them.
+  fix: >-
+    Raise `max.incremental.fetch.session.cache.slots` on all brokers, with the next planned restart. For example, 2,000
+    slots fit 1,200 consumers on a broker.
   example:
     slots: 1000
     slots_needed: 2000

@@ -9,6 +9,11 @@ symptoms:
   logs: ["SyncGroup failed", "on heartbeat expiration", "on pending sync request expiration"]
   alerts: [KafkaGroupMemberLost, KafkaGroupUnknownMember]
 runbook:
+  sign: >-
+    It is evicted right after it joined, often at startup. The broker logs `on pending sync request expiration`, or the
+    consumer `SyncGroup failed`.
+  fix: >-
+    Finish slow startup work before the consumer joins, and then poll without a break.
   example:
     session_now_ms: 45000
     session_needed_ms: 90000
@@ -97,6 +102,7 @@ branches:
         uses: longer-session
         when: process_lived
         if: always
+        general: {title: "If its process lived through the stall, lengthen the session as a stopgap"}
         text: >-
           A member sends no heartbeats between JoinGroup and SyncGroup. Set it on every consumer, within the rebalance timeout
           and the brokers' `group.max.session.timeout.ms`. Each rebalance still waits for the stall. If the leader stalls for

@@ -20,6 +20,11 @@ runbook:
     poll_limit_needed_ms: 600000
     poll_limit_needed_by: Twice as long is a first try.
     and_start_it: ""
+  sign: >-
+    The consumer logs `poll timeout has expired` (librdkafka: `MAXPOLL`), and leaves by itself.
+  fix: >-
+    After a backlog, {poll_timeout_fix}. If a few records take that long, raise `max.poll.interval.ms`. If a call hangs,
+    give it a timeout.
   prevent:
     - >-
       Size batches for a backlog, when every batch is full. A full batch should take at most half of

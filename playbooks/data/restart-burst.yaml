@@ -10,6 +10,10 @@ symptoms:
   logs: ["was unable to process the fetch request"]
   alerts: [KafkaFetchSessionErrors]
 runbook:
+  sign: >-
+    The broker has just restarted. Each consumer gets the error once, and then it stops.
+  fix: >-
+    None is needed, because consumers open new sessions by themselves. More slots don't help.
   prevent:
     - >-
       The burst can't be prevented. Page only on errors that last 15 minutes, as `KafkaFetchSessionErrorsSustained` does,

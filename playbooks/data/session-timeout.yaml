@@ -11,6 +11,12 @@ symptoms:
   logs: ["session timed out without receiving a heartbeat response", SESSTMOUT, "has failed, removing it from the group"]
   alerts: [KafkaGroupMemberLost, KafkaGroupUnknownMember, KafkaConsumerHeartbeatStale]
 runbook:
+  sign: >-
+    The broker logs `on heartbeat expiration` while the group is stable. The consumer's log has a gap, failed requests,
+    or a restart.
+  fix: >-
+    End the pause: more heap for long GC, more CPU for throttling. Raise `session.timeout.ms` only if the process lived
+    through it, and never for a crash.
   example:
     gc_seconds: 50
     throttled_percent: 90
