@@ -58,7 +58,7 @@ const (
 func groupScenarios() []scenario {
 	return []scenario{
 		{name: "session-timeout", class: diagnose.SessionTimeout, steps: []string{"find-the-pause", "ask-about-a-restart", "find-the-process"}},
-		{name: "poll-interval", class: diagnose.PollInterval, steps: []string{"cap-the-batch", "scale-the-batch", "one-slow-call", "time-a-batch"}, cut: true},
+		{name: "poll-interval", class: diagnose.PollInterval, steps: []string{"more-time", "one-slow-record", "find-the-blocked-call"}, cut: true},
 		{name: "process-gone", class: diagnose.ProcessGone, steps: []string{"find-why-it-died"}},
 		{name: "rolling-deploy", class: diagnose.RollingDeploy, steps: []string{"nothing-to-do"}, unposted: true},
 		{name: "join-sync-race", class: diagnose.JoinSyncRace, steps: []string{"look-at-the-newcomer", "warm-up-first"}},

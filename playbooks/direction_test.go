@@ -1,6 +1,7 @@
 package playbooks
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -68,8 +69,8 @@ func TestAdvisedSettingsMoveTheRightWay(t *testing.T) {
 
 func checkAdvised(st Step, setting string, advised float64, v values) (fault string) {
 	if setting == "max.poll.records" { // no broker knows it
-		if advised >= 500 || !strings.Contains(st.Title, "default") && !strings.Contains(st.Title, "assuming") {
-			return "doesn't lower a default that it names"
+		if present := cmp.Or(v["logged_batch_records"].number, v["batch_default"].number); advised >= present {
+			return "doesn't lower " + formatWhole(present)
 		}
 		return ""
 	}

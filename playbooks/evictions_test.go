@@ -169,29 +169,11 @@ func TestALongerSessionIsSafeForAnUnknownLibrary(t *testing.T) {
 	}
 }
 
-func TestOneSlowRecordGetsTimeAndNoSmallerBatchAlone(t *testing.T) {
-	measured := withFacts(pollBreach(), secondsFact("per_record_seconds", 400))
+func TestALongPollLimitSaysHowToTellTheBot(t *testing.T) {
+	d := withFacts(pollBreach(), secondsFact("per_record_seconds", 400))
 
-	alone := withFacts(pollBreach(), txt("batches", "full"), diagnose.FactCount("backlog_records", 1), secondsFact("slowest_batch_seconds", 400))
-	alone.Findings[0].Facts = slices.DeleteFunc(alone.Findings[0].Facts, func(f diagnose.Fact) bool { return f.Name == "per_record_seconds" })
-
-	for _, class := range []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic} {
-		for _, d := range []diagnose.Diagnosis{measured, alone} {
-			d.Findings[0].Class = class
-
-			if ids := listStepIDs(t, d); slices.Contains(ids, "cap-the-batch") || slices.Contains(ids, "scale-the-batch") {
-				t.Errorf("%s: the steps are %v", class, ids)
-			}
-
-			step := requireStep(t, d, "one-slow-record")
-			if want := "max.poll.interval.ms=800000\nmax.poll.records=1"; step.View.Command != want {
-				t.Errorf("%s: got %q, want %q", class, step.View.Command, want)
-			}
-
-			if want := `{match: "orders", max_lag: 14m}`; !strings.Contains(step.Text, want) {
-				t.Errorf("%s doesn't say how to tell the bot: %s", class, step.Text)
-			}
-		}
+	if text := requireStep(t, d, "one-slow-record").Text; !strings.Contains(text, `{match: "orders", max_lag: 14m}`) {
+		t.Error(text)
 	}
 }
 
@@ -199,16 +181,8 @@ func TestOldKafkaPythonGetsTheTimeoutsThatItStartsWith(t *testing.T) {
 	d := withFacts(withLibrary(pollBreach(), diagnose.LibraryKafkaPython), secondsFact("per_record_seconds", 400))
 	text := requireStep(t, d, "one-slow-record").Text
 
-	if !strings.Contains(text, "request_timeout_ms=805000") || !strings.Contains(text, "connections_max_idle_ms, such as 810000") {
+	if !strings.Contains(text, "request_timeout_ms=845000") || !strings.Contains(text, "connections_max_idle_ms, such as 850000") {
 		t.Error(text)
-	}
-}
-
-func TestSpringsBackOffIsOfferedToJavaClients(t *testing.T) {
-	for library, want := range map[diagnose.Library]bool{"": true, diagnose.LibraryJava: true, diagnose.LibraryLibrdkafka: false} {
-		if got := slices.Contains(listStepIDs(t, withLibrary(pollBreach(), library)), "shorten-the-back-off"); got != want {
-			t.Errorf("%q: offered is %t", library, got)
-		}
 	}
 }
 

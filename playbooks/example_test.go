@@ -78,7 +78,7 @@ func ExampleSet_Next() {
 	}
 
 	// Output:
-	// If no call blocks, set max.poll.records=10 (default 500) (changes the client)
-	// If Spring retries a failing record, keep the back-off under half of max.poll.interval.ms (changes the client)
+	// Take fewer records per poll: max.poll.records=10 (changes the client)
+	// Double max.poll.interval.ms, to a minute at least (changes the client)
 	// Turn off auto-commit, then move slow work off the thread that polls (changes the client)
 }

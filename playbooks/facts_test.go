@@ -24,6 +24,15 @@ var readElsewhere = map[string]string{
 	"protocol":    "the words of a step (see [step.in])",
 	"hurt_groups": "users' playbooks of earlier releases",
 
+	"worked_before":              "poll_delay",
+	"deployed_at":                "poll_delay",
+	"poll_timeout_not_logged":    "poll_delay",
+	"longest_poll_seconds":       "poll_delay",
+	"polled_at":                  "poll_delay",
+	"slowest_batch_seconds":      "poll_delay",
+	"backlog_records":            "poll_delay",
+	"per_record_at_most_seconds": "poll_delay",
+
 	"same_process":               "process_fate",
 	"metrics_cover_drop":         "silence_cause",
 	"heartbeat_interval_seconds": "silence_cause",

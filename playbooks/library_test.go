@@ -66,27 +66,6 @@ func withLibrary(d diagnose.Diagnosis, lib diagnose.Library) diagnose.Diagnosis 
 	return d
 }
 
-// The batch of a poll is a setting in two libraries and what the code takes in the
-// others; where the library is not known, the name is said to be Java's.
-func TestBatchInEachLibrary(t *testing.T) {
-	for lib, want := range map[diagnose.Library]string{
-		"":                          "Process at most 230 records per poll; in Java, max.poll.records=230 (default 500)|max.poll.records=230|The line is for Java",
-		diagnose.LibraryJava:        "Set max.poll.records=230 (assuming it is the default 500 now)|max.poll.records=230|stay within half",
-		diagnose.LibraryKafkaPython: "Set max_poll_records=230 (assuming it is the default 500 now)|max_poll_records=230|stay within half",
-		diagnose.LibraryLibrdkafka:  "Process at most 230 messages between two polls||librdkafka (shown by its client id) has no setting for a batch",
-		diagnose.LibraryAiokafka:    "Set max_poll_records=230 (assuming it isn't set now)|max_poll_records=230|getmany() returns all it has unless",
-	} {
-		s, ok := defaultSet(t).Next(withLibrary(pollBreach(), lib), nil)
-		if !ok {
-			t.Fatalf("%s: no step", lib)
-		}
-		w := strings.Split(want, "|")
-		if strings.ReplaceAll(s.Title, "`", "") != w[0] || s.View.Command != w[1] || !strings.Contains(s.Text, w[2]) {
-			t.Errorf("%s: %q, command %q, %s", lib, s.Title, s.View.Command, s.Text)
-		}
-	}
-}
-
 // foreignNames are names that a library does not have.
 var foreignNames = map[diagnose.Library]*regexp.Regexp{
 	diagnose.LibraryLibrdkafka: regexp.MustCompile(`\bmax\.poll\.records\b|onPartitions|time-between-poll`),

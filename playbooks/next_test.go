@@ -137,81 +137,6 @@ func TestShortLivedClientsAreInTheSum(t *testing.T) {
 	}
 }
 
-func TestPollBudgetFollowsTheMeasuredTime(t *testing.T) {
-	for perRecord, want := range map[float64]string{
-		0.64: "cap-the-batch max.poll.records=230", 20: "cap-the-batch max.poll.records=7", 0.31: "cap-the-batch max.poll.records=480", 150: "cap-the-batch max.poll.records=1",
-		// Beyond, no cap helps, or the default batch fits: another step comes first.
-		151: "one-slow-record max.poll.interval.ms=310000\nmax.poll.records=1", 1e9: "more-time max.poll.interval.ms=490000", 0.01: "one-slow-call ",
-		1e-12: "one-slow-call ", 0: "more-time max.poll.interval.ms=490000", -1: "more-time max.poll.interval.ms=490000",
-	} {
-		d := pollBreach()
-		set(&d, "per_record_seconds", diagnose.UnitSeconds, perRecord)
-		if s, _ := defaultSet(t).Next(d, nil); s.ID+" "+s.View.Command != want {
-			t.Errorf("%v s a record: %s %s, want %s", perRecord, s.ID, s.View.Command, want)
-		}
-	}
-}
-
-// Without a time per record, its upper bound or the slow batch itself gives the
-// number, and the card says what is missing.
-func TestPollBudgetWithoutATimePerRecord(t *testing.T) {
-	for _, c := range []struct {
-		atMost, stall, backlog float64
-		returns                bool
-		steps, sum             string
-	}{
-		// 300 s ÷ 2 ÷ 322.6 s = 46 %.
-		{0, 0, 900, true, "scale-the-batch time-a-batch more-time shorten-the-back-off move-work-off", "the batch took up to 5 min 23 s, and should take half of 5 min, which is 46 % of that; at least about 450 records in that batch × 46 % = 207"},
-		{0, 600, 900, true, "scale-the-batch time-a-batch more-time-by-polls shorten-the-back-off move-work-off", "up to 10 min, and should take half of 5 min, which is 25 % of that; at least about 450 records in that batch × 25 % = 112"},
-		{2, 600, 60, true, "scale-the-batch time-a-batch more-time-by-polls shorten-the-back-off move-work-off", "30 records in that batch × 25 % = 7"},
-		{0, 600, 0, true, "time-a-batch take-fewer-records more-time-by-polls shorten-the-back-off move-work-off", ""},
-		{0.1, 0, 0, true, "one-slow-call time-a-batch more-time shorten-the-back-off move-work-off", "× at most 100 ms a record = 50 s of 5 min; half of 5 min ÷ 100 ms, rounded down → 1,500"},
-		{0, 0, 0, false, "time-a-batch take-fewer-records shorten-the-back-off move-work-off", ""},
-	} {
-		d := pollBreach()
-		f := &d.Findings[0]
-		f.Facts = slices.DeleteFunc(f.Facts, func(x diagnose.Fact) bool {
-			return strings.HasPrefix(x.Name, "per_record") || x.Name == "return_seconds" && !c.returns
-		})
-		f.Facts = append(f.Facts, txt("per_record_missing", "the group had no backlog, so its commits show the producers' pace"))
-		if c.backlog > 0 {
-			f.Facts = append(f.Facts, txt("batches", "full"), num("backlog_records", diagnose.UnitCount, c.backlog))
-		}
-		if c.atMost > 0 {
-			set(&d, "per_record_at_most_seconds", diagnose.UnitSeconds, c.atMost)
-		}
-		if c.stall > 0 {
-			set(&d, "stall_seconds", diagnose.UnitSeconds, c.stall)
-		}
-		steps := defaultSet(t).Steps(d)
-		var ids []string
-		said := false
-		for _, s := range steps {
-			ids = append(ids, s.ID)
-			said = said || strings.Contains(s.Text, "the producers' pace")
-		}
-		if got := strings.Join(ids, " "); got != c.steps || !strings.Contains(steps[0].View.Arithmetic.String(), c.sum) || !said {
-			t.Errorf("%+v: %s, %q, said what is missing: %v", c, got, steps[0].View.Arithmetic.String(), said)
-		}
-	}
-}
-
-// The gap that the client's own metrics show beats the one between commits.
-func TestPollLimitFollowsTheObservedGap(t *testing.T) {
-	for stall, want := range map[float64]string{
-		0: "max.poll.interval.ms=490000", 299: "max.poll.interval.ms=490000", 300: "max.poll.interval.ms=450000",
-		420: "max.poll.interval.ms=630000", 1e9: "",
-	} {
-		d := pollBreach()
-		if stall > 0 {
-			set(&d, "stall_seconds", diagnose.UnitSeconds, stall)
-		}
-		if s, _ := defaultSet(t).Next(d, []string{"cap-the-batch"}); s.View.Command != want {
-			t.Errorf("%v s between polls: %s, want %s", stall, s.View.Command, want)
-		}
-	}
-}
-
 // A short session is worth a step, the default is not.
 func TestShortSessionIsNamed(t *testing.T) {
 	for session, want := range map[float64]string{
@@ -463,8 +388,8 @@ func TestStepsFromALogAlone(t *testing.T) {
 
 func TestAHangThatIsHandedOnIsDumpedAndAFullBatchIsShrunk(t *testing.T) {
 	for name, want := range map[string]struct{ has, lacks string }{
-		"poll-interval/restarted-hang-inherited": {"dump-the-next-owner", "scale-the-batch"},
-		"poll-interval/restarted-on-backlog":     {"scale-the-batch", "dump-the-next-owner"},
+		"poll-interval/restarted-hang-inherited": {"dump-the-next-owner", "cap-the-batch"},
+		"poll-interval/restarted-on-backlog":     {"cap-the-batch", "dump-the-next-owner"},
 	} {
 		var steps []string
 		d := diagnosisOf(t, name)

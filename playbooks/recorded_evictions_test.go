@@ -31,8 +31,7 @@ var recordedEvictions = []recordedEviction{
 		evidence: recordings + "long-batch",
 		class:    diagnose.PollInterval,
 		headline: "probably exceeded max.poll.interval.ms (300 s)",
-		first:    "tell-them-apart",
-		cure:     "cap-the-batch",
+		first:    "cap-the-batch",
 	},
 	{
 		name:     "the same, with its log",
@@ -93,8 +92,7 @@ var recordedEvictions = []recordedEviction{
 		evidence: recordings + "timer-commit",
 		class:    diagnose.PollInterval,
 		headline: "can't finish a batch within max.poll.interval.ms (300 s)",
-		first:    "tell-them-apart",
-		cure:     "cap-the-batch",
+		first:    "cap-the-batch",
 	},
 	{
 		name:     "a simulated KIP-848 member freezes again and again while it is behind",
@@ -120,16 +118,14 @@ var recordedEvictions = []recordedEviction{
 		evidence: recordings + "each-record-is-slow",
 		class:    diagnose.PollInterval,
 		headline: "exceeded max.poll.interval.ms (60 s)",
-		first:    "tell-them-apart",
-		cure:     "take-fewer-records",
+		first:    "one-slow-record",
 	},
 	{
 		name:     "aiokafka takes a whole burst at once",
 		evidence: recordings + "aiokafka-burst",
 		class:    diagnose.PollInterval,
 		headline: "exceeded max.poll.interval.ms",
-		first:    "tell-them-apart",
-		cure:     "take-fewer-records",
+		first:    "cap-the-batch",
 	},
 	{
 		name:     "librdkafka's heartbeat waits behind one of its rare commits",

@@ -134,7 +134,7 @@ func TestTheCardHasSpringsPropertyOnlyForSpring(t *testing.T) {
 	for framework, want := range map[string]bool{"spring": true, "": false} {
 		d := pollBreach()
 		d.Findings[0].Facts = append(d.Findings[0].Facts, txt("framework", framework))
-		if next := Root(defaultSet(t).Fill(View{Diagnosis: &d}, nil)).Next.String(); strings.Contains(next, property) != want {
+		if next := Root(defaultSet(t).Fill(View{Diagnosis: &d}, nil)).Diff; strings.Contains(next, property) != want {
 			t.Errorf("%q: %s", framework, next)
 		}
 	}

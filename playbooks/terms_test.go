@@ -94,7 +94,7 @@ func TestFirstStepFitsTheConsumer(t *testing.T) {
 	sink := diag(diagnose.GroupWithoutMembers, diagnose.Confirmed, "group connect-s3")
 	sink.Findings[0].Reader = diagnose.Reader{Kind: diagnose.ReaderSink, Name: "s3"}
 	for want, d := range map[string]diagnose.Diagnosis{
-		"rdkafka-1a2b3c4d on 10.0.0.7 before":                  hung,
+		"rdkafka-1a2b3c4d on 10.0.0.7, then":                   hung,
 		"Repeat for rdkafka-99887766 and rdkafka on 10.0.0.8.": several,
 		"Kafka Connect":               sink,
 		"the service behind group s3": diag(diagnose.GroupWithoutMembers, diagnose.Confirmed, "group s3"),

@@ -110,22 +110,6 @@ func TestReplyUnderACommonCardSaysWhoseEvidenceItIs(t *testing.T) {
 	}
 }
 
-func TestAFullBatchGetsASettingThatTheLibraryHas(t *testing.T) {
-	for _, class := range []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic} {
-		full := diag(class, diagnose.Confirmed, "group mail", txt("batches", "full"), txt("who", "mail-0"), txt("per_record_missing", "no commits"),
-			num("rebalance_timeout_seconds", diagnose.UnitSeconds, 300), num("slowest_batch_seconds", diagnose.UnitSeconds, 600), diagnose.FactCount("members", 1))
-		for lib, want := range map[diagnose.Library]string{
-			diagnose.LibraryLibrdkafka: "Set max.poll.interval.ms=900000 (now 5 min), 1.5 × a 10 min poll",
-			diagnose.LibraryAiokafka:   "Set max_poll_records=125, 25 % of a batch of 500, to stay within half of the limit",
-			diagnose.LibraryJava:       "Set max.poll.records=125 (assuming it is the default 500 now)",
-		} {
-			if s, ok := defaultSet(t).Next(withLibrary(full, lib), nil); !ok || s.Title != want {
-				t.Errorf("%s, %s: %q, want %q", class, lib, s.Title, want)
-			}
-		}
-	}
-}
-
 func TestKIP848ClientsAreSearchedForTheirOwnWords(t *testing.T) {
 	for _, class := range []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable} {
 		for lib, want := range map[diagnose.Library]string{

@@ -151,14 +151,14 @@ branches:
         when: consumer_hangs == "yes"
         if: it still hangs
         title: Take {stack_dump} of `{who}`{on_host}, then restart it
-        tells: If it waits for a database or service, get that fixed first.
+        tells: If it waits for a service, fix that first.
         text: It rejoins only when it polls again. If its process has exited, give me the end of its log.
         safety: restart
         remedy: dump-threads, restart-consumer
         avoid: &no-more-time
           remedy: raise max.poll.interval.ms
           text: Don't raise `max.poll.interval.ms` for a hang.
-          why: It would stall for longer.
+          why: It would stall longer.
         verify: &is-back
           read: The members of the group.
           shows: It is back.
@@ -214,7 +214,7 @@ branches:
         remedy: dump-threads
         asks:
           name: call_blocked
-          question: Did it hang, rather than just take long?
+          question: Did it hang for good?
           yes: a call hung
           no: the work was only slow
           if_no: slow-call

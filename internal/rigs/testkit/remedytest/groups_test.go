@@ -26,13 +26,13 @@ type remedy struct {
 }
 
 var remedies = []remedy{
-	{"poll-interval/scale-the-batch", fullBatches, setAsPrinted, evictions, blockedCall},
+	{"poll-interval/cap-the-batch", fullBatches, setAsPrinted, evictions, blockedCall},
 	{"poll-interval/cap-the-batch", growingBatches, setAsPrinted, evictions, blockedCall},
 	{"poll-interval/more-time", blockedCall, setAsPrinted, evictions, pauses},
-	{"poll-interval/more-time-by-polls", blockedCall.withMetrics(), setAsPrinted, evictions, pauses.withMetrics()},
+	{"poll-interval/more-time", blockedCall.withMetrics(), setAsPrinted, evictions, pauses.withMetrics()},
 	{"poll-interval/move-work-off", fullBatches, set("app.offload", "1"), evictions, pauses},
 	{"poll-interval/restart-the-last-consumer", hungForGood, func(a *app, _ playbooks.Step) { a.redeploy(nil) }, lagGrowth, blockedCall},
-	{"poll-interval-static/scale-the-batch", fullBatches.withStaticIDs(), setAsPrinted, evictions, blockedCall.withStaticIDs()},
+	{"poll-interval-static/cap-the-batch", fullBatches.withStaticIDs(), setAsPrinted, evictions, blockedCall.withStaticIDs()},
 	{"poll-interval-static/cap-the-batch", growingBatches.withStaticIDs(), setAsPrinted, evictions, blockedCall.withStaticIDs()},
 	{"poll-interval-static/move-work-off", fullBatches.withStaticIDs(), set("app.offload", "1"), evictions, pauses.withStaticIDs()},
 	{"session-timeout/longer-session", pauses, setAsPrinted, evictions, killedForGood},
