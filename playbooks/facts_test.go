@@ -1,43 +1,58 @@
 package playbooks
 
 import (
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 )
 
-// readElsewhere are the facts that code reads by name and no playbook does.
-var readElsewhere = map[string]string{
-	"connections": "slots_needed", "demand_followers": "slots_needed", "new_connections_per_second": "slots_needed",
-	"partitions_per_session": "its calculation", "leaders_left": "cache_state",
+const oldOverlays = "users' playbooks of earlier releases"
 
-	"severity": "the card",
-	"held":     "the abort step", "unread": "the step that deletes offsets", "offsets": "its way back",
-	"lost_consumers":            "on_host",
-	"framework":                 "the note on Spring's property",
-	"look_alike":                "the card of a kept cause",
-	"poll_limit_seconds":        "the steps that raise a session (see [step.completeLongerTimeout])",
-	"poll_timeout_open":         "the check for a poll timeout (see [playbook.findPollCheck])",
+// readElsewhere are the facts that neither a playbook nor this package's code reads.
+var readElsewhere = map[string]string{
+	"held":                      "the abort step",
+	"unread":                    "the step that deletes offsets",
+	"offsets":                   "its way back",
 	"first_joined_at":           "the trouble's onset",
 	"certain":                   "the order of findings",
-	"produce_before_per_second": "the next check (see [diagnose.Finding.EarlierRates])", "consume_before_per_second": "the same",
-	"protocol":    "the words of a step (see [step.in])",
-	"hurt_groups": "users' playbooks of earlier releases",
+	"produce_before_per_second": "the next check (see [diagnose.Finding.EarlierRates])",
+	"consume_before_per_second": "the same",
 
-	"worked_before":              "poll_delay",
-	"deployed_at":                "poll_delay",
-	"poll_timeout_not_logged":    "poll_delay",
-	"longest_poll_seconds":       "poll_delay",
-	"polled_at":                  "poll_delay",
-	"slowest_batch_seconds":      "poll_delay",
-	"backlog_records":            "poll_delay",
-	"per_record_at_most_seconds": "poll_delay",
+	"delta_seconds":         oldOverlays,
+	"heartbeat_interval_by": oldOverlays,
+	"hurt_groups":           oldOverlays,
+	"library_by":            oldOverlays,
+	"pending_seconds":       oldOverlays,
+	"per_record_by":         oldOverlays,
+	"per_record_missing":    oldOverlays,
+}
 
-	"same_process":               "process_fate",
-	"metrics_cover_drop":         "silence_cause",
-	"heartbeat_interval_seconds": "silence_cause",
-	"heartbeat_interval_by":      "users' playbooks of earlier releases",
-	"pending_seconds":            "users' playbooks of earlier releases",
+// readOwnCode returns the package's source, in which typed facts and cards name the facts that they read.
+func readOwnCode(t *testing.T) string {
+	t.Helper()
+
+	paths, err := filepath.Glob("*.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var code strings.Builder
+	for _, path := range paths {
+		source, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if !strings.HasSuffix(path, "_test.go") {
+			code.Write(source)
+		}
+	}
+
+	return code.String()
 }
 
 // A fact is there for a step to say or to ask about. One that no playbook reads, of all
@@ -51,8 +66,10 @@ func TestFactsAreRead(t *testing.T) {
 			read[f.Name] = read[f.Name] || own[f.Name] || readElsewhere[f.Name] != ""
 		}
 	}
+
+	code := readOwnCode(t)
 	for name, class := range provided {
-		if !read[name] {
+		if !read[name] && !strings.Contains(code, strconv.Quote(name)) {
 			t.Errorf("no playbook reads the fact %s, of %s for one", name, class)
 		}
 	}

@@ -156,7 +156,9 @@ func (a *app) loadLocalConfig(flags localFlags) (config.Config, error) {
 	if flags.tokenFile != "" {
 		cfg.Webhook.BearerTokenFiles = []string{flags.tokenFile}
 	}
-	if cfg.Server.WebhookTokens, err = config.ReadTokens(cfg.Webhook.BearerTokenFiles); err != nil {
+
+	cfg.Server.WebhookTokens, err = config.ReadTokens(cfg.Webhook.BearerTokenFiles)
+	if err != nil {
 		return cfg, usage("--webhook-token-file: %w", err)
 	}
 
