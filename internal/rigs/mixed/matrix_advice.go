@@ -54,7 +54,7 @@ func readChange(step playbooks.StepView, kind PairKind) Change {
 		return Change{Command: step.Command}
 	}
 
-	lines := listAddedLines(step.Diff)
+	lines := listAddedLines(step.Diff, kind.Library)
 	if step.Diff == "" {
 		lines = strings.Split(step.Command, "\n")
 	}
@@ -92,10 +92,12 @@ func translateSettings(printed []string, library Library) []string {
 
 var trailingComment = regexp.MustCompile(`\s+(#|//) .*`)
 
-func listAddedLines(diff string) []string {
+// listAddedLines leaves out a line whose comment says that it is not for this library.
+func listAddedLines(diff string, library Library) []string {
 	var added []string
 	for line := range strings.SplitSeq(diff, "\n") {
-		if text, isAdded := strings.CutPrefix(line, "+ "); isAdded {
+		text, isAdded := strings.CutPrefix(line, "+ ")
+		if isAdded && !strings.Contains(text, "not for "+string(library)) {
 			added = append(added, trailingComment.ReplaceAllString(text, ""))
 		}
 	}

@@ -2,7 +2,6 @@ package mixed
 
 import (
 	"regexp"
-	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -22,6 +21,11 @@ var codeEdits = []codeEdit{
 		fits:     func(k PairKind) bool { return k.Style == storeOffsets || k.Library == aiokafka },
 	},
 	{
+		said:     regexp.MustCompile(`max\.poll\.records=(\d+) +# not for librdkafka: .*in your code`),
+		variable: "BATCH=$1",
+		fits:     func(k PairKind) bool { return k.Style == storeOffsets },
+	},
+	{
 		// The call that stalls gives up, and its second try succeeds, as it does after an eviction.
 		said:     regexp.MustCompile(`\.get\((\d+), TimeUnit\.SECONDS\)|requests\.\w+\(.*timeout=(\d+)\)`),
 		variable: "CALL_TIMEOUT_MS=${1}${2}000",
@@ -39,8 +43,10 @@ var codeEdits = []codeEdit{
 	},
 }
 
+var removedLine = regexp.MustCompile(`(?m)^- .*`)
+
 func readCode(step playbooks.StepView, kind PairKind) []string {
-	text := step.Title + "\n" + strings.Join(listAddedLines(step.Diff), "\n")
+	text := step.Title + "\n" + removedLine.ReplaceAllString(step.Diff, "")
 
 	var variables []string
 	for _, edit := range codeEdits {

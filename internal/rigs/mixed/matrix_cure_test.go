@@ -33,6 +33,7 @@ func TestStepIsAppliedAsPrinted(t *testing.T) {
 		{java, "+ reply.get(10, TimeUnit.SECONDS);", "a change to the code (CALL_TIMEOUT_MS=10000)"},
 		{aiokafka, "+ await consumer.getmany(max_records=5)", "a change to the code (BATCH=5)"},
 		{librdkafka, "+ consumer.consume(num_messages=5, timeout=1)", "nothing"}, // its usual loop takes one message
+		{librdkafka, "+ max.poll.records=5  # not for librdkafka: take fewer in your code", "nothing"},
 		{java, "+ warmUp();", "nothing"},
 	} {
 		change := readChange(playbooks.StepView{Diff: c.diff}, PairKind{Library: c.library, Style: usualLoop})

@@ -62,12 +62,10 @@ func (g *pairGroup) startMembers() {
 	}
 }
 
-func (g *pairGroup) nameMember(number int) string { return fmt.Sprintf("%s-%d", g.Group, number) }
-
 func (g *pairGroup) newMember(proxied bool) *member {
 	number := byte(len(g.everStarted) + 1)
 	m := &member{
-		name:    g.nameMember(int(number)),
+		name:    fmt.Sprintf("%s-%d", g.Group, number),
 		address: net.IPv4(127, 1, g.subnet, number),
 		dir:     g.play.cluster.Info().Dir,
 	}

@@ -3,8 +3,8 @@ package mixed
 import (
 	"context"
 	"fmt"
+	"io/fs"
 	"os"
-	"path/filepath"
 	"strings"
 )
 
@@ -56,14 +56,13 @@ func (g *pairGroup) measureStandstill(play func()) Seconds {
 
 // readAllReports goes by the files, because members are added for a rebalance meanwhile.
 func (g *pairGroup) readAllReports() string {
-	dir := g.play.cluster.Info().Dir
+	dir := os.DirFS(g.play.cluster.Info().Dir)
+	files, _ := fs.Glob(dir, g.Group+"-*"+reportsSuffix) // the pattern is valid
 
 	var reports strings.Builder
-	for number := 1; ; number++ {
-		text, err := os.ReadFile(filepath.Join(dir, g.nameMember(number)+reportsSuffix))
-		if err != nil {
-			return reports.String()
-		}
+	for _, file := range files {
+		text, _ := fs.ReadFile(dir, file) // its records then count as not processed
 		reports.Write(text)
 	}
+	return reports.String()
 }
