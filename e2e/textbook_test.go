@@ -12,6 +12,7 @@ import (
 
 const (
 	sessionNotFound = "FETCH_SESSION_ID_NOT_FOUND"
+	pollTimeout     = "consumer poll timeout has expired"
 	unknownMember   = "UNKNOWN_MEMBER_ID|coordinator is not aware of this member"
 
 	// The values of max.incremental.fetch.session.cache.slots: the tutorial's fault, its fix, and one that can thrash.
@@ -68,14 +69,19 @@ func (b *textbook) playLoneRestart(t *testing.T) {
 // playSleep writes the records after a pause. Without one they come before the group's first commit.
 func (b *textbook) playSleep(t *testing.T, group string, pause time.Duration) {
 	b.createTopic(t, group, 3)
-	app := b.startApp(t, group, append([]string{"app.work.ms=15000"}, impatient...)...)
+	settings := append([]string{"app.work.ms=15000"}, impatient...)
+	app := b.startApp(t, group, settings...)
 	app.awaitLog(t, hasPosition, 3)
 	time.Sleep(pause)
 	b.produce(t, group, 3)
 
-	app.awaitLog(t, "consumer poll timeout has expired", 1)
-	b.wantNamed(t, fault{group: group, class: diagnose.PollInterval, at: time.Now()})
+	app.awaitLog(t, pollTimeout, 1)
+	slept := fault{group: group, class: diagnose.PollInterval, at: time.Now()}
+	b.wantNamed(t, slept)
+	next := b.wantCure(t, slept, cure{isIn: setsAbove("max.poll.interval.ms", 15000)})
+
 	app.awaitLog(t, "app dies of .*CommitFailedException", 1)
+	b.wantCuredBy(t, next, group, settings)
 }
 
 func (b *textbook) playIdleStop(t *testing.T) {
@@ -108,7 +114,9 @@ func (b *textbook) playStop(t *testing.T, group string, app *javaClient) {
 	time.Sleep(time.Until(wakesAt))
 	must(t, app.Signal(syscall.SIGCONT))
 
-	b.wantNamed(t, fault{group: group, class: diagnose.SessionTimeout, at: time.Now()})
+	stopped := fault{group: group, class: diagnose.SessionTimeout, at: time.Now()}
+	b.wantNamed(t, stopped)
+	b.wantCure(t, stopped, cure{isIn: tellsTo("find and end |start .* and end what paused"), presses: 1, app: app})
 	app.awaitLog(t, unknownMember, 1)
 }
 
@@ -145,7 +153,9 @@ func (b *textbook) playRace(t *testing.T) {
 	time.Sleep(5 * time.Second)
 	newcomer.resume(t)
 
-	b.wantNamed(t, fault{group: group, class: diagnose.JoinSyncRace, at: evicted, needsMetrics: true})
+	race := fault{group: group, class: diagnose.JoinSyncRace, at: evicted, needsMetrics: true}
+	b.wantNamed(t, race)
+	b.wantCure(t, race, cure{isIn: tellsTo("finish slow startup work"), presses: 1, app: newcomer})
 	newcomer.awaitLog(t, "SyncGroup failed: The coordinator is not aware of this member", 1)
 }
 
@@ -163,7 +173,9 @@ func (b *textbook) playBurst(t *testing.T) {
 	app.resume(t)
 
 	app.awaitLog(t, sessionNotFound, 1)
-	b.wantNamed(t, fault{class: diagnose.RestartBurst, at: time.Now(), needsMetrics: true})
+	burst := fault{class: diagnose.RestartBurst, at: time.Now(), needsMetrics: true}
+	b.wantNamed(t, burst)
+	b.wantCure(t, burst, cure{isIn: tellsTo("wait|nothing"), presses: 1, app: app})
 
 	if count := app.countLog(t, sessionNotFound); count > consumers {
 		t.Errorf("the recipe failed: %d errors of %d consumers are no burst", count, consumers)
@@ -180,6 +192,8 @@ func (b *textbook) playThrashing(t *testing.T) {
 	app.awaitLog(t, sessionNotFound, 1)
 	app.awaitLog(t, sessionNotFound, scarceSlots+1)
 
-	b.wantNamed(t, fault{class: diagnose.CacheThrash, at: time.Now(), needsMetrics: true})
+	thrashing := fault{class: diagnose.CacheThrash, at: time.Now(), needsMetrics: true}
+	b.wantNamed(t, thrashing)
+	b.wantCure(t, thrashing, cure{isIn: setsAbove("max.incremental.fetch.session.cache.slots", consumers)})
 	b.wantAlertOnCard(t, "FetchSessionEvictions", "")
 }
