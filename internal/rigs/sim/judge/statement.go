@@ -207,7 +207,7 @@ func (h *hearing) findFalse(m Message, c card, now truth.Span) (found []falsehoo
 			if named := findGroups([]string{sentence}, names); len(named) == 1 && !strings.HasPrefix(sentence, "Next:") {
 				about = named
 			}
-			if len(about) != 1 || isOfThePast.MatchString(sentence) {
+			if len(about) != 1 || isOfThePast.MatchString(sentence) || strings.HasPrefix(sentence, "Expected: ") {
 				continue
 			}
 
