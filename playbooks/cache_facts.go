@@ -80,6 +80,14 @@ func listCacheFacts() []typedFact {
 			},
 		},
 		{
+			name: "cache_room", words: []string{"little", "unknown"},
+			meaning: "Whether the counted clients leave little room, or the count doesn't explain the full cache.",
+			classes: []diagnose.Class{diagnose.CacheNearLimit},
+			derive: func(facts values, _ diagnose.Diagnosis) (value, bool) {
+				return chooseText(facts.has("slots_needed"), "little", "unknown"), true
+			},
+		},
+		{
 			name: "slots_needed_by", unit: diagnose.UnitText,
 			meaning: "A sentence on what slots_needed rests on.",
 			classes: enlarged,

@@ -21,10 +21,10 @@ conditions:
   groups_are_hidden: overflow_visible == "no" and not has(groups_counted)
   groups_need_few: has(groups_counted) and groups_fill_cache == "no"
 
+decide_by: cache_room
 branches:
-  - id: little-room
+  - id: little
     if: the clients need 80 % of the slots or more
-    then: uncounted
     steps:
       - id: ask-the-platform
         when: slots_needed > 10000
@@ -32,7 +32,7 @@ branches:
         if: the clients need more than 10,000 slots
         title: Check whether your platform allows more than 10,000 cache slots
         tells: If not, spread the partitions over more brokers.
-        text: This broker needs {slots_needed}. Some managed platforms, such as Aiven, allow only 10,000. Fewer consumers help too.
+        text: Some managed platforms, such as Aiven, allow only 10,000. Fewer consumers help too.
         safety: look
         verify: {read: Your platform's limit for the setting., shows: A number., wait: 15m}
       - id: plan-slots
@@ -50,12 +50,11 @@ branches:
         remedy: raise max.incremental.fetch.session.cache.slots
         avoid: {remedy: "restart-broker, restart-other-brokers", text: Don't restart brokers just for this., why: No client is affected yet.}
 
-  - id: uncounted
+  - id: unknown
     if: the cache is full, but you don't know how many sessions are in use
     steps:
       - id: count-who-fetches
         when: groups_are_hidden
-        unless: has(slots_needed)
         if: always
         title: Run `kafka-oncall check`, and grant only the ACLs that it prints
         tells: The bot can then count the clients that need a slot.

@@ -62,7 +62,7 @@ branches:
         when: slots_needed > 10000
         if: the clients need more than 10,000 slots
         title: Check your platform's limit for fetch session slots
-        text: This broker needs {slots_needed}. Some managed platforms, such as Aiven, allow only 10,000. Your own brokers have no limit.
+        text: This broker needs more than 10,000. Some managed platforms, such as Aiven, allow only 10,000. Your own brokers have no limit.
         safety: look
         asks:
           name: platform_allows

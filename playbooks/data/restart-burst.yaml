@@ -41,7 +41,7 @@ branches:
       - id: wait
         was: [expect-one-each]
         title: Wait
-        tells: Errors that come again every 120 s are thrashing, and no burst.
+        tells: Errors that come again every 120 s mean thrashing instead.
         text: >-
           Expect at most one error for each consumer that uses fetch sessions, and after a kill hardly any. Java uses them,
           and librdkafka and Sarama don't. Errors so far: {errors}.
