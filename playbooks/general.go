@@ -14,6 +14,7 @@ var nouns = map[string]string{
 	"group": "the group", "broker": "the broker", "topic": "the topic", "partition": "the partition",
 	"client": "the consumer", "consumer": "the consumer", "member": "the consumer", "who": "the consumer",
 	"stack_dump": anyLibrary.Words.StackDump, "rebalance_setting": anyLibrary.Words.RebalanceTimeout, "session_ms": "that long",
+	"auto_commit_off": "`" + anyLibrary.Words.AutoCommitOff + "`",
 }
 
 // inTitles stand for further values in a title, which can't be left out as a sentence can.
@@ -23,13 +24,14 @@ var inTitles = map[string]string{
 	"outlier": "the broker or topic that stands out", "holder": "the entity that has the quota", "setting": "the limit",
 	"decides": "what tells the causes apart", "unread": "the missing evidence", "next_look_seconds": "a few minutes",
 	"poll_timeout_line": "a poll timeout", "session_timeout_line": "a session timeout",
+	"heartbeat_needed_ms": "a third of the rebalance timeout",
 }
 
 var (
 	// particulars are the parts of a sentence that only say when, where or how much.
 	particulars = regexp.MustCompile(` \([^()]*\{[^()]*\)|\{(on_host|session_log_needs|poll_log_needs|same_for_others)\}| (at|before|around|from) \{\w+ed_at\}`)
 	// naming is a noun with the name that an incident gives it, as in "broker {broker}".
-	naming       = regexp.MustCompile("(?:the )?\\b(broker|controller|group id|group|topic|pod|port|offset|name|client) `?\\{[a-z_]+\\}`?")
+	naming       = regexp.MustCompile("(?:the )?\\b(broker|controller|group id|group|topic|pod|port|offset|name|client|task) `?\\{[a-z_]+\\}`?")
 	anyValue     = regexp.MustCompile(`\{([a-z_0-9]+)(?:\.exact)?\}`)
 	wholeValue   = regexp.MustCompile("`" + anyValue.String() + "`")
 	settingValue = regexp.MustCompile("=" + anyValue.String())

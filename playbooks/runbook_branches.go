@@ -161,11 +161,17 @@ func (w *branchWriter) describeBranch(branch BranchDef) []RunbookItem {
 	}
 
 	last := &items[len(items)-1]
-	if asks := steps[len(steps)-1].Asks; asks == nil {
-		last.Text = joinSentences(last.Text, T("If the trouble goes on: "+following+"."))
-	} else if asks.IfYes != "" && asks.IfNo != "" {
+	lastStep := steps[len(steps)-1]
+	onward := T("If the trouble goes on: " + following + ".")
+
+	switch asks := lastStep.Asks; {
+	case isSpecialCase(lastStep) && len(steps) > 1: // most readers skip that step
+		items = append(items, RunbookItem{Text: onward})
+	case asks == nil:
+		last.Text = joinSentences(last.Text, onward)
+	case asks.IfYes != "" && asks.IfNo != "":
 		last.Question = joinSentences(last.Question, T("Can't tell: "+following+"."))
-	} else {
+	default:
 		last.Question = joinSentences(last.Question, T("Otherwise: "+following+"."))
 	}
 

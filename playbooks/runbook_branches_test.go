@@ -55,6 +55,10 @@ func TestAWholeRunbookHasEveryStepAndWarningOfItsBranches(t *testing.T) {
 		}
 
 		text := strings.ToLower(slices.Concat(lines...).String())
+		if before, _, hasGap := strings.Cut(text, "…"); hasGap {
+			t.Errorf("%s has no words for a value after %q", class, before[max(0, len(before)-60):])
+		}
+
 		for _, st := range book.steps {
 			def, _ := book.newExampleClient("").wordStep(st)
 			title, _ := def.InGeneral()
@@ -64,6 +68,24 @@ func TestAWholeRunbookHasEveryStepAndWarningOfItsBranches(t *testing.T) {
 					t.Errorf("%s lacks %q of %s", class, part, def.ID)
 				}
 			}
+		}
+	}
+}
+
+func TestAnIncidentsRunbookFollowsItsPath(t *testing.T) {
+	set := loadBranched(t)
+	done := []string{"read-the-log"}
+	view := View{Diagnosis: diagnoseLostSession(diagnose.Likely), Phase: PhaseFiring}
+	view.Situation.Answers = map[string]diagnose.Answer{"read-the-log": diagnose.Yes}
+
+	runbook, _ := set.IncidentRunbook(set.Fill(view, done), done)
+	text := show(runbook.Message(at))
+
+	rest := text
+	for _, part := range []string{"If you can't tell", "Done:", "Yes: it paused", "If it paused", "Next:", "+ cache.load(page)"} {
+		var found bool
+		if _, rest, found = strings.Cut(rest, part); !found {
+			t.Fatalf("%q is missing or out of order:\n%s", part, text)
 		}
 	}
 }

@@ -65,14 +65,17 @@ func TestBuiltInRunbooksLeaveNoSentenceOut(t *testing.T) {
 				continue
 			}
 			texts := []string{avoidText(def.Avoid)}
-			if def.General.Text == "" {
+			switch {
+			case len(p.Branches) > 0: // their texts give measurements in sentences of their own, which only a card has
+				if def.Tells != "" && generaliseText(def.Tells) == "" && isMainStep(def) {
+					t.Errorf("%s: the short runbook loses what %s tells", p.Class, def.ID)
+				}
+			case def.General.Text == "":
 				texts = append(texts, def.Words())
 			}
-			for _, left := range anyValue.FindAllString(generalise(strings.Join(texts, " ")), -1) {
-				// A sentence with a number from the example reports a measurement, which only a card has.
-				if p.Runbook.Example[nameValue(left)] == "" {
-					t.Errorf("%s: %s needs general words for %s", p.Class, def.ID, left)
-				}
+
+			if left := anyValue.FindString(generalise(strings.Join(texts, " "))); left != "" {
+				t.Errorf("%s: %s needs general words for %s", p.Class, def.ID, left)
 			}
 		}
 	}

@@ -41,7 +41,7 @@ func writeItem(b *strings.Builder, item playbooks.RunbookItem, inList bool) {
 		if item.Touches != "" {
 			title += " *This " + item.Touches + ".*"
 		}
-		text = title + " " + text
+		text = strings.TrimSpace(title + " " + text)
 	}
 
 	if len(item.Question) > 0 {

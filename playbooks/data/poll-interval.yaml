@@ -324,7 +324,7 @@ branches:
     steps:
       - id: see-whether-it-helped
         when: poll_delay == "changed"
-        if: the restart may have brought the fix
+        if: nobody has been evicted since then
         title: Wait for the first batches after the restart
         tells: Change more only if a consumer is evicted again.
         text: The restart may have brought the fix.
@@ -348,6 +348,7 @@ branches:
         when: has(raised_poll_limit_seconds)
         if: the limit has been raised since
         title: Wait to see whether the new limit of {raised_poll_limit_seconds} is enough
+        general: {title: Wait to see whether that is enough}
         text: Change more only if a consumer is evicted again.
         safety: look
         remedy: wait
