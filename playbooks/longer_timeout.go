@@ -206,8 +206,8 @@ func (t *longerTimeout) addPollLimit() {
 		return
 	}
 
-	t.addSetting(setting, "raised_poll_limit_ms", t.ms+limit.number*1000, priorTimeout{seconds: limit.number})
-	t.explain("The new `" + setting + "` is the session plus today's {poll_limit_seconds} for a batch.")
+	t.addSetting(setting, "raised_poll_limit_ms", roundUpToTen(t.ms/1000+limit.number)*1000, priorTimeout{seconds: limit.number})
+	t.explain("The new `" + setting + "` is the session plus today's {poll_limit_seconds} for a batch, rounded up.")
 
 	if mayRefuse {
 		t.explain("librdkafka doesn't start if it is shorter than the session.")

@@ -99,9 +99,9 @@ func TestALongerSessionTakesThePollLimitAlong(t *testing.T) {
 		pollLimit        float64
 		command, warning string
 	}{
-		"unknown library":            {"", 12, "session.timeout.ms=45000\nmax.poll.interval.ms=57000", "Sarama and aiokafka need a longer request timeout"},
-		"a cap would change nothing": {diagnose.LibraryLibrdkafka, 6, "session.timeout.ms=45000\nmax.poll.interval.ms=51000", ""},
-		"in the library's words":     {diagnose.LibraryKafkaPython, 12, "session_timeout_ms=45000\nmax_poll_interval_ms=57000", ""},
+		"unknown library":            {"", 12, "session.timeout.ms=45000\nmax.poll.interval.ms=60000", "Sarama and aiokafka need a longer request timeout"},
+		"a cap would change nothing": {diagnose.LibraryLibrdkafka, 6, "session.timeout.ms=45000\nmax.poll.interval.ms=60000", ""},
+		"in the library's words":     {diagnose.LibraryKafkaPython, 12, "session_timeout_ms=45000\nmax_poll_interval_ms=60000", ""},
 		"long enough":                {diagnose.LibraryLibrdkafka, 45, "session.timeout.ms=45000", ""},
 		"unknown limit":              {"", 0, "session.timeout.ms=45000", "If max.poll.interval.ms is lower, raise it too"},
 		"no such setting":            {diagnose.LibraryKafkaJS, 12, "sessionTimeout: 45000", ""},
@@ -122,9 +122,9 @@ func TestALongerSessionTakesThePollLimitAlong(t *testing.T) {
 
 func TestSpringIsToldBothTimeouts(t *testing.T) {
 	const want = "With Spring Boot: spring.kafka.consumer.properties.session.timeout.ms=45000 and " +
-		"spring.kafka.consumer.properties.max.poll.interval.ms=57000."
+		"spring.kafka.consumer.properties.max.poll.interval.ms=60000."
 
-	if got := (values{}).describeSpringProperty("session.timeout.ms=45000\nmax.poll.interval.ms=57000").String(); got != want {
+	if got := (values{}).describeSpringProperty("session.timeout.ms=45000\nmax.poll.interval.ms=60000").String(); got != want {
 		t.Errorf("got %q", got)
 	}
 }

@@ -129,7 +129,7 @@ func listBranchings() []branching {
 			diag(diagnose.JoinSyncRace, likely, "group mail", txt("who", "mail-0")),
 			"look-at-the-newcomer", "warm-up-first", "look-for-a-pause", "warm-up-first",
 		},
-		{returned(diagnose.JoinSyncRace), restartQuestion, "end-the-crashes", "look-for-a-pause", "look-for-a-pause"},
+		{returned(diagnose.JoinSyncRace, secondsFact("delta_seconds", 50)), restartQuestion, "end-the-crashes", "look-for-a-pause", "look-for-a-pause"},
 		{returned(diagnose.SickLeader), "look-at-the-leader", "cheaper-assignment", "outlast-the-stall", "cheaper-assignment"},
 		{returned(diagnose.RebalanceTimeout), restartQuestion, "dump-its-threads", "more-time-to-rejoin", "dump-its-threads"},
 		{

@@ -51,6 +51,13 @@ func listRebalanceFacts() []typedFact {
 			derive:  deriveTimeout(adviseRebalanceTimeout),
 		},
 		{
+			name:    "rebalance_other_names",
+			unit:    diagnose.UnitText,
+			meaning: "What other libraries than Java call the rebalance timeout. It is missing where the library is known.",
+			classes: late,
+			derive:  deriveOtherNames(func(words clientlib.Words) string { return words.RebalanceTimeout }),
+		},
+		{
 			name:    "rebalance_needed_by",
 			unit:    diagnose.UnitText,
 			meaning: "The reason for that timeout, as a sentence.",

@@ -3,6 +3,8 @@ package playbooks
 import (
 	"cmp"
 	"math"
+	"slices"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
@@ -81,6 +83,13 @@ func listSessionFacts() []typedFact {
 			},
 		},
 		{
+			name:    "session_other_names",
+			unit:    diagnose.UnitText,
+			meaning: "What other libraries than Java call the session timeout. It is missing where the library is known.",
+			classes: silent,
+			derive:  deriveOtherNames(func(words clientlib.Words) string { return words.Name(clientlib.SessionTimeout) }),
+		},
+		{
 			name:    "session_needed_by",
 			unit:    diagnose.UnitText,
 			meaning: "The reason for that timeout, as a sentence.",
@@ -102,6 +111,26 @@ func deriveWord(find func(values) string) func(values, diagnose.Diagnosis) (valu
 // deriveTimeout makes a fact in milliseconds of seconds, which are zero where they are unknown.
 func deriveTimeout(find func(values) float64) func(values, diagnose.Diagnosis) (value, bool) {
 	return func(facts values, _ diagnose.Diagnosis) (value, bool) { return toTimeout(find(facts)) }
+}
+
+// deriveOtherNames lists a setting's other names for a client whose library is unknown, and whose diff has Java's.
+func deriveOtherNames(nameIn func(clientlib.Words) string) func(values, diagnose.Diagnosis) (value, bool) {
+	return deriveWord(func(facts values) string {
+		if libraryOf(facts) != "" {
+			return ""
+		}
+
+		inJava := nameIn(clientlib.Lookup(diagnose.LibraryJava).Words)
+
+		var names []string
+		for _, profile := range listProfiles(clientlib.Profile.IsKnown) {
+			if name := nameIn(profile.Words); name != inJava && !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+
+		return strings.Join(names, ", ")
+	})
 }
 
 func toTimeout(inSeconds float64) (value, bool) {
@@ -173,6 +202,8 @@ func measureSilence(facts values) float64 {
 		return max(session, stall)
 	case facts.has("longest_silence_seconds"):
 		return max(session, facts["longest_silence_seconds"].number)
+	case facts["log_gap_seconds"].number > session:
+		return facts["log_gap_seconds"].number
 	case facts.has("return_seconds"):
 		return cmp.Or(session, defaultSession) + facts["return_seconds"].number
 	default:
@@ -201,6 +232,10 @@ func adviseSession(facts values, class diagnose.Class) float64 {
 	}
 
 	silence := measureSilence(facts)
+	if round := math.Floor(longest/5) * 5; round > silence {
+		longest = round
+	}
+
 	needed := min(longest, max(shortest, roundUpToTen(1.5*silence)))
 	if silence == 0 || needed <= silence {
 		return 0
@@ -218,7 +253,7 @@ func adviseSession(facts values, class diagnose.Class) float64 {
 // wouldOnlyDelayFailover reports whether the process ended, other than in a static member's orderly restart.
 func wouldOnlyDelayFailover(facts values) bool {
 	podFailed := facts.has("end_reason") && facts["end_reason"].text != "Completed"
-	hasCrashed := podFailed || facts["process_log"].text == "ended"
+	hasCrashed := podFailed || facts["process_log"].text == "ended" || facts["reason"].text == "crash"
 
 	return facts["process_fate"].text == fateEnded && (hasCrashed || !facts.has("instance_id"))
 }

@@ -51,7 +51,7 @@ func answerRestart(answer diagnose.Answer) Situation {
 
 // The consumer dies of OutOfMemoryError, and is restarted.
 func TestAProcessThatRestartsKeepsItsSession(t *testing.T) {
-	crashed := recordedEviction{evidence: recordings + "crashed-and-restarted"}.diagnose(t)
+	crashed := recordedEviction{evidence: recordings + "out-of-memory"}.diagnose(t)
 	set := defaultSet(t)
 
 	steps := set.listSteps(crashed, answerRestart(diagnose.Yes))
@@ -63,9 +63,10 @@ func TestAProcessThatRestartsKeepsItsSession(t *testing.T) {
 		t.Error("a longer session is advised without evidence")
 	}
 
-	logged := withFacts(crashed, txt("process_log", "restarted"))
-	if steps := set.listSteps(logged, answerRestart(diagnose.No)); len(steps) != 1 || steps[0].ID != "end-the-crashes" {
-		t.Errorf("with a log of the restart, the steps are %v", steps)
+	logged := recordedEviction{evidence: recordings + "out-of-memory", log: recordings + "out-of-memory.log"}.diagnose(t)
+	steps = set.listSteps(logged, answerRestart(diagnose.No))
+	if slices.ContainsFunc(steps, lengthensSession) || steps[0].ID != "end-the-crashes" {
+		t.Errorf("with a log of the crash, the steps are %v", steps)
 	}
 }
 
@@ -111,7 +112,7 @@ func TestAStaticMemberGetsASessionThatOutlastsItsRestart(t *testing.T) {
 func TestARecordedSlowRestartLeadsWithItsSession(t *testing.T) {
 	fix, presses := pressOnToFix(t, recordedEviction{evidence: recordings + "static-slow-restart"}.diagnose(t))
 
-	if want := "- session.timeout.ms=22000\n+ session.timeout.ms=70000"; presses != 0 || fix.View.Diff != want {
+	if want := "- session.timeout.ms=22000\n+ session.timeout.ms=70000"; presses != 0 || !strings.HasPrefix(fix.View.Diff, want) {
 		t.Errorf("got %q after %d presses, want %q", fix.View.Diff, presses, want)
 	}
 }
@@ -125,7 +126,8 @@ func TestTheFirstFixOutlastsARecordedStall(t *testing.T) {
 		"java-leader-stalls":         "session.timeout.ms=70000",              // 42 s
 		"kafka-go-late-in-handler":   "ReaderConfig.RebalanceTimeout: 100000", // 40 s
 		"kafkajs-blocked-loop":       "sessionTimeout: 70000",                 // 37 s
-		"librdkafka-follower-stalls": "session.timeout.ms=53000",              // 34 s
+		"kafkajs-slow-record":        "sessionTimeout: 80000",                 // 47 s; only its assignor shows the library
+		"librdkafka-follower-stalls": "session.timeout.ms=50000",              // 34 s
 	} {
 		fix, presses := pressOnToFix(t, recordedEviction{evidence: matrixPlay + pair + "/full"}.diagnose(t))
 		if presses > 2 || !strings.HasPrefix(fix.View.Command, want) {
@@ -140,6 +142,15 @@ func TestAStoppedProcessIsNotSearchedForAPollTimeout(t *testing.T) {
 	steps := defaultSet(t).listSteps(stopped, answerRestart(diagnose.No))
 	if steps[0].ID != restartQuestion || steps[1].ID != "find-the-pause" {
 		t.Errorf("the steps begin with %s and %s", steps[0].ID, steps[1].ID)
+	}
+}
+
+func TestADiffForAnUnknownLibraryHasTheOtherNames(t *testing.T) {
+	for library, want := range map[diagnose.Library]bool{"": true, diagnose.LibraryJava: false} {
+		diff := requireStep(t, withLibrary(livedThroughPause(), library), "longer-session").View.Diff
+		if strings.Contains(diff, "kgo.SessionTimeout") != want {
+			t.Errorf("%q: %s", library, diff)
+		}
 	}
 }
 

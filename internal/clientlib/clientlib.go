@@ -176,6 +176,15 @@ func Recognize(line string) diagnose.Library {
 	return ""
 }
 
+// RecognizeAssignor returns the only library that has an assignor of that name, or "". All others take Java's names.
+func RecognizeAssignor(name string) diagnose.Library {
+	if name == "RoundRobinAssigner" {
+		return diagnose.LibraryKafkaJS
+	}
+
+	return ""
+}
+
 // IsKnown reports whether the profile is that of one library.
 func (p Profile) IsKnown() bool { return p.Library != "" }
 

@@ -31,6 +31,7 @@ verify: {read: The group's members and commits., shows: "The member joins, stays
 conditions:
   fate_decides: process_fate == "unknown" and has(session_needed_ms)
   process_ended: process_fate == "ended" or restarted == "yes"
+  startup_explains_it: join_delay == "startup" and own_work != "no" and evictions_go_on == "no"
   process_lived: process_fate == "lived" or restarted == "no"
 
 decide_by: join_delay
@@ -94,6 +95,8 @@ branches:
         when: process_ended
         if: its process has ended
       - id: look-for-a-pause
+        unless: startup_explains_it
+        if: always
         title: Check GC logs, CPU throttling and the network{on_host} during the rebalance
         tells: If it crashed, its last lines say why.
         text: A pause, a crash and a lost connection between JoinGroup and SyncGroup look the same to the coordinator.

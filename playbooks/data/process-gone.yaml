@@ -18,6 +18,12 @@ runbook:
 conditions:
   ended_otherwise: has(ended) and not (has(end_reason) and end_reason == "OOMKilled")
 steps:
+  - id: outlast-the-restart
+    uses: longer-session
+    when: has(instance_id)
+    if: a static member's restart takes longer than its session
+    title: Give static members a session that outlasts their restart
+    text: A member that returns in time with its `group.instance.id` causes no rebalance. If it crashed, fix that instead.
   - id: killed-for-memory
     remedy: add-memory
     title: Raise its container's memory limit, or take a heap dump to find a leak
@@ -39,6 +45,10 @@ steps:
       read: The members of the group, and the restarts of the pod.
       shows: No further member is lost.
       wait: 15m
+  - id: end-the-crashes
+    uses: end-the-crashes
+    if: its log shows a crash
+    when: reason == "crash"
   - id: read-the-last-log
     title: Read the previous container's log in pod {pod}
     safety: look
@@ -62,11 +72,11 @@ steps:
     safety: look
     if: always
     when: not has(ended)
+    unless: reason == "crash"
     text: >-
       Member `{member}` has sent no request since its heartbeats stopped. Check whether its process was OOMKilled, or its
       node was lost, before {dropped_at}. If it still runs, take {stack_dump}: a process that froze, or a handler that blocks the
-      heartbeats, looks the same to Kafka.
-    command: kubectl get pods --all-namespaces --output wide
+      heartbeats, looks the same to Kafka. On Kubernetes, `kubectl get pods -A -o wide` shows addresses and restarts.
     avoid: *nolonger
     general:
       title: Check whether the consumer's process is running
@@ -77,12 +87,6 @@ steps:
       read: The members of the group.
       shows: No further member is lost.
       wait: 15m
-  - id: outlast-the-restart
-    uses: longer-session
-    when: has(instance_id)
-    if: a static member's restart takes longer than its session
-    title: Give static members a session that outlasts their restart
-    text: A member that returns in time with its `group.instance.id` causes no rebalance. If it crashed, fix that instead.
   - id: bring-members-back
     remedy: restart-consumer, add-consumers
     title: Bring the group back to {baseline_members} consumers

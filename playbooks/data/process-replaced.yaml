@@ -9,13 +9,21 @@ symptoms:
   logs: ["has failed, removing it from the group", "exit code 137"]
   alerts: [KafkaGroupMemberLost]
 runbook:
+  order: [ask-the-platform]
   example:
     session_now_ms: 45000
     session_needed_ms: 90000
     session_needed_by: Take 1.5 times the silence.
 conditions:
+  ends_repeatedly: has(loop_seconds) or has(first_at)
   may_be_streams: not has(instance_id) and (not has(library) or library == "java")
 steps:
+  - id: outlast-the-restart
+    uses: longer-session
+    when: has(instance_id)
+    if: a static member's restart takes longer than its session
+    title: Give static members a session that outlasts their restart
+    text: A member that returns in time with its `group.instance.id` causes no rebalance. If it crashed, fix that instead.
   - id: ask-the-platform
     title: Check whether `{who}`{on_host} crashed or was killed
     safety: look
@@ -25,7 +33,7 @@ steps:
     command: kubectl get events --all-namespaces --sort-by=.lastTimestamp
     avoid: &nolonger
       remedy: raise session.timeout.ms
-      text: Don't raise `session.timeout.ms`.
+      text: Don't raise `session.timeout.ms` for crashes.
       why: Failover would take longer.
     general:
       text: >-
@@ -40,9 +48,9 @@ steps:
     tells: Fix what ends it, or roll back the last deploy.
     safety: change-client
     if: one process after another ends
-    when: has(loop_seconds)
+    when: ends_repeatedly
     text: >-
-      A process ends about every {loop_seconds}. Look for an exception just before its end. A log that simply stops
+      Look for an exception just before its end. A log that simply stops
       suggests a kill: check the memory limit and the liveness probe.
     avoid: *nolonger
     general:
@@ -51,12 +59,6 @@ steps:
         Look for an exception in the last log lines of the previous process. A log that simply stops suggests a kill, so
         check the memory limit and the liveness probe.
     verify: *quieter
-  - id: outlast-the-restart
-    uses: longer-session
-    when: has(instance_id)
-    if: a static member's restart takes longer than its session
-    title: Give static members a session that outlasts their restart
-    text: A member that returns in time with its `group.instance.id` causes no rebalance. If it crashed, fix that instead.
   - id: close-in-time
     title: Close the consumer within the termination grace period
     safety: change-client

@@ -63,12 +63,9 @@ branches:
           and aiokafka's `request_timeout_ms` above it, and give kafka-go as long a session.
         diff: |-
           - max.poll.interval.ms={rebalance_now_ms}
-          + max.poll.interval.ms={rebalance_needed_ms}  # in Go, kafkajs and aiokafka: the rebalance timeout
+          + max.poll.interval.ms={rebalance_needed_ms}  # or {rebalance_other_names}
         libraries:
           - for: [java, librdkafka, kafka-python]
-            diff: |-
-              - max.poll.interval.ms={rebalance_now_ms}
-              + max.poll.interval.ms={rebalance_needed_ms}
             text: &others-wait The evictions then end, but with an eager assignor nobody reads while a rebalance waits.
           - for: [franz-go, sarama, aiokafka, kafkajs]
             text: *others-wait

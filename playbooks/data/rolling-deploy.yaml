@@ -95,24 +95,24 @@ steps:
       - name: longest
         expr: 'has(session_max_seconds) ? session_max_seconds : 1800.0'
         unit: s
-      - name: session_ms
+      - name: session_needed_ms
         expr: max(session_timeout_seconds, min(longest, max(45, ceil(return_seconds * 2 / 5) * 5))) * 1000
         unit: ms
         show: >-
-          {return_seconds} to come back × 2, at least 45 s and today's {session_timeout_seconds}, at most {longest} → `{session_ms}` ms
+          {return_seconds} to come back × 2, at least 45 s and today's {session_timeout_seconds}, at most {longest} → `{session_needed_ms}` ms
     text: >-
       A consumer with a fixed `group.instance.id` is a static member. If it is back within its session timeout, it keeps its
-      partitions without a rebalance. Give each instance its own id, and set `session.timeout.ms={session_ms}` (now
+      partitions without a rebalance. Give each instance its own id, and set `session.timeout.ms={session_needed_ms}` (now
       {session_timeout_seconds}). An instance that doesn't come back leaves its partitions unread for that long.
     kip848:
       safety: change-broker
       text: >-
         A static member that is back within its session timeout keeps its partitions. Give each instance a fixed
         `group.instance.id`. The session timeout is a setting of the group (from Kafka 4.0 on), not of the client: let it
-        be at least `consumer.session.timeout.ms={session_ms}` (now {session_timeout_seconds}).
+        be at least `consumer.session.timeout.ms={session_needed_ms}` (now {session_timeout_seconds}).
       command: >-
         kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type groups --entity-name {group}
-        --add-config consumer.session.timeout.ms={session_ms}
+        --add-config consumer.session.timeout.ms={session_needed_ms}
     libraries:
       - for: [franz-go, sarama]
         avoid:
@@ -120,7 +120,7 @@ steps:
           why: They fence each other.
         text: >-
           A static member that is back within its session timeout keeps its partitions without a rebalance. Give each
-          instance a fixed `group.instance.id`, and `session.timeout.ms={session_ms}` (now {session_timeout_seconds}). Without it a restart of
+          instance a fixed `group.instance.id`, and `session.timeout.ms={session_needed_ms}` (now {session_timeout_seconds}). Without it a restart of
           {return_seconds} costs two rebalances.
     avoid:
       text: Don't use static members where processing is slow.

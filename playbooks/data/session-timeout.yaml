@@ -209,6 +209,7 @@ branches:
               - await handle(message)
               + const timer = setInterval(() => heartbeat().catch(console.warn), 3000)
               + await handle(message).finally(() => clearInterval(timer))
+              + await heartbeat()
           - for: [aiokafka]
             title: Await blocking calls with `asyncio.to_thread()`
             tells: First set `{auto_commit_off}`, and commit only what was processed.

@@ -22,7 +22,7 @@ steps:
       `group.max.session.timeout.ms`. Nothing is read during the silence, so go on looking for its cause.
     diff: |-
       - session.timeout.ms={session_now_ms}
-      + session.timeout.ms={session_needed_ms}
+      + session.timeout.ms={session_needed_ms}  # or {session_other_names}
     kip848:
       title: Set `consumer.session.timeout.ms={session_needed_ms}` for the group (now {session_now_ms})
       tells: A dead consumer then holds its partitions that long.

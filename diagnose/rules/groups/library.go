@@ -68,12 +68,16 @@ func (l *loss) describeLibrary() string {
 	return string(lib) + ", by " + by
 }
 
-// listLibraryWitnesses returns what the client itself shows of its library: its log, and metrics that only Java
-// clients have.
+// listLibraryWitnesses returns what the client itself shows of its library: its log, its assignor, and metrics
+// that only Java clients have.
 func (l *loss) listLibraryWitnesses() []diagnose.Witness {
 	var witnesses []diagnose.Witness
 	if l.client.known {
 		witnesses = append(witnesses, diagnose.Witness{Library: diagnose.LibraryJava, By: "its metrics"})
+	}
+
+	if library := clientlib.RecognizeAssignor(l.history.lastAssignor()); library != "" {
+		witnesses = append(witnesses, diagnose.Witness{Library: library, By: "its assignor"})
 	}
 
 	evidence := l.history.facts.Evidence

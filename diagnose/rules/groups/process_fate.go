@@ -49,5 +49,5 @@ func (l *loss) restartedElsewhere() bool {
 
 // restartOutlastedSession reports whether a static member was evicted while it restarted, and not for a hang before that.
 func (l *loss) restartOutlastedSession() bool {
-	return l.restartedElsewhere() && !l.staticExceededPollLimit() && !l.outlivedSession()
+	return l.restartedElsewhere() && !l.staticExceededPollLimit() && !l.outlivedSession() && !l.logsCrash()
 }

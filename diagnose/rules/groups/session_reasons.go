@@ -5,7 +5,7 @@ import "github.com/kafka-oncall/kafka-oncall/diagnose"
 // Kafka shows that a session ran out, and not why. A card names a reason only on evidence for that reason. Otherwise it
 // names the timer, and lists the reasons.
 
-// silenceReason is why a member's heartbeats stopped. The playbooks also know "blocked", "network" and "crash".
+// silenceReason is why a member's heartbeats stopped. The playbooks also know "blocked" and "network".
 type silenceReason string
 
 const (
@@ -14,6 +14,7 @@ const (
 	reasonGC        silenceReason = "gc"
 	reasonThrottled silenceReason = "throttled"
 	reasonRestart   silenceReason = "restart"
+	reasonCrash     silenceReason = "crash"
 )
 
 // findSilenceReason returns the reason for a session's end that the member's metrics or its log show.
@@ -21,6 +22,8 @@ func (l *loss) findSilenceReason() silenceReason {
 	minSilence := l.minSilenceToExpire()
 
 	switch {
+	case l.logsCrash():
+		return reasonCrash
 	case l.gc.known && minSilence > 0 && l.gc.spent >= minSilence:
 		return reasonGC
 	case l.pod.throttled >= stoppingThrottleShare:

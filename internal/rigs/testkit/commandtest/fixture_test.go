@@ -66,7 +66,7 @@ func newFixture(t *testing.T, c *cluster, p proof) fixture {
 	}
 	for name, n := range map[string]float64{
 		"broker": 1, "number": 1, "offset": 4, "logged_offset": 6, "after": 5, "first": 10,
-		"session_ms": 55000, "lock_ms": 60000, "longer": 1209600000, "more": 20e9, "doubled": 2097152, "more_threads": 8,
+		"session_needed_ms": 55000, "lock_ms": 60000, "longer": 1209600000, "more": 20e9, "doubled": 2097152, "more_threads": 8,
 	} {
 		facts = append(facts, diagnose.FactCount(name, n))
 	}

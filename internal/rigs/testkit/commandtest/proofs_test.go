@@ -195,7 +195,7 @@ var proofs = []proof{
 		f.expectOutput(`consumer.session.timeout.ms=6000 `)
 	}},
 	{name: "session", needs4: true, prove: setsGroupConfig("consumer.session.timeout.ms", "55000"), command: configs +
-		"--alter --entity-type groups --entity-name {group} --add-config consumer.session.timeout.ms={session_ms}"},
+		"--alter --entity-type groups --entity-name {group} --add-config consumer.session.timeout.ms={session_needed_ms}"},
 	{name: "sessions", needs4: true, command: configs + `--describe --all --entity-type groups --entity-name "$GROUP"`, prove: func(f fixture) {
 		f.run("--describe --all", "--alter --add-config consumer.session.timeout.ms=55000")
 		f.expectConfig(kmsg.ConfigResourceTypeGroupConfig, f.group, "consumer.session.timeout.ms", "55000")
