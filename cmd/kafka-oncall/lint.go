@@ -122,6 +122,10 @@ type lintedFile struct {
 	err error
 }
 
+func (f lintedFile) hasClient() bool {
+	return slices.ContainsFunc(f.docs, func(doc *lint.Doc) bool { return doc.Skipped == "" && doc.Kind != lint.Broker })
+}
+
 func (a *app) lint(args []string, f lintFlags) error {
 	o, err := f.options()
 	if err != nil {
@@ -141,6 +145,8 @@ func (a *app) lint(args []string, f lintFlags) error {
 	}
 
 	o.Bounds = sessionBounds(files)
+	o.HasClients = slices.ContainsFunc(files, lintedFile.hasClient)
+
 	r := lintReport{Schema: 1, Files: []lintReportFile{}, Findings: []lint.Finding{}, said: map[lint.Finding]bool{}}
 	for _, x := range files {
 		r.take(x, o)

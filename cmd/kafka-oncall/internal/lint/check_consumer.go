@@ -245,16 +245,19 @@ func (c *checker) fixedMember(s scope) {
 
 // pollBudget holds max.poll.records × the time of a record against the limit.
 func (c *checker) pollBudget(s scope) {
-	unread := slices.ContainsFunc(c.unreadPollKeys, func(name string) bool { return s.set[name] == nil })
-	if c.o.PerRecord <= 0 || s.unsure(records, interval) || unread || s.isProducerOnly() {
+	if c.o.PerRecord <= 0 || s.isProducerOnly() {
+		return
+	}
+
+	c.hasConsumer = true
+
+	if reason, at := c.explainUnknownBudget(s); reason != "" {
+		c.skipPollBudget(at, reason)
 		return
 	}
 
 	at := s.first(records, interval, "group.id", "application.id")
 	each, limit := c.o.PerRecord.Seconds(), float64(s.number(interval, c.o.Version))/1000
-	if limit <= 0 {
-		return // said by the bounds
-	}
 
 	n := float64(s.number(records, c.o.Version))
 	fit := sizing.FitRecords(limit, each)
@@ -265,10 +268,6 @@ func (c *checker) pollBudget(s scope) {
 		// Its classic consumer hands out one message a call.
 		n = 1
 		name = "1 message a call"
-	}
-
-	if n < 1 {
-		return // said by the bounds
 	}
 
 	took := n * each
@@ -302,6 +301,34 @@ func (c *checker) pollBudget(s scope) {
 		}
 		c.add(Advice, at, n1)
 	}
+}
+
+// explainUnknownBudget says why the poll budget can't be worked out, and at which setting. The reason is empty if it can.
+func (c *checker) explainUnknownBudget(s scope) (reason string, at *setting) {
+	for _, name := range []string{records, interval} {
+		at := s.set[name]
+
+		switch {
+		case at == nil && slices.Contains(c.unreadPollKeys, name):
+			return "the application may set " + name + " from a key of its own in this file", nil
+		case at == nil: // the default holds
+		case at.filledLater():
+			return name + " is filled in later; lint a copy that has its real value", at
+		case s.unsure(name) || s.number(name, c.o.Version) < 1:
+			return name + " is not a number above 0", at
+		}
+	}
+
+	if s.number(interval, c.o.Version) < 1 {
+		return "this client has no " + interval, nil
+	}
+
+	return "", nil
+}
+
+// skipPollBudget says that a budget which was asked for wasn't checked, since silence would read as "it fits".
+func (c *checker) skipPollBudget(at *setting, reason string) {
+	c.add(Advice, at, note{check: "poll-budget", message: "the poll budget was not checked: " + reason})
 }
 
 // findUnreadPollKeys finds max.poll.… under a prefix that is not read. The application may

@@ -48,6 +48,8 @@ type Options struct {
 	Version Version
 	// PerRecord is the time that one record takes to process; 0 = not known.
 	PerRecord time.Duration
+	// HasClients says that a client's file is checked too, so PerRecord isn't meant for a broker's.
+	HasClients bool
 	// Bounds are the broker's limits for session.timeout.ms.
 	Bounds Bounds
 	// Move asks whether groups can change to group.protocol=consumer: clients are
@@ -134,6 +136,11 @@ func Check(d *Doc, o Options) []Finding {
 		}
 	}
 
+	isOnlyForLimits := d.Kind == Broker && o.HasClients
+	if o.PerRecord > 0 && !c.hasConsumer && !isOnlyForLimits {
+		c.skipPollBudget(nil, "no consumer is configured here")
+	}
+
 	slices.SortStableFunc(c.out, func(a, b Finding) int {
 		return cmp.Or(cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))
 	})
@@ -158,6 +165,8 @@ type checker struct {
 	typos int
 	// unreadPollKeys may have a value in the file that no check has read.
 	unreadPollKeys []string
+	// hasConsumer says that the poll budget has found a client to check.
+	hasConsumer bool
 }
 
 // note is what a check says.

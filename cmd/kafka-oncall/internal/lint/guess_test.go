@@ -113,16 +113,17 @@ func TestUnknownKeyIsAWarningOnlyIfMeantForKafka(t *testing.T) {
 
 func TestNoSumFromDefaultsWhereTheFileHasAValue(t *testing.T) {
 	checkFiles(t, Options{PerRecord: 20 * time.Millisecond}, []fileCase{
-		{"quotes.properties", "group.id=g\nmax.poll.records='9000'", "2 error bad-value", ""},
-		{"a unit.properties", "max.poll.records=20000\nmax.poll.interval.ms=20m", "2 error bad-value", ""},
-		{"a session with a unit.properties", "session.timeout.ms=3m\nheartbeat.interval.ms=50000\nmax.poll.records=${N}", "1 error bad-value", ""},
-		{"a request with a comment.properties", "acks=all\ndelivery.timeout.ms=10000\nrequest.timeout.ms=5000 # short", "3 error bad-value", ""},
-		{"a broker.properties", "node.id=1\ntransaction.state.log.replication.factor=1\ntransaction.state.log.min.isr=one", "3 error bad-value", ""},
-		{"a protocol filled in later.properties", "group.protocol=${P}\ngroup.remote.assignor=range\nmax.poll.records=${N}", "", ""},
-		{"a key of the application.properties", "spring.kafka.consumer.group-id=g\nmail.max-poll-records=9000", "", ""},
-		{"a producer.properties", "bootstrap.servers=a:1\nacks=all", "", ""},
+		{"quotes.properties", "group.id=g\nmax.poll.records='9000'", "2 error bad-value, 2 advice poll-budget", "not checked: max.poll.records is not a number"},
+		{"a unit.properties", "max.poll.records=20000\nmax.poll.interval.ms=20m", "2 error bad-value, 2 advice poll-budget", "not checked: max.poll.interval.ms is not a number"},
+		{"a session with a unit.properties", "session.timeout.ms=3m\nheartbeat.interval.ms=50000\nmax.poll.records=${N}", "1 error bad-value, 3 advice poll-budget", "not checked"},
+		{"a request with a comment.properties", "acks=all\ndelivery.timeout.ms=10000\nrequest.timeout.ms=5000 # short", "0 advice poll-budget, 3 error bad-value", "not checked"},
+		{"a broker.properties", "node.id=1\ntransaction.state.log.replication.factor=1\ntransaction.state.log.min.isr=one", "0 advice poll-budget, 3 error bad-value", "not checked: no consumer"},
+		{"a protocol filled in later.properties", "group.protocol=${P}\ngroup.remote.assignor=range\nmax.poll.records=${N}", "3 advice poll-budget", "filled in later"},
+		{"application.yml", "spring.kafka.consumer:\n  max-poll-records: ${BATCH:2000}", "2 advice poll-budget", "not checked: max.poll.records is filled in later"},
+		{"a key of the application.properties", "spring.kafka.consumer.group-id=g\nmail.max-poll-records=9000", "0 advice poll-budget", "not checked: the application may set"},
+		{"a producer.properties", "bootstrap.servers=a:1\nacks=all", "0 advice poll-budget", "not checked: no consumer"},
 		{"silent.properties", "group.id=g", "1 advice poll-budget", "These are the defaults"},
-		{"an image with defaults of its own.yml", service("bitnami/kafka:3.4", "KAFKA_CFG_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 1"), "5 advice min-isr", "unless the image"},
+		{"an image with defaults of its own.yml", service("bitnami/kafka:3.4", "KAFKA_CFG_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 1"), "5 advice poll-budget, 5 advice min-isr", "unless the image"},
 	})
 	d, err := Parse("server.properties", []byte("node.id=1\ngroup.min.session.timeout.ms=${MIN}"), "")
 	if err != nil {

@@ -86,7 +86,7 @@ func TestChecks(t *testing.T) {
 		{"librdkafka knows it", Librdkafka, Options{}, "auto.offset.reset=smallest", nil, nil},
 		{"librdkafka ignores case", Librdkafka, Options{}, "isolation.level=READ_COMMITTED\nenable.auto.commit=1", nil, nil},
 		{"no boolean", Java, Options{}, "enable.auto.commit=yes", []string{"1 error bad-value"}, nil},
-		{"filled in later", Java, per(time.Second), "session.timeout.ms=${SESSION}\nmax.poll.records={{ n }}\nheartbeat.interval.ms=@beat@", nil, nil},
+		{"filled in later", Java, per(time.Second), "session.timeout.ms=${SESSION}\nmax.poll.records={{ n }}\nheartbeat.interval.ms=@beat@", []string{"2 advice poll-budget"}, nil},
 
 		// Timeouts.
 		{"heartbeat above a third", Java, Options{}, "session.timeout.ms=30000\nheartbeat.interval.ms=10001", []string{"2 warning heartbeat-ratio"}, []string{"30 s ÷ 3 = 10 s, and heartbeat.interval.ms is 10001 ms", "heartbeat.interval.ms=10000"}},
@@ -135,7 +135,7 @@ func TestChecks(t *testing.T) {
 		// Poll budget.
 		{"fits", Java, per(50 * time.Millisecond), "group.id=g", []string{"1 advice poll-budget"}, []string{"500 records × 50 ms = 25 s, 8 % of max.poll.interval.ms = 5 min", "3,000 records"}},
 		{"no line to point at", Java, per(50 * time.Millisecond), "client.id=c", []string{"0 advice poll-budget"}, nil},
-		{"negative records", Java, per(50 * time.Millisecond), "max.poll.records=-1", []string{"1 error bad-value"}, nil},
+		{"negative records", Java, per(50 * time.Millisecond), "max.poll.records=-1", []string{"1 error bad-value", "1 advice poll-budget"}, nil},
 		{"an hour a record", Java, per(time.Hour), "group.id=g", []string{"1 error poll-budget"}, []string{"max.poll.records=1 and max.poll.interval.ms=7200000 or more (1 h × 2)"}},
 		{"a record at a time already", Java, per(time.Hour), "max.poll.records=1", []string{"1 error poll-budget"}, []string{"off the thread"}},
 		{"a microsecond", Java, per(time.Microsecond), "group.id=g", []string{"1 advice poll-budget"}, []string{"500 records × 1 µs = 500 µs, less than 1 %"}},
