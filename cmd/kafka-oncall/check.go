@@ -99,7 +99,7 @@ func (a *app) checkConfigFile(file string) error {
 	var ps playbooks.Problems
 	errors.As(err, &ps)
 	if c.Doc != nil {
-		ps = slices.Concat(ps, c.ListSlips(), c.CheckServe(a.getenv))
+		ps = slices.Concat(ps, c.ListSlips(), c.CheckLoginFiles(), c.CheckServe(a.getenv))
 	}
 
 	if len(ps) > 0 {

@@ -165,8 +165,7 @@ func (k *checker) cluster(field string, c Cluster) {
 	k.errs(field+".prometheus", err)
 }
 
-// kafka builds the client without connecting, which reads secrets and
-// certificates.
+// kafka builds the client without connecting, which reads its certificates.
 func (k *checker) kafka(field string, c collect.KafkaConfig) {
 	client, err := collect.NewKafka(c, slog.New(slog.DiscardHandler))
 	if err != nil {
@@ -308,12 +307,15 @@ func (k *checker) webConfig(c Config) bool {
 // tokens checks files that hold one token each.
 func (k *checker) tokens(of string, files []string) {
 	for i, f := range files {
-		field := fmt.Sprintf("%s.bearer_token_files[%d]", of, i)
-		if b, err := textfile.Read(f, textfile.MaxSecret); err != nil {
-			k.add(field, "cannot be read: %v", say.FileError(err))
-		} else if strings.TrimSpace(string(b)) == "" {
-			k.add(field, "is empty")
-		}
+		k.checkSecretFile(fmt.Sprintf("%s.bearer_token_files[%d]", of, i), f)
+	}
+}
+
+func (k *checker) checkSecretFile(field, file string) {
+	if content, err := textfile.Read(file, textfile.MaxSecret); err != nil {
+		k.add(field, "cannot be read: %v", say.FileError(err))
+	} else if strings.TrimSpace(string(content)) == "" {
+		k.add(field, "is empty")
 	}
 }
 
