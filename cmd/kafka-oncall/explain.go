@@ -27,9 +27,9 @@ func (a *app) explainCommand() *cobra.Command {
 		Use:   "explain WHAT",
 		Short: "Find the runbook for an error code, an alert, a setting or a cause",
 		Long: `Say what something means, and what to do about it. Name what you see: an error
-code, an alert, a setting, a cause, or one of "restart burst", "sustained
-thrashing" and "eviction trigger". Where several causes fit, the main ones come
-first, each with its sign and its fix.
+code, a log line, an alert, a setting, a cause, or one of "restart burst",
+"sustained thrashing" and "eviction trigger". Where several causes fit, the main
+ones come first, each with its sign and its fix.
 
 A main cause's runbook begins with its usual fix. With -v it also has the special
 cases, and how the bot recognises the cause. 'kafka-oncall replay -v FILE' shows

@@ -45,6 +45,8 @@ func ExplainFor(term string, set *playbooks.Set, library diagnose.Library) playb
 
 	summary := DescribeTerm(term)
 	switch {
+	case found.meaning != "":
+		summary = playbooks.T(found.meaning)
 	case term == kafkakeys.Invented:
 		causes.Title = "Playbooks that warn of it"
 	case kafkakeys.Has(term):

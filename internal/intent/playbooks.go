@@ -20,6 +20,8 @@ type Found struct {
 	Term string
 	// Classes have playbooks that list it, the main causes first.
 	Classes []diagnose.Class
+	// meaning is what Term says, if that is a log line.
+	meaning string
 }
 
 // ownAlerts are the shipped alerts about the bot. No playbook lists them, since they say nothing of Kafka.
@@ -37,6 +39,7 @@ var springPrefix = regexp.MustCompile(`(?i)^spring[._]kafka[._](consumer[._])?(p
 // FindPlaybooks finds playbooks by a class's code or headline, or by what they list: a name, an error,
 // an alert, a log line or a setting. Case and punctuation don't count.
 func FindPlaybooks(typed string, set *playbooks.Set) Found {
+	line := strings.Trim(typed, " `\n")
 	typed = strings.Trim(typed, " `'\"“”?.")
 	code := diagnose.Class(strings.ToLower(typed))
 	if _, ok := set.Show(code); ok {
@@ -97,7 +100,10 @@ func FindPlaybooks(typed string, set *playbooks.Set) Found {
 		found = findMentions(cmp.Or(found.Term, typed), found, set)
 	}
 	if len(found.Classes) == 0 && found.Term == "" {
-		return findNear(typed, set)
+		found = findNear(typed, set)
+	}
+	if len(found.Classes) == 0 && found.Term == "" {
+		found = findByLogLine(line, set)
 	}
 
 	return found
@@ -157,6 +163,10 @@ func (f Found) Introduce(set *playbooks.Set) playbooks.Rich {
 	p, _ := set.Show(f.Classes[0])
 	if f.Term == "" || slices.Contains(p.Symptoms.Names, f.Term) {
 		return nil
+	}
+
+	if f.meaning != "" {
+		return playbooks.T(f.meaning)
 	}
 
 	caveat := playbooks.T("One runbook has it. That doesn't make it your cause: a diagnosis tells.")
