@@ -110,6 +110,8 @@ type LogFinding struct {
 	Member   string `json:"member,omitempty"`
 	Instance string `json:"instance,omitempty"`
 	Client   string `json:"client,omitempty"`
+	// IsSum says that the finding sums up the lines of many clients, for which there was no room.
+	IsSum bool `json:"is_sum,omitempty"`
 	// Origin is the pod, host or file that a client's lines came from, where the log says so. It tells apart
 	// replicas that share a client id. Errors that are counted for all clients together have none.
 	Origin string `json:"origin,omitempty"`
@@ -336,8 +338,7 @@ type LogEpisode struct {
 	First time.Time `json:"first"`
 	Last  time.Time `json:"last"`
 	Count int       `json:"count"`
-	// Repeats counts the lines whose client had written one before. Only a finding that sums up the clients for which
-	// there was no room has it.
+	// Repeats counts the lines whose client had written one before. Only a finding with IsSum has it.
 	Repeats int `json:"repeats,omitempty"`
 	// Low and High are those of [LogFinding], for these lines.
 	Low  int64 `json:"low,omitempty"`

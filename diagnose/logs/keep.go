@@ -25,7 +25,8 @@ type keeper struct {
 	group        string
 	asked, other room
 	index        map[string]*tally
-	// dropped counts the lines of the findings that lost their place.
+	overflow     overflow
+	// dropped counts the lines of the findings that lost their place, and went into no sum.
 	dropped int64
 }
 
@@ -97,10 +98,16 @@ func (k *keeper) add(f diagnose.LogFinding, lines int64) *diagnose.LogFinding {
 
 	added := &tally{LogFinding: f, id: id, lines: lines}
 	added.noteTime(f)
+
+	isAsked := k.group != "" && f.Group == k.group
+	if k.overflow.has(id) && k.overflow.take(added, isAsked) {
+		return nil
+	}
+
 	k.index[id] = added
 
 	into := &k.other
-	if k.group != "" && f.Group == k.group {
+	if isAsked {
 		into = &k.asked
 	}
 
@@ -109,7 +116,10 @@ func (k *keeper) add(f diagnose.LogFinding, lines int64) *diagnose.LogFinding {
 	if into.size > k.most {
 		lost := into.removeLeastTelling(own)
 		delete(k.index, lost.id)
-		k.dropped += lost.lines
+
+		if !k.overflow.take(lost, isAsked) {
+			k.dropped += lost.lines
+		}
 
 		if lost == added {
 			return nil
@@ -151,7 +161,10 @@ func (t *tally) noteTime(line diagnose.LogFinding) {
 		return
 	}
 
-	episode := diagnose.LogEpisode{First: line.First, Last: line.Last, Count: 1, Low: line.Low, High: line.High}
+	t.addEpisode(diagnose.LogEpisode{First: line.First, Last: line.Last, Count: 1, Low: line.Low, High: line.High})
+}
+
+func (t *tally) addEpisode(episode diagnose.LogEpisode) {
 	t.episodes = logcause.JoinEpisodes(append(t.episodes, episode), logcause.Pause)
 	if len(t.episodes) > maxEpisodes {
 		t.episodes = slices.Delete(t.episodes, 0, 1)
@@ -209,7 +222,7 @@ func (s *shelf) weigh() int {
 // list returns the findings, in the order of their lines.
 func (k *keeper) list() []diagnose.LogFinding {
 	var all []diagnose.LogFinding
-	for _, s := range slices.Concat(k.asked.shelves, k.other.shelves) {
+	for _, s := range slices.Concat(k.asked.shelves, k.other.shelves, []*shelf{{tallies: k.overflow.sums}}) {
 		for _, t := range s.tallies {
 			f := t.LogFinding
 			logcause.SetCourse(&f, t.episodes)

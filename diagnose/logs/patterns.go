@@ -359,6 +359,7 @@ func javaPatterns() []pattern {
 		p(diagnose.LogPartitionsLost, java, "generation data was cleared by heartbeat thread", ""),
 		p(diagnose.LogHeartbeatUnknown, java, "while releasing assignment after member got fenced", ""),
 		p(diagnose.LogPollTimeout, java, "after member left group due to expired poll timer", ""),
+		p(diagnose.LogMemberUnknown, java, "joingroup failed:", unknownMember+`.*(?P<detail>`+regexp.QuoteMeta(logcause.NoGenerationYet)+`), memberId='[^']`),
 		p(diagnose.LogMemberUnknown, java, "joingroup failed:", `Need to re-join the group`),
 		p(diagnose.LogMemberUnknown, java, "offsetfetch failed with", `not part of the group any ?more`),
 		p(diagnose.LogPartitionsLost, java, "giving away all assigned partitions as lost", ""),

@@ -29,7 +29,8 @@ type Options struct {
 	// a longer line is skipped, and counted as a gap.
 	MaxLine int
 	// MaxFindings bounds the findings, 500 by default. Beyond it the oldest of the
-	// most numerous kinds give way, and their lines are counted as dropped.
+	// most numerous kinds give way, and their lines are counted as dropped. Fetch session
+	// errors go into one further finding for each broker and error instead.
 	MaxFindings int
 	// Group has as many findings of its own, however many groups are named before
 	// it; "" for none.

@@ -18,7 +18,7 @@ var rejectedRequests = []struct {
 	words   *regexp.Regexp
 }{
 	{diagnose.LogRequestOffsetCommit, regexp.MustCompile(`(?i)offset[ _]?commit|commit(?:ting)? (?:offsets|failed)`)},
-	{diagnose.LogRequestJoinGroup, regexp.MustCompile(`Failed to join group|JoinGroup(?: failed|\(key| error)`)},
+	{diagnose.LogRequestJoinGroup, regexp.MustCompile(`Failed to join group|from JOIN_GROUP response|JoinGroup(?: failed|\(key| error)`)},
 }
 
 // findRequests returns the request that a line reports as failed, and the one that it queued behind.

@@ -3,6 +3,7 @@ package rules
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
@@ -174,10 +175,16 @@ func listLogFindings(s *text.Log) []diagnose.Finding {
 	}
 
 	for _, id := range s.Asked() {
-		c := s.Group(id)
+		latest, leftOut := s.WithoutEarlierLosses(id)
+
+		c := latest.Group(id)
 		found := c.AboutGroup()
 		if found == nil && !c.Ended() {
-			found = c.RaiseLossLoop(judgeLoggedLosses(s, id, c.Subject))
+			found = c.RaiseLossLoop(judgeLoggedLosses(latest, id, c.Subject))
+		}
+
+		for i := range found {
+			found[i].Summary = strings.TrimSpace(found[i].Summary + " " + leftOut)
 		}
 
 		out = append(out, found...)

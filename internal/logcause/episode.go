@@ -7,6 +7,24 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
+const (
+	// EpisodePause is the longest time between two lines of one episode. It is more than the timers that make trouble
+	// recur: the poll interval, the metadata's age, and the probing rebalances of Kafka Streams.
+	EpisodePause = 15 * time.Minute
+	// BurstWithin is how soon all clients of a broker notice that their sessions are gone.
+	BurstWithin = 30 * time.Second
+)
+
+// SessionErrors are the lines of a fetch session that was lost or refused.
+var SessionErrors = []diagnose.LogKind{
+	diagnose.LogFetchUnknown, diagnose.LogSessionUnknown, diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch, diagnose.LogFetchRefused,
+}
+
+// IsRepeatedLoss reports whether one client lost its fetch session at one broker more than a restart explains.
+func IsRepeatedLoss(losses diagnose.LogEpisode) bool {
+	return losses.Count >= 4 || losses.Last.Sub(losses.First) > time.Minute
+}
+
 // JoinEpisodes sorts episodes, and joins those that are at most a pause apart. It reuses the slice.
 func JoinEpisodes(all []diagnose.LogEpisode, pause time.Duration) []diagnose.LogEpisode {
 	slices.SortFunc(all, func(a, b diagnose.LogEpisode) int { return a.First.Compare(b.First) })
@@ -20,6 +38,7 @@ func JoinEpisodes(all []diagnose.LogEpisode, pause time.Duration) []diagnose.Log
 
 		open := &joined[len(joined)-1]
 		open.Count += next.Count
+		open.Repeats += next.Repeats
 		open.Low = min(open.Low, next.Low)
 		open.High = max(open.High, next.High)
 
@@ -36,8 +55,10 @@ func SetCourse(f *diagnose.LogFinding, episodes []diagnose.LogEpisode) {
 	f.Course = nil
 	f.Resumed = time.Time{}
 
-	if len(episodes) > 1 {
+	if len(episodes) > 1 || (len(episodes) == 1 && episodes[0].Repeats > 0) {
 		f.Course = &diagnose.LogCourse{Episodes: slices.Clone(episodes)}
+	}
+	if len(episodes) > 1 {
 		f.Resumed = episodes[len(episodes)-1].First
 	}
 }

@@ -112,6 +112,16 @@ var logClues = []clue{
 		fits: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
+		says: "its log shows that it came back with a new member id only after that had expired, so it never finished joining",
+		seen: (*loss).logsExpiredNewID,
+		fits: []diagnose.Class{diagnose.JoinSyncRace},
+	},
+	{
+		says:     "its log shows that it had no generation yet, and so no batch to be late with",
+		seen:     func(l *loss) bool { return l.logsExpiredNewID() && !l.hasPollTimeoutLine() },
+		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.RebalanceTimeout},
+	},
+	{
 		says:        "its SyncGroup was rejected, and the group had waited for its assignment",
 		seen:        func(l *loss) bool { return l.logsLateSync() && l.sawLeaderStall() },
 		isStatement: true,

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
+	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 )
@@ -86,7 +87,13 @@ func logOnlyCases() [][]diagnose.LogFinding {
 	killed, stopped := logLine(0, "app", diagnose.LogProcessKilled), logLine(0, "app", diagnose.LogProcessStop)
 	sarama, fresh, old := logLine(75*time.Second, "sarama", diagnose.LogMemberUnknown), broker(0, diagnose.LogNewMember), broker(40*time.Second, diagnose.LogMemberFailed)
 	fresh.Member, old.Member = "orders-1-new", "orders-1-old"
+
+	expiredID := client(0, diagnose.LogMemberUnknown)
+	expiredID.Request = diagnose.LogRequestJoinGroup
+	expiredID.Detail = logcause.NoGenerationYet
+
 	return [][]diagnose.LogFinding{
+		{expiredID},
 		{broker(0, diagnose.LogMemberFailed)},
 		{client(0, diagnose.LogHeartbeatUnknown)},
 		{client(0, diagnose.LogSessionTimedOut)},

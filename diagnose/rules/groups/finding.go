@@ -349,7 +349,7 @@ func (w *lossCause) buildLogOutcome(lost lossScope) diagnose.Outcome {
 	l := lost[0]
 	outcome := diagnose.Outcome{
 		Answer:       diagnose.Yes,
-		Scope:        lost.toScope(),
+		Scope:        lost.keepLatest().toScope(),
 		Citations:    l.citeOwnLogLines(),
 		Alternatives: l.listAlternatives(),
 		Missing:      []string{text.OnlyText},

@@ -64,6 +64,8 @@ type loss struct {
 	logLines []int
 	// text holds the log lines of its group. It is set only if a log is the only evidence.
 	text text.Scope
+	// loggedNext is the same consumer's next loss in such a log, or nil.
+	loggedNext *loss
 
 	// decision is which cause it was, as far as that can be told.
 	decision decision
@@ -117,6 +119,9 @@ func (l *loss) rejoinedFromOtherHost() bool { return l.rejoin != nil && l.rejoin
 
 // rejoinedAs reports whether the member's client came back as the member of another loss.
 func (l *loss) rejoinedAs(next *loss) bool {
+	if l.loggedNext != nil {
+		return l.loggedNext == next
+	}
 	if l.wasReplaced() {
 		return l.successor == next.member.ID
 	}

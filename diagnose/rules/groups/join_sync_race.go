@@ -26,7 +26,7 @@ var joinSyncRace = lossCause{
 	rare:          true,
 	recurs:        true,
 	defaultReason: "nothing points to a join that it didn't finish",
-	cause:         says("it", "they", "stalled between JoinGroup and SyncGroup"),
+	cause:         describeUnfinishedJoin,
 	missing:       noteLeaveUnknown,
 	lookAlike:     nameUnfinishedJoinLookAlike,
 	describeWait:  describeUnfinishedJoinWait,
@@ -35,6 +35,14 @@ var joinSyncRace = lossCause{
 	describeCheck: func(*loss) string {
 		return "“Pending sync request expiration” in the broker's log: it never finished joining."
 	},
+}
+
+func describeUnfinishedJoin(l *loss, n int) clause {
+	if l.logsExpiredNewID() && !l.logsLateSync() {
+		return says("it", "they", "stalled while joining, until the new member id had expired")(l, n)
+	}
+
+	return says("it", "they", "stalled between JoinGroup and SyncGroup")(l, n)
 }
 
 // nameUnfinishedJoinLookAlike names the crash that leaves the same traces, unless a rejected SyncGroup tells them apart.

@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
+	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -23,29 +24,84 @@ func Losses(s *text.Log, id string) []*loss {
 		group: &diagnose.Group{ID: id, Coordinator: -1},
 	}
 
-	// A line belongs to the first loss that has no line about another member.
-	var losses []*loss
+	// A line belongs to the first loss that isn't over, and has no line about another member.
+	var losses, ongoing []*loss
 	for _, line := range groupLines.Only(text.LossKinds...) {
 		namesOtherMember := func(other int) bool { return areAboutDifferentMembers(s.All[line], s.All[other]) }
+		isEarlierEviction := func(other int) bool { return areSeparateEvictions(groupLines, s.All[other], s.All[line]) }
 		fitsLine := func(l *loss) bool { return !slices.ContainsFunc(l.logLines, namesOtherMember) }
 
-		i := slices.IndexFunc(losses, fitsLine)
+		ongoing = slices.DeleteFunc(ongoing, func(l *loss) bool { return fitsLine(l) && slices.ContainsFunc(l.logLines, isEarlierEviction) })
+
+		i := slices.IndexFunc(ongoing, fitsLine)
 		if i < 0 {
-			i = len(losses)
-			losses = append(losses, newLogOnlyLoss(past, groupLines))
+			i = len(ongoing)
+			ongoing = append(ongoing, newLogOnlyLoss(past, groupLines))
+			losses = append(losses, ongoing[i])
 		}
 
-		losses[i].logLines = append(losses[i].logLines, line)
+		ongoing[i].logLines = append(ongoing[i].logLines, line)
 	}
 
 	for _, l := range losses {
+		l.readMemberAndTime()
 		l.addRepeatedClientLines()
-		l.readLogLines()
+		l.readSignals()
 		l.decision = weighClues(l.matchClues())
 	}
 
+	linkLossesOfOneConsumer(losses)
+
 	return losses
 }
+
+// areSeparateEvictions reports whether a line names a timer, and a later one is about another loss. That is so if the
+// client has rejoined in between, or if the later one names another timer long after.
+func areSeparateEvictions(group text.Scope, earlier, later diagnose.LogFinding) bool {
+	timers := []diagnose.LogKind{diagnose.LogPollTimeout, diagnose.LogSessionTimedOut, diagnose.LogSyncUnknown}
+	if earlier.Last.IsZero() || earlier.Kind == later.Kind || !slices.Contains(timers, earlier.Kind) {
+		return false
+	}
+
+	distance := later.First.Sub(earlier.Last)
+	if distance <= wakeUpSpan {
+		return false
+	}
+
+	own := group.Where(func(line diagnose.LogFinding) bool {
+		return line.Client == earlier.Client && !line.IsFromOtherProcess(earlier)
+	})
+
+	return own.JoinedBetween(earlier.Last, later.First) || (slices.Contains(timers, later.Kind) && distance > logcause.Pause)
+}
+
+// linkLossesOfOneConsumer notes under which id each lost member came back, since each eviction gives a consumer a new one.
+// Replicas share a client id too, but their member ids overlap in time.
+func linkLossesOfOneConsumer(losses []*loss) {
+	for i, next := range losses {
+		nextLine := next.text.S.All[next.logLines[0]]
+		named := slices.IndexFunc(next.text.S.All, next.isNamedIn)
+		if nextLine.By == "broker" || named < 0 {
+			continue
+		}
+
+		firstNamed := next.text.S.All[named].First
+
+		for _, l := range losses[:i] {
+			line := l.text.S.All[l.logLines[0]]
+			isSameClient := line.By != "broker" && l.member.ClientID == next.member.ClientID && !line.IsFromOtherProcess(nextLine)
+			wasOverBefore := !firstNamed.Before(l.droppedBy) && next.droppedBy.Sub(l.droppedBy) > shortestSession
+
+			if l.loggedNext == nil && isSameClient && wasOverBefore {
+				l.loggedNext = next
+				break
+			}
+		}
+	}
+}
+
+// shortestSession is the default group.min.session.timeout.ms.
+const shortestSession = 6 * time.Second
 
 // newLogOnlyLoss returns a loss in which all that records, snapshots and the watcher would tell is marked as unknown.
 func newLogOnlyLoss(past *groupHistory, groupLines text.Scope) *loss {
@@ -130,20 +186,20 @@ func areAboutDifferentMembers(a, b diagnose.LogFinding) bool {
 	return client != "" && len(member) > kip848IDLength && !strings.HasPrefix(member, client)
 }
 
-// addRepeatedClientLines adds to a loss that a broker logged the lines that its client wrote around that time. A client's
-// lines name no member, so one log finding holds them for all of that client's losses.
+// addRepeatedClientLines adds to a loss the lines that its client wrote around that time. Most of a client's lines name
+// no member, so one log finding holds them for all of that client's losses.
 func (l *loss) addRepeatedClientLines() {
-	brokerLine := l.text.S.All[l.logLines[0]]
-	if brokerLine.By != "broker" || brokerLine.First.IsZero() {
-		return
-	}
+	ownLine := l.text.S.All[l.logLines[0]]
+	loggedAt := ownLine.First
 
-	loggedAt := brokerLine.First
+	isAroundLoss := func(lines diagnose.LogEpisode) bool {
+		return loggedAt.After(lines.First.Add(-longestUsualSession)) && loggedAt.Before(lines.Last.Add(longestUsualSession))
+	}
 
 	for _, i := range l.text.Only(text.LossKinds...) {
 		line := l.text.S.All[i]
-		isFromItsClient := line.By != "broker" && line.Member == "" && !areAboutDifferentMembers(line, brokerLine)
-		repeatsThen := line.Count > 1 && loggedAt.After(line.First) && loggedAt.Before(line.Last.Add(longestUsualSession))
+		isFromItsClient := line.By != "broker" && line.Member == "" && !areAboutDifferentMembers(line, ownLine)
+		repeatsThen := line.Count > 1 && loggedAt.After(line.First) && slices.ContainsFunc(line.ListEpisodes(), isAroundLoss)
 
 		if isFromItsClient && repeatsThen && !slices.Contains(l.logLines, i) {
 			l.logLines = append(l.logLines, i)
@@ -151,8 +207,8 @@ func (l *loss) addRepeatedClientLines() {
 	}
 }
 
-// readLogLines fills in the member, the time and the signals of a loss that only a log shows.
-func (l *loss) readLogLines() {
+// readMemberAndTime fills in who was lost and when, for a loss that only a log shows.
+func (l *loss) readMemberAndTime() {
 	// Each name comes from the first line that has it, and the time from the earliest line.
 	for _, i := range l.logLines {
 		line := l.text.S.All[i]
@@ -175,7 +231,10 @@ func (l *loss) readLogLines() {
 	if l.hasLogLine(diagnose.LogLeaderDisconnect) {
 		l.member = diagnose.RecordMember{}
 	}
+}
 
+// readSignals fills in what metrics and records would tell of a loss that only a log shows.
+func (l *loss) readSignals() {
 	if l.hasLogLine(diagnose.LogLeaveSent, diagnose.LogMemberLeft, diagnose.LogMemberClosed) {
 		l.leave.answer = diagnose.Yes
 	}
@@ -190,6 +249,7 @@ func (l *loss) readLogLines() {
 		return
 	}
 
+	idPrefix := trimMemberID(l.member.ID)
 	linesOfNewID := l.text.Where(func(line diagnose.LogFinding) bool {
 		return line.Member != l.member.ID && trimMemberID(line.Member) == idPrefix && l.wasLoggedInLastSession(line)
 	})

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 )
 
 // A log line that names a timer outranks what the rules infer. This file takes each line for just what it proves.
@@ -39,7 +40,11 @@ func (l *loss) sessionExpiredBefore(pollTimeout diagnose.LogFinding) bool {
 	}
 
 	isLoggedWithIt := func(line diagnose.LogFinding) bool {
-		return line.Kind == diagnose.LogSessionTimedOut && line.First.Sub(pollTimeout.First).Abs() <= wakeUpSpan
+		// Without Kafka to say which loss is meant, the latest one counts too.
+		endsWithIt := l.isFromLogOnly() && line.Last.Sub(pollTimeout.Last).Abs() <= wakeUpSpan
+		beginsWithIt := line.First.Sub(pollTimeout.First).Abs() <= wakeUpSpan
+
+		return line.Kind == diagnose.LogSessionTimedOut && (beginsWithIt || endsWithIt)
 	}
 
 	if l.anyLogLine(isLoggedWithIt) {
@@ -60,6 +65,27 @@ func (l *loss) logsExpiry() bool {
 
 // logsLateSync reports whether the member's SyncGroup was rejected, so that it was dropped after its JoinGroup.
 func (l *loss) logsLateSync() bool { return l.hasLogLine(diagnose.LogSyncUnknown) }
+
+// logsExpiredNewID reports whether the coordinator rejected a JoinGroup with an id that it had only just handed out.
+// Java's line says so. With any client a second rejection shows it, if no join succeeded in between.
+func (l *loss) logsExpiredNewID() bool {
+	if !l.isFromLogOnly() || l.hasLogLine(diagnose.LogSessionTimedOut) {
+		return false
+	}
+
+	return l.anyLogLine(func(line diagnose.LogFinding) bool {
+		if line.Request != diagnose.LogRequestJoinGroup {
+			return false
+		}
+
+		meanwhile := l.text.Where(func(other diagnose.LogFinding) bool {
+			return !other.IsFromOtherProcess(line) && other.MayBeWithin(line.First, line.Last)
+		})
+		triedInVain := meanwhile.Has(diagnose.LogRejoin) && !meanwhile.Has(diagnose.LogJoined, diagnose.LogSynced)
+
+		return line.Detail == logcause.NoGenerationYet || (triedInVain && line.Last.Sub(line.First) >= shortestSession)
+	})
+}
 
 // logsRejectedHeartbeat reports whether the member's own log says that the coordinator didn't know its id any more.
 func (l *loss) logsRejectedHeartbeat() bool { return l.hasLogLine(diagnose.LogHeartbeatUnknown) }

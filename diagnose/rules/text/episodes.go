@@ -12,9 +12,11 @@ import (
 // A log may cover days. What repeats is judged by its latest episode, and routine lines count only where they
 // belong to something.
 
-// episodePause is the longest time between two lines of one episode. It is more than the timers that make trouble
-// recur: the poll interval, the metadata's age, and the probing rebalances of Kafka Streams.
-const episodePause = 15 * time.Minute
+const (
+	episodePause = logcause.EpisodePause
+	// epochPause takes its place for INVALID_FETCH_SESSION_EPOCH, which follows no timer.
+	epochPause = 30 * time.Minute
+)
 
 // listEpisodes joins the scope's lines into episodes, the oldest first.
 func (c Scope) listEpisodes(pause time.Duration) []diagnose.LogEpisode {
@@ -156,11 +158,13 @@ func (c Scope) describeEarlierLines(kinds ...diagnose.LogKind) string {
 	earlier := all.countLines(kinds...) - c.countLines(kinds...)
 	episodes := all.listEpisodes(episodePause)
 
-	if earlier == 0 || len(episodes) < 2 {
+	began, _ := c.findTimeSpan(kinds...)
+	judged := slices.IndexFunc(episodes, func(e diagnose.LogEpisode) bool { return !e.Last.Before(began) })
+	if earlier == 0 || judged < 1 {
 		return ""
 	}
 
-	pause := episodes[len(episodes)-1].First.Sub(episodes[len(episodes)-2].Last)
+	pause := began.Sub(episodes[judged-1].Last)
 	return "Not counted: " + say.Plural(earlier, "earlier error", "earlier errors") + ", before a pause of " + say.Span(pause) + "."
 }
 

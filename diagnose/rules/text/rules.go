@@ -95,28 +95,6 @@ var fetchRules = []rule{
 		rest:     []diagnose.Alternative{{Class: diagnose.EpochMismatch, Because: "a client that uses one session from two threads looks alike, on one broker"}},
 	},
 	{
-		class: diagnose.EpochMismatch, of: []diagnose.LogKind{diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch}, beside: []diagnose.LogKind{diagnose.LogSoftwareVersion}, without: []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogSessionUnknown, diagnose.LogFetchRefused},
-		when: func(c Scope) bool {
-			return c.Where(repeatsOften).Has(diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch)
-		},
-		headline: "A client of {where} keeps getting INVALID_FETCH_SESSION_EPOCH",
-		says:     "No records are lost. The client, or a proxy in front of it, probably sends requests twice.",
-		decides:  "the client's version, and " + pathOrClient,
-		rest:     []diagnose.Alternative{{Class: diagnose.MisroutedSessions, Because: "a proxy that repeats or spreads requests gives the same error"}},
-		facts: func(c Scope) []diagnose.Fact {
-			n := c.countLines(diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch)
-			minutes := c.measureDuration(diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch).Minutes()
-			return append(c.findClientFacts(diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch), diagnose.FactCount("per_minute", max(1, float64(int(float64(n)/max(1, minutes))))))
-		},
-	},
-	{
-		class: diagnose.EpochMismatch, of: []diagnose.LogKind{diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch}, beside: []diagnose.LogKind{diagnose.LogSoftwareVersion}, without: []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogSessionUnknown, diagnose.LogFetchRefused},
-		headline: "INVALID_FETCH_SESSION_EPOCH from {where} is harmless here", urgency: diagnose.NothingToDo,
-		says:    "A fetch was sent twice or out of order. The client opened a new session by itself. No record was lost or read twice.",
-		decides: "whether it happens several times in ten minutes",
-		facts:   func(Scope) []diagnose.Fact { return []diagnose.Fact{diagnose.FactCount("per_minute", 0)} },
-	},
-	{
 		class: diagnose.RestartBurst, of: []diagnose.LogKind{diagnose.LogFetchUnknown}, beside: []diagnose.LogKind{diagnose.LogBrokerStopped, diagnose.LogBrokerStarted, diagnose.LogFetchTransport},
 		when:     Scope.followsRestart,
 		headline: "Clients are reconnecting after a restart of {where}",
@@ -168,6 +146,13 @@ var fetchRules = []rule{
 		},
 	},
 	{
+		class: diagnose.EpochMismatch, of: epochErrors, beside: []diagnose.LogKind{diagnose.LogSoftwareVersion},
+		headline: "INVALID_FETCH_SESSION_EPOCH from {where} is harmless here", urgency: diagnose.NothingToDo,
+		says:    "A fetch was sent twice or out of order. The client opened a new session by itself. No record was lost or read twice.",
+		decides: "whether it happens several times in ten minutes",
+		facts:   func(Scope) []diagnose.Fact { return []diagnose.Fact{diagnose.FactCount("per_minute", 0)} },
+	},
+	{
 		class: diagnose.Quiet, of: []diagnose.LogKind{diagnose.LogFetchNoHandler},
 		says:    "\"Unable to find FetchSessionHandler\" is written when a consumer closes, and means nothing (KAFKA-16029). Clients from 3.7 on don't write it.",
 		decides: "the client's version",
@@ -180,6 +165,21 @@ var fetchRules = []rule{
 		headline: "Connections to {where} broke", urgency: diagnose.UrgencyUnknown,
 		says:    "Fetches got no answer. The line comes from FetchSessionHandler, but the session cache has no part in it.",
 		decides: "whether the broker was up, and whether the client's host reaches the address that it advertises",
+	},
+}
+
+// recurringEpochErrors stands beside fetchRules, because a session that is lost explains no wrong epoch.
+var recurringEpochErrors = rule{
+	class: diagnose.EpochMismatch, of: epochErrors, beside: []diagnose.LogKind{diagnose.LogSoftwareVersion},
+	when:     Scope.keepsGettingEpochErrors,
+	headline: "A client of {where} keeps getting INVALID_FETCH_SESSION_EPOCH",
+	says:     "It came {n} times in {time}. No records are lost. The client, or a proxy in front of it, probably sends requests twice.",
+	decides:  "the client's version, and " + pathOrClient,
+	rest:     []diagnose.Alternative{{Class: diagnose.MisroutedSessions, Because: "a proxy that repeats or spreads requests gives the same error"}},
+	facts: func(c Scope) []diagnose.Fact {
+		n := c.countLines(epochErrors...)
+		minutes := c.measureDuration(epochErrors...).Minutes()
+		return append(c.findClientFacts(epochErrors...), diagnose.FactCount("per_minute", max(1, float64(int(float64(n)/max(1, minutes))))))
 	},
 }
 
@@ -384,20 +384,46 @@ var silences = []diagnose.LogKind{diagnose.LogMemberFailed, diagnose.LogMemberEx
 
 var movedKinds = []diagnose.LogKind{diagnose.LogHeartbeatRebal, diagnose.LogAlreadyRebalance, diagnose.LogRebalanceBegan, diagnose.LogProcessStop}
 
-// sessionErrors are the lines of a fetch session that was lost or refused.
-var sessionErrors = []diagnose.LogKind{
-	diagnose.LogFetchUnknown, diagnose.LogSessionUnknown, diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch, diagnose.LogFetchRefused,
-}
-
 // AboutSessions is what the lines about fetch sessions say.
 func (s *Log) AboutSessions() []diagnose.Finding {
-	c := s.selectAskedLines().keepLatestEpisode(sessionErrors...)
-	found := c.applyFirstRule(fetchRules)
+	asked := s.selectAskedLines()
+	found := asked.keepLatestEpisode(logcause.SessionErrors...).judgeSessions(fetchRules, logcause.SessionErrors)
+	recurring := asked.judgeEpochErrors()
 
-	isSessionError := func(line diagnose.LogFinding) bool { return slices.Contains(sessionErrors, line.Kind) }
+	switch {
+	case len(recurring) == 0:
+		return found
+	case len(found) == 0 || found[0].Class == diagnose.EpochMismatch || found[0].Class == diagnose.Quiet:
+		return recurring
+	case found[0].Class == diagnose.MisroutedSessions: // it gives both errors
+		return found
+	default:
+		return append(found, recurring...)
+	}
+}
+
+// judgeEpochErrors returns a finding if INVALID_FETCH_SESSION_EPOCH recurs, unless it ended long before other errors.
+func (c Scope) judgeEpochErrors() []diagnose.Finding {
+	latest := c.ofKinds(epochErrors...).findLatestEpisode(epochPause)
+
+	_, lastError := c.findTimeSpan(logcause.SessionErrors...)
+	if !latest.Last.IsZero() && lastError.Sub(latest.Last) > time.Hour {
+		return nil
+	}
+
+	isEpochError := func(line diagnose.LogFinding) bool { return slices.Contains(epochErrors, line.Kind) }
+
+	return c.keepWithin([]diagnose.LogEpisode{latest}, isEpochError).judgeSessions([]rule{recurringEpochErrors}, epochErrors)
+}
+
+// judgeSessions applies the first rule that holds, and says how many earlier errors of some kinds were left out.
+func (c Scope) judgeSessions(rules []rule, kinds []diagnose.LogKind) []diagnose.Finding {
+	found := c.applyFirstRule(rules)
+
+	isOfKinds := func(line diagnose.LogFinding) bool { return slices.Contains(kinds, line.Kind) }
 	for i, f := range found {
-		if slices.ContainsFunc(s.listCited(f), isSessionError) {
-			found[i].Summary = joinSentences(f.Summary, c.describeEarlierLines(sessionErrors...))
+		if slices.ContainsFunc(c.S.listCited(f), isOfKinds) {
+			found[i].Summary = joinSentences(f.Summary, c.describeEarlierLines(kinds...))
 		}
 	}
 
@@ -506,22 +532,6 @@ func (c Scope) losesNewSessions() bool {
 	kinds := []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogFetchEpoch}
 	old := c.Where(func(f diagnose.LogFinding) bool { return f.High > fewFetches || f.By != "java" })
 	return c.Has(diagnose.LogFetchUnknown) && c.Has(diagnose.LogFetchEpoch) && c.countLines(kinds...) >= 3 && !old.Has(kinds...)
-}
-
-// keepsLosingSessions reports whether FETCH_SESSION_ID_NOT_FOUND recurs within its episode more than a restart explains:
-// for one client four times or after a minute, or for any clients every few minutes and for longer than 4.
-func (c Scope) keepsLosingSessions() bool {
-	again := c.Where(func(f diagnose.LogFinding) bool { return f.Count >= 4 || f.Last.Sub(f.First) > time.Minute })
-	if again.Has(diagnose.LogFetchUnknown) {
-		return true
-	}
-
-	kinds := []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogSessionUnknown}
-	count := c.countLines(kinds...)
-	lasted := c.measureDuration(kinds...)
-	isFrequent := lasted <= time.Duration(count-1)*logcause.Pause
-
-	return count >= 5 && lasted > 4*time.Minute && isFrequent
 }
 
 // findOldBrokerFact returns as a fact the logged version of a broker before 2.5, which evicts sessions in use by mistake

@@ -1,6 +1,7 @@
 package text
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -23,9 +24,21 @@ const (
 // promptRequest is a request that a healthy broker answers at once, as librdkafka and kafkajs name it.
 var promptRequest = regexp.MustCompile(`(?:Produce|Metadata|ApiVersions?|ListOffsets?|FindCoordinator|Heartbeat|OffsetCommit|OffsetFetch)(?:Request|\(key)`)
 
+// groupWaits are the requests that wait for the group's other members. So does a request that is queued behind one.
+var groupWaits = map[diagnose.LogRequest]string{
+	diagnose.LogRequestJoinGroup: logcause.JoinTimeout,
+	diagnose.LogRequestSyncGroup: logcause.SyncTimeout,
+}
+
 // relateTimeouts holds joins, syncs and fetches that timed out against the lines of the same time. If other
 // requests got no answer either, it is the broker. If not, the wait for the group explains the lost connection.
 func (s *Log) relateTimeouts() {
+	for i, line := range s.All {
+		if cause := groupWaits[line.HeldBackBy]; cause != "" && line.Cause == "" {
+			s.All[i].Cause = cause
+		}
+	}
+
 	lines := slices.Clone(s.All)
 	for i, waited := range lines {
 		if !logcause.WaitsForGroup(waited.Cause) && waited.Cause != logcause.FetchTimeout {
@@ -66,6 +79,11 @@ func wasHeldBack(f diagnose.LogFinding) bool {
 // fitTimeout fits the words for a timeout to the client that logged it, and to its value.
 func (s *Log) fitTimeout(l *errorLines) {
 	line := s.All[l.at[0]]
+	if logcause.WaitsForGroup(l.ID) && groupWaits[line.HeldBackBy] != "" && groupWaits[line.Request] == "" {
+		l.fitQueuedRequest(line)
+		return
+	}
+
 	if names := l.Settings[line.By]; names != "" {
 		l.Check += " (" + names + ")"
 	}
@@ -77,6 +95,20 @@ func (s *Log) fitTimeout(l *errorLines) {
 		l.Means = describeRefusedSession(line, l.Means)
 	default:
 	}
+}
+
+// fitQueuedRequest words the timeout of a request that only waited behind a join or a sync.
+func (l *errorLines) fitQueuedRequest(line diagnose.LogFinding) {
+	l.Headline = "A consumer's " + cmp.Or(string(line.Request), "request") + " timed out behind its " + string(line.HeldBackBy)
+
+	if l.ID == logcause.JoinTimeout {
+		l.Means = "A join is answered only when the rebalance ends. So another member probably holds the rebalance up, at most for the rebalance timeout."
+		l.Check = "which member is slow to rejoin, and what its handler is doing"
+		return
+	}
+
+	l.Means = "A SyncGroup is answered only when the group's leader, one of its consumers, has sent the assignment. So that leader is probably slow or gone."
+	l.Check = "the log of the consumer that leads the group"
 }
 
 // describeRefusedSession says which way a session timeout has to go, if the values in the log leave only one.
