@@ -214,7 +214,7 @@ func measureSilence(facts values) float64 {
 // adviseSession returns 1.5 times the silence within the bounds, or zero where a longer session is no advice.
 func adviseSession(facts values, class diagnose.Class) float64 {
 	hasNoWayBack := facts.kip848() && findPresentSession(facts) == 0
-	if hasNoWayBack || wouldOnlyDelayFailover(facts) {
+	if hasNoWayBack || mayRefuseGuess(facts) || wouldOnlyDelayFailover(facts) {
 		return 0
 	}
 
@@ -248,6 +248,13 @@ func adviseSession(facts values, class diagnose.Class) float64 {
 	}
 
 	return needed
+}
+
+// mayRefuseGuess reports whether the client doesn't start with a session above its poll limit, and neither is known.
+func mayRefuseGuess(facts values) bool {
+	profile := clientlib.Lookup(libraryOf(facts))
+
+	return profile.IsKnown() && profile.Constraints.SessionWithinPollLimit && !facts.has("session_timeout_seconds")
 }
 
 // wouldOnlyDelayFailover reports whether the process ended, other than in a static member's orderly restart.

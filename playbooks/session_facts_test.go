@@ -154,6 +154,31 @@ func TestADiffForAnUnknownLibraryHasTheOtherNames(t *testing.T) {
 	}
 }
 
+func TestAHandlerThatMayHangGetsNoHeartbeats(t *testing.T) {
+	away := evicted(diagnose.SessionTimeout, diagnose.Likely, txt("library", "kafkajs"), secondsFact("away_seconds", 90))
+
+	if ids := listStepIDs(t, away); !slices.Equal(ids, []string{"find-the-process", "limit-the-handler"}) {
+		t.Errorf("the steps are %v", ids)
+	}
+}
+
+func TestLibrdkafkaGetsNoSessionThatItMayRefuse(t *testing.T) {
+	const pair = matrixPlay + "librdkafka-slow-link/"
+	d := recordedEviction{evidence: pair + "restricted", log: pair + "client.log.gz"}.diagnose(t)
+
+	if slices.ContainsFunc(defaultSet(t).Steps(d), lengthensSession) {
+		t.Errorf("the steps are %v", listStepIDs(t, d))
+	}
+}
+
+func TestRepeatedFreezesAreNotSearchedForAPollTimeout(t *testing.T) {
+	d := recordedEviction{evidence: secondPlay + "sarama-frozen/full"}.diagnose(t)
+
+	if ids := listStepIDs(t, d); ids[0] != restartQuestion {
+		t.Errorf("the steps are %v", ids)
+	}
+}
+
 func TestNoStopgapFollowsARecovery(t *testing.T) {
 	paused := withFacts(livedThroughPause(), secondsFact("longest_silence_seconds", 60))
 

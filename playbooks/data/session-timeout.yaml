@@ -42,6 +42,9 @@ conditions:
   fix_is_known: is_running == "no" or reason in ["gc", "throttled"]
   runs_outside_the_group: is_running == "yes" and has(away_seconds)
   nothing_shows_a_pause: is_running == "no" and not has(reason) and not has(session_timeout_logged)
+  silence_ended: has(return_seconds) or has(longest_silence_seconds) or process_fate == "lived" or basis == "logs"
+  handler_is_not_stuck: >-
+    has(return_seconds) or has(longest_silence_seconds) or process_fate == "lived" or basis == "logs" or is_running == "no"
   pause_is_unproven: evictions_go_on == "yes" and not has(reason)
   keeps_pausing: evictions_go_on == "yes" and (has(reason) or log_has_gap == "yes")
   any_library_may_block: not has(reason) and not has(heartbeats) and not has(stall_seconds)
@@ -192,7 +195,16 @@ branches:
         if: the handler ends by itself
         title: Make the session outlast the slowest handler
         text: Its library sends no heartbeats while a handler blocks. Set it on every consumer.
+      - id: limit-the-handler
+        unless: handler_is_not_stuck
+        if: the handler may never end
+        title: Give the handler's calls a timeout, and restart the consumer that hangs
+        tells: Don't commit a record whose call timed out.
+        text: Heartbeats from a handler that hangs would keep its partitions unread for good.
+        safety: restart
+        remedy: restart-consumer
       - id: unblock-the-heartbeats
+        when: silence_ended
         unless: nothing_shows_a_pause
         if: always
         title: Call kafkajs's `heartbeat()` in the handler, or move it off aiokafka's event loop
@@ -207,7 +219,8 @@ branches:
               `{rebalance_setting}`. If the handler is quick, check CPU throttling and the network instead.
             diff: |-
               - await handle(message)
-              + const timer = setInterval(() => heartbeat().catch(console.warn), 3000)
+              + const until = Date.now() + 120_000 // a hang must still lose its session
+              + const timer = setInterval(() => Date.now() < until && heartbeat().catch(console.warn), 3000)
               + await handle(message).finally(() => clearInterval(timer))
               + await heartbeat()
           - for: [aiokafka]

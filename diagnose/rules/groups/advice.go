@@ -32,7 +32,26 @@ func (l *loss) listAdviceFacts(alternatives []diagnose.Alternative) []diagnose.F
 func (l *loss) makesPollCheckNeedless() bool {
 	wouldHaveLeft := l.reactionToPollTimeout() == clientlib.PollTimerLeaves && l.stayedPastShortPollLimit()
 
-	return wouldHaveLeft || l.restartOutlastedSession()
+	// More time to rejoin is a longer poll limit too, so the answer wouldn't change the fix.
+	wasOnlyLate := l.decision.is(diagnose.RebalanceTimeout) && l.rejoin != nil && l.isPollTimeoutUnlikely()
+
+	return wouldHaveLeft || wasOnlyLate || l.restartOutlastedSession() || l.keepsGoingAtSessionEnd()
+}
+
+func (l *loss) isPollTimeoutUnlikely() bool {
+	return l.decision.assessmentOf(diagnose.PollInterval).fit == unlikely
+}
+
+// keepsGoingAtSessionEnd reports whether this member and another were both evicted one session after their last commit.
+// A dynamic member of a classic group leaves at its poll limit, which would hardly fall on that moment twice.
+func (l *loss) keepsGoingAtSessionEnd() bool {
+	if !l.history.isClassic() || !l.isPollTimeoutUnlikely() || !l.onlySessionFits() {
+		return false
+	}
+
+	return slices.ContainsFunc(l.history.losses, func(other *loss) bool {
+		return other.onlySessionFits() && other.droppedBy.Sub(l.droppedBy).Abs() > l.sessionTimeout()
+	})
 }
 
 func includesPollTimeout(alternatives []diagnose.Alternative) bool {
