@@ -219,10 +219,14 @@ func (t *longerTimeout) addPollLimit() {
 }
 
 // addRebalanceTimeout lets a handler that blocks the heartbeats also outlast a rebalance. Otherwise the next
-// rebalance would evict the member that the longer session has kept.
+// rebalance would evict the member that the longer session has kept. It also does so where that timeout may have been
+// the one that ran out.
 func (t *longerTimeout) addRebalanceTimeout() {
 	setting := t.profile.Words.RebalanceTimeout
-	if !t.profile.IsKnown() || !t.profile.HandlerCanBlockHeartbeats() || t.sets(setting) {
+	mayHaveExpired := t.facts["rebalance_timeout_open"].text == "yes" && !t.profile.MaySendPollLimit()
+	needsIt := t.profile.HandlerCanBlockHeartbeats() || mayHaveExpired
+
+	if !t.profile.IsKnown() || !needsIt || t.sets(setting) {
 		return
 	}
 

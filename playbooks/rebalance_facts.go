@@ -37,6 +37,17 @@ func listRebalanceFacts() []typedFact {
 			derive:  deriveWord(findJoinDelay),
 		},
 		{
+			name:    "rebalance_timeout_open",
+			words:   yesAndNo,
+			meaning: "Whether the rebalance timeout may have run out, and not the session.",
+			classes: []diagnose.Class{diagnose.SessionTimeout},
+			derive: func(_ values, diagnosis diagnose.Diagnosis) (value, bool) {
+				isIt := func(other diagnose.Alternative) bool { return other.Class == diagnose.RebalanceTimeout }
+
+				return yesOrNo(slices.ContainsFunc(diagnosis.Primary().Alternatives, isIt)), true
+			},
+		},
+		{
 			name:    "rebalance_now_ms",
 			unit:    diagnose.UnitMillis,
 			meaning: "The member's rebalance timeout.",

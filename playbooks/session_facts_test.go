@@ -179,6 +179,15 @@ func TestRepeatedFreezesAreNotSearchedForAPollTimeout(t *testing.T) {
 	}
 }
 
+// Sarama's handler took 42 s, and it missed a rebalance of 27 s. Its records fit its session of 16 s too.
+func TestTheFixCoversBothTimersThatMayHaveRunOut(t *testing.T) {
+	fix, _ := pressOnToFix(t, recordedEviction{evidence: recordings + "late-or-silent"}.diagnose(t))
+
+	if !strings.Contains(fix.View.Command, "Consumer.Group.Rebalance.Timeout = 60000") {
+		t.Error(fix.View.Command)
+	}
+}
+
 func TestNoStopgapFollowsARecovery(t *testing.T) {
 	paused := withFacts(livedThroughPause(), secondsFact("longest_silence_seconds", 60))
 
