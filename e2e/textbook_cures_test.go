@@ -23,7 +23,13 @@ var (
 	addedSetting = regexp.MustCompile(`(?m)^\s*\+ ([a-z.]+=\S+)`)
 )
 
-func (c card) readNext() nextStep { return nextStep(nextOnCard.FindString(c.whole)) }
+func (c card) readNext() nextStep {
+	next := nextOnCard.FindString(c.whole)
+	if next == "" && strings.HasSuffix(c.title, "Nothing to do") {
+		return "Next: nothing to do"
+	}
+	return nextStep(next)
+}
 
 func (n nextStep) listSettings() []string {
 	var settings []string
