@@ -122,7 +122,12 @@ func TestRulesSayWhenAPollTimeoutIsOpen(t *testing.T) {
 		finding := d.Primary()
 		_, isAboutALoss := finding.Fact("lost_members")
 		isOpen := slices.ContainsFunc(finding.Alternatives, func(a diagnose.Alternative) bool { return a.Class == diagnose.PollInterval })
-		if !isAboutALoss || !isOpen {
+
+		// A late member that came back gets a longer poll limit either way.
+		_, hasReturned := finding.Fact("return_seconds")
+		hasSameFix := finding.Class == diagnose.RebalanceTimeout && hasReturned
+
+		if !isAboutALoss || !isOpen || hasSameFix {
 			continue
 		}
 
