@@ -52,6 +52,8 @@ type Config struct {
 	// RunbookURL is the address of the user's copy of docs/classes. Pages link to it, and so do the cards of
 	// shipped alerts.
 	RunbookURL string `yaml:"runbook_url"`
+	// Commands are shown in every step with their remedy, such as "restart-consumer". [playbooks.ReviewCommand] checks one.
+	Commands map[string]string `yaml:"commands"`
 	// WebhookTokens are the bearer tokens that may post alerts; none = open.
 	WebhookTokens []slack.Secret `yaml:"-"`
 	// APITokens are the bearer tokens that may ask over HTTP; none = nobody may.

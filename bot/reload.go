@@ -22,9 +22,13 @@ func (s *Server) setConfig(cfg Config, words *playbooks.Set, mapping alertmanage
 	}
 
 	next := cfg.toSettings()
-	next.Playbooks = words
 	next.Layout = layout
 	next.Mapping = mapping
+
+	next.Playbooks = words
+	if len(cfg.Teams) > 0 || len(cfg.Commands) > 0 {
+		next.Playbooks = words.WithSite(cfg.PlaybookSite())
+	}
 
 	s.config.Store(&cfg)
 	s.env.Settings.Store(next)
@@ -45,6 +49,7 @@ func (c Config) Reloaded(from Config) Config {
 	c.Links = from.Links
 	c.LinkHosts = from.LinkHosts
 	c.RunbookURL = from.RunbookURL
+	c.Commands = from.Commands
 	c.WebhookTokens = from.WebhookTokens
 	c.APITokens = from.APITokens
 	c.StorePassword = from.StorePassword

@@ -19,6 +19,8 @@ type Team struct {
 	Links map[string]string `yaml:"links"`
 	// Private says that Slack shows and changes its incidents only in its channel.
 	Private bool `yaml:"private"`
+	// Commands replace those of the configuration for the same remedies.
+	Commands map[string]string `yaml:"commands"`
 }
 
 // TakesTheRest reports whether the team gets what nobody else owns.

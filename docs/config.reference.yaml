@@ -43,6 +43,9 @@ teams:
       runbook: https://wiki.example.com/kafka/{group}
     # true: Slack shows and changes its incidents only in its channel.
     private: false
+    # In place of the commands at the end of this file.
+    commands:
+      restart-consumer: shopctl restart {group}
   # A team without groups and topics gets what no other team and no route takes, such as brokers.
   - name: platform
 # A file that holds the key teams, in place of this one.
@@ -369,5 +372,9 @@ late_after: 30s
 # Timeout of a graceful stop.
 stop_timeout: 10s
 
-# Folder of playbooks that replace or add to the built-in ones.
+# Folder of playbooks that extend or replace the built-in ones.
 playbooks_dir: ""
+# Shown in every step with that remedy: restart-consumer, restart-group, restart-task or roll-back.
+# The bot never runs them. See custom-playbooks.md. Example:
+#   commands: {restart-consumer: "kubectl rollout restart deployment {group}"}
+commands: {}

@@ -25,9 +25,8 @@ const (
 // isAboutChange reports whether a step is one of those that no playbook holds.
 func isAboutChange(id string) bool { return id == changeStepID || id == releaseStepID }
 
-// addChangeStep puts the step about the one change that may explain a trouble among a playbook's steps. It comes
-// first, unless it is a rollback and the first step is more specific: a named trigger's, or a reader's own error.
-func addChangeStep(steps []Step, d diagnose.Diagnosis, hasReaderStep bool) []Step {
+// addChangeStep puts the step about the one change that may explain a trouble among a playbook's steps.
+func addChangeStep(steps []Step, d diagnose.Diagnosis, hadPollTimeout bool) []Step {
 	suspect, found := journal.FindSuspect(d)
 	if !found {
 		return steps
@@ -42,21 +41,60 @@ func addChangeStep(steps []Step, d diagnose.Diagnosis, hasReaderStep bool) []Ste
 		return own.Safety != Look && slices.Equal(own.does, step.does)
 	})
 
-	if firstFix := slices.IndexFunc(steps, Step.MayFix); firstFix >= 0 && namesExpiredTimer(d.Primary()) {
-		return slices.Insert(steps, firstFix+1, step)
+	if shortenedExpiredTimer(suspect, d.Primary()) {
+		return slices.Insert(steps, 0, step)
 	}
 
-	if hasReaderStep || d.Primary().Family == diagnose.FamilyEvictionTrigger {
-		return slices.Insert(steps, min(1, len(steps)), step)
+	return slices.Insert(steps, placeRollback(steps, d.Primary(), hadPollTimeout), step)
+}
+
+// placeRollback returns where a rollback stands among the steps. It leads, unless a trigger's fix or a reader's own
+// error is more specific. It never parts a question from the step that the answer picks.
+func placeRollback(steps []Step, finding diagnose.Finding, hadPollTimeout bool) int {
+	after := func(leads func(Step) bool) int {
+		for i, step := range steps {
+			if step.Question == nil && leads(step) {
+				return i + 1
+			}
+		}
+
+		return len(steps)
 	}
 
-	return slices.Insert(steps, 0, step)
+	beginsWithSharedStep := len(steps) > 0 && (steps[0].ID == pollCheckID || isReaderStep(steps[0].ID))
+
+	switch {
+	case hadPollTimeout || namesExpiredTimer(finding):
+		return after(Step.MayFix)
+	case beginsWithSharedStep || finding.Family == diagnose.FamilyEvictionTrigger:
+		return after(func(Step) bool { return true })
+	default:
+		return 0
+	}
+}
+
+// timerOfTrigger names the setting whose time runs out in an eviction.
+var timerOfTrigger = map[diagnose.Class]string{
+	diagnose.PollInterval:       diagnose.SettingPollInterval,
+	diagnose.PollIntervalStatic: diagnose.SettingPollInterval,
+	diagnose.SessionTimeout:     diagnose.SettingSessionTimeout,
+}
+
+// shortenedExpiredTimer reports whether a release lowered the very timeout that now evicts its consumers.
+func shortenedExpiredTimer(release diagnose.Change, finding diagnose.Finding) bool {
+	before, errBefore := strconv.Atoi(release.Before)
+	after, errAfter := strconv.Atoi(release.After)
+	isLowered := errBefore == nil && errAfter == nil && after < before
+
+	return isLowered && release.Aspect == diagnose.AspectTimeouts && release.Key == timerOfTrigger[finding.Class]
 }
 
 // newChangeStep returns the step about a change that came just before a diagnosis's trouble.
 func newChangeStep(c diagnose.Change, d diagnose.Diagnosis) Step {
-	view := StepView{Safety: Look, tellsAll: true}
-	view.Do, view.Tells = askAboutChange(c)
+	words := loadInsertedSteps().byChange[chooseChangeWords(c)]
+	phrases := listChangePhrases(c)
+
+	view := StepView{Safety: Look, Do: words.title.fillPhrases(phrases), Tells: words.tells.fillPhrases(phrases), tellsAll: true}
 	st := Step{Playbook: d.Primary().Class, ID: changeStepID}
 
 	if journal.IsDeploy(c) {
@@ -75,14 +113,10 @@ func newChangeStep(c diagnose.Change, d diagnose.Diagnosis) Step {
 
 	facts := withPeriod(TellChange(c))
 	facts[0].Text = say.Upper(facts[0].Text)
-	doubt := " The trouble began after that; I can't tell whether because of it."
-
-	if st.ID == releaseStepID {
-		doubt = " I can't tell a release from a restart that brings the same version."
-	}
+	facts = joinSentences(facts, words.text.fillPhrases(phrases))
 
 	view.Title = view.Do.String()
-	view.Text = joinSentences(joinSentences(view.Tells, view.Note), append(facts, Span{Text: doubt}))
+	view.Text = joinSentences(joinSentences(view.Tells, view.Note), facts)
 
 	st.Safety = view.Safety
 	st.Title = view.Title
@@ -92,62 +126,44 @@ func newChangeStep(c diagnose.Change, d diagnose.Diagnosis) Step {
 	return st
 }
 
-// askAboutChange words what to find out, and what follows from it without a command.
-func askAboutChange(c diagnose.Change) (do, then Rich) {
-	of := nameEntity(c.Of)
-	askIfMeant := func(what Rich) Rich { return slices.Concat(T("Ask whether "), what, of, T(" is meant")) }
-
+// chooseChangeWords returns a change's key in shared/steps.yaml.
+func chooseChangeWords(c diagnose.Change) string {
 	switch {
 	case journal.IsDeploy(c):
-		do = T("If this was a release, roll it back")
-		then = T("The trouble began as the new consumers came, at about " + say.Clock(c.To) + ".")
-
+		return "release"
 	case c.Kind == diagnose.ChangeSubscription && c.After == "":
-		do = fill("Find out whether topic %s was deleted", c.Item)
-		then = T("No new consumer joined when the group stopped reading it.")
-
+		return "lost-topic"
 	case c.Kind == diagnose.ChangeSubscription:
-		do = slices.Concat(T("Check whether "), of, fill(" is meant to read topic %s", c.Item))
-		then = T("No new consumer joined then, so it probably matches their pattern.")
-
+		return "new-topic"
 	case c.Kind == diagnose.ChangeSetting && c.Before == "":
-		do = askIfMeant(fill("the new %s of ", c.Key))
-		then = T("If not, have it removed.")
-
+		return "new-setting"
 	case c.Kind == diagnose.ChangeSetting:
-		do = askIfMeant(fill("the change to %s of ", c.Key))
-		then = fill("If not, have it set back to %s.", c.Before)
-
+		return "changed-setting"
 	case c.Aspect == diagnose.AspectACLs:
-		do = slices.Concat(T("Ask who manages ACLs whether the change on "), of, T(" is meant"))
-		then = T("Authorization errors in the clients' log confirm that it hit them.")
-
+		return "acl"
 	case c.Kind == diagnose.ChangePartitions:
-		do = slices.Concat(T("Check that the clients of "), of, T(" handle its new partitions"))
-		then = T("Keys now go to other partitions. Added partitions can't be removed.")
-
+		return "partitions"
 	case c.Kind == diagnose.ChangeReplicas:
-		do = slices.Concat(T("Ask whether the reassignment of "), of, T(" still runs"))
-		then = T("Without a throttle it competes with clients.")
-
+		return "reassignment"
 	case c.Aspect == diagnose.AspectRecordSizes:
-		do = slices.Concat(T("Find out which producer now writes larger records to "), of)
-		then = T("If that is meant, the consumers must be made to cope with them.")
-
+		return "record-size"
 	case c.Kind == diagnose.ChangeRate:
-		do = slices.Concat(T("Find out which producer raised the writes to "), of)
-		then = T("If that is meant, the consumers must be made to cope with it.")
-
+		return "write-rate"
 	case c.Kind == diagnose.ChangeOffsets:
-		do = askIfMeant(T("the offset reset of "))
-		then = fill("If not, stop it and reset %s to %s.", c.Item, c.Before)
-
+		return "offset-reset"
 	default:
-		do = askIfMeant(T("the deletion of "))
-		then = T("Its records can't be brought back.")
+		return "deletion"
 	}
+}
 
-	return do, then
+func listChangePhrases(c diagnose.Change) map[string]Rich {
+	return map[string]Rich{
+		"entity": nameEntity(c.Of),
+		"item":   fill("%s", c.Item),
+		"key":    fill("%s", c.Key),
+		"before": fill("%s", c.Before),
+		"time":   T(say.Clock(c.To)),
+	}
 }
 
 // describeUndo words the effect of the command that undoes a setting, and the way back from that.

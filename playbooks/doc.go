@@ -154,7 +154,12 @@
 //
 // While the fact poll_timeout_open is yes, a built-in playbook begins with a search of the
 // consumer's log for a poll timeout, and any step that raises the session begins with "If".
-// After a Yes, steps for a poll timeout take the place of the playbook's.
+// After a Yes, the steps of poll-interval take the place of the playbook's. shared/steps.yaml has
+// that search, and the other steps that no playbook holds.
+//
+// A file with `extends` changes a playbook by the ids of its steps and branches, as
+// docs/custom-playbooks.md shows. With another `class` too, the result is that class's playbook,
+// and inherits all but the symptoms. [Set.ForTeam] picks a team's changes.
 //
 // [CommonFacts] has what follows from the library: batch_default is the number of
 // records that a poll returns at most (missing where there is no such thing),

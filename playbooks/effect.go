@@ -28,6 +28,9 @@ func (s *Set) ShowsEffect(c diagnose.Class, id string, fresh diagnose.Diagnosis,
 	if b, ok := s.byClass[c]; ok {
 		st, _ = b.findStep(id)
 	}
+	if st.def == nil {
+		st, _ = s.findPollTimeoutStep(id)
+	}
 
 	changesSetting := id == changeStepID || (st.safety == ChangeBroker && slices.ContainsFunc(st.does, func(r remedy.Remedy) bool { return r.Setting != "" }))
 	if !mayPassByItself(c) && !changesSetting {

@@ -185,7 +185,7 @@ func (m *merger) inheritVerify(merged, change *strictyaml.Node) {
 	ofFile := m.book.Get("verify")
 
 	switch {
-	case merged.Get("verify") != nil:
+	case merged.Get("verify") != nil, merged.Get("uses") != nil:
 	case ofFile == nil:
 		doc, _ := strictyaml.Open("", []byte(defaultVerify)) // a constant
 		values, _ := doc.Tree()

@@ -3,6 +3,8 @@ package playbooks
 import (
 	"io/fs"
 	"reflect"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -15,7 +17,7 @@ import (
 func folderOf(files ...string) fstest.MapFS {
 	folder := fstest.MapFS{}
 	for i, text := range files {
-		folder[string(rune('a'+i))+".yaml"] = &fstest.MapFile{Data: []byte(text)}
+		folder[strconv.FormatInt(int64(10+i), 36)+".yaml"] = &fstest.MapFile{Data: []byte(text)}
 	}
 
 	return folder
@@ -116,6 +118,88 @@ func TestAnUnchangedCopyChangesNoCard(t *testing.T) {
 			if !reflect.DeepEqual(set.Fill(view, nil), builtIn.Fill(view, nil)) {
 				t.Errorf("%s: the card of %s differs", how, name)
 			}
+		}
+	}
+}
+
+func TestMistakesInAnExtensionNameItsLine(t *testing.T) {
+	const head = "extends: poll-interval\nsteps:\n"
+
+	for _, test := range []struct{ text, place, want string }{
+		{"extend: poll-interval", "a.yaml:1:", "extends"},
+		{"extends: poll-intervall", "a.yaml:1:", "no playbook to extend"},
+		{"extends:", "a.yaml:1:", "no playbook to extend"},
+		{"extends: poll-interval\nteams: []", "a.yaml:2:", "wants the names of teams"},
+		{"class: poll-interval\nteams: [shop]", "a.yaml:2:", "holds for all teams"},
+		{head + "- {id: cap-the-bach, drop: true}", "a.yaml:3:", "cap-the-batch"},
+		{head + "- {id: cap-the-bach, command: x}", "a.yaml:3:", "a new one needs `title`"},
+		{head + "- {title: Call us}", "a.yaml:3:", "needs an id"},
+		{head + "- null", "a.yaml:3:", "needs an id"},
+		{head + "- {" + newStep + ", before: nothing}", "a.yaml:3:", `no step "nothing"`},
+		{head + "- {" + newStep + ", befor: cap-the-batch}", "a.yaml:3:", "unknown key"},
+		{head + "- {id: ours, title: Call us, text: We know.}", "a.yaml:3:", "steps[0].safety"},
+		{head + "- id: cap-the-batch\n  text: See {nothing}.\nteams: [shop]", "a.yaml:4:", "no fact nothing"},
+		{head + "- id: cap-the-batch\n  when: a b", "a.yaml:4:", "does not compile"},
+		{"extends: lag-stable-group\nconditions: null", "a.yaml:1:", "your changes break the inherited"},
+		{head + "- id: limit-the-call\n  command: restart {pod}", "a.yaml:4:", "without this command"},
+		{head + "- {" + newStep + `, if: ours, when: group == "orders*"}`, "a.yaml:3:", `group startsWith "orders"`},
+	} {
+		set, err := Load(folderOf(test.text))
+		if err == nil {
+			err = Problems(Lint(set, rules.Rules()))
+		}
+
+		if !strings.Contains(err.Error(), test.want) {
+			t.Errorf("%s: got %v", test.text, err)
+		}
+
+		for line := range strings.SplitSeq(err.Error(), "\n") {
+			if !strings.HasPrefix(line, test.place) {
+				t.Errorf("%s: misplaced: %s", test.text, line)
+			}
+		}
+	}
+}
+
+func TestFilesCannotExtendEachOther(t *testing.T) {
+	_, err := Load(folderOf("class: quiet\nextends: anomaly", "class: anomaly\nextends: quiet"))
+	if err == nil || !strings.Contains(err.Error(), "circle") {
+		t.Error(err)
+	}
+}
+
+func TestMergingKeepsAUsersText(t *testing.T) {
+	for _, text := range []string{"a: b # c", "  a\n\tb \n\n", "null", "007", "- *a", `'a' "b" \n`, "é\u00a0€ 🔥"} {
+		set, err := Load(folderOf("extends: quiet\nsteps: [{" + newStep + ", command: " + strconv.Quote(text) + "}]"))
+		if err != nil {
+			t.Fatalf("%q: %v", text, err)
+		}
+
+		if added, _ := set.byClass[diagnose.Quiet].findStep("ours"); added.def.Command != text {
+			t.Errorf("%q became %q", text, added.def.Command)
+		}
+	}
+}
+
+func TestANewFirstStepLeadsAnOrderedRunbook(t *testing.T) {
+	builtIn, _ := defaultSet(t).Show(diagnose.LagStableGroup)
+	set := loadFolder(t, folderOf("extends: lag-stable-group\nsteps: [{"+newStep+", before: "+builtIn.Steps[0].ID+"}]"))
+
+	runbook, _ := set.Runbook(diagnose.LagStableGroup)
+	if _, first, _ := findItem(runbook, func(item RunbookItem) bool { return item.ID != "" }); first.ID != "ours" {
+		t.Errorf("the runbook begins with %s", first.ID)
+	}
+}
+
+func TestAnOwnCommandKeepsItsStepsGuard(t *testing.T) {
+	builtIn, _ := defaultSet(t).Show(diagnose.CrashLoop)
+	skip := slices.IndexFunc(builtIn.Steps, func(def StepDef) bool { return strings.Contains(def.Command, "--to-offset") })
+	id := builtIn.Steps[skip].ID
+	set := loadFolder(t, folderOf("extends: crash-loop\nsteps: [{id: "+id+", when: null, command: shopctl skip}]"))
+
+	for skippable, want := range map[string]bool{"yes": true, "no": false} {
+		if got := slices.Contains(collectIDs(set.Steps(crashing(skippable))), id); got != want {
+			t.Errorf("skippable is %s, and offered is %t", skippable, got)
 		}
 	}
 }

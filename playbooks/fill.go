@@ -31,6 +31,10 @@ func (st step) fill(facts values, book *playbook, conn diagnose.Connection) (Ste
 	}
 
 	risk := findHazard(book.Class, st.command.skeleton())
+	if risk.justified == nil && st.replacedRisk.justified != nil {
+		risk = st.replacedRisk.forOtherCommand()
+	}
+
 	if risk.justified != nil && !risk.justified(facts) {
 		return Step{}, false
 	}
@@ -44,6 +48,8 @@ func (st step) fill(facts values, book *playbook, conn diagnose.Connection) (Ste
 		does:     st.does,
 		warnsOf:  st.warnsOf,
 		branch:   book.describeCondition(*st.def),
+
+		hasOwnCommand: st.hasOwnCommand,
 	}
 	if st.def.Verify != nil {
 		filled.Wait = st.def.Verify.Wait
@@ -94,7 +100,7 @@ func arithmeticSeparator(before, next Rich) Rich {
 // fillCommand sets the command, and the note that says how to undo it or why it is withheld.
 func (st step) fillCommand(view *StepView, facts values, conn diagnose.Connection, risk hazard, overlay bool) error {
 	command, withheld, err := st.command.fillCommand(facts, conn)
-	if err != nil {
+	if err != nil && !st.outlivesCommand {
 		return err
 	}
 

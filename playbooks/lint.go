@@ -49,8 +49,8 @@ func Review(s *Set, rules []diagnose.Rule) (ps, warnings []Problem) {
 		}
 	}
 
-	for _, pb := range s.List() {
-		l := linter{playbook: s.byClass[pb.Class], facts: map[string]diagnose.FactSpec{}}
+	for _, pb := range s.listAllPlaybooks() {
+		l := linter{playbook: pb, facts: map[string]diagnose.FactSpec{}}
 		for _, f := range append(CommonFacts(), provided[pb.Class]...) {
 			l.facts[f.Name] = f
 		}
@@ -60,10 +60,10 @@ func Review(s *Set, rules []diagnose.Rule) (ps, warnings []Problem) {
 		warnings = append(warnings, l.warnings...)
 	}
 
-	strictyaml.Sort(ps)
-	strictyaml.Sort(warnings)
+	warnings = slices.DeleteFunc(warnings, isAboutInherited)
+	warnings = append(warnings, s.listUnknownTeams()...)
 
-	return ps, slices.Compact(warnings)
+	return sortDistinct(ps), sortDistinct(warnings)
 }
 
 // linter looks at one playbook.
@@ -145,6 +145,7 @@ func (l *linter) lintStep(at string, st step) {
 	}
 
 	l.lintFacts(at, st)
+	l.lintOwnCommand(at+".command", st)
 	l.lintBranch(at, d)
 	l.lintFormerIDs(d)
 	l.lintDiff(at+".diff", d.Diff)

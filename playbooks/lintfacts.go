@@ -249,6 +249,7 @@ func (l *linter) expression(field, src string, env map[string]any, result expr.O
 
 	l.warnOfLost(field, identifiers(src))
 	l.lintComparedAnswers(field, src)
+	l.lintPatterns(field, tree)
 	var a arguments
 	ast.Walk(&tree.Node, &a)
 

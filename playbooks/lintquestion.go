@@ -139,7 +139,7 @@ func (l *linter) lintComparedAnswers(at, source string) {
 // comparisons collects the names that an expression compares with a text.
 type comparisons []comparison
 
-type comparison struct{ name, word string }
+type comparison struct{ name, operator, word string }
 
 // Visit looks at one node.
 func (c *comparisons) Visit(node *ast.Node) {
@@ -152,6 +152,6 @@ func (c *comparisons) Visit(node *ast.Node) {
 	word, isWord := binary.Right.(*ast.StringNode)
 
 	if isName && isWord {
-		*c = append(*c, comparison{name: name.Value, word: word.Value})
+		*c = append(*c, comparison{name: name.Value, operator: binary.Operator, word: word.Value})
 	}
 }

@@ -203,6 +203,7 @@ func (l *loader) applyExtension(file extension, books map[diagnose.Class]*playbo
 		if ok {
 			book.replaces = base.replaces
 			book.compareWith(l.builtIn[book.Class])
+			book.markAddedCommands(base)
 			books[book.Class] = book
 		}
 

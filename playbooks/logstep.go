@@ -10,7 +10,10 @@ func findLogStep(f diagnose.Finding) (Step, bool) {
 	if _, ok := f.Fact(logcause.FactName); !ok {
 		return Step{}, false
 	}
-	title := "Check " + Clean(f.Decides, maxLine)
+
+	logged := loadInsertedSteps().loggedError
+	title := logged.title.fillPhrases(map[string]Rich{"decides": T(Clean(f.Decides, maxLine))}).String()
 	view := StepView{Number: 1, Of: 1, Title: title, Safety: Look, Do: markTerms(title)}
-	return Step{Playbook: f.Class, ID: "from-the-log", Safety: Look, Title: title, View: view}, true
+
+	return Step{Playbook: f.Class, ID: logged.def.ID, Safety: Look, Title: title, View: view}, true
 }

@@ -238,6 +238,8 @@ type Step struct {
 	expected Rich
 	// branch is the step's condition in words; empty without one.
 	branch string
+	// hasOwnCommand says that a user's playbook gave it a command, which outranks a configured one.
+	hasOwnCommand bool
 }
 
 // Question is what a check asks in place of Done.

@@ -257,7 +257,7 @@ func (v View) takesLeadsStep(group StoppedGroup) bool {
 	if group.Reader == finding.Reader.Kind {
 		return true
 	}
-	return readers.Of(group.Reader).TakesPlainSteps() && readers.Of(finding.Reader.Kind).TakesPlainSteps()
+	return takesPlainSteps(group.Reader) && takesPlainSteps(finding.Reader.Kind)
 }
 
 // referToCommand is the step for groups whose own diagnosis the card doesn't have.

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -238,5 +237,5 @@ func showsAvoidLine(view View, finding diagnose.Finding) bool {
 	}
 
 	// What harms a kind of reader does so whatever the cause, so that warning needs none.
-	return finding.Class.Decides() || readers.IsFirstStep(view.Step.ID)
+	return finding.Class.Decides() || isReaderStep(view.Step.ID)
 }

@@ -44,6 +44,7 @@ func (s *Set) Fill(v View, done []string) View {
 		return v
 	}
 
+	s = s.forOwnerOf(*v.Diagnosis)
 	v.Steps = s.listSteps(*v.Diagnosis, v.Situation)
 	v.Step, _ = findFirstOpen(v.Steps, done)
 	if v.Step != nil {
@@ -64,6 +65,9 @@ func (s *Set) Fill(v View, done []string) View {
 // listSteps numbers the playbook's steps that apply, together with those that no playbook holds: the first step for a
 // kind of reader, the search for a poll timeout, and the step about a change.
 func (s *Set) listSteps(diagnosis diagnose.Diagnosis, situation Situation) []Step {
+	s = s.forOwnerOf(diagnosis)
+	situation.team = s.team
+
 	finding := diagnosis.Primary()
 	if step, ok := adviceStep(finding); ok {
 		return []Step{step}
@@ -89,17 +93,11 @@ func (s *Set) listSteps(diagnosis diagnose.Diagnosis, situation Situation) []Ste
 		}
 	}
 
-	pollCheck, hasPollCheck := book.findPollCheck(diagnosis)
-	if hasPollCheck && situation.Answers[pollCheckID] == diagnose.Yes {
-		steps = book.listPollTimeoutSteps(diagnosis, situation)
-	}
-
-	steps = addChangeStep(steps, diagnosis, hasReaderStep)
-	if hasPollCheck {
-		steps = slices.Insert(steps, 0, pollCheck)
-	}
+	steps, hadPollTimeout := s.addPollCheck(steps, book, diagnosis, situation)
+	steps = addChangeStep(steps, diagnosis, hadPollTimeout)
 
 	for i := range steps {
+		s.addSiteCommand(&steps[i], diagnosis, situation)
 		steps[i].View.Number = i + 1
 		steps[i].View.Of = len(steps)
 	}
@@ -110,21 +108,7 @@ func (s *Set) listSteps(diagnosis diagnose.Diagnosis, situation Situation) []Ste
 // fillSteps returns the playbook's steps that apply, with their values filled in. A step that needs an unknown value
 // doesn't apply.
 func (b *playbook) fillSteps(diagnosis diagnose.Diagnosis, situation Situation) []Step {
-	facts := factsOf(diagnosis)
-	facts.takePresent(situation.Now)
-	facts.takeRecovery(situation.Recovered)
-	facts.takePollCheckAnswer(situation.Answers[pollCheckID])
-
-	// Typed facts go by people's answers, and may answer further questions themselves.
-	b.addAnswers(facts, b.settleQuestions(facts, situation.Answers))
-	facts.deriveTyped(b.Class, diagnosis)
-
-	settled := b.settleQuestions(facts, situation.Answers)
-	b.addAnswers(facts, settled)
-	facts = b.withConditions(facts)
-
-	finding := diagnosis.Primary()
-	library := libraryOf(facts)
+	facts, settled := b.prepareFacts(diagnosis, situation)
 
 	var steps []Step
 	for _, candidate := range b.followPath(facts, settled) {
@@ -132,25 +116,50 @@ func (b *playbook) fillSteps(diagnosis diagnose.Diagnosis, situation Situation) 
 			continue
 		}
 
-		// Word the step for this client's library, protocol and kind of reader.
-		worded := b.markLost(candidate.in(library, facts.kip848()))
-		worded, stepFacts := worded.completeLongerTimeout(facts)
-		worded, fitsReader := b.fitToReader(worded, findReader(finding))
-		if !fitsReader {
-			continue
+		if filled, applies := b.fillStep(candidate, facts, diagnosis); applies {
+			steps = append(steps, filled)
 		}
-
-		filled, applies := worded.fitToSpring(stepFacts).fill(stepFacts, b, diagnosis.Connection)
-		if !applies {
-			continue
-		}
-
-		worded.noteOthersInScope(&filled, finding.Scope, stepFacts)
-		filled.noteSpringProperty(stepFacts)
-		steps = append(steps, filled)
 	}
 
 	return steps
+}
+
+// prepareFacts returns all that the playbook's steps can go by.
+func (b *playbook) prepareFacts(diagnosis diagnose.Diagnosis, situation Situation) (values, settledAnswers) {
+	facts := situation.collectFacts(diagnosis)
+	facts.takePollCheckAnswer(situation.Answers[pollCheckID])
+
+	// Typed facts go by people's answers, and may answer further questions themselves.
+	b.addAnswers(facts, b.settleQuestions(facts, situation.Answers))
+	facts.deriveTyped(b.Class, diagnosis)
+	maps.Copy(facts, situation.examples)
+
+	settled := b.settleQuestions(facts, situation.Answers)
+	b.addAnswers(facts, settled)
+
+	return b.withConditions(facts), settled
+}
+
+// fillStep words a step for the client's library, protocol and kind of reader, and reports whether it applies.
+func (b *playbook) fillStep(candidate step, facts values, diagnosis diagnose.Diagnosis) (Step, bool) {
+	finding := diagnosis.Primary()
+
+	worded := b.markLost(candidate.in(libraryOf(facts), facts.kip848()))
+	worded, stepFacts := worded.completeLongerTimeout(facts)
+	worded, fitsReader := b.fitToReader(worded, findReader(finding))
+	if !fitsReader {
+		return Step{}, false
+	}
+
+	filled, applies := worded.fitToSpring(stepFacts).fill(stepFacts, b, diagnosis.Connection)
+	if !applies {
+		return Step{}, false
+	}
+
+	worded.noteOthersInScope(&filled, finding.Scope, stepFacts)
+	filled.noteSpringProperty(stepFacts)
+
+	return filled, true
 }
 
 // withConditions returns a copy of the facts with the playbook's named conditions added. A condition that needs a

@@ -247,8 +247,7 @@ type step struct {
 	variants                                             []variant
 	kip848                                               *variant
 
-	// isOwn says that a user wrote or changed it.
-	isOwn bool
+	authorship
 }
 
 // variant is a Variant with its texts parsed and what it leaves out filled in.

@@ -1,7 +1,7 @@
 package playbooks
 
 import (
-	"time"
+	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
@@ -10,15 +10,11 @@ import (
 // A poll timeout is easily taken for a session timeout, and a longer session doesn't cure it. So while one is open,
 // the first step is the check that tells them apart, whichever class leads.
 
-// The ids of that step, and of those that follow a Yes. No built-in playbook holds them.
-const (
-	pollCheckID    = "rule-out-a-poll-timeout"
-	lateConsumerID = "dump-the-late-consumer"
-	shorterPollsID = "shorten-the-polls"
-)
+const pollCheckID = "rule-out-a-poll-timeout"
 
+// isPollCheckStep reports whether an id is the check's, or one that followed its Yes in an earlier release.
 func isPollCheckStep(id string) bool {
-	return id == pollCheckID || id == lateConsumerID || id == shorterPollsID
+	return id == pollCheckID || id == "dump-the-late-consumer" || id == "shorten-the-polls"
 }
 
 // isPollTimeoutOpen reports whether the lost member may have had a poll timeout, although another class leads.
@@ -26,126 +22,122 @@ func (v values) isPollTimeoutOpen() bool {
 	return v["poll_timeout_open"].text == "yes" && clientlib.Lookup(libraryOf(v)).MayHavePollTimer()
 }
 
-// findPollCheck returns the step that tells a poll timeout from the finding's class.
-func (b *playbook) findPollCheck(d diagnose.Diagnosis) (Step, bool) {
-	facts := factsOf(d)
-	hasOwnCheck := b.Class == diagnose.PollInterval || b.Class == diagnose.PollIntervalStatic
-	isHarmless := Urgency(d.Primary()) == diagnose.NothingToDo
+// addPollCheck puts the check before a class's steps, unless a log answers it. After a Yes, the steps are those of a
+// poll timeout.
+func (s *Set) addPollCheck(steps []Step, book *playbook, diagnosis diagnose.Diagnosis, situation Situation) (_ []Step, hadPollTimeout bool) {
+	facts := factsOf(diagnosis)
+	hasOwnCheck := book.Class.Trigger() == diagnose.PollInterval || !book.takesSharedStep(pollCheckID)
+	isHarmless := Urgency(diagnosis.Primary()) == diagnose.NothingToDo
 
-	if !facts.isPollTimeoutOpen() || hasOwnCheck || isHarmless || !b.takesSharedStep(pollCheckID) {
-		return Step{}, false
+	if !facts.isPollTimeoutOpen() || hasOwnCheck || isHarmless {
+		return steps, false
 	}
 
-	return b.fillInserted(definePollCheck(clientlib.Lookup(libraryOf(facts)), facts), facts, d.Connection)
+	answer, isFromLog := facts.answerPollCheck(situation.Answers[pollCheckID])
+	if answer == diagnose.Yes {
+		steps = s.listPollTimeoutSteps(diagnosis, situation)
+	}
+
+	if check, applies := book.fillPollCheck(facts, diagnosis.Connection); applies && !isFromLog {
+		steps = slices.Insert(steps, 0, check)
+	}
+
+	return steps, answer == diagnose.Yes
 }
 
-// fillInserted fills a step that no file holds.
-func (b *playbook) fillInserted(def StepDef, facts values, conn diagnose.Connection) (Step, bool) {
-	compiles := true
-	st := compileStep(&def, func(string, error) { compiles = false })
-	filled, applies := st.in(libraryOf(facts), facts.kip848()).fill(facts, b, conn)
+// answerPollCheck returns the answer of a given log, and else the person's.
+func (v values) answerPollCheck(given diagnose.Answer) (_ diagnose.Answer, isFromLog bool) {
+	_, hasLine := v["poll_timeout_logged"]
+	_, lacksLine := v["poll_timeout_not_logged"]
+	_, lostSessionToo := v["session_timeout_logged"]
 
-	return filled, applies && compiles
+	switch {
+	case hasLine && lostSessionToo: // a frozen process logs both as it wakes
+		return diagnose.Unknown, true
+	case hasLine:
+		return diagnose.Yes, true
+	case lacksLine:
+		return diagnose.No, true
+	default:
+		return given, false
+	}
 }
 
-// takePollCheckAnswer closes the poll timeout after a No, if the library is sure to log one.
-func (v values) takePollCheckAnswer(answer diagnose.Answer) {
-	if answer == diagnose.No && clientlib.Lookup(libraryOf(v)).Log.PollTimeout.OwnTimer {
+// takePollCheckAnswer turns the answer into facts. A No closes the poll timeout only if the library is sure to log one.
+func (v values) takePollCheckAnswer(given diagnose.Answer) {
+	switch answer, _ := v.answerPollCheck(given); {
+	case answer == diagnose.Yes:
+		v["poll_timeout_logged"] = literal("yes")
+	case answer == diagnose.No && clientlib.Lookup(libraryOf(v)).Log.PollTimeout.OwnTimer:
 		delete(v, "poll_timeout_open")
 	}
 }
 
-// listPollTimeoutSteps returns what takes the place of a class's steps after a Yes. They advise no value, because the
-// finding has none of the measurements of a poll timeout.
-func (b *playbook) listPollTimeoutSteps(d diagnose.Diagnosis, situation Situation) []Step {
-	facts := factsOf(d)
-	facts.takePresent(situation.Now)
+// listPollTimeoutSteps fills a poll timeout's playbook from another class's finding. The steps count as that class's,
+// since they have worked when it is gone.
+func (s *Set) listPollTimeoutSteps(diagnosis diagnose.Diagnosis, situation Situation) []Step {
+	finding := diagnosis.Primary()
+	isStatic := func(other diagnose.Alternative) bool { return other.Class == diagnose.PollIntervalStatic }
 
-	var steps []Step
-	for _, def := range definePollTimeoutSteps() {
-		if filled, applies := b.fillInserted(def, facts, d.Connection); applies {
-			steps = append(steps, filled)
-		}
+	book := s.byClass[diagnose.PollInterval]
+	if slices.ContainsFunc(finding.Alternatives, isStatic) {
+		book = s.byClass[diagnose.PollIntervalStatic]
+	}
+
+	// The answer has settled the cause, so no warning depends on it any more.
+	finding.Alternatives = nil
+	diagnosis.Findings = append([]diagnose.Finding{finding}, diagnosis.Findings[1:]...)
+
+	steps := book.fillSteps(diagnosis, situation)
+	for i := range steps {
+		steps[i].Playbook = finding.Class
 	}
 
 	return steps
 }
 
-const loggedPollTimeout = "the consumer logged a poll timeout"
-
-func definePollTimeoutSteps() []StepDef {
-	notTheSession := &Avoid{
-		Text:   "Don't raise `session.timeout.ms`.",
-		Why:    "It cures no poll timeout.",
-		Remedy: "raise session.timeout.ms",
+// findPollTimeoutStep returns a step that another class may have offered after a Yes.
+func (s *Set) findPollTimeoutStep(id string) (step, bool) {
+	for _, class := range []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic} {
+		if book, ok := s.byClass[class]; ok {
+			if found, exists := book.findStep(id); exists {
+				return found, true
+			}
+		}
 	}
 
-	dump := StepDef{
-		ID:     lateConsumerID,
-		Safety: Look,
-		Remedy: "dump-threads",
-		When:   "has(away_seconds)",
-		If:     loggedPollTimeout,
-		Title:  "Take {stack_dump} of `{who}`{on_host}",
-		Tells:  "It rejoins only when it polls again.",
-		Text:   "If it waits for a database or service, get that fixed. If its process has ended, start it.",
-		Avoid:  notTheSession,
-		Verify: &Check{Read: "The members of the group.", Shows: "It is back.", Wait: 5 * time.Minute},
-	}
-
-	shorten := StepDef{
-		ID:     shorterPollsID,
-		Safety: ChangeClient,
-		If:     loggedPollTimeout,
-		Title:  "Give a call that blocked a timeout; without one, {poll_timeout_fix}",
-		Tells:  "Give me that log line for exact values.",
-		Text: "The lines before it show what the consumer did. A batch should take at most half of `max.poll.interval.ms`. " +
-			"If it logged a session timeout in the same seconds, its whole process froze: check its GC log and CPU limit instead.",
-		Avoid:  notTheSession,
-		Verify: &Check{Read: "The group's membership.", Shows: "No member is evicted.", Wait: 30 * time.Minute},
-	}
-
-	return []StepDef{dump, shorten}
+	return step{}, false
 }
 
-func definePollCheck(profile clientlib.Profile, facts values) StepDef {
-	log := "the consumer's log"
-	if _, isNamed := facts["who"]; isNamed {
-		log = "the log of `{who}`"
+func (b *playbook) fillPollCheck(facts values, conn diagnose.Connection) (Step, bool) {
+	library := libraryOf(facts)
+	phrases := map[string]Rich{
+		"whose_log":   T("the consumer's log"),
+		"line_limits": describePollLineLimits(clientlib.Lookup(library)),
 	}
 
-	return StepDef{
-		ID:     pollCheckID,
-		Safety: Look,
-		If:     "it may have been a poll timeout",
-		Title:  "Search " + log + "{on_host} for `{poll_timeout_line}`{poll_log_needs}",
-		Unless: "has(poll_timeout_logged)",
-		Asks: &QuestionDef{
-			Question: "Did it log that?",
-			Yes:      loggedPollTimeout,
-			No:       "the consumer logged no poll timeout",
-		},
-		Text: "If it's there, {poll_timeout_fix}. Give me that line for exact steps. " +
-			describePollLineLimits(profile) + "If it isn't there, go on.",
-		Avoid: &Avoid{
-			Text:   "Don't raise `session.timeout.ms` yet.",
-			Why:    "It cures no poll timeout.",
-			Remedy: "raise session.timeout.ms",
-		},
-		Verify: &Check{Read: "The log of this client.", Shows: "You know which of the two it was.", Wait: 10 * time.Minute},
+	if who, isNamed := facts["who"]; isNamed {
+		phrases["whose_log"] = Rich{{Text: "the log of "}, {Text: who.text, Style: Code}}
 	}
+
+	check := loadInsertedSteps().pollCheck.in(library, facts.kip848())
+	check.title = check.title.insert(phrases)
+	check.text = check.text.insert(phrases)
+
+	return check.fill(facts, b, conn)
 }
 
-// describePollLineLimits says when a library's line, or its absence, proves nothing.
-func describePollLineLimits(profile clientlib.Profile) string {
-	text := "It proves nothing after a freeze, or in a failed commit's stock text. "
-
+// describePollLineLimits says for which libraries the line, or its absence, proves nothing.
+func describePollLineLimits(profile clientlib.Profile) (text Rich) {
 	for _, other := range listProfiles(clientlib.Profile.MayHavePollTimer) {
 		line := other.Log.PollTimeout
 		mayBeIt := !profile.IsKnown() || profile.Library == other.Library
 
 		if mayBeIt && !line.OwnTimer {
-			text += other.Name + " logs only `" + line.Words + "`, as it does at a shutdown, and nothing for a static member. "
+			text = append(text,
+				Span{Text: other.Name + " logs only "},
+				Span{Text: line.Words, Style: Code},
+				Span{Text: ", as it does at a shutdown, and nothing for a static member. "})
 		}
 	}
 

@@ -106,11 +106,11 @@ func listBranchings() []branching {
 
 		{
 			evicted(diagnose.SessionTimeout, likely, txt("poll_timeout_open", "yes")),
-			pollCheckID, shorterPollsID, restartQuestion, restartQuestion,
+			pollCheckID, "find-the-blocked-call", restartQuestion, restartQuestion,
 		},
 		{
 			evicted(diagnose.SessionTimeout, likely, txt("poll_timeout_open", "yes"), secondsFact("away_seconds", 90)),
-			pollCheckID, lateConsumerID, "find-the-process", "find-the-process",
+			pollCheckID, "find-the-blocked-call", "find-the-process", "find-the-process",
 		},
 		{
 			evicted(diagnose.SessionTimeout, likely, secondsFact("away_seconds", 90)),
@@ -240,7 +240,7 @@ func TestThePollChecksAnswerDecidesOnALongerSession(t *testing.T) {
 		}
 	}
 
-	if _, err := defaultSet(t).Worked(diagnose.SessionTimeout, shorterPollsID, d); err != nil {
+	if _, err := defaultSet(t).Worked(diagnose.SessionTimeout, "shorten-the-polls", d); err != nil {
 		t.Error(err)
 	}
 }

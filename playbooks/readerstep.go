@@ -1,10 +1,8 @@
 package playbooks
 
 import (
-	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
@@ -34,28 +32,20 @@ func (b *playbook) findReaderStep(d diagnose.Diagnosis) (Step, bool) {
 
 	_, isShared := v["shared"]
 	keepsUpElsewhere := kind.NeverJoins && isShared
-	if kind.First.Title == "" || !b.takesSharedStep(kind.First.ID) || keepsUpElsewhere {
+	first, hasFirst := loadInsertedSteps().byReader[kind.ID]
+	if !hasFirst || keepsUpElsewhere || !b.takesSharedStep(first.def.ID) {
 		return Step{}, false
 	}
 
-	look := kind.First
-	def := StepDef{
-		ID: look.ID, Safety: Look, Title: look.Title, Tells: look.Tells, Text: look.Text, Avoid: &Avoid{Text: look.Avoid, Why: look.Why},
-		Verify: &Check{Read: "The group's committed offsets.", Shows: "They move again.", Wait: 2 * time.Minute},
-	}
+	first.outlivesCommand = true // a connector's name may be unknown
+	return first.fill(v, b, d.Connection)
+}
 
-	if f.Reader.Name != "" {
-		def.Command, v["connector_path"] = look.Command, literal(url.PathEscape(f.Reader.Name))
-	}
+// takesPlainSteps reports whether playbooks hold for a kind of reader as they are written.
+func takesPlainSteps(kind diagnose.ReaderKind) bool {
+	_, hasFirst := loadInsertedSteps().byReader[kind]
 
-	compiles := true
-	st := compileStep(&def, func(string, error) { compiles = false })
-	for _, action := range look.WarnsOf {
-		st.warnsOf = append(st.warnsOf, remedy.Remedy{Action: action})
-	}
-
-	x, ok := st.fill(v, b, d.Connection)
-	return x, ok && compiles
+	return !hasFirst && readers.Of(kind).TakesPlainSteps()
 }
 
 // consumerSettings are those that playbooks advise, and that a kind's prefix applies to.

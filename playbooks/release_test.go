@@ -57,3 +57,54 @@ func TestATriggersOwnStepComesBeforeARollback(t *testing.T) {
 		t.Errorf("steps: %v, want %s and then the rollback", ids, own)
 	}
 }
+
+// The group's second consumer came six seconds after its first, and later lost its session.
+func TestAYoungGroupHasNoReleaseToRollBack(t *testing.T) {
+	ids := collectIDs(defaultSet(t).Steps(diagnoseRecording(t, "young-group")))
+	if len(ids) == 0 || slices.Contains(ids, releaseStepID) {
+		t.Errorf("steps: %v", ids)
+	}
+}
+
+func TestARollbackLeadsOnlyIfItsReleaseShortenedTheExpiredTimer(t *testing.T) {
+	eviction := diagnoseRecording(t, "poll-limit-after-slow-batches")
+
+	for key, leads := range map[string]bool{diagnose.SettingPollInterval: true, diagnose.SettingSessionTimeout: false} {
+		lowered := diagnose.Change{Aspect: diagnose.AspectTimeouts, Kind: diagnose.ChangeSetting, Key: key, Before: "300000", After: "10000"}
+
+		ids := collectIDs(defaultSet(t).Steps(afterChanges(eviction, lowered)))
+		if !slices.Contains(ids, releaseStepID) || leads != (ids[0] == releaseStepID) {
+			t.Errorf("%s: %v", key, ids)
+		}
+	}
+}
+
+func TestARollbackNeverAnswersAQuestion(t *testing.T) {
+	set := defaultSet(t)
+	release := diagnose.Change{Aspect: diagnose.AspectGroups, Kind: diagnose.ChangeAssignor, Before: "range", After: "sticky"}
+	checked := 0
+
+	for name, diagnosis := range corpus(t) {
+		diagnosis = afterChanges(diagnosis, release)
+		steps := set.Steps(diagnosis)
+
+		rollback := slices.Index(collectIDs(steps), releaseStepID)
+		for _, asking := range steps[:max(0, rollback)] {
+			if asking.Question == nil {
+				continue
+			}
+
+			checked++
+			afterYes := answerStep(t, set, diagnosis, asking.ID, diagnose.Yes).Step
+			afterNo := answerStep(t, set, diagnosis, asking.ID, diagnose.No).Step
+
+			if afterYes.ID == releaseStepID && afterNo.ID == releaseStepID {
+				t.Errorf("%s: both answers to %s lead to the rollback", name, asking.ID)
+			}
+		}
+	}
+
+	if checked == 0 {
+		t.Error("no question came before a rollback")
+	}
+}

@@ -99,7 +99,7 @@ func (s *Set) Runbook(c diagnose.Class) (Runbook, bool) { return s.RunbookWith(c
 
 // RunbookWith is [Set.Runbook] with options.
 func (s *Set) RunbookWith(c diagnose.Class, options RunbookOptions) (Runbook, bool) {
-	book, ok := s.byClass[c]
+	book, ok := s.findForRunbook(c)
 	if !ok {
 		return Runbook{}, false
 	}

@@ -37,6 +37,8 @@ func (b *playbook) findExampleUnit(name string) diagnose.Unit {
 		return diagnose.UnitMillis
 	case strings.HasSuffix(name, "_seconds"):
 		return diagnose.UnitSeconds
+	case strings.HasSuffix(name, "_percent"):
+		return diagnose.UnitPercent
 	case strings.HasSuffix(name, "_bytes"):
 		return diagnose.UnitBytes
 	default:

@@ -28,6 +28,12 @@ type Set struct {
 	byClass map[diagnose.Class]*playbook
 	// byTeam has the teams that some file names.
 	byTeam map[string]teamPlaybooks
+	// site is nil without a configuration.
+	site *Site
+
+	// common is set where these are the playbooks of one team, and is the set that they were chosen from.
+	common *Set
+	team   string
 }
 
 // teamPlaybooks are all playbooks as one team gets them.
@@ -67,6 +73,10 @@ func compileBuiltIn() (*Set, error) {
 	sub, err := fs.Sub(embedded, "data")
 	if err != nil {
 		return nil, fmt.Errorf("open the built-in playbooks: %w", err)
+	}
+
+	if problems := loadInsertedSteps().problems; len(problems) > 0 {
+		return nil, problems
 	}
 
 	s := &Set{byClass: map[diagnose.Class]*playbook{}}

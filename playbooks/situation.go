@@ -1,6 +1,8 @@
 package playbooks
 
 import (
+	"maps"
+
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
@@ -13,6 +15,24 @@ type Situation struct {
 	Now *Present
 	// Recovered says that the trouble is over, so that a stopgap comes too late.
 	Recovered bool
+
+	// team is that of the playbooks in use. examples outrank all other facts in a preview.
+	team     string
+	examples values
+}
+
+// collectFacts returns the facts of a diagnosis as they stand now.
+func (s Situation) collectFacts(diagnosis diagnose.Diagnosis) values {
+	facts := factsOf(diagnosis)
+	facts.takePresent(s.Now)
+	facts.takeRecovery(s.Recovered)
+	maps.Copy(facts, s.examples)
+
+	if s.team != "" {
+		facts["team"] = literal(s.team)
+	}
+
+	return facts
 }
 
 // Present is what the latest check measured.

@@ -42,6 +42,7 @@ type values map[string]value
 func CommonFacts() []diagnose.FactSpec {
 	return []diagnose.FactSpec{
 		{Name: "cluster", Unit: diagnose.UnitText, Meaning: "the cluster's name"},
+		{Name: "team", Unit: diagnose.UnitText, Meaning: "the team that owns the incident", Optional: true},
 		{Name: "subject", Unit: diagnose.UnitText, Meaning: "what the finding is about, for example broker 3"},
 		{Name: "confidence", Unit: diagnose.UnitText, Meaning: "confirmed, likely, provisional or open"},
 		{Name: "urgency", Unit: diagnose.UnitText, Meaning: "act-now, today, can-wait, nothing-to-do or unknown"},

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
 // Worked says whether a step has worked, by a diagnosis made after it was done: its
@@ -19,7 +18,8 @@ func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (boo
 	found, isInPlaybook := book.findStep(id)
 
 	// The steps that listSteps inserts have no verify condition. A user's playbook may hold one of them itself.
-	isInserted := !isInPlaybook && (isPollCheckStep(id) || readers.IsFirstStep(id))
+	_, followsPollCheck := s.findPollTimeoutStep(id)
+	isInserted := !isInPlaybook && (followsPollCheck || isPollCheckStep(id) || isReaderStep(id))
 	if isAboutChange(id) || isInserted {
 		return isRuledOut(fresh, c), nil
 	}

@@ -169,12 +169,12 @@ func (a *app) answer(ctx context.Context, f diagnoseFlags, request diagnose.Requ
 		request.ErrorName = intent.FindLoggedError(text, f.group)
 	}
 
-	cluster, limits, dir, err := a.source(f)
+	cluster, cfg, err := a.source(f)
 	if err != nil {
 		return err
 	}
 
-	set, err := config.LoadPlaybooks(dir)
+	set, err := cfg.LoadPlaybooks()
 	if err != nil {
 		return asUsage(err)
 	}
@@ -205,7 +205,7 @@ func (a *app) answer(ctx context.Context, f diagnoseFlags, request diagnose.Requ
 			changes.observe(&e)
 		}
 
-		d := rules.Classify(e, limits)
+		d := rules.Classify(e, cfg.Limits)
 		if e.Mistyped() && ctx.Err() == nil && d.Primary().Basis == diagnose.BasisLogs {
 			err = nil // the log may say why the name is missing
 		}
@@ -341,18 +341,18 @@ func (a *app) moment(s string) (time.Time, error) {
 
 // source finds the cluster to ask: from a configuration file, or from
 // --bootstrap and --prometheus alone.
-func (a *app) source(f diagnoseFlags) (config.Cluster, diagnose.Limits, string, error) {
+func (a *app) source(f diagnoseFlags) (config.Cluster, config.Config, error) {
 	cfg, err := a.asked(f)
 	if err != nil {
-		return config.Cluster{}, cfg.Limits, "", err
+		return config.Cluster{}, cfg, err
 	}
 
 	c, err := cfg.Cluster(f.cluster)
 	if err != nil {
-		return c, cfg.Limits, "", usage("%w", err)
+		return c, cfg, usage("%w", err)
 	}
 
-	return c, cfg.Limits, cfg.PlaybooksDir, nil
+	return c, cfg, nil
 }
 
 // asked is the configuration that the flags mean. Without a file it has one cluster.

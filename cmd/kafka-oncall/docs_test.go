@@ -61,8 +61,8 @@ func (w *world) writeNamedFiles() {
 	for name, text := range map[string]string{
 		"bot-token": "xoxb-1", "app-token": "xapp-1", "webhook-token": "w", "api-token": strings.Repeat("a", 64),
 		"kafka-password": "p", "database.password": "p", "ca.pem": ca, "ca.crt": ca,
-		"client.properties":         "security.protocol=PLAINTEXT\n",
-		"playbooks/slow-batch.yaml": findYAMLExamples(pages(w.t)["custom-playbooks.md"])[0],
+		"client.properties":   "security.protocol=PLAINTEXT\n",
+		"playbooks/shop.yaml": findYAMLExamples(pages(w.t)["custom-playbooks.md"])[0],
 	} {
 		w.write(name, text)
 	}
@@ -79,7 +79,7 @@ func TestDocConfigurationsLoad(t *testing.T) {
 		}
 		for _, example := range findYAMLExamples(text) {
 			isAlertmanagers := hasTopKey(example, "route") || hasTopKey(example, "receivers") || hasTopKey(example, "inhibit_rules")
-			if hasTopKey(example, "class") || isAlertmanagers {
+			if hasTopKey(example, "extends") || isAlertmanagers {
 				continue // a playbook or Alertmanager's routes: see below
 			}
 			checked++
@@ -110,25 +110,6 @@ func TestDocPagingExample(t *testing.T) {
 	w.edit(`"ALERTMANAGER"`, `"ALERTMANAGER", post_incidents: true`)
 	out, _ := w.check()
 	wantParts(t, "check", out, []string{"shop-pager", "payments-pager", "platform-pager"}, nil)
-}
-
-func TestDocPlaybookExample(t *testing.T) {
-	example := findYAMLExamples(pages(t)["custom-playbooks.md"])[0]
-	const when = `all == "yes"`
-	// The page also suggests these conditions.
-	for _, text := range []string{
-		example,
-		strings.Replace(example, when, `group == "orders"`, 1),
-		strings.Replace(example, when, "orders_hangs", 1) + `conditions: {orders_hangs: group == "orders" and all == "yes"}`,
-	} {
-		w := newWorld(t)
-		w.write("slow-batch.yaml", text)
-		if r := cli(t, nil, nil, "playbooks", "lint", "--dir", w.dir); r.code != 0 || strings.Contains(r.stdout+r.stderr, "slow-batch.yaml") {
-			t.Errorf("lint: %+v", r)
-		}
-		r := cli(t, nil, nil, "playbooks", "show", "slow-batch", "--dir", w.dir)
-		wantParts(t, "show", r.stdout, []string{"Check the database", "Restart the consumers", "https://grafana.example.com/d/postgres"}, []string{"{group}"})
-	}
 }
 
 const cliReferenceIntro = `# Command line reference

@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
@@ -20,7 +19,7 @@ import (
 )
 
 func (a *app) explainCommand() *cobra.Command {
-	var dir string
+	var source playbookSource
 	var flags runbookFlags
 
 	c := &cobra.Command{
@@ -40,7 +39,7 @@ which of that was seen in recorded evidence.`,
 			return classes(), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(_ *cobra.Command, args []string) error {
-			set, err := config.LoadPlaybooks(dir)
+			set, err := source.load()
 			if err != nil {
 				return asUsage(err)
 			}
@@ -48,7 +47,7 @@ which of that was seen in recorded evidence.`,
 		},
 	}
 
-	a.addPlaybookFlags(c, &dir)
+	a.addPlaybookFlags(c, &source)
 	flags.register(c)
 
 	return c

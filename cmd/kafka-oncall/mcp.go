@@ -103,7 +103,7 @@ func (a *app) newAssistant(f diagnoseFlags) (*assistant, error) {
 		}
 	}
 
-	set, err := config.LoadPlaybooks(cfg.PlaybooksDir)
+	set, err := cfg.LoadPlaybooks()
 	if err != nil {
 		return nil, asUsage(err)
 	}

@@ -18,23 +18,23 @@ import (
 )
 
 func (a *app) playbooksCommand() *cobra.Command {
-	var dir string
+	var source playbookSource
 	parent := &cobra.Command{
 		Use:   "playbooks",
 		Short: "List, show and lint playbooks",
 		Long: `A playbook is a YAML file with the description and the steps for one cause. Those
-in a folder (--dir) replace the built-in ones or add to them.`,
+in a folder (--dir) extend or replace the built-in ones.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: group,
 	}
 
-	a.addPlaybookFlags(parent, &dir)
+	a.addPlaybookFlags(parent, &source)
 	parent.AddCommand(
 		&cobra.Command{
 			Use:   "list",
 			Short: "List the playbooks",
 			Args:  noArgs(""),
-			RunE:  func(*cobra.Command, []string) error { return a.listPlaybooks(dir) },
+			RunE:  func(*cobra.Command, []string) error { return a.listPlaybooks(source) },
 		},
 		&cobra.Command{
 			Use:   "lint",
@@ -45,57 +45,51 @@ arithmetic, every fact and setting exists, and every text fits a card. Problems
 are printed with file:line:column; exit code 2 when there are any. In your own
 files, matters of style are warnings: the exit code stays 0, and the bot starts.`,
 			Args: noArgs("dir"),
-			RunE: func(*cobra.Command, []string) error { return a.lintPlaybooks(dir) },
+			RunE: func(*cobra.Command, []string) error { return a.lintPlaybooks(source) },
 		},
-		a.showPlaybookCommand(&dir),
+		a.showPlaybookCommand(&source),
 	)
 
 	return parent
 }
 
-// addPlaybookFlags lets a command and those below it name a folder of playbooks, directly or by a configuration file.
-func (a *app) addPlaybookFlags(c *cobra.Command, dir *string) {
-	var file string
-	c.PersistentFlags().StringVar(dir, "dir", "", "folder of playbooks that replace or add to the built-in ones")
-	c.PersistentFlags().StringVarP(&file, "config", "c", "", "configuration file whose playbooks_dir to take, unless --dir is given")
-	c.PersistentPreRunE = func(*cobra.Command, []string) error {
-		if file == "" || *dir != "" {
-			return nil
-		}
-
-		cfg, err := config.Load(file, a.getenv)
-		if err != nil {
-			return configError(err)
-		}
-
-		*dir = cfg.PlaybooksDir
-		return nil
-	}
-}
-
-func (a *app) showPlaybookCommand(dir *string) *cobra.Command {
+func (a *app) showPlaybookCommand(source *playbookSource) *cobra.Command {
 	var output string
+	var asCard, listsFacts bool
 	var flags runbookFlags
 
 	c := &cobra.Command{
 		Use:   "show CLASS",
-		Short: "Show a playbook as a runbook, or as the file to change",
+		Short: "Show a playbook as a runbook, a card or a whole file",
 		Long: `Show what to look at first, and what to do in which case. CLASS is the code of a
 cause, as 'kafka-oncall playbooks list' prints it. Instead of a code,
 you can name what you see: an error code, an alert, a setting, or one of
 "restart burst", "sustained thrashing" and "eviction trigger".`,
-		Example: "  kafka-oncall playbooks show cache-thrash\n  kafka-oncall playbooks show poll-interval -o yaml > playbooks/poll-interval.yaml",
+		Example: "  kafka-oncall playbooks show cache-thrash\n  kafka-oncall playbooks show poll-interval --card --team shop -c config.yaml",
 		Args:    someWords("CLASS"),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return classes(), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(_ *cobra.Command, args []string) error {
-			return a.showPlaybook(*dir, strings.Join(args, " "), output, flags)
+			switch words := strings.Join(args, " "); {
+			case asCard:
+				return a.previewCard(*source, words)
+			case listsFacts:
+				return a.printFacts(*source, words)
+			default:
+				return a.showPlaybook(*source, words, output, flags)
+			}
 		},
 	}
 
-	c.Flags().StringVarP(&output, "output", "o", "text", "text, markdown, or yaml: the file to change")
+	c.Flags().StringVarP(&output, "output", "o", "text", "text, markdown, or yaml: the whole playbook")
+	c.Flags().BoolVar(&asCard, "card", false, "preview the card, and each step that you have changed, with example values")
+	c.Flags().BoolVar(&listsFacts, "facts", false, "list the facts that the playbook can use")
+	c.MarkFlagsMutuallyExclusive("output", "card", "facts")
+
 	flags.register(c)
+
+	c.MarkFlagsMutuallyExclusive("library", "card")
 
 	return c
 }
@@ -108,12 +102,12 @@ func classes() []string {
 	return out
 }
 
-func (a *app) lintPlaybooks(dir string) error {
-	if _, err := config.LoadPlaybooks(dir); err != nil && !config.IsProblems(err) {
+func (a *app) lintPlaybooks(source playbookSource) error {
+	if _, err := source.load(); err != nil && !config.IsProblems(err) {
 		return asUsage(err)
 	}
 
-	ps, warnings := config.LintPlaybooks(dir)
+	ps, warnings := source.config.ReviewPlaybooks()
 	for i := range warnings {
 		warnings[i].Message = "warning: " + warnings[i].Message
 	}
@@ -133,8 +127,8 @@ func (a *app) lintPlaybooks(dir string) error {
 	return err
 }
 
-func (a *app) listPlaybooks(dir string) error {
-	set, err := config.LoadPlaybooks(dir)
+func (a *app) listPlaybooks(source playbookSource) error {
+	set, err := source.load()
 	if err != nil {
 		return asUsage(err)
 	}
@@ -158,12 +152,12 @@ func asUsage(err error) error {
 	return &exitError{exitUsage, err}
 }
 
-func (a *app) showPlaybook(dir, words, output string, flags runbookFlags) error {
+func (a *app) showPlaybook(source playbookSource, words, output string, flags runbookFlags) error {
 	if !slices.Contains([]string{"text", "markdown", "yaml"}, output) {
 		return usage("-o %s: wants text, markdown or yaml", output)
 	}
 
-	set, err := config.LoadPlaybooks(dir)
+	set, err := source.load()
 	if err != nil {
 		return asUsage(err)
 	}

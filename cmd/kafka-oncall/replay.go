@@ -150,24 +150,22 @@ func worse(a, b int) int {
 // judging returns the limits and playbooks of a configuration file, or the
 // built-in ones.
 func (a *app) judging(file string) (diagnose.Limits, *playbooks.Set, error) {
-	limits := diagnose.DefaultLimits()
-	dir := ""
+	cfg := config.Config{Limits: diagnose.DefaultLimits()}
 	if file != "" {
-		c, err := config.Load(file, a.getenv)
+		loaded, err := config.Load(file, a.getenv)
 		if err != nil {
-			return limits, nil, configError(err)
+			return cfg.Limits, nil, configError(err)
 		}
 
-		limits = c.Limits
-		dir = c.PlaybooksDir
+		cfg = loaded
 	}
 
-	set, err := config.LoadPlaybooks(dir)
+	set, err := cfg.LoadPlaybooks()
 	if err != nil {
-		return limits, nil, asUsage(err)
+		return cfg.Limits, nil, asUsage(err)
 	}
 
-	return limits, set, nil
+	return cfg.Limits, set, nil
 }
 
 // configError gives a faulty file the code of bad configuration and a missing

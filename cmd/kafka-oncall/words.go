@@ -205,7 +205,7 @@ func (a *app) listKnown(ctx context.Context, f diagnoseFlags, nowhere bool) (kno
 		return known, nil, err
 	}
 
-	if set, err = config.LoadPlaybooks(cfg.PlaybooksDir); err != nil {
+	if set, err = cfg.LoadPlaybooks(); err != nil {
 		return known, nil, asUsage(err)
 	}
 

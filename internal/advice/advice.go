@@ -5,6 +5,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -12,7 +13,7 @@ import (
 func Fill(v playbooks.View, st incident.State, set *playbooks.Set) playbooks.View {
 	shown := v.Diagnosis
 	v.Diagnosis, v.Situation = findBasis(st)
-	v = set.Fill(v, st.DoneSteps())
+	v = ChoosePlaybooks(st, set).Fill(v, st.DoneSteps())
 	v.Diagnosis = shown
 
 	lacksEvidence := v.Step != nil && v.Step.Safety != playbooks.Look && !st.HasEvidenceForChanges()
@@ -21,6 +22,23 @@ func Fill(v playbooks.View, st incident.State, set *playbooks.Set) playbooks.Vie
 	}
 
 	return v
+}
+
+// ChoosePlaybooks returns the playbooks of an incident's team. A card may hold the groups of several teams that share
+// a channel, and then it is the team of the group that the steps are about.
+func ChoosePlaybooks(st incident.State, set *playbooks.Set) *playbooks.Set {
+	if advised := st.Advised(); advised != nil {
+		subject := subjects.Parse(advised.Primary().Subject)
+		group := incident.Subject{Kind: incident.SubjectGroup, Name: subject.Name}
+
+		for _, alert := range st.Alerts {
+			if subject.Kind == subjects.Group && alert.Subject == group {
+				return set.ForTeam(alert.Team)
+			}
+		}
+	}
+
+	return set.ForTeam(st.Owner().Team)
 }
 
 // findBasis returns the diagnosis whose playbook applies, and what the incident knows beyond it.
@@ -52,6 +70,7 @@ func Report(st incident.State, set *playbooks.Set) *playbooks.Report {
 	d := *st.Diagnosis
 	d.Findings = append([]diagnose.Finding{st.Cause()}, d.Findings[1:]...)
 
+	set = ChoosePlaybooks(st, set)
 	report := playbooks.NewReport(d, set, st.DoneSteps())
 	if st.Present == nil { // else the card's step is another class's, which programs don't expect here
 		basis, situation := findBasis(st)

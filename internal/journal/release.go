@@ -2,6 +2,8 @@ package journal
 
 import (
 	"slices"
+	"strconv"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
@@ -15,7 +17,7 @@ func findReleases(changes []diagnose.Change, group *diagnose.Group, finding diag
 
 	var releases []diagnose.Change
 	for _, change := range changes {
-		if change.Of != Group(group.ID) {
+		if change.Of != Group(group.ID) || isOfFirstStart(change, group) {
 			continue
 		}
 
@@ -33,6 +35,20 @@ func findReleases(changes []diagnose.Change, group *diagnose.Group, finding diag
 	}
 
 	return releases[max(0, len(releases)-maxReported):]
+}
+
+// firstStartLasts is how long the consumers of a new group take to arrive one after the other.
+const firstStartLasts = time.Minute
+
+// isOfFirstStart reports whether a change began as a new group was still filling up, so that it has no earlier version.
+func isOfFirstStart(change diagnose.Change, group *diagnose.Group) bool {
+	before, _ := strconv.Atoi(change.Before)
+	after, _ := strconv.Atoi(change.After)
+	hasGrown := change.Kind == diagnose.ChangeMembers && after > before
+
+	createdAt, isKnown := history.FindCreation(group)
+
+	return hasGrown && isKnown && change.From.Sub(createdAt) < firstStartLasts
 }
 
 // arrival is a change of a group, with the members from before it and since.

@@ -31,8 +31,6 @@ type Kind struct {
 	// Resumed does so once they move again, where that is no reading.
 	Resumed string
 
-	// First is where its operator looks when it stops.
-	First Look
 	// SettingPrefix stands before a consumer's settings.
 	SettingPrefix string
 	// SpringPrefix stands before them in Spring Boot, where that doesn't configure it as a plain consumer.
@@ -52,33 +50,13 @@ type Kind struct {
 
 // TakesPlainSteps reports whether playbooks hold for it as they are written.
 func (k Kind) TakesPlainSteps() bool {
-	return k.First.ID+k.SettingPrefix+k.Offsets == "" && len(k.Never) == 0
-}
-
-// Look is a read-only step. Its texts are playbook templates, in which {connector_path} is the reader's name.
-type Look struct {
-	// ID is the step's. Stored incidents and users' playbooks name it, so it never changes.
-	ID                          string
-	Title, Tells, Text, Command string
-	Avoid, Why                  string
-	// WarnsOf is what Avoid is about.
-	WarnsOf []remedy.Action
+	return k.SettingPrefix+k.Offsets == "" && len(k.Never) == 0
 }
 
 var (
 	restarts = []remedy.Action{remedy.RestartConsumer, remedy.RestartGroup, remedy.AddConsumers}
 	resets   = []remedy.Action{remedy.ResetOffsets, remedy.ResetToEarliest, remedy.ResetToLatest, remedy.SkipRecord}
 )
-
-// lookID is the id of each first step that has had none of its own.
-const lookID = "look-at-the-reader"
-
-var askConnect = Look{
-	ID: "check-the-connector", Title: "Ask Kafka Connect for the connector's state", Tells: "Resume it if PAUSED, read `trace` if FAILED, else check its destination.",
-	Text:    "A failed task stays down while its worker keeps running. Fix its error, then restart that task through Connect's API.",
-	Command: `curl -sS "$CONNECT"/connectors/{connector_path}/status`,
-	Avoid:   "Don't restart the worker.", Why: "That interrupts its other connectors.", WarnsOf: []remedy.Action{remedy.RestartWorker},
-}
 
 // sinkClientID has a connector's name and its task's number (Worker).
 var sinkClientID = regexp.MustCompile(`^connector-consumer-(.+)-(\d+)$`)
@@ -92,7 +70,6 @@ var table = []Kind{
 			{sure: true, anyClient: true, client: sinkClientID},
 			{group: regexp.MustCompile("^" + NameSinkGroup("(.+)$"))},
 		},
-		First:          askConnect,
 		SettingPrefix:  "consumer.override.",
 		Library:        diagnose.LibraryJava,
 		RunsPollLoop:   true,
@@ -100,7 +77,7 @@ var table = []Kind{
 		Offsets:        "Use Connect's API (3.6 or newer): stop the connector, note its offsets, PATCH them, and resume it.",
 		Never:          []remedy.Action{remedy.RestartConsumer, remedy.RestartGroup},
 	},
-	{ID: diagnose.ReaderSource, Noun: "connector", First: askConnect},
+	{ID: diagnose.ReaderSource, Noun: "connector"},
 	{
 		ID: diagnose.ReaderStreams, Noun: "Streams application", LooksLike: "a Streams application",
 		signs: []sign{
@@ -114,11 +91,6 @@ var table = []Kind{
 		BatchRecords:   1000, // StreamsConfig.CONSUMER_DEFAULT_OVERRIDES
 		RunsPollLoop:   true,
 		CommitInterval: 30 * time.Second, // commit.interval.ms
-		First: Look{
-			ID: lookID, Title: "Read the application's last exception", Tells: "If there is none, check that it runs.",
-			Text:  "By default an exception in a stream thread shuts the whole instance down, while its process may live on.",
-			Avoid: "Don't just restart it.", Why: "It may meet the same record.", WarnsOf: restarts[:2],
-		},
 	},
 	{
 		ID:     diagnose.ReaderConsole,
@@ -130,22 +102,12 @@ var table = []Kind{
 		ID: diagnose.ReaderMirror, Noun: "standby group", LooksLike: "a standby whose offsets MirrorMaker syncs",
 		signs:      []sign{{shows: commitsToMirroredTopics}, {shows: fellSilentWithRemoteTopics}},
 		NeverJoins: true, Standby: true, Stopped: "gets no new offsets", Resumed: "gets offsets again",
-		First: Look{
-			ID: lookID, Title: "Check that MirrorMaker runs and reaches the source cluster", Tells: "If so, check the group there.",
-			Text:  "Its offsets are copied from the source cluster. They stop when the mirror stops, or the group there does.",
-			Avoid: "Don't start consumers here.", Why: "That would be a failover.", WarnsOf: restarts,
-		},
 		Never: slices.Concat(restarts, resets),
 	},
 	{
 		ID: diagnose.ReaderJob, Noun: "job", LooksLike: "a job that commits without joining, such as Flink",
 		signs:      []sign{{shows: commitsWithoutJoining}},
 		NeverJoins: true, Stopped: "has stopped committing",
-		First: Look{
-			ID: lookID, Title: "Check the job's checkpoints and exceptions", Tells: "Look for restarts or back-pressure.",
-			Text:  "Flink commits when a checkpoint completes. For other software, read its log from the last commit on.",
-			Avoid: "Don't reset the group's offsets.", Why: "A job that restores state ignores them.", WarnsOf: resets,
-		},
 		Offsets: "A job that restores state takes its offsets from its checkpoint, so change them there. For other software, stop it and reset the group's.",
 		Never:   []remedy.Action{remedy.AddConsumers},
 	},
@@ -161,11 +123,6 @@ func NameSinkGroup(connector string) string { return "connect-" + connector }
 // Of returns a kind's row; a plain consumer's for one that the table lacks.
 func Of(id diagnose.ReaderKind) Kind {
 	return table[max(0, slices.IndexFunc(table, func(k Kind) bool { return k.ID == id }))]
-}
-
-// IsFirstStep reports whether a step's id is that of some kind's [Kind.First].
-func IsFirstStep(id string) bool {
-	return id != "" && slices.ContainsFunc(table, func(k Kind) bool { return k.First.ID == id })
 }
 
 // ListStatable returns the kinds that a group can be stated to be.

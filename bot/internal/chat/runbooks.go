@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/advice"
 	"github.com/kafka-oncall/kafka-oncall/internal/intent"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -19,9 +20,15 @@ func (b *batch) showPlaybook(ctx context.Context, asked typed, query slack.Query
 	cmd := asked.Command
 	words := query.Class
 
-	set := b.chat.Config().Playbooks
-	found := intent.FindPlaybooks(words, set)
 	state, inThread := b.findThreadIncident(ctx, cmd, slack.Query{})
+
+	cfg := b.chat.Config()
+	set := cfg.Playbooks.ForTeam(cfg.FindOnlyTeamIn(cmd.ChannelID).Name)
+	if inThread {
+		set = advice.ChoosePlaybooks(state, cfg.Playbooks)
+	}
+
+	found := intent.FindPlaybooks(words, set)
 	wantsAll := asked.Intent != nil && asked.Intent.AllSteps
 
 	if inThread && !wantsAll {

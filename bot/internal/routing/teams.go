@@ -29,6 +29,8 @@ type Team struct {
 	Links map[string]string
 	// Private says that Slack shows and changes its incidents only in its channel.
 	Private bool
+	// Commands replace those of the configuration for the same remedies.
+	Commands map[string]string
 }
 
 // TakesTheRest reports whether the team gets what nobody else owns.
@@ -93,6 +95,16 @@ func (c Config) FindTeamChannel(team Team) string { return cmp.Or(team.Channel, 
 // IsTeamChannel reports whether a channel is a team's.
 func (c Config) IsTeamChannel(channel string) bool {
 	return slices.ContainsFunc(c.Teams, func(team Team) bool { return c.FindTeamChannel(team) == channel })
+}
+
+// FindOnlyTeamIn returns the team whose channel it is, or the zero Team if there are none or several.
+func (c Config) FindOnlyTeamIn(channel string) Team {
+	teams := slices.DeleteFunc(slices.Clone(c.Teams), func(team Team) bool { return c.FindTeamChannel(team) != channel })
+	if len(teams) != 1 {
+		return Team{}
+	}
+
+	return teams[0]
 }
 
 // IsForeign reports whether an incident belongs to another channel, so that somebody in this one would act for others.

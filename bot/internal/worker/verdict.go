@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/advice"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -85,6 +86,10 @@ func (w *Worker) makeVerdictEvent(state incident.State, verdict check.Verdict) i
 	}
 }
 
+func (w *Worker) choosePlaybooks(state incident.State) *playbooks.Set {
+	return advice.ChoosePlaybooks(state, w.Config().Playbooks)
+}
+
 // listWorkedSteps lists the done steps that a fresh diagnosis shows to have worked.
 func (w *Worker) listWorkedSteps(state incident.State, fresh diagnose.Diagnosis) []string {
 	var worked []string
@@ -93,7 +98,7 @@ func (w *Worker) listWorkedSteps(state incident.State, fresh diagnose.Diagnosis)
 			continue
 		}
 
-		hasWorked, err := w.Config().Playbooks.Worked(done.Class, done.Step, fresh)
+		hasWorked, err := w.choosePlaybooks(state).Worked(done.Class, done.Step, fresh)
 		if err != nil {
 			w.Log.Warn("whether a step has worked can't be told",
 				"incident_id", state.ID, "step", done.Step, "error", err)
@@ -117,7 +122,7 @@ func (w *Worker) listUnseenSteps(state incident.State, fresh diagnose.Diagnosis)
 	for _, done := range state.Done {
 		bounds := []time.Time{state.Since, previousStepAt, done.At.Add(-stepToButton)}
 		from := slices.MaxFunc(bounds, time.Time.Compare)
-		if done.Pending() && !w.Config().Playbooks.ShowsEffect(done.Class, done.Step, fresh, from, done.At) {
+		if done.Pending() && !w.choosePlaybooks(state).ShowsEffect(done.Class, done.Step, fresh, from, done.At) {
 			unseen = append(unseen, done.Step)
 		}
 
@@ -136,12 +141,12 @@ func (w *Worker) findSkippedStep(state incident.State, fresh diagnose.Diagnosis)
 		return ""
 	}
 
-	shown, ok := w.Config().Playbooks.Next(*state.Advised(), state.DoneSteps())
+	shown, ok := w.choosePlaybooks(state).Next(*state.Advised(), state.DoneSteps())
 	if !ok {
 		return ""
 	}
 
-	freshSteps := w.Config().Playbooks.Steps(fresh)
+	freshSteps := w.choosePlaybooks(state).Steps(fresh)
 	stillApplies := slices.ContainsFunc(freshSteps, func(step playbooks.Step) bool { return step.ID == shown.ID })
 	if stillApplies {
 		return ""

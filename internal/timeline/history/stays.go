@@ -53,3 +53,13 @@ func ListStays(group *diagnose.Group) []Stay {
 	slices.SortStableFunc(stays, func(a, b Stay) int { return a.First.Compare(b.First) })
 	return stays
 }
+
+// FindCreation returns when a group had its first generation, if its records reach back that far.
+func FindCreation(group *diagnose.Group) (_ time.Time, isKnown bool) {
+	records := group.History.Records
+	if len(records) == 0 || records[0].Generation != 1 {
+		return time.Time{}, false
+	}
+
+	return records[0].At, true
+}

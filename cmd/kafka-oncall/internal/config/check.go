@@ -98,6 +98,9 @@ func (c Config) check() []playbooks.Problem {
 		k.add("log.format", "%q is not json or text", c.Log.Format)
 	}
 
+	ofCommands, _ := c.reviewCommands()
+	k.problems = append(k.problems, ofCommands...)
+
 	k.playbooks(c.PlaybooksDir)
 	strictyaml.Sort(k.problems)
 

@@ -32,6 +32,7 @@ func (c Config) ForLocal(getenv func(string) string) Config {
 	local.Server.Bounds = c.Server.Bounds
 
 	local.PlaybooksDir = c.PlaybooksDir
+	local.Server.Commands = c.Server.Commands
 	local.Server.Card = c.Server.Card
 	local.Server.Links = c.Server.Links
 	local.Server.LinkHosts = c.Server.LinkHosts

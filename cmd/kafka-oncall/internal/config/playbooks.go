@@ -3,7 +3,9 @@ package config
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"os"
+	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -22,7 +24,52 @@ func LoadPlaybooks(dir string) (*playbooks.Set, error) {
 
 // LintPlaybooks lists what keeps an overlay from working, and what only deserves a look.
 func LintPlaybooks(dir string) (problems, warnings []playbooks.Problem) {
-	set, err := LoadPlaybooks(dir)
+	return Config{PlaybooksDir: dir}.lintFolder()
+}
+
+// LoadPlaybooks reads the playbooks, with the commands and teams of the configuration's file if there is one.
+func (c Config) LoadPlaybooks() (*playbooks.Set, error) {
+	set, err := LoadPlaybooks(c.PlaybooksDir)
+	if err != nil || c.File == "" {
+		return set, err
+	}
+
+	return set.WithSite(c.Server.PlaybookSite()), nil
+}
+
+// ReviewPlaybooks is [LintPlaybooks] with the warnings about the configuration's commands and teams.
+func (c Config) ReviewPlaybooks() (problems, warnings []playbooks.Problem) {
+	problems, warnings = c.lintFolder()
+	_, ofCommands := c.reviewCommands()
+
+	return problems, append(warnings, ofCommands...)
+}
+
+func (c Config) reviewCommands() (problems, warnings []playbooks.Problem) {
+	faults := checker{doc: c.Doc, teamsDoc: c.teamsDoc}
+	doubts := faults
+
+	review := func(key string, commands map[string]string) {
+		for _, name := range slices.Sorted(maps.Keys(commands)) {
+			switch warning, err := playbooks.ReviewCommand(name, commands[name]); {
+			case err != nil:
+				faults.add(key+"."+name, "%v", err)
+			case warning != "":
+				doubts.add(key+"."+name, "%s", warning)
+			}
+		}
+	}
+
+	review("commands", c.Server.Commands)
+	for i, team := range c.Server.Teams {
+		review(fmt.Sprintf("teams[%d].commands", i), team.Commands)
+	}
+
+	return faults.problems, doubts.problems
+}
+
+func (c Config) lintFolder() (problems, warnings []playbooks.Problem) {
+	set, err := c.LoadPlaybooks()
 	var ps playbooks.Problems
 	switch {
 	case errors.As(err, &ps):

@@ -33,9 +33,12 @@ func (c Config) Warnings() []playbooks.Problem {
 		k.add("card", "%v; until then cards have the usual layout", err)
 	}
 
+	_, ofCommands := c.reviewCommands()
+	k.problems = append(k.problems, ofCommands...)
+
 	if c.PlaybooksDir != "" {
-		if _, ws := LintPlaybooks(c.PlaybooksDir); len(ws) > 0 {
-			k.add("playbooks_dir", "the playbooks load with %s: see kafka-oncall playbooks lint --dir %s", playbooks.Count(len(ws), "warning"), playbooks.ShellQuote(c.PlaybooksDir))
+		if _, ws := c.lintFolder(); len(ws) > 0 {
+			k.add("playbooks_dir", "the playbooks load with %s: see kafka-oncall playbooks lint -c %s", playbooks.Count(len(ws), "warning"), playbooks.ShellQuote(c.File))
 		}
 	}
 

@@ -35,7 +35,7 @@
   {{- range $config.clusters }}
     {{- if kindIs "map" . }}{{ $clusters = append $clusters (omit . "groups" "topics" "channels") }}{{ end }}
   {{- end }}
-  {{- $rest := omit $config "clusters" "teams" "teams_file" "routes" "channel" "fallback_channel" "call" "rights" "card" "links" "link_hosts" "runbook_url" "playbooks_dir" }}
+  {{- $rest := omit $config "clusters" "teams" "teams_file" "routes" "channel" "fallback_channel" "call" "rights" "card" "links" "link_hosts" "runbook_url" "commands" "playbooks_dir" }}
   {{- $files := omit (.Values.files | default dict) (toString $config.teams_file | base) }}
   {{- list $rest $clusters $files | toJson | sha256sum }}
 {{- else }}

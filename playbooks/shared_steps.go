@@ -1,0 +1,88 @@
+package playbooks
+
+import (
+	_ "embed"
+	"sync"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
+)
+
+//go:embed shared/steps.yaml
+var insertedStepsFile []byte
+
+// insertedSteps are those that [Set.listSteps] puts among a playbook's own.
+type insertedSteps struct {
+	pollCheck, loggedError step
+	byReader               map[diagnose.ReaderKind]step
+	byChange               map[string]step
+	// problems keep the built-in playbooks from loading.
+	problems Problems
+}
+
+var loadInsertedSteps = sync.OnceValue(func() insertedSteps {
+	var file struct {
+		PollCheck   StepDef                         `yaml:"poll_check"`
+		LoggedError StepDef                         `yaml:"logged_error"`
+		Readers     map[diagnose.ReaderKind]StepDef `yaml:"readers"`
+		Changes     map[string]StepDef              `yaml:"changes"`
+	}
+
+	doc, problems := strictyaml.Decode("shared/steps.yaml", insertedStepsFile, &file)
+	compile := func(path string, def StepDef) step {
+		return compileStep(&def, func(field string, err error) {
+			problems = append(problems, doc.At("$."+path+field, err.Error()))
+		})
+	}
+
+	steps := insertedSteps{
+		pollCheck:   compile("poll_check", file.PollCheck),
+		loggedError: compile("logged_error", file.LoggedError),
+		byReader:    map[diagnose.ReaderKind]step{},
+		byChange:    map[string]step{},
+	}
+
+	for kind, def := range file.Readers {
+		steps.byReader[kind] = compile("readers."+string(kind), def)
+	}
+
+	for name, def := range file.Changes {
+		steps.byChange[name] = compile("changes."+name, def)
+	}
+
+	steps.problems = problems
+	return steps
+})
+
+// isReaderStep reports whether an id is that of the first step for some kind of reader.
+func isReaderStep(id string) bool {
+	for _, st := range loadInsertedSteps().byReader {
+		if st.def.ID == id {
+			return true
+		}
+	}
+
+	return false
+}
+
+// insert replaces placeholders with phrases, which unlike a fact can have styles of their own.
+func (t template) insert(phrases map[string]Rich) (result template) {
+	for _, part := range t {
+		phrase, isPhrase := phrases[part.name]
+		if !isPhrase {
+			result = append(result, part)
+		}
+
+		for _, span := range phrase {
+			result = append(result, segment{text: span.Text, style: span.Style})
+		}
+	}
+
+	return result
+}
+
+// fillPhrases words a text that has no other placeholders.
+func (t template) fillPhrases(phrases map[string]Rich) Rich {
+	text, _ := t.insert(phrases).fill(nil)
+	return text
+}

@@ -1,0 +1,155 @@
+package playbooks
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
+	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
+)
+
+// configurableRemedies are those that only the user's platform can carry out. A remedy that can lose records keeps its
+// built-in command, by which its guard knows it.
+var configurableRemedies = []string{
+	string(remedy.RestartConsumer), string(remedy.RestartGroup), string(remedy.RestartTask), string(remedy.RollBack),
+}
+
+// A configured command serves many causes, so it may name only the facts that they share.
+var (
+	sureCommandFacts   = []string{"cluster", "group", "team"}
+	unsureCommandFacts = []string{"client_id", "host", "pod", "topic", "connector_path", "connector_task"}
+)
+
+// ReviewCommand checks one of [Site.Commands]. No step shows a command that has an error.
+func ReviewCommand(remedyName, command string) (warning string, err error) {
+	parsed, err := parseSiteCommand(remedyName, command)
+
+	for _, name := range parsed.names() {
+		if slices.Contains(unsureCommandFacts, name) {
+			return describeUnsureFact(name), nil
+		}
+	}
+
+	return "", err
+}
+
+func describeUnsureFact(name string) string {
+	return fmt.Sprintf("the bot doesn't always know {%s}, and then shows the step without this command", name)
+}
+
+func parseSiteCommand(remedyName, command string) (template, error) {
+	switch {
+	case !slices.Contains(configurableRemedies, remedyName):
+		return nil, fmt.Errorf("takes no command; these remedies do: %s", strings.Join(configurableRemedies, ", "))
+	case len(command) > maxCommand:
+		return nil, fmt.Errorf("is longer than %d characters: call a script instead", maxCommand)
+	case changingCommand.MatchString(command):
+		return nil, errors.New("changes Kafka itself, which needs evidence: make it a step of a playbook")
+	}
+
+	parsed, err := parseTemplate(strings.TrimSpace(command))
+	if err != nil {
+		return nil, err
+	}
+
+	known := slices.Concat(sureCommandFacts, unsureCommandFacts)
+	for _, name := range parsed.names() {
+		if !slices.Contains(known, name) {
+			return nil, fmt.Errorf("can't use {%s}%s (there are %s)", name, nearest.DidYouMean(name, known), strings.Join(known, ", "))
+		}
+	}
+
+	return parsed, nil
+}
+
+// findSiteCommand returns the command for the first of a step's remedies that has one.
+func (s *Set) findSiteCommand(does []remedy.Remedy) (template, remedy.Action) {
+	if s.site == nil {
+		return nil, ""
+	}
+
+	for _, done := range does {
+		if parsed, _ := parseSiteCommand(string(done.Action), s.lookUpCommand(done.Action)); len(parsed) > 0 {
+			return parsed, done.Action
+		}
+	}
+
+	return nil, ""
+}
+
+// addSiteCommand gives a step the configured command of its remedy. A missing fact costs the command, and not the step.
+func (s *Set) addSiteCommand(filled *Step, diagnosis diagnose.Diagnosis, situation Situation) {
+	configured, action := s.findSiteCommand(filled.does)
+	if configured == nil || filled.hasOwnCommand {
+		return
+	}
+
+	facts := situation.collectFacts(diagnosis)
+	if client, isKnown := facts["client"]; isKnown && facts["client_id"].text == "" {
+		facts["client_id"] = client // the rules about stalls call it so
+	}
+
+	command, withheld, err := configured.fillCommand(facts, diagnosis.Connection)
+
+	// A check leads to its remedy only after a certain result, and a setting must be changed before the restart.
+	comesLater := filled.Safety == Look || (filled.View.Command != "" && action != remedy.RestartTask)
+
+	switch {
+	case err != nil:
+	case withheld != "":
+		filled.appendNote(T(withheld))
+	case !comesLater:
+		filled.View.Command = command
+	case !strings.ContainsAny(command, "'\n"): // a sentence is wrapped, which would change what is quoted
+		verb := "restart"
+		if action == remedy.RollBack {
+			verb = "roll back"
+		}
+
+		filled.appendNote(Rich{{Text: "To " + verb + ", run "}, {Text: command, Style: Code}, {Text: "."}})
+	}
+}
+
+func (s *Step) appendNote(note Rich) {
+	s.View.Note = joinSentences(s.View.Note, note)
+	s.View.Text = joinSentences(s.View.Text, note)
+	s.Text = s.View.Text.withAddresses()
+}
+
+// findForRunbook returns a playbook in which the steps that restart have the configured commands.
+func (s *Set) findForRunbook(class diagnose.Class) (*playbook, bool) {
+	book, ok := s.byClass[class]
+	if !ok {
+		return nil, false
+	}
+
+	fitted := *book
+	fitted.Steps = slices.Clone(book.Steps)
+	fitted.steps = slices.Clone(book.steps)
+
+	for i, st := range book.steps {
+		configured, action := s.findSiteCommand(st.does)
+		isReplaceable := len(st.command) == 0 || (action == remedy.RestartTask && !st.hasOwnCommand)
+		if configured == nil || !isReplaceable || st.safety == Look {
+			continue
+		}
+
+		fitted.Steps[i].Command = s.lookUpCommand(action)
+		fitted.steps[i].def = &fitted.Steps[i]
+		fitted.steps[i].command = configured
+	}
+
+	return &fitted, true
+}
+
+// lookUpCommand returns a command as it is configured. A team can refuse the common one with an empty text.
+func (s *Set) lookUpCommand(action remedy.Action) string {
+	if command, isTeams := s.site.Teams[s.team][string(action)]; isTeams {
+		return command
+	}
+
+	return s.site.Commands[string(action)]
+}
