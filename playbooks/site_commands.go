@@ -1,6 +1,7 @@
 package playbooks
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -137,12 +138,28 @@ func (s *Set) findForRunbook(class diagnose.Class) (*playbook, bool) {
 			continue
 		}
 
-		fitted.Steps[i].Command = s.lookUpCommand(action)
-		fitted.steps[i].def = &fitted.Steps[i]
-		fitted.steps[i].command = configured
+		fitted.steps[i] = st.withRunbookCommand(s.lookUpCommand(action))
+		fitted.Steps[i] = *fitted.steps[i].def
 	}
 
 	return &fitted, true
+}
+
+// withRunbookCommand returns a copy whose definition has a command. A library's variant doesn't inherit one, so each
+// gets it too.
+func (st step) withRunbookCommand(command string) step {
+	st.def = new(*st.def)
+	st.def.Command = command
+	st.def.Libraries = slices.Clone(st.def.Libraries)
+	st.variants = slices.Clone(st.variants)
+
+	for i := range st.variants {
+		own := &st.def.Libraries[i]
+		own.Command = cmp.Or(own.Command, command)
+		st.variants[i].def = own
+	}
+
+	return st
 }
 
 // lookUpCommand returns a command as it is configured. A team can refuse the common one with an empty text.
