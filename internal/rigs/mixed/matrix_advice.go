@@ -16,7 +16,7 @@ type Change struct {
 	// Command is run by a shell.
 	Command  string `json:"command,omitempty"`
 	Restarts bool   `json:"restarts,omitempty"`
-	// Translated says that the settings were printed in names that the client doesn't have.
+	// Translated says that the client's name of some setting wasn't printed, not even in a comment.
 	Translated bool `json:"translated,omitempty"`
 }
 
@@ -61,7 +61,10 @@ func readChange(step playbooks.StepView, kind PairKind) Change {
 
 	printed := readSettings(lines)
 	change := Change{Settings: translateSettings(printed, kind.Library), Code: readCode(step, kind)}
-	change.Translated = !slices.Equal(printed, change.Settings)
+	change.Translated = slices.ContainsFunc(change.Settings, func(setting string) bool {
+		name, _, _ := strings.Cut(setting, "=")
+		return !strings.Contains(step.Diff+step.Command, name)
+	})
 
 	isRestart := step.Safety == playbooks.Restart && saysRestart.MatchString(step.Title)
 	change.Restarts = isRestart || len(change.Settings) > 0 || len(change.Code) > 0

@@ -2,6 +2,7 @@ package mixed
 
 import (
 	"regexp"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -32,11 +33,6 @@ var codeEdits = []codeEdit{
 		fits:     func(k PairKind) bool { return k.Library == java || k.Library == streams || k.Library == kafkaPython },
 	},
 	{
-		said:     regexp.MustCompile(`setInterval\(.*heartbeat\(\).*, (\d+)\)`),
-		variable: "HEARTBEAT_TIMER_MS=$1",
-		fits:     func(k PairKind) bool { return k.Library == kafkajs },
-	},
-	{
 		said:     regexp.MustCompile(`await asyncio\.to_thread\(`),
 		variable: "CALL_IN_THREAD=yes",
 		fits:     func(k PairKind) bool { return k.Library == aiokafka },
@@ -46,6 +42,10 @@ var codeEdits = []codeEdit{
 var removedLine = regexp.MustCompile(`(?m)^- .*`)
 
 func readCode(step playbooks.StepView, kind PairKind) []string {
+	if kind.Library == kafkajs && strings.HasPrefix(step.Diff, "- await handle(message)\n") { // it runs the printed lines
+		return []string{"HANDLER=" + strings.Join(listAddedLines(step.Diff, kafkajs), "; ")}
+	}
+
 	text := step.Title + "\n" + removedLine.ReplaceAllString(step.Diff, "")
 
 	var variables []string

@@ -28,12 +28,14 @@ func TestStepIsAppliedAsPrinted(t *testing.T) {
 		{kafkaGo, "+ ReaderConfig.SessionTimeout: 90000 * time.Millisecond", "SessionTimeout=90000ms"},
 
 		{franz, "+ session.timeout.ms=90000", "SessionTimeout=90000ms" + translated},
+		{franz, "+ session.timeout.ms=90000  # or kgo.SessionTimeout", "SessionTimeout=90000ms"},
 		{aiokafka, "+ max.poll.records=20", "max_poll_records=20" + translated},
 
 		{java, "+ reply.get(10, TimeUnit.SECONDS);", "a change to the code (CALL_TIMEOUT_MS=10000)"},
 		{aiokafka, "+ await consumer.getmany(max_records=5)", "a change to the code (BATCH=5)"},
 		{librdkafka, "+ consumer.consume(num_messages=5, timeout=1)", "nothing"}, // its usual loop takes one message
 		{librdkafka, "+ max.poll.records=5  # not for librdkafka: take fewer in your code", "nothing"},
+		{kafkajs, "- await handle(message)\n+ a() // first\n+ b()", "a change to the code (HANDLER=a(); b())"},
 		{java, "+ warmUp();", "nothing"},
 	} {
 		change := readChange(playbooks.StepView{Diff: c.diff}, PairKind{Library: c.library, Style: usualLoop})

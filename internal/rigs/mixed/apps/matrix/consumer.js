@@ -21,7 +21,8 @@ const armed = new Map()
 let slowUntil = 0
 
 // A change to the code: see matrix_code.go.
-const { HEARTBEAT_TIMER_MS } = process.env
+const AsyncFunction = handle.constructor
+const handler = AsyncFunction('handle', 'message', 'heartbeat', process.env.HANDLER ?? 'await handle(message)')
 
 function take(verb) {
   const ms = armed.get(verb) ?? 0
@@ -73,8 +74,7 @@ const { clientId, requestTimeout } = options
 const consumer = new Kafka({ brokers: bootstrap.split(','), clientId, requestTimeout }).consumer(options)
 
 async function eachMessage({ partition, message, heartbeat }) {
-  const timer = HEARTBEAT_TIMER_MS && setInterval(() => heartbeat().catch(console.warn), HEARTBEAT_TIMER_MS)
-  await handle(partition, message).finally(() => clearInterval(timer))
+  await handler((message) => handle(partition, message), message, heartbeat)
 }
 
 async function eachBatch({ batch, heartbeat }) {
