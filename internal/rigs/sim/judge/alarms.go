@@ -40,7 +40,11 @@ func (h *hearing) hasFault(c card, at time.Duration) bool {
 			return true
 		}
 	}
-	return h.comesOfMishap(c, at) || c.isAboutBrokers() && slices.ContainsFunc(h.BrokerEvents, func(e draw.Event) bool {
+	if h.comesOfMishap(c, at) || h.isOfAlertedJob(c, at) {
+		return true
+	}
+
+	return c.isAboutBrokers() && slices.ContainsFunc(h.BrokerEvents, func(e draw.Event) bool {
 		return e.Kind.IsFault() && truth.Span{From: e.At, To: e.End() + hindsight}.Has(at)
 	})
 }

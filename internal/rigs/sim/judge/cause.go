@@ -62,15 +62,16 @@ const (
 const believed = 2 * time.Minute
 
 // gradeCause looks at the cards while the faults show. One wrong cause outweighs a right one before or after it.
-func (e *episode) gradeCause(threads []*thread) (result grade, shown card, found bool) {
+// What a card says while the bot reaches no broker is no diagnosis of the group.
+func (h *hearing) gradeCause(e *episode) (result grade, shown card, found bool) {
 	lasting := truth.Span{From: e.findFirstEffect()}
 	for _, f := range e.faults {
 		lasting.To = max(lasting.To, f.End()+believed)
 	}
 	stood := map[class]time.Duration{}
-	for _, t := range threads {
+	for _, t := range h.threads {
 		for _, c := range t.cards {
-			if !e.isOn(c) || c.colour == green || !lasting.Overlaps(c.span()) {
+			if !e.isOn(c) || c.colour == green || !lasting.Overlaps(c.span()) || h.isInGap(c.At) {
 				continue
 			}
 			g := e.gradeClass(c)

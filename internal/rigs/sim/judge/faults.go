@@ -35,7 +35,7 @@ func (h *hearing) checkEpisode(e *episode) {
 			h.checkOutage(e, o)
 		}
 	}
-	if result, c, found := e.gradeCause(h.threads); found {
+	if result, c, found := h.gradeCause(e); found {
 		detail := fmt.Sprintf("playbook %q: %s", c.class, c.Lines[0])
 		h.addCase(e, RightCauses, result == right, c.At, detail)
 		h.addCase(e, WrongCauses, result != wrong, c.At, detail)

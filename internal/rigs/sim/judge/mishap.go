@@ -34,3 +34,23 @@ func (h *hearing) comesOfMishap(c card, at time.Duration) bool {
 		return m.Kind != draw.BotRestart && m.At <= at && c.colour < orange
 	})
 }
+
+// isInGap reports whether the bot reaches no broker at a moment.
+func (h *hearing) isInGap(at time.Duration) bool { return h.hasMishap(draw.EvidenceGap, at) }
+
+// hasStrayAlert reports whether a user's lag alert fires on a group at a moment, whatever its lag.
+func (h *hearing) hasStrayAlert(g *truth.Group, at time.Duration) bool {
+	return g.HasStrayAlert() && h.hasMishap(draw.StrayAlerts, at)
+}
+
+func (h *hearing) hasMishap(kind draw.MishapKind, at time.Duration) bool {
+	return slices.ContainsFunc(h.Mishaps, func(m draw.Mishap) bool { return m.Kind == kind && m.At <= at && at < m.End() })
+}
+
+// isOfAlertedJob reports whether a card wakes nobody, and answers a user's lag alert on a job. That alert says that
+// the job's records have waited too long, and the bot is meant to believe it.
+func (h *hearing) isOfAlertedJob(c card, at time.Duration) bool {
+	return c.colour < red && slices.ContainsFunc(c.groups, func(name string) bool {
+		return h.groups[name].IsJob && h.hasStrayAlert(h.groups[name], at)
+	})
+}

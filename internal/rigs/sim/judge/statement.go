@@ -121,7 +121,9 @@ func (h *hearing) checkStatements(transcript []Message) {
 		}
 
 		for _, found := range h.listFalsehoods(m) {
-			thread = cmp.Or(thread, m.ID) // a false answer about a group without a card counts as a thread
+			// A list quotes the cards of other groups than its asker's. A false answer about a group without a card
+			// counts as a thread.
+			thread := cmp.Or(m.Thread, h.findLatestThread(found.groups[0], m.At), thread, m.ID)
 			if !slices.Contains(threads, thread) {
 				threads = append(threads, thread)
 			}
@@ -170,6 +172,18 @@ func (h *hearing) findThreadOf(m Message) string {
 		}
 	}
 	return ""
+}
+
+// findLatestThread returns the thread whose card about a group changed last before a moment, or "" without one.
+func (h *hearing) findLatestThread(group string, at time.Duration) string {
+	var latest card
+	for _, c := range h.listCards(truth.Span{To: at}, func(c card) bool { return slices.Contains(c.groups, group) }) {
+		if c.At >= latest.At {
+			latest = c
+		}
+	}
+
+	return latest.Thread
 }
 
 // listFalsehoods holds a message against the time of its post, and a card against the time for which it stayed.

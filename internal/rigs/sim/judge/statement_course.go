@@ -71,12 +71,25 @@ func (s statement) findOwnSpan() truth.Span {
 
 // listFaults returns those of the statement's trouble.
 func (s statement) listFaults() (faults []draw.Event) {
+	if s.isOfStrayAlert() {
+		return nil
+	}
+
 	for _, e := range s.episodes[s.group.Name] {
 		if e.withHindsight().Overlaps(s.trouble) {
 			faults = append(faults, slices.DeleteFunc(slices.Clone(e.faults), func(f draw.Event) bool { return f.At > s.At })...)
 		}
 	}
 	return faults
+}
+
+// isOfStrayAlert reports whether an alert without a reason opened the thread, and its card has raised no alarm so far.
+// Its times are then the alert's, even if a fault has begun since.
+func (s statement) isOfStrayAlert() bool {
+	raisesAlarm := func(c card) bool { return c.Thread == s.opening.Thread && c.colour >= orange }
+
+	return s.opening.IsCard && s.hasStrayAlert(s.group, s.opening.At) &&
+		len(s.listCards(truth.Span{To: s.At + editDelay}, raisesAlarm)) == 0
 }
 
 // findShowing returns from a fault's start until it can't be overlooked: a record has waited for 2 minutes of it, or a member is lost.

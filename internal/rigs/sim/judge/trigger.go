@@ -55,7 +55,7 @@ func listLosses(g *truth.Group, when truth.Span) []truth.Loss {
 }
 
 // triggerClaims are for the cards that name a timer and leave its reason open. A playbook stands for the cause of any
-// other card, and [episode.gradeCause] grades that.
+// other card, and [hearing.gradeCause] grades that.
 var triggerClaims = []claim{
 	newClaim(`keeps losing consumers`, func(s statement) bool { return len(s.listRecentLosses()) > 1 }),
 	newClaim(`keeps losing consumers to the session timeout|: no heartbeat within the session timeout`, statement.explainsALoss),
