@@ -54,6 +54,8 @@ type simulatedBot struct {
 	start   time.Time
 	mishaps []draw.Mishap
 
+	diagnoses diagnosisLog
+
 	pager *amdouble.Pager
 	// route takes alerts to the server, by way of the pager and then the mishaps.
 	route *amdouble.Route
@@ -66,7 +68,7 @@ type simulatedBot struct {
 
 func (b *simulatedBot) startServer() {
 	var s *Service
-	s, b.stop = startServer(b.t, b.cfg, b.kafka, b.connectPager)
+	s, b.stop = startServer(b.t, b.cfg, b.kafka, b.connectPager, b.diagnoses.attach)
 	b.running <- s
 }
 

@@ -70,6 +70,7 @@ func simulate(t *testing.T, scenario draw.Scenario, by opener) (run truth.Run, m
 		bot.delayed.Wait()
 
 		run.AddActions(actions...)
+		run.Diagnoses = bot.diagnoses.read(start)
 		run.Paging = paging
 		run.Paging.AwaitsAlerts = by == byAlerts
 		messages = responder.ReadTranscript(slack.Double, start)

@@ -79,7 +79,7 @@ func playStory(t *testing.T, story draw.Story) (judge.StoryVerdict, []judge.Mess
 
 		cfg := loadSimulatedConfig(t, slack, byAlerts)
 		cfg.Clusters[0].Prometheus.URL = prometheus.URL
-		service, _ := startServer(t, cfg, scriptedkafka.NewReplay(run.Cluster, start), saveEvidence(t, story.Name))
+		service, _ := startServer(t, cfg, scriptedkafka.NewReplay(run.Cluster, start), saveEvidence(t, story.Name), server.diagnoses.attach)
 		server.running <- service
 
 		for i, q := range story.Questions {
@@ -91,6 +91,7 @@ func playStory(t *testing.T, story draw.Story) (judge.StoryVerdict, []judge.Mess
 		<-ctx.Done()
 		playing.Wait()
 		record.Alerts = alerts.spans
+		record.Diagnoses = server.diagnoses.read(start)
 		record.Transcript = judge.ReadJournal(slack.Journal(0), start, slackdouble.DefaultUser)
 	})
 	return judge.JudgeStory(run.Truth, record), record.Transcript

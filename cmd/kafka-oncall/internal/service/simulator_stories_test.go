@@ -55,7 +55,7 @@ func wantNoFailure(t *testing.T, story draw.Story, answers judge.Bar) {
 		t.Errorf("no answer was scored:\n%s", verdict.Tell())
 	}
 
-	bars := []judge.Bar{answers, judge.ThrashingDropped, judge.BurstsEnlarged, judge.FixedTooSoon}
+	bars := append([]judge.Bar{answers, judge.ThrashingDropped, judge.BurstsEnlarged, judge.FixedTooSoon}, judge.FoundBars...)
 	if slices.ContainsFunc(bars, func(bar judge.Bar) bool { return score.Failures[bar] > 0 }) {
 		failures := judge.FormatStoryFailures([]judge.StoryVerdict{verdict})
 		t.Errorf("%s\nfor the whole story: make simulate STORIES=%s", failures, story.Name)

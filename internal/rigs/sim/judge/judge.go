@@ -99,6 +99,7 @@ func Judge(run truth.Run, transcript []Message) Verdict {
 	}
 	h.checkPromises(transcript)
 	h.checkPaging()
+	h.checkFound(transcript)
 	slices.SortStableFunc(h.verdict.Checks, func(a, b Check) int { return cmp.Compare(a.At, b.At) })
 	return h.verdict
 }

@@ -35,6 +35,7 @@ func JudgePlainAlert(run truth.Run) Verdict {
 		}
 	}
 	run.Actions, run.Mishaps, run.Paging = nil, nil, truth.Paging{} // they concern the bot
+	run.Diagnoses = nil
 	v := Judge(run, transcript)
 
 	// It makes no promise, and has no words.

@@ -37,7 +37,7 @@ const (
 
 // IsPromise tells the bars that are promises of docs/slack.md and docs/paging.md, and so hold whatever goes wrong for the bot.
 func (b Bar) IsPromise() bool {
-	return slices.Contains([]Bar{Outages, CalmInOutage, BrokenPromises, PagedOutages, EndedPages}, b)
+	return slices.Contains([]Bar{Outages, CalmInOutage, BrokenPromises, PagedOutages, EndedPages}, b) || slices.Contains(FoundBars, b)
 }
 
 // promises holds one run to the promises of docs/slack.md.

@@ -36,6 +36,12 @@ const (
 	DoublePages
 	CountedUnpaged
 
+	// These are the [FoundBars].
+	TroubleOnOneCard
+	GreenIsMeasured
+	EndedCardsRest
+	AnswersAreFresh
+
 	// These are the bars of the stories about fetch session caches.
 	RightAnswers
 	UnsureAnswers
@@ -84,6 +90,11 @@ var bars = [...]struct {
 	DoublePages:    {"outages with two pages at a time", "two pages for one outage", percentFailed, 0},
 	CountedUnpaged: {"runs with an outage in the bot's gauge", "the bot counts an unpaged outage", percentFailed, 0},
 
+	TroubleOnOneCard: {"found troubles not on one card", "found trouble not on one card", percentFailed, 0},
+	GreenIsMeasured:  {"calmer without a measurement", "calmer without a measurement", percentFailed, 0},
+	EndedCardsRest:   {"ended cards changed without a reason", "ended card changed without a reason", percentFailed, 0},
+	AnswersAreFresh:  {"answers calmer than their diagnosis", "answer calmer than its diagnosis", percentFailed, 0},
+
 	RightAnswers:     {"right", "not right", percentPassed, 95},
 	UnsureAnswers:    {"can't tell", "can't tell", percentFailed, 5},
 	WrongAnswers:     {"wrong", "wrong", percentFailed, 1},
@@ -96,7 +107,7 @@ var bars = [...]struct {
 func (s Score) listBars() (rows []Bar) {
 	for b := range Bar(len(bars)) {
 		isOfStories := b >= RightAnswers
-		if isOfStories == (s.Stories > 0) {
+		if isOfStories == (s.Stories > 0) || slices.Contains(FoundBars, b) {
 			rows = append(rows, b)
 		}
 	}

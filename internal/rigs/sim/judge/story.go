@@ -35,6 +35,8 @@ type StoryRecord struct {
 	// Askers has the user who typed each of the story's questions.
 	Askers []string
 	Alerts []Firing
+	// Diagnoses are in order of time.
+	Diagnoses []truth.Diagnosis
 }
 
 // StoryVerdict is the score of a story, and each answer beside the truth.
@@ -59,6 +61,7 @@ func JudgeStory(story truth.Story, record StoryRecord) StoryVerdict {
 	for _, t := range h.threads {
 		h.checkFixed(t)
 	}
+	h.checkFound(record)
 
 	h.noteCourse(record.Alerts)
 	slices.SortStableFunc(h.verdict.Checks, func(a, b Check) int { return cmp.Compare(a.At, b.At) })

@@ -90,7 +90,7 @@ func (v StoryVerdict) Tell() string {
 // FormatStoryFailures lists each failure on a line, grouped by kind. The gravest bar comes first, then the commonest kind.
 func FormatStoryFailures(verdicts []StoryVerdict) string {
 	var text strings.Builder
-	for _, bar := range []Bar{FixedTooSoon, BurstsEnlarged, ThrashingDropped, WrongAnswers, UnsureAnswers} {
+	for _, bar := range slices.Concat(FoundBars, []Bar{FixedTooSoon, BurstsEnlarged, ThrashingDropped, WrongAnswers, UnsureAnswers}) {
 		byKind := map[string][]string{}
 		for _, v := range verdicts {
 			for _, c := range v.Checks {

@@ -23,6 +23,8 @@ type Run struct {
 	Actions []Action
 	// Paging is empty for a run without a pager.
 	Paging Paging
+	// Diagnoses are in order of time. Only a simulated run has them.
+	Diagnoses []Diagnosis
 }
 
 // Action is a drawn act that a responder has carried out. Its At is when that happened. An act that found no card,

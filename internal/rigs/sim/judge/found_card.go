@@ -1,0 +1,95 @@
+package judge
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/truth"
+)
+
+// endedSpan is the small print of a card whose trouble has an end.
+var endedSpan = regexp.MustCompile(`^· cluster .*\d\d:\d\d UTC to `)
+
+// lossClasses are a trouble of a group's members, and progressClasses one of its progress.
+var (
+	lossClasses = slices.Concat(pollClasses, []class{
+		"session-timeout", "client-unreachable", "process-gone", "process-replaced", "join-sync-race", "sick-leader",
+		"rebalance-timeout", "rebalance-storm", "crash-loop",
+	})
+	progressClasses = []class{
+		"group-without-members", "stuck-partition", "slow-batch", "unowned-partition", "hot-partition", "lag-stable-group",
+	}
+)
+
+func (c colour) String() string { return [...]string{"missing", "green", "yellow", "orange", "red"}[c] }
+
+func (c card) hasEnded() bool { return c.says(endedSpan) }
+func (c card) isFixed() bool  { return saysFixed.MatchString(c.Lines[0]) }
+
+// findSubject returns the first broker or group that a card is about, or else the cluster.
+func (c card) findSubject() truth.Subject {
+	if troubles := c.listBrokerTroubles(); len(troubles) > 0 {
+		return troubles[0].Subject
+	}
+	if len(c.groups) > 0 {
+		return truth.Subject{Group: c.groups[0]}
+	}
+
+	return truth.Subject{}
+}
+
+// listTroubles returns the troubles that lead a card, by its playbook and its names.
+func (c card) listTroubles() []truth.Trouble {
+	switch {
+	case slices.Contains(lossClasses, c.class):
+		return listGroupTroubles(c.groups, truth.Members)
+	case slices.Contains(progressClasses, c.class):
+		return listGroupTroubles(c.groups, truth.Progress)
+	}
+
+	return c.listBrokerTroubles()
+}
+
+func (c card) listBrokerTroubles() (troubles []truth.Trouble) {
+	kind, isOfBrokers := truth.BrokerKinds[string(c.class)]
+	if !isOfBrokers {
+		return nil
+	}
+
+	const wholeCluster = 0
+	for _, broker := range c.findAbout([]int32{wholeCluster}) {
+		troubles = append(troubles, truth.Trouble{Subject: truth.Subject{Broker: broker}, Kind: kind})
+	}
+
+	return troubles
+}
+
+func listGroupTroubles(groups []string, kinds ...truth.TroubleKind) (troubles []truth.Trouble) {
+	for _, group := range groups {
+		for _, kind := range kinds {
+			troubles = append(troubles, truth.Trouble{Subject: truth.Subject{Group: group}, Kind: kind})
+		}
+	}
+
+	return troubles
+}
+
+// findAddedSentence returns the first sentence that an earlier version lacks. Buttons and small print don't count.
+func (c card) findAddedSentence(earlier card) (_ string, found bool) {
+	known := strings.Join(earlier.Lines, "\n")
+
+	for _, line := range c.Lines {
+		if strings.HasPrefix(line, smallPrint) || strings.HasPrefix(line, "[ ") {
+			continue
+		}
+
+		for _, sentence := range sentenceEnd.Split(line, -1) {
+			if !strings.Contains(known, sentence) {
+				return sentence, true
+			}
+		}
+	}
+
+	return "", false
+}
