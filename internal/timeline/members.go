@@ -75,6 +75,7 @@ func sumUpMembers(group *diagnose.Group, membership Membership, now time.Time) M
 	previous := joinTimes{}
 	current := joinTimes{}
 	var previousAt time.Time
+	var previousHeld Span
 
 	// fullSize is the largest size that lasted, so that a deploy's extra member isn't missed when it goes.
 	var fullSize int
@@ -93,7 +94,7 @@ func sumUpMembers(group *diagnose.Group, membership Membership, now time.Time) M
 		case hasMembers && !hadMembers:
 			runs.beginRun(at, isOldest)
 		case !hasMembers && hadMembers:
-			runs.endRun(at)
+			runs.endRun(listing, previousHeld)
 		case isOldest:
 			runs.beginEmpty(group, at)
 		}
@@ -114,6 +115,7 @@ func sumUpMembers(group *diagnose.Group, membership Membership, now time.Time) M
 		// The two maps take turns, since a storm has hundreds of listings.
 		previous, current = current, previous
 		previousAt = at
+		previousHeld = Span{From: listing.From, To: listing.Until}
 	}
 
 	summary.isInFirstRun = summary.FromBirth && len(summary.Runs) == 0
@@ -158,10 +160,17 @@ func (r *runTracker) beginRun(at time.Time, isOldestListing bool) {
 	r.summary.Resumed = true
 }
 
-// endRun notes that the group has lost its last member.
-func (r *runTracker) endRun(at time.Time) {
+// endRun notes that the group has lost its last member. held is when the listing before was seen to hold.
+func (r *runTracker) endRun(empty Listing, held Span) {
+	at := empty.At()
 	r.current.To = at
 	r.summary.Runs = append(r.summary.Runs, r.current)
+
+	// A gap in the snapshots is no part of the run, or a job that ended in it would pass for a service.
+	wasSampled := empty.Record < 0 && held.To.After(held.From)
+	if wasSampled && at.Sub(held.To) > MinStallTimeout {
+		at = held.To
+	}
 
 	// A restart only interrupts a service, so the run before it adds to this one's length.
 	r.lastLength = at.Sub(r.summary.Started)
