@@ -20,6 +20,9 @@ func withComparableLag(group *diagnose.Group) *diagnose.Group {
 
 // listContinuousLag returns the newest samples that sum the same partitions, with no offset reset between them.
 func listContinuousLag(samples []diagnose.LagPoint) []diagnose.LagPoint {
+	// A check may read the lag at the very moment at which the watcher does.
+	samples = slices.CompactFunc(slices.Clone(samples), func(a, b diagnose.LagPoint) bool { return a.At.Equal(b.At) })
+
 	first := max(0, len(samples)-1)
 	for first > 0 && areContinuous(samples[first-1], samples[first]) {
 		first--

@@ -109,6 +109,20 @@ func TestRateShiftsAreNamedAndNeverInvented(t *testing.T) {
 	}
 }
 
+func TestACheckAtTheMomentOfASampleSeesTheRise(t *testing.T) {
+	history := lagHistory{
+		before: Rates{100, 120}, after: Rates{900, 120}, ago: 4 * time.Minute, age: time.Hour,
+		batch: 10, commits: 5 * time.Second, watched: true,
+	}
+
+	group := history.play(rand.New(rand.NewPCG(1, 0)))
+	group.Lag = append(group.Lag, group.Lag[len(group.Lag)-1])
+
+	if shift := FindShift(group); !shift.WritesRose {
+		t.Errorf("got %+v", shift)
+	}
+}
+
 func TestFewerConsumersHaveNotSlowedDown(t *testing.T) {
 	h := lagHistory{before: Rates{100, 120}, after: Rates{100, 40}, ago: 6 * time.Minute, age: time.Hour, batch: 500, commits: 5 * time.Second, watched: true}
 	for members, want := range map[int]bool{1: false, 3: true} {
