@@ -191,6 +191,7 @@ func describeUnreadGroup(f *facts.Facts, u diagnose.UnreadGroup, how, path strin
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: facts.OfGroup(u.Group), NextLookSeconds: diagnose.DefaultNextLook,
 		Headline:  "Group " + u.Group + " has no consumers",
+		At:        u.Left,
 		Impact:    diagnose.Impact{Lag: u.Waiting},
 		Past:      "Group " + u.Group + " had no consumers",
 		Citations: []diagnose.Citation{facts.Restated(facts.Cite(path, "the group is Empty, with lag "+say.Count(u.Waiting), r))},

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // yieldToEmptyingCause puts what emptied a group before the empty group, and makes it as urgent.
@@ -17,7 +18,8 @@ func yieldToEmptyingCause(all []diagnose.Finding) []diagnose.Finding {
 		j := slices.IndexFunc(all, func(c diagnose.Finding) bool {
 			_, rejoined := c.Fact("return_seconds")
 			_, deployed := c.Fact("deployed_at")
-			emptiedLater := rejoined || (deployed && all[i].Urgency != diagnose.ActNow)
+			wasHarmless := c.Urgency == diagnose.CanWait && !c.At.IsZero() && all[i].At.Sub(c.At) > timeline.MinStallTimeout
+			emptiedLater := rejoined || wasHarmless || (deployed && all[i].Urgency != diagnose.ActNow)
 			emptiedIt := (c.Class.Empties() && !emptiedLater) || groupErrorHeadlines[c.Class] != ""
 			return c.Subject == all[i].Subject && emptiedIt && !c.Aside
 		})
