@@ -193,6 +193,8 @@ type ChangeReport struct {
 	JustBefore []Change  `json:"just_before,omitempty"`
 	// Releases are the changes that brought the only consumers that fail: new hosts, client ids or timeouts.
 	Releases []Change `json:"releases,omitempty"`
+	// IsJob says that the subject is a group whose members come and go with each of its runs.
+	IsJob bool `json:"is_job,omitempty"`
 	// Recovered is when the subject's trouble before this one was over, where an incident knows of one.
 	Recovered time.Time `json:"recovered,omitzero"`
 }

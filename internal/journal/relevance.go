@@ -24,18 +24,17 @@ const (
 )
 
 // onsetFacts date the beginning of a finding's trouble.
-var onsetFacts = []string{"since", "first_at", "dropped_at", "rewound_at", "started", "rates_changed_at"}
+var onsetFacts = []string{"since", "first_at", "dropped_at", "rewound_at", "started"}
 
 // FindOnset returns when the trouble of the leading finding began at the latest, zero if nothing dates it.
 func FindOnset(d diagnose.Diagnosis) (onset time.Time) {
 	f := d.Primary()
-	for _, h := range d.Health {
-		if h.Subject == f.Subject && len(h.Signs) > 0 && h.Signs[0].State == diagnose.Unwell {
-			onset = h.Signs[0].Since
-		}
+	if changed := ReadTime(f, "rates_changed_at"); !changed.IsZero() {
+		return changed
 	}
 
-	if !onset.IsZero() && f.Class.Is(diagnose.Hangs) && f.Class.Decides() { // a consumer's silence began the trouble only once records waited
+	onset = findSignOnset(d)
+	if !onset.IsZero() && isHang(f) { // a consumer's silence began the trouble only once records waited
 		return onset
 	}
 
@@ -45,6 +44,26 @@ func FindOnset(d diagnose.Diagnosis) (onset time.Time) {
 
 	return cmp.Or(Earliest(onset, findSilenceOnset(f)), findOldestArrival(d))
 }
+
+// findSignOnset returns since when the leading finding's subject has had its worst sign. Members that were lost earlier
+// date neither lag nor a hang.
+func findSignOnset(d diagnose.Diagnosis) time.Time {
+	finding := d.Primary()
+	isOfProgress := finding.Class.Is(diagnose.Lags) || isHang(finding)
+
+	for _, health := range d.Health {
+		for _, sign := range health.Signs {
+			isOtherTrouble := isOfProgress && sign.Kind == diagnose.SignMembersLost
+			if health.Subject == finding.Subject && sign.State == diagnose.Unwell && !isOtherTrouble {
+				return sign.Since
+			}
+		}
+	}
+
+	return time.Time{}
+}
+
+func isHang(f diagnose.Finding) bool { return f.Class.Is(diagnose.Hangs) && f.Class.Decides() }
 
 // findOldestArrival returns when the oldest unread record came, if the leading finding's group is behind.
 func findOldestArrival(d diagnose.Diagnosis) (at time.Time) {
@@ -100,31 +119,33 @@ func Report(e *diagnose.Evidence, d diagnose.Diagnosis) *diagnose.ChangeReport {
 		r.Onset = cmp.Or(FindOnset(d), f.At, e.At)
 		if i := slices.IndexFunc(e.Groups, func(g diagnose.Group) bool { return Group(g.ID) == subject }); i >= 0 {
 			r.Releases = findReleases(r.List, &e.Groups[i], f)
+			r.IsJob = isJob(e, &e.Groups[i], r.List)
 		}
 	}
 
-	report := finish(r, f)
 	if e.Earlier != nil {
-		applyEarlier(report, *e.Earlier, d)
+		applyEarlier(&r, *e.Earlier, d)
 	}
 
-	return report
+	return finish(r, f)
 }
 
-// applyEarlier narrows a report to the changes that came before its incident's trouble, and after the trouble before that.
+// applyEarlier dates a report by its incident's trouble, and by the end of the trouble before that.
 func applyEarlier(r *diagnose.ChangeReport, earlier diagnose.Earlier, d diagnose.Diagnosis) {
 	r.Recovered = earlier.Recovered
 	if r.Onset.IsZero() {
 		return
 	}
 
-	r.Onset = Earliest(r.Onset, earlier.Began)
-	if hasTakenOver(d, earlier.Causes) {
+	switch {
+	case hasTakenOver(d, earlier.Causes):
 		// What came before the incident belongs to the first cause, and what came since may be a responder's step.
 		r.Onset = time.Time{}
+	case len(earlier.Causes) > 0: // the first of them has dated the trouble
+		r.Onset = cmp.Or(earlier.Began, r.Onset)
+	default:
+		r.Onset = Earliest(r.Onset, earlier.Began)
 	}
-
-	r.JustBefore = PickJustBefore(*r, d.Primary())
 }
 
 // hasTakenOver reports whether a diagnosis's trouble began after its incident had named another cause.
@@ -213,7 +234,14 @@ func finish(r diagnose.ChangeReport, f diagnose.Finding) *diagnose.ChangeReport 
 	})
 	countJoinedAtSubscriptions(r.List)
 	r.JustBefore = PickJustBefore(r, f)
-	r.Changes = boundBy(r.Changes, maxReported, func(c diagnose.Change) weight { return weigh(c, f) }) // an earlier onset picks from these again
+
+	// An earlier onset picks from these again, so a change must not outlast the one that has undone it.
+	r.Changes = boundBy(r.Changes, maxReported, func(c diagnose.Change) weight {
+		if !stillHolds(c, r.List) {
+			return harmless
+		}
+		return weigh(c, f)
+	})
 
 	return &r
 }
@@ -230,6 +258,7 @@ func PickJustBefore(r diagnose.ChangeReport, f diagnose.Finding) (picked []diagn
 	}
 
 	picked = addReleases(picked, r, f)
+	picked = slices.DeleteFunc(picked, func(c diagnose.Change) bool { return isUsualRun(c, r) })
 
 	// The farther end of its span counts, so one that is dated only to the bot's downtime comes last.
 	distance := func(c diagnose.Change) time.Duration {
@@ -262,11 +291,8 @@ func touchesTrouble(c diagnose.Change, s diagnose.Surroundings, f diagnose.Findi
 	return c.Of.Kind == diagnose.EntityBroker || slices.ContainsFunc(f.Scope.Partitions, func(p diagnose.TopicPartition) bool { return c.Of == Topic(p.Topic) })
 }
 
-// isTheTrouble reports whether a change is what the finding itself tells: the subject's loss, its rates, or its offsets' jump.
+// isTheTrouble reports whether a change is what the finding itself tells: the subject's loss, or its offsets' jump.
 func isTheTrouble(c diagnose.Change, s diagnose.Surroundings, onset time.Time, f diagnose.Finding) bool {
-	if _, tellsRates := f.Fact("rates_changed_at"); c.Aspect == diagnose.AspectRates {
-		return tellsRates || (c.Of == s.Subject && !hasRisen(c)) || c.Of.Kind == diagnose.EntityGroup
-	}
 	if c.Of != s.Subject {
 		return c.Kind == diagnose.ChangeGone && c.Of.Kind == diagnose.EntityBroker && f.Class == diagnose.BrokerDown
 	}

@@ -98,7 +98,7 @@ func TestHarmlessChangesNeverDisplaceOneThatFits(t *testing.T) {
 	fitting := []diagnose.Change{
 		first, deny, setting(diagnose.AspectQuotas, client, "consumer_byte_rate", "", "100"),
 		{Aspect: diagnose.AspectGroups, Of: Group("g"), Kind: diagnose.ChangeMembers, Before: "2", After: "2", Left: 2, Joined: 2, Names: []string{"10.0.0.7"}},
-		{Aspect: diagnose.AspectRates, Of: Topic("t"), Kind: diagnose.ChangeRate, Before: "6", After: "90"},
+		{Aspect: diagnose.AspectRecordSizes, Of: Topic("t"), Kind: diagnose.ChangeRate, Before: "6", After: "90"},
 	}
 	noise := []diagnose.Change{
 		acl, setting(diagnose.AspectQuotas, client, "request_percentage", "", "200"),
@@ -251,20 +251,6 @@ func TestAChangeIsAskedAboutOnlyIfItMayTellWhatIsOpen(t *testing.T) {
 		d := diagnose.Diagnosis{Findings: []diagnose.Finding{f}, Changes: finish(r, f)}
 		if _, found := FindSuspect(d); found != c.want || len(d.Changes.JustBefore) != 1 {
 			t.Errorf("%s: asked about: %t, just before: %+v", name, found, d.Changes.JustBefore)
-		}
-	}
-}
-
-func TestWritesThatResumeAreNoSuspect(t *testing.T) {
-	rate := func(at int, before, after string) diagnose.Change {
-		return diagnose.Change{Aspect: diagnose.AspectRates, Of: Topic("t"), Kind: diagnose.ChangeRate, Before: before, After: after, From: minutes(at - 2), To: minutes(at)}
-	}
-	f := diagnose.Finding{Class: diagnose.GroupWithoutMembers, Subject: "group g"}
-	for after, want := range map[string]bool{"3": false, "40": true} {
-		r := diagnose.ChangeReport{Onset: minutes(10), To: minutes(12), Around: diagnose.Surroundings{Subject: Group("g"), Topics: []string{"t"}}}
-		r.List = []diagnose.Change{rate(4, "4", "0"), rate(8, "0", after)}
-		if _, found := FindSuspect(diagnose.Diagnosis{Findings: []diagnose.Finding{f}, Changes: finish(r, f)}); found != want {
-			t.Errorf("from 4 to 0 to %s: asked about: %t", after, found)
 		}
 	}
 }

@@ -3,7 +3,6 @@ package journal
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -62,15 +61,6 @@ func mayAnswer(c diagnose.Change, f diagnose.Finding) bool {
 	return false
 }
 
-// isBackToFormerRate reports whether a rate rose only to about what it was before a fall, as when a producer resumes.
-func isBackToFormerRate(c diagnose.Change, all []diagnose.Change) bool {
-	now, _ := strconv.ParseFloat(c.After, 64)
-	return c.Kind == diagnose.ChangeRate && slices.ContainsFunc(all, func(fall diagnose.Change) bool {
-		former, _ := strconv.ParseFloat(fall.Before, 64)
-		return isOfSameThing(fall, c) && fall.To.Before(c.To) && !hasRisen(fall) && now < 2*former
-	})
-}
-
 // FindSuspect returns the change to ask about first: it may tell what the diagnosis leaves open, and it fits better or is
 // much nearer than any other. The several marks of one deploy are one change.
 func FindSuspect(d diagnose.Diagnosis) (suspect diagnose.Change, found bool) {
@@ -88,7 +78,7 @@ func FindSuspect(d diagnose.Diagnosis) (suspect diagnose.Change, found bool) {
 
 		switch {
 		case !isRelease && (c.Kind == diagnose.ChangeMembers || IsDeploy(c)):
-		case !mayExplain(c, f) || !mayAnswer(c, f) || isBackToFormerRate(c, r.List):
+		case !mayExplain(c, f) || !mayAnswer(c, f):
 		case !found:
 			suspect = c
 			found = true

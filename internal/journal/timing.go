@@ -21,7 +21,7 @@ func measureTimeToAct(c diagnose.Change, f diagnose.Finding) time.Duration {
 	switch {
 	case isReturnOfBroker(c):
 		return actsAtOnce
-	case c.Aspect == diagnose.AspectRates && (f.Class.Is(diagnose.Lags) || f.Family == diagnose.FamilyBasics):
+	case c.Aspect == diagnose.AspectRecordSizes && (f.Class.Is(diagnose.Lags) || f.Family == diagnose.FamilyBasics):
 		return Lead // a backlog builds up, or a disk fills
 	case c.Kind == diagnose.ChangePartitions, c.Kind == diagnose.ChangeSetting && storageKey.MatchString(c.Key):
 		return actsWithRefresh
@@ -55,7 +55,17 @@ func findSilenceOnset(f diagnose.Finding) time.Time {
 	return onset
 }
 
+// isUndatedDeploy reports whether a group's consumers changed at some time in a gap of the readings. Deploys are so
+// common that a gap often has one, and nothing says that it came at the gap's end.
+func isUndatedDeploy(c diagnose.Change) bool {
+	return c.Aspect == diagnose.AspectGroups && c.Until.IsZero() && c.To.Sub(c.From) > nearOnset
+}
+
 func cameJustBefore(c diagnose.Change, onset time.Time, f diagnose.Finding) bool {
+	if isUndatedDeploy(c) {
+		return false
+	}
+
 	began := c.From
 	if c.Kind == diagnose.ChangeMembers || isNewcomers(c) { // they also come and go because of a trouble, so the doubt counts against them
 		began = c.To

@@ -12,8 +12,8 @@ func TestAChangeIsShownOnlyIfItFitsInTimeAndStillHolds(t *testing.T) {
 		c.From, c.To = minutes(minute), minutes(minute)
 		return c
 	}
-	rate := func(before, after string) diagnose.Change {
-		return diagnose.Change{Aspect: diagnose.AspectRates, Of: Topic("t"), Kind: diagnose.ChangeRate, Before: before, After: after}
+	size := func(before, after string) diagnose.Change {
+		return diagnose.Change{Aspect: diagnose.AspectRecordSizes, Of: Topic("t"), Kind: diagnose.ChangeRate, Before: before, After: after}
 	}
 	members := func(left, joined int, hosts ...string) diagnose.Change {
 		return diagnose.Change{Aspect: diagnose.AspectGroups, Of: Group("g"), Kind: diagnose.ChangeMembers, Before: "2", After: "2", Left: left, Joined: joined, Names: hosts}
@@ -44,9 +44,9 @@ func TestAChangeIsShownOnlyIfItFitsInTimeAndStillHolds(t *testing.T) {
 		"one that came as the hang lasted":     {diagnose.SlowBatch, []diagnose.Change{justAfter(back)}, false},
 		"one before a crash loop":              {diagnose.CrashLoop, []diagnose.Change{at(-1, back)}, false},
 		"restarts on new hosts":                {diagnose.CrashLoop, []diagnose.Change{justAfter(members(9, 9, "10.0.0.9"))}, true},
-		"more writes, long before lag":         {diagnose.HotPartition, []diagnose.Change{at(-10, rate("6", "90"))}, true},
-		"more writes, long before a hang":      {diagnose.SlowBatch, []diagnose.Change{at(-10, rate("6", "90"))}, false},
-		"a rise of writes that has ended":      {diagnose.HotPartition, []diagnose.Change{at(-10, rate("6", "90")), at(-5, rate("90", "6"))}, false},
+		"larger records, long before lag":      {diagnose.HotPartition, []diagnose.Change{at(-10, size("6", "90"))}, true},
+		"larger records, long before a hang":   {diagnose.SlowBatch, []diagnose.Change{at(-10, size("6", "90"))}, false},
+		"a rise in size that has ended":        {diagnose.HotPartition, []diagnose.Change{at(-10, size("6", "90")), at(-5, size("90", "6"))}, false},
 		"a broker that is away":                {diagnose.SlowBatch, []diagnose.Change{at(-2, gone)}, true},
 		"one that is back":                     {diagnose.SlowBatch, []diagnose.Change{at(-2, gone), at(5, back)}, false},
 		"the group's first appearance":         {diagnose.SlowBatch, []diagnose.Change{at(-1, diagnose.Change{Aspect: diagnose.AspectGroups, Of: Group("g"), Kind: diagnose.ChangeAppeared})}, false},

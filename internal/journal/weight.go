@@ -30,6 +30,10 @@ var storageKey = regexp.MustCompile(`^(log\.)?((local\.|delete\.)?retention|segm
 var slowsOnly = map[string]float64{"consumer_byte_rate": 1 << 20, "request_percentage": 10}
 
 func weigh(c diagnose.Change, f diagnose.Finding) weight {
+	if !canCause(c, f) {
+		return harmless
+	}
+
 	isOfClients := f.LeavesCauseOpen() || isOfGroup(f)
 	switch c.Kind {
 	case diagnose.ChangeSetting:
@@ -56,8 +60,7 @@ func weigh(c diagnose.Change, f diagnose.Finding) weight {
 			return harmless
 		}
 	case diagnose.ChangeAppeared: // of a group or topic, that only says how young it is
-		endsProcesses := f.Class == diagnose.CrashLoop || f.Class == diagnose.GroupWithoutMembers || f.Class.Is(diagnose.ProcessDied)
-		if c.Of.Kind != diagnose.EntityBroker || endsProcesses {
+		if c.Of.Kind != diagnose.EntityBroker {
 			return harmless
 		}
 		return possible
