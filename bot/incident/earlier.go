@@ -24,12 +24,10 @@ func (s State) Earlier(recovered time.Time) *diagnose.Earlier {
 		return earlier
 	}
 
-	// A later finding may name the cause, and date nothing.
-	if changes := s.Diagnosis.Changes; changes != nil {
-		earlier.Began = earliest(earlier.Began, changes.Onset)
-	}
+	origin := s.findOrigin()
+	earlier.Began = earliest(earlier.Began, origin.Onset)
+	earlier.Rates = origin.Rates
 
-	earlier.Rates = cause.EarlierRates()
 	for _, entry := range s.History {
 		isOwn := entry.Subject == cause.Subject && !entry.At.Before(s.Since)
 		if isOwn && namesCause(diagnose.Finding{Class: entry.Class}) {

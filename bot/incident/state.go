@@ -115,6 +115,8 @@ type State struct {
 	Diagnosis *diagnose.Diagnosis `json:"diagnosis,omitempty" life:"occurrence"`
 	// Latest is the last check that measured something, if that is later than Diagnosis: see [State.LatestDiagnosis].
 	Latest *diagnose.Diagnosis `json:"latest,omitempty" life:"occurrence"`
+	// Origin is how the trouble of Diagnosis began.
+	Origin Origin `json:"origin,omitzero" life:"occurrence"`
 	// Urgency is the incident's own, which a diagnosis alone can't know. Where it is empty, that of Diagnosis holds.
 	Urgency diagnose.Urgency `json:"urgency,omitempty" life:"occurrence"`
 	// Was is the verdict that the shown one replaced, if that had another class.

@@ -88,6 +88,7 @@ func (m *move) nameCause(v verdict) {
 	m.state.Diagnosis = &v.diagnosis
 	m.state.Urgency = v.finding().Urgency
 	m.state.Latest = nil
+	m.state.Origin = m.state.findOrigin()
 	m.isNamed = true
 }
 

@@ -181,41 +181,11 @@ func judgeLag(f *Membership, group *diagnose.Group) diagnose.Outcome {
 		return diagnose.Blind(diagnose.NeedLag, "its newest samples show no commit: whether it is slow or has stopped is not known")
 	}
 
-	shift := f.findShift(group, trend)
+	shift := timeline.Of(f, group).FollowShift(f.Evidence)
 	outcome := buildLagOutcome(f, group, trend, membership, shift)
 	describeShift(shift, &outcome, group, trend)
 
 	return outcome
-}
-
-// findShift returns which rate has changed. Once the change has left the window, it compares with the rates from the
-// incident's earlier checks.
-func (f *Membership) findShift(group *diagnose.Group, trend lagTrend) timeline.Shift {
-	shift := timeline.FindShift(group)
-
-	earlier := f.Evidence.Earlier
-	hasEarlierRates := earlier != nil && earlier.Rates != nil && group.ID == f.Evidence.Target.Group
-	if shift.HasChanged() || !hasEarlierRates {
-		return shift
-	}
-
-	now, isMeasured := f.measureRates(group, trend)
-	sinceEarlier := timeline.CompareWithEarlier(*earlier.Rates, now)
-	if isMeasured && sinceEarlier.HasChanged() {
-		return sinceEarlier
-	}
-
-	return shift
-}
-
-// measureRates returns the group's rates since its last rebalance, or else over the window.
-func (f *Membership) measureRates(group *diagnose.Group, trend lagTrend) (_ timeline.Rates, isMeasured bool) {
-	written, read, isMeasured := timeline.Of(f, group).RatesSinceRebalance()
-	if !isMeasured {
-		written, read, isMeasured = trend.MeasureRates()
-	}
-
-	return timeline.Rates{Written: written, Read: read}, isMeasured
 }
 
 // isLagHarmless reports whether the partitions' offsets show that the group keeps up, however large its total

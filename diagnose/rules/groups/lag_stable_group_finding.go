@@ -34,7 +34,7 @@ func buildLagOutcome(f *Membership, group *diagnose.Group, trend lagTrend, membe
 	trend.describe(&outcome, group.ID)
 
 	// After a change, the mean over the window would mix in the rates from before it.
-	rates, hasRates := f.measureRates(group, trend)
+	rates, hasRates := timeline.Of(f, group).MeasureRates(trend.Trend)
 	if shift.HasChanged() {
 		rates = shift.Now
 		hasRates = true
@@ -89,7 +89,7 @@ func buildLagOutcome(f *Membership, group *diagnose.Group, trend lagTrend, membe
 func buildFallingBehindOutcome(f *Membership, group *diagnose.Group, trend lagTrend, membership stability) diagnose.Outcome {
 	groupHealth := f.HealthOf(facts.OfGroup(group.ID))
 	behind, _ := groupHealth.Sign(diagnose.SignBehind)
-	shift := f.findShift(group, trend)
+	shift := timeline.Of(f, group).FollowShift(f.Evidence)
 
 	outcome := buildLagOutcome(f, group, trend, membership, shift)
 	outcome.Urgency = behind.Urgency

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -72,7 +71,7 @@ func judgeHot(t *table) diagnose.Outcome {
 	if t.health.Healthy() && !timeline.RisesSteadily(t.g) {
 		return diagnose.Excluded("its backlog came at once, and is worked off")
 	}
-	if shift := timeline.FindShift(t.g); shift.ReadsFell || (shift.WritesRose && t.wasAsHotBefore(hot[0], shift.Began)) {
+	if t.keptUpWithSkew(hot[0]) {
 		return diagnose.Excluded("the group kept up with this skew until its rates changed")
 	}
 
@@ -122,12 +121,25 @@ func (t *table) measureWritesBeside(r row, rows []row) []float64 {
 
 func median(rates []float64) float64 { return slices.Sorted(slices.Values(rates))[len(rates)/2] }
 
-// wasAsHotBefore reports whether a partition got nearly as large a share of its topic before a moment.
-func (t *table) wasAsHotBefore(r row, at time.Time) bool {
+// keptUpWithSkew reports whether a change of rates explains the lag: reads fell, or writes rose and the partition got
+// nearly as large a share of them before.
+func (t *table) keptUpWithSkew(hot row) bool {
 	const nearly = 0.8
-	var before, now float64
-	for _, x := range t.filterRows(func(x row) bool { return x.Topic == r.Topic }) {
-		before, now = before+x.measured.CountWrittenUntil(at), now+x.measured.ArrivalOver(r.measured.In.Span, t.f.At()).PerMinute
+
+	shift := timeline.Of(t.f, t.g).FollowShift(t.f.Evidence)
+	if shift.ReadsFell || !shift.WritesRose {
+		return shift.ReadsFell
 	}
-	return before > 0 && r.measured.CountWrittenUntil(at)/before >= nearly*r.in/now
+
+	var before, now float64
+	for _, peer := range t.filterRows(func(x row) bool { return x.Topic == hot.Topic }) {
+		before += peer.measured.CountWrittenUntil(shift.Began)
+		now += peer.measured.ArrivalOver(hot.measured.In.Span, t.f.At()).PerMinute
+	}
+
+	if before == 0 { // an incident keeps the rates only if the checks that still saw that time found no new skew
+		return timeline.RecallRates(t.f.Evidence, t.g) != nil
+	}
+
+	return hot.measured.CountWrittenUntil(shift.Began)/before >= nearly*hot.in/now
 }
