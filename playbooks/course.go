@@ -80,6 +80,8 @@ type Course struct {
 	BrokersOffline       []int32
 	// BrokerFindings say how each broker's fetch session cache was doing at the latest check, one for each.
 	BrokerFindings []diagnose.Finding
+	// BrokersFixed are the ids of the brokers that have got more cache slots, and BrokersToFix of those that need more.
+	BrokersFixed, BrokersToFix []string
 
 	// UnexplainedAlerts names each firing alert that nothing explains, but for those that the headline is about.
 	UnexplainedAlerts []string

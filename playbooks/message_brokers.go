@@ -93,15 +93,46 @@ func tellOtherBrokers(card *Message, view View, shown diagnose.Finding) {
 		isCountedInHeadline := isRollingRestart && f.Class == diagnose.RestartBurst
 		return isCountedInHeadline || isSameFinding(f, shown)
 	})
-	if len(others) == 0 {
-		return
-	}
 
-	if len(card.Also) > 0 {
+	if len(others) > 0 && len(card.Also) > 0 {
 		card.Also = buildAlsoLineWithout(view, others)
 	}
 
+	// The other causes of these errors warn against the larger cache that such a broker needs.
+	if !shown.Class.Is(diagnose.FullCache) && slices.ContainsFunc(others, isFullCache) {
+		card.Avoid = nil
+	}
+
+	others = without(others, func(f diagnose.Finding) bool {
+		isFixed := slices.Contains(course.BrokersFixed, subjects.Parse(f.Subject).Name)
+		return isFixed && Urgency(f) == diagnose.NothingToDo
+	})
+
+	card.Also = joinSentences(card.Also, course.describeRollout())
 	card.Also = joinSentences(card.Also, describeBrokers(others, shown.Subject))
+}
+
+func isFullCache(f diagnose.Finding) bool {
+	return f.Class.Is(diagnose.FullCache) && Urgency(f) != diagnose.NothingToDo
+}
+
+// describeRollout says which brokers have got more cache slots, and which need them. It is nil where the headline's
+// broker is the only one.
+func (c Course) describeRollout() Rich {
+	fixed := len(c.BrokersFixed)
+	left := len(c.BrokersToFix)
+
+	switch {
+	case fixed+left < 2:
+		return nil
+	case fixed == 0:
+		return T(say.Upper(nameBrokers(c.BrokersToFix)) + " need more slots.")
+	case left == 0:
+		return T("The fix is in on " + nameBrokers(c.BrokersFixed) + ".")
+	}
+
+	return T(fmt.Sprintf("The fix is in on %s (%d of %d), and %s still %s it.",
+		nameBrokers(c.BrokersFixed), fixed, fixed+left, nameBrokers(c.BrokersToFix), say.Fitting(left, "needs", "need")))
 }
 
 // buildAlsoLineWithout is [buildAlsoLine] without findings that the card tells elsewhere.

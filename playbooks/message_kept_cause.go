@@ -20,7 +20,10 @@ func tellKeptCause(card *Message, view View, urgency mark, who string) {
 	headline := cmp.Or(finding.Past, finding.Headline)
 	summary := describePresent(view)
 
-	if course.Outlasted || (!course.Well && !isEviction) {
+	// A check that sees nothing only puts the headline into the past tense.
+	isUnseen := (course.Blind || course.BehindBrokers) && finding.Past != ""
+
+	if !isUnseen && (course.Outlasted || (!course.Well && !isEviction)) {
 		headline, summary = describeLastingTrouble(view, who)
 		summary = joinSentences(summary, describeCauseDoubt(course, finding))
 	}
@@ -40,9 +43,6 @@ func tellKeptCause(card *Message, view View, urgency mark, who string) {
 		}
 
 		summary = joinSentences(summary, markTerms(describePast(finding)))
-		if view.hasFiringAlert() {
-			summary = joinSentences(summary, T(alertStillFires))
-		}
 	}
 
 	if course.Restarted && len(card.Next) > 0 && len(finding.Scope.Members) > 0 {
@@ -61,6 +61,9 @@ func describeLastingTrouble(view View, who string) (headline string, summary Ric
 
 	// Where no sign tells the present, a group still can't keep the finding's headline, which is out of date.
 	if state == "" || course.isFixHolding() {
+		if finding.Class.Is(diagnose.FullCache) && course.isFixHolding() {
+			return cmp.Or(finding.Past, finding.Headline), describePresent(view)
+		}
 		if !course.isAboutLead(finding) {
 			return finding.Headline, describePresent(view)
 		}

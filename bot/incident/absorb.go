@@ -18,6 +18,8 @@ func (s State) Absorbs(o State, p Policy, now time.Time) bool {
 // returns no second [Decided]. If s is over, it is diagnosed again.
 func (p Policy) Absorb(s, o State, now time.Time) (into, closed State, effects []Effect) {
 	m := p.begin(s, now)
+	m.isRoutine = true
+
 	changes := alertChanges{alerting: s.isAlerting(), text: true}
 	stoppedTogether := s.beganWith(o)
 
@@ -25,7 +27,7 @@ func (p Policy) Absorb(s, o State, now time.Time) (into, closed State, effects [
 		m.wakeForAlert(alert)
 
 		why := WhyExplained
-		if stoppedTogether && alert.Subject.isGroup() {
+		if o.Suspected == s.ID || (stoppedTogether && alert.Subject.isGroup()) {
 			why = WhyNew
 		}
 

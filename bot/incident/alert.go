@@ -103,6 +103,8 @@ type Alert struct {
 	Occurrence int `json:"occurrence,omitempty"`
 	// Joined is true for an alert on another subject that the incident explains.
 	Joined bool `json:"joined,omitempty"`
+	// Trouble is set where the check of another card has found what the alert is about.
+	Trouble Key `json:"trouble,omitzero"`
 	// Measure is what its series measure, "" if that is unknown.
 	Measure string `json:"measure,omitempty"`
 	// ErrorName is the error that its annotations name, unless it measures a known Kafka signal.

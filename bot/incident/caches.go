@@ -31,19 +31,6 @@ func overflows(c diagnose.Class) bool {
 	return c.Is(diagnose.FullCache) && c != diagnose.CacheNearLimit
 }
 
-// outgrowsRestart reports whether the card shows a restart, and a finding is an overflowing cache that has no alert to
-// open a card of its own. The cache then takes this card, which must not stay green.
-func (s *State) outgrowsRestart(finding diagnose.Finding) bool {
-	showsRestart := isRestart(s.cause()) && !s.Lead.isGroup()
-	isOverflowing := isStillFullCache(finding) && overflows(finding.Class)
-	if !showsRestart || !isOverflowing {
-		return false
-	}
-
-	isExplained := func(a Alert) bool { return canExplain(finding, a) }
-	return s.isAlerting() && !s.hasFiring(isExplained)
-}
-
 func isGroupsFetchError(a Alert) bool { return a.Subject.isGroup() && a.CountsFetchErrors() }
 
 // onlyLogsFetchErrors reports whether the card has groups, and nothing but fetch session errors is known against them.
@@ -97,26 +84,14 @@ func (m *move) adoptBrokers(d diagnose.Diagnosis) bool {
 	return true
 }
 
-// findFullCache returns the index of the finding that a full cache's card shows next, or -1 if no cache is still full.
-// The card stays with its broker, unless another broker's trouble is worse or its own is ending.
-func (s *State) findFullCache(diagnosis diagnose.Diagnosis) int {
-	findings := diagnosis.Findings
-	first := slices.IndexFunc(findings, isStillFullCache)
-	own := slices.IndexFunc(findings, func(f diagnose.Finding) bool {
-		return isStillFullCache(f) && f.Subject == s.cause().Subject
-	})
+// staysWithCache reports whether a finding is the full cache that the card shows, and keeps the headline against other
+// brokers' caches. After a restart, a cache that overflowed is only near its limit until it evicts again.
+func (s *State) staysWithCache(finding diagnose.Finding) bool {
+	cause := s.cause()
+	isShown := cause.Class.Is(diagnose.FullCache) && finding.Subject == cause.Subject
+	hasOverflowed := overflows(finding.Class) || s.hasShown(overflows)
 
-	if own < 0 || findings[own].IsEnding() {
-		return first
-	}
-
-	// After a restart, a cache that overflowed is only near its limit until it evicts again.
-	hasOverflowed := overflows(findings[own].Class) || s.hasShown(overflows)
-	if !hasOverflowed || findings[first].Urgency.Exceeds(findings[own].Urgency) {
-		return first
-	}
-
-	return own
+	return isShown && isStillFullCache(finding) && !finding.IsEnding() && hasOverflowed
 }
 
 // awaitsBrokerOfCache reports whether a restart hides how the card's full cache is doing. A broker that is offline, or
@@ -129,7 +104,8 @@ func (s *State) awaitsBrokerOfCache(diagnosis diagnose.Diagnosis, traits Traits)
 
 	idle := listIdleBrokers(diagnosis, traits)
 	if f := diagnosis.Primary(); isStillFullCache(f) {
-		return f.Subject != cause.Subject && slices.Contains(idle, cause.Subject)
+		isLeftByFix := f.IsEnding() && s.Fix.ChangesSetting()
+		return f.Subject != cause.Subject && (slices.Contains(idle, cause.Subject) || isLeftByFix)
 	}
 
 	return len(idle) > 0
@@ -137,7 +113,7 @@ func (s *State) awaitsBrokerOfCache(diagnosis diagnose.Diagnosis, traits Traits)
 
 // listIdleBrokers returns the brokers that are offline, or wait for their partitions after a restart.
 func listIdleBrokers(diagnosis diagnose.Diagnosis, t Traits) (idle []string) {
-	for _, id := range t.Offline {
+	for _, id := range slices.Concat(t.Offline, t.Returning) {
 		idle = append(idle, Broker(id).String())
 	}
 

@@ -15,14 +15,20 @@ func (c *verdictScene) blindTo(class diagnose.Class) *verdictScene {
 
 func TestWhichFindingsAreOneTrouble(t *testing.T) {
 	g, b := groupVerdict, brokerVerdict
-	checkVerdictRows(t, func(c *verdictScene) any { return isSameTrouble(*c.was(), *c.f()) }, []verdictRow{
+	checkVerdictRows(t, func(c *verdictScene) any { return hasKey(*c.f(), listKeys(*c.was())...) }, []verdictRow{
 		{"one class", g(diagnose.CrashLoop, diagnose.CrashLoop), true},
 		{"on a group and a broker", g(diagnose.BrokerDown, diagnose.BrokerDown).about("broker 1"), false},
 		{"an eviction and the empty group", g(diagnose.PollInterval, diagnose.GroupWithoutMembers), true},
 		{"two hangs", g(diagnose.StuckPartition, diagnose.SlowBatch), true},
-		{"a stuck partition and an eviction", g(diagnose.StuckPartition, diagnose.PollInterval), false},
+		{"a hang and its eviction", g(diagnose.SlowBatch, diagnose.PollInterval), true},
+		{"a hang and a dead process", g(diagnose.SlowBatch, diagnose.ProcessGone), false},
+		{"a broker that hangs, and is fenced", b(diagnose.BrokerUnresponsive, diagnose.BrokerDown), true},
+		{"two brokers", b(diagnose.BrokerDown, diagnose.BrokerDown).about("broker 2"), false},
+		{"one of several brokers", b(diagnose.BrokerDown, diagnose.BrokerDown).about("cluster c").with(func(c *verdictScene) {
+			c.f().Facts = []diagnose.Fact{diagnose.FactText("brokers", "12, 1 and 3")}
+		}), true},
 		{"two full caches", b(diagnose.CacheThrash, diagnose.CacheNearLimit), true},
-		{"an outage and a restart", b(diagnose.DiskFull, diagnose.RestartBurst), true},
+		{"a full disk and a restart", b(diagnose.DiskFull, diagnose.RestartBurst), false},
 		{"an outage and a full cache", b(diagnose.DiskFull, diagnose.CacheThrash), false},
 		{"a full cache and an outage", b(diagnose.CacheThrash, diagnose.DiskFull), false},
 	})
@@ -78,83 +84,14 @@ func TestWhichGroupsStoppedTogether(t *testing.T) {
 	})
 }
 
-func TestShownCauseLeadsItsDiagnosis(t *testing.T) {
-	b := brokerVerdict
-	checkVerdictRows(t, func(c *verdictScene) any {
-		aside, again := *c.was(), *c.was()
-		aside.Headline, aside.Aside, again.Unrelated = "aside", true, true
-		c.d.Findings = append(c.d.Findings, aside, again, diagnose.Finding{Headline: "last"})
-		order := ""
-		for _, f := range c.state.putShownCauseFirst(c.d).Findings {
-			if order += f.Headline[:1]; f.Unrelated {
-				order += "?"
-			}
-		}
-		return order
-	}, []verdictRow{
-		{"before another fault", b(diagnose.CacheThrash, diagnose.DiskFull), "onal"},
-		{"it leads already", b(diagnose.DiskFull, diagnose.DiskFull).unrelated(), "n?ao?l"},
-		{"a group's order stays", groupVerdict(diagnose.CrashLoop, diagnose.OpenTransaction), "nao?l"},
-		{"no cause is shown", b(diagnose.Undecided, diagnose.DiskFull), "nao?l"},
-		{"a fault supersedes a restart", b(diagnose.RestartBurst, diagnose.CacheThrash), "nao?l"},
-		{"a group's doesn't", b(diagnose.RestartBurst, diagnose.CrashLoop).about("group b"), "onal"},
-		{"an unrelated one doesn't", b(diagnose.RestartBurst, diagnose.CacheThrash).unrelated(), "on?al"},
-		{"no cause doesn't", b(diagnose.RestartBurst, diagnose.Undecided), "onal"},
-	})
-	c := b(diagnose.CacheThrash, diagnose.DiskFull)
-	if c.d.Findings = append(c.d.Findings, *c.was()); c.state.putShownCauseFirst(c.d).Primary().Headline != "old" {
-		t.Error("the shown cause stays in second place")
-	}
-}
-
-func TestWhichFindingIsIndependent(t *testing.T) {
-	g, b := groupVerdict, brokerVerdict
-	burst := func() *verdictScene { return b(diagnose.RestartBurst, diagnose.CacheThrash).provisional() }
-	checkVerdictRows(t, func(c *verdictScene) any { return c.state.isIndependent(*c.f()) }, []verdictRow{
-		{"another group's", g(diagnose.SlowBatch, diagnose.SlowBatch).about("group b"), true},
-		{"a broker's, while a group ails", g(diagnose.SlowBatch, diagnose.DiskFull).about("broker 1"), false},
-		{"an unknown group's, beside unexplained trouble", b(diagnose.Undecided, diagnose.CrashLoop).about("group b"), true},
-		{"without trouble", b(diagnose.Undecided, diagnose.CrashLoop).about("group b").neverAiled(), false},
-		{"a known group's", b(diagnose.Undecided, diagnose.CrashLoop).about("group b").with(func(c *verdictScene) { c.state.Subjects = []Subject{{SubjectGroup, "b"}} }), false},
-		{"the first cause", b(diagnose.Undecided, diagnose.DiskFull), false},
-		{"another fault while the group ails", g(diagnose.SlowBatch, diagnose.OpenTransaction), false},
-		{"after its recovery", g(diagnose.SlowBatch, diagnose.OpenTransaction).gone(m), true},
-		{"the same after its recovery", g(diagnose.SlowBatch, diagnose.PollInterval).gone(m), false},
-		{"a group's on a broker's card", b(diagnose.DiskFull, diagnose.Undecided).about("group b"), true},
-		{"on a card that shows a group's", b(diagnose.CrashLoop, diagnose.CrashLoop).about("group b").wasAbout("group b"), false},
-		{"the lead's after a broker's cause", g(diagnose.BrokerDown, diagnose.Quiet).wasAbout("broker 1").gone(m), false},
-		{"a restart after a full cache", b(diagnose.CacheThrash, diagnose.RestartBurst).provisional(), true},
-		{"a restart after an outage", b(diagnose.BrokerDown, diagnose.RestartBurst), false},
-		{"no cause", b(diagnose.CacheThrash, diagnose.Quiet), false},
-		{"another fault of brokers", b(diagnose.CacheThrash, diagnose.DiskFull), true},
-		{"it corrects a provisional verdict", burst(), false},
-		{"not in a rolling restart", burst().restarted(1, 2), true},
-		{"not once that seems over", burst().gone(m).neverAiled(), true},
-		{"not after measured trouble", burst().over(), true},
-		{"but in the follow-up", burst().over().neverAiled(), false},
-	})
-}
-
-func TestCauseIsClearedOnlyWhereItCouldBeSeen(t *testing.T) {
-	b := brokerVerdict
-	checkVerdictRows(t, func(c *verdictScene) any {
-		x := c.state.clearCause(c.d, c.x)
-		return fmt.Sprint(x.State, " ", x.Pending)
-	}, []verdictRow{
-		{"it has gone", b(diagnose.CacheThrash, diagnose.DiskFull), "well false"},
-		{"nothing was measured", b(diagnose.CacheThrash, diagnose.KafkaUnreachable).standingState(""), " false"},
-		{"unknown stays so", b(diagnose.CacheThrash, diagnose.DiskFull).standingState(diagnose.HealthUnknown), "unknown false"},
-		{"a blind spot", b(diagnose.CacheThrash, diagnose.DiskFull).blindTo(diagnose.CacheThrash), "unknown false"},
-		{"one on another cause", b(diagnose.CacheThrash, diagnose.DiskFull).blindTo(diagnose.DiskFull), "well false"},
-		{"Kafka can't be reached", b(diagnose.CacheThrash, diagnose.KafkaUnreachable), "unknown false"},
-	})
-}
-
 func TestOnlyACacheIsAwayWithItsBroker(t *testing.T) {
 	b := func(was diagnose.Class) *verdictScene {
 		return brokerVerdict(was, diagnose.DiskFull).health(diagnose.Well)
 	}
-	checkVerdictMoves(t, func(c *verdictScene) { c.judgeDiagnosis(c.d, Traits{Offline: []int32{2}}) }, []verdictRow{
+	checkVerdictMoves(t, func(c *verdictScene) {
+		c.elsewhere.OpensThreads = true
+		c.judgeDiagnosis(c.d, Traits{Offline: []int32{2}})
+	}, []verdictRow{
 		{"a full cache", b(diagnose.CacheThrash), "state=unknown"},
 		{"another cause", b(diagnose.TopicSilent), "state=well"},
 	})

@@ -2,9 +2,11 @@ package incident
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 )
 
 // A card's cause is what explains the beginning of its trouble. This file recognises findings that are only
@@ -25,7 +27,7 @@ func (m *move) isRemedy(standing Standing, course Course) bool {
 	switch {
 	case !class.Is(diagnose.FollowsRestart):
 		return false
-	case standing.isLooping() && (standing.Repeats || class.Is(diagnose.Recurs)):
+	case standing.isLooping() && (standing.Repeats || class.Is(diagnose.Recurs) || !class.Decides()):
 		return false
 	case class == cause, areBoth(class, cause, diagnose.ProcessDied): // a loss like the cause is more of it
 		return false
@@ -36,21 +38,42 @@ func (m *move) isRemedy(standing Standing, course Course) bool {
 	}
 
 	fellSilentAfter := standing.Lost.Sub(course.Began) - standing.Traits.sessionTimeout()
-	return fellSilentAfter.Abs() > restartAfter && m.expectsRestart(standing)
+	return fellSilentAfter.Abs() > restartAfter && m.showsRestart(standing, course)
 }
 
-// expectsRestart reports whether somebody may still be deploying the fix. After the recovery, that is believed only if
-// somebody is involved in the card, or if the lost consumer has a successor.
-func (m *move) expectsRestart(standing Standing) bool {
-	if !m.state.hasRecovered() {
-		return true
+// doneWithin is how long before or after pressing Done somebody may carry a step out.
+const doneWithin = 10 * time.Minute
+
+// showsRestart reports whether some event says that a consumer was lost on purpose: a deploy, or a step that somebody
+// did. While the trouble lasts, a successor is enough, and a consumer that hangs has to be killed anyway.
+func (m *move) showsRestart(standing Standing, course Course) bool {
+	state := &m.state
+	recovered := cmp.Or(state.Gone, m.now)
+	if m.now.Sub(recovered) >= relapseWithin {
+		return false
 	}
 
-	sinceRecovery := m.now.Sub(cmp.Or(m.state.Gone, m.now))
-	isBeingFixed := m.state.isInvolved() && sinceRecovery < relapseWithin
-	hasSuccessor := standing.Class == diagnose.ProcessReplaced && sinceRecovery < alertLingers
+	isDeploy := standing.LostInDeploy || standing.Class == diagnose.RollingDeploy
+	followsStep := slices.ContainsFunc(state.Done, func(step Done) bool {
+		return state.isOfOccurrence(step) && step.Wait > 0 && standing.Lost.Sub(step.At).Abs() <= doneWithin
+	})
 
-	return isBeingFixed || hasSuccessor
+	cause := state.cause().Class
+	hasHung := !course.Stopped.IsZero() || cause.Is(diagnose.Hangs) || cause.Trigger() == diagnose.PollInterval
+	isReplacement := hasHung || standing.Class == diagnose.ProcessReplaced
+
+	return isDeploy || followsStep || (isReplacement && !standing.Lost.After(recovered))
+}
+
+// wasLostInDeploy reports whether the change log has a deploy of the group at its last loss. Kafka drops a killed
+// consumer only when its session ends.
+func (s Standing) wasLostInDeploy(diagnosis diagnose.Diagnosis) bool {
+	killed := s.Lost.Add(-s.Traits.sessionTimeout())
+	changes := journal.ListChangesBetween(diagnosis, killed.Add(-restartAfter), s.Lost.Add(restartAfter))
+
+	return slices.ContainsFunc(changes, func(change diagnose.Change) bool {
+		return change.Of == journal.Group(s.Subject.Name) && journal.IsDeploy(change)
+	})
 }
 
 // accountsForLoop reports whether what looks like a loop is only an outage and its remedy: Kafka shows the kill of a
@@ -74,7 +97,8 @@ func (m *move) markConsequence(standing Standing) Standing {
 	state := &m.state
 	course := state.standingOf(standing.Cluster, standing.Subject).Course
 
-	if state.Dismissal != nil && state.Dismissal.Reason == AsJob {
+	isDeclaredJob := state.Dismissal != nil && state.Dismissal.Reason == AsJob
+	if isDeclaredJob || state.isJobsPause(standing, course) {
 		standing.Traits.Excused = true
 	}
 
@@ -131,6 +155,7 @@ func (s *State) explainsAsConsequence(finding diagnose.Finding, before, standing
 	cause := s.cause()
 	isBehind := standing.Sign.Kind == diagnose.SignBehind
 	wasHarmless := !before.Course.Ailed && cause.Urgency == diagnose.CanWait
+	isSingleLoss := finding.Class.Is(diagnose.FollowsRestart) && !standing.isLooping()
 	isOverdueLag := finding.Class == diagnose.LagStableGroup && isBehind && standing.Traits.Overdue
 
 	switch {
@@ -146,6 +171,8 @@ func (s *State) explainsAsConsequence(finding diagnose.Finding, before, standing
 		return false // a loss that did no harm doesn't explain later harm
 	case s.isAboutEarlierLosses(finding, standing):
 		return true
+	case isSingleLoss && isBehind && cause.Class.Is(diagnose.Lags):
+		return true // the lag was there first, and the card tells the loss beside it
 	case !finding.Class.Decides() && isBehind && cause.Class.Is(diagnose.Lags):
 		return true // a check that can't tell why the group lags doesn't take the known reason away
 	case finding.Class.Decides() && s.beganAfterImprovement(standing):
@@ -165,7 +192,7 @@ func (s *State) explainsAsConsequence(finding diagnose.Finding, before, standing
 	followsBrokers := cause.Class.Is(diagnose.CutsOffClients) && !standing.BrokersDown
 	mayCauseLoss := cause.Class.Is(diagnose.KillsMembers) || followsBrokers
 
-	return isUnconfirmedLoss && mayCauseLoss && !correctsGuess(cause, finding)
+	return isUnconfirmedLoss && mayCauseLoss && !correctsGuess(cause, finding) && !s.outlivesGuess(finding)
 }
 
 // correctsGuess reports whether consumers that seemed to crash have turned out to overrun their poll limit. A crash
@@ -173,6 +200,16 @@ func (s *State) explainsAsConsequence(finding diagnose.Finding, before, standing
 func correctsGuess(cause, finding diagnose.Finding) bool {
 	isGuess := cause.Class == diagnose.CrashLoop && cause.Confidence != diagnose.Confirmed
 	return isGuess && finding.Class.Trigger() == diagnose.PollInterval && !mayBe(finding, diagnose.CrashLoop)
+}
+
+// outlivesGuess reports whether evictions go on for a named reason, while checks no longer find the unconfirmed crash
+// loop that the card shows.
+func (s *State) outlivesGuess(finding diagnose.Finding) bool {
+	cause := s.cause()
+	isGuess := cause.Class == diagnose.CrashLoop && cause.Confidence != diagnose.Confirmed
+	repeats := finding.Dropout().Period > 0 || countLosses(finding) > 1
+
+	return isGuess && finding.Class.Is(diagnose.Recurs) && repeats && finding.Dropout().At.After(s.Diagnosis.At)
 }
 
 // beganAfterImprovement reports whether a group was measured healthy after the card's cause last showed, and has

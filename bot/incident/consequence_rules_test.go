@@ -59,6 +59,10 @@ func TestWhichLossIsTheRemedy(t *testing.T) {
 	g := func(was, now diagnose.Class) *verdictScene { return groupVerdict(was, now).killed(10 * m) }
 	b := func() *verdictScene { return g(diagnose.SlowBatch, diagnose.ProcessGone) }
 	answered := func(c *verdictScene) { c.state.Known.Occurrence = 1 }
+	deployed := func(c *verdictScene) { c.x.LostInDeploy = true }
+	doneAfter := func(d time.Duration) func(*verdictScene) {
+		return func(c *verdictScene) { c.state.Done = []Done{{Occurrence: 1, Wait: m, At: c.x.Lost.Add(d)}} }
+	}
 	checkVerdictRows(t, func(c *verdictScene) any { return c.isRemedy(c.x, c.lead().Course) }, []verdictRow{
 		{"a kill after 61 s", b().killed(61 * s), true},
 		{"after a minute", b().killed(m), false},
@@ -74,12 +78,15 @@ func TestWhichLossIsTheRemedy(t *testing.T) {
 		{"nobody was lost", b().with(func(c *verdictScene) { c.x.Lost = time.Time{} }), false},
 		{"it begins an outage", b().sign(diagnose.SignUnread), false},
 		{"during an outage", b().sign(diagnose.SignUnread).halted(), true},
-		{"after a recovery that nobody answered", b().gone(m), false},
-		{"within an hour of an answered one", b().gone(h - s).with(answered), true},
-		{"just after an answered end", b().over().with(answered), true},
-		{"an hour after it", b().gone(h).with(answered), false},
-		{"a successor within 15 minutes", g(diagnose.SlowBatch, diagnose.ProcessReplaced).gone(15*m - s), true},
-		{"after 15 minutes", g(diagnose.SlowBatch, diagnose.ProcessReplaced).gone(15 * m), false},
+		{"beside lag", g(diagnose.LagStableGroup, diagnose.ProcessGone), false},
+		{"beside lag, with a successor", g(diagnose.LagStableGroup, diagnose.ProcessReplaced), true},
+		{"before the recovery", b().gone(m), true},
+		{"after it, although somebody has answered", b().gone(55 * m).with(answered), false},
+		{"after it, with a successor", g(diagnose.SlowBatch, diagnose.ProcessReplaced).gone(55 * m), false},
+		{"after it, in a deploy", b().gone(55 * m).with(deployed), true},
+		{"a deploy an hour after it", b().gone(h).with(deployed), false},
+		{"near a step that was done", b().gone(55 * m).with(doneAfter(10 * m)), true},
+		{"long before that step", b().gone(55 * m).with(doneAfter(11 * m)), false},
 	})
 }
 

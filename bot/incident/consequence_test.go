@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 )
 
 func TestKillIsTheRemedyUnlessItExplainsTheBeginning(t *testing.T) {
@@ -24,28 +25,33 @@ func TestKillIsTheRemedyUnlessItExplainsTheBeginning(t *testing.T) {
 	}
 }
 
-func TestRestartAfterTheRecoveryIsNoRelapse(t *testing.T) {
+func TestOnlyADeployExcusesALossAfterTheRecovery(t *testing.T) {
 	for name, c := range map[string]struct {
 		class    diagnose.Class
-		answered bool
+		deployed string
 		after    time.Duration
 		relapse  bool
 	}{
-		"somebody has answered":    {diagnose.ProcessGone, true, 55 * m, false},
-		"an hour later":            {diagnose.ProcessGone, true, 61 * m, true},
-		"nobody has":               {diagnose.ProcessGone, false, m, true},
-		"a successor has come":     {diagnose.ProcessReplaced, false, 14 * m, false},
-		"much later":               {diagnose.ProcessReplaced, false, 16 * m, true},
-		"the cause has come again": {diagnose.PollInterval, true, m, true},
+		"a deploy":                 {diagnose.ProcessGone, "a", 55 * m, false},
+		"an hour later":            {diagnose.ProcessGone, "a", 61 * m, true},
+		"another group's deploy":   {diagnose.ProcessGone, "b", m, true},
+		"only a successor":         {diagnose.ProcessReplaced, "b", m, true},
+		"the cause has come again": {diagnose.PollInterval, "a", m, true},
 	} {
 		w := newWorld(t, KindLag)
-		if w.stop(diagnose.PollInterval, ""); c.answered {
-			w.step(Acknowledged{By: "ana"})
-		}
+		w.stop(diagnose.PollInterval, "")
+		w.step(Acknowledged{By: "ana"})
 		w.mend(c.after)
-		w.set("a", c.class, "", func(d *diagnose.Diagnosis) { d.HistoryFrom = start })
+
+		deploy := diagnose.Change{Of: journal.Group(c.deployed), Kind: diagnose.ChangeNewHosts, From: w.now, To: w.now}
+		w.set("a", c.class, "", func(d *diagnose.Diagnosis) {
+			d.HistoryFrom = start
+			d.Changes = &diagnose.ChangeReport{Changes: diagnose.Changes{List: []diagnose.Change{deploy}}}
+		})
 		w.step(delivery(w.notice("a")))
-		if d := w.groups["a"](); w.s.IsAiling() != c.relapse || !c.relapse && (len(w.said) > 0 || !w.s.Knows(d, w.now)) {
+
+		isExcused := len(w.said) == 0 && w.s.Knows(w.groups["a"](), w.now)
+		if w.s.IsAiling() != c.relapse || isExcused == c.relapse {
 			t.Errorf("%s: ailing %v, said %v", name, w.s.IsAiling(), w.said)
 		}
 	}

@@ -55,6 +55,8 @@ type Course struct {
 	LastStopped time.Time `json:"last_stopped,omitzero"`
 	// PeakLag is the highest lag that a check found before it had recovered.
 	PeakLag int64 `json:"peak_lag,omitempty"`
+	// HasGap says that some check of its trouble could not read its lag.
+	HasGap bool `json:"has_gap,omitempty"`
 	// PeakWait is the greatest age of an unread record that such a check found.
 	PeakWait time.Duration `json:"peak_wait,omitempty"`
 	// LastMeasured holds the figures that the card shows while checks can measure nothing.
@@ -152,6 +154,8 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 
 	if s.Traits.Measured {
 		course.LastMeasured = Figures{At: now, Members: s.Traits.Members, Lag: s.Traits.Lag}
+	} else if course.Ailed && before.Traits.Measured && before.State != diagnose.Well {
+		course.HasGap = true
 	}
 
 	course.Backlog = cmp.Or(s.Backlog, course.Backlog)

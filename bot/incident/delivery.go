@@ -22,6 +22,7 @@ type alertChanges struct {
 func (e Delivered) apply(m *move) {
 	state := &m.state
 	changes := alertChanges{repeat: e.Repeat, alerting: state.isAlerting(), news: true}
+	m.isRoutine = true
 
 	ifNew := JoinedIt
 	if state.Phase == "" {
@@ -95,6 +96,9 @@ func (m *move) applyAlert(placed Placed, ifNew Decision, changes *alertChanges) 
 		state.Subjects = appendNew(state.Subjects, alert.Subject)
 	}
 
+	if placed.Why == WhyLater { // it had ended in the suspected incident
+		return Refired, WhyLater
+	}
 	return ifNew, placed.Why
 }
 

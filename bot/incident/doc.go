@@ -25,6 +25,8 @@
 //     a restart that is to fix it is the remedy.
 //   - A [Subject] is a group, broker, topic or connector, or the cluster. The lead is the group whose diagnosis the card
 //     shows.
+//   - A [Trouble] is what is wrong with a subject, and its [Key] identifies it. One open card holds it. Until then it
+//     is a stray, and it is a guest on a card that holds it only because it can get none of its own.
 //   - A [Standing] is how a subject is doing by one check, and its [Course] is what all checks have seen so far. A
 //     subject has ailed once it was measured to be in trouble.
 //   - An [Outage] is a subject whose urgency is Act now.
@@ -70,11 +72,15 @@
 //
 //	judge.go        what a diagnosis does to the card
 //	verdict.go      the diagnosis that named the cause, and the latest; earlier.go passes them to the next check
-//	cause.go        which findings are one trouble; consequence.go says which only follow from it
+//	key.go          which findings are one trouble, and whether a check finds it present, absent or unseen
+//	troubles.go     the troubles that a card of brokers holds; strays.go finds a card for the others
+//	relapse.go      what reopens a card that has ended
+//	roll.go         what a broker's restart excuses; consequence.go says what only follows from a group's trouble
+//	cause.go        what a finding is about, and which groups have stopped for one cause
 //	takeover.go     how a new cause takes the card; colour.go keeps its colour steady
 //	others.go       several groups on one card; alongside.go groups whose troubles began together
 //	outage.go       what an outage of brokers did to groups
-//	caches.go       the fetch session caches of several brokers, through their restarts
+//	caches.go       the fetch session caches of several brokers, through their restarts; slots.go has their fix
 //
 // People:
 //

@@ -86,7 +86,9 @@ func (s *State) fellShort(d Done) bool {
 // apply records the step, unless the button was for another verdict or was pressed twice.
 func (e StepDone) apply(m *move) {
 	state := &m.state
-	if state.Diagnosis == nil || state.advisedClass() != e.Class {
+	_, wasAsked := state.FindOpenQuestion(e.Step)
+
+	if state.Diagnosis == nil || (state.advisedClass() != e.Class && !wasAsked) {
 		return
 	}
 	if len(state.DoneSteps()) != e.Count || len(state.Done) >= maxDone {

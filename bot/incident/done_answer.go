@@ -1,6 +1,10 @@
 package incident
 
-import "github.com/kafka-oncall/kafka-oncall/diagnose"
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
 
 // A step may ask a question, and the answer picks the playbook's branch. It is only somebody's word, so it never
 // changes the urgency.
@@ -44,4 +48,42 @@ func (e AnswerWithdrawn) apply(m *move) {
 
 	m.state.Done[i].WithdrawnBy = e.By
 	m.requestEdit()
+}
+
+// Question is a step that asks something, as the card showed it.
+type Question struct {
+	Class diagnose.Class `json:"class"`
+	Step  string         `json:"step"`
+	Title string         `json:"title"`
+	// Text is the question. Yes and No word its answers as clauses.
+	Text string `json:"text"`
+	Yes  string `json:"yes"`
+	No   string `json:"no"`
+}
+
+const maxQuestions = 4
+
+// noteQuestion remembers what the card has asked. Finding out takes minutes, in which a check may change the step and
+// the next one change it back.
+func (m *move) noteQuestion(asked Question) {
+	if asked.Step == "" {
+		return
+	}
+
+	others := slices.DeleteFunc(slices.Clone(m.state.Questions), func(q Question) bool { return q.Step == asked.Step })
+	m.state.Questions = keepLast(others, asked, maxQuestions)
+}
+
+// FindOpenQuestion returns a question that the card has asked in this occurrence, unless it has an answer.
+func (s State) FindOpenQuestion(step string) (_ Question, found bool) {
+	isAnswered := slices.ContainsFunc(slices.Concat(s.Done, s.Skipped), func(done Done) bool {
+		return done.Step == step && s.isOfOccurrence(done) && done.WithdrawnBy == ""
+	})
+
+	i := slices.IndexFunc(s.Questions, func(q Question) bool { return q.Step == step })
+	if i < 0 || isAnswered {
+		return Question{}, false
+	}
+
+	return s.Questions[i], true
 }

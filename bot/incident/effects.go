@@ -52,6 +52,14 @@ type Split struct {
 	Mentioned   time.Time
 }
 
+// TroubleFound opens an incident for a trouble that has neither a card nor an alert, as if the watcher had reported it.
+// It comes only with [Elsewhere.OpensThreads]. That incident's alert has the Key as its [Alert.Trouble].
+type TroubleFound struct {
+	Key      Key
+	Headline string
+	Urgency  diagnose.Urgency
+}
+
 // ExpireSilences ends the silences that the bot has made for the incident in Alertmanager.
 type ExpireSilences struct{}
 
@@ -105,6 +113,7 @@ func (SetTimer) effect()       {}
 func (AskSender) effect()      {}
 func (Decided) effect()        {}
 func (Say) effect()            {}
+func (TroubleFound) effect()   {}
 func (Split) effect()          {}
 func (ExpireSilences) effect() {}
 

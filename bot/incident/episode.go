@@ -69,6 +69,7 @@ func (m *move) followHealth(e Examined) {
 	}
 
 	recovers := state.IsAiling() && !slices.ContainsFunc(state.listAiled(), m.isStillUnwell) && !state.hasUnchecked()
+	recovers = recovers && !m.mayGetGuest()
 	if recovers {
 		state.Gone = m.now
 		state.Flapping = false
@@ -106,6 +107,9 @@ func (m *move) isStillUnwell(standing Standing) bool {
 func (s *State) isBetweenFlaps() bool {
 	return s.Flapping && !slices.ContainsFunc(s.listAiled(), func(x Standing) bool { return !x.HasRecovered() })
 }
+
+// hasEnded reports whether trouble that is found now would be a relapse.
+func (s *State) hasEnded() bool { return s.hasRecovered() || s.isBetweenFlaps() }
 
 func (m *move) endWatcherAlerts() {
 	for alert := range m.state.firing() {
@@ -150,6 +154,7 @@ func (m *move) wakeForAlert(alert Alert) {
 	state.Gone = cmp.Or(state.Gone, state.Ended)
 	state.Ended = time.Time{}
 	state.Waking = true
+	state.Woken = m.now
 	m.enter(Firing)
 }
 
@@ -170,7 +175,9 @@ func (m *move) reopen(isRelapse bool) {
 	state := &m.state
 	previous := m.state
 
-	m.enter(Firing)
+	if isRelapse || state.Phase != Unknown { // another verdict is no news of the alert
+		m.enter(Firing)
+	}
 	m.requestEdit()
 
 	sinceRecovery := m.now.Sub(cmp.Or(previous.Gone, previous.Ended, m.now))
@@ -193,6 +200,7 @@ func (m *move) reopen(isRelapse bool) {
 
 	state.Ended = time.Time{}
 	state.Gone = time.Time{}
+	state.Woken = time.Time{}
 	state.Over = false
 	state.ToldOver = previous.ToldOver && !previous.isOver()
 	state.HasEndReply = state.HasEndReply && state.ToldOver

@@ -394,7 +394,7 @@ func TestFormerGroupOfACardIsNotCoveredByIt(t *testing.T) {
 }
 
 func TestSeemsOverEndsWithinAMinuteOfNewTrouble(t *testing.T) {
-	for class, splits := range map[diagnose.Class]bool{diagnose.SlowBatch: false, diagnose.OpenTransaction: true} {
+	for class, splits := range map[diagnose.Class]bool{diagnose.GroupWithoutMembers: false, diagnose.SlowBatch: true, diagnose.OpenTransaction: true} {
 		w := newWorld(t, KindMembership)
 		w.set("a", diagnose.SessionTimeout, "")
 		a := w.alert("a")

@@ -49,6 +49,10 @@ type Examined struct {
 	EndedBefore time.Time
 	// Beginnings are those of the cluster's other incidents: see [Index.ListBeginnings].
 	Beginnings []Beginning
+	// Elsewhere is what the cluster's other cards hold.
+	Elsewhere Elsewhere
+	// Question is what the card asked until this check, zero if nothing.
+	Question Question
 	// EvidenceID is the id of the check's stored evidence, empty if none was stored.
 	EvidenceID string
 	// Unseen are the ids of the done steps whose own effect the check didn't see.

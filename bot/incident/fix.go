@@ -64,14 +64,27 @@ func (m *move) followFix(e Examined) {
 		return
 	}
 
-	// The trouble may be back, for a cause that has another card.
+	if m.isFreeOfTrouble(e.Diagnosis) {
+		m.confirmFix(e)
+	}
+}
+
+// isFreeOfTrouble reports whether the subject of the fix has no trouble now, on this card or on another.
+func (m *move) isFreeOfTrouble(diagnosis diagnose.Diagnosis) bool {
+	state := &m.state
 	lead := state.LeadStanding()
-	current := Assess(e.Diagnosis, state.leadSubject(), lead.Traits)
-	if current.HasStopped() || current.hasEvictionSince(lead) {
-		return
+
+	if !state.Lead.isGroup() {
+		return !slices.ContainsFunc(diagnosis.Findings, func(f diagnose.Finding) bool {
+			return isTrouble(f) && (f.Subject == state.Fix.Of || isUnreachable(f))
+		})
 	}
 
-	m.confirmFix(e)
+	current := m.assessLead(diagnosis, lead.Traits)
+	hasOtherCard := slices.ContainsFunc(m.elsewhere.Keys, func(key Key) bool { return key.Subject == state.Lead })
+	isInDoubt := current.State == diagnose.Unwell || current.State == diagnose.HealthUnknown
+
+	return !hasOtherCard && !isInDoubt && !current.hasEvictionSince(lead)
 }
 
 // noteAdvisedChange keeps the advised setting as it was during the trouble and as it is now, and the last redeploy.
@@ -80,7 +93,12 @@ func (m *move) noteAdvisedChange() {
 	cause := m.state.cause()
 	traits := m.state.LeadStanding().Traits
 
-	if setting := cause.Class.Raise().Setting; fix.Setting != setting || fix.Was == "" {
+	setting := cause.Class.Raise().Setting
+	if m.state.holdsKind(troubleCache) { // a guest may have the headline for a while
+		setting = cmp.Or(setting, fix.Setting)
+	}
+
+	if fix.Setting != setting || fix.Was == "" {
 		*fix = Fix{Setting: setting, Of: cause.Subject, Was: traits.findSetting(cause.Subject, setting)}
 	}
 

@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -78,4 +79,13 @@ func (h Halt) isEndedByOffset(committed int64) bool {
 	hasReadHalf := 2*committed >= h.Offset.Committed+h.Offset.End
 
 	return hasReadAll || h.Moves > 1 || (h.Moves == 1 && hasReadHalf)
+}
+
+// isJobsPause reports whether a job's halt is only the pause that it is still in. While somebody's alert on its lag
+// fires, a diagnosis takes that for an outage, which the bot by itself has never reported.
+func (s *State) isJobsPause(standing Standing, course Course) bool {
+	wasOnlyEmpty := course.BeganWith == diagnose.GroupWithoutMembers && course.Trigger == ""
+	wasReported := slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.IsOwn() && a.Occurrence == s.Occurrence })
+
+	return standing.Sign.Kind == diagnose.SignBetweenRuns && wasOnlyEmpty && !wasReported
 }

@@ -223,7 +223,8 @@ func (b *Index) findExplaining(cluster string, a Alert, now time.Time) (State, b
 // FindHome returns the incident into which a newly diagnosed one should be merged.
 //
 // That is the oldest one that has its cause, began with it by more than chance, or is the outage of brokers behind it.
-// Failing that, it is the preferred one that takes its restart, or that is about the group which its verdict found.
+// Failing that, it is the suspected one if its trouble is back, or else the preferred one that takes its restart, or
+// that is about the group which its verdict found.
 func (b *Index) FindHome(o State) (home State, found bool) {
 	lead := o.LeadStanding()
 	isCrowd := b.countStoppedAlike(o) >= minCrowd
@@ -238,6 +239,12 @@ func (b *Index) FindHome(o State) (home State, found bool) {
 		return !candidate.Hidden && fitsOrder && o.canMoveTo(candidate)
 	}
 
+	suspected, isSuspected := b.Get(o.Suspected)
+	isBack := isSuspected && suspected.takesBack(o)
+	if isBack && o.Lead.isGroup() && !lead.ByBroker { // its own past ties a group closer than others that stop with it
+		return suspected, true
+	}
+
 	for _, candidate := range b.All() {
 		if !mayTake(candidate) {
 			continue
@@ -249,10 +256,15 @@ func (b *Index) FindHome(o State) (home State, found bool) {
 		switch {
 		case isIgnored && isOfItsGroup(candidate), // an ignored group must join no other group's card
 			candidate.SharesCause(o),
+			candidate.holdsTroubleOf(o),
 			isPlannedAlike && candidate.beganWith(o) && (isCrowd || candidate.isTiedTo(lead)),
 			lead.ByBroker && candidate.isBrokerOutage() && !candidate.isOver():
 			return candidate, true
 		}
+	}
+
+	if isBack {
+		return suspected, true
 	}
 
 	return b.findBest(maps.Keys(b.byID), func(candidate State) bool {

@@ -1,18 +1,21 @@
 package incident
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
-// What a diagnosis does to the card.
+// What a check does to the card. It answers three questions in turn:
+//
+//  1. Which findings are this card's? See troubles.go for brokers, and others.go for groups.
+//  2. Where do the others go? See strays.go.
+//  3. What does the card show now? See judgeOpen, or relapse.go once the card has ended.
 
 func (e Diagnosed) apply(m *move) { Examined{Diagnosed: e}.apply(m) }
 
-// apply takes a check's result. judgeDiagnosis decides what the card shows, and the first diagnosis always goes onto it.
-// The calls after that follow health, other subjects and the steps that were done.
+// apply takes a check's result. After the diagnosis, it follows other subjects, health and the steps that were done.
 func (e Examined) apply(m *move) {
 	state := &m.state
 	diagnosis := e.Diagnosis
@@ -35,23 +38,15 @@ func (e Examined) apply(m *move) {
 	state.forget(oneCheck)
 
 	m.checked = true
+	m.isRoutine = true
+	m.elsewhere = e.Elsewhere
 	m.outageAt = e.OutageAt
 	m.outageFrom = e.OutageFrom
 	state.EndedBefore = later(state.EndedBefore, e.EndedBefore)
 	m.checkWithin(time.Duration(diagnosis.NextLookSeconds) * time.Second)
 
 	if !state.Gathers() && !state.isAboutFormerLead(diagnosis) {
-		m.addBrokerOfInstance(diagnosis.Target.Broker)
-		m.answerAlerts(diagnosis)
-		m.noteBrokerFindings(diagnosis)
-
-		related := state.relateToAllAlerts(diagnosis)
-		hasAdopted := m.adoptBrokers(related)
-		if hasAdopted {
-			e.Traits = Traits{} // they describe the group, and the card is now about brokers
-		}
-
-		m.judgeDiagnosis(state.putShownCauseFirst(related), e.Traits)
+		m.takeDiagnosis(diagnosis, e.Traits)
 	}
 
 	m.keepOrSplitOthers(e.Others)
@@ -59,74 +54,149 @@ func (e Examined) apply(m *move) {
 	m.noteLatest(diagnosis)
 
 	m.followHealth(e)
-	m.splitFailedRestart(diagnosis)
+	m.dropEndedOutages()
 	m.adoptJoined()
 	m.noteAlongside(e.Beginnings)
 	m.checkSteps(e)
+	m.noteQuestion(e.Question)
 
 	hasOtherNextStep := advisedBefore != state.advisedClass() || (e.Skipped != "" && m.shown)
 	m.requestEditIf(hasOtherNextStep)
 }
 
-// isAboutFormerLead reports whether another group has become the lead while this diagnosis ran.
-func (s *State) isAboutFormerLead(d diagnose.Diagnosis) bool {
-	return s.Diagnosis != nil && areKnownToDiffer(d.Target.Group, s.Lead.Name)
-}
+// takeDiagnosis answers the card's alerts from a diagnosis, and then judges it.
+func (m *move) takeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
+	state := &m.state
+	hadEnded := state.hasRecovered()
+	toldOfBrokers := state.BrokerFindings
 
-// addBrokerOfInstance keeps the broker id that a diagnosis found for an instance.
-func (m *move) addBrokerOfInstance(id *int32) {
-	if id != nil && len(m.state.Subjects) == 1 && m.state.Subjects[0].Kind == SubjectInstance {
-		m.state.Subjects = append(m.state.Subjects, Broker(*id))
+	m.addBrokerOfInstance(diagnosis.Target.Broker)
+	m.answerAlerts(diagnosis)
+	m.noteBrokerFindings(diagnosis)
+
+	traits.Returning = slices.Concat(traits.Returning, state.LeadStanding().Traits.Offline)
+
+	related := state.relateToAllAlerts(diagnosis)
+	hasAdopted := m.adoptBrokers(related)
+	if hasAdopted {
+		traits = Traits{} // they describe the group, and the card is now about brokers
+	}
+
+	m.judgeDiagnosis(related, traits)
+	m.followSlots(diagnosis, traits)
+
+	if hadEnded && state.hasRecovered() { // what the caches do now is no longer this card's story
+		state.BrokerFindings = toldOfBrokers
 	}
 }
 
-// judgeDiagnosis splits off what belongs to another incident, and judges the rest by whether the trouble has ended.
+// judgeDiagnosis decides what the card shows after a check.
 func (m *move) judgeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
+	m.adoptGroup(diagnosis.Primary())
+
+	switch {
+	case m.state.Diagnosis == nil:
+		m.judgeFirst(diagnosis, traits)
+	case m.state.hasClusterCause():
+		m.judgeTroubles(diagnosis, traits)
+	default:
+		m.judgeLead(diagnosis, traits)
+	}
+}
+
+// judgeFirst gives the card its first verdict: the trouble for which it was opened, or else the answer to its alert.
+func (m *move) judgeFirst(diagnosis diagnose.Diagnosis, traits Traits) {
 	state := &m.state
+
+	isWanted := func(f diagnose.Finding) bool { return isTrouble(f) && hasKey(f, state.firstAlert().Trouble) }
+	diagnosis = withLead(diagnosis, slices.IndexFunc(diagnosis.Findings, isWanted))
+	m.nameCause(verdict{diagnosis: diagnosis})
+
+	// Strays wait for the second check, as this card may yet be merged into another.
+	if state.hasClusterCause() {
+		own, _ := m.sortFindings(diagnosis)
+		m.followTroubles(diagnosis, traits, own)
+		diagnosis = state.leadWithWorst(diagnosis, own)
+	}
+
+	m.showFirstVerdict(diagnosis, m.assessLead(diagnosis, traits))
+	state.FirstAt = m.now
+	m.reply(Say{Line: LineVerdict, Now: state.Diagnosis, Late: true}) // dropped if the card still waits in the outbox
+}
+
+// judgeTroubles judges a card of brokers, topics or connectors. It shows the worst of its own troubles, and sees to it
+// that the others have a card.
+func (m *move) judgeTroubles(diagnosis diagnose.Diagnosis, traits Traits) {
+	state := &m.state
+
+	own, others := m.sortFindings(diagnosis)
+	m.followTroubles(diagnosis, traits, own)
+
+	guests := m.placeStrays(diagnosis, own, others)
+	own = slices.Sorted(slices.Values(slices.Concat(own, guests)))
+
+	diagnosis = state.leadWithWorst(diagnosis, own)
+	standing := state.assessTroubles(diagnosis, traits, len(own) > 0)
+
 	finding := diagnosis.Primary()
-
-	m.adoptGroup(finding)
-	standing := m.markConsequence(Assess(diagnosis, state.leadSubject(), traits))
-
-	if state.Diagnosis == nil {
-		m.showFirstVerdict(diagnosis, standing)
-		state.FirstAt = m.now
-		m.reply(Say{Line: LineVerdict, Now: state.Diagnosis, Late: true}) // dropped if the card still waits in the outbox
+	findsNothing := !finding.Class.Decides() && !isOfGroup(finding)
+	if len(own) > 0 || findsNothing {
+		m.judgeOwn(diagnosis, standing)
 		return
 	}
+
+	// What is no stray may still be the answer to an alert: a group's trouble, or something harmless.
+	isPlaced := state.coversRestart(finding, m.now) || (isTrouble(finding) && !isOfGroup(finding))
+	if (state.Waking || !isPlaced) && state.isNews(diagnosis, standing) {
+		m.splitAlerts(finding)
+	}
+
+	m.recordOnly(standing)
+}
+
+// judgeLead judges the card of a group, or one without a cause, by the leading finding.
+func (m *move) judgeLead(diagnosis diagnose.Diagnosis, traits Traits) {
+	state := &m.state
+	finding := diagnosis.Primary()
+	standing := m.assessLead(diagnosis, traits)
 
 	hasLeft := m.leaveCardToBrokers(diagnosis, standing)
 	if hasLeft {
 		return
 	}
 
-	hasEnded := state.hasRecovered() || state.isBetweenFlaps()
-	isIndependent := state.isIndependent(finding) || (standing.ByBroker && hasEnded)
-	findsNothing := !finding.Class.Decides() && standing.State != diagnose.Unwell
-
-	if state.hasClusterCause() && (isIndependent || findsNothing) {
-		standing = state.clearCause(diagnosis, standing)
-	}
-	if standing.State != "" && state.awaitsBrokerOfCache(diagnosis, traits) {
-		standing.markPending()
-	}
-
-	splits := isIndependent && state.isNews(diagnosis, standing)
-	if splits {
+	isOther := state.isOtherTrouble(finding) || (standing.ByBroker && state.hasEnded())
+	needsOwnCard := isOther && state.isNews(diagnosis, standing)
+	if needsOwnCard {
 		m.splitAlerts(finding)
 	}
 
 	switch {
-	case isIndependent && !state.Lead.isGroup():
-		m.recordStanding(standing)
+	case isOther && !state.Lead.isGroup():
+		m.recordOnly(standing)
+	case needsOwnCard, state.Lead.isOtherGroupThan(finding):
 		state.Waking = false
-		state.Over = hasEnded
-	case splits || state.Lead.isOtherGroupThan(finding):
-		m.requestEditIf(state.hasUndiagnosedAlert())
-		state.Waking = false
-	case hasEnded:
-		m.judgeAfterEnd(diagnosis, standing)
 	default:
+		m.judgeOwn(diagnosis, standing)
+	}
+}
+
+func (m *move) assessLead(diagnosis diagnose.Diagnosis, traits Traits) Standing {
+	return m.markConsequence(Assess(diagnosis, m.state.leadSubject(), traits))
+}
+
+// recordOnly takes the measurement of a check whose diagnosis is not for this card.
+func (m *move) recordOnly(standing Standing) {
+	m.state.Over = m.state.hasEnded()
+	m.state.Waking = false
+	m.recordStanding(standing)
+}
+
+// judgeOwn judges a diagnosis that is about the card's own trouble.
+func (m *move) judgeOwn(diagnosis diagnose.Diagnosis, standing Standing) {
+	if m.state.hasEnded() {
+		m.judgeAfterEnd(diagnosis, standing)
+	} else {
 		m.judgeOpen(diagnosis, standing)
 	}
 }
@@ -140,52 +210,6 @@ func (m *move) showFirstVerdict(diagnosis diagnose.Diagnosis, standing Standing)
 	standing = m.recordStanding(standing)
 	m.showVerdict(verdict{diagnosis, standing.Urgency})
 	m.shown = true
-}
-
-// isNews reports whether an independent finding deserves a message of its own: it is trouble
-// that the incident doesn't know, or answers an alert that has just fired.
-func (s *State) isNews(diagnosis diagnose.Diagnosis, standing Standing) bool {
-	finding := diagnosis.Primary()
-	known := s.LeadStanding()
-	areAlertsLate := s.hasOnlyLateAlerts(finding)
-
-	switch {
-	case isOfGroup(finding) && finding.Subject != s.Lead.String():
-		// A process that is gone sends no requests, so its loss can't be what an alert on errors has counted. Assess
-		// ignores such a loss in a Streams application, so the group is assessed as if it were one.
-		standing = Assess(diagnosis, groupOf(finding), Traits{Streams: true})
-		known = Standing{Evicted: later(s.Since, s.Gone)}
-	case !s.Lead.isGroup():
-		return !areAlertsLate
-	case isFetchSessionTrouble(finding) && s.hasFiring(Alert.CountsFetchErrors): // the group's health doesn't show that
-		return true
-	}
-
-	return standing.showsTrouble(known) || (s.Waking && !areAlertsLate)
-}
-
-func groupOf(f diagnose.Finding) Subject {
-	return Subject{SubjectGroup, subjects.Parse(f.Subject).Name}
-}
-
-// adoptGroup makes the group that a verdict found the incident's lead, if the alert is about members or lag and names
-// no group. A card can measure only a group that it is about.
-func (m *move) adoptGroup(finding diagnose.Finding) {
-	state := &m.state
-
-	isUndecided := !state.Ailed() && (!state.hasCause() || isOfGroup(state.cause()))
-	lacksGroup := !state.Lead.isGroup() && (state.Kind == KindMembership || state.Kind == KindLag)
-	isGroupsTrouble := isOfGroup(finding) && finding.Urgency.Exceeds(diagnose.UrgencyUnknown)
-	if !isUndecided || !lacksGroup || !isGroupsTrouble {
-		return
-	}
-
-	state.Lead = groupOf(finding)
-	state.Standings = nil
-
-	if !state.About(state.Lead) {
-		state.Subjects = append(state.Subjects, state.Lead)
-	}
 }
 
 // judgeOpen puts the latest diagnosis on an open card, unless it shows only a consequence of the card's cause, its
@@ -228,115 +252,4 @@ func (m *move) judgeOpen(diagnosis diagnose.Diagnosis, standing Standing) {
 	case standing.LacksHungMember(): // the card stays open for that consumer, but the outage is over
 		m.reviseUrgency(diagnose.Today)
 	}
-}
-
-// alertLingers is how long an alert may fire on after its cause has gone: rules look back some
-// minutes, and Alertmanager tells an end with its next group interval.
-const alertLingers = 15 * time.Minute
-
-// judgeAfterEnd tells a relapse from an alert that is late, or that has another cause.
-func (m *move) judgeAfterEnd(diagnosis diagnose.Diagnosis, standing Standing) {
-	state := &m.state
-	cause := state.cause()
-	finding := diagnosis.Primary()
-
-	known := state.recallAfterEnd("", state.leadSubject())
-	isWorseUnmeasured := standing.State == "" && cause.Subject == finding.Subject && isMoreUrgent(cause, finding)
-	hasTrouble := standing.showsTrouble(known) || isWorseUnmeasured
-	isMeasuredWell := state.Ailed() && standing.State == diagnose.Well
-
-	wasWoken := state.Waking
-	hasNewAlert := state.hasUndiagnosedAlert()
-	isAlertUnanswered := hasNewAlert && !state.hasOnlyLateAlerts(finding)
-	alertOutlivesCause := !state.hasOnlyOwnAlerts() && !state.Flapping && m.now.Sub(state.Gone) >= alertLingers
-
-	state.Waking = false
-
-	switch {
-	case hasTrouble && (state.Ailed() || wasWoken), isAlertUnanswered && !isMeasuredWell:
-		m.showRelapse(diagnosis, standing)
-
-	case state.Ailed(), standing.ByBroker: // the recovery holds
-		former := state.standingOf("", groupOf(cause))
-		standing = m.recordStanding(standing)
-		if !standing.Course.Ailed && former.Course.Ailed {
-			state.Lead = former.Subject // the other group led only to see whether it has relapsed
-		}
-
-		state.Over = !state.Flapping
-		if alertOutlivesCause || isAlertUnanswered { // this card keeps its cause, and the alert gets its own
-			m.moveAlerts(func(a Alert) bool { return !a.IsOwn() })
-		}
-
-		m.requestEditIf(hasNewAlert)
-
-	case hasTrouble, alertOutlivesCause, !state.isOver() && !state.findsOnlyTheEnd(finding):
-		m.reopen(false) // no trouble had been measured, so the end was no recovery
-		fallthrough
-
-	case cause.Class == finding.Class:
-		m.recordStanding(standing)
-		m.reviseVerdict(verdict{diagnosis: diagnosis})
-		m.shown = true
-
-	default:
-		m.recordStanding(standing)
-		state.Over = true
-	}
-}
-
-// showRelapse begins a new occurrence with a diagnosis, and replies unless that is harmless or the card was flapping.
-func (m *move) showRelapse(diagnosis diagnose.Diagnosis, standing Standing) {
-	state := &m.state
-	wasFlapping := state.Flapping
-
-	named := diagnosis
-	if standing.Remedy && !standing.HasStopped() { // the last remedy is no cause of new lag
-		named = *state.Diagnosis
-	}
-
-	m.reopen(true)
-	m.showFirstVerdict(named, standing)
-
-	if !named.At.Equal(diagnosis.At) {
-		m.shown = false
-		m.isNamed = false
-	}
-
-	if diagnosis.Primary().Urgency != diagnose.NothingToDo && !wasFlapping {
-		m.reply(Say{
-			Line:       LineRefired,
-			Occurrence: state.Occurrence,
-			Now:        state.Diagnosis,
-			Broadcast:  m.policy.BroadcastRefired,
-		})
-	}
-}
-
-// hasOnlyLateAlerts reports whether the firing alerts only report the trouble that has just ended, or the restart that
-// fixed it.
-func (s *State) hasOnlyLateAlerts(finding diagnose.Finding) bool {
-	cause := s.cause()
-	hasJustEnded := s.LastLook.Sub(s.Gone) < alertLingers
-
-	switch {
-	case isRestart(finding) && (cause.Class.Is(diagnose.FullCache) || s.countRolled() > 0):
-		return !s.hasRecovered() || hasJustEnded
-	case !s.Waking:
-		return false
-	case s.hasOnlyOwnAlerts() && s.Lead.isGroup():
-		return true
-	case !hasJustEnded, !s.Ailed():
-		return false
-	case namesTrouble(finding) && !isSameTrouble(cause, finding), s.isOfUnknownGroup(finding): // other trouble
-		return false
-	}
-
-	needsOwnAnswer := func(a Alert) bool { return !a.IsOwn() && (!canExplain(cause, a) || a.Rank() == WorstRank) }
-	return !s.hasFiring(needsOwnAnswer)
-}
-
-// namesTrouble reports whether a finding has a cause that isn't measured to be harmless.
-func namesTrouble(f diagnose.Finding) bool {
-	return f.Class.Decides() && f.Urgency != diagnose.NothingToDo
 }

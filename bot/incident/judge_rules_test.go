@@ -210,7 +210,7 @@ func TestVerdictStaysOrGetsItsOwnCard(t *testing.T) {
 		{"a first verdict names the group", b("", diagnose.CrashLoop).undiagnosed().kind(KindLag).about("group b"), "lead=b"},
 		{"another group's trouble moves out", other().health(diagnose.Well).fires("warning"), "split !new !measured"},
 		{"another group's health stays aside", other().healthy().fires("warning"), "!split !new !measured !edit"},
-		{"a late alert is answered", other().healthy().gone(m).waking().firesOwn(), "!split edit !waking"},
+		{"a late alert is answered", other().healthy().gone(m).waking().firesOwn(), "!split !edit !waking"},
 		{"a wake without an alert edits nothing", other().healthy().waking(), "!edit !waking"},
 		{"another fault after the recovery moves out", g(diagnose.SlowBatch, diagnose.OpenTransaction).health(diagnose.Well).gone(m).fires("warning"), "split !new !relapse !measured"},
 		{"the same fault is a relapse", g(diagnose.SlowBatch, diagnose.SlowBatch).health(diagnose.Well).gone(m), "relapse"},
@@ -323,7 +323,7 @@ func TestRelapseOrLateAlertAfterTheEnd(t *testing.T) {
 		{"an alert that health can't answer", quiet().standingState(diagnose.HealthUnknown).waking().fires("critical"), "relapse"},
 		{"an alert on a harmless card", harmless(diagnose.Quiet).waking().fires("critical"), "relapse"},
 		{"an alert on a healthy group moves", quiet().waking().fires("critical"), "!relapse split over edit !waking"},
-		{"a late alert stays", quiet().waking().fires("warning"), "!relapse !split edit !waking"},
+		{"a late alert stays", quiet().waking().fires("warning"), "!relapse !split !edit !waking"},
 		{"the alert has ended again", harmless(diagnose.Quiet).waking(), "!relapse over !waking"},
 		{"also on brokers", brokerVerdict(diagnose.RestartBurst, diagnose.Quiet).gone(h).neverAiled().well().waking(), "!relapse over"},
 		{"which edits nothing", quiet().waking(), "!edit"},
@@ -343,7 +343,7 @@ func TestWhichAlertsAreOnlyLate(t *testing.T) {
 	late := func(now diagnose.Class) *verdictScene {
 		return g(diagnose.PollInterval, now).gone(m).waking().fires("warning")
 	}
-	checkVerdictRows(t, func(c *verdictScene) any { return c.state.hasOnlyLateAlerts(*c.f()) }, []verdictRow{
+	checkVerdictRows(t, func(c *verdictScene) any { return c.state.isEcho(*c.f(), start) }, []verdictRow{
 		{"the restart for a full cache", b(diagnose.CacheThrash, diagnose.RestartBurst), true},
 		{"just after the recovery", b(diagnose.CacheThrash, diagnose.RestartBurst).gone(15*m - s), true},
 		{"15 minutes after it", b(diagnose.CacheThrash, diagnose.RestartBurst).gone(15 * m), false},
@@ -352,7 +352,6 @@ func TestWhichAlertsAreOnlyLate(t *testing.T) {
 		{"no broker is back yet", b(diagnose.RestartBurst, diagnose.RestartBurst), false},
 		{"a restart on another card", b(diagnose.DiskFull, diagnose.RestartBurst).restarted(1), false},
 		{"an alert on the trouble that ended", late(diagnose.Quiet), true},
-		{"no alert has come", g(diagnose.PollInterval, diagnose.Quiet).gone(m), false},
 		{"long after", late(diagnose.Quiet).gone(15 * m), false},
 		{"nothing had been wrong", late(diagnose.Quiet).neverAiled(), false},
 		{"another trouble", late(diagnose.OpenTransaction), false},

@@ -151,7 +151,7 @@ func (m *move) needsFollowUp() bool {
 		return true
 	case m.now.Sub(state.Ended) >= m.policy.Confirm:
 		return false
-	case state.awaitsFix():
+	case state.awaitsFix(), state.hasStray():
 		return true
 	case state.Ailed(), state.Over, state.Diagnosis == nil:
 		return false

@@ -48,7 +48,7 @@ func TestAcknowledgementHoldsForTheSameTroubleOnly(t *testing.T) {
 		"the same after ten minutes":    {hang, hang, 11 * m, false},
 		"its eviction":                  {hang, trouble{diagnose.PollInterval, diagnose.SignUnread}, m, true},
 		"its next phase":                {hang, trouble{diagnose.StuckPartition, diagnose.SignStalled}, m, true},
-		"another cause":                 {hang, trouble{diagnose.GroupWithoutMembers, diagnose.SignUnread}, m, false},
+		"another cause":                 {trouble{diagnose.PollInterval, diagnose.SignUnread}, trouble{diagnose.GroupWithoutMembers, diagnose.SignUnread}, m, false},
 		"an outage without a cause":     {hang, trouble{diagnose.Undecided, diagnose.SignStalled}, m, false},
 		"an outage after an eviction":   {evicted, trouble{diagnose.SessionTimeout, diagnose.SignUnread}, m, false},
 		"an eviction after an eviction": {evicted, evicted, m, true},

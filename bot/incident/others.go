@@ -241,12 +241,27 @@ func (s *State) makeWatcherAlert(alert Alert, group Subject) Alert {
 	return alert
 }
 
-// moveAlerts ends the firing alerts that fit, and gives them to another incident. That incident is also about the given
-// groups, even if none of the alerts names them.
+// moveAlerts gives the firing alerts that fit to another incident. That incident is also about the given groups, even if
+// none of the alerts names them.
 func (m *move) moveAlerts(fits func(Alert) bool, groups ...Subject) {
+	moved := m.takeAlerts(fits)
+	if len(moved) == 0 {
+		return
+	}
+
+	for _, group := range groups {
+		if !slices.ContainsFunc(moved, func(a Alert) bool { return a.Subject == group }) {
+			moved = slices.Insert(moved, 0, m.state.makeWatcherAlert(moved[0], group))
+		}
+	}
+
+	m.addEffect(Split{Alerts: moved})
+}
+
+// takeAlerts ends the firing alerts that fit on this card, and returns copies that still fire.
+func (m *move) takeAlerts(fits func(Alert) bool) (taken []Alert) {
 	state := &m.state
 
-	var moved []Alert
 	for alert := range state.firing() {
 		if !fits(*alert) {
 			continue
@@ -255,26 +270,16 @@ func (m *move) moveAlerts(fits func(Alert) bool, groups ...Subject) {
 		copied := *alert
 		if !state.Waking {
 			copied.StartsAt = m.now // until now it was about this card's cause
+			m.requestEdit()
 		}
-		moved = append(moved, copied)
+		taken = append(taken, copied)
 
 		alert.Firing = false
 		alert.EndsAt = m.now
 		alert.Occurrence = 0
 	}
 
-	if len(moved) == 0 {
-		return
-	}
-
-	for _, group := range groups {
-		if !slices.ContainsFunc(moved, func(a Alert) bool { return a.Subject == group }) {
-			moved = slices.Insert(moved, 0, state.makeWatcherAlert(moved[0], group))
-		}
-	}
-
-	m.requestEditIf(!state.Waking)
-	m.addEffect(Split{Alerts: moved})
+	return taken
 }
 
 // splitAlerts gives the firing alerts that an independent cause explains to another incident.
@@ -298,20 +303,6 @@ func (m *move) splitAlerts(finding diagnose.Finding) {
 	}
 }
 
-// splitFailedRestart splits off the alerts of a restart that was taken for the fix of a full cache, once that restart
-// has become an outage.
-func (m *move) splitFailedRestart(diagnosis diagnose.Diagnosis) {
-	isFailure := func(f diagnose.Finding) bool {
-		return isOutage(f) && !isRestart(f) && f.Urgency.Exceeds(diagnose.UrgencyUnknown)
-	}
-	if !m.state.cause().Class.Is(diagnose.FullCache) || !slices.ContainsFunc(diagnosis.Findings, isFailure) {
-		return
-	}
-
-	first := m.state.firstAlert()
-	m.moveAlerts(func(a Alert) bool { return a.Kind == KindBroker && a.Fingerprint != first.Fingerprint })
-}
-
 // Common returns the groups of a common outage, and nil where fewer than two have stopped.
 func (s State) Common() []Standing {
 	all := slices.DeleteFunc(slices.Clone(s.Standings), func(x Standing) bool { return x.Course.Stopped.IsZero() })
@@ -326,4 +317,41 @@ func (s State) Common() []Standing {
 func (s *State) isCommonOutage(x Standing) bool {
 	all := s.Common()
 	return len(all) >= minCrowd || (len(all) > 0 && s.isTiedTo(x))
+}
+
+// isOtherTrouble reports whether a leading finding is not for this card, which has a group or no cause yet. A group has
+// one card until it recovers. After that, the card takes only the keys that it had.
+func (s *State) isOtherTrouble(finding diagnose.Finding) bool {
+	switch {
+	case s.Lead.isOtherGroupThan(finding):
+		return true
+	case !s.hasCause():
+		return s.isOfUnknownGroup(finding) && s.Ailed()
+	case s.Silence != nil && areBoth(s.cause().Class, finding.Class, diagnose.StopsGroup):
+		return false // a silence holds for the group's next stop, and a new card would mention
+	}
+
+	return s.hasRecovered() && finding.Class.Decides() && !s.holds(finding) && !s.awaitsConfirmation()
+}
+
+// isNews reports whether a finding that isn't the card's deserves a message of its own: it is trouble
+// that the incident doesn't know, or answers an alert that has just fired.
+func (s *State) isNews(diagnosis diagnose.Diagnosis, standing Standing) bool {
+	finding := diagnosis.Primary()
+	known := s.LeadStanding()
+	areAlertsLate := (s.Waking || isRestart(finding)) && s.isEcho(finding, s.LastLook)
+
+	switch {
+	case isOfGroup(finding) && finding.Subject != s.Lead.String():
+		// A process that is gone sends no requests, so its loss can't be what an alert on errors has counted. Assess
+		// ignores such a loss in a Streams application, so the group is assessed as if it were one.
+		standing = Assess(diagnosis, groupOf(finding), Traits{Streams: true})
+		known = Standing{Evicted: later(s.Since, s.Gone)}
+	case !s.Lead.isGroup():
+		return !areAlertsLate
+	case isFetchSessionTrouble(finding) && s.hasFiring(Alert.CountsFetchErrors): // the group's health doesn't show that
+		return true
+	}
+
+	return standing.showsTrouble(known) || (s.Waking && !areAlertsLate)
 }

@@ -234,27 +234,6 @@ func TestWhichAlertsAnIndependentCauseTakes(t *testing.T) {
 	})
 }
 
-func TestFailedRestartLeavesTheFullCachesCard(t *testing.T) {
-	var s State
-	var f diagnose.Finding
-	runJoinRows(t, func() {
-		s, f = joinCard("a", Broker(1), diagnose.CacheThrash), joinFinding(diagnose.BrokerDown, Broker(2))
-		s.Alerts = append(s.Alerts, joinAlert("x", Broker(2)), joinAlert("y", Broker(2)))
-		s.Alerts[0].Kind, s.Alerts[1].Kind = KindBroker, KindBroker
-	}, func() any {
-		m := &move{state: s, now: start}
-		m.splitFailedRestart(diagnose.Diagnosis{Findings: []diagnose.Finding{s.cause(), f}})
-		return joinSplitOff(m)
-	}, []joinRow{
-		{"with the later alerts about brokers", nil, "[x]"},
-		{"with any known harm", func() { f.Class, f.Urgency = diagnose.DiskFull, diagnose.CanWait }, "[x]"},
-		{"not while it is an ordinary restart", func() { f.Class, f.Urgency = diagnose.BrokerDown, diagnose.CanWait }, "[]"},
-		{"not while its urgency is unknown", func() { f.Urgency = diagnose.UrgencyUnknown }, "[]"},
-		{"not without an outage", func() { f.Class = diagnose.ISRFlapping }, "[]"},
-		{"not another card", func() { joinCause(s).Class = diagnose.DiskFull }, "[]"},
-	})
-}
-
 func TestCommonOutageNeedsTwoStoppedGroups(t *testing.T) {
 	var s State
 	runJoinRows(t, func() {

@@ -26,6 +26,10 @@ func (a Alert) RoutedTo(cluster string, o Owner) Alert {
 	if a.Watcher {
 		a.Fingerprint = WatcherFingerprint(cluster, a.Channel, a.Subject)
 	}
+	if a.Watcher && a.Trouble.Kind != "" { // a subject may have several troubles
+		a.Fingerprint += " " + string(a.Trouble.Kind)
+	}
+
 	return a
 }
 

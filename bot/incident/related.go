@@ -90,6 +90,19 @@ func (s State) SharesCause(o State) bool {
 	return isSame || areBoth(own.Class, other.Class, diagnose.FullCache)
 }
 
+// holdsTroubleOf reports whether two cards are about brokers, and this one is open for the other's trouble.
+func (s State) holdsTroubleOf(other State) bool {
+	finding := other.cause()
+	if !s.hasClusterCause() || s.hasRecovered() || !other.hasClusterCause() || !isOfBrokersOrCluster(finding) {
+		return false
+	}
+
+	isHeld := isTrouble(finding) && s.holds(finding)
+	isBurstOfLoop := isRestart(finding) && s.cause().IsRestartLoop() && finding.Subject == s.cause().Subject
+
+	return s.isRollBrokenBy(finding) || (s.Ailed() && (isHeld || isBurstOfLoop))
+}
+
 // beganWith reports whether the other incident's group stopped together with this one's.
 func (s State) beganWith(o State) bool {
 	return s.IsAiling() && s.Lead != o.Lead && s.LeadStanding().stoppedWith(o.LeadStanding())

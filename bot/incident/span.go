@@ -12,9 +12,10 @@ import (
 // sender waits to group alerts. Trouble that was measured has its own beginning and end.
 func (s State) Span() (from, to time.Time) {
 	from = earliest(s.Since, s.findOutageStart())
+	_, _, isRolling := s.RollingRestart() // the alerts of its later restarts have joined it
 
 	for _, alert := range s.Alerts {
-		if alert.Occurrence != s.Occurrence || alert.Joined {
+		if alert.Occurrence != s.Occurrence || (alert.Joined && !isRolling) {
 			continue
 		}
 

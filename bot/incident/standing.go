@@ -42,6 +42,8 @@ type Standing struct {
 	Evicted time.Time `json:"evicted,omitzero"`
 	// Lost is when the member that the leading finding is about left, for whatever reason.
 	Lost time.Time `json:"lost,omitzero"`
+	// LostInDeploy says that the change log has a deploy of the group at that time.
+	LostInDeploy bool `json:"lost_in_deploy,omitempty"`
 	// BrokersDown says that the diagnosis found an outage of brokers, whether or not that touches the group.
 	BrokersDown bool `json:"brokers_down,omitempty"`
 	// Remedy says that the leading finding follows from a restart that is to fix the trouble. ByBroker says that it
@@ -126,6 +128,7 @@ func (s *Standing) assessGroup(diagnosis diagnose.Diagnosis) {
 
 	s.Evicted = findEviction(diagnosis, health, s.Traits)
 	s.Lost = cmp.Or(finding.Dropout().At, s.Evicted)
+	s.LostInDeploy = s.wasLostInDeploy(diagnosis)
 	s.readLoop(diagnosis)
 	s.Rebalances = countRebalances(diagnosis, health.Subject)
 	s.MembersBeforeHang = countMembersBeforeHang(diagnosis, health.Subject)

@@ -23,6 +23,8 @@ type State struct {
 	Opened   time.Time `json:"opened" life:"thread"`
 	ClosedAt time.Time `json:"closed_at,omitzero" life:"thread"`
 	Previous string    `json:"previous,omitempty" life:"thread"`
+	// Suspected is the id of an ended incident whose trouble may be back: see [State.NeedsDiagnosisOf].
+	Suspected string `json:"suspected,omitempty" life:"thread"`
 	// Into is the id of the incident that absorbed this one, at the latest when a verdict found its cause or its group.
 	Into string `json:"into,omitempty" life:"thread"`
 	// Hidden says that nothing is posted yet. It lasts only while the watcher alone has reported the trouble, and no
@@ -106,6 +108,8 @@ type State struct {
 	HasEndReply bool `json:"has_end_reply,omitempty" life:"occurrence"`
 	// Waking says that an alert came after the end, and has not been diagnosed yet.
 	Waking bool `json:"waking,omitempty" life:"occurrence"`
+	// Woken is when an alert last came after the end.
+	Woken time.Time `json:"woken,omitzero" life:"occurrence"`
 	// Relapses counts the occurrences in a row that began soon after the one before ended.
 	Relapses int  `json:"relapses,omitempty" life:"occurrence"`
 	Flapping bool `json:"flapping,omitempty" life:"occurrence"`
@@ -125,6 +129,12 @@ type State struct {
 	Conclusion Conclusion `json:"conclusion,omitzero" life:"occurrence"`
 	// Standings are the latest measurements of its subjects.
 	Standings []Standing `json:"standings,omitempty" life:"occurrence"`
+	// Troubles are those that its checks have found, unless it is about groups.
+	Troubles []Trouble `json:"troubles,omitempty" life:"occurrence"`
+	// Slots are those of its brokers, if it is about full caches.
+	Slots []CacheSlots `json:"slots,omitempty" life:"occurrence"`
+	// Questions are the last ones that the card has asked.
+	Questions []Question `json:"questions,omitempty" life:"occurrence"`
 	// Carried is what its groups went through on the card that they were split off.
 	Carried []Carried `json:"carried,omitempty" life:"occurrence"`
 	// Alongside are the groups on other cards whose trouble began in the same minute.
@@ -212,6 +222,8 @@ func (s State) clone() State {
 	s.Alerts = slices.Clone(s.Alerts)
 	s.History = slices.Clone(s.History)
 	s.Standings = slices.Clone(s.Standings)
+	s.Troubles = slices.Clone(s.Troubles)
+	s.Slots = slices.Clone(s.Slots)
 	s.Pages = slices.Clone(s.Pages)
 	s.Done = slices.Clone(s.Done)
 	s.Corrections = slices.Clone(s.Corrections)

@@ -39,8 +39,11 @@ type move struct {
 	// awaitsCheck says that it doesn't count until the next check agrees.
 	awaitsCheck bool
 	lastCheck   lastCheck
-	// outageAt and outageFrom are those of [Examined].
+	// outageAt, outageFrom and elsewhere are those of [Examined].
 	outageAt, outageFrom time.Time
+	elsewhere            Elsewhere
+	// isRoutine says that the event only brings alerts or a check.
+	isRoutine bool
 	// needsEdit says that the card has changed.
 	needsEdit bool
 	// checkNow asks for a check without the usual gap. wantedChecks are the moments at which a later one is wanted.
@@ -125,7 +128,7 @@ func (m *move) refreshCard() {
 
 	hasNewFigures := m.checked && !m.awaitsCheck && !state.isOver()
 	m.requestEditIf(hasNewFigures && m.now.Sub(state.Edited) >= figuresEvery)
-	if !m.needsEdit {
+	if !m.needsEdit || m.staysAsItEnded() {
 		return
 	}
 

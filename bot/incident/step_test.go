@@ -173,7 +173,7 @@ func TestStories(t *testing.T) {
 		"what can wait longer is not worse, whatever its class": {
 			opening,
 			{s, Diagnosed{1, urgent(diagnose.RestartBurst, diagnose.ActNow), nil, ""}, "say:verdict details edit look@1m0s", Firing},
-			{m, Diagnosed{2, urgent(diagnose.DiskFull, diagnose.Today), nil, ""}, "say:changed details edit look@3m0s", Firing},
+			{m, Diagnosed{2, urgent(diagnose.UnderReplicated, diagnose.Today), nil, ""}, "say:changed details edit look@3m0s", Firing},
 			{3 * m, Diagnosed{3, urgent(diagnose.BrokerDown, diagnose.ActNow), nil, ""}, "say:worse! details edit look@5m0s", Firing},
 		},
 		"a decision after doubt is not worse": {

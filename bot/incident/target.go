@@ -45,7 +45,7 @@ func (s State) Target() (t diagnose.Target, scan bool) {
 		}
 	case about.Kind == SubjectTopic:
 		t.Topic = about.Name
-	case about.Kind == SubjectBroker && len(subjects) == 1:
+	case about.Kind == SubjectBroker && len(subjects) == 1 && !s.hasTroubleBeyond(about):
 		t.Broker = brokerID(about.Name)
 	}
 
@@ -194,4 +194,36 @@ func countTrue(b bool) int {
 		return 1
 	}
 	return 0
+}
+
+// isAboutFormerLead reports whether another group has become the lead while this diagnosis ran.
+func (s *State) isAboutFormerLead(d diagnose.Diagnosis) bool {
+	return s.Diagnosis != nil && areKnownToDiffer(d.Target.Group, s.Lead.Name)
+}
+
+// addBrokerOfInstance keeps the broker id that a diagnosis found for an instance.
+func (m *move) addBrokerOfInstance(id *int32) {
+	if id != nil && len(m.state.Subjects) == 1 && m.state.Subjects[0].Kind == SubjectInstance {
+		m.state.Subjects = append(m.state.Subjects, Broker(*id))
+	}
+}
+
+// adoptGroup makes the group that a verdict found the incident's lead, if the alert is about members or lag and names
+// no group. A card can measure only a group that it is about.
+func (m *move) adoptGroup(finding diagnose.Finding) {
+	state := &m.state
+
+	isUndecided := !state.Ailed() && (!state.hasCause() || isOfGroup(state.cause()))
+	lacksGroup := !state.Lead.isGroup() && (state.Kind == KindMembership || state.Kind == KindLag)
+	isGroupsTrouble := isOfGroup(finding) && finding.Urgency.Exceeds(diagnose.UrgencyUnknown)
+	if !isUndecided || !lacksGroup || !isGroupsTrouble {
+		return
+	}
+
+	state.Lead = groupOf(finding)
+	state.Standings = nil
+
+	if !state.About(state.Lead) {
+		state.Subjects = append(state.Subjects, state.Lead)
+	}
 }

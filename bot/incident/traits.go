@@ -64,6 +64,9 @@ type Traits struct {
 	Brokers   int     `json:"brokers,omitempty"`
 	Restarted []int32 `json:"restarted,omitempty"`
 	Offline   []int32 `json:"offline,omitempty"`
+	// Returning are brokers whose metrics may not show their start yet. The incident adds those that were offline at
+	// its previous check.
+	Returning []int32 `json:"returning,omitempty"`
 	// LastStart is when the most recently restarted broker started.
 	LastStart time.Time `json:"last_start,omitzero"`
 	// Settings are those that playbooks advise to change, where they were read: a broker's own,
@@ -202,8 +205,11 @@ func (t *Traits) readBrokers(f *facts.Facts) {
 		if startedRecently && !broker.Scrapes.Before(broker.Start).IsZero() {
 			t.Restarted = append(t.Restarted, broker.ID)
 			t.LastStart = later(t.LastStart, broker.Start)
-		} else if hasReturnedSinceLastScrape(f, broker) {
-			t.Restarted = append(t.Restarted, broker.ID)
+		}
+
+		if hasReturnedSinceLastScrape(f, broker) {
+			t.Restarted = appendNew(t.Restarted, broker.ID)
+			t.Returning = append(t.Returning, broker.ID)
 		}
 
 		t.addSetting(broker.Subject(), diagnose.SettingCacheSlots, broker.Slots.Value)

@@ -99,6 +99,7 @@ func TestBrokerTraitsCountRecentRestarts(t *testing.T) {
 		e.At = at(20 * s)
 		e.Brokers[1] = broker(2, at(-9*h), false)
 		e.Basics.Returns = []diagnose.BrokerReturns{{Broker: 2, At: []time.Time{at(10 * s)}}}
+		w.Returning = []int32{2}
 	})
 	row("one is away", func(e *in, w *Traits) {
 		e.Basics.Absent, w.Offline, w.Restarted, w.LastStart = []diagnose.AbsentBroker{{ID: 1}}, []int32{1}, []int32{2}, at(-15*m+s)

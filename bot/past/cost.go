@@ -64,10 +64,13 @@ func (r Record) late() string {
 	longest := max(time.Duration(oldest)*time.Second, r.Incident.LeadStanding().Course.PeakWait)
 	records := say.Plural(peak, "record", "records")
 
+	// The peaks of earlier occurrences aren't kept.
+	mayMissPeak := r.Incident.Occurrence > 1 || r.Incident.LeadStanding().Course.HasGap
+
 	switch was := r.Incident.CarriedBy(r.Incident.Lead); {
 	case peak > 0 && was.PeakLag == peak:
 		return fmt.Sprintf("Lag peaked at %s, while the group was on the card of incident %s.", records, was.From)
-	case r.Incident.Occurrence > 1 && max(peak, most) > 0: // the peaks of earlier ones aren't kept
+	case mayMissPeak && max(peak, most) > 0:
 		return "Lag reached at least " + say.Plural(max(peak, most), "record", "records") + "." + describeDelay("at least ", longest)
 	case peak != most: // at a check whose evidence isn't kept
 		return "Lag peaked at " + records + "." + describeDelay("", longest)

@@ -58,6 +58,8 @@ func describeCourse(state incident.State) playbooks.Course {
 		course.UnexplainedAlerts = append(course.UnexplainedAlerts, alert.Name)
 	}
 
+	fillRollout(&course, state)
+
 	sharing := fillCompany(&course, state)
 	for _, group := range sharing {
 		course.Groups = append(course.Groups, describeStoppedGroup(group, lead))
@@ -71,6 +73,24 @@ func describeCourse(state incident.State) playbooks.Course {
 	}
 
 	return course
+}
+
+// fillRollout adds to a course which brokers have got more cache slots, and which need them. While one does, no change
+// waits to be confirmed.
+func fillRollout(course *playbooks.Course, state incident.State) {
+	if !state.IsAiling() {
+		return
+	}
+
+	for _, slots := range state.Slots {
+		switch {
+		case slots.NeedsMore():
+			course.BrokersToFix = append(course.BrokersToFix, slots.Broker.Name)
+			course.Fix = playbooks.Fix{}
+		case slots.IsEnlarged():
+			course.BrokersFixed = append(course.BrokersFixed, slots.Broker.Name)
+		}
+	}
 }
 
 // fillRecovery adds to a course when its trouble ended, and what is left of it.

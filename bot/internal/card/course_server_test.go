@@ -67,7 +67,7 @@ func TestUnacknowledgingAGreenCardBringsAMentionForItsRelapse(t *testing.T) {
 		d.WantText(d.Mention(bottest.DeskAnna, "can I sleep?"), "it is over", "I mention nobody", "press Unacknowledge")
 		d.Press(bottest.DeskAnna, d.Card(), "Unacknowledge")
 		relapsed := time.Now()
-		d.Ward.Stop("orders", diagnose.SlowBatch, 0)
+		d.Ward.Stop("orders", diagnose.GroupWithoutMembers, 0)
 		bottest.Pass(6 * time.Minute)
 		if st := d.State(); st.Occurrence != 2 || !st.Called.After(relapsed) {
 			t.Errorf("occurrence %d, last mention at %s", st.Occurrence, st.Called)
@@ -78,7 +78,7 @@ func TestUnacknowledgingAGreenCardBringsAMentionForItsRelapse(t *testing.T) {
 func TestHistoryKeepsTheCauseOfTheFirstOccurrence(t *testing.T) {
 	sample.SkipLong(t)
 	bottest.AtDesk(t, nil, nil, func(t *testing.T, d *bottest.Desk) {
-		for _, class := range []diagnose.Class{diagnose.SlowBatch, diagnose.GroupWithoutMembers} {
+		for _, class := range []diagnose.Class{diagnose.SlowBatch, diagnose.StuckPartition} {
 			d.Ward.Stop("orders", class, 3*time.Minute)
 			bottest.Pass(6 * time.Minute)
 			d.Ward.Mend("orders")

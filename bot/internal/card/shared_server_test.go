@@ -40,12 +40,12 @@ func TestPostmortemTellsEachOccurrence(t *testing.T) {
 		w.Mend("orders")
 		w.Mend("pay")
 		bottest.Pass(10 * time.Minute)
-		w.Stop("pay", diagnose.GroupWithoutMembers, 0)
+		w.Stop("pay", diagnose.StuckPartition, 0)
 		bottest.Pass(2 * time.Minute)
 		record, _, err := past.Read(t.Context(), r.Reader(), "inc1", time.Now())
 		const want = `
 | 1 | 2000-01-01 00:08 UTC | 2000-01-01 00:14 UTC | orders and pay | Group orders has stopped | slow batch (likely) |
-| 2 | 2000-01-01 00:22 UTC | not yet: firing | pay | Group pay has stopped | group without members (likely) |
+| 2 | 2000-01-01 00:22 UTC | not yet: firing | pay | Group pay has stopped | stuck partition (likely) |
 `
 		if got := string(postmortem.Draft(record, r.Server.Playbooks(), time.UTC)); err != nil || !strings.Contains(got, want) {
 			t.Errorf("%v, want%sin\n%s", err, want, got)
@@ -136,26 +136,13 @@ func TestGreenSharedCardSaysWhichGroupToFollowUp(t *testing.T) {
 	}
 }
 
-func TestAnswerAfterASharedCardHasTheStepThatTheCardLacks(t *testing.T) {
+func TestAnAnswerShowsItsOwnDiagnosisAndListsTheGreenCard(t *testing.T) {
 	onSharedCard(t, func(t *testing.T, r *bottest.Rig, w *bottest.Ward) {
 		evict(r, w, "orders", "pay")
-		wantWords(t, r.AnswerTo("group pay"), "orders-1",
-			"🟢 Group pay is healthy now — Follow up in working hours", "group pay lost a consumer", "in working hours, ", "🟢 2 groups are reading again")
-		wantWords(t, r.AnswerTo("group orders"), "in working hours, ", "🟢 Group orders is healthy now", "🟢 2 groups are reading again")
-	})
-}
 
-func TestClusterAnswerAgreesWithGreenCards(t *testing.T) {
-	onSharedCard(t, func(t *testing.T, r *bottest.Rig, w *bottest.Ward) {
-		evict(r, w, "orders", "pay")
 		const card = "Recent incidents \n🟢 2 groups are reading again"
-		wantWords(t, r.AnswerTo("cluster kafka-prod"), "🟠", "🟢 Cluster kafka-prod: 2 of 2 groups are healthy", card, "— Over. Follow up in working hours")
-
-		r.Config.Clusters[0].OpenThreads = false
-		r.Stop()
-		r.Start()
-		w.Stop("pay", diagnose.SlowBatch, 2*time.Minute)
-		wantWords(t, r.AnswerTo("cluster kafka-prod"), "orders-1", "🔴 Cluster kafka-prod: 1 of 2 groups needs attention", "🔴 Group pay has stopped — Act now")
+		wantWords(t, r.AnswerTo("group pay"), "orders-1", "🟠 Group pay lost a consumer", card)
+		wantWords(t, r.AnswerTo("cluster kafka-prod"), "are healthy", "🟠 Cluster kafka-prod", "it keeps up now", card)
 	})
 }
 

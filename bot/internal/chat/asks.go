@@ -124,26 +124,10 @@ func (b *batch) answerView(ask worker.Ask) playbooks.View {
 	}
 
 	if ask.Diagnosis != nil && ask.Since == 0 && !logLeads {
-		// A card can't answer a question about an error: its findings aren't ranked by that error.
-		cardsCanAnswer := ask.Diagnosis.ErrorName == ""
-
-		state, hasCard := b.findCardToAnswerWith(ask)
-		if hasCard && cardsCanAnswer && b.chat.Config().IsSpokenOf(state, ask.Channel) {
-			return b.viewThroughCard(state, ask)
-		}
-
-		if ask.Diagnosis.Survey.Groups > 0 && cardsCanAnswer {
-			b.dropTroubleOfCalmCards(&view)
-		}
-
-		view.EndedIncidents = append(view.EndedIncidents, b.listJustEnded(ask.Target)...)
-		view.EndedIncidents = slices.DeleteFunc(view.EndedIncidents, func(listed playbooks.OpenIncident) bool {
-			ended, _ := b.Incident(listed.ID)
-			return !b.chat.Config().IsSpokenOf(ended, ask.Channel)
-		})
+		view.EndedIncidents = b.listJustEnded(ask)
 	}
 
-	if !ask.Logs && ask.Look != "" {
+	if !ask.Logs && (ask.Look != "" || ask.Incident != "") {
 		shown := b.listShownIn(ask.Channel)
 		view.OpenIncidents = b.chat.listOpenIncidents(context.Background(), shown, target, ask.Diagnosis)
 	}
@@ -151,6 +135,10 @@ func (b *batch) answerView(ask worker.Ask) playbooks.View {
 	redacted, isPrivate := b.chat.Config().HidePrivateLead(view.Diagnosis, ask.Channel)
 	if isPrivate && !ask.Logs && !logLeads {
 		view.Diagnosis = &redacted
+		return view
+	}
+
+	if b.isFixedAlready(view) {
 		return view
 	}
 
@@ -187,7 +175,7 @@ func (b *batch) answerMessage(ask worker.Ask) playbooks.Message {
 	b.noteExpected(&message, view, overrides, ask.Channel)
 
 	listsOpenIncidents := ask.Diagnosis != nil && len(view.OpenIncidents) > 0
-	isLinked := listsOpenIncidents || view.IsSettled
+	isLinked := listsOpenIncidents || len(view.EndedIncidents) > 0
 	if line := b.describeIncidentLink(ask); line != nil && !isLinked {
 		message.Footer = append(message.Footer, line)
 	}

@@ -9,9 +9,11 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/postmortem"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // slowDown gives orders a red card on which reads fell, so that its first step asks about the dependency.
@@ -157,6 +159,26 @@ func TestTheExportKeepsTheChecksThatTurnedTheCard(t *testing.T) {
 		want := []diagnose.Class{diagnose.GroupWithoutMembers, diagnose.CrashLoop, diagnose.Quiet, diagnose.Quiet, diagnose.CrashLoop}
 		if !slices.Equal(classes, want) || len(record.Looks) != d.Config.KeepEvidence {
 			t.Errorf("of %d kept checks, the export has %v, want %v", len(record.Looks), classes, want)
+		}
+	})
+}
+
+func TestAnAnswerCountsAlthoughACheckHasChangedTheStep(t *testing.T) {
+	bottest.AtDesk(t, nil, nil, func(t *testing.T, d *bottest.Desk) {
+		slowDown(d)
+		asked := d.State().Questions[0]
+
+		d.Ward.Stop("orders", diagnose.OpenTransaction, 0)
+		bottest.Pass(2 * time.Minute)
+		d.Server.OnClick(t.Context(), slack.Click{
+			ID: "late", Action: playbooks.ActionNo, Value: "inc1.0." + asked.Step,
+			ChannelID: slackdouble.DefaultChannel, UserID: bottest.DeskAnna,
+		})
+		bottest.Pass(2 * time.Second)
+
+		done := d.State().Done
+		if len(done) != 1 || done[0].Answer != diagnose.No || done[0].Class != diagnose.LagStableGroup {
+			t.Errorf("the done steps are %+v", done)
 		}
 	})
 }

@@ -137,7 +137,13 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, query slack.Que
 	request.ErrorName = findErrorName(*ask)
 
 	ask.Look = "ask " + ask.ID
-	b.AddJob(check.Job{ID: ask.Look, Purpose: check.PurposeCommand, Request: request})
+	job := check.Job{ID: ask.Look, Purpose: check.PurposeCommand, Request: request}
+
+	if hasIncident && query.Since == 0 && state.Lead == inspect.SubjectOf(ask.Target) { // both go by the same beginning
+		job.Earlier = b.RecallEarlier(state)
+	}
+
+	b.AddJob(job)
 
 	return "ok"
 }

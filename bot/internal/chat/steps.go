@@ -19,6 +19,11 @@ func (b *batch) markStep(state incident.State, click slack.Click) string {
 	number, shown, _ := strings.Cut(rest, ".")
 
 	done := state.DoneSteps()
+	if answer, isLate := b.findLateAnswer(state, shown, click); isLate {
+		b.Step(state, answer)
+		return "ok"
+	}
+
 	count, err := strconv.Atoi(number)
 	if err != nil || count != len(done) || state.Diagnosis == nil {
 		b.tell(click.ID, click.ResponseURL, "That step was marked already; the card shows the next one.")
@@ -42,6 +47,23 @@ func (b *batch) markStep(state incident.State, click slack.Click) string {
 
 	b.Step(state, newStepDone(state, open[i], click))
 	return "ok"
+}
+
+// findLateAnswer returns the event for a Yes or No to a question that a check has taken off the card meanwhile.
+func (b *batch) findLateAnswer(state incident.State, stepID string, click slack.Click) (_ incident.StepDone, found bool) {
+	asked, isOpen := state.FindOpenQuestion(stepID)
+	isAnswer := click.Action == playbooks.ActionYes || click.Action == playbooks.ActionNo
+	isAsked := func(step playbooks.Step) bool { return step.ID == stepID }
+
+	if !isOpen || !isAnswer || slices.ContainsFunc(b.chat.Cards.View(state).Steps, isAsked) {
+		return incident.StepDone{}, false
+	}
+
+	question := playbooks.Question{Text: asked.Text, Yes: asked.Yes, No: asked.No}
+	answer := newStepDone(state, playbooks.Step{ID: asked.Step, Title: asked.Title, Question: &question}, click)
+	answer.Class = asked.Class
+
+	return answer, true
 }
 
 func newStepDone(state incident.State, step playbooks.Step, click slack.Click) incident.StepDone {

@@ -221,7 +221,7 @@ func (relay reportRelay) diff(cfg *settings.Settings, report Report, in reportCo
 			continue
 		}
 
-		alert := trouble.asAlert(cfg.Config, report.Cluster)
+		alert := trouble.AsAlert(cfg.Config, report.Cluster)
 		muted := in.findSilence(alert)
 		next.muted[subject] = muted
 

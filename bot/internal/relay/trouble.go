@@ -56,8 +56,8 @@ func (t Trouble) estimateBeginning() time.Time {
 	return sign.Since
 }
 
-// asAlert turns trouble into an alert of the bot's own, routed to its owner.
-func (t Trouble) asAlert(cfg routing.Config, cluster string) incident.Alert {
+// AsAlert turns trouble into an alert of the bot's own, routed to its owner.
+func (t Trouble) AsAlert(cfg routing.Config, cluster string) incident.Alert {
 	alert := incident.Alert{
 		Name:     routing.WatcherAlert,
 		Kind:     incident.KindBroker,

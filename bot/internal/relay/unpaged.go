@@ -154,7 +154,7 @@ func (s *Service) isMutedWithoutIncident(
 		return true
 	}
 
-	alert := trouble.asAlert(s.Config().Config, report.Cluster)
+	alert := trouble.AsAlert(s.Config().Config, report.Cluster)
 	muted := silences.find(ctx, alert)
 	return muted.Until.After(s.Now())
 }

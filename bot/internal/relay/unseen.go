@@ -252,7 +252,7 @@ func listNeverSeen(cfg routing.Config, report Report) (notices []Notice) {
 			At:       report.Completed,
 			Headline: nameGaps(gaps) + " can't be watched: " + reason.Why(),
 		}}
-		notices = append(notices, Notice{Alert: trouble.asAlert(cfg, report.Cluster), At: trouble.At, Earlier: true})
+		notices = append(notices, Notice{Alert: trouble.AsAlert(cfg, report.Cluster), At: trouble.At, Earlier: true})
 	}
 
 	return notices

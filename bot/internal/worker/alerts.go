@@ -77,7 +77,7 @@ func (b *Batch) placeAlert(placements []*placement, cluster string, alert incide
 	case isTaken:
 		state, _ := b.Incident(id)
 		if !isClosedForOtherTopic(state, alert) {
-			return addPlacement(placements, state, alert, why, false)
+			return b.placeIn(placements, state, alert, why)
 		}
 	case why != "":
 		b.logIgnored(cluster, alert, why)
@@ -85,6 +85,36 @@ func (b *Batch) placeAlert(placements []*placement, cluster string, alert incide
 	}
 
 	return b.openIncident(placements, cluster, alert, true)
+}
+
+// placeIn adds an alert to an incident. If that has ended, the alert is first diagnosed in a new one, whose verdict
+// says whether the trouble is back. Without room for a thread, the ended incident checks for itself.
+func (b *Batch) placeIn(placements []*placement, state incident.State, alert incident.Alert, why incident.Reason) []*placement {
+	if !state.NeedsDiagnosisOf(alert) {
+		return addPlacement(placements, state, alert, why, false)
+	}
+
+	if why == incident.WhyKnown {
+		why = incident.WhyLater
+	}
+
+	for _, target := range placements {
+		if target.isNew && target.state.Suspected == state.ID {
+			return addPlacement(placements, target.state, alert, why, true)
+		}
+	}
+
+	open, _ := b.w.index.Threads(b.Now)
+	isFull := open+len(placements) >= b.w.Config().MaxOpenIncidents // making room might close this very incident
+	if isFull || !b.makeRoomForThread(placements, alert) {
+		return addPlacement(placements, state, alert, why, false)
+	}
+
+	fresh := incident.New(b.w.NewID(), state.Cluster, alert.Kind)
+	fresh.Previous = state.ID
+	fresh.Suspected = state.ID
+
+	return addPlacement(placements, fresh, alert, why, true)
 }
 
 // splitOff opens incidents for alerts that have another cause than the incident that they were in.
@@ -177,7 +207,7 @@ func findSharedPlacement(placements []*placement, cluster string, alert incident
 		}
 
 		first := candidate.placed[0]
-		if !first.SharesChannel(alert) {
+		if !first.SharesChannel(alert) || candidate.state.Suspected != "" {
 			continue
 		}
 

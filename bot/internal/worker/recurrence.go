@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -18,6 +19,11 @@ func (b *Batch) noteRecurrence(ctx context.Context, touched *touchedIncident) {
 	state := touched.state
 	finding := state.Diagnosis.Primary()
 	if !finding.Class.Decides() || playbooks.Urgency(finding) == diagnose.NothingToDo || len(state.Subjects) == 0 {
+		return
+	}
+
+	// The cluster's earlier incidents may have been about another broker.
+	if state.Subjects[0].Kind == incident.SubjectCluster && subjects.Parse(finding.Subject).Kind == subjects.Broker {
 		return
 	}
 

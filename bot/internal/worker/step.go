@@ -109,6 +109,9 @@ func (b *Batch) applyEffect(touched *touchedIncident, effect incident.Effect) {
 		b.AddJob(b.makeCheckJob(state, effect))
 	case incident.Split:
 		b.splitOff(state.Cluster, effect)
+	case incident.TroubleFound:
+		b.openForTrouble(state.Cluster, effect)
+
 	case incident.ExpireSilences:
 		b.AddJob(check.Job{
 			ID:       fmt.Sprintf("%s/expiry/%d", state.ID, b.Now.UnixMilli()),

@@ -76,12 +76,35 @@ func (w *Worker) makeVerdictEvent(state incident.State, verdict check.Verdict) i
 			OutageFrom:  w.index.FindOutageStart(state),
 			Beginnings:  w.listBeginnings(state),
 			EndedBefore: w.index.FindLastRecovery(state),
+			Elsewhere:   w.findElsewhere(state),
+			Question:    w.findQuestion(state),
 			EvidenceID:  job.ID,
 		}
 	case job.OnlyOthers:
 		return incident.Examined{Diagnosed: incident.Diagnosed{Seq: job.Seq}, Others: verdict.Others}
 	default:
 		return incident.LookFailed{Seq: job.Seq, Trouble: verdict.Trouble}
+	}
+}
+
+// findQuestion returns what an incident's card asks, zero if nothing.
+func (w *Worker) findQuestion(state incident.State) incident.Question {
+	if state.Diagnosis == nil {
+		return incident.Question{}
+	}
+
+	step := w.Cards.View(state).Step
+	if step == nil || step.Question == nil {
+		return incident.Question{}
+	}
+
+	return incident.Question{
+		Class: state.Advised().Primary().Class,
+		Step:  step.ID,
+		Title: step.Title,
+		Text:  step.Question.Text,
+		Yes:   step.Question.Yes,
+		No:    step.Question.No,
 	}
 }
 

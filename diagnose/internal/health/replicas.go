@@ -2,6 +2,7 @@ package health
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -18,7 +19,7 @@ func measureReplicas(f *facts.Facts) []diagnose.Sign {
 	signs := partitionSign(f, diagnose.SignLeaderless, diagnose.ActNow, partitions.Leaderless, leaderless)
 
 	if lagging := LaggingPartitions(f); len(lagging) > 0 {
-		urgency := LaggingUrgency(lagging)
+		urgency := LaggingUrgency(f, lagging)
 		signs = append(signs, partitionSign(f, diagnose.SignUnderReplicated, urgency, len(lagging), lagging)...)
 	}
 
@@ -59,20 +60,42 @@ func LaggingPartitions(f *facts.Facts) []diagnose.FaultyPartition {
 	})
 }
 
-// LaggingUrgency is that of the worst partition. A reassignment lags by design.
-func LaggingUrgency(lagging []diagnose.FaultyPartition) diagnose.Urgency {
+// LaggingUrgency is that of the worst partition. A reassignment lags by design, and so does a broker that has just
+// started.
+func LaggingUrgency(f *facts.Facts, lagging []diagnose.FaultyPartition) diagnose.Urgency {
 	urgency := diagnose.CanWait
 
 	for _, p := range lagging {
 		switch {
 		case IsUnderMinISR(p), !p.Moving && HasOneReplicaLeft(p):
 			return diagnose.ActNow
-		case !p.Moving:
+		case !p.Moving && !isCatchingUp(f, p):
 			urgency = diagnose.Today
 		}
 	}
 
 	return urgency
+}
+
+// isCatchingUp reports whether all of a partition's lagging replicas are on brokers that have only just come back.
+func isCatchingUp(f *facts.Facts, p diagnose.FaultyPartition) bool {
+	hadTime := func(id int32) bool { return f.At().Sub(findReturnOf(f, id)) >= RestartTime }
+	return !slices.ContainsFunc(OutOfSync(p), hadTime)
+}
+
+// findReturnOf returns when a broker last started or came back into the cluster, zero if neither was seen.
+func findReturnOf(f *facts.Facts, id int32) (last time.Time) {
+	if broker := f.Broker(id); broker != nil && len(broker.Scrapes.Starts) > 1 { // the first may be its very first start
+		last = broker.Start
+	}
+
+	for _, returns := range f.Evidence.Basics.Returns {
+		if returns.Broker == id && len(returns.At) > 0 {
+			last = facts.Latest(last, returns.At[len(returns.At)-1])
+		}
+	}
+
+	return last
 }
 
 // HasOneReplicaLeft says that the ISR has shrunk from three or more to the leader.

@@ -58,7 +58,7 @@ func describeLagging(f *facts.Facts, lagging []diagnose.FaultyPartition) diagnos
 	p, are, names := worst[0], say.Plural(len(lagging), "partition is", "partitions are"), namePartitions(lagging, 0)
 	isr := fmt.Sprintf("%s-%d has %d of %d replicas in sync, and needs %d", p.Topic, p.Partition, len(p.InSync), len(p.Replicas), max(1, min(p.MinInSync, len(p.Replicas))))
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Urgency: health.LaggingUrgency(lagging), Aside: !concernsQuestion(f, lagging), Impact: diagnose.Impact{UnderMinISR: len(below)},
+		Answer: diagnose.Yes, Urgency: health.LaggingUrgency(f, lagging), Aside: !concernsQuestion(f, lagging), Impact: diagnose.Impact{UnderMinISR: len(below)},
 		Headline: are + " under-replicated", Past: say.Plural(len(lagging), "partition was", "partitions were") + " under-replicated",
 		Summary:   "Replicas of " + names + " have left the ISR. Reads and writes still work.",
 		Citations: []diagnose.Citation{citeFaulty(f, worst, isr)}, Facts: []diagnose.Fact{diagnose.FactYes("moving", p.Moving)},

@@ -90,6 +90,8 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 		Facts:      append(described.listPollCheckFacts(), diagnose.FactTime("first_at", oldest.droppedBy)),
 	}
 
+	symptom.Facts = append(symptom.Facts, lost.listRepetitionFacts()...)
+
 	// That the group is empty now doesn't explain an eviction, so its candidates keep a finding of their own.
 	evicted, wasEvicted := s.findSign(diagnose.SignMembersLost)
 	if wasEvicted && s.countMembers() == 0 && evicted.Since.Equal(described.droppedBy) {

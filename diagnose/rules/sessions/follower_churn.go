@@ -78,6 +78,10 @@ func judgeFollowerChurn(broker *facts.Broker, cache cacheState) diagnose.Outcome
 			evictions.Value)
 	}
 
+	if !hasOverrun && cache.isTooSmall() && isRoll(restarts) {
+		return diagnose.Excluded("%s: no broker keeps restarting, and the cache is too small for its clients anyway", evictions.Value)
+	}
+
 	mayRefuseClients := !cache.isTooSmall() && !cache.isDemandWithin(1)
 	if !hasOverrun && !exportsErrors(broker) && mayRefuseClients {
 		return diagnose.Blind(diagnose.NeedBrokerMetrics,
@@ -123,6 +127,22 @@ func judgeFollowerChurn(broker *facts.Broker, cache cacheState) diagnose.Outcome
 	}
 
 	return outcome
+}
+
+// isRoll reports whether there were several restarts, and no more of one broker than an upgrade takes, or a second try
+// at a setting.
+func isRoll(restarts []peerRestart) bool {
+	const mostOnPurpose = 2
+
+	times := map[int32]int{}
+	for _, restart := range restarts {
+		times[restart.peer.ID]++
+		if times[restart.peer.ID] > mostOnPurpose {
+			return false
+		}
+	}
+
+	return len(restarts) > 1
 }
 
 // describeFollowerChurn words the evictions by how many restarts of other brokers they came with.

@@ -1,0 +1,150 @@
+package incident
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
+)
+
+// Which findings are one trouble. Joining, splitting and reopening cards all go by these keys.
+
+// Key identifies a trouble within its cluster, whichever class a check gives it.
+type Key struct {
+	Subject Subject     `json:"subject"`
+	Kind    TroubleKind `json:"kind"`
+}
+
+// TroubleKind is what is wrong with a subject: "absence", "replicas", "disk", "cache", "members", "progress" or "lag".
+// Any other trouble goes by its class.
+type TroubleKind string
+
+const (
+	troubleAbsence  TroubleKind = "absence"
+	troubleReplicas TroubleKind = "replicas"
+	troubleDisk     TroubleKind = "disk"
+	troubleCache    TroubleKind = "cache"
+	troubleMembers  TroubleKind = "members"
+	troubleProgress TroubleKind = "progress"
+	troubleLag      TroubleKind = "lag"
+)
+
+var kindOfClass = map[diagnose.Class]TroubleKind{
+	diagnose.KafkaUnreachable:   troubleAbsence,
+	diagnose.BrokerDown:         troubleAbsence,
+	diagnose.BrokerUnresponsive: troubleAbsence,
+	diagnose.AdvertisedAddress:  troubleAbsence,
+	diagnose.UnderReplicated:    troubleReplicas,
+	diagnose.ISRFlapping:        troubleReplicas,
+	diagnose.DiskFull:           troubleDisk,
+	diagnose.StuckPartition:     troubleProgress,
+	diagnose.SlowBatch:          troubleProgress,
+	diagnose.HotPartition:       troubleLag,
+	diagnose.LagStableGroup:     troubleLag,
+}
+
+// outageKinds are a broker's absence, and what it does to the cluster.
+var outageKinds = []TroubleKind{
+	troubleAbsence,
+	troubleReplicas,
+	TroubleKind(diagnose.PartitionsOffline),
+	TroubleKind(diagnose.NoCoordinator),
+	TroubleKind(diagnose.ControllerTrouble),
+	TroubleKind(diagnose.UncleanElection),
+}
+
+func (k TroubleKind) isPartOfOutage() bool { return slices.Contains(outageKinds, k) }
+
+// listKeys returns the keys of a finding. There is at least one.
+func listKeys(finding diagnose.Finding) (keys []Key) {
+	for _, subject := range listSubjects(finding) {
+		for _, kind := range listKinds(finding) {
+			keys = append(keys, Key{subject, kind})
+		}
+	}
+	return keys
+}
+
+// listKinds returns the kinds of a finding. A poll timeout has two, as it is the loss in which a hang ends. So has a
+// group's trouble without a known cause, which may be either.
+func listKinds(finding diagnose.Finding) []TroubleKind {
+	class := finding.Class
+
+	switch {
+	case kindOfClass[class] != "":
+		return []TroubleKind{kindOfClass[class]}
+	case class.Is(diagnose.FullCache):
+		return []TroubleKind{troubleCache}
+	case class.Trigger() == diagnose.PollInterval, class == diagnose.Undecided && isOfGroup(finding):
+		return []TroubleKind{troubleMembers, troubleProgress}
+	case class.Is(diagnose.StopsGroup) && class.Decides():
+		return []TroubleKind{troubleMembers}
+	}
+
+	return []TroubleKind{TroubleKind(class)}
+}
+
+func kindOf(finding diagnose.Finding) TroubleKind { return listKinds(finding)[0] }
+
+// listSubjects returns a finding's subject, or the offline brokers that it sums up.
+func listSubjects(finding diagnose.Finding) (all []Subject) {
+	subject := subjects.Parse(finding.Subject)
+
+	switch subject.Kind {
+	case subjects.Broker, subjects.Group, subjects.Topic, subjects.Connector:
+		return []Subject{{SubjectKind(subject.Kind), subject.Name}}
+	default:
+	}
+
+	ids, _ := finding.Fact("brokers")
+	for id := range strings.FieldsFuncSeq(ids.Text, func(r rune) bool { return !unicode.IsDigit(r) }) {
+		all = append(all, Subject{SubjectBroker, id})
+	}
+
+	if finding.Class != diagnose.BrokerDown || len(all) == 0 {
+		return []Subject{{Kind: SubjectCluster}}
+	}
+	return all
+}
+
+// hasKey reports whether a finding has any of some keys.
+func hasKey(finding diagnose.Finding, keys ...Key) bool {
+	return slices.ContainsFunc(listKeys(finding), func(key Key) bool { return slices.Contains(keys, key) })
+}
+
+// isTrouble reports whether a finding needs somebody, sooner or later. What every restart brings doesn't.
+func isTrouble(finding diagnose.Finding) bool {
+	return urgencyOf(finding).Exceeds(diagnose.UrgencyUnknown) && !isRestart(finding)
+}
+
+// Sight is what a check says of a trouble: "present", "absent" or "unseen".
+type Sight string
+
+const (
+	sightPresent Sight = "present"
+	sightAbsent  Sight = "absent"
+	sightUnseen  Sight = "unseen"
+)
+
+// readSight says what a check has found of a trouble. All findings count alike, whatever their order, and whether or
+// not they explain an alert.
+func readSight(trouble Trouble, diagnosis diagnose.Diagnosis, traits Traits) Sight {
+	showsIt := func(f diagnose.Finding) bool { return isTrouble(f) && hasKey(f, trouble.Key) }
+	leavesItOpen := func(spot diagnose.BlindSpot) bool { return slices.Contains(spot.LeavesOpen, trouble.Class) }
+	isItsBroker := func(id int32) bool { return Broker(id) == trouble.Subject }
+
+	switch {
+	case slices.ContainsFunc(diagnosis.Findings, showsIt):
+		return sightPresent
+	case slices.ContainsFunc(diagnosis.Findings, isUnreachable),
+		slices.ContainsFunc(diagnosis.BlindSpots, leavesItOpen),
+		slices.ContainsFunc(traits.Offline, isItsBroker):
+		return sightUnseen
+	}
+
+	return sightAbsent
+}
+
+func isUnreachable(f diagnose.Finding) bool { return f.Class == diagnose.KafkaUnreachable }

@@ -1,0 +1,116 @@
+package worker_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+)
+
+// rewriteDiagnoses changes what the desk's checks find from now on.
+func rewriteDiagnoses(d *bottest.Desk, change func(*diagnose.Diagnosis)) {
+	d.Oracle.Change(func(o *bottest.Oracle) {
+		say := o.Say
+		o.Say = func(ctx context.Context, request diagnose.Request) (diagnose.Diagnosis, error) {
+			found, err := say(ctx, request)
+			change(&found)
+			return found, err
+		}
+	})
+}
+
+// classifyRecording runs the rules on one check of a real cluster, as if it were made now.
+func classifyRecording(t *testing.T, name string) func(*diagnose.Diagnosis) {
+	evidence := evidencetest.ReadPacked(t, "../../../diagnose/rules/testdata/"+name+".json.gz")
+
+	return func(found *diagnose.Diagnosis) {
+		*found = rules.Classify(evidence, diagnose.DefaultLimits())
+		found.At = time.Now()
+	}
+}
+
+// Broker 3 was restarted twice for more slots, which evicted two sessions from the full cache of broker 1.
+func TestAdvisedRestartsAreNoTroubleOfTheirOwn(t *testing.T) {
+	bottest.AtDesk(t, nil, nil, func(t *testing.T, d *bottest.Desk) {
+		rewriteDiagnoses(d, classifyRecording(t, "advised-restart"))
+		d.Post(bottest.Webhook(bottest.Alert{Name: "KafkaFetchSessionErrors", Starts: time.Now()}))
+		bottest.Pass(2 * time.Minute)
+
+		d.WantText(d.Card(), "🟡 Broker 1's fetch session cache", diagnose.SettingCacheSlots)
+	})
+}
+
+// The bot couldn't read __consumer_offsets, so it can't tell why the consumer is evicted. Lag stays at 0.
+func TestRepeatedLossesWithoutACauseHoldTheirCard(t *testing.T) {
+	bottest.AtDesk(t, nil, nil, func(t *testing.T, d *bottest.Desk) {
+		rewriteDiagnoses(d, classifyRecording(t, "evicted-again"))
+		rewriteDiagnoses(d, func(found *diagnose.Diagnosis) {
+			found.Health[0].Signs[0].Since = time.Now().Truncate(2 * time.Minute)
+		})
+		d.Post(bottest.Webhook(bottest.Lagging("gamid")))
+
+		for range 10 {
+			bottest.Pass(time.Minute)
+			d.WantText(d.Card(), "🟠 Group gamid lost a consumer")
+		}
+	})
+}
+
+func TestLaterEvictionsReplaceAGuessedCrashLoop(t *testing.T) {
+	bottest.AtDesk(t, nil, nil, func(t *testing.T, d *bottest.Desk) {
+		d.Ward.Stop("orders", diagnose.CrashLoop, 3*time.Minute)
+		bottest.Pass(3 * time.Minute)
+
+		d.Ward.Stop("orders", diagnose.SessionTimeout, 6*time.Minute)
+		rewriteDiagnoses(d, func(found *diagnose.Diagnosis) {
+			found.Findings[0].Facts = []diagnose.Fact{
+				diagnose.FactTime("dropped_at", time.Now()), diagnose.FactSeconds("loop_seconds", time.Minute),
+			}
+		})
+		bottest.Pass(2 * time.Minute)
+
+		d.WantText(d.Card(), "playbook: session timeout")
+	})
+}
+
+func TestAnAlertOnAnEndedCardIsShownAlthoughItsDiagnosisIsLate(t *testing.T) {
+	bottest.AtDesk(t, nil, []string{"orders"}, func(t *testing.T, d *bottest.Desk) {
+		d.Ward.Mend("orders")
+		bottest.Pass(30 * time.Minute)
+		ended := d.Card().Terminal()
+
+		d.Oracle.After(time.Hour, diagnose.Quiet, diagnose.Confirmed)
+		d.Post(bottest.Webhook(bottest.Lagging("orders")))
+		bottest.Pass(d.Config.FirstVerdict + time.Second)
+
+		messages := d.Double.Messages(slackdouble.DefaultChannel)
+		d.WantText(messages[len(messages)-1], "I'm looking into")
+		if got := d.Card().Terminal(); got != ended {
+			t.Errorf("the ended card has become\n%s", got)
+		}
+	})
+}
+
+func TestALateAlertLeavesItsEndedCardAlone(t *testing.T) {
+	bottest.AtDesk(t, nil, []string{"orders"}, func(t *testing.T, d *bottest.Desk) {
+		d.Ward.Mend("orders")
+		bottest.Pass(5 * time.Minute)
+		edited := d.State().Edited
+
+		late := bottest.Lagging("orders")
+		d.Post(bottest.Webhook(late))
+		bottest.Pass(3 * time.Minute)
+		d.Post(bottest.Webhook(late.Over()))
+		bottest.Pass(3 * time.Minute)
+
+		state := d.State()
+		if _, resolved := state.Counts(); resolved != 1 || !state.Edited.Equal(edited) {
+			t.Errorf("the card has %d resolved alerts, and was edited at %s, after %s", resolved, state.Edited, edited)
+		}
+	})
+}
