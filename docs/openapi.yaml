@@ -126,6 +126,7 @@ components:
         onset: {description: When the trouble began. Absent without any., type: string, format: date-time}
         just_before: {description: "The changes that belong to the trouble, best fit first.", type: array, items: {$ref: "#/components/schemas/Change"}}
         releases: {description: "The changes that brought the only consumers that fail.", type: array, items: {$ref: "#/components/schemas/Change"}}
+        is_job: {description: "The subject is a group whose members come and go with each of its runs.", type: boolean}
         recovered: {description: "When the subject's trouble before this one was over. Only an incident's diagnosis has it.", type: string, format: date-time}
         list: {description: "All that may touch the subject, oldest first.", type: array, items: {$ref: "#/components/schemas/Change"}}
         omitted: {type: integer}
