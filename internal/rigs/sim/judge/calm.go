@@ -68,6 +68,8 @@ func (h *hearing) hasReason(shown []card, c card) bool {
 	switch {
 	case h.hasHappened(c, truth.Span{From: since, To: c.At}), h.hasTurned(c, since):
 		return true
+	case c.class == was.class && c.colour == was.colour && h.isInGap(c.At) != h.isInGap(was.At): // only its tense
+		return true
 	case c.colour == green && (was.colour != green || strings.HasPrefix(c.gist(), "Fixed")): // it has stayed well, which takes time to know
 		return true
 	case isReturn:

@@ -11,14 +11,16 @@ import (
 // endedSpan is the small print of a card whose trouble has an end.
 var endedSpan = regexp.MustCompile(`^· cluster .*\d\d:\d\d UTC to `)
 
-// lossClasses are a trouble of a group's members, and progressClasses one of its progress.
+// lossClasses are a trouble of a group's members, and progressClasses one of its progress. stopClasses are both: a poll
+// timeout ends a hang, and an empty group has lost its members.
 var (
-	lossClasses = slices.Concat(pollClasses, []class{
+	stopClasses = slices.Concat(pollClasses, []class{"group-without-members"})
+	lossClasses = []class{
 		"session-timeout", "client-unreachable", "process-gone", "process-replaced", "join-sync-race", "sick-leader",
 		"rebalance-timeout", "rebalance-storm", "crash-loop",
-	})
+	}
 	progressClasses = []class{
-		"group-without-members", "stuck-partition", "slow-batch", "unowned-partition", "hot-partition", "lag-stable-group",
+		"stuck-partition", "slow-batch", "unowned-partition", "hot-partition", "lag-stable-group",
 	}
 )
 
@@ -42,6 +44,8 @@ func (c card) findSubject() truth.Subject {
 // listTroubles returns the troubles that lead a card, by its playbook and its names.
 func (c card) listTroubles() []truth.Trouble {
 	switch {
+	case slices.Contains(stopClasses, c.class):
+		return listGroupTroubles(c.groups, truth.Members, truth.Progress)
 	case slices.Contains(lossClasses, c.class):
 		return listGroupTroubles(c.groups, truth.Members)
 	case slices.Contains(progressClasses, c.class):
@@ -75,17 +79,24 @@ func listGroupTroubles(groups []string, kinds ...truth.TroubleKind) (troubles []
 	return troubles
 }
 
-// findAddedSentence returns the first sentence that an earlier version lacks. Buttons and small print don't count.
-func (c card) findAddedSentence(earlier card) (_ string, found bool) {
-	known := strings.Join(earlier.Lines, "\n")
+var number = regexp.MustCompile(`\b\d[\d,]*`)
 
-	for _, line := range c.Lines {
+// findAddedSentence returns the first sentence that an earlier version lacks. Buttons and small print don't count,
+// and neither do figures below the headline, such as a backlog that drains.
+func (c card) findAddedSentence(earlier card) (_ string, found bool) {
+	if !strings.HasPrefix(earlier.Lines[0], c.Lines[0]) {
+		return c.Lines[0], true
+	}
+
+	known := number.ReplaceAllString(strings.Join(earlier.Lines, "\n"), "")
+
+	for _, line := range c.Lines[1:] {
 		if strings.HasPrefix(line, smallPrint) || strings.HasPrefix(line, "[ ") {
 			continue
 		}
 
 		for _, sentence := range sentenceEnd.Split(line, -1) {
-			if !strings.Contains(known, sentence) {
+			if !strings.Contains(known, number.ReplaceAllString(sentence, "")) {
 				return sentence, true
 			}
 		}

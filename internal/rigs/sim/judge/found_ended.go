@@ -98,7 +98,7 @@ func (a audit) checkEditAfterEnd(earlier []card, next card) {
 func (a audit) isRelapse(earlier []card, next card) bool {
 	var had []truth.Trouble
 	for _, c := range earlier {
-		if c.colour > green {
+		if c.colour > green || c.isClosed && !c.hasEnded() { // a closed card still follows its trouble
 			had = append(had, a.listShownTroubles(c, c.span())...)
 		}
 	}

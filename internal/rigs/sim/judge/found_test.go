@@ -64,6 +64,7 @@ func TestABrokersCardIsHeldToItsDiagnoses(t *testing.T) {
 		"a relapse":                   {[]Message{opened, ended, edit(30*minute, "🔴 Broker 3", "disk full")}, nil},
 		"another broker reopens it":   {[]Message{opened, ended, edit(30*minute, "🔴 Broker 2", "disk full")}, []Bar{EndedCardsRest}},
 		"another kind reopens it":     {[]Message{opened, ended, edit(30*minute, "🔴 Broker 3", "broker down")}, []Bar{EndedCardsRest}},
+		"its backlog drains":          {[]Message{opened, end(12*minute, "Lag is 1,200."), end(13*minute, "Lag is 9.")}, nil},
 		"it gains a sentence":         {[]Message{opened, ended, end(30*minute, "It doesn't explain this.")}, []Bar{EndedCardsRest}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -26,6 +26,11 @@ func (p promises) findAnswer(a truth.Action) (_ Message, found bool) {
 
 // checkAnswerAgrees wants an answer red if and only if a card of its group is, then or by its next check.
 func (p promises) checkAnswerAgrees(a truth.Action, answer Message) {
+	// A fresh diagnosis may lead with an outage of brokers, which has a card and a wait of its own.
+	if a.Kind == draw.AskByCommand && len(readCard(answer, nil).listBrokerTroubles()) > 0 {
+		return
+	}
+
 	around := truth.Span{From: a.At - editDelay, To: answer.At + nextCheck}
 	isRed := readCard(answer, nil).colour == red
 	agreeing := p.listCards(around, func(c card) bool {
