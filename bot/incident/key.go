@@ -77,6 +77,8 @@ func listKinds(finding diagnose.Finding) []TroubleKind {
 		return []TroubleKind{kindOfClass[class]}
 	case class.Is(diagnose.FullCache):
 		return []TroubleKind{troubleCache}
+	case class == diagnose.Undecided && isOfGroup(finding) && isOnlyOfMembers(finding):
+		return []TroubleKind{troubleMembers}
 	case class.Trigger() == diagnose.PollInterval, class == diagnose.Undecided && isOfGroup(finding):
 		return []TroubleKind{troubleMembers, troubleProgress}
 	case class.Is(diagnose.StopsGroup) && class.Decides():
@@ -84,6 +86,18 @@ func listKinds(finding diagnose.Finding) []TroubleKind {
 	}
 
 	return []TroubleKind{TroubleKind(class)}
+}
+
+// isOnlyOfMembers reports whether every candidate of an undecided finding is a way to lose a member without a hang.
+func isOnlyOfMembers(finding diagnose.Finding) bool {
+	for _, candidate := range finding.Alternatives {
+		isLoss := candidate.Class.Is(diagnose.TellsLosses | diagnose.FollowsRestart)
+		if !isLoss || candidate.Class.Trigger() == diagnose.PollInterval {
+			return false
+		}
+	}
+
+	return len(finding.Alternatives) > 0
 }
 
 func kindOf(finding diagnose.Finding) TroubleKind { return listKinds(finding)[0] }
