@@ -13,6 +13,9 @@ const (
 	repeatedWithin       = 15 * time.Minute
 )
 
+// stoppedTogether is how far apart the sessions of clients expire that were stopped at once.
+const stoppedTogether = 15 * time.Second
+
 // isRepeatedEviction reports whether the loss is one of several recent evictions of clients that come back. The
 // newest counts before its client is back, or the trouble would end with each further eviction.
 func (l *loss) isRepeatedEviction() bool {
@@ -28,12 +31,21 @@ func (l *loss) isRepeatedEviction() bool {
 		}
 	}
 
-	isOneOfThem := slices.ContainsFunc(returned, func(other *loss) bool { return other == l || other.rejoinedAs(l) })
-	if len(returned) < minRepeatedEvictions || !isOneOfThem || past.findRole().IsJob() {
+	if len(returned) < minRepeatedEvictions || !l.isOfClientIn(returned) || past.findRole().IsJob() {
 		return false
 	}
 
-	return !mayBeRestartsOnPurpose(returned)
+	// A deploy also stops the client that kept being evicted, along with those that never were.
+	wentWithOthers := !slices.Contains(returned, l) && slices.ContainsFunc(past.losses, func(other *loss) bool {
+		return other.droppedBy.Sub(l.droppedBy).Abs() <= stoppedTogether && !other.isOfClientIn(returned)
+	})
+
+	return !wentWithOthers && !mayBeRestartsOnPurpose(returned)
+}
+
+// isOfClientIn reports whether the loss is one of some losses, or the next of a client that came back from one.
+func (l *loss) isOfClientIn(losses []*loss) bool {
+	return slices.ContainsFunc(losses, func(other *loss) bool { return other == l || other.rejoinedAs(l) })
 }
 
 // looksEvicted reports whether a timer ended the membership, or at least nothing points to a normal close.

@@ -174,6 +174,16 @@ func TestSimulatorKeepsStatementsTrue(t *testing.T) {
 	}
 }
 
+func TestSimulatorReopensACardOnlyForItsTrouble(t *testing.T) {
+	t.Run("a deploy after repeated evictions", func(t *testing.T) {
+		wantBarMet(t, draw.New(9801).WithResponders(), "search33", judge.FalseThreads)
+	})
+
+	t.Run("a hang after a static member was replaced", func(t *testing.T) {
+		wantBarMet(t, draw.New(9802).WithResponders().WithMishaps(), "billing00", judge.EndedCardsRest)
+	})
+}
+
 func wantBarMet(t *testing.T, scenario draw.Scenario, group string, bar judge.Bar) {
 	t.Helper()
 	sample.NeedsAll(t)
