@@ -20,8 +20,8 @@ func tellKeptCause(card *Message, view View, urgency mark, who string) {
 	headline := cmp.Or(finding.Past, finding.Headline)
 	summary := describePresent(view)
 
-	// A check that sees nothing only puts the headline into the past tense.
-	isUnseen := (course.Blind || course.BehindBrokers) && finding.Past != ""
+	// A check that sees nothing only puts the headline into the past tense. That of topics names the unseen ones.
+	isUnseen := (course.Blind || course.BehindBrokers) && finding.Past != "" && finding.Class != diagnose.TopicSilent
 
 	if !isUnseen && (course.Outlasted || (!course.Well && !isEviction)) {
 		headline, summary = describeLastingTrouble(view, who)

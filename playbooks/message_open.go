@@ -71,7 +71,11 @@ func addOpenIncidents(answer *Message, view View) {
 	explainsError := view.Diagnosis.ErrorName.CanComeFrom(finding.Class) && Urgency(finding) != diagnose.NothingToDo
 	isTargetsOutage := isAboutTarget && worst.Urgency == diagnose.ActNow
 	mayLead := (isTargetsOutage || !explainsError) && !isOthersCache(view, worst)
-	incidentLeads := mayLead && worst.Urgency.Exceeds(answerMark.urgency())
+
+	// Trouble that somebody has planned looks in an answer as it does on its card.
+	isPlanned := isAboutTarget && worst.card.subject == finding.Subject && worst.mark.symbol == greySymbol
+	standsForAnswer := isPlanned && worst.Urgency == answerMark.urgency()
+	incidentLeads := mayLead && (worst.Urgency.Exceeds(answerMark.urgency()) || standsForAnswer)
 
 	switch {
 	case isAboutTarget && incidentLeads, hasSameVerdict && worst.Urgency == answerMark.urgency():

@@ -162,12 +162,15 @@ func (s *State) selectAlertsOf(stray diagnose.Finding, diagnosis diagnose.Diagno
 		ongoing = append(ongoing, s.cause())
 	}
 
+	// The watcher's report names no measure, and is of this card's trouble unless that is too mild to be reported.
+	keepsReports := !s.Waking && (s.firstAlert().Watcher || s.cause().Urgency.Exceeds(diagnose.CanWait))
+
 	return func(alert Alert) bool {
 		measured := alert.findMeasure()
 		explains := func(f diagnose.Finding) bool { return mayExplain(f, alert, measured) }
 
 		switch {
-		case slices.ContainsFunc(ongoing, explains), alert.Watcher && !s.Waking:
+		case slices.ContainsFunc(ongoing, explains), alert.Watcher && keepsReports:
 			return false
 		case stray.Unrelated && (alert.Resembles(trigger) || alert.Kind != KindBroker):
 			return false

@@ -76,3 +76,36 @@ func TestAnIncidentThatWasStoredWithoutKeysKeepsItsTroubleAndPage(t *testing.T) 
 		t.Errorf("the pages were %+v, and are %+v", pages, w.s.Pages)
 	}
 }
+
+func TestAWorseTroubleThatIsUnseenKeepsTheCardsColour(t *testing.T) {
+	w := newThrashingWorld(t)
+	w.setFindings(thrashing("broker 3"), newFinding(diagnose.DiskFull, "broker 1", diagnose.ActNow))
+	w.pass(2 * m)
+
+	w.setFindings(thrashing("broker 3"))
+	seen := w.brokers()
+	seen.BlindSpots = []diagnose.BlindSpot{{LeavesOpen: []diagnose.Class{diagnose.DiskFull}}}
+	w.brokers = func() diagnose.Diagnosis { return seen }
+	w.pass(5 * m)
+
+	if cause := w.s.cause(); cause.Class != diagnose.DiskFull || cause.Urgency != diagnose.ActNow {
+		t.Errorf("the card shows %s, %s", cause.Class, cause.Urgency)
+	}
+}
+
+func TestTroubleFromBeforeTheWatchHidesNoNewReport(t *testing.T) {
+	beside := func(shown diagnose.Class, urgency diagnose.Urgency) *verdictScene {
+		scene := brokerVerdict(shown, diagnose.BrokerDown).wasUrgency(urgency).about("broker 2").unrelated()
+		scene.elsewhere = Elsewhere{HasEarlier: true, OpensThreads: true}
+		return scene.health(diagnose.Unwell).fires("warning")
+	}
+	reported := func(c *verdictScene) {
+		c.state.Alerts = append(c.state.Alerts, Alert{Firing: true, Watcher: true, Kind: KindBroker, Subject: Broker(2)})
+	}
+
+	checkVerdictMoves(t, func(c *verdictScene) { c.judgeDiagnosis(c.d, Traits{}) }, []verdictRow{
+		{"it may be the old trouble", beside(diagnose.RestartBurst, diagnose.NothingToDo), "!new !split"},
+		{"the report has joined a roll", beside(diagnose.RestartBurst, diagnose.NothingToDo).with(reported), "new"},
+		{"it has joined a cache's card", beside(diagnose.CacheThrash, diagnose.CanWait).with(reported), "!new split"},
+	})
+}

@@ -76,9 +76,11 @@ func (s *State) holdsKind(kind TroubleKind) bool {
 // card expects, and doesn't show, is in neither list.
 func (m *move) sortFindings(diagnosis diagnose.Diagnosis) (own, others []int) {
 	state := &m.state
+	hasBrokerAlert := state.hasFiring(func(a Alert) bool { return a.Kind == KindBroker })
 
 	for i, finding := range diagnosis.Findings {
-		isFree := !isOfGroup(finding) && !m.elsewhere.has(finding)
+		wasReportedHere := hasBrokerAlert && state.isRollBrokenBy(finding)
+		isFree := !isOfGroup(finding) && (!m.elsewhere.has(finding) || wasReportedHere)
 
 		switch {
 		case state.holds(finding), isFree && state.isContinuedBy(finding, m.now):
@@ -245,10 +247,12 @@ func (s *State) assessTroubles(diagnosis diagnose.Diagnosis, traits Traits, isOw
 
 	switch {
 	case standing.State == "", standing.Retired: // no health was measured, or the subject is gone
-	case isOwn && isTrouble(finding) && kindOf(finding) != troubleCache:
+	case isTrouble(finding) && s.hasUnseenWorseThan(finding):
+		standing.State = diagnose.HealthUnknown
+	case isOwn && isTrouble(finding) && kindOf(finding) != troubleCache: // it is present
 	case s.awaitsBrokerOfCache(diagnosis, traits), !isTrouble(finding) && s.isAmidRestart(diagnosis):
 		standing.markPending()
-	case isOwn && standing.State != diagnose.Well:
+	case isOwn && standing.State != diagnose.Well: // a cache is full, or a restart is under way
 	case isUnseen:
 		standing.State = diagnose.HealthUnknown
 	case standing.State == diagnose.Unwell: // by another card's trouble
@@ -256,6 +260,14 @@ func (s *State) assessTroubles(diagnosis diagnose.Diagnosis, traits Traits, isOw
 	}
 
 	return standing
+}
+
+// hasUnseenWorseThan reports whether the card's cause is out of sight, and more urgent than another subject's finding.
+func (s *State) hasUnseenWorseThan(finding diagnose.Finding) bool {
+	cause := s.cause()
+	isUnseen := slices.ContainsFunc(s.Troubles, func(t Trouble) bool { return t.Sight == sightUnseen && hasKey(cause, t.Key) })
+
+	return isUnseen && cause.Subject != finding.Subject && cause.Urgency.Exceeds(finding.Urgency)
 }
 
 // hasTroubleBeyond reports whether the card has a trouble that a diagnosis of one broker wouldn't look for.

@@ -242,7 +242,7 @@ func TestConnectThatIsAwayIsUnseen(t *testing.T) {
 		time.Sleep(3 * time.Minute)
 		w.setAway(true)
 		time.Sleep(2 * time.Minute)
-		s.wantThread(1, true, false, "Connector orders-source has failed")
+		s.wantThread(1, true, false, "Connector orders-source", "failed. Act now", "I can't see how it is doing now")
 		time.Sleep(8 * time.Minute)
 		s.wantThread(2, false, false, "I can't see Kafka Connect in prod", "the worker answers with an error")
 		if failed := s.channel.listThreads()[0]; failed.isOverAt(time.Now()) {
