@@ -77,6 +77,8 @@ func (w *Worker) makeVerdictEvent(state incident.State, verdict check.Verdict) i
 			OutageFrom:  w.index.FindOutageStart(state),
 			Beginnings:  w.listBeginnings(state),
 			EndedBefore: w.index.FindLastRecovery(state),
+			Elsewhere:   w.findElsewhere(state),
+			Question:    w.findQuestion(state),
 			EvidenceID:  job.ID,
 		}
 	case job.OnlyOthers:
@@ -88,6 +90,27 @@ func (w *Worker) makeVerdictEvent(state incident.State, verdict check.Verdict) i
 
 func (w *Worker) choosePlaybooks(state incident.State) *playbooks.Set {
 	return advice.ChoosePlaybooks(state, w.Config().Playbooks)
+}
+
+// findQuestion returns what an incident's card asks, zero if nothing.
+func (w *Worker) findQuestion(state incident.State) incident.Question {
+	if state.Diagnosis == nil {
+		return incident.Question{}
+	}
+
+	step := w.Cards.View(state).Step
+	if step == nil || step.Question == nil {
+		return incident.Question{}
+	}
+
+	return incident.Question{
+		Class: state.Advised().Primary().Class,
+		Step:  step.ID,
+		Title: step.Title,
+		Text:  step.Question.Text,
+		Yes:   step.Question.Yes,
+		No:    step.Question.No,
+	}
 }
 
 // listWorkedSteps lists the done steps that a fresh diagnosis shows to have worked.
