@@ -186,7 +186,7 @@ func TestTheBatchDiffIsInEachLibrarysWords(t *testing.T) {
 	const isDefault = "=500  # the default; keep a lower one\n"
 
 	for library, want := range map[diagnose.Library]string{
-		"":                          "- max.poll.records" + isDefault + "+ max.poll.records=230  # not for librdkafka: take fewer in your code",
+		"":                          "- max.poll.records" + isDefault + "+ max.poll.records=230  # or max_poll_records; not for librdkafka: take fewer in your code",
 		diagnose.LibraryJava:        "- max.poll.records" + isDefault + "+ max.poll.records=230",
 		diagnose.LibraryKafkaPython: "- max_poll_records" + isDefault + "+ max_poll_records=230",
 		diagnose.LibraryAiokafka:    "+ max_poll_records=230",

@@ -69,6 +69,12 @@ func listPollFacts() []typedFact {
 			derive:  derivePollNumber(diagnose.UnitMillis, func(p latePoll) float64 { return p.adviseLimit() * 1000 }),
 		},
 		{
+			name:    "poll_limit_other_names",
+			unit:    diagnose.UnitText,
+			meaning: "what other libraries than Java call that limit; missing where the library is known",
+			derive:  deriveOtherNames(func(words clientlib.Words) string { return words.Name(clientlib.PollLimit) }),
+		},
+		{
 			name:    "poll_limit_needed_by",
 			unit:    diagnose.UnitText,
 			meaning: "a sentence that says whether that limit is measured or a first try",
@@ -141,7 +147,9 @@ func (p latePoll) warnOfBatchSetting() string {
 		}
 	}
 
-	return "not for " + say.List(names) + ": take fewer in your code"
+	inPython := clientlib.Lookup(diagnose.LibraryKafkaPython).Words.Name(clientlib.BatchRecords)
+
+	return "or " + inPython + "; not for " + say.List(names) + ": take fewer in your code"
 }
 
 func (p latePoll) explainBatchSetting() string {

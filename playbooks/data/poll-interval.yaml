@@ -97,7 +97,7 @@ branches:
         text: &no-faster No record gets faster, so find what is slow, and add consumers if lag still grows.
         diff: &longer |-
           - max.poll.interval.ms={poll_limit_now_ms}
-          + max.poll.interval.ms={poll_limit_needed_ms}
+          + max.poll.interval.ms={poll_limit_needed_ms}  # or {poll_limit_other_names}
         safety: change-client
         remedy: raise max.poll.interval.ms
 
@@ -109,7 +109,7 @@ branches:
         text: *no-faster
         diff: |-
           - max.poll.interval.ms={poll_limit_now_ms}
-          + max.poll.interval.ms={poll_limit_needed_ms}
+          + max.poll.interval.ms={poll_limit_needed_ms}  # or {poll_limit_other_names}
           - max.poll.records={records_per_poll_now}  # {records_per_poll_now_by}
           + max.poll.records={records_per_poll}  # {records_per_poll_caveat}
         libraries:

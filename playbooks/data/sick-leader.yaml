@@ -52,6 +52,12 @@ steps:
       A member sends no heartbeats between JoinGroup and SyncGroup. Set it on every consumer, within the rebalance timeout
       and the brokers' `group.max.session.timeout.ms`. Each rebalance still waits for the stall. If the leader stalls for
       over 30 s, raise the other members' request timeouts too.
+    libraries:
+      - for: [kafkajs] # its followers wait for a SyncGroup only for the request timeout
+        diff: |-
+          - session.timeout.ms={session_now_ms}
+          + session.timeout.ms={session_needed_ms}
+          + requestTimeout: {session_needed_ms}  // in new Kafka()
   - id: restart-the-leader
     remedy: restart-consumer
     title: Restart only the group leader
