@@ -56,11 +56,11 @@ type latePoll struct {
 
 	cameBack, repeats, urgent, isEmpty bool
 	workedBefore, redeployed           bool
+	isAway, isSinkTask                 bool
 	ruledOut, fromLogOnly              bool
 }
 
 func readLatePoll(facts values, diagnosis diagnose.Diagnosis) latePoll {
-	has := func(name string) bool { _, found := facts[name]; return found }
 	process := facts["process_log"].text
 
 	poll := latePoll{
@@ -77,13 +77,15 @@ func readLatePoll(facts values, diagnosis diagnose.Diagnosis) latePoll {
 		ended:           process == "ended",
 		restarted:       process == "restarted",
 		hung:            facts["call_blocked"].text == "yes" || facts["unhealthy_dependency"].text == "yes",
-		cameBack:        has("return_seconds") || has("longest_silence_seconds"),
-		repeats:         has("loop_seconds") || has("lost_consumers"),
+		cameBack:        facts.has("return_seconds") || facts.has("longest_silence_seconds") || facts["came_back"].text == "yes",
+		isAway:          facts.has("away_seconds") || facts["came_back"].text == "no",
+		isSinkTask:      facts.has("connector_task"),
+		repeats:         facts.has("loop_seconds") || facts.has("lost_consumers"),
 		urgent:          facts["urgency"].text == string(diagnose.ActNow),
-		isEmpty:         has("members") && facts["members"].number == 0,
-		workedBefore:    has("worked_before"),
-		redeployed:      has("deployed_at") && !has("loop_seconds"),
-		ruledOut:        has("poll_timeout_not_logged"),
+		isEmpty:         facts.has("members") && facts["members"].number == 0,
+		workedBefore:    facts.has("worked_before"),
+		redeployed:      facts.has("deployed_at") && !facts.has("loop_seconds"),
+		ruledOut:        facts.has("poll_timeout_not_logged") && !facts.has("poll_timeout_logged"),
 		fromLogOnly:     facts["basis"].text == diagnose.BasisLogs,
 	}
 
@@ -94,13 +96,13 @@ func readLatePoll(facts values, diagnosis diagnose.Diagnosis) latePoll {
 
 	switch {
 	case poll.limit == 0:
-	case has("return_seconds"):
+	case facts.has("return_seconds"):
 		poll.untilReturn = max(poll.limit, measurePollToDrop(facts)) + facts["return_seconds"].number
 	case poll.cameBack:
 		poll.untilReturn = max(poll.limit, facts["slowest_batch_seconds"].number)
 	}
 
-	if process == "lived" && has("return_seconds") {
+	if process == "lived" && facts.has("return_seconds") {
 		poll.measured = max(poll.measured, poll.untilReturn)
 	}
 
@@ -170,7 +172,10 @@ func (p latePoll) needsMoreTime() bool {
 // hangs reports whether the member is still away, and not worth waiting for. Under a short limit it is likelier to have
 // exited at its rejected commit.
 func (p latePoll) hangs() bool {
-	if p.away == 0 || p.cameBack || p.finished || p.hasShortLimit() {
+	if p.isSinkTask { // a task that has failed needs a restart as well
+		return p.isAway
+	}
+	if !p.isAway || p.cameBack || p.finished || p.hasShortLimit() {
 		return false
 	}
 

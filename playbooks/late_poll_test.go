@@ -228,3 +228,26 @@ func TestSpringGetsThePropertyThatItsReaderUses(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUndecidedLossGoesOnFromThePollChecksAnswer(t *testing.T) {
+	d := recordedEviction{evidence: matrixPlay + "java-static-slow-batch/restricted"}.diagnose(t)
+
+	for answer, want := range map[diagnose.Answer]string{diagnose.Yes: "cap-the-batch", diagnose.No: "look-for-another-reason"} {
+		if view := answerStep(t, defaultSet(t), d, pollCheckID, answer); view.Step.ID != want {
+			t.Errorf("%s leads to %v", answerWords[answer], collectIDs(view.Steps))
+		}
+	}
+}
+
+func TestAnAnswersLineHasItsSettingsInAnySyntax(t *testing.T) {
+	step := StepView{
+		Title:   "Lengthen the session",
+		Command: "sessionTimeout: 60000",
+		Diff:    "- sessionTimeout: 30000\n+ sessionTimeout: 60000\n+ requestTimeout: 60000  // in new Kafka()",
+	}
+
+	const want = "Lengthen the session: sessionTimeout: 60000 and requestTimeout: 60000 (in new Kafka())."
+	if got := summarizeStep(step).String(); got != want {
+		t.Errorf("got %q", got)
+	}
+}

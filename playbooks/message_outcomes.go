@@ -107,13 +107,19 @@ func describeOutcome(steps []Step) Rich {
 // stand without the step's whole text.
 func summarizeStep(step StepView) Rich {
 	line := withPeriod(step.cloneTitle())
-	settings := strings.Split(step.Command, "\n")
 
-	if assignment.MatchString(settings[0]) && !containsEveryLine(line.String(), step.Command) {
+	if settings := listChangedSettings(step); len(settings) > 0 && !containsEveryLine(line.String(), step.Command) {
 		replacePeriodWithColon(line)
 
 		for _, setting := range settings {
-			line = append(line, Span{Text: setting, Style: Code}, Span{Text: " and "})
+			code, remark, hasRemark := strings.Cut(strings.Replace(setting, "  // ", commentMark, 1), commentMark)
+
+			line = append(line, Span{Text: code, Style: Code})
+			if hasRemark {
+				line = append(line, Span{Text: " (" + remark + ")"})
+			}
+
+			line = append(line, Span{Text: " and "})
 		}
 
 		line[len(line)-1].Text = "."
@@ -123,6 +129,27 @@ func summarizeStep(step StepView) Rich {
 		return joinSentences(line, step.Text)
 	}
 	return joinSentences(line, step.Tells)
+}
+
+// listChangedSettings returns the lines that a step adds to a configuration, with their remarks.
+func listChangedSettings(step StepView) []string {
+	commands := strings.Split(step.Command, "\n")
+
+	var added []string
+	for line := range strings.SplitSeq(step.Diff, "\n") {
+		if setting, isAdded := strings.CutPrefix(line, string(lineAdded)); isAdded {
+			added = append(added, setting)
+		}
+	}
+
+	switch {
+	case step.Command != "" && containsEveryLine(step.Diff, step.Command):
+		return added
+	case assignment.MatchString(commands[0]):
+		return commands
+	default:
+		return nil
+	}
 }
 
 // listStepsAfter returns the steps that the card would offer after an answer, with the steps before the question done.

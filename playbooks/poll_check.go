@@ -68,8 +68,12 @@ func (v values) takePollCheckAnswer(given diagnose.Answer) {
 	switch answer, _ := v.answerPollCheck(given); {
 	case answer == diagnose.Yes:
 		v["poll_timeout_logged"] = literal("yes")
-	case answer == diagnose.No && clientlib.Lookup(libraryOf(v)).Log.PollTimeout.OwnTimer:
-		delete(v, "poll_timeout_open")
+	case answer == diagnose.No && v.isPollTimeoutOpen():
+		v["poll_timeout_not_logged"] = literal("yes")
+
+		if clientlib.Lookup(libraryOf(v)).Log.PollTimeout.OwnTimer {
+			delete(v, "poll_timeout_open")
+		}
 	}
 }
 

@@ -52,7 +52,6 @@ verify:
 conditions:
   needs_smaller_batches_too: has(records_per_poll) and (poll_delay == "slow-call" or call_blocked == "no")
   group_stands_still: urgency == "act-now" and batches == "small" and not has(loop_seconds)
-  sink_task_is_away: has(connector_task) and has(away_seconds)
   has_spring_listener: framework == "spring" and poll_loop == "own"
 
 decide_by: poll_delay
@@ -166,7 +165,7 @@ branches:
           wait: 2m
 
       - id: restart-the-task
-        when: sink_task_is_away
+        when: consumer_hangs == "yes"
         if: a sink connector's task still hangs
         title: Restart task {connector_task} of the connector
         tells: If its destination is down, get that fixed first.

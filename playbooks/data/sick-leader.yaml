@@ -19,7 +19,7 @@ conditions:
 steps:
   - id: look-at-the-leader
     was: [look-at-the-leader-on-host]
-    title: Read the log of `{who}`{on_host} for a gap after JoinGroup
+    title: Read the log of `{who}`{on_host} for a gap or a restart after JoinGroup
     tells: A gap points to a blocked assignor.
     safety: look
     asks:

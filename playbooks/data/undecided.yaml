@@ -142,11 +142,20 @@ steps:
     uses: longer-session
     if: *one-timeout
     when: process_lived
+  - id: look-for-another-reason
+    title: Read what `{who}`{on_host} logged just before it was lost
+    tells: A gap suggests a freeze; failed requests, the network; a start, a restart.
+    safety: look
+    if: a lost consumer logged no poll timeout
+    when: has(poll_timeout_not_logged)
+    text: Give me those lines, or the coordinator's lines about the group, for exact steps.
+    verify: {read: The log of this client., shows: You know why it was lost., wait: 10m}
   - id: follow-the-sign
     title: Check {decides}
     safety: look
     if: trouble is measured, and no cause explains it
     when: cause_is_unseen
+    unless: has(poll_timeout_not_logged)
     text: The brokers show the symptom, but none of the causes that I know fits the evidence that I could read.
     general:
       title: Check what the card names
@@ -161,6 +170,7 @@ steps:
     safety: look
     if: something odd was seen, and several causes are left
     when: causes_are_left
+    unless: has(poll_timeout_not_logged)
     text: The evidence that I could read leaves the cause open, and the possible causes need different fixes.
     general:
       title: Check what the card names

@@ -66,6 +66,7 @@ func PollCheckSpecs() []diagnose.FactSpec {
 	names := []string{
 		"poll_timeout_open", "poll_timeout_logged", "member", "who", "host", "library",
 		"session_timeout_seconds", "session_max_seconds", "longest_silence_seconds", "same_process",
+		"client_id", "poll_limit_seconds", "poll_timeout_not_logged",
 	}
 	specs := slices.DeleteFunc(lossSpecs(), func(spec diagnose.FactSpec) bool {
 		return !slices.Contains(names, spec.Name)
@@ -75,7 +76,12 @@ func PollCheckSpecs() []diagnose.FactSpec {
 		specs[i].Optional = true
 	}
 
-	return specs
+	return append(specs, diagnose.FactSpec{
+		Name:     "came_back",
+		Unit:     diagnose.UnitText,
+		Meaning:  "yes or no: whether the member that may have had a poll timeout has rejoined",
+		Optional: true,
+	})
 }
 
 // listPollCheckFacts returns the values of [PollCheckSpecs], which say whose log to search and for which words.
@@ -90,6 +96,7 @@ func (l *loss) listPollCheckFacts() []diagnose.Fact {
 	var values facts.Values
 	if isPollTimeoutOpen {
 		values.Text("poll_timeout_open", "yes")
+		l.addLatePollFacts(&values)
 	}
 
 	values.Text("member", l.member.ID)
@@ -110,6 +117,18 @@ func (l *loss) listPollCheckFacts() []diagnose.Fact {
 	}
 
 	return values
+}
+
+// addLatePollFacts adds what a poll timeout's steps need, once somebody has found one in the log.
+func (l *loss) addLatePollFacts(values *facts.Values) {
+	values.Text("client_id", l.member.ClientID)
+	lossScope{l}.addPollLimit(values)
+
+	if l.rejoin != nil || l.wasReplaced() {
+		values.Text("came_back", "yes")
+	} else {
+		values.Text("came_back", "no")
+	}
 }
 
 // outlastedItsOnlyTimeout reports whether a member came back whose session is also its rebalance timeout, as aiokafka's
