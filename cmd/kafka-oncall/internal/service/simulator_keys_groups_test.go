@@ -80,7 +80,7 @@ func TestKeysAGroupThatFallsBehindIsNotFixed(t *testing.T) {
 	), byWatcher)
 
 	wantThreads(t, threads, 2)
-	threads[0].wantNever(threads[1].messages[0].At, "Fixed")
+	threads[0].wantNever(0, "Fixed")
 }
 
 func TestKeysABlindCheckChangesOnlyTheTense(t *testing.T) {
