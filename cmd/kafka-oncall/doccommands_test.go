@@ -99,7 +99,10 @@ func newDocSite(t *testing.T) *docSite {
 	if out, code := w.check(); code != 0 { // starts the fakes, and writes config.yaml
 		t.Fatal(out)
 	}
-	w.write("config.yaml", regexp.MustCompile("store: .*\n").ReplaceAllString(string(readFixture(t, filepath.Join(w.dir, "config.yaml"))), ""))
+
+	config := regexp.MustCompile("store: .*\n").ReplaceAllString(string(readFixture(t, filepath.Join(w.dir, "config.yaml"))), "")
+	w.write("config.yaml", config+"\nteams: [{name: shop, groups: [\"orders*\"]}]\n")
+
 	kafka := w.startKafka()
 	s.values = map[string]string{
 		"--config": "config.yaml", "-c": "config.yaml", "--db": "kafka-oncall.db", "--pprof": "127.0.0.1:0", "--watch": "1s",

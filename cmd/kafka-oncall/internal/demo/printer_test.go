@@ -26,7 +26,7 @@ func TestTerminalShowsAlertThenCauseStepAndMention(t *testing.T) {
 	}
 	p.follow(ctx)
 	rest := out.String()
-	for _, want := range []string{"Alertmanager · alert fires: KafkaGroupMemberLost for group orders", "max.poll.interval.ms", "Next: set max.poll.records", "Why I think so"} {
+	for _, want := range []string{"Alertmanager · alert fires: KafkaGroupMemberLost for group orders", "max.poll.interval.ms", "Next: take fewer records per poll", "+ max.poll.records=10", "Why I think so"} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, want); !found {
 			t.Fatalf("%q is missing or out of order:\n%s", want, &out)
