@@ -438,6 +438,8 @@ type RecordMember struct {
 	// Partitions are those it holds, with KIP-848 those that it was asked to
 	// give up included.
 	Partitions []TopicPartition `json:"partitions,omitempty"`
+	// Subscription is zero unless the member is a consumer in a classic group.
+	Subscription SubscriptionFormat `json:"subscription,omitzero"`
 
 	// The rest is for members of KIP-848 groups.
 
@@ -452,6 +454,29 @@ type RecordMember struct {
 	// Revoking are the partitions that it was asked to give up and still holds.
 	Revoking []TopicPartition `json:"revoking,omitempty"`
 }
+
+// SubscriptionFormat says how a consumer encoded its subscription, which differs between client libraries. It holds
+// none of the content. The zero value means that the subscription wasn't read.
+type SubscriptionFormat struct {
+	Version  int16      `json:"version"`
+	UserData FieldState `json:"user_data,omitempty"`
+	// Sticky says that the user data has the layout of a sticky assignor's previous assignment.
+	Sticky bool `json:"sticky,omitempty"`
+	// Truncated says that it ends after the user data, although its version has more fields.
+	Truncated bool `json:"truncated,omitempty"`
+	// Rack is "" before version 3.
+	Rack FieldState `json:"rack,omitempty"`
+}
+
+// FieldState says what a nullable field of Kafka's protocol holds.
+type FieldState string
+
+// The states of a nullable field.
+const (
+	FieldNull    FieldState = "null"
+	FieldEmpty   FieldState = "empty"
+	FieldPresent FieldState = "present"
+)
 
 // EpochLeftForNow is the member epoch of a static member that has left and is
 // waited for until its session runs out (KIP-848, LEAVE_GROUP_STATIC_MEMBER_EPOCH).

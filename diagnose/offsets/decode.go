@@ -121,6 +121,7 @@ func decodeMember(m kmsg.GroupMetadataValueMember, protocolType string) diagnose
 	// Connect and other group users put their own bytes here.
 	if protocolType == "consumer" {
 		out.Partitions = decodeAssignment(m.Assignment)
+		out.Subscription = describeSubscription(m.Subscription)
 	}
 
 	return out

@@ -9,7 +9,7 @@
 //
 // A library is recognised in package diagnose, where the evidence is: see [diagnose.ClientIDLibrary],
 // [diagnose.MemberIDLibrary], [diagnose.Software.Library] and [diagnose.LogFinding.Library]. [Recognize] adds the
-// words that only one library writes to a log.
+// words that only one library writes to a log, and [RecognizeSubscription] the way it encodes its subscription.
 package clientlib
 
 import (

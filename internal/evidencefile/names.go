@@ -99,6 +99,7 @@ var fields = map[string]treatment{
 	"Software.Name": kept, "Software.Version": kept,
 	"Group.Protocol": kept, "Group.ProtocolType": kept, "GroupSnapshot.State": kept, "GroupSnapshot.Assignor": kept,
 	"GroupRecord.Protocol": kept, "GroupRecord.Assignor": kept, "RecordMember.State": kept, "Transaction.State": kept,
+	"SubscriptionFormat.UserData": kept, "SubscriptionFormat.Rack": kept,
 	"ClientQuota.Key": kept, "StreamsTopic.Role": kept, "ExportedGroup.Exporter": kept, "ExportedGroup.Doubt": text, "StateSpan.State": kept,
 	"Change.Key": kept, "Change.Before": value, "Change.After": value,
 	"FailedConnector.Exception": kept, "FailedConnector.Message": dropped,

@@ -85,7 +85,7 @@ func (l *loss) listPollCheckFacts() []diagnose.Fact {
 		return nil
 	}
 
-	library, _ := l.findLibrary()
+	library, _ := l.findLibraryForSteps()
 
 	var values facts.Values
 	if isPollTimeoutOpen {

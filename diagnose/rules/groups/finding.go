@@ -367,7 +367,7 @@ func (w *lossCause) buildLogOutcome(lost lossScope) diagnose.Outcome {
 	values.Text("who", l.shortName())
 	values.Text("client_id", l.member.ClientID)
 	values.Text("instance_id", l.member.InstanceID)
-	values.Library(l.findLibrary())
+	values.Library(l.findLibraryForSteps())
 	values.Text("framework", l.findFramework())
 	values.Time("dropped_at", l.droppedBy)
 	values.Count("lost_members", len(lost))

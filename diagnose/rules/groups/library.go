@@ -15,12 +15,17 @@ import (
 // or two contradict each other.
 func (l *loss) findLibrary() (diagnose.Library, string) {
 	if l.library == nil {
-		shown := l.history.facts.LibraryShown(l.history.group, l.member.ID, l.member.ClientID)
-		library, by := diagnose.Agreed(append(l.listLibraryWitnesses(), shown...))
+		library, by := diagnose.Agreed(l.listAllLibraryWitnesses())
 		l.library = &diagnose.Witness{Library: library, By: by}
 	}
 
 	return l.library.Library, l.library.By
+}
+
+func (l *loss) listAllLibraryWitnesses() []diagnose.Witness {
+	shown := l.history.facts.LibraryShown(l.history.group, l.member.ID, l.member.ClientID)
+
+	return append(l.listLibraryWitnesses(), shown...)
 }
 
 // profile is how the lost member's library behaves. That of an unknown library assumes nothing.

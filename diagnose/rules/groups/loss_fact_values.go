@@ -20,7 +20,7 @@ func (lost lossScope) listFacts() []diagnose.Fact {
 	values.Text("client_id", l.member.ClientID)
 	values.Text("host", hostOf(l.member))
 	values.Text("instance_id", l.member.InstanceID)
-	values.Library(l.findLibrary())
+	values.Library(l.findLibraryForSteps())
 	values.Text("framework", l.findFramework())
 	values.Time("dropped_at", l.droppedBy)
 	l.addTimingFacts(&values)
