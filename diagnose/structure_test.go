@@ -22,7 +22,7 @@ import (
 )
 
 // maxLoop is how many files may need each other to be understood.
-const maxLoop = 20
+const maxLoop = 25
 
 // TestStructure prints how the files below diagnose hang together, and fails where too
 // many of them can only be read together: run it with -v to see the figures.

@@ -100,9 +100,6 @@ func linkLossesOfOneConsumer(losses []*loss) {
 	}
 }
 
-// shortestSession is the default group.min.session.timeout.ms.
-const shortestSession = 6 * time.Second
-
 // newLogOnlyLoss returns a loss in which all that records, snapshots and the watcher would tell is marked as unknown.
 func newLogOnlyLoss(past *groupHistory, groupLines text.Scope) *loss {
 	return &loss{

@@ -400,3 +400,25 @@ func (f *Membership) declareLoopEffects(rule *facts.Rule, recurring *lossCause) 
 		return signs
 	}
 }
+
+// listRepetitionFacts returns the fact loop_seconds while evictions keep coming, whatever their causes, and the next
+// one isn't overdue.
+func (lost lossScope) listRepetitionFacts() []diagnose.Fact {
+	if !slices.ContainsFunc(lost, (*loss).isRepeatedEviction) {
+		return nil
+	}
+
+	past := lost[0].history
+	repeated := slices.DeleteFunc(slices.Concat(past.earlier, past.losses), func(l *loss) bool { return !l.isRepeatedEviction() })
+	slices.SortFunc(repeated, func(a, b *loss) int { return a.droppedBy.Compare(b.droppedBy) })
+
+	found := loop{losses: repeated}
+	for i := 1; i < len(repeated); i++ {
+		found.period = max(found.period, repeated[i].droppedBy.Sub(repeated[i-1].droppedBy))
+	}
+
+	if !found.isWithinPeriod() {
+		return nil
+	}
+	return []diagnose.Fact{diagnose.FactSeconds("loop_seconds", found.period)}
+}

@@ -150,3 +150,12 @@ func lossLogSpecs() []diagnose.FactSpec {
 		},
 	}
 }
+
+func sameProcessSpec() diagnose.FactSpec {
+	return diagnose.FactSpec{
+		Name:     "same_process",
+		Unit:     diagnose.UnitText,
+		Meaning:  "yes where Kafka or metrics show that a lost member's process outlived its eviction, no where they show that one ended",
+		Optional: true,
+	}
+}

@@ -9,15 +9,6 @@ import (
 // A longer timeout helps a process that lives through its silence, and prolongs the outage of one that crashes. Both
 // come back under a new member id, so a return alone doesn't tell them apart.
 
-func sameProcessSpec() diagnose.FactSpec {
-	return diagnose.FactSpec{
-		Name:     "same_process",
-		Unit:     diagnose.UnitText,
-		Meaning:  "yes where Kafka or metrics show that a lost member's process outlived its eviction, no where they show that one ended",
-		Optional: true,
-	}
-}
-
 // describeSameProcess returns the value of [sameProcessSpec]. One process that ended outweighs those that lived.
 func (lost lossScope) describeSameProcess() string {
 	switch {

@@ -38,6 +38,9 @@ func (l *loss) sessionTimeout() time.Duration { return millis(l.member.SessionTi
 // librdkafka set it to max.poll.interval.ms.
 func (l *loss) rebalanceTimeout() time.Duration { return millis(l.member.RebalanceTimeoutMS) }
 
+// shortestSession is the default group.min.session.timeout.ms.
+const shortestSession = 6 * time.Second
+
 // heartbeatInterval is the heartbeat interval that the rules reckon with: what a KIP-848
 // group is set to, else a third of the session timeout, which clients are told not to
 // go above (KIP-62).

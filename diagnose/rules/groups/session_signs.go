@@ -1,0 +1,124 @@
+package groups
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// What shows that a session ran out, and what paused the process.
+
+// stoppingThrottleShare is the share of throttled CPU periods that stops a process for a
+// session timeout by itself.
+const stoppingThrottleShare = 0.9
+
+// newGCView sums the collectors that stop the application. Concurrent ones
+// (ZGC and Shenandoah cycles, G1's concurrent phase, CMS) run beside it: with
+// them the sum would overstate the pauses.
+func newGCView(l *loss) gcView {
+	client, _ := l.pickClient()
+	if client == nil || !client.Signals[diagnose.SignalGC].Usable() {
+		return gcView{}
+	}
+
+	metric := client.Signals[diagnose.SignalGC]
+	seconds := 0.0
+	counted := false
+
+	for _, series := range metric.Series {
+		collector := strings.ToLower(series.Labels["gc"])
+		if strings.Contains(collector, "cycle") || strings.Contains(collector, "concurrent") {
+			continue
+		}
+
+		growth, known := measureCounterGrowth(facts.Finite(series.Samples), l.silentSince(), l.droppedBy)
+		if !known {
+			return gcView{}
+		}
+
+		seconds += growth
+		counted = true
+	}
+
+	spent := time.Duration(seconds * float64(time.Second))
+	path := "clients[" + client.ClientID + "]." + string(diagnose.SignalGC)
+	words := say.Seconds(spent) + " of garbage collection while it was silent"
+
+	return gcView{known: counted, spent: spent, cite: facts.Cite(path, words, metric.Reading)}
+}
+
+// rejoinWithin is how soon a running client is back once its late heartbeat is rejected (measured: 0.2 to 0.6 s).
+const rejoinWithin = time.Second
+
+// rejoinedOnExpiry reports whether the member's session ran out, and its client joined again right after that
+// and not before. Only a running client learns of its eviction: a restart falls before it, or at any time.
+func (l *loss) rejoinedOnExpiry() bool {
+	drop, isRecorded := l.history.membership.StepTo(l.record)
+	next, hasNext := l.history.membership.StepTo(l.record + 1)
+	if !l.history.isClassic() || !isRecorded || !hasNext {
+		return false
+	}
+	if l.sentLeave() || l.oldIDUse.answer == diagnose.No {
+		return false
+	}
+
+	sessionRenewed := facts.Latest(drop.Before.At(), l.silence.lastCommit)
+	silentFor := drop.After.At().Sub(sessionRenewed)
+	sessionRanOut := (silentFor - l.sessionTimeout()).Abs() <= rejoinWithin
+
+	isBack := slices.ContainsFunc(next.ListJoined(), func(joined diagnose.RecordMember) bool {
+		return sameClient(joined, l.member) && joined.Host == l.member.Host
+	})
+	isBackAtOnce := isBack && next.After.At().Sub(drop.After.At()) <= rejoinWithin
+
+	rejectedSyncs, _ := l.countRejectedSyncs()
+
+	return sessionRanOut && isBackAtOnce && rejectedSyncs == 0
+}
+
+// wentWithinSession reports whether a classic member was dropped before its session can have run out. The coordinator
+// renews the session at each commit that it accepts, and at the end of each rebalance.
+func (l *loss) wentWithinSession() bool {
+	if !l.history.isClassic() || l.sessionTimeout() == 0 {
+		return false
+	}
+
+	renewed := l.assignedAt()
+	if l.silence.known {
+		renewed = facts.Latest(renewed, l.silence.lastCommit)
+	}
+
+	return !renewed.IsZero() && l.droppedBy.Sub(renewed) < l.minSilenceToExpire()
+}
+
+// wasFencedAndReturned reports whether a KIP-848 member came back under an id that the coordinator had rejected.
+func (l *loss) wasFencedAndReturned() bool {
+	isBack := l.rejoin != nil && l.rejoin.sameID
+
+	return isBack && l.usedOldID() && l.reactionToPollTimeout() != clientlib.PollTimerSilent
+}
+
+// matchesSession says that a steady committer was out one session timeout after its last commit.
+func (l *loss) matchesSession() bool { return l.hasReliableSilence() && l.wasSilentForSession() }
+
+// onlySessionFits reports whether the member was dropped as its session expired, and max.poll.interval.ms can't
+// have made it leave then.
+func (l *loss) onlySessionFits() bool {
+	return l.matchesSession() && (l.tooSoonForPollLimit() || l.lacksPollLimit())
+}
+
+// stayedPastShortPollLimit reports whether the member was dropped as its session expired, well after its
+// max.poll.interval.ms had run out. A running client would have left by then, so its heartbeat thread stood still too.
+func (l *loss) stayedPastShortPollLimit() bool {
+	wouldHaveLeft := l.declaredPollLimit() > 0 && l.leavesAtPollLimit()
+	if !wouldHaveLeft || l.sentLeave() || !l.matchesSession() {
+		return false
+	}
+
+	return l.silence.shortest > l.longestSilenceAtPollLimit()
+}
