@@ -251,3 +251,21 @@ func TestAnAnswersLineHasItsSettingsInAnySyntax(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestTheBacklogOfAHangGetsSmallerBatches(t *testing.T) {
+	d := recordedEviction{evidence: recordings + "backlog-after-hang"}.diagnose(t)
+	sawIt := Situation{Answers: answers{"find-the-blocked-call": diagnose.Yes}}
+
+	view := defaultSet(t).Fill(View{Diagnosis: &d, Situation: sawIt}, []string{"find-the-blocked-call", "limit-the-call"})
+	if view.Step.View.Command != "max.poll.records=1" {
+		t.Errorf("the steps are %v", collectIDs(view.Steps))
+	}
+}
+
+func TestAPastedSettingHasNoRemarkInItsValue(t *testing.T) {
+	card := Message{Diff: "+ max.poll.records=10  # or max_poll_records"}
+
+	if got, _ := card.Snippets()[0].Diff(); got != "+ max.poll.records=10\n  # or max_poll_records" {
+		t.Errorf("got %q", got)
+	}
+}

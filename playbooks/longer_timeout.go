@@ -311,7 +311,9 @@ func (t *longerTimeout) addMaxLag() {
 // putUnderPollCheck makes a longer session depend on the answer of [playbook.findPollCheck].
 func (t *longerTimeout) putUnderPollCheck() {
 	title := slices.Clone(t.step.title)
-	if !t.facts.isPollTimeoutOpen() || !t.isOnCard() || title[0].name != "" || title[0].style != Plain {
+	isUnanswered := t.facts.isPollTimeoutOpen() && !t.facts.has("poll_timeout_not_logged")
+
+	if !isUnanswered || !t.isOnCard() || title[0].name != "" || title[0].style != Plain {
 		return
 	}
 

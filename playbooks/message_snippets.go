@@ -10,6 +10,8 @@ func (m Message) Snippets() []Rich { return listSnippets(m.Diff, m.Command) }
 func (it RunbookItem) Snippets() []Rich { return listSnippets(it.Diff, it.Command) }
 
 func listSnippets(diff, command string) []Rich {
+	diff = separateRemarks(diff)
+
 	var snippets []Rich
 
 	if diff != "" {
@@ -36,4 +38,21 @@ func (r Rich) Diff() (string, bool) {
 	}
 
 	return text, true
+}
+
+// separateRemarks gives the remark on an added setting a line of its own. In a properties file, it would become part
+// of the value.
+func separateRemarks(diff string) string {
+	lines := strings.Split(diff, "\n")
+
+	for i, line := range lines {
+		code, remark, hasRemark := strings.Cut(line, commentMark)
+		setting, isAdded := strings.CutPrefix(code, string(lineAdded))
+
+		if hasRemark && isAdded && assignment.MatchString(setting) {
+			lines[i] = code + "\n" + commentMark + remark
+		}
+	}
+
+	return strings.Join(lines, "\n")
 }

@@ -214,7 +214,10 @@ func measureSilence(facts values) float64 {
 // adviseSession returns 1.5 times the silence within the bounds, or zero where a longer session is no advice.
 func adviseSession(facts values, class diagnose.Class) float64 {
 	hasNoWayBack := facts.kip848() && findPresentSession(facts) == 0
-	if hasNoWayBack || mayRefuseGuess(facts) || wouldOnlyDelayFailover(facts) {
+	if hasNoWayBack || facts.has("raised_session_seconds") {
+		return 0
+	}
+	if mayRefuseGuess(facts) || wouldOnlyDelayFailover(facts) {
 		return 0
 	}
 

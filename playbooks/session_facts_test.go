@@ -264,3 +264,12 @@ func TestStreamsAndConnectAreToldOfNoCodeThatTheyLack(t *testing.T) {
 		}
 	}
 }
+
+func TestASessionThatWasRaisedSinceIsGivenTime(t *testing.T) {
+	d := recordedEviction{evidence: recordings + "session-raised-since"}.diagnose(t)
+	steps := answerStep(t, defaultSet(t), d, restartQuestion, diagnose.No).Steps
+
+	if steps[0].ID != "wait-for-the-new-session" || slices.ContainsFunc(steps, lengthensSession) {
+		t.Errorf("the steps are %v", collectIDs(steps))
+	}
+}

@@ -67,7 +67,7 @@ branches:
         text: >-
           Note today's value to go back. Raise it again while a batch takes under half of `max.poll.interval.ms`. No record
           gets faster, so add consumers if lag still grows.
-        diff: |-
+        diff: &fewer |-
           - max.poll.records={records_per_poll_now}  # {records_per_poll_now_by}
           + max.poll.records={records_per_poll}  # {records_per_poll_caveat}
         libraries:
@@ -92,7 +92,7 @@ branches:
         was: [more-time-by-polls]
         unless: needs_smaller_batches_too
         title: Allow more time between polls{and_start_it}
-        tells: &cost "{poll_limit_needed_by} A hung consumer then holds its partitions that long."
+        tells: &cost "{poll_limit_needed_by} A hung consumer then holds its partitions for the new limit."
         text: &no-faster No record gets faster, so find what is slow, and add consumers if lag still grows.
         diff: &longer |-
           - max.poll.interval.ms={poll_limit_now_ms}
@@ -103,7 +103,7 @@ branches:
       - id: one-slow-record
         when: needs_smaller_batches_too
         if: every record may be that slow
-        title: Allow more time for fewer records{and_start_it}
+        title: Allow more time, and take fewer records per poll{and_start_it}
         tells: *cost
         text: *no-faster
         diff: |-
@@ -244,6 +244,17 @@ branches:
         text: The connector's manual names that setting. A changed configuration restarts its tasks.
         safety: change-client
         avoid: *no-more-time
+
+      - id: shrink-the-backlogs-batches
+        when: has(loop_seconds)
+        unless: library == "librdkafka"
+        if: the evictions go on after the hang has ended
+        title: Take fewer records per poll
+        tells: The hang has left a backlog, so every batch is full now.
+        text: Note today's value, and go back to it once the group has caught up.
+        diff: *fewer
+        safety: change-client
+        remedy: lower max.poll.records
 
   - id: it-goes-on
     if: the evictions go on

@@ -14,7 +14,7 @@ runbook:
   example:
     session_now_ms: 45000
     session_needed_ms: 90000
-    session_needed_by: Take 1.5 times the silence.
+    session_needed_by: Take 1.5 times the silence, here of a minute.
 conditions:
   ended_otherwise: has(ended) and not (has(end_reason) and end_reason == "OOMKilled")
 steps:

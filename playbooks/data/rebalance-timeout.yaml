@@ -11,7 +11,7 @@ runbook:
   example:
     rebalance_now_ms: 60000
     rebalance_needed_ms: 180000
-    rebalance_needed_by: Take twice the time that it needed.
+    rebalance_needed_by: Take twice the time that it needed, here 90 s.
     rebalance_session_ms: 180000
     session_now_ms: 30000
     heartbeat_needed_ms: 3000

@@ -22,7 +22,7 @@ runbook:
     throttled_percent: 90
     session_now_ms: 45000
     session_needed_ms: 90000
-    session_needed_by: Take 1.5 times the silence.
+    session_needed_by: Take 1.5 times the silence, here of a minute.
   prevent:
     - Alert on garbage collections and CPU throttling long before they near the session timeout.
     - Keep the session timeout at 45 s or more, and the heartbeat interval at a third of that or less.
@@ -50,6 +50,14 @@ conditions:
   any_library_may_block: not has(reason) and not has(heartbeats) and not has(stall_seconds)
 
 steps:
+  - id: wait-for-the-new-session
+    when: has(raised_session_seconds)
+    unless: reason == "crash"
+    if: the session has been raised since
+    title: Wait to see whether the longer session is enough
+    text: It is now {raised_session_seconds}. If the process crashes, go back.
+    safety: look
+    remedy: wait
   - id: find-the-process
     when: nobody_returned
     if: the consumer hasn't come back
@@ -136,6 +144,7 @@ branches:
       - id: longer-session
         was: [default-session]
         uses: longer-session
+        title: As a stopgap, lengthen the session, unless you have ended the pauses
         when: process_lived
         unless: is_running == "no"
         if: always

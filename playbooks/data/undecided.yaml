@@ -8,7 +8,7 @@ runbook:
   example:
     session_now_ms: 10000
     session_needed_ms: 60000
-    session_needed_by: Take 1.5 times the silence.
+    session_needed_by: Take 1.5 times the silence, here of 40 s.
 conditions:
   fate_decides: process_fate == "unknown" and has(session_needed_ms)
   process_lived: process_fate == "lived" or restarted == "no"

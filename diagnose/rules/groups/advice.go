@@ -20,7 +20,12 @@ func (l *loss) listAdviceFacts(alternatives []diagnose.Alternative) []diagnose.F
 		values.Text("behind_commits", "yes")
 	}
 
-	if includesPollTimeout(alternatives) && !l.makesPollCheckNeedless() {
+	raisedSession := l.findRaisedSession()
+	if raisedSession > 0 {
+		values.Seconds("raised_session_seconds", raisedSession)
+	}
+
+	if includesPollTimeout(alternatives) && raisedSession == 0 && !l.makesPollCheckNeedless() {
 		values.Text("poll_timeout_open", "yes")
 	}
 

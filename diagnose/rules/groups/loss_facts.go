@@ -27,6 +27,7 @@ func lossSpecs() []diagnose.FactSpec {
 		{Name: "heartbeat_interval_seconds", Unit: diagnose.UnitSeconds, Meaning: "its heartbeat interval where a setting shows it (KIP-848), else the longest to reckon with", Optional: true},
 		{Name: "heartbeat_interval_by", Unit: diagnose.UnitText, Meaning: "where that is from, as in: the setting of the group or its broker", Optional: true},
 		{Name: "session_max_seconds", Unit: diagnose.UnitSeconds, Meaning: "the longest session timeout that the broker takes, its default where the setting was not read", Optional: true},
+		{Name: "raised_session_seconds", Unit: diagnose.UnitSeconds, Meaning: "the present members' session timeout, where that has been raised since", Optional: true},
 		pollLimitSpec(),
 		reasonSpec(),
 		sameProcessSpec(),

@@ -6,7 +6,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // batchSpecs are the facts of a cause that evicts for a slow batch.
@@ -94,28 +93,7 @@ func (l *loss) addPollTimes(values *facts.Values) {
 		values.Text("worked_before", "yes")
 	}
 
-	if raised := l.findRaisedPollLimit(); raised > 0 {
+	if raised := l.findRaisedPollLimit(); raised > 0 && !l.mayBeAiokafka() {
 		values.Seconds("raised_poll_limit_seconds", raised)
 	}
-}
-
-// findRaisedPollLimit returns the longer max.poll.interval.ms that the member has come back with, 0 without one.
-func (l *loss) findRaisedPollLimit() time.Duration {
-	record, found := history.LastRecord(l.history.group)
-	isBack := l.rejoin != nil || l.wasReplaced()
-
-	if !found || !isBack || len(record.Members) == 0 || l.mayBeAiokafka() {
-		return 0
-	}
-
-	shortest := record.Members[0].RebalanceTimeoutMS
-	for _, member := range record.Members {
-		shortest = min(shortest, member.RebalanceTimeoutMS)
-	}
-
-	if millis(shortest) <= l.pollLimit() {
-		return 0
-	}
-
-	return millis(shortest)
 }

@@ -1,0 +1,43 @@
+package groups
+
+import (
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
+)
+
+// An eviction stays in the window for minutes after its fix. Steps must not advise that fix again.
+
+func (l *loss) findRaisedPollLimit() time.Duration {
+	return l.findRaisedTimeout(func(member diagnose.RecordMember) int32 { return member.RebalanceTimeoutMS })
+}
+
+func (l *loss) findRaisedSession() time.Duration {
+	return l.findRaisedTimeout(func(member diagnose.RecordMember) int32 { return member.SessionTimeoutMS })
+}
+
+// findRaisedTimeout returns the shortest timeout of the present members, if the lost member is back and had a shorter
+// one. Otherwise it returns 0.
+func (l *loss) findRaisedTimeout(readMS func(diagnose.RecordMember) int32) time.Duration {
+	isBack := l.rejoin != nil || l.wasReplaced()
+	if !isBack || readMS(l.member) <= 0 {
+		return 0
+	}
+
+	record, found := history.LastRecord(l.history.group)
+	if !found || len(record.Members) == 0 {
+		return 0
+	}
+
+	shortest := readMS(record.Members[0])
+	for _, member := range record.Members {
+		shortest = min(shortest, readMS(member))
+	}
+
+	if shortest <= readMS(l.member) {
+		return 0
+	}
+
+	return millis(shortest)
+}
