@@ -132,7 +132,10 @@ func (l *loss) wentWithMostOfCoordinatorsGroups() bool {
 	hitAtOnce := len(l.peers.hitAtOnce)
 	notHitAtOnce := l.peers.spared + hit - hitAtOnce
 
-	if hitAtOnce > 0 && hitAtOnce+1 >= notHitAtOnce {
+	// A group that keeps losing members will sooner or later lose one just as a neighbour does.
+	mayBeChance := hitAtOnce == 1 && l.history.facts.losesMembersOften(l.history.group.ID)
+
+	if hitAtOnce > 0 && !mayBeChance && hitAtOnce+1 >= notHitAtOnce {
 		return true
 	}
 

@@ -191,6 +191,7 @@ func (p loop) describeCommits() (words string, named diagnose.TopicPartition) {
 	}
 
 	sinceLastMove := now.Sub(lastMove)
+	noneMovedInLoop := p.period > 0 && !lastMove.After(p.losses[0].droppedBy)
 	nextOwnerHadNoTime := !stalled && sinceLastMove < firstCommitDelay && last.timeSinceDrop() < firstCommitDelay
 	noneMovedSinceLoss := !lastMove.After(last.droppedBy) && sinceLastMove >= firstCommitDelay
 
@@ -199,6 +200,8 @@ func (p loop) describeCommits() (words string, named diagnose.TopicPartition) {
 		return "It has no consumer now", named
 	case lastMove.IsZero():
 		return "I see no commits", named
+	case noneMovedInLoop:
+		return "Nothing was committed for " + say.Ago(sinceLastMove), named
 	case nextOwnerHadNoTime:
 		return "The group still commits", named
 	case len(p.stuck) > 0 && p.period > 0 && noneMovedSinceLoss:

@@ -183,3 +183,53 @@ func (s loopStory) check(t *testing.T, now int, got diagnose.Finding) {
 		t.Errorf("after %d s: no count, or not %q: %s", now, s.says, got.Summary)
 	}
 }
+
+// shortLoopAt is the evidence of a lone consumer that exceeds a poll limit of 10 s every 18 s, and never commits.
+func shortLoopAt(now int) diagnose.Evidence {
+	reading := func(from, n int) phase {
+		return phase{from: from, owners: [2]string{member("a", n), member("a", n)}, silent: [2]bool{true, true}}
+	}
+	story := loopStory{burst: 900, first: reading(1, 0), round: func(n int) []phase {
+		return []phase{{from: 10 + 18*n, signal: diagnose.SignalLeaveRequests}, reading(18+18*n, n+1)}
+	}}
+
+	evidence := story.evidenceAt(now)
+	for _, record := range evidence.Groups[0].History.Records {
+		for i := range record.Members {
+			record.Members[i].SessionTimeoutMS = 6000
+			record.Members[i].RebalanceTimeoutMS = 10000
+		}
+	}
+
+	return evidence
+}
+
+func TestAShortLoopWithoutCommitsSaysSo(t *testing.T) {
+	for _, now := range []int{29, 37, 47} {
+		got := rules.Classify(shortLoopAt(now), diagnose.DefaultLimits()).Primary()
+		if !strings.Contains(got.Summary, "Nothing was committed for") {
+			t.Errorf("after %d s: %s", now, got.Summary)
+		}
+	}
+}
+
+func TestOneNeighboursLossDuringALoopBlamesNoBroker(t *testing.T) {
+	evidence := shortLoopAt(95)
+	evidence.Metrics.Reading = diagnose.Reading{Status: diagnose.StatusSkipped}
+	evidence.Brokers = nil
+
+	firstEviction := synthetic.Ago(85 * time.Second)
+	evidence.Departures.Reading = evidence.GroupsReading
+	evidence.Departures.StableGroups = []diagnose.CoordinatorGroups{{Broker: 2, Hurt: 2}}
+
+	for round := range 5 {
+		at := firstEviction.Add(time.Duration(18*round+1) * time.Second)
+		evidence.Departures.Losses = []diagnose.Loss{{Group: "mailer", Coordinator: 2, After: at.Add(-time.Second), By: at}}
+
+		for _, found := range rules.Classify(evidence, diagnose.DefaultLimits()).Findings {
+			if found.Class == diagnose.CoordinatorTrouble {
+				t.Errorf("with eviction %d: %s", round+1, found.Headline)
+			}
+		}
+	}
+}

@@ -53,7 +53,34 @@ func (s *Log) Outage() bool {
 		diagnose.LogOffsetsDeleted, diagnose.LogProcessStop,
 	)
 
-	return lossesFollowRefusals && !namesOtherCause
+	return lossesFollowRefusals && !namesOtherCause && !asked.hasOwnEvictionAfter(lastRefusal)
+}
+
+// pollTimeouts are the lines of a consumer that exceeded max.poll.interval.ms.
+var pollTimeouts = []diagnose.LogKind{diagnose.LogPollTimeout, diagnose.LogPollOvershoot}
+
+// hasOwnEvictionAfter reports whether a member was evicted too late for an outage to explain it.
+func (c Scope) hasOwnEvictionAfter(lastRefusal time.Time) bool {
+	// A handler that waits for a broker exceeds its poll limit too, but while connections are still refused.
+	_, lastTimeout := c.findTimeSpan(pollTimeouts...)
+	if lastTimeout.Sub(lastRefusal) > sameEvent || c.JoinedBetween(lastRefusal, lastTimeout) || c.keptTimingOutAfter(lastRefusal) {
+		return true
+	}
+
+	// One client may be back before another learns what the outage has cost it.
+	_, lastLoss := c.Where(isTrouble).findTimeSpan(LossKinds...)
+
+	return lastLoss.Sub(lastRefusal) > sameEvent && c.JoinedBetween(lastRefusal, lastLoss)
+}
+
+// keptTimingOutAfter reports whether a consumer had several poll timeouts after a moment. It must have rejoined
+// between them, which librdkafka doesn't log.
+func (c Scope) keptTimingOutAfter(since time.Time) bool {
+	const linesPerTimeout = 2 // the library's and the application's
+
+	return c.Where(func(line diagnose.LogFinding) bool {
+		return line.Count > linesPerTimeout && line.First.After(since)
+	}).Has(pollTimeouts...)
 }
 
 // Ended says that an error ended a consumer of the scope. It closes on its way out, as in a
@@ -76,7 +103,14 @@ func (s *Log) reconnectedAfter(since time.Time, node *int32) bool {
 	})
 
 	_, last := c.findTimeSpan(diagnose.LogCoordinatorFound, diagnose.LogJoined, diagnose.LogSynced, diagnose.LogNotCoordinator, diagnose.LogFetchUnknown)
-	return !since.IsZero() && last.After(since)
+	return !since.IsZero() && (last.After(since) || c.keptTimingOutAfter(since) || c.wasRejectedAfter(since))
+}
+
+// wasRejectedAfter reports whether a client got UNKNOWN_MEMBER_ID after a moment, which only its coordinator answers.
+func (c Scope) wasRejectedAfter(since time.Time) bool {
+	return c.Where(func(line diagnose.LogFinding) bool {
+		return line.By != "broker" && line.Last.After(since)
+	}).Has(diagnose.LogMemberUnknown, diagnose.LogHeartbeatUnknown)
 }
 
 // Trouble is what the log's errors say by themselves, the worst first.
