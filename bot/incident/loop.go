@@ -57,19 +57,30 @@ func (s *Standing) readLoop(diagnosis diagnose.Diagnosis) {
 	}
 }
 
+// minEvictionGrace is twice the default session timeout.
+const minEvictionGrace = 90 * time.Second
+
 // evictionGrace is how long after a deploy the old consumers may still be evicted: at the end of their session, or of
 // their batch.
 func (c Course) evictionGrace() time.Duration {
-	const session = 90 * time.Second
 	if c.Trigger == diagnose.PollInterval {
-		return max(session, c.Period)
+		return max(minEvictionGrace, c.Period)
 	}
-	return session
+	return minEvictionGrace
 }
 
 // loopsDespite reports whether the loop has evicted a consumer that already had a change, and any deploy after it.
 func (s Standing) loopsDespite(changed time.Time) bool {
-	return s.isLooping() && s.Evicted.After(later(changed, s.Mended).Add(s.Course.evictionGrace()))
+	deployed := later(changed, s.Mended)
+	grace := s.Course.evictionGrace()
+
+	// A member that joined since had no older batch to finish. Some grace remains, because a process that the rollout
+	// hasn't reached rejoins as a new member too.
+	if joined := s.Traits.LeaverJoined; joined.After(deployed) && joined.Before(s.Evicted) {
+		grace = minEvictionGrace
+	}
+
+	return s.isLooping() && s.Evicted.After(deployed.Add(grace))
 }
 
 // findLastRedeploy returns when the last of the groups in a loop of evictions was redeployed. It is zero if one of them
