@@ -1,7 +1,10 @@
 package playbooks
 
 import (
+	"slices"
+
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
@@ -26,7 +29,7 @@ func describeLastResort(view View, finding diagnose.Finding) Rich {
 	case course.Blind: // waiting would show nothing
 	case view.isCheckingFix():
 		return describeWait(view)
-	case course.Kept && course.isFixHolding():
+	case course.Kept && course.isFixHolding(), endsWithWaitForFix(view, finding):
 		return T("wait. If the trouble comes back, bring in " + owner + ".")
 	}
 
@@ -41,6 +44,19 @@ func describeLastResort(view View, finding diagnose.Finding) Rich {
 	}
 
 	return T("bring in " + owner + ". Send them this thread, and say that " + say.List(facts) + ".")
+}
+
+// endsWithWaitForFix reports whether the playbook has seen a fix against poll timeouts, and only advises to wait. Whoever
+// made the fix presses Done on that step, but only another eviction ends the wait.
+func endsWithWaitForFix(view View, finding diagnose.Finding) bool {
+	if len(view.Steps) == 0 || finding.Class.Trigger() != diagnose.PollInterval {
+		return false
+	}
+
+	last := view.Steps[len(view.Steps)-1]
+	isWait := func(advised remedy.Remedy) bool { return advised.Action == remedy.Wait }
+
+	return last.Playbook == finding.Class && slices.ContainsFunc(last.does, isWait)
 }
 
 func nameOwner(view View, finding diagnose.Finding) string {
