@@ -14,7 +14,7 @@ func followPlaybookPage(t *testing.T, replacements ...string) string {
 	w.writeNamedFiles()
 	example := findYAMLExamples(pages(t)["custom-playbooks.md"])[1]
 
-	return w.write("config.yaml", completeConfig(strings.NewReplacer(replacements...).Replace(example)))
+	return w.write("config.yaml", strings.NewReplacer(replacements...).Replace(example))
 }
 
 func TestDocPlaybookExamplesPassLint(t *testing.T) {

@@ -30,7 +30,7 @@ func (a *app) addPlaybookFlags(c *cobra.Command, source *playbookSource) {
 			return nil
 		}
 
-		cfg, err := config.Load(file, a.getenv)
+		cfg, err := config.LoadForPlaybooks(file, a.getenv)
 		if err != nil && dir == "" {
 			return configError(err)
 		}

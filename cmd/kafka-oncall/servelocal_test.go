@@ -112,7 +112,7 @@ func TestLocalLeavesTheFilesProductionAlone(t *testing.T) {
 
 	w.write("config.yaml", text+"teams_file: absent\nplaybooks_dir: playbooks\n")
 	noError(t, b.process.Process.Signal(syscall.SIGHUP))
-	wantParts(t, "the log", b.readUntil("reloaded"), []string{"teams=0 routes=0"}, []string{"need a restart"})
+	wantParts(t, "the log", b.readUntil("reloaded"), []string{"teams=1 routes=0"}, []string{"need a restart"})
 
 	b.do(pageAction{Text: "/kafka-diagnose playbook slow-batch"})
 	b.await("fragment", "Check the database")
@@ -144,6 +144,38 @@ func TestLocalWatchesAndNeverPages(t *testing.T) {
 		}
 		if cfg.Alertmanager.PostIncidents || len(cfg.Alertmanager.ListURLs()) > 0 {
 			t.Errorf("%s: it knows an Alertmanager: %+v", name, cfg.Alertmanager)
+		}
+	}
+}
+
+func TestLocalKeepsTheStepsAndCommandsOfTeams(t *testing.T) {
+	const common = "playbooks_dir: playbooks\nclusters: [{name: prod, kafka: {bootstrap_servers: ['127.0.0.1:1']}}]\n"
+	const teams = `teams:
+  - name: shop
+    groups: [orders]
+    channel: C0SHOP0001
+    call: [S0ONCALL1]
+    private: true
+    commands: {restart-consumer: shopctl restart}
+`
+
+	w := newWorld(t)
+	w.writeNamedFiles()
+	w.write("owners.yaml", teams)
+
+	for _, text := range []string{teams, "teams_file: owners.yaml\n"} {
+		sources := diagnoseFlags{config: w.write("config.yaml", common+text)}
+		cfg, err := (&app{}).loadLocalConfig(localFlags{sources: sources})
+		noError(t, err)
+
+		if got := cfg.Server.PlaybookSite().Teams["shop"]["restart-consumer"]; got != "shopctl restart" {
+			t.Fatalf("%sgives the command %q", text, got)
+		}
+		if team := cfg.Server.Teams[0]; team.Channel != "" || team.Call != nil || team.Private {
+			t.Errorf("%sleads away from the page: %+v", text, team)
+		}
+		if _, warnings := cfg.ReviewPlaybooks(); len(warnings) > 0 {
+			t.Errorf("%swarns: %v", text, warnings)
 		}
 	}
 }

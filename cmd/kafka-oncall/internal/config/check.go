@@ -66,7 +66,7 @@ var (
 // check reports what every command needs to be right.
 func (c Config) check() []playbooks.Problem {
 	k := &checker{doc: c.Doc, teamsDoc: c.teamsDoc}
-	if len(c.Clusters) == 0 {
+	if len(c.Clusters) == 0 && !c.needsNoCluster {
 		k.add("clusters", "is empty: name at least one cluster")
 	}
 

@@ -43,6 +43,8 @@ type Config struct {
 	TeamsFile string       `yaml:"teams_file"`
 	Reload    reloadConfig `yaml:"reload"`
 	teamsDoc  *strictyaml.Document
+	// isLocal says that it is for `serve --local`, and needsNoCluster that it is for a command that reads no Kafka.
+	isLocal, needsNoCluster bool
 
 	Doc *strictyaml.Document `yaml:"-"`
 	// file is the configuration's own name, for problems and relative paths.
@@ -186,7 +188,12 @@ func LoadEdited(file string, getenv func(string) string, edit func(*Config) erro
 	}
 
 	c.chooseOutlets(getenv)
+
 	ps = c.loadTeams()
+	if c.isLocal {
+		c.Server.Teams = listLocalTeams(c.Server.Teams)
+	}
+
 	if ps = append(ps, c.check()...); len(ps) > 0 {
 		return c, playbooks.Problems(ps)
 	}

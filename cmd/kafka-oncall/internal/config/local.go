@@ -2,6 +2,7 @@ package config
 
 import (
 	"cmp"
+	"os"
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
@@ -13,6 +14,7 @@ import (
 // Call it as the edit of [LoadEdited], before the files that the other keys name are read.
 func (c Config) ForLocal(getenv func(string) string) Config {
 	local := Default()
+	local.isLocal = true
 	local.File = c.File
 	local.Doc = c.Doc
 	local.Reload.Watch = c.Reload.Watch
@@ -37,6 +39,28 @@ func (c Config) ForLocal(getenv func(string) string) Config {
 	local.Server.Links = c.Server.Links
 	local.Server.LinkHosts = c.Server.LinkHosts
 	local.Server.RunbookURL = c.Server.RunbookURL
+
+	local.Server.Teams = c.Server.Teams
+	if _, err := os.Stat(c.TeamsFile); err == nil { // production's file may not be on this machine
+		local.TeamsFile = c.TeamsFile
+	}
+
+	return local
+}
+
+// listLocalTeams keeps what each team owns and what its cards say. The page has one channel and one person.
+func listLocalTeams(teams []bot.Team) []bot.Team {
+	var local []bot.Team
+	for _, team := range teams {
+		local = append(local, bot.Team{
+			Name:     team.Name,
+			Groups:   team.Groups,
+			Topics:   team.Topics,
+			Clusters: team.Clusters,
+			Links:    team.Links,
+			Commands: team.Commands,
+		})
+	}
 
 	return local
 }

@@ -11,6 +11,14 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
+// LoadForPlaybooks is [Load] for commands that only read playbooks, so the file may name no cluster.
+func LoadForPlaybooks(file string, getenv func(string) string) (Config, error) {
+	return LoadEdited(file, getenv, func(c *Config) error {
+		c.needsNoCluster = true
+		return nil
+	})
+}
+
 // LoadPlaybooks reads the built-in playbooks and those of dir, if any.
 func LoadPlaybooks(dir string) (*playbooks.Set, error) {
 	if dir == "" {
