@@ -23,12 +23,11 @@ const (
 var impatient = []string{"max.poll.interval.ms=10000", "max.poll.records=1", "app.commit.each=true"}
 
 // TestTextbook plays the recipes by which tutorials reproduce FETCH_SESSION_ID_NOT_FOUND and UNKNOWN_MEMBER_ID, on one
-// new broker. Three of them cause no error, so the last three subtests add what it takes. Each can be run alone.
+// new broker. Three of them cause no error, so race, burst and thrashing add what it takes. Each can be run alone.
 func TestTextbook(t *testing.T) {
 	book := startTextbook(t)
 
 	book.play(t, "one-slot", oneSlot, book.playOneSlot)
-	book.play(t, "lone-restart", ampleSlots, book.playLoneRestart)
 	book.play(t, "sleep", ampleSlots, func(t *testing.T) { book.playSleep(t, "orders", readersPause) })
 	book.play(t, "sleep-at-once", ampleSlots, func(t *testing.T) { book.playSleep(t, "refunds", 0) })
 	book.play(t, "stop-idle", ampleSlots, book.playIdleStop)
@@ -38,6 +37,9 @@ func TestTextbook(t *testing.T) {
 	book.play(t, "race", ampleSlots, book.playRace)
 	book.play(t, "burst", ampleSlots, book.playBurst)
 	book.play(t, "thrashing", scarceSlots, book.playThrashing)
+
+	// Before the burst, this would make the burst's restart the third in 15 minutes, which is a restart loop.
+	book.play(t, "lone-restart", scarceSlots, book.playLoneRestart)
 
 	book.wantNoWrongTriggerOnCards(t)
 	book.wantNoCardAbout(t, "g1", "g2", "g3", "search")

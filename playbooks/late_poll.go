@@ -57,6 +57,7 @@ type latePoll struct {
 	cameBack, repeats, urgent, isEmpty bool
 	workedBefore, redeployed           bool
 	isAway, isSinkTask                 bool
+	hasAlternatives                    bool
 	ruledOut, fromLogOnly              bool
 }
 
@@ -80,12 +81,13 @@ func readLatePoll(facts values, diagnosis diagnose.Diagnosis) latePoll {
 		cameBack:        facts.has("return_seconds") || facts.has("longest_silence_seconds") || facts["came_back"].text == "yes",
 		isAway:          facts.has("away_seconds") || facts["came_back"].text == "no",
 		isSinkTask:      facts.has("connector_task"),
-		repeats:         facts.has("loop_seconds") || facts.has("lost_consumers"),
+		repeats:         facts.has("loop_seconds") || facts.has("lost_consumers") || facts.has("keeps_returning"),
 		urgent:          facts["urgency"].text == string(diagnose.ActNow),
 		isEmpty:         facts.has("members") && facts["members"].number == 0,
 		workedBefore:    facts.has("worked_before"),
 		redeployed:      facts.has("deployed_at") && !facts.has("loop_seconds"),
 		ruledOut:        facts.has("poll_timeout_not_logged") && !facts.has("poll_timeout_logged"),
+		hasAlternatives: facts.has("alternatives"),
 		fromLogOnly:     facts["basis"].text == diagnose.BasisLogs,
 	}
 
@@ -162,7 +164,7 @@ func (p latePoll) needsMoreTime() bool {
 	case p.finished, p.isOneRecordTooSlow() && p.perRecord > 0:
 		return true
 	case p.hasShortLimit():
-		return p.cameBack || !p.hasWorkedInTime()
+		return !p.hasWorkedInTime() || (p.cameBack && (p.repeats || !p.hasAlternatives))
 	default:
 		// One return may be somebody's restart of a hung consumer.
 		return p.cameBack && p.repeats && !p.restarted && p.untilReturn <= 2*p.limit
@@ -179,7 +181,8 @@ func (p latePoll) hangs() bool {
 		return false
 	}
 
-	isOverdue := p.limit > 0 && p.limit+p.away > p.guessLimit()
+	// Without its backlog, it may as well be working through a large batch.
+	isOverdue := p.batches != "" && p.limit > 0 && p.limit+p.away > p.guessLimit()
 
 	return isOverdue || (p.urgent && p.isEmpty)
 }

@@ -269,3 +269,12 @@ func TestAPastedSettingHasNoRemarkInItsValue(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestAnUndecidedLossThatRepeatsGetsMoreTimeAfterAYes(t *testing.T) {
+	d := recordedEviction{evidence: recordings + "streams-slow-record"}.diagnose(t)
+
+	step := answerStep(t, defaultSet(t), d, pollCheckID, diagnose.Yes).Step
+	if !strings.HasPrefix(step.View.Command, "max.poll.interval.ms=110000") {
+		t.Errorf("got %q", step.Title)
+	}
+}

@@ -69,7 +69,13 @@ func addOpenIncidents(answer *Message, view View) {
 	hasSameVerdict := isAboutTarget && worst.card.subject == finding.Subject && worst.card.class == finding.Class
 
 	// The cause of a named error yields its headline and its step only to an outage of the target.
-	explainsError := view.Diagnosis.ErrorName.CanComeFrom(finding.Class) && Urgency(finding) != diagnose.NothingToDo
+	// A harmless cause also yields to any outage, and to a card about that target or that error.
+	errorName := view.Diagnosis.ErrorName
+	isOtherCause := func(o OpenIncident) bool { return o.card == nil || errorName.CanComeFrom(o.card.class) }
+	outweighsHarmless := isAboutTarget || worst.Urgency == diagnose.ActNow || slices.ContainsFunc(open, isOtherCause)
+	isOutweighed := Urgency(finding) == diagnose.NothingToDo && outweighsHarmless
+
+	explainsError := errorName.CanComeFrom(finding.Class) && !isOutweighed
 	isTargetsOutage := isAboutTarget && worst.Urgency == diagnose.ActNow
 	mayLead := (isTargetsOutage || !explainsError) && !isOthersCache(view, worst)
 

@@ -71,3 +71,21 @@ func TestAnAbsentErrorComesBeforeAnotherIncident(t *testing.T) {
 		t.Error(show(answer))
 	}
 }
+
+func TestAHarmlessErrorKeepsItsAnswerBesideAnotherGroupsCard(t *testing.T) {
+	burst := sentences(diagnose.RestartBurst, "broker 1", "Broker 1 restarted", "", StepView{Do: T("Wait")})
+	burst.Target = diagnose.Target{Cluster: "prod"}
+	burst.Diagnosis.ErrorName = diagnose.FetchSessionIDNotFound
+	burst.Diagnosis.Findings[0].Urgency = diagnose.NothingToDo
+
+	for urgency, keepsIt := range map[diagnose.Urgency]bool{diagnose.Today: true, diagnose.ActNow: false} {
+		other := sentences(diagnose.SlowBatch, "group a", "Group a hangs", "", StepView{Do: T("Read its log")})
+		other.Diagnosis.Findings[0].Urgency = urgency
+		burst.OpenIncidents = []OpenIncident{NewOpenIncident(other)}
+
+		answer := Answer(burst)
+		if strings.Contains(answer.Title.String(), "Broker 1") != keepsIt || !strings.Contains(answer.Summary.String(), "Group a") {
+			t.Errorf("%s:\n%s", urgency, show(answer))
+		}
+	}
+}

@@ -157,6 +157,8 @@ func wrongWay(set *playbooks.Set, d diagnose.Diagnosis, j score.Judgement) strin
 		return "" // the count of clients is the evidence for more slots, whoever evicted the sessions
 	case ok && step.Playbook == diagnose.CacheThrash && step.ID == "raise-slots":
 		return "" // more slots at a planned restart do no harm
+	case ok && step.ID == "cap-the-batch":
+		return "" // nor do smaller batches
 	case ok && step.Safety != playbooks.Look:
 		return fmt.Sprintf("and step %q changes something", step.ID)
 	}

@@ -96,6 +96,7 @@ func doubtHarmlessRestarts(all []diagnose.Finding) []diagnose.Finding {
 			}
 
 			finding.Urgency = diagnose.UrgencyUnknown
+			finding.Headline = say.Upper(finding.Subject) + "'s fetch session errors are only a restart burst"
 			finding.Summary += " But the broker keeps restarting, and each start brings another burst."
 		}
 

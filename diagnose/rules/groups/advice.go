@@ -86,6 +86,11 @@ func PollCheckSpecs() []diagnose.FactSpec {
 		Unit:     diagnose.UnitText,
 		Meaning:  "yes or no: whether the member that may have had a poll timeout has rejoined",
 		Optional: true,
+	}, diagnose.FactSpec{
+		Name:     "keeps_returning",
+		Unit:     diagnose.UnitText,
+		Meaning:  "yes where it had been lost before, and was back again within its max.poll.interval.ms",
+		Optional: true,
 	})
 }
 
@@ -133,6 +138,14 @@ func (l *loss) addLatePollFacts(values *facts.Values) {
 		values.Text("came_back", "yes")
 	} else {
 		values.Text("came_back", "no")
+	}
+
+	// After a longer absence, somebody has probably restarted it.
+	isBackSoon := l.rejoin != nil && l.rejoin.at.Sub(l.droppedBy) <= l.pollLimit()
+	returnedAsIt := func(earlier *loss) bool { return earlier.rejoin != nil && earlier.rejoinedAs(l) }
+
+	if isBackSoon && slices.ContainsFunc(l.history.losses, returnedAsIt) {
+		values.Text("keeps_returning", "yes")
 	}
 }
 
