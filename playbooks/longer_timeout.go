@@ -156,7 +156,13 @@ func (t *longerTimeout) addToDiff(setting, fact string, present priorTimeout) {
 		t.step.diff = append(t.step.diff, assign(lineRemoved, segment{text: formatWhole(present.seconds * 1000)}))
 	}
 
-	t.step.diff = append(t.step.diff, assign(lineAdded, segment{name: fact}))
+	added := assign(lineAdded, segment{name: fact})
+	if !t.profile.IsKnown() && setting == string(clientlib.PollLimit) {
+		inPython := clientlib.Lookup(diagnose.LibraryKafkaPython).Words.Name(clientlib.PollLimit)
+		added.comment = template{{text: commentMark + "or " + inPython + ", or the rebalance timeout"}}
+	}
+
+	t.step.diff = append(t.step.diff, added)
 }
 
 // addSetting puts another setting wherever the step sets its timeout.

@@ -100,15 +100,11 @@ func (c *verdictScene) was() *diagnose.Finding { return &c.state.Diagnosis.Findi
 func (c *verdictScene) f() *diagnose.Finding   { return &c.d.Findings[0] }
 func (c *verdictScene) lead() *Standing        { return &c.state.Standings[0] }
 
-func (c *verdictScene) with(change func(*verdictScene)) *verdictScene { change(c); return c }
-func (c *verdictScene) about(sub string) *verdictScene                { c.f().Subject = sub; return c }
-func (c *verdictScene) wasAbout(sub string) *verdictScene             { c.was().Subject = sub; return c }
-func (c *verdictScene) urgency(u diagnose.Urgency) *verdictScene      { c.f().Urgency = u; return c }
-func (c *verdictScene) wasUrgency(u diagnose.Urgency) *verdictScene   { c.was().Urgency = u; return c }
-func (c *verdictScene) provisional() *verdictScene {
-	c.was().Confidence = diagnose.Provisional
-	return c
-}
+func (c *verdictScene) with(change func(*verdictScene)) *verdictScene      { change(c); return c }
+func (c *verdictScene) about(sub string) *verdictScene                     { c.f().Subject = sub; return c }
+func (c *verdictScene) wasAbout(sub string) *verdictScene                  { c.was().Subject = sub; return c }
+func (c *verdictScene) urgency(u diagnose.Urgency) *verdictScene           { c.f().Urgency = u; return c }
+func (c *verdictScene) wasUrgency(u diagnose.Urgency) *verdictScene        { c.was().Urgency = u; return c }
 func (c *verdictScene) likely() *verdictScene                              { c.f().Confidence = diagnose.Likely; return c }
 func (c *verdictScene) unrelated() *verdictScene                           { c.f().Unrelated = true; return c }
 func (c *verdictScene) standingState(v diagnose.HealthState) *verdictScene { c.x.State = v; return c }

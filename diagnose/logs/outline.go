@@ -26,7 +26,9 @@ func (o *outline) add(entry *diagnose.LogFinding) {
 		o.entries = map[diagnose.LogKind][]*diagnose.LogFinding{}
 	}
 
-	kept := append(o.entries[entry.Kind], entry)
+	kept := o.entries[entry.Kind]
+	kept = append(kept, entry)
+
 	if len(kept) > maxOutlined {
 		oldest := slices.MinFunc(kept, func(a, b *diagnose.LogFinding) int { return a.First.Compare(b.First) })
 		kept = slices.DeleteFunc(kept, func(other *diagnose.LogFinding) bool { return other == oldest })
