@@ -7,6 +7,8 @@ import (
 	"context"
 	"fmt"
 	"path"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -165,7 +167,12 @@ func (b *textbook) wantAlertOnCard(t *testing.T, alert, group string) {
 		})
 		return len(roots) > 0
 	})
-	if err != nil {
+
+	switch {
+	case err == nil:
+	case b.hasJoinedGroupsIncident(t, alert, group):
+		b.addRow(t, desk.name, alert, "ok", "", "", "joined after another alert")
+	default:
 		t.Error(err)
 		b.addRow(t, desk.name, alert, "MISSED", "", "nothing", "")
 	}
@@ -180,6 +187,18 @@ func (b *textbook) wantAlertOnCard(t *testing.T, alert, group string) {
 		said := parseMessage(time.Now(), root.Terminal(), group)
 		b.addRow(t, desk.name, alert, result, "", string(said.class), said.title)
 	}
+}
+
+// hasJoinedGroupsIncident asks the bot's log, because a card names only the first of its alerts.
+func (b *textbook) hasJoinedGroupsIncident(t *testing.T, alert, group string) bool {
+	log := readFile(t, filepath.Join(b.artifacts, b.withMetrics.name, "bot.log"))
+
+	joined := regexp.MustCompile(`decision=joined .*alert=` + alert + ` .*(incident_id=\w+)`).FindStringSubmatch(log)
+	if joined == nil {
+		return false
+	}
+
+	return regexp.MustCompile(joined[1] + ` purpose=first .*subject="group ` + group + `"`).MatchString(log)
 }
 
 // wantCalm watches a recipe that causes no error for a minute.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // findLibraryForSteps returns the library in whose words the steps are written, and what shows it. Where no other
@@ -29,7 +30,7 @@ func (l *loss) findLibraryForSteps() (diagnose.Library, string) {
 
 // recognizeSubscription returns the library that the member's last recorded subscription shows, or "".
 func (l *loss) recognizeSubscription() diagnose.Library {
-	for _, record := range slices.Backward(l.history.group.History.Records) {
+	for _, record := range slices.Backward(slices.Collect(history.Generations(l.history.group))) {
 		for _, member := range record.Members {
 			if member.ID == l.member.ID {
 				return clientlib.RecognizeSubscription(member, record.Assignor)
