@@ -277,7 +277,8 @@ func (st step) compileVariant(d *Variant, report func(string, error)) variant {
 	text(".command", d.Command, &v.command)
 
 	var err error
-	if v.diff, err = parseDiff(d.Diff); err != nil {
+	v.diff, err = parseDiff(d.Diff)
+	if err != nil {
 		report(".diff", err)
 	}
 

@@ -70,7 +70,8 @@ func parseDiffLine(text string) (diffLine, error) {
 	line := diffLine{sign: sign, isSetting: assignment.MatchString(code)}
 
 	var err error
-	if line.code, err = parseCode(code); err == nil && hasComment {
+	line.code, err = parseCode(code)
+	if err == nil && hasComment {
 		line.comment, err = parseCode(commentMark + comment)
 	}
 
@@ -91,7 +92,8 @@ func parseCode(source string) (template, error) {
 			next, length = segment{text: source[:brace]}, brace
 		case brace == 0:
 			var err error
-			if next, length, err = placeholder(source); err != nil {
+			next, length, err = placeholder(source)
+			if err != nil {
 				return nil, err
 			}
 		}

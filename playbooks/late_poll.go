@@ -92,7 +92,9 @@ func readLatePoll(facts values, diagnosis diagnose.Diagnosis) latePoll {
 	}
 
 	poll.limit = cmp.Or(facts["poll_limit_seconds"].number, facts["logged_poll_limit_seconds"].number)
-	if diagnosis.Primary().Class.Timeout() == diagnose.PollInterval { // only a poll timeout's own finding has the poll limit as its rebalance timeout
+
+	// Only a poll timeout's own finding has the poll limit as its rebalance timeout.
+	if diagnosis.Primary().Class.Timeout() == diagnose.PollInterval {
 		poll.limit = cmp.Or(facts["rebalance_timeout_seconds"].number, poll.limit)
 	}
 

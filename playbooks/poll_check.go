@@ -47,9 +47,9 @@ func (s *Set) addPollCheck(steps []Step, book *playbook, diagnosis diagnose.Diag
 
 // answerPollCheck returns the answer of a given log, and else the person's.
 func (v values) answerPollCheck(given diagnose.Answer) (_ diagnose.Answer, isFromLog bool) {
-	_, hasLine := v["poll_timeout_logged"]
-	_, lacksLine := v["poll_timeout_not_logged"]
-	_, lostSessionToo := v["session_timeout_logged"]
+	hasLine := v.has("poll_timeout_logged")
+	lacksLine := v.has("poll_timeout_not_logged")
+	lostSessionToo := v.has("session_timeout_logged")
 
 	switch {
 	case hasLine && lostSessionToo: // a frozen process logs both as it wakes

@@ -118,8 +118,9 @@ func (s *State) isContinuedBy(finding diagnose.Finding, now time.Time) bool {
 		isItsCause := slices.Contains(finding.Explains, trouble.Class)
 		isItsEffect := trouble.Class == cause.Class && slices.Contains(cause.Explains, finding.Class)
 		isOnItsSubject := slices.Contains(listSubjects(finding), trouble.Subject)
+		isLinked := isOnItsSubject && (isItsCause || isItsEffect)
 
-		return trouble.Sight != sightAbsent && (isAlike || (isOnItsSubject && (isItsCause || isItsEffect)))
+		return trouble.Sight != sightAbsent && (isAlike || isLinked)
 	})
 }
 

@@ -205,7 +205,8 @@ func (a *app) listKnown(ctx context.Context, f diagnoseFlags, nowhere bool) (kno
 		return known, nil, err
 	}
 
-	if set, err = cfg.LoadPlaybooks(); err != nil {
+	set, err = cfg.LoadPlaybooks()
+	if err != nil {
 		return known, nil, asUsage(err)
 	}
 

@@ -157,5 +157,8 @@ func (l *loss) outlastedItsOnlyTimeout() bool {
 	areEqual := l.history.isClassic() && l.sessionTimeout() > 0 && l.sessionTimeout() == l.rebalanceTimeout()
 	mayBeEither := l.mayBeCausedBy(diagnose.SessionTimeout) && l.mayBeCausedBy(diagnose.RebalanceTimeout)
 
-	return mayTieThem && areEqual && mayBeEither && l.isBackOnItsHost() && !l.hasPollTimeoutLine()
+	hasOneTimeout := mayTieThem && areEqual
+	ranOut := mayBeEither && !l.hasPollTimeoutLine()
+
+	return hasOneTimeout && ranOut && l.isBackOnItsHost()
 }

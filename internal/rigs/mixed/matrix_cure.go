@@ -119,7 +119,8 @@ func (c *curePlay) keepWholeLogs(g *pairGroup) error {
 
 func (c *curePlay) tryDiffs(ctx context.Context, run MatrixRun, pair Pair) (trials diffTrials, err error) {
 	if pair.Failure == "" {
-		if trials, err = run.listCardDiffs(pair, c.books); err != nil {
+		trials, err = run.listCardDiffs(pair, c.books)
+		if err != nil {
 			return nil, err
 		}
 	}

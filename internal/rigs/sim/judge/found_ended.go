@@ -58,7 +58,12 @@ func (a audit) findLastPresence(trouble truth.Trouble, edited time.Duration) (_ 
 func (a audit) checkBlindEdit(previous, next card) {
 	isBlind := a.isInGap(next.At) && a.isInGap(next.At-editDelay)
 	isOfTrouble := previous.colour >= orange && previous.findSubject().Group != ""
-	if !isBlind || !isOfTrouble || next.isPlanned || next.isClosed || a.followsAction(next) {
+	if !isBlind || !isOfTrouble {
+		return
+	}
+
+	isByPerson := next.isPlanned || next.isClosed || a.followsAction(next)
+	if isByPerson {
 		return
 	}
 
