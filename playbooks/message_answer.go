@@ -43,7 +43,7 @@ func buildAnswer(view View) Message {
 func listAnswerDetails(view View) []Detail {
 	overview := slices.Concat(
 		topicDetail(*view.Diagnosis),
-		surveyDetail(*view.Diagnosis, maxListedGroups),
+		surveyDetail(view, maxListedGroups),
 		describeEnded(view.EndedIncidents),
 		springDetail(view),
 	)

@@ -20,7 +20,7 @@ func More(v View) Message {
 	diagnosis := *v.Diagnosis
 	finding := primary(v)
 
-	sections := details(surveyDetail(diagnosis, len(diagnosis.Health)))
+	sections := details(surveyDetail(v, len(diagnosis.Health)))
 	sections.addList(titleSteps, stepLines(v, false))
 
 	if !v.isCauseEarlier() { // these lines are in the present tense, and an earlier check's would be out of date
@@ -83,7 +83,7 @@ func listAllDetails(view View) []Detail {
 	diagnosis := *view.Diagnosis
 	finding := diagnosis.Primary()
 
-	sections := details(surveyDetail(diagnosis, len(diagnosis.Health)))
+	sections := details(surveyDetail(view, len(diagnosis.Health)))
 	sections.addList(titleSteps, stepLines(view, true))
 
 	if view.isCauseEarlier() {

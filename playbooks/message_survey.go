@@ -18,11 +18,15 @@ const maxListedGroups = 10
 type survey struct {
 	// troubled has the worst finding of each group that needs attention, worst first.
 	troubled []diagnose.Finding
+	// recovered has the findings of the groups whose lost consumers are back.
+	recovered []diagnose.Finding
 	// recovering, unknown and well are names of groups.
 	recovering, unknown, well []string
 }
 
-func newSurvey(diagnosis diagnose.Diagnosis) survey {
+func newSurvey(view View) survey {
+	diagnosis := *view.Diagnosis
+
 	findings := slices.Clone(diagnosis.Findings)
 	slices.SortStableFunc(findings, func(a, b diagnose.Finding) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
 
@@ -30,9 +34,16 @@ func newSurvey(diagnosis diagnose.Diagnosis) survey {
 	isListed := map[string]bool{}
 
 	for _, finding := range findings {
-		needsAttention := finding.Urgency.Exceeds(diagnose.UrgencyUnknown)
-		if isAboutNamedGroup(finding) && needsAttention && !isListed[finding.Subject] {
-			isListed[finding.Subject] = true
+		if !isAboutNamedGroup(finding) || !needsAttention(finding.Urgency) || isListed[finding.Subject] {
+			continue
+		}
+
+		isListed[finding.Subject] = true
+		_, isOpen := findOpenTrouble(view, finding.Subject)
+
+		if !isOpen && hasRegainedMembers(diagnosis, finding.Subject) {
+			groups.recovered = append(groups.recovered, finding)
+		} else {
 			groups.troubled = append(groups.troubled, finding)
 		}
 	}
@@ -40,6 +51,12 @@ func newSurvey(diagnosis diagnose.Diagnosis) survey {
 	for _, health := range diagnosis.Health {
 		name, isGroup := subjects.GroupName(health.Subject)
 		if !isGroup || isListed[health.Subject] {
+			continue
+		}
+
+		// A card remembers how a trouble began after that has left a diagnosis's window.
+		if open, isOpen := findOpenTrouble(view, health.Subject); isOpen && health.State == diagnose.HealthUnknown {
+			groups.troubled = append(groups.troubled, diagnose.Finding{Urgency: open.Urgency, Headline: open.Headline})
 			continue
 		}
 
@@ -59,21 +76,55 @@ func newSurvey(diagnosis diagnose.Diagnosis) survey {
 	return groups
 }
 
+func needsAttention(urgency diagnose.Urgency) bool { return urgency.Exceeds(diagnose.UrgencyUnknown) }
+
+// findOpenTrouble returns the open incident that a subject leads, if its card asks for attention.
+func findOpenTrouble(view View, subject string) (_ OpenIncident, found bool) {
+	for _, open := range view.OpenIncidents {
+		if open.card != nil && open.card.subject == subject && needsAttention(open.findMark().urgency()) {
+			return open, true
+		}
+	}
+
+	return OpenIncident{}, false
+}
+
+// hasRegainedMembers reports whether a group is measured to be well, and its only trouble was the loss of members
+// that are back.
+func hasRegainedMembers(diagnosis diagnose.Diagnosis, group string) bool {
+	isWell := slices.ContainsFunc(diagnosis.Health, func(h diagnose.Health) bool {
+		return h.Subject == group && h.State == diagnose.Well && len(h.Signs) == 0
+	})
+
+	hasLastingTrouble := slices.ContainsFunc(diagnosis.Findings, func(f diagnose.Finding) bool {
+		_, isBack := f.Fact("return_seconds")
+		isOver := f.Family == diagnose.FamilyEvictionTrigger && isBack && f.Dropout().Period == 0
+		return f.Subject == group && needsAttention(f.Urgency) && !isOver
+	})
+
+	return isWell && !hasLastingTrouble
+}
+
 func isAboutNamedGroup(finding diagnose.Finding) bool {
 	_, isGroup := subjects.GroupName(finding.Subject)
 	return isGroup
 }
 
-// describeCount says how many groups need attention, or else how many are healthy.
+// describeCount says how many groups need attention, or else how many have recovered or are healthy.
 func (s survey) describeCount(totals diagnose.Survey, noun string) string {
 	count := totals.Groups - totals.Unjudged - len(s.unknown)
 	singular := " is healthy"
 	plural := " are healthy"
 
-	if len(s.troubled) > 0 {
+	switch {
+	case len(s.troubled) > 0:
 		count = len(s.troubled)
 		singular = " needs attention"
 		plural = " need attention"
+	case len(s.recovered) > 0:
+		count = len(s.recovered)
+		singular = " has recovered from an eviction"
+		plural = " have recovered from evictions"
 	}
 
 	all := say.Plural(totals.Groups, noun, noun+"s")
@@ -141,7 +192,7 @@ func leadWithReaders(answer *Message, view View) {
 
 	switch {
 	case diagnosis.Survey.Groups > 0 && isBrokerTrouble:
-		count := newSurvey(diagnosis).describeCount(diagnosis.Survey, "reader")
+		count := newSurvey(view).describeCount(diagnosis.Survey, "reader")
 		replaceHeadline(answer, view, topic+": "+count)
 	case diagnosis.Survey.Groups > 0:
 		addGroupCount(answer, view)
@@ -189,7 +240,7 @@ func addGroupCount(answer *Message, view View) {
 		noun = "reader"
 	}
 
-	count := newSurvey(diagnosis).describeCount(diagnosis.Survey, noun)
+	count := newSurvey(view).describeCount(diagnosis.Survey, noun)
 	finding := diagnosis.Primary()
 	if !isAboutNamedGroup(finding) && finding.Class != diagnose.Quiet {
 		answer.Summary = append(answer.Summary, Span{Text: " " + say.Upper(count) + "."})
@@ -208,12 +259,13 @@ func addGroupCount(answer *Message, view View) {
 }
 
 // surveyDetail lists up to limit groups that need attention, a line each, and sums up the others.
-func surveyDetail(diagnosis diagnose.Diagnosis, limit int) []Detail {
+func surveyDetail(view View, limit int) []Detail {
+	diagnosis := *view.Diagnosis
 	if diagnosis.Survey.Groups == 0 {
 		return nil
 	}
 
-	groups := newSurvey(diagnosis)
+	groups := newSurvey(view)
 
 	var lines []Rich
 	for _, finding := range first(limit, groups.troubled) {
@@ -228,6 +280,14 @@ func surveyDetail(diagnosis diagnose.Diagnosis, limit int) []Detail {
 
 	if n := len(groups.troubled) - limit; n > 0 {
 		lines = append(lines, T(say.Plural(n, "other group needs", "other groups need")+" attention too"))
+	}
+
+	for _, finding := range first(limit, groups.recovered) {
+		lines = append(lines, T("Recovered: "+headlineInSentence(finding)))
+	}
+
+	if n := len(groups.recovered) - limit; n > 0 {
+		lines = append(lines, T(say.Plural(n, "other group has", "other groups have")+" recovered too"))
 	}
 	if n := len(groups.recovering); n > 0 {
 		lines = append(lines, T("Catching up: "+say.Some(groups.recovering, n)))

@@ -62,3 +62,40 @@ func TestAnswerBeginsWithItsSubject(t *testing.T) {
 		}
 	}
 }
+
+func TestClusterAnswerCountsOnlyGroupsThatAreStillInTrouble(t *testing.T) {
+	back, loop := diagnose.FactCount("return_seconds", 14), diagnose.FactCount("loop_seconds", 60)
+	cardOf := func(subject string) []OpenIncident {
+		return []OpenIncident{{Headline: subject + " is in trouble", Urgency: diagnose.Today, card: &openCard{subject: subject}}}
+	}
+
+	for name, c := range map[string]struct {
+		facts        []diagnose.Fact
+		open         []OpenIncident
+		count, first string
+	}{
+		"its consumer is back":   {[]diagnose.Fact{back}, nil, "has recovered from an eviction", "Recovered: group pay"},
+		"its consumer is away":   {nil, nil, "needs attention", "🟠 Group pay"},
+		"it is evicted on":       {[]diagnose.Fact{back, loop}, nil, "needs attention", "🟠 Group pay"},
+		"its card is still open": {[]diagnose.Fact{back}, cardOf("group pay"), "needs attention", "🟠 Group pay"},
+		"only a card can tell":   {[]diagnose.Fact{back}, cardOf("group ship"), "needs attention", "🟠 group ship"},
+	} {
+		diagnosis := diagnose.Diagnosis{
+			Target: diagnose.Target{Cluster: "prod"},
+			Survey: diagnose.Survey{Groups: 2},
+			Health: []diagnose.Health{{Subject: "group pay", State: diagnose.Well}, {Subject: "group ship", State: diagnose.HealthUnknown}},
+			Findings: []diagnose.Finding{{
+				Class: diagnose.SessionTimeout, Family: diagnose.FamilyEvictionTrigger, Urgency: diagnose.Today,
+				Subject: "group pay", Headline: "Group pay lost a consumer", Facts: c.facts,
+			}},
+		}
+
+		answer := Answer(View{Target: diagnosis.Target, Diagnosis: &diagnosis, OpenIncidents: c.open})
+		if got := answer.Title.String(); !strings.HasPrefix(got, "🟠 Cluster prod: 1 of 2 groups "+c.count) {
+			t.Errorf("%s: the title is %q", name, got)
+		}
+		if got := answer.Details[0].Lines[0].String(); !strings.HasPrefix(got, c.first) {
+			t.Errorf("%s: the list begins with %q", name, got)
+		}
+	}
+}

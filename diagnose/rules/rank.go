@@ -22,6 +22,8 @@ func rankFindings(all []diagnose.Finding) []diagnose.Finding {
 		)
 	})
 
+	rankEvictedGroups(all)
+
 	for i := range all {
 		for k := i + 1; k < len(all); k++ {
 			if all[k].Subject == all[i].Subject && leadsOnSubject(all[k], all[i]) {

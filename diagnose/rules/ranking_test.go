@@ -138,3 +138,17 @@ func TestRivalsForOneSignAreNotConfirmed(t *testing.T) {
 		}
 	}
 }
+
+func TestAGroupThatHasRecoveredYieldsToOtherEvictedGroups(t *testing.T) {
+	ranked := rankFindings([]diagnose.Finding{
+		finding(diagnose.PollInterval, "group early", diagnose.Today, diagnose.FactCount("return_seconds", 14)),
+		finding(diagnose.SessionTimeout, "group late", diagnose.Today, diagnose.FactCount("return_seconds", 200)),
+		finding(diagnose.SessionTimeout, "group missing", diagnose.Today),
+	})
+
+	for i, want := range []string{"group missing", "group late", "group early"} {
+		if ranked[i].Subject != want {
+			t.Errorf("place %d has %s, want %s", i+1, ranked[i].Subject, want)
+		}
+	}
+}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
@@ -56,14 +55,22 @@ func (b *batch) listJustEnded(ask worker.Ask) (ended []playbooks.OpenIncident) {
 	return ended
 }
 
-// isFixedAlready reports whether an answer finds only the losses for which its group's card has seen the fix. Its step
+// isFixedAlready reports whether an answer leads with losses for which their group's card has seen the fix. Its step
 // would advise that change a second time.
 func (b *batch) isFixedAlready(view playbooks.View) bool {
-	state, ok := b.FindAbout(view.Target.Cluster, inspect.SubjectOf(view.Target))
-	if !ok || len(view.EndedIncidents) == 0 || !view.Diagnosis.Primary().Class.Is(diagnose.TellsLosses) {
+	if len(view.EndedIncidents) == 0 || !view.Diagnosis.Primary().Class.Is(diagnose.TellsLosses) {
+		return false
+	}
+
+	// An answer about a cluster or a topic has the step of the group that leads it.
+	diagnosis := *view.Diagnosis
+	diagnosis.Target.Group, _ = subjects.GroupName(diagnosis.Primary().Subject)
+
+	state, ok := b.FindAbout(view.Target.Cluster, incident.Subject{Kind: incident.SubjectGroup, Name: diagnosis.Target.Group})
+	if !ok || state.IsAiling() {
 		return false
 	}
 
 	wasFixed := state.Fix.ChangesSetting() || !state.Fix.At.IsZero()
-	return wasFixed && state.Knows(*view.Diagnosis, view.Diagnosis.At)
+	return wasFixed && state.Knows(diagnosis, diagnosis.At)
 }
