@@ -21,11 +21,16 @@ const (
 
 // FindRestartLoop returns those of a broker's restarts, given in order, that are a loop which goes on; else nil.
 func FindRestartLoop(restarts []time.Time, now time.Time) []time.Time {
-	recent := slices.DeleteFunc(slices.Clone(restarts), func(at time.Time) bool {
-		return now.Sub(at) > LoopWindow || at.After(now)
-	})
+	recent := slices.DeleteFunc(slices.Clone(restarts), now.Before)
+	if len(recent) == 0 {
+		return nil
+	}
 
-	if len(recent) < loopRestarts || now.Sub(recent[len(recent)-1]) > LoopCalm {
+	// The window ends at the last restart, so that only calm ends a loop, and not the age of its first restart.
+	last := recent[len(recent)-1]
+	recent = slices.DeleteFunc(recent, func(at time.Time) bool { return last.Sub(at) > LoopWindow })
+
+	if len(recent) < loopRestarts || now.Sub(last) > LoopCalm {
 		return nil
 	}
 

@@ -11,11 +11,12 @@ func TestFindRestartLoop(t *testing.T) {
 		minutesAgo []int
 		want       int
 	}{
-		"an upgrade":             {[]int{3, 1}, 0},
-		"three":                  {[]int{14, 8, 4}, 3},
-		"the first is too old":   {[]int{16, 8, 4}, 0},
-		"it has stayed up":       {[]int{9, 8, 7, 6}, 0},
-		"one is after the clock": {[]int{2, 1, -1}, 0},
+		"an upgrade":               {[]int{3, 1}, 0},
+		"three":                    {[]int{14, 8, 4}, 3},
+		"the first is too old":     {[]int{20, 8, 4}, 0},
+		"the first has aged since": {[]int{16, 3, 1}, 3},
+		"it has stayed up":         {[]int{9, 8, 7, 6}, 0},
+		"one is after the clock":   {[]int{2, 1, -1}, 0},
 	} {
 		var restarts []time.Time
 		for _, m := range c.minutesAgo {
