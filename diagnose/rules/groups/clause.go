@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,7 +29,7 @@ func nameProcesses(n int) string { return say.Fitting(n, "its process", "their p
 // maxCauses is the most causes that one sentence names.
 const maxCauses = 3
 
-// listEither names the causes that are left, likelier ones first, as in "Either its network failed,
+// listEither names the causes that are left, likelier subjects first, as in "Either its network failed,
 // or its process froze or died".
 func listEither(causes []clause) string {
 	if len(causes) > maxCauses {
@@ -47,7 +48,7 @@ const causeUnknownPrefix = "Cause unknown: maybe "
 // no prefix.
 func joinClauses(prefix string, causes []clause) string {
 	var subjects, parts []string
-	for _, cause := range causes {
+	for _, cause := range sortPredicates(causes) {
 		if i := slices.Index(subjects, cause.subject); i >= 0 {
 			parts[i] = strings.ReplaceAll(parts[i], " or ", ", ") + joinPredicate(cause.predicate)
 		} else {
@@ -66,6 +67,25 @@ func joinClauses(prefix string, causes []clause) string {
 	}
 
 	return say.Upper(parts[0]) + "."
+}
+
+// died is the predicate that ends a list, as the gravest.
+const died = "died"
+
+// sortPredicates gives the causes of each subject a fixed order. They are about equally likely, so their ranks change
+// between two checks, and a card would be edited only to swap them.
+func sortPredicates(causes []clause) []clause {
+	rank := func(c clause) int {
+		ofSubject := 2 * slices.IndexFunc(causes, func(other clause) bool { return other.subject == c.subject })
+		if c.predicate == died {
+			return ofSubject + 1
+		}
+		return ofSubject
+	}
+
+	return slices.SortedFunc(slices.Values(causes), func(a, b clause) int {
+		return cmp.Or(rank(a)-rank(b), strings.Compare(a.predicate, b.predicate))
+	})
 }
 
 // joinPredicate continues a list of predicates, which has one "or" only.

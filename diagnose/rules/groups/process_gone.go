@@ -18,7 +18,7 @@ var processGone = lossCause{
 		if l.pod.cause == "OOMKilled" {
 			return clause{nameProcesses(n), "ran out of memory"}
 		}
-		return clause{nameProcesses(n), "died"}
+		return clause{nameProcesses(n), died}
 	},
 	describeCheck: func(*loss) string { return "Whether its pod or host was restarted, killed or replaced." },
 	missing:       noteProcessEndUnknown,
