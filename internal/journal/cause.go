@@ -8,11 +8,33 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
+// outsideCauses has the troubles that few changes can cause, with the aspects of those changes. A change of a group
+// itself, such as a deploy, can cause any trouble of that group.
+var outsideCauses = map[diagnose.Class][]diagnose.Aspect{
+	diagnose.DuplicateStaticID: nil,
+	diagnose.RemovedByAdmin:    nil,
+	diagnose.RollingDeploy:     nil,
+	diagnose.StrayCommits:      nil,
+	diagnose.UnownedPartition:  {diagnose.AspectTopics, diagnose.AspectACLs},
+	diagnose.ShareLockShort:    {diagnose.AspectBrokerSettings, diagnose.AspectQuotas, diagnose.AspectRecordSizes},
+	diagnose.HotPartition:      {diagnose.AspectTopics, diagnose.AspectQuotas, diagnose.AspectRecordSizes},
+	diagnose.TopicMissing:      {diagnose.AspectTopics, diagnose.AspectACLs, diagnose.AspectBrokerSettings},
+	diagnose.LoginFailed:       {diagnose.AspectBrokers, diagnose.AspectStarts, diagnose.AspectBrokerSettings},
+	diagnose.AccessDenied:      {diagnose.AspectBrokers, diagnose.AspectStarts, diagnose.AspectBrokerSettings, diagnose.AspectACLs, diagnose.AspectTopics},
+}
+
 // canCause reports whether there is any way from a change to a finding's trouble, however near in time the two are.
 func canCause(change diagnose.Change, finding diagnose.Finding) bool {
 	isFullCache := finding.Class.Is(diagnose.FullCache)
+	aspects, hasFewCauses := outsideCauses[finding.Class]
 
 	switch {
+	case hasFewCauses && change.Of.Kind != diagnose.EntityGroup && !slices.Contains(aspects, change.Aspect):
+		return false
+
+	case change.Aspect == diagnose.AspectACLs:
+		return finding.Class != diagnose.ThrottledClient
+
 	case change.Aspect == diagnose.AspectRates:
 		// Writes rise and fall all day. Where they are why a group falls behind, its finding says so.
 		return false
@@ -25,10 +47,12 @@ func canCause(change diagnose.Change, finding diagnose.Finding) bool {
 		return !isFullCache
 
 	case isReturnOfBroker(change):
-		// A restart empties the broker's cache, and ends no consumer's process.
+		// A restart empties the broker's cache. It ends no consumer's process, and keeps none from calling poll().
 		endsProcesses := finding.Class == diagnose.CrashLoop || finding.Class == diagnose.GroupWithoutMembers ||
 			finding.Class.Is(diagnose.ProcessDied)
-		return !isFullCache && !endsProcesses
+		isBusy := finding.Class.Trigger() == diagnose.PollInterval || finding.Class == diagnose.RebalanceTimeout
+
+		return !isFullCache && !endsProcesses && !isBusy
 	}
 
 	return true

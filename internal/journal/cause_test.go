@@ -16,10 +16,13 @@ func TestOnlyWhatCanCauseATroubleComesJustBefore(t *testing.T) {
 	fewerSlots := setting(diagnose.SettingCacheSlots, "1000", "100")
 	fewerThreads := setting("num.io.threads", "8", "1")
 	started := diagnose.Change{Aspect: diagnose.AspectStarts, Of: Broker(1), Kind: diagnose.ChangeStarted}
+	assignor := diagnose.Change{Aspect: diagnose.AspectGroups, Of: Group("g"), Kind: diagnose.ChangeAssignor}
+	denial := diagnose.Change{Aspect: diagnose.AspectACLs, Of: Topic("t"), Kind: diagnose.ChangeDeny, Key: "READ", After: "yes"}
 	writes := diagnose.Change{Aspect: diagnose.AspectRates, Of: Topic("t"), Kind: diagnose.ChangeRate, Before: "6", After: "90"}
 
 	eviction := diagnose.Finding{Class: diagnose.SessionTimeout, Family: diagnose.FamilyEvictionTrigger, Subject: "group g"}
 	thrashing := diagnose.Finding{Class: diagnose.CacheThrash, Subject: "broker 1"}
+	ofGroup := func(class diagnose.Class) diagnose.Finding { return diagnose.Finding{Class: class, Subject: "group g"} }
 
 	for name, c := range map[string]struct {
 		change  diagnose.Change
@@ -34,6 +37,13 @@ func TestOnlyWhatCanCauseATroubleComesJustBefore(t *testing.T) {
 		"fewer threads before an eviction": {fewerThreads, eviction, 1},
 		"a restart before an eviction":     {started, eviction, 1},
 		"more writes before an eviction":   {writes, eviction, 0},
+		"a restart before a poll timeout":  {started, ofGroup(diagnose.PollInterval), 0},
+		"a restart before a hot partition": {started, ofGroup(diagnose.HotPartition), 0},
+		"a restart before fencing":         {started, ofGroup(diagnose.DuplicateStaticID), 0},
+		"a deploy before fencing":          {assignor, ofGroup(diagnose.DuplicateStaticID), 1},
+		"an ACL before denied access":      {denial, ofGroup(diagnose.AccessDenied), 1},
+		"an ACL before a failed login":     {denial, ofGroup(diagnose.LoginFailed), 0},
+		"an ACL before throttling":         {denial, ofGroup(diagnose.ThrottledClient), 0},
 	} {
 		c.change.From, c.change.To = minutes(-1), minutes(-1)
 
