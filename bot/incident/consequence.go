@@ -45,7 +45,7 @@ func (m *move) isRemedy(standing Standing, course Course) bool {
 const doneWithin = 10 * time.Minute
 
 // showsRestart reports whether some event says that a consumer was lost on purpose: a deploy, or a step that somebody
-// did. While the trouble lasts, a successor is enough, and a consumer that hangs has to be killed anyway.
+// did. A consumer that hangs has to be killed anyway, so its replacement needs neither.
 func (m *move) showsRestart(standing Standing, course Course) bool {
 	state := &m.state
 	recovered := cmp.Or(state.Gone, m.now)
@@ -58,11 +58,18 @@ func (m *move) showsRestart(standing Standing, course Course) bool {
 		return state.isOfOccurrence(step) && step.Wait > 0 && standing.Lost.Sub(step.At).Abs() <= doneWithin
 	})
 
-	cause := state.cause().Class
-	hasHung := !course.Stopped.IsZero() || cause.Is(diagnose.Hangs) || cause.Trigger() == diagnose.PollInterval
-	isReplacement := hasHung || standing.Class == diagnose.ProcessReplaced
+	hasHung := slices.ContainsFunc([]diagnose.Class{state.cause().Class, course.BeganWith, course.StoppedBy}, isHang)
+	replacesHungMember := hasHung && !standing.Lost.After(recovered)
 
-	return isDeploy || followsStep || (isReplacement && !standing.Lost.After(recovered))
+	return isDeploy || followsStep || replacesHungMember
+}
+
+// isHang reports whether a class is about a consumer that runs and doesn't get on, in a batch or in a rebalance.
+func isHang(class diagnose.Class) bool {
+	trigger := class.Trigger()
+	missesRebalance := trigger == diagnose.JoinSyncRace || class == diagnose.RebalanceTimeout
+
+	return class.Is(diagnose.Hangs) || trigger == diagnose.PollInterval || missesRebalance
 }
 
 // wasLostInDeploy reports whether the change log has a deploy of the group at its last loss. Kafka drops a killed

@@ -59,6 +59,7 @@ func TestWhichLossIsTheRemedy(t *testing.T) {
 	g := func(was, now diagnose.Class) *verdictScene { return groupVerdict(was, now).killed(10 * m) }
 	b := func() *verdictScene { return g(diagnose.SlowBatch, diagnose.ProcessGone) }
 	answered := func(c *verdictScene) { c.state.Known.Occurrence = 1 }
+	stopped := func(c *verdictScene) { c.lead().Course.Stopped = at(-h) }
 	deployed := func(c *verdictScene) { c.x.LostInDeploy = true }
 	doneAfter := func(d time.Duration) func(*verdictScene) {
 		return func(c *verdictScene) { c.state.Done = []Done{{Occurrence: 1, Wait: m, At: c.x.Lost.Add(d)}} }
@@ -79,7 +80,9 @@ func TestWhichLossIsTheRemedy(t *testing.T) {
 		{"it begins an outage", b().sign(diagnose.SignUnread), false},
 		{"during an outage", b().sign(diagnose.SignUnread).halted(), true},
 		{"beside lag", g(diagnose.LagStableGroup, diagnose.ProcessGone), false},
-		{"beside lag, with a successor", g(diagnose.LagStableGroup, diagnose.ProcessReplaced), true},
+		{"beside lag, with a successor", g(diagnose.LagStableGroup, diagnose.ProcessReplaced), false},
+		{"beside lag, in a deploy", g(diagnose.LagStableGroup, diagnose.ProcessReplaced).with(deployed), true},
+		{"after a stop that was no hang", g(diagnose.AccessDenied, diagnose.ProcessGone).with(stopped), false},
 		{"before the recovery", b().gone(m), true},
 		{"after it, although somebody has answered", b().gone(55 * m).with(answered), false},
 		{"after it, with a successor", g(diagnose.SlowBatch, diagnose.ProcessReplaced).gone(55 * m), false},
