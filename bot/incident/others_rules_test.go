@@ -168,6 +168,7 @@ func TestGroupThatIsSplitOffTakesItsAlertsAlong(t *testing.T) {
 	s.Alerts[1].Firing = false
 	for i := range s.Standings {
 		s.Standings[i].Course.Began, s.Standings[i].Course.PeakLag = start, 900
+		s.Standings[i].Course.BeganWith = diagnose.SlowBatch
 	}
 	watcher := func(a Alert, group Subject) Alert {
 		a.Fingerprint, a.Subject, a.Firing, a.Watcher = WatcherFingerprint("prod", "ops", group), group, true, true
@@ -175,7 +176,8 @@ func TestGroupThatIsSplitOffTakesItsAlertsAlong(t *testing.T) {
 	}
 	split := func(group Subject, want Alert) *move {
 		m := &move{state: s.clone()}
-		carried := map[Subject][]Carried{joinBilling: {{joinBilling, s.ID, start, 900}}, joinOrders: {{joinOrders, s.ID, start, 900}}}[group]
+		first := Verdict{Class: diagnose.SlowBatch, Subject: group.String(), At: s.standingOf("", group).Course.Stopped}
+		carried := map[Subject][]Carried{joinBilling: {{joinBilling, s.ID, start, 900, first}}, joinOrders: {{joinOrders, s.ID, start, 900, first}}}[group]
 		if m.splitSubjects([]Subject{group}, d); !reflect.DeepEqual(m.effects, []Effect{Split{Alerts: []Alert{want}, Dismissal: d, Carried: carried}}) || !m.needsEdit {
 			t.Errorf("%s: effects %+v, reworded %t", group, m.effects, m.needsEdit)
 		}

@@ -79,6 +79,8 @@ type Carried struct {
 	From    string    `json:"from"`
 	Stopped time.Time `json:"stopped"`
 	PeakLag int64     `json:"peak_lag,omitempty"`
+	// FirstCause is the first cause that it had there, zero if none was known.
+	FirstCause Verdict `json:"first_cause,omitzero"`
 }
 
 // CarriedBy returns what a group brought from another card. It is zero for a group that had not stopped there.
@@ -101,12 +103,30 @@ func (s *State) listCarried(leaving []Subject) (all []Carried) {
 		}
 
 		all = append(all, Carried{
-			Subject: subject,
-			From:    cmp.Or(brought.From, s.ID),
-			Stopped: earliest(cmp.Or(course.Began, course.Stopped), brought.Stopped),
-			PeakLag: max(course.PeakLag, brought.PeakLag),
+			Subject:    subject,
+			From:       cmp.Or(brought.From, s.ID),
+			Stopped:    earliest(cmp.Or(course.Began, course.Stopped), brought.Stopped),
+			PeakLag:    max(course.PeakLag, brought.PeakLag),
+			FirstCause: cmp.Or(brought.FirstCause, s.findFirstCause(subject)),
 		})
 	}
 
 	return all
+}
+
+// findFirstCause returns the first cause of a group in this occurrence. Only a group that has led the card has verdicts,
+// so that of another has no headline.
+func (s *State) findFirstCause(group Subject) Verdict {
+	for _, entry := range s.History {
+		if entry.Subject == group.String() && entry.Class.Decides() && !entry.At.Before(s.Since) {
+			return entry
+		}
+	}
+
+	course := s.standingOf("", group).Course
+	if course.BeganWith == "" || !course.BeganWith.Decides() {
+		return Verdict{}
+	}
+
+	return Verdict{Class: course.BeganWith, Subject: group.String(), At: course.Stopped}
 }

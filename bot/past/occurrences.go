@@ -92,8 +92,13 @@ func (r Record) ListOwnLooks() (own []Look) {
 	return own
 }
 
-// ListCauses lists the causes that the card had in the last occurrence, each when it was first named.
+// ListCauses lists the causes that the card had in the last occurrence, each when it was first named. A group that
+// was split off another card begins with the cause that it had there.
 func (r Record) ListCauses() (causes []incident.Verdict) {
+	if first := r.Incident.CarriedBy(r.Incident.Lead).FirstCause; first.Class != "" {
+		causes = append(causes, first)
+	}
+
 	for _, v := range r.Incident.History {
 		isKnown := slices.ContainsFunc(causes, func(c incident.Verdict) bool { return c.Class == v.Class && c.Shift == v.Shift })
 		if v.Class.Decides() && !v.At.Before(r.Incident.Since) && !isKnown {

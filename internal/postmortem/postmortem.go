@@ -3,6 +3,7 @@ package postmortem
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -125,7 +126,8 @@ func (d draft) listCauses() {
 
 	d.line("\nIt had more than one cause:\n")
 	for _, v := range causes {
-		d.line("- %s, %s: %s", d.clock(v.At), nameCause(v.Class, v.Confidence), d.md(say.Sentence(v.Headline)))
+		headline := cmp.Or(v.Headline, "It shared a card with other groups then")
+		d.line("- %s, %s: %s", d.clock(v.At), nameCause(v.Class, v.Confidence), d.md(say.Sentence(headline)))
 	}
 }
 
