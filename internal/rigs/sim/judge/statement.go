@@ -35,6 +35,8 @@ type statement struct {
 	// now is the time in which what it says of the present must have been so.
 	now      truth.Span
 	sentence string
+	// isListed says that it stands in a list of recent changes, which blames none of them.
+	isListed bool
 	// parts are what the claim's pattern has captured.
 	parts []string
 }
@@ -226,6 +228,7 @@ func (h *hearing) findFalse(m Message, c card, now truth.Span) (found []falsehoo
 			}
 
 			s := statement{hearing: h, Message: m, group: h.groups[about[0]], card: c, now: now, sentence: sentence}
+			s.isListed = strings.HasPrefix(line, "In the last hour:")
 			s.opening = h.findOpening(m)
 			s.trouble = h.findTrouble(s.group, truth.Span{From: s.opening.At, To: m.At})
 

@@ -184,6 +184,14 @@ func (s statement) isChangeOfMembers() bool {
 	if len(s.parts) > 2 && s.parts[2] != "" {
 		then.To = s.around(2).To
 	}
+	if s.isListed {
+		before, _ := s.group.MemberCounts.At(then.From)
+		return s.hasAnyLeft(then) || holdsOnce(then, func(at time.Duration) bool {
+			members, _ := s.group.MemberCounts.At(at)
+			return members != before
+		})
+	}
+
 	for _, a := range s.findChanges(then) { // the step against one fault may come just before the next
 		if s.isBeforeNextFault(truth.Span{From: a.At, To: a.At + draw.SessionTimeout}) {
 			return true
@@ -217,7 +225,11 @@ func (s statement) isChangeOfBroker() bool {
 		if s.parts[3] == "left" {
 			at, stillHolds = e.At, s.IsPostmortem || s.card.colour <= yellow || e.End() > s.now.From
 		}
-		return e.Broker == int32(s.number(2)) && s.around(1).Has(at) && stillHolds && s.cameJustBefore(truth.Span{From: at, To: at})
+
+		happened := e.Broker == int32(s.number(2)) && s.around(1).Has(at)
+		mayBeCause := stillHolds && s.cameJustBefore(truth.Span{From: at, To: at})
+
+		return happened && (s.isListed || mayBeCause)
 	})
 }
 
