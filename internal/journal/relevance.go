@@ -42,7 +42,16 @@ func FindOnset(d diagnose.Diagnosis) (onset time.Time) {
 		onset = Earliest(onset, ReadTime(f, name))
 	}
 
-	return cmp.Or(Earliest(onset, findSilenceOnset(f)), findOldestArrival(d))
+	onset = Earliest(onset, findSilenceOnset(f))
+
+	switch {
+	case isHang(f) && !onset.IsZero(): // its last commit may be from before an idle time
+		return later(onset, findOldestArrival(d))
+	case isBehind(d):
+		return cmp.Or(onset, findOldestArrival(d))
+	}
+
+	return onset
 }
 
 // findSignOnset returns since when the leading finding's subject has had its worst sign. Members that were lost earlier
@@ -63,17 +72,33 @@ func findSignOnset(d diagnose.Diagnosis) time.Time {
 	return time.Time{}
 }
 
+// findMissedCommit returns when a commit was due that the leading finding's group still hasn't made, or zero. A deploy
+// puts off the verdict on such a stall, and must not pass for its cause meanwhile.
+func findMissedCommit(d diagnose.Diagnosis) time.Time {
+	for _, health := range d.Health {
+		stall, _ := health.Sign(diagnose.SignStalled)
+		if health.Subject == d.Primary().Subject && !stall.Since.IsZero() {
+			return stall.Since.Add(time.Duration(stall.HabitSeconds) * time.Second)
+		}
+	}
+
+	return time.Time{}
+}
+
 func isHang(f diagnose.Finding) bool { return f.Class.Is(diagnose.Hangs) && f.Class.Decides() }
 
-// findOldestArrival returns when the oldest unread record came, if the leading finding's group is behind.
-func findOldestArrival(d diagnose.Diagnosis) (at time.Time) {
-	isBehind := slices.ContainsFunc(d.Health, func(h diagnose.Health) bool {
+// isBehind reports whether the leading finding's group is behind.
+func isBehind(d diagnose.Diagnosis) bool {
+	return slices.ContainsFunc(d.Health, func(h diagnose.Health) bool {
 		_, found := h.Sign(diagnose.SignBehind)
 		return found && h.Subject == d.Primary().Subject
 	})
+}
 
+// findOldestArrival returns when the oldest unread record came.
+func findOldestArrival(d diagnose.Diagnosis) (at time.Time) {
 	for _, p := range d.Partitions {
-		if isBehind && p.Waiting > 0 && p.BehindSeconds > 0 {
+		if p.Waiting > 0 && p.BehindSeconds > 0 {
 			at = Earliest(at, d.At.Add(-time.Duration(p.BehindSeconds)*time.Second))
 		}
 	}
@@ -116,7 +141,7 @@ func Report(e *diagnose.Evidence, d diagnose.Diagnosis) *diagnose.ChangeReport {
 	}
 
 	if f.Class != diagnose.Quiet && f.Urgency != diagnose.NothingToDo {
-		r.Onset = cmp.Or(FindOnset(d), f.At, e.At)
+		r.Onset = Earliest(cmp.Or(FindOnset(d), f.At, e.At), findMissedCommit(d))
 		if i := slices.IndexFunc(e.Groups, func(g diagnose.Group) bool { return Group(g.ID) == subject }); i >= 0 {
 			r.Releases = findReleases(r.List, &e.Groups[i], f)
 			r.IsJob = isJob(e, &e.Groups[i], r.List)
