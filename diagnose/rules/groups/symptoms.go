@@ -78,9 +78,14 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	whom := say.Fitting(len(lost.keepLatest()), "a consumer", "consumers")
 	oldest := lost[len(lost)-1]
 
+	headline := s.title() + " lost " + whom + "; I can't tell why"
+	if lost.lookRetired() {
+		headline = s.title() + ": " + whom + " left, maybe in a deploy or a scale-down"
+	}
+
 	symptom := facts.Symptom{
 		Subject:    facts.OfGroup(s.group.ID),
-		Odd:        s.title() + " lost " + whom + "; I can't tell why",
+		Odd:        headline,
 		Urgency:    outcome.Urgency,
 		Text:       text,
 		Scope:      lost.toScope(),
@@ -100,6 +105,14 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	}
 
 	return []facts.Symptom{symptom}
+}
+
+// lookRetired reports whether each member may have closed normally, did no harm, and was replaced from a new host or
+// had only been added.
+func (lost lossScope) lookRetired() bool {
+	return lost.areHarmless() && !slices.ContainsFunc(lost, func(l *loss) bool {
+		return !l.mayBeCausedBy(diagnose.RollingDeploy) || !l.wasStoppedWithoutLeave()
+	})
 }
 
 // listCandidates is listAlternatives for an undecided loss. A card names only the first two, so the rebalance timeout
@@ -176,12 +189,17 @@ func (s *groupHistory) findUnexplainedTakeovers() []facts.Symptom {
 		candidates = []diagnose.Alternative{duplicate, restart}
 	}
 
+	urgency := diagnose.Today
+	if fenced.own == 0 && s.wereReplacedInTurn() {
+		urgency = diagnose.CanWait
+	}
+
 	last := s.replaced[len(s.replaced)-1]
 
 	return []facts.Symptom{{
 		Subject:    facts.OfGroup(s.group.ID),
 		Odd:        s.title() + ": a new process took over a group.instance.id",
-		Urgency:    diagnose.Today,
+		Urgency:    urgency,
 		Text:       fmt.Sprintf("It has used group.instance.id=%s since %s", last.member.InstanceID, say.Clock(last.droppedBy)),
 		Scope:      last.toInstanceScope(),
 		Citations:  []diagnose.Citation{last.citeTakeover()},
@@ -189,6 +207,17 @@ func (s *groupHistory) findUnexplainedTakeovers() []facts.Symptom {
 		By:         []diagnose.Class{diagnose.RollingDeploy, diagnose.DuplicateStaticID},
 		Decides:    "whether a client logs FENCED_INSTANCE_ID: then two processes share the id",
 	}}
+}
+
+// wereReplacedInTurn reports whether several static members were replaced once each, as in a deploy. Two processes
+// that share an id take it from each other again and again.
+func (s *groupHistory) wereReplacedInTurn() bool {
+	instances := map[string]bool{}
+	for _, l := range s.replaced {
+		instances[l.member.InstanceID] = true
+	}
+
+	return len(instances) > 1 && len(instances) == len(s.replaced)
 }
 
 // findErrorsWithoutLoss returns a symptom for each broker in scope that answers UNKNOWN_MEMBER_ID although no
