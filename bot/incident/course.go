@@ -143,6 +143,8 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 		course.Relapsed = now
 	}
 
+	isFoundWell := s.State == diagnose.Well
+
 	s.followHalt(before)
 	s.followBacklog(before)
 	s.holdUrgency(before)
@@ -151,6 +153,11 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	s.followRestarts(before)
 	s.followHungMember(before)
 	s.followMissing(before)
+
+	// A backlog that drains keeps the card calm, but only a diagnosis that agrees completes the recovery.
+	if !isFoundWell && !before.HasRecovered() {
+		course.Wells = min(course.Wells, 1)
+	}
 
 	if s.Traits.Measured {
 		course.LastMeasured = Figures{At: now, Members: s.Traits.Members, Lag: s.Traits.Lag}

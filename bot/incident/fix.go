@@ -145,8 +145,12 @@ func (s *State) showsChange(diagnosis diagnose.Diagnosis) bool {
 
 	changes := journal.ListChangesBetween(diagnosis, s.Since, diagnosis.At)
 	isChange := func(step Done) bool { return s.isOfOccurrence(step) && step.Wait > 0 }
+	isDeploy := func(change diagnose.Change) bool {
+		mayBeEvictions := len(change.Names) == 0 && change.Joined < change.Left // a deploy brings all of them back
+		return journal.IsDeploy(change) && !mayBeEvictions
+	}
 
-	return slices.ContainsFunc(changes, journal.IsDeploy) || slices.ContainsFunc(s.Done, isChange)
+	return slices.ContainsFunc(changes, isDeploy) || slices.ContainsFunc(s.Done, isChange)
 }
 
 // findRuledOut returns the observation by which a diagnosis rules a class out, if it does.

@@ -27,6 +27,11 @@ func findMissing(d diagnose.Diagnosis, subject string) Missing {
 			continue
 		}
 
+		mayBeScaleDown := finding.Urgency == diagnose.CanWait && mayBe(finding, diagnose.RollingDeploy)
+		if mayBeScaleDown { // it did no harm, and may have closed normally
+			continue
+		}
+
 		consumer, _ := finding.Fact("who")
 		host, _ := finding.Fact("host")
 

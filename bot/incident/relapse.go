@@ -28,10 +28,15 @@ func (m *move) judgeAfterEnd(diagnosis diagnose.Diagnosis, standing Standing) {
 	isAlertUnanswered := state.hasUndiagnosedAlert() && !state.isEcho(finding, m.now)
 	alertOutlivesCause := !state.hasOnlyOwnAlerts() && !state.Flapping && m.now.Sub(state.Gone) >= alertLingers
 
+	// A relapse would end the order. Once that is taken back, an alert wakes the card.
+	isIgnored := state.Dismissal != nil && state.Dismissal.Reason == AsIgnored && m.now.Before(state.Dismissal.Until)
+	staysClosed := isIgnored && state.isOver()
+	mayRelapse := wasWoken || (state.Ailed() && !staysClosed)
+
 	state.Waking = false
 
 	switch {
-	case hasTrouble && (state.Ailed() || wasWoken), isAlertUnanswered && !isMeasuredWell:
+	case hasTrouble && mayRelapse, isAlertUnanswered && !isMeasuredWell:
 		m.showRelapse(diagnosis, standing)
 
 	case state.Ailed(), standing.ByBroker: // the recovery holds

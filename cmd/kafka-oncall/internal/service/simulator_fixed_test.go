@@ -162,6 +162,8 @@ func TestSimulatorKeepsStatementsTrue(t *testing.T) {
 		"a loss as a lag ends":                     {559, "ledger19", judge.FalseStatements},
 		"stalls add up across a recovery":          {579, "fraud04", judge.FalseStatements},
 		"one log line, and a scale-down":           {580, "billing00", judge.FalseStatements},
+		"a deploy during a stall":                  {9911, "shipping37", judge.FalseStatements},
+		"a scale-down before a lag":                {9911, "mailer02", judge.FalseStatements},
 		"an earlier pace hides a growing lag":      {552, "ledger03", judge.CalmInOutage},
 		"too slow after a crash loop":              {565, "audit07", judge.BrokenPromises},
 		"a hang after a crash loop":                {570, "fraud20", judge.BrokenPromises},
@@ -170,6 +172,22 @@ func TestSimulatorKeepsStatementsTrue(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			wantBarMet(t, draw.New(c.seed).WithResponders(), c.group, c.bar)
+		})
+	}
+}
+
+func TestSimulatorKeepsWhatMishapsTaught(t *testing.T) {
+	for name, c := range map[string]pastMiss{
+		"a deploy as a backlog ends":      {9924, "audit39", judge.GreenIsMeasured},
+		"a deploy during a partial stall": {9924, "shipping13", judge.FalseStatements},
+		"evictions of all are no fix":     {9924, "fraud04", judge.FalseStatements},
+		"a deploy of an idle group":       {9923, "fraud20", judge.FalseStatements},
+		"a hang after an idle time":       {9923, "search01", judge.FalseStatements},
+		"an ignored group lags again":     {9923, "shipping13", judge.FalseStatements},
+		"a roll of static members":        {9924, "shipping05", judge.FalseStatements},
+	} {
+		t.Run(name, func(t *testing.T) {
+			wantBarMet(t, draw.New(c.seed).WithResponders().WithMishaps(), c.group, c.bar)
 		})
 	}
 }
