@@ -6,6 +6,7 @@ import (
 	"math"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/cacheslots"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/sizing"
 )
@@ -71,7 +72,7 @@ func listCacheFacts() []typedFact {
 			meaning: "The slots to set, rounded up to a thousand. It is missing where the broker has enough.",
 			classes: enlarged,
 			derive: func(facts values, diagnosis diagnose.Diagnosis) (value, bool) {
-				plan := planSlots(facts, diagnosis.Primary())
+				plan := planSlots(facts, diagnosis)
 
 				needed := number(diagnose.UnitCount, plan.roundUp())
 				needed.calculation = plan.describeCalculation(facts)
@@ -92,7 +93,7 @@ func listCacheFacts() []typedFact {
 			meaning: "A sentence on what slots_needed rests on.",
 			classes: enlarged,
 			derive: func(facts values, diagnosis diagnose.Diagnosis) (value, bool) {
-				plan := planSlots(facts, diagnosis.Primary())
+				plan := planSlots(facts, diagnosis)
 				return literal(plan.reason), plan.enlargesCache(facts)
 			},
 		},
@@ -134,8 +135,9 @@ type slotsPlan struct {
 	reason, sum string
 }
 
-// planSlots sizes the cache by the best count of its clients that a finding has.
-func planSlots(facts values, finding diagnose.Finding) slotsPlan {
+// planSlots sizes the cache by the best count of its clients that the leading finding has.
+func planSlots(facts values, diagnosis diagnose.Diagnosis) slotsPlan {
+	finding := diagnosis.Primary()
 	_, hasDemand := facts["demand_consumers"]
 	_, hasArrivals := facts["new_connections_per_second"]
 
@@ -143,7 +145,7 @@ func planSlots(facts values, finding diagnose.Finding) slotsPlan {
 	case finding.Class == diagnose.DeadSessionTurnover && (!hasDemand || !hasArrivals):
 		return planSlotsByEvictions(facts)
 	case hasDemand && facts["groups_fill_cache"].text != "no":
-		consumers := facts["demand_consumers"].number
+		consumers := max(facts["demand_consumers"].number, countMostConsumers(diagnosis))
 		return planSlotsForClients(facts, consumers, "consumer", facts["demand_followers"].number)
 	case finding.Class == diagnose.SessionsDisabled:
 		return slotsPlan{wanted: sizing.DefaultSlots, reason: "That is Kafka's default.", sum: "Kafka's default"}
@@ -152,6 +154,19 @@ func planSlots(facts values, finding diagnose.Finding) slotsPlan {
 	default:
 		return slotsPlan{}
 	}
+}
+
+// countMostConsumers returns the consumers of the busiest broker that lacks slots. One size is advised for all brokers,
+// and a card may be led by another.
+func countMostConsumers(diagnosis diagnose.Diagnosis) (most float64) {
+	for _, finding := range diagnosis.Findings {
+		if cacheslots.AreTooFew(finding) {
+			consumers, _ := finding.Fact("demand_consumers")
+			most = max(most, consumers.Number)
+		}
+	}
+
+	return most
 }
 
 // planSlotsWithoutGroups is for a cache that overflows although the groups don't show why.

@@ -12,7 +12,7 @@ type Course struct {
 	// Recovered when the trouble was over; each is zero otherwise.
 	Ailed              bool
 	Stopped, Recovered time.Time
-	// OwnSince is when the trouble of the card's group began, on a card whose other groups have recovered.
+	// OwnSince is when the headline's trouble began, on a card that began with other groups or with a full cache.
 	OwnSince time.Time
 	// Resumed is when the group was seen to read again.
 	Resumed time.Time

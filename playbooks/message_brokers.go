@@ -1,10 +1,12 @@
 package playbooks
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/cacheslots"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
@@ -17,12 +19,14 @@ const (
 	maxBrokerSentences = 2
 )
 
-// tellRollingRestart writes the card of a rolling restart. It is green unless some broker's cache has trouble of its
-// own while the alert fires.
+// tellRollingRestart writes the card of a rolling restart. It is green unless some broker's cache has trouble that
+// is on no other card while the alert fires.
 func tellRollingRestart(card *Message, view View) {
 	const promise = "I'll say so if a broker stays offline or a partition goes offline."
+	const otherThread = "Other trouble with fetch sessions has a thread of its own."
 
-	findings := view.Course.BrokerFindings
+	findings := without(view.Course.BrokerFindings, hasOwnCard)
+	hasOtherCard := len(findings) < len(view.Course.BrokerFindings)
 	trouble := slices.IndexFunc(findings, func(f diagnose.Finding) bool { return Urgency(f) != diagnose.NothingToDo })
 	hasTrouble := trouble >= 0
 
@@ -33,12 +37,17 @@ func tellRollingRestart(card *Message, view View) {
 	case view.Phase == PhaseResolved && hasTrouble:
 		urgency.words = "Over"
 		summary = "Its own errors were harmless. It doesn't explain this: " + asSentence(nameFinding(findings[trouble]))
+	case view.Phase == PhaseResolved && hasOtherCard:
+		urgency.words = "Over"
+		summary = "Its own errors were harmless. " + otherThread
 	case view.Phase == PhaseResolved:
 		urgency.words = "Over"
 		summary = "The FETCH_SESSION_ID_NOT_FOUND errors came from it, and were harmless."
 	case hasTrouble:
 		urgency = marks[Urgency(findings[trouble])]
 		summary = promise
+	case hasOtherCard:
+		summary = "Its own errors are harmless. " + otherThread + " " + promise
 	default:
 		summary = "Any FETCH_SESSION_ID_NOT_FOUND errors come from it, and are harmless. " + promise
 	}
@@ -50,6 +59,12 @@ func tellRollingRestart(card *Message, view View) {
 	card.Next = nil
 	card.Command = ""
 	card.Diff = ""
+}
+
+// hasOwnCard reports whether one of [Course.BrokerFindings] is the trouble of another card.
+func hasOwnCard(finding diagnose.Finding) bool {
+	_, isMarked := finding.Fact("has_own_card")
+	return isMarked
 }
 
 // describeRoll counts the brokers that have restarted. The others may be up and wait for their turn.
@@ -87,7 +102,11 @@ func tellOtherBrokers(card *Message, view View, shown diagnose.Finding) {
 	hasCacheCause := shown.Class == diagnose.RestartBurst || shown.Class.Is(diagnose.FullCache)
 	isOfCaches := isRollingRestart || hasCacheCause || containsFinding(course.BrokerFindings, shown)
 
-	if !isOpen || !isOfCaches {
+	if !isOpen {
+		return
+	}
+	if !isOfCaches { // worse trouble has the headline for now
+		card.Also = joinSentences(card.Also, course.describeBrokersToFix())
 		return
 	}
 
@@ -96,8 +115,9 @@ func tellOtherBrokers(card *Message, view View, shown diagnose.Finding) {
 		return isCountedInHeadline || isSameFinding(f, shown)
 	})
 
-	if len(others) > 0 && len(card.Also) > 0 {
-		card.Also = buildAlsoLineWithout(view, others)
+	course.BrokersToFix = listBrokersToFix(view)
+	if len(card.Also) > 0 {
+		card.Also = buildAlsoLineWithout(view, slices.Concat(others, listToldByRollout(view, shown)))
 	}
 
 	// The other causes of these errors warn against the larger cache that such a broker needs.
@@ -105,13 +125,78 @@ func tellOtherBrokers(card *Message, view View, shown diagnose.Finding) {
 		card.Avoid = nil
 	}
 
+	rollout := course.describeRollout()
 	others = without(others, func(f diagnose.Finding) bool {
-		isFixed := slices.Contains(course.BrokersFixed, subjects.Parse(f.Subject).Name)
-		return isFixed && Urgency(f) == diagnose.NothingToDo
+		id := subjects.Parse(f.Subject).Name
+		isFixed := slices.Contains(course.BrokersFixed, id) && Urgency(f) == diagnose.NothingToDo
+		isToFix := slices.Contains(course.BrokersToFix, id) && shown.Class.Is(diagnose.FullCache)
+		isInRollout := len(rollout) > 0 && (isFixed || isToFix)
+		isPastBurst := f.Class == diagnose.RestartBurst && f.IsOver() && course.Ailed
+
+		return isInRollout || isPastBurst || (isRollingRestart && hasOwnCard(f))
 	})
 
-	card.Also = joinSentences(card.Also, course.describeRollout())
+	card.Also = joinSentences(card.Also, rollout)
 	card.Also = joinSentences(card.Also, describeBrokers(others, shown.Subject))
+}
+
+// listBrokersToFix returns the ids of the brokers that need more cache slots. An incident knows them through their
+// restarts, and a single diagnosis has only its findings.
+func listBrokersToFix(view View) (ids []string) {
+	if view.Course.Ailed {
+		return view.Course.BrokersToFix
+	}
+
+	for _, finding := range view.Diagnosis.Findings {
+		subject := subjects.Parse(finding.Subject)
+		if subject.Kind == subjects.Broker && cacheslots.AreTooFew(finding) {
+			ids = append(ids, subject.Name)
+		}
+	}
+
+	byNumber := func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) }
+	slices.SortFunc(ids, byNumber)
+
+	return slices.Compact(ids)
+}
+
+// countOtherBrokersToFix continues the headline of a cache that is too small. It is empty if no other broker's is.
+func countOtherBrokersToFix(view View, shown diagnose.Finding) string {
+	ids := listBrokersToFix(view)
+	isOneOfSeveral := len(ids) > 1 && slices.Contains(ids, subjects.Parse(shown.Subject).Name)
+	if !isOneOfSeveral || !shown.Class.Is(diagnose.FullCache) {
+		return ""
+	}
+
+	return ", and " + say.Plural(len(ids)-1, "other broker needs", "other brokers need") + " more slots too"
+}
+
+// listToldByRollout returns the findings that need no sentence beside a cache that is too small: the other such caches,
+// and on an incident's card the restarts that come with the fix.
+func listToldByRollout(view View, shown diagnose.Finding) (told []diagnose.Finding) {
+	if !cacheslots.AreTooFew(shown) {
+		return nil
+	}
+
+	for _, finding := range view.Diagnosis.Findings[1:] {
+		isRestart := finding.Class == diagnose.RestartBurst && view.Course.Ailed
+		isOtherCache := cacheslots.AreTooFew(finding) && finding.Subject != shown.Subject
+		if isRestart || isOtherCache {
+			told = append(told, finding)
+		}
+	}
+
+	return told
+}
+
+// nameKeptCache returns the headline for a full cache that the latest check couldn't judge, as during a restart.
+func nameKeptCache(view View, finding diagnose.Finding) string {
+	id := subjects.Parse(finding.Subject).Name
+	if slices.Contains(view.Course.BrokersToFix, id) {
+		return "Broker " + id + "'s fetch session cache is still too small" + countOtherBrokersToFix(view, finding)
+	}
+
+	return cmp.Or(finding.Past, finding.Headline)
 }
 
 func isFullCache(f diagnose.Finding) bool {
@@ -135,6 +220,16 @@ func (c Course) describeRollout() Rich {
 
 	return T(fmt.Sprintf("The fix is in on %s (%d of %d), and %s still %s it.",
 		nameBrokers(c.BrokersFixed), fixed, fixed+left, nameBrokers(c.BrokersToFix), say.Fitting(left, "needs", "need")))
+}
+
+// describeBrokersToFix keeps full caches on a card whose headline is about something else. It is nil without any.
+func (c Course) describeBrokersToFix() Rich {
+	if len(c.BrokersToFix) == 0 {
+		return nil
+	}
+
+	needs := say.Fitting(len(c.BrokersToFix), "needs", "need")
+	return T(say.Upper(nameBrokers(c.BrokersToFix)) + " still " + needs + " more fetch session slots.")
 }
 
 // buildAlsoLineWithout is [buildAlsoLine] without findings that the card tells elsewhere.

@@ -1,6 +1,7 @@
 package playbooks
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -69,6 +70,31 @@ func TestCardOfAFullCacheSaysThatItsBrokerIsOffline(t *testing.T) {
 	got := Root(View{Phase: PhaseFiring, Diagnosis: &d, Course: course}).Summary.String()
 
 	if !strings.HasPrefix(got, "Broker 3 is offline.") {
+		t.Error(got)
+	}
+}
+
+func TestAnAnswerCountsTheBrokersThatNeedSlots(t *testing.T) {
+	var diagnosis diagnose.Diagnosis
+	for id := 1; id <= 30; id++ {
+		diagnosis.Findings = append(diagnosis.Findings, diagnose.Finding{
+			Class: diagnose.CacheThrash, Subject: fmt.Sprint("broker ", id), Urgency: diagnose.CanWait,
+			Headline: fmt.Sprintf("Broker %d's fetch session cache is thrashing", id),
+			Facts:    []diagnose.Fact{diagnose.FactCount("demand_consumers", float64(100*id))},
+		})
+	}
+
+	answer := Answer(View{Diagnosis: &diagnosis})
+
+	if got := answer.Title.String(); !strings.Contains(got, "is thrashing, and 29 other brokers need more slots too") {
+		t.Error(got)
+	}
+	if got := answer.Also.String(); got != "Brokers 1, 2, 3, 4, 5 and 25 more need more slots." {
+		t.Error(got)
+	}
+
+	leadsFacts := values{"demand_consumers": number(diagnose.UnitCount, 100)}
+	if got := planSlots(leadsFacts, diagnosis).reason; got != "That is enough for 3,000 consumers." {
 		t.Error(got)
 	}
 }

@@ -43,7 +43,7 @@ func (v View) awaitsOwner() bool {
 
 // listOwnerButtons returns Acknowledge or Unacknowledge, or neither once an acknowledgement has no effect.
 func listOwnerButtons(view View) []Button {
-	isOver := view.Phase == PhaseResolved && view.Course.AckedUntil.IsZero()
+	isOver := view.hasEnded() && view.Course.AckedUntil.IsZero()
 
 	switch {
 	case isOver, view.Course.isClosed():

@@ -115,7 +115,7 @@ func tellRecovery(card *Message, view View, urgency mark, who string) {
 	hadStopped := !view.Course.Stopped.IsZero() && !finding.Class.Is(diagnose.Lags)
 
 	switch {
-	case hadStopped:
+	case hadStopped && (isGroupSubject(finding.Subject) || finding.Subject == ""):
 		resumed := cmp.Or(readers.Of(finding.Reader.Kind).Resumed, "is reading again")
 		card.Title = makeTitle(urgency, who+" "+resumed)
 		card.Summary = describeAftermath(view, describePast(finding))
@@ -157,9 +157,6 @@ func describeAftermath(view View, happened string) Rich {
 	if course.Missing > 0 {
 		missing := "It has " + Count(course.Missing, "consumer") + " fewer than before"
 		summary = joinSentences(summary, T(missing+": in working hours, restart any that still hangs."))
-	}
-	if view.hasFiringAlert() {
-		summary = joinSentences(summary, T(alertStillFires))
 	}
 
 	if !needsFollowUp(view) && harm.Lost == "" {

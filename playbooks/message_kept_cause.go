@@ -61,8 +61,8 @@ func describeLastingTrouble(view View, who string) (headline string, summary Ric
 
 	// Where no sign tells the present, a group still can't keep the finding's headline, which is out of date.
 	if state == "" || course.isFixHolding() {
-		if finding.Class.Is(diagnose.FullCache) && course.isFixHolding() {
-			return cmp.Or(finding.Past, finding.Headline), describePresent(view)
+		if finding.Class.Is(diagnose.FullCache) {
+			return nameKeptCache(view, finding), describePresent(view)
 		}
 		if !course.isAboutLead(finding) {
 			return finding.Headline, describePresent(view)
@@ -133,6 +133,8 @@ func describePresent(view View) Rich {
 	case finding.Class.Is(diagnose.FullCache) && len(course.BrokersOffline) > 0:
 		offline := say.Upper(course.describeOffline())
 		return T(offline + ". I can't judge the cache until all brokers lead their partitions again.")
+	case finding.Class.Is(diagnose.FullCache) && len(course.BrokersToFix) > 0:
+		return T("I can't judge the cache until all brokers lead their partitions again.")
 	}
 
 	return joinSentences(course.describeMeasured(), T("I can't confirm yet that it has recovered."))

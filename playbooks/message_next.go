@@ -223,7 +223,8 @@ func buildAvoidLine(view View, finding diagnose.Finding) Rich {
 // showsAvoidLine reports whether the next step warns of a wrong fix that somebody may still try.
 func showsAvoidLine(view View, finding diagnose.Finding) bool {
 	hasEnded := view.Gone || view.Phase == PhaseResolved
-	looksBetter := view.Course.Well && view.Course.Kept
+	hasMoreSlots := finding.Class.Is(diagnose.FullCache) && view.Course.isFixHolding()
+	looksBetter := view.Course.Kept && (view.Course.Well || hasMoreSlots)
 
 	switch {
 	case view.Step == nil || len(view.Step.View.Avoid) == 0:

@@ -38,7 +38,11 @@ func buildNotification(view View, card Message) string {
 
 // describeContext is the card's context line for a notification: cluster, subject and alert, without the times.
 func describeContext(view View) string {
-	timeless := View{Target: view.Target, Alerts: view.Alerts}
+	timeless := View{Target: view.Target}
+	if len(view.Alerts) > 0 {
+		timeless.Alerts = []AlertLine{view.findNamedAlert()}
+	}
+
 	return withCommas(buildContextLine(timeless, primary(view)))
 }
 

@@ -38,7 +38,7 @@ func buildCard(view View) Message {
 
 	switch {
 	case view.Gone && view.Phase != PhaseResolved && !view.Course.Ailed:
-		card.Summary = T("I don't see the problem any more. " + alertStillFires)
+		card.Summary = T("I don't see the problem any more. The alert still fires, and usually clears within minutes.")
 		card.Also = nil
 	case usesPastTense(view, finding):
 		card.Summary = view.Course.harmOf(finding).worst()
@@ -85,8 +85,6 @@ func promisesStepResult(view View, finding diagnose.Finding) bool {
 	return view.awaitsLastStep() && !awaitsEviction(view, finding)
 }
 
-const alertStillFires = "The alert still fires, and usually clears within minutes."
-
 // Looking is the card before the first verdict, or when there can be none.
 func Looking(v View) Message { return buildLookingCard(v).withTimes(v.now()) }
 
@@ -128,7 +126,7 @@ func buildLookingCard(view View) Message {
 
 // buildTitle joins the finding's headline, in the tense that fits, with the card's urgency.
 func buildTitle(view View, finding diagnose.Finding) Rich {
-	headline := finding.Headline
+	headline := finding.Headline + countOtherBrokersToFix(view, finding)
 	if usesPastTense(view, finding) {
 		headline = finding.Past
 	}
@@ -218,7 +216,7 @@ func describeAlert(view View) string {
 		return ""
 	}
 
-	alert := view.Alerts[0]
+	alert := view.findNamedAlert()
 	if view.Course.Ailed { // a severity would seem to contradict the measured urgency
 		return Clean(cmp.Or(view.FirstAlert, alert.Name), maxName)
 	}
@@ -258,7 +256,7 @@ func buildFooter(view View, finding diagnose.Finding) []Rich {
 	}
 
 	switch {
-	case view.AckedBy != "" && view.Phase != PhaseResolved:
+	case view.AckedBy != "" && !view.hasEnded():
 		line.addRich(Rich{Somebody(view.AckedBy, view.AckedID), {Text: " is on it"}})
 	case !view.Course.AckedUntil.IsZero():
 		line.addRich(Rich{

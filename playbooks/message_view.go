@@ -229,9 +229,23 @@ func (v View) awaitsLastStep() bool {
 	return v.Checking && !v.Course.hasRecovered() && v.CheckBy.After(v.now())
 }
 
-// hasFiringAlert reports whether an alert fires that the card's trouble explains.
-func (v View) hasFiringAlert() bool {
-	return v.Phase != PhaseResolved && v.Firing > len(v.Course.UnexplainedAlerts) && len(v.Alerts) > 0
+// hasEnded reports whether the incident is resolved, or its trouble was measured to be over. The card looks the same
+// in both cases, so that the end of a late alert doesn't edit it.
+func (v View) hasEnded() bool { return v.Phase == PhaseResolved || v.Course.hasRecovered() }
+
+// findNamedAlert returns the alert that a card names, of at least one. That stays the first while others come and go,
+// unless the card has measured no trouble, and another alert is worse or outlasts it.
+func (v View) findNamedAlert() AlertLine {
+	worst := v.Alerts[0]
+
+	for _, alert := range v.Alerts {
+		isAsBad := alert.Severity == worst.Severity && alert.Firing == worst.Firing
+		if alert.Name == v.FirstAlert && (v.Course.Ailed || isAsBad) {
+			return alert
+		}
+	}
+
+	return worst
 }
 
 // isOwnSubject reports whether a finding is about the subject of the card's cause.

@@ -50,8 +50,12 @@ func isAboutSubjectOf(f diagnose.Finding, a Alert) bool {
 	return f.Subject == a.Subject.String() || (namesNothing && !isOfGroup(f))
 }
 
-// withFirst returns a copy of a diagnosis in which finding i leads.
+// withFirst returns a copy of a diagnosis in which finding i leads. It drops a chart that is of another subject.
 func withFirst(d diagnose.Diagnosis, i int) diagnose.Diagnosis {
+	if d.Findings[i].Subject != d.Primary().Subject {
+		d.Chart = nil
+	}
+
 	d.Findings = slices.Concat(d.Findings[i:i+1], d.Findings[:i], d.Findings[i+1:])
 	return d
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/cacheslots"
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
@@ -94,6 +95,18 @@ func (s *State) staysWithCache(finding diagnose.Finding) bool {
 	return isShown && isStillFullCache(finding) && !finding.IsEnding() && hasOverflowed
 }
 
+// isBystander reports whether a card of full caches has a mild finding only because it looks at all brokers. No alert
+// is about that broker and it needs no more slots, so the finding neither holds the card open nor takes its alerts.
+func (s *State) isBystander(finding diagnose.Finding) bool {
+	isMild := isAboutFetchSessions(finding) && !finding.Urgency.Exceeds(diagnose.CanWait)
+	if !isMild || !s.holdsKind(troubleCache) || cacheslots.AreTooFew(finding) {
+		return false
+	}
+
+	broker := listSubjects(finding)[0]
+	return !s.About(broker) && !s.About(Subject{Kind: SubjectCluster})
+}
+
 // awaitsBrokerOfCache reports whether a restart hides how the card's full cache is doing. A broker that is offline, or
 // leads no partition yet, has no clients: its cache seems fixed, and its neighbours' carry them meanwhile.
 func (s *State) awaitsBrokerOfCache(diagnosis diagnose.Diagnosis, traits Traits) bool {
@@ -104,11 +117,39 @@ func (s *State) awaitsBrokerOfCache(diagnosis diagnose.Diagnosis, traits Traits)
 
 	idle := listIdleBrokers(diagnosis, traits)
 	if f := diagnosis.Primary(); isStillFullCache(f) {
-		isLeftByFix := f.IsEnding() && s.Fix.ChangesSetting()
-		return f.Subject != cause.Subject && (slices.Contains(idle, cause.Subject) || isLeftByFix)
+		isLeftByRestart := f.IsEnding() && (s.Fix.ChangesSetting() || slices.ContainsFunc(s.Slots, CacheSlots.NeedsMore))
+		return f.Subject != cause.Subject && (slices.Contains(idle, cause.Subject) || isLeftByRestart)
 	}
 
 	return len(idle) > 0
+}
+
+// noteDisplacedCache keeps the card's diagnosis of a full cache when other trouble takes the headline.
+func (s *State) noteDisplacedCache(next diagnose.Finding) {
+	switch {
+	case isAboutFetchSessions(next):
+		s.Displaced = nil
+	case s.IsAiling() && cacheslots.AreTooFew(s.cause()) && isOutage(next):
+		s.Displaced = s.Diagnosis
+	}
+}
+
+// returnToCache gives the headline back to a full cache once the card's other trouble is over. The check that sees a
+// broker return can't judge its cache yet, and would leave the card to a neighbour that has carried its clients.
+func (m *move) returnToCache() {
+	state := &m.state
+	isOtherTrouble := func(t Trouble) bool { return t.Kind != troubleCache && t.Sight != sightAbsent }
+	if state.Displaced == nil || slices.ContainsFunc(state.listHeld(), isOtherTrouble) {
+		return
+	}
+
+	cache := *state.Displaced
+	state.Displaced = nil
+
+	if slices.ContainsFunc(state.Slots, CacheSlots.NeedsMore) {
+		m.recordStanding(Assess(cache, state.leadSubject(), state.LeadStanding().Traits))
+		m.showVerdict(verdict{diagnosis: cache})
+	}
 }
 
 // listIdleBrokers returns the brokers that are offline, or wait for their partitions after a restart.
@@ -172,4 +213,21 @@ func (m *move) noteBrokerFindings(diagnosis diagnose.Diagnosis) {
 
 	m.requestEditIf(len(briefs) > 1 && !m.state.hasRecovered() && hasChanged)
 	m.state.BrokerFindings = briefs
+}
+
+// markFindingsOfOtherCards marks the brokers' findings that another card holds, or gets with this check. They must not
+// colour this card too.
+func (m *move) markFindingsOfOtherCards() {
+	keys := slices.Clone(m.elsewhere.Keys)
+	for _, effect := range m.effects {
+		if split, isSplit := effect.(Split); isSplit {
+			keys = append(keys, split.Alerts[0].Trouble)
+		}
+	}
+
+	for i := range m.state.BrokerFindings {
+		if brief := &m.state.BrokerFindings[i]; isTrouble(*brief) && hasKey(*brief, keys...) {
+			brief.Facts = append(brief.Facts, diagnose.FactYes("has_own_card", true))
+		}
+	}
 }

@@ -224,3 +224,88 @@ func TestHarmlessRemainsOfARecoveredCardHideNoNewTrouble(t *testing.T) {
 		})
 	}
 }
+
+// newWorldOfOneAlert has a card on which only broker 3 has an alert, and thrashes with 100 slots.
+func newWorldOfOneAlert(t *testing.T) *world {
+	t.Helper()
+	w := newWorld(t, KindFetch)
+	w.setSlots("100")
+	w.setFindings(thrashing("broker 3"))
+
+	w.step(delivery(fired("a", Broker(3), start)))
+	w.pass(m)
+	return w
+}
+
+func TestACachesCardCountsABrokerWithoutAnAlert(t *testing.T) {
+	w := newWorldOfOneAlert(t)
+	if target, _ := w.s.Target(); target.Broker != nil {
+		t.Fatalf("the next check is only of broker %d", *target.Broker)
+	}
+
+	w.setFindings(thrashed("broker 3"), newFinding(diagnose.CacheSaturated, "broker 2", diagnose.CanWait))
+	w.pass(5 * m)
+
+	w.wantFullCache("broker 2")
+	if !w.s.Slots[0].NeedsMore() {
+		t.Errorf("broker 2 needs no more slots: %+v", w.s.Slots)
+	}
+}
+
+func TestANeighbourThatIsOnlyNearItsLimitHoldsNoCardOpen(t *testing.T) {
+	w := newWorldOfOneAlert(t)
+
+	w.setFindings(newFinding(diagnose.CacheNearLimit, "broker 2", diagnose.CanWait), thrashed("broker 3"))
+	w.pass(5 * m)
+
+	if w.s.IsAiling() || len(w.split) > 0 {
+		t.Errorf("ailing %t, split off %v", w.s.IsAiling(), w.split)
+	}
+}
+
+func TestAnotherBrokersChartDoesNotIllustrateTheLead(t *testing.T) {
+	findings := []diagnose.Finding{thrashing("broker 3"), restarted("broker 3", true), restarted("broker 1", true)}
+	diagnosis := diagnose.Diagnosis{Findings: findings, Chart: &diagnose.Chart{}}
+
+	if withFirst(diagnosis, 1).Chart == nil || withFirst(diagnosis, 2).Chart != nil {
+		t.Error("want the chart only under a finding of broker 3")
+	}
+}
+
+// The broker's metrics come a while after the broker, and its neighbour has carried its clients meanwhile.
+func TestACacheGetsItsCardBackAfterItsBrokersLongAbsence(t *testing.T) {
+	w := newThrashingWorld(t)
+
+	down := newFinding(diagnose.BrokerDown, "broker 3", diagnose.Today)
+	down.Unrelated = true
+	w.traits.Offline = []int32{3}
+	w.setFindings(thrashing("broker 2"), down)
+	w.pass(3 * m)
+
+	if cause := w.s.cause(); cause.Class != diagnose.BrokerDown {
+		t.Fatalf("the card shows %s", cause.Class)
+	}
+
+	neighbour := thrashing("broker 2")
+	neighbour.Facts = []diagnose.Fact{diagnose.FactYes("leaders_left", true)}
+	w.said = nil
+	w.traits.Offline = nil
+	w.setFindings(neighbour)
+	w.pass(m)
+
+	w.wantFullCache("broker 3")
+	if urgency := w.s.cause().Urgency; urgency != diagnose.CanWait || len(w.said) > 0 {
+		t.Errorf("it is %s, and said %v", urgency, w.said)
+	}
+}
+
+func TestMissingMetricsHideOnlyTheirOwnBrokersCache(t *testing.T) {
+	blind := diagnose.Diagnosis{BlindSpots: []diagnose.BlindSpot{{LeavesOpen: []diagnose.Class{diagnose.CacheThrash}}}}
+
+	for id, want := range map[int32]Sight{2: sightUnseen, 3: sightAbsent} {
+		cache := Trouble{Key: Key{Broker(id), troubleCache}, Class: diagnose.CacheThrash}
+		if got := readSight(cache, blind, Traits{Unmetered: []int32{2}}); got != want {
+			t.Errorf("broker %d's cache is %s, want %s", id, got, want)
+		}
+	}
+}

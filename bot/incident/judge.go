@@ -84,6 +84,7 @@ func (m *move) takeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
 
 	m.judgeDiagnosis(related, traits)
 	m.followSlots(diagnosis, traits)
+	m.markFindingsOfOtherCards()
 
 	if hadEnded && state.hasRecovered() { // what the caches do now is no longer this card's story
 		state.BrokerFindings = toldOfBrokers
@@ -134,6 +135,7 @@ func (m *move) judgeTroubles(diagnosis diagnose.Diagnosis, traits Traits) {
 
 	guests := m.placeStrays(diagnosis, own, others)
 	own = slices.Sorted(slices.Values(slices.Concat(own, guests)))
+	m.returnToCache()
 
 	diagnosis = state.leadWithWorst(diagnosis, own)
 	standing := state.assessTroubles(diagnosis, traits, len(own) > 0)
@@ -146,7 +148,8 @@ func (m *move) judgeTroubles(diagnosis diagnose.Diagnosis, traits Traits) {
 	}
 
 	// What is no stray may still be the answer to an alert: a group's trouble, or something harmless.
-	isPlaced := state.coversRestart(finding, m.now) || (isTrouble(finding) && !isOfGroup(finding))
+	isExpected := state.coversRestart(finding, m.now) || state.isBystander(finding)
+	isPlaced := isExpected || (isTrouble(finding) && !isOfGroup(finding))
 	if (state.Waking || !isPlaced) && state.isNews(diagnosis, standing) {
 		m.splitAlerts(finding)
 	}

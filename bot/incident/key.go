@@ -149,11 +149,17 @@ func readSight(trouble Trouble, diagnosis diagnose.Diagnosis, traits Traits) Sig
 	leavesItOpen := func(spot diagnose.BlindSpot) bool { return slices.Contains(spot.LeavesOpen, trouble.Class) }
 	isItsBroker := func(id int32) bool { return Broker(id) == trouble.Subject }
 
+	// A blind spot names no broker, and one broker's missing metrics hide no other's cache.
+	isHidden := slices.ContainsFunc(diagnosis.BlindSpots, leavesItOpen)
+	if trouble.Kind == troubleCache && len(traits.Unmetered) > 0 {
+		isHidden = isHidden && slices.ContainsFunc(traits.Unmetered, isItsBroker)
+	}
+
 	switch {
 	case slices.ContainsFunc(diagnosis.Findings, showsIt):
 		return sightPresent
 	case slices.ContainsFunc(diagnosis.Findings, isUnreachable),
-		slices.ContainsFunc(diagnosis.BlindSpots, leavesItOpen),
+		isHidden,
 		slices.ContainsFunc(traits.Offline, isItsBroker):
 		return sightUnseen
 	}

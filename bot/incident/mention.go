@@ -283,6 +283,8 @@ func (m *move) reviewKnown() {
 		m.forgetKnown()
 	}
 
+	state.renameKnownOutage()
+
 	for _, standing := range state.Standings {
 		switch {
 		case m.wouldBeNewOutage(standing):
@@ -290,6 +292,17 @@ func (m *move) reviewKnown() {
 		case m.isCoveredByLastMention(standing):
 			known.Outages = appendNew(known.Outages, standing.outageName())
 		}
+	}
+}
+
+// renameKnownOutage keeps a broker's outage known once the card's group is measured to have stopped by it. From then on
+// that outage goes by the group's name.
+func (s *State) renameKnownOutage() {
+	lead := s.LeadStanding()
+	isStoppedByBrokers := lead.Course.Ailed && lead.IsUrgent() && lead.Class.Is(diagnose.CutsOffClients)
+
+	if i := slices.Index(s.Known.Outages, lead.Cause); i >= 0 && isStoppedByBrokers {
+		s.Known.Outages[i] = lead.outageName()
 	}
 }
 

@@ -99,8 +99,9 @@ func (s State) holdsTroubleOf(other State) bool {
 
 	isHeld := isTrouble(finding) && s.holds(finding)
 	isBurstOfLoop := isRestart(finding) && s.cause().IsRestartLoop() && finding.Subject == s.cause().Subject
+	mayBeItsFix := isRestart(finding) && slices.ContainsFunc(s.Slots, func(c CacheSlots) bool { return c.Outgrown > 0 })
 
-	return s.isRollBrokenBy(finding) || (s.Ailed() && (isHeld || isBurstOfLoop))
+	return s.isRollBrokenBy(finding) || (s.Ailed() && (isHeld || isBurstOfLoop || mayBeItsFix))
 }
 
 // beganWith reports whether the other incident's group stopped together with this one's.

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/cacheslots"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
@@ -18,13 +19,23 @@ type CacheSlots struct {
 	First  int `json:"first"`
 	Now    int `json:"now"`
 	TooFew int `json:"too_few,omitempty"`
+	// Outgrown is the greatest that TooFew has been.
+	Outgrown int `json:"outgrown,omitempty"`
 }
 
 // NeedsMore reports whether the broker's cache is too small at its present size.
 func (c CacheSlots) NeedsMore() bool { return c.TooFew >= c.Now }
 
-// IsEnlarged reports whether the broker got more slots, and they aren't known to be too few.
-func (c CacheSlots) IsEnlarged() bool { return c.Now > c.First && !c.NeedsMore() }
+// HasFix reports whether the broker got more slots, and they aren't known to be too few. One that never lacked any has
+// the fix only with a size that none of the card's brokers has outgrown.
+func (c CacheSlots) HasFix(all []CacheSlots) bool {
+	if c.Now <= c.First || c.NeedsMore() {
+		return false
+	}
+
+	hasOutgrownIt := func(other CacheSlots) bool { return other.Outgrown >= c.Now }
+	return c.Outgrown > 0 || !slices.ContainsFunc(all, hasOutgrownIt)
+}
 
 // followSlots notes each broker's slots, and whether they are enough. That can't be told during a restart, when the
 // other brokers carry the clients of the one that is away.
@@ -32,6 +43,10 @@ func (m *move) followSlots(diagnosis diagnose.Diagnosis, traits Traits) {
 	state := &m.state
 	if !state.IsAiling() || !state.holdsKind(troubleCache) {
 		return
+	}
+
+	if target, _ := state.Target(); target.Broker == nil && diagnosis.Target.Broker != nil {
+		m.checkWithin(confirmWithin) // for the other brokers' caches
 	}
 
 	before := slices.Clone(state.Slots)
@@ -45,14 +60,16 @@ func (m *move) followSlots(diagnosis diagnose.Diagnosis, traits Traits) {
 
 		slots := state.noteSlots(Subject{SubjectBroker, subjects.Parse(setting.Of).Name}, size)
 		cache := Trouble{Key: Key{slots.Broker, troubleCache}, Class: diagnose.CacheThrash}
-		full := slices.IndexFunc(diagnosis.Findings, func(f diagnose.Finding) bool { return f.Subject == setting.Of && needsMoreSlots(f) })
+		full := slices.IndexFunc(diagnosis.Findings, func(f diagnose.Finding) bool { return f.Subject == setting.Of && cacheslots.AreTooFew(f) })
+		hasPassedOnClients := func(f diagnose.Finding) bool { return f.Subject == setting.Of && f.IsEnding() }
 
 		switch {
 		case isRestarting:
 		case full >= 0:
 			consumers, _ := diagnosis.Findings[full].Fact("demand_consumers")
 			slots.TooFew = max(size, int(consumers.Number)-1)
-		case readSight(cache, diagnosis, traits) == sightAbsent:
+			slots.Outgrown = max(slots.Outgrown, slots.TooFew)
+		case slices.ContainsFunc(diagnosis.Findings, hasPassedOnClients), readSight(cache, diagnosis, traits) == sightAbsent:
 			slots.TooFew = 0
 		}
 	}
@@ -71,12 +88,4 @@ func (s *State) noteSlots(broker Subject, size int) *CacheSlots {
 
 	s.Slots[i].Now = size
 	return &s.Slots[i]
-}
-
-// needsMoreSlots reports whether a finding is a cache that its own clients outgrow. More slots don't help against a leak.
-func needsMoreSlots(finding diagnose.Finding) bool {
-	_, isCounted := finding.Fact("too_small")
-	isOutgrown := isCounted || finding.Class == diagnose.CacheThrash || finding.Class == diagnose.CacheSaturated
-
-	return isOutgrown && isStillFullCache(finding) && !finding.IsEnding()
 }

@@ -156,7 +156,7 @@ func TestStories(t *testing.T) {
 		"the verdict gets worse: reply, also in channel": {
 			opening, verdict,
 			{3 * m, Diagnosed{2, diagnosis(diagnose.CacheThrash, diagnose.Likely, 0), nil, ""}, "say:worse! details edit look@5m0s", Firing},
-			{5 * m, Diagnosed{3, diagnosis(diagnose.CacheSaturated, diagnose.Likely, 0), nil, ""}, "say:changed details edit look@15m0s", Firing},
+			{5 * m, Diagnosed{3, diagnosis(diagnose.CacheSaturated, diagnose.Likely, 0), nil, ""}, "details edit look@15m0s", Firing},
 			{20 * m, Diagnosed{4, diagnosis(diagnose.CacheSaturated, diagnose.Likely, 0), nil, ""}, "edit look@35m0s", Firing},
 		},
 		"the cause is gone, and the alert fires on for some minutes": {

@@ -172,7 +172,8 @@ type Conclusion struct {
 }
 
 // updateConclusion notes the card's conclusion if it differs from that of the evidence in the thread, and reports
-// whether it did. It makes no difference if another group takes the lead, or if certainty falls as evidence ages out.
+// whether it did. It makes no difference if another group or the next broker of a roll takes the lead, or if certainty
+// falls as evidence ages out.
 func (s *State) updateConclusion() bool {
 	if s.Diagnosis == nil {
 		return false
@@ -186,7 +187,8 @@ func (s *State) updateConclusion() bool {
 		Groups:      len(s.Common()),
 	}
 
-	hasSameCause := previous.includes(current.Cause) && previous.Subject == current.Subject
+	_, _, isRolling := s.RollingRestart()
+	hasSameCause := previous.includes(current.Cause) && (previous.Subject == current.Subject || isRolling)
 	isNewlyConfirmed := current.IsConfirmed && !previous.IsConfirmed
 	isSame := (hasSameCause && !isNewlyConfirmed) || previous.Groups > 0
 

@@ -63,8 +63,14 @@ func (s *State) asksCoordinatorAgain(subjects []Subject) bool {
 
 func (s Subject) isGroup() bool { return s.Kind == SubjectGroup }
 
-// spansBrokers reports whether a restart or a full cache was found on several brokers.
+// spansBrokers reports whether a restart or a full cache was found on several brokers, or may be. The fix of a cache is
+// rolled out to all of them, and a cache can be too small without any error to alert on.
 func (s *State) spansBrokers() bool {
+	isOverflowing := func(t Trouble) bool { return !t.Stray && overflows(t.Class) }
+	if len(s.Slots) > 0 || slices.ContainsFunc(s.Troubles, isOverflowing) {
+		return true
+	}
+
 	other := func(a Alert) bool { return a.Kind == KindFetch && a.Subject != s.Alerts[0].Subject }
 	return slices.ContainsFunc(s.Alerts, other) && isRestartOrFullCache(s.cause())
 }

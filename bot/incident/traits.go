@@ -69,6 +69,8 @@ type Traits struct {
 	// Returning are brokers whose metrics may not show their start yet. The incident adds those that were offline at
 	// its previous check.
 	Returning []int32 `json:"returning,omitempty"`
+	// Unmetered are brokers that are up, and whose cache's metrics can't be read.
+	Unmetered []int32 `json:"unmetered,omitempty"`
 	// LastStart is when the most recently restarted broker started.
 	LastStart time.Time `json:"last_start,omitzero"`
 	// Settings are those that playbooks advise to change, where they were read: a broker's own,
@@ -212,6 +214,10 @@ func (t *Traits) readBrokers(f *facts.Facts) {
 		if hasReturnedSinceLastScrape(f, broker) {
 			t.Restarted = appendNew(t.Restarted, broker.ID)
 			t.Returning = append(t.Returning, broker.ID)
+		}
+
+		if outcome, isUnreadable := broker.CacheUnreadable(); isUnreadable && outcome.Answer == diagnose.Unknown {
+			t.Unmetered = append(t.Unmetered, broker.ID)
 		}
 
 		t.addSetting(broker.Subject(), diagnose.SettingCacheSlots, broker.Slots.Value)

@@ -73,7 +73,7 @@ func (s *State) holdsKind(kind TroubleKind) bool {
 }
 
 // sortFindings divides a diagnosis into the card's own findings and the others, by their indexes. A restart that the
-// card expects, and doesn't show, is in neither list.
+// card expects, and doesn't show, is in neither list. Nor is a bystander.
 func (m *move) sortFindings(diagnosis diagnose.Diagnosis) (own, others []int) {
 	state := &m.state
 	hasBrokerAlert := state.hasFiring(func(a Alert) bool { return a.Kind == KindBroker })
@@ -83,7 +83,10 @@ func (m *move) sortFindings(diagnosis diagnose.Diagnosis) (own, others []int) {
 		isFree := !isOfGroup(finding) && (!m.elsewhere.has(finding) || wasReportedHere)
 
 		switch {
-		case state.holds(finding), isFree && state.isContinuedBy(finding, m.now):
+		case state.holds(finding):
+			own = append(own, i)
+		case state.isBystander(finding):
+		case isFree && state.isContinuedBy(finding, m.now):
 			own = append(own, i)
 		case state.coversRestart(finding, m.now):
 		case i == 0 && isFree && state.isCorrectedBy(diagnosis):

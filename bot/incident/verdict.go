@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/cacheslots"
 )
 
 // An incident never edits a diagnosis. It holds the one that named its cause and the latest one, and keeps its own
@@ -28,6 +29,7 @@ func (m *move) reviseVerdict(v verdict) {
 	cause := state.cause()
 	finding := v.finding()
 	m.replyToChange(cause, finding, &v.diagnosis)
+	state.noteDisplacedCache(finding)
 
 	if cause.Class != finding.Class {
 		state.Was = new(verdictOf(cause, state.LastLook))
@@ -77,6 +79,7 @@ func (m *move) replyToChange(cause, finding diagnose.Finding, diagnosis *diagnos
 		m.reply(Say{Line: LineWorse, Was: state.Diagnosis, Now: diagnosis, Broadcast: true})
 	case isRestart(cause) && isRestart(finding): // it is the next broker's turn
 	case isSameCache && finding.Class == diagnose.CacheNearLimit: // the cache refills
+	case cacheslots.AreTooFew(cause) && cacheslots.AreTooFew(finding): // the step is still to add slots
 	case isOfGroup(finding) && wasAlternative: // the card had named it already
 	case isNewCause && !isOnlySymptom:
 		m.reply(Say{Line: LineChanged, Was: state.Diagnosis, Now: diagnosis})

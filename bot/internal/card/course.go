@@ -70,6 +70,8 @@ func describeCourse(state incident.State) playbooks.Course {
 		course.Shared = describeShared(sharing)
 	case len(course.Company.Recovered) > 0:
 		course.OwnSince = journal.Earliest(course.Stopped, lead.Course.Onset)
+	case state.Displaced != nil:
+		course.OwnSince = journal.ReadTime(state.Cause(), "since")
 	}
 
 	return course
@@ -87,7 +89,7 @@ func fillRollout(course *playbooks.Course, state incident.State) {
 		case slots.NeedsMore():
 			course.BrokersToFix = append(course.BrokersToFix, slots.Broker.Name)
 			course.Fix = playbooks.Fix{}
-		case slots.IsEnlarged():
+		case slots.HasFix(state.Slots):
 			course.BrokersFixed = append(course.BrokersFixed, slots.Broker.Name)
 		}
 	}

@@ -2,6 +2,7 @@ package worker_test
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
@@ -42,6 +43,50 @@ func TestAdvisedRestartsAreNoTroubleOfTheirOwn(t *testing.T) {
 		bottest.Pass(2 * time.Minute)
 
 		d.WantText(d.Card(), "🟡 Broker 1's fetch session cache", diagnose.SettingCacheSlots)
+	})
+}
+
+// A client of broker 2 gets error 71, against which a larger cache is no help. Broker 3 then needs one.
+func TestNoDontContradictsAnotherTroubleOfItsCard(t *testing.T) {
+	const warning = "Don't enlarge the cache"
+
+	bottest.AtDesk(t, nil, nil, func(t *testing.T, d *bottest.Desk) {
+		rewriteDiagnoses(d, classifyRecording(t, "error-70-gets-71"))
+		d.Post(bottest.Webhook(bottest.Alert{Name: "KafkaFetchSessionErrors", Starts: time.Now()}))
+		bottest.Pass(time.Minute)
+		d.WantText(d.Card(), warning)
+
+		rewriteDiagnoses(d, func(found *diagnose.Diagnosis) {
+			found.Findings = append(found.Findings, diagnose.Finding{
+				Class: diagnose.CacheThrash, Subject: "broker 3", Urgency: diagnose.CanWait,
+				Headline: "Broker 3's fetch session cache is thrashing",
+			})
+		})
+		bottest.Pass(2 * time.Minute)
+
+		d.WantText(d.Card(), "INVALID_FETCH_SESSION_EPOCH", "Broker 3's fetch session cache is thrashing")
+		if card := d.Card().Terminal(); strings.Contains(card, warning) {
+			t.Errorf("the card warns against the fix of its other trouble:\n%s", card)
+		}
+	})
+}
+
+func TestTheEndOfItsAlertLeavesARecoveredCardAlone(t *testing.T) {
+	bottest.AtDesk(t, nil, []string{"orders"}, func(t *testing.T, d *bottest.Desk) {
+		alert := bottest.Lagging("orders")
+		d.Post(bottest.Webhook(alert))
+		d.Ward.Mend("orders")
+		bottest.Pass(5 * time.Minute)
+
+		d.WantText(d.Card(), "🟢")
+		recovered := d.Card().Terminal()
+
+		d.Post(bottest.Webhook(alert.Over()))
+		bottest.Pass(3 * time.Minute)
+
+		if got := d.Card().Terminal(); got != recovered {
+			t.Errorf("the card was\n%s\nand has become\n%s", recovered, got)
+		}
 	})
 }
 

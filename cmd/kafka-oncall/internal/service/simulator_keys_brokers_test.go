@@ -3,6 +3,8 @@
 package service
 
 import (
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -134,7 +136,7 @@ func TestKeysAFixOfTheCachesIsOneStory(t *testing.T) {
 
 	wantThreads(t, threads, 1)
 	threads[0].wantNever(0, "🟠", "🔴", "is now 52", "Other brokers restart", "roker 3 only restarted", "🟡 Broker 2")
-	threads[0].wantCard(6*minute, 12*minute, "Brokers 1 and 3 need more slots")
+	threads[0].wantCard(6*minute, 12*minute, "and 1 other broker needs more slots too", "Brokers 1 and 3 need more slots")
 	threads[0].wantCard(15*minute, 17*minute, "🟡", "The fix is in on broker 3 (1 of 2), and broker 1 still needs it")
 	threads[0].wantCard(forGood, forGood, "🟢 Fixed")
 }
@@ -163,4 +165,57 @@ func TestKeysThrashingTakesTheCardFromError71(t *testing.T) {
 	wantThreads(t, threads, 1)
 	threads[0].wantCard(15*minute, forGood, "🟡 Broker 3's fetch session cache is thrashing", "slots")
 	threads[0].wantNever(15*minute, "playbook: epoch")
+}
+
+// rollOutSlots restarts all brokers in quick succession, the last one first.
+func rollOutSlots(at time.Duration, slots int) (events []draw.StoryEvent) {
+	for id := int32(3); id > 0; id-- {
+		event := stopBroker(id, at, 12*time.Second)
+		event.LeadersAfter = 2 * time.Second
+		event.Slots = slots
+
+		events = append(events, event)
+		at += 25 * time.Second
+	}
+	return events
+}
+
+func TestKeysTooFewSlotsAreNoFixOnAnyBroker(t *testing.T) {
+	events := []draw.StoryEvent{outgrowCache(3, 0), stopBroker(3, 4*minute, 195*time.Second)}
+	events = append(events, rollOutSlots(12*minute, 56)...)
+	events = append(events, rollOutSlots(17*minute, 1000)...)
+
+	cache := findOnlyThread(t, brokerPlay{events: events}.play(t), "cache")
+
+	cache.wantNever(0, "is now 56", "The fix is in on brokers 1 and 2", "can't confirm yet", "Also: broker 3 restarted")
+	cache.wantCard(7*minute, 7*minute, "🟠 Broker 3 is offline", "since 00:13", "Broker 3 still needs more fetch session slots")
+	cache.wantCard(20*minute, 21*minute, "The fix is in on brokers 1, 2 and 3")
+	cache.wantCard(25*minute, forGood, "🟢 Fixed")
+	cache.wantUntouched(25 * minute)
+}
+
+// The cache fills up while the roll's alerts still fire, and its fix restarts the brokers again.
+func TestKeysARollStaysCalmBesideACachesCard(t *testing.T) {
+	events := append(rollOutSlots(minute, 48), outgrowCache(3, 6*minute))
+	threads := brokerPlay{events: append(events, rollOutSlots(16*minute, 1000)...)}.play(t)
+
+	wantThreads(t, threads, 2)
+	threads[0].wantNever(0, "🟡", "It doesn't explain this")
+	threads[0].wantUntouched(16 * minute)
+	threads[1].wantNever(0, "Update:", "The restart burst on")
+	threads[1].wantCard(forGood, forGood, "🟢 Fixed")
+}
+
+// The group reads a topic with one replica. Its alert comes before its stop can be measured.
+func TestKeysAGroupBehindADeadBrokerGetsOneMention(t *testing.T) {
+	_, messages := simulate(t, draw.New(9914).WithResponders().Keep("billing32"), byAlerts)
+
+	threads := sortIntoThreads(t, messages, troubleAt)
+	isTeamsCard := func(th playedThread) bool { return strings.Contains(th.readCard(forGood), "team shop") }
+	threads = slices.DeleteFunc(threads, func(th playedThread) bool { return !isTeamsCard(th) })
+	outage := findOnlyThread(t, threads, "Broker 2 is offline")
+
+	outage.wantMention(true)
+	outage.wantNever(outage.messages[0].At+10*time.Second, "Act now:", "Broker 2 is reading again")
+	outage.wantCard(forGood, forGood, "🟢 Broker 2 was offline")
 }
