@@ -80,6 +80,8 @@ type Course struct {
 	BrokersOffline       []int32
 	// BrokerFindings say how each broker's fetch session cache was doing at the latest check, one for each.
 	BrokerFindings []diagnose.Finding
+	// CacheElsewhere says that a full cache has another card.
+	CacheElsewhere bool
 	// BrokersFixed are the ids of the brokers that have got more cache slots, and BrokersToFix of those that need more.
 	BrokersFixed, BrokersToFix []string
 

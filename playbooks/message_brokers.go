@@ -23,10 +23,9 @@ const (
 // is on no other card while the alert fires.
 func tellRollingRestart(card *Message, view View) {
 	const promise = "I'll say so if a broker stays offline or a partition goes offline."
-	const otherThread = "Other trouble with fetch sessions has a thread of its own."
+	const otherThread = "The full fetch session cache has a thread of its own."
 
-	findings := without(view.Course.BrokerFindings, hasOwnCard)
-	hasOtherCard := len(findings) < len(view.Course.BrokerFindings)
+	findings := view.Course.BrokerFindings
 	trouble := slices.IndexFunc(findings, func(f diagnose.Finding) bool { return Urgency(f) != diagnose.NothingToDo })
 	hasTrouble := trouble >= 0
 
@@ -37,7 +36,7 @@ func tellRollingRestart(card *Message, view View) {
 	case view.Phase == PhaseResolved && hasTrouble:
 		urgency.words = "Over"
 		summary = "Its own errors were harmless. It doesn't explain this: " + asSentence(nameFinding(findings[trouble]))
-	case view.Phase == PhaseResolved && hasOtherCard:
+	case view.Phase == PhaseResolved && view.Course.CacheElsewhere:
 		urgency.words = "Over"
 		summary = "Its own errors were harmless. " + otherThread
 	case view.Phase == PhaseResolved:
@@ -46,7 +45,7 @@ func tellRollingRestart(card *Message, view View) {
 	case hasTrouble:
 		urgency = marks[Urgency(findings[trouble])]
 		summary = promise
-	case hasOtherCard:
+	case view.Course.CacheElsewhere:
 		summary = "Its own errors are harmless. " + otherThread + " " + promise
 	default:
 		summary = "Any FETCH_SESSION_ID_NOT_FOUND errors come from it, and are harmless. " + promise
@@ -59,12 +58,6 @@ func tellRollingRestart(card *Message, view View) {
 	card.Next = nil
 	card.Command = ""
 	card.Diff = ""
-}
-
-// hasOwnCard reports whether one of [Course.BrokerFindings] is the trouble of another card.
-func hasOwnCard(finding diagnose.Finding) bool {
-	_, isMarked := finding.Fact("has_own_card")
-	return isMarked
 }
 
 // describeRoll counts the brokers that have restarted. The others may be up and wait for their turn.
@@ -121,7 +114,8 @@ func tellOtherBrokers(card *Message, view View, shown diagnose.Finding) {
 	}
 
 	// The other causes of these errors warn against the larger cache that such a broker needs.
-	if !shown.Class.Is(diagnose.FullCache) && slices.ContainsFunc(others, isFullCache) {
+	isOtherCause := !shown.Class.Is(diagnose.FullCache) && shown.Family != diagnose.FamilyBasics
+	if isOtherCause && (course.CacheElsewhere || slices.ContainsFunc(others, isFullCache)) {
 		card.Avoid = nil
 	}
 
@@ -133,7 +127,7 @@ func tellOtherBrokers(card *Message, view View, shown diagnose.Finding) {
 		isInRollout := len(rollout) > 0 && (isFixed || isToFix)
 		isPastBurst := f.Class == diagnose.RestartBurst && f.IsOver() && course.Ailed
 
-		return isInRollout || isPastBurst || (isRollingRestart && hasOwnCard(f))
+		return isInRollout || isPastBurst
 	})
 
 	card.Also = joinSentences(card.Also, rollout)
@@ -204,13 +198,13 @@ func isFullCache(f diagnose.Finding) bool {
 }
 
 // describeRollout says which brokers have got more cache slots, and which need them. It is nil where the headline's
-// broker is the only one.
+// broker is the only one that needs them, and none has got them.
 func (c Course) describeRollout() Rich {
 	fixed := len(c.BrokersFixed)
 	left := len(c.BrokersToFix)
 
 	switch {
-	case fixed+left < 2:
+	case fixed == 0 && left < 2:
 		return nil
 	case fixed == 0:
 		return T(say.Upper(nameBrokers(c.BrokersToFix)) + " need more slots.")

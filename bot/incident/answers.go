@@ -66,6 +66,11 @@ func (m *move) answerAlerts(diagnosis diagnose.Diagnosis) {
 	state := &m.state
 	isCauseRecent := state.hasCause() && (state.Gone.IsZero() || m.now.Sub(state.Gone) < alertLingers)
 
+	recent := state.listRecentCaches(m.now)
+	if isCauseRecent {
+		recent = append(recent, state.cause())
+	}
+
 	for alert := range state.firing() {
 		if alert.IsOwn() || alert.Local || !isCovered(alert.Subject, diagnosis.Target) {
 			continue
@@ -77,7 +82,7 @@ func (m *move) answerAlerts(diagnosis diagnose.Diagnosis) {
 			alert.ExplainedAt = m.now
 		}
 
-		isExplained := m.now.Sub(alert.ExplainedAt) < alertLingers || (isCauseRecent && explains(state.cause()))
+		isExplained := m.now.Sub(alert.ExplainedAt) < alertLingers || slices.ContainsFunc(recent, explains)
 		if !isExplained && state.Again { // the alert may have arrived while this diagnosis ran
 			continue
 		}

@@ -2,6 +2,7 @@ package incident
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/cacheslots"
@@ -215,9 +216,11 @@ func (m *move) noteBrokerFindings(diagnosis diagnose.Diagnosis) {
 	m.state.BrokerFindings = briefs
 }
 
-// markFindingsOfOtherCards marks the brokers' findings that another card holds, or gets with this check. They must not
-// colour this card too.
-func (m *move) markFindingsOfOtherCards() {
+// leaveCachesToTheirCards drops the full caches that another card holds, or gets with this check. They must not colour
+// this card too.
+func (m *move) leaveCachesToTheirCards() {
+	state := &m.state
+
 	keys := slices.Clone(m.elsewhere.Keys)
 	for _, effect := range m.effects {
 		if split, isSplit := effect.(Split); isSplit {
@@ -225,9 +228,24 @@ func (m *move) markFindingsOfOtherCards() {
 		}
 	}
 
-	for i := range m.state.BrokerFindings {
-		if brief := &m.state.BrokerFindings[i]; isTrouble(*brief) && hasKey(*brief, keys...) {
-			brief.Facts = append(brief.Facts, diagnose.FactYes("has_own_card", true))
+	keys = slices.DeleteFunc(keys, func(key Key) bool { return key.Kind != troubleCache })
+	if len(keys) == 0 || state.holdsKind(troubleCache) {
+		return
+	}
+
+	state.CacheElsewhere = true
+	state.BrokerFindings = slices.DeleteFunc(state.BrokerFindings, func(f diagnose.Finding) bool { return hasKey(f, keys...) })
+}
+
+// listRecentCaches returns the card's full caches that an alert may still be about. While a broker restarts, no check
+// has a finding on its cache.
+func (s *State) listRecentCaches(now time.Time) (caches []diagnose.Finding) {
+	for _, trouble := range s.listHeld() {
+		isRecent := trouble.Sight != sightAbsent || now.Sub(trouble.Since) < alertLingers
+		if trouble.Kind == troubleCache && isRecent {
+			caches = append(caches, diagnose.Finding{Class: trouble.Class, Subject: trouble.Subject.String()})
 		}
 	}
+
+	return caches
 }

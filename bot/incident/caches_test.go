@@ -309,3 +309,20 @@ func TestMissingMetricsHideOnlyTheirOwnBrokersCache(t *testing.T) {
 		}
 	}
 }
+
+func TestACacheExplainsItsAlertWhileItsBrokerRestarts(t *testing.T) {
+	w := newThrashingWorld(t)
+	w.setFindings(thrashing("broker 3"), thrashing("broker 2"))
+	w.pass(2 * m)
+
+	late := fired("c", Broker(2), w.now)
+	late.Name = "KafkaFetchSessionLiveEvictions"
+	w.traits.Offline = []int32{2}
+	w.setFindings(thrashing("broker 3"))
+	w.step(delivery(late))
+	w.pass(m)
+
+	if unexplained := w.s.ListUnexplainedAlerts(); len(unexplained) > 0 {
+		t.Errorf("nothing explains %+v", unexplained)
+	}
+}

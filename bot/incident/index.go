@@ -245,6 +245,9 @@ func (b *Index) FindHome(o State) (home State, found bool) {
 		return suspected, true
 	}
 
+	wouldWakeRoll := isBack && isRestart(suspected.cause()) && !o.Ailed()
+	isOnlyRestart := !o.Lead.isGroup() && (isRestart(o.cause()) || wouldWakeRoll)
+
 	for _, candidate := range b.All() {
 		if !mayTake(candidate) {
 			continue
@@ -257,6 +260,7 @@ func (b *Index) FindHome(o State) (home State, found bool) {
 		case isIgnored && isOfItsGroup(candidate), // an ignored group must join no other group's card
 			candidate.SharesCause(o),
 			candidate.holdsTroubleOf(o),
+			isOnlyRestart && candidate.awaitsSlots(), // the fix is no relapse of an earlier roll
 			isPlannedAlike && candidate.beganWith(o) && (isCrowd || candidate.isTiedTo(lead)),
 			lead.ByBroker && candidate.isBrokerOutage() && !candidate.isOver():
 			return candidate, true

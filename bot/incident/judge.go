@@ -84,10 +84,11 @@ func (m *move) takeDiagnosis(diagnosis diagnose.Diagnosis, traits Traits) {
 
 	m.judgeDiagnosis(related, traits)
 	m.followSlots(diagnosis, traits)
-	m.markFindingsOfOtherCards()
 
 	if hadEnded && state.hasRecovered() { // what the caches do now is no longer this card's story
 		state.BrokerFindings = toldOfBrokers
+	} else {
+		m.leaveCachesToTheirCards()
 	}
 }
 

@@ -99,9 +99,8 @@ func (s State) holdsTroubleOf(other State) bool {
 
 	isHeld := isTrouble(finding) && s.holds(finding)
 	isBurstOfLoop := isRestart(finding) && s.cause().IsRestartLoop() && finding.Subject == s.cause().Subject
-	mayBeItsFix := isRestart(finding) && slices.ContainsFunc(s.Slots, func(c CacheSlots) bool { return c.Outgrown > 0 })
 
-	return s.isRollBrokenBy(finding) || (s.Ailed() && (isHeld || isBurstOfLoop || mayBeItsFix))
+	return s.isRollBrokenBy(finding) || (s.Ailed() && (isHeld || isBurstOfLoop))
 }
 
 // beganWith reports whether the other incident's group stopped together with this one's.

@@ -29,12 +29,17 @@ func (c CacheSlots) NeedsMore() bool { return c.TooFew >= c.Now }
 // HasFix reports whether the broker got more slots, and they aren't known to be too few. One that never lacked any has
 // the fix only with a size that none of the card's brokers has outgrown.
 func (c CacheSlots) HasFix(all []CacheSlots) bool {
-	if c.Now <= c.First || c.NeedsMore() {
+	if c.Now <= max(c.First, c.Outgrown) {
 		return false
 	}
 
 	hasOutgrownIt := func(other CacheSlots) bool { return other.Outgrown >= c.Now }
 	return c.Outgrown > 0 || !slices.ContainsFunc(all, hasOutgrownIt)
+}
+
+// awaitsSlots reports whether the card is open for caches that were too small, so that restarts are part of its story.
+func (s *State) awaitsSlots() bool {
+	return s.IsAiling() && slices.ContainsFunc(s.Slots, func(c CacheSlots) bool { return c.Outgrown > 0 })
 }
 
 // followSlots notes each broker's slots, and whether they are enough. That can't be told during a restart, when the

@@ -144,6 +144,8 @@ type State struct {
 	Fix       Fix     `json:"fix,omitzero" life:"occurrence"`
 	// BrokerFindings say in brief how each broker's fetch session cache was doing at the latest check.
 	BrokerFindings []diagnose.Finding `json:"broker_findings,omitempty" life:"occurrence"`
+	// CacheElsewhere says that a check has found a full cache to be on another card.
+	CacheElsewhere bool `json:"cache_elsewhere,omitempty" life:"occurrence"`
 	// Displaced is the diagnosis of a full cache, while worse trouble of the same card has the headline.
 	Displaced *diagnose.Diagnosis `json:"displaced,omitempty" life:"occurrence"`
 	// RetiredBy is who silenced it until its group has members again.

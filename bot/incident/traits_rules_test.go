@@ -90,7 +90,7 @@ func TestBrokerTraitsCountRecentRestarts(t *testing.T) {
 		return diagnose.Broker{ID: id, Signals: map[diagnose.Signal]diagnose.Metric{diagnose.SignalProcessStart: {Series: []diagnose.Series{{Samples: samples}}}}}
 	}
 	row := varyOutcome(t, func() (in, Traits) {
-		return in{At: start, Brokers: []diagnose.Broker{broker(1, at(-m), true), broker(2, at(-15*m+s), true)}}, Traits{Brokers: 2, Restarted: []int32{1, 2}, LastStart: at(-m)}
+		return in{At: start, Brokers: []diagnose.Broker{broker(1, at(-m), true), broker(2, at(-15*m+s), true)}}, Traits{Brokers: 2, Restarted: []int32{1, 2}, Unmetered: []int32{1, 2}, LastStart: at(-m)}
 	}, func(e in) Traits { return ReadTraits(e, diagnose.Limits{}) })
 	row("two restarts", nil)
 	row("one is 15 minutes old", func(e *in, w *Traits) { e.Brokers[1], w.Restarted = broker(2, at(-15*m), true), []int32{1} })
@@ -103,6 +103,7 @@ func TestBrokerTraitsCountRecentRestarts(t *testing.T) {
 	})
 	row("one is away", func(e *in, w *Traits) {
 		e.Basics.Absent, w.Offline, w.Restarted, w.LastStart = []diagnose.AbsentBroker{{ID: 1}}, []int32{1}, []int32{2}, at(-15*m+s)
+		w.Unmetered = []int32{2}
 	})
 	row("cache slots", func(e *in, w *Traits) {
 		e.Brokers[0].Slots.Value, w.Settings = "1000", []Setting{{"broker 1", diagnose.SettingCacheSlots, "1000"}}

@@ -23,6 +23,7 @@ func describeCourse(state incident.State) playbooks.Course {
 		PeakLag:        state.PeakLag(),
 		BrokersOffline: lead.Traits.Offline,
 		BrokerFindings: state.BrokerFindings,
+		CacheElsewhere: state.CacheElsewhere,
 		Fix:            describeFix(state),
 	}
 

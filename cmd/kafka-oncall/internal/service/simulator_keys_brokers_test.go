@@ -219,3 +219,12 @@ func TestKeysAGroupBehindADeadBrokerGetsOneMention(t *testing.T) {
 	outage.wantNever(outage.messages[0].At+10*time.Second, "Act now:", "Broker 2 is reading again")
 	outage.wantCard(forGood, forGood, "🟢 Broker 2 was offline")
 }
+
+func TestKeysAnOpenRollDoesNotWarnAgainstTheFixOfACache(t *testing.T) {
+	events := append(rollOutSlots(minute, 48), outgrowCache(3, 4*minute))
+	threads := brokerPlay{events: append(events, rollOutSlots(10*minute, 1000)...)}.play(t)
+
+	wantThreads(t, threads, 2)
+	threads[0].wantNever(threads[1].messages[0].At, "🟡", "Don't enlarge")
+	threads[1].wantCard(forGood, forGood, "🟢 Fixed")
+}
