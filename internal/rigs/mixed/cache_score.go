@@ -18,9 +18,16 @@ const (
 // enlargeStep matches the step that enlarges the cache, and its number if it has one.
 var enlargeStep = regexp.MustCompile(`(?i)(?:(?:set|raise)\W+|\+ )` + regexp.QuoteMeta(slotsSetting) + `(?:=(\d[\d,]*))?`)
 
+var generalFix = regexp.MustCompile(`• Fix: .*`)
+
 func (v version) text() string { return strings.Join(v.Lines, "\n") }
 
-func (v version) saysToEnlarge() bool { return enlargeStep.MatchString(v.text()) }
+// saysToEnlarge leaves out the explanation of an error, which lists a fix for each of its possible causes.
+func (v version) saysToEnlarge() bool {
+	return slices.ContainsFunc(v.Lines, func(line string) bool {
+		return enlargeStep.MatchString(generalFix.ReplaceAllString(line, ""))
+	})
+}
 
 func (v version) saysFixed() bool { return strings.Contains(v.Lines[0], "Fixed") }
 

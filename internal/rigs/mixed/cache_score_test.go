@@ -134,3 +134,15 @@ kafka_network_requestmetrics_errors_total{error="FETCH_SESSION_ID_NOT_FOUND",req
 		}
 	}
 }
+
+func TestAnErrorsExplanationIsNoStep(t *testing.T) {
+	for line, want := range map[string]bool{
+		"• Fix: Raise " + slotsSetting + " on all brokers.": false,
+		"Next: raise " + slotsSetting + " on all brokers.":  true,
+		"    + " + slotsSetting + "=1000":                   true,
+	} {
+		if got := (version{Lines: []string{line}}).saysToEnlarge(); got != want {
+			t.Errorf("%q says to enlarge the cache: %t", line, got)
+		}
+	}
+}
