@@ -114,7 +114,15 @@ func (m *move) beganDuringOutage(standing Standing) bool {
 // The outage may have hit what the group writes to, but that would show at once.
 func (s Standing) beganApartFrom(outage time.Time) bool {
 	served := s.Traits.ServedSince
-	return !served.IsZero() && served.Before(outage) && cmp.Or(s.Sign.Since, s.Evicted).Sub(outage) > reconnectWithin
+	if served.IsZero() {
+		return false
+	}
+
+	// After a gap in the watch, it is enough that the group was seen to read for a while before it stalled.
+	hasReadOn := s.Sign.Kind == diagnose.SignStalled && s.Sign.Since.Sub(served) > togetherWithin
+	wasSpared := served.Before(outage) || hasReadOn
+
+	return wasSpared && cmp.Or(s.Sign.Since, s.Evicted).Sub(outage) > reconnectWithin
 }
 
 // beganBefore reports whether a group's trouble is older than an outage. A stall is dated by the last commit, which

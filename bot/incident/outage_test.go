@@ -36,6 +36,7 @@ func TestOutageAccountsForNothingThatCameLaterToAGroupThatItSpared(t *testing.T)
 		"spared, and it stalled minutes later": {at(-time.Hour), left.Add(5 * time.Minute), false},
 		"spared, but it stalled with it":       {at(-time.Hour), left.Add(time.Minute), true},
 		"not spared":                           {at(-time.Minute), left.Add(5 * time.Minute), true},
+		"seen to read again after a gap":       {left.Add(2 * time.Minute), left.Add(5 * time.Minute), false},
 		"not watched":                          {time.Time{}, left.Add(5 * time.Minute), true},
 	} {
 		m := &move{now: start, outageAt: at(-time.Minute), outageFrom: left}
