@@ -15,7 +15,8 @@ type Progress struct {
 	// was not read.
 	Since time.Time `json:"since,omitzero"`
 	// Partitions are the group's: what it committed to, what its members hold, and the
-	// other partitions of those topics; of more than MaxProgress, those that stand out.
+	// other partitions of those topics; of more than MaxProgress, those that stand out, and
+	// one for each member's others that are in the same state.
 	Partitions []PartitionProgress `json:"partitions,omitempty"`
 	// Rest sums up those that are not listed.
 	Rest ProgressRest `json:"rest,omitzero"`
@@ -33,14 +34,16 @@ type Progress struct {
 	Quotas        []ClientQuota `json:"quotas,omitempty"`
 }
 
-// MaxProgress bounds the partitions of a group that are told one by one: without a
-// leader or an owner first, then those that stand still longest, then by lag.
+// MaxProgress is how many partitions of a group are told one by one: those without a leader or
+// an owner, those that stand still longest, and those with the most lag.
 const MaxProgress = 200
 
 // ProgressRest counts partitions that are not listed, and the records that wait there.
 type ProgressRest struct {
 	Partitions int   `json:"partitions"`
 	Waiting    int64 `json:"waiting"`
+	// Mixed says that partitions of different owners or topics had to be counted together.
+	Mixed bool `json:"mixed,omitempty"`
 }
 
 // PartitionProgress is one partition as its group sees it.
@@ -92,6 +95,9 @@ type PartitionProgress struct {
 	Arrivals []Arrival `json:"arrivals,omitempty"`
 	// Gaps are the last long pauses between its commits, oldest first. One partition of a group has them at most, if there are several.
 	Gaps []CommitGap `json:"gaps,omitempty"`
+	// Alike is the part of [Progress.Rest] that this partition stands for: those of the same owner and topic that are
+	// in the same state. In evidence of earlier releases, no partition stands for the rest.
+	Alike ProgressRest `json:"alike,omitzero"`
 }
 
 // CommitGap is the time between two moves of an offset.
