@@ -15,19 +15,43 @@ import (
 	"time"
 )
 
-// MaxEvidenceBytes bounds what [Decode] reads. A scan of 2,000 groups stays
-// far below.
-const MaxEvidenceBytes = 32 << 20
+const (
+	// MaxEvidenceBytes is the size of evidence that every release can read. This one reads [MaxEncodedBytes].
+	MaxEvidenceBytes = 32 << 20
+	// MaxEncodedBytes bounds what [Encode] writes and what [Decode] reads. An hour of 100 brokers' metrics takes a tenth.
+	MaxEncodedBytes = 256 << 20
 
-// Encode writes evidence as indented JSON, sorted, in the present schema.
-func Encode(e Evidence) ([]byte, error) {
+	// maxIndentedBytes is the size beyond which nobody reads evidence by eye. Indenting would double it.
+	maxIndentedBytes = 4 << 20
+)
+
+// Encode writes evidence as JSON, sorted, in the present schema. It indents all but large evidence, and refuses
+// what is too large for [Decode].
+func Encode(e Evidence) ([]byte, error) { return encodeWithin(e, MaxEncodedBytes) }
+
+func encodeWithin(e Evidence, limit int) ([]byte, error) {
 	e = e.Sorted()
 	e.Schema = SchemaVersion
-	b, err := json.MarshalIndent(e, "", " ")
+
+	compact, err := json.Marshal(e)
 	if err != nil {
 		return nil, fmt.Errorf("encoding evidence: %w", err)
 	}
-	return append(compactPairs(b), '\n'), nil
+
+	compact = append(compact, '\n')
+	if len(compact) > limit {
+		return nil, fmt.Errorf("evidence takes more than the limit of %d MB: ask about a shorter time, or about one group", limit>>20)
+	}
+	if len(compact) > maxIndentedBytes {
+		return compact, nil
+	}
+
+	var indented bytes.Buffer
+	if err := json.Indent(&indented, compact, "", " "); err != nil {
+		return nil, fmt.Errorf("encoding evidence: %w", err)
+	}
+
+	return compactPairs(indented.Bytes()), nil
 }
 
 // compactPairs puts each sample on one line: indented, a file of samples would
@@ -66,8 +90,8 @@ func isScalar(b []byte) bool {
 // refused, since its meaning is not known here. Errors say which line and
 // field is wrong.
 func Decode(b []byte) (Evidence, error) {
-	if len(b) > MaxEvidenceBytes {
-		return Evidence{}, fmt.Errorf("evidence is %d bytes, more than the limit of %d", len(b), MaxEvidenceBytes)
+	if len(b) > MaxEncodedBytes {
+		return Evidence{}, fmt.Errorf("evidence is %d bytes, more than the limit of %d", len(b), MaxEncodedBytes)
 	}
 
 	e, err := parseEvidence(b)

@@ -44,7 +44,28 @@ func TestDecodeErrors(t *testing.T) {
 }
 
 func TestDecodeBound(t *testing.T) {
-	if _, err := Decode(make([]byte, MaxEvidenceBytes+1)); err == nil || !strings.Contains(err.Error(), "more than the limit") {
+	if _, err := Decode(make([]byte, MaxEncodedBytes+1)); err == nil || !strings.Contains(err.Error(), "more than the limit") {
+		t.Errorf("error %v", err)
+	}
+}
+
+func TestEncodeIndentsOnlySmallEvidence(t *testing.T) {
+	for size, wantIndented := range map[int]bool{1: true, maxIndentedBytes: false} {
+		data, err := Encode(Evidence{Near: []string{strings.Repeat("a", size)}})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		isIndented := strings.Count(string(data), "\n") > 1
+		if isIndented != wantIndented || !strings.HasSuffix(string(data), "}\n") {
+			t.Errorf("with %d bytes of text: indented is %v, and it ends in %q", size, isIndented, data[len(data)-5:])
+		}
+	}
+}
+
+func TestEncodeRefusesWhatIsTooLargeToDecode(t *testing.T) {
+	_, err := encodeWithin(Evidence{Near: []string{strings.Repeat("a", 1<<20)}}, 1<<20)
+	if err == nil || !strings.Contains(err.Error(), "limit of 1 MB: ask about a shorter time") {
 		t.Errorf("error %v", err)
 	}
 }

@@ -36,7 +36,7 @@ func loadEvidence(name string) (diagnose.Evidence, error) {
 		name = found
 	}
 
-	data, err := textfile.ReadRaw(name, diagnose.MaxEvidenceBytes)
+	data, err := textfile.ReadRaw(name, diagnose.MaxEncodedBytes)
 	if err != nil {
 		return diagnose.Evidence{}, fmt.Errorf("read evidence: %s", say.FileError(err))
 	}

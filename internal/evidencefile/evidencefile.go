@@ -38,21 +38,32 @@ func Unpack(data []byte) ([]byte, error) {
 	return Unzip(data)
 }
 
-// Unzip refuses what unpacks to more than [diagnose.MaxEvidenceBytes].
+// Unzip refuses what unpacks to more than [diagnose.MaxEncodedBytes].
 func Unzip(data []byte) ([]byte, error) {
-	z, err := gzip.NewReader(bytes.NewReader(data))
+	// The size is counted first, so that a decompression bomb takes no memory.
+	size, err := unzipTo(io.Discard, data)
 	if err != nil {
 		return nil, fmt.Errorf("unzip evidence: %w", err)
 	}
 
-	out, err := io.ReadAll(io.LimitReader(z, diagnose.MaxEvidenceBytes+1))
-	if err != nil {
+	if size > diagnose.MaxEncodedBytes {
+		return nil, fmt.Errorf("evidence unpacks to more than the limit of %d MB; is this an evidence file?", diagnose.MaxEncodedBytes>>20)
+	}
+
+	out := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
+	if _, err := unzipTo(out, data); err != nil {
 		return nil, fmt.Errorf("unzip evidence: %w", err)
 	}
 
-	if len(out) > diagnose.MaxEvidenceBytes {
-		return nil, fmt.Errorf("evidence unpacks to more than the limit of %d MB", diagnose.MaxEvidenceBytes>>20)
+	return out.Bytes(), nil
+}
+
+// unzipTo stops one byte past the limit.
+func unzipTo(out io.Writer, data []byte) (size int64, err error) {
+	unzipped, err := gzip.NewReader(bytes.NewReader(data))
+	if err != nil {
+		return 0, err
 	}
 
-	return out, nil
+	return io.Copy(out, io.LimitReader(unzipped, diagnose.MaxEncodedBytes+1))
 }

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func TestPackedEvidenceUnpacks(t *testing.T) {
@@ -34,13 +33,12 @@ func TestPackedEvidenceUnpacks(t *testing.T) {
 
 // A small file cannot unfold to more than evidence may be.
 func TestUnpackIsBounded(t *testing.T) {
-	sample.SkipLong(t)
-	packed, err := Pack(make([]byte, 2*diagnose.MaxEvidenceBytes), gzip.BestCompression)
+	megabyte, err := Pack(make([]byte, 1<<20), gzip.BestCompression)
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, err := Unpack(packed)
-	if err == nil || !strings.Contains(err.Error(), "unpacks to more than the limit of 32 MB") {
+	got, err := Unpack(bytes.Repeat(megabyte, 2*diagnose.MaxEncodedBytes>>20))
+	if err == nil || !strings.Contains(err.Error(), "unpacks to more than the limit of 256 MB") {
 		t.Errorf("%d bytes, %v", len(got), err)
 	}
 }

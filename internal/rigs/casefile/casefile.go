@@ -25,11 +25,11 @@ func ReadMeta(root fs.FS, dir string) ([]byte, error) {
 
 // ReadEvidence reads evidence.json or the same gzipped. Without either, case.json may name a synthetic case.
 func ReadEvidence(root fs.FS, dir string) ([]byte, error) {
-	raw, err := textfile.ReadRawFS(root, path.Join(dir, "evidence.json"), diagnose.MaxEvidenceBytes)
+	raw, err := textfile.ReadRawFS(root, path.Join(dir, "evidence.json"), diagnose.MaxEncodedBytes)
 	if err == nil || !errors.Is(err, fs.ErrNotExist) {
 		return textfile.Decode(raw), err
 	}
-	raw, err = textfile.ReadRawFS(root, path.Join(dir, "evidence.json.gz"), diagnose.MaxEvidenceBytes)
+	raw, err = textfile.ReadRawFS(root, path.Join(dir, "evidence.json.gz"), diagnose.MaxEncodedBytes)
 	if errors.Is(err, fs.ErrNotExist) {
 		return generateEvidence(root, dir)
 	}
