@@ -3,7 +3,7 @@
 // kfake would need a consumer for each member. Only __consumer_offsets is a real log.
 //
 // Its first broker coordinates all groups, and a rebalance takes no time. [Replay] has neither limit:
-// it serves the groups that the simulator's model has played.
+// it serves the groups that the simulator's model has played. [Large] has many groups, and [BigGroup] many members.
 package scriptedkafka
 
 import (

@@ -53,9 +53,7 @@ type Large struct {
 	groups []*LargeGroup
 	byID   map[string]*LargeGroup
 	logs   [offsetsPartitions]largeLog
-	// generations are the values of membership records.
-	generations [][]byte
-	serial      int
+	serial int
 }
 
 // NewLarge returns a cluster whose broker n advertises 127.0.0.1 and ports[n-1]. Mirrors are its first groups.
@@ -220,8 +218,8 @@ func (g *LargeGroup) rebalance(at time.Time) {
 		v.Protocol, v.Leader = new("range"), new(g.members[0].id)
 		v.Members = append(v.Members, m.describeInRecord(LargePollLimit))
 	}
-	g.c.generations = append(g.c.generations, v.AppendTo(nil))
-	g.log.append(entry{group: g.number, value: int64(len(g.c.generations) - 1)}, at)
+	key := kmsg.GroupMetadataKey{Version: 2, Group: g.ID}
+	g.log.appendMembership(string(key.AppendTo(nil)), v.AppendTo(nil), at)
 }
 
 func (g *LargeGroup) commit(at time.Time) {

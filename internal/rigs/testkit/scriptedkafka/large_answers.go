@@ -101,8 +101,10 @@ func (c *Large) listOffsets(req *kmsg.ListOffsetsRequest) kmsg.Response {
 }
 
 func (c *Large) fetchRecords(req *kmsg.FetchRequest) kmsg.Response {
+	listKeys := func(group int32) []string { return c.groups[group].commitKeys }
+
 	return answerFetch(req, func(p kmsg.FetchRequestTopicPartition) (batches []byte, end int64) {
 		l := &c.logs[p.Partition]
-		return c.encodeLog(l, p.FetchOffset, int(p.PartitionMaxBytes)), l.end
+		return l.encodeFrom(p.FetchOffset, int(p.PartitionMaxBytes), listKeys), l.end
 	})
 }

@@ -83,7 +83,7 @@ func appendBatch(out []byte, records []record) []byte {
 			b.Attributes |= controlFlag
 		}
 	}
-	var one []byte
+	one := make([]byte, 0, 128)
 	for _, r := range records {
 		one = (&kmsg.Record{TimestampDelta64: r.millis - first.millis, OffsetDelta: int32(r.offset - first.offset), Key: []byte(r.key), Value: r.value}).AppendTo(one[:0])
 		body := one[1:] // without the length, which was 0

@@ -33,6 +33,7 @@ var replaySettings = map[string]string{
 type Replay struct {
 	trace         *trace.Cluster
 	start         time.Time
+	port          int32
 	byID, byTopic map[string]*trace.Group
 	// logs have the records of the whole run.
 	logs [trace.OffsetsPartitions]offsetsLog
@@ -40,7 +41,7 @@ type Replay struct {
 
 // NewReplay returns a cluster whose run began at start.
 func NewReplay(t *trace.Cluster, start time.Time) *Replay {
-	r := &Replay{trace: t, start: start, byID: map[string]*trace.Group{}, byTopic: map[string]*trace.Group{}}
+	r := &Replay{trace: t, start: start, port: ReplayPort, byID: map[string]*trace.Group{}, byTopic: map[string]*trace.Group{}}
 	for i := range t.Groups {
 		g := &t.Groups[i]
 		r.byID[g.ID], r.byTopic[g.Topic] = g, g
@@ -59,7 +60,7 @@ func (r *Replay) Dial(_ context.Context, network, address string) (net.Conn, err
 	if err != nil {
 		return nil, err
 	}
-	broker := brokerID + int32(to.Port()) - ReplayPort
+	broker := brokerID + int32(to.Port()) - r.port
 	isUp := func() bool {
 		at := time.Since(r.start)
 		return r.trace.Answers(broker, at) && !r.trace.HasGap(at)
@@ -155,7 +156,7 @@ func (m replayMoment) listBrokers() []kmsg.MetadataResponseBroker {
 	var live []kmsg.MetadataResponseBroker
 	for id := int32(brokerID); id <= m.trace.Brokers; id++ {
 		if !m.trace.IsFenced(id, m.at) {
-			live = append(live, kmsg.MetadataResponseBroker{NodeID: id, Host: "127.0.0.1", Port: ReplayPort + id - brokerID})
+			live = append(live, kmsg.MetadataResponseBroker{NodeID: id, Host: "127.0.0.1", Port: m.port + id - brokerID})
 		}
 	}
 	return live

@@ -32,10 +32,8 @@ func mergeRecords(a, b []record) []record {
 
 // encodeRecords returns what a group writes to __consumer_offsets, without offsets.
 func encodeRecords(g *trace.Group, start time.Time) []record {
-	out, commitKeys := make([]record, 0, len(g.Records)), make([]string, len(g.Partitions))
-	for p := range commitKeys {
-		commitKeys[p] = string((&kmsg.OffsetCommitKey{Version: 1, Group: g.ID, Topic: g.Topic, Partition: int32(p)}).AppendTo(nil))
-	}
+	out := make([]record, 0, len(g.Records))
+	commitKeys := encodeCommitKeys(g)
 	for _, r := range g.Records {
 		millis := start.Add(r.At).UnixMilli()
 		add := func(key string, value []byte) {
@@ -65,6 +63,14 @@ func encodeRecords(g *trace.Group, start time.Time) []record {
 		}
 	}
 	return out
+}
+
+func encodeCommitKeys(g *trace.Group) []string {
+	keys := make([]string, len(g.Partitions))
+	for p := range keys {
+		keys[p] = string((&kmsg.OffsetCommitKey{Version: 1, Group: g.ID, Topic: g.Topic, Partition: int32(p)}).AppendTo(nil))
+	}
+	return keys
 }
 
 func encodeGeneration(g *trace.Group, v *trace.View, start time.Time) []byte {

@@ -1,0 +1,93 @@
+package collect
+
+import (
+	"fmt"
+	"log/slog"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
+)
+
+// From this size on, "I can't tell" is an accepted answer.
+const hugeGroup = 2000
+
+func TestSameAnswerAtAnySize(t *testing.T) {
+	stories := []struct {
+		protocol scriptedkafka.Protocol
+		trigger  scriptedkafka.Trigger
+		want     diagnose.Class
+	}{
+		{scriptedkafka.Classic, scriptedkafka.PollTimeout, diagnose.PollInterval},
+		{scriptedkafka.Classic, scriptedkafka.Freeze, diagnose.SessionTimeout},
+		{scriptedkafka.Classic, scriptedkafka.JoinSyncRace, diagnose.JoinSyncRace},
+		{scriptedkafka.Classic, scriptedkafka.Deploy, diagnose.RollingDeploy},
+		{scriptedkafka.Consumer, scriptedkafka.PollTimeout, diagnose.PollInterval},
+		{scriptedkafka.Consumer, scriptedkafka.Freeze, diagnose.SessionTimeout},
+		{scriptedkafka.Consumer, scriptedkafka.Deploy, diagnose.RollingDeploy},
+	}
+
+	sizes := []int{5, 100}
+	if sample.IsWhole() {
+		sizes = append(sizes, 500, hugeGroup)
+	}
+
+	for _, members := range sizes {
+		for _, story := range stories {
+			script := scriptedkafka.BigScript{
+				Protocol: story.protocol, Members: members, PartitionsEach: 10, Trigger: story.trigger,
+				Rounds: 5, CalmBefore: 2 * time.Minute, CalmAfter: time.Minute,
+			}
+
+			t.Run(fmt.Sprintf("%d/%s/%s", members, story.protocol, story.trigger), func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					wantLossesNamed(t, diagnoseBigGroup(t, script), script, story.want)
+				})
+			})
+		}
+	}
+}
+
+// diagnoseBigGroup asks as the terminal does, 20 s after the last loss.
+func diagnoseBigGroup(t *testing.T, script scriptedkafka.BigScript) diagnose.Diagnosis {
+	t.Helper()
+	broker := scriptedkafka.NewBigGroup(script, 9092, time.Now())
+	time.Sleep(script.FindLoss(script.Rounds-1) + 20*time.Second)
+
+	log := slog.New(slog.DiscardHandler)
+	kafka, err := NewKafkaWith(KafkaConfig{BootstrapServers: []string{"127.0.0.1:9092"}}, log, KafkaOptions{Dialer: broker.Dial})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer kafka.Close()
+
+	runner := NewRunner(RunnerConfig{Cluster: "c", Kafka: kafka}, log)
+	return rules.Classify(askAbout(t, runner, scriptedkafka.BigGroupID), diagnose.DefaultLimits())
+}
+
+// wantLossesNamed wants the first finding to explain all losses, and no other finding to claim any.
+func wantLossesNamed(t *testing.T, d diagnose.Diagnosis, script scriptedkafka.BigScript, want diagnose.Class) {
+	t.Helper()
+
+	accepted := []diagnose.Class{want}
+	if script.Members >= hugeGroup {
+		accepted = append(accepted, diagnose.Undecided)
+	}
+
+	for i, finding := range d.Findings {
+		lost, countsLosses := finding.Fact("lost_members")
+		t.Logf("%s, %s, %.0f lost: %s. %s", finding.Class, finding.Urgency, lost.Number, finding.Headline, finding.Summary)
+
+		if (i == 0 || countsLosses) && !slices.Contains(accepted, finding.Class) {
+			t.Errorf("finding %d is %s, want %s", i+1, finding.Class, want)
+		}
+		if finding.Class == want && int(lost.Number) != script.CountLosses() {
+			t.Errorf("%s counts %.0f losses, want %d", want, lost.Number, script.CountLosses())
+		}
+	}
+}
