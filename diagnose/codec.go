@@ -33,7 +33,7 @@ func encodeWithin(e Evidence, limit int) ([]byte, error) {
 	e = e.Sorted()
 	e.Schema = SchemaVersion
 
-	compact, err := json.Marshal(e)
+	compact, err := json.Marshal(e.Packed())
 	if err != nil {
 		return nil, fmt.Errorf("encoding evidence: %w", err)
 	}
@@ -96,6 +96,10 @@ func Decode(b []byte) (Evidence, error) {
 
 	e, err := parseEvidence(b)
 	if err != nil {
+		return Evidence{}, err
+	}
+
+	if err := unpackRecords(e.Groups); err != nil {
 		return Evidence{}, err
 	}
 
@@ -418,15 +422,11 @@ func sortedGroup(g Group) Group {
 	g.History.Records = mapped(Ordered(g.History.Records, func(a, b GroupRecord) int {
 		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Generation, b.Generation), a.StateAt.Compare(b.StateAt), cmp.Compare(a.Leader, b.Leader))
 	}), func(r GroupRecord) GroupRecord {
-		r.Members = mapped(Ordered(r.Members, func(a, b RecordMember) int { return cmp.Compare(a.ID, b.ID) }), func(m RecordMember) RecordMember {
-			m.Partitions = Ordered(m.Partitions, comparePartitions)
-			m.Revoking = Ordered(m.Revoking, comparePartitions)
-			return m
-		})
-
+		r.Members = sortedMembers(r.Members)
 		return r
 	})
 
+	g.History.Summary = sortedCommitSummary(g.History.Summary)
 	g.History.Elections = Ordered(g.History.Elections, func(a, b CoordinatorElection) int { return a.After.Compare(b.After) })
 	g.History.Commits = Ordered(g.History.Commits, func(a, b Commit) int {
 		if d := a.At.Compare(b.At); d != 0 {

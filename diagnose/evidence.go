@@ -394,6 +394,10 @@ type GroupHistory struct {
 	Baseline bool          `json:"baseline"`
 	Records  []GroupRecord `json:"records,omitempty"`
 	Commits  []Commit      `json:"commits,omitempty"`
+	// RecordsCut says that the window has more records than are kept. Whoever left before the first one isn't counted.
+	RecordsCut bool `json:"records_cut,omitempty"`
+	// Summary is set if Commits is a selection. Evidence of earlier releases has a selection without saying so.
+	Summary *CommitSummary `json:"summary,omitempty"`
 	// Elections are the times that the partition got a leader anew, oldest first.
 	Elections []CoordinatorElection `json:"elections,omitempty"`
 }
@@ -421,6 +425,8 @@ type GroupRecord struct {
 	Assignor   string         `json:"assignor,omitempty"`
 	Leader     string         `json:"leader,omitempty"`
 	Members    []RecordMember `json:"members,omitempty"`
+	// Changes stands for Members in stored evidence; see [Evidence.Packed].
+	Changes *MemberChanges `json:"changes,omitempty"`
 }
 
 // RecordMember is a member inside a GroupRecord. The timeouts identify the

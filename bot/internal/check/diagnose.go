@@ -134,7 +134,7 @@ func (s *Scheduler) Diagnose(
 // packEvidence encodes evidence for the store. That is done before the transaction, because nobody else can write while
 // one is open, not even the webhook.
 func (s *Scheduler) packEvidence(job Job, evidence diagnose.Evidence, diagnosis diagnose.Diagnosis) (store.Packed, error) {
-	body, err := json.Marshal(evidence)
+	body, err := json.Marshal(evidence.Packed())
 	if err != nil {
 		return store.Packed{}, fmt.Errorf("encoding evidence: %w", err)
 	}
