@@ -27,6 +27,8 @@ type Request struct {
 	Silence *Silence `json:",omitempty"`
 	// Connectors asks only how these are doing.
 	Connectors *Connectors `json:",omitempty"`
+	// Routine says that no person and no new alert asks. Such a check may share what other diagnoses have just read.
+	Routine bool `json:",omitempty"`
 }
 
 // NewRequest is the request behind a question, however it was asked. One about the whole

@@ -9,9 +9,10 @@ import (
 
 // When the next check is made. Exported names and the configuration call a check a look.
 
-func (LookAsked) apply(m *move) {
+func (e LookAsked) apply(m *move) {
 	m.state.Edited = time.Time{} // so that the result edits the card, even if only figures change
 	m.checkNow = !m.state.Looking
+	m.personAsks = e.By != ""
 }
 
 // checkWithin asks for the next check to come no later than this.
@@ -48,6 +49,8 @@ func (m *move) startCheck() {
 		state.Lead = Subject{}
 	}
 
+	isFirst := state.awaitsVerdict() || state.Waking
+
 	m.addEffect(Look{
 		Seq: state.LookSeq,
 		Request: diagnose.Request{
@@ -55,8 +58,9 @@ func (m *move) startCheck() {
 			Trigger:    state.pickTriggerAlert(),
 			Scan:       scan,
 			Unresolved: state.findUnresolvedInstance(),
+			Routine:    !isFirst && !m.personAsks,
 		},
-		First: state.awaitsVerdict() || state.Waking,
+		First: isFirst,
 	})
 }
 

@@ -49,6 +49,8 @@ type move struct {
 	// checkNow asks for a check without the usual gap. wantedChecks are the moments at which a later one is wanted.
 	checkNow     bool
 	wantedChecks []time.Time
+	// personAsks says that somebody waits for that check.
+	personAsks bool
 }
 
 func (p Policy) begin(s State, now time.Time) *move {

@@ -58,6 +58,8 @@ func (s *Scheduler) measureOther(ctx context.Context, job Job, other incident.Ot
 	defer cancel()
 
 	request := makeRequestFor(job.Request.Target.Cluster, other)
+	request.Routine = job.Request.Routine
+
 	evidence, diagnosis, err := s.Diagnose(ctx, Job{Incident: job.Incident, Request: request})
 
 	standing := incident.Standing{Subject: other.Subject, State: diagnose.HealthUnknown}

@@ -266,7 +266,7 @@ func (l *lookout) diagnose(ctx context.Context, sub incident.Subject) {
 }
 
 func (l *lookout) request(sub incident.Subject) diagnose.Request {
-	return diagnose.Request{Target: diagnose.Target{Cluster: l.cluster, Group: sub.Name}}
+	return diagnose.Request{Target: diagnose.Target{Cluster: l.cluster, Group: sub.Name}, Routine: true}
 }
 
 func (l *lookout) assess(e diagnose.Evidence, sub incident.Subject) (x assessment) {
