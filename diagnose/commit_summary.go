@@ -12,7 +12,7 @@ import (
 type CommitSummary struct {
 	// RecentFrom is the moment after which the selection has a commit of every request.
 	RecentFrom time.Time `json:"recent_from,omitzero"`
-	// Members are those that committed, by id and time. An id that left and came back has one entry for each stay.
+	// Members are those that committed or left, by id and time. An id that left and came back has one entry for each stay.
 	Members []MemberCommits `json:"members,omitempty"`
 	// Survivors has one entry for each record of a classic group, oldest first.
 	Survivors []SurvivorCommits `json:"survivors,omitempty"`
@@ -24,12 +24,12 @@ type MemberCommits struct {
 	// Left is when a record dropped it, zero while it is a member.
 	Left time.Time `json:"left,omitzero"`
 	// Last is its last request, and EarlierByMS dates up to 11 before that, oldest first.
-	Last        time.Time `json:"last"`
+	Last        time.Time `json:"last,omitzero"`
 	EarlierByMS []int64   `json:"earlier_by_ms,omitempty"`
 	// FirstMove is when it first committed a higher offset than it had before, zero if it never did.
 	FirstMove time.Time `json:"first_move,omitzero"`
 	// LastMove is when it last committed a new offset, or else when it first committed.
-	LastMove time.Time `json:"last_move"`
+	LastMove time.Time `json:"last_move,omitzero"`
 	// Records is how far its last three requests moved its offsets, and GroupRecords how far all offsets moved meanwhile.
 	Records      int64 `json:"records,omitempty"`
 	GroupRecords int64 `json:"group_records,omitempty"`
@@ -51,6 +51,8 @@ type SurvivorCommits struct {
 	// FirstSilent is the earliest of their last requests, and LastSilent the latest before the join phase ended.
 	FirstSilent time.Time `json:"first_silent,omitzero"`
 	LastSilent  time.Time `json:"last_silent,omitzero"`
+	// IntervalMS is the longest time between two requests of one of them, up to LastSilent.
+	IntervalMS int64 `json:"interval_ms,omitempty"`
 	// Overdue is when each of them had missed two commits. It leaves out those with fewer than three requests.
 	Overdue time.Time `json:"overdue,omitzero"`
 	// Pauses are the intervals between two requests of one member that are longer than all later ones, oldest first.
