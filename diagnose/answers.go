@@ -55,8 +55,11 @@ type Diagnosis struct {
 	NotJudged []Class `json:"not_judged"`
 	// Blast says what else is affected.
 	Blast Blast `json:"blast_radius"`
-	// Partitions are those of the group that was asked about, what stands out first.
+	// Partitions are those of the group that was asked about, what stands out first; at most [MaxProgress].
 	Partitions []PartitionLine `json:"partitions,omitempty"`
+	// MorePartitions counts its other partitions, and MoreStandingOut those of them that stand out.
+	MorePartitions  int `json:"more_partitions,omitempty"`
+	MoreStandingOut int `json:"more_standing_out,omitempty"`
 	// Changes is what changed around the subject of the first finding; nil where the evidence has none.
 	Changes *ChangeReport `json:"changes,omitempty"`
 	// Bearing is evidence on the subject of a first finding that is only a symptom. No rule rests on it.

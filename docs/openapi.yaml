@@ -369,8 +369,10 @@ components:
             topics: {type: array, items: {type: string}}
             lag_records: {type: integer, minimum: -1, description: Unread records of these groups; -1 = not known.}
             other_groups: {type: string}
+        more_partitions: {type: integer, description: How many of the group's partitions are not listed.}
+        more_standing_out: {type: integer, description: How many of those stand out.}
         partitions:
-          description: Those of the group that was asked about, what stands out first.
+          description: Those of the group that was asked about, what stands out first; at most 200.
           type: array
           items:
             type: object
