@@ -17,20 +17,20 @@ type lastBatches struct {
 }
 
 // measureLastBatches measures the batches of several records that the owners' last commits finished.
-func measureLastBatches(group *diagnose.Group, now time.Time) lastBatches {
+func (t *Timeline) measureLastBatches(assigned []diagnose.PartitionProgress) lastBatches {
 	batches := lastBatches{byOwner: map[string]time.Duration{}, byTopic: map[string]time.Duration{}}
 
-	for _, partition := range group.Progress.Partitions {
+	for _, partition := range assigned {
 		if partition.Owner == "" {
 			continue
 		}
 
-		movedWithLastCommit := findOwnersLastCommit(group, partition.Owner, now).Sub(partition.Still) < time.Second
-		if !movedWithLastCommit || measureLastCommitSize(group.History.Commits, partition.TopicPartition) <= 1 {
+		movedWithLastCommit := t.findOwnersLastCommit(partition.Owner, t.now).Sub(partition.Still) < time.Second
+		if !movedWithLastCommit || measureLastCommitSize(t.index.commitsTo[partition.TopicPartition]) <= 1 {
 			continue
 		}
 
-		took := measureLastBatch(group, partition)
+		took := t.measureLastBatch(partition)
 		batches.byOwner[partition.Owner] = max(batches.byOwner[partition.Owner], took)
 		batches.byTopic[partition.Topic] = max(batches.byTopic[partition.Topic], took)
 	}
@@ -41,7 +41,7 @@ func measureLastBatches(group *diagnose.Group, now time.Time) lastBatches {
 // measureLastBatch returns how long a partition's owner took for the batch that it committed last. Full batches take
 // longer than the group's habit, which it formed while it kept up. The result is 0 unless the batch's records were
 // waiting when it began, and it ended within the rebalance timeout: a longer pause was an outage.
-func measureLastBatch(group *diagnose.Group, partition diagnose.PartitionProgress) time.Duration {
+func (t *Timeline) measureLastBatch(partition diagnose.PartitionProgress) time.Duration {
 	ended := partition.Still
 	if partition.Waiting() <= MarkerLag || ended.IsZero() {
 		return 0
@@ -50,14 +50,14 @@ func measureLastBatch(group *diagnose.Group, partition diagnose.PartitionProgres
 		return 0
 	}
 
-	began := findBatchStart(group, partition)
+	began := t.findBatchStart(partition)
 	if began.IsZero() {
 		return 0
 	}
 
 	// A batch is timed from the last rebalance.
 	var rebalanceTimeout time.Duration
-	for _, record := range group.History.Records {
+	for _, record := range t.group.History.Records {
 		if record.At.Before(ended) && len(record.Members) > 0 {
 			began = latest(began, record.At)
 			rebalanceTimeout = time.Duration(record.Members[0].RebalanceTimeoutMS) * time.Millisecond
@@ -85,47 +85,48 @@ func wasBatchWrittenBy(partition diagnose.PartitionProgress, at time.Time) bool 
 }
 
 // findBatchStart returns the time of the commit before a partition's last move, by the member that held it then.
-func findBatchStart(group *diagnose.Group, partition diagnose.PartitionProgress) time.Time {
+func (t *Timeline) findBatchStart(partition diagnose.PartitionProgress) time.Time {
 	beforeLastMove := partition.Still.Add(-time.Second)
 
 	// If the group has rebalanced since, the last record before the move has the owner of that time.
-	records := group.History.Records
+	records := t.group.History.Records
 	next := slices.IndexFunc(records, func(record diagnose.GroupRecord) bool { return !record.At.Before(partition.Still) })
-	if next > 0 {
-		for _, member := range records[next-1].Members {
-			if !slices.Contains(member.Partitions, partition.TopicPartition) {
-				continue
-			}
-			if at := findLastCommit(group, member.Partitions, beforeLastMove); !at.IsZero() {
-				return at
-			}
+
+	for _, holding := range t.index.holdings[partition.TopicPartition] {
+		if holding.Record != next-1 {
+			continue
+		}
+		if at := t.findLastCommit(holding.Member.Partitions, beforeLastMove); !at.IsZero() {
+			return at
 		}
 	}
 
-	return findOwnersLastCommit(group, partition.Owner, beforeLastMove)
+	return t.findOwnersLastCommit(partition.Owner, beforeLastMove)
 }
 
 // findOwnersLastCommit returns the time of the last commit before a moment to any partition of a member. It looks at
 // all of them, because of a busy group the evidence keeps only one partition of each request.
-func findOwnersLastCommit(group *diagnose.Group, owner string, before time.Time) time.Time {
-	var owned []diagnose.TopicPartition
-	for i := range group.Progress.Partitions {
-		if partition := &group.Progress.Partitions[i]; partition.Owner == owner {
-			owned = append(owned, partition.TopicPartition)
-		}
+func (t *Timeline) findOwnersLastCommit(owner string, before time.Time) time.Time {
+	earlier, _ := t.index.splitCommitTimes(owner, before)
+	if len(earlier) == 0 {
+		return time.Time{}
 	}
 
-	return findLastCommit(group, owned, before)
+	return earlier[len(earlier)-1]
 }
 
 // findLastCommit returns the time of the last commit before a moment to any of some partitions, zero without one.
-func findLastCommit(group *diagnose.Group, partitions []diagnose.TopicPartition, before time.Time) time.Time {
-	for _, commit := range slices.Backward(group.History.Commits) {
-		if commit.At.Before(before) && slices.Contains(partitions, commit.TopicPartition) {
-			return commit.At
+func (t *Timeline) findLastCommit(partitions []diagnose.TopicPartition, before time.Time) (last time.Time) {
+	for _, partition := range partitions {
+		for _, commit := range slices.Backward(t.index.commitsTo[partition]) {
+			if commit.At.Before(before) {
+				last = latest(last, commit.At)
+				break
+			}
 		}
 	}
-	return time.Time{}
+
+	return last
 }
 
 // markLongBatches finds the partitions whose owner has far more waiting than it used to read in that time. It may be at
@@ -149,9 +150,8 @@ func markLongBatches(partitions []Partition, now time.Time) {
 			continue
 		}
 
-		ownerJustCommitted := slices.ContainsFunc(partitions, func(other Partition) bool {
-			return partition.hasOwnerMoved(other, SmoothPause) && now.Sub(other.Still) < SmoothPause
-		})
+		moves := partition.listOwnersMoves(SmoothPause)
+		ownerJustCommitted := len(moves) > 0 && now.Sub(moves[0].Still) < SmoothPause
 		partitions[i].MayBeInBatch = !ownerJustCommitted
 	}
 }
@@ -194,8 +194,12 @@ func (p *Partition) awaitFirstBatch(records []diagnose.GroupRecord, topicBatch t
 // measureRatesSinceRebalance keeps former members out of the pace of slow batches. A rate spans five of them, which may
 // reach back to an outage, or to before a scale-up. So the pace is that of the batches finished since the last
 // rebalance, and a group that grew has none until the first is.
-func (p *Partition) measureRatesSinceRebalance(group *diagnose.Group, now time.Time) {
+func (p *Partition) measureRatesSinceRebalance() {
 	const maxPartitions = 400 // of more, the evidence lacks the offsets at the rebalance
+
+	t := p.timeline
+	group := t.group
+	now := t.now
 
 	records := group.History.Records
 	if len(records) < 2 || p.Owner == "" || len(group.Progress.Partitions) > maxPartitions {
@@ -212,7 +216,7 @@ func (p *Partition) measureRatesSinceRebalance(group *diagnose.Group, now time.T
 
 	atRebalance, _ := history.FindCommit(group, p.TopicPartition, rebalance.At)
 	knowsProgress := atRebalance.Offset >= 0 && atRebalance.Offset <= p.Committed
-	untilLastCommit := findOwnersLastCommit(group, p.Owner, now).Sub(rebalance.At)
+	untilLastCommit := t.findOwnersLastCommit(p.Owner, now).Sub(rebalance.At)
 	hasGrown := len(previous.Members) > 0 && len(rebalance.Members) > len(previous.Members)
 
 	switch {
@@ -220,8 +224,8 @@ func (p *Partition) measureRatesSinceRebalance(group *diagnose.Group, now time.T
 		took := max(untilLastCommit, sinceRebalance-p.Pause) // an overdue batch counts
 
 		// Under KIP-848 a batch goes on through a rebalance, so its time before that counts too.
-		joined, _ := history.FindJoin(group, p.Owner)
-		batchBegan := findOwnersLastCommit(group, p.Owner, rebalance.At)
+		joined, _ := t.FindFirstListed(p.Owner)
+		batchBegan := t.findOwnersLastCommit(p.Owner, rebalance.At)
 		if batchBegan.After(joined) {
 			took += min(p.Pause, rebalance.At.Sub(batchBegan))
 		}

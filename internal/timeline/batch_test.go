@@ -23,7 +23,10 @@ func TestOnlyAFinishedFullBatchSetsThePace(t *testing.T) {
 			Records: []diagnose.GroupRecord{{At: ago(3600), Members: []diagnose.RecordMember{{RebalanceTimeoutMS: 300_000}}}},
 			Commits: []diagnose.Commit{{At: ago(tc.before), Offset: 250}, {At: ago(130), Offset: 500}},
 		}
-		if got := measureLastBatch(&diagnose.Group{History: h, Progress: diagnose.Progress{Partitions: []diagnose.PartitionProgress{p}}}, p); got != tc.want {
+		group := &diagnose.Group{History: h, Progress: diagnose.Progress{Partitions: []diagnose.PartitionProgress{p}}}
+		group.Progress.Status = diagnose.StatusOK
+
+		if got := Build(group, askedAt).measureLastBatch(p); got != tc.want {
 			t.Errorf("%s: %v, want %v", tc.name, got, tc.want)
 		}
 	}

@@ -16,7 +16,9 @@ const earlierSpan = 30 * time.Minute
 
 // CatchesUp reports whether the group reads faster than records come: now, and as they used to. The present alone
 // isn't enough, since between two bursts any pace makes the lag shrink.
-func (t *Timeline) CatchesUp() bool {
+func (t *Timeline) CatchesUp() bool { return t.catchesUp() }
+
+func (t *Timeline) readsFasterThanWrites() bool {
 	written, read := t.measurePace()
 	return read > written && !t.FallsShort()
 }
@@ -34,38 +36,39 @@ func (t *Timeline) FallsShort() bool {
 
 // measurePace returns the records a minute that are written to the group's partitions, and read from them.
 func (t *Timeline) measurePace() (written, read float64) {
-	owners := map[string]bool{}
-	for _, partition := range t.Partitions {
-		owners[partition.Owner] = true
-	}
+	paces := t.paces()
 
 	// The order is fixed, so that the sums always round alike.
-	for _, owner := range slices.Sorted(maps.Keys(owners)) {
-		ownerWritten, ownerRead := t.measurePaceOf(owner)
-		written += ownerWritten
-		read += ownerRead
+	for _, owner := range slices.Sorted(maps.Keys(paces)) {
+		written += paces[owner].in
+		read += paces[owner].out
 	}
 
 	return written, read
 }
 
-// measurePaceOf is measurePace for the partitions of one member.
-func (t *Timeline) measurePaceOf(owner string) (written, read float64) {
-	var owned []Partition
+// measurePaces is measurePace for the partitions of each member.
+func (t *Timeline) measurePaces() map[string]flow {
+	byOwner := map[string][]Partition{}
 	for _, partition := range t.Partitions {
-		if partition.Owner == owner {
-			owned = append(owned, partition)
-		}
+		byOwner[partition.Owner] = append(byOwner[partition.Owner], partition)
 	}
 
-	for _, partition := range AlignRates(owned, t.now) {
-		if !partition.Dropped && partition.Out.Known() {
-			written += partition.RecentArrival(t.now).PerMinute
-			read += partition.Out.PerMinute
+	paces := make(map[string]flow, len(byOwner))
+
+	for owner, owned := range byOwner {
+		var pace flow
+		for _, partition := range AlignRates(owned, t.now) {
+			if !partition.Dropped && partition.Out.Known() {
+				pace.in += partition.RecentArrival(t.now).PerMinute
+				pace.out += partition.Out.PerMinute
+			}
 		}
+
+		paces[owner] = pace
 	}
 
-	return written, read
+	return paces
 }
 
 // measureEarlierPace returns the records a minute that the group read before its oldest unread record came, 0 if the

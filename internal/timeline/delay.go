@@ -3,6 +3,9 @@ package timeline
 import (
 	"slices"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
 // Retry topics hold their records on purpose.
@@ -10,6 +13,28 @@ import (
 // hiddenDelayTimeout is how long records may wait for a delay that isn't known. Longer delays exist,
 // so what waits beyond it is reported, and wakes nobody.
 const hiddenDelayTimeout = time.Hour + MinStallTimeout
+
+// markDelays notes which partitions are of retry topics.
+func markDelays(partitions []Partition, group *diagnose.Group) {
+	if group.Kind == diagnose.ReaderConsumer {
+		return
+	}
+
+	hidesDelay := map[string]bool{}
+
+	for i, partition := range partitions {
+		if partition.Owner == "" {
+			continue
+		}
+
+		if _, known := hidesDelay[partition.Topic]; !known {
+			hidesDelay[partition.Topic] = readers.HidesDelay(group, partition.Topic)
+		}
+
+		partitions[i].Delay = readers.Delay(partition.Topic)
+		partitions[i].HiddenDelay = hidesDelay[partition.Topic]
+	}
+}
 
 // AllowWait is the partition's stall timeout, made longer for a hidden delay. Such a delay only puts off a verdict, and
 // proves no health.
@@ -29,8 +54,8 @@ func (t *Timeline) ruleOutHiddenDelays(partitions []Partition) {
 		}
 
 		isPastMaxLag := t.MaxLag != 0 && t.now.Sub(partition.RestingSince) > t.MaxLag
-		ownerStalls := slices.ContainsFunc(partitions, func(other Partition) bool {
-			return other.Owner == partition.Owner && !other.HiddenDelay && other.Stalled()
+		ownerStalls := slices.ContainsFunc(t.index.byOwner[partition.Owner], func(other *Partition) bool {
+			return !other.HiddenDelay && other.Stalled()
 		})
 
 		if isPastMaxLag || ownerStalls {

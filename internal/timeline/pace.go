@@ -172,8 +172,8 @@ const regularCommits = 10
 // for as long as regularCommits take. A checkpoint that was missed on the way doesn't undo that.
 func (t *Timeline) BrokeItsPace(partition Partition) bool {
 	var commitTimes []time.Time
-	for _, commit := range t.group.History.Commits {
-		if commit.TopicPartition == partition.TopicPartition && !commit.At.After(partition.Still) {
+	for _, commit := range t.index.commitsTo[partition.TopicPartition] {
+		if !commit.At.After(partition.Still) {
 			commitTimes = append(commitTimes, commit.At)
 		}
 	}

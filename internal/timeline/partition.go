@@ -89,71 +89,66 @@ func (t *Timeline) measurePartitions() []Partition {
 	}
 
 	assigned := t.fillInOwners()
-	batches := measureLastBatches(assigned, t.now)
+	t.index = t.indexEvidence(assigned)
+
+	batches := t.measureLastBatches(assigned)
 	isUntracked := !hasOffsets(group)
 
 	partitions := make([]Partition, len(group.Progress.Partitions))
-	for i, progress := range assigned.Progress.Partitions {
-		partitions[i] = t.measurePartition(assigned, progress, batches, isUntracked)
+	for i, progress := range assigned {
+		partitions[i] = t.measurePartition(progress, batches, isUntracked)
 	}
 
+	t.index.byOwner = indexByOwner(partitions)
+
 	// Each of these uses what those before it have set.
+	markDelays(partitions, group)
 	limitPausesByWait(partitions, group, t.now)
 	dropTopicPauses(partitions, group.Habit)
-	markQueued(partitions, group, t.now)
+	t.markQueued(partitions)
 	markLongBatches(partitions, t.now)
-	markDeclaredBatches(partitions, group)
+	t.markDeclaredBatches(partitions)
 	t.ruleOutHiddenDelays(partitions)
 
 	return partitions
 }
 
-// fillInOwners returns the group with its partitions' owners. DescribeGroups shows no assignment during a rebalance, so
+// fillInOwners returns the partitions with their owners. DescribeGroups shows no assignment during a rebalance, so
 // the last known owners stand in, in a copy.
-func (t *Timeline) fillInOwners() *diagnose.Group {
+func (t *Timeline) fillInOwners() []diagnose.PartitionProgress {
 	if !t.Rebalancing {
-		return t.group
+		return t.group.Progress.Partitions
 	}
 
-	assigned := *t.group
-	assigned.Progress.Partitions = slices.Clone(assigned.Progress.Partitions)
-
-	for i, partition := range assigned.Progress.Partitions {
+	assigned := slices.Clone(t.group.Progress.Partitions)
+	for i, partition := range assigned {
 		if partition.Owner == "" {
-			assigned.Progress.Partitions[i].Owner = t.owners[partition.TopicPartition]
+			assigned[i].Owner = t.owners[partition.TopicPartition]
 		}
 	}
 
-	return &assigned
+	return assigned
 }
 
-// measurePartition works out one partition's usual pause, rates and lag. assigned is the group with its owners filled in.
-func (t *Timeline) measurePartition(
-	assigned *diagnose.Group, progress diagnose.PartitionProgress, batches lastBatches, isUntracked bool,
-) Partition {
-	group := t.group
+// measurePartition works out one partition's usual pause, rates and lag.
+func (t *Timeline) measurePartition(progress diagnose.PartitionProgress, batches lastBatches, isUntracked bool) Partition {
 	topicBatch := batches.byTopic[progress.Topic]
 
 	partition := Partition{PartitionProgress: progress, Untracked: isUntracked, timeline: t}
 	_, partition.Held = t.sizeByTopic[progress.Topic]
 	hasOwner := partition.Owner != ""
 
-	partition.lastBatch = max(measureLastBatch(assigned, progress), batches.byOwner[progress.Owner])
+	partition.lastBatch = max(t.measureLastBatch(progress), batches.byOwner[progress.Owner])
 	partition.Pause = max(t.findUsualPause(progress), partition.lastBatch)
 
-	if hasOwner && group.Kind != diagnose.ReaderConsumer {
-		partition.Delay = readers.Delay(progress.Topic)
-		partition.HiddenDelay = readers.HidesDelay(group, progress.Topic)
-	}
-
-	isUnwanted := !hasOwner && !hasSubscribers(group, progress.Topic)
+	isUnwanted := !hasOwner && !t.hasSubscribers(progress.Topic)
 	if isUnwanted {
 		partition.explainUnwanted()
 	}
 
 	partition.measureRates(t.now)
 	if topicBatch > 0 {
-		partition.measureRatesSinceRebalance(assigned, t.now)
+		partition.measureRatesSinceRebalance()
 	}
 
 	var isMeantToBeRead bool
@@ -164,7 +159,7 @@ func (t *Timeline) measurePartition(
 		isMeantToBeRead = true
 	case hasOwner:
 		// A consumer that starts at the newest record has nothing to commit until another comes.
-		isMeantToBeRead = partition.In.PerMinute > 0 && !isStateToRestore(group, progress)
+		isMeantToBeRead = partition.In.PerMinute > 0 && !t.isStateToRestore(progress)
 	default:
 		isMeantToBeRead = !isUnwanted
 	}
@@ -178,20 +173,19 @@ func (t *Timeline) measurePartition(
 
 // hasSubscribers reports whether any member subscribes to a topic. Where subscriptions are unknown, a member that
 // holds one of the topic's partitions shows it.
-func hasSubscribers(group *diagnose.Group, topic string) bool {
-	if subscribers := FindTopic(group, topic).Subscribers; subscribers >= 0 {
-		return subscribers > 0
+func (t *Timeline) hasSubscribers(name string) bool {
+	topic := t.index.findTopic(name)
+	if topic.Subscribers >= 0 {
+		return topic.Subscribers > 0
 	}
 
-	return slices.ContainsFunc(group.Progress.Partitions, func(p diagnose.PartitionProgress) bool {
-		return p.Topic == topic && p.Owner != ""
-	})
+	return topic.hasOwner
 }
 
 // explainUnwanted notes why no member holds the partition or subscribes to its topic, where that is known.
 func (p *Partition) explainUnwanted() {
 	group := p.timeline.group
-	topic := FindTopic(group, p.Topic)
+	topic := p.timeline.index.findTopic(p.Topic)
 
 	switch {
 	case topic.MovedTo != "":
@@ -207,19 +201,9 @@ func (p *Partition) explainUnwanted() {
 
 // isStateToRestore reports whether a partition's owner only restores its state from it, as stream libraries do from
 // their changelogs. Such a topic is compacted and has no committed offset at all, while the owner commits others.
-func isStateToRestore(group *diagnose.Group, progress diagnose.PartitionProgress) bool {
-	if !FindTopic(group, progress.Topic).Compacted {
-		return false
-	}
-
-	topicHasOffset := slices.ContainsFunc(group.Progress.Partitions, func(other diagnose.PartitionProgress) bool {
-		return other.Topic == progress.Topic && other.Committed >= 0
-	})
-	ownerHasOffset := slices.ContainsFunc(group.Progress.Partitions, func(other diagnose.PartitionProgress) bool {
-		return other.Owner == progress.Owner && other.Committed >= 0
-	})
-
-	return !topicHasOffset && ownerHasOffset
+func (t *Timeline) isStateToRestore(progress diagnose.PartitionProgress) bool {
+	topic := t.index.findTopic(progress.Topic)
+	return topic.Compacted && !topic.hasOffset && t.index.hasOffset[progress.Owner]
 }
 
 // measureLag sets the lag of a partition with unread records, and since when they wait. topicBatch is how long the
@@ -233,7 +217,7 @@ func (p *Partition) measureLag(topicBatch time.Duration) {
 	p.awaitFirstBatch(t.group.History.Records, topicBatch)
 
 	if p.Committed >= 0 {
-		p.lastCommitSize = measureLastCommitSize(t.group.History.Commits, p.TopicPartition)
+		p.lastCommitSize = measureLastCommitSize(t.index.commitsTo[p.TopicPartition])
 	}
 }
 
@@ -307,14 +291,10 @@ func (p Partition) isMisdated() bool {
 }
 
 // measureLastCommitSize returns how far a partition's offset last moved, 0 without two commits.
-func measureLastCommitSize(commits []diagnose.Commit, partition diagnose.TopicPartition) int64 {
+func measureLastCommitSize(commits []diagnose.Commit) int64 {
 	lastOffset := int64(-1)
 
 	for _, commit := range slices.Backward(commits) {
-		if commit.TopicPartition != partition {
-			continue
-		}
-
 		if lastOffset < 0 {
 			lastOffset = commit.Offset
 		} else if commit.Offset != lastOffset {

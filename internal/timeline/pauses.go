@@ -117,10 +117,8 @@ func dropTopicPauses(partitions []Partition, habit diagnose.Habit) {
 			continue
 		}
 
-		ownerFinishedAnother := slices.ContainsFunc(partitions, func(other Partition) bool {
-			return other.Owner == partition.Owner && other.Lag == 0 && other.Still.Sub(partition.RestingSince) > SmoothPause
-		})
-		if ownerFinishedAnother {
+		isFinished := func(other *Partition) bool { return other.Lag == 0 }
+		if slices.ContainsFunc(partition.listOwnersMoves(SmoothPause), isFinished) {
 			partitions[i].Pause = 0
 		}
 	}

@@ -1,10 +1,8 @@
 package timeline
 
 import (
-	"slices"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
@@ -19,34 +17,39 @@ const (
 )
 
 // markDeclaredBatches gives a resting partition the poll limit that its owner chose, if that owner may be in one batch.
-func markDeclaredBatches(partitions []Partition, group *diagnose.Group) {
+func (t *Timeline) markDeclaredBatches(partitions []Partition) {
+	// A consumer sends its poll limit as its rebalance timeout.
+	limits := map[string]time.Duration{}
+	record, _ := history.LastRecord(t.group)
+
+	for _, member := range record.Members {
+		limits[member.ID] = time.Duration(member.RebalanceTimeoutMS) * time.Millisecond
+	}
+
+	lastCommits := map[string]time.Time{}
+	for _, partition := range partitions {
+		lastCommits[partition.Owner] = latest(lastCommits[partition.Owner], latest(partition.Still, partition.CommitAt))
+	}
+
 	for i, partition := range partitions {
 		if partition.WaitingSince.IsZero() || partition.Owner == "" {
 			continue
 		}
 
-		// A consumer sends its poll limit as its rebalance timeout.
-		owner, _ := history.FindMember(group, partition.Owner)
-		limit := time.Duration(owner.RebalanceTimeoutMS) * time.Millisecond
+		limit := limits[partition.Owner]
 		if limit <= MinStallTimeout || limit == defaultPollLimit || limit > longestPollLimit {
 			continue
 		}
 
 		// Records that have outlasted an earlier owner are no slow batch.
-		joined, _ := history.FindJoin(group, partition.Owner)
+		joined, _ := t.FindFirstListed(partition.Owner)
 		outlastedEarlierOwner := joined.Sub(partition.WaitingSince) > SmoothPause
+		hasPolledSince := lastCommits[partition.Owner].Sub(partition.RestingSince) > SmoothPause
 
-		if !outlastedEarlierOwner && !partition.hasOwnerPolledSinceRest(partitions) {
+		if !outlastedEarlierOwner && !hasPolledSince {
 			partitions[i].DeclaredBatch = limit
 		}
 	}
-}
-
-// hasOwnerPolledSinceRest reports whether the owner has committed anywhere since the partition came to rest.
-func (p Partition) hasOwnerPolledSinceRest(partitions []Partition) bool {
-	return slices.ContainsFunc(partitions, func(other Partition) bool {
-		return other.Owner == p.Owner && latest(other.Still, other.CommitAt).Sub(p.RestingSince) > SmoothPause
-	})
 }
 
 // OutlastsUsualBatch reports whether the partition has rested for half of the poll limit that its owner chose, and for

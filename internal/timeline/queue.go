@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // A client works through what it has fetched from one partition, up to 1 MB, before it turns to the next. So with a
@@ -14,18 +13,19 @@ import (
 // from all of its partitions, and has no such excuse.
 
 // markQueued finds the partitions that wait for their turn.
-func markQueued(partitions []Partition, group *diagnose.Group, now time.Time) {
-	isBusy := findBusyOwners(partitions, now)
+func (t *Timeline) markQueued(partitions []Partition) {
+	isBusy := findBusyOwners(partitions, t.now)
+	keptUp := keptUpCache{}
 
 	for i, partition := range partitions {
 		// A partition's turn can't have come before its owner first fetched. This changes only the loop's copy.
 		if !partition.RestingSince.IsZero() {
-			joined, _ := history.FindJoin(group, partition.Owner)
+			joined, _ := t.FindFirstListed(partition.Owner)
 			partition.RestingSince = latest(partition.RestingSince, joined)
 		}
 
-		ownerIsOccupied := isBusy[partition.Owner] || partition.ownerWorksElsewhere(partitions, now)
-		partitions[i].Queued = ownerIsOccupied && !partition.missedItsTurn(partitions, group.History.Commits, now)
+		ownerIsOccupied := isBusy[partition.Owner] || partition.ownerWorksElsewhere(keptUp, t.now)
+		partitions[i].Queued = ownerIsOccupied && !partition.missedItsTurn(t.now)
 	}
 }
 
@@ -58,36 +58,43 @@ func findBusyOwners(partitions []Partition, now time.Time) map[string]bool {
 	return isBusy
 }
 
-// hasOwnerMoved reports whether this partition's owner has moved another's offset, more than some time after this one
-// came to rest.
-func (p Partition) hasOwnerMoved(other Partition, after time.Duration) bool {
-	hasSameOwner := p.Owner != "" && other.Owner == p.Owner
-	return hasSameOwner && !p.RestingSince.IsZero() && other.Still.Sub(p.RestingSince) > after
-}
-
 // ownerWorksElsewhere reports whether the owner has lately moved another offset, and has or just had a backlog there.
-func (p Partition) ownerWorksElsewhere(partitions []Partition, now time.Time) bool {
-	if now.Sub(p.RestingSince) <= MinStallTimeout/2 || p.ownerKeepsUp(partitions, now) {
+func (p Partition) ownerWorksElsewhere(keptUp keptUpCache, now time.Time) bool {
+	if now.Sub(p.RestingSince) <= MinStallTimeout/2 || keptUp.ownerKeepsUp(p, now) {
 		return false
 	}
 
-	return slices.ContainsFunc(partitions, func(other Partition) bool {
-		return p.hasOwnerMoved(other, SmoothPause) && now.Sub(other.Still) < other.StallTimeout()
+	return slices.ContainsFunc(p.listOwnersMoves(SmoothPause), func(other *Partition) bool {
+		return now.Sub(other.Still) < other.StallTimeout()
 	})
 }
 
-// ownerKeepsUp reports whether the owner has lately read its other partitions as they were written. Such a consumer
-// fetches from all of them.
-func (p Partition) ownerKeepsUp(partitions []Partition, now time.Time) bool {
-	// Both are sums over the other partitions: the lag that keeping up leaves, and the lag at each recent moment.
+// keptUpCache has what [areKeptUpWith] said of an owner's last moves, by the oldest of them.
+type keptUpCache map[*Partition]bool
+
+// ownerKeepsUp reports whether the owner of a resting partition keeps up with its others. Such a consumer fetches
+// from all of them.
+func (c keptUpCache) ownerKeepsUp(resting Partition, now time.Time) bool {
+	moves := resting.listOwnersMoves(MinStallTimeout / 2)
+	if len(moves) == 0 {
+		return false
+	}
+
+	oldest := moves[len(moves)-1]
+	if _, known := c[oldest]; !known {
+		c[oldest] = areKeptUpWith(moves, now)
+	}
+
+	return c[oldest]
+}
+
+// areKeptUpWith reports whether some partitions have lately been read as they were written.
+func areKeptUpWith(partitions []*Partition, now time.Time) bool {
+	// Both are sums over the partitions: the lag that keeping up leaves, and the lag at each recent moment.
 	usualLag := float64(1 + MarkerLag)
 	lagByTime := map[time.Time]float64{}
 
 	for _, other := range partitions {
-		if !p.hasOwnerMoved(other, MinStallTimeout/2) {
-			continue
-		}
-
 		usualWait := SmoothPause + min(other.Pause, sampleInterval)
 		usualLag += other.findUsualArrival() * usualWait.Minutes()
 
@@ -135,28 +142,29 @@ func (p Partition) findUsualArrival() float64 {
 // missedItsTurn reports whether the owner has worked through a whole fetch from this partition's leader without it.
 // Three moves show that: a sibling on the same leader was read beyond where it ended when this partition came to rest,
 // then a third partition was read, and then the sibling again.
-func (p Partition) missedItsTurn(partitions []Partition, commits []diagnose.Commit, now time.Time) bool {
+func (p Partition) missedItsTurn(now time.Time) bool {
 	if p.RestingSince.IsZero() || now.Sub(p.RestingSince) < MinStallTimeout/2 {
 		return false
 	}
 
-	for _, sibling := range partitions {
-		isFetchedTogether := sibling.Owner == p.Owner && sibling.Leader == p.Leader
-		if !isFetchedTogether || !sibling.Still.After(p.RestingSince) {
+	commitsTo := p.timeline.index.commitsTo
+
+	for _, sibling := range p.listOwnersMoves(0) {
+		commits := commitsTo[sibling.TopicPartition]
+		if sibling.Leader != p.Leader || len(commits) == 0 {
 			continue
 		}
 
 		endAtRest := sibling.findHighestEnd(p.RestingSince.Add(SmoothPause), now)
 		beyondEnd := slices.IndexFunc(commits, func(commit diagnose.Commit) bool {
-			return commit.TopicPartition == sibling.TopicPartition && commit.Offset > endAtRest && commit.At.After(p.RestingSince)
+			return commit.Offset > endAtRest && commit.At.After(p.RestingSince)
 		})
 		if beyondEnd < 0 {
 			continue
 		}
 
-		for _, third := range partitions {
-			isThird := third.Owner == p.Owner && third.TopicPartition != sibling.TopicPartition
-			if isThird && hasMovedBetween(commits, third.TopicPartition, commits[beyondEnd].At, sibling.Still) {
+		for _, third := range p.timeline.index.byOwner[p.Owner] {
+			if third != sibling && hasMovedBetween(commitsTo[third.TopicPartition], commits[beyondEnd].At, sibling.Still) {
 				return true
 			}
 		}
@@ -186,11 +194,11 @@ func (p Partition) findHighestEnd(at, now time.Time) int64 {
 }
 
 // hasMovedBetween reports whether a partition's offset changed from one commit to the next, both in [from, to).
-func hasMovedBetween(commits []diagnose.Commit, partition diagnose.TopicPartition, from, to time.Time) bool {
+func hasMovedBetween(commits []diagnose.Commit, from, to time.Time) bool {
 	previousOffset := int64(-1)
 
 	for _, commit := range commits {
-		if commit.TopicPartition != partition || commit.At.Before(from) || !commit.At.Before(to) {
+		if commit.At.Before(from) || !commit.At.Before(to) {
 			continue
 		}
 
@@ -232,14 +240,12 @@ func (p Partition) isLongQueued(now time.Time) bool {
 // FindStop returns when a resting partition's owner stopped. That may be after the partition came to rest: it only
 // waited for its turn while the owner worked on an older backlog in another partition, which now rests too.
 func (t *Timeline) FindStop(partition Partition) time.Time {
-	stopped := partition.RestingSince
-
-	for _, other := range t.Partitions {
+	for _, other := range partition.listOwnersMoves(SmoothPause) {
 		hadBacklog := !other.Arrived.IsZero() && other.Arrived.Sub(partition.RestingSince) < SmoothPause
-		if partition.hasOwnerMoved(other, SmoothPause) && hadBacklog && other.Resting() {
-			stopped = latest(stopped, other.Still)
+		if hadBacklog && other.Resting() {
+			return other.Still
 		}
 	}
 
-	return stopped
+	return partition.RestingSince
 }

@@ -3,8 +3,6 @@ package timeline
 import (
 	"slices"
 	"time"
-
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 // This file is the only one that says when a partition has stalled. An offset that stands still while records wait
@@ -135,35 +133,20 @@ func (p Partition) mayHavePassedOnUnread() bool {
 		return false
 	}
 
-	isScaleDown := !t.lastJoined.After(p.RestingSince) && t.hasMovedSince(p.RestingSince.Add(SmoothPause))
-	readsSinceLastLeft := !t.lastJoined.After(t.lastLeft) && t.hasMovedSince(t.lastLeft)
+	isScaleDown := !t.lastJoined.After(p.RestingSince) && t.lastMove.After(p.RestingSince.Add(SmoothPause))
+	readsSinceLastLeft := !t.lastJoined.After(t.lastLeft) && t.lastMove.After(t.lastLeft)
 
 	return isScaleDown || readsSinceLastLeft
 }
 
-// hasMovedSince reports whether any offset of the group has changed after a moment.
-func (t *Timeline) hasMovedSince(at time.Time) bool {
-	return slices.ContainsFunc(t.Partitions, func(p Partition) bool { return p.Still.After(at) })
-}
-
 // findOwnersNextCommit returns when the owner first committed any partition after this one came to rest, or zero.
 func (p Partition) findOwnersNextCommit() time.Time {
-	if p.Owner == "" {
+	_, later := p.timeline.index.splitCommitTimes(p.Owner, p.RestingSince)
+	if p.Owner == "" || len(later) == 0 {
 		return time.Time{}
 	}
 
-	commits := p.timeline.group.History.Commits
-	first, _ := slices.BinarySearchFunc(commits, p.RestingSince, func(commit diagnose.Commit, at time.Time) int {
-		return commit.At.Compare(at)
-	})
-
-	for _, commit := range commits[first:] {
-		if p.timeline.owners[commit.TopicPartition] == p.Owner {
-			return commit.At
-		}
-	}
-
-	return time.Time{}
+	return later[0]
 }
 
 // findFreshStart returns when the partition's stall timeout began: when it came to rest, when the group came back after
@@ -196,18 +179,15 @@ func (p Partition) findHandover() time.Time {
 	var lastHandover time.Time
 	handovers := 0
 
-	for _, record := range p.timeline.group.History.Records {
-		for _, member := range record.Members {
-			if member.ID == previousOwner || !slices.Contains(member.Partitions, p.TopicPartition) {
-				continue
-			}
+	for _, holding := range p.timeline.index.holdings[p.TopicPartition] {
+		at := p.timeline.group.History.Records[holding.Record].At
+		changesHands := previousOwner != "" && holding.Member.ID != previousOwner
 
-			if record.At.After(since) && previousOwner != "" {
-				lastHandover = record.At
-				handovers++
-			}
-			previousOwner = member.ID
+		if changesHands && at.After(since) {
+			lastHandover = at
+			handovers++
 		}
+		previousOwner = holding.Member.ID
 	}
 
 	if handovers != 1 {

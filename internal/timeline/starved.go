@@ -62,9 +62,7 @@ func (t *Timeline) hasRecordWaited(partition Partition, wait time.Duration) bool
 // allowRecordWait adds to a wait what a partition's delay and rare commits explain. Rare commits explain nothing if its
 // owner has long since committed other partitions, and passes this one over.
 func (t *Timeline) allowRecordWait(partition Partition, wait time.Duration) time.Duration {
-	isPassedOver := !partition.HiddenDelay && slices.ContainsFunc(t.Partitions, func(other Partition) bool {
-		return partition.hasOwnerMoved(other, MinStallTimeout)
-	})
+	isPassedOver := !partition.HiddenDelay && len(partition.listOwnersMoves(MinStallTimeout)) > 0
 	if isPassedOver {
 		return partition.Delay + wait
 	}
@@ -116,11 +114,11 @@ func (t *Timeline) isPartitionOverdue(partition Partition) bool {
 		return false
 	}
 
-	written, read := t.measurePaceOf(partition.Owner)
-	return written > read || !t.CatchesUp()
+	pace := t.paces()[partition.Owner]
+	return pace.in > pace.out || !t.CatchesUp()
 }
 
-// flow is the records a minute that were written and read in the last OutageWait.
+// flow is the records a minute that were written and read.
 type flow struct {
 	in, out float64
 	known   bool
@@ -129,7 +127,7 @@ type flow struct {
 // isStarved reports whether reads are next to nothing, against both the writes and an earlier pace.
 func (f flow) isStarved(earlierPace float64) bool { return f.out < starvedShare*min(f.in, earlierPace) }
 
-// measureFlows returns the flow of each partition, and their sum.
+// measureFlows returns the flow of each partition in the last OutageWait, and their sum.
 func (t *Timeline) measureFlows() (flows []flow, sum flow) {
 	for _, partition := range t.Partitions {
 		measured := partition.measureFlow(t.now)

@@ -51,7 +51,19 @@ func (s Step) CountJoined() (joined int) {
 
 // ListLost returns the members that are gone, without the static ones that were only replaced.
 func (s Step) ListLost() []diagnose.RecordMember {
-	return slices.DeleteFunc(s.ListGone(), s.Replaces)
+	gone := s.ListGone()
+	if len(gone) == 0 {
+		return nil
+	}
+
+	isTakenOver := map[string]bool{}
+	for _, member := range s.After.Members {
+		if member.InstanceID != "" && !s.Before.Has(member.ID) {
+			isTakenOver[member.InstanceID] = true
+		}
+	}
+
+	return slices.DeleteFunc(gone, func(member diagnose.RecordMember) bool { return isTakenOver[member.InstanceID] })
 }
 
 // ListStayed returns the members that both listings have, as the earlier one has them.

@@ -27,6 +27,13 @@ type Timeline struct {
 	now   time.Time
 	// commits gives the commits to their members on first use, since only the rules about lost members need that.
 	commits func() Commits
+
+	index index
+	// lastMove is when any of the group's offsets last changed.
+	lastMove time.Time
+	// paces and catchesUp are worked out once, since each partition may ask for them.
+	paces     func() map[string]flow
+	catchesUp func() bool
 }
 
 // Build works out a group's timeline.
@@ -36,6 +43,13 @@ func Build(group *diagnose.Group, now time.Time) *Timeline {
 	t.Membership = readMembership(group)
 	t.Members = sumUpMembers(group, t.Membership, now)
 	t.Partitions = t.measurePartitions()
+
+	for _, partition := range t.Partitions {
+		t.lastMove = latest(t.lastMove, partition.Still)
+	}
+
+	t.paces = sync.OnceValue(t.measurePaces)
+	t.catchesUp = sync.OnceValue(t.readsFasterThanWrites)
 	t.commits = sync.OnceValue(func() Commits { return attributeCommits(group, t.Membership.records) })
 
 	return t

@@ -38,8 +38,8 @@ func (t *Timeline) FindWaiting(
 
 // findWaitingIn is FindWaiting for one partition.
 func (t *Timeline) findWaitingIn(wanted diagnose.TopicPartition, at time.Time) (_ diagnose.Answer, since time.Time) {
-	i := slices.IndexFunc(t.Partitions, func(p Partition) bool { return p.TopicPartition == wanted })
-	if i < 0 {
+	i, isListed := t.index.places[wanted]
+	if !isListed {
 		return diagnose.Unknown, time.Time{}
 	}
 	partition := t.Partitions[i]

@@ -122,8 +122,8 @@ func (t *Timeline) countCommittedWithin(partitions []diagnose.TopicPartition, sp
 // selectPartitions yields those of the timeline's partitions that are wanted.
 func (t *Timeline) selectPartitions(wanted []diagnose.TopicPartition) iter.Seq[*Partition] {
 	return func(yield func(*Partition) bool) {
-		for i := range t.Partitions {
-			if slices.Contains(wanted, t.Partitions[i].TopicPartition) && !yield(&t.Partitions[i]) {
+		for _, partition := range wanted {
+			if i, isListed := t.index.places[partition]; isListed && !yield(&t.Partitions[i]) {
 				return
 			}
 		}

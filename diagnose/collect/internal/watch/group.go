@@ -53,7 +53,7 @@ type watchedGroup struct {
 	// dense are the points between those of lag. They are sampled only where the offsets topic is closed.
 	dense lagLog
 	// rests are the partitions that were behind at the last sample, sorted.
-	rests []restingOffset
+	rests restingOffsets
 	// arrivals are nil unless a partition is minutes behind.
 	arrivals map[diagnose.TopicPartition]arrival
 

@@ -90,8 +90,8 @@ func (gs *watchedGroups) hasChanged(listed sweep.Listing) bool {
 }
 
 // noteSweep takes in a sweep after the brokers have. complete says that every broker listed its groups.
-// It reports whether a group is missing for the first time.
-func (gs *watchedGroups) noteSweep(swept *sweep.Sweep, complete bool, now time.Time) (missesGroup bool) {
+// It returns the samples that are still to be judged, and reports whether a group is missing for the first time.
+func (gs *watchedGroups) noteSweep(swept *sweep.Sweep, complete bool, now time.Time) (due []judgement, missesGroup bool) {
 	gs.ends = gs.ends.Add(swept.Ends, now)
 
 	ids := slices.AppendSeq(make([]string, 0, len(swept.Groups)), maps.Keys(swept.Groups))
@@ -107,7 +107,12 @@ func (gs *watchedGroups) noteSweep(swept *sweep.Sweep, complete bool, now time.T
 			continue
 		}
 
+		previous := group.lag.last
 		gs.applySample(group, sample)
+
+		if sample.LagReading.Usable() {
+			due = append(due, judgement{group: group, sample: sample, previous: previous, oldHealth: group.health})
+		}
 	}
 
 	if complete {
@@ -132,7 +137,7 @@ func (gs *watchedGroups) noteSweep(swept *sweep.Sweep, complete bool, now time.T
 
 	gs.metrics.groups.Set(float64(len(gs.byID)))
 
-	return missesGroup
+	return due, missesGroup
 }
 
 // findOrAdd returns a group's memory. It returns nil for a new group when MaxGroups are kept already.
@@ -186,7 +191,7 @@ func (gs *watchedGroups) applySample(group *watchedGroup, sample *sweep.Group) {
 	}
 }
 
-// applyLag takes in a sample of a group's lag, and judges the group by it.
+// applyLag takes in a sample of a group's lag.
 func (gs *watchedGroups) applyLag(group *watchedGroup, sample *sweep.Group) {
 	at := sample.Lag.At
 	previous := group.lag.last
@@ -207,16 +212,15 @@ func (gs *watchedGroups) applyLag(group *watchedGroup, sample *sweep.Group) {
 	group.noteUnowned(sample, gs.brokers.lastTopo)
 
 	interval := gs.cfg.lagSampleInterval()
-	group.health = gs.measureHealth(group, sample, previous)
 	group.fellBehind = group.hasMembers() && fellBehindInGap(sample, previous, interval)
 
 	mayBeUneven := group.unevenLag || group.lag.last.total() >= timeline.FewRecords
 	group.unevenLag = mayBeUneven && group.showsRepeatedStalls()
 
-	group.noteSteadiness(sample, previous, interval)
-
-	partition, rest := group.findLongestRest(at)
-	gs.episodes.noteStandstill(gs.newEpisode(group), partition, rest, at)
+	// Until this sample is judged, a group that had stopped may be recalled. Its commits must fit its lag then.
+	if group.steady.commits != nil {
+		group.steady.commits = new(sample.Commits)
+	}
 }
 
 // addSnapshot takes a new description of a group, and remembers whom the group has lost.

@@ -185,7 +185,7 @@ func (w *Watcher) StillSince(group string, partition diagnose.TopicPartition, of
 		return time.Time{}, false
 	}
 
-	return known.restsSince(partition, offset)
+	return known.rests.findStart(partition, offset)
 }
 
 // IsEmptyOnPurpose reports whether a group has ended, is a job between its runs, or is excused by a lesson.
@@ -259,6 +259,15 @@ func (w *Watcher) RecallReading(id string) (_ LastSample, shown bool) {
 
 // recallIf returns the last sample of a group that isn't ignored, if its samples show something.
 func (w *Watcher) recallIf(id string, shows func(*watchedGroup, time.Time) bool) (_ LastSample, shown bool) {
+	samples, shown := w.copySamplesIf(id, shows)
+	if !shown {
+		return LastSample{}, false
+	}
+
+	return LastSample{Group: samples.assemble(), Unread: samples.unread}, true
+}
+
+func (w *Watcher) copySamplesIf(id string, shows func(*watchedGroup, time.Time) bool) (_ groupSamples, shown bool) {
 	now := w.cfg.Now()
 
 	w.mu.Lock()
@@ -266,10 +275,10 @@ func (w *Watcher) recallIf(id string, shows func(*watchedGroup, time.Time) bool)
 
 	group := w.groups.byID[id]
 	if group == nil || !shows(group, now) || w.overrides.isIgnored(id, now) {
-		return LastSample{}, false
+		return groupSamples{}, false
 	}
 
-	return w.groups.recallLastSample(group), true
+	return w.groups.copyLastSamples(group), true
 }
 
 // MarkMovedTopics names the new group of each topic that a group has stopped reading, while it goes on with others.

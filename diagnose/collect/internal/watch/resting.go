@@ -81,14 +81,17 @@ func (g *watchedGroup) findLongestRest(now time.Time) (partition diagnose.TopicP
 	return partition, longest
 }
 
-// restsSince returns since when a partition has rested at an offset, and false if it doesn't rest there.
-func (g *watchedGroup) restsSince(partition diagnose.TopicPartition, offset int64) (time.Time, bool) {
-	i, found := slices.BinarySearchFunc(g.rests, partition, func(rest restingOffset, wanted diagnose.TopicPartition) int {
+// restingOffsets are sorted by partition.
+type restingOffsets []restingOffset
+
+// findStart returns since when a partition has rested at an offset, and false if it doesn't rest there.
+func (rests restingOffsets) findStart(partition diagnose.TopicPartition, offset int64) (time.Time, bool) {
+	i, found := slices.BinarySearchFunc(rests, partition, func(rest restingOffset, wanted diagnose.TopicPartition) int {
 		return cluster.ComparePartitions(rest.TopicPartition, wanted)
 	})
-	if !found || g.rests[i].offset != offset {
+	if !found || rests[i].offset != offset {
 		return time.Time{}, false
 	}
 
-	return g.rests[i].since(), true
+	return rests[i].since(), true
 }

@@ -167,8 +167,18 @@ func (w *Watcher) noteUnreachable(err error) {
 	w.brokers.roundFailed = cmp.Or(outcome.FindLoginGap(err), coverage.ReasonOf(failure.Status))
 }
 
-// applySweep takes a sweep into the memory.
+// applySweep takes a sweep into the memory, and judges the groups by it.
 func (w *Watcher) applySweep(swept *sweep.Sweep) {
+	due := w.noteSweep(swept)
+	for i := range due {
+		due[i].health = w.measureHealth(due[i])
+	}
+
+	w.noteJudgements(due)
+}
+
+// noteSweep takes a sweep into the memory, and returns the samples that are still to be judged.
+func (w *Watcher) noteSweep(swept *sweep.Sweep) []judgement {
 	now := w.cfg.Now()
 
 	w.mu.Lock()
@@ -177,10 +187,12 @@ func (w *Watcher) applySweep(swept *sweep.Sweep) {
 	complete := w.brokers.noteSweep(swept, now)
 	w.poller.staleTopo = len(w.brokers.failed) > 0
 
-	missesGroup := w.groups.noteSweep(swept, complete, now)
+	due, missesGroup := w.groups.noteSweep(swept, complete, now)
 	if missesGroup {
 		w.poller.staleTopo = true // the group may have moved to a broker that has just come back
 	}
+
+	return due
 }
 
 // followOutages begins and ends the groups' outages after a round. swept is nil if the round got no metadata.

@@ -41,7 +41,7 @@ func (g *watchedGroup) noteSteadiness(sample *sweep.Group, previous lagSample, i
 	now := sample.Lag.At
 
 	letsRecordsWait := func(commit sweep.Commit) bool {
-		since, rests := g.restsSince(commit.TopicPartition, commit.Offset)
+		since, rests := g.rests.findStart(commit.TopicPartition, commit.Offset)
 		return rests && since.Before(now) && commit.End-commit.Offset > idleLag
 	}
 
@@ -162,19 +162,11 @@ type LastSample struct {
 	Unread diagnose.UnreadGroup
 }
 
-func (gs *watchedGroups) recallLastSample(group *watchedGroup) LastSample {
+func (gs *watchedGroups) copyLastSamples(group *watchedGroup) groupSamples {
 	var commits []sweep.Commit
 	if group.steady.commits != nil {
 		commits = *group.steady.commits
 	}
 
-	return LastSample{
-		Group: gs.assembleGroup(group, commits, group.lag.last.at()),
-		Unread: diagnose.UnreadGroup{
-			Group:       group.id,
-			Coordinator: group.coordinator,
-			Waiting:     group.lag.last.total(),
-			LastCommit:  group.lastRead,
-		},
-	}
+	return gs.copySamples(group, commits, group.lag.last.at())
 }
