@@ -218,13 +218,13 @@ func (c *collection) recallPastGroup(g *diagnose.Group) bool {
 }
 
 // addPastLag adds the lag of that moment, if it is known for every partition that the group has offsets in today.
-func (c *collection) addPastLag(ctx context.Context, g *diagnose.Group, today *sweep.Group, trail offsets.Trail) {
+func (c *collection) addPastLag(ctx context.Context, g *diagnose.Group, today *sweep.Group, trail offsets.PackedTrail) {
 	committed := map[diagnose.TopicPartition]int64{}
 	for partition, steps := range trail {
-		committed[partition] = offsets.CommittedAt(steps, c.q.At)
+		committed[partition] = offsets.CommittedAt(steps.Unpack(), c.q.At)
 	}
 
-	isUnknown := func(commit sweep.Commit) bool { return len(trail[commit.TopicPartition]) == 0 }
+	isUnknown := func(commit sweep.Commit) bool { return trail[commit.TopicPartition].Len() == 0 }
 	if len(committed) == 0 || slices.ContainsFunc(today.Commits, isUnknown) {
 		g.LagReading.Error = "I didn't find a commit of each partition before that time"
 		return

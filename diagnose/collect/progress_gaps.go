@@ -3,6 +3,7 @@ package collect
 import (
 	"context"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -18,14 +19,28 @@ func markCommitGaps(parts []diagnose.PartitionProgress, log history.Log) {
 		return
 	}
 
+	byOwner := map[string][]offsets.PackedSteps{}
+	for _, p := range parts {
+		byOwner[p.Owner] = append(byOwner[p.Owner], log.Trail[p.TopicPartition])
+	}
+
 	var busiest *diagnose.PartitionProgress
 	var most int64
-	for i, p := range parts {
-		steps := log.Trail[p.TopicPartition]
-		gaps := listGaps(steps, timeline.ShortestStall(time.Duration(p.PauseSeconds)*time.Second))
-		gaps = slices.DeleteFunc(gaps, func(gap diagnose.CommitGap) bool { return movesElsewhere(parts, p.Owner, gap, log) })
+	moves := map[string][]time.Time{}
 
+	for i, p := range parts {
+		steps := log.Trail[p.TopicPartition].Unpack()
+		gaps := listGaps(steps, timeline.ShortestStall(time.Duration(p.PauseSeconds)*time.Second))
 		if len(gaps) < timeline.StallsAddUp || p.Misdated {
+			continue
+		}
+
+		if moves[p.Owner] == nil {
+			moves[p.Owner] = listMoves(byOwner[p.Owner])
+		}
+
+		gaps = slices.DeleteFunc(gaps, func(gap diagnose.CommitGap) bool { return movesElsewhere(moves[p.Owner], gap) })
+		if len(gaps) < timeline.StallsAddUp {
 			continue
 		}
 
@@ -41,19 +56,27 @@ func markCommitGaps(parts []diagnose.PartitionProgress, log history.Log) {
 	}
 }
 
-// movesElsewhere reports whether a member committed progress during a gap. Then that partition only waited its turn.
-func movesElsewhere(parts []diagnose.PartitionProgress, member string, gap diagnose.CommitGap, log history.Log) bool {
-	const sameRound = 10 * time.Second
-	for _, p := range parts {
-		steps := log.Trail[p.TopicPartition]
-		for i := 1; i < len(steps) && p.Owner == member; i++ {
-			if s := steps[i]; s.Offset != steps[i-1].Offset && s.At.Sub(gap.From) > sameRound && gap.To.Sub(s.At) > sameRound {
-				return true
+// listMoves returns the moments at which any of some partitions got a new offset, oldest first.
+func listMoves(partitions []offsets.PackedSteps) (moves []time.Time) {
+	for _, packed := range partitions {
+		steps := packed.Unpack()
+		for i := 1; i < len(steps); i++ {
+			if steps[i].Offset != steps[i-1].Offset {
+				moves = append(moves, steps[i].At)
 			}
 		}
 	}
 
-	return false
+	slices.SortFunc(moves, time.Time.Compare)
+	return slices.Clone(slices.CompactFunc(moves, time.Time.Equal))
+}
+
+// movesElsewhere reports whether one of a member's moves lies within a gap. Then that partition only waited its turn.
+func movesElsewhere(moves []time.Time, gap diagnose.CommitGap) bool {
+	const sameRound = 10 * time.Second
+
+	next := sort.Search(len(moves), func(i int) bool { return moves[i].Sub(gap.From) > sameRound })
+	return next < len(moves) && gap.To.Sub(moves[next]) > sameRound
 }
 
 func listGaps(steps []offsets.Step, shortest time.Duration) (gaps []diagnose.CommitGap) {

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/history"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
@@ -23,15 +25,21 @@ func TestPartitionThatWaitsItsTurnHasNoGaps(t *testing.T) {
 			{TopicPartition: diagnose.TopicPartition{Topic: "orders"}, Owner: "a", PauseSeconds: 5},
 			{TopicPartition: diagnose.TopicPartition{Topic: "orders", Partition: 1}, Owner: c.owner, PauseSeconds: 5},
 		}
-		var log history.Log
-		log.Status, log.Trail = diagnose.StatusOK, map[diagnose.TopicPartition][]offsets.Step{}
+		decoder := offsets.NewDecoder()
+		decoder.FollowCommits()
 		for i, p := range parts {
 			for s := 0; s < 600; s += 5 {
 				if s%180 < 90 {
-					log.Trail[p.TopicPartition] = append(log.Trail[p.TopicPartition], offsets.Step{At: time.Unix(int64(s+i*c.shift), 0), Offset: int64(s)})
+					key := kmsg.OffsetCommitKey{Version: 1, Group: "g", Topic: p.Topic, Partition: p.Partition}
+					value := kmsg.OffsetCommitValue{Offset: int64(s)}
+					at := time.Unix(int64(s+i*c.shift), 0)
+					decoder.Add(offsets.Record{Offset: int64(i*600 + s), At: at, Key: key.AppendTo(nil), Value: value.AppendTo(nil)})
 				}
 			}
 		}
+
+		log := history.Log{Trail: decoder.PackedTrail("g")}
+		log.Status = diagnose.StatusOK
 		markCommitGaps(parts, log)
 		if got := len(parts[0].Gaps) + len(parts[1].Gaps); got != c.want {
 			t.Errorf("%s: %d gaps, want %d", name, got, c.want)

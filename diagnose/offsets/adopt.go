@@ -13,7 +13,7 @@ func (d *Decoder) AdoptBaseline(group string, earlier *Decoder) {
 		return
 	}
 
-	from.sort(earlier.names)
+	from.sort(earlier.names, from.recordsFrom)
 	g.adopted = new(from.classic[len(from.classic)-1])
 	g.stale = true
 }
@@ -24,7 +24,7 @@ func (d *Decoder) HasAdopted(group string) bool {
 	if g == nil || g.adopted == nil {
 		return false
 	}
-	g.sort(d.names)
+	g.sort(d.names, g.recordsFrom)
 	return len(g.records) > 0 && g.records[0].offset == g.adopted.offset
 }
 

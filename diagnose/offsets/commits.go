@@ -1,6 +1,7 @@
 package offsets
 
 import (
+	"cmp"
 	"encoding/binary"
 	"iter"
 	"slices"
@@ -25,12 +26,27 @@ type commitLog struct {
 	// chunks are sorted and don't overlap. The one before open takes the next commit; 0 = none.
 	chunks []chunk
 	open   int
+	// opened counts the chunks that were ever opened.
+	opened int
 }
 
 type committedPartition struct {
 	diagnose.TopicPartition
-	// last is its last offset in the open chunk.
-	last int64
+	last lastOffset
+}
+
+// lastOffset is a partition's last offset in one chunk, from which its next is counted. It knows its chunk, so that a
+// new one needn't reset all partitions.
+type lastOffset struct {
+	chunk  int
+	offset int64
+}
+
+func (o lastOffset) in(chunk int) int64 {
+	if o.chunk != chunk {
+		return 0
+	}
+	return o.offset
 }
 
 // commit is one unpacked commit: record is its offset in the offsets topic, ms its Unix time.
@@ -124,10 +140,10 @@ func (l *commitLog) add(c commit) {
 	b := binary.AppendVarint(ch.packed, c.record-ch.last)
 	b = binary.AppendVarint(b, c.ms-ch.lastMS)
 	b = binary.AppendVarint(b, int64(c.partition))
-	ch.packed = binary.AppendVarint(b, c.offset-p.last)
+	ch.packed = binary.AppendVarint(b, c.offset-p.last.in(l.opened))
 	ch.last = c.record
 	ch.lastMS = c.ms
-	p.last = c.offset
+	p.last = lastOffset{l.opened, c.offset}
 }
 
 func (l *commitLog) fitsOpenChunk(record int64) bool {
@@ -142,14 +158,12 @@ func (l *commitLog) openChunk(i int, first int64) {
 
 	l.chunks = slices.Insert(l.chunks, i, chunk{first: first})
 	l.open = i + 1
-	for p := range l.partitions {
-		l.partitions[p].last = 0
-	}
+	l.opened++
 }
 
 // insert splits chunk i around a commit, unless it holds it already.
 func (l *commitLog) insert(i int, c commit) {
-	all := l.unpack(l.chunks[i], nil)
+	all := l.newUnpacker().unpack(l.chunks[i])
 	n := sort.Search(len(all), func(k int) bool { return all[k].record >= c.record })
 	if all[n].record != c.record {
 		l.replace(i, i+1, slices.Concat(all[n:], all[:n], []commit{c}))
@@ -165,34 +179,87 @@ func (l *commitLog) replace(from, to int, with []commit) {
 	}
 }
 
-func (l *commitLog) unpack(ch chunk, into []commit) []commit {
-	b := ch.packed
-	last := make([]int64, len(l.partitions))
-	next := func() int64 {
-		v, n := binary.Varint(b)
-		b = b[n:]
-		return v
+// unpacker unpacks one chunk after the other into the same memory.
+type unpacker struct {
+	chunks  int
+	last    []lastOffset
+	commits []commit
+}
+
+func (l *commitLog) newUnpacker() *unpacker {
+	return &unpacker{last: make([]lastOffset, len(l.partitions))}
+}
+
+func (u *unpacker) unpack(ch chunk) []commit {
+	u.chunks++
+	u.commits = u.commits[:0]
+
+	var c commit
+	for packed := varints(ch.packed); len(packed) > 0; {
+		c.record += packed.next()
+		c.ms += packed.next()
+		c.partition = int(packed.next())
+		c.offset = u.last[c.partition].in(u.chunks) + packed.next()
+
+		u.last[c.partition] = lastOffset{u.chunks, c.offset}
+		u.commits = append(u.commits, c)
 	}
 
-	for c := (commit{}); len(b) > 0; {
-		c.record += next()
-		c.ms += next()
-		c.partition = int(next())
-		last[c.partition] += next()
-		c.offset = last[c.partition]
-		into = append(into, c)
+	return u.commits
+}
+
+// varints are numbers that this package has packed.
+type varints []byte
+
+func (v *varints) next() int64 {
+	value, size := binary.Varint(*v)
+	*v = (*v)[size:]
+	return value
+}
+
+// forward yields all commits, oldest first.
+func (l *commitLog) forward() iter.Seq[commit] {
+	return func(yield func(commit) bool) {
+		u := l.newUnpacker()
+		for _, ch := range l.chunks {
+			for _, c := range u.unpack(ch) {
+				if !yield(c) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// listUpTo returns all commits, unless there are more than a limit.
+func (l *commitLog) listUpTo(limit int) (all []commit, fit bool) {
+	for c := range l.forward() {
+		if len(all) == limit {
+			return nil, false
+		}
+		all = append(all, c)
 	}
 
-	return into
+	return all, true
+}
+
+// export returns commits in the order of the log, each once.
+func (l *commitLog) export(commits []commit) (out []diagnose.Commit) {
+	slices.SortFunc(commits, func(a, b commit) int { return cmp.Compare(a.record, b.record) })
+
+	for _, c := range slices.Compact(commits) {
+		out = append(out, diagnose.Commit{At: c.at(), TopicPartition: l.partitions[c.partition].TopicPartition, Offset: c.offset})
+	}
+
+	return out
 }
 
 // backward yields the commits of some chunks, newest first.
 func (l *commitLog) backward(chunks []chunk) iter.Seq[commit] {
 	return func(yield func(commit) bool) {
-		var buf []commit
+		u := l.newUnpacker()
 		for _, ch := range slices.Backward(chunks) {
-			buf = l.unpack(ch, buf[:0])
-			for _, c := range slices.Backward(buf) {
+			for _, c := range slices.Backward(u.unpack(ch)) {
 				if !yield(c) {
 					return
 				}

@@ -3,6 +3,7 @@ package offsets
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 	"sort"
 	"time"
 
@@ -100,6 +101,7 @@ func decodeGroup(r Record) (diagnose.GroupRecord, error) {
 		out.StateAt = time.UnixMilli(v.CurrentStateTimestamp).Add(-r.Ahead).UTC()
 	}
 
+	out.Members = slices.Grow(out.Members, len(v.Members))
 	for _, m := range v.Members {
 		out.Members = append(out.Members, decodeMember(m, v.ProtocolType))
 	}
@@ -141,6 +143,7 @@ func decodeAssignment(b []byte) []diagnose.TopicPartition {
 
 	var out []diagnose.TopicPartition
 	for _, t := range a.Topics {
+		out = slices.Grow(out, len(t.Partitions))
 		for _, p := range t.Partitions {
 			out = append(out, diagnose.TopicPartition{Topic: t.Topic, Partition: p})
 		}

@@ -49,9 +49,16 @@ type groupLog struct {
 	// it lacks what was added last.
 	records []loggedRecord
 	stale   bool
-	commits commitLog
+	// recordsFrom is the moment from whose baseline on records has those of KIP-848. recordsCut says that they didn't all fit.
+	recordsFrom time.Time
+	recordsCut  bool
+	// classicFloor is the offset before which classic records were dropped for lack of room; 0 if none was.
+	classicFloor int64
+	commits      commitLog
 	// added counts the membership records ever added, and addedBytes estimates their memory.
 	added, addedBytes int
+	// thinnedAtBytes is addedBytes when the limits were last applied.
+	thinnedAtBytes int
 	// lastAt is the time of the newest record of any kind.
 	lastAt time.Time
 }
@@ -144,6 +151,10 @@ func (d *Decoder) add(r Record) Kind {
 	if kind != KindCommit {
 		g.added++
 		g.addedBytes = g.addedBytes + entryBytes + 2*len(r.Value)
+
+		if g.addedBytes-g.thinnedAtBytes > thinAfterBytes || len(g.classic) > 2*maxRecords {
+			g.thin()
+		}
 	}
 
 	if (kind != KindCommit || d.last.commits) && r.At.After(g.lastAt) {
@@ -182,11 +193,16 @@ func (g *groupLog) addRecord(r Record) Kind {
 		return KindMalformed
 	}
 
+	if r.Offset < g.classicFloor { // it would leave a hole
+		return KindGroup
+	}
+
+	if n := len(g.classic); n > 0 {
+		shareMemory(rec.Members, g.classic[n-1].Members)
+	}
+
 	g.classic = append(g.classic, loggedRecord{r.Offset, rec})
 	g.stale = true
-	if len(g.classic) > 2*maxRecords {
-		g.classic = newest(inOrder(g.classic))
-	}
 
 	return KindGroup
 }
@@ -257,7 +273,7 @@ func (d *Decoder) Forget(before time.Time) {
 	aborted := d.abortedFilter()
 	for name, g := range d.groups {
 		g.commits.forget(before, aborted)
-		g.sort(d.names)
+		g.sort(d.names, before)
 		switch kept := g.fromBaseline(before); {
 		case len(kept) > 0 && kept[len(kept)-1].Tombstone && g.lastAt.Before(before) && !g.lastAt.After(kept[len(kept)-1].At):
 			delete(d.groups, name)
@@ -285,7 +301,12 @@ func (d *Decoder) Baseline(group string, windowStart time.Time) bool {
 		return false
 	}
 
-	g.sort(d.names)
+	// A reader asks after each piece, and a big group's records are costly to work out.
+	if g.kip848 && len(g.classic) == 0 && !g.consumer.reachesBack(windowStart) {
+		return false
+	}
+
+	g.sort(d.names, windowStart)
 	if len(g.records) == 0 {
 		return false
 	}
@@ -299,6 +320,27 @@ func (d *Decoder) Baseline(group string, windowStart time.Time) bool {
 	return !first.At.After(windowStart) || (first.Generation <= 1 && !first.Tombstone)
 }
 
+// IsCut reports whether a group has more membership records since windowStart than are kept. Older pieces of the log
+// then bring no baseline.
+func (d *Decoder) IsCut(group string, windowStart time.Time) bool {
+	g := d.groups[group]
+	if g == nil || d.Baseline(group, windowStart) {
+		return false
+	}
+
+	return g.recordsCut || g.classicFloor > 0 || g.consumer.floor > 0
+}
+
+// LastCommit returns the time of a group's newest commit, zero without one.
+func (d *Decoder) LastCommit(group string) time.Time {
+	g := d.groups[group]
+	if g == nil || len(g.commits.chunks) == 0 {
+		return time.Time{}
+	}
+
+	return time.UnixMilli(g.commits.chunks[len(g.commits.chunks)-1].lastMS).UTC()
+}
+
 // History returns what is known of one group: the membership records from the
 // last one before windowStart on, oldest first, and the commits that date
 // them. The caller fills in the Reading and OffsetsPartition (-1 here).
@@ -310,7 +352,9 @@ func (d *Decoder) History(group string, windowStart time.Time) diagnose.GroupHis
 	}
 
 	h.Baseline = d.Baseline(group, windowStart)
-	h.Records, h.Commits = d.Membership(group, windowStart), g.selectCommits()
+	h.Records = d.Membership(group, windowStart)
+	h.RecordsCut = d.IsCut(group, windowStart)
+	h.Commits, h.Summary = g.sumUpCommits(d.names, windowStart)
 
 	return h
 }
@@ -322,7 +366,7 @@ func (d *Decoder) Membership(group string, windowStart time.Time) []diagnose.Gro
 		return nil
 	}
 
-	g.sort(d.names)
+	g.sort(d.names, windowStart)
 	var out []diagnose.GroupRecord
 	for _, r := range g.fromBaseline(windowStart) {
 		out = append(out, r.GroupRecord)
@@ -335,7 +379,8 @@ func (d *Decoder) Membership(group string, windowStart time.Time) []diagnose.Gro
 func (d *Decoder) Changed(since time.Time) []string {
 	var out []string
 	for name, g := range d.groups {
-		if g.sort(d.names); len(g.records) > 0 && g.records[len(g.records)-1].At.After(since) {
+		g.sort(d.names, since)
+		if len(g.records) > 0 && g.records[len(g.records)-1].At.After(since) {
 			out = append(out, name)
 		}
 	}
@@ -344,21 +389,37 @@ func (d *Decoder) Changed(since time.Time) []string {
 	return out
 }
 
-// fromBaseline leaves out records older than the three before the window: the
-// baseline, and the two that show what came before it.
+// recordsBeforeWindow are the baseline, and the two records that show what came before it.
+const recordsBeforeWindow = 3
+
+// fromBaseline leaves out the records that are older than those.
 func (g *groupLog) fromBaseline(windowStart time.Time) []loggedRecord {
 	n := sort.Search(len(g.records), func(i int) bool { return g.records[i].At.After(windowStart) })
-	return g.records[max(0, n-3):]
+	return g.records[max(0, n-recordsBeforeWindow):]
 }
 
 // sort puts everything in log order, drops what was added twice and brings the
-// records up to date.
-func (g *groupLog) sort(names map[[16]byte]string) {
-	if !g.stale {
+// records up to date, from the baseline of a moment on.
+func (g *groupLog) sort(names map[[16]byte]string, from time.Time) {
+	// One question asks about several moments that lie close together.
+	const lead = time.Minute
+
+	lacksOlder := g.kip848 && from.Before(g.recordsFrom)
+	if !g.stale && !lacksOlder {
 		return
 	}
-	g.classic = inOrder(g.classic)
-	g.records = newest(converted(g.prependAdopted(inOrder(append(g.consumer.records(names), g.classic...)))))
+
+	g.thinClassic()
+	g.recordsFrom = from.Add(-lead)
+	g.records, g.recordsCut = g.consumer.records(names, g.recordsFrom)
+
+	// Classic records from before a conversion must not hide that later ones are missing.
+	classic := g.classic
+	if len(g.records) > 0 && (g.recordsCut || g.consumer.floor > 0) {
+		classic = classic[sort.Search(len(classic), func(i int) bool { return classic[i].offset > g.records[0].offset }):]
+	}
+
+	g.records = converted(g.prependAdopted(inOrder(append(g.records, classic...))))
 	g.stale = false
 }
 

@@ -30,5 +30,6 @@
 // ([Decoder.Undecoded]); tagged fields that are not known are skipped.
 //
 // Membership is bounded by the limits in thin.go. A commit takes about 5 bytes
-// until [Decoder.Forget] drops it.
+// until [Decoder.Forget] drops it. A history lists a selection of many commits,
+// and has a [diagnose.CommitSummary] of them all.
 package offsets

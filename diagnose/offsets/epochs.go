@@ -1,6 +1,8 @@
 package offsets
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"sort"
 	"time"
@@ -35,7 +37,8 @@ type knownMember struct {
 // consumerLog is the KIP-848 side of a group's log.
 type consumerLog struct {
 	changes []change
-	held    int // partitions in changes
+	// floor is the offset before which changes were dropped for lack of room; 0 if none was.
+	floor   int64
 	members map[string]knownMember
 	// unread counts records that say who is a member and could not be decoded.
 	unread int
@@ -65,19 +68,19 @@ func (g *groupLog) addConsumer(r Record) Kind {
 	case keyMember:
 		g.consumer.learn(r.Offset, c)
 	case keyCurrent:
-		g.consumer.held += e.size()
 	default:
 		return KindKIP848
 	}
 
-	g.consumer.changes = append(g.consumer.changes, e)
-	g.stale = true
-	if len(g.consumer.changes) > 2*maxChanges || g.consumer.held > 2*maxHeld {
-		g.consumer.thin()
+	if r.Offset >= g.consumer.floor {
+		g.consumer.changes = append(g.consumer.changes, e)
 	}
+	g.stale = true
 
 	return KindKIP848
 }
+
+func (e change) isDeparture() bool { return e.gone && e.key == keyMember }
 
 func (e change) size() int {
 	if e.now == nil {
@@ -101,7 +104,7 @@ func (l *consumerLog) learn(offset int64, c consumerRecord) {
 	}
 
 	old, known := l.members[c.of]
-	if (known && old.offset > offset) || (!known && len(l.members) >= maxMembers) {
+	if (known && old.offset > offset) || (!known && len(l.members) >= maxKnownMembers) {
 		return
 	}
 
@@ -114,23 +117,8 @@ func (l *consumerLog) learn(offset int64, c consumerRecord) {
 
 // sort puts the changes in log order and drops what was added twice.
 func (l *consumerLog) sort() {
-	sort.SliceStable(l.changes, func(i, j int) bool { return l.changes[i].offset < l.changes[j].offset })
+	slices.SortFunc(l.changes, func(a, b change) int { return cmp.Compare(a.offset, b.offset) })
 	l.changes = uniq(l.changes, func(c change) int64 { return c.offset })
-}
-
-// thin keeps the newest changes within the limits.
-func (l *consumerLog) thin() {
-	l.sort()
-	from := len(l.changes)
-	held := 0
-
-	for from > 0 && len(l.changes)-from < maxChanges && held <= maxHeld {
-		from--
-		held += l.changes[from].size()
-	}
-
-	l.changes = slices.Clone(l.changes[from:])
-	l.held = held
 }
 
 // reachesBack says that an epoch from before a moment was read, or the group's
@@ -185,7 +173,7 @@ func (l *consumerLog) before() []string {
 func (l *consumerLog) unknownLost(after time.Time) int {
 	lost := map[string]bool{}
 	for _, c := range l.changes {
-		if _, known := l.members[c.member]; c.gone && c.key == keyMember && !known && c.at.After(after) {
+		if _, known := l.members[c.member]; c.isDeparture() && !known && c.at.After(after) {
 			lost[c.member] = true
 		}
 	}
@@ -203,6 +191,8 @@ type roll struct {
 type presence struct {
 	at  time.Time
 	now *currentData
+	// partitions and revoking are shared by the records for as long as it holds the same; nil until one needs them.
+	partitions, revoking []diagnose.TopicPartition
 }
 
 // point is a moment after which the membership differs from before.
@@ -210,38 +200,42 @@ type point struct {
 	// upTo is the number of changes played.
 	upTo    int
 	members int
-	// who says that members came or went, not only their assignments changed.
-	who bool
+	at      time.Time
+	// who are the members that came or went. An empty id is the group itself.
+	who []string
 }
 
-// records plays the log and returns the membership after each change.
-func (l *consumerLog) records(names map[[16]byte]string) []loggedRecord {
+func (p point) changesMembers() bool { return len(p.who) > 0 }
+
+// records plays the log and returns the membership after each change, from the baseline of a moment on. It reports
+// whether the oldest were left out for lack of room.
+func (l *consumerLog) records(names map[[16]byte]string, from time.Time) (out []loggedRecord, isCut bool) {
 	l.sort()
 	if len(l.changes) == 0 {
-		return nil
+		return nil, false
 	}
 
 	points := l.points()
-	keep := fewer(points)
-	var out []loggedRecord
+	chosen, isCut := choosePoints(points, from)
 	r := l.start()
 
-	if points[0].who && len(r.members) > 0 {
+	beginsWithLog := l.floor == 0 && chosen[0].upTo == points[0].upTo
+	if beginsWithLog && points[0].changesMembers() && len(r.members) > 0 {
 		out = append(out, l.beforeFirst(r, names))
 	}
 
 	played := 0
-	for i, p := range points {
+	for _, p := range chosen {
 		for ; played < p.upTo; played++ {
 			r.play(l.changes[played])
 		}
 
-		if last := l.changes[p.upTo-1]; keep[i] {
+		if last := l.changes[p.upTo-1]; last.offset >= l.floor {
 			out = append(out, loggedRecord{last.offset, r.record(last.at, l.members, names)})
 		}
 	}
 
-	return out
+	return out, isCut
 }
 
 // beforeFirst is the membership just before the oldest change, as far as the
@@ -271,15 +265,17 @@ func (l *consumerLog) points() []point {
 	r := l.start()
 	var out []point
 	for i := 0; i < len(l.changes); {
-		var p point
+		p := point{at: l.changes[i].at}
 		moved := false
-		for at := l.changes[i].at; i < len(l.changes) && l.changes[i].at.Equal(at); i++ {
+		for ; i < len(l.changes) && l.changes[i].at.Equal(p.at); i++ {
 			who, what := r.play(l.changes[i])
-			p.who = p.who || who
+			if who {
+				p.who = append(p.who, l.changes[i].member)
+			}
 			moved = moved || what
 		}
 
-		if p.who || moved || len(out) == 0 {
+		if p.changesMembers() || moved || len(out) == 0 {
 			p.upTo = i
 			p.members = len(r.members)
 			out = append(out, p)
@@ -287,38 +283,6 @@ func (l *consumerLog) points() []point {
 	}
 
 	return out
-}
-
-// fewer chooses the points that History has room for: all of them, or without
-// those that only show assignments on their way, or the newest of those.
-func fewer(points []point) []bool {
-	keep := make([]bool, len(points))
-	cost := 0
-	for i, p := range points {
-		keep[i] = true
-		cost += p.members
-	}
-
-	if len(points) <= maxRecords && cost <= maxMembers {
-		return keep
-	}
-
-	n := 0
-	cost = 0
-	for i := len(points) - 1; i >= 0; i-- {
-		onItsWay := !points[i].who && i+1 < len(points) && !points[i+1].who
-		if keep[i] = !onItsWay; !keep[i] {
-			continue
-		}
-
-		n++
-		cost += points[i].members
-		if n > maxRecords || (cost > maxMembers && n > 2) {
-			keep[i] = false
-		}
-	}
-
-	return keep
 }
 
 // play takes one change and says whether it changed who is a member, and what
@@ -330,7 +294,7 @@ func (r *roll) play(c change) (who, what bool) {
 		r.epoch = c.epoch
 		r.deleted = c.gone
 		return r.deleted != was, false
-	case c.gone && c.key == keyMember:
+	case c.isDeparture():
 		_, who = r.members[c.member]
 		delete(r.members, c.member)
 		return who, false
@@ -355,6 +319,10 @@ func (r *roll) play(c change) (who, what bool) {
 		return who, false
 	}
 
+	if m.now != nil && !m.now.holdsSame(c.now) {
+		m.partitions = nil
+	}
+
 	m.at = c.at
 	m.now = c.now
 
@@ -362,19 +330,27 @@ func (r *roll) play(c change) (who, what bool) {
 }
 
 // same compares what rules read.
-func (d *currentData) same(o *currentData) bool {
+func (d *currentData) same(o *currentData) bool { return d.epoch == o.epoch && d.holdsSame(o) }
+
+// renews reports whether it only takes an earlier assignment into a later epoch.
+func (d *currentData) renews(earlier *currentData) bool {
+	return earlier.epoch > 0 && d.epoch >= earlier.epoch && d.holdsSame(earlier)
+}
+
+func (d *currentData) holdsSame(o *currentData) bool {
 	equal := func(a, b heldTopic) bool { return a.topic == b.topic && slices.Equal(a.partitions, b.partitions) }
-	return d.epoch == o.epoch && d.state == o.state &&
-		slices.EqualFunc(d.assigned, o.assigned, equal) && slices.EqualFunc(d.pending, o.pending, equal)
+	return d.state == o.state && slices.EqualFunc(d.assigned, o.assigned, equal) && slices.EqualFunc(d.pending, o.pending, equal)
 }
 
 // record writes the roll down.
 func (r *roll) record(at time.Time, known map[string]knownMember, names map[[16]byte]string) diagnose.GroupRecord {
 	out := diagnose.GroupRecord{At: at, Protocol: "consumer", Generation: r.epoch, Tombstone: r.deleted}
-	for id, p := range r.members {
-		out.Members = append(out.Members, p.member(id, known[id].memberData, names))
+	out.Members = slices.Grow(out.Members, len(r.members))
+
+	for _, id := range slices.Sorted(maps.Keys(r.members)) {
+		out.Members = append(out.Members, r.members[id].member(id, known[id].memberData, names))
 	}
-	sort.Slice(out.Members, func(i, j int) bool { return out.Members[i].ID < out.Members[j].ID })
+
 	return out
 }
 
@@ -395,10 +371,15 @@ func (p *presence) member(id string, who *memberData, names map[[16]byte]string)
 		return out
 	}
 
+	if p.partitions == nil {
+		p.revoking = named(p.now.pending, names)
+		p.partitions = append(named(p.now.assigned, names), p.revoking...)
+		sortPartitions(p.partitions)
+	}
+
 	out.Epoch, out.State, out.StateAt = p.now.epoch, stateName(p.now.state), p.at
-	out.Revoking = named(p.now.pending, names)
-	out.Partitions = append(named(p.now.assigned, names), out.Revoking...)
-	sortPartitions(out.Partitions)
+	out.Revoking = p.revoking
+	out.Partitions = p.partitions
 
 	return out
 }
@@ -425,6 +406,7 @@ func named(held []heldTopic, names map[[16]byte]string) []diagnose.TopicPartitio
 			name = idText(t.topic)
 		}
 
+		out = slices.Grow(out, len(t.partitions))
 		for _, p := range t.partitions {
 			out = append(out, diagnose.TopicPartition{Topic: name, Partition: p})
 		}

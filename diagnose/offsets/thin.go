@@ -1,176 +1,255 @@
 package offsets
 
 import (
+	"cmp"
+	"maps"
+	"slices"
 	"sort"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/rhythm"
 )
 
-// Limits of one decoder. A busy group commits every 5 s for every partition:
-// an hour of 100 partitions is 72,000 commits, of which a verdict needs the
-// last ones before each membership change and the rhythm of each member.
+// Limits of what one decoder keeps of membership. Where one cuts into a window, [Decoder.IsCut] says so.
 const (
 	maxGroups = 5000
-	// maxRecords is the number of membership records kept per group, and
-	// maxMembers bounds the sum of members over them.
-	maxRecords = 200
-	maxMembers = 20000
-	// maxChanges is the number of KIP-848 records kept per group to work out its
-	// membership, maxHeld bounds the sum of partitions in them. One member that
-	// comes or goes costs about two records a member.
-	maxChanges = 20000
-	maxHeld    = 400000
-	// maxCommits is the number of requests that History returns per group. The last
-	// commits before changes are kept beyond it, up to twice as many.
-	maxCommits = 400
-	// lastPerChange is how many commits per partition are kept before each
-	// membership change: the last one dates it, the others give the pace.
-	lastPerChange = 4
-	// batchWindow joins commits of one request: one member commits all its
-	// partitions at once.
-	batchWindow = 100 * time.Millisecond
+	// maxRecords is the number of membership records kept per group, and maxRecordBytes bounds their memory.
+	maxRecords     = 1200
+	maxRecordBytes = 64 << 20
+	// memberBytes and partitionBytes are the memory of one entry in a record.
+	memberBytes    = 216
+	partitionBytes = 24
+	// maxChanges is the number of KIP-848 records kept per group to work out its membership, and maxHeld bounds the
+	// sum of partitions in them.
+	maxChanges = 60_000
+	maxHeld    = 1_200_000
+	// maxKnownMembers is the number of KIP-848 members whose client is remembered.
+	maxKnownMembers = 60_000
+	// thinAfterBytes is how much membership a group takes in before the limits are applied.
+	thinAfterBytes = 6 << 20
 )
 
-// newest keeps the newest membership records within the limits.
-func newest(rs []loggedRecord) []loggedRecord {
-	from := len(rs)
-	members := 0
-	for from > 0 && len(rs)-from < maxRecords {
-		members += len(rs[from-1].Members)
-		if members > maxMembers && len(rs)-from >= 2 {
-			break
+// A KIP-848 group gets fewer records as they list more members in all.
+const (
+	// Up to fewRecords and fewMembers, there is one for each step of an assignment.
+	fewRecords = 200
+	fewMembers = 20_000
+	// Up to manyMembers, there is one for each moment at which somebody came or went.
+	manyMembers = 60_000
+)
+
+// thin applies the limits to what was added.
+func (g *groupLog) thin() {
+	g.thinClassic()
+	g.consumer.thin()
+	g.stale = true
+	g.thinnedAtBytes = g.addedBytes
+}
+
+// thinClassic keeps the newest classic records within the limits.
+func (g *groupLog) thinClassic() {
+	g.classic = inOrder(g.classic)
+
+	var later []diagnose.RecordMember
+	bytes := 0
+
+	for i, record := range slices.Backward(g.classic) {
+		bytes += measureUnshared(record.Members, later)
+		later = record.Members
+
+		if !fitsLimits(len(g.classic)-i, bytes) {
+			g.classic = slices.Clone(g.classic[i+1:])
+			g.classicFloor = g.classic[0].offset
+			return
 		}
+	}
+}
+
+// fitsLimits allows two records of any size, since it takes two to see who left.
+func fitsLimits(records, bytes int) bool {
+	return records <= 2 || (records <= maxRecords && bytes <= maxRecordBytes)
+}
+
+// measureUnshared estimates the memory that a record's members take beside those of a neighbouring record.
+func measureUnshared(members, neighbours []diagnose.RecordMember) (bytes int) {
+	for i := range members {
+		bytes += memberBytes
+
+		same := findMember(neighbours, members[i].ID)
+		if same == nil || !slices.Equal(same.Partitions, members[i].Partitions) {
+			bytes += partitionBytes * len(members[i].Partitions)
+		}
+	}
+
+	return bytes
+}
+
+// shareMemory makes members use the strings and partitions that another record has of them.
+func shareMemory(members, others []diagnose.RecordMember) {
+	for i := range members {
+		member := &members[i]
+		same := findMember(others, member.ID)
+		if same == nil {
+			continue
+		}
+
+		member.ID = same.ID
+		if member.ClientID == same.ClientID && member.Host == same.Host && member.InstanceID == same.InstanceID {
+			member.ClientID = same.ClientID
+			member.Host = same.Host
+			member.InstanceID = same.InstanceID
+		}
+
+		if slices.Equal(member.Partitions, same.Partitions) {
+			member.Partitions = same.Partitions
+		}
+	}
+}
+
+// findMember looks an id up among sorted members. It returns nil without it.
+func findMember(members []diagnose.RecordMember, id string) *diagnose.RecordMember {
+	i, found := sort.Find(len(members), func(i int) int { return cmp.Compare(id, members[i].ID) })
+	if !found {
+		return nil
+	}
+	return &members[i]
+}
+
+// thin drops the changes that say nothing new, and then the oldest until the rest is within the limits.
+func (l *consumerLog) thin() {
+	l.sort()
+	l.dropRepeatedAssignments()
+
+	from := len(l.changes)
+	for held := 0; from > 0 && len(l.changes)-from < maxChanges && held <= maxHeld; {
 		from--
+		held += l.changes[from].size()
 	}
 
-	return append([]loggedRecord(nil), rs[from:]...)
+	if from > 0 {
+		l.dropOldest(from)
+	}
 }
 
-// selectCommits returns the commits that matter: first those that date a change, then,
-// newest first, one per member and request, since that shows the rhythm.
-func (g *groupLog) selectCommits() []diagnose.Commit {
-	var kept []commit
-	for c := range g.commits.backward(g.commits.chunks) {
-		if kept = append(kept, c); len(kept) > maxCommits {
-			kept = g.addRhythm(g.selectBeforeChanges())
-			break
-		}
-	}
+// dropRepeatedAssignments keeps the first and the last of a member's records that differ only in their epoch. Every
+// member writes one whenever any other comes or goes.
+func (l *consumerLog) dropRepeatedAssignments() {
+	type run struct{ first, last int }
 
-	sort.Slice(kept, func(i, j int) bool { return kept[i].record < kept[j].record })
-	var out []diagnose.Commit
-	for _, c := range uniq(kept, func(c commit) int64 { return c.record }) {
-		out = append(out, diagnose.Commit{At: c.at(), TopicPartition: g.commits.partitions[c.partition].TopicPartition, Offset: c.offset})
-	}
+	runs := map[string]run{}
+	repeated := map[int64]bool{}
 
-	return out
-}
-
-// selectBeforeChanges picks each partition's last commit, also before the newest record, and, newest change first, the last
-// commits on the partitions of every member that a membership record dropped.
-func (g *groupLog) selectBeforeChanges() []commit {
-	var latest, dating []commit
-	left := make([]int, len(g.commits.partitions))
-	seen := make([]bool, len(g.commits.partitions))
-	rec := len(g.records)
-	room := maxCommits
-
-	for c := range g.commits.backward(g.commits.chunks) {
-		for rec > 0 && g.records[rec-1].offset > c.record {
-			if rec == len(g.records) && len(seen) <= maxCommits {
-				clear(seen)
-				room += len(seen)
-			}
-
-			rec--
-			dropped := g.dropped(rec)
-			for i, p := range g.commits.partitions {
-				if dropped[p.TopicPartition] {
-					left[i] = lastPerChange
-				}
-			}
-		}
+	for i, c := range l.changes {
+		current, begun := runs[c.member]
 
 		switch {
-		case left[c.partition] > 0 && len(dating) < 2*maxCommits:
-			dating = append(dating, c)
-			left[c.partition]--
-		case !seen[c.partition] && len(latest) < room:
-			latest = append(latest, c)
+		case c.now == nil:
+			delete(runs, c.member)
+		case begun && c.now.renews(l.changes[current.first].now):
+			repeated[l.changes[current.last].offset] = current.last != current.first
+			runs[c.member] = run{current.first, i}
+		default:
+			runs[c.member] = run{i, i}
 		}
-
-		seen[c.partition] = true
 	}
 
-	return append(latest, dating...)
+	l.changes = slices.DeleteFunc(l.changes, func(c change) bool { return repeated[c.offset] })
 }
 
-// dropped returns the partitions of the members that record i no longer lists.
-func (g *groupLog) dropped(i int) map[diagnose.TopicPartition]bool {
-	out := map[diagnose.TopicPartition]bool{}
-	if i <= 0 || i >= len(g.records) {
-		return out
-	}
+// dropOldest drops some changes, except those that say what the members held after them.
+func (l *consumerLog) dropOldest(count int) {
+	held := map[string]change{}
 
-	still := map[string]bool{}
-	for _, m := range g.records[i].Members {
-		still[m.ID] = true
-	}
-
-	for _, m := range g.records[i-1].Members {
-		for _, tp := range m.Partitions {
-			if !still[m.ID] {
-				out[tp] = true
+	for _, c := range l.changes[:count] {
+		switch {
+		case c.now != nil:
+			held[c.member] = c
+		case c.isDeparture():
+			delete(held, c.member)
+			if l.members[c.member].offset < c.offset {
+				delete(l.members, c.member)
 			}
 		}
 	}
 
-	return out
+	l.floor = max(l.floor, l.changes[count].offset)
+	l.changes = append(slices.Collect(maps.Values(held)), l.changes[count:]...)
+	l.sort()
 }
 
-// addRhythm adds one commit per member and request, of the newest requests.
-func (g *groupLog) addRhythm(kept []commit) []commit {
-	type request struct {
-		owner string
-		at    int64
+// choosePoints returns the points that get a record, from the baseline of a moment on. It reports whether the oldest of
+// them had to go.
+func choosePoints(all []point, from time.Time) (chosen []point, isCut bool) {
+	fromBaseline := func(points []point) []point {
+		n := sort.Search(len(points), func(i int) bool { return points[i].at.After(from) })
+		return points[max(0, n-recordsBeforeWindow):]
 	}
 
-	seen := map[request]bool{}
-	rec := len(g.records) - 1
-	owners := g.owners(rec)
+	chosen = fromBaseline(all)
+	if len(chosen) <= fewRecords && sumMembers(chosen) <= fewMembers {
+		return chosen, false
+	}
 
-	for c := range g.commits.backward(g.commits.chunks) {
-		for rec >= 0 && g.records[rec].offset > c.record {
-			rec--
-			owners = g.owners(rec)
-		}
+	settled := dropUnsettled(all)
+	chosen = fromBaseline(settled)
 
-		r := request{owners[g.commits.partitions[c.partition].TopicPartition], c.ms / batchWindow.Milliseconds()}
-		if !seen[r] {
-			seen[r], kept = true, append(kept, c)
-		}
+	for delay := rhythm.MaxRecordDelay / 16; delay <= rhythm.MaxRecordDelay && sumMembers(chosen) > manyMembers; delay *= 2 {
+		chosen = fromBaseline(mergePoints(settled, delay))
+	}
 
-		if len(seen) == maxCommits {
-			break
+	for members := sumMembers(chosen); !fitsLimits(len(chosen), members*memberBytes); chosen = chosen[1:] {
+		members -= chosen[0].members
+		isCut = true
+	}
+
+	return chosen, isCut
+}
+
+func sumMembers(points []point) (members int) {
+	for _, p := range points {
+		members += p.members
+	}
+	return members
+}
+
+// dropUnsettled leaves out the points that only show assignments on their way. The first is the baseline.
+func dropUnsettled(points []point) (kept []point) {
+	for i, p := range points {
+		isAtEdge := i == 0 || i+1 == len(points)
+		if isAtEdge || p.changesMembers() || points[i+1].changesMembers() {
+			kept = append(kept, p)
 		}
 	}
 
 	return kept
 }
 
-// owners maps partitions to members after the i-th record.
-func (g *groupLog) owners(i int) map[diagnose.TopicPartition]string {
-	out := map[diagnose.TopicPartition]string{}
-	if i < 0 {
-		return out
-	}
+// mergePoints lets the last of the joins and departures within a delay stand for them all. It never merges two of the
+// same member, so each departure still shows.
+func mergePoints(points []point, delay time.Duration) (kept []point) {
+	var began time.Time
+	open := -1 // the index of the point that later ones may replace
+	merged := map[string]bool{}
+	isMerged := func(id string) bool { return merged[id] }
 
-	for _, m := range g.records[i].Members {
-		for _, tp := range m.Partitions {
-			out[tp] = m.ID
+	for _, p := range points {
+		switch {
+		case !p.changesMembers():
+			kept = append(kept, p)
+		case open > 0 && p.at.Sub(began) <= delay && !slices.ContainsFunc(p.who, isMerged):
+			kept = append(kept[:open], p)
+		default:
+			began = p.at
+			open = len(kept)
+			kept = append(kept, p)
+			clear(merged)
+		}
+
+		for _, id := range p.who {
+			merged[id] = true
 		}
 	}
 
-	return out
+	return kept
 }

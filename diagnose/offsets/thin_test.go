@@ -79,7 +79,7 @@ func TestThinningKeepsWhatDatesAChange(t *testing.T) {
 			}
 		}
 	}
-	h := w.d.History("g", start.Add(time.Hour))
+	h := w.d.History("g", now.Add(-10*time.Minute))
 	if n := len(h.Commits); n > 3*maxCommits || n < maxCommits/2 {
 		t.Errorf("%d commits kept, want about %d", n, maxCommits)
 	}

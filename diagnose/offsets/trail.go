@@ -2,6 +2,7 @@ package offsets
 
 import (
 	"cmp"
+	"encoding/binary"
 	"slices"
 	"sort"
 	"time"
@@ -42,45 +43,106 @@ func (d *Decoder) abortedFilter() func(record int64) bool {
 	}
 }
 
-// Trail returns the commits of a group by partition.
+// Trail returns the commits of a group by partition. For a big group, [Decoder.PackedTrail] takes far less memory.
 func (d *Decoder) Trail(group string) Trail {
+	packed := d.PackedTrail(group)
+	if packed == nil {
+		return nil
+	}
+
+	trail := Trail{}
+	for partition, steps := range packed {
+		trail[partition] = steps.Unpack()
+	}
+
+	return trail
+}
+
+// PackedTrail is a [Trail] whose partitions are unpacked one at a time. It shares no memory with its decoder.
+type PackedTrail map[diagnose.TopicPartition]PackedSteps
+
+// PackedSteps are one partition's steps in about 4 bytes each. The zero value has none.
+type PackedSteps struct {
+	count int
+	// deltas has each step's time and offset less those of the next, newest first.
+	deltas varints
+}
+
+// Len counts the steps.
+func (p PackedSteps) Len() int { return p.count }
+
+// Unpack returns the steps, oldest first.
+func (p PackedSteps) Unpack() []Step {
+	steps := make([]Step, p.count)
+
+	var c commit
+	for i := range slices.Backward(steps) {
+		c.ms += p.deltas.next()
+		c.offset += p.deltas.next()
+		steps[i] = Step{c.at(), c.offset}
+	}
+
+	return steps
+}
+
+// PackedTrail returns the commits of a group by partition.
+func (d *Decoder) PackedTrail(group string) PackedTrail {
 	g := d.groups[group]
 	if g == nil || !d.follow {
 		return nil
 	}
 
 	aborted := d.abortedFilter()
-	kept := make([][]commit, len(g.commits.partitions))
+	packers := make([]stepPacker, len(g.commits.partitions))
 	for c := range g.commits.backward(g.commits.chunks) {
-		if aborted(c.record) {
-			continue
-		}
-
-		k := kept[c.partition]
-		if n := len(k); n > 1 && k[n-2].ms-c.ms < time.Second.Milliseconds() && c.offset <= k[n-1].offset && k[n-1].offset <= k[n-2].offset {
-			k[n-1] = c
-		} else {
-			kept[c.partition] = append(k, c)
+		if !aborted(c.record) {
+			packers[c.partition].addEarlier(c)
 		}
 	}
 
-	out := Trail{}
-	for p, commits := range kept {
-		steps := make([]Step, 0, len(commits))
-		for _, c := range slices.Backward(commits) {
-			steps = append(steps, Step{c.at(), c.offset})
-		}
-		out[g.commits.partitions[p].TopicPartition] = steps
+	trail := make(PackedTrail, len(packers))
+	for i, packer := range packers {
+		packer.packPending()
+		trail[g.commits.partitions[i].TopicPartition] = packer.steps
 	}
 
-	return out
+	return trail
+}
+
+// stepPacker packs a partition's commits, newest first. Each is pending until the one before shows whether it is needed.
+type stepPacker struct {
+	steps           PackedSteps
+	packed, pending commit
+	hasPending      bool
+}
+
+func (p *stepPacker) addEarlier(c commit) {
+	withinSecond := p.steps.count > 0 && p.packed.ms-c.ms < time.Second.Milliseconds()
+	goesBack := c.offset > p.pending.offset || p.pending.offset > p.packed.offset
+	if !withinSecond || goesBack {
+		p.packPending()
+	}
+
+	p.pending = c
+	p.hasPending = true
+}
+
+func (p *stepPacker) packPending() {
+	if !p.hasPending {
+		return
+	}
+
+	p.steps.deltas = binary.AppendVarint(p.steps.deltas, p.pending.ms-p.packed.ms)
+	p.steps.deltas = binary.AppendVarint(p.steps.deltas, p.pending.offset-p.packed.offset)
+	p.steps.count++
+	p.packed = p.pending
 }
 
 // Still is since when the last offset has been committed, as far as the trail reaches
 // back, with the usual time between two changes before it (their median). Commits that
 // repeat an offset are life without progress.
 func Still(steps []Step) (since time.Time, usual time.Duration) {
-	var pauses []time.Duration
+	pauses := make([]time.Duration, 0, len(steps))
 	for i, s := range steps {
 		if i > 0 && s.Offset == steps[i-1].Offset {
 			continue

@@ -571,6 +571,13 @@ func (t tally) listBlindSpots(f *groups.Membership, found []diagnose.Finding) []
 		}
 	}
 
+	// Whatever was found, the members that left before a cut are missing from it.
+	for _, group := range f.GroupsAsked() {
+		if group.History.RecordsCut {
+			out = addBlindSpot(out, diagnose.NeedOffsets, group.History.Reading, nil)
+		}
+	}
+
 	for i := range out {
 		slices.SortFunc(out[i].LeavesOpen, diagnose.ByCatalogue)
 	}

@@ -5,21 +5,25 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/rhythm"
 )
-
-// sameRequest is how far apart the commits of one request may be.
-const sameRequest = 100 * time.Millisecond
 
 // Commits are a group's commits, each with the member that held its partition then. A commit is named by its index
 // in the evidence, which is what a citation needs. The zero value has none.
 type Commits struct {
-	// RequestTimes are the moments at which any member sent a commit request.
+	// RequestTimes are the moments at which any member sent a commit request. Of a selection they show each pause of
+	// more than 2 s.
 	RequestTimes []time.Time
 
 	all []diagnose.Commit
 	// owners has the member id for each commit, "" where it is unknown. byOwner has each member's commits.
-	owners  []string
-	byOwner map[string][]int
+	owners      []string
+	byOwner     map[string][]int
+	byPartition map[diagnose.TopicPartition][]int
+
+	// summary is nil unless all is a selection, and stays are its members by id.
+	summary *diagnose.CommitSummary
+	stays   map[string][]diagnose.MemberCommits
 }
 
 // attributeCommits tells for each commit which member held its partition then.
@@ -29,23 +33,35 @@ func attributeCommits(group *diagnose.Group, records []Listing) Commits {
 	}
 
 	c := Commits{
-		all:     group.History.Commits,
-		owners:  make([]string, len(group.History.Commits)),
-		byOwner: map[string][]int{},
+		all:         group.History.Commits,
+		owners:      make([]string, len(group.History.Commits)),
+		byOwner:     map[string][]int{},
+		byPartition: map[diagnose.TopicPartition][]int{},
+	}
+
+	if summary := group.History.Summary; summary != nil && len(c.all) > 0 {
+		c.summary = summary
+		c.stays = indexStays(summary)
 	}
 
 	assignment := map[diagnose.TopicPartition]string{}
 
 	for i, commit := range c.all {
 		// Bring the assignment up to the commit's time.
-		for len(records) > 0 && !records[0].From.After(commit.At) {
-			setAssignment(assignment, records[0].Members)
-			records = records[1:]
+		due := 0
+		for due < len(records) && !records[due].From.After(commit.At) {
+			due++
+		}
+
+		if due > 0 {
+			setAssignment(assignment, records[due-1].Members)
+			records = records[due:]
 		}
 
 		owner := assignment[commit.TopicPartition]
 		c.owners[i] = owner
 		c.byOwner[owner] = append(c.byOwner[owner], i)
+		c.byPartition[commit.TopicPartition] = append(c.byPartition[commit.TopicPartition], i)
 
 		if n := len(c.RequestTimes); n == 0 || !inOneRequest(c.RequestTimes[n-1], commit.At) {
 			c.RequestTimes = append(c.RequestTimes, commit.At)
@@ -68,14 +84,14 @@ func setAssignment(owners map[diagnose.TopicPartition]string, members []diagnose
 // inOneRequest reports whether two commits were sent together. Most have the same timestamp, which is cheaper to see
 // than a difference.
 func inOneRequest(earlier, later time.Time) bool {
-	return later.Equal(earlier) || later.Sub(earlier) <= sameRequest
+	return later.Equal(earlier) || later.Sub(earlier) <= rhythm.SameRequest
 }
 
 // TimeOf returns when a commit was accepted.
 func (c *Commits) TimeOf(commit int) time.Time { return c.all[commit].At }
 
-// ListRequests returns a member's commit requests in (from, to], each by its last commit.
-func (c *Commits) ListRequests(member string, from, to time.Time) (requests []int) {
+// listRequests returns a member's commit requests in (from, to], each by its last commit.
+func (c *Commits) listRequests(member string, from, to time.Time) (requests []int) {
 	for _, i := range c.byOwner[member] {
 		at := c.all[i].At
 		if !at.After(from) || at.After(to) {
@@ -94,15 +110,25 @@ func (c *Commits) ListRequests(member string, from, to time.Time) (requests []in
 
 // HasAnyBetween reports whether anybody committed in [from, to).
 func (c *Commits) HasAnyBetween(from, to time.Time) bool {
-	return slices.ContainsFunc(c.all, func(commit diagnose.Commit) bool {
-		return !commit.At.Before(from) && commit.At.Before(to)
-	})
+	next := c.countUntil(from.Add(-time.Nanosecond))
+	return next < len(c.all) && c.TimeOf(next).Before(to)
 }
 
-// CountRecords returns how far a member's commits advanced from the request at one moment up to another. With an
+// FindOffset returns the offset of a partition's last listed commit before a moment.
+func (c *Commits) FindOffset(partition diagnose.TopicPartition, before time.Time) (offset int64, found bool) {
+	for _, i := range slices.Backward(c.byPartition[partition]) {
+		if c.TimeOf(i).Before(before) {
+			return c.all[i].Offset, true
+		}
+	}
+
+	return 0, false
+}
+
+// countRecords returns how far a member's commits advanced from the request at one moment up to another. With an
 // empty member id it counts the whole group's.
-func (c *Commits) CountRecords(member string, from, to time.Time) (records int64) {
-	from = from.Add(-sameRequest)
+func (c *Commits) countRecords(member string, from, to time.Time) (records int64) {
+	from = from.Add(-rhythm.SameRequest)
 	offsets := map[diagnose.TopicPartition]int64{}
 
 	for i, commit := range c.all {
@@ -123,6 +149,10 @@ func (c *Commits) CountRecords(member string, from, to time.Time) (records int64
 
 // FindLastMove returns when a member last committed a new offset up to a moment, or else when it first committed.
 func (c *Commits) FindLastMove(member string, until time.Time) (moved time.Time) {
+	if c.IsSelection() {
+		return c.findStay(member, until).LastMove
+	}
+
 	offsets := map[diagnose.TopicPartition]int64{}
 
 	for _, i := range c.byOwner[member] {
@@ -131,7 +161,7 @@ func (c *Commits) FindLastMove(member string, until time.Time) (moved time.Time)
 			break
 		}
 
-		// Of older requests only one partition is kept, so another's first commit is no move.
+		// Earlier releases kept only one partition of older requests, so another's first commit is no move.
 		previous, seen := offsets[commit.TopicPartition]
 		if moved.IsZero() || (seen && previous != commit.Offset) {
 			moved = commit.At
@@ -148,8 +178,9 @@ func (c *Commits) FindLastMove(member string, until time.Time) (moved time.Time)
 // application.
 func (c *Commits) FindLastProgress(partition diagnose.PartitionProgress, before time.Time) (at time.Time, exact bool) {
 	later := -1 // the index of the partition's next commit
-	for i, commit := range slices.Backward(c.all) {
-		if commit.TopicPartition != partition.TopicPartition || !commit.At.Before(before) {
+	for _, i := range slices.Backward(c.byPartition[partition.TopicPartition]) {
+		commit := c.all[i]
+		if !commit.At.Before(before) {
 			continue
 		}
 
@@ -177,9 +208,14 @@ func (c *Commits) isProgress(earlier, later int) bool {
 	return records != 0 && !isNewOwnersFirst
 }
 
-// NextOwnersReadNothing reports whether others committed a member's partitions after a moment, and first did so with
+// NextOwnersReadNothing reports whether others committed a member's partitions after it left, and first did so with
 // no higher offsets than the member had.
-func (c *Commits) NextOwnersReadNothing(member string, after time.Time) bool {
+func (c *Commits) NextOwnersReadNothing(member string, left time.Time) bool {
+	if c.IsSelection() {
+		return c.findStay(member, left).LeftNothing
+	}
+
+	after := left.Add(rhythm.HandoverSlack)
 	lastOffsets := map[diagnose.TopicPartition]int64{}
 	takenOver := map[diagnose.TopicPartition]bool{}
 

@@ -8,7 +8,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // A consumer exceeds max.poll.interval.ms because its batch was too large, or because a call blocked. The backlog tells
@@ -35,8 +34,12 @@ func (p loop) findBacklog() diagnose.Answer {
 // measureBacklog returns how many records were unread when the member's partitions stopped, and whether that is more
 // than usually arrives between two of its commits.
 func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
+	if !l.history.commits.HasLastOffsets(l.member.ID, l.droppedBy) {
+		return 0, diagnose.Unknown
+	}
+
 	// The member's longest pause between commits may be a slow batch already, so the median caps it.
-	medianPause := facts.MedianGap(l.listCommitTimes(l.member.ID))
+	medianPause := facts.MedianGap(l.listCommitTimes())
 	usualPause := min(l.silence.commitInterval, medianPause)
 	if usualPause == 0 {
 		usualPause = readers.KindOf(l.history.group).CommitInterval
@@ -192,7 +195,7 @@ func (s *groupHistory) findOffsetAt(partition diagnose.PartitionProgress, at tim
 		return partition.Committed, true
 	}
 
-	last, known := history.FindCommit(s.group, partition.TopicPartition, at.Add(-time.Nanosecond))
+	offset, known = s.commits.FindOffset(partition.TopicPartition, at)
 
-	return max(0, last.Offset), known
+	return max(0, offset), known
 }

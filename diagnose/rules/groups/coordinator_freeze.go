@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/rhythm"
 )
 
 // judgeFreezeWithoutLoss looks for a frozen coordinator when this group has no lasting loss. It answers Yes if
@@ -28,7 +29,7 @@ func (s *groupHistory) judgeFreezeWithoutLoss() diagnose.Outcome {
 
 	outcome := diagnose.Outcome{Answer: diagnose.No}
 	minFreeze := s.shortestSilenceToExpire()
-	commitsUnknown := len(s.commitTimes) < minCommitRequests
+	commitsUnknown := len(s.commitTimes) < rhythm.MinRequests
 	evictionsUnknown := !s.facts.Evidence.Watcher.Usable()
 
 	for _, gap := range findScrapeGaps(broker, minFreeze) {

@@ -139,12 +139,12 @@ func (l *loss) fellSilentWithOutage(outage diagnose.GroupOutage) bool {
 // findEndOfOutage returns when an outage was over for the member. The bot finds the next coordinator within seconds. A
 // client may wait on its frozen connection for a session timeout or more, and its commits show how long.
 func (l *loss) findEndOfOutage(outage diagnose.GroupOutage) time.Time {
-	commits := l.listCommitTimes(l.member.ID)
-	began := timeline.Span{From: outage.From.Add(-l.history.usualCommitInterval), To: outage.To}
+	commits := l.listCommitTimes()
+	began := timeline.Span{From: outage.From.Add(-l.usualCommitInterval()), To: outage.To}
 
 	// Only a pause that ended counts. A member that sent nothing more may as well have been stopped then.
 	for i := 1; i < len(commits); i++ {
-		isUnusual := commits[i].Sub(commits[i-1]) > timeline.UsualPauses*l.history.usualCommitInterval
+		isUnusual := commits[i].Sub(commits[i-1]) > timeline.UsualPauses*l.usualCommitInterval()
 		if isUnusual && began.Holds(commits[i-1]) {
 			return facts.Latest(outage.To, commits[i])
 		}
@@ -155,7 +155,7 @@ func (l *loss) findEndOfOutage(outage diagnose.GroupOutage) time.Time {
 
 // hadHungBy reports whether, by a moment, the member had left records waiting for longer than a pause explains.
 func (l *loss) hadHungBy(at time.Time) bool {
-	longestPause := max(timeline.MinStallTimeout/2, timeline.UsualPauses*l.history.usualCommitInterval)
+	longestPause := max(timeline.MinStallTimeout/2, timeline.UsualPauses*l.usualCommitInterval())
 	return l.silence.known && !l.silence.idle && at.Sub(l.lastActive()) > longestPause
 }
 

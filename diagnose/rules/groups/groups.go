@@ -82,11 +82,12 @@ func (s *groupHistory) decideAllLosses() {
 // newHistory works out from records, snapshots and the watcher who left a group and who came back.
 func newHistory(f *Membership, group *diagnose.Group) *groupHistory {
 	s := &groupHistory{
-		facts:          f,
-		group:          group,
-		changes:        map[int]memberChange{},
-		survivorCounts: map[[2]int]int{},
-		relisted:       map[string]time.Time{},
+		facts:           f,
+		group:           group,
+		changes:         map[int]memberChange{},
+		survivorCommits: map[int]diagnose.SurvivorCommits{},
+		survivorCounts:  map[[2]int]int{},
+		relisted:        map[string]time.Time{},
 	}
 
 	s.membership = timeline.Of(f, group).Membership
@@ -99,7 +100,7 @@ func newHistory(f *Membership, group *diagnose.Group) *groupHistory {
 
 	s.commits = timeline.Of(f, group).Commits()
 	s.commitTimes = s.commits.RequestTimes
-	s.usualCommitInterval = facts.MedianGap(s.commitTimes)
+	s.usualCommitInterval = facts.MedianGap(s.commits.ListRecentRequests())
 
 	s.findLosses()
 	s.addWatcherLosses()

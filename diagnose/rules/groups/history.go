@@ -95,6 +95,8 @@ type groupHistory struct {
 
 	// changes caches compareRecords, by record.
 	changes map[int]memberChange
+	// survivorCommits caches sumUpSurvivors, by record.
+	survivorCommits map[int]diagnose.SurvivorCommits
 	// survivorCounts caches, for a pair of listings, how many members both have.
 	survivorCounts map[[2]int]int
 

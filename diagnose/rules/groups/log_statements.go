@@ -93,7 +93,7 @@ func (l *loss) logsRejectedHeartbeat() bool { return l.hasLogLine(diagnose.LogHe
 // mayHaveQueuedBehindCommits reports whether librdkafka says that a heartbeat timed out behind a commit on their shared
 // connection, and the member may commit often enough to cause that. A slow link or a frozen coordinator gives that line too.
 func (l *loss) mayHaveQueuedBehindCommits() bool {
-	if l.silence.known && l.history.usualCommitInterval >= time.Second {
+	if l.silence.known && l.usualCommitInterval() >= time.Second {
 		return false
 	}
 

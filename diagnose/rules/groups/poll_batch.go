@@ -207,9 +207,9 @@ func (l *loss) exceededPollLimitWhileCommitting() bool {
 
 	// Among frequent commits, one falls into any span.
 	const rarity = 5
-	commits := l.listCommitTimes(l.member.ID)
+	commits := l.listCommitTimes()
 
-	return slices.ContainsFunc(commits, lastPoll.Holds) && l.history.usualCommitInterval >= rarity*lastPoll.Length()
+	return slices.ContainsFunc(commits, lastPoll.Holds) && l.usualCommitInterval() >= rarity*lastPoll.Length()
 }
 
 // keepsLeavingInBatch reports whether the same client went twice in a row from what can be a long batch, and came back

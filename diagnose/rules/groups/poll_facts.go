@@ -89,7 +89,7 @@ func (l *loss) addPollTimes(values *facts.Values) {
 
 	values.Time("polled_at", l.polledAt())
 
-	if l.history.commits.CountRecords(l.member.ID, time.Time{}, l.polledAt().Add(pollSlack)) > 0 {
+	if l.history.commits.HasWorkedBy(l.member.ID, l.polledAt().Add(pollSlack), l.droppedBy) {
 		values.Text("worked_before", "yes")
 	}
 

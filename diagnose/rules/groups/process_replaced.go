@@ -139,22 +139,9 @@ func (l *loss) othersWaitedForDrop() bool {
 		return true // without somebody waiting to join, the empty group would have got a record of its own
 	}
 
-	anyWaited := false
-	for _, member := range stayed {
-		commits := l.listCommitTimes(member.ID)
-		if len(commits) < minCommitRequests {
-			continue
-		}
+	overdue := l.sumUpSurvivors().Overdue
 
-		sinceLastCommit := l.droppedBy.Sub(commits[len(commits)-1])
-		if sinceLastCommit <= 2*facts.MedianGap(commits)+defaultHeartbeat {
-			return false
-		}
-
-		anyWaited = true
-	}
-
-	return anyWaited
+	return !overdue.IsZero() && l.droppedBy.Sub(overdue) > defaultHeartbeat
 }
 
 // dropReturnsOfReplaced forgets the rejoin of members whose successor came before their drop. A later member of that

@@ -7,6 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/rhythm"
 )
 
 // measureStandstill measures for how long the survivors committed nothing before the record that dropped the member.
@@ -15,24 +16,16 @@ func (l *loss) measureStandstill() standstill {
 		return standstill{}
 	}
 
-	recorded := l.dropRecord().From
-	still := standstill{}
-	for _, survivor := range l.history.compareRecords(l.record).stayed {
-		if len(survivor.Partitions) == 0 {
-			continue // it commits nothing
-		}
-
-		// A slow survivor commits right before it rejoins, so every instant counts.
-		requests := l.history.listCommitRequests(survivor.ID, time.Time{}, recorded.Add(-time.Nanosecond))
-		if len(requests) < minCommitRequests {
-			return standstill{}
-		}
-
-		still.commitInterval = max(still.commitInterval, l.longestCommitInterval(requests, time.Time{}))
-		still.since = facts.Latest(still.since, l.commitAt(requests[len(requests)-1]))
+	survivors := l.sumUpSurvivors()
+	if survivors.Members > 0 && survivors.FewestRequests < rhythm.MinRequests {
+		return standstill{}
 	}
 
-	still.length = recorded.Sub(still.since)
+	still := standstill{
+		since:          survivors.LastSilent,
+		length:         l.dropRecord().From.Sub(survivors.LastSilent),
+		commitInterval: time.Duration(survivors.IntervalMS) * time.Millisecond,
+	}
 	still.known = !still.since.IsZero() && still.length > 3*still.commitInterval
 
 	return still

@@ -180,6 +180,10 @@ func (lost lossScope) countRejoined() int {
 // formatCount is "a consumer" or "3 consumers".
 func (lost lossScope) formatCount() string {
 	n := len(lost.keepLatest())
+	if n > 0 && lost[0].history.group.History.RecordsCut {
+		return "at least " + say.Plural(n, "consumer", "consumers")
+	}
+
 	return say.Fitting(n, "a consumer", say.Count(n)+" consumers")
 }
 

@@ -3,23 +3,18 @@ package groups
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/rhythm"
 )
 
 // lateCommitSpan is how long after a rebalance a commit may still be the former owner's: Kafka accepts one for
 // any partition, and kafka-go sends the last ones of an assignment in the next generation.
 const lateCommitSpan = 2 * time.Second
-
-// listCommitRequests returns a member's commit requests in (from, to]. Each is given as the index of one of its commits.
-func (s *groupHistory) listCommitRequests(id string, from, to time.Time) []int {
-	return s.commits.ListRequests(id, from, to)
-}
 
 // measureSilence measures the member's silence and narrows the moment of its drop.
 func (l *loss) measureSilence() {
@@ -49,21 +44,21 @@ func (l *loss) measureSilence() {
 
 // noteLastCommit records the member's last commit and its commit interval, if it committed.
 func (l *loss) noteLastCommit() {
-	requests := l.history.listCommitRequests(l.member.ID, time.Time{}, l.droppedBy)
+	requests := l.listCommitTimes()
 	if len(requests) == 0 {
 		return
 	}
 
 	last := requests[len(requests)-1]
-	mayBeFormerOwners := l.survivors > 0 && l.commitAt(last).Sub(l.joined) < lateCommitSpan
+	mayBeFormerOwners := l.survivors > 0 && last.Sub(l.joined) < lateCommitSpan
 	if mayBeFormerOwners {
 		return
 	}
 
 	l.silence.known = true
-	l.silence.commit = last
-	l.silence.lastCommit = l.commitAt(last)
-	l.silence.commitInterval = l.longestCommitInterval(requests, time.Time{})
+	l.silence.commit = l.history.commits.FindCommitAt(l.member.ID, last)
+	l.silence.lastCommit = last
+	l.silence.commitInterval = rhythm.FindLongestInterval(requests)
 }
 
 // discountIdleTime shortens the certain part of the silence by the time in which the member had nothing to commit.
@@ -118,40 +113,36 @@ func (l *loss) droppedAfterLogWasRead() bool {
 	return !wasLongSilent || l.droppedBy.Sub(readAt) > clockSkew
 }
 
-// longestCommitInterval is the longest time between the last dozen commit requests. If end is set, the time from
-// the last request to it counts too.
-func (l *loss) longestCommitInterval(requests []int, end time.Time) time.Duration {
-	requests = requests[max(0, len(requests)-intervalRequests):]
-	var longest time.Duration
-	for i := 1; i < len(requests); i++ {
-		longest = max(longest, l.commitAt(requests[i]).Sub(l.commitAt(requests[i-1])))
-	}
-
-	if len(requests) < minCommitRequests && end.IsZero() {
-		return 0
-	}
-	if !end.IsZero() && len(requests) > 0 {
-		longest = max(longest, end.Sub(l.commitAt(requests[len(requests)-1])))
-	}
-
-	return longest
-}
-
-const (
-	// intervalRequests is how many of a member's last commit requests give its commit interval.
-	intervalRequests = 12
-	// minCommitRequests is the number of requests below which the interval is unknown.
-	minCommitRequests = 3
-)
-
 func (l *loss) commitAt(i int) time.Time { return l.history.commits.TimeOf(i) }
 
-// listCommitTimes returns when a member sent its commit requests, up to this loss.
-func (l *loss) listCommitTimes(id string) (times []time.Time) {
-	for _, i := range l.history.listCommitRequests(id, time.Time{}, l.droppedBy) {
-		times = append(times, l.commitAt(i))
+// listCommitTimes returns when the member sent its last commit requests.
+func (l *loss) listCommitTimes() []time.Time {
+	return l.history.commits.ListRequestTimes(l.member.ID, l.droppedBy)
+}
+
+// usualCommitInterval is the member's usual time between two requests. The group's shrinks with its size, so it stands
+// in only where the member's own requests are too few, or may have been thinned out unnoticed.
+func (l *loss) usualCommitInterval() time.Duration {
+	requests := l.listCommitTimes()
+	if !l.history.commits.IsSelection() || len(requests) < rhythm.MinRequests {
+		return l.history.usualCommitInterval
 	}
-	return times
+
+	return facts.MedianGap(requests)
+}
+
+// sumUpSurvivors sums up the commits of those that stayed when a classic member was dropped. Every loss of a record
+// asks, so the answer is cached.
+func (l *loss) sumUpSurvivors() diagnose.SurvivorCommits {
+	past := l.history
+
+	sum, known := past.survivorCommits[l.record]
+	if !known {
+		sum = past.commits.SumUpSurvivors(l.dropRecord(), past.compareRecords(l.record).stayed)
+		past.survivorCommits[l.record] = sum
+	}
+
+	return sum
 }
 
 // narrowDropTime narrows when the member was dropped. Its record is written once the survivors have rejoined, so
@@ -162,6 +153,10 @@ func (l *loss) narrowDropTime() {
 	}
 
 	recorded := l.dropRecord().From
+	if l.dropRecord().KIP848 {
+		recorded = l.history.commits.DateDeparture(l.member.ID, recorded)
+	}
+
 	l.droppedBy = facts.Earliest(l.droppedBy, recorded)
 	l.silence.rejoinTime = l.estimateRejoinTime(recorded)
 
@@ -196,18 +191,14 @@ func (l *loss) estimateRejoinTime(recorded time.Time) time.Duration {
 	}
 	from := fellSilent.Add(-max(l.sessionTimeout(), 10*time.Second))
 
+	// Members without partitions have nothing to process, and poll all the time.
 	var longestInterval time.Duration
-	for _, survivor := range stayed {
-		if len(survivor.Partitions) == 0 {
-			continue // nothing to process: it polls all the time
-		}
-
-		requests := l.history.listCommitRequests(survivor.ID, from, recorded)
-		if len(requests) == 0 {
+	if survivors := l.sumUpSurvivors(); survivors.Members > 0 {
+		if !survivors.FirstSilent.After(from) {
 			return limit
 		}
 
-		longestInterval = max(longestInterval, l.longestCommitInterval(requests, recorded))
+		longestInterval = max(rhythm.FindLongestPause(survivors, from), recorded.Sub(survivors.FirstSilent))
 	}
 
 	estimate := longestInterval + l.heartbeatInterval()
@@ -221,8 +212,7 @@ func (l *loss) estimateRejoinTime(recorded time.Time) time.Duration {
 // hadNoRecordsToCommit reports whether the next owners of its partitions first committed the same offsets as the
 // member had.
 func (l *loss) hadNoRecordsToCommit() bool {
-	// Some clients commit their position as soon as they have a partition.
-	return l.history.commits.NextOwnersReadNothing(l.member.ID, l.droppedBy.Add(pollSlack))
+	return l.history.commits.NextOwnersReadNothing(l.member.ID, l.droppedBy)
 }
 
 // silentSince is the last sign of life of the member: its last commit, or its
@@ -250,33 +240,18 @@ func (l *loss) lastActive() time.Time {
 // findSurvivorCommits records whether another member committed all through this one's silence, which shows that
 // the coordinator was healthy.
 func (l *loss) findSurvivorCommits() {
-	from := l.silentSince()
-	for _, id := range l.listOtherMembers() {
-		requests := l.history.listCommitRequests(id, from, l.droppedBy)
-		if len(requests) == 0 {
-			continue
-		}
-
-		longestGap := l.commitAt(requests[0]).Sub(from)
-		for i := 1; i < len(requests); i++ {
-			longestGap = max(longestGap, l.commitAt(requests[i]).Sub(l.commitAt(requests[i-1])))
-		}
-
-		longestGap = max(longestGap, l.droppedAfter.Sub(l.commitAt(requests[len(requests)-1])))
-		if l.sessionTimeout() > 0 && longestGap < l.minSilenceToExpire() {
-			l.silence.survivorCommit = requests[len(requests)-1]
-			l.silence.survivorsCommitted = true
-			return
-		}
+	if l.lastListing < 0 || l.sessionTimeout() <= 0 {
+		return
 	}
-}
 
-// listOtherMembers are the ids of the members beside this one in the last listing.
-func (l *loss) listOtherMembers() []string {
-	if l.lastListing < 0 {
-		return nil
+	members := l.history.listings[l.lastListing].IDs
+	silent := timeline.Span{From: l.silentSince(), To: l.droppedAfter}
+
+	commit, found := l.history.commits.FindSteadyCommit(l.member.ID, members, silent, l.droppedBy, l.minSilenceToExpire())
+	if found {
+		l.silence.survivorCommit = commit
+		l.silence.survivorsCommitted = true
 	}
-	return slices.DeleteFunc(slices.Clone(l.history.listings[l.lastListing].IDs), func(id string) bool { return id == l.member.ID })
 }
 
 // leftAfterJoining reports whether a classic member never committed, and was dropped sooner after a rebalance than

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/rhythm"
 )
 
 // pace is how long a member takes for one record.
@@ -24,18 +25,12 @@ func (l *loss) measureTimePerRecord() pace {
 		return pace{missing: "its commits are not known"}
 	}
 
-	requests := l.history.listCommitRequests(l.member.ID, time.Time{}, l.silence.lastCommit)
-	requests = requests[max(0, len(requests)-minCommitRequests-1):]
-
-	from := l.commitAt(requests[0])
-	to := l.silence.lastCommit
-	records := l.history.commits.CountRecords(l.member.ID, from, to)
-	if len(requests) < minCommitRequests || records == 0 {
-		return pace{missing: fmt.Sprintf("it did not commit new records %d times before it fell silent", minCommitRequests)}
+	work := l.history.commits.MeasureLastWork(l.member.ID, l.droppedBy)
+	if work.Requests < rhythm.MinRequests || work.Records == 0 {
+		return pace{missing: fmt.Sprintf("it did not commit new records %d times before it fell silent", rhythm.MinRequests)}
 	}
 
-	perRecord := to.Sub(from) / time.Duration(records)
-	commitInterval := to.Sub(from) / time.Duration(len(requests)-1)
+	perRecord := work.Length() / time.Duration(work.Records)
 
 	switch {
 	case l.mayHaveCommittedInBatch():
@@ -45,7 +40,7 @@ func (l *loss) measureTimePerRecord() pace {
 			atMost:  perRecord,
 			missing: "the group's lag at that time was not read, so its commits may show the producers' pace",
 		}
-	case !l.history.hadBacklogIn(from, to, commitInterval):
+	case !l.history.hadBacklogIn(work):
 		return pace{
 			atMost:  perRecord,
 			missing: "no backlog was seen for long enough, so its commits may only show how fast records arrive",
@@ -57,10 +52,11 @@ func (l *loss) measureTimePerRecord() pace {
 
 // hadBacklogIn reports whether the group was behind in a span: at least two lag samples, each above what it
 // reads in 10 s or in three commit intervals. Later samples don't count, since the stall itself makes lag.
-func (s *groupHistory) hadBacklogIn(from, to time.Time, commitInterval time.Duration) bool {
-	perSecond := float64(s.commits.CountRecords("", from, to)) / to.Sub(from).Seconds()
+func (s *groupHistory) hadBacklogIn(work timeline.LastWork) bool {
+	commitInterval := work.Length() / time.Duration(work.Requests-1)
+	perSecond := float64(work.GroupRecords) / work.Length().Seconds()
 	usualLag := perSecond * max(3*commitInterval, 10*time.Second).Seconds()
-	lowestLag, samples := timeline.Of(s.facts, s.group).FindLowestLag(from.Add(-time.Minute), to)
+	lowestLag, samples := timeline.Of(s.facts, s.group).FindLowestLag(work.From.Add(-time.Minute), work.To)
 
 	return samples >= 2 && float64(lowestLag) >= max(1, usualLag)
 }

@@ -18,10 +18,10 @@ func SumCommitsWhileLevel(group *diagnose.Group, topic string, now time.Time) (s
 		return nil
 	}
 
-	var partitions []diagnose.TopicPartition
+	var partitions []diagnose.PartitionProgress
 	for _, partition := range group.Progress.Partitions {
 		if partition.Topic == topic {
-			partitions = append(partitions, partition.TopicPartition)
+			partitions = append(partitions, partition)
 		}
 	}
 	if len(partitions) == 0 {
@@ -32,8 +32,8 @@ func SumCommitsWhileLevel(group *diagnose.Group, topic string, now time.Time) (s
 	for at := now; now.Sub(at) <= longestSpan; at = at.Add(-time.Minute) {
 		sum := diagnose.Sample{T: at}
 		for _, partition := range partitions {
-			commit, found := FindCommit(group, partition, at)
-			if !found {
+			commit, found := FindCommit(group, partition.TopicPartition, at)
+			if !found || mayBeOutdated(group, partition, commit, at) {
 				return sums
 			}
 			sum.V += float64(commit.Offset)
@@ -43,6 +43,14 @@ func SumCommitsWhileLevel(group *diagnose.Group, topic string, now time.Time) (s
 	}
 
 	return sums
+}
+
+// mayBeOutdated reports whether a selection may lack several commits between one that it has and a moment.
+func mayBeOutdated(group *diagnose.Group, partition diagnose.PartitionProgress, commit diagnose.Commit, at time.Time) bool {
+	usualPause := time.Duration(partition.PauseSeconds+1) * time.Second
+	hasMovedSince := commit.Offset != partition.Committed
+
+	return group.History.Summary != nil && hasMovedSince && at.Sub(commit.At) > 2*usualPause
 }
 
 // wasAlwaysLevel reports whether there are several samples, and none has more lag than is written in 20 s.

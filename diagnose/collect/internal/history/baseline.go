@@ -72,10 +72,17 @@ func (c *cursor) readWindowOf(ctx context.Context, groups []string) error {
 
 	err := c.readBackTo(ctx, margin)
 	if err == nil && !adoptsFirst {
-		c.adoptBaselines(ctx, slices.DeleteFunc(slices.Clone(groups), isUndated), from)
+		// Dating a group goes through all of its commits, so it comes last.
+		adoptsNothing := func(id string) bool { return c.d.KIP848(id) || !c.needsBaseline(id, from) || isUndated(id) }
+		c.adoptBaselines(ctx, slices.DeleteFunc(slices.Clone(groups), adoptsNothing), from)
 	}
 
 	return err
+}
+
+// needsBaseline reports whether a group lacks its membership at a moment, and has room for older records.
+func (c *cursor) needsBaseline(group string, at time.Time) bool {
+	return !c.d.Baseline(group, at) && !c.d.IsCut(group, at)
 }
 
 // isDated reports whether older commits would date nothing: each partition of the group has moved before the
@@ -83,20 +90,20 @@ func (c *cursor) readWindowOf(ctx context.Context, groups []string) error {
 func (c *cursor) isDated(group string) bool {
 	const paceSteps = 3
 	seen := c.r.recallSighting(group, c.since)
-	trail := c.d.Trail(group)
+	trail := c.d.PackedTrail(group)
 
 	if len(seen.Snapshots) == 0 || len(trail) == 0 {
 		return false
 	}
 
 	for tp := range seen.Behind {
-		if len(trail[tp]) == 0 {
+		if trail[tp].Len() == 0 {
 			return false
 		}
 	}
 
 	for tp, steps := range trail {
-		moves := slices.CompactFunc(steps, func(a, b offsets.Step) bool { return a.Offset == b.Offset })
+		moves := slices.CompactFunc(steps.Unpack(), func(a, b offsets.Step) bool { return a.Offset == b.Offset })
 		idle := len(moves) == 1 && !seen.Behind[tp] && moves[0].At.Before(c.r.sp.From)
 		if !idle && (len(moves) < paceSteps || moves[paceSteps-1].At.After(c.r.sp.From)) {
 			return false
@@ -109,7 +116,7 @@ func (c *cursor) isDated(group string) bool {
 // adoptBaselines looks in the compacted start of the log for the membership records that groups lack before a moment.
 // After a failure they still lack them, and the search that follows says why.
 func (c *cursor) adoptBaselines(ctx context.Context, groups []string, before time.Time) {
-	groups = slices.DeleteFunc(slices.Clone(groups), func(id string) bool { return c.d.KIP848(id) || c.d.Baseline(id, before) })
+	groups = slices.DeleteFunc(slices.Clone(groups), func(id string) bool { return c.d.KIP848(id) || !c.needsBaseline(id, before) })
 	if len(groups) == 0 || c.atStart || c.r.recallSighting == nil {
 		return
 	}

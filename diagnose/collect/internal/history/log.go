@@ -19,7 +19,7 @@ import (
 // Log is what the offsets topic says about a group.
 type Log struct {
 	diagnose.GroupHistory
-	Trail offsets.Trail
+	Trail offsets.PackedTrail
 	// Since is the moment from which the topic was read; zero when it was not. Of what was
 	// compacted before any read, each partition's last commit is left, so no older one misleads.
 	Since time.Time
@@ -66,14 +66,14 @@ func (r *Reader) ReadGroups(ctx context.Context, groups []string) map[string]Log
 
 	lacksBaseline := func(c *cursor) bool {
 		return slices.ContainsFunc(byPartition[c.partition], func(id string) bool {
-			return !c.d.Baseline(id, r.sp.From) || c.d.UnknownLost(id, r.sp.From) > 0
+			return c.d.UnknownLost(id, r.sp.From) > 0 || c.needsBaseline(id, r.sp.From)
 		})
 	}
 
 	readWindow := func(ctx context.Context, c *cursor) error { return c.readWindowOf(ctx, byPartition[c.partition]) }
 	r.read(ctx, byPartition, readWindow, lacksBaseline, func(c *cursor, err error) {
 		for _, id := range byPartition[c.partition] {
-			h := Log{GroupHistory: c.d.History(id, r.sp.From), Trail: c.d.Trail(id), Missed: slices.Clone(c.missed), WindowFrom: r.sp.From}
+			h := Log{GroupHistory: c.d.History(id, r.sp.From), Trail: c.d.PackedTrail(id), Missed: slices.Clone(c.missed), WindowFrom: r.sp.From}
 			h.OffsetsPartition, h.Unproven = c.partition, len(h.Trail) == 0 && !c.wouldShowCommits(id)
 			if h.Since = h.From; c.covers(from) {
 				h.Since = from
@@ -84,8 +84,12 @@ func (r *Reader) ReadGroups(ctx context.Context, groups []string) map[string]Log
 				h.CompleteFrom = facts.Latest(h.Since, c.compacted)
 			}
 
+			if h.RecordsCut && len(h.Records) > 0 {
+				h.CompleteFrom = facts.Latest(h.CompleteFrom, h.Records[0].At)
+			}
+
 			h.Elections = c.epochs.listElections(facts.Latest(from, c.compacted))
-			h.Baseline = h.Baseline || (err == nil && c.compacted.IsZero() && beginsGroup(h.Records))
+			h.Baseline = h.Baseline || (err == nil && c.compacted.IsZero() && !h.RecordsCut && beginsGroup(h.Records))
 			h.Reading = outcome.Took(c.describeHistory(id, h.GroupHistory, err), start, r.now())
 
 			if at, ok := r.synced.Load(c.d); ok { // reading backwards took time, and brought nothing newer
@@ -132,6 +136,8 @@ func (c *cursor) describeHistory(group string, h diagnose.GroupHistory, err erro
 	case len(h.Records) == 0:
 		r.Status = diagnose.StatusEmpty
 		r.Error = "the group has no membership record here"
+	case h.RecordsCut:
+		r.Error = "the group rebalanced more often than I can keep track of: before " + say.Clock(h.Records[0].At) + ", " + unseen
 	case changedUntil(c.missedUntil()), !h.Baseline && changedUntil(c.compacted):
 		r.Error = "compaction removed records up to " + say.Clock(c.compacted) + ": before that, " + unseen
 	case !h.Baseline:

@@ -51,7 +51,7 @@ func (r *Reader) Scan(ctx context.Context, from time.Time, brokers ...int32) Sca
 	looked := false
 	complete := from
 	lacksBaseline := func(c *cursor) bool {
-		return slices.ContainsFunc(c.d.Changed(from), func(id string) bool { return !c.d.Baseline(id, from) })
+		return slices.ContainsFunc(c.d.Changed(from), func(id string) bool { return c.needsBaseline(id, from) })
 	}
 	readWindow := func(ctx context.Context, c *cursor) error {
 		err := c.readBackTo(ctx, from)

@@ -49,22 +49,24 @@ func (r *Reader) FindLastStay(ctx context.Context, u diagnose.UnreadGroup, asked
 	}
 
 	needed := func(c *cursor) bool {
-		s := stayIn(c.d.History(u.Group, time.Time{}))
+		s := c.findStay(u.Group)
 		// The joins before an adopted record were compacted away.
-		return s.Joined.IsZero() && !c.d.HasAdopted(u.Group) && (!u.Assigns || s.Commit.IsZero())
+		mayFindJoin := !c.d.HasAdopted(u.Group) && !c.d.IsCut(u.Group, time.Time{})
+
+		return s.Joined.IsZero() && mayFindJoin && (!u.Assigns || s.Commit.IsZero())
 	}
 
 	// What came before an error counts; the rest stays unknown.
 	r.read(ctx, map[int32][]string{partition: {u.Group}}, readWindow, needed, func(c *cursor, _ error) {
-		s = stayIn(c.d.History(u.Group, time.Time{}))
+		s = c.findStay(u.Group)
 	})
 
 	return s
 }
 
-func stayIn(h diagnose.GroupHistory) Stay {
+func (c *cursor) findStay(group string) Stay {
 	var ps []presence
-	for _, r := range h.Records {
+	for _, r := range c.d.Membership(group, time.Time{}) {
 		p := presence{at: r.At, first: r.Generation <= 1}
 		for _, m := range r.Members {
 			p.members = append(p.members, person{m.ID, m.ClientID, m.Host})
@@ -73,11 +75,7 @@ func stayIn(h diagnose.GroupHistory) Stay {
 	}
 
 	s := lastStayOf(ps)
-	for _, c := range h.Commits {
-		if c.At.After(s.Commit) {
-			s.Commit = c.At
-		}
-	}
+	s.Commit = c.d.LastCommit(group)
 
 	return s
 }

@@ -366,7 +366,7 @@ func known(of map[diagnose.TopicPartition]int64, tp diagnose.TopicPartition) int
 
 // walk fills in how a partition and its group moved.
 func (e *LogEnds) walk(x *diagnose.PartitionProgress, log history.Log) {
-	steps := log.Trail[x.TopicPartition]
+	steps := log.Trail[x.TopicPartition].Unpack()
 	x.Ends = e.watched.Samples(x.TopicPartition, e.at)
 	x.Misdated = e.misdated[x.Topic]
 	x.Recheck = e.rechecks[x.TopicPartition]
