@@ -69,8 +69,8 @@ type desk struct {
 	sources []string
 }
 
-func startTextbook(t *testing.T) *textbook {
-	b := &textbook{artifacts: t.ArtifactDir(), targets: t.TempDir(), slots: oneSlot, triggers: map[string]diagnose.Class{}}
+func startTextbook(t *testing.T, slots int) *textbook {
+	b := &textbook{artifacts: t.ArtifactDir(), targets: t.TempDir(), slots: slots, triggers: map[string]diagnose.Class{}}
 	options := lab.Options{
 		Version: textbookVersion, Name: "prod", Dir: b.artifacts, Cache: labCache(), Slots: b.slots, OffsetsPartitions: 50,
 		ScrapeInterval: time.Hour, NoOwnScrapes: true, // startDesks starts the Prometheus that is used
@@ -152,13 +152,17 @@ func (b *textbook) produce(t *testing.T, topic string, records int) {
 }
 
 // trickle writes a record a second until the recipe ends.
-func (b *textbook) trickle(t *testing.T, topic string) {
+func (b *textbook) trickle(t *testing.T, topic string) { b.keepWriting(t, topic, 1) }
+
+func (b *textbook) keepWriting(t *testing.T, topic string, perSecond int) {
 	var writer sync.WaitGroup
 	t.Cleanup(writer.Wait)
 
 	writer.Go(func() {
 		for t.Context().Err() == nil {
-			b.client.Produce(context.WithoutCancel(t.Context()), &kgo.Record{Topic: topic, Value: []byte("record")}, nil)
+			for range perSecond {
+				b.client.Produce(context.WithoutCancel(t.Context()), &kgo.Record{Topic: topic, Value: []byte("record")}, nil)
+			}
 			time.Sleep(time.Second)
 		}
 	})
