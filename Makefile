@@ -68,7 +68,7 @@ soak: ## every scenario on 4.4.0 and 3.9.2, three times each, 200 kills, 120 fai
 
 bench: ## figures as ratios against a peer in the same run (needs what e2e needs)
 	$(GO) test -run '^$$' -bench . -benchmem ./diagnose/rules
-	$(GO) test -run '^$$' -bench . -benchtime 1x -timeout 70m ./bench
+	$(GO) test -run '^$$' -bench . -benchtime 1x -timeout 3h ./bench
 
 bench-smoke: ## each benchmark once at its smallest size, to show that it runs
 	$(GO) test -short -vet=off -run '^$$' -bench . -benchtime 1x $(BENCHED)

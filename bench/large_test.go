@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -54,6 +55,8 @@ type site struct {
 	*process
 	kafka *scriptedkafka.Large
 	size  scriptedkafka.Size
+	// queries counts those to its Prometheus, if it has one.
+	queries atomic.Int64
 
 	sweep, question       scriptedkafka.Usage
 	rest, deploys, outage load
@@ -65,26 +68,29 @@ type site struct {
 
 // load is what a phase cost in a minute, and the most memory until its end.
 type load struct {
-	requests, mb, fetchedMB, cores, mostMB float64
+	requests, queries, mb, fetchedMB, cores, mostMB float64
+}
+
+// serveLarge returns a cluster that runs until the benchmark ends, and the address of its first broker.
+func serveLarge(b *testing.B, size scriptedkafka.Size, roundTrip time.Duration) (*scriptedkafka.Large, string) {
+	listeners := make([]net.Listener, size.Brokers)
+	ports := make([]int, size.Brokers)
+	for i := range listeners {
+		listeners[i], ports[i] = listen(b)
+	}
+
+	kafka := scriptedkafka.NewLarge(size, ports, roundTrip)
+	for i, ln := range listeners {
+		go kafka.Serve(ln, int32(i+1))
+	}
+	go kafka.Run(b.Context())
+
+	return kafka, listeners[0].Addr().String()
 }
 
 func (r largeRun) start(b *testing.B, bin string, size scriptedkafka.Size) *site {
-	var listeners []net.Listener
-	var ports []int
-	for range size.Brokers {
-		ln, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			b.Fatal(err)
-		}
-		b.Cleanup(func() { _ = ln.Close() })
-		listeners, ports = append(listeners, ln), append(ports, ln.Addr().(*net.TCPAddr).Port)
-	}
-	s := &site{kafka: scriptedkafka.NewLarge(size, ports, r.roundTrip), size: size}
-	for i, ln := range listeners {
-		go s.kafka.Serve(ln, int32(i+1))
-	}
-	go s.kafka.Run(b.Context())
-	bootstrap := listeners[0].Addr().String()
+	kafka, bootstrap := serveLarge(b, size, r.roundTrip)
+	s := &site{kafka: kafka, size: size}
 	s.sweep = sweepBare(b, s.kafka, bootstrap)
 	b.Setenv("GOMAXPROCS", "1")
 	s.process = serveWatching(b, bin, "c", []string{bootstrap}, "", "watch: {open_threads: true}")
@@ -117,12 +123,7 @@ func (s *site) play(b *testing.B) {
 			s.question = u
 		}
 	}
-	s.deploys = s.measure(b, 2*minute, func() {
-		for n := range 20 {
-			go deploy(s.kafka.Group(s.size.Mirrors+n), minute/6)
-			time.Sleep(minute / 10)
-		}
-	})
+	s.deploys = s.measure(b, 2*minute, func() { s.deployTwenty(minute) })
 	time.Sleep(minute / 2)
 	s.outage = s.measure(b, 7*minute, func() { s.faults = breakGroups(s.kafka, s.size.Mirrors+20) })
 	s.reloads = s.measureReloads(b, minute)
@@ -139,6 +140,14 @@ func (s *site) isLevel(b *testing.B) bool {
 	return s.metric(b, `kafka_oncall_group_trouble\{[^}]*\}`) == 0 && s.metric(b, `kafka_oncall_coverage_groups\{[^}]*state="judged"\}`) == float64(s.size.Groups)
 }
 
+// deployTwenty starts ten deploys in each of two minutes.
+func (s *site) deployTwenty(minute time.Duration) {
+	for n := range 20 {
+		go deploy(s.kafka.Group(s.size.Mirrors+n), minute/6)
+		time.Sleep(minute / 10)
+	}
+}
+
 // deploy replaces a group's two members, one after the other.
 func deploy(g *scriptedkafka.LargeGroup, pause time.Duration) {
 	for range 2 {
@@ -151,13 +160,14 @@ func deploy(g *scriptedkafka.LargeGroup, pause time.Duration) {
 
 func (s *site) measure(b *testing.B, span time.Duration, do func()) load {
 	s.kafka.TakeUsage()
+	s.queries.Store(0)
 	start, cpu := time.Now(), s.cpu(b)
 	do()
 	time.Sleep(time.Until(start.Add(span)))
 	u, minutes := s.kafka.TakeUsage(), time.Since(start).Minutes()
 	return load{
 		requests: float64(u.Sum().Requests) / minutes, mb: float64(u.Sum().Bytes) / 1e6 / minutes, fetchedMB: float64(u[kmsg.Fetch].Bytes) / 1e6 / minutes,
-		cores: (s.cpu(b) - cpu).Minutes() / minutes, mostMB: s.mostMB(b),
+		cores: (s.cpu(b) - cpu).Minutes() / minutes, mostMB: s.mostMB(b), queries: float64(s.queries.Load()) / minutes,
 	}
 }
 

@@ -2,7 +2,6 @@ package bench
 
 import (
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"strings"
@@ -57,12 +56,8 @@ func BenchmarkCommonOutage(b *testing.B) {
 
 // startScripted serves groups like those of watch. The busy ones read topics that get records; the others have no lag.
 func startScripted(b *testing.B, groups, busyGroups int) (bootstrap string, busy []*scriptedkafka.Group) {
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		b.Fatal(err)
-	}
-	b.Cleanup(func() { _ = ln.Close() })
-	kafka := scriptedkafka.New("127.0.0.1", ln.Addr().(*net.TCPAddr).Port, 50)
+	ln, port := listen(b)
+	kafka := scriptedkafka.New("127.0.0.1", port, 50)
 	for n := range topics {
 		kafka.CreateTopic(topic(n), partitions, 0)
 		kafka.CreateTopic(topic(topics+n), partitions, 10)

@@ -53,6 +53,7 @@ func serveWatching(b *testing.B, bin, cluster string, bootstrap []string, promet
 	config := fmt.Sprintf(`listen: %s
 store: %s/bot.db
 channel: %s
+call: {who: [%s]}
 slack: {api_url: %s/api/}
 api: {bearer_token_files: [api.token]}
 clusters:
@@ -60,7 +61,7 @@ clusters:
     kafka: {bootstrap_servers: ["%s"]}
     prometheus: {url: %q}
     %s
-`, p.addr, dir, slackdouble.DefaultChannel, slack.URL, cluster, strings.Join(bootstrap, `", "`), prometheus, strings.Join(settings, "\n    "))
+`, p.addr, dir, slackdouble.DefaultChannel, slackdouble.DefaultUser, slack.URL, cluster, strings.Join(bootstrap, `", "`), prometheus, strings.Join(settings, "\n    "))
 	file := filepath.Join(dir, "config.yaml")
 	if err := os.WriteFile(file, []byte(config), 0o600); err != nil {
 		b.Fatal(err)
@@ -95,8 +96,12 @@ func stop(cmd *exec.Cmd) {
 	kill.Stop()
 }
 
-// build makes the program once for all figures.
+// build makes the program once for all figures, unless KAFKA_ONCALL_BINARY names one.
 func build(b *testing.B) string {
+	if prebuilt := findPrebuilt(b, "KAFKA_ONCALL_BINARY"); prebuilt != "" {
+		return prebuilt
+	}
+
 	bin := filepath.Join(b.TempDir(), "kafka-oncall")
 	if out, err := exec.CommandContext(b.Context(), "go", "build", "-o", bin, "../cmd/kafka-oncall").CombinedOutput(); err != nil {
 		b.Fatalf("building the bot: %v\n%s", err, out)
@@ -104,11 +109,32 @@ func build(b *testing.B) string {
 	return bin
 }
 
-func freeAddr(b *testing.B) string {
+// findPrebuilt returns the program that an environment variable names, if it is set.
+func findPrebuilt(b *testing.B, variable string) string {
+	path := os.Getenv(variable)
+	if path == "" {
+		return ""
+	}
+
+	if _, err := exec.LookPath(path); err != nil || !filepath.IsAbs(path) {
+		b.Fatalf("%s is %q: give the absolute path of a built kafka-oncall", variable, path)
+	}
+	return path
+}
+
+// listen opens a port on loopback until the benchmark ends.
+func listen(b *testing.B) (ln net.Listener, port int) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		b.Fatal(err)
 	}
+	b.Cleanup(func() { _ = ln.Close() })
+
+	return ln, ln.Addr().(*net.TCPAddr).Port
+}
+
+func freeAddr(b *testing.B) string {
+	ln, _ := listen(b)
 	defer ln.Close()
 	return ln.Addr().String()
 }
